@@ -1,19 +1,23 @@
-# make test         run the steps unit, form, archive, checks and interop; STEPS="unit race" selects some
-# make test-all     also run race, growth, the exhaustive unit tests, and those of further releases, libraries and pages
-# make unit         run go test ./... without the exhaustive tests, and list the skipped ones; KSCOPE_ALL=1 runs all
-# make archive      build an archive without the profile, and use its contents
+# make test         go test ./...; with Java and Maven also the agreement with Kafka's classes, and the main commands on a real node
+# make ci           the steps form, checks, released, archive, race and interop; STEPS="form race" selects some
+# make test-all     make test and make ci with KSCOPE_ALL=1, which has all seeds, releases and libraries, and the step growth
+# make tools        install the programs that the interop tests need; for root on Debian
+# make unit         go test ./..., with a list of the skipped tests
+# make form         check the format, and run go vet
+# make released     read the stored files of all releases with all commands
+# make archive      build the playground and an archive without the profile, and use their contents
 # make growth       check that the executed statements grow linearly with the size of files
-# make interop      run the tests with real Kafka clusters, clients and browsers; KSCOPE_ALL=1 adds those of test-all
+# make interop      run the further tests with real Kafka clusters, clients and browsers
 # make registry     decode records with Apicurio's schema registry; downloads 100 MB once
 # make remedies     try the remedies of all causes with real clients
 # make engines      ask ClickHouse and a Spark cluster about tables of exchanges; downloads 850 MB once
 # make lint         check the format and the house rules
-# make checks       compare the Go API with the releases, and lint new files; CHECKS=tsc selects some
+# make checks       compare the Go API with the releases, vet for macOS and Windows, and lint new files; CHECKS=tsc selects some
 # make build        build ./kscope with the playground
 # make dist         build the archives of a release in dist; VERSION=0.7 names it
 # make bench        run the benchmarks and compare the speed with other programs
 # make profile      renew cmd/kscope/traffic.pgo, with which the compiler optimizes the program
-# make race         run the tests of the packages with goroutines under the race detector; needs a C compiler
+# make race         run the tests of the code for connections under the race detector; needs a C compiler
 # make fuzz         run each fuzz test for FUZZTIME
 # make mutate       disable N random clauses of the diagnosis, and list those that no test misses; SEED and FILES select them
 # make exam         grade kscope report on new faults of a real cluster; EXAM="-seed 7 -keep /a/folder" has the flags
@@ -29,8 +33,10 @@
 # make import       add the release KAFKA=4.4.0 to the catalog; JARS=folder keeps its jars
 
 SHELL := bash
-.SHELLFLAGS := -eu -o pipefail -c
 .DEFAULT_GOAL := test
+
+# Recipes with a pipe or a loop begin with this, because the make 3.81 of macOS has no .SHELLFLAGS.
+STRICT := set -eu -o pipefail;
 
 FUZZTIME ?= 30s
 BENCHTIME ?= 0.5s
@@ -39,60 +45,76 @@ SCREENSHOTS ?= screenshots
 # Programs that the interop tests need, as command:package of Debian.
 TOOLS := gcc:build-essential javac:openjdk-17-jdk-headless mvn:maven tshark:tshark tcpdump:tcpdump kcat:kcat tmux:tmux chromium-headless-shell:chromium-headless-shell npm:npm python3:python3 pip3:python3-pip krb5kdc:krb5-kdc kadmin.local:krb5-admin-server kinit:krb5-user prometheus:prometheus promtool:prometheus
 
-# Compiling takes most of the time, so these targets have the same flags, and share their packages. With
-# -trimpath, the two modules could not. Only the target form runs vet.
-SHARING := unit form archive growth checks interop lint engines registry remedies drills frameworks exam town simulate suites codecs soak screenshots
-$(SHARING): export CGO_ENABLED := 0
-$(SHARING): export GOFLAGS := $(shell go env GOFLAGS) -trimpath=false -gcflags=all=-dwarf=false -vet=off
+# Compiling takes most of the time. Inlining is half of it for these packages, and saves their tests much less.
+LARGE := $(addprefix github.com/kscope/kscope/internal/,diagnosis sink source cli) $(addprefix github.com/,parquet-go twmb aws)
+GCFLAGS := -gcflags=all=-dwarf=false $(foreach p,$(LARGE),'-gcflags=$(p)/...=-dwarf=false -l')
+
+# These targets have the same flags, so that they share their packages. With -trimpath, the two modules could not.
+# Only the target form runs vet.
+QUICK := test unit form released archive growth checks interop lint race engines registry remedies drills frameworks suites codecs screenshots
+$(QUICK): export GOFLAGS := $(shell go env GOFLAGS) -trimpath=false -vet=off $(GCFLAGS)
+$(QUICK): export CGO_ENABLED := 0
 # The compiler and the tests are faster with fewer garbage collections.
-unit form archive growth checks interop lint: export GOGC := 400
+test unit form released archive growth checks interop lint race: export GOGC := 400
 
 # REPORT reduces the output of go test -json to results, failures and skipped tests.
-REPORT := CGO_ENABLED=0 go run -gcflags=all=-dwarf=false ./cmd/testreport
+REPORT := go run ./cmd/testreport
 
 # Many tests wait for a node or a timeout, so a small machine tests more packages at once than it has cores.
-PARALLEL ?= $(shell n=$$(nproc 2>/dev/null || getconf _NPROCESSORS_ONLN); echo $$((n > 4 ? n : 4)))
+PARALLEL ?= $(shell n=$$(getconf _NPROCESSORS_ONLN 2>/dev/null || nproc); echo $$((n > 4 ? n : 4)))
+TEST := test -json -p $(PARALLEL) -timeout 60m
+
+# The second command also runs if the first one fails. Without Java or Maven, its tests skip themselves.
+.PHONY: test
+test:
+	@$(STRICT) { \
+		status=0; \
+		go $(TEST) ./... || status=1; \
+		go -C interop $(TEST) ./agreement ./smoke || status=1; \
+		exit $$status; \
+	} | $(REPORT) $(if $(filter 1,$(KSCOPE_ALL)),,-brief)
 
 # A step that fails does not stop the others.
-FURTHER_STEPS := race growth
-STEPS ?= unit form archive checks interop $(if $(filter 1,$(KSCOPE_ALL)),$(FURTHER_STEPS))
-.PHONY: test
-test: tools
+CI_STEPS := form checks released archive race interop
+STEPS ?= $(CI_STEPS)
+.PHONY: ci
+ci:
 	@summary=; status=0; for step in $(STEPS); do \
 		echo "== $$step"; began=$$SECONDS; result=ok; \
 		$(MAKE) --no-print-directory $$step || { result=FAIL; status=1; }; \
 		printf -v line '%-4s  %-8s %5d s\n' $$result $$step $$((SECONDS - began)); \
-		printf '%s' "$$line"; summary+=$$line; \
+		printf '%s' "$$line"; summary=$$summary$$line; \
 	done; \
 	printf '== all steps: %d s\n%s' $$SECONDS "$$summary"; \
-	$(if $(filter 1,$(KSCOPE_ALL)),,echo "left to make test-all: $(FURTHER_STEPS), the unit tests in EXHAUSTIVE, and the tests that interop lists";) exit $$status
+	exit $$status
 
-# The function Further in interop/tool skips a test unless KSCOPE_ALL is 1.
 .PHONY: test-all
-test-all:
-	@KSCOPE_ALL=1 $(MAKE) --no-print-directory test
+test-all: tools
+	@KSCOPE_ALL=1 $(MAKE) --no-print-directory ci STEPS="test $(CI_STEPS) growth"
 
-# These tests repeat a property on very many or very large inputs, and take a third of the time of all.
-MANY := EachSeed|Rates|EveryCut|RequestsCut|OddTraffic|LawLosslessWhatever.*|LawPrefix|EveryChange|EveryFile|SameText|MistakesInEachFraming|RandomRequests
-LARGE := FunctionGrowth|MemoryOfLongWatch|RequestsOfLaterRounds|StateIsLimitedInBytes|HostileInputIsCheap|LargeTextFile
-EXHAUSTIVE := ^Test($(MANY)|$(LARGE))$$
 .PHONY: unit
 unit:
-	go test -json -p $(PARALLEL) -timeout 30m $(if $(filter 1,$(KSCOPE_ALL)),,-skip '$(EXHAUSTIVE)') ./... | $(REPORT)
+	@$(STRICT) go $(TEST) ./... | $(REPORT)
+
+.PHONY: released
+released:
+	@$(STRICT) KSCOPE_ALL=1 go $(TEST) ./cmd/kscope -run '^TestReleased' | $(REPORT)
 
 .PHONY: archive
 archive:
-	go test -json ./cmd/dist -archive test | $(REPORT)
+	@$(STRICT) go $(TEST) ./internal/web/engine -compile | $(REPORT)
+	@$(STRICT) go $(TEST) ./cmd/dist -archive test | $(REPORT)
 
 # This test compiles the packages of kscope again, to count statements.
 .PHONY: growth
 growth:
-	go test -json ./cmd/kscope -run '^TestFileSteps$$' -steps | $(REPORT)
+	@$(STRICT) go $(TEST) ./cmd/kscope -run '^TestFileSteps$$' -steps | $(REPORT)
 
-# The tests of quorum wait longest, so they begin first.
+# The tests of quorum wait longest, so they begin first. make test has the other two packages.
 .PHONY: interop
 interop:
-	go -C interop test -json -p $(PARALLEL) -count 1 -timeout 60m ./quorum ./... | $(REPORT) -logs
+	@$(STRICT) packages=$$(go -C interop list ./... | grep -Ev '/(agreement|smoke)$$'); \
+	go -C interop $(TEST) -count 1 ./quorum $$packages | $(REPORT) -logs
 
 # The packages of these engines are too large for every run of the tests.
 .PHONY: engines
@@ -104,7 +126,7 @@ engines: tools
 registry: tools
 	cd interop && KSCOPE_REQUIRE=1 go test -v -timeout 20m ./values -apicurio
 
-# make test only tries the remedies of the rules.
+# make interop only tries the remedies of the rules.
 .PHONY: remedies
 remedies: tools
 	cd interop && KSCOPE_REQUIRE=1 go test -v -timeout 20m ./remedies -every-cause
@@ -119,12 +141,12 @@ checks:
 
 .PHONY: form
 form:
-	@unformatted=$$(gofmt -l .); if [ -n "$$unformatted" ]; then echo "not formatted with gofmt:"; echo "$$unformatted"; exit 1; fi
+	@$(STRICT) unformatted=$$(gofmt -l .); if [ -n "$$unformatted" ]; then echo "not formatted with gofmt:"; echo "$$unformatted"; exit 1; fi
 	go vet ./...
 	cd interop && go vet ./...
 
 # Missing packages are installed if that needs no password. Otherwise the tests that need
-# them are skipped, or fail if CI=true.
+# them are skipped, or fail if CI=true. make test never calls this.
 .PHONY: tools
 tools:
 	@packages=; for tool in $(TOOLS); do command -v $${tool%%:*} >/dev/null || packages="$$packages $${tool#*:}"; done; \
@@ -156,7 +178,7 @@ dist:
 
 .PHONY: bench
 bench:
-	go test -run '^$$' -bench . -benchtime $(BENCHTIME) -benchmem $$(go list ./... | grep -v /cmd/kscope$$) | awk '!/no test files|^(PASS|ok|goos|goarch|cpu)/'
+	$(STRICT) go test -run '^$$' -bench . -benchtime $(BENCHTIME) -benchmem $$(go list ./... | grep -v /cmd/kscope$$) | awk '!/no test files|^(PASS|ok|goos|goarch|cpu)/'
 	go test -run '^$$' -bench . -benchtime $(BENCHTIME) -benchmem -trimpath -pgo=cmd/kscope/traffic.pgo ./cmd/kscope
 	cd interop && go run ./bench
 	cd interop && go test -run '^$$' -bench . ./browser
@@ -167,28 +189,28 @@ bench:
 # It leaves out the making of the input, and the care of a heap that all runs share.
 .PHONY: profile
 profile:
-	dir=$$(mktemp -d); trap 'rm -r $$dir' EXIT; \
+	$(STRICT) dir=$$(mktemp -d); trap 'rm -r $$dir' EXIT; \
 	go test ./cmd/kscope -trimpath -pgo=off -run '^$$' -bench '^Benchmark(Traffic|Topic)$$' -benchtime 3s -o $$dir/test -cpuprofile $$dir/profile; \
 	cd $$dir; go tool pprof -symbolize=none -proto -ignore='testkit|kscope/mock|gcBgMarkWorker|useHugePages' -output "$(CURDIR)/cmd/kscope/traffic.pgo" profile
 
-# The race detector compiles all packages again, so that is done without debugging information. It
-# makes tests ten times as slow, so those with much work on one goroutine are left out.
-RACING := ./internal/traffic ./internal/sink/table ./internal/sink/live ./internal/source/stored ./internal/source/survey ./internal/source/program ./proxy
-SEQUENTIAL := ^Test(OddTraffic|StateIsLimited|Accounting|Agreement|Damage|Generated|Views|ColumnsOfEachField|EveryColumn|LargeFiles|RecordingKeeps)|^Fuzz
+# The race detector compiles all packages again, and makes their tests ten times as slow, so these always have the
+# quick size. make test-all adds the pipeline and its busiest sinks.
+RACING := ./client ./client/sasl ./proxy ./mock/... ./quorum ./internal/seek ./internal/source/topic ./internal/source/survey ./internal/source/program
+RACING += $(if $(filter 1,$(KSCOPE_ALL)),./internal/traffic ./internal/sink/table ./internal/sink/live ./internal/source/stored)
 .PHONY: race
 race:
-	@if ! command -v $$(go env CC) >/dev/null && [ "$${CI:-}" != true ]; then echo "LEFT OUT: race: no C compiler"; exit; fi; \
-	CGO_ENABLED=1 GOGC=400 go test -json -race -vet=off -gcflags=all=-dwarf=false -skip '$(SEQUENTIAL)' $(RACING) | $(REPORT)
+	@$(STRICT) if ! $$(go env CC) --version >/dev/null 2>&1 && [ "$${CI:-}" != true ]; then echo "LEFT OUT: race: no C compiler"; exit; fi; \
+	KSCOPE_ALL= CGO_ENABLED=1 go $(TEST) -race $(RACING) | $(REPORT)
 
 # The time for minimizing new inputs is limited, because otherwise a small machine does
 # nothing else.
 .PHONY: fuzz
 fuzz:
-	@for pkg in $$(go list ./...); do \
+	@$(STRICT) for pkg in $$(go list ./...); do \
 		targets=$$(go test -list '^Fuzz' $$pkg | awk '/^Fuzz/'); \
 		for target in $$targets; do \
 			echo "== $$pkg $$target"; \
-			go test -run '^$$' -fuzz "^$$target\$$" -fuzztime $(FUZZTIME) -fuzzminimizetime 100x $$pkg; \
+			KSCOPE_ALL=1 go test -run '^$$' -fuzz "^$$target\$$" -fuzztime $(FUZZTIME) -fuzzminimizetime 100x $$pkg; \
 		done; \
 	done
 
@@ -242,7 +264,7 @@ soak: tools
 VULNDB ?= https://vuln.go.dev
 .PHONY: vuln
 vuln:
-	@go run golang.org/x/vuln/cmd/govulncheck@v1.11.0 -db "$(VULNDB)" ./... 2>&1 | awk ' \
+	@$(STRICT) go run golang.org/x/vuln/cmd/govulncheck@v1.11.0 -db "$(VULNDB)" ./... 2>&1 | awk ' \
 		{ print } \
 		/fetching vulnerabilities/ { print "vuln: NOTHING WAS CHECKED, because the database cannot be reached" }'
 

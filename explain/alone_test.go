@@ -1,12 +1,14 @@
 package explain
 
 import (
+	"cmp"
 	"encoding/binary"
 	"flag"
 	"math/rand/v2"
 	"slices"
 	"testing"
 
+	"github.com/kscope/kscope/internal/testkit/testsize"
 	"github.com/kscope/kscope/layout"
 	"github.com/kscope/kscope/message"
 	"github.com/kscope/kscope/tape"
@@ -103,24 +105,22 @@ func namesMessage(r *Reading, s *message.Spec) bool {
 	return same(r.Spec) || len(r.Candidates) > 0 && slices.ContainsFunc(r.Candidates[0].Twins, same)
 }
 
-var every = flag.Int("every", 7, "make each mistake in every nth message")
+var every = flag.Int("every", 0, "make each mistake in every nth message (default 22, or 7 with KSCOPE_ALL=1)")
 
 // TestFaultsAlone makes mistakes in the messages of common APIs, and counts how often the
 // bytes alone lead to the message and the cause. Short messages often become valid ones of
 // another API, so that not all can be right.
 func TestFaultsAlone(t *testing.T) {
-	if testing.Short() {
-		t.Skip("slow")
-	}
 	x := newExplainer()
 	units := []message.Unit{message.Frame, message.Payload, message.Body}
 	common := slices.DeleteFunc(slices.Clone(x.all()), func(s *message.Spec) bool { return !s.IsAPI() || commonness(s) <= 0 })
+	step, margin := cmp.Or(*every, testsize.Of(22, 7)), testsize.Of(10, 0) // each failure weighs more in a small sample
 	for first, f := range faults {
 		t.Run(f.name, func(t *testing.T) {
 			t.Parallel()
 			r := rand.New(rand.NewPCG(1, uint64(first)))
 			made, named, right := 0, 0, 0
-			for n := first % *every; n < len(common)*len(units); n += *every {
+			for n := first % step; n < len(common)*len(units); n += step {
 				s, u := common[n/len(units)], units[n%len(units)]
 				data := lifelike(t, x, s, u, uint64(n%5))
 				if len(data) < 20 {
@@ -138,8 +138,8 @@ func TestFaultsAlone(t *testing.T) {
 					t.Logf("%s %s: read as %s %s, %v: %x", s, u, specName(got), got.Unit, got.Hints, data)
 				}
 			}
-			if t.Logf("%d of %d have the right name, and %d also the cause (%d %%)", named, made, right, 100*right/made); right*100 < f.least*made {
-				t.Errorf("fewer than %d %%", f.least)
+			if t.Logf("%d of %d have the right name, and %d also the cause (%d %%)", named, made, right, 100*right/made); right*100 < (f.least-margin)*made {
+				t.Errorf("fewer than %d %%", f.least-margin)
 			}
 		})
 	}

@@ -5,6 +5,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/kscope/kscope/internal/testkit/testsize"
 	"github.com/kscope/kscope/internal/text/prose"
 	"github.com/kscope/kscope/message"
 )
@@ -13,13 +14,10 @@ import (
 // request has to be named, with the number of missing bytes. Produce has the key 0, so that
 // its header could also begin a response to one of the first requests.
 func TestRequestsCut(t *testing.T) {
-	if testing.Short() {
-		t.Skip("slow")
-	}
 	x := newExplainer()
 	const named = 8 // bytes up to the version
 	cuts, wrong := 0, 0
-	for _, s := range requests(x) {
+	for _, s := range testsize.Sample(requests(x), 12) {
 		frame := lifelike(t, x, s, message.Frame, 3)
 		for n := named + int(s.Version)%2; n < len(frame); n += 1 + (n-named)*2/3 {
 			r := mustRead(t, x, frame[:n], As{})
@@ -32,8 +30,9 @@ func TestRequestsCut(t *testing.T) {
 			}
 		}
 	}
-	if t.Logf("%d of %d are wrong", wrong, cuts); wrong*100 > cuts {
-		t.Error("more than 1 % are wrong")
+	most := testsize.Of(5, 1) // percent; the sample begins with the hardest request
+	if t.Logf("%d of %d are wrong", wrong, cuts); wrong*100 > most*cuts {
+		t.Errorf("more than %d %% are wrong", most)
 	}
 }
 

@@ -12,6 +12,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/kscope/kscope/internal/testkit/testsize"
 	"github.com/kscope/kscope/layout"
 	"github.com/kscope/kscope/message"
 	"github.com/kscope/kscope/schema"
@@ -197,7 +198,7 @@ func (p *planted) isNamedBy(h Hint) bool {
 
 var (
 	exchangeSeed  = flag.Uint64("seed", 1, "seed of the faulty exchanges")
-	exchangeCount = flag.Int("exchanges", 150, "number of faulty exchanges")
+	exchangeCount = flag.Int("exchanges", 0, "number of faulty exchanges (default 30, or 150 with KSCOPE_ALL=1)")
 )
 
 // learned are the responses that courses on writing a broker ask for.
@@ -209,14 +210,11 @@ type rate struct{ made, first, any int }
 // TestFaultyExchanges makes one to three mistakes in responses, reads each after its request,
 // and counts how often the first mistake is named. Half of the responses are those of courses.
 func TestFaultyExchanges(t *testing.T) {
-	if testing.Short() {
-		t.Skip("slow")
-	}
 	x := newExplainer()
 	common := slices.DeleteFunc(slices.Clone(x.all()), func(s *message.Spec) bool { return s.Type != schema.Response || commonness(s) <= 0 })
 	courses := slices.DeleteFunc(slices.Clone(x.all()), func(s *message.Spec) bool { return !slices.Contains(learned, s.String()) })
 	rates, valid := map[string]rate{}, 0
-	for i := range *exchangeCount {
+	for i := range cmp.Or(*exchangeCount, testsize.Of(30, 150)) {
 		r := rand.New(rand.NewPCG(*exchangeSeed, uint64(i)))
 		from := [][]*message.Spec{common, courses}[i%2]
 		s := from[r.IntN(len(from))]

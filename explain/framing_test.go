@@ -8,6 +8,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/kscope/kscope/internal/testkit/testsize"
 	"github.com/kscope/kscope/layout"
 	"github.com/kscope/kscope/message"
 	"github.com/kscope/kscope/sample"
@@ -130,7 +131,7 @@ var typicalMistakes = []struct {
 // TestMistakesInEachFraming names only the message, and counts how often both the framing and the
 // mistake are found. Mistakes that leave a valid message do not count.
 func TestMistakesInEachFraming(t *testing.T) {
-	const rounds = 30
+	rounds := testsize.Of(5, 30)
 	x := newExplainer()
 	common := slices.DeleteFunc(slices.Clone(x.all()), func(s *message.Spec) bool { return !s.IsAPI() || commonness(s) <= 0 })
 	for u, least := range map[message.Unit]int{message.Frame: 93, message.Payload: 85, message.Body: 85} {
@@ -158,7 +159,7 @@ func TestMistakesInEachFraming(t *testing.T) {
 			}
 		}
 		t.Logf("%s: %d mistakes, %d with the right framing, %d also named", u, made, framed, right)
-		if 100*right < least*made {
+		if least -= testsize.Of(10, 0); 100*right < least*made { // each failure weighs more in a small sample
 			t.Errorf("%s: want at least %d %%", u, least)
 		}
 	}

@@ -4,6 +4,7 @@ import (
 	"slices"
 	"testing"
 
+	"github.com/kscope/kscope/internal/testkit/testsize"
 	"github.com/kscope/kscope/layout"
 	"github.com/kscope/kscope/message"
 	"github.com/kscope/kscope/sample"
@@ -111,9 +112,9 @@ type score struct {
 	other                       map[string]int // hints that were listed instead
 }
 
-// everyNth is the share of the message versions in which a mistake is made. Each mistake
+// everyNth returns the share of the message versions in which a mistake is made. Each mistake
 // begins with another one, so that most versions have some mistake.
-const everyNth = 6
+func everyNth() int { return testsize.Of(18, 6) }
 
 // TestMutations makes each mistake in many message versions, and checks how often a hint
 // names it.
@@ -123,7 +124,7 @@ func TestMutations(t *testing.T) {
 		t.Run(m.name, func(t *testing.T) {
 			sum := score{other: map[string]int{}}
 			for n, s := range x.all() {
-				if n%everyNth == first%everyNth {
+				if n%everyNth() == first%everyNth() {
 					sum.try(t, x, m, s)
 				}
 			}

@@ -7,6 +7,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/kscope/kscope/internal/testkit/testsize"
 	"github.com/kscope/kscope/message"
 	"github.com/kscope/kscope/record"
 	"github.com/kscope/kscope/sample"
@@ -96,12 +97,9 @@ func specName(r *Reading) string {
 
 // TestRequestsAreFound detects every request as a frame and as a payload.
 func TestRequestsAreFound(t *testing.T) {
-	if testing.Short() {
-		t.Skip("slow")
-	}
 	x := newExplainer()
 	client := "client-1"
-	for _, s := range x.all() {
+	for _, s := range testsize.Sample(x.all(), 5) {
 		if !s.IsRequest() {
 			continue
 		}
@@ -279,7 +277,7 @@ func TestGrowth(t *testing.T) {
 func FuzzExplain(f *testing.F) {
 	x := newExplainer()
 	names := []string{"", "frame", "records", "record", "batch", "compact_array", "tagged_fields", "Metadata@12", "body:Produce@9", "payload:PartitionRecord@1", "ApiVersionsResponse@3"}
-	for _, row := range readCorpus(f) {
+	for _, row := range testsize.Sample(readCorpus(f), 24) {
 		f.Add(unhex(f, row.Hex), uint8(0))
 		f.Add(unhex(f, row.Hex), uint8(7))
 	}
@@ -301,18 +299,15 @@ func FuzzExplain(f *testing.F) {
 	})
 }
 
-// TestEveryCut reads messages that are truncated at, or changed in, every third byte, which is
+// TestEveryCut reads messages that are truncated at, or changed in, bytes at an odd distance, which are
 // in turn each byte of the numbers. Some of them it reads without their name too, which takes
 // much longer.
 func TestEveryCut(t *testing.T) {
-	if testing.Short() {
-		t.Skip("slow")
-	}
 	x := newExplainer()
 	for _, name := range []string{"MetadataResponse", "FetchRequest"} {
 		whole := full(t, x, name, 12, message.Frame)
 		as := As{Unit: "frame", Message: name, Version: 12, HasVersion: true}
-		for n := 24; n < len(whole); n += 3 {
+		for n := 24; n < len(whole); n += testsize.Of(81, 3) {
 			broken := bytes.Clone(whole)
 			broken[n] ^= 0x81
 			for _, a := range []As{as, {}} {

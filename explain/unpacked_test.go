@@ -6,6 +6,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/kscope/kscope/internal/testkit/testsize"
 	"github.com/kscope/kscope/record"
 )
 
@@ -41,7 +42,7 @@ func TestUnpackedIsNotTheInput(t *testing.T) {
 	if r, err = x.Read(wrong, As{}, nil); err != nil || len(r.Hints) == 0 || !strings.Contains(r.Hints[0].Text, "the CRC at offset 0x0011") {
 		t.Errorf("a CRC of 0: %v, %+v", err, r.Hints)
 	}
-	for n := range data {
+	for n := 0; n < len(data); n += testsize.Of(7, 1) {
 		for _, as := range []As{{}, {Unit: string(Batch)}, {Unit: string(Records)}} {
 			if as == (As{}) && n%8 > 0 {
 				continue // the comparison with all messages takes long

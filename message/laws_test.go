@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"github.com/kscope/kscope/catalog"
+	"github.com/kscope/kscope/internal/testkit/testsize"
 	"github.com/kscope/kscope/jsonform"
 	"github.com/kscope/kscope/message"
 	"github.com/kscope/kscope/sample"
@@ -180,14 +181,14 @@ func checkLossless(t *testing.T, what string, s *message.Spec, tp *tape.Tape, b 
 // TestLawLosslessWhateverTheBytes changes each byte. If the result can be decoded, its JSON
 // must restore it, whether it is canonical or not.
 func TestLawLosslessWhateverTheBytes(t *testing.T) {
-	if testing.Short() {
-		t.Skip("slow")
-	}
 	var tp tape.Tape
 	read := 0
 	everyVersion(t, func(t *testing.T, s *message.Spec) {
 		b := instance(t, s, sample.Full)
 		for i := 0; i < len(b); i++ {
+			if !testsize.Takes(i+int(s.Version), 9) {
+				continue
+			}
 			c := bytes.Clone(b)
 			c[i] ^= byte(1 + i*37%255)
 			s.Read(&tp, c, message.Body, nil)
@@ -202,14 +203,14 @@ func TestLawLosslessWhateverTheBytes(t *testing.T) {
 }
 
 func TestLawPrefix(t *testing.T) {
-	if testing.Short() {
-		t.Skip("slow")
-	}
 	var whole, cut tape.Tape
 	everyVersion(t, func(t *testing.T, s *message.Spec) {
 		b := instance(t, s, sample.Full)
 		s.Read(&whole, b, message.Body, nil)
 		for n := 0; n < len(b); n++ {
+			if !testsize.Takes(n+int(s.Version), 9) {
+				continue
+			}
 			s.Read(&cut, b[:n], message.Body, nil)
 			checkTiling(t, s.String(), &cut)
 			if cut.Err == nil {

@@ -9,6 +9,7 @@ import (
 	"testing"
 
 	"github.com/kscope/kscope/catalog"
+	"github.com/kscope/kscope/internal/testkit/testsize"
 	"github.com/kscope/kscope/jsonform"
 	"github.com/kscope/kscope/message"
 	"github.com/kscope/kscope/record"
@@ -111,12 +112,9 @@ func TestLawPrefixOfSpaces(t *testing.T) {
 
 // TestLawLosslessWhateverTheSpaces changes each byte, including compressed ones.
 func TestLawLosslessWhateverTheSpaces(t *testing.T) {
-	if testing.Short() {
-		t.Skip("slow")
-	}
 	eachPacked(t, func(s *message.Spec, b []byte) {
 		var tp tape.Tape
-		for i := range b {
+		for i := 0; i < len(b); i += testsize.Of(7, 1) {
 			c := bytes.Clone(b)
 			c[i] ^= byte(1 + i*37%255)
 			s.Read(&tp, c, message.Body, nil)

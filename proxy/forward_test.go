@@ -1,20 +1,21 @@
 package proxy
 
 import (
+	"cmp"
 	"encoding/binary"
-	"errors"
 	"flag"
 	"hash/maphash"
 	"io"
 	"math/rand/v2"
 	"net"
-	"syscall"
 	"testing"
 	"time"
 
 	"github.com/kscope/kscope/capture/pcap"
 	"github.com/kscope/kscope/catalog"
 	"github.com/kscope/kscope/fault"
+	"github.com/kscope/kscope/internal/base/oserror"
+	"github.com/kscope/kscope/internal/testkit/testsize"
 	"github.com/kscope/kscope/message"
 )
 
@@ -50,7 +51,7 @@ func (m *messages) Read(b []byte) (int, error) {
 	return n, nil
 }
 
-var streamSize = flag.Int("bytes", 64<<20, "`number` of bytes that TestBytesStayTheSame sends in each direction")
+var streamSize = flag.Int("bytes", 0, "`number` of bytes that TestBytesStayTheSame sends in each direction (default 16 MiB, or 64 with KSCOPE_ALL=1)")
 
 var seed = maphash.MakeSeed()
 
@@ -96,7 +97,7 @@ func through(t *testing.T, o Options) (client, broker *net.TCPConn, p *Proxy) {
 // TestBytesStayTheSame sends both sides' messages at the same time. Each side closes its
 // direction when it has sent everything, and the other one continues.
 func TestBytesStayTheSame(t *testing.T) {
-	size := *streamSize
+	size := cmp.Or(*streamSize, testsize.Of(16<<20, 64<<20))
 	faults := func(rules ...fault.Rule) Options {
 		all, err := fault.Compile(message.New(catalog.Builtin(), ""), nil, rules)
 		if err != nil {
@@ -166,7 +167,7 @@ func TestReset(t *testing.T) {
 		}
 		ends[from].SetLinger(0)
 		ends[from].Close()
-		if _, err := ends[1-from].Read(make([]byte, 1)); !errors.Is(err, syscall.ECONNRESET) {
+		if _, err := ends[1-from].Read(make([]byte, 1)); oserror.KindOf(err) != oserror.Reset {
 			t.Errorf("end %d: %v", from, err)
 		}
 	}

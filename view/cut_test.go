@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"github.com/kscope/kscope/catalog"
+	"github.com/kscope/kscope/internal/testkit/testsize"
 	"github.com/kscope/kscope/message"
 	"github.com/kscope/kscope/sample"
 	"github.com/kscope/kscope/tape"
@@ -17,7 +18,7 @@ func TestEveryCut(t *testing.T) {
 	names := message.NewNames(c.Catalog)
 	for _, name := range []string{"MetadataResponse", "FetchResponse", "LeaderAndIsrRequest"} {
 		s, data := fullFrame(t, c, name)
-		for n := range min(len(data), 400) {
+		for n := 0; n < min(len(data), 400); n += testsize.Of(7, 1) {
 			d := &Doc{Tape: &tape.Tape{}, Names: names}
 			s.Read(d.Tape, data[:n:n], message.Frame, nil)
 			checkForms(t, d)
@@ -49,7 +50,7 @@ func TestEveryChange(t *testing.T) {
 	names := message.NewNames(c.Catalog)
 	for _, name := range []string{"ProduceRequest@13", "FetchSnapshotRequest@1"} {
 		s, data := fullFrame(t, c, name)
-		for n := range data {
+		for n := 0; n < len(data); n += testsize.Of(7, 1) {
 			for _, x := range []byte{0x01, 0xff} {
 				changed := bytes.Clone(data)
 				changed[n] ^= x

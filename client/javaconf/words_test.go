@@ -5,13 +5,15 @@ import (
 	"math/rand/v2"
 	"strings"
 	"testing"
+
+	"github.com/kscope/kscope/internal/testkit/testsize"
 )
 
 // TestAnySyntaxWithAWordForTLSIsRefused draws a word for TLS, its spelling, the syntax around it, and the way to its file.
 func TestAnySyntaxWithAWordForTLSIsRefused(t *testing.T) {
 	r := rand.New(rand.NewPCG(7, 8))
 	pick := func(all ...string) string { return all[r.IntN(len(all))] }
-	for range 300 {
+	for range testsize.Of(60, 300) {
 		words := strings.Fields(pick("", "use", "sasl", "mutual", "enable") + " " + pick("ssl", "tls", "mtls", "truststore", "key store", "ca cert", "certificate") +
 			" " + pick("", "auth", "enabled", "client"))
 		for i, word := range words {

@@ -21,6 +21,7 @@ import (
 	"github.com/kscope/kscope/catalog"
 	"github.com/kscope/kscope/internal/cli"
 	"github.com/kscope/kscope/internal/cli/env"
+	"github.com/kscope/kscope/internal/testkit/testsize"
 	"github.com/kscope/kscope/message"
 	"github.com/kscope/kscope/mock"
 	"github.com/kscope/kscope/mock/broker"
@@ -71,7 +72,7 @@ func asJavaScript(text []byte) []byte {
 
 // TestEditedCopies sends records through records, a tool and produce. The topic gets the intended bytes or nothing.
 func TestEditedCopies(t *testing.T) {
-	const count = 300
+	count := testsize.Of(60, 300)
 	targets := make([]string, count) // one for each record, because their formats differ
 	for i := range targets {
 		targets[i] = "target" + strconv.Itoa(i)

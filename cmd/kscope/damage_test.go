@@ -12,6 +12,7 @@ import (
 	"github.com/kscope/kscope/internal/cli/env"
 	markers "github.com/kscope/kscope/internal/testkit/marked"
 	"github.com/kscope/kscope/internal/testkit/synth"
+	"github.com/kscope/kscope/internal/testkit/testsize"
 	"github.com/kscope/kscope/internal/traffic"
 	"github.com/kscope/kscope/message"
 )
@@ -19,11 +20,8 @@ import (
 // TestDamageRevealsNothing puts markers into secrets and records, damages the traffic at random,
 // and searches all outputs for them.
 func TestDamageRevealsNothing(t *testing.T) {
-	if testing.Short() {
-		t.Skip("slow")
-	}
 	c := message.New(catalog.Builtin(), "")
-	packets := markers.Packets(markers.Sessions(t, c), 300, rand.New(rand.NewPCG(5, 6)))
+	packets := markers.Packets(markers.Sessions(t, c), testsize.Of(60, 300), rand.New(rand.NewPCG(5, 6)))
 	in, dir := writeCapture(t, packets, "in.pcapng"), t.TempDir()
 	written, shared, tables := filepath.Join(dir, "w"), filepath.Join(dir, "r"), filepath.Join(dir, "t")
 	check := func(what, output string, all ...markers.Marker) {

@@ -23,6 +23,7 @@ import (
 	"github.com/kscope/kscope/internal/cli/env"
 	"github.com/kscope/kscope/internal/inspect/input"
 	"github.com/kscope/kscope/internal/inspect/requestlog"
+	"github.com/kscope/kscope/internal/testkit/testsize"
 	"github.com/kscope/kscope/internal/web/session"
 	"github.com/kscope/kscope/match"
 	"github.com/kscope/kscope/message"
@@ -218,15 +219,12 @@ func (h *growthCase) arguments(t *testing.T, n int) []string {
 // TestFileGrowth runs the commands that read files on hostile ones of n, 2n and 4n bytes,
 // and compares the allocated memory.
 func TestFileGrowth(t *testing.T) {
-	if testing.Short() {
-		t.Skip("slow")
-	}
 	null, err := os.OpenFile(os.DevNull, os.O_RDWR, 0)
 	if err != nil {
 		t.Fatal(err)
 	}
 	defer null.Close()
-	for _, h := range growthCases() {
+	for _, h := range testsize.Sample(growthCases(), 3) {
 		t.Run(h.args+" "+h.name, func(t *testing.T) {
 			each := checkLinear(t, "allocated bytes", cmp.Or(h.size, 16<<10), 1<<20, func(n int) int64 {
 				root := cli.Root(env.New(null, null, null))
@@ -298,10 +296,9 @@ func statements(t *testing.T, program string, args []string) (n int64) {
 
 // TestFunctionGrowth calls functions for pasted text and configuration files with repeated
 // pieces of their syntax.
-func TestFunctionGrowth(t *testing.T) {
-	if testing.Short() {
-		t.Skip("slow")
-	}
+func TestFunctionGrowth(t *testing.T) { alone(t, checkFunctionGrowth) }
+
+func checkFunctionGrowth(t *testing.T) {
 	c := message.New(catalog.Builtin(), "")
 	engine := session.New(c.Catalog)
 	// Regular expressions keep their memory in a pool for each processor, which a collection empties.
@@ -324,7 +321,8 @@ func TestFunctionGrowth(t *testing.T) {
 			engine.Call("decode", request)
 		},
 	} {
-		for _, piece := range []string{"\x00", "[", "{", `"`, `\`, "a=1\n", "a", " ", "\n", "//", "/*", "# a\n", "- a: ", `{"a":`, "1,", "a.b(", "sasl.jaas.config=a b c=d \\\n"} {
+		pieces := []string{"\x00", "[", "{", `"`, `\`, "a=1\n", "a", " ", "\n", "//", "/*", "# a\n", "- a: ", `{"a":`, "1,", "a.b(", "sasl.jaas.config=a b c=d \\\n"}
+		for _, piece := range testsize.Sample(pieces, 4) {
 			t.Run(name+" "+piece, func(t *testing.T) {
 				runtime.GC()
 				each := checkLinear(t, "allocated bytes", 16<<10, 1<<20, func(n int) int64 {

@@ -12,6 +12,7 @@ import (
 	"github.com/kscope/kscope/frame"
 	"github.com/kscope/kscope/internal/cli"
 	"github.com/kscope/kscope/internal/cli/env"
+	"github.com/kscope/kscope/internal/testkit/testsize"
 	"github.com/kscope/kscope/message"
 	"github.com/kscope/kscope/schema"
 )
@@ -98,10 +99,9 @@ func respond(conn net.Conn, codec *message.Codec, frames map[string][]byte) {
 
 // TestGrowth runs the commands that talk to nodes on responses of n, 2n and 4n elements,
 // and compares the allocated memory.
-func TestGrowth(t *testing.T) {
-	if testing.Short() {
-		t.Skip("slow")
-	}
+func TestGrowth(t *testing.T) { alone(t, checkGrowth) }
+
+func checkGrowth(t *testing.T) {
 	null, err := os.OpenFile(os.DevNull, os.O_RDWR, 0)
 	if err != nil {
 		t.Fatal(err)
@@ -130,7 +130,7 @@ func TestGrowth(t *testing.T) {
 				t.Logf("%d elements: %d bytes, %v", n, after.TotalAlloc-before.TotalAlloc, err)
 				return after.TotalAlloc - before.TotalAlloc
 			}
-			most, n := 5<<10, 5000
+			most, n := 5<<10, testsize.Of(1000, 5000)
 			if args[0] == "conform" { // it reads Metadata in every version, and compares the brokers of each
 				most = 8 << 10
 			}

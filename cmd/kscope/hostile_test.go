@@ -101,9 +101,6 @@ func hostileFiles(t *testing.T) (dir, archive, text string) {
 
 // TestHostileNames runs every command with names and texts that could control a terminal.
 func TestHostileNames(t *testing.T) {
-	if testing.Short() {
-		t.Skip("slow")
-	}
 	c := message.New(catalog.Builtin(), "")
 	addr := nodeWithHostileNames(t, c)
 	dir, archive, text := hostileFiles(t)

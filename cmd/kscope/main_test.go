@@ -13,6 +13,7 @@ import (
 	"github.com/rogpeppe/go-internal/testscript"
 
 	"github.com/kscope/kscope/internal/testkit/golden"
+	"github.com/kscope/kscope/internal/testkit/testsize"
 	"github.com/kscope/kscope/internal/testkit/uncached"
 )
 
@@ -34,7 +35,8 @@ func TestMain(m *testing.M) { testscript.Main(m, map[string]func(){"kscope": mai
 //	until FILE TEXT              waits until a file contains a text
 //
 // $REAL is a directory with log files of real brokers, $CAPTURES one with captures of
-// real connections, and $CHECKS one with saved checks of real groups.
+// real connections, and $CHECKS one with saved checks of real groups. The condition
+// [all] is true with KSCOPE_ALL=1.
 func TestScripts(t *testing.T) { testscript.Run(t, scriptParams(t)) }
 
 func scriptParams(t *testing.T) testscript.Params {
@@ -56,8 +58,15 @@ func scriptParams(t *testing.T) testscript.Params {
 			env.Setenv("REAL", brokers)
 			env.Setenv("CAPTURES", captures)
 			env.Setenv("CHECKS", checks)
+			env.Setenv("GOGC", os.Getenv("GOGC"))
 			env.Values[serversKey{}] = new([]*server)
 			return nil
+		},
+		Condition: func(name string) (bool, error) {
+			if name != "all" {
+				return false, errors.New("unknown condition")
+			}
+			return testsize.All(), nil
 		},
 		Dir:                 "testdata/script",
 		UpdateScripts:       golden.Update(),

@@ -103,9 +103,6 @@ var toolCalls = [][3]string{
 }
 
 func TestEachArgumentOfEachTool(t *testing.T) {
-	if testing.Short() {
-		t.Skip("slow")
-	}
 	toolFolder(t, map[string]string{
 		"metadata": "", "3.9": "", "4.0": "", "records-skipped": "", "avro.bin": "\x00\x00\x00\x00\x01\x54\x06abc",
 		"two.hex": "0000000a0012000000000001ffff0000000a0012000000000002ffff", "app.log": "ERROR TOPIC_AUTHORIZATION_FAILED\n",

@@ -18,6 +18,7 @@ import (
 	"github.com/kscope/kscope/internal/source/packet"
 	"github.com/kscope/kscope/internal/testkit/scene"
 	"github.com/kscope/kscope/internal/testkit/synth"
+	"github.com/kscope/kscope/internal/testkit/testsize"
 	"github.com/kscope/kscope/internal/traffic"
 	"github.com/kscope/kscope/message"
 )
@@ -45,7 +46,7 @@ func keepsLines(t *testing.T, file string, current []string) {
 
 // TestReleasedRules checks rules.txt, because alerts and queries select findings by these names.
 func TestReleasedRules(t *testing.T) {
-	for _, name := range releasedLines(t, "rules.txt") {
+	for _, name := range testsize.Sample(releasedLines(t, "rules.txt"), 5) {
 		// Causes have ids too, but no severity.
 		got := execute(t, "error", name, "-o", "json")
 		if !strings.Contains(got, `"id":"`+name+`"`) || !strings.Contains(got, `"severity":`) {

@@ -45,9 +45,6 @@ func releases(t *testing.T, f func(t *testing.T, dir string)) {
 //	reads PROGRAM ARGS    like exec, but findings can cause the exit code 1
 //	swap FILE OLD NEW     replaces a text in a file
 func TestReleasedScripts(t *testing.T) {
-	if testing.Short() {
-		t.Skip("slow")
-	}
 	releases(t, func(t *testing.T, dir string) {
 		p := scriptParams(t)
 		setup := p.Setup

@@ -27,7 +27,7 @@ const apiVersions = "\x00\x00\x00\x0f\x00\x12\x00\x00\x00\x00\x00\x01\x00\x05chi
 // line of its input, which has a verb and an argument.
 func TestRunChild(t *testing.T) {
 	if os.Getenv("KSCOPE_TEST_CHILD") == "" {
-		t.Skip("only runs as a child of other tests")
+		t.Skip("another test runs it")
 	}
 	c := &child{signals: make(chan os.Signal, 10)}
 	signal.Notify(c.signals, syscall.SIGINT, syscall.SIGTERM, syscall.SIGUSR1)

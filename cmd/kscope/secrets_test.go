@@ -20,6 +20,7 @@ import (
 	"github.com/kscope/kscope/internal/cli/nodecmd"
 	"github.com/kscope/kscope/internal/sink/list"
 	packet "github.com/kscope/kscope/internal/testkit/synth"
+	"github.com/kscope/kscope/internal/testkit/testsize"
 	"github.com/kscope/kscope/internal/text/term"
 	"github.com/kscope/kscope/jsonform"
 	"github.com/kscope/kscope/layout"
@@ -107,12 +108,9 @@ func marked(t *testing.T, c *message.Codec, s *message.Spec) []byte {
 	return data
 }
 
-// TestSecretsAreHidden puts a marker into every secret field of every message version
-// and searches all outputs for it.
+// TestSecretsAreHidden puts a marker into every secret field of every message version, or in the quick size of the
+// newest ones, and searches all outputs for it.
 func TestSecretsAreHidden(t *testing.T) {
-	if testing.Short() {
-		t.Skip("slow")
-	}
 	c := message.New(catalog.Builtin(), "")
 	var records []string
 	messages := 0
@@ -134,8 +132,12 @@ func TestSecretsAreHidden(t *testing.T) {
 				records = append(records, `{"value":"`+base64.StdEncoding.EncodeToString(data)+`"}`)
 			}
 			as := string(s.Whole()) + ":" + s.String()
-			checkDecode(t, data, as, v == e.Versions().Hi)
-			checkDecode(t, data[:len(data)-9], as, false)
+			if v == e.Versions().Hi || testsize.All() {
+				checkDecode(t, data, as, v == e.Versions().Hi)
+			}
+			if testsize.Takes(messages, 10) { // the search for the cause of the damage takes most of the time
+				checkDecode(t, data[:len(data)-9], as, false)
+			}
 			if s.IsRequest() {
 				checkExchangeLog(t, c, data)
 			}

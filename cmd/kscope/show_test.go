@@ -12,9 +12,6 @@ import (
 
 // TestSmallShow checks the first command of README.md.
 func TestSmallShow(t *testing.T) {
-	if testing.Short() {
-		t.Skip("slow")
-	}
 	uncached.Mark()
 	program := filepath.Join(t.TempDir(), "show.exe")
 	if out, err := exec.Command("go", "build", "-o", program, "../show").CombinedOutput(); err != nil {

@@ -20,6 +20,7 @@ import (
 	"github.com/kscope/kscope/internal/cli/env"
 	"github.com/kscope/kscope/internal/diagnosis/finding"
 	"github.com/kscope/kscope/internal/file/textfile"
+	"github.com/kscope/kscope/internal/testkit/testsize"
 )
 
 // storedFormat is a format in which users keep the results of kscope, or its rules.
@@ -151,12 +152,9 @@ func (f *storedFormat) expand(root *cobra.Command) string {
 }
 
 // TestReleasedFiles runs every command that reads a stored format on its samples of every release.
-// The scripts of the releases check the contents.
+// The scripts of the releases check the contents. make released runs it with all files, and the quick size with a few.
 func TestReleasedFiles(t *testing.T) {
-	if testing.Short() {
-		t.Skip("slow")
-	}
-	root := cli.Root(env.New(os.Stdin, os.Stdout, os.Stderr))
+	root, turn := cli.Root(env.New(os.Stdin, os.Stdout, os.Stderr)), 0
 	releases(t, func(t *testing.T, dir string) {
 		p := scriptParams(t)
 		p.Dir, p.UpdateScripts, p.Cmds["reads"] = t.TempDir(), false, reads
@@ -164,6 +162,9 @@ func TestReleasedFiles(t *testing.T) {
 		for i, f := range storedFormats {
 			samples, _ := filepath.Glob(filepath.Join(dir, f.samples))
 			for _, sample := range samples {
+				if turn++; !testsize.Takes(turn, 5) {
+					continue
+				}
 				script := fmt.Sprintf("env 'FILE=%s'\n%s", sample, f.expand(root))
 				name := filepath.Join(p.Dir, fmt.Sprintf("%d-%s.txtar", i, filepath.Base(sample)))
 				if err := os.WriteFile(name, []byte(script), 0o600); err != nil {
@@ -171,7 +172,9 @@ func TestReleasedFiles(t *testing.T) {
 				}
 			}
 		}
-		testscript.Run(t, p)
+		if scripts, _ := os.ReadDir(p.Dir); len(scripts) > 0 {
+			testscript.Run(t, p)
+		}
 	})
 }
 

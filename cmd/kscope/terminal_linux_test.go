@@ -208,6 +208,25 @@ func interrupt(t *testing.T, cmd *exec.Cmd, temporary string) {
 	}
 }
 
+// TestColorsOnTerminal checks that NO_COLOR and TERM disable the colors of a terminal, and that --color takes precedence.
+func TestColorsOnTerminal(t *testing.T) {
+	for _, c := range []struct {
+		variable, flag string
+		want           bool
+	}{{"", "", true}, {"NO_COLOR=1", "", false}, {"NO_COLOR=1", "--color always", true}, {"TERM=dumb", "", false}} {
+		control, terminal := openTerminal(t)
+		cmd, _ := command(t, "show HeartbeatRequest -o hex "+c.flag)
+		cmd.Env = append(cmd.Env, strings.Fields("TERM=xterm NO_COLOR= "+c.variable)...)
+		cmd.Stdout = terminal
+		err := cmd.Run()
+		terminal.Close()
+		out, _ := io.ReadAll(control) // it ends with an error, because the terminal is closed
+		if got := bytes.Contains(out, []byte("\x1b[38;5;28m")); err != nil || len(out) == 0 || got != c.want {
+			t.Errorf("%s %s: %v, %q", c.variable, c.flag, err, out)
+		}
+	}
+}
+
 // TestNarrowTerminal checks that tables and trees fit a terminal of 80 columns.
 func TestNarrowTerminal(t *testing.T) {
 	const width, file = 80, " ../../capture/testdata/legacy.pcap"

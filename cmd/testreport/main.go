@@ -2,6 +2,7 @@ package main
 
 import (
 	"bufio"
+	"cmp"
 	"encoding/json"
 	"errors"
 	"flag"
@@ -14,34 +15,39 @@ import (
 )
 
 func main() {
-	logs := flag.Bool("logs", false, "also print the logs of tests that pass")
+	var o options
+	flag.BoolVar(&o.logs, "logs", false, "also print the logs of tests that pass")
+	flag.BoolVar(&o.brief, "brief", false, "print one line about all skipped tests")
 	flag.Parse()
-	if err := run(os.Stdout, os.Stdin, *logs); err != nil {
+	if err := run(os.Stdout, os.Stdin, o); err != nil {
 		fmt.Fprintln(os.Stderr, "testreport:", err)
 		os.Exit(1)
 	}
 }
+
+type options struct{ logs, brief bool }
+
+const module = "github.com/kscope/kscope/"
 
 // An event is a line of go test -json. Test is empty in those of a package.
 type event struct{ Action, Package, Test, Output string }
 
 // name identifies the test. The name of a package is a prefix of those of its tests.
 func (e event) name() string {
-	return strings.TrimPrefix(e.Package, "github.com/kscope/kscope/") + " " + e.Test
+	return strings.TrimPrefix(e.Package, module) + " " + e.Test
 }
 
 type report struct {
+	options
 	w       io.Writer
-	logs    bool
 	running map[string][]string // output by name
 	passed  int
-	skipped []string
-	further map[string][]string // the subtests that are left to make test-all, by package and test
+	skipped []skip
 	failed  []string
 }
 
-func run(w io.Writer, in io.Reader, logs bool) error {
-	r := &report{w: w, logs: logs, running: map[string][]string{}, further: map[string][]string{}}
+func run(w io.Writer, in io.Reader, o options) error {
+	r := &report{options: o, w: w, running: map[string][]string{}}
 	lines := bufio.NewScanner(in)
 	lines.Buffer(nil, 64<<20)
 	for lines.Scan() {
@@ -53,16 +59,17 @@ func run(w io.Writer, in io.Reader, logs bool) error {
 		r.add(e)
 	}
 	r.flush("")
-	slices.Sort(r.skipped)
-	for _, line := range r.skipped {
-		fmt.Fprintln(w, "skip ", line)
+	slices.SortFunc(r.skipped, func(a, b skip) int { return cmp.Or(cmp.Compare(a.pkg, b.pkg), cmp.Compare(a.test, b.test)) })
+	if r.brief {
+		fmt.Fprintln(w, summarize(r.skipped))
+	} else {
+		list(w, r.skipped)
 	}
-	skipped := len(r.skipped) + r.listFurther()
-	fmt.Fprintf(w, "tests: %d passed, %d skipped\n", r.passed, skipped)
+	fmt.Fprintf(w, "tests: %d passed, %d skipped\n", r.passed, len(r.skipped))
 	switch {
 	case len(r.failed) > 0:
 		return errors.New("failed: " + strings.Join(r.failed, ", "))
-	case r.passed+skipped == 0:
+	case r.passed+len(r.skipped) == 0:
 		return errors.New("no test has run")
 	}
 	return lines.Err()
@@ -98,14 +105,8 @@ func (r *report) end(e event) {
 		if e.Action == "fail" {
 			r.failed = append(r.failed, strings.TrimSpace(e.name()))
 		}
-	case e.Action == "skip" && strings.HasSuffix(strings.Join(output, ""), furtherReason):
-		test, subtest, _ := strings.Cut(e.Test, "/")
-		e.Test = test
-		r.further[e.name()] = append(r.further[e.name()], subtest)
-		return
 	case e.Action == "skip":
-		reason := strings.Fields(strings.Join(output, ""))
-		r.skipped = append(r.skipped, e.name()+": "+strings.Join(reason, " "))
+		r.skipped = append(r.skipped, skip{strings.TrimPrefix(e.Package, module), e.Test, reasonIn(strings.Join(output, ""))})
 		return
 	case e.Action == "pass":
 		r.passed++
@@ -114,23 +115,6 @@ func (r *report) end(e event) {
 		}
 	}
 	fmt.Fprint(r.w, strings.Join(output, ""))
-}
-
-// furtherReason is the reason with which Further in interop/tool skips a test.
-const furtherReason = "make test-all runs it\n"
-
-// listFurther prints a line for each test that is left to make test-all, with its skipped subtests. It
-// returns the number of skips.
-func (r *report) listFurther() (n int) {
-	if len(r.further) > 0 {
-		fmt.Fprintln(r.w, "left to make test-all:")
-	}
-	for _, name := range slices.Sorted(maps.Keys(r.further)) {
-		subtests := slices.Sorted(slices.Values(r.further[name]))
-		fmt.Fprintln(r.w, strings.TrimSuffix("  "+name+": "+strings.Join(subtests, ", "), ": "))
-		n += len(subtests)
-	}
-	return n
 }
 
 // flush prints the output of tests that have no result, as after a timeout.

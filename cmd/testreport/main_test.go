@@ -9,7 +9,7 @@ func TestReport(t *testing.T) {
 	const events = `{"Action":"output","Package":"a","Test":"TestGood","Output":"a log\n"}
 {"Action":"output","Package":"b","Test":"TestHangs","Output":"panic: test timed out\n"}
 {"Action":"pass","Package":"a","Test":"TestGood"}
-{"Action":"output","Package":"a","Test":"TestJava","Output":"    a_test.go:9: LEFT OUT: no javac\n"}
+{"Action":"output","Package":"a","Test":"TestJava","Output":"    a_test.go:9: LEFT OUT: TestJava: compile: command javac: missing\n"}
 {"Action":"output","Package":"a","Test":"TestJava","Output":"--- SKIP: TestJava (0.00s)\n"}
 {"Action":"skip","Package":"a","Test":"TestJava"}
 {"Action":"output","Package":"a","Test":"TestOld","Output":"    a_test.go:7: make test-all runs it\n"}
@@ -31,20 +31,21 @@ c.go:1: syntax error
 got 1, want 2
 --- NO RESULT: b TestHangs
 panic: test timed out
-skip  a TestJava: a_test.go:9: LEFT OUT: no javac
-left to make test-all:
-  a TestEach: 2.8, 3.9
-  a TestOld
-tests: 1 passed, 4 skipped
 `
-	for logs, want := range map[bool]string{false: want, true: "a log\n" + want} {
+	const skips = `skip  a TestEach/2.8,3.9: make test-all runs it
+skip  a TestJava: TestJava: compile: command javac: missing
+skip  a TestOld: make test-all runs it
+`
+	const line = "left out: tests of a (command javac: missing); what make ci and make test-all add\n"
+	for o, want := range map[options]string{{}: want + skips, {logs: true}: "a log\n" + want + skips, {brief: true}: want + line} {
+		want += "tests: 1 passed, 4 skipped\n"
 		var out strings.Builder
-		err := run(&out, strings.NewReader(events), logs)
+		err := run(&out, strings.NewReader(events), o)
 		if err == nil || err.Error() != "failed: c, b" || out.String() != want {
-			t.Errorf("logs %t: %v\n%s", logs, err, &out)
+			t.Errorf("%+v: %v\n%s", o, err, &out)
 		}
 	}
-	if run(&strings.Builder{}, strings.NewReader(`{"Action":"pass","Package":"a"}`), false) == nil {
+	if run(&strings.Builder{}, strings.NewReader(`{"Action":"pass","Package":"a"}`), options{}) == nil {
 		t.Error("a run without tests passes")
 	}
 }

@@ -15,6 +15,7 @@ import (
 
 	"github.com/kscope/kscope/catalog"
 	"github.com/kscope/kscope/internal/row/content"
+	"github.com/kscope/kscope/internal/testkit/testsize"
 	"github.com/kscope/kscope/internal/value"
 	"github.com/kscope/kscope/message"
 )
@@ -184,7 +185,7 @@ func (e *event) edit(random *rand.Rand, m members, union []branch) (isClear bool
 
 // TestTypesSurviveEdits draws schemas with branches that look alike. A line gives the bytes that its user intends, or an error.
 func TestTypesSurviveEdits(t *testing.T) {
-	const count = 2000
+	count := testsize.Of(300, 2000)
 	random, stored := rand.New(rand.NewPCG(3, 4)), 0
 	shuffled := func(all []branch) []branch {
 		all = slices.Clone(all)
@@ -248,7 +249,7 @@ func TestNoEditIsIgnored(t *testing.T) {
 		event{"old", []item{{union[1], 1}}}.bytes(1, union),
 	}
 	sources := []value.Source{nil, source}
-	for i := range len(all) * len(all) * 4 {
+	for i := 0; i < len(all)*len(all)*4; i += testsize.Of(5, 1) {
 		_, reader := decoderOf(sources[i%2])
 		values, d := decoderOf(sources[i/2%2])
 		original := content.Record{Topic: "source", Partition: 1, Key: all[i/4%len(all)], Value: all[i/4/len(all)]}

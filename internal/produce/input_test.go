@@ -12,6 +12,7 @@ import (
 
 	"github.com/kscope/kscope/catalog"
 	"github.com/kscope/kscope/internal/row/content"
+	"github.com/kscope/kscope/internal/testkit/testsize"
 	"github.com/kscope/kscope/internal/text/term"
 	"github.com/kscope/kscope/internal/value"
 	"github.com/kscope/kscope/message"
@@ -64,7 +65,7 @@ func TestCopiesKeepTheirBytes(t *testing.T) {
 	}
 	names := []string{"h", "", "\xff", "__value_schema_id", "kafka_dlt-original-partition"}
 	describe := func(r content.Record) string { return fmt.Sprintf("%#v %#v %#v", r.Key, r.Value, r.Headers) }
-	for i := range 10_000 {
+	for i := range testsize.Of(1000, 10_000) {
 		h := value.Header{Name: names[random.IntN(len(names))], Value: some()}
 		want := content.Record{Key: some(), Value: some(), Headers: []value.Header{h}}
 		from, to := []*content.Decoder{plain, avro}[i%2], []*content.Decoder{plain, avro}[i/2%2]

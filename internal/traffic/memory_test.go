@@ -48,9 +48,6 @@ func heap() uint64 {
 
 // TestStateIsLimitedInBytes passes 250 MB of names to the page, which has most kinds of state.
 func TestStateIsLimitedInBytes(t *testing.T) {
-	if testing.Short() {
-		t.Skip("slow")
-	}
 	store := must(live.NewStore(codec, "churn", "4.4", report.New(codec, "4.4")))(t)
 	store.MaxBytes, store.MaxRowBytes = 8<<20, 8<<20
 	store.KeepRecords(8 << 20)

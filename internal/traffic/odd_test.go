@@ -32,16 +32,14 @@ import (
 	"github.com/kscope/kscope/internal/source/packet"
 	"github.com/kscope/kscope/internal/source/stored"
 	"github.com/kscope/kscope/internal/testkit/synth"
+	"github.com/kscope/kscope/internal/testkit/testsize"
 	"github.com/kscope/kscope/internal/traffic"
 	"github.com/kscope/kscope/view"
 )
 
 // TestOddTraffic sends seeded scenes of valid but odd messages through all sinks.
 func TestOddTraffic(t *testing.T) {
-	if testing.Short() {
-		t.Skip("slow")
-	}
-	for seed := range 2 * len(themes) {
+	for seed := range testsize.Of(1, 2) * len(themes) {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) { checkOdd(t, oddChoices(seed, 5000)) })
 	}
 }
@@ -63,9 +61,6 @@ func oddChoices(seed, n int) []byte {
 
 // TestOddTrafficIsValid checks that the scenes reach the sinks, and are not left out as malformed.
 func TestOddTrafficIsValid(t *testing.T) {
-	if testing.Short() {
-		t.Skip("slow")
-	}
 	apis, malformed, all := map[string]bool{}, 0, 0
 	for seed := range 32 {
 		choices := oddChoices(seed, 10000)

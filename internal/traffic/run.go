@@ -75,7 +75,7 @@ func Run(ctx context.Context, from Source, o Options, to ...Sink) (*Summary, err
 		case err := <-ended:
 			return f.close(err)
 		case <-ticker.C:
-			f.tick()
+			f.Tick()
 		case <-interrupted:
 			if interrupted = nil; !f.summary.Present { // these sources end by themselves, and can have more to do
 				overdue = time.After(patience)
@@ -98,8 +98,8 @@ func Abandon(err error, sinks ...Sink) error {
 	return err
 }
 
-// tick calls the tickers.
-func (f *Feed) tick() {
+// Tick calls the tickers. Run does that every TickEvery.
+func (f *Feed) Tick() {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	s := f.summarize()

@@ -8,6 +8,7 @@ import (
 
 	"github.com/kscope/kscope/catalog"
 	"github.com/kscope/kscope/internal/testkit/golden"
+	"github.com/kscope/kscope/internal/testkit/testsize"
 	"github.com/kscope/kscope/interop/oracle"
 	"github.com/kscope/kscope/interop/tool"
 	"github.com/kscope/kscope/message"
@@ -22,7 +23,7 @@ var confirmers = []string{"4.4.0", "3.9.1", "2.8.2"}
 // each by the newest release that has its schema. The list of releases is part of
 // the archive.
 func TestVectorsConfirmed(t *testing.T) {
-	tool.Further(t)
+	testsize.Further(t)
 	codec := message.New(catalog.Builtin(), "")
 	left, err := codec.ResolveAll("")
 	if err != nil {

@@ -16,6 +16,7 @@ import (
 	"github.com/kscope/kscope/catalog"
 	"github.com/kscope/kscope/client"
 	"github.com/kscope/kscope/internal/node/probe"
+	"github.com/kscope/kscope/internal/testkit/testsize"
 	"github.com/kscope/kscope/interop/apis"
 	"github.com/kscope/kscope/interop/lab"
 	"github.com/kscope/kscope/interop/tool"
@@ -56,14 +57,14 @@ var shared = fixtures{
 
 // all returns the clusters of this run. Only make test-all has the older releases.
 func (c fixtures) all() []*sharedCluster {
-	if !tool.All() {
+	if !testsize.All() {
 		return []*sharedCluster{c.quorum}
 	}
 	return []*sharedCluster{c.quorum, c.combined, c.zooKeeper}
 }
 
 // reportOlder lists the older releases as a skipped subtest if all omits them.
-func reportOlder(t *testing.T) { t.Run("older releases", func(t *testing.T) { tool.Further(t) }) }
+func reportOlder(t *testing.T) { t.Run("older releases", func(t *testing.T) { testsize.Further(t) }) }
 
 func TestMain(m *testing.M) {
 	var wg sync.WaitGroup

@@ -3,6 +3,7 @@ package browser_test
 import (
 	"testing"
 
+	"github.com/kscope/kscope/internal/testkit/testsize"
 	"github.com/kscope/kscope/interop/browser"
 	"github.com/kscope/kscope/interop/tool"
 )
@@ -39,7 +40,7 @@ func TestKinds(t *testing.T) {
 				t.Errorf("tables scroll sideways: %q", cut)
 			}
 			if i >= commonKinds {
-				tool.Further(t)
+				testsize.Further(t)
 			}
 			p.Size(1400, 1000)
 			wantAccessible(t, p, axe)
@@ -101,7 +102,7 @@ func TestAccessibleScript(t *testing.T) {
 	for i, state := range states {
 		t.Run(state.name, func(t *testing.T) {
 			if i > 0 {
-				tool.Further(t)
+				testsize.Further(t)
 			}
 			t.Parallel()
 			p := page(t, quorum+"#f=Topics[0].Partitions[0].ErrorCode")

@@ -11,6 +11,7 @@ import (
 	"testing"
 
 	"github.com/kscope/kscope/catalog"
+	"github.com/kscope/kscope/internal/testkit/testsize"
 	"github.com/kscope/kscope/internal/web/engine"
 	"github.com/kscope/kscope/internal/web/site"
 	"github.com/kscope/kscope/interop/browser"
@@ -73,7 +74,7 @@ var basics = regexp.MustCompile(`^Test(Pointing|Search|Tasks|Live|DemoBeginsWith
 func open(t testing.TB) *lab {
 	t.Helper()
 	if !basics.MatchString(t.Name()) {
-		tool.Further(t)
+		testsize.Further(t)
 	}
 	l, err := shared()
 	tool.Require(t, err)

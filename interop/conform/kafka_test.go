@@ -14,8 +14,8 @@ import (
 	"github.com/kscope/kscope/client"
 	"github.com/kscope/kscope/client/sasl"
 	"github.com/kscope/kscope/internal/node/conform"
+	"github.com/kscope/kscope/internal/testkit/testsize"
 	"github.com/kscope/kscope/interop/lab"
-	"github.com/kscope/kscope/interop/tool"
 	"github.com/kscope/kscope/message"
 )
 
@@ -160,7 +160,7 @@ func TestInterrupted(t *testing.T) {
 
 // TestThreeBrokers runs the checks on clusters with other defaults.
 func TestThreeBrokers(t *testing.T) {
-	tool.Further(t)
+	testsize.Further(t)
 	for _, release := range []string{"3.9.1", "4.4.0"} {
 		t.Run(release, func(t *testing.T) {
 			addr := lab.ForTest(t, threeBrokers(release)).Nodes[1].Addr
@@ -200,7 +200,7 @@ func awaitBrokers(t *testing.T, addr string, n int) {
 // TestFewBrokers runs the checks on a single node with Kafka's default replication
 // factors, which are too high for it to create its internal topics.
 func TestFewBrokers(t *testing.T) {
-	tool.Further(t)
+	testsize.Further(t)
 	c := lab.ForTest(t, lab.Options{Release: "4.4.0", Combined: true, Properties: map[string]string{
 		"offsets.topic.replication.factor":                 "3",
 		"transaction.state.log.replication.factor":         "3",

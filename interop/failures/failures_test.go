@@ -17,6 +17,7 @@ import (
 	"github.com/kscope/kscope/catalog"
 	"github.com/kscope/kscope/internal/diagnosis/cause"
 	"github.com/kscope/kscope/internal/diagnosis/logline"
+	"github.com/kscope/kscope/internal/testkit/testsize"
 	"github.com/kscope/kscope/interop/tool"
 )
 
@@ -124,8 +125,8 @@ func TestLogsOfRealFailures(t *testing.T) {
 	}
 	all, first := libraries(t.Context()), firstCause()
 	for name := range all {
-		if !tool.All() && !slices.Contains([]string{"java", "librdkafka", "franz-go"}, name) {
-			t.Run(name, func(t *testing.T) { tool.Further(t) })
+		if !testsize.All() && !slices.Contains([]string{"java", "librdkafka", "franz-go"}, name) {
+			t.Run(name, func(t *testing.T) { testsize.Further(t) })
 			delete(all, name)
 		}
 	}

@@ -10,6 +10,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/kscope/kscope/internal/testkit/testsize"
 	"github.com/kscope/kscope/interop/tool"
 )
 
@@ -24,7 +25,7 @@ func check(t *testing.T, err error) {
 }
 
 func TestGuide(t *testing.T) {
-	tool.Further(t)
+	testsize.Further(t)
 	_, err := tool.Path("kcat")
 	tool.Require(t, err)
 	text, err := os.ReadFile(guideFile)

@@ -15,13 +15,14 @@ import (
 
 	"github.com/kscope/kscope/internal/base/pace"
 	"github.com/kscope/kscope/internal/diagnosis/finding"
+	"github.com/kscope/kscope/internal/testkit/testsize"
 	"github.com/kscope/kscope/interop/lab"
 	"github.com/kscope/kscope/interop/tool"
 )
 
 // nodes disturbs one node after the other, while all libraries read and write.
 func (s *site) nodes(t *testing.T) {
-	tool.Further(t)
+	testsize.Further(t)
 	ctx, cancel := context.WithCancel(t.Context())
 	plays := s.cast(t, []scene{{name: "steady", partitions: 3, run: steady}}, libraryNames...)
 	var running sync.WaitGroup

@@ -11,6 +11,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/kscope/kscope/internal/testkit/testsize"
 	"github.com/kscope/kscope/interop/lab"
 	"github.com/kscope/kscope/interop/tool"
 )
@@ -41,7 +42,7 @@ func TestInterrupted(t *testing.T) {
 	}{{syscall.SIGINT, true}, {syscall.SIGTERM, true}, {syscall.SIGKILL, false}} {
 		t.Run(c.signal.String(), func(t *testing.T) {
 			if c.signal != syscall.SIGINT {
-				tool.Further(t)
+				testsize.Further(t)
 			}
 			if c.signal == syscall.SIGKILL && runtime.GOOS != "linux" {
 				t.Skip("LEFT OUT: only Linux kills children with their parent")

@@ -12,6 +12,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/kscope/kscope/internal/testkit/testsize"
 	"github.com/kscope/kscope/interop/lab"
 	"github.com/kscope/kscope/interop/tool"
 )
@@ -63,7 +64,7 @@ func pids(c *lab.Cluster) []int {
 }
 
 func TestQuorum(t *testing.T) {
-	tool.Further(t)
+	testsize.Further(t)
 	begin := time.Now()
 	c := lab.ForTest(t, lab.Options{Release: "4.4.0", Controllers: 3, Brokers: 1})
 	t.Logf("3 controllers and 1 broker are ready after %v", time.Since(begin).Round(time.Millisecond))
@@ -115,7 +116,7 @@ func TestCombined(t *testing.T) {
 }
 
 func TestZooKeeper(t *testing.T) {
-	tool.Further(t)
+	testsize.Further(t)
 	begin := time.Now()
 	c := lab.ForTest(t, lab.Options{Release: "2.8.2", Brokers: 1})
 	t.Logf("ZooKeeper and 1 broker are ready after %v", time.Since(begin).Round(time.Millisecond))

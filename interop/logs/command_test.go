@@ -11,6 +11,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/kscope/kscope/internal/testkit/testsize"
 	"github.com/kscope/kscope/interop/agreement"
 	"github.com/kscope/kscope/interop/logs"
 	"github.com/kscope/kscope/interop/oracle"
@@ -52,7 +53,7 @@ func TestCommandDeep(t *testing.T) {
 	for _, recipe := range []string{"modern", "formats"} {
 		t.Run(recipe, func(t *testing.T) {
 			if recipe != "modern" {
-				tool.Further(t)
+				testsize.Further(t)
 			}
 			m := logs.ForTest(t, recipe)
 			o, err := oracle.Start(t.Context(), m.Recipe.Release)

@@ -7,6 +7,7 @@ import (
 	"path/filepath"
 	"testing"
 
+	"github.com/kscope/kscope/internal/testkit/testsize"
 	"github.com/kscope/kscope/interop/logs"
 	"github.com/kscope/kscope/interop/oracle"
 	"github.com/kscope/kscope/interop/tool"
@@ -37,7 +38,7 @@ func TestEveryRecord(t *testing.T) {
 
 // TestLargeRecords is TestEveryRecord for segments with many batches.
 func TestLargeRecords(t *testing.T) {
-	tool.Further(t)
+	testsize.Further(t)
 	o, err := oracle.Start(t.Context(), "4.4.0")
 	tool.Require(t, err)
 	defer o.Close()

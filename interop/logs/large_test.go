@@ -6,12 +6,13 @@ import (
 	"os"
 	"testing"
 
+	"github.com/kscope/kscope/internal/testkit/testsize"
 	"github.com/kscope/kscope/interop/logs"
 	"github.com/kscope/kscope/interop/tool"
 )
 
 func TestLargeAndDump(t *testing.T) {
-	tool.Further(t)
+	testsize.Further(t)
 	for _, codec := range []string{"none", "lz4", "zstd"} {
 		path, err := logs.Large(t.Context(), codec, logs.Small())
 		tool.Require(t, err)

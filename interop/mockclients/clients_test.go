@@ -12,6 +12,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kgo"
 
+	"github.com/kscope/kscope/internal/testkit/testsize"
 	"github.com/kscope/kscope/interop/mockclients"
 	"github.com/kscope/kscope/interop/tool"
 )
@@ -52,7 +53,7 @@ func TestClients(t *testing.T) {
 	all := clients(t, tools)
 	t.Run("4.4", func(t *testing.T) { everyClient(t, kscope, all, "4.4") })
 	t.Run("2.8", func(t *testing.T) {
-		tool.Further(t)
+		testsize.Further(t)
 		everyClient(t, kscope, all, "2.8")
 	})
 	for _, p := range all {

@@ -12,8 +12,8 @@ import (
 	"syscall"
 	"testing"
 
+	"github.com/kscope/kscope/internal/testkit/testsize"
 	"github.com/kscope/kscope/interop/mockclients"
-	"github.com/kscope/kscope/interop/tool"
 )
 
 const count, size = 1200, 300 // several requests, each with several records of TLS
@@ -24,7 +24,7 @@ func TestClients(t *testing.T) {
 		t.Run(name, func(t *testing.T) { w.testClient(t, name) })
 	}
 	t.Run("java 2.8", func(t *testing.T) {
-		tool.Further(t)
+		testsize.Further(t)
 		w.checkRecords(t, append(w.java(t, "2.8.2"), w.addr("tls"), "t", "tls", strconv.Itoa(count), strconv.Itoa(size)))
 	})
 	for _, name := range []string{"kafka-python", "aiokafka", "kafkajs"} {
@@ -46,7 +46,7 @@ func (w *world) testClient(t *testing.T, name string) {
 	for _, security := range []string{"plain", "tls", "old", "mutual", "sasl"} {
 		t.Run(security, func(t *testing.T) {
 			if name != "java" && security != "mutual" {
-				tool.Further(t)
+				testsize.Further(t)
 			}
 			command := produce(security, count, size)
 			if security == "mutual" {

@@ -3,13 +3,13 @@ package quorum
 import (
 	"testing"
 
+	"github.com/kscope/kscope/internal/testkit/testsize"
 	"github.com/kscope/kscope/interop/lab"
-	"github.com/kscope/kscope/interop/tool"
 )
 
 // TestOldRelease has controllers that do not support PreVotes, with fixed voters.
 func TestOldRelease(t *testing.T) {
-	tool.Further(t)
+	testsize.Further(t)
 	f := newFixture(t, lab.Options{Release: "3.9.1", Controllers: 3, Static: true})
 	leader := f.leader(3)
 	f.await("static-voters")

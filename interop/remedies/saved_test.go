@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"github.com/kscope/kscope/internal/diagnosis/cause"
+	"github.com/kscope/kscope/internal/testkit/testsize"
 	"github.com/kscope/kscope/interop/apps"
 	"github.com/kscope/kscope/interop/tool"
 )
@@ -25,7 +26,7 @@ func (s *site) savedChecks(t *testing.T) {
 	for _, l := range libraries {
 		t.Run(string(l), func(t *testing.T) {
 			if !slices.Contains([]cause.Library{cause.KafkaGo, cause.FranzGo, cause.Sarama}, l) {
-				tool.Further(t)
+				testsize.Further(t)
 			}
 			name, file := "saved-"+string(l), filepath.Join(t.TempDir(), "check.jsonl.gz")
 			defer s.keepIdleMember(t, l, name)()

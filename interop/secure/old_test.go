@@ -10,6 +10,7 @@ import (
 
 	"github.com/kscope/kscope/catalog"
 	"github.com/kscope/kscope/client"
+	"github.com/kscope/kscope/internal/testkit/testsize"
 	"github.com/kscope/kscope/interop/lab"
 	"github.com/kscope/kscope/interop/tool"
 	"github.com/kscope/kscope/message"
@@ -18,7 +19,7 @@ import (
 // TestTokensWithoutHeaders connects to a broker without SaslAuthenticate, which was added
 // in Kafka 1.0 (KIP-152).
 func TestTokensWithoutHeaders(t *testing.T) {
-	tool.Further(t)
+	testsize.Further(t)
 	file := filepath.Join(t.TempDir(), "jaas.conf")
 	text := fmt.Sprintf("KafkaServer { %s };", module("plain.PlainLoginModule", fmt.Sprintf(`user_%s="%s"`, user, password)))
 	if err := os.WriteFile(file, []byte(text), 0o600); err != nil {

@@ -5,8 +5,6 @@
 // skips the test with the words LEFT OUT, which go test prints with -v only. If
 // CI=true or KSCOPE_REQUIRE=1 is set, it fails the test instead.
 //
-// Tests of further releases, libraries and variants call [Further], and only run with make test-all.
-//
 // The go command does not cache the result of a test that has called [Build], [Path] or
 // [Require], because it would not notice changes of kscope or of the other programs.
 package tool

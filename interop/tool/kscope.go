@@ -6,6 +6,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"runtime"
 	"strings"
 	"testing"
 
@@ -32,11 +33,31 @@ func Build(ctx context.Context, dir string) (path string, err error) {
 	if err != nil {
 		return "", err
 	}
-	path = filepath.Join(dir, "kscope")
+	path = programIn(dir)
 	if os.Link(built, path) != nil { // dir is on another file system
-		err = exec.CommandContext(ctx, "cp", built, path).Run()
+		err = copyProgram(built, path)
 	}
 	return path, err
+}
+
+func programIn(dir string) string {
+	if runtime.GOOS == "windows" {
+		return filepath.Join(dir, "kscope.exe")
+	}
+	return filepath.Join(dir, "kscope")
+}
+
+// copyProgram lets another process write the copy on Linux. Otherwise a child that a parallel test starts could inherit
+// the open file, which then cannot be executed.
+func copyProgram(from, to string) error {
+	if runtime.GOOS == "linux" {
+		return exec.Command("cp", from, to).Run()
+	}
+	data, err := os.ReadFile(from)
+	if err != nil {
+		return err
+	}
+	return os.WriteFile(to, data, 0o755)
 }
 
 // BuildOptimized is like [Build], but compiles all packages again with the profile, as for a release. If
@@ -46,7 +67,7 @@ func BuildOptimized(ctx context.Context, dir string) (path string, err error) {
 		if !filepath.IsAbs(given) {
 			return "", fmt.Errorf("KSCOPE_MEASURE: expected an absolute path, found %q", given)
 		}
-		path = filepath.Join(dir, "kscope")
+		path = programIn(dir)
 		return path, os.Symlink(given, path)
 	}
 	return build(ctx, dir, "-trimpath", "-pgo=cmd/kscope/traffic.pgo")
@@ -71,7 +92,7 @@ func build(ctx context.Context, dir string, flags ...string) (path string, err e
 	if err != nil {
 		return "", err
 	}
-	path = filepath.Join(dir, "kscope")
+	path = programIn(dir)
 	args := append([]string{"build", "-ldflags=" + strings.TrimSpace(string(link)), "-o", path}, flags...)
 	cmd := exec.CommandContext(ctx, "go", append(args, "./cmd/kscope")...)
 	cmd.Dir = module

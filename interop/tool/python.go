@@ -24,9 +24,9 @@ func Python(ctx context.Context, packages []string, script string, args ...strin
 
 // PythonPackages installs packages without their dependencies once, and returns their directory for PYTHONPATH.
 func PythonPackages(ctx context.Context, packages ...string) (dir string, err error) {
-	python, err := exec.LookPath("python3")
+	python, err := Path("python3")
 	if err != nil {
-		return "", fmt.Errorf("python3: %w", ErrMissing)
+		return "", err
 	}
 	return Cached(ctx, filepath.Join("python", packages[0]), func(dir string) error {
 		cmd := exec.Command(python, append([]string{"-m", "pip", "install", "--quiet", "--no-deps", "--target", dir}, packages...)...)

@@ -13,14 +13,14 @@ import (
 // ErrMissing reports that a command or a download is missing. Functions wrap it.
 var ErrMissing = errors.New("missing on this machine")
 
-// Path returns the path of a command. The error is ErrMissing.
+// Path returns the path of a command that works. The error is ErrMissing.
 func Path(name string) (string, error) {
 	uncached.Mark()
 	path, err := exec.LookPath(name)
 	if err != nil {
 		return "", fmt.Errorf("command %s: %w", name, ErrMissing)
 	}
-	return path, nil
+	return path, probe(name, path)
 }
 
 // Required reports whether missing tools are failures: CI=true or

@@ -4,6 +4,7 @@ import (
 	"errors"
 	"os"
 	"path/filepath"
+	"runtime"
 	"sync"
 	"sync/atomic"
 	"testing"
@@ -19,6 +20,26 @@ func TestSkippable(t *testing.T) {
 	t.Setenv("KSCOPE_REQUIRE", "1")
 	if Skippable(err) {
 		t.Error("KSCOPE_REQUIRE=1 must require all tools")
+	}
+}
+
+func TestCommandsThatDoNotWork(t *testing.T) {
+	if runtime.GOOS == "windows" {
+		t.Skip("LEFT OUT: the commands are scripts for sh")
+	}
+	dir := t.TempDir()
+	t.Setenv("PATH", dir)
+	for script, isMissing := range map[string]bool{
+		"echo Unable to locate a Java Runtime. >&2; exit 1": true,
+		`echo 'openjdk version "1.8.0_402"' >&2`:            true,
+		`echo 'openjdk version "21.0.2" 2024-01-16' >&2`:    false,
+	} {
+		if err := os.WriteFile(filepath.Join(dir, "java"), []byte("#!/bin/sh\n"+script), 0o700); err != nil {
+			t.Fatal(err)
+		}
+		if _, err := Path("java"); errors.Is(err, ErrMissing) != isMissing {
+			t.Errorf("%s: %v", script, err)
+		}
 	}
 }
 

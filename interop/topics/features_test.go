@@ -16,13 +16,14 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"github.com/kscope/kscope/capture/pcap"
+	"github.com/kscope/kscope/internal/testkit/testsize"
 	"github.com/kscope/kscope/interop/lab"
 	"github.com/kscope/kscope/interop/tool"
 )
 
 // TestFeatures has the features with which a broker responds to a Fetch without the records that it has.
 func TestFeatures(t *testing.T) {
-	tool.Further(t)
+	testsize.Further(t)
 	tier := compileTier(t)
 	all := start(t, lab.Options{
 		Controllers:    2,

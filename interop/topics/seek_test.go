@@ -10,6 +10,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"github.com/kscope/kscope/internal/testkit/testsize"
 	"github.com/kscope/kscope/interop/lab"
 	"github.com/kscope/kscope/interop/tool"
 )
@@ -113,7 +114,7 @@ func (f *fixture) awaitSeek(args, text string) {
 
 // TestSeekFailover moves a group whose coordinator has just died.
 func TestSeekFailover(t *testing.T) {
-	tool.Further(t)
+	testsize.Further(t)
 	f := start(t, lab.Options{Controllers: 3})
 	f.Create(lab.NewTopic("replay", 1, nil))
 	f.produce(f.client(), "replay", 0, numbered("r", 0, 9)...)
@@ -125,7 +126,7 @@ func TestSeekFailover(t *testing.T) {
 
 // TestSeekReleases moves a group in releases that have a single group in each request, and one without OffsetDelete.
 func TestSeekReleases(t *testing.T) {
-	tool.Further(t)
+	testsize.Further(t)
 	xml, err := lab.Fetch(t.Context(), "javax.xml.bind:jaxb-api:2.3.1") // part of the JDK at the time of 0.11
 	tool.Require(t, err)
 	for name, removal := range map[string]struct {

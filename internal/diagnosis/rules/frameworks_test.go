@@ -1,4 +1,4 @@
-package rules
+package rules_test
 
 import (
 	"maps"
@@ -15,7 +15,7 @@ func TestHabitsNameRules(t *testing.T) {
 	for _, f := range framework.All() {
 		for _, name := range slices.AppendSeq(lists.Each(f.Habits, func(h framework.Habit) string { return h.Rule }), maps.Keys(f.Doubts)) {
 			name, _, _ = strings.Cut(name, "/")
-			if !slices.ContainsFunc(All(), func(r *check.Rule) bool { return r.Name == name }) {
+			if !slices.ContainsFunc(sharedRules, func(r *check.Rule) bool { return r.Name == name }) {
 				t.Errorf("%s: there is no rule %s", f.ID, name)
 			}
 		}

@@ -7,12 +7,12 @@ import (
 	"testing"
 	"time"
 
-	scenes "github.com/kscope/kscope/internal/testkit/scene"
-	"github.com/kscope/kscope/internal/testkit/synth"
-
 	"github.com/kscope/kscope/internal/diagnosis/check"
 	"github.com/kscope/kscope/internal/diagnosis/finding"
 	"github.com/kscope/kscope/internal/diagnosis/report"
+	scenes "github.com/kscope/kscope/internal/testkit/scene"
+	"github.com/kscope/kscope/internal/testkit/synth"
+	"github.com/kscope/kscope/internal/testkit/testsize"
 	"github.com/kscope/kscope/internal/traffic"
 )
 
@@ -164,7 +164,7 @@ func TestWindow(t *testing.T) {
 func TestOrderOfRulesDoesNotMatter(t *testing.T) {
 	reversed := slices.Clone(sharedRules)
 	slices.Reverse(reversed)
-	for _, rule := range report.Descriptions() {
+	for _, rule := range testsize.Sample(report.Descriptions(), 3) {
 		if !check.InTraffic.Has(rule.Needs) {
 			continue
 		}

@@ -25,6 +25,7 @@ import (
 	"github.com/kscope/kscope/internal/sink/metrics"
 	"github.com/kscope/kscope/internal/sink/table"
 	"github.com/kscope/kscope/internal/testkit/synth"
+	"github.com/kscope/kscope/internal/testkit/testsize"
 	"github.com/kscope/kscope/view"
 )
 
@@ -63,7 +64,7 @@ func trafficOf(t *testing.T, rule string, withFinding bool) (packets []pcap.Pack
 
 // TestOutputs expects the finding of each rule in all outputs.
 func TestOutputs(t *testing.T) {
-	for _, rule := range report.Descriptions() {
+	for _, rule := range testsize.Sample(report.Descriptions(), 5) {
 		if check.InTraffic.Has(rule.Needs) { // only doctor has the others; package survey tests them
 			t.Run(rule.Name, func(t *testing.T) { checkOutputs(t, rule) })
 		}

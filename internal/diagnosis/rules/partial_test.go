@@ -19,6 +19,7 @@ import (
 	"github.com/kscope/kscope/internal/sink/savefile"
 	"github.com/kscope/kscope/internal/testkit/state"
 	"github.com/kscope/kscope/internal/testkit/synth"
+	"github.com/kscope/kscope/internal/testkit/testsize"
 	"github.com/kscope/kscope/internal/traffic"
 )
 
@@ -82,9 +83,6 @@ func joinLast(r *synth.Recorder) {
 
 // TestPartialCapturesAddNoProblems truncates the packets of traffic without problems, and redacts it.
 func TestPartialCapturesAddNoProblems(t *testing.T) {
-	if testing.Short() {
-		t.Skip("slow")
-	}
 	const headers = 54
 	compare := func(t *testing.T, whole []pcap.Packet, lengths []int) {
 		known := findingsIn(t, whole)
@@ -110,12 +108,15 @@ func TestPartialCapturesAddNoProblems(t *testing.T) {
 	t.Run("busy", func(t *testing.T) {
 		s := newScene(t)
 		busy(s)
-		compare(t, s.r.Packets, every)
+		compare(t, s.r.Packets, testsize.Sample(every, 7))
 	})
 	random := rand.New(rand.NewPCG(1, 2))
-	for _, rule := range report.Descriptions() {
+	for i, rule := range report.Descriptions() {
 		if check.InTraffic.Has(rule.Needs) {
 			lengths := []int{14 + random.IntN(40), 54 + random.IntN(100)}
+			if !testsize.Takes(i, 4) {
+				continue
+			}
 			t.Run(rule.Name, func(t *testing.T) {
 				packets, _ := trafficOf(t, rule.Name, false)
 				compare(t, packets, lengths)

@@ -20,6 +20,7 @@ import (
 	"github.com/kscope/kscope/internal/source/packet"
 	scenes "github.com/kscope/kscope/internal/testkit/scene"
 	"github.com/kscope/kscope/internal/testkit/synth"
+	"github.com/kscope/kscope/internal/testkit/testsize"
 	"github.com/kscope/kscope/internal/traffic"
 )
 
@@ -57,6 +58,8 @@ type played struct {
 	rule   string
 	found  []finding.Finding
 	needed []string // excuses
+
+	hasVariants bool // it also runs in a crowd, with late starts and from tables
 }
 
 // differs reports a difference in a variant, unless the case excuses it.
@@ -70,15 +73,16 @@ func (p *played) differs(t *testing.T, excuse, format string, args ...any) {
 
 // TestScenes runs the cases in testdata/scenes; package scene describes the format. A file is called RULE.txt
 // or RULE.TOPIC.txt, or all.TOPIC.txt if it is about no rule in particular. A case has the number of its line.
-// With -short, the cases do not run in a crowd, with late starts or from tables. To work on one file:
+// Each case runs as it is. In the quick size, only a sample also runs in a crowd, with late starts and from tables.
+// To work on one file:
 //
-//	go test ./internal/diagnosis/rules -run 'TestScenes/^stalled$' -v -show
+//	KSCOPE_ALL=1 go test ./internal/diagnosis/rules -run 'TestScenes/^stalled$' -v -show
 func TestScenes(t *testing.T) {
 	names, err := filepath.Glob("testdata/scenes/*.txt")
 	if err != nil || len(names) == 0 {
 		t.Fatalf("no scenes: %v", err)
 	}
-	tables := newSceneTables(t)
+	tables, count := newSceneTables(t), 0
 	for _, name := range names {
 		base := strings.TrimSuffix(filepath.Base(name), ".txt")
 		t.Run(base, func(t *testing.T) {
@@ -88,11 +92,13 @@ func TestScenes(t *testing.T) {
 			}
 			for _, c := range casesIn(t, name) {
 				line := strings.TrimPrefix(c.Place, name+":")
-				t.Run(line, func(t *testing.T) { runCase(t, &played{Case: c, rule: rule}, tables) })
+				p := &played{Case: c, rule: rule, hasVariants: testsize.Takes(count, 10)}
+				t.Run(line, func(t *testing.T) { runCase(t, p, tables) })
+				count++
 			}
 		})
 	}
-	if tables.check(t); t.Failed() || testing.Short() {
+	if tables.check(t); t.Failed() {
 		return
 	}
 	for _, p := range tables.cases {
@@ -137,7 +143,7 @@ func runCase(t *testing.T, p *played, tables *sceneTables) {
 		t.Errorf("%s\n%s\n%s", p.Title, strings.Join(problems, "\n"), scenes.Format(p.found))
 		return
 	}
-	if testing.Short() {
+	if !p.hasVariants {
 		return
 	}
 	crowded, err := p.Play(codec, true)

@@ -46,7 +46,7 @@ func newSceneTables(t *testing.T) *sceneTables {
 
 // sinkFor returns the sink for the exchanges of a case.
 func (s *sceneTables) sinkFor(p *played) traffic.Sink {
-	if testing.Short() {
+	if !p.hasVariants {
 		return traffic.Func{Do: func(*traffic.Event) {}}
 	}
 	index := len(s.cases)
@@ -64,7 +64,7 @@ func (s *sceneTables) check(t *testing.T) {
 	if err := s.writer.Close(&traffic.Summary{}); err != nil {
 		t.Fatal(err)
 	}
-	if t.Failed() || testing.Short() {
+	if t.Failed() {
 		return
 	}
 	fromRows := map[string]bool{}

@@ -106,7 +106,7 @@ func printShort(in finding.Incident) string {
 // TestShortForms uses the findings of the other tests, like TestEveryCaseHasAScene. The golden file has a typical
 // finding of each rule. To read all kinds of findings in some scenes:
 //
-//	go test -short ./internal/diagnosis/rules -run 'TestScenes/^stalled|TestShortForms' -forms forms.txt
+//	go test ./internal/diagnosis/rules -run 'TestScenes/^stalled|TestShortForms' -forms forms.txt
 func TestShortForms(t *testing.T) {
 	t.Parallel()
 	noteQuorumForms()

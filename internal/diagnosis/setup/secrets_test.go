@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"github.com/kscope/kscope/internal/diagnosis/setup"
+	"github.com/kscope/kscope/internal/testkit/testsize"
 )
 
 const (
@@ -57,7 +58,7 @@ func TestNoSecretIsPrinted(t *testing.T) {
 	findings, turn := 0, 0
 	for _, file := range files {
 		for _, planted := range plant(file) {
-			if turn++; testing.Short() && turn%7 != 0 {
+			if turn++; !testsize.Takes(turn, 7) {
 				continue
 			}
 			r, err := setup.Check([]byte(planted), setup.Options{Env: []byte(secrets)})

@@ -9,6 +9,8 @@ import (
 	"strconv"
 	"strings"
 	"testing"
+
+	"github.com/kscope/kscope/internal/testkit/testsize"
 )
 
 // writer formats bytes as text. auto reports whether the format of a text has to be
@@ -107,7 +109,7 @@ func samples(n int) [][]byte {
 func TestEveryFormRoundTrips(t *testing.T) {
 	for _, w := range writers() {
 		t.Run(w.name, func(t *testing.T) {
-			for n := 0; n <= 70; n++ {
+			for n := 0; n <= 70; n += testsize.Of(5, 1) {
 				for _, b := range samples(n) {
 					if len(b) > 0 || w.empty {
 						checkForm(t, w, b)

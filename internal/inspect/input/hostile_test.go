@@ -7,6 +7,8 @@ import (
 	"strconv"
 	"strings"
 	"testing"
+
+	"github.com/kscope/kscope/internal/testkit/testsize"
 )
 
 // hostile returns texts whose repetition could take much time or memory.
@@ -46,10 +48,12 @@ func openings() []struct {
 // The bound includes what append discards when it grows a slice. Time depends on the
 // machine, so BenchmarkHostileInput shows it.
 func TestHostileInputIsCheap(t *testing.T) {
-	if testing.Short() {
-		t.Skip("slow")
-	}
-	forHostile(1<<17, func(text []byte, f Format) { checkCheap(t, text, f) })
+	turn := 0
+	forHostile(1<<17, func(text []byte, f Format) {
+		if turn++; testsize.Takes(turn, 11) {
+			checkCheap(t, text, f)
+		}
+	})
 }
 
 func forHostile(size int, do func([]byte, Format)) {
@@ -101,7 +105,7 @@ func TestCutAndChangedTexts(t *testing.T) {
 			t.Fatal(err)
 		}
 		text := []byte(f.text)
-		for i := range text {
+		for i := 0; i < len(text); i += testsize.Of(5, 1) {
 			got, err := Parse(text[:i], f.format)
 			checkError(t, err)
 			if err == nil && got.Skip == 0 && !bytes.HasPrefix(whole.Data, got.Data) && f.format != FormatHexdump {

@@ -241,16 +241,13 @@ func TestPieces(t *testing.T) {
 // TestLargeTextFile indexes a checkpoint in pieces, which are small and together have the
 // same lines.
 func TestLargeTextFile(t *testing.T) {
-	if testing.Short() {
-		t.Skip("slow")
-	}
-	text := "0\n50000\n"
+	text := []byte("0\n50000\n")
 	for i := range 50000 {
-		text += fmt.Sprintf("orders %d 17\n", i)
+		text = fmt.Appendf(text, "orders %d 17\n", i)
 	}
 	layouts, tp := logdump.NewLayouts(), &tape.Tape{}
 	heads, entries, at := 0, 0, int64(0)
-	list(t, file([]byte(text), segment.OffsetCheckpoint), logdump.Lister{Filter: logdump.NewFilter(), Piece: func(p logdump.Piece) error {
+	list(t, file(text, segment.OffsetCheckpoint), logdump.Lister{Filter: logdump.NewFilter(), Piece: func(p logdump.Piece) error {
 		if p.Position != at || len(p.Data) > 70_000 {
 			t.Fatalf("%d bytes at %d after %d", len(p.Data), p.Position, at)
 		}

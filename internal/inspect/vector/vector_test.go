@@ -10,6 +10,7 @@ import (
 
 	"github.com/kscope/kscope/catalog"
 	"github.com/kscope/kscope/internal/inspect/vector"
+	"github.com/kscope/kscope/internal/testkit/testsize"
 	"github.com/kscope/kscope/message"
 	"github.com/kscope/kscope/sample"
 )
@@ -236,7 +237,7 @@ func TestLawTotal(t *testing.T) {
 	c := newCoder()
 	line := []byte(`{"message":"BeginQuorumEpochResponse","version":1,"unit":"frame","hex":"0000001b00` + body + `","json":` + bodyOut + `,"clientId":"\"\\","_taggedFields":[{"tag":1,"data":""}]}`)
 	changes := []byte(`"\{}[],:0x` + "\x00\xff")
-	for i := range line {
+	for i := 0; i < len(line); i += testsize.Of(3, 1) {
 		try := changes
 		if i > 0 && isWordByte(line[i-1]) && isWordByte(line[i]) && isWordByte(line[i+1]) {
 			try = changes[i%len(changes):][:1] // all bytes inside names and hex are equivalent

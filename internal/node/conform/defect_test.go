@@ -74,9 +74,6 @@ func flipped(b []byte) []byte {
 
 // TestDefects verifies that every check fails on the defect that it is about.
 func TestDefects(t *testing.T) {
-	if testing.Short() {
-		t.Skip("slow")
-	}
 	scripts, now := recorded(t)
 	all := defects()
 	// Many of the checks wait for a timeout, so they run concurrently.

@@ -11,6 +11,7 @@ import (
 
 	"github.com/kscope/kscope/internal/row"
 	"github.com/kscope/kscope/internal/sink/ledger"
+	"github.com/kscope/kscope/internal/testkit/testsize"
 	"github.com/kscope/kscope/internal/text/term"
 	stored "github.com/kscope/kscope/internal/traffic/batch"
 )
@@ -88,15 +89,12 @@ func pastes(t *testing.T, one []stored.Batch) (filters []string) {
 }
 
 func TestPastedKeysAndValuesFindTheirRecord(t *testing.T) {
-	if testing.Short() {
-		t.Skip("slow")
-	}
 	random, format := rand.New(rand.NewPCG(5, 9)), ledger.Format{Output: ledger.JSON}
 	var all []stored.Batch
 	for i := range 40 {
 		all = append(all, storedBatch(t, i, randomField(random), randomField(random), "x"))
 	}
-	for i := range all {
+	for i := 0; i < len(all); i += testsize.Of(5, 1) {
 		want := printed(t, all[i:i+1], format, "true")
 		for _, filter := range pastes(t, all[i:i+1]) {
 			fast := printed(t, all, format, filter)

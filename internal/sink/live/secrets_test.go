@@ -13,9 +13,6 @@ import (
 
 // TestDamageRevealsNothing searches all responses about damaged traffic for its secrets.
 func TestDamageRevealsNothing(t *testing.T) {
-	if testing.Short() {
-		t.Skip("slow")
-	}
 	p := open(t, nil, func(r *synth.Recorder) {
 		r.Packets = marked.Packets(marked.Sessions(t, codec), 120, rand.New(rand.NewPCG(3, 4)))
 	})

@@ -179,9 +179,6 @@ func (q query) compare(t *testing.T, dir string) *totals.View {
 
 // TestColumnsOfEachField compares the planned columns with all for each field that can group or select them.
 func TestColumnsOfEachField(t *testing.T) {
-	if testing.Short() {
-		t.Skip("slow")
-	}
 	dir := t.TempDir()
 	invent(t, dir, "a", 1000)
 	invent(t, dir, "b", 200)
@@ -205,9 +202,6 @@ func TestColumnsOfEachField(t *testing.T) {
 // TestLargeFiles compares the planned columns with all across batches, with more groups than a table keeps,
 // with copies, in both versions of the format, and on one processor and several.
 func TestLargeFiles(t *testing.T) {
-	if testing.Short() {
-		t.Skip("slow")
-	}
 	dir := t.TempDir()
 	invent(t, dir, "a", 18_000)
 	invent(t, dir, "b", 1000)

@@ -3,6 +3,8 @@ package survey_test
 import (
 	"cmp"
 	"fmt"
+	"maps"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -10,6 +12,7 @@ import (
 	"github.com/kscope/kscope/internal/diagnosis/report"
 	"github.com/kscope/kscope/internal/sink/exporter"
 	"github.com/kscope/kscope/internal/source/survey"
+	"github.com/kscope/kscope/internal/testkit/testsize"
 )
 
 // events watches for some rounds of a second each, and returns the events with their rounds and ids.
@@ -57,10 +60,13 @@ func TestOutageOfCoordinator(t *testing.T) {
 		"written meanwhile":  {written: 31, commits: 95},
 		"stalled since":      {written: 24, want: []string{"99: begin 1 notice stalled: …", "3…: change 1 warning stalled: …"}},
 	} {
-		for how, outage := range outages {
+		for i, how := range slices.Sorted(maps.Keys(outages)) {
+			if !testsize.Takes(i+test.written+test.commits/60, len(outages)) { // the quick size has one for each test
+				continue
+			}
 			t.Run(name+", "+how, func(t *testing.T) {
 				c, p, s := withLog(t, 0)
-				fetches := 0
+				outage, fetches := outages[how], 0
 				expect(t, c.events(s, 400, func(v service, round int) {
 					outage(c, round >= 30 && round < 60)
 					switch round {

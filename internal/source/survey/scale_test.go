@@ -20,6 +20,7 @@ import (
 	"github.com/kscope/kscope/internal/sink/lagtable"
 	"github.com/kscope/kscope/internal/source/journal"
 	"github.com/kscope/kscope/internal/source/survey"
+	"github.com/kscope/kscope/internal/testkit/testsize"
 	"github.com/kscope/kscope/internal/text/term"
 	"github.com/kscope/kscope/internal/traffic"
 )
@@ -151,7 +152,8 @@ func printFirstTable(b *testing.B, addr string) {
 
 func TestRequestsOfLaterRounds(t *testing.T) {
 	const mostRequests, renewal, mostOfRenewal = 20, 21, 40
-	c, r := newCrowd(t, 200, stopSecond-30), report.New(codec, "4.4")
+	groups := testsize.Of(50, 200)
+	c, r := newCrowd(t, groups, stopSecond-30), report.New(codec, "4.4")
 	r.Window = time.Minute
 	err := c.runWith(watching(c.addrs[1].String()), renewal+1, func(round int) {
 		c.change(func() {
@@ -166,7 +168,7 @@ func TestRequestsOfLaterRounds(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	expect(t, statuses(r), "map[keeps up:180 stopped:20]")
+	expect(t, statuses(r), fmt.Sprintf("map[keeps up:%d stopped:%d]", groups-groups/10, groups/10))
 }
 
 // TestFirstRecordsOfLargeBacklogs has more of them than a response has room for.
@@ -193,7 +195,8 @@ func TestFirstRecordsOfLargeBacklogs(t *testing.T) {
 
 // TestMemoryOfLongWatch has groups that keep up, fall behind, and stop. Each round is a minute after the last one.
 func TestMemoryOfLongWatch(t *testing.T) {
-	const settled, rounds, noise = 400, 1000, 48 << 10
+	const settled, noise = 400, 48 << 10
+	rounds := testsize.Of(600, 1000)
 	c, r, now := newCluster(t, ""), report.New(codec, "4.4"), 0
 	c.change(func() {
 		for _, name := range []string{"slow", "stopped"} {

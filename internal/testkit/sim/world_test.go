@@ -1,6 +1,7 @@
 package sim_test
 
 import (
+	"cmp"
 	"flag"
 	"fmt"
 	"runtime/debug"
@@ -9,13 +10,14 @@ import (
 
 	"github.com/kscope/kscope/internal/diagnosis/report"
 	"github.com/kscope/kscope/internal/testkit/sim"
+	"github.com/kscope/kscope/internal/testkit/testsize"
 )
 
 const lawLength = 2 * time.Hour
 
 var (
 	firstSeed = flag.Uint64("lawseed", 1, "the first seed of the flows for which the laws must hold")
-	seeds     = flag.Uint64("lawseeds", 3, "the number of these seeds")
+	seeds     = flag.Uint64("lawseeds", 0, "the number of these seeds (default 1, or 3 with KSCOPE_ALL=1)")
 )
 
 // world has the flows of a seed, which its laws share.
@@ -27,9 +29,6 @@ type world struct {
 }
 
 func newLab(t *testing.T) *sim.Lab {
-	if testing.Short() {
-		t.Skip("the simulation takes several seconds")
-	}
 	former := debug.SetGCPercent(400) // the heap is small, and collecting it would take a fifth of the time
 	t.Cleanup(func() { debug.SetGCPercent(former) })
 	return sim.NewLab()
@@ -53,7 +52,7 @@ func TestEachSeed(t *testing.T) {
 		{"WholeLife", lawWholeLife},
 	}
 	lab := newLab(t)
-	for i := range *seeds {
+	for i := range cmp.Or(*seeds, testsize.Of[uint64](1, 3)) {
 		w := &world{lab: lab, seed: *firstSeed + i, flows: map[uint64]*sim.Flow{}}
 		for _, law := range laws {
 			t.Run(fmt.Sprintf("%s/%d", law.name, w.seed), func(t *testing.T) {
@@ -64,13 +63,14 @@ func TestEachSeed(t *testing.T) {
 	}
 }
 
-// draw returns the first flows for which a condition holds.
+// draw returns the first n flows for which a condition holds, or half as many in the quick size.
 func (w *world) draw(n int, holds func(*sim.Flow) bool) []*sim.Flow {
 	return w.drawOf(n, func(*sim.Plan) bool { return true }, holds)
 }
 
 // drawOf is like draw, but only runs the plans that fit, which saves time.
 func (w *world) drawOf(n int, fits func(*sim.Plan) bool, holds func(*sim.Flow) bool) (all []*sim.Flow) {
+	n = testsize.Of((n+1)/2, n)
 	for number := uint64(0); len(all) < n; number++ {
 		plan := sim.Draw(w.seed, number, lawLength)
 		if !fits(&plan) {
@@ -104,7 +104,7 @@ func (w *world) watch(flows []*sim.Flow, watch sim.Watch, look func(time.Duratio
 
 // The limits are what this small sample gets, with a margin. They detect a large regression; make simulate measures the rates.
 func TestRates(t *testing.T) {
-	trial := sim.Trial{Seed: 2, Flows: 200, Length: lawLength, Interval: time.Minute, Sources: []sim.Source{sim.Watched, sim.Checked}}
+	trial := sim.Trial{Seed: 2, Flows: testsize.Of(50, 200), Length: lawLength, Interval: time.Minute, Sources: []sim.Source{sim.Watched, sim.Checked}}
 	score, err := trial.Run(newLab(t))
 	if err != nil {
 		t.Fatal(err)

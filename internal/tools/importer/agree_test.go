@@ -13,7 +13,7 @@ import (
 func TestCatalogAgreesWithJars(t *testing.T) {
 	cache := os.Getenv("KSCOPE_JARS")
 	if cache == "" {
-		t.Skip("KSCOPE_JARS is not set to a folder of jars")
+		t.Skip("a test with a folder of jars in KSCOPE_JARS runs it")
 	}
 	c := catalog.Builtin()
 	versions := 0

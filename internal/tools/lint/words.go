@@ -6,18 +6,40 @@ import (
 	"os"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strings"
 )
 
 // word is a word or phrase that must not occur, with a reason or a better wording.
 type word struct{ text, advice string }
 
-// words returns patterns that must not occur in any text file.
-func words() []word {
-	return []word{
-		{`\b(TODO|FIXME|XXX|HACK)\b`, "finish the work"},
-		{"(^|[\\s\"'`(=])/(home|root|Users|tmp)/\\w", "remove the path of a single machine"},
-		{`\b(repo|proxy|registry|mirror)\.[a-z0-9-]+\.[a-z.]+\b`, "leave the address of a registry to the configuration of its client"},
+// pattern is a regular expression around some literals, which are much faster to search.
+type pattern struct {
+	*regexp.Regexp
+	literals []string
+	advice   string
+}
+
+func newPattern(before, literals, after, advice string) pattern {
+	all := strings.Fields(literals)
+	quoted := strings.ReplaceAll(regexp.QuoteMeta(strings.Join(all, " ")), " ", "|")
+	return pattern{regexp.MustCompile(before + "(" + quoted + ")" + after), all, advice}
+}
+
+// find returns the first match in a line, or "".
+func (p pattern) find(line string) string {
+	if !slices.ContainsFunc(p.literals, func(literal string) bool { return strings.Contains(line, literal) }) {
+		return ""
+	}
+	return p.FindString(line)
+}
+
+// patterns returns those that must not occur in any text file.
+func patterns() []pattern {
+	return []pattern{
+		newPattern(`\b`, "TODO FIXME XXX HACK", `\b`, "finish the work"),
+		newPattern("(^|[\\s\"'`(=])", "/home/ /root/ /Users/ /tmp/", `\w`, "remove the path of a single machine"),
+		newPattern(`\b`, "repo. proxy. registry. mirror.", `[a-z0-9-]+\.[a-z.]+\b`, "leave the address of a registry to the configuration of its client"),
 	}
 }
 
@@ -44,10 +66,7 @@ var whatClause = regexp.MustCompile(`(?:^|[.:;] |// )(What [^?.]* (?:is|are|has|
 // Words reports forbidden words and phrases. It skips this package, whose rules and test
 // data contain them.
 func Words(t *Tree) (found []Finding) {
-	var patterns []*regexp.Regexp
-	for _, w := range words() {
-		patterns = append(patterns, regexp.MustCompile(w.text))
-	}
+	forbidden := patterns()
 	for _, name := range t.Tracked {
 		if in(name, "internal/tools/lint") || name == "LICENSE" {
 			continue
@@ -63,9 +82,9 @@ func Words(t *Tree) (found []Finding) {
 			report := func(hit, advice string) {
 				found = append(found, Finding{File: name, Line: line, Text: fmt.Sprintf("%q: %s", strings.TrimSpace(hit), advice)})
 			}
-			for i, re := range patterns {
-				if hit := re.FindString(text); hit != "" {
-					report(hit, words()[i].advice)
+			for _, p := range forbidden {
+				if hit := p.find(text); hit != "" {
+					report(hit, p.advice)
 				}
 			}
 			if prose {
@@ -81,6 +100,9 @@ func findPhrases(line string, report func(hit, advice string)) {
 		if strings.Contains(line, w.text) {
 			report(w.text, w.advice)
 		}
+	}
+	if !strings.Contains(line, "What ") {
+		return
 	}
 	if hit := whatClause.FindStringSubmatch(line); hit != nil {
 		report(hit[1], "begin the sentence with a noun")

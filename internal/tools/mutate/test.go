@@ -103,7 +103,7 @@ func (t *test) command(ctx context.Context, names []string, setting string) *exe
 		patterns = append(patterns, fmt.Sprintf("^%s(%s)$", strings.ReplaceAll(parent, "/", "$/^"), strings.Join(siblings[parent], "|")))
 	}
 	cmd := exec.CommandContext(ctx, t.program, "-test.failfast", "-test.v=test2json", "-test.run", strings.Join(patterns, "|"))
-	cmd.Dir, cmd.Env = t.dir, append(os.Environ(), setting)
+	cmd.Dir, cmd.Env = t.dir, append(os.Environ(), "KSCOPE_ALL=1", setting)
 	return cmd
 }
 

@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"compress/gzip"
 	"encoding/base64"
+	"flag"
 	"io"
 	"os"
 	"path/filepath"
@@ -16,10 +17,12 @@ import (
 // largest limits the size of the script, in bytes. RATIONALE.md has the reason for it.
 const largest = 6_200_000
 
+var compiles = flag.Bool("compile", false, "run the tests that compile all packages of the engine for WebAssembly")
+
 // TestCompile compiles the engine and checks the size of the script.
 func TestCompile(t *testing.T) {
-	if testing.Short() {
-		t.Skip("slow")
+	if !*compiles {
+		t.Skip("make archive runs it")
 	}
 	uncached.Mark() // a child process reads the sources
 	p, err := compile(t.Context())
@@ -41,8 +44,8 @@ func TestCompile(t *testing.T) {
 
 // TestPack compares the embedded files with the compiled engine.
 func TestPack(t *testing.T) {
-	if testing.Short() {
-		t.Skip("slow")
+	if !*compiles {
+		t.Skip("make archive runs it")
 	}
 	uncached.Mark()
 	dir := t.TempDir()

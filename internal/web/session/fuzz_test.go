@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"github.com/kscope/kscope/catalog"
+	"github.com/kscope/kscope/internal/testkit/testsize"
 	"github.com/kscope/kscope/internal/web/session"
 )
 
@@ -15,7 +16,7 @@ import (
 func FuzzEngine(f *testing.F) {
 	for i, row := range corpus(f) {
 		data, err := hex.DecodeString(strings.Join(strings.Fields(row.Hex), ""))
-		if err == nil && len(data) < 500 {
+		if err == nil && len(data) < 500 && testsize.Takes(i, 5) {
 			f.Add(data, row.As, "<script>", i, i%7)
 		}
 	}

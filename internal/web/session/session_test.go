@@ -10,6 +10,7 @@ import (
 	"testing"
 
 	"github.com/kscope/kscope/catalog"
+	"github.com/kscope/kscope/internal/testkit/testsize"
 	"github.com/kscope/kscope/internal/web/session"
 )
 
@@ -193,15 +194,12 @@ func TestRoundTrip(t *testing.T) {
 // TestRandomRequests calls every method with random requests and random bytes, and checks
 // that there is always a result.
 func TestRandomRequests(t *testing.T) {
-	if testing.Short() {
-		t.Skip("slow")
-	}
 	e := newEngine(t)
 	r := rand.New(rand.NewPCG(1, 2))
 	methods := []string{"decode", "explain", "view", "locate", "value", "set", "splice", "encode", "json", "sample", "compare", "complete", "nonsense"}
 	texts := []string{"", "00", "ffffffff", "zz", "\x00\xff", "[1,2", `{"a":1}`, "-1", "null", "0x", "Topics[0].Name", "RequestHeader.client_id"}
 	number := func() int { return r.IntN(80) - 10 }
-	for i := range 3000 {
+	for i := range testsize.Of(300, 3000) {
 		method := methods[r.IntN(len(methods))]
 		data := make([]byte, r.IntN(60))
 		for j := range data {

@@ -11,8 +11,8 @@ import (
 	"testing"
 
 	"github.com/kscope/kscope/catalog"
+	"github.com/kscope/kscope/internal/testkit/testsize"
 	"github.com/kscope/kscope/message"
-	"github.com/kscope/kscope/sample"
 	"github.com/kscope/kscope/view"
 )
 
@@ -29,29 +29,20 @@ func articleText(t testing.TB, page string) string {
 }
 
 // TestSameText checks that the article on every message page has the same words as
-// the output of kscope show, without the title and repeated facts, and that ids are
+// the output of kscope show, without the title, and that ids are
 // unique.
 func TestSameText(t *testing.T) {
-	if testing.Short() {
-		t.Skip("slow")
-	}
 	s := newSite(t, "")
 	pages := s.messagePages()
 	if len(pages) < 1200 {
 		t.Errorf("only %d pages", len(pages))
 	}
-	for _, m := range pages {
+	for _, m := range testsize.Sample(pages, 7) {
 		g, err := m.page()
 		if err != nil {
 			t.Fatalf("%s: %v", m.dir, err)
 		}
-		g.Title, g.Facts = "", slices.DeleteFunc(g.Facts, func(f view.Fact) bool { return f.Repeated })
-		if m.kind != sample.Typical {
-			for i := range g.Sections {
-				g.Sections[i].Schema = nil
-			}
-			g.Rules = nil
-		}
+		g.Title = ""
 		var text bytes.Buffer
 		if err := g.Text(&text, view.Options{}); err != nil {
 			t.Fatal(err)
@@ -152,12 +143,23 @@ func TestOneRelease(t *testing.T) {
 	}
 }
 
+// TestFirstPage checks that the address in README.md has all of kscope show BeginQuorumEpoch.
+func TestFirstPage(t *testing.T) {
+	const path = "BeginQuorumEpoch/1/smallest.html"
+	if readme, err := os.ReadFile("../../../README.md"); err != nil || !bytes.Contains(readme, []byte("/"+path)) {
+		t.Errorf("README.md lacks %s: %v", path, err)
+	}
+	page := articleText(t, newSite(t, "").get(t, path))
+	for _, part := range []string{"smallest legal instance", "Encoded at", "Request size", "Response size", "60 bytes on the wire", "validVersions"} {
+		if !strings.Contains(page, part) {
+			t.Errorf("the page lacks %q", part)
+		}
+	}
+}
+
 // TestEveryFile renders all files of sites for a single release: the oldest, one
 // in which some APIs had other names, and the newest.
 func TestEveryFile(t *testing.T) {
-	if testing.Short() {
-		t.Skip("slow")
-	}
 	for _, r := range []catalog.Release{"0.11", "2.8", "4.4"} {
 		s := newSite(t, r)
 		for _, x := range s.subjects {
@@ -165,7 +167,7 @@ func TestEveryFile(t *testing.T) {
 				t.Errorf("%s: %s has no page of its newest version, %d", r, x.name, x.newest)
 			}
 		}
-		for path := range s.Paths() {
+		for _, path := range testsize.Sample(slices.Collect(s.Paths()), 7) {
 			if strings.Contains(s.get(t, path), "ZgotmplZ") {
 				t.Errorf("%s: %s contains a value that html/template rejected", r, path)
 			}

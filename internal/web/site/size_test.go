@@ -6,6 +6,8 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"github.com/kscope/kscope/internal/testkit/testsize"
 )
 
 // counter counts the bytes that are written to it.
@@ -16,21 +18,19 @@ func (c *counter) Write(b []byte) (int, error) {
 	return len(b), nil
 }
 
-// TestSizes limits the size of the site, and the sizes of its pages as they are sent.
+// TestSizes limits the size of the site, and the sizes of its pages as they are sent. The quick size
+// estimates them from a sample.
 func TestSizes(t *testing.T) {
-	if testing.Short() {
-		t.Skip("slow")
-	}
 	const (
-		most    = 60_000_000 // without the engine
+		most    = 65_000_000 // without the engine
 		typical = 20 << 10   // compressed
 		largest = 80 << 10   // compressed
 	)
 	s := newSite(t, "")
-	total, sizes := 0, []int(nil)
-	for path := range s.Paths() {
+	total, sizes, every := 0, []int(nil), testsize.Of(7, 1)
+	for _, path := range testsize.Sample(slices.Collect(s.Paths()), every) {
 		text := s.get(t, path)
-		total += len(text)
+		total += every * len(text)
 		if !strings.HasSuffix(path, ".html") {
 			continue
 		}

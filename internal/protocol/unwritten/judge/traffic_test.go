@@ -16,9 +16,6 @@ import (
 // TestRealTraffic judges all captures of the repository, which have the responses of several Kafka releases to
 // many clients. Package conform does the same with its recording.
 func TestRealTraffic(t *testing.T) {
-	if testing.Short() {
-		t.Skip("slow")
-	}
 	total, apis := 0, map[string]bool{}
 	err := filepath.WalkDir("../../../..", func(path string, d fs.DirEntry, err error) error {
 		if err != nil || d.IsDir() || !strings.Contains(d.Name(), ".pcap") || !strings.Contains(path, "testdata") {
