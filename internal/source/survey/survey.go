@@ -169,7 +169,9 @@ func (src *Source) Read(ctx context.Context, feed *traffic.Feed) error {
 	s.gaps.beginRound()
 	ctx, cancel := context.WithCancel(ctx)
 	defer s.close(cancel)
-	if err := s.begin(ctx); err != nil {
+	if err := s.begin(ctx); errors.Is(ctx.Err(), context.Canceled) { // the broker has not failed
+		return context.Cause(ctx)
+	} else if err != nil {
 		return err
 	}
 	s.examining = s.examine(ctx)
