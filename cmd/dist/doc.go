@@ -19,7 +19,7 @@
 //
 // # Records of a release
 //
-// Programs that were written for a release keep working, and the files that it wrote stay readable. make test
+// Programs that were written for a release keep working, and the files that it wrote stay readable. make ci
 // compares kscope with records of each release. Add to them after tagging, and never change earlier ones.
 //
 // The folder cmd/kscope/testdata/released/NAME has these:
