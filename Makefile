@@ -45,9 +45,12 @@ SCREENSHOTS ?= screenshots
 # Programs that the interop tests need, as command:package of Debian.
 TOOLS := gcc:build-essential javac:openjdk-17-jdk-headless mvn:maven tshark:tshark tcpdump:tcpdump kcat:kcat tmux:tmux chromium-headless-shell:chromium-headless-shell npm:npm python3:python3 pip3:python3-pip krb5kdc:krb5-kdc kadmin.local:krb5-admin-server kinit:krb5-user prometheus:prometheus promtool:prometheus
 
-# Compiling takes most of the time. Inlining is half of it for these packages, and saves their tests much less.
-LARGE := $(addprefix github.com/kscope/kscope/internal/,diagnosis sink source cli) $(addprefix github.com/,parquet-go twmb aws)
-GCFLAGS := -gcflags=all=-dwarf=false $(foreach p,$(LARGE),'-gcflags=$(p)/...=-dwarf=false -l')
+# Compiling takes most of the time, and inlining is half of that. Only the code for bytes keeps it, because all tests
+# spend their time there, and some count its allocations.
+BYTES := capture/... catalog exchange explain frame jsonform layout message nested record sample schema segment subject tape view
+BYTES += internal/base/... internal/inspect/logdump internal/protocol/... internal/text/...
+INLINED := std github.com/klauspost/... github.com/pierrec/... $(addprefix github.com/kscope/kscope/,$(BYTES))
+GCFLAGS := '-gcflags=all=-dwarf=false -l' $(foreach pattern,$(INLINED),-gcflags=$(pattern)=-dwarf=false)
 
 # These targets have the same flags, so that they share their packages. With -trimpath, the two modules could not.
 # Only the target form runs vet.

@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"github.com/kscope/kscope/catalog"
+	"github.com/kscope/kscope/internal/testkit/testsize"
 	"github.com/kscope/kscope/message"
 	"github.com/kscope/kscope/sample"
 	"github.com/kscope/kscope/subject"
@@ -34,7 +35,7 @@ func TestSkimAgreesWithRead(t *testing.T) {
 		}
 	}
 	whole.Terse = true
-	for _, s := range specs {
+	for _, s := range testsize.Sample(specs, 3) {
 		for _, kind := range append(sample.Edges(), sample.Smallest, sample.Full, sample.Random(1), sample.Random(2)) {
 			data, err := s.Append(nil, sample.Source(kind), message.Body, message.Header{})
 			if err != nil || !s.IsAPI() || len(data) > 1<<12 {
@@ -50,7 +51,7 @@ func TestSkimAgreesWithRead(t *testing.T) {
 			}
 		}
 	}
-	if counts[true] < 10_000 || counts[false] < 10_000 {
+	if least := testsize.Of(3000, 10_000); counts[true] < least || counts[false] < least {
 		t.Errorf("%d valid and %d invalid inputs", counts[true], counts[false])
 	}
 }

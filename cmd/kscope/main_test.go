@@ -58,6 +58,7 @@ func scriptParams(t *testing.T) testscript.Params {
 			env.Setenv("REAL", brokers)
 			env.Setenv("CAPTURES", captures)
 			env.Setenv("CHECKS", checks)
+			env.Setenv("MSYSTEM", "MINGW64") // the scripts expect the quotes of sh, which Windows prints for Git Bash
 			env.Setenv("GOGC", os.Getenv("GOGC"))
 			env.Values[serversKey{}] = new([]*server)
 			return nil

@@ -15,6 +15,7 @@ import (
 
 	"github.com/kscope/kscope/internal/cli"
 	"github.com/kscope/kscope/internal/cli/env"
+	"github.com/kscope/kscope/internal/testkit/testsize"
 )
 
 var recordRelease = flag.String("record", "", "add to the members.txt of the release with this `name`, instead of comparing")
@@ -45,7 +46,11 @@ func releases(t *testing.T, f func(t *testing.T, dir string)) {
 //	reads PROGRAM ARGS    like exec, but findings can cause the exit code 1
 //	swap FILE OLD NEW     replaces a text in a file
 func TestReleasedScripts(t *testing.T) {
+	turn := 0
 	releases(t, func(t *testing.T, dir string) {
+		if turn++; !testsize.Takes(turn, 3) {
+			t.Skip("make released runs it")
+		}
 		p := scriptParams(t)
 		setup := p.Setup
 		p.Dir, p.UpdateScripts = "", false

@@ -133,9 +133,9 @@ func TestSecretsAreHidden(t *testing.T) {
 			}
 			as := string(s.Whole()) + ":" + s.String()
 			if v == e.Versions().Hi || testsize.All() {
-				checkDecode(t, data, as, v == e.Versions().Hi)
+				checkDecode(t, data, as, v == e.Versions().Hi && testsize.Takes(messages, 3))
 			}
-			if testsize.Takes(messages, 10) { // the search for the cause of the damage takes most of the time
+			if testsize.Takes(messages, 20) { // the search for the cause of the damage takes most of the time
 				checkDecode(t, data[:len(data)-9], as, false)
 			}
 			if s.IsRequest() {

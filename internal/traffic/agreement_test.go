@@ -23,6 +23,7 @@ import (
 	"github.com/kscope/kscope/internal/source/packet"
 	"github.com/kscope/kscope/internal/source/stored"
 	"github.com/kscope/kscope/internal/testkit/synth"
+	"github.com/kscope/kscope/internal/testkit/testsize"
 	"github.com/kscope/kscope/internal/traffic"
 	"github.com/kscope/kscope/message"
 	"github.com/kscope/kscope/stats"
@@ -163,6 +164,7 @@ func (o *outputs) check(t *testing.T, weight int64) sums {
 // TestAgreement sends the same traffic through all outputs, and then the tables through those
 // that can read them.
 func TestAgreement(t *testing.T) {
+	testsize.Computes(t)
 	for _, weight := range []int64{1, 8, 1e12} {
 		dir := t.TempDir()
 		o := newOutputs(t)

@@ -17,6 +17,7 @@ import (
 	"github.com/kscope/kscope/internal/sink/savefile"
 	"github.com/kscope/kscope/internal/sink/totals"
 	"github.com/kscope/kscope/internal/source/packet"
+	"github.com/kscope/kscope/internal/testkit/testsize"
 	"github.com/kscope/kscope/internal/traffic"
 )
 
@@ -95,6 +96,7 @@ func TestSameResultsOnSeveralProcessors(t *testing.T) {
 
 // TestRecordingKeepsEvidence checks that a recording shows how connections ended or failed.
 func TestRecordingKeepsEvidence(t *testing.T) {
+	testsize.Computes(t)
 	before, saved := results(t, varied(t), traffic.Options{Codec: codec})
 	after, _ := results(t, saved, traffic.Options{Codec: codec})
 	for _, text := range []string{`"closed":"closed by the broker`, `"closed":"closed by the client`, `"rule":"node-down"`} {

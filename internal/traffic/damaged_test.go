@@ -11,11 +11,13 @@ import (
 	"github.com/kscope/kscope/catalog"
 	"github.com/kscope/kscope/internal/source/packet"
 	"github.com/kscope/kscope/internal/testkit/synth"
+	"github.com/kscope/kscope/internal/testkit/testsize"
 	"github.com/kscope/kscope/internal/traffic"
 	"github.com/kscope/kscope/message"
 )
 
 func TestDamagedFilesInFolder(t *testing.T) {
+	testsize.Computes(t)
 	c, r, dir := message.New(catalog.Builtin(), ""), &synth.Recorder{}, t.TempDir()
 	app := r.App(t, c, "a", "10.0.0.5:50001", "10.0.0.9:9092")
 	app.Request("Heartbeat", 4, `{"groupId":"g"}`)

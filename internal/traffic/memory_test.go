@@ -10,6 +10,7 @@ import (
 	"github.com/kscope/kscope/internal/diagnosis/report"
 	"github.com/kscope/kscope/internal/sink/live"
 	"github.com/kscope/kscope/internal/testkit/synth"
+	"github.com/kscope/kscope/internal/testkit/testsize"
 	"github.com/kscope/kscope/internal/traffic"
 )
 
@@ -48,6 +49,7 @@ func heap() uint64 {
 
 // TestStateIsLimitedInBytes passes 250 MB of names to the page, which has most kinds of state.
 func TestStateIsLimitedInBytes(t *testing.T) {
+	testsize.Computes(t)
 	store := must(live.NewStore(codec, "churn", "4.4", report.New(codec, "4.4")))(t)
 	store.MaxBytes, store.MaxRowBytes = 8<<20, 8<<20
 	store.KeepRecords(8 << 20)

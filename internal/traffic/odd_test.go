@@ -39,13 +39,15 @@ import (
 
 // TestOddTraffic sends seeded scenes of valid but odd messages through all sinks.
 func TestOddTraffic(t *testing.T) {
+	testsize.Computes(t)
 	for seed := range testsize.Of(1, 2) * len(themes) {
-		t.Run(fmt.Sprint(seed), func(t *testing.T) { checkOdd(t, oddChoices(seed, 5000)) })
+		t.Run(fmt.Sprint(seed), func(t *testing.T) { checkOdd(t, oddChoices(seed, testsize.Of(2000, 5000))) })
 	}
 }
 
 // FuzzOddTraffic is like TestOddTraffic. Its bytes are the choices of the scene.
 func FuzzOddTraffic(f *testing.F) {
+	testsize.Computes(f)
 	for seed := range len(themes) {
 		f.Add(oddChoices(seed, 1000))
 	}
@@ -61,6 +63,7 @@ func oddChoices(seed, n int) []byte {
 
 // TestOddTrafficIsValid checks that the scenes reach the sinks, and are not left out as malformed.
 func TestOddTrafficIsValid(t *testing.T) {
+	testsize.Computes(t)
 	apis, malformed, all := map[string]bool{}, 0, 0
 	for seed := range 32 {
 		choices := oddChoices(seed, 10000)

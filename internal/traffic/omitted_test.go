@@ -11,6 +11,7 @@ import (
 	"github.com/kscope/kscope/internal/base/omitted"
 	"github.com/kscope/kscope/internal/source/packet"
 	"github.com/kscope/kscope/internal/testkit/synth"
+	"github.com/kscope/kscope/internal/testkit/testsize"
 	"github.com/kscope/kscope/internal/traffic"
 	"github.com/kscope/kscope/message"
 )
@@ -50,6 +51,7 @@ func omittedOf(t *testing.T, c *message.Codec, packets []pcap.Packet, memory int
 // TestAccounting checks that every packet, connection and byte is used or has a reason, however the
 // capture is damaged.
 func TestAccounting(t *testing.T) {
+	testsize.Computes(t)
 	c := message.New(catalog.Builtin(), "")
 	for seed := range uint64(200) {
 		rng := rand.New(rand.NewPCG(seed, 1))

@@ -10,6 +10,7 @@ import (
 	"github.com/kscope/kscope/internal/source/packet"
 	"github.com/kscope/kscope/internal/testkit/state"
 	"github.com/kscope/kscope/internal/testkit/synth"
+	"github.com/kscope/kscope/internal/testkit/testsize"
 )
 
 // secondTransaction has 40 records. A transaction has committed 10, and an open one has the offset of the others.
@@ -26,6 +27,7 @@ const secondTransaction = `
 
 // TestAgreementOnTransactions compares the committed offset in all outputs, for each way that a transaction ends.
 func TestAgreementOnTransactions(t *testing.T) {
+	testsize.Computes(t)
 	for end, want := range map[string]int64{
 		"":                             10,
 		"app endtxn":                   40,

@@ -8,6 +8,7 @@ import (
 
 	"github.com/kscope/kscope/catalog"
 	"github.com/kscope/kscope/internal/inspect/vector"
+	"github.com/kscope/kscope/internal/testkit/testsize"
 	"github.com/kscope/kscope/interop/agreement"
 	"github.com/kscope/kscope/interop/lab"
 	"github.com/kscope/kscope/interop/oracle"
@@ -26,7 +27,7 @@ var releases = []struct {
 }{{"4.4.0", 744}, {"3.9.1", 740}, {"2.8.2", 514}}
 
 // The number of random instances of each pair. Small messages have more instances,
-// so that each pair has about instanceBytes.
+// so that each pair has about instanceBytes. The quick size has only the first ones.
 const (
 	instanceBytes = 8 << 10
 	minInstances  = 4
@@ -176,10 +177,12 @@ func (b *trial) checkInstances() {
 func (b *trial) kafkas(specs []*message.Spec) [][]oracle.Sample {
 	var few, more []oracle.Request
 	for _, s := range specs {
-		few = append(few, oracle.RandomRequest(s.Name, int(s.Version), 1, minInstances))
+		few = append(few, oracle.RandomRequest(s.Name, int(s.Version), 1, testsize.Of(minInstances/2, minInstances)))
 	}
 	all := make([][]oracle.Sample, len(specs))
-	b.samples(all, specs, few)
+	if b.samples(all, specs, few); !testsize.All() {
+		return all
+	}
 	for i, s := range specs {
 		size := 1
 		for _, sample := range all[i] {
@@ -241,9 +244,12 @@ func (b *trial) hold(specs []*message.Spec) int {
 	var ours [][]byte // JSON
 	var decode, encode []oracle.Request
 	coder := vector.New(b.codec)
-	coder.Complete = true
-	for _, s := range specs {
-		instances, err := coder.Instances(s, kinds)
+	for i, s := range specs {
+		taken := []sample.Kind{sample.Smallest, sample.Full}
+		if coder.Complete = testsize.Takes(i, 10); coder.Complete {
+			taken = kinds
+		}
+		instances, err := coder.Instances(s, taken)
 		if err != nil {
 			b.Fatalf("%s: %v", s, err)
 		}

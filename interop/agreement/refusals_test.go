@@ -11,6 +11,7 @@ import (
 	"strings"
 
 	"github.com/kscope/kscope/internal/protocol/wire"
+	"github.com/kscope/kscope/internal/testkit/testsize"
 	"github.com/kscope/kscope/interop/oracle"
 	"github.com/kscope/kscope/layout"
 	"github.com/kscope/kscope/message"
@@ -157,7 +158,7 @@ func fieldOps(l *layout.Layout) []int {
 // checkInvalidValues tests invalid values of every field.
 func (b *trial) checkInvalidValues() {
 	var all []candidate
-	for _, s := range b.specs() {
+	for _, s := range testsize.Sample(b.specs(), 7) {
 		for _, op := range fieldOps(s.Body) {
 			for what, value := range wrong(s.Body, op) {
 				what = fmt.Sprintf("%s: %s", s.Body.Info[op].Field.Name, what)

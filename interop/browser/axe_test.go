@@ -8,7 +8,7 @@ import (
 	"github.com/kscope/kscope/interop/tool"
 )
 
-// commonKinds is the number of kinds that make test checks with axe-core, which takes seconds for a page.
+// commonKinds is the number of kinds that make interop checks with axe-core, which takes seconds for a page.
 const commonKinds = 3
 
 // kinds returns a page of each kind, beginning with the common ones.
@@ -23,6 +23,7 @@ func kinds() []string {
 
 // TestKinds checks that a page of each kind fits on a phone and is accessible.
 func TestKinds(t *testing.T) {
+	testsize.Further(t)
 	axe, err := browser.Axe(t.Context())
 	tool.Require(t, err)
 	withEngine(t)
@@ -74,6 +75,7 @@ func wantNarrow(t *testing.T, p *browser.Page) {
 
 // TestViolations checks that a problem in the last of many table rows is found.
 func TestViolations(t *testing.T) {
+	testsize.Further(t)
 	axe, err := browser.Axe(t.Context())
 	tool.Require(t, err)
 	p := page(t, "errors/index.html")
@@ -85,6 +87,7 @@ func TestViolations(t *testing.T) {
 
 // TestAccessibleScript checks elements that the script creates.
 func TestAccessibleScript(t *testing.T) {
+	testsize.Further(t)
 	axe, err := browser.Axe(t.Context())
 	tool.Require(t, err)
 	states := []struct {

@@ -6,6 +6,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/kscope/kscope/internal/testkit/testsize"
 	"github.com/kscope/kscope/interop/browser"
 )
 
@@ -56,6 +57,7 @@ func TestPointing(t *testing.T) {
 // TestPointingAtContainers checks that a container highlights all of its bytes, and
 // that any row of a value highlights all of its rows.
 func TestPointingAtContainers(t *testing.T) {
+	testsize.Further(t)
 	p := page(t, quorum)
 	p.Hover("[id='request:LeaderEndpoints']")
 	p.Wait("document.querySelector('.lit')")
@@ -66,6 +68,7 @@ func TestPointingAtContainers(t *testing.T) {
 }
 
 func TestPointingAtDecompressedBytes(t *testing.T) {
+	testsize.Further(t)
 	p := page(t, compressed)
 	p.Hover("#gzip .k-grid [data-space='1'][data-off='4']")
 	p.Wait("document.querySelector('.k-tree .lit')")
@@ -78,6 +81,7 @@ func TestPointingAtDecompressedBytes(t *testing.T) {
 // TestPinning checks that a click pins a field, that pointing elsewhere does not
 // change the pin or the card, and that Escape and a second click unpin it.
 func TestPinning(t *testing.T) {
+	testsize.Further(t)
 	p := page(t, quorum)
 	p.Click(byteAt(16))
 	p.Wait("document.querySelector('.pin')")
@@ -103,6 +107,7 @@ func TestPinning(t *testing.T) {
 // TestWalking moves through a message with the keyboard and checks that this
 // highlights every byte once.
 func TestWalking(t *testing.T) {
+	testsize.Further(t)
 	p := page(t, quorum)
 	p.Focus("#request .k-grid [tabindex='0']")
 	p.Press(browser.End, browser.Home) // the pointer can enter a new tab late, but before its first input
@@ -128,6 +133,7 @@ func TestWalking(t *testing.T) {
 
 // TestRestingPointer checks that the field with the focus stays highlighted if the page moves under the pointer.
 func TestRestingPointer(t *testing.T) {
+	testsize.Further(t)
 	p := page(t, quorum)
 	p.Hover("h1")
 	p.Wait("document.querySelector('h1:hover')")
@@ -142,6 +148,7 @@ func TestRestingPointer(t *testing.T) {
 }
 
 func TestWalkingTheTree(t *testing.T) {
+	testsize.Further(t)
 	p := page(t, quorum)
 	p.Focus("#response .k-tree [tabindex='0']")
 	for _, step := range []struct{ key, line string }{
@@ -158,6 +165,7 @@ func TestWalkingTheTree(t *testing.T) {
 // TestTabStops checks that Tab reaches each grid and each tree once, and that the
 // focus is visible.
 func TestTabStops(t *testing.T) {
+	testsize.Further(t)
 	p := page(t, quorum)
 	p.Click(byteAt(16))
 	p.Wait("document.querySelector('.pin')")
@@ -173,6 +181,7 @@ func TestTabStops(t *testing.T) {
 // TestRanges selects bytes by dragging, with Shift + click and with Shift + arrow
 // keys.
 func TestRanges(t *testing.T) {
+	testsize.Further(t)
 	p := page(t, quorum)
 	p.Drag(byteAt(20), byteAt(22))
 	p.Wait("document.querySelector('.pin')")

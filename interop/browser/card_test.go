@@ -4,11 +4,13 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/kscope/kscope/internal/testkit/testsize"
 	"github.com/kscope/kscope/interop/browser"
 )
 
 // TestCard checks the text of the card for different kinds of values.
 func TestCard(t *testing.T) {
+	testsize.Further(t)
 	for _, c := range []struct {
 		path  string
 		texts []string
@@ -39,6 +41,7 @@ func TestCard(t *testing.T) {
 
 // TestCardLinks checks that error codes link to their descriptions.
 func TestCardLinks(t *testing.T) {
+	testsize.Further(t)
 	p := page(t, quorum+"#f=ErrorCode&in=response")
 	p.Wait("document.querySelector('.pin')")
 	p.Click(".k-card a")
@@ -49,6 +52,7 @@ func TestCardLinks(t *testing.T) {
 
 // TestCardSteps checks the buttons for phones, which have no arrow keys.
 func TestCardSteps(t *testing.T) {
+	testsize.Further(t)
 	p := page(t, quorum+"#f=VoterId")
 	p.Wait("document.querySelector('.pin')")
 	p.Click(".k-card [aria-label=next]")
@@ -71,6 +75,7 @@ func uncovered(selector string) string {
 // TestCardPosition checks that the card does not cover the element that it explains,
 // in windows of different widths and at the end of the page.
 func TestCardPosition(t *testing.T) {
+	testsize.Further(t)
 	for name, size := range map[string]func(*browser.Page){
 		"beside": func(p *browser.Page) { p.Size(1700, 900) },
 		"laptop": func(p *browser.Page) { p.Size(1280, 800) },

@@ -4,10 +4,13 @@ import (
 	"fmt"
 	"slices"
 	"testing"
+
+	"github.com/kscope/kscope/internal/testkit/testsize"
 )
 
 // TestSearchFindsCauses searches for lines of logs, and for settings of several libraries.
 func TestSearchFindsCauses(t *testing.T) {
+	testsize.Further(t)
 	p := page(t, "causes/index.html")
 	find := func(query string) (pages []string) {
 		p.Eval(fmt.Sprintf("kscope.search.find(await kscope.search.index(), %q).map(row => row.where)", query), &pages)

@@ -5,6 +5,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/kscope/kscope/internal/testkit/testsize"
 	"github.com/kscope/kscope/interop/browser"
 )
 
@@ -13,6 +14,7 @@ const ground = "getComputedStyle(document.querySelector('article.kscope')).backg
 // TestTheme checks that a key switches between the themes, and that other pages use
 // the selected one.
 func TestTheme(t *testing.T) {
+	testsize.Further(t)
 	p := page(t, quorum)
 	p.Scheme("light")
 	var grounds [3]string
@@ -39,6 +41,7 @@ func TestTheme(t *testing.T) {
 // TestKeys checks that ? shows all keys, and that Escape closes the dialog without
 // clearing the selection.
 func TestKeys(t *testing.T) {
+	testsize.Further(t)
 	p := page(t, quorum+"#f=VoterId")
 	p.Wait("document.querySelector('.pin')")
 	p.Press("?")
@@ -57,6 +60,7 @@ func TestKeys(t *testing.T) {
 
 // TestVariants checks the links to other versions, samples and layouts.
 func TestVariants(t *testing.T) {
+	testsize.Further(t)
 	for _, c := range []struct{ from, to, message, version string }{
 		{"BeginQuorumEpoch/1/", "BeginQuorumEpoch/0/", "BeginQuorumEpochRequest", "0"},
 		{"BeginQuorumEpoch/0/", "BeginQuorumEpoch/1/", "BeginQuorumEpochRequest", "1"},
@@ -77,6 +81,7 @@ func TestVariants(t *testing.T) {
 // TestNavigation checks that the navigation is visible, and no page wider than the
 // window, at different widths.
 func TestNavigation(t *testing.T) {
+	testsize.Further(t)
 	p := page(t, quorum)
 	for _, width := range []int{320, 360, 820, 1000, 1280, 1440, 1920} {
 		p.Size(width, 900)
@@ -96,6 +101,7 @@ func TestNavigation(t *testing.T) {
 
 // TestFiles checks pages that are opened as files.
 func TestFiles(t *testing.T) {
+	testsize.Further(t)
 	l := open(t)
 	p := l.Page(t, "file://"+written(t))
 	p.Open(quorum + "#f=VoterId")
@@ -111,6 +117,7 @@ func TestFiles(t *testing.T) {
 
 // TestAddress checks that index.html is removed from the address.
 func TestAddress(t *testing.T) {
+	testsize.Further(t)
 	p := page(t, "BeginQuorumEpoch/1/index.html?x=1#f=VoterId")
 	p.Wait("document.querySelector('.pin')")
 	want(t, "address", p.Address(), "BeginQuorumEpoch/1/?x=1#f=VoterId")

@@ -4,10 +4,13 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"github.com/kscope/kscope/internal/testkit/testsize"
 )
 
 // TestCompareAny compares two versions and two releases that have no static page.
 func TestCompareAny(t *testing.T) {
+	testsize.Further(t)
 	withEngine(t)
 	p := page(t, "diff/index.html")
 	p.Focus("[name=from]")
@@ -47,6 +50,7 @@ func TestCompareAny(t *testing.T) {
 // TestMatrixChoice checks the column with the common versions of a selected client
 // and broker.
 func TestMatrixChoice(t *testing.T) {
+	testsize.Further(t)
 	p := page(t, "matrix/index.html")
 	p.Wait("document.querySelector('.choose')")
 	choose := func(client, broker string) {

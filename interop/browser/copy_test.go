@@ -9,6 +9,7 @@ import (
 	"testing"
 
 	"github.com/kscope/kscope/internal/inspect/input"
+	"github.com/kscope/kscope/internal/testkit/testsize"
 	"github.com/kscope/kscope/interop/browser"
 )
 
@@ -25,6 +26,7 @@ func golden(t *testing.T, name string) string {
 // TestCopyMenu copies a message in each form, using the keyboard, and parses the
 // text in the clipboard.
 func TestCopyMenu(t *testing.T) {
+	testsize.Further(t)
 	withEngine(t)
 	p := page(t, quorum)
 	p.AllowClipboard()
@@ -68,6 +70,7 @@ func TestCopyMenu(t *testing.T) {
 
 // TestCopyPinned copies the bytes, the command and the address of a pinned field.
 func TestCopyPinned(t *testing.T) {
+	testsize.Further(t)
 	p := page(t, quorum+"#f=Topics[0].Partitions[0].LeaderId&in=response")
 	p.AllowClipboard()
 	p.Wait("document.querySelector('.pin')")
@@ -89,6 +92,7 @@ func TestCopyPinned(t *testing.T) {
 // TestCopyTree checks that selecting and copying a tree yields the output of kscope
 // show, without the elements that the script adds.
 func TestCopyTree(t *testing.T) {
+	testsize.Further(t)
 	p := page(t, quorum+"#b=0x1c-0x1d")
 	p.AllowClipboard()
 	p.Wait("document.querySelector('.pin')")

@@ -3,10 +3,13 @@ package browser_test
 import (
 	"strings"
 	"testing"
+
+	"github.com/kscope/kscope/internal/testkit/testsize"
 )
 
 // TestCourse solves the exercise of each step of the course, after a wrong attempt.
 func TestCourse(t *testing.T) {
+	testsize.Further(t)
 	withEngine(t)
 	p := page(t, "learn/index.html")
 	var steps []string
@@ -31,6 +34,7 @@ func TestCourse(t *testing.T) {
 
 // TestCourseHints makes only the first of three changes that an exercise requires.
 func TestCourseHints(t *testing.T) {
+	testsize.Further(t)
 	withEngine(t)
 	p := page(t, "learn/types/index.html")
 	p.Eval(`(e => e.value = e.value.replace("6f 72 64 65 72 73", "70 61 79 6d 65 6e 74 73"))(document.querySelector(".exercise textarea"))`, nil)

@@ -6,12 +6,14 @@ import (
 	"path/filepath"
 	"testing"
 
+	"github.com/kscope/kscope/internal/testkit/testsize"
 	"github.com/kscope/kscope/interop/browser"
 	"github.com/kscope/kscope/interop/tool"
 )
 
 // TestDashboard opens the page about a capture from a folder.
 func TestDashboard(t *testing.T) {
+	testsize.Further(t)
 	axe, err := browser.Axe(t.Context())
 	tool.Require(t, err)
 	l := open(t)

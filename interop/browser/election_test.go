@@ -1,9 +1,14 @@
 package browser_test
 
-import "testing"
+import (
+	"testing"
+
+	"github.com/kscope/kscope/internal/testkit/testsize"
+)
 
 // TestElection checks the animation, its absence, and the link from a step to its bytes.
 func TestElection(t *testing.T) {
+	testsize.Further(t)
 	p := page(t, "Fetch/index.html") // where the diagram is not visible at first
 	p.Eval("(() => { window.delays = []; SVGElement.prototype.animate = (_, {delay}) => delays.push(delay) })()", nil)
 	p.Click(".goto [href='#election']")
@@ -19,6 +24,7 @@ func TestElection(t *testing.T) {
 
 // TestElectionOnPhone checks that only the steps with the message precede its bytes, until the reader asks for all.
 func TestElectionOnPhone(t *testing.T) {
+	testsize.Further(t)
 	p := page(t, "BeginQuorumEpoch/index.html")
 	p.Phone()
 	const hidden = "[...document.querySelectorAll('.election li')].filter(li => !li.checkVisibility()).length"

@@ -3,6 +3,8 @@ package browser_test
 import (
 	"strings"
 	"testing"
+
+	"github.com/kscope/kscope/internal/testkit/testsize"
 )
 
 // inView returns the condition that the first element that a selector matches is
@@ -13,6 +15,7 @@ func inView(selector string) string {
 
 // TestDeepLinks checks that a fragment pins its target and scrolls it into view.
 func TestDeepLinks(t *testing.T) {
+	testsize.Further(t)
 	for _, c := range []struct {
 		path, fragment string
 		bytes          string
@@ -72,6 +75,7 @@ func TestDeepLinks(t *testing.T) {
 
 // TestFragmentChange changes the fragment while the page is open.
 func TestFragmentChange(t *testing.T) {
+	testsize.Further(t)
 	p := page(t, quorum)
 	p.Follow("f=VoterId")
 	p.Wait("document.querySelector('#request .pin')")
@@ -82,6 +86,7 @@ func TestFragmentChange(t *testing.T) {
 
 // TestInvalidFragments checks the message for a fragment whose target does not exist.
 func TestInvalidFragments(t *testing.T) {
+	testsize.Further(t)
 	for fragment, message := range map[string]string{
 		"f=Nope":                "this page has no field Nope",
 		"f=VoterId&in=response": "this page has no field VoterId",

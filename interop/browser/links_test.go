@@ -12,6 +12,8 @@ import (
 	"testing"
 
 	"golang.org/x/net/html"
+
+	"github.com/kscope/kscope/internal/testkit/testsize"
 )
 
 // sheet has the ids and the links of a page.
@@ -23,6 +25,7 @@ type sheet struct {
 // TestLinks checks every link on every page and every address in the search index,
 // including their fragments.
 func TestLinks(t *testing.T) {
+	testsize.Further(t)
 	l := open(t)
 	sheets := map[string]*sheet{}
 	var rows [][]any

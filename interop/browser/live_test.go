@@ -12,6 +12,7 @@ import (
 	"github.com/kscope/kscope/internal/diagnosis/report"
 	"github.com/kscope/kscope/internal/sink/live"
 	"github.com/kscope/kscope/internal/testkit/synth"
+	"github.com/kscope/kscope/internal/testkit/testsize"
 	"github.com/kscope/kscope/interop/browser"
 	"github.com/kscope/kscope/interop/tool"
 	"github.com/kscope/kscope/message"
@@ -114,6 +115,7 @@ func TestLive(t *testing.T) {
 
 // TestLiveCompressed checks that the bytes of compressed records leave room for their tree.
 func TestLiveCompressed(t *testing.T) {
+	testsize.Further(t)
 	r := &synth.Recorder{}
 	r.App(t, message.New(catalog.Builtin(), ""), "shop", "10.0.0.5:50001", "10.0.0.9:9092").Call("Produce", 9,
 		`{"acks":-1,"topicData":[{"name":"orders","partitionData":[{"records":[{"attributes":3,"records":[{"value":"QUJD"}]}]}]}]}`, `{}`)
@@ -127,6 +129,7 @@ func TestLiveCompressed(t *testing.T) {
 
 // TestLiveMarks marks an exchange with a comment, and reduces the list to it.
 func TestLiveMarks(t *testing.T) {
+	testsize.Further(t)
 	p := livePage(t, 50)
 	p.Click("#l-rows .failed")
 	p.WaitText("#l-detail h2", "Heartbeat")
@@ -141,6 +144,7 @@ func TestLiveMarks(t *testing.T) {
 
 // TestLiveAccessible checks the live page in its states.
 func TestLiveAccessible(t *testing.T) {
+	testsize.Further(t)
 	axe, err := browser.Axe(t.Context())
 	tool.Require(t, err)
 	for name, make := range map[string]func(p *browser.Page){
@@ -186,6 +190,7 @@ func TestLiveAccessible(t *testing.T) {
 
 // TestLiveFault repeats the error of an exchange for the next similar request.
 func TestLiveFault(t *testing.T) {
+	testsize.Further(t)
 	injected := make(chan string, 1)
 	p := livePage(t, 5, func(v *live.Server) {
 		v.Inject = func(filter string, r fault.Rule) error {
@@ -257,6 +262,7 @@ func recordsPage(t testing.TB, batches int) *browser.Page {
 
 // TestLiveRecords finds one key among 100,000 records, and follows its trail to an exchange.
 func TestLiveRecords(t *testing.T) {
+	testsize.Further(t)
 	p := recordsPage(t, 100)
 	p.Press("/", "order-100777", browser.Enter)
 	p.WaitText(".l-pages", "1 of 100,000 records")
@@ -279,6 +285,7 @@ func TestLiveRecords(t *testing.T) {
 
 // TestLiveProblem follows a problem to the trail of its record, that to the bytes of the value, and goes back.
 func TestLiveProblem(t *testing.T) {
+	testsize.Further(t)
 	r := &synth.Recorder{}
 	shop := r.App(t, message.New(catalog.Builtin(), ""), "shop", "10.0.0.5:50001", "10.0.0.9:9092")
 	for i := range 12 {
@@ -312,6 +319,7 @@ func TestLiveProblem(t *testing.T) {
 
 // TestLiveBytesOfAnyRecord selects a record with keys, in the middle of a batch that is too long for the page.
 func TestLiveBytesOfAnyRecord(t *testing.T) {
+	testsize.Further(t)
 	p := recordsPage(t, 1)
 	p.Press("/", "offset >= 700", browser.Enter)
 	p.WaitText(".l-pages", "300 of")
@@ -326,6 +334,7 @@ func TestLiveBytesOfAnyRecord(t *testing.T) {
 
 // TestLiveSwitches hides idle exchanges, and those without errors.
 func TestLiveSwitches(t *testing.T) {
+	testsize.Further(t)
 	p := livePage(t, 5)
 	p.Click("#l-idle")
 	p.WaitText("#l-count", "6 match")

@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"github.com/kscope/kscope/internal/testkit/scene"
+	"github.com/kscope/kscope/internal/testkit/testsize"
 	"github.com/kscope/kscope/interop/browser"
 	"github.com/kscope/kscope/interop/tool"
 )
@@ -31,6 +32,7 @@ func overview(t *testing.T) *visitor {
 
 // TestLiveTasks goes from a stuck group to the bytes of its record in three clicks, and back.
 func TestLiveTasks(t *testing.T) {
+	testsize.Further(t)
 	v := overview(t)
 	v.WaitText(".incident .picture", "committed up to 7")
 	v.click(".l-overview tbody [href^='#tab=groups']")
@@ -50,6 +52,7 @@ func TestLiveTasks(t *testing.T) {
 
 // TestLiveDetails checks that details open on demand, and stay open when the page changes.
 func TestLiveDetails(t *testing.T) {
+	testsize.Further(t)
 	codec := open(t).codec
 	p, add := servePage(t, scene.Record(t, codec, stuckGroup+"\n"+strings.NewReplacer(
 		"orders", "returns", "billing", "refunds", "app", "desk").Replace(stuckGroup)), true)
@@ -70,6 +73,7 @@ func TestLiveDetails(t *testing.T) {
 
 // TestLiveTimeline follows a client to its pictures, which an address restores, and checks them on a phone and with axe-core.
 func TestLiveTimeline(t *testing.T) {
+	testsize.Further(t)
 	axe, err := browser.Axe(t.Context())
 	tool.Require(t, err)
 	v := overview(t)
@@ -89,6 +93,7 @@ func TestLiveTimeline(t *testing.T) {
 
 // TestLivePause checks that new records do not move those in a paused list.
 func TestLivePause(t *testing.T) {
+	testsize.Further(t)
 	codec := open(t).codec
 	p, add := servePage(t, scene.Record(t, codec, "shop produce orders/0 n=3"), true)
 	p.Press("5")

@@ -3,11 +3,14 @@ package browser_test
 import (
 	"fmt"
 	"testing"
+
+	"github.com/kscope/kscope/internal/testkit/testsize"
 )
 
 // TestContrast checks the contrast of text in every layer with the background of
 // every mark. WCAG requires 4.5 (level AA).
 func TestContrast(t *testing.T) {
+	testsize.Further(t)
 	p := page(t, "Fetch/17/full.html")
 	for _, scheme := range []string{"light", "dark"} {
 		p.Scheme(scheme)

@@ -5,10 +5,13 @@ import (
 	"net/http/httptest"
 	"strings"
 	"testing"
+
+	"github.com/kscope/kscope/internal/testkit/testsize"
 )
 
 // TestProblems checks that errors and requests to other sites are recorded.
 func TestProblems(t *testing.T) {
+	testsize.Further(t)
 	bad := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		w.Header().Set("Content-Type", "text/html")
 		_, _ = w.Write([]byte(`<p>bad</p><img src="missing.png"><img src="http://localhost:1/elsewhere.png">

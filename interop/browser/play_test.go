@@ -79,6 +79,7 @@ func TestPlayTyping(t *testing.T) {
 
 // TestPlayFormats pastes the same bytes in every input format.
 func TestPlayFormats(t *testing.T) {
+	testsize.Further(t)
 	p := playground(t, "")
 	for format, text := range map[string]string{
 		"hex":       "0x00,0x00,0x00,0x10,0x00,0x12,0x00,0x00,0x00,0x00,0x00,0x01,0x00,0x06,0x6b,0x73,0x63,0x6f,0x70,0x65",
@@ -106,6 +107,7 @@ func TestPlayFormats(t *testing.T) {
 }
 
 func TestPlayBroken(t *testing.T) {
+	testsize.Further(t)
 	p := playground(t, "#in=002300000000&as=body:ApiVersionsResponse@3")
 	p.WaitText(verdict, "hint: this is the body of ApiVersionsResponse@0")
 	for selector, want := range map[string]string{
@@ -125,6 +127,7 @@ func TestPlayBroken(t *testing.T) {
 // TestPlayCandidates checks that a response without its request is shown as the most
 // likely message, and is not called damaged.
 func TestPlayCandidates(t *testing.T) {
+	testsize.Further(t)
 	text := fmt.Sprintf("%x", fullSample(t, "MetadataResponse", 12))
 	p := playground(t, "#in="+text)
 	p.WaitText(verdict, "MetadataResponse@12 in a frame")
@@ -136,6 +139,7 @@ func TestPlayCandidates(t *testing.T) {
 }
 
 func TestPlayEditValue(t *testing.T) {
+	testsize.Further(t)
 	p := playground(t, "#in="+apiVersions)
 	p.Click(line("RequestHeader.client_id"))
 	p.Press(browser.Enter)
@@ -163,6 +167,7 @@ func TestPlayEditValue(t *testing.T) {
 }
 
 func TestPlayEditBytes(t *testing.T) {
+	testsize.Further(t)
 	p := playground(t, "#in="+apiVersions)
 	p.DoubleClickAt("#bytes .k-grid [data-off='6']", 0.9) // 00 00: the version
 	p.Wait("document.activeElement.classList.contains('p-cursor')")
@@ -187,6 +192,7 @@ func TestPlayEditBytes(t *testing.T) {
 }
 
 func TestPlayJSON(t *testing.T) {
+	testsize.Further(t)
 	hex := fmt.Sprintf("%x", fullSample(t, "BeginQuorumEpochRequest", 1))
 	p := playground(t, "#in="+hex)
 	p.Click("#p-tab-json")
@@ -209,6 +215,7 @@ func drop(p *browser.Page, name string, data []byte) {
 }
 
 func TestPlayFiles(t *testing.T) {
+	testsize.Further(t)
 	p := playground(t, "")
 	drop(p, "frame.bin", fullSample(t, "BeginQuorumEpochRequest", 1))
 	p.WaitText(verdict, "BeginQuorumEpochRequest@1 in a frame")
@@ -235,6 +242,7 @@ func segment(t *testing.T, batches int) []byte {
 }
 
 func TestPlayLinks(t *testing.T) {
+	testsize.Further(t)
 	request := fmt.Sprintf("%x", fullSample(t, "MetadataRequest", 12))
 	response := fmt.Sprintf("%x", fullSample(t, "MetadataResponse", 12))
 	p := playground(t, "")
@@ -261,6 +269,7 @@ func TestPlayLinks(t *testing.T) {
 
 // TestPlayFromFolder opens the playground as a file.
 func TestPlayFromFolder(t *testing.T) {
+	testsize.Further(t)
 	withEngine(t)
 	p := open(t).Page(t, "file://"+written(t))
 	p.Open("play/index.html#in=" + apiVersions)
@@ -270,6 +279,7 @@ func TestPlayFromFolder(t *testing.T) {
 }
 
 func TestPlayFromPages(t *testing.T) {
+	testsize.Further(t)
 	withEngine(t)
 	p := page(t, quorum)
 	p.Wait("document.querySelector('[data-edit=response]').href.includes('#in=')")
@@ -279,6 +289,7 @@ func TestPlayFromPages(t *testing.T) {
 }
 
 func TestSamples(t *testing.T) {
+	testsize.Further(t)
 	withEngine(t)
 	p := page(t, quorum)
 	before := p.Text("article")
@@ -297,6 +308,7 @@ func TestSamples(t *testing.T) {
 
 // TestPlayMarkup checks that markup in the input is escaped.
 func TestPlayMarkup(t *testing.T) {
+	testsize.Further(t)
 	p := playground(t, "#as=string&in="+fmt.Sprintf("%x", "\x00\x1e<img src=x onerror=alert(1)>\"&"))
 	p.WaitText(verdict, "valid")
 	if got := p.Text("#bytes .k-tree"); !strings.Contains(got, `"<img src=x onerror=alert(1)>\"&"`) {
@@ -310,6 +322,7 @@ func TestPlayMarkup(t *testing.T) {
 }
 
 func TestPlayWithoutScript(t *testing.T) {
+	testsize.Further(t)
 	l := open(t)
 	p := l.Page(t, l.server.URL)
 	p.NoScript()
@@ -344,6 +357,7 @@ func metadata(t testing.TB) []byte {
 
 // TestPlayKeys checks that the text which is decoded before a key arrives is the one after it.
 func TestPlayKeys(t *testing.T) {
+	testsize.Further(t)
 	p := playground(t, "")
 	put(p, "as", "body:HeartbeatResponse@0")
 	put(p, "text", "0010😀")
@@ -359,6 +373,7 @@ func TestPlayKeys(t *testing.T) {
 
 // TestPlayLarge scrolls through a message of which the page only contains a part.
 func TestPlayLarge(t *testing.T) {
+	testsize.Further(t)
 	data := metadata(t)
 	p := playground(t, "")
 	put(p, "as", "body:MetadataResponse@12")
@@ -382,6 +397,7 @@ func TestPlayLarge(t *testing.T) {
 
 // TestPlayAccessible checks the playground in different states.
 func TestPlayAccessible(t *testing.T) {
+	testsize.Further(t)
 	axe, err := browser.Axe(t.Context())
 	tool.Require(t, err)
 	states := []struct {

@@ -5,6 +5,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/kscope/kscope/internal/testkit/testsize"
 	"github.com/kscope/kscope/internal/web/remote"
 	"github.com/kscope/kscope/internal/web/site"
 	"github.com/kscope/kscope/interop/browser"
@@ -24,6 +25,7 @@ func served(t *testing.T) string {
 
 // TestRemote edits a message twice. In between, other pages take its place on the server.
 func TestRemote(t *testing.T) {
+	testsize.Further(t)
 	base := served(t)
 	p := open(t).Page(t, base)
 	p.Open("play/index.html#in=" + apiVersions)
@@ -44,6 +46,7 @@ func TestRemote(t *testing.T) {
 
 // TestExamplesFit checks that nothing in the playground's examples is beyond the right edge.
 func TestExamplesFit(t *testing.T) {
+	testsize.Further(t)
 	base := served(t)
 	for name, size := range map[string]func(*browser.Page){"phone": (*browser.Page).Phone, "laptop": func(p *browser.Page) { p.Size(1280, 800) }} {
 		p := open(t).Page(t, base)

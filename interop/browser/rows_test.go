@@ -3,12 +3,14 @@ package browser_test
 import (
 	"testing"
 
+	"github.com/kscope/kscope/internal/testkit/testsize"
 	"github.com/kscope/kscope/interop/browser"
 )
 
 // TestSelectionInBothPanes checks that a selected line and its bytes are both
 // visible, wherever the selection was made.
 func TestSelectionInBothPanes(t *testing.T) {
+	testsize.Further(t)
 	p := page(t, "Produce/13/full.html")
 	p.Size(1280, 800)
 	visible := `['.k-grid .pin', '.k-tree .pin'].every(s => {
@@ -28,6 +30,7 @@ func TestSelectionInBothPanes(t *testing.T) {
 // TestPinnedUnderPointer checks that a pinned field looks the same in all of its rows,
 // also in the one under the pointer.
 func TestPinnedUnderPointer(t *testing.T) {
+	testsize.Further(t)
 	p := page(t, "Fetch/17/index.html#f=Topics[0].TopicId")
 	p.Wait("document.querySelectorAll('.k-grid .pin').length == 2")
 	p.Hover("#request .k-grid .pin")
@@ -41,6 +44,7 @@ func TestPinnedUnderPointer(t *testing.T) {
 // TestVisibleRows checks how many rows of bytes are next to their tree before the
 // reader scrolls, with the title above them, and that the title remains visible.
 func TestVisibleRows(t *testing.T) {
+	testsize.Further(t)
 	for _, window := range []struct{ width, height, rows int }{{1440, 900, 12}, {1280, 800, 8}} {
 		for _, path := range []string{"Fetch/17/full.html", "Produce/13/full.html", "Metadata/13/full.html"} {
 			p := page(t, path)
@@ -68,6 +72,7 @@ func TestVisibleRows(t *testing.T) {
 
 // TestGridOnPhone checks that all 16 columns of bytes are visible on a phone.
 func TestGridOnPhone(t *testing.T) {
+	testsize.Further(t)
 	l := open(t)
 	p := l.Page(t, l.server.URL)
 	p.Phone()

@@ -4,6 +4,7 @@ import (
 	"net/http/httptest"
 	"testing"
 
+	"github.com/kscope/kscope/internal/testkit/testsize"
 	"github.com/kscope/kscope/internal/web/site"
 	"github.com/kscope/kscope/interop/browser"
 	"github.com/kscope/kscope/message"
@@ -13,6 +14,7 @@ import (
 // TestSampleText checks that the page generates the same sample as kscope show for a
 // seed, and that it can be pinned.
 func TestSampleText(t *testing.T) {
+	testsize.Further(t)
 	withEngine(t)
 	p := page(t, quorum+"#sample=random:7&f=VoterId")
 	p.Wait("document.querySelector('.pin')")
@@ -24,6 +26,7 @@ func TestSampleText(t *testing.T) {
 // TestSampleOfRelease checks that the site for a release uses its layouts for
 // samples.
 func TestSampleOfRelease(t *testing.T) {
+	testsize.Further(t)
 	withEngine(t)
 	l := open(t)
 	old, err := site.New(message.New(l.codec.Catalog, "3.3"), site.Options{Engine: l.script})

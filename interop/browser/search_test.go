@@ -5,6 +5,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/kscope/kscope/internal/testkit/testsize"
 	"github.com/kscope/kscope/interop/browser"
 )
 
@@ -30,6 +31,7 @@ func TestSearch(t *testing.T) {
 }
 
 func TestSearchKeys(t *testing.T) {
+	testsize.Further(t)
 	p := page(t, quorum)
 	p.Press("/", "fenced")
 	p.Wait("document.querySelector('#k-hits [aria-selected=true]')")
@@ -57,6 +59,7 @@ func TestSearchKeys(t *testing.T) {
 
 // TestSearchRanks checks the first result of queries, as kind and name.
 func TestSearchRanks(t *testing.T) {
+	testsize.Further(t)
 	p := page(t, quorum)
 	for query, first := range map[string]string{
 		"fetch":                 "api Fetch",

@@ -6,12 +6,10 @@ import (
 	"net/http/httptest"
 	"os"
 	"path/filepath"
-	"regexp"
 	"sync"
 	"testing"
 
 	"github.com/kscope/kscope/catalog"
-	"github.com/kscope/kscope/internal/testkit/testsize"
 	"github.com/kscope/kscope/internal/web/engine"
 	"github.com/kscope/kscope/internal/web/site"
 	"github.com/kscope/kscope/interop/browser"
@@ -67,15 +65,10 @@ func TestMain(m *testing.M) {
 	}
 }
 
-// basics matches one test for each kind of page, and those with targets of their own. The others are left to make test-all.
-var basics = regexp.MustCompile(`^Test(Pointing|Search|Tasks|Live|DemoBeginsWithTheCluster|ReportNeedsNoClick|PlayTyping|ReleasedLinks|` +
-	`Pictures|Looks)(/|$)|^Benchmark`)
-
+// open returns the shared browser and site. One test for each kind of page runs in both sizes, and the others call
+// testsize.Further.
 func open(t testing.TB) *lab {
 	t.Helper()
-	if !basics.MatchString(t.Name()) {
-		testsize.Further(t)
-	}
 	l, err := shared()
 	tool.Require(t, err)
 	return l

@@ -4,6 +4,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/kscope/kscope/internal/testkit/testsize"
 	"github.com/kscope/kscope/interop/browser"
 )
 
@@ -100,6 +101,7 @@ func TestTasks(t *testing.T) {
 // TestFrontWithoutScript checks that the front page has no elements without a function if
 // scripts are disabled.
 func TestFrontWithoutScript(t *testing.T) {
+	testsize.Further(t)
 	l := open(t)
 	p := l.Page(t, l.server.URL)
 	p.NoScript()

@@ -13,6 +13,7 @@ import (
 	"golang.org/x/net/html/atom"
 
 	"github.com/kscope/kscope/catalog"
+	"github.com/kscope/kscope/internal/testkit/testsize"
 	"github.com/kscope/kscope/message"
 	"github.com/kscope/kscope/sample"
 	"github.com/kscope/kscope/view"
@@ -22,6 +23,7 @@ import (
 // Bytes, trees and schemas must be identical. Other text is compared by words,
 // because its line breaks depend on the window.
 func TestText(t *testing.T) {
+	testsize.Further(t)
 	l := open(t)
 	pages := 0
 	for path := range l.site.Paths() {
@@ -79,6 +81,7 @@ func textOf(n *html.Node) string {
 // TestTextWithoutScript does the same as TestText in a browser without scripts, for
 // a page of each kind.
 func TestTextWithoutScript(t *testing.T) {
+	testsize.Further(t)
 	l := open(t)
 	p := l.Page(t, l.server.URL)
 	p.NoScript()

@@ -1,9 +1,14 @@
 package browser_test
 
-import "testing"
+import (
+	"testing"
+
+	"github.com/kscope/kscope/internal/testkit/testsize"
+)
 
 // TestPointingAtTypes checks that the examples on the types page are interactive.
 func TestPointingAtTypes(t *testing.T) {
+	testsize.Further(t)
 	p := page(t, "types/index.html")
 	p.Hover("#compact_array-1 .k-grid [data-off='1']")
 	p.Wait("document.querySelectorAll('#compact_array-1 .k-tree .lit').length === 1")

@@ -10,6 +10,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/kscope/kscope/internal/testkit/testsize"
 	"github.com/kscope/kscope/interop/browser"
 	"github.com/kscope/kscope/message"
 )
@@ -51,6 +52,7 @@ func paste(p *browser.Page, text string) {
 // TestPlayWorkbench checks that the panes fill the window after pasting, and that the
 // explanation of a byte is visible without scrolling.
 func TestPlayWorkbench(t *testing.T) {
+	testsize.Further(t)
 	text := fmt.Sprintf("%x", fullSample(t, "ProduceRequest", 13))
 	for _, window := range [][2]int{{1440, 900}, {1280, 800}} {
 		p := playground(t, "")
@@ -76,6 +78,7 @@ func TestPlayWorkbench(t *testing.T) {
 
 // TestPlayMessages opens the second of two messages and edits it.
 func TestPlayMessages(t *testing.T) {
+	testsize.Further(t)
 	text := exchange(t)
 	p := playground(t, "#in="+text)
 	p.Wait("document.querySelectorAll('#p-messages button').length === 2")
@@ -99,6 +102,7 @@ func TestPlayMessages(t *testing.T) {
 
 // TestPlayExamples opens each example.
 func TestPlayExamples(t *testing.T) {
+	testsize.Further(t)
 	p := playground(t, "")
 	var links []string
 	p.Eval("[...document.querySelectorAll('.p-examples a')].map(a => a.getAttribute('href'))", &links)
@@ -120,6 +124,7 @@ func TestPlayExamples(t *testing.T) {
 // TestPlayWhileLoading checks that the input of a link is in the form while the engine is
 // still being loaded.
 func TestPlayWhileLoading(t *testing.T) {
+	testsize.Further(t)
 	withEngine(t)
 	l := open(t)
 	release := make(chan struct{})
@@ -140,6 +145,7 @@ func TestPlayWhileLoading(t *testing.T) {
 
 // TestPlayLongLinks checks the limit for the text in a link.
 func TestPlayLongLinks(t *testing.T) {
+	testsize.Further(t)
 	p := playground(t, "")
 	for size, want := range map[int]string{8 << 20: "4,194,304 bytes", 8<<20 + 2: "more than 8 MiB"} {
 		var packed bytes.Buffer
@@ -161,6 +167,7 @@ func TestPlayLongLinks(t *testing.T) {
 // TestPlayCompressed changes a record in compressed batches. The engine writes them with
 // other encoders than the command line.
 func TestPlayCompressed(t *testing.T) {
+	testsize.Further(t)
 	for codec, name := range []string{"none", "gzip", "snappy", "lz4", "zstd"} {
 		s, err := open(t).codec.Spec("ProduceRequest", 9)
 		if err != nil {
@@ -186,6 +193,7 @@ func TestPlayCompressed(t *testing.T) {
 
 // TestPlayKeepsRows checks that a key press replaces changed rows and keeps others.
 func TestPlayKeepsRows(t *testing.T) {
+	testsize.Further(t)
 	p := playground(t, "#in="+apiVersions)
 	p.WaitText(verdict, "valid")
 	size := "document.querySelector(" + quoted(line("Frame.size")) + ")"

@@ -109,6 +109,7 @@ func TestKafka(t *testing.T) {
 			}
 		}
 	}
+	t.Run("interrupted", func(t *testing.T) { checkInterrupt(t, node.Addr) })
 }
 
 // topics returns the scratch topics on a node.
@@ -136,12 +137,11 @@ func topics(t *testing.T, addr string) (scratch []string) {
 	return scratch
 }
 
-// TestInterrupted cancels a run after its first result.
-func TestInterrupted(t *testing.T) {
-	c := lab.ForTest(t, lab.Options{Release: "4.4.0", Combined: true})
+// checkInterrupt cancels a run after its first result.
+func checkInterrupt(t *testing.T, addr string) {
 	ctx, stop := context.WithCancel(t.Context())
 	skipped := 0
-	s, err := conform.Run(ctx, newCodec(), c.Nodes[0].Addr, client.Config{}, conform.Options{Write: true, Parallel: 1}, func(r conform.Result) {
+	s, err := conform.Run(ctx, newCodec(), addr, client.Config{}, conform.Options{Write: true, Parallel: 1}, func(r conform.Result) {
 		stop()
 		if r.Verdict == conform.Skipped {
 			skipped++
@@ -153,7 +153,7 @@ func TestInterrupted(t *testing.T) {
 	if err != nil || s.Left != "" || skipped < 50 {
 		t.Errorf("%v, not deleted: %q, %d skipped", err, s.Left, skipped)
 	}
-	if left := topics(t, c.Nodes[0].Addr); len(left) > 0 {
+	if left := topics(t, addr); len(left) > 0 {
 		t.Errorf("topics that were not deleted: %v", left)
 	}
 }

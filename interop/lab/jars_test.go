@@ -33,7 +33,8 @@ func TestFetchErrors(t *testing.T) {
 	t.Setenv("KSCOPE_CACHE", cache)
 	t.Setenv("PATH", bin)
 	for _, c := range []struct{ command, script, want string }{
-		{"", "", "command mvn: missing"}, {"mvn", "echo no such artifact; exit 1", "command java: missing"}, {"java", "", "no such artifact"},
+		{"", "", "command mvn: missing"}, {"mvn", "echo no such artifact; exit 1", "command java: missing"},
+		{"java", `echo 'openjdk version "17"'`, "no such artifact"},
 	} {
 		if c.command != "" {
 			if err := os.WriteFile(filepath.Join(bin, c.command), []byte("#!/bin/sh\n"+c.script+"\n"), 0o755); err != nil {

@@ -58,7 +58,7 @@ func compileTo(ctx context.Context, dir, javac string, files []source, set lab.J
 		return err
 	}
 	defer os.RemoveAll(tmp)
-	args := []string{"-nowarn", "-encoding", "UTF-8", "-d", dir, "-cp", set.Classpath}
+	args := []string{"-J-XX:TieredStopAtLevel=1", "-J-XX:+UseSerialGC", "-nowarn", "-encoding", "UTF-8", "-d", dir, "-cp", set.Classpath}
 	for _, f := range files {
 		file := filepath.Join(tmp, path.Base(f.name))
 		if err := os.WriteFile(file, []byte(f.text), 0o644); err != nil {

@@ -15,6 +15,7 @@ import (
 	"github.com/kscope/kscope/client"
 	"github.com/kscope/kscope/client/javaconf"
 	"github.com/kscope/kscope/client/sasl"
+	"github.com/kscope/kscope/internal/testkit/testsize"
 	"github.com/kscope/kscope/internal/text/term"
 )
 
@@ -294,7 +295,7 @@ func move(r *rand.Rand) [][2]string {
 
 func TestMovedRequestsGiveTLSOrARefusal(t *testing.T) {
 	r, unclear := rand.New(rand.NewPCG(3, 4)), 0
-	const runs = 400
+	runs := testsize.Of(100, 400)
 	for range runs {
 		dir, project := t.TempDir(), move(r)
 		for _, file := range project {
@@ -334,7 +335,7 @@ func TestDamagedFilesGiveTLSOrARefusal(t *testing.T) {
 	t.Setenv(PasswordVariable, "hunter2")
 	t.Chdir(files(t, map[string]string{}))
 	r, connected := rand.New(rand.NewPCG(1, 2)), 0
-	const runs = 1200
+	runs := testsize.Of(300, 1200)
 	for run := range runs {
 		file := filesWithTLS()[run%len(filesWithTLS())]
 		lines := strings.Split(file[1], "\n")

@@ -58,7 +58,7 @@ func TestNoSecretIsPrinted(t *testing.T) {
 	findings, turn := 0, 0
 	for _, file := range files {
 		for _, planted := range plant(file) {
-			if turn++; !testsize.Takes(turn, 7) {
+			if turn++; !testsize.Takes(turn, 17) {
 				continue
 			}
 			r, err := setup.Check([]byte(planted), setup.Options{Env: []byte(secrets)})
@@ -74,7 +74,7 @@ func TestNoSecretIsPrinted(t *testing.T) {
 			}
 		}
 	}
-	if findings < 1000 {
+	if findings < testsize.Of(300, 1000) {
 		t.Errorf("got only %d findings", findings)
 	}
 }

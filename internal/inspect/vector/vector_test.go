@@ -147,7 +147,7 @@ func TestCutAnywhere(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	for _, s := range specs {
+	for _, s := range testsize.Sample(specs, 5) {
 		data, err := s.Append(nil, sample.Source(sample.Full), message.Frame, message.Header{})
 		if err != nil {
 			t.Fatal(err)

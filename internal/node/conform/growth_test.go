@@ -9,6 +9,7 @@ import (
 	"testing"
 
 	"github.com/kscope/kscope/client"
+	"github.com/kscope/kscope/internal/testkit/testsize"
 )
 
 // listing returns a node that lists n APIs in response to every request.
@@ -46,7 +47,7 @@ func TestGrowth(t *testing.T) {
 		}
 		return after.TotalAlloc - before.TotalAlloc
 	}
-	const n = 50_000
+	n := testsize.Of(10_000, 50_000)
 	small, large := allocated(n), allocated(2*n)
 	if t.Logf("%d and %d bytes", small, large); large > 3*small {
 		t.Errorf("%d APIs need %d bytes, %d need %d", n, small, 2*n, large)

@@ -15,6 +15,7 @@ import (
 	"github.com/kscope/kscope/internal/row"
 	"github.com/kscope/kscope/internal/row/content"
 	"github.com/kscope/kscope/internal/sink/column"
+	"github.com/kscope/kscope/internal/testkit/testsize"
 	"github.com/kscope/kscope/internal/value"
 	"github.com/kscope/kscope/message"
 )
@@ -184,7 +185,7 @@ func TestMatchIsVisible(t *testing.T) {
 		{"", "boom", []string{"__connect.errors.exception.class.name", "a.DataException", "__connect.errors.exception.message", "boom"}},
 	} {
 		for _, form := range []column.Form{column.Table, column.View} {
-			for width := 70; width <= 260; width++ {
+			for width := 70; width <= 260; width += testsize.Of(7, 1) {
 				columns := width % 260 // the last one is a pipe
 				titles, line := linesOf(setOf(t, form, "", c.filter), columns, recordOf("注文-7", event, c.headers...))
 				if widest := max(ansi.StringWidth(titles), ansi.StringWidth(line)); !strings.Contains(line, c.want) || columns > 0 && widest > columns {

@@ -9,12 +9,15 @@ import (
 
 	"github.com/kscope/kscope/internal/testkit/marked"
 	"github.com/kscope/kscope/internal/testkit/synth"
+	"github.com/kscope/kscope/internal/testkit/testsize"
 )
 
 // TestDamageRevealsNothing searches all responses about damaged traffic for its secrets.
 func TestDamageRevealsNothing(t *testing.T) {
+	testsize.Computes(t)
+	sessions := testsize.Of(30, 120)
 	p := open(t, nil, func(r *synth.Recorder) {
-		r.Packets = marked.Packets(marked.Sessions(t, codec), 120, rand.New(rand.NewPCG(3, 4)))
+		r.Packets = marked.Packets(marked.Sessions(t, codec), sessions, rand.New(rand.NewPCG(3, 4)))
 	})
 	check := func(address string, parameters ...string) (status int) {
 		status, body := p.get(address, parameters...)
@@ -32,7 +35,7 @@ func TestDamageRevealsNothing(t *testing.T) {
 			check("rows", "from", fmt.Sprint(n), "count", "100")
 		}
 	}
-	if n < 120 {
+	if n < sessions {
 		t.Errorf("only %d exchanges", n)
 	}
 	for _, name := range []string{"overview", "connections", "topics", "groups", "problems"} {

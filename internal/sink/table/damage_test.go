@@ -14,6 +14,7 @@ import (
 	"github.com/kscope/kscope/internal/sink/table"
 	"github.com/kscope/kscope/internal/source/stored"
 	"github.com/kscope/kscope/internal/testkit/synth"
+	"github.com/kscope/kscope/internal/testkit/testsize"
 	"github.com/kscope/kscope/internal/traffic"
 )
 
@@ -71,6 +72,7 @@ func tableFiles(t testing.TB, dir string) (names []string, data [][]byte) {
 
 // TestDamagedFile inverts bits: the result is an error with the name of the file, or unchanged.
 func TestDamagedFile(t *testing.T) {
+	testsize.Computes(t)
 	dir, rng := t.TempDir(), rand.New(rand.NewPCG(1, 2))
 	names, data := tableFiles(t, dir)
 	want, err := contents(dir)
@@ -95,6 +97,7 @@ func TestDamagedFile(t *testing.T) {
 
 // FuzzRead checks that any contents of a file end in rows or in an error with its name.
 func FuzzRead(f *testing.F) {
+	testsize.Computes(f)
 	dir := f.TempDir()
 	names, data := tableFiles(f, dir)
 	for i, b := range data {

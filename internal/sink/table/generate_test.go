@@ -16,6 +16,7 @@ import (
 	"github.com/kscope/kscope/internal/row"
 	"github.com/kscope/kscope/internal/saved/dataset"
 	"github.com/kscope/kscope/internal/sink/table"
+	"github.com/kscope/kscope/internal/testkit/testsize"
 )
 
 var update = flag.Bool("update", false, "write the generated files")
@@ -24,6 +25,7 @@ const root = "../../.."
 
 // TestGenerated checks the files that are generated from the columns and from the questions.
 func TestGenerated(t *testing.T) {
+	testsize.Computes(t)
 	const doc = "docs/reference/tables.md"
 	text, err := os.ReadFile(filepath.Join(root, doc))
 	if err != nil {

@@ -15,6 +15,7 @@ import (
 
 	"github.com/kscope/kscope/internal/row"
 	"github.com/kscope/kscope/internal/saved/dataset"
+	"github.com/kscope/kscope/internal/testkit/testsize"
 	"github.com/kscope/kscope/internal/traffic"
 )
 
@@ -65,6 +66,7 @@ func written(t *testing.T, dir, name string) (all []string) {
 
 // All values arrive in their columns, also if pages end inside a buffer or inside an exchange.
 func TestEveryColumnIsWritten(t *testing.T) {
+	testsize.Computes(t)
 	dir, rng, end := t.TempDir(), rand.New(rand.NewPCG(1, 2)), time.Unix(1_800_000_000, 0)
 	w := openTables(t, dir)
 	x, p := &dataset.Exchange{Row: &row.Row{}}, &row.Share{}

@@ -11,10 +11,12 @@ import (
 
 	"github.com/kscope/kscope/catalog"
 	"github.com/kscope/kscope/internal/source/stored"
+	"github.com/kscope/kscope/internal/testkit/testsize"
 )
 
 // TestViews checks the files in queries/views, which are generated from the columns.
 func TestViews(t *testing.T) {
+	testsize.Computes(t)
 	g := &views{older: olderValues(t), tables: map[string]*definition{}}
 	for _, d := range definitions() {
 		g.tables[d.name] = &d

@@ -23,6 +23,7 @@ import (
 	"github.com/kscope/kscope/internal/sink/table"
 	"github.com/kscope/kscope/internal/sink/totals"
 	"github.com/kscope/kscope/internal/source/stored"
+	"github.com/kscope/kscope/internal/testkit/testsize"
 	"github.com/kscope/kscope/internal/traffic"
 	"github.com/kscope/kscope/message"
 	"github.com/kscope/kscope/stats"
@@ -179,6 +180,7 @@ func (q query) compare(t *testing.T, dir string) *totals.View {
 
 // TestColumnsOfEachField compares the planned columns with all for each field that can group or select them.
 func TestColumnsOfEachField(t *testing.T) {
+	testsize.Computes(t)
 	dir := t.TempDir()
 	invent(t, dir, "a", 1000)
 	invent(t, dir, "b", 200)
@@ -188,10 +190,10 @@ func TestColumnsOfEachField(t *testing.T) {
 	if err := os.CopyFS(filepath.Join(dir, "topic_partitions"), os.DirFS(version1+"/topic_partitions")); err != nil {
 		t.Fatal(err)
 	}
-	for _, f := range stats.Fields() {
+	for _, f := range testsize.Sample(stats.Fields(), 3) {
 		query{by: f.Name}.compare(t, dir)
 	}
-	for _, f := range row.Fields() { // a condition that holds for about half of all values
+	for _, f := range testsize.Sample(row.Fields(), 3) { // a condition that holds for about half of all values
 		query{by: "api", filter: fmt.Sprintf("sum(split(toBase64(toJSON(%s)), \"\"), # < \"a\" ? 1 : 0) %% 2 == 0", f.Name)}.compare(t, dir)
 	}
 	for _, filter := range []string{"mail", "10.1.0.2", "not_leader", `let n = records; n > 5`, `$env["records"] > 5`, `time > 100ms`, `time < "08:01"`} {
@@ -202,6 +204,7 @@ func TestColumnsOfEachField(t *testing.T) {
 // TestLargeFiles compares the planned columns with all across batches, with more groups than a table keeps,
 // with copies, in both versions of the format, and on one processor and several.
 func TestLargeFiles(t *testing.T) {
+	testsize.Computes(t)
 	dir := t.TempDir()
 	invent(t, dir, "a", 18_000)
 	invent(t, dir, "b", 1000)

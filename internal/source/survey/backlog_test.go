@@ -10,6 +10,7 @@ import (
 	"github.com/kscope/kscope/internal/diagnosis/model"
 	"github.com/kscope/kscope/internal/diagnosis/report"
 	"github.com/kscope/kscope/internal/source/survey"
+	"github.com/kscope/kscope/internal/testkit/testsize"
 )
 
 // withLog returns a cluster whose only partition is empty, and a source that examines backlogs in each round.
@@ -123,6 +124,7 @@ var logs = map[string]struct {
 }
 
 func TestBacklog(t *testing.T) {
+	testsize.Computes(t)
 	for name, test := range logs {
 		t.Run(name, func(t *testing.T) {
 			c, p, s := withLog(t, test.commit)

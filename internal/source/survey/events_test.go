@@ -50,6 +50,7 @@ var outages = map[string]func(c *cluster, isAway bool){
 // TestOutageOfCoordinator has no sight from the rounds 30 to 59. A record arrives in a given round, and the group may commit it.
 // Its rhythm is unknown, so a stop takes five times the tolerance.
 func TestOutageOfCoordinator(t *testing.T) {
+	testsize.Computes(t)
 	for name, test := range map[string]struct {
 		written, commits int
 		want             []string
@@ -178,6 +179,7 @@ func TestFailedTasks(t *testing.T) {
 
 // TestExpiringRecords has records that are two hours old, by the clock of the test.
 func TestExpiringRecords(t *testing.T) {
+	testsize.Computes(t)
 	const stalled, expiring = "8: begin 1 warning stalled: …", "records-expiring: Retention can delete records of orders/0 "
 	stopped := []string{"0: begin 1 notice no-members: …", "1: change 1 warning no-members: …", "1: begin 2 warning " + expiring + "…"}
 	for name, test := range map[string]struct {
@@ -221,6 +223,7 @@ func TestExpiringRecords(t *testing.T) {
 
 // TestTrendAfterOutage has no sight from the rounds 20 to 39. Producers write 10 records a second.
 func TestTrendAfterOutage(t *testing.T) {
+	testsize.Computes(t)
 	const begins, behind = ": begin 1 warning lag-growing: …", "51: begin 1 notice lag-remains: …"
 	for name, test := range map[string]struct {
 		before, after int64 // records that the group reads in a second

@@ -16,6 +16,7 @@ import (
 	"github.com/kscope/kscope/internal/protocol/partitioner"
 	"github.com/kscope/kscope/internal/source/journal"
 	"github.com/kscope/kscope/internal/source/survey"
+	"github.com/kscope/kscope/internal/testkit/testsize"
 	"github.com/kscope/kscope/internal/traffic"
 )
 
@@ -119,6 +120,7 @@ func TestRepairedStallKeepsItsCause(t *testing.T) {
 }
 
 func TestHistory(t *testing.T) {
+	testsize.Computes(t)
 	for _, c := range []struct {
 		name       string
 		step       func(*story)
@@ -260,6 +262,7 @@ func TestHistoryWithoutPermission(t *testing.T) {
 }
 
 func TestPlainCheckRecalls(t *testing.T) {
+	testsize.Computes(t)
 	for _, c := range []struct {
 		name, rule string
 		step       func(*story)

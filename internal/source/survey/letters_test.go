@@ -8,6 +8,7 @@ import (
 	"github.com/kscope/kscope/internal/diagnosis/finding"
 	"github.com/kscope/kscope/internal/diagnosis/report"
 	"github.com/kscope/kscope/internal/source/survey"
+	"github.com/kscope/kscope/internal/testkit/testsize"
 )
 
 func ofOrders(src *survey.Source) { src.Topics = []string{"orders"} }
@@ -42,6 +43,7 @@ func ofRule(r *report.Report, rule string) string {
 }
 
 func TestDeadLettersOfTheSelection(t *testing.T) {
+	testsize.Computes(t)
 	const found = `warning At least 30 records could not be processed, and went to the dead-letter topic "rejected"`
 	for _, c := range []struct {
 		name, topic, origin, group string
@@ -76,6 +78,7 @@ func TestDeadLettersOfTheSelection(t *testing.T) {
 }
 
 func TestPastDeadLetters(t *testing.T) {
+	testsize.Computes(t)
 	burst := func(s *story) bool { return s.in(999, 1300) }
 	for _, c := range []struct {
 		name, topic, origin string

@@ -13,6 +13,7 @@ import (
 	"github.com/kscope/kscope/internal/saved/checkfile"
 	"github.com/kscope/kscope/internal/source/journal"
 	"github.com/kscope/kscope/internal/source/survey"
+	"github.com/kscope/kscope/internal/testkit/testsize"
 	"github.com/kscope/kscope/internal/traffic"
 )
 
@@ -51,6 +52,7 @@ func slowing(from int) func(*story) {
 }
 
 func TestCheckOnlyWaitsForWhatIsUndecided(t *testing.T) {
+	testsize.Computes(t)
 	const billing = `group "billing"`
 	for _, c := range []struct {
 		name   string

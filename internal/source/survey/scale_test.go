@@ -151,6 +151,7 @@ func printFirstTable(b *testing.B, addr string) {
 }
 
 func TestRequestsOfLaterRounds(t *testing.T) {
+	testsize.Computes(t)
 	const mostRequests, renewal, mostOfRenewal = 20, 21, 40
 	groups := testsize.Of(50, 200)
 	c, r := newCrowd(t, groups, stopSecond-30), report.New(codec, "4.4")
@@ -195,8 +196,9 @@ func TestFirstRecordsOfLargeBacklogs(t *testing.T) {
 
 // TestMemoryOfLongWatch has groups that keep up, fall behind, and stop. Each round is a minute after the last one.
 func TestMemoryOfLongWatch(t *testing.T) {
+	testsize.Computes(t)
 	const settled, noise = 400, 48 << 10
-	rounds := testsize.Of(600, 1000)
+	rounds := testsize.Of(500, 1000)
 	c, r, now := newCluster(t, ""), report.New(codec, "4.4"), 0
 	c.change(func() {
 		for _, name := range []string{"slow", "stopped"} {

@@ -11,6 +11,7 @@ import (
 	"github.com/kscope/kscope/catalog"
 	"github.com/kscope/kscope/internal/diagnosis/report"
 	"github.com/kscope/kscope/internal/source/survey"
+	"github.com/kscope/kscope/internal/testkit/testsize"
 	"github.com/kscope/kscope/internal/traffic"
 )
 
@@ -209,6 +210,7 @@ var states = map[string]struct {
 }
 
 func TestState(t *testing.T) {
+	testsize.Computes(t)
 	for name, test := range states {
 		t.Run(name, func(t *testing.T) {
 			c := newCluster(t, "")

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/kscope/kscope/internal/diagnosis/report"
+	"github.com/kscope/kscope/internal/testkit/testsize"
 	"github.com/kscope/kscope/internal/traffic"
 )
 
@@ -42,6 +43,7 @@ func (c *clock) Tick(s *traffic.Summary) error {
 
 // TestTrends covers the problems that show over time. Producers write 100 records a second to orders/0.
 func TestTrends(t *testing.T) {
+	testsize.Computes(t)
 	every := func(seconds int) func(*group, int, int64) {
 		return func(g *group, round int, end int64) {
 			if round%seconds == 2%seconds {

@@ -12,6 +12,7 @@ import (
 
 	"github.com/kscope/kscope/internal/diagnosis/report"
 	"github.com/kscope/kscope/internal/sink/inventory"
+	"github.com/kscope/kscope/internal/testkit/testsize"
 )
 
 // waits returns the time lag of the only group in each output.
@@ -41,6 +42,7 @@ func (v service) waits(t *testing.T) map[string]float64 {
 
 // TestOutputsHaveOneWait has records whose timestamps are an hour old.
 func TestOutputsHaveOneWait(t *testing.T) {
+	testsize.Computes(t)
 	const hour = 3600
 	for name, test := range map[string]struct {
 		commit int64

@@ -37,3 +37,12 @@ func Further(t testing.TB) {
 		t.Skip("make test-all runs it")
 	}
 }
+
+// Computes skips a test under the race detector, which would make it ten times as slow. It is for a test that computes
+// much on one goroutine, or that only repeats the exchanges of other tests.
+func Computes(t testing.TB) {
+	t.Helper()
+	if isRacing {
+		t.Skip("make test runs it")
+	}
+}

@@ -26,9 +26,10 @@ func compile(ctx context.Context) (p parts, err error) {
 	}
 	defer os.RemoveAll(dir)
 	name := filepath.Join(dir, "playground.wasm")
-	args := []string{"build", "-trimpath", "-ldflags=-s -w", "-o", name}
+	// The flags for all packages override those in GOFLAGS, so that tests measure the engine of a release.
+	args := []string{"build", "-trimpath", "-ldflags=-s -w", "-gcflags=all=-dwarf=false", "-o", name}
 	for pkg := range strings.FieldsSeq(notInlined) {
-		args = append(args, "-gcflags="+project+pkg+"=-l")
+		args = append(args, "-gcflags="+project+pkg+"=-dwarf=false -l")
 	}
 	if _, err := run(ctx, append(args, project+"cmd/playground")...); err != nil {
 		return p, err

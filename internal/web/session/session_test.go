@@ -199,7 +199,7 @@ func TestRandomRequests(t *testing.T) {
 	methods := []string{"decode", "explain", "view", "locate", "value", "set", "splice", "encode", "json", "sample", "compare", "complete", "nonsense"}
 	texts := []string{"", "00", "ffffffff", "zz", "\x00\xff", "[1,2", `{"a":1}`, "-1", "null", "0x", "Topics[0].Name", "RequestHeader.client_id"}
 	number := func() int { return r.IntN(80) - 10 }
-	for i := range testsize.Of(300, 3000) {
+	for i := range testsize.Of(150, 3000) {
 		method := methods[r.IntN(len(methods))]
 		data := make([]byte, r.IntN(60))
 		for j := range data {

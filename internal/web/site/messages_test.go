@@ -167,7 +167,7 @@ func TestEveryFile(t *testing.T) {
 				t.Errorf("%s: %s has no page of its newest version, %d", r, x.name, x.newest)
 			}
 		}
-		for _, path := range testsize.Sample(slices.Collect(s.Paths()), 7) {
+		for _, path := range testsize.Sample(slices.Collect(s.Paths()), 17) {
 			if strings.Contains(s.get(t, path), "ZgotmplZ") {
 				t.Errorf("%s: %s contains a value that html/template rejected", r, path)
 			}

@@ -9,6 +9,7 @@ import (
 
 	"github.com/kscope/kscope/capture"
 	"github.com/kscope/kscope/capture/pcap"
+	"github.com/kscope/kscope/internal/testkit/testsize"
 	"github.com/kscope/kscope/message"
 	"github.com/kscope/kscope/tape"
 )
@@ -23,7 +24,9 @@ func TestRealTraffic(t *testing.T) {
 		}
 		eachExchange(t, path, func(number int, x Exchange) {
 			total++
-			apis[x.Response.Spec.Name] = true
+			if apis[x.Response.Spec.Name] = true; !testsize.Takes(total, 5) {
+				return
+			}
 			for _, v := range x.Violations(codec().Catalog) {
 				t.Errorf("%s, exchange %d, %s: %v", path, number, x.Response.Spec, v)
 			}
