@@ -45,12 +45,10 @@ SCREENSHOTS ?= screenshots
 # Programs that the interop tests need, as command:package of Debian.
 TOOLS := gcc:build-essential javac:openjdk-17-jdk-headless mvn:maven tshark:tshark tcpdump:tcpdump kcat:kcat tmux:tmux chromium-headless-shell:chromium-headless-shell npm:npm python3:python3 pip3:python3-pip krb5kdc:krb5-kdc kadmin.local:krb5-admin-server kinit:krb5-user prometheus:prometheus promtool:prometheus
 
-# Compiling takes most of the time, and inlining is half of that. Only the code for bytes keeps it, because all tests
-# spend their time there, and some count its allocations.
-BYTES := capture/... catalog exchange explain frame jsonform layout message nested record sample schema segment subject tape view
-BYTES += internal/base/... internal/inspect/logdump internal/protocol/... internal/text/...
-INLINED := std github.com/klauspost/... github.com/pierrec/... $(addprefix github.com/kscope/kscope/,$(BYTES))
-GCFLAGS := '-gcflags=all=-dwarf=false -l' $(foreach pattern,$(INLINED),-gcflags=$(pattern)=-dwarf=false)
+# Compiling takes most of the time. For these packages, inlining is half of it, and saves the tests less than that.
+LARGE := $(addprefix github.com/kscope/kscope/internal/,cli diagnosis sink source) google.golang.org
+LARGE += $(addprefix github.com/,andybalholm aws bufbuild charmbracelet jcmturner modelcontextprotocol parquet-go prometheus twmb)
+GCFLAGS := -gcflags=all=-dwarf=false $(foreach prefix,$(LARGE),'-gcflags=$(prefix)/...=-dwarf=false -l')
 
 # These targets have the same flags, so that they share their packages. With -trimpath, the two modules could not.
 # Only the target form runs vet.
@@ -58,7 +56,8 @@ QUICK := test unit form released archive growth checks interop lint race engines
 $(QUICK): export GOFLAGS := $(shell go env GOFLAGS) -trimpath=false -vet=off $(GCFLAGS)
 $(QUICK): export CGO_ENABLED := 0
 # The compiler and the tests are faster with fewer garbage collections.
-test unit form released archive growth checks interop lint race: export GOGC := 400
+test unit: export GOGC := 800
+form released archive growth checks interop lint race: export GOGC := 400
 
 # REPORT reduces the output of go test -json to results, failures and skipped tests.
 REPORT := go run ./cmd/testreport

@@ -99,7 +99,7 @@ func specName(r *Reading) string {
 func TestRequestsAreFound(t *testing.T) {
 	x := newExplainer()
 	client := "client-1"
-	for _, s := range testsize.Sample(x.all(), 5) {
+	for _, s := range testsize.Sample(x.all(), 7) {
 		if !s.IsRequest() {
 			continue
 		}

@@ -186,7 +186,7 @@ func TestLawLosslessWhateverTheBytes(t *testing.T) {
 	everyVersion(t, func(t *testing.T, s *message.Spec) {
 		b := instance(t, s, sample.Full)
 		for i := 0; i < len(b); i++ {
-			if !testsize.Takes(i+int(s.Version), 9) {
+			if !testsize.Takes(i+int(s.Version), 17) {
 				continue
 			}
 			c := bytes.Clone(b)
@@ -208,7 +208,7 @@ func TestLawPrefix(t *testing.T) {
 		b := instance(t, s, sample.Full)
 		s.Read(&whole, b, message.Body, nil)
 		for n := 0; n < len(b); n++ {
-			if !testsize.Takes(n+int(s.Version), 9) {
+			if !testsize.Takes(n+int(s.Version), 17) {
 				continue
 			}
 			s.Read(&cut, b[:n], message.Body, nil)

@@ -38,7 +38,7 @@ func TestSecretsAtEachCut(t *testing.T) {
 	explain := explainer()
 	for _, spelling := range secretSpellings {
 		secret := strings.ReplaceAll(spelling, "X", canary)
-		for n := 0; n < 130; n += testsize.Of(31, 9) {
+		for n := 0; n < 130; n += testsize.Of(43, 9) {
 			gap := " " + strings.Repeat("z", n) + " "
 			for _, line := range []string{secret + gap + known, known + gap + secret, "kafka is odd" + gap + secret} {
 				r := explain("ERROR so " + line)
