@@ -47,7 +47,7 @@ TOOLS := gcc:build-essential javac:openjdk-17-jdk-headless mvn:maven tshark:tsha
 
 # Compiling takes most of the time. For these packages, inlining is half of it, and saves the tests less than that.
 LARGE := $(addprefix github.com/kscope/kscope/internal/,cli diagnosis sink source) google.golang.org
-LARGE += $(addprefix github.com/,andybalholm aws bufbuild charmbracelet jcmturner modelcontextprotocol parquet-go prometheus twmb)
+LARGE += $(addprefix github.com/,andybalholm aws bufbuild jcmturner modelcontextprotocol parquet-go prometheus twmb)
 GCFLAGS := -gcflags=all=-dwarf=false $(foreach prefix,$(LARGE),'-gcflags=$(prefix)/...=-dwarf=false -l')
 
 # These targets have the same flags, so that they share their packages. With -trimpath, the two modules could not.
