@@ -117,7 +117,8 @@ func (a *app) runDoctor(cmd *cobra.Command, args []string, flags *doctorFlags) e
 		return err
 	}
 	hasCluster := flags.File != "" || flags.Bootstrap != ""
-	e, err := sortEvidence(env.ExpandFiles(args), hasCluster)
+	args = env.ExpandFiles(args)
+	e, err := sortEvidence(args, hasCluster)
 	switch {
 	case err != nil:
 		return err

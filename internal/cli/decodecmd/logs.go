@@ -24,8 +24,8 @@ import (
 	"github.com/kscope/kscope/internal/text/prose"
 )
 
-// logName matches words that are meant as files, even if there is none.
-var logName = lazy.Compile(`^\S+\.(?:log|txt|out|jsonl?|gz)$`)
+// logName matches words that are meant as files, even if there is none. After a drive, they can have spaces.
+var logName = lazy.Compile(`^(?:\S+|[A-Za-z]:\\[^:\n]+)\.(?:log|txt|out|jsonl?|gz)$`)
 
 func isLogFile(arg string) bool {
 	_, err := os.Stat(arg)

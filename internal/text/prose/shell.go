@@ -107,11 +107,20 @@ func escapeForCmd(word string) string {
 // quotedWord matches a word in single quotes, but no apostrophe.
 var quotedWord = lazy.Compile(`(?m)(^|[ =])'([^'\n]*)'($|[\s,;.)])`)
 
+var (
+	echoedWord = lazy.Compile(`echo '?([^'\s]*)'? \|`)
+	finalPipe  = lazy.Compile(` \|\n *`)
+)
+
 // Translate returns a text with examples for a POSIX shell as one for this shell. The examples must have no quote
 // within single quotes.
 func (s Shell) Translate(text string) string {
 	if s == POSIX {
 		return text
+	}
+	if s == Cmd { // its echo prints quotes, and the space before a pipe; no line can end with a pipe
+		text = echoedWord().ReplaceAllString(text, "echo $1|")
+		text = finalPipe().ReplaceAllString(text, " | ")
 	}
 	var b strings.Builder
 	for m := quotedWord().FindStringSubmatchIndex(text); m != nil; m = quotedWord().FindStringSubmatchIndex(text) {

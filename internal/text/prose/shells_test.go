@@ -101,6 +101,12 @@ func TestWordsSurviveCmd(t *testing.T) {
 	}
 }
 
+func TestTranslatePipes(t *testing.T) {
+	if got, want := Cmd.Translate("echo '{\"id\":7}' | a |\n    b"), `echo {"id":7}| a | b`; got != want {
+		t.Errorf("got %s, want %s", got, want)
+	}
+}
+
 func TestTranslate(t *testing.T) {
 	const text = "  kscope records a '*' 'key == \"k\"' \\\n    --x='a b'  # the group's and the topic's, such as 'a*'."
 	for shell, want := range map[Shell]string{
