@@ -2,6 +2,8 @@ package testsize
 
 import (
 	"os"
+	"runtime/debug"
+	"slices"
 	"testing"
 )
 
@@ -42,7 +44,7 @@ func Further(t testing.TB) {
 // much on one goroutine, or that only repeats the exchanges of other tests.
 func Computes(t testing.TB) {
 	t.Helper()
-	if isRacing {
+	if info, ok := debug.ReadBuildInfo(); ok && slices.Contains(info.Settings, debug.BuildSetting{Key: "-race", Value: "true"}) {
 		t.Skip("make test runs it")
 	}
 }
