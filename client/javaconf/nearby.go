@@ -289,7 +289,8 @@ func (p *Properties) neighbours() (all []string) {
 			if info, err := os.Stat(name); !isSeen[name] && (err != nil || !info.IsDir() && !isSeen[real]) {
 				all = append(all, relativeLike(p.name, name))
 			}
-			isSeen[name] = true
+			folder, _ := filepath.EvalSymlinks(filepath.Dir(name)) // a link can lead to it, as to the temporary folder of macOS
+			isSeen[name], isSeen[filepath.Join(folder, base)] = true, true
 		}
 	}
 	return all
