@@ -62,10 +62,10 @@ func Inspect(command, env []string) Result {
 			in.text(variable, ".")
 		}
 	}
-	in.NamesJava = namesJava
 	if java, err := exec.LookPath("java"); err == nil && !IsJava(command[0]) {
 		in.path(java)
 	}
+	in.NamesJava = namesJava // the java of a version manager is a script, but the command need not call it
 	return in.Result
 }
 
