@@ -1,7 +1,6 @@
 package quorum
 
 import (
-	"bytes"
 	"fmt"
 	"os"
 	"testing"
@@ -21,19 +20,40 @@ func TestLab(t *testing.T) {
 	dir := t.TempDir()
 	t.Setenv("TMPDIR", dir)
 	c := f.background("lab", jars.Dir)
-	// press waits for the steps that follow a key.
-	press := func(key string, steps ...string) {
+	// step waits for a step. It looks at all steps since the start, because on a busy machine the
+	// next election can be under way before a key has its effect.
+	type line = map[string]any
+	step := func(name string, fits func(line) bool) (found line) {
+		t.Helper()
+		var text []byte
+		f.until(func() bool {
+			text = c.await(`"name":"` + name + `"`)
+			for _, found = range f.parse(text) {
+				if found["name"] == name && (fits == nil || fits(found)) {
+					return true
+				}
+			}
+			return false
+		}, func() string { return fmt.Sprintf("no such %s in:\n%s", name, text) })
+		return found
+	}
+	// replace ends the leader, and waits until another one is elected and followed.
+	replace := func(key, name string) {
 		t.Helper()
 		fmt.Fprint(c.stdin, key)
-		c.skip = bytes.LastIndex(c.await(`"name":"`+steps[0]), []byte(`"name":"`+steps[0])) + c.skip
-		for _, name := range steps[1:] {
-			c.await(`"name":"` + name)
-		}
+		ended := step(name, nil)
+		followed := step("Fetch", func(l line) bool { return l["to"] != ended["to"] && l["epoch"].(float64) >= ended["epoch"].(float64) })
+		step("Vote", func(l line) bool { return l["from"] == followed["to"] && l["epoch"] == followed["epoch"] })
+		step("PreVote", func(l line) bool { return l["from"] == followed["to"] })
 	}
-	c.await("BeginQuorumEpoch")
-	press("k", "kill", "PreVote", "Vote", "Fetch")
-	press("r", "restart", "Fetch")
-	press("s", "shutdown", "Vote", "Fetch")
+	step("BeginQuorumEpoch", nil)
+	replace("k", "kill")
+	fmt.Fprint(c.stdin, "r")
+	restarted := step("restart", nil)
+	step("Fetch", func(l line) bool {
+		return l["from"] == restarted["to"] && l["epoch"].(float64) >= restarted["epoch"].(float64)
+	})
+	replace("s", "shutdown")
 	fmt.Fprint(c.stdin, "q")
 	if err := c.Err(); err != nil {
 		t.Error(err)

@@ -84,7 +84,6 @@ type command struct {
 	fixture *fixture
 	stdin   io.Writer
 	stdout  string // a file
-	skip    int    // bytes of it
 }
 
 // background runs a quorum command until the end of the test.
@@ -122,7 +121,7 @@ func (c *command) await(want string) (text []byte) {
 		if err != nil {
 			f.Fatal(err)
 		}
-		text = all[c.skip : bytes.LastIndexByte(all, '\n')+1]
+		text = all[:bytes.LastIndexByte(all, '\n')+1]
 		return bytes.Contains(text, []byte(want))
 	}, func() string { return fmt.Sprintf("no %s in:\n%s", want, text) })
 	return text
