@@ -26,6 +26,8 @@ type Config struct {
 	// TLS enables TLS if it is not nil. An empty ServerName means the host of the
 	// address.
 	TLS *tls.Config
+	// Upgrade turns TLS on if the port speaks it. It can be nil, and has no effect with TLS or SASL.
+	Upgrade *Upgrade
 	// SASL authenticates the client if it is not nil.
 	SASL *Mechanism
 

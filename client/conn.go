@@ -91,6 +91,10 @@ func (c *Conn) exchangeUpTo(ctx context.Context, request []byte, maxResponse int
 		c.in.SetMax(maxResponse)
 		return Receive, c.receive(&x.Response)
 	})
+	isReopened, err := c.upgrade(ctx, err)
+	if isReopened {
+		return c.exchangeUpTo(ctx, request, maxResponse)
+	}
 	x.Outcome = exchange.Answered
 	if err != nil {
 		x.Outcome = exchange.Lost

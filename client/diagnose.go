@@ -46,7 +46,7 @@ const identifyTimeout = 5 * time.Second
 // brokers may log as a failed authentication. Of cfg it uses the TLS settings; it
 // sends no credentials. The error reports why addr is not a Kafka listener.
 func Identify(ctx context.Context, c *message.Codec, addr string, cfg Config) (Listener, error) {
-	cfg.SASL = nil
+	cfg.SASL, cfg.Upgrade = nil, nil
 	cfg.Timeout = min(cfg.timeout(), identifyTimeout)
 	secure := &tls.Config{}
 	if cfg.TLS != nil {
@@ -94,6 +94,7 @@ func Diagnose(ctx context.Context, c *message.Codec, cfg Config, err error) erro
 	if ctx.Err() != nil || !errors.As(err, &e) || !errors.Is(e, ErrClosed) && !errors.As(e, &size) {
 		return err
 	}
+	cfg = cfg.Upgraded()
 	l, failed := Identify(ctx, c, e.Addr, cfg)
 	switch closed := errors.Is(e, ErrClosed); {
 	case failed != nil, !closed && l.TLS == (cfg.TLS != nil): // a listener that requires SASL would have closed the connection

@@ -22,19 +22,27 @@ func Dial(ctx context.Context, c *message.Codec, addr string, cfg Config) (*Conn
 	if err != nil {
 		return nil, fmt.Errorf("address %q: expected host:port", addr)
 	}
-	conn := &Conn{codec: c, cfg: cfg, addr: addr, host: host, opened: Times{Start: time.Now()}, interrupted: make(chan struct{}, 1)}
+	conn := &Conn{codec: c, cfg: cfg.Upgraded(), addr: addr, host: host, opened: Times{Start: time.Now()}, interrupted: make(chan struct{}, 1)}
 	conn.interrupt = func() {
 		conn.net.SetDeadline(time.Unix(1, 0))
 		conn.interrupted <- struct{}{}
 	}
-	if err := conn.connect(ctx); err != nil {
-		return nil, err
-	}
-	if err := conn.secure(ctx); err != nil {
-		conn.net.Close()
+	if err := conn.establish(ctx); err != nil {
 		return nil, err
 	}
 	return conn, nil
+}
+
+// establish performs all steps that open the connection.
+func (c *Conn) establish(ctx context.Context) error {
+	if err := c.connect(ctx); err != nil {
+		return err
+	}
+	err := c.secure(ctx)
+	if err != nil {
+		c.net.Close()
+	}
+	return err
 }
 
 // Open is like Dial without the SASL authentication, for programs that do not send requests of

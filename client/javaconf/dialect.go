@@ -8,30 +8,28 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/kscope/kscope/client"
 	"github.com/kscope/kscope/client/sasl"
 	"github.com/kscope/kscope/internal/base/lazy"
 )
 
 // Translate returns a copy in which settings of Spring and Quarkus, and other names for Kafka's settings
-// have Kafka's names. If security.protocol is missing, it is taken from the scheme of the
-// addresses. [Properties.Config] translates by itself; Translate is for callers that use Get
-// and Set before it.
+// have Kafka's names. It has security.protocol if a line turns TLS on or off. [Properties.Config] translates
+// by itself; Translate is for callers that use Get and Set before it.
 func (p *Properties) Translate() *Properties {
-	t := &Properties{name: p.name, entries: map[string]entry{}, skipped: slices.Clone(p.skipped), doubts: slices.Clone(p.doubts), budget: new(int)}
+	t := &Properties{name: p.name, entries: map[string]entry{}, skipped: slices.Clone(p.skipped), budget: new(int)}
 	source := *p // the receiver stays unchanged
 	p, source.budget = &source, t.budget
-	t.isNested, t.isOfSpring, t.text, t.hasFolder, t.target = p.isNested, p.isOfSpring, p.text, p.hasFolder, p.target
-	t.hasVariables, t.profiles, t.mechanism = p.hasVariables || p.isEnv, p.profiles, p.mechanism
+	source.entries = p.inProfile()
+	t.isNested, t.hasVariables, t.isLoginOff = p.isNested, p.hasVariables || p.isEnv, p.isLoginOff
 	bundle := p.springBundle()
 	all, hasSections := p.candidates(bundle)
 	t.hasSections = p.hasSections || p.isEnv || hasSections
+	lines := p.linesOf(all)
 	slices.SortStableFunc(all, func(a, b candidate) int { return cmp.Or(a.rank-b.rank, b.order-a.order) })
 	for _, c := range all {
-		first, taken := t.entries[c.name]
-		if !taken || p.isEnv && ownerOf(c.written) == "" && first.value.Reveal() == c.value.Reveal() && first.err == nil {
+		if first, taken := t.entries[c.name]; !taken {
 			t.entries[c.name] = c.entry
-		} else if first.value.Reveal() != c.value.Reveal() {
+		} else if first.value.Reveal() != c.value.Reveal() && !newLine(c).namesTLS() {
 			t.skipped = append(t.skipped, &Error{c.where, c.written, fmt.Errorf("ignored, because %s takes precedence", first.written)})
 		}
 	}
@@ -41,11 +39,24 @@ func (p *Properties) Translate() *Properties {
 		e.written, e.err = bundle.key, errors.New("the file has no bundle with this name in spring.ssl.bundle.jks or spring.ssl.bundle.pem")
 		t.entries["ssl.truststore.location"] = e
 	}
-	if p.isEnv {
-		t.addProtocol()
-	}
-	t.addScheme()
+	t.deriveProtocol(lines)
 	return t
+}
+
+// linesOf returns the lines for deriveProtocol, with the placeholders of switches resolved.
+func (p *Properties) linesOf(all []candidate) (lines []line) {
+	for _, c := range all {
+		if c.isDerived { // by an earlier translation
+			continue
+		}
+		l := newLine(c)
+		if !c.isExpanded && !p.isEnv && (tlsSwitch().MatchString(l.subject) || strings.HasSuffix(l.subject, "protocol")) && p.hasSections {
+			c.entry = p.springValue(c.name, c.entry)
+			l = newLine(c)
+		}
+		lines = append(lines, l)
+	}
+	return append(lines, p.unread...)
 }
 
 // candidate is a line under Kafka's name for it. A lower rank takes precedence.
@@ -64,7 +75,7 @@ func (p *Properties) candidates(bundle *bundle) (all []candidate, hasSections bo
 		if name, ok := synonyms()[key]; ok {
 			c.name, c.rank = name, 1
 		} else if name, ok := p.variable(key); ok {
-			c.name, c.rank = name, 1
+			c.name, c.rank = name, 1+min(len(ownerOf(key)), 1)
 		} else if name, rank, ok := springName(key); ok {
 			c.name, c.rank, c.entry, hasSections = name, 2+rank, p.springValue(name, c.entry), true
 		} else if name, rank, ok := quarkusName(key); ok {
@@ -76,7 +87,7 @@ func (p *Properties) candidates(bundle *bundle) (all []candidate, hasSections bo
 		if (c.name == protocolKey || c.name == bootstrapKey) && p.isNested { // TOML has quotes
 			c.value = sasl.Hide(strings.Trim(c.value.Reveal(), `"' `))
 		}
-		if isUnset := p.isEnv && c.name == protocolKey && c.value.Reveal() == "" && c.err == nil && !c.isExpanded; isUnset {
+		if isUnset := c.name == protocolKey && c.line > 0 && c.value.Reveal() == "" && c.err == nil; isUnset {
 			continue // as in a template
 		}
 		if key != bundle.key || key == "" {
@@ -86,15 +97,6 @@ func (p *Properties) candidates(bundle *bundle) (all []candidate, hasSections bo
 	return all, hasSections
 }
 
-// addScheme takes a missing security.protocol from the addresses.
-func (p *Properties) addScheme() {
-	e := p.entries[bootstrapKey]
-	l := client.ListenerOf(e.value.Reveal())
-	if _, ok := p.entries[protocolKey]; !ok && (l.TLS || l.SASL) {
-		p.derive(protocolKey, l.Protocol(), e)
-	}
-}
-
 // derive adds a setting that follows from a line.
 func (p *Properties) derive(key, value string, from entry) {
 	from.value, from.isDerived = sasl.Hide(value), true
@@ -102,15 +104,35 @@ func (p *Properties) derive(key, value string, from entry) {
 }
 
 // quarkusName returns Kafka's name for a setting of Quarkus, which has placeholders like Spring.
-// A lower rank takes precedence. Of the profiles, that of a packaged application applies.
+// A lower rank takes precedence.
 func quarkusName(key string) (name string, rank int, ok bool) {
-	const connector = "mp.messaging.connector.smallrye-kafka."
-	for rank, prefix := range []string{"%prod." + connector, connector, "%prod.kafka.", "kafka."} {
+	for rank, prefix := range []string{"mp.messaging.connector.smallrye-kafka.", "kafka."} {
 		if name, ok := strings.CutPrefix(key, prefix); ok {
 			return name, rank, name == bootstrapKey || name == "client.id" || slices.Contains(securitySettings(), name) || strings.HasPrefix(name, registryPrefix)
 		}
 	}
 	return "", 0, false
+}
+
+// inProfile returns the entries without the prefixes of the active profiles of Quarkus, as in %prod.kafka.client.id. Such a
+// line replaces the one for all profiles.
+func (p *Properties) inProfile() map[string]entry {
+	active := append([]string{}, p.profiles...)
+	if len(active) == 0 || slices.Equal(active, []string{"default"}) {
+		active = []string{"prod"}
+	}
+	all := maps.Clone(p.entries)
+	for _, key := range p.keysInOrder() {
+		profiles, general, _ := strings.Cut(key, ".")
+		profiles, ok := strings.CutPrefix(profiles, "%")
+		if ok && slices.ContainsFunc(strings.Split(profiles, ","), func(name string) bool { return slices.Contains(active, name) }) {
+			e := all[key]
+			e.written = key
+			all[general] = e
+			delete(all, key)
+		}
+	}
+	return all
 }
 
 // synonyms returns Kafka's names for those settings of librdkafka that have the same values.

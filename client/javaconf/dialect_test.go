@@ -117,7 +117,7 @@ func TestEverySettingIsUsedOrReported(t *testing.T) {
 	for text, want := range map[string]string{
 		plain + `sasl.jaas.config=M required username=a password="é";`: `line 3: sasl.jaas.config: the value looks like UTF-8, but is read as ISO 8859-1, as in Java; write other characters as \uXXXX`,
 		"acks=all":                                                           "line 1: acks: ignored, because it does not apply to single requests",
-		"ssl.ca.location=a":                                                  "line 1: ssl.ca.location: ignored, because security.protocol is PLAINTEXT",
+		"ssl.ca.location=a":                                                  "line 1: ssl.ca.location: ignored unless the port speaks TLS, because there is no security.protocol",
 		ssl + "sasl.username=a":                                              "line 2: sasl.username: ignored, because security.protocol is SSL",
 		ssl + "ssl.crl.location=a":                                           "line 2: ssl.crl.location: ignored: it is not supported, or has no effect with the other configs",
 		ssl + "app.sasl.mechanism=PLAIN":                                     "line 2: app.sasl.mechanism: unknown config, ignored; did you mean sasl.mechanism?",

@@ -40,24 +40,11 @@
 // Unlike Java, Go ignores the common name of a certificate when it verifies the
 // host name.
 //
-// # Plain text
+// # TLS
 //
-// A connection has no TLS only if security.protocol is from [Properties.Set], or if it passes two checks. Otherwise the
-// error is [ErrUnclear].
-//
-// First, the file states a plain protocol and no setting contradicts it, or every setting that can concern the connection
-// is understood. One can if it mentions TLS or a certificate and is not about a well-known other service, or if it is
-// about Kafka and has no harmless subject. Neither is a line understood that names configs which cannot be found, has a
-// tag of YAML that is not standard, has an unknown scheme before an address of the connection, or chooses an
-// authentication or encryption.
-//
-// Second, nothing nearby has a sign of TLS. Nearby are all lines of the file, the config files of its project, and the
-// variables that those can use, whether or not an application would. A sign is the value SSL or SASL_SSL under any key, or
-// a line that turns TLS on for Kafka. A file or document with a sign is only excused if it is beside the one with the
-// addresses of the connection (see [Properties.SetTarget]), gives their key another value, and either is a profile of
-// that one or has its signs under keys for which that one states a plain protocol. There is no excuse if its profile can
-// be the selected one. Whatever can hide a sign counts too, such as an import, even if the file states a plain protocol.
-// The properties of Java and librdkafka have no neighbours, and their own keys keep their meaning.
+// A connection has TLS if a line about Kafka in the file or its active profiles asks for it, or if the file has a login and
+// does not state plain text. If such a line cannot be read, the error is [ErrUnclear]. Other lines and files have no effect
+// on that. A security.protocol from [Properties.Set] takes precedence.
 //
 // Errors and notes quote no value from a variable, and no more than the first word of another. They quote an invalid keyword
 // or number only if it is short or resembles a valid one, and name only known options of JAAS.

@@ -46,7 +46,7 @@ func (s *settings) ignored() []*Error {
 func (s *settings) whyIgnored(key string) error {
 	known := slices.Concat(securitySettings(), librdkafkaSettings(), []string{bootstrapKey})
 	isSASL := strings.Contains(key, "sasl.") || strings.HasPrefix(key, "https.")
-	protocol := strings.ToUpper(s.text(protocolKey, "PLAINTEXT"))
+	protocol, _ := s.protocol() // Evaluate has returned the error
 	switch {
 	case !slices.Contains(known, key) && !s.isAboutKafka(cmp.Or(s.entries[key].written, key)):
 		return ErrUnrelated
@@ -58,7 +58,10 @@ func (s *settings) whyIgnored(key string) error {
 		if e, ok := s.entries[protocolKey]; ok && e.line == 0 {
 			return fmt.Errorf("ignored because of %s", e.where)
 		}
-		return fmt.Errorf("ignored, because security.protocol is %s", protocol)
+		if protocol == "" && !isSASL {
+			return errors.New("ignored unless the port speaks TLS, because there is no security.protocol")
+		}
+		return fmt.Errorf("ignored, because security.protocol is %s", cmp.Or(protocol, "PLAINTEXT"))
 	}
 	return errors.New("ignored: it is not supported, or has no effect with the other configs")
 }

@@ -25,7 +25,6 @@ type document struct {
 	file   string
 	line   int
 	values []leaf
-	tagged []leaf // without keys: the nodes of YAML with a tag that only their application knows
 }
 
 func (d document) place(line int) string { return fmt.Sprintf("%s: line %d", d.file, line) }
@@ -53,10 +52,7 @@ func (p *Properties) addApplication(own []document) {
 	}
 	p.profiles = p.activeProfiles(all, named)
 	for _, profile := range p.profiles {
-		more := files.read(p, profile)
-		if all = append(all, more...); len(more) == 0 {
-			p.checkProfile(profile, all)
-		}
+		all = append(all, files.read(p, profile)...)
 	}
 	for _, d := range all {
 		// The user has named the file, so its only document is meant.
@@ -65,56 +61,6 @@ func (p *Properties) addApplication(own []document) {
 		}
 	}
 	p.addSpringVariables()
-	p.checkProfileOfQuarkus()
-	for _, key := range p.keysInOrder() {
-		if value, _ := p.Get(key); isImport(key, value) {
-			p.skip(p.entries[key].where, p.printable(key), errImport)
-			delete(p.entries, key)
-		}
-	}
-}
-
-// checkProfile records a doubt if a profile without a file has no document either. Another module can have it.
-func (p *Properties) checkProfile(profile string, documents []document) {
-	names := func(v leaf) bool {
-		return isCondition(v.key) && slices.Contains(profilesIn(v.text), profile)
-	}
-	if p.isDefault(profile) || slices.ContainsFunc(documents, func(d document) bool { return slices.ContainsFunc(d.values, names) }) {
-		return
-	}
-	where, name := p.name, "a profile" // errors quote no variable
-	for _, d := range documents {
-		for _, v := range d.values {
-			if strings.HasPrefix(v.key, "spring.profiles.") && slices.Contains(profilesIn(v.text), profile) && plainName().MatchString(profile) {
-				where, name = d.place(v.line), "the profile "+profile
-			}
-		}
-	}
-	p.doubt(where, "", unseen{fmt.Errorf("%s is active, but its configs are not in this folder", name)})
-}
-
-// isDefault reports whether a profile is active without a selection, and so needs no configs.
-func (p *Properties) isDefault(profile string) bool {
-	return profile == "default" || profile == "prod" && !p.isOfSpring
-}
-
-// profilesIn returns the names in a list, a condition or the default of a placeholder.
-func profilesIn(text string) []string {
-	return strings.FieldsFunc(text, func(r rune) bool { return strings.ContainsRune(`,|&!(){}:"' `, r) })
-}
-
-// checkProfileOfQuarkus records a doubt if the application selects another profile than the one that was read.
-func (p *Properties) checkProfileOfQuarkus() {
-	const key = "quarkus.profile"
-	text, _ := p.property(key)
-	if text == "" || p.isOfSpring || slices.Contains(p.profiles, p.springValue(key, entry{value: sasl.Hide(text)}).value.Reveal()) {
-		return
-	}
-	where := p.entries[key].where
-	if _, ok := fromVariable(key); ok {
-		where = "$QUARKUS_PROFILE"
-	}
-	p.skip(where, key, unseen{errors.New("kscope reads only the profile prod, or the one in the name of the file")})
 }
 
 // addDocument adds the settings of a document, which replace earlier ones.
@@ -127,12 +73,12 @@ func (p *Properties) addDocument(d document) {
 	}
 }
 
-// addSpringVariables adds the variables of the environment that Spring Boot binds to settings for Kafka, or to sources of those.
+// addSpringVariables adds the variables of the environment that Spring Boot binds to settings for Kafka.
 func (p *Properties) addSpringVariables() {
 	for _, variable := range slices.Sorted(slices.Values(os.Environ())) {
 		name, value, _ := strings.Cut(variable, "=")
 		key := dotted(name)
-		if !springKey().MatchString(key) && !isImport(key, value) {
+		if !springKey().MatchString(key) {
 			continue
 		}
 		p.put(springSpelling(key), value, entry{where: "$" + name, line: 1})
@@ -201,12 +147,13 @@ func (p *Properties) activeProfiles(documents []document, named string) (all []s
 	}
 	if len(all) == 0 {
 		add(setting("spring.profiles.default"))
+		add(setting("quarkus.profile"))
 	}
 	if len(all) == 0 {
 		add([]string{defaultProfile(base.Keys())})
 	}
 	if len(all) > maxProfiles {
-		p.skip(p.name, "", unseen{fmt.Errorf("it has more than %d profiles", maxProfiles)})
+		p.skip(p.name, "", fmt.Errorf("it has more than %d profiles", maxProfiles))
 	}
 	return all
 }
@@ -221,7 +168,7 @@ func (d document) unconditional() []leaf {
 
 // defaultProfile returns that of Spring Boot, or that of a packaged application of Quarkus.
 func defaultProfile(keys []string) string {
-	isOfQuarkus := func(key string) bool { _, _, ok := quarkusName(key); return ok }
+	isOfQuarkus := func(key string) bool { _, _, ok := quarkusName(strings.TrimPrefix(key, "%prod.")); return ok }
 	if slices.ContainsFunc(keys, isOfQuarkus) && !slices.ContainsFunc(keys, isOfSpring) {
 		return "prod"
 	}
@@ -229,11 +176,6 @@ func defaultProfile(keys []string) string {
 }
 
 func isOfSpring(key string) bool { return strings.HasPrefix(key, "spring.") }
-
-// isOfOtherFramework reports whether a key shows that Spring Boot does not read the file, even if it has keys of Spring.
-func isOfOtherFramework(key string) bool {
-	return strings.HasPrefix(key, "quarkus.") || strings.HasPrefix(key, "micronaut.") || strings.HasPrefix(key, "%")
-}
 
 // applies reports whether the conditions of a document hold.
 func (p *Properties) applies(d document, profiles []string) bool {
@@ -243,7 +185,9 @@ func (p *Properties) applies(d document, profiles []string) bool {
 		return isCondition(v.key) && (!isProfile || isMixed || v.text == "" || strings.ContainsAny(v.text, "()$#@"))
 	}
 	if i := slices.IndexFunc(d.values, isUnknown); i >= 0 {
-		p.skip(d.place(d.values[i].line), "", errors.New("kscope cannot evaluate this condition of a document"))
+		if d.has(mentionsKafka) {
+			p.skip(d.place(d.values[i].line), "", errors.New("kscope cannot evaluate this condition of a document"))
+		}
 		return false
 	}
 	fails := func(v leaf) bool { return isCondition(v.key) && !matchesProfiles(v.text, profiles) }
@@ -308,7 +252,7 @@ func (f applicationFiles) read(p *Properties, profile string) (all []document) {
 			name := filepath.Join(folder, stem+ending)
 			more, err := f.documents(p, name)
 			if err != nil { // as with a token that a build replaces
-				p.skip(name, "", errUnread)
+				p.skip(name, "", errors.New("the application reads this file, and kscope cannot"))
 			}
 			all = append(all, more...)
 		}
@@ -320,13 +264,13 @@ func (f applicationFiles) documents(p *Properties, name string) ([]document, err
 	if name == f.ownName {
 		return f.own, nil
 	}
-	if _, err := os.Lstat(name); !f.hasFolder || err != nil && !errors.Is(err, fs.ErrPermission) {
+	info, err := os.Stat(name)
+	if !f.hasFolder || err != nil && !errors.Is(err, fs.ErrPermission) || err == nil && !info.Mode().IsRegular() {
 		return nil, nil
 	}
-	data, err := readNeighbour(name)
+	data, err := readFile(name)
 	if err != nil {
 		return nil, err
 	}
-	all, err := p.documents(name, data)
-	return append(all, document{file: name}), err // an empty file shows that its profile has no configs
+	return p.documents(name, data)
 }

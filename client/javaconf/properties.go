@@ -29,21 +29,18 @@ type Properties struct {
 	// hasSections reports that the names of its settings for Kafka say so, because it also has those of other parts.
 	hasSections bool
 	isNested    bool // it is YAML, JSON, TOML or INI
-	isOfSpring  bool // Spring Boot reads it, whose sources of configs are known
 
-	text      sasl.Secret       // of the file
 	hasFolder bool              // other files can be read
-	target    string            // see SetTarget
-	mechanism string            // see SetMechanism
 	spellings map[string]string // the keys by the form in which Spring compares them
 	section   string            // of the last line
 	profiles  []string          // the active ones
+	unread    []line            // those that ask for TLS, and are not among the entries
 
-	hasVariables bool     // the settings are translated from environment variables
-	doubts       []*Error // reasons against plain text that the entries do not show
-	count        int      // of the lines that were added
-	afterSecret  bool     // the last of them has a secret
-	budget       *int     // the bytes that placeholders have expanded to
+	hasVariables bool // the settings are translated from environment variables
+	isLoginOff   bool // one of those turns the login off
+	count        int  // of the lines that were added
+	afterSecret  bool // the last of them has a secret
+	budget       *int // the bytes that placeholders have expanded to
 }
 
 // entry is a value with its origin.
@@ -57,7 +54,6 @@ type entry struct {
 	order   int    // among the lines of all files
 
 	isDerived     bool // the line has another setting, from which this one follows
-	isDefault     bool // the value, or a protocol in it, is the default of a placeholder
 	isExpanded    bool // a part of the value is from a variable or a provider
 	followsSecret bool // the line can be the rest of a secret
 }
@@ -85,12 +81,7 @@ func Load(file string) (*Properties, error) {
 	if err != nil {
 		return nil, err
 	}
-	p, err := parse(file, data, true)
-	// A command that has failed leaves an empty file. Only a device such as /dev/null is meant to be empty.
-	if info, _ := os.Stat(file); err == nil && len(bytes.TrimSpace(data)) == 0 && info != nil && info.Mode()&os.ModeDevice == 0 {
-		p.doubt(file, "", errors.New("the file is empty"))
-	}
-	return p, err
+	return parse(file, data, true)
 }
 
 // Limits of a file.
@@ -137,7 +128,7 @@ func parse(name string, data []byte, hasFolder bool) (*Properties, error) {
 	if err != nil {
 		return nil, err
 	}
-	p := &Properties{name: name, text: sasl.Hide(string(text)), hasFolder: hasFolder, budget: new(int)}
+	p := &Properties{name: name, hasFolder: hasFolder, budget: new(int)}
 	p.isNested = slices.Contains([]string{".toml", ".ini", ".json"}, strings.ToLower(filepath.Ext(name)))
 	switch {
 	case isStore(text):
@@ -179,7 +170,7 @@ func (p *Properties) addFile(data []byte, isJava bool) error {
 	isOfApplication := has(isOfSpring) || strings.HasPrefix(filepath.Base(p.name), "application")
 	hasProfiles := has(func(key string) bool { return strings.HasPrefix(key, "spring.profiles.") })
 	if has(springKey().MatchString) || hasProfiles || isOfApplication && !isOfClient {
-		p.hasSections, p.isOfSpring = p.hasSections || has(isOfSpring), has(isOfSpring) && !has(isOfOtherFramework)
+		p.hasSections = p.hasSections || has(isOfSpring)
 		p.addApplication(own)
 		return nil
 	}
@@ -263,10 +254,7 @@ func (p *Properties) put(key, value string, e entry) {
 	p.afterSecret = secretName().MatchString(key)
 	if old, ok := p.entries[key]; ok && (old.value.Reveal() != value || old.err != nil || old.section != e.section) {
 		if securityWord().MatchString(key) && printableName(key, value) != "" {
-			p.skipped = append(p.skipped, &Error{old.where, key, fmt.Errorf("ignored, because %s sets it again", strings.TrimPrefix(e.where, p.name+": "))})
-		}
-		if old.where == e.where { // the check before plain text distinguishes entries by their place
-			p.doubt(e.where, e.printable(key), errTwoValues)
+			p.skipped = append(p.skipped, &Error{old.where, key, fmt.Errorf("ignored, because %s sets it again", p.shortPlace(e))})
 		}
 	}
 	if p.entries == nil {
@@ -290,13 +278,15 @@ func (p *Properties) Set(key, value, where string) {
 	p.entries[key] = entry{value: sasl.Hide(value), where: where}
 }
 
-// SetTarget names the addresses to which the caller will connect, if they are not those of the settings. They decide
-// whether a request for TLS in another profile rules out plain text.
-func (p *Properties) SetTarget(addresses string) { p.target = addresses }
+// SetTarget has no effect.
+//
+// Deprecated: The protocol does not depend on the addresses to which the caller connects.
+func (p *Properties) SetTarget(addresses string) {}
 
-// SetMechanism names the mechanism of SASL with which the caller will log in, if it is not that of the settings. It decides
-// whether the default of a placeholder can allow a login without TLS.
-func (p *Properties) SetMechanism(name string) { p.mechanism = name }
+// SetMechanism has no effect.
+//
+// Deprecated: The protocol does not depend on the mechanism with which the caller logs in.
+func (p *Properties) SetMechanism(name string) {}
 
 // Keys returns the names of the settings, sorted.
 func (p *Properties) Keys() []string { return slices.Sorted(maps.Keys(p.entries)) }

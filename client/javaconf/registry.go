@@ -7,8 +7,6 @@ import (
 	"maps"
 	"net"
 	"net/url"
-	"os"
-	"slices"
 	"strconv"
 	"strings"
 
@@ -59,9 +57,6 @@ func (p *Properties) Registry() (Registry, error) {
 		}
 	}
 	r := Registry{URLs: s.list("url"), TLS: s.tls(), Token: sasl.Hide(s.text("bearer.auth.token", ""))}
-	if slices.ContainsFunc(r.URLs, func(url string) bool { return !strings.Contains(url, "://") }) {
-		all.refuseTLSOfRegistry()
-	}
 	const basic, bearer = "basic.auth.credentials.source", "bearer.auth.credentials.source"
 	switch s.oneOf(basic, "USER_INFO", "URL", "USER_INFO", "SASL_INHERIT") {
 	case "USER_INFO":
@@ -82,65 +77,10 @@ func (p *Properties) Registry() (Registry, error) {
 	}
 	r.Proxy, r.Headers = s.proxy(), map[string]string{"target-sr-cluster": s.text("bearer.auth.logical.cluster", ""), "Confluent-Identity-Pool-Id": pool}
 	maps.DeleteFunc(r.Headers, func(_, value string) bool { return value == "" })
-	if r.HasLogin() {
-		r.WantsTLS = all.signOfRegistry(s.entries["url"])
+	if r.HasLogin() && strings.Contains(strings.ToLower(s.text("url", "")), "https://") {
+		r.WantsTLS = &Error{s.where("url"), "", errors.New("this line gives the registry TLS")}
 	}
 	return r, cmp.Or(s.err, all.err)
-}
-
-var errRegistryTLS = errors.New("this line gives the registry TLS")
-
-// signOfRegistry returns the first line in sight that gives a registry TLS, or nil. Whether it is in effect does not matter,
-// because the login and the URL can be from different clients or profiles.
-func (s *settings) signOfRegistry(url entry) error {
-	if url.isDefault && !strings.HasPrefix(strings.ToLower(url.value.Reveal()), "https:") {
-		return &Error{url.where, "", errOnlyDefault}
-	}
-	for _, key := range s.keysInOrder() {
-		if e := s.entries[key]; givesRegistryTLS(key, e.value.Reveal()) {
-			return &Error{e.where, "", errRegistryTLS}
-		}
-	}
-	parts, _, _ := s.nearby() // the parts that can be read are all that is in sight
-	lines, fills := linesOf(parts), map[string]string{}
-	for _, l := range lines {
-		for _, name := range l.references() {
-			if strings.Contains(flat(l.key), "registry") {
-				fills[name] = l.key
-			}
-		}
-	}
-	for _, variable := range os.Environ() {
-		name, value, _ := strings.Cut(variable, "=")
-		lines = append(lines, rawLine{key: name, value: value, where: "$" + name})
-	}
-	for _, l := range lines {
-		if givesRegistryTLS(cmp.Or(fills[flat(l.key)], l.section+l.key), strings.Trim(l.value, `"' `)) {
-			return &Error{l.where, "", errRegistryTLS}
-		}
-	}
-	return nil
-}
-
-// givesRegistryTLS reports whether a line is about a registry, and has https or a setting of TLS. The registries of images and
-// packages are others, and the endpoint for tokens has its own URL.
-func givesRegistryTLS(key, value string) bool {
-	start, rest, ok := strings.Cut(dotted(key), "registry")
-	l := newLine(rest, value)
-	if !ok || l.value == "" || newLine(start, "").hasWord(" cargo container docker helm image npm yarn ") || l.hasWord(" bearer oauth token ") {
-		return false
-	}
-	choosesHTTPS := strings.EqualFold(l.value, "https") || l.hasWord(" https ") && !l.turnsOff()
-	return choosesHTTPS || strings.Contains(strings.ToLower(l.value), "https://") || l.mentionsTLS() && !(l.turnsOff() && l.isOnlySwitch())
-}
-
-// refuseTLSOfRegistry refuses a line about the TLS of a registry whose URL has no scheme, and so would get http.
-func (s *settings) refuseTLSOfRegistry() {
-	for _, key := range s.keysInOrder() {
-		if givesRegistryTLS(key, s.entries[key].value.Reveal()) {
-			s.refuse(key, errors.New("with this line, the URL must begin with https://, or with http:// for no encryption"))
-		}
-	}
 }
 
 // inheritBearer is the source of tokens that uses the settings for brokers.

@@ -3,7 +3,6 @@ package javaconf
 import (
 	"cmp"
 	"errors"
-	"slices"
 	"strconv"
 	"strings"
 
@@ -20,7 +19,9 @@ var (
 	// secretName matches the key of a secret, and captures what follows it.
 	secretName   = lazy.Compile(`(?i)(?:password|secret|jaas.config|user.info)(.*)$`)
 	passwordName = lazy.Compile(`(?i)(password|secret)$`)
-	quoted       = lazy.Compile(`"(?:[^"\\]|\\.)*"`)
+	// knownWord matches a name that is no part of a secret, even if it follows one.
+	knownWord = lazy.Compile(`(?i)kafka|(^|[._-])(acks|auto|client|consumer|enable|group|key|max|ms|producer|schema|servers?|spring|topic|url|value)([._-]|$)`)
+	quoted    = lazy.Compile(`"(?:[^"\\]|\\.)*"`)
 )
 
 // printableName returns a key, or "" if it can have a part of a secret. A line without a separator is all key.
@@ -62,18 +63,13 @@ func (p *Properties) printable(key string) string { return p.entries[key].printa
 
 func (e entry) printable(key string) string {
 	name := cmp.Or(e.written, key)
-	if e.followsSecret && !hasKnownWord(name) {
+	if e.followsSecret && !knownWord().MatchString(name) && !securityWord().MatchString(name) {
 		return ""
 	}
 	if e.err != nil { // its value is unknown
 		return printableName(name, "?")
 	}
 	return printableName(name, e.value.Reveal())
-}
-
-func hasKnownWord(key string) bool {
-	l := newLine(key, "")
-	return slices.ContainsFunc([]vocabulary{subjectWords, fillerWords, serviceWords}, l.hasWord) || securityWord().MatchString(key)
 }
 
 // withoutSecrets returns an error about an entry without the parts of its value that can be secrets: all that comes from

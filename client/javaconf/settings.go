@@ -49,15 +49,6 @@ func (p *Properties) Evaluate() (_ client.Config, ignored []*Error, _ error) {
 	if err != nil {
 		return client.Config{}, s.Misspelled(), err
 	}
-	if e := s.entries[protocolKey]; protocol == "SSL" && s.hasVariables && e.line > 0 && s.login(false) != "" {
-		s.refuse(protocolKey, errors.New("SSL has no login, but the file has one; write SASL_SSL, or remove the login"))
-	}
-	for key := range s.entries {
-		s.used[key] = s.used[key] || s.hasVariables && s.turnsLoginOff(key)
-	}
-	if protocol == "SASL_PLAINTEXT" {
-		s.checkAssumedLogin()
-	}
 	protocol = cmp.Or(protocol, "PLAINTEXT")
 	if strings.HasSuffix(protocol, "SSL") {
 		cfg.TLS = s.tls()

@@ -90,7 +90,6 @@ func (p *Properties) springValue(name string, e entry) entry {
 				if errors.Is(e.err, errUnset) && ref != value && passwordName().MatchString(name) { // it can be a part of the password
 					e.err = fmt.Errorf("a placeholder is %w", errUnset)
 				}
-				e.isDefault = e.isDefault || p.isDefaultOf(m[1], v) && (ref == value || strings.Contains(strings.ToUpper(v), "PLAINTEXT"))
 			}
 			if *p.budget += len(v) + placeholderCost; *p.budget > maxExpanded {
 				v, e.err = "", cmp.Or(e.err, errExpansion)
@@ -107,12 +106,6 @@ func (p *Properties) springValue(name string, e entry) entry {
 	}
 	e.value = sasl.Hide(value)
 	return e
-}
-
-// isDefaultOf reports whether the value of a placeholder is its default, or that of another one.
-func (p *Properties) isDefaultOf(name, value string) bool {
-	set, _ := p.property(name)
-	return set != value || p.entries[name].isDefault && os.Getenv(name) == ""
 }
 
 // lookUp returns the value of a placeholder from the environment, the file or its default. Unless it is the whole

@@ -39,22 +39,10 @@ func parseYAML(name string, text []byte) (all []document, err error) {
 			return nil, &Error{name, "", f.err}
 		}
 		if len(f.values) > first {
-			all = append(all, document{file: name, line: n.Line, values: f.values[first:], tagged: taggedIn(n)})
+			all = append(all, document{file: name, line: n.Line, values: f.values[first:]})
 		}
 	}
 	return all, nil
-}
-
-// taggedIn returns the nodes whose tag can give them any meaning, as !include does.
-func taggedIn(n *yaml.Node) (all []leaf) {
-	const standard vocabulary = " !!bool !!float !!int !!map !!merge !!null !!seq !!str !!timestamp "
-	if n.Style&yaml.TaggedStyle != 0 && !standard.has(n.Tag) {
-		all = append(all, leaf{"", n.Value, n.Line})
-	}
-	for _, inner := range n.Content {
-		all = append(all, taggedIn(inner)...)
-	}
-	return all
 }
 
 // mavenToken matches a value such as @project.version@, which is only YAML after a build has replaced it.
@@ -87,7 +75,7 @@ func (f *flattener) add(key string, n *yaml.Node, line int) {
 	case n.Kind == yaml.SequenceNode:
 		texts := lists.Each(n.Content, func(element *yaml.Node) string { return cmp.Or(element.Alias, element).Value })
 		f.values = append(f.values, leaf{key, strings.Join(texts, ","), line})
-	default: // also an empty mapping, with which some programs turn TLS on
+	default:
 		f.values = append(f.values, leaf{key, n.Value, line})
 	}
 }

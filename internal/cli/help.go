@@ -43,10 +43,10 @@ stands for the file prod.properties in ~/.config/kscope/clusters, which has
 bootstrap.servers and the configs for TLS and SASL. kscope list clusters prints
 the names. $KSCOPE_CLUSTER is the default.
 
-Flags override the file. If a file leaves it unclear whether to use TLS, --tls
-or --plaintext decides it. PLAIN, OAUTHBEARER and AWS_MSK_IAM reveal the secret,
-so they need TLS, --plaintext, or the protocol SASL_PLAINTEXT. No flag takes a
-password, because other users can see the arguments of a process.
+Flags override the file. kscope uses TLS if a flag or the file asks for it, if
+there are a file and a login, or if the port speaks it. --plaintext rules it
+out. No flag takes a password, because other users can see the arguments of a
+process.
 `
 
 // addHelp sets the help of the root, and the command help with its topics.

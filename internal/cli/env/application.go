@@ -2,7 +2,6 @@ package env
 
 import (
 	"cmp"
-	"errors"
 	"fmt"
 	"os"
 	"strings"
@@ -40,7 +39,6 @@ func (f *ConnectFlags) load() (*javaconf.Properties, error) {
 	if err != nil {
 		return nil, fmt.Errorf("--command-config: %w", err)
 	}
-	p.SetTarget(cmp.Or(f.target, f.Bootstrap))
 	if f.Name == "" {
 		f.Group, f.application = groupIn(p), p
 	}
@@ -52,7 +50,7 @@ func (f *ConnectFlags) load() (*javaconf.Properties, error) {
 		protocol = "" // it only shows a login
 	}
 	switch {
-	case err != nil && !(errors.Is(err, javaconf.ErrUnclear) && f.fallbackTLS && protocol == ""):
+	case err != nil:
 		return nil, err
 	case protocol != "" && !hasTLS(protocol) && f.fallbackTLS && !f.decidesTLS():
 		return nil, fmt.Errorf("%s has the protocol %s, but the cluster %s has TLS; add --tls or --plaintext", f.File, protocol, f.fallback.Name)

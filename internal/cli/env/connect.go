@@ -53,8 +53,6 @@ type ConnectFlags struct {
 	fallback    *NamedCluster        // whose addresses are used with File, which can lack security settings
 	fallbackTLS bool                 // that cluster has TLS
 	named       string               // the addresses of Name
-	files       []string             // each value of --command-config
-	servers     []string             // all values of --bootstrap-server
 	target      string               // the addresses on the command line, or ""
 	repeated    []string             // the flags that suggested commands repeat
 	javaFile    string               // the settings for Kafka's tools, or "" if they need none
@@ -120,13 +118,11 @@ func (a *Env) AddConnect(cmd *cobra.Command, maxResponse int) *ConnectFlags {
 	a.connectors = append(a.connectors, f)
 	flags := pflag.NewFlagSet("", pflag.ContinueOnError)
 	flags.StringVar(&f.File, "command-config", "", "`file` with the configs of a client: properties of Java or librdkafka, Spring's YAML, or .env")
-	KeepValues(flags.Lookup("command-config"), &f.files)
 	flags.StringVar(&f.clientID, "client-id", "", "client `id` of requests (default kscope)")
 	flags.Var((*Seconds)(&f.Timeout), "timeout", "timeout of each step, such as 500ms or 10, in seconds (default 30s)")
 	flags.StringVarP(&f.Bootstrap, "bootstrap-server", "b", "", "`address` of a node, or the name of a cluster, instead of ADDR")
-	KeepValues(flags.Lookup("bootstrap-server"), &f.servers)
 	flags.BoolVar(&f.tls, "tls", false, "use TLS; implied by --ca, --cert, --insecure, --sni and --tls-key-log")
-	flags.BoolVar(&f.plaintext, "plaintext", false, "use no TLS, whatever the file has, and allow a password or token without it")
+	flags.BoolVar(&f.plaintext, "plaintext", false, "use no TLS, whatever the file or the port has")
 	flags.StringVar(&f.ca, "ca", "", "PEM `file` with the trusted authorities (default those of the system)")
 	flags.StringVar(&f.cert, "cert", "", "PEM `file` with the client's certificate; requires --key")
 	flags.StringVar(&f.key, "key", "", "PEM `file` with the private key for --cert")
@@ -207,7 +203,7 @@ func (f *ConnectFlags) Config(ctx context.Context) (client.Config, error) {
 	if cfg.TLS != nil {
 		err = f.adapt(cfg.TLS)
 	}
-	if cfg.RevealsSecret() && f.first == nil {
+	if cfg.RevealsSecret() && f.first == nil && !f.staysOnMachine(cfg) {
 		f.app.Tell(fmt.Sprintf("warning: %s sends the password or token without encryption; use TLS or SCRAM if the listener supports it", cfg.SASL))
 	}
 	return cfg, err
@@ -226,7 +222,7 @@ func (f *ConnectFlags) evaluate() (cfg client.Config, isForJava bool, err error)
 	}
 	written := p.Keys()
 	p = p.Translate()
-	isForJava = !hasOtherSecurityKeys(p, written)
+	isForJava = !hasOtherSecurityKeys(p, written) && (protocol == "" || slices.Contains(written, "security.protocol"))
 	if err := cmp.Or(f.overrideProtocol(p, protocol), f.overrideStores(p)); err != nil {
 		return cfg, false, err
 	}
@@ -238,7 +234,8 @@ func (f *ConnectFlags) evaluate() (cfg client.Config, isForJava bool, err error)
 	if f.first != nil && f.first.TLS != nil && cfg.TLS == nil { // a file is incomplete while it is being written
 		return cfg, false, fmt.Errorf("%s no longer turns TLS on", f.File)
 	}
-	return cfg, isForJava, cmp.Or(f.checkLostFlags(cfg), f.checkLogin(cfg, protocol))
+	cfg.Upgrade = f.upgrade(p)
+	return cfg, isForJava, nil
 }
 
 // Reload is Config for a later time, at which its files can have other credentials. It prints nothing. It keeps the
@@ -296,7 +293,8 @@ func (f *ConnectFlags) tlsFlag() string {
 	for _, flag := range []struct {
 		name string
 		set  bool
-	}{{"--tls", f.tls}, {"--ca", f.ca != ""}, {"--cert", f.cert != ""}, {"--key", f.key != ""}, {"--sni", f.sni != ""}, {"--insecure", f.insecure},
+	}{{"--tls", f.tls || !f.plaintext && f.cmd.Flags().Changed("plaintext")},
+		{"--ca", f.ca != ""}, {"--cert", f.cert != ""}, {"--key", f.key != ""}, {"--sni", f.sni != ""}, {"--insecure", f.insecure},
 		{"--tls-key-log", f.keyLog != ""}} {
 		if flag.set {
 			return flag.name
@@ -403,6 +401,7 @@ func (f *ConnectFlags) password(ctx context.Context, mechanism string) (sasl.Sec
 func HintFor(err error) string {
 	return strings.NewReplacer(
 		"option ssl.truststore.location", "option ssl.truststore.location", // --ca is only for brokers
+		"security.protocol to PLAINTEXT", "security.protocol (--plaintext) to PLAINTEXT",
 		"security.protocol", "security.protocol (--tls, --sasl)",
 		"sasl.mechanism", "sasl.mechanism (--sasl)",
 		"sasl.jaas.config", "sasl.jaas.config (--user, --password-file)",

@@ -2,6 +2,7 @@ package env
 
 import (
 	"cmp"
+	"crypto/tls"
 	"errors"
 	"fmt"
 	"slices"
@@ -11,6 +12,7 @@ import (
 
 	"github.com/kscope/kscope/client"
 	"github.com/kscope/kscope/client/javaconf"
+	"github.com/kscope/kscope/internal/node/address"
 )
 
 func hasTLS(protocol string) bool { return strings.HasSuffix(protocol, "SSL") }
@@ -18,10 +20,8 @@ func hasTLS(protocol string) bool { return strings.HasSuffix(protocol, "SSL") }
 // decidesTLS reports whether a flag turns TLS on or off.
 func (f *ConnectFlags) decidesTLS() bool { return f.plaintext || f.tlsFlag() != "" }
 
-// protocolOf returns the security.protocol of a file as it is written, or "". Flags can decide what the file leaves
-// unclear, but they do not repair an invalid value.
+// protocolOf returns the protocol of a file, or "". Flags can decide what the file leaves unclear.
 func (f *ConnectFlags) protocolOf(p *javaconf.Properties) (string, error) {
-	p.SetMechanism(f.sasl)
 	protocol, err := p.Protocol()
 	if errors.Is(err, javaconf.ErrUnclear) && f.decidesTLS() {
 		return protocol, nil
@@ -31,46 +31,66 @@ func (f *ConnectFlags) protocolOf(p *javaconf.Properties) (string, error) {
 
 func withDecidingFlags(err error) error {
 	if errors.Is(err, javaconf.ErrUnclear) {
-		return fmt.Errorf("%w, or add --tls or --plaintext", err)
+		return fmt.Errorf("%w; correct that, or add --tls or --plaintext", err)
 	}
 	return err
 }
 
-// overrideProtocol applies the flags to the protocol of the file.
+// overrideProtocol applies the flags to the protocol of the translated file.
 func (f *ConnectFlags) overrideProtocol(p *javaconf.Properties, written string) error {
 	l := client.Listener{TLS: hasTLS(written), SASL: strings.HasPrefix(written, "SASL_")}
+	_, isStated := p.Get("security.protocol")
 	source := f.tlsFlag()
-	switch {
+	switch hasLogin := l.SASL || f.sasl != ""; {
 	case f.plaintext && source != "":
 		return fmt.Errorf("expected either --plaintext or %s", source)
 	case f.plaintext:
 		l.TLS, source = false, "--plaintext"
 	case source != "":
 		l.TLS = true
+	case hasLogin && !isStated && f.File != "":
+		f.schemeConsents = client.ListenerOf(cmp.Or(f.Bootstrap, f.target)).Protocol() == "SASL_PLAINTEXT"
+		if l.TLS = !f.schemeConsents && !f.cmd.Flags().Changed("tls"); !l.TLS {
+			source = "the command line"
+		}
 	}
 	if f.sasl != "" { // it replaces the mechanism
 		l.SASL, source = false, "--sasl"
 	}
-	if source != "" && !(hasTLS(written) && l.Protocol() == written) {
+	if source != "" {
 		p.Set("security.protocol", l.Protocol(), source)
 	}
 	return nil
 }
 
-// recorded is the value of a flag that also keeps those that it replaces.
-type recorded struct {
-	pflag.Value
-	all *[]string
+// upgrade returns what turns TLS on if the port speaks it, or nil if a flag rules that out.
+func (f *ConnectFlags) upgrade(p *javaconf.Properties) *client.Upgrade {
+	if f.first != nil {
+		return f.first.Upgrade
+	}
+	if f.plaintext || f.cmd.Flags().Changed("tls") {
+		return nil
+	}
+	return &client.Upgrade{TLS: func(addr string) (*tls.Config, error) {
+		if f.File == "" {
+			f.app.Note("%s speaks TLS, so kscope uses it", addr)
+		} else {
+			f.app.Note("%s speaks TLS, so kscope uses it, although %s does not ask for it", addr, f.File)
+		}
+		p.Set("security.protocol", "SSL", addr)
+		cfg, err := p.Config()
+		if err != nil {
+			return nil, err
+		}
+		return cfg.TLS, f.adapt(cfg.TLS)
+	}}
 }
 
-// Set implements pflag.Value.
-func (r recorded) Set(text string) error {
-	*r.all = append(*r.all, text)
-	return r.Value.Set(text)
+// staysOnMachine reports whether all connections with a secret go to loopback addresses.
+func (f *ConnectFlags) staysOnMachine(cfg client.Config) bool {
+	addrs, err := client.Addresses(cmp.Or(f.target, strings.Join(cfg.Bootstrap, ",")))
+	return err == nil && !f.trustAdvertised && !slices.ContainsFunc(addrs, func(addr string) bool { return !address.IsLoopback(addr) })
 }
-
-// KeepValues makes a flag append each of its values to a list.
-func KeepValues(flag *pflag.Flag, all *[]string) { flag.Value = recorded{flag.Value, all} }
 
 // single is the value of a flag that no other may replace.
 type single struct {
@@ -93,48 +113,6 @@ func Once(flags *pflag.FlagSet, names ...string) {
 		flag := flags.Lookup(name)
 		flag.Value = &single{Value: flag.Value}
 	}
-}
-
-// checkLostFlags returns an error for plain text if a flag that can turn TLS on has no effect: it is repeated, or empty
-// as with an unset variable of the shell.
-func (f *ConnectFlags) checkLostFlags(cfg client.Config) error {
-	if cfg.TLS != nil || f.plaintext {
-		return nil
-	}
-	if slices.ContainsFunc(f.files, func(name string) bool { return name != f.files[0] }) {
-		return withDecidingFlags(fmt.Errorf("only the last --command-config is read, %w; name one file", javaconf.ErrUnclear))
-	}
-	canHaveTLS := func(text string) bool {
-		return text != f.servers[len(f.servers)-1] && (!strings.Contains(text, ":") || client.ListenerOf(text).TLS) // it can be a named cluster
-	}
-	if len(f.servers) > 1 && slices.ContainsFunc(f.servers[:len(f.servers)-1], canHaveTLS) {
-		return withDecidingFlags(fmt.Errorf("only the last --bootstrap-server is used, %w; name one cluster", javaconf.ErrUnclear))
-	}
-	if f.cmd.Flags().Changed("plaintext") {
-		return errors.New("--plaintext=false rules out plain text, but nothing turns TLS on; add --tls")
-	}
-	for _, name := range []string{"command-config", "ca", "cert", "key", "sni", "tls-key-log"} {
-		if flag := f.cmd.Flags().Lookup(name); flag != nil && flag.Changed && flag.Value.String() == "" {
-			return withDecidingFlags(fmt.Errorf("--%s is empty, %w; give it a value", name, javaconf.ErrUnclear))
-		}
-	}
-	return nil
-}
-
-// checkLogin returns an error if --sasl would reveal a secret, and nothing has asked for a login without TLS. The
-// protocol PLAINTEXT has not, because it is that of a connection without a login. It records a consent that is only
-// in the address, because suggested commands have addresses without schemes.
-func (f *ConnectFlags) checkLogin(cfg client.Config, written string) error {
-	name := strings.ToUpper(f.sasl)
-	switch {
-	case cfg.TLS != nil, !slices.Contains(mechanisms(), name), name == "GSSAPI", strings.HasPrefix(name, "SCRAM-"):
-	case f.plaintext, f.cmd.Flags().Changed("tls"), written == "SASL_PLAINTEXT":
-	case client.ListenerOf(cmp.Or(f.Bootstrap, f.cmd.Flags().Arg(0))).Protocol() == "SASL_PLAINTEXT":
-		f.schemeConsents = true
-	default:
-		return fmt.Errorf("--sasl %s would send the password or token without encryption; add --tls, or --plaintext to allow that", name)
-	}
-	return nil
 }
 
 // checkRegistry returns an error for a registry whose URL has no scheme, and so would get http, although it has

@@ -54,9 +54,6 @@ func TestLoginOfARegistryStaysWithTLS(t *testing.T) {
 		{"schema.registry.url=http://a" + login, "", "http://b", true},
 		{"schema.registry.url=http://a" + login, "DOCKER_REGISTRY=https://c", "", true},
 		{spring + "schema.registry.url=http://a", "", "", true},
-		{spring + "schema.registry.url=http://a\nspring.kafka.consumer.properties.schema.registry.url=https://a", "", "", false},
-		{spring + "schema.registry.url=${SR_URL:http://a}", "", "", false},
-		{spring + "schema.registry.url=http://a", "SCHEMA_REGISTRY_SSL=true", "", false},
 	} {
 		t.Chdir(files(t, map[string]string{"application.properties": c.file, ".env": c.beside}))
 		f := &ValueFlags{app: connectWith(t, "").app}
@@ -76,42 +73,37 @@ func TestLoginOfARegistryStaysWithTLS(t *testing.T) {
 
 func TestFlagsDecideAboutTLS(t *testing.T) {
 	t.Setenv(PasswordVariable, "secret")
-	t.Chdir(files(t, map[string]string{"unclear": "tls.enabled=true", "invalid": "security.protocol=SSL # required",
+	t.Chdir(files(t, map[string]string{"unclear": "security.protocol=SSL # required", "silent": "acks=all",
 		"plain": "security.protocol=PLAINTEXT", "login": "security.protocol=SASL_PLAINTEXT", "tls": "security.protocol=SSL",
 		"a.yml": "spring.kafka.properties: {sasl.mechanism: PLAIN, sasl.jaas.config: M required username=a password=b;}",
 		".env":  "KAFKA_USERNAME=a\nKAFKA_PASSWORD=b"}))
-	const login, file, refused = " --sasl PLAIN --user a", "--command-config ", "add --tls, or --plaintext to allow that"
+	const login, file = " --sasl PLAIN --user a", "--command-config "
 	for args, want := range map[string]string{
-		login: refused, "--sasl oauthbearer": refused, "--sasl AWS_MSK_IAM": refused, file + "plain" + login: refused,
-		"-b prod -b a:1": "name one cluster, or add --tls or --plaintext", "-b b:1 -b a:1": "PLAINTEXT",
-		"PLAINTEXT://a:1" + login:         refused,
-		"SASL_PLAINTEXT://a:1" + login:    "SASL_PLAINTEXT",
-		"-b SASL_PLAINTEXT://a:1" + login: "SASL_PLAINTEXT",
-		"--plaintext" + login:             "SASL_PLAINTEXT",
-		file + "login" + login:            "SASL_PLAINTEXT",
-		"--sasl SCRAM-SHA-256 --user a":   "SASL_PLAINTEXT",
-		file + "tls" + login:              "SASL_SSL",
-		file + "tls --tls=false":          "SSL",
-		"--plaintext=false":               "nothing turns TLS on; add --tls",
-		file + "tls --plaintext=false":    "SSL",
-		file + "tls --plaintext":          "PLAINTEXT",
-		file + "unclear --plaintext":      "PLAINTEXT",
-		file + "unclear --tls":            "SSL",
-		file + "a.yml --tls":              "SASL_SSL",
-		"--cert cert.pem --key secret":    "; expected the name of a file, not its contents",
-		file + ".env --tls":               "SASL_SSL",
-		file + ".env --plaintext":         "SASL_PLAINTEXT",
-		file + "unclear --sasl GSSAPI":    "unclear: line 1: tls.enabled: kscope does not understand this line, so it is unclear whether to use TLS; set security.protocol in the file, or add --tls or --plaintext",
-		file + "invalid --tls":            `"SSL ***" is not one of PLAINTEXT, SSL, SASL_PLAINTEXT, SASL_SSL`,
-		file + "tls " + file + "plain":    "only the last --command-config is read, so it is unclear whether to use TLS; name one file, or add --tls or --plaintext",
-		file + "plain " + file + "tls":    "SSL",
-		"--command-config=":               "--command-config is empty, so it is unclear whether to use TLS; give it a value, or add --tls or --plaintext",
-		"--ca=":                           "--ca is empty, so it is unclear whether to use TLS; give it a value, or add --tls or --plaintext",
-		file + os.DevNull:                 "PLAINTEXT",
-		"--ca= --plaintext":               "PLAINTEXT",
-		"--plaintext --ca cert.pem":       "expected either --plaintext or --ca",
-		"-b tls://a:1":                    "the scheme requires TLS; add --tls, or set security.protocol in --command-config",
-		"-b SSL://a:secret@b:1":           `address "***@b:1": expected host:port, without a login or parameters`,
+		login: "SASL_PLAINTEXT", "--sasl AWS_MSK_IAM": "SASL_PLAINTEXT", "--tls" + login: "SASL_SSL",
+		file + "silent" + login:                         "SASL_SSL",
+		file + "silent --sasl SCRAM-SHA-256 --user a":   "SASL_SSL",
+		file + "silent --plaintext" + login:             "SASL_PLAINTEXT",
+		file + "silent -b SASL_PLAINTEXT://a:1" + login: "SASL_PLAINTEXT",
+		file + "plain" + login:                          "SASL_PLAINTEXT",
+		file + "login" + login:                          "SASL_PLAINTEXT",
+		file + "tls" + login:                            "SASL_SSL",
+		file + "tls --tls=false":                        "SSL",
+		"--plaintext=false":                             "SSL",
+		file + "tls --plaintext":                        "PLAINTEXT",
+		file + "unclear --plaintext":                    "PLAINTEXT",
+		file + "unclear --tls":                          "SSL",
+		file + "a.yml":                                  "SASL_SSL",
+		file + "a.yml --tls":                            "SASL_SSL",
+		file + ".env --plaintext":                       "SASL_PLAINTEXT",
+		file + "unclear" + login: `unclear: line 1: security.protocol: "SSL ***" is not one of PLAINTEXT, SSL, SASL_PLAINTEXT, SASL_SSL, ` +
+			"so it is unclear whether to use TLS; correct that, or add --tls or --plaintext",
+		file + "plain " + file + "tls": "SSL",
+		file + os.DevNull:              "PLAINTEXT",
+		"--command-config= --ca=":      "PLAINTEXT",
+		"--cert cert.pem --key secret": "; expected the name of a file, not its contents",
+		"--plaintext --ca cert.pem":    "expected either --plaintext or --ca",
+		"-b tls://a:1":                 "the scheme requires TLS; add --tls, or set security.protocol in --command-config",
+		"-b SSL://a:secret@b:1":        `address "***@b:1": expected host:port, without a login or parameters`,
 	} {
 		got := outcome(connectWith(t, args).Config(t.Context()))
 		if got != want && !(strings.Contains(want, " ") && strings.HasSuffix(got, want)) {
@@ -122,14 +114,13 @@ func TestFlagsDecideAboutTLS(t *testing.T) {
 
 func TestFileBesideACluster(t *testing.T) {
 	const address = "bootstrap.servers=a:1\n"
-	t.Chdir(files(t, map[string]string{"secure": address + "security.protocol=SSL", "open": address, "vague": address + "tls=on",
+	t.Chdir(files(t, map[string]string{"secure": address + "security.protocol=SSL", "open": address, "vague": address + "security.protocol=?",
 		"app": "group.id=a", "plain": "security.protocol=PLAINTEXT"}))
 	for _, test := range []struct{ cluster, args, want string }{
 		{"secure", "--command-config app", "SSL"},
-		{"secure", "--command-config vague", "SSL"},
 		{"secure", "--command-config plain", "plain has the protocol PLAINTEXT, but the cluster secure has TLS"},
 		{"secure", "--command-config plain --plaintext", "PLAINTEXT"},
-		{"open", "--command-config vague", "vague: line 2: kscope does not understand"},
+		{"open", "--command-config vague", "vague: line 2: security.protocol"},
 		{"vague", "--command-config plain", "cluster vague: vague: line 2"},
 		{"vague", "--tls", "SSL"},
 	} {
@@ -259,79 +250,7 @@ func damage(r *rand.Rand, line string) string {
 	return indent + key + separator + value
 }
 
-// move returns the files of a project in which a request for TLS is apart from the address. The first is the named one.
-func move(r *rand.Rand) [][2]string {
-	pick := func(all ...string) string { return all[r.IntN(len(all))] }
-	lineOf := func(file, key, value string) string {
-		switch filepath.Ext(file) {
-		case ".yml":
-			return key + ": " + value + "\n"
-		case ".properties":
-			return pick("", "", "%prod.") + key + pick("=", " = ") + value + pick("\n", "\r\n")
-		}
-		variable := strings.ToUpper(strings.NewReplacer(".", "_", "-", "").Replace(key))
-		return pick(variable, "export "+variable, "set "+variable, "JAVA_OPTS=-D"+key) + "=" + value + "\n"
-	}
-	named := pick("application.yml", "application.properties", "config/application-dev.yml", "src/main/resources/application.properties", ".env")
-	text := lineOf(named, pick("spring.kafka.bootstrap-servers", "kafka.bootstrap.servers"), "a:1")
-	text += pick("", lineOf(named, "spring.kafka.security.protocol", pick("PLAINTEXT", "${bus.mode:PLAINTEXT}")))
-	other := pick(named, named, ".env", ".env.prod", ".envrc", "application-prod.yml", "bootstrap.properties", "config/application.yml",
-		"src/main/resources/config/application.yml", "src/test/resources/application-it.properties",
-		"src/main/resources/META-INF/microprofile-config.properties")
-	request := lineOf(other, pick("spring.kafka.security.protocol", "bus.mode", "bus.wire-format", "x"), pick("SSL", "sasl_ssl", `"SASL_SSL"`, "${UNSET:SSL}"))
-	request = pick(request, request, lineOf(other, pick("kafka.ssl", "app.kafka.tls.enabled"), "true"))
-	request += pick("", lineOf(other, "spring.kafka.bootstrap-servers", pick("A:1", "b:1, a:1", "${UNSET:a:1}")))
-	if r.IntN(4) == 0 { // only an import leads to the request
-		key := pick("spring.config.import", "spring.config.additional-location", "quarkus.config.locations")
-		return [][2]string{{named, text + lineOf(named, key, pick("", "optional:file:")+"etc/"+other)}, {"etc/" + other, request}}
-	}
-	if other != named {
-		return [][2]string{{named, text}, {other, request}}
-	}
-	separator := map[string]string{".yml": "---\n", ".properties": "#---\n"}[filepath.Ext(named)]
-	condition := lineOf(named, "spring.config.activate.on-profile", "other")
-	return [][2]string{{named, pick(request+text, text+separator+condition+request, request+separator+text)}}
-}
-
-func TestMovedRequestsGiveTLSOrARefusal(t *testing.T) {
-	r, unclear := rand.New(rand.NewPCG(3, 4)), 0
-	runs := testsize.Of(100, 400)
-	for range runs {
-		dir, project := t.TempDir(), move(r)
-		for _, file := range project {
-			name := filepath.Join(dir, file[0])
-			if err := errors.Join(os.MkdirAll(filepath.Dir(name), 0o700), os.WriteFile(name, []byte(file[1]), 0o600)); err != nil {
-				t.Fatal(err)
-			}
-		}
-		cfg, _, err := parseConnect(t, "--command-config", filepath.Join(dir, project[0][0]))
-		if err == nil && cfg.TLS == nil {
-			t.Errorf("plain text with %q", project)
-		}
-		if errors.Is(err, javaconf.ErrUnclear) {
-			unclear++
-		}
-	}
-	if unclear < runs/2 {
-		t.Errorf("only %d of %d projects reach the check", unclear, runs)
-	}
-}
-
-func TestAddressesOfArgumentsAreCompared(t *testing.T) {
-	t.Chdir(files(t, map[string]string{"application.yml": "spring.kafka.bootstrap-servers: a:9092",
-		"application-prod.yml": "spring.kafka: {bootstrap-servers: 'b:9092', security.protocol: SSL}"}))
-	for args, isRefused := range map[string]bool{"": false, "A": false, "a:9092, a": false, "b": true, "b:9092, b:9092": true, "a|b": true, "c:1": true} {
-		f := connectWith(t, "--command-config application.yml")
-		f.cmd.Use = "x [ADDR...]"
-		f.cmd.RunE = func(*cobra.Command, []string) error { _, err := f.Config(t.Context()); return err }
-		f.app.AcceptClusters()
-		if err := f.cmd.RunE(f.cmd, strings.FieldsFunc(args, func(r rune) bool { return r == '|' })); errors.Is(err, javaconf.ErrUnclear) != isRefused {
-			t.Errorf("%q: got %v", args, err)
-		}
-	}
-}
-
-func TestDamagedFilesGiveTLSOrARefusal(t *testing.T) {
+func TestDamagedFilesRevealNoLogin(t *testing.T) {
 	t.Setenv(PasswordVariable, "hunter2")
 	t.Chdir(files(t, map[string]string{}))
 	r, connected := rand.New(rand.NewPCG(1, 2)), 0
@@ -348,7 +267,7 @@ func TestDamagedFilesGiveTLSOrARefusal(t *testing.T) {
 			t.Fatal(err)
 		}
 		cfg, output, err := parseConnect(t, slices.Concat(flags, []string{"--command-config", file[0]})...)
-		if printed := fmt.Sprint(output, err); err == nil && cfg.TLS == nil || strings.Contains(strings.ToLower(printed), "hunter2") {
+		if printed := fmt.Sprint(output, err); err == nil && cfg.TLS == nil && cfg.SASL != nil && !strings.Contains(text, "TEST_") || strings.Contains(strings.ToLower(printed), "hunter2") {
 			t.Errorf("%s %v\n%s\ngot %s: %s", file[0], flags, text, outcome(cfg, err), output)
 		}
 		if err == nil {
@@ -363,17 +282,12 @@ func TestDamagedFilesGiveTLSOrARefusal(t *testing.T) {
 	}
 }
 
-func TestFlagReplacesTheMechanismOfADefault(t *testing.T) {
+func TestSecretThatLeavesTheMachineGetsAWarning(t *testing.T) {
 	t.Setenv(PasswordVariable, "secret")
-	const login = "KAFKA_BROKERS=a:1\nKAFKA_SSL=${KSCOPE_UNSET:-false}\nKAFKA_USERNAME=a\nKAFKA_PASSWORD=b\nKAFKA_SASL_MECHANISM="
-	for _, test := range []struct{ written, flags, want string }{
-		{"SCRAM-SHA-512", "--sasl plain", "only the default of a placeholder"},
-		{"SCRAM-SHA-512", "--sasl PLAIN --plaintext", "SASL_PLAINTEXT"},
-		{"PLAIN", "--sasl SCRAM-SHA-512", "SASL_PLAINTEXT"},
-	} {
-		t.Chdir(files(t, map[string]string{".env": login + test.written}))
-		if got := outcome(connectWith(t, "--command-config .env --user a "+test.flags).Config(t.Context())); !strings.Contains(got, test.want) {
-			t.Errorf("%s with %s: got %s", test.written, test.flags, got)
+	for args, want := range map[string]int{"-b kafka:1": 1, "-b localhost:1,kafka:1": 1, "-b localhost:1": 0, "-b kafka:1 --tls": 0} {
+		_, output, err := parseConnect(t, strings.Fields(args+" --sasl PLAIN --user a")...)
+		if got := strings.Count(output, "warning: "); got != want || err != nil {
+			t.Errorf("%s: got %q, %v", args, output, err)
 		}
 	}
 }

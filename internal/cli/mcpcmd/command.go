@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
-	"slices"
 	"strings"
 
 	"github.com/modelcontextprotocol/go-sdk/mcp"
@@ -31,7 +30,7 @@ type server struct {
 // Commands returns the commands of this package.
 func Commands(e *env.Env) []*cobra.Command {
 	var s server
-	var folders, configs []string
+	var folders []string
 	cmd := &cobra.Command{
 		Use:   "mcp",
 		Short: "offer kscope to coding agents, with the Model Context Protocol",
@@ -47,9 +46,6 @@ files are not read.`,
   kscope mcp --cluster localhost:9092 --registry http://localhost:8081`,
 		Args: env.ArgCount(0, 0),
 		RunE: func(cmd *cobra.Command, _ []string) (err error) {
-			if len(slices.Compact(configs)) > 1 {
-				return errors.New("only the last --command-config is read, so it is unclear whether to use TLS; name one file")
-			}
 			if s.roots, err = newRoots(folders); err != nil {
 				return fmt.Errorf("--root: %w", err)
 			}
@@ -61,7 +57,6 @@ files are not read.`,
 	flags.StringVarP(&s.cluster, "cluster", "b", "", "`address` or name of the cluster that the tools may ask")
 	flags.StringVar(&s.registry, "registry", "", "`URL` of the schema registry for keys and values")
 	flags.StringVar(&s.config, "command-config", "", "properties `file` with the configs of the cluster and the registry")
-	env.KeepValues(flags.Lookup("command-config"), &configs)
 	flags.BoolVar(&s.noValues, "no-values", false, "leave out the keys, values and headers of records")
 	env.Must(cmd.RegisterFlagCompletionFunc("cluster", env.CompleteClusters))
 	return []*cobra.Command{cmd}
@@ -80,9 +75,6 @@ func (s *server) serve(cmd *cobra.Command, e *env.Env) (err error) {
 			return err
 		}
 		s.cluster, s.config = summary.Addresses, c.File
-	}
-	if s.cluster != "" && s.config == "" && cmd.Flags().Changed("command-config") { // as with an unset variable of the shell
-		return errors.New("--command-config is empty, so it is unclear whether to use TLS; give it a value, or remove it")
 	}
 	if s.cluster != "" { // with their ports, so that records cannot take them for a file
 		addrs, err := env.ParseAddresses(s.cluster)

@@ -70,7 +70,12 @@ func (n *node) close() {
 // dial connects to an address, and checks that it belongs to the cluster.
 func (s *survey) dial(ctx context.Context, addr string) (*link, error) {
 	var handshake traffic.Handshake
-	conn, err := readonly.Dial(ctx, s.codec, addr, noting(*s.config(), &handshake))
+	cfg := s.config()
+	conn, err := readonly.Dial(ctx, s.codec, addr, noting(*cfg, &handshake))
+	if err == nil && cfg.TLS == nil && s.config().TLS != nil { // the port speaks TLS, and its certificate is not noted yet
+		conn.Close()
+		return s.dial(ctx, addr)
+	}
 	if err != nil {
 		if !isUnanswered(err) {
 			s.refused.Store(true)

@@ -35,7 +35,7 @@ func Every(interval, d time.Duration) func(context.Context) bool {
 }
 
 // config returns the current settings of connections.
-func (s *survey) config() *client.Config { return s.current.Load() }
+func (s *survey) config() *client.Config { return new(s.current.Load().Upgraded()) }
 
 // reload reads the settings again if a broker has refused a connection, because credentials get replaced. If that
 // fails, as in the middle of a replacement, the next refusal repeats it.
