@@ -107,7 +107,7 @@ func TestEditedCopies(t *testing.T) {
 		}
 		hasSchema := isDecoded && random.IntN(2) == 0
 		if hasSchema {
-			args = append(args, "--value-schema", schema, "--same-schema")
+			args = append(args, "--value-schema", schema)
 		}
 		line, mayFail := editLine(t, random, line, source[i], v, isDecoded, hasSchema)
 		if out, err := runWithInput(t, dir, line, args...); err == nil {
@@ -203,7 +203,7 @@ func editLine(t *testing.T, random *rand.Rand, line []byte, r *kgo.Record, v tag
 		mayFail = isBytes || members["keyBase64"] == nil && bytes.HasPrefix(r.Key, []byte{0xff})
 	case edit == 6 && isBytes:
 		keep(`^(key.*|value|headers)$`)
-		mayFail = true
+		r.Value = nil // it looks like a typed tombstone, and the empty topic has no value that it could delete
 	}
 	line, err := json.Marshal(members)
 	check(t, err)

@@ -73,7 +73,7 @@ func scriptParams(t *testing.T) testscript.Params {
 		UpdateScripts:       golden.Update(),
 		RequireExplicitExec: true,
 		RequireUniqueNames:  true,
-		Cmds:                map[string]func(*testscript.TestScript, bool, []string){"exits": exits, "patch": patch, "cut": cut, "mock": startMock, "proxy": startProxy, "demo": startDemo, "until": until, "saveas": saveAs, "upto": upTo, "scene": playScene},
+		Cmds:                map[string]func(*testscript.TestScript, bool, []string){"exits": exits, "patch": patch, "cut": cut, "mock": startMock, "proxy": startProxy, "demo": startDemo, "until": until, "saveas": saveAs, "upto": upTo, "scene": playScene, "swap": swapText, "registry": startRegistry, "secure": secureMock(t)},
 	}
 }
 

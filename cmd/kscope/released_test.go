@@ -60,7 +60,7 @@ func TestReleasedScripts(t *testing.T) {
 			return setup(e)
 		}
 		p.Cmds["members"], p.Cmds["sum"], p.Cmds["columns"] = members, sum, columns
-		p.Cmds["keep"], p.Cmds["swap"] = keepLines, swapText
+		p.Cmds["keep"] = keepLines
 		p.Cmds["reads"] = reads
 		testscript.Run(t, p)
 	})

@@ -12,9 +12,9 @@ import (
 	"github.com/kscope/kscope/mock/broker"
 )
 
-// BenchmarkTopic searches and prints the records of a fake broker. It is a part of traffic.pgo.
+// BenchmarkTopic searches, prints and writes the records of a fake broker. It is a part of traffic.pgo.
 func BenchmarkTopic(b *testing.B) {
-	addr := serveManyOrders(b)
+	addr, lines := serveManyOrders(b)
 	for _, task := range []struct {
 		name string
 		args []string
@@ -29,10 +29,15 @@ func BenchmarkTopic(b *testing.B) {
 			}
 		})
 	}
+	b.Run("produce", func(b *testing.B) {
+		for b.Loop() {
+			produceFile(b, addr, lines)
+		}
+	})
 }
 
-// serveManyOrders returns the address of a broker with the topic orders.
-func serveManyOrders(b *testing.B) (addr string) {
+// serveManyOrders returns the address of a broker with the topic orders, and a file with the lines of its records.
+func serveManyOrders(b *testing.B) (addr, file string) {
 	handler := broker.New(broker.Options{Topics: map[string]int{"orders": 6}})
 	node, err := mock.New(message.New(catalog.Builtin(), ""), mock.Options{Handler: handler})
 	if err != nil {
@@ -50,12 +55,16 @@ func serveManyOrders(b *testing.B) (addr string) {
 	for i := range 100_000 {
 		lines = fmt.Appendf(lines, order, i, i%1000)
 	}
-	in, err := os.Open(writeBenchFile(b, lines))
+	addr, file = l.Addr().String(), writeBenchFile(b, lines)
+	produceFile(b, addr, file)
+	return addr, file
+}
+
+func produceFile(b *testing.B, addr, file string) {
+	in, err := os.Open(file)
 	if err != nil {
 		b.Fatal(err)
 	}
 	defer in.Close()
-	addr = l.Addr().String()
 	runInProcess(b, in, "produce", addr, "orders", "-K", ":", "--write")
-	return addr
 }

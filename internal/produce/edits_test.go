@@ -78,7 +78,8 @@ func (m members) next(t *testing.T, o InputOptions) (r Record, line []byte, err 
 		o.Target.Settings = map[string]string{"cleanup.policy": "delete"}
 	}
 	o.Format, o.Note = JSON, func(string) {}
-	return r, line, NewInput(bytes.NewReader(line), o).Next(&r)
+	r, err = firstOf(string(line), o)
+	return r, line, err
 }
 
 // branch is a type whose values have a digit. Its encoding is written down from Avro's specification.

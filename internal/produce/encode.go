@@ -1,6 +1,7 @@
 package produce
 
 import (
+	"bytes"
 	"cmp"
 	"errors"
 	"fmt"
@@ -19,24 +20,54 @@ import (
 	"github.com/kscope/kscope/jsonform"
 )
 
+// encoder makes the records for entries.
+type encoder struct {
+	*run
+	plain     *value.Decoder // without schemas
+	separator []byte
+	cutsKeys  bool     // all the newest keys of the topic have the separator
+	fields    []*field // of the present line, for checkNumbers
+}
+
+func newEncoder(c *run, plain *value.Decoder) *encoder {
+	e := &encoder{run: c, plain: plain, separator: []byte(c.Separator)}
+	lacksSeparator := func(r content.Record) bool { return !bytes.Contains(r.Key, e.separator) || isJSON(r.Key) }
+	e.cutsKeys = len(c.keys.newest) > 0 && !slices.ContainsFunc(c.keys.newest, lacksSeparator)
+	return e
+}
+
+// record sets a record from an entry.
+func (c *encoder) record(r *Record, e entry) (err error) {
+	if r.Topic, c.fields = c.Target.Topic, c.fields[:0]; e.object == nil {
+		err = c.fromLine(r, e.text, e.mayHaveControls)
+	} else if err = c.fromJSON(r, e.object); err == nil {
+		err = c.checkNumbers(c.fields)
+	}
+	r.Headers = append(r.Headers, c.Headers...)
+	if err == nil && (string(r.Key) == "null" && !r.isCopy[0] || string(r.Value) == "null" && !r.isCopy[1]) {
+		c.noteOnce("the key or the value is the text null, as jq also prints it for a missing field or a tombstone")
+	}
+	return err
+}
+
 // bytesOf returns the bytes for a key or value that is resolved and not null, of a record that has its headers.
-func (in *Input) bytesOf(p *part, r *Record, f *field) ([]byte, error) {
-	data, err := in.copyOrEncode(p, r, f)
+func (c *encoder) bytesOf(p *part, r *Record, f *field) ([]byte, error) {
+	data, err := c.copyOrEncode(p, r, f)
 	if err != nil {
 		return data, err
 	}
 	e := r.encodings[p.index()]
 	if e == nil || e.Format == value.JSONSchema {
-		in.noteUnshown(f, data)
+		c.noteUnshown(f, data)
 	}
-	return data, in.checkNulls(f, e, data)
+	return data, c.checkNulls(f, e, data)
 }
 
-func (in *Input) copyOrEncode(p *part, r *Record, f *field) ([]byte, error) {
+func (c *encoder) copyOrEncode(p *part, r *Record, f *field) ([]byte, error) {
 	switch {
-	case f.isCopy && !in.converts(p, f):
+	case f.isCopy && !c.converts(p, f):
 		r.isCopy[p.index()] = true
-		return f.original, in.checkCopy(p, r, f)
+		return f.original, c.checkCopy(p, r, f)
 	case f.isCopy && f.json == nil && f.hasNewBytes:
 		return nil, fmt.Errorf("%s was edited, but another schema or type is encoded from the JSON; edit %s instead, "+
 			"or write the bytes without choosing one", f.member, f.name)
@@ -45,22 +76,18 @@ func (in *Input) copyOrEncode(p *part, r *Record, f *field) ([]byte, error) {
 			"read it with --registry or --%[1]s-schema, and keep its numbers", f.name, f.member)
 	}
 	f.isCopy = false
-	e, err := in.encoderFor(p, r, f)
+	e, err := c.encoderFor(p, r, f)
 	switch isNamed := f.names.Type != "" || f.names.Branches != nil || f.schemaID != ""; {
 	case err != nil:
 		return nil, err
 	case e != nil:
 		f.names.AreOlder = f.isEdited && !f.line.isEdited(f.name+"Branches")
-		f.names.IsForeign = f.isForeignTo(e, in.Schemas.replaces(p))
+		f.names.IsForeign = f.isForeignTo(e, c.Schemas.replaces(p))
 		if f.member != "" && (f.format == value.Avro || f.format == value.Protobuf) {
 			f.names.Bytes = f.original
 		}
-		data, err := in.encode(p, r, e, f.json, f.names)
-		if err == nil && f.names.Type == "" && f.names.Branches[""] == "" && f.schemaID == "" {
-			err = in.checkUnnamed(p, e, f.json)
-		}
-		return data, cmp.Or(err, in.checkFile(p, e))
-	case f.isRenamed() || !in.Verbatim && (isNamed || !f.isPlain()):
+		return c.encode(p, r, e, f.json, f.names)
+	case f.isRenamed() || !c.Verbatim && (isNamed || !f.isPlain()):
 		return nil, fmt.Errorf("the line names the format or type of its %s, but there is no schema; --registry or --%[1]s-schema "+
 			"encodes it, and --verbatim writes the JSON", f.name)
 	}
@@ -75,58 +102,58 @@ func (f *field) isForeignTo(e *value.Editor, isReplaced bool) bool {
 }
 
 // converts reports whether a copy has to be encoded from its JSON.
-func (in *Input) converts(p *part, f *field) bool {
-	if in.Schemas.replaces(p) || f.isRenamed() {
+func (c *encoder) converts(p *part, f *field) bool {
+	if c.Schemas.replaces(p) || f.isRenamed() {
 		return true
 	}
 	if !f.isPlain() || f.json == nil {
 		return false
 	}
-	e, err := in.encoder(p)
-	return e != nil || err != nil || f.names.Type != "" && !in.Verbatim
+	e, err := p.editor()
+	return e != nil || err != nil || f.names.Type != "" && !c.Verbatim
 }
 
 // originalTopic returns the topic whose schemas apply to the original bytes of a line.
-func (in *Input) originalTopic(p *part, r *Record) string {
-	s, topic := &in.Schemas, r.origin.topic
-	if topic == "" || !s.HasFile(p.isKey, topic) && s.HasFile(p.isKey, in.Target.Topic) {
-		return in.Target.Topic
+func (c *encoder) originalTopic(p *part, r *Record) string {
+	s, topic := &c.Schemas, r.origin.topic
+	if topic == "" || !s.HasFile(p.isKey, topic) && s.HasFile(p.isKey, c.Target.Topic) {
+		return c.Target.Topic
 	}
 	return topic
 }
 
 // decoderIn returns the decoder for the key or value of a record in a topic.
-func (in *Input) decoderIn(topic string, p *part, r *Record) decoder {
+func (c *encoder) decoderIn(topic string, p *part, r *Record) decoder {
 	return func(original []byte) content.Field {
 		again := content.Record{Topic: topic, Key: r.Key, Value: original, Headers: r.Headers}
 		if p.isKey {
 			again.Key = original
 		}
-		return in.decode(p, &again)
+		return p.decode(&again)
 	}
 }
 
 // checkCopy returns an error if the original bytes are not what the line shows, with the schemas of the target.
-func (in *Input) checkCopy(p *part, r *Record, f *field) error {
+func (c *encoder) checkCopy(p *part, r *Record, f *field) error {
 	r.isUnchanged[p.index()] = !f.hasNewBytes
-	if f.isPlain() && f.names.Type == "" && f.names.Branches == nil && (f.json != nil || in.Schemas.Source == nil) {
+	if f.isPlain() && f.names.Type == "" && f.names.Branches == nil && (f.json != nil || c.Schemas.Source == nil) {
 		return nil
 	}
-	here := in.decoderIn(in.Target.Topic, p, r)(f.original)
+	here := c.decoderIn(c.Target.Topic, p, r)(f.original)
 	r.copied[p.index()] = &value.Result{ID: here.ID, Type: here.Type}
-	isOther := here.Err != nil && (f.line.object[f.name+"Error"] == nil || f.hasNewBytes) // a copy of a corrupt record cannot fit
+	isOther := here.Err != nil && (f.line.Object[f.name+"Error"] == nil || f.hasNewBytes) // a copy of a corrupt record cannot fit
 	if here.JSON != nil && f.wasShown() && !f.hasNewBytes {
 		isSame, _ := f.sum.IsOfDecoded(here.JSON)
 		isOther = isOther || !isSame
 	}
-	if isOther && here.ID.Kind != value.NoID && in.Schemas.Source != nil {
+	if isOther && here.ID.Kind != value.NoID && c.Schemas.Source != nil {
 		return fmt.Errorf("the %s does not fit schema %s of this registry (%s); %s", f.name, here.ID,
 			cmp.Or(here.Problem(), "it decodes to another "+f.name), p.copyHint())
 	}
 	if isOther {
 		here.JSON = nil // a file is for other records
 	}
-	if err := f.checkNames(here); err != nil && !in.Verbatim {
+	if err := f.checkNames(here); err != nil && !c.Verbatim {
 		return fmt.Errorf("%w; %s", err, p.copyHint())
 	}
 	return nil
@@ -164,11 +191,11 @@ func (f *field) checkNames(here content.Field) error {
 }
 
 // encoderFor returns the encoder for the JSON of a field, or nil if it is written as it is.
-func (in *Input) encoderFor(p *part, r *Record, f *field) (e *value.Editor, err error) {
-	s, isReplaced := &in.Schemas, in.Schemas.replaces(p)
+func (c *encoder) encoderFor(p *part, r *Record, f *field) (e *value.Editor, err error) {
+	s, isReplaced := &c.Schemas, c.Schemas.replaces(p)
 	hasOwn := f.member != "" && !f.isPlain()
 	if hasOwn {
-		if f.names.Original, err = in.originalEditor(p, r, f); err != nil {
+		if f.names.Original, err = c.originalEditor(p, r, f); err != nil {
 			return nil, err
 		}
 	}
@@ -179,16 +206,16 @@ func (in *Input) encoderFor(p *part, r *Record, f *field) (e *value.Editor, err 
 	number, notNumber := strconv.ParseInt(f.schemaID, 10, 32)
 	switch {
 	case isReplaced:
-		e, err = in.encoder(p)
+		e, err = p.editor()
 	case hasOwn && own == nil:
 		return nil, fmt.Errorf("the %s was edited, but its schema is missing, or its JSON lacks a part of its bytes, such as unknown "+
 			"fields; remove %s to encode only the JSON, with --registry or --%[1]s-schema", f.name, f.member)
 	case own != nil && (f.schemaID == "" || f.schemaID == own.ID.String()):
 		e = own
 	case notNumber == nil && s.Source != nil:
-		e, err = s.Encoder(p.isKey, in.Target.Topic, value.ID{Kind: value.Number, Number: number}, f.names.Type)
+		e, err = s.Encoder(p.isKey, c.Target.Topic, value.ID{Kind: value.Number, Number: number}, f.names.Type)
 	default:
-		e, err = in.encoder(p)
+		e, err = p.editor()
 	}
 	if e == nil || err != nil {
 		return nil, err
@@ -200,42 +227,25 @@ func (in *Input) encoderFor(p *part, r *Record, f *field) (e *value.Editor, err 
 	if !isReplaced && !f.isPlain() && f.format != value.Text && !isSameFormat(e.Format, f.format) {
 		return nil, fmt.Errorf("the line has %s, but the %s would be %s; remove %[2]sFormat to accept that", f.format, f.name, kindOf(e))
 	}
-	return in.withType(p, e, &f.names)
+	return p.withType(e, &f.names)
 }
 
 // originalEditor returns the encoder of the original bytes, or nil if this side lacks their schema.
-func (in *Input) originalEditor(p *part, r *Record, f *field) (*value.Editor, error) {
-	topic := in.originalTopic(p, r)
-	switch here := in.decoderIn(topic, p, r)(f.original); {
+func (c *encoder) originalEditor(p *part, r *Record, f *field) (*value.Editor, error) {
+	topic := c.originalTopic(p, r)
+	switch here := c.decoderIn(topic, p, r)(f.original); {
 	case f.isDecodedAs(here):
-		return in.Schemas.EditAny(p.isKey, topic, f.original, r.Headers), nil
+		return c.Schemas.EditAny(p.isKey, topic, f.original, r.Headers), nil
 	case f.line.sums == "" && f.sum != "" && here.JSON != nil && here.Type == f.names.Type: // an older release shows no edit of the bytes
 		return nil, f.errDiffers()
 	}
 	return nil, nil
 }
 
-// withType returns the encoder for the type that is named, if the topic has that, or the schema has that message of Protobuf.
-func (in *Input) withType(p *part, e *value.Editor, names *value.Names) (*value.Editor, error) {
-	if e.Format == value.JSONSchema && in.Schemas.replaces(p) { // it has no names
-		names.Type = ""
-	}
-	if e == p.encoder && names.Type != "" && !e.HasType(names.Type) {
-		if named := lists.Where(p.siblings, func(s *value.Editor) bool { return s.HasType(names.Type) }); len(named) == 1 {
-			return named[0], nil
-		}
-	}
-	isSelectable := e.ID.Kind == value.NoID || e.ID.Kind == value.Number && e.HasPrefix()
-	if e.Format != value.Protobuf || names.Type == "" || e.HasType(names.Type) || !isSelectable {
-		return e, nil
-	}
-	return in.Schemas.Encoder(p.isKey, in.Target.Topic, e.ID, names.Type)
-}
-
 // encode returns the bytes for some JSON, and replaces the headers about their schema.
-func (in *Input) encode(p *part, r *Record, e *value.Editor, text []byte, names value.Names) ([]byte, error) {
+func (c *encoder) encode(p *part, r *Record, e *value.Editor, text []byte, names value.Names) ([]byte, error) {
 	data, err := e.EncodeAs(text, names)
-	if others := in.otherTypes(p, e, text, names); others != nil {
+	if others := p.otherTypes(e, text, names); others != nil {
 		return nil, p.errOtherTypes(e, others, err)
 	}
 	if err != nil {
@@ -248,13 +258,13 @@ func (in *Input) encode(p *part, r *Record, e *value.Editor, text []byte, names 
 	if before != "" && !strings.ContainsAny(before, ".eE") {
 		return nil, fmt.Errorf("the schema (%s) cannot hold %s, but only %s", kindOf(e), before, after)
 	} else if before != "" {
-		in.noteOnce("the schema cannot hold %s, which is stored as %s", before, after)
+		c.noteOnce("the schema cannot hold %s, which is stored as %s", before, after)
 	}
 	if unchecked := e.Unchecked(); len(unchecked) > 0 {
-		in.noteOnce("not checked in the schema of the "+p.name+": %s", prose.Cut(prose.List(unchecked), walk.MaxName))
+		c.noteOnce("not checked in the schema of the "+p.name+": %s", prose.Cut(prose.List(unchecked), walk.MaxName))
 	}
-	if e.ID.Kind == value.NoID && len(p.newest) == 0 && !in.Schemas.HasScalar(p.isKey, in.Target.Topic) && names.Original == nil {
-		in.noteOnce("the %s gets no schema id, which Confluent's deserializers need; see --registry and --schema-id", p.name)
+	if e.ID.Kind == value.NoID && len(p.newest) == 0 && !c.Schemas.HasScalar(p.isKey, c.Target.Topic) && names.Original == nil {
+		c.noteOnce("the %s gets no schema id, which Confluent's deserializers need; see --registry and --schema-id", p.name)
 	}
 	r.encodings[p.index()] = e
 	r.setSchemaHeaders(p.isKey, e.Headers)

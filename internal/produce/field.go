@@ -3,13 +3,13 @@ package produce
 import (
 	"bytes"
 	"cmp"
-	"encoding/base64"
 	"encoding/json"
 	"fmt"
 	"slices"
 	"strings"
 
 	"github.com/kscope/kscope/internal/row/content"
+	"github.com/kscope/kscope/internal/row/recordline"
 	"github.com/kscope/kscope/internal/text/prose"
 	"github.com/kscope/kscope/internal/value"
 	"github.com/kscope/kscope/internal/value/walk"
@@ -35,7 +35,7 @@ type field struct {
 	// isPrintedHeader is set in a line of kscope records. Headers have no checksum, so a copy looks like a new one.
 	isPrintedHeader bool
 
-	// Input.resolve sets these.
+	// encoder.resolve sets these.
 	isCopy    bool   // of original
 	json      []byte // with exact numbers; nil if it is unknown
 	isEdited  bool   // as far as that is known
@@ -50,15 +50,15 @@ func (f *field) label() string {
 	return f.name
 }
 
-func isNull(text []byte) bool { return text == nil || string(text) == "null" }
+func isNull(text []byte) bool { return recordline.IsNull(text) }
 
 // isNull reports whether a field that is resolved means null.
 func (f *field) isNull() bool { return !f.isCopy && f.json == nil }
 
 func (l *line) field(name string, sum content.Checksum) (f *field, err error) {
-	f = &field{line: l, name: name, shown: l.object[name], member: l.encoded(name), sum: sum}
+	f = &field{line: l, name: name, shown: l.Object[name], member: l.BytesMember(name), sum: sum}
 	switch {
-	case !isNull(l.object[name+"Hidden"]), f.member == "" && bytes.Contains(f.shown, []byte(jsonform.Hidden)):
+	case !isNull(l.Object[name+"Hidden"]), f.member == "" && bytes.Contains(f.shown, []byte(jsonform.Hidden)):
 		return nil, errHidden(name)
 	case walk.Count(f.shown) > walk.MaxTree && f.member != "":
 		return nil, fmt.Errorf("%s has more than %s, too many to compare; remove it%s to write the bytes of %s",
@@ -68,11 +68,8 @@ func (l *line) field(name string, sum content.Checksum) (f *field, err error) {
 	case f.member == "":
 		return f, f.parseNames()
 	}
-	if f.original, err = base64.StdEncoding.DecodeString(l.text(f.member)); err != nil || l.object[f.member][0] != '"' {
-		return nil, fmt.Errorf("%s: expected a string in base64", f.member)
-	}
-	if raw := name + "Raw"; !isNull(l.object[raw]) && l.text(raw) != l.text(f.member) {
-		return nil, fmt.Errorf("%s and %s have different bytes; remove one of them", f.member, raw)
+	if f.original, err = l.Bytes(name); err != nil {
+		return nil, err
 	}
 	err = f.parseNames()
 	f.hasNewBytes = f.areBytesEdited()
@@ -96,13 +93,13 @@ func (f *field) areBytesEdited() bool {
 }
 
 func (f *field) parseNames() error {
-	o := f.line.object
+	o := f.line.Object
 	for _, member := range []string{f.name + "Format", f.name + "Type"} {
 		if !isNull(o[member]) && o[member][0] != '"' {
 			return fmt.Errorf("%s: expected a string", member)
 		}
 	}
-	f.format, f.names.Type = cmp.Or(value.Format(o.text(f.name+"Format")), value.Text), o.text(f.name+"Type")
+	f.format, f.names.Type = cmp.Or(value.Format(o.Text(f.name+"Format")), value.Text), o.Text(f.name+"Type")
 	f.schemaID = string(literal(o[f.name+"SchemaId"]))
 	if text := o[f.name+"Branches"]; text != nil && json.Unmarshal(text, &f.names.Branches) != nil {
 		return fmt.Errorf(`%sBranches: expected an object such as {"event":"shop.Paid"}`, f.name)
@@ -121,7 +118,7 @@ func (f *field) checkNullNames(decode decoder) error {
 	l := f.line
 	for _, end := range content.Naming() {
 		name := f.name + end
-		if string(l.object[name]) != "null" || l.sums == "" || f.member == "" {
+		if string(l.Object[name]) != "null" || l.sums == "" || f.member == "" {
 			continue
 		}
 		here := decode(f.original)
@@ -187,13 +184,13 @@ func (f *field) flagForBytes() string {
 type decoder func(original []byte) content.Field
 
 // resolve decides what a field means. The function decode uses the schemas of this side.
-func (in *Input) resolve(f *field, decode decoder) error {
+func (c *encoder) resolve(f *field, decode decoder) error {
 	switch f.isEdited = f.hasNewBytes; {
 	case f.member == "" && isNull(f.shown):
 		f.isEdited = f.wasShown()
 		return nil
 	case f.member == "":
-		return in.resolveJSON(f)
+		return c.resolveJSON(f)
 	case f.isOnlyBytes():
 		f.isCopy = true
 		return nil
@@ -201,18 +198,18 @@ func (in *Input) resolve(f *field, decode decoder) error {
 		f.isEdited = true
 		return f.errDiffers()
 	case f.isPlain():
-		return in.resolvePlain(f)
+		return c.resolvePlain(f)
 	case f.hasNewBytes:
-		return in.resolveNewBytes(f, decode)
+		return c.resolveNewBytes(f, decode)
 	}
-	return in.resolveDecoded(f, decode)
+	return c.resolveDecoded(f, decode)
 }
 
 // resolveNewBytes resolves a field that was decoded with a schema, and whose bytes were edited. Its JSON stays unknown, because
 // nothing shows that this side has the schema of these bytes.
-func (in *Input) resolveNewBytes(f *field, decode decoder) error {
+func (c *encoder) resolveNewBytes(f *field, decode decoder) error {
 	isSame, isRounded := f.sum.IsOfDecoded(f.shown)
-	if isEdited := !isSame || isRounded && in.ExactNumbers; isEdited {
+	if isEdited := !isSame || isRounded && c.ExactNumbers; isEdited {
 		here := decode(f.original).JSON
 		if here == nil || walk.Count(here) > walk.MaxTree || !bytes.Equal(walk.Canonical(here), walk.Canonical(f.shown)) {
 			return f.errDiffers()
@@ -223,7 +220,7 @@ func (in *Input) resolveNewBytes(f *field, decode decoder) error {
 }
 
 // resolveJSON resolves a field that has no original bytes.
-func (in *Input) resolveJSON(f *field) error {
+func (c *encoder) resolveJSON(f *field) error {
 	if wasPrinted := f.sum != "" || f.isPrintedHeader; wasPrinted && f.member == "" && f.shown[0] != '"' && f.isText() {
 		f.shown = walk.Unescaped(walk.AppendCompact(nil, f.shown)) // the original had no rare escapes, so they are from a tool
 	}
@@ -242,10 +239,10 @@ func (in *Input) resolveJSON(f *field) error {
 			return nil
 		}
 	}
-	in.noteOrder(f)
+	c.noteOrder(f)
 	isSame, isRounded := f.sum.IsOfDecoded(f.shown)
 	switch f.isEdited = f.sum != "" && !isSame; {
-	case isRounded && !in.ExactNumbers:
+	case isRounded && !c.ExactNumbers:
 		return fmt.Errorf("a tool has rounded a number in %s, and %[1]sRaw with the exact one is missing", f.name)
 	case isSame && !isRounded:
 		f.before = f.json
@@ -254,12 +251,12 @@ func (in *Input) resolveJSON(f *field) error {
 }
 
 // resolvePlain resolves text or JSON with original bytes.
-func (in *Input) resolvePlain(f *field) error {
-	before := in.plain.Value("", f.original, nil) // whatever schemas this side has
+func (c *encoder) resolvePlain(f *field) error {
+	before := c.plain.Value("", f.original, nil) // whatever schemas this side has
 	if before.JSON == nil || walk.Count(before.JSON) > walk.MaxTree {
 		return f.errDiffers()
 	}
-	if err := in.compare(f, before.JSON); err != nil || f.isCopy {
+	if err := c.compare(f, before.JSON); err != nil || f.isCopy {
 		return err
 	}
 	if f.sum == "" || !f.sum.IsOfBytes(f.original) { // either can be the new one
@@ -269,19 +266,19 @@ func (in *Input) resolvePlain(f *field) error {
 }
 
 // resolveDecoded resolves a field that was decoded with a schema, and has its original bytes.
-func (in *Input) resolveDecoded(f *field, decode decoder) error {
+func (c *encoder) resolveDecoded(f *field, decode decoder) error {
 	isSame, isRounded := f.sum.IsOfDecoded(f.shown)
-	if isRounded && in.ExactNumbers {
+	if isRounded && c.ExactNumbers {
 		isSame, isRounded = false, false
 	}
 	var before content.Field
 	if !isSame || isRounded || f.isText() { // the checksum does not show the spelling of numbers
 		if before = decode(f.original); f.isDecodedAs(before) {
-			return in.compare(f, before.JSON)
+			return c.compare(f, before.JSON)
 		}
 		// JSON needs no schema, and its id can mean another one here.
-		if plain := (content.Field{Result: in.plain.Value("", f.original, nil)}); f.sum != "" && f.isDecodedAs(plain) {
-			return in.compare(f, plain.JSON)
+		if plain := (content.Field{Result: c.plain.Value("", f.original, nil)}); f.sum != "" && f.isDecodedAs(plain) {
+			return c.compare(f, plain.JSON)
 		}
 	}
 	if isSame && !isRounded {
@@ -291,17 +288,17 @@ func (in *Input) resolveDecoded(f *field, decode decoder) error {
 	}
 	switch f.isEdited = f.sum != "" && !isSame; {
 	case isRounded:
-		in.noteOnce("a tool has rounded long numbers, so they are restored from %s; add --exact-numbers if that is an edit", f.member)
+		c.noteOnce("a tool has rounded long numbers, so they are restored from %s; add --exact-numbers if that is an edit", f.member)
 		f.isCopy, f.isRounded = true, true
-	case f.sum == "" && in.Verbatim:
-		in.noteOnce("--verbatim writes the bytes of %s; without checksum or schema, an edit of the decoded %s is not applied", f.member, f.name)
+	case f.sum == "" && c.Verbatim:
+		c.noteOnce("--verbatim writes the bytes of %s; without checksum or schema, an edit of the decoded %s is not applied", f.member, f.name)
 		f.isCopy = true
 	case f.isEdited && isNull(f.shown):
-	case f.name == "value" && in.Schemas.replaces(&in.values) && f.sum == "":
+	case f.name == "value" && c.Schemas.replaces(c.values) && f.sum == "":
 		return fmt.Errorf("without checksum, an edit of %s cannot be detected, because its bytes do not decode here; "+
 			"remove it to encode only value", f.member)
-	case f.name == "value" && in.Schemas.replaces(&in.values): // the schema of the bytes is not needed
-		return in.resolveJSON(f)
+	case f.name == "value" && c.Schemas.replaces(c.values): // the schema of the bytes is not needed
+		return c.resolveJSON(f)
 	default:
 		return f.errNoSchema(before)
 	}
@@ -340,7 +337,7 @@ func (f *field) errNoSchema(here content.Field) error {
 
 // checkFields returns an error if the guessed fields of Protobuf, from which no bytes can be made, differ from the original.
 func (f *field) checkFields(decode decoder) error {
-	shown := f.line.object[f.name+"Fields"]
+	shown := f.line.Object[f.name+"Fields"]
 	if isNull(shown) {
 		return nil
 	}

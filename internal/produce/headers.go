@@ -7,25 +7,26 @@ import (
 	"strings"
 
 	"github.com/kscope/kscope/internal/row/content"
+	"github.com/kscope/kscope/internal/row/recordline"
 	"github.com/kscope/kscope/internal/value"
 	"github.com/kscope/kscope/internal/value/walk"
 )
 
 // headers returns those of a line.
-func (in *Input) headers(record *line) (all []value.Header, err error) {
-	text := record.object["headers"]
-	if text == nil && record.isPrinted() && record.object["exchanges"] != nil { // it is no selection
-		in.noteOnce("headers was removed, so the record has none")
+func (c *encoder) headers(record *line) (all []value.Header, err error) {
+	text := record.Object["headers"]
+	if text == nil && record.isPrinted() && record.Object["exchanges"] != nil { // it is no selection
+		c.noteOnce("headers was removed, so the record has none")
 	}
 	if text == nil || isNull(text) && !record.isPrinted() {
 		return nil, nil
 	}
-	list := walk.Skim(text, 0)
-	if list.Kind() != "array" {
-		return nil, errors.New(`headers: expected a list such as [{"key":"a","value":"b"}]`)
+	list, err := record.Headers()
+	if err != nil || isNull(text) {
+		return nil, cmp.Or(err, recordline.ErrHeaders)
 	}
-	for i, n := range list.Items() {
-		h, err := in.header(n, record)
+	for i, o := range list {
+		h, err := c.header(&line{Object: o, isReordered: record.isReordered}, record)
 		if err != nil {
 			return nil, fmt.Errorf("headers[%d]: %w", i, err)
 		}
@@ -34,33 +35,28 @@ func (in *Input) headers(record *line) (all []value.Header, err error) {
 	return all, nil
 }
 
-// isPrinted reports whether a line is from kscope records, which gives a header with a null value the member valueBase64.
-func (l *line) isPrinted() bool { return l.object["checksum"] != nil }
-
-func (in *Input) header(n walk.Node, record *line) (h value.Header, err error) {
-	o, err := parseObject(n)
-	if errors.Is(err, errNoValue) {
+func (c *encoder) header(l, record *line) (h value.Header, err error) {
+	if err = l.check(); errors.Is(err, errNoValue) {
 		return h, errors.New(`expected the field value or valueBase64; a header without a value has "value":null,"valueBase64":null`)
 	} else if err != nil {
 		return h, err
 	}
-	for _, name := range o.names() {
+	for _, name := range l.names() {
 		if !strings.HasPrefix(name, "key") && !strings.HasPrefix(name, "value") {
 			return h, fmt.Errorf("a header has no field %s", name)
 		}
 	}
-	l := &line{object: o, isReordered: record.isReordered}
-	name, err := in.headerPart(l, record, "key", content.HeaderName)
+	name, err := c.headerPart(l, record, "key", content.HeaderName)
 	if err != nil {
 		return h, err
 	}
 	if h.Name = string(name); name == nil {
 		return h, errors.New("expected the name of the header in the field key")
 	}
-	h.Value, err = in.headerPart(l, record, "value", func(b []byte) content.Field {
-		return in.Decoder.Header(value.Header{Name: h.Name, Value: b})
+	h.Value, err = c.headerPart(l, record, "value", func(b []byte) content.Field {
+		return c.Decoder.Header(value.Header{Name: h.Name, Value: b})
 	})
-	if err == nil && record.isPrinted() && h.Value == nil && o["valueBase64"] == nil {
+	if err == nil && record.isPrinted() && h.Value == nil && l.Object["valueBase64"] == nil {
 		err = errors.New(`value is null, as a binary one is too without valueBase64; keep that, or add "valueBase64":null`)
 	}
 	return h, err
@@ -68,10 +64,10 @@ func (in *Input) header(n walk.Node, record *line) (h value.Header, err error) {
 
 // headerPart returns the bytes for the name or the value of a header. Headers have no checksum, so each member that
 // differs from the bytes is an error: either can be the new one.
-func (in *Input) headerPart(l, record *line, name string, decode decoder) ([]byte, error) {
+func (c *encoder) headerPart(l, record *line, name string, decode decoder) ([]byte, error) {
 	f, err := l.field(name, "")
 	if err == nil {
-		f.isHeader, f.isPrintedHeader, in.fields = true, record.isPrinted(), append(in.fields, f)
+		f.isHeader, f.isPrintedHeader, c.fields = true, record.isPrinted(), append(c.fields, f)
 		err = f.checkFields(decode)
 	}
 	switch {
@@ -82,11 +78,11 @@ func (in *Input) headerPart(l, record *line, name string, decode decoder) ([]byt
 	case f.member == "" && isNull(f.shown):
 		return nil, nil
 	case f.member == "":
-		err = cmp.Or(in.checkBareHeader(f), in.resolveJSON(f))
+		err = cmp.Or(c.checkBareHeader(f), c.resolveJSON(f))
 		return literal(f.shown), err
 	}
 	// Any bytes can be called binary. Older releases, and readers with other schemas, find other formats.
-	before, hasFormat := decode(f.original), !isNull(l.object[name+"Format"]) && f.format != value.Binary
+	before, hasFormat := decode(f.original), !isNull(l.Object[name+"Format"]) && f.format != value.Binary
 	isComparable := record.sums != "" && f.schemaID == ""
 	isDecoded := hasFormat && f.format == before.Format && before.JSON != nil
 	switch err := f.checkNames(before); {
@@ -99,29 +95,29 @@ func (in *Input) headerPart(l, record *line, name string, decode decoder) ([]byt
 	case before.JSON == nil || walk.Count(before.JSON) > walk.MaxTree:
 		return nil, f.errDiffers()
 	}
-	if err := in.compare(f, before.JSON); err != nil {
+	if err := c.compare(f, before.JSON); err != nil {
 		return nil, err
 	}
 	if !f.isCopy {
 		return nil, f.errDiffers()
 	}
-	in.noteUnshown(f, f.original)
+	c.noteUnshown(f, f.original)
 	return f.original, nil
 }
 
 // checkBareHeader reports the value of a header that can have lost its bytes, as in jq's from_entries. In a line of kscope
 // records, only text has neither bytes nor a format.
-func (in *Input) checkBareHeader(f *field) error {
-	binary := value.Header{Name: f.line.text("key"), Value: []byte{0}}
-	switch c := f.shown[0]; {
-	case !f.isPrintedHeader, f.name == "key", f.line.object["valueFormat"] != nil:
-	case c == '{' || c == '[':
-		in.noteOnce("a header has JSON without valueRaw and valueFormat, so it is written without its spaces, as a tool has left it")
-	case c != '"' && in.Decoder.Header(binary).Format == value.Integer:
+func (c *encoder) checkBareHeader(f *field) error {
+	binary := value.Header{Name: f.line.Text("key"), Value: []byte{0}}
+	switch first := f.shown[0]; {
+	case !f.isPrintedHeader, f.name == "key", f.line.Object["valueFormat"] != nil:
+	case first == '{' || first == '[':
+		c.noteOnce("a header has JSON without valueRaw and valueFormat, so it is written without its spaces, as a tool has left it")
+	case first != '"' && c.Decoder.Header(binary).Format == value.Integer:
 		return errors.New("value lacks its bytes, and would be written as text; keep valueRaw, " +
 			`as with map(select(.key != "x")) in jq, or put the number in quotes`)
 	case binary.IsAboutSchemaOf(true) || binary.IsAboutSchemaOf(false):
-		in.noteOnce("a header with the id of a schema has no valueRaw, so it is written as text")
+		c.noteOnce("a header with the id of a schema has no valueRaw, so it is written as text")
 	}
 	return nil
 }

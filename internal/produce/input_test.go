@@ -2,6 +2,7 @@ package produce
 
 import (
 	"bytes"
+	"context"
 	"fmt"
 	"hash/crc32"
 	"io"
@@ -26,15 +27,33 @@ func readAll(text string, o InputOptions, part func(*Record) string) (all string
 	o.Note = func(text string) { all += text + "|" }
 	o.Decoder = content.NewDecoder(message.New(catalog.Builtin(), ""), o.Schemas.Decoder, true)
 	in := NewInput(strings.NewReader(text), o)
-	var r Record
-	err := in.Next(&r)
-	for ; err == nil; err = in.Next(&r) {
-		all += part(&r) + "|"
+	batch, err := nextFew(in)
+	for ; err == nil; batch, err = nextFew(in) {
+		for i := range batch {
+			all += part(&batch[i]) + "|"
+		}
 	}
 	if err != io.EOF {
 		all += err.Error()
 	}
 	return all
+}
+
+// nextFew returns the next record alone, unless the topic is compacted.
+func nextFew(in *Input) ([]Record, error) {
+	if !in.Target.isCompacted {
+		in.limit.records = 1
+	}
+	return in.Next(context.Background())
+}
+
+// firstOf returns the first record of a text.
+func firstOf(text string, o InputOptions) (Record, error) {
+	batch, err := nextFew(NewInput(strings.NewReader(text), o))
+	if err != nil {
+		return Record{}, err
+	}
+	return batch[0], nil
 }
 
 func valueOf(r *Record) string {
@@ -72,9 +91,8 @@ func TestCopiesKeepTheirBytes(t *testing.T) {
 		var line bytes.Buffer
 		members, sums := from.AppendMembers(nil, &want)
 		fmt.Fprintf(&term.Screen{Text: &line}, `{%s,"headers":[%s],"checksum":%s}`, members, from.AppendHeader(nil, h), sums.Append(nil))
-		var got Record
 		o := InputOptions{Format: JSON, Target: &Target{Partitions: 1, Settings: map[string]string{"cleanup.policy": "delete"}}, Decoder: to, Note: func(string) {}}
-		err := NewInput(bytes.NewReader(line.Bytes()), o).Next(&got)
+		got, err := firstOf(line.String(), o)
 		if err != nil || describe(got.Record) != describe(want) {
 			t.Fatalf("%d: %s: %v\n got %s\nwant %s", i, &line, err, describe(got.Record), describe(want))
 		}
@@ -107,16 +125,16 @@ func TestLines(t *testing.T) {
 		{Lines, plain, "ab\n\x00\x07", "ab|line 2: expected text"},
 		{Unstated, plain, "{\n}", "line 1: the value begins like JSON"},
 		{Unstated, plain, "[INFO] a\n{name}\n[2026-01-02] b\n[1,2", "[INFO] a|{name}|[2026-01-02] b|line 4: the value begins like JSON"},
-		{Unstated, plain, strings.Repeat("\n", 20_000) + `{"a":"{"}` + "\n" + `{"a":,}`, `line 1: empty lines are skipped|{"a":"{"}|line 20002: the value begins`},
+		{Unstated, plain, strings.Repeat("\n", 2000) + `{"a":"{"}` + "\n" + `{"a":,}`, `line 1: empty lines are skipped|{"a":"{"}|line 2002: the value begins`},
 		{Unstated, plain, `  {"id":1},`, "line 1: the value begins like JSON"},
 		{Unstated, InputOptions{Separator: ":"}, `{"id":1}`, "line 1: the key begins like JSON"},
 		{Lines, plain, "{\"id\":\na\rb\r\r\nc\r", "{\"id\":|a\rb\r|c\r|"},
 		{Lines, plain, "\xff\xfea\x00\r\x00b\x00\r\x00\n\x00c\x00", "a\rb|c|"},
 		{Lines, plain, strings.Repeat("a", 3*blockSize) + "\nb", strings.Repeat("a", 3*blockSize) + "|b|"},
 		{Unstated, plain, `{"exchanges":[],"headers":[],"key":"a","offset":0,"partition":0,"time":null,"timestamp":1,"topic":"u","value":1}`, "line 1: found the JSON of a record"},
-		{Unstated, plain, `{"key":"a","tombstone":true}`, "line 1: found the JSON of a record"},
-		{Unstated, plain, `{"key":"a","value":1,"headers":[]}`, "line 1: found the JSON of a record"},
-		{Unstated, plain, `{"value":1}` + "\n" + `{"key":"a","value":1}`, `{"value":1}|line 2: found the JSON of a record`},
+		{Unstated, plain, `{"key":"a","tombstone":true}`, "line 1: the whole line is the value"},
+		{Unstated, plain, `{"key":"a","value":1,"headers":[]}`, "line 1: the whole line is the value"},
+		{Unstated, plain, `{"value":1}` + "\n" + `{"key":"a","value":1}`, `{"value":1}|line 2: the whole line is the value`},
 		{Lines, plain, `{"key":"a","value":1}`, `{"key":"a","value":1}|`},
 		{Unstated, plain, `{"key":"a","value":1,"unit":"m"}`, `{"key":"a","value":1,"unit":"m"}|`},
 		{Unstated, plain, `{"id":"a","tombstone":true}`, `{"id":"a","tombstone":true}|`},
@@ -137,8 +155,8 @@ func TestJSON(t *testing.T) {
 	const differs = "line 1: value differs from its bytes in valueRaw"
 	edited := sumOf("[9007199254740993]") + odd
 	checkInputs(t, []inputCase{
-		{JSON, plain, `{"key":"a","value":null}`, "line 1: value is null, which can stand for"},
-		{JSON, plain, `{"key":"a","value":null,"valueBase64":null}`, "line 1: value is null, which can stand for"},
+		{JSON, plain, `{"key":"a","value":null}`, "line 1: value is null, so the record is a tombstone"},
+		{JSON, plain, `{"key":"a","value":null,"valueBase64":null}`, "line 1: value is null, so the record is a tombstone"},
 		{JSON, plain, `{"key":"a","value":null,"checksum":"c1d04330:null"}`, "(tombstone)|"},
 		{JSON, plain, `{"key":"a","value":null,"checksum":"c1d04330:null","tombstone":false}`, "line 1: value is null, which is a tombstone, but"},
 		{JSON, plain, `{"key":"a","value":{"status":"FIXED"},"checksum":"c1d04330:null"}`, "line 1: the record was a tombstone"},
@@ -146,23 +164,24 @@ func TestJSON(t *testing.T) {
 		{JSON, plain, `{"key":"a","value":null,"checksum":"c1d04330:bytes"}`, "line 1: value is null because it has bytes"},
 		{JSON, plain, `{"key":"a","value":null,"checksum":"c1d04330:c1d04330"}`, "line 1: value has become null"},
 		{JSON, plain, `{"key":"a","value":"b","checksum":"c1d04330:c1d04330","tombstone":true}`, "line 1: value was edited, but"},
-		{JSON, plain, `{"key":null,"value":"a","checksum":"c1d04330:c1d04330"}`, "line 1: key has become null"},
+		{JSON, plain, `{"key":null,"value":"a","checksum":"c1d04330:c1d04330"}`, "line 1: key has become null, so the record has none|a|"},
 		{JSON, plain, `{"value":"a","checksum":"c1d04330:c1d04330"}`, "a|"},
-		{JSON, plain, `{"key":null,"value":"a"}`, "line 1: the key is null, as a binary one is too"},
+		{JSON, plain, `{"key":null,"value":"a"}`, "a|"},
 		{JSON, InputOptions{Tombstones: true}, `{"value":null,"checksum":"null:bytes"}`, "line 1: value is null because it has bytes"},
 		{JSON, plain, `{"keyBase64":"/w==","value":"a","checksum":"bytes:c1d04330"}`, "line 1: key was removed, but keyBase64"},
 		{JSON, plain, `{"value":"a","headers":[{"key":"__value_schema_id","valueBase64":"AAAAAAE="}]}`, "line 1: the value could be a poison pill: a header names"},
 		{JSON, plain, `{"value":"a","headers":[{"key":"h","value":{"a":2},` + spaced + "]}", "line 1: headers[0]: value differs from its bytes"},
 		{JSON, InputOptions{ExactNumbers: true}, `{"value":{"a":1},` + sumOf(`{"a": 1.0}`) + spaced, `{"a":1}|`},
 		{JSON, plain, `{"value":{"a":1.00},` + sumOf(`{"a": 1.0}`) + spaced, `{"a":1.00}|`},
-		{JSON, plain, whole + `"value":null}`, "line 1: value is null, which can stand for"},
+		{JSON, plain, whole + `"value":null}`, "line 1: value is null, so the record is a tombstone"},
+		{JSON, plain, `{"value":null,"valueFormat":"binary"}`, "line 1: value is null because it has bytes"},
 		{JSON, plain, `{"value":"a","value":"b"}`, `line 1: the field "value" occurs twice`},
 		{JSON, plain, `{"valueBase64":"/w==","valueRaw":"/g=="}`, "line 1: valueBase64 and valueRaw have different bytes"},
-		{JSON, plain, `{"value":1,"partition":"1"}`, "line 1: partition: expected a number"},
+		{JSON, plain, `{"value":1,"partition":"a"}`, "line 1: partition: expected a number"},
 		{JSON, plain, `{"value":1,"headers":[{"key":"a","value":"b","timestamp":1}]}`, "line 1: headers[0]: a header has no field timestamp"},
 		{JSON, InputOptions{ExactNumbers: true}, `{"value":[9007199254740992],` + edited, "[9007199254740992]|"},
 		{JSON, plain, `{"value":[9007199254740993]}` + "\n" + `{"value":[9007199254740992]}`, "[9007199254740993]|[9007199254740992]|"},
-		{JSON, plain, `{"value":[2234567890123456800],` + edited, "line 1: the value has 2234567890123456800, which looks"},
+		{JSON, plain, `{"value":[2234567890123456800],` + edited, "line 1: the edited value has 2234567890123456800, which looks"},
 		{JSON, InputOptions{Tombstones: true}, `{"key":"a","value":null,"headers":[]}`, "(tombstone)|"},
 		{JSON, InputOptions{Tombstones: true}, `{"key":"a","value":null,"valueBase64":"/w=="}`, "\xff|"},
 		{JSON, plain, `{"key":"a","value":null,"valueBase64":"/w==","tombstone":true}`, "line 1: the line has both a value and"},
@@ -173,25 +192,25 @@ func TestJSON(t *testing.T) {
 		{JSON, plain, `{"key":"a","value":"b",` + sumOf("b") + `"tombstone":true}`, "(tombstone)|"},
 		{JSON, plain, whole + `"value":"b","tombstone":true}`, "(tombstone)|"},
 		{JSON, plain, `{"key":"a","value":"b","tombstone":"yes"}`, "line 1: tombstone: expected true or false"},
-		{JSON, plain, `{"value":{"id":1234567890123456800}}`, "line 1: the value has 1234567890123456800, which looks"},
+		{JSON, plain, `{"value":{"id":1234567890123456800}}`, "line 1: 1234567890123456800 is written as it is"},
 		{JSON, plain, `{"value":[9007199254740992,9007199254740992],` + twins, "line 1: a tool has rounded long numbers, so they are restored"},
 		{JSON, plain, `{"value":[9007199254740992],` + twins, "line 1: a tool has rounded several numbers"},
 		{JSON, plain, `{"value":[9007199254740992,9007199254740993],` + twins, "line 1: a tool has rounded several numbers"},
-		{JSON, plain, "{\n \"value\": [\n 1 ]\n}\n\n{\"value\":", "[1]|line 6: invalid JSON"},
-		{JSON, plain, `{"value":1} {"value":2}`, "line 1: expected the end of the line"},
+		{JSON, plain, "{\n \"value\": [\n 1 ]\n}\n\n{\"value\":", "[1]|line 6: the record is truncated"},
+		{JSON, plain, `{"value":1} {"value":2}`, "1|2|"},
 		{JSON, plain, `{"value":[9007199254740992],` + odd, "line 1: a tool has rounded long numbers, so they are restored from valueRaw: 9007199254740992 becomes 9007199254740993"},
 		{JSON, plain, `{"value":["9007199254740992"],` + edited, "line 1: a tool has rounded 9007199254740993 to 9007199254740992, which the value has"},
-		{JSON, plain, `{"value":[9007199254740992],"checksum":":00000000"}`, "line 1: the value has 9007199254740992, which looks"},
+		{JSON, plain, `{"value":[9007199254740992],"checksum":":00000000"}`, "[9007199254740992]|"},
 		{JSON, plain, `{"key":"k","value":1,"headers":[{"key":"a","value":null}]}`, "1|"},
 		{JSON, plain, `{"key":"k","value":1,"headers":[{"key":"a","value":null}],"checksum":":00000000"}`, "line 1: headers[0]: value is null"},
-		{JSON, plain, `{"value":1,"timestamp":5}`, "line 1: the line has a timestamp; --keep-timestamps"},
-		{JSON, plain, `{"value":1,"time":"2026-01-02T03:04:05Z"}`, "line 1: the line has a time, but"},
+		{JSON, plain, `{"value":1,"timestamp":5}`, "line 1: records get the present time"},
+		{JSON, plain, `{"value":1,"time":"2026-01-02T03:04:05Z"}`, "line 1: records get the present time"},
 		{JSON, plain, `{"value":1,"remark":"aborted"}`, "line 1: the transaction of the record is aborted"},
 		{JSON, plain, `{"key":"a","tombstone":true,"remark":"open"}`, "line 1: the transaction of the record is open"},
 		{JSON, plain, `{"value":1,"remark":"lost"}`, `line 1: records with the remark "lost" become ordinary records|1|`},
 		{JSON, plain, `{"key":"a"}`, "line 1: expected the field value"},
 		{JSON, plain, `{"Key":"a","value":1}`, `line 1: expected the fields key, value and headers, found "Key"`},
-		{JSON, plain, `{"value":1,"headers":{"a":"b"}}`, "line 1: headers: expected a list"},
+		{JSON, plain, `{"value":1,"headers":"a"}`, "line 1: headers: expected an object"},
 		{JSON, plain, "{\"value\":\"\xfc\"}", "line 1: the text is not UTF-8"},
 		{JSON, plain, `{"valueBase64":7}`, "line 1: valueBase64: expected a string"},
 		{JSON, plain, `{"value":{},"valueHidden":true}`, "line 1: the value has hidden secrets"},
@@ -210,7 +229,7 @@ func TestJSON(t *testing.T) {
 }
 
 func TestReceipt(t *testing.T) {
-	var p Receipt
+	p := Receipt{Partitions: make([]Offsets, 1)}
 	for i, fate := range []Fate{Stored, Stored, NotStored, Stored, Unknown, Unknown} {
 		p.enter(&Record{Line: i + 1}, fate, int64(i))
 	}

@@ -2,39 +2,55 @@ package produce
 
 import (
 	"bytes"
+	"context"
+	"errors"
 	"fmt"
 	"io"
+	"time"
 )
 
 // Sizes of the buffers for lines.
 const (
-	blockSize = 256 << 10
-	leastRead = 16 << 10
+	blockSize  = 256 << 10
+	leastRead  = 16 << 10
+	mostBlocks = 2 * roundBytes / blockSize // that are used again
 	// mostText limits the text of a record. Brokers refuse requests of 100 MiB.
 	mostText = 90 << 20
 )
 
-// lineReader splits a text at LF and CRLF. It overwrites a line only after its block is released, so records need no copies.
+// errPause reports that the next line has not arrived in time. A later call can return it.
+var errPause = errors.New("the input pauses")
+
+// lineReader splits a text at LF and CRLF. It overwrites a line only after release, so records need no copies.
 type lineReader struct {
-	r        io.Reader
-	rest     []byte      // read, but not returned
-	searched int         // bytes of rest without a line end
-	err      error       // after rest
-	block    []byte      // that rest is in
-	full     [][]byte    // blocks that are no longer read into; their user takes them
-	free     chan []byte // blocks that the user has released; may be nil
-	// beforeRead is called before a read, which can block. It may be nil.
-	beforeRead func()
+	r          io.Reader
+	isFile     bool   // so it never pauses
+	rest       []byte // read, but not returned
+	searched   int    // bytes of rest without a line end
+	err        error  // after rest
+	block      []byte // that rest is in
+	full, free [][]byte
+	// hasControls is set after a zero byte or a carriage return. Searching a block is much faster than searching its lines.
+	hasControls bool
+	pending     chan readResult // nil unless a read is under way
 }
 
-// next returns a line without its end. Only the last one may lack that, and only if there was no error.
-func (l *lineReader) next() (line []byte, err error) {
+type readResult struct {
+	n   int
+	err error
+}
+
+// next returns a line without its end. Only the last one may lack that, and only if there was no error. Unless patience is
+// nil, next subtracts from it how long it has waited, and returns errPause when none is left.
+func (l *lineReader) next(ctx context.Context, patience *time.Duration) (line []byte, err error) {
 	const byteOrderMark = "\ufeff" // also that of each file after cat
 	for {
 		if i := bytes.IndexByte(l.rest[l.searched:], '\n'); i >= 0 {
 			end := l.searched + i
 			line, l.rest, l.searched = l.rest[:end], l.rest[end+1:], 0
-			line = bytes.TrimSuffix(line, []byte("\r"))
+			if l.hasControls {
+				line = bytes.TrimSuffix(line, []byte("\r"))
+			}
 			break
 		}
 		if l.searched = len(l.rest); l.err == io.EOF && len(l.rest) > 0 {
@@ -44,37 +60,70 @@ func (l *lineReader) next() (line []byte, err error) {
 		if l.err != nil {
 			return nil, l.err
 		}
-		l.read()
+		if err := l.read(ctx, patience); err != nil {
+			return nil, err
+		}
 	}
-	return bytes.TrimPrefix(line[:len(line):len(line)], []byte(byteOrderMark)), nil
+	if len(line) >= len(byteOrderMark) && string(line[:len(byteOrderMark)]) == byteOrderMark {
+		line = line[len(byteOrderMark):]
+	}
+	return line[:len(line):len(line)], nil
 }
 
-func (l *lineReader) read() {
+func (l *lineReader) read(ctx context.Context, patience *time.Duration) error {
 	n := len(l.rest)
 	if n > mostText {
-		l.err = fmt.Errorf("the line has more than %d MiB", mostText>>20)
-		return
+		return fmt.Errorf("the line has more than %d MiB", mostText>>20)
 	}
-	if cap(l.rest)-n < leastRead {
+	if l.pending == nil && cap(l.rest)-n < leastRead {
 		l.renew(max(blockSize, min(2*n, mostText+blockSize)))
 	}
-	if l.beforeRead != nil {
-		l.beforeRead()
+	if l.isFile {
+		l.add(l.r.Read(l.rest[n:cap(l.rest)]))
+		return ctx.Err()
 	}
-	var more int
-	more, l.err = l.r.Read(l.rest[n:cap(l.rest)])
-	l.rest = l.rest[:n+more]
+	if l.pending == nil {
+		l.pending = make(chan readResult, 1)
+		go func(into []byte, done chan<- readResult) {
+			n, err := l.r.Read(into)
+			done <- readResult{n, err}
+		}(l.rest[n:cap(l.rest)], l.pending)
+	}
+	var expired <-chan time.Time
+	if patience != nil {
+		expired = time.After(*patience)
+		defer func(start time.Time) { *patience -= time.Since(start) }(time.Now())
+	}
+	select {
+	case result := <-l.pending:
+		l.add(result.n, result.err)
+		return nil
+	case <-expired:
+		return errPause
+	case <-ctx.Done():
+		return ctx.Err()
+	}
 }
 
-// renew moves rest to another block. One that is used again is still in the cache of the processor.
+// add takes the result of a read into the space after rest.
+func (l *lineReader) add(n int, err error) {
+	text := l.rest[len(l.rest):][:n]
+	l.rest, l.err, l.pending = l.rest[:len(l.rest)+n], err, nil
+	l.hasControls = l.hasControls || bytes.IndexByte(text, 0) >= 0 || bytes.IndexByte(text, '\r') >= 0
+}
+
+// renew moves rest to another block.
 func (l *lineReader) renew(size int) {
-	old := l.block
-	if size == blockSize && len(l.free) > 0 {
-		l.block = <-l.free
+	if len(l.block) == blockSize && len(l.full) < mostBlocks {
+		l.full = append(l.full, l.block)
+	}
+	if last := len(l.free) - 1; size == blockSize && last >= 0 {
+		l.block, l.free = l.free[last], l.free[:last]
 	} else {
 		l.block = make([]byte, size)
 	}
-	if l.rest = append(l.block[:0], l.rest...); len(old) == blockSize && l.free != nil {
-		l.full = append(l.full, old)
-	}
+	l.rest = append(l.block[:0], l.rest...)
 }
+
+// release allows to overwrite the lines that next has returned.
+func (l *lineReader) release() { l.free, l.full = append(l.free, l.full...), l.full[:0] }

@@ -143,8 +143,8 @@ func roundDecimals(text string) string {
 func TestRoundedExponents(t *testing.T) {
 	const wei = `{"wei":1234567890123456789012345678901234567}`
 	checkInputs(t, []inputCase{
-		{JSON, InputOptions{}, `{"value":{"wei":1.2345678901234568e+36}}`, "line 1: the value has 1.2345678901234568e+36, which looks"},
-		{JSON, InputOptions{}, `{"value":[1e+20]}`, "line 1: the value has 1e+20, which looks"},
+		{JSON, InputOptions{}, `{"value":{"wei":1.2345678901234568e+36}}`, "line 1: 1.2345678901234568e+36 is written as it is"},
+		{JSON, InputOptions{}, `{"value":[1e+20]}`, "[1e+20]|"},
 		{JSON, InputOptions{}, `{"value":[6.02e23,1E+20,1e+3,1e-30]}`, "[6.02e23,1E+20,1e+3,1e-30]|"},
 		{JSON, InputOptions{}, strings.Replace(printed(nil, wei), wei, `{"wei":"1.2345678901234568e+36"}`, 1), "line 1: a tool has rounded"},
 	})

@@ -7,6 +7,7 @@ import (
 	"maps"
 	"slices"
 
+	"github.com/kscope/kscope/internal/row/content"
 	"github.com/kscope/kscope/internal/text/prose"
 	"github.com/kscope/kscope/internal/value"
 	"github.com/kscope/kscope/internal/value/walk"
@@ -16,7 +17,7 @@ var errNullField = errors.New("is null, as it is after a typo in jq, and Protobu
 
 // checkNulls reports a null in the JSON of a field that can stand for a typo. Protobuf omits such a field, so there it is an error
 // in an edit. Other formats store the null or refuse it themselves. The encoder may be nil.
-func (in *Input) checkNulls(f *field, e *value.Editor, data []byte) error {
+func (c *encoder) checkNulls(f *field, e *value.Editor, data []byte) error {
 	isUnchanged := f.sum != "" && !f.isEdited || bytes.Equal(f.json, f.before)
 	if f.isCopy || isUnchanged || !bytes.Contains(f.json, []byte("null")) || !isJSON(f.json) {
 		return nil
@@ -36,9 +37,9 @@ func (in *Input) checkNulls(f *field, e *value.Editor, data []byte) error {
 		case isOmitted && (f.isEdited || f.format == value.Protobuf):
 			return fmt.Errorf("%s %w; to clear the field, remove it, as with del(.%[1]s)", name, errNullField)
 		case isOmitted: // as Protobuf's own JSON defines it
-			in.noteOnce("%s is null, so Protobuf omits the field", name)
+			c.noteOnce("%s is null, so Protobuf omits the field", name)
 		case f.before != nil:
-			in.noteOnce("the edit has made %s null, as a typo in jq does too", name)
+			c.noteOnce("the edit has made %s null, as a typo in jq does too", name)
 		}
 	}
 	return nil
@@ -64,4 +65,52 @@ func nullsIn(text []byte) map[string]int {
 		visit(new(walk.Scan(text, 0)), "")
 	}
 	return all
+}
+
+const tombstoneHint = `"tombstone":true in the line deletes the key`
+
+// checkNullValue returns an error if the line shows that its null value may be no tombstone.
+func (c *encoder) checkNullValue(f *field) error {
+	switch {
+	case string(f.line.Object["tombstone"]) == "false":
+		return errors.New(`value is null, which is a tombstone, but the line has "tombstone":false`)
+	case f.sum == content.WasBytes, f.sum == "" && f.format == value.Binary:
+		return errors.New("value is null because it has bytes that were not decoded, but valueBase64 with these is missing; " + tombstoneHint)
+	case f.sum != "" && f.sum != content.WasNull && !c.Tombstones:
+		return errors.New("value has become null, as it does after a typo in jq; " + tombstoneHint)
+	}
+	return nil
+}
+
+// checkNullKey reports a null key that has replaced another one.
+func (c *encoder) checkNullKey(f *field) error {
+	_, isStated := f.line.Object["keyBase64"]
+	switch {
+	case f.sum == content.WasNull:
+	case f.shown == nil && f.isPlain():
+		if f.sum != "" && f.line.Object["exchanges"] != nil { // it is no selection
+			c.noteOnce("key was removed, so the record has none")
+		}
+	case f.sum == content.WasBytes, f.sum == "" && !f.isPlain():
+		return errors.New("key is null because it has bytes that were not decoded, but keyBase64 with these is missing")
+	case f.sum != "":
+		c.noteOnce("key has become null, so the record has none")
+	case !isStated && !f.line.isWhole() && len(c.keys.newest) > 0 && isNull(c.keys.decodedNewest()[0].JSON):
+		c.noteOnce("the key is null, as the binary keys of this topic are too without keyBase64")
+	}
+	return nil
+}
+
+// checkRewrite reports that a value has only bytes, where the user may have removed it or set it to null to delete the key.
+func (c *encoder) checkRewrite(f *field) error {
+	switch {
+	case !f.isOnlyBytes(), f.hasNewBytes, c.Verbatim:
+	case f.wasShown() && c.Target.mayCompact:
+		return fmt.Errorf("value was removed, but the bytes of %s would become the value of the key; --verbatim writes them, and %s", f.member, tombstoneHint)
+	case f.wasShown():
+		c.noteOnce("value was removed, so the bytes of %s are written", f.member)
+	case c.Target.isCompacted && f.sum != "":
+		c.noteOnce("the value is not decoded, so the bytes of %s are written; %s", f.member, tombstoneHint)
+	}
+	return nil
 }

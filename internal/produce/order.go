@@ -7,13 +7,14 @@ import (
 	"github.com/kscope/kscope/internal/value/walk"
 )
 
-// isReordered reports whether the node of a record shows that a tool has changed the order in which kscope records prints it.
-func (o object) isReordered(n walk.Node) bool {
+// hasOtherOrder reports whether the text of a record shows that a tool has changed the order in which kscope records prints it.
+func (l *line) hasOtherOrder(text []byte) bool {
 	var names []string
+	o, n := l.Object, walk.Skim(text, 0)
 	for _, member := range n.Items() {
 		names = append(names, member.Name)
 	}
-	if o.isWhole() {
+	if l.isWhole() {
 		return !slices.IsSorted([]int{slices.Index(names, "topic"), slices.Index(names, "partition"), slices.Index(names, "offset")})
 	}
 	return slices.IsSorted(names) && (o["checksum"] != nil || o["valueFormat"] != nil && o["offset"] != nil) // a selection has any order
@@ -23,15 +24,15 @@ var numberAsName = lazy.Compile(`"\d+"\s*:`)
 
 // noteOrder reports JSON without original bytes whose members a tool can have reordered. Its checksum cannot tell that
 // from an edit, and does not have the old order.
-func (in *Input) noteOrder(f *field) {
+func (c *encoder) noteOrder(f *field) {
 	mayBeSorted := f.line.isReordered || f.sum != "" && numberAsName().Match(f.shown)
 	if !mayBeSorted || !f.isText() || walk.Count(f.shown) > walk.MaxTree || !hasOrder(new(walk.Scan(f.shown, 0))) {
 		return
 	}
 	if !f.line.isReordered {
-		in.noteOnce("the %s has fields with numbers as names, which JavaScript sorts, so it can have other bytes even without an edit", f.label())
+		c.noteOnce("the %s has fields with numbers as names, which JavaScript sorts, so it can have other bytes even without an edit", f.label())
 	} else {
-		in.noteOnce("a tool has reordered the fields of the line, so the %s is written in the new order, and can have other bytes "+
+		c.noteOnce("a tool has reordered the fields of the line, so the %s is written in the new order, and can have other bytes "+
 			"even without an edit; use one that keeps the order, such as jq without -S", f.label())
 	}
 }

@@ -2,203 +2,133 @@ package produce
 
 import (
 	"bytes"
-	"errors"
+	"cmp"
 	"fmt"
-	"hash/maphash"
-	"math"
 	"slices"
-
-	"github.com/kscope/kscope/internal/base/lists"
-	"github.com/kscope/kscope/internal/row/content"
 )
-
-// mostSuccessors limits the keys of all tails, which take about 50 bytes each.
-const mostSuccessors = 4 << 20
-
-// tails has the newest record of each key in the parts of the topic that follow the records of the input.
-type tails struct {
-	seed        maphash.Seed
-	byPartition map[int32]*tail
-	keys        int
-}
-
-// tail is the end of a partition, as it was before anything returned to it.
-type tail struct {
-	from   int64
-	last   int64                // the offset of its last record, or -1
-	newest map[uint64]successor // by the hash of the key
-	err    error
-}
-
-type successor struct {
-	offset      int64
-	isTombstone bool
-}
-
-// tailFrom returns the tail of a partition that includes an offset.
-func (in *Input) tailFrom(partition int32, offset int64) *tail {
-	all := &in.tails
-	if all.byPartition == nil {
-		all.seed, all.byPartition = maphash.MakeSeed(), map[int32]*tail{}
-	}
-	t := all.byPartition[partition]
-	if t == nil {
-		t = &tail{from: math.MaxInt64, last: -1, newest: map[uint64]successor{}}
-		all.byPartition[partition] = t
-		in.extend(t, partition, offset)
-	} else if offset < t.from && t.err == nil { // the input is not in order, so further steps back would follow
-		in.extend(t, partition, 0)
-	}
-	return t
-}
-
-// extend lets a tail begin at an earlier offset.
-func (in *Input) extend(t *tail, partition int32, from int64) {
-	all := &in.tails
-	t.err = in.Target.ScanPart(partition, from, t.from, func(r *content.Record) {
-		if t.last = max(t.last, r.Offset); r.Key == nil || all.keys > mostSuccessors {
-			return
-		}
-		hash := maphash.Bytes(all.seed, r.Key)
-		known, isKnown := t.newest[hash]
-		if !isKnown {
-			all.keys++
-		}
-		if r.Offset >= known.offset {
-			t.newest[hash] = successor{r.Offset, r.Value == nil}
-		}
-	})
-	if t.from = from; all.keys > mostSuccessors {
-		t.err = errors.New("too many keys follow it")
-	}
-}
 
 const overwriteHint = "--overwrite writes it anyway"
 
+// place is a record of a topic, with its key.
+type place struct {
+	partition int32
+	offset    int64
+	key       string
+}
+
+// inputOrder compares the places of the lines for a compacted topic.
+type inputOrder struct {
+	last    map[place]*origin    // of each key, by its place in the target without an offset
+	awaited map[place]*LineError // the newer records for which older lines were skipped, with the error if none follows
+	highest map[int32]int64      // offset of the lines that return to each partition
+}
+
+// begin prepares for a batch. It forgets the keys of earlier ones if there are many.
+func (o *inputOrder) begin() {
+	if o.last == nil || len(o.last) > wholeInput.records {
+		o.last = map[place]*origin{}
+	}
+}
+
+// firstMissing returns the error of the first skipped line whose newer record will not follow, or nil.
+func (o *inputOrder) firstMissing(hasEnded bool) (first *LineError) {
+	for at, err := range o.awaited {
+		if (hasEnded || o.highest[at.partition] >= at.offset) && (first == nil || err.Line < first.Line) {
+			first = err
+		}
+	}
+	return first
+}
+
 // returnsToItsKey reports whether a record can undo a newer one, and its line has the place that shows it.
-func (in *Input) returnsToItsKey(r *Record, l *line) bool {
-	t, o := in.Target, r.origin
+func (c *checker) returnsToItsKey(r *Record) bool {
+	t, o := c.Target, r.origin
 	switch {
-	case !t.mayCompact, in.Overwrites, r.Key == nil, o.hasNewKey && (!o.isOwn || o.offset < 0 || r.source() != r.Partition):
-	case isNull(l.object["topic"]) || o.isOwn && o.offset < 0:
-		isPrinted := l.object["checksum"] != nil || o.offset >= 0 || o.partition >= 0 || o.isOwn
-		if deletesNothing := r.Value == nil && !r.hasStoredKey; isPrinted && t.isCompacted && !deletesNothing {
-			in.noteOnce("without topic and offset, it is not checked whether the record undoes a newer one of its key")
+	case o == nil, !t.mayCompact, c.Overwrites, r.Key == nil, o.hasNewKey && (!o.isOwn || o.offset < 0 || o.partition != r.Partition):
+	case o.topic == "" || o.isOwn && o.offset < 0:
+		if t.isCompacted && o.isCopied && (r.Value != nil || r.hasStoredKey) {
+			c.noteOnce("without topic and offset, it is not checked whether the record undoes a newer one of its key")
 		}
 	case !o.isOwn:
-	case t.IsLong && !t.isCompacted && r.Value != nil:
-		in.noteOnce("the configs of the topic are unknown; if it is compacted, an old record replaces the newer value of its key")
+	case !t.isCompacted:
+		c.noteOnce("the configs of the topic are unknown; if it is compacted, an old record undoes a newer one of its key")
 	default:
 		return true
 	}
 	return false
 }
 
-// checkOutdated returns an error if a record that returns to a compacted topic would undo a newer one of its key. If that is
-// in the input too, it marks the record instead, because the input can still fail between the two.
-func (in *Input) checkOutdated(r *Record, l *line) error {
-	t, o := in.Target, r.origin
-	if o.hasNewKey = o.hasNewKey && !l.sums.HasOriginal("key", r.Key); !in.returnsToItsKey(r, l) {
+// checkOutdated finds a newer record for one that returns to its topic. It skips the old one if the newer one can follow in
+// the input, because that can still fail between the two.
+func (c *checker) checkOutdated(r *Record, x *keyIndex) error {
+	o := r.origin
+	if x.err != nil {
+		c.noteOnce("old records can undo newer ones of their keys, because the topic cannot be read: %v", x.err)
 		return nil
 	}
-	isChosen := t.Partitions > 1 && (t.Partition >= 0 || t.Partitioner != Automatic)
-	if lacksSource := o.hasNewPartition || o.partition < 0 && isChosen; lacksSource || r.source() != r.Partition {
-		if err := in.checkMove(r, lacksSource); err != nil || lacksSource {
-			return err
+	all, source := x.find(r), home{key: string(r.Key), partition: o.partition}
+	if o.partition < 0 && c.Target.Partition < 0 && c.Target.Partitioner == Automatic {
+		source.partition = r.Partition
+	}
+	isSource := func(h home) bool { return h.is(source) && !o.hasNewPartition }
+	i := slices.IndexFunc(all, func(h home) bool {
+		isNewer := isSource(h) && h.offset > o.offset || !isSource(h) && o.timestamp >= 0 && h.offset >= 0 && h.timestamp > o.timestamp
+		return isNewer && !(h.wasDeleted && r.Value == nil) && (isSource(h) || c.Target.Partitioner != Original)
+	})
+	if i < 0 {
+		if r.Value != nil && !o.hasNewKey && !slices.ContainsFunc(all, func(h home) bool { return h.offset >= 0 }) {
+			c.noteOnce("the topic no longer has this key, so the record brings it back")
+		}
+		return nil
+	}
+	if o.hasNewKey { // unless the line only spells it in another way
+		if key, _, err := c.Target.Find(o.partition, o.offset); err != nil || !bytes.Equal(key, r.Key) {
+			return nil
 		}
 	}
-	from := r.source()
-	rest := in.tailFrom(from, o.offset)
-	s, isThere := rest.newest[maphash.Bytes(in.tails.seed, r.Key)]
-	switch {
-	case rest.err != nil && o.isProven:
-		return fmt.Errorf("the topic does not show whether the key has a newer record: %w; %s", rest.err, overwriteHint)
-	case rest.err != nil: // the line can be from a namesake in another cluster
-		in.noteOnce("old records can replace the newer values of their keys, because the topic cannot be read: %v", rest.err)
-		return nil
-	case !isThere || s.offset < o.offset:
-		return in.checkVanished(r, rest)
-	case s.offset == o.offset, s.isTombstone && r.Value == nil, o.hasNewKey && in.hadOtherKey(r):
-		return nil
-	case in.follows(l, s.offset):
-		r.IsOutdated = t.isCompacted // another topic keeps all records
-		return nil
-	}
-	state, effect := "has a newer value", "replace it"
-	if s.isTombstone {
+	h, state, effect := all[i], "has a newer value", "replace it"
+	if h.wasDeleted {
 		state, effect = "was deleted", "bring it back"
 	} else if r.Value == nil {
 		effect = "delete it"
 	}
-	if !t.isCompacted {
-		effect += " if the topic is compacted"
+	err := fmt.Errorf("the key %s at %s/%d@%d, and this line would %s; %s", state, c.Target.Topic, h.partition, h.offset, effect, overwriteHint)
+	if !isSource(h) {
+		return err
 	}
-	return fmt.Errorf("the key %s at %s/%d@%d, and this line would %s; %s", state, t.Topic, from, s.offset, effect, overwriteHint)
-}
-
-// hadOtherKey reports whether the topic confirms that a key was edited. A line can also only spell it in another way.
-func (in *Input) hadOtherKey(r *Record) bool {
-	key, _, err := in.Target.Find(r.source(), r.origin.offset)
-	return err == nil && !bytes.Equal(key, r.Key)
-}
-
-// source returns the partition that a record is from, which for a line without one is likely that of its key.
-func (r *Record) source() int32 {
-	if r.origin.partition >= 0 {
-		return r.origin.partition
-	}
-	return r.Partition
-}
-
-// checkMove returns an error if a record moves to another partition of its topic, which has a later one for its key. If the
-// line lacks its first partition, a later one in any partition counts.
-func (in *Input) checkMove(r *Record, lacksSource bool) error {
-	const unchecked = "records that move to another partition can replace newer values of their keys there"
-	if r.origin.timestamp < 0 || in.index.reads > mostReads {
-		in.noteOnce(unchecked)
-		return nil
-	}
-	all, err := in.homesOfKey(r)
-	if err != nil {
-		in.noteOnce(unchecked+", because the topic cannot be read: %v", err)
-	}
-	isLater := func(h home) bool {
-		return (lacksSource || h.partition == r.Partition) && h.timestamp > r.origin.timestamp && !(h.isDeleted && r.Value == nil)
-	}
-	if i := slices.IndexFunc(all, isLater); i >= 0 {
-		return fmt.Errorf("the key has a newer record in partition %d, and this line would undo it; %s", all[i].partition, overwriteHint)
+	r.IsOutdated = true
+	if before := c.order.last[place{partition: r.Partition, key: h.key}]; before == nil || !before.isOwn || before.offset != h.offset {
+		at := place{h.partition, h.offset, h.key}
+		c.order.awaited[at] = cmp.Or(c.order.awaited[at], &LineError{r.Line, err})
 	}
 	return nil
 }
 
-// checkVanished returns an error if neither a record nor a newer one of its key is left. Compaction also removes tombstones.
-func (in *Input) checkVanished(r *Record, rest *tail) error {
-	t, o := in.Target, r.origin
-	if hasArrivedSince := rest.last >= 0 && o.offset > rest.last; hasArrivedSince || r.Value == nil || o.hasNewKey {
+// checkOrder returns an error if an earlier line of the batch has a record for the same key that can be newer.
+func (c *checker) checkOrder(r *Record) error {
+	t, o, order := c.Target, r.origin, &c.order
+	if o.isOwn {
+		delete(order.awaited, place{o.partition, o.offset, string(r.Key)})
+		if o.partition < 0 {
+			delete(order.awaited, place{r.Partition, o.offset, string(r.Key)})
+		}
+		order.highest[o.partition] = max(order.highest[o.partition], o.offset)
+	}
+	if !t.isCompacted || o.partition < 0 || o.hasNewPartition || r.IsOutdated {
 		return nil
 	}
-	if _, _, err := t.Find(r.source(), o.offset); err == nil || errors.Is(err, ErrNotYet) {
-		return nil // the line has another key than its record, or is from elsewhere
+	at := place{partition: r.Partition, key: string(r.Key)}
+	before := cmp.Or(order.last[at], o)
+	if before.offset <= o.offset || before.partition != o.partition {
+		order.last[at] = o
 	}
-	if !t.isCompacted {
-		in.noteOnce("the topic no longer has this record; if it is compacted, the line brings a deleted key back")
-		return nil
+	switch {
+	case o.isProven && r.Value == nil: // checkOutdated has compared it with the topic
+	case before.partition != o.partition && t.Partition < 0 && t.Partitioner == Automatic:
+		return fmt.Errorf("the input has this key from partitions %d and %d, so an old record could replace the present one; "+
+			"--partitioner original keeps them apart, and --partitioner key merges them", before.partition, o.partition)
+	case before.partition == o.partition && before.topic == o.topic && before.offset > o.offset && o.offset >= 0 && !c.Overwrites:
+		return fmt.Errorf("an earlier line has this key from offset %d, so an old record would replace a newer one; %s", before.offset, overwriteHint)
 	}
-	return fmt.Errorf("the topic no longer has this record or a newer one, so its key was deleted or has expired, "+
-		"and this line would bring it back; %s", overwriteHint)
-}
-
-// checkNewerElsewhere returns an error if a record returns to its topic, which has a later one for another home of its key.
-func (in *Input) checkNewerElsewhere(r *Record, own home, all []home) error {
-	o := r.origin
-	if o == nil || !o.isOwn || o.hasNewKey || o.timestamp < 0 || in.Overwrites {
-		return nil
-	}
-	later := lists.Where(all, func(h home) bool {
-		return h.timestamp > o.timestamp && (h.key != own.key || h.partition != own.partition)
-	})
-	if len(later) == 0 {
-		return nil
-	}
-	return fmt.Errorf("the key has a newer record in %s, and this line would follow it; --partitioner original writes it anyway", describe(later, own))
+	return nil
 }

@@ -7,6 +7,7 @@ import (
 	"io"
 	"maps"
 	"math/rand/v2"
+	"slices"
 	"strings"
 	"testing"
 
@@ -44,8 +45,8 @@ func textOf(t *testing.T, lines ...members) (all string) {
 	return all
 }
 
-// TestOldRecordsUndoNothing draws histories, and returns some of their records in any order, edited or as tombstones. Wherever
-// the input stops, each key has its newest value, or what the input has made of that.
+// TestOldRecordsUndoNothing draws histories, and returns some of their records in any order, edited or as tombstones. Each
+// key keeps its newest value, or what the input has made of that.
 func TestOldRecordsUndoNothing(t *testing.T) {
 	random := rand.New(rand.NewPCG(21, 22))
 	_, d := decoderOf(nil)
@@ -76,22 +77,27 @@ func TestOldRecordsUndoNothing(t *testing.T) {
 		}
 		text := textOf(t, lines...)
 		in := NewInput(strings.NewReader(text), InputOptions{Format: JSON, Target: target, Decoder: d, Note: func(string) {}})
-		for _, m := range lines {
-			var r Record
-			err := in.Next(&r)
+		batch, err := in.Next(t.Context())
+		follows := func(offset int) bool {
+			return slices.ContainsFunc(lines, func(m members) bool { return m["offset"] == offset })
+		}
+		isSafe := true
+		for i, m := range lines {
 			last := newest[string(records[m["offset"].(int)].Key)]
-			isHarmless := last == m["offset"] || records[last].Value == nil && r.Value == nil
-			if (err == nil && !r.IsOutdated) != isHarmless {
-				t.Fatalf("%+v\n%s: line %d: %v, %v", records, text, r.Line, r.IsOutdated, err)
-			}
-			if err != nil {
-				refused++
-				break
-			} else if r.IsOutdated {
-				skipped++
-			} else {
+			isTombstone := m["tombstone"] == true || records[m["offset"].(int)].Value == nil
+			isHarmless := last == m["offset"] || records[last].Value == nil && isTombstone
+			if isSafe = isSafe && (isHarmless || follows(last)); err == nil && batch[i].IsOutdated == isHarmless {
+				t.Fatalf("%+v\n%s: line %d: %v", records, text, i+1, batch[i].IsOutdated)
+			} else if err == nil && isHarmless {
 				written++
+			} else if err == nil {
+				skipped++
 			}
+		}
+		if len(lines) > 0 && (err == nil) != isSafe {
+			t.Fatalf("%+v\n%s: %v", records, text, err)
+		} else if !isSafe {
+			refused++
 		}
 	}
 	if min(written, skipped, refused) < 100 {
@@ -123,7 +129,7 @@ func TestOutdatedRecords(t *testing.T) {
 		"another key":   {[]members{with(lines[0], "key", "c")}, nil, "old|"},
 		"no partition":  {[]members{with(lines[0], "partition", nil)}, nil, "line 1: the key has a newer value"},
 		"no topic":      {[]members{with(lines[0], "topic", nil)}, nil, "it is not checked whether the record undoes a newer one of its key|old|"},
-		"cleaned":       {lines[1:2], clean, "line 1: the topic no longer has this record or a newer one"},
+		"cleaned":       {lines[1:2], clean, "so the record brings it back|x|"},
 		"new timestamp": {[]members{{"topic": "t", "partition": 0, "offset": 0, "timestamp": 2, "key": "a", "value": "old"}}, nil, "the key has a newer value"},
 		"reversed":      {[]members{lines[2], lines[0]}, func(o *InputOptions) { o.Target.Topic = "u" }, "line 2: an earlier line has this key from offset 2"},
 		"reversed restore": {[]members{lines[2], lines[0]}, func(o *InputOptions) {
@@ -133,11 +139,11 @@ func TestOutdatedRecords(t *testing.T) {
 		"overwrite":      {lines[:2], func(o *InputOptions) { o.Overwrites = true }, "old|x|"},
 		"partitioner":    {lines[:1], func(o *InputOptions) { o.Target.Partitioner = Original }, "line 1: the key has a newer value"},
 		"not compacted":  {lines[:1], func(o *InputOptions) { o.Target.Settings["cleanup.policy"] = "delete" }, "old|"},
-		"hidden":         {lines[:1], hide, "would replace it if the topic is compacted"},
+		"hidden":         {lines[:1], hide, "undoes a newer one of its key|old|"},
 		"hidden, all":    {lines, hide, "old|x|new|(tombstone)|"},
 		"unreadable": {lines[:1], func(o *InputOptions) {
-			o.Target.ScanPart = func(int32, int64, int64, func(*content.Record)) error { return errors.New("timeout") }
-		}, "line 1: the topic does not show whether the key has a newer record: timeout"},
+			o.Target.ScanPart = func(int32, int64, func(*content.Record)) error { return errors.New("timeout") }
+		}, "cannot be read: timeout|old|"},
 	} {
 		target, _ := history(t, 1, records)
 		o := InputOptions{Format: JSON, Target: target}
@@ -159,12 +165,12 @@ func TestOutdatedRecords(t *testing.T) {
 func TestNewerRecordInAnotherPartition(t *testing.T) {
 	a := []byte("a") // Java puts it into partition 4 of 6
 	for name, change := range map[string]func(*Target){
-		"short": func(*Target) {}, "long": func(t *Target) { t.IsLong = true },
-		"by key": func(t *Target) { t.Partitioner = ByKey }, "chosen": func(t *Target) { t.Partition = 4 },
+		"automatic": func(*Target) {},
+		"by key":    func(t *Target) { t.Partitioner = ByKey }, "chosen": func(t *Target) { t.Partition = 4 },
 	} {
 		target, lines := history(t, 6, []content.Record{{Key: a, Value: []byte("v"), Timestamp: 1}, {Partition: 4, Key: a, Timestamp: 2}})
 		change(target)
-		if got := readAll(textOf(t, lines[0]), InputOptions{Format: JSON, Target: target}, valueOf); !strings.Contains(got, "newer record in partition 4") {
+		if got := readAll(textOf(t, lines[0]), InputOptions{Format: JSON, Target: target}, valueOf); !strings.Contains(got, "was deleted at t/4@1") {
 			t.Errorf("%s: got %q", name, got)
 		}
 	}
@@ -175,7 +181,7 @@ func TestMoveOfALineWithoutItsPartition(t *testing.T) {
 	target, lines := history(t, 6, []content.Record{{Key: a, Value: []byte("v"), Timestamp: 1}, {Key: a, Timestamp: 2}})
 	target.Partitioner = ByKey
 	delete(lines[0], "partition")
-	if got := readAll(textOf(t, lines[0]), InputOptions{Format: JSON, Target: target}, valueOf); !strings.Contains(got, "newer record in partition 0") {
+	if got := readAll(textOf(t, lines[0]), InputOptions{Format: JSON, Target: target}, valueOf); !strings.Contains(got, "was deleted at t/0@1") {
 		t.Error(got)
 	}
 }
@@ -203,15 +209,19 @@ func TestOldRecordWhoseKeyIsEncodedAgain(t *testing.T) {
 	}
 }
 
-func TestLookaheadStopsAtAHigherOffset(t *testing.T) {
+func TestOpenStreamIsRefusedAtAHigherOffset(t *testing.T) {
 	a, v := []byte("a"), []byte("v")
 	target, lines := history(t, 1, []content.Record{{Key: a, Value: v}, {Key: a, Value: v}, {Key: []byte("b"), Value: v}})
 	endless, _ := io.Pipe()
 	_, d := decoderOf(nil)
 	in := NewInput(io.MultiReader(strings.NewReader(textOf(t, lines[0], lines[2])), endless), InputOptions{
-		Format: JSON, Target: target, Decoder: d, Note: func(string) {},
+		Format: JSON, Target: target, Decoder: d, Note: func(string) {}, IsTyped: true,
 	})
-	if err := in.Next(new(Record)); err == nil || !strings.Contains(err.Error(), "newer value at t/0@1") {
+	_, err := in.Next(t.Context())
+	if err == nil { // the second line has come late
+		_, err = in.Next(t.Context())
+	}
+	if err == nil || !strings.Contains(err.Error(), "newer value at t/0@1") {
 		t.Error(err)
 	}
 }

@@ -13,36 +13,34 @@ import (
 	"github.com/kscope/kscope/internal/value/walk"
 )
 
-// part is the keys or the values of an input.
+// part is the keys or the values of a topic: their format, and the schema for new ones.
 type part struct {
+	*run
 	isKey bool
 	name  string
 
 	newest  []content.Record // of the topic, as far as they have bytes in this part
-	decoded []value.Result   // see Input.decodedNewest
+	decoded []value.Result   // see decodedNewest
 	usual   []shape          // the format of the topic, the most frequent shape first
 	counts  map[shape]int
-	// arePlainText is set if isPlainText is true for all the newest ones.
-	arePlainText bool
 	// numberSize is the size of all the newest ones if they are numbers, which resemble texts and prefixes by chance, or 0.
 	numberSize int
 
 	gate *value.Gate // nil until it is needed
 
-	isChosen    bool // the following fields are set
-	encoder     *value.Editor
-	hasSubject  bool // the encoder is from that
-	err         error
-	isOfRecords bool            // no flag has chosen the encoder, and the topic has no subject
-	siblings    []*value.Editor // for the other types of the newest records
+	isChosen   bool // the following fields are set
+	encoder    *value.Editor
+	hasSubject bool // the encoder is from that
+	err        error
+	siblings   []*value.Editor // for the other types of the newest records
 }
 
-func newPart(isKey bool, t *Target) part {
-	p := part{isKey: isKey, name: "value", counts: map[shape]int{}}
+func newPart(c *run, isKey bool) *part {
+	p := &part{run: c, isKey: isKey, name: "value", counts: map[shape]int{}}
 	if isKey {
 		p.name = "key"
 	}
-	for _, r := range t.Newest {
+	for _, r := range c.Target.Newest {
 		if len(p.of(&r)) > 0 {
 			p.newest = append(p.newest, r)
 		}
@@ -51,7 +49,6 @@ func newPart(isKey bool, t *Target) part {
 	for _, r := range p.newest {
 		p.counts[p.shapeOf(&r)]++
 	}
-	p.arePlainText = !slices.ContainsFunc(p.newest, func(r content.Record) bool { return !p.isPlainText(&r) })
 	// A few records with another format are poison pills. So are many, if they are what the consumers of the others reject.
 	const rare = 5
 	strictest := 0
@@ -125,9 +122,12 @@ func (p *part) shapeOf(r *content.Record) shape {
 	return shape{kind: format.Binary}
 }
 
-// isPlainText reports whether a part that is not null is text, and no string of JSON.
-func (p *part) isPlainText(r *content.Record) bool {
-	return p.shapeOf(r) == shape{kind: format.Text} && firstByte(p.of(r)) != '"'
+// isUsualText reports quickly whether a part of a line of text has no schema, and the format of the topic, as most have.
+func (p *part) isUsualText(r *Record) bool {
+	if r.origin != nil || r.Headers != nil || p.encoder != nil || p.Schemas.Source != nil {
+		return false
+	}
+	return len(p.usual) == 0 || p.usual[0] == shape{kind: format.Text} || p.usual[0] == shape{kind: format.JSON} && r.isJSON[p.index()]
 }
 
 // isJSON reports whether some bytes are an object or an array.
@@ -174,15 +174,15 @@ func (s shape) String() string {
 }
 
 // decodedNewest returns the newest keys or values of the topic.
-func (in *Input) decodedNewest(p *part) []value.Result {
+func (p *part) decodedNewest() []value.Result {
 	for i := len(p.decoded); i < len(p.newest); i++ {
-		p.decoded = append(p.decoded, in.decode(p, &p.newest[i]).Result)
+		p.decoded = append(p.decoded, p.decode(&p.newest[i]).Result)
 	}
 	return p.decoded
 }
 
-func (in *Input) hasNewest(p *part, id value.ID) bool {
-	return slices.ContainsFunc(in.decodedNewest(p), func(r value.Result) bool { return r.ID == id })
+func (p *part) hasNewest(id value.ID) bool {
+	return slices.ContainsFunc(p.decodedNewest(), func(r value.Result) bool { return r.ID == id })
 }
 
 // someOf returns a text such as "3 of the newest 20 keys".

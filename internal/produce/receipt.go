@@ -22,10 +22,10 @@ const (
 // Receipt is what Write has stored.
 type Receipt struct {
 	Tally
-	Partitions map[int32]*Offsets
-	Skipped    int  // records of the input that this call has stored itself
-	IsPlain    bool // the producer was not idempotent
-	MayRepeat  bool // and it has sent records again that may have been stored
+	Partitions []Offsets // by their indexes
+	Skipped    int       // records of the input that this call has stored itself
+	IsPlain    bool      // the producer was not idempotent
+	MayRepeat  bool      // and it has sent records again that may have been stored
 	// Runs cover all records that were sent. There is only one unless a record has failed.
 	Runs []Run
 }
@@ -107,13 +107,10 @@ func (p *Receipt) enter(r *Record, fate Fate, offset int64) {
 	if fate != Stored {
 		return
 	}
-	if p.Add(r); p.Partitions == nil {
-		p.Partitions = map[int32]*Offsets{}
-	}
-	o := p.Partitions[r.Partition]
-	if o == nil {
-		o = &Offsets{First: offset}
-		p.Partitions[r.Partition] = o
+	p.Add(r)
+	o := &p.Partitions[r.Partition]
+	if o.Count == 0 {
+		o.First = offset
 	}
 	o.Count, o.Last = o.Count+1, offset
 }

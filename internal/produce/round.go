@@ -33,7 +33,7 @@ func (w *writer) send(ctx context.Context) (err error) {
 		failures = w.deliver(ctx)
 	}
 	for i := range w.round {
-		r, out := &w.round[i], &w.sent[i]
+		r, out := w.round[i], &w.sent[i]
 		if failure := failures[out]; failure != nil {
 			if w.enter(r, w.attempts.fateOf(r.Partition), -1); err == nil {
 				err = fmt.Errorf("line %d: %s/%d: %w", r.Line, r.Topic, r.Partition, w.reason(r.Partition, failure))
@@ -47,15 +47,8 @@ func (w *writer) send(ctx context.Context) (err error) {
 			w.MayRepeat = w.MayRepeat || w.attempts.fateOf(r.Partition) == Unknown
 		}
 	}
-	for _, block := range w.blocks {
-		if len(w.free) < cap(w.free) {
-			w.free <- block
-		}
-	}
-	clear(w.round)
-	w.blocks = nil
 	w.round, w.size = w.round[:0], 0
-	w.keyless = (w.keyless + 1) % int32(w.target.Partitions)
+	clear(w.sizes)
 	return cmp.Or(ctx.Err(), err)
 }
 
@@ -74,7 +67,7 @@ func (w *writer) deliver(ctx context.Context) map[*kgo.Record]error {
 	w.sent = slices.Grow(w.sent[:0], len(w.round))[:len(w.round)]
 	now := time.Now()
 	for i := range w.round {
-		r, out := &w.round[i], &w.sent[i]
+		r, out := w.round[i], &w.sent[i]
 		*out = kgo.Record{Topic: r.Topic, Partition: r.Partition, Key: r.Key, Value: r.Value, Timestamp: now}
 		if w.keepsTimestamps {
 			out.Timestamp = time.UnixMilli(r.origin.timestamp)
@@ -108,8 +101,8 @@ func (w *writer) noteWait(ctx context.Context) {
 	if w.client.Flush(limit) == nil || ctx.Err() != nil {
 		return
 	}
-	hasError := func(r Record) bool { return w.attempts.lastError(r.Partition) != "" }
-	r := &w.round[max(slices.IndexFunc(w.round, hasError), 0)]
+	hasError := func(r *Record) bool { return w.attempts.lastError(r.Partition) != "" }
+	r := w.round[max(slices.IndexFunc(w.round, hasError), 0)]
 	w.isNoted = true
 	w.o.Note(fmt.Sprintf("still trying, for up to %v in all: %v", w.o.Patience, w.unacknowledged(r.Partition, wait)))
 }

@@ -9,11 +9,11 @@ import (
 	"github.com/kscope/kscope/internal/value/walk"
 )
 
-// checkNumbers returns an error if the key, the value or a header of a line has a number that a tool has rounded, or may have.
-// It runs after compare has restored those at their own paths.
-func (in *Input) checkNumbers(all []*field) error {
+// checkNumbers returns an error if a part of a line has a number of the original record that a tool has rounded. It runs after
+// compare has restored those at their own paths.
+func (c *encoder) checkNumbers(all []*field) error {
 	hasLong := func(f *field) bool { return f.isRounded || mayHaveLong(f.before) || mayHaveLong(f.json) }
-	if in.ExactNumbers || !slices.ContainsFunc(all, hasLong) {
+	if c.ExactNumbers || !slices.ContainsFunc(all, hasLong) {
 		return nil
 	}
 	const hint = "use a tool that keeps long numbers, such as jq 1.7, and confirm it with --exact-numbers"
@@ -22,15 +22,17 @@ func (in *Input) checkNumbers(all []*field) error {
 		if bytes.Equal(f.json, f.before) {
 			continue
 		}
-		in.learnExact(f)
 		for _, n := range numeralsIn(nil, f.json, numeral{}) {
 			near, isEqual := walk.Rounded(n.text)
 			switch exact := known.rounded[string(near)]; {
 			case !isEqual, known.own[ownNumeral{f, string(near), n.inString}]:
 			case exact != "":
 				return fmt.Errorf("a tool has rounded %s to %s, which the %s has; %s", exact, n.text, f.label(), hint)
-			case n.looksRounded() && !known.exact[string(near)] && !in.exactPlaces[n.placeIn(f)] && !(n.inString && f.isPrintedHeader):
-				return fmt.Errorf("the %s has %s, which looks as if jq 1.6 or JavaScript had rounded it; %s", f.label(), n.text, hint)
+			case !n.looksRounded() || known.exact[string(near)]:
+			case f.isEdited: // the checksum shows that a tool has made the number
+				return fmt.Errorf("the edited %s has %s, which looks as if jq 1.6 or JavaScript had rounded it; %s", f.label(), n.text, hint)
+			case f.sum == "" && !n.inString:
+				c.noteOnce("%s is written as it is, although jq 1.6 and JavaScript round long numbers to such ones", n.text)
 			}
 		}
 	}
@@ -73,75 +75,42 @@ func originalsIn(all []*field) originals {
 	return o
 }
 
-// place is where a tool treats all integers alike: outside the strings of the keys or the values, or in the strings of a member.
-type place struct {
-	field, member        string
-	inString, isEmbedded bool
-}
-
-// learnExact notes the places that have an integer which no double holds. Without that, about one in 250 ids with 19 digits
-// would stop the input.
-func (in *Input) learnExact(f *field) {
-	const mostPlaces = 10_000 // the names of members can be data
-	for _, n := range numeralsIn(nil, f.shown, numeral{}) {
-		if at := n.placeIn(f); !in.exactPlaces[at] && n.isInteger() && len(in.exactPlaces) < mostPlaces {
-			if _, isEqual := walk.Rounded(n.text); !isEqual {
-				in.exactPlaces[at] = true
-			}
-		}
-	}
-}
-
 // numeral is a number in JSON or in one of its strings, without its sign.
 type numeral struct {
-	text       []byte
-	member     []byte // the last name before its string, or nil
-	inString   bool
-	isEmbedded bool // it is a number of the JSON in a string
-	isWhole    bool // it is all of its string or of its field
-	isInWord   bool // such as a hash
+	text     []byte
+	inString bool
+	isWhole  bool // it is all of its string or of its field
+	isInWord bool // such as a hash
 }
 
 func (n *numeral) isInteger() bool { return !bytes.ContainsAny(n.text, ".eE") }
 
-func (n *numeral) placeIn(f *field) place {
-	return place{f.label(), string(n.member), n.inString, n.isEmbedded}
-}
-
-// looksRounded reports whether a number that a double holds looks like a long integer after a tool has rounded it. Zeros at
-// its end show nothing: rounding gives six of them to several in 10,000 ids with 19 digits.
+// looksRounded reports whether a number that a double holds looks like a long integer after a tool has rounded it. Round
+// amounts and times in nanoseconds have fewer significant digits.
 func (n *numeral) looksRounded() bool {
-	const exactBelow = 1 << 53
-	// Text has to look more like it, because times such as 20260102030405060 and round amounts are common there.
-	const leastDigits, leastSignificant = 18, 15
-	isOfTool := n.isInteger() && n.text[0] != '0' || bytes.Contains(n.text, []byte("e+")) // none writes 6e23 or 6E+23
-	isByChance := n.isInWord || len(n.text) < leastDigits || len(bytes.TrimRight(n.text, "0")) < leastSignificant
-	return isOfTool && (&walk.Node{Text: n.text}).Number() >= exactBelow && !(n.inString && !n.isEmbedded && isByChance)
+	const least, leastSignificant = 1e17, 15
+	digits, _, hasExponent := bytes.Cut(n.text, []byte("e+"))
+	isOfTool := (n.isInteger() || hasExponent) && n.text[0] != '0' && !n.isInWord
+	return isOfTool && (&walk.Node{Text: n.text}).Number() >= least && len(bytes.TrimRight(digits, "0")) >= leastSignificant
 }
 
 var numeralSyntax = lazy.Compile(`\d+(\.\d+)?(e[-+]\d+)?`)
 
 // numeralsIn appends the numbers of some JSON that can be long or rounded. The JSON is in the string of outer, if that has one.
 func numeralsIn(all []numeral, text []byte, outer numeral) []numeral {
-	var member []byte
 	for at := 0; at < len(text); at++ {
 		if c := text[at]; c != '"' && !isDigit(c) {
 			continue
 		}
 		node, n := walk.Scan(text, at), outer
 		if at += len(node.Text) - 1; node.Kind() == "number" {
-			n.text, n.isEmbedded, n.isWhole = node.Text, n.inString, len(node.Text) == len(bytes.TrimPrefix(text, []byte("-")))
+			n.text, n.isWhole = node.Text, len(node.Text) == len(bytes.TrimPrefix(text, []byte("-")))
 			if n.isWhole || mayHaveLong(n.text) {
 				all = append(all, n)
 			}
 			continue
 		}
-		if n.inString = true; firstByte(text[at+1:]) == ':' {
-			member = node.Text
-		} else {
-			n.member = member
-		}
-		if mayHaveLong(node.Text) || isDigit(node.Text[1]) || node.Text[1] == '-' {
+		if n.inString = true; mayHaveLong(node.Text) || isDigit(node.Text[1]) || node.Text[1] == '-' {
 			all = numeralsInString(all, []byte(node.Unquote()), n)
 		}
 	}

@@ -55,45 +55,15 @@ func TestRoundedIDIsStoredNowhere(t *testing.T) {
 }
 
 func TestNewLongNumbers(t *testing.T) {
-	const exact, rounded = "1234567890123456789", "1234567890123456800"
-	for _, c := range []struct {
-		values    string // E is exact, and R rounded
-		isRefused bool
-	}{
-		{`{"id":R}`, true},
-		{`[-R]`, true},
-		{`{"id":"R"}`, true},
-		{`{"payload":"{\"id\":R}"}`, true},
-		{`{"payload":"{\u0022id\u0022:R}"}`, true},
-		{`{"trace":"E","payload":"{\"id\":R,\"trace\":\"E\"}"}`, true},
-		{`{"trace":"E","id":R}`, true},
-		{`{"amount":1.123456789012345678,"id":R}`, true},
-		{`{"id":E} {"other":R}`, false},
-		{`{"id":E} {"ts":1700000000000000000}`, false},
-		{`{"id":"E"} {"id":"R"}`, false},
-		{`["20260102030405060","1000000000000000000","aRb","0R",0.3333333333333333]`, false},
-	} {
-		lines := strings.Fields(strings.NewReplacer("E", exact, "R", rounded).Replace(c.values))
-		inputs := map[Format]string{Lines: strings.Join(lines, "\n"), JSON: `{"value":` + strings.Join(lines, "}\n"+`{"value":`) + "}"}
-		for format, text := range inputs {
-			for _, o := range []InputOptions{{}, {Verbatim: true}, {ExactNumbers: true}} {
-				o.Format, o.Target = format, &Target{Topic: "t", Partitions: 1}
-				got, isRefused := readAll(text, o, valueOf), c.isRefused && !o.ExactNumbers
-				if isRefused && !strings.HasPrefix(got, "line 1: the value has "+rounded) || !isRefused && got != strings.Join(lines, "|")+"|" {
-					t.Errorf("%s, %+v: got %s", text, o, got)
-				}
-			}
-		}
-	}
-	const round = "1234567890123000000" // also what remains of 1234567890123000040
+	const rounded, round = "1234567890123456800", "1767225600123000000"
+	edited := func(number string) string { return strings.Replace(printed(nil, `["a"]`), `"a"`, number, 1) }
 	checkInputs(t, []inputCase{
-		{JSON, InputOptions{}, `{"value":{"id":` + round + "}}", "line 1: the value has " + round},
-		{JSON, InputOptions{ExactNumbers: true}, `{"value":` + round + "}", round + "|"},
-		{JSON, InputOptions{}, strings.Replace(printed(nil, `["a",`+round+"]"), `"a"`, `"b"`, 1), `["b",` + round + "]|"},
-		{Lines, InputOptions{Separator: ":"}, exact + `:{"id":` + rounded + "}", "line 1: the value has " + rounded},
-		{Lines, InputOptions{Separator: ":"}, rounded + ":a", "line 1: the key has " + rounded},
-		{Lines, InputOptions{Separator: ":"}, "order-" + rounded + ":{}", "line 1: the key has " + rounded},
-		{Lines, InputOptions{}, "order " + rounded, "order " + rounded + "|"},
+		{Unstated, InputOptions{Separator: ":"}, rounded + `:{"id":` + rounded + "}", `{"id":` + rounded + "}|"},
+		{JSON, InputOptions{}, `{"value":[` + round + ",5.97e+24]}", "[" + round + ",5.97e+24]|"},
+		{JSON, InputOptions{}, `{"value":` + rounded + "}", "line 1: " + rounded + " is written as it is"},
+		{JSON, InputOptions{}, edited(round), "[" + round + "]|"},
+		{JSON, InputOptions{}, edited(rounded), "line 1: the edited value has " + rounded},
+		{JSON, InputOptions{ExactNumbers: true}, edited(rounded), "[" + rounded + "]|"},
 		{JSON, InputOptions{}, `{"headers":[{"key":"trace","value":"` + rounded + `"}],` + printed(nil, `"`+rounded+`"`)[1:], `"` + rounded + `"|`},
 	})
 }

@@ -11,9 +11,9 @@ const rulesHint = "--verbatim writes text and bytes as they are, without this ch
 
 // checkRules returns an error if a key or value may need rules of the registry, such as encryption. Each record passes it,
 // however its bytes were made.
-func (in *Input) checkRules(p *part, r *Record) error {
-	s, e, data := &in.Schemas, r.encodings[p.index()], p.of(&r.Record)
-	if s.Source == nil || data == nil || p.isKey && r.hasStoredKey || s.HasScalar(p.isKey, in.Target.Topic) && !s.replaces(p) {
+func (c *checker) checkRules(p *part, r *Record) error {
+	s, e, data := &c.Schemas, r.encodings[p.index()], p.of(&r.Record)
+	if s.Source == nil || data == nil || p.isKey && r.hasStoredKey || s.HasScalar(p.isKey, c.Target.Topic) && !s.replaces(p) {
 		return nil
 	}
 	var found value.Result
@@ -22,14 +22,14 @@ func (in *Input) checkRules(p *part, r *Record) error {
 		found = e.Result
 	case copied != nil:
 		found = *copied
-	case s.MayHaveSchema(p.isKey, in.Target.Topic, data, r.Headers):
-		found = in.decode(p, &r.Record).Result
+	case s.MayHaveSchema(p.isKey, c.Target.Topic, data, r.Headers):
+		found = p.decode(&r.Record).Result
 	}
 	if e == nil && found.ID.Kind == value.NoID && !p.hasIDs() {
 		return nil
 	}
 	if p.gate == nil {
-		p.gate = s.NewGate(p.isKey, in.Target.Topic, in.decodedNewest(p))
+		p.gate = s.NewGate(p.isKey, c.Target.Topic, p.decodedNewest())
 	}
 	if err := p.gate.Check(found, e == nil && r.isUnchanged[p.index()]); err != nil {
 		return fmt.Errorf("the %s cannot be written to this topic: %w; %s", p.name, err, rulesHint)

@@ -19,28 +19,25 @@ type Schemas struct {
 	// ID replaces the schema of each value, unless its kind is NoID. Latest does so with the newest one of the subject.
 	ID     value.ID
 	Latest bool
-	// FilesHaveIDs confirms that a file is the schema of the id in the records that it decodes.
-	FilesHaveIDs bool
 }
 
 // replaces reports whether the user has chosen the schema for all keys or values.
 func (s *Schemas) replaces(p *part) bool { return !p.isKey && (s.Latest || s.ID.Kind != value.NoID) }
 
 // isAsked reports whether a flag demands that keys or values are encoded.
-func (in *Input) isAsked(p *part) bool {
-	s := &in.Schemas
-	return s.HasFile(p.isKey, in.Target.Topic) || s.replaces(p) || s.IsAsked && !p.isKey
+func (p *part) isAsked() bool {
+	s := &p.Schemas
+	return s.HasFile(p.isKey, p.Target.Topic) || s.replaces(p) || s.IsAsked && !p.isKey
 }
 
-// encoder returns the encoder for new keys or values, or nil if they are written as they are.
-func (in *Input) encoder(p *part) (*value.Editor, error) {
+// editor returns the encoder for new keys or values, or nil if they are written as they are.
+func (p *part) editor() (*value.Editor, error) {
 	if !p.isChosen {
 		p.isChosen = true
-		if p.encoder, p.err = in.choose(p); p.err != nil {
+		if p.encoder, p.err = p.choose(); p.err != nil {
 			p.err = fmt.Errorf("no schema for the %s: %w; %s--verbatim writes it as it is", p.name, p.err, p.idHint())
-		} else if p.encoder != nil && !in.Schemas.replaces(p) && !in.Schemas.HasFile(p.isKey, in.Target.Topic) {
-			id, _ := in.Schemas.NewestID(p.isKey, in.Target.Topic) // a subject that is unknown decides nothing
-			p.siblings, p.isOfRecords = in.siblingsOf(p), id.Kind == value.NoID
+		} else if p.encoder != nil && !p.Schemas.replaces(p) && !p.Schemas.HasFile(p.isKey, p.Target.Topic) {
+			p.siblings = p.siblingsOf()
 		}
 	}
 	return p.encoder, p.err
@@ -54,21 +51,22 @@ func (p *part) idHint() string {
 }
 
 // choose returns the newest schema of the topic: that of its subject, or else of its records, or else the file.
-func (in *Input) choose(p *part) (*value.Editor, error) {
-	s, topic := &in.Schemas, in.Target.Topic
-	hasFile, isAsked := s.HasFile(p.isKey, topic), in.isAsked(p)
+func (p *part) choose() (*value.Editor, error) {
+	s, topic := &p.Schemas, p.Target.Topic
+	hasFile, isAsked := s.HasFile(p.isKey, topic), p.isAsked()
 	if s.Source == nil && !isAsked {
 		return nil, nil
 	}
 	if s.HasScalar(p.isKey, topic) && !s.replaces(p) {
 		return s.Encoder(p.isKey, topic, value.ID{}, "")
 	}
-	like, newest, err := in.likeNewest(p)
+	like, newest, err := p.likeNewest()
 	hasIDs := newest.ID.Kind != value.NoID
+	isPlain := !isAsked && !hasIDs && len(p.newest) > 0 && !p.distrustsNewest()
 	switch {
 	case s.replaces(p) && !s.Latest:
 		return s.Encoder(p.isKey, topic, s.ID, newest.Type)
-	case p.isKey && !isAsked && !hasIDs && len(p.newest) > 0 && !in.distrustsNewest():
+	case p.isKey && isPlain:
 		return nil, nil // whatever the registry has, the topic has plain keys
 	case like != nil && p.isKey:
 		return like, nil // with a newer id, it would be another key
@@ -76,6 +74,10 @@ func (in *Input) choose(p *part) (*value.Editor, error) {
 		return like, nil // only the records show such an id
 	}
 	id, failure := s.NewestID(p.isKey, topic)
+	if id.Kind != value.NoID && isPlain {
+		p.noteOnce("the topic has a schema, but its newest values have no schema id, so this one is not encoded; --schema-id latest encodes it")
+		return nil, nil
+	}
 	if id.Kind != value.NoID {
 		var e *value.Editor
 		if e, failure = s.Encoder(p.isKey, topic, id, newest.Type); !errors.Is(failure, value.ErrOtherSchema) {
@@ -90,11 +92,11 @@ func (in *Input) choose(p *part) (*value.Editor, error) {
 	case like != nil && (failure == nil || isOlderFile):
 		return like, nil
 	case failure != nil && !isAsked && !hasIDs && (len(p.newest) > 0 || p.isKey):
-		in.noteOnce("the "+p.name+" is not encoded, because it is unknown whether the topic has a schema: %v", failure)
+		p.noteOnce("the "+p.name+" is not encoded, because it is unknown whether the topic has a schema: %v", failure)
 		return nil, nil
 	case failure != nil, hasIDs:
 		return nil, cmp.Or(failure, err)
-	case s.IsAsked && (hasFile || !p.isKey && in.Format != JSON):
+	case s.IsAsked && (hasFile || !p.isKey && p.Format != JSON):
 		return nil, noSubject
 	case !hasFile:
 		return nil, nil
@@ -104,16 +106,16 @@ func (in *Input) choose(p *part) (*value.Editor, error) {
 
 // distrustsNewest reports whether the user has chosen a schema that the newest values lack. They are then poison pills,
 // whose keys show nothing either.
-func (in *Input) distrustsNewest() bool {
+func (p *part) distrustsNewest() bool {
 	hasID := func(v value.Result) bool { return v.ID.Kind != value.NoID }
-	return in.Schemas.replaces(&in.values) && !slices.ContainsFunc(in.decodedNewest(&in.values), hasID)
+	return p.Schemas.replaces(p.values) && !slices.ContainsFunc(p.values.decodedNewest(), hasID)
 }
 
 // likeNewest returns the newest key or value of the topic that has the id of a schema. The encoder writes others like
 // these, and the error is why there is none.
-func (in *Input) likeNewest(p *part) (_ *value.Editor, newest value.Result, err error) {
+func (p *part) likeNewest() (_ *value.Editor, newest value.Result, err error) {
 	for _, r := range p.newest {
-		found := in.decode(p, &r)
+		found := p.decode(&r)
 		if found.ID.Kind == value.NoID {
 			continue
 		}
@@ -121,7 +123,7 @@ func (in *Input) likeNewest(p *part) (_ *value.Editor, newest value.Result, err 
 			newest = found.Result
 			err = fmt.Errorf("the newest %ss of the topic have the schema %s, which is unknown or does not fit them", p.name, found.ID)
 		}
-		e, failure := in.encoderLike(p, &r, found.Result)
+		e, failure := p.encoderLike(&r, found.Result)
 		if e != nil {
 			return e, newest, nil
 		}
@@ -131,25 +133,25 @@ func (in *Input) likeNewest(p *part) (_ *value.Editor, newest value.Result, err 
 }
 
 // encoderLike returns the encoder for keys or values like one of the topic. It can be nil without an error.
-func (in *Input) encoderLike(p *part, r *content.Record, found value.Result) (*value.Editor, error) {
+func (p *part) encoderLike(r *content.Record, found value.Result) (*value.Editor, error) {
 	isConfluent := found.ID.Kind == value.Number && !p.shapeOf(r).inHeader
 	isProtobuf := found.Format == value.Protobuf // whose file can name another message than the record has
-	if isConfluent && (in.Schemas.Source != nil || isProtobuf) {
-		e, err := in.Schemas.Encoder(p.isKey, r.Topic, found.ID, found.Type)
+	if isConfluent && (p.Schemas.Source != nil || isProtobuf) {
+		e, err := p.Schemas.Encoder(p.isKey, r.Topic, found.ID, found.Type)
 		if err != nil {
 			return nil, err
 		}
 		return e, nil
 	}
-	if e := in.Schemas.EditAny(p.isKey, r.Topic, p.of(r), r.Headers); e != nil && e.Err == nil && e.ID == found.ID {
+	if e := p.Schemas.EditAny(p.isKey, r.Topic, p.of(r), r.Headers); e != nil && e.Err == nil && e.ID == found.ID {
 		return e, nil
 	}
 	return nil, nil
 }
 
-func (in *Input) decode(p *part, r *content.Record) content.Field {
+func (p *part) decode(r *content.Record) content.Field {
 	if p.isKey {
-		return in.Decoder.Key(r)
+		return p.Decoder.Key(r)
 	}
-	return in.Decoder.Value(r)
+	return p.Decoder.Value(r)
 }

@@ -61,7 +61,7 @@ func TestEncoding(t *testing.T) {
 	}{
 		"newest of the subject":     {Schemas{IsAsked: true}, newest, "", id + "\x01\x02", `{"n":3}`, id + "\x02\x06\x00|"},
 		"configured registry":       {Schemas{}, newest, "", id + "\x01\x02", `{"n":3}`, id + "\x02\x06\x00|"},
-		"configured, plain topic":   {Schemas{}, newest, "", "{}", `{"n":3}`, "line 1: the value would be encoded in another format"},
+		"configured, plain topic":   {Schemas{}, newest, "", "{}", `{"n":3}`, "line 1: the topic has a schema, but its newest values have no schema id"},
 		"chosen for a plain topic":  {Schemas{Latest: true}, newest, "", "{}", `{"n":3}`, "line 1: the value has another format"},
 		"plain topic, no subject":   {Schemas{}, registry{}, "", "{}", `{"n":3}`, `{"n":3}|`},
 		"down, empty topic":         {Schemas{}, registry{"t-value": -1}, "", "", `{"n":3}`, "line 1: no schema for the value: down"},
@@ -82,12 +82,10 @@ func TestEncoding(t *testing.T) {
 		"JSON Schema":               {Schemas{}, registry{"t-value": 4}, "", "", "{\"n\": 3}\n{}", id + "\x04{\"n\": 3}|line 2: the value cannot be encoded"},
 		"first message":             {Schemas{}, registry{"t-value": 5}, "", "", `{"n":3}`, id + "\x05\x00\x08\x03|"},
 		"message of the topic":      {Schemas{}, registry{"t-value": 5}, "", id + "\x05\x04\x02\x00\x10\x01", `{"m":3}`, id + "\x05\x04\x02\x00\x10\x03|"},
-		"file, id of the topic":     {Schemas{}, nil, first, id + "\x01\x02", `{"n":3}`, "line 1: --value-schema: the schema file can be another version than schema 1"},
-		"file, confirmed":           {Schemas{FilesHaveIDs: true}, nil, first, id + "\x01\x02", `{"n":3}`, id + "\x01\x06|"},
+		"file, id of the topic":     {Schemas{}, nil, first, id + "\x01\x02", `{"n":3}`, id + "\x01\x06|"},
 		"file, named id":            {Schemas{ID: value.ID{Kind: value.Number, Number: 7}}, nil, first, id + "\x01\x02", `{"n":3}`, id + "\x07\x06|"},
-		"edit with a file":          {Schemas{}, nil, first, "", edited, "line 1: --value-schema: the schema file can be another version"},
-		"edit, confirmed":           {Schemas{FilesHaveIDs: true}, nil, first, "", edited, id + "\x01\x04|"},
-		"edit, id not registered":   {Schemas{}, texts{}, first, "", edited, "line 1: --value-schema: the schema file can be another version"},
+		"edit with a file":          {Schemas{}, nil, first, "", edited, id + "\x01\x04|"},
+		"edit, id not registered":   {Schemas{}, texts{}, first, "", edited, id + "\x01\x04|"},
 		"copy with a file":          {Schemas{}, nil, first, "", old, id + "\x01\x02|"},
 		"text for bytes":            {Schemas{}, texts{"value", []string{`"bytes"`}}, "", "", "\"dGVzdA==\"\ntest", id + "\x01test|line 2: the schema has bytes"},
 		"file of an older version":  {Schemas{}, newest, first, id + "\x01\x02", `{"n":3}`, id + "\x01\x06|"},
@@ -144,13 +142,13 @@ func TestFileNamesTheMessage(t *testing.T) {
 	if err := os.WriteFile(file, []byte(`syntax = "proto3"; message A { int32 n = 1; } message B { int32 n = 2; }`), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	for name, want := range map[string]string{"#A": id + "\x00\x08\x03|", "#B": id + "\x02\x02\x10\x03|", "": "it fits several messages: B and A"} {
+	for name, want := range map[string]string{"#A": id + "\x00\x08\x03|", "#B": id + "\x02\x02\x10\x03|", "": id + "\x02\x02\x10\x03|"} {
 		files, err := value.LoadAll([]string{file + name})
 		if err != nil {
 			t.Fatal(err)
 		}
 		target := &Target{Topic: "t", Partitions: 1, Newest: []content.Record{{Topic: "t", Value: []byte(id + "\x02\x02\x10\x01")}}} // a B
-		o := InputOptions{Target: target, Schemas: Schemas{Decoder: value.NewDecoder(value.Options{Values: files}), FilesHaveIDs: true}}
+		o := InputOptions{Target: target, Schemas: Schemas{Decoder: value.NewDecoder(value.Options{Values: files})}}
 		if got := readAll(`{"n":3}`, o, valueOf); !strings.Contains(got, want) {
 			t.Errorf("%q: got %q, want %q", name, got, want)
 		}

@@ -12,9 +12,9 @@ import (
 
 func TestKeysAndValuesAreSpelledAsInTheTopic(t *testing.T) {
 	for _, c := range []struct{ key, value, line, want string }{
-		{`{"c":"Zürich"}`, "v", `{"key":{"c":"M\u00fcnster"},"value":"v"}`, "JSON without escapes"},
-		{`{"c":"Z\u00fcrich"}`, "v", `{"key":{"c":"Münster"},"value":"v"}`, "JSON with escapes"},
 		{`{"c":"Z\u00fcrich"}`, "v", `{"key":{"c":"Bern"},"value":"v"}`, `{"c":"Bern"}=v|`},
+		{`{"c": 1}`, "v", `{"key":{"c":2},"value":"v"}`, "has spaces in its JSON"},
+		{`{"c": 1}`, "v", `{"key":{"c":1},"value":"v"}`, "in partition 0 with other bytes, so the record would not replace it"},
 		{`{"c":"Zürich"}`, "v", `{"key":{"c":"Münster"},"value":"v"}`, `{"c":"Münster"}=v|`},
 		{`"a"`, "v", `{"key":"b","value":"v"}`, "it is text, but the newest key of the topic is text in the quotes of JSON"},
 		{"a", `"PAID"`, `{"key":"b","value":"NEW"}`, "the value could be a poison pill"},
@@ -83,7 +83,7 @@ func TestLinesOfTextThatAToolHasDamaged(t *testing.T) {
 	for _, c := range []struct{ key, line, want string }{
 		{"a", `a:password={"_hidden":true}`, "the value has hidden secrets"},
 		{"a", "a:null", "is the text null"},
-		{"user:1", "user:1:off", `the keys of the topic have ":" too`},
+		{"user:1", "user:1:off", "but the newest keys of the topic have that too"},
 		{"a", "a:12:30", "12:30|"},
 	} {
 		o := InputOptions{Separator: ":", Target: compacted(1, content.Record{Key: []byte(c.key), Value: []byte("v")})}

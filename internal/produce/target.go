@@ -6,7 +6,6 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/kscope/kscope/internal/protocol/partitioner"
 	"github.com/kscope/kscope/internal/row/content"
 	"github.com/kscope/kscope/internal/text/prose"
 	"github.com/kscope/kscope/record"
@@ -18,14 +17,14 @@ type Target struct {
 	Partitions int
 	Settings   map[string]string // empty if they are unknown
 	Newest     []content.Record  // some of its records, the newest first
-	HasOlder   bool              // it can have other records than these
-	IsLong     bool              // Scan takes too long for a check that is seldom needed, or the length is unknown
+	// More returns a larger number of those, as far as they can be read. It is nil if there are no others.
+	More func(count int) []content.Record
 	// Find returns the key and the timestamp of a record. The error is ErrNotYet if the partition ends before it.
 	Find func(partition int32, offset int64) (key []byte, timestamp int64, err error)
 	// Scan passes all records to a function, in the order of their partitions. They are only valid during a call.
 	Scan func(visit func(*content.Record)) error
-	// ScanPart is Scan for the offsets of one partition from one to before another.
-	ScanPart func(partition int32, from, to int64, visit func(*content.Record)) error
+	// ScanPart is Scan for one partition, from an offset on.
+	ScanPart func(partition int32, from int64, visit func(*content.Record)) error
 
 	Partition   int32 // for all records, unless it is negative
 	Partitioner Partitioner
@@ -37,21 +36,10 @@ type Target struct {
 	isCompacted bool
 	mayCompact  bool // it is, or its policy is unknown
 	deletes     bool // old records
-	hash        func(key []byte, partitions int32) int32
 }
 
 // ErrNotYet reports an offset beyond the end of its partition.
 var ErrNotYet = errors.New("the partition ends before this offset")
-
-// Partitioner is a way to choose the partition of a record.
-type Partitioner string
-
-// The partitioners.
-const (
-	Automatic Partitioner = ""         // Original for a record that returns to its topic with its key, and else ByKey
-	ByKey     Partitioner = "key"      // as Java's producer does
-	Original  Partitioner = "original" // the member partition
-)
 
 // prepare parses the settings that each record needs.
 func (t *Target) prepare() {
@@ -59,7 +47,6 @@ func (t *Target) prepare() {
 	policy, isKnown := t.Settings["cleanup.policy"]
 	t.isCompacted, t.deletes = strings.Contains(policy, "compact"), strings.Contains(policy, "delete")
 	t.mayCompact = t.isCompacted || !isKnown
-	t.hash = partitioner.All()["murmur2"]
 }
 
 // sizes returns the bytes of a record in a batch, without its numbers and with the longest ones.
@@ -82,6 +69,3 @@ func (t *Target) check(r *Record) error {
 	}
 	return nil
 }
-
-// partitionOf returns the partition that Java's producer chooses for a key.
-func (t *Target) partitionOf(key []byte) int32 { return t.hash(key, int32(t.Partitions)) }

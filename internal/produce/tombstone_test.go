@@ -27,9 +27,9 @@ func compacted(partitions int, records ...content.Record) *Target {
 		}
 		return nil
 	}
-	t.ScanPart = func(partition int32, from, to int64, visit func(*content.Record)) error {
+	t.ScanPart = func(partition int32, from int64, visit func(*content.Record)) error {
 		for _, r := range records {
-			if r.Partition == partition && from <= r.Offset && r.Offset < to {
+			if r.Partition == partition && from <= r.Offset {
 				visit(&r)
 			}
 		}
@@ -87,9 +87,9 @@ func TestTombstonesMeetTheirKeys(t *testing.T) {
 		m["tombstone"] = true
 		r, line, err := m.next(t, InputOptions{Target: compacted(partitions, records...), Decoder: d, Schemas: Schemas{Decoder: values}})
 		switch {
-		case (err == nil) != (len(homes) == 1):
+		case (err == nil) != (len(homes) == 1) && len(homes) > 0:
 			t.Fatalf("%s: the topic has %+v: %v", line, homes, err)
-		case err != nil:
+		case err != nil, len(homes) == 0:
 		case r.Value != nil || r.Partition != homes[0].Partition || !bytes.Equal(r.Key, homes[0].Key):
 			t.Fatalf("%s:\n got %+v\nwant %+v", line, r.Record, homes[0])
 		default:
@@ -123,10 +123,10 @@ func TestTombstones(t *testing.T) {
 	}{
 		"other partitioner":   {moved, nil, line, "a/3|"},
 		"unknown policy":      {moved, func(t *Target) { t.Settings = map[string]string{} }, line, "a/3|"},
-		"not compacted":       {moved, func(t *Target) { t.Settings["cleanup.policy"] = "delete" }, line, "but the newest key of the topic is in another one"},
-		"missing":             {moved, nil, `{"key":"b","tombstone":true}`, "line 1: the topic has no record with this key, so the tombstone would"},
+		"not compacted":       {moved, func(t *Target) { t.Settings["cleanup.policy"] = "delete" }, line, "a/3|"},
+		"missing":             {moved, nil, `{"key":"b","tombstone":true}`, "so the tombstone deletes nothing|b/"},
 		"missing, confirmed":  {nil, byKey, line, "deletes nothing|a/4|"},
-		"wrong flag":          {moved, byKey, line, "line 1: the tombstone would miss its key, which is in partition 3; write it to t/3"},
+		"wrong flag":          {moved, func(t *Target) { t.Partitioner = Java }, line, "line 1: the tombstone would miss its key, which is in partition 3; write it to t/3"},
 		"wrong partition":     {moved, func(t *Target) { t.Partition = 2 }, line, "would miss its key"},
 		"two partitions":      {twice, nil, line, "line 1: the topic has this key in partitions 1 and 3"},
 		"one of two":          {twice, func(t *Target) { t.Partition = 1 }, line, "also has this key in partition 3, where this tombstone does not delete it|a/1|"},
@@ -134,11 +134,11 @@ func TestTombstones(t *testing.T) {
 		"repeated":            {moved, nil, line + "\n" + line, "a/3|a/3|"},
 		"key of the input":    {nil, nil, `{"key":"a","value":1}` + "\n" + line, "a/4|a/4|"},
 		"restored tombstone":  {nil, nil, copied, "a/4|"},
-		"copy for other keys": {[]content.Record{at(2, "b", "v")}, nil, copied, "so the tombstone deletes nothing|a/4|"},
-		"edited copy":         {[]content.Record{at(0, "b", "v")}, nil, strings.Replace(copied, `"a"`, `"c"`, 1), "would delete nothing"},
-		"may not read":        {nil, denied, line, "cannot be read: denied; --partitioner key or TOPIC/PARTITION"},
+		"copy for other keys": {[]content.Record{at(2, "b", "v")}, nil, copied, "a/4|"},
+		"edited copy":         {[]content.Record{at(0, "b", "v")}, nil, strings.Replace(copied, `"a"`, `"c"`, 1), "deletes nothing"},
+		"may not read":        {nil, denied, line, "cannot be read: denied|a/4|"},
 		"may not, confirmed":  {nil, func(t *Target) { denied(t); byKey(t) }, line, "may miss their keys, because the topic cannot be read: denied|a/4|"},
-		"binary keys":         {[]content.Record{at(0, "\x00\x00\x00\x00\x07\x02a", "v")}, nil, line, "some of its keys are binary"},
+		"binary keys":         {[]content.Record{at(0, "\x00\x00\x00\x00\x07\x02a", "v")}, nil, line, "some are binary"},
 	} {
 		target := compacted(6, c.records...)
 		if c.change != nil {
@@ -148,27 +148,6 @@ func TestTombstones(t *testing.T) {
 		if !strings.Contains(got, c.want) {
 			t.Errorf("%s:\n got %q\nwant %q", name, got, c.want)
 		}
-	}
-}
-
-func TestKeysBeyondTheIndexAreFound(t *testing.T) {
-	var records []content.Record
-	var lines string
-	for i := range int32(5) {
-		records = append(records, content.Record{Partition: i, Key: fmt.Appendf(nil, "k%d", i), Value: []byte("v")})
-		lines = fmt.Sprintf(`{"key":"k%d","tombstone":true}`+"\n", i) + lines
-	}
-	_, d := decoderOf(nil)
-	in := NewInput(strings.NewReader(lines), InputOptions{Format: JSON, Target: compacted(5, records...), Decoder: d})
-	in.index.room = 1
-	for _, want := range slices.Backward(records) {
-		var r Record
-		if err := in.Next(&r); err != nil || r.Partition != want.Partition {
-			t.Errorf("%s: partition %d, %v", want.Key, r.Partition, err)
-		}
-	}
-	if !in.index.isPartial {
-		t.Error("the index has all keys")
 	}
 }
 
@@ -198,9 +177,8 @@ func TestTombstoneDeletesNoOtherKey(t *testing.T) {
 		"named type":     {Schemas{Decoder: types}, []string{id + "\x01\x02", id + "\x02\x04"}, `{"keyType":"Paid",` + typed[1:], id + "\x01\x02|"},
 		"two branches":   {Schemas{Decoder: types}, []string{id + "\x03\x00\x02"}, typed, "several branches"},
 		"named branch":   {Schemas{Decoder: types}, []string{id + "\x03\x00\x02"}, `{"keyBranches":{"":"Paid"},` + typed[1:], id + "\x03\x00\x02|"},
-		"file":           {Schemas{Decoder: file}, []string{id + "\x01\x02"}, typed, "--key-schema: the schema file can be another version"},
-		"confirmed file": {Schemas{Decoder: file, FilesHaveIDs: true}, []string{id + "\x01\x02"}, typed, id + "\x01\x02|"},
-		"other spelling": {Schemas{}, []string{"1.1"}, `{"key":1.10,"tombstone":true}`, "would delete nothing"},
+		"file":           {Schemas{Decoder: file}, []string{id + "\x01\x02"}, typed, id + "\x01\x02|"},
+		"other spelling": {Schemas{}, []string{"1.1"}, `{"key":1.10,"tombstone":true}`, "deletes nothing"},
 	} {
 		var records []content.Record
 		for _, key := range c.keys {

@@ -14,16 +14,16 @@ import (
 
 // siblingsOf returns an encoder for each other type of the newest records. A topic has several types if its
 // subjects are named after them, or if the versions of its subject are different records of Avro.
-func (in *Input) siblingsOf(p *part) (all []*value.Editor) {
+func (p *part) siblingsOf() (all []*value.Editor) {
 	if p.hasSubject && (p.encoder.Format != value.Avro || strings.HasPrefix(p.encoder.Type, "(")) { // the schema has all types
 		return nil
 	}
 	seen := map[string]bool{"": true, p.encoder.Type: true}
-	for i, found := range in.decodedNewest(p) {
+	for i, found := range p.decodedNewest() {
 		if seen[found.Type] || found.ID.Kind == value.NoID {
 			continue
 		}
-		if e, _ := in.encoderLike(p, &p.newest[i], found); e != nil { // an older record of the type can have one
+		if e, _ := p.encoderLike(&p.newest[i], found); e != nil { // an older record of the type can have one
 			all, seen[found.Type] = append(all, e), true
 		}
 	}
@@ -31,12 +31,15 @@ func (in *Input) siblingsOf(p *part) (all []*value.Editor) {
 }
 
 // otherTypes returns the types besides that of an encoder which some JSON can mean, because it fits them and names none.
-func (in *Input) otherTypes(p *part, e *value.Editor, text []byte, names value.Names) (others []string) {
+func (p *part) otherTypes(e *value.Editor, text []byte, names value.Names) (others []string) {
 	if names.Type != "" {
 		return nil
 	}
 	if e.Format == value.Protobuf {
-		others = e.OtherMessages(text, lists.Each(in.decodedNewest(p), func(r value.Result) string { return r.Type }))
+		used := lists.Each(p.decodedNewest(), func(r value.Result) string { return r.Type })
+		if others = e.OtherMessages(text, used); slices.Contains(used, e.Type) { // the other messages can be parts of that one
+			others = lists.Where(others, func(name string) bool { return slices.Contains(used, name) })
+		}
 	}
 	if e != p.encoder {
 		return others
@@ -72,36 +75,19 @@ func (p *part) errOtherTypes(e *value.Editor, others []string, result error) err
 		p.name, kindOf(e), misfit, misfit.Fits[0], hint)
 }
 
-// checkUnnamed returns an error for JSON that names no type, if only the newest records have chosen its encoder and do not show
-// that the topic has no other type. A subject can only be named after the type of an object.
-func (in *Input) checkUnnamed(p *part, e *value.Editor, text []byte) error {
-	if e != p.encoder || !p.isOfRecords || firstByte(text) != '{' {
-		return nil
+// withType returns the encoder for the type that is named, if the topic has that, or the schema has that message of Protobuf.
+func (p *part) withType(e *value.Editor, names *value.Names) (*value.Editor, error) {
+	if e.Format == value.JSONSchema && p.Schemas.replaces(p) { // it has no names
+		names.Type = ""
 	}
-	isOther := func(r value.Result) bool { return r.ID.Kind != value.NoID && r.ID != e.ID }
-	if !in.Target.HasOlder && (e.Type != "" || !slices.ContainsFunc(in.decodedNewest(p), isOther)) { // JSON Schema has no names
-		return nil
+	if e == p.encoder && names.Type != "" && !e.HasType(names.Type) {
+		if named := lists.Where(p.siblings, func(s *value.Editor) bool { return s.HasType(names.Type) }); len(named) == 1 {
+			return named[0], nil
+		}
 	}
-	flag := fmt.Sprintf("--%s-schema", p.name)
-	if !p.isKey && e.ID.Kind == value.Number && e.HasPrefix() {
-		flag = "--schema-id " + e.ID.String()
+	isSelectable := e.ID.Kind == value.NoID || e.ID.Kind == value.Number && e.HasPrefix()
+	if e.Format != value.Protobuf || names.Type == "" || e.HasType(names.Type) || !isSelectable {
+		return e, nil
 	}
-	return fmt.Errorf(`the %s names no type, and without the subject %s-%[1]s the topic can have others than the newest one (%[3]s); `+
-		`%[4]s chooses that, and so does "%[1]sSchemaId":"%[5]s" with --input json`, p.name, in.Target.Topic, kindOf(e), flag, e.ID)
-}
-
-// checkFile returns an error if an encoder, which may be nil, pairs a file with a schema id that the user has not confirmed.
-func (in *Input) checkFile(p *part, e *value.Editor) error {
-	if e == nil || in.Schemas.FilesHaveIDs || in.Schemas.replaces(p) {
-		return nil
-	}
-	err := e.CheckID()
-	if err == nil {
-		return nil
-	}
-	hint := "--same-schema confirms that it is that schema"
-	if !p.isKey && e.ID.Kind == value.Number && e.HasPrefix() {
-		hint += ", and --schema-id names its own id"
-	}
-	return fmt.Errorf("--%s-schema: %w, %s", p.name, err, hint)
+	return p.Schemas.Encoder(p.isKey, p.Target.Topic, e.ID, names.Type)
 }

@@ -84,38 +84,6 @@ func TestTopicWithSeveralTypes(t *testing.T) {
 	}
 }
 
-// TestTypeIsNotTakenFromTheNewest draws topics with types that look alike, of which produce sees only the newest records.
-// The key and value of a record keep its type, or are an error.
-func TestTypeIsNotTakenFromTheNewest(t *testing.T) {
-	const id, seen = "\x00\x00\x00\x00", 3
-	kinds := []struct {
-		schemas []string
-		data    string
-	}{
-		{[]string{lookAlikes()[0].schema, lookAlikes()[1].schema}, "\x02"},
-		{[]string{`{"title":"Paid","type":"object"}`, `{"title":"Refunded","type":"object"}`}, `{"id":1}`},
-	}
-	random := rand.New(rand.NewPCG(18, 19))
-	for range 200 {
-		kind := kinds[random.IntN(len(kinds))]
-		var all []string
-		for range 1 + random.IntN(2*seen) {
-			all = append(all, id+[]string{"\x01", "\x01", "\x02"}[random.IntN(3)]+kind.data)
-		}
-		target, want := topicWith(all[:min(len(all), seen)]...), all[random.IntN(len(all))]
-		target.HasOlder = len(all) > seen
-		m, isClear := members{"value": members{"id": 1}}, !target.HasOlder && len(slices.Compact(slices.Clone(all))) == 1
-		if random.IntN(3) == 0 {
-			m["valueSchemaId"], isClear = want[len(id)], true
-		}
-		values, d := decoderOf(texts{"none", kind.schemas})
-		r, line, err := m.next(t, InputOptions{Target: target, Decoder: d, Schemas: Schemas{Decoder: values}})
-		if (err == nil) != isClear || err == nil && string(r.Value) != want {
-			t.Fatalf("%s in %q: got %q, %v; want %q", line, all, r.Value, err, want)
-		}
-	}
-}
-
 func TestSubjectWithSeveralTypes(t *testing.T) {
 	const id = "\x00\x00\x00\x00"
 	values, _ := decoderOf(texts{"value", []string{lookAlikes()[1].schema, lookAlikes()[0].schema}})

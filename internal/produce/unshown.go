@@ -11,8 +11,8 @@ import (
 
 // noteUnshown reports a flaw that the bytes for a field keep from the original, although its JSON lacks it. A line in which
 // the user has typed the JSON again to repair it is the same as that of a copy.
-func (in *Input) noteUnshown(f *field, data []byte) {
-	if in.Verbatim || f.member == "" || f.hasNewBytes || isNull(f.shown) || !f.isText() {
+func (c *encoder) noteUnshown(f *field, data []byte) {
+	if c.Verbatim || f.member == "" || f.hasNewBytes || isNull(f.shown) || !f.isText() {
 		return
 	}
 	text := data[format.Prefix(data).Start:]
@@ -20,7 +20,7 @@ func (in *Input) noteUnshown(f *field, data []byte) {
 		return
 	}
 	if flaw := flawOf(text); flaw != "" && flaw != flawOf(f.shown) {
-		in.noteOnce("%s has %s, which %s does not show, and which is written again; remove %[1]s to write only the JSON", f.member, flaw, f.name)
+		c.noteOnce("%s has %s, which %s does not show, and which is written again; remove %[1]s to write only the JSON", f.member, flaw, f.name)
 	}
 }
 

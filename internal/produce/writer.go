@@ -28,11 +28,11 @@ type Options struct {
 
 // Limits on a round.
 const (
-	roundRecords = 4096
-	roundBytes   = 1 << 20
+	roundRecords = 8192
+	roundBytes   = 2 << 20
+	batchBytes   = 1 << 20 // of one partition
 	// cautiousBytes applies if the limit of the topic is unknown. It is the batch.size of Java.
 	cautiousBytes = 16 << 10
-	linger        = 5 * time.Millisecond // for further lines
 )
 
 // writer is one call of Write.
@@ -41,98 +41,41 @@ type writer struct {
 	Receipt
 	target  *Target
 	client  *kgo.Client
-	round   []Record
+	round   []*Record
 	sent    []kgo.Record // for each record of the round
 	size    int          // of the round
+	sizes   []int        // of its batches, by their partitions
 	keyless int32        // the partition of its records without a key
 	copies  copies
-	blocks  [][]byte // to release after the round
-	free    chan<- []byte
 	isNoted bool // that records wait
 }
 
 // Write writes an input until it ends, a record fails, or the context ends. The receipt is valid also with an error.
-// In that case, a goroutine can still wait for the next line.
 func Write(ctx context.Context, in *Input, o *Options) (_ *Receipt, err error) {
 	t := in.Target
-	w := &writer{link: link{o: o, compression: t.Compression, keepsTimestamps: t.KeepsTimestamps}, target: t}
+	w := &writer{link: link{o: o, compression: t.Compression, keepsTimestamps: t.KeepsTimestamps}, target: t, sizes: make([]int, t.Partitions)}
 	if w.keyless = rand.Int32N(int32(t.Partitions)); in.Format == JSON {
 		w.copies = copies{start: time.Now(), areAlike: t.KeepsTimestamps, byPartition: map[int32]*written{}}
 	}
-	in.lines.free = make(chan []byte, 2*roundBytes/blockSize)
-	w.free = in.lines.free
+	w.Partitions = make([]Offsets, t.Partitions)
 	if w.client, err = w.newClient(); err != nil {
 		return &w.Receipt, err
 	}
 	defer func() { w.client.Close() }()
-	ctx, cancel := context.WithCancel(ctx)
-	defer cancel()
-	return &w.Receipt, w.run(ctx, readAhead(ctx, in))
-}
-
-// chunk is some records of an input, and the error after them.
-type chunk struct {
-	records []Record
-	blocks  [][]byte // that no later record has bytes in
-	err     error
-}
-
-// readAhead passes on many records at once, because a channel takes longer for one than the rest of its way. A chunk is valid
-// until the next one is received.
-func readAhead(ctx context.Context, in *Input) <-chan chunk {
-	const most = 1024
-	chunks := make(chan chunk)
-	var records, other []Record
-	pass := func(err error) {
-		if len(records)+len(in.lines.full) == 0 && err == nil {
-			return
+	for {
+		batch, err := in.Next(ctx)
+		for i := 0; i < len(batch) && err == nil; i++ {
+			err = w.add(ctx, &batch[i])
 		}
-		select {
-		case chunks <- chunk{records, in.lines.full, err}:
-			records, other, in.lines.full = other[:0], records, nil
-		case <-ctx.Done():
+		if err == nil {
+			err, w.keyless = w.send(ctx), (w.keyless+1)%int32(t.Partitions)
+		}
+		if err == io.EOF {
+			return &w.Receipt, nil
+		} else if err != nil {
+			return &w.Receipt, err
 		}
 	}
-	in.lines.beforeRead = func() { pass(nil) }
-	go func() {
-		for r := new(Record); ctx.Err() == nil; {
-			if err := in.Next(r); err != nil {
-				pass(err)
-				return
-			}
-			if records = append(records, *r); len(records) == most {
-				pass(nil)
-			}
-		}
-	}()
-	return chunks
-}
-
-func (w *writer) run(ctx context.Context, chunks <-chan chunk) (err error) {
-	var due <-chan time.Time
-	for err == nil {
-		select {
-		case next := <-chunks:
-			for i := 0; i < len(next.records) && err == nil; i++ {
-				if err = w.add(ctx, &next.records[i]); len(w.round) == 1 {
-					due = time.After(linger)
-				}
-			}
-			if len(w.blocks) < cap(w.free) {
-				w.blocks = append(w.blocks, next.blocks...)
-			}
-			if next.err == io.EOF && err == nil {
-				return w.send(ctx)
-			} else if err = cmp.Or(err, next.err); err != nil {
-				return cmp.Or(w.send(ctx), err)
-			}
-		case <-due:
-			err = w.send(ctx)
-		case <-ctx.Done():
-			err = ctx.Err()
-		}
-	}
-	return err
 }
 
 // add adds a record to the round, which it sends first if it is full.
@@ -150,15 +93,19 @@ func (w *writer) add(ctx context.Context, r *Record) error {
 		}
 	}
 	_, size := sizes(r)
-	room := min(cmp.Or(w.target.limit, cautiousBytes), roundBytes) - record.HeaderLen
-	if w.size+size > room || len(w.round) == roundRecords {
+	room := min(cmp.Or(w.target.limit, cautiousBytes), batchBytes) - record.HeaderLen
+	if r.Partition < 0 {
+		if w.sizes[w.keyless]+size > room {
+			w.keyless = (w.keyless + 1) % int32(len(w.sizes))
+		}
+		r.Partition = w.keyless
+	}
+	if w.sizes[r.Partition]+size > room || w.size+size > roundBytes || len(w.round) == roundRecords {
 		if err := w.send(ctx); err != nil {
 			return err
 		}
 	}
-	if r.Partition < 0 {
-		r.Partition = w.keyless
-	}
-	w.round, w.size = append(w.round, *r), w.size+size
+	w.sizes[r.Partition] += size
+	w.round, w.size = append(w.round, r), w.size+size
 	return nil
 }

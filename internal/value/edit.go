@@ -20,11 +20,10 @@ type Editor struct {
 	Result           // of that value
 	Headers []Header // about its schema
 
-	plan      plan
-	prefix    []byte
-	choices   []avro.Choice // in that value
-	isNamed   bool          // the message of Protobuf is the choice of the user
-	assumesID bool          // see CheckID
+	plan    plan
+	prefix  []byte
+	choices []avro.Choice // in that value
+	isNamed bool          // the message of Protobuf is the choice of the user
 }
 
 // Edit returns the Editor for a key or value. It is nil unless the JSON of the value restores its
@@ -46,7 +45,6 @@ func (d *Decoder) EditAny(isKey bool, topic string, data []byte, headers []Heade
 	var t tape.Tape
 	t.Read(data, nil, p.read)
 	e := &Editor{Result: r, plan: p, prefix: data[:t.Nodes[p.node].Off], isNamed: p.schema.isNamed}
-	e.assumesID = p.schema == in.file && r.ID.Kind != NoID && r.ID.Kind != Fingerprint
 	e.Headers = slices.DeleteFunc(slices.Clone(headers), func(h Header) bool { return !h.IsAboutSchemaOf(isKey) })
 	if r.Format == JSONSchema {
 		return e
@@ -56,16 +54,6 @@ func (d *Decoder) EditAny(isKey bool, topic string, data []byte, headers []Heade
 		return nil
 	}
 	return e
-}
-
-// CheckID returns an error if the schema is from a file, and neither a registry nor a fingerprint shows that ID belongs to it.
-// Another version of a schema can decode the same bytes, so records with that id do not show it either.
-func (e *Editor) CheckID() error {
-	if !e.assumesID {
-		return nil
-	}
-	return fmt.Errorf("the schema file can be another version than schema %s of the records, so that consumers read other data; "+
-		"--registry checks that", e.ID)
 }
 
 func partName(isKey bool) string {
@@ -112,7 +100,11 @@ func (e *Editor) encode(text []byte, branches map[string]string, former avro.Typ
 	switch data = append([]byte{}, e.prefix...); e.Format {
 	case Avro:
 		s, _ := e.plan.avroSchema()
-		data, choices, err = s.Convert(data, &root, branches, former)
+		if data, choices, err = s.Convert(data, &root, branches, former); err != nil && len(branches) == 0 && former == nil {
+			if own, ok := s.AppendSpecified(slices.Clone(e.prefix), &root); ok {
+				data, err = own, nil
+			}
+		}
 	case Protobuf:
 		data, err = e.plan.message.Append(data, &root)
 	case JSONSchema:

@@ -46,7 +46,7 @@ func (d *Decoder) Encoder(isKey bool, topic string, id ID, message string) (*Edi
 	e := &Editor{Result: Result{ID: id}, plan: plan{layouts: &d.layouts, envelope: envelope{id: id}, schema: s}}
 	if id.Kind != NoID {
 		e.prefix = binary.BigEndian.AppendUint32([]byte{0}, uint32(id.Number))
-		e.plan.size, e.assumesID = len(e.prefix), s == in.file
+		e.plan.size = len(e.prefix)
 	}
 	switch {
 	case s == nil:

@@ -99,9 +99,8 @@ func groupIn(p *javaconf.Properties) (group string) {
 // would use up its quota, and its reads would look like those of the application.
 func (f *ConnectFlags) chooseClientID(configured string) string {
 	const own = "kscope"
-	if f.clientID != "" || !f.Observes || f.Name != "" || configured == "" || configured == own {
-		return cmp.Or(f.clientID, configured, own)
+	if f.Observes && f.Name == "" {
+		configured = ""
 	}
-	f.app.Note("%s: kscope does not take the client.id of an application; --client-id sets one, to test a quota or an ACL", f.File)
-	return own
+	return cmp.Or(f.clientID, configured, own)
 }

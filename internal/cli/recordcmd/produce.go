@@ -30,27 +30,26 @@ type produceFlags struct {
 	headers                       []string
 	write, verbatim, tombstones   bool
 	keepTimestamps, exactNumbers  bool
-	sameSchema, overwrite         bool
+	overwrite                     bool
 }
 
 const produceHelp = `Produce writes each line of stdin as a record. With --input json, it reads the
-output of kscope records -o json, and writes the same bytes unless they were
-edited. Without --write, it only checks the input and shows what it would write.
-A line with several meanings is an error, which names the flag that decides it.
+output of kscope records -o json or kcat -J, and writes the same bytes unless
+they were edited. Without --write, it only shows what it would write.
+It checks up to 100,000 lines before it writes any, unless the input pauses.
 
 With a registry or --value-schema, JSON is encoded as Avro, Protobuf or JSON
 Schema: with the schema that its line names, or else the newest one of the topic.
-A record in another format than the newest ones of the topic needs --verbatim.
+Text for a topic with JSON, or with schema ids, needs --input lines or --verbatim.
 
-"tombstone":true in a line deletes its key. In a compacted topic, produce looks
-that key up, and gives the tombstone its bytes and its partition. It refuses an
-update that would miss its key there, unless you choose the partition, and an old
-record that would undo a newer one of its key, unless you add --overwrite.
+A null value or "tombstone":true deletes the key. In a compacted topic, produce
+looks that key up, and gives the tombstone its bytes and its partition. It refuses
+an old record that would undo a newer one of its key, unless you add --overwrite.
 
 It creates no topic and registers no schema. A record that returns to its topic
-keeps its partition; otherwise keys select partitions as in Java's producer. It
-waits for all replicas, and is idempotent if the cluster allows that. It stops at
-the first bad line or failure, and then lists the lines that are stored.
+keeps its partition; otherwise keys select partitions with the hash that fits the
+topic. It waits for all replicas, and is idempotent if the cluster allows that.
+After a failure, it lists the lines that are stored.
 
 Exit codes: 0 success, 1 a bad line, 2 any other error.`
 
@@ -77,15 +76,15 @@ func (a *app) produceCommand() *cobra.Command {
 	flags.StringVarP(&f.separator, "key-separator", "K", "", "`text` between the key and the value of a line; \\t is a tab")
 	flags.StringArrayVarP(&f.headers, "header", "H", nil, "add the header `NAME=VALUE` to each record (repeatable)")
 	flags.StringVar(&f.compression, "compression", "none", "`codec` of the batches: "+strings.Join(compressions(), ", "))
-	flags.StringVar(&f.partitioner, "partitioner", "", "`source` of each partition: key, or original for the field partition of JSON")
+	flags.StringVar(&f.partitioner, "partitioner", "", "`source` of each partition: key; java, librdkafka or sarama for their hash; original for the field partition")
 	flags.StringVar(&f.schemaID, "schema-id", "", "encode all values with the schema `ID`, or with the latest one of the topic")
-	flags.BoolVar(&f.sameSchema, "same-schema", false, "confirm that a schema file is the schema of the id that the records have")
+	flags.Bool("same-schema", false, "no effect; a schema file is accepted if it reads the records of the topic")
+	env.Must(flags.MarkHidden("same-schema"))
 	flags.BoolVar(&f.verbatim, "verbatim", false, "write text and bytes as they are, whatever format the topic has")
 	flags.BoolVar(&f.tombstones, "tombstones", false, "take each null value without bytes as a tombstone")
 	flags.BoolVar(&f.overwrite, "overwrite", false, "return records to their compacted topic, also if their keys have newer ones")
 	flags.BoolVar(&f.keepTimestamps, "keep-timestamps", false, "give each record the field timestamp of its JSON, instead of the present time")
 	flags.BoolVar(&f.exactNumbers, "exact-numbers", false, "take long numbers in JSON as they are, also if they look rounded")
-	env.Once(flags, "key-separator", "partitioner", "schema-id")
 	env.Complete(cmd, "partitioner", partitioners())
 	env.Complete(cmd, "input", produceInputs())
 	env.Complete(cmd, "compression", compressions())
@@ -100,11 +99,23 @@ func (a *app) produceCommand() *cobra.Command {
 
 func produceInputs() []string { return []string{string(produce.Lines), string(produce.JSON)} }
 
-func partitioners() []string { return []string{string(produce.ByKey), string(produce.Original)} }
+func partitioners() []string {
+	return []string{string(produce.ByKey), string(produce.Original), string(produce.Java), string(produce.Librdkafka), string(produce.Sarama)}
+}
+
+// partitionerFor also accepts the names of the hashes.
+func partitionerFor(name string) string {
+	name = strings.ToLower(name)
+	return cmp.Or(string(map[string]produce.Partitioner{
+		"murmur2": produce.Java, "murmur2_random": produce.Java, "crc32": produce.Librdkafka, "consistent_random": produce.Librdkafka,
+		"fnv1a": produce.Sarama, "fnv-1a": produce.Sarama, "fnv1a_random": produce.Sarama,
+	}[name]), name)
+}
 
 func compressions() []string { return slices.Sorted(maps.Keys(produce.Compressions())) }
 
 func (a *app) produce(ctx context.Context, args []string, f *produceFlags) error {
+	f.partitioner = partitionerFor(f.partitioner)
 	options, err := a.produceInput(f)
 	if err != nil {
 		return err
@@ -115,16 +126,16 @@ func (a *app) produce(ctx context.Context, args []string, f *produceFlags) error
 	if options.Target, o, err = a.produceTarget(ctx, args[:len(args)-1], args[len(args)-1], f); err != nil {
 		return err
 	}
-	in := produce.NewInput(a.In, *options)
-	if xterm.IsTerminal(int(a.In.Fd())) {
+	if options.IsTyped = xterm.IsTerminal(int(a.In.Fd())); options.IsTyped {
 		a.Note("type a record on each line; Ctrl-D ends the input")
 	}
+	in := produce.NewInput(a.In, *options)
 	if f.write {
 		o.Note = options.Note
 		err = a.writeRecords(ctx, in, o)
 	} else {
 		stop() // there is nothing to report after an interrupt
-		err = a.previewRecords(in)
+		err = a.previewRecords(context.WithoutCancel(ctx), in)
 	}
 	if _, ok := errors.AsType[*produce.LineError](err); ok {
 		a.Tell("kscope: " + err.Error())
@@ -182,7 +193,7 @@ func (f *produceFlags) schemas() (s produce.Schemas, err error) {
 	if s.Decoder, err = f.values.Decoder(); err != nil {
 		return s, err
 	}
-	s.IsAsked, s.Latest, s.FilesHaveIDs = f.cmd.Flags().Changed("registry"), f.schemaID == "latest", f.sameSchema
+	s.IsAsked, s.Latest = f.cmd.Flags().Changed("registry"), f.schemaID == "latest"
 	number, err := strconv.ParseInt(f.schemaID, 10, 32)
 	switch {
 	case f.schemaID == "":

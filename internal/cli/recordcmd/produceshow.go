@@ -5,8 +5,6 @@ import (
 	"context"
 	"fmt"
 	"io"
-	"maps"
-	"slices"
 	"strconv"
 
 	"github.com/kscope/kscope/internal/produce"
@@ -19,9 +17,10 @@ import (
 func (a *app) writeRecords(ctx context.Context, in *produce.Input, o *produce.Options) error {
 	receipt, err := produce.Write(ctx, in, o)
 	name := in.Target.Topic
-	text := fmt.Appendf(nil, "stored %s in %s\n", prose.Count(receipt.Count, "record"), name)
-	for _, index := range slices.Sorted(maps.Keys(receipt.Partitions)) {
-		switch p := receipt.Partitions[index]; {
+	text := fmt.Appendf(nil, "stored %s in %s%s\n", prose.Count(receipt.Count, "record"), name, hashOf(in, receipt.Count))
+	for index, p := range receipt.Partitions {
+		switch {
+		case p.Count == 0:
 		case min(p.First, p.Last) < 0:
 			text = fmt.Appendf(text, "  %s/%d: %s\n", name, index, prose.Count(p.Count, "record"))
 		case p.Count == 1:
@@ -40,6 +39,14 @@ func (a *app) writeRecords(ctx context.Context, in *produce.Input, o *produce.Op
 	}
 	_, failure := a.Out.Write(text)
 	return cmp.Or(err, failure)
+}
+
+// hashOf returns the end of a summary, which names the hash of the keys unless that is Java's.
+func hashOf(in *produce.Input, records int) string {
+	if in.Hash() == "" || records == 0 {
+		return ""
+	}
+	return ", partitioned like its other keys (" + in.Hash() + ")"
 }
 
 func remarksOf(r *produce.Receipt) (lines []string) {
@@ -61,40 +68,45 @@ func remarksOf(r *produce.Receipt) (lines []string) {
 }
 
 // previewRecords checks an input, and prints its first records.
-func (a *app) previewRecords(in *produce.Input) error {
-	const cellWidth = 60
-	cell := func(f content.Field) string { return prose.Cut(term.OneLine(f.Cell()), cellWidth) }
+func (a *app) previewRecords(ctx context.Context, in *produce.Input) error {
 	rows := [][]string{{"LINE", "PARTITION", "HEADERS", "KEY", "VALUE"}}
 	var tally produce.Tally
-	var r produce.Record
-	err := in.Next(&r)
-	for ; err == nil; err = in.Next(&r) {
-		if tally.Add(&r); tally.Count > defaultCount || r.IsOutdated {
-			continue
+	batch, err := in.Next(ctx)
+	for ; err == nil; batch, err = in.Next(ctx) {
+		for i := range batch {
+			if tally.Add(&batch[i]); tally.Count <= defaultCount && !batch[i].IsOutdated {
+				rows = append(rows, previewRow(in.Decoder, &batch[i]))
+			}
 		}
-		partition := "any"
-		if r.Partition >= 0 {
-			partition = strconv.Itoa(int(r.Partition))
-		}
-		key, value := cell(in.Decoder.Key(&r.Record)), cell(in.Decoder.Value(&r.Record))
-		if r.Value == nil {
-			value = "(tombstone)"
-		}
-		rows = append(rows, []string{strconv.Itoa(r.Line), partition, strconv.Itoa(len(r.Headers)), key, value})
 	}
-	if err == io.EOF {
-		err = nil
+	if err != io.EOF {
+		return err
 	}
 	if tally.Count > 0 {
-		err = cmp.Or(err, a.Table(rows))
+		if err := a.Table(rows); err != nil {
+			return err
+		}
 	}
 	if outdated := tally.Outdated(); outdated != "" {
 		a.Note("%s", outdated)
 	}
-	summary := fmt.Sprintf("would write %s to %s", prose.Count(tally.Count, "record"), in.Target.Topic)
+	summary := fmt.Sprintf("would write %s to %s", prose.Count(tally.Count, "record"), in.Target.Topic) + hashOf(in, tally.Count)
 	if details := tally.Details(); details != "" {
 		summary += ", " + term.OneLine(details)
 	}
 	a.Paragraph(summary + "; nothing is written without --write")
-	return err
+	return nil
+}
+
+func previewRow(d *content.Decoder, r *produce.Record) []string {
+	const cellWidth = 60
+	cell := func(f content.Field) string { return prose.Cut(term.OneLine(f.Cell()), cellWidth) }
+	partition, value := "any", "(tombstone)"
+	if r.Partition >= 0 {
+		partition = strconv.Itoa(int(r.Partition))
+	}
+	if r.Value != nil {
+		value = cell(d.Value(&r.Record))
+	}
+	return []string{strconv.Itoa(r.Line), partition, strconv.Itoa(len(r.Headers)), cell(d.Key(&r.Record)), value}
 }

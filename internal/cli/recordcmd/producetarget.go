@@ -22,7 +22,6 @@ import (
 // Limits on what produce reads of its topic.
 const (
 	comparedRecords = 20
-	shortLog        = 100_000 // offsets of a topic that is read in about a second
 	comparingTime   = 5 * time.Second
 )
 
@@ -61,8 +60,14 @@ func (a *app) produceTarget(ctx context.Context, addrs []string, place string, f
 		return nil, nil, fmt.Errorf("topic %q has no partition %d: it has %s, from 0", t.Topic, index, prose.Count(t.Partitions, "partition"))
 	}
 	r := targetReader{*cluster, t.Topic}
-	if err := r.describe(ctx, t); err != nil && t.Newest == nil && ctx.Err() == nil {
-		a.Note("the format of the topic is not checked, because its newest records cannot be read: %v", err)
+	if t.Newest, err = r.newest(ctx, comparedRecords); err != nil && t.Newest == nil && ctx.Err() == nil {
+		a.Note("the format and the partitioner of the topic are not checked, because its newest records cannot be read: %v", err)
+	}
+	if len(t.Newest) >= comparedRecords {
+		t.More = func(count int) []content.Record {
+			some, _ := r.newest(context.WithoutCancel(ctx), count) // any of them help
+			return some
+		}
 	}
 	t.Find = func(partition int32, offset int64) ([]byte, int64, error) {
 		return r.find(context.WithoutCancel(ctx), partition, offset)
@@ -70,8 +75,9 @@ func (a *app) produceTarget(ctx context.Context, addrs []string, place string, f
 	t.Scan = func(visit func(*content.Record)) error {
 		return r.scan(context.WithoutCancel(ctx), a.Progress(), topic.All, batch.Everything(), visit)
 	}
-	t.ScanPart = func(partition int32, from, to int64, visit func(*content.Record)) error {
-		window := batch.Window{Offsets: batch.Range{From: from, To: to}, Times: batch.Unbounded()}
+	t.ScanPart = func(partition int32, from int64, visit func(*content.Record)) error {
+		window := batch.Everything()
+		window.Offsets.From = from
 		return r.scan(context.WithoutCancel(ctx), a.Progress(), partition, window, visit)
 	}
 	o := &produce.Options{
@@ -94,22 +100,17 @@ func (r targetReader) sample(ctx context.Context, q topic.Query) ([]topic.Sample
 	return r.cluster.Sample(ctx, q)
 }
 
-// describe sets the newest records and the length of a target. With an error, it can still have some records.
-func (r targetReader) describe(ctx context.Context, t *produce.Target) error {
-	found, result, err := r.sample(ctx, topic.Query{Partition: topic.All, Window: batch.Everything(), Count: comparedRecords})
+// newest returns the newest records. With an error, there can still be some.
+func (r targetReader) newest(ctx context.Context, count int) (all []content.Record, _ error) {
+	found, _, err := r.sample(ctx, topic.Query{Partition: topic.All, Window: batch.Everything(), Count: count})
 	for _, s := range found {
-		one := content.Record{Topic: r.name, Partition: s.Partition, Offset: s.Offset, Key: s.Key, Value: s.Value}
+		one := content.Record{Topic: r.name, Partition: s.Partition, Offset: s.Offset, Timestamp: s.Timestamp, Key: s.Key, Value: s.Value}
 		for _, h := range s.Headers {
 			one.Headers = append(one.Headers, value.Header{Name: string(h[0]), Value: h[1]})
 		}
-		t.Newest = append(t.Newest, one)
+		all = append(all, one)
 	}
-	var offsets int64
-	for _, log := range result.Logs {
-		offsets += log.Offsets.To - log.Offsets.From
-	}
-	t.HasOlder, t.IsLong = err != nil || len(found) >= comparedRecords, err != nil || offsets > shortLog
-	return err
+	return all, err
 }
 
 // find implements produce.Target.Find.

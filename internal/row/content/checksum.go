@@ -1,7 +1,7 @@
 package content
 
 import (
-	"encoding/base64"
+	"bytes"
 	"encoding/binary"
 	"encoding/hex"
 	"hash/crc32"
@@ -39,8 +39,10 @@ func Placing() []string { return []string{"time", "topic", "partition", "offset"
 func Naming() []string { return []string{"Format", "Type", "SchemaId", "Branches"} }
 
 // Cover adds a member of Placing or Naming, as "name":value without spaces.
-func (c *Checksums) Cover(member []byte) {
-	c.members[c.count] = sumOfMember(member)
+func (c *Checksums) Cover(member []byte) { c.add(sumOfMember(member)) }
+
+func (c *Checksums) add(sum uint32) {
+	c.members[c.count] = sum
 	c.count++
 }
 
@@ -52,8 +54,7 @@ func (c *Checksums) coverField(name string, f *Field) sums {
 	case f.JSON != nil && f.Bytes != nil && f.ID.Kind == value.NoID && (f.Format == value.Text || f.Format == value.JSON):
 		return sumOfBytes(f.Bytes)
 	case f.Bytes != nil: // they are nil with hidden secrets, which their sum would help to guess
-		c.members[c.count] = sumOfOriginal(name, f.Bytes)
-		c.count++
+		c.add(sumOfOriginal(name, f.Bytes))
 	}
 	if f.JSON == nil {
 		return sums{word: WasBytes}
@@ -66,6 +67,9 @@ func sumOfOriginal(name string, data []byte) uint32 { return crcOf(data) + uint3
 
 // sumOfMember is the same after a tool has passed the member on.
 func sumOfMember(member []byte) uint32 {
+	if isNormal(member) {
+		return crcOf(member)
+	}
 	exact, rounded := walk.Normal(member)
 	if rounded != nil {
 		return crcOf(rounded)
@@ -73,11 +77,25 @@ func sumOfMember(member []byte) uint32 {
 	return crcOf(exact)
 }
 
+// isNormal reports quickly whether a member is a string without escapes or a short natural number, as most are.
+func isNormal(member []byte) bool {
+	const exactDigits = 15
+	at := len(member) - 1
+	if member[at] == '"' {
+		return bytes.IndexByte(member, '\\') < 0
+	}
+	for member[at]-'0' < 10 {
+		at--
+	}
+	return member[at] == ':' && len(member)-at <= exactDigits+1
+}
+
 // memberDigits is the length of the sum of a member, which has 24 bits.
 const memberDigits = 4
 
 func appendMemberSum(dst []byte, sum uint32) []byte {
-	return base64.RawURLEncoding.AppendEncode(dst, []byte{byte(sum >> 16), byte(sum >> 8), byte(sum)})
+	const digits = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789-_" // of base64 for URLs
+	return append(dst, digits[sum>>18&63], digits[sum>>12&63], digits[sum>>6&63], digits[sum&63])
 }
 
 // MemberSums are the sums of the members that Checksums.Cover has added. Each stands alone, so a selection of the members

@@ -3,6 +3,7 @@ package content
 import (
 	"slices"
 
+	"github.com/kscope/kscope/internal/base/lazy"
 	"github.com/kscope/kscope/internal/protocol/wire"
 	"github.com/kscope/kscope/internal/value"
 	"github.com/kscope/kscope/internal/value/walk"
@@ -54,7 +55,7 @@ func (d *Decoder) AppendMembers(dst []byte, r *Record) (_ []byte, c Checksums) {
 	case isPrintable(r.Value) && r.Value[0] == '{':
 		if ok, style := walk.Inspect(r.Value); ok {
 			c.value = sumOfBytes(r.Value)
-			c.Cover([]byte(jsonFormat[1:]))
+			c.add(sumOfJSONFormat())
 			return appendPlainJSON(append(dst, `,"value":`...), r.Value, style), c
 		}
 	}
@@ -99,6 +100,8 @@ func appendPlainJSON(dst, text []byte, style walk.Style) []byte {
 }
 
 const jsonFormat = `,"valueFormat":"` + string(value.JSON) + `"`
+
+var sumOfJSONFormat = lazy.Value(func() uint32 { return sumOfMember([]byte(jsonFormat[1:])) })
 
 // isPrintable reports whether there are some bytes, which are printable ASCII and within the limit of JSON.
 func isPrintable(b []byte) bool { return len(b) > 0 && len(b) < walk.MaxJSON/2 && wire.IsPrintable(b) }

@@ -27,7 +27,7 @@ type draft struct {
 	Topic     string      `json:"topic"`
 	Partition int32       `json:"partition"`
 	Parts     []draftPart `json:"parts"` // the key, the value and the headers
-	// SameSchema confirms that each schema file is the schema of its id. It is nil in a draft that needs no confirmation.
+	// SameSchema has no effect. Programs for earlier releases can send it.
 	SameSchema *bool `json:"sameSchema,omitempty"`
 }
 
@@ -117,9 +117,6 @@ func (v *Server) draft(w http.ResponseWriter, r *http.Request) {
 		var text bytes.Buffer
 		if e := d.editor(v.Values, i, b); e != nil && json.Indent(&text, e.JSON, "", "  ") == nil {
 			d.Parts[i] = draftPart{Name: d.Parts[i].Name, Form: string(e.Format), Text: text.String(), Original: b}
-			if e.CheckID() != nil {
-				d.SameSchema = new(false)
-			}
 		}
 	}
 	for _, s := range found.Steps {
@@ -139,11 +136,6 @@ func (d *draft) encode(values *value.Decoder, part int) ([]byte, error) {
 		return b, err
 	}
 	isCopy, isEncoded := bytes.Equal(b, p.Original), e != nil && p.Form == string(e.Format)
-	if isEncoded && !isCopy {
-		if err := e.CheckID(); err != nil && (d.SameSchema == nil || !*d.SameSchema) {
-			return nil, fmt.Errorf("%s: %w, or confirm that it is that schema (sameSchema)", p.Name, err)
-		}
-	}
 	decode := values.Value
 	if part == 0 {
 		decode = values.Key

@@ -77,10 +77,10 @@ func TestSendAvro(t *testing.T) {
 	p.server.Values = value.NewDecoder(value.Options{Values: value.Files{"orders": schema}})
 	_, draft := p.get("draft", "record", "1")
 	for _, c := range []struct {
-		n, sameSchema string
-		want          int
-	}{{"2", "false", http.StatusBadRequest}, {"true", "true", http.StatusBadRequest}, {"2", "true", http.StatusOK}, {"1", "false", http.StatusOK}} {
-		edited := strings.NewReplacer(`\"n\": 1`, `\"n\": `+c.n, `"sameSchema":false`, `"sameSchema":`+c.sameSchema).Replace(draft)
+		n    string
+		want int
+	}{{"true", http.StatusBadRequest}, {"2", http.StatusOK}, {"1", http.StatusOK}} {
+		edited := strings.Replace(draft, `\"n\": 1`, `\"n\": `+c.n, 1)
 		r, err := http.PostForm(p.url+"produce", url.Values{"address": {l.Addr().String()}, "json": {edited}, "write": {"true"}})
 		if err != nil {
 			t.Fatal(err)

@@ -10,6 +10,7 @@ import (
 	"github.com/kscope/kscope/internal/file/textfile"
 	"github.com/kscope/kscope/internal/file/unpack"
 	"github.com/kscope/kscope/internal/row/content"
+	"github.com/kscope/kscope/internal/row/recordline"
 )
 
 // textOf returns the text of a stream that can be compressed, or in UTF-16.
@@ -30,7 +31,7 @@ func Begins(in io.Reader) (ok bool, all io.Reader) {
 	text, err := textOf(io.TeeReader(in, &read))
 	for n := 0; err == nil && n < mostBefore; n++ {
 		var r rune
-		if r, _, err = text.ReadRune(); !bytes.ContainsRune([]byte(between), r) {
+		if r, _, err = text.ReadRune(); !bytes.ContainsRune([]byte(recordline.Between), r) {
 			ok = r == '{'
 			break
 		}
@@ -52,14 +53,15 @@ func (r *Reader) Read(name string, in io.Reader) error {
 	if err != nil {
 		return fmt.Errorf("%s: %w", name, err)
 	}
-	s := &splitter{in: text}
+	var s recordline.Splitter
+	lines := linesOf(text)
 	for isFirst := true; ; isFirst = false {
-		object, err := s.next()
+		object, err := s.Next(lines)
 		var record *content.Dumped
 		if err == nil {
 			record, err = parse(object)
 		}
-		_, isInvalid := errors.AsType[invalid](err)
+		_, isInvalid := errors.AsType[recordline.Invalid](err)
 		switch {
 		case err == io.EOF:
 			return nil
@@ -68,11 +70,27 @@ func (r *Reader) Read(name string, in io.Reader) error {
 				return err
 			}
 		case !isInvalid:
-			return fmt.Errorf("%s: line %d: %w", name, s.line, err)
+			return fmt.Errorf("%s: line %d: %w", name, s.Line+1, err)
 		case isFirst && errors.Is(err, errOtherJSON):
-			return fmt.Errorf("%s: line %d: %w", name, s.first, err)
+			return fmt.Errorf("%s: line %d: %w", name, s.First, err)
 		default:
-			r.Damaged(fmt.Errorf("%s: line %d: %w", name, s.first, err))
+			r.Damaged(fmt.Errorf("%s: line %d: %w", name, s.First, err))
 		}
+	}
+}
+
+// linesOf returns the lines of a text. Each overwrites the one before.
+func linesOf(text *bufio.Reader) recordline.LineSource {
+	var line []byte
+	return func(bool) ([]byte, error) {
+		for line = line[:0]; len(line) < recordline.MostText; {
+			part, err := text.ReadSlice('\n')
+			if line = append(line, part...); err == io.EOF && len(line) > 0 {
+				return line, nil
+			} else if err != bufio.ErrBufferFull {
+				return line, err
+			}
+		}
+		return nil, fmt.Errorf("the line has more than %d MiB", recordline.MostText>>20)
 	}
 }

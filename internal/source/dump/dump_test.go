@@ -57,12 +57,13 @@ func TestRead(t *testing.T) {
 		`{"key":"edited","value":{"n":2},"valueRaw":"eyJuIjogMX0="}`: `-1 edited={"n":2}`,
 
 		a[:12] + "\n" + `{"time":null,` + a[1:]:                      `f: line 1: the record is truncated; 1 a=}"`,
-		a + "\nnote: 1 record\n" + b[:20]:                            `1 a=}"; f: line 2: expected a record in JSON, found other text; f: line 3: the record is truncated`,
+		a + "\nnote: 1 record\n" + b[:20]:                            `1 a=}"; f: line 2: expected a record in JSON, such as {"key":"a","value":"b"}, found other text; f: line 3: the record is truncated`,
 		`{"offset":1,"value":1,"valueFormat":"a\tb"}`:                "f: line 1: valueFormat: expected a format such as JSON or Avro",
 		`{"offset":1,"value":1,"time":"2026-01-02 03:04:05.5+0100"}`: "1 =1",
 		`{"offset":1.5,"value":1}`:                                   "f: line 1: offset: expected an integer",
-		`{"key":1,"value":1,"headers":[1]}`:                          `f: line 1: headers: expected a list such as [{"key":"a","value":"b"}]`,
-		`{"key":1,"payload":1}`: "failed: f: line 1: expected the JSON of kscope records -o json, " +
+		`{"key":1,"value":1,"headers":[1]}`:                          `f: line 1: headers: expected an object such as {"a":"b"}, or a list such as [{"key":"a","value":"b"}]`,
+		`{"key":1,"payload":2}`:                                      "-1 1=2",
+		`{"key":1,"body":1}`: "failed: f: line 1: expected the JSON of kscope records -o json or kcat -J, " +
 			"with the field value and one of key, topic and offset",
 
 		"\n\r\r\n\x1c\x00\x00\x00":         "no dump, and intact: true",

@@ -3,37 +3,28 @@ package dump
 import (
 	"bytes"
 	"cmp"
-	"encoding/base64"
 	"errors"
 	"fmt"
-	"strconv"
 	"strings"
 	"time"
 
 	"github.com/kscope/kscope/internal/row/content"
+	"github.com/kscope/kscope/internal/row/recordline"
 	"github.com/kscope/kscope/internal/value"
 	"github.com/kscope/kscope/internal/value/walk"
 )
 
-var errOtherJSON = errors.New("expected the JSON of kscope records -o json, with the field value and one of key, topic and offset")
+var errOtherJSON = errors.New("expected the JSON of kscope records -o json or kcat -J, with the field value and one of key, topic and offset")
 
 // object is a record or a header, with the first error in its fields.
 type object struct {
-	members map[string][]byte
-	err     error
-}
-
-func objectOf(text []byte) *object {
-	o, n := &object{members: make(map[string][]byte, 16)}, walk.Skim(text, 0)
-	for _, member := range n.Items() {
-		o.members[member.Name] = member.Text
-	}
-	return o
+	recordline.Object
+	err error
 }
 
 // member returns the JSON of a field, or nil if that is missing or null.
 func (o *object) member(name string) []byte {
-	if text := o.members[name]; string(text) != "null" {
+	if text := o.Object[name]; string(text) != "null" {
 		return text
 	}
 	return nil
@@ -57,21 +48,13 @@ func (o *object) text(name string) string {
 	return ""
 }
 
-// number returns -1 for a field that is missing. Some tools write long numbers as strings, or with an exponent.
+// number returns -1 for a field that is missing.
 func (o *object) number(name string, bits int) int64 {
-	const exact = 1 << 53 // doubles have all integers below it
-	text := string(bytes.Trim(o.member(name), `"`))
-	if text == "" {
-		return -1
-	}
-	if x, err := strconv.ParseFloat(text, 64); err == nil && x > -exact && x < exact {
-		text = strconv.FormatFloat(x, 'f', -1, 64)
-	}
-	n, err := strconv.ParseInt(text, 10, bits)
-	if err != nil {
+	n, ok := o.Number(name, bits)
+	if !ok {
 		o.fail(name, "an integer")
 	}
-	return max(n, -1)
+	return n
 }
 
 // decoded is the format of a value whose JSON does not name it.
@@ -109,16 +92,8 @@ func (o *object) time(name string) time.Time {
 // bytesOf returns the bytes of a key or value, and what they were decoded as if that has needed a schema.
 func (o *object) bytesOf(name string) ([]byte, content.Printed) {
 	shown, format := o.member(name), o.format(name+"Format")
-	var original []byte
-	for _, member := range []string{name + "Base64", name + "Raw"} {
-		if o.member(member) == nil {
-			continue
-		}
-		var err error
-		if original, err = base64.StdEncoding.DecodeString(o.text(member)); err != nil {
-			o.fail(member, "base64")
-		}
-	}
+	original, err := o.Bytes(name)
+	o.err = cmp.Or(o.err, err)
 	if shown == nil {
 		return original, content.Printed{}
 	}
@@ -154,26 +129,14 @@ func isEdited(original, shown []byte) bool {
 }
 
 func (o *object) headers() (all []value.Header) {
-	const expected = `a list such as [{"key":"a","value":"b"}]`
-	text := o.member("headers")
-	if text == nil {
-		return nil
-	}
-	list := walk.Skim(text, 0)
-	if list.Kind() != "array" {
-		o.fail("headers", expected)
-		return nil
-	}
-	for _, n := range list.Items() {
-		if n.Kind() != "object" || len(all) == value.MaxHeaders {
-			o.fail("headers", expected)
-			return nil
-		}
-		h := objectOf(n.Text)
+	list, err := o.Headers()
+	o.err = cmp.Or(o.err, err)
+	for _, members := range list {
+		h := &object{Object: members}
 		name, _ := h.bytesOf("key")
 		data, _ := h.bytesOf("value")
 		if all = append(all, value.Header{Name: string(name), Value: data}); h.err != nil || name == nil {
-			o.fail("headers", expected)
+			o.err = cmp.Or(o.err, recordline.ErrHeaders)
 		}
 	}
 	return all
@@ -181,10 +144,14 @@ func (o *object) headers() (all []value.Header) {
 
 // parse returns the record in a valid object without white space.
 func parse(text []byte) (*content.Dumped, error) {
-	o := objectOf(text)
-	has := func(name string) bool { return o.members[name] != nil }
+	members, err := recordline.Parse(text)
+	if err != nil {
+		return nil, recordline.Invalid{Err: err}
+	}
+	o := &object{Object: members}
+	has := func(name string) bool { return o.Object[name] != nil }
 	if !has("value") && !has("valueBase64") || !has("key") && !has("topic") && !has("offset") {
-		return nil, invalid{errOtherJSON}
+		return nil, recordline.Invalid{Err: errOtherJSON}
 	}
 	r := &content.Dumped{Line: text, Timestamp: o.number("timestamp", 64), Remark: o.text("remark"), IsHidden: has("keyHidden") || has("valueHidden")}
 	r.Topic, r.Partition, r.Offset = o.text("topic"), int32(o.number("partition", 32)), o.number("offset", 64)
@@ -197,7 +164,7 @@ func parse(text []byte) (*content.Dumped, error) {
 		r.Printed = &printed
 	}
 	if o.err != nil {
-		return nil, invalid{o.err}
+		return nil, recordline.Invalid{Err: o.err}
 	}
 	return r, nil
 }

@@ -76,6 +76,9 @@ func (e *encoder) choose(s *slot, n *walk.Node, name string) outcome {
 		return e.chooseFormer(s, n, former)
 	}
 	all := e.tryAll(s, n, -1)
+	if best := s.forNumber(tagsThatFit(all)); best != "" && !e.isDefault && len(e.names) == 0 { // other names show that each type matters
+		all = slices.DeleteFunc(all, func(o outcome) bool { return o.tag != best })
+	}
 	switch fitting := tagsThatFit(all); {
 	case len(fitting) == 1, len(fitting) > 1 && e.isDefault:
 		if err := e.checkFit(s, n, fitting[0]); err != nil {
@@ -94,6 +97,17 @@ func (e *encoder) choose(s *slot, n *walk.Node, name string) outcome {
 		types = append(types, b.expected())
 	}
 	return failed(n.Expected(strings.Join(types, " or ")))
+}
+
+// forNumber returns the one of some branches that holds a number best, or "" unless all are plain numbers. Each of those has
+// the same meaning.
+func (s *slot) forNumber(fitting []string) string {
+	order := []string{"int", "long", "double", "float"}
+	isOther := func(b slot) bool { return slices.Contains(fitting, b.tag) && !slices.Contains(order, b.typ) }
+	if i := slices.IndexFunc(order, func(tag string) bool { return slices.Contains(fitting, tag) }); i >= 0 && !slices.ContainsFunc(*s.inner, isOther) {
+		return order[i]
+	}
+	return ""
 }
 
 func (e *encoder) chooseNamed(s *slot, n *walk.Node, name string) outcome {

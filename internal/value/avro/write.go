@@ -25,19 +25,23 @@ func (s *Schema) Append(dst []byte, n *walk.Node, names map[string]string) (_ []
 
 // encoder is one call of Append.
 type encoder struct {
-	names     map[string]string
-	former    Types      // nil unless the JSON is from another schema
-	listsAll  bool       // each value is a choice
-	path      []byte     // of the present value, as in Branch
-	around    *Container // the present value; nil without names
-	choices   []Choice
-	tried     map[attempt]outcome
-	isDefault bool // the present value is from the schema
+	names       map[string]string
+	former      Types      // nil unless the JSON is from another schema
+	listsAll    bool       // each value is a choice
+	path        []byte     // of the present value, as in Branch
+	around      *Container // the present value; nil without names
+	choices     []Choice
+	tried       map[attempt]outcome
+	isDefault   bool // the present value is from the schema
+	isSpecified bool // see AppendSpecified
+	hasWrapper  bool
 }
 
 func (e *encoder) value(s *slot, dst []byte, n *walk.Node) ([]byte, error) {
 	name, isNamed := e.names[string(e.path)]
 	switch {
+	case e.isSpecified && !e.isDefault && (s.kind == union || s.hasBytes()):
+		return e.specified(s, dst, n)
 	case s.kind == union:
 		return e.branch(s, dst, n, name)
 	case isNamed && !s.isCalled(name):

@@ -149,6 +149,9 @@ func IsPortable(compact []byte, s Style) bool {
 		return true
 	}
 	for _, number := range Numbers(compact) {
+		if number[len(number)-1] == '0' && bytes.IndexByte(number, '.') >= 0 { // the usual case, as in a price
+			return false
+		}
 		if near, _ := Rounded(number); !bytes.Equal(near, number) || bytes.IndexByte(near, 'e') >= 0 || string(near) == "-0" {
 			return false
 		}

@@ -62,10 +62,6 @@
       text.addEventListener('input', () => part.form = form.value = form.value === 'null' ? 'text' : form.value);
       return el('label', {class: 'l-part'}, title, form, text);
     });
-    if ('sameSchema' in draft) {
-      const same = el('input', {type: 'checkbox', onchange: () => draft.sameSchema = same.checked});
-      parts.push(el('label', {class: 'l-write'}, same, 'the schema file is the schema of the id in this record'));
-    }
     ask(`Send a new record to ${draft.topic}/${draft.partition}`, 'Send', [
       el('label', {}, 'Broker', address), ...parts, el('label', {class: 'l-write'}, write, 'write it to the topic; in a compacted one, it replaces the present value of its key'),
     ], async () => {

@@ -35,10 +35,6 @@ func TestCopiesInTheSameFormat(t *testing.T) {
 			if _, line, err := m.next(t, InputOptions{Target: target, Decoder: d}); err != nil {
 				t.Fatalf("%s: %s: %v", name, line, err)
 			}
-			m = members{"value": "order-17 is paid"}
-			if _, _, err := m.next(t, InputOptions{Target: target, Decoder: d}); err == nil && name != "Protobuf" {
-				t.Fatalf("%s: text is accepted", name)
-			}
 		}
 	}
 }

@@ -1,0 +1,163 @@
+package produce
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+
+	"github.com/kscope/kscope/internal/value/walk"
+)
+
+// checker compares records with their topic, and gives them their partitions.
+type checker struct {
+	*run
+	hash     *hash // nil until a key needs it
+	hashName string
+	kinship  *kinship  // nil until it is known
+	sampled  *keyIndex // of the newest records; nil until it is needed
+	lookups  []int     // the records of the batch whose keys have to be found in the topic
+	order    inputOrder
+}
+
+func newChecker(c *run) *checker {
+	return &checker{run: c, order: inputOrder{awaited: map[place]*LineError{}, highest: map[int32]int64{}}}
+}
+
+// add checks the last record of a batch, as far as that needs no read of the topic.
+func (c *checker) add(batch []Record) (err error) {
+	r := &batch[len(batch)-1]
+	if r.Partition, err = c.statedPartition(r); err != nil {
+		return err
+	}
+	isTombstone := r.wanted != nil
+	if isTombstone && c.Target.mayCompact {
+		c.lookups = append(c.lookups, len(batch)-1)
+		return nil
+	}
+	if err := c.complete(r); err != nil {
+		return err
+	}
+	if c.returnsToItsKey(r) {
+		c.lookups = append(c.lookups, len(batch)-1)
+	}
+	if !isTombstone {
+		return nil
+	}
+	homes := c.sampledHomes(r)
+	if r.wanted.isBareNull && len(homes) == 0 {
+		c.noteOnce("value is null, so the record is a tombstone; for a value that it cannot decode, kscope records has the bytes in valueBase64")
+	}
+	return c.checkNull(r, homes)
+}
+
+// complete chooses the partition of a record that has its key, and checks its bytes. A record that the topic would refuse is an
+// error too, because the broker would refuse its whole batch.
+func (c *checker) complete(r *Record) error {
+	if err := c.place(r); err != nil {
+		return err
+	}
+	if err := c.Target.check(r); err != nil {
+		return err
+	}
+	for _, p := range [...]*part{c.keys, c.values} {
+		if p.isUsualText(r) {
+			continue
+		}
+		if err := cmp.Or(c.checkFormat(p, r), c.checkRules(p, r)); err != nil {
+			return err
+		}
+	}
+	return c.checkUpdate(r)
+}
+
+// finish looks up the keys of the tombstones of a batch, and of the records that return to a compacted topic, in one pass.
+// With an error, the line of the run is that of its record.
+func (c *checker) finish(batch []Record, isLast bool) error {
+	if !c.Target.mayCompact || c.Format != JSON {
+		return nil
+	}
+	var x *keyIndex
+	lookups := c.lookups
+	if c.lookups = nil; lookups != nil {
+		x = c.lookUp(batch, lookups)
+	}
+	c.order.begin()
+	for i := range batch {
+		r, isLookedUp := &batch[i], len(lookups) > 0 && lookups[0] == i
+		if c.line = r.Line; isLookedUp {
+			lookups = lookups[1:]
+			if err := c.checkWithKeys(r, x); err != nil {
+				return err
+			}
+		}
+		if err := c.checkOrder(r); err != nil {
+			return err
+		}
+		if x != nil && !r.IsOutdated {
+			x.addFromInput(&r.Record)
+		}
+	}
+	if missing := c.order.firstMissing(isLast); missing != nil {
+		c.line = missing.Line
+		return missing.Err
+	}
+	return nil
+}
+
+func (c *checker) checkWithKeys(r *Record, x *keyIndex) error {
+	if r.wanted != nil {
+		if err := c.aim(r, x); err != nil {
+			return err
+		}
+		if err := c.complete(r); err != nil {
+			return err
+		}
+	}
+	if c.returnsToItsKey(r) {
+		return c.checkOutdated(r, x)
+	}
+	return nil
+}
+
+// sampledHomes returns the places of the key of a record among the newest records.
+func (c *checker) sampledHomes(r *Record) []home {
+	if c.sampled == nil {
+		c.sampled = newKeyIndex(c.run)
+		c.sampled.addNewest(true)
+	}
+	return c.sampled.homes[c.sampled.nameOf(&r.Record)]
+}
+
+// checkUpdate returns an error if one of the newest records shows that a record would not replace the value of its key.
+func (c *checker) checkUpdate(r *Record) error {
+	t := c.Target
+	if !t.mayCompact || r.Key == nil || r.Value == nil || t.Partition >= 0 || t.Partitioner != Automatic || len(c.keys.newest) == 0 {
+		return nil
+	}
+	all, own := c.sampledHomes(r), home{key: string(r.Key), partition: r.Partition}
+	if len(all) == 0 && isJSON(r.Key) && isJSON(c.keys.newest[0].Key) && hasSpaces(r.Key) != hasSpaces(c.keys.newest[0].Key) {
+		c.noteOnce("only one of this key and the newest one of the topic has spaces in its JSON, and a key with other bytes is another key")
+	}
+	if len(all) == 0 || r.origin != nil && r.origin.hasNewPartition {
+		return nil
+	}
+	others := besides(all, own)
+	hint := "edit the whole line of that record from kscope records -o json"
+	if len(others) > 0 && others[0].key == own.key {
+		hint = fmt.Sprintf("write it to %s/%d", t.Topic, others[0].partition)
+	}
+	switch {
+	case len(others) == 0:
+	case !t.isCompacted, slices.ContainsFunc(all, func(h home) bool { return h.is(own) && !h.isDeleted }):
+		c.noteOnce("the topic also has this key in %s, where this record does not replace it", describe(others, own))
+	default:
+		return fmt.Errorf("the topic has this key in %s, so the record would not replace it; %s, or add --partitioner key for a second key",
+			describe(others, own), hint)
+	}
+	return nil
+}
+
+func hasSpaces(json []byte) bool {
+	_, isSpaced := walk.Valid(json)
+	return isSpaced
+}

@@ -1,0 +1,166 @@
+package produce
+
+import (
+	"errors"
+	"fmt"
+	"io"
+	"strings"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/kscope/kscope/internal/row/content"
+)
+
+// filledBy returns a compacted topic with six partitions, whose keys a library has placed.
+func filledBy(h hash, keys int) *Target {
+	var records []content.Record
+	for i := range keys {
+		key := fmt.Appendf(nil, "k%d", i)
+		records = append(records, content.Record{Topic: "t", Partition: h.of(key, 6), Offset: int64(i), Key: key, Value: []byte("v")})
+	}
+	return compacted(6, records...)
+}
+
+func partitionText(r *Record) string { return fmt.Sprint(r.Partition) }
+
+func TestKeysGoWhereTheTopicHasThem(t *testing.T) {
+	for _, h := range hashes() {
+		for _, named := range append(hashes(), hash{library: Automatic, of: h.of}, hash{library: ByKey, of: h.of}) {
+			var lines, want string
+			for i := range 60 {
+				lines, want = lines+fmt.Sprintf("k%d:w\n", i), want+fmt.Sprint(named.of(fmt.Appendf(nil, "k%d", i), 6), "|")
+			}
+			target := filledBy(h, 40)
+			target.Partitioner, target.Scan, target.ScanPart = named.library, nil, nil // an update reads nothing
+			if got := readAll(lines, InputOptions{Separator: ":", Target: target}, partitionText); got != want {
+				t.Errorf("%q for a topic of %s:\n got %s\nwant %s", named.library, h.library, got, want)
+			}
+		}
+	}
+}
+
+func TestFewKeysNeedMoreRecords(t *testing.T) {
+	java, other := hashes()[0], hashes()[1]
+	target := filledBy(other, 20)
+	all := target.Newest
+	for _, r := range all {
+		if java.of(r.Key, 6) == r.Partition {
+			target.Newest = []content.Record{r}
+		}
+	}
+	target.More = func(int) []content.Record { return all }
+	if got := hashFor(target); len(target.Newest) != 1 || got.library != Librdkafka {
+		t.Errorf("got %s from %d records", got.library, len(target.Newest))
+	}
+}
+
+func TestNoHashFits(t *testing.T) {
+	for policy, want := range map[string]string{"compact": "--partitioner java writes it anyway", "delete": "names the partition|4|"} {
+		target := filledBy(hash{of: func([]byte, int32) int32 { return 0 }}, 20)
+		target.Settings["cleanup.policy"] = policy
+		if got := readAll("a:w", InputOptions{Separator: ":", Target: target}, partitionText); !strings.HasSuffix(got, want) {
+			t.Errorf("%s: got %q", policy, got)
+		}
+	}
+}
+
+func TestOnePassServesAllLines(t *testing.T) {
+	target, reads := filledBy(hashes()[0], 100), 0
+	scan := target.Scan
+	target.Scan = func(visit func(*content.Record)) error { reads++; return scan(visit) }
+	var lines string
+	for _, key := range []string{"k1", "absent", "k2", "k99"} {
+		lines += fmt.Sprintf(`{"key":%q,"value":null}`+"\n", key)
+	}
+	got := readAll(lines, InputOptions{Format: JSON, Target: target}, valueOf)
+	if want := "line 2: the topic has no record with this key, so the tombstone deletes nothing|" + strings.Repeat("(tombstone)|", 4); got != want || reads != 1 {
+		t.Errorf("got %q after %d reads", got, reads)
+	}
+}
+
+func TestNullIsNoTombstoneForAValueThatIsPrintedAsNull(t *testing.T) {
+	for _, policy := range []string{"compact", "delete"} {
+		for line, want := range map[string]string{
+			`{"key":"a","value":null}`:     "line 1: value is null, as kscope records also prints the present value",
+			`{"key":"a","tombstone":true}`: "(tombstone)|",
+			`{"key":"b","value":null}`:     "(tombstone)|",
+		} {
+			target := compacted(1, content.Record{Key: []byte("a"), Value: []byte("\x00\xff")}, content.Record{Offset: 1, Key: []byte("b"), Value: []byte("v")})
+			target.Settings["cleanup.policy"] = policy
+			if got := readAll(line, InputOptions{Format: JSON, Target: target}, valueOf); !strings.HasPrefix(got, want) {
+				t.Errorf("%s, %s: got %q", policy, line, got)
+			}
+		}
+	}
+}
+
+func TestOnlyTwoGuessesRefuse(t *testing.T) {
+	const withID = "\x00\x00\x00\x00\x01\x02abcd"
+	for _, c := range []struct {
+		format             Format
+		stored, line, want string
+	}{
+		{Unstated, "hello", `{"id":1}`, `{"id":1}|`},
+		{Unstated, "\xff\xfe\xfd", "a", "line 1: the value has another format"},
+		{Unstated, "{}", "a", "line 1: the value could be a poison pill"},
+		{Unstated, withID, "{}", "line 1: the value could be a poison pill"},
+		{Lines, "{}", `{"id":`, `line 1: the value has another format: it is text, but the newest value of the topic is JSON|{"id":|`},
+	} {
+		if got := readAll(c.line, InputOptions{Format: c.format, Target: topicWith(c.stored)}, valueOf); !strings.HasPrefix(got, c.want) {
+			t.Errorf("%q after %q: got %q", c.line, c.stored, got)
+		}
+	}
+}
+
+func TestFormsOfOtherTools(t *testing.T) {
+	const kcat = `{"topic":"u","partition":0,"offset":3,"tstype":"create","ts":5,"broker":1,`
+	describe := func(r *Record) string { return fmt.Sprintf("%q %q %q", r.Key, valueOf(r), r.Headers) }
+	for line, want := range map[string]string{
+		`{"key":"k","value":{"a": 1},"headers":{"b":"c","d":2,"e":null}}`:                 `"k" "{\"a\":1}" [{"b" "c"} {"d" "2"} {"e" ""}]|`,
+		kcat + `"headers":["b","c","b",null],"key":"k","payload":"{\"a\": 1}"}`:           `"k" "{\"a\": 1}" [{"b" "c"} {"b" ""}]|`,
+		kcat + `"key":"k","payload":null}`:                                                `"k" "(tombstone)" []|`,
+		kcat + "\"headers\":[\"b\",\"\xfe\"],\"key\":\"ü\",\"payload\":\"\\u0001\xffü\"}": `"ü" "\x01\xffü" [{"b" "\xfe"}]|`,
+		`[{"value":"a"},{"value":"b"}]`:                                                   `"" "a" []|"" "b" []|`,
+	} {
+		if got := readAll(line, InputOptions{Format: JSON, Target: topicWith()}, describe); got != want {
+			t.Errorf("%s:\n got %s\nwant %s", line, got, want)
+		}
+	}
+}
+
+func TestUnionsInTypedLines(t *testing.T) {
+	const schema = `{"type":"record","name":"M","namespace":"x","fields":[{"name":"v","type":["null","float","long","double","string","bytes",
+		{"type":"record","name":"R","fields":[{"name":"b","type":"bytes"}]}]}]}`
+	values, _ := decoderOf(texts{"value", []string{schema}})
+	for v, want := range map[string]string{
+		`5`: "\x04\x0a", `0.1`: "\x06\x9a\x99\x99\x99\x99\x99\xb9?", `{"string":"abcd"}`: "\x08\x08abcd", `{"bytes":"abc\u00ff"}`: "\x0a\x08abc\xff",
+		`{"x.R":{"b":"abcd"}}`: "\x0c\x08abcd", `{"b":"YQ=="}`: "\x0c\x02a",
+	} {
+		got := readAll(`{"v":`+v+"}", InputOptions{Target: topicWith(), Schemas: Schemas{Decoder: values}}, valueOf)
+		if got != "\x00\x00\x00\x00\x01"+want+"|" {
+			t.Errorf("%s: got %q", v, got)
+		}
+	}
+}
+
+func TestInputIsCheckedUnlessItStaysOpen(t *testing.T) {
+	for pause, want := range map[time.Duration]int{wholeInput.patience / 2: 0, wholeInput.patience * 2: 2} {
+		synctest.Test(t, func(t *testing.T) {
+			r, w := io.Pipe()
+			go func() {
+				fmt.Fprint(w, "a:1\nb:2\nc")
+				time.Sleep(pause)
+				fmt.Fprint(w, " has no key\n")
+			}()
+			in := NewInput(r, InputOptions{Separator: ":", Target: &Target{Partitions: 1, Settings: map[string]string{"cleanup.policy": "delete"}}})
+			batch, err := in.Next(t.Context())
+			if len(batch) > 0 {
+				_, err = in.Next(t.Context())
+			}
+			if bad, ok := errors.AsType[*LineError](err); len(batch) != want || !ok || bad.Line != 3 {
+				t.Errorf("with a pause of %v: got %d records and %v", pause, len(batch), err)
+			}
+		})
+	}
+}

@@ -1,0 +1,117 @@
+package produce
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/kscope/kscope/internal/base/lists"
+	"github.com/kscope/kscope/internal/row/content"
+	"github.com/kscope/kscope/internal/value"
+	"github.com/kscope/kscope/internal/value/format"
+)
+
+// checkFormat reports a key or value that the consumers of the topic may be unable to read.
+func (c *checker) checkFormat(p *part, r *Record) error {
+	i, data := p.index(), p.of(&r.Record)
+	isUnknown := len(p.usual) == 0 && c.Schemas.Source == nil && len(r.Headers) == 0
+	if c.Verbatim || isUnknown || data == nil || p.isKey && r.hasStoredKey {
+		return nil
+	}
+	s, e := shape{kind: format.JSON}, r.encodings[i]
+	if !r.isJSON[i] || len(r.Headers) > 0 {
+		s = p.shapeOf(&r.Record)
+	}
+	if e != nil && e.HasPrefix() { // also if it resembles a number
+		s.kind = format.Prefix(data).Kind
+	}
+	problem, isCertain := c.compareShape(p, r, s), false
+	if problem != "" {
+		isText := s.kind == format.Text || s.kind == format.Empty
+		isCertain = p.hasIDs() && !s.hasSchemaID() || isText && (p.usual[0].kind == format.JSON || p.usual[0].isQuoted)
+	}
+	if !isCertain {
+		proof := c.compareSchema(p, r, s)
+		problem, isCertain = cmp.Or(proof, problem), proof != ""
+	}
+	isChosen := c.Schemas.replaces(p) || c.Schemas.HasFile(p.isKey, c.Target.Topic) || p.distrustsNewest()
+	switch {
+	case problem == "":
+		return nil
+	case !isCertain, e != nil && isChosen, e == nil && c.Format == Lines:
+		c.noteOnce("the "+p.name+" has another format: %s", problem)
+		return nil
+	case p.hasIDs() && s.kind != format.Binary && !s.hasSchemaID() && c.Schemas.Source == nil:
+		problem += "; --registry or --" + p.name + "-schema encodes it"
+	}
+	return fmt.Errorf("the %s could be a poison pill: %s; --verbatim writes it as it is", p.name, problem)
+}
+
+// compareShape describes how a shape differs from that of the newest records, or returns "".
+func (c *checker) compareShape(p *part, r *Record, s shape) string {
+	e, isCopy, data := r.encodings[p.index()], r.isCopy[p.index()], p.of(&r.Record)
+	if len(p.usual) == 0 {
+		return ""
+	}
+	if e != nil && e.Format == value.Integer && p.numberSize > 0 && len(data) != p.numberSize {
+		return fmt.Sprintf("it has %d bytes, but %s of the topic %s %d bytes long", len(data),
+			someOf(len(p.newest), len(p.newest), p.name), verbFor(len(p.newest)), p.numberSize)
+	}
+	switch usual := p.usual[0]; {
+	case slices.Contains(p.usual, s), usual.isQuoted && isValid(data):
+	case usual == shape{kind: format.Text} && !s.hasSchemaID(): // JSON is text too
+	case usual == shape{kind: format.Binary} && (isCopy || e != nil && e.ID.Kind == value.NoID): // bytes can resemble anything
+	case e != nil && s.hasSchemaID() && (p.counts[s] > 0 || p.hasNewest(e.ID)):
+	case isCopy && c.Schemas.HasScalar(p.isKey, c.Target.Topic) && c.fitsFile(p, r):
+	default:
+		return fmt.Sprintf("it is %s, but %s of the topic %s %s", s, someOf(p.counts[usual], len(p.newest), p.name), verbFor(p.counts[usual]), usual)
+	}
+	return ""
+}
+
+// fitsFile reports whether a key or value has the schema or the type that the user has named.
+func (c *checker) fitsFile(p *part, r *Record) bool {
+	if !c.Schemas.HasFile(p.isKey, c.Target.Topic) {
+		return false
+	}
+	here := p.decode(&r.Record)
+	return here.Err == nil && here.Type != ""
+}
+
+// compareSchema describes why a key or value does not fit the schemas of the topic, or returns "".
+func (c *checker) compareSchema(p *part, r *Record, s shape) string {
+	subject, _ := p.editor() // a copy does not depend on the registry
+	e := r.encodings[p.index()]
+	if s.inHeader && e == nil && !r.isCopy[p.index()] {
+		return "a header names its schema, but it is not encoded"
+	}
+	if !p.hasIDs() && (subject == nil || subject.ID.Kind == value.NoID) || e != nil && e == subject {
+		return ""
+	}
+	here := p.decode(&r.Record)
+	switch {
+	case here.ID.Kind == value.NoID && subject != nil:
+		return fmt.Sprintf("it is %s, but the topic has a schema (%s)", s, kindOf(subject))
+	case here.Err != nil && c.Schemas.Source != nil, r.isCorrupt[p.index()] && e == nil:
+		return "it does not fit its schema"
+	case c.Schemas.Source == nil, subject == nil, here.ID == subject.ID:
+		return ""
+	case here.JSON == nil && !p.hasNewest(here.ID):
+		return fmt.Sprintf("its schema %s is unknown (%s)", here.ID, here.Problem())
+	case here.JSON != nil && p.hasSubject && !c.isTypeOfTopic(p, subject, here):
+		return fmt.Sprintf("it is %s, but the topic has %s", strings.TrimSpace(string(here.Format)+" "+here.Type), kindOf(subject))
+	}
+	return ""
+}
+
+// isTypeOfTopic reports whether the subject of the topic, or most of its newest records, have the type of a key or value.
+func (c *checker) isTypeOfTopic(p *part, newest *value.Editor, here content.Field) bool {
+	same := lists.Where(p.decodedNewest(), func(r value.Result) bool { return r.Format == here.Format && r.Type == here.Type })
+	if 2*len(same) > len(p.newest) { // the newest version can have another name
+		return true
+	}
+	e, err := p.withType(newest, &value.Names{Type: here.Type})
+	isUnion := strings.HasPrefix(newest.Type, "(")
+	return err == nil && e.Format == here.Format && (isUnion || e.Type == here.Type)
+}

@@ -1,0 +1,107 @@
+package produce
+
+import (
+	"fmt"
+	"slices"
+
+	"github.com/kscope/kscope/internal/base/lists"
+	"github.com/kscope/kscope/internal/protocol/partitioner"
+	"github.com/kscope/kscope/internal/row/content"
+)
+
+// Partitioner is a way to choose the partition of a record.
+type Partitioner string
+
+// The partitioners.
+const (
+	Automatic Partitioner = ""         // Original for a record that returns to its topic with its key, and else ByKey
+	Original  Partitioner = "original" // the member partition
+	ByKey     Partitioner = "key"      // with the hash that fits the keys of the topic
+
+	// These are like ByKey, with the default hash of a library.
+	Java       Partitioner = "java"
+	Librdkafka Partitioner = "librdkafka"
+	Sarama     Partitioner = "sarama"
+)
+
+func (p Partitioner) usesKeys() bool { return p != Automatic && p != Original }
+
+// hash is the function with which a library chooses the partition of a key.
+type hash struct {
+	library Partitioner
+	name    string
+	of      func(key []byte, partitions int32) int32
+	// misfit describes the keys of the topic that contradict it, or is "".
+	misfit string
+}
+
+// hashes returns those of the libraries, the preferred one first.
+func hashes() []hash {
+	all := []hash{{library: Java, name: "murmur2"}, {library: Librdkafka, name: "CRC32"}, {library: Sarama, name: "FNV-1a"}}
+	for i := range all {
+		all[i].of = partitioner.All()[all[i].name]
+	}
+	return all
+}
+
+// hashFor returns the hash that the user has named, or that fits the newest keys of the topic, or else Java's.
+func hashFor(t *Target) hash {
+	const furtherRecords = 1000
+	all := hashes()
+	if i := slices.IndexFunc(all, func(h hash) bool { return h.library == t.Partitioner }); i >= 0 {
+		return all[i]
+	}
+	best, keys := bestOf(all, t.Newest, t.Partitions)
+	if len(best) > 1 && t.Partitions > 1 && t.More != nil { // a few keys fit several hashes by chance
+		best, keys = bestOf(best, slices.Concat(t.Newest, t.More(furtherRecords)), t.Partitions)
+	}
+	// With two partitions, another hash agrees for half of the keys.
+	if best[0].misses(keys, t.Partitions)*4 <= len(keys) {
+		return best[0]
+	}
+	java, others := all[0], all[0].misses(keys, t.Partitions)
+	java.misfit = fmt.Sprintf("%s of the topic %s in another partition than Java chooses, and the hashes of librdkafka and sarama do not fit either",
+		someOf(others, len(keys), "key"), verbFor(others))
+	return java
+}
+
+// bestOf returns the hashes that miss the fewest keys, and the newest record of each key.
+func bestOf(all []hash, newest []content.Record, partitions int) (best []hash, keys []content.Record) {
+	seen := map[string]bool{"": true} // libraries differ in whether they hash an empty key
+	for _, r := range newest {
+		if !seen[string(r.Key)] {
+			keys, seen[string(r.Key)] = append(keys, r), true
+		}
+	}
+	fewest := slices.Min(lists.Each(all, func(h hash) int { return h.misses(keys, partitions) }))
+	return lists.Where(all, func(h hash) bool { return h.misses(keys, partitions) == fewest }), keys
+}
+
+func (h *hash) misses(keys []content.Record, partitions int) int {
+	return len(lists.Where(keys, func(r content.Record) bool { return h.of(r.Key, int32(partitions)) != r.Partition }))
+}
+
+// partitionOf returns the partition of a key.
+func (c *checker) partitionOf(key []byte) int32 {
+	if c.hash == nil {
+		c.hash = new(hashFor(c.Target))
+	}
+	return c.hash.of(key, int32(c.Target.Partitions))
+}
+
+// placeByKey gives a record the partition of its key.
+func (c *checker) placeByKey(r *Record) error {
+	t := c.Target
+	switch r.Partition = c.partitionOf(r.Key); {
+	case c.hash.library != Java && c.hash.library != t.Partitioner:
+		c.hashName = c.hash.name
+	case c.hash.misfit == "", t.Partitioner != Automatic, r.Value == nil && t.mayCompact: // the key of that tombstone is absent
+	case t.isCompacted:
+		return fmt.Errorf("%s, so the record can miss its key; TOPIC/PARTITION names the partition, and --partitioner java writes it anyway", c.hash.misfit)
+	case !c.noted[misfitNote]:
+		c.noteOnce(misfitNote, c.hash.misfit)
+	}
+	return nil
+}
+
+const misfitNote = "keys select partitions as in Java, although %s; TOPIC/PARTITION names the partition"

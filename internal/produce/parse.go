@@ -1,0 +1,136 @@
+package produce
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"maps"
+	"os"
+	"slices"
+	"time"
+
+	"github.com/kscope/kscope/internal/base/lazy"
+	"github.com/kscope/kscope/internal/file/textfile"
+	"github.com/kscope/kscope/internal/row/content"
+	"github.com/kscope/kscope/internal/row/recordline"
+	"github.com/kscope/kscope/internal/text/prose"
+)
+
+// excerptWidth limits the characters of the input in an error.
+const excerptWidth = 30
+
+// entry is a record as the input has it.
+type entry struct {
+	text            []byte
+	object          *line // nil unless the format is JSON
+	mayHaveControls bool  // a zero byte or a carriage return
+}
+
+// line is a record or a header in JSON, with the sums of its members as they were printed, which a header lacks.
+type line struct {
+	recordline.Object
+	sums        content.MemberSums
+	isReordered bool // a tool has changed the order of the members of the record
+}
+
+// parser splits an input into entries.
+type parser struct {
+	*run
+	lines    lineReader
+	objects  recordline.Splitter
+	count    int   // of the lines of text
+	fileSize int64 // 0 for a stream
+}
+
+func newParser(c *run, r io.Reader) *parser {
+	p := &parser{run: c, lines: lineReader{r: textfile.NewDecoder(r)}}
+	if file, ok := r.(*os.File); ok {
+		if info, err := file.Stat(); err == nil && info.Mode().IsRegular() {
+			p.lines.isFile, p.fileSize = true, info.Size()
+		}
+	}
+	return p
+}
+
+// next returns the next entry, and sets the line of the run. The patience is that of lineReader.next.
+func (p *parser) next(ctx context.Context, patience *time.Duration) (entry, error) {
+	if p.Format == JSON {
+		return p.nextObject(ctx, patience)
+	}
+	for {
+		text, err := p.lines.next(ctx, patience)
+		if p.line = p.count + 1; err != nil {
+			return entry{}, err
+		}
+		if p.count++; len(text) > 0 && (p.Separator == "" || firstByte(text) != 0 || text[0] == 0) {
+			return entry{text: text, mayHaveControls: p.lines.hasControls}, nil
+		}
+		p.noteOnce("empty lines are skipped")
+	}
+}
+
+func (p *parser) nextObject(ctx context.Context, patience *time.Duration) (entry, error) {
+	text, err := p.objects.Next(func(isInside bool) ([]byte, error) {
+		if isInside {
+			return p.lines.next(ctx, nil)
+		}
+		return p.lines.next(ctx, patience)
+	})
+	if p.line = p.objects.First; err != nil {
+		return entry{}, err
+	}
+	o, err := recordline.Parse(text)
+	if err != nil {
+		return entry{}, err
+	}
+	l := &line{Object: o}
+	if text := string(o["tombstone"]); text != "" && text != "true" && text != "false" && text != "null" {
+		return entry{}, fmt.Errorf("tombstone: expected true or false, found %s", prose.Cut(text, excerptWidth))
+	}
+	l.isReordered = l.hasOtherOrder(text)
+	return entry{text: text, object: l}, l.check()
+}
+
+// knownMember matches the members of kscope records -o json.
+var knownMember = lazy.Compile(`^((key|value)(Base64|Raw|Hidden|Format|Type|SchemaId|Error|Branches|Fields)?|headers|checksum|tombstone|` +
+	`time|topic|partition|offset|producer|timestamp|exchanges|cluster|remark|duplicateAt|damage|trail|notes)$`)
+
+var errNoValue = errors.New(`expected the field value or valueBase64; a tombstone is "tombstone":true`)
+
+// check returns an error for an object that would lose a part because of a misspelled or missing member.
+func (l *line) check() error {
+	for _, name := range l.names() {
+		if !knownMember().MatchString(name) {
+			return fmt.Errorf("expected the fields key, value and headers, found %q", prose.Cut(name, excerptWidth))
+		}
+	}
+	if l.Object["value"] == nil && l.BytesMember("value") == "" && !l.isTombstone() {
+		return errNoValue
+	}
+	return nil
+}
+
+// names returns those of the members, sorted.
+func (l *line) names() []string { return slices.Sorted(maps.Keys(l.Object)) }
+
+// number returns a member that is an integer with some bits, or -1.
+func (l *line) number(name string, bits int) int64 {
+	n, _ := l.Number(name, bits)
+	return n
+}
+
+func (l *line) isTombstone() bool { return string(l.Object["tombstone"]) == "true" }
+
+// isPrinted reports whether a line is from kscope records, which gives a header with a null value the member valueBase64.
+func (l *line) isPrinted() bool { return l.Object["checksum"] != nil }
+
+// isWhole reports whether a line has the members that all releases of kscope records print.
+func (l *line) isWhole() bool {
+	return !slices.ContainsFunc(append(content.Placing(), "key", "value", "headers", "exchanges"), func(name string) bool { return l.Object[name] == nil })
+}
+
+// isEdited reports whether a member of content.Placing or content.Naming is known to be new or changed.
+func (l *line) isEdited(name string) bool {
+	return l.sums != "" && !isNull(l.Object[name]) && !l.sums.Has(name, l.Object[name])
+}

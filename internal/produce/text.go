@@ -1,0 +1,146 @@
+package produce
+
+import (
+	"bytes"
+	"encoding/base64"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+
+	"github.com/kscope/kscope/internal/base/lazy"
+	"github.com/kscope/kscope/internal/row/recordline"
+	"github.com/kscope/kscope/internal/value"
+	"github.com/kscope/kscope/jsonform"
+)
+
+// fromLine sets the key and the value of a record from a line of text.
+func (c *encoder) fromLine(r *Record, text []byte, mayHaveControls bool) (err error) {
+	if mayHaveControls && bytes.IndexByte(text, 0) >= 0 {
+		return errors.New("expected text, found a zero byte; binary values need --input json with valueBase64")
+	}
+	if c.Format == Unstated {
+		if err := c.checkUnstated(text); err != nil {
+			return err
+		}
+		if mayHaveControls && bytes.IndexByte(text, '\r') >= 0 {
+			c.noteOnce("a carriage return alone ends no line, and stays in the record")
+		}
+	}
+	if c.Separator != "" {
+		key, rest, ok := bytes.Cut(text, c.separator)
+		if !ok {
+			return fmt.Errorf("expected %q between the key and the value", c.Separator)
+		}
+		if c.cutsKeys && bytes.Contains(rest, c.separator) {
+			c.noteOnce("the key ends at the first %q, but the newest keys of the topic have that too; see --key-separator", c.Separator)
+		}
+		if r.Key, err = c.fromText(c.keys, r, key); err != nil {
+			return err
+		}
+		text = rest
+	}
+	r.Value, err = c.fromText(c.values, r, text)
+	return err
+}
+
+var tableHeading = lazy.Compile(`^TIME +(TOPIC +)?PART(ITION)? +OFFSET +KEY `)
+
+// checkUnstated reports a line that the user may not mean as text.
+func (c *encoder) checkUnstated(text []byte) error {
+	switch first := firstByte(text); {
+	case c.line == 1 && tableHeading().Match(text):
+		return errors.New("found the table of kscope records; its -o json and --input json copy records, and --input lines writes this text")
+	case first == 0: // it looks empty in an editor
+		c.noteOnce("a line of only spaces is a record too")
+	case first != '{' || !beginsLikeRecord(text) || !isJSON(text):
+	default:
+		o, _ := recordline.Parse(text) // nil has no value
+		if l := (&line{Object: o}); l.check() == nil && (l.isPrinted() || l.isWhole()) {
+			return errors.New("found the JSON of a record; --input json writes that record, and --input lines this text")
+		} else if l.check() == nil && len(o) > 1 {
+			c.noteOnce("the whole line is the value; with --input json, its fields are the key and the value of a record")
+		}
+	}
+	return nil
+}
+
+// beginsLikeRecord reports whether the first member of an object can be one of a record.
+func beginsLikeRecord(text []byte) bool {
+	name := text[bytes.IndexByte(text, '"')+1:]
+	for _, start := range [...]string{"key", "value", "headers", "checksum", "exchanges", "time", "topic", "tombstone", "partition", "offset"} {
+		if bytes.HasPrefix(name, []byte(start)) {
+			return bytes.Contains(text, []byte(`"key`)) || bytes.Contains(text, []byte(`"headers"`))
+		}
+	}
+	return false
+}
+
+// fromText returns the bytes for the key or value of a line.
+func (c *encoder) fromText(p *part, r *Record, text []byte) ([]byte, error) {
+	// A parser takes half of the time of a line. The first lines have shown that the source of the input writes valid JSON.
+	isWhole := c.hasPassed && c.line > stream.records && isPaired(text) || isJSON(text)
+	switch {
+	case c.Format != Unstated:
+	case !isWhole && isBrokenJSON(text):
+		return nil, fmt.Errorf("the %s begins like JSON, but is incomplete or invalid; jq -c joins JSON on several lines, "+
+			"and --input lines writes the text", p.name)
+	case hasHidden(text):
+		return nil, errHidden(p.name)
+	}
+	e, err := p.editor()
+	if e == nil || err != nil {
+		r.isJSON[p.index()] = isWhole
+		return text, err
+	}
+	data, err := c.encode(p, r, e, text, value.Names{})
+	if first := firstByte(text); err != nil && first != '{' && first != '[' && !isUndecided(err) { // such as for the schema "string"
+		if quoted, failure := c.encode(p, r, e, quote(text), value.Names{}); failure == nil {
+			data, err = quoted, checkText(p, text, quoted)
+		}
+	}
+	if err != nil {
+		return nil, err
+	}
+	return data, c.checkNulls(&field{name: p.name, json: text}, e, data)
+}
+
+// isPaired reports whether a text begins and ends like an object with members.
+func isPaired(text []byte) bool {
+	return len(text) > 2 && text[0] == '{' && text[1] == '"' && text[len(text)-1] == '}'
+}
+
+// hasHidden reports whether a text has the placeholder of a secret. Looking for its rarest byte first is faster.
+func hasHidden(text []byte) bool {
+	const rare = len(`{"`)
+	return bytes.IndexByte(text, jsonform.Hidden[rare]) >= 0 && bytes.Contains(text, []byte(jsonform.Hidden))
+}
+
+// checkText returns an error if a text was encoded as a string of JSON that its schema takes for base64.
+func checkText(p *part, text, data []byte) error {
+	if decoded, err := base64.StdEncoding.DecodeString(string(text)); err != nil || len(decoded) == 0 || !bytes.HasSuffix(data, decoded) {
+		return nil
+	}
+	return fmt.Errorf("the schema has bytes, so the %s can be these or their base64; write them in base64, with quotes", p.name)
+}
+
+// firstByte returns the first byte that is no white space, or 0.
+func firstByte(text []byte) byte {
+	for _, c := range text {
+		if c != ' ' && c != '\t' && c != '\r' && c != '\n' {
+			return c
+		}
+	}
+	return 0
+}
+
+var beginsWithName = lazy.Compile(`^[\s\[]*\{\s*"`)
+
+// isBrokenJSON reports whether a text that is not valid is a piece of JSON, unlike "[INFO] started" or "{name}".
+func isBrokenJSON(text []byte) bool {
+	if c := firstByte(text); c != '{' && c != '[' {
+		return false
+	}
+	isCut := errors.Is(json.NewDecoder(bytes.NewReader(text)).Decode(new(json.RawMessage)), io.ErrUnexpectedEOF)
+	return isCut || beginsWithName().Match(text)
+}
