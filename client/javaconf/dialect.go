@@ -106,13 +106,17 @@ func (p *Properties) derive(key, value string, from entry) {
 // quarkusName returns Kafka's name for a setting of Quarkus, which has placeholders like Spring.
 // A lower rank takes precedence.
 func quarkusName(key string) (name string, rank int, ok bool) {
-	for rank, prefix := range []string{"mp.messaging.connector.smallrye-kafka.", "kafka."} {
-		if name, ok := strings.CutPrefix(key, prefix); ok {
-			return name, rank, name == bootstrapKey || name == "client.id" || slices.Contains(securitySettings(), name) || strings.HasPrefix(name, registryPrefix)
-		}
+	m := quarkusKey().FindStringSubmatch(key)
+	if m == nil {
+		return "", 0, false
 	}
-	return "", 0, false
+	rank, name = slices.IndexFunc(m[1:], func(prefix string) bool { return prefix != "" }), strings.ReplaceAll(m[len(m)-1], "bootstrap-", "bootstrap.")
+	isShared := name == bootstrapKey || slices.Contains(securitySettings(), name) || strings.HasPrefix(name, registryPrefix)
+	return name, rank, isShared || name == "client.id" && rank < 2
 }
+
+// quarkusKey matches the prefixes for all clients, those for one of them, which fill the gaps, and the rest of a name.
+var quarkusKey = lazy.Compile(`^(?:(mp\.messaging\.connector\.smallrye-kafka)|(kafka)|((?:quarkus\.)?kafka-streams|mp\.messaging\.(?:incoming|outgoing)\.[^.]+))\.(.+)$`)
 
 // inProfile returns the entries without the prefixes of the active profiles of Quarkus, as in %prod.kafka.client.id. Such a
 // line replaces the one for all profiles.

@@ -52,7 +52,7 @@ func (s *settings) whyIgnored(key string) error {
 		return ErrUnrelated
 	case !slices.Contains(known, key):
 		return unknown(key, known)
-	case !securityWord().MatchString(key):
+	case !securityWord().MatchString(key), isSASL && s.hasVariables && !s.hasLogin(): // as in a template
 		return ErrUnrelated
 	case isSASL && !strings.HasPrefix(protocol, "SASL_"), strings.Contains(key, "ssl.") && !strings.HasSuffix(protocol, "SSL"):
 		if e, ok := s.entries[protocolKey]; ok && e.line == 0 {

@@ -119,7 +119,8 @@ func TestLoginHasTLSUnlessPlainTextIsStated(t *testing.T) {
 		dotenv + envLogin, dotenv + envJAAS, dotenv + "KAFKA_SSL_ENABLED=true\n" + envJAAS, "== .env\nKAFKA_BROKERS=kafka+ssl://a:1\n" + envLogin,
 		dotenv + envLogin + "KAFKA_SSL=", dotenv + envLogin + "SSL=false", dotenv + envLogin + "TEST_KAFKA_SSL=false",
 		dotenv + envLogin + "KAFKA_SCHEMA_REGISTRY_SSL=false", dotenv + envLogin + "TEST_KAFKA_SECURITY_PROTOCOL=SASL_PLAINTEXT",
-		dotenv + envLogin + "KAFKA_SECURITY_PROTOCOL=SASL_PLAINTEXT\nKAFKA_TLS=1", java + jaas, java + "security.protocl=SASL_SSL\n" + jaas,
+		dotenv + envLogin + "KAFKA_SECURITY_PROTOCOL=SASL_PLAINTEXT\nKAFKA_TLS=1", quarkus + "mp.messaging.incoming.a." + strings.Replace(jaas, "\n", "\nmp.messaging.incoming.a.", 1),
+		java + jaas, java + "security.protocl=SASL_SSL\n" + jaas,
 	}, "SASL_PLAINTEXT": {
 		dotenv + "KAFKA_SSL=false\n" + envLogin, dotenv + "KAFKA_SSL=${KSCOPE_UNSET:-false}\n" + envJAAS,
 		"== .env\nKAFKA_BROKERS=SASL_PLAINTEXT://a:1\n" + envLogin, java + "security.protocol=SASL_PLAINTEXT\n" + jaas,
@@ -254,6 +255,17 @@ func TestExpansionIsLimited(t *testing.T) {
 	} {
 		if got, printed := protocolOf(t, yml+text); got != "refused" || !strings.Contains(printed, want) {
 			t.Errorf("got %s: %.200s, want %s", got, printed, want)
+		}
+	}
+}
+
+func TestOrdinaryLinesNeedNoNote(t *testing.T) {
+	for _, archive := range []string{
+		quarkus + "mp.messaging.incoming.a.security.protocol=PLAINTEXT\nquarkus.kafka-streams.bootstrap-servers=a:1\nquarkus.ssl.native=true",
+		dotenv + envLogin + "KAFKA_SSL=false\nKAFKA_SASL=false\nKAFKA_SASL_MECHANISM=plain",
+	} {
+		if _, printed := protocolOf(t, archive); strings.Count(printed, "ignored") != strings.Count(printed, javaconf.ErrUnrelated.Error()) {
+			t.Errorf("%s\nprints %s", archive, printed)
 		}
 	}
 }

@@ -73,7 +73,7 @@ func (c *checker) complete(r *Record) error {
 // finish looks up the keys of the tombstones of a batch, and of the records that return to a compacted topic, in one pass.
 // With an error, the line of the run is that of its record.
 func (c *checker) finish(batch []Record, isLast bool) error {
-	if !c.Target.mayCompact || c.Format != JSON {
+	if !c.Target.mayCompact || c.Format != JSON && !c.Tombstones {
 		return nil
 	}
 	var x *keyIndex

@@ -164,3 +164,17 @@ func TestInputIsCheckedUnlessItStaysOpen(t *testing.T) {
 		})
 	}
 }
+
+func TestEmptyValueAfterASeparator(t *testing.T) {
+	stored := content.Record{Partition: 3, Key: []byte{7: 5}, Value: []byte("{}")}
+	describe := func(r *Record) string { return fmt.Sprintf("%x/%d %s", r.Key, r.Partition, valueOf(r)) }
+	for deletes, want := range map[bool]string{true: "0000000000000005/3 (tombstone)|", false: "; --tombstones deletes the key"} {
+		target := compacted(4, stored)
+		if !deletes {
+			target.Partition = 3
+		}
+		if got := readAll("5:", InputOptions{Separator: ":", Tombstones: deletes, Target: target}, describe); !strings.Contains(got, want) {
+			t.Errorf("got %q, want %q", got, want)
+		}
+	}
+}

@@ -42,6 +42,8 @@ func (c *checker) checkFormat(p *part, r *Record) error {
 	case !isCertain, e != nil && isChosen, e == nil && c.Format == Lines:
 		c.noteOnce("the "+p.name+" has another format: %s", problem)
 		return nil
+	case s.kind == format.Empty && c.Separator != "" && !p.isKey:
+		problem += "; --tombstones deletes the key"
 	case p.hasIDs() && s.kind != format.Binary && !s.hasSchemaID() && c.Schemas.Source == nil:
 		problem += "; --registry or --" + p.name + "-schema encodes it"
 	}

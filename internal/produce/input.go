@@ -64,7 +64,7 @@ type InputOptions struct {
 	// Verbatim takes text and bytes as they are, also if an edit cannot be excluded or the topic has another format.
 	// Schemas must be empty.
 	Verbatim bool
-	// Tombstones takes each null value without bytes as a tombstone.
+	// Tombstones takes each null value without bytes as a tombstone, and each empty one after a separator.
 	Tombstones bool
 	// ExactNumbers takes long numbers in JSON as they are, also if they look rounded.
 	ExactNumbers bool

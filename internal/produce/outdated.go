@@ -107,6 +107,9 @@ func (c *checker) checkOutdated(r *Record, x *keyIndex) error {
 // checkOrder returns an error if an earlier line of the batch has a record for the same key that can be newer.
 func (c *checker) checkOrder(r *Record) error {
 	t, o, order := c.Target, r.origin, &c.order
+	if o == nil {
+		return nil
+	}
 	if o.isOwn {
 		delete(order.awaited, place{o.partition, o.offset, string(r.Key)})
 		if o.partition < 0 {

@@ -7,6 +7,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"unicode/utf8"
 
 	"github.com/kscope/kscope/internal/base/lazy"
 	"github.com/kscope/kscope/internal/row/recordline"
@@ -32,6 +33,9 @@ func (c *encoder) fromLine(r *Record, text []byte, mayHaveControls bool) (err er
 		if !ok {
 			return fmt.Errorf("expected %q between the key and the value", c.Separator)
 		}
+		if len(rest) == 0 && c.Tombstones {
+			return c.tombstoneFor(r, key)
+		}
 		if c.cutsKeys && bytes.Contains(rest, c.separator) {
 			c.noteOnce("the key ends at the first %q, but the newest keys of the topic have that too; see --key-separator", c.Separator)
 		}
@@ -42,6 +46,17 @@ func (c *encoder) fromLine(r *Record, text []byte, mayHaveControls bool) (err er
 	}
 	r.Value, err = c.fromText(c.values, r, text)
 	return err
+}
+
+// tombstoneFor sets a record from the line in JSON that deletes a key.
+func (c *encoder) tombstoneFor(r *Record, key []byte) error {
+	if !utf8.Valid(key) {
+		return errors.New("the key is not UTF-8; binary keys need --input json with keyBase64")
+	}
+	if e, _ := c.keys.editor(); e == nil || !isJSON(key) && (e.Format != value.Integer || !isValid(key)) { // fromJSON reports the error
+		key = quote(key)
+	}
+	return c.fromJSON(r, &line{Object: recordline.Object{"key": key, "tombstone": []byte("true")}})
 }
 
 var tableHeading = lazy.Compile(`^TIME +(TOPIC +)?PART(ITION)? +OFFSET +KEY `)

@@ -60,7 +60,7 @@ func produceToNewLeader(f *fixture) {
 	cmd, out := f.producer(nil, "moved")
 	in, _ := cmd.StdinPipe()
 	f.check(cmd.Start())
-	const part = 20_000 // more than a pipe holds, so that kscope is at work during a move
+	const part = 120_000 // more than kscope checks before it writes and a pipe holds, so that it is at work during a move
 	values := numbered("value", 0, 3*part)
 	replicas := []int32{int32(f.cluster.Nodes[0].ID), int32(f.cluster.Nodes[1].ID)}
 	for i := 0; i < len(values); i += part {
@@ -70,7 +70,7 @@ func produceToNewLeader(f *fixture) {
 		}
 		fmt.Fprintln(in, strings.Join(values[i:i+part], "\n"))
 	}
-	if in.Close(); cmd.Wait() != nil || !strings.Contains(out.String(), "moved/0@0 to 59999: 60,000 records") {
+	if in.Close(); cmd.Wait() != nil || !strings.Contains(out.String(), "moved/0@0 to 359999: 360,000 records") {
 		f.Fatal(out)
 	}
 	got := f.consume("moved", len(values))
@@ -85,7 +85,7 @@ func produceToNewLeader(f *fixture) {
 func produceLimits(f *fixture) {
 	f.Create(lab.NewTopic("small", 1, map[string]string{"max.message.bytes": "2000"}))
 	for _, c := range []struct{ topic, lines, want string }{
-		{"small", strings.Repeat("a small record\n", 300) + strings.Repeat("x", 2000), "stored: lines 1-300\n"},
+		{"small", strings.Repeat("a small record\n", 300) + strings.Repeat("x", 2000), "line 301: a record of 2,000 bytes exceeds"},
 		{"small", "a\n" + strings.Repeat("x", 1935) + "\nb", "stored: line 1\nnot stored: line 2\nnot sent: any record after line 2\n"},
 		{"state", "a", "line 1: the topic is compacted"},
 		{"absent", "a", `has no topic "absent"`},
@@ -94,7 +94,7 @@ func produceLimits(f *fixture) {
 			f.Errorf("got\n%swant %s", out, c.want)
 		}
 	}
-	if end := f.Ends("small", 1)[0]; end != 301 {
+	if end := f.Ends("small", 1)[0]; end != 1 {
 		f.Errorf("%d records are stored", end)
 	}
 	f.expect("absent*", "", "lists its topics\nexit status 2")

@@ -223,6 +223,9 @@ func (f *ConnectFlags) evaluate() (cfg client.Config, isForJava bool, err error)
 	written := p.Keys()
 	p = p.Translate()
 	isForJava = !hasOtherSecurityKeys(p, written) && (protocol == "" || slices.Contains(written, "security.protocol"))
+	if cmp.Or(f.Bootstrap, f.target) != "" { // those of the file can be a variable that is not set here
+		p.Set("bootstrap.servers", "", "--bootstrap-server")
+	}
 	if err := cmp.Or(f.overrideProtocol(p, protocol), f.overrideStores(p)); err != nil {
 		return cfg, false, err
 	}

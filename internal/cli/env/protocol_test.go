@@ -73,7 +73,7 @@ func TestLoginOfARegistryStaysWithTLS(t *testing.T) {
 
 func TestFlagsDecideAboutTLS(t *testing.T) {
 	t.Setenv(PasswordVariable, "secret")
-	t.Chdir(files(t, map[string]string{"unclear": "security.protocol=SSL # required", "silent": "acks=all",
+	t.Chdir(files(t, map[string]string{"unclear": "security.protocol=SSL # required", "silent": "acks=all", "unset.yml": "spring.kafka.bootstrap-servers: ${KSCOPE_UNSET}",
 		"plain": "security.protocol=PLAINTEXT", "login": "security.protocol=SASL_PLAINTEXT", "tls": "security.protocol=SSL",
 		"a.yml": "spring.kafka.properties: {sasl.mechanism: PLAIN, sasl.jaas.config: M required username=a password=b;}",
 		".env":  "KAFKA_USERNAME=a\nKAFKA_PASSWORD=b"}))
@@ -98,6 +98,7 @@ func TestFlagsDecideAboutTLS(t *testing.T) {
 		file + "unclear" + login: `unclear: line 1: security.protocol: "SSL ***" is not one of PLAINTEXT, SSL, SASL_PLAINTEXT, SASL_SSL, ` +
 			"so it is unclear whether to use TLS; correct that, or add --tls or --plaintext",
 		file + "plain " + file + "tls": "SSL",
+		file + "unset.yml -b a:1":      "PLAINTEXT",
 		file + os.DevNull:              "PLAINTEXT",
 		"--command-config= --ca=":      "PLAINTEXT",
 		"--cert cert.pem --key secret": "; expected the name of a file, not its contents",

@@ -81,7 +81,7 @@ func (a *app) produceCommand() *cobra.Command {
 	flags.Bool("same-schema", false, "no effect; a schema file is accepted if it reads the records of the topic")
 	env.Must(flags.MarkHidden("same-schema"))
 	flags.BoolVar(&f.verbatim, "verbatim", false, "write text and bytes as they are, whatever format the topic has")
-	flags.BoolVar(&f.tombstones, "tombstones", false, "take each null value without bytes as a tombstone")
+	flags.BoolVarP(&f.tombstones, "tombstones", "Z", false, "take each null value without bytes as a tombstone, or with -K each empty one")
 	flags.BoolVar(&f.overwrite, "overwrite", false, "return records to their compacted topic, also if their keys have newer ones")
 	flags.BoolVar(&f.keepTimestamps, "keep-timestamps", false, "give each record the field timestamp of its JSON, instead of the present time")
 	flags.BoolVar(&f.exactNumbers, "exact-numbers", false, "take long numbers in JSON as they are, also if they look rounded")
@@ -162,8 +162,11 @@ func (a *app) produceInput(f *produceFlags) (*produce.InputOptions, error) {
 	if f.cmd.Flags().Changed("key") && !f.cmd.Flags().Changed("cert") {
 		return nil, errors.New("--key is the private key for --cert, which is missing; for the key of a record, write -K : and the line KEY:VALUE")
 	}
-	if o.Format != produce.JSON && (f.tombstones || f.keepTimestamps || f.partitioner == string(produce.Original)) {
-		return nil, errors.New("--tombstones, --keep-timestamps and --partitioner original need --input json")
+	if o.Format != produce.JSON && (f.keepTimestamps || f.partitioner == string(produce.Original)) {
+		return nil, errors.New("--keep-timestamps and --partitioner original need --input json")
+	}
+	if o.Format != produce.JSON && f.tombstones && o.Separator == "" {
+		return nil, errors.New("--tombstones needs --key-separator or --input json")
 	}
 	for _, h := range f.headers {
 		name, text, ok := strings.Cut(h, "=")
