@@ -203,16 +203,6 @@ func TestJSON(t *testing.T) {
 		{JSON, plain, `{"value":[9007199254740992],"checksum":":00000000"}`, "[9007199254740992]|"},
 		{JSON, plain, `{"key":"k","value":1,"headers":[{"key":"a","value":null}]}`, "1|"},
 		{JSON, plain, `{"key":"k","value":1,"headers":[{"key":"a","value":null}],"checksum":":00000000"}`, "line 1: headers[0]: value is null"},
-		{JSON, plain, `{"value":1,"timestamp":5}`, "line 1: records get the present time"},
-		{JSON, plain, `{"value":1,"time":"2026-01-02T03:04:05Z"}`, "line 1: records get the present time"},
-		{JSON, plain, `{"value":1,"remark":"aborted"}`, "line 1: the transaction of the record is aborted"},
-		{JSON, plain, `{"key":"a","tombstone":true,"remark":"open"}`, "line 1: the transaction of the record is open"},
-		{JSON, plain, `{"value":1,"remark":"lost"}`, `line 1: records with the remark "lost" become ordinary records|1|`},
-		{JSON, plain, `{"key":"a"}`, "line 1: expected the field value"},
-		{JSON, plain, `{"Key":"a","value":1}`, `line 1: expected the fields key, value and headers, found "Key"`},
-		{JSON, plain, `{"value":1,"headers":"a"}`, "line 1: headers: expected an object"},
-		{JSON, plain, "{\"value\":\"\xfc\"}", "line 1: the text is not UTF-8"},
-		{JSON, plain, `{"valueBase64":7}`, "line 1: valueBase64: expected a string"},
 		{JSON, plain, `{"value":{},"valueHidden":true}`, "line 1: the value has hidden secrets"},
 		{JSON, plain, `{"value":{"n":1},"valueFormat":"Avro"}`, "line 1: the line names the format"},
 		{JSON, plain, `{"value":{"a":1},` + spaced, `line 1: tools change how numbers are written, so 1 stays 1.0, as in valueRaw; add --exact-numbers if that is an edit|{"a": 1.0}|`},
@@ -225,6 +215,22 @@ func TestJSON(t *testing.T) {
 			"without checksum or schema, an edit of the decoded value is not applied|\x02|"},
 		{JSON, InputOptions{Verbatim: true}, `{` + number, "\x02|"},
 		{JSON, plain, `{"value":"new","valueBase64":"/w=="}`, "line 1: value differs from its bytes"},
+	})
+}
+
+func TestFieldsOfJSON(t *testing.T) {
+	plain := InputOptions{}
+	checkInputs(t, []inputCase{
+		{JSON, plain, `{"value":1,"timestamp":5}`, "line 1: records get the present time"},
+		{JSON, plain, `{"value":1,"time":"2026-01-02T03:04:05Z"}`, "line 1: records get the present time"},
+		{JSON, plain, `{"value":1,"remark":"aborted"}`, "line 1: the transaction of the record is aborted"},
+		{JSON, plain, `{"key":"a","tombstone":true,"remark":"open"}`, "line 1: the transaction of the record is open"},
+		{JSON, plain, `{"value":1,"remark":"lost"}`, `line 1: records with the remark "lost" become ordinary records|1|`},
+		{JSON, plain, `{"key":"a"}`, "line 1: expected the field value"},
+		{JSON, plain, `{"Key":"a","value":1}`, `line 1: expected the fields key, value and headers, found "Key"`},
+		{JSON, plain, `{"value":1,"headers":"a"}`, "line 1: headers: expected an object"},
+		{JSON, plain, "{\"value\":\"\xfc\"}", "line 1: the text is not UTF-8"},
+		{JSON, plain, `{"valueBase64":7}`, "line 1: valueBase64: expected a string"},
 	})
 }
 
