@@ -18,15 +18,18 @@ type bulkReader struct {
 	io.Reader          // the socket, or TLS on it
 	socket    net.Conn // of TCP
 	isOn      bool
-	awaited   int // bytes that the socket waits for; 0 for any
+	awaited   int    // bytes that the socket waits for; 0 for any
+	progress  func() // is called after some bytes; may be nil
+	arrived   int    // since that call
 }
 
 // Read implements io.Reader.
 func (r *bulkReader) Read(b []byte) (int, error) {
 	const (
-		held  = 20 << 10 // more than the incomplete record that TLS can have taken from the socket
-		least = 32 << 10
-		most  = 512 << 10
+		held       = 20 << 10 // more than the incomplete record that TLS can have taken from the socket
+		least      = 32 << 10
+		most       = 512 << 10
+		noticeable = 4 << 10 // so that a peer cannot hold a connection with a byte at a time
 	)
 	awaited := 0
 	if certain := len(b) - held; r.isOn && certain >= least {
@@ -36,5 +39,10 @@ func (r *bulkReader) Read(b []byte) (int, error) {
 		r.awaited = awaited
 		setLowWater(r.socket, awaited)
 	}
-	return r.Reader.Read(b)
+	n, err := r.Reader.Read(b)
+	if r.arrived += n; r.arrived >= noticeable && r.progress != nil {
+		r.arrived = 0
+		r.progress()
+	}
+	return n, err
 }

@@ -2,7 +2,9 @@ package client
 
 import (
 	"cmp"
+	"context"
 	"crypto/tls"
+	"net"
 	"slices"
 	"time"
 
@@ -22,6 +24,9 @@ type Config struct {
 	// SaslAuthenticate, which a client reads before it trusts the broker, have at most
 	// 1 MiB whatever the setting.
 	MaxResponse int
+
+	// Dialer opens connections instead of the network of this machine, as through a proxy. It resolves names itself, and can be nil.
+	Dialer func(ctx context.Context, network, addr string) (net.Conn, error)
 
 	// TLS enables TLS if it is not nil. An empty ServerName means the host of the
 	// address.

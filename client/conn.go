@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"io"
 	"net"
+	"sync"
 	"time"
 
 	"github.com/kscope/kscope/exchange"
@@ -30,8 +31,10 @@ type Conn struct {
 	next     int32 // correlation id
 	session  session
 
-	interrupt   func() // ends pending reads and writes, then sends on interrupted
-	interrupted chan struct{}
+	interrupt     func() // ends pending reads and writes, then sends on interrupted
+	interrupted   chan struct{}
+	deadline      sync.Mutex // for setting it, and for the following
+	isInterrupted bool
 }
 
 // Opened returns the times of the steps that opened the connection.
@@ -151,7 +154,8 @@ func (c *Conn) run(ctx context.Context, first Step, do func() (Step, error)) err
 	if ctx.Err() != nil {
 		return c.fail(first, context.Cause(ctx)) // nothing was sent, so the connection remains usable
 	}
-	c.net.SetDeadline(time.Now().Add(c.cfg.timeout()))
+	c.isInterrupted = false // no interrupt is pending between calls
+	c.extend()
 	// Setting a deadline interrupts the call without closing the connection.
 	stop := context.AfterFunc(ctx, c.interrupt)
 	at, err := do()
@@ -166,6 +170,18 @@ func (c *Conn) run(ctx context.Context, first Step, do func() (Step, error)) err
 	}
 	c.broken = c.plain(err)
 	return c.fail(at, err)
+}
+
+// extend lets the timeout begin now.
+func (c *Conn) extend() { c.setDeadline(time.Now().Add(c.cfg.timeout()), false) }
+
+func (c *Conn) setDeadline(t time.Time, isInterrupt bool) {
+	c.deadline.Lock()
+	defer c.deadline.Unlock()
+	if !c.isInterrupted {
+		c.isInterrupted = isInterrupt
+		c.net.SetDeadline(t)
+	}
 }
 
 // hasEnded reports whether a context is done. A socket can time out before the timer of an earlier

@@ -24,7 +24,7 @@ func Dial(ctx context.Context, c *message.Codec, addr string, cfg Config) (*Conn
 	}
 	conn := &Conn{codec: c, cfg: cfg.Upgraded(), addr: addr, host: host, opened: Times{Start: time.Now()}, interrupted: make(chan struct{}, 1)}
 	conn.interrupt = func() {
-		conn.net.SetDeadline(time.Unix(1, 0))
+		conn.setDeadline(time.Unix(1, 0), true)
 		conn.interrupted <- struct{}{}
 	}
 	if err := conn.establish(ctx); err != nil {
@@ -67,7 +67,11 @@ func (c *Conn) connect(ctx context.Context) error {
 		resolved.CompareAndSwap(nil, &now)
 		return nil
 	}}
-	conn, err := d.DialContext(ctx, "tcp", c.addr)
+	dial := d.DialContext
+	if c.cfg.Dialer != nil {
+		dial, c.opened.Resolved = c.cfg.Dialer, c.opened.Start
+	}
+	conn, err := dial(ctx, "tcp", c.addr)
 	if t := resolved.Load(); t != nil {
 		c.opened.Resolved = *t
 	}

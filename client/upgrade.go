@@ -77,7 +77,7 @@ func isLikeTLS(err error) bool {
 func (c *Conn) speaksTLS(ctx context.Context) bool {
 	errCertificate := errors.New("the port has sent a certificate")
 	stop := &tls.Config{InsecureSkipVerify: true, VerifyConnection: func(tls.ConnectionState) error { return errCertificate }}
-	_, err := Dial(ctx, nil, c.addr, Config{TLS: stop, Timeout: min(c.cfg.timeout(), identifyTimeout)})
+	_, err := Dial(ctx, nil, c.addr, Config{TLS: stop, Dialer: c.cfg.Dialer, Timeout: min(c.cfg.timeout(), identifyTimeout)})
 	alert, ok := errors.AsType[*net.OpError](err)
 	return errors.Is(err, errCertificate) || ok && alert.Op == "remote error"
 }
