@@ -156,19 +156,25 @@ func (p *Plan) addTopic(ctx context.Context, targets []Target, time int64) error
 			return fmt.Errorf("the log of %s is unknown, so nothing is changed: %w", m.Name(), e.Err)
 		}
 		m.Old, m.oldMetadata = p.committed(m), p.commit(m).Metadata
-		if err := p.place(ctx, m, e.At); err != nil {
+		if err := p.place(m, e.At); err != nil {
 			return err
 		}
 		m.planned, p.Moves = m.New, append(p.Moves, m)
+	}
+	shifted := lists.Where(p.Moves[len(p.Moves)-len(extents):], func(m *Move) bool { return m.target.Offset == Shifted && m.Old != None })
+	for _, same := range lists.GroupBy(shifted, func(m *Move) int { return m.target.Shift }) {
+		if err := p.shift(ctx, same); err != nil {
+			return err
+		}
 	}
 	return nil
 }
 
 // place sets the new offset of a move, given that for the time of the request.
-func (p *Plan) place(ctx context.Context, m *Move, atTime int64) error {
+func (p *Plan) place(m *Move, atTime int64) error {
 	switch offset := m.target.Offset; {
 	case offset == Shifted:
-		return p.shift(ctx, m)
+		m.setNew(m.Old)
 	case offset == End:
 		m.setNew(m.Log.To)
 	case offset == AtTime:

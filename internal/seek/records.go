@@ -5,7 +5,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"time"
 
 	"github.com/kscope/kscope/internal/base/lists"
 	"github.com/kscope/kscope/internal/source/topic"
@@ -16,7 +15,7 @@ import (
 // Limits on the reading that an exact number of records is worth.
 const (
 	mostCounted = 100_000 // offsets
-	countTime   = 10 * time.Second
+	countBytes  = 32 << 20
 )
 
 // Passing returns the moves that skip records, or those that repeat some.
@@ -43,10 +42,10 @@ func (p *Plan) Count(ctx context.Context) {
 	if total := lists.Total(moves, func(m *Move) int64 { return m.Records }); total == 0 || total > mostCounted {
 		return
 	}
-	ctx, cancel := context.WithTimeout(ctx, countTime)
-	defer cancel()
 	for _, same := range ByTopic(moves) {
-		found, err := p.read(ctx, Query(same, topic.All))
+		q := Query(same, topic.All)
+		q.MaxBytes = countBytes
+		found, err := p.read(ctx, q)
 		if err != nil {
 			continue
 		}
@@ -56,32 +55,34 @@ func (p *Plan) Count(ctx context.Context) {
 	}
 }
 
-// shift sets the new offset of a move by a number of records, or by as many as the log has. It reads them, because a
-// difference of offsets would include markers and compacted records.
-func (p *Plan) shift(ctx context.Context, m *Move) error {
-	by := m.target.Shift
-	if m.setNew(m.Old); m.Old == None {
-		return nil
-	}
-	if !m.allows(m.Old) {
-		return fmt.Errorf("cannot count records from the offset of the group: %w", m.outside(m.Old))
-	}
-	q := Query([]*Move{m}, max(by, -by))
-	q.Ranges[m.Partition], q.Oldest = batch.Range{From: m.Old, To: m.Log.To}, by > 0
-	if by < 0 {
-		q.Ranges[m.Partition] = batch.Range{From: m.Log.From, To: m.Old}
+// shift sets the new offsets of some moves in a topic by the same number of records, or by as many as their logs have. It
+// reads them, because a difference of offsets would include markers and compacted records.
+func (p *Plan) shift(ctx context.Context, moves []*Move) error {
+	by := moves[0].target.Shift
+	q := Query(moves, max(by, -by))
+	q.Oldest, q.CountsEach = by > 0, true
+	for _, m := range moves {
+		if !m.allows(m.Old) {
+			return fmt.Errorf("cannot count records from the offset of the group: %w", m.outside(m.Old))
+		}
+		if q.Ranges[m.Partition] = (batch.Range{From: m.Old, To: m.Log.To}); by < 0 {
+			q.Ranges[m.Partition] = batch.Range{From: m.Log.From, To: m.Old}
+		}
 	}
 	found, err := p.read(ctx, q)
-	if err != nil {
-		return fmt.Errorf("the records of %s cannot be counted; name an offset instead, as in %[1]s@%d: %w", m.Name(), max(m.Old+int64(by), 0), err)
+	if m := moves[0]; err != nil {
+		return fmt.Errorf("the records of %s cannot be counted; name an offset instead, as in %s@%d: %w", names(moves), m.Name(), max(m.Old+int64(by), 0), err)
 	}
-	passed := found[m.Partition]
-	switch m.Records = passed.records; {
-	case passed.records == 0:
-	case by > 0:
-		m.New = passed.offsets.To
-	default:
-		m.New = passed.offsets.From
+	for _, m := range moves {
+		passed := found[m.Partition]
+		switch m.Records = passed.records; {
+		case passed.records == 0:
+		case by > 0:
+			m.New = passed.offsets.To
+		default:
+			m.New = passed.offsets.From
+		}
+		m.planned = m.New
 	}
 	return nil
 }

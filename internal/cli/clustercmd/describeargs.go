@@ -105,7 +105,9 @@ func (a *app) refsNamed(ctx context.Context, addrs []string, name string, f *env
 	add(sheet.Topic, slices.ContainsFunc(all.Topics, lists.With(name, topic.Selects)))
 	add(sheet.Group, slices.ContainsFunc(all.Groups, groupMatcher(name)))
 	add(sheet.Broker, slices.Contains(all.Brokers, name))
-	if all.Err != nil {
+	if all.Err != nil && refs == nil && !topic.IsSelection(name) { // its sheet asks for it by its name
+		return []sheet.Ref{{Kind: sheet.Group, Name: name}}, nil
+	} else if all.Err != nil {
 		a.Note("not checked: whether a group has this name (%v)", all.Err)
 	}
 	if refs == nil {

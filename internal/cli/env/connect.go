@@ -71,6 +71,7 @@ type ConnectFlags struct {
 	user         string
 	passwordFile string
 
+	socks           string
 	maxResponse     int
 	trustAdvertised bool
 	first           *client.Config // see Reload
@@ -121,6 +122,7 @@ func (a *Env) AddConnect(cmd *cobra.Command, maxResponse int) *ConnectFlags {
 	flags.StringVar(&f.clientID, "client-id", "", "client `id` of requests (default kscope)")
 	flags.Var((*Seconds)(&f.Timeout), "timeout", "timeout of each step, such as 500ms or 10, in seconds (default 30s)")
 	flags.StringVarP(&f.Bootstrap, "bootstrap-server", "b", "", "`address` of a node, or the name of a cluster, instead of ADDR")
+	flags.StringVar(&f.socks, "proxy", "", "`URL` of a SOCKS5 proxy for brokers and the registry, such as socks5://localhost:1080 for ssh -D 1080")
 	flags.BoolVar(&f.tls, "tls", false, "use TLS; implied by --ca, --cert, --insecure, --sni and --tls-key-log")
 	flags.BoolVar(&f.plaintext, "plaintext", false, "use no TLS, whatever the file or the port has")
 	flags.StringVar(&f.ca, "ca", "", "PEM `file` with the trusted authorities (default those of the system)")
@@ -181,6 +183,11 @@ func (f *ConnectFlags) Config(ctx context.Context) (client.Config, error) {
 		return client.Config{}, err
 	}
 	cfg.ClientID, cfg.MaxResponse = f.chooseClientID(cfg.ClientID), f.maxResponse
+	if proxy, err := f.proxy(); err != nil {
+		return client.Config{}, err
+	} else if proxy != nil {
+		cfg.Dialer = proxy.Dial
+	}
 	if f.Timeout > 0 {
 		cfg.Timeout, cfg.ConnectTimeout = f.Timeout, f.Timeout
 	}

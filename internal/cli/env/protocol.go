@@ -89,7 +89,8 @@ func (f *ConnectFlags) upgrade(p *javaconf.Properties) *client.Upgrade {
 // staysOnMachine reports whether all connections with a secret go to loopback addresses.
 func (f *ConnectFlags) staysOnMachine(cfg client.Config) bool {
 	addrs, err := client.Addresses(cmp.Or(f.target, strings.Join(cfg.Bootstrap, ",")))
-	return err == nil && !f.trustAdvertised && !slices.ContainsFunc(addrs, func(addr string) bool { return !address.IsLoopback(addr) })
+	return err == nil && !f.trustAdvertised && cfg.Dialer == nil &&
+		!slices.ContainsFunc(addrs, func(addr string) bool { return !address.IsLoopback(addr) })
 }
 
 // single is the value of a flag that no other may replace.

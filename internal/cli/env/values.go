@@ -121,6 +121,11 @@ func (f *ValueFlags) source(logs []string) (value.Source, error) {
 	if err := checkRegistry(settings); err != nil {
 		return f.unusable(fmt.Errorf("%s: %w", flag, err))
 	}
+	if proxy, err := f.app.proxyOf(f.cmd); err != nil {
+		return nil, err
+	} else if proxy != nil {
+		settings.Proxy = proxy.URL
+	}
 	c, err := registry.NewClient(f.withSafeLogin(settings), os.Getenv(RegistryPasswordVariable))
 	if err != nil {
 		return f.unusable(fmt.Errorf("%s: %w", flag, err))

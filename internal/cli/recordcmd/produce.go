@@ -122,8 +122,17 @@ func (a *app) produce(ctx context.Context, args []string, f *produceFlags) error
 	}
 	ctx, stop := a.WithCleanup(ctx)
 	defer stop()
+	addrs, place := args[:len(args)-1], args[len(args)-1]
+	if len(addrs) == 0 && IsAddress(place) {
+		return errors.New("expected a topic after the cluster")
+	}
+	cluster, err := ConnectTo(ctx, a.Env, addrs, f.ConnectFlags)
+	if err != nil {
+		return err
+	}
+	defer cluster.Close()
 	var o *produce.Options
-	if options.Target, o, err = a.produceTarget(ctx, args[:len(args)-1], args[len(args)-1], f); err != nil {
+	if options.Target, o, err = a.produceTarget(ctx, cluster, place, f); err != nil {
 		return err
 	}
 	if options.IsTyped = xterm.IsTerminal(int(a.In.Fd())); options.IsTyped {

@@ -7,7 +7,6 @@ import (
 	"fmt"
 	"slices"
 	"strconv"
-	"time"
 
 	"github.com/kscope/kscope/internal/cli/env"
 	"github.com/kscope/kscope/internal/produce"
@@ -19,17 +18,11 @@ import (
 	"github.com/kscope/kscope/record"
 )
 
-// Limits on what produce reads of its topic.
-const (
-	comparedRecords = 20
-	comparingTime   = 5 * time.Second
-)
+// comparedRecords is the number of the newest records that show the format of a topic.
+const comparedRecords = 20
 
 // produceTarget looks a topic up without changing the cluster.
-func (a *app) produceTarget(ctx context.Context, addrs []string, place string, f *produceFlags) (*produce.Target, *produce.Options, error) {
-	if len(addrs) == 0 && IsAddress(place) {
-		return nil, nil, errors.New("expected a topic after the cluster")
-	}
+func (a *app) produceTarget(ctx context.Context, cluster *topic.Cluster, place string, f *produceFlags) (*produce.Target, *produce.Options, error) {
 	m := placeSyntax().FindStringSubmatch(place)
 	if m == nil || m[3] != "" || topic.IsSelection(place) {
 		return nil, nil, fmt.Errorf("expected one topic after the address, such as orders or orders/2, found %q", place)
@@ -37,12 +30,8 @@ func (a *app) produceTarget(ctx context.Context, addrs []string, place string, f
 	if m[2] != "" && f.partitioner != "" {
 		return nil, nil, fmt.Errorf("%s names the partition, so --partitioner has nothing to choose", place)
 	}
-	cluster, err := ConnectTo(ctx, a.Env, addrs, f.ConnectFlags)
-	if err != nil {
-		return nil, nil, err
-	}
 	found, err := cluster.Target(ctx, m[1])
-	if cluster.Close(); err != nil {
+	if err != nil {
 		return nil, nil, err
 	}
 	t := &produce.Target{
@@ -59,9 +48,14 @@ func (a *app) produceTarget(ctx context.Context, addrs []string, place string, f
 	if index := max(int(t.Partition), 0); index >= t.Partitions {
 		return nil, nil, fmt.Errorf("topic %q has no partition %d: it has %s, from 0", t.Topic, index, prose.Count(t.Partitions, "partition"))
 	}
-	r := targetReader{*cluster, t.Topic}
-	if t.Newest, err = r.newest(ctx, comparedRecords); err != nil && t.Newest == nil && ctx.Err() == nil {
+	r := targetReader{cluster, t.Topic}
+	cluster.Note = func(string) {}
+	switch t.Newest, err = r.newest(ctx, comparedRecords); {
+	case err == nil, ctx.Err() != nil:
+	case errors.Is(err, topic.ErrDenied), f.verbatim:
 		a.Note("the format and the partitioner of the topic are not checked, because its newest records cannot be read: %v", err)
+	default:
+		return nil, nil, fmt.Errorf("the format of the topic cannot be checked: %w; --verbatim writes without that", err)
 	}
 	if len(t.Newest) >= comparedRecords {
 		t.More = func(count int) []content.Record {
@@ -88,21 +82,13 @@ func (a *app) produceTarget(ctx context.Context, addrs []string, place string, f
 
 // targetReader reads a few records of the topic of produce.
 type targetReader struct {
-	cluster topic.Cluster
+	cluster *topic.Cluster
 	name    string
-}
-
-func (r targetReader) sample(ctx context.Context, q topic.Query) ([]topic.Sampled, topic.Result, error) {
-	ctx, cancel := context.WithTimeout(ctx, comparingTime)
-	defer cancel()
-	r.cluster.Note, q.Topic = func(string) {}, r.name
-	defer r.cluster.Close()
-	return r.cluster.Sample(ctx, q)
 }
 
 // newest returns the newest records. With an error, there can still be some.
 func (r targetReader) newest(ctx context.Context, count int) (all []content.Record, _ error) {
-	found, _, err := r.sample(ctx, topic.Query{Partition: topic.All, Window: batch.Everything(), Count: count})
+	found, err := r.cluster.Newest(ctx, r.name, count)
 	for _, s := range found {
 		one := content.Record{Topic: r.name, Partition: s.Partition, Offset: s.Offset, Timestamp: s.Timestamp, Key: s.Key, Value: s.Value}
 		for _, h := range s.Headers {
@@ -116,7 +102,7 @@ func (r targetReader) newest(ctx context.Context, count int) (all []content.Reco
 // find implements produce.Target.Find.
 func (r targetReader) find(ctx context.Context, partition int32, offset int64) (key []byte, timestamp int64, err error) {
 	window := batch.Window{Offsets: batch.Range{From: offset, To: offset + 1}, Times: batch.Unbounded()}
-	found, result, err := r.sample(ctx, topic.Query{Partition: partition, Window: window, Count: topic.All})
+	found, result, err := r.cluster.Sample(ctx, topic.Query{Topic: r.name, Partition: partition, Window: window, Count: topic.All})
 	switch {
 	case len(found) > 0:
 		return found[0].Key, found[0].Timestamp, nil
@@ -128,8 +114,6 @@ func (r targetReader) find(ctx context.Context, partition int32, offset int64) (
 
 // scan implements produce.Target.Scan and ScanPart.
 func (r targetReader) scan(ctx context.Context, bar *env.Bar, partition int32, window batch.Window, visit func(*content.Record)) error {
-	r.cluster.Note = func(string) {}
-	defer r.cluster.Close()
 	defer bar.Clear()
 	q := topic.Query{Topic: r.name, Partition: partition, Window: window, Count: topic.All}
 	q.Progress = func(done, total int64) { bar.Show(done, total, "keys") }

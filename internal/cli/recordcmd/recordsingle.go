@@ -2,7 +2,6 @@ package recordcmd
 
 import (
 	"context"
-	"time"
 
 	"github.com/kscope/kscope/internal/row/content"
 	"github.com/kscope/kscope/internal/sink/column"
@@ -33,19 +32,15 @@ func (s *single) note(a *app, place string) bool {
 	return text != ""
 }
 
-// Limits of the search for the neighbours of a record, which has been printed by then.
-const (
-	neighbours    = 20 // offsets on each side
-	neighbourTime = 2 * time.Second
-)
+// neighbours is the number of offsets on each side of a record that it is compared with.
+const neighbours = 20
 
 // noteDifference compares the one record of a query with its neighbours, if these can be read.
 func (r *topicReading) noteDifference(ctx context.Context, cluster *topic.Cluster) {
-	ctx, cancel := context.WithTimeout(ctx, neighbourTime)
-	defer cancel()
 	offset := r.Window.Offsets.From
 	q := topic.Query{Topic: r.Topic, Partition: r.Partition, Window: batch.Everything(), Count: topic.All, Committed: r.Committed}
 	q.Window.Offsets = batch.Range{From: max(offset-neighbours, 0), To: offset + 1 + neighbours}
+	q.MaxBytes = 2 << 20
 	var around, before single
 	cluster.Note = func(string) {}
 	err := cluster.Each(ctx, q, func(p batch.Place, stored *record.Record) {

@@ -92,6 +92,7 @@ func ClusterAt(a *env.Env, c *message.Codec, addrs []string, cfg client.Config, 
 	return &topic.Cluster{
 		Codec: c.Newest(), Addrs: addrs, Config: cfg, Patience: cfg.Timeout, Suggest: a.KeepConnection,
 		MayConnect: func(addr string) error { return f.MayConnect(cfg, addrs, addr) }, Note: func(text string) { a.Note("%s", text) },
+		Reload: func(ctx context.Context) (client.Config, error) { return f.Reload(ctx, cfg) },
 	}
 }
 

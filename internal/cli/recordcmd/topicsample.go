@@ -24,7 +24,6 @@ import (
 const (
 	sampledRecords  = 50
 	sampledVersions = 10
-	sampleTime      = 15 * time.Second
 	samplePatience  = time.Second
 )
 
@@ -49,8 +48,6 @@ func NewSampler(s *Searcher, c *message.Codec, d *value.Decoder, readsRecords bo
 
 // Take returns the sample of a topic, or of all for "".
 func (s *Sampler) Take(ctx context.Context, name string) *inventory.Sample {
-	ctx, cancel := context.WithTimeout(ctx, sampleTime)
-	defer cancel()
 	sample := &inventory.Sample{Newest: map[string]time.Time{}}
 	fail := func(what string, err error) {
 		if err != nil {

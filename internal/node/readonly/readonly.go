@@ -43,6 +43,7 @@ func Dial(ctx context.Context, c *message.Codec, addr string, cfg client.Config)
 		conn.Close()
 		return nil, err
 	}
+	conn.WaitWhileBytesArrive()
 	return &Conn{Conn: conn, codec: c, offer: offer, clientID: cfg.ClientID}, nil
 }
 
@@ -59,42 +60,80 @@ func (c *Conn) Version(name string, usable schema.Versions) int16 {
 	return both.Hi
 }
 
-// Ask sends a request with fields as package body takes them. It returns the body of the response, whose
-// records are not decoded.
+// Request is a request with fields as package body takes them.
+type Request struct {
+	API      string
+	Versions schema.Versions // of which the newest one is sent that the node offers
+	Fields   map[string]any
+	// Tape and Buffer are overwritten by the response, unless they are nil. Only a single request can have a Buffer.
+	Tape   *tape.Tape
+	Buffer []byte
+}
+
+// Response has the body of a response, whose records are not decoded.
+type Response struct {
+	Body     tape.Value
+	Exchange *exchange.Exchange
+}
+
+// Ask is AskAll for one request in a version.
 func (c *Conn) Ask(ctx context.Context, api string, version int16, fields map[string]any) (tape.Value, *exchange.Exchange, error) {
-	if version < 0 {
-		return tape.Value{}, nil, fmt.Errorf("%s %w, because brokers do not support it", api, ErrNotSent)
-	}
-	spec, err := c.codec.Spec(api+"Request", version)
+	r, err := c.AskAll(ctx, []Request{{API: api, Versions: schema.Versions{Lo: version, Hi: version}, Fields: fields, Tape: c.Tape}})
 	if err != nil {
 		return tape.Value{}, nil, err
+	}
+	return r[0].Body, r[0].Exchange, nil
+}
+
+// AskAll sends some requests in one round trip, or none of them if one is refused.
+func (c *Conn) AskAll(ctx context.Context, requests []Request) (_ []Response, err error) {
+	frames, responses := make([][]byte, len(requests)), make([]Response, len(requests))
+	for i, r := range requests {
+		if frames[i], err = c.frameOf(r); err != nil {
+			return nil, err
+		}
+		if r.Buffer != nil {
+			c.ReadInBulk()
+			c.Reuse(r.Buffer)
+		}
+	}
+	all, err := c.ExchangeAll(ctx, frames)
+	if err != nil {
+		return nil, err
+	}
+	for i, x := range all {
+		head, _ := x.Head()
+		t := cmp.Or(requests[i].Tape, &tape.Tape{})
+		if _, err = c.codec.ReadResponse(t, x.Response.Frame, message.Frame, head, body.Opaque{}); err == nil && t.Err != nil {
+			err = t.Err
+		}
+		if err != nil {
+			return nil, fmt.Errorf("response from %s to %s: %w", c.Addr(), requests[i].API, err)
+		}
+		responses[i] = Response{t.Body(), x}
+	}
+	return responses, nil
+}
+
+func (c *Conn) frameOf(r Request) ([]byte, error) {
+	version := c.Version(r.API, r.Versions)
+	if version < 0 {
+		return nil, fmt.Errorf("%s %w, because brokers do not support it", r.API, ErrNotSent)
+	}
+	spec, err := c.codec.Spec(r.API+"Request", version)
+	if err != nil {
+		return nil, err
 	}
 	c.next++
-	frame, err := body.Append(nil, c.codec.Catalog, spec, fields, message.Frame, message.Header{CorrelationID: c.next, ClientID: &c.clientID})
+	frame, err := body.Append(nil, c.codec.Catalog, spec, r.Fields, message.Frame, message.Header{CorrelationID: c.next, ClientID: &c.clientID})
 	if err != nil {
-		return tape.Value{}, nil, fmt.Errorf("%s %w: %w", api, ErrNotSent, err)
+		return nil, fmt.Errorf("%s %w: %w", r.API, ErrNotSent, err)
 	}
-	if err := c.check(frame); err != nil {
-		return tape.Value{}, nil, err
-	}
-	x, err := c.Exchange(ctx, frame)
-	if err != nil {
-		return tape.Value{}, nil, err
-	}
-	head, _ := x.Head()
-	t := cmp.Or(c.Tape, &tape.Tape{})
-	if _, err = c.codec.ReadResponse(t, x.Response.Frame, message.Frame, head, body.Opaque{}); err == nil && t.Err != nil {
-		err = t.Err
-	}
-	if err != nil {
-		return tape.Value{}, nil, fmt.Errorf("response from %s to %s: %w", c.Addr(), api, err)
-	}
-	return t.Body(), x, nil
+	return frame, c.check(frame, cmp.Or(r.Tape, &tape.Tape{}))
 }
 
 // check returns an error unless a frame is a request that changes nothing.
-func (c *Conn) check(frame []byte) error {
-	t := cmp.Or(c.Tape, &tape.Tape{})
+func (c *Conn) check(frame []byte, t *tape.Tape) error {
 	spec := c.codec.ReadRequest(t, frame, message.Frame, body.Opaque{})
 	if spec == nil || t.Err != nil {
 		return fmt.Errorf("an invalid request %w", ErrNotSent)

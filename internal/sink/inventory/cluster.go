@@ -20,6 +20,8 @@ type Cluster struct {
 	Groups   []*Group  `json:"groups"`
 	// Incomplete reports that a request has failed, so that values are missing or from an earlier round.
 	Incomplete bool `json:"incomplete"`
+	// LacksGroups reports that some broker has not listed its groups.
+	LacksGroups bool `json:"-"`
 	// Unchecked has a clause for each thing that could not be asked, also for lack of a permission.
 	Unchecked []string `json:"unchecked,omitempty"`
 }

@@ -64,6 +64,7 @@ func (r *Recorder) Round(x *traffic.Round, s *traffic.Summary) error {
 	c.Time, c.Incomplete = x.Ended, x.Blind || x.Incomplete
 	for _, g := range s.Survey.Gaps {
 		c.Unchecked = lists.AppendNew(c.Unchecked, g.What+" ("+g.Reason+")")
+		c.LacksGroups = c.LacksGroups || g.Check == "groups"
 	}
 	c.Unchecked = append(c.Unchecked, s.Survey.Unseen...)
 	if r.Judges {

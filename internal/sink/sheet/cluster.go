@@ -22,12 +22,18 @@ func ofCluster(c *inventory.Cluster) *Sheet {
 	if n := len(lists.Where(c.Brokers, func(b *inventory.Broker) bool { return b.State == inventory.Up })); n < len(c.Brokers) {
 		up = Cell{Text: prose.Number(n) + " of " + up.Text, Tone: Error}
 	}
+	groups := count(len(c.Groups))
+	if c.LacksGroups && len(c.Groups) == 0 {
+		groups.Text = "-"
+	} else if c.LacksGroups {
+		groups.Text = "at least " + groups.Text
+	}
 	s.Facts = []Fact{
 		{"Brokers", up.to(Ref{Kind: Broker})},
 		{"Topics", count(len(c.Topics)).to(Ref{Kind: Topic})},
 		{"Partitions", count(len(all))},
 		{"Problem", health(all)},
-		{"Groups", count(len(c.Groups)).to(Ref{Kind: Group})},
+		{"Groups", groups.to(Ref{Kind: Group})},
 		{"Size of all replicas", size(inventory.Sum(c.Brokers, func(b *inventory.Broker) *int64 { return b.Bytes }))},
 		{"Fullest disk", fullest(volumes...)},
 		{"Records/s", rate(c.Topics...)},

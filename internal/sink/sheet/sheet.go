@@ -108,6 +108,9 @@ func Of(c *inventory.Cluster, ref Ref) (*Sheet, error) {
 	default:
 		s = ofCluster(c)
 	}
+	if s == nil && ref.Kind == Group && c.LacksGroups {
+		return nil, fmt.Errorf("it is not known whether there is a group %q; not checked: %s", ref.Name, strings.Join(c.Unchecked, "; "))
+	}
 	if s == nil {
 		hint := near.Hint(near.Some(ref.Name, names, 3)...)
 		return nil, fmt.Errorf("found no %s %q%s", ref.Kind, ref.Name, hint)

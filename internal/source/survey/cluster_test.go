@@ -243,12 +243,9 @@ func (c *cluster) metadata(r *mock.Request) object {
 		brokers = append(brokers, object{"nodeId": id, "host": cmp.Or(addr.Zone, addr.IP.String()), "port": addr.Port})
 	}
 	asked := r.Body.Get("Topics")
-	if asked.Len() > 0 && (r.Version < 4 || r.Body.Get("AllowAutoTopicCreation").Bool()) {
-		c.t.Error("a Metadata request can create topics")
+	if asked.Len() > 0 {
+		c.t.Error("a Metadata request that names a topic can create it")
 	}
-	topics = list(asked, func(v tape.Value) object {
-		return object{"name": v.Get("Name").Text(), "errorCode": "UNKNOWN_TOPIC_OR_PARTITION"}
-	})
 	for _, name := range slices.Sorted(maps.Keys(c.topics)) {
 		if !asked.IsNull() {
 			break
@@ -267,6 +264,9 @@ func (c *cluster) listOffsets(r *mock.Request) object {
 		name := t.Get("Name").Text()
 		return object{"name": name, "partitions": list(t.Get("Partitions"), func(v tape.Value) object {
 			index := v.Get("PartitionIndex").Int()
+			if c.topics[name] == nil {
+				return object{"partitionIndex": index, "errorCode": "UNKNOWN_TOPIC_OR_PARTITION"}
+			}
 			p := c.topics[name][index]
 			offset := p.end - p.holds*r.Body.Get("IsolationLevel").Int()
 			if p.leader != int(r.Node.ID) {

@@ -15,7 +15,7 @@
 //	Fetch, or else ListOffsets by time          the first record after each committed offset, once
 //	Fetch                                       the status topics of Connect, if there is a group of workers
 //	Fetch, ListOffsets                          the newest records and the highest timestamps, at the end or renewal
-//	Metadata, ListTransactions, ...             then also missing topics of groups, and silent transactional producers
+//	ListOffsets, ListTransactions, ...          then also missing topics of groups, and silent transactional producers
 //
 // It passes its own exchanges to the feed, and reads only as much of them as the next requests
 // need. Finding problems is left to the sinks.
@@ -34,7 +34,7 @@
 // 20 rounds, and returns to the given addresses if no broker responds.
 //
 // After a timeout, a broker gets no more requests in that round. It only counts as down if a new
-// connection fails too. Later attempts to reach it run beside the rounds.
+// connection fails too, while another broker accepts one. Later attempts to reach it run beside the rounds.
 //
 // # Rounds
 //

@@ -45,7 +45,7 @@ func faulty(t *testing.T, selects func(*survey.Source), faults ...fault.Rule) *r
 }
 
 func TestGaps(t *testing.T) {
-	const lastRound = 7 // the first of its three requests for offsets
+	const lastRound = 8 // the first of its three requests for offsets
 	unlisted := fault.Rule{API: "ListGroups", Body: object{"groups": []any{}}}
 	denied := fault.Rule{API: "DescribeGroups", Error: "GROUP_AUTHORIZATION_FAILED"}
 	billing := func(s *survey.Source) { s.Groups = []string{"billing"} }
@@ -59,7 +59,7 @@ func TestGaps(t *testing.T) {
 			want:   []string{`error check-failed: Broker 1 returned KAFKA_STORAGE_ERROR. …Not checked: the offsets of topics ("orders").`},
 		},
 		"storage, once": {
-			faults: []fault.Rule{{API: "ListOffsets", Nth: 1, Error: "KAFKA_STORAGE_ERROR"}},
+			faults: []fault.Rule{{API: "ListOffsets", Nth: 2, Error: "KAFKA_STORAGE_ERROR"}}, // the first one checks a permission
 			want:   []string{"warning check-failed: Broker 1 returned KAFKA_STORAGE_ERROR. …did not happen in every poll…"},
 		},
 		"leader moves at the end": {faults: []fault.Rule{{API: "ListOffsets", Nth: lastRound, Error: "NOT_LEADER_OR_FOLLOWER"}}},

@@ -184,9 +184,8 @@ func (q *inquiry) explainAbsence(ctx context.Context, topic string) {
 	if q.result.Background {
 		return
 	}
-	r, _, _ := q.call(ctx, q.any(), "Metadata", topicRequest(topic)) // an error leaves the more general reason
 	groups, _ := q.groupNames()
-	if code := q.errorIn(r.Get("Topics").Index(0)); isDenied(code) {
+	if code := q.topicErrors(ctx, topic)[topic]; isDenied(code) {
 		q.miss(ctx, topic, refusal(pastEvents, nil, code))
 	} else if topic == journal.Offsets && len(groups) > 0 {
 		q.miss(ctx, topic, obstacle{kind: traffic.NotSent, node: -1, reason: "the cluster does not offer that topic"})

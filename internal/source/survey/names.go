@@ -9,6 +9,7 @@ import (
 
 	"github.com/kscope/kscope/internal/base/lists"
 	"github.com/kscope/kscope/internal/diagnosis/finding"
+	"github.com/kscope/kscope/internal/node/reach"
 	"github.com/kscope/kscope/internal/source/topic"
 	"github.com/kscope/kscope/internal/text/prose/near"
 	"github.com/kscope/kscope/internal/traffic"
@@ -17,6 +18,11 @@ import (
 // permissions notes the kinds of resources that the user may not see completely.
 func (s *survey) permissions(ctx context.Context) {
 	s.tryOwnGroup(ctx)
+	if len(s.Topics) == 0 {
+		if code := s.topicErrors(ctx, finding.Absent)[finding.Absent]; isDenied(code) {
+			s.skip(ctx, hiddenTopics, refusal(hiddenTopics, nil, code))
+		}
+	}
 	for _, p := range []struct {
 		skip    bool
 		check   *check
@@ -24,7 +30,6 @@ func (s *survey) permissions(ctx context.Context) {
 		request object
 		list    string
 	}{
-		{len(s.Topics) > 0, hiddenTopics, "Metadata", topicRequest(finding.Absent), "Topics"},
 		{len(s.Groups) > 0, hiddenGroups, "DescribeGroups", object{"groups": []any{finding.Absent}}, "Groups"},
 		{false, hiddenTxnIDs, "DescribeTransactions", object{"transactionalIds": []any{finding.Absent}}, "TransactionStates"},
 	} {
@@ -38,8 +43,18 @@ func (s *survey) permissions(ctx context.Context) {
 	}
 }
 
-func topicRequest(name string) object {
-	return object{"topics": []any{object{"name": name}}, "allowAutoTopicCreation": false}
+// topicErrors returns the errors for the offsets of some topics that Metadata lacks, which show whether they are missing or
+// hidden. Some brokers create each topic that Metadata is asked for.
+func (s *survey) topicErrors(ctx context.Context, names ...string) map[string]string {
+	partitions, codes := map[string][]int32{}, map[string]string{}
+	for _, name := range names {
+		partitions[name] = []int32{0}
+	}
+	r, _, _ := s.call(ctx, s.any(), "ListOffsets", reach.OffsetsRequest(partitions).Fields) // an error confirms nothing
+	for p, v := range entriesOf(r.Get("Topics"), "Name") {
+		codes[p.topic] = s.errorIn(v)
+	}
+	return codes
 }
 
 // unknown returns the error for a name that the cluster does not have.
@@ -91,8 +106,7 @@ func (s *survey) selectTopics(ctx context.Context) error {
 		if s.topics[name] != nil || s.gaps.has(leaders, name) {
 			continue
 		}
-		r, _, _ := s.call(ctx, s.any(), "Metadata", topicRequest(name)) // the list of all topics is enough
-		code := s.errorIn(r.Get("Topics").Index(0))
+		code := s.topicErrors(ctx, name)[name]
 		if !isDenied(code) {
 			return unknown("topic", name, slices.Collect(maps.Keys(s.topics)))
 		}

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"net"
 	"net/netip"
+	"sync/atomic"
 	"time"
 
 	"github.com/kscope/kscope/capture"
@@ -34,14 +35,17 @@ type node struct {
 	addr   string
 	link   *link // nil if it is not connected
 	remote netip.AddrPort
-	// detour reports that the link goes to the bootstrap address, because addr does not work.
+	// detour reports that the link goes to a given address, because addr does not work.
 	detour  bool
 	dialing chan attempt // nil if no attempt is running
 	abandon func()       // ends that attempt
 	tried   time.Time
+	began   time.Time // the last attempt
 	// stalled is the timeout after which the node gets no more requests in this round.
 	stalled   *obstacle
-	forbidden *obstacle // why addr must not be used
+	forbidden *obstacle   // why addr must not be used
+	isDown    bool        // its last attempt has failed, and nothing excuses that
+	hasWorked atomic.Bool // at addr; other goroutines read it
 	inventory inventory
 }
 
@@ -105,7 +109,7 @@ func (s *survey) identify(ctx context.Context, l *link) error {
 	r, _, err := s.send(ctx, l, "Metadata", object{"topics": []any{}, "allowAutoTopicCreation": false})
 	id := r.Get("ClusterId").Text()
 	if first := s.clusterID.Load(); err == nil && !s.clusterID.CompareAndSwap(nil, &id) && first != nil && *first != id {
-		return fmt.Errorf("the broker at %s belongs to the cluster %s, not to %s", l.Addr(), id, *first)
+		return otherCluster{l.Addr(), id, *first}
 	}
 	return err
 }
@@ -131,7 +135,7 @@ func (s *survey) visit(ctx context.Context, n *node) {
 	if n.dialing == nil && time.Since(n.tried) >= retry {
 		result, addr := make(chan attempt), n.addr
 		ctx, cancel := context.WithCancel(ctx)
-		n.dialing, n.abandon, n.tried = result, cancel, time.Now()
+		n.dialing, n.abandon, n.tried, n.began = result, cancel, time.Now(), time.Now()
 		s.dials.Go(func() {
 			defer cancel()
 			l, err := s.dial(ctx, addr)
@@ -159,9 +163,10 @@ func (s *survey) connected(ctx context.Context, n *node, a attempt) {
 	if n.link = a.link; n.id < 0 || n.detour || ctx.Err() != nil {
 		return
 	}
-	n.forbidden = nil
-	if n.remote.IsValid() && isAboutCredentials(a.err) { // they have worked, and the broker is not down
-		n.forbidden = &obstacle{kind: traffic.NotSent, node: n.id, reason: fmt.Sprintf("%s can no longer be used: %v", n.name(), a.err)}
+	if n.forbidden = nil; a.err != nil && n.remote.IsValid() {
+		n.forbidden = s.excuse(ctx, n, a.err)
+	}
+	if n.isDown = a.err != nil && n.forbidden == nil; n.forbidden != nil || ctx.Err() != nil {
 		return
 	}
 	if a.err != nil {
@@ -171,6 +176,7 @@ func (s *survey) connected(ctx context.Context, n *node, a attempt) {
 		return
 	}
 	n.remote = n.link.info.Broker
+	n.hasWorked.Store(true)
 	s.visited(n)
 	if _, x, err := s.send(ctx, n.link, "ApiVersions", software()); err == nil { // so that releases can be compared
 		s.feed.Exchange(x)
@@ -257,6 +263,7 @@ func (s *survey) reconnect(ctx context.Context, n *node) {
 	n.close()
 	limited, cancel := context.WithTimeout(ctx, max(s.config().ConnectTimeout, reconnectTimeout))
 	defer cancel()
+	n.began = time.Now()
 	l, err := s.dial(limited, addr)
 	n.tried = time.Now()
 	s.connected(ctx, n, attempt{l, err})

@@ -140,7 +140,7 @@ func (s *survey) beginRound(ctx context.Context) {
 	why := s.metadata(ctx)
 	if why != nil && s.Watch && s.any().link == nil { // all brokers can have other addresses now
 		if err := s.dialBootstrap(ctx); err != nil {
-			why.reason = "no broker can be used: " + err.Error()
+			why = s.silence(err)
 		}
 	}
 	if why != nil && s.Watch && s.any().isReady() { // one has just returned

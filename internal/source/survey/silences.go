@@ -5,8 +5,6 @@ import (
 	"maps"
 	"slices"
 	"time"
-
-	"github.com/kscope/kscope/internal/base/lists"
 )
 
 // leastSilence is the age of its newest record from which the transactional producer of a topic is looked up.
@@ -24,11 +22,9 @@ func (s *survey) findAbsentTopics(ctx context.Context) {
 		}
 	}
 	for some := range slices.Chunk(slices.Sorted(maps.Keys(names)), batch) {
-		topics := lists.Each(some, func(name string) any { return object{"name": name} })
-		request := object{"topics": topics, "allowAutoTopicCreation": false}
-		r, _, _ := s.call(ctx, s.any(), "Metadata", request) // an error confirms nothing
-		for t := range r.Get("Topics").Elements() {
-			if name, code := t.Get("Name").Text(), s.errorIn(t); code == "UNKNOWN_TOPIC_OR_PARTITION" {
+		codes := s.topicErrors(ctx, some...)
+		for _, name := range some {
+			if code := codes[name]; code == "UNKNOWN_TOPIC_OR_PARTITION" {
 				s.tails.absent = append(s.tails.absent, name)
 			} else if isDenied(code) { // Read would include Describe
 				s.unreadable[name] = true

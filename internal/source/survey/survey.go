@@ -110,6 +110,7 @@ type survey struct {
 	current   atomic.Pointer[client.Config]
 	refused   atomic.Bool // a broker has not accepted a connection
 	requests  atomic.Int64
+	contact   contact
 
 	bootstrap *node
 	nodes     map[int32]*node
@@ -267,7 +268,7 @@ func (s *survey) metadata(ctx context.Context) *obstacle {
 	all := object{"topics": nil, "allowAutoTopicCreation": false}
 	n := s.any()
 	if n.link == nil {
-		return &obstacle{kind: traffic.Unreachable, node: -1, reason: "no broker responds"}
+		return s.silence(nil)
 	}
 	r, x, why := s.call(ctx, n, "Metadata", all)
 	if why != nil && s.any().isReady() {
@@ -332,7 +333,7 @@ func (s *survey) brokers(ctx context.Context, list tape.Value) {
 	}
 }
 
-// connect visits all brokers. If there is only one, the bootstrap address leads to it too.
+// connect visits all brokers. A given address stands in for an advertised one that has never worked.
 func (s *survey) connect(ctx context.Context) {
 	s.each(func(n *node) {
 		if err := s.MayConnect(n.addr); err != nil {
@@ -341,8 +342,11 @@ func (s *survey) connect(ctx context.Context) {
 		} else {
 			s.visit(ctx, n)
 		}
-		if n.link == nil && len(s.nodes) == 1 && s.bootstrap.link != nil && !n.remote.IsValid() {
-			n.link, _ = s.dial(ctx, s.bootstrap.addr) // without it, the checks are noted as skipped
+		if n.link != nil || n.remote.IsValid() {
+			return
+		}
+		if addr := s.detourTo(ctx, n); addr != "" {
+			n.link, _ = s.dial(ctx, addr) // without it, the checks are noted as skipped
 			n.detour = true
 		}
 	})

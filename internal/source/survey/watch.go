@@ -2,7 +2,6 @@ package survey
 
 import (
 	"context"
-	"crypto/tls"
 	"errors"
 	"maps"
 	"net"
@@ -52,14 +51,6 @@ func (s *survey) reload(ctx context.Context) {
 func isUnanswered(err error) bool {
 	op, ok := errors.AsType[*net.OpError](err)
 	return ok && op.Op == "dial"
-}
-
-// isAboutCredentials reports whether an attempt to connect has failed although the broker runs.
-func isAboutCredentials(err error) bool {
-	_, login := errors.AsType[*client.AuthError](err)
-	_, certificate := errors.AsType[*tls.CertificateVerificationError](err)
-	op, ok := errors.AsType[*net.OpError](err)
-	return login || certificate || ok && op.Op == "remote error" // an alert of TLS
 }
 
 // renew asks for the settings of new topics, and at intervals for everything that rarely changes.

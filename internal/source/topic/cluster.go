@@ -14,6 +14,7 @@ import (
 	"time"
 
 	"github.com/kscope/kscope/client"
+	"github.com/kscope/kscope/internal/node/reach"
 	"github.com/kscope/kscope/internal/node/readonly"
 	"github.com/kscope/kscope/internal/text/prose/near"
 	"github.com/kscope/kscope/message"
@@ -35,10 +36,13 @@ type Cluster struct {
 	Patience time.Duration
 	// Note receives what the user should know at once, such as a broker that is waited for.
 	Note func(text string)
+	// Reload is that of reach.Options.
+	Reload func(context.Context) (client.Config, error)
 	// Suggest adds the settings of the connection to a command. It may be nil.
 	Suggest func(command string) string
 
-	seed    *readonly.Conn // for Metadata; nil after a failure
+	session *reach.Session
+	listed  map[string]tape.Value // the last responses to Metadata, by the name that was asked for
 	brokers map[int32]*broker
 	topics  map[string]*topic
 	noted   map[string]bool
@@ -48,8 +52,8 @@ type Cluster struct {
 type broker struct {
 	id    int32
 	addr  string
-	conn  *readonly.Conn // nil if it is not connected
 	busy  bool
+	tape  tape.Tape // of its last response
 	quota quota
 }
 
@@ -60,21 +64,18 @@ type topic struct {
 	partitions []*partition
 }
 
-// Close closes all connections.
-func (c *Cluster) Close() {
-	for _, b := range c.brokers {
-		b.close()
+// Session returns the connections, which last until Close.
+func (c *Cluster) Session() *reach.Session {
+	if c.session == nil {
+		c.session = reach.New(reach.Options{Codec: c.Codec, Addrs: c.Addrs, Config: c.Config, MayConnect: c.MayConnect, Reload: c.Reload})
 	}
-	if c.seed != nil {
-		c.seed.Close()
-	}
+	return c.session
 }
 
-func (b *broker) close() {
-	if b.conn != nil {
-		b.conn.Close()
-		b.conn = nil
-	}
+// Close closes all connections. A later call opens new ones.
+func (c *Cluster) Close() {
+	c.Session().Close()
+	c.session, c.listed = nil, nil
 }
 
 // noteOnce passes on the first note about a subject.
@@ -90,71 +91,82 @@ func (c *Cluster) errorIn(v tape.Value) string {
 }
 
 // from returns the versions from one on.
-func from(oldest int16) schema.Versions { return schema.Versions{Lo: oldest, Hi: 1<<15 - 1} }
+func from(oldest int16) schema.Versions { return reach.From(oldest) }
 
-// connect opens the connection for Metadata, to any broker that is known.
-func (c *Cluster) connect(ctx context.Context) (err error) {
-	addrs := slices.Clone(c.Addrs)
-	for _, b := range c.brokers {
-		if c.MayConnect(b.addr) == nil && !slices.Contains(addrs, b.addr) {
-			addrs = append(addrs, b.addr)
-		}
+// ask sends one request to a broker.
+func (c *Cluster) ask(ctx context.Context, broker int32, api string, fields object) (tape.Value, error) {
+	r, err := c.Session().Ask(ctx, broker, readonly.Request{API: api, Versions: from(0), Fields: fields})
+	if err != nil {
+		return tape.Value{}, err
 	}
-	c.seed, err = readonly.DialAny(ctx, c.Codec, addrs, c.Config)
-	return err
+	return r[0].Body, nil
 }
 
-// begin connects, and asks for a topic, or for all if the name is "".
+// begin asks for a topic, or for all if the name is "", and forgets the state of earlier calls.
 func (c *Cluster) begin(ctx context.Context, name string) error {
-	c.Close() // the connections of an earlier call
+	c.listed = nil
+	return c.resume(ctx, name)
+}
+
+// resume is like begin, but keeps the leaders that are known. A partition whose leader has changed asks again.
+func (c *Cluster) resume(ctx context.Context, name string) error {
 	c.brokers, c.topics, c.noted = map[int32]*broker{}, map[string]*topic{}, map[string]bool{}
-	if err := c.connect(ctx); err != nil {
-		return client.Diagnose(ctx, c.Codec, c.Config, err)
+	for _, known := range []string{name, ""} {
+		if r, ok := c.listed[known]; ok {
+			c.readMetadata(r)
+			return nil
+		}
 	}
-	if c.seed.Version("Metadata", from(1)) < 0 {
-		return fmt.Errorf("%s is no broker: it does not offer Metadata; for a controller, use kscope quorum tail", c.seed.Addr())
+	return client.Diagnose(ctx, c.Codec, c.Config, c.refresh(ctx, name))
+}
+
+// fork returns a Cluster for another goroutine, with the same connections and leaders. It has no notes.
+func (c *Cluster) fork() *Cluster {
+	other := *c
+	other.Note, other.listed = func(string) {}, maps.Clone(c.listed)
+	other.brokers, other.topics, other.noted = map[int32]*broker{}, map[string]*topic{}, map[string]bool{}
+	for _, r := range c.listed {
+		other.readMetadata(r)
 	}
-	return c.refresh(ctx, name)
+	return &other
 }
 
 // refresh asks for the brokers and for the leaders of a topic, or of all if the name is "".
 func (c *Cluster) refresh(ctx context.Context, name string) error {
-	if c.seed == nil {
-		if err := c.connect(ctx); err != nil {
-			return err
-		}
+	r, err := c.Session().Metadata(ctx, name)
+	if err == nil {
+		c.listed = map[string]tape.Value{name: r}
+		c.readMetadata(r)
 	}
-	// Older versions create a topic that is named, and older brokers also their internal ones.
-	const harmless = 4
-	request, version := object{"topics": nil, "allowAutoTopicCreation": false}, c.seed.Version("Metadata", from(1))
-	if name != "" && version >= harmless && !strings.HasPrefix(name, "__") {
-		request["topics"] = []any{object{"name": name}}
+	if t := c.topics[name]; err == nil && t != nil && !hasTopic(r, name) {
+		t.code = unknown
 	}
-	r, _, err := c.seed.Ask(ctx, "Metadata", version, request)
-	if err != nil {
-		c.seed.Close()
-		c.seed = nil
-		return err
-	}
+	return err
+}
+
+// readMetadata takes a response to Metadata.
+func (c *Cluster) readMetadata(r tape.Value) {
 	c.readBrokers(r.Get("Brokers"))
 	for t := range r.Get("Topics").Elements() {
 		c.readTopic(t)
 	}
-	return nil
+}
+
+func hasTopic(metadata tape.Value, name string) bool {
+	for t := range metadata.Get("Topics").Elements() {
+		if t.Get("Name").Text() == name {
+			return true
+		}
+	}
+	return false
 }
 
 func (c *Cluster) readBrokers(list tape.Value) {
 	for b := range list.Elements() {
 		id := int32(b.Get("NodeId").Int())
 		addr := net.JoinHostPort(b.Get("Host").Text(), strconv.FormatInt(b.Get("Port").Int(), 10))
-		old := c.brokers[id]
-		if old != nil && (old.addr == addr || old.busy) {
-			continue
-		}
-		if old != nil {
-			old.close()
-		}
-		c.brokers[id] = &broker{id: id, addr: addr}
+		c.brokers[id] = cmp.Or(c.brokers[id], &broker{id: id})
+		c.brokers[id].addr = addr
 	}
 }
 
@@ -179,7 +191,7 @@ func (c *Cluster) readTopic(v tape.Value) {
 		return
 	}
 	for i := len(t.partitions); i < v.Get("Partitions").Len(); i++ {
-		t.partitions = append(t.partitions, &partition{topic: t, index: int32(i), leader: -1})
+		t.partitions = append(t.partitions, &partition{topic: t, index: int32(i), leader: -1, endEpoch: -1})
 	}
 	for entry := range v.Get("Partitions").Elements() {
 		if p := t.partition(entry.Get("PartitionIndex").Int()); p != nil {

@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"time"
 
+	"github.com/kscope/kscope/internal/node/reach"
 	"github.com/kscope/kscope/internal/node/readonly"
 	"github.com/kscope/kscope/internal/text/prose/near"
 )
@@ -25,6 +26,7 @@ type Coordinator struct {
 	// MayBeMissing makes Describe return a group without a type instead of ErrNoGroup, if the coordinator responds.
 	MayBeMissing bool
 
+	only     []*topic // whose offsets are asked for; nil for all
 	cluster  *Cluster
 	group    string
 	conn     *readonly.Conn // nil if the coordinator is unknown
@@ -38,6 +40,14 @@ func (c *Cluster) Coordinator(group string) *Coordinator {
 
 // Conn returns the connection on which the last call of Describe has succeeded.
 func (k *Coordinator) Conn() *readonly.Conn { return k.conn }
+
+// Release returns a connection that works to the cluster, for its other requests. Describe takes it again.
+func (k *Coordinator) Release() {
+	if k.conn != nil {
+		k.cluster.Session().Release(k.conn)
+		k.conn = nil
+	}
+}
 
 // Close closes the connection. Describe opens another one.
 func (k *Coordinator) Close() {
@@ -61,10 +71,10 @@ func (k *Coordinator) Describe(ctx context.Context) (*Group, error) {
 			return g, nil
 		}
 		k.Close()
-		if errors.Is(err, ErrNoGroup) {
+		if c.listed = nil; errors.Is(err, ErrNoGroup) {
 			return nil, err
 		}
-		if _, isFinal := errors.AsType[finalError](err); isFinal || time.Now().After(until) {
+		if _, isFinal := errors.AsType[finalError](err); isFinal || reach.IsPermanent(err) || time.Now().After(until) {
 			return nil, fmt.Errorf("group %q: %w", k.group, err)
 		}
 		select {
@@ -85,7 +95,7 @@ func (k *Coordinator) attempt(ctx context.Context) (*Group, error) {
 	if err := k.readMembers(ctx, g); err != nil || g.Type == ShareGroup {
 		return g, err
 	}
-	if err := k.readOffsets(ctx, g); err != nil {
+	if err := k.readOffsets(ctx, k.conn, g); err != nil {
 		return nil, err
 	}
 	if g.Type == "" && len(g.Offsets) == 0 {
@@ -101,36 +111,39 @@ func (k *Coordinator) attempt(ctx context.Context) (*Group, error) {
 // find connects to the coordinator. It asks all brokers at once, because FindCoordinator can create a topic.
 func (k *Coordinator) find(ctx context.Context) error {
 	c := k.cluster
-	if err := c.refresh(ctx, ""); err != nil {
-		return err
+	if _, isListed := c.listed[""]; !isListed {
+		if err := c.refresh(ctx, ""); err != nil {
+			return err
+		}
 	}
 	type result struct {
 		conn *readonly.Conn
 		err  error
 	}
-	ctx, cancel := context.WithCancel(ctx)
-	defer cancel()
-	results := make(chan result)
+	session := c.Session()
+	results := make(chan result, len(c.brokers)) // those of the other brokers go on, so that their connections are kept
 	for _, b := range c.brokers {
 		go func() {
-			conn, err := k.try(ctx, b.addr)
+			conn, err := k.try(ctx, session, b.id)
 			results <- result{conn, err}
 		}()
 	}
 	failure := errElsewhere
-	for range c.brokers {
+	for left := len(c.brokers); left > 0; left-- {
 		switch r := <-results; {
-		case r.err == nil && k.conn == nil:
-			k.conn, k.wasFound = r.conn, true
-			cancel()
 		case r.err == nil:
-			r.conn.Close()
+			k.conn, k.wasFound = r.conn, true
+			go func() { // several brokers can respond as the coordinator while it moves
+				for range left - 1 {
+					if r := <-results; r.err == nil {
+						session.Release(r.conn)
+					}
+				}
+			}()
+			return nil
 		case !errors.Is(r.err, errElsewhere):
 			failure = r.err
 		}
-	}
-	if k.conn != nil {
-		return nil
 	}
 	// A cluster that has never had a group lacks this topic, but ACLs can hide it too.
 	if failure == errElsewhere && !k.wasFound && c.topics["__consumer_offsets"] == nil {
@@ -140,21 +153,25 @@ func (k *Coordinator) find(ctx context.Context) error {
 }
 
 // try returns a connection to a broker if that is the coordinator.
-func (k *Coordinator) try(ctx context.Context, addr string) (*readonly.Conn, error) {
-	c := k.cluster
-	addr, err := c.route(addr, len(c.brokers) == 1)
-	if err != nil {
-		return nil, finalError{err}
-	}
-	conn, err := readonly.Dial(ctx, c.Codec, addr, c.Config)
+func (k *Coordinator) try(ctx context.Context, session *reach.Session, broker int32) (*readonly.Conn, error) {
+	conn, err := session.Take(ctx, broker)
 	if err != nil {
 		return nil, err
 	}
-	if _, err := k.describedBy(ctx, conn, "DescribeGroups"); err != nil {
+	if conn.Version("DescribeGroups", from(0)) >= 0 {
+		_, err = k.describedBy(ctx, conn, "DescribeGroups")
+	} else {
+		err = k.readOffsets(ctx, conn, &Group{Offsets: map[string]map[int32]Commit{}})
+	}
+	switch {
+	case err == nil:
+		return conn, nil
+	case errors.Is(err, errElsewhere):
+		session.Release(conn)
+	default:
 		conn.Close()
-		return nil, err
 	}
-	return conn, nil
+	return nil, err
 }
 
 // failure returns the error for the code of a group in a response, or nil.

@@ -1,6 +1,6 @@
 // Package topic reads the records of topics from a running cluster, and lists its topics.
 //
-// It sends only requests that read, through package readonly. So it joins no group, creates no topic, and needs only
+// It sends only requests that read, through package reach. So it joins no group, creates no topic, and needs only
 // the permission Read on the topic. A [Coordinator] returns the members and offsets of a group, which needs Describe on that.
 //
 // # Guarantees
@@ -17,6 +17,7 @@
 // A throttle is no failure. The reader waits for its end, and asks for smaller responses.
 //
 // Each request has the epoch of the leader, because a former leader would answer without an error.
+// A reader that follows also sends the epoch of its last batch, and so notices a log that was truncated.
 // Offsets that could not be read are in the Result, with the reason.
 //
 // In the list of topics, the time of the newest record needs Kafka 3.0. For a partition that is entirely

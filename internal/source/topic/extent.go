@@ -5,6 +5,7 @@ import (
 	"context"
 
 	"github.com/kscope/kscope/internal/traffic/batch"
+	"github.com/kscope/kscope/tape"
 )
 
 // Extent is the log of a partition.
@@ -39,9 +40,11 @@ func (c *Cluster) Extents(ctx context.Context, name string, indexes []int32, tim
 	}
 	// In this order, a record that arrives between the requests is found, or is after the end.
 	found := map[*partition]int64{}
-	if err = c.measure(ctx, some); err == nil && time >= 0 {
-		err = c.listOffsets(ctx, some, time, uncommitted, func(p *partition, offset, _ int64) { found[p] = offset })
+	lookups := logLookups()
+	if time >= 0 {
+		lookups = append(lookups, lookup{time, uncommitted, func(p *partition, entry tape.Value) { found[p] = offsetIn(entry) }})
 	}
+	err = c.listOffsets(ctx, some, lookups...)
 	all := make([]Extent, len(some))
 	for i, p := range some {
 		all[i] = Extent{Partition: p.index, TopicID: t.id, Log: p.log, At: p.log.To, Err: cmp.Or(err, p.err)}
@@ -54,9 +57,6 @@ func (c *Cluster) Extents(ctx context.Context, name string, indexes []int32, tim
 
 // KeepsStart reports whether the configs of a topic show that retention never moves the start of its logs.
 func (c *Cluster) KeepsStart(ctx context.Context, name string) bool {
-	if c.seed == nil && c.connect(ctx) != nil {
-		return false
-	}
 	s := c.settings(ctx, name)
 	return s["cleanup.policy"] == "compact" || s["retention.ms"] == "-1" && s["retention.bytes"] == "-1"
 }

@@ -9,9 +9,11 @@ import (
 	"slices"
 	"time"
 
+	"github.com/kscope/kscope/internal/node/readonly"
 	"github.com/kscope/kscope/internal/traffic/batch"
 	"github.com/kscope/kscope/internal/traffic/fetched"
 	"github.com/kscope/kscope/record"
+	"github.com/kscope/kscope/schema"
 	"github.com/kscope/kscope/tape"
 )
 
@@ -30,20 +32,23 @@ type scan struct {
 	// take receives all batches that are asked for, including markers, while the next ones are fetched.
 	take func([]batch.Batch) error
 
-	batches []batch.Batch // of the last response
-	outside []*partition  // whose offsets the log does not have
+	budget int64 // the value of fetched at which it ends early; 0 for none
+
+	versions schema.Versions
+	batches  []batch.Batch // of the last response
+	outside  []*partition  // whose offsets the log does not have
 }
 
 // run reads until the rest of each partition is empty, or it has an error.
 func (s *scan) run(ctx context.Context, all []*partition) error {
-	j := job{api: "Fetch", versions: from(2), most: fetchPartitions, request: s.request, read: s.read}
+	j := job{most: fetchPartitions, requests: s.request, read: s.read}
 	j.deliver = func() error { return s.take(s.batches) }
 	j.over = func() bool { return s.outside != nil || s.isLate() }
 	if s.follows {
 		j.most = 0
 	}
-	if slices.ContainsFunc(all, func(p *partition) bool { return p.topic.id == "" }) {
-		j.versions.Hi = 12 // later ones have no names
+	if s.versions = from(2); slices.ContainsFunc(all, func(p *partition) bool { return p.topic.id == "" }) {
+		s.versions.Hi = 12 // later ones have no names
 	}
 	for !s.isLate() {
 		all = slices.DeleteFunc(slices.Clone(all), func(p *partition) bool { return p.err != nil || p.rest.Len() == 0 })
@@ -57,9 +62,12 @@ func (s *scan) run(ctx context.Context, all []*partition) error {
 	return nil
 }
 
-func (s *scan) isLate() bool { return !s.until.IsZero() && time.Now().After(s.until) }
+func (s *scan) isLate() bool {
+	isSpent := s.budget > 0 && s.fetched >= s.budget || s.MaxBytes > 0 && s.fetched >= s.MaxBytes
+	return isSpent || !s.until.IsZero() && time.Now().After(s.until)
+}
 
-func (s *scan) request(b *broker, some []*partition) object {
+func (s *scan) request(b *broker, some []*partition) []readonly.Request {
 	var topics []any
 	entries := map[*topic]object{}
 	for _, p := range some {
@@ -71,19 +79,33 @@ func (s *scan) request(b *broker, some []*partition) object {
 		if p.topic.id != "" {
 			t["topicId"] = p.topic.id
 		}
-		t["partitions"] = append(t["partitions"].([]any), object{
-			"partition": p.index, "currentLeaderEpoch": p.epoch, "fetchOffset": p.rest.From, "partitionMaxBytes": fetchBytes / 2,
-		})
+		entry := object{"partition": p.index, "currentLeaderEpoch": p.epoch, "fetchOffset": p.rest.From, "partitionMaxBytes": s.bytesFor(p)}
+		if s.follows {
+			entry["lastFetchedEpoch"] = p.endEpoch
+		}
+		t["partitions"] = append(t["partitions"].([]any), entry)
 	}
-	return object{
-		"replicaId": -1, "maxWaitMs": fetchWait.Milliseconds(), "minBytes": 1, "maxBytes": b.quota.limit(), "isolationLevel": s.isolation,
-		"topics": topics,
+	most := int64(b.quota.limit())
+	if s.budget > 0 {
+		most = min(most, s.budget-s.fetched)
 	}
+	fields := object{"replicaId": -1, "maxWaitMs": fetchWait.Milliseconds(), "minBytes": 1, "maxBytes": most, "isolationLevel": s.isolation, "topics": topics}
+	return []readonly.Request{{API: "Fetch", Versions: s.versions, Fields: fields, Tape: &b.tape}}
+}
+
+// bytesFor returns the limit for a partition. A few offsets do not need the batches that follow them.
+func (s *scan) bytesFor(p *partition) int64 {
+	const most, usual, least = fetchBytes / 2, 2 << 10, 64 << 10
+	if p.rest.Len() > most {
+		return most
+	}
+	return min(max(p.rest.Len()*max(2*s.fetched/max(s.offsets, 1), usual), least), most)
 }
 
 // read returns the partitions without records first, because only the first one with records gets a batch
 // that is larger than the limit.
-func (s *scan) read(b *broker, asked []*partition, r tape.Value) []*partition {
+func (s *scan) read(b *broker, asked []*partition, responses []readonly.Response) []*partition {
+	r := responses[0].Body
 	s.batches = s.batches[:0]
 	entries, f := entriesOf(asked, r), fetched.Of(r, s.isolation == committed)
 	var unserved, served, empty []*partition
@@ -95,6 +117,9 @@ func (s *scan) read(b *broker, asked []*partition, r tape.Value) []*partition {
 		switch code := cmp.Or(s.errorIn(r), s.errorOf(entries[p])); {
 		case code == "OFFSET_OUT_OF_RANGE":
 			s.outside = append(s.outside, p)
+			continue
+		case s.follows && code == "" && s.hasDiverged(p, entries[p].Get("DivergingEpoch")):
+			served = append(served, p)
 			continue
 		case result == fetched.Failed, result == fetched.Omitted:
 			s.refused(p, code)
@@ -118,6 +143,24 @@ func (s *scan) read(b *broker, asked []*partition, r tape.Value) []*partition {
 	s.stall(empty)
 	s.pace(b, f.Throttle)
 	return append(unserved, served...)
+}
+
+// hasDiverged handles the end of the last epoch that the log still shares with what was read; see KIP-320. After an unclean
+// election, the log can have grown beyond the offset of the reader again.
+func (s *scan) hasDiverged(p *partition, shared tape.Value) bool {
+	end := intOr(shared.Get("EndOffset"), -1)
+	if end < 0 || p.endEpoch < 0 {
+		return false
+	}
+	if p.endEpoch = -1; end < p.rest.From {
+		s.noteTruncation(p, end)
+	}
+	return true
+}
+
+func (s *scan) noteTruncation(p *partition, end int64) {
+	s.Note(fmt.Sprintf("%s was truncated from offset %d to %d; reading on from there", p, p.rest.From, end))
+	p.rest.From = end
 }
 
 // entriesOf returns the entries of some partitions in a response, whose topics have either names or ids.
@@ -167,6 +210,10 @@ func (s *scan) split(p *partition, entry tape.Value) {
 		b.Bytes, data = data[:b.Size], data[b.Size:]
 		if b.Fate = aborts.FateOf(&b.Batch); b.LastOffset >= p.rest.From {
 			s.batches, p.rest.From = append(s.batches, b), min(b.LastOffset+1, p.rest.To)
+			s.fetched, s.offsets = s.fetched+b.Size, s.offsets+b.LastOffset+1-b.FirstOffset()
+			if s.follows && !b.Legacy() {
+				p.endEpoch = int64(b.LeaderEpoch)
+			}
 		}
 	}
 	isWhole := len(data) >= record.Preamble && record.ClaimedSize(data) <= int64(len(data))
@@ -183,14 +230,13 @@ func (s *scan) relocate(ctx context.Context) error {
 		return err
 	}
 	for _, p := range outside {
-		switch {
+		switch p.endEpoch = -1; {
 		case p.err != nil:
 		case p.rest.From < p.log.From:
 			s.remove(p, batch.Range{From: p.rest.From, To: min(p.log.From, p.rest.To)})
 			p.rest.From = min(p.log.From, p.rest.To)
 		case p.rest.From > p.log.To && s.follows:
-			s.Note(fmt.Sprintf("%s was truncated from offset %d to %d; reading on from there", p, p.rest.From, p.log.To))
-			p.rest.From = p.log.To
+			s.noteTruncation(p, p.log.To)
 		default:
 			s.trouble(p, fmt.Errorf("offset %d is out of range, and the log now ends at %d", p.rest.From, p.log.To))
 		}

@@ -50,9 +50,11 @@ func served(int64) object {
 }
 
 // start returns a Cluster without patience, so that each failure ends the reading.
-func start(t *testing.T, fetch offloaded) (*Cluster, *strings.Builder) {
+func start(t *testing.T, fetch offloaded) (*Cluster, *strings.Builder) { return serve(t, fetch) }
+
+func serve(t *testing.T, handler mock.Handler) (*Cluster, *strings.Builder) {
 	codec := message.New(catalog.Builtin(), "")
-	s, err := mock.New(codec, mock.Options{Handler: fetch})
+	s, err := mock.New(codec, mock.Options{Handler: handler})
 	if err != nil {
 		t.Fatal(err)
 	}

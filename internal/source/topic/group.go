@@ -2,9 +2,11 @@ package topic
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"strings"
 
+	"github.com/kscope/kscope/internal/base/lists"
 	"github.com/kscope/kscope/internal/node/readonly"
 	"github.com/kscope/kscope/schema"
 	"github.com/kscope/kscope/tape"
@@ -92,22 +94,30 @@ func (k *Coordinator) describedBy(ctx context.Context, conn *readonly.Conn, api 
 }
 
 // readOffsets sets the offsets of a group. It asks twice, because a stable response has no offset where one is pending.
-func (k *Coordinator) readOffsets(ctx context.Context, g *Group) error {
-	// Earlier versions cannot return all topics, and later ones lack their names.
-	version := k.conn.Version("OffsetFetch", schema.Versions{Lo: 2, Hi: 9})
-	for _, isStable := range []bool{false, true} {
-		r, _, err := k.conn.Ask(ctx, "OffsetFetch", version, object{
-			"groupId": k.group, "topics": nil, "requireStable": isStable,
-			"groups": []any{object{"groupId": k.group, "memberId": nil, "topics": nil}},
+func (k *Coordinator) readOffsets(ctx context.Context, conn *readonly.Conn, g *Group) error {
+	var topics any // ordinary clients name their partitions, and some brokers fail without that
+	if k.only != nil {
+		topics = lists.Each(k.only, func(t *topic) any {
+			return object{"name": t.name, "partitionIndexes": lists.Each(t.partitions, func(p *partition) any { return p.index })}
 		})
-		if err != nil {
-			return err
-		}
+	}
+	all, err := conn.AskAll(ctx, lists.Each([]bool{false, true}, func(isStable bool) readonly.Request {
+		// Earlier versions cannot return all topics, and later ones lack their names.
+		return readonly.Request{API: "OffsetFetch", Versions: schema.Versions{Lo: 2, Hi: 9}, Fields: object{
+			"groupId": k.group, "topics": topics, "requireStable": isStable,
+			"groups": []any{object{"groupId": k.group, "memberId": nil, "topics": topics}},
+		}}
+	}))
+	if err != nil {
+		return err
+	}
+	for _, response := range all {
+		r := response.Body
 		if list := r.Get("Groups"); list.Exists() {
 			r = list.Index(0)
 		}
 		if !r.Exists() {
-			return fmt.Errorf("the response to OffsetFetch v%d lacks the group", version)
+			return errors.New("the response to OffsetFetch lacks the group")
 		}
 		if err := k.failure(k.cluster.errorIn(r)); err != nil {
 			return err

@@ -65,10 +65,26 @@ func (r *reader) limit(ctx context.Context) error {
 	for i, p := range r.partitions {
 		all[i] = &lane{partition: p, unsearched: p.want, step: min(int64(r.Count), mostSteps) + 1} // one more shows whether any are left out
 	}
+	choose := r.chooseFrom
+	if r.CountsEach {
+		choose = r.chooseEach
+	}
+	err := choose(ctx, all)
+	for _, l := range all {
+		if l.err == nil {
+			l.want, r.HasMore, r.Unsearched = l.chosen, r.HasMore || len(l.found) > 0, r.Unsearched+l.unsearched.Len()+l.rest.Len()
+		}
+	}
+	r.Markers, r.Aborted = 0, 0
+	return err
+}
+
+// chooseFrom chooses the records of the limit. After an error, it goes on among those that were found.
+func (r *reader) chooseFrom(ctx context.Context, all []*lane) (err error) {
 	ready, empty := &lanes{oldest: r.Oldest}, all
 	for range r.Count {
-		if err := r.fill(ctx, empty); err != nil {
-			return err
+		if err == nil {
+			err = r.fill(ctx, empty)
 		}
 		for _, l := range empty {
 			if len(l.found) > 0 {
@@ -86,12 +102,20 @@ func (r *reader) limit(ctx context.Context) error {
 			empty = []*lane{heap.Pop(ready).(*lane)}
 		}
 	}
-	for _, l := range all {
-		if l.err == nil {
-			l.want, r.HasMore, r.Unsearched = l.chosen, r.HasMore || len(l.found) > 0, r.Unsearched+l.unsearched.Len()
+	return err
+}
+
+// chooseEach chooses the records of the limit in each lane.
+func (r *reader) chooseEach(ctx context.Context, all []*lane) error {
+	for open, n := slices.Clone(all), 0; n < r.Count && len(open) > 0; n++ {
+		if err := r.fill(ctx, open); err != nil {
+			return err
+		}
+		open = slices.DeleteFunc(open, func(l *lane) bool { return len(l.found) == 0 })
+		for _, l := range open {
+			l.choose()
 		}
 	}
-	r.Markers, r.Aborted = 0, 0
 	return nil
 }
 
@@ -110,13 +134,14 @@ func (r *reader) fill(ctx context.Context, some []*lane) error {
 			l.found = append(l.found, p)
 		}
 		s := &scan{reader: r, isolation: r.isolation(), take: func(all []batch.Batch) error { return r.sink.Find(r.visible(all), found) }}
-		if err := s.run(ctx, partitions); err != nil {
-			return err
-		}
+		err := s.run(ctx, partitions)
 		for _, l := range some {
 			if r.Oldest {
 				slices.Reverse(l.found)
 			}
+		}
+		if err != nil {
+			return err
 		}
 	}
 	return nil

@@ -7,7 +7,6 @@ import (
 	"maps"
 	"slices"
 	"strconv"
-	"time"
 )
 
 // Names are those that a user can see in a cluster, in their order.
@@ -38,8 +37,6 @@ func (c *Cluster) groupNames(ctx context.Context) (all []string, failure error) 
 		names []string
 		err   error
 	}
-	ctx, cancel := context.WithTimeout(ctx, c.Config.ConnectTimeout+time.Second)
-	defer cancel()
 	results := make(chan result)
 	for _, b := range c.brokers { // at once, so that a broker that is down does not take the time of the others
 		go func() {
@@ -59,12 +56,7 @@ func (c *Cluster) groupNames(ctx context.Context) (all []string, failure error) 
 }
 
 func (c *Cluster) groupsOf(ctx context.Context, b *broker) (names []string, err error) {
-	conn, err := c.dial(ctx, b.addr, len(c.brokers) == 1)
-	if err != nil {
-		return nil, err
-	}
-	defer conn.Close()
-	r, _, err := conn.Ask(ctx, "ListGroups", conn.Version("ListGroups", from(0)), object{})
+	r, err := c.ask(ctx, b.id, "ListGroups", object{})
 	if err != nil {
 		return nil, err
 	}

@@ -6,6 +6,8 @@ import (
 	"slices"
 	"time"
 
+	"github.com/kscope/kscope/internal/base/lists"
+	"github.com/kscope/kscope/internal/node/readonly"
 	"github.com/kscope/kscope/internal/traffic/batch"
 	"github.com/kscope/kscope/tape"
 )
@@ -23,38 +25,53 @@ const (
 	committed   = 1
 )
 
-// listOffsets passes the offset and the timestamp that each partition has for a timestamp to found.
-// Both are -1 if it has no such record.
-func (c *Cluster) listOffsets(ctx context.Context, all []*partition, at int64, isolation int, found func(p *partition, offset, time int64)) error {
-	request := func(_ *broker, some []*partition) object {
-		lists := map[string][]any{}
-		for _, p := range some {
-			lists[p.topic.name] = append(lists[p.topic.name], object{"partitionIndex": p.index, "currentLeaderEpoch": p.epoch, "timestamp": at})
-		}
-		var topics []any
-		for name, list := range lists {
-			topics = append(topics, object{"name": name, "partitions": list})
-		}
-		return object{"replicaId": -1, "isolationLevel": isolation, "topics": topics, "timeoutMs": c.Config.Timeout.Milliseconds()}
+// lookup asks for the first record from a timestamp on. Its offset and its timestamp are -1 if there is none.
+type lookup struct {
+	at        int64
+	isolation int
+	found     func(p *partition, entry tape.Value)
+}
+
+func offsetIn(entry tape.Value) int64 { return entry.Get("Offset").Int() }
+
+// listOffsets sends some lookups for each partition in one round trip. Brokers handle them in their order.
+func (c *Cluster) listOffsets(ctx context.Context, all []*partition, lookups ...lookup) error {
+	requests := func(_ *broker, some []*partition) []readonly.Request {
+		return lists.Each(lookups, func(l lookup) readonly.Request {
+			topics := lists.Each(lists.GroupBy(some, func(p *partition) *topic { return p.topic }), func(same []*partition) any {
+				return object{"name": same[0].topic.name, "partitions": lists.Each(same, func(p *partition) any {
+					return object{"partitionIndex": p.index, "currentLeaderEpoch": p.epoch, "timestamp": l.at}
+				})}
+			})
+			fields := object{"replicaId": -1, "isolationLevel": l.isolation, "topics": topics, "timeoutMs": c.Config.Timeout.Milliseconds()}
+			return readonly.Request{API: "ListOffsets", Versions: from(1), Fields: fields}
+		})
 	}
-	read := func(_ *broker, asked []*partition, r tape.Value) (again []*partition) {
-		entries := map[*partition]tape.Value{}
-		for t := range r.Get("Topics").Elements() {
-			if known := c.topics[t.Get("Name").Text()]; known != nil {
-				known.index(entries, t)
-			}
-		}
+	read := func(_ *broker, asked []*partition, responses []readonly.Response) (again []*partition) {
+		entries := lists.Each(responses, c.offsetEntries)
 		for _, p := range asked {
-			if entry := entries[p]; c.refused(p, c.errorOf(entry)) {
+			if slices.ContainsFunc(entries, func(some map[*partition]tape.Value) bool { return c.refused(p, c.errorOf(some[p])) }) {
 				again = append(again, p)
-			} else {
-				p.failing = time.Time{}
-				found(p, entry.Get("Offset").Int(), entry.Get("Timestamp").Int())
+				continue
+			}
+			p.failing = time.Time{}
+			for i, l := range lookups {
+				l.found(p, entries[i][p])
 			}
 		}
 		return again
 	}
-	return c.work(ctx, job{api: "ListOffsets", versions: from(1), request: request, read: read}, all)
+	return c.work(ctx, job{requests: requests, read: read}, all)
+}
+
+func (c *Cluster) offsetEntries(r readonly.Response) map[*partition]tape.Value {
+	entries := map[*partition]tape.Value{}
+	for t := range r.Body.Get("Topics").Elements() {
+		if known := c.topics[t.Get("Name").Text()]; known != nil {
+			known.index(entries, t)
+		}
+	}
+	return entries
 }
 
 // index adds the entries of the partitions in the struct of a topic in a response.
@@ -72,13 +89,19 @@ func (c *Cluster) errorOf(entry tape.Value) string {
 	return c.errorIn(entry)
 }
 
+// logLookups returns those for the start and the end of a log.
+func logLookups() []lookup {
+	return []lookup{
+		{earliest, uncommitted, func(p *partition, entry tape.Value) { p.log.From = offsetIn(entry) }},
+		{latest, uncommitted, func(p *partition, entry tape.Value) {
+			p.log.To, p.endEpoch = offsetIn(entry), intOr(entry.Get("LeaderEpoch"), -1)
+		}},
+	}
+}
+
 // measure asks for the start and the end of some logs.
 func (c *Cluster) measure(ctx context.Context, all []*partition) error {
-	err := c.listOffsets(ctx, all, earliest, uncommitted, func(p *partition, offset, _ int64) { p.log.From = offset })
-	if err != nil {
-		return err
-	}
-	return c.listOffsets(ctx, all, latest, uncommitted, func(p *partition, offset, _ int64) { p.log.To = offset })
+	return c.listOffsets(ctx, all, logLookups()...)
 }
 
 // Summary describes a topic.
@@ -104,7 +127,7 @@ func (c *Cluster) Summarize(ctx context.Context, only string) ([]Summary, error)
 	for _, name := range names {
 		all = append(all, c.topics[name].partitions...)
 	}
-	hasNewest := c.seed.Version("ListOffsets", from(7)) >= 0
+	hasNewest := c.session.Version("ListOffsets", from(7)) >= 0
 	if err := c.measure(ctx, all); err != nil {
 		return nil, err
 	}
@@ -128,12 +151,13 @@ const remoteTime = 10 * time.Second
 func (c *Cluster) findNewest(ctx context.Context, all []*partition, times map[*topic]int64) error {
 	// ListOffsets only searches local segments. For a log that has all records in remote storage, its last batch stands in.
 	remote := map[*topic][]*partition{}
-	err := c.listOffsets(ctx, all, newest, uncommitted, func(p *partition, _, time int64) {
+	err := c.listOffsets(ctx, all, lookup{newest, uncommitted, func(p *partition, entry tape.Value) {
+		time := entry.Get("Timestamp").Int()
 		if times[p.topic] = max(times[p.topic], time); time < 0 {
 			p.rest = batch.Range{From: p.log.To - 1, To: p.log.To}
 			remote[p.topic] = append(remote[p.topic], p)
 		}
-	})
+	}})
 	if err != nil {
 		return err
 	}

@@ -1,7 +1,9 @@
 package topic
 
 import (
+	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"maps"
 	"math"
@@ -10,6 +12,7 @@ import (
 
 	"github.com/kscope/kscope/internal/text/prose"
 	"github.com/kscope/kscope/internal/traffic/batch"
+	"github.com/kscope/kscope/tape"
 )
 
 // All is the Partition and the Count of a Query without a limit.
@@ -28,10 +31,12 @@ type Query struct {
 	Ends    map[string]map[int32]int64
 	FromEnd bool // only records that arrive later
 	// Count limits the records that the sink selects, to the newest ones or else to the Oldest.
-	Count     int
-	Oldest    bool
-	Committed bool // leave out what a consumer with read_committed does not get
-	Follow    bool // wait for new records until the context ends
+	Count      int
+	Oldest     bool
+	CountsEach bool  // partition for itself
+	MaxBytes   int64 // of batches, after which the rest stays unread; 0 for no limit
+	Committed  bool  // leave out what a consumer with read_committed does not get
+	Follow     bool  // wait for new records until the context ends
 	// Progress receives the number of offsets that were read, and of all. It may be nil.
 	Progress func(done, total int64)
 	// Following receives Result.Unstable when the waiting for new records begins. It may be nil.
@@ -79,11 +84,12 @@ type reader struct {
 	*Cluster
 	Query
 	Result
-	selected   []*topic
-	partitions []*partition
-	times      batch.Range
-	commits    map[string]map[int32]Commit // of Group
-	sink       batch.Sink
+	selected         []*topic
+	partitions       []*partition
+	times            batch.Range
+	commits          map[string]map[int32]Commit // of Group
+	sink             batch.Sink
+	fetched, offsets int64 // the bytes and the offsets of the batches so far
 }
 
 // Read passes a part of a topic to a sink. The result is valid also with an error.
@@ -148,7 +154,9 @@ func (r *reader) read(ctx context.Context) error {
 		ends[i] = p.want.To
 	}
 	if r.Queried = r.Total; r.Count != All {
-		if err := r.limit(ctx); err != nil {
+		if err := r.limit(ctx); errors.Is(err, context.Canceled) { // what was found is only some offsets, and quick to read
+			return cmp.Or(r.deliver(context.WithoutCancel(ctx)), err)
+		} else if err != nil {
 			return err
 		}
 	}
@@ -157,6 +165,9 @@ func (r *reader) read(ctx context.Context) error {
 	}
 	for i, p := range r.partitions {
 		p.rest = batch.Range{From: max(ends[i], r.Window.Offsets.From), To: math.MaxInt64}
+		if p.rest.From != p.log.To {
+			p.endEpoch = -1
+		}
 		if p.rest.From > p.log.To && p.err == nil { // a broker refuses to fetch there
 			p.awaited, p.rest.From = p.rest.From, p.log.To
 			r.noteOnce("awaited", fmt.Sprintf("%s ends at offset %d; waiting for offset %d", p, p.log.To, p.awaited))
@@ -167,17 +178,17 @@ func (r *reader) read(ctx context.Context) error {
 
 // locate sets the offsets that are wanted of each partition.
 func (r *reader) locate(ctx context.Context) error {
-	if err := r.measure(ctx, r.partitions); err != nil {
+	// In this order, a record that arrives between the requests does not look like a transaction.
+	lookups := append(logLookups(), lookup{latest, committed, func(p *partition, entry tape.Value) { p.stable = min(offsetIn(entry), p.log.To) }})
+	starts := map[*partition]int64{}
+	if r.times.From > 0 {
+		lookups = append(lookups, lookup{r.times.From, uncommitted, func(p *partition, entry tape.Value) { starts[p] = offsetIn(entry) }})
+	}
+	if err := r.listOffsets(ctx, r.partitions, lookups...); err != nil {
 		return err
 	}
-	// In this order, a record that arrives between both requests does not look like a transaction.
-	err := r.listOffsets(ctx, r.partitions, latest, committed, func(p *partition, offset, _ int64) { p.stable = min(offset, p.log.To) })
-	starts := map[*partition]int64{}
-	if r.times.From > 0 && err == nil {
-		err = r.listOffsets(ctx, r.partitions, r.times.From, uncommitted, func(p *partition, offset, _ int64) { starts[p] = offset })
-	}
 	for _, p := range r.partitions {
-		if p.err != nil || err != nil {
+		if p.err != nil {
 			continue
 		}
 		r.Logs = append(r.Logs, p.gap(p.log))
@@ -206,7 +217,7 @@ func (r *reader) locate(ctx context.Context) error {
 		r.Total += p.want.Len()
 	}
 	r.noteCommits()
-	return err
+	return nil
 }
 
 func (r *reader) isolation() int {
@@ -320,11 +331,16 @@ func (r *reader) follow(ctx context.Context) error {
 	return nil
 }
 
-// includeNew adds the partitions that were created since the start.
+// includeNew adds the topics and partitions that were created since the start.
 func (r *reader) includeNew() {
 	known := map[*topic]int{}
 	for _, p := range r.partitions {
 		known[p.topic]++
+	}
+	for _, name := range slices.Sorted(maps.Keys(r.topics)) {
+		if t := r.topics[name]; r.Group == "" && t.code == "" && Selects(r.Topic, name) && !slices.Contains(r.selected, t) {
+			r.selected, r.Result.Topics = append(r.selected, t), append(r.Result.Topics, name)
+		}
 	}
 	for _, t := range r.selected {
 		if t.code == unknown {

@@ -22,22 +22,29 @@ type Sampled struct {
 // because tombstones show no format.
 func (c *Cluster) Sample(ctx context.Context, q Query) ([]Sampled, Result, error) {
 	var all []Sampled
-	s := &sampler{walker: record.NewWalker(&record.NewLayouts().Codecs), visit: func(p batch.Place, r *record.Record) {
-		one := Sampled{Place: p, Key: bytes.Clone(r.Key), Value: bytes.Clone(r.Value)}
-		for name, value, ok := r.Headers.Next(); ok; name, value, ok = r.Headers.Next() {
-			one.Headers = append(one.Headers, [2][]byte{bytes.Clone(name), bytes.Clone(value)})
-		}
-		all = append(all, one)
-	}}
-	s.skipsNull = q.Count != All
-	result, err := c.Read(ctx, q, s)
-	slices.SortFunc(all, func(a, b Sampled) int {
-		return cmp.Or(cmp.Compare(b.Timestamp, a.Timestamp), cmp.Compare(b.Offset, a.Offset))
-	})
+	result, err := c.Read(ctx, q, collector(&all, q.Count != All))
+	sortNewestFirst(all)
 	for _, gap := range result.Unread {
 		err = cmp.Or(err, gap.Err)
 	}
 	return all, result, err
+}
+
+// collector returns a sink that appends copies of the records to a list.
+func collector(all *[]Sampled, skipsNull bool) *sampler {
+	return &sampler{walker: record.NewWalker(&record.NewLayouts().Codecs), skipsNull: skipsNull, visit: func(p batch.Place, r *record.Record) {
+		one := Sampled{Place: p, Key: bytes.Clone(r.Key), Value: bytes.Clone(r.Value)}
+		for name, value, ok := r.Headers.Next(); ok; name, value, ok = r.Headers.Next() {
+			one.Headers = append(one.Headers, [2][]byte{bytes.Clone(name), bytes.Clone(value)})
+		}
+		*all = append(*all, one)
+	}}
+}
+
+func sortNewestFirst(all []Sampled) {
+	slices.SortFunc(all, func(a, b Sampled) int {
+		return cmp.Or(cmp.Compare(b.Timestamp, a.Timestamp), cmp.Compare(b.Offset, a.Offset))
+	})
 }
 
 // Each passes the records of a query to a function, in the order of their partitions. It leaves out aborted ones, and

@@ -27,7 +27,7 @@ func requested(text string) string {
 // open returns the topics of a list of names and patterns, in the order of their names. Each name must exist,
 // but a pattern without a match only gets a note if there are other topics.
 func (c *Cluster) open(ctx context.Context, text string) (all []*topic, err error) {
-	if err := c.begin(ctx, requested(text)); err != nil {
+	if err := c.resume(ctx, requested(text)); err != nil {
 		return nil, err
 	}
 	var names, unmatched []string

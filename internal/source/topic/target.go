@@ -1,6 +1,10 @@
 package topic
 
-import "context"
+import (
+	"context"
+
+	"github.com/kscope/kscope/internal/node/reach"
+)
 
 // Target is what a producer needs to know about a topic.
 type Target struct {
@@ -21,25 +25,20 @@ func (c *Cluster) Target(ctx context.Context, name string) (*Target, error) {
 	if err != nil {
 		return nil, err
 	}
-	only := "" // brokers that join later have their own addresses
-	for _, b := range c.brokers {
-		if len(c.brokers) == 1 {
-			only = b.addr
-		}
-	}
-	route := func(addr string) (string, error) { return c.route(addr, addr == only) }
+	session := c.Session()
+	route := func(addr string) (string, error) { return session.Route(context.WithoutCancel(ctx), addr) }
 	for _, p := range t.partitions {
 		if b := c.brokers[p.leader]; b != nil && err == nil {
 			_, err = route(b.addr)
 		}
 	}
-	return &Target{len(t.partitions), c.settings(ctx, name), route, c.seed.Version("ApiVersions", from(0))}, err
+	return &Target{len(t.partitions), c.settings(ctx, name), route, c.session.Version("ApiVersions", from(0))}, err
 }
 
 func (c *Cluster) settings(ctx context.Context, name string) map[string]string {
 	const api, topicResource = "DescribeConfigs", 2
 	resource := object{"resourceType": topicResource, "resourceName": name, "configurationKeys": nil}
-	r, _, err := c.seed.Ask(ctx, api, c.seed.Version(api, from(0)), object{"resources": []any{resource}})
+	r, err := c.ask(ctx, reach.Any, api, object{"resources": []any{resource}})
 	if err != nil {
 		return nil
 	}

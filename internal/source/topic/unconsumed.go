@@ -14,12 +14,19 @@ import (
 // selectGroup asks for the offsets of the group, and leaves out the topics in which it has none. That is an error for
 // a topic that the query names, because all of its records would look unconsumed after a typo.
 func (r *reader) selectGroup(ctx context.Context) error {
-	k := r.Coordinator(r.Group)
-	defer k.Close()
-	if g, err := k.Describe(ctx); err == nil {
-		r.commits = g.Offsets
-	} else if !errors.Is(err, ErrNoGroup) {
-		return err
+	// All offsets are only needed for the error.
+	for _, only := range [][]*topic{r.selected, nil} {
+		k := r.Coordinator(r.Group)
+		k.only = only
+		g, err := k.Describe(ctx)
+		if k.Release(); err == nil {
+			r.commits = g.Offsets
+		} else if !errors.Is(err, ErrNoGroup) {
+			return err
+		}
+		if len(r.commits) == len(r.selected) || len(r.commits) > 0 && strings.ContainsAny(r.Topic, wildcards) {
+			break
+		}
 	}
 	if len(r.commits) == 0 {
 		return fmt.Errorf("no consumer group %q has committed offsets that the user may see; %s lists the groups",

@@ -5,15 +5,13 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"net"
 	"slices"
 	"strings"
 	"time"
 
+	"github.com/kscope/kscope/internal/node/reach"
 	"github.com/kscope/kscope/internal/node/readonly"
 	"github.com/kscope/kscope/internal/traffic/batch"
-	"github.com/kscope/kscope/schema"
-	"github.com/kscope/kscope/tape"
 )
 
 // partition is a partition with the state of its reading.
@@ -28,6 +26,8 @@ type partition struct {
 	want   batch.Range // what remains of the query
 	rest   batch.Range // what remains of the running scan
 	fates  batch.Fates
+	// endEpoch is that of the leader that has written the offset before the rest while following, or -1.
+	endEpoch int64
 	// awaited is the first offset to follow from, if the log had not reached it at the start.
 	awaited int64
 
@@ -45,13 +45,12 @@ func (p *partition) gap(offsets batch.Range) Gap {
 
 // job is a kind of request that leaders get until their partitions are done.
 type job struct {
-	api      string
-	versions schema.Versions
-	most     int // partitions in a request; 0 for all
-	request  func(*broker, []*partition) object
-	// read takes a response, and returns the partitions to ask again. It passes those with errors to
+	most int // partitions in a request; 0 for all
+	// requests returns those that a broker gets together. A single one can have a Tape, and then gets a Buffer.
+	requests func(*broker, []*partition) []readonly.Request
+	// read takes the responses, and returns the partitions to ask again. It passes those with errors to
 	// Cluster.trouble.
-	read func(b *broker, asked []*partition, r tape.Value) (again []*partition)
+	read func(b *broker, asked []*partition, r []readonly.Response) (again []*partition)
 	// deliver is called after read, when the next requests are on their way. It may be nil.
 	deliver func() error
 	// over ends the job early. It may be nil.
@@ -62,8 +61,7 @@ type job struct {
 type reply struct {
 	broker *broker
 	asked  []*partition
-	body   tape.Value
-	frame  []byte
+	all    []readonly.Response
 	err    error
 }
 
@@ -90,9 +88,7 @@ func (c *Cluster) work(ctx context.Context, j job, todo []*partition) error {
 	w.enqueue(todo)
 	defer func() {
 		for cancel(); w.busy > 0; w.busy-- {
-			r := <-w.replies
-			r.broker.busy = false
-			r.broker.close()
+			(<-w.replies).broker.busy = false
 		}
 	}()
 	tick := time.NewTicker(pause)
@@ -132,22 +128,20 @@ func (w *worker) receive(ctx context.Context, r reply) (err error) {
 		w.start(ctx)
 		return nil
 	}
-	w.enqueue(w.read(r.broker, r.asked, r.body))
+	w.enqueue(w.read(r.broker, r.asked, r.all))
 	w.start(ctx)
 	if w.deliver != nil {
 		err = w.deliver()
 	}
-	w.spare = append(w.spare, r.frame)
+	w.spare = append(w.spare, r.all[0].Exchange.Response.Frame)
 	return err
 }
 
 // failed handles a request without a response.
 func (w *worker) failed(r reply) {
-	r.broker.close()
 	err := fmt.Errorf("broker %d: %w", r.broker.id, r.err)
-	missing, isName := errors.AsType[*net.DNSError](err)
-	isFinal := isName && missing.IsNotFound || errors.Is(err, readonly.ErrNotSent) || w.MayConnect(r.broker.addr) != nil
-	if !isFinal && !r.asked[0].failing.IsZero() { // brokers close idle connections, so one failure is normal
+	isFinal := reach.IsPermanent(err)
+	if !isFinal && !r.asked[0].failing.IsZero() { // one failure is normal while a leader changes
 		w.noteOnce(r.broker.addr, fmt.Sprintf("%v; waiting for it, or for other leaders", err))
 	}
 	for _, p := range r.asked {
@@ -167,13 +161,16 @@ func (c *Cluster) trouble(p *partition, err error) {
 	}
 }
 
+// ErrDenied reports a topic that may not be read.
+var ErrDenied = errors.New("the user lacks the permission Read on the topic")
+
 // refused reports whether the entry of a partition in a response has an error, and notes the result.
 func (c *Cluster) refused(p *partition, code string) bool {
 	if code == "" {
 		return false
 	}
 	if c.trouble(p, fmt.Errorf("broker %d returned %s", p.leader, code)); strings.HasSuffix(code, "_AUTHORIZATION_FAILED") {
-		p.err = fmt.Errorf("the user lacks the permission Read on the topic (%s)", code)
+		p.err = fmt.Errorf("%w (%s)", ErrDenied, code)
 	}
 	return true
 }
@@ -203,13 +200,15 @@ func (w *worker) start(ctx context.Context) {
 		return true
 	})
 	for b, list := range lists {
-		r := reply{broker: b, asked: list}
-		if n := len(w.spare); n > 0 {
-			r.frame, w.spare = w.spare[n-1], w.spare[:n-1]
+		requests := w.requests(b, list)
+		if n := len(w.spare); requests[0].Tape != nil && n > 0 {
+			requests[0].Buffer, w.spare = w.spare[n-1], w.spare[:n-1]
 		}
 		w.busy, b.busy = w.busy+1, true
-		request, isAlone := w.request(b, list), len(w.brokers) == 1
-		go func() { w.replies <- w.send(ctx, r, request, isAlone) }()
+		go func() {
+			all, err := w.session.Ask(ctx, b.id, requests...)
+			w.replies <- reply{b, list, all, err}
+		}()
 	}
 }
 
@@ -225,39 +224,4 @@ func (w *worker) findLeaders(ctx context.Context) {
 	}
 	_ = w.refresh(ctx, name) // the partition has an error of its own
 	w.refreshed = time.Now()
-}
-
-// send runs beside the worker, so it only changes the connection of its broker.
-func (w *worker) send(ctx context.Context, r reply, request object, isAlone bool) reply {
-	b := r.broker
-	if b.conn == nil {
-		if b.conn, r.err = w.dial(ctx, b.addr, isAlone); r.err != nil {
-			return r
-		}
-		b.conn.Tape = &tape.Tape{}
-	}
-	b.conn.ReadInBulk()
-	b.conn.Reuse(r.frame)
-	body, x, err := b.conn.Ask(ctx, w.api, b.conn.Version(w.api, w.versions), request)
-	if r.body, r.err = body, err; err == nil {
-		r.frame = x.Response.Frame
-	}
-	return r
-}
-
-// route returns the address for a broker. If it is the only one, the address of the user leads to it too, also
-// where the advertised one does not, as from outside of a container.
-func (c *Cluster) route(addr string, isAlone bool) (string, error) {
-	if isAlone && len(c.Addrs) == 1 {
-		addr = c.Addrs[0]
-	}
-	return addr, c.MayConnect(addr)
-}
-
-func (c *Cluster) dial(ctx context.Context, addr string, isAlone bool) (*readonly.Conn, error) {
-	addr, err := c.route(addr, isAlone)
-	if err != nil {
-		return nil, err
-	}
-	return readonly.Dial(ctx, c.Codec, addr, c.Config)
 }

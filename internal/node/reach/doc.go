@@ -1,0 +1,11 @@
+// Package reach connects to the brokers of a cluster, and sends them lists of requests that read.
+//
+// A [Session] keeps its connections until it is closed. The requests of a list are sent without waiting for their responses,
+// so a list takes one round trip. A timeout means that no bytes arrive, and not that a response takes long.
+//
+// # Routes
+//
+// A broker is reached at its advertised address, unless one of the given addresses is known to lead to it. That is so for
+// the only broker of a cluster, and for forwarded ports. No request asks a broker for its id with the permissions of an
+// ordinary client, but only the leader of a partition returns its offsets, and Metadata names that leader.
+package reach

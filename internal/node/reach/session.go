@@ -1,0 +1,186 @@
+package reach
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"slices"
+	"sync"
+
+	"github.com/kscope/kscope/client"
+	"github.com/kscope/kscope/internal/node/address"
+	"github.com/kscope/kscope/internal/node/readonly"
+	"github.com/kscope/kscope/message"
+	"github.com/kscope/kscope/schema"
+)
+
+// Any stands for the id of a broker if all can serve a request.
+const Any = -1
+
+// Options describe a cluster.
+type Options struct {
+	Codec  *message.Codec // with the newest names of fields
+	Addrs  []string       // of which one must respond
+	Config client.Config
+	// MayConnect returns an error for advertised addresses that must not be used.
+	MayConnect func(addr string) error
+	// Reload returns Config again, with the credentials that files have now. It may be nil.
+	Reload func(context.Context) (client.Config, error)
+}
+
+// Session has the connections to a cluster. It is safe for concurrent use.
+type Session struct {
+	Options
+
+	mu       sync.Mutex
+	isClosed bool
+	current  client.Config    // with the newest credentials
+	idle     []*readonly.Conn // the one that was used last is last
+	first    *readonly.Conn   // only for its versions
+	brokers  map[int32]string // their advertised addresses
+
+	identifying sync.Mutex
+	tunnels     map[int32]string // nil until the given addresses are identified
+}
+
+// New returns a Session. It connects when it is used, and the caller must close it.
+func New(o Options) *Session { return &Session{Options: o, current: o.Config} }
+
+// Close closes the connections that are not in use, and the others when they are released.
+func (s *Session) Close() {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	for _, conn := range s.idle {
+		conn.Close()
+	}
+	s.idle, s.isClosed = nil, true
+}
+
+// Version is readonly.Conn.Version for the first broker that has responded. It is -1 before that.
+func (s *Session) Version(api string, usable schema.Versions) int16 {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if s.first == nil {
+		return -1
+	}
+	return s.first.Version(api, usable)
+}
+
+// Ask sends some requests to a broker, and returns their responses.
+func (s *Session) Ask(ctx context.Context, broker int32, requests ...readonly.Request) ([]readonly.Response, error) {
+	return s.ask(ctx, func() (*readonly.Conn, bool, error) { return s.take(ctx, broker) }, requests)
+}
+
+func (s *Session) ask(ctx context.Context, take func() (*readonly.Conn, bool, error), requests []readonly.Request) ([]readonly.Response, error) {
+	for {
+		conn, wasIdle, err := take()
+		if err != nil {
+			return nil, err
+		}
+		responses, err := conn.AskAll(ctx, requests)
+		if err == nil || errors.Is(err, readonly.ErrNotSent) {
+			s.Release(conn)
+			return responses, err
+		}
+		// Brokers close idle connections, and no request has changed anything.
+		if conn.Close(); !wasIdle || !errors.Is(err, client.ErrClosed) {
+			return nil, err
+		}
+	}
+}
+
+// Take returns a connection to a broker for the caller alone, who releases or closes it.
+func (s *Session) Take(ctx context.Context, broker int32) (*readonly.Conn, error) {
+	conn, _, err := s.take(ctx, broker)
+	return conn, err
+}
+
+// Release returns a connection that works, and has no pending request.
+func (s *Session) Release(conn *readonly.Conn) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if s.isClosed {
+		conn.Close()
+		return
+	}
+	s.idle = append(s.idle, conn)
+}
+
+func (s *Session) take(ctx context.Context, broker int32) (_ *readonly.Conn, wasIdle bool, _ error) {
+	if broker == Any {
+		return s.takeAny(ctx)
+	}
+	addr, err := s.routeTo(ctx, broker)
+	if err != nil {
+		return nil, false, err
+	}
+	conn, wasIdle, err := s.takeAt(ctx, addr)
+	if err != nil && ctx.Err() == nil && s.mayHaveTunnels() { // also one forwarded port leads to a broker
+		if tunnel := s.Tunnels(ctx)[broker]; tunnel != "" && tunnel != addr {
+			return s.takeAt(ctx, tunnel)
+		}
+	}
+	return conn, wasIdle, err
+}
+
+func (s *Session) takeAt(ctx context.Context, addr string) (_ *readonly.Conn, wasIdle bool, _ error) {
+	if conn := s.takeIdle(func(other string) bool { return address.Same(addr, other) }); conn != nil {
+		return conn, true, nil
+	}
+	conn, err := s.dial(ctx, addr)
+	return conn, false, err
+}
+
+// takeAny connects to the given addresses, and then to those of the brokers that are known.
+func (s *Session) takeAny(ctx context.Context) (_ *readonly.Conn, wasIdle bool, _ error) {
+	if conn := s.takeIdle(func(string) bool { return true }); conn != nil {
+		return conn, true, nil
+	}
+	conn, err := s.dial(ctx, s.Addrs...)
+	if err == nil || IsAboutCredentials(err) {
+		return conn, false, err
+	}
+	var others []string
+	for _, addr := range s.Brokers() {
+		if s.MayConnect(addr) == nil && !slices.Contains(s.Addrs, addr) {
+			others = append(others, addr)
+		}
+	}
+	if conn, failure := s.dial(ctx, others...); failure == nil {
+		return conn, false, nil
+	}
+	return nil, false, err
+}
+
+// dial connects to the first of some addresses that responds. If credentials that have worked are refused, it reads them again.
+func (s *Session) dial(ctx context.Context, addrs ...string) (*readonly.Conn, error) {
+	s.mu.Lock()
+	cfg, hasWorked := s.current, s.first != nil
+	s.mu.Unlock()
+	conn, err := readonly.DialAny(ctx, s.Codec, addrs, cfg)
+	if hasWorked && s.Reload != nil && IsAboutCredentials(err) {
+		if fresh, failure := s.Reload(ctx); failure == nil { // a file is incomplete while it is replaced
+			cfg.TLS, cfg.SASL = fresh.TLS, fresh.SASL
+			conn, err = readonly.DialAny(ctx, s.Codec, addrs, cfg)
+		}
+	}
+	if err != nil {
+		return nil, err
+	}
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.current, s.first = cfg, cmp.Or(s.first, conn)
+	return conn, nil
+}
+
+func (s *Session) takeIdle(fits func(addr string) bool) *readonly.Conn {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	for i, conn := range slices.Backward(s.idle) {
+		if fits(conn.Addr()) {
+			s.idle = slices.Delete(s.idle, i, i+1)
+			return conn
+		}
+	}
+	return nil
+}

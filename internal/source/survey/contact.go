@@ -1,0 +1,114 @@
+package survey
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"maps"
+	"slices"
+	"sync"
+	"time"
+
+	"github.com/kscope/kscope/internal/base/lists"
+	"github.com/kscope/kscope/internal/node/reach"
+	"github.com/kscope/kscope/internal/node/readonly"
+	"github.com/kscope/kscope/internal/traffic"
+)
+
+// This file rules out the link and the login of the observer before a broker gets the blame.
+
+const noContact = "kscope has no contact with any broker; the cause can be the network of this machine"
+
+// contact is what is known about the link to the cluster.
+type contact struct {
+	mu     sync.Mutex
+	silent time.Time // when an attempt to reach any broker has last failed
+	// tunnels are the given addresses by the ids of their brokers. It is nil until they are needed.
+	tunnels map[int32]string
+}
+
+// otherCluster is the error for a broker of another cluster.
+type otherCluster struct{ addr, found, expected string }
+
+func (e otherCluster) Error() string {
+	return fmt.Sprintf("the broker at %s belongs to the cluster %s, not to %s", e.addr, e.found, e.expected)
+}
+
+// excuse returns why an error of a broker that has worked does not show it to be down, or nil.
+func (s *survey) excuse(ctx context.Context, n *node, err error) *obstacle {
+	if why := answered(n, err); why != nil || n.isDown || s.hadContact(ctx, n) {
+		return why
+	}
+	return &obstacle{kind: traffic.Unreachable, node: -1, reason: noContact}
+}
+
+// answered returns the obstacle for an attempt to connect that a broker has answered, or nil.
+func answered(n *node, err error) *obstacle {
+	if _, isOther := errors.AsType[otherCluster](err); isOther {
+		return &obstacle{kind: traffic.NotSent, node: -1, reason: fmt.Sprintf("%v; start kscope again to ask that one", err)}
+	}
+	if reach.IsAboutCredentials(err) {
+		return &obstacle{kind: traffic.NotSent, node: n.id, reason: fmt.Sprintf("the broker at %s can no longer be used: %v", n.addr, err)}
+	}
+	return nil
+}
+
+// silence returns the obstacle for a request that has no broker to go to. The error is that of the given addresses, or nil.
+func (s *survey) silence(err error) *obstacle {
+	why := &obstacle{kind: traffic.Unreachable, node: -1, reason: "no broker responds"}
+	if err != nil {
+		why.reason = "no broker can be used: " + err.Error()
+	}
+	for _, n := range s.nodes {
+		if n.forbidden != nil && n.forbidden.reason == noContact {
+			why.reason = noContact
+		}
+	}
+	return cmp.Or(answered(s.bootstrap, err), why)
+}
+
+// hadContact reports whether the other brokers could be reached during the last attempt for one. Without others, nothing
+// distinguishes the broker from the link.
+func (s *survey) hadContact(ctx context.Context, n *node) bool {
+	others := lists.Where(slices.Collect(maps.Values(s.nodes)), func(other *node) bool { return other != n && other.hasWorked.Load() })
+	if len(others) == 0 {
+		return true
+	}
+	c := &s.contact
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if c.silent.After(n.began) {
+		return false
+	}
+	cfg := s.config()
+	cfg.Timeout = max(cfg.ConnectTimeout, reconnectTimeout)
+	conn, err := readonly.DialAny(ctx, s.codec, lists.Each(others, func(other *node) string { return other.addr }), *cfg)
+	if err == nil {
+		conn.Close()
+	} else if !reach.IsAboutCredentials(err) {
+		c.silent = time.Now()
+		return false
+	}
+	return true
+}
+
+// detourTo returns the given address that leads to a broker, or "".
+func (s *survey) detourTo(ctx context.Context, n *node) string {
+	if len(s.nodes) == 1 && s.bootstrap.link != nil {
+		return s.bootstrap.addr
+	}
+	advertised := lists.Each(slices.Collect(maps.Values(s.nodes)), func(n *node) string { return n.addr })
+	if !reach.MayBeTunnels(s.Addrs, advertised) {
+		return ""
+	}
+	c := &s.contact
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if c.tunnels == nil {
+		session := reach.New(reach.Options{Codec: s.codec, Addrs: s.Addrs, Config: *s.config(), MayConnect: s.MayConnect})
+		defer session.Close()
+		c.tunnels = session.Tunnels(ctx)
+	}
+	return c.tunnels[n.id]
+}

@@ -1,0 +1,41 @@
+package survey_test
+
+import (
+	"net"
+	"strings"
+	"testing"
+)
+
+func TestObserverIsRuledOutFirst(t *testing.T) {
+	for want, change := range map[string]func(*cluster){
+		"no contact with any broker": func(c *cluster) { c.servers[1].Close(); c.servers[2].Close() },
+		"belongs to the cluster new": func(c *cluster) {
+			c.change(func() {
+				c.id, c.expired = "new", true
+				c.before = func(api string) { c.expired = api != "Metadata" }
+			})
+		},
+	} {
+		c := newCluster(t, "")
+		v := c.watch(c.source(), 3, func(_ service, round int) {
+			if round == 1 {
+				change(c)
+			}
+		})
+		if text := summary(v.Report); strings.Contains(text, "node-down") || !strings.Contains(text, want) {
+			t.Errorf("want %q, got\n%s", want, text)
+		}
+	}
+}
+
+func TestForwardedPortsShowTheLag(t *testing.T) {
+	c := newCluster(t, "")
+	s := c.source()
+	s.Addrs = []string{c.addrs[2].String(), c.addrs[1].String()}
+	c.change(func() {
+		c.addrs = map[int]*net.TCPAddr{1: hangsUp(t), 2: hangsUp(t)}
+		c.groups["billing"].offsets = []int64{60, 90}
+	})
+	v := c.watch(s, 2, func(service, int) {})
+	expect(t, v.series("kscope_round_success|kafka_consumergroup_lag_sum"), "kscope_round_success 1", "…} 50")
+}
