@@ -33,7 +33,7 @@ type Conn struct {
 
 	interrupt     func() // ends pending reads and writes, then sends on interrupted
 	interrupted   chan struct{}
-	deadline      sync.Mutex // for setting it, and for the following
+	deadline      *sync.Mutex // for setting it, and for the following
 	isInterrupted bool
 }
 

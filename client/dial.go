@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"net"
 	"os"
+	"sync"
 	"sync/atomic"
 	"syscall"
 	"time"
@@ -23,6 +24,7 @@ func Dial(ctx context.Context, c *message.Codec, addr string, cfg Config) (*Conn
 		return nil, fmt.Errorf("address %q: expected host:port", addr)
 	}
 	conn := &Conn{codec: c, cfg: cfg.Upgraded(), addr: addr, host: host, opened: Times{Start: time.Now()}, interrupted: make(chan struct{}, 1)}
+	conn.deadline = new(sync.Mutex)
 	conn.interrupt = func() {
 		conn.setDeadline(time.Unix(1, 0), true)
 		conn.interrupted <- struct{}{}
