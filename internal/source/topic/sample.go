@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"slices"
 
@@ -55,7 +56,10 @@ func (c *Cluster) Each(ctx context.Context, q Query, visit func(batch.Place, *re
 	for _, gap := range result.Unread {
 		err = cmp.Or(err, gap.Err)
 	}
-	return cmp.Or(err, ctx.Err(), s.damage)
+	if err = cmp.Or(err, ctx.Err(), s.damage); err == nil && result.Unread != nil {
+		err = errors.New("the records exceed the limit of bytes")
+	}
+	return err
 }
 
 // sampler is a batch.Sink that selects all records.
