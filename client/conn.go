@@ -31,6 +31,8 @@ type Conn struct {
 	next     int32 // correlation id
 	session  session
 
+	throttled time.Time // until when the broker reads no request
+
 	interrupt     func() // ends pending reads and writes, then sends on interrupted
 	interrupted   chan struct{}
 	deadline      *sync.Mutex // for setting it, and for the following
@@ -172,8 +174,10 @@ func (c *Conn) run(ctx context.Context, first Step, do func() (Step, error)) err
 	return c.fail(at, err)
 }
 
-// extend lets the timeout begin now.
-func (c *Conn) extend() { c.setDeadline(time.Now().Add(c.cfg.timeout()), false) }
+// extend lets the timeout begin now, or after a throttle.
+func (c *Conn) extend() {
+	c.setDeadline(time.Now().Add(max(time.Until(c.throttled), 0)+c.cfg.timeout()), false)
+}
 
 func (c *Conn) setDeadline(t time.Time, isInterrupt bool) {
 	c.deadline.Lock()

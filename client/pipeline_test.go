@@ -9,6 +9,7 @@ import (
 
 	"github.com/kscope/kscope/catalog"
 	"github.com/kscope/kscope/client"
+	"github.com/kscope/kscope/exchange"
 	"github.com/kscope/kscope/message"
 )
 
@@ -30,9 +31,15 @@ func TestExchangeAllTakesOneRoundTrip(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer conn.Close()
-	all, err := conn.ExchangeAll(t.Context(), requests)
-	if err != nil || len(all) != len(requests) {
-		t.Fatal(len(all), err)
+	var all []*exchange.Exchange
+	for x, err := range conn.ExchangeAll(t.Context(), requests) {
+		if err != nil {
+			t.Fatal(err)
+		}
+		all = append(all, x)
+	}
+	if len(all) != len(requests) {
+		t.Fatal(len(all))
 	}
 	for i, x := range all {
 		if !bytes.Equal(x.Request.Frame, requests[i]) || !bytes.Equal(x.Response.Frame, responses[i]) {

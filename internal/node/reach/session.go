@@ -152,25 +152,46 @@ func (s *Session) takeAny(ctx context.Context) (_ *readonly.Conn, wasIdle bool, 
 	return nil, false, err
 }
 
-// dial connects to the first of some addresses that responds. If credentials that have worked are refused, it reads them again.
 func (s *Session) dial(ctx context.Context, addrs ...string) (*readonly.Conn, error) {
+	return s.Dial(ctx, func(cfg client.Config) (*readonly.Conn, error) { return readonly.DialAny(ctx, s.Codec, addrs, cfg) })
+}
+
+// Dial opens a connection with the newest credentials, which the caller closes. If credentials that have worked are refused, it
+// reads them again, and repeats the attempt.
+func (s *Session) Dial(ctx context.Context, attempt func(client.Config) (*readonly.Conn, error)) (*readonly.Conn, error) {
 	s.mu.Lock()
 	cfg, hasWorked := s.current, s.first != nil
 	s.mu.Unlock()
-	conn, err := readonly.DialAny(ctx, s.Codec, addrs, cfg)
-	if hasWorked && s.Reload != nil && IsAboutCredentials(err) {
-		if fresh, failure := s.Reload(ctx); failure == nil { // a file is incomplete while it is replaced
-			cfg.TLS, cfg.SASL = fresh.TLS, fresh.SASL
-			conn, err = readonly.DialAny(ctx, s.Codec, addrs, cfg)
-		}
-	}
-	if err != nil {
-		return nil, err
+	conn, err := attempt(cfg)
+	if hasWorked && IsAboutCredentials(err) && s.Renew(ctx) {
+		conn, err = attempt(s.Current())
 	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	s.current, s.first = cfg, cmp.Or(s.first, conn)
-	return conn, nil
+	s.first = cmp.Or(s.first, conn)
+	return conn, err
+}
+
+// Renew reads the credentials again, and reports whether that has worked. A file is incomplete while it is replaced.
+func (s *Session) Renew(ctx context.Context) bool {
+	if s.Reload == nil {
+		return false
+	}
+	fresh, err := s.Reload(ctx)
+	if err != nil {
+		return false
+	}
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.current.TLS, s.current.SASL = fresh.TLS, fresh.SASL
+	return true
+}
+
+// Current returns Config with the newest credentials.
+func (s *Session) Current() client.Config {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return s.current
 }
 
 func (s *Session) takeIdle(fits func(addr string) bool) *readonly.Conn {

@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"time"
 
 	"github.com/kscope/kscope/catalog"
 	"github.com/kscope/kscope/client"
@@ -85,34 +86,61 @@ func (c *Conn) Ask(ctx context.Context, api string, version int16, fields map[st
 	return r[0].Body, r[0].Exchange, nil
 }
 
-// AskAll sends some requests in one round trip, or none of them if one is refused.
-func (c *Conn) AskAll(ctx context.Context, requests []Request) (_ []Response, err error) {
-	frames, responses := make([][]byte, len(requests)), make([]Response, len(requests))
+// Refusal is the error for a list of which one request is refused. It wraps ErrNotSent.
+type Refusal struct {
+	Index int // of that request
+	Err   error
+}
+
+func (r *Refusal) Error() string { return r.Err.Error() }
+func (r *Refusal) Unwrap() error { return r.Err }
+
+// longestThrottle limits the time by which a broker can prolong a timeout.
+const longestThrottle = time.Minute
+
+// Throttle returns the time for which the broker reads no further request, because the client has exceeded a quota.
+func (r Response) Throttle() time.Duration {
+	return min(time.Duration(r.Body.Get("ThrottleTimeMs").Int())*time.Millisecond, longestThrottle)
+}
+
+// AskAll sends some requests in one round trip, or none of them if one is refused. With another error, it returns the responses
+// before the one that has failed.
+func (c *Conn) AskAll(ctx context.Context, requests []Request) (responses []Response, err error) {
+	frames := make([][]byte, len(requests))
 	for i, r := range requests {
 		if frames[i], err = c.frameOf(r); err != nil {
-			return nil, err
+			return nil, &Refusal{i, err}
 		}
 		if r.Buffer != nil {
 			c.ReadInBulk()
 			c.Reuse(r.Buffer)
 		}
 	}
-	all, err := c.ExchangeAll(ctx, frames)
-	if err != nil {
-		return nil, err
-	}
-	for i, x := range all {
-		head, _ := x.Head()
-		t := cmp.Or(requests[i].Tape, &tape.Tape{})
-		if _, err = c.codec.ReadResponse(t, x.Response.Frame, message.Frame, head, body.Opaque{}); err == nil && t.Err != nil {
-			err = t.Err
-		}
+	for x, err := range c.ExchangeAll(ctx, frames) {
 		if err != nil {
-			return nil, fmt.Errorf("response from %s to %s: %w", c.Addr(), requests[i].API, err)
+			return responses, err
 		}
-		responses[i] = Response{t.Body(), x}
+		r, err := c.responseIn(x, requests[len(responses)])
+		if err != nil {
+			return responses, err
+		}
+		c.ExpectThrottle(r.Throttle())
+		responses = append(responses, r)
 	}
 	return responses, nil
+}
+
+func (c *Conn) responseIn(x *exchange.Exchange, to Request) (Response, error) {
+	head, _ := x.Head()
+	t := cmp.Or(to.Tape, &tape.Tape{})
+	_, err := c.codec.ReadResponse(t, x.Response.Frame, message.Frame, head, body.Opaque{})
+	if err == nil && t.Err != nil {
+		err = t.Err
+	}
+	if err != nil {
+		return Response{}, fmt.Errorf("response from %s to %s: %w", c.Addr(), to.API, err)
+	}
+	return Response{t.Body(), x}, nil
 }
 
 func (c *Conn) frameOf(r Request) ([]byte, error) {
