@@ -7,6 +7,7 @@ import (
 	"runtime"
 	"sync"
 	"sync/atomic"
+	"time"
 
 	"github.com/kscope/kscope/capture"
 	"github.com/kscope/kscope/capture/pcap"
@@ -35,6 +36,7 @@ type Feed struct {
 	summary   Summary
 	closed    bool
 	clock     clock
+	skew      time.Duration
 
 	_ cacheLine
 

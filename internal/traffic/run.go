@@ -103,8 +103,8 @@ func (f *Feed) Tick() {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	s := f.summarize()
-	if s.Present {
-		s.Now = f.clock.reached(s, time.Now())
+	if awaitsSkew := s.Provides&Visits != 0 && s.Exchanges == 0; s.Present && !awaitsSkew {
+		s.Now = f.clock.reached(s, time.Now().Add(f.skew))
 	}
 	each(f, f.position, func(to Ticker) error { return to.Tick(s) })
 	f.checkGuards()
@@ -146,7 +146,7 @@ func (f *Feed) close(err error) (*Summary, error) {
 	f.checkGuards()
 	s := f.summarize()
 	if s.Present {
-		s.Now = time.Now()
+		s.Now = time.Now().Add(f.skew)
 	}
 	s.Err = cmp.Or(err, f.filterErr)
 	for i := range f.sinks {

@@ -36,6 +36,8 @@ type Survey struct {
 	// Related are the other topics that can have the dead letters of the named groups and topics. It is nil unless the
 	// survey looks for the causes of their problems.
 	Related []string `json:"related,omitzero"`
+	// Unrecalled are the sorted groups without members whose recent history could have been read, but was not.
+	Unrecalled []string `json:"unrecalled,omitzero"`
 	// Voters are the controllers that elect the leader of the quorum; nil if they are unknown.
 	Voters []Voter `json:"voters,omitempty"`
 	// AllTransactions reports that each coordinator has described all its open transactions in the last round.
@@ -105,6 +107,13 @@ func (f *Feed) Exchange(x *capture.Exchange) {
 		f.summary.Now = x.Response.Last
 	}
 	f.exchange(x)
+}
+
+// SetSkew sets the time by which the local clock is behind the times of a source with Visits. It precedes the first exchange.
+func (f *Feed) SetSkew(d time.Duration) {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	f.skew = d
 }
 
 // Visit adds a visit.

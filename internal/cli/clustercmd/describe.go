@@ -137,6 +137,7 @@ func (a *app) surveyOnce(ctx context.Context, addrs []string, ref sheet.Ref, f *
 	case ref.Kind == sheet.Topic:
 		source.TimeLag = f.output == "json" // the list has no lag
 	}
+	a.accompany(source, f)
 	p.Source, p.Silent = source, true
 	recorder := &inventory.Recorder{Report: p.Diagnosis()}
 	p.Add(recorder)

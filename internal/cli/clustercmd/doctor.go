@@ -154,6 +154,7 @@ func (a *app) doctor(ctx context.Context, args []string, flags *doctorFlags) err
 	if err := a.askForHistory(source, flags); err != nil {
 		return err
 	}
+	a.accompany(source, flags)
 	p.Source, p.Name, source.Schemas = source, flags.Name, flags.values.Optional()
 	if !flags.ui.Given() { // it would delay the first screen and searches
 		trafficcmd.CollectOften()
@@ -194,10 +195,10 @@ func (a *app) check(ctx context.Context, p *trafficcmd.Pipeline, flags *doctorFl
 	if flags.missing != nil && !report.HasLogs() && !slices.ContainsFunc(report.Findings(), explains) {
 		return flags.gate.Judge(p, flags.missing)
 	}
-	if flags.since != "" && report.History() == nil {
-		return errors.New("the check was stopped before it had read the history")
-	}
 	err = p.Conclude(s, flags.output, false)
+	if flags.since != "" && report.History() == nil {
+		err = errors.New("the check was stopped before it had read the history, so it only has the present")
+	}
 	if flags.output == "json" {
 		err = cmp.Or(inventory.WriteLagJSON(a.Out, report.Groups()), a.writeHistoryJSON(report), a.writeFactsJSON(report), err)
 	}

@@ -45,7 +45,7 @@ func parseUntil(text string, since, now time.Time) (time.Time, error) {
 }
 
 // askForHistory applies --since and --until.
-func (a *app) askForHistory(source *survey.Source, flags *doctorFlags) (err error) {
+func (a *app) askForHistory(source *survey.Source, flags *doctorFlags) error {
 	hasEnd := flags.watch.changed("until")
 	switch {
 	case hasEnd && !flags.watch.changed("since"):
@@ -58,19 +58,19 @@ func (a *app) askForHistory(source *survey.Source, flags *doctorFlags) (err erro
 	if flags.watch.metrics != "" || flags.watch.on && !flags.ui.Given() {
 		return errors.New("--since reports incidents that are over; use it without --watch and --metrics")
 	}
-	bar := a.Progress()
-	source.Progress = func(unit string, done, total int64) {
-		if done >= total {
-			bar.Clear()
-		} else if !flags.ui.Terminal {
-			bar.Show(done, total, unit)
-		}
+	return flags.setPeriod(source, time.Now())
+}
+
+// setPeriod gives a source the times of --since and --until, which can be relative to the present.
+func (f *doctorFlags) setPeriod(source *survey.Source, now time.Time) error {
+	since, err := parseSince(f.since, now)
+	until := time.Time{}
+	if err == nil && f.watch.changed("until") {
+		until, err = parseUntil(f.until, since, now)
 	}
-	now := time.Now()
-	if source.Since, err = parseSince(flags.since, now); err != nil || !hasEnd {
-		return err
+	if err == nil {
+		source.Since, source.Until = since, until
 	}
-	source.Until, err = parseUntil(flags.until, source.Since, now)
 	return err
 }
 

@@ -11,6 +11,28 @@ import (
 	"github.com/kscope/kscope/internal/traffic"
 )
 
+// accompany lets a source show its progress on a terminal, and report a wrong clock.
+func (a *app) accompany(source *survey.Source, flags *doctorFlags) {
+	bar := a.Progress()
+	source.Progress = func(text string) {
+		if text == "" {
+			bar.Clear()
+		} else if !flags.ui.Terminal {
+			bar.Say(text)
+		}
+	}
+	source.Skewed = func(skew time.Duration) {
+		relation := "behind"
+		if skew < 0 {
+			relation = "ahead of"
+		}
+		a.Note("this machine's clock is %s %s the cluster's; all times are those of the cluster", words.Duration(skew.Abs()), relation)
+		if flags.since != "" {
+			_ = flags.setPeriod(source, time.Now().Add(skew)) // a time that was valid stays
+		}
+	}
+}
+
 // paceCheck lets a check end as soon as it can, unless the user has stated its time. A terminal shows what it waits for.
 func (a *app) paceCheck(source *survey.Source, r *report.Report, flags *doctorFlags) {
 	bar := a.Progress()

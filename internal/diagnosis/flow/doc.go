@@ -48,6 +48,7 @@
 //     threshold do that, and consumers that commit after a number of records.
 //   - The lag is at most [Markers], and nothing shows that a record waits: a point with its timestamp, a silence
 //     before it, or a reader that leaves no markers.
+//   - The reader is away, and the source has left too much of its past unread to tell it from a job. Its state is not known.
 //
 // The backlog that a stop leaves is no decline. The flow only falls behind if its lag then rises further, or stays level.
 //

@@ -31,6 +31,8 @@ const (
 	leastRecurrences = 2
 	// typicalShare of the time is what the pauses of a rhythm take, divided by their number.
 	typicalShare = 0.5
+	// longestRun is the time of work after which a reader is no periodic job, if its earlier past is unknown.
+	longestRun = 15 * time.Minute
 	// lullShare is the part of a pause for which the log must be silent, so that a reader can be waiting for more records.
 	lullShare = 3
 	// sameShare is the part of a longer wait that a shorter one covers if both are one event.

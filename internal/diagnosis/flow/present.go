@@ -48,6 +48,8 @@ type Present struct {
 	NeedsReader bool
 	// NeverCommits reports that the reader has no offset at all, so that it may keep them elsewhere.
 	NeverCommits bool
+	// IsUnrecalled reports that the source has left the past of the reader unread.
+	IsUnrecalled bool
 	// IsUnused reports that the reader is known to have given up the topic, or never to have read it.
 	IsUnused bool
 	// Successor is the name of a reader that has its work, or "".

@@ -33,6 +33,7 @@ const (
 	LacksTime          // it pauses for longer than usual, but is within the tolerance
 	LacksTrend         // it moves, and is behind
 	LacksCommit        // in a partition with records
+	LacksHistory       // it has no reader, and only its past could show whether it is a job
 )
 
 // Standing is the state of a flow with its figures. Times that do not apply are zero.
@@ -93,7 +94,7 @@ type Trend struct {
 // IsStanding reports whether the state is about a flow that does not move, rather than about its speed.
 func (s *Standing) IsStanding() bool {
 	switch s.Lacks {
-	case LacksRhythm, LacksTime, LacksActivity:
+	case LacksRhythm, LacksTime, LacksActivity, LacksHistory:
 		return true
 	}
 	return s.State == Stopped

@@ -70,11 +70,22 @@ func (j *judge) stopped() (s Standing, ok bool) {
 	if j.Pause < j.Limit || !j.showsReader() {
 		return s, false
 	}
+	if j.mayBeJob() {
+		s = j.lacking(LacksHistory)
+		s.Parts, s.IsWhole = j.standingParts(j.Limit / 2)
+		return s, true
+	}
 	s = j.in(Stopped, j.Since)
 	s.IsOverdue = true
 	s.Parts, s.IsWhole = j.standingParts(j.Limit / 2)
 	s.AwaitsTurn = !s.IsWhole && !slices.ContainsFunc(s.Parts, func(i int) bool { return !j.Heads[i].Track.isQueued })
 	return s, true
+}
+
+// mayBeJob reports whether an unread past can have pauses like the present one, because the known one is short.
+func (j *judge) mayBeJob() bool {
+	isExpected := j.IsNamed || j.Tolerance.Basis == ByUser
+	return j.IsUnrecalled && !j.HasReader && !isExpected && (span{j.first, j.last}).length() < longestRun
 }
 
 // refused returns the state of a reader that keeps going back to a record. That is a stop before its pause is one.

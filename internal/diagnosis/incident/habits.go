@@ -113,6 +113,8 @@ func doubtOf(q *check.Pass, f *item) (none finding.Triage) {
 		switch {
 		case s.State != flow.NotKnown || f.Severity > finding.Notice && !f.isRaised:
 			return none
+		case s.Lacks == flow.LacksHistory:
+			return folded(finding.Ongoing, label, "The history that would tell a stop from a periodic job was not read")
 		case s.Lacks == flow.LacksActivity:
 			return folded(finding.Ongoing, "Groups that had no members in all of the time",
 				"The group can be abandoned, or have stopped before kscope saw it")

@@ -38,7 +38,7 @@ func (c *Cluster) Recall(replay *Cluster, past *traffic.GroupHistory) {
 	}
 	for key, past := range replay.flows {
 		key.group = g
-		if f := c.flows[key]; f != nil && f.Recalled.IsZero() {
+		if f := c.flows[key]; f != nil && (f.Recalled.IsZero() || past.Recalled.Before(f.Recalled)) {
 			f.recall(past, tracks)
 		}
 	}

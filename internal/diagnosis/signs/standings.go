@@ -202,6 +202,7 @@ func presentOf(q *check.Pass, all []*model.Cursor) *flow.Present {
 		return p
 	}
 	p.IsNamed, p.NeverCommits = IsNamed(q, g.Name), u.NeverCommits
+	_, p.IsUnrecalled = slices.BinarySearch(q.Summary.Unrecalled, g.Name)
 	p.HasReader = (HasMembers(g) || hasJustLeft(q, g)) && slices.ContainsFunc(all, isRead)
 	switch {
 	case !p.HasReader:

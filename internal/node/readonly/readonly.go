@@ -92,7 +92,10 @@ type Refusal struct {
 	Err   error
 }
 
+// Error implements error.
 func (r *Refusal) Error() string { return r.Err.Error() }
+
+// Unwrap returns Err.
 func (r *Refusal) Unwrap() error { return r.Err }
 
 // longestThrottle limits the time by which a broker can prolong a timeout.

@@ -45,7 +45,7 @@ func (*Exporter) Close(*traffic.Summary) error { return nil }
 
 // Round implements traffic.RoundSink.
 func (e *Exporter) Round(r *traffic.Round, sum *traffic.Summary) error {
-	s := &snapshot{began: r.Began, ended: r.Ended, onlyAssigned: e.OnlyAssigned}
+	s := &snapshot{began: r.Began, ended: r.Ended, taken: time.Now(), onlyAssigned: e.OnlyAssigned}
 	for m, before := range &e.last.Load().series {
 		s.series[m] = make([]sample, 0, len(before))
 	}
@@ -76,7 +76,7 @@ func (e *Exporter) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	e.process.ServeHTTP(w, r)
 	s, out := e.last.Load(), bufio.NewWriterSize(w, 64<<10)
 	for m := range metricCount {
-		if m == success && time.Since(s.ended) > e.overdue {
+		if m == success && time.Since(s.taken) > e.overdue {
 			s = &snapshot{}
 			s.add(success, "", 0)
 		}

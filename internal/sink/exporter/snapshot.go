@@ -16,6 +16,7 @@ import (
 // snapshot has the series of a round.
 type snapshot struct {
 	began, ended time.Time
+	taken        time.Time // by the local clock
 	onlyAssigned bool
 	series       [metricCount][]sample
 	labels       []around

@@ -1,7 +1,6 @@
 package survey
 
 import (
-	"context"
 	"maps"
 	"slices"
 
@@ -11,23 +10,23 @@ import (
 var accessRules = &check{words: "ACLs"}
 
 // acls asks for all ACLs. They only explain other problems, so their lack is no finding.
-func (s *survey) acls(ctx context.Context) {
+func (s *survey) acls() {
 	const anything = 1
 	n := s.any()
 	if s.OnlyPlacement || !n.isReady() {
 		return
 	}
-	r, x, why := s.call(ctx, n, "DescribeAcls", object{
+	r, x, why := s.try(n, "DescribeAcls", object{
 		"resourceTypeFilter": anything, "resourceNameFilter": nil, "patternTypeFilter": anything,
 		"principalFilter": nil, "hostFilter": nil, "operation": anything, "permissionType": anything,
 	})
 	if code := s.errorIn(r); code != "" {
 		why = new(refusal(accessRules, n, code))
 	}
-	s.unseenACLs, n.stalled = nil, nil // a timeout must not cost the other checks of the round
+	s.unseenACLs = nil
 	switch {
 	case why == nil:
-		s.feed.Exchange(x)
+		s.out.exchange(x)
 	case why.code == "SECURITY_DISABLED", why.kind == traffic.NotSent: // the cluster has no ACLs
 	default:
 		s.unseenACLs = []string{accessRules.words + " (" + why.reason + ")"}
@@ -35,11 +34,11 @@ func (s *survey) acls(ctx context.Context) {
 }
 
 // tryOwnGroup asks whether the user may see the group of its own settings. Every broker checks that first.
-func (s *survey) tryOwnGroup(ctx context.Context) {
+func (s *survey) tryOwnGroup() {
 	if s.OwnGroup == "" {
 		return
 	}
-	r, _, _ := s.call(ctx, s.any(), "DescribeGroups", object{"groups": []any{s.OwnGroup}}) // other errors show in the rounds
+	r, _, _ := s.call(s.any(), "DescribeGroups", object{"groups": []any{s.OwnGroup}}) // other errors show in the rounds
 	s.hidesOwnGroup = isDenied(s.errorIn(r.Get("Groups").Index(0)))
 }
 

@@ -2,14 +2,10 @@ package survey
 
 import (
 	"cmp"
-	"context"
 	"maps"
 	"slices"
-	"sync"
-	"sync/atomic"
 	"time"
 
-	"github.com/kscope/kscope/client"
 	"github.com/kscope/kscope/internal/diagnosis/flow"
 	"github.com/kscope/kscope/internal/traffic"
 	"github.com/kscope/kscope/tape"
@@ -37,6 +33,7 @@ type backlog struct {
 	group   string // one of those at the position
 	pass    int    // of the survey, when one was last seen there
 	active  bool   // one with members was
+	named   bool   // one that the user has named was
 	topicID string
 	first   int64 // the offset of the first record; negative until it is found
 	open    bool  // that record is beyond the last stable offset, so it can still be aborted
@@ -46,7 +43,7 @@ type backlog struct {
 	counted bool  // no more batches are read only to count their records
 	blocks  bool  // a group with members is still at the position, and there is no sample
 	sampled bool
-	search  bisection
+	search  search
 	segment segment
 	unread  unread // it outlasts the deletion of the first record
 }
@@ -85,13 +82,13 @@ func (b *backlog) isOutdated(log extent) bool {
 	return isDeleted || isDecided || log.end < b.log.end
 }
 
-// advance moves Read forward to an offset. A bisection is only valid for the earlier one.
+// advance moves Read forward to an offset. A search is only valid for the earlier one.
 func (b *backlog) advance(offset int64) {
 	if offset <= b.Read {
 		return
 	}
 	if b.Read = offset; b.Method != traffic.Fetched {
-		b.search = bisection{}
+		b.search = search{}
 		b.found("", -1, 0)
 	}
 }
@@ -101,12 +98,26 @@ func (b *backlog) lacksRecord() bool {
 	return b.Read < b.log.end && (b.first < 0 || b.Method == traffic.Searched)
 }
 
+// wantsRecords reports whether the first record is missing, or further ones must be counted because of transactions or compaction.
+func (b *backlog) wantsRecords() bool {
+	return b.lacksRecord() || b.uneven && !b.counted && b.Read < b.log.stable && b.bytes < countBytes
+}
+
+// lag returns the number of offsets.
+func (b *backlog) lag() int64 { return b.log.end - max(b.Offset, b.log.start) }
+
+// found sets the first record. The oldest format has no timestamps.
+func (b *backlog) found(method traffic.Method, offset, timestamp int64) {
+	b.Method, b.first, b.Written = method, offset, time.Time{}
+	if timestamp > 0 {
+		b.Written = time.UnixMilli(timestamp)
+	}
+}
+
 // noteCommit notes the offset of a group in a partition of a response.
 func (s *survey) noteCommit(group, topic string, v tape.Value) {
 	offset := v.Get("CommittedOffset").Int() + v.Get("StartOffset").Int()
 	at := position{partition{topic, int32(v.Get("PartitionIndex").Int())}, offset}
-	s.mu.Lock()
-	defer s.mu.Unlock()
 	if s.TimeLag && offset >= 0 {
 		c := s.recall.groups[group]
 		s.notePosition(at, group, s.active[group] || c != nil && c.isUnsteady) // its members can have crashed there
@@ -126,8 +137,14 @@ func (s *survey) notePosition(at position, group string, hasMembers bool) {
 		b = &backlog{}
 		s.backlogs[at] = b
 	}
-	b.active = hasMembers || b.active && b.pass == s.pass
-	b.group, b.pass = group, s.pass
+	if b.pass != s.pass {
+		b.active, b.named, b.pass = false, false, s.pass
+	}
+	isNamed := slices.Contains(s.Groups, group) || slices.Contains(s.complaints(), group)
+	if hasMembers || isNamed || !b.active && !b.named {
+		b.group = group
+	}
+	b.active, b.named = b.active || hasMembers, b.named || isNamed
 }
 
 // forgetBacklogs removes the backlogs that groups were seen to have left.
@@ -172,7 +189,7 @@ func (s *survey) backlogAt(topic string, index int32, offset int64) *traffic.Bac
 		return nil
 	}
 	v, limits := b.Backlog, s.retention[topic]
-	if v.Method == "" && (s.unreadable[topic] || s.FetchLimit == 0) {
+	if v.Method == "" && (s.unreadable[topic] || s.FetchLimit == 0 || b.lacksRecord()) {
 		v.Method = traffic.Searched
 	}
 	v.Method, v.Retention = cmp.Or(v.Method, traffic.Fetched), limits.age
@@ -189,43 +206,6 @@ func (s *survey) backlogAt(topic string, index int32, offset int64) *traffic.Bac
 	return &v
 }
 
-// look is the examination of the backlogs in one round.
-type look struct {
-	*survey
-	left  atomic.Int64 // bytes
-	until time.Time
-	// throttled has the nodes that get no further Fetch, because each would delay the other requests too.
-	throttled sync.Map
-}
-
-// queue has the backlogs of a partition that need requests, in the order of their offsets. A
-// request can only name a partition once.
-type queue struct {
-	partition
-	all  []*backlog
-	size int64 // of the next Fetch
-}
-
-// examineBacklogs finds the first record after each committed offset, unless that is known.
-func (s *survey) examineBacklogs(ctx context.Context) {
-	queues := s.renewBacklogs()
-	l := &look{survey: s, until: time.Now().Add(cmp.Or(s.config().Timeout, client.DefaultTimeout))}
-	l.left.Store(s.FetchLimit)
-	s.each(func(n *node) {
-		f := newFetcher(l, n)
-		f.read(ctx, queues[n], readCommitted, func(b *backlog) bool { return b.lacksRecord() && b.Read < b.log.stable })
-		f.read(ctx, queues[n], readUncommitted, func(b *backlog) bool { return b.lacksRecord() && b.Read >= b.log.stable })
-	})
-	s.each(func(n *node) { // with the bytes that are left
-		l.bisect(ctx, n, queues[n])
-		f := newFetcher(l, n)
-		f.sample(ctx, queues[n])
-		f.count(ctx, queues[n])
-		f.date(ctx, queues[n])
-	})
-	s.fetchLeft = l.left.Load()
-}
-
 // renew adapts a backlog to the present state of its log.
 func (b *backlog) renew(offset int64, log extent, topicID string) {
 	next, isSameLog := unread{offset: offset}, !b.isNew() && b.topicID == topicID
@@ -233,15 +213,16 @@ func (b *backlog) renew(offset int64, log extent, topicID string) {
 		next = b.firstUnread()
 	}
 	if !isSameLog || b.isOutdated(log) {
-		*b = backlog{Backlog: traffic.Backlog{Offset: offset, Read: offset}, group: b.group, pass: b.pass, active: b.active, first: -1}
+		*b = backlog{group: b.group, pass: b.pass, active: b.active, named: b.named, first: -1}
+		b.Offset, b.Read = offset, offset
 	}
 	b.log, b.topicID, b.unread = log, topicID, next
 	b.advance(log.start)
 }
 
-// renewBacklogs renews the backlogs of this round, and returns those that need requests by their leaders.
-func (s *survey) renewBacklogs() map[*node][]queue {
-	lists := map[partition][]*backlog{}
+// renewBacklogs renews the backlogs of this round, and returns those that need requests.
+func (s *survey) renewBacklogs() (all []*errand) {
+	now := s.now()
 	for at, b := range s.backlogs {
 		log, ok := s.extents[at.partition]
 		if !ok || b.pass != s.pass {
@@ -249,53 +230,10 @@ func (s *survey) renewBacklogs() map[*node][]queue {
 		}
 		b.renew(at.offset, log, s.topicIDs[at.topic])
 		b.blocks = b.active && b.first >= 0 && !b.sampled
-		if b.blocks || b.lacksRecord() || b.needsDate(s.retention[at.topic]) {
-			lists[at.partition] = append(lists[at.partition], b)
+		if b.blocks || b.lacksRecord() || b.needsDate(s.retention[at.topic], now) {
+			all = append(all, newErrand(at.partition, b))
 		}
 	}
-	queues := map[*node][]queue{}
-	for p, all := range lists {
-		slices.SortStableFunc(all, func(a, b *backlog) int { return cmp.Compare(a.Offset, b.Offset) })
-		n := all[0].log.leader
-		queues[n] = append(queues[n], queue{partition: p, all: all})
-	}
-	return queues
-}
-
-// pending returns copies of the queues with the backlogs for which a condition holds, if they have any.
-func pending(queues []queue, holds func(*backlog) bool) (some []queue) {
-	for _, q := range queues {
-		if slices.ContainsFunc(q.all, holds) {
-			q.all = slices.DeleteFunc(slices.Clone(q.all), func(b *backlog) bool { return !holds(b) })
-			some = append(some, q)
-		}
-	}
-	return some
-}
-
-// topicsOf returns the topics of a request with an entry for each queue. The first queue stays first.
-func topicsOf(queues []queue, entry func(*queue) object) (topics []any) {
-	byName := map[string]object{}
-	for i := range queues {
-		q := &queues[i]
-		t := byName[q.topic]
-		if t == nil {
-			t = object{"name": q.topic, "topic": q.topic, "partitions": []any{}}
-			byName[q.topic], topics = t, append(topics, t)
-		}
-		t["partitions"] = append(t["partitions"].([]any), entry(q))
-	}
-	return topics
-}
-
-// entriesOf returns the partitions in the topics of a response.
-func entriesOf(topics tape.Value, nameField string) map[partition]tape.Value {
-	entries := map[partition]tape.Value{}
-	for t := range topics.Elements() {
-		name := t.Get(nameField).Text()
-		for p := range t.Get("Partitions").Elements() {
-			entries[partition{name, int32(p.Get("PartitionIndex").Int())}] = p
-		}
-	}
-	return entries
+	slices.SortFunc(all, func(a, b *errand) int { return cmp.Or(a.compare(b.partition), cmp.Compare(a.Offset, b.Offset)) })
+	return all
 }

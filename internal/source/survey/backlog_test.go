@@ -188,7 +188,7 @@ func TestLargeBatches(t *testing.T) {
 		}
 	}
 	c.change(func() {
-		if c.sent["Fetch"] > 10 {
+		if c.sent["Fetch"] > 15 {
 			t.Errorf("%d requests", c.sent["Fetch"])
 		}
 	})

@@ -2,6 +2,7 @@ package survey
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"fmt"
 	"maps"
@@ -9,6 +10,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/kscope/kscope/internal/base/lockstep"
 	"github.com/kscope/kscope/internal/traffic"
 	"github.com/kscope/kscope/internal/traffic/fetched"
 	"github.com/kscope/kscope/record"
@@ -89,14 +91,14 @@ func (s *survey) tasks(ctx context.Context) {
 	}
 	slices.Sort(names)
 	why := &obstacle{kind: traffic.NotSent, node: -1, reason: `no topic with "status" in its name has their states`}
-	for _, name := range names[:min(len(names), statusCandidates)] {
+	lockstep.Each(&s.waves, names[:min(len(names), statusCandidates)], func(name string) {
 		failure := s.readStatuses(ctx, name)
 		if failure != nil && s.statuses.isStatus[name] {
 			s.missTasks(ctx, *failure)
 		} else if failure != nil {
 			why = failure
 		}
-	}
+	})
 	if !slices.ContainsFunc(names, func(name string) bool { return s.statuses.isStatus[name] }) {
 		s.missTasks(ctx, *why)
 	}
@@ -104,16 +106,15 @@ func (s *survey) tasks(ctx context.Context) {
 
 // readStatuses reads a topic to its end, unless it turns out to have other records.
 func (s *survey) readStatuses(ctx context.Context, topic string) (why *obstacle) {
-	for _, p := range s.topics[topic] {
-		n := s.nodes[p.node]
-		if is, known := s.statuses.isStatus[topic]; known && !is {
-			return nil
+	lockstep.Each(&s.waves, s.topics[topic], func(p leader) {
+		failure := &obstacle{kind: traffic.NotSent, node: -1, reason: "a partition of " + topic + " has no leader"}
+		if n := s.nodes[p.node]; n != nil {
+			failure = s.readPartition(ctx, n, partition{topic, p.index})
 		}
-		if n == nil {
-			why = &obstacle{kind: traffic.NotSent, node: -1, reason: "a partition of " + topic + " has no leader"}
-		} else if why = s.readPartition(ctx, n, partition{topic, p.index}); why != nil {
-			return why
-		}
+		why = cmp.Or(why, failure)
+	})
+	if is, known := s.statuses.isStatus[topic]; known && !is {
+		return nil
 	}
 	return why
 }
@@ -132,7 +133,7 @@ func (s *survey) readPartition(ctx context.Context, n *node, p partition) *obsta
 		}
 		from := s.statuses.next[p]
 		part := object{"partition": p.index, "fetchOffset": from, "partitionMaxBytes": size}
-		r, x, why := s.call(ctx, n, "Fetch", object{"maxBytes": size, "topics": []any{object{"topic": p.topic, "partitions": []any{part}}}})
+		r, x, why := s.call(n, "Fetch", object{"maxBytes": size, "topics": []any{object{"topic": p.topic, "partitions": []any{part}}}})
 		if why != nil {
 			return why
 		}
@@ -152,7 +153,7 @@ func (s *survey) readPartition(ctx context.Context, n *node, p partition) *obsta
 		s.advance(p, data)
 		s.statuses.left -= int64(len(data))
 		if s.statuses.isStatus[p.topic] && len(data) > 0 {
-			s.feed.Exchange(x)
+			s.out.exchange(x)
 		}
 		is, known := s.statuses.isStatus[p.topic]
 		if s.statuses.next[p] == from || known && !is {

@@ -24,8 +24,6 @@ const noContact = "kscope has no contact with any broker; the cause can be the n
 type contact struct {
 	mu     sync.Mutex
 	silent time.Time // when an attempt to reach any broker has last failed
-	// tunnels are the given addresses by the ids of their brokers. It is nil until they are needed.
-	tunnels map[int32]string
 }
 
 // otherCluster is the error for a broker of another cluster.
@@ -102,13 +100,5 @@ func (s *survey) detourTo(ctx context.Context, n *node) string {
 	if !reach.MayBeTunnels(s.Addrs, advertised) {
 		return ""
 	}
-	c := &s.contact
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	if c.tunnels == nil {
-		session := reach.New(reach.Options{Codec: s.codec, Addrs: s.Addrs, Config: *s.config(), MayConnect: s.MayConnect})
-		defer session.Close()
-		c.tunnels = session.Tunnels(ctx)
-	}
-	return c.tunnels[n.id]
+	return s.session.Tunnels(ctx)[n.id]
 }

@@ -5,6 +5,7 @@ import (
 	"context"
 	"maps"
 	"slices"
+	"sync"
 	"time"
 
 	"github.com/kscope/kscope/internal/diagnosis/finding"
@@ -39,7 +40,7 @@ type gaps struct {
 	now, before map[target]traffic.Obstacle
 	current     map[gap]bool    // those of this round
 	succeeded   map[*check]bool // for any name, in this round
-	once        bool            // the present requests are not repeated
+	mu          sync.Mutex      // for skip, which attempts to connect call side by side
 }
 
 // beginRound forgets what was only true for the last round.
@@ -49,12 +50,10 @@ func (g *gaps) beginRound() {
 	g.current, g.succeeded = map[gap]bool{}, map[*check]bool{}
 }
 
-// once makes requests that later rounds do not repeat.
-func (s *survey) once(ask func()) {
-	s.gaps.once = true
-	ask()
-	s.gaps.once = false
-}
+type onceKey struct{}
+
+// once returns the context for requests that later rounds do not repeat.
+func once(ctx context.Context) context.Context { return context.WithValue(ctx, onceKey{}, true) }
 
 // keepCurrent forgets the gaps of earlier rounds, except those whose request is not repeated: they still hold.
 func (g *gaps) keepCurrent() {
@@ -89,12 +88,12 @@ func (s *survey) skip(ctx context.Context, c *check, why obstacle, names ...stri
 	for _, name := range names {
 		targets = append(targets, target{check: c, name: name})
 	}
-	s.mu.Lock()
-	defer s.mu.Unlock()
 	g, now := &s.gaps, time.Now()
+	g.mu.Lock()
+	defer g.mu.Unlock()
 	for _, t := range targets {
 		x := gap{t, why}
-		g.all[x] = span{cmp.Or(g.all[x].first, now), now, g.once}
+		g.all[x] = span{cmp.Or(g.all[x].first, now), now, ctx.Value(onceKey{}) != nil}
 		g.now[t], g.current[x] = why.kind, true
 	}
 }
@@ -110,8 +109,6 @@ func (s *survey) failed(ctx context.Context, n *node, c *check, v tape.Value, na
 		s.skip(ctx, c, refusal(c, n, code), name)
 		return true
 	}
-	s.mu.Lock()
-	defer s.mu.Unlock()
 	s.gaps.succeeded[c] = true
 	return false
 }
@@ -132,7 +129,7 @@ func (s *survey) unchecked() (list []traffic.Gap) {
 			continue
 		}
 		v := x.value()
-		v.Lasting, v.Required, v.First, v.Last = lasting, s.requires(x), span.first, span.last
+		v.Lasting, v.Required, v.First, v.Last = lasting, s.requires(x), s.out.at(span.first), s.out.at(span.last)
 		list = append(list, v)
 	}
 	return list

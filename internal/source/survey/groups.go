@@ -6,6 +6,8 @@ import (
 	"strings"
 	"time"
 
+	"github.com/kscope/kscope/internal/base/lists"
+	"github.com/kscope/kscope/internal/base/lockstep"
 	"github.com/kscope/kscope/internal/protocol/membership"
 	"github.com/kscope/kscope/internal/traffic"
 	"github.com/kscope/kscope/tape"
@@ -34,8 +36,6 @@ func (s *survey) listGroups(ctx context.Context) {
 			}
 			list = append(list, group{name: g.Get("GroupId").Text(), api: api, isConnect: g.Get("ProtocolType").Text() == "connect"})
 		}
-		s.mu.Lock()
-		defer s.mu.Unlock()
 		s.listed[n] = list
 	})
 	if s.hasOffline("__consumer_offsets") {
@@ -64,18 +64,12 @@ func (s *survey) groups(ctx context.Context) {
 	s.pass++
 	withWorkers := s.wantsTasks()
 	s.each(func(n *node) {
-		byAPI := map[string][]string{}
-		for _, g := range s.listed[n] {
-			if s.isSelectedGroup(g.name) || withWorkers && g.isConnect {
-				byAPI[g.api] = append(byAPI[g.api], g.name)
-			}
-		}
-		for api, names := range byAPI {
-			for some := range slices.Chunk(names, batch) {
-				s.describe(ctx, n, api, some)
-				s.committed(ctx, n, api, some)
-			}
-		}
+		wanted := lists.Where(s.listed[n], func(g group) bool { return s.isSelectedGroup(g.name) || withWorkers && g.isConnect })
+		lockstep.Each(&s.waves, lists.GroupBy(wanted, func(g group) string { return g.api }), func(same []group) {
+			inBatches(s, lists.Each(same, func(g group) string { return g.name }), func(names []string) {
+				s.waves.Together(func() { s.describe(ctx, n, same[0].api, names) }, func() { s.committed(ctx, n, same[0].api, names) })
+			})
+		})
 	})
 	s.noteUncommitted()
 	s.forgetBacklogs()
@@ -86,10 +80,8 @@ func (s *survey) describe(ctx context.Context, n *node, api string, names []stri
 	request := object{"groups": list, "groupIds": list, "includeAuthorizedOperations": true}
 	for g := range s.ask(ctx, n, members, api, request, names...).Get("Groups").Elements() {
 		name := g.Get("GroupId").Text()
-		s.mu.Lock()
 		s.active[name] = g.Get("Members").Len() > 0
 		s.recall.noteConduct(name, g)
-		s.mu.Unlock()
 		if s.errorIn(g) == "GROUP_ID_NOT_FOUND" || s.failed(ctx, n, members, g, name) {
 			continue
 		}
@@ -130,8 +122,6 @@ func (s *survey) followsGroups() bool { return len(s.Groups) > 0 && len(s.Topics
 
 // noteTopic notes that a group should read a topic.
 func (s *survey) noteTopic(group, topic string) {
-	s.mu.Lock()
-	defer s.mu.Unlock()
 	if s.selected != nil && s.followsGroups() {
 		s.selected[topic] = true
 	}
@@ -154,9 +144,7 @@ func (s *survey) committed(ctx context.Context, n *node, describedBy string, nam
 func (s *survey) eachOffsets(n *node, api string, names []string, ask func(object, ...string) tape.Value, use func(string, tape.Value)) {
 	const batched = 8 // the first version for several groups
 	if api == "OffsetFetch" && s.version(n.link, api) < batched {
-		for _, name := range names {
-			use(name, ask(object{"groupId": name, "topics": nil}, name))
-		}
+		lockstep.Each(&s.waves, names, func(name string) { use(name, ask(object{"groupId": name, "topics": nil}, name)) })
 		return
 	}
 	var list []any
@@ -175,9 +163,7 @@ func (s *survey) offsetsIn(ctx context.Context, n *node, name string, g tape.Val
 	if !g.Exists() || s.failed(ctx, n, lag, g, name) {
 		return
 	}
-	s.mu.Lock()
 	s.polled[name] = true
-	s.mu.Unlock()
 	for t := range g.Get("Topics").Elements() {
 		topic := t.Get("Name").Text() + t.Get("TopicName").Text()
 		s.noteTopic(name, topic)

@@ -7,7 +7,6 @@ import (
 	"slices"
 	"time"
 
-	"github.com/kscope/kscope/client"
 	"github.com/kscope/kscope/internal/base/lists"
 	"github.com/kscope/kscope/internal/diagnosis/flow"
 	"github.com/kscope/kscope/internal/diagnosis/model"
@@ -16,12 +15,8 @@ import (
 	"github.com/kscope/kscope/internal/traffic"
 )
 
-// Limits of the history that the user has not asked for.
-const (
-	backgroundTime = 3 * time.Hour
-	suspectBytes   = 16 << 20 // of the logs that have suspicious groups
-	otherBytes     = 32 << 20 // of the other logs
-)
+// backgroundTime is the length of a history that the user has not asked for.
+const backgroundTime = 3 * time.Hour
 
 // inquiry is one reading of the history.
 type inquiry struct {
@@ -32,8 +27,9 @@ type inquiry struct {
 	hash    partitioner.GroupHash
 	tried   []partition // the logs of coordinators
 	parts   []*part     // of those that could be read
-	left    int64       // bytes
-	until   time.Time   // zero without a limit
+	budget  *budget
+	// incomplete has the logs of which a budget or a failure has left records unread.
+	incomplete map[partition]bool
 }
 
 // isHistoryDue reports whether a round reads the history. The first one does, so that its states are right at once. A check
@@ -43,45 +39,45 @@ func (s *survey) isHistoryDue(isFirst bool) bool {
 	case !s.TimeLag || s.Brief:
 		return false
 	case s.Watch:
-		return s.noteRepairs() || s.rounds == 0
+		return s.noteRepairs() || s.rounds == 0 || s.hasUnreadSuspects()
 	}
 	return isFirst && s.Since.IsZero()
 }
 
-// readHistory prepares the history for the end of this round: the one that the user has asked for, once, and otherwise
-// the recent one of the groups that are suspicious or new.
-func (s *survey) readHistory(ctx context.Context) {
-	suspects, others := s.dueGroups()
-	q := s.newInquiry(s.Since.IsZero() || s.recall.isRead)
-	switch {
-	case !q.result.Background:
-		s.once(func() { q.read(ctx, s.Groups) })
-	case len(suspects)+len(others) > 0 && q.mayGoOn(ctx):
-		s.once(func() { q.readRecent(ctx, suspects, others) })
-	default:
-		return
-	}
-	q.finish()
+// mayReadJournals reports whether the user and the permissions allow records of groups.
+func (s *survey) mayReadJournals() bool {
+	return s.FetchLimit > 0 && !slices.Contains(s.recall.denied, journal.Offsets)
 }
 
-// readNamed prepares the history of the named groups with the records of their stops, and reports whether there is one.
-func (s *survey) readNamed(ctx context.Context) bool {
-	q := s.newInquiry(true)
+// readRecent prepares the recent history of the groups that are suspicious or new.
+func (s *survey) readRecent(ctx context.Context, whole *budget) {
+	if suspects, others := s.dueGroups(); len(suspects)+len(others) > 0 && s.mayReadJournals() {
+		q := s.newInquiry(true, whole)
+		q.readGroups(ctx, suspects, others)
+		q.finish(slices.Concat(suspects, others))
+	}
+}
+
+// readNamed prepares the history of the named groups with the records of their stops.
+func (s *survey) readNamed(ctx context.Context) {
+	q, names := s.newInquiry(true, &budget{bytes: s.FetchLimit}), slices.Sorted(slices.Values(s.Groups))
 	q.result.Named, q.result.Step = true, leastStep
-	if !q.mayGoOn(ctx) {
-		return false
-	}
-	s.once(func() {
-		q.readRecent(ctx, slices.Sorted(slices.Values(s.Groups)), nil)
-		q.readStops(ctx)
-	})
-	q.finish()
-	return true
+	q.readGroups(ctx, names, nil)
+	q.readStops(ctx)
+	q.finish(names)
 }
 
-func (s *survey) newInquiry(isBackground bool) *inquiry {
-	h := &traffic.History{From: s.Since.Truncate(time.Millisecond), To: time.Now().Truncate(time.Millisecond), Background: isBackground}
-	q := &inquiry{survey: s, result: h, left: s.FetchLimit, probers: map[partition]*prober{}}
+// readSince prepares the history that the user has asked for.
+func (s *survey) readSince(ctx context.Context) {
+	q := s.newInquiry(false, &budget{bytes: s.FetchLimit})
+	suspects, others := s.dueGroups()
+	q.read(ctx, s.Groups)
+	q.finish(slices.Concat(suspects, others))
+}
+
+func (s *survey) newInquiry(isBackground bool, b *budget) *inquiry {
+	h := &traffic.History{From: s.Since.Truncate(time.Millisecond), To: s.now().Truncate(time.Millisecond), Background: isBackground}
+	q := &inquiry{survey: s, result: h, budget: b, probers: map[partition]*prober{}, incomplete: map[partition]bool{}}
 	q.options = journal.Options{Codec: s.codec, WantsGroup: s.isSelectedGroup, WantsTopic: s.isSelected, TopicNames: map[string]string{}}
 	q.options.LeastHold = flow.Strict
 	q.hash, q.options.HidesBatches = s.traits().Groups, !s.traits().Has(model.DenseJournals)
@@ -89,43 +85,52 @@ func (s *survey) newInquiry(isBackground bool) *inquiry {
 		q.options.TopicNames[id] = name
 	}
 	if isBackground {
-		h.From, q.left = h.To.Add(-backgroundTime), s.FetchLimit-(s.fetched-s.recall.fetched)
-		h.Step, q.until = backgroundTime, h.To.Add(cmp.Or(s.config().Timeout, client.DefaultTimeout)/2)
+		h.From, h.Step = h.To.Add(-backgroundTime), backgroundTime
 	} else if s.Until.Before(h.To) {
 		h.Until = s.Until.Truncate(time.Millisecond)
 	}
 	return q
 }
 
-// finish keeps the history for the end of this round.
-func (q *inquiry) finish() {
+// finish keeps the history for the end of this round, and notes for which of its groups that is incomplete.
+func (q *inquiry) finish(groups []string) {
 	slices.SortStableFunc(q.result.Groups, func(a, b *traffic.GroupHistory) int { return cmp.Compare(a.Name, b.Name) })
 	q.recall.history, q.recall.isRead = q.result, true
-}
-
-// readRecent reads the history of two sorted lists of groups. The others only get the bytes and the time that the
-// suspects have left.
-func (q *inquiry) readRecent(ctx context.Context, suspects, others []string) {
-	q.options.WantsGroup = func(name string) bool { return isIn(suspects, name) || isIn(others, name) }
-	read := func(groups []string, bytes int64) {
-		if len(groups) == 0 {
-			return
-		}
-		if q.mayGoOn(ctx) {
-			spared := max(q.left-bytes, 0)
-			q.left -= spared
-			q.readJournals(ctx, q.journals(ctx, journal.Offsets, groups))
-			if len(q.result.Groups) == 0 { // otherwise the hash is right, and the missing groups are idle
-				q.search(ctx, lists.Where(groups, func(name string) bool { return q.active[name] }))
-			}
-			q.left += spared
-		}
-		if !q.isOver(ctx) {
-			q.probeLogs(ctx, lists.Where(q.result.Groups, func(g *traffic.GroupHistory) bool { return isIn(groups, g.Name) }))
+	for _, name := range groups {
+		if c := q.recall.groups[name]; c != nil {
+			index, ok := q.hash.Of(name, max(len(q.topics[journal.Offsets]), 1))
+			c.isIncomplete = q.incomplete[partition{journal.Offsets, index}] || !ok && len(q.incomplete) > 0
 		}
 	}
-	read(suspects, suspectBytes)
-	read(others, otherBytes)
+}
+
+// readGroups reads the recent history of two sorted lists of groups. The others only get the bytes that the suspects have left.
+func (q *inquiry) readGroups(ctx context.Context, suspects, others []string) {
+	q.options.WantsGroup = func(name string) bool { return isIn(suspects, name) || isIn(others, name) }
+	attended := lists.Where(slices.Concat(suspects, others), func(name string) bool { return q.active[name] })
+	first, second := q.partOf(q.budget, suspectBytes), q.partOf(q.budget, min(max(otherBytes, int64(len(attended))*memberBytes), mostOtherBytes))
+	var claims []claim
+	for _, p := range q.journals(ctx, journal.Offsets, slices.Concat(suspects, others)) {
+		c := claim{partition: p, budget: second}
+		for _, name := range suspects {
+			if index, ok := q.hash.Of(name, len(q.topics[p.topic])); !ok || index == p.index {
+				c.budget, c.essential = first, max(c.essential, q.essentialPast(name))
+			}
+		}
+		claims = append(claims, c)
+	}
+	slices.SortStableFunc(claims, func(a, b claim) int { return cmp.Compare(b.essential, a.essential) }) // the suspects are first
+	all := q.stretches(ctx, claims)
+	for _, x := range all {
+		if x.budget == first && !q.Watch {
+			q.resume(x)
+		}
+	}
+	q.readJournals(ctx, all)
+	if len(q.result.Groups) == 0 { // otherwise the hash is right, and the missing groups are idle
+		q.search(ctx, attended, first)
+	}
+	q.probeLogs(ctx, suspects)
 }
 
 func isIn(sorted []string, name string) bool {
@@ -133,9 +138,9 @@ func isIn(sorted []string, name string) bool {
 	return found
 }
 
-// mayGoOn reports whether the limits and the permissions allow more records of groups.
-func (q *inquiry) mayGoOn(ctx context.Context) bool {
-	return q.left > 0 && !q.isOver(ctx) && !slices.Contains(q.recall.denied, journal.Offsets)
+// readAll adds some logs to the history.
+func (q *inquiry) readAll(ctx context.Context, logs []partition, b *budget) {
+	q.readJournals(ctx, q.stretches(ctx, lists.Each(logs, func(p partition) claim { return claim{partition: p, budget: b} })))
 }
 
 // read reads the history of some groups, or of everything if there are none.
@@ -145,19 +150,18 @@ func (q *inquiry) read(ctx context.Context, groups []string) {
 	if h.HasTransactions = len(groups) == 0; h.HasTransactions {
 		logs = append(logs, q.journals(ctx, journal.Transactions, nil)...)
 	}
-	q.readJournals(ctx, logs)
+	q.readAll(ctx, logs, q.budget)
 	isTransactional := func(t traffic.Tail) bool { return t.Shape.Transactional }
 	if !h.HasTransactions && slices.ContainsFunc(q.tails.found, isTransactional) {
 		h.HasTransactions = true
-		q.readJournals(ctx, q.journals(ctx, journal.Transactions, nil)) // with the bytes that the groups have left
+		q.readAll(ctx, q.journals(ctx, journal.Transactions, nil), q.budget) // with the bytes that the groups have left
 	}
-	q.search(ctx, groups)
+	q.search(ctx, groups, q.budget)
 	q.lookBack(ctx)
 	q.explainEmptiness(ctx)
-	q.probeLogs(ctx, h.Groups)
-	q.readStops(ctx)
-	q.readLetters(ctx)
-	q.progress("", 0, 0)
+	q.progress.refine("looking up when records were written")
+	q.probeLogs(ctx, nil)
+	q.waves.Together(func() { q.readStops(ctx) }, q.readLetters)
 }
 
 // journals returns the partitions of an internal topic that should have some groups, or all if there are none. It leaves
@@ -185,81 +189,27 @@ func (q *inquiry) explainAbsence(ctx context.Context, topic string) {
 		return
 	}
 	groups, _ := q.groupNames()
-	if code := q.topicErrors(ctx, topic)[topic]; isDenied(code) {
-		q.miss(ctx, topic, refusal(pastEvents, nil, code))
+	if code := q.topicErrors(topic)[topic]; isDenied(code) {
+		q.miss(ctx, partition{topic, -1}, refusal(pastEvents, nil, code))
 	} else if topic == journal.Offsets && len(groups) > 0 {
-		q.miss(ctx, topic, obstacle{kind: traffic.NotSent, node: -1, reason: "the cluster does not offer that topic"})
+		q.miss(ctx, partition{topic, -1}, obstacle{kind: traffic.NotSent, node: -1, reason: "the cluster does not offer that topic"})
 	}
 }
 
-// miss notes that a part of an internal topic could not be read.
-func (q *inquiry) miss(ctx context.Context, topic string, why obstacle) {
+// miss notes that a part of an internal topic could not be read. The index is negative for all of it.
+func (q *inquiry) miss(ctx context.Context, p partition, why obstacle) {
 	if why.kind == traffic.Denied {
-		why.reason += " " + topic
-		q.recall.denied = append(q.recall.denied, topic)
+		why.reason += " " + p.topic
+		q.recall.denied = lists.AppendNew(q.recall.denied, p.topic)
+	} else if p.index >= 0 {
+		q.incomplete[p] = true
 	}
 	if !q.result.Background {
 		q.skip(ctx, pastEvents, why)
-		q.addGap("the history lacks records of %s: %s", topic, why.reason)
+		q.addGap("the history lacks records of %s: %s", p.topic, why.reason)
 	}
 }
 
 func (q *inquiry) addGap(format string, args ...any) {
-	q.mu.Lock()
-	defer q.mu.Unlock()
 	q.result.Gaps = lists.AppendNew(q.result.Gaps, fmt.Sprintf(format, args...))
-}
-
-func (q *inquiry) isOver(ctx context.Context) bool {
-	return ctx.Err() != nil || !q.until.IsZero() && time.Now().After(q.until)
-}
-
-func (q *inquiry) progress(what string, done, total int64) {
-	if q.Progress != nil && !q.result.Background {
-		q.Progress(what, done, total)
-	}
-}
-
-// leaderOf returns the leader of a partition, or nil.
-func (s *survey) leaderOf(p partition) *node {
-	list := s.topics[p.topic]
-	if i := slices.IndexFunc(list, func(l leader) bool { return l.index == p.index }); i >= 0 {
-		return s.nodes[list[i].node]
-	}
-	return nil
-}
-
-// lookUp sends ListOffsets with a timestamp for each partition to their leaders. The result lacks those with errors.
-func (s *survey) lookUp(ctx context.Context, times map[partition]int64) map[partition]traffic.Probe {
-	led, found := map[*node][]queue{}, make(map[partition]traffic.Probe, len(times))
-	for p := range times {
-		n := s.leaderOf(p)
-		led[n] = append(led[n], queue{partition: p})
-	}
-	s.each(func(n *node) {
-		if led[n] == nil {
-			return
-		}
-		topics := topicsOf(led[n], func(x *queue) object {
-			return object{"partitionIndex": x.index, "timestamp": times[x.partition]}
-		})
-		r, _, _ := s.call(ctx, n, "ListOffsets", object{"replicaId": -1, "topics": topics, "timeoutMs": 5000})
-		s.mu.Lock()
-		defer s.mu.Unlock()
-		for p, v := range entriesOf(r.Get("Topics"), "Name") {
-			if s.errorIn(v) == "" {
-				found[p] = traffic.Probe{Asked: times[p], Offset: v.Get("Offset").Int(), Written: v.Get("Timestamp").Int()}
-			}
-		}
-	})
-	return found
-}
-
-// lookUpAll is lookUp with the same timestamp for all partitions.
-func (s *survey) lookUpAll(ctx context.Context, all []partition, timestamp int64) map[partition]traffic.Probe {
-	times := map[partition]int64{}
-	for _, p := range all {
-		times[p] = timestamp
-	}
-	return s.lookUp(ctx, times)
 }

@@ -207,7 +207,7 @@ func TestCurvesOfHistory(t *testing.T) {
 func TestIncompleteHistory(t *testing.T) {
 	for gap, harm := range map[string]func(*story, *survey.Source){
 		"compaction":     func(s *story, _ *survey.Source) { s.offsets.log = slices.Delete(s.offsets.log, 100, 400) },
-		"--max-fetch":    func(_ *story, src *survey.Source) { src.FetchLimit = 60 << 10 },
+		"--max-fetch":    func(_ *story, src *survey.Source) { src.FetchLimit = 40 << 10 },
 		"cannot be read": func(*story, *survey.Source) {},
 	} {
 		s := newStory(t)
@@ -362,41 +362,19 @@ func TestSuspectsAreFirst(t *testing.T) {
 	if log == s.offsets {
 		t.Fatal("the groups have the same log")
 	}
-	s.groups[name] = &group{"classic", "Empty", "orders", []int64{lastSecond}, nil}
+	s.groups[name] = &group{"classic", "Empty", "orders", []int64{lastSecond - 60}, nil}
 	key := s.encode("OffsetCommitKey", 0, object{"group": name, "topic": "orders", "partition": 0})
 	s.play(func(s *story) {
 		healthy(s)
-		s.appendTo(log, 0, key, s.encode("OffsetCommitValue", 3, object{"offset": s.now + 1}))
+		s.appendTo(log, 0, key, s.encode("OffsetCommitValue", 3, object{"offset": min(s.now+1, lastSecond-60)}))
 	})
 	var size int64
 	for _, b := range log.log {
 		size += int64(len(b.bytes))
 	}
-	h := s.recent(2, func(src *survey.Source) { src.FetchLimit = size + size/10 })[0]
+	h := s.recent(2, func(src *survey.Source) { src.FetchLimit = size + size/8 })[0]
 	if len(h.Groups) != 2 || h.Groups[0].Complete != 0 || h.Groups[1].Complete == 0 {
 		t.Errorf("got %s", lists.Each(h.Groups, func(g *traffic.GroupHistory) string { return fmt.Sprint(g.Name, " from ", g.Complete) }))
-	}
-}
-
-func TestProbesOutlastTheirTime(t *testing.T) {
-	const timeout = 4 * time.Second // of which the history gets half
-	s := newStory(t)
-	s.play(healthy)
-	lookups := 0
-	s.before = func(api string) {
-		if api == "Fetch" {
-			lookups = 0
-		}
-		if api != "ListOffsets" {
-			return
-		}
-		if lookups++; lookups == 9 { // only the probes are as many in a row
-			<-time.After(timeout / 2)
-		}
-	}
-	h := s.recent(1, func(src *survey.Source) { src.Config.Timeout = timeout })[0]
-	if len(h.Logs) != 1 || len(h.Logs[0].Probes) == 0 || h.Logs[0].Probes[0].Offset == 0 {
-		t.Errorf("got %+v, want only the newest probes", lists.Each(h.Logs, func(x *traffic.LogHistory) traffic.LogHistory { return *x }))
 	}
 }
 

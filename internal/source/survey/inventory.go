@@ -7,6 +7,7 @@ import (
 	"strconv"
 
 	"github.com/kscope/kscope/capture"
+	"github.com/kscope/kscope/internal/base/lists"
 	"github.com/kscope/kscope/internal/traffic"
 	"github.com/kscope/kscope/tape"
 )
@@ -31,19 +32,21 @@ type inventory struct {
 }
 
 // takeInventory asks new and returned brokers for their settings and directories.
-func (s *survey) takeInventory(ctx context.Context) {
+func (s *survey) takeInventory() {
 	s.each(func(n *node) {
 		v := &n.inventory
 		if !n.isReady() {
 			v.isCurrent = false
 			return
 		}
+		var tasks []func()
 		if !v.isCurrent {
-			s.describeBroker(ctx, n)
+			tasks = append(tasks, func() { s.describeBroker(n) })
 		}
 		if s.needsDirectories(n) {
-			s.describeDirectories(ctx, n)
+			tasks = append(tasks, func() { s.describeDirectories(n) })
 		}
+		s.waves.Together(tasks...)
 		v.isCurrent, v.shrunk = true, len(s.moves.shrunk)
 	})
 }
@@ -67,21 +70,17 @@ func (s *survey) needsDirectories(n *node) bool {
 func (s *survey) renewInventory(ctx context.Context) {
 	secure := s.config().TLS
 	if secure != nil && len(secure.Certificates) > 0 {
-		s.refused.Store(true)
-		s.reload(ctx)
+		s.session.Renew(ctx)
 	}
 	s.each(func(n *node) {
 		n.inventory.isCurrent = false
-		if !n.isReady() {
-			return
-		}
-		if _, x, why := s.call(ctx, n, "ApiVersions", software()); why == nil {
-			s.feed.Exchange(x)
-		}
-		if secure != nil && n.isReady() {
-			s.renewHandshake(ctx, n)
+		if _, x, why := s.call(n, "ApiVersions", software()); why == nil {
+			s.out.exchange(x)
 		}
 	})
+	if secure != nil {
+		sideBySide(s, lists.Where(s.allNodes(), (*node).isReady), func(n *node) { s.renewHandshake(ctx, n) })
+	}
 }
 
 // renewHandshake keeps the connection that works, because the new one can fail.
@@ -98,20 +97,20 @@ func software() object {
 }
 
 // lastDirectories asks again at the end of a survey, which shows how fast logs grow.
-func (s *survey) lastDirectories(ctx context.Context) {
+func (s *survey) lastDirectories() {
 	s.each(func(n *node) {
 		switch {
 		case !n.isReady() || n.inventory.refusals[disks] != "":
 		case n.inventory.failedOn == n.link:
 			s.stock(n, diskGrowth, nil, &obstacle{reason: n.name() + " has a failed directory, and is asked only once"})
 		default:
-			s.describeDirectories(ctx, n)
+			s.describeDirectories(n)
 		}
 	})
 }
 
-func (s *survey) describeDirectories(ctx context.Context, n *node) {
-	r, x, why := s.call(ctx, n, "DescribeLogDirs", object{"topics": nil})
+func (s *survey) describeDirectories(n *node) {
+	r, x, why := s.try(n, "DescribeLogDirs", object{"topics": nil})
 	if code := s.errorIn(r); code != "" {
 		why = new(refusal(disks, n, code))
 		if isDenied(code) && s.isHosted() {
@@ -145,22 +144,20 @@ func (s *survey) isBlank(n *node, directories tape.Value) bool {
 }
 
 // registrations asks for the brokers that are registered but do not run. Without a response, rules infer them.
-func (s *survey) registrations(ctx context.Context) {
+func (s *survey) registrations() {
 	const since = 2 // the version that lists them
 	n := s.any()
 	if s.OnlyPlacement || s.version(n.link, "DescribeCluster") < since {
 		return
 	}
-	if _, x, why := s.call(ctx, n, "DescribeCluster", object{"includeFencedBrokers": true}); why == nil {
-		s.feed.Exchange(x)
-	} else {
-		n.stalled = nil // a timeout must not cost the other checks of the round
+	if _, x, why := s.try(n, "DescribeCluster", object{"includeFencedBrokers": true}); why == nil {
+		s.out.exchange(x)
 	}
 }
 
-func (s *survey) describeBroker(ctx context.Context, n *node) {
+func (s *survey) describeBroker(n *node) {
 	const brokerResource = 4
-	r, x, why := s.describeConfigs(ctx, n, brokerResource, strconv.Itoa(int(n.id)))
+	r, x, why := s.describeConfigs(n, brokerResource, strconv.Itoa(int(n.id)))
 	result := r.Get("Results").Index(0)
 	if code := s.errorIn(result); code != "" {
 		why = new(refusal(brokerSettings, n, code))
@@ -173,14 +170,13 @@ func (s *survey) describeBroker(ctx context.Context, n *node) {
 func (s *survey) stock(n *node, c *check, x *capture.Exchange, why *obstacle) {
 	if why == nil {
 		delete(n.inventory.refusals, c)
-		s.feed.Exchange(x)
+		s.out.exchange(x)
 		return
 	}
 	if n.inventory.refusals == nil {
 		n.inventory.refusals = map[*check]string{}
 	}
 	n.inventory.refusals[c] = why.reason
-	n.stalled = nil // a timeout must not cost the other checks of the round
 }
 
 // missingInventory returns the parts of traffic.Survey.Unseen for brokers that have refused a check.
@@ -196,11 +192,9 @@ func (s *survey) missingInventory() (all []string) {
 	return all
 }
 
-// describeConfigs is call for all settings of some resources. If a value in the response can be a secret, it asks
+// describeConfigs is try for all settings of some resources. If a value in the response can be a secret, it asks
 // again for the others, because the exchange can be saved.
-func (s *survey) describeConfigs(
-	ctx context.Context, n *node, kind int, names ...string,
-) (tape.Value, *capture.Exchange, *obstacle) {
+func (s *survey) describeConfigs(n *node, kind int, names ...string) (tape.Value, *capture.Exchange, *obstacle) {
 	request := func(keys any) object {
 		var all []any
 		for _, name := range names {
@@ -208,7 +202,7 @@ func (s *survey) describeConfigs(
 		}
 		return object{"resources": all}
 	}
-	r, x, why := s.call(ctx, n, "DescribeConfigs", request(nil))
+	r, x, why := s.try(n, "DescribeConfigs", request(nil))
 	public, hasSecret := map[string]bool{"confluent.placement.constraints": true}, false
 	for result := range r.Get("Results").Elements() {
 		for v := range result.Get("Configs").Elements() {
@@ -222,7 +216,7 @@ func (s *survey) describeConfigs(
 	if !hasSecret {
 		return r, x, why
 	}
-	return s.call(ctx, n, "DescribeConfigs", request(elements(slices.Sorted(maps.Keys(public)))))
+	return s.try(n, "DescribeConfigs", request(elements(slices.Sorted(maps.Keys(public)))))
 }
 
 // valuesIn returns the settings of a resource by their names.
@@ -236,7 +230,8 @@ func valuesIn(configs tape.Value) map[string]string {
 
 // placement is the round of a survey with OnlyPlacement. The groups show who depends on each coordinator.
 func (s *survey) placement(ctx context.Context) error {
-	s.groups(ctx)
+	s.out.open(0)
+	s.waves.Together(func() { s.settings(once(ctx)) }, func() { s.groups(ctx) })
 	s.endRound(ctx)
 	return context.Cause(ctx)
 }

@@ -8,78 +8,147 @@ import (
 	"time"
 
 	"github.com/kscope/kscope/internal/base/lists"
-	"github.com/kscope/kscope/internal/base/pace"
 	"github.com/kscope/kscope/internal/source/journal"
 	"github.com/kscope/kscope/internal/traffic"
-	"github.com/kscope/kscope/tape"
 )
 
 const (
-	// earlierRecords are read before the beginning of the history, in all partitions together. They have the members and
-	// offsets that groups had then.
+	// earlierRecords are read before the beginning of a history that the user has asked for, in all partitions together. They have
+	// the members and offsets that groups had then.
 	earlierRecords = 100_000
-	journalBytes   = 512 << 10 // of a response
-	mostThrottles  = 8         // in a row
+	// leastEarlier of them are read in each partition of any history.
+	leastEarlier = 2000
+	// namedRecords are the newest ones that are read for a named group whatever their age, because it can be a daily job.
+	namedRecords = 20_000
+	// easyRecords take a few megabytes. If the logs of the suspects have more, only their essential parts are read.
+	easyRecords = 100_000
+
+	usualOffsetBytes = 128     // more than a commit takes
+	trialBytes       = 4 << 10 // show what an offset costs in a log that may be too long
 )
 
 // stretch is the part of the log of a coordinator that is read.
 type stretch struct {
 	partition
-	from, end int64
+	from, end int64 // of what is left
 	start     int64 // of the log
-	share     int64 // the bytes that are left for it
-	isCut     bool  // they were too few
+	budget    *budget
+	reader    *journal.Reader
+	why       *obstacle
+
+	perOffset float64 // the bytes in the last piece; 0 before the first one
+	bytes     int64   // that the reader has got
+	isCut     bool    // the budget was too small for the older records
+	needsRoom bool    // its next batch can be larger than a piece
+	// pieces are those bytes, if a check will need them again. It is nil otherwise.
+	pieces [][]byte
 }
 
-func (x *stretch) length() int64 { return x.end - x.from }
+func (x *stretch) length() int64 { return max(x.end-x.from, 0) }
 
-// stretches returns the parts of some partitions that have records, beginning with the shortest.
-func (q *inquiry) stretches(ctx context.Context, logs []partition) (all []*stretch) {
-	starts, ends := q.lookUpAll(ctx, logs, earliest), q.lookUpAll(ctx, logs, latest)
-	firsts := q.lookUpAll(ctx, logs, q.result.From.UnixMilli())
-	for _, p := range logs {
-		start, hasStart := starts[p]
-		end, hasEnd := ends[p]
-		first, hasFirst := firsts[p]
-		if first.Offset < 0 {
-			first = end
-		}
-		if !hasStart || !hasEnd || !hasFirst {
-			reason := "some partitions of " + p.topic + " have no leader that responds"
-			q.miss(ctx, p.topic, obstacle{kind: traffic.Unreachable, node: -1, reason: reason})
-		} else if start.Offset < end.Offset {
-			from := max(first.Offset-earlierRecords/int64(len(logs)), start.Offset)
-			all = append(all, &stretch{partition: p, from: from, end: end.Offset, start: start.Offset})
+func (x *stretch) isOpen() bool { return x.why == nil && x.length() > 0 }
+
+// need estimates the bytes that are left.
+func (x *stretch) need() int64 {
+	return int64(min(cmp.Or(x.perOffset, usualOffsetBytes)*float64(x.length()), 1<<50)) + 1
+}
+
+func (x *stretch) add(data []byte) {
+	for b := range batchesIn(data) {
+		if b.BaseOffset < x.end {
+			x.reader.Add(b)
 		}
 	}
-	slices.SortStableFunc(all, func(a, b *stretch) int { return cmp.Compare(a.length(), b.length()) })
+	if x.bytes += int64(len(data)); x.pieces != nil {
+		x.pieces = append(x.pieces, slices.Clone(data))
+	}
+}
+
+// claim is what a history wants of a log.
+type claim struct {
+	partition
+	budget *budget
+	// essential is the age of the records that its suspects cannot do without, or 0.
+	essential time.Duration
+}
+
+// stretches returns the parts of some logs that have records.
+func (q *inquiry) stretches(ctx context.Context, claims []claim) (all []*stretch) {
+	times := map[partition][]int64{}
+	for _, c := range claims {
+		q.tried = append(q.tried, c.partition)
+		times[c.partition] = []int64{earliest, q.result.From.UnixMilli(), q.result.To.Add(-c.essential).UnixMilli(), latest}
+	}
+	found, cuts, length := q.lookUp(times), map[*stretch]int64{}, int64(0)
+	for _, c := range claims {
+		v := found[c.partition]
+		if v == nil {
+			reason := "some partitions of " + c.topic + " have no leader that responds"
+			q.miss(ctx, c.partition, obstacle{kind: traffic.Unreachable, node: -1, reason: reason})
+			continue
+		}
+		x := &stretch{partition: c.partition, start: v[0].Offset, end: v[3].Offset, budget: c.budget, reader: q.options.Reader(c.topic)}
+		for i := range v {
+			if v[i].Offset < 0 { // no record is that late
+				v[i].Offset = x.end
+			}
+		}
+		x.from = max(q.beginning(v[1].Offset, x.end, len(claims)), x.start)
+		if c.essential > 0 {
+			cuts[x], length = v[2].Offset, length+x.length()
+		}
+		if x.start < x.end {
+			all = append(all, x)
+		}
+	}
+	for x, from := range cuts {
+		if length > easyRecords && from > x.from {
+			x.from, x.isCut = from, true
+		}
+	}
 	return all
 }
 
-// readJournals reads the logs of coordinators. Each gets an equal share of the bytes that the shorter ones have left.
-func (q *inquiry) readJournals(ctx context.Context, logs []partition) {
-	all := q.stretches(ctx, logs)
-	q.tried = append(q.tried, logs...)
-	total, done := lists.Total(all, (*stretch).length), int64(0)
-	for i, x := range all {
-		done += x.length()
-		if slices.Contains(q.recall.denied, x.topic) {
-			continue
+// beginning returns the offset from which one of some logs is read, for the first one in the time of the history.
+func (q *inquiry) beginning(first, end int64, logs int) int64 {
+	switch {
+	case !q.result.Background:
+		return first - max(earlierRecords/int64(logs), leastEarlier)
+	case len(q.Groups) > 0:
+		return min(first-leastEarlier, end-namedRecords)
+	}
+	return first - leastEarlier
+}
+
+// resume gives a stretch the records that an earlier reading of a check has kept, and lets it keep its own.
+func (q *inquiry) resume(x *stretch) {
+	x.pieces = [][]byte{}
+	if old := q.recall.kept[x.partition]; old != nil && old.why == nil && x.start <= old.from && old.end <= x.end {
+		for _, data := range old.pieces {
+			x.add(data)
 		}
-		x.share = q.left / int64(len(all)-i)
-		r, why := q.readJournal(ctx, x, func() { q.progress("records", done-x.length(), total) })
-		if why != nil { // without its end, all groups would seem to have stopped
-			q.miss(ctx, x.topic, *why)
+		x.from, x.perOffset, x.isCut = x.reader.Next, old.perOffset, old.isCut
+	}
+	q.recall.kept[x.partition] = x
+}
+
+// readJournals adds some stretches to the history.
+func (q *inquiry) readJournals(ctx context.Context, all []*stretch) {
+	q.readStretches(ctx, all)
+	for _, x := range all {
+		if x.why != nil { // without its end, all groups would seem to have stopped
+			q.miss(ctx, x.partition, *x.why)
 		} else {
-			q.keep(x, r)
-			q.parts = append(q.parts, &part{partition: x.partition, start: x.start, first: r.First, groups: r.Groups})
+			q.keep(x)
+			q.parts = append(q.parts, &part{partition: x.partition, start: x.start, first: x.reader.First, groups: x.reader.Groups})
 		}
+		x.reader = nil
 	}
 }
 
 // keep adds the contents of a log to the history.
-func (q *inquiry) keep(x *stretch, r *journal.Reader) {
-	h := q.result
+func (q *inquiry) keep(x *stretch) {
+	h, r := q.result, x.reader
 	for _, g := range r.Groups {
 		g.Complete = r.Complete
 		if !h.IsJudged() { // otherwise the closer probes keep searching the commits
@@ -96,73 +165,96 @@ func (q *inquiry) keep(x *stretch, r *journal.Reader) {
 		q.addGap("a record of %s/%d cannot be read: %v", x.topic, x.index, r.Err)
 	case x.isCut:
 		q.addGap("the older records of %s exceed --max-fetch; raise it, or select a group", x.topic)
+		q.incomplete[x.partition] = true
 	case x.topic == journal.Offsets && len(r.Groups) == 0: // compaction would have left a record of each group
 	default:
 		q.addGap("compaction has removed older records of %s", x.topic)
 	}
 }
 
-// readJournal reads a stretch up to its end. If its share is too small, it leaves out the older records.
-func (q *inquiry) readJournal(ctx context.Context, x *stretch, progress func()) (*journal.Reader, *obstacle) {
-	r := q.options.Reader(x.topic)
-	var bytes, offsets int64
-	for x.length() > 0 {
-		if x.share <= 0 {
-			return nil, &obstacle{kind: traffic.NotSent, node: -1, reason: "the history is larger than --max-fetch"}
+// readStretches reads some stretches up to their ends, with a piece of each in one wave. The budgets of the first ones go first.
+func (q *inquiry) readStretches(ctx context.Context, all []*stretch) {
+	total := lists.Total(all, (*stretch).length)
+	for open := lists.Where(all, (*stretch).isOpen); len(open) > 0; open = lists.Where(open, (*stretch).isOpen) {
+		if !q.result.Background {
+			q.progress.refine(fmt.Sprintf("reading the history, %d %%", 100-100*lists.Total(open, (*stretch).length)/total))
 		}
-		entry, why := q.fetchJournal(ctx, x)
-		if why != nil {
-			return nil, why
+		pl, planned := q.planPieces(open)
+		q.fetch(pl)
+		for i, p := range pl.pieces {
+			q.takePiece(planned[i], p)
 		}
-		size := int64(len(entry.Get("Records").Bytes()))
-		q.fetched, q.left, x.share = q.fetched+size, q.left-size, x.share-size
-		for b := range batches(entry) {
-			if b.BaseOffset < x.end {
-				r.Add(b)
-			}
+		reason := "the history is larger than --max-fetch"
+		if ctx.Err() != nil {
+			reason = "the check was stopped"
+		} else if len(planned) > 0 {
+			continue
 		}
-		if r.Next <= x.from && r.Next > 0 && q.options.HidesBatches {
-			break // it ends with such batches
+		for _, x := range lists.Where(open, (*stretch).isOpen) {
+			x.why = &obstacle{kind: traffic.NotSent, node: -1, reason: reason}
 		}
-		if r.Next <= x.from {
-			reason := fmt.Sprintf("%s/%d returns no record at offset %d", x.topic, x.index, x.from)
-			return nil, &obstacle{kind: traffic.NotSent, node: -1, reason: reason}
-		}
-		bytes, offsets, x.from = bytes/2+size, offsets/2+r.Next-x.from, r.Next
-		if fit := int64(float64(x.share) / float64(bytes) * float64(offsets)); x.length() > max(fit, 0) {
-			// The margin saves a second cut if later records are larger.
-			r, x.from, x.isCut = q.options.Reader(x.topic), x.end-max(fit*3/4, 1), true
-		}
-		progress()
 	}
-	return r, nil
 }
 
-// fetchJournal returns the next records of a stretch. Under a quota, it waits and asks for fewer.
-func (q *inquiry) fetchJournal(ctx context.Context, x *stretch) (entry tape.Value, why *obstacle) {
-	n, size := q.leaderOf(x.partition), min(max(x.share/8, firstBytes), x.share, journalBytes)
-	for i := 0; i < mostThrottles && !q.isOver(ctx); i++ {
-		topics := topicsOf([]queue{{partition: x.partition}}, func(*queue) object {
-			return object{"partition": x.index, "fetchOffset": x.from, "partitionMaxBytes": size}
-		})
-		r, _, why := q.call(ctx, n, "Fetch", object{"replicaId": -1, "maxBytes": size, "topics": topics})
-		if why != nil {
-			return entry, why
+// planPieces returns the next pieces with their stretches. Each gets an equal share of what the shorter ones leave of its budget.
+func (q *inquiry) planPieces(open []*stretch) (pl *plan, planned []*stretch) {
+	shares := map[*stretch]int64{}
+	for _, same := range lists.GroupBy(open, func(x *stretch) *budget { return x.budget }) {
+		slices.SortStableFunc(same, func(a, b *stretch) int { return cmp.Compare(a.need(), b.need()) })
+		for i, x := range same {
+			shares[x] = q.allot(x, x.budget.left()/int64(len(same)-i))
+			x.budget.spend(shares[x])
 		}
-		entry = entriesOf(r.Get("Responses"), "Topic")[x.partition]
-		if code := cmp.Or(q.errorIn(r), q.errorIn(entry)); code != "" {
-			return entry, new(refusal(pastEvents, n, code))
-		}
-		throttle := time.Duration(r.Get("ThrottleTimeMs").Int()) * time.Millisecond
-		if throttle <= 0 || len(entry.Get("Records").Bytes()) > 0 {
-			return entry, nil
-		}
-		if q.result.Background {
-			q.until = q.result.To // further requests would delay the rounds
-			break
-		}
-		size = max(size/2, 1)
-		_ = pace.Wait(ctx, min(throttle, time.Minute)) // the loop ends with the context
 	}
-	return entry, &obstacle{kind: traffic.NotSent, node: -1, reason: n.name() + " throttles kscope because of a quota"}
+	for x, share := range shares {
+		x.budget.spend(-share)
+	}
+	pl, open = &plan{}, lists.Where(open, func(x *stretch) bool { return shares[x] > 0 })
+	slices.SortStableFunc(open, func(a, b *stretch) int { return cmp.Compare(shares[a], shares[b]) })
+	for i, x := range open {
+		size := min(shares[x], max((waveBytes-pl.bytes)/int64(len(open)-i), firstBytes))
+		if pl.add(&piece{partition: x.partition, from: x.from, size: size, budget: x.budget, isFirst: x.needsRoom}) {
+			planned = append(planned, x)
+		}
+	}
+	return pl, planned
+}
+
+// allot returns the bytes for a stretch out of a share. If that is too small, the stretch leaves out its older records.
+func (q *inquiry) allot(x *stretch, share int64) int64 {
+	if isMostlyRead := x.bytes > x.need(); isMostlyRead && x.budget.of != nil && share < 2*x.need() {
+		x.budget = x.budget.of // to begin again would lose more than the rest costs
+		share = min(2*x.need()+trialBytes, x.budget.left())
+	}
+	switch need := x.need(); {
+	case share <= 0:
+		return 0 // the others can leave some
+	case need <= share:
+		return min(need+need/8+trialBytes, share)
+	case x.perOffset == 0:
+		return min(trialBytes, share)
+	}
+	// The margin saves a second cut if later records are larger.
+	fit := int64(float64(share) / x.perOffset)
+	x.reader, x.from, x.bytes, x.isCut = q.options.Reader(x.topic), x.end-max(fit*7/8, 1), 0, true
+	x.pieces = x.pieces[:0]
+	return share
+}
+
+func (q *inquiry) takePiece(x *stretch, p *piece) {
+	if x.why = p.why; x.why != nil {
+		return
+	}
+	x.add(p.records())
+	switch next := x.reader.Next; {
+	case next > x.from:
+		x.perOffset, x.from = float64(len(p.records()))/float64(next-x.from), next
+		x.needsRoom = false
+	case !p.isFirst:
+		x.needsRoom = true
+	case next > 0 && q.options.HidesBatches:
+		x.end = x.from // it ends with such batches
+	default:
+		x.why = &obstacle{kind: traffic.NotSent, node: -1, reason: fmt.Sprintf("%s/%d returns no record at offset %d", x.topic, x.index, x.from)}
+	}
 }

@@ -1,14 +1,10 @@
 package survey
 
 import (
-	"cmp"
-	"context"
 	"maps"
 	"slices"
 	"strings"
-	"time"
 
-	"github.com/kscope/kscope/client"
 	"github.com/kscope/kscope/internal/base/lazy"
 	"github.com/kscope/kscope/internal/base/lists"
 	"github.com/kscope/kscope/internal/diagnosis/audit"
@@ -72,17 +68,14 @@ func (s *survey) relate() {
 }
 
 // readLetters takes a sample of the records that the possible dead-letter topics have got in the history.
-func (q *inquiry) readLetters(ctx context.Context) {
+func (q *inquiry) readLetters() {
 	samples, wanted := q.pastSamples(), map[string]interest{}
 	for name := range samples {
 		wanted[name] = interest{}
 	}
-	queues := q.chooseTails(samples, wanted)
-	l := &look{survey: q.survey, until: time.Now().Add(cmp.Or(q.config().Timeout, client.DefaultTimeout))}
-	l.left.Store(min(q.left, allTailBytes))
-	q.each(func(n *node) { newFetcher(l, n).readTails(ctx, queues[n], samples) })
+	q.readTails(q.chooseTails(samples, wanted), samples, q.budget)
 	for _, name := range slices.Sorted(maps.Keys(samples)) {
-		t := samples[name].Tail(time.Now())
+		t := samples[name].Tail(q.now())
 		q.result.Letters = append(q.result.Letters, traffic.LetterHistory{Topic: name, Records: t.Records, Letters: t.Letters})
 	}
 }

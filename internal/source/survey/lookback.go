@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/kscope/kscope/internal/base/lists"
+	"github.com/kscope/kscope/internal/base/lockstep"
 	"github.com/kscope/kscope/internal/diagnosis/words"
 	"github.com/kscope/kscope/internal/source/journal"
 	"github.com/kscope/kscope/internal/traffic"
@@ -34,13 +35,13 @@ func (q *inquiry) historyOf(group string) *traffic.GroupHistory {
 }
 
 // search reads the other partitions if one of some groups has offsets but no records, because its hash can be another.
-func (q *inquiry) search(ctx context.Context, groups []string) {
+func (q *inquiry) search(ctx context.Context, groups []string, b *budget) {
 	isMissing := func(name string) bool {
 		c := q.recall.groups[name]
 		return c != nil && len(c.positions) > 0 && q.historyOf(name) == nil
 	}
-	if len(q.topics[journal.Offsets]) > 0 && q.mayGoOn(ctx) && slices.ContainsFunc(groups, isMissing) {
-		q.readJournals(ctx, q.journals(ctx, journal.Offsets, nil))
+	if len(q.topics[journal.Offsets]) > 0 && q.mayReadJournals() && len(q.incomplete) == 0 && slices.ContainsFunc(groups, isMissing) {
+		q.readAll(ctx, q.journals(ctx, journal.Offsets, nil), b)
 	}
 }
 
@@ -52,7 +53,8 @@ func (q *inquiry) explainEmptiness(ctx context.Context) {
 	}
 	for _, committed := range q.commits {
 		if len(committed) > 0 {
-			q.miss(ctx, journal.Offsets, obstacle{kind: traffic.NotSent, node: -1, reason: "the cluster does not keep its commits in " + journal.Offsets})
+			reason := "the cluster does not keep its commits in " + journal.Offsets
+			q.miss(ctx, partition{journal.Offsets, -1}, obstacle{kind: traffic.NotSent, node: -1, reason: reason})
 			return
 		}
 	}
@@ -79,11 +81,12 @@ func (q *inquiry) lacksPredecessor(g *traffic.GroupHistory) bool {
 func (q *inquiry) lookBack(ctx context.Context) {
 	var names []string
 	parts := lists.Where(q.parts, func(p *part) bool { return slices.ContainsFunc(p.groups, q.lacksPredecessor) })
-	for i, p := range parts {
-		for _, g := range q.lookBackIn(ctx, p, min(q.left/int64(len(parts)-i), lookBackBytes)) {
+	share := min(q.budget.left()/int64(max(len(parts), 1)), lookBackBytes)
+	lockstep.Each(&q.waves, parts, func(p *part) {
+		for _, g := range q.lookBackIn(ctx, p, &budget{share, q.budget}) {
 			names = append(names, g.Name)
 		}
-	}
+	})
 	if slices.Sort(names); len(names) > 0 {
 		q.addGap("the history lacks the previous commit of %s, so a reset or a stall at its beginning can be missing",
 			words.Groups(names))
@@ -91,21 +94,21 @@ func (q *inquiry) lookBack(ctx context.Context) {
 }
 
 // lookBackIn reads earlier stretches of a log. It returns the groups whose predecessors can be before those.
-func (q *inquiry) lookBackIn(ctx context.Context, p *part, bytes int64) []*traffic.GroupHistory {
+func (q *inquiry) lookBackIn(ctx context.Context, p *part, b *budget) []*traffic.GroupHistory {
 	open := lists.Where(p.groups, q.lacksPredecessor)
 	for length := int64(lookBackRecords); len(open) > 0 && p.first > p.start; length *= lookBackFactor {
-		x := &stretch{partition: p.partition, from: max(p.first-length, p.start), end: p.first, share: bytes}
+		x := &stretch{partition: p.partition, from: max(p.first-length, p.start), end: p.first, budget: b, reader: q.options.Reader(p.topic)}
 		from := x.from
-		r, why := q.readJournal(ctx, x, func() {})
-		if why != nil {
+		if q.readStretches(ctx, []*stretch{x}); x.why != nil {
 			return open
 		}
+		r := x.reader
 		for _, earlier := range r.Groups {
 			if i := slices.IndexFunc(open, func(g *traffic.GroupHistory) bool { return g.Name == earlier.Name }); i >= 0 {
 				prepend(open[i], earlier, r.Complete)
 			}
 		}
-		p.first, bytes = min(from, r.First), x.share
+		p.first = min(from, r.First)
 		if open = lists.Where(open, q.lacksPredecessor); x.isCut {
 			return open
 		}

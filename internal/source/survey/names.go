@@ -17,40 +17,36 @@ import (
 
 // permissions notes the kinds of resources that the user may not see completely.
 func (s *survey) permissions(ctx context.Context) {
-	s.tryOwnGroup(ctx)
+	hides := func(c *check, code string) {
+		if isDenied(code) { // other errors show in the rounds
+			s.skip(ctx, c, refusal(c, nil, code))
+		}
+	}
+	errorFor := func(api, field, list string) string {
+		r, _, _ := s.call(s.any(), api, object{field: []any{finding.Absent}})
+		return s.errorIn(r.Get(list).Index(0))
+	}
+	tasks := []func(){
+		s.tryOwnGroup,
+		func() { hides(hiddenTxnIDs, errorFor("DescribeTransactions", "transactionalIds", "TransactionStates")) },
+	}
 	if len(s.Topics) == 0 {
-		if code := s.topicErrors(ctx, finding.Absent)[finding.Absent]; isDenied(code) {
-			s.skip(ctx, hiddenTopics, refusal(hiddenTopics, nil, code))
-		}
+		tasks = append(tasks, func() { hides(hiddenTopics, s.topicErrors(finding.Absent)[finding.Absent]) })
 	}
-	for _, p := range []struct {
-		skip    bool
-		check   *check
-		api     string
-		request object
-		list    string
-	}{
-		{len(s.Groups) > 0, hiddenGroups, "DescribeGroups", object{"groups": []any{finding.Absent}}, "Groups"},
-		{false, hiddenTxnIDs, "DescribeTransactions", object{"transactionalIds": []any{finding.Absent}}, "TransactionStates"},
-	} {
-		if p.skip {
-			continue
-		}
-		r, _, _ := s.call(ctx, s.any(), p.api, p.request) // other errors show in the rounds
-		if code := s.errorIn(r.Get(p.list).Index(0)); isDenied(code) {
-			s.skip(ctx, p.check, refusal(p.check, nil, code))
-		}
+	if len(s.Groups) == 0 {
+		tasks = append(tasks, func() { hides(hiddenGroups, errorFor("DescribeGroups", "groups", "Groups")) })
 	}
+	s.waves.Together(tasks...)
 }
 
 // topicErrors returns the errors for the offsets of some topics that Metadata lacks, which show whether they are missing or
 // hidden. Some brokers create each topic that Metadata is asked for.
-func (s *survey) topicErrors(ctx context.Context, names ...string) map[string]string {
+func (s *survey) topicErrors(names ...string) map[string]string {
 	partitions, codes := map[string][]int32{}, map[string]string{}
 	for _, name := range names {
 		partitions[name] = []int32{0}
 	}
-	r, _, _ := s.call(ctx, s.any(), "ListOffsets", reach.OffsetsRequest(partitions).Fields) // an error confirms nothing
+	r, _, _ := s.call(s.any(), "ListOffsets", reach.OffsetsRequest(partitions).Fields) // an error confirms nothing
 	for p, v := range entriesOf(r.Get("Topics"), "Name") {
 		codes[p.topic] = s.errorIn(v)
 	}
@@ -106,7 +102,7 @@ func (s *survey) selectTopics(ctx context.Context) error {
 		if s.topics[name] != nil || s.gaps.has(leaders, name) {
 			continue
 		}
-		code := s.topicErrors(ctx, name)[name]
+		code := s.topicErrors(name)[name]
 		if !isDenied(code) {
 			return unknown("topic", name, slices.Collect(maps.Keys(s.topics)))
 		}
@@ -145,7 +141,7 @@ func (s *survey) selectGroups(ctx context.Context) error {
 		if slices.Contains(names, name) {
 			continue
 		}
-		r, _, _ := s.call(ctx, s.any(), "DescribeGroups", object{"groups": []any{name}}) // the lists are enough
+		r, _, _ := s.call(s.any(), "DescribeGroups", object{"groups": []any{name}}) // the lists are enough
 		switch code := s.errorIn(r.Get("Groups").Index(0)); {
 		case isDenied(code):
 			s.denied[name] = refusal(members, nil, code)

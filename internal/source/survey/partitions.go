@@ -1,6 +1,7 @@
 package survey
 
 import (
+	"cmp"
 	"context"
 	"maps"
 	"slices"
@@ -16,6 +17,10 @@ type partition struct {
 	index int32
 }
 
+func (p partition) compare(other partition) int {
+	return cmp.Or(cmp.Compare(p.topic, other.topic), cmp.Compare(p.index, other.index))
+}
+
 // byTopic are partitions.
 type byTopic map[string][]int32
 
@@ -26,10 +31,7 @@ func (s *survey) isSelected(topic string) bool {
 	return isNamed && (s.WantsTopic == nil || s.WantsTopic(topic))
 }
 
-// The timestamps for the ends of a log.
-const earliest, latest = -2, -1
-
-// eachLeader calls a function for all leaders of examined partitions at the same time.
+// eachLeader runs a task for each leader of examined partitions.
 func (s *survey) eachLeader(do func(*node, byTopic)) {
 	led := map[int32]byTopic{}
 	for topic, list := range s.topics {
@@ -55,8 +57,6 @@ func (s *survey) logStarts(ctx context.Context) {
 	s.starts = make(map[partition]int64, len(s.starts))
 	s.eachLeader(func(n *node, list byTopic) {
 		found := s.listOffsets(ctx, n, list, earliest, readUncommitted)
-		s.mu.Lock()
-		defer s.mu.Unlock()
 		maps.Copy(s.starts, found)
 	})
 }
@@ -68,13 +68,15 @@ func (s *survey) logEnds(ctx context.Context) (held map[*node]byTopic) {
 	held, s.stable, s.extents = map[*node]byTopic{}, map[partition]int64{}, make(map[partition]extent, len(s.extents))
 	s.eachLeader(func(n *node, list byTopic) {
 		// In this order, a record that arrives between both requests does not look like a transaction.
-		end := s.listOffsets(ctx, n, list, latest, 0)
-		stable := end
-		if s.version(n.link, "ListOffsets") >= 2 { // else the broker has no transactions
-			stable = s.listOffsets(ctx, n, list, latest, readCommitted)
+		var end, stable map[partition]int64
+		s.waves.Together(func() { end = s.listOffsets(ctx, n, list, latest, readUncommitted) }, func() {
+			if s.version(n.link, "ListOffsets") >= 2 { // else the broker has no transactions
+				stable = s.listOffsets(ctx, n, list, latest, readCommitted)
+			}
+		})
+		if stable == nil {
+			stable = end
 		}
-		s.mu.Lock()
-		defer s.mu.Unlock()
 		held[n] = byTopic{}
 		for p, offset := range stable {
 			first, hasStart := s.starts[p]
@@ -134,11 +136,11 @@ func (s *survey) transactions(ctx context.Context, held map[*node]byTopic) {
 		for t := range s.ask(ctx, n, txnIDs, "ListTransactions", states).Get("TransactionStates").Elements() {
 			ids = append(ids, t.Get("TransactionalId").Text())
 		}
-		for some := range slices.Chunk(ids, batch) {
+		inBatches(s, ids, func(some []any) {
 			for t := range s.ask(ctx, n, txnIDs, "DescribeTransactions", object{"transactionalIds": some}).Get("TransactionStates").Elements() {
 				s.failed(ctx, n, txnIDs, t, t.Get("TransactionalId").Text())
 			}
-		}
+		})
 	})
 }
 
@@ -210,19 +212,20 @@ func (s *survey) settings(ctx context.Context) {
 			list = append(list, name)
 		}
 	}
-	for some := range slices.Chunk(list, batch) {
+	slices.Sort(list)
+	inBatches(s, list, func(some []string) {
 		n := s.any()
-		all, x, why := s.describeConfigs(ctx, n, topicResource, some...)
+		all, x, why := s.describeConfigs(n, topicResource, some...)
 		if why != nil {
 			s.skip(ctx, minInSync, *why)
-			continue
+			return
 		}
-		s.feed.Exchange(x)
+		s.out.exchange(x)
 		for r := range all.Get("Results").Elements() {
 			name := r.Get("ResourceName").Text()
 			if failed := s.failed(ctx, n, minInSync, r, name); !failed || isDenied(s.errorIn(r)) {
 				s.retention[name] = retentionIn(r.Get("Configs"))
 			}
 		}
-	}
+	})
 }

@@ -9,6 +9,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/kscope/kscope/internal/base/lists"
 	"github.com/kscope/kscope/internal/traffic"
 )
 
@@ -16,25 +17,28 @@ import (
 const (
 	evenProbes            = 50_000 // at even steps, in all partitions together
 	leastSteps, mostSteps = 12, 240
+	leastProbes           = 4 // of a partition in the background
 	leastStep             = 5 * time.Second
 	backgroundSteps       = 24 // in a history that the user has not asked for
 	backgroundPauses      = 4  // that are probed in each of its partitions
 	// leastDistance from the present is that of the newest probe there. It doubles from each probe to the next.
 	leastDistance = 10 * time.Second
 
-	longPause     = 10 * time.Second // between two commits or records, whose ends are probed
-	exactSilences = 3                // of a partition, whose beginnings are searched
-	precision     = time.Second / 4  // of that search
-	mostHalvings  = 20
-	afterCommit   = time.Second // a probe then shows whether the commit was beyond the end
+	longPause       = 10 * time.Second // between two commits or records, whose ends are probed
+	exactSilences   = 3                // of a partition, whose beginnings are searched
+	precision       = time.Second / 4  // of that search
+	mostNarrowings  = 8                // waves for that, each with narrowingProbes in a silence
+	narrowingProbes = 7
+	afterCommit     = time.Second // a probe then shows whether the commit was beyond the end
 )
 
 // prober chooses the times for which a partition is asked.
 type prober struct {
 	*traffic.LogHistory
-	hasEnd   bool
-	planned  []int64
-	halvings int // that are left
+	hasEnd     bool
+	hasFailed  bool
+	planned    []int64
+	narrowings int // that are left
 }
 
 // pause is the time between two commits or records.
@@ -99,33 +103,26 @@ func hasChanged(g *traffic.GroupHistory, p pause) bool {
 	return i < len(g.Changes) && g.Changes[i].At < p.to
 }
 
-// plan returns a prober for each partition that has an end.
-func (q *inquiry) plan(ctx context.Context, groups []*traffic.GroupHistory) map[partition]*prober {
-	h, pauses, all := q.result, q.pauses(groups), map[partition]*prober{}
-	places := slices.SortedFunc(maps.Keys(pauses), func(a, b partition) int {
-		return cmp.Or(cmp.Compare(a.topic, b.topic), cmp.Compare(a.index, b.index))
-	})
-	steps := min(max(evenProbes/max(len(places), 1), leastSteps), mostSteps)
+// plan returns the probers of a history. In the background, the partitions of some suspects get all their probes, and the
+// others share evenProbes.
+func (q *inquiry) plan(suspects []string) map[partition]*prober {
+	h, pauses, all := q.result, q.pauses(q.result.Groups), map[partition]*prober{}
+	steps := min(max(evenProbes/max(len(pauses), 1), leastSteps), mostSteps)
 	if !h.Background {
 		h.Step = max(h.End().Sub(h.From)/time.Duration(steps), leastStep).Round(time.Second)
 	}
-	ends := q.lookUpAll(ctx, places, latest)
-	for _, p := range places {
-		x := q.probers[p]
-		if x == nil {
-			log := &traffic.LogHistory{Topic: p.topic, Partition: p.index, End: ends[p].Offset, Compacted: q.retention[p.topic].compacts}
-			x, h.Logs = &prober{LogHistory: log}, append(h.Logs, log)
-			_, x.hasEnd = ends[p]
-			q.probers[p] = x
-		}
+	urgent := q.pauses(lists.Where(h.Groups, func(g *traffic.GroupHistory) bool { return h.Background && isIn(suspects, g.Name) }))
+	for _, p := range slices.SortedFunc(maps.Keys(pauses), partition.compare) {
+		x := &prober{LogHistory: &traffic.LogHistory{Topic: p.topic, Partition: p.index, Compacted: q.retention[p.topic].compacts}}
+		h.Logs, all[p], q.probers[p] = append(h.Logs, x.LogHistory), x, x
 		slices.SortStableFunc(pauses[p], q.byInterest)
-		if h.Background {
-			x.planRecent(pauses[p], h)
-		} else {
+		if !h.Background {
 			x.planAll(pauses[p], steps/2, h)
+			continue
 		}
-		if x.hasEnd {
-			all[p] = x
+		x.planRecent(pauses[p], h)
+		if _, isUrgent := urgent[p]; !isUrgent {
+			x.planned = x.planned[:min(len(x.planned), max(evenProbes/len(pauses), leastProbes))]
 		}
 	}
 	return all
@@ -150,10 +147,10 @@ func (x *prober) planAll(pauses []pause, mostPauses int, h *traffic.History) {
 		x.planned = append(x.planned, v.from, v.to-1, min(v.from+afterCommit.Milliseconds(), v.to-1))
 	}
 	slices.Sort(x.planned)
-	x.halvings = exactSilences * mostHalvings
+	x.narrowings = mostNarrowings
 }
 
-// planRecent plans the probes for a history in the background. The most useful ones are first, because time can run out.
+// planRecent plans the probes for a history in the background. The most useful ones are first, because many partitions only get those.
 func (x *prober) planRecent(pauses []pause, h *traffic.History) {
 	from, to, chosen := h.From.UnixMilli(), h.To.UnixMilli(), longest(pauses, backgroundPauses, h)
 	x.planned = nil
@@ -179,46 +176,54 @@ func (x *prober) planRecent(pauses []pause, h *traffic.History) {
 	}
 }
 
-// probeLogs finds out when the logs of some groups have reached their offsets.
-func (q *inquiry) probeLogs(ctx context.Context, groups []*traffic.GroupHistory) {
-	all := q.plan(ctx, groups)
-	places := slices.Collect(maps.Keys(all))
-	q.probe(ctx, all)
+// probeLogs finds out when the logs of the groups have reached their offsets.
+func (q *inquiry) probeLogs(ctx context.Context, suspects []string) {
+	q.probe(ctx, q.plan(suspects))
 	if q.result.IsJudged() {
 		q.probeClosely(ctx)
 	}
-	starts := q.lookUpAll(ctx, places, earliest) // last, because retention goes on
-	for _, p := range places {
-		if start, ok := starts[p]; ok {
-			q.probers[p].Start = start.Offset
-		} else {
-			q.probers[p].Probes = nil
+}
+
+// probe makes the planned probes in a few waves, and empties its argument. The first asks for the end of a log before them. Each
+// asks for its start after them, because retention goes on.
+func (q *inquiry) probe(ctx context.Context, all map[partition]*prober) {
+	for ctx.Err() == nil {
+		times := map[partition][]int64{}
+		for p, x := range all {
+			next := x.next(q.result.Background)
+			if !x.hasEnd {
+				next = slices.Insert(next, 0, latest)
+			}
+			if len(next) == 0 || x.hasFailed {
+				delete(all, p)
+			} else {
+				times[p] = append(next, earliest)
+			}
+		}
+		if len(times) == 0 {
+			return
+		}
+		found := q.lookUp(times)
+		for p, x := range all {
+			x.take(found[p], q.result.To.UnixMilli())
 		}
 	}
 }
 
-// probe makes the planned probes, and empties its argument. A request can only name a partition once. If time runs out,
-// the logs keep the probes that they have.
-func (q *inquiry) probe(ctx context.Context, all map[partition]*prober) {
-	total := 0
-	for len(all) > 0 && !q.isOver(ctx) {
-		times, left := map[partition]int64{}, 0
-		for p, x := range all {
-			if at, ok := x.next(); ok {
-				times[p], left = at, left+len(x.planned)
-			} else {
-				delete(all, p)
-			}
-		}
-		total = max(total, left)
-		q.progress("lookups", int64(total-left), int64(total))
-		found := q.lookUp(ctx, times)
-		for p := range times {
-			if v, ok := found[p]; ok {
-				all[p].add(v, q.result.To.UnixMilli())
-			} else {
-				all[p].Probes = nil
-				delete(all, p)
+// take adds the results of a wave, which are nil after an error.
+func (x *prober) take(found []traffic.Probe, now int64) {
+	if x.hasFailed = found == nil; x.hasFailed {
+		x.Probes = nil
+	}
+	for _, v := range found {
+		switch v.Asked {
+		case latest:
+			x.End, x.hasEnd = v.Offset, true
+		case earliest:
+			x.Start = v.Offset
+		default:
+			if !x.covers(v.Asked) {
+				x.add(v, now)
 			}
 		}
 	}
@@ -230,13 +235,26 @@ func (x *prober) covers(at int64) bool {
 	return n > 0 && at <= x.Probes[n-1].Written
 }
 
-// next returns the time of the next probe, or false if there is none.
-func (x *prober) next() (at int64, ok bool) {
-	for len(x.planned) > 0 {
-		if at, x.planned = x.planned[0], x.planned[1:]; !x.covers(at) {
-			return at, true
-		}
+// next returns the times of the next wave. Most logs in a long history are quiet, which their first probe shows.
+func (x *prober) next(isBackground bool) (times []int64) {
+	x.planned = slices.DeleteFunc(x.planned, x.covers)
+	n := len(x.planned)
+	if !x.hasEnd && !isBackground {
+		n = min(n, 1)
 	}
+	if times, x.planned = slices.Clone(x.planned[:n]), x.planned[n:]; n > 0 {
+		slices.Sort(times)
+		return slices.Compact(times)
+	}
+	if x.narrowings == 0 {
+		return nil
+	}
+	x.narrowings--
+	return x.silenceTimes()
+}
+
+// silenceTimes returns times that narrow down the beginnings of the longest silences.
+func (x *prober) silenceTimes() (times []int64) {
 	var silent []int
 	silence := func(i int) pause { return pause{x.Probes[i].Asked, x.Probes[i].Written} }
 	for i, v := range x.Probes {
@@ -247,12 +265,20 @@ func (x *prober) next() (at int64, ok bool) {
 	slices.SortStableFunc(silent, func(a, b int) int { return longerFirst(silence(a), silence(b)) })
 	for _, i := range silent[:min(len(silent), exactSilences)] {
 		before, v := x.Probes[i-1], x.Probes[i]
-		if x.halvings > 0 && v.Offset > before.Offset+1 && v.Asked-before.Written > precision.Milliseconds() {
-			x.halvings--
-			return (before.Written + v.Asked) / 2, true
+		width := v.Asked - before.Written
+		if v.Offset <= before.Offset+1 || width <= precision.Milliseconds() {
+			continue
+		}
+		times = append(times, before.Written+precision.Milliseconds()) // the records can be a single batch
+		if x.narrowings+1 == mostNarrowings {
+			continue
+		}
+		for step := range int64(narrowingProbes) {
+			times = append(times, before.Written+width*(step+1)/(narrowingProbes+1))
 		}
 	}
-	return 0, false
+	slices.Sort(times)
+	return slices.Compact(times)
 }
 
 // add adds a response. Of the probes with the same result, only the earliest is kept.

@@ -68,7 +68,7 @@ func (s *survey) awaitExam() {
 		return
 	}
 	r := <-s.examining
-	s.feed.Update(func(sum *traffic.Summary) {
+	s.out.feed.Update(func(sum *traffic.Summary) {
 		sum.Findings, sum.Voters = r.Findings, r.Voters
 		sum.Unseen, sum.Gaps = append(sum.Unseen, r.Unseen...), append(sum.Gaps, r.Gaps...)
 	})

@@ -34,12 +34,12 @@ func (s *survey) reassignments(ctx context.Context) {
 	if n == nil || !n.isReady() {
 		n = s.any()
 	}
-	r, x, why := s.call(ctx, n, "ListPartitionReassignments", object{"topics": nil, "timeoutMs": 5000})
+	r, x, why := s.call(n, "ListPartitionReassignments", object{"topics": nil, "timeoutMs": 5000})
 	if code := s.errorIn(r); code != "" {
 		why = new(refusal(moving, n, code))
 	}
 	if why == nil {
-		s.feed.Exchange(x)
+		s.out.exchange(x)
 		return
 	}
 	o := *why

@@ -7,30 +7,61 @@ import (
 	"time"
 
 	"github.com/kscope/kscope/internal/base/lists"
+	"github.com/kscope/kscope/internal/diagnosis/words"
 	"github.com/kscope/kscope/internal/traffic"
 )
 
+// firstRound passes the present with its evidence to the feed. After an interrupt, that is as much as has been read.
+func (s *survey) firstRound(ctx context.Context) {
+	var clock clockCheck
+	s.progress.enter("asking for offsets and members")
+	s.poll(ctx, func() { s.settings(once(ctx)) }, func() { clock = s.checkClock() })
+	if ctx.Err() != nil {
+		return
+	}
+	s.setClock(ctx, clock)
+	s.tails.ends = s.extents
+	s.progress.enter(readingEvidence)
+	s.gather(ctx, false, s.isHistoryDue(true))
+	s.passRound(ctx)
+}
+
+const readingEvidence = "reading records and commits"
+
 // round passes the present to the feed, unless the context ends.
-func (s *survey) round(ctx context.Context, isFirst bool) {
-	if !isFirst {
-		s.beginRound(ctx)
-	}
-	s.poll(ctx)
-	if isFirst || s.Watch {
-		s.examineBacklogs(ctx)
-	}
-	s.followTails(ctx, isFirst)
-	s.reassignments(ctx)
-	if s.isHistoryDue(isFirst) {
-		s.readHistory(ctx)
+func (s *survey) round(ctx context.Context) {
+	s.beginRound(ctx)
+	if s.tails.found = nil; s.Watch {
+		s.gather(ctx, s.TimeLag && s.tails.isDue, s.isHistoryDue(false))
 	}
 	s.endRound(ctx)
+}
+
+// gather reads the backlogs, and some of the other evidence.
+func (s *survey) gather(ctx context.Context, withTails, withHistory bool) {
+	whole := &budget{bytes: s.FetchLimit}
+	l := s.newLook(whole, s.renewBacklogs())
+	l.begin(ctx)
+	isAskedFor := !s.Since.IsZero() && !s.recall.isRead
+	s.waves.Together(func() { l.finish(ctx) }, func() {
+		if withHistory && !isAskedFor {
+			s.readRecent(once(ctx), whole)
+		}
+	}, func() {
+		if withTails {
+			s.sampleTails(whole)
+		}
+		if withHistory && isAskedFor { // it needs the samples
+			s.readSince(once(ctx))
+		}
+	})
+	s.unsampled = l.unsampled()
 }
 
 // repeat adds a round after each pause, and reports whether there was any.
 func (s *survey) repeat(ctx context.Context, pause func(context.Context) bool) (hasPaused bool) {
 	for ctx.Err() == nil && pause(ctx) {
-		s.round(ctx, false)
+		s.round(ctx)
 		hasPaused = true
 	}
 	return hasPaused
@@ -43,55 +74,59 @@ func (s *survey) conclude(ctx context.Context) {
 		s.lookClosely(ctx)
 	}
 	// Only now does the history end with the present that the sinks have.
-	if s.TimeLag && s.Since.IsZero() && len(s.Groups) > 0 && s.readNamed(ctx) {
+	if s.TimeLag && s.Since.IsZero() && len(s.Groups) > 0 && ctx.Err() == nil && s.mayReadJournals() {
+		s.progress.enter(readingEvidence)
+		s.readNamed(once(ctx))
 		s.endRound(ctx)
 	}
 }
 
 // lookClosely adds the disks, the records and the history to the last round.
 func (s *survey) lookClosely(ctx context.Context) {
-	if ctx.Err() == nil {
-		s.lastDirectories(ctx)
-	}
-	if !s.TimeLag || ctx.Err() != nil {
-		return
-	}
-	s.examineBacklogs(ctx)
-	s.sampleTails(ctx)
-	if s.Since.IsZero() || !s.recall.isRead {
-		s.recall.repeatsSuspects = true // only the rounds can show that their timestamps are the times of events
-		s.readHistory(ctx)
-	}
-	s.endRound(ctx)
-}
-
-// poll sends the requests that all rounds have.
-func (s *survey) poll(ctx context.Context) {
-	s.missingGroups(ctx)
-	s.relate()
-	// In this order, a commit that is outside of its log cannot be the result of a race, and no lag is too low.
-	s.logStarts(ctx)
-	s.groups(ctx)
-	s.narrow()
-	held := s.logEnds(ctx)
-	s.transactions(ctx, held)
-	s.tasks(ctx)
-}
-
-// endRound passes the gaps and the backlogs of a round to the feed, unless the context has cut it short.
-func (s *survey) endRound(ctx context.Context) {
 	if ctx.Err() != nil {
 		return
 	}
+	if !s.TimeLag {
+		s.lastDirectories()
+		return
+	}
+	s.progress.enter(readingEvidence)
+	s.recall.repeatsSuspects = true // only the rounds can show that their timestamps are the times of events
+	s.waves.Together(s.lastDirectories, func() { s.gather(ctx, true, s.Since.IsZero() || !s.recall.isRead) })
+	s.endRound(ctx)
+}
+
+// poll sends the requests that all rounds have. Some further tasks run beside its first ones.
+func (s *survey) poll(ctx context.Context, further ...func()) {
+	s.relate()
+	// In this order, a commit that is outside of its log cannot be the result of a race, and no lag is too low.
+	s.waves.Together(append(further, func() { s.logStarts(ctx) })...)
+	s.missingGroups(ctx)
+	s.groups(ctx)
+	s.narrow()
+	held := s.logEnds(ctx)
+	s.waves.Together(func() { s.transactions(ctx, held) }, func() { s.tasks(ctx) }, func() { s.reassignments(ctx) })
+}
+
+// endRound is passRound, unless the context has cut the round short.
+func (s *survey) endRound(ctx context.Context) {
+	if ctx.Err() == nil {
+		s.passRound(ctx)
+	}
+}
+
+// passRound passes the gaps and the evidence of a round to the feed.
+func (s *survey) passRound(ctx context.Context) {
 	s.hasRound = true
 	s.awaitSchemas(ctx)
+	s.progress.enter("")
 	if s.Watch {
 		s.followControllers(ctx)
 		s.gaps.keepCurrent()
 	}
 	s.summarize()
 	r := &traffic.Round{
-		Began: s.began, Ended: time.Now(), Requests: s.requests.Load(), Fetched: s.fetched, Backlog: s.backlogAt,
+		Began: s.out.at(s.began), Ended: s.now(), Requests: s.requests.Load(), Fetched: s.fetched, Backlog: s.backlogAt,
 		Blind: s.gaps.has(allBrokers, ""), Unchecked: map[string]int{}, HasGroup: s.hasGroup,
 	}
 	r.Positions = s.positions
@@ -101,12 +136,12 @@ func (s *survey) endRound(ctx context.Context) {
 			r.Incomplete = r.Incomplete || !x.optional && x.kind != traffic.Denied
 		}
 	}
-	r.Tails = s.tails.found
-	r.History, s.recall.history, s.recall.fetched = s.recall.history, nil, s.fetched
+	r.Tails, r.History, s.recall.history = s.tails.found, s.recall.history, nil
 	if r.History != nil && !s.Watch { // the present is as old as it was before the history was read
 		r.Ended = r.History.To
 	}
-	s.feed.Round(r)
+	s.out.feed.Round(r)
+	s.out.forgetRetired()
 }
 
 // summarize sets the selection, the gaps and the findings about controllers in the summary.
@@ -115,6 +150,10 @@ func (s *survey) summarize() {
 	v.Topics, v.Groups, v.Gaps = maps.Clone(s.selected), s.Groups, append(s.unchecked(), v.Gaps...)
 	v.NamedTopics, v.Complaints = s.Topics, slices.Concat(s.complaints(), s.absent)
 	v.Unseen = slices.Concat(s.missingInventory(), s.unseenQuotas, s.unseenACLs, v.Unseen, s.tails.unseen(), s.related.unseen(), s.statuses.unseen)
+	if len(s.unsampled) > 0 {
+		v.Unseen = append(v.Unseen, "the unread records of "+words.Groups(s.unsampled)+" (they exceed --max-fetch)")
+	}
+	v.Unrecalled = s.unrecalled()
 	v.Absent = lists.Where(s.tails.absent, s.lacksTopic)
 	v.Related = s.related.topics
 	v.AllTransactions, v.Refusals = s.hasAllTransactions(), s.refusals()
@@ -125,10 +164,10 @@ func (s *survey) summarize() {
 			v.Topics[name] = s.isSelected(name)
 		}
 	}
-	s.feed.Update(func(sum *traffic.Summary) { sum.Survey = v })
+	s.out.feed.Update(func(sum *traffic.Summary) { sum.Survey = v })
 }
 
-// beginRound asks again for the brokers, leaders and groups.
+// beginRound asks again for the brokers, leaders and groups, and polls them.
 func (s *survey) beginRound(ctx context.Context) {
 	s.began = time.Now()
 	s.gaps.beginRound()
@@ -136,7 +175,6 @@ func (s *survey) beginRound(ctx context.Context) {
 	for _, n := range s.nodes {
 		n.stalled = nil
 	}
-	s.reload(ctx)
 	why := s.metadata(ctx)
 	if why != nil && s.Watch && s.any().link == nil { // all brokers can have other addresses now
 		if err := s.dialBootstrap(ctx); err != nil {
@@ -146,11 +184,12 @@ func (s *survey) beginRound(ctx context.Context) {
 	if why != nil && s.Watch && s.any().isReady() { // one has just returned
 		why = s.metadata(ctx)
 	}
+	tasks := []func(){func() { s.listGroups(ctx) }}
 	if why != nil {
 		s.skip(ctx, allBrokers, *why)
 	} else if s.Watch {
 		s.renew(ctx)
-		s.takeInventory(ctx)
+		tasks = append(tasks, func() { s.settings(once(ctx)) }, s.takeInventory)
 	}
-	s.listGroups(ctx)
+	s.poll(ctx, tasks...)
 }

@@ -133,8 +133,6 @@ func (s *survey) findSchemas(topic string, all []wanted, onLate func()) {
 			l.found = lists.Each(all, func(w wanted) format.Schema { return schemaOf(d, topic, w.examples) })
 		}
 	}()
-	s.mu.Lock()
-	defer s.mu.Unlock()
 	s.lookups = append(s.lookups, l)
 }
 

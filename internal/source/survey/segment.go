@@ -1,7 +1,6 @@
 package survey
 
 import (
-	"context"
 	"time"
 
 	"github.com/kscope/kscope/internal/traffic"
@@ -27,24 +26,16 @@ func (b *backlog) extendSegment(entry tape.Value) {
 }
 
 // needsDate reports whether the first record seems close to its deletion, while newer ones can share its segment.
-func (b *backlog) needsDate(limits retention) bool {
-	isOld := b.Method == traffic.Fetched && limits.age > 0 && time.Since(b.Newest) > limits.age/2
+func (b *backlog) needsDate(limits retention, now time.Time) bool {
+	isOld := b.Method == traffic.Fetched && limits.age > 0 && now.Sub(b.Newest) > limits.age/2
 	return isOld && !b.segment.isDone && b.segment.last+1 < b.log.end
 }
 
-// date reads on in the segments that seem close to their deletion, as far as one request can.
-func (f *fetcher) date(ctx context.Context, queues []queue) {
-	var old []queue
-	for _, q := range queues {
-		q.size = sampleBytes
-		old = append(old, pending([]queue{q}, func(b *backlog) bool { return b.needsDate(f.retention[q.topic]) })...)
-	}
-	old = f.readable(old)
-	for i, v := range f.fetch(ctx, old, readUncommitted, func(b *backlog) int64 { return b.segment.last }) {
-		if b := old[i].all[0]; len(v.Get("Records").Bytes()) > 0 {
-			before := b.segment.last
-			b.extendSegment(v)
-			b.segment.isDone = b.segment.last == before || b.segment.bytes >= countBytes
-		}
+// takeDate adds a piece of a segment that seems close to its deletion.
+func (*look) takeDate(j job, _ []*errand) {
+	e := j.errand
+	if e.isDated = true; len(j.records()) > 0 {
+		e.extendSegment(j.entry)
+		e.segment.isDone = e.segment.last == j.from || e.segment.bytes >= countBytes
 	}
 }

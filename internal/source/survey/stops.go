@@ -4,9 +4,7 @@ import (
 	"cmp"
 	"context"
 	"slices"
-	"time"
 
-	"github.com/kscope/kscope/client"
 	"github.com/kscope/kscope/internal/base/lists"
 	"github.com/kscope/kscope/internal/diagnosis/flow"
 	"github.com/kscope/kscope/internal/traffic"
@@ -60,47 +58,17 @@ func (q *inquiry) hasWaitedIn(s stop) bool {
 
 // readStops describes the records at which groups have stopped, so that a stall keeps its cause after its end.
 func (q *inquiry) readStops(ctx context.Context) {
-	byNode := map[*node][]queue{}
-	for _, same := range lists.GroupBy(q.stops(), func(s stop) partition { return s.partition }) {
-		slices.SortFunc(same, func(a, b stop) int { return cmp.Compare(a.offset, b.offset) })
-		p, log := same[0].partition, q.extents[same[0].partition]
-		all := lists.Each(same, func(s stop) *backlog {
-			b := &backlog{}
-			b.renew(s.offset, log, q.topicIDs[p.topic])
-			return b
-		})
-		byNode[log.leader] = append(byNode[log.leader], queue{partition: p, all: all})
-	}
-	l := &look{survey: q.survey, until: time.Now().Add(cmp.Or(q.config().Timeout, client.DefaultTimeout))}
-	l.left.Store(q.left)
-	q.each(func(n *node) { newFetcher(l, n).sampleAll(ctx, byNode[n]) })
-	q.left = l.left.Load()
-	for _, queues := range byNode {
-		for _, x := range queues {
-			log := q.probers[x.partition]
-			for _, b := range lists.Where(x.all, func(b *backlog) bool { return b.Sample != nil }) {
-				log.Stops = append(log.Stops, traffic.Stop{Offset: b.Offset, Sample: *b.Sample})
-			}
+	all := lists.Each(q.stops(), func(s stop) *errand {
+		e := newErrand(s.partition, &backlog{})
+		e.renew(s.offset, q.extents[s.partition], q.topicIDs[s.topic])
+		e.samplesAtOnce, e.counted, e.isDated, e.isUnknown = true, true, true, true // only the sample is wanted
+		return e
+	})
+	q.newLook(q.budget, all).finish(ctx)
+	slices.SortFunc(all, func(a, b *errand) int { return cmp.Compare(a.Offset, b.Offset) })
+	for _, e := range all {
+		if log := q.probers[e.partition]; e.Sample != nil {
+			log.Stops = append(log.Stops, traffic.Stop{Offset: e.Offset, Sample: *e.Sample})
 		}
-	}
-}
-
-// sampleAll describes the values at some backlogs, with as many requests as that takes.
-func (f *fetcher) sampleAll(ctx context.Context, queues []queue) {
-	f.read(ctx, queues, readCommitted, (*backlog).lacksRecord)
-	for before := -1; ; {
-		left := 0
-		for _, x := range queues {
-			for _, b := range x.all {
-				if b.blocks = b.first >= 0 && !b.sampled; b.blocks {
-					left++
-				}
-			}
-		}
-		if left == 0 || left == before {
-			return
-		}
-		before = left
-		f.sample(ctx, queues)
 	}
 }

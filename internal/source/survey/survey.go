@@ -1,6 +1,7 @@
 package survey
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -14,10 +15,13 @@ import (
 	"time"
 
 	"github.com/kscope/kscope/client"
+	"github.com/kscope/kscope/internal/base/lockstep"
 	"github.com/kscope/kscope/internal/base/pace"
+	"github.com/kscope/kscope/internal/node/reach"
 	"github.com/kscope/kscope/internal/traffic"
 	"github.com/kscope/kscope/internal/value"
 	"github.com/kscope/kscope/message"
+	"github.com/kscope/kscope/record"
 	"github.com/kscope/kscope/tape"
 )
 
@@ -64,8 +68,11 @@ type Source struct {
 	Since time.Time
 	// Until is the end of that time, or zero for the present.
 	Until time.Time
-	// Progress is called while that is read, and with a total of 0 at the end. It may be nil.
-	Progress func(unit string, done, total int64)
+	// Progress is called with what takes long in the first and the last round, and with "" after that. It may be nil.
+	Progress func(string)
+	// Skewed is called in the first round if the local clock is behind that of the cluster, or ahead for a negative time. All
+	// times are then those of the cluster. It can change Since and Until, and may be nil.
+	Skewed func(time.Duration)
 	// OnlyPlacement limits the survey to one round without the offsets and records of logs.
 	OnlyPlacement bool
 }
@@ -103,12 +110,14 @@ type survey struct {
 	Topics []string
 
 	codec     *message.Codec // with the newest names of fields
-	feed      *traffic.Feed
+	session   *reach.Session
+	waves     lockstep.Group[*request]
+	walker    *record.Walker
+	out       *outlet
+	progress  progress
 	conns     atomic.Int64
 	clusterID atomic.Pointer[string]
 	dials     sync.WaitGroup
-	current   atomic.Pointer[client.Config]
-	refused   atomic.Bool // a broker has not accepted a connection
 	requests  atomic.Int64
 	contact   contact
 
@@ -126,7 +135,7 @@ type survey struct {
 	moves     moves
 	tails     tails
 	related   related
-	fetchLeft int64 // of FetchLimit, after the backlogs of this round
+	grains    map[string]grain
 	recall    recall
 
 	began     time.Time // of this round
@@ -137,10 +146,10 @@ type survey struct {
 	examDue   bool
 
 	unseenQuotas, unseenACLs []string // for traffic.Survey.Unseen
+	unsampled                []string // the groups whose unread records exceed FetchLimit
 	hidesOwnGroup            bool
 	hadLateSchema            bool
 
-	mu       sync.Mutex      // for the following, while requests run on several nodes
 	selected map[string]bool // topics; nil for all
 	listed   map[*node][]group
 	stable   map[partition]int64 // the last stable offsets that were below the end
@@ -162,14 +171,17 @@ type leader struct{ index, node int32 }
 
 // Read implements traffic.Source. It ends without an error if the context ends after the first round.
 func (src *Source) Read(ctx context.Context, feed *traffic.Feed) error {
-	s := &survey{Source: src, Topics: src.Topics, codec: src.Codec.Newest(), feed: feed, nodes: map[int32]*node{}, denied: map[string]obstacle{}}
+	s := &survey{Source: src, Topics: src.Topics, codec: src.Codec.Newest(), nodes: map[int32]*node{}, denied: map[string]obstacle{}}
+	s.session = reach.New(reach.Options{Codec: s.codec, Addrs: s.Addrs, Config: s.Config, MayConnect: s.MayConnect, Reload: s.Reload})
+	s.out, s.walker, s.grains = &outlet{feed: feed}, record.NewWalker(&s.codec.Records.Codecs), map[string]grain{}
+	s.progress = progress{show: src.Progress, stage: "asking for brokers, topics and groups", began: time.Now()}
 	s.retention, s.backlogs, s.unreadable = map[string]retention{}, map[position]*backlog{}, map[string]bool{}
-	s.former, s.recall.groups = map[int32]*node{}, map[string]*conduct{}
-	s.current.Store(&src.Config)
+	s.former, s.recall.groups, s.recall.kept = map[int32]*node{}, map[string]*conduct{}, map[partition]*stretch{}
 	s.gaps.all, s.began = map[gap]span{}, time.Now()
 	s.gaps.beginRound()
 	ctx, cancel := context.WithCancel(ctx)
 	defer s.close(cancel)
+	s.waves.Serve = func(wave []*request) { s.sendWave(ctx, wave) }
 	if err := s.begin(ctx); errors.Is(ctx.Err(), context.Canceled) { // the broker has not failed
 		return context.Cause(ctx)
 	} else if err != nil {
@@ -180,7 +192,7 @@ func (src *Source) Read(ctx context.Context, feed *traffic.Feed) error {
 	if src.OnlyPlacement {
 		return s.placement(ctx)
 	}
-	if s.round(ctx, true); ctx.Err() != nil && !s.hasRound {
+	if s.firstRound(ctx); ctx.Err() != nil && !s.hasRound {
 		return context.Cause(ctx)
 	}
 	s.repeat(ctx, src.Pause)
@@ -193,6 +205,9 @@ func (src *Source) Read(ctx context.Context, feed *traffic.Feed) error {
 func (s *survey) close(cancel func()) {
 	cancel()
 	s.dials.Wait()
+	s.session.Close()
+	s.progress.enter("")
+	s.out.open(0)
 	for _, n := range s.nodes {
 		n.close()
 	}
@@ -203,13 +218,15 @@ func (s *survey) close(cancel func()) {
 
 // dialBootstrap connects to the first of the given addresses that works.
 func (s *survey) dialBootstrap(ctx context.Context) (err error) {
-	for _, addr := range s.Addrs {
-		var l *link
-		if l, err = s.dial(ctx, addr); err == nil {
-			s.bootstrap = &node{id: -1, addr: addr, link: l}
-			break
+	sideBySide(s, [][]string{s.Addrs}, func(addrs []string) {
+		for _, addr := range addrs {
+			var l *link
+			if l, err = s.dial(ctx, addr); err == nil {
+				s.bootstrap = &node{id: -1, addr: addr, link: l}
+				return
+			}
 		}
-	}
+	})
 	return err
 }
 
@@ -221,33 +238,38 @@ func (s *survey) begin(ctx context.Context) (err error) {
 	if why := s.metadata(ctx); why != nil {
 		return why
 	}
-	s.listGroups(ctx)
-	s.once(func() {
-		if err = s.expandTopics(); err == nil {
-			err = s.selectTopics(ctx)
-		}
-	})
-	if err := errors.Join(err, s.selectGroups(ctx)); err != nil {
+	if err = s.expandTopics(); err != nil {
 		return err
 	}
-	s.once(func() {
-		s.permissions(ctx)
-		s.settings(ctx)
-	})
-	s.takeInventory(ctx)
-	s.registrations(ctx)
-	s.quotas(ctx)
-	s.acls(ctx)
-	return context.Cause(ctx)
+	var unknownGroup error
+	s.waves.Together(
+		func() { err = s.selectTopics(once(ctx)) },
+		func() {
+			s.listGroups(ctx)
+			unknownGroup = s.selectGroups(ctx)
+		},
+		s.takeInventory,
+		func() { s.describeCluster(ctx) },
+	)
+	return cmp.Or(errors.Join(err, unknownGroup), context.Cause(ctx))
 }
 
-// each calls a function for all brokers at the same time.
-func (s *survey) each(do func(*node)) {
-	var wg sync.WaitGroup
-	for _, n := range s.nodes {
-		wg.Go(func() { do(n) })
-	}
-	wg.Wait()
+// describeCluster asks for what concerns the whole cluster, and rarely changes.
+func (s *survey) describeCluster(ctx context.Context) {
+	s.waves.Together(func() { s.permissions(once(ctx)) }, s.registrations, s.quotas, s.acls)
+}
+
+// allNodes returns the brokers in the order of their ids.
+func (s *survey) allNodes() []*node {
+	return slices.SortedFunc(maps.Values(s.nodes), func(a, b *node) int { return cmp.Compare(a.id, b.id) })
+}
+
+// each runs a task for each broker.
+func (s *survey) each(task func(*node)) { lockstep.Each(&s.waves, s.allNodes(), task) }
+
+// inBatches runs a task for each request that some items need.
+func inBatches[T any](s *survey, items []T, task func([]T)) {
+	lockstep.Each(&s.waves, slices.Collect(slices.Chunk(items, batch)), task)
 }
 
 // any returns a node for requests that every broker can serve.
@@ -270,10 +292,10 @@ func (s *survey) metadata(ctx context.Context) *obstacle {
 	if n.link == nil {
 		return s.silence(nil)
 	}
-	r, x, why := s.call(ctx, n, "Metadata", all)
+	r, x, why := s.call(n, "Metadata", all)
 	if why != nil && s.any().isReady() {
 		n = s.any()
-		r, x, why = s.call(ctx, n, "Metadata", all)
+		r, x, why = s.call(n, "Metadata", all)
 	}
 	if why != nil {
 		return why
@@ -284,7 +306,8 @@ func (s *survey) metadata(ctx context.Context) *obstacle {
 	if r.Get("Brokers").Len() == 0 && len(s.nodes) > 0 { // it has just started, and would seem to deny all topics
 		return &obstacle{kind: traffic.Unreachable, node: -1, reason: "the cluster names no broker"}
 	}
-	s.feed.Exchange(x)
+	s.clusterID.CompareAndSwap(nil, new(r.Get("ClusterId").Text()))
+	s.out.exchange(x)
 	s.brokers(ctx, r.Get("Brokers"))
 	s.moves.controller, s.moves.shrunk = int32(r.Get("ControllerId").Int()), nil
 	s.topics, s.topicIDs = map[string][]leader{}, map[string]string{}
@@ -335,7 +358,7 @@ func (s *survey) brokers(ctx context.Context, list tape.Value) {
 
 // connect visits all brokers. A given address stands in for an advertised one that has never worked.
 func (s *survey) connect(ctx context.Context) {
-	s.each(func(n *node) {
+	sideBySide(s, s.allNodes(), func(n *node) {
 		if err := s.MayConnect(n.addr); err != nil {
 			n.forbidden = &obstacle{kind: traffic.NotSent, node: n.id, reason: err.Error()}
 			s.skip(ctx, addresses, *n.forbidden)

@@ -8,6 +8,7 @@ import (
 
 	"github.com/kscope/kscope/internal/base/lists"
 	"github.com/kscope/kscope/internal/diagnosis/flow"
+	"github.com/kscope/kscope/internal/source/journal"
 	"github.com/kscope/kscope/internal/traffic"
 	"github.com/kscope/kscope/tape"
 )
@@ -16,8 +17,8 @@ import (
 type recall struct {
 	history *traffic.History // for the end of this round, or nil
 	isRead  bool
-	denied  []string // internal topics
-	fetched int64    // bytes, before this round
+	denied  []string               // internal topics
+	kept    map[partition]*stretch // the logs of the suspects of a check, which it reads several times
 	groups  map[string]*conduct
 	// repeatsSuspects makes the groups due again that have old records waiting.
 	repeatsSuspects bool
@@ -29,11 +30,14 @@ type conduct struct {
 	isUnsteady bool   // it was rebalancing, or its members have changed
 	isEmpty    bool
 	wasDue     bool // a reading of the history has included it
-	positions  []position
-	blocked    []position // those of the last round at which members have stood for long
+	wasSuspect bool // in one of these
+	// isIncomplete reports that a budget or a failure has left some of its recent history unread.
+	isIncomplete bool
+	positions    []position
+	blocked      []position // those of the last round at which members have stood for long
 }
 
-// noteConduct notes the description of a group, which its offsets follow. The caller has the lock.
+// noteConduct notes the description of a group, which its offsets follow.
 func (p *recall) noteConduct(name string, described tape.Value) {
 	var sum uint32
 	for m := range described.Get("Members").Elements() {
@@ -50,17 +54,69 @@ func (p *recall) noteConduct(name string, described tape.Value) {
 	c.members, c.positions = sum, c.positions[:0]
 }
 
-// notePosition notes an offset of a group. The caller has the lock.
+// notePosition notes an offset of a group.
 func (p *recall) notePosition(group string, at position) {
 	if c := p.groups[group]; c != nil {
 		c.positions = append(c.positions, at)
 	}
 }
 
-// hasWaited reports whether the first record after a position is old.
-func (s *survey) hasWaited(at position) bool {
-	b := s.backlogs[at]
-	return b != nil && !b.Written.IsZero() && time.Since(b.Written) >= longPause
+// waitAt returns a time for which the first record after a position has waited at least.
+func (s *survey) waitAt(at position) time.Duration {
+	if b := s.backlogs[at]; b != nil {
+		return s.leastAge(b)
+	}
+	return 0
+}
+
+func (s *survey) longestWait(c *conduct) (longest time.Duration) {
+	for _, at := range c.positions {
+		longest = max(longest, s.waitAt(at))
+	}
+	return longest
+}
+
+// isBehind reports whether records have waited for a group, and nothing suggests that it was abandoned.
+func (s *survey) isBehind(c *conduct) bool {
+	wait := s.longestWait(c)
+	return wait >= longPause && (!c.isEmpty || wait < flow.Dormant)
+}
+
+// essentialPast returns how much of the history a verdict about a suspect needs.
+func (s *survey) essentialPast(name string) time.Duration {
+	const threeRuns = 95 * time.Minute // of a job that runs twice an hour
+	switch c := s.recall.groups[name]; {
+	case c == nil, c.isEmpty && slices.Contains(s.namedGroups(), name):
+		return backgroundTime
+	case c.isEmpty:
+		return min(max(s.longestWait(c)+2*traffic.Recent, threeRuns), backgroundTime)
+	default: // a decline begins before its records wait
+		return min(2*s.longestWait(c)+traffic.Recent, backgroundTime)
+	}
+}
+
+// hasUnreadSuspects reports whether a group has fallen behind whose history has only got the bytes of a healthy one.
+func (s *survey) hasUnreadSuspects() bool {
+	for _, c := range s.recall.groups {
+		if c.isIncomplete && !c.wasSuspect && c.isEmpty && s.isBehind(c) {
+			return true
+		}
+	}
+	return false
+}
+
+// unrecalled implements traffic.Survey.Unrecalled.
+func (s *survey) unrecalled() (names []string) {
+	if !s.TimeLag || s.Brief || !s.mayReadJournals() || s.lacksTopic(journal.Offsets) {
+		return nil
+	}
+	for name, c := range s.recall.groups {
+		if (c.isIncomplete || !c.wasDue && !s.recall.isRead) && c.isEmpty && s.isBehind(c) {
+			names = append(names, name)
+		}
+	}
+	slices.Sort(names)
+	return names
 }
 
 // noteRepairs reports whether a group has left a record at which it was stuck, and has been restarted for that. Only
@@ -69,7 +125,7 @@ func (s *survey) noteRepairs() (found bool) {
 	for _, c := range s.recall.groups {
 		isBlocked := func(at position) bool {
 			b := s.backlogs[at]
-			isOld := s.hasWaited(at) && time.Since(b.Written) >= flow.Strict
+			isOld := s.waitAt(at) >= flow.Strict
 			return isOld && b.Sample != nil && (!c.isEmpty || len(b.Sample.Formats) > 1) // a job also leaves old records
 		}
 		isLeft := func(at position) bool { return !slices.Contains(c.positions, at) }
@@ -83,14 +139,13 @@ func (s *survey) noteRepairs() (found bool) {
 
 // dueGroups returns the groups whose history must be read, in two sorted lists. Each is due once, because the rounds
 // then continue its curves, and again if it was unsteady, because they can miss members. The suspects are unsteady or
-// empty, have old records waiting, or were named by the user.
+// behind, or were named by the user.
 func (s *survey) dueGroups() (suspects, others []string) {
 	maps.DeleteFunc(s.recall.groups, func(name string, _ *conduct) bool { return !s.polled[name] })
 	for name, c := range s.recall.groups {
-		hasWaited := slices.ContainsFunc(c.positions, s.hasWaited)
-		isSuspect := c.isEmpty || slices.Contains(s.namedGroups(), name) || hasWaited
-		if c.isUnsteady || isSuspect && !c.wasDue || hasWaited && s.recall.repeatsSuspects {
-			suspects = append(suspects, name)
+		isBehind, isNew := s.isBehind(c), !c.wasDue || c.isIncomplete && !c.wasSuspect
+		if c.isUnsteady || isNew && (isBehind || slices.Contains(s.namedGroups(), name)) || isBehind && s.recall.repeatsSuspects {
+			suspects, c.wasSuspect = append(suspects, name), true
 		} else if !c.wasDue {
 			others = append(others, name)
 		}

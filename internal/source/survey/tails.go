@@ -2,13 +2,10 @@ package survey
 
 import (
 	"cmp"
-	"context"
 	"maps"
 	"slices"
 	"strings"
-	"time"
 
-	"github.com/kscope/kscope/client"
 	"github.com/kscope/kscope/internal/base/lists"
 	"github.com/kscope/kscope/internal/diagnosis/audit"
 	"github.com/kscope/kscope/internal/diagnosis/tail"
@@ -19,13 +16,9 @@ import (
 // The limits of the sample of the newest records.
 const (
 	tailBytes    = 64 << 10 // of a partition
-	allTailBytes = 16 << 20
-	tailsOfTopic = 32  // partitions
-	allTails     = 256 // partitions
+	tailsOfTopic = 32       // partitions
+	allTails     = 256      // partitions
 )
-
-// ListOffsets returns the record with the highest timestamp for this time, from this version on.
-const maxTimestamp, maxTimestampVersion = -3, 7
 
 // tails is the state of the samples.
 type tails struct {
@@ -47,33 +40,18 @@ func (t *tails) unseen() []string {
 		" (the sample needs the permission Read, and is limited; --topic selects one)"}
 }
 
-// followTails ends a round of requests. A survey without end takes a sample at each renewal.
-func (s *survey) followTails(ctx context.Context, isFirst bool) {
-	s.tails.found = nil
-	if isFirst {
-		s.tails.ends = s.extents
-	} else if s.TimeLag && s.tails.isDue {
-		s.sampleTails(ctx)
-	}
-}
-
 // sampleTails describes the newest records of the topics that are most likely to explain a problem.
-func (s *survey) sampleTails(ctx context.Context) {
+func (s *survey) sampleTails(whole *budget) {
 	samples, values := s.newSamples(), map[string]*examples{}
 	for name, sample := range samples {
 		if values[name] = new(examples); s.Schemas != nil {
 			sample.Visit = values[name].add
 		}
 	}
-	lately := s.latelyWritten(ctx, samples)
+	var lately map[string]int64
+	s.waves.Together(func() { lately = s.latelyWritten(samples) }, func() { s.findPeaks(samples) })
 	wanted := s.interests(samples, lately)
-	queues := s.chooseTails(samples, wanted)
-	l := &look{survey: s, until: time.Now().Add(cmp.Or(s.config().Timeout, client.DefaultTimeout))}
-	l.left.Store(min(s.fetchLeft, allTailBytes))
-	s.eachLeader(func(n *node, list byTopic) {
-		s.findPeaks(ctx, n, list, samples)
-		newFetcher(l, n).readTails(ctx, queues[n], samples)
-	})
+	s.readTails(s.chooseTails(samples, wanted), samples, whole)
 	before := s.tails
 	s.tails = tails{ends: s.extents, found: []traffic.Tail{}, paces: map[string]traffic.Pace{}}
 	s.tails.shapes = map[string]traffic.Shape{}
@@ -81,7 +59,7 @@ func (s *survey) sampleTails(ctx context.Context) {
 		s.tails.ends = before.ends
 	}
 	for _, name := range slices.Sorted(maps.Keys(samples)) {
-		t := samples[name].Tail(time.Now())
+		t := samples[name].Tail(s.now())
 		t.Lately = lately[name]
 		s.nameTail(&t, values[name])
 		if _, isWanted := wanted[name]; !isWanted {
@@ -94,8 +72,7 @@ func (s *survey) sampleTails(ctx context.Context) {
 			s.tails.shapes[name] = t.Shape
 		}
 	}
-	s.findAbsentTopics(ctx)
-	s.findSuccessors(ctx)
+	s.waves.Together(s.findAbsentTopics, s.findSuccessors)
 }
 
 // newSamples returns an empty sample for each topic with records of applications.
@@ -118,14 +95,14 @@ func (s *survey) newSamples() map[string]*tail.Sample {
 }
 
 // latelyWritten returns traffic.Tail.Lately for the topics of some samples.
-func (s *survey) latelyWritten(ctx context.Context, samples map[string]*tail.Sample) map[string]int64 {
+func (s *survey) latelyWritten(samples map[string]*tail.Sample) map[string]int64 {
 	if s.Lately == 0 {
 		return nil
 	}
 	logs := lists.Where(slices.Collect(maps.Keys(s.extents)), func(p partition) bool { return samples[p.topic] != nil })
 	all := map[string]int64{}
-	for p, first := range s.lookUpAll(ctx, logs, time.Now().Add(-s.Lately).UnixMilli()) {
-		if first.Offset >= 0 {
+	for p, found := range s.lookUpAll(logs, s.now().Add(-s.Lately).UnixMilli()) {
+		if first := found[0]; first.Offset >= 0 {
 			all[p.topic] += max(s.extents[p].end-first.Offset, 0)
 		}
 	}
@@ -158,15 +135,16 @@ func (s *survey) interests(samples map[string]*tail.Sample, lately map[string]in
 	return all
 }
 
-// chooseTails returns the partitions to read by their leaders: first those of selected topics, then with a lag or growth.
-func (s *survey) chooseTails(samples map[string]*tail.Sample, all map[string]interest) map[*node][]queue {
-	queues, left := map[*node][]queue{}, allTails
+// chooseTails returns the partitions to read: first those of selected topics, then with a lag or growth. Each topic gets one
+// before any gets a second.
+func (s *survey) chooseTails(samples map[string]*tail.Sample, all map[string]interest) (chosen []partition) {
 	rank := func(topic string) int {
 		if s.isSelected(topic) {
 			return 0
 		}
 		return 1
 	}
+	var turns [tailsOfTopic][]partition
 	for _, name := range slices.SortedFunc(maps.Keys(all), func(a, b string) int {
 		return cmp.Or(
 			cmp.Compare(rank(a), rank(b)), cmp.Compare(all[b].lag, all[a].lag), cmp.Compare(all[b].growth, all[a].growth), cmp.Compare(a, b),
@@ -176,59 +154,63 @@ func (s *survey) chooseTails(samples map[string]*tail.Sample, all map[string]int
 		indexes := slices.SortedFunc(maps.Keys(grown), func(a, b int32) int {
 			return cmp.Or(cmp.Compare(grown[b].Len(), grown[a].Len()), cmp.Compare(a, b))
 		})
-		for _, index := range indexes[:min(len(indexes), tailsOfTopic, left)] {
-			p := partition{name, index}
-			b := &backlog{log: s.extents[p]}
-			b.Read = max(b.log.end-tail.Most, b.log.start)
-			queues[b.log.leader] = append(queues[b.log.leader], queue{partition: p, all: []*backlog{b}, size: tailBytes})
-			left--
+		for i, index := range indexes[:min(len(indexes), tailsOfTopic)] {
+			turns[i] = append(turns[i], partition{name, index})
 		}
 	}
-	return queues
+	chosen = slices.Concat(turns[:]...)
+	return chosen[:min(len(chosen), allTails)]
 }
 
-// readTails reads some partitions. If the records of one are too large to reach its end, it tries once more with fewer.
-func (f *fetcher) readTails(ctx context.Context, queues []queue, samples map[string]*tail.Sample) {
-	for queues = f.readable(queues); len(queues) > 0; {
-		entries := f.fetch(ctx, queues, readUncommitted, func(b *backlog) int64 { return b.Read })
-		if entries == nil {
-			return
+// readTails reads some partitions, as far as the budget allows. If the records of one are too large to reach its end, it tries
+// once more with fewer.
+func (s *survey) readTails(all []partition, samples map[string]*tail.Sample, whole *budget) {
+	const waves = 3 // the later ones get what the estimates have left
+	first, further, hasFirst := s.partOf(whole, firstTailBytes), s.partOf(whole, furtherTailBytes), map[string]bool{}
+	open := lists.Each(all, func(p partition) *piece {
+		log := s.extents[p]
+		x := &piece{partition: p, from: max(log.end-tail.Most, log.start), size: tailBytes, budget: further}
+		if g := s.grains[p.topic]; g.batch > tailBytes {
+			x.from, x.size = max(log.end-1, log.start), g.sizeFor(0, 0)
 		}
-		f.mu.Lock()
-		for i, v := range entries {
-			q, b := queues[i], queues[i].all[0]
-			next := samples[q.topic].Read(f.walker, q.index, v.Get("Records").Bytes())
-			if v.Exists() && next < b.log.end && q.size == tailBytes {
-				b.Read, q.size = max(b.log.end-max(2*(next-b.Read), 1), b.Read), 4*tailBytes
-				queues = append(queues, q)
+		if !hasFirst[p.topic] || s.selected[p.topic] {
+			x.budget, hasFirst[p.topic] = first, true
+		}
+		return x
+	})
+	for range waves {
+		pl := &plan{}
+		open = slices.DeleteFunc(open, func(p *piece) bool { return s.unreadable[p.topic] || !pl.isFull() && pl.add(p) })
+		s.fetch(pl)
+		var again []*piece
+		for _, p := range pl.pieces {
+			next, end := samples[p.topic].Read(s.walker, p.index, p.records()), s.extents[p.partition].end
+			if p.why != nil && p.why.kind == traffic.Denied {
+				s.unreadable[p.topic] = true
+			}
+			if p.why == nil && next < end && p.size == tailBytes {
+				from := max(end-max(2*(next-p.from), 1), p.from)
+				again = append(again, &piece{partition: p.partition, from: from, size: 4 * tailBytes, budget: p.budget})
 			}
 		}
-		f.mu.Unlock()
-		queues = queues[len(entries):]
+		open = append(again, open...)
 	}
 }
 
-// findPeaks asks for the highest timestamps. A single record from the future keeps all later segments from expiring.
-func (s *survey) findPeaks(ctx context.Context, n *node, list byTopic, samples map[string]*tail.Sample) {
-	var queues []queue
-	for name, indexes := range list {
-		if sample := samples[name]; sample != nil && sample.Retention > 0 {
-			queues = append(queues, lists.Each(indexes, func(i int32) queue { return queue{partition: partition{name, i}} })...)
+// findPeaks asks for the highest timestamps. A single record from the future keeps all later segments from expiring. Without a
+// response, the newest records stand in.
+func (s *survey) findPeaks(samples map[string]*tail.Sample) {
+	var all []partition
+	for p, log := range s.extents {
+		if sample := samples[p.topic]; sample != nil && sample.Retention > 0 && s.knowsPeaks(log.leader) {
+			all = append(all, p)
 		}
 	}
-	if queues == nil || s.version(n.link, "ListOffsets") < maxTimestampVersion {
-		return
-	}
-	topics := topicsOf(queues, func(q *queue) object { return object{"partitionIndex": q.index, "timestamp": maxTimestamp} })
-	r, _, why := s.call(ctx, n, "ListOffsets", object{"replicaId": -1, "topics": topics, "timeoutMs": 5000})
-	if why != nil {
-		return // the newest records stand in
-	}
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	for p, v := range entriesOf(r.Get("Topics"), "Name") {
-		if sample := samples[p.topic]; sample != nil && s.errorIn(v) == "" {
-			sample.Peak(p.index, v.Get("Offset").Int(), v.Get("Timestamp").Int())
+	slices.SortFunc(all, partition.compare)
+	found := s.lookUpAll(all, maxTimestamp)
+	for _, p := range all {
+		if v := found[p]; v != nil {
+			samples[p.topic].Peak(p.index, v[0].Offset, v[0].Written)
 		}
 	}
 }

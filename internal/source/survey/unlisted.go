@@ -31,14 +31,13 @@ func (s *survey) findUnlisted(ctx context.Context) {
 		}
 	}
 	gone := map[string]bool{}
-	for _, id := range slices.Sorted(maps.Keys(s.nodes)) {
-		n := s.nodes[id]
+	s.each(func(n *node) {
 		absent := s.findDescribed(ctx, n, missing)
 		s.findCommitted(ctx, n, missing)
 		for _, name := range absent {
 			gone[name] = gone[name] || n.isReady()
 		}
-	}
+	})
 	maps.DeleteFunc(missing, func(name string, g group) bool { return gone[name] || g.api == "" })
 	s.keepMissing(ctx, missing)
 }
@@ -79,7 +78,7 @@ func (s *survey) foundAt(n *node, g group, missing map[string]group) {
 
 // search is call for a request that is not part of the diagnosis. Without a response, a group can be missing.
 func (s *survey) search(ctx context.Context, n *node, api string, fields object) tape.Value {
-	r, _, why := s.call(ctx, n, api, fields)
+	r, _, why := s.call(n, api, fields)
 	if why != nil && why.kind != traffic.NotSent {
 		s.skip(ctx, allGroups, *why)
 	}
@@ -93,7 +92,7 @@ func (s *survey) findDescribed(ctx context.Context, n *node, missing map[string]
 		names := slices.DeleteFunc(slices.Sorted(maps.Keys(missing)), func(name string) bool {
 			return denied[name] || cmp.Or(missing[name].api, api) != api
 		})
-		for some := range slices.Chunk(elements(names), batch) {
+		inBatches(s, elements(names), func(some []any) {
 			for g := range s.search(ctx, n, api, object{"groups": some, "groupIds": some}).Get("Groups").Elements() {
 				name, code := g.Get("GroupId").Text(), s.errorIn(g)
 				if code == "" && g.Get("GroupState").Text() != "Dead" {
@@ -102,7 +101,7 @@ func (s *survey) findDescribed(ctx context.Context, n *node, missing map[string]
 					absent, denied[name] = append(absent, name), isDenied(code)
 				}
 			}
-		}
+		})
 	}
 	return absent
 }
@@ -110,13 +109,13 @@ func (s *survey) findDescribed(ctx context.Context, n *node, missing map[string]
 // findCommitted adds the missing groups for which a node has offsets.
 func (s *survey) findCommitted(ctx context.Context, n *node, missing map[string]group) {
 	ask := func(request object, _ ...string) tape.Value { return s.search(ctx, n, "OffsetFetch", request) }
-	for names := range slices.Chunk(slices.Sorted(maps.Keys(missing)), batch) {
+	inBatches(s, slices.Sorted(maps.Keys(missing)), func(names []string) {
 		s.eachOffsets(n, "OffsetFetch", names, ask, func(name string, g tape.Value) {
 			if s.errorIn(g) == "" && hasOffset(g) {
 				s.foundAt(n, group{name: name, api: cmp.Or(missing[name].api, "DescribeGroups")}, missing)
 			}
 		})
-	}
+	})
 }
 
 func hasOffset(g tape.Value) bool {

@@ -2,9 +2,7 @@ package survey
 
 import (
 	"context"
-	"errors"
 	"maps"
-	"net"
 	"time"
 
 	"github.com/kscope/kscope/client"
@@ -34,26 +32,12 @@ func Every(interval, d time.Duration) func(context.Context) bool {
 }
 
 // config returns the current settings of connections.
-func (s *survey) config() *client.Config { return new(s.current.Load().Upgraded()) }
-
-// reload reads the settings again if a broker has refused a connection, because credentials get replaced. If that
-// fails, as in the middle of a replacement, the next refusal repeats it.
-func (s *survey) reload(ctx context.Context) {
-	if refused := s.refused.Swap(false); !refused || s.Reload == nil {
-		return
-	}
-	if cfg, err := s.Reload(ctx); err == nil {
-		s.current.Store(&cfg)
-	}
+func (s *survey) config() *client.Config {
+	cfg := s.session.Current()
+	return new(cfg.Upgraded())
 }
 
-// isUnanswered reports whether an attempt to connect has not reached any program.
-func isUnanswered(err error) bool {
-	op, ok := errors.AsType[*net.OpError](err)
-	return ok && op.Op == "dial"
-}
-
-// renew asks for the settings of new topics, and at intervals for everything that rarely changes.
+// renew asks at intervals for everything that rarely changes.
 func (s *survey) renew(ctx context.Context) {
 	if s.rounds++; s.rounds >= renewal {
 		s.rounds, s.examDue = 0, true
@@ -65,18 +49,15 @@ func (s *survey) renew(ctx context.Context) {
 			s.retention[name] = r
 		}
 		clear(s.unreadable)
+		maps.DeleteFunc(s.grains, func(name string, _ grain) bool { return s.lacksTopic(name) })
 		s.tails.isDue = true
 		s.renewInventory(ctx)
-		s.registrations(ctx)
-		s.quotas(ctx)
-		s.acls(ctx)
-		s.once(func() {
-			_ = s.selectTopics(ctx) // a topic that was deleted can return
-			s.permissions(ctx)
-		})
+		s.waves.Together(
+			func() { s.describeCluster(ctx) },
+			func() { _ = s.selectTopics(once(ctx)) }, // a topic that was deleted can return
+		)
 	}
 	maps.DeleteFunc(s.gaps.all, func(x gap, _ span) bool { return x.check == minInSync && x.kind != traffic.Denied })
-	s.once(func() { s.settings(ctx) })
 }
 
 // followControllers takes the result of the last exam, and begins the next one if it is due.
@@ -91,6 +72,6 @@ func (s *survey) followControllers(ctx context.Context) {
 		s.examDue = s.examining == nil
 	}
 	for i := range s.exam.Gaps {
-		s.exam.Gaps[i].Last = time.Now()
+		s.exam.Gaps[i].Last = s.now()
 	}
 }

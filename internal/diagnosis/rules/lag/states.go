@@ -58,7 +58,7 @@ func sayPause(f *check.Draft, s *signs.Standing) {
 	switch s.Lacks {
 	case flow.LacksTime:
 		f.Is(caseTooEarly)
-	case flow.LacksRhythm, flow.LacksActivity:
+	case flow.LacksRhythm, flow.LacksActivity, flow.LacksHistory:
 		f.Is(caseUnknownRhythm)
 	}
 	if s.HasHabit && s.Usual >= briefestPause {

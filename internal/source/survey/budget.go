@@ -1,0 +1,45 @@
+package survey
+
+// Evidence has budgets in bytes, and none in time, so that a slow link delays an answer but does not change it. All are a part
+// of FetchLimit, and those below grow with it beyond usualLimit.
+const (
+	usualLimit = 256 << 20
+
+	furtherBytes     = 8 << 20   // of the backlogs of groups with members, and the further ones of suspects
+	remainderBytes   = 512 << 10 // of other backlogs, and of large batches
+	firstTailBytes   = 8 << 20   // of the newest records in selected topics, and in one partition of each other
+	furtherTailBytes = 1 << 20   // of those in further partitions
+	suspectBytes     = 16 << 20  // of the logs that have suspicious groups
+	otherBytes       = 2 << 20   // of the other logs, unless they have many groups with members
+	memberBytes      = 64 << 10  // for each of those
+	mostOtherBytes   = 32 << 20
+
+	// waveBytes limits the records that one task has in flight.
+	waveBytes = 8 << 20
+)
+
+// budget is a number of bytes, which can be a part of another budget.
+type budget struct {
+	bytes int64
+	of    *budget
+}
+
+// left returns what can still be spent.
+func (b *budget) left() int64 {
+	if b.of == nil {
+		return b.bytes
+	}
+	return min(b.bytes, b.of.left())
+}
+
+// spend takes some bytes, or returns them if their number is negative.
+func (b *budget) spend(bytes int64) {
+	for ; b != nil; b = b.of {
+		b.bytes -= bytes
+	}
+}
+
+// partOf returns a part of a budget, with some bytes at the usual FetchLimit.
+func (s *survey) partOf(whole *budget, bytes int64) *budget {
+	return &budget{bytes * max(s.FetchLimit/usualLimit, 1), whole}
+}

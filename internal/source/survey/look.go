@@ -1,0 +1,195 @@
+package survey
+
+import (
+	"cmp"
+	"context"
+	"maps"
+	"slices"
+	"time"
+
+	"github.com/kscope/kscope/internal/base/lists"
+	"github.com/kscope/kscope/internal/diagnosis/flow"
+	"github.com/kscope/kscope/internal/traffic"
+)
+
+// rank orders backlogs by suspicion.
+type rank int
+
+const (
+	suspicious rank = iota // its records have waited, or the user has named its group
+	attended               // its group has members
+	deserted
+	dormant // it has no members, and records have waited for so long that it is presumably abandoned
+)
+
+// mostPasses are made for the backlogs that do not lead. Each would only use what the one before has left over.
+const mostPasses = 3
+
+// look is the examination of some backlogs. Each of its passes is one wave, which reads some and searches the others.
+type look struct {
+	*survey
+	errands                   []*errand // the most suspicious first
+	whole, further, remainder *budget
+	pass                      int
+}
+
+// errand is a backlog that needs requests.
+type errand struct {
+	*backlog
+	partition
+	rank rank
+	// leads reports that it has the highest lag of a suspicious group in its topic. It gets all the bytes that it needs.
+	leads                 bool
+	samplesAtOnce         bool
+	size, before          int64 // the bytes of its next records, and the offsets by which its sample begins earlier
+	isDated               bool  // in this look
+	isDeferred            bool  // its job waits for what another one shows
+	lacksBytes            bool  // for its last piece
+	cannotRead, isUnknown bool  // no further Fetch or ListOffsets helps
+}
+
+func newErrand(p partition, b *backlog) *errand {
+	return &errand{backlog: b, partition: p, size: firstBytes, before: sampleLeast}
+}
+
+func (s *survey) newLook(whole *budget, all []*errand) *look {
+	return &look{survey: s, errands: all, whole: whole, further: s.partOf(whole, furtherBytes), remainder: s.partOf(whole, remainderBytes)}
+}
+
+// rankOf returns the rank of a backlog by what is known about the age of its first record.
+func (s *survey) rankOf(b *backlog) rank {
+	switch age := s.leastAge(b); {
+	case b.named:
+		return suspicious
+	case age >= flow.Dormant && !b.active:
+		return dormant
+	case age >= longPause:
+		return suspicious
+	case b.active:
+		return attended
+	}
+	return deserted
+}
+
+// leastAge returns a time for which the first record of a backlog has waited at least.
+func (s *survey) leastAge(b *backlog) time.Duration {
+	if !b.Written.IsZero() {
+		return s.now().Sub(b.Written)
+	}
+	if b.first < 0 && b.search.high > 0 {
+		return s.now().Sub(time.UnixMilli(b.search.high))
+	}
+	return 0
+}
+
+// order sorts the errands. Among those that do not lead, small backlogs are first: they cost little, and can be mere markers.
+func (l *look) order() {
+	leading := map[reading]*errand{}
+	for _, e := range l.errands {
+		e.rank, e.leads = l.rankOf(e.backlog), false
+		r := reading{e.group, e.topic}
+		if e.rank == suspicious && e.Offset != traffic.NoOffset && (leading[r] == nil || e.lag() > leading[r].lag()) {
+			leading[r] = e
+		}
+	}
+	for _, e := range l.errands {
+		e.leads = e.samplesAtOnce || leading[reading{e.group, e.topic}] == e
+	}
+	follows := func(e *errand) int {
+		if e.leads {
+			return 0
+		}
+		return 1 + int(e.rank)
+	}
+	slices.SortStableFunc(l.errands, func(a, b *errand) int {
+		return cmp.Or(cmp.Compare(follows(a), follows(b)), cmp.Compare(a.lag(), b.lag()))
+	})
+}
+
+// step makes a pass, and reports whether it had anything to do.
+func (l *look) step(ctx context.Context) bool {
+	if ctx.Err() != nil {
+		return false
+	}
+	l.order()
+	pl, jobs := l.choose()
+	isRead := map[*errand]bool{}
+	for _, j := range jobs {
+		isRead[j.errand] = true
+	}
+	searched := lists.Where(l.errands, func(e *errand) bool {
+		needsRank := l.pass == 0 && !l.hasRound // a batch can be too large to give it one
+		willBeRead := isRead[e] || e.isDeferred && e.active && l.pass == 0
+		return e.first < 0 && e.Read < e.log.end && !e.isUnknown && (needsRank || !willBeRead)
+	})
+	l.waves.Together(func() { l.read(pl, jobs) }, func() { l.searchFor(ctx, searched) })
+	l.pass++
+	return len(jobs)+len(searched) > 0
+}
+
+// begin makes the passes that show which groups are suspicious, and for how long they have been.
+func (l *look) begin(ctx context.Context) {
+	for l.step(ctx) {
+		if l.order(); !slices.ContainsFunc(l.errands, func(e *errand) bool { return e.leads && e.first < 0 && e.Read < e.log.end }) {
+			return
+		}
+	}
+}
+
+// finish makes the other passes.
+func (l *look) finish(ctx context.Context) {
+	for l.step(ctx) {
+		continue
+	}
+	for _, e := range l.errands {
+		e.counted = e.Method == traffic.Fetched
+	}
+}
+
+// unsampled returns the sorted groups whose leading backlog has no sample for lack of bytes.
+func (l *look) unsampled() []string {
+	names := map[string]bool{}
+	for _, e := range l.errands {
+		if e.leads && e.active && e.lacksBytes && e.Sample == nil && l.FetchLimit > 0 {
+			names[e.group] = true
+		}
+	}
+	return slices.Sorted(maps.Keys(names))
+}
+
+// searchFor makes the next stage of some searches. Those in the same partition share their results.
+func (l *look) searchFor(ctx context.Context, all []*errand) {
+	now, times := l.now().UnixMilli(), map[partition][]int64{}
+	for _, e := range all {
+		ages := []time.Duration{longPause, flow.Dormant}
+		if e.active || e.named {
+			ages = ages[:1]
+		}
+		times[e.partition] = append(times[e.partition], e.search.times(e.Read, now, l.knowsPeaks(e.log.leader), ages...)...)
+	}
+	for p, asked := range times {
+		slices.Sort(asked)
+		times[p] = slices.Compact(asked)
+	}
+	found := l.lookUp(times)
+	for _, e := range all {
+		if e.first >= 0 || e.search.stage == 0 { // a Fetch has got further
+			continue
+		}
+		if e.isUnknown = found[e.partition] == nil; e.isUnknown {
+			e.search.stage--
+			l.skip(ctx, timeLag, obstacle{kind: traffic.Unreachable, node: e.log.leader.id, reason: e.log.leader.name() + " returns no timestamps"}, e.topic)
+			continue
+		}
+		for _, v := range found[e.partition] {
+			e.search.narrow(e.Read, e.log.end, v)
+		}
+		exactness := precision
+		if l.rankOf(e.backlog) == dormant {
+			exactness = l.leastAge(e.backlog) / dormantShare
+		}
+		if e.search.isDone(exactness.Milliseconds()) {
+			e.found(traffic.Searched, e.Read, e.search.low)
+		}
+	}
+}

@@ -1,0 +1,109 @@
+package survey
+
+import (
+	"maps"
+	"slices"
+
+	"github.com/kscope/kscope/internal/base/lists"
+	"github.com/kscope/kscope/internal/traffic"
+	"github.com/kscope/kscope/tape"
+)
+
+// The timestamps for the ends of a log.
+const earliest, latest = -2, -1
+
+// ListOffsets returns the record with the highest timestamp for this time, from this version on.
+const maxTimestamp, maxTimestampVersion = -3, 7
+
+// leaderOf returns the leader of a partition, or nil.
+func (s *survey) leaderOf(p partition) *node {
+	list := s.topics[p.topic]
+	if i := int(p.index); 0 <= i && i < len(list) && list[i].index == p.index {
+		return s.nodes[list[i].node]
+	}
+	if i := slices.IndexFunc(list, func(l leader) bool { return l.index == p.index }); i >= 0 {
+		return s.nodes[list[i].node]
+	}
+	return nil
+}
+
+// knowsPeaks reports whether a broker, which may be nil, can be asked for maxTimestamp.
+func (s *survey) knowsPeaks(n *node) bool {
+	return n != nil && s.version(n.link, "ListOffsets") >= maxTimestampVersion
+}
+
+// lookUp asks the leaders of some partitions for the offsets at some times, in their order and in one wave. The result lacks
+// the partitions with any error.
+func (s *survey) lookUp(times map[partition][]int64) map[partition][]traffic.Probe {
+	// A request can only name a partition once. Brokers read from their disks for each, and must not seem to be silent.
+	const mostPartitions = 500
+	type turn struct {
+		node  *node
+		index int // of the time
+		named []partition
+	}
+	var turns []turn
+	for _, led := range lists.GroupBy(slices.SortedFunc(maps.Keys(times), partition.compare), s.leaderOf) {
+		for i, n := 0, s.leaderOf(led[0]); n != nil && len(led) > 0; i++ {
+			led = lists.Where(led, func(p partition) bool { return i < len(times[p]) })
+			for some := range slices.Chunk(led, mostPartitions) {
+				turns = append(turns, turn{n, i, some})
+			}
+		}
+	}
+	requests := make([]*request, len(turns))
+	for i, t := range turns {
+		topics := topicsOf(t.named, func(p partition) (partition, object) {
+			return p, object{"partitionIndex": p.index, "timestamp": times[p][t.index]}
+		})
+		requests[i] = &request{node: t.node, api: "ListOffsets", fields: object{"replicaId": -1, "topics": topics, "timeoutMs": 5000}}
+	}
+	s.waves.Wait(requests...)
+	found := make(map[partition][]traffic.Probe, len(times))
+	for i, t := range turns {
+		entries := entriesOf(requests[i].body.Get("Topics"), "Name")
+		for _, p := range t.named {
+			if v := entries[p]; v.Exists() && s.errorIn(v) == "" {
+				found[p] = append(found[p], traffic.Probe{Asked: times[p][t.index], Offset: v.Get("Offset").Int(), Written: v.Get("Timestamp").Int()})
+			}
+		}
+	}
+	maps.DeleteFunc(found, func(p partition, all []traffic.Probe) bool { return len(all) < len(times[p]) })
+	return found
+}
+
+// lookUpAll is lookUp with the same times for all partitions.
+func (s *survey) lookUpAll(all []partition, times ...int64) map[partition][]traffic.Probe {
+	each := make(map[partition][]int64, len(all))
+	for _, p := range all {
+		each[p] = times
+	}
+	return s.lookUp(each)
+}
+
+// topicsOf returns the topics of a request with an entry for each item. The first item stays first.
+func topicsOf[T any](items []T, entry func(T) (partition, object)) (topics []any) {
+	byName := map[string]object{}
+	for _, item := range items {
+		p, fields := entry(item)
+		t := byName[p.topic]
+		if t == nil {
+			t = object{"name": p.topic, "topic": p.topic, "partitions": []any{}}
+			byName[p.topic], topics = t, append(topics, t)
+		}
+		t["partitions"] = append(t["partitions"].([]any), fields)
+	}
+	return topics
+}
+
+// entriesOf returns the partitions in the topics of a response.
+func entriesOf(topics tape.Value, nameField string) map[partition]tape.Value {
+	entries := map[partition]tape.Value{}
+	for t := range topics.Elements() {
+		name := t.Get(nameField).Text()
+		for p := range t.Get("Partitions").Elements() {
+			entries[partition{name, int32(p.Get("PartitionIndex").Int())}] = p
+		}
+	}
+	return entries
+}

@@ -1,0 +1,63 @@
+package survey
+
+import (
+	"fmt"
+	"sync"
+	"time"
+)
+
+const (
+	progressAfter = time.Second
+	progressEvery = 250 * time.Millisecond
+)
+
+// progress tells the user what a survey waits for.
+type progress struct {
+	show         func(string) // may be nil
+	stage        string       // "" while there is nothing to tell
+	began, shown time.Time
+}
+
+// enter begins a stage, or ends the last one with "".
+func (p *progress) enter(stage string) {
+	if p.stage = stage; stage == "" && !p.shown.IsZero() {
+		p.show("")
+		p.shown = time.Time{}
+	}
+}
+
+// refine replaces the stage, if there is one.
+func (p *progress) refine(stage string) {
+	if p.stage != "" {
+		p.stage = stage
+	}
+}
+
+func (p *progress) update() {
+	spent := time.Since(p.began)
+	if p.show != nil && p.stage != "" && spent >= progressAfter && time.Since(p.shown) >= progressEvery/2 {
+		p.shown = time.Now()
+		p.show(fmt.Sprintf("%d s: %s", spent/time.Second, p.stage))
+	}
+}
+
+// sideBySide calls a function for some items in their own goroutines, and shows the progress until all have ended.
+func sideBySide[T any](s *survey, items []T, do func(T)) {
+	var wg sync.WaitGroup
+	for _, item := range items {
+		wg.Go(func() { do(item) })
+	}
+	done, ticks := make(chan struct{}), time.Tick(progressEvery)
+	go func() {
+		wg.Wait()
+		close(done)
+	}()
+	for {
+		s.progress.update()
+		select {
+		case <-done:
+			return
+		case <-ticks:
+		}
+	}
+}

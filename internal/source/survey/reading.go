@@ -1,0 +1,239 @@
+package survey
+
+import (
+	"slices"
+
+	"github.com/kscope/kscope/internal/traffic"
+	"github.com/kscope/kscope/internal/value/format"
+	"github.com/kscope/kscope/record"
+	"github.com/kscope/kscope/tape"
+)
+
+const (
+	furtherFirstBytes = 4 << 10   // of a backlog that does not lead, if its batches are as small
+	countBytes        = 1 << 20   // of a backlog, to count its records
+	sampleBytes       = 128 << 10 // of a partition, for a Sample; a batch above that is large
+	sampleLeast       = 20        // values that the group has read, with which a Sample begins
+	sampleMost        = 500       // values: as many as a consumer gets from one poll by default
+	growth            = 8         // of the size of a piece that was not enough
+)
+
+// job is a piece that an errand needs, with what takes it.
+type job struct {
+	*piece
+	errand *errand
+	take   func(*look, job, []*errand)
+}
+
+// nextJob returns the most urgent one of an errand, or false if it needs none.
+func (l *look) nextJob(e *errand) (j job, ok bool) {
+	g, p := l.grains[e.topic], &piece{partition: e.partition, isolation: readCommitted}
+	switch {
+	case e.cannotRead || l.unreadable[e.topic] || l.pass >= mostPasses && !e.leads:
+		return j, false
+	case e.rank == dormant && !e.leads && l.hasRound && !l.Watch: // the first look of a check has had the remainder
+		return j, false
+	case e.needsSample():
+		p.from = max(e.first-e.before, e.log.start)
+		p.size = g.sizeFor(min(e.log.end-p.from, sampleLeast+sampleMost), sampleBytes+g.batch)
+		return job{p, e, (*look).takeSample}, true
+	case e.wantsRecords():
+		switch p.from = e.Read; {
+		case e.size > firstBytes:
+			p.size = max(e.size, g.batch)
+		case e.leads || g.batch == 0:
+			p.size = g.sizeFor(e.lag(), firstBytes)
+		default:
+			p.size = g.sizeFor(e.lag(), furtherFirstBytes)
+		}
+		if e.Read >= e.log.stable {
+			p.isolation = readUncommitted
+		}
+		return job{p, e, (*look).takeRecords}, true
+	case !e.isDated && e.rank != dormant && e.needsDate(l.retention[e.topic], l.now()):
+		p.from, p.size, p.isolation = e.segment.last, max(sampleBytes, 2*g.batch), readUncommitted
+		return job{p, e, (*look).takeDate}, true
+	}
+	return j, false
+}
+
+func (e *errand) needsSample() bool {
+	return (e.blocks || e.samplesAtOnce && e.Method == traffic.Fetched) && !e.sampled && !e.open
+}
+
+// choose returns the jobs of a pass, as far as their budgets allow.
+func (l *look) choose() (pl *plan, jobs []job) {
+	pl = &plan{}
+	scouted, begun := map[string]bool{}, map[partition][]*piece{}
+	for _, e := range l.errands {
+		j, ok := l.nextJob(e)
+		if e.isDeferred = false; !ok || pl.isFull() {
+			continue
+		}
+		// Until a topic has shown the size of its batches, each request for it can bring a large one.
+		g, isUnranked := l.grains[e.topic], e.rank == deserted && e.first < 0 && e.search.stage == 0
+		covers := func(p *piece) bool {
+			distance := float64(j.from-p.from) * g.perOffset
+			return -float64(g.batch) < distance && distance < float64(p.size)
+		}
+		isShared := !e.needsSample() && slices.ContainsFunc(begun[e.partition], covers)
+		if e.isDeferred = g.batch == 0 && (scouted[e.topic] && !e.leads || isUnranked) || isShared; e.isDeferred {
+			continue
+		}
+		switch {
+		case e.leads:
+			j.budget = l.whole
+		case e.rank <= attended && g.batch <= sampleBytes:
+			j.budget = l.further
+		default:
+			j.budget = l.remainder
+		}
+		if e.lacksBytes = !pl.add(j.piece); e.lacksBytes {
+			continue
+		}
+		if jobs, scouted[e.topic] = append(jobs, j), true; !e.needsSample() && e.wantsRecords() {
+			begun[e.partition] = append(begun[e.partition], j.piece)
+		}
+	}
+	return pl, jobs
+}
+
+// read does some jobs. Their errors are no gaps, because ListOffsets stands in.
+func (l *look) read(pl *plan, jobs []job) {
+	l.fetch(pl)
+	neighbours := map[partition][]*errand{}
+	for _, e := range l.errands {
+		neighbours[e.partition] = append(neighbours[e.partition], e)
+	}
+	for _, j := range jobs {
+		if j.why == nil {
+			j.take(l, j, neighbours[j.partition])
+		} else if j.errand.cannotRead = true; j.why.kind == traffic.Denied {
+			l.unreadable[j.topic] = true
+		}
+	}
+}
+
+// takeRecords adds a piece to all backlogs that it reaches.
+func (l *look) takeRecords(j job, neighbours []*errand) {
+	from, end := j.from, int64(0)
+	for x := range batches(j.entry) {
+		from, end = min(from, max(x.BaseOffset, 0)), x.LastOffset+1
+	}
+	for _, e := range neighbours {
+		if method := e.Method; from <= e.Read && e.Read < end && e.wantsRecords() {
+			if l.add(e.backlog, j.entry); e.Method == traffic.Fetched && method != e.Method {
+				e.extendSegment(j.entry)
+			}
+		}
+	}
+	e := j.errand
+	isStuck := e.Read == j.from && e.wantsRecords()
+	e.size, e.cannotRead = min(growth*e.size, responseBytes), isStuck && (j.isFirst || end > j.from)
+}
+
+// takeSample describes the values at which a group has stayed. Earlier values show a change of the format.
+func (l *look) takeSample(j job, _ []*errand) {
+	e, values := j.errand, &examples{}
+	switch e.Sample = l.describeValues(e.first, j.entry, values); {
+	case e.Sample != nil:
+		e.sampled = true
+		l.nameSample(e.topic, e.backlog, values)
+	case e.before > 0: // the earlier batches have filled the response
+		e.before = 0
+	default:
+		e.sampled, e.cannotRead = j.isFirst, true // otherwise the next round tries again
+	}
+}
+
+// add adds the batches in a response that follow those which a backlog has.
+func (l *look) add(b *backlog, entry tape.Value) {
+	for x, hasRecords := range batches(entry) {
+		if x.LastOffset < b.Read {
+			continue
+		}
+		if x.BaseOffset >= b.log.end { // it has arrived after the end was seen
+			b.advance(b.log.end)
+			return
+		}
+		if b.Corrupt == [2]int64{} && record.Checksum(x.Bytes) != x.CRC {
+			b.Corrupt = [...]int64{max(x.BaseOffset, b.Read), x.LastOffset + 1}
+		}
+		var records int64
+		if hasRecords {
+			records = l.recordsOf(b, x)
+		}
+		if records < 0 || b.open {
+			return
+		}
+		b.uneven = b.uneven || x.Transactional || records <= x.LastOffset-b.Read
+		b.bytes, b.spanned = b.bytes+x.Size, b.spanned+x.LastOffset+1-min(b.Read, max(x.BaseOffset, 0))
+		b.Records += records
+		b.advance(x.LastOffset + 1)
+	}
+}
+
+// recordsOf returns the number of records that a batch adds to a backlog, or -1 if it is invalid. It notes the first one.
+func (l *look) recordsOf(b *backlog, x *record.Batch) (n int64) {
+	if b.Method == traffic.Fetched && x.Count >= 0 && x.BaseOffset >= b.Read {
+		return int64(x.Count)
+	}
+	for l.walker.Start(x); l.walker.Next(); {
+		r := &l.walker.Record
+		if r.Offset < b.Read {
+			continue
+		}
+		if n++; b.Method != traffic.Fetched {
+			b.found(traffic.Fetched, r.Offset, r.Timestamp)
+			b.open = r.Offset >= b.log.stable
+		}
+	}
+	if l.walker.Err() != nil {
+		return -1
+	}
+	return n
+}
+
+// describeValues returns the Sample in a response, or nil if that lacks the record at an offset.
+func (l *look) describeValues(offset int64, entry tape.Value, values *examples) *traffic.Sample {
+	s := &traffic.Sample{Offset: offset, Size: -1}
+	var sizes []int
+	for x, hasRecords := range batches(entry) {
+		if !hasRecords {
+			continue
+		}
+		for l.walker.Start(x); len(sizes) < sampleMost && l.walker.Next(); {
+			r := &l.walker.Record
+			if r.Offset == offset {
+				s.Size = len(r.Value)
+			}
+			if r.Offset >= offset-sampleLeast {
+				sizes = append(sizes, len(r.Value))
+				countValue(s, r)
+				values.add(r)
+			}
+		}
+	}
+	if s.Size < 0 {
+		return nil
+	}
+	slices.Sort(sizes)
+	s.Median = sizes[len(sizes)/2]
+	return s
+}
+
+func countValue(s *traffic.Sample, r *record.Record) {
+	const mostFormats = 16
+	v := format.Of(r.Value)
+	i := slices.IndexFunc(s.Formats, func(known traffic.Sampled) bool { return known.Format == v })
+	if i < 0 && len(s.Formats) == mostFormats {
+		return
+	}
+	if i < 0 {
+		i, s.Formats = len(s.Formats), append(s.Formats, traffic.Sampled{Format: v, Next: -1})
+	}
+	known := &s.Formats[i]
+	if known.Count++; known.Next < 0 && r.Offset >= s.Offset {
+		known.Next = r.Offset
+	}
+}

@@ -1,0 +1,85 @@
+package survey
+
+import (
+	"math"
+	"slices"
+	"time"
+
+	"github.com/kscope/kscope/internal/traffic"
+)
+
+// search finds the timestamp at an offset with ListOffsets, which returns the first record from a time on. That costs a few
+// bytes where a Fetch costs a batch. Each stage asks for several times at once.
+type search struct {
+	// The result is between low and high, in milliseconds. These are 0 while they are unknown.
+	low, high int64
+	// below is an offset that has the timestamp low, and above the first one that is later than high.
+	below, above int64
+	stage        int
+}
+
+const (
+	// clockSkew is the time by which brokers let timestamps be ahead by default.
+	clockSkew = time.Hour
+	// dormantShare of its age is the precision for the record of a dormant group.
+	dormantShare = 200
+	// mostPoints are asked in one stage. Their number doubles up to that, because most searches end early.
+	mostPoints = 15
+)
+
+// times returns those that the next stage asks for. The first one only ranks the backlog, and finds the ends of the range.
+func (x *search) times(target, now int64, knowsPeaks bool, ages ...time.Duration) (all []int64) {
+	if x.stage++; x.stage == 1 {
+		if all = append(all, 0); knowsPeaks {
+			all = append(all, maxTimestamp)
+		}
+		for _, age := range ages {
+			all = append(all, now-age.Milliseconds())
+		}
+		return all
+	}
+	if x.high == 0 {
+		return []int64{x.low + 1, max(now, x.low) + clockSkew.Milliseconds()}
+	}
+	// Many records share their timestamp, and most logs grow evenly. Otherwise the age is what needs its leading digits.
+	width := float64(x.high - x.low)
+	all = []int64{x.low + 1, x.low + int64(math.Ceil(width*float64(target-x.below)/float64(max(x.above-1-x.below, 1))))}
+	present := max(now, x.high) + time.Second.Milliseconds()
+	youngest, points := float64(present-x.high), min(1<<min(x.stage-1, 8)-1, mostPoints)
+	for i := range points {
+		all = append(all, present-int64(youngest*math.Pow(1+width/youngest, float64(i+1)/float64(points+1))))
+	}
+	return slices.DeleteFunc(all, func(at int64) bool { return at <= x.low || at > x.high })
+}
+
+// narrow takes a response for the log of the search.
+func (x *search) narrow(target, end int64, v traffic.Probe) {
+	upTo := func(high, above int64) {
+		if x.high == 0 || high < x.high {
+			x.high, x.above = high, above
+		}
+	}
+	switch {
+	case v.Asked == maxTimestamp && v.Written <= 0:
+		return
+	case v.Asked == maxTimestamp:
+		upTo(v.Written, end)
+		v.Asked = v.Written
+	}
+	switch {
+	case v.Offset < 0:
+		upTo(v.Asked-1, end)
+	case v.Offset > target && v.Asked > 0:
+		upTo(v.Asked-1, v.Offset)
+	case v.Offset >= target: // compaction can have removed the first records
+		x.low, x.high, x.below = v.Written, v.Written, target
+	case v.Written > x.low:
+		x.low, x.below = v.Written, v.Offset
+	}
+}
+
+// isDone reports whether low is the result, with a precision. The oldest format has no timestamps.
+func (x *search) isDone(precision int64) bool {
+	const mostStages = 16 // only a broker that contradicts itself needs them
+	return x.low <= 0 || x.high != 0 && x.high-x.low <= precision || x.stage >= mostStages
+}
