@@ -36,6 +36,8 @@ type Survey struct {
 	// Related are the other topics that can have the dead letters of the named groups and topics. It is nil unless the
 	// survey looks for the causes of their problems.
 	Related []string `json:"related,omitzero"`
+	// MayBeTunnel reports that the given addresses are on this machine, and that no broker advertises one of them.
+	MayBeTunnel bool `json:"mayBeTunnel,omitzero"`
 	// Unrecalled are the sorted groups without members whose recent history could have been read, but was not.
 	Unrecalled []string `json:"unrecalled,omitzero"`
 	// Voters are the controllers that elect the leader of the quorum; nil if they are unknown.

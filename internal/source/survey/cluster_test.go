@@ -11,6 +11,7 @@ import (
 	"strings"
 	"sync"
 	"testing"
+	"time"
 
 	"github.com/kscope/kscope/catalog"
 	"github.com/kscope/kscope/internal/diagnosis/report"
@@ -64,7 +65,11 @@ type cluster struct {
 	// loading makes the coordinator list no group, and refuse requests about them.
 	loading bool
 	before  func(api string) // is called for each request; it may be nil
-	loadsAt int32            // a broker that says so in ListGroups
+	// throttles is the number of requests for records that a quota withholds after each one that it serves.
+	throttles, withheld int
+	// clock is the time that the leader of the controllers reports. It may be nil.
+	clock   func() time.Time
+	loadsAt int32 // a broker that says so in ListGroups
 }
 
 // newCluster starts two brokers of a release with the topic orders and the group billing, which has no lag.
@@ -172,7 +177,12 @@ func (c *cluster) Respond(_ context.Context, r *mock.Request) (object, error) {
 		return c.metadata(r), nil
 	case "ListOffsets":
 		return c.listOffsets(r), nil
+	case "DescribeQuorum":
+		return c.quorum(), nil
 	case "Fetch":
+		if c.withheld = (c.withheld + 1) % (c.throttles + 1); c.withheld > 0 {
+			return object{"throttleTimeMs": 1}, nil
+		}
 		return c.fetch(r, code), nil
 	case "ListPartitionReassignments":
 		return c.reassignments(r, code), nil
@@ -212,6 +222,14 @@ func (c *cluster) Respond(_ context.Context, r *mock.Request) (object, error) {
 		})}, nil
 	}
 	return c.transactions(r, code), nil
+}
+
+func (c *cluster) quorum() object {
+	if c.clock == nil {
+		return nil
+	}
+	leader := object{"replicaId": 1, "lastFetchTimestamp": c.clock().UnixMilli()}
+	return object{"topics": []any{object{"partitions": []any{object{"leaderId": 1, "currentVoters": []any{leader}}}}}}
 }
 
 func typeOf(group string) string {
@@ -359,7 +377,7 @@ func (c *cluster) transactions(r *mock.Request, code any) object {
 		producers := []any{object{"producerId": 6}, object{"producerId": 7, "currentTxnStartOffset": p.end - p.holds}}
 		return object{"topics": []any{object{"name": "orders", "partitions": []any{object{"errorCode": code, "activeProducers": producers}}}}}
 	}
-	if r.API != "DescribeQuorum" && r.API != "DescribeCluster" {
+	if r.API != "DescribeCluster" {
 		c.t.Errorf("unexpected request %s", r.API)
 	}
 	return nil

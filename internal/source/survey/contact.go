@@ -96,9 +96,12 @@ func (s *survey) detourTo(ctx context.Context, n *node) string {
 	if len(s.nodes) == 1 && s.bootstrap.link != nil {
 		return s.bootstrap.addr
 	}
-	advertised := lists.Each(slices.Collect(maps.Values(s.nodes)), func(n *node) string { return n.addr })
-	if !reach.MayBeTunnels(s.Addrs, advertised) {
+	if !s.mayBeTunnels() {
 		return ""
 	}
 	return s.session.Tunnels(ctx)[n.id]
+}
+
+func (s *survey) mayBeTunnels() bool {
+	return reach.MayBeTunnels(s.Addrs, lists.Each(s.allNodes(), func(n *node) string { return n.addr }))
 }

@@ -36,6 +36,10 @@ func TestForwardedPortsShowTheLag(t *testing.T) {
 		c.addrs = map[int]*net.TCPAddr{1: hangsUp(t), 2: hangsUp(t)}
 		c.groups["billing"].offsets = []int64{60, 90}
 	})
+	r, err := c.run(s, 2, nil)
+	if text := summary(r); err != nil || strings.Count(text, "unreachable-address") != 1 || !strings.Contains(text, "through a tunnel") {
+		t.Errorf("want one finding about tunnels, got %v and\n%s", err, text)
+	}
 	v := c.watch(s, 2, func(service, int) {})
 	expect(t, v.series("kscope_round_success|kafka_consumergroup_lag_sum"), "kscope_round_success 1", "…} 50")
 }

@@ -1,24 +1,36 @@
-// Package survey is a source of traffic that asks a running cluster for its state, in rounds:
+// Package survey is a source of traffic that asks a running cluster for its state, in rounds. Each line is one round trip:
 //
-//	Metadata                                    brokers, leaders and replicas
-//	ListGroups, on each broker                  the groups and their coordinators
-//	ListOffsets                                 the start of each partition
-//	DescribeGroups and its newer forms          members and assignments
-//	OffsetFetch, DescribeShareGroupOffsets      committed offsets
-//	ListOffsets                                 the end and the last stable offset
-//	DescribeProducers, ListTransactions, ...    only for partitions that a transaction holds
-//	ListPartitionReassignments                  only if replicas are not in sync
+//	Metadata                                          brokers, leaders and replicas
+//	ListGroups, ListOffsets                           the groups and their coordinators; the start of each partition
+//	DescribeGroups and newer forms, OffsetFetch, ...  members, assignments and committed offsets
+//	ListOffsets                                       the end and the last stable offset
+//
+// These are only sent where they are needed:
+//
 //	DescribeConfigs                             the settings of topics and brokers, once
 //	DescribeClientQuotas, DescribeAcls          the quotas and permissions of clients, once
 //	DescribeCluster                             the brokers that are registered but fenced, once
 //	DescribeLogDirs                             disks and the sizes of replicas, at the beginning and the end
-//	Fetch, or else ListOffsets by time          the first record after each committed offset, once
+//	DescribeQuorum                              the time, unless a recent commit confirms the local clock
+//	DescribeProducers, ListTransactions, ...    for partitions that a transaction holds
+//	ListPartitionReassignments                  if replicas are not in sync
 //	Fetch                                       the status topics of Connect, if there is a group of workers
+//	Fetch, or else ListOffsets by time          the first record after each committed offset, once
 //	Fetch, ListOffsets                          the newest records and the highest timestamps, at the end or renewal
 //	ListOffsets, ListTransactions, ...          then also missing topics of groups, and silent transactional producers
 //
 // It passes its own exchanges to the feed, and reads only as much of them as the next requests
 // need. Finding problems is left to the sinks.
+//
+// # Waves and budgets
+//
+// The parts of a survey are tasks of package lockstep. Whenever all wait, their requests go to all brokers at once, so round
+// trips grow with the stages of a question, and not with partitions or groups. A quota only delays a wave. No deadline chooses
+// evidence: it has the budgets of budget.go, which are spent in the order of suspicion.
+//
+// A group is suspicious if it is named or unsteady, or if its records have waited, unless it has no members and they have
+// waited for hours. The highest lag of such a group in each topic is read whatever its batches cost. Other backlogs share small
+// budgets, and get their timestamps from a search with ListOffsets beyond them.
 //
 // # Guarantees
 //
@@ -33,13 +45,14 @@
 // A survey without end keeps only what its last round needs. It repeats the requests that are sent once after
 // 20 rounds, and returns to the given addresses if no broker responds.
 //
-// After a timeout, a broker gets no more requests in that round. It only counts as down if a new
-// connection fails too, while another broker accepts one. Later attempts to reach it run beside the rounds.
+// A request that breaks its connection is repeated once, alone. After a timeout, a broker gets no more requests in that
+// round. It only counts as down if a new connection fails too, while another broker accepts one. Later attempts
+// to reach it run beside the rounds.
 //
 // # Rounds
 //
 // A survey with an end has rounds that are a twentieth of its time apart, between 250 ms and 2 s. Only the first and
-// the last one read records: 20 KiB after each commit, and up to 1 MiB if these have transactions or gaps, or seem
+// the last one read records: up to 20 KiB after each commit, and up to 1 MiB if these have transactions or gaps, or seem
 // close to their deletion. To find
 // the tasks of Connect, it reads the first batch of up to 50 topics with "status" in their names.
 //
@@ -65,10 +78,10 @@
 // If a group is not in the partition of its hash, the other partitions are read. With Since, up to 16 MiB of earlier
 // records are read where the first commit of a group has no predecessor, and a sample of each dead-letter topic.
 //
-// Without Since, the history is in the background: it has up to 3 hours, takes up to half of the timeout, and a failure
-// is no gap. Suspicious groups are first, with up to 16 MiB. All others follow with up to 32 MiB, if FetchLimit and the
-// time allow that. A renewal only reads the groups that are suspicious or new. The probes are at the longest pauses
-// between commits, and at 10 s, 20 s, 40 s and so on before the present. If time runs out, those that were made count.
+// Without Since, the history is in the background: it has up to 3 hours, and a failure is no gap. If the logs of the suspects
+// are long, only the part that their waits need is read. All other groups share a smaller budget. A suspect without members whose
+// history stays incomplete is in traffic.Survey.Unrecalled. A renewal only reads the groups that are suspicious or new. The probes
+// are at the longest pauses between commits, and at 10 s, 20 s, 40 s and so on before the present.
 //
 // A check of named groups ends with their history once more, and with the records of their stops. Both this and the
 // history since a time have further probes inside backlogs; see closeups.go.

@@ -28,8 +28,8 @@ type inquiry struct {
 	tried   []partition // the logs of coordinators
 	parts   []*part     // of those that could be read
 	budget  *budget
-	// incomplete has the logs of which a budget or a failure has left records unread.
-	incomplete map[partition]bool
+	// incomplete has the logs of which a failure, or a budget with NotSent, has left records unread.
+	incomplete map[partition]traffic.Obstacle
 }
 
 // isHistoryDue reports whether a round reads the history. The first one does, so that its states are right at once. A check
@@ -51,6 +51,7 @@ func (s *survey) mayReadJournals() bool {
 
 // readRecent prepares the recent history of the groups that are suspicious or new.
 func (s *survey) readRecent(ctx context.Context, whole *budget) {
+	s.recall.isRead = true
 	if suspects, others := s.dueGroups(); len(suspects)+len(others) > 0 && s.mayReadJournals() {
 		q := s.newInquiry(true, whole)
 		q.readGroups(ctx, suspects, others)
@@ -77,7 +78,7 @@ func (s *survey) readSince(ctx context.Context) {
 
 func (s *survey) newInquiry(isBackground bool, b *budget) *inquiry {
 	h := &traffic.History{From: s.Since.Truncate(time.Millisecond), To: s.now().Truncate(time.Millisecond), Background: isBackground}
-	q := &inquiry{survey: s, result: h, budget: b, probers: map[partition]*prober{}, incomplete: map[partition]bool{}}
+	q := &inquiry{survey: s, result: h, budget: b, probers: map[partition]*prober{}, incomplete: map[partition]traffic.Obstacle{}}
 	q.options = journal.Options{Codec: s.codec, WantsGroup: s.isSelectedGroup, WantsTopic: s.isSelected, TopicNames: map[string]string{}}
 	q.options.LeastHold = flow.Strict
 	q.hash, q.options.HidesBatches = s.traits().Groups, !s.traits().Has(model.DenseJournals)
@@ -99,7 +100,9 @@ func (q *inquiry) finish(groups []string) {
 	for _, name := range groups {
 		if c := q.recall.groups[name]; c != nil {
 			index, ok := q.hash.Of(name, max(len(q.topics[journal.Offsets]), 1))
-			c.isIncomplete = q.incomplete[partition{journal.Offsets, index}] || !ok && len(q.incomplete) > 0
+			kind, isIncomplete := q.incomplete[partition{journal.Offsets, index}]
+			c.isIncomplete = isIncomplete || !ok && len(q.incomplete) > 0
+			c.wasSuspect = c.wasSuspect && (!isIncomplete || kind == traffic.NotSent) // after a failure, it is due again
 		}
 	}
 }
@@ -202,7 +205,7 @@ func (q *inquiry) miss(ctx context.Context, p partition, why obstacle) {
 		why.reason += " " + p.topic
 		q.recall.denied = lists.AppendNew(q.recall.denied, p.topic)
 	} else if p.index >= 0 {
-		q.incomplete[p] = true
+		q.incomplete[p] = why.kind
 	}
 	if !q.result.Background {
 		q.skip(ctx, pastEvents, why)

@@ -95,7 +95,7 @@ func (q *inquiry) stretches(ctx context.Context, claims []claim) (all []*stretch
 		}
 		x.from = max(q.beginning(v[1].Offset, x.end, len(claims)), x.start)
 		if c.essential > 0 {
-			cuts[x], length = v[2].Offset, length+x.length()
+			cuts[x], length = min(v[2].Offset, x.end-leastEarlier), length+x.length()
 		}
 		if x.start < x.end {
 			all = append(all, x)
@@ -123,7 +123,7 @@ func (q *inquiry) beginning(first, end int64, logs int) int64 {
 // resume gives a stretch the records that an earlier reading of a check has kept, and lets it keep its own.
 func (q *inquiry) resume(x *stretch) {
 	x.pieces = [][]byte{}
-	if old := q.recall.kept[x.partition]; old != nil && old.why == nil && x.start <= old.from && old.end <= x.end {
+	if old := q.recall.kept[x.partition]; old != nil && old.why == nil && len(old.pieces) > 0 && x.start <= old.from && old.end <= x.end {
 		for _, data := range old.pieces {
 			x.add(data)
 		}
@@ -165,7 +165,7 @@ func (q *inquiry) keep(x *stretch) {
 		q.addGap("a record of %s/%d cannot be read: %v", x.topic, x.index, r.Err)
 	case x.isCut:
 		q.addGap("the older records of %s exceed --max-fetch; raise it, or select a group", x.topic)
-		q.incomplete[x.partition] = true
+		q.incomplete[x.partition] = traffic.NotSent
 	case x.topic == journal.Offsets && len(r.Groups) == 0: // compaction would have left a record of each group
 	default:
 		q.addGap("compaction has removed older records of %s", x.topic)

@@ -111,6 +111,15 @@ func (q *inquiry) plan(suspects []string) map[partition]*prober {
 	if !h.Background {
 		h.Step = max(h.End().Sub(h.From)/time.Duration(steps), leastStep).Round(time.Second)
 	}
+	begins := map[partition]int64{} // the earliest time from which a group has all its commits there
+	for _, g := range h.Groups {
+		for _, u := range g.Cursors {
+			p := partition{u.Topic, u.Partition}
+			if at, ok := begins[p]; !ok || g.Complete < at {
+				begins[p] = g.Complete
+			}
+		}
+	}
 	urgent := q.pauses(lists.Where(h.Groups, func(g *traffic.GroupHistory) bool { return h.Background && isIn(suspects, g.Name) }))
 	for _, p := range slices.SortedFunc(maps.Keys(pauses), partition.compare) {
 		x := &prober{LogHistory: &traffic.LogHistory{Topic: p.topic, Partition: p.index, Compacted: q.retention[p.topic].compacts}}
@@ -120,7 +129,7 @@ func (q *inquiry) plan(suspects []string) map[partition]*prober {
 			x.planAll(pauses[p], steps/2, h)
 			continue
 		}
-		x.planRecent(pauses[p], h)
+		x.planRecent(pauses[p], max(h.From.UnixMilli(), begins[p]), h)
 		if _, isUrgent := urgent[p]; !isUrgent {
 			x.planned = x.planned[:min(len(x.planned), max(evenProbes/len(pauses), leastProbes))]
 		}
@@ -150,9 +159,10 @@ func (x *prober) planAll(pauses []pause, mostPauses int, h *traffic.History) {
 	x.narrowings = mostNarrowings
 }
 
-// planRecent plans the probes for a history in the background. The most useful ones are first, because many partitions only get those.
-func (x *prober) planRecent(pauses []pause, h *traffic.History) {
-	from, to, chosen := h.From.UnixMilli(), h.To.UnixMilli(), longest(pauses, backgroundPauses, h)
+// planRecent plans the probes from a time on, for a history in the background. The most useful ones are first, because
+// partitions can only get those.
+func (x *prober) planRecent(pauses []pause, from int64, h *traffic.History) {
+	to, chosen := h.To.UnixMilli(), longest(pauses, backgroundPauses, h)
 	x.planned = nil
 	// These show whether records have waited in the pauses, and so the rhythm.
 	for _, v := range chosen {

@@ -156,7 +156,7 @@ func (s *survey) send(ctx context.Context, n *node, all []*request) {
 		if refused, ok := errors.AsType[*readonly.Refusal](err); ok {
 			all[refused.Index].why = new(s.failure(n, all[refused.Index].api, err))
 			all = slices.Concat(all[:refused.Index], all[refused.Index+1:])
-		} else if err != nil && !s.recover(ctx, all[0], err) {
+		} else if err != nil && !s.reopen(ctx, all[0], err) {
 			all = all[1:]
 		}
 	}
@@ -176,9 +176,9 @@ func (s *survey) exchange(ctx context.Context, l *link, all []*request) (answere
 	return len(responses), err
 }
 
-// recover connects again after a request has failed. It reports whether the request is still open. Between two rounds, a broker
+// reopen connects again after a request has failed. It reports whether the request is still open. Between two rounds, a broker
 // can restart, a session expire, and a VPN forget the connection.
-func (s *survey) recover(ctx context.Context, r *request, err error) (isOpen bool) {
+func (s *survey) reopen(ctx context.Context, r *request, err error) (isOpen bool) {
 	n, why := r.node, s.failure(r.node, r.api, err)
 	wasIdle := n.link.answered.Before(s.began)
 	s.reconnect(ctx, n)

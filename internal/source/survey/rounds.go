@@ -153,7 +153,7 @@ func (s *survey) summarize() {
 	if len(s.unsampled) > 0 {
 		v.Unseen = append(v.Unseen, "the unread records of "+words.Groups(s.unsampled)+" (they exceed --max-fetch)")
 	}
-	v.Unrecalled = s.unrecalled()
+	v.Unrecalled, v.MayBeTunnel = s.unrecalled(), s.mayBeTunnels()
 	v.Absent = lists.Where(s.tails.absent, s.lacksTopic)
 	v.Related = s.related.topics
 	v.AllTransactions, v.Refusals = s.hasAllTransactions(), s.refusals()

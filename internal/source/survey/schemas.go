@@ -139,7 +139,7 @@ func (s *survey) findSchemas(topic string, all []wanted, onLate func()) {
 // awaitSchemas adds the schemas to the samples of a round. It drops those that are late, because the sinks then have
 // the samples.
 func (s *survey) awaitSchemas(ctx context.Context) {
-	patience := schemaPatience
+	patience := max(schemaPatience, s.Config.ConnectTimeout) // a registry can be as far away as the brokers
 	if s.hadLateSchema {
 		patience = latePatience
 	}

@@ -135,6 +135,7 @@ type survey struct {
 	moves     moves
 	tails     tails
 	related   related
+	newest    map[partition]newest
 	grains    map[string]grain
 	recall    recall
 
@@ -174,6 +175,7 @@ func (src *Source) Read(ctx context.Context, feed *traffic.Feed) error {
 	s := &survey{Source: src, Topics: src.Topics, codec: src.Codec.Newest(), nodes: map[int32]*node{}, denied: map[string]obstacle{}}
 	s.session = reach.New(reach.Options{Codec: s.codec, Addrs: s.Addrs, Config: s.Config, MayConnect: s.MayConnect, Reload: s.Reload})
 	s.out, s.walker, s.grains = &outlet{feed: feed}, record.NewWalker(&s.codec.Records.Codecs), map[string]grain{}
+	s.newest = map[partition]newest{}
 	s.progress = progress{show: src.Progress, stage: "asking for brokers, topics and groups", began: time.Now()}
 	s.retention, s.backlogs, s.unreadable = map[string]retention{}, map[position]*backlog{}, map[string]bool{}
 	s.former, s.recall.groups, s.recall.kept = map[int32]*node{}, map[string]*conduct{}, map[partition]*stretch{}

@@ -13,13 +13,6 @@ import (
 	"github.com/kscope/kscope/internal/traffic"
 )
 
-// The limits of the sample of the newest records.
-const (
-	tailBytes    = 64 << 10 // of a partition
-	tailsOfTopic = 32       // partitions
-	allTails     = 256      // partitions
-)
-
 // tails is the state of the samples.
 type tails struct {
 	ends   map[partition]extent     // of the first round, or of the last sample of a watch
@@ -133,68 +126,6 @@ func (s *survey) interests(samples map[string]*tail.Sample, lately map[string]in
 		maps.DeleteFunc(all, func(_ string, x interest) bool { return x.growth == 0 })
 	}
 	return all
-}
-
-// chooseTails returns the partitions to read: first those of selected topics, then with a lag or growth. Each topic gets one
-// before any gets a second.
-func (s *survey) chooseTails(samples map[string]*tail.Sample, all map[string]interest) (chosen []partition) {
-	rank := func(topic string) int {
-		if s.isSelected(topic) {
-			return 0
-		}
-		return 1
-	}
-	var turns [tailsOfTopic][]partition
-	for _, name := range slices.SortedFunc(maps.Keys(all), func(a, b string) int {
-		return cmp.Or(
-			cmp.Compare(rank(a), rank(b)), cmp.Compare(all[b].lag, all[a].lag), cmp.Compare(all[b].growth, all[a].growth), cmp.Compare(a, b),
-		)
-	}) {
-		grown := samples[name].Grown
-		indexes := slices.SortedFunc(maps.Keys(grown), func(a, b int32) int {
-			return cmp.Or(cmp.Compare(grown[b].Len(), grown[a].Len()), cmp.Compare(a, b))
-		})
-		for i, index := range indexes[:min(len(indexes), tailsOfTopic)] {
-			turns[i] = append(turns[i], partition{name, index})
-		}
-	}
-	chosen = slices.Concat(turns[:]...)
-	return chosen[:min(len(chosen), allTails)]
-}
-
-// readTails reads some partitions, as far as the budget allows. If the records of one are too large to reach its end, it tries
-// once more with fewer.
-func (s *survey) readTails(all []partition, samples map[string]*tail.Sample, whole *budget) {
-	const waves = 3 // the later ones get what the estimates have left
-	first, further, hasFirst := s.partOf(whole, firstTailBytes), s.partOf(whole, furtherTailBytes), map[string]bool{}
-	open := lists.Each(all, func(p partition) *piece {
-		log := s.extents[p]
-		x := &piece{partition: p, from: max(log.end-tail.Most, log.start), size: tailBytes, budget: further}
-		if g := s.grains[p.topic]; g.batch > tailBytes {
-			x.from, x.size = max(log.end-1, log.start), g.sizeFor(0, 0)
-		}
-		if !hasFirst[p.topic] || s.selected[p.topic] {
-			x.budget, hasFirst[p.topic] = first, true
-		}
-		return x
-	})
-	for range waves {
-		pl := &plan{}
-		open = slices.DeleteFunc(open, func(p *piece) bool { return s.unreadable[p.topic] || !pl.isFull() && pl.add(p) })
-		s.fetch(pl)
-		var again []*piece
-		for _, p := range pl.pieces {
-			next, end := samples[p.topic].Read(s.walker, p.index, p.records()), s.extents[p.partition].end
-			if p.why != nil && p.why.kind == traffic.Denied {
-				s.unreadable[p.topic] = true
-			}
-			if p.why == nil && next < end && p.size == tailBytes {
-				from := max(end-max(2*(next-p.from), 1), p.from)
-				again = append(again, &piece{partition: p.partition, from: from, size: 4 * tailBytes, budget: p.budget})
-			}
-		}
-		open = append(again, open...)
-	}
 }
 
 // findPeaks asks for the highest timestamps. A single record from the future keeps all later segments from expiring. Without a

@@ -112,9 +112,27 @@ func likelyCallers(clients []*model.Client, e *model.Endpoint) []*model.Client {
 
 // failedVisits adds the brokers whose addresses have never worked.
 func failedVisits(q *check.Pass) {
-	for _, n := range neverReached(q) {
-		if n.Visit.Handshake.Refusal == "" && !signs.AdvertisesItsOwnMachine(q, n) { // other rules have the reason
-			addVisit(q, n, "%s advertises the address %s, which {does|did} not work from here", words.NodeName(n), n.Visit.Addr)
-		}
+	all := lists.Where(neverReached(q), func(n *model.Node) bool {
+		return n.Visit.Handshake.Refusal == "" && !signs.AdvertisesItsOwnMachine(q, n) // other rules have the reason
+	})
+	if q.Summary.MayBeTunnel && len(all) > 1 && len(all) == len(signs.Brokers.Of(q)) {
+		addTunnel(q, all)
+		return
 	}
+	for _, n := range all {
+		addVisit(q, n, "%s advertises the address %s, which {does|did} not work from here", words.NodeName(n), n.Visit.Addr)
+	}
+}
+
+// addTunnel adds one finding for a cluster that only responds at forwarded ports.
+func addTunnel(q *check.Pass, all []*model.Node) {
+	first := all[0]
+	f := q.Report(&first.FailedVisits, nil, "none of the %d brokers {can|could} be reached at its advertised address", len(all))
+	f.On(first.Visit.Addr)
+	f.Say("They advertise %s", words.Some(lists.Each(all, func(n *model.Node) string { return n.Visit.Addr })))
+	f.Say("%s", words.Capital(first.Visit.Err.Error()))
+	f.Say("The cluster responds at %s, as through a tunnel or the port of a container", q.Summary.Name)
+	f.Remedy = "For a tunnel, name a forwarded port for each broker, or use ssh -D with --proxy socks5://HOST:PORT. For other " +
+		"clients on this machine, set advertised.listeners of the brokers to addresses that work here."
+	f.Outage = &check.Outage{Period: model.Period{From: q.Start}, Node: first, Only: []*model.Client{nil}}
 }
