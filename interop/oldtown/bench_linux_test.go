@@ -118,6 +118,9 @@ func findPrograms(b *testing.B) programs {
 
 // measure runs a task, reports its figures, and returns the cost of kscope.
 func (p programs) measure(b *testing.B, town *Town, t task) cost {
+	if town.Late > 0 {
+		b.Logf("the town was ready %v late, so its groups can have a pause that is not in the plan", town.Late.Round(time.Second))
+	}
 	ours := p.run(b, town, t, "kscope "+t.kscope)
 	b.ReportMetric(0, "ns/op") // which would include the peer
 	b.ReportMetric(ours.wall.Seconds(), "s")

@@ -20,6 +20,8 @@ const lead = time.Minute
 // Town is a running old town.
 type Town struct {
 	Admin *lab.Admin // fails the test for an error
+	// Late is the time by which a busy machine was ready after the end of the past. Groups can have a pause that long.
+	Late time.Duration
 
 	*plan
 	commits *topic
@@ -48,9 +50,7 @@ func Start(tb testing.TB, abandoned int) *Town {
 	if tb.Failed() {
 		tb.FailNow()
 	}
-	if late := time.Since(t.present); late > 0 {
-		tb.Logf("the town is ready %v late, so all groups have a pause of that length", late.Round(time.Second))
-	}
+	t.Late = max(time.Since(t.present), 0)
 	time.Sleep(time.Until(t.present))
 	return t
 }
