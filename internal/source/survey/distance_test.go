@@ -102,8 +102,8 @@ func warnings(r *report.Report) string {
 
 const villageFaults = "analytics lag-growing, billing stalled at a pill, mailer no-members"
 
-// TestLawOfDistance holds that the link, a quota and the local clock change when the answer comes, and never what it is.
-func TestLawOfDistance(t *testing.T) {
+// TestLawDistance holds that the link, a quota and the local clock change when the answer comes, and never what it is.
+func TestLawDistance(t *testing.T) {
 	const mostTrips, mostBytes = 35, 2 << 20
 	far := farlink.Options{RoundTrip: 150 * time.Millisecond, BitsPerSecond: 30e6}
 	var wg sync.WaitGroup // the far ones mostly wait

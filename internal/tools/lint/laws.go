@@ -19,6 +19,7 @@ func laws() []law {
 		{"Located", "message"},
 		{"NoGuessing", "message"},
 		{"Agreement", "interop"},
+		{"Distance", "internal/source/survey"},
 	}
 }
 
