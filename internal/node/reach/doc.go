@@ -3,6 +3,12 @@
 // A [Session] keeps its connections until it is closed. The requests of a list are sent without waiting for their responses,
 // so a list takes one round trip. A timeout means that no bytes arrive, and not that a response takes long.
 //
+// # Failures and load
+//
+// An address that has failed is tried again after a pause that doubles. Until then, each caller gets its last error at once.
+// Callers space their own attempts with a [Backoff], and give up if [IsPermanent] holds. [Session.Ask] holds a Fetch back while
+// those in flight ask for 16 MiB.
+//
 // # Routes
 //
 // A broker is reached at its advertised address, unless one of the given addresses is known to lead to it. That is so for

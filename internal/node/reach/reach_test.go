@@ -14,6 +14,7 @@ import (
 	"github.com/kscope/kscope/client"
 	"github.com/kscope/kscope/client/sasl"
 	"github.com/kscope/kscope/internal/node/reach"
+	"github.com/kscope/kscope/internal/node/readonly"
 	"github.com/kscope/kscope/message"
 	"github.com/kscope/kscope/mock"
 )
@@ -134,6 +135,52 @@ func TestConnectionsAreKeptAndCredentialsReloaded(t *testing.T) {
 	if _, err := s.Nodes(t.Context()); err != nil {
 		t.Error(err)
 	}
+}
+
+func TestRefusedLoginIsNotRepeated(t *testing.T) {
+	b := &broker{t: t}
+	b.password.Store("right")
+	s := session(t, reach.Options{Addrs: []string{start(b)}, Config: client.Config{SASL: sasl.Plain("user", "wrong")}})
+	for range 3 {
+		if _, err := s.Nodes(t.Context()); !reach.IsPermanent(err) || b.logins.Load() != 1 {
+			t.Fatalf("%d logins: %v", b.logins.Load(), err)
+		}
+	}
+}
+
+// holder is a broker that reports each Fetch, and never responds to it.
+type holder chan struct{}
+
+func (h holder) Respond(ctx context.Context, r *mock.Request) (object, error) {
+	if r.API == "Fetch" {
+		h <- struct{}{}
+		<-ctx.Done()
+	}
+	return object{}, nil
+}
+
+func TestFetchWaitsForRoom(t *testing.T) {
+	fetches := make(holder, 2)
+	server, err := mock.New(codec, mock.Options{Handler: fetches})
+	if err != nil {
+		t.Fatal(err)
+	}
+	s := session(t, reach.Options{Addrs: []string{listen(t, func(l net.Listener) { _ = server.Serve(t.Context(), l) })}})
+	fetch := func(ctx context.Context) {
+		_, _ = s.Ask(ctx, reach.Any, readonly.Request{API: "Fetch", Versions: reach.From(4), Fields: object{"maxBytes": 10 << 20}})
+	}
+	first, end := context.WithCancel(t.Context())
+	defer end()
+	go fetch(first)
+	<-fetches
+	go fetch(t.Context())
+	for range 10 { // other requests pass, and give the second one time
+		if _, err := s.Nodes(t.Context()); err != nil || len(fetches) > 0 {
+			t.Fatalf("%d further fetches: %v", len(fetches), err)
+		}
+	}
+	end()
+	<-fetches
 }
 
 // socks serves one client after the other. It only knows the name kafka.internal.

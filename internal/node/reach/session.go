@@ -7,6 +7,8 @@ import (
 	"slices"
 	"sync"
 
+	"golang.org/x/sync/semaphore"
+
 	"github.com/kscope/kscope/client"
 	"github.com/kscope/kscope/internal/node/address"
 	"github.com/kscope/kscope/internal/node/readonly"
@@ -38,13 +40,18 @@ type Session struct {
 	idle     []*readonly.Conn // the one that was used last is last
 	first    *readonly.Conn   // only for its versions
 	brokers  map[int32]string // their advertised addresses
+	outages  map[string]outage
+
+	inFlight *semaphore.Weighted // bytes
 
 	identifying sync.Mutex
 	tunnels     map[int32]string // nil until the given addresses are identified
 }
 
 // New returns a Session. It connects when it is used, and the caller must close it.
-func New(o Options) *Session { return &Session{Options: o, current: o.Config} }
+func New(o Options) *Session {
+	return &Session{Options: o, current: o.Config, outages: map[string]outage{}, inFlight: semaphore.NewWeighted(mostInFlight)}
+}
 
 // Close closes the connections that are not in use, and the others when they are released.
 func (s *Session) Close() {
@@ -77,7 +84,7 @@ func (s *Session) ask(ctx context.Context, take func() (*readonly.Conn, bool, er
 		if err != nil {
 			return nil, err
 		}
-		responses, err := conn.AskAll(ctx, requests)
+		responses, err := s.exchange(ctx, conn, requests)
 		if err == nil || errors.Is(err, readonly.ErrNotSent) {
 			s.Release(conn)
 			return responses, err
@@ -127,7 +134,7 @@ func (s *Session) takeAt(ctx context.Context, addr string) (_ *readonly.Conn, wa
 	if conn := s.takeIdle(func(other string) bool { return address.Same(addr, other) }); conn != nil {
 		return conn, true, nil
 	}
-	conn, err := s.dial(ctx, addr)
+	conn, err := s.connect(ctx, addr)
 	return conn, false, err
 }
 
@@ -136,7 +143,7 @@ func (s *Session) takeAny(ctx context.Context) (_ *readonly.Conn, wasIdle bool, 
 	if conn := s.takeIdle(func(string) bool { return true }); conn != nil {
 		return conn, true, nil
 	}
-	conn, err := s.dial(ctx, s.Addrs...)
+	conn, err := s.connect(ctx, s.Addrs...)
 	if err == nil || IsAboutCredentials(err) {
 		return conn, false, err
 	}
@@ -146,7 +153,8 @@ func (s *Session) takeAny(ctx context.Context) (_ *readonly.Conn, wasIdle bool, 
 			others = append(others, addr)
 		}
 	}
-	if conn, failure := s.dial(ctx, others...); failure == nil {
+	slices.Sort(others)
+	if conn, failure := s.connect(ctx, others...); failure == nil {
 		return conn, false, nil
 	}
 	return nil, false, err
