@@ -30,6 +30,8 @@ type Options struct {
 	Keys, Values Files
 	// Note receives each problem with schemas once, from any goroutine that decodes.
 	Note func(text string)
+	// Missing is called before the Source is asked for a schema, from any goroutine that decodes. It can use a Prefetch.
+	Missing func()
 	// NoSource is the note for values with an id if there is no Source and no file for them.
 	// Note does not receive it, because other bytes can resemble an id.
 	NoSource string
@@ -360,6 +362,8 @@ func (d *Decoder) schema(q query, file *Schema) (*Schema, error) {
 		return nil, errors.New("the schemas of AWS Glue are only read from files")
 	case d.cache == nil:
 		return nil, errNoSource
+	case d.Missing != nil && !d.cache.has(q):
+		d.Missing()
 	}
 	return d.cache.get(q, d.wait)
 }

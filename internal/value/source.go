@@ -165,6 +165,13 @@ func (c *cache) get(q query, wait bool) (*Schema, error) {
 	}
 }
 
+// has reports whether a schema has been requested.
+func (c *cache) has(q query) bool {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	return c.entries.Get(q.key()) != nil
+}
+
 func (c *cache) entry(q query, wait bool) (*entry, error) {
 	c.mu.Lock()
 	defer c.mu.Unlock()

@@ -11,6 +11,7 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"sync"
 
 	"github.com/kscope/kscope/internal/cli/env"
 	"github.com/kscope/kscope/internal/cli/trafficcmd"
@@ -20,7 +21,9 @@ import (
 	"github.com/kscope/kscope/internal/sink/ledger"
 	"github.com/kscope/kscope/internal/source/logdir"
 	"github.com/kscope/kscope/internal/traffic/batch"
+	"github.com/kscope/kscope/internal/value"
 	"github.com/kscope/kscope/message"
+	"github.com/kscope/kscope/record"
 	"github.com/kscope/kscope/segment"
 )
 
@@ -36,6 +39,8 @@ type storedScan struct {
 	filter    *row.Filter               // for notes; may be nil
 	columns   *column.Set
 	decoder   *content.Decoder
+	values    *value.Decoder
+	codecs    *record.Codecs
 	isTable   bool // people read the output
 	damage    error
 }
@@ -75,8 +80,39 @@ func (a *app) newScan(o ledger.ScanOptions, filter string, f *recordsFlags, logs
 		return nil, err
 	}
 	s.Scan, s.columns = ledger.NewScan(s, c, o), o.Columns
+	s.values, s.codecs = values, &c.Records.Codecs
 	s.decoder, s.isTable = decoder, o.Output == ledger.Table && !s.isKept
 	return s, nil
+}
+
+// Add implements batch.Sink.
+func (s *storedScan) Add(all []batch.Batch) error {
+	defer s.prefetchFor(all)()
+	return s.Scan.Add(all)
+}
+
+// Find implements batch.Sink.
+func (s *storedScan) Find(all []batch.Batch, found func(batch.Place)) error {
+	defer s.prefetchFor(all)()
+	return s.Scan.Find(all, found)
+}
+
+// prefetchFor lets the first schema that is missing request those of all records in some batches, until end is called.
+// Batches whose schemas are known are thus read only once.
+func (s *storedScan) prefetchFor(all []batch.Batch) (end func()) {
+	s.values.Missing = sync.OnceFunc(func() {
+		ahead, w := s.values.Prefetch(), record.NewWalker(s.codecs)
+		defer ahead.Wait()
+		for i := range all {
+			b := &all[i]
+			for w.Start(&b.Batch); w.Next(); {
+				if r := &w.Record; b.Window.Has(r) && !ahead.Add(b.Topic, r.Key, r.Value, value.AppendSchemaHeaders(nil, r.Headers)) {
+					return
+				}
+			}
+		}
+	})
+	return func() { s.values.Missing = nil }
 }
 
 // storedFilter returns the text of a valid filter for the records of a topic, of segments or of a dump.

@@ -23,7 +23,8 @@ type transport struct {
 }
 
 func newTransport(settings javaconf.Registry, userInfo string) *transport {
-	next := &http.Transport{Proxy: http.ProxyFromEnvironment, TLSClientConfig: settings.TLS, IdleConnTimeout: time.Minute}
+	const kept = 16 // connections, for schemas that are requested side by side
+	next := &http.Transport{Proxy: http.ProxyFromEnvironment, TLSClientConfig: settings.TLS, IdleConnTimeout: time.Minute, MaxIdleConnsPerHost: kept}
 	if settings.Proxy != nil {
 		next.Proxy = http.ProxyURL(settings.Proxy)
 	}
