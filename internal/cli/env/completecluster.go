@@ -3,6 +3,7 @@ package env
 import (
 	"context"
 	"io"
+	"os"
 	"path/filepath"
 	"slices"
 	"time"
@@ -15,8 +16,8 @@ import (
 	"github.com/kscope/kscope/internal/text/term"
 )
 
-// completionTime is how long a shell waits for the names in a cluster.
-const completionTime = time.Second
+// noticeable is the time from which the names of a cluster are worth a file.
+const noticeable = 300 * time.Millisecond
 
 // CompleteClusters completes the name of a cluster.
 func CompleteClusters(_ *cobra.Command, _ []string, prefix string) ([]string, cobra.ShellCompDirective) {
@@ -64,12 +65,12 @@ func (f *ConnectFlags) CompleteTopicArgument(cmd *cobra.Command, args []string, 
 
 // CompleteTopics completes a topic of the cluster that the arguments, the flags or the environment name.
 func (f *ConnectFlags) CompleteTopics(cmd *cobra.Command, args []string, prefix string) ([]string, cobra.ShellCompDirective) {
-	return plainNames(prefix, f.ask(cmd.Context(), args, names.Cluster.Topics)), cobra.ShellCompDirectiveNoFileComp
+	return f.ask(cmd.Context(), args, prefix, "topics", names.Cluster.Topics), cobra.ShellCompDirectiveNoFileComp
 }
 
 // CompleteGroups is like CompleteTopics for a group.
 func (f *ConnectFlags) CompleteGroups(cmd *cobra.Command, args []string, prefix string) ([]string, cobra.ShellCompDirective) {
-	return plainNames(prefix, f.ask(cmd.Context(), args, names.Cluster.Groups)), cobra.ShellCompDirectiveNoFileComp
+	return f.ask(cmd.Context(), args, prefix, "groups", names.Cluster.Groups), cobra.ShellCompDirectiveNoFileComp
 }
 
 // plainNames returns the names with a prefix that need no quotes. Any client can choose the name of a group, and
@@ -80,40 +81,47 @@ func plainNames(prefix string, all []string) []string {
 	return slices.Compact(all)
 }
 
-// ask returns the names that arrive in time. It prints nothing, and asks for no password.
-func (f *ConnectFlags) ask(ctx context.Context, args []string, list func(names.Cluster, context.Context, func(string))) (all []string) {
-	ctx, cancel := context.WithTimeout(ctx, completionTime)
-	defer cancel()
-	silent, found := *f, make(chan string)
+// ask returns the names with a prefix that were listed a moment ago, or else those that arrive in time. It prints nothing, and
+// asks for no password.
+func (f *ConnectFlags) ask(ctx context.Context, args []string, prefix, kind string, list names.List) []string {
+	silent := *f
 	silent.app = &Env{Err: &term.Screen{File: f.app.Err.File, Text: io.Discard}}
-	go func() {
-		defer cancel()
-		if c, err := silent.namesIn(ctx, args); err == nil {
-			list(c, ctx, func(name string) {
-				select {
-				case found <- name:
-				case <-ctx.Done():
-				}
-			})
-		}
-	}()
-	for {
-		select {
-		case name := <-found:
-			all = append(all, name)
-		case <-ctx.Done():
-			return all
-		}
+	args, err := silent.selectCluster(args)
+	if err != nil {
+		return nil
 	}
+	if silent.omitsAddress(args) {
+		args = nil
+	}
+	args = args[:min(len(args), 1)]
+	cache, hasCache := silent.namesCache(args, kind)
+	known := cache.Load()
+	if some := plainNames(prefix, known); len(some) > 0 { // otherwise the name can be new
+		return some
+	}
+	began := time.Now()
+	all, hasEnded := names.Collect(ctx, func(ctx context.Context) (names.Cluster, error) { return silent.namesIn(ctx, args) }, list)
+	if hasCache && hasEnded && all != nil && (known != nil || time.Since(began) > noticeable) {
+		_ = cache.Store(all) // the next completion only takes longer
+	}
+	return plainNames(prefix, all)
+}
+
+// namesCache returns the file for a kind of names, as a user sees them in a cluster.
+func (f *ConnectFlags) namesCache(addrs []string, kind string) (_ names.Cache, ok bool) {
+	folder, err := os.UserCacheDir()
+	if _, noHome := os.Stat(filepath.Dir(folder)); err != nil || noHome != nil {
+		return "", false
+	}
+	here, _ := os.Getwd() // the paths can be relative
+	identity := append([]string{kind, here, f.Bootstrap, f.File, f.socks, f.user, f.cert}, addrs...)
+	if info, err := os.Stat(f.File); err == nil {
+		identity = append(identity, info.ModTime().String())
+	}
+	return names.CacheIn(filepath.Join(folder, "kscope", "names"), identity...), true
 }
 
 func (f *ConnectFlags) namesIn(ctx context.Context, args []string) (c names.Cluster, err error) {
-	if args, err = f.selectCluster(args); err != nil {
-		return c, err
-	}
-	if f.omitsAddress(args) {
-		args = nil
-	}
 	if c.Codec, err = f.app.Codec(); err != nil {
 		return c, err
 	}
@@ -121,7 +129,7 @@ func (f *ConnectFlags) namesIn(ctx context.Context, args []string) (c names.Clus
 	if c.Config, err = f.Config(ctx); err != nil {
 		return c, err
 	}
-	c.Addrs, err = Addresses(args[:min(len(args), 1)], c.Config)
+	c.Addrs, err = Addresses(args, c.Config)
 	c.MayConnect = func(addr string) error { return f.MayConnect(c.Config, c.Addrs, addr) }
 	return c, err
 }
