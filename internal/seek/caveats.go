@@ -91,11 +91,8 @@ func (m *Move) fallsShort() bool {
 // startCaveats warns of new offsets that the next run of retention leaves outside the log.
 func (p *Plan) startCaveats(ctx context.Context) []string {
 	atStart := lists.Where(p.Changes(), func(m *Move) bool { return m.New == m.Log.From && m.Log.Len() > 0 })
-	expires := map[string]bool{}
-	for _, same := range ByTopic(atStart) {
-		expires[same[0].Topic] = !p.cluster.KeepsStart(ctx, same[0].Topic)
-	}
-	return about(atStart, func(m *Move) bool { return expires[m.Topic] },
+	kept := p.cluster.KeepStarts(ctx, topicsOf(atStart))
+	return about(atStart, func(m *Move) bool { return !slices.Contains(kept, m.Topic) },
 		"the start of %s can expire before the consumers return; with auto.offset.reset=latest, they then skip all records, so set it to earliest")
 }
 
@@ -107,6 +104,8 @@ func (p *Plan) groupCaveats() (all []string) {
 	switch {
 	case g.Type == "":
 		all = append(all, fmt.Sprintf("the cluster has no group %q, so the write creates it", g.Name))
+	case g.Type == topic.ClassicGroup && g.HidesMembers:
+		all = append(all, "the cluster does not describe groups, so kscope cannot see whether a consumer runs")
 	case g.Type == topic.ClassicGroup && g.Protocol == "":
 		all = append(all, "no member has ever joined this group, so kscope cannot see whether a consumer runs; "+
 			"one that assigns its partitions itself, as in Flink, overwrites the new offsets")

@@ -109,7 +109,11 @@ func ByTopic(moves []*Move) [][]*Move {
 
 // Topics returns the first topics of some moves, as a part of a sentence.
 func Topics(moves []*Move) string {
-	return some(lists.Each(ByTopic(moves), func(same []*Move) string { return same[0].Topic }), "topic")
+	return some(topicsOf(moves), "topic")
+}
+
+func topicsOf(moves []*Move) []string {
+	return lists.Each(ByTopic(moves), func(same []*Move) string { return same[0].Topic })
 }
 
 func names(moves []*Move) string { return some(lists.Each(moves, (*Move).Name), "partition") }

@@ -125,10 +125,8 @@ func (p *Plan) resolve(ctx context.Context, r Request) error {
 	slices.SortFunc(all, func(a, b Target) int {
 		return cmp.Or(cmp.Compare(a.Topic, b.Topic), cmp.Compare(a.Partition, b.Partition))
 	})
-	for _, same := range lists.GroupBy(all, func(t Target) string { return t.Topic }) {
-		if err := p.addTopic(ctx, same, r.Time); err != nil {
-			return err
-		}
+	if err := p.addMoves(ctx, all, r.Time); err != nil {
+		return err
 	}
 	if !slices.ContainsFunc(p.Moves, func(m *Move) bool { return m.target.Shift == 0 || m.Old != None }) {
 		return fmt.Errorf("group %q has no offset in %s to count records from", p.Group.Name, names(p.Moves))
@@ -136,32 +134,29 @@ func (p *Plan) resolve(ctx context.Context, r Request) error {
 	return nil
 }
 
-// addTopic adds the moves for the targets of one topic.
-func (p *Plan) addTopic(ctx context.Context, targets []Target, time int64) error {
-	var indexes []int32
-	if targets[0].Partition != topic.All {
-		indexes = lists.Each(targets, func(t Target) int32 { return t.Partition })
-	}
+// addMoves adds the moves for some targets. All topics share each request.
+func (p *Plan) addMoves(ctx context.Context, targets []Target, time int64) error {
 	if !slices.ContainsFunc(targets, func(t Target) bool { return t.Offset == AtTime }) {
 		time = -1
 	}
-	extents, err := p.cluster.Extents(ctx, targets[0].Topic, indexes, time)
-	if err != nil {
-		return err
-	}
-	for i, e := range extents {
-		t := targets[min(i, len(targets)-1)]
-		m := &Move{Topic: t.Topic, Partition: e.Partition, Log: e.Log, target: t, topicID: e.TopicID}
-		if e.Err != nil {
-			return fmt.Errorf("the log of %s is unknown, so nothing is changed: %w", m.Name(), e.Err)
+	parts := lists.Each(targets, func(t Target) topic.Part { return topic.Part{Topic: t.Topic, Partition: t.Partition} })
+	for i, logs := range p.cluster.Extents(ctx, parts, time) {
+		if logs.Err != nil {
+			return logs.Err
 		}
-		m.Old, m.oldMetadata = p.committed(m), p.commit(m).Metadata
-		if err := p.place(m, e.At); err != nil {
-			return err
+		for _, e := range logs.Extents {
+			m := &Move{Topic: e.Topic, Partition: e.Partition, Log: e.Log, target: targets[i], topicID: e.TopicID}
+			if e.Err != nil {
+				return fmt.Errorf("the log of %s is unknown, so nothing is changed: %w", m.Name(), e.Err)
+			}
+			m.Old, m.oldMetadata = p.committed(m), p.commit(m).Metadata
+			if err := p.place(m, e.At); err != nil {
+				return err
+			}
+			m.planned, p.Moves = m.New, append(p.Moves, m)
 		}
-		m.planned, p.Moves = m.New, append(p.Moves, m)
 	}
-	shifted := lists.Where(p.Moves[len(p.Moves)-len(extents):], func(m *Move) bool { return m.target.Offset == Shifted && m.Old != None })
+	shifted := lists.Where(p.Moves, func(m *Move) bool { return m.target.Offset == Shifted && m.Old != None })
 	for _, same := range lists.GroupBy(shifted, func(m *Move) int { return m.target.Shift }) {
 		if err := p.shift(ctx, same); err != nil {
 			return err

@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"strings"
 
 	"github.com/kscope/kscope/internal/base/lists"
 	"github.com/kscope/kscope/internal/source/topic"
@@ -23,14 +24,16 @@ func (p *Plan) Passing(d Direction) []*Move {
 	return lists.Where(p.Moves, func(m *Move) bool { return m.Direction() == d && m.Records > 0 })
 }
 
-// Query returns the query for the records of some moves in one topic, the oldest first.
+func (m *Move) part() topic.Part { return topic.Part{Topic: m.Topic, Partition: m.Partition} }
+
+// Query returns the query for the records of some moves, the oldest first. The count is for each topic.
 func Query(moves []*Move, count int) topic.Query {
-	q := topic.Query{Topic: moves[0].Topic, Partition: topic.All, Window: batch.Everything(), Ranges: map[int32]batch.Range{}, Count: count, Oldest: true}
-	for _, m := range moves {
-		q.Ranges[m.Partition] = m.between()
+	q := topic.Query{
+		Topic: strings.Join(topicsOf(moves), ","), Partition: topic.All, Window: batch.Everything(), Parts: map[topic.Part]batch.Range{},
+		Count: count, CountsIn: topic.EachTopic, Oldest: true,
 	}
-	if len(moves) == 1 { // other partitions can be offline
-		q.Partition = moves[0].Partition
+	for _, m := range moves {
+		q.Parts[m.part()] = m.between()
 	}
 	return q
 }
@@ -42,39 +45,38 @@ func (p *Plan) Count(ctx context.Context) {
 	if total := lists.Total(moves, func(m *Move) int64 { return m.Records }); total == 0 || total > mostCounted {
 		return
 	}
-	for _, same := range ByTopic(moves) {
-		q := Query(same, topic.All)
-		q.MaxBytes = countBytes
-		found, err := p.read(ctx, q)
-		if err != nil {
-			continue
-		}
-		for _, m := range same {
-			m.Records, m.IsExact = found[m.Partition].records, true
+	q := Query(moves, topic.All)
+	q.MaxBytes = countBytes
+	found, err := p.read(ctx, q)
+	for _, m := range moves {
+		if passed := found[m.part()]; err == nil && passed.err == nil {
+			m.Records, m.IsExact = passed.records, true
 		}
 	}
 }
 
-// shift sets the new offsets of some moves in a topic by the same number of records, or by as many as their logs have. It
+// shift sets the new offsets of some moves by the same number of records, or by as many as their logs have. It
 // reads them, because a difference of offsets would include markers and compacted records.
 func (p *Plan) shift(ctx context.Context, moves []*Move) error {
 	by := moves[0].target.Shift
 	q := Query(moves, max(by, -by))
-	q.Oldest, q.CountsEach = by > 0, true
+	q.Oldest, q.CountsIn = by > 0, topic.EachPartition
 	for _, m := range moves {
 		if !m.allows(m.Old) {
 			return fmt.Errorf("cannot count records from the offset of the group: %w", m.outside(m.Old))
 		}
-		if q.Ranges[m.Partition] = (batch.Range{From: m.Old, To: m.Log.To}); by < 0 {
-			q.Ranges[m.Partition] = batch.Range{From: m.Log.From, To: m.Old}
+		if q.Parts[m.part()] = (batch.Range{From: m.Old, To: m.Log.To}); by < 0 {
+			q.Parts[m.part()] = batch.Range{From: m.Log.From, To: m.Old}
 		}
 	}
 	found, err := p.read(ctx, q)
-	if m := moves[0]; err != nil {
-		return fmt.Errorf("the records of %s cannot be counted; name an offset instead, as in %s@%d: %w", names(moves), m.Name(), max(m.Old+int64(by), 0), err)
+	if failed := lists.Where(moves, func(m *Move) bool { return err != nil || found[m.part()].err != nil }); failed != nil {
+		m := failed[0]
+		return fmt.Errorf("the records of %s cannot be counted; name an offset instead, as in %s@%d: %w",
+			names(failed), m.Name(), max(m.Old+int64(by), 0), cmp.Or(err, found[m.part()].err))
 	}
 	for _, m := range moves {
-		passed := found[m.Partition]
+		passed := found[m.part()]
 		switch m.Records = passed.records; {
 		case passed.records == 0:
 		case by > 0:
@@ -87,44 +89,52 @@ func (p *Plan) shift(ctx context.Context, moves []*Move) error {
 	return nil
 }
 
-// read returns what each partition has of a query, or an error unless all of it was read.
-func (p *Plan) read(ctx context.Context, q topic.Query) (map[int32]span, error) {
-	c := &counter{record.NewWalker(&p.cluster.Codec.Records.Codecs), map[int32]span{}}
-	switch r, err := p.cluster.Read(ctx, q, c); {
-	case err != nil:
-		return nil, err
-	case r.Unread != nil:
-		return nil, cmp.Or(r.Unread[0].Err, errors.New("the reading has not ended"))
-	case r.Removed != nil:
-		return nil, errors.New("some have just been removed")
+// read returns what each partition has of a query.
+func (p *Plan) read(ctx context.Context, q topic.Query) (map[topic.Part]span, error) {
+	c := &counter{record.NewWalker(&p.cluster.Codec.Records.Codecs), map[topic.Part]span{}}
+	r, err := p.cluster.Read(ctx, q, c)
+	for _, g := range r.Unread {
+		c.fail(g.Topic, g.Partition, cmp.Or(g.Err, errors.New("the reading has not ended")))
 	}
-	return c.spans, nil
+	for _, g := range r.Removed {
+		c.fail(g.Topic, g.Partition, errors.New("some have just been removed"))
+	}
+	return c.spans, err
 }
 
 // span is some records of a partition.
 type span struct {
 	records int64
 	offsets batch.Range
+	err     error // why there can be more
 }
 
 // counter is a batch.Sink that counts the records of each partition.
 type counter struct {
 	walker *record.Walker
-	spans  map[int32]span
+	spans  map[topic.Part]span
+}
+
+func (c *counter) fail(name string, partition int32, err error) {
+	at := topic.Part{Topic: name, Partition: partition}
+	s := c.spans[at]
+	s.err = cmp.Or(s.err, err)
+	c.spans[at] = s
 }
 
 func (c *counter) Add(all []batch.Batch) error {
 	return c.Find(all, func(p batch.Place) {
-		s := c.spans[p.Partition]
+		at := topic.Part{Topic: p.Topic, Partition: p.Partition}
+		s := c.spans[at]
 		if s.records++; s.records == 1 {
 			s.offsets.From = p.Offset
 		}
 		s.offsets.To = p.Offset + 1
-		c.spans[p.Partition] = s
+		c.spans[at] = s
 	})
 }
 
-func (c *counter) Find(all []batch.Batch, found func(batch.Place)) (err error) {
+func (c *counter) Find(all []batch.Batch, found func(batch.Place)) error {
 	for i := range all {
 		b := &all[i]
 		for c.walker.Start(&b.Batch); c.walker.Next(); {
@@ -132,9 +142,11 @@ func (c *counter) Find(all []batch.Batch, found func(batch.Place)) (err error) {
 				found(batch.Place{Topic: b.Topic, Partition: b.Partition, Offset: r.Offset, Timestamp: r.Timestamp})
 			}
 		}
-		err = errors.Join(err, c.walker.Err())
+		if err := c.walker.Err(); err != nil {
+			c.fail(b.Topic, b.Partition, err)
+		}
 	}
-	return err
+	return nil
 }
 
 func (c *counter) Flush() error { return nil }

@@ -120,16 +120,15 @@ var errRecreated = errors.New("its topic was deleted and created again")
 // measure renews the logs of the moves that have a new offset, and returns the errors of those for which it cannot.
 func (p *Plan) measure(ctx context.Context, moves []*Move) map[*Move]error {
 	failures := map[*Move]error{}
-	for _, same := range ByTopic(lists.Where(moves, func(m *Move) bool { return m.New != None })) {
-		extents, failure := p.cluster.Extents(ctx, same[0].Topic, lists.Each(same, func(m *Move) int32 { return m.Partition }), -1)
-		for i, m := range same {
-			err := failure
-			if err == nil {
-				err = m.update(extents[i])
-			}
-			if err != nil {
-				failures[m] = fmt.Errorf("the log of %s cannot be checked again: %w", m.Name(), err)
-			}
+	moves = lists.Where(moves, func(m *Move) bool { return m.New != None })
+	p.cluster.Forget() // a topic can have been created again
+	for i, logs := range p.cluster.Extents(ctx, lists.Each(moves, (*Move).part), -1) {
+		m, err := moves[i], logs.Err
+		if err == nil {
+			err = m.update(logs.Extents[0])
+		}
+		if err != nil {
+			failures[m] = fmt.Errorf("the log of %s cannot be checked again: %w", m.Name(), err)
 		}
 	}
 	return failures

@@ -27,10 +27,11 @@ type node struct {
 	// beforeCommit runs before each of the next commits, as long as commits is positive.
 	beforeCommit func()
 	commits      atomic.Int32
+	requests     atomic.Int32
 }
 
 func (n *node) Respond(ctx context.Context, r *mock.Request) (map[string]any, error) {
-	if r.API == "OffsetCommit" && n.commits.Add(-1) >= 0 {
+	if n.requests.Add(1); r.API == "OffsetCommit" && n.commits.Add(-1) >= 0 {
 		n.beforeCommit()
 	}
 	return n.Handler.Respond(ctx, r)
@@ -78,11 +79,13 @@ func (n *node) call(api string, version int16, body string) {
 	}
 }
 
-func (n *node) fill() {
+func (n *node) fill() { n.fillTopic("orders") }
+
+func (n *node) fillTopic(name string) {
 	for range 10 {
-		n.call("Produce", 9, `{"acks":-1,"topicData":[{"name":"orders","partitionData":[{"records":[{"records":[{}]}]}]}]}`)
+		n.call("Produce", 9, `{"acks":-1,"topicData":[{"name":"`+name+`","partitionData":[{"records":[{"records":[{}]}]}]}]}`)
 	}
-	n.call("OffsetCommit", 8, `{"groupId":"billing","topics":[{"name":"orders","partitions":[{"committedOffset":6,"committedMetadata":"é"}]}]}`)
+	n.call("OffsetCommit", 8, `{"groupId":"billing","topics":[{"name":"`+name+`","partitions":[{"committedOffset":6,"committedMetadata":"é"}]}]}`)
 }
 
 func (n *node) expire(before int) {
@@ -148,6 +151,27 @@ func TestLogChangesAfterThePlan(t *testing.T) {
 				t.Errorf("got offset %d and %q, want %d and %q", got, text, test.offset, test.text)
 			}
 		})
+	}
+}
+
+func TestRequestsDoNotGrowWithTopics(t *testing.T) {
+	count := func(topics int) int32 {
+		n := start(t)
+		for i := range topics {
+			n.call("CreateTopics", 5, fmt.Sprintf(`{"topics":[{"name":"t%d","numPartitions":1,"replicationFactor":1}]}`, i))
+			n.fillTopic(fmt.Sprint("t", i))
+		}
+		n.requests.Store(0)
+		p := n.plan(seek.Request{Group: "billing", Targets: []seek.Target{{Partition: topic.All, Offset: seek.Shifted, Shift: -7}}})
+		p.Count(t.Context())
+		p.Caveats(t.Context())
+		if err := p.Write(t.Context()); err != nil || len(p.Written()) != topics+1 || p.Moves[topics].Records != 6 {
+			t.Errorf("got %+v and %v", p.Moves[topics], err)
+		}
+		return n.requests.Load()
+	}
+	if few, many := count(1), count(6); many > few {
+		t.Errorf("%d requests for two topics, and %d for seven", few, many)
 	}
 }
 

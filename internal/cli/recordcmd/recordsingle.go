@@ -38,12 +38,9 @@ const neighbours = 20
 // noteDifference compares the one record of a query with its neighbours, if these can be read.
 func (r *topicReading) noteDifference(ctx context.Context, cluster *topic.Cluster) {
 	offset := r.Window.Offsets.From
-	q := topic.Query{Topic: r.Topic, Partition: r.Partition, Window: batch.Everything(), Count: topic.All, Committed: r.Committed}
-	q.Window.Offsets = batch.Range{From: max(offset-neighbours, 0), To: offset + 1 + neighbours}
-	q.MaxBytes = 2 << 20
 	var around, before single
 	cluster.Note = func(string) {}
-	err := cluster.Each(ctx, q, func(p batch.Place, stored *record.Record) {
+	err := r.EachAround(ctx, func(p batch.Place, stored *record.Record) {
 		shape := column.ShapeOf(r.scan.decoder, &content.Record{
 			Topic: p.Topic, Partition: p.Partition, Offset: p.Offset,
 			Key: stored.Key, Value: stored.Value, Headers: value.AppendSchemaHeaders(nil, stored.Headers),

@@ -47,10 +47,8 @@ func (s *seeking) showPlan(ctx context.Context) (err error) {
 	}
 	s.records = map[seek.Direction][]byte{}
 	for _, d := range []seek.Direction{seek.Skipped, seek.Repeated} {
-		for _, moves := range seek.ByTopic(s.Passing(d)) {
-			if err == nil {
-				err = s.showRecords(ctx, d, moves)
-			}
+		if moves := s.Passing(d); err == nil && moves != nil {
+			err = s.showRecords(ctx, d, moves)
 		}
 	}
 	for _, text := range s.Caveats(ctx) {
@@ -84,33 +82,74 @@ func recordsOf(moves ...*seek.Move) string {
 	return text
 }
 
+// excerpt is the first records of the moves in one topic.
+type excerpt struct {
+	*storedScan
+	text bytes.Buffer
+}
+
+// excerpts is a batch.Sink with a table for each topic, so that all are read at once.
+type excerpts map[string]*excerpt
+
+func (e excerpts) each(all []batch.Batch, do func(*excerpt, []batch.Batch) error) (err error) {
+	for _, same := range lists.GroupBy(all, func(b batch.Batch) string { return b.Topic }) {
+		err = cmp.Or(err, do(e[same[0].Topic], same))
+	}
+	return err
+}
+
+func (e excerpts) Add(all []batch.Batch) error { return e.each(all, (*excerpt).Add) }
+
+func (e excerpts) Find(all []batch.Batch, found func(batch.Place)) error {
+	return e.each(all, func(one *excerpt, some []batch.Batch) error { return one.Find(some, found) })
+}
+
+func (e excerpts) Flush() error { return nil }
+
 // showRecords prints the first records of some moves. One that cannot be read can still be skipped, so that is no error.
 func (s *seeking) showRecords(ctx context.Context, d seek.Direction, moves []*seek.Move) (err error) {
-	var text bytes.Buffer
-	r := topicReading{app: s.app}
+	all, byTopic := excerpts{}, seek.ByTopic(moves)
 	o := ledger.ScanOptions{Format: ledger.Format{Anonymous: true}, Sort: true}
-	if r.scan, err = s.newScan(o, "", &recordsFlags{values: s.flags.values, output: s.flags.output}, nil); err != nil {
-		return err
+	f := &recordsFlags{values: s.flags.values, output: s.flags.output}
+	for _, same := range byTopic {
+		e := &excerpt{}
+		if e.storedScan, err = s.newScan(o, "", f, nil); err != nil {
+			return err
+		}
+		e.out, e.where = &e.text, func(b *batch.Batch) string { return partitionName(b.Topic, b.Partition) }
+		all[same[0].Topic] = e
 	}
-	r.scan.out, r.scan.where = &text, func(b *batch.Batch) string { return partitionName(b.Topic, b.Partition) }
-	r.Query = seek.Query(moves, shownRecords)
-	r.Result, err = s.cluster.Read(ctx, r.Query, r.scan)
-	if err = cmp.Or(err, r.scan.Finish()); err != nil && ctx.Err() == nil {
+	r := topicReading{app: s.app, Query: seek.Query(moves, shownRecords)}
+	r.Result, err = s.cluster.Read(ctx, r.Query, all)
+	for _, e := range all {
+		err = cmp.Or(err, e.Finish())
+	}
+	if err != nil && ctx.Err() == nil {
 		s.Note("the %s records could not be read: %v", d, err)
 	}
 	_ = r.tellGaps()
-	defer r.scan.noteUndecoded()
-	if s.records[d] = append(s.records[d], text.Bytes()...); s.isJSON() {
+	for _, same := range byTopic {
+		if err := s.showExcerpt(d, same, all[same[0].Topic]); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// showExcerpt prints the first records of some moves in one topic.
+func (s *seeking) showExcerpt(d seek.Direction, moves []*seek.Move, e *excerpt) error {
+	defer e.noteUndecoded()
+	if s.records[d] = append(s.records[d], e.text.Bytes()...); s.isJSON() {
 		return nil
 	}
 	title := fmt.Sprintf("%s: %s", d, recordsOf(moves...))
 	if len(seek.ByTopic(s.Moves)) > 1 {
 		title += " of " + moves[0].Topic
 	}
-	if n := r.scan.Added.Selected; n > 0 && int64(n) < lists.Total(moves, func(m *seek.Move) int64 { return m.Records }) {
+	if n := e.Added.Selected; n > 0 && int64(n) < lists.Total(moves, func(m *seek.Move) int64 { return m.Records }) {
 		title += fmt.Sprintf("; the first %d:", n)
 	}
-	_, err = fmt.Fprintf(s.Out, "\n%s\n%s", title, &text)
+	_, err := fmt.Fprintf(s.Out, "\n%s\n%s", title, &e.text)
 	return err
 }
 

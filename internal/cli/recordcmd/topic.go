@@ -64,7 +64,7 @@ func (a *app) clusterRecords(cmd *cobra.Command, addrs, args []string, f *record
 	if r.Query, err = f.query(args[0], filter != "", cmd.Flags().Changed("count"), time.Now()); err != nil {
 		return err
 	}
-	f.whole = f.whole && !r.Follow
+	f.whole, r.IsRough = f.whole && !r.Follow, !cmd.Flags().Changed("count")
 	return r.read(ctx, cluster, f)
 }
 
@@ -151,7 +151,9 @@ func (r *topicReading) read(ctx context.Context, cluster *topic.Cluster, f *reco
 			shown, _ = time.Now(), r.scan.Flush() // the next write fails too
 		}
 	}
-	q.Following = r.noteUnstable
+	if q.Following = r.noteUnstable; r.isOne() && r.scan.isTable {
+		q.Margin = neighbours
+	}
 	r.Result, err = cluster.Read(ctx, q, r.scan)
 	r.scan.bar.Clear()
 	if errors.Is(err, ledger.ErrEnough) || r.Follow && errors.Is(err, context.Canceled) {
@@ -164,7 +166,7 @@ func (r *topicReading) read(ctx context.Context, cluster *topic.Cluster, f *reco
 	failure := r.tellGaps()
 	r.noteExtent(err != nil || failure != nil)
 	r.scan.noteUndecoded()
-	if r.isOne() && r.scan.isTable && r.scan.Added.Selected == 1 && len(r.Logs) == 1 {
+	if q.Margin > 0 && r.scan.Added.Selected == 1 && len(r.Logs) == 1 {
 		r.noteDifference(ctx, cluster)
 	}
 	return cmp.Or(err, failure, r.scan.damage, r.missingRecord())

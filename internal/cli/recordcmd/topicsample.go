@@ -40,7 +40,7 @@ func NewSampler(s *Searcher, c *message.Codec, d *value.Decoder, readsRecords bo
 	brief := *s
 	brief.connect = func(notes *env.Env) *topic.Cluster {
 		cluster := s.connect(notes)
-		cluster.Patience = samplePatience
+		cluster.Patience, cluster.IsHasty = samplePatience, true
 		return cluster
 	}
 	return &Sampler{brief, c, d, readsRecords}
@@ -54,9 +54,17 @@ func (s *Sampler) Take(ctx context.Context, name string) *inventory.Sample {
 			sample.Unchecked = append(sample.Unchecked, what+" ("+err.Error()+")")
 		}
 	}
-	fail("the times of the newest records", s.addTimes(ctx, name, sample))
+	times := make(chan error, 1)
+	go func() { times <- s.addTimes(ctx, name, sample) }()
+	var newest time.Time
+	var err error
 	if name != "" && s.readsRecords {
-		fail("the formats of the records", s.addFormats(ctx, name, sample))
+		newest, err = s.addFormats(ctx, name, sample)
+	}
+	fail("the times of the newest records", <-times)
+	fail("the formats of the records", err)
+	if _, ok := sample.Newest[name]; !ok && !newest.IsZero() { // brokers before 3.0
+		sample.Newest[name] = newest
 	}
 	if name != "" {
 		fail("the versions of the schemas", s.addVersions(ctx, name, sample))
@@ -78,30 +86,31 @@ func (s *Sampler) addTimes(ctx context.Context, name string, to *inventory.Sampl
 	return err
 }
 
-func (s *Sampler) addFormats(ctx context.Context, name string, to *inventory.Sample) error {
+// addFormats also returns the time of the newest record, or zero.
+func (s *Sampler) addFormats(ctx context.Context, name string, to *inventory.Sample) (newest time.Time, _ error) {
 	searches := &search.Searches{Codec: s.codec, Values: s.decoder, Decoder: content.NewDecoder(s.codec, s.decoder, false), Plan: s.Plan}
 	defer searches.Close()
 	running, err := searches.Get(search.Request{Topics: name, Count: sampledRecords}, "")
 	if err != nil {
-		return err
+		return newest, err
 	}
 	select {
 	case <-running.Settled:
 	case <-ctx.Done():
-		return context.Cause(ctx)
+		return newest, context.Cause(ctx)
 	}
 	state := running.State()
 	if state.Err == nil || state.Hits != nil {
 		records := lists.Each(state.Hits, func(h *search.Hit) *content.Record { return &h.Record })
 		to.Formats = inventory.FormatsOf(records, searches.Decoder, s.decoder.Source)
 	}
-	if _, ok := to.Newest[name]; !ok && state.Err == nil && state.Hits != nil && state.Hits[0].Timestamp > 0 { // brokers before 3.0
-		to.Newest[name] = time.UnixMilli(state.Hits[0].Timestamp).UTC()
+	if state.Err == nil && state.Hits != nil && state.Hits[0].Timestamp > 0 {
+		newest = time.UnixMilli(state.Hits[0].Timestamp).UTC()
 	}
 	if state.Err != nil && state.Notes != nil { // the last one has the reason
-		return errors.New(state.Notes[len(state.Notes)-1])
+		return newest, errors.New(state.Notes[len(state.Notes)-1])
 	}
-	return state.Err
+	return newest, state.Err
 }
 
 // addVersions asks for the subjects of the parts that have the ids of schemas, or of the values if no record was read.

@@ -34,6 +34,8 @@ type Cluster struct {
 	MayConnect func(addr string) error
 	// Patience is how long a partition can fail before it is left out.
 	Patience time.Duration
+	// IsHasty leaves out the partitions of a broker that takes much longer than usual to return their offsets.
+	IsHasty bool
 	// Note receives what the user should know at once, such as a broker that is waited for.
 	Note func(text string)
 	// Reload is that of reach.Options.
@@ -43,6 +45,7 @@ type Cluster struct {
 
 	session *reach.Session
 	listed  map[string]tape.Value // the last responses to Metadata, by the name that was asked for
+	reached time.Duration         // the longest time that it has taken to begin
 	brokers map[int32]*broker
 	topics  map[string]*topic
 	noted   map[string]bool
@@ -50,11 +53,11 @@ type Cluster struct {
 
 // broker is a leader. One request uses it at a time.
 type broker struct {
-	id    int32
-	addr  string
-	busy  bool
-	tape  tape.Tape // of its last response
-	quota quota
+	id         int32
+	addr       string
+	tape       tape.Tape // of its last response
+	quota      quota
+	hasRecords bool // in that response
 }
 
 type topic struct {
@@ -104,7 +107,7 @@ func (c *Cluster) ask(ctx context.Context, broker int32, api string, fields obje
 
 // begin asks for a topic, or for all if the name is "", and forgets the state of earlier calls.
 func (c *Cluster) begin(ctx context.Context, name string) error {
-	c.listed = nil
+	c.Forget()
 	return c.resume(ctx, name)
 }
 
@@ -117,8 +120,18 @@ func (c *Cluster) resume(ctx context.Context, name string) error {
 			return nil
 		}
 	}
-	return client.Diagnose(ctx, c.Codec, c.Config, c.refresh(ctx, name))
+	began := time.Now()
+	err := c.refresh(ctx, name)
+	c.reached = max(c.reached, time.Since(began))
+	return client.Diagnose(ctx, c.Codec, c.Config, err)
 }
+
+// usualTime returns that in which all brokers should have returned offsets. It follows from the first one, which has needed
+// a login too.
+func (c *Cluster) usualTime() time.Duration { return max(3*c.reached, 2*time.Second) }
+
+// Forget makes the next call ask for the topics and their leaders again.
+func (c *Cluster) Forget() { c.listed = nil }
 
 // fork returns a Cluster for another goroutine, with the same connections and leaders. It has no notes.
 func (c *Cluster) fork() *Cluster {
@@ -131,17 +144,30 @@ func (c *Cluster) fork() *Cluster {
 	return &other
 }
 
+// listing is the result of asking for Metadata.
+type listing struct {
+	name     string // "" for all topics
+	response tape.Value
+	err      error
+}
+
 // refresh asks for the brokers and for the leaders of a topic, or of all if the name is "".
 func (c *Cluster) refresh(ctx context.Context, name string) error {
 	r, err := c.Session().Metadata(ctx, name)
-	if err == nil {
-		c.listed = map[string]tape.Value{name: r}
-		c.readMetadata(r)
+	return c.adopt(listing{name, r, err})
+}
+
+// adopt takes a listing, or returns its error.
+func (c *Cluster) adopt(l listing) error {
+	if l.err != nil {
+		return l.err
 	}
-	if t := c.topics[name]; err == nil && t != nil && !hasTopic(r, name) {
+	c.listed = map[string]tape.Value{l.name: l.response}
+	c.readMetadata(l.response)
+	if t := c.topics[l.name]; t != nil && !hasTopic(l.response, l.name) {
 		t.code = unknown
 	}
-	return err
+	return nil
 }
 
 // readMetadata takes a response to Metadata.
@@ -226,6 +252,9 @@ const (
 
 // find returns a topic for which the user needs a permission. The error suggests names for one that does not exist.
 func (c *Cluster) find(ctx context.Context, name, permission string) (*topic, error) {
+	if _, isNamed := c.listed[name]; c.topics[name] == nil && !isNamed {
+		_ = c.refresh(ctx, name) // only for the reason: the list of all topics lacks those that are denied
+	}
 	t := cmp.Or(c.topics[name], &topic{code: unknown})
 	if t.code == "" {
 		return t, nil

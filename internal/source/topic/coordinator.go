@@ -26,11 +26,11 @@ type Coordinator struct {
 	// MayBeMissing makes Describe return a group without a type instead of ErrNoGroup, if the coordinator responds.
 	MayBeMissing bool
 
-	only     []*topic // whose offsets are asked for; nil for all
 	cluster  *Cluster
 	group    string
 	conn     *readonly.Conn // nil if the coordinator is unknown
 	wasFound bool
+	offsets  []readonly.Request // for those of the group
 }
 
 // Coordinator returns that of a group. It connects when it is used, and the caller must close it.
@@ -65,20 +65,20 @@ func (k *Coordinator) Describe(ctx context.Context) (*Group, error) {
 			return nil, err
 		}
 	}
-	for until := time.Now().Add(c.Patience); ; {
+	for retry := (reach.Backoff{}); ; {
 		g, err := k.attempt(ctx)
 		if err == nil {
 			return g, nil
 		}
 		k.Close()
-		if c.listed = nil; errors.Is(err, ErrNoGroup) {
+		if c.Forget(); errors.Is(err, ErrNoGroup) {
 			return nil, err
 		}
-		if _, isFinal := errors.AsType[finalError](err); isFinal || reach.IsPermanent(err) || time.Now().After(until) {
+		if _, isFinal := errors.AsType[finalError](err); isFinal || reach.IsPermanent(err) || retry.Fail() >= c.Patience {
 			return nil, fmt.Errorf("group %q: %w", k.group, err)
 		}
 		select {
-		case <-time.After(pause):
+		case <-time.After(retry.Left()):
 		case <-ctx.Done():
 			return nil, context.Cause(ctx)
 		}
@@ -91,11 +91,11 @@ func (k *Coordinator) attempt(ctx context.Context) (*Group, error) {
 			return nil, err
 		}
 	}
-	g := &Group{Name: k.group, Offsets: map[string]map[int32]Commit{}}
+	g := &Group{Name: k.group, Offsets: map[string]map[int32]Commit{}, HidesMembers: k.conn.Version("DescribeGroups", from(0)) < 0}
 	if err := k.readMembers(ctx, g); err != nil || g.Type == ShareGroup {
 		return g, err
 	}
-	if err := k.readOffsets(ctx, k.conn, g); err != nil {
+	if err := k.readOffsets(ctx, k.conn, k.offsets, g); err != nil {
 		return nil, err
 	}
 	if g.Type == "" && len(g.Offsets) == 0 {
@@ -120,11 +120,12 @@ func (k *Coordinator) find(ctx context.Context) error {
 		conn *readonly.Conn
 		err  error
 	}
-	session := c.Session()
+	k.offsets = k.offsetRequests()
+	session, offsets := c.Session(), k.offsets
 	results := make(chan result, len(c.brokers)) // those of the other brokers go on, so that their connections are kept
 	for _, b := range c.brokers {
 		go func() {
-			conn, err := k.try(ctx, session, b.id)
+			conn, err := k.try(ctx, session, b.id, offsets)
 			results <- result{conn, err}
 		}()
 	}
@@ -153,7 +154,7 @@ func (k *Coordinator) find(ctx context.Context) error {
 }
 
 // try returns a connection to a broker if that is the coordinator.
-func (k *Coordinator) try(ctx context.Context, session *reach.Session, broker int32) (*readonly.Conn, error) {
+func (k *Coordinator) try(ctx context.Context, session *reach.Session, broker int32, offsets []readonly.Request) (*readonly.Conn, error) {
 	conn, err := session.Take(ctx, broker)
 	if err != nil {
 		return nil, err
@@ -161,7 +162,7 @@ func (k *Coordinator) try(ctx context.Context, session *reach.Session, broker in
 	if conn.Version("DescribeGroups", from(0)) >= 0 {
 		_, err = k.describedBy(ctx, conn, "DescribeGroups")
 	} else {
-		err = k.readOffsets(ctx, conn, &Group{Offsets: map[string]map[int32]Commit{}})
+		err = k.readOffsets(ctx, conn, offsets, &Group{Offsets: map[string]map[int32]Commit{}})
 	}
 	switch {
 	case err == nil:

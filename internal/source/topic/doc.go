@@ -14,7 +14,10 @@
 // Below the last stable offset, the broker names the aborted transactions. Beyond it, the markers are
 // read first, so that a record is only called open if none follows it.
 //
-// A throttle is no failure. The reader waits for its end, and asks for smaller responses.
+// A throttle is no failure. The reader asks for smaller responses.
+//
+// Partitions whose offsets are late are read after the others, unless an exact Count needs all of them. After an interrupt, a
+// query with a Count delivers what it has found from copies, without a request.
 //
 // Each request has the epoch of the leader, because a former leader would answer without an error.
 // A reader that follows also sends the epoch of its last batch, and so notices a log that was truncated.

@@ -3,40 +3,50 @@ package topic
 import (
 	"cmp"
 	"context"
+	"strings"
 
+	"github.com/kscope/kscope/internal/base/lists"
 	"github.com/kscope/kscope/internal/traffic/batch"
 	"github.com/kscope/kscope/tape"
 )
 
 // Extent is the log of a partition.
 type Extent struct {
-	Partition int32
-	TopicID   string      // "" for brokers before 2.8
-	Log       batch.Range // from the start to the high watermark
+	Part
+	TopicID string      // "" for brokers before 2.8
+	Log     batch.Range // from the start to the high watermark
 	// At is the offset of the first record at or after a time, or the end if there is none.
 	At  int64
 	Err error // why the figures are unknown
 }
 
-// Extents returns the logs of some partitions of a topic, or of all if there are none. It looks up a time in
-// milliseconds since 1970, unless that is negative.
-func (c *Cluster) Extents(ctx context.Context, name string, indexes []int32, time int64) ([]Extent, error) {
-	if err := c.begin(ctx, name); err != nil {
-		return nil, err
+// Logs are the extents for a Part.
+type Logs struct {
+	Extents []Extent
+	Err     error // why there are none
+}
+
+// Extents returns the logs for each of some parts, whose Partition can be All. It looks up a time in milliseconds since 1970,
+// unless that is negative. It uses the topics that are known; see Forget.
+func (c *Cluster) Extents(ctx context.Context, parts []Part, time int64) []Logs {
+	all, chosen := make([]Logs, len(parts)), make([][]*partition, len(parts))
+	if len(parts) == 0 {
+		return all
 	}
-	t, err := c.find(ctx, name, "Read")
-	if err != nil {
-		return nil, err
-	}
-	if err := t.check(indexes); err != nil {
-		return nil, err
-	}
-	some := t.partitions
-	if len(indexes) > 0 {
-		some = nil
-	}
-	for _, index := range indexes {
-		some = append(some, t.partitions[index])
+	byTopic := lists.GroupBy(parts, func(p Part) string { return p.Topic })
+	names := lists.Each(byTopic, func(same []Part) string { return same[0].Topic })
+	failure := c.resume(ctx, requested(strings.Join(names, ",")))
+	missing := map[string]error{}
+	var asked []*partition
+	for i, part := range parts {
+		if all[i].Err = cmp.Or(failure, missing[part.Topic]); all[i].Err != nil {
+			continue
+		}
+		t, err := c.find(ctx, part.Topic, "Read")
+		if missing[part.Topic] = err; err == nil {
+			chosen[i], err = t.some(part.Partition)
+		}
+		all[i].Err, asked = err, append(asked, chosen[i]...)
 	}
 	// In this order, a record that arrives between the requests is found, or is after the end.
 	found := map[*partition]int64{}
@@ -44,19 +54,25 @@ func (c *Cluster) Extents(ctx context.Context, name string, indexes []int32, tim
 	if time >= 0 {
 		lookups = append(lookups, lookup{time, uncommitted, func(p *partition, entry tape.Value) { found[p] = offsetIn(entry) }})
 	}
-	err = c.listOffsets(ctx, some, lookups...)
-	all := make([]Extent, len(some))
-	for i, p := range some {
-		all[i] = Extent{Partition: p.index, TopicID: t.id, Log: p.log, At: p.log.To, Err: cmp.Or(err, p.err)}
-		if offset, ok := found[p]; ok && offset >= 0 {
-			all[i].At = min(max(offset, p.log.From), p.log.To)
-		}
+	failure = c.listOffsets(ctx, asked, lookups...)
+	for i, some := range chosen {
+		all[i].Err = cmp.Or(all[i].Err, failure)
+		all[i].Extents = lists.Each(some, func(p *partition) Extent {
+			e := Extent{Part: p.part(), TopicID: p.topic.id, Log: p.log, At: p.log.To, Err: p.err}
+			if offset, ok := found[p]; ok && offset >= 0 {
+				e.At = min(max(offset, p.log.From), p.log.To)
+			}
+			return e
+		})
 	}
-	return all, err
+	return all
 }
 
-// KeepsStart reports whether the configs of a topic show that retention never moves the start of its logs.
-func (c *Cluster) KeepsStart(ctx context.Context, name string) bool {
-	s := c.settings(ctx, name)
-	return s["cleanup.policy"] == "compact" || s["retention.ms"] == "-1" && s["retention.bytes"] == "-1"
+// KeepStarts returns those of some topics whose configs show that retention never moves the start of their logs.
+func (c *Cluster) KeepStarts(ctx context.Context, names []string) []string {
+	all := c.settings(ctx, names...)
+	return lists.Where(names, func(name string) bool {
+		s := all[name]
+		return s["cleanup.policy"] == "compact" || s["retention.ms"] == "-1" && s["retention.bytes"] == "-1"
+	})
 }

@@ -9,17 +9,19 @@ import (
 	"slices"
 	"time"
 
+	"github.com/kscope/kscope/internal/base/lists"
+	"github.com/kscope/kscope/internal/node/reach"
 	"github.com/kscope/kscope/internal/node/readonly"
 	"github.com/kscope/kscope/internal/traffic/batch"
 	"github.com/kscope/kscope/internal/traffic/fetched"
 	"github.com/kscope/kscope/record"
-	"github.com/kscope/kscope/schema"
 	"github.com/kscope/kscope/tape"
 )
 
 const (
-	fetchBytes      = 2 << 20 // of a response; a larger batch is sent alone
-	fetchPartitions = 200     // in a request, unless it waits for new records
+	fetchBytes      = 2 << 20  // of a response; a larger batch is sent alone
+	fewBytes        = 64 << 10 // of a partition, and of a response that is probably empty
+	fetchPartitions = 200      // in a request, unless it waits for new records
 	fetchWait       = 500 * time.Millisecond
 )
 
@@ -34,25 +36,25 @@ type scan struct {
 
 	budget int64 // the value of fetched at which it ends early; 0 for none
 
-	versions schema.Versions
-	batches  []batch.Batch // of the last response
-	outside  []*partition  // whose offsets the log does not have
+	batches []batch.Batch // of the last response
+	outside []*partition  // whose offsets the log does not have
 }
 
 // run reads until the rest of each partition is empty, or it has an error.
 func (s *scan) run(ctx context.Context, all []*partition) error {
-	j := job{most: fetchPartitions, requests: s.request, read: s.read}
-	j.deliver = func() error { return s.take(s.batches) }
-	j.over = func() bool { return s.outside != nil || s.isLate() }
-	if s.follows {
-		j.most = 0
+	j := job{most: fetchPartitions, over: func() bool { return s.outside != nil || s.isLate() }}
+	if err := s.useAhead(all); err != nil {
+		return err
 	}
-	if s.versions = from(2); slices.ContainsFunc(all, func(p *partition) bool { return p.topic.id == "" }) {
-		s.versions.Hi = 12 // later ones have no names
-	}
+	return s.repeat(ctx, j, func() []*partition { return all })
+}
+
+// repeat runs a job for the partitions that have a rest, and again whenever some offsets have left their logs.
+func (s *scan) repeat(ctx context.Context, j job, all func() []*partition) error {
+	j.requests, j.read, j.deliver = s.request, s.read, func() error { return s.take(s.batches) }
 	for !s.isLate() {
-		all = slices.DeleteFunc(slices.Clone(all), func(p *partition) bool { return p.err != nil || p.rest.Len() == 0 })
-		if err := s.work(ctx, j, all); err != nil || s.outside == nil {
+		some := slices.DeleteFunc(slices.Clone(all()), func(p *partition) bool { return p.rest.Len() == 0 })
+		if err := s.work(ctx, j, some); err != nil || s.outside == nil {
 			return err
 		}
 		if err := s.relocate(ctx); err != nil {
@@ -68,38 +70,54 @@ func (s *scan) isLate() bool {
 }
 
 func (s *scan) request(b *broker, some []*partition) []readonly.Request {
-	var topics []any
-	entries := map[*topic]object{}
-	for _, p := range some {
-		t := entries[p.topic]
-		if t == nil {
-			t = object{"topic": p.topic.name, "partitions": []any{}}
-			entries[p.topic], topics = t, append(topics, t)
-		}
-		if p.topic.id != "" {
-			t["topicId"] = p.topic.id
-		}
-		entry := object{"partition": p.index, "currentLeaderEpoch": p.epoch, "fetchOffset": p.rest.From, "partitionMaxBytes": s.bytesFor(p)}
-		if s.follows {
+	var sum int64
+	r := fetchRequest(some, func(p *partition) object {
+		size := s.bytesFor(p)
+		entry := object{"fetchOffset": p.rest.From, "partitionMaxBytes": size}
+		if sum += size; s.follows {
 			entry["lastFetchedEpoch"] = p.endEpoch
 		}
-		t["partitions"] = append(t["partitions"].([]any), entry)
+		return entry
+	})
+	// What is asked for counts as in flight, so brokers that have little leave room for the others.
+	most := min(int64(b.quota.limit()), sum)
+	if s.follows && !b.hasRecords {
+		most = min(most, fewBytes)
 	}
-	most := int64(b.quota.limit())
 	if s.budget > 0 {
 		most = min(most, s.budget-s.fetched)
 	}
-	fields := object{"replicaId": -1, "maxWaitMs": fetchWait.Milliseconds(), "minBytes": 1, "maxBytes": most, "isolationLevel": s.isolation, "topics": topics}
-	return []readonly.Request{{API: "Fetch", Versions: s.versions, Fields: fields, Tape: &b.tape}}
+	b.quota.asked = int(most)
+	r.Tape, r.Fields["maxBytes"], r.Fields["maxWaitMs"], r.Fields["isolationLevel"] = &b.tape, most, fetchWait.Milliseconds(), s.isolation
+	return []readonly.Request{r}
+}
+
+// fetchRequest returns a request for some partitions, without its limits. A function returns the start and the limit of each.
+func fetchRequest(some []*partition, entryOf func(*partition) object) readonly.Request {
+	versions := from(2)
+	topics := lists.Each(lists.GroupBy(some, func(p *partition) *topic { return p.topic }), func(same []*partition) any {
+		t := object{"topic": same[0].topic.name, "partitions": lists.Each(same, func(p *partition) any {
+			entry := entryOf(p)
+			entry["partition"], entry["currentLeaderEpoch"] = p.index, p.epoch
+			return entry
+		})}
+		if id := same[0].topic.id; id != "" {
+			t["topicId"] = id
+		} else {
+			versions.Hi = 12 // later ones have no names
+		}
+		return t
+	})
+	return readonly.Request{API: "Fetch", Versions: versions, Fields: object{"replicaId": -1, "minBytes": 1, "topics": topics}}
 }
 
 // bytesFor returns the limit for a partition. A few offsets do not need the batches that follow them.
 func (s *scan) bytesFor(p *partition) int64 {
-	const most, usual, least = fetchBytes / 2, 2 << 10, 64 << 10
+	const most, usual = fetchBytes / 2, 2 << 10
 	if p.rest.Len() > most {
 		return most
 	}
-	return min(max(p.rest.Len()*max(2*s.fetched/max(s.offsets, 1), usual), least), most)
+	return min(max(p.rest.Len()*max(2*s.fetched/max(s.offsets, 1), usual), fewBytes), most)
 }
 
 // read returns the partitions without records first, because only the first one with records gets a batch
@@ -124,7 +142,7 @@ func (s *scan) read(b *broker, asked []*partition, responses []readonly.Response
 		case result == fetched.Failed, result == fetched.Omitted:
 			s.refused(p, code)
 		case result == fetched.Throttled, result == fetched.AtEnd && s.follows:
-			p.failing = time.Time{}
+			p.retry = reach.Backoff{}
 		case result == fetched.AtEnd: // a new leader can need some time to reach the high watermark
 			s.trouble(p, fmt.Errorf("broker %d returns no records from offset %d on", p.leader, before))
 		case result == fetched.Redirected:
@@ -136,12 +154,13 @@ func (s *scan) read(b *broker, asked []*partition, responses []readonly.Response
 		}
 		if p.rest.From == before {
 			unserved = append(unserved, p)
-		} else if p.failing, p.empty = (time.Time{}), 0; p.rest.Len() > 0 {
+		} else if p.retry, p.empty = (reach.Backoff{}), 0; p.rest.Len() > 0 {
 			served = append(served, p)
 		}
 	}
 	s.stall(empty)
 	s.pace(b, f.Throttle)
+	b.hasRecords = len(s.batches) > 0
 	return append(unserved, served...)
 }
 
@@ -187,7 +206,7 @@ func (s *scan) stall(some []*partition) {
 	const notable = 5 // responses in a row
 	for _, p := range some {
 		if len(s.batches) > 0 { // other partitions have taken the room
-			p.failing = time.Time{}
+			p.retry = reach.Backoff{}
 			continue
 		}
 		s.trouble(p, fmt.Errorf("broker %d returns no records from offset %d on; %s", p.leader, p.rest.From, tierHint))

@@ -80,7 +80,7 @@ func TestResponsesWithoutRecords(t *testing.T) {
 	always := func(response object) offloaded { return func(int64) object { return response } }
 	for want, fetch := range map[string]offloaded{
 		"1 read, unread [], broker 1 throttles": func(size int64) object {
-			if size > fetchBytes/4 {
+			if size > fewBytes/4 {
 				return object{"throttleTimeMs": 1}
 			}
 			return served(size)

@@ -4,9 +4,12 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"maps"
+	"slices"
 	"strings"
 
 	"github.com/kscope/kscope/internal/base/lists"
+	"github.com/kscope/kscope/internal/node/reach"
 	"github.com/kscope/kscope/internal/node/readonly"
 	"github.com/kscope/kscope/schema"
 	"github.com/kscope/kscope/tape"
@@ -27,6 +30,8 @@ type Group struct {
 	// joined, as with consumers that choose their partitions themselves.
 	Protocol string
 	Members  []Member
+	// HidesMembers reports that the coordinator has no API which describes classic groups.
+	HidesMembers bool
 	// Offsets has the commits by topic and partition. It is empty for a share group.
 	Offsets map[string]map[int32]Commit
 	// Negative has the partitions of each topic with a committed offset below -1, which Offsets lacks.
@@ -93,21 +98,33 @@ func (k *Coordinator) describedBy(ctx context.Context, conn *readonly.Conn, api 
 	return v, nil
 }
 
-// readOffsets sets the offsets of a group. It asks twice, because a stable response has no offset where one is pending.
-func (k *Coordinator) readOffsets(ctx context.Context, conn *readonly.Conn, g *Group) error {
-	var topics any // ordinary clients name their partitions, and some brokers fail without that
-	if k.only != nil {
-		topics = lists.Each(k.only, func(t *topic) any {
+// mostNamed limits the partitions that a request for offsets names.
+const mostNamed = 4096
+
+// offsetRequests returns those for all offsets of the group. There are two, because a stable response has no offset where one
+// is pending. They name the partitions of the cluster, as ordinary clients do, because some brokers fail or crash without
+// that. A cluster with too many, or with a topic that hides them, is asked for whatever the group has.
+func (k *Coordinator) offsetRequests() []readonly.Request {
+	all := slices.Collect(maps.Values(k.cluster.topics))
+	areKnown := !slices.ContainsFunc(all, func(t *topic) bool { return t.partitions == nil })
+	var topics any
+	if areKnown && lists.Total(all, func(t *topic) int { return len(t.partitions) }) <= mostNamed {
+		topics = append([]any{}, lists.Each(all, func(t *topic) any {
 			return object{"name": t.name, "partitionIndexes": lists.Each(t.partitions, func(p *partition) any { return p.index })}
-		})
+		})...)
 	}
-	all, err := conn.AskAll(ctx, lists.Each([]bool{false, true}, func(isStable bool) readonly.Request {
+	return lists.Each([]bool{false, true}, func(isStable bool) readonly.Request {
 		// Earlier versions cannot return all topics, and later ones lack their names.
 		return readonly.Request{API: "OffsetFetch", Versions: schema.Versions{Lo: 2, Hi: 9}, Fields: object{
 			"groupId": k.group, "topics": topics, "requireStable": isStable,
 			"groups": []any{object{"groupId": k.group, "memberId": nil, "topics": topics}},
 		}}
-	}))
+	})
+}
+
+// readOffsets sets the offsets of a group, given the offsetRequests.
+func (k *Coordinator) readOffsets(ctx context.Context, conn *readonly.Conn, requests []readonly.Request, g *Group) error {
+	all, err := conn.AskAll(ctx, requests)
 	if err != nil {
 		return err
 	}
@@ -143,8 +160,14 @@ func (k *Coordinator) readCommits(g *Group, t tape.Value) error {
 				commit = earlier
 			}
 			commit.IsPending = true
+		case code == unknown, code == denied: // as in a response with all topics
+			continue
 		case code != "":
-			return fmt.Errorf("the offset of %s/%d: the broker returned %s", name, index, code)
+			err := fmt.Errorf("the offset of %s/%d: the broker returned %s", name, index, code)
+			if reach.IsPermanentCode(k.cluster.Codec.Catalog, code) {
+				return finalError{err}
+			}
+			return err
 		case commit.Offset < -1:
 			if g.Negative == nil {
 				g.Negative = map[string][]int32{}

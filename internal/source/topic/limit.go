@@ -4,8 +4,10 @@ import (
 	"cmp"
 	"container/heap"
 	"context"
+	"errors"
 	"slices"
 
+	"github.com/kscope/kscope/internal/base/lists"
 	"github.com/kscope/kscope/internal/traffic/batch"
 )
 
@@ -58,65 +60,85 @@ func (l *lane) choose() {
 	l.chosen = batch.Range{From: min(l.chosen.From, offset), To: max(l.chosen.To, offset+1)}
 }
 
+// deliverLimited passes the records of the limit to the sink. After an interrupt, these are the ones that were found.
+func (r *reader) deliverLimited(ctx context.Context, some []*partition) error {
+	markers, aborted := r.Markers, r.Aborted
+	err := r.limit(ctx, some)
+	r.Markers, r.Aborted = markers, aborted
+	r.Done, r.Total = 0, lists.Total(some, func(p *partition) int64 { return p.want.Len() })
+	if err == nil {
+		err = r.deliver(ctx, some)
+	}
+	if errors.Is(err, context.Canceled) {
+		return cmp.Or(r.deliverMatches(some), err)
+	}
+	return err
+}
+
 // limit narrows the offsets that are wanted to those of the newest or oldest records. It merges the
-// partitions by their timestamps, from that end on, so it keeps only positions and no records.
-func (r *reader) limit(ctx context.Context) error {
-	all := make([]*lane, len(r.partitions))
-	for i, p := range r.partitions {
-		all[i] = &lane{partition: p, unsearched: p.want, step: min(int64(r.Count), mostSteps) + 1} // one more shows whether any are left out
+// partitions by their timestamps, from that end on. After an error, it goes on among the records that were found.
+func (r *reader) limit(ctx context.Context, some []*partition) (err error) {
+	all := lists.Each(some, func(p *partition) *lane {
+		return &lane{partition: p, unsearched: p.want, step: min(int64(r.Count), mostSteps) + 1} // one more shows whether any are left out
+	})
+	merges := lists.Each(lists.GroupBy(all, r.CountsIn.of), func(same []*lane) *merge {
+		return &merge{ready: lanes{oldest: r.Oldest}, empty: same, left: r.Count}
+	})
+	for { // all scopes share the requests of a step
+		merges = slices.DeleteFunc(merges, (*merge).isDone)
+		if len(merges) == 0 {
+			break
+		}
+		if err == nil {
+			err = r.fill(ctx, slices.Concat(lists.Each(merges, func(m *merge) []*lane { return m.empty })...))
+		}
+		for _, m := range merges {
+			m.choose()
+		}
 	}
-	choose := r.chooseFrom
-	if r.CountsEach {
-		choose = r.chooseEach
-	}
-	err := choose(ctx, all)
 	for _, l := range all {
 		if l.err == nil {
 			l.want, r.HasMore, r.Unsearched = l.chosen, r.HasMore || len(l.found) > 0, r.Unsearched+l.unsearched.Len()+l.rest.Len()
 		}
 	}
-	r.Markers, r.Aborted = 0, 0
 	return err
 }
 
-// chooseFrom chooses the records of the limit. After an error, it goes on among those that were found.
-func (r *reader) chooseFrom(ctx context.Context, all []*lane) (err error) {
-	ready, empty := &lanes{oldest: r.Oldest}, all
-	for range r.Count {
-		if err == nil {
-			err = r.fill(ctx, empty)
+// of returns a value that is the same for the lanes of a scope.
+func (s Scope) of(l *lane) Part {
+	switch s {
+	case EachPartition:
+		return l.part()
+	case EachTopic:
+		return Part{Topic: l.topic.name}
+	}
+	return Part{}
+}
+
+// merge chooses the records of one scope.
+type merge struct {
+	ready lanes
+	empty []*lane // that have to be filled before the next choice
+	left  int
+}
+
+func (m *merge) isDone() bool { return m.left == 0 || m.empty == nil }
+
+// choose takes records until a lane has to be filled again.
+func (m *merge) choose() {
+	for _, l := range m.empty {
+		if len(l.found) > 0 {
+			heap.Push(&m.ready, l)
 		}
-		for _, l := range empty {
-			if len(l.found) > 0 {
-				heap.Push(ready, l)
-			}
-		}
-		if ready.Len() == 0 {
-			break
-		}
-		top := ready.all[0]
+	}
+	for m.empty = nil; m.empty == nil && m.left > 0 && m.ready.Len() > 0; m.left-- {
+		top := m.ready.all[0]
 		if top.choose(); len(top.found) > 0 {
-			heap.Fix(ready, 0)
-			empty = nil
+			heap.Fix(&m.ready, 0)
 		} else {
-			empty = []*lane{heap.Pop(ready).(*lane)}
+			m.empty = []*lane{heap.Pop(&m.ready).(*lane)}
 		}
 	}
-	return err
-}
-
-// chooseEach chooses the records of the limit in each lane.
-func (r *reader) chooseEach(ctx context.Context, all []*lane) error {
-	for open, n := slices.Clone(all), 0; n < r.Count && len(open) > 0; n++ {
-		if err := r.fill(ctx, open); err != nil {
-			return err
-		}
-		open = slices.DeleteFunc(open, func(l *lane) bool { return len(l.found) == 0 })
-		for _, l := range open {
-			l.choose()
-		}
-	}
-	return nil
 }
 
 // fill searches on in some lanes, until each has a record or has no more offsets.
@@ -129,11 +151,19 @@ func (r *reader) fill(ctx context.Context, some []*lane) error {
 			lanes[l.partition], partitions[i] = l, l.partition
 			l.advance(min(l.step, most, l.unsearched.Len()), r.Oldest)
 		}
-		found := func(p batch.Place) {
-			l := lanes[r.partitionAt(cmp.Or(p.Topic, r.Topic), p.Partition)]
-			l.found = append(l.found, p)
+		s := &scan{reader: r, isolation: r.isolation()}
+		if !slices.ContainsFunc(partitions, func(p *partition) bool { return p.rest.To > p.stable }) {
+			s.isolation = committed // the same batches, but with their fates
 		}
-		s := &scan{reader: r, isolation: r.isolation(), take: func(all []batch.Batch) error { return r.sink.Find(r.visible(all), found) }}
+		s.take = func(all []batch.Batch) error {
+			all = r.visible(all)
+			err := r.sink.Find(all, func(p batch.Place) {
+				l := lanes[r.partitionAt(cmp.Or(p.Topic, r.Topic), p.Partition)]
+				l.found = append(l.found, p)
+			})
+			r.matches.keep(all, s.isolation, func(b *batch.Batch) []batch.Place { return lanes[r.partitionAt(b.Topic, b.Partition)].found })
+			return err
+		}
 		err := s.run(ctx, partitions)
 		for _, l := range some {
 			if r.Oldest {

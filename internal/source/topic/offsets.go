@@ -1,12 +1,16 @@
 package topic
 
 import (
+	"cmp"
 	"context"
+	"errors"
+	"fmt"
 	"maps"
 	"slices"
 	"time"
 
 	"github.com/kscope/kscope/internal/base/lists"
+	"github.com/kscope/kscope/internal/node/reach"
 	"github.com/kscope/kscope/internal/node/readonly"
 	"github.com/kscope/kscope/internal/traffic/batch"
 	"github.com/kscope/kscope/tape"
@@ -36,6 +40,10 @@ func offsetIn(entry tape.Value) int64 { return entry.Get("Offset").Int() }
 
 // listOffsets sends some lookups for each partition in one round trip. Brokers handle them in their order.
 func (c *Cluster) listOffsets(ctx context.Context, all []*partition, lookups ...lookup) error {
+	return c.work(ctx, c.offsetsJob(lookups), all)
+}
+
+func (c *Cluster) offsetsJob(lookups []lookup) job {
 	requests := func(_ *broker, some []*partition) []readonly.Request {
 		return lists.Each(lookups, func(l lookup) readonly.Request {
 			topics := lists.Each(lists.GroupBy(some, func(p *partition) *topic { return p.topic }), func(same []*partition) any {
@@ -54,14 +62,32 @@ func (c *Cluster) listOffsets(ctx context.Context, all []*partition, lookups ...
 				again = append(again, p)
 				continue
 			}
-			p.failing = time.Time{}
+			p.retry = reach.Backoff{}
 			for i, l := range lookups {
 				l.found(p, entries[i][p])
 			}
 		}
 		return again
 	}
-	return c.work(ctx, job{requests: requests, read: read}, all)
+	return job{requests: requests, read: read, late: c.overdue}
+}
+
+// overdue handles partitions whose offsets are late, and reports whether they are left out.
+func (c *Cluster) overdue(some []*partition) bool {
+	for _, p := range some {
+		if c.IsHasty {
+			p.err = cmp.Or(p.err, errors.New(p.silence()))
+		}
+	}
+	return c.IsHasty
+}
+
+// silence says why the offsets of a partition are late.
+func (p *partition) silence() string {
+	if p.leader < 0 {
+		return "it has no leader"
+	}
+	return fmt.Sprintf("broker %d has not returned offsets", p.leader)
 }
 
 func (c *Cluster) offsetEntries(r readonly.Response) map[*partition]tape.Value {

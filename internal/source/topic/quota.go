@@ -4,6 +4,8 @@ import (
 	"cmp"
 	"fmt"
 	"time"
+
+	"github.com/kscope/kscope/internal/node/reach"
 )
 
 const (
@@ -17,13 +19,13 @@ const (
 // is too large never arrives.
 type quota struct {
 	bytes  int           // to ask for; 0 before the first throttle
-	muted  time.Time     // until when the broker reads no request
+	asked  int           // in the last request
 	waited time.Duration // for throttles since the last records
 }
 
 func (q *quota) limit() int { return cmp.Or(q.bytes, fetchBytes) }
 
-// pace adapts the time and the size of the next request to the throttle of a response, which can be 0.
+// pace adapts the size of the next request to the throttle of a response, which can be 0. The connection waits for its end.
 func (s *scan) pace(b *broker, throttle time.Duration) {
 	q := &b.quota
 	if throttle <= 0 || len(s.batches) > 0 { // brokers before 2.0 delay the response instead
@@ -31,10 +33,8 @@ func (s *scan) pace(b *broker, throttle time.Duration) {
 		return
 	}
 	s.noteOnce("quota", fmt.Sprintf("broker %d throttles this client because of a quota, so reading takes longer", b.id))
-	throttle = max(throttle, pause)
-	q.bytes, q.waited = max(q.limit()/2, leastBytes), q.waited+throttle
+	q.bytes, q.waited = max(q.asked/2, leastBytes), q.waited+max(throttle, reach.LeastPause)
 	if q.waited <= max(s.Patience, longestThrottle) {
-		q.muted = time.Now().Add(throttle)
 		return
 	}
 	err := fmt.Errorf("broker %d throttles this client for %v without a record; raise its consumer_byte_rate, or --timeout",

@@ -1,15 +1,12 @@
 package topic
 
 import (
-	"cmp"
 	"context"
-	"errors"
 	"fmt"
 	"maps"
-	"math"
 	"slices"
-	"time"
 
+	"github.com/kscope/kscope/internal/base/lists"
 	"github.com/kscope/kscope/internal/text/prose"
 	"github.com/kscope/kscope/internal/traffic/batch"
 	"github.com/kscope/kscope/tape"
@@ -18,6 +15,22 @@ import (
 // All is the Partition and the Count of a Query without a limit.
 const All = -1
 
+// Part is a partition of a topic.
+type Part struct {
+	Topic     string
+	Partition int32
+}
+
+// Scope is the partitions that share the Count of a Query.
+type Scope int
+
+// The scopes.
+const (
+	Together Scope = iota
+	EachTopic
+	EachPartition
+)
+
 // Query is a part of some topics.
 type Query struct {
 	Topic     string // a name, or names and patterns with commas between them
@@ -25,18 +38,24 @@ type Query struct {
 	Window    batch.Window
 	// Ranges limits the query to some offsets of some partitions, unless it is empty.
 	Ranges map[int32]batch.Range
+	// Parts is like Ranges for partitions of different topics, unless it is nil. It also leaves out the logs of the others.
+	Parts map[Part]batch.Range
+	// Margin is the number of offsets on each side of a single one that Result.EachAround reads.
+	Margin int64
 	// Group limits the query to the records after the committed offsets of a group, unless it is "".
 	Group string
 	// Ends leaves out the records that have arrived since another Read; see Result.LogEnds. It may be nil.
 	Ends    map[string]map[int32]int64
 	FromEnd bool // only records that arrive later
 	// Count limits the records that the sink selects, to the newest ones or else to the Oldest.
-	Count      int
-	Oldest     bool
-	CountsEach bool  // partition for itself
-	MaxBytes   int64 // of batches, after which the rest stays unread; 0 for no limit
-	Committed  bool  // leave out what a consumer with read_committed does not get
-	Follow     bool  // wait for new records until the context ends
+	Count    int
+	Oldest   bool
+	CountsIn Scope // each of which has that many records
+	// IsRough lets partitions that are late have a Count of their own, so that the others need not wait for them.
+	IsRough   bool
+	MaxBytes  int64 // of batches, after which the rest stays unread; 0 for no limit
+	Committed bool  // leave out what a consumer with read_committed does not get
+	Follow    bool  // wait for new records until the context ends
 	// Progress receives the number of offsets that were read, and of all. It may be nil.
 	Progress func(done, total int64)
 	// Following receives Result.Unstable when the waiting for new records begins. It may be nil.
@@ -65,6 +84,8 @@ type Result struct {
 	Unstable         []Gap // what is behind an open transaction
 	Removed          []Gap // by retention, before it was read
 	Unread           []Gap // after an error or an interrupt
+
+	reader *reader // for EachAround
 }
 
 // LogEnds returns the ends of Logs, by topic and partition.
@@ -89,6 +110,7 @@ type reader struct {
 	times            batch.Range
 	commits          map[string]map[int32]Commit // of Group
 	sink             batch.Sink
+	matches          matches
 	fetched, offsets int64 // the bytes and the offsets of the batches so far
 }
 
@@ -110,114 +132,153 @@ func (c *Cluster) Read(ctx context.Context, q Query, sink batch.Sink) (Result, e
 		}
 	}
 	err = r.read(ctx)
-	for _, p := range r.partitions {
-		if p.err != nil || p.want.Len() > 0 {
-			r.Unread = append(r.Unread, Gap{p.topic.name, p.index, p.want, p.err})
-		}
+	if r.Unread = r.unread(); q.Margin > 0 {
+		r.Result.reader = r
 	}
 	return r.Result, err
 }
 
+// unread returns what has failed, or is still wanted.
+func (r *reader) unread() (all []Gap) {
+	for _, p := range r.partitions {
+		if p.err != nil || p.want.Len() > 0 {
+			all = append(all, Gap{p.topic.name, p.index, p.want, p.err})
+		}
+	}
+	return all
+}
+
 // include adds the partitions of a topic that the query selects.
 func (r *reader) include(t *topic) error {
-	if err := t.check(append(slices.Sorted(maps.Keys(r.Ranges)), r.Partition)); err != nil {
+	for _, index := range slices.Sorted(maps.Keys(r.Ranges)) {
+		if _, err := t.some(index); err != nil {
+			return err
+		}
+	}
+	some, err := t.some(r.Partition)
+	if err != nil {
 		return err
 	}
-	some := t.partitions
-	if r.Partition != All {
-		some = some[r.Partition : r.Partition+1]
+	if r.Parts != nil {
+		some = lists.Where(some, func(p *partition) bool {
+			_, ok := r.Parts[p.part()]
+			return ok
+		})
 	}
 	r.Result.Topics, r.partitions = append(r.Result.Topics, t.name), append(r.partitions, some...)
 	return nil
 }
 
-// check returns an error if a topic lacks one of some partitions.
-func (t *topic) check(indexes []int32) error {
-	for _, index := range indexes {
-		if index != All && t.partition(int64(index)) == nil {
-			return fmt.Errorf("topic %q has no partition %d: it has %s, from 0", t.name, index, prose.Count(len(t.partitions), "partition"))
-		}
+// some returns the partition with an index, or All.
+func (t *topic) some(index int32) ([]*partition, error) {
+	if index == All {
+		return t.partitions, nil
 	}
-	return nil
+	if p := t.partition(int64(index)); p != nil {
+		return []*partition{p}, nil
+	}
+	return nil, fmt.Errorf("topic %q has no partition %d: it has %s, from 0", t.name, index, prose.Count(len(t.partitions), "partition"))
 }
 
 func (r *reader) partitionAt(topic string, index int32) *partition {
 	return r.topics[topic].partitions[index]
 }
 
+// read goes on without the partitions whose offsets are late, and reads them afterwards.
 func (r *reader) read(ctx context.Context) error {
-	if err := r.locate(ctx); err != nil {
+	late, err := r.readTimely(ctx, r.partitions, r.Count == All || r.IsRough)
+	if err == nil && late != nil {
+		if err = r.sink.Flush(); err == nil {
+			_, err = r.readTimely(ctx, late, false)
+		}
+	}
+	if err != nil || !r.Follow {
 		return err
-	}
-	ends := make([]int64, len(r.partitions))
-	for i, p := range r.partitions {
-		ends[i] = p.want.To
-	}
-	if r.Queried = r.Total; r.Count != All {
-		if err := r.limit(ctx); errors.Is(err, context.Canceled) { // what was found is only some offsets, and quick to read
-			return cmp.Or(r.deliver(context.WithoutCancel(ctx)), err)
-		} else if err != nil {
-			return err
-		}
-	}
-	if err := r.deliver(ctx); err != nil || !r.Follow {
-		return err
-	}
-	for i, p := range r.partitions {
-		p.rest = batch.Range{From: max(ends[i], r.Window.Offsets.From), To: math.MaxInt64}
-		if p.rest.From != p.log.To {
-			p.endEpoch = -1
-		}
-		if p.rest.From > p.log.To && p.err == nil { // a broker refuses to fetch there
-			p.awaited, p.rest.From = p.rest.From, p.log.To
-			r.noteOnce("awaited", fmt.Sprintf("%s ends at offset %d; waiting for offset %d", p, p.log.To, p.awaited))
-		}
 	}
 	return r.follow(ctx)
 }
 
-// locate sets the offsets that are wanted of each partition.
-func (r *reader) locate(ctx context.Context) error {
+// readTimely reads some partitions, or returns them if they are late and may be postponed.
+func (r *reader) readTimely(ctx context.Context, some []*partition, mayPostpone bool) (late []*partition, err error) {
+	starts := map[*partition]int64{}
+	j := r.locating(starts)
+	j.late = func(waiting []*partition) bool {
+		if r.overdue(waiting) {
+			return true
+		}
+		waiting = without(some, without(some, waiting)) // in their order
+		r.noteOnce("late", "still waiting for the leaders of "+someOf(lists.Each(waiting, (*partition).String)))
+		if mayPostpone && len(waiting) < len(some) {
+			late = waiting
+		}
+		return late != nil
+	}
+	if err := r.work(ctx, j, some); err != nil {
+		return nil, err
+	}
+	some = lists.Where(without(some, late), func(p *partition) bool { return p.err == nil })
+	for _, p := range some {
+		r.locate(p, starts[p])
+	}
+	r.noteCommits(some)
+	if r.Count == All {
+		return late, r.deliver(ctx, some)
+	}
+	return late, r.deliverLimited(ctx, some)
+}
+
+func without(all, some []*partition) []*partition {
+	isLeftOut := map[*partition]bool{}
+	for _, p := range some {
+		isLeftOut[p] = true
+	}
+	return lists.Where(all, func(p *partition) bool { return !isLeftOut[p] })
+}
+
+// locating returns the job for the offsets of the logs, and for the first ones in the time of the query.
+func (r *reader) locating(starts map[*partition]int64) job {
 	// In this order, a record that arrives between the requests does not look like a transaction.
 	lookups := append(logLookups(), lookup{latest, committed, func(p *partition, entry tape.Value) { p.stable = min(offsetIn(entry), p.log.To) }})
-	starts := map[*partition]int64{}
 	if r.times.From > 0 {
 		lookups = append(lookups, lookup{r.times.From, uncommitted, func(p *partition, entry tape.Value) { starts[p] = offsetIn(entry) }})
 	}
-	if err := r.listOffsets(ctx, r.partitions, lookups...); err != nil {
-		return err
+	return r.withAhead(r.offsetsJob(lookups))
+}
+
+// locate sets the offsets that are wanted of a partition. The start is negative if all records are before the time.
+func (r *reader) locate(p *partition, start int64) {
+	r.Logs = append(r.Logs, p.gap(p.log))
+	p.want = batch.Range{From: max(p.log.From, r.Window.Offsets.From, start), To: min(p.log.To, r.Window.Offsets.To)}
+	if r.Group != "" {
+		r.skipConsumed(p)
 	}
-	for _, p := range r.partitions {
-		if p.err != nil {
-			continue
-		}
-		r.Logs = append(r.Logs, p.gap(p.log))
-		p.want = batch.Range{From: max(p.log.From, r.Window.Offsets.From, starts[p]), To: min(p.log.To, r.Window.Offsets.To)}
-		if r.Group != "" {
-			r.skipConsumed(p)
-		}
-		if end, ok := r.Ends[p.topic.name][p.index]; ok {
-			p.want.To = min(p.want.To, end)
-		}
-		if only := r.Ranges[p.index]; len(r.Ranges) > 0 {
-			p.want = batch.Range{From: max(p.want.From, only.From), To: min(p.want.To, only.To)}
-			if only.To = min(only.To, p.log.From); only.Len() > 0 {
-				r.remove(p, only)
-			}
-		}
-		if r.FromEnd || starts[p] < 0 {
-			p.want.From = p.want.To
-		}
-		if behind := (batch.Range{From: max(p.stable, p.want.From), To: p.want.To}); behind.Len() > 0 {
-			r.Unstable = append(r.Unstable, p.gap(batch.Range{From: p.stable, To: p.log.To}))
-		}
-		if r.Committed && !r.FromEnd {
-			p.want.To = min(p.want.To, p.stable)
-		}
-		r.Total += p.want.Len()
+	if end, ok := r.Ends[p.topic.name][p.index]; ok {
+		p.want.To = min(p.want.To, end)
 	}
-	r.noteCommits()
-	return nil
+	if only, ok := r.rangeOf(p); ok {
+		p.want = batch.Range{From: max(p.want.From, only.From), To: min(p.want.To, only.To)}
+		if only.To = min(only.To, p.log.From); only.Len() > 0 {
+			r.remove(p, only)
+		}
+	}
+	if r.FromEnd || start < 0 {
+		p.want.From = p.want.To
+	}
+	if behind := (batch.Range{From: max(p.stable, p.want.From), To: p.want.To}); behind.Len() > 0 {
+		r.Unstable = append(r.Unstable, p.gap(batch.Range{From: p.stable, To: p.log.To}))
+	}
+	if r.Committed && !r.FromEnd {
+		p.want.To = min(p.want.To, p.stable)
+	}
+	p.end, r.Total, r.Queried = p.want.To, r.Total+p.want.Len(), r.Queried+p.want.Len()
+}
+
+// rangeOf returns the offsets to which Parts or Ranges limit a partition.
+func (r *reader) rangeOf(p *partition) (_ batch.Range, isLimited bool) {
+	if r.Parts != nil {
+		return r.Parts[p.part()], true
+	}
+	return r.Ranges[p.index], len(r.Ranges) > 0
 }
 
 func (r *reader) isolation() int {
@@ -227,33 +288,32 @@ func (r *reader) isolation() int {
 	return uncommitted
 }
 
-// deliver passes the offsets that are wanted to the sink.
-func (r *reader) deliver(ctx context.Context) error {
-	r.Done, r.Total = 0, 0
-	for _, p := range r.partitions {
-		r.Total, p.rest = r.Total+p.want.Len(), batch.Range{From: p.want.From, To: min(p.want.To, p.stable)}
+// deliver passes the offsets that are wanted of some partitions to the sink.
+func (r *reader) deliver(ctx context.Context, some []*partition) error {
+	for _, p := range some {
+		p.rest = batch.Range{From: p.want.From, To: min(p.want.To, p.stable)}
 	}
-	if err := r.pass(ctx, &scan{reader: r, isolation: committed, take: r.add}); err != nil {
+	if err := (&scan{reader: r, isolation: committed, take: r.add}).pass(ctx, some); err != nil {
 		return err
 	}
-	for _, p := range r.partitions {
+	for _, p := range some {
 		if p.rest = p.want; p.want.Len() > 0 {
 			p.rest.To = p.log.To
 		}
 	}
-	if err := (&scan{reader: r, take: r.observe}).run(ctx, r.partitions); err != nil {
+	if err := (&scan{reader: r, take: r.observe}).run(ctx, some); err != nil {
 		return err
 	}
-	for _, p := range r.partitions {
+	for _, p := range some {
 		p.rest = p.want
 	}
-	return r.pass(ctx, &scan{reader: r, take: r.addUnstable})
+	return (&scan{reader: r, take: r.addUnstable}).pass(ctx, some)
 }
 
-// pass runs a scan, and removes what it has read from the offsets that are wanted.
-func (r *reader) pass(ctx context.Context, s *scan) error {
-	err := s.run(ctx, r.partitions)
-	for _, p := range r.partitions {
+// pass is run, and removes what it has read from the offsets that are wanted.
+func (s *scan) pass(ctx context.Context, some []*partition) error {
+	err := s.run(ctx, some)
+	for _, p := range some {
 		p.want.From = max(p.want.From, p.rest.From)
 	}
 	return err
@@ -305,75 +365,4 @@ func (r *reader) addUnstable(all []batch.Batch) error {
 		all[i].Fate = r.partitionAt(all[i].Topic, all[i].Partition).fates.Of(&all[i].Batch)
 	}
 	return r.add(all)
-}
-
-// lookAround is how often a reader that follows asks for new partitions.
-const lookAround = 5 * time.Second
-
-// follow passes new records to the sink. A partition that fails is tried for ever.
-func (r *reader) follow(ctx context.Context) error {
-	r.Patience, r.Progress = math.MaxInt64, nil
-	s := &scan{reader: r, isolation: r.isolation(), follows: true, take: r.addNew}
-	err := r.sink.Flush()
-	if r.Following != nil {
-		r.Following(r.Unstable)
-	}
-	for !slices.ContainsFunc(r.partitions, func(p *partition) bool { return p.err != nil }) {
-		if s.until = time.Now().Add(lookAround); err == nil {
-			err = s.run(ctx, r.partitions)
-		}
-		if err != nil {
-			return err
-		}
-		_ = r.refresh(ctx, requested(r.Topic)) // the partitions have errors of their own
-		r.includeNew()
-	}
-	return nil
-}
-
-// includeNew adds the topics and partitions that were created since the start.
-func (r *reader) includeNew() {
-	known := map[*topic]int{}
-	for _, p := range r.partitions {
-		known[p.topic]++
-	}
-	for _, name := range slices.Sorted(maps.Keys(r.topics)) {
-		if t := r.topics[name]; r.Group == "" && t.code == "" && Selects(r.Topic, name) && !slices.Contains(r.selected, t) {
-			r.selected, r.Result.Topics = append(r.selected, t), append(r.Result.Topics, name)
-		}
-	}
-	for _, t := range r.selected {
-		if t.code == unknown {
-			r.noteOnce(t.name, "the topic does not exist any more")
-		}
-		if r.Partition != All {
-			continue
-		}
-		for _, added := range t.partitions[known[t]:] {
-			added.rest = batch.Range{To: math.MaxInt64}
-			r.partitions, r.Logs = append(r.partitions, added), append(r.Logs, added.gap(batch.Range{}))
-		}
-	}
-}
-
-// addNew adds batches that have just arrived, so their transactions can still be open.
-func (r *reader) addNew(all []batch.Batch) error {
-	for i := range all {
-		b, p := &all[i], r.partitionAt(all[i].Topic, all[i].Partition)
-		if first, aborts := p.fates.Observe(&b.Batch); aborts && !r.Committed && first < b.Window.Offsets.From {
-			r.Note(fmt.Sprintf("the transaction that was open in %s from offset %d on is aborted", p, first))
-		}
-		b.Window.Offsets.From = max(b.Window.Offsets.From, p.awaited)
-	}
-	add := r.addUnstable
-	if r.Committed {
-		add = r.add
-	}
-	if err := add(all); err != nil {
-		return err
-	}
-	for _, p := range r.partitions {
-		p.fates.Forget()
-	}
-	return r.sink.Flush()
 }

@@ -53,10 +53,15 @@ func sortNewestFirst(all []Sampled) {
 func (c *Cluster) Each(ctx context.Context, q Query, visit func(batch.Place, *record.Record)) error {
 	s := &sampler{walker: record.NewWalker(&record.NewLayouts().Codecs), visit: visit, skipsAborted: true}
 	result, err := c.Read(ctx, q, s)
-	for _, gap := range result.Unread {
+	return cmp.Or(err, ctx.Err(), s.failure(result.Unread))
+}
+
+// failure returns an error unless all records were visited.
+func (s *sampler) failure(unread []Gap) (err error) {
+	for _, gap := range unread {
 		err = cmp.Or(err, gap.Err)
 	}
-	if err = cmp.Or(err, ctx.Err(), s.damage); err == nil && result.Unread != nil {
+	if err = cmp.Or(err, s.damage); err == nil && unread != nil {
 		err = errors.New("the records exceed the limit of bytes")
 	}
 	return err

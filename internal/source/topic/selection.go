@@ -46,9 +46,6 @@ func (c *Cluster) open(ctx context.Context, text string) (all []*topic, err erro
 	}
 	slices.Sort(names)
 	for _, name := range slices.Compact(names) {
-		if c.topics[name] == nil && IsSelection(text) {
-			_ = c.refresh(ctx, name) // only for the reason: the list of all topics lacks those that are denied
-		}
 		t, err := c.find(ctx, name, "Read")
 		if err != nil {
 			return nil, err

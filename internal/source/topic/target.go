@@ -3,6 +3,7 @@ package topic
 import (
 	"context"
 
+	"github.com/kscope/kscope/internal/base/lists"
 	"github.com/kscope/kscope/internal/node/reach"
 )
 
@@ -32,19 +33,25 @@ func (c *Cluster) Target(ctx context.Context, name string) (*Target, error) {
 			_, err = route(b.addr)
 		}
 	}
-	return &Target{len(t.partitions), c.settings(ctx, name), route, c.session.Version("ApiVersions", from(0))}, err
+	return &Target{len(t.partitions), c.settings(ctx, name)[name], route, c.session.Version("ApiVersions", from(0))}, err
 }
 
-func (c *Cluster) settings(ctx context.Context, name string) map[string]string {
-	const api, topicResource = "DescribeConfigs", 2
-	resource := object{"resourceType": topicResource, "resourceName": name, "configurationKeys": nil}
-	r, err := c.ask(ctx, reach.Any, api, object{"resources": []any{resource}})
-	if err != nil {
-		return nil
+// settings returns the configs of some topics by their names, as far as they can be read.
+func (c *Cluster) settings(ctx context.Context, names ...string) map[string]map[string]string {
+	const topicResource = 2
+	all := map[string]map[string]string{}
+	if len(names) == 0 {
+		return all
 	}
-	all := map[string]string{}
-	for setting := range r.Get("Results").Index(0).Get("Configs").Elements() {
-		all[setting.Get("Name").Text()] = setting.Get("Value").Text()
+	r, _ := c.ask(ctx, reach.Any, "DescribeConfigs", object{"resources": lists.Each(names, func(name string) any {
+		return object{"resourceType": topicResource, "resourceName": name, "configurationKeys": nil}
+	})}) // they are optional
+	for result := range r.Get("Results").Elements() {
+		own := map[string]string{}
+		for setting := range result.Get("Configs").Elements() {
+			own[setting.Get("Name").Text()] = setting.Get("Value").Text()
+		}
+		all[result.Get("ResourceName").Text()] = own
 	}
 	return all
 }

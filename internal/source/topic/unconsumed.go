@@ -14,19 +14,12 @@ import (
 // selectGroup asks for the offsets of the group, and leaves out the topics in which it has none. That is an error for
 // a topic that the query names, because all of its records would look unconsumed after a typo.
 func (r *reader) selectGroup(ctx context.Context) error {
-	// All offsets are only needed for the error.
-	for _, only := range [][]*topic{r.selected, nil} {
-		k := r.Coordinator(r.Group)
-		k.only = only
-		g, err := k.Describe(ctx)
-		if k.Release(); err == nil {
-			r.commits = g.Offsets
-		} else if !errors.Is(err, ErrNoGroup) {
-			return err
-		}
-		if len(r.commits) == len(r.selected) || len(r.commits) > 0 && strings.ContainsAny(r.Topic, wildcards) {
-			break
-		}
+	k := r.Coordinator(r.Group)
+	g, err := k.Describe(ctx)
+	if k.Release(); err == nil {
+		r.commits = g.Offsets
+	} else if !errors.Is(err, ErrNoGroup) {
+		return err
 	}
 	if len(r.commits) == 0 {
 		return fmt.Errorf("no consumer group %q has committed offsets that the user may see; %s lists the groups",
@@ -49,15 +42,14 @@ func (r *reader) skipConsumed(p *partition) {
 }
 
 // noteCommits names the partitions in which a consumer would not continue at a committed offset.
-func (r *reader) noteCommits() {
+func (r *reader) noteCommits(some []*partition) {
 	if r.Group == "" {
 		return
 	}
 	var none, before, beyond []string
-	for _, p := range r.partitions {
+	for _, p := range some {
 		commit, ok := r.commits[p.topic.name][p.index]
 		switch offset := commit.Offset; {
-		case p.err != nil:
 		case (!ok || offset < 0) && p.log.Len() > 0:
 			none = append(none, p.String())
 		case ok && offset >= 0 && offset < p.log.From:

@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 	"time"
@@ -24,20 +25,24 @@ type partition struct {
 	log    batch.Range // from the start to the high watermark
 	stable int64       // the last stable offset
 	want   batch.Range // what remains of the query
+	end    int64       // of the query
 	rest   batch.Range // what remains of the running scan
 	fates  batch.Fates
 	// endEpoch is that of the leader that has written the offset before the rest while following, or -1.
 	endEpoch int64
 	// awaited is the first offset to follow from, if the log had not reached it at the start.
 	awaited int64
+	ahead   *ahead // nil if no records have come with its offsets
 
-	failing time.Time // since when; zero after a success
-	retry   time.Time
-	empty   int   // responses in a row without any records, although it had some
-	err     error // why it is left out
+	retry   reach.Backoff // zero after a success
+	isStale bool          // it has failed since the last Metadata
+	empty   int           // responses in a row without any records, although it had some
+	err     error         // why it is left out
 }
 
 func (p *partition) String() string { return fmt.Sprintf("%s/%d", p.topic.name, p.index) }
+
+func (p *partition) part() Part { return Part{p.topic.name, p.index} }
 
 func (p *partition) gap(offsets batch.Range) Gap {
 	return Gap{Topic: p.topic.name, Partition: p.index, Offsets: offsets}
@@ -55,6 +60,13 @@ type job struct {
 	deliver func() error
 	// over ends the job early. It may be nil.
 	over func() bool
+	// late receives the partitions that are not done when all should be, and reports whether the job ends without them.
+	// It may be nil.
+	late func([]*partition) bool
+	// added is called after each new Metadata, and returns further partitions. A job that has it asks for Metadata regularly.
+	added func() []*partition
+	// listing is the name for Metadata if there is added.
+	listing string
 }
 
 // reply is the end of a request.
@@ -62,50 +74,66 @@ type reply struct {
 	broker *broker
 	asked  []*partition
 	all    []readonly.Response
+	took   time.Duration
 	err    error
 }
 
 const (
-	maxBusy = 8                      // requests at the same time, each with a buffer
-	pause   = 200 * time.Millisecond // before a partition that has failed is asked again
+	mostBuffers = 32              // of responses with records that are awaited, or wait for the sink
+	lookAround  = 5 * time.Second // how often a reader that follows asks for new partitions
 )
 
 // worker is one job that runs.
 type worker struct {
 	*Cluster
 	job
-	queue     []*partition
-	replies   chan reply
-	busy      int
-	spare     [][]byte
-	refreshed time.Time
+	queue   []*partition
+	replies chan reply
+	busy    map[*broker][]*partition
+	spare   [][]byte
+
+	// Metadata is asked for beside the job, because the broker that gets the request can be silent too.
+	listings  chan listing
+	isListing bool
+	listedAt  time.Time // when that has last begun or ended
 }
 
 // work runs a job for some partitions. Those that fail for too long get an err.
 func (c *Cluster) work(ctx context.Context, j job, todo []*partition) error {
 	ctx, cancel := context.WithCancel(ctx)
-	w := &worker{Cluster: c, job: j, replies: make(chan reply, maxBusy)}
+	w := &worker{Cluster: c, job: j, replies: make(chan reply), busy: map[*broker][]*partition{}, listings: make(chan listing, 1), listedAt: time.Now()}
 	w.enqueue(todo)
 	defer func() {
-		for cancel(); w.busy > 0; w.busy-- {
-			(<-w.replies).broker.busy = false
+		cancel()
+		for range w.busy { // the next job uses the tapes of their brokers
+			<-w.replies
 		}
 	}()
-	tick := time.NewTicker(pause)
+	tick := time.NewTicker(reach.LeastPause)
 	defer tick.Stop()
-	for w.start(ctx); w.busy > 0 || len(w.queue) > 0 && !w.isOver(); {
+	late := time.After(c.usualTime())
+	for w.start(ctx); len(w.busy) > 0 || len(w.queue) > 0 && !w.isOver(); w.start(ctx) {
 		select {
 		case r := <-w.replies:
 			if err := w.receive(ctx, r); err != nil {
 				return err
 			}
+		case l := <-w.listings:
+			w.relist(l)
+		case <-late:
+			if w.late != nil && w.late(w.unfinished()) {
+				return nil
+			}
 		case <-tick.C:
-			w.start(ctx)
 		case <-ctx.Done():
 			return context.Cause(ctx)
 		}
 	}
 	return context.Cause(ctx)
+}
+
+func (w *worker) unfinished() []*partition {
+	return slices.Concat(append(slices.Collect(maps.Values(w.busy)), w.queue)...)
 }
 
 func (w *worker) isOver() bool { return w.over != nil && w.over() }
@@ -119,13 +147,11 @@ func (w *worker) enqueue(some []*partition) {
 }
 
 func (w *worker) receive(ctx context.Context, r reply) (err error) {
-	w.busy, r.broker.busy = w.busy-1, false
-	if ctx.Err() != nil {
+	if delete(w.busy, r.broker); ctx.Err() != nil {
 		return context.Cause(ctx)
 	}
 	if r.err != nil {
 		w.failed(r)
-		w.start(ctx)
 		return nil
 	}
 	w.enqueue(w.read(r.broker, r.asked, r.all))
@@ -133,7 +159,11 @@ func (w *worker) receive(ctx context.Context, r reply) (err error) {
 	if w.deliver != nil {
 		err = w.deliver()
 	}
-	w.spare = append(w.spare, r.all[0].Exchange.Response.Frame)
+	// With a buffer, a connection waits for many bytes at once, which on a slow link would look like silence.
+	const fast = 1 << 20 // bytes in a second
+	if frame := r.all[0].Exchange.Response.Frame; float64(len(frame)) > fast*r.took.Seconds() {
+		w.spare = append(w.spare, frame)
+	}
 	return err
 }
 
@@ -141,7 +171,7 @@ func (w *worker) receive(ctx context.Context, r reply) (err error) {
 func (w *worker) failed(r reply) {
 	err := fmt.Errorf("broker %d: %w", r.broker.id, r.err)
 	isFinal := reach.IsPermanent(err)
-	if !isFinal && !r.asked[0].failing.IsZero() { // one failure is normal while a leader changes
+	if !isFinal && r.asked[0].retry.HasFailed() { // one failure is normal while a leader changes
 		w.noteOnce(r.broker.addr, fmt.Sprintf("%v; waiting for it, or for other leaders", err))
 	}
 	for _, p := range r.asked {
@@ -154,9 +184,7 @@ func (w *worker) failed(r reply) {
 
 // trouble notes that a partition has failed. It is left out if that lasts.
 func (c *Cluster) trouble(p *partition, err error) {
-	now := time.Now()
-	p.failing, p.retry = cmp.Or(p.failing, now), now.Add(pause)
-	if now.Sub(p.failing) >= c.Patience {
+	if p.isStale = true; p.retry.Fail() >= c.Patience {
 		p.err = err
 	}
 }
@@ -169,31 +197,39 @@ func (c *Cluster) refused(p *partition, code string) bool {
 	if code == "" {
 		return false
 	}
-	if c.trouble(p, fmt.Errorf("broker %d returned %s", p.leader, code)); strings.HasSuffix(code, "_AUTHORIZATION_FAILED") {
+	switch err := fmt.Errorf("broker %d returned %s", p.leader, code); {
+	case strings.HasSuffix(code, "_AUTHORIZATION_FAILED"):
 		p.err = fmt.Errorf("%w (%s)", ErrDenied, code)
+	case reach.IsPermanentCode(c.Codec.Catalog, code):
+		p.err = err
+	default:
+		c.trouble(p, err)
 	}
 	return true
 }
 
 // start sends the partitions at the front of the queue to their leaders, as far as these are idle.
 func (w *worker) start(ctx context.Context) {
-	if w.isOver() {
+	if w.isOver() || ctx.Err() != nil {
 		return
 	}
 	w.findLeaders(ctx)
-	now, lists := time.Now(), map[*broker][]*partition{}
+	lists, awaitsLeaders := map[*broker][]*partition{}, !w.isListing || time.Since(w.listedAt) < w.usualTime()
 	w.queue = slices.DeleteFunc(w.queue, func(p *partition) bool {
 		b := w.brokers[p.leader]
-		if p.err = cmp.Or(p.err, p.topic.lost()); p.err != nil || now.Before(p.retry) {
+		if p.err = cmp.Or(p.err, p.topic.lost()); p.err != nil || p.retry.Left() > 0 {
 			return p.err != nil
+		}
+		if p.isStale && awaitsLeaders {
+			return false
 		}
 		if b == nil {
 			w.trouble(p, errors.New("it has no leader"))
 			return p.err != nil
 		}
 		isFull := w.most > 0 && len(lists[b]) == w.most
-		isBeyond := lists[b] == nil && w.busy+len(lists) == maxBusy
-		if b.busy || now.Before(b.quota.muted) || isFull || isBeyond {
+		isBeyond := lists[b] == nil && w.deliver != nil && len(w.busy)+len(lists) >= mostBuffers
+		if w.busy[b] != nil || isFull || isBeyond {
 			return false
 		}
 		lists[b] = append(lists[b], p)
@@ -204,24 +240,43 @@ func (w *worker) start(ctx context.Context) {
 		if n := len(w.spare); requests[0].Tape != nil && n > 0 {
 			requests[0].Buffer, w.spare = w.spare[n-1], w.spare[:n-1]
 		}
-		w.busy, b.busy = w.busy+1, true
+		w.busy[b] = list
 		go func() {
+			began := time.Now()
 			all, err := w.session.Ask(ctx, b.id, requests...)
-			w.replies <- reply{b, list, all, err}
+			w.replies <- reply{b, list, all, time.Since(began), err}
 		}()
 	}
 }
 
-// findLeaders asks for the leaders again if a partition has failed.
+// findLeaders asks for the leaders again if the next attempt of a partition is due, or a job looks for new ones.
 func (w *worker) findLeaders(ctx context.Context) {
-	i := slices.IndexFunc(w.queue, func(p *partition) bool { return !p.failing.IsZero() && time.Now().After(p.retry) })
-	if i < 0 || time.Since(w.refreshed) < pause {
+	age := time.Since(w.listedAt)
+	if w.isListing || age < reach.LeastPause {
 		return
 	}
-	name := w.queue[i].topic.name
-	if len(w.topics) > 1 {
-		name = ""
+	name := w.listing
+	i := slices.IndexFunc(w.queue, func(p *partition) bool { return p.isStale && p.retry.Left() <= 0 })
+	if i < 0 && (w.added == nil || age < lookAround) {
+		return
 	}
-	_ = w.refresh(ctx, name) // the partition has an error of its own
-	w.refreshed = time.Now()
+	if w.added == nil && !slices.ContainsFunc(w.queue, func(p *partition) bool { return p.topic != w.queue[i].topic }) {
+		name = w.queue[i].topic.name
+	}
+	w.isListing, w.listedAt = true, time.Now()
+	session := w.session // the job can end before
+	go func() {
+		r, err := session.Metadata(ctx, name)
+		w.listings <- listing{name, r, err}
+	}()
+}
+
+// relist takes new Metadata. Its error does not matter, because the partitions have their own.
+func (w *worker) relist(l listing) {
+	for _, p := range w.queue {
+		p.isStale = p.isStale && p.retry.Left() > 0
+	}
+	if w.isListing, w.listedAt = false, time.Now(); w.adopt(l) == nil && w.added != nil {
+		w.enqueue(w.added())
+	}
 }

@@ -1,0 +1,71 @@
+package topic
+
+import (
+	"cmp"
+	"context"
+
+	"github.com/kscope/kscope/internal/node/readonly"
+	"github.com/kscope/kscope/internal/traffic/batch"
+	"github.com/kscope/kscope/record"
+	"github.com/kscope/kscope/tape"
+)
+
+// ahead is committed records that were fetched together with the offsets of their log.
+type ahead struct {
+	from  int64
+	entry tape.Value // of the partition in the response
+}
+
+// withAhead lets a job for offsets also fetch the record of a query for a single one, which saves a round trip.
+// The guess can fail in many ways. The scan then asks again, and handles the error.
+func (r *reader) withAhead(j job) job {
+	const offsetBytes = 2 << 10
+	if len(r.partitions) != 1 || r.Window.Offsets.From < 0 || r.Window.Offsets.Len() != 1 {
+		return j
+	}
+	first, size := max(r.Window.Offsets.From-r.Margin, 0), max((2*r.Margin+1)*offsetBytes, fewBytes)
+	requests, read := j.requests, j.read
+	j.requests = func(b *broker, some []*partition) []readonly.Request {
+		fetch := fetchRequest(some, func(*partition) object { return object{"fetchOffset": first, "partitionMaxBytes": size} })
+		fetch.Fields["maxBytes"], fetch.Fields["isolationLevel"] = size, committed
+		return append(requests(b, some), fetch)
+	}
+	j.read = func(b *broker, asked []*partition, all []readonly.Response) []*partition {
+		last, p := len(all)-1, asked[0]
+		if entry := entriesOf(asked, all[last].Body)[p]; r.errorOf(entry) == "" {
+			p.ahead = &ahead{first, entry}
+		}
+		return read(b, asked, all[:last])
+	}
+	return j
+}
+
+// useAhead takes the batches that have been fetched already.
+func (s *scan) useAhead(all []*partition) error {
+	s.batches = s.batches[:0]
+	for _, p := range all {
+		if p.ahead != nil && s.isolation == committed && p.ahead.from <= p.rest.From {
+			s.split(p, p.ahead.entry)
+		}
+	}
+	if len(s.batches) == 0 {
+		return nil
+	}
+	return s.take(s.batches)
+}
+
+// EachAround is like Cluster.Each for the record of a query with a Margin, and for those around it. That usually needs no
+// request. It is only valid until the next call of the Cluster.
+func (r *Result) EachAround(ctx context.Context, visit func(batch.Place, *record.Record)) error {
+	before := r.reader
+	s := &sampler{walker: record.NewWalker(&record.NewLayouts().Codecs), visit: visit, skipsAborted: true}
+	q := Query{Window: before.Window, Committed: before.Committed, MaxBytes: fetchBytes}
+	q.Window.Offsets = batch.Range{From: q.Window.Offsets.From - before.Margin, To: q.Window.Offsets.To + before.Margin}
+	around := &reader{Cluster: before.Cluster, Query: q, partitions: before.partitions, times: batch.Unbounded(), sink: s}
+	for _, p := range around.partitions {
+		p.fates = batch.Fates{}
+		around.locate(p, 0)
+	}
+	err := around.deliver(ctx, around.partitions)
+	return cmp.Or(err, s.failure(around.unread()))
+}

@@ -1,0 +1,87 @@
+package topic
+
+import (
+	"context"
+	"fmt"
+	"maps"
+	"math"
+	"slices"
+
+	"github.com/kscope/kscope/internal/traffic/batch"
+)
+
+// follow passes new records to the sink. A partition is tried for ever, unless its error is permanent.
+func (r *reader) follow(ctx context.Context) error {
+	for _, p := range r.partitions {
+		p.rest = batch.Range{From: max(p.end, r.Window.Offsets.From), To: math.MaxInt64}
+		if p.rest.From != p.log.To {
+			p.endEpoch = -1
+		}
+		if p.rest.From > p.log.To && p.err == nil { // a broker refuses to fetch there
+			p.awaited, p.rest.From = p.rest.From, p.log.To
+			r.noteOnce("awaited", fmt.Sprintf("%s ends at offset %d; waiting for offset %d", p, p.log.To, p.awaited))
+		}
+	}
+	r.Patience, r.Progress = math.MaxInt64, nil
+	err := r.sink.Flush()
+	if r.Following != nil {
+		r.Following(r.Unstable)
+	}
+	if err != nil {
+		return err
+	}
+	s := &scan{reader: r, isolation: r.isolation(), follows: true, take: r.addNew}
+	j := job{added: r.includeNew, listing: requested(r.Topic)}
+	j.over = func() bool {
+		return s.outside != nil || slices.ContainsFunc(r.partitions, func(p *partition) bool { return p.err != nil })
+	}
+	return s.repeat(ctx, j, func() []*partition { return r.partitions })
+}
+
+// includeNew adds the topics and partitions that were created since the start, and returns the latter.
+func (r *reader) includeNew() []*partition {
+	known, before := map[*topic]int{}, len(r.partitions)
+	for _, p := range r.partitions {
+		known[p.topic]++
+	}
+	for _, name := range slices.Sorted(maps.Keys(r.topics)) {
+		if t := r.topics[name]; r.Group == "" && t.code == "" && Selects(r.Topic, name) && !slices.Contains(r.selected, t) {
+			r.selected, r.Result.Topics = append(r.selected, t), append(r.Result.Topics, name)
+		}
+	}
+	for _, t := range r.selected {
+		if t.code == unknown {
+			r.noteOnce(t.name, "the topic does not exist any more")
+		}
+		if r.Partition != All {
+			continue
+		}
+		for _, added := range t.partitions[known[t]:] {
+			added.rest = batch.Range{To: math.MaxInt64}
+			r.partitions, r.Logs = append(r.partitions, added), append(r.Logs, added.gap(batch.Range{}))
+		}
+	}
+	return r.partitions[before:]
+}
+
+// addNew adds batches that have just arrived, so their transactions can still be open.
+func (r *reader) addNew(all []batch.Batch) error {
+	for i := range all {
+		b, p := &all[i], r.partitionAt(all[i].Topic, all[i].Partition)
+		if first, aborts := p.fates.Observe(&b.Batch); aborts && !r.Committed && first < b.Window.Offsets.From {
+			r.Note(fmt.Sprintf("the transaction that was open in %s from offset %d on is aborted", p, first))
+		}
+		b.Window.Offsets.From = max(b.Window.Offsets.From, p.awaited)
+	}
+	add := r.addUnstable
+	if r.Committed {
+		add = r.add
+	}
+	if err := add(all); err != nil {
+		return err
+	}
+	for _, p := range r.partitions {
+		p.fates.Forget()
+	}
+	return r.sink.Flush()
+}
