@@ -4,8 +4,6 @@ import (
 	"errors"
 	"fmt"
 
-	"github.com/spf13/cobra"
-
 	"github.com/kscope/kscope/internal/node/reach"
 )
 
@@ -43,12 +41,10 @@ func (f *ConnectFlags) proxy() (*reach.Proxy, error) {
 	return p, nil
 }
 
-// proxyOf returns the proxy of a command, or nil.
-func (a *Env) proxyOf(cmd *cobra.Command) (*reach.Proxy, error) {
-	for _, f := range a.connectors {
-		if f.cmd == cmd {
-			return f.proxy()
-		}
+// runningProxy returns the proxy of the command that runs, or nil.
+func (a *Env) runningProxy() (*reach.Proxy, error) {
+	if a.connection == nil {
+		return nil, nil
 	}
-	return nil, nil
+	return a.connection.proxy()
 }

@@ -121,7 +121,7 @@ func (f *ValueFlags) source(logs []string) (value.Source, error) {
 	if err := checkRegistry(settings); err != nil {
 		return f.unusable(fmt.Errorf("%s: %w", flag, err))
 	}
-	if proxy, err := f.app.proxyOf(f.cmd); err != nil {
+	if proxy, err := f.app.runningProxy(); err != nil {
 		return nil, err
 	} else if proxy != nil {
 		settings.Proxy = proxy.URL
