@@ -163,10 +163,12 @@ func (c *Cluster) adopt(l listing) error {
 		return l.err
 	}
 	c.listed = map[string]tape.Value{l.name: l.response}
-	c.readMetadata(l.response)
-	if t := c.topics[l.name]; t != nil && !hasTopic(l.response, l.name) {
-		t.code = unknown
+	for name, t := range c.topics {
+		if name == l.name || l.name == "" && t.code == "" {
+			t.code = unknown // unless the response has it
+		}
 	}
+	c.readMetadata(l.response)
 	return nil
 }
 
@@ -176,15 +178,6 @@ func (c *Cluster) readMetadata(r tape.Value) {
 	for t := range r.Get("Topics").Elements() {
 		c.readTopic(t)
 	}
-}
-
-func hasTopic(metadata tape.Value, name string) bool {
-	for t := range metadata.Get("Topics").Elements() {
-		if t.Get("Name").Text() == name {
-			return true
-		}
-	}
-	return false
 }
 
 func (c *Cluster) readBrokers(list tape.Value) {

@@ -51,7 +51,7 @@ func (r *reader) includeNew() []*partition {
 	}
 	for _, t := range r.selected {
 		if t.code == unknown {
-			r.noteOnce(t.name, "the topic does not exist any more")
+			r.noteOnce(t.name, fmt.Sprintf("the topic %s does not exist any more", t.name))
 		}
 		if r.Partition != All {
 			continue
