@@ -132,13 +132,28 @@ func TestInterruptDeliversMatchesWithoutARequest(t *testing.T) {
 
 func TestSilentBrokerDelaysOnlyItsPartitions(t *testing.T) {
 	t.Parallel()
-	silence, end := context.WithCancel(t.Context())
-	defer end()
-	c, _ := startPair(t, holding("ListOffsets", silence))
-	sink := &places{after: end}
-	r, err := c.Read(t.Context(), everything(All), sink)
-	if err != nil || r.Unread != nil || len(sink.added) != 20 || !slices.IsSorted(sink.added) {
-		t.Errorf("got %v and %v; unread are %v", sink.added, err, r.Unread)
+	for _, follows := range []bool{false, true} {
+		t.Run(fmt.Sprint("follows=", follows), func(t *testing.T) {
+			t.Parallel()
+			silence, end := context.WithCancel(t.Context())
+			defer end()
+			ctx, interrupt := context.WithCancel(t.Context())
+			defer interrupt()
+			c, _ := startPair(t, holding("ListOffsets", silence))
+			q, sink := everything(All), &places{}
+			q.Follow, q.Following = follows, func([]Gap) { end() }
+			sink.after = func() {
+				if !follows {
+					end()
+				} else if len(sink.added) == 20 {
+					interrupt()
+				}
+			}
+			r, err := c.Read(ctx, q, sink)
+			if !errors.Is(err, ctx.Err()) || r.Unread != nil || len(sink.added) != 20 || !slices.IsSorted(sink.added) {
+				t.Errorf("got %v and %v; unread are %v", sink.added, err, r.Unread)
+			}
+		})
 	}
 }
 

@@ -37,7 +37,7 @@ type scan struct {
 	budget int64 // the value of fetched at which it ends early; 0 for none
 
 	batches []batch.Batch // of the last response
-	outside []*partition  // whose offsets the log does not have
+	outside []*partition  // whose offsets the log does not have, or are not known yet
 }
 
 // run reads until the rest of each partition is empty, or it has an error.
@@ -133,7 +133,7 @@ func (s *scan) read(b *broker, asked []*partition, responses []readonly.Response
 			result = fetched.Failed
 		}
 		switch code := cmp.Or(s.errorIn(r), s.errorOf(entries[p])); {
-		case code == "OFFSET_OUT_OF_RANGE":
+		case code == "OFFSET_OUT_OF_RANGE", code == "" && p.isPostponed:
 			s.outside = append(s.outside, p)
 			continue
 		case s.follows && code == "" && s.hasDiverged(p, entries[p].Get("DivergingEpoch")):
@@ -243,8 +243,12 @@ func (s *scan) split(p *partition, entry tape.Value) {
 
 // relocate moves the partitions whose offsets have left the log to what it has now.
 func (s *scan) relocate(ctx context.Context) error {
-	outside := s.outside
+	late := lists.Where(s.outside, func(p *partition) bool { return p.isPostponed })
+	outside := without(s.outside, late)
 	s.outside = nil
+	if err := s.catchUp(ctx, late); err != nil {
+		return err
+	}
 	if err := s.measure(ctx, outside); err != nil {
 		return err
 	}

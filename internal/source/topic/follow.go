@@ -7,20 +7,16 @@ import (
 	"math"
 	"slices"
 
+	"github.com/kscope/kscope/internal/base/lists"
 	"github.com/kscope/kscope/internal/traffic/batch"
 )
 
-// follow passes new records to the sink. A partition is tried for ever, unless its error is permanent.
-func (r *reader) follow(ctx context.Context) error {
-	for _, p := range r.partitions {
-		p.rest = batch.Range{From: max(p.end, r.Window.Offsets.From), To: math.MaxInt64}
-		if p.rest.From != p.log.To {
-			p.endEpoch = -1
-		}
-		if p.rest.From > p.log.To && p.err == nil { // a broker refuses to fetch there
-			p.awaited, p.rest.From = p.rest.From, p.log.To
-			r.noteOnce("awaited", fmt.Sprintf("%s ends at offset %d; waiting for offset %d", p, p.log.To, p.awaited))
-		}
+// follow passes new records to the sink. A partition is tried for ever, unless its error is permanent. The late ones are
+// fetched only to learn when their leaders respond.
+func (r *reader) follow(ctx context.Context, late []*partition) error {
+	r.awaitNew(without(r.partitions, late))
+	for _, p := range late {
+		p.isPostponed, p.rest = true, batch.Range{To: math.MaxInt64}
 	}
 	r.Patience, r.Progress = math.MaxInt64, nil
 	err := r.sink.Flush()
@@ -36,6 +32,37 @@ func (r *reader) follow(ctx context.Context) error {
 		return s.outside != nil || slices.ContainsFunc(r.partitions, func(p *partition) bool { return p.err != nil })
 	}
 	return s.repeat(ctx, j, func() []*partition { return r.partitions })
+}
+
+// awaitNew sets the rest of some partitions that have been read to the offsets after the query.
+func (r *reader) awaitNew(some []*partition) {
+	for _, p := range some {
+		p.rest = batch.Range{From: max(p.end, r.Window.Offsets.From), To: math.MaxInt64}
+		if p.rest.From != p.log.To {
+			p.endEpoch = -1
+		}
+		if p.rest.From > p.log.To && p.err == nil { // a broker refuses to fetch there
+			p.awaited, p.rest.From = p.rest.From, p.log.To
+			r.noteOnce("awaited", fmt.Sprintf("%s ends at offset %d; waiting for offset %d", p, p.log.To, p.awaited))
+		}
+	}
+}
+
+// catchUp reads late partitions whose leaders have responded, so that they can be followed too.
+func (r *reader) catchUp(ctx context.Context, late []*partition) error {
+	if late == nil {
+		return nil
+	}
+	for _, p := range late {
+		p.isPostponed = false
+	}
+	if _, err := r.readTimely(ctx, late, false); err != nil {
+		return err
+	}
+	if r.awaitNew(late); r.Count != All || r.FromEnd {
+		r.Note("following " + someOf(lists.Each(late, (*partition).String)) + " only from now on; records that have arrived meanwhile can be missing")
+	}
+	return r.sink.Flush()
 }
 
 // includeNew adds the topics and partitions that were created since the start, and returns the latter.

@@ -5,6 +5,7 @@ import (
 	"cmp"
 	"slices"
 
+	"github.com/kscope/kscope/internal/base/lists"
 	"github.com/kscope/kscope/internal/traffic/batch"
 )
 
@@ -46,7 +47,7 @@ func (r *reader) deliverMatches(some []*partition) error {
 		searched, want := b.Window.Offsets, r.partitionAt(b.Topic, b.Partition).want
 		b.Window.Offsets = batch.Range{From: max(searched.From, want.From), To: min(searched.To, want.To)}
 	}
-	all := slices.DeleteFunc(m.batches, func(b batch.Batch) bool { return b.Window.Offsets.Len() == 0 })
+	all := lists.Where(m.batches, func(b batch.Batch) bool { return b.Window.Offsets.Len() > 0 })
 	slices.SortFunc(all, func(a, b batch.Batch) int { // steps go backwards, and two can have the same batch
 		return cmp.Or(cmp.Compare(a.LastOffset, b.LastOffset), cmp.Compare(a.Window.Offsets.From, b.Window.Offsets.From))
 	})

@@ -187,15 +187,18 @@ func (r *reader) partitionAt(topic string, index int32) *partition {
 // read goes on without the partitions whose offsets are late, and reads them afterwards.
 func (r *reader) read(ctx context.Context) error {
 	late, err := r.readTimely(ctx, r.partitions, r.Count == All || r.IsRough)
-	if err == nil && late != nil {
-		if err = r.sink.Flush(); err == nil {
-			_, err = r.readTimely(ctx, late, false)
-		}
-	}
-	if err != nil || !r.Follow {
+	switch {
+	case err != nil:
 		return err
+	case r.Follow:
+		return r.follow(ctx, late)
+	case late == nil:
+		return nil
 	}
-	return r.follow(ctx)
+	if err = r.sink.Flush(); err == nil {
+		_, err = r.readTimely(ctx, late, false)
+	}
+	return err
 }
 
 // readTimely reads some partitions, or returns them if they are late and may be postponed.

@@ -31,8 +31,9 @@ type partition struct {
 	// endEpoch is that of the leader that has written the offset before the rest while following, or -1.
 	endEpoch int64
 	// awaited is the first offset to follow from, if the log had not reached it at the start.
-	awaited int64
-	ahead   *ahead // nil if no records have come with its offsets
+	awaited     int64
+	isPostponed bool   // following has begun without its offsets
+	ahead       *ahead // nil if no records have come with its offsets
 
 	retry   reach.Backoff // zero after a success
 	isStale bool          // it has failed since the last Metadata
