@@ -55,6 +55,7 @@ func TestLibrdkafkaMock(t *testing.T) {
 		{"seek ADDR billing --all-topics --to +1", "shop/0@4 shop/1@4 shop/2@4 shop/3@4"},
 		{"seek ADDR billing shop/0@10 --write", "and read the offsets back"},
 		{"records ADDR shop --group billing", "21 records"},
+		{"describe ADDR group billing", "Lag: 21"},
 		{"produce ADDR shop --write", "stored 1 record"},
 		{"describe ADDR topic shop", "the formats are those of the newest 41 records"},
 		{"__complete records ADDR o", "other\n"},

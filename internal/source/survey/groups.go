@@ -20,6 +20,7 @@ const batch = 100
 type group struct {
 	name, api string
 	isConnect bool      // its members are workers
+	topics    []string  // with its offsets, if only these have shown the group
 	missed    time.Time // since when all brokers respond, but none as its coordinator
 }
 
@@ -137,20 +138,30 @@ func (s *survey) committed(ctx context.Context, n *node, describedBy string, nam
 		api = "DescribeShareGroupOffsets"
 	}
 	ask := func(request object, names ...string) tape.Value { return s.ask(ctx, n, lag, api, request, names...) }
-	s.eachOffsets(n, api, names, ask, func(name string, g tape.Value) { s.offsetsIn(ctx, n, name, g) })
+	topicsOf := func(name string) []string { return s.known[name].topics }
+	s.eachOffsets(n, api, names, topicsOf, ask, func(name string, g tape.Value) { s.offsetsIn(ctx, n, name, g) })
 }
 
-// eachOffsets asks for all offsets of some groups in as few requests as a node allows, and passes on the part for each.
-func (s *survey) eachOffsets(n *node, api string, names []string, ask func(object, ...string) tape.Value, use func(string, tape.Value)) {
+// eachOffsets asks for all offsets of some groups in as few requests as a node allows, and passes on the part for each. A broker
+// that cannot list groups only serves ordinary clients, which name their topics.
+func (s *survey) eachOffsets(
+	n *node, api string, names []string, topicsOf func(group string) []string, ask func(object, ...string) tape.Value, use func(string, tape.Value),
+) {
 	const batched = 8 // the first version for several groups
+	about := func(group string) object {
+		fields := object{"groupId": group, "memberId": nil, "topics": nil}
+		if s.version(n.link, "ListGroups") < 0 {
+			fields["topics"] = elements(lists.Each(topicsOf(group), func(name string) object {
+				return object{"name": name, "partitionIndexes": elements(lists.Each(s.topics[name], func(p leader) int32 { return p.index }))}
+			}))
+		}
+		return fields
+	}
 	if api == "OffsetFetch" && s.version(n.link, api) < batched {
-		lockstep.Each(&s.waves, names, func(name string) { use(name, ask(object{"groupId": name, "topics": nil}, name)) })
+		lockstep.Each(&s.waves, names, func(name string) { use(name, ask(about(name), name)) })
 		return
 	}
-	var list []any
-	for _, name := range names {
-		list = append(list, object{"groupId": name, "memberId": nil, "topics": nil})
-	}
+	list := elements(lists.Each(names, about))
 	for g := range ask(object{"groups": list}, names...).Get("Groups").Elements() {
 		if s.errorIn(g) != "GROUP_ID_NOT_FOUND" {
 			use(g.Get("GroupId").Text(), g)

@@ -109,22 +109,24 @@ func (s *survey) findDescribed(ctx context.Context, n *node, missing map[string]
 // findCommitted adds the missing groups for which a node has offsets.
 func (s *survey) findCommitted(ctx context.Context, n *node, missing map[string]group) {
 	ask := func(request object, _ ...string) tape.Value { return s.search(ctx, n, "OffsetFetch", request) }
+	anyTopic := func(string) []string { return slices.Sorted(maps.Keys(s.topics)) }
 	inBatches(s, slices.Sorted(maps.Keys(missing)), func(names []string) {
-		s.eachOffsets(n, "OffsetFetch", names, ask, func(name string, g tape.Value) {
-			if s.errorIn(g) == "" && hasOffset(g) {
-				s.foundAt(n, group{name: name, api: cmp.Or(missing[name].api, "DescribeGroups")}, missing)
+		s.eachOffsets(n, "OffsetFetch", names, anyTopic, ask, func(name string, g tape.Value) {
+			if topics := topicsWithOffsets(g); s.errorIn(g) == "" && topics != nil {
+				s.foundAt(n, group{name: name, api: cmp.Or(missing[name].api, "DescribeGroups"), topics: topics}, missing)
 			}
 		})
 	})
 }
 
-func hasOffset(g tape.Value) bool {
+func topicsWithOffsets(g tape.Value) (names []string) {
 	for t := range g.Get("Topics").Elements() {
 		for p := range t.Get("Partitions").Elements() {
 			if p.Get("CommittedOffset").Int() >= 0 {
-				return true
+				names = append(names, t.Get("Name").Text())
+				break
 			}
 		}
 	}
-	return false
+	return names
 }
