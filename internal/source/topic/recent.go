@@ -1,0 +1,85 @@
+package topic
+
+import (
+	"cmp"
+	"context"
+	"slices"
+	"time"
+
+	"github.com/kscope/kscope/internal/base/lists"
+)
+
+// share is what the partitions of one leader add to Recent.
+type share struct {
+	isReached bool // the leader has accepted a connection
+	hasFailed bool // it has not
+	isDone    bool
+	records   []Sampled
+	err       error
+}
+
+// Recent returns about the newest records with values of a topic, the newest first. It is meant for a guess about the topic,
+// so it reads little. It waits for each leader that it reaches, however slow or throttled, and for the others only while
+// there is no record. The error is nil if any partition could be read.
+func (c *Cluster) Recent(ctx context.Context, name string, count int) (all []Sampled, _ error) {
+	// A new connection with TLS and SASL takes ten round trips, and the first records take at least two.
+	const silence, slowerLogin = 2 * time.Second, 5
+	topics, err := c.open(ctx, name)
+	if err != nil {
+		return nil, err
+	}
+	ctx, cancel := context.WithCancel(ctx)
+	defer cancel()
+	byLeader := lists.GroupBy(topics[0].partitions, func(p *partition) int32 { return p.leader })
+	shares, updates, began := make([]share, len(byLeader)), make(chan func(), 2*len(byLeader)), time.Now()
+	for i, some := range byLeader {
+		own := c.fork()
+		partitions := lists.Each(some, func(p *partition) *partition { return own.topics[name].partitions[p.index] })
+		go func() {
+			isReached := own.reaches(ctx, partitions[0].leader)
+			updates <- func() { shares[i] = share{isReached: isReached, hasFailed: !isReached} }
+			records, err := own.newestOf(ctx, partitions, count)
+			updates <- func() { shares[i] = share{isDone: true, records: records, err: err} }
+		}()
+	}
+	var silent <-chan time.Time // nil while there is no record
+	isSilent := false           // each leader that has neither accepted nor refused a connection
+	isAwaited := func(s share) bool { return !s.isDone && (silent == nil || s.isReached || !s.hasFailed && !isSilent) }
+	for slices.ContainsFunc(shares, isAwaited) {
+		select {
+		case update := <-updates:
+			update()
+		case <-silent:
+			isSilent = true
+		}
+		if silent == nil && slices.ContainsFunc(shares, func(s share) bool { return len(s.records) > 0 }) {
+			silent = time.After(silence + slowerLogin*time.Since(began))
+		}
+	}
+	return newestIn(shares, count)
+}
+
+// reaches reports whether the session has a connection to a broker, or gets one.
+func (c *Cluster) reaches(ctx context.Context, broker int32) bool {
+	if broker < 0 {
+		return false
+	}
+	conn, err := c.session.Take(ctx, broker)
+	if err == nil {
+		c.session.Release(conn)
+	}
+	return err == nil
+}
+
+// newestIn returns the newest records of some shares, or an error if none could be read.
+func newestIn(shares []share, count int) (all []Sampled, err error) {
+	isRead := false
+	for _, s := range shares {
+		all, err, isRead = append(all, s.records...), cmp.Or(err, s.err), isRead || s.isDone && s.err == nil
+	}
+	if isRead {
+		err = nil
+	}
+	sortNewestFirst(all)
+	return all[:min(len(all), count)], err
+}
