@@ -12,6 +12,7 @@ import (
 	"github.com/twmb/franz-go/pkg/sasl"
 
 	"github.com/kscope/kscope/client"
+	"github.com/kscope/kscope/internal/node/reach"
 )
 
 // Compressions returns the codecs by their names.
@@ -25,25 +26,28 @@ func Compressions() map[string]kgo.CompressionCodec {
 // leaderPause is the least time between two searches for a new leader.
 const leaderPause = 250 * time.Millisecond
 
-// link connects franz-go with the settings of kscope, and observes the requests of a round.
+// link connects franz-go through the session, and observes the requests of a round.
 type link struct {
-	o               *Options
+	o               Options
 	compression     string
 	keepsTimestamps bool
 	isPlain         bool // without idempotence
 	attempts        attempts
 	failure         atomic.Pointer[error] // the last one of a connection
+	// checksLogins is set once the credentials can be outdated: after the first round, or a failure to connect.
+	checksLogins atomic.Bool
 }
 
 func (l *link) newClient() (*kgo.Client, error) {
-	versions := kversion.Stable()
-	if newest, _ := versions.LookupMaxKeyVersion(kmsg.ApiVersions.Int16()); l.o.Handshake >= 0 && l.o.Handshake < newest {
-		versions.SetMaxKeyVersion(kmsg.ApiVersions.Int16(), l.o.Handshake) // franz-go cannot read each refusal of a newer one
+	s, versions := l.o.Session, kversion.Stable()
+	handshake := s.Version("ApiVersions", reach.From(0))
+	if newest, _ := versions.LookupMaxKeyVersion(kmsg.ApiVersions.Int16()); handshake >= 0 && handshake < newest {
+		versions.SetMaxKeyVersion(kmsg.ApiVersions.Int16(), handshake) // franz-go cannot read each refusal of a newer one
 	}
 	l.attempts.begin()
 	options := []kgo.Opt{
 		kgo.MaxVersions(versions), kgo.WithLogger(l),
-		kgo.SeedBrokers(l.o.Addrs...), kgo.ClientID(l.o.Config.ClientID), kgo.Dialer(l.dial), kgo.WithHooks(l),
+		kgo.SeedBrokers(s.Addrs...), kgo.ClientID(s.Config.ClientID), kgo.Dialer(l.dial), kgo.WithHooks(l),
 		kgo.DisableClientMetrics(), kgo.MetadataMinAge(leaderPause),
 		kgo.RequiredAcks(kgo.AllISRAcks()), kgo.StopProducerOnDataLossDetected(), kgo.UnknownTopicRetries(-1),
 		kgo.ProducerBatchCompression(Compressions()[l.compression]),
@@ -57,20 +61,30 @@ func (l *link) newClient() (*kgo.Client, error) {
 	if l.isPlain {
 		options = append(options, kgo.DisableIdempotentWrite())
 	}
-	if l.o.Config.SASL != nil {
-		options = append(options, kgo.SASL(mechanism{l.o}))
+	if s.Mechanism() != nil {
+		options = append(options, kgo.SASL(mechanism{s}))
 	}
 	return kgo.NewClient(options...)
 }
 
 func (l *link) dial(ctx context.Context, _, addr string) (conn net.Conn, err error) {
-	if addr, err = l.o.Route(addr); err == nil {
-		conn, err = client.Open(ctx, addr, l.o.Config)
+	if l.checksLogins.Load() { // franz-go can give up records at the first login that is refused
+		err = l.o.Session.CheckLogin(ctx, addr)
+	}
+	if err == nil {
+		conn, err = l.o.Session.Open(ctx, addr)
 	}
 	if err != nil && ctx.Err() == nil {
 		l.failure.Store(&err)
 	}
 	return conn, err
+}
+
+// OnBrokerConnect implements kgo.HookBrokerConnect. The error can also be that of the login.
+func (l *link) OnBrokerConnect(_ kgo.BrokerMetadata, _ time.Duration, _ net.Conn, err error) {
+	if err != nil {
+		l.checksLogins.Store(true)
+	}
 }
 
 // OnBrokerWrite implements kgo.HookBrokerWrite.
@@ -104,16 +118,16 @@ func (l *link) beginRound() {
 }
 
 // mechanism offers the SASL mechanism of kscope to franz-go.
-type mechanism struct{ o *Options }
+type mechanism struct{ *reach.Session }
 
 // Name implements sasl.Mechanism.
-func (m mechanism) Name() string { return m.o.Config.SASL.Name }
+func (m mechanism) Name() string { return m.Mechanism().Name }
 
 // Authenticate implements sasl.Mechanism.
 func (m mechanism) Authenticate(ctx context.Context, addr string) (sasl.Session, []byte, error) {
-	addr, _ = m.o.Route(addr) // it is connected, so the address is allowed and valid
+	addr, _ = m.Route(ctx, addr) // it is connected, so the address is allowed and valid
 	host, _, _ := net.SplitHostPort(addr)
-	next, err := m.o.Config.SASL.Start(ctx, host)
+	next, err := m.Mechanism().Start(ctx, host)
 	if err != nil {
 		return nil, nil, err
 	}

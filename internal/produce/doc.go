@@ -1,14 +1,14 @@
 // Package produce writes lines, or the JSON of kscope records, to a topic.
 //
 // The producer is that of franz-go, with acks=all, and with idempotence unless the cluster refuses it. It creates no topic
-// and registers no schema.
+// and registers no schema. It gets its connections and credentials from a session of package reach.
 //
 // # The way of a line
 //
 //	parser   splits the input into entries: lines of text, or objects
 //	encoder  makes the Record of an entry, with the original bytes, or with new ones from a schema
 //	checker  compares a record with the topic and chooses its partition; a keyIndex then looks up the keys of a batch
-//	writer   sends a batch
+//	Writer   sends a batch
 //
 // An [Input] passes entries through the first three, and returns a batch only if all of its records have passed.
 //

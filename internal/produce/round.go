@@ -17,7 +17,7 @@ import (
 const grace = 3 * time.Second
 
 // send writes the round, and adds its results to the receipt.
-func (w *writer) send(ctx context.Context) (err error) {
+func (w *Writer) send(ctx context.Context) (err error) {
 	if len(w.round) == 0 || ctx.Err() != nil {
 		return ctx.Err()
 	}
@@ -35,16 +35,16 @@ func (w *writer) send(ctx context.Context) (err error) {
 	for i := range w.round {
 		r, out := w.round[i], &w.sent[i]
 		if failure := failures[out]; failure != nil {
-			if w.enter(r, w.attempts.fateOf(r.Partition), -1); err == nil {
+			if w.receipt.enter(r, w.attempts.fateOf(r.Partition), -1); err == nil {
 				err = fmt.Errorf("line %d: %s/%d: %w", r.Line, r.Topic, r.Partition, w.reason(r.Partition, failure))
 			}
 			continue
 		}
-		w.enter(r, Stored, out.Offset)
+		w.receipt.enter(r, Stored, out.Offset)
 		w.copies.add(r.Partition, out.Offset, out.Timestamp.UnixMilli())
 		if out.ProducerID < 0 {
-			w.IsPlain = true
-			w.MayRepeat = w.MayRepeat || w.attempts.fateOf(r.Partition) == Unknown
+			w.receipt.IsPlain = true
+			w.receipt.MayRepeat = w.receipt.MayRepeat || w.attempts.fateOf(r.Partition) == Unknown
 		}
 	}
 	w.round, w.size = w.round[:0], 0
@@ -53,7 +53,7 @@ func (w *writer) send(ctx context.Context) (err error) {
 }
 
 // deliver sends the round, and returns the errors of the records that have failed.
-func (w *writer) deliver(ctx context.Context) map[*kgo.Record]error {
+func (w *Writer) deliver(ctx context.Context) map[*kgo.Record]error {
 	w.beginRound()
 	failures := map[*kgo.Record]error{}
 	var pending sync.WaitGroup
@@ -86,11 +86,12 @@ func (w *writer) deliver(ctx context.Context) map[*kgo.Record]error {
 	}
 	pending.Wait()
 	w.attempts.settle()
+	w.checksLogins.Store(true)
 	return failures
 }
 
 // noteWait begins to flush the round, and tells why if that takes long.
-func (w *writer) noteWait(ctx context.Context) {
+func (w *Writer) noteWait(ctx context.Context) {
 	const longWait = 5 * time.Second
 	if w.isNoted || w.o.Note == nil {
 		return
@@ -109,8 +110,8 @@ func (w *writer) noteWait(ctx context.Context) {
 
 // refusesIdempotence reports whether the first round has failed as it does for a topic with an old format, or for a user without
 // the permission IdempotentWrite. For one without Write, the next attempt gets the error that names the topic.
-func (w *writer) refusesIdempotence(failures map[*kgo.Record]error) bool {
-	if w.isPlain || len(w.Runs) > 0 || len(failures) < len(w.round) {
+func (w *Writer) refusesIdempotence(failures map[*kgo.Record]error) bool {
+	if w.isPlain || len(w.receipt.Runs) > 0 || len(failures) < len(w.round) {
 		return false
 	}
 	for out, err := range failures {
@@ -123,7 +124,7 @@ func (w *writer) refusesIdempotence(failures map[*kgo.Record]error) bool {
 }
 
 // reason replaces the errors with which franz-go gives up.
-func (w *writer) reason(partition int32, err error) error {
+func (w *Writer) reason(partition int32, err error) error {
 	if errors.Is(err, kerr.TopicAuthorizationFailed) {
 		return fmt.Errorf("the user lacks the permission Write on the topic (%s)", kerr.TopicAuthorizationFailed.Message)
 	}
@@ -137,7 +138,7 @@ func (w *writer) reason(partition int32, err error) error {
 }
 
 // unacknowledged returns what is known about the records of a partition that have waited for a time.
-func (w *writer) unacknowledged(partition int32, wait time.Duration) error {
+func (w *Writer) unacknowledged(partition int32, wait time.Duration) error {
 	text := fmt.Sprintf("no acknowledgement in %v", wait)
 	if last := w.attempts.lastError(partition); last != "" {
 		text += "; the last error of the broker was " + last

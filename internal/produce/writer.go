@@ -9,19 +9,15 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kgo"
 
-	"github.com/kscope/kscope/client"
+	"github.com/kscope/kscope/internal/node/reach"
+	"github.com/kscope/kscope/internal/row/content"
 	"github.com/kscope/kscope/record"
 )
 
 // Options describe the connections to a cluster.
 type Options struct {
-	Addrs  []string
-	Config client.Config
-	// Route returns the address to connect to for an advertised one.
-	Route func(addr string) (string, error)
-	// Handshake is the newest version of ApiVersions that the cluster takes.
-	Handshake int16
-	Patience  time.Duration // for the acknowledgement of a record
+	Session  *reach.Session // which has asked for Metadata
+	Patience time.Duration  // for the acknowledgement of a record
 	// Note is called at most once, when records have waited for some seconds. It may be nil.
 	Note func(text string)
 }
@@ -35,10 +31,10 @@ const (
 	cautiousBytes = 16 << 10
 )
 
-// writer is one call of Write.
-type writer struct {
+// Writer writes one input to a topic.
+type Writer struct {
 	link
-	Receipt
+	receipt Receipt
 	target  *Target
 	client  *kgo.Client
 	round   []*Record
@@ -50,18 +46,29 @@ type writer struct {
 	isNoted bool // that records wait
 }
 
+// NewWriter returns a Writer, which the caller must close. It connects in the background, while the caller reads the newest
+// records of the target and checks the input.
+func NewWriter(t *Target, o Options) (w *Writer, err error) {
+	w = &Writer{link: link{o: o, compression: t.Compression, keepsTimestamps: t.KeepsTimestamps}, target: t, sizes: make([]int, t.Partitions)}
+	w.keyless, w.receipt.Partitions = rand.Int32N(int32(t.Partitions)), make([]Offsets, t.Partitions)
+	if w.client, err = w.newClient(); err != nil {
+		return nil, err
+	}
+	// franz-go only asks for the leaders of a topic when it gets a record. It drops one without a partition afterwards.
+	w.client.Produce(context.Background(), &kgo.Record{Topic: t.Topic, Partition: content.NoPartition}, nil)
+	go w.client.ProducerID(context.Background()) // the first round gets the error
+	return w, nil
+}
+
+// Close closes the connections.
+func (w *Writer) Close() { w.client.Close() }
+
 // Write writes an input until it ends, a record fails, or the context ends. The receipt is valid also with an error.
-func Write(ctx context.Context, in *Input, o *Options) (_ *Receipt, err error) {
-	t := in.Target
-	w := &writer{link: link{o: o, compression: t.Compression, keepsTimestamps: t.KeepsTimestamps}, target: t, sizes: make([]int, t.Partitions)}
-	if w.keyless = rand.Int32N(int32(t.Partitions)); in.Format == JSON {
+func (w *Writer) Write(ctx context.Context, in *Input) (*Receipt, error) {
+	t := w.target
+	if in.Format == JSON {
 		w.copies = copies{start: time.Now(), areAlike: t.KeepsTimestamps, byPartition: map[int32]*written{}}
 	}
-	w.Partitions = make([]Offsets, t.Partitions)
-	if w.client, err = w.newClient(); err != nil {
-		return &w.Receipt, err
-	}
-	defer func() { w.client.Close() }()
 	for {
 		batch, err := in.Next(ctx)
 		for i := 0; i < len(batch) && err == nil; i++ {
@@ -71,24 +78,24 @@ func Write(ctx context.Context, in *Input, o *Options) (_ *Receipt, err error) {
 			err, w.keyless = w.send(ctx), (w.keyless+1)%int32(t.Partitions)
 		}
 		if err == io.EOF {
-			return &w.Receipt, nil
+			return &w.receipt, nil
 		} else if err != nil {
-			return &w.Receipt, err
+			return &w.receipt, err
 		}
 	}
 }
 
 // add adds a record to the round, which it sends first if it is full.
-func (w *writer) add(ctx context.Context, r *Record) error {
+func (w *Writer) add(ctx context.Context, r *Record) error {
 	if r.IsOutdated {
-		w.Tally.Add(r)
+		w.receipt.Add(r)
 		return nil
 	}
 	if r.origin != nil && r.origin.topic == w.target.Topic {
 		if isCopy, err := w.copies.has(r.origin); err != nil {
 			return &LineError{r.Line, err}
 		} else if isCopy {
-			w.Skipped++
+			w.receipt.Skipped++
 			return nil
 		}
 	}

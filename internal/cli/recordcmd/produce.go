@@ -131,8 +131,18 @@ func (a *app) produce(ctx context.Context, args []string, f *produceFlags) error
 		return err
 	}
 	defer cluster.Close()
-	var o *produce.Options
-	if options.Target, o, err = a.produceTarget(ctx, cluster, place, f); err != nil {
+	if options.Target, err = a.produceTarget(ctx, cluster, place, f); err != nil {
+		return err
+	}
+	var w *produce.Writer
+	if f.write {
+		o := produce.Options{Session: cluster.Session(), Patience: cmp.Or(f.Timeout, deliveryTime), Note: options.Note}
+		if w, err = produce.NewWriter(options.Target, o); err != nil {
+			return err
+		}
+		defer w.Close()
+	}
+	if err := a.readTarget(ctx, cluster, options.Target, f.verbatim); err != nil {
 		return err
 	}
 	if options.IsTyped = xterm.IsTerminal(int(a.In.Fd())); options.IsTyped {
@@ -140,8 +150,7 @@ func (a *app) produce(ctx context.Context, args []string, f *produceFlags) error
 	}
 	in := produce.NewInput(a.In, *options)
 	if f.write {
-		o.Note = options.Note
-		err = a.writeRecords(ctx, in, o)
+		err = a.writeRecords(ctx, in, w)
 	} else {
 		stop() // there is nothing to report after an interrupt
 		err = a.previewRecords(context.WithoutCancel(ctx), in)

@@ -14,8 +14,8 @@ import (
 )
 
 // writeRecords writes an input, and prints where its records are. After an error, it adds their lines.
-func (a *app) writeRecords(ctx context.Context, in *produce.Input, o *produce.Options) error {
-	receipt, err := produce.Write(ctx, in, o)
+func (a *app) writeRecords(ctx context.Context, in *produce.Input, w *produce.Writer) error {
+	receipt, err := w.Write(ctx, in)
 	name := in.Target.Topic
 	text := fmt.Appendf(nil, "stored %s in %s%s\n", prose.Count(receipt.Count, "record"), name, hashOf(in, receipt.Count))
 	for index, p := range receipt.Partitions {

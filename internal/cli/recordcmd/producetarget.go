@@ -22,17 +22,17 @@ import (
 const comparedRecords = 20
 
 // produceTarget looks a topic up without changing the cluster.
-func (a *app) produceTarget(ctx context.Context, cluster *topic.Cluster, place string, f *produceFlags) (*produce.Target, *produce.Options, error) {
+func (a *app) produceTarget(ctx context.Context, cluster *topic.Cluster, place string, f *produceFlags) (*produce.Target, error) {
 	m := placeSyntax().FindStringSubmatch(place)
 	if m == nil || m[3] != "" || topic.IsSelection(place) {
-		return nil, nil, fmt.Errorf("expected one topic after the address, such as orders or orders/2, found %q", place)
+		return nil, fmt.Errorf("expected one topic after the address, such as orders or orders/2, found %q", place)
 	}
 	if m[2] != "" && f.partitioner != "" {
-		return nil, nil, fmt.Errorf("%s names the partition, so --partitioner has nothing to choose", place)
+		return nil, fmt.Errorf("%s names the partition, so --partitioner has nothing to choose", place)
 	}
 	found, err := cluster.Target(ctx, m[1])
 	if err != nil {
-		return nil, nil, err
+		return nil, err
 	}
 	t := &produce.Target{
 		Topic: m[1], Partitions: found.Partitions, Settings: found.Settings,
@@ -40,22 +40,27 @@ func (a *app) produceTarget(ctx context.Context, cluster *topic.Cluster, place s
 		KeepsTimestamps: f.keepTimestamps,
 	}
 	if t.KeepsTimestamps && t.Settings["message.timestamp.type"] == "LogAppendTime" {
-		return nil, nil, fmt.Errorf("--keep-timestamps: topic %q has message.timestamp.type=LogAppendTime, so the broker replaces them", t.Topic)
+		return nil, fmt.Errorf("--keep-timestamps: topic %q has message.timestamp.type=LogAppendTime, so the broker replaces them", t.Topic)
 	}
 	if index, err := strconv.Atoi(m[2]); err == nil {
 		t.Partition = int32(index)
 	}
 	if index := max(int(t.Partition), 0); index >= t.Partitions {
-		return nil, nil, fmt.Errorf("topic %q has no partition %d: it has %s, from 0", t.Topic, index, prose.Count(t.Partitions, "partition"))
+		return nil, fmt.Errorf("topic %q has no partition %d: it has %s, from 0", t.Topic, index, prose.Count(t.Partitions, "partition"))
 	}
+	return t, nil
+}
+
+// readTarget gives a target its newest records, and the means to read others.
+func (a *app) readTarget(ctx context.Context, cluster *topic.Cluster, t *produce.Target, isVerbatim bool) (err error) {
 	r := targetReader{cluster, t.Topic}
 	cluster.Note = func(string) {}
 	switch t.Newest, err = r.newest(ctx, comparedRecords); {
 	case err == nil, ctx.Err() != nil:
-	case errors.Is(err, topic.ErrDenied), f.verbatim:
+	case errors.Is(err, topic.ErrDenied), isVerbatim:
 		a.Note("the format and the partitioner of the topic are not checked, because its newest records cannot be read: %v", err)
 	default:
-		return nil, nil, fmt.Errorf("the format of the topic cannot be checked: %w; --verbatim writes without that", err)
+		return fmt.Errorf("the format of the topic cannot be checked: %w; --verbatim writes without that", err)
 	}
 	if len(t.Newest) >= comparedRecords {
 		t.More = func(count int) []content.Record {
@@ -74,10 +79,7 @@ func (a *app) produceTarget(ctx context.Context, cluster *topic.Cluster, place s
 		window.Offsets.From = from
 		return r.scan(context.WithoutCancel(ctx), a.Progress(), partition, window, visit)
 	}
-	o := &produce.Options{
-		Addrs: cluster.Addrs, Config: cluster.Config, Route: found.Route, Handshake: found.Handshake, Patience: cmp.Or(f.Timeout, deliveryTime),
-	}
-	return t, o, ctx.Err()
+	return ctx.Err()
 }
 
 // targetReader reads a few records of the topic of produce.
@@ -88,7 +90,7 @@ type targetReader struct {
 
 // newest returns the newest records. With an error, there can still be some.
 func (r targetReader) newest(ctx context.Context, count int) (all []content.Record, _ error) {
-	found, err := r.cluster.Newest(ctx, r.name, count)
+	found, err := r.cluster.Recent(ctx, r.name, count)
 	for _, s := range found {
 		one := content.Record{Topic: r.name, Partition: s.Partition, Offset: s.Offset, Timestamp: s.Timestamp, Key: s.Key, Value: s.Value}
 		for _, h := range s.Headers {

@@ -1,0 +1,44 @@
+package reach
+
+import (
+	"cmp"
+	"context"
+	"net"
+
+	"github.com/kscope/kscope/client"
+)
+
+// Open connects to an advertised or given address for a library that sends its own requests. The connection has the route,
+// the proxy and the TLS of the session. The library logs in itself, with Mechanism.
+func (s *Session) Open(ctx context.Context, addr string) (net.Conn, error) {
+	addr, err := s.Route(ctx, addr)
+	if err != nil {
+		return nil, err
+	}
+	return client.Open(ctx, addr, s.config())
+}
+
+// Mechanism returns that of SASL with the newest credentials, or nil if the session has none.
+func (s *Session) Mechanism() *client.Mechanism { return cmp.Or(s.config().SASL, s.Config.SASL) }
+
+// CheckLogin tries the credentials at an address, and reads them again if they are refused. Without SASL and TLS, it does nothing.
+func (s *Session) CheckLogin(ctx context.Context, addr string) error {
+	if s.Config.SASL == nil && s.Config.TLS == nil {
+		return nil
+	}
+	addr, err := s.Route(ctx, addr)
+	if err != nil {
+		return err
+	}
+	conn, err := s.dial(ctx, addr)
+	if err == nil {
+		conn.Close()
+	}
+	return err
+}
+
+func (s *Session) config() client.Config {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return s.current
+}
