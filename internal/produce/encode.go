@@ -38,7 +38,7 @@ func newEncoder(c *run, plain *value.Decoder) *encoder {
 
 // record sets a record from an entry.
 func (c *encoder) record(r *Record, e entry) (err error) {
-	if r.Topic, c.fields = c.Target.Topic, c.fields[:0]; e.object == nil {
+	if r.Topic, r.Line, c.fields = c.Target.Topic, c.line, c.fields[:0]; e.object == nil {
 		err = c.fromLine(r, e.text, e.mayHaveControls)
 	} else if err = c.fromJSON(r, e.object); err == nil {
 		err = c.checkNumbers(c.fields)

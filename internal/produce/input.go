@@ -126,7 +126,7 @@ func NewInput(r io.Reader, o InputOptions) *Input {
 	c.keys, c.values = newPart(c, true), newPart(c, false)
 	in := &Input{run: c, parser: newParser(c, r), encoder: newEncoder(c, plain), checker: newChecker(c), limit: wholeInput}
 	if in.parser.fileSize > int64(wholeInput.bytes) { // it would take the memory, and not fit
-		in.limit = stream
+		in.limit, in.batch = stream, make([]Record, 0, stream.records)
 	}
 	return in
 }
@@ -162,7 +162,7 @@ func (in *Input) fill(ctx context.Context) error {
 			if len(in.batch) == stream.records { // many copies would follow
 				in.batch = slices.Grow(in.batch, in.limit.records-len(in.batch))
 			}
-			in.batch = append(in.batch, Record{Line: in.line})
+			in.batch = append(in.batch, Record{})
 			if err = in.encoder.record(&in.batch[len(in.batch)-1], e); err == nil {
 				err = in.checker.add(in.batch)
 			}

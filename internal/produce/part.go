@@ -25,6 +25,8 @@ type part struct {
 	counts  map[shape]int
 	// numberSize is the size of all the newest ones if they are numbers, which resemble texts and prefixes by chance, or 0.
 	numberSize int
+	// takesText and takesJSON are set if that is the format of the topic, and no registry can contradict it.
+	takesText, takesJSON bool
 
 	gate *value.Gate // nil until it is needed
 
@@ -59,6 +61,10 @@ func newPart(c *run, isKey bool) *part {
 	}
 	p.usual = slices.DeleteFunc(p.usual, func(s shape) bool { return s.strictness() < strictest })
 	slices.SortStableFunc(p.usual, func(a, b shape) int { return p.counts[b] - p.counts[a] })
+	if c.Schemas.Source == nil {
+		p.takesText = len(p.usual) == 0 || p.usual[0] == shape{kind: format.Text}
+		p.takesJSON = !p.takesText && p.usual[0] == shape{kind: format.JSON}
+	}
 	return p
 }
 
@@ -124,10 +130,8 @@ func (p *part) shapeOf(r *content.Record) shape {
 
 // isUsualText reports quickly whether a part of a line of text has no schema, and the format of the topic, as most have.
 func (p *part) isUsualText(r *Record) bool {
-	if r.origin != nil || r.Headers != nil || p.encoder != nil || p.Schemas.Source != nil {
-		return false
-	}
-	return len(p.usual) == 0 || p.usual[0] == shape{kind: format.Text} || p.usual[0] == shape{kind: format.JSON} && r.isJSON[p.index()]
+	isPlain := r.origin == nil && r.Headers == nil && p.encoder == nil
+	return isPlain && (p.takesText || p.takesJSON && r.isJSON[p.index()])
 }
 
 // isJSON reports whether some bytes are an object or an array.

@@ -6,7 +6,6 @@ import (
 	"errors"
 	"fmt"
 	"slices"
-	"sync"
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kerr"
@@ -21,7 +20,11 @@ func (w *Writer) send(ctx context.Context) (err error) {
 	if len(w.round) == 0 || ctx.Err() != nil {
 		return ctx.Err()
 	}
+	began := time.Now()
 	failures := w.deliver(ctx)
+	if w.room = slowBytes; time.Since(began) < quickRound {
+		w.room = roundBytes
+	}
 	if w.refusesIdempotence(failures) && ctx.Err() == nil {
 		w.client.Close()
 		w.isPlain = true
@@ -32,8 +35,8 @@ func (w *Writer) send(ctx context.Context) (err error) {
 		w.client = plain
 		failures = w.deliver(ctx)
 	}
-	for i := range w.round {
-		r, out := w.round[i], &w.sent[i]
+	for _, o := range w.round {
+		r, out := o.Record, o.out
 		if failure := failures[out]; failure != nil {
 			if w.receipt.enter(r, w.attempts.fateOf(r.Partition), -1); err == nil {
 				err = fmt.Errorf("line %d: %s/%d: %w", r.Line, r.Topic, r.Partition, w.reason(r.Partition, failure))
@@ -56,26 +59,18 @@ func (w *Writer) send(ctx context.Context) (err error) {
 func (w *Writer) deliver(ctx context.Context) map[*kgo.Record]error {
 	w.beginRound()
 	failures := map[*kgo.Record]error{}
-	var pending sync.WaitGroup
+	pending, finished := len(w.round), make(chan struct{})
 	done := func(out *kgo.Record, err error) { // franz-go makes one call at a time
 		if err != nil {
 			failures[out] = err
 		}
-		pending.Done()
+		if pending--; pending == 0 {
+			close(finished)
+		}
 	}
-	pending.Add(len(w.round))
-	w.sent = slices.Grow(w.sent[:0], len(w.round))[:len(w.round)]
-	now := time.Now()
-	for i := range w.round {
-		r, out := w.round[i], &w.sent[i]
-		*out = kgo.Record{Topic: r.Topic, Partition: r.Partition, Key: r.Key, Value: r.Value, Timestamp: now}
-		if w.keepsTimestamps {
-			out.Timestamp = time.UnixMilli(r.origin.timestamp)
-		}
-		for _, h := range r.Headers {
-			out.Headers = append(out.Headers, kgo.RecordHeader{Key: h.Name, Value: h.Value})
-		}
-		w.client.Produce(context.Background(), out, done)
+	w.arrange()
+	for i := range w.sent {
+		w.client.Produce(context.Background(), &w.sent[i], done)
 	}
 	limit, cancel := context.WithTimeout(context.Background(), w.o.Patience+grace)
 	defer cancel()
@@ -84,10 +79,33 @@ func (w *Writer) deliver(ctx context.Context) map[*kgo.Record]error {
 	if w.client.Flush(limit) != nil {
 		w.client.Close() // an idempotent producer never gives up a record that it has sent
 	}
-	pending.Wait()
+	<-finished
 	w.attempts.settle()
 	w.checksLogins.Store(true)
 	return failures
+}
+
+// arrange converts the records of the round, and puts those of each batch side by side. franz-go passes over a batch several
+// times, which takes much longer if it is scattered in memory.
+func (w *Writer) arrange() {
+	w.sent = slices.Grow(w.sent[:0], len(w.round))[:len(w.round)]
+	next, now := make([]int, len(w.sizes)), time.Now() // the place in sent for each partition
+	for i, b := range w.sizes[:len(next)-1] {
+		next[i+1] = next[i] + b.records
+	}
+	for i, r := range w.round {
+		out := &w.sent[next[r.Partition]]
+		w.round[i].out = out
+		next[r.Partition]++
+		// The other fields are results, which franz-go overwrites.
+		out.Topic, out.Partition, out.Key, out.Value, out.Headers, out.Timestamp = r.Topic, r.Partition, r.Key, r.Value, out.Headers[:0], now
+		if w.keepsTimestamps {
+			out.Timestamp = time.UnixMilli(r.origin.timestamp)
+		}
+		for _, h := range r.Headers {
+			out.Headers = append(out.Headers, kgo.RecordHeader{Key: h.Name, Value: h.Value})
+		}
+	}
 }
 
 // noteWait begins to flush the round, and tells why if that takes long.
@@ -102,7 +120,7 @@ func (w *Writer) noteWait(ctx context.Context) {
 	if w.client.Flush(limit) == nil || ctx.Err() != nil {
 		return
 	}
-	hasError := func(r *Record) bool { return w.attempts.lastError(r.Partition) != "" }
+	hasError := func(r outgoing) bool { return w.attempts.lastError(r.Partition) != "" }
 	r := w.round[max(slices.IndexFunc(w.round, hasError), 0)]
 	w.isNoted = true
 	w.o.Note(fmt.Sprintf("still trying, for up to %v in all: %v", w.o.Patience, w.unacknowledged(r.Partition, wait)))

@@ -94,7 +94,8 @@ func beginsLikeRecord(text []byte) bool {
 // fromText returns the bytes for the key or value of a line.
 func (c *encoder) fromText(p *part, r *Record, text []byte) ([]byte, error) {
 	// A parser takes half of the time of a line. The first lines have shown that the source of the input writes valid JSON.
-	isWhole := c.hasPassed && c.line > stream.records && isPaired(text) || isJSON(text)
+	const firstLines = 8192
+	isWhole := c.hasPassed && c.line > firstLines && isPaired(text) || isJSON(text)
 	switch {
 	case c.Format != Unstated:
 	case !isWhole && isBrokenJSON(text):

@@ -24,9 +24,12 @@ type Options struct {
 
 // Limits on a round.
 const (
-	roundRecords = 8192
-	roundBytes   = 2 << 20
+	roundRecords = 16 << 10
+	roundBytes   = 4 << 20 // with 2 MiB, waking the threads after each round takes a tenth of the processor time
 	batchBytes   = 1 << 20 // of one partition
+	// slowBytes applies unless the last round was quick, because franz-go has a timeout for a whole request.
+	slowBytes  = 2 << 20
+	quickRound = time.Second
 	// cautiousBytes applies if the limit of the topic is unknown. It is the batch.size of Java.
 	cautiousBytes = 16 << 10
 )
@@ -37,20 +40,31 @@ type Writer struct {
 	receipt Receipt
 	target  *Target
 	client  *kgo.Client
-	round   []*Record
-	sent    []kgo.Record // for each record of the round
+	round   []outgoing
+	sent    []kgo.Record // those of the round, in the order of their partitions
 	size    int          // of the round
-	sizes   []int        // of its batches, by their partitions
+	room    int          // for that
+	sizes   []batchSize  // of its batches, by their partitions
 	keyless int32        // the partition of its records without a key
 	copies  copies
 	isNoted bool // that records wait
 }
 
+// outgoing is a record of a round, with its form for franz-go.
+type outgoing struct {
+	*Record
+	out *kgo.Record
+}
+
+// batchSize is what a batch has so far.
+type batchSize struct{ records, bytes int }
+
 // NewWriter returns a Writer, which the caller must close. It connects in the background, while the caller reads the newest
 // records of the target and checks the input.
 func NewWriter(t *Target, o Options) (w *Writer, err error) {
-	w = &Writer{link: link{o: o, compression: t.Compression, keepsTimestamps: t.KeepsTimestamps}, target: t, sizes: make([]int, t.Partitions)}
-	w.keyless, w.receipt.Partitions = rand.Int32N(int32(t.Partitions)), make([]Offsets, t.Partitions)
+	w = &Writer{link: link{o: o, compression: t.Compression, keepsTimestamps: t.KeepsTimestamps}, target: t, room: slowBytes}
+	w.sizes, w.receipt.Partitions = make([]batchSize, t.Partitions), make([]Offsets, t.Partitions)
+	w.keyless = rand.Int32N(int32(t.Partitions))
 	if w.client, err = w.newClient(); err != nil {
 		return nil, err
 	}
@@ -102,17 +116,18 @@ func (w *Writer) add(ctx context.Context, r *Record) error {
 	_, size := sizes(r)
 	room := min(cmp.Or(w.target.limit, cautiousBytes), batchBytes) - record.HeaderLen
 	if r.Partition < 0 {
-		if w.sizes[w.keyless]+size > room {
+		if w.sizes[w.keyless].bytes+size > room {
 			w.keyless = (w.keyless + 1) % int32(len(w.sizes))
 		}
 		r.Partition = w.keyless
 	}
-	if w.sizes[r.Partition]+size > room || w.size+size > roundBytes || len(w.round) == roundRecords {
+	b := &w.sizes[r.Partition]
+	if b.bytes+size > room || w.size+size > w.room || len(w.round) == roundRecords {
 		if err := w.send(ctx); err != nil {
 			return err
 		}
 	}
-	w.sizes[r.Partition] += size
-	w.round, w.size = append(w.round, r), w.size+size
+	b.records, b.bytes, w.size = b.records+1, b.bytes+size, w.size+size
+	w.round = append(w.round, outgoing{Record: r})
 	return nil
 }
