@@ -15,11 +15,11 @@ func (s *Session) Open(ctx context.Context, addr string) (net.Conn, error) {
 	if err != nil {
 		return nil, err
 	}
-	return client.Open(ctx, addr, s.config())
+	return client.Open(ctx, addr, s.Current())
 }
 
 // Mechanism returns that of SASL with the newest credentials, or nil if the session has none.
-func (s *Session) Mechanism() *client.Mechanism { return cmp.Or(s.config().SASL, s.Config.SASL) }
+func (s *Session) Mechanism() *client.Mechanism { return cmp.Or(s.Current().SASL, s.Config.SASL) }
 
 // CheckLogin tries the credentials at an address, and reads them again if they are refused. Without SASL and TLS, it does nothing.
 func (s *Session) CheckLogin(ctx context.Context, addr string) error {
@@ -35,10 +35,4 @@ func (s *Session) CheckLogin(ctx context.Context, addr string) error {
 		conn.Close()
 	}
 	return err
-}
-
-func (s *Session) config() client.Config {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	return s.current
 }
