@@ -15,6 +15,7 @@ import (
 	xterm "golang.org/x/term"
 
 	"github.com/kscope/kscope/internal/cli/env"
+	"github.com/kscope/kscope/internal/cli/trafficcmd"
 	"github.com/kscope/kscope/internal/produce"
 	"github.com/kscope/kscope/internal/row/content"
 	"github.com/kscope/kscope/internal/value"
@@ -147,6 +148,9 @@ func (a *app) produce(ctx context.Context, args []string, f *produceFlags) error
 	}
 	if options.IsTyped = xterm.IsTerminal(int(a.In.Fd())); options.IsTyped {
 		a.Note("type a record on each line; Ctrl-D ends the input")
+	}
+	if info, err := a.In.Stat(); err == nil && f.write {
+		trafficcmd.PrepareHeap(info.Size())
 	}
 	in := produce.NewInput(a.In, *options)
 	if f.write {

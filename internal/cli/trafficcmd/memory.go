@@ -55,9 +55,10 @@ func CollectEarly(leastGrowth int64) {
 	runtime.AddCleanup(new(*int), CollectEarly, leastGrowth) // after the next collection
 }
 
-// prepareHeap gives the beginning of the heap huge pages, if files of a size take long enough to read. Traffic goes through
-// the state of all its clients in turn, so the faults and the translation of small pages take a tenth of the time.
-func prepareHeap(files int64) {
+// PrepareHeap gives the beginning of the heap huge pages, if files of a size take long enough to read. Traffic goes through
+// the state of all its clients in turn, and produce through its batches, so the faults and the translation of small pages
+// take a tenth of the time.
+func PrepareHeap(files int64) {
 	const largeFiles, hugeHeap = 2 << 20, 64 << 20
 	if files >= largeFiles {
 		useHugePages(hugeHeap)

@@ -116,7 +116,7 @@ func (a *App) PipelineOf(args []string, f *SourceFlags) (*Pipeline, error) {
 // files returns a source of capture files, with a progress bar.
 func (a *App) files(p *Pipeline, names []string) traffic.Source {
 	size := SizeOf(names)
-	prepareHeap(size)
+	PrepareHeap(size)
 	bar := a.Bar(size, !a.OnTerminal())
 	p.After = append(p.After, bar.Clear)
 	return &packet.Files{Names: names, Open: a.Open, Progress: bar.At}

@@ -11,10 +11,6 @@ import (
 type Target struct {
 	Partitions int
 	Settings   map[string]string // empty if the user may not see them
-	// Route returns the address to connect to for an advertised one. It is safe for concurrent use.
-	Route func(addr string) (string, error)
-	// Handshake is the newest version of ApiVersions that the cluster takes, or -1.
-	Handshake int16
 }
 
 // Target describes a topic that exists.
@@ -26,14 +22,12 @@ func (c *Cluster) Target(ctx context.Context, name string) (*Target, error) {
 	if err != nil {
 		return nil, err
 	}
-	session := c.Session()
-	route := func(addr string) (string, error) { return session.Route(context.WithoutCancel(ctx), addr) }
 	for _, p := range t.partitions {
 		if b := c.brokers[p.leader]; b != nil && err == nil {
-			_, err = route(b.addr)
+			_, err = c.session.Route(ctx, b.addr)
 		}
 	}
-	return &Target{len(t.partitions), c.settings(ctx, name)[name], route, c.session.Version("ApiVersions", from(0))}, err
+	return &Target{len(t.partitions), c.settings(ctx, name)[name]}, err
 }
 
 // settings returns the configs of some topics by their names, as far as they can be read.
