@@ -67,6 +67,8 @@ type Backlog struct {
 	Method  Method    `json:"method,omitzero"`
 	Written time.Time `json:"written,omitzero"` // the timestamp of the first record; zero if there is none, or it is unknown
 	Newest  time.Time `json:"newest,omitzero"`  // the highest timestamp that was seen in its segment; zero if none was
+	// IsUndated reports that the search for that timestamp has failed, or was stopped.
+	IsUndated bool `json:"undated,omitzero"`
 	// First is the offset of that record, if a Fetch has found it. It is 0 otherwise.
 	First int64 `json:"first,omitzero"`
 	// Records is the number of records before the offset Read.

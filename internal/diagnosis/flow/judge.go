@@ -11,6 +11,8 @@ func Judge(f *Flow, p *Present, tolerance Tolerance) Standing {
 	s := j.state()
 	if s.State == KeepsUp && p.IsPartial {
 		s.State, s.Lacks = NotKnown, LacksOffsets
+	} else if s.State == KeepsUp && p.IsUndated {
+		s.State, s.Lacks = NotKnown, LacksAges
 	}
 	s.AtLeast = s.AtLeast || slices.ContainsFunc(p.Heads, func(h Head) bool { return h.MayOweOlder })
 	if j.lacksCommit(&s) {

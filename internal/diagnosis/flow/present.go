@@ -38,6 +38,8 @@ type Present struct {
 	IsOld bool
 	// IsPartial reports that the lag of a partition is unknown.
 	IsPartial bool
+	// IsUndated reports that the source has failed to find out for how long some records have waited.
+	IsUndated bool
 
 	// HasReader reports that a consumer is there. Otherwise LastSeen is the last sign of one, or zero.
 	HasReader bool

@@ -33,6 +33,7 @@ const (
 	LacksTime          // it pauses for longer than usual, but is within the tolerance
 	LacksTrend         // it moves, and is behind
 	LacksCommit        // in a partition with records
+	LacksAges          // of its unread records
 	LacksHistory       // it has no reader, and only its past could show whether it is a job
 )
 

@@ -198,6 +198,9 @@ func (a *accused) ruledOut(all []finding.Finding) (phrases []string) {
 
 // silences returns a sentence about the topics without new records, which a user can take for a fault of the consumer.
 func (a *accused) silences() []string {
+	if isOneLook := a.q.Asked && !a.q.Round.After(a.q.Start); isOneLook {
+		return nil
+	}
 	isSilent := map[string]bool{}
 	for _, p := range a.q.Partitions() {
 		silent, isKnown := isSilent[p.Topic]

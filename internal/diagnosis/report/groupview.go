@@ -252,6 +252,8 @@ func lackText(lack flow.Lack, left string) string {
 		return "no current offsets"
 	case flow.LacksActivity:
 		return "no consumer was seen"
+	case flow.LacksAges:
+		return "time lag not read"
 	case flow.LacksHistory:
 		return "history not read; try --group"
 	case flow.LacksCommit:

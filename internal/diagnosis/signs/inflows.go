@@ -111,7 +111,12 @@ var FirstSubscribers = check.NewSign(func(q *check.Pass) map[string]*model.Group
 	return all
 })
 
-// Lately returns the second half of the growth, which shows a change that has begun during the rounds.
-func (in *Inflow) Lately() *Inflow {
-	return inflowOf(slices.Clone(in.Partitions), in.Last.Add(-in.Span()/2))
+// Lately returns the second half of the growth, which shows a change that has begun during the rounds. It has all of the last
+// round, in which only the order of the responses separates the partitions.
+func (in *Inflow) Lately(q *check.Pass) *Inflow {
+	since := in.Last.Add(-in.Span() / 2)
+	if !q.Round.IsZero() && q.Round.Before(since) {
+		since = q.Round
+	}
+	return inflowOf(slices.Clone(in.Partitions), since)
 }

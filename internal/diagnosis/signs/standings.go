@@ -196,6 +196,7 @@ func presentOf(q *check.Pass, all []*model.Cursor) *flow.Present {
 		h := headOf(q, u)
 		p.Heads, p.IsOld = append(p.Heads, h), p.IsOld || isOld(q, u, &h)
 		p.IsPartial = p.IsPartial || !u.Partition.End.Known() || u.Excess() > 0
+		p.IsUndated = p.IsUndated || h.Waiting > 0 && u.Backlog() != nil && u.Backlog().IsUndated
 	}
 	p.Interval, _ = CommitInterval(q, g)
 	if g == nil {

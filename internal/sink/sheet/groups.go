@@ -89,8 +89,10 @@ func about(g *inventory.Group) *Sheet {
 	return s
 }
 
+const noGroups = "No group is visible."
+
 func (s *Sheet) groups(all []*inventory.Group) *Table {
-	t := &Table{Title: "Groups", Empty: "No group is visible.", Columns: []Column{
+	t := &Table{Title: "Groups", Empty: noGroups, Columns: []Column{
 		left("Group", 0), left("Protocol", 6), left("State", 3), right("Members", 2), right("Lag", 0), right("Time lag", 0),
 		left("History", 5), left("Status", 0), left("Detail", 4), left("Topics", 6),
 	}}

@@ -119,6 +119,8 @@ func Of(c *inventory.Cluster, ref Ref) (*Sheet, error) {
 	for _, t := range s.Tables {
 		if c.Time.IsZero() {
 			t.Empty = ""
+		} else if t.Empty == noGroups && c.LacksGroups {
+			t.Empty = "The groups are unknown."
 		}
 	}
 	return s.compacted(), nil

@@ -193,6 +193,7 @@ func (s *survey) backlogAt(topic string, index int32, offset int64) *traffic.Bac
 		v.Method = traffic.Searched
 	}
 	v.Method, v.Retention = cmp.Or(v.Method, traffic.Fetched), limits.age
+	v.IsUndated = b.first < 0 && b.Read < b.log.end
 	if b.Method == traffic.Fetched {
 		v.First = max(b.first, 0)
 	}

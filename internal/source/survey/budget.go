@@ -7,7 +7,7 @@ const (
 
 	furtherBytes     = 8 << 20   // of the backlogs of groups with members, and the further ones of suspects
 	remainderBytes   = 512 << 10 // of other backlogs, and of large batches
-	firstTailBytes   = 8 << 20   // of the newest records in selected topics, and in one partition of each other
+	firstTailBytes   = 8 << 20   // of the newest records in topics that are selected or have a lag, and in one partition of each other
 	furtherTailBytes = 1 << 20   // of those in further partitions
 	suspectBytes     = 16 << 20  // of the logs that have suspicious groups
 	otherBytes       = 2 << 20   // of the other logs, unless they have many groups with members

@@ -54,6 +54,8 @@ var (
 	lag          = &check{id: "lag", words: "the lag of groups", about: ofGroups}
 	hiddenGroups = &check{id: "hidden-groups", words: "groups that are hidden from the user", about: ofGroups, sample: members}
 
+	unreadRecords = &check{id: "samples", words: "the records at which groups stand", optional: true}
+
 	pastEvents = &check{id: "history", words: "the history of groups and transactions", operation: "Read", optional: true}
 
 	connectTasks = &check{id: "tasks", words: "the tasks of Connect", about: ofTopics, operation: "Read", optional: true}

@@ -34,6 +34,7 @@ type partition struct {
 	start, end, holds int64 // holds is the number of offsets after the last stable one
 	log               []stored
 	times             []int64 // of each offset, if they are not a second apart
+	refusesTimes      bool    // in ListOffsets
 	adding            []any   // replicas
 }
 
@@ -291,6 +292,8 @@ func (c *cluster) listOffsets(r *mock.Request) object {
 				return object{"partitionIndex": index, "errorCode": "NOT_LEADER_OR_FOLLOWER"}
 			} else if v.Get("Timestamp").Int() == -2 {
 				offset = p.start
+			} else if p.refusesTimes && v.Get("Timestamp").Int() >= 0 {
+				return object{"partitionIndex": index, "errorCode": "KAFKA_STORAGE_ERROR"}
 			} else if at := v.Get("Timestamp").Int(); at >= 0 {
 				return p.firstFrom(index, at)
 			}

@@ -1,6 +1,7 @@
 package survey_test
 
 import (
+	"cmp"
 	"context"
 	"encoding/binary"
 	"fmt"
@@ -10,6 +11,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/kscope/kscope/internal/base/lists"
 	"github.com/kscope/kscope/internal/diagnosis/finding"
 	"github.com/kscope/kscope/internal/diagnosis/report"
 	"github.com/kscope/kscope/internal/protocol/partitioner"
@@ -134,14 +136,45 @@ func TestLawDistance(t *testing.T) {
 
 func TestUnreadHistoryIsNoWarning(t *testing.T) {
 	s := newVillage(t, 0, 0)
-	r, _ := s.checkFrom(t, farlink.Options{}, func(src *survey.Source) { src.FetchLimit = 100 << 10 })
-	if got := warnings(r); strings.Contains(got, "job") || strings.Contains(got, "mailer") {
-		t.Errorf("got %s", got)
-	}
-	for _, g := range r.Groups() {
-		if g.Name == "job" {
-			expect(t, g.Status.Text+": "+g.Status.Detail, "not known yet: history not read…")
+	for _, limit := range []int64{0, 20 << 10} {
+		r, _ := s.checkFrom(t, farlink.Options{}, func(src *survey.Source) { src.FetchLimit = limit })
+		if got := warnings(r); strings.Contains(got, "job") || strings.Contains(got, "mailer") {
+			t.Errorf("%d bytes: got %s", limit, got)
 		}
+		expect(t, statusOf(r, "job"), "not known yet: history not read…")
+	}
+}
+
+func statusOf(r *report.Report, name string) string {
+	all := r.Groups()
+	g := all[slices.IndexFunc(all, func(g report.Group) bool { return g.Name == name })]
+	return g.Status.Text + ": " + g.Status.Detail
+}
+
+// TestUnreadTimeLagDoesNotKeepUp has a log that returns its ends, and then nothing.
+func TestUnreadTimeLagDoesNotKeepUp(t *testing.T) {
+	s := newVillage(t, 0, 0)
+	s.topics["payments"][0].log, s.topics["payments"][0].refusesTimes = nil, true
+	r, _ := s.checkFrom(t, farlink.Options{}, nil)
+	expect(t, statusOf(r, "billing"), "not known yet: …")
+	if text := summary(r); !strings.Contains(text, "KAFKA_STORAGE_ERROR") {
+		t.Errorf("the reason is missing in\n%s", text)
+	}
+}
+
+// TestHistoryEndsWithTheOffsets has a log that grows while its records are read.
+func TestHistoryEndsWithTheOffsets(t *testing.T) {
+	s, fetched := newStory(t), time.Time{}
+	s.play(slowing(1800))
+	s.before = func(api string) {
+		if api == "Fetch" {
+			fetched = cmp.Or(fetched, time.Now())
+			s.appendTo(s.topics["orders"][0], 0, nil, []byte("x"))
+		}
+	}
+	h := s.recent(1, func(*survey.Source) {})[0]
+	if h.To.After(fetched) || h.Logs[0].End != lastSecond {
+		t.Errorf("it ends %v after the first Fetch, at offset %d", h.To.Sub(fetched), h.Logs[0].End)
 	}
 }
 
@@ -159,8 +192,8 @@ func TestInterruptKeepsTheLags(t *testing.T) {
 	if _, err := traffic.Run(ctx, source, traffic.Options{Codec: codec}, r); err != nil {
 		t.Fatal(err)
 	}
-	if got := lags(r); !strings.Contains(got, "payments/0 1200") || warnings(r) != "" {
-		t.Errorf("got %s with the warnings %q", got, warnings(r))
+	if got := lags(r); !strings.Contains(got, "payments/0 1200") || warnings(r) != "" || !strings.Contains(summary(r), "interrupted") {
+		t.Errorf("got %s with\n%s", got, summary(r))
 	}
 }
 
@@ -176,5 +209,38 @@ func TestClockOfCommits(t *testing.T) {
 	r, _ := s.checkFrom(t, farlink.Options{}, func(src *survey.Source) { src.Skewed = func(d time.Duration) { told = d } })
 	if got := warnings(r); got != villageFaults || told.Round(time.Minute) != skew {
 		t.Errorf("got %q and a skew of %v", got, told)
+	}
+}
+
+// TestOrderOfResponsesIsNoSkew has a slow group, and one long pause in which all partitions grow alike. Each broker leads few.
+func TestOrderOfResponsesIsNoSkew(t *testing.T) {
+	for _, leaders := range [][]int{{1, 1, 1, 1, 2, 2}, {2, 2, 2, 2, 1, 1}} {
+		s := newStory(t)
+		var keys [][]byte
+		for i := range leaders {
+			keys = append(keys, s.commitKey(i))
+		}
+		s.play(func(s *story) {
+			if offset := min(s.now, (1800+s.now)/2); s.now%20 == 19 {
+				s.appendBatch(s.offsets, 0, keys, s.encode("OffsetCommitValue", 3, object{"offset": offset}))
+				s.groups["billing"] = &group{"classic", "Stable", "orders", slices.Repeat([]int64{int64(offset)}, 6), [][]any{{0, 1, 2, 3, 4, 5}}}
+			}
+		})
+		log := *s.topics["orders"][0]
+		s.topics["orders"] = lists.Each(leaders, func(id int) *partition {
+			return &partition{leader: id, replicas: log.replicas, inSync: log.inSync, end: log.end, log: log.log, times: log.times}
+		})
+		source, r := s.source(), report.New(codec, "4.4")
+		source.TimeLag, source.FetchLimit = true, 256<<20
+		err := s.runWith(source, 2, func(int) {
+			s.change(func() {
+				for _, p := range s.topics["orders"] {
+					p.end, p.times = p.end+1000, slices.Concat(p.times, slices.Repeat([]int64{s.at(lastSecond)}, 1000))
+				}
+			})
+		}, r)
+		if got := warnings(r); err != nil || got != "billing lag-growing" || strings.Contains(summary(r), "uneven") {
+			t.Errorf("got %v and\n%s", err, summary(r))
+		}
 	}
 }

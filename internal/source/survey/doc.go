@@ -89,6 +89,6 @@
 // # Checks
 //
 // A gap names one of the checks brokers, leaders, offsets, groups, members, lag, hidden-topics, hidden-groups and
-// limits. Those in addresses, min-isr, reassignments, time-lag, producers, tasks, transactions, hidden-transactions
-// and controllers are never errors.
+// limits. Those in addresses, min-isr, reassignments, time-lag, samples, producers, tasks, transactions,
+// hidden-transactions and controllers are never errors.
 package survey

@@ -143,6 +143,13 @@ func (x gap) value() traffic.Gap {
 	return traffic.Gap{Unchecked: v, What: x.words, Obstacle: x.kind}
 }
 
+// lastingGap returns one that is found outside of the rounds.
+func lastingGap(c *check, why obstacle, at time.Time) traffic.Gap {
+	g := gap{target{check: c}, why}.value()
+	g.Lasting, g.First, g.Last = true, at, at
+	return g
+}
+
 // matters reports whether a gap is within the selection.
 func (s *survey) matters(x gap) bool {
 	if x.check == allGroups && len(s.Groups) > 0 {

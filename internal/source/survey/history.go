@@ -50,10 +50,15 @@ func (s *survey) mayReadJournals() bool {
 }
 
 // readRecent prepares the recent history of the groups that are suspicious or new.
-func (s *survey) readRecent(ctx context.Context, whole *budget) {
-	s.recall.isRead = true
-	if suspects, others := s.dueGroups(); len(suspects)+len(others) > 0 && s.mayReadJournals() {
-		q := s.newInquiry(true, whole)
+func (s *survey) readRecent(ctx context.Context, b *budget) {
+	suspects, others := s.dueGroups()
+	if !s.recall.isRead && s.FetchLimit == 0 {
+		for _, c := range s.recall.groups {
+			c.isIncomplete = c.isEmpty // the rounds show the others
+		}
+	}
+	if s.recall.isRead = true; len(suspects)+len(others) > 0 && s.mayReadJournals() {
+		q := s.newInquiry(true, b)
 		q.readGroups(ctx, suspects, others)
 		q.finish(slices.Concat(suspects, others))
 	}
@@ -77,7 +82,8 @@ func (s *survey) readSince(ctx context.Context) {
 }
 
 func (s *survey) newInquiry(isBackground bool, b *budget) *inquiry {
-	h := &traffic.History{From: s.Since.Truncate(time.Millisecond), To: s.now().Truncate(time.Millisecond), Background: isBackground}
+	// It ends with the offsets that the sinks have, however long the evidence has taken since.
+	h := &traffic.History{From: s.Since.Truncate(time.Millisecond), To: s.out.at(s.polledAt).Truncate(time.Millisecond), Background: isBackground}
 	q := &inquiry{survey: s, result: h, budget: b, probers: map[partition]*prober{}, incomplete: map[partition]traffic.Obstacle{}}
 	q.options = journal.Options{Codec: s.codec, WantsGroup: s.isSelectedGroup, WantsTopic: s.isSelected, TopicNames: map[string]string{}}
 	q.options.LeastHold = flow.Strict

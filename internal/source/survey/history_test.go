@@ -372,7 +372,7 @@ func TestSuspectsAreFirst(t *testing.T) {
 	for _, b := range log.log {
 		size += int64(len(b.bytes))
 	}
-	h := s.recent(2, func(src *survey.Source) { src.FetchLimit = size + size/8 })[0]
+	h := s.recent(2, func(src *survey.Source) { src.FetchLimit = 2 * (size + size/8) })[0]
 	if len(h.Groups) != 2 || h.Groups[0].Complete != 0 || h.Groups[1].Complete == 0 {
 		t.Errorf("got %s", lists.Each(h.Groups, func(g *traffic.GroupHistory) string { return fmt.Sprint(g.Name, " from ", g.Complete) }))
 	}

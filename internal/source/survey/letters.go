@@ -73,7 +73,7 @@ func (q *inquiry) readLetters() {
 	for name := range samples {
 		wanted[name] = interest{}
 	}
-	q.readTails(q.chooseTails(samples, wanted), samples, q.budget)
+	q.readTails(samples, wanted, q.budget)
 	for _, name := range slices.Sorted(maps.Keys(samples)) {
 		t := samples[name].Tail(q.now())
 		q.result.Letters = append(q.result.Letters, traffic.LetterHistory{Topic: name, Records: t.Records, Letters: t.Letters})

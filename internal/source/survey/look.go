@@ -39,13 +39,17 @@ type errand struct {
 	partition
 	rank rank
 	// leads reports that it has the highest lag of a suspicious group in its topic. It gets all the bytes that it needs.
-	leads                 bool
-	samplesAtOnce         bool
-	size, before          int64 // the bytes of its next records, and the offsets by which its sample begins earlier
-	isDated               bool  // in this look
-	isDeferred            bool  // its job waits for what another one shows
-	lacksBytes            bool  // for its last piece
-	cannotRead, isUnknown bool  // no further Fetch or ListOffsets helps
+	leads         bool
+	samplesAtOnce bool  // it leads, and gets a sample with its first record
+	size          int64 // of its next records
+	before        int64 // the offsets by which its sample begins earlier
+
+	needsRoom  bool // its next piece must be the first of a request
+	isDeferred bool // its job waits for what another one shows
+	lacksBytes bool // for its last piece
+	isDated    bool // in this look
+	cannotRead bool // no further Fetch helps
+	isUnknown  bool // no further ListOffsets does
 }
 
 func newErrand(p partition, b *backlog) *errand {
@@ -171,14 +175,13 @@ func (l *look) searchFor(ctx context.Context, all []*errand) {
 		slices.Sort(asked)
 		times[p] = slices.Compact(asked)
 	}
-	found := l.lookUp(times)
+	found := l.lookUpOr(times, func(p partition, why obstacle) { l.skip(ctx, timeLag, why, p.topic) })
 	for _, e := range all {
 		if e.first >= 0 || e.search.stage == 0 { // a Fetch has got further
 			continue
 		}
 		if e.isUnknown = found[e.partition] == nil; e.isUnknown {
 			e.search.stage--
-			l.skip(ctx, timeLag, obstacle{kind: traffic.Unreachable, node: e.log.leader.id, reason: e.log.leader.name() + " returns no timestamps"}, e.topic)
 			continue
 		}
 		for _, v := range found[e.partition] {

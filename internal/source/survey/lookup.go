@@ -35,6 +35,11 @@ func (s *survey) knowsPeaks(n *node) bool {
 // lookUp asks the leaders of some partitions for the offsets at some times, in their order and in one wave. The result lacks
 // the partitions with any error.
 func (s *survey) lookUp(times map[partition][]int64) map[partition][]traffic.Probe {
+	return s.lookUpOr(times, func(partition, obstacle) {})
+}
+
+// lookUpOr is lookUp with a function for the errors.
+func (s *survey) lookUpOr(times map[partition][]int64, failed func(partition, obstacle)) map[partition][]traffic.Probe {
 	// A request can only name a partition once. Brokers read from their disks for each, and must not seem to be silent.
 	const mostPartitions = 500
 	type turn struct {
@@ -56,14 +61,20 @@ func (s *survey) lookUp(times map[partition][]int64) map[partition][]traffic.Pro
 		topics := topicsOf(t.named, func(p partition) (partition, object) {
 			return p, object{"partitionIndex": p.index, "timestamp": times[p][t.index]}
 		})
-		requests[i] = &request{node: t.node, api: "ListOffsets", fields: object{"replicaId": -1, "topics": topics, "timeoutMs": 5000}}
+		fields := object{"replicaId": -1, "topics": topics, "timeoutMs": 5000}
+		requests[i] = &request{node: t.node, api: "ListOffsets", fields: fields, readsDisk: true}
 	}
 	s.waves.Wait(requests...)
 	found := make(map[partition][]traffic.Probe, len(times))
 	for i, t := range turns {
 		entries := entriesOf(requests[i].body.Get("Topics"), "Name")
 		for _, p := range t.named {
-			if v := entries[p]; v.Exists() && s.errorIn(v) == "" {
+			switch v, why := entries[p], requests[i].why; {
+			case why != nil:
+				failed(p, *why)
+			case s.errorIn(v) != "":
+				failed(p, refusal(timeLag, t.node, s.errorIn(v)))
+			case v.Exists():
 				found[p] = append(found[p], traffic.Probe{Asked: times[p][t.index], Offset: v.Get("Offset").Int(), Written: v.Get("Timestamp").Int()})
 			}
 		}

@@ -63,15 +63,18 @@ func (s *survey) tailOf(p partition) *piece {
 	return x
 }
 
-// readTails reads some partitions, as far as the budgets allow. If the records of one are too large to reach its end, it tries
+// readTails reads the partitions of chooseTails, as far as the budgets allow. If the records of one are too large to reach its end, it tries
 // once more with fewer.
-func (s *survey) readTails(all []partition, samples map[string]*tail.Sample, whole *budget) {
+func (s *survey) readTails(samples map[string]*tail.Sample, wanted map[string]interest, whole *budget) {
 	const waves = 3 // the later ones get what the estimates have left
 	first, further, hasFirst := s.partOf(whole, firstTailBytes), s.partOf(whole, furtherTailBytes), map[string]bool{}
+	if s.Watch { // nobody waits for a renewal
+		further = s.partOf(whole, firstTailBytes)
+	}
 	var continued, open []*piece
-	for _, p := range all {
+	for _, p := range s.chooseTails(samples, wanted) {
 		x, old := s.tailOf(p), s.newest[p]
-		if x.budget = further; !hasFirst[p.topic] || s.selected[p.topic] {
+		if x.budget = further; !hasFirst[p.topic] || s.selected[p.topic] || wanted[p.topic].isBehind {
 			x.budget, hasFirst[p.topic] = first, true
 		}
 		if old.data != nil && old.next == x.from {

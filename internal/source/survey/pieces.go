@@ -84,7 +84,8 @@ func (s *survey) fetch(pl *plan) {
 				return p.partition, object{"partition": p.index, "fetchOffset": p.from, "partitionMaxBytes": p.size}
 			})
 			fields := object{"replicaId": -1, "maxBytes": c.bytes, "isolationLevel": c.pieces[0].isolation, "topics": topics}
-			requests, parcels = append(requests, &request{node: s.leaderOf(led[0].partition), api: "Fetch", fields: fields}), append(parcels, c)
+			requests = append(requests, &request{node: s.leaderOf(led[0].partition), api: "Fetch", fields: fields, readsDisk: true})
+			parcels = append(parcels, c)
 		}
 	}
 	s.waves.Wait(requests...)

@@ -35,6 +35,8 @@ const (
 // prober chooses the times for which a partition is asked.
 type prober struct {
 	*traffic.LogHistory
+	// reached is the end of the log at the end of the history, or 0 if only a later one is known.
+	reached    int64
 	hasEnd     bool
 	hasFailed  bool
 	planned    []int64
@@ -111,19 +113,14 @@ func (q *inquiry) plan(suspects []string) map[partition]*prober {
 	if !h.Background {
 		h.Step = max(h.End().Sub(h.From)/time.Duration(steps), leastStep).Round(time.Second)
 	}
-	begins := map[partition]int64{} // the earliest time from which a group has all its commits there
-	for _, g := range h.Groups {
-		for _, u := range g.Cursors {
-			p := partition{u.Topic, u.Partition}
-			if at, ok := begins[p]; !ok || g.Complete < at {
-				begins[p] = g.Complete
-			}
-		}
-	}
+	begins, committed := q.spansOfCommits()
 	urgent := q.pauses(lists.Where(h.Groups, func(g *traffic.GroupHistory) bool { return h.Background && isIn(suspects, g.Name) }))
 	for _, p := range slices.SortedFunc(maps.Keys(pauses), partition.compare) {
 		x := &prober{LogHistory: &traffic.LogHistory{Topic: p.topic, Partition: p.index, Compacted: q.retention[p.topic].compacts}}
 		h.Logs, all[p], q.probers[p] = append(h.Logs, x.LogHistory), x, x
+		if log, ok := q.extents[p]; ok {
+			x.reached = max(log.end, committed[p]) // the clock of a coordinator can be a little behind
+		}
 		slices.SortStableFunc(pauses[p], q.byInterest)
 		if !h.Background {
 			x.planAll(pauses[p], steps/2, h)
@@ -135,6 +132,28 @@ func (q *inquiry) plan(suspects []string) map[partition]*prober {
 		}
 	}
 	return all
+}
+
+// spansOfCommits returns for each partition the earliest time from which a group has all its commits, and the highest offset
+// that one has at the end of the history.
+func (q *inquiry) spansOfCommits() (begins, offsets map[partition]int64) {
+	begins, offsets = map[partition]int64{}, map[partition]int64{}
+	var unpacker traffic.Unpacker
+	for _, g := range q.result.Groups {
+		for _, u := range g.Cursors {
+			p := partition{u.Topic, u.Partition}
+			if at, ok := begins[p]; !ok || g.Complete < at {
+				begins[p] = g.Complete
+			}
+			for _, c := range slices.Backward(unpacker.Marks(u)) {
+				if c.At <= q.result.To.UnixMilli() {
+					offsets[p] = max(offsets[p], c.Offset)
+					break
+				}
+			}
+		}
+	}
+	return begins, offsets
 }
 
 // longest returns the first n of some sorted pauses, and those of the next n that still go on.
@@ -228,9 +247,9 @@ func (x *prober) take(found []traffic.Probe, now int64) {
 	for _, v := range found {
 		switch v.Asked {
 		case latest:
-			x.End, x.hasEnd = v.Offset, true
+			x.End, x.hasEnd = min(v.Offset, cmp.Or(x.reached, v.Offset)), true
 		case earliest:
-			x.Start = v.Offset
+			x.Start, x.End = v.Offset, max(x.End, v.Offset)
 		default:
 			if !x.covers(v.Asked) {
 				x.add(v, now)

@@ -75,9 +75,7 @@ func (s *survey) awaitExam() {
 }
 
 func withoutControllers(why obstacle) traffic.Survey {
-	g := gap{target{check: controllers}, why}.value()
-	g.Lasting, g.First, g.Last = true, time.Now(), time.Now()
-	return traffic.Survey{Gaps: []traffic.Gap{g}}
+	return traffic.Survey{Gaps: []traffic.Gap{lastingGap(controllers, why, time.Now())}}
 }
 
 // conclusions returns what an exam that began at a broker shows.

@@ -27,7 +27,7 @@ type job struct {
 
 // nextJob returns the most urgent one of an errand, or false if it needs none.
 func (l *look) nextJob(e *errand) (j job, ok bool) {
-	g, p := l.grains[e.topic], &piece{partition: e.partition, isolation: readCommitted}
+	g, p := l.grains[e.topic], &piece{partition: e.partition, isolation: readCommitted, isFirst: e.needsRoom}
 	switch {
 	case e.cannotRead || l.unreadable[e.topic] || l.pass >= mostPasses && !e.leads:
 		return j, false
@@ -129,12 +129,16 @@ func (l *look) takeRecords(j job, neighbours []*errand) {
 	}
 	e := j.errand
 	isStuck := e.Read == j.from && e.wantsRecords()
+	e.needsRoom = isStuck && e.leads
 	e.size, e.cannotRead = min(growth*e.size, responseBytes), isStuck && (j.isFirst || end > j.from)
 }
 
 // takeSample describes the values at which a group has stayed. Earlier values show a change of the format.
 func (l *look) takeSample(j job, _ []*errand) {
 	e, values := j.errand, &examples{}
+	if e.needsRoom = !j.isFirst && len(j.records()) == 0; e.needsRoom { // a quota also limits the size of a response
+		return
+	}
 	switch e.Sample = l.describeValues(e.first, j.entry, values); {
 	case e.Sample != nil:
 		e.sampled = true
@@ -142,7 +146,7 @@ func (l *look) takeSample(j job, _ []*errand) {
 	case e.before > 0: // the earlier batches have filled the response
 		e.before = 0
 	default:
-		e.sampled, e.cannotRead = j.isFirst, true // otherwise the next round tries again
+		e.sampled, e.needsRoom = j.isFirst, true
 	}
 }
 

@@ -27,6 +27,7 @@ type request struct {
 	fields object
 	// isDispensable reports that a timeout must not cost the other checks of the round.
 	isDispensable bool
+	readsDisk     bool
 	isRepeated    bool
 	tape          *tape.Tape
 
@@ -180,9 +181,10 @@ func (s *survey) exchange(ctx context.Context, l *link, all []*request) (answere
 // can restart, a session expire, and a VPN forget the connection.
 func (s *survey) reopen(ctx context.Context, r *request, err error) (isOpen bool) {
 	n, why := r.node, s.failure(r.node, r.api, err)
-	wasIdle := n.link.answered.Before(s.began)
+	// A broker that hangs would cost a second timeout, but its disk can be slow only the first time.
+	mayRecover := why.kind != traffic.TimedOut || n.link.answered.Before(s.began) || r.readsDisk
 	s.reconnect(ctx, n)
-	if n.link == nil || !r.isRepeated && (why.kind != traffic.TimedOut || wasIdle) {
+	if n.link == nil || !r.isRepeated && mayRecover {
 		r.isRepeated = true
 		return true
 	}

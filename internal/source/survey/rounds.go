@@ -8,6 +8,7 @@ import (
 
 	"github.com/kscope/kscope/internal/base/lists"
 	"github.com/kscope/kscope/internal/diagnosis/words"
+	"github.com/kscope/kscope/internal/source/journal"
 	"github.com/kscope/kscope/internal/traffic"
 )
 
@@ -39,13 +40,15 @@ func (s *survey) round(ctx context.Context) {
 
 // gather reads the backlogs, and some of the other evidence.
 func (s *survey) gather(ctx context.Context, withTails, withHistory bool) {
-	whole := &budget{bytes: s.FetchLimit}
+	isAskedFor, whole, past := !s.Since.IsZero() && !s.recall.isRead, &budget{bytes: s.FetchLimit}, &budget{}
+	if withHistory && !isAskedFor && s.mayReadJournals() && !s.lacksTopic(journal.Offsets) { // a few large batches could take all
+		past.bytes, whole.bytes = s.FetchLimit/2, s.FetchLimit-s.FetchLimit/2
+	}
 	l := s.newLook(whole, s.renewBacklogs())
 	l.begin(ctx)
-	isAskedFor := !s.Since.IsZero() && !s.recall.isRead
 	s.waves.Together(func() { l.finish(ctx) }, func() {
 		if withHistory && !isAskedFor {
-			s.readRecent(once(ctx), whole)
+			s.readRecent(once(ctx), past)
 		}
 	}, func() {
 		if withTails {
@@ -69,7 +72,10 @@ func (s *survey) repeat(ctx context.Context, pause func(context.Context) bool) (
 
 // conclude ends a survey that has an end.
 func (s *survey) conclude(ctx context.Context) {
-	s.lookClosely(ctx)
+	if s.lookClosely(ctx); ctx.Err() != nil && s.TimeLag && s.FetchLimit > 0 {
+		g := lastingGap(unreadRecords, obstacle{kind: traffic.NotSent, node: -1, reason: "the check was interrupted"}, s.now())
+		s.out.feed.Update(func(sum *traffic.Summary) { sum.Gaps = append(sum.Gaps, g) })
+	}
 	if s.Prolong != nil && s.repeat(ctx, s.Prolong) {
 		s.lookClosely(ctx)
 	}
@@ -105,6 +111,7 @@ func (s *survey) poll(ctx context.Context, further ...func()) {
 	s.groups(ctx)
 	s.narrow()
 	held := s.logEnds(ctx)
+	s.polledAt = time.Now()
 	s.waves.Together(func() { s.transactions(ctx, held) }, func() { s.tasks(ctx) }, func() { s.reassignments(ctx) })
 }
 

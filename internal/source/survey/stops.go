@@ -13,7 +13,8 @@ import (
 // Limits of the stops whose records are read. The longest ones are chosen.
 const (
 	mostStops          = 100
-	mostPartitionStops = 3 // a job stops between all of its runs
+	mostRecentStops    = 12 // of a check that has not asked for the past
+	mostPartitionStops = 3  // a job stops between all of its runs
 )
 
 // stop is a long time for which a group has stayed at an offset that it has left since.
@@ -37,11 +38,14 @@ func (q *inquiry) stops() (chosen []stop) {
 		}
 	}
 	slices.SortStableFunc(all, func(a, b stop) int { return q.byInterest(a.pause, b.pause) })
-	offsets := map[partition][]int64{}
+	offsets, most := map[partition][]int64{}, mostStops
+	if q.result.Background {
+		most = mostRecentStops
+	}
 	for _, s := range all {
 		log, known := q.extents[s.partition], offsets[s.partition]
 		hasRecord := q.hasWaitedIn(s) && log.start <= s.offset && s.offset < log.stable
-		if hasRecord && len(chosen) < mostStops && len(known) < mostPartitionStops && !slices.Contains(known, s.offset) {
+		if hasRecord && len(chosen) < most && len(known) < mostPartitionStops && !slices.Contains(known, s.offset) {
 			chosen, offsets[s.partition] = append(chosen, s), append(known, s.offset)
 		}
 	}

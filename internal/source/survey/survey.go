@@ -140,6 +140,7 @@ type survey struct {
 	recall    recall
 
 	began     time.Time // of this round
+	polledAt  time.Time // when it has got the ends of the logs
 	hasRound  bool      // the feed has got one
 	rounds    int       // since the last renewal
 	examining <-chan traffic.Survey

@@ -107,7 +107,7 @@ func (s *survey) hasUnreadSuspects() bool {
 
 // unrecalled implements traffic.Survey.Unrecalled.
 func (s *survey) unrecalled() (names []string) {
-	if !s.TimeLag || s.Brief || !s.mayReadJournals() || s.lacksTopic(journal.Offsets) {
+	if !s.TimeLag || s.Brief || slices.Contains(s.recall.denied, journal.Offsets) || s.lacksTopic(journal.Offsets) {
 		return nil
 	}
 	for name, c := range s.recall.groups {
@@ -142,7 +142,14 @@ func (s *survey) noteRepairs() (found bool) {
 // behind, or were named by the user.
 func (s *survey) dueGroups() (suspects, others []string) {
 	maps.DeleteFunc(s.recall.groups, func(name string, _ *conduct) bool { return !s.polled[name] })
+	readsSelected := map[string]bool{} // it lacks the groups without any topic
+	for r := range s.commits {
+		readsSelected[r.group] = readsSelected[r.group] || s.isSelected(r.topic)
+	}
 	for name, c := range s.recall.groups {
+		if reads, hasTopics := readsSelected[name]; hasTopics && !reads && !slices.Contains(s.namedGroups(), name) {
+			continue
+		}
 		isBehind, isNew := s.isBehind(c), !c.wasDue || c.isIncomplete && !c.wasSuspect
 		if c.isUnsteady || isNew && (isBehind || slices.Contains(s.namedGroups(), name)) || isBehind && s.recall.repeatsSuspects {
 			suspects, c.wasSuspect = append(suspects, name), true

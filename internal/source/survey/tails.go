@@ -44,7 +44,7 @@ func (s *survey) sampleTails(whole *budget) {
 	var lately map[string]int64
 	s.waves.Together(func() { lately = s.latelyWritten(samples) }, func() { s.findPeaks(samples) })
 	wanted := s.interests(samples, lately)
-	s.readTails(s.chooseTails(samples, wanted), samples, whole)
+	s.readTails(samples, wanted, whole)
 	before := s.tails
 	s.tails = tails{ends: s.extents, found: []traffic.Tail{}, paces: map[string]traffic.Pace{}}
 	s.tails.shapes = map[string]traffic.Shape{}
@@ -105,6 +105,7 @@ func (s *survey) latelyWritten(samples map[string]*tail.Sample) map[string]int64
 // interest orders the topics for the sample. Those without any are left out.
 type interest struct {
 	lag, growth int64
+	isBehind    bool // a group with members
 }
 
 func (s *survey) interests(samples map[string]*tail.Sample, lately map[string]int64) map[string]interest {
@@ -119,6 +120,7 @@ func (s *survey) interests(samples map[string]*tail.Sample, lately map[string]in
 		if x := all[at.topic]; b.active && samples[at.topic] != nil {
 			// A group that keeps up is no further behind than the log has grown.
 			x.lag = max(x.lag, samples[at.topic].Grown[at.index].From-at.offset)
+			x.isBehind = x.isBehind || s.leastAge(b) >= longPause
 			all[at.topic] = x
 		}
 	}

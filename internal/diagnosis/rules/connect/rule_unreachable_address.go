@@ -3,6 +3,7 @@ package connect
 import (
 	"net/netip"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/kscope/kscope/internal/base/lists"
@@ -132,7 +133,10 @@ func addTunnel(q *check.Pass, all []*model.Node) {
 	f.Say("They advertise %s", words.Some(lists.Each(all, func(n *model.Node) string { return n.Visit.Addr })))
 	f.Say("%s", words.Capital(first.Visit.Err.Error()))
 	f.Say("The cluster responds at %s, as through a tunnel or the port of a container", q.Summary.Name)
-	f.Remedy = "For a tunnel, name a forwarded port for each broker, or use ssh -D with --proxy socks5://HOST:PORT. For other " +
-		"clients on this machine, set advertised.listeners of the brokers to addresses that work here."
+	const advertise = "For other clients on this machine, set advertised.listeners of the brokers to addresses that work here."
+	f.Remedy = "For a tunnel, name a forwarded port for each broker, or use ssh -D with --proxy socks5://HOST:PORT. " + advertise
+	if hasAllPorts := strings.Count(q.Summary.Name, ",")+1 >= len(all); hasAllPorts {
+		f.Remedy = "Nothing, if these are your own tunnels. " + advertise
+	}
 	f.Outage = &check.Outage{Period: model.Period{From: q.Start}, Node: first, Only: []*model.Client{nil}}
 }

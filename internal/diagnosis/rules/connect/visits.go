@@ -28,6 +28,9 @@ func addVisit(q *check.Pass, n *model.Node, format string, args ...any) *check.D
 		f.Say("It has just responded at %s", addr)
 		f.Remedy = "Replace " + n.Visit.Addr + " with " + addr + " in advertised.listeners, and restart the broker. Clients that " +
 			"need the present address, such as other containers, then need a listener of their own."
+		if q.Summary.MayBeTunnel {
+			f.Remedy += " If that is only your own tunnel, change nothing."
+		}
 		if value := advertising(n, addr); value != "" {
 			f.Writes = []string{"advertised.listeners=" + value}
 		}

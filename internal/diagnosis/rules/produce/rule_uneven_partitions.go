@@ -68,7 +68,7 @@ func unevenInflows(q *check.Pass) {
 		busy, got := busiestOf(in)
 		few := max(len(in.Partitions)/3, 1)
 		if len(busy) > few && isOverloaded(q, busy[0]) {
-			in = in.Lately()
+			in = in.Lately(q)
 			busy, got = busiestOf(in)
 		}
 		areFew := len(in.Partitions) > 1 && len(busy) <= few
