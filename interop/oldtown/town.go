@@ -1,6 +1,7 @@
 package oldtown
 
 import (
+	"context"
 	"fmt"
 	"strings"
 	"sync"
@@ -10,6 +11,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"github.com/kscope/kscope/internal/base/pace"
 	"github.com/kscope/kscope/interop/lab"
 )
 
@@ -47,6 +49,7 @@ func Start(tb testing.TB, abandoned int) *Town {
 	t.adoptPast(tb)
 	t.startClients(tb)
 	t.awaitCoordinators()
+	t.takeProducerIDs(tb)
 	if tb.Failed() {
 		tb.FailNow()
 	}
@@ -107,6 +110,24 @@ func (t *Town) awaitCoordinators() {
 		}
 		return kerr.ErrorForCode(r.ErrorCode)
 	})
+}
+
+// takeProducerIDs lets each broker fetch its first block of ids, as it has long done in an old cluster. Until then, it refuses
+// producers, which try again.
+func (t *Town) takeProducerIDs(tb testing.TB) {
+	ctx, cancel := context.WithTimeout(tb.Context(), time.Minute)
+	defer cancel()
+	for _, b := range t.Admin.DiscoveredBrokers() {
+		for {
+			r, err := kmsg.NewPtrInitProducerIDRequest().RequestWith(ctx, b)
+			if err == nil && r.ErrorCode == 0 {
+				break
+			}
+			if pace.Wait(ctx, time.Second/10) != nil {
+				tb.Fatalf("a broker has no producer ids: %v, %v", r, err)
+			}
+		}
+	}
 }
 
 func (t *Town) startClients(tb testing.TB) {

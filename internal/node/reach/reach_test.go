@@ -137,6 +137,26 @@ func TestConnectionsAreKeptAndCredentialsReloaded(t *testing.T) {
 	}
 }
 
+func TestRefusalOutlastsAnAttemptWithoutTime(t *testing.T) {
+	b := &broker{t: t}
+	b.password.Store("old")
+	s := session(t, reach.Options{
+		Addrs: []string{start(b)}, Config: client.Config{SASL: sasl.Plain("user", "old")},
+		Reload: func(context.Context) (client.Config, error) { return client.Config{}, nil },
+	})
+	if _, err := s.Nodes(t.Context()); err != nil {
+		t.Fatal(err)
+	}
+	failures := []error{&client.Error{Step: client.Authenticate, Err: context.DeadlineExceeded}, context.DeadlineExceeded}
+	_, err := s.Dial(t.Context(), func(client.Config) (_ *readonly.Conn, err error) {
+		err, failures = failures[0], failures[1:]
+		return nil, err
+	})
+	if !reach.IsAboutCredentials(err) || len(failures) > 0 {
+		t.Errorf("got %v, with %d attempts left", err, len(failures))
+	}
+}
+
 func TestRefusedLoginIsNotRepeated(t *testing.T) {
 	b := &broker{t: t}
 	b.password.Store("right")

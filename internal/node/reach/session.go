@@ -172,7 +172,10 @@ func (s *Session) Dial(ctx context.Context, attempt func(client.Config) (*readon
 	s.mu.Unlock()
 	conn, err := attempt(cfg)
 	if hasWorked && IsAboutCredentials(err) && s.Renew(ctx) {
-		conn, err = attempt(s.Current())
+		refusal := err
+		if conn, err = attempt(s.Current()); err != nil && !IsAboutCredentials(err) {
+			err = refusal // the first attempt can have used up the time
+		}
 	}
 	s.mu.Lock()
 	defer s.mu.Unlock()

@@ -30,6 +30,7 @@ type look struct {
 	*survey
 	errands                   []*errand // the most suspicious first
 	whole, further, remainder *budget
+	dormant                   int // errands
 	pass                      int
 }
 
@@ -86,18 +87,30 @@ func (s *survey) leastAge(b *backlog) time.Duration {
 	return 0
 }
 
-// order sorts the errands. Among those that do not lead, small backlogs are first: they cost little, and can be mere markers.
-func (l *look) order() {
-	leading := map[reading]*errand{}
-	for _, e := range l.errands {
-		e.rank, e.leads = l.rankOf(e.backlog), false
-		r := reading{e.group, e.topic}
-		if e.rank == suspicious && e.Offset != traffic.NoOffset && (leading[r] == nil || e.lag() > leading[r].lag()) {
-			leading[r] = e
+// leadingBacklogs returns the one with the highest lag of each suspicious group in each topic. It can need no more requests.
+func (s *survey) leadingBacklogs() map[reading]*backlog {
+	all, indexes := map[reading]*backlog{}, map[reading]int32{}
+	for at, b := range s.backlogs {
+		if b.isNew() || b.pass != s.pass || at.offset == traffic.NoOffset || s.rankOf(b) != suspicious {
+			continue
+		}
+		r := reading{b.group, at.topic}
+		if all[r] == nil || cmp.Or(cmp.Compare(b.lag(), all[r].lag()), cmp.Compare(indexes[r], at.index)) > 0 {
+			all[r], indexes[r] = b, at.index
 		}
 	}
+	return all
+}
+
+// order sorts the errands. Among those that do not lead, small backlogs are first: they cost little, and can be mere markers.
+func (l *look) order() {
+	leading := l.leadingBacklogs()
+	l.dormant = 0
 	for _, e := range l.errands {
-		e.leads = e.samplesAtOnce || leading[reading{e.group, e.topic}] == e
+		e.rank, e.leads = l.rankOf(e.backlog), e.samplesAtOnce || leading[reading{e.group, e.topic}] == e.backlog
+		if e.rank == dormant {
+			l.dormant++
+		}
 	}
 	follows := func(e *errand) int {
 		if e.leads {

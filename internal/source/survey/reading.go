@@ -3,6 +3,7 @@ package survey
 import (
 	"slices"
 
+	"github.com/kscope/kscope/internal/diagnosis/flow"
 	"github.com/kscope/kscope/internal/traffic"
 	"github.com/kscope/kscope/internal/value/format"
 	"github.com/kscope/kscope/record"
@@ -10,12 +11,15 @@ import (
 )
 
 const (
-	furtherFirstBytes = 4 << 10   // of a backlog that does not lead, if its batches are as small
-	countBytes        = 1 << 20   // of a backlog, to count its records
-	sampleBytes       = 128 << 10 // of a partition, for a Sample; a batch above that is large
-	sampleLeast       = 20        // values that the group has read, with which a Sample begins
-	sampleMost        = 500       // values: as many as a consumer gets from one poll by default
-	growth            = 8         // of the size of a piece that was not enough
+	furtherFirstBytes = 4 << 10 // of a backlog that does not lead, if its batches are as small
+	// fewDormant backlogs are read like others. More would use up the remainder without a gain, unless they can be mere markers.
+	fewDormant = remainderBytes / firstBytes
+
+	countBytes  = 1 << 20   // of a backlog, to count its records
+	sampleBytes = 128 << 10 // of a partition, for a Sample; a batch above that is large
+	sampleLeast = 20        // values that the group has read, with which a Sample begins
+	sampleMost  = 500       // values: as many as a consumer gets from one poll by default
+	growth      = 8         // of the size of a piece that was not enough
 )
 
 // job is a piece that an errand needs, with what takes it.
@@ -31,7 +35,7 @@ func (l *look) nextJob(e *errand) (j job, ok bool) {
 	switch {
 	case e.cannotRead || l.unreadable[e.topic] || l.pass >= mostPasses && !e.leads:
 		return j, false
-	case e.rank == dormant && !e.leads && l.hasRound && !l.Watch: // the first look of a check has had the remainder
+	case e.rank == dormant && !e.leads && e.lag() > flow.Markers && l.dormant > fewDormant:
 		return j, false
 	case e.needsSample():
 		p.from = max(e.first-e.before, e.log.start)
