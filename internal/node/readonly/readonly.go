@@ -24,8 +24,6 @@ type Conn struct {
 	*client.Conn
 	// Harmless reports whether an API that can write does not in this cluster. It may be nil.
 	Harmless func(api string) bool
-	// Tape is overwritten by each request, which saves memory. If it is nil, each has its own.
-	Tape *tape.Tape
 
 	codec    *message.Codec
 	offer    *client.Offer
@@ -79,7 +77,7 @@ type Response struct {
 
 // Ask is AskAll for one request in a version.
 func (c *Conn) Ask(ctx context.Context, api string, version int16, fields map[string]any) (tape.Value, *exchange.Exchange, error) {
-	r, err := c.AskAll(ctx, []Request{{API: api, Versions: schema.Versions{Lo: version, Hi: version}, Fields: fields, Tape: c.Tape}})
+	r, err := c.AskAll(ctx, []Request{{API: api, Versions: schema.Versions{Lo: version, Hi: version}, Fields: fields}})
 	if err != nil {
 		return tape.Value{}, nil, err
 	}
