@@ -71,7 +71,8 @@ func (l *look) choose() (pl *plan, jobs []job) {
 	scouted, begun := map[string]bool{}, map[partition][]*piece{}
 	for _, e := range l.errands {
 		j, ok := l.nextJob(e)
-		if e.isDeferred = false; !ok || pl.isFull() {
+		e.isDeferred = false
+		if !ok || pl.isFull() {
 			continue
 		}
 		// Until a topic has shown the size of its batches, each request for it can bring a large one.
@@ -95,7 +96,8 @@ func (l *look) choose() (pl *plan, jobs []job) {
 		if e.lacksBytes = !pl.add(j.piece); e.lacksBytes {
 			continue
 		}
-		if jobs, scouted[e.topic] = append(jobs, j), true; !e.needsSample() && e.wantsRecords() {
+		jobs, scouted[e.topic] = append(jobs, j), true
+		if !e.needsSample() && e.wantsRecords() {
 			begun[e.partition] = append(begun[e.partition], j.piece)
 		}
 	}
@@ -112,7 +114,10 @@ func (l *look) read(pl *plan, jobs []job) {
 	for _, j := range jobs {
 		if j.why == nil {
 			j.take(l, j, neighbours[j.partition])
-		} else if j.errand.cannotRead = true; j.why.kind == traffic.Denied {
+			continue
+		}
+		j.errand.cannotRead = true
+		if j.why.kind == traffic.Denied {
 			l.unreadable[j.topic] = true
 		}
 	}

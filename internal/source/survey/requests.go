@@ -188,7 +188,8 @@ func (s *survey) reopen(ctx context.Context, r *request, err error) (isOpen bool
 		r.isRepeated = true
 		return true
 	}
-	if fail([]*request{r}, &why); why.kind == traffic.TimedOut && !r.isDispensable {
+	fail([]*request{r}, &why)
+	if why.kind == traffic.TimedOut && !r.isDispensable {
 		n.stalled = &why
 	}
 	return false
