@@ -203,7 +203,7 @@ func TestReleasedBaselines(t *testing.T) {
 				}
 			}
 			all, _, err := finding.ReadJSON(text)
-			for _, f := range all {
+			for f := range all.Findings() {
 				got = append(got, known{f.Rule, f.Severity.String(), f.Subject})
 			}
 			if err != nil || len(want) == 0 || !slices.Equal(got, want) {

@@ -124,7 +124,7 @@ func TestFindings(t *testing.T) {
 	} {
 		r := y.diagnose(t, c, test.at)
 		var got, texts []string
-		for _, f := range r.Findings() {
+		for _, f := range r.Incidents().Rows() {
 			got, texts = append(got, f.Rule+" "+f.Subject.Group+" "+f.Subject.Topic), append(texts, f.Text)
 		}
 		slices.Sort(got)

@@ -167,15 +167,15 @@ func unjudged(relays []*audit.Relay) (all []string) {
 }
 
 // findingIn returns the finding about the records of an item, or nil.
-func (it *item) findingIn(all []finding.Finding) *finding.Finding {
+func (it *item) findingIn(all finding.Incidents) *finding.Finding {
 	isAmong := func(r finding.Range) bool {
 		offsets := audit.Range{From: r.First, To: r.Last + 1}
 		return r.Partition == it.log.Partition.Index && len(it.Offsets.Within(offsets)) > 0
 	}
-	for i, f := range all {
+	for f := range all.Findings() {
 		isAlike := f.Rule == it.rule && f.Subject.Topic == it.log.Topic.Name
 		if isAlike && (len(it.Offsets) == 0 || slices.ContainsFunc(f.Offsets, isAmong)) {
-			return &all[i]
+			return f
 		}
 	}
 	return nil

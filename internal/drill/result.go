@@ -101,7 +101,7 @@ func (r *Result) Details() (all []finding.Block) {
 	for _, d := range r.Damage {
 		b := r.explain(d.kind.why)
 		if d.finding != nil {
-			b = (&finding.Incident{Finding: *d.finding}).Block(false)
+			b = finding.Apart(*d.finding)[0].Block(false)
 			// The state is that of the whole traffic, in which the drills are unknown.
 			b.Lines = slices.DeleteFunc(b.Lines, func(l finding.Line) bool { return l.Label == finding.Status })
 		}

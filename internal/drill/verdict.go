@@ -82,7 +82,7 @@ func (s *Series) notes() []string {
 
 // settle divides the account among the drills.
 func (s *Series) settle(v *Verdict) {
-	found := s.o.Account.Findings()
+	found := s.o.Account.Incidents()
 	_, book, lock := s.o.Account.Lend()
 	lock.Lock()
 	relays := book.RelaysOfProgram()

@@ -149,11 +149,11 @@ func (o *outputs) check(t *testing.T, weight int64) sums {
 	}); m != got {
 		t.Errorf("metrics: %+v, stats: %+v", m, got)
 	}
-	all := o.report.Findings()
+	all := o.report.Incidents().Rows()
 	if n := metric("findings"); n != int64(len(all)) {
 		t.Errorf("the metrics have %d of %d findings", n, len(all))
 	}
-	if !slices.ContainsFunc(all, func(f finding.Finding) bool {
+	if !slices.ContainsFunc(all, func(f finding.Row) bool {
 		return f.Rule == "message-too-large" && f.Count == got.failed
 	}) {
 		t.Errorf("no finding with %d failures: %+v", got.failed, all)

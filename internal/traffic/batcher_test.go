@@ -74,7 +74,7 @@ func results(t *testing.T, name string, o traffic.Options) (text string, saved s
 	if _, err := traffic.Run(t.Context(), from, o, list.New(&b, codec, list.Options{Format: "json", Full: true, Processors: o.Processors}), report, view, file); err != nil {
 		t.Fatal(err)
 	}
-	if err := errors.Join(finding.WriteJSON(&b, report.Findings()), view.Write(&b, 0, 0)); err != nil {
+	if err := errors.Join(finding.WriteJSON(&b, report.Incidents()), view.Write(&b, 0, 0)); err != nil {
 		t.Fatal(err)
 	}
 	return b.String(), saved

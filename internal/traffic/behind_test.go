@@ -36,7 +36,7 @@ func (b backlog) Read(_ context.Context, f *traffic.Feed) error {
 // runs counts how often the rules run.
 type runs struct{ n int }
 
-func (r *runs) Findings() []finding.Finding {
+func (r *runs) Incidents() finding.Incidents {
 	r.n++
 	return nil
 }

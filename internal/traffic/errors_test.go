@@ -43,7 +43,7 @@ func (f faulty) Close(*traffic.Summary) error { return f.in("Close") }
 func (f faulty) Write([]byte) (int, error)    { return 0, f.in("Write") }
 func (f faulty) Groups() []report.Group       { return nil }
 
-func (f faulty) Findings() []finding.Finding {
+func (f faulty) Incidents() finding.Incidents {
 	_ = f.in("Findings")
 	return nil
 }

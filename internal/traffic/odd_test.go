@@ -145,11 +145,11 @@ func readOdd(t *testing.T, from traffic.Source, o traffic.Options, report *repor
 		to = append(to, list.New(io.Discard, codec, list.Options{Format: format, Width: 100}))
 	}
 	s := must(traffic.Run(t.Context(), from, o, append([]traffic.Sink{report, stats, m}, to...)...))(t)
-	found := report.Findings()
+	found := report.Incidents()
 	var ticket dashboard.Ticket
 	var text strings.Builder
 	printer := finding.NewPrinter(&text, view.Options{Width: 80})
-	printer.Findings(found)
+	printer.Incidents(found)
 	succeed(t, printer.Flush(), finding.WriteJSON(io.Discard, found), ticket.Write(io.Discard, report), stats.Write(io.Discard, 100, 0))
 	if strings.Contains(text.String(), "%!") {
 		t.Errorf("a format does not match its arguments:\n%s", &text)

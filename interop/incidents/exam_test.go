@@ -34,7 +34,7 @@ func (s *site) exam(t *testing.T) {
 			r := report.New(codec, codec.Catalog.Latest())
 			(&synth.Recorder{Packets: packets}).Run(t, codec, r)
 			var report bytes.Buffer
-			err := finding.WriteJSON(&report, r.Findings())
+			err := finding.WriteJSON(&report, r.Incidents())
 			return report.Bytes(), err
 		})
 		if err != nil || g.Miscounted {

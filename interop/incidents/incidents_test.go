@@ -99,7 +99,7 @@ func (s *site) report(t *testing.T) *report.Report {
 	tool.Require(t, os.WriteFile(filepath.Join(t.ArtifactDir(), "trace.pcap"), synth.Pcap(s.packets), 0o644))
 	s.packets = nil
 	t.Cleanup(func() {
-		for _, f := range r.Findings() {
+		for _, f := range r.Incidents().Rows() {
 			if t.Failed() && f.Severity > finding.Notice {
 				t.Logf("%s %s: %s %q", f.Severity, f.Rule, f.Text, f.Evidence)
 			}
@@ -124,7 +124,7 @@ func (s *site) clients(t *testing.T, scenes []scene, libraries ...string) {
 	}
 	for len(missing) > 0 && ctx.Err() == nil {
 		pace.Wait(ctx, 2*time.Second)
-		found := s.look(t).Findings()
+		found := s.look(t).Incidents().Rows()
 		for p, end := range missing {
 			if slices.ContainsFunc(found, p.isNamedBy) {
 				end()
@@ -139,7 +139,7 @@ func (s *site) clients(t *testing.T, scenes []scene, libraries ...string) {
 			t.Errorf("%s: no finding %s with its %s", p.name, p.rule, p.subject)
 		}
 		if p.rule == "" {
-			expectNoWarning(t, slices.DeleteFunc(r.Findings(), func(f finding.Finding) bool { return !strings.Contains(fmt.Sprint(f.Subject), p.name) }))
+			expectNoWarning(t, slices.DeleteFunc(r.Incidents().Rows(), func(f finding.Row) bool { return !strings.Contains(fmt.Sprint(f.Subject), p.name) }))
 		}
 		if p.scene.name == "lag" {
 			t.Run("lag", func(t *testing.T) { s.compareLag(t, r, p.name) })
@@ -149,14 +149,14 @@ func (s *site) clients(t *testing.T, scenes []scene, libraries ...string) {
 
 // isNamedBy reports whether a finding has the cause and the subject of a play. Connections without
 // requests have no names, so there the subject of the scene is the id of the cause.
-func (p *play) isNamedBy(f finding.Finding) bool {
+func (p *play) isNamedBy(f finding.Row) bool {
 	client, _, _ := strings.Cut(f.Subject.Client, ".")
 	names := map[string]string{"client": client, "group": f.Subject.Group, "topic": f.Subject.Topic, "transaction": f.Subject.Transaction}
 	return f.Rule == p.rule && (names[p.subject] == p.name || p.subject == f.Cause || p.subject == "client" && *defaultIDs)
 }
 
 // expectNoWarning fails for warnings, except those about delays that a busy machine really has.
-func expectNoWarning(t *testing.T, found []finding.Finding) {
+func expectNoWarning(t *testing.T, found []finding.Row) {
 	t.Helper()
 	delays := []string{"slow-partition", "slow-follower", "broker-paused", "broker-busy", "slow-coordinator"}
 	for _, f := range found {

@@ -41,7 +41,7 @@ func (s *site) nodes(t *testing.T) {
 }
 
 // expect returns the finding of a rule whose subject or text has all of some texts.
-func expect(t *testing.T, found []finding.Finding, rule string, texts ...string) finding.Finding {
+func expect(t *testing.T, found []finding.Row, rule string, texts ...string) finding.Row {
 	t.Helper()
 	for _, f := range found {
 		if all := fmt.Sprint(f.Subject, f.Text); f.Rule == rule && !slices.ContainsFunc(texts, func(s string) bool { return !strings.Contains(all, s) }) {
@@ -49,17 +49,17 @@ func expect(t *testing.T, found []finding.Finding, rule string, texts ...string)
 		}
 	}
 	t.Errorf("no finding %s with %q", rule, texts)
-	return finding.Finding{}
+	return finding.Row{}
 }
 
 // expectIncident checks that a failure of a node is the only cause of all warnings.
-func expectIncident(t *testing.T, found []finding.Finding, n *lab.Node) {
+func expectIncident(t *testing.T, found []finding.Row, n *lab.Node) {
 	t.Helper()
 	if f := expect(t, found, "node-down", fmt.Sprintf("Broker %d ", n.ID)); f.Severity != finding.Error {
 		t.Errorf("the severity is %s: %s", f.Severity, f.Text)
 	}
-	expectNoWarning(t, slices.DeleteFunc(slices.Clone(found), func(f finding.Finding) bool {
-		return f.EffectOf != "" || isAllowedDamage(f) || f.Rule == "node-down" && strings.HasPrefix(f.Text, fmt.Sprintf("Broker %d ", n.ID))
+	expectNoWarning(t, slices.DeleteFunc(slices.Clone(found), func(f finding.Row) bool {
+		return f.EffectOf() != "" || isAllowedDamage(f) || f.Rule == "node-down" && strings.HasPrefix(f.Text, fmt.Sprintf("Broker %d ", n.ID))
 	}))
 }
 
@@ -67,7 +67,7 @@ func expectIncident(t *testing.T, found []finding.Finding, n *lab.Node) {
 func (s *site) await(t *testing.T, rule string) {
 	ctx, cancel := context.WithTimeout(t.Context(), *patience)
 	defer cancel()
-	for ctx.Err() == nil && !slices.ContainsFunc(s.look(t).Findings(), func(f finding.Finding) bool { return f.Rule == rule }) {
+	for ctx.Err() == nil && !slices.ContainsFunc(s.look(t).Incidents().Rows(), func(f finding.Row) bool { return f.Rule == rule }) {
 		pace.Wait(ctx, time.Second)
 	}
 }
@@ -99,7 +99,7 @@ func (s *site) staleLeader(t *testing.T) {
 		tool.Require(t, err)
 		time.Sleep(time.Second / 2)
 	}
-	expect(t, s.report(t).Findings(), "stale-leader", "stubborn", "moved/0", nodes[1].Addr)
+	expect(t, s.report(t).Incidents().Rows(), "stale-leader", "stubborn", "moved/0", nodes[1].Addr)
 }
 
 // restart starts a node again. Meanwhile, a connection of another program can have got one of its ports.
@@ -121,12 +121,12 @@ func (s *site) rollingRestart(t *testing.T) {
 		tool.Require(t, s.cluster.Shutdown(t.Context(), n))
 		s.restart(t, n)
 	}
-	found := s.report(t).Findings()
+	found := s.report(t).Incidents().Rows()
 	for _, n := range nodes {
 		expect(t, found, "node-down", fmt.Sprintf("Broker %d ", n.ID), "in order")
 	}
 	if slices.ContainsFunc(found, isAllowedDamage) { // it makes a warning of the restart
-		found = slices.DeleteFunc(found, func(f finding.Finding) bool { return f.Rule == "node-down" })
+		found = slices.DeleteFunc(found, func(f finding.Row) bool { return f.Rule == "node-down" })
 	}
 	expectNoWarning(t, slices.DeleteFunc(found, isAllowedDamage))
 }
@@ -134,8 +134,8 @@ func (s *site) rollingRestart(t *testing.T) {
 // isAllowedDamage reports whether the defaults of some libraries allow a damage when a leader changes:
 // they write with acks=1, are not idempotent, give up after a few retries, or read again what they could not commit.
 // KafkaJS renews the timestamps of retries.
-func isAllowedDamage(f finding.Finding) bool {
-	isReread := f.Rule == "records-reread" && f.Cause == "ends-uncommitted" && f.EffectOf != ""
+func isAllowedDamage(f finding.Row) bool {
+	isReread := f.Rule == "records-reread" && f.Cause == "ends-uncommitted" && f.EffectOf() != ""
 	isOfRetries := slices.Contains([]string{"records-not-stored", "records-duplicated", "records-rewritten", "records-reordered"}, f.Rule)
 	return isReread || isOfRetries || f.Cause == "acks-leader-only"
 }
@@ -155,7 +155,7 @@ func (s *site) stalledFollower(t *testing.T) {
 	}
 	tool.Require(t, syscall.Kill(follower.Pid(), syscall.SIGCONT))
 	s.AwaitBrokers(3)
-	if f := expect(t, s.report(t).Findings(), "slow-follower", "delayed/0"); f.Subject.Node != fmt.Sprint(follower.ID) {
+	if f := expect(t, s.report(t).Incidents().Rows(), "slow-follower", "delayed/0"); f.Subject.Node != fmt.Sprint(follower.ID) {
 		t.Errorf("the subject is node %q, want %d", f.Subject.Node, follower.ID)
 	}
 }
@@ -178,7 +178,7 @@ func (s *site) killedBroker(t *testing.T) {
 	s.kill(t, victim)
 	go func() { _, _ = a.client(t.Context(), send, events(1)) }() // until the broker is back
 	s.await(t, "not-enough-replicas")
-	found := s.report(t).Findings()
+	found := s.report(t).Incidents().Rows()
 	expectIncident(t, found, victim)
 	expect(t, found, "leaders-moved", fmt.Sprintf("from broker %d ", victim.ID))
 	expect(t, found, "under-replicated", fmt.Sprintf("broker %d", victim.ID))
@@ -191,9 +191,9 @@ func (s *site) killedController(t *testing.T) {
 	leader := s.roles()[0]
 	s.kill(t, leader)
 	winner := s.roles()[0]
-	found := s.report(t).Findings()
+	found := s.report(t).Incidents().Rows()
 	expectIncident(t, found, leader)
-	if f := expect(t, found, "election", fmt.Sprintf("Controller %d lost the lead", leader.ID), fmt.Sprintf("controller %d won", winner.ID)); f.EffectOf != "node-down" {
-		t.Errorf("the election is an effect of %q", f.EffectOf)
+	if f := expect(t, found, "election", fmt.Sprintf("Controller %d lost the lead", leader.ID), fmt.Sprintf("controller %d won", winner.ID)); f.EffectOf() != "node-down" {
+		t.Errorf("the election is an effect of %q", f.EffectOf())
 	}
 }

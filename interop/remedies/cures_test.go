@@ -207,7 +207,7 @@ func (s *site) cures(t *testing.T) {
 	codec := message.New(catalog.Builtin(), "")
 	report := report.New(codec, codec.Catalog.Latest())
 	(&synth.Recorder{Packets: packets}).Run(t, codec, report)
-	found := report.Findings()
+	found := report.Incidents().Rows()
 	for _, c := range cures {
 		if before := causesOf(found, "before-"+c.cause); !slices.Contains(before, c.cause) {
 			t.Errorf("%s: the mistake has the causes %q", c.cause, before)
@@ -219,7 +219,7 @@ func (s *site) cures(t *testing.T) {
 }
 
 // causesOf returns the causes of the findings about an application.
-func causesOf(found []finding.Finding, name string) (ids []string) {
+func causesOf(found []finding.Row, name string) (ids []string) {
 	for _, f := range found {
 		if strings.Contains(fmt.Sprint(f.Subject), name) {
 			ids = append(ids, f.Cause)

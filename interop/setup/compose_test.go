@@ -102,7 +102,7 @@ func TestRepairedNodeHasController(t *testing.T) {
 	} {
 		r := check(t, composeWith(lab.Newest, variables), lab.Newest)
 		fixed := repaired(variables, r, ": ")
-		if again := check(t, composeWith(lab.Newest, fixed), lab.Newest); !finding.HasErrors(r.Findings) || finding.HasErrors(again.Findings) {
+		if again := check(t, composeWith(lab.Newest, fixed), lab.Newest); !r.Incidents().HasErrors() || again.Incidents().HasErrors() {
 			t.Fatalf("got %v, and then %v for\n%s", r.Findings, again.Findings, fixed.text())
 		}
 		files = append(files, onLoopback(t, configsOf(fixed)))

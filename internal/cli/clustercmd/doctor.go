@@ -5,7 +5,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"slices"
 	"strings"
 	"time"
 
@@ -16,7 +15,6 @@ import (
 	"github.com/kscope/kscope/internal/cli/env"
 	"github.com/kscope/kscope/internal/cli/recordcmd"
 	"github.com/kscope/kscope/internal/cli/trafficcmd"
-	"github.com/kscope/kscope/internal/diagnosis/finding"
 	"github.com/kscope/kscope/internal/sink/inventory"
 	"github.com/kscope/kscope/internal/sink/search"
 	"github.com/kscope/kscope/internal/source/survey"
@@ -191,8 +189,7 @@ func (a *app) check(ctx context.Context, p *trafficcmd.Pipeline, flags *doctorFl
 			return flags.gate.Judge(p, err)
 		}
 	}
-	explains := func(f finding.Finding) bool { return f.Severity > finding.Notice }
-	if flags.missing != nil && !report.HasLogs() && !slices.ContainsFunc(report.Findings(), explains) {
+	if flags.missing != nil && !report.HasLogs() && !report.Incidents().HasWarnings() {
 		return flags.gate.Judge(p, flags.missing)
 	}
 	err = p.Conclude(s, flags.output, false)

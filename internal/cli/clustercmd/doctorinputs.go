@@ -92,7 +92,7 @@ func (a *app) gatherLogs(files []string, flags *doctorFlags) error {
 	if err != nil {
 		return err
 	}
-	flags.gate.Logs = &report.Logs{Files: files, Lines: r.Lines, Last: r.Last, Findings: r.Findings()}
+	flags.gate.Logs = &report.Logs{Files: files, Lines: r.Lines, Last: r.Last, Incidents: r.Incidents()}
 	return nil
 }
 
@@ -133,21 +133,21 @@ func valueFlags() []string { return []string{"registry", "value-schema", "key-sc
 // withOnlyLogs prints the findings of the logs if the cluster could not be checked, because they can say why.
 func (a *app) withOnlyLogs(failure error, addr string, flags *doctorFlags) error {
 	logs := flags.gate.Logs
-	if logs == nil || len(logs.Findings) == 0 || flags.output == "html" || errors.Is(failure, context.Canceled) {
+	if logs == nil || len(logs.Incidents) == 0 || flags.output == "html" || errors.Is(failure, context.Canceled) {
 		return failure
 	}
 	a.Note("the cluster was not checked, so the findings are only those of %s", prose.List(logs.Files))
-	for i := range logs.Findings {
-		logs.Findings[i].Commands = report.ForCluster(logs.Findings[i].Commands, addr)
+	for f := range logs.Incidents.Findings() {
+		f.Commands = report.ForCluster(f.Commands, addr)
 	}
 	if flags.output == "json" {
-		return cmp.Or(failure, finding.WriteJSON(a.Out, logs.Findings))
+		return cmp.Or(failure, finding.WriteJSON(a.Out, logs.Incidents))
 	}
 	out := env.NewPrinter(a.Out)
-	if urgent, _ := finding.Urgent(logs.Findings); !a.IsLong() {
+	if urgent, _ := finding.Urgent(logs.Incidents); !a.IsLong() {
 		out.Short(urgent)
 	} else {
-		out.Overview(finding.OverviewOf(logs.Findings))
+		out.Overview(finding.OverviewOf(logs.Incidents))
 	}
 	return cmp.Or(failure, out.Flush())
 }

@@ -200,22 +200,27 @@ func (l *findingLog) writeLong(changes []finding.Change, now time.Time) error {
 	if l.printer.All = l.app.ShowsAll; !l.printer.All {
 		changes = l.news.Of(changes)
 	}
-	var begun []finding.Finding
+	var begun finding.Incidents
 	var verbs []string
-	at := now.Format(time.DateTime)
+	at, hasEvent := now.Format(time.DateTime), map[*finding.Finding]bool{}
 	for _, c := range changes {
-		if c.Event != finding.Ends {
-			if begun = append(begun, c.Finding); c.EffectOf == "" {
-				verbs = append(verbs, map[finding.Event]string{finding.Begins: "began", finding.Changes: "changed"}[c.Event])
-			}
+		if c.Event == finding.Ends {
+			l.printer.Paragraph(fmt.Sprintf("%s  %s: %s  [%s]", at, c.EndText(now), c.Text, c.Rule))
 			continue
 		}
-		l.printer.Paragraph(fmt.Sprintf("%s  %s: %s  [%s]", at, report.EndText(c.Episode.Span, now), c.Text, c.Rule))
+		hasEvent[c.Finding] = true
+		if c.Parent == nil {
+			begun = append(begun, c.Of)
+			verbs = append(verbs, map[finding.Event]string{finding.Begins: "began", finding.Changes: "changed"}[c.Event])
+		}
+	}
+	for i, in := range begun {
+		begun[i] = in.Keeping(func(f *finding.Finding) bool { return hasEvent[f] })
 	}
 	if begun != nil {
 		slices.Sort(verbs)
 		l.printer.Paragraph(at + "  " + strings.Join(slices.Compact(verbs), " or ") + ":")
-		l.printer.Findings(begun)
+		l.printer.Incidents(begun)
 	}
 	return l.printer.Flush()
 }
@@ -228,7 +233,7 @@ func (l *findingLog) writeJSON(changes []finding.Change, at time.Time) error {
 			return err
 		}
 		_, err := fmt.Fprintf(l.app.Out, `{"event":%q,"time":%q,"id":%d,"incident":%d,%s`,
-			c.Event, at.UTC().Format(time.RFC3339Nano), c.ID, c.Incident, object.Bytes()[1:])
+			c.Event, at.UTC().Format(time.RFC3339Nano), c.Number, c.Of.ID, object.Bytes()[1:])
 		if err != nil {
 			return err
 		}

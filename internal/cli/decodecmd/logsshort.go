@@ -19,11 +19,11 @@ const (
 
 // writeShort prints what a reader needs in order to act, on one screen and with the most important problem first.
 func (a *app) writeShort(r *logline.Report) error {
-	all := lists.Where(r.Findings(), func(f finding.Finding) bool { return f.Rule != finding.UnexplainedError })
+	all := lists.Where(r.Incidents(), func(in *finding.Incident) bool { return in.Root().Rule != finding.UnexplainedError })
 	var open, over, harmless []finding.Block
-	for _, in := range finding.Incidents(all) {
+	for _, in := range all {
 		switch b := in.Short(true); {
-		case in.Severity == finding.Notice:
+		case in.Severity() == finding.Notice:
 			harmless = append(harmless, b)
 		case b.IsOver:
 			over = append(over, b)
@@ -75,7 +75,7 @@ func unknownBlocks(all []logline.Unknown, level string) []finding.Block {
 }
 
 // verdictOf returns a sentence about a whole log, or "" for a single entry with one problem.
-func verdictOf(r *logline.Report, all []finding.Finding) string {
+func verdictOf(r *logline.Report, all finding.Incidents) string {
 	if r.Entries <= 1 && len(r.Problems)+len(r.Unknown) == 1 {
 		return ""
 	}

@@ -64,7 +64,7 @@ func (a *app) checkSetup(name string, text []byte, f Form) error {
 	default:
 		err = a.writeSetupShort(r)
 	}
-	if err == nil && finding.HasErrors(r.Findings) {
+	if err == nil && r.Incidents().HasErrors() {
 		return env.ErrDamage
 	}
 	return err
@@ -82,7 +82,7 @@ func readOverride(name string, o *setup.Options) (override string, err error) {
 }
 
 func (a *app) writeSetupJSON(r *setup.Result) error {
-	if err := finding.WriteJSON(a.Out, r.Findings); err != nil {
+	if err := finding.WriteJSON(a.Out, r.Incidents()); err != nil {
 		return err
 	}
 	return env.WriteJSON(a.Out, map[string]any{
@@ -116,13 +116,13 @@ func checkedText(r *setup.Result) string {
 
 func (a *app) writeSetup(r *setup.Result) error {
 	out := env.NewPrinter(a.Out)
-	out.Findings(r.Findings)
+	out.Incidents(r.Incidents())
 	nodes, routes := setupTables(r)
 	for i, table := range [][][]string{nodes, routes} {
 		if len(table) == 1 {
 			continue
 		}
-		if i > 0 || len(r.Findings) > 0 {
+		if i > 0 || len(r.Incidents()) > 0 {
 			table = append([][]string{nil}, table...)
 		}
 		if err := cmp.Or(out.Flush(), a.Table(table)); err != nil {
@@ -147,13 +147,13 @@ func (a *app) writeSetupShort(r *setup.Result) error {
 	}
 	out := env.NewPrinter(a.Out)
 	out.Continue()
-	urgent, notices := finding.Urgent(r.Findings)
+	urgent, notices := finding.Urgent(r.Incidents())
 	if urgent == nil { // a notice is then the only hint at what the user is looking for
 		urgent, notices = notices, nil
 	}
 	out.Short(urgent)
 	out.Lines(false, unknownSentences(r)...)
-	verdict := finding.OverviewOf(r.Findings).Verdict()
+	verdict := finding.OverviewOf(r.Incidents()).Verdict()
 	if verdict == "" {
 		out.Lines(true, "No errors or warnings. "+checkedText(r))
 	} else {

@@ -58,7 +58,7 @@ or another error.`,
 
 // showDiagnosis prints the findings. The error is ErrDamage if one of them is an error.
 func (a *app) showDiagnosis(exam *doctor.Exam, output string, isLong bool) (err error) {
-	all, q := exam.Findings(), exam.After.Quorum
+	all, q := finding.Apart(exam.Findings()...), exam.After.Quorum
 	if n := len(exam.Unidentified()); n > 0 {
 		a.Note("not checked for %s: whether the address leads to the expected node and disk; that needs Kafka 4.0 and ClusterAction on the cluster",
 			prose.Count(n, "voter"))
@@ -72,8 +72,8 @@ func (a *app) showDiagnosis(exam *doctor.Exam, output string, isLong bool) (err 
 	case output == "json":
 		err = finding.WriteJSON(a.Out, all)
 	case isLong:
-		out.Findings(all)
-		out.Paragraph(finding.Tally(all) + ".")
+		out.Incidents(all)
+		out.Paragraph(all.Tally() + ".")
 	default:
 		urgent, notices := finding.Urgent(all)
 		out.Short(urgent)
@@ -81,7 +81,7 @@ func (a *app) showDiagnosis(exam *doctor.Exam, output string, isLong bool) (err 
 		out.Paragraph(verdict + ". --explain has " + cmp.Or(finding.NoticesText(notices), "the details") + ".")
 	}
 	err = cmp.Or(err, out.Flush())
-	if err == nil && finding.HasErrors(all) {
+	if err == nil && all.HasErrors() {
 		return env.ErrDamage
 	}
 	return err

@@ -35,7 +35,7 @@ func (p *Pipeline) print(to *term.Screen) error {
 
 // printShort writes what a reader needs in order to act. The problems and the verdict are last, because the last screen stays.
 func (p *Pipeline) printShort(to *term.Screen) (err error) {
-	out, all, v := env.NewPrinter(to), p.Report.Findings(), p.Report.Verdict()
+	out, all, v := env.NewPrinter(to), p.Report.Incidents(), p.Report.Verdict()
 	hasTable := false
 	if p.Report.IsAsked() {
 		if hasTable, err = lagtable.WriteShort(to, p.Report, p.NamesGroups); hasTable {
@@ -63,7 +63,7 @@ func (p *Pipeline) printShort(to *term.Screen) (err error) {
 }
 
 // verdictLine returns the answer, with the source and the time that it is about.
-func (p *Pipeline) verdictLine(v *report.Verdict, all []finding.Finding) string {
+func (p *Pipeline) verdictLine(v *report.Verdict, all finding.Incidents) string {
 	text := cmp.Or(finding.OverviewOf(all).Verdict(), v.Text) + "."
 	if in := v.Inquest; v.Answer == finding.HasProblem && in != nil && !in.IsSymptom { // the findings are about others
 		text += " " + in.Title + "."
@@ -79,7 +79,7 @@ func (p *Pipeline) verdictLine(v *report.Verdict, all []finding.Finding) string 
 }
 
 // moreLine returns the sentences about what the short form leaves out.
-func (p *Pipeline) moreLine(notices []finding.Incident, hasProblems bool) string {
+func (p *Pipeline) moreLine(notices finding.Incidents, hasProblems bool) string {
 	var sentences []string
 	if p.Report.IsAsked() && !p.Report.HasLogs() {
 		sentences = append(sentences, "Errors of clients were not checked.")
@@ -95,7 +95,7 @@ func (p *Pipeline) moreLine(notices []finding.Incident, hasProblems bool) string
 
 // printLong writes the findings with all of their evidence. Without errors and warnings, it begins with what was checked.
 func (p *Pipeline) printLong(to *term.Screen) error {
-	out, all := env.NewPrinter(to), p.Report.Findings()
+	out, all := env.NewPrinter(to), p.Report.Incidents()
 	overview := finding.OverviewOf(all)
 	if p.app.ShowsAll {
 		out.All, overview = true, finding.Unfolded(all)

@@ -114,7 +114,7 @@ func (f *FocusFlags) baseline(a *App) (*incident.Baseline, error) {
 	if f.baselines == nil {
 		return nil, nil
 	}
-	var all []finding.Finding
+	var all finding.Incidents
 	var groups []string
 	for _, name := range f.baselines {
 		text, err := textfile.Read(name)

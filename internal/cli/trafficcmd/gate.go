@@ -131,7 +131,7 @@ func (f *GateFlags) tell(a *App, v gate.Verdict) {
 	}
 	var words []string
 	for i := range v.Failed {
-		word := prose.Visible(prose.Command("--allow", incident.Narrowest(&v.Failed[i]).String()))
+		word := prose.Visible(prose.Command("--allow", incident.Narrowest(v.Failed[i].Finding).String()))
 		if len(words) < most && !slices.Contains(words, word) {
 			words = append(words, word)
 		}

@@ -134,8 +134,8 @@ func (p *Pipeline) arguments() []string {
 // if a finding is an error.
 func (p *Pipeline) Conclude(s *traffic.Summary, format string, timeline bool) (err error) {
 	const unmatched = "No exchange matches the filter, so only connections were checked"
-	a, all, gaps := p.app, p.Report.Findings(), s.Omitted().Gaps()
-	if s.Filtered && s.Selected == 0 && finding.HasWarnings(all) { // otherwise the verdict says so
+	a, all, gaps := p.app, p.Report.Incidents(), s.Omitted().Gaps()
+	if s.Filtered && s.Selected == 0 && all.HasWarnings() { // otherwise the verdict says so
 		gaps = append(gaps, unmatched)
 		if format == "list" {
 			fmt.Fprint(a.Out, unmatched+".\n\n")
@@ -158,7 +158,7 @@ func (p *Pipeline) Conclude(s *traffic.Summary, format string, timeline bool) (e
 	if format != "list" || timeline {
 		p.noteVerdict()
 	}
-	if err = cmp.Or(err, p.Report.Err()); err == nil && finding.HasErrors(p.Report.Decisive()) {
+	if err = cmp.Or(err, p.Report.Err()); err == nil && p.Report.Decisive().HasErrors() {
 		return env.ErrDamage
 	}
 	return err
@@ -170,7 +170,7 @@ func (p *Pipeline) noteVerdict() {
 	if v.Answer == finding.HasProblem {
 		c := p.Report.Coverage()
 		v.Notes = slices.Concat(c.Gaps, c.Remarks) // the findings matter more than what else was checked
-	} else if v.Answer == finding.Unknown || len(p.Report.Findings()) == 0 {
+	} else if v.Answer == finding.Unknown || len(p.Report.Incidents()) == 0 {
 		p.app.Note("%s", Lowered(v.Text))
 	}
 	for _, text := range v.Notes {

@@ -179,7 +179,7 @@ func (a *App) concludeRun(p *Pipeline, s *program.Source, all *traffic.Summary) 
 	for _, result := range p.results {
 		result()
 	}
-	if len(p.Report.Findings())+len(p.Report.Unmatched())+len(p.Report.Coverage().Remarks) > 0 {
+	if len(p.Report.Incidents())+len(p.Report.Unmatched())+len(p.Report.Coverage().Remarks) > 0 {
 		fmt.Fprintln(a.Err)
 		_ = p.print(a.Err) // there is no other place for an error
 	} else if all.Exchanges > 0 {

@@ -33,9 +33,7 @@ type Draft struct {
 	Evidence      finding.Evidence
 	Excerpt       string
 	finding.Steps // replace those of the cause, and mark the settings of clients as these do
-	Commands      []string
-	LeadCommands  []string
-	Repairs       []finding.Repair
+	Commands      finding.Commands
 	Writes        []string
 	Records       int64
 	Offsets       []finding.Range
@@ -189,14 +187,15 @@ func (f *Draft) See(command string, args ...string) {
 // Run adds a command, unless a name in it could not be shown as it is.
 func (f *Draft) Run(words ...string) {
 	if command, ok := Command(words...); ok {
-		f.Commands = append(f.Commands, command)
+		f.Commands = append(f.Commands, finding.Command{Text: command})
 	}
 }
 
 // Repair is like Run for a command that changes something. The risk is a clause about what it does.
 func (f *Draft) Repair(risk string, words ...string) {
-	if command, ok := Command(words...); ok && !slices.Contains(f.Commands, command) {
-		f.Commands, f.Repairs = append(f.Commands, command), append(f.Repairs, finding.Repair{Command: command, Risk: risk})
+	text, ok := Command(words...)
+	if command := (finding.Command{Text: text, Risk: risk}); ok && !slices.Contains(f.Commands, command) {
+		f.Commands = append(f.Commands, command)
 	}
 }
 

@@ -2,9 +2,10 @@ package finding
 
 import (
 	"cmp"
-	"iter"
 	"slices"
 	"time"
+
+	"github.com/kscope/kscope/internal/text/prose"
 )
 
 // Event is what has happened to a finding.
@@ -19,116 +20,117 @@ const (
 
 // Change is an Event with the last form of its finding. The end of a state has the form that explains it best.
 type Change struct {
-	Finding
-	Event Event
-	ID    int // the same in all events of a finding, from 1 on
-	// Incident is the same for a cause and its effects. It stays when another finding becomes their first cause.
-	Incident int
+	Row
+	Event  Event
+	Number int // the same in all events of a finding, from 1 on
 
 	causes []string // that it has had
-	origin int      // its first Incident, to which it returns when it leaves another one
+	origin int      // the ID of its first incident, to which it returns when it leaves another one
 	story  story
 }
 
-// story is the explanation of a finding that has held for longest while it was serious. A repair passes through
-// other states, even worse ones, and the end should name the fault.
+// story is the explanation that has held for longest while it was serious. A repair passes through other states, even
+// worse ones, and the end should name the fault.
 type story struct {
-	Finding
-	incident []Finding // of which it is the title, if a Bulletin has the story
-	rounds   int       // that have had it
-	run      int       // the last rounds that have all had the present one
+	Row
+	severity Severity
+	rounds   int // that have had it
+	run      int // the last rounds that have all had the present one
 }
 
 func isSameExplanation(a, b *Finding) bool { return a.Rule == b.Rule && a.Cause == b.Cause }
 
-// continued returns the story after a round that has changed a finding from one form to another.
-func (s story) continued(old, f *Finding, incident []Finding) story {
+// continued returns the story after a round that has changed a finding from one form to another, which has a severity.
+func (s story) continued(old *Finding, f Row, severity Severity) story {
 	s.run++
-	if !isSameExplanation(old, f) {
+	if !isSameExplanation(old, f.Finding) {
 		s.run = 1
 	}
 	switch {
-	case f.Severity < s.Severity, f.IsAftermath && s.Severity > Notice:
-	case isSameExplanation(&s.Finding, f):
-		s.Finding, s.incident, s.rounds = *f, incident, s.rounds+1
-	case s.Severity == Notice && f.Severity > Notice, f.Rule == s.Rule, s.run > s.rounds:
-		s.Finding, s.incident, s.rounds = *f, incident, s.run
+	case severity < s.severity, f.Flow.IsAftermath && s.severity > Notice:
+	case isSameExplanation(s.Finding, f.Finding):
+		s.Row, s.severity, s.rounds = f, severity, s.rounds+1
+	case s.severity == Notice && severity > Notice, f.Rule == s.Rule, s.run > s.rounds:
+		s.Row, s.severity, s.rounds = f, severity, s.run
 	}
 	return s
 }
 
-// ending returns the last form of a state with the explanation of its story.
-func (c *Change) ending() Finding {
-	if !c.IsState || c.story.Severity == Notice {
-		return c.Finding
+// ending returns a copy of the last form of a finding, alone. A state gets the explanation of its story.
+func (c *Change) ending(now time.Time) Row {
+	form := c.Row
+	if c.Flow.IsState && c.story.severity > Notice {
+		form = c.story.Row
 	}
-	f := c.story.Finding
-	f.Episode, f.EffectOf, f.Course.Peak = c.Episode, c.EffectOf, c.Course.Peak
-	return f
+	f := new(*form.Finding)
+	f.Parent, f.End = c.Parent, cmp.Or(c.End, now)
+	if f.OwnText != "" { // the others can go on
+		f.SetText(Plain(f.OwnText), Phrase{})
+	}
+	in := form.Of.Only(f)
+	in.ID, in.Course.Peak = c.Of.ID, c.Of.Course.Peak
+	return Row{f, in}
 }
 
-// Alerts turns the findings of each round into events. It knows them by their episodes. The zero value has none.
+// EndText returns the words for an end, in the round that has ended at a time.
+func (c *Change) EndText(now time.Time) string {
+	const instant = time.Second
+	text, length := "ended", c.End.Sub(c.Onset)
+	if c.End.Before(now) {
+		text += " at " + c.End.Format(time.TimeOnly)
+	}
+	switch {
+	case length < instant:
+		return text // it was a single event
+	case c.IsOlder:
+		return text + " after at least " + prose.Duration(length)
+	}
+	return text + " after " + prose.Duration(length)
+}
+
+// Alerts turns the incidents of each round into events about their findings, which it knows by their IDs. The zero value
+// has none.
 type Alerts struct {
-	open           []Change
-	ids, incidents int // so far
+	open               []Change
+	first              time.Time // of the rounds
+	numbers, incidents int       // so far
 }
 
-// Open returns the findings that have begun and not ended.
-func (a *Alerts) Open() (all []Finding) {
-	for i := range a.open {
-		all = append(all, a.open[i].Finding)
-	}
-	return all
-}
-
-// serious returns the open incidents that are errors or warnings, with their numbers.
-func (a *Alerts) serious() iter.Seq2[int, []Finding] {
-	return func(yield func(int, []Finding) bool) {
-		first := 0
-		for _, in := range Split(a.Open()) {
-			if in[0].Severity > Notice && !yield(a.open[first].Incident, in) {
-				return
-			}
-			first += len(in)
-		}
-	}
-}
-
-// Update returns how the findings of a round differ from those of the last one. An effect that begins or changes
-// follows an event for the first cause of its incident, so that it is not taken for another one.
-func (a *Alerts) Update(all []Finding, now time.Time) (changes []Change) {
+// Update gives the incidents of a round their IDs, and returns how their findings differ from those of the last one. An
+// effect that begins or changes follows an event for the root of its incident, so that it is not taken for another one.
+func (a *Alerts) Update(all Incidents, now time.Time) (changes []Change) {
+	a.first = cmp.Or(a.first, now)
 	earlier := map[int]*Change{}
 	for i := range a.open {
-		earlier[a.open[i].Episode.ID] = &a.open[i]
+		earlier[a.open[i].ID] = &a.open[i]
 	}
-	open := make([]Change, 0, len(all))
-	var silent []Change // the first cause of the current incident, as long as it has no event
-	incidents := a.incidentsOf(all, earlier)
-	for i, f := range all {
-		c, old := Change{Finding: f, Event: Changes, Incident: incidents[i]}, earlier[f.Episode.ID]
-		delete(earlier, f.Episode.ID)
+	a.identify(all, earlier)
+	var open []Change
+	var silent []Change // the root of the current incident, as long as it has no event
+	for _, f := range all.Rows() {
+		c, old := Change{Row: f, Event: Changes}, earlier[f.ID]
+		delete(earlier, f.ID)
 		if old == nil {
-			a.ids++
-			c.Event, c.ID, c.origin, c.story = Begins, a.ids, c.Incident, story{Finding: f, rounds: 1, run: 1}
+			a.numbers++
+			c.Event, c.Number, c.origin, c.story = Begins, a.numbers, f.Of.ID, story{f, f.Severity, 1, 1}
 		} else {
-			c.ID, c.causes, c.origin, c.story = old.ID, old.causes, old.origin, old.story.continued(&old.Finding, &f, nil)
+			c.Number, c.causes, c.origin, c.story = old.Number, old.causes, old.origin, old.story.continued(old.Finding, f, f.Severity)
 		}
-		if f.EffectOf == "" {
+		if f.Parent == nil {
 			silent = nil
 		}
-		if hasNewCause := c.noteCause(); hasNewCause || differs(&old.Finding, &f) {
+		if hasNewCause := c.noteCause(); hasNewCause || differs(old.Finding, f.Finding) {
 			changes, silent = append(append(changes, silent...), c), nil
-		} else if f.EffectOf == "" {
+		} else if f.Parent == nil {
 			silent = []Change{c}
 		}
 		open = append(open, c)
 	}
 	for _, c := range a.open {
-		if earlier[c.Episode.ID] != nil {
-			c.Finding = c.ending()
-			c.Event, c.Episode.Span.End = Ends, cmp.Or(c.Episode.Span.End, now)
-			if c.OwnText != "" { // the others can go on
-				c.SetText(Plain(c.OwnText), Phrase{})
+		if earlier[c.ID] != nil {
+			c.Row, c.Event = c.ending(now), Ends
+			if c.Basis != ByJudge { // otherwise it does not matter when the watch began
+				c.IsOlder = !c.Onset.After(a.first)
 			}
 			changes = append(changes, c)
 		}
@@ -137,38 +139,35 @@ func (a *Alerts) Update(all []Finding, now time.Time) (changes []Change) {
 	return changes
 }
 
-// incidentsOf returns the number of the incident of each finding. An incident keeps a number that one of its findings has
-// had, unless another one has kept it.
-func (a *Alerts) incidentsOf(all []Finding, earlier map[int]*Change) (numbers []int) {
+// identify gives each incident an ID that one of its findings has had, unless another one has kept it.
+func (a *Alerts) identify(all Incidents, earlier map[int]*Change) {
 	isTaken := map[int]bool{}
-	for _, in := range Split(all) {
-		had := formerNumbers(in, earlier)
-		n := a.incidents + 1
-		if i := slices.IndexFunc(had, func(n int) bool { return !isTaken[n] }); i >= 0 {
-			n = had[i]
+	for _, in := range all {
+		had := formerIDs(in, earlier)
+		in.ID = a.incidents + 1
+		if i := slices.IndexFunc(had, func(id int) bool { return !isTaken[id] }); i >= 0 {
+			in.ID = had[i]
 		}
-		a.incidents, isTaken[n] = max(a.incidents, n), true
-		numbers = append(numbers, slices.Repeat([]int{n}, len(in))...)
+		a.incidents, isTaken[in.ID] = max(a.incidents, in.ID), true
 	}
-	return numbers
 }
 
-// formerNumbers returns the numbers that the findings of an incident have had, beginning with the most severe and oldest.
-func formerNumbers(in []Finding, earlier map[int]*Change) (numbers []int) {
+// formerIDs returns those of the incidents in which the findings of one have been, beginning with the most severe and oldest.
+func formerIDs(in *Incident, earlier map[int]*Change) (ids []int) {
 	var known []*Change
-	for i := range in {
-		if c := earlier[in[i].Episode.ID]; c != nil {
+	for f := range in.All() {
+		if c := earlier[f.ID]; c != nil {
 			known = append(known, c)
 		}
 	}
-	slices.SortStableFunc(known, func(a, b *Change) int { return cmp.Or(cmp.Compare(b.Severity, a.Severity), a.ID-b.ID) })
+	slices.SortStableFunc(known, func(a, b *Change) int { return cmp.Or(cmp.Compare(b.Severity, a.Severity), a.Number-b.Number) })
 	for _, c := range known {
-		if c.Episode.ID == in[0].Episode.ID && c.EffectOf != "" {
-			numbers = append(numbers, c.origin) // it has left the incident of its cause
+		if c.ID == in.Root().ID && c.Parent != nil {
+			ids = append(ids, c.origin) // it has left the incident of its cause
 		}
-		numbers = append(numbers, c.Incident)
+		ids = append(ids, c.Of.ID)
 	}
-	return numbers
+	return ids
 }
 
 // noteCause reports whether the finding has its cause for the first time, so that causes which alternate are told once.
@@ -184,7 +183,7 @@ func (c *Change) noteCause() bool {
 func differs(old, f *Finding) bool {
 	s := f.Subject
 	s.Client, s.Host, s.User = old.Subject.Client, old.Subject.Host, old.Subject.User
-	hasJoined := old.EffectOf == "" && f.EffectOf != ""
+	hasJoined := old.Parent == nil && f.Parent != nil
 	isOther := old.Severity != f.Severity || old.Subject != s
 	isRegrouped := hasJoined || outlastsCause(old, f)
 	return isOther || isRegrouped || hasRecovered(old, f)
@@ -192,12 +191,12 @@ func differs(old, f *Finding) bool {
 
 // outlastsCause reports whether a serious effect goes on alone, so that the end of its cause is no all-clear.
 func outlastsCause(old, f *Finding) bool {
-	goesOn := f.Severity > Notice && f.Triage.State != Over
-	return goesOn && old.EffectOf != "" && f.EffectOf == ""
+	goesOn := f.Severity > Notice && !f.IsOver
+	return goesOn && old.Parent != nil && f.Parent == nil
 }
 
 // hasRecovered reports whether a finding is the first cause of a serious incident that is now over.
 func hasRecovered(old, f *Finding) bool {
-	matters := f.EffectOf == "" && f.Severity > Notice
-	return matters && old.Triage.State != Over && f.Triage.State == Over
+	matters := f.Parent == nil && f.Severity > Notice
+	return matters && !old.IsOver && f.IsOver
 }

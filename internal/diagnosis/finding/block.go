@@ -96,35 +96,40 @@ const mostEffects = 3
 
 // Block returns the long form of an incident. Quotes of records are left out unless excerpts is true.
 func (in *Incident) Block(excerpts bool) Block {
-	b := Block{Severity: in.Severity.String(), Title: in.Text, Rule: in.Rule, Of: &in.Finding, IsOver: in.Triage.State == Over}
+	t := in.told()
+	b := t.block(t.lead.Text)
 	explain := func(label string, f *Finding) {
 		b.Add(label, f.Evidence.Texts()...)
 		if excerpts {
-			b.Add(label, f.Excerpt)
+			b.Add(label, f.Excerpt.Text)
 		}
 	}
-	explain(Why, &in.Finding)
-	in.addState(&b)
-	first := &in.Finding
-	for i := range in.Causes {
-		first = &in.Causes[i]
+	explain(Why, t.lead)
+	t.addState(&b)
+	first := t.lead
+	for _, first = range t.causes {
 		b.Lines = append(b.Lines, Line{Label: Cause, Text: first.Text, Of: first})
 		explain(Cause, first)
 	}
-	in.addEffects(&b)
+	t.addEffects(&b)
 	b.Add(Fix, in.timed(first, first.Remedy))
 	for _, line := range first.Writes {
 		b.Lines = append(b.Lines, Line{Label: Write, Text: line})
 	}
-	if in.Kind == Damage { // it has a remedy of its own: the setting that allowed it
-		b.AddRemedy(in.Remedy, in.Risky)
+	if t.lead.Kind == Damage { // it has a remedy of its own: the setting that allowed it
+		b.AddRemedy(t.lead.Remedy, t.lead.Risky)
 	}
 	b.AddRemedy("", first.Risky)
 	b.addMove(first)
-	b.addMove(&in.Finding)
-	b.Add(See, in.Commands...)
-	b.Add(See, first.Commands...)
+	b.addMove(t.lead)
+	b.Add(See, t.lead.Commands.texts()...)
+	b.Add(See, first.Commands.texts()...)
 	return b
+}
+
+// block returns one without lines.
+func (t *telling) block(title string) Block {
+	return Block{Severity: t.Severity().String(), Title: title, Rule: t.lead.Rule, Of: t.lead, IsOver: t.IsOver()}
 }
 
 // addMove adds the command that moves offsets, after the risks of doing so.
@@ -136,9 +141,9 @@ func (b *Block) addMove(f *Finding) {
 }
 
 // addState adds the state with its reason. Advice is about settings, for which a state means nothing.
-func (in *Incident) addState(b *Block) {
+func (in *telling) addState(b *Block) {
 	t := &in.Triage
-	if t.State == "" || in.Kind == Advice {
+	if t.State == "" || in.lead.Kind == Advice {
 		return
 	}
 	text := sentence(string(t.State))
@@ -160,7 +165,7 @@ func sentence(clause string) string { return strings.ToUpper(clause[:1]) + claus
 
 // addReasons adds the steps to the severities of the finding and of its causes.
 func (in *Incident) addReasons(b *Block) {
-	for i, f := range append([]Finding{in.Finding}, in.Causes...) {
+	for i, f := range append([]*Finding{in.Lead()}, in.Causes()...) {
 		whose := ""
 		if i > 0 {
 			whose = " for " + f.Rule
@@ -171,10 +176,9 @@ func (in *Incident) addReasons(b *Block) {
 	}
 }
 
-func (in *Incident) addEffects(b *Block) {
+func (in *telling) addEffects(b *Block) {
 	shown, hidden := map[string]int{}, 0
-	for i := range in.Effects {
-		effect := &in.Effects[i]
+	for _, effect := range in.effects() {
 		if b.has(effect.Text) {
 			continue
 		}

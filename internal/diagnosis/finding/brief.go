@@ -28,22 +28,22 @@ type Brief struct {
 
 // withSubject returns the headline of a finding that has a Brief.
 func (f *Finding) withSubject() string {
-	if f.Brief.Subject == "" {
+	if f.Log.Brief.Subject == "" {
 		return f.headline()
 	}
-	return f.headline() + " (" + f.Brief.Subject + ")"
+	return f.headline() + " (" + f.Log.Brief.Subject + ")"
 }
 
 // addBrief adds the evidence of an incident whose cause is in a log.
-func (in *Incident) addBrief(b *Block, excerpts bool) {
-	root := in.root()
-	brief, further := root.Brief, in.further()
+func (in *telling) addBrief(b *Block, excerpts bool) {
+	root := in.origin
+	brief, further := root.Log.Brief, in.further()
 	left := room(EvidenceLines - linesOf(further...)) // data loss is never left out
 	times := left.take(in.times()...)
 	quote, when := brief.within(&left, excerpts)
 	facts := brief.Meaning
-	if root != &in.Finding {
-		facts = slices.Concat(in.Evidence.short(Decisive), facts)
+	if root != in.lead {
+		facts = slices.Concat(in.lead.Evidence.short(Decisive), facts)
 	}
 	b.Add(Plainly, quote...)
 	b.Add(Plainly, strings.Join(Fitting(int(left), facts), " "))
@@ -95,11 +95,11 @@ func Fitting(lines int, sentences []string) []string {
 }
 
 // loggedEffects returns a sentence about the effects that a log shows, or "". A reader often knows only these.
-func (in *Incident) loggedEffects() string {
+func (in *telling) loggedEffects() string {
 	const most = 2
 	var titles []string
-	for _, f := range in.Effects {
-		if f.Brief != nil && f.Severity > Notice && f.Title != in.root().Title {
+	for _, f := range in.effects() {
+		if f.Log.Brief != nil && f.Severity > Notice && f.Title != in.origin.Title {
 			titles = lists.AppendNew(titles, f.headline())
 		}
 	}

@@ -1,25 +1,28 @@
 package finding
 
 import (
+	"cmp"
 	"maps"
 	"slices"
+
+	"github.com/kscope/kscope/internal/base/lists"
 )
 
 // Item is an event of an incident.
 type Item struct {
 	Event    Event
-	Findings []Finding // a cause with its effects. At the end, they are those that have explained it best.
+	Incident *Incident // at the end, in the form that has explained it best
 }
 
 // Bulletin follows the errors and warnings of a watch as incidents, however their findings change. An incident ends
 // when it is over, or is only a notice. The zero value has none.
 type Bulletin struct {
-	open map[int]*entry // by Change.Incident
+	open map[int]*entry // by Incident.ID
 }
 
 // entry is an incident that has begun.
 type entry struct {
-	last   []Finding // in the last round
+	last   *Incident // in the last round
 	story  story
 	told   []explanation
 	course Course
@@ -32,28 +35,25 @@ type explanation struct {
 	rule, cause string
 }
 
-// Update returns the events after a round. The Alerts must have got its findings.
-func (b *Bulletin) Update(a *Alerts) (items []Item) {
+// Update returns the events after a round, whose incidents must have their IDs.
+func (b *Bulletin) Update(all Incidents) (items []Item) {
 	before, goOn := b.open, map[int]bool{}
 	b.open = map[int]*entry{}
-	for number, in := range a.serious() {
-		e := before[number]
-		delete(before, number)
-		if e == nil {
-			e = &entry{}
-		}
-		items, b.open[number] = append(items, e.update(in)...), e
-		for i := range in {
-			goOn[in[i].Episode.ID] = !e.isOver
+	for _, in := range lists.Where(all, func(in *Incident) bool { return in.Severity() > Notice }) {
+		e := cmp.Or(before[in.ID], &entry{})
+		delete(before, in.ID)
+		items, b.open[in.ID] = append(items, e.update(in)...), e
+		for f := range in.All() {
+			goOn[f.ID] = !e.isOver
 		}
 	}
-	for _, number := range slices.Sorted(maps.Keys(before)) {
-		e := before[number]
-		hasJoinedOther := slices.ContainsFunc(e.last, func(f Finding) bool { return f.Severity > Notice && goOn[f.Episode.ID] })
+	for _, id := range slices.Sorted(maps.Keys(before)) {
+		e := before[id]
+		hasJoinedOther := e.last.Has(func(f *Finding) bool { return f.Severity > Notice && goOn[f.ID] })
 		switch {
 		case e.isOver, e.isMoment():
 		case hasJoinedOther:
-			b.open[number] = e // it has had a line of its own, so it gets its own end
+			b.open[id] = e // it has had a line of its own, so it gets its own end
 		default:
 			items = append(items, e.end())
 		}
@@ -61,16 +61,16 @@ func (b *Bulletin) Update(a *Alerts) (items []Item) {
 	return items
 }
 
-// update returns the event that the findings of a round are for an incident, or nothing.
-func (e *entry) update(in []Finding) []Item {
-	wasOver, isNew, now := e.isOver, e.last == nil, incident(in)
-	e.isOver = now.Triage.State == Over
+// update returns the event that the form of a round is for an incident, or nothing.
+func (e *entry) update(in *Incident) []Item {
+	wasOver, isNew, now := e.isOver, e.last == nil, in.told()
+	e.isOver = in.IsOver()
 	if e.isOver {
 		e.last = in
 		switch {
 		case wasOver:
 			return nil
-		case e.story.IsState && e.story.Kind != Damage: // what is left of the incident does not explain it
+		case !isNew && e.story.Flow.IsState && e.story.Kind != Damage: // what is left of the incident does not explain it
 			return []Item{e.end()}
 		case !isNew && e.isMoment():
 			return nil
@@ -79,15 +79,16 @@ func (e *entry) update(in []Finding) []Item {
 		}
 		return []Item{{Ends, in}}
 	}
+	form := Row{now.lead, in}
 	if isNew || wasOver {
-		*e = entry{last: in, story: story{Finding: now.Finding, incident: in}, course: now.Course}
+		*e = entry{last: in, story: story{Row: form, severity: in.Severity()}, course: in.Course}
 	}
-	e.story = e.story.continued(new(incident(e.last).Finding), &now.Finding, in)
-	e.last, e.course.Seen = in, now.Course.Seen
-	e.course.Peak = Peak{max(e.course.Peak.Lag, now.Course.Peak.Lag), max(e.course.Peak.Wait, now.Course.Peak.Wait)}
-	e.course.HasMarkers = e.course.HasMarkers || now.Course.HasMarkers
-	why := explanation{now.Severity, now.root().Rule, now.root().Cause}
-	if slices.Contains(e.told, why) || now.IsAftermath && e.told != nil {
+	e.story = e.story.continued(e.last.Lead(), form, in.Severity())
+	e.last, e.course.Seen = in, in.Course.Seen
+	e.course.Peak = Peak{max(e.course.Peak.Lag, in.Course.Peak.Lag), max(e.course.Peak.Wait, in.Course.Peak.Wait)}
+	e.course.HasMarkers = e.course.HasMarkers || in.Course.HasMarkers
+	why := explanation{in.Severity(), now.origin.Rule, now.origin.Cause}
+	if slices.Contains(e.told, why) || now.lead.Flow.IsAftermath && e.told != nil {
 		return nil
 	}
 	e.told = append(e.told, why)
@@ -99,15 +100,13 @@ func (e *entry) update(in []Finding) []Item {
 
 // isMoment reports whether an incident is a single loss of data, which has no end that is worth a line.
 func (e *entry) isMoment() bool {
-	in := incident(e.last)
-	return in.Kind == Damage && in.First.Equal(in.Last)
+	f := e.last.Lead()
+	return f.Kind == Damage && f.First.Equal(f.Last)
 }
 
 // end returns the event for an incident that the last round lacks.
 func (e *entry) end() Item {
-	all := slices.Clone(e.story.incident)
-	for i := range all {
-		all[i].Course = e.course
-	}
-	return Item{Ends, all}
+	in := e.story.Of.Clone()
+	in.Course = e.course
+	return Item{Ends, in}
 }

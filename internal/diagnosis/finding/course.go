@@ -8,7 +8,7 @@ import (
 	"github.com/kscope/kscope/internal/text/prose"
 )
 
-// Course is the life of an incident. All of its findings have the same one, and outputs only copy it.
+// Course is the life of an incident. Outputs only copy it.
 type Course struct {
 	Onset time.Time // zero if the incident has no time
 	// IsOlder reports that it can have begun before Onset.
@@ -20,7 +20,20 @@ type Course struct {
 	EndedBy   Ending
 	// HasMarkers reports that the lag of Peak includes the markers of transactions, which are no records.
 	HasMarkers bool
+	// History is its time in the history of a cluster, or zero without one.
+	History Period
+	// Prelude is the past headline of another state with which it has begun there, or "".
+	Prelude string
 }
+
+// Period is the time of an incident that the history of a cluster shows. It has no End while it goes on.
+type Period struct {
+	Start time.Time `json:"start"`
+	End   time.Time `json:"end,omitzero"`
+}
+
+// HasHistory reports whether the history of a cluster shows the incident.
+func (c *Course) HasHistory() bool { return !c.History.Start.IsZero() }
 
 // peakText returns a clause about the peak.
 func (c *Course) peakText() string {

@@ -4,7 +4,8 @@
 // single rules: the printer, the web pages, the metrics and the table findings.
 //
 // A finding can be the effect of another one, as a failed request is of a broker that died.
-// A cause with its effects is an [Incident]. In a list, the effects follow their cause.
+// An [Incident] is the tree of a cause and its effects, with one triage and one course. Outputs without trees flatten
+// incidents with [Incidents.Rows].
 //
 // # Layout
 //

@@ -30,6 +30,13 @@ type Fact struct {
 	IsLead bool
 }
 
+// Excerpt is a sentence that quotes records, which outputs for other readers leave out. The zero value is none.
+type Excerpt struct {
+	Text string
+	// IsOfLog reports that it is a line of a log, which only confirms the evidence.
+	IsOfLog bool
+}
+
 // Evidence is the facts that show a problem, in the order of the long form.
 type Evidence []Fact
 

@@ -1,9 +1,6 @@
 package finding
 
-import (
-	"cmp"
-	"slices"
-)
+import "slices"
 
 // Extent is how far a problem reaches, for the comparison with a later report. Zero is unknown.
 type Extent struct {
@@ -60,24 +57,3 @@ func (s Subject) Names() []string {
 	}
 	return slices.DeleteFunc(all, func(name string) bool { return name == "" })
 }
-
-// Split returns the parts of a list that each have a cause with its effects.
-func Split(all []Finding) (incidents [][]Finding) {
-	from := 0
-	for i := range all {
-		if i+1 == len(all) || all[i+1].EffectOf == "" {
-			incidents, from = append(incidents, all[from:i+1]), i+1
-		}
-	}
-	return incidents
-}
-
-// SortIncidents returns findings with the most severe incidents first, and keeps the order otherwise.
-func SortIncidents(all []Finding) []Finding {
-	list := Split(all)
-	slices.SortStableFunc(list, func(a, b []Finding) int { return cmp.Compare(b[0].Severity, a[0].Severity) })
-	return slices.Concat(list...)
-}
-
-// CauseIn returns the index of the direct cause of an effect in such a part.
-func CauseIn(incident []Finding, effect int) int { return causeOf(incident, effect) }

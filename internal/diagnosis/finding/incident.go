@@ -1,153 +1,206 @@
 package finding
 
 import (
+	"cmp"
 	"iter"
 	"slices"
 	"strings"
 
+	"github.com/kscope/kscope/internal/base/lists"
 	"github.com/kscope/kscope/internal/text/prose"
 )
 
-// Incident is a fault with everything that follows from it.
+// Incident is a fault with everything that follows from it: a tree of findings, with one judgement and one course.
 type Incident struct {
-	// Finding is what the user suffers, with the severity of the whole incident.
-	Finding
-	// Causes lead from the direct cause of Finding to the first one. Effects are all others.
-	Causes, Effects []Finding
+	// ID is the same in all rounds of a watch, also if another finding becomes the root. It is 0 outside of a watch.
+	ID     int
+	Course Course
+	Triage Triage
+
+	findings []*Finding // the root, and then the others in the order in which they were linked
 }
 
-// Incidents combines findings with their effects.
-func Incidents(all []Finding) []Incident { return slices.Collect(incidents(all)) }
+// Root returns the first cause.
+func (in *Incident) Root() *Finding { return in.findings[0] }
 
-func incidents(all []Finding) iter.Seq[Incident] {
-	return func(yield func(Incident) bool) {
-		for rest := all; len(rest) > 0; {
-			n := 1
-			for n < len(rest) && rest[n].EffectOf != "" {
-				n++
-			}
-			goOn := yield(incident(rest[:n]))
-			if !goOn {
+// All returns the findings, beginning with the root.
+func (in *Incident) All() iter.Seq[*Finding] { return slices.Values(in.findings) }
+
+// Find returns the first finding for which a function holds, or nil.
+func (in *Incident) Find(holds func(*Finding) bool) *Finding {
+	if i := slices.IndexFunc(in.findings, holds); i >= 0 {
+		return in.findings[i]
+	}
+	return nil
+}
+
+// Has reports whether a function holds for any of the findings.
+func (in *Incident) Has(holds func(*Finding) bool) bool { return in.Find(holds) != nil }
+
+// HasEffects reports whether there is more than the root.
+func (in *Incident) HasEffects() bool { return len(in.findings) > 1 }
+
+// Severity returns that of the root, which the linking raises to that of its worst effect.
+func (in *Incident) Severity() Severity { return in.Root().Severity }
+
+// Explains reports whether it can be the reason for what the user has asked about.
+func (in *Incident) Explains() bool { return in.Has(func(f *Finding) bool { return f.Explains }) }
+
+// IsOver reports whether it has ended.
+func (in *Incident) IsOver() bool { return in.Triage.State == Over }
+
+// SetTriage replaces the judgement, which also decides whether each finding is over.
+func (in *Incident) SetTriage(t Triage) {
+	in.Triage = t
+	for _, f := range in.findings {
+		f.IsOver = in.IsOver()
+	}
+}
+
+// TriageOf returns the judgement of the incident, unless one of its findings has ended before that.
+func (in *Incident) TriageOf(f *Finding) Triage {
+	if f.IsOver && (in.Triage.State == New || in.Triage.State == Ongoing) {
+		return in.Triage.OverAt(f.Last)
+	}
+	return in.Triage
+}
+
+// Adopt moves the findings of another incident below one of its own. The other one must not be used after that.
+func (in *Incident) Adopt(cause *Finding, other *Incident) {
+	other.Root().Parent = cause
+	in.findings, in.Course.History = append(in.findings, other.findings...), cmp.Or(in.Course.History, other.Course.History)
+}
+
+// Only returns the incident as far as one of its findings shows it. The two share that finding.
+func (in *Incident) Only(f *Finding) *Incident {
+	return &Incident{ID: in.ID, Course: in.Course, Triage: in.TriageOf(f), findings: []*Finding{f}}
+}
+
+// Keeping returns a copy with the root and some of the effects. One that loses its cause gets the cause of that.
+func (in *Incident) Keeping(stays func(*Finding) bool) *Incident {
+	c, copies := in.Only(new(*in.Root())), make(map[*Finding]*Finding, len(in.findings))
+	copies[in.Root()] = c.Root()
+	for _, f := range lists.Where(in.findings[1:], stays) {
+		copies[f] = new(*f)
+		c.findings = append(c.findings, copies[f])
+	}
+	for _, f := range c.findings[1:] {
+		for copies[f.Parent] == nil {
+			f.Parent = f.Parent.Parent
+		}
+		f.Parent = copies[f.Parent]
+	}
+	return c
+}
+
+// Clone returns a copy with its own findings.
+func (in *Incident) Clone() *Incident { return in.Keeping(func(*Finding) bool { return true }) }
+
+// Incidents is the result of a diagnosis.
+type Incidents []*Incident
+
+// Trees returns an incident for each finding without a parent, with all that follow from it.
+func Trees(all ...*Finding) (trees Incidents) {
+	of := map[*Finding]*Incident{}
+	for _, f := range all {
+		if f.Parent == nil {
+			of[f] = &Incident{findings: []*Finding{f}}
+			trees = append(trees, of[f])
+		}
+	}
+	for _, f := range all {
+		if f.Parent != nil {
+			in := of[f.Root()]
+			in.findings = append(in.findings, f)
+		}
+	}
+	return trees
+}
+
+// Apart returns an incident for a copy of each finding.
+func Apart(all ...Finding) Incidents {
+	return Trees(lists.Each(all, func(f Finding) *Finding {
+		f.Parent = nil
+		return &f
+	})...)
+}
+
+// Clone returns a copy with its own findings.
+func (all Incidents) Clone() Incidents { return lists.Each(all, (*Incident).Clone) }
+
+// Findings returns those of all incidents.
+func (all Incidents) Findings() iter.Seq[*Finding] {
+	return func(yield func(*Finding) bool) {
+		for _, in := range all {
+			if in.Has(func(f *Finding) bool { return !yield(f) }) {
 				return
 			}
-			rest = rest[n:]
 		}
 	}
 }
 
-// incident returns the incident of a cause and its effects.
-func incident(all []Finding) Incident {
-	i := lead(all)
-	in := Incident{Finding: all[i]}
-	in.Severity = all[0].Severity
-	in.Explains = slices.ContainsFunc(all, func(f Finding) bool { return f.Explains })
-	shown := []int{i}
-	for i > 0 {
-		if len(shown) > 1 && all[i].EffectOf == all[i].Rule {
-			break // that is the same problem of another client or topic
-		}
-		i = causeOf(all, i)
-		in.Causes, shown = append(in.Causes, all[i]), append(shown, i)
-	}
-	for i := range all {
-		if !slices.Contains(shown, i) {
-			in.Effects = append(in.Effects, all[i])
-		}
-	}
-	return in
+// Has reports whether a function holds for any finding.
+func (all Incidents) Has(holds func(*Finding) bool) bool {
+	return slices.ContainsFunc(all, func(in *Incident) bool { return in.Has(holds) })
 }
 
-// causeOf returns the index of the cause of a finding. Among those of one rule, it prefers the same client and topic.
-func causeOf(all []Finding, effect int) int {
-	e, best, most := &all[effect], 0, 0
-	for i := range all[:effect] {
-		f, score := &all[i], 1
-		if f.Subject.Client == e.Subject.Client {
-			score += 2
-		}
-		if f.Subject.Topic == e.Subject.Topic {
-			score++
-		}
-		if f.Rule == e.EffectOf && score > most {
-			best, most = i, score
-		}
-	}
-	return best
+// HasErrors reports whether one of the findings is an error.
+func (all Incidents) HasErrors() bool {
+	return all.Has(func(f *Finding) bool { return f.Severity == Error })
 }
 
-// lead returns the index of the finding by which an incident is shown: the worst damage, or else
-// the only harm. A cause that harms many is the better title, and so is the state of a group, or a headline with the cause.
-func lead(all []Finding) int {
-	damage, harms := -1, []int{}
-	for i := range all {
-		switch f := &all[i]; {
-		case f.Severity == Notice, f.IsRepair && i > 0:
-		case f.Kind == Harm:
-			harms = append(harms, i)
-		case f.Kind == Damage && (damage < 0 || isWorse(f, &all[damage])):
-			damage = i
+// HasWarnings reports whether one of the findings is a warning or an error.
+func (all Incidents) HasWarnings() bool {
+	return all.Has(func(f *Finding) bool { return f.Severity > Notice })
+}
+
+// Sorted moves the most severe incidents to the front, keeps the order otherwise, and returns the same list.
+func (all Incidents) Sorted() Incidents {
+	slices.SortStableFunc(all, func(a, b *Incident) int { return cmp.Compare(b.Severity(), a.Severity()) })
+	return all
+}
+
+// problems returns the incidents that are more than advice.
+func (all Incidents) problems() Incidents {
+	return lists.Where(all, func(in *Incident) bool { return in.Lead().Kind != Advice })
+}
+
+// advice returns an incident for each piece of advice, because that explains none of the others.
+func (all Incidents) advice() (apart Incidents) {
+	for _, in := range all {
+		for _, f := range lists.Where(in.findings, func(f *Finding) bool { return f.Kind == Advice }) {
+			apart = append(apart, in.Only(f))
 		}
 	}
-	isHarmWithEffect := len(harms) == 2 && harms[0] == 0
-	if isHarmWithEffect && all[0].Subject.Group == "" && all[harms[1]].IsState {
-		harms = harms[1:] // the group suffers, and the other one is its cause
-	}
-	leads := all[0].Leads || all[0].IsState || all[0].NamesCause
-	hasGraveDamage := damage >= 0 && all[damage].Severity >= Error
-	if leads && (!hasGraveDamage || len(harms) > 1) {
-		return 0
-	}
-	isOfOneGroup := !slices.ContainsFunc(harms, func(i int) bool { return all[i].Subject.Group != all[0].Subject.Group })
-	if i := slices.IndexFunc(harms, func(i int) bool { return all[i].NamesCause }); i >= 0 && isOfOneGroup && !hasGraveDamage {
-		return harms[i]
-	}
-	if damage < 0 && len(harms) == 1 {
-		return harms[0]
-	}
-	return max(damage, 0)
-}
-
-// isWorse reports whether some damage is more severe than other damage, or far larger.
-func isWorse(f, other *Finding) bool {
-	const far = 100
-	return f.Severity > other.Severity || other.Records > 0 && f.Records/far >= other.Records
-}
-
-// problemsIn returns the incidents of findings without a list, which can take many megabytes.
-func problemsIn(all []Finding) iter.Seq[Incident] {
-	return func(yield func(Incident) bool) {
-		incidents(all)(func(in Incident) bool { return in.Kind == Advice || yield(in) })
-	}
-}
-
-// adviceIn returns the advice, which explains none of them.
-func adviceIn(all []Finding) iter.Seq[Incident] {
-	return func(yield func(Incident) bool) {
-		slices.Values(all)(func(f Finding) bool { return f.Kind != Advice || yield(Incident{Finding: f}) })
-	}
+	return apart
 }
 
 // Tally returns the number of incidents of each severity: "1 error, 2 warnings". It is "" if there are none.
-func Tally(all []Finding) string { return strings.Join(countSeverities(all).phrases(), ", ") }
-
-// severities has a number of incidents for each Severity.
-type severities [Error + 1]int
-
-func countSeverities(all []Finding) (counts severities) {
-	for in := range problemsIn(all) {
-		counts[in.Severity]++
+func (all Incidents) Tally() string {
+	var counts Counts
+	for _, in := range slices.Concat(all.problems(), all.advice()) {
+		counts[in.Severity()]++
 	}
-	for in := range adviceIn(all) {
-		counts[in.Severity]++
-	}
-	return counts
+	return counts.String()
 }
 
-func (counts severities) phrases() (parts []string) {
+// Counts has a number of incidents for each Severity.
+type Counts [Error + 1]int
+
+// String returns a list such as "1 error, 2 warnings", or "".
+func (counts Counts) String() string { return strings.Join(counts.phrases(), ", ") }
+
+func (counts Counts) phrases() (parts []string) {
 	for severity, n := range slices.Backward(counts[:]) {
 		if n > 0 {
 			parts = append(parts, prose.Count(n, Severity(severity).String()))
 		}
 	}
 	return parts
+}
+
+// Source has the current incidents. It is safe for concurrent use.
+type Source interface {
+	// Incidents returns them, beginning with the most severe ones. The caller must not change them.
+	Incidents() Incidents
 }

@@ -7,7 +7,7 @@ import (
 
 // News selects the changes that people are told about. The zero value is ready for use.
 type News struct {
-	told map[int]int // Change.Incident by Change.ID
+	told map[int]int // Incident.ID by Change.Number
 }
 
 // Of returns the changes of a round without those of folded findings. A finding begins when it is first
@@ -18,16 +18,16 @@ func (n *News) Of(changes []Change) (news []Change) {
 	}
 	known := slices.Collect(maps.Values(n.told))
 	for _, c := range changes {
-		_, isTold := n.told[c.ID]
+		_, isTold := n.told[c.Number]
 		switch {
 		case c.Event == Ends && isTold:
-			delete(n.told, c.ID)
-		case c.Event == Ends || c.Triage.Folded:
+			delete(n.told, c.Number)
+		case c.Event == Ends || c.Of.Triage.Folded:
 			continue
-		case isTold, c.EffectOf == "" && slices.Contains(known, c.Incident):
-			c.Event, n.told[c.ID] = Changes, c.Incident
+		case isTold, c.Parent == nil && slices.Contains(known, c.Of.ID):
+			c.Event, n.told[c.Number] = Changes, c.Of.ID
 		default:
-			c.Event, n.told[c.ID] = Begins, c.Incident
+			c.Event, n.told[c.Number] = Begins, c.Of.ID
 		}
 		news = append(news, c)
 	}

@@ -2,7 +2,6 @@ package finding
 
 import (
 	"cmp"
-	"iter"
 	"slices"
 	"strings"
 	"unicode/utf8"
@@ -14,23 +13,22 @@ import (
 // few is the number of different incidents up to which notices and advice are shown in full.
 const few = 6
 
-// Overview divides findings into the incidents that are shown in full, and folds for the others.
-// It has no lists of incidents, which can take many megabytes.
+// Overview divides incidents into those that are shown in full, and folds for the others.
 type Overview struct {
-	Folds []*Fold // those with advice are last
+	// Incidents are the problems that are shown in full, beginning with those that can explain a complaint.
+	Incidents Incidents
+	Advice    Incidents // that is shown in full
+	Folds     []*Fold   // those with advice are last
 
-	all                       []Finding
-	foldsNotices, foldsAdvice bool
-	isUnfolded                bool
+	folded Incidents
 }
 
 // Fold is the notices of one kind.
 type Fold struct {
-	Label string
-	State State // "" if they differ
-	Count int
+	Label     string
+	State     State // "" if they differ
+	Incidents Incidents
 
-	of        *Overview
 	names     []string // of the first subjects
 	rules     []string
 	hasDamage bool
@@ -40,57 +38,47 @@ type Fold struct {
 const mostNames = 3
 
 // OverviewOf folds the incidents that the triage has marked, and all notices if there are many incidents.
-func OverviewOf(all []Finding) *Overview {
-	texts := map[string]bool{}
-	exceeds := func(more iter.Seq[Incident]) bool {
-		for in := range more {
-			texts[in.Text] = true
-			if len(texts) > few {
-				break
-			}
+func OverviewOf(all Incidents) *Overview {
+	o, texts := Unfolded(all), map[string]bool{}
+	for _, part := range []*Incidents{&o.Incidents, &o.Advice} { // in this order, so that much advice does not fold the only cause
+		for _, in := range *part {
+			texts[in.Lead().Text] = true
 		}
-		return len(texts) > few
-	}
-	o := &Overview{all: all}
-	o.foldsNotices = exceeds(problemsIn(all))
-	o.foldsAdvice = exceeds(adviceIn(all)) // so that much advice does not fold the only cause
-	for in := range o.folded() {
-		o.add(&in)
+		*part = slices.DeleteFunc(*part, func(in *Incident) bool {
+			folds := in.folds(len(texts) > few)
+			if folds {
+				o.add(in)
+			}
+			return folds
+		})
 	}
 	return o
 }
 
 // Unfolded returns an Overview without folds.
-func Unfolded(all []Finding) *Overview { return &Overview{all: all, isUnfolded: true} }
-
-// Incidents returns the problems that are shown in full, beginning with those that can explain a complaint.
-func (o *Overview) Incidents() iter.Seq[Incident] {
-	explains := func(in *Incident) bool { return in.Explains }
-	if !slices.ContainsFunc(o.all, func(f Finding) bool { return f.Explains }) {
-		return where(o.isWhole, problemsIn(o.all))
-	}
-	others := where(func(in *Incident) bool { return !in.Explains }, problemsIn(o.all))
-	return where(o.isWhole, where(explains, problemsIn(o.all)), others)
+func Unfolded(all Incidents) *Overview {
+	problems := all.problems()
+	others := lists.Where(problems, func(in *Incident) bool { return !in.Explains() })
+	return &Overview{Incidents: append(lists.Where(problems, (*Incident).Explains), others...), Advice: all.advice()}
 }
 
-// Advice returns the advice that is shown in full.
-func (o *Overview) Advice() iter.Seq[Incident] { return where(o.isWhole, adviceIn(o.all)) }
-
-func isSeriousDamage(f Finding) bool { return f.Kind == Damage && f.Severity > Notice }
+func isSeriousDamage(f *Finding) bool { return f.Kind == Damage && f.Severity > Notice }
 
 // Verdict returns a sentence without a full stop about the errors and warnings, or "" if there are none.
 // Those that are over are counted apart.
 func (o *Overview) Verdict() string {
-	var open, over severities
+	var open, over Counts
 	damage := ""
-	for in := range where(func(in *Incident) bool { return in.Severity > Notice }, problemsIn(o.all), adviceIn(o.all)) {
-		if in.Triage.State != Over {
-			open[in.Severity]++
-			continue
-		}
-		over[in.Severity]++
-		if in.Kind == Damage || slices.ContainsFunc(in.Effects, isSeriousDamage) {
-			damage = ", but records were affected"
+	for _, in := range slices.Concat(o.Incidents, o.Advice) {
+		switch {
+		case in.Severity() == Notice:
+		case !in.IsOver():
+			open[in.Severity()]++
+		default:
+			over[in.Severity()]++
+			if in.Has(isSeriousDamage) {
+				damage = ", but records were affected"
+			}
 		}
 	}
 	clauses := append(open.clause("needs attention", "need attention"), over.clause("is over", "are over")...)
@@ -98,7 +86,7 @@ func (o *Overview) Verdict() string {
 }
 
 // clause returns the errors and warnings with one of two predicates, or nil if there are none.
-func (counts severities) clause(singular, plural string) []string {
+func (counts Counts) clause(singular, plural string) []string {
 	switch counts[Warning] + counts[Error] {
 	case 0:
 		return nil
@@ -108,65 +96,44 @@ func (counts severities) clause(singular, plural string) []string {
 	return []string{prose.List(counts.phrases()) + " " + plural}
 }
 
-func (o *Overview) folded() iter.Seq[Incident] {
-	return where(func(in *Incident) bool { return !o.isWhole(in) }, problemsIn(o.all), adviceIn(o.all))
-}
-
-func (o *Overview) isWhole(in *Incident) bool {
-	switch {
-	case o.isUnfolded || in.Severity > Notice || in.Explains:
-		return true
-	case in.Triage.Folded:
+// folds reports whether a line for its kind is enough, given whether there are many incidents.
+func (in *Incident) folds(isCrowded bool) bool {
+	if in.Severity() > Notice || in.Explains() {
 		return false
-	case in.Unchecked != nil:
-		return true // a line for its kind would not say what is missing
-	case in.Kind == Advice:
-		return !o.foldsAdvice
 	}
-	return !o.foldsNotices
-}
-
-func where(holds func(*Incident) bool, parts ...iter.Seq[Incident]) iter.Seq[Incident] {
-	return func(yield func(Incident) bool) {
-		for _, part := range parts {
-			for in := range part {
-				if holds(&in) && !yield(in) {
-					return
-				}
-			}
-		}
-	}
+	// Unless the triage has decided, checks that were not possible stay: a line for their kind would not say what is missing.
+	return in.Triage.Folded || isCrowded && in.Lead().Unchecked == nil
 }
 
 // label names the kind of an incident. Advice that is an effect has the triage of its cause, which is of another kind.
 func (in *Incident) label() string {
-	if in.Kind == Advice && in.EffectOf != "" {
-		return cmp.Or(in.Title, in.Rule)
+	f := in.Lead()
+	if f.Kind == Advice && f.Parent != nil {
+		return cmp.Or(f.Title, f.Rule)
 	}
-	return cmp.Or(in.Triage.Label, in.Title, in.Rule)
+	return cmp.Or(in.Triage.Label, f.Title, f.Rule)
 }
 
 func (o *Overview) add(in *Incident) {
-	i := slices.IndexFunc(o.Folds, func(f *Fold) bool { return f.Label == in.label() })
+	lead, label := in.Lead(), in.label()
+	i := slices.IndexFunc(o.Folds, func(f *Fold) bool { return f.Label == label })
 	if i < 0 {
-		i, o.Folds = len(o.Folds), append(o.Folds, &Fold{Label: in.label(), State: in.Triage.State, of: o})
+		i, o.Folds = len(o.Folds), append(o.Folds, &Fold{Label: label, State: in.Triage.State})
 	}
-	f, name := o.Folds[i], in.name()
-	f.Count++
-	f.rules, f.hasDamage = lists.AppendNew(f.rules, in.Rule), f.hasDamage || in.Kind == Damage
+	f, name := o.Folds[i], lead.name()
+	o.folded, f.Incidents = append(o.folded, in), append(f.Incidents, in)
+	f.rules, f.hasDamage = lists.AppendNew(f.rules, lead.Rule), f.hasDamage || lead.Kind == Damage
 	if f.State != in.Triage.State {
 		f.State = ""
 	}
-	isNeeded := name != "" && f.Label != in.Text
+	isNeeded := name != "" && f.Label != lead.Text
 	if isNeeded && len(f.names) <= mostNames && !slices.Contains(f.names, name) {
 		f.names = append(f.names, name)
 	}
 }
 
-// Incidents returns the contents of a fold.
-func (f *Fold) Incidents() []Incident {
-	return slices.Collect(where(func(in *Incident) bool { return in.label() == f.Label }, f.of.folded()))
-}
+// Count returns the number of its incidents.
+func (f *Fold) Count() int { return len(f.Incidents) }
 
 // Line returns the label with the first name, and with further ones as far as they fit in a number of characters.
 func (f *Fold) Line(room int) string {

@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"github.com/kscope/kscope/internal/diagnosis/finding"
+	"github.com/kscope/kscope/internal/testkit/forest"
 	"github.com/kscope/kscope/view"
 )
 
@@ -22,24 +23,22 @@ func overview(t *testing.T, o *finding.Overview, all bool) string {
 	return text.String()
 }
 
-func notices(n int, kind finding.Kind, isFolded bool) (all []finding.Finding) {
+func notices(n int, kind finding.Kind, isFolded bool) (all finding.Incidents) {
 	for i := range n {
 		name := fmt.Sprint("g", i)
-		all = append(all, finding.Finding{
+		all = append(all, forest.With(finding.Triage{State: finding.Usual, Folded: isFolded, Label: "Some " + kind.String()}, finding.Finding{
 			Rule: "idle", Kind: kind, Text: fmt.Sprint(kind, " of ", name), Subject: finding.Subject{Group: name},
-			Triage: finding.Triage{State: finding.Usual, Folded: isFolded, Label: "Some " + kind.String()},
-			Why:    []finding.Reason{{Severity: finding.Warning, Text: "It lags."}, {Text: "It always does."}},
-		})
+			Why: []finding.Reason{{Severity: finding.Warning, Text: "It lags."}, {Text: "It always does."}},
+		})...)
 	}
 	return all
 }
 
+var sinceNoon = finding.Triage{State: finding.New, Reason: "It began at noon."}
+
 func TestOverview(t *testing.T) {
-	slow := finding.Finding{
-		Rule: "slow", Severity: finding.Warning, Text: "It is slow",
-		Triage: finding.Triage{State: finding.New, Reason: "It began at noon."},
-	}
-	all := append([]finding.Finding{down(), slow}, notices(4, finding.Harm, true)...)
+	slow := finding.Finding{Rule: "slow", Severity: finding.Warning, Text: "It is slow"}
+	all := slices.Concat(forest.Of(down()), forest.With(sinceNoon, slow), notices(4, finding.Harm, true))
 	const want = `1 error and 1 warning need attention.
   error             Broker 2 is down
   warning  new      It is slow
@@ -74,7 +73,7 @@ func TestOnlyManyNoticesAreFolded(t *testing.T) {
 			notices(c.damage, finding.Damage, false), notices(c.advice, finding.Advice, false))
 		o, folded := finding.OverviewOf(all), 0
 		for _, f := range o.Folds {
-			folded += len(f.Incidents())
+			folded += len(f.Incidents)
 		}
 		if got := overview(t, o, false); strings.Count(got, "notice: ") != c.whole || folded != len(all)-c.whole {
 			t.Errorf("%+v: %d are folded:\n%s", c, folded, got)
@@ -85,7 +84,7 @@ func TestOnlyManyNoticesAreFolded(t *testing.T) {
 func TestFoldsFitOnAScreen(t *testing.T) {
 	all := append(notices(50, finding.Problem, true), notices(1, finding.Damage, false)...)
 	for i := range 50 {
-		all[i].Triage.Label = all[i].Text
+		all[i].Triage.Label = all[i].Root().Text
 	}
 	const end = "Some damage: g0\n  16           Others: idle\n"
 	if got := overview(t, finding.OverviewOf(all), false); strings.Count(got, "\n") != 37 || !strings.HasSuffix(got, end) {
@@ -94,10 +93,9 @@ func TestFoldsFitOnAScreen(t *testing.T) {
 }
 
 func TestEachFactOnce(t *testing.T) {
-	f, effect := down(), finding.Finding{Rule: "failing", Text: "Requests failed", EffectOf: "down"}
+	f, effect := down(), finding.Finding{Rule: "failing", Text: "Requests failed", Parent: forest.After("down")}
 	f.Evidence = finding.Sentences("It began at noon.", "3 were lost.", "3 were lost.")
-	f.Triage = finding.Triage{State: finding.New, Reason: "It began at noon."}
-	got := printed(t, view.Options{}, f, effect, effect)
+	got := long(t, view.Options{}, forest.With(sinceNoon, f, effect, effect))
 	for _, fact := range []string{"is down", "at noon", "Requests failed", " 3 were lost"} {
 		if strings.Count(got, fact) != 1 {
 			t.Errorf("want %q once:\n%s", fact, got)
@@ -120,7 +118,7 @@ func TestNewsLeaveOutFoldedFindings(t *testing.T) {
 		{finding.Changes, true, nil},
 		{finding.Ends, true, []finding.Event{finding.Ends}},
 	} {
-		c := finding.Change{Finding: notices(1, finding.Harm, step.isFolded)[0], Event: step.event, ID: 1}
+		c := finding.Change{Row: notices(1, finding.Harm, step.isFolded).Rows()[0], Event: step.event, Number: 1}
 		var got []finding.Event
 		for _, told := range news.Of([]finding.Change{c}) {
 			got = append(got, told.Event)
@@ -132,15 +130,15 @@ func TestNewsLeaveOutFoldedFindings(t *testing.T) {
 }
 
 func TestVerdictCountsPastIncidentsApart(t *testing.T) {
-	over := finding.Triage{State: finding.Over}
-	past := finding.Finding{Severity: finding.Warning, Triage: over}
+	over := finding.Span{IsOver: true}
+	past := finding.Finding{Severity: finding.Warning, Span: over}
 	for want, all := range map[string][]finding.Finding{
-		"":                  {{Kind: finding.Damage, Triage: over}},
+		"":                  {{Kind: finding.Damage, Span: over}},
 		"1 warning is over": {past},
 		"1 error needs attention; 2 warnings are over": {down(), past, past},
-		"1 error is over, but records were affected":   {{Severity: finding.Error, Kind: finding.Damage, Triage: over}},
+		"1 error is over, but records were affected":   {{Severity: finding.Error, Kind: finding.Damage, Span: over}},
 	} {
-		if got := finding.OverviewOf(all).Verdict(); got != want {
+		if got := finding.OverviewOf(forest.Of(all...)).Verdict(); got != want {
 			t.Errorf("got %q, want %q", got, want)
 		}
 	}

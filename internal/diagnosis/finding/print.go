@@ -4,7 +4,6 @@ import (
 	"bufio"
 	"fmt"
 	"io"
-	"iter"
 	"slices"
 	"strings"
 	"time"
@@ -40,8 +39,8 @@ func (p *Printer) Flush() error { return p.out.Flush() }
 // AdviceTitle introduces the findings of the kind Advice.
 const AdviceTitle = "General advice, not a cause:"
 
-// Findings writes the incidents, and then the advice, without an overview and without folds.
-func (p *Printer) Findings(all []Finding) { p.whole(Unfolded(all)) }
+// Incidents writes the problems, and then the advice, without an overview and without folds.
+func (p *Printer) Incidents(all Incidents) { p.whole(Unfolded(all)) }
 
 // A text has mostAlike incidents of one rule, and mostAdvice if they are advice. JSON has all of them.
 const (
@@ -49,19 +48,20 @@ const (
 	mostAdvice = 5
 )
 
-func (p *Printer) incidents(all iter.Seq[Incident], most int) {
+func (p *Printer) incidents(all Incidents, most int) {
 	var shown []replicated
 	more := 0
-	for in := range all {
-		if len(shown) > 0 && (in.Rule != shown[0].Rule || in.Severity != shown[0].Severity) {
+	for _, whole := range all {
+		in := whole.told()
+		if len(shown) > 0 && (in.lead.Rule != shown[0].lead.Rule || in.Severity() != shown[0].Severity()) {
 			p.alike(shown, more)
 			shown, more = shown[:0], 0
 		}
 		switch i := slices.IndexFunc(shown, in.isReplicaOf); {
 		case i >= 0:
-			shown[i].hosts = append(shown[i].hosts, in.Subject.Host)
+			shown[i].hosts = append(shown[i].hosts, in.lead.Subject.Host)
 		case len(shown) < most:
-			shown = append(shown, replicated{Incident: in})
+			shown = append(shown, replicated{telling: in})
 		default:
 			more++
 		}
@@ -71,19 +71,18 @@ func (p *Printer) incidents(all iter.Seq[Incident], most int) {
 
 // replicated is an incident of a program that runs on several hosts.
 type replicated struct {
-	Incident
+	*telling
 	hosts []string // the other ones
 }
 
 // isReplicaOf reports whether an incident is another one on a further host, and has nothing else to tell.
-func (in *Incident) isReplicaOf(o replicated) bool {
-	isAlone := len(in.Causes)+len(in.Effects) == 0
-	isSame := in.Text == o.Text && in.Remedy == o.Remedy
-	return isAlone && isSame && in.Subject.Host != o.Subject.Host
+func (in *telling) isReplicaOf(o replicated) bool {
+	isSame := in.lead.Text == o.lead.Text && in.lead.Remedy == o.lead.Remedy
+	return !in.HasEffects() && isSame && in.lead.Subject.Host != o.lead.Subject.Host
 }
 
-// block returns the layout, with a line about the other hosts after the evidence.
-func (r *replicated) block() Block {
+// withHosts returns the long form, with a line about the other hosts after the evidence.
+func (r *replicated) withHosts() Block {
 	const shown = 3
 	b := r.Block(true)
 	if len(r.hosts) == 0 {
@@ -106,7 +105,7 @@ func (r *replicated) block() Block {
 func (p *Printer) alike(all []replicated, more int) {
 	var before []Line
 	for i := range all {
-		b := all[i].block()
+		b := all[i].withHosts()
 		before = b.shareFix(before)
 		if p.All {
 			all[i].addReasons(&b)
@@ -114,7 +113,7 @@ func (p *Printer) alike(all []replicated, more int) {
 		p.Block(b)
 	}
 	if more > 0 {
-		p.Block(Block{Severity: all[0].Severity.String(), Title: "-o json has " + prose.Count(more, "more finding"), Rule: all[0].Rule})
+		p.Block(Block{Severity: all[0].Severity().String(), Title: "-o json has " + prose.Count(more, "more finding"), Rule: all[0].lead.Rule})
 	}
 }
 

@@ -9,14 +9,20 @@ import (
 
 	"github.com/kscope/kscope/internal/diagnosis/cause/risk"
 	"github.com/kscope/kscope/internal/diagnosis/finding"
+	"github.com/kscope/kscope/internal/testkit/forest"
 	"github.com/kscope/kscope/view"
 )
 
 func printed(t *testing.T, o view.Options, all ...finding.Finding) string {
 	t.Helper()
+	return long(t, o, forest.Of(all...))
+}
+
+func long(t *testing.T, o view.Options, all finding.Incidents) string {
+	t.Helper()
 	var text strings.Builder
 	p := finding.NewPrinter(&text, o)
-	p.Findings(all)
+	p.Incidents(all)
 	if err := p.Flush(); err != nil {
 		t.Fatal(err)
 	}
@@ -27,18 +33,18 @@ func down() finding.Finding {
 	at := time.Date(2026, 1, 2, 12, 0, 0, 0, time.UTC)
 	return finding.Finding{
 		Rule: "down", Severity: finding.Error, Text: "Broker 2 is down", Evidence: finding.Sentences("It refused 3 connections."), Steps: finding.Steps{Remedy: "Start it."},
-		Subject: finding.Subject{Topic: "orders", Partition: "0"}, Count: 3, First: at, Last: at,
+		Subject: finding.Subject{Topic: "orders", Partition: "0"}, Count: 3, Span: finding.Span{First: at, Last: at},
 	}
 }
 
 func TestDamageComesFirstAndAdviceLast(t *testing.T) {
 	all := []finding.Finding{
 		down(),
-		{Rule: "moved", Text: "The leader moved", EffectOf: "down", Steps: finding.Steps{Remedy: "Wait."}},
-		{Rule: "failing", Text: "Requests failed", EffectOf: "down"},
+		{Rule: "moved", Text: "The leader moved", Parent: forest.After("down"), Steps: finding.Steps{Remedy: "Wait."}},
+		{Rule: "failing", Text: "Requests failed", Parent: forest.After("down")},
 		{
-			Rule: "lost", Kind: finding.Damage, Severity: finding.Warning, Text: "7 records were lost", EffectOf: "moved",
-			Evidence: finding.Sentences("Offsets 1 to 7.", "They had acks=1."), Steps: finding.Steps{Remedy: "Set acks=all."}, Commands: []string{"kscope records a.pcap"},
+			Rule: "lost", Kind: finding.Damage, Severity: finding.Warning, Text: "7 records were lost", Parent: forest.After("moved"),
+			Evidence: finding.Sentences("Offsets 1 to 7.", "They had acks=1."), Steps: finding.Steps{Remedy: "Set acks=all."}, Commands: finding.Commands{{Text: "kscope records a.pcap"}},
 		},
 		{Rule: "small", Kind: finding.Advice, Text: "Client a\nerror: \x1b[1mb", Steps: finding.Steps{Remedy: "Batch."}},
 		{Rule: "small", Kind: finding.Advice, Text: "Client c", Steps: finding.Steps{Remedy: "Batch."}},
@@ -64,23 +70,23 @@ notice: Client c  [small]
 	if got := printed(t, view.Options{}, all...); got != want {
 		t.Errorf("text:\n%s", got)
 	}
-	if got := finding.Tally(all); got != "1 error, 2 notices" {
+	if got := forest.Of(all...).Tally(); got != "1 error, 2 notices" {
 		t.Errorf("tally: %s", got)
 	}
 }
 
 func TestOnlyASingleHarmIsTheTitle(t *testing.T) {
-	stalled := finding.Finding{Rule: "stalled", Kind: finding.Harm, Severity: finding.Warning, EffectOf: "down"}
+	stalled := finding.Finding{Rule: "stalled", Kind: finding.Harm, Severity: finding.Warning, Parent: forest.After("down")}
 	for n, want := range []string{"down", "stalled", "down"} {
 		all := append([]finding.Finding{down()}, slices.Repeat([]finding.Finding{stalled}, n)...)
-		if in := finding.Incidents(all); len(in) != 1 || in[0].Rule != want || in[0].Severity != finding.Error {
+		if in := forest.Of(all...); len(in) != 1 || in[0].Lead().Rule != want || in[0].Severity() != finding.Error {
 			t.Errorf("%d harms: %+v", n, in)
 		}
 	}
 }
 
 func TestLimitsAreReported(t *testing.T) {
-	effects := slices.Repeat([]finding.Finding{{Rule: "failing", Text: "Requests failed", EffectOf: "down"}}, 5)
+	effects := slices.Repeat([]finding.Finding{{Rule: "failing", Text: "Requests failed", Parent: forest.After("down")}}, 5)
 	for i := range effects {
 		effects[i].Text += strconv.Itoa(i)
 	}
@@ -95,7 +101,7 @@ func TestLimitsAreReported(t *testing.T) {
 
 func TestTerminal(t *testing.T) {
 	f := down()
-	f.Commands = []string{"kscope capture trace.pcap --exchange 17"}
+	f.Commands = finding.Commands{{Text: "kscope capture trace.pcap --exchange 17"}}
 	const want = `error: Broker 2 is down
   [down]
   Why   It refused 3
@@ -116,7 +122,7 @@ func TestJSON(t *testing.T) {
 	const line = `{"count":3,"exchanges":[],"evidence":"It refused 3 connections.","remedy":"Start it.","rule":"down","severity":"error","text":"Broker 2 is down",` +
 		`"subject":{"topic":"orders","partition":0},"first":"2026-01-02T12:00:00Z","last":"2026-01-02T12:00:00Z","kind":"problem"}` + "\n"
 	var lines strings.Builder
-	if err := finding.WriteJSON(&lines, []finding.Finding{down()}); err != nil || lines.String() != line {
+	if err := finding.WriteJSON(&lines, forest.Of(down())); err != nil || lines.String() != line {
 		t.Errorf("JSON: %v, %s", err, &lines)
 	}
 }
@@ -125,7 +131,7 @@ func TestRiskyStepsFollowAllHarmlessOnes(t *testing.T) {
 	cause := down()
 	cause.Risky = []risk.Step{{Risks: []risk.Kind{risk.Loss, risk.Downtime}, Text: "Format it."}}
 	damage := finding.Finding{
-		Rule: "skipped", Kind: finding.Damage, Severity: finding.Error, EffectOf: "down",
+		Rule: "skipped", Kind: finding.Damage, Severity: finding.Error, Parent: forest.After("down"),
 		Steps: finding.Steps{Remedy: "Commit.", Risky: []risk.Step{{Risks: []risk.Kind{risk.Duplicates}, Text: "Go back."}}},
 	}
 	const want = `  Fix   Start it.
@@ -137,7 +143,7 @@ func TestRiskyStepsFollowAllHarmlessOnes(t *testing.T) {
 		t.Errorf("got\n%s", got)
 	}
 	var object strings.Builder
-	if err := finding.WriteJSON(&object, []finding.Finding{cause}); err != nil {
+	if err := finding.WriteJSON(&object, forest.Of(cause)); err != nil {
 		t.Fatal(err)
 	}
 	for _, member := range []string{

@@ -56,9 +56,9 @@ func (p *Printer) folds(all []*Fold) {
 	count := 0
 	for _, f := range all {
 		if slices.Contains(rest, f) {
-			count, rules = count+f.Count, append(rules, f.rules...)
+			count, rules = count+f.Count(), append(rules, f.rules...)
 		} else {
-			line(f.Count, f.State, f.Line)
+			line(f.Count(), f.State, f.Line)
 		}
 	}
 	if count > 0 {
@@ -73,17 +73,18 @@ func smallest(all []*Fold, save int) []*Fold {
 	if save <= 0 || save >= len(rest) {
 		return nil
 	}
-	slices.SortStableFunc(rest, func(a, b *Fold) int { return cmp.Compare(b.Count, a.Count) })
+	slices.SortStableFunc(rest, func(a, b *Fold) int { return cmp.Compare(b.Count(), a.Count()) })
 	return rest[len(rest)-save-1:]
 }
 
 // listed returns the first incidents without their replicas, and the number of the others.
 func (o *Overview) listed() (first []replicated, more int) {
-	for in := range o.Incidents() {
+	for _, whole := range o.Incidents {
+		in := whole.told()
 		switch {
 		case slices.ContainsFunc(first, in.isReplicaOf):
 		case len(first) < mostListed:
-			first = append(first, replicated{Incident: in})
+			first = append(first, replicated{telling: in})
 		default:
 			more++
 		}
@@ -94,8 +95,8 @@ func (o *Overview) listed() (first []replicated, more int) {
 func (p *Printer) list(all []replicated, more int) {
 	for i := range all {
 		in := &all[i]
-		prefix := "  " + Columns(in.Severity.String(), in.Triage.State)
-		p.write(prefix, toneOf(in.Severity.String()), len(prefix), text{words: in.Summary()})
+		prefix := "  " + Columns(in.Severity().String(), in.Triage.State)
+		p.write(prefix, toneOf(in.Severity().String()), len(prefix), text{words: in.Summary()})
 	}
 	if more > 0 {
 		p.write("  ", view.Plain, 2, text{words: "and " + prose.Number(more) + " more"})
@@ -108,13 +109,12 @@ func (p *Printer) whole(o *Overview) {
 	if p.All {
 		alike, advice = math.MaxInt, math.MaxInt
 	}
-	p.incidents(o.Incidents(), alike)
-	for range o.Advice() {
+	p.incidents(o.Incidents, alike)
+	if len(o.Advice) > 0 {
 		p.Paragraph(AdviceTitle)
 		p.started = false
-		break
 	}
-	p.incidents(o.Advice(), advice)
+	p.incidents(o.Advice, advice)
 }
 
 func (p *Printer) heading(words string) {

@@ -16,21 +16,22 @@ const mostShort = 5
 
 // Urgent returns the incidents of the short form: the errors and warnings, and what can explain a complaint. Those of
 // a history are in the order of their onsets. It also returns the notices that it leaves out.
-func Urgent(all []Finding) (urgent, notices []Incident) {
-	for in := range where(func(*Incident) bool { return true }, Unfolded(all).Incidents(), adviceIn(all)) {
-		if in.Severity > Notice || in.Explains {
+func Urgent(all Incidents) (urgent, notices Incidents) {
+	o := Unfolded(all)
+	for _, in := range slices.Concat(o.Incidents, o.Advice) {
+		if in.Severity() > Notice || in.Explains() {
 			urgent = append(urgent, in)
 		} else {
 			notices = append(notices, in)
 		}
 	}
-	isExplained := slices.ContainsFunc(urgent, func(in Incident) bool { return in.Severity > Notice && in.Explains })
+	isExplained := slices.ContainsFunc(urgent, func(in *Incident) bool { return in.Severity() > Notice && in.Explains() })
 	if isExplained { // the notices would only hide that answer
-		notices = append(lists.Where(urgent, func(in Incident) bool { return in.Severity == Notice }), notices...)
-		urgent = lists.Where(urgent, func(in Incident) bool { return in.Severity > Notice })
+		notices = append(lists.Where(urgent, func(in *Incident) bool { return in.Severity() == Notice }), notices...)
+		urgent = lists.Where(urgent, func(in *Incident) bool { return in.Severity() > Notice })
 	}
-	if slices.ContainsFunc(urgent, func(in Incident) bool { return !in.Period.Start.IsZero() }) {
-		slices.SortStableFunc(urgent, func(a, b Incident) int { return a.Course.Onset.Compare(b.Course.Onset) })
+	if slices.ContainsFunc(urgent, func(in *Incident) bool { return in.Course.HasHistory() }) {
+		slices.SortStableFunc(urgent, func(a, b *Incident) int { return a.Course.Onset.Compare(b.Course.Onset) })
 	}
 	return urgent, notices
 }
@@ -43,7 +44,7 @@ const mostLines = 50
 
 // Short writes incidents in their short form. If they are many, each gets less evidence. If the first one matters most,
 // and has left the screen, its headline begins the last paragraph, which Short then reports.
-func (p *Printer) Short(all []Incident) (hasReminder bool) {
+func (p *Printer) Short(all Incidents) (hasReminder bool) {
 	room := EvidenceLines
 	for room > 1 && heightOf(func(trial *Printer) { trial.short(all, room) }) > mostLines {
 		room--
@@ -53,10 +54,10 @@ func (p *Printer) Short(all []Incident) (hasReminder bool) {
 	if len(all) < 2 || p.lines-start <= lastScreen {
 		return false
 	}
-	first, last := &all[0], &all[len(all)-1]
-	hasReminder = first.Severity > last.Severity || first.Explains && !last.Explains
+	first, last := all[0], all[len(all)-1]
+	hasReminder = first.Severity() > last.Severity() || first.Explains() && !last.Explains()
 	if hasReminder {
-		p.Lines(false, "Begin with the first "+first.Severity.String()+": "+first.Summary()+".")
+		p.Lines(false, "Begin with the first "+first.Severity().String()+": "+first.Summary()+".")
 	}
 	return hasReminder
 }
@@ -68,50 +69,50 @@ func heightOf(write func(*Printer)) int {
 	return trial.lines
 }
 
-func (p *Printer) short(all []Incident, room int) {
-	shown, hidden := map[string]int{}, []Incident(nil)
+func (p *Printer) short(all Incidents, room int) {
+	shown, hidden := map[string]int{}, []*telling(nil)
 	var before []Line
 	for i := range all {
-		in := &all[i]
-		shown[in.Rule]++
-		if shown[in.Rule] > mostShort {
-			hidden = append(hidden, *in)
+		in := all[i].told()
+		shown[in.lead.Rule]++
+		if shown[in.lead.Rule] > mostShort {
+			hidden = append(hidden, in)
 			continue
 		}
 		b := in.shortIn(room, true)
 		before = b.shareFix(before)
 		p.Block(b)
 	}
-	for _, same := range lists.GroupBy(hidden, func(in Incident) string { return in.Rule }) {
+	for _, same := range lists.GroupBy(hidden, func(in *telling) string { return in.lead.Rule }) {
 		title := prose.Number(len(same)) + " more like that"
-		if names := lists.Each(same, func(in Incident) string { return in.name() }); !slices.Contains(names, "") {
+		if names := lists.Each(same, func(in *telling) string { return in.lead.name() }); !slices.Contains(names, "") {
 			title += ": " + prose.Some(names)
 		}
-		p.Block(Block{Severity: same[0].Severity.String(), Title: title, Rule: same[0].Rule})
+		p.Block(Block{Severity: same[0].Severity().String(), Title: title, Rule: same[0].lead.Rule})
 	}
 }
 
 // NoticesText returns a phrase with the number of some notices and their first rules, or "" if there are none.
-func NoticesText(notices []Incident) string {
+func NoticesText(notices Incidents) string {
 	if len(notices) == 0 {
 		return ""
 	}
-	return prose.Count(len(notices), "notice") + " (" + prose.Some(lists.Each(notices, func(in Incident) string { return in.Rule })) + ")"
+	return prose.Count(len(notices), "notice") + " (" + prose.Some(lists.Each(notices, func(in *Incident) string { return in.Lead().Rule })) + ")"
 }
 
 // Item writes the line for an event of a watch. It is not wrapped, so that logs have one line for each event.
 func (p *Printer) Item(at time.Time, item Item) {
-	in := incident(item.Findings)
-	word, tone, text := in.Severity.String(), toneOf(in.Severity.String()), in.Summary()
+	in := item.Incident.told()
+	word, tone, text := in.Severity().String(), toneOf(in.Severity().String()), in.Summary()
 	switch facts := in.facts(true); {
 	case item.Event == Ends:
 		word, tone = "over", view.Good
 		if ending := in.Course.EndText(); ending != "" {
 			text += "; " + ending
 		}
-	case len(facts) > 0 && in.NamesCause:
+	case len(facts) > 0 && in.lead.NamesCause:
 		text += ": " + facts[0]
 	}
 	p.out.WriteString(at.Format(time.DateTime) + "  " + p.paintSeverity(tone, fmt.Sprintf("%-7s", word)) + "  " +
-		inert(text) + "  " + p.options.Paint(view.Aside, "["+in.Rule+"]") + "\n")
+		inert(text) + "  " + p.options.Paint(view.Aside, "["+in.lead.Rule+"]") + "\n")
 }

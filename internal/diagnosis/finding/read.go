@@ -28,10 +28,10 @@ type stored struct {
 	History    json.RawMessage // of the line that doctor has with --since
 }
 
-// ReadJSON returns the findings in the JSON of report or doctor, without their evidence and remedies. The objects
+// ReadJSON returns an incident for each finding in the JSON of report or doctor, without their evidence and remedies. The objects
 // can also be indented, or in an array. An accepted finding has the severity that it would have had otherwise.
 // The groups are those for which doctor has written a line.
-func ReadJSON(text []byte) (all []Finding, groups []string, err error) {
+func ReadJSON(text []byte) (all Incidents, groups []string, err error) {
 	d := json.NewDecoder(bytes.NewReader(text))
 	isArray := bytes.HasPrefix(bytes.TrimSpace(text), []byte("["))
 	if isArray {
@@ -58,7 +58,7 @@ func ReadJSON(text []byte) (all []Finding, groups []string, err error) {
 }
 
 // appendTo reads the next value of a decoder, and appends it unless it describes a group or the history.
-func (s *stored) appendTo(all []Finding, d *json.Decoder) ([]Finding, error) {
+func (s *stored) appendTo(all Incidents, d *json.Decoder) (Incidents, error) {
 	const expected = "expected a finding from -o json of report or doctor"
 	err := d.Decode(s)
 	mismatch, isMismatch := errors.AsType[*json.UnmarshalTypeError](err)
@@ -80,11 +80,12 @@ func (s *stored) appendTo(all []Finding, d *json.Decoder) ([]Finding, error) {
 	name := cmp.Or(s.Accepted.Severity, s.Severity)
 	for severity := range Error + 1 {
 		if severity.String() == name {
-			return append(all, Finding{
+			in := Apart(Finding{
 				Rule: s.Rule, Severity: severity, Text: s.Text, Cause: s.Cause, Subject: s.Subject, Extent: s.Extent,
-				Count: s.Count, Records: s.Records, First: s.First, Last: s.Last,
-				Triage: Triage{State: s.State, Folded: s.Folded && !s.Accepted.Folds},
-			}), nil
+				Count: s.Count, Records: s.Records, Span: Span{First: s.First, Last: s.Last},
+			})[0]
+			in.SetTriage(Triage{State: s.State, Folded: s.Folded && !s.Accepted.Folds})
+			return append(all, in), nil
 		}
 	}
 	return nil, fmt.Errorf("expected the severity notice, warning or error, found %q", name)

@@ -18,60 +18,51 @@ const (
 
 // Summary returns the headline of an incident: its subject with the symptom, the duration if that is a state of a
 // consumer group, and the cause if that is another finding.
-func (in *Incident) Summary() string {
-	text, c := in.headline(), &in.Course
-	if in.Brief != nil {
-		text = in.withSubject()
+func (in *Incident) Summary() string { return in.told().summary() }
+
+func (in *telling) summary() string {
+	text, c := in.lead.headline(), &in.Course
+	if in.lead.Log.Brief != nil {
+		text = in.lead.withSubject()
 	}
 	const leastLength = time.Second
-	if in.IsTimed && c.Length() >= leastLength {
+	if in.lead.IsTimed && c.Length() >= leastLength {
 		text += ", for "
 		if c.IsOlder {
 			text += "at least "
 		}
 		text += prose.Duration(c.Length())
 	}
-	if root := in.root(); root != &in.Finding {
-		return text + ": " + root.asCauseOf(&in.Finding)
+	if root := in.origin; root != in.lead {
+		return text + ": " + root.asCauseOf(in.lead)
 	}
-	if in.Because != "" {
-		return text + ": " + in.Because
+	if in.lead.Because.Now != "" {
+		return text + ": " + in.lead.Because.Now
 	}
 	return text
 }
 
-func (f *Finding) headline() string { return cmp.Or(f.Headline, f.Text) }
+func (f *Finding) headline() string { return cmp.Or(f.Headline.Now, f.Text) }
 
 // asCauseOf returns the clause that follows the headline of an effect.
 func (f *Finding) asCauseOf(effect *Finding) string {
 	switch {
-	case f.Because == "":
+	case f.Because.Now == "":
 		return f.headline()
 	case f.name() == effect.name():
-		return f.Because // the headline would only repeat the subject and its symptom
+		return f.Because.Now // the headline would only repeat the subject and its symptom
 	}
-	return f.headline() + ", because " + f.Because
-}
-
-// root returns the finding that has the cause of an incident.
-func (in *Incident) root() *Finding {
-	if len(in.Causes) == 0 || in.NamesCause {
-		return &in.Finding
-	}
-	if first := &in.Causes[len(in.Causes)-1]; first.Rule != in.Rule { // otherwise it is the same symptom elsewhere
-		return first
-	}
-	return &in.Finding
+	return f.headline() + ", because " + f.Because.Now
 }
 
 // Short returns the short form of an incident: what a reader needs to act. Quotes of records are left out unless
 // excerpts is true.
-func (in *Incident) Short(excerpts bool) Block { return in.shortIn(EvidenceLines, excerpts) }
+func (in *Incident) Short(excerpts bool) Block { return in.told().shortIn(EvidenceLines, excerpts) }
 
 // shortIn is Short with room for some lines of evidence.
-func (in *Incident) shortIn(room int, excerpts bool) Block {
-	b := Block{Severity: in.Severity.String(), Title: in.Summary(), Rule: in.Rule, Of: &in.Finding, IsOver: in.Triage.State == Over}
-	isLogged := in.root().Brief != nil
+func (in *telling) shortIn(room int, excerpts bool) Block {
+	b := in.block(in.summary())
+	isLogged := in.origin.Log.Brief != nil
 	if isLogged {
 		in.addBrief(&b, excerpts)
 	} else {
@@ -89,21 +80,21 @@ func (in *Incident) shortIn(room int, excerpts bool) Block {
 }
 
 // facts returns the sentences that the short form can have, beginning with the most important one.
-func (in *Incident) facts(excerpts bool) (all []string) {
-	root := in.root()
+func (in *telling) facts(excerpts bool) (all []string) {
+	root := in.origin
 	all = root.Evidence.short(Decisive)
 	place := 0
-	if root.IsExcerptOfLog {
+	if root.Excerpt.IsOfLog {
 		place = len(all) // otherwise a long line would take the room of what decides
 	}
 	if all == nil {
 		all = root.Evidence.short(Supporting)
 	}
-	if excerpt := cmp.Or(root.Excerpt, in.Excerpt); excerpts && excerpt != "" {
+	if excerpt := cmp.Or(root.Excerpt.Text, in.lead.Excerpt.Text); excerpts && excerpt != "" {
 		all = slices.Insert(all, place, excerpt)
 	}
-	if root != &in.Finding {
-		all = append(all, in.Evidence.short(Decisive)...)
+	if root != in.lead {
+		all = append(all, in.lead.Evidence.short(Decisive)...)
 	}
 	return all
 }
@@ -128,17 +119,17 @@ func linesOf(sentences ...string) int {
 }
 
 // times returns a sentence about the time of an incident that is over or has a history, or else nothing.
-func (in *Incident) times() []string {
+func (in *telling) times() []string {
 	c := &in.Course
 	from, to := c.Clock(c.Onset), c.Clock(c.End)
 	if c.IsOlder {
 		from += " or earlier"
 	}
 	switch {
-	case c.IsZero(), c.End.IsZero() && (in.IsTimed || in.Period.Start.IsZero()):
+	case c.IsZero(), c.End.IsZero() && (in.lead.IsTimed || !c.HasHistory()):
 		return nil
-	case c.End.IsZero() && in.Prelude != "":
-		return []string{"It began at " + from + ", when " + in.Prelude + "."}
+	case c.End.IsZero() && c.Prelude != "":
+		return []string{"It began at " + from + ", when " + c.Prelude + "."}
 	case c.End.IsZero():
 		return []string{"It began at " + from + "."}
 	case c.Peak.Lag > 0:
@@ -151,20 +142,20 @@ func (in *Incident) times() []string {
 
 // further returns sentences about the serious findings of an incident that its headline lacks: each kind of data loss,
 // and the other groups and connectors that suffer.
-func (in *Incident) further() (sentences []string) {
+func (in *telling) further() (sentences []string) {
 	var losses, subjects []string
-	for _, f := range slices.Concat(in.Causes, in.Effects) {
+	for _, f := range slices.Concat(in.causes, in.effects()) {
 		isEnding := f.IsRepair && in.Course.EndedBy.Kind == OffsetMoved
 		switch {
-		case f.Severity == Notice, isEnding, f.Text == in.root().Text:
-		case f.Brief != nil && in.root().Brief != nil: // loggedEffects has it
-		case f.Kind == Damage && f.Rule != in.Rule && !slices.Contains(losses, f.Rule):
+		case f.Severity == Notice, isEnding, f.Text == in.origin.Text:
+		case f.Log.Brief != nil && in.origin.Log.Brief != nil: // loggedEffects has it
+		case f.Kind == Damage && f.Rule != in.lead.Rule && !slices.Contains(losses, f.Rule):
 			losses, sentences = append(losses, f.Rule), append(sentences, "Also: "+f.headline()+".")
-		case f.Subject.Group+f.Subject.Connector != "" && f.name() != in.name() && f.name() != in.root().name():
+		case f.Subject.Group+f.Subject.Connector != "" && f.name() != in.lead.name() && f.name() != in.origin.name():
 			subjects = lists.AppendNew(subjects, f.name())
 		}
 	}
-	named := strings.FieldsFunc(in.headline(), func(r rune) bool { return strings.ContainsRune(` ,"`, r) })
+	named := strings.FieldsFunc(in.lead.headline(), func(r rune) bool { return strings.ContainsRune(` ,"`, r) })
 	subjects = slices.DeleteFunc(subjects, func(name string) bool { return slices.Contains(named, name) })
 	if len(subjects) > 0 {
 		sentences = append(sentences, "It also "+Phrase{"affects", "affected"}.in(in.Triage.State)+" "+prose.Some(subjects)+".")
@@ -180,11 +171,11 @@ func (p Phrase) in(s State) string {
 }
 
 // addFix adds the first steps against the cause, and those against the data loss that it has led to.
-func (in *Incident) addFix(b *Block) {
-	root := in.root()
+func (in *telling) addFix(b *Block) {
+	root := in.origin
 	b.Add(Fix, in.timed(root, root.FirstSteps()))
-	if in.Kind == Damage {
-		b.Add(Fix, in.FirstSteps())
+	if in.lead.Kind == Damage {
+		b.Add(Fix, in.lead.FirstSteps())
 	}
 	for _, line := range root.Writes { // Add would leave out a line that two services need
 		b.Lines = append(b.Lines, Line{Label: Write, Text: line})
@@ -194,23 +185,23 @@ func (in *Incident) addFix(b *Block) {
 	}
 }
 
-func (in *Incident) move() Move { return cmp.Or(in.root().Move, in.Move) }
+func (in *telling) move() Move { return cmp.Or(in.origin.Move, in.lead.Move) }
 
 // addCommands adds a command that shows more, and one that repairs. A repair that needs two commands has the room of both.
-func (in *Incident) addCommands(b *Block) {
+func (in *telling) addCommands(b *Block) {
 	const room = 2
-	root := in.root()
-	isRepair := func(command string) bool {
-		return slices.ContainsFunc(slices.Concat(root.Repairs, in.Repairs), func(r Repair) bool { return r.Command == command })
-	}
-	looks := slices.DeleteFunc(slices.Concat(root.Commands, in.Commands), isRepair)
+	all := slices.Concat(in.origin.Commands, in.lead.Commands)
+	looks := slices.DeleteFunc(all, Command.isRepair).texts()
 	looks = looks[:min(len(looks), 1)]
 	b.Add(Look, looks...)
 	switch m := in.move(); {
-	case in.Triage.State == Over: // nothing is left to repair
+	case in.IsOver(): // nothing is left to repair
 	case m.Command != "":
 		b.Lines = append(b.Lines, Line{Label: m.Label, Text: m.Command, Comment: "a preview; " + m.Risk, isCommand: true})
 	default:
-		b.Lines = append(b.Lines, lists.Each(root.Repairs[:min(len(root.Repairs), room-len(looks))], Repair.line)...)
+		repairs := lists.Where(in.origin.Commands, Command.isRepair)
+		for _, c := range repairs[:min(len(repairs), room-len(looks))] {
+			b.Lines = append(b.Lines, Line{Label: Run, Text: c.Text, Comment: c.Risk})
+		}
 	}
 }

@@ -6,12 +6,27 @@ import (
 	"time"
 
 	"github.com/kscope/kscope/internal/diagnosis/finding"
+	"github.com/kscope/kscope/internal/testkit/forest"
 	"github.com/kscope/kscope/view"
 )
 
 var noon = time.Date(2026, 1, 2, 12, 0, 0, 0, time.UTC)
 
+// afterFiveMinutes returns the incidents of some findings, which have begun at noon.
+func afterFiveMinutes(all ...finding.Finding) finding.Incidents {
+	incidents := forest.Of(all...)
+	for _, in := range incidents {
+		in.Course = finding.Course{Onset: noon, Seen: noon.Add(5 * time.Minute)}
+	}
+	return incidents
+}
+
 func short(t *testing.T, all ...finding.Finding) string {
+	t.Helper()
+	return shortOf(t, afterFiveMinutes(all...))
+}
+
+func shortOf(t *testing.T, all finding.Incidents) string {
 	t.Helper()
 	var text strings.Builder
 	p := finding.NewPrinter(&text, view.Options{Width: finding.ShortWidth})
@@ -23,19 +38,19 @@ func short(t *testing.T, all ...finding.Finding) string {
 	return text.String()
 }
 
-// stall returns a warning about a group, five minutes after its onset.
+// stall returns a warning about a group.
 func stall(group string) finding.Finding {
 	f := finding.Finding{
-		Rule: "stalled", Kind: finding.Harm, Severity: finding.Warning, IsTimed: true, IsState: true, Subject: finding.Subject{Group: group},
+		Rule: "stalled", Kind: finding.Harm, Severity: finding.Warning, Flow: finding.Flow{IsState: true}, Subject: finding.Subject{Group: group},
 		Steps:    finding.Steps{Remedy: "Look. Then think.", Fix: "Look."},
-		Commands: []string{"kscope records prod orders/0@7", "kscope describe prod"},
-		Course:   finding.Course{Onset: noon, Seen: noon.Add(5 * time.Minute)},
+		Commands: finding.Commands{{Text: "kscope records prod orders/0@7"}, {Text: "kscope describe prod"}},
 		Evidence: finding.Evidence{
 			{Phrase: finding.Plain("It is supported."), Rank: finding.Supporting},
 			{Phrase: finding.Phrasef("It {stands|stood} at %d.", 7), Rank: finding.Decisive},
 			{Phrase: finding.Plain("The tolerance is 60 s."), Rank: finding.Method},
 		},
 	}
+	f.IsTimed = true
 	f.SetText(finding.Phrasef("Group %q {makes|made} no progress", group), finding.Phrasef("%s {is|was} stuck", group))
 	return f
 }
@@ -50,7 +65,7 @@ func TestShortFormHasOnlyWhatDecides(t *testing.T) {
   Skip  kscope seek prod billing orders/0@8
         # a preview; the group loses the record
 `
-	if got := short(t, append(notices(2, finding.Problem, false), f)...); got != want {
+	if got := shortOf(t, append(notices(2, finding.Problem, false), afterFiveMinutes(f)...)); got != want {
 		t.Errorf("got\n%s", got)
 	}
 }
@@ -66,33 +81,34 @@ func TestShortFormLeavesOutWholeSentences(t *testing.T) {
 
 func TestHeadlineNamesTheCause(t *testing.T) {
 	cause, effect := down(), stall("billing")
-	cause.Headline, effect.EffectOf, effect.Because = "broker 2 is down", "down", "it waits"
+	cause.Headline, effect.Parent, effect.Because = finding.Plain("broker 2 is down"), forest.After("down"), finding.Plain("it waits")
 	const want = "error: billing is stuck, for 5 min: broker 2 is down  [stalled]\n  It refused 3 connections.\n  It stands at 7.\n  Fix   Start it.\n"
 	if got := short(t, cause, effect); !strings.HasPrefix(got, want) {
 		t.Errorf("with a cause:\n%s", got)
 	}
-	if effect.EffectOf = ""; !strings.Contains(short(t, effect), "for 5 min: it waits") {
+	if effect.Parent = nil; !strings.Contains(short(t, effect), "for 5 min: it waits") {
 		t.Errorf("alone:\n%s", short(t, effect))
 	}
 }
 
 func TestWhatIsOverHasAnEndingAndNoFix(t *testing.T) {
 	f := stall("billing")
-	f.Triage.State, f.Move = finding.Over, finding.Move{Label: "Skip", Command: "kscope seek"}
-	f.Course.End, f.Course.Peak = noon.Add(3*time.Minute), finding.Peak{Lag: 370, Wait: 179 * time.Second}
-	f.Course.EndedBy = finding.Ending{Kind: finding.OffsetMoved, At: f.Course.End, Skipped: 1}
+	f.IsOver, f.Move = true, finding.Move{Label: "Skip", Command: "kscope seek"}
 	f.PutInPast()
 	skip := finding.Finding{
-		Rule: "records-skipped", Kind: finding.Damage, Severity: finding.Warning, EffectOf: "stalled", IsRepair: true, Text: "It skipped",
+		Rule: "records-skipped", Kind: finding.Damage, Severity: finding.Warning, Parent: forest.After("stalled"), IsRepair: true, Text: "It skipped",
 	}
-	f.Leads = true
+	all := afterFiveMinutes(f, skip)
+	c := &all[0].Course
+	c.End, c.Peak = noon.Add(3*time.Minute), finding.Peak{Lag: 370, Wait: 179 * time.Second}
+	c.EndedBy = finding.Ending{Kind: finding.OffsetMoved, At: c.End, Skipped: 1}
 	const want = `warning: billing was stuck, for 180 s  [stalled]
   It stood at 7.
   From 12:00:00 to 12:03:00, up to 370 records waited, for up to 179 s.
   Ended by: its offset was moved at 12:03:00, which skipped 1 record.
   Look  kscope records prod orders/0@7
 `
-	if got := short(t, f, skip); got != want {
+	if got := shortOf(t, all); got != want {
 		t.Errorf("got\n%s", got)
 	}
 }
@@ -100,11 +116,11 @@ func TestWhatIsOverHasAnEndingAndNoFix(t *testing.T) {
 func TestFixOfAStateThatIsOverIsForTheNextTime(t *testing.T) {
 	for name, change := range map[string]func(*finding.Finding){
 		"passed":   func(*finding.Finding) {},
-		"ongoing":  func(f *finding.Finding) { f.Triage.State = finding.Ongoing },
+		"ongoing":  func(f *finding.Finding) { f.IsOver = false },
 		"prevents": func(f *finding.Finding) { f.IsForNow = false },
 	} {
 		f := down()
-		f.IsForNow, f.Triage.State = true, finding.Over
+		f.IsForNow, f.IsOver = true, true
 		change(&f)
 		if got := short(t, f); strings.Contains(got, "Fix   Next time: Start it.") != (name == "passed") {
 			t.Errorf("%s: got\n%s", name, got)
@@ -114,9 +130,11 @@ func TestFixOfAStateThatIsOverIsForTheNextTime(t *testing.T) {
 
 func TestPeakWithMarkersIsNoNumberOfRecords(t *testing.T) {
 	f := stall("billing")
-	f.Triage.State, f.Course.HasMarkers = finding.Over, true
-	f.Course.End, f.Course.Peak = noon.Add(3*time.Minute), finding.Peak{Lag: 3, Wait: 179 * time.Second}
-	if got := short(t, f); !strings.Contains(got, "the lag reached 3, and records waited") {
+	f.IsOver = true
+	all := afterFiveMinutes(f)
+	c := &all[0].Course
+	c.End, c.Peak, c.HasMarkers = noon.Add(3*time.Minute), finding.Peak{Lag: 3, Wait: 179 * time.Second}, true
+	if got := shortOf(t, all); !strings.Contains(got, "the lag reached 3, and records waited") {
 		t.Errorf("got\n%s", got)
 	}
 }
@@ -140,22 +158,23 @@ func TestNamesFromUsersHaveNoTenses(t *testing.T) {
 
 // The group is stuck for three rounds, is stopped for the repair, catches up, and is then healthy.
 func TestBulletinHasALineForEachTurn(t *testing.T) {
-	state := func(rule string, s finding.Severity, lag int64) []finding.Finding {
+	state := func(rule string, s finding.Severity, lag int64) finding.Incidents {
 		f := stall("billing")
-		f.Rule, f.Severity, f.Episode.ID, f.Course.Peak.Lag = rule, s, 1, lag
-		return []finding.Finding{f}
+		f.Rule, f.Severity, f.ID = rule, s, 1
+		all := forest.Of(f)
+		all[0].Course.Peak.Lag = lag
+		return all
 	}
 	var alerts finding.Alerts
 	var bulletin finding.Bulletin
 	var got []string
-	for _, round := range [][]finding.Finding{
+	for _, round := range []finding.Incidents{
 		state("stalled", finding.Notice, 1), state("stalled", finding.Warning, 2), state("stalled", finding.Warning, 3),
 		state("stalled", finding.Warning, 4), state("no-members", finding.Error, 5), state("lag-remains", finding.Notice, 5), nil,
 	} {
 		alerts.Update(round, noon)
-		for _, item := range bulletin.Update(&alerts) {
-			f := item.Findings[0]
-			got = append(got, string(item.Event)+" "+f.Rule+" "+strings.Repeat("+", int(f.Course.Peak.Lag)))
+		for _, item := range bulletin.Update(round) {
+			got = append(got, string(item.Event)+" "+item.Incident.Root().Rule+" "+strings.Repeat("+", int(item.Incident.Course.Peak.Lag)))
 		}
 	}
 	if got, want := strings.Join(got, ", "), "begin stalled ++, change no-members +++++, end stalled +++++"; got != want {
@@ -165,20 +184,21 @@ func TestBulletinHasALineForEachTurn(t *testing.T) {
 
 func TestBulletinEndsAnIncidentThatHasJoinedAnother(t *testing.T) {
 	cause, alone := stall("billing"), stall("billing")
-	cause.Rule, cause.Episode.ID, alone.Rule, alone.Episode.ID = "slow-poll", 1, "no-members", 2
+	cause.Rule, cause.ID, alone.Rule, alone.ID = "slow-poll", 1, "no-members", 2
 	effect := alone
-	effect.EffectOf = cause.Rule
+	effect.Parent = forest.After(cause.Rule)
 	over := []finding.Finding{cause, effect}
-	over[0].Triage.State, over[1].Triage.State = finding.Over, finding.Over
+	over[0].IsOver, over[1].IsOver = true, true
 	for _, last := range [][]finding.Finding{nil, over} {
 		var alerts finding.Alerts
 		var bulletin finding.Bulletin
 		var got []string
-		for _, round := range [][]finding.Finding{{cause, alone}, {cause, effect}, {cause, effect}, last, nil} {
+		for _, found := range [][]finding.Finding{{cause, alone}, {cause, effect}, {cause, effect}, last, nil} {
+			round := forest.Of(found...)
 			alerts.Update(round, noon)
-			for _, item := range bulletin.Update(&alerts) {
+			for _, item := range bulletin.Update(round) {
 				if item.Event != finding.Changes {
-					got = append(got, string(item.Event)+" "+item.Findings[0].Rule)
+					got = append(got, string(item.Event)+" "+item.Incident.Root().Rule)
 				}
 			}
 			got = append(got, "|")
@@ -191,15 +211,16 @@ func TestBulletinEndsAnIncidentThatHasJoinedAnother(t *testing.T) {
 
 func TestBulletinTellsOfASingleLossOnce(t *testing.T) {
 	skip := stall("billing")
-	skip.Rule, skip.Kind, skip.Episode.ID, skip.First, skip.Last = "records-skipped", finding.Damage, 1, noon, noon
+	skip.Rule, skip.Kind, skip.ID, skip.First, skip.Last = "records-skipped", finding.Damage, 1, noon, noon
 	over := skip
-	over.Triage.State = finding.Over
+	over.IsOver = true
 	var alerts finding.Alerts
 	var bulletin finding.Bulletin
 	var got []finding.Item
-	for _, round := range [][]finding.Finding{{skip}, {over}, nil} {
+	for _, found := range [][]finding.Finding{{skip}, {over}, nil} {
+		round := forest.Of(found...)
 		alerts.Update(round, noon)
-		got = append(got, bulletin.Update(&alerts)...)
+		got = append(got, bulletin.Update(round)...)
 	}
 	if len(got) != 1 || got[0].Event != finding.Begins {
 		t.Errorf("got %+v", got)
@@ -211,8 +232,8 @@ func TestClauseOfACauseReplacesItsHeadlineForTheSameSubject(t *testing.T) {
 		"billing": "for 5 min: it may not read  [", "mailer": "for 5 min: it fails, because it may not read",
 	} {
 		cause, effect := down(), stall("billing")
-		cause.Subject, cause.Headline, cause.Because = finding.Subject{Group: group}, "it fails", "it may not read"
-		effect.EffectOf = cause.Rule
+		cause.Subject, cause.Headline, cause.Because = finding.Subject{Group: group}, finding.Plain("it fails"), finding.Plain("it may not read")
+		effect.Parent = forest.After(cause.Rule)
 		if got := short(t, cause, effect); !strings.Contains(got, want) {
 			t.Errorf("%s:\n%s", group, got)
 		}
@@ -221,14 +242,14 @@ func TestClauseOfACauseReplacesItsHeadlineForTheSameSubject(t *testing.T) {
 
 func TestCommandThatChangesSomethingIsNoLook(t *testing.T) {
 	f := stall("billing")
-	f.Commands, f.Repairs = []string{"add", "remove", "list"}, []finding.Repair{{Command: "add", Risk: "grants"}, {Command: "remove", Risk: "lifts"}}
+	f.Commands = finding.Commands{{Text: "add", Risk: "grants"}, {Text: "remove", Risk: "lifts"}, {Text: "list"}}
 	if got := short(t, f); !strings.HasSuffix(got, "  Look  list\n  Run   add  # grants\n") {
 		t.Errorf("got\n%s", got)
 	}
 	if f.Commands = f.Commands[:2]; !strings.HasSuffix(short(t, f), "Look.\n  Run   add  # grants\n        remove  # lifts\n") {
 		t.Errorf("without a look:\n%s", short(t, f))
 	}
-	if f.Triage.State = finding.Over; strings.Contains(short(t, f), "add") {
+	if f.IsOver = true; strings.Contains(short(t, f), "add") {
 		t.Errorf("after its end:\n%s", short(t, f))
 	}
 }
@@ -269,7 +290,7 @@ func TestEvidenceOfALogIsRanked(t *testing.T) {
 		{finding.Brief{Quote: long("Quote"), When: []string{"When."}, Meaning: []string{"Meaning."}}, "Quote When"},
 		{finding.Brief{Quote: "Quote.", When: []string{"When."}, Meaning: []string{"Meaning."}}, "Quote Meaning When"},
 	} {
-		in := finding.Incident{Finding: finding.Finding{Text: "It fails", Brief: &c.brief}}
+		in := forest.Of(finding.Finding{Text: "It fails", Log: finding.Logged{Brief: &c.brief}})[0]
 		var got []string
 		for _, l := range in.Short(true).Lines {
 			got = append(got, strings.TrimSuffix(strings.Fields(l.Text)[0], "."))
@@ -282,16 +303,18 @@ func TestEvidenceOfALogIsRanked(t *testing.T) {
 
 func TestLineOfALogDoesNotDisplaceWhatDecides(t *testing.T) {
 	f := stall("billing")
-	f.Excerpt, f.IsExcerptOfLog = "Found: "+strings.Repeat("word ", 40), true
-	if b := finding.Incidents([]finding.Finding{f})[0].Short(true); b.Lines[0].Text != "It stands at 7." {
+	f.Excerpt = finding.Excerpt{Text: "Found: " + strings.Repeat("word ", 40), IsOfLog: true}
+	if b := forest.Of(f)[0].Short(true); b.Lines[0].Text != "It stands at 7." {
 		t.Errorf("got %+v", b.Lines)
 	}
 }
 
 func TestBeginningInAnotherStateIsNamed(t *testing.T) {
 	f := stall("billing")
-	f.IsTimed, f.Period.Start, f.Prelude = false, noon, "billing was too slow"
-	if got := short(t, f); !strings.Contains(got, "It began at 12:00:00, when billing was too slow.") {
+	f.IsTimed = false
+	all := afterFiveMinutes(f)
+	all[0].Course.History.Start, all[0].Course.Prelude = noon, "billing was too slow"
+	if got := shortOf(t, all); !strings.Contains(got, "It began at 12:00:00, when billing was too slow.") {
 		t.Errorf("got\n%s", got)
 	}
 }

@@ -1,5 +1,7 @@
 package finding
 
+import "time"
+
 // State is how an incident relates to the past of its flow. It is "" for findings that were not compared with one.
 type State string
 
@@ -11,7 +13,7 @@ const (
 	Usual   State = "usual" // the flow is always like that, or the user has said so
 )
 
-// Triage is the judgement of an incident. All of its findings have the same one.
+// Triage is the judgement of an incident.
 type Triage struct {
 	State  State
 	Reason string // a sentence
@@ -20,4 +22,10 @@ type Triage struct {
 	// Label names that kind, such as "Groups that have had no members for a long time". It is the title of the rule
 	// unless the reason suggests a better one.
 	Label string
+}
+
+// OverAt returns the judgement after an end that no history dates.
+func (t Triage) OverAt(end time.Time) Triage {
+	t.State, t.Reason = Over, "It ended at "+end.Format(time.TimeOnly)+", as far as later traffic shows."
+	return t
 }

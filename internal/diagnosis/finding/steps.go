@@ -3,6 +3,7 @@ package finding
 import (
 	"cmp"
 
+	"github.com/kscope/kscope/internal/base/lists"
 	"github.com/kscope/kscope/internal/diagnosis/cause/risk"
 )
 
@@ -23,7 +24,7 @@ func (s *Steps) FirstSteps() string { return cmp.Or(s.Fix, s.Remedy) }
 
 // timed returns some steps against the cause of an incident, and marks those that its end has made needless.
 func (in *Incident) timed(cause *Finding, steps string) string {
-	if steps == "" || in.Triage.State != Over || !cause.IsForNow {
+	if steps == "" || !in.IsOver() || !cause.IsForNow {
 		return steps
 	}
 	return "Next time: " + steps
@@ -45,10 +46,24 @@ func (m Move) String() string {
 	return m.Command + "  # stop the group first; --write " + m.Effect
 }
 
-// Repair is a command that changes something.
-type Repair struct {
-	Command string
-	Risk    string // a clause about what it does
+// Command shows more, or carries out a remedy. It is for a POSIX shell.
+type Command struct {
+	Text string
+	Risk string // a clause about what it changes, or "" if it only shows something
+	// IsLead reports that it shows a record which may be at fault; see [Finding.DropLeads].
+	IsLead bool
 }
 
-func (r Repair) line() Line { return Line{Label: Run, Text: r.Command, Comment: r.Risk} }
+// Commands begin with the most useful one.
+type Commands []Command
+
+// Map returns a copy with a function applied to each text.
+func (all Commands) Map(change func(string) string) Commands {
+	return lists.Each(all, func(c Command) Command { return Command{change(c.Text), c.Risk, c.IsLead} })
+}
+
+func (all Commands) texts() []string {
+	return lists.Each(all, func(c Command) string { return c.Text })
+}
+
+func (c Command) isRepair() bool { return c.Risk != "" }

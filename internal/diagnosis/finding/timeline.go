@@ -14,30 +14,28 @@ const mostDated = 30
 
 // Dated is an incident in a timeline.
 type Dated struct {
-	Incident
+	*Incident
 	Index int // among Overview.Incidents, or -1 if it is folded
 }
 
 // Timeline returns the errors, the warnings and the notices about events in the order of their starts. If there are
 // too many, it keeps the most severe ones, and counts the others.
 func (o *Overview) Timeline() (all []Dated, more int) {
-	add := func(in Incident, index int) {
-		isEvent := !in.Period.Start.IsZero() && !in.Triage.Folded
+	add := func(in *Incident, index int) {
+		isEvent := in.Course.HasHistory() && !in.Triage.Folded
 		switch {
-		case in.Course.IsZero() || in.Kind == Advice:
-		case in.Severity == Notice && !isEvent && !in.Explains:
+		case in.Course.IsZero() || in.Lead().Kind == Advice:
+		case in.Severity() == Notice && !isEvent && !in.Explains():
 		case len(all) == mostDated:
 			more++
 		default:
 			all = append(all, Dated{in, index})
 		}
 	}
-	index := 0
-	for in := range o.Incidents() {
+	for index, in := range o.Incidents {
 		add(in, index)
-		index++
 	}
-	for in := range o.folded() {
+	for _, in := range o.folded {
 		add(in, -1)
 	}
 	slices.SortStableFunc(all, func(a, b Dated) int { return a.Course.Onset.Compare(b.Course.Onset) })
@@ -61,8 +59,8 @@ func (p *Printer) timeline(all []Dated, more int) {
 	}
 	for i := range all {
 		in := &all[i]
-		prefix := fmt.Sprintf("  %-*s  %-7s  ", width, in.Times(p.Clock), in.Severity)
-		p.write(prefix, toneOf(in.Severity.String()), len(prefix), text{words: in.Summary()})
+		prefix := fmt.Sprintf("  %-*s  %-7s  ", width, in.Times(p.Clock), in.Severity())
+		p.write(prefix, toneOf(in.Severity().String()), len(prefix), text{words: in.Summary()})
 	}
 	if more > 0 {
 		p.write("  ", view.Plain, 2, text{words: "and " + prose.Number(more) + " more"})

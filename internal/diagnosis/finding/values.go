@@ -2,6 +2,26 @@ package finding
 
 import "fmt"
 
+// Logged is a problem in a log. It is zero for other findings.
+type Logged struct {
+	File string
+	Line int // the first one that shows it
+	// Brief replaces the evidence in the short form. It is nil for an error without a known cause.
+	Brief  *Brief
+	Values Values
+}
+
+// Place returns FILE:LINE, or "".
+func (l *Logged) Place() string {
+	if l.Line == 0 {
+		return ""
+	}
+	return fmt.Sprintf("%s:%d", l.File, l.Line)
+}
+
+// IsLogged reports whether it is a problem in a log.
+func (f *Finding) IsLogged() bool { return f.Log.Line > 0 }
+
 // Values are what the lines of a problem in a log name besides its group and topics, so that a cluster can be asked about
 // it. Each can be zero.
 type Values struct {

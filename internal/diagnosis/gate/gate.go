@@ -49,7 +49,7 @@ func caseOf(f *finding.Finding) Allowance {
 
 // Verdict is the result of a Gate.
 type Verdict struct {
-	Failed, Allowed, Minor []finding.Finding
+	Failed, Allowed, Minor []finding.Row
 	Blind                  []string // why the findings can be incomplete
 }
 
@@ -57,9 +57,9 @@ type Verdict struct {
 func (v *Verdict) Answer() finding.Answer { return finding.AnswerOf(v.Failed != nil, v.Blind) }
 
 // Judge sorts findings by their effect on a build.
-func (g *Gate) Judge(all []finding.Finding, blind []string) Verdict {
+func (g *Gate) Judge(all finding.Incidents, blind []string) Verdict {
 	v := Verdict{Blind: blind}
-	for _, f := range all {
+	for _, f := range all.Rows() {
 		switch {
 		case f.IsAccepted():
 			v.Allowed = append(v.Allowed, f)
@@ -96,14 +96,14 @@ func (v *Verdict) Cases() []junit.Case {
 
 // caseNames returns a name for each finding. They differ, because GitLab shows only the first case with a name.
 // Findings with the same beginning get the rest of their subjects, and then a number.
-func caseNames(found []finding.Finding) (all []string) {
+func caseNames(found []finding.Row) (all []string) {
 	alike, taken := map[Allowance]int{}, map[string]int{}
 	for i := range found {
-		alike[caseOf(&found[i])]++
+		alike[caseOf(found[i].Finding)]++
 	}
 	for _, f := range found {
-		name := caseOf(&f).String()
-		if subject := f.Subject.Names(); alike[caseOf(&f)] > 1 && len(subject) > 1 {
+		name := caseOf(f.Finding).String()
+		if subject := f.Subject.Names(); alike[caseOf(f.Finding)] > 1 && len(subject) > 1 {
 			name += " (" + strings.Join(subject[1:], ", ") + ")"
 		}
 		for taken[name]++; taken[name] > 1; taken[name]++ {
@@ -115,7 +115,7 @@ func caseNames(found []finding.Finding) (all []string) {
 }
 
 // textOf returns a finding as a report has it, without the contents of records.
-func textOf(f finding.Finding) string { return Text((&finding.Incident{Finding: f}).Block(false)) }
+func textOf(f finding.Row) string { return Text(f.Alone().Block(false)) }
 
 // Text returns a block as plain text.
 func Text(b finding.Block) string {

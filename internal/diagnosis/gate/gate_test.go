@@ -7,24 +7,25 @@ import (
 	"github.com/kscope/kscope/internal/diagnosis/finding"
 	"github.com/kscope/kscope/internal/diagnosis/gate"
 	"github.com/kscope/kscope/internal/diagnosis/incident"
+	"github.com/kscope/kscope/internal/testkit/forest"
 )
 
 func TestAllowedCauseTakesItsEffectsButNoDamage(t *testing.T) {
-	all := []finding.Finding{
+	all := forest.Of([]finding.Finding{
 		{Rule: "cause", Severity: finding.Error, Subject: finding.Subject{Topic: "orders", Partition: "2"}},
-		{Rule: "effect", Severity: finding.Error, EffectOf: "cause"},
-		{Rule: "later", Severity: finding.Warning, EffectOf: "effect"},
-		{Rule: "loss", Severity: finding.Warning, EffectOf: "cause", Kind: finding.Damage},
+		{Rule: "effect", Severity: finding.Error, Parent: forest.After("cause")},
+		{Rule: "later", Severity: finding.Warning, Parent: forest.After("effect")},
+		{Rule: "loss", Severity: finding.Warning, Parent: forest.After("cause"), Kind: finding.Damage},
 		{Rule: "cause", Severity: finding.Error, Subject: finding.Subject{Topic: "orders", Partition: "3"}},
-		{Rule: "effect", Severity: finding.Warning, EffectOf: "cause"},
+		{Rule: "effect", Severity: finding.Warning, Parent: forest.After("cause")},
 		{Rule: "hint", Severity: finding.Notice},
-	}
+	}...)
 	g := gate.Gate{Least: finding.Warning}
 	allowed := []gate.Allowance{{Rule: "cause", Subject: "orders/2"}, {Rule: "hint", Subject: "billing"}}
 	v := g.Judge(incident.Accept(all, allowed, nil), nil)
 	var failed []string
 	for _, f := range v.Failed {
-		failed = append(failed, incident.Narrowest(&f).String())
+		failed = append(failed, incident.Narrowest(f.Finding).String())
 	}
 	if !slices.Equal(failed, []string{"cause:orders", "effect", "loss"}) || len(v.Allowed) != 3 || len(v.Minor) != 1 {
 		t.Errorf("failed: %q; %+v", failed, v)
@@ -32,7 +33,7 @@ func TestAllowedCauseTakesItsEffectsButNoDamage(t *testing.T) {
 }
 
 func TestWhatAnAllowanceAccepts(t *testing.T) {
-	found := []finding.Finding{{Rule: "lag", Severity: finding.Error, Subject: finding.Subject{Topic: "orders", Client: "app[1]", Group: "team/app"}}}
+	found := forest.Of([]finding.Finding{{Rule: "lag", Severity: finding.Error, Subject: finding.Subject{Topic: "orders", Client: "app[1]", Group: "team/app"}}}...)
 	rules := []string{"lag", "loss"}
 	for text, want := range map[string]bool{
 		"lag": true, "lag:ord*": true, "lag:app[1]": true, "lag:refunds": false, "loss": false, "loss:orders": false,
@@ -40,7 +41,7 @@ func TestWhatAnAllowanceAccepts(t *testing.T) {
 		"*:orders": true, "*:refunds": false,
 	} {
 		a, err := gate.ParseAllowance(text, rules)
-		if got := a.Accepts(&found[0]); got != want || err != nil {
+		if got := a.Accepts(found[0].Root()); got != want || err != nil {
 			t.Errorf("%s: accepted: %t; %v", text, got, err)
 		}
 	}
@@ -54,9 +55,9 @@ func TestNamesOfCasesDiffer(t *testing.T) {
 		return finding.Finding{Rule: "loss", Subject: finding.Subject{Topic: topic, Group: group}}
 	}
 	v := gate.Verdict{
-		Failed:  []finding.Finding{about("old", "a"), about("old", "b"), about("new", "a")},
-		Allowed: []finding.Finding{about("old", "a")},
-		Minor:   []finding.Finding{about("old", "a")},
+		Failed:  forest.Of(about("old", "a"), about("old", "b"), about("new", "a")).Rows(),
+		Allowed: forest.Of(about("old", "a")).Rows(),
+		Minor:   forest.Of(about("old", "a")).Rows(),
 	}
 	var got []string
 	for _, c := range v.Cases()[1:] {

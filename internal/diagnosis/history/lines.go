@@ -22,7 +22,7 @@ const (
 type Course struct {
 	Group    string    `json:"group"`
 	Complete time.Time `json:"completeSince"`
-	// Curve has the highest lag in each of the equal parts of the history, or -1 where it is unknown.
+	// Curve has an estimate of the highest lag in each of the equal parts of the history, or -1 where it is unknown.
 	Curve  []int64   `json:"lag"`
 	Peak   int64     `json:"peak"`
 	PeakAt time.Time `json:"peakAt,omitzero"`
@@ -75,21 +75,16 @@ func (r *Replay) Course(judged int64) Course {
 	}
 	c.Peak = judged
 	isEstimated := judged < 0 || slices.ContainsFunc(r.tracks, r.commitsLate) // the replay has no flow before a commit
-	part := func(at time.Time) *int64 {
-		return &c.Curve[min(lagSteps*(at.UnixMilli()-p.from)/max(p.end-p.from, 1), lagSteps-1)]
-	}
 	for _, v := range lags {
 		isLate := func(t *track) bool { return !t.isPrompt(v.At.UnixMilli()) }
 		if isEstimated || !slices.ContainsFunc(r.tracks, isLate) {
 			c.Peak = max(c.Peak, v.Records)
 		}
-	}
-	for _, v := range lags {
-		*part(v.At) = max(*part(v.At), min(v.Records, c.Peak))
+		part := min(lagSteps*(v.At.UnixMilli()-p.from)/max(p.end-p.from, 1), lagSteps-1)
+		c.Curve[part] = max(c.Curve[part], v.Records)
 	}
 	// The judge returns a peak in the rounds after it, so the estimates have the better time.
 	c.PeakAt = slices.MaxFunc(lags, func(a, b Point) int { return cmp.Compare(a.Records, b.Records) }).At.UTC()
-	*part(c.PeakAt) = c.Peak
 	return c
 }
 

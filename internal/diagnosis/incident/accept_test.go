@@ -7,10 +7,11 @@ import (
 
 	"github.com/kscope/kscope/internal/diagnosis/finding"
 	"github.com/kscope/kscope/internal/diagnosis/incident"
+	"github.com/kscope/kscope/internal/testkit/forest"
 )
 
 // saved returns the baseline that the JSON of findings is.
-func saved(t *testing.T, all ...finding.Finding) *incident.Baseline {
+func saved(t *testing.T, all finding.Incidents) *incident.Baseline {
 	t.Helper()
 	var text bytes.Buffer
 	if err := finding.WriteJSON(&text, all); err != nil {
@@ -33,6 +34,7 @@ func pausedJob(committed int64) finding.Finding {
 
 func TestWhatABaselineCovers(t *testing.T) {
 	type F = *finding.Finding
+	var wasFolded bool
 	both := func(old, f F, rule string, kind finding.Kind) {
 		old.Rule, old.Kind, f.Rule, f.Kind = rule, kind, rule, kind
 	}
@@ -46,7 +48,7 @@ func TestWhatABaselineCovers(t *testing.T) {
 		"known: generated group":    func(old, f F) { old.Subject.Group, f.Subject.Group = "cli-28789", "cli-87574" },
 		"known: a little more":      func(_, f F) { f.Extent.Backlog.Lag, f.Extent.Backlog.Wait = 200, 150 },
 		"known: still abandoned":    func(_, f F) { f.Extent.Backlog = &finding.Backlog{Lag: 1e6, Wait: 1e6, Committed: 1} },
-		"known: was folded":         func(old, _ F) { old.Severity, old.Triage.Folded = finding.Notice, true },
+		"known: was folded":         func(old, _ F) { old.Severity, wasFolded = finding.Notice, true },
 		"known: was later":          func(old, _ F) { old.Severity, old.Extent.Delay = finding.Notice, 280 },
 		"known: without extent":     func(old, _ F) { old.Extent = finding.Extent{} },
 		"known: without subject":    func(old, f F) { old.Subject, old.Text = finding.Subject{}, "Group job waits" },
@@ -65,18 +67,21 @@ func TestWhatABaselineCovers(t *testing.T) {
 		"new: other error":    func(old, f F) { errors(old, f); old.Extent.Error, f.Extent.Error = "A", "B" },
 		"worse: second topic": func(_, f F) { f.Extent.Topics = []string{"orders", "refunds"} },
 		"worse: was a notice": func(old, _ F) { old.Severity = finding.Notice },
-		"worse: error":        func(old, f F) { old.Triage.Folded, f.Severity = true, finding.Error },
+		"worse: error":        func(old, f F) { wasFolded, f.Severity = true, finding.Error },
 		"worse: lag":          func(_, f F) { f.Extent.Backlog.Lag = 300 },
 		"worse: wait":         func(_, f F) { f.Extent.Backlog.Wait = 200 },
 		"worse: rate":         func(old, f F) { errors(old, f); f.Count = 200 },
 		"worse: delay":        func(old, f F) { errors(old, f); old.Extent.Delay, f.Extent.Delay = 1, 5 },
 		"worse: partitions":   func(old, f F) { errors(old, f); old.Extent.Partitions, f.Extent.Partitions = 1, 9 },
-		"worse: does not end": func(old, f F) { old.Triage.State, f.Last = finding.Over, f.First.AddDate(0, 0, 1) },
+		"worse: does not end": func(old, f F) { old.IsOver, f.Last = true, f.First.AddDate(0, 0, 1) },
 	} {
 		old, f := pausedJob(1), pausedJob(2)
+		wasFolded = false
 		change(&old, &f)
-		after, got := incident.Accept([]finding.Finding{f}, nil, saved(t, old))[0], "new"
-		if after.Severity == finding.Notice && after.Triage.State == finding.Usual && len(after.Why) == 1 {
+		before := forest.Of(old)
+		before[0].Triage.Folded = wasFolded
+		after, got := incident.Accept(forest.Of(f), nil, saved(t, before)).Rows()[0], "new"
+		if after.Severity == finding.Notice && after.Triage().State == finding.Usual && len(after.Why) == 1 {
 			got = "known"
 		} else if len(after.Evidence) > 0 {
 			got = "worse"
@@ -90,9 +95,9 @@ func TestWhatABaselineCovers(t *testing.T) {
 func TestUnknownEffectKeepsItsIncident(t *testing.T) {
 	cause := finding.Finding{Rule: "slow-broker", Severity: finding.Warning, Subject: finding.Subject{Node: "1"}}
 	effect := pausedJob(1)
-	effect.EffectOf = cause.Rule
-	for _, f := range incident.Accept([]finding.Finding{cause, effect}, nil, saved(t, cause)) {
-		if f.Severity != finding.Warning || f.Triage.Folded || f.IsAccepted() {
+	effect.Parent = forest.After(cause.Rule)
+	for _, f := range incident.Accept(forest.Of(cause, effect), nil, saved(t, forest.Of(cause))).Rows() {
+		if f.Severity != finding.Warning || f.Triage().Folded || f.IsAccepted() {
 			t.Errorf("got %+v", f)
 		}
 	}
@@ -101,8 +106,8 @@ func TestUnknownEffectKeepsItsIncident(t *testing.T) {
 func TestReportWithBaselineIsABaseline(t *testing.T) {
 	all := []finding.Finding{pausedJob(1)}
 	all[0].Severity = finding.Error
-	second := incident.Accept(all, nil, saved(t, all...))
-	if third := incident.Accept(all, nil, saved(t, second...)); finding.HasWarnings(third) {
+	second := incident.Accept(forest.Of(all...), nil, saved(t, forest.Of(all...)))
+	if third := incident.Accept(forest.Of(all...), nil, saved(t, second)); third.HasWarnings() {
 		t.Errorf("got %+v", third)
 	}
 }

@@ -52,22 +52,14 @@ func Narrowest(f *finding.Finding) Allowance {
 	return a
 }
 
-// allowedIn returns the allowance for each finding of an incident, or nil. Effects have that of their cause, unless
-// they are damage, or the cause is about another group.
-func allowedIn(incident []finding.Finding, allowed []Allowance) []*Allowance {
-	by := make([]*Allowance, len(incident))
-	for i := range incident {
-		f := &incident[i]
-		if j := slices.IndexFunc(allowed, func(a Allowance) bool { return a.Accepts(f) }); j >= 0 {
-			by[i] = &allowed[j]
-			continue
-		}
-		if i == 0 || f.Kind == finding.Damage {
-			continue
-		}
-		if c := finding.CauseIn(incident, i); agree(incident[c].Subject.Group, f.Subject.Group) {
-			by[i] = by[c]
-		}
+// allowanceFor returns the allowance for a finding, or nil. An effect has that of its cause, unless it is damage, or the
+// cause is about another group.
+func allowanceFor(f *finding.Finding, allowed []Allowance) *Allowance {
+	if i := slices.IndexFunc(allowed, func(a Allowance) bool { return a.Accepts(f) }); i >= 0 {
+		return &allowed[i]
 	}
-	return by
+	if f.Parent == nil || f.Kind == finding.Damage || !agree(f.Parent.Subject.Group, f.Subject.Group) {
+		return nil
+	}
+	return allowanceFor(f.Parent, allowed)
 }

@@ -4,6 +4,7 @@ import (
 	"testing"
 
 	"github.com/kscope/kscope/internal/diagnosis/finding"
+	"github.com/kscope/kscope/internal/testkit/forest"
 )
 
 func TestAllowanceNeedsItsRuleAndSubject(t *testing.T) {
@@ -23,16 +24,18 @@ func TestAllowanceNeedsItsRuleAndSubject(t *testing.T) {
 
 func TestAllowanceIncludesEffectsExceptDamage(t *testing.T) {
 	var in []finding.Finding
+	var triage finding.Triage
 	vary(t, func() {
+		triage = finding.Triage{}
 		in = []finding.Finding{
 			{Rule: "slow-poll", Severity: finding.Warning},
-			{Rule: "stalled", Severity: finding.Warning, EffectOf: "slow-poll"},
+			{Rule: "stalled", Severity: finding.Warning, Parent: forest.After("slow-poll")},
 		}
 	}, func() []bool {
-		effect := Accept(in, []Allowance{{Rule: "slow-poll"}}, nil)[1]
-		return []bool{effect.Triage.Folded, effect.Accepted.Folds}
+		effect := Accept(forest.With(triage, in...), []Allowance{{Rule: "slow-poll"}}, nil).Rows()[1]
+		return []bool{effect.Triage().Folded, effect.Accepted.Folds}
 	}, "[true true]", variants{
-		"[true false]: already folded": func() { in[1].Triage.Folded = true },
+		"[true false]: already folded": func() { triage.Folded = true },
 		"[false false]: damage":        func() { in[1].Rule, in[1].Kind = "records-reread", finding.Damage },
 		"[true false]: minor duplicates": func() {
 			in[1].Rule, in[1].Kind, in[1].Severity = "records-reread", finding.Damage, finding.Notice
@@ -41,7 +44,7 @@ func TestAllowanceIncludesEffectsExceptDamage(t *testing.T) {
 			in[1].Rule, in[1].Kind, in[1].Severity = "records-skipped", finding.Damage, finding.Notice
 		},
 		"[false false]: notices of other rules": func() {
-			in[0].Rule, in[1].EffectOf = "rebalances", "rebalances"
+			in[0].Rule, in[1].Parent = "rebalances", forest.After("rebalances")
 			in[0].Severity, in[1].Severity = finding.Notice, finding.Notice
 		},
 	})

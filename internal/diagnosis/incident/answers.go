@@ -15,15 +15,15 @@ import (
 
 // testCause asks the cluster the questions that the catalog has for the cause of an incident in a log, and changes the
 // incident according to the answers. It reports whether a group stands at the record in its lines.
-func testCause(q *check.Pass, all []finding.Finding) (blocks bool) {
-	f := &all[0]
+func testCause(q *check.Pass, logged *finding.Incident) (blocks bool) {
+	f := logged.Root()
 	in := newInquiry(q, f)
 	if in.group == "" {
 		in.group = in.blockedGroup()
 		f.Subject.Group = in.group
 	}
-	for i := range all {
-		newInquiry(q, &all[i]).fillIn(&all[i])
+	for each := range logged.All() {
+		newInquiry(q, each).fillIn(each)
 	}
 	c, _ := q.Causes.ByID(f.Cause)
 	isOpen := needsAction(f)
@@ -34,13 +34,13 @@ func testCause(q *check.Pass, all []finding.Finding) (blocks bool) {
 		switch {
 		case !holds || !q.Asked || isSettled:
 		case k.Result == cause.Refuted:
-			refute(all, strings.Join(facts, " "))
+			refute(logged, strings.Join(facts, " "))
 			return false
 		case !isOpen:
 		case k.Result == cause.Noted:
 			addFacts(f, finding.Supporting, facts)
 		default:
-			in.confirm(all, c, k, facts)
+			in.confirm(f, c, k, facts)
 			_, blocks = in.groupStands()
 			return blocks
 		}
@@ -50,12 +50,12 @@ func testCause(q *check.Pass, all []finding.Finding) (blocks bool) {
 }
 
 func needsAction(f *finding.Finding) bool {
-	return f.Triage.State != finding.Over && f.Severity > finding.Notice
+	return !f.IsOver && f.Severity > finding.Notice
 }
 
 // fillIn gives the remedy and the command of a problem the values and the library that only the cluster or the user knows.
 func (in *inquiry) fillIn(f *finding.Finding) {
-	f.Commands = lists.Each(f.Commands, in.place().Fill)
+	f.Commands = f.Commands.Map(in.place().Fill)
 	hasUsualRemedy := needsAction(f) && !in.HasOwnRemedy
 	if c, ok := in.Causes.ByID(f.Cause); ok && hasUsualRemedy {
 		f.Steps = in.steps(c)
@@ -81,23 +81,19 @@ func (in *inquiry) steps(c cause.Cause) finding.Steps {
 }
 
 // refute lowers an incident that has passed.
-func refute(all []finding.Finding, reason string) {
-	for i := range all {
-		all[i].Triage.State, all[i].Triage.Reason, all[i].Explains = finding.Over, reason, false
-		all[i].Steps, all[i].Commands = finding.Steps{Remedy: "Nothing, unless the application still logs it."}, nil
-		weigh(&all[i], folding(all[i].Triage))
+func refute(in *finding.Incident, reason string) {
+	t := in.Triage
+	t.State, t.Reason = finding.Over, reason
+	in.SetTriage(t)
+	for f := range in.All() {
+		f.Steps, f.Commands, f.Explains = finding.Steps{Remedy: "Nothing, unless the application still logs it."}, nil, false
+		weigh(f, folding(t))
 	}
 }
 
 // confirm replaces the possible explanations of an incident with the one that the cluster shows.
-func (in *inquiry) confirm(all []finding.Finding, c cause.Cause, k cause.Check, facts []string) {
-	f := &all[0]
+func (in *inquiry) confirm(f *finding.Finding, c cause.Cause, k cause.Check, facts []string) {
 	if other, ok := in.Causes.ByID(k.Other); ok {
-		for i := range all {
-			if all[i].EffectOf == f.Rule {
-				all[i].EffectOf = other.ID
-			}
-		}
 		c, f.Rule, f.Cause = other, other.ID, other.ID
 	}
 	c = c.Given(k)
@@ -108,11 +104,11 @@ func (in *inquiry) confirm(all []finding.Finding, c cause.Cause, k cause.Check, 
 		f.SetLogTitle(c.Title)
 		f.Commands = nil // they would show what is known now
 	}
-	brief := *cmp.Or(f.Brief, &finding.Brief{})
+	brief := *cmp.Or(f.Log.Brief, &finding.Brief{})
 	if !in.IsExact {
 		f.Evidence, brief.Meaning, brief.Cause = slices.Clip(f.Evidence[:1]), nil, "" // the first says where the lines are
 	}
-	brief.Doubt, brief.IsOpen, f.Brief = "", false, &brief
+	brief.Doubt, brief.IsOpen, f.Log.Brief = "", false, &brief
 	addFacts(f, finding.Decisive, facts)
 	weigh(f, confirmedByCluster)
 }
@@ -121,8 +117,8 @@ func addFacts(f *finding.Finding, rank finding.Rank, facts []string) {
 	for _, text := range facts {
 		f.Evidence = f.Evidence.With(rank, text)
 	}
-	if f.Brief != nil {
-		brief := *f.Brief // the next round begins with the same findings of the log
-		brief.Facts, f.Brief = slices.Concat(brief.Facts, facts), &brief
+	if f.Log.Brief != nil {
+		brief := *f.Log.Brief // the next round begins with the same findings of the log
+		brief.Facts, f.Log.Brief = slices.Concat(brief.Facts, facts), &brief
 	}
 }

@@ -12,22 +12,22 @@ import (
 
 // Baseline has the findings of an earlier report.
 type Baseline struct {
-	all     []finding.Finding
-	byOwner map[identity][]*finding.Finding
+	all     finding.Incidents
+	byOwner map[identity]finding.Incidents
 	groups  map[string]bool // all that it names, also the healthy ones
 	isGone  func(group string) bool
 }
 
 // NewBaseline returns a Baseline with the results of finding.ReadJSON.
-func NewBaseline(all []finding.Finding, groups ...string) *Baseline {
-	b := &Baseline{all: all, byOwner: map[identity][]*finding.Finding{}, groups: map[string]bool{}}
+func NewBaseline(all finding.Incidents, groups ...string) *Baseline {
+	b := &Baseline{all: all, byOwner: map[identity]finding.Incidents{}, groups: map[string]bool{}}
 	for _, name := range groups {
 		b.groups[name] = true
 	}
-	for i := range all {
-		b.groups[all[i].Subject.Group] = true
-		id := identityOf(&all[i])
-		b.byOwner[id] = append(b.byOwner[id], &all[i])
+	for _, in := range all {
+		b.groups[in.Root().Subject.Group] = true
+		id := identityOf(in.Root())
+		b.byOwner[id] = append(b.byOwner[id], in)
 	}
 	return b
 }
@@ -97,17 +97,18 @@ func describes(old, f *finding.Finding) bool {
 }
 
 // Earlier returns the findings of the baseline that describe the same problem of the same flow as a current one.
-func (b *Baseline) Earlier(f *finding.Finding) []*finding.Finding {
+func (b *Baseline) Earlier(f *finding.Finding) finding.Incidents {
 	if b == nil {
 		return nil
 	}
-	candidates := lists.Where(b.byOwner[identity{}], func(old *finding.Finding) bool {
-		return old.Rule == f.Rule && describes(old, f)
+	candidates := lists.Where(b.byOwner[identity{}], func(old *finding.Incident) bool {
+		return old.Root().Rule == f.Rule && describes(old.Root(), f)
 	})
 	if id := identityOf(f); id != (identity{}) {
 		candidates = append(candidates, b.byOwner[id]...)
 	}
-	return lists.Where(candidates, func(old *finding.Finding) bool {
+	return lists.Where(candidates, func(in *finding.Incident) bool {
+		old := in.Root()
 		sharesTopic := len(f.Topics()) == 0 || slices.ContainsFunc(f.Topics(), lists.With(old, extendsTo))
 		isSameParty := agree(old.Subject.Cluster, f.Subject.Cluster) && b.continues(old.Subject.Group, f.Subject.Group)
 		return sharesTopic && isSameParty && isSameProblem(old, f)
@@ -136,14 +137,14 @@ func isSameProblem(old, f *finding.Finding) bool {
 func (b *Baseline) covers(f *finding.Finding) (isKnown bool, change string) {
 	var bounds []*finding.Finding
 	for _, old := range b.Earlier(f) {
-		isAbandoned := hasNotMoved(old, f) && f.Extent.Backlog.Members == 0
+		isAbandoned := hasNotMoved(old.Root(), f) && f.Extent.Backlog.Members == 0
 		if isLossOfRecords(f) && !isAbandoned {
 			continue
 		}
 		if worse := worsening(old, f); worse != "" {
 			change = worse
 		} else {
-			bounds = append(bounds, old)
+			bounds = append(bounds, old.Root())
 		}
 	}
 	if bounds == nil {
@@ -162,15 +163,10 @@ func isLossOfRecords(f *finding.Finding) bool {
 }
 
 // Without returns the findings of the baseline that are not among some results of Earlier, the most severe first.
-func (b *Baseline) Without(seen map[*finding.Finding]bool) (gone []finding.Finding) {
+func (b *Baseline) Without(seen map[*finding.Incident]bool) (gone finding.Incidents) {
 	if b == nil {
 		return nil
 	}
-	for i := range b.all {
-		if !seen[&b.all[i]] {
-			gone = append(gone, b.all[i])
-		}
-	}
-	finding.SortBySeverity(gone)
-	return gone
+	gone = lists.Where(b.all, func(in *finding.Incident) bool { return !seen[in] })
+	return gone.Sorted()
 }

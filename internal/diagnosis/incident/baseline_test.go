@@ -5,18 +5,24 @@ import (
 	"time"
 
 	"github.com/kscope/kscope/internal/diagnosis/finding"
+	"github.com/kscope/kscope/internal/testkit/forest"
 )
 
 // comparison is a finding of a baseline and a current one.
-type comparison struct{ old, now finding.Finding }
+type comparison struct {
+	old, now  finding.Finding
+	wasFolded bool
+}
 
 func (c *comparison) reset(f finding.Finding) {
 	f.Severity = finding.Warning
-	c.old, c.now = f, f
+	*c = comparison{old: f, now: f}
 }
 
 func (c *comparison) result() string {
-	switch f := Accept([]finding.Finding{c.now}, nil, NewBaseline([]finding.Finding{c.old}))[0]; {
+	before := forest.Of(c.old)
+	before[0].Triage.Folded = c.wasFolded
+	switch f := Accept(forest.Of(c.now), nil, NewBaseline(before))[0].Root(); {
 	case f.IsAccepted():
 		return "known"
 	case len(f.Evidence) > 0:
@@ -68,9 +74,9 @@ func TestAmountsAreWorseOnlyIfKnownAndFarLarger(t *testing.T) {
 		"known: more frequent advice":    func() { now.Count, old.Kind, now.Kind = 500, finding.Advice, finding.Advice },
 		"new: more frequent notice":      func() { now.Count, now.Severity = 500, finding.Notice },
 		"known: longer capture":          func() { now.Last = hour },
-		"known: has just returned":       func() { old.Triage.State = finding.Over },
-		"worse: has returned for long":   func() { old.Triage.State, now.Last = finding.Over, hour },
-		"known: has ended again":         func() { old.Triage.State, now.Triage.State, now.Last = finding.Over, finding.Over, hour },
+		"known: has just returned":       func() { old.IsOver = true },
+		"worse: has returned for long":   func() { old.IsOver, now.Last = true, hour },
+		"known: has ended again":         func() { old.IsOver, now.IsOver, now.Last = true, true, hour },
 	})
 }
 
@@ -84,8 +90,8 @@ func TestBacklogOfAKnownStandstillMayGrow(t *testing.T) {
 	}, c.result, "known", variants{
 		"known: lag is unknown":    func() { now.Extent.Backlog = nil },
 		"worse: had no lag":        func() { old.Extent.Backlog.Lag = 0 },
-		"worse: was over":          func() { old.Triage.State = finding.Over },
-		"worse: was a short pause": func() { old.Severity, old.Triage.Folded = finding.Notice, true },
+		"worse: was over":          func() { old.IsOver = true },
+		"worse: was a short pause": func() { old.Severity, c.wasFolded = finding.Notice, true },
 		"worse: was a notice, and the wait is unknown": func() {
 			old.Severity, old.Extent.Delay, now.Extent.Backlog.Lag = finding.Notice, 30, 10
 		},

@@ -72,9 +72,10 @@ func (f *item) topics() []string {
 
 // IsSymptom reports whether an incident goes on, and only shows that a group does not work well.
 func IsSymptom(in *finding.Incident) bool {
-	isBare := slices.Contains(bareStops, in.Rule) || slices.Contains(bareDelays, in.Rule)
-	hasCause := in.NamesCause || in.Because != "" || slices.ContainsFunc(in.Causes, func(f finding.Finding) bool {
-		return !slices.Contains(bareStops, f.Rule) && !slices.Contains(bareDelays, f.Rule)
-	})
-	return isBare && !hasCause && in.Triage.State != finding.Over
+	isBare := func(f *finding.Finding) bool {
+		return slices.Contains(bareStops, f.Rule) || slices.Contains(bareDelays, f.Rule)
+	}
+	lead := in.Lead()
+	hasCause := lead.NamesCause || lead.Because.Now != "" || slices.ContainsFunc(in.Causes(), func(f *finding.Finding) bool { return !isBare(f) })
+	return isBare(lead) && !hasCause && !in.IsOver()
 }

@@ -39,7 +39,6 @@ func takeControllers(head *item, all []finding.Finding, voters ...traffic.Voter)
 			others = append(others, f)
 			continue
 		}
-		f.EffectOf, f.Triage = head.Rule.Name, head.triage
 		head.weigh(including(f.Rule, f.Severity))
 		effects = append(effects, f)
 	}

@@ -12,115 +12,106 @@ import (
 	"github.com/kscope/kscope/internal/diagnosis/signs"
 )
 
-// Conclude gives the findings of each incident its course, and puts those that are over into the past tense. It is the
-// last step before the outputs.
-func Conclude(q *check.Pass, all []finding.Finding) {
-	for _, in := range finding.Split(all) {
-		c := measuredCourse(in)
+// Conclude completes the course of each incident, and puts those that are over into the past tense. It is the last step
+// before the outputs.
+func Conclude(q *check.Pass, all finding.Incidents) {
+	for _, in := range all {
+		measure(in)
+		c := &in.Course
 		c.Seen, c.HasMarkers = q.Now, hasMarkers(q, in)
-		if in[0].Triage.State != finding.Over {
-			setCourse(in, c)
-			continue
+		if in.IsOver() {
+			conclude(q, in, cmp.Or(c.History.End, lastSign(in)))
 		}
-		c.End = cmp.Or(in[0].Period.End, lastSign(in))
-		conclude(q, in, c)
 	}
 }
 
-// Close concludes an incident that a watch no longer finds. Its findings have the course up to that.
-func Close(q *check.Pass, in []finding.Finding, end time.Time) {
-	c := in[0].Course
-	c.End, c.Seen = end, q.Now
-	for i := range in {
-		in[i].Triage = overAt(in[i].Triage, end)
-	}
-	conclude(q, in, c)
+// Close concludes an incident that a watch no longer finds. It has the course up to that.
+func Close(q *check.Pass, in *finding.Incident, end time.Time) {
+	in.Triage, in.Course.Seen = in.Triage.OverAt(end), q.Now
+	conclude(q, in, end)
 }
 
-func conclude(q *check.Pass, in []finding.Finding, c finding.Course) {
-	c.EndedBy = endingOf(q, in, &c)
+func conclude(q *check.Pass, in *finding.Incident, end time.Time) {
+	c := &in.Course
+	c.End = end
+	c.EndedBy = endingOf(q, in)
 	// Only a history has the time of the end itself, and none has that of a broker.
-	isOfPoll := in[0].Period.Start.IsZero() && c.EndedBy.At.Equal(c.End) || c.EndedBy.Kind == finding.BrokerReturned
+	isOfPoll := !c.HasHistory() && c.EndedBy.At.Equal(c.End) || c.EndedBy.Kind == finding.BrokerReturned
 	c.EndedBy.IsRough = q.Asked && isOfPoll
-	setCourse(in, c)
-	for i := range in {
-		in[i].PutInPast()
-	}
-}
-
-func setCourse(in []finding.Finding, c finding.Course) {
-	for i := range in {
-		in[i].Course = c
+	for f := range in.All() {
+		f.IsOver = true
+		f.PutInPast()
 	}
 }
 
 // matters returns the findings that make the time of an incident. Notices do not prolong a fault.
-func matters(in []finding.Finding) []finding.Finding {
-	return lists.Where(in, func(f finding.Finding) bool { return f.Severity > finding.Notice || in[0].Severity == finding.Notice })
+func matters(in *finding.Incident) []*finding.Finding {
+	return lists.Where(slices.Collect(in.All()), func(f *finding.Finding) bool {
+		return f.Severity > finding.Notice || in.Severity() == finding.Notice
+	})
 }
 
-func lastSign(in []finding.Finding) (last time.Time) {
+func lastSign(in *finding.Incident) (last time.Time) {
 	for _, f := range matters(in) {
 		last = model.Later(last, f.Last)
 	}
 	return last
 }
 
-// measuredCourse returns the onset, the peak and the loss of an incident.
-func measuredCourse(in []finding.Finding) (c finding.Course) {
-	if in[0].Kind == finding.Advice {
-		return c // it is about configs
+// measure sets the onset, the peak and the loss of an incident.
+func measure(in *finding.Incident) {
+	if in.Root().Kind == finding.Advice {
+		return // it is about configs
 	}
-	var peaks finding.Peaks
+	c, peaks := &in.Course, finding.Peaks(nil)
 	for _, f := range matters(in) {
-		peaks = peaks.With(f.Peaks)
+		peaks = peaks.With(f.Flow.Peaks)
 		if f.Kind == finding.Damage {
 			c.Lost += f.Records
 		}
-		if first := cmp.Or(f.Onset, f.Episode.Span.Start, f.First); c.Onset.IsZero() || !first.IsZero() && first.Before(c.Onset) {
-			c.Onset, c.IsOlder = first, f.Course.IsOlder
+		if c.Onset.IsZero() || !f.Onset.IsZero() && f.Onset.Before(c.Onset) {
+			c.Onset, c.IsOlder = f.Onset, f.IsOlder
 		}
 	}
 	// The table of groups has the onset that the judge gives, and a history knows more.
-	title := finding.Incidents(in)[0].Finding
-	isItsState := func(f finding.Finding) bool { return f.IsState && f.Subject.Group == title.Subject.Group }
-	if i := slices.IndexFunc(in, isItsState); i >= 0 && title.IsTimed && !title.IsState {
-		title = in[i]
+	lead := in.Lead()
+	if lead.IsTimed && !lead.Flow.IsState {
+		group := lead.Subject.Group
+		lead = cmp.Or(in.Find(func(f *finding.Finding) bool { return f.Flow.IsState && f.Subject.Group == group }), lead)
 	}
-	if !title.Onset.IsZero() {
-		c.Onset, c.IsOlder = title.Onset, title.Course.IsOlder
+	if lead.Basis == finding.ByJudge {
+		c.Onset, c.IsOlder = lead.Onset, lead.IsOlder
 	}
-	c.Onset, c.Peak = cmp.Or(in[0].Period.Start, c.Onset), peaks.Total()
-	return c
+	c.Onset, c.Peak = cmp.Or(c.History.Start, c.Onset), peaks.Total()
 }
 
 // hasMarkers reports whether a topic in the peaks of an incident is known to get transactions.
-func hasMarkers(q *check.Pass, in []finding.Finding) bool {
+func hasMarkers(q *check.Pass, in *finding.Incident) bool {
 	getsTransactions := func(p finding.FlowPeak) bool { return q.HasMarkers(p.Topic) }
-	return slices.ContainsFunc(in, func(f finding.Finding) bool { return slices.ContainsFunc(f.Peaks, getsTransactions) })
+	return in.Has(func(f *finding.Finding) bool { return slices.ContainsFunc(f.Flow.Peaks, getsTransactions) })
 }
 
 // endingOf returns what has changed at the end of an incident, as far as the model shows that.
-func endingOf(q *check.Pass, in []finding.Finding, c *finding.Course) (none finding.Ending) {
-	head := &in[0]
-	if head.Subject.Cluster != "" {
+func endingOf(q *check.Pass, in *finding.Incident) (none finding.Ending) {
+	root, c := in.Root(), &in.Course
+	if root.Subject.Cluster != "" {
 		return none // the model is that of the first cluster
 	}
-	if i := slices.IndexFunc(in[1:], func(f finding.Finding) bool { return f.IsRepair }); i >= 0 {
-		return finding.Ending{Kind: finding.OffsetMoved, At: in[i+1].Last, Skipped: in[i+1].Records}
+	if repair := in.Find(func(f *finding.Finding) bool { return f.IsRepair && f != root }); repair != nil {
+		return finding.Ending{Kind: finding.OffsetMoved, At: repair.Last, Skipped: repair.Records}
 	}
-	if slices.Contains(nodeOutages, head.Rule) {
-		return returnOf(q, head, c.End)
+	if slices.Contains(nodeOutages, root.Rule) {
+		return returnOf(q, root, c.End)
 	}
-	if slices.Contains(pastHolds, head.Rule) && len(in) > 1 {
-		if head.Period.Start.IsZero() { // rounds only show when it was last open
+	if slices.Contains(pastHolds, root.Rule) && in.HasEffects() {
+		if !c.HasHistory() { // rounds only show when it was last open
 			return finding.Ending{Kind: finding.TransactionEnded, At: c.End}
 		}
-		return finding.Ending{Kind: finding.TransactionEnded, At: head.Last}
+		return finding.Ending{Kind: finding.TransactionEnded, At: root.Last}
 	}
-	isOfFlow := slices.Contains(standstills, head.Rule) || slices.Contains(backlogs, head.Rule)
-	if title := finding.Incidents(in)[0]; isOfFlow || title.NamesCause && title.IsState {
-		return recoveryOf(q, &title.Finding, c)
+	isOfFlow := slices.Contains(standstills, root.Rule) || slices.Contains(backlogs, root.Rule)
+	if lead := in.Lead(); isOfFlow || lead.NamesCause && lead.Flow.IsState {
+		return recoveryOf(q, lead, c)
 	}
 	return none // its cause has a remedy, which nothing shows to be needless
 }

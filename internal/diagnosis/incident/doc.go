@@ -32,14 +32,15 @@
 //
 // # Through time
 //
-// [Of] judges one moment. A [Store] gives the findings of a cluster their identity from round to round, whether these
-// are the rounds of a check, of a watch or of a replay. The same matching therefore joins the history to the present:
+// [Of] judges one moment, and returns a finding.Incident for each fault. All later steps pass these on. A [Store] gives
+// their findings an identity from round to round, whether these are the rounds of a check, of a watch or of a replay. The
+// same matching therefore joins the history to the present:
 //
 //	replay of a group → Store.Recall ┐
 //	present round     → Store.Add    ┴→ Link → Together → WithLogs → Accept → Conclude → outputs
 //
 // The judge measures the onset and the peak of a flow, [Measure] copies them to its findings, and the Store keeps the
-// highest peak. [Conclude] makes one finding.Course of these, and adds how the incident has ended.
+// highest peak. [Conclude] makes the course of the incident of these, and adds how the incident has ended.
 //
 // [Accept] makes the incidents usual that the user has allowed, or that a Baseline has in much the same size.
 //

@@ -4,6 +4,7 @@ import (
 	"testing"
 
 	"github.com/kscope/kscope/internal/diagnosis/finding"
+	"github.com/kscope/kscope/internal/testkit/forest"
 )
 
 func stallOf(group, topic string) finding.Finding {
@@ -24,10 +25,10 @@ func TestSuggestedAllowanceExcusesNoOtherGroup(t *testing.T) {
 		if a.String() != want {
 			t.Errorf("got %s, want %s", a, want)
 		}
-		for _, damaged.EffectOf = range []string{"", "stalled"} {
-			for _, f := range Accept([]finding.Finding{excused, damaged}, []Allowance{a}, nil) {
+		for _, damaged.Parent = range []*finding.Finding{nil, forest.After("stalled")} {
+			for _, f := range Accept(forest.Of(excused, damaged), []Allowance{a}, nil).Rows() {
 				if f.IsAccepted() != (f.Subject.Group == group) {
-					t.Errorf("%s: %s as an effect of %q: accepted: %t", a, f.Subject.Group, damaged.EffectOf, f.IsAccepted())
+					t.Errorf("%s: %s as an effect of %q: accepted: %t", a, f.Subject.Group, damaged.EffectOf(), f.IsAccepted())
 				}
 			}
 		}
@@ -44,8 +45,8 @@ func TestBaselineTakesAGroupForAnotherOnlyIfItHasReplacedThat(t *testing.T) {
 		"the old group is still in use": {},
 		"the new one was healthy":       {listed: []string{other}, isGone: true},
 	} {
-		b := NewBaseline([]finding.Finding{stallOf(old, "orders")}, test.listed...).Given(func(string) bool { return test.isGone })
-		for _, f := range Accept([]finding.Finding{stallOf(old, "orders"), stallOf(other, "orders")}, nil, b) {
+		b := NewBaseline(forest.Of(stallOf(old, "orders")), test.listed...).Given(func(string) bool { return test.isGone })
+		for _, f := range Accept(forest.Of(stallOf(old, "orders"), stallOf(other, "orders")), nil, b).Rows() {
 			if want := f.Subject.Group == old || test.known; f.IsAccepted() != want {
 				t.Errorf("%s: %s: accepted: %t", name, f.Subject.Group, f.IsAccepted())
 			}

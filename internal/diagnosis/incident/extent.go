@@ -32,9 +32,8 @@ func (f *item) extent() finding.Extent {
 func inSeconds(d time.Duration) float64 { return float64(d.Milliseconds()) / 1e3 }
 
 // Measure completes the extents of findings, and copies the figures of their flows from the judge.
-func Measure(q *check.Pass, all []finding.Finding) {
-	for i := range all {
-		f := &all[i]
+func Measure(q *check.Pass, all finding.Incidents) {
+	for f := range all.Findings() {
 		if f.Count > 0 && f.Kind != finding.Advice && !q.Start.IsZero() {
 			f.Extent.Period = inSeconds(q.Now.Sub(q.Start))
 		}
@@ -44,7 +43,7 @@ func Measure(q *check.Pass, all []finding.Finding) {
 		for _, s := range flowsOf(q, f) {
 			f.Extent.Backlog = withFlow(f.Extent.Backlog, s)
 			if p, ok := peakOf(f, s); ok {
-				f.Peaks = append(f.Peaks, finding.FlowPeak{Group: s.Group.Name, Topic: s.Topic, Peak: finding.Peak(p)})
+				f.Flow.Peaks = append(f.Flow.Peaks, finding.FlowPeak{Group: s.Group.Name, Topic: s.Topic, Peak: finding.Peak(p)})
 			}
 		}
 	}
@@ -64,10 +63,10 @@ func peakOf(f *finding.Finding, s *signs.Standing) (p flow.Peak, ok bool) {
 	switch {
 	case f.Kind == finding.Damage:
 		return p, false
-	case !f.IsState && s.Stop != nil && s.Stop.To.Equal(f.Last):
+	case !f.Flow.IsState && s.Stop != nil && s.Stop.To.Equal(f.Last):
 		return s.Stop.Peak, true
 	}
-	return s.Peak, f.IsState || f.Triage.State != finding.Over
+	return s.Peak, f.Flow.IsState || !f.IsOver
 }
 
 // withFlow adds the present of a flow to a backlog, which may be nil. Baselines have only the partitions with an offset.

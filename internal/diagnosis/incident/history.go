@@ -16,21 +16,21 @@ import (
 // Recall takes over the incidents of a replay, and reports whether it has any. Of minor ones that recur, it keeps the longest.
 func (s *Store) Recall(replay *Store, history model.Period) bool {
 	var kept [][]*episode
-	slices.SortFunc(replay.all, func(a, b *episode) int { return a.Episode.ID - b.Episode.ID })
-	for _, in := range replay.incidents() {
+	replayed := replay.episodesIn(replay.incidents...)
+	slices.SortFunc(replayed, func(a, b *episode) int { return a.ID - b.ID })
+	replay.keep(replayed)
+	for _, whole := range replay.incidents {
+		in := replay.episodesIn(whole)
 		in = append(in[:1], slices.DeleteFunc(in[1:], (*episode).isFirstWait)...)
 		in = withoutAftermath(in)
 		if periodOf(in).To.Before(history.From) || len(in) == 1 && in[0].isFirstWait() {
 			continue
 		}
-		if len(in) == 1 && slices.ContainsFunc(replay.all, in[0].isPhaseOf) {
+		if len(in) == 1 && slices.ContainsFunc(replayed, in[0].isPhaseOf) {
 			continue
 		}
-		for _, e := range in[1:] {
-			e.cause = in[0]
-		}
 		i := slices.IndexFunc(kept, func(other []*episode) bool {
-			return in[0].isMinor() && other[0].isMinor() && in[0].IsLike(&other[0].Finding)
+			return in[0].isMinor() && other[0].isMinor() && in[0].IsLike(other[0].Finding)
 		})
 		if i < 0 {
 			kept = append(kept, in)
@@ -38,23 +38,25 @@ func (s *Store) Recall(replay *Store, history model.Period) bool {
 			kept[i] = longerOf(kept[i], in)
 		}
 	}
+	replay.keep(slices.Concat(kept...)) // so that no finding has a cause that is left out
 	for _, in := range kept {
+		began := periodOf(in).From
 		for _, e := range in {
 			s.ids++
-			e.Episode.ID, e.history, e.Period.Start = s.ids, history, periodOf(in).From.UTC()
+			e.ID, e.history, e.began = s.ids, history, began
 		}
 	}
-	recalled := slices.Concat(kept...)
-	s.all = append(lists.Where(s.all, func(e *episode) bool { return !s.isRetold(e, recalled) }), recalled...)
-	slices.SortStableFunc(s.all, func(a, b *episode) int { return a.Period.Start.Compare(b.Period.Start) })
+	recalled, all := slices.Concat(kept...), s.episodesIn(s.incidents...)
+	all = append(lists.Where(all, func(e *episode) bool { return !e.isRetoldIn(recalled) || e.hasEffectsIn(all) }), recalled...)
+	slices.SortStableFunc(all, func(a, b *episode) int { return a.began.Compare(b.began) })
+	s.keep(all)
 	return len(kept) > 0
 }
 
-// isRetold reports whether a history has the same damage as a round before it. No later round would remove the copy.
-func (s *Store) isRetold(e *episode, recalled []*episode) bool {
-	isSame := func(o *episode) bool { return o.IsLike(&e.Finding) && o.First.Equal(e.First) }
-	isOfRound := e.Kind == finding.Damage && !e.isReplayed
-	return isOfRound && slices.ContainsFunc(recalled, isSame) && !s.hasEffects(e)
+// isRetoldIn reports whether a history has the same damage as a round before it. No later round would remove the copy.
+func (e *episode) isRetoldIn(recalled []*episode) bool {
+	isSame := func(o *episode) bool { return o.IsLike(e.Finding) && o.First.Equal(e.First) }
+	return e.Kind == finding.Damage && !e.isReplayed && slices.ContainsFunc(recalled, isSame)
 }
 
 // withoutAftermath returns an incident without the states that only show how its group has got going again. The first
@@ -62,11 +64,11 @@ func (s *Store) isRetold(e *episode, recalled []*episode) bool {
 func withoutAftermath(in []*episode) []*episode {
 	head := in[0]
 	isAftermath := func(e *episode) bool {
-		isOfGroup := e.IsState && e.Subject.Group == head.Subject.Group
-		return head.IsState && isOfGroup && e.isOver()
+		isOfGroup := e.Flow.IsState && e.Subject.Group == head.Subject.Group
+		return head.Flow.IsState && isOfGroup && e.isOver()
 	}
 	for _, e := range lists.Where(in[1:], isAftermath) {
-		head.Peaks, head.Last = head.Peaks.With(e.Peaks), model.Later(head.Last, e.Last)
+		head.Flow.Peaks, head.Last = head.Flow.Peaks.With(e.Flow.Peaks), model.Later(head.Last, e.Last)
 	}
 	return append(in[:1], slices.DeleteFunc(in[1:], isAftermath)...)
 }
@@ -75,11 +77,11 @@ func withoutAftermath(in []*episode) []*episode {
 func (e *episode) isPhaseOf(stop *episode) bool {
 	areStops := slices.Contains(standstills, e.Rule) && slices.Contains(standstills, stop.Rule)
 	isWithin := e.isOver() && stop.First.Before(e.First) && !stop.Last.Before(e.Last)
-	isCovered := stop.Severity >= e.Severity && slices.Equal(e.Keys, stop.Keys) && e.IsLike(&stop.Finding)
+	isCovered := stop.Severity >= e.Severity && slices.Equal(e.Keys, stop.Keys) && e.IsLike(stop.Finding)
 	return areStops && isWithin && isCovered
 }
 
-func (e *episode) isOver() bool { return !e.isOpen || e.state == finding.Over }
+func (e *episode) isOver() bool { return !e.isOpen || e.hasEnded }
 
 // isFirstWait reports whether a finding is only the time up to the first commit of a group.
 func (e *episode) isFirstWait() bool {
@@ -89,8 +91,8 @@ func (e *episode) isFirstWait() bool {
 
 func (e *episode) isMinor() bool {
 	isHarmless := e.Kind < finding.Harm && e.Offsets == nil
-	isEndedWait := e.IsState && e.isOver()
-	needsNobody := e.Triage.Folded || isHarmless || isEndedWait
+	isEndedWait := e.Flow.IsState && e.isOver()
+	needsNobody := e.triage.Folded || isHarmless || isEndedWait
 	return e.Severity == finding.Notice && needsNobody
 }
 
@@ -108,44 +110,46 @@ func longerOf(a, b []*episode) []*episode {
 // Link gives the incidents of the history the causes that their own replays lack: a finding of the present, or the
 // transactions of a producer. A repair joins the incident that it has ended, and so does what has accompanied a stop.
 func (s *Store) Link(ended []traffic.Abort) {
-	heads := lists.Where(s.all, func(e *episode) bool { return e.cause == nil })
-	for _, e := range lists.Where(heads, func(e *episode) bool { return e.isReplayed }) {
+	all := s.episodesIn(s.incidents...)
+	roots := lists.Where(all, func(e *episode) bool { return e.Parent == nil })
+	for _, e := range lists.Where(roots, func(e *episode) bool { return e.isReplayed }) {
 		rules := CausesOf(e.Rule)
-		i := slices.IndexFunc(heads, func(cause *episode) bool {
+		i := slices.IndexFunc(roots, func(cause *episode) bool {
 			explains := slices.Contains(rules, cause.Rule) && (e.goesOnBecause(cause) || e.wasHeldBy(cause, ended))
-			return explains && cause.root() != e
+			return explains && cause.Root() != e.Finding
 		})
 		if i >= 0 {
-			e.cause, e.EffectOf, e.Steps = heads[i], heads[i].Rule, heads[i].Steps
+			e.Parent, e.Steps = roots[i].Finding, roots[i].Steps
 		}
 	}
-	for _, e := range heads {
-		if i := slices.IndexFunc(s.all, e.repairs); i >= 0 && e.cause == nil {
-			e.cause, e.EffectOf, e.Steps, e.IsRepair = s.all[i], s.all[i].Rule, finding.Steps{}, true
-			if stall := e.cause; stall.isReplayed && !stall.Last.After(e.Last) {
-				stall.state = finding.Over // also if the group has no consumers yet
+	for _, e := range roots {
+		if i := slices.IndexFunc(all, e.repairs); i >= 0 && e.Parent == nil {
+			stall := all[i]
+			e.Parent, e.Steps, e.IsRepair = stall.Finding, finding.Steps{}, true
+			if stall.isReplayed && !stall.Last.After(e.Last) {
+				stall.hasEnded = true // also if the group has no consumers yet
 			}
 		}
-		if i := slices.IndexFunc(s.all, e.accompanies); i >= 0 && e.cause == nil {
-			e.cause, e.EffectOf = s.all[i], s.all[i].Rule
+		if i := slices.IndexFunc(all, e.accompanies); i >= 0 && e.Parent == nil {
+			e.Parent = all[i].Finding
 		}
 	}
-	s.doubtStops()
-	s.all = lists.Where(s.all, func(e *episode) bool { return !e.isPastHold() || s.hasEffects(e) })
+	s.doubtStops(all)
+	s.keep(lists.Where(all, func(e *episode) bool { return !e.isPastHold() || e.hasEffectsIn(all) }))
 }
 
 func (e *episode) isPastHold() bool {
 	return e.isReplayed && slices.Contains(pastHolds, e.Rule) && e.isOver()
 }
 
-func (s *Store) hasEffects(e *episode) bool {
-	return slices.ContainsFunc(s.all, func(o *episode) bool { return o.cause == e })
+func (e *episode) hasEffectsIn(all []*episode) bool {
+	return slices.ContainsFunc(all, func(o *episode) bool { return o.Parent == e.Finding })
 }
 
 // accompanies reports whether a finding of the history lies within a stop of its group. Its replay can have found it in
 // other rounds than the stop.
 func (e *episode) accompanies(stop *episode) bool {
-	isStop := slices.Contains(standstills, stop.Rule) && stop.Severity > finding.Notice && stop.root() != e
+	isStop := slices.Contains(standstills, stop.Rule) && stop.Severity > finding.Notice && stop.Root() != e.Finding
 	isOfGroup := e.isReplayed && slices.Contains(companions, e.Rule) && e.Subject.Group == stop.Subject.Group
 	if !isStop || !isOfGroup {
 		return false
@@ -156,7 +160,7 @@ func (e *episode) accompanies(stop *episode) bool {
 
 // repairs reports whether a finding is a move of the offsets at which the group had stalled.
 func (e *episode) repairs(stall *episode) bool {
-	if !slices.Contains(moves, "*/"+e.Cause) || stall.root() == e {
+	if !slices.Contains(moves, "*/"+e.Cause) || stall.Root() == e.Finding {
 		return false
 	}
 	isBlocked := slices.Contains(blockages, stall.Rule) || e.IsRepair && slices.Contains(standstills, stall.Rule)
@@ -197,11 +201,11 @@ func periodOf(in []*episode) model.Period {
 			v.Add(model.Seen{At: e.First}, 1)
 			v.Add(model.Seen{At: e.Last}, 1)
 		}
-		if !e.Onset.IsZero() && (i == 0 || e.Severity > finding.Notice) {
+		if e.Basis == finding.ByJudge && (i == 0 || e.Severity > finding.Notice) {
 			v.Add(model.Seen{At: e.Onset}, 1)
 		}
-		if start := e.Period.Start; i == 0 && !start.IsZero() {
-			v.Add(model.Seen{At: start.Local()}, 1)
+		if i == 0 && !e.began.IsZero() {
+			v.Add(model.Seen{At: e.began.Local()}, 1)
 		}
 	}
 	return model.Period{From: v.First, To: v.Last}
@@ -215,51 +219,50 @@ func (e *episode) goesOn() bool {
 	return !e.isOver() && (recurs || !isDated)
 }
 
-// dated returns the findings of an incident. If the history shows a part of it, they get its period, and the state that
-// its end allows.
-func dated(in []*episode) []finding.Finding {
-	all := lists.Each(in, func(e *episode) finding.Finding { return e.Finding })
-	i := slices.IndexFunc(in, func(e *episode) bool { return !e.history.To.IsZero() })
+// addHistory gives a copy of an incident its period, and the state that its end allows, if the history shows a part of it.
+func (s *Store) addHistory(in *finding.Incident) {
+	all := s.episodesIn(in)
+	i := slices.IndexFunc(all, func(e *episode) bool { return !e.history.To.IsZero() })
 	if i < 0 {
-		return all
+		return
 	}
-	head, p, goesOn := &all[0], periodOf(in), slices.ContainsFunc(in, (*episode).goesOn)
-	for j := range all {
-		if in[j].goesOn() {
-			p.To = model.Later(p.To, in[j].seen)
+	root, p, goesOn := all[0], periodOf(all), slices.ContainsFunc(all, (*episode).goesOn)
+	for _, e := range all {
+		if e.goesOn() {
+			p.To = model.Later(p.To, e.seen)
 		}
-		weigh(head, including(all[j].Rule, all[j].Severity))
+		weigh(root.Finding, including(e.Rule, e.Severity))
 	}
-	t, period := head.Triage, finding.Period{Start: p.From.UTC()}
-	t.Folded = t.Folded && head.Severity == finding.Notice
-	isUsual := t.State == finding.Usual && head.Severity == finding.Notice
-	isDoubt := t.Folded && !in[0].isReplayed // its reason says when kscope will know
+	t, isMinor := in.Triage, root.Severity == finding.Notice
+	t.Folded = t.Folded && isMinor
+	isUsual := t.State == finding.Usual && isMinor
+	isDoubt := t.Folded && !root.isReplayed // its reason says when kscope will know
 	if !isUsual && !isDoubt {
-		t.State, t.Reason = courseIn(p, in[i].history, goesOn)
+		t.State, t.Reason = courseIn(p, all[i].history, goesOn)
 	}
-	if t.State == finding.Over && head.IsState && head.Severity == finding.Notice {
+	if t.State == finding.Over && root.Flow.IsState && isMinor {
 		t.Folded, t.Label = true, "Groups that were behind for a while, as after a deployment or a burst"
 	}
+	in.SetTriage(t)
+	in.Course.History.Start = p.From.UTC()
 	if !goesOn || isUsual {
-		period.End = p.To.UTC()
+		in.Course.History.End = p.To.UTC()
 	}
-	for j := range all {
-		all[j].Triage, all[j].Period = t, period
-		if e := in[j]; goesOn && e.followsOtherState(p.From) {
-			all[j].Prelude, all[j].IsTimed = e.opening.headline, false
-			all[j].Evidence = e.Evidence.With(finding.Supporting, "Before that, "+e.opening.headline+".")
+	for _, e := range lists.Where(all, func(e *episode) bool { return goesOn && e.followsOtherState(p.From) }) {
+		e.IsTimed, e.Evidence = false, e.Evidence.With(finding.Supporting, "Before that, "+e.opening.headline+".")
+		if e.Finding == in.Lead() {
+			in.Course.Prelude = e.opening.headline
 		}
 	}
-	return all
 }
 
 // followsOtherState reports whether an incident has begun with another state of the flow, and not only with another
 // explanation of the same one. The beginning and the duration are then not those of the present state.
 func (e *episode) followsOtherState(began time.Time) bool {
-	if e.opening.rule == "" || e.opening.rule == e.Rule || e.Onset.IsZero() {
+	if e.opening.rule == "" || e.opening.rule == e.Rule || e.Basis != finding.ByJudge {
 		return false
 	}
-	wasStoppedFirst := isDeserted(&e.Finding) && !e.IsTimed
+	wasStoppedFirst := isDeserted(e.Finding) && !e.IsTimed
 	wasSlowFirst := slices.Contains(backlogs, e.opening.rule) && e.Onset.Sub(began) > recoveryTime
 	return wasStoppedFirst || wasSlowFirst && slices.Contains(standstills, e.Rule)
 }

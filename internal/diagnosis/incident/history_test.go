@@ -1,6 +1,7 @@
 package incident
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 	"testing"
@@ -8,6 +9,7 @@ import (
 	"github.com/kscope/kscope/internal/base/lists"
 	"github.com/kscope/kscope/internal/diagnosis/finding"
 	"github.com/kscope/kscope/internal/diagnosis/model"
+	"github.com/kscope/kscope/internal/testkit/forest"
 	"github.com/kscope/kscope/internal/testkit/state"
 	"github.com/kscope/kscope/internal/testkit/variant"
 	"github.com/kscope/kscope/internal/traffic"
@@ -19,13 +21,29 @@ const hour = 3600
 func during(rule string, from, to int) finding.Finding {
 	return finding.Finding{
 		Rule: rule, Text: rule, Severity: finding.Warning, Subject: finding.Subject{Group: "billing"},
-		First: state.At(from), Last: state.At(to), Triage: finding.Triage{State: finding.New},
+		Span: finding.Span{First: state.At(from), Last: state.At(to)},
 	}
 }
 
+// roundOf returns the incidents of some findings. They are new unless they are over.
+func roundOf(all ...finding.Finding) finding.Incidents {
+	incidents := forest.Of(all...)
+	for _, in := range incidents {
+		in.Triage.State = cmp.Or(in.Triage.State, finding.New)
+		if in.Root().Title == usual {
+			in.Triage.State = finding.Usual
+		}
+		in.Triage.Folded = in.Root().Title == isFolded
+	}
+	return incidents
+}
+
+// These titles of a root stand for the triage of its incident.
+const usual, isFolded = "usual", "folded"
+
 func stateDuring(rule string, from, to int) finding.Finding {
 	f := during(rule, from, to)
-	f.IsState, f.Keys = true, []string{"orders/billing"}
+	f.Flow.IsState, f.Keys = true, []string{"orders/billing"}
 	return f
 }
 
@@ -33,7 +51,7 @@ func stateDuring(rule string, from, to int) finding.Finding {
 func recall(s *Store, rounds ...[]finding.Finding) *Store {
 	var replay Store
 	for _, found := range rounds {
-		replay.Add(Round{At: found[0].Last, Findings: found, IsReplay: true})
+		replay.Add(Round{At: found[0].Last, Incidents: roundOf(found...), IsReplay: true})
 	}
 	if replay.last.Before(state.At(hour)) {
 		replay.Add(Round{At: state.At(hour), IsReplay: true})
@@ -48,15 +66,15 @@ func replayed(all ...finding.Finding) *Store {
 }
 
 // withPresent returns the findings of a check that follows a history.
-func withPresent(s *Store, present ...finding.Finding) []finding.Finding {
-	s = s.With(Round{At: state.At(hour + 10), Findings: present})
+func withPresent(s *Store, present ...finding.Finding) []finding.Row {
+	s = s.With(Round{At: state.At(hour + 10), Incidents: roundOf(present...)})
 	s.Link(nil)
-	return s.Findings()
+	return s.Incidents().Rows()
 }
 
 // outline returns the texts of findings, with a + before each effect.
-func outline(all []finding.Finding) string {
-	return strings.Join(lists.Each(all, func(f finding.Finding) string { return strings.Repeat("+", rank(f.EffectOf != "")) + f.Text }), " ")
+func outline(all []finding.Row) string {
+	return strings.Join(lists.Each(all, func(f finding.Row) string { return strings.Repeat("+", rank(f.Parent != nil)) + f.Text }), " ")
 }
 
 func TestHistoryKeepsTheWorstFormOfAFault(t *testing.T) {
@@ -65,8 +83,8 @@ func TestHistoryKeepsTheWorstFormOfAFault(t *testing.T) {
 		stall, later = stateDuring("stalled", 100, 400), stateDuring("lag-remains", 100, 500)
 		later.Severity = finding.Notice
 	}, func() any {
-		all := replayed(stall, later).Findings()
-		return variant.Join(outline(all), all[0].Period.End.Sub(all[0].Period.Start))
+		all := replayed(stall, later).Incidents().Rows()
+		return variant.Join(outline(all), all[0].Of.Course.History.End.Sub(all[0].Of.Course.History.Start))
 	}, "stalled 5m0s", variants{
 		"stalled 6m40s: a brief other explanation": func() { later.Severity = finding.Warning },
 		"lag-remains 6m40s: a worse one":           func() { later.Severity = finding.Error },
@@ -78,14 +96,14 @@ func TestRepairEndsAStallBeforeTheConsumersReturn(t *testing.T) {
 	var skip finding.Finding
 	vary(t, func() {
 		skip = during("records-skipped", hour-5, hour-5)
-		skip.Cause, skip.Kind, skip.Triage.State = "stall-skipped", finding.Damage, finding.Over
+		skip.Cause, skip.Kind, skip.IsOver = "stall-skipped", finding.Damage, true
 	}, func() any {
 		empty := stateDuring("no-members", hour-20, hour+10)
 		empty.Severity = finding.Notice
 		past := recall(&Store{}, []finding.Finding{stateDuring("stalled", hour-300, hour-10)})
-		past.all[0].isOpen = true
+		past.episodesIn(past.incidents...)[0].isOpen = true
 		all := withPresent(past, empty, skip)
-		return variant.Join(all[0].Rule, all[0].Triage.State == finding.Over)
+		return variant.Join(all[0].Rule, all[0].Of.IsOver())
 	}, "stalled true", variants{
 		"stalled true: one of its partitions": func() { skip.Subject.Partition = "1" },
 		"stalled false: another topic":        func() { skip.Subject.Topic = "refunds" },
@@ -96,7 +114,7 @@ func TestHistoryAfterARoundRepeatsNoDamage(t *testing.T) {
 	lost := during("records-deleted", 100, 400)
 	lost.Kind = finding.Damage
 	var s Store
-	s.Add(Round{At: state.At(hour), Findings: []finding.Finding{lost}})
+	s.Add(Round{At: state.At(hour), Incidents: roundOf(lost)})
 	if got := outline(withPresent(recall(&s, []finding.Finding{lost}), lost)); got != "records-deleted" {
 		t.Errorf("got %s", got)
 	}
@@ -107,7 +125,7 @@ func TestEventsOfAHistoryStayApart(t *testing.T) {
 	vary(t, func() {
 		a, b = during("commit-back", 100, 100), during("commit-back", 110, 110)
 		b.Offsets = []finding.Range{{Last: 9}}
-	}, func() any { return len(replayed(a, b).Findings()) }, "2", variants{
+	}, func() any { return len(replayed(a, b).Incidents().Rows()) }, "2", variants{
 		"1: the same evidence":  func() { b.First = a.First },
 		"1: samples of a state": func() { b.Offsets = nil },
 	})
@@ -118,7 +136,7 @@ func TestTimeUpToTheFirstCommitIsNoIncident(t *testing.T) {
 	vary(t, func() {
 		f = during("no-commits", 100, 120)
 		f.Severity = finding.Notice
-	}, func() any { return len(replayed(f).Findings()) }, "0", variants{
+	}, func() any { return len(replayed(f).Incidents().Rows()) }, "0", variants{
 		"1: a warning":       func() { f.Severity = finding.Warning },
 		"1: half an hour":    func() { f.Last = state.At(1900) },
 		"1: still no commit": func() { f.First, f.Last = state.At(hour-20), state.At(hour) },
@@ -132,14 +150,14 @@ func TestMinorIncidentsThatRecurAreListedOnce(t *testing.T) {
 		a.Severity, b.Severity = finding.Notice, finding.Notice
 	}, func() any {
 		between := during("throttled", 500, 500)
-		return len(replayed(a, between, b).Findings()) - 1
+		return len(replayed(a, between, b).Incidents().Rows()) - 1
 	}, "1", variants{
 		"2: the first is a warning":  func() { a.Severity = finding.Warning },
 		"2: the second is a warning": func() { b.Severity = finding.Warning },
 		"2: another rule":            func() { b.Rule = "idle-members" },
 		"2: it names records":        func() { b.Offsets = []finding.Range{{Last: 9}} },
 		"2: harm":                    func() { b.Kind = finding.Harm },
-		"1: folded harm":             func() { b.Kind, b.Triage.Folded = finding.Harm, true },
+		"1: folded harm":             func() { b.Kind, b.Title = finding.Harm, isFolded },
 	})
 }
 
@@ -147,9 +165,9 @@ func TestSeriousEffectProlongsAnIncident(t *testing.T) {
 	var effect finding.Finding
 	vary(t, func() {
 		effect = during("stalled", 100, 160)
-		effect.EffectOf = "rebalances"
+		effect.Parent = forest.After("rebalances")
 	}, func() any {
-		p := recall(&Store{}, []finding.Finding{during("rebalances", 100, 110), effect}).Findings()[0].Period
+		p := recall(&Store{}, []finding.Finding{during("rebalances", 100, 110), effect}).Incidents().Rows()[0].Of.Course.History
 		return p.End.Sub(p.Start)
 	}, "1m0s", variants{
 		"10s: a notice": func() { effect.Severity = finding.Notice },
@@ -161,12 +179,12 @@ func TestIncidentThatStillShowsHasNoEnd(t *testing.T) {
 	var f finding.Finding
 	vary(t, func() { f = during("commit-back", 100, 200) }, func() any {
 		var s, replay Store
-		replay.Add(Round{At: state.At(hour), Findings: []finding.Finding{f}, IsReplay: true})
+		replay.Add(Round{At: state.At(hour), Incidents: roundOf(f), IsReplay: true})
 		s.Recall(&replay, model.Period{From: state.At(0), To: state.At(hour)})
-		return withPresent(&s)[0].Period.End.IsZero()
+		return withPresent(&s)[0].Of.Course.History.End.IsZero()
 	}, "true", variants{
 		"false: an event with records": func() { f.Offsets = []finding.Range{{Last: 9}} },
-		"false: a habit":               func() { f.Triage.State, f.Severity = finding.Usual, finding.Notice },
+		"false: a habit":               func() { f.Title, f.Severity = usual, finding.Notice },
 	})
 }
 
@@ -175,10 +193,10 @@ func TestEndedStateBelowTheToleranceIsFolded(t *testing.T) {
 	vary(t, func() {
 		f = stateDuring("no-members", 100, 140)
 		f.Severity = finding.Notice
-	}, func() any { return replayed(f).Findings()[0].Triage.Folded }, "true", variants{
+	}, func() any { return replayed(f).Incidents().Rows()[0].Triage().Folded }, "true", variants{
 		"false: a warning":  func() { f.Severity = finding.Warning },
 		"false: still away": func() { f.Last = state.At(hour) },
-		"false: no state":   func() { f.IsState = false },
+		"false: no state":   func() { f.Flow.IsState = false },
 	})
 }
 
@@ -193,14 +211,14 @@ func TestOneFormOfAnIncidentInHistoryAndPresentStays(t *testing.T) {
 		"history: it has the whole time":  func() { now.Last = old.Last },
 		"present: that is more severe":    func() { now.Last, now.Severity = old.Last, finding.Error },
 		"history: that is more severe":    func() { now.Severity = finding.Notice },
-		"present: a habit":                func() { old.Last, now.Severity, now.Triage.State = state.At(hour), finding.Notice, finding.Usual },
+		"present: a habit":                func() { old.Last, now.Severity, now.Title = state.At(hour), finding.Notice, usual },
 	})
 }
 
 func TestOngoingIncidentGetsItsBeginningFromTheHistory(t *testing.T) {
 	got := withPresent(replayed(during("stalled", 100, hour)), during("stalled", hour, hour+10))[0]
-	if got.Triage.State != finding.Ongoing || !got.Period.Start.Equal(state.At(100)) || !got.Period.End.IsZero() {
-		t.Errorf("got %+v in %+v", got.Triage, got.Period)
+	if got.Triage().State != finding.Ongoing || !got.Of.Course.History.Start.Equal(state.At(100)) || !got.Of.Course.History.End.IsZero() {
+		t.Errorf("got %+v in %+v", got.Triage(), got.Of.Course.History)
 	}
 }
 
@@ -208,7 +226,7 @@ func TestPresentEffectContinuesOnlyItsOwnHistory(t *testing.T) {
 	var old finding.Finding
 	vary(t, func() { old = during("stalled", 50, hour) }, func() any {
 		effect := during("stalled", hour-100, hour+10)
-		effect.EffectOf = "throttled"
+		effect.Parent = forest.After("throttled")
 		return outline(withPresent(replayed(old), during("throttled", hour-100, hour+10), effect))
 	}, "throttled +stalled", variants{
 		"throttled +stalled stalled: another group": func() { old.Subject.Group = "audit" },
@@ -219,7 +237,7 @@ func TestPresentEffectContinuesOnlyItsOwnHistory(t *testing.T) {
 
 func TestPresentFormKeepsItsEffectsFromTheHistory(t *testing.T) {
 	effect := during("lag-growing", 100, 200)
-	effect.EffectOf = "commit-back"
+	effect.Parent = forest.After("commit-back")
 	s := recall(&Store{}, []finding.Finding{during("commit-back", 100, 100), effect})
 	if got := outline(withPresent(s, during("commit-back", 100, hour))); got != "commit-back +lag-growing" {
 		t.Error(got)
@@ -230,7 +248,7 @@ func TestPresentCauseExplainsLagInTheHistory(t *testing.T) {
 	var old, now finding.Finding
 	vary(t, func() {
 		old, now = during("lag-growing", 100, hour), during("throttled", hour, hour+10)
-	}, func() any { return withPresent(replayed(old), now)[1].EffectOf != "" }, "true", variants{
+	}, func() any { return withPresent(replayed(old), now)[1].Parent != nil }, "true", variants{
 		"false: over":          func() { old.Last = state.At(200) },
 		"false: another group": func() { old.Subject.Group = "audit" },
 		"false: no group":      func() { old.Subject.Group, now.Subject.Group = "", "" },
@@ -249,7 +267,7 @@ func TestAbortExplainsOnlyTheStallThatEndsWithIt(t *testing.T) {
 	}, func() any {
 		s := recall(replayed(stall), []finding.Finding{cause})
 		s.Link([]traffic.Abort{a})
-		return len(finding.Split(s.Findings()))
+		return len(s.Incidents())
 	}, "1", variants{
 		"2: it goes on":      func() { stall.Last = state.At(hour) },
 		"2: no link":         func() { stall.Rule = "no-members" },
@@ -268,8 +286,8 @@ func TestWatchEndsOnlyWhatItHasSeen(t *testing.T) {
 	var w watch
 	recall(&w.Store, []finding.Finding{during("commit-back", 100, 100)}, []finding.Finding{during("stalled", 200, hour)})
 	w.round(hour+10, Checked, during("stalled", 200, hour+10))
-	if got := eventsOf(w.round(hour+20, Checked)); got != "end stalled ongoing" || outline(w.Open()) != "commit-back" {
-		t.Errorf("got %q, and %q is open", got, outline(w.Open()))
+	if got := eventsOf(w.round(hour+20, Checked)); got != "end stalled" || outline(w.Incidents().Rows()) != "commit-back" {
+		t.Errorf("got %q, and %q is open", got, outline(w.Incidents().Rows()))
 	}
 }
 
@@ -277,10 +295,10 @@ func TestStopAfterAnotherStateNamesItsBeginning(t *testing.T) {
 	var old, now finding.Finding
 	vary(t, func() {
 		old, now = stateDuring("lag-growing", 100, hour), stateDuring("no-members", hour, hour+10)
-		old.Past.Headline, now.Onset, now.IsTimed = "billing was too slow", state.At(hour-30), true
+		old.Headline.Past, now.Onset, now.Basis, now.IsTimed = "billing was too slow", state.At(hour-30), finding.ByJudge, true
 	}, func() any {
 		got := withPresent(replayed(old), now)[0]
-		return variant.Join(got.Prelude != "", got.IsTimed)
+		return variant.Join(got.Of.Course.Prelude != "", got.IsTimed)
 	}, "true false", variants{
 		"false true: the same state":         func() { old.Rule = now.Rule },
 		"false true: another explanation":    func() { now.Onset = old.First },

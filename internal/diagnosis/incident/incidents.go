@@ -13,9 +13,8 @@ import (
 )
 
 // Of weighs the findings of the rules, links them, and gives each incident its state.
-// It returns the most severe incidents first, each
-// followed by its effects. The findings of the source about the quorum are among them.
-func Of(q *check.Pass, drafts []check.Draft) (all []finding.Finding) {
+// It returns the most severe incidents first. The findings of the source about the quorum are among them.
+func Of(q *check.Pass, drafts []check.Draft) (all finding.Incidents) {
 	found := lists.Where(lists.Each(drafts, newItem), lists.With(q, isUnusual))
 	slices.SortStableFunc(found, func(a, b *item) int {
 		return cmp.Or(cmp.Compare(rankOf(a.Rule), rankOf(b.Rule)), cmp.Compare(b.Count, a.Count),
@@ -30,33 +29,22 @@ func Of(q *check.Pass, drafts []check.Draft) (all []finding.Finding) {
 		triage(q, head)
 	}
 	slices.SortStableFunc(heads, byHarm)
-	quorum := slices.Clone(q.Summary.Findings)
-	all = slices.Grow(all, len(found))
+	quorum := q.Summary.Findings
 	for _, head := range heads {
 		relate(q, head)
 		relateEffects(q, head)
 		var taken []finding.Finding
 		taken, quorum = takeControllers(head, quorum, q.Summary.Voters...)
-		all = append(all, head.finding())
-		for _, f := range head.effects {
-			all = append(all, f.finding())
-		}
-		all = append(all, taken...)
-	}
-	for i := range all {
-		if f := &all[i]; !f.IsState && signs.IsThroughout(q, f.First, f.Last) {
-			f.IsUndated, f.Course.IsOlder = true, true
-		}
+		all = append(all, head.incident(q, taken))
 	}
 	if len(q.Summary.Findings) == 0 {
 		return all
 	}
-	for i := range quorum {
-		quorum[i].Triage = finding.Triage{
-			State: finding.Ongoing, Reason: "The last check of the controllers shows it.", Label: quorum[i].Text,
-		}
+	ofQuorum := finding.Apart(quorum...)
+	for _, in := range ofQuorum {
+		in.Triage = finding.Triage{State: finding.Ongoing, Reason: "The last check of the controllers shows it.", Label: in.Root().Text}
 	}
-	return finding.SortIncidents(append(quorum, all...))
+	return append(ofQuorum, all...).Sorted()
 }
 
 // isCurrent reports whether the last evidence of a finding is within the window.

@@ -2,13 +2,13 @@ package incident
 
 import (
 	"cmp"
+	"github.com/kscope/kscope/internal/diagnosis/signs"
 	"time"
 
 	"github.com/kscope/kscope/internal/diagnosis/check"
 	"github.com/kscope/kscope/internal/diagnosis/finding"
 	"github.com/kscope/kscope/internal/diagnosis/flow"
 	"github.com/kscope/kscope/internal/diagnosis/model"
-	"github.com/kscope/kscope/internal/diagnosis/signs"
 	"github.com/kscope/kscope/internal/diagnosis/words"
 )
 
@@ -29,30 +29,50 @@ type item struct {
 
 func newItem(d check.Draft) *item { return &item{Draft: d, Outcome: d.Result(), why: d.Reasons()} }
 
-func (f *item) finding() finding.Finding {
-	out := finding.Finding{
-		Rule: f.Rule.Name, Severity: f.Severity, Why: f.why, Kind: f.Kind, Cause: f.Cause,
-		Subject: f.Subject, Offset: f.Offset, Title: f.Title, Keys: f.Keys, Triage: f.triage,
-		Leads: isDown(f), Halt: f.halt(), Move: f.Move, IsState: f.Standing != nil,
-		NamesCause: f.NamesCause, IsTimed: f.IsTimed, IsRepair: f.IsRepair,
-		Evidence: f.Evidence, Excerpt: f.Excerpt, Steps: f.Steps, Commands: f.Commands, Repairs: f.Repairs, Writes: f.Writes,
-		Records: f.Records, Offsets: f.Offsets, Unchecked: f.Unchecked, Extent: f.extent(),
-		LeadCommands: f.LeadCommands, Explains: f.explains, Count: f.Count, Exchanges: f.Exchanges, First: f.First, Last: f.Last,
+// incident returns the finding with its effects, followed by some findings about the quorum.
+func (f *item) incident(q *check.Pass, controllers []finding.Finding) *finding.Incident {
+	all, of := []*finding.Finding(nil), map[*item]*finding.Finding{}
+	for _, x := range append([]*item{f}, f.effects...) {
+		of[x] = x.finding(q)
+		of[x].Parent, all = of[x.parent], append(all, of[x])
+	}
+	for _, effect := range controllers {
+		effect.Parent, all = of[f], append(all, &effect)
+	}
+	in := finding.Trees(all...)[0]
+	in.SetTriage(f.triage)
+	return in
+}
+
+func (f *item) finding(q *check.Pass) *finding.Finding {
+	out := &finding.Finding{
+		Rule: f.Rule.Name, Title: f.Title, Cause: f.Cause, Kind: f.Kind, Severity: f.Severity, Why: f.why,
+		Explains: f.explains, IsRepair: f.IsRepair,
+		Subject: f.Subject, Offset: f.Offset, Keys: f.Keys, Span: f.span(q), Extent: f.extent(),
+		Records: f.Records, Offsets: f.Offsets, Unchecked: f.Unchecked,
+		Evidence: f.Evidence, Excerpt: finding.Excerpt{Text: f.Excerpt}, Count: f.Count, Exchanges: f.Exchanges,
+		Steps: f.Steps, Commands: f.Commands, Writes: f.Writes, Move: f.Move,
 	}
 	out.SetText(f.Text.Map(words.Capital), cmp.Or(f.Headline, f.Text))
-	because := cmp.Or(finding.Tenses(f.Because), f.Clause)
-	out.Because, out.Past.Because = because.Now, because.Past
-	if s := f.Standing; s != nil && s.State >= flow.FallsBehind {
-		out.Onset, out.Course.IsOlder = s.Since, s.AtLeast
-	}
-	out.IsAftermath = f.Standing != nil && f.Standing.FollowsStop() && !f.NamesCause
-	if f.parent != nil {
-		out.EffectOf = f.parent.Rule.Name
-		if !recordEffects.selects(f.root()) {
-			out.DropLeads()
-		}
+	out.Because = cmp.Or(finding.Tenses(f.Because), f.Clause)
+	out.NamesCause, out.IsTimed, out.Leads = f.NamesCause, f.IsTimed, isDown(f)
+	out.Flow.IsState, out.Flow.IsHalt = f.Standing != nil, !f.halt().IsZero()
+	out.Flow.IsAftermath = f.Standing != nil && f.Standing.FollowsStop() && !f.NamesCause
+	if f.parent != nil && !recordEffects.selects(f.root()) {
+		out.DropLeads()
 	}
 	return out
+}
+
+func (f *item) span(q *check.Pass) finding.Span {
+	span := finding.Span{First: f.First, Last: f.Last, Onset: f.First}
+	switch s := f.Standing; {
+	case s != nil && s.State >= flow.FallsBehind:
+		span.Onset, span.Basis, span.IsOlder = s.Since, finding.ByJudge, s.AtLeast
+	case s == nil && signs.IsThroughout(q, f.First, f.Last):
+		span.Basis, span.IsOlder = finding.BySample, true
+	}
+	return span
 }
 
 // onset returns when a finding began. A briefer failure before its longest one can have had another cause.

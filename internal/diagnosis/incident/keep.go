@@ -1,6 +1,7 @@
 package incident
 
 import (
+	"github.com/kscope/kscope/internal/diagnosis/finding"
 	"slices"
 	"time"
 
@@ -9,20 +10,16 @@ import (
 
 // Keep removes the incidents whose times a function rejects. Those about checks that were not possible stay.
 func (s *Store) Keep(accepts func(model.Period) bool) {
-	isDropped := map[*episode]bool{}
-	for _, in := range s.incidents() {
-		isDropped[in[0]] = in[0].Unchecked == nil && !accepts(periodOf(in))
-	}
-	s.all = slices.DeleteFunc(s.all, func(e *episode) bool { return isDropped[e.root()] })
+	s.incidents = slices.DeleteFunc(s.incidents, func(in *finding.Incident) bool {
+		return in.Root().Unchecked == nil && !accepts(periodOf(s.episodesIn(in)))
+	})
 }
 
 // Forget removes the incidents that were over before a time. The present can recall such ones from beyond a history.
 func (s *Store) Forget(before time.Time) {
-	matters := map[*episode]bool{}
-	for _, e := range s.all {
-		if last := model.Later(e.Last, e.seen); !e.isOver() || last.IsZero() || !last.Before(before) {
-			matters[e.root()] = true
-		}
+	matters := func(e *episode) bool {
+		last := model.Later(e.Last, e.seen)
+		return !e.isOver() || last.IsZero() || !last.Before(before)
 	}
-	s.all = slices.DeleteFunc(s.all, func(e *episode) bool { return !matters[e.root()] })
+	s.incidents = slices.DeleteFunc(s.incidents, func(in *finding.Incident) bool { return !slices.ContainsFunc(s.episodesIn(in), matters) })
 }

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"slices"
 	"strconv"
-	"time"
 
 	"github.com/kscope/kscope/internal/base/lists"
 	"github.com/kscope/kscope/internal/diagnosis/check"
@@ -12,86 +11,86 @@ import (
 	"github.com/kscope/kscope/internal/diagnosis/signs"
 )
 
-// WithLogs returns the findings of rules and of logs in one list. A problem in a log stands for the rules that have its
+// WithLogs adds the incidents in logs to those of the rules. A problem in a log stands for the rules that have its
 // cause, so links.txt applies to it, besides the causes that the catalog lists for a cause. The clocks of logs have
 // no reliable date or zone, so only the states of two findings must fit, and not their times.
-func WithLogs(q *check.Pass, found, logged []finding.Finding) []finding.Finding {
-	incidents := finding.Split(slices.Clone(found))
-	var blocking, others [][]finding.Finding
-	for _, own := range finding.Split(slices.Clone(logged)) {
+func WithLogs(q *check.Pass, all, logged finding.Incidents) finding.Incidents {
+	var blocking, others finding.Incidents
+	for _, own := range logged {
 		if testCause(q, own) {
 			blocking = append(blocking, own)
 		} else {
 			others = append(others, own)
 		}
 	}
-	for i := range blocking {
-		weigh(&blocking[i][0], confirmedByCluster)
-		others, blocking[i] = takeLoggedEffects(q, others, blocking[i])
+	for _, own := range blocking {
+		weigh(own.Root(), confirmedByCluster)
+		others = takeLoggedEffects(q, others, own)
 	}
 	for _, own := range slices.Concat(blocking, others) {
-		if own[0].Severity == finding.Notice {
-			incidents = append(incidents, own)
+		if own.Severity() == finding.Notice {
+			all = append(all, own)
 			continue
 		}
-		if n := slices.IndexFunc(incidents, func(in []finding.Finding) bool { return wasStuckAt(q, &in[0], &own[0]) }); n >= 0 {
-			excerpt := incidents[n][0].Excerpt
-			incidents[n] = withLogged(incidents[n], 0, own)
-			incidents[n][0].Excerpt = excerpt // the record says more than the exception
+		if n := slices.IndexFunc(all, func(in *finding.Incident) bool { return wasStuckAt(q, in, own.Root()) }); n >= 0 {
+			stop := all[n].Root()
+			excerpt := stop.Excerpt
+			addLogged(all[n], stop, own)
+			stop.Excerpt = excerpt // the record says more than the exception
 			continue
 		}
-		incidents, own = takeEffects(q, incidents, own)
-		incidents = giveToCause(q, incidents, own)
+		all = giveToCause(q, takeEffects(q, all, own), own)
 	}
-	return finding.SortIncidents(slices.Concat(incidents...))
+	return all.Sorted()
 }
 
-// takeLoggedEffects moves the incidents of a log that follow from a blocking record into the one about that. The log alone
-// had left open whether they do. The exception is often only in the line with which the consumer gives up.
-func takeLoggedEffects(q *check.Pass, incidents [][]finding.Finding, own []finding.Finding) (rest [][]finding.Finding, _ []finding.Finding) {
-	for _, in := range incidents {
-		isOwn := in[0].Severity > finding.Notice && in[0].Subject.Group == own[0].Subject.Group
-		if isOwn && isListed(q, &in[0], &own[0]) {
-			own = joined(own, 0, in)
+// takeLoggedEffects moves the incidents of a log that follow from a blocking record into the one about that, and returns
+// the others. The log alone had left open whether they do. The exception is often only in the line with which the consumer
+// gives up.
+func takeLoggedEffects(q *check.Pass, all finding.Incidents, own *finding.Incident) (rest finding.Incidents) {
+	root := own.Root()
+	for _, in := range all {
+		isOwn := in.Severity() > finding.Notice && in.Root().Subject.Group == root.Subject.Group
+		if isOwn && isListed(q, in.Root(), root) {
+			join(own, root, in)
 		} else {
 			rest = append(rest, in)
 		}
 	}
-	i := slices.IndexFunc(own, func(f finding.Finding) bool { return f.Values.QuotesReason })
-	if i > 0 && own[0].Brief != nil && !own[0].Values.IsExact {
-		brief := *own[0].Brief
-		brief.Quote, own[0].Brief, own[0].Excerpt = own[i].Brief.Quote, &brief, own[i].Excerpt
+	quoting := own.Find(func(f *finding.Finding) bool { return f.Log.Values.QuotesReason })
+	if quoting != nil && root.Log.Brief != nil && !root.Log.Values.IsExact {
+		brief := *root.Log.Brief
+		brief.Quote, root.Log.Brief, root.Excerpt = quoting.Log.Brief.Quote, &brief, quoting.Excerpt
 	}
-	return rest, own
+	return rest
 }
 
-// takeEffects moves the incidents that one of a log explains into that.
-func takeEffects(q *check.Pass, incidents [][]finding.Finding, own []finding.Finding) (rest [][]finding.Finding, _ []finding.Finding) {
-	causes := map[int]int{} // for the index of an incident
-	_, blocks := newInquiry(q, &own[0]).groupStands()
-	for n, in := range incidents {
-		if blocks && in[0].Triage.State == finding.Over {
-			continue // the group has gone on since then, up to the record that blocks it now
+// takeEffects moves the incidents that one of a log explains into that, and returns the others.
+func takeEffects(q *check.Pass, all finding.Incidents, own *finding.Incident) (rest finding.Incidents) {
+	causes := map[*finding.Incident]*finding.Finding{}
+	_, blocks := newInquiry(q, own.Root()).groupStands()
+	for _, in := range all {
+		if in.Root().IsLogged() || blocks && in.IsOver() { // the group has gone on since then, up to the record that blocks it now
+			continue
 		}
-		explains := func(f finding.Finding) bool { return in[0].Log == "" && explainsFound(q, &f, &in[0]) }
-		if i := slices.IndexFunc(own, explains); i >= 0 {
-			causes[n] = i
+		if cause := own.Find(func(f *finding.Finding) bool { return explainsFound(q, f, in.Root()) }); cause != nil {
+			causes[in] = cause
 		}
 	}
-	if isAnonymous(&own[0]) && len(causes) > 1 {
-		return incidents, own
+	if isAnonymous(own.Root()) && len(causes) > 1 {
+		return all
 	}
-	for n, in := range incidents {
-		if i, ok := causes[n]; ok {
-			if clearsRecords(q, &own[0]) {
-				in[0].DropLeads()
-			}
-			own = joined(own, i, in)
-		} else {
+	for _, in := range all {
+		if causes[in] == nil {
 			rest = append(rest, in)
+			continue
 		}
+		if clearsRecords(q, own.Root()) {
+			in.Root().DropLeads()
+		}
+		join(own, causes[in], in)
 	}
-	return rest, own
+	return rest
 }
 
 // clearsRecords reports whether a problem in a log is known not to come from a record. An error of the application can.
@@ -101,33 +100,36 @@ func clearsRecords(q *check.Pass, logged *finding.Finding) bool {
 }
 
 // giveToCause adds an incident of a log to the first one that explains it, or else to the list.
-func giveToCause(q *check.Pass, incidents [][]finding.Finding, own []finding.Finding) [][]finding.Finding {
-	explains := func(f finding.Finding) bool { return f.Log == "" && explainsLogged(q, &f, &own[0]) }
-	causes := lists.Where(incidents, func(in []finding.Finding) bool { return slices.ContainsFunc(in, explains) })
-	if len(causes) == 0 || isAnonymous(&own[0]) && len(causes) > 1 {
-		return append(incidents, own)
+func giveToCause(q *check.Pass, all finding.Incidents, own *finding.Incident) finding.Incidents {
+	causeIn := func(in *finding.Incident) *finding.Finding {
+		return in.Find(func(f *finding.Finding) bool {
+			return !f.IsLogged() && !in.Triage.Folded && explainsLogged(q, f, own.Root())
+		})
 	}
-	n := slices.IndexFunc(incidents, func(in []finding.Finding) bool { return slices.ContainsFunc(in, explains) })
-	incidents[n] = withLogged(incidents[n], slices.IndexFunc(incidents[n], explains), own)
-	return incidents
+	causes := lists.Where(all, func(in *finding.Incident) bool { return causeIn(in) != nil })
+	if len(causes) == 0 || isAnonymous(own.Root()) && len(causes) > 1 {
+		return append(all, own)
+	}
+	addLogged(causes[0], causeIn(causes[0]), own)
+	return all
 }
 
-// withLogged returns an incident with one of a log as evidence for its finding with an index.
-func withLogged(in []finding.Finding, i int, own []finding.Finding) []finding.Finding {
-	cause := &in[i]
-	cause.Evidence = cause.Evidence.With(finding.Supporting, "In a log: "+own[0].Title+". "+own[0].Evidence[0].Now)
-	if cause.Excerpt == "" {
-		cause.Excerpt, cause.IsExcerptOfLog = own[0].Excerpt, true
+// addLogged adds an incident of a log to another one, as evidence for one of its findings.
+func addLogged(in *finding.Incident, cause *finding.Finding, own *finding.Incident) {
+	logged := own.Root()
+	cause.Evidence = cause.Evidence.With(finding.Supporting, "In a log: "+logged.Title+". "+logged.Evidence[0].Now)
+	if cause.Excerpt.Text == "" {
+		cause.Excerpt = finding.Excerpt{Text: logged.Excerpt.Text, IsOfLog: true}
 	}
-	return joined(in, i, own)
+	join(in, cause, own)
 }
 
-// wasStuckAt reports whether a finding that is over is the stop at the record which a log names. The log alone cannot
+// wasStuckAt reports whether an incident that is over is the stop at the record which a log names. The log alone cannot
 // show that its consumer has got past it.
-func wasStuckAt(q *check.Pass, found, logged *finding.Finding) bool {
-	r := logged.Values.Record
-	hasEnded := found.Triage.State == finding.Over && !found.Triage.Folded
-	if r == nil || found.Log != "" || !hasEnded {
+func wasStuckAt(q *check.Pass, stop *finding.Incident, logged *finding.Finding) bool {
+	r, found := logged.Log.Values.Record, stop.Root()
+	hasEnded := stop.IsOver() && !stop.Triage.Folded
+	if r == nil || found.IsLogged() || !hasEnded {
 		return false
 	}
 	isPill := found.Offset == nil && found.Cause == "poison-record" && isInPartitionOf(found, r)
@@ -139,20 +141,15 @@ func wasStuckAt(q *check.Pass, found, logged *finding.Finding) bool {
 	return isSameStop && hasPassed && !isBlocking
 }
 
-// joined returns an incident with another one as the effect of its finding with an index.
-func joined(in []finding.Finding, cause int, effects []finding.Finding) []finding.Finding {
-	t := in[0].Triage
-	if t.Folded || t.State == "" && !effects[0].Triage.Folded {
-		t = effects[0].Triage
+// join makes another incident the effect of a finding in one.
+func join(in *finding.Incident, cause *finding.Finding, other *finding.Incident) {
+	t := in.Triage
+	if t.Folded || t.State == "" && !other.Triage.Folded {
+		t = other.Triage
 	}
-	all := slices.Concat(in, effects)
-	first := &all[len(in)]
-	first.EffectOf, first.Halt = in[cause].Rule, time.Time{}
-	weigh(&all[0], including(first.Rule, first.Severity))
-	for i := range all {
-		all[i].Triage = t
-	}
-	return all
+	weigh(in.Root(), including(other.Root().Rule, other.Severity()))
+	in.Adopt(cause, other)
+	in.SetTriage(t)
 }
 
 // explainsFound reports whether a problem in a log can be the cause of a finding that has none yet.
@@ -177,7 +174,7 @@ func explainsFound(q *check.Pass, logged, found *finding.Finding) bool {
 
 // explainsLogged reports whether a finding can be the cause of a problem in a log, or is the same problem.
 func explainsLogged(q *check.Pass, found, logged *finding.Finding) bool {
-	if !canPrecede(found, logged) || found.Triage.Folded {
+	if !canPrecede(found, logged) {
 		return false
 	}
 	isOne := isSame(found, logged) || isSameRecord(found, logged)
@@ -205,7 +202,7 @@ func shareSubject(a, b *finding.Finding) bool {
 
 // canPrecede reports whether the states of two findings allow that one is the cause of the other.
 func canPrecede(cause, effect *finding.Finding) bool {
-	return cause.Triage.State != finding.Over || effect.Triage.State == finding.Over
+	return !cause.IsOver || effect.IsOver
 }
 
 func isSame(found, logged *finding.Finding) bool {
@@ -214,7 +211,7 @@ func isSame(found, logged *finding.Finding) bool {
 
 // isSameRecord reports whether a rule has found the fault in the record that a log names.
 func isSameRecord(found, logged *finding.Finding) bool {
-	r := logged.Values.Record
+	r := logged.Log.Values.Record
 	if r == nil || found.Offset == nil {
 		return false
 	}
@@ -234,7 +231,7 @@ func isDetailOf(q *check.Pass, logged, found *finding.Finding) bool {
 // isListed reports whether the catalog has the cause of a finding among those of another one, or of its rule.
 func isListed(q *check.Pass, effect, of *finding.Finding) bool {
 	ids := []string{effect.Cause}
-	if i := slices.IndexFunc(q.Rules, func(r *check.Rule) bool { return effect.Log == "" && r.Name == effect.Rule }); i >= 0 {
+	if i := slices.IndexFunc(q.Rules, func(r *check.Rule) bool { return !effect.IsLogged() && r.Name == effect.Rule }); i >= 0 {
 		ids = append(ids, q.Rules[i].Cause)
 	}
 	return slices.ContainsFunc(ids, func(id string) bool {
@@ -253,7 +250,7 @@ func follows(q *check.Pass, effect, of *finding.Finding) bool {
 
 // rulesOf returns the rule of a finding. For a problem in a log, it returns the rules with its cause or its errors.
 func rulesOf(q *check.Pass, f *finding.Finding) (names []string) {
-	if f.Log == "" {
+	if !f.IsLogged() {
 		return []string{f.Rule}
 	}
 	c, ok := q.Causes.ByID(f.Cause)

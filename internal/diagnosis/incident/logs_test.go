@@ -10,6 +10,7 @@ import (
 	"github.com/kscope/kscope/internal/diagnosis/check"
 	"github.com/kscope/kscope/internal/diagnosis/finding"
 	"github.com/kscope/kscope/internal/diagnosis/model"
+	"github.com/kscope/kscope/internal/testkit/forest"
 	"github.com/kscope/kscope/internal/testkit/state"
 	"github.com/kscope/kscope/message"
 )
@@ -18,8 +19,8 @@ func TestLinksBetweenLogsAndRules(t *testing.T) {
 	type all = []finding.Finding
 	logged := func(cause, group string, state finding.State) finding.Finding {
 		return finding.Finding{
-			Rule: cause, Cause: cause, Severity: finding.Error, Log: "app.log:1", Evidence: finding.Sentences("app.log has it once."),
-			Subject: finding.Subject{Group: group}, Triage: finding.Triage{State: state},
+			Rule: cause, Cause: cause, Severity: finding.Error, Log: finding.Logged{File: "app.log", Line: 1}, Evidence: finding.Sentences("app.log has it once."),
+			Subject: finding.Subject{Group: group}, Span: finding.Span{IsOver: state == finding.Over},
 		}
 	}
 	failed := func(connector string) finding.Finding {
@@ -42,9 +43,9 @@ func TestLinksBetweenLogsAndRules(t *testing.T) {
 		"two tasks fit":        {all{failed("a"), failed("b")}, logged("request-too-large", "", ""), "request-too-large task-failed task-failed"},
 	} {
 		q := &check.Pass{Cluster: model.New(message.New(catalog.Builtin(), "")), Causes: cause.New()}
-		got := WithLogs(q, test.found, all{test.logged})
-		text := strings.Join(lists.Each(got, func(f finding.Finding) string {
-			if f.EffectOf != "" {
+		got := WithLogs(q, forest.Of(test.found...), forest.Of(test.logged)).Rows()
+		text := strings.Join(lists.Each(got, func(f finding.Row) string {
+			if f.Parent != nil {
 				return ">" + f.Rule
 			}
 			return f.Rule
@@ -57,7 +58,7 @@ func TestLinksBetweenLogsAndRules(t *testing.T) {
 
 func TestLoggedRecordThatWasSkipped(t *testing.T) {
 	stop := finding.Finding{
-		Rule: "stalled", Cause: "poison-record", Severity: finding.Warning, Triage: finding.Triage{State: finding.Over},
+		Rule: "stalled", Cause: "poison-record", Severity: finding.Warning, Span: finding.Span{IsOver: true},
 		Subject: finding.Subject{Group: "billing", Topic: "orders", Partition: "0"},
 	}
 	for _, test := range []struct {
@@ -74,12 +75,12 @@ func TestLoggedRecordThatWasSkipped(t *testing.T) {
 	} {
 		q := state.Pass(t, "tool committed orders/0=15 group=billing", "tool committed orders/0=10 group=audit")
 		logged := finding.Finding{
-			Rule: "prefix-unexpected", Cause: "prefix-unexpected", Severity: finding.Warning, Log: "app.log:1",
+			Rule: "prefix-unexpected", Cause: "prefix-unexpected", Severity: finding.Warning, Log: finding.Logged{File: "app.log", Line: 1},
 			Evidence: finding.Sentences("app.log has it once."), Subject: finding.Subject{Group: test.group},
-			Values: finding.Values{Record: &test.record},
 		}
-		got := WithLogs(q, []finding.Finding{stop}, []finding.Finding{logged})
-		if isJoined := got[1].EffectOf == "stalled" && got[1].Triage.State == finding.Over; isJoined != test.isJoined {
+		logged.Log.Values.Record = &test.record
+		got := WithLogs(q, forest.Of(stop), forest.Of(logged)).Rows()
+		if isJoined := got[1].EffectOf() == "stalled" && got[1].IsOver; isJoined != test.isJoined {
 			t.Errorf("%+v: got %+v", test, got)
 		}
 	}
@@ -89,30 +90,31 @@ func TestLeadsGiveWayToALoggedCause(t *testing.T) {
 	for id, wantsLeads := range map[string]bool{"group-acl": false, "handler-failed": true} {
 		stall := stallOf("billing", "orders")
 		stall.Evidence = finding.Evidence{{Phrase: finding.Plain("The record is odd."), IsLead: true}}
-		stall.Commands, stall.LeadCommands = []string{"kscope records"}, []string{"kscope records"}
+		stall.Commands = finding.Commands{{Text: "kscope records", IsLead: true}}
 		logged := finding.Finding{
-			Rule: id, Cause: id, Severity: finding.Error, Log: "app.log:1", Evidence: finding.Sentences("app.log has it once."),
+			Rule: id, Cause: id, Severity: finding.Error, Log: finding.Logged{File: "app.log", Line: 1}, Evidence: finding.Sentences("app.log has it once."),
 			Subject: finding.Subject{Group: "billing"},
 		}
 		q := &check.Pass{Cluster: model.New(message.New(catalog.Builtin(), "")), Causes: cause.New()}
 		q.Rules = []*check.Rule{{Name: "acl-group-missing", Cause: "group-acl"}}
-		got := WithLogs(q, []finding.Finding{stall}, []finding.Finding{logged})[1]
-		if got.EffectOf != id || len(got.Evidence) > 0 != wantsLeads || len(got.Commands) > 0 != wantsLeads {
-			t.Errorf("%s: got an effect of %q with %q and %q", id, got.EffectOf, got.Evidence, got.Commands)
+		got := WithLogs(q, forest.Of(stall), forest.Of(logged)).Rows()[1]
+		if got.EffectOf() != id || len(got.Evidence) > 0 != wantsLeads || len(got.Commands) > 0 != wantsLeads {
+			t.Errorf("%s: got an effect of %q with %q and %q", id, got.EffectOf(), got.Evidence, got.AllCommands())
 		}
 	}
 }
 
 func TestBlockingRecordExplainsNoEarlierStop(t *testing.T) {
 	past, present := stallOf("billing", "orders"), stallOf("billing", "orders")
-	past.Triage.State, present.Triage.State = finding.Over, finding.Ongoing
+	past.IsOver = true
 	logged := finding.Finding{
-		Rule: "handler-failed", Cause: "handler-failed", Severity: finding.Error, Log: "app.log:1", Subject: finding.Subject{Group: "billing"},
-		Evidence: finding.Sentences("app.log has it once."), Values: finding.Values{Record: &finding.Record{Topic: "orders", Offset: 15}},
+		Rule: "handler-failed", Cause: "handler-failed", Severity: finding.Error, Log: finding.Logged{File: "app.log", Line: 1}, Subject: finding.Subject{Group: "billing"},
+		Evidence: finding.Sentences("app.log has it once."),
 	}
+	logged.Log.Values.Record = &finding.Record{Topic: "orders", Offset: 15}
 	q := state.Pass(t, "tool committed orders/0=15 group=billing")
-	got := finding.Split(WithLogs(q, []finding.Finding{past, present}, []finding.Finding{logged}))
-	if len(got) != 2 || len(got[0]) != 2 || got[1][0].Triage.State != finding.Over {
+	got := WithLogs(q, forest.Of(past, present), forest.Of(logged))
+	if len(got) != 2 || !got[0].HasEffects() || !got[1].IsOver() {
 		t.Errorf("got %+v, want the logged error with the present stop, and the past one alone", got)
 	}
 }

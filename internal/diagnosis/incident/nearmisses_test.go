@@ -101,9 +101,9 @@ func TestExtentOfAGroupWithoutTopicsHasAllItsLag(t *testing.T) {
 		q = passAfter(t, "app commit orders/0=1 refunds/0=1", "wait 10s", "app offsets orders/0=5 refunds/0=3")
 		f = finding.Finding{Kind: finding.Harm, Count: 1, Subject: finding.Subject{Group: "billing"}}
 	}, func() any {
-		all := []finding.Finding{f}
+		all := finding.Apart(f)
 		Measure(q, all)
-		return variant.Join(all[0].Extent.Backlog.Lag, int(all[0].Extent.Period))
+		return variant.Join(all[0].Root().Extent.Backlog.Lag, int(all[0].Root().Extent.Period))
 	}, "6 10", variants{
 		"4 10: one topic":       func() { f.Subject.Topic = "orders" },
 		"6 0: an unknown start": func() { q.Start = time.Time{} },
@@ -285,7 +285,7 @@ func TestAbandonedBacklogIsNoWorseAsAWarning(t *testing.T) {
 		old = finding.Finding{Extent: finding.Extent{Backlog: &finding.Backlog{Lag: 9, Wait: 60, Committed: 5}}}
 		now = finding.Finding{Severity: finding.Warning}
 		now.Extent.Backlog = &finding.Backlog{Lag: 90, Wait: 6000, Committed: 5}
-	}, func() any { return worsening(&old, &now) != "" }, "false", variants{
+	}, func() any { return worsening(finding.Apart(old)[0], &now) != "" }, "false", variants{
 		"true: it has a member": func() { now.Extent.Backlog.Members = 1 },
 	})
 }

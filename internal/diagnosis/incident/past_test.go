@@ -5,18 +5,18 @@ import (
 	"testing"
 
 	"github.com/kscope/kscope/internal/diagnosis/check"
-	"github.com/kscope/kscope/internal/diagnosis/finding"
 	"github.com/kscope/kscope/internal/diagnosis/model"
+	"github.com/kscope/kscope/internal/testkit/forest"
 	"github.com/kscope/kscope/internal/testkit/state"
 )
 
 func TestForgetsOnlyWhatWasOver(t *testing.T) {
 	early, late, lasting := during("early", 10, 90), during("late", 10, 110), during("lasting", 10, 90)
-	early.Triage.State, late.Triage.State = finding.Over, finding.Over
+	early.IsOver, late.IsOver = true, true
 	var s Store
-	s.Add(Round{At: state.At(hour), Findings: []finding.Finding{early, late, lasting}})
+	s.Add(Round{At: state.At(hour), Incidents: forest.Of(early, late, lasting)})
 	s.Forget(state.At(100))
-	if got := outline(s.Findings()); len(s.all) != 2 || strings.Contains(got, "early") {
+	if got := outline(s.Incidents().Rows()); len(s.incidents) != 2 || strings.Contains(got, "early") {
 		t.Errorf("got %s", got)
 	}
 }
@@ -26,7 +26,7 @@ func TestStopWithinAStopIsNoIncident(t *testing.T) {
 		empty := stateDuring("no-members", 200, 250)
 		empty.Keys = []string{topic + "/billing"}
 		other := during("other", 150, 160) // its round lacks the stall
-		all := replayed(stateDuring("stalled", 100, 140), other, empty, stateDuring("stalled", 100, 400)).Findings()
+		all := replayed(stateDuring("stalled", 100, 140), other, empty, stateDuring("stalled", 100, 400)).Incidents().Rows()
 		if got := strings.ReplaceAll(outline(all), " other", ""); got != want {
 			t.Errorf("%s: got %s, want %s", topic, got, want)
 		}
@@ -62,12 +62,13 @@ func TestSilentTopicPutsAStopInDoubt(t *testing.T) {
 
 func TestEndThatOnlyPollsShowIsRough(t *testing.T) {
 	for isAsked, want := range map[bool]string{true: "ended at about 12:01:15", false: "ended at 12:01:15"} {
-		in := []finding.Finding{during("open-transaction", 0, 60), stateDuring("stalled", 0, 60)}
-		in[1].EffectOf = in[0].Rule
+		stall := stateDuring("stalled", 0, 60)
+		stall.Parent = forest.After("open-transaction")
+		in := forest.Of(during("open-transaction", 0, 60), stall)[0]
 		q := &check.Pass{Cluster: &model.Cluster{}}
 		q.Asked, q.Now = isAsked, state.At(75)
 		Close(q, in, q.Now)
-		if got := in[0].Course.EndText(); !strings.HasSuffix(got, want) {
+		if got := in.Course.EndText(); !strings.HasSuffix(got, want) {
 			t.Errorf("got %q, want %q", got, want)
 		}
 	}

@@ -28,8 +28,8 @@ type inquiry struct {
 }
 
 func newInquiry(q *check.Pass, f *finding.Finding) *inquiry {
-	in := &inquiry{Pass: q, Values: f.Values, group: f.Subject.Group, topics: f.Topics()}
-	in.hasDoubt = f.Brief != nil && f.Brief.Doubt != ""
+	in := &inquiry{Pass: q, Values: f.Log.Values, group: f.Subject.Group, topics: f.Topics()}
+	in.hasDoubt = f.Log.Brief != nil && f.Log.Brief.Doubt != ""
 	if in.topics == nil && in.Values.Record != nil {
 		in.topics = []string{in.Values.Record.Topic}
 	}

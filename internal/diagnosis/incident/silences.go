@@ -10,14 +10,14 @@ import (
 
 // doubtStops takes the blame from the consumers of past stops during which their topics were silent. A history lacks the
 // high watermark, so records that the brokers have held back seem to have waited for the consumer.
-func (s *Store) doubtStops() {
+func (s *Store) doubtStops(all []*episode) {
 	const (
 		doubt  = "Its topic got no records then either, as with too few in-sync replicas, so the consumer may not be at fault."
 		remedy = "Look in the logs of the brokers whether the partition lacked in-sync replicas or a leader at that time. " +
 			"If not, look in the log of the consumer."
 	)
-	for _, e := range s.all {
-		isUnexplained := e.cause == nil && slices.Contains(unexplainedStops, e.Rule+"/"+e.Cause)
+	for _, e := range all {
+		isUnexplained := e.Parent == nil && slices.Contains(unexplainedStops, e.Rule+"/"+e.Cause)
 		isPast, hasDoubt := e.isReplayed && e.isOver(), e.Remedy == remedy
 		isSuspect := isUnexplained && isPast && !hasDoubt
 		if isSuspect && slices.ContainsFunc(s.Inflows, e.fallsIntoLull) {

@@ -31,14 +31,14 @@ func (f *item) halt() (none time.Time) {
 type coincidence struct {
 	verb   string
 	within time.Duration
-	of     func(*finding.Finding) time.Time // zero if the stop lacks it
+	of     func(*finding.Finding) time.Time // zero if the halt lacks it
 }
 
 var coincidences = []coincidence{
-	{"stopped", stopTime, func(f *finding.Finding) time.Time { return f.Halt }},
+	{"stopped", stopTime, func(f *finding.Finding) time.Time { return f.Onset }},
 	// The stop of a quiet topic only shows with its next record, but it ends with the others.
 	{"went on", recoveryTime, func(f *finding.Finding) (none time.Time) {
-		if f.Halt.IsZero() || f.Triage.State != finding.Over {
+		if !f.IsOver {
 			return none
 		}
 		return f.Last
@@ -47,66 +47,58 @@ var coincidences = []coincidence{
 
 // Together makes one incident of the groups that have stopped at the same time without a known cause. Something that
 // they share is more likely than a fault of each.
-func Together(all []finding.Finding, causes *cause.Catalog) []finding.Finding {
-	if !slices.ContainsFunc(all, func(f finding.Finding) bool { return !f.Halt.IsZero() }) {
+func Together(all finding.Incidents, causes *cause.Catalog) finding.Incidents {
+	if !all.Has(func(f *finding.Finding) bool { return f.Flow.IsHalt }) {
 		return all
 	}
-	incidents := finding.Split(slices.Clone(all))
 	shared, _ := causes.ByID("shared-outage")
 	for _, c := range coincidences {
 		// A group whose consumers have left waits for nothing, so it has little in common with one that hangs.
-		c.join(incidents, false, &shared)
-		c.join(incidents, true, &shared)
+		all = c.join(c.join(all, false, &shared), true, &shared)
 	}
-	return slices.Concat(incidents...)
+	return all
 }
 
-// join moves the incidents that coincide into the first of them, and leaves the others empty.
-func (c coincidence) join(incidents [][]finding.Finding, areDeserted bool, shared *cause.Cause) {
-	at := func(i int) time.Time { return c.of(&incidents[i][0]) }
-	var stops []int
-	for i, in := range incidents {
-		if in != nil && !at(i).IsZero() && isDeserted(&in[0]) == areDeserted {
-			stops = append(stops, i)
-		}
-	}
-	slices.SortStableFunc(stops, func(a, b int) int { return at(a).Compare(at(b)) })
+// join replaces the first of the incidents that coincide with their common one, and removes the others.
+func (c coincidence) join(all finding.Incidents, areDeserted bool, shared *cause.Cause) finding.Incidents {
+	at := func(in *finding.Incident) time.Time { return c.of(in.Root()) }
+	stops := lists.Where(all, func(in *finding.Incident) bool {
+		return in.Root().Flow.IsHalt && !at(in).IsZero() && isDeserted(in.Root()) == areDeserted
+	})
+	slices.SortStableFunc(stops, func(a, b *finding.Incident) int { return at(a).Compare(at(b)) })
 	for len(stops) > 0 {
 		var groups []string
 		n := 0
 		for ; n < len(stops) && at(stops[n]).Sub(at(stops[0])) <= c.within; n++ {
-			groups = lists.AppendNew(groups, incidents[stops[n]][0].Subject.Group)
+			groups = lists.AppendNew(groups, stops[n].Root().Subject.Group)
 		}
 		if len(groups) < leastTogether {
 			stops = stops[1:]
 			continue
 		}
-		same := lists.Each(stops[:n], func(i int) []finding.Finding { return incidents[i] })
 		clause := fmt.Sprintf(" %s within %s of each other, so they probably waited for the same thing.",
 			c.verb, words.Duration(at(stops[n-1]).Sub(at(stops[0]))))
 		evidence := finding.Fact{
 			Phrase: finding.Plain(words.Some(lists.Each(groups, words.Quoted)) + clause), Short: finding.Plain("They" + clause),
 			Rank: finding.Decisive,
 		}
-		for _, i := range stops[:n] {
-			incidents[i] = nil
-		}
-		incidents[slices.Min(stops[:n])] = commonStop(same, groups, evidence, shared)
+		coincides := func(in *finding.Incident) bool { return slices.Contains(stops[:n], in) }
+		place := slices.IndexFunc(all, coincides)
+		all = slices.Insert(slices.DeleteFunc(all, coincides), place, commonStop(stops[:n], groups, evidence, shared))
 		stops = stops[n:]
 	}
+	return all
 }
 
 func isDeserted(f *finding.Finding) bool { return f.Rule == "no-members" }
 
 // commonStop returns one incident for some stops, each of which keeps its end. Of those that go on, the one that has begun its
 // alert first leads it, so that the alert stays.
-func commonStop(stops [][]finding.Finding, groups []string, evidence finding.Fact, shared *cause.Cause) []finding.Finding {
-	isOver := func(in []finding.Finding) int { return rank(in[0].Triage.State == finding.Over) }
-	slices.SortStableFunc(stops, func(a, b []finding.Finding) int {
-		return cmp.Or(isOver(a)-isOver(b), a[0].Episode.ID-b[0].Episode.ID)
+func commonStop(stops finding.Incidents, groups []string, evidence finding.Fact, shared *cause.Cause) *finding.Incident {
+	slices.SortStableFunc(stops, func(a, b *finding.Incident) int {
+		return cmp.Or(rank(a.IsOver())-rank(b.IsOver()), a.Root().ID-b.Root().ID)
 	})
-	all := slices.Concat(stops...)
-	head := &all[0]
+	common, head := stops[0], stops[0].Root()
 	head.Evidence = slices.Concat(finding.Evidence{evidence}, finding.Sentences(head.Text+"."), head.Evidence)
 	for i := 1; i < len(head.Evidence); i++ {
 		head.Evidence[i].Rank = finding.Method // these are about one of the groups
@@ -118,13 +110,13 @@ func commonStop(stops [][]finding.Finding, groups []string, evidence finding.Fac
 	head.OwnText, head.NamesCause = head.Text, false
 	head.SetText(finding.Plain(words.Count(len(groups), "group")+" stopped at the same time"),
 		finding.Plain(words.Some(lists.Each(groups, words.Name))+symptom))
-	head.Leads, head.Cause, head.Halt = true, shared.ID, time.Time{}
-	for i := range all[1:] {
-		f := &all[i+1]
-		weigh(head, including(f.Rule, f.Severity))
-		if f.EffectOf == "" {
-			f.EffectOf, f.Steps = head.Rule, head.Steps
-		}
+	head.Leads, head.Cause, head.Flow.IsHalt = true, shared.ID, false
+	for _, in := range stops[1:] {
+		in.Root().Steps = head.Steps
+		common.Adopt(head, in)
 	}
-	return all
+	for f := range common.All() {
+		weigh(head, including(f.Rule, f.Severity))
+	}
+	return common
 }

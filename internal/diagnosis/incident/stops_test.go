@@ -2,12 +2,14 @@ package incident
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 	"testing"
 
 	"github.com/kscope/kscope/internal/base/lists"
 	"github.com/kscope/kscope/internal/diagnosis/cause"
 	"github.com/kscope/kscope/internal/diagnosis/finding"
+	"github.com/kscope/kscope/internal/testkit/forest"
 	"github.com/kscope/kscope/internal/testkit/state"
 )
 
@@ -32,24 +34,25 @@ func TestTogether(t *testing.T) {
 				t.Fatal(err)
 			}
 			f := during("stalled", from, to)
-			f.Subject.Group, f.Episode.ID = word[:1], i
+			f.Subject.Group, f.ID = word[:1], i
 			if word[0] != 'x' {
-				f.Halt = state.At(from)
+				f.Flow.IsHalt = true
 			}
 			if word[0] == 'n' {
 				f.Rule = "no-members"
 			}
 			if to > 0 {
-				f.Triage.State = finding.Over
+				f.IsOver = true
 			}
 			all = append(all, f)
 		}
-		got := lists.Each(finding.Split(Together(all, causes)), func(in []finding.Finding) string {
+		got := lists.Each(Together(forest.Of(all...), causes), func(whole *finding.Incident) string {
+			in := slices.Collect(whole.All())
 			isWhole := in[0].Text == "3 groups stopped at the same time" && strings.Contains(in[len(in)-1].Remedy, "brokers")
 			if isWhole != (len(in) > 1) {
 				t.Errorf("%s: got %+v", stops, in)
 			}
-			return strings.Join(lists.Each(in, func(f finding.Finding) string { return f.Subject.Group }), "")
+			return strings.Join(lists.Each(in, func(f *finding.Finding) string { return f.Subject.Group }), "")
 		})
 		if got := strings.Join(got, " "); got != want {
 			t.Errorf("%s: got %q, want %q", stops, got, want)
@@ -60,16 +63,16 @@ func TestTogether(t *testing.T) {
 func TestReturnOfOneGroupIsNoAllClear(t *testing.T) {
 	stop := func(group string) finding.Finding {
 		f := during("no-members", 10, 10)
-		f.Subject.Group, f.Text, f.Halt = group, group, f.First
+		f.Subject.Group, f.Text, f.Flow.IsHalt = group, group, true
 		return f
 	}
 	a, b, c := stop("a"), stop("b"), stop("c")
 	var w watch
 	var got []string
 	for i, all := range [][]finding.Finding{{a, b}, {a, b, c}, {b, c}} {
-		w.Add(Round{At: state.At(20 + i), Findings: all})
-		got = lists.Each(w.Update(Together(w.Findings(), cause.New()), state.At(20+i)), func(c finding.Change) string {
-			return fmt.Sprint(c.Event, " ", c.Text, " ", c.Incident)
+		w.Add(Round{At: state.At(20 + i), Incidents: forest.Of(all...)})
+		got = lists.Each(w.Update(Together(w.Incidents(), cause.New()), state.At(20+i)), func(c finding.Change) string {
+			return fmt.Sprint(c.Event, " ", c.Text, " ", c.Of.ID)
 		})
 	}
 	if text := strings.Join(got, ", "); text != "change b 2, change c 1, end a 1" {
@@ -81,11 +84,10 @@ func TestAllowanceForOneGroupLeavesThoseThatStoppedWithIt(t *testing.T) {
 	var all []finding.Finding
 	for _, group := range []string{"a", "b", "c"} {
 		f := during("no-members", 10, 10)
-		f.Subject.Group, f.Halt = group, f.First
+		f.Subject.Group, f.Flow.IsHalt = group, true
 		all = append(all, f)
 	}
-	all = Accept(Together(all, cause.New()), []Allowance{{Rule: "no-members", Subject: "a"}}, nil)
-	for _, f := range all {
+	for f := range Accept(Together(forest.Of(all...), cause.New()), []Allowance{{Rule: "no-members", Subject: "a"}}, nil).Findings() {
 		if f.IsAccepted() != (f.Subject.Group == "a") || f.Severity != finding.Warning {
 			t.Errorf("group %s: got the severity %v and %+v", f.Subject.Group, f.Severity, f.Accepted)
 		}

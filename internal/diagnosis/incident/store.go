@@ -2,6 +2,7 @@ package incident
 
 import (
 	"cmp"
+	"github.com/kscope/kscope/internal/base/lists"
 	"slices"
 	"time"
 
@@ -21,9 +22,9 @@ const (
 
 // Round is a look at a cluster, in the present or in its history.
 type Round struct {
-	At       time.Time // its end
-	Findings []finding.Finding
-	SightOf  func(*finding.Finding) Sight // nil if everything was checked
+	At        time.Time // its end
+	Incidents finding.Incidents
+	SightOf   func(*finding.Finding) Sight // nil if everything was checked
 	// IsReplay reports that it is a moment of the history. Its findings stay after their end, in their worst forms.
 	IsReplay bool
 	// Window is how long other damage stays after its last evidence; 0 is for ever.
@@ -37,93 +38,132 @@ func (r *Round) sightOf(f *finding.Finding) Sight {
 	return r.SightOf(f)
 }
 
-// Store keeps the findings of a cluster through time. A check, a watch and the replays of a history only add rounds to
+// Store keeps the incidents of a cluster through time. A check, a watch and the replays of a history only add rounds to
 // it. The zero value is empty.
 type Store struct {
 	// Inflows are the times in which topics have got records, according to a history.
 	Inflows []model.TopicHistory
 
-	all         []*episode // those of the last round first, in its order
+	incidents   finding.Incidents // those of the last round first, in its order
+	memories    map[int]*memory   // by the IDs of their findings
 	ids         int
 	held        int
 	first, last time.Time // of the rounds
 }
 
-// episode is a finding from its first to its last evidence.
-type episode struct {
-	finding.Finding
-	cause  *episode  // the first finding of its incident, or nil
-	isOpen bool      // the last round has it, or could not check it
-	seen   time.Time // its last evidence in any form
+// memory is what the rounds have shown about a finding besides its form.
+type memory struct {
+	since    time.Time // the end of the first round that had it
+	start    time.Time // its first evidence in any form
+	seen     time.Time // its last one
+	isOpen   bool      // the last round has it, or could not check it
+	hasEnded bool      // according to its last round
 
 	// isReplayed reports that its form is from the history. The other fields are only for such a one.
 	isReplayed bool
-	history    model.Period  // of its replay
-	state      finding.State // in its last round
-	recurs     bool          // it stands for several minor ones
-	other      time.Time     // since when rounds have explained it by another rule; zero if the last one has not
+	history    model.Period // of its replay
+	began      time.Time    // the beginning of its incident there
+	recurs     bool         // it stands for several minor ones
+	other      time.Time    // since when rounds have explained it by another rule; zero if the last one has not
 	// opening is the form with which a state has begun, if the rule has changed since then.
 	opening struct{ rule, headline string }
+}
+
+// episode is a finding of a Store from its first to its last evidence.
+type episode struct {
+	*finding.Finding
+	*memory
+	triage finding.Triage // of the incident in which it has got its form
+}
+
+// episodesIn returns the findings of some incidents of the store.
+func (s *Store) episodesIn(all ...*finding.Incident) (episodes []*episode) {
+	for _, in := range all {
+		for f := range in.All() {
+			episodes = append(episodes, &episode{f, s.memories[f.ID], in.Triage})
+		}
+	}
+	return episodes
+}
+
+// keep replaces the incidents with those that the links between some episodes make. A finding whose cause is not among
+// them gets the cause of that.
+func (s *Store) keep(all []*episode) {
+	s.memories = make(map[int]*memory, len(all))
+	triages := make(map[*finding.Finding]finding.Triage, len(all))
+	for _, e := range all {
+		s.memories[e.ID], triages[e.Finding] = e.memory, e.triage
+	}
+	for _, e := range all {
+		for e.Parent != nil && s.memories[e.Parent.ID] == nil {
+			e.Parent = e.Parent.Parent
+		}
+	}
+	s.incidents = finding.Trees(lists.Each(all, func(e *episode) *finding.Finding { return e.Finding })...)
+	for _, in := range s.incidents {
+		in.Triage = triages[in.Root()]
+		in.Triage = in.TriageOf(in.Root())
+	}
 }
 
 // Held returns the number of findings that the last round has only kept because it could not check them.
 func (s *Store) Held() int { return s.held }
 
-// Add continues, begins and ends episodes with the findings of a round.
+// Add continues, begins and ends episodes with the incidents of a round, which it does not change.
 func (s *Store) Add(r Round) {
 	s.first = cmp.Or(s.first, r.At)
-	earlier, isShown := s.match(&r), map[*episode]bool{}
+	before := s.episodesIn(s.incidents...)
+	earlier, isShown := match(before, r.Incidents), map[*episode]bool{}
 	var all []*episode
-	var head *episode
-	for i := range r.Findings {
-		f, e := &r.Findings[i], earlier[i]
-		if f.EffectOf == "" {
-			head = nil
+	for _, in := range r.Incidents {
+		var root *finding.Finding // the first one that the round has seen
+		stored := map[*finding.Finding]*finding.Finding{}
+		for f := range in.All() {
+			if r.sightOf(f) == Unseen {
+				continue
+			}
+			e := earlier[f]
+			if e == nil {
+				e = s.begin(f, &r)
+			}
+			e.update(f, &r, in.Triage, cmp.Or(stored[f.Parent], root), s.isReplayed(e.Parent))
+			s.date(e, f)
+			all, isShown[e], stored[f], root = append(all, e), true, e.Finding, cmp.Or(root, e.Finding)
 		}
-		if r.sightOf(f) == Unseen {
-			continue
-		}
-		if e == nil {
-			e = s.begin(f, &r)
-		}
-		e.update(f, &r, head)
-		e.Episode.Span = s.spanOf(f, e.Episode.Span.Start)
-		all, isShown[e], head = append(all, e), true, cmp.Or(head, e)
 	}
 	s.held = 0
-	for _, e := range s.all {
+	for _, e := range before {
 		if !isShown[e] && s.keeps(e, &r) {
-			all, isShown[e] = append(all, e), true
+			all = append(all, e)
 		}
 	}
-	for _, e := range all {
-		if !isShown[e.cause] {
-			e.cause, e.EffectOf = nil, ""
-		}
-	}
-	s.all, s.last = all, r.At
+	s.keep(all)
+	s.last = r.At
 }
 
-// match returns the episode that each finding of a round continues, or nil. No two get the same one.
-func (s *Store) match(r *Round) (earlier []*episode) {
+// isReplayed reports whether a finding, which may be nil, has its form from the history.
+func (s *Store) isReplayed(f *finding.Finding) bool {
+	return f != nil && s.memories[f.ID] != nil && s.memories[f.ID].isReplayed
+}
+
+// match returns the episodes that the findings of a round continue. No two get the same one.
+func match(before []*episode, round finding.Incidents) map[*finding.Finding]*episode {
 	byPart := map[finding.Part][]*episode{}
-	for _, e := range s.all {
+	for _, e := range before {
 		for _, p := range e.Parts() {
 			byPart[p] = append(byPart[p], e)
 		}
 	}
-	earlier = make([]*episode, len(r.Findings))
-	isTaken := map[*episode]bool{}
+	earlier, isTaken := map[*finding.Finding]*episode{}, map[*episode]bool{}
 	for _, mustBeAsOld := range []bool{true, false} { // a broker can have several outages
-		for i := range r.Findings {
-			f := &r.Findings[i]
+		for f := range round.Findings() {
 			fits := func(e *episode) bool {
 				hasItsAge := !mustBeAsOld || e.First.Equal(f.First)
 				return !isTaken[e] && hasItsAge && e.isContinuedBy(f)
 			}
 			for _, p := range f.Parts() {
-				if j := slices.IndexFunc(byPart[p], fits); j >= 0 && earlier[i] == nil {
-					earlier[i], isTaken[byPart[p][j]] = byPart[p][j], true
+				if j := slices.IndexFunc(byPart[p], fits); j >= 0 && earlier[f] == nil {
+					earlier[f], isTaken[byPart[p][j]] = byPart[p][j], true
 				}
 			}
 		}
@@ -139,60 +179,61 @@ func (e *episode) isContinuedBy(f *finding.Finding) bool {
 
 func (s *Store) begin(f *finding.Finding, r *Round) *episode {
 	s.ids++
-	e := &episode{Finding: *f, isReplayed: r.IsReplay}
-	e.EffectOf, e.Episode = "", finding.Episode{ID: s.ids, Since: r.At}
-	e.Episode.Span.Start = r.At
+	e := &episode{Finding: new(*f), memory: &memory{since: r.At, start: r.At, isReplayed: r.IsReplay}}
+	e.ID, e.Parent = s.ids, nil
 	return e
 }
 
-// spanOf returns the time of a problem that is known since start. It has an end if the round has added no evidence.
-func (s *Store) spanOf(f *finding.Finding, start time.Time) finding.Span {
-	wasAbsent := f.IsUndated && start.After(s.first) // the rounds before have not found it
-	if !f.First.IsZero() && f.First.Before(start) && !wasAbsent {
-		start = f.First
+// date completes the span of an episode with the form that a round has.
+func (s *Store) date(e *episode, f *finding.Finding) {
+	wasAbsent := f.Basis == finding.BySample && e.start.After(s.first) // the rounds before have not found it
+	if !f.First.IsZero() && f.First.Before(e.start) && !wasAbsent {
+		e.start = f.First
 	}
-	span := finding.Span{Period: finding.Period{Start: start}, AtLeast: !start.After(s.first)}
+	if e.Basis != finding.ByJudge {
+		e.Onset = e.start
+	}
+	e.End = time.Time{}
 	if !f.Last.After(s.last) {
-		span.End = f.Last
+		e.End = f.Last
 	}
-	return span
 }
 
-// update extends an episode to a form of its finding. The head is that of its incident in the round, or nil.
-func (e *episode) update(f *finding.Finding, r *Round, head *episode) {
-	old := e.Finding
-	if e.prefers(f, r) {
-		wasFault := old.IsState && old.Severity > finding.Notice
+// update extends an episode to the form that a round has, where it has a triage, and a cause unless that is nil.
+func (e *episode) update(f *finding.Finding, r *Round, t finding.Triage, cause *finding.Finding, hasPastCause bool) {
+	old := *e.Finding
+	if e.prefers(f, r, t) {
+		wasFault := old.Flow.IsState && old.Severity > finding.Notice
 		if wasFault && old.Rule != f.Rule && e.opening.rule == "" {
-			e.opening.rule, e.opening.headline = old.Rule, cmp.Or(old.Past.Headline, old.Headline, old.Past.Text, old.Text)
+			e.opening.rule, e.opening.headline = old.Rule, cmp.Or(old.Headline.Past, old.Headline.Now, old.PastText, old.Text)
 		}
-		e.Finding, e.isReplayed = *f, r.IsReplay
-		e.Episode, e.Period, e.EffectOf = old.Episode, old.Period, old.EffectOf
-		if e.cause != nil && !e.cause.isReplayed {
-			e.cause, e.EffectOf = nil, "" // the round knows better, unless the cause is only in the history
+		*e.Finding, e.triage, e.isReplayed = *f, t, r.IsReplay
+		e.ID, e.Parent = old.ID, nil
+		if hasPastCause { // otherwise the round knows better
+			e.Parent = old.Parent
 		}
-		if head != nil && head.root() != e.root() {
-			e.cause, e.EffectOf = head, f.EffectOf
+		if cause != nil && cause.Root() != e.Root() {
+			e.Parent = cause
 		}
 	}
-	e.Peaks = old.Peaks.With(f.Peaks)
+	e.Flow.Peaks = old.Flow.Peaks.With(f.Flow.Peaks)
 	if e.isReplayed {
 		e.First, e.Last = old.First, old.Last // the model blurs old times
 	}
 	if f.Severity >= e.Severity { // the recovery does not prolong a fault
 		e.Last = model.Later(e.Last, f.Last)
 	}
-	e.isOpen, e.state, e.seen = true, f.Triage.State, model.Later(e.seen, f.Last)
+	e.isOpen, e.hasEnded, e.seen = true, f.IsOver, model.Later(e.seen, f.Last)
 }
 
 // prefers reports whether an episode takes the form that a round has. The present shows the last one, and a history the worst.
-func (e *episode) prefers(f *finding.Finding, r *Round) bool {
+func (e *episode) prefers(f *finding.Finding, r *Round, t finding.Triage) bool {
 	if f.Rule == e.Rule {
 		e.other = time.Time{}
 	} else {
 		e.other = cmp.Or(e.other, f.Last)
 	}
-	isExcused := e.isOpen && f.Rule == e.Rule && f.Triage.State == finding.Usual
+	isExcused := e.isOpen && f.Rule == e.Rule && t.State == finding.Usual
 	switch {
 	case !e.isReplayed:
 		return true
@@ -201,11 +242,11 @@ func (e *episode) prefers(f *finding.Finding, r *Round) bool {
 	case f.Severity != e.Severity:
 		return f.Severity > e.Severity
 	case !r.IsReplay:
-		return f.Last.After(e.Last) || e.isOpen && e.state != finding.Over
+		return f.Last.After(e.Last) || e.isOpen && !e.hasEnded
 	case f.Rule != e.Rule: // the explanation stays that has held for longer
-		return !f.IsAftermath && f.Last.Sub(e.other) > e.other.Sub(e.First)
+		return !f.Flow.IsAftermath && f.Last.Sub(e.other) > e.other.Sub(e.First)
 	}
-	return isAsLarge(f, &e.Finding)
+	return isAsLarge(f, e.Finding)
 }
 
 func isAsLarge(f, old *finding.Finding) bool {
@@ -224,24 +265,16 @@ func (s *Store) keeps(e *episode, r *Round) bool {
 		// The present lacks what only a history shows, so it ends no such finding unless it has seen it.
 		e.isOpen = e.isOpen && !r.IsReplay && !e.seen.After(e.history.To)
 		return true
-	case e.isOpen && r.sightOf(&e.Finding) != Checked:
+	case e.isOpen && r.sightOf(e.Finding) != Checked:
 		s.held++
 		return true
 	case e.Kind != finding.Damage || e.Severity == finding.Notice:
 		return false
 	}
 	if e.isOpen { // the records stay lost when the group has gone on
-		e.isOpen, e.Episode.Span.End = false, e.Last
-		e.Triage = overAt(e.Triage, e.Last)
+		e.isOpen, e.IsOver, e.End = false, true, e.Last
 	}
 	return r.Window == 0 || r.At.Sub(e.Last) <= r.Window
-}
-
-func (e *episode) root() *episode {
-	for e.cause != nil {
-		e = e.cause
-	}
-	return e
 }
 
 // With returns a copy that also has a round.
@@ -253,51 +286,32 @@ func (s *Store) With(r Round) *Store {
 
 // Clone returns a copy.
 func (s *Store) Clone() *Store {
-	c, copies := *s, map[*episode]*episode{}
-	c.all = make([]*episode, len(s.all))
-	for i, e := range s.all {
-		c.all[i] = new(*e)
-		copies[e] = c.all[i]
-	}
-	for _, e := range c.all {
-		e.cause = copies[e.cause]
+	c := *s
+	c.incidents, c.memories = s.incidents.Clone(), make(map[int]*memory, len(s.memories))
+	for id, m := range s.memories {
+		c.memories[id] = new(*m)
 	}
 	return &c
 }
 
-// incidents returns each cause with its effects.
-func (s *Store) incidents() (all [][]*episode) {
-	index := map[*episode]int{}
-	for _, e := range s.all {
-		if e.cause == nil {
-			index[e], all = len(all), append(all, []*episode{e})
-		}
+// Incidents returns copies of the incidents, beginning with the most severe ones.
+func (s *Store) Incidents() finding.Incidents {
+	all := s.incidents.Clone()
+	for _, in := range all {
+		s.addHistory(in)
 	}
-	for _, e := range s.all {
-		if i := index[e.root()]; e.cause != nil {
-			all[i] = append(all[i], e)
-		}
-	}
-	return all
-}
-
-// Findings returns the most severe incidents first, each followed by its effects.
-func (s *Store) Findings() (all []finding.Finding) {
-	for _, in := range s.incidents() {
-		all = append(all, dated(in)...)
-	}
-	return finding.SortIncidents(all)
+	return all.Sorted()
 }
 
 // Onsets returns a function for the time of the round in which a finding that goes on has begun. That is zero for
 // any other one.
 func (s *Store) Onsets() func(*finding.Finding) time.Time {
 	since := map[finding.Part]time.Time{}
-	for _, e := range s.all {
+	for _, e := range s.episodesIn(s.incidents...) {
 		isOwn := !e.isReplayed || e.history.To.IsZero() // not from another store
-		if e.isOpen && isOwn && e.state != finding.Over {
+		if e.isOpen && isOwn && !e.hasEnded {
 			for _, p := range e.Parts() {
-				since[p] = model.Later(e.Episode.Since, s.first)
+				since[p] = model.Later(e.since, s.first)
 			}
 		}
 	}

@@ -9,6 +9,7 @@ import (
 	"github.com/kscope/kscope/internal/base/lists"
 	"github.com/kscope/kscope/internal/diagnosis/finding"
 	"github.com/kscope/kscope/internal/diagnosis/signs"
+	"github.com/kscope/kscope/internal/testkit/forest"
 	"github.com/kscope/kscope/internal/testkit/state"
 )
 
@@ -20,13 +21,13 @@ type watch struct {
 
 func (w *watch) round(second int, sight Sight, all ...finding.Finding) []finding.Change {
 	at := state.At(second)
-	w.Add(Round{At: at, Findings: all, Window: time.Minute, SightOf: func(*finding.Finding) Sight { return sight }})
-	return w.Update(w.Findings(), at)
+	w.Add(Round{At: at, Incidents: roundOf(all...), Window: time.Minute, SightOf: func(*finding.Finding) Sight { return sight }})
+	return w.Update(w.Incidents(), at)
 }
 
 func eventsOf(all []finding.Change) string {
 	return strings.Join(lists.Each(all, func(c finding.Change) string {
-		return strings.TrimSpace(fmt.Sprint(c.Event, " ", c.Rule, " ", c.Triage.State))
+		return fmt.Sprint(c.Event, " ", c.Rule, strings.Repeat(" over", rank(c.IsOver)))
 	}), ", ")
 }
 
@@ -39,8 +40,8 @@ func TestEventsOfAWatch(t *testing.T) {
 	down := finding.Finding{Rule: "node-down", Subject: finding.Subject{Node: "1"}}
 	again := down
 	again.First = time.Unix(1, 0)
-	moved := finding.Finding{Rule: "leaders-moved", EffectOf: "node-down"}
-	alone, shrunk := finding.Finding{Rule: moved.Rule}, finding.Finding{Rule: "shrunk", EffectOf: "node-down"}
+	moved := finding.Finding{Rule: "leaders-moved", Parent: forest.After("node-down")}
+	alone, shrunk := finding.Finding{Rule: moved.Rule}, finding.Finding{Rule: "shrunk", Parent: forest.After("node-down")}
 	type list = []finding.Finding
 	var w watch
 	for i, step := range []struct {
@@ -70,12 +71,12 @@ func TestEventsOfAWatch(t *testing.T) {
 	} {
 		var got, open []string
 		for _, c := range w.round(i, step.sight, step.all...) {
-			got = append(got, strings.TrimSuffix(fmt.Sprintf("%s %s %d of %s", c.Event, c.Rule, c.ID, c.EffectOf), " of "))
+			got = append(got, strings.TrimSuffix(fmt.Sprintf("%s %s %d of %s", c.Event, c.Rule, c.Number, c.EffectOf()), " of "))
 		}
 		if text := strings.Join(got, ", "); text != step.want {
 			t.Errorf("step %d: got %q, want %q", i, text, step.want)
 		}
-		for _, f := range w.Open() {
+		for f := range w.Incidents().Findings() {
 			open = append(open, f.Rule)
 		}
 		if text := strings.Join(open, " "); step.open != "" && text != step.open {
@@ -86,7 +87,7 @@ func TestEventsOfAWatch(t *testing.T) {
 
 func TestOnsets(t *testing.T) {
 	var w watch
-	all := []finding.Finding{{Keys: []string{"a"}}, {Keys: []string{"b"}, Triage: finding.Triage{State: finding.Over}}}
+	all := []finding.Finding{{Keys: []string{"a"}}, {Keys: []string{"b"}, Span: finding.Span{IsOver: true}}}
 	for i := range 2 {
 		w.round(i, Checked, all...)
 	}
@@ -114,9 +115,9 @@ func TestRecoveryIsToldOnce(t *testing.T) {
 	for severity, want := range map[finding.Severity]string{finding.Warning: "[2 0 1 0]", finding.Notice: "[2 0 0 0]"} {
 		var w watch
 		var got []int
-		all := []finding.Finding{{Rule: "a", Severity: severity}, {Rule: "b", Severity: severity, EffectOf: "a"}}
-		for i, state := range []finding.State{finding.New, finding.New, finding.Over, finding.Over} {
-			all[0].Triage.State, all[1].Triage.State = state, state
+		all := []finding.Finding{{Rule: "a", Severity: severity}, {Rule: "b", Severity: severity, Parent: forest.After("a")}}
+		for i, isOver := range []bool{false, false, true, true} {
+			all[0].IsOver, all[1].IsOver = isOver, isOver
 			got = append(got, len(w.round(i, Checked, all...)))
 		}
 		if fmt.Sprint(got) != want {
@@ -129,7 +130,7 @@ func TestStateKeepsItsAlertWhenItsRuleChanges(t *testing.T) {
 	var w watch
 	var got []string
 	for i, rule := range strings.Fields("stalled no-members lag-growing") {
-		got = append(got, eventsOf(w.round(i, Checked, finding.Finding{Rule: rule, Cause: rule, Keys: []string{"t/g"}, IsState: true})))
+		got = append(got, eventsOf(w.round(i, Checked, finding.Finding{Rule: rule, Cause: rule, Keys: []string{"t/g"}, Flow: finding.Flow{IsState: true}})))
 	}
 	if text := strings.Join(got, "; "); text != "begin stalled; change no-members; change lag-growing" {
 		t.Error(text)
@@ -137,7 +138,7 @@ func TestStateKeepsItsAlertWhenItsRuleChanges(t *testing.T) {
 }
 
 func TestDamageStaysAfterTheRoundThatShowsIt(t *testing.T) {
-	loss := finding.Finding{Rule: "records-deleted", Kind: finding.Damage, Severity: finding.Warning, Last: state.At(0)}
+	loss := finding.Finding{Rule: "records-deleted", Kind: finding.Damage, Severity: finding.Warning, Span: finding.Span{Last: state.At(0)}}
 	var w watch
 	got := []string{eventsOf(w.round(0, Checked, loss))}
 	for _, second := range []int{30, 60, 90} {
@@ -147,11 +148,11 @@ func TestDamageStaysAfterTheRoundThatShowsIt(t *testing.T) {
 		t.Errorf("a watch has %q", text)
 	}
 	var check Store
-	check.Add(Round{At: state.At(0), Findings: []finding.Finding{loss, {Rule: "stalled", Severity: finding.Warning}}})
-	if all := check.With(Round{At: state.At(3600)}).Findings(); len(all) != 1 || all[0].Rule != loss.Rule {
+	check.Add(Round{At: state.At(0), Incidents: roundOf([]finding.Finding{loss, {Rule: "stalled", Severity: finding.Warning}}...)})
+	if all := check.With(Round{At: state.At(3600)}).Incidents().Rows(); len(all) != 1 || all[0].Rule != loss.Rule {
 		t.Errorf("a check has %+v", all)
 	}
-	if all := check.Findings(); len(all) != 2 {
+	if all := check.Incidents(); len(all) != 2 {
 		t.Errorf("With has changed the store: %+v", all)
 	}
 }
@@ -159,13 +160,13 @@ func TestDamageStaysAfterTheRoundThatShowsIt(t *testing.T) {
 func TestIncidentKeepsItsNumberWhenItGetsACause(t *testing.T) {
 	lag, loop, other := during("lag-growing", 0, 0), during("rebalance-loop", 0, 0), during("throttled", 0, 0)
 	effect := lag
-	effect.EffectOf = loop.Rule
+	effect.Parent = forest.After(loop.Rule)
 	var w watch
 	var news finding.News
 	var got []string
 	for i, all := range [][]finding.Finding{{lag}, {other, loop, effect}, {other, lag}, {other}} {
 		for _, c := range news.Of(w.round(i, Checked, all...)) {
-			got = append(got, fmt.Sprint(c.Event, " ", c.Rule, " ", c.Incident))
+			got = append(got, fmt.Sprint(c.Event, " ", c.Rule, " ", c.Of.ID))
 		}
 	}
 	const want = "begin lag-growing 1, begin throttled 2, change rebalance-loop 1, change lag-growing 1, " +
@@ -176,16 +177,16 @@ func TestIncidentKeepsItsNumberWhenItGetsACause(t *testing.T) {
 }
 
 func TestSampleIsDatedByTheRoundThatFirstShowsIt(t *testing.T) {
-	for isUndated, want := range map[bool]int{true: 200, false: 0} {
+	for basis, want := range map[finding.Basis]int{finding.BySample: 200, finding.ByEvidence: 0} {
 		var w watch
 		w.round(10, Checked)
 		for _, second := range []int{200, 210} {
 			f := during("partitioner-mismatch", 0, second)
-			f.IsUndated = isUndated
+			f.Basis = basis
 			w.round(second, Checked, f)
 		}
-		if got := measuredCourse(w.Findings()).Onset; !got.Equal(state.At(want)) {
-			t.Errorf("undated: %t; got %v, want %v", isUndated, got, state.At(want))
+		if got := w.Incidents()[0].Root().Onset; !got.Equal(state.At(want)) {
+			t.Errorf("basis %d: got %v, want %v", basis, got, state.At(want))
 		}
 	}
 }

@@ -96,7 +96,7 @@ func courseOf(q *check.Pass, head *item, serious []*item) finding.Triage {
 	}
 	switch {
 	case t.State == finding.Over:
-		t = overAt(t, end)
+		t = t.OverAt(end)
 	case nodeOutages.selects(head) && hasEnded(q, head):
 		t.Reason = "The outage ended at " + words.Clock(head.Last) + ", but nothing shows that all of its effects have."
 	case t.State == finding.New:
@@ -106,11 +106,6 @@ func courseOf(q *check.Pass, head *item, serious []*item) finding.Triage {
 	default:
 		t.Reason = "It began at " + words.ClockBefore(earliestSign(q, head), q.Now) + " or earlier."
 	}
-	return t
-}
-
-func overAt(t finding.Triage, end time.Time) finding.Triage {
-	t.State, t.Reason = finding.Over, "It ended at "+words.Clock(end)+", as far as later traffic shows."
 	return t
 }
 

@@ -26,15 +26,16 @@ func waitsLess(old, f *finding.Finding) bool {
 }
 
 // worsening returns a clause about a finding of the baseline if the current one is clearly worse, or else "".
-func worsening(old, f *finding.Finding) string {
-	isSameBacklog := hasNotMoved(old, f) && old.Extent.Backlog.Lag > 0 && old.Triage.State != finding.Over
+func worsening(earlier *finding.Incident, f *finding.Finding) string {
+	old := earlier.Root()
+	isSameBacklog := hasNotMoved(old, f) && old.Extent.Backlog.Lag > 0 && !old.IsOver
 	isAbandoned := isSameBacklog && old.Extent.Backlog.Members+f.Extent.Backlog.Members == 0
 	limit := old.Severity
-	if old.Triage.Folded || isAbandoned || waitsLess(old, f) {
+	if earlier.Triage.Folded || isAbandoned || waitsLess(old, f) {
 		limit = max(limit, finding.Warning) // a shorter look can lack the past that made it a notice
 	}
 	lasted := old.Last.Sub(old.First)
-	hasReturned := old.Triage.State == finding.Over && f.Triage.State != finding.Over
+	hasReturned := old.IsOver && !f.IsOver
 	switch {
 	case f.Severity > limit:
 		return "it was a " + old.Severity.String()

@@ -22,34 +22,33 @@ func (p *Problem) Severity() finding.Severity {
 // mostUnexplained is the number of different unknown errors that become findings.
 const mostUnexplained = 3
 
-// Findings returns the problems and the unknown errors in the form that rules have, each cause with its effects. The rule
-// of a problem is the id of its cause. The long form needs files that were read with their names.
-func (r *Report) Findings() (all []finding.Finding) {
-	var add func(number int, cause *finding.Finding)
-	add = func(number int, cause *finding.Finding) {
-		f := r.Problems[number-1].finding()
-		f.Brief = r.brief(&r.Problems[number-1])
-		if cause != nil {
-			f.EffectOf = cause.Rule
-		}
-		all = append(all, f)
+// Incidents returns the problems and the unknown errors in the form that rules have. The rule of a problem is the id of its
+// cause. The long form needs files that were read with their names.
+func (r *Report) Incidents() finding.Incidents {
+	var all []*finding.Finding
+	triages := map[*finding.Finding]finding.Triage{}
+	var addEffects func(number int, cause *finding.Finding)
+	addEffects = func(number int, cause *finding.Finding) {
 		for i := range r.Problems {
-			if r.causeOf(i) == number {
-				add(i+1, &f)
+			if p := &r.Problems[i]; r.causeOf(i) == number {
+				f := p.finding()
+				f.Parent, f.Log.Brief, all = cause, r.brief(p), append(all, f)
+				triages[f] = finding.Triage{State: p.State, Reason: p.StateReason, Folded: p.Harmless, Label: "Harmless lines in logs"}
+				addEffects(i+1, f)
 			}
 		}
 	}
-	for i := range r.Problems {
-		if r.causeOf(i) == 0 {
-			add(i+1, nil)
-		}
-	}
+	addEffects(0, nil)
 	for _, u := range r.Unknown[:min(len(r.Unknown), mostUnexplained)] {
 		f := loggedAt(u.First, u.Count, u.Time, u.Text)
 		f.Rule, f.Text, f.Explains = finding.UnexplainedError, u.First.File+" has an error that kscope cannot explain", true
 		all = append(all, f)
 	}
-	return all
+	incidents := finding.Trees(all...)
+	for _, in := range incidents {
+		in.Triage = triages[in.Root()]
+	}
+	return incidents
 }
 
 // causeOf returns the number of the problem that explains the one with an index, or 0. A milder one would hide it.
@@ -62,7 +61,7 @@ func (r *Report) causeOf(i int) int {
 }
 
 // loggedAt returns a finding whose only evidence is where a log has a text. That can quote records.
-func loggedAt(at Position, count int, time, text string) finding.Finding {
+func loggedAt(at Position, count int, time, text string) *finding.Finding {
 	seen := fmt.Sprintf("%s has it once, in line %d", at.File, at.Line)
 	if count > 1 {
 		seen = fmt.Sprintf("%s has it %s, first in line %d", at.File, prose.Count(count, "time"), at.Line)
@@ -70,17 +69,18 @@ func loggedAt(at Position, count int, time, text string) finding.Finding {
 	if time != "" {
 		seen += " at " + time
 	}
-	return finding.Finding{Log: fmt.Sprintf("%s:%d", at.File, at.Line), Evidence: finding.Sentences(seen + "."), Excerpt: "Found: " + text}
+	return &finding.Finding{
+		Log: finding.Logged{File: at.File, Line: at.Line}, Evidence: finding.Sentences(seen + "."), Excerpt: finding.Excerpt{Text: "Found: " + text},
+	}
 }
 
-func (p *Problem) finding() finding.Finding {
+func (p *Problem) finding() *finding.Finding {
 	f := loggedAt(p.First, p.Count, p.Time, cmp.Or(p.Line, p.Found))
-	f.Rule, f.Cause, f.Values = cmp.Or(p.ID, "failing-requests"), p.ID, p.values
+	f.Rule, f.Cause, f.Log.Values = cmp.Or(p.ID, "failing-requests"), p.ID, p.values
 	f.SetLogTitle(p.Title)
-	f.Severity, f.Explains = p.Severity(), !p.Harmless
-	f.Triage = finding.Triage{State: p.State, Reason: p.StateReason, Folded: p.Harmless, Label: "Harmless lines in logs"}
+	f.Severity, f.Explains, f.IsOver = p.Severity(), !p.Harmless, p.State == finding.Over
 	f.Remedy, f.Risky, f.Extent.Topics = p.Remedy, p.Risky, p.Topics
-	f.Headline, f.Fix = p.headline(), p.fix
+	f.Headline, f.Fix = finding.Plain(p.headline()), p.fix
 	if len(p.Groups) == 1 {
 		f.Subject.Group = p.Groups[0]
 	}
@@ -96,10 +96,10 @@ func (p *Problem) finding() finding.Finding {
 		}
 	}
 	if detail := cmp.Or(p.Exception, p.Reason); detail != "" {
-		f.Excerpt += "; caused by " + detail
+		f.Excerpt.Text += "; caused by " + detail
 	}
 	if p.Next.Command != "" {
-		f.Commands = []string{p.Next.Command}
+		f.Commands = finding.Commands{{Text: p.Next.Command}}
 	}
 	return f
 }

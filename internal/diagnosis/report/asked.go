@@ -62,7 +62,7 @@ func (r *Report) keepDamage(x *traffic.Round) {
 		}
 		return incident.Unseen
 	}
-	r.store.Add(incident.Round{At: x.Ended, Findings: r.examineWith(q).findings, SightOf: lacksOthers})
+	r.store.Add(incident.Round{At: x.Ended, Incidents: r.examineWith(q).incidents, SightOf: lacksOthers})
 }
 
 // coveredGroups returns the groups that read such a topic.

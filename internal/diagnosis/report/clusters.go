@@ -65,15 +65,15 @@ func (r *Report) ofAllClusters() *result {
 	}
 	for i, p := range r.parts {
 		one, name := p.examine(), signs.ClusterName(p.inquire())
-		for _, f := range one.findings {
+		for f := range one.incidents.Findings() {
 			f.Subject.Cluster = r.router.IDs[i]
-			f.Headline, f.Past.Headline = f.Headline+" in "+name, f.Past.Headline+" in "+name
+			f.Headline = f.Headline.Map(func(text string) string { return text + " in " + name })
 			f.Evidence = f.Evidence.With(finding.Supporting, "This is in "+name+".")
-			all.findings = append(all.findings, f)
 		}
+		all.incidents = append(all.incidents, one.incidents...)
 		all.gaps, r.err = append(all.gaps, one.gaps...), cmp.Or(r.err, p.err)
 	}
-	all.findings, all.gaps = finding.SortIncidents(all.findings), slices.Compact(slices.Sorted(slices.Values(all.gaps)))
+	all.incidents, all.gaps = all.incidents.Sorted(), slices.Compact(slices.Sorted(slices.Values(all.gaps)))
 	return all
 }
 

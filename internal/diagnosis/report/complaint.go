@@ -153,11 +153,11 @@ func accusedIn(q *check.Pass, groups []Group) *accused {
 }
 
 // inquest returns Verdict.Inquest.
-func (r *Report) inquest(all []finding.Finding, groups []Group) *Inquest {
+func (r *Report) inquest(all finding.Incidents, groups []Group) *Inquest {
 	q := r.inquire()
-	answers := lists.Where(finding.Incidents(all), func(in finding.Incident) bool { return in.Explains && in.Severity > finding.Notice })
-	isSettled := slices.ContainsFunc(answers, func(in finding.Incident) bool { return !incident.IsSymptom(&in) })
-	isSettled = isSettled || slices.ContainsFunc(all, func(f finding.Finding) bool { return f.IsAccepted() })
+	answers := lists.Where(all, func(in *finding.Incident) bool { return in.Explains() && in.Severity() > finding.Notice })
+	isSettled := slices.ContainsFunc(answers, func(in *finding.Incident) bool { return !incident.IsSymptom(in) })
+	isSettled = isSettled || all.Has((*finding.Finding).IsAccepted)
 	if !q.Asked || r.watch != nil || isSettled {
 		return nil
 	}
@@ -181,15 +181,15 @@ func (r *Report) inquest(all []finding.Finding, groups []Group) *Inquest {
 }
 
 // ruledOut returns the faults for which the check has had the evidence, and has no finding.
-func (a *accused) ruledOut(all []finding.Finding) (phrases []string) {
+func (a *accused) ruledOut(all finding.Incidents) (phrases []string) {
 	for _, s := range suspicions {
-		isFound := func(f finding.Finding) bool {
+		isFound := func(f *finding.Finding) bool {
 			return slices.Contains(s.rules, f.Rule) && a.has(f.Subject.Group, f.Topics()...)
 		}
 		isMissing := func(g traffic.Gap) bool {
 			return slices.Contains(s.checks, g.Check) && a.has(g.Subject.Group, g.Subject.Topic)
 		}
-		if s.isSeen(a) && !slices.ContainsFunc(all, isFound) && !slices.ContainsFunc(a.q.Summary.Gaps, isMissing) {
+		if s.isSeen(a) && !all.Has(isFound) && !slices.ContainsFunc(a.q.Summary.Gaps, isMissing) {
 			phrases = append(phrases, s.phrase)
 		}
 	}

@@ -11,7 +11,6 @@ import (
 	"github.com/kscope/kscope/internal/base/lists"
 	"github.com/kscope/kscope/internal/diagnosis/audit"
 	"github.com/kscope/kscope/internal/diagnosis/check"
-	"github.com/kscope/kscope/internal/diagnosis/finding"
 	"github.com/kscope/kscope/internal/diagnosis/flow"
 	"github.com/kscope/kscope/internal/diagnosis/model"
 	"github.com/kscope/kscope/internal/diagnosis/signs"
@@ -249,7 +248,7 @@ func (r *Report) Totals() string {
 	if !r.cluster.Asked { // otherwise the exchanges are those of kscope
 		text = words.Count(r.summary.Selected, "exchange") + ", " + text
 	}
-	if tally := finding.Tally(r.current().findings); tally != "" {
+	if tally := r.current().incidents.Tally(); tally != "" {
 		text = tally + ". " + text
 	}
 	return text

@@ -12,6 +12,7 @@ import (
 	"github.com/kscope/kscope/internal/diagnosis/incident"
 	"github.com/kscope/kscope/internal/diagnosis/model"
 	"github.com/kscope/kscope/internal/row"
+	"github.com/kscope/kscope/internal/testkit/forest"
 	"github.com/kscope/kscope/internal/testkit/state"
 	"github.com/kscope/kscope/internal/traffic"
 )
@@ -21,7 +22,7 @@ func TestAllWarningsButFewNoticesAreNamedAsGone(t *testing.T) {
 		gone := lists.Each(strings.Fields("a a b c d e f"), func(rule string) finding.Finding {
 			return finding.Finding{Rule: rule, Severity: severity}
 		})
-		if got := goneText(gone); !slices.Equal(got, []string{"Gone since the baseline: a, b, c, d, e and " + want}) {
+		if got := goneText(forest.Of(gone...)); !slices.Equal(got, []string{"Gone since the baseline: a, b, c, d, e and " + want}) {
 			t.Errorf("%s: got %q", severity, got)
 		}
 	}
@@ -29,7 +30,7 @@ func TestAllWarningsButFewNoticesAreNamedAsGone(t *testing.T) {
 
 func TestVerdictMentionsKnownWarningsButNoKnownNotices(t *testing.T) {
 	for severity, want := range map[finding.Severity]bool{finding.Warning: true, finding.Notice: false} {
-		all := incident.Accept([]finding.Finding{{Rule: "stalled", Severity: severity}}, []incident.Allowance{{Rule: "stalled"}}, nil)
+		all := incident.Accept(forest.Of([]finding.Finding{{Rule: "stalled", Severity: severity}}...), []incident.Allowance{{Rule: "stalled"}}, nil)
 		if got := new(Report).verdictOfWhole(all, nil); strings.Contains(got, "known") != want {
 			t.Errorf("%s: got %q", severity, got)
 		}

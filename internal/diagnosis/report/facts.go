@@ -23,7 +23,7 @@ func (r *Report) SetSettings(all []dossier.Setting) { r.settings = all }
 
 // Sheet returns the facts of a check with named groups or topics. Any other report has none.
 func (r *Report) Sheet() (s Sheet) {
-	all, groups := r.Findings(), r.Groups()
+	all, groups := r.Incidents(), r.Groups()
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	q := r.inquire()
@@ -37,8 +37,8 @@ func (r *Report) Sheet() (s Sheet) {
 	if r.logs != nil {
 		subject.Log = r.logs.Last
 	}
-	for _, f := range lists.Where(all, func(f finding.Finding) bool { return f.Explains && f.Triage.State != finding.Over }) {
-		s.HasProblem, subject.Onset = true, earlier(subject.Onset, f.Course.Onset)
+	for _, f := range lists.Where(all.Rows(), func(f finding.Row) bool { return f.Explains && !f.IsOver }) {
+		s.HasProblem, subject.Onset = true, earlier(subject.Onset, f.Of.Course.Onset)
 		told := dossier.Bearing(r.settings, f.Rule) // the finding has these
 		subject.Settings = lists.Where(subject.Settings, func(x dossier.Setting) bool { return !slices.Contains(told, x) })
 	}
@@ -55,18 +55,17 @@ func earlier(a, b time.Time) time.Time {
 }
 
 // addSettings adds the configs of the application to the findings about it that they can cause.
-func (r *Report) addSettings(all []finding.Finding) {
-	for i := range all {
-		f := &all[i]
+func (r *Report) addSettings(all finding.Incidents) {
+	for f := range all.Findings() {
 		bearing := dossier.Bearing(r.settings, f.Rule)
 		if bearing == nil || !f.Explains {
 			continue
 		}
 		text := "The application sets " + prose.List(lists.Each(bearing, dossier.Setting.String)) + "."
 		f.Evidence = f.Evidence.WithFirst(text)
-		if f.Brief != nil {
-			brief := *f.Brief // the next round begins with the same findings of the log
-			brief.Facts, f.Brief = append([]string{text}, brief.Facts...), &brief
+		if f.Log.Brief != nil {
+			brief := *f.Log.Brief // the next round begins with the same findings of the log
+			brief.Facts, f.Log.Brief = append([]string{text}, brief.Facts...), &brief
 		}
 	}
 }

@@ -38,7 +38,7 @@ type focus struct {
 	// matched are the clients with an exchange that the filter has selected for more than its names.
 	matched map[party]bool
 	// These are only kept from one result to the next for a cluster that is asked without end.
-	recurred map[*finding.Finding]bool // of the baseline
+	recurred map[*finding.Incident]bool // of the baseline
 	used     map[incident.Allowance]bool
 }
 
@@ -46,7 +46,7 @@ type focus struct {
 func (r *Report) SetFocus(o Focus) {
 	r.focus = focus{
 		Focus: o, members: map[string]party{}, matched: map[party]bool{},
-		recurred: map[*finding.Finding]bool{}, used: map[incident.Allowance]bool{},
+		recurred: map[*finding.Incident]bool{}, used: map[incident.Allowance]bool{},
 	}
 }
 
@@ -103,7 +103,7 @@ func (o *focus) includes(p parties) bool {
 }
 
 // flows returns those of all clusters, and of some findings.
-func (r *Report) flows(found []finding.Finding) map[party]bool {
+func (r *Report) flows(found finding.Incidents) map[party]bool {
 	all, o := map[party]bool{}, &r.focus
 	for _, p := range r.parts {
 		addFlows(all, p.cluster)
@@ -117,8 +117,8 @@ func (r *Report) flows(found []finding.Finding) map[party]bool {
 			o.members[x.group] = x
 		}
 	}
-	for i := range found {
-		for _, x := range flowsIn(&found[i]) {
+	for f := range found.Findings() {
+		for _, x := range flowsIn(f) {
 			x.group = "" // the client of a finding can be the producer for its group
 			all[x] = true
 		}
@@ -134,24 +134,24 @@ func (r *Report) focused(v *result) *result {
 		clear(o.used)
 	}
 	baseline := o.Baseline.Given(r.isGone)
-	o.meet(v.findings, baseline)
-	v.findings = incident.Accept(v.findings, o.Allowed, baseline)
+	o.meet(v.incidents, baseline)
+	v.incidents = incident.Accept(v.incidents, o.Allowed, baseline)
 	isWanted := func(*finding.Finding) bool { return true }
 	if o.Selects() {
-		flows := r.flows(v.findings)
+		flows := r.flows(v.incidents)
 		d := newDirectory(flows)
-		isWanted = func(f *finding.Finding) bool { return concernsAll(f) || f.Log != "" || o.includes(d.around(f)) }
+		isWanted = func(f *finding.Finding) bool { return concernsAll(f) || f.IsLogged() || o.includes(d.around(f)) }
 		v.hidesGroup = func(name string) bool { return !o.includes(partiesOf(d[party{group: name}]...)) }
 		v.unmatched = o.unmatched(partiesOf(slices.Collect(maps.Keys(flows))...), d)
 		if beyond := r.beyondSelection(); beyond != nil {
 			v.unmatched = beyond // they say why a name was not seen
 		}
 		v.gaps = append(v.gaps, v.unmatched...)
-		v.findings, v.outside = narrow(v.findings, isWanted)
+		v.incidents, v.outside = narrow(v.incidents, isWanted)
 	}
-	incident.Conclude(r.inquire(), v.findings)
-	v.gone = lists.Where(o.Baseline.Without(o.recurred), func(f finding.Finding) bool {
-		return isWanted(&f) && (o.Omits == nil || !o.Omits(f.Subject))
+	incident.Conclude(r.inquire(), v.incidents)
+	v.gone = lists.Where(o.Baseline.Without(o.recurred), func(in *finding.Incident) bool {
+		return isWanted(in.Root()) && (o.Omits == nil || !o.Omits(in.Root().Subject))
 	})
 	return v
 }
@@ -169,39 +169,38 @@ func (r *Report) isGone(group string) bool {
 }
 
 // meet notes the allowances, and the findings of the baseline, that fit current findings.
-func (o *focus) meet(all []finding.Finding, baseline *incident.Baseline) {
-	for i := range all {
-		for _, old := range baseline.Earlier(&all[i]) {
+func (o *focus) meet(all finding.Incidents, baseline *incident.Baseline) {
+	for f := range all.Findings() {
+		for _, old := range baseline.Earlier(f) {
 			o.recurred[old] = true
 		}
 		for _, a := range o.Allowed {
-			o.used[a] = o.used[a] || a.Accepts(&all[i])
+			o.used[a] = o.used[a] || a.Accepts(f)
 		}
 	}
 }
 
 // narrow returns the wanted findings with their causes, and the number of serious incidents without any. The effects
 // on others stay only if the wanted party has caused them.
-func narrow(all []finding.Finding, isWanted func(*finding.Finding) bool) (kept []finding.Finding, outside int) {
-	for _, in := range finding.Split(all) {
-		stays, spreads := make([]bool, len(in)), make([]bool, len(in))
-		for i := range in {
-			f := &in[i]
-			follows := i > 0 && f.EffectOf != f.Rule && spreads[finding.CauseIn(in, i)]
-			if !follows && !isWanted(f) {
-				continue
-			}
-			spreads[i] = follows || f.Subject.Client+f.Subject.Group != ""
-			for j := i; !stays[j]; j = finding.CauseIn(in, j) {
-				stays[j] = true
-			}
-		}
-		for i := range in {
-			if stays[i] {
-				kept = append(kept, in[i])
+func narrow(all finding.Incidents, isWanted func(*finding.Finding) bool) (kept finding.Incidents, outside int) {
+	// spreads reports whether the effects of a finding matter.
+	var spreads func(f *finding.Finding) bool
+	follows := func(f *finding.Finding) bool { return f.Parent != nil && f.Parent.Rule != f.Rule && spreads(f.Parent) }
+	spreads = func(f *finding.Finding) bool {
+		return follows(f) || f.Subject.Client+f.Subject.Group != "" && isWanted(f)
+	}
+	for _, in := range all {
+		stays := map[*finding.Finding]bool{}
+		for f := range in.All() {
+			if follows(f) || isWanted(f) {
+				for cause := f; cause != nil; cause = cause.Parent {
+					stays[cause] = true
+				}
 			}
 		}
-		if !stays[0] && in[0].Severity > finding.Notice {
+		if stays[in.Root()] {
+			kept = append(kept, in.Keeping(func(f *finding.Finding) bool { return stays[f] }))
+		} else if in.Severity() > finding.Notice {
 			outside++
 		}
 	}

@@ -11,6 +11,7 @@ import (
 	"github.com/kscope/kscope/internal/diagnosis/finding"
 	"github.com/kscope/kscope/internal/diagnosis/incident"
 	"github.com/kscope/kscope/internal/row"
+	"github.com/kscope/kscope/internal/testkit/forest"
 	"github.com/kscope/kscope/internal/testkit/state"
 	"github.com/kscope/kscope/internal/testkit/synth"
 	"github.com/kscope/kscope/internal/traffic"
@@ -43,8 +44,8 @@ func filter(t *testing.T, text string) *row.Filter {
 	return f
 }
 
-func rulesOf(all []finding.Finding) string {
-	return strings.Join(lists.Each(all, func(f finding.Finding) string { return f.Rule }), " ")
+func rulesOf(all finding.Incidents) string {
+	return strings.Join(lists.Each(all.Rows(), func(f finding.Row) string { return f.Rule }), " ")
 }
 
 func TestSelectionNeedsAllOfItsNames(t *testing.T) {
@@ -110,14 +111,14 @@ func TestOnlyGroupsOfSelectedClientsAreRemembered(t *testing.T) {
 }
 
 func TestSelectionAppliesToFindingsAndToTheBaseline(t *testing.T) {
-	all := []finding.Finding{
+	all := forest.Of([]finding.Finding{
 		{Rule: "stalled", Subject: finding.Subject{Group: "billing"}},
 		{Rule: "stuck", Subject: finding.Subject{Group: "audit"}},
 		{Rule: "node-down", Subject: finding.Subject{Node: "1"}},
-	}
+	}...)
 	r := focusedOn(t, Focus{Groups: []string{"billing"}, Baseline: incident.NewBaseline(all)}, twoGroups)
-	if got := rulesOf(r.focused(&result{findings: all}).findings); got != "stalled node-down" {
-		t.Errorf("findings: got %q", got)
+	if got := rulesOf(r.focused(&result{incidents: all}).incidents); got != "stalled node-down" {
+		t.Errorf("incidents: got %q", got)
 	}
 	if got := rulesOf(r.focused(&result{}).gone); got != "stalled node-down" {
 		t.Errorf("gone: got %q", got)
@@ -130,21 +131,21 @@ func TestSelectionAppliesToFindingsAndToTheBaseline(t *testing.T) {
 
 func TestAllowanceIsUsedIfAnyFindingFits(t *testing.T) {
 	r := focusedOn(t, Focus{Allowed: []incident.Allowance{{Rule: "stalled"}, {Rule: "stuck"}}}, "app metadata")
-	r.result = r.focused(&result{findings: []finding.Finding{{Rule: "stalled"}, {Rule: "throttled"}}})
+	r.result = r.focused(&result{incidents: forest.Of([]finding.Finding{{Rule: "stalled"}, {Rule: "throttled"}}...)})
 	if got := fmt.Sprint(r.Unused()); got != "[stuck]" {
 		t.Errorf("got %s", got)
 	}
 }
 
 func TestSelectionKeepsCausesAndTheEffectsOfItsParty(t *testing.T) {
-	all := []finding.Finding{
+	all := forest.Of([]finding.Finding{
 		{Rule: "outage", Severity: finding.Warning, Subject: finding.Subject{Node: "1"}},
-		{Rule: "flood", EffectOf: "outage", Subject: finding.Subject{Client: "app"}},
-		{Rule: "load", EffectOf: "flood", Subject: finding.Subject{Node: "2"}},
-		{Rule: "lag", EffectOf: "load", Subject: finding.Subject{Group: "billing"}},
-		{Rule: "flood", EffectOf: "flood", Subject: finding.Subject{Client: "shop"}},
+		{Rule: "flood", Parent: forest.After("outage"), Subject: finding.Subject{Client: "app"}},
+		{Rule: "load", Parent: forest.After("flood"), Subject: finding.Subject{Node: "2"}},
+		{Rule: "lag", Parent: forest.After("load"), Subject: finding.Subject{Group: "billing"}},
+		{Rule: "flood", Parent: forest.After("flood"), Subject: finding.Subject{Client: "shop"}},
 		{Rule: "hint", Severity: finding.Notice, Subject: finding.Subject{Client: "tool"}},
-	}
+	}...)
 	for name, want := range map[string]string{
 		"1": "outage, 0 outside", "2": "outage flood load, 0 outside",
 		"app": "outage flood load lag, 0 outside", "tool": "hint, 1 outside",

@@ -13,10 +13,10 @@ import (
 
 // Logs are those of applications or brokers, as evidence besides the traffic.
 type Logs struct {
-	Files    []string
-	Lines    int
-	Last     []string          // of these
-	Findings []finding.Finding // each cause with its effects
+	Files     []string
+	Lines     int
+	Last      []string // of these
+	Incidents finding.Incidents
 }
 
 // SetLogs must be called before the first event.
@@ -30,21 +30,21 @@ func (r *Report) withLogs(v *result) *result {
 	if r.logs == nil {
 		return v
 	}
-	logged := slices.Clone(r.logs.Findings)
+	logged := r.logs.Incidents.Clone()
 	named, services := slices.Compact(r.namedGroups()), dossier.Services(r.settings)
-	for i := range logged {
-		if f := &logged[i]; f.Subject.Group == "" && len(named) == 1 {
+	for f := range logged.Findings() {
+		if f.Subject.Group == "" && len(named) == 1 {
 			f.Subject.Group = named[0] // most libraries do not log their group
 		}
-		logged[i].Commands = lists.Each(logged[i].Commands, services.Fill)
+		f.Commands = f.Commands.Map(services.Fill)
 		if r.Address != "" {
-			logged[i].Commands = ForCluster(logged[i].Commands, r.Address)
+			f.Commands = ForCluster(f.Commands, r.Address)
 		}
 	}
 	r.completeCommands(logged)
 	q := r.inquire()
 	q.Rules = r.rules // a log has the facts of those that need a capture
-	v.findings = incident.WithLogs(q, v.findings, logged)
+	v.incidents = incident.WithLogs(q, v.incidents, logged)
 	return v
 }
 
@@ -54,13 +54,13 @@ func (r *Report) loggedLibraries() map[string]cause.Library {
 		return nil
 	}
 	all, named := map[string]cause.Library{}, slices.Compact(r.namedGroups())
-	for _, f := range r.logs.Findings {
+	for f := range r.logs.Incidents.Findings() {
 		group := f.Subject.Group
 		if group == "" && len(named) == 1 {
 			group = named[0]
 		}
 		if group != "" && all[group] == cause.Unknown {
-			all[group] = cause.Library(f.Values.Library)
+			all[group] = cause.Library(f.Log.Values.Library)
 		}
 	}
 	return all
@@ -68,11 +68,7 @@ func (r *Report) loggedLibraries() map[string]cause.Library {
 
 // ForCluster returns the commands of a problem in a log with the address of its cluster. It leaves out those that would
 // only check that again.
-func ForCluster(commands []string, addr string) (all []string) {
-	for _, c := range commands {
-		if !strings.HasPrefix(c, "kscope doctor ") {
-			all = append(all, cause.Place{Addr: addr}.Fill(c))
-		}
-	}
-	return all
+func ForCluster(commands finding.Commands, addr string) finding.Commands {
+	commands = lists.Where(commands, func(c finding.Command) bool { return !strings.HasPrefix(c.Text, "kscope doctor ") })
+	return commands.Map(cause.Place{Addr: addr}.Fill)
 }

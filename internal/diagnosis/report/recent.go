@@ -27,9 +27,9 @@ func (r *Report) recentSince(group string) time.Time {
 	return since
 }
 
-// Decisive returns the findings that decide whether a check fails. They lack a past that the user has not asked for.
-func (r *Report) Decisive() []finding.Finding {
-	all := r.Findings()
+// Decisive returns the incidents that decide whether a check fails. They lack a past that the user has not asked for.
+func (r *Report) Decisive() finding.Incidents {
+	all := r.Incidents()
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	if r.unrecalled == nil {
@@ -38,7 +38,7 @@ func (r *Report) Decisive() []finding.Finding {
 	store, result := r.store, r.result
 	defer func() { r.store, r.result = store, result }()
 	r.store, r.result = *r.unrecalled, nil
-	return slices.Clone(r.current().findings)
+	return slices.Clone(r.current().incidents)
 }
 
 // isAskedFor reports whether an incident has begun by the end of a history. One without a time is about the present.

@@ -58,10 +58,10 @@ func (r *Report) focusRemarks() (all []string) {
 const mostMinorGone = 5
 
 // goneText returns a sentence about findings of the baseline, or nothing if there are none.
-func goneText(gone []finding.Finding) []string {
+func goneText(gone finding.Incidents) []string {
 	var names []string
 	seen := map[string]bool{}
-	for _, f := range gone {
+	for f := range gone.Findings() {
 		name := f.Rule
 		if party := cmp.Or(f.Subject.Connector, f.Subject.Group, cmp.Or(f.Subject.Names()...)); party != "" {
 			name += " of " + words.Quoted(party)

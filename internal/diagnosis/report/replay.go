@@ -194,7 +194,7 @@ func (r *Report) replay(p *history.History, g *history.Replay) (peak int64, hasI
 	const leastWindow = time.Minute
 	o, isJudged := r.forReplay(), p.IsJudged() && g.IsActive()
 	o.Window, o.isOneGroup = max(leastWindow, 2*p.Step), true
-	var found []finding.Finding
+	var found finding.Incidents
 	peaks := map[string]int64{} // of each topic, since the last round without a finding
 	for at, isCalm := range g.Rounds(o.cluster) {
 		if isJudged && (!isCalm || len(found) > 0) {
@@ -203,8 +203,8 @@ func (r *Report) replay(p *history.History, g *history.Replay) (peak int64, hasI
 			}
 			o.round = at
 			q := o.inquire()
-			found = o.examineWith(q).findings
-			o.store.Add(incident.Round{At: at, Findings: found, IsReplay: true})
+			found = o.examineWith(q).incidents
+			o.store.Add(incident.Round{At: at, Incidents: found, IsReplay: true})
 			if !at.After(p.End()) {
 				peak = max(peak, raise(peaks, signs.Standings.Of(q)))
 			}
@@ -244,7 +244,7 @@ func (r *Report) replayProducers(p *history.History, v *History) {
 	r.cluster.PastTransactional = lists.Each(transactional, func(h model.TopicHistory) string { return h.Topic })
 	r.cluster.PastLetters = datedLetters(p, o.cluster.Inflows, v)
 	o.cluster.PastLetters, o.cluster.JobOutages = r.cluster.PastLetters, r.pastOutages(p)
-	o.store.Add(incident.Round{At: p.To, Findings: o.examine().findings, IsReplay: true})
+	o.store.Add(incident.Round{At: p.To, Incidents: o.examine().incidents, IsReplay: true})
 	r.err = cmp.Or(r.err, o.err)
 	r.store.Recall(&o.store, model.Period{From: p.From, To: p.To.Local()})
 }

@@ -87,13 +87,13 @@ type Report struct {
 
 // result is what the rules have found.
 type result struct {
-	findings []finding.Finding
-	gaps     []string // see Coverage
+	incidents finding.Incidents
+	gaps      []string // see Coverage
 
 	// The effects of the focus.
 	unmatched  []string               // the gaps about its names
 	outside    int                    // serious incidents that it leaves out
-	gone       []finding.Finding      // of the baseline
+	gone       finding.Incidents      // of the baseline
 	hidesGroup func(name string) bool // nil without a selection
 }
 
@@ -236,15 +236,14 @@ func (r *Report) Err() error {
 	return r.err
 }
 
-// Findings returns the findings: the most severe incidents first, each with its effects. For a cluster that is asked
-// without end, they are those that have begun and not ended by the last round.
-func (r *Report) Findings() []finding.Finding {
+// Incidents implements finding.Source. For a cluster that is asked without end, they are those of the last round.
+func (r *Report) Incidents() finding.Incidents {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	if r.watch != nil {
-		return r.watch.alerts.Open()
+		return slices.Clone(r.watch.open)
 	}
-	return slices.Clone(r.current().findings)
+	return slices.Clone(r.current().incidents)
 }
 
 // current applies the rules, unless nothing has changed since the last time.
@@ -252,18 +251,18 @@ func (r *Report) current() *result {
 	if r.result == nil {
 		v := r.ofAllClusters()
 		if r.cluster.Asked {
-			v = r.fromStore(r.store.With(incident.Round{At: r.cluster.Now, Findings: v.findings}), v)
+			v = r.fromStore(r.store.With(incident.Round{At: r.cluster.Now, Incidents: v.incidents}), v)
 		} else {
-			v.findings = incident.Together(v.findings, r.causes)
+			v.incidents = incident.Together(v.incidents, r.causes)
 		}
 		v = r.withLogs(v)
-		r.addSettings(v.findings)
+		r.addSettings(v.incidents)
 		r.result = r.focused(v)
 	}
 	return r.result
 }
 
-// fromStore replaces the findings of the last round with those of all times, and adds the gaps of the history.
+// fromStore replaces the incidents of the last round with those of all times, and adds the gaps of the history.
 func (r *Report) fromStore(s *incident.Store, v *result) *result {
 	if r.history != nil {
 		s.Link(r.history.ended)
@@ -275,7 +274,7 @@ func (r *Report) fromStore(s *incident.Store, v *result) *result {
 	} else if r.unrecalled != nil {
 		s.Link(nil)
 	}
-	v.findings = incident.Together(s.Findings(), r.causes)
+	v.incidents = incident.Together(s.Incidents(), r.causes)
 	return v
 }
 
@@ -292,19 +291,16 @@ func (r *Report) examineWith(q *check.Pass) *result {
 	incident.Measure(q, all)
 	r.first.completeCommands(all)
 	r.remarks = append(relaysProof(q), lastChanges(q)...)
-	return &result{findings: all, gaps: slices.Sorted(slices.Values(q.Gaps))}
+	return &result{incidents: all, gaps: slices.Sorted(slices.Values(q.Gaps))}
 }
 
 // completeCommands applies Suggest, so that no rule has to know how the user has connected.
-func (r *Report) completeCommands(all []finding.Finding) {
-	for i := range all {
-		if r.Suggest != nil {
-			all[i].Commands = lists.Each(all[i].Commands, r.Suggest)
-			all[i].Repairs = lists.Each(all[i].Repairs, func(x finding.Repair) finding.Repair {
-				return finding.Repair{Command: r.Suggest(x.Command), Risk: x.Risk}
-			})
-			all[i].Move.Command = r.Suggest(all[i].Move.Command)
-		}
+func (r *Report) completeCommands(all finding.Incidents) {
+	if r.Suggest == nil {
+		return
+	}
+	for f := range all.Findings() {
+		f.Commands, f.Move.Command = f.Commands.Map(r.Suggest), r.Suggest(f.Move.Command)
 	}
 }
 

@@ -53,9 +53,9 @@ func (r *Report) Timeline() []Moment {
 			t[j].Text += inParentheses("cluster " + r.router.IDs[i])
 		}
 	}
-	for _, f := range r.current().findings {
+	for f := range r.current().incidents.Findings() {
 		if s := (model.Seen{At: f.First}); !slices.Contains(told(), f.Rule) &&
-			(f.Severity > finding.Notice || f.EffectOf == "") {
+			(f.Severity > finding.Notice || f.Parent == nil) {
 			if len(f.Exchanges) > 0 {
 				s.Exchange = f.Exchanges[0]
 			}

@@ -41,7 +41,7 @@ type limit struct {
 
 // Verdict returns the result. It is only fine if all of the traffic was used, and all of the question was decided.
 func (r *Report) Verdict() Verdict {
-	c, all, groups := r.Coverage(), r.Findings(), r.Groups()
+	c, all, groups := r.Coverage(), r.Incidents(), r.Groups()
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	undecided, late := r.undecided(groups, all)
@@ -50,7 +50,7 @@ func (r *Report) Verdict() Verdict {
 		v.Text, v.Gaps = cmp.Or(v.Text, l.verdict), append(v.Gaps, l.gaps...)
 	}
 	v.Gaps = append(v.Gaps, late...)
-	v.Answer = finding.AnswerOf(finding.HasWarnings(all), slices.Concat(v.Gaps, v.Pending))
+	v.Answer = finding.AnswerOf(all.HasWarnings(), slices.Concat(v.Gaps, v.Pending))
 	if v.Text == "" {
 		v.Text = r.verdictOfWhole(all, v.Pending)
 	} else {
@@ -144,7 +144,7 @@ func (r *Report) limits(c *Coverage) (all []limit) {
 
 // undecided returns the groups of a cluster that is asked of which it is not known whether they keep up. It also returns
 // a gap for each of them that the user has named, and whose records have already waited for as long as a stop takes.
-func (r *Report) undecided(groups []Group, all []finding.Finding) (names, late []string) {
+func (r *Report) undecided(groups []Group, all finding.Incidents) (names, late []string) {
 	if !r.cluster.Asked {
 		return nil, nil // the account of records has the consumers in traffic, also without commits
 	}
@@ -152,8 +152,8 @@ func (r *Report) undecided(groups []Group, all []finding.Finding) (names, late [
 		return nil, nil // the present is not asked for
 	}
 	q, isKnown := r.inquire(), map[string]bool{}
-	for i := range all {
-		if f := &all[i]; f.IsAccepted() || f.Severity > finding.Notice && f.Triage.State != finding.Over {
+	for f := range all.Findings() {
+		if f.IsAccepted() || f.Severity > finding.Notice && !f.IsOver {
 			isKnown[f.Subject.Group] = true
 		}
 	}
@@ -187,9 +187,9 @@ func lagUnknown(groups []string) []string {
 }
 
 // pendingIn returns clauses for the notices that are about something unknown.
-func pendingIn(all []finding.Finding) (clauses []string) {
-	for i := range all {
-		switch f := &all[i]; {
+func pendingIn(all finding.Incidents) (clauses []string) {
+	for f := range all.Findings() {
+		switch {
 		case f.IsAccepted():
 		case f.Unchecked != nil:
 			clauses = lists.AppendNew(clauses, "some checks were not possible")
@@ -201,16 +201,16 @@ func pendingIn(all []finding.Finding) (clauses []string) {
 }
 
 // verdictOfWhole returns Verdict.Text if all of the question was checked.
-func (r *Report) verdictOfWhole(all []finding.Finding, pending []string) string {
-	hidesWarning := func(f finding.Finding) bool { return f.IsAccepted() && f.Accepted.Severity != f.Severity.String() }
-	suspects := len(lists.Where(finding.Incidents(all), func(in finding.Incident) bool { return in.Explains && in.Log == "" }))
+func (r *Report) verdictOfWhole(all finding.Incidents, pending []string) string {
+	hidesWarning := func(f *finding.Finding) bool { return f.IsAccepted() && f.Accepted.Severity != f.Severity.String() }
+	suspects := len(lists.Where(all, func(in *finding.Incident) bool { return in.Explains() && !in.Lead().IsLogged() }))
 	text := "No errors or warnings"
 	switch {
-	case slices.ContainsFunc(all, hidesWarning):
+	case all.Has(hidesWarning):
 		text += " besides the known ones"
 	case r.focus.Selects():
 		text += " for the selection"
-	case pending != nil, slices.ContainsFunc(all, func(f finding.Finding) bool { return f.Kind != finding.Advice }):
+	case pending != nil, all.Has(func(f *finding.Finding) bool { return f.Kind != finding.Advice }):
 	case len(all) > 0:
 		return "No cause found"
 	default:

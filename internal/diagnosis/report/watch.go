@@ -17,7 +17,6 @@ import (
 	"github.com/kscope/kscope/internal/diagnosis/rules/groups"
 	"github.com/kscope/kscope/internal/diagnosis/rules/lag"
 	"github.com/kscope/kscope/internal/diagnosis/signs"
-	"github.com/kscope/kscope/internal/diagnosis/words"
 	"github.com/kscope/kscope/internal/traffic"
 )
 
@@ -27,8 +26,9 @@ type watch struct {
 	changes  []finding.Change
 	bulletin finding.Bulletin
 	items    []finding.Item
-	ended    [][]finding.Finding // the last incidents that no round has any more
-	first    time.Time           // the end of the first round
+	open     finding.Incidents // those of the last round
+	ended    finding.Incidents // the last incidents that no round has any more
+	first    time.Time         // the end of the first round
 	// workers has the group that has last run the jobs in each status topic.
 	workers map[string]string
 }
@@ -44,22 +44,6 @@ func (r *Report) Changes() (all []finding.Change, held int) {
 	return r.watch.changes, r.store.Held()
 }
 
-// EndText returns the words for the end of a problem, in the round that has ended at a time.
-func EndText(s finding.Span, now time.Time) string {
-	const instant = time.Second
-	text, length := "ended", s.End.Sub(s.Start)
-	if s.End.Before(now) {
-		text += " at " + words.Clock(s.End)
-	}
-	switch {
-	case length < instant:
-		return text // it was a single event
-	case s.AtLeast:
-		return text + " after at least " + words.Duration(length)
-	}
-	return text + " after " + words.Duration(length)
-}
-
 // follow compares the findings of a round with the earlier ones.
 func (r *Report) follow(x *traffic.Round) {
 	r.watch = cmp.Or(r.watch, &watch{first: x.Ended})
@@ -70,43 +54,39 @@ func (r *Report) follow(x *traffic.Round) {
 	r.watch.workers = workers
 	v := r.ofAllClusters()
 	r.store.Add(incident.Round{
-		At: x.Ended, Findings: v.findings, Window: r.Window,
+		At: x.Ended, Incidents: v.incidents, Window: r.Window,
 		SightOf: func(f *finding.Finding) incident.Sight { return r.sightOf(f, x) },
 	})
 	r.result = r.focused(r.fromStore(&r.store, v))
-	r.watch.update(r.inquire(), r.result.findings, x.Ended)
+	r.watch.update(r.inquire(), r.result.incidents, x.Ended)
 }
 
 // mostEnded is the number of incidents that a watch keeps after their end.
 const mostEnded = 50
 
 // update finds the events of a round, and closes what has ended.
-func (w *watch) update(q *check.Pass, all []finding.Finding, now time.Time) {
-	w.changes = w.alerts.Update(all, now)
-	for i := range w.changes {
-		if c := &w.changes[i]; c.Event == finding.Ends && c.Triage.State != finding.Over {
-			closed := []finding.Finding{c.Finding}
-			incident.Close(q, closed, c.Episode.Span.End)
-			c.Finding = closed[0]
+func (w *watch) update(q *check.Pass, all finding.Incidents, now time.Time) {
+	w.open, w.changes = all, w.alerts.Update(all, now)
+	for _, c := range w.changes {
+		if c.Event == finding.Ends && !c.IsOver {
+			incident.Close(q, c.Of, c.End)
 		}
 	}
-	w.items = w.bulletin.Update(&w.alerts)
-	for _, item := range w.items {
-		if item.Event == finding.Ends && item.Findings[0].Triage.State != finding.Over {
-			incident.Close(q, item.Findings, now)
+	w.items = w.bulletin.Update(all)
+	for _, item := range lists.Where(w.items, func(item finding.Item) bool { return item.Event == finding.Ends }) {
+		if !item.Incident.IsOver() {
+			incident.Close(q, item.Incident, now)
 		}
-		if item.Event == finding.Ends {
-			w.ended = append(w.ended[max(len(w.ended)+1-mostEnded, 0):], item.Findings)
-		}
+		w.ended = append(w.ended[max(len(w.ended)+1-mostEnded, 0):], item.Incident)
 	}
-	w.items = lists.Where(w.items, func(item finding.Item) bool { return !isEnding(&item.Findings[0], w.items) })
+	w.items = lists.Where(w.items, func(item finding.Item) bool { return !isEnding(item.Incident.Root(), w.items) })
 }
 
 // isEnding reports whether a finding is a repair that the end of its incident tells already.
 func isEnding(f *finding.Finding, items []finding.Item) bool {
 	return f.IsRepair && slices.ContainsFunc(items, func(item finding.Item) bool {
-		other := &item.Findings[0]
-		return other.Course.EndedBy.Kind == finding.OffsetMoved && other.Subject.Group == f.Subject.Group
+		other := item.Incident
+		return other.Course.EndedBy.Kind == finding.OffsetMoved && other.Root().Subject.Group == f.Subject.Group
 	})
 }
 
@@ -120,21 +100,21 @@ func (r *Report) News() []finding.Item {
 	return r.watch.items
 }
 
-// WithEnded returns Findings, followed by the last incidents of a watch that are over and no longer among these.
-func (r *Report) WithEnded() []finding.Finding {
-	all := r.Findings()
+// WithEnded returns Incidents, followed by the last incidents of a watch that are over and no longer among these.
+func (r *Report) WithEnded() finding.Incidents {
+	all := r.Incidents()
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	if r.watch == nil {
 		return all
 	}
 	isListed := map[int]bool{}
-	for i := range all {
-		isListed[all[i].Episode.ID] = all[i].Severity > finding.Notice
+	for f := range all.Findings() {
+		isListed[f.ID] = f.Severity > finding.Notice
 	}
 	for _, in := range slices.Backward(r.watch.ended) {
-		if !isListed[in[0].Episode.ID] {
-			all = append(all, in...)
+		if !isListed[in.Root().ID] {
+			all = append(all, in)
 		}
 	}
 	return all
@@ -149,7 +129,7 @@ func (r *Report) date(q *check.Pass, all []check.Draft) {
 	onsetOf := r.store.Onsets()
 	for i := range all {
 		f := &all[i]
-		f.Since = onsetOf(&finding.Finding{Rule: f.Rule.Name, Subject: f.Subject, Keys: f.Keys, IsState: f.Standing != nil})
+		f.Since = onsetOf(&finding.Finding{Rule: f.Rule.Name, Subject: f.Subject, Keys: f.Keys, Flow: finding.Flow{IsState: f.Standing != nil}})
 		if w != nil && (q.Round.Before(w.first) || f.Since.Equal(w.first)) {
 			f.Since = q.Start
 		}
@@ -170,7 +150,7 @@ func (r *Report) sightOf(f *finding.Finding, x *traffic.Round) incident.Sight {
 	case f.Rule == apps.TasksUnassigned.Name && r.isEmpty(f.Keys[0]):
 		return incident.Partly // only workers show their assignments
 	case f.Rule == groups.RebalanceLoop.Name && x.Ended.Sub(f.Last) < signs.LoopInterval:
-		if f.Triage.State == finding.Over {
+		if f.IsOver {
 			return incident.Unseen // its next turn can still come, and rounds miss short memberships
 		}
 		return incident.Partly

@@ -50,7 +50,7 @@ func TestProcessorsAgree(t *testing.T) {
 				t.Fatal(err)
 			}
 			var got, want strings.Builder
-			err = errors.Join(finding.WriteJSON(&got, r.Findings()), finding.WriteJSON(&want, findingsIn(t, capture.Packets)))
+			err = errors.Join(finding.WriteJSON(&got, r.Incidents()), finding.WriteJSON(&want, incidentsOf(findingsIn(t, capture.Packets))))
 			if err != nil || got.String() != want.String() {
 				t.Errorf("%s: error %v, findings\n%s\nwant\n%s", name, err, &got, &want)
 			}

@@ -25,12 +25,12 @@ func TestCourseOfPastIncidents(t *testing.T) {
 		n.present = presentOf(n.history())
 		all := n.findings(t)
 		noteCases(t, all)
-		urgent, _ := finding.Urgent(all)
+		urgent, _ := finding.Urgent(incidentsOf(all))
 		if len(urgent) != 1 {
 			t.Errorf("%s: got %d incidents: %+v", want, len(urgent), urgent)
 			continue
 		}
-		in, c := &urgent[0], &urgent[0].Course
+		in, c := urgent[0], &urgent[0].Course
 		if got := fmt.Sprintf("%s; %s; %d lost", in.Summary(), c.EndedBy.Kind, c.Lost); got != want {
 			t.Errorf("got %s, want %s", got, want)
 		}

@@ -2,10 +2,12 @@ package rules_test
 
 import (
 	"fmt"
+	"slices"
 	"testing"
 	"time"
 
 	"github.com/kscope/kscope/catalog"
+	"github.com/kscope/kscope/internal/base/lists"
 	"github.com/kscope/kscope/internal/diagnosis/finding"
 	"github.com/kscope/kscope/internal/testkit/synth"
 	"github.com/kscope/kscope/message"
@@ -14,10 +16,10 @@ import (
 var codec = message.New(catalog.Builtin(), "")
 
 // findingsOf returns the findings in recorded traffic.
-func findingsOf(t *testing.T, r *synth.Recorder) []finding.Finding {
+func findingsOf(t *testing.T, r *synth.Recorder) []finding.Row {
 	found := newReport()
 	r.Run(t, codec, found)
-	return found.Findings()
+	return found.Incidents().Rows()
 }
 
 // scene is the traffic of one client.
@@ -43,3 +45,13 @@ func (s *scene) heartbeats(n, error int, pause time.Duration) {
 }
 
 const idempotent = `"producerId":7,"producerEpoch":0,"baseSequence":%d,`
+
+// incidentsOf returns the incidents of some rows.
+func incidentsOf(all []finding.Row) finding.Incidents {
+	return slices.Compact(lists.Each(all, func(f finding.Row) *finding.Incident { return f.Of }))
+}
+
+// effectsIn returns the findings of an incident that are not on the way from its lead to its root.
+func effectsIn(in *finding.Incident) []*finding.Finding {
+	return lists.Where(slices.Collect(in.All()), func(f *finding.Finding) bool { return f != in.Lead() && !slices.Contains(in.Causes(), f) })
+}

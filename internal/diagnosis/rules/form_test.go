@@ -110,7 +110,7 @@ func TestCasesAreValid(t *testing.T) {
 var shownCases sync.Map
 
 // noteCases records the cases of findings, and checks that the reasons of each one lead to its severity.
-func noteCases(t *testing.T, all []finding.Finding) {
+func noteCases(t *testing.T, all []finding.Row) {
 	t.Helper()
 	noteShortForms(all)
 	for _, f := range all {
@@ -142,7 +142,7 @@ func TestUndeclaredCase(t *testing.T) {
 	r := reportOf(&check.Rule{Name: "careless", Find: func(q *check.Pass) {
 		q.Report(check.SeenAt(), nil, "a finding").Is(&check.Case{Severity: check.Error, When: check.Doc("Always.")})
 	}})
-	if all := r.Findings(); all[0].Severity != finding.Notice || r.Err() == nil {
+	if all := r.Incidents().Rows(); all[0].Severity != finding.Notice || r.Err() == nil {
 		t.Errorf("findings %v, error %v", all, r.Err())
 	}
 }

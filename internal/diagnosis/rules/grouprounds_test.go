@@ -26,7 +26,7 @@ func eachRoundsCase(t *testing.T, do func(*testing.T, *played)) {
 			t.Run(filepath.Base(c.Place), func(t *testing.T) {
 				r := newReport()
 				playTo(t, c, asking(r, settings.FindAllString(c.Title, 1)...))
-				do(t, &played{Case: c, rule: strings.TrimSuffix(filepath.Base(name), ".txt"), found: r.Findings()})
+				do(t, &played{Case: c, rule: strings.TrimSuffix(filepath.Base(name), ".txt"), found: r.Incidents().Rows()})
 				if err := r.Err(); err != nil {
 					t.Error(err)
 				}
@@ -48,7 +48,7 @@ func TestGroupsInRounds(t *testing.T) {
 func TestStalledGroupBeginsWithItsRecord(t *testing.T) {
 	r := newReport()
 	playTo(t, casesIn(t, "testdata/groups/stalled.txt")[0], asking(r, `{"Backlog":{"Method":"fetch"}}`))
-	if got := r.Findings()[0].First; !got.Equal(state.At(0)) {
+	if got := r.Incidents().Rows()[0].First; !got.Equal(state.At(0)) {
 		t.Errorf("the first sign is at %v, want %v", got, state.At(0))
 	}
 	if g := r.Groups()[0]; g.Name != "billing" || g.Partitions[0].OwnerHost != "10.0.0.5" {

@@ -29,7 +29,7 @@ func TestAskedGroups(t *testing.T) {
 	for _, c := range casesIn(t, "testdata/asked.txt") {
 		r := newReport()
 		playTo(t, c, asking(r))
-		found := r.Findings()
+		found := r.Incidents().Rows()
 		phrases.addCase(&played{Case: c, found: found})
 		if problems := c.Check("no-members", found, false); problems != nil || r.Err() != nil {
 			t.Errorf("%s: %v\n%s\n%s", c.Title, r.Err(), strings.Join(problems, "\n"), scenes.Format(found))

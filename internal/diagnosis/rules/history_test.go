@@ -124,7 +124,7 @@ func (c pastCase) history() *traffic.History {
 }
 
 // findings passes the history through JSON, as a saved check does.
-func (c pastCase) findings(t *testing.T) []finding.Finding {
+func (c pastCase) findings(t *testing.T) []finding.Row {
 	data, err := json.Marshal(c.history())
 	if err != nil {
 		t.Fatal(err)
@@ -164,7 +164,7 @@ func (c pastCase) findings(t *testing.T) []finding.Finding {
 	if err := r.Round(round, &traffic.Summary{}); err != nil || r.Err() != nil {
 		t.Fatal(err, r.Err())
 	}
-	return r.Findings()
+	return r.Incidents().Rows()
 }
 
 func TestRateOfATopicWithTransactionsHasMarkers(t *testing.T) {
@@ -184,14 +184,14 @@ func TestPastIncidents(t *testing.T) {
 		found := c.findings(t)
 		noteCases(t, found)
 		for _, f := range found {
-			text := fmt.Sprintf("%v %s %.0f-", f.Severity, f.Rule, f.Period.Start.Sub(pastHour).Seconds())
-			if !f.Period.End.IsZero() {
-				text += fmt.Sprintf("%.0f", f.Period.End.Sub(pastHour).Seconds())
+			text := fmt.Sprintf("%v %s %.0f-", f.Severity, f.Rule, f.Of.Course.History.Start.Sub(pastHour).Seconds())
+			if !f.Of.Course.History.End.IsZero() {
+				text += fmt.Sprintf("%.0f", f.Of.Course.History.End.Sub(pastHour).Seconds())
 			}
 			switch {
-			case !f.Triage.Folded:
+			case !f.Triage().Folded:
 				got = append(got, text)
-			case !f.IsState:
+			case !f.Flow.IsState:
 				got = append(got, "folded "+text)
 			}
 		}
@@ -216,7 +216,7 @@ func TestPastStallFollowsItsOpenTransaction(t *testing.T) {
 	aborts := pastAborts(false, 1000)
 	aborts[0].At = pastTime(1078)
 	all := pastCase{stall: 80, aborts: aborts}.findings(t)
-	if len(all) < 2 || all[1].EffectOf != "transaction-timeout" || all[1].Remedy != all[0].Remedy {
+	if len(all) < 2 || all[1].EffectOf() != "transaction-timeout" || all[1].Remedy != all[0].Remedy {
 		t.Errorf("got %+v, want a stall with the remedy of the transaction", all)
 	}
 }
@@ -232,7 +232,7 @@ func TestMemberThatHasStoppedDoesNotGoOnCommitting(t *testing.T) {
 		if err := r.Round(&traffic.Round{Began: h.To, Ended: h.To, History: h}, &traffic.Summary{}); err != nil {
 			t.Fatal(err)
 		}
-		if got := fmt.Sprint(r.Findings()[0].Evidence); strings.Contains(got, "went on committing") != want {
+		if got := fmt.Sprint(r.Incidents().Rows()[0].Evidence); strings.Contains(got, "went on committing") != want {
 			t.Errorf("with other commits until %d: got %s", until, got)
 		}
 	}

@@ -17,11 +17,11 @@ import (
 )
 
 // outline returns the severity and rule of each incident, with the rules of its effects.
-func outline(all []finding.Finding) string {
+func outline(all []finding.Row) string {
 	var lines []string
-	for _, in := range finding.Incidents(all) {
-		line := in.Severity.String() + " " + in.Rule
-		for _, f := range in.Effects {
+	for _, in := range incidentsOf(all) {
+		line := in.Severity().String() + " " + in.Lead().Rule
+		for _, f := range effectsIn(in) {
 			line += " > " + f.Rule
 		}
 		lines = append(lines, line)
@@ -153,11 +153,11 @@ func TestWindow(t *testing.T) {
 	s, r := newScene(t), report.New(codec, "4.4")
 	r.Window = time.Minute
 	s.write(0, -1, 10, batchOf("", "k=v"))
-	if s.r.Run(t, codec, r); len(r.Findings()) == 0 {
+	if s.r.Run(t, codec, r); len(r.Incidents().Rows()) == 0 {
 		t.Fatal("no finding")
 	}
-	if err := r.Tick(&traffic.Summary{Now: s.r.Now.Add(2 * time.Minute)}); err != nil || len(r.Findings()) > 0 {
-		t.Errorf("%v, %+v", err, r.Findings())
+	if err := r.Tick(&traffic.Summary{Now: s.r.Now.Add(2 * time.Minute)}); err != nil || len(r.Incidents().Rows()) > 0 {
+		t.Errorf("%v, %+v", err, r.Incidents().Rows())
 	}
 }
 
@@ -172,7 +172,7 @@ func TestOrderOfRulesDoesNotMatter(t *testing.T) {
 		r, backwards := newReport(), reportOf(reversed...)
 		(&synth.Recorder{Packets: packets}).Run(t, codec, r)
 		(&synth.Recorder{Packets: packets}).Run(t, codec, backwards)
-		if got, want := scenes.Format(backwards.Findings()), scenes.Format(r.Findings()); got != want {
+		if got, want := scenes.Format(backwards.Incidents().Rows()), scenes.Format(r.Incidents().Rows()); got != want {
 			t.Errorf("%s:\n%swant:\n%s", rule.Name, got, want)
 		}
 	}
@@ -186,7 +186,7 @@ func TestPanicOfARule(t *testing.T) {
 	s, r := newScene(t), reportOf(append([]*check.Rule{broken}, sharedRules...)...)
 	s.write(0, -1, 10, batchOf("", "k=v"))
 	s.r.Run(t, codec, r)
-	if all := r.Findings(); all[0].Rule != "message-too-large" || strings.Contains(scenes.Format(all), "half a finding") {
+	if all := r.Incidents().Rows(); all[0].Rule != "message-too-large" || strings.Contains(scenes.Format(all), "half a finding") {
 		t.Errorf("findings:\n%s", scenes.Format(all))
 	}
 	if err := r.Err(); err == nil || !strings.Contains(err.Error(), "rule broken") || !slices.Contains(r.Coverage().Gaps, "the rule broken has failed") {

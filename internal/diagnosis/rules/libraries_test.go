@@ -2,6 +2,7 @@ package rules_test
 
 import (
 	"fmt"
+	scenes "github.com/kscope/kscope/internal/testkit/scene"
 	"slices"
 	"strings"
 	"testing"
@@ -21,9 +22,9 @@ func tell(t *testing.T, stories []story) {
 	for _, c := range stories {
 		s := newScene(t)
 		c.play(s)
-		found := slices.DeleteFunc(findingsOf(t, s.r), func(f finding.Finding) bool { return f.Rule == "not-idempotent" })
-		if got := outline(found); got != c.outline || !strings.Contains(fmt.Sprintf("%+v", found), c.text) {
-			t.Errorf("%s: %q, want %q with %q in %+v", c.name, got, c.outline, c.text, found)
+		found := slices.DeleteFunc(findingsOf(t, s.r), func(f finding.Row) bool { return f.Rule == "not-idempotent" })
+		if got := strings.TrimSuffix(outline(found), " > not-idempotent"); got != c.outline || !strings.Contains(scenes.Format(found), c.text) {
+			t.Errorf("%s: %q, want %q with %q in %s", c.name, got, c.outline, c.text, scenes.Format(found))
 		}
 	}
 }

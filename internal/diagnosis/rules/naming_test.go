@@ -37,7 +37,7 @@ func TestNamingCoversAllPartitionsOfATopic(t *testing.T) {
 	if _, err := traffic.Run(t.Context(), &packet.Files{Names: []string{path}}, traffic.Options{Codec: codec}, report.Naming{Report: r}); err != nil {
 		t.Fatal(err)
 	}
-	if f := r.Findings()[0]; f.Subject.Topic != "orders" || !strings.Contains(f.Evidence.String(), "its name follows from") {
+	if f := r.Incidents().Rows()[0]; f.Subject.Topic != "orders" || !strings.Contains(f.Evidence.String(), "its name follows from") {
 		t.Errorf("got %+v", f)
 	}
 }

@@ -106,7 +106,7 @@ func (n night) history() *traffic.History {
 	}
 }
 
-func (n night) findings(t *testing.T) []finding.Finding {
+func (n night) findings(t *testing.T) []finding.Row {
 	r := newReport()
 	statements := strings.ReplaceAll(cmp.Or(n.present, "tool metadata orders=2"), " | ", "\n")
 	d := asking(r, `{"Groups":null,"Topics":null}`)
@@ -120,7 +120,7 @@ func (n night) findings(t *testing.T) []finding.Finding {
 	if err := r.Round(round, &traffic.Summary{Survey: traffic.Survey{Absent: n.absent}}); err != nil || r.Err() != nil {
 		t.Fatal(err, r.Err())
 	}
-	return r.Findings()
+	return r.Incidents().Rows()
 }
 
 // checkNights compares the rules of the warnings, among those that begin with a prefix.

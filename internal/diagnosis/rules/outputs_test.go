@@ -89,7 +89,7 @@ func checkOutputs(t *testing.T, rule report.Description) {
 	(&synth.Recorder{Packets: packets}).Run(t, codec, report, tables, store)
 	var text, ticket strings.Builder
 	p := finding.NewPrinter(&text, view.Options{})
-	p.Findings(report.Findings())
+	p.Incidents(report.Incidents())
 	if err := p.Flush(); err != nil {
 		t.Fatal(err)
 	}

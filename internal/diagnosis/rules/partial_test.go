@@ -93,7 +93,7 @@ func TestPartialCapturesAddNoProblems(t *testing.T) {
 			}
 			for how, packets := range variants {
 				for _, f := range findingsIn(t, packets) {
-					isKnown := func(k finding.Finding) bool { return k.Rule == f.Rule && k.Severity >= f.Severity }
+					isKnown := func(k finding.Row) bool { return k.Rule == f.Rule && k.Severity >= f.Severity }
 					if f.Severity > finding.Notice && !slices.ContainsFunc(known, isKnown) {
 						t.Errorf("%s after %d bytes: %s: %s", how, n, f.Rule, f.Text)
 					}
@@ -153,7 +153,7 @@ func TestMalformed(t *testing.T) {
 		if want := []string{row.MalformedResponse, "waited for data"}; !slices.Equal(results, want) {
 			t.Errorf("results %q, want %q", results, want)
 		}
-		if got := outline(r.Findings()); got != "error malformed-response" {
+		if got := outline(r.Incidents().Rows()); got != "error malformed-response" {
 			t.Errorf("findings %q", got)
 		}
 		if gaps := summary.Omitted().Gaps(); len(gaps) != 1 || !strings.HasPrefix(gaps[0], "1 message is malformed") {
@@ -189,7 +189,7 @@ func TestBrokenFrames(t *testing.T) {
 		result, r := "", report.New(codec, "4.4")
 		last := traffic.Func{Need: traffic.Bodies, Do: func(e *traffic.Event) { result = e.Result() }}
 		(&synth.Recorder{Packets: synth.Snap(s.r.Packets, test.snap)}).Run(t, codec, r, last)
-		if got := outline(r.Findings()); result != test.result || got != test.findings {
+		if got := outline(r.Incidents().Rows()); result != test.result || got != test.findings {
 			t.Errorf("%q: %q and %q, want %q and %q", test.response, result, got, test.result, test.findings)
 		}
 	}

@@ -26,7 +26,7 @@ import (
 func TestReports(t *testing.T) {
 	state.Run(t, codec, "testdata/reports", func(t *testing.T, s state.State) map[string]any {
 		r := reportAbout(t, s)
-		noteCases(t, r.Findings())
+		noteCases(t, r.Incidents().Rows())
 		return reportNames(r)
 	})
 }
@@ -49,9 +49,9 @@ func reportAbout(t *testing.T, s state.State) *report.Report {
 
 // reportNames returns what expressions can use. Most are about the findings of a rule, and "none" without any.
 func reportNames(r *report.Report) map[string]any {
-	phrases.addFindings(r.Findings())
-	of := func(rule string) []finding.Finding {
-		all := slices.DeleteFunc(r.Findings(), func(f finding.Finding) bool { return f.Rule != rule })
+	phrases.addFindings(r.Incidents().Rows())
+	of := func(rule string) []finding.Row {
+		all := slices.DeleteFunc(r.Incidents().Rows(), func(f finding.Row) bool { return f.Rule != rule })
 		if len(all) == 0 {
 			phrases.miss(phrase{source: rule})
 		}
@@ -60,7 +60,7 @@ func reportNames(r *report.Report) map[string]any {
 	search := func(part string) func(string) bool {
 		return func(text string) bool { return phrases.contains(partsOf(r)[part], phrase{part, text}) }
 	}
-	list := func(part func(finding.Finding) string) func(string) string {
+	list := func(part func(finding.Row) string) func(string) string {
 		return func(rule string) string {
 			var all []string
 			for _, f := range of(rule) {
@@ -71,23 +71,23 @@ func reportNames(r *report.Report) map[string]any {
 	}
 	return map[string]any{
 		"r": r, "of": of,
-		"found":  list(func(f finding.Finding) string { return f.Severity.String() }),
-		"cause":  list(func(f finding.Finding) string { return f.Cause }),
-		"state":  list(func(f finding.Finding) string { return string(f.Triage.State) }),
-		"folded": list(func(f finding.Finding) string { return strconv.FormatBool(f.Triage.Folded) }),
-		"title":  func() string { return finding.Incidents(r.Findings())[0].Rule },
-		"about":  list(func(f finding.Finding) string { text, _ := json.Marshal(f.Subject); return string(text) }),
-		"after":  list(func(f finding.Finding) string { return f.EffectOf }),
+		"found":  list(func(f finding.Row) string { return f.Severity.String() }),
+		"cause":  list(func(f finding.Row) string { return f.Cause }),
+		"state":  list(func(f finding.Row) string { return string(f.Triage().State) }),
+		"folded": list(func(f finding.Row) string { return strconv.FormatBool(f.Triage().Folded) }),
+		"title":  func() string { return r.Incidents()[0].Lead().Rule },
+		"about":  list(func(f finding.Row) string { text, _ := json.Marshal(f.Subject); return string(text) }),
+		"after":  list(func(f finding.Row) string { return f.EffectOf() }),
 		"says": func(rule, text string) (bool, error) {
 			if len(of(rule)) == 0 {
-				return false, errors.New("there is no such finding:\n" + scenes.Format(r.Findings()))
+				return false, errors.New("there is no such finding:\n" + scenes.Format(r.Incidents().Rows()))
 			}
 			return phrases.contains(scenes.Format(of(rule)), phrase{rule, text}), nil
 		},
 		"headOf": func(rule string) (node string) {
-			for _, in := range finding.Incidents(r.Findings()) {
-				if slices.ContainsFunc(in.Effects, func(f finding.Finding) bool { return f.Rule == rule }) {
-					return in.Subject.Node
+			for _, in := range r.Incidents() {
+				if slices.ContainsFunc(effectsIn(in), func(f *finding.Finding) bool { return f.Rule == rule }) {
+					return in.Lead().Subject.Node
 				}
 			}
 			return "none"
@@ -167,12 +167,12 @@ func TestGapsOfDoctor(t *testing.T) {
 	}
 }
 
-func TestFindingsOfDoctorKeepTheirEffects(t *testing.T) {
+func TestFindingsAboutTheQuorumAreSorted(t *testing.T) {
 	own := []finding.Finding{
-		{Rule: "a", Severity: finding.Notice}, {Rule: "b", Severity: finding.Warning, EffectOf: "a"}, {Rule: "c", Severity: finding.Error},
+		{Rule: "a", Severity: finding.Notice}, {Rule: "b", Severity: finding.Warning}, {Rule: "c", Severity: finding.Error},
 	}
 	r := reportOn(t, "tool metadata", true, traffic.Summary{Survey: traffic.Survey{Findings: own}})
-	state.Check(t, reportNames(r), "map(r.Findings(), .Rule) => [c a b]", t.Name())
+	state.Check(t, reportNames(r), "map(r.Incidents().Rows(), .Rule) => [c b a]", t.Name())
 }
 
 func TestVisitsOfDoctor(t *testing.T) {

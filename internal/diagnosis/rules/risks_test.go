@@ -18,14 +18,14 @@ func TestHandshakesOfDoctor(t *testing.T) {
 	const day = 86400
 	ending := func(seconds int) *traffic.Certificate { return &traffic.Certificate{Expires: state.At(seconds)} }
 	for question, h := range map[string]traffic.Handshake{
-		`len(r.Findings()) => 0`: {Broker: ending(31 * day)},
-		`says("certificate-expires", "broker 2 expires in 24.0 h") => true`:            {Broker: ending(day)},
-		`says("certificate-expires", "kscope presents expired on") => true`:            {Own: ending(-day)},
-		`says("tls-failed", "expired on"), len(r.Findings()) => true 1`:                {Broker: ending(-day), Refusal: traffic.Expired},
-		`says("tls-failed", "expired on") => false`:                                    {Broker: ending(day), Refusal: traffic.Expired},
-		`cause("tls-failed"), says("tls-failed", "router") => hostname-mismatch false`: {Refusal: traffic.WrongName},
-		`says("tls-failed", "router") => true`:                                         {Refusal: traffic.NoTLS},
-		`cause("authentication-rejected"), len(r.Findings()) => broker-differs 1`:      {Refusal: traffic.LoginRefused},
+		`len(r.Incidents().Rows()) => 0`:                                                  {Broker: ending(31 * day)},
+		`says("certificate-expires", "broker 2 expires in 24.0 h") => true`:               {Broker: ending(day)},
+		`says("certificate-expires", "kscope presents expired on") => true`:               {Own: ending(-day)},
+		`says("tls-failed", "expired on"), len(r.Incidents().Rows()) => true 1`:           {Broker: ending(-day), Refusal: traffic.Expired},
+		`says("tls-failed", "expired on") => false`:                                       {Broker: ending(day), Refusal: traffic.Expired},
+		`cause("tls-failed"), says("tls-failed", "router") => hostname-mismatch false`:    {Refusal: traffic.WrongName},
+		`says("tls-failed", "router") => true`:                                            {Refusal: traffic.NoTLS},
+		`cause("authentication-rejected"), len(r.Incidents().Rows()) => broker-differs 1`: {Refusal: traffic.LoginRefused},
 	} {
 		r := reportOn(t, "brokers 1,2\ntool metadata", true, traffic.Summary{})
 		visit := traffic.Visit{Node: 2, At: state.At(0), Handshake: h}
@@ -79,7 +79,7 @@ func TestStoppedBrokerInMetadata(t *testing.T) {
 func TestShortFormOfStoppedBroker(t *testing.T) {
 	r := reportOn(t, "brokers 1,3\npartition orders/0 replicas=1,2,3 isr=1,3\npartition orders/1 replicas=2 isr=2 leader=-1\n"+
 		"tool metadata all\ntool settings orders min.insync.replicas=3\ntool metadata all", true, traffic.Summary{})
-	got := printShort(finding.Incidents(r.Findings())[0])
+	got := printShort(r.Incidents()[0])
 	for _, want := range []string{"broker 2 is down", "orders/1 is offline", "orders/0 refuses writes", "start it again"} {
 		if !strings.Contains(got, want) {
 			t.Errorf("missing %q in\n%s", want, got)
@@ -104,9 +104,9 @@ func TestLinesToWrite(t *testing.T) {
 	} {
 		r := reportOn(t, "tool@127.0.0.1:9092 metadata"+test.settings, true, traffic.Summary{})
 		r.Visited(traffic.Visit{Node: 1, At: state.At(0), Addr: test.addr, Err: test.err})
-		noteCases(t, r.Findings())
+		noteCases(t, r.Incidents().Rows())
 		var got []string
-		for _, f := range r.Findings() {
+		for _, f := range r.Incidents().Rows() {
 			for _, line := range f.Writes {
 				got = append(got, f.Rule+": "+line)
 			}

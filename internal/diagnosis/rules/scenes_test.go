@@ -38,14 +38,14 @@ func newReport() *report.Report { return reportOf(sharedRules...) }
 func reportOf(all ...*check.Rule) *report.Report { return report.Of(all, sharedCauses, codec, "4.4") }
 
 // findingsIn returns the findings about packets, which it also passes to other sinks.
-func findingsIn(t *testing.T, packets []pcap.Packet, also ...traffic.Sink) []finding.Finding {
+func findingsIn(t *testing.T, packets []pcap.Packet, also ...traffic.Sink) []finding.Row {
 	t.Helper()
 	r := newReport()
 	from := packet.Stream{Name: "trace.pcap", Source: synth.Source(packets)}
 	if _, err := traffic.Run(t.Context(), from, traffic.Options{Codec: codec, Processors: 1}, append(also, r)...); err != nil {
 		t.Fatal(err)
 	}
-	found := r.Findings()
+	found := r.Incidents().Rows()
 	if err := r.Err(); err != nil {
 		t.Fatal(err)
 	}
@@ -56,7 +56,7 @@ func findingsIn(t *testing.T, packets []pcap.Packet, also ...traffic.Sink) []fin
 type played struct {
 	*scenes.Case
 	rule   string
-	found  []finding.Finding
+	found  []finding.Row
 	needed []string // excuses
 
 	hasVariants bool // it also runs in a crowd, with late starts and from tables
@@ -165,20 +165,20 @@ func checkLateStarts(t *testing.T, p *played, c *scenes.Capture) {
 	var reported []string
 	for _, first := range lateStarts(c) {
 		for _, f := range findingsIn(t, c.Packets[first:]) {
-			isKnown := slices.ContainsFunc(p.found, func(k finding.Finding) bool { return k.Rule == f.Rule && k.Severity >= f.Severity })
-			isKnown = isKnown || f.Kind == finding.Damage && f.EffectOf != "" && f.Rule != p.rule // holes can hide it in the whole one
+			isKnown := slices.ContainsFunc(p.found, func(k finding.Row) bool { return k.Rule == f.Rule && k.Severity >= f.Severity })
+			isKnown = isKnown || f.Kind == finding.Damage && f.EffectOf() != "" && f.Rule != p.rule // holes can hide it in the whole one
 			isKnown = isKnown || f.Rule == "slow-broker" && slices.ContainsFunc(p.found, explainsDelays)
 			if f.Severity == finding.Notice || isKnown || slices.Contains(reported, f.Rule) {
 				continue
 			}
 			reported = append(reported, f.Rule)
-			p.differs(t, scenes.LateAllows+f.Rule, "from packet %d on:\n%s", first+1, scenes.Format([]finding.Finding{f}))
+			p.differs(t, scenes.LateAllows+f.Rule, "from packet %d on:\n%s", first+1, scenes.Format([]finding.Row{f}))
 		}
 	}
 }
 
 // explainsDelays reports whether a finding is the cause of delays, which a capture can show without it.
-func explainsDelays(f finding.Finding) bool {
+func explainsDelays(f finding.Row) bool {
 	return slices.Contains([]string{"node-down", "slow-follower", "broker-pauses"}, f.Rule)
 }
 

@@ -77,7 +77,7 @@ func (s *sceneTables) check(t *testing.T) {
 	rewriteAsVersion1(t, s.dir, dataset.Partitions, dataset.PartitionColumns(x, &row.Share{}))
 	old := s.findings(t)
 	for i, p := range s.cases {
-		want := p.outline(slices.DeleteFunc(slices.Clone(p.found), func(f finding.Finding) bool { return !fromRows[f.Rule] }))
+		want := p.outline(slices.DeleteFunc(slices.Clone(p.found), func(f finding.Row) bool { return !fromRows[f.Rule] }))
 		got := p.outline(current[i])
 		if got != want {
 			p.differs(t, scenes.TablesDiffer, "from tables, want [%s]:\n%s", want, scenes.Format(current[i]))
@@ -89,11 +89,11 @@ func (s *sceneTables) check(t *testing.T) {
 }
 
 // outline returns what must be the same in tables. Their texts can lack details, such as the ids of brokers.
-func (p *played) outline(found []finding.Finding) string {
+func (p *played) outline(found []finding.Row) string {
 	var all []string
 	for _, f := range found {
 		if f.Rule == p.rule || f.Severity > finding.Notice {
-			all = append(all, fmt.Sprintf("%s (%d)", scenes.Head(&f), f.Count))
+			all = append(all, fmt.Sprintf("%s (%d)", scenes.Head(f.Finding), f.Count))
 		}
 	}
 	slices.Sort(all)
@@ -101,7 +101,7 @@ func (p *played) outline(found []finding.Finding) string {
 }
 
 // findings reads the folder, and returns the findings of each case.
-func (s *sceneTables) findings(t *testing.T) (all [][]finding.Finding) {
+func (s *sceneTables) findings(t *testing.T) (all [][]finding.Row) {
 	from := &stored.Folder{Dir: s.dir, Catalog: catalog.Builtin()}
 	reports, summaries := make([]*report.Report, len(s.cases)), make([]traffic.Summary, len(s.cases))
 	for i := range reports {
@@ -118,7 +118,7 @@ func (s *sceneTables) findings(t *testing.T) (all [][]finding.Finding) {
 	}})
 	for i, r := range reports {
 		err = errors.Join(err, r.Close(&summaries[i]))
-		all = append(all, r.Findings())
+		all = append(all, r.Incidents().Rows())
 	}
 	if err := errors.Join(err, failed); err != nil {
 		t.Fatal(err)

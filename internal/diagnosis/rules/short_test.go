@@ -49,31 +49,28 @@ var shortForms struct {
 }
 
 // noteShortForms keeps the short forms of some findings, as incidents and each on its own.
-func noteShortForms(all []finding.Finding) {
+func noteShortForms(all []finding.Row) {
 	shortForms.Lock()
 	defer shortForms.Unlock()
-	incidents := finding.Incidents(all)
-	for _, f := range all {
-		incidents = append(incidents, finding.Incident{Finding: f})
-	}
-	for _, in := range incidents {
-		if in.Text == "" {
+	for _, in := range append(incidentsOf(all), lists.Each(all, finding.Row.Alone)...) {
+		f, causes := in.Lead(), in.Causes()
+		if f.Text == "" {
 			continue // a test of links has given only its rule
 		}
-		kind := []string{in.Rule, in.Cause, in.Severity.String(), in.Because, in.EffectOf, fmt.Sprint(in.NamesCause)}
-		for _, reason := range in.Why {
+		kind := []string{f.Rule, f.Cause, in.Severity().String(), f.Because.Now, f.EffectOf(), fmt.Sprint(f.NamesCause)}
+		for _, reason := range f.Why {
 			kind = append(kind, reason.Text)
 		}
-		if len(in.Causes) > 0 {
-			kind = []string{in.Rule, in.Causes[len(in.Causes)-1].Rule}
+		if len(causes) > 0 {
+			kind = []string{f.Rule, causes[len(causes)-1].Rule}
 		}
-		if in.Triage.State == finding.Over {
+		if in.IsOver() {
 			kind = append(kind, "over")
 		}
 		form := shortForm{
-			rule: in.Rule, kind: strings.Join(kind, "/"), cause: in.Cause, severity: in.Severity,
-			isAlone: in.EffectOf == "" && len(in.Causes) == 0, isOver: in.Triage.State == finding.Over, namesCause: in.NamesCause,
-			hasCatalogFix: in.Fix != "", headline: in.Summary(), text: printShort(in), unfilled: unfilledIn(&in.Finding),
+			rule: f.Rule, kind: strings.Join(kind, "/"), cause: f.Cause, severity: in.Severity(),
+			isAlone: f.Parent == nil, isOver: in.IsOver(), namesCause: f.NamesCause,
+			hasCatalogFix: f.Fix != "", headline: in.Summary(), text: printShort(in), unfilled: unfilledIn(f),
 		}
 		switch i := slices.IndexFunc(shortForms.all, func(o shortForm) bool { return o.kind == form.kind }); {
 		case i < 0:
@@ -95,10 +92,10 @@ func unfilledIn(f *finding.Finding) string {
 	return ""
 }
 
-func printShort(in finding.Incident) string {
+func printShort(in *finding.Incident) string {
 	var text strings.Builder
 	p := finding.NewPrinter(&text, view.Options{Width: finding.ShortWidth})
-	p.Short([]finding.Incident{in})
+	p.Short(finding.Incidents{in})
 	_ = p.Flush() // a Builder has no errors
 	return text.String()
 }
@@ -175,7 +172,7 @@ func noteQuorumForms() {
 	for _, c := range quorums.Cases {
 		for _, f := range c.Exam().Findings() {
 			f.Rule = quorumdoctor.Prefix + f.Rule
-			noteShortForms([]finding.Finding{f})
+			noteShortForms(finding.Apart(f).Rows())
 		}
 	}
 }

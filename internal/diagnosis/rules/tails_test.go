@@ -349,7 +349,7 @@ func TestTails(t *testing.T) {
 		for _, c := range cases {
 			t.Run(rule+"/"+c.name, func(t *testing.T) {
 				r := c.report(t)
-				noteCases(t, r.Findings())
+				noteCases(t, r.Incidents().Rows())
 				severity, part, _ := strings.Cut(c.want, " ")
 				state.Check(t, reportNames(r), fmt.Sprintf("found(%q), r.Err() => %s <nil>", rule, severity), c.name)
 				if part != "" {

@@ -18,16 +18,16 @@ func warningsOfTown(t *testing.T, name string) (all []string) {
 	if _, err := traffic.Run(t.Context(), from, traffic.Options{Codec: codec}, report.Naming{Report: r}); err != nil {
 		t.Fatal(err)
 	}
-	incidents := finding.Incidents(r.Findings())
+	incidents := r.Incidents()
 	if len(incidents) < 20 {
 		t.Fatalf("there are only %d incidents, including the notices", len(incidents))
 	}
 	for _, in := range incidents {
 		if in.Triage.State == "" || in.Triage.Reason == "" {
-			t.Errorf("%s has no state", in.Text)
+			t.Errorf("%s has no state", in.Lead().Text)
 		}
-		if in.Severity > finding.Notice {
-			all = append(all, in.Rule+" "+in.Subject.Group)
+		if in.Severity() > finding.Notice {
+			all = append(all, in.Lead().Rule+" "+in.Lead().Subject.Group)
 		}
 	}
 	return all

@@ -51,7 +51,7 @@ func (b *phraseBook) miss(p phrase) {
 	b.missing[p] = true
 }
 
-func (b *phraseBook) addFindings(all []finding.Finding) {
+func (b *phraseBook) addFindings(all []finding.Row) {
 	for i := range all {
 		b.add(all[i].Rule, scenes.Format(all[i:i+1]))
 	}
@@ -149,7 +149,7 @@ func TestPhraseBook(t *testing.T) {
 	b.contains("It is early", phrase{"b", "late"})
 	b.miss(phrase{source: "a"})
 	b.miss(phrase{source: "misspelled"})
-	b.addFindings([]finding.Finding{{Rule: "a", Text: "It is 30 s late"}})
+	b.addFindings(finding.Apart(finding.Finding{Rule: "a", Text: "It is 30 s late"}).Rows())
 	if got, want := b.withoutTwin(), []phrase{{"a", "2 old words"}, {"b", "late"}, {"misspelled", ""}}; !slices.Equal(got, want) {
 		t.Errorf("got %q, want %q", got, want)
 	}

@@ -102,7 +102,7 @@ func examineNode(n *node) (*round, error) {
 	runsCombined := n.hasRole("broker") && n.hasRole("controller") && n.mistake == nil
 	if d := n.checkReplicas(1); d != nil && isAlone && runsCombined {
 		d.Severity = min(d.Severity, finding.Warning)
-		d.Headline = d.Text + ", unless more brokers join"
+		d.Headline = finding.Plain(d.Text + ", unless more brokers join")
 		r.add(d.say("That holds unless more brokers join this node"))
 	}
 	if n.mistake == nil && !n.isKRaft() && n.release == 0 {
@@ -277,3 +277,6 @@ func (r *round) addNode(n *node) {
 	}
 	r.Nodes = append(r.Nodes, view)
 }
+
+// Incidents returns one for each finding.
+func (r *Result) Incidents() finding.Incidents { return finding.Apart(r.Findings...) }

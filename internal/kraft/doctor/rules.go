@@ -54,8 +54,8 @@ func (e *Exam) Findings() (all []finding.Finding) {
 			all = append(all, finding.Finding{
 				Rule: r.name, Severity: r.severity, Subject: finding.Subject{Node: found.who},
 				Text: strings.ReplaceAll(r.text, "{who}", found.who), Evidence: finding.Sentences(why...),
-				Headline: small(strings.ReplaceAll(r.text, "{who}", small(found.who))),
-				Cause:    c.ID, Steps: finding.Steps{Remedy: harmless, Fix: c.Fix(cause.Unknown), Risky: risky},
+				Heading: finding.Heading{Headline: finding.Plain(small(strings.ReplaceAll(r.text, "{who}", small(found.who))))},
+				Cause:   c.ID, Steps: finding.Steps{Remedy: harmless, Fix: c.Fix(cause.Unknown), Risky: risky},
 			})
 		}
 	}

@@ -8,7 +8,6 @@ import (
 	"testing"
 
 	"github.com/kscope/kscope/catalog"
-	"github.com/kscope/kscope/internal/diagnosis/finding"
 	"github.com/kscope/kscope/internal/diagnosis/report"
 	"github.com/kscope/kscope/internal/traffic"
 	"github.com/kscope/kscope/message"
@@ -35,8 +34,8 @@ func TestStoredChecks(t *testing.T) {
 		if _, err := traffic.Run(t.Context(), source, traffic.Options{Codec: codec}, r); err != nil {
 			t.Fatal(err)
 		}
-		if all := r.Findings(); finding.HasWarnings(all) {
-			got = all[0].Rule
+		if all := r.Incidents(); all.HasWarnings() {
+			got = all[0].Root().Rule
 		}
 		if want := strings.TrimSuffix(filepath.Base(name), ".jsonl.gz"); got != want || len(r.Groups()) == 0 || r.Err() != nil {
 			t.Errorf("%s: got %s with %d groups and the error %v", name, got, len(r.Groups()), r.Err())

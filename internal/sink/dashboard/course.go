@@ -44,8 +44,8 @@ func (a artist) courseOf(o *finding.Overview) *course {
 	axis := a.axisFor(all)
 	c := &course{Period: period(axis.Start, axis.End), Ticks: axis.picture("", nil).Ticks, More: more}
 	for _, in := range all {
-		from, to := a.spanOf(&in.Incident)
-		b := bar{Severity: in.Severity.String(), Text: in.Summary(), Times: in.Times(in.Course.Clock)}
+		from, to := a.spanOf(in.Incident)
+		b := bar{Severity: in.Severity().String(), Text: in.Summary(), Times: in.Times(in.Course.Clock)}
 		if in.Index >= 0 {
 			b.Anchor = anchorOf(in.Index)
 		}
@@ -61,12 +61,12 @@ func (a artist) courseOf(o *finding.Overview) *course {
 // axisFor returns an artist for the time of the errors and warnings, or else of all incidents, with a margin.
 func (a artist) axisFor(all []finding.Dated) artist {
 	const leastMargin, marginsInLength = 5 * time.Second, 10
-	if serious := lists.Where(all, func(in finding.Dated) bool { return in.Severity > finding.Notice }); len(serious) > 0 {
+	if serious := lists.Where(all, func(in finding.Dated) bool { return in.Severity() > finding.Notice }); len(serious) > 0 {
 		all = serious
 	}
-	from, to := a.spanOf(&all[0].Incident) // it has the first onset
+	from, to := a.spanOf(all[0].Incident) // it has the first onset
 	for i := range all {
-		_, until := a.spanOf(&all[i].Incident)
+		_, until := a.spanOf(all[i].Incident)
 		to = model.Later(to, until)
 	}
 	margin := max(to.Sub(from)/marginsInLength, leastMargin)
@@ -98,7 +98,7 @@ func factsOf(in *finding.Incident) (all []Fact) {
 	add(c.IsOlder, "From", c.Clock(c.Onset)+" or earlier")
 	add(!c.End.IsZero(), "To", c.Clock(c.End))
 	add(c.End.IsZero(), "Ongoing at", c.Clock(c.Seen))
-	add(c.Length() >= time.Second && !in.IsTimed && !c.IsOlder, "Duration", words.Duration(c.Length()))
+	add(c.Length() >= time.Second && !in.Lead().IsTimed && !c.IsOlder, "Duration", words.Duration(c.Length()))
 	add(c.Peak.Lag > 0 && !c.HasMarkers, "Highest lag", words.Count(c.Peak.Lag, "record"))
 	add(c.Peak.Lag > 0 && c.HasMarkers, "Highest lag", words.Count(c.Peak.Lag, "offset"))
 	add(c.Peak.Wait >= time.Second, "Longest time lag", words.Duration(c.Peak.Wait))
@@ -107,7 +107,8 @@ func factsOf(in *finding.Incident) (all []Fact) {
 }
 
 // linesBesideFacts returns the short form of an incident without the sentence that has the same figures as factsOf.
-func linesBesideFacts(in finding.Incident) []finding.Line {
-	in.Course.Onset = time.Time{}
-	return in.Short(false).Lines
+func linesBesideFacts(in *finding.Incident) []finding.Line {
+	untimed := *in
+	untimed.Course.Onset = time.Time{}
+	return untimed.Short(false).Lines
 }

@@ -91,7 +91,7 @@ func TestEmptyPage(t *testing.T) {
 // All pages have the same template.
 func TestRiskyStepsHaveTheirRisk(t *testing.T) {
 	f := finding.Finding{Steps: finding.Steps{Remedy: "Wait.", Risky: []risk.Step{{Risks: []risk.Kind{risk.Loss}, Text: "Skip it."}}}}
-	problems := dashboard.Problems{Incidents: []finding.Incident{{Finding: f}}}
+	problems := dashboard.Problems{Incidents: finding.Apart(f)}
 	var b bytes.Buffer
 	const want = "<dt>Fix</dt><dd>Wait.</dd>\n<dt>Risky</dt><dd>Can lose data: Skip it.</dd>"
 	if err := dashboard.NewTemplate(nil).ExecuteTemplate(&b, "problems", problems); err != nil || !strings.Contains(b.String(), want) {

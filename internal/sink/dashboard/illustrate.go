@@ -42,11 +42,11 @@ func (b *Album) Illustrate(p *Problems, r *report.Report) {
 	p.pictures = make([]*Picture, len(shown))
 	for i := range shown {
 		c := &shown[i].Course
-		key := ending{KeyOf(&shown[i]), c.End.UnixMilli()}
+		key := ending{KeyOf(shown[i]), c.End.UnixMilli()}
 		// Shortly after the end, new samples still show the recovery.
 		const recovery = time.Minute
 		if p.pictures[i] = b.kept[key]; p.pictures[i] == nil || !c.Onset.Before(a.Start) || a.End.Sub(c.End) < recovery {
-			p.pictures[i] = a.incident(&shown[i], nil)
+			p.pictures[i] = a.incident(shown[i], nil)
 		}
 		if p.isAsked && !c.End.IsZero() {
 			kept[key] = p.pictures[i]
@@ -57,7 +57,7 @@ func (b *Album) Illustrate(p *Problems, r *report.Report) {
 
 // illustratorOf returns the artist for the pictures of incidents.
 func illustratorOf(r *report.Report) artist {
-	return artist{Data: r.Chart(), past: r.PastChart(), findings: r.WithEnded(), hasNoLag: true}
+	return artist{Data: r.Chart(), past: r.PastChart(), incidents: r.WithEnded(), hasNoLag: true}
 }
 
 // noticeable is the delay from which the time of a client can show something about an incident.
@@ -82,7 +82,7 @@ func (a artist) incident(in *finding.Incident, moments []report.Moment) *Picture
 		picture.Outline = a.outlineOf(harmed[0])
 	default:
 		i := slices.IndexFunc(a.Clients, func(c *chart.Client) bool {
-			return c.Name == in.Subject.Client && allows(in.Subject.Host, c.Host) && chart.Sum(c.Steps).Delay() >= noticeable
+			return c.Name == in.Lead().Subject.Client && allows(in.Lead().Subject.Host, c.Host) && chart.Sum(c.Steps).Delay() >= noticeable
 		})
 		if i < 0 {
 			return nil
@@ -109,13 +109,10 @@ func (a artist) around(in *finding.Incident) artist {
 
 // harmOf returns the finding of an incident whose records a picture shows, or nil.
 func harmOf(in *finding.Incident) *finding.Finding {
-	if in.Kind >= finding.Harm {
-		return &in.Finding
+	if lead := in.Lead(); lead.Kind >= finding.Harm {
+		return lead
 	}
-	if i := slices.IndexFunc(in.Effects, func(f finding.Finding) bool { return f.Kind >= finding.Harm }); i >= 0 {
-		return &in.Effects[i]
-	}
-	return nil
+	return in.Find(func(f *finding.Finding) bool { return f.Kind >= finding.Harm })
 }
 
 // reducedTo returns an artist with only the partitions that a finding is about, and with their past if the course of its
@@ -125,7 +122,7 @@ func (a artist) reducedTo(harm *finding.Finding, c *finding.Course) artist {
 		if harm == nil || !concerns(harm, p) {
 			return false
 		}
-		return harm.Peaks == nil || slices.ContainsFunc(harm.Peaks, func(peak finding.FlowPeak) bool { return peak.Topic == p.Topic })
+		return harm.Flow.Peaks == nil || slices.ContainsFunc(harm.Flow.Peaks, func(peak finding.FlowPeak) bool { return peak.Topic == p.Topic })
 	}
 	reduced := func(all chart.Data) *chart.Data {
 		all.Partitions = lists.Where(all.Partitions, isHarmed)
@@ -221,10 +218,10 @@ func (a artist) marksOf(in *finding.Incident, moments []report.Moment) (marks []
 	isFree := func(at float64) bool {
 		return !slices.ContainsFunc(marks, func(m mark) bool { return max(m.At-at, at-m.At) < 1.5*markGap })
 	}
-	if at := a.at(to); in.Triage.State == finding.Over && isFree(at) {
+	if at := a.at(to); in.IsOver() && isFree(at) {
 		marks = append(marks, mark{At: at, Class: "finding", Label: "end", Text: words.Clock(to)})
 	}
-	for _, m := range a.eventsNear(from, in.Subject.Group, moments) {
+	for _, m := range a.eventsNear(from, in.Lead().Subject.Group, moments) {
 		event := mark{At: a.at(m.Time), Text: words.Clock(m.Time) + " " + m.Text}
 		if isFree(event.At) { // otherwise its label would cover another one
 			event.Label = strconv.Itoa(len(legend) + 1)

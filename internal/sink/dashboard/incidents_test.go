@@ -39,7 +39,7 @@ func newLab() *sim.Lab {
 }
 
 // ticketAt returns the page about a check, and its only incident.
-func ticketAt(t *testing.T, at time.Duration, since bool) (string, finding.Incident) {
+func ticketAt(t *testing.T, at time.Duration, since bool) (string, *finding.Incident) {
 	t.Helper()
 	flows := hanging()
 	r, err := newLab().Check(flows, sim.Check{At: at, History: flows, Since: since})
@@ -47,9 +47,9 @@ func ticketAt(t *testing.T, at time.Duration, since bool) (string, finding.Incid
 		t.Fatal(err)
 	}
 	var b strings.Builder
-	urgent, _ := finding.Urgent(r.Findings())
+	urgent, _ := finding.Urgent(r.Incidents())
 	if err := new(dashboard.Ticket).Write(&b, r); err != nil || len(urgent) != 1 {
-		t.Fatalf("got %v, and the incidents %q", err, lists.Each(urgent, func(in finding.Incident) string { return in.Summary() }))
+		t.Fatalf("got %v, and the incidents %q", err, lists.Each(urgent, (*finding.Incident).Summary))
 	}
 	_, body, _ := strings.Cut(b.String(), "<body>")
 	return body, urgent[0]
@@ -91,7 +91,7 @@ func TestLivePageKeepsWhatIsOver(t *testing.T) {
 	err := newLab().Watch(hanging(), w, func(_ time.Duration, r *report.Report) {
 		problems, last = dashboard.ProblemsOf(r), r
 		album.Illustrate(&problems, r)
-		counts = append(counts, len(lists.Where(problems.Counted(), func(in finding.Incident) bool { return in.Severity > finding.Notice })))
+		counts = append(counts, len(lists.Where(problems.Counted(), func(in *finding.Incident) bool { return in.Severity() > finding.Notice })))
 	})
 	all := problems.Urgent()
 	if err != nil || len(all) != 1 || !slices.Equal(slices.Compact(counts), []int{0, 1, 0}) {
@@ -107,16 +107,17 @@ func TestLivePageKeepsWhatIsOver(t *testing.T) {
 			times = append(times, event.Time)
 		}
 	}
-	if c := e.Of.Course; !slices.EqualFunc(times, []time.Time{c.Onset, c.End}, time.Time.Equal) {
+	if c := e.Incident.Course; !slices.EqualFunc(times, []time.Time{c.Onset, c.End}, time.Time.Equal) {
 		t.Errorf("the timeline has %v for %+v", times, c)
 	}
 }
 
 func TestHeadlinesAndRisksAreText(t *testing.T) {
-	f := finding.Finding{Severity: finding.Warning, Headline: "<i>a is stuck", Text: "<i>b", Evidence: finding.Sentences("<i>c.")}
+	f := finding.Finding{Severity: finding.Warning, Text: "<i>b", Evidence: finding.Sentences("<i>c.")}
+	f.Headline = finding.Plain("<i>a is stuck")
 	f.Move = finding.Move{Label: "Skip", Command: "kscope seek '<i>'", Risk: "the group loses <i>"}
 	var b strings.Builder
-	err := dashboard.NewTemplate(nil).ExecuteTemplate(&b, "problems", dashboard.Problems{Incidents: []finding.Incident{{Finding: f}}})
+	err := dashboard.NewTemplate(nil).ExecuteTemplate(&b, "problems", dashboard.Problems{Incidents: finding.Apart(f)})
 	const want = `kscope seek &#39;&lt;i&gt;&#39;</code> <em>(a preview; the group loses &lt;i&gt;)</em>`
 	if page := strings.Replace(b.String(), "<i></i>", "", 1); err != nil || !strings.Contains(page, want) || strings.Contains(page, "<i>") {
 		t.Errorf("got %s, %v", &b, err)

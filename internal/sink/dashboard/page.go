@@ -87,12 +87,12 @@ func (p *Page) Write(w io.Writer) error {
 }
 
 // worst returns the number of incidents with the highest severity: "2 errors". It is "" if there are none.
-func worst(all []finding.Incident) string {
+func worst(all finding.Incidents) string {
 	if len(all) == 0 {
 		return ""
 	}
-	severity := slices.Max(lists.Each(all, func(in finding.Incident) finding.Severity { return in.Severity }))
-	all = slices.DeleteFunc(all, func(in finding.Incident) bool { return in.Severity != severity })
+	severity := slices.Max(lists.Each(all, (*finding.Incident).Severity))
+	all = slices.DeleteFunc(all, func(in *finding.Incident) bool { return in.Severity() != severity })
 	return prose.Count(len(all), severity.String())
 }
 

@@ -37,13 +37,13 @@ type mark struct {
 // artist draws the data of charts.
 type artist struct {
 	*chart.Data
-	findings []finding.Finding
-	past     *chart.Data // before Data, or nil
+	incidents finding.Incidents
+	past      *chart.Data // before Data, or nil
 	// hasNoLag leaves the lag out of legends, because an incident has figures of its own.
 	hasNoLag bool
 }
 
-func artistOf(r *report.Report) artist { return artist{Data: r.Chart(), findings: r.WithEnded()} }
+func artistOf(r *report.Report) artist { return artist{Data: r.Chart(), incidents: r.WithEnded()} }
 
 func (a artist) length() time.Duration { return max(a.End.Sub(a.Start), a.Step) }
 
@@ -202,8 +202,7 @@ type gap struct {
 
 // gaps returns those in a partition. They are from the findings, so that a picture never claims more than the report.
 func (a artist) gaps(p *chart.Partition) (all []gap) {
-	for i := range a.findings {
-		f := &a.findings[i]
+	for f := range a.incidents.Findings() {
 		if !concerns(f, p) {
 			continue
 		}

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
+	"strconv"
 	"strings"
 
 	"github.com/kscope/kscope/internal/base/lists"
@@ -15,7 +16,7 @@ import (
 
 // Problems is the result of the rules, as all pages show it.
 type Problems struct {
-	Incidents, Advice []finding.Incident // without the folded ones
+	Incidents, Advice finding.Incidents // without the folded ones
 	Folds             []*finding.Fold
 	Alarm             string   // the verdict if there is an error or a warning
 	Verdict           string   // "" if there is an error or a warning
@@ -30,7 +31,7 @@ type Problems struct {
 func ProblemsOf(r *report.Report) Problems {
 	p := problemsOf(r, finding.OverviewOf(r.WithEnded()))
 	if p.isAsked {
-		slices.SortStableFunc(p.Incidents, func(a, b finding.Incident) int { return compareLasting(&a, &b) })
+		slices.SortStableFunc(p.Incidents, compareLasting)
 	}
 	return p
 }
@@ -39,12 +40,12 @@ func ProblemsOf(r *report.Report) Problems {
 // others, beginning with the latest one.
 func compareLasting(a, b *finding.Incident) int {
 	rank := func(in *finding.Incident) []int {
-		return []int{oneIf(in.Triage.State == finding.Over), oneIf(!in.Explains), -int(in.Severity)}
+		return []int{oneIf(in.IsOver()), oneIf(!in.Explains()), -int(in.Severity())}
 	}
 	if order := slices.Compare(rank(a), rank(b)); order != 0 {
 		return order
 	}
-	return cmp.Or(b.Course.End.Compare(a.Course.End), a.Course.Onset.Compare(b.Course.Onset), cmp.Compare(a.Episode.ID, b.Episode.ID))
+	return cmp.Or(b.Course.End.Compare(a.Course.End), a.Course.Onset.Compare(b.Course.Onset), cmp.Compare(a.Lead().ID, b.Lead().ID))
 }
 
 func oneIf(holds bool) int {
@@ -55,7 +56,7 @@ func oneIf(holds bool) int {
 }
 
 func problemsOf(r *report.Report, o *finding.Overview) (p Problems) {
-	p.Incidents, p.Advice = slices.Collect(o.Incidents()), slices.Collect(o.Advice())
+	p.Incidents, p.Advice = o.Incidents, o.Advice
 	p.Folds, p.Alarm, p.isAsked = o.Folds, o.Verdict(), r.IsAsked()
 	v := r.Verdict()
 	p.Verdict, p.Notes = v.Text, v.Notes
@@ -75,32 +76,28 @@ func problemsOf(r *report.Report, o *finding.Overview) (p Problems) {
 }
 
 // All returns the incidents, followed by the advice, without the folded ones.
-func (p Problems) All() []finding.Incident { return slices.Concat(p.Incidents, p.Advice) }
+func (p Problems) All() finding.Incidents { return slices.Concat(p.Incidents, p.Advice) }
 
 // Counted returns those of All that a number beside a tab counts. A cluster keeps the incidents that are over, but
 // they need no attention.
-func (p Problems) Counted() []finding.Incident {
-	return slices.DeleteFunc(p.All(), func(in finding.Incident) bool { return p.isAsked && in.Triage.State == finding.Over })
+func (p Problems) Counted() finding.Incidents {
+	return slices.DeleteFunc(p.All(), func(in *finding.Incident) bool { return p.isAsked && in.IsOver() })
 }
 
-// Findings returns those of the incidents, including the folded ones, without advice.
-func (p Problems) Findings() (found []finding.Finding) {
+// WithFolded returns the incidents, including the folded ones, without advice.
+func (p Problems) WithFolded() finding.Incidents {
 	all := slices.Clone(p.Incidents)
 	for _, f := range p.Folds {
-		all = append(all, f.Incidents()...)
+		all = append(all, f.Incidents...)
 	}
-	for _, in := range all {
-		if in.Kind != finding.Advice {
-			found = append(append(append(found, in.Finding), in.Causes...), in.Effects...)
-		}
-	}
-	return found
+	return slices.DeleteFunc(all, func(in *finding.Incident) bool { return in.Lead().Kind == finding.Advice })
 }
 
 // Entry is an incident on a page: a headline that opens to the short form, and that to the long one.
 type Entry struct {
 	finding.Block
 	Long     finding.Block
+	Incident *finding.Incident
 	Key      string
 	Picture  *Picture
 	IsOpen   bool
@@ -112,25 +109,23 @@ type Entry struct {
 
 // KeyOf returns what identifies an incident while its texts and its position change.
 func KeyOf(in *finding.Incident) string {
-	if in.Episode.ID != 0 { // it outlasts the rule and the member
-		return fmt.Sprintf("%d %s", in.Episode.ID, in.Subject.Group)
+	if in.ID != 0 { // it outlasts the rule and the member
+		return strconv.Itoa(in.ID)
 	}
-	return fmt.Sprintf("%s %q", in.Rule, in.Subject)
+	f := in.Lead()
+	return fmt.Sprintf("%s %q %d", f.Rule, f.Subject, f.ID)
 }
 
-// Headline returns that of a finding outside of its incident.
-func Headline(f *finding.Finding) string { return (&finding.Incident{Finding: *f}).Summary() }
-
 // Entry returns the entry of an incident, without a picture.
-func (p Problems) Entry(in finding.Incident) Entry {
-	return Entry{Block: in.Short(p.Excerpts), Long: in.Block(p.Excerpts), Key: KeyOf(&in)}
+func (p Problems) Entry(in *finding.Incident) Entry {
+	return Entry{Block: in.Short(p.Excerpts), Long: in.Block(p.Excerpts), Key: KeyOf(in), Incident: in}
 }
 
 // Entries returns those of the incidents.
 func (p Problems) Entries() (all []Entry) {
 	for i, in := range p.Incidents {
 		e := p.Entry(in)
-		if e.IsUrgent = in.Severity > finding.Notice || in.Explains || in.Unchecked != nil; i < len(p.pictures) {
+		if e.IsUrgent = in.Severity() > finding.Notice || in.Explains() || in.Lead().Unchecked != nil; i < len(p.pictures) {
 			e.Picture = p.pictures[i]
 		}
 		all = append(all, e)
@@ -157,7 +152,7 @@ type Notices struct {
 // Notices returns nil if there are none.
 func (p Problems) Notices() *Notices {
 	n := &Notices{Problems: p, Entries: lists.Where(p.Entries(), func(e Entry) bool { return !e.IsUrgent })}
-	count := len(n.Entries) + len(p.Advice) + lists.Total(p.Folds, func(f *finding.Fold) int { return f.Count })
+	count := len(n.Entries) + len(p.Advice) + lists.Total(p.Folds, func(f *finding.Fold) int { return f.Count() })
 	if count == 0 {
 		return nil
 	}
@@ -165,7 +160,7 @@ func (p Problems) Notices() *Notices {
 	n.Gist = strings.Join(slices.Concat(
 		lists.Each(n.Entries, func(e Entry) string { return e.Title }),
 		lists.Each(p.Folds, func(f *finding.Fold) string { return f.Label }),
-		lists.Each(p.Advice, func(in finding.Incident) string { return in.Summary() }),
+		lists.Each(p.Advice, (*finding.Incident).Summary),
 	), " · ")
 	return n
 }

@@ -97,7 +97,7 @@ func (t *Ticket) Write(w io.Writer, r *report.Report) error {
 
 // addGroups adds the table of the groups, and the partitions of each.
 func (d *ticketData) addGroups(r *report.Report) {
-	all := lists.Where(inventory.GroupsOf(r, r.Findings()), func(g *inventory.Group) bool { return len(g.Partitions)+len(g.Rebalances) > 0 })
+	all := lists.Where(inventory.GroupsOf(r, r.Incidents()), func(g *inventory.Group) bool { return len(g.Partitions)+len(g.Rebalances) > 0 })
 	d.Table, d.IsOpen = sheet.OfGroups(all), d.All || len(all) <= mostOpen
 	d.Table.Limit(mostGroups)
 	all, _ = first(all, mostGroups)
@@ -109,9 +109,9 @@ func (d *ticketData) addGroups(r *report.Report) {
 // addIncidents adds the verdict, the incidents, and what was checked.
 func (d *ticketData) addIncidents(r *report.Report) {
 	v, a := r.Verdict(), illustratorOf(r)
-	overview := finding.OverviewOf(a.findings)
+	overview := finding.OverviewOf(a.incidents)
 	if d.All {
-		overview = finding.Unfolded(a.findings)
+		overview = finding.Unfolded(a.incidents)
 	}
 	d.Problems = problemsOf(r, overview)
 	d.Totals, d.Inquest, d.Checked = r.Totals(), v.Inquest, report.Sentences(slices.Concat(v.Notes, d.Gaps))
@@ -120,20 +120,20 @@ func (d *ticketData) addIncidents(r *report.Report) {
 	d.Entries = d.Problems.Entries()
 	worst := finding.Notice
 	for i := range d.Entries {
-		e, in := &d.Entries[i], &d.Problems.Incidents[i]
-		e.Anchor, e.Facts, e.Lines = anchorOf(i), factsOf(in), linesBesideFacts(*in)
+		e, in := &d.Entries[i], d.Problems.Incidents[i]
+		e.Anchor, e.Facts, e.Lines = anchorOf(i), factsOf(in), linesBesideFacts(in)
 		if i < mostInTicket {
 			e.Picture = a.incident(in, moments)
 		}
 		e.IsOpen = e.IsUrgent || d.All || len(d.Entries) == 1
-		worst = max(worst, in.Severity)
+		worst = max(worst, in.Severity())
 	}
 	if worst > finding.Notice {
 		d.Tone = worst.String()
 	}
 	if r.History() != nil { // a post-mortem tells them in the order of its timeline
 		slices.SortStableFunc(d.Entries, func(x, y Entry) int {
-			return cmp.Or(cmp.Compare(oneIf(y.IsUrgent), oneIf(x.IsUrgent)), x.Of.Course.Onset.Compare(y.Of.Course.Onset))
+			return cmp.Or(cmp.Compare(oneIf(y.IsUrgent), oneIf(x.IsUrgent)), x.Incident.Course.Onset.Compare(y.Incident.Course.Onset))
 		})
 	}
 	d.Course = a.courseOf(overview)

@@ -101,16 +101,16 @@ func (a artist) withIncidents(all []report.Moment) []report.Moment {
 	if !a.Asked {
 		return all
 	}
-	for in := range finding.Unfolded(a.findings).Incidents() {
-		if in.Severity == finding.Notice || in.Course.IsZero() {
+	for _, in := range finding.Unfolded(a.incidents).Incidents {
+		if in.Severity() == finding.Notice || in.Course.IsZero() {
 			continue
 		}
-		from, to := a.spanOf(&in)
+		from, to := a.spanOf(in)
 		text := in.Summary()
-		if in.IsUndated {
+		if in.Lead().Basis == finding.BySample {
 			text = "First seen: " + text
 		}
-		all = append(all, report.Moment{Time: from, Kind: "finding", Severity: in.Severity, Text: text})
+		all = append(all, report.Moment{Time: from, Kind: "finding", Severity: in.Severity(), Text: text})
 		if c := &in.Course; c.End.After(c.Onset) {
 			text := strings.TrimSuffix("Over: "+in.Summary()+"; "+c.EndText(), "; ")
 			all = append(all, report.Moment{Time: to, Kind: "end", Text: text})
@@ -180,11 +180,11 @@ func (a artist) partitions(focus Focus) []*chart.Partition {
 	all := slices.DeleteFunc(slices.Clone(a.Partitions), func(p *chart.Partition) bool { return !focus.has(p) })
 	ranks := map[*chart.Partition]int{}
 	for _, p := range all {
-		harms := func(f finding.Finding) bool { return f.Kind >= finding.Harm && concerns(&f, p) }
-		switch i := slices.IndexFunc(a.findings, func(f finding.Finding) bool { return !f.Triage.Folded && harms(f) }); {
+		harms := func(f *finding.Finding) bool { return f.Kind >= finding.Harm && concerns(f, p) }
+		switch i := slices.IndexFunc(a.incidents, func(in *finding.Incident) bool { return !in.Triage.Folded && in.Has(harms) }); {
 		case i >= 0:
-			ranks[p] = len(a.findings) - i
-		case slices.ContainsFunc(a.findings, harms):
+			ranks[p] = len(a.incidents) - i
+		case a.incidents.Has(harms):
 			ranks[p] = -1
 		}
 	}

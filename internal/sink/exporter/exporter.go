@@ -52,7 +52,7 @@ func (e *Exporter) Round(r *traffic.Round, sum *traffic.Summary) error {
 	e.rounds++
 	s.add(rounds, "", float64(e.rounds))
 	s.addRound(r)
-	found := e.report.Findings()
+	found := e.report.Incidents().Rows()
 	s.addFindings(found)
 	s.addUsual(found)
 	e.report.States(s.addState)

@@ -44,12 +44,12 @@ func (s *snapshot) addRound(r *traffic.Round) {
 	}
 }
 
-func (s *snapshot) addFindings(all []finding.Finding) {
+func (s *snapshot) addFindings(all []finding.Row) {
 	counts := map[metric]map[string]float64{findings: {}, subjects: {}}
 	for _, f := range all {
 		kind, x := labels("rule", f.Rule, "severity", f.Severity.String()), &f.Subject
 		counts[findings][kind]++
-		subject := labels("consumergroup", x.Group, "topic", x.Topic, "node", x.Node, "effect_of", f.EffectOf)
+		subject := labels("consumergroup", x.Group, "topic", x.Topic, "node", x.Node, "effect_of", f.EffectOf())
 		if x.Connector != "" {
 			subject += "," + labels("connector", x.Connector)
 		}
@@ -63,13 +63,13 @@ func (s *snapshot) addFindings(all []finding.Finding) {
 }
 
 // addUsual adds the flows whose lag needs no alert.
-func (s *snapshot) addUsual(all []finding.Finding) {
+func (s *snapshot) addUsual(all []finding.Row) {
 	troubled, usual := map[string]bool{}, map[string]bool{}
 	for _, f := range all {
 		troubled[f.Subject.Group] = troubled[f.Subject.Group] || f.Severity > finding.Notice
 	}
 	for _, f := range all {
-		isUsualHarm := f.Kind >= finding.Harm && f.Triage.State == finding.Usual
+		isUsualHarm := f.Kind >= finding.Harm && f.Of.Triage.State == finding.Usual
 		if !isUsualHarm || f.Subject.Group == "" || troubled[f.Subject.Group] {
 			continue
 		}

@@ -37,7 +37,7 @@ type Diagnosis struct {
 	store      *live.Store
 	watch      live.Watch
 	problems   dashboard.Problems
-	incidents  []finding.Incident // with the advice
+	incidents  finding.Incidents // with the advice
 	folds      []*finding.Fold
 	filter     string // of incidents and folds
 	groups     []*inventory.Group
@@ -84,11 +84,11 @@ func (d *Diagnosis) selectProblems() {
 	d.incidents, d.folds = d.problems.All(), d.problems.Folds
 	for word := range strings.FieldsSeq(strings.ToLower(d.filter)) {
 		for _, f := range d.folds {
-			d.incidents = append(d.incidents, f.Incidents()...)
+			d.incidents = append(d.incidents, f.Incidents...)
 		}
 		d.folds = nil
-		d.incidents = slices.DeleteFunc(d.incidents, func(in finding.Incident) bool {
-			return !strings.Contains(strings.ToLower(fmt.Sprintln(in.Severity, in.Rule, in.Summary(), in.Text)), word)
+		d.incidents = slices.DeleteFunc(d.incidents, func(in *finding.Incident) bool {
+			return !strings.Contains(strings.ToLower(fmt.Sprintln(in.Severity(), in.Lead().Rule, in.Summary(), in.Lead().Text)), word)
 		})
 	}
 }
@@ -102,22 +102,22 @@ func (d *Diagnosis) Status() string {
 		return "asking…"
 	}
 	d.update()
-	var heads []finding.Finding
+	var counts finding.Counts
 	for _, in := range d.problems.Counted() {
-		heads = append(heads, finding.Finding{Severity: in.Severity})
+		counts[in.Severity()]++
 	}
 	for _, f := range d.problems.Folds {
-		heads = append(heads, slices.Repeat([]finding.Finding{{Severity: finding.Notice}}, f.Count)...)
+		counts[finding.Notice] += f.Count()
 	}
-	if heads == nil && len(d.problems.Incidents) > 0 {
+	if counts.String() == "" && len(d.problems.Incidents) > 0 {
 		return "all over"
 	}
-	return cmp.Or(finding.Tally(heads), "no findings")
+	return cmp.Or(counts.String(), "no findings")
 }
 
 // linksOf returns the links of a finding. If it names no records, they are those of its causes, or those at
 // which its group has stalled.
-func (d *Diagnosis) linksOf(f *finding.Finding, causes ...finding.Finding) []tui.Link {
+func (d *Diagnosis) linksOf(f *finding.Finding, causes ...*finding.Finding) []tui.Link {
 	if d.store.Cluster != nil {
 		return d.clusterLinks(f)
 	}
@@ -126,7 +126,7 @@ func (d *Diagnosis) linksOf(f *finding.Finding, causes ...finding.Finding) []tui
 	}
 	records := live.RecordsOf(f)
 	for i := range causes {
-		records = cmp.Or(records, live.RecordsOf(&causes[i]))
+		records = cmp.Or(records, live.RecordsOf(causes[i]))
 	}
 	return Links(cmp.Or(records, d.stalledAt(f.Subject)), live.ExchangesOf(f))
 }
@@ -175,17 +175,17 @@ func (s problemItems) fold(number int) *finding.Fold {
 func (s problemItems) Line(number, width int) string {
 	if f := s.fold(number); f != nil {
 		columns, count := finding.Columns(finding.Notice.String(), f.State), ""
-		if f.Count > 1 {
-			count = " (" + prose.Number(f.Count) + " in all)"
+		if f.Count() > 1 {
+			count = " (" + prose.Number(f.Count()) + " in all)"
 		}
 		return s.painter()(columns+term.OneLine(f.Line(width-len(columns)-len(count)))+count, sheet.Faint)
 	}
 	if number >= len(s.incidents) {
 		return "What was checked"
 	}
-	in := &s.incidents[number]
-	columns := finding.Columns(in.Severity.String(), in.Triage.State)
-	tone := in.Severity.String()
+	in := s.incidents[number]
+	columns := finding.Columns(in.Severity().String(), in.Triage.State)
+	tone := in.Severity().String()
 	if in.Triage.State == finding.Over {
 		tone = ""
 	}
@@ -201,11 +201,11 @@ func (s problemItems) Detail(number int, _ string) string { return s.text(number
 func (s problemItems) text(number int, isLong bool) string {
 	return s.render(func(_ *term.Screen, out *finding.Printer) error {
 		out.FoldsCommands = true
-		var all []finding.Incident
+		var all finding.Incidents
 		if number < len(s.incidents) {
 			all = s.incidents[number : number+1]
 		} else if f := s.fold(number); f != nil {
-			all = f.Incidents()
+			all = f.Incidents
 		} else {
 			out.Paragraph(s.Line(number, 0)+".", report.Sentences(s.problems.Notes)...)
 			return out.Flush()
@@ -228,7 +228,7 @@ func (s problemItems) Links(number int) []tui.Link {
 	if number >= len(s.incidents) {
 		return nil
 	}
-	return s.linksOf(&s.incidents[number].Finding, s.incidents[number].Causes...)
+	return s.linksOf(s.incidents[number].Lead(), s.incidents[number].Causes()...)
 }
 
 // Key implements tui.Keyed.
@@ -239,5 +239,5 @@ func (s problemItems) Key(number int) string {
 	if number >= len(s.incidents) {
 		return "checked"
 	}
-	return dashboard.KeyOf(&s.incidents[number])
+	return dashboard.KeyOf(s.incidents[number])
 }

@@ -41,7 +41,8 @@ func TestGroupsMarkOldValues(t *testing.T) {
 // With many problems, the list and the title leave the least room.
 func TestFixNeedsNoScrolling(t *testing.T) {
 	line := strings.Repeat("word ", 14)
-	f := finding.Finding{Severity: finding.Warning, Headline: line + "is stuck", Commands: []string{"kscope records prod payments/1@1568"}}
+	f := finding.Finding{Severity: finding.Warning, Commands: finding.Commands{{Text: "kscope records prod payments/1@1568"}}}
+	f.Headline = finding.Plain(line + "is stuck")
 	for i := range 30 {
 		f.Evidence = f.Evidence.With(finding.Decisive, fmt.Sprint(line, i, "."))
 	}
@@ -51,7 +52,7 @@ func TestFixNeedsNoScrolling(t *testing.T) {
 			return write(s, finding.NewPrinter(s, view.Options{Width: 80}))
 		})
 	}
-	d := &Diagnosis{render: narrow, incidents: slices.Repeat([]finding.Incident{{Finding: f}}, 20)}
+	d := &Diagnosis{render: narrow, incidents: slices.Repeat(finding.Apart(f), 20)}
 	list := &tui.List{Name: ProblemsList, Items: fixedItems{problemItems{d}}, Preview: true, Title: func(int) string { return "prod\nverdict" }}
 	tabs := &tui.Tabs{Lists: []*tui.List{list, {Name: GroupsList, Items: list.Items}}}
 	for _, m := range []tea.Msg{tea.WindowSizeMsg{Width: 80, Height: 24}, tea.KeyPressMsg{Code: tea.KeyEnter}} {

@@ -7,7 +7,6 @@ import (
 	"strings"
 
 	"github.com/kscope/kscope/internal/diagnosis/finding"
-	"github.com/kscope/kscope/internal/sink/dashboard"
 	"github.com/kscope/kscope/internal/sink/inventory"
 	"github.com/kscope/kscope/internal/sink/sheet"
 	"github.com/kscope/kscope/internal/text/prose"
@@ -60,7 +59,7 @@ func (s *groupItems) Detail(number int, _ string) string {
 	of := sheet.OfPartitions(g, mostPartitions)
 	return s.render(func(screen *term.Screen, out *finding.Printer) error {
 		if len(g.Problems) > 0 {
-			out.Block(finding.Block{Severity: g.Problems[0].Severity.String(), Title: dashboard.Headline(g.Problems[0])})
+			out.Block(finding.Block{Severity: g.Problems[0].Severity.String(), Title: g.Problems[0].Alone().Summary()})
 		}
 		if g.Status.Text != "" {
 			out.Paragraph("Status: " + g.Status.String() + ".")
@@ -84,7 +83,7 @@ func (s *groupItems) Detail(number int, _ string) string {
 func (s *groupItems) Links(number int) []tui.Link {
 	g := s.group(number)
 	if len(g.Problems) > 0 {
-		return s.linksOf(g.Problems[0])
+		return s.linksOf(g.Problems[0].Finding)
 	}
 	if !slices.Contains(s.store.Tabs, "exchanges") {
 		return nil

@@ -7,7 +7,6 @@ import (
 
 	"github.com/kscope/kscope/internal/base/lists"
 	"github.com/kscope/kscope/internal/diagnosis/report"
-	"github.com/kscope/kscope/internal/sink/dashboard"
 	"github.com/kscope/kscope/internal/sink/inventory"
 	"github.com/kscope/kscope/internal/sink/sheet"
 	"github.com/kscope/kscope/internal/text/prose"
@@ -81,7 +80,7 @@ func (s *sheetItems) draw() {
 	head := lists.Each(s.head(), func(line string) string { return paint(line, "") })
 	if all := s.sheet.Problems; len(all) > 0 {
 		severity := all[0].Severity.String()
-		head = slices.Insert(head, 1, paint(severity+": "+term.OneLine(dashboard.Headline(all[0])), severity))
+		head = slices.Insert(head, 1, paint(severity+": "+term.OneLine(all[0].Alone().Summary()), severity))
 	}
 	s.title = strings.Join(head, "\n")
 	for _, t := range s.sheet.Tables {

@@ -27,7 +27,7 @@ type Cluster struct {
 }
 
 // Problems are the present findings about a broker, a topic or a group, with the most severe one first.
-type Problems []*finding.Finding
+type Problems []finding.Row
 
 // Point is a value at a time.
 type Point struct {

@@ -13,9 +13,9 @@ import (
 	"github.com/kscope/kscope/internal/diagnosis/report"
 )
 
-// GroupsOf returns the groups of a report in the order of [WorstFirst], with their problems among some findings.
+// GroupsOf returns the groups of a report in the order of [WorstFirst], with their problems among some incidents.
 // Unlike a Recorder, it needs no survey.
-func GroupsOf(r *report.Report, found []finding.Finding) []*Group {
+func GroupsOf(r *report.Report, found finding.Incidents) []*Group {
 	c, views := &Cluster{}, viewsOf(r)
 	r.Inspect(func(m *model.Cluster) { c.addGroups(m, views) })
 	c.addProblems(found)

@@ -2,6 +2,7 @@ package inventory
 
 import (
 	"cmp"
+	"slices"
 	"sync"
 	"time"
 
@@ -68,7 +69,7 @@ func (r *Recorder) Round(x *traffic.Round, s *traffic.Summary) error {
 	}
 	c.Unchecked = append(c.Unchecked, s.Survey.Unseen...)
 	if r.Judges {
-		c.addProblems(r.Report.Findings())
+		c.addProblems(r.Report.Incidents())
 	}
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -92,11 +93,9 @@ func (r *Recorder) describe(s *traffic.Survey, began time.Time) *Cluster {
 	return c
 }
 
-func (c *Cluster) addProblems(all []finding.Finding) {
-	all = lists.Where(all, func(f finding.Finding) bool { return f.Triage.State != finding.Over })
-	finding.SortBySeverity(all)
-	for i := range all {
-		f := &all[i]
+func (c *Cluster) addProblems(incidents finding.Incidents) {
+	all := slices.SortedStableFunc(slices.Values(incidents.Rows()), func(a, b finding.Row) int { return cmp.Compare(b.Severity, a.Severity) })
+	for _, f := range lists.Where(all, func(f finding.Row) bool { return !f.IsOver }) {
 		if g := c.Group(f.Subject.Group); g != nil {
 			g.Problems = append(g.Problems, f)
 		}

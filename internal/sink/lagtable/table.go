@@ -29,7 +29,7 @@ func groupsOf(r *report.Report, areNamed bool) []*inventory.Group {
 	if h := r.History(); h != nil && h.IsCut() {
 		return nil
 	}
-	return lists.Where(inventory.GroupsOf(r, r.Findings()), func(g *inventory.Group) bool {
+	return lists.Where(inventory.GroupsOf(r, r.Incidents()), func(g *inventory.Group) bool {
 		return areNamed || len(g.Partitions) > 0 || g.Protocol == model.ConnectType
 	})
 }

@@ -44,13 +44,13 @@ func TestAgreesWithFindings(t *testing.T) {
 // compareCase returns the number of findings whose records are all in the traffic.
 func compareCase(t *testing.T, c *scene.Case, rule string) (complete int) {
 	found, records, _ := play(t, c)
-	found = slices.DeleteFunc(found, func(f finding.Finding) bool { return f.Rule != rule || f.Records == 0 })
+	found = slices.DeleteFunc(found, func(f finding.Row) bool { return f.Rule != rule || f.Records == 0 })
 	// A report leaves out deletions and aborts that are by design, or that another rule counts.
 	if len(found) == 0 && rule != "records-deleted" && rule != "aborted-delivered" {
-		found = []finding.Finding{{Rule: rule}}
+		found = finding.Apart(finding.Finding{Rule: rule}).Rows()
 	}
 	for _, f := range found {
-		marked, present := count(records, &f)
+		marked, present := count(records, f.Finding)
 		if marked != present {
 			t.Errorf("%s: %s: %d records have the damage, want %d of %d", c.Place, c.Title, marked, present, f.Records)
 		}
@@ -82,7 +82,7 @@ func count(records []listed, f *finding.Finding) (marked, present int64) {
 	return marked, int64(len(offsets))
 }
 
-func play(t *testing.T, c *scene.Case) (found []finding.Finding, records []listed, notes string) {
+func play(t *testing.T, c *scene.Case) (found []finding.Row, records []listed, notes string) {
 	capture, err := c.Play(codec, false)
 	if err != nil {
 		t.Fatal(err)
@@ -102,7 +102,7 @@ func play(t *testing.T, c *scene.Case) (found []finding.Finding, records []liste
 		}
 		records = append(records, r)
 	}
-	return report.Findings(), records, strings.Join(list.Notes(), "\n")
+	return report.Incidents().Rows(), records, strings.Join(list.Notes(), "\n")
 }
 
 func scenesOf(t *testing.T, rule string) []*scene.Case {

@@ -121,7 +121,7 @@ func (v *Server) sheet(w http.ResponseWriter, r *http.Request) {
 // foldNotices keeps many notices from pushing the tables off the screen.
 func (p *sheetPage) foldNotices() {
 	const mostUnfolded = 2
-	first := slices.IndexFunc(p.Problems, func(f *finding.Finding) bool { return f.Severity == finding.Notice })
+	first := slices.IndexFunc(p.Problems, func(f finding.Row) bool { return f.Severity == finding.Notice })
 	if first >= 0 && len(p.Problems)-first > mostUnfolded { // they are sorted by severity
 		p.Problems, p.Notices = p.Problems[:first], p.Problems[first:]
 	}

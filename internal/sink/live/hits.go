@@ -134,7 +134,11 @@ func (v *Server) listedHits(r *http.Request) ([]*ledger.Record, *row.Filter, err
 func (s *Store) hitDetail(h *search.Hit) *hitDetail {
 	d, c := &hitDetail{Hit: h, Parts: s.partsOf(&h.Record)}, s.Cluster.Current()
 	if t := c.Topic(h.Topic); t != nil {
-		d.Problems = lists.Where(t.Problems, func(f *finding.Finding) bool { return sheet.RecordsOf(c, f).Name == h.Name })
+		for _, f := range t.Problems {
+			if sheet.RecordsOf(c, f.Finding).Name == h.Name {
+				d.Problems = append(d.Problems, f.Finding)
+			}
+		}
 	}
 	return d
 }

@@ -41,5 +41,5 @@ func (v *Server) trafficOverview() overview {
 
 // Groups returns the groups with the worst first.
 func (s *Store) Groups() []*inventory.Group {
-	return inventory.GroupsOf(s.report, s.problems.Get().Findings())
+	return inventory.GroupsOf(s.report, s.problems.Get().WithFolded())
 }

@@ -101,10 +101,10 @@ type tally struct {
 func tallyOf(p dashboard.Problems) (t tally) {
 	worst := finding.Notice
 	for _, in := range p.Counted() {
-		if t.Problems++; in.Severity > finding.Notice {
+		if t.Problems++; in.Severity() > finding.Notice {
 			t.Urgent++
 		}
-		worst = max(worst, in.Severity)
+		worst = max(worst, in.Severity())
 		t.Severity = worst.String()
 	}
 	return t
@@ -173,8 +173,8 @@ func (s *Store) functions() template.FuncMap {
 		"title": func(word string) string { return strings.ToUpper(word[:1]) + word[1:] },
 
 		"has": s.has, "link": s.link, "action": s.action, "text": s.linked, "step": s.linkedStep,
-		"headline": s.linkedHeadline, "headlineOf": dashboard.Headline,
-		"group": named("group"), "topic": named("topic"), "client": named("client"),
+		"headline": s.linkedHeadline,
+		"group":    named("group"), "topic": named("topic"), "client": named("client"),
 		"evidence": ExchangesOf, "records": RecordsOf,
 
 		"names": func(all stats.Counts) string {

@@ -158,9 +158,9 @@ func (s *Store) recordNotes() []string {
 type recordFindings []*finding.Finding
 
 func (s *Store) recordFindings() (all recordFindings) {
-	for _, f := range s.problems.Get().Findings() {
+	for f := range s.problems.Get().WithFolded().Findings() {
 		if f.Offset != nil || f.Offsets != nil {
-			all = append(all, &f)
+			all = append(all, f)
 		}
 	}
 	return all

@@ -45,7 +45,7 @@ func TestMetrics(t *testing.T) {
 
 type found []finding.Finding
 
-func (f found) Findings() []finding.Finding { return f }
+func (f found) Incidents() finding.Incidents { return finding.Apart(f...) }
 
 func (found) Groups() []report.Group {
 	lag := report.Lag{Place: model.Place{Topic: "orders"}, Records: 20, Wait: model.TimeLag{Duration: 3 * time.Second, AtLeast: true}}

@@ -36,7 +36,7 @@ func RecordsOf(c *inventory.Cluster, f *finding.Finding) Ref {
 	if f.Offset != nil {
 		return RecordAt(s.Topic, s.Partition, *f.Offset)
 	}
-	if g := c.Group(s.Group); g != nil && f.Triage.State != finding.Over {
+	if g := c.Group(s.Group); g != nil && !f.IsOver {
 		return nextRecord(lists.Where(g.Partitions, func(p inventory.Progress) bool {
 			inPartition := s.Partition == "" || s.Partition.String() == fmt.Sprint(p.Partition)
 			return inPartition && p.Topic == cmp.Or(s.Topic, p.Topic)

@@ -20,7 +20,7 @@ func lagging(n int64, trend string) inventory.LagSum {
 }
 
 func damaged() *inventory.Cluster {
-	warned := inventory.Problems{{Rule: "stalled", Severity: finding.Warning}}
+	warned := finding.Apart(finding.Finding{Rule: "stalled", Severity: finding.Warning}).Rows()
 	return &inventory.Cluster{
 		Time:    time.Unix(1, 0),
 		Brokers: []*inventory.Broker{{ID: 1, State: inventory.Up}, {ID: 2, State: inventory.Absent}},
@@ -97,7 +97,7 @@ func TestRecordsOf(t *testing.T) {
 
 func waiting(name string, state flow.State, wait time.Duration, problems ...*finding.Finding) *inventory.Group {
 	sum := inventory.LagSum{Records: new(int64(1)), Wait: wait, Status: report.Status{State: state, Text: state.String(), Detail: "detail"}}
-	return &inventory.Group{Name: name, LagSum: sum, Problems: problems}
+	return &inventory.Group{Name: name, LagSum: sum, Problems: finding.Trees(problems...).Rows()}
 }
 
 func TestGroupsHaveOneStatusInTheOrderOfTheirWait(t *testing.T) {

@@ -48,7 +48,7 @@ func topics(c *inventory.Cluster) *Table {
 		for _, t := range lists.Where(c.Topics, func(t *inventory.Topic) bool { return t.Internal == isInternal }) {
 			records, trouble := Ref{Record, t.Name}, health(t.Partitions)
 			if trouble.Text == "" {
-				trouble = problem(lists.Where(t.Problems, func(f *finding.Finding) bool { return f.Subject.Group == "" }))
+				trouble = problem(lists.Where(t.Problems, func(f finding.Row) bool { return f.Subject.Group == "" }))
 			}
 			groups := lists.Each(t.Readers, func(r inventory.Reader) string { return r.Group })
 			table.add(t.Name, records, link(Topic, t.Name).toned(Faint, isInternal), count(len(t.Partitions)), count(t.Replicas),
@@ -149,7 +149,7 @@ func (s *Sheet) readers(c *inventory.Cluster, of *inventory.Topic) *Table {
 	all := lists.Each(of.Readers, func(r inventory.Reader) *inventory.Group {
 		g := *c.Group(r.Group)
 		g.LagSum, g.Partitions = r.LagSum, nil
-		g.Problems = lists.Where(g.Problems, func(f *finding.Finding) bool { return cmp.Or(f.Subject.Topic, of.Name) == of.Name })
+		g.Problems = lists.Where(g.Problems, func(f finding.Row) bool { return cmp.Or(f.Subject.Topic, of.Name) == of.Name })
 		return &g
 	})
 	t := s.groups(inventory.WorstFirst(all)).without("History", "Topics")

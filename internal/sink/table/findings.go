@@ -8,9 +8,8 @@ import (
 )
 
 // findingRows returns the findings with evidence from a time on as rows.
-func findingRows(all []finding.Finding, from time.Time, o *Options) (rows []Finding) {
-	for i := range all {
-		f := &all[i]
+func findingRows(all finding.Incidents, from time.Time, o *Options) (rows []Finding) {
+	for _, f := range all.Rows() {
 		if f.Last.Before(from) {
 			continue
 		}
@@ -21,7 +20,7 @@ func findingRows(all []finding.Finding, from time.Time, o *Options) (rows []Find
 		}
 		rows = append(rows, Finding{
 			Time: f.Last.UnixMicro(), First: f.First.UnixMicro(), Cluster: o.Cluster, Machine: o.Host,
-			Rule: f.Rule, Severity: f.Severity.String(), Cause: f.Cause, EffectOf: f.EffectOf,
+			Rule: f.Rule, Severity: f.Severity.String(), Cause: f.Cause, EffectOf: f.EffectOf(),
 			ClientID: s.Client, ClientIP: s.Host, User: s.User, Group: s.Group, Transaction: s.Transaction, Topic: s.Topic, Partition: int32(partition), Node: s.Node,
 			Count: f.Count, Text: valid(f.Text), Evidence: valid(f.Evidence.String()), Remedy: valid(f.WholeRemedy()),
 		})

@@ -99,7 +99,7 @@ func TestReport(t *testing.T) {
 	readFolder(t, dir, fromTables)
 	for _, report := range []*report.Report{fromCapture, fromTables} {
 		var cited []int
-		for _, f := range report.Findings() {
+		for _, f := range report.Incidents().Rows() {
 			if f.Rule == "throttled" {
 				cited = f.Exchanges
 			}

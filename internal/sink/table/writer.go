@@ -216,7 +216,7 @@ func (w *Writer) complete(withFindings bool) {
 	var rows []Finding
 	if o := &w.options; withFindings && o.Findings != nil {
 		// The exchanges do not depend on the findings, so they are written after a panic too.
-		_ = w.guard.Do(func() { rows, w.reported = findingRows(o.Findings.Findings(), w.reported, o), w.until })
+		_ = w.guard.Do(func() { rows, w.reported = findingRows(o.Findings.Incidents(), w.reported, o), w.until })
 	}
 	w.flush(rows, true)
 }

@@ -36,10 +36,10 @@ func TestRefusedOwnGroup(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	isRefusal := func(f finding.Finding) bool {
+	isRefusal := func(f finding.Row) bool {
 		return f.Rule == "user-not-authorized" && strings.Contains(f.Text, `"shipping"`)
 	}
-	if !slices.ContainsFunc(r.Findings(), isRefusal) {
+	if !slices.ContainsFunc(r.Incidents().Rows(), isRefusal) {
 		t.Errorf("got %s", summary(r))
 	}
 }

@@ -29,8 +29,8 @@ func TestOnsetDoesNotDependOnSince(t *testing.T) {
 	})
 	for _, d := range []time.Duration{time.Hour, 12 * time.Hour, 48 * time.Hour} {
 		r := s.ask(since(d))
-		all := lists.Where(r.Findings(), func(f finding.Finding) bool { return f.Rule == "lag-growing" })
-		if len(all) != 1 || all[0].Period.Start.Sub(time.UnixMilli(s.at(2000))).Abs() > 10*time.Second {
+		all := lists.Where(r.Incidents().Rows(), func(f finding.Row) bool { return f.Rule == "lag-growing" })
+		if len(all) != 1 || all[0].Of.Course.History.Start.Sub(time.UnixMilli(s.at(2000))).Abs() > 10*time.Second {
 			t.Errorf("since %v: got %q, want an onset at 2000", d, s.ended(r))
 		}
 		if peak := r.History().Groups[0].Peak; peak < 410 || peak > 435 {
@@ -49,8 +49,8 @@ func TestUntil(t *testing.T) {
 	for second, want := range map[int]string{900: "", 1050: "warning stalled 1000-1070", 1500: "warning stalled 1000-1070"} {
 		until := time.UnixMilli(s.at(second))
 		r := s.ask(func(src *survey.Source) { src.Until = until })
-		if got := s.ended(r); got != want || len(r.Findings()) > 1 || finding.HasWarnings(r.Findings()) != (want != "") {
-			t.Errorf("until %d: got %q in %v, want %q", second, got, r.Findings(), want)
+		if got := s.ended(r); got != want || len(r.Incidents().Rows()) > 1 || r.Incidents().HasWarnings() != (want != "") {
+			t.Errorf("until %d: got %q in %v, want %q", second, got, r.Incidents().Rows(), want)
 		}
 		if pending := r.Verdict().Pending; pending != nil {
 			t.Errorf("until %d: the verdict is about the present: %q", second, pending)
@@ -77,9 +77,9 @@ func TestNamedGroupHasItsRecentStall(t *testing.T) {
 		}
 		got := s.ended(r)
 		if got != "" {
-			got += " " + r.Findings()[0].Cause
+			got += " " + r.Incidents().Rows()[0].Cause
 		}
-		if got != want || finding.HasWarnings(r.Decisive()) {
+		if got != want || r.Decisive().HasWarnings() {
 			t.Errorf("a stall from %d on: got %q and %v, want %q", from, got, r.Decisive(), want)
 		}
 	}

@@ -93,7 +93,7 @@ func (s *story) checkFrom(t *testing.T, o farlink.Options, change func(*survey.S
 // warnings returns the sorted groups with their causes.
 func warnings(r *report.Report) string {
 	var all []string
-	for _, f := range r.Findings() {
+	for _, f := range r.Incidents().Rows() {
 		if f.Severity > finding.Notice {
 			all = append(all, f.Subject.Group+" "+f.Rule+map[bool]string{true: " at a pill"}[f.Cause == "poison-record"])
 		}

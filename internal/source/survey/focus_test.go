@@ -21,7 +21,7 @@ func TestAllowedGroupIsUsualInMetrics(t *testing.T) {
 	}
 	expect(t, v.series("kscope_findings{"), `…rule="no-members",severity="notice"} 1`)
 	expect(t, v.series("kscope_consumergroup_usual"), `…{consumergroup="billing",topic="orders"} 1`)
-	if f := v.Findings()[0]; !f.IsAccepted() {
+	if f := v.Incidents().Rows()[0]; !f.IsAccepted() {
 		t.Errorf("got %+v", f)
 	}
 }

@@ -105,7 +105,7 @@ func TestGaps(t *testing.T) {
 }
 
 func TestGapsAreData(t *testing.T) {
-	found := faulty(t, nil, fault.Rule{API: "ListOffsets", Error: "KAFKA_STORAGE_ERROR"}).Findings()
+	found := faulty(t, nil, fault.Rule{API: "ListOffsets", Error: "KAFKA_STORAGE_ERROR"}).Incidents().Rows()
 	if len(found) != 1 {
 		t.Fatal(found)
 	}

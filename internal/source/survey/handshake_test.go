@@ -56,8 +56,8 @@ func TestHandshakes(t *testing.T) {
 			t.Fatal(err)
 		}
 		var heads []string
-		for _, f := range r.Findings() {
-			if f.EffectOf == "" {
+		for _, f := range r.Incidents().Rows() {
+			if f.EffectOf() == "" {
 				heads = append(heads, f.Rule+"/"+f.Cause)
 			}
 		}

@@ -41,8 +41,8 @@ func (s *story) askFor(r *report.Report, changes ...func(*survey.Source)) *repor
 // ended lists the past incidents that are over and not folded, with their seconds.
 func (s *story) ended(r *report.Report) string {
 	var all []string
-	for _, f := range r.Findings() {
-		if p := f.Period; !p.End.IsZero() && !f.Triage.Folded && f.EffectOf == "" {
+	for _, f := range r.Incidents().Rows() {
+		if p := f.Of.Course.History; !p.End.IsZero() && !f.Triage().Folded && f.EffectOf() == "" {
 			all = append(all, fmt.Sprintf("%v %s %.0f-%.0f", f.Severity, f.Rule, p.Start.Sub(s.began).Seconds(), p.End.Sub(s.began).Seconds()))
 		}
 	}
@@ -105,15 +105,15 @@ func TestRepairedStallKeepsItsCause(t *testing.T) {
 	r := report.New(codec, "4.4")
 	r.Suggest = func(command string) string { return strings.Replace(command, "kscope ", "kscope --tls ", 1) }
 	var got []string
-	for _, f := range s.askFor(r).Findings() {
-		if f.Rule == "stalled" && (len(f.Commands) == 0 || !strings.HasPrefix(f.Commands[0], "kscope --tls records ")) {
-			t.Errorf("%q lacks the flags of the connection", f.Commands)
+	for _, f := range s.askFor(r).Incidents().Rows() {
+		if f.Rule == "stalled" && (len(f.AllCommands()) == 0 || !strings.HasPrefix(f.AllCommands()[0], "kscope --tls records ")) {
+			t.Errorf("%q lacks the flags of the connection", f.AllCommands())
 		}
-		if slices.ContainsFunc(f.Commands, func(command string) bool { return strings.Contains(command, "''") }) {
-			t.Errorf("%q lacks the address", f.Commands)
+		if slices.ContainsFunc(f.AllCommands(), func(command string) bool { return strings.Contains(command, "''") }) {
+			t.Errorf("%q lacks the address", f.AllCommands())
 		}
 		if f.Subject.Group != "" {
-			got = append(got, fmt.Sprintf("%s/%s of %q, move %q", f.Rule, f.Cause, f.EffectOf, f.Move))
+			got = append(got, fmt.Sprintf("%s/%s of %q, move %q", f.Rule, f.Cause, f.EffectOf(), f.Move))
 		}
 	}
 	expect(t, strings.Join(got, "\n"), `stalled/poison-record of "", move ""`+"\n"+`records-skipped/stall-skipped of "stalled", move ""`)
@@ -180,7 +180,7 @@ func TestHistory(t *testing.T) {
 			s := newStory(t)
 			s.play(c.step)
 			r := s.ask()
-			if got, all := s.ended(r), fmt.Sprint(r.Findings()); got != c.want || !strings.Contains(all, c.text) {
+			if got, all := s.ended(r), inFull(r); got != c.want || !strings.Contains(all, c.text) {
 				t.Errorf("got %q, want %q with %q in\n%s", got, c.want, c.text, all)
 			}
 			if text := r.History().Extent(); !strings.HasSuffix(text, "is complete") {
@@ -253,10 +253,10 @@ func TestHistoryWithoutPermission(t *testing.T) {
 	orders.times, orders.end = slices.Delete(orders.times, 1008, 1200), lastSecond-192
 	s.denied["Fetch"] = "TOPIC_AUTHORIZATION_FAILED"
 	r := s.ask()
-	if all := r.Findings(); s.ended(r) != "notice flow-ended 1007-1200" || !strings.Contains(fmt.Sprint(all), reason) || finding.HasErrors(all) {
+	if all := r.Incidents().Rows(); s.ended(r) != "notice flow-ended 1007-1200" || !strings.Contains(inFull(r), reason) || r.Incidents().HasErrors() {
 		t.Errorf("got %q in %v", s.ended(r), all)
 	}
-	if all := fmt.Sprint(s.ask(plainCheck).Findings()); strings.Contains(all, reason) {
+	if all := fmt.Sprint(s.ask(plainCheck).Incidents().Rows()); strings.Contains(all, reason) {
 		t.Errorf("a plain check has %s", all)
 	}
 }
@@ -285,12 +285,12 @@ func TestPlainCheckRecalls(t *testing.T) {
 	} {
 		s, got := newStory(t), "none"
 		s.play(c.step)
-		for _, f := range s.ask(plainCheck, func(src *survey.Source) { src.Groups = []string{"billing"} }).Findings() {
+		for _, f := range s.ask(plainCheck, func(src *survey.Source) { src.Groups = []string{"billing"} }).Incidents().Rows() {
 			if f.Severity > finding.Notice && (c.want == "none" || c.want == "notice") {
 				t.Errorf("%s: got %s %s", c.name, f.Text, f.Evidence)
 			}
 			if f.Rule == c.rule {
-				got = fmt.Sprintf("%v %s %.0f", f.Severity, f.Triage.State, f.First.Sub(s.began).Seconds())
+				got = fmt.Sprintf("%v %s %.0f", f.Severity, f.Triage().State, f.First.Sub(s.began).Seconds())
 			}
 		}
 		if !strings.Contains(got, c.want) {
@@ -383,7 +383,7 @@ func TestPlainCheckDatesEmptyGroups(t *testing.T) {
 	s.play(func(s *story) { s.serve(s.now < 1000) })
 	r := s.ask(plainCheck)
 	want := regexp.MustCompile("Its last member left at [0-9 -]*" + time.UnixMilli(s.at(1000)).Format(time.TimeOnly))
-	if all := fmt.Sprint(r.Findings()); !want.MatchString(all) || r.History() != nil {
+	if all := inFull(r); !want.MatchString(all) || r.History() != nil {
 		t.Errorf("got %s", all)
 	}
 }
@@ -394,7 +394,7 @@ func TestLeapsBetweenRounds(t *testing.T) {
 		c.groups["billing"].offsets[0] = offsets[0]
 		r, err := c.run(c.source(), 2, func(int) { c.change(func() { c.groups["billing"].offsets[0] = offsets[1] }) })
 		var got []string
-		for _, f := range r.Findings() {
+		for _, f := range r.Incidents().Rows() {
 			if f.Severity > finding.Notice {
 				got = append(got, f.Rule)
 			}
@@ -426,4 +426,9 @@ func BenchmarkMillionCommits(b *testing.B) {
 			b.Fatalf("got %+v", p)
 		}
 	}
+}
+
+// inFull returns all that is known about the findings of a report.
+func inFull(r *report.Report) string {
+	return fmt.Sprint(lists.Each(r.Incidents().Rows(), func(f finding.Row) string { return fmt.Sprint(*f.Finding, f.Triage()) }))
 }

@@ -5,7 +5,6 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/kscope/kscope/internal/diagnosis/finding"
 	"github.com/kscope/kscope/internal/diagnosis/report"
 	"github.com/kscope/kscope/internal/source/survey"
 	"github.com/kscope/kscope/internal/testkit/testsize"
@@ -34,7 +33,7 @@ func (s *story) reject(topic, origin, group string) {
 // ofRule lists the findings of a rule.
 func ofRule(r *report.Report, rule string) string {
 	var all []string
-	for _, f := range r.Findings() {
+	for _, f := range r.Incidents().Rows() {
 		if f.Rule == rule {
 			all = append(all, fmt.Sprint(f.Severity, " ", f.Text))
 		}
@@ -132,8 +131,8 @@ func TestFailedConnectorOfTheSelection(t *testing.T) {
 			source.TimeLag, source.FetchLimit = true, 1<<20
 			selection(source)
 			r, err := s.run(source, 1, nil)
-			if err != nil || finding.HasErrors(r.Findings()) != want || (ofRule(r, "task-failed") != "") != want {
-				t.Errorf("connector of %s: got %v and %v", topic, r.Findings(), err)
+			if err != nil || r.Incidents().HasErrors() != want || (ofRule(r, "task-failed") != "") != want {
+				t.Errorf("connector of %s: got %v and %v", topic, r.Incidents().Rows(), err)
 			}
 		}
 	}

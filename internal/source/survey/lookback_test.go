@@ -64,8 +64,8 @@ func TestLaterCommitWinsOverTransaction(t *testing.T) {
 			s.appendTo(s.offsets, record.TransactionalFlag|record.ControlFlag, []byte{0, 0, 0, 1}, make([]byte, 6))
 		}
 	})
-	if r := s.ask(); strings.Contains(fmt.Sprint(r.Findings()), "commit-back") || r.Coverage().Gaps != nil {
-		t.Errorf("got %v with the gaps %q", r.Findings(), r.Coverage().Gaps)
+	if r := s.ask(); strings.Contains(inFull(r), "commit-back") || r.Coverage().Gaps != nil {
+		t.Errorf("got %v with the gaps %q", r.Incidents().Rows(), r.Coverage().Gaps)
 	}
 }
 
@@ -96,8 +96,8 @@ func TestResetAfterBusyNeighbour(t *testing.T) {
 		}
 	})
 	recent := func(src *survey.Source) { src.Since = time.UnixMilli(s.at(2000)) }
-	if r := s.ask(recent); !strings.Contains(fmt.Sprint(r.Findings()), "records-skipped") || r.Coverage().Gaps != nil {
-		t.Errorf("got %v with the gaps %q", r.Findings(), r.Coverage().Gaps)
+	if r := s.ask(recent); !strings.Contains(inFull(r), "records-skipped") || r.Coverage().Gaps != nil {
+		t.Errorf("got %v with the gaps %q", r.Incidents().Rows(), r.Coverage().Gaps)
 	}
 	r := s.ask(recent, func(src *survey.Source) { src.FetchLimit = 2500 << 10 })
 	expect(t, fmt.Sprint(r.Coverage().Gaps), `[the history lacks the previous commit of group "billing"…]`)

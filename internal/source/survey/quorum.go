@@ -59,7 +59,7 @@ func (s *survey) examine(ctx context.Context) <-chan traffic.Survey {
 
 // isUnsettled reports whether an exam has seen an election or a problem, which a longer one can decide.
 func isUnsettled(exam *doctor.Exam, broker string) bool {
-	return exam.HasElection() || finding.HasWarnings(conclusions(exam, broker).Findings)
+	return exam.HasElection() || finding.Apart(conclusions(exam, broker).Findings...).HasWarnings()
 }
 
 // awaitExam waits for the end of an exam, and adds its findings to the summary of a survey that has an end.

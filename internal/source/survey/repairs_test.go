@@ -11,8 +11,8 @@ import (
 
 // told returns the headline and the ending of each incident that the short form has.
 func told(r *report.Report) string {
-	urgent, _ := finding.Urgent(r.Findings())
-	return strings.Join(lists.Each(urgent, func(in finding.Incident) string {
+	urgent, _ := finding.Urgent(r.Incidents())
+	return strings.Join(lists.Each(urgent, func(in *finding.Incident) string {
 		return in.Summary() + " | " + string(in.Course.EndedBy.Kind)
 	}), "\n")
 }
@@ -52,7 +52,7 @@ func TestCommittedTransactionExplainsAPastStall(t *testing.T) {
 			})
 			r := s.ask()
 			expect(t, told(r), c.want)
-			if n := len(lists.Where(r.Findings(), func(f finding.Finding) bool { return f.Rule == "open-transaction" })); n > 0 && c.began != 1000 {
+			if n := len(lists.Where(r.Incidents().Rows(), func(f finding.Row) bool { return f.Rule == "open-transaction" })); n > 0 && c.began != 1000 {
 				t.Errorf("got %d findings about a transaction that has stopped nobody", n)
 			}
 		})

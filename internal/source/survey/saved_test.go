@@ -61,7 +61,7 @@ func TestSavedCheckHasNoRecords(t *testing.T) {
 		}
 	}
 	r := replay(t, &saved)
-	if all := r.Findings(); len(all) == 0 || all[0].Rule != "task-failed" || !strings.Contains(all[0].Excerpt, "SQLException") {
+	if all := r.Incidents().Rows(); len(all) == 0 || all[0].Rule != "task-failed" || !strings.Contains(all[0].Excerpt.Text, "SQLException") {
 		t.Errorf("got\n%s\nwant a failed task with its exception", summary(r))
 	}
 }

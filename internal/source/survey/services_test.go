@@ -120,7 +120,7 @@ func examine(t *testing.T, c *cluster, balance bool) *report.Report {
 
 func rulesIn(r *report.Report) string {
 	var all []string
-	for _, f := range r.Findings() {
+	for _, f := range r.Incidents().Rows() {
 		all = append(all, f.Rule)
 	}
 	slices.Sort(all)

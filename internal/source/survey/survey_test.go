@@ -18,9 +18,9 @@ import (
 // summary returns the findings with their evidence, and the gaps, each on a line.
 func summary(r *report.Report) string {
 	var lines []string
-	for _, f := range r.Findings() {
+	for _, f := range r.Incidents().Rows() {
 		kind := f.Severity.String()
-		if f.EffectOf != "" {
+		if f.EffectOf() != "" {
 			kind = "effect"
 		}
 		if f.Remedy == "" || len(f.Exchanges) > 0 || f.Subject.Client == "kscope" {
@@ -268,7 +268,7 @@ func TestTransactionOnOldBroker(t *testing.T) {
 	}
 	expect(t, summary(report), "… open-transaction: …producer 7. Whether a coordinator has it is unknown, so it may be a normal one.",
 		"notice not-checked: …ListTransactions was not sent…")
-	expect(t, strings.Join(report.Findings()[0].Commands, "\n"))
+	expect(t, strings.Join(report.Incidents().Rows()[0].AllCommands(), "\n"))
 }
 
 func TestGroupLeavesList(t *testing.T) {
@@ -389,7 +389,7 @@ func BenchmarkRound(b *testing.B) {
 	})
 	b.ResetTimer()
 	report, err := c.run(c.source(), b.N, nil)
-	if groups := report.Groups(); err != nil || len(groups) != 1000 || groups[999].Lag != 1000 || len(report.Findings()) > 1000 {
+	if groups := report.Groups(); err != nil || len(groups) != 1000 || groups[999].Lag != 1000 || len(report.Incidents().Rows()) > 1000 {
 		b.Fatal(len(groups), err)
 	}
 }

@@ -64,7 +64,7 @@ func (s *survey) renew(ctx context.Context) {
 func (s *survey) followControllers(ctx context.Context) {
 	select {
 	case s.exam = <-s.examining:
-		s.examining, s.examDue = nil, s.examDue || finding.HasWarnings(s.exam.Findings)
+		s.examining, s.examDue = nil, s.examDue || finding.Apart(s.exam.Findings...).HasWarnings()
 	default:
 	}
 	if s.examDue && s.examining == nil {

@@ -222,7 +222,7 @@ func TestBlocker(t *testing.T) {
 			t.Fatal(err)
 		}
 		expect(t, summary(report.Report), "warning stalled: …")
-		expect(t, summary(report.Report)+" "+report.Findings()[0].Commands[0], "…"+want)
+		expect(t, summary(report.Report)+" "+report.Incidents().Rows()[0].Commands[0].Text, "…"+want)
 	}
 }
 

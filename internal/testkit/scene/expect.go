@@ -24,7 +24,7 @@ type detail struct{ label, text string }
 // parts returns the texts of a finding of which a detail can be a part, by label.
 func parts(f *finding.Finding) map[string]string {
 	subject, _ := json.Marshal(f.Subject)
-	why := strings.TrimSpace(f.Evidence.String() + " " + f.Excerpt)
+	why := strings.TrimSpace(f.Evidence.String() + " " + f.Excerpt.Text)
 	see := strings.Join(f.AllCommands(), " ; ")
 	all := strings.Join([]string{f.Text, why, f.WholeRemedy(), see}, "\n")
 	return map[string]string{"": f.Text, "why": why, "fix": f.WholeRemedy(), "see": see, "not": all, "subject": string(subject)}
@@ -33,7 +33,7 @@ func parts(f *finding.Finding) map[string]string {
 // wholes returns the texts of a finding that a detail must equal, by label.
 func wholes(f *finding.Finding) map[string]string {
 	return map[string]string{
-		"cause": cmp.Or(f.Cause, "none"), "effect of": cmp.Or(f.EffectOf, "none"),
+		"cause": cmp.Or(f.Cause, "none"), "effect of": cmp.Or(f.EffectOf(), "none"),
 		"count": fmt.Sprint(f.Count), "exchanges": strings.Trim(fmt.Sprint(f.Exchanges), "[]"),
 		"kind": f.Kind.String(), "records": fmt.Sprint(f.Records),
 	}
@@ -98,7 +98,7 @@ func (e *expectation) mismatch(f *finding.Finding, inCrowd bool) string {
 
 // Check compares findings with the expected ones, and returns the differences, each with its file and line.
 // The rule is the one whose notices must be expected too.
-func (c *Case) Check(rule string, found []finding.Finding, inCrowd bool) (problems []string) {
+func (c *Case) Check(rule string, found []finding.Row, inCrowd bool) (problems []string) {
 	left := slices.Clone(found)
 	for _, e := range c.expected {
 		e.details = slices.Clone(e.details)
@@ -109,32 +109,32 @@ func (c *Case) Check(rule string, found []finding.Finding, inCrowd bool) (proble
 			}
 			e.details[i].text = text
 		}
-		i := slices.IndexFunc(left, func(f finding.Finding) bool { return Head(&f) == e.head && e.mismatch(&f, inCrowd) == "" })
-		similar := slices.IndexFunc(left, func(f finding.Finding) bool { return Head(&f) == e.head })
+		i := slices.IndexFunc(left, func(f finding.Row) bool { return Head(f.Finding) == e.head && e.mismatch(f.Finding, inCrowd) == "" })
+		similar := slices.IndexFunc(left, func(f finding.Row) bool { return Head(f.Finding) == e.head })
 		switch {
 		case i >= 0:
 			left = slices.Delete(left, i, i+1)
 		case similar >= 0:
-			problems = append(problems, fmt.Sprintf("%s: %s does not match %s", e.place, e.head, e.mismatch(&left[similar], inCrowd)))
+			problems = append(problems, fmt.Sprintf("%s: %s does not match %s", e.place, e.head, e.mismatch(left[similar].Finding, inCrowd)))
 		default:
 			problems = append(problems, fmt.Sprintf("%s: %s is missing", e.place, e.head))
 		}
 	}
 	for _, f := range left {
-		isDamageDone := f.Kind == finding.Damage && f.EffectOf != "" // it has scenes of its own
+		isDamageDone := f.Kind == finding.Damage && f.Parent != nil // it has scenes of its own
 		if f.Rule == rule || f.Severity > finding.Notice && !isDamageDone {
-			problems = append(problems, fmt.Sprintf("%s: %s is not expected", c.Place, Head(&f)))
+			problems = append(problems, fmt.Sprintf("%s: %s is not expected", c.Place, Head(f.Finding)))
 		}
 	}
 	return problems
 }
 
 // Format returns findings as a case would list them.
-func Format(found []finding.Finding) string {
+func Format(found []finding.Row) string {
 	var b strings.Builder
 	for _, f := range found {
-		parts, wholes := parts(&f), wholes(&f)
-		fmt.Fprintf(&b, "  %s: %s\n    why: %s\n    fix: %s\n    see: %s\n", Head(&f), f.Text, parts["why"], parts["fix"], parts["see"])
+		parts, wholes := parts(f.Finding), wholes(f.Finding)
+		fmt.Fprintf(&b, "  %s: %s\n    why: %s\n    fix: %s\n    see: %s\n", Head(f.Finding), f.Text, parts["why"], parts["fix"], parts["see"])
 		fmt.Fprintf(&b, "    cause: %s\n    effect of: %s\n    count: %s\n", wholes["cause"], wholes["effect of"], wholes["count"])
 	}
 	return cmp.Or(b.String(), "  no findings\n")

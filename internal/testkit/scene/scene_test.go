@@ -7,6 +7,7 @@ import (
 
 	"github.com/kscope/kscope/catalog"
 	"github.com/kscope/kscope/internal/diagnosis/finding"
+	"github.com/kscope/kscope/internal/testkit/forest"
 	"github.com/kscope/kscope/internal/testkit/scene"
 	"github.com/kscope/kscope/internal/testkit/synth"
 	"github.com/kscope/kscope/internal/traffic"
@@ -94,10 +95,10 @@ func TestErrors(t *testing.T) {
 }
 
 func TestCheck(t *testing.T) {
-	found := []finding.Finding{
+	found := forest.Of([]finding.Finding{
 		{Rule: "a", Severity: finding.Warning, Text: "It is late", Evidence: finding.Sentences("It took 5 s.")},
 		{Rule: "b", Severity: finding.Notice},
-	}
+	}...).Rows()
 	for _, test := range [][3]string{
 		{"a", "warning a: late; why: {{2+3}} s; not: early; effect of: none", ""},
 		{"a", "", "test.txt:2: warning a is not expected"},

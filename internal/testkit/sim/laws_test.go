@@ -41,7 +41,7 @@ func stateOf(f *sim.Flow, r *report.Report) flow.State {
 
 // verdictOf returns the state of a flow with the rules and severities of its warnings.
 func verdictOf(f *sim.Flow, r *report.Report) string {
-	return fmt.Sprint(stateOf(f, r), lists.Each(f.Warnings(r.Findings()), func(x finding.Finding) string {
+	return fmt.Sprint(stateOf(f, r), lists.Each(f.Warnings(r.Incidents().Rows()), func(x finding.Row) string {
 		return fmt.Sprint(x.Severity, " ", x.Rule)
 	}))
 }
@@ -111,7 +111,7 @@ func lawPersistence(t *world) {
 	worst, ended := map[*sim.Flow]finding.Severity{}, map[*sim.Flow]bool{}
 	w := sim.Watch{Span: sim.Span{From: sim.Lead, To: sim.Lead + lawLength}, Interval: time.Minute, Seed: t.seed}
 	t.watch(flows, w, func(at time.Duration, r *report.Report) {
-		found := r.Findings()
+		found := r.Incidents().Rows()
 		changes, _ := r.Changes()
 		for _, f := range lists.Where(flows, func(f *sim.Flow) bool { return at >= f.Due && !ended[f] }) {
 			severity := finding.Notice
@@ -120,9 +120,9 @@ func lawPersistence(t *world) {
 			}
 			isNewAlert := false
 			for _, c := range changes {
-				if c.Event != finding.Ends && len(f.Warnings([]finding.Finding{c.Finding})) > 0 {
-					incidents[f] = cmp.Or(incidents[f], c.Incident)
-					isNewAlert = isNewAlert || c.Incident != incidents[f]
+				if c.Event != finding.Ends && len(f.Warnings([]finding.Row{c.Row})) > 0 {
+					incidents[f] = cmp.Or(incidents[f], c.Of.ID)
+					isNewAlert = isNewAlert || c.Of.ID != incidents[f]
 				}
 			}
 			if ended[f] = severity < worst[f] || isNewAlert; ended[f] {
@@ -162,10 +162,10 @@ func lawIndependenceOfAWatch(t *world) {
 func lawWatchKnowsWhatACheckKnows(t *world) {
 	end := sim.Lead + lawLength
 	flows := t.draw(30, func(f *sim.Flow) bool { return goesOn(f) && f.EventAge == 0 })
-	checked := t.check(flows, sim.Check{At: end, History: flows}).Findings()
+	checked := t.check(flows, sim.Check{At: end, History: flows}).Incidents().Rows()
 	t.watch(flows, sim.Watch{Span: sim.Span{From: sim.Lead, To: end}, Interval: time.Minute}, func(at time.Duration, r *report.Report) {
 		for _, f := range flows {
-			if at == end && len(f.Warnings(checked)) > 0 && len(f.Warnings(r.Findings())) == 0 {
+			if at == end && len(f.Warnings(checked)) > 0 && len(f.Warnings(r.Incidents().Rows())) == 0 {
 				t.Errorf("flow %d (%s): only the check warns; the watch has %s", f.Number, f.Fault, verdictOf(f, r))
 			}
 		}
@@ -218,8 +218,8 @@ func lawHonesty(t *world) {
 func lawOneAnswer(t *world) {
 	flows := t.draw(30, func(f *sim.Flow) bool { return f.Due > 0 })
 	r := t.check(flows, sim.Check{At: sim.Lead + lawLength, History: flows, Since: true})
-	found, courses := r.Findings(), r.History().Groups
-	rows := inventory.GroupsOf(r, found)
+	found, courses := r.Incidents().Rows(), r.History().Groups
+	rows := inventory.GroupsOf(r, r.Incidents())
 	for _, f := range flows {
 		s, ok := f.StandingIn(r.Groups())
 		if !ok {
@@ -233,12 +233,12 @@ func lawOneAnswer(t *world) {
 		if i >= 0 && row.Records != nil && courses[i].Peak < *row.Records {
 			t.Errorf("flow %d: its highest lag is %d, and its lag %d", f.Number, courses[i].Peak, *row.Records)
 		}
-		for _, x := range lists.Where(f.Warnings(found), func(x finding.Finding) bool { return x.IsState && x.Triage.State != finding.Over }) {
+		for _, x := range lists.Where(f.Warnings(found), func(x finding.Row) bool { return x.Flow.IsState && x.Triage().State != finding.Over }) {
 			if s.State == flow.KeepsUp {
 				t.Errorf("flow %d keeps up, but %s goes on", f.Number, x.Rule)
 			}
-			if s.State >= flow.FallsBehind && x.Period.Start.After(s.Since) {
-				t.Errorf("flow %d has been in its state since %v, but %s began at %v", f.Number, s.Since, x.Rule, x.Period.Start)
+			if s.State >= flow.FallsBehind && x.Of.Course.History.Start.After(s.Since) {
+				t.Errorf("flow %d has been in its state since %v, but %s began at %v", f.Number, s.Since, x.Rule, x.Of.Course.History.Start)
 			}
 		}
 	}
@@ -258,15 +258,15 @@ func lawWholeLife(t *world) {
 		var events []finding.Item
 		w := sim.Watch{Span: sim.Span{From: f.Onset - 2*flow.Default, To: f.Due + time.Hour}, Interval: flow.Strict, Seed: t.seed}
 		t.watch([]*sim.Flow{f}, w, func(at time.Duration, r *report.Report) {
-			if found := f.Warnings(r.Findings()); at < plan.Repair.From && found != nil {
+			if found := f.Warnings(r.Incidents().Rows()); at < plan.Repair.From && found != nil {
 				before = lists.AppendNew(before, fmt.Sprint(finding.Ends, " ", found[0].Rule))
 			}
 			if stateOf(f, r) == flow.FallsBehind && at > plan.Repair.From && !t.Failed() {
 				t.Errorf("flow %d falls behind at %v, after its repair", f.Number, at)
 			}
-			events = append(events, lists.Where(r.News(), func(e finding.Item) bool { return f.Warnings(e.Findings) != nil })...)
+			events = append(events, lists.Where(r.News(), func(e finding.Item) bool { return f.Warnings(finding.Incidents{e.Incident}.Rows()) != nil })...)
 		})
-		story := lists.Each(events, func(e finding.Item) string { return fmt.Sprint(e.Event, " ", e.Findings[0].Rule) })
+		story := lists.Each(events, func(e finding.Item) string { return fmt.Sprint(e.Event, " ", e.Incident.Root().Rule) })
 		story = slices.DeleteFunc(story, func(text string) bool { return strings.HasPrefix(text, string(finding.Changes)) })
 		if len(story) != 2 || !slices.Contains(before, story[1]) {
 			t.Errorf("flow %d (%s) has the events %q, want a beginning and one of %q", f.Number, f.Fault, story, before)

@@ -62,7 +62,7 @@ func (f *Flow) verdict(r *report.Report) (key, text string) {
 		text = fmt.Sprintf("\n    %v: wait %v, usual %v, pause %v of %v", s.State,
 			s.Wait.Round(time.Second), s.Usual.Round(time.Second), s.Pause.Round(time.Second), s.Limit.Round(time.Second))
 	}
-	for _, x := range r.Findings() {
+	for _, x := range r.Incidents().Rows() {
 		if x.Subject.Group == f.group {
 			key += fmt.Sprint(x.Severity, x.Rule)
 			text += fmt.Sprintf("\n    %v %s: %s. %s", x.Severity, x.Rule, x.Text, x.Evidence)

@@ -91,7 +91,7 @@ func (t Trial) Run(l *Lab) (all Score, err error) {
 
 // Warnings returns the warnings and errors about the group of a flow. A reset of its offsets and a topic that it has
 // dropped are left out, because these reports are true.
-func (f *Flow) Warnings(all []finding.Finding) (about []finding.Finding) {
+func (f *Flow) Warnings(all []finding.Row) (about []finding.Row) {
 	for i := range all {
 		x := &all[i]
 		isReset := f.Rewind > 0 && x.Rule == "commit-back"
@@ -146,13 +146,13 @@ func (e *exam) exempt(s Source, f *Flow, reason Exemption) {
 }
 
 // note adds the findings at a time, unless the grade has a warning already.
-func (g *Grade) note(f *Flow, at time.Duration, found []finding.Finding) {
+func (g *Grade) note(f *Flow, at time.Duration, found []finding.Row) {
 	if g.Rule != "" {
 		return
 	}
 	g.At = at
 	for _, x := range f.Warnings(found) {
-		isEarlier := !x.Period.End.IsZero() && x.Period.End.Before(Clock(f.Onset))
+		isEarlier := !x.Of.Course.History.End.IsZero() && x.Of.Course.History.End.Before(Clock(f.Onset))
 		if g.Rule == "" && !(g.IsFault && isEarlier) {
 			g.Rule = x.Rule
 		}
@@ -184,7 +184,7 @@ func (e *exam) watch() error {
 	w := Watch{Span: Span{Lead, Lead + e.Length}, Interval: e.Interval, Seed: e.Seed + 1}
 	err := e.lab.Watch(e.flows, w, func(at time.Duration, r *report.Report) {
 		e.show(Watched, at, r, e.flows...)
-		found := r.Findings()
+		found := r.Incidents().Rows()
 		for i, f := range e.flows {
 			if g := &all[i]; at >= g.rhythm && at < f.HealthyUntil() {
 				g.healthy.note(f, at, found)
@@ -212,7 +212,7 @@ func (e *exam) add(s Source, f *Flow, evidence Span, r *report.Report) {
 	if !f.ShowsRhythm(evidence) {
 		g.Exemption = NoRhythm
 	}
-	g.note(f, evidence.To, r.Findings())
+	g.note(f, evidence.To, r.Incidents().Rows())
 	e.show(s, evidence.To, r, f)
 	e.grades = append(e.grades, g)
 }

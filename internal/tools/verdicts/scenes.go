@@ -83,7 +83,7 @@ func (p *player) play(ctx context.Context, input string, c *scene.Case) ([]strin
 		return nil, err
 	}
 	var out bytes.Buffer
-	if err := finding.WriteJSON(&out, r.Findings()); err != nil {
+	if err := finding.WriteJSON(&out, r.Incidents()); err != nil {
 		return nil, err
 	}
 	if err := r.Err(); err != nil {

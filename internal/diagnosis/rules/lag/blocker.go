@@ -71,5 +71,7 @@ func blocker(q *check.Pass, f *check.Draft, all []*model.Cursor) {
 	}
 	before := len(f.Commands)
 	signs.SeeStored(q, f, at)
-	f.LeadCommands = append(f.LeadCommands, f.Commands[before:]...)
+	for i := before; i < len(f.Commands); i++ {
+		f.Commands[i].IsLead = true
+	}
 }

@@ -1,4 +1,4 @@
-package report_test
+package incident_test
 
 import (
 	"testing"
@@ -6,13 +6,15 @@ import (
 
 	"github.com/kscope/kscope/internal/diagnosis/finding"
 	"github.com/kscope/kscope/internal/diagnosis/incident"
-	"github.com/kscope/kscope/internal/diagnosis/report"
+	"github.com/kscope/kscope/internal/testkit/forest"
 )
 
 // TestEndHasTheTimeOfTheProblem has rounds at the seconds 10 to 40, of which those at 20 and 30 have a finding.
 func TestEndHasTheTimeOfTheProblem(t *testing.T) {
 	at := func(second int) time.Time { return time.Date(2026, 1, 2, 12, 0, second, 0, time.Local) }
-	seen := func(first, last int) []finding.Finding { return []finding.Finding{{First: at(first), Last: at(last)}} }
+	seen := func(first, last int) []finding.Finding {
+		return []finding.Finding{{Span: finding.Span{First: at(first), Last: at(last)}}}
+	}
 	for want, rounds := range map[string][2][]finding.Finding{
 		"ended after 28 s":                      {seen(12, 19), seen(12, 29)},
 		"ended after 21 s":                      {seen(19, 19), seen(29, 29)},
@@ -25,10 +27,10 @@ func TestEndHasTheTimeOfTheProblem(t *testing.T) {
 		var alerts finding.Alerts
 		var changes []finding.Change
 		for i, found := range [][]finding.Finding{nil, rounds[0], rounds[1], nil} {
-			store.Add(incident.Round{At: at(10 + 10*i), Findings: found})
-			changes = alerts.Update(store.Findings(), at(10+10*i))
+			store.Add(incident.Round{At: at(10 + 10*i), Incidents: forest.Of(found...)})
+			changes = alerts.Update(store.Incidents(), at(10+10*i))
 		}
-		if got := report.EndText(changes[0].Episode.Span, at(40)); got != want {
+		if got := changes[0].EndText(at(40)); got != want {
 			t.Errorf("got %q, want %q", got, want)
 		}
 	}

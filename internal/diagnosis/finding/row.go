@@ -1,0 +1,94 @@
+package finding
+
+import (
+	"encoding/json"
+	"io"
+	"strings"
+	"time"
+
+	"github.com/kscope/kscope/internal/diagnosis/cause/risk"
+)
+
+// Row is a finding for an output that cannot have a tree: a line of JSON, a row of a table, or a series of a metric.
+type Row struct {
+	*Finding
+	Of *Incident
+}
+
+// Rows flattens incidents. The first cause of each is followed by its effects.
+func (all Incidents) Rows() (rows []Row) {
+	for _, in := range all {
+		for _, f := range in.findings {
+			rows = append(rows, Row{f, in})
+		}
+	}
+	return rows
+}
+
+// Triage returns that of the finding.
+func (r Row) Triage() Triage { return r.Of.TriageOf(r.Finding) }
+
+// Alone returns its incident as far as the finding shows it.
+func (r Row) Alone() *Incident { return r.Of.Only(r.Finding) }
+
+// JSON returns the value that represents a finding in JSON.
+func (r Row) JSON() any {
+	f, t, exchanges := r.Finding, r.Triage(), r.Exchanges
+	period := r.Of.Course.History
+	if r.Of.Course.HasHistory() && t != r.Of.Triage { // it has ended before its incident
+		period.End = f.Last.UTC()
+	}
+	if f.Count > 0 && exchanges == nil {
+		exchanges = []int{}
+	}
+	return struct {
+		Count     int64       `json:"count,omitzero"`
+		Exchanges []int       `json:"exchanges,omitzero"`
+		Evidence  string      `json:"evidence,omitzero"`
+		Remedy    string      `json:"remedy"`
+		Rule      string      `json:"rule"`
+		Severity  string      `json:"severity"`
+		Text      string      `json:"text"`
+		Subject   Subject     `json:"subject,omitzero"`
+		Cause     string      `json:"cause,omitzero"`
+		EffectOf  string      `json:"effectOf,omitzero"`
+		First     time.Time   `json:"first,omitzero"`
+		Last      time.Time   `json:"last,omitzero"`
+		Kind      string      `json:"kind"`
+		Records   int64       `json:"records,omitzero"`
+		Offsets   []Range     `json:"offsets,omitzero"`
+		Commands  []string    `json:"commands,omitempty"`
+		Unchecked []Unchecked `json:"unchecked,omitzero"`
+		Risky     []risk.Step `json:"risky,omitzero"`
+		Offset    *int64      `json:"offset,omitempty"`
+		Excerpt   string      `json:"excerpt,omitempty"` // the end of the evidence, which quotes records
+		State     State       `json:"state,omitzero"`
+		Reason    string      `json:"stateReason,omitzero"`
+		Folded    bool        `json:"folded,omitzero"`
+		Extent    Extent      `json:"extent,omitzero"`
+		Accepted  Acceptance  `json:"accepted,omitzero"`
+		Period    Period      `json:"period,omitzero"`
+		Explains  bool        `json:"explainsComplaint,omitzero"`
+		Log       string      `json:"log,omitzero"`
+		Writes    []string    `json:"write,omitzero"`
+		Line      int         `json:"line,omitzero"`
+		Course    Course      `json:"course,omitzero"`
+	}{
+		f.Count, exchanges, strings.TrimSpace(f.Evidence.String() + " " + f.Excerpt.Text), f.WholeRemedy(), f.Rule, f.Severity.String(), f.Text,
+		f.Subject, f.Cause, f.EffectOf(), f.First.UTC(), f.Last.UTC(), f.Kind.String(), f.Records, f.Offsets, f.AllCommands(),
+		f.Unchecked, f.Risky, f.Offset, f.Excerpt.Text, t.State, t.Reason, t.Folded && !f.Explains,
+		f.Extent, f.Accepted, period, f.Explains, f.Log.Place(), f.Writes, f.Line, r.Of.Course,
+	}
+}
+
+// WriteJSON writes an object on a line for each finding.
+func WriteJSON(w io.Writer, all Incidents) error {
+	e := json.NewEncoder(w)
+	e.SetEscapeHTML(false)
+	for _, r := range all.Rows() {
+		if err := e.Encode(r.JSON()); err != nil {
+			return err
+		}
+	}
+	return nil
+}

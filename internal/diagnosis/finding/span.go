@@ -1,0 +1,56 @@
+package finding
+
+import (
+	"slices"
+	"time"
+)
+
+// Span is the time of a finding.
+type Span struct {
+	First, Last time.Time // of the evidence
+	// Onset is the beginning of the problem, which can be before or after First.
+	Onset time.Time
+	Basis Basis // of Onset
+	// IsOlder reports that it can have begun before Onset.
+	IsOlder bool
+	// IsOver reports that it has ended, which it can do before its incident.
+	IsOver bool
+	// End is the last evidence if the last round of a cluster has added none, and otherwise zero.
+	End time.Time
+}
+
+// Basis is what dates the onset of a finding.
+type Basis int
+
+// The bases.
+const (
+	ByEvidence Basis = iota // the first one in any round
+	ByJudge                 // of package flow, which dates the stop or the decline of a group
+	BySample                // it only shows in a sample or a config, so it is dated by the first round that has it
+)
+
+// Part is one of the things that a finding is about. A later finding with the same part can continue it.
+type Part struct {
+	family, key string
+	subject     Subject
+}
+
+// Parts returns a part for each key, or else one for the subject.
+func (f *Finding) Parts() (all []Part) {
+	family := f.Rule
+	if f.Flow.IsState {
+		family = "flow"
+	}
+	for _, key := range f.Keys {
+		all = append(all, Part{family: family, key: key})
+	}
+	if all == nil {
+		return []Part{{family: f.Rule, subject: f.Subject}}
+	}
+	return all
+}
+
+// IsLike reports whether two findings have a part in common.
+func (f *Finding) IsLike(other *Finding) bool {
+	return slices.ContainsFunc(f.Parts(), func(p Part) bool { return slices.Contains(other.Parts(), p) })
+}
