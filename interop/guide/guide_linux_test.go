@@ -11,6 +11,7 @@ import (
 	"testing"
 
 	"github.com/kscope/kscope/internal/testkit/testsize"
+	"github.com/kscope/kscope/interop/shop"
 	"github.com/kscope/kscope/interop/tool"
 )
 
@@ -80,9 +81,9 @@ func install(t *testing.T) string {
 }
 
 // furnish returns the reader's home, with the file of the cluster, and an import that fails.
-func (s *shop) furnish(t *testing.T) string {
+func (s *scene) furnish(t *testing.T) string {
 	home := t.TempDir()
-	items := strings.Repeat(`{"sku":"A-1"},`, 2*largestOrder/len(`{"sku":"A-1"},`))
+	items := strings.Repeat(`{"sku":"A-1"},`, 2*shop.LargestOrder/len(`{"sku":"A-1"},`))
 	for name, text := range map[string]string{
 		".config/kscope/clusters/prod.properties": fmt.Sprintf("bootstrap.servers=%s\nschema.registry.url=%s\n", s.addr, s.registry),
 		"partner.txt": `order-9001:{"items":[` + items + `{"sku":"A-2"}]}` + "\n",

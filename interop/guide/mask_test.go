@@ -5,11 +5,13 @@ import (
 	"strconv"
 	"strings"
 	"testing"
+
+	"github.com/kscope/kscope/interop/shop"
 )
 
 // steadyRecords is the number of orders before the poison pill. Higher counts and offsets depend on the time at which a
 // command runs.
-const steadyRecords = 42
+const steadyRecords = shop.SteadyOrders
 
 // varying matches the parts of an output that depend on the time or the machine.
 var varying = regexp.MustCompile(strings.Join([]string{

@@ -13,7 +13,7 @@ import (
 )
 
 // visit starts kscope, and opens its page.
-func (s *shop) visit(t *testing.T, b *browser.Browser, args ...string) *browser.Page {
+func (s *scene) visit(t *testing.T, b *browser.Browser, args ...string) *browser.Page {
 	cmd := s.command(t, args...)
 	cmd.Cancel = nil // the page would report the end of its server
 	out, err := cmd.StdoutPipe()
@@ -28,7 +28,7 @@ func (s *shop) visit(t *testing.T, b *browser.Browser, args ...string) *browser.
 	return p
 }
 
-func (s *shop) page(t *testing.T) {
+func (s *scene) page(t *testing.T) {
 	axe, err := browser.Axe(t.Context())
 	tool.Require(t, err)
 	b, err := browser.Start(context.Background())
@@ -72,7 +72,7 @@ func (s *shop) page(t *testing.T) {
 	p.WaitText(".l-pages", "3 records")
 }
 
-func (s *shop) browseTopics(t *testing.T, p *browser.Page, click func(string)) {
+func (s *scene) browseTopics(t *testing.T, p *browser.Page, click func(string)) {
 	p.Press("3", "/", "orders")
 	p.Wait("document.querySelectorAll('tr[data-row]').length == 2")
 	p.Press(browser.Enter, browser.Enter)

@@ -12,12 +12,13 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"github.com/kscope/kscope/interop/lab"
+	"github.com/kscope/kscope/interop/shop"
 	"github.com/kscope/kscope/interop/tool"
 )
 
-// shop is a cluster with the name prod. Its group billing is stuck at payments/0@20, most clicks have one key, and
+// scene is a cluster with the name prod. Its group billing is stuck at payments/0@20, most clicks have one key, and
 // the oldest of many orders has a dead letter.
-type shop struct {
+type scene struct {
 	kscope   string
 	env      []string
 	producer *kgo.Client
@@ -29,30 +30,21 @@ func check(t *testing.T, err error) {
 	}
 }
 
-func openShop(t *testing.T) *shop {
+func openShop(t *testing.T) *scene {
 	dir := t.TempDir()
 	kscope, err := tool.BuildFor(t, t.TempDir())
 	check(t, err)
-	nodes := lab.ForTest(t, lab.Options{Release: "4.4.0", Controllers: 1, Combined: true}).Nodes
-	addr := nodes[0].Addr
+	site := shop.Start(t)
 	check(t, os.MkdirAll(filepath.Join(dir, "kscope", "clusters"), 0o700))
-	check(t, os.WriteFile(filepath.Join(dir, "kscope", "clusters", "prod.properties"), []byte("bootstrap.servers="+addr), 0o600))
-	connect := func(options ...kgo.Opt) *kgo.Client {
-		c, err := kgo.NewClient(append(options, kgo.SeedBrokers(addr), kgo.RecordPartitioner(kgo.ManualPartitioner()))...)
-		check(t, err)
-		t.Cleanup(c.Close)
-		return c
+	check(t, os.WriteFile(filepath.Join(dir, "kscope", "clusters", "prod.properties"), []byte("bootstrap.servers="+site.Addr), 0o600))
+	site.Create(t, "orders", 2, map[string]string{"retention.ms": "259200000"})
+	for _, topic := range []string{"orders.DLT", "payments", "clicks"} {
+		site.Create(t, topic, 1, nil)
 	}
-	admin, err := lab.NewAdmin(t.Context(), addr, "admin", func(err error) { t.Fatal(err) })
-	check(t, err)
-	defer admin.Close()
-	admin.AwaitBrokers(1)
-	admin.Create(lab.PlacedTopic("orders", map[string]string{"retention.ms": "259200000"}, nodes, nodes),
-		lab.PlacedTopic("orders.DLT", nil, nodes), lab.PlacedTopic("payments", nil, nodes), lab.PlacedTopic("clicks", nil, nodes))
-	s := &shop{kscope, append(os.Environ(), "XDG_CONFIG_HOME="+dir), connect()}
+	s := &scene{kscope, append(os.Environ(), "XDG_CONFIG_HOME="+dir), site.Connect(t, kgo.RecordPartitioner(kgo.ManualPartitioner()))}
 	s.produce(t, stock()...)
-	admin.SetOffsets("billing", "payments", 20)
-	member := connect(kgo.ClientID("billing-1"), kgo.ConsumerGroup("billing"), kgo.ConsumeTopics("payments"), kgo.DisableAutoCommit())
+	site.Administer(t, func(a *lab.Admin) { a.SetOffsets("billing", "payments", 20) })
+	member := site.Connect(t, kgo.ClientID("billing-1"), kgo.ConsumerGroup("billing"), kgo.ConsumeTopics("payments"), kgo.DisableAutoCommit())
 	check(t, member.PollFetches(t.Context()).Err())
 	return s
 }
@@ -77,11 +69,11 @@ func stock() (all []*kgo.Record) {
 	return all
 }
 
-func (s *shop) produce(t *testing.T, all ...*kgo.Record) {
+func (s *scene) produce(t *testing.T, all ...*kgo.Record) {
 	check(t, s.producer.ProduceSync(t.Context(), all...).FirstErr())
 }
 
-func (s *shop) command(t *testing.T, args ...string) *exec.Cmd {
+func (s *scene) command(t *testing.T, args ...string) *exec.Cmd {
 	cmd := exec.CommandContext(t.Context(), s.kscope, append(args, "--timeout", "120")...)
 	cmd.Env = s.env
 	return cmd
@@ -97,7 +89,7 @@ func TestDailyTasks(t *testing.T) {
 	}
 }
 
-func (s *shop) describe(t *testing.T) {
+func (s *scene) describe(t *testing.T) {
 	for _, c := range []struct{ args, want []string }{
 		{nil, []string{`^billing +Stable +1 +40 `, `^orders +2 +1 +3,000 +\d+ kB +3 d$`, `^\d+ +\S+ +up .* \d+ %$`}},
 		{[]string{"topic", "orders"}, []string{`^retention.ms +259200000 \(3 d\) +topic$`, `^1( +\d+){3} +0 +1,500 +1,500 `}},

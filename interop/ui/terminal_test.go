@@ -10,7 +10,7 @@ import (
 	"github.com/kscope/kscope/interop/tool"
 )
 
-func (s *shop) terminal(t *testing.T) {
+func (s *scene) terminal(t *testing.T) {
 	path, err := tool.Path("tmux")
 	tool.Require(t, err)
 	dir := t.TempDir()
