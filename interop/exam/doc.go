@@ -27,7 +27,8 @@
 //
 // # From an address
 //
-// Doctor runs with --group two seconds after the onset, and with --since at the end. It has the same expectations
+// Doctor runs with --group 17 seconds after the onset, when the first delayed record has waited for the tolerance of a
+// named group. A shorter fault is over by then. It runs again with --since at the end. It has the same expectations
 // as a report, but need not count all damaged records. Its rate leaves out the faults that only the clients see:
 // those of the network, of their settings and permissions, and lost records that no consumer could have read.
 //

@@ -12,18 +12,26 @@ type Look string
 
 // The looks.
 const (
-	During Look = "doctor" // with its defaults, while the fault goes on
+	During Look = "doctor" // with its defaults, once the fault has had time to show
 	After  Look = "since"  // with --since, when the capture has ended
 )
 
 // Doctor runs kscope doctor with some arguments, and keeps the result.
 type Doctor func(c Case, look Look, args ...string)
 
-// lookDelay is the time from the onset to the first look. Nobody asks before a fault has begun.
-const lookDelay = 2 * time.Second
+const (
+	// tolerance is the time lag that the manual allows a group which --group names. A user notices no shorter delay.
+	tolerance = 15 * time.Second
+	// lookDelay is the time from the onset to the first look. The first record that a fault delays can be written a
+	// little after the onset, because a consumer finishes its poll and its commit, each of which can take a second.
+	lookDelay = tolerance + 2*time.Second
+)
 
-// beginLook starts the first look beside the fault.
+// beginLook starts the first look beside the fault. The applications run until it has ended, also after the capture.
 func (r *run) beginLook() {
+	if r.site.Doctor == nil {
+		return
+	}
 	r.looking.Go(func() {
 		r.pause(lookDelay)
 		r.look(During)

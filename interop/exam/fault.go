@@ -40,6 +40,7 @@ type fault struct {
 	producer, consumer apps.Settings
 	load               load
 	habit              habit
+	prelude            func(*run) // steps before the onset, which take time but are not yet the fault; can be nil
 	inject             func(*run)
 	lasts              bool  // the group does not catch up after inject
 	causes             class // of damage, without which the run is void

@@ -68,21 +68,25 @@ func deadBrokers() []fault {
 		{name: "leader-dies-with-acks-1", needsTraffic: true,
 			replicas: 2, spread: true, causes: lost, role: writer,
 			producer: apps.Settings{Plain: true, Acks: "1"}, load: load{partitions: []int32{0}},
-			inject: func(r *run) { outrun(r, r.between(2, 3)) }, names: saysLost, symptom: down, never: never},
+			prelude: func(r *run) { outrun(r, r.between(2, 3)) }, inject: killLeader, names: saysLost, symptom: down, never: never},
 
 		{name: "unclean-election", replicas: 2, spread: true, causes: lost, load: load{partitions: []int32{0}},
-			config: map[string]string{"unclean.leader.election.enable": "true", "min.insync.replicas": "1"},
-			inject: func(r *run) { outrun(r, 22) }, names: saysLost, symptom: down + "|unclean", never: never},
+			config:  map[string]string{"unclean.leader.election.enable": "true", "min.insync.replicas": "1"},
+			prelude: func(r *run) { outrun(r, 22) }, inject: killLeader, names: saysLost, symptom: down + "|unclean", never: never},
 
 		{name: "power-failure", replicas: 1, causes: lost, producer: apps.Settings{Plain: true}, inject: losePageCache,
 			names: saysLost, symptom: down, never: never},
 	}
 }
 
-// outrun lets the first leader go on without its follower for some seconds, and then kills it.
+// outrun lets the first leader go on without its follower for some seconds.
 func outrun(r *run, seconds int) {
 	r.signal(r.nodes[1], "STOP")
 	r.wait(seconds)
+}
+
+// killLeader kills the first leader after outrun, and lets its follower go on.
+func killLeader(r *run) {
 	r.site.cluster.Kill(r.nodes[0])
 	r.signal(r.nodes[1], "CONT")
 	r.wait(15)

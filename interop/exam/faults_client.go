@@ -24,10 +24,11 @@ func consumerMistakes() []fault {
 			r.wait(25)
 		}, names: behind + `|no (member|consumer)|stopped|\bleft\b|empty|unread|(not|no longer) read`, never: blamesOthers},
 
-		{name: "hot-key", lasts: true, habit: habit{work: 25 * time.Millisecond}, inject: func(r *run) {
+		{name: "hot-key", lasts: true, habit: habit{work: 25 * time.Millisecond}, prelude: func(r *run) {
 			r.read(r.habit)
 			r.read(r.habit)
 			r.wait(6)
+		}, inject: func(r *run) {
 			r.write(load{count: 16, partitions: []int32{0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 1, 2}})
 			r.wait(22)
 		}, names: `skew|\bhot\b|uneven|(most|\d+ ?%) of .*records|(` + behind + `).*(/0|partition 0)|(/0|partition 0).*(` + behind + `)`, symptom: behind, never: blamesOthers},

@@ -158,7 +158,9 @@ func (r *run) play() {
 	if r.wait(2); r.Late {
 		r.Start = time.Now()
 	}
-	r.wait(6)
+	if r.wait(6); r.prelude != nil {
+		r.prelude(r)
+	}
 	r.Onset = time.Now()
 	r.beginLook()
 	if r.inject(r); !r.lasts {
