@@ -208,13 +208,11 @@ func (l law) inPostMortem(output string) error {
 	return errors.Join(err, l.afterRepair(output))
 }
 
-// hasEnded reports whether a watch has no open warning or error.
-func (l law) hasEnded(events string) bool {
-	all, _ := l.serious(events) // inEvents reports the error
-	return !slices.ContainsFunc(all, func(in incident) bool {
-		_, isOpen := in.ends()
-		return isOpen
-	})
+// isOpen reports whether a watch has one incident, which has not ended yet.
+func (l law) isOpen(events string) bool {
+	in, _ := l.only(events) // inEvents reports the error
+	_, isOpen := in.ends()
+	return isOpen
 }
 
 // inEvents judges the JSON of a watch, up to the repair and in all.

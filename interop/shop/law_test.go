@@ -75,7 +75,7 @@ func followIncident(t *testing.T, u user, s *shop.Shop) {
 	s.Trade(t, calm)
 	u.doctor(t, "repaired", l.afterRepair, group...)
 
-	for i := 0; i < endPolls && !l.hasEnded(events.read(t)); i++ {
+	for i := 0; i < endPolls && l.isOpen(events.read(t)); i++ {
 		s.Trade(t, poll)
 	}
 	s.Trade(t, poll) // the other watch polls at other times, and the repair must not cause a late warning
