@@ -256,7 +256,7 @@ func TestHistoryWithoutPermission(t *testing.T) {
 	if all := r.Incidents().Rows(); s.ended(r) != "notice flow-ended 1007-1200" || !strings.Contains(inFull(r), reason) || r.Incidents().HasErrors() {
 		t.Errorf("got %q in %v", s.ended(r), all)
 	}
-	if all := fmt.Sprint(s.ask(plainCheck).Incidents().Rows()); strings.Contains(all, reason) {
+	if all := inFull(s.ask(plainCheck)); strings.Contains(all, reason) {
 		t.Errorf("a plain check has %s", all)
 	}
 }
