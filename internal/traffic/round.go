@@ -85,7 +85,7 @@ type Backlog struct {
 	// delete a record. They are 0 without such a limit.
 	Retention time.Duration `json:"retention,omitzero"`
 	Capacity  int64         `json:"capacity,omitzero"`
-	Sample    *Sample       `json:"sample,omitzero"` // nil unless a group with members has stayed at the offset
+	Sample    *Sample       `json:"sample,omitzero"` // nil unless a group has stayed at the offset
 }
 
 // Sample describes the values around the first record of a Backlog.
@@ -101,6 +101,7 @@ type Sampled struct {
 	format.Format
 	Schema format.Schema `json:"schema,omitzero"` // only looked up if the Sample has several formats
 	Count  int64         `json:"count,omitzero"`
+	Read   int64         `json:"read,omitzero"` // those before the record; older saved checks lack it
 	Next   int64         `json:"next,omitzero"` // the offset of the first one that the group has not read; negative if there is none
 }
 

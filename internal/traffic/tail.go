@@ -73,7 +73,8 @@ type Marked struct {
 
 // TailFormat counts the values of one kind.
 type TailFormat struct {
-	Format    format.Format `json:"format"` // of the first one, like Partition and Offset
+	Format    format.Format `json:"format"`          // of the first one, like Partition and Offset
+	Newest    format.Format `json:"newest,omitzero"` // of the last one, which can have another schema; older saved checks lack it
 	Partition int32         `json:"partition"`
 	Offset    int64         `json:"offset"`
 	Pace      Pace          `json:"pace"`

@@ -67,7 +67,7 @@ func (t *sheet) addNewest(tail *traffic.Tail) {
 	formats := slices.SortedStableFunc(slices.Values(tail.Formats), func(a, b traffic.TailFormat) int {
 		return cmp.Compare(b.Pace.Records, a.Pace.Records)
 	})
-	traits := []string{prose.List(lists.Each(formats, func(f traffic.TailFormat) string { return signs.FormatText(f.Format) }))}
+	traits := []string{prose.List(lists.Each(formats, func(f traffic.TailFormat) string { return signs.FormatText(cmp.Or(f.Newest, f.Format)) }))}
 	for _, x := range []struct {
 		holds bool
 		text  string

@@ -31,8 +31,8 @@ type entry struct {
 
 // explanation is what makes a change worth a line.
 type explanation struct {
-	severity    Severity
-	rule, cause string
+	severity Severity
+	cause    string // or else the rule. The same cause has several, such as a record whose consumers hang or have gone.
 }
 
 // Update returns the events after a round, whose incidents must have their IDs.
@@ -87,7 +87,7 @@ func (e *entry) update(in *Incident) []Item {
 	e.last, e.course.Seen = in, in.Course.Seen
 	e.course.Peak = Peak{max(e.course.Peak.Lag, in.Course.Peak.Lag), max(e.course.Peak.Wait, in.Course.Peak.Wait)}
 	e.course.HasMarkers = e.course.HasMarkers || in.Course.HasMarkers
-	why := explanation{in.Severity(), now.origin.Rule, now.origin.Cause}
+	why := explanation{in.Severity(), cmp.Or(now.origin.Cause, now.origin.Rule)}
 	if slices.Contains(e.told, why) || now.lead.Flow.IsAftermath && e.told != nil {
 		return nil
 	}

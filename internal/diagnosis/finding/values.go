@@ -1,6 +1,9 @@
 package finding
 
-import "fmt"
+import (
+	"fmt"
+	"time"
+)
 
 // Logged is a problem in a log. It is zero for other findings.
 type Logged struct {
@@ -33,6 +36,11 @@ type Values struct {
 	Role      string // of the client: producer or consumer
 	Library   string // a cause.Library
 	Platforms []string
+
+	// These are only for an error without a known cause.
+	Error, Seen string        // its words, and a sentence with its count and its place
+	Age         time.Duration // from its first entry to the end of the log; 0 if that is unknown
+	IsFatal     bool          // it has ended the process
 
 	IsSpecific   bool // a line shows the cause, and not only a failure that can have it
 	IsExact      bool // a line selects one of the situations of the cause

@@ -50,6 +50,8 @@
 //     before it, or a reader that leaves no markers.
 //   - The reader is away, and the source has left too much of its past unread to tell it from a job. Its state is not known.
 //
+// A reader that keeps starting without passing a record has no rhythm to wait for, so its limit is the tolerance.
+//
 // The backlog that a stop leaves is no decline. The flow only falls behind if its lag then rises further, or stays level.
 //
 // # Order

@@ -55,6 +55,11 @@ func newJudge(f *Flow, p *Present, tolerance Tolerance) *judge {
 	j.Usual, j.HasHabit = j.habits.pauses.usual, j.habits.pauses.isKnown
 	j.Limit = j.limit(j.habits.pauses, p.IsVisit)
 	j.measure()
+	for i, h := range p.Heads {
+		if p.Now.Add(-j.Pauses[i]).Before(h.Retried) { // each start is a try, so no rhythm excuses that pause
+			j.Limit = min(j.Limit, j.Tolerance.Wait)
+		}
+	}
 	j.Peak = f.peakOf(p, j.Wait)
 	return j
 }

@@ -26,9 +26,6 @@ func (s *Store) Recall(replay *Store, history model.Period) bool {
 		if periodOf(in).To.Before(history.From) || len(in) == 1 && in[0].isFirstWait() {
 			continue
 		}
-		if len(in) == 1 && slices.ContainsFunc(replayed, in[0].isPhaseOf) {
-			continue
-		}
 		i := slices.IndexFunc(kept, func(other []*episode) bool {
 			return in[0].isMinor() && other[0].isMinor() && in[0].IsLike(other[0].Finding)
 		})
@@ -73,14 +70,6 @@ func withoutAftermath(in []*episode) []*episode {
 	return append(in[:1], slices.DeleteFunc(in[1:], isAftermath)...)
 }
 
-// isPhaseOf reports whether a stop lies within a longer one of its flow. Rounds lose sight of that while members come and go.
-func (e *episode) isPhaseOf(stop *episode) bool {
-	areStops := slices.Contains(standstills, e.Rule) && slices.Contains(standstills, stop.Rule)
-	isWithin := e.isOver() && stop.First.Before(e.First) && !stop.Last.Before(e.Last)
-	isCovered := stop.Severity >= e.Severity && slices.Equal(e.Keys, stop.Keys) && e.IsLike(stop.Finding)
-	return areStops && isWithin && isCovered
-}
-
 func (e *episode) isOver() bool { return !e.isOpen || e.hasEnded }
 
 // isFirstWait reports whether a finding is only the time up to the first commit of a group.
@@ -108,7 +97,7 @@ func longerOf(a, b []*episode) []*episode {
 }
 
 // Link gives the incidents of the history the causes that their own replays lack: a finding of the present, or the
-// transactions of a producer. A repair joins the incident that it has ended, and so does what has accompanied a stop.
+// transactions of a producer. What has accompanied a stop joins that.
 func (s *Store) Link(ended []traffic.Abort) {
 	all := s.episodesIn(s.incidents...)
 	roots := lists.Where(all, func(e *episode) bool { return e.Parent == nil })
@@ -123,13 +112,6 @@ func (s *Store) Link(ended []traffic.Abort) {
 		}
 	}
 	for _, e := range roots {
-		if i := slices.IndexFunc(all, e.repairs); i >= 0 && e.Parent == nil {
-			stall := all[i]
-			e.Parent, e.Steps, e.IsRepair = stall.Finding, finding.Steps{}, true
-			if stall.isReplayed && !stall.Last.After(e.Last) {
-				stall.hasEnded = true // also if the group has no consumers yet
-			}
-		}
 		if i := slices.IndexFunc(all, e.accompanies); i >= 0 && e.Parent == nil {
 			e.Parent = all[i].Finding
 		}
@@ -146,30 +128,16 @@ func (e *episode) hasEffectsIn(all []*episode) bool {
 	return slices.ContainsFunc(all, func(o *episode) bool { return o.Parent == e.Finding })
 }
 
-// accompanies reports whether a finding of the history lies within a stop of its group. Its replay can have found it in
-// other rounds than the stop.
+// accompanies reports whether a finding lies within a stop of its group. A replay can have found it in other rounds
+// than the stop.
 func (e *episode) accompanies(stop *episode) bool {
 	isStop := slices.Contains(standstills, stop.Rule) && stop.Severity > finding.Notice && stop.Root() != e.Finding
-	isOfGroup := e.isReplayed && slices.Contains(companions, e.Rule) && e.Subject.Group == stop.Subject.Group
+	isOfGroup := slices.Contains(companions, e.Rule) && e.Subject.Group == stop.Subject.Group
 	if !isStop || !isOfGroup {
 		return false
 	}
 	p := periodOf([]*episode{stop})
 	return p.From.Sub(e.First) <= recoveryTime && e.Last.Sub(model.Later(p.To, stop.seen)) <= recoveryTime
-}
-
-// repairs reports whether a finding is a move of the offsets at which the group had stalled.
-func (e *episode) repairs(stall *episode) bool {
-	if !slices.Contains(moves, "*/"+e.Cause) || stall.Root() == e.Finding {
-		return false
-	}
-	isBlocked := slices.Contains(blockages, stall.Rule) || e.IsRepair && slices.Contains(standstills, stall.Rule)
-	isStall := isBlocked && stall.Severity > finding.Notice
-	a, b := stall.Subject, e.Subject
-	overlaps := a.Partition == b.Partition || a.Partition == "" || b.Partition == "" // a subject has none if it has several
-	isThere := a.Group == b.Group && a.Topic == b.Topic && overlaps
-	isThen := stall.First.Before(e.First) && e.First.Sub(stall.seen) <= recoveryTime
-	return isStall && isThere && isThen
 }
 
 // goesOnBecause reports whether a finding whose history has no end is about the group of a present one.
@@ -226,10 +194,10 @@ func (s *Store) addHistory(in *finding.Incident) {
 	if i < 0 {
 		return
 	}
-	root, p, goesOn := all[0], periodOf(all), slices.ContainsFunc(all, (*episode).goesOn)
+	root, p, goesOn := all[0], periodOf(all), false
 	for _, e := range all {
-		if e.goesOn() {
-			p.To = model.Later(p.To, e.seen)
+		if e.goesOn() && (e.Severity > finding.Notice || e == root || root.Severity == finding.Notice) {
+			p.To, goesOn = model.Later(p.To, e.seen), true
 		}
 		weigh(root.Finding, including(e.Rule, e.Severity))
 	}

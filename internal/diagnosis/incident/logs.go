@@ -29,7 +29,9 @@ func WithLogs(q *check.Pass, all, logged finding.Incidents) finding.Incidents {
 	}
 	for _, own := range slices.Concat(blocking, others) {
 		if own.Severity() == finding.Notice {
-			all = append(all, own)
+			if !quoteInStop(q, all, own) {
+				all = append(all, own)
+			}
 			continue
 		}
 		if n := slices.IndexFunc(all, func(in *finding.Incident) bool { return wasStuckAt(q, in, own.Root()) }); n >= 0 {
@@ -42,6 +44,32 @@ func WithLogs(q *check.Pass, all, logged finding.Incidents) finding.Incidents {
 		all = giveToCause(q, takeEffects(q, all, own), own)
 	}
 	return all.Sorted()
+}
+
+// quoteInStop gives an error without a known cause to the only stop of its group with which it can have begun, and
+// reports whether there is one. The log ends before now, so its age needs no common clock.
+func quoteInStop(q *check.Pass, all finding.Incidents, own *finding.Incident) bool {
+	logged := own.Root()
+	v := &logged.Log.Values
+	stops := lists.Where(all, func(in *finding.Incident) bool {
+		f := in.Lead()
+		isOfGroup := slices.Contains(bareStops, f.Rule) && agree(f.Subject.Group, logged.Subject.Group)
+		isUnexplained := in.Severity() > finding.Notice && !in.IsOver() && (IsSymptom(in) || f.Offset != nil)
+		hasBegunWithIt := v.IsFatal || v.Age <= q.Now.Sub(cmp.Or(in.Course.History.Start, f.Onset))+recoveryTime
+		return isOfGroup && isUnexplained && hasBegunWithIt
+	})
+	if v.Error == "" || len(stops) != 1 || stops[0].Has((*finding.Finding).IsLogged) {
+		return false
+	}
+	f := stops[0].Lead()
+	f.Excerpt, f.Evidence = finding.Excerpt{Text: "> " + v.Error}, f.Evidence.WithFirst(v.Seen)
+	if f.NamesCause { // the record matters more than the count
+		f.Evidence[0], f.Evidence[1] = f.Evidence[1], f.Evidence[0]
+	} else {
+		f.NamesCause, f.Steps = true, finding.Steps{Remedy: "Correct the cause of that error. The group then reads the records that wait."}
+	}
+	join(stops[0], f, own)
+	return true
 }
 
 // takeLoggedEffects moves the incidents of a log that follow from a blocking record into the one about that, and returns
@@ -132,12 +160,11 @@ func wasStuckAt(q *check.Pass, stop *finding.Incident, logged *finding.Finding) 
 	if r == nil || found.IsLogged() || !hasEnded {
 		return false
 	}
-	isPill := found.Offset == nil && found.Cause == "poison-record" && isInPartitionOf(found, r)
 	in := newInquiry(q, logged)
 	isBlocking := in.group == "" && slices.ContainsFunc(signs.CursorsByTopic.Of(q)[r.Topic], in.isBlocked)
 	in.group = cmp.Or(in.group, found.Subject.Group)
 	_, hasPassed := in.groupHasPassed()
-	isSameStop := (isPill || isSameRecord(found, logged)) && in.group == found.Subject.Group
+	isSameStop := isSameRecord(found, logged) && in.group == found.Subject.Group
 	return isSameStop && hasPassed && !isBlocking
 }
 
@@ -212,14 +239,10 @@ func isSame(found, logged *finding.Finding) bool {
 // isSameRecord reports whether a rule has found the fault in the record that a log names.
 func isSameRecord(found, logged *finding.Finding) bool {
 	r := logged.Log.Values.Record
-	if r == nil || found.Offset == nil {
+	if r == nil || found.Offset == nil || *found.Offset != r.Offset {
 		return false
 	}
-	return isInPartitionOf(found, r) && *found.Offset == r.Offset
-}
-
-func isInPartitionOf(f *finding.Finding, r *finding.Record) bool {
-	return f.Subject.Topic == r.Topic && string(f.Subject.Partition) == strconv.Itoa(int(r.Partition))
+	return found.Subject.Topic == r.Topic && string(found.Subject.Partition) == strconv.Itoa(int(r.Partition))
 }
 
 // isDetailOf reports whether a log only confirms the cause that a rule has found in the records, whose remedy fits them.

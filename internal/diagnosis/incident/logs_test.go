@@ -59,7 +59,7 @@ func TestLinksBetweenLogsAndRules(t *testing.T) {
 func TestLoggedRecordThatWasSkipped(t *testing.T) {
 	stop := finding.Finding{
 		Rule: "stalled", Cause: "poison-record", Severity: finding.Warning, Span: finding.Span{IsOver: true},
-		Subject: finding.Subject{Group: "billing", Topic: "orders", Partition: "0"},
+		Subject: finding.Subject{Group: "billing", Topic: "orders", Partition: "0"}, Offset: new(int64(14)),
 	}
 	for _, test := range []struct {
 		record   finding.Record

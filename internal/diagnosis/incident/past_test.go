@@ -21,18 +21,6 @@ func TestForgetsOnlyWhatWasOver(t *testing.T) {
 	}
 }
 
-func TestStopWithinAStopIsNoIncident(t *testing.T) {
-	for topic, want := range map[string]string{"orders": "stalled", "refunds": "stalled no-members"} {
-		empty := stateDuring("no-members", 200, 250)
-		empty.Keys = []string{topic + "/billing"}
-		other := during("other", 150, 160) // its round lacks the stall
-		all := replayed(stateDuring("stalled", 100, 140), other, empty, stateDuring("stalled", 100, 400)).Incidents().Rows()
-		if got := strings.ReplaceAll(outline(all), " other", ""); got != want {
-			t.Errorf("%s: got %s, want %s", topic, got, want)
-		}
-	}
-}
-
 func TestSilentTopicPutsAStopInDoubt(t *testing.T) {
 	lull := func(from, to int) model.Lull {
 		return model.Lull{Period: model.Period{From: state.At(from), To: state.At(to)}}

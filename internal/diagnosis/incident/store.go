@@ -59,6 +59,15 @@ type memory struct {
 	isOpen   bool      // the last round has it, or could not check it
 	hasEnded bool      // according to its last round
 
+	// stop is the last form in which it was a serious stop, if any, and isStopped reports that its last round has that.
+	stop struct {
+		*finding.Finding
+		triage finding.Triage
+	}
+	isStopped   bool
+	repairedAt  time.Time // when a move of offsets has ended that stop, or zero
+	hasRepaired bool      // it is such a move, and its cause is that stop
+
 	// isReplayed reports that its form is from the history. The other fields are only for such a one.
 	isReplayed bool
 	history    model.Period // of its replay
@@ -126,11 +135,12 @@ func (s *Store) Add(r Round) {
 			if e == nil {
 				e = s.begin(f, &r)
 			}
-			e.update(f, &r, in.Triage, cmp.Or(stored[f.Parent], root), s.isReplayed(e.Parent))
+			e.update(f, &r, in.Triage, cmp.Or(stored[f.Parent], root), e.hasRepaired || s.isReplayed(e.Parent))
 			s.date(e, f)
 			all, isShown[e], stored[f], root = append(all, e), true, e.Finding, cmp.Or(root, e.Finding)
 		}
 	}
+	linkRepairs(before, all)
 	s.held = 0
 	for _, e := range before {
 		if !isShown[e] && s.keeps(e, &r) {
@@ -173,6 +183,9 @@ func match(before []*episode, round finding.Incidents) map[*finding.Finding]*epi
 
 // isContinuedBy reports whether a finding about the same thing is no new episode.
 func (e *episode) isContinuedBy(f *finding.Finding) bool {
+	if !e.repairedAt.IsZero() {
+		return e.isOpen && (f.Severity == finding.Notice || f.Flow.IsAftermath) // anything else is a new fault
+	}
 	isNextEvent := e.isReplayed && f.Offsets != nil // a replay reports each event once
 	return !f.First.After(e.seen) || e.isOpen && !isNextEvent
 }
@@ -220,10 +233,13 @@ func (e *episode) update(f *finding.Finding, r *Round, t finding.Triage, cause *
 	if e.isReplayed {
 		e.First, e.Last = old.First, old.Last // the model blurs old times
 	}
-	if f.Severity >= e.Severity { // the recovery does not prolong a fault
+	if f.Severity >= e.Severity && e.repairedAt.IsZero() { // the recovery does not prolong a fault
 		e.Last = model.Later(e.Last, f.Last)
 	}
-	e.isOpen, e.hasEnded, e.seen = true, f.IsOver, model.Later(e.seen, f.Last)
+	e.isOpen, e.hasEnded, e.seen = true, f.IsOver || !e.repairedAt.IsZero(), model.Later(e.seen, f.Last)
+	if e.isStopped = isStop(f); e.isStopped {
+		e.stop.Finding, e.stop.triage = f, t
+	}
 }
 
 // prefers reports whether an episode takes the form that a round has. The present shows the last one, and a history the worst.
@@ -235,12 +251,16 @@ func (e *episode) prefers(f *finding.Finding, r *Round, t finding.Triage) bool {
 	}
 	isExcused := e.isOpen && f.Rule == e.Rule && t.State == finding.Usual
 	switch {
+	case !e.repairedAt.IsZero():
+		return false
 	case !e.isReplayed:
 		return true
 	case !r.IsReplay && isExcused:
 		return true // the present knows more, such as the age of the records
 	case f.Severity != e.Severity:
 		return f.Severity > e.Severity
+	case f.NamesCause != e.NamesCause && (f.NamesCause || r.IsReplay):
+		return f.NamesCause
 	case !r.IsReplay:
 		return f.Last.After(e.Last) || e.isOpen && !e.hasEnded
 	case f.Rule != e.Rule: // the explanation stays that has held for longer
@@ -265,6 +285,9 @@ func (s *Store) keeps(e *episode, r *Round) bool {
 		// The present lacks what only a history shows, so it ends no such finding unless it has seen it.
 		e.isOpen = e.isOpen && !r.IsReplay && !e.seen.After(e.history.To)
 		return true
+	case !e.repairedAt.IsZero():
+		e.isOpen = false
+		return r.Window == 0 || r.At.Sub(e.repairedAt) <= r.Window
 	case e.isOpen && r.sightOf(e.Finding) != Checked:
 		s.held++
 		return true

@@ -54,11 +54,9 @@ var (
 	companions = slices.Concat(turnovers, expiries)
 	// pastHolds are ordinary for some producers, so they are only kept as the cause of a stop.
 	pastHolds = selector{"open-transaction"}
-	// blockages are stops that a move of the offsets can end.
-	blockages = selector{"stalled"}
 	// unexplainedStops only blame the consumer for lack of another cause.
 	unexplainedStops = selector{"stalled/consumer-stalled"}
-	// moves are the data loss or the duplicates from such a move.
+	// moves are the data loss or the duplicates from a move of offsets, which can end a standstill.
 	moves = selector{"*/offsets-set", "*/stall-skipped"}
 	// inRequests are waits that the requests of a consumer show, and not its commits.
 	inRequests = selector{"records-waiting", "records-late/lag-growing"}

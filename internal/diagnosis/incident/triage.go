@@ -179,7 +179,7 @@ func hasEnded(q *check.Pass, f *item) bool {
 		return true // a tool has done it once
 	case nodeOutages.selects(f) && f.Outage != nil:
 		return !f.Outage.To.IsZero()
-	case f.Restored && slices.Concat(standstills, expiries, pastHolds).selects(f):
+	case f.Restored && slices.Concat(standstills, expiries, pastHolds, turnovers).selects(f):
 		return true
 	case f.Restored && q.IsReplay:
 		return true // the history has its end

@@ -3,6 +3,7 @@ package logline
 import (
 	"cmp"
 	"fmt"
+	"slices"
 
 	"github.com/kscope/kscope/internal/diagnosis/finding"
 	"github.com/kscope/kscope/internal/text/prose"
@@ -39,9 +40,14 @@ func (r *Report) Incidents() finding.Incidents {
 		}
 	}
 	addEffects(0, nil)
-	for _, u := range r.Unknown[:min(len(r.Unknown), mostUnexplained)] {
+	// An error that is behind a present problem has ended the process or recurs, and is not old.
+	unknown := slices.SortedStableFunc(slices.Values(r.Unknown), func(a, b Unknown) int {
+		return cmp.Or(falseFirst(!a.IsFatal, !b.IsFatal), falseFirst(a.Count < 2, b.Count < 2), cmp.Compare(a.Age, b.Age))
+	})
+	for _, u := range unknown[:min(len(unknown), mostUnexplained)] {
 		f := loggedAt(u.First, u.Count, u.Time, u.Text)
 		f.Rule, f.Text, f.Explains = finding.UnexplainedError, u.First.File+" has an error that kscope cannot explain", true
+		f.Log.Values = finding.Values{Error: u.Quote(), Seen: u.Seen(), Age: u.Age, IsFatal: u.IsFatal}
 		all = append(all, f)
 	}
 	incidents := finding.Trees(all...)

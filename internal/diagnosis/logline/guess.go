@@ -40,7 +40,11 @@ func (l *Log) addGuesses(r *Report, all []*tally) []*tally {
 		isListed := isNotable && !u.hasPhrase && strings.Trim(text, `",`) != ""
 		isExplained := func(o *tally) bool { return o.began == u.began && o.exception == text }
 		if isListed && !slices.ContainsFunc(all, isExplained) {
-			r.Unknown = append(r.Unknown, Unknown{text, u.count, u.first, u.time, u.fatalEnd() != nil})
+			age, isTimed := u.history.end.since(u.began)
+			if !isTimed {
+				age = 0
+			}
+			r.Unknown = append(r.Unknown, Unknown{text, u.count, u.first, u.time, u.fatalEnd() != nil, age})
 			r.Unexplained += u.count
 		}
 	}

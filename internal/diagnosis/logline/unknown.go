@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/kscope/kscope/internal/base/lazy"
 	"github.com/kscope/kscope/internal/diagnosis/cause"
@@ -21,6 +22,8 @@ type Unknown struct {
 	Time  string // of the first entry, or ""
 
 	IsFatal bool // it has ended a process
+	// Age is the time from its first entry to the end of its log, or 0 if the log lacks times.
+	Age time.Duration
 }
 
 // unknown is a failure that no phrase explains. Rules for such failures are slower than
@@ -178,7 +181,7 @@ func (l *Log) repeatedWarnings(st *story) (all []Unknown) {
 		// Healthy programs repeat some warnings while they start.
 		recurs := u.count > few || u.count >= least && !u.ended.isWithin(u.began, spellGap, 0)
 		if isUnknown && recurs && !u.always(isInEpisode) {
-			all = append(all, Unknown{u.clue.line, u.count, u.first, u.time, false})
+			all = append(all, Unknown{u.clue.line, u.count, u.first, u.time, false, 0})
 		}
 	}
 	slices.SortStableFunc(all, func(a, b Unknown) int { return b.Count - a.Count })

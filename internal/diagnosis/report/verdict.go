@@ -193,7 +193,7 @@ func pendingIn(all finding.Incidents) (clauses []string) {
 		case f.IsAccepted():
 		case f.Unchecked != nil:
 			clauses = lists.AppendNew(clauses, "some checks were not possible")
-		case f.Rule == finding.UnexplainedError:
+		case f.Rule == finding.UnexplainedError && f.Parent == nil:
 			clauses = lists.AppendNew(clauses, "a log has errors that kscope cannot explain")
 		}
 	}

@@ -79,15 +79,6 @@ func (w *watch) update(q *check.Pass, all finding.Incidents, now time.Time) {
 		}
 		w.ended = append(w.ended[max(len(w.ended)+1-mostEnded, 0):], item.Incident)
 	}
-	w.items = lists.Where(w.items, func(item finding.Item) bool { return !isEnding(item.Incident.Root(), w.items) })
-}
-
-// isEnding reports whether a finding is a repair that the end of its incident tells already.
-func isEnding(f *finding.Finding, items []finding.Item) bool {
-	return f.IsRepair && slices.ContainsFunc(items, func(item finding.Item) bool {
-		other := item.Incident
-		return other.Course.EndedBy.Kind == finding.OffsetMoved && other.Root().Subject.Group == f.Subject.Group
-	})
 }
 
 // News returns the events of incidents in the last round of a cluster that is asked without end.

@@ -225,9 +225,8 @@ var tailCases = map[string][]tailCase{
 	},
 	"mixed-formats": {
 		{"passed", "", registered + "write orders/0 | " + registered, "", "notice offset 30"},
-		{"stopped", "", registered + "write orders/0 | " + registered + "let at = 30 | let member = false", "", "error exactly at"},
+		{"stopped", "", registered + "write orders/0 | " + registered + "let at = 30 | let member = false", "", "notice offset 30"},
 		{"before", "", registered + "write orders/0 | " + registered + "let at = 3 | let member = false", "", "notice"},
-		{"null", "", "write orders/0 n=9 | write orders/0 value=null | let at = 9 | let member = false", "write orders/0", "error"},
 		{"aborted", "", registered + transacted("0", "0", "abort"), "", "none"},
 		{"broken", "", "", `write orders/0 | write orders/0 value='{"a'`, "notice invalid JSON"},
 		{"switched", "", "write orders/0 n=9", "write orders/0 n=5 value=null", "notice tombstone"},

@@ -106,6 +106,22 @@ func successorOf(q *check.Pass, u *model.Cursor, left time.Time) string {
 	return ""
 }
 
+// NewReader returns a group with members that has begun to read the topic of a stopped flow since then, and whose name
+// contains that of the stopped one, or is a part of it. It returns nil if there is none.
+func NewReader(q *check.Pass, s *Standing) *model.Group {
+	for _, u := range CursorsByTopic.Of(q)[s.Topic] {
+		if u.Flow == nil || u.Group == nil || u.Group == s.Group || !HasMembers(u.Group) {
+			continue
+		}
+		began, a, b := u.Flow.First(), Unversioned(u.Group), Unversioned(s.Group)
+		isNew := began.After(s.Since.Add(-HandoverTime)) && began.Sub(cmp.Or(u.Flow.Recalled, q.Start)) > StallTime
+		if isNew && (strings.Contains(a, b) || strings.Contains(b, a)) {
+			return u.Group
+		}
+	}
+	return nil
+}
+
 const (
 	// visitTime is the longest stay of a job or a tool.
 	visitTime = 90 * time.Second

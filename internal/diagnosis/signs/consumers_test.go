@@ -59,11 +59,15 @@ func TestCommitsShowTheLagOfAConsumerThatMayReadElsewhere(t *testing.T) {
 }
 
 func TestSwitchNeedsManyFormerValues(t *testing.T) {
-	s := &traffic.Sample{Formats: []traffic.Sampled{{Next: -1}, {Next: 7, Count: 50}}}
+	s := &traffic.Sample{Offset: 7}
 	variant.Check(t, func() {
-		s.Formats[0].Count = 50
+		s.Formats = []traffic.Sampled{{Next: -1, Count: 50}, {Next: 7, Count: 50}}
 	}, func() any { return IsSwitch(s) }, "true", variant.Changes{
-		"false: two values": func() { s.Formats[0].Count = 2 },
+		"false: two values":                      func() { s.Formats[0].Count = 2 },
+		"true: the group has read some new ones": func() { s.Formats[1].Read = 5 },
+		"true: only some producers have changed": func() { s.Formats[0].Next, s.Formats[0].Read = 8, 20 },
+		"false: both formats were usual":         func() { s.Formats[0].Next, s.Formats[0].Read, s.Formats[1].Read = 8, 10, 10 },
+		"false: the new one is rare":             func() { s.Formats[0].Next, s.Formats[0].Read, s.Formats[1].Count = 8, 20, 1 },
 	})
 }
 

@@ -33,19 +33,45 @@ func Suspect(u *model.Cursor) int64 {
 	return at.Offset
 }
 
-// IsAtOddRecord reports whether a cursor has stopped exactly at a suspect.
-func IsAtOddRecord(q *check.Pass, u *model.Cursor) bool { return IsAtSuspect(u) && IsStalled(q, u) }
-
 // IsAtSuspect reports whether the next record of a cursor is a suspect.
 func IsAtSuspect(u *model.Cursor) bool { return Suspect(u) >= 0 && Suspect(u) == SampleOf(u).Offset }
 
-// IsSwitch reports whether all values that a group has read have one format, and those from its offset on another.
-func IsSwitch(s *traffic.Sample) bool {
-	if len(s.Formats) != 2 {
-		return false
+// readOf returns the number of values in a format that the group of a sample has read.
+func readOf(v traffic.Sampled) int64 {
+	if v.Next < 0 {
+		return v.Count
 	}
-	before := s.Formats[0]
-	return before.Next < 0 && before.Count >= LeastValues
+	return v.Read
+}
+
+// switchIn returns the format of the first unread record, and the usual one before it, if the later records are like that
+// record and not like these.
+func switchIn(s *traffic.Sample) (now, before traffic.Sampled, ok bool) {
+	i := slices.IndexFunc(s.Formats, func(v traffic.Sampled) bool { return v.Next == s.Offset })
+	if i < 0 || len(s.Formats) < 2 {
+		return now, before, false
+	}
+	now = s.Formats[i]
+	before = slices.MaxFunc(slices.Concat(s.Formats[:i], s.Formats[i+1:]), func(a, b traffic.Sampled) int { return cmp.Compare(readOf(a), readOf(b)) })
+	unread := lists.Total(s.Formats, func(v traffic.Sampled) int64 { return v.Count - readOf(v) })
+	// Both formats can follow while only some producers have changed.
+	isNewAndCommon := now.Read == 0 && now.Count >= LeastValues && rareShare.Reached(now.Count, unread)
+	return now, before, readOf(before) >= LeastValues && (before.Next < 0 || isNewAndCommon)
+}
+
+// IsSwitch reports whether the format of the values has changed where the group of a sample stands, as far as the
+// sample shows. It does not help then to skip the first unread one.
+func IsSwitch(s *traffic.Sample) bool {
+	_, _, ok := switchIn(s)
+	return ok
+}
+
+// LaterAlike returns the number of sampled values after the first unread one that have its new format.
+func LaterAlike(s *traffic.Sample) int64 {
+	if now, _, ok := switchIn(s); ok {
+		return now.Count - now.Read - 1
+	}
+	return 0
 }
 
 // SampleOf returns the values around the committed offset of a cursor, or nil.
@@ -75,8 +101,12 @@ func Outlier(partition *model.Partition, s *traffic.Sample) (Record, string) {
 	if all < LeastValues {
 		return Record{}, ""
 	}
-	if at := (Record{Place: p, Offset: s.Offset}); IsSwitch(s) {
-		return at, difference(at, s.Formats[1], "the "+words.Count(s.Formats[0].Count, "value")+" before it", s.Formats[0])
+	if now, before, ok := switchIn(s); ok {
+		at, earlier := Record{Place: p, Offset: s.Offset}, "the "+words.Count(readOf(before), "value")+" before it"
+		if now.Read > 0 {
+			earlier = "the values up to " + words.Count(now.Read, "record") + " before it"
+		}
+		return at, difference(at, now, earlier, before)
 	}
 	others := lists.Where(s.Formats, func(v traffic.Sampled) bool {
 		return v.Next >= 0 && v.Format != usual.Format && !areUsualTombstones(partition, s, v)

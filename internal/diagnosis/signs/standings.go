@@ -276,10 +276,38 @@ func headOf(q *check.Pass, u *model.Cursor) flow.Head {
 	if IsStuck(u) {
 		h.Refused = u.Repeat.First
 	}
+	h.Retried = retriedSince(u)
 	if u.Group != nil && u.Group.Protocol == model.ShareProtocol {
 		h.Excused = u.Moved // records after its offset can have been acknowledged
 	}
 	return h
+}
+
+// LeastRestarts are more than a deployment.
+const LeastRestarts = 3
+
+// RunsSince returns the members of a group, which may be nil, that have come and gone since a time.
+func RunsSince(g *model.Group, since time.Time) []*model.Member {
+	if g == nil {
+		return nil
+	}
+	return lists.Where(g.Former, func(m *model.Member) bool { return m.Joined.At.After(since) })
+}
+
+// retriedSince returns flow.Head.Retried. One start is enough at an odd record, and none is while a member stays.
+func retriedSince(u *model.Cursor) (at time.Time) {
+	tries := LeastRestarts
+	if IsAtSuspect(u) {
+		tries = 1
+	}
+	if u.Group == nil || len(u.Group.Former) < tries {
+		return at
+	}
+	at = u.Group.Former[len(u.Group.Former)-tries].Joined.At
+	if slices.ContainsFunc(u.Group.Members(), func(m *model.Member) bool { return m.Joined.At.Before(at) }) {
+		return time.Time{}
+	}
+	return at
 }
 
 // isNewGroup reports whether the first rounds lack the flow of a cursor.

@@ -15,7 +15,8 @@ func formats(all []*entry, now time.Time) (found []traffic.TailFormat) {
 	for _, same := range lists.GroupBy(all, func(e *entry) format.Kind { return e.format.Kind }) {
 		first := same[0]
 		f := traffic.TailFormat{
-			Format: first.format, Partition: first.partition, Offset: first.offset, Earlier: int64(slices.Index(all, first)),
+			Format: first.format, Newest: same[len(same)-1].format,
+			Partition: first.partition, Offset: first.offset, Earlier: int64(slices.Index(all, first)),
 		}
 		for _, e := range same {
 			f.Pace.Add(timeOf(e.millis, now), 1)

@@ -29,23 +29,24 @@ type extent struct {
 // backlog is what is known about the records from a position on. It is kept while a group can be there.
 type backlog struct {
 	traffic.Backlog
-	log     extent
-	group   string // one of those at the position
-	pass    int    // of the survey, when one was last seen there
-	active  bool   // one with members was
-	named   bool   // one that the user has named was
-	topicID string
-	first   int64 // the offset of the first record; negative until it is found
-	open    bool  // that record is beyond the last stable offset, so it can still be aborted
-	bytes   int64 // of the batches that were read
-	spanned int64 // the offsets in them
-	uneven  bool  // some of these are no records
-	counted bool  // no more batches are read only to count their records
-	blocks  bool  // a group with members is still at the position, and there is no sample
-	sampled bool
-	search  search
-	segment segment
-	unread  unread // it outlasts the deletion of the first record
+	log       extent
+	group     string // one of those at the position
+	pass      int    // of the survey, when one was last seen there
+	active    bool   // one with members was
+	named     bool   // one that the user has named was
+	topicID   string
+	first     int64 // the offset of the first record; negative until it is found
+	open      bool  // that record is beyond the last stable offset, so it can still be aborted
+	bytes     int64 // of the batches that were read
+	spanned   int64 // the offsets in them
+	uneven    bool  // some of these are no records
+	counted   bool  // no more batches are read only to count their records
+	hasStayed bool  // an earlier round has found the first record
+	sampled   bool
+	sampledTo int64 // the end of the log at the time of the Sample
+	search    search
+	segment   segment
+	unread    unread // it outlasts the deletion of the first record
 }
 
 // unread is the first offset from a position on that is not known to be a marker or aborted.
@@ -230,8 +231,12 @@ func (s *survey) renewBacklogs() (all []*errand) {
 			continue
 		}
 		b.renew(at.offset, log, s.topicIDs[at.topic])
-		b.blocks = b.active && b.first >= 0 && !b.sampled
-		if b.blocks || b.lacksRecord() || b.needsDate(s.retention[at.topic], now) {
+		if b.Sample != nil && b.sampledTo < min(b.first+sampleLeast, log.end) { // it lacks the records after the first one
+			b.sampled = false
+		}
+		b.hasStayed = b.first >= 0
+		mayBlock := b.hasStayed && !b.sampled && s.rankOf(b) <= attended
+		if mayBlock || b.lacksRecord() || b.needsDate(s.retention[at.topic], now) {
 			all = append(all, newErrand(at.partition, b))
 		}
 	}

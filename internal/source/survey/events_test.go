@@ -99,6 +99,7 @@ func TestCauseThatShowsLater(t *testing.T) {
 	p.write(plain, "POISON")
 	p.write(plain, values(50, `{"id":1}`)...)
 	var causes []string
+	c.denied["Fetch"] = "NOT_LEADER_OR_FOLLOWER"
 	c.events(s, 30, func(v service, round int) {
 		c.denied["Fetch"] = map[bool]string{true: "NOT_LEADER_OR_FOLLOWER"}[round < 20]
 		changes, _ := v.Changes()

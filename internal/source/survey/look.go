@@ -32,6 +32,7 @@ type look struct {
 	whole, further, remainder *budget
 	dormant                   int // errands
 	pass                      int
+	hasRecords                bool // no errand can get further first records
 }
 
 // errand is a backlog that needs requests.
@@ -130,6 +131,10 @@ func (l *look) step(ctx context.Context) bool {
 	}
 	l.order()
 	pl, jobs := l.choose()
+	if jobs == nil && !l.hasRecords && !l.Brief {
+		l.hasRecords = true
+		pl, jobs = l.choose()
+	}
 	isRead := map[*errand]bool{}
 	for _, j := range jobs {
 		isRead[j.errand] = true

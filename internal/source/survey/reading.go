@@ -33,11 +33,11 @@ type job struct {
 func (l *look) nextJob(e *errand) (j job, ok bool) {
 	g, p := l.grains[e.topic], &piece{partition: e.partition, isolation: readCommitted, isFirst: e.needsRoom}
 	switch {
-	case e.cannotRead || l.unreadable[e.topic] || l.pass >= mostPasses && !e.leads:
+	case e.cannotRead || l.unreadable[e.topic] || l.pass >= mostPasses && !e.leads && !l.needsSample(e):
 		return j, false
 	case e.rank == dormant && !e.leads && e.lag() > flow.Markers && l.dormant > fewDormant:
 		return j, false
-	case e.needsSample():
+	case l.needsSample(e):
 		p.from = max(e.first-e.before, e.log.start)
 		p.size = g.sizeFor(min(e.log.end-p.from, sampleLeast+sampleMost), sampleBytes+g.batch)
 		return job{p, e, (*look).takeSample}, true
@@ -61,8 +61,13 @@ func (l *look) nextJob(e *errand) (j job, ok bool) {
 	return j, false
 }
 
-func (e *errand) needsSample() bool {
-	return (e.blocks || e.samplesAtOnce && e.Method == traffic.Fetched) && !e.sampled && !e.open
+// needsSample reports whether a group stands at the first record of an errand, whatever its members do. The first round
+// cannot wait for a second one to show that, so there it is enough that the record has waited. Unless members are seen
+// to stay there, the sample gets the bytes that the first records of all backlogs have left.
+func (l *look) needsSample(e *errand) bool {
+	hasWaited := e.rank == suspicious && e.first >= 0 && l.leastAge(e.backlog) >= longPause
+	stands := e.hasStayed && e.active || l.hasRecords && hasWaited && (e.hasStayed || !l.hasRound)
+	return (stands || e.samplesAtOnce && e.Method == traffic.Fetched) && !e.sampled && !e.open
 }
 
 // choose returns the jobs of a pass, as far as their budgets allow.
@@ -81,7 +86,7 @@ func (l *look) choose() (pl *plan, jobs []job) {
 			distance := float64(j.from-p.from) * g.perOffset
 			return -float64(g.batch) < distance && distance < float64(p.size)
 		}
-		isShared := !e.needsSample() && slices.ContainsFunc(begun[e.partition], covers)
+		isShared := !l.needsSample(e) && slices.ContainsFunc(begun[e.partition], covers)
 		if e.isDeferred = g.batch == 0 && (scouted[e.topic] && !e.leads || isUnranked) || isShared; e.isDeferred {
 			continue
 		}
@@ -97,7 +102,7 @@ func (l *look) choose() (pl *plan, jobs []job) {
 			continue
 		}
 		jobs, scouted[e.topic] = append(jobs, j), true
-		if !e.needsSample() && e.wantsRecords() {
+		if !l.needsSample(e) && e.wantsRecords() {
 			begun[e.partition] = append(begun[e.partition], j.piece)
 		}
 	}
@@ -150,7 +155,7 @@ func (l *look) takeSample(j job, _ []*errand) {
 	}
 	switch e.Sample = l.describeValues(e.first, j.entry, values); {
 	case e.Sample != nil:
-		e.sampled = true
+		e.sampled, e.sampledTo = true, e.log.end
 		l.nameSample(e.topic, e.backlog, values)
 	case e.before > 0: // the earlier batches have filled the response
 		e.before = 0
@@ -246,7 +251,9 @@ func countValue(s *traffic.Sample, r *record.Record) {
 		i, s.Formats = len(s.Formats), append(s.Formats, traffic.Sampled{Format: v, Next: -1})
 	}
 	known := &s.Formats[i]
-	if known.Count++; known.Next < 0 && r.Offset >= s.Offset {
+	if known.Count++; r.Offset < s.Offset {
+		known.Read++
+	} else if known.Next < 0 {
 		known.Next = r.Offset
 	}
 }

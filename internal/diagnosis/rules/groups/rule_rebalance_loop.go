@@ -7,6 +7,7 @@ import (
 	"github.com/kscope/kscope/internal/base/lists"
 	"github.com/kscope/kscope/internal/diagnosis/audit"
 	"github.com/kscope/kscope/internal/diagnosis/check"
+	"github.com/kscope/kscope/internal/diagnosis/flow"
 	"github.com/kscope/kscope/internal/diagnosis/model"
 	"github.com/kscope/kscope/internal/diagnosis/signs"
 	"github.com/kscope/kscope/internal/diagnosis/words"
@@ -29,7 +30,7 @@ var RebalanceLoop = &check.Rule{
 		"each stay for less than %v. If doctor watches for less than %v, two memberships are enough, of which one "+
 		"begins and ends in that time.",
 		loopJoins, signs.LoopInterval, briefMembers, signs.BriefStay, shortWatch),
-	Cases: []*check.Case{caseNoOffset, caseAlone},
+	Cases: []*check.Case{caseNoOffset, caseAlone, caseOnlyEvidence},
 	Find:  findRebalanceLoop,
 }
 
@@ -41,6 +42,10 @@ var (
 	caseAlone = &check.Case{
 		Severity: check.Notice,
 		When:     check.Doc("The group has no other member."),
+	}
+	caseOnlyEvidence = &check.Case{
+		Role: check.RoleAside,
+		When: check.Doc("Nothing shows why that consumer leaves, so it is evidence in the state of its group, and no cause."),
 	}
 )
 
@@ -59,6 +64,7 @@ func findRebalanceLoop(q *check.Pass) {
 		}
 		f := q.Report(v, m.Client, "%s kept joining and leaving %s", words.ConsumerNames(all), words.GroupName(g)).In(g)
 		listConsumers(f, all)
+		f.Restored = hasSettled(q, g, all)
 		signs.SeeMembers(f, g)
 		ended := lists.Where(all, func(m *model.Member) bool { return m.Left.Known() })
 		if g.OnlyDescribed() {
@@ -79,7 +85,9 @@ func findRebalanceLoop(q *check.Pass) {
 			return !looping[o] && !wasGone && !isSpared
 		})
 		if len(others) == 0 {
-			f.Is(caseAlone)
+			if f.Is(caseAlone); g.OnlyDescribed() {
+				f.Is(caseOnlyEvidence)
+			}
 			continue // no other member suffers
 		}
 		if g.OnlyDescribed() {
@@ -92,6 +100,18 @@ func findRebalanceLoop(q *check.Pass) {
 				words.MemberName(m), signs.TopicsOf(m), words.MemberName(others[0]), signs.TopicsOf(others[0]))
 		}
 	}
+}
+
+// hasSettled reports whether the last member of a described loop has stayed for far longer than those before it, and
+// the group keeps up.
+func hasSettled(q *check.Pass, g *model.Group, all []*model.Member) bool {
+	const longer = 3
+	isBehind := func(s *signs.Standing) bool { return s.State > flow.KeepsUp && s.State != flow.CatchesUp }
+	whole := lists.Where(all, cameAndWent)
+	if !g.OnlyDescribed() || whole == nil || !signs.HasMembers(g) || slices.ContainsFunc(signs.StandingsOf(q, g), isBehind) {
+		return false
+	}
+	return q.Now.Sub(g.StableSince()) > max(longer*usualStay(whole), flow.Strict)
 }
 
 // hasSeenTurn reports whether a described member has stayed while one of a loop came or went. The members of a job or

@@ -38,7 +38,7 @@ var caseAfterStop = &check.Case{
 var caseKeepsRestarting = &check.Case{
 	Severity: check.Warning,
 	When: check.Doc("The trend is unknown, but the wait is beyond the tolerance, and members have come and gone %v times.",
-		leastRestarts),
+		signs.LeastRestarts),
 }
 
 func findLagRemains(q *check.Pass) {

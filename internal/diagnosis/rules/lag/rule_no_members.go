@@ -1,17 +1,13 @@
 package lag
 
 import (
-	"cmp"
 	"slices"
-	"time"
 
 	"github.com/kscope/kscope/internal/base/lists"
 	"github.com/kscope/kscope/internal/diagnosis/check"
 	"github.com/kscope/kscope/internal/diagnosis/finding"
-	"github.com/kscope/kscope/internal/diagnosis/flow"
 	"github.com/kscope/kscope/internal/diagnosis/model"
 	"github.com/kscope/kscope/internal/diagnosis/signs"
-	"github.com/kscope/kscope/internal/diagnosis/words"
 )
 
 var NoMembers = &check.Rule{
@@ -27,29 +23,8 @@ var NoMembers = &check.Rule{
 	Find:     findNoMembers,
 }
 
-var (
-	caseReplaced = &check.Case{
-		Severity: check.Notice,
-		When:     check.Doc("A group whose name differs only in a version or a generated part has its work."),
-	}
-	caseRetired = &check.Case{
-		Severity: check.Notice,
-		When:     check.Doc("The group was temporary, or had not been used for %v when kscope first saw it.", flow.Dormant),
-	}
-)
-
 func findNoMembers(q *check.Pass) {
-	deserted := lists.Where(signs.Standings.Of(q), lists.With(q, isDeserted))
-	for _, same := range lists.GroupBy(deserted, func(s *signs.Standing) *model.Group { return s.Group }) {
-		worst := slices.MaxFunc(same, func(a, b *signs.Standing) int {
-			return cmp.Or(cmp.Compare(a.State, b.State), cmp.Compare(a.Pause, b.Pause))
-		})
-		addDeserted(q, worst, slices.Concat(lists.Each(same, (*signs.Standing).Concerned)...))
-	}
-	isTold := map[*model.Group]bool{}
-	for _, s := range deserted {
-		isTold[s.Group] = true
-	}
+	isTold := findDeserted(q, false)
 	for _, all := range signs.ByGroup(q) {
 		if g := all[0].Group; !isTold[g] && g.OnlyDescribed() && !signs.HasMembers(g) {
 			neverCommitted(q, g, signs.WithUncommitted(q, g, all))
@@ -68,109 +43,4 @@ func neverCommitted(q *check.Pass, g *model.Group, all []*model.Cursor) {
 	f.Is(caseUnknownRhythm)
 	sayAge(q, f, left)
 	fromStart(f, left)
-}
-
-// unread adds a finding about the cursors of a group without members.
-func unread(q *check.Pass, v *model.Evidence, c *model.Client, all []*model.Cursor) *check.Draft {
-	g := all[0].Group
-	lag := finding.Phrase{Now: "a lag of " + words.Count(lists.Total(all, signs.LagOf), "record"), Past: "a lag"}
-	f := q.Report(v, c, "%s {has|had} no members, but %s on %s", words.GroupName(g), lag, signs.ReadPlaces(all))
-	f.Head("%s {has|had} no consumers", words.Name(g.Name))
-	f.In(g).Among(lists.Each(all, signs.CursorPlace))
-	signs.SeeLag(q, f, g)
-	return f
-}
-
-// isDeserted reports whether the records of a flow wait for a group that is known to have no members.
-func isDeserted(q *check.Pass, s *signs.Standing) bool {
-	g := s.Group
-	stands := s.IsStanding() && !s.SkipsPartitions() || s.IsGone()
-	if g == nil || len(s.Parts) == 0 || !stands {
-		return false
-	}
-	if g.OnlyDescribed() {
-		empty := g.Status.Empty
-		isRestart := empty.Length(g.Status.At) < emptyTime && !(q.Asked && empty.From.Equal(g.Status.First))
-		return signs.IsOngoing(empty) && (s.State == flow.Stopped || !isRestart)
-	}
-	last, isEmpty := g.Former.Last(), g.Deserted() != nil || signs.IsOngoing(g.Status.Empty)
-	if s.HasReader || last == nil || !isEmpty {
-		return false // the traffic can lack members
-	}
-	return movedTo(q, g) == "" && !signs.WasSentFor(q, g, last.Left.At, "DeleteGroups")
-}
-
-// emptyTime is longer than the restart of a consumer.
-const emptyTime = 8 * time.Second
-
-// addDeserted adds a group without members, by the worst state of its flows.
-func addDeserted(q *check.Pass, s *signs.Standing, all []*model.Cursor) {
-	g, client := s.Group, all[0].Client
-	v := check.SeenAt(model.Seen{At: g.Status.Empty.From}, g.Status.Seen)
-	if last := g.Former.Last(); !g.OnlyDescribed() {
-		v = check.SeenAt(last.Left.Seen, model.Seen{At: q.Now, Exchange: all[0].Partition.End.Exchange})
-	} else {
-		isListed := func(u *model.Cursor) bool { return !u.FromStart || hasBacklog(u) }
-		if listed := lists.Where(signs.WithUncommitted(q, g, all), isListed); len(listed) > 0 {
-			all = listed
-		}
-		client = nil
-	}
-	f := unread(q, v, client, all)
-	f.Silence = s.Pause
-	sayDeparture(q, f, s)
-	sayAge(q, f, all)
-	showTopics(f, g, all)
-	showLag(q, f, lists.Total(all, signs.LagOf))
-	deleted(f, all)
-	fromStart(f, all)
-	switch s.State {
-	case flow.Replaced:
-		f.Is(caseReplaced)
-		f.Show("Group %s reads the topic in its place", words.Quoted(s.Successor))
-	case flow.Retired:
-		f.Is(caseRetired)
-	default:
-		sayPause(f, s)
-	}
-	attach(f, s)
-	if lastDeparture(g).Sub(s.Since) > flow.Strict {
-		f.IsTimed = false // it had stopped before, so it has not lacked consumers for that long
-	}
-	blameCrashes(q, f, s, all)
-}
-
-// showTopics adds what waits for a group, and since when it has had no members if that is known.
-func showTopics(f *check.Draft, g *model.Group, all []*model.Cursor) {
-	topics := words.Some(lists.Each(all, func(u *model.Cursor) string { return words.Name(u.Partition.Topic) }))
-	left := lastDeparture(g)
-	if left.IsZero() {
-		f.Show("Records {wait|waited} in %s", topics)
-		return
-	}
-	f.Show("Its last member left at %s, and records {wait|waited} in %s", words.ClockBefore(left, f.Last), topics)
-}
-
-// sayDeparture adds since when a group has had neither members nor commits.
-func sayDeparture(q *check.Pass, f *check.Draft, s *signs.Standing) {
-	g := s.Group
-	if !g.OnlyDescribed() {
-		last := g.Former.Last()
-		f.Say("The last member, %s, left %s. The traffic has no other one in the %s since",
-			words.MemberName(last), words.Moment(last.Left.Seen), words.Duration(q.Now.Sub(last.Left.At)))
-		return
-	}
-	switch length := words.Duration(s.Pause); {
-	case s.Pause < briefestPause:
-	case s.AtLeast:
-		f.Say("%s", finding.Phrase{Now: "Records have waited without a commit for at least " + length})
-	default:
-		f.Say("%s", finding.Phrase{Now: "Records have waited without a commit for " + length})
-	}
-	if g.OnlyStores() {
-		f.Show("The group is only used to store offsets, as by Flink, which can commit minutes apart")
-		if s.State == flow.NotKnown {
-			f.Remedy = "Watch the group for longer than the interval of its checkpoints."
-		}
-	}
 }

@@ -25,7 +25,7 @@ var Stalled = &check.Rule{
 	Needs:    check.Commits | check.Offsets,
 	State:    check.OfClients,
 	Doc: check.Doc("A consumer group has members and consumer lag, but its committed offset has stopped in some or all " +
-		"partitions. Records that it has fetched but not committed count as unread. Traffic also shows a member that " +
+		"partitions. Records that it has fetched but not committed count as unread. For doctor, that includes members that keep starting. Traffic also shows a member that " +
 		"no longer fetches or commits a partition, and a stop that has ended."),
 	Cases: []*check.Case{
 		caseTooEarly, caseUnknownRhythm, caseAnnotated, caseOnlyMarkers, caseUnsubscribed, caseReaderGone, caseCommitsFail, caseOtherGroup,
@@ -66,6 +66,7 @@ func findStalled(q *check.Pass) {
 	}) {
 		addStall(q, all)
 	}
+	findDeserted(q, true)
 }
 
 // addStall adds the stalled cursors of a group in one topic.
@@ -96,8 +97,7 @@ func addStall(q *check.Pass, all []*model.Cursor) {
 	sayReturn(q, f, u, length)
 	blameCommits(f, u, q.Book.ReadingOf(u))
 	deleted(f, all)
-	blocker(q, f, all)
-	blameRecord(q, f, all)
+	explainStop(q, f, s, all)
 	sayTurn(f, s, all)
 	showPlace(f, all)
 	showLag(q, f, lag)
@@ -182,7 +182,7 @@ func showPlace(f *check.Draft, all []*model.Cursor) {
 // sayReturn adds that the member of a stalled cursor is too new to be the reason.
 func sayReturn(q *check.Pass, f *check.Draft, u *model.Cursor, length time.Duration) {
 	m := u.Owner
-	if m == nil || !m.Joined.Known() || !f.HasUsualCause() {
+	if m == nil || !m.Joined.Known() || !f.HasUsualCause() || signs.RunsSince(u.Group, f.First) != nil {
 		return
 	}
 	if stay := q.Now.Sub(m.Joined.At); stay < flow.Strict && length > stay+flow.Strict {
@@ -204,7 +204,7 @@ func sayTurn(f *check.Draft, s *signs.Standing, all []*model.Cursor) {
 func putClearestFirst(q *check.Pass, all []*model.Cursor) {
 	doubt := func(u *model.Cursor) int {
 		switch {
-		case signs.IsAtOddRecord(q, u):
+		case signs.IsAtSuspect(u) && signs.IsIn(q, u, flow.Stopped):
 			return 0
 		case signs.StalledFor(q, u) >= signs.StandingOf(q, u).Limit:
 			return 1

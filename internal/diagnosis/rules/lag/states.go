@@ -32,9 +32,9 @@ var (
 // attach makes a finding the state of a flow.
 func attach(f *check.Draft, s *signs.Standing) {
 	f.Standing, f.IsTimed = &s.Standing, s.State >= flow.FallsBehind
-	if runs := restarts(f, s); s.IsOverdue && runs != nil {
+	if runs := restarts(f, s); s.IsOverdue && !s.IsStanding() && runs != nil {
 		sayRestarts(f, runs)
-		if !s.IsStanding() && f.HasUsualCause() {
+		if f.HasUsualCause() {
 			f.Clause = finding.Tenses("its consumers {keep|kept} restarting")
 			f.Remedy = "Unless its consumers are meant to end, look in their log for why."
 		}
@@ -71,21 +71,15 @@ func sayPause(f *check.Draft, s *signs.Standing) {
 	}
 }
 
-// leastRestarts are more than a deployment.
-const leastRestarts = 3
-
 // restarts returns the members that have come and gone while a flow was behind, or nil if there are few.
 func restarts(f *check.Draft, s *signs.Standing) []*model.Member {
-	if s.Group == nil {
-		return nil
-	}
 	// A loop that reads half of the records is twice as old as its oldest one.
 	since := f.Last.Add(-2 * s.Wait)
-	if !s.Since.IsZero() && (s.Since.Before(since) || s.IsStanding()) {
+	if !s.Since.IsZero() && s.Since.Before(since) {
 		since = s.Since
 	}
-	runs := lists.Where(s.Group.Former, func(m *model.Member) bool { return m.Joined.At.After(since) })
-	if len(runs) < leastRestarts {
+	runs := signs.RunsSince(s.Group, since)
+	if len(runs) < signs.LeastRestarts {
 		return nil
 	}
 	return runs
@@ -93,8 +87,8 @@ func restarts(f *check.Draft, s *signs.Standing) []*model.Member {
 
 func sayRestarts(f *check.Draft, runs []*model.Member) {
 	likeness := ", as in a crash loop"
-	if slices.ContainsFunc(runs, signs.PollsSlowly) {
-		likeness = "" // their processes go on
+	if len(runs) < signs.LeastRestarts || slices.ContainsFunc(runs, signs.PollsSlowly) { // the processes of these go on
+		likeness = ""
 	}
 	f.Show("Its consumers {have |}joined and left %s since %s%s", words.Times(len(runs)), words.Clock(runs[0].Joined.At), likeness)
 }

@@ -1,7 +1,6 @@
 package produce
 
 import (
-	"slices"
 	"strings"
 	"time"
 
@@ -27,7 +26,7 @@ var MixedFormats = &check.Rule{
 	Needs:    check.Records,
 	Doc: check.Doc("Some values of a topic have the prefix of a schema registry, and others are plain JSON or "+
 		"text. The sample must have %v values, with %v of them in one format. A value of any rare format, or null, "+
-		"is an error if a group stalls before it, or has had no members for %v. A rare value among normal ones "+
+		"in traffic is an error if a group stalls before it, or has had no members for %v. A rare value among normal ones "+
 		"needs more evidence. Values that have all become equal are a notice, and a warning with a new format.",
 		signs.LeastValues, signs.UsualShare, desertedTime),
 	Cases: []*check.Case{
@@ -110,10 +109,10 @@ func oddValues(q *check.Pass, t *model.Topic, usual *model.Format) {
 		if l := q.Book.Log(q.Partition(odd.Place)); l != nil && l.Corrupt.Offsets.Has(odd.Offset) {
 			continue // another replica can have it intact, so it must not be skipped
 		}
-		stopped := stoppedAt(q, t, odd)
+		stopped := byCommit.Of(q)[signs.Record{Place: odd.Place, Offset: odd.Offset}]
 		if conflicts(usual.Format, odd.Format) {
 			oddValue(q, t, odd, stopped)
-		} else if stopped != nil && (t.Tail != nil || failsAtCommit(q, stopped)) {
+		} else if stopped != nil && failsAtCommit(q, stopped) {
 			f := oddValue(q, t, odd, stopped).In(stopped.Group)
 			f.Is(caseRareFormat)
 			f.Client = stopped.Client
@@ -241,30 +240,14 @@ func oddValue(q *check.Pass, t *model.Topic, odd *model.Format, stopped *model.C
 	}
 	if usual, _ := signs.UsualFormat(t); stopped != nil {
 		f.Is(caseGroupStops)
-		if q.Asked && odd.Offset >= 0 {
-			signs.SeeStored(q, f, at)
-			blameForStop(q, f, stopped, odd)
-		}
 	} else if odd.Count > 1 && !odd.Last.After(usual.First) {
 		f.Is(caseOlderFormat) // the capture can have begun just before a change of the format
 	}
 	weighSampled(q, f, t)
-	if stopped != nil && !stopped.Delivered.Known() {
-		f.Show("%s has stopped exactly at that record", words.Capital(signs.Reader(stopped)))
-	} else if stopped != nil && !signs.IsStuck(stopped) { // which has a finding of its own
+	if stopped != nil && !signs.IsStuck(stopped) { // which has a finding of its own
 		f.Show("%s has fetched that record, and not committed past it", words.Capital(signs.Reader(stopped)))
 	}
 	return f
-}
-
-// blameForStop makes a record the poison pill of a group without members, if one of these can have got it.
-func blameForStop(q *check.Pass, f *check.Draft, u *model.Cursor, odd *model.Format) {
-	isLater := func(at time.Time) bool { return at.After(odd.First) }
-	if isLater(u.Group.Status.Emptied) || slices.ContainsFunc(u.Group.Joins(), isLater) {
-		f.In(u.Group).Blame("%s {is|was} stuck at a poison pill", signs.HeadName(u))
-		f.IsTimed = true
-		signs.SkipRecord(q, f, u, odd.Offset)
-	}
 }
 
 // conflicts reports whether a deserializer for one format certainly fails for the other. Other
@@ -297,7 +280,7 @@ func failsAtCommit(q *check.Pass, u *model.Cursor) bool {
 	return signs.StalledFor(q, u) > 0 || last != nil && q.Now.Sub(last.Left.At) >= desertedTime
 }
 
-// weighSampled makes a notice of a finding about the newest records of a topic, unless a group has stopped at them.
+// weighSampled makes a notice of a finding about the newest records of a topic. A group that stops at one has its own.
 func weighSampled(q *check.Pass, f *check.Draft, t *model.Topic) {
 	if t.Tail == nil {
 		return // the traffic shows when they were written
@@ -309,22 +292,5 @@ func weighSampled(q *check.Pass, f *check.Draft, t *model.Topic) {
 	f.Last = q.Now
 	f.Note("These counts and offsets are from a sample of the newest %s, so there can be earlier ones",
 		words.Count(t.Tail.V.Records, "record"))
-	if !f.Holds(caseGroupStops) {
-		f.Is(signs.CaseSampled)
-	}
-}
-
-// stoppedAt returns a cursor that has not committed the first value of a format although it had the time, or nil.
-func stoppedAt(q *check.Pass, t *model.Topic, odd *model.Format) *model.Cursor {
-	if t.Tail == nil {
-		return byCommit.Of(q)[signs.Record{Place: odd.Place, Offset: odd.Offset}]
-	}
-	for _, u := range signs.CursorsByTopic.Of(q)[t.Name] {
-		isThere := u.Partition.Place == odd.Place && u.Committed.V == odd.Offset && signs.LagOf(u) > 1
-		// A group with members has a sample of its own, which the rule stalled reads.
-		if isThere && u.Owner == nil && signs.WaitOf(q, u).Duration >= desertedTime {
-			return u
-		}
-	}
-	return nil
+	f.Is(signs.CaseSampled)
 }

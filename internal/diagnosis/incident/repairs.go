@@ -1,0 +1,49 @@
+package incident
+
+import (
+	"slices"
+
+	"github.com/kscope/kscope/internal/base/lists"
+	"github.com/kscope/kscope/internal/diagnosis/finding"
+)
+
+// isStop reports whether a finding is a serious stop of a group.
+func isStop(f *finding.Finding) bool {
+	return slices.Contains(standstills, f.Rule) && f.Severity > finding.Notice && !f.Flow.IsAftermath
+}
+
+// linkRepairs gives each move of offsets to the stop at which its group had stood. Unless the round still has that stop,
+// the move has ended it. It then stays in that form, and what is left of it is no new finding.
+func linkRepairs(before, shown []*episode) {
+	isLinked := func(e *episode) bool { return e.hasRepaired } // a replay has a move in only one round
+	for _, move := range slices.Concat(shown, lists.Where(before, isLinked)) {
+		i := slices.IndexFunc(before, func(e *episode) bool { return move.hasRepaired && e.Finding == move.Parent && e.stop.Finding != nil })
+		if i < 0 {
+			i = slices.IndexFunc(before, move.repairs)
+		}
+		if i < 0 {
+			continue
+		}
+		stop := before[i]
+		move.Parent, move.Steps, move.IsRepair, move.hasRepaired = stop.Finding, finding.Steps{}, true, true
+		if !slices.Contains(shown, stop) || !stop.isStopped {
+			if !stop.isReplayed && stop.repairedAt.IsZero() {
+				form := *stop.stop.Finding
+				form.ID, form.Parent, form.Flow.Peaks = stop.ID, stop.Parent, stop.Flow.Peaks
+				*stop.Finding, stop.triage = form, stop.stop.triage
+			}
+			stop.repairedAt, stop.hasEnded, stop.IsOver = move.Last, true, true
+		}
+	}
+}
+
+// repairs reports whether a finding is a move of the offsets at which a group had stopped.
+func (e *episode) repairs(o *episode) bool {
+	if !slices.Contains(moves, "*/"+e.Cause) || o.stop.Finding == nil || o.Root() == e.Finding {
+		return false
+	}
+	a, b := o.stop.Subject, e.Subject
+	isThere := a.Group == b.Group && (a.Topic == b.Topic || slices.Contains(o.stop.Topics(), b.Topic))
+	isThen := o.stop.First.Before(e.First) && (o.isOpen && o.repairedAt.IsZero() || e.First.Sub(o.seen) <= recoveryTime)
+	return isThere && isThen
+}

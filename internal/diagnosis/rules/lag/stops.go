@@ -1,0 +1,97 @@
+package lag
+
+import (
+	"slices"
+
+	"github.com/kscope/kscope/internal/base/lists"
+	"github.com/kscope/kscope/internal/diagnosis/check"
+	"github.com/kscope/kscope/internal/diagnosis/finding"
+	"github.com/kscope/kscope/internal/diagnosis/flow"
+	"github.com/kscope/kscope/internal/diagnosis/model"
+	"github.com/kscope/kscope/internal/diagnosis/signs"
+	"github.com/kscope/kscope/internal/diagnosis/words"
+)
+
+// This file explains an offset that does not move, in the same way whether the members hang, restart or have gone.
+
+var caseOddRecord = &check.Case{
+	Cause: "poison-record", Role: check.RoleRefines,
+	When: check.Doc("The first unread record, or one of the same poll, looks like a poison pill: "+
+		"it has a rare or a new format, or %v times the usual size.", signs.OddSize),
+}
+
+// explainStop adds what the first unread records of some cursors are like, and whether the members keep starting.
+func explainStop(q *check.Pass, f *check.Draft, s *signs.Standing, all []*model.Cursor) {
+	runs := signs.RunsSince(s.Group, s.Since)
+	// A single run only counts if it has committed nothing, because a job leaves some partitions for its next one.
+	hasFailed := len(runs) > 0 && !s.HasReader && !slices.ContainsFunc(s.Cursors, func(u *model.Cursor) bool {
+		return u.Commits.Last.After(runs[len(runs)-1].Joined.At)
+	})
+	keepsEnding := s.State == flow.Stopped && (len(runs) >= signs.LeastRestarts || hasFailed)
+	if keepsEnding {
+		sayRestarts(f, runs)
+		f.Evidence = slices.Concat(f.Evidence[len(f.Evidence)-1:], f.Evidence[:len(f.Evidence)-1])
+	}
+	// Nothing is wrong with a record that has arrived after the last member had left.
+	if left := lastDeparture(s.Group); s.HasReader || left.IsZero() || left.After(s.Since.Add(-briefestPause)) {
+		compareRecord(q, f, s, all, s.HasReader || keepsEnding, s.HasReader || !left.IsZero())
+	}
+	if !keepsEnding || !f.HasUsualCause() || slices.ContainsFunc(runs, signs.PollsSlowly) {
+		return
+	}
+	f.Remedy = "Look in the log of its consumers for the error that ends them."
+	if len(runs) >= signs.LeastRestarts {
+		f.Head("%s {crashes|crashed} at each start", signs.HeadName(all[0]))
+		f.IsTimed = true
+	}
+}
+
+// compareRecord adds how the record at which some cursors wait differs from those before and after it, and a command that
+// shows it. Unless the record is blamed, these are only leads, which give way to another cause. A suspect is blamed if a
+// member has got it. One that only follows in the same poll needs members that keep trying, and one in each partition,
+// because any backlog has some odd record by chance.
+func compareRecord(q *check.Pass, f *check.Draft, s *signs.Standing, all []*model.Cursor, keepsTrying, hasTried bool) {
+	sampled := lists.Where(all, func(u *model.Cursor) bool { return signs.SampleOf(u) != nil })
+	if len(sampled) == 0 || s.IsGone() {
+		return // doctor may not read the topic
+	}
+	differs := func(u *model.Cursor) bool {
+		_, text := signs.Outlier(u.Partition, signs.SampleOf(u))
+		return text != ""
+	}
+	u := slices.Concat(lists.Where(sampled, signs.IsAtSuspect), lists.Where(sampled, differs), sampled)[0]
+	sample, before := signs.SampleOf(u), len(f.Commands)
+	at, difference := signs.Outlier(u.Partition, sample)
+	if _, total := signs.UsualValue(sample); difference != "" {
+		f.ShowFirst("%s", difference)
+		f.Evidence[0].IsLead = true
+	} else if at = (signs.Record{Place: u.Partition.Place, Offset: sample.Offset}); total >= signs.LeastValues {
+		say := f.Note
+		if keepsTrying && !s.HasReader { // a record is the first suspect for a crash
+			say = f.Show
+		}
+		say("The value at %s does not stand out among the %s around it, by format or size", at, words.Count(total, "value"))
+	}
+	signs.SeeStored(q, f, at)
+	for i := before; i < len(f.Commands); i++ {
+		f.Commands[i].IsLead = true
+	}
+	isExact := hasTried && signs.IsAtSuspect(u) && signs.IsIn(q, u, flow.Stopped)
+	isInPoll := keepsTrying && !slices.ContainsFunc(all, func(u *model.Cursor) bool { return signs.Suspect(u) < 0 })
+	if f.Result().Severity > finding.Notice && (isExact || isInPoll) {
+		blameRecord(q, f, u, isExact)
+	}
+}
+
+// blameRecord makes the suspect of a cursor the cause of a stop.
+func blameRecord(q *check.Pass, f *check.Draft, u *model.Cursor, isExact bool) {
+	sample, places := signs.SampleOf(u), f.Places
+	f.Is(caseOddRecord).At(u.Partition.Place).Blame("%s {is|was} stuck at a poison pill", signs.HeadName(u))
+	f.Places, f.Offset, f.IsTimed, f.Remedy = places, new(signs.Suspect(u)), true, ""
+	switch {
+	case signs.LaterAlike(sample) > 0:
+		f.Has("later-alike")
+	case isExact && !signs.IsSwitch(sample) && !q.IsReplay: // after a stop of the history, the command would move the group back
+		signs.SkipRecord(q, f, u, *f.Offset)
+	}
+}
