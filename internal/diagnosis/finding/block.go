@@ -97,7 +97,7 @@ const mostEffects = 3
 // Block returns the long form of an incident. Quotes of records are left out unless excerpts is true.
 func (in *Incident) Block(excerpts bool) Block {
 	t := in.told()
-	b := t.block(t.lead.Text)
+	b := t.block(t.lead.Text, t.lead)
 	explain := func(label string, f *Finding) {
 		b.Add(label, f.Evidence.Texts()...)
 		if excerpts {
@@ -128,8 +128,8 @@ func (in *Incident) Block(excerpts bool) Block {
 }
 
 // block returns one without lines.
-func (t *telling) block(title string) Block {
-	return Block{Severity: t.Severity().String(), Title: title, Rule: t.lead.Rule, Of: t.lead, IsOver: t.IsOver()}
+func (t *telling) block(title string, of *Finding) Block {
+	return Block{Severity: t.Severity().String(), Title: title, Rule: of.Rule, Of: of, IsOver: t.IsOver()}
 }
 
 // addMove adds the command that moves offsets, after the risks of doing so.

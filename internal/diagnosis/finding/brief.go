@@ -26,9 +26,9 @@ type Brief struct {
 	IsOpen bool
 }
 
-// withSubject returns the headline of a finding that has a Brief.
+// withSubject returns the headline of a finding, with the subject of its Brief if it has one.
 func (f *Finding) withSubject() string {
-	if f.Log.Brief.Subject == "" {
+	if f.Log.Brief == nil || f.Log.Brief.Subject == "" {
 		return f.headline()
 	}
 	return f.headline() + " (" + f.Log.Brief.Subject + ")"

@@ -6,7 +6,7 @@ import (
 	"github.com/kscope/kscope/internal/base/lists"
 )
 
-// Lead returns the finding by which an incident is shown: the worst damage, or else the only harm. A cause that harms
+// Lead returns the finding that people notice of an incident: the worst damage, or else the only harm. A cause that harms
 // many is the better title, and so is the state of a group, or a headline with the cause.
 func (in *Incident) Lead() *Finding {
 	root := in.Root()

@@ -103,16 +103,17 @@ func NoticesText(notices Incidents) string {
 // Item writes the line for an event of a watch. It is not wrapped, so that logs have one line for each event.
 func (p *Printer) Item(at time.Time, item Item) {
 	in := item.Incident.told()
-	word, tone, text := in.Severity().String(), toneOf(in.Severity().String()), in.Summary()
+	t := in.title()
+	word, tone, text := in.Severity().String(), toneOf(in.Severity().String()), t.text
+	if t.below != nil {
+		text += "; " + t.below.headline()
+	}
 	switch facts := in.facts(true); {
 	case item.Event == Ends:
-		word, tone = "over", view.Good
-		if ending := in.Course.EndText(); ending != "" {
-			text += "; " + ending
-		}
+		word, tone, text = "over", view.Good, withClause(text, "; ", in.Course.EndText())
 	case len(facts) > 0 && in.lead.NamesCause:
 		text += ": " + facts[0]
 	}
 	p.out.WriteString(at.Format(time.DateTime) + "  " + p.paintSeverity(tone, fmt.Sprintf("%-7s", word)) + "  " +
-		inert(text) + "  " + p.options.Paint(view.Aside, "["+in.lead.Rule+"]") + "\n")
+		inert(text) + "  " + p.options.Paint(view.Aside, "["+t.of.Rule+"]") + "\n")
 }

@@ -16,44 +16,57 @@ const (
 	EvidenceLines = 3
 )
 
-// Summary returns the headline of an incident: its subject with the symptom, the duration if that is a state of a
-// consumer group, and the cause if that is another finding.
-func (in *Incident) Summary() string { return in.told().summary() }
+// Summary returns the headline of an incident, which names its subject once. That is the cause, except that the state of
+// a consumer group with its duration comes first.
+func (in *Incident) Summary() string { return in.told().title().text }
 
-func (in *telling) summary() string {
-	text, c := in.lead.headline(), &in.Course
-	if in.lead.Log.Brief != nil {
-		text = in.lead.withSubject()
+// title is the headline of an incident.
+type title struct {
+	text  string
+	of    *Finding // whose headline begins the text
+	below *Finding // the harm or the cause, if the text lacks it; otherwise nil
+}
+
+func (in *telling) title() title {
+	lead, cause := in.lead, in.origin
+	isState := lead.Flow.IsState || lead.IsTimed
+	// The headline of a problem in a log has no subject.
+	isSameSubject := cause.Log.Brief == nil && cause.name() == lead.name()
+	switch {
+	case cause == lead:
+		return title{withClause(in.symptom(), ": ", lead.Because.Now), lead, nil}
+	case !isState:
+		return title{withClause(cause.withSubject(), ": ", cause.Because.Now), cause, lead}
+	case !isSameSubject:
+		return title{in.symptom() + ": " + withClause(cause.headline(), ", because ", cause.Because.Now), lead, nil}
+	case cause.Because.Now != "":
+		return title{in.symptom() + ": " + cause.Because.Now, lead, nil}
 	}
+	return title{in.symptom(), lead, cause}
+}
+
+// symptom returns the headline of the lead, with the duration if that is timed.
+func (in *telling) symptom() string {
 	const leastLength = time.Second
-	if in.lead.IsTimed && c.Length() >= leastLength {
-		text += ", for "
-		if c.IsOlder {
-			text += "at least "
-		}
-		text += prose.Duration(c.Length())
+	text, c := in.lead.withSubject(), &in.Course
+	switch {
+	case !in.lead.IsTimed || c.Length() < leastLength:
+		return text
+	case c.IsOlder:
+		return text + ", for at least " + prose.Duration(c.Length())
 	}
-	if root := in.origin; root != in.lead {
-		return text + ": " + root.asCauseOf(in.lead)
+	return text + ", for " + prose.Duration(c.Length())
+}
+
+// withClause appends a clause to a text, unless it is empty.
+func withClause(text, separator, clause string) string {
+	if clause == "" {
+		return text
 	}
-	if in.lead.Because.Now != "" {
-		return text + ": " + in.lead.Because.Now
-	}
-	return text
+	return text + separator + clause
 }
 
 func (f *Finding) headline() string { return cmp.Or(f.Headline.Now, f.Text) }
-
-// asCauseOf returns the clause that follows the headline of an effect.
-func (f *Finding) asCauseOf(effect *Finding) string {
-	switch {
-	case f.Because.Now == "":
-		return f.headline()
-	case f.name() == effect.name():
-		return f.Because.Now // the headline would only repeat the subject and its symptom
-	}
-	return f.headline() + ", because " + f.Because.Now
-}
 
 // Short returns the short form of an incident: what a reader needs to act. Quotes of records are left out unless
 // excerpts is true.
@@ -61,7 +74,11 @@ func (in *Incident) Short(excerpts bool) Block { return in.told().shortIn(Eviden
 
 // shortIn is Short with room for some lines of evidence.
 func (in *telling) shortIn(room int, excerpts bool) Block {
-	b := in.block(in.summary())
+	t := in.title()
+	b := in.block(t.text, t.of)
+	if t.below != nil {
+		b.Lines = []Line{{Text: t.below.Text + ".", Of: t.below}}
+	}
 	isLogged := in.origin.Log.Brief != nil
 	if isLogged {
 		in.addBrief(&b, excerpts)

@@ -91,6 +91,29 @@ func TestHeadlineNamesTheCause(t *testing.T) {
 	}
 }
 
+func TestCauseIsTheHeadlineAndTheHarmItsFirstLine(t *testing.T) {
+	cause := down()
+	lost := finding.Finding{Rule: "lost", Kind: finding.Damage, Severity: finding.Error, Text: "7 records were lost", Parent: forest.After("down")}
+	cause.Headline = finding.Plain("broker 2 is down")
+	if got := short(t, cause, lost); !strings.HasPrefix(got, "error: broker 2 is down  [down]\n  7 records were lost.\n  It refused") {
+		t.Errorf("got\n%s", got)
+	}
+	var line strings.Builder
+	p := finding.NewPrinter(&line, view.Options{})
+	p.Item(noon, finding.Item{Event: finding.Begins, Incident: forest.Of(cause, lost)[0]})
+	if err := p.Flush(); err != nil || !strings.HasSuffix(line.String(), "  broker 2 is down; 7 records were lost  [down]\n") {
+		t.Errorf("in a watch: %v, %s", err, &line)
+	}
+}
+
+func TestStateOfAGroupNamesItOnce(t *testing.T) {
+	cause, effect := down(), stall("billing")
+	cause.Subject, cause.Text, effect.Parent = finding.Subject{Group: "billing"}, "A consumer of billing rejoins", forest.After("down")
+	if got := short(t, cause, effect); !strings.HasPrefix(got, "error: billing is stuck, for 5 min  [stalled]\n  A consumer of billing rejoins.\n") {
+		t.Errorf("got\n%s", got)
+	}
+}
+
 func TestWhatIsOverHasAnEndingAndNoFix(t *testing.T) {
 	f := stall("billing")
 	f.IsOver, f.Move = true, finding.Move{Label: "Skip", Command: "kscope seek"}

@@ -88,7 +88,7 @@ func (d *Diagnosis) selectProblems() {
 		}
 		d.folds = nil
 		d.incidents = slices.DeleteFunc(d.incidents, func(in *finding.Incident) bool {
-			return !strings.Contains(strings.ToLower(fmt.Sprintln(in.Severity(), in.Lead().Rule, in.Summary(), in.Lead().Text)), word)
+			return !strings.Contains(strings.ToLower(fmt.Sprintln(in.Severity(), in.Lead().Rule, in.Short(false).Rule, in.Summary(), in.Lead().Text)), word)
 		})
 	}
 }
