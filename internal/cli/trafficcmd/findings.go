@@ -45,8 +45,12 @@ func (p *Pipeline) printShort(to *term.Screen) (err error) {
 	err = cmp.Or(err, printEncrypted(to, out, p.Report.Encrypted()))
 	hasFacts := p.printFacts(out)
 	urgent, notices := finding.Urgent(all)
-	hasReminder := out.Short(urgent)
-	out.Lines(hasReminder || hasTable && urgent == nil && !hasFacts, report.Sentences(v.Limits)...)
+	own, others := p.Report.SetAside(urgent)
+	out.Short(own)
+	out.Lines(hasTable && own == nil && !hasFacts, report.Sentences(v.Limits)...)
+	if others != "" {
+		out.Unbroken(others)
+	}
 	out.Lines(true, p.verdictLine(&v, all))
 	in := v.Inquest
 	if in != nil && in.Silence != "" {
@@ -154,10 +158,14 @@ func printEncrypted(to *term.Screen, out *finding.Printer, e *report.Encrypted) 
 	return err
 }
 
-// printFacts writes those about the named groups or topics, and reports whether there are any.
+// printFacts writes those about the named groups or topics, and reports whether there are any. The short form only has
+// them if no cause is known.
 func (p *Pipeline) printFacts(out *finding.Printer) bool {
 	s := p.Report.Sheet()
 	if !p.app.IsLong() {
+		if s.HasCause {
+			return false
+		}
 		s.Facts = dossier.Short(s.Facts, s.HasProblem)
 	}
 	lines := lists.Each(s.Facts, func(f dossier.Fact) finding.Line {

@@ -1,6 +1,7 @@
 package finding
 
 import (
+	"fmt"
 	"slices"
 	"strings"
 
@@ -34,6 +35,8 @@ type Block struct {
 	Lines    []Line
 	Of       *Finding // whose title it has, or nil
 	IsOver   bool     // so that it needs no colour
+
+	cause string // the id of the first one
 }
 
 // Heading returns the label of a line, or "" if it continues the line before it.
@@ -72,15 +75,43 @@ func (b *Block) has(text string) bool {
 	return text == b.Title || slices.ContainsFunc(b.Lines, func(l Line) bool { return l.Text == text })
 }
 
-// shareFix refers to the remedy of the block before, if that is the same. It returns its own.
-func (b *Block) shareFix(before []Line) []Line {
-	isFix := func(l Line) bool { return l.Label == Fix || l.Label == Risky }
-	fix := lists.Where(b.Lines, isFix)
-	if len(fix) > 0 && slices.Equal(fix, before) {
-		at := slices.IndexFunc(b.Lines, isFix)
-		b.Lines = slices.Insert(slices.DeleteFunc(b.Lines, isFix), at, Line{Label: Fix, Text: "As above."})
+// kind is what incidents have in common that can share a block.
+type kind struct {
+	severity, rule, cause string
+	isOver                bool
+}
+
+func (b Block) kind() kind { return kind{b.Severity, b.Rule, b.cause, b.IsOver} }
+
+// isFix reports whether a line is a sentence of the remedy, or what that writes into a file.
+func (l Line) isFix() bool {
+	return slices.Contains([]string{Fix, Risky, Write}, l.Label) && !l.isCommand
+}
+
+func (l Line) isRepair() bool { return l.isFix() || l.isCommand || l.Label == Run }
+
+// together returns the blocks of one kind that have the same fix. The last one of them has that for all, followed by the
+// commands that repair each.
+func together(all []Block) [][]Block {
+	type key struct {
+		kind
+		fix string
 	}
-	return fix
+	shared := lists.GroupBy(all, func(b Block) key {
+		if b.Of == nil { // it is no incident
+			return key{fix: b.Title}
+		}
+		return key{b.kind(), fmt.Sprint(lists.Where(b.Lines, Line.isFix))}
+	})
+	for _, same := range lists.Where(shared, func(same []Block) bool { return len(same) > 1 }) {
+		var repair []Line
+		for i, b := range same {
+			repair = append(repair, lists.Where(b.Lines, func(l Line) bool { return l.isRepair() && !slices.Contains(repair, l) })...)
+			same[i].Lines = lists.Where(b.Lines, func(l Line) bool { return !l.isRepair() })
+		}
+		same[len(same)-1].Lines = append(same[len(same)-1].Lines, repair...)
+	}
+	return shared
 }
 
 // AddRemedy adds the harmless steps of a remedy, and then each of the others with its risks.
@@ -129,7 +160,7 @@ func (in *Incident) Block(excerpts bool) Block {
 
 // block returns one without lines.
 func (t *telling) block(title string, of *Finding) Block {
-	return Block{Severity: t.Severity().String(), Title: title, Rule: of.Rule, Of: of, IsOver: t.IsOver()}
+	return Block{Severity: t.Severity().String(), Title: title, Rule: of.Rule, Of: of, IsOver: t.IsOver(), cause: t.origin.Cause}
 }
 
 // addMove adds the command that moves offsets, after the risks of doing so.

@@ -125,17 +125,10 @@ func (p *Printer) Screen(lines int, all []Block) {
 }
 
 func (p *Printer) screen(all []Block, whole int) {
-	var before []Line
-	isList := false
-	for i, b := range all {
-		if i >= whole {
-			b.Lines = nil
-		}
-		if isList && b.Lines == nil {
-			p.started = false // titles need no empty lines between them
-		}
-		b.Lines, isList = slices.Clone(b.Lines), b.Lines == nil
-		before = b.shareFix(before)
-		p.Block(b)
+	p.blocks(all[:whole])
+	if whole < len(all) {
+		p.Block(lists.Each(all[whole:], func(b Block) Block {
+			return Block{Severity: b.Severity, Title: b.Title, Rule: b.Rule, IsOver: b.IsOver}
+		})...)
 	}
 }

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/kscope/kscope/internal/base/lazy"
+	"github.com/kscope/kscope/internal/base/lists"
 	"github.com/kscope/kscope/internal/text/prose"
 	"github.com/kscope/kscope/view"
 )
@@ -100,18 +101,15 @@ func (r *replicated) withHosts() Block {
 	return b
 }
 
-// alike writes incidents of one rule, and the number of further ones. A remedy that neighbours share stands
-// once, in the first of them.
+// alike writes incidents of one rule, and the number of further ones.
 func (p *Printer) alike(all []replicated, more int) {
-	var before []Line
-	for i := range all {
-		b := all[i].withHosts()
-		before = b.shareFix(before)
+	p.blocks(lists.Each(all, func(r replicated) Block {
+		b := r.withHosts()
 		if p.All {
-			all[i].addReasons(&b)
+			r.addReasons(&b)
 		}
-		p.Block(b)
-	}
+		return b
+	}))
 	if more > 0 {
 		p.Block(Block{Severity: all[0].Severity().String(), Title: "-o json has " + prose.Count(more, "more finding"), Rule: all[0].lead.Rule})
 	}
@@ -123,9 +121,22 @@ const (
 	labelWidth = 8
 )
 
-// Block writes a problem.
-func (p *Printer) Block(b Block) {
+// blocks writes problems. Those of one kind share a paragraph.
+func (p *Printer) blocks(all []Block) {
+	for _, same := range together(all) {
+		p.Block(same...)
+	}
+}
+
+// Block writes some problems as one paragraph.
+func (p *Printer) Block(all ...Block) {
 	p.separate()
+	for _, b := range all {
+		p.block(b)
+	}
+}
+
+func (p *Printer) block(b Block) {
 	tone, title := toneOf(b.Severity), text{words: b.Title, tone: view.Heading, rule: b.Rule}
 	if b.IsOver || b.Severity == Notice.String() {
 		tone, title.tone = view.Plain, view.Plain
@@ -233,6 +244,9 @@ func (p *Printer) List(title string, all []Line) {
 		p.write(fmt.Sprintf("  %-*s", width-indent, b.Heading(i)), view.Aside, width, text{words: l.Text})
 	}
 }
+
+// Unbroken writes a line that ends with a command, and so is not wrapped.
+func (p *Printer) Unbroken(line string) { p.line(inert(line)) }
 
 // Next writes a line with a command that gets more evidence.
 func (p *Printer) Next(command string) {

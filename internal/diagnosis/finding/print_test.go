@@ -62,10 +62,8 @@ func TestDamageComesFirstAndAdviceLast(t *testing.T) {
 
 General advice, not a cause:
 notice: Client a\nerror: \u001b[1mb  [small]
-  Fix   Batch.
-
 notice: Client c  [small]
-  Fix   As above.
+  Fix   Batch.
 `
 	if got := printed(t, view.Options{}, all...); got != want {
 		t.Errorf("text:\n%s", got)

@@ -1,6 +1,7 @@
 package finding
 
 import (
+	"cmp"
 	"fmt"
 	"io"
 	"slices"
@@ -11,7 +12,7 @@ import (
 	"github.com/kscope/kscope/view"
 )
 
-// mostShort is the number of incidents of one rule in the short form. A line names the subjects of the others.
+// mostShort is the number of incidents of one kind that have evidence in the short form. A line names the others.
 const mostShort = 5
 
 // Urgent returns the incidents of the short form: the errors and warnings, and what can explain a complaint. Those of
@@ -36,30 +37,16 @@ func Urgent(all Incidents) (urgent, notices Incidents) {
 	return urgent, notices
 }
 
-// lastScreen is the number of lines that a small terminal still shows, besides a verdict and the commands that it wraps.
-const lastScreen = 16
-
 // mostLines is the room for the incidents of the short form. With a table and the verdict, that is three small screens.
 const mostLines = 50
 
-// Short writes incidents in their short form. If they are many, each gets less evidence. If the first one matters most,
-// and has left the screen, its headline begins the last paragraph, which Short then reports.
-func (p *Printer) Short(all Incidents) (hasReminder bool) {
+// Short writes incidents in their short form. If they are many, each gets less evidence.
+func (p *Printer) Short(all Incidents) {
 	room := EvidenceLines
 	for room > 1 && heightOf(func(trial *Printer) { trial.short(all, room) }) > mostLines {
 		room--
 	}
-	start := p.lines
 	p.short(all, room)
-	if len(all) < 2 || p.lines-start <= lastScreen {
-		return false
-	}
-	first, last := all[0], all[len(all)-1]
-	hasReminder = first.Severity() > last.Severity() || first.Explains() && !last.Explains()
-	if hasReminder {
-		p.Lines(false, "Begin with the first "+first.Severity().String()+": "+first.Summary()+".")
-	}
-	return hasReminder
 }
 
 // heightOf returns the number of lines that a function writes on a small terminal.
@@ -70,25 +57,18 @@ func heightOf(write func(*Printer)) int {
 }
 
 func (p *Printer) short(all Incidents, room int) {
-	shown, hidden := map[string]int{}, []*telling(nil)
-	var before []Line
-	for i := range all {
-		in := all[i].told()
-		shown[in.lead.Rule]++
-		if shown[in.lead.Rule] > mostShort {
-			hidden = append(hidden, in)
-			continue
+	blocks := lists.Each(all, func(in *Incident) Block { return in.told().shortIn(room, true) })
+	for _, same := range lists.GroupBy(blocks, Block.kind) {
+		shown := min(len(same), mostShort)
+		var names []string
+		for _, b := range same[shown:] {
+			names = lists.AppendNew(names, cmp.Or(b.Of.name(), b.Title))
 		}
-		b := in.shortIn(room, true)
-		before = b.shareFix(before)
-		p.Block(b)
-	}
-	for _, same := range lists.GroupBy(hidden, func(in *telling) string { return in.lead.Rule }) {
-		title := prose.Number(len(same)) + " more like that"
-		if names := lists.Each(same, func(in *telling) string { return in.lead.name() }); !slices.Contains(names, "") {
-			title += ": " + prose.Some(names)
+		if len(names) > mostListed {
+			names = append(names[:mostListed], prose.Number(len(names)-mostListed)+" more")
 		}
-		p.Block(Block{Severity: same[0].Severity().String(), Title: title, Rule: same[0].lead.Rule})
+		same[shown-1].Add(Also, prose.List(names))
+		p.blocks(same[:shown])
 	}
 }
 

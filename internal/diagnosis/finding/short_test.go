@@ -167,7 +167,7 @@ func TestManyIncidentsOfOneRuleAreNamed(t *testing.T) {
 	for _, name := range strings.Fields("a b c d e f g") {
 		all = append(all, stall(name))
 	}
-	if got := short(t, all...); !strings.HasSuffix(got, "warning: 2 more like that: f and g  [stalled]\n") {
+	if got := short(t, all...); !strings.HasSuffix(got, "  Also  f and g\n  Fix   Look.\n") || strings.Count(got, "Fix") != 1 {
 		t.Errorf("got\n%s", got)
 	}
 }
@@ -277,16 +277,31 @@ func TestCommandThatChangesSomethingIsNoLook(t *testing.T) {
 	}
 }
 
-func TestWorstIncidentIsNamedOnTheLastScreen(t *testing.T) {
-	worst := stall("billing")
-	worst.Severity = finding.Error
-	all := []finding.Finding{worst, stall("a")}
-	const reminder = "Begin with the first error: billing is stuck"
-	if got := short(t, all...); strings.Contains(got, reminder) {
-		t.Errorf("although it is visible:\n%s", got)
+func TestIncidentsOfOneKindShareABlock(t *testing.T) {
+	var all []finding.Finding
+	for _, name := range strings.Fields("a b c") {
+		f := stall(name)
+		f.Commands, f.Move = finding.Commands{{Text: "records " + name}}, finding.Move{Label: "Skip", Command: "seek " + name, Risk: "it loses"}
+		all = append(all, f)
 	}
-	all = append(all, stall("b"), stall("c"), stall("d"))
-	if got := short(t, all...); !strings.Contains(got, reminder) {
+	all[1].Fix = "Wait."
+	const want = `warning: a is stuck, for 5 min  [stalled]
+  It stands at 7.
+  Look  records a
+warning: c is stuck, for 5 min  [stalled]
+  It stands at 7.
+  Look  records c
+  Fix   Look.
+  Skip  seek a  # a preview; it loses
+        seek c  # a preview; it loses
+
+warning: b is stuck, for 5 min  [stalled]
+  It stands at 7.
+  Fix   Wait.
+  Look  records b
+  Skip  seek b  # a preview; it loses
+`
+	if got := short(t, all...); got != want {
 		t.Errorf("got\n%s", got)
 	}
 }

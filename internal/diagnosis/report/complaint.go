@@ -152,12 +152,37 @@ func accusedIn(q *check.Pass, groups []Group) *accused {
 	return a
 }
 
+// isAnswer reports whether an incident is an error or a warning that can explain the complaint.
+func isAnswer(in *finding.Incident) bool { return in.Explains() && in.Severity() > finding.Notice }
+
+// hasCause reports whether it also says why.
+func hasCause(in *finding.Incident) bool { return isAnswer(in) && !incident.IsSymptom(in) }
+
+// SetAside returns some incidents without those of other groups than the named ones, and a line about these, or "".
+func (r *Report) SetAside(all finding.Incidents) (own finding.Incidents, others string) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	q := r.inquire()
+	var groups []string
+	for _, in := range all {
+		group := in.Root().Subject.Group
+		isOther := q.Asked && len(q.Named) > 0 && group != "" && !signs.IsNamed(q, group)
+		if isOther && !in.Explains() && !in.Has((*finding.Finding).IsLogged) { // the user has given that log
+			groups = lists.AppendNew(groups, group)
+		} else {
+			own = append(own, in)
+		}
+	}
+	if groups == nil {
+		return own, ""
+	}
+	return own, prose.CountOf(len(groups), "other group has", "other groups have") + " problems: " + r.doctorCommand(q)
+}
+
 // inquest returns Verdict.Inquest.
 func (r *Report) inquest(all finding.Incidents, groups []Group) *Inquest {
 	q := r.inquire()
-	answers := lists.Where(all, func(in *finding.Incident) bool { return in.Explains() && in.Severity() > finding.Notice })
-	isSettled := slices.ContainsFunc(answers, func(in *finding.Incident) bool { return !incident.IsSymptom(in) })
-	isSettled = isSettled || all.Has((*finding.Finding).IsAccepted)
+	isSettled := slices.ContainsFunc(all, hasCause) || all.Has((*finding.Finding).IsAccepted)
 	if !q.Asked || r.watch != nil || isSettled {
 		return nil
 	}
@@ -166,7 +191,7 @@ func (r *Report) inquest(all finding.Incidents, groups []Group) *Inquest {
 		return nil // nothing was named, or the verdict says that it is missing
 	}
 	in := &Inquest{Title: "No error or warning explains a problem of " + r.complaintText()}
-	if answers != nil {
+	if slices.ContainsFunc(all, isAnswer) {
 		in.Title, in.IsSymptom = "That is only a symptom; its cause is not known", true
 	}
 	if phrases := a.ruledOut(all); phrases != nil {
@@ -236,10 +261,14 @@ func (r *Report) nextStep(a *accused) (sentence, command string) {
 	if lacking == nil {
 		return "The requests of the application can show more", "kscope run -- COMMAND"
 	}
-	addr := cmp.Or(r.Address, signs.BrokerAddress.Of(a.q), "ADDR")
-	command = prose.Command(slices.Concat([]string{"kscope", "doctor", addr}, args)...)
+	return words.Capital(prose.List(lacking)) + " can show more", r.doctorCommand(a.q, args...)
+}
+
+// doctorCommand returns one that checks the cluster again.
+func (r *Report) doctorCommand(q *check.Pass, args ...string) string {
+	command := prose.Command(slices.Concat([]string{"kscope", "doctor", cmp.Or(r.Address, signs.BrokerAddress.Of(q), "ADDR")}, args)...)
 	if r.Suggest != nil {
-		command = r.Suggest(command)
+		return r.Suggest(command)
 	}
-	return words.Capital(prose.List(lacking)) + " can show more", command
+	return command
 }

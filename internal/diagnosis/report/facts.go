@@ -16,6 +16,7 @@ type Sheet struct {
 	Subject    string // such as `group "billing"`
 	Facts      []dossier.Fact
 	HasProblem bool // a finding can explain the complaint
+	HasCause   bool // an error or a warning says why
 }
 
 // SetSettings gives the Report the configs of the application. It must be called before the first event.
@@ -42,7 +43,7 @@ func (r *Report) Sheet() (s Sheet) {
 		told := dossier.Bearing(r.settings, f.Rule) // the finding has these
 		subject.Settings = lists.Where(subject.Settings, func(x dossier.Setting) bool { return !slices.Contains(told, x) })
 	}
-	s.Subject, s.Facts = r.complaintText(), dossier.Of(q, subject)
+	s.Subject, s.Facts, s.HasCause = r.complaintText(), dossier.Of(q, subject), slices.ContainsFunc(all, hasCause)
 	return s
 }
 
