@@ -153,7 +153,7 @@ func (a *app) doctor(ctx context.Context, args []string, flags *doctorFlags) err
 		return err
 	}
 	a.accompany(source, flags)
-	p.Source, p.Name, source.Schemas = source, flags.Name, flags.values.Optional()
+	p.Source, p.Name, source.Schemas = source, flags.ClusterName(), flags.values.Optional()
 	if !flags.ui.Given() { // it would delay the first screen and searches
 		trafficcmd.CollectOften()
 	}

@@ -7,17 +7,23 @@ import (
 	"github.com/kscope/kscope/internal/diagnosis/report"
 )
 
-// addSettings gives a report the configs of the application, if --command-config has some.
+// addSettings gives a report the configs of the application.
 func (f *doctorFlags) addSettings(r *report.Report) error {
+	all, err := f.settings()
+	r.SetSettings(all)
+	return err
+}
+
+// settings returns the configs of the application, if --command-config has some.
+func (f *doctorFlags) settings() ([]dossier.Setting, error) {
 	p, err := f.Application()
 	if p == nil {
-		return err
+		return nil, err
 	}
-	r.SetSettings(lists.Each(p.Keys(), func(name string) dossier.Setting {
+	return lists.Each(p.Keys(), func(name string) dossier.Setting {
 		value, _ := p.Get(name)
 		return dossier.Setting{Name: name, Value: value}
-	}))
-	return nil
+	}), nil
 }
 
 // writeFactsJSON writes a line with the facts in the long form. Programs that read the short one do not expect it.

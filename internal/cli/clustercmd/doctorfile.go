@@ -54,7 +54,8 @@ func (a *app) recheck(ctx context.Context, args []string, flags *doctorFlags) er
 	} else if err != nil {
 		return err
 	}
-	p.Source, flags.input = source, args[0]
+	flags.Recognize(source.Info().Name)
+	p.Source, p.Name, flags.input = source, flags.ClusterName(), args[0]
 	a.Note("%s", source)
 	return a.showSaved(ctx, p, source.Without(), flags)
 }

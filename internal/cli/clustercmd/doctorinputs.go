@@ -17,6 +17,7 @@ import (
 	"github.com/kscope/kscope/internal/cli/decodecmd"
 	"github.com/kscope/kscope/internal/cli/env"
 	"github.com/kscope/kscope/internal/cli/trafficcmd"
+	"github.com/kscope/kscope/internal/diagnosis/dossier"
 	"github.com/kscope/kscope/internal/diagnosis/finding"
 	"github.com/kscope/kscope/internal/diagnosis/report"
 	"github.com/kscope/kscope/internal/file/textfile"
@@ -137,8 +138,9 @@ func (a *app) withOnlyLogs(failure error, addr string, flags *doctorFlags) error
 		return failure
 	}
 	a.Note("the cluster was not checked, so the findings are only those of %s", prose.List(logs.Files))
+	settings, _ := flags.settings() // the failure is that error, or matters more
 	for f := range logs.Incidents.Findings() {
-		f.Commands = report.ForCluster(f.Commands, addr)
+		f.Commands = report.ForCluster(f.Commands, addr).Map(dossier.Services(settings).Fill).Map(a.KeepConnection)
 	}
 	if flags.output == "json" {
 		return cmp.Or(failure, finding.WriteJSON(a.Out, logs.Incidents))

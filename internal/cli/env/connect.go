@@ -52,7 +52,8 @@ type ConnectFlags struct {
 	application *javaconf.Properties // the file of --command-config, unless it is that of a named cluster
 	fallback    *NamedCluster        // whose addresses are used with File, which can lack security settings
 	fallbackTLS bool                 // that cluster has TLS
-	named       string               // the addresses of Name
+	named       string               // the addresses of Name or fallback
+	registry    string               // and the URLs of its registry, without credentials
 	target      string               // the addresses on the command line, or ""
 	repeated    []string             // the flags that suggested commands repeat
 	javaFile    string               // the settings for Kafka's tools, or "" if they need none

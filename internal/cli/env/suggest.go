@@ -11,6 +11,7 @@ import (
 	"github.com/kscope/kscope/client"
 	"github.com/kscope/kscope/client/javaconf"
 	"github.com/kscope/kscope/internal/base/lazy"
+	"github.com/kscope/kscope/internal/diagnosis/cause"
 	"github.com/kscope/kscope/internal/text/prose"
 )
 
@@ -20,8 +21,8 @@ var (
 	kafkaCommand = lazy.Compile(`^kafka-[\w-]+\.sh .*?--bootstrap-(?:server|controller)[= ]\S+`)
 )
 
-// KeepConnection returns a suggested command with the connection settings of the running one. Commands without an
-// address stay as they are. The result has no password, because no flag takes one.
+// KeepConnection returns a suggested command with the connection settings of the running one, and with the
+// registry of its cluster. The result has no password, because no flag takes one.
 func (a *Env) KeepConnection(command string) string {
 	f := a.connection
 	if f == nil {
@@ -34,15 +35,26 @@ func (a *Env) KeepConnection(command string) string {
 	if head := kafkaCommand().FindString(command); head != "" && f.javaFile != "" && !hasLogin {
 		return head + " " + prose.Command("--command-config="+f.javaFile) + command[len(head):]
 	}
-	return command
+	return cause.Place{Registry: cause.ServiceURL(f.registry)}.Fill(command)
+}
+
+// RepeatsGroup reports whether suggested commands have a file of configs that names a group.
+func (a *Env) RepeatsGroup() bool {
+	if a.connection == nil || a.connection.Name != "" {
+		return false
+	}
+	p, _ := a.connection.Application() // the check has reported its error
+	return p != nil && groupIn(p) != ""
 }
 
 // arguments returns those with which another command connects to an address in the same way.
 func (f *ConnectFlags) arguments(addr string) []string {
-	words := []string{addr}
-	if addr == f.named && !isInput(f.Name) {
-		words[0] = f.Name
-	} else if f.File != "" {
+	words, name := []string{addr}, f.ClusterName()
+	isNamed := addr == f.named && !isInput(name)
+	if isNamed {
+		words[0] = name
+	}
+	if f.File != "" && (!isNamed || f.fallback != nil) { // the name only stands for the file of the cluster
 		words = append(words, "--command-config="+repeatable(f.File))
 	}
 	return append(words, f.repeated...)

@@ -181,12 +181,35 @@ func (f *ConnectFlags) use(c *NamedCluster) (string, error) {
 		err = nil
 	}
 	err = withDecidingFlags(err)
+	f.named, f.registry = s.Addresses, s.Registry
 	if f.File != "" {
 		f.fallback, f.fallbackTLS = c, hasTLS(s.Protocol)
 		return s.Addresses, err
 	}
-	f.Name, f.File, f.named = c.Name, c.File, s.Addresses
+	f.Name, f.File = c.Name, c.File
 	return s.Addresses, err
+}
+
+// ClusterName returns the name by which the user has selected the cluster, or "".
+func (f *ConnectFlags) ClusterName() string {
+	if f.fallback != nil {
+		return f.fallback.Name
+	}
+	return f.Name
+}
+
+// Recognize lets suggested commands have the name of the cluster with some addresses, if there is exactly one.
+func (f *ConnectFlags) Recognize(addrs string) {
+	same := lists.Where(lists.Each(ClusterNames(), ClusterNamed), func(c *NamedCluster) bool {
+		if c == nil {
+			return false
+		}
+		s, err := c.Summary()
+		return err == nil && s.Addresses == addrs
+	})
+	if len(same) == 1 {
+		_, _ = f.use(same[0]) // its error is that of Summary
+	}
 }
 
 // useDefault applies the environment to a command that would otherwise fail for lack of an address.

@@ -49,6 +49,9 @@ func (p *Pipeline) printShort(to *term.Screen) (err error) {
 	out.Short(own)
 	out.Lines(hasTable && own == nil && !hasFacts, report.Sentences(v.Limits)...)
 	if others != "" {
+		if p.app.RepeatsGroup() {
+			others += " --explain" // its short form would be this one again
+		}
 		out.Unbroken(others)
 	}
 	out.Lines(true, p.verdictLine(&v, all))

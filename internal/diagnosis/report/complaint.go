@@ -257,6 +257,8 @@ func (r *Report) nextStep(a *accused) (sentence, command string) {
 	}
 	if r.logs == nil {
 		lacking, args = append(lacking, "the log of the application"), append(args, "app.log")
+	} else {
+		args = append(args, r.logs.Files...)
 	}
 	if lacking == nil {
 		return "The requests of the application can show more", "kscope run -- COMMAND"
