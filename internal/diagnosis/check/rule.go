@@ -31,6 +31,9 @@ type Rule struct {
 	Errors   []string
 	Explains func(*Pass, *model.Failure) bool
 
+	// IsCorrected is for a mistake of a program that shows only now and then. A watch keeps its warning until it holds.
+	IsCorrected func(*Pass, *finding.Finding) bool
+
 	// A rule either asks the model, or counts exchanges. One with both counts only those of clients. One with
 	// neither needs Quorum, and the source has its findings.
 	Find  func(*Pass)

@@ -136,6 +136,11 @@ func (r *Report) sightOf(f *finding.Finding, x *traffic.Round) incident.Sight {
 		return incident.Checked // it is about the lack of sight
 	case i >= 0 && r.rules[i].IsAboutClients() && r.hasMissed(&f.Subject):
 		return incident.Unseen
+	case i >= 0 && r.rules[i].IsCorrected != nil && r.watch.warnsOf(f) && !r.rules[i].IsCorrected(r.inquire(), f):
+		if f.Severity == finding.Notice {
+			return incident.Unseen // weaker evidence does not replace the warning
+		}
+		return incident.Partly
 	case i >= 0 && r.rules[i].Needs&(check.Settings|check.Directories) != 0 && r.isAway(f.Subject.Node):
 		return incident.Partly // only the broker itself reports these
 	case f.Rule == apps.TasksUnassigned.Name && r.isEmpty(f.Keys[0]):
@@ -151,6 +156,11 @@ func (r *Report) sightOf(f *finding.Finding, x *traffic.Round) incident.Sight {
 		return incident.Partly
 	}
 	return incident.Checked
+}
+
+// warnsOf reports whether the last round had a finding as an error or a warning.
+func (w *watch) warnsOf(f *finding.Finding) bool {
+	return w.open.Has(func(o *finding.Finding) bool { return o.Severity > finding.Notice && o.IsLike(f) })
 }
 
 // isAway reports whether a broker has left the cluster, but still has replicas.

@@ -18,6 +18,7 @@ type doctor struct {
 	given
 	began, now time.Time
 	rounds     int
+	events     []string // of a watch
 	err        error
 }
 
@@ -34,6 +35,7 @@ type given struct {
 	Backlog *struct {
 		traffic.Backlog
 		Retention int
+		Every     int64 // between the records from then on
 	}
 }
 
@@ -88,6 +90,9 @@ func (d *doctor) endRound() {
 		s.Gaps[i].First, s.Gaps[i].Last = d.began, d.now
 	}
 	d.err = errors.Join(d.err, d.Round(round, &s))
+	for _, item := range d.News() {
+		d.events = append(d.events, string(item.Event)+" "+item.Incident.Root().Rule)
+	}
 	d.rounds++
 }
 
@@ -96,7 +101,7 @@ func (d *doctor) backlog(_ string, _ int32, offset int64) *traffic.Backlog {
 		return nil
 	}
 	b := d.Backlog.Backlog
-	b.Offset, b.Written, b.Retention = offset, state.At(0), time.Duration(d.Backlog.Retention)*time.Second
+	b.Offset, b.Written, b.Retention = offset, state.At(0).Add(time.Duration(offset*d.Backlog.Every)*time.Second), time.Duration(d.Backlog.Retention)*time.Second
 	return &b
 }
 

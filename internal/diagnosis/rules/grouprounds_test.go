@@ -7,6 +7,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/kscope/kscope/internal/diagnosis/finding"
 	"github.com/kscope/kscope/internal/diagnosis/model"
 	scenes "github.com/kscope/kscope/internal/testkit/scene"
 	"github.com/kscope/kscope/internal/testkit/state"
@@ -114,4 +115,34 @@ end`
 	(&synth.Recorder{Packets: state.Play(t, codec, rounds)}).Run(t, codec, r)
 	r.Inspect(func(c *model.Cluster) { c.Groups()[0].Status.Emptied = state.At(0) })
 	state.Check(t, reportNames(r), `says("no-members", "last member left at 12:00:00") => true`, t.Name())
+}
+
+// Each new record hides the mistake, which then is a notice for a while. At last, the group commits the end.
+func TestMistakeThatShowsNowAndThenAlertsOnce(t *testing.T) {
+	const rounds = `partition orders/0
+partition orders/1
+repeat 5 as k
+  repeat 24 every 5s
+    tool call ListGroups@4
+    tool members app=orders/0-1
+    tool offsets orders/0,1={{k + 1}}
+    tool committed orders/0,1={{k == 4 ? 5 : k}}
+  end
+end`
+	d := asking(newReport(), `{"Watch":17,"Backlog":{"Method":"fetch","Every":120}}`)
+	(&synth.Recorder{Packets: state.Play(t, codec, rounds)}).Run(t, codec, d)
+	if got, want := strings.Join(d.events, ", "), "begin commit-short, end commit-short"; got != want {
+		t.Errorf("got %s, want %s", got, want)
+	}
+}
+
+func TestProblemsOfOtherGroupsTakeALine(t *testing.T) {
+	r := newReport()
+	r.Address = "prod:9092"
+	playTo(t, casesIn(t, "testdata/groups/stalled.txt")[0], asking(r, `{"Groups":null,"Complaints":["billing"]}`))
+	of := func(group string) finding.Finding { return finding.Finding{Subject: finding.Subject{Group: group}} }
+	own, others := r.SetAside(finding.Apart(of("billing"), of("mailer"), of(""), of("mailer"), of("audit")))
+	if want := "2 other groups have problems: kscope doctor prod:9092"; len(own) != 2 || others != want {
+		t.Errorf("got %d incidents and %q, want 2 and %q", len(own), others, want)
+	}
 }

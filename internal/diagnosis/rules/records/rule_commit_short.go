@@ -7,6 +7,7 @@ import (
 	"github.com/kscope/kscope/internal/base/lists"
 	"github.com/kscope/kscope/internal/diagnosis/audit"
 	"github.com/kscope/kscope/internal/diagnosis/check"
+	"github.com/kscope/kscope/internal/diagnosis/finding"
 	"github.com/kscope/kscope/internal/diagnosis/model"
 	"github.com/kscope/kscope/internal/diagnosis/signs"
 	"github.com/kscope/kscope/internal/diagnosis/words"
@@ -34,6 +35,8 @@ var CommitShort = &check.Rule{
 		shortCommits, shortShare, shortRest),
 	Cases: []*check.Case{caseBriefRest},
 	Find:  findCommitShort,
+
+	IsCorrected: hasStoppedCommittingShort,
 }
 
 var caseBriefRest = &check.Case{
@@ -87,10 +90,6 @@ func restsBeforeEnds(q *check.Pass) {
 			}
 			return signs.LagOf(u) == 1 && wait.Method == traffic.Fetched && wait.Duration >= signs.WaitingNoticeTime
 		})
-		isLevel := func(u *model.Cursor) bool {
-			wasLevel := u.Flow != nil && u.Flow.ReachesEnd()
-			return wasLevel || signs.LagOf(u) == 0 && u.Committed.V > 0
-		}
 		if len(short) < 2 || !shortShare.Reached(int64(len(short)), int64(len(all))) || slices.ContainsFunc(all, isLevel) {
 			continue // it can be working on that record, or can commit everything
 		}
@@ -104,4 +103,19 @@ func restsBeforeEnds(q *check.Pass) {
 			f.Is(caseBriefRest)
 		}
 	}
+}
+
+// isLevel reports whether a reader can commit the end of a partition.
+func isLevel(u *model.Cursor) bool {
+	wasLevel := u.Flow != nil && u.Flow.ReachesEnd()
+	return wasLevel || signs.LagOf(u) == 0 && u.Committed.V > 0
+}
+
+// hasStoppedCommittingShort reports whether a group has reached an end, or has left the topic. While records arrive,
+// nothing shows the mistake.
+func hasStoppedCommittingShort(q *check.Pass, f *finding.Finding) bool {
+	all := signs.Cursors(q, func(u *model.Cursor) bool {
+		return u.Group != nil && u.Group.Name == f.Subject.Group && slices.Contains(f.Topics(), u.Partition.Topic)
+	})
+	return len(all) == 0 || len(all[0].Group.Members()) == 0 || slices.ContainsFunc(all, isLevel)
 }
