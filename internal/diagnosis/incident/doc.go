@@ -40,7 +40,8 @@
 //	present round     → Store.Add    ┴→ Link → Together → WithLogs → Accept → Conclude → outputs
 //
 // The judge measures the onset and the peak of a flow, [Measure] copies them to its findings, and the Store keeps the
-// highest peak. [Conclude] makes the course of the incident of these, and adds how the incident has ended.
+// highest peak. It also gives a move of offsets to the stop that it has repaired. [Conclude] makes the course of the
+// incident of these, and adds how the incident has ended.
 //
 // [Accept] makes the incidents usual that the user has allowed, or that a Baseline has in much the same size.
 //

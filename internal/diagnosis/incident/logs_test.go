@@ -3,6 +3,7 @@ package incident
 import (
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/kscope/kscope/catalog"
 	"github.com/kscope/kscope/internal/base/lists"
@@ -117,4 +118,29 @@ func TestBlockingRecordExplainsNoEarlierStop(t *testing.T) {
 	if len(got) != 2 || !got[0].HasEffects() || !got[1].IsOver() {
 		t.Errorf("got %+v, want the logged error with the present stop, and the past one alone", got)
 	}
+}
+
+func TestStopQuotesAnUnknownErrorThatBeganWithIt(t *testing.T) {
+	var stops []finding.Finding
+	var logged finding.Finding
+	q := state.Pass(t, "tool committed orders/0=15 group=billing")
+	stopOf := func(group string) finding.Finding {
+		f := stallOf(group, "orders")
+		f.Onset = q.Now.Add(-time.Minute)
+		return f
+	}
+	vary(t, func() {
+		stops = []finding.Finding{stopOf("billing")}
+		logged = finding.Finding{Rule: finding.UnexplainedError, Severity: finding.Notice, Log: finding.Logged{File: "app.log", Line: 1}}
+		logged.Log.Values = finding.Values{Error: "KeyError: 'total'", Seen: "app.log has it once.", Age: time.Minute}
+	}, func() any {
+		return WithLogs(q, forest.Of(stops...), forest.Of(logged))[0].Root().Excerpt.Text == "> KeyError: 'total'"
+	}, "true", variants{
+		"false: it is far older":        func() { logged.Log.Values.Age = time.Hour },
+		"true: it has ended the run":    func() { logged.Log.Values.Age, logged.Log.Values.IsFatal = time.Hour, true },
+		"false: two groups stand":       func() { stops = append(stops, stopOf("audit")) },
+		"true: the log names the first": func() { stops, logged.Subject.Group = append(stops, stopOf("audit")), "billing" },
+		"false: it names another one":   func() { logged.Subject.Group = "audit" },
+		"false: the stop is over":       func() { stops[0].IsOver = true },
+	})
 }

@@ -49,6 +49,7 @@ type group struct {
 type cluster struct {
 	t        testing.TB
 	mu       sync.Mutex
+	starts   int // of the consumers; each gives them new member ids
 	servers  map[int]*mock.Server
 	addrs    map[int]*net.TCPAddr // as Metadata lists them; a zone replaces the host
 	topics   map[string][]*partition
@@ -316,7 +317,7 @@ func (c *cluster) describe(r *mock.Request, name string, code any) object {
 	var members []any
 	for i, indexes := range g.members {
 		members = append(members, object{
-			"memberId": fmt.Sprint("id-", i), "clientId": fmt.Sprint(name, "-", i), "clientHost": "/10.0.0.5", "subscribedTopicNames": []any{g.topic},
+			"memberId": fmt.Sprint("id-", i+c.starts), "clientId": fmt.Sprint(name, "-", i), "clientHost": "/10.0.0.5", "subscribedTopicNames": []any{g.topic},
 			"memberMetadata":   c.nested("ConsumerProtocolSubscription", object{"topics": []any{g.topic}}),
 			"memberAssignment": c.nested("ConsumerProtocolAssignment", object{"assignedPartitions": []any{object{"topic": g.topic, "partitions": indexes}}}),
 			"assignment": object{

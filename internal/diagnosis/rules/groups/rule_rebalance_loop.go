@@ -62,6 +62,10 @@ func findRebalanceLoop(q *check.Pass) {
 		if m.Lineage != 0 {
 			v = turns(all)
 		}
+		others := disturbedBy(g, all, v.First)
+		if others == nil && isEvidenceOfStop(q, g) {
+			continue
+		}
 		f := q.Report(v, m.Client, "%s kept joining and leaving %s", words.ConsumerNames(all), words.GroupName(g)).In(g)
 		listConsumers(f, all)
 		f.Restored = hasSettled(q, g, all)
@@ -75,15 +79,6 @@ func findRebalanceLoop(q *check.Pass) {
 				words.Count(v.Count, "join"), words.Duration(v.Span()), words.Duration(lists.Total(ended, stayOf)/n))
 		}
 		blameMissingOffsets(q, f, g)
-		looping := map[*model.Member]bool{}
-		for _, m := range all {
-			looping[m] = true
-		}
-		others := lists.Where(signs.Members(g), func(o *model.Member) bool {
-			wasGone := o.Left.Known() && o.Left.At.Before(v.First) // such as its own run from before the capture
-			isSpared := o.Lineage != 0 && !hasSeenTurn(o, all)
-			return !looping[o] && !wasGone && !isSpared
-		})
 		if len(others) == 0 {
 			if f.Is(caseAlone); g.OnlyDescribed() {
 				f.Is(caseOnlyEvidence)
@@ -100,6 +95,26 @@ func findRebalanceLoop(q *check.Pass) {
 				words.MemberName(m), signs.TopicsOf(m), words.MemberName(others[0]), signs.TopicsOf(others[0]))
 		}
 	}
+}
+
+// disturbedBy returns the other members of a group, since a loop has begun.
+func disturbedBy(g *model.Group, loop []*model.Member, began time.Time) []*model.Member {
+	looping := map[*model.Member]bool{}
+	for _, m := range loop {
+		looping[m] = true
+	}
+	return lists.Where(signs.Members(g), func(o *model.Member) bool {
+		wasGone := o.Left.Known() && o.Left.At.Before(began) // such as its own run from before the capture
+		isSpared := o.Lineage != 0 && !hasSeenTurn(o, loop)
+		return !looping[o] && !wasGone && !isSpared
+	})
+}
+
+// isEvidenceOfStop reports whether a described group has restarted during a stop, whose finding says so.
+func isEvidenceOfStop(q *check.Pass, g *model.Group) bool {
+	return g.OnlyDescribed() && slices.ContainsFunc(signs.StandingsOf(q, g), func(s *signs.Standing) bool {
+		return s.State == flow.Stopped && signs.RunsSince(g, s.Since) != nil
+	})
 }
 
 // hasSettled reports whether the last member of a described loop has stayed for far longer than those before it, and

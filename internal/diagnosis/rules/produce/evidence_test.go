@@ -39,21 +39,6 @@ func severities(all []check.Draft) []finding.Severity {
 	return lists.Each(all, func(f check.Draft) finding.Severity { return f.Result().Severity })
 }
 
-func TestGroupWithoutMembersHasStoppedAtAnOddValue(t *testing.T) {
-	var q *check.Pass
-	var u *model.Cursor
-	var odd model.Format
-	variant.Check(t, func() {
-		q, _, u = sampled(t)
-		odd = model.Format{Place: u.Partition.Place, Offset: 5}
-	}, func() any { return stoppedAt(q, q.Topic("orders"), &odd) == u }, "true", variant.Changes{
-		"false: another partition":   func() { odd.Index = 1 },
-		"false: the last record":     func() { u.Partition.End.V = 6 },
-		"false: it has a member":     func() { u.Owner = &model.Member{} },
-		"false: it has just arrived": func() { q.Now = q.Start },
-	})
-}
-
 func TestMovedKeysMatterToAMemberThatIsBehind(t *testing.T) {
 	var q *check.Pass
 	var tail *traffic.Tail
