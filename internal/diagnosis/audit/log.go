@@ -88,11 +88,10 @@ type Loss struct {
 // Batch is a batch in a log.
 type Batch struct {
 	Range
-	Writer  *model.Client // nil if it was only delivered
-	Size    int32
-	Records int32
-	Codec   record.Codec
-	Magic   int8
+	Writer *model.Client // nil if it was only delivered
+	Size   int32
+	Codec  record.Codec
+	Magic  int8
 
 	Transactional bool
 	// Recoded reports that its producer has sent it with another Codec than consumers get.
@@ -110,7 +109,7 @@ type Batch struct {
 
 func batchOf(h *record.Batch, offsets Range, s model.Seen) Batch {
 	b := Batch{
-		Range: offsets, Size: int32(h.Size), Records: h.Count, Codec: h.Codec, Magic: h.Magic, Transactional: h.Transactional,
+		Range: offsets, Size: int32(h.Size), Codec: h.Codec, Magic: h.Magic, Transactional: h.Transactional,
 		crc: h.CRC, sequence: h.BaseSequence, exchange: int32(s.Exchange), producer: h.ProducerID,
 		first: h.BaseTimestamp, last: h.MaxTimestamp, known: s.At.UnixNano(),
 	}

@@ -10,13 +10,6 @@ import (
 // Platform is the id of a service, framework, environment or group protocol with advice of its own, such as msk.
 type Platform string
 
-// Advice is a part of a remedy that only applies on a platform.
-type Advice struct {
-	Platform Platform
-	Name     string // of the platform
-	Text     string
-}
-
 // platform is an entry of data/platforms.txt.
 type platform struct {
 	id    Platform

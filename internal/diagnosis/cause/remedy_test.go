@@ -1,7 +1,6 @@
 package cause
 
 import (
-	"fmt"
 	"regexp"
 	"slices"
 	"strings"
@@ -178,7 +177,11 @@ func TestFixIsAStep(t *testing.T) {
 		}
 	}
 	for _, found := range c.All() {
-		if text := found.GeneralRemedy() + fmt.Sprint(found.Advice()); strings.Contains(text, ">>") {
+		text := found.GeneralRemedy()
+		for _, p := range c.data().settings.platforms {
+			text += found.Remedy(Java, p.id)
+		}
+		if strings.Contains(text, ">>") {
 			t.Errorf("%s shows its mark: %s", found.ID, text)
 		}
 	}

@@ -18,7 +18,7 @@ func (c *Cluster) describeConfigs(x *exchange) {
 		}
 		topic := validText(v.Get("ResourceName"))
 		if t := c.Topic(topic); t != nil {
-			t.Settings = c.settings(v.Get("Configs"), x.Seen)
+			t.Settings = c.settings(v.Get("Configs"))
 		}
 		for setting := range v.Get("Configs").Elements() {
 			switch value := setting.Get("Value"); setting.Get("Name").Text() {

@@ -26,11 +26,8 @@ type Directory struct {
 
 // Replica is the copy of a partition in a Directory.
 type Replica struct {
-	Size int64 // in bytes
-	// Lag is the number of offsets up to the high watermark that this broker has learned, or up to the end of the
-	// current copy for a future one.
-	Lag      int64
-	IsFuture bool // it will replace the copy in another directory of the broker
+	Size     int64 // in bytes
+	IsFuture bool  // it will replace the copy in another directory of the broker
 }
 
 // IsOffline reports whether the broker has stopped using the directory after an I/O error.
@@ -88,7 +85,7 @@ func (c *Cluster) directory(x *exchange, v tape.Value) *Directory {
 	for t := range v.Get("Topics").Elements() {
 		topic := x.topicName(t)
 		for p := range t.Get("Partitions").Elements() {
-			r := Replica{max(p.Get("PartitionSize").Int(), 0), p.Get("OffsetLag").Int(), p.Get("IsFutureKey").Bool()}
+			r := Replica{max(p.Get("PartitionSize").Int(), 0), p.Get("IsFutureKey").Bool()}
 			d.Replicas[Place{topic, int32(p.Get("PartitionIndex").Int())}] = r
 			d.Size += r.Size
 		}

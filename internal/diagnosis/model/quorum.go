@@ -43,7 +43,6 @@ const (
 type Step struct {
 	Seen
 	API      string // Vote, BeginQuorumEpoch or EndQuorumEpoch
-	Version  int
 	PreVote  bool
 	From, To int32 // To is negative if it is unknown
 	Epoch    int32
@@ -102,7 +101,7 @@ func only(body tape.Value) tape.Value {
 
 // step returns the step of an exchange, and notes which controllers take part.
 func (c *Cluster) step(x *exchange, from, epoch int64) Step {
-	s := Step{Seen: x.began(), API: x.API, Version: x.Version, From: int32(from), To: -1, Epoch: int32(epoch)}
+	s := Step{Seen: x.began(), API: x.API, From: int32(from), To: -1, Epoch: int32(epoch)}
 	sender := c.node(from)
 	sender.IsController = true
 	for v := range x.request().Get("LeaderEndpoints").Elements() {

@@ -40,7 +40,6 @@ func (s SettingSource) String() string {
 // Settings are those of a topic or broker in the last DescribeConfigs, without the secret ones. Topics share
 // equal settings, so that each takes one word.
 type Settings struct {
-	Seen
 	all []unique.Handle[Setting] // sorted by name
 }
 
@@ -115,8 +114,8 @@ func (s *Settings) Duration(name string) (time.Duration, bool) {
 const maxSetting = 1000
 
 // settings reads the settings of a resource.
-func (c *Cluster) settings(list tape.Value, seen Seen) *Settings {
-	s := &Settings{Seen: seen}
+func (c *Cluster) settings(list tape.Value) *Settings {
+	s := &Settings{}
 	for v := range list.Elements() {
 		name, value := validText(v.Get("Name")), v.Get("Value")
 		isSecret := v.Get("IsSensitive").Bool() || c.codec.Catalog.IsSecretSetting(name)
@@ -148,6 +147,6 @@ func (c *Cluster) describeBroker(result tape.Value, s Seen) {
 	id, err := strconv.ParseInt(result.Get("ResourceName").Text(), 10, 32)
 	n := c.Node(int32(id))
 	if err == nil && n != nil && result.Get("ResourceType").Int() == brokerResource {
-		n.Settings = c.settings(result.Get("Configs"), s)
+		n.Settings = c.settings(result.Get("Configs"))
 	}
 }

@@ -20,7 +20,6 @@ type Standing struct {
 	Topic     string
 	Cursors   []*model.Cursor // in the order of its heads
 	HasReader bool
-	IsVisit   bool
 }
 
 // Concerned returns the cursors that the state is about.
@@ -58,7 +57,7 @@ var Standings = check.NewSign(func(q *check.Pass) (all []*Standing) {
 		}
 		u := same[0]
 		p := presentOf(q, same)
-		s := &Standing{Group: u.Group, Topic: u.Partition.Topic, Cursors: same, HasReader: p.HasReader, IsVisit: p.IsVisit}
+		s := &Standing{Group: u.Group, Topic: u.Partition.Topic, Cursors: same, HasReader: p.HasReader}
 		s.Standing = flow.Judge(&u.Flow.Flow, p, toleranceOf(q, same))
 		if s.IsGone() && u.Flow.IsDropped() {
 			s.Parts = nil // its records do not wait for the group, whatever happens to that

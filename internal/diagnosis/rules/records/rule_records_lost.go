@@ -88,12 +88,12 @@ func findRecordsLost(q *check.Pass) {
 		if delivered > 0 {
 			f.Say("Consumers had received %s of them already", words.Number(delivered))
 		}
-		explainLoss(q, f, all[0].Log)
+		explainLoss(f, all[0].Log)
 	}
 }
 
 // explainLoss adds what has allowed the loss in a log.
-func explainLoss(q *check.Pass, f *check.Draft, l *audit.Log) {
+func explainLoss(f *check.Draft, l *audit.Log) {
 	const leaderOnly = 1
 	loss := l.AllLost()
 	if loss.Written.Known() {
