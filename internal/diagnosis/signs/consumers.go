@@ -13,11 +13,13 @@ import (
 // AllCursors are in the order of their partitions.
 var AllCursors = check.NewSign(func(q *check.Pass) []*model.Cursor {
 	all := q.Cursors()
-	slices.SortStableFunc(all, func(a, b *model.Cursor) int {
-		return words.ComparePlaces(a.Partition.Place, b.Partition.Place)
-	})
+	slices.SortStableFunc(all, compareCursors)
 	return all
 })
+
+func compareCursors(a, b *model.Cursor) int {
+	return words.ComparePlaces(a.Partition.Place, b.Partition.Place)
+}
 
 // Cursors returns the cursors for which a condition holds, in the order of their partitions.
 func Cursors(q *check.Pass, holds func(*model.Cursor) bool) []*model.Cursor {

@@ -93,11 +93,8 @@ func InflowOf(q *check.Pass, topic string) *Inflow {
 
 // CursorsByTopic has the cursors of the groups in each topic.
 var CursorsByTopic = check.NewSign(func(q *check.Pass) map[string][]*model.Cursor {
-	all := map[string][]*model.Cursor{}
-	for _, u := range Cursors(q, func(u *model.Cursor) bool { return u.Group != nil }) {
-		all[u.Partition.Topic] = append(all[u.Partition.Topic], u)
-	}
-	return all
+	ofGroups := Cursors(q, func(u *model.Cursor) bool { return u.Group != nil })
+	return IndexBy(ofGroups, func(u *model.Cursor) string { return u.Partition.Topic })
 })
 
 // FirstSubscribers has a group for each topic that members subscribe to.

@@ -8,7 +8,6 @@ import (
 	"github.com/kscope/kscope/internal/diagnosis/check"
 	"github.com/kscope/kscope/internal/diagnosis/flow"
 	"github.com/kscope/kscope/internal/diagnosis/model"
-	"github.com/kscope/kscope/internal/diagnosis/words"
 )
 
 // HasOffset reports whether the group of a cursor is known to have committed an offset.
@@ -84,13 +83,8 @@ func IsWithinInterval(q *check.Pass, u *model.Cursor, length time.Duration) bool
 
 // uncommitted has the cursors of each group for the selected partitions in which it lacks an offset.
 var uncommitted = check.NewSign(func(q *check.Pass) map[*model.Group][]*model.Cursor {
-	all := map[*model.Group][]*model.Cursor{}
-	for _, u := range q.Uncommitted() {
-		if q.Covers(u.Partition.Topic) {
-			all[u.Group] = append(all[u.Group], u)
-		}
-	}
-	return all
+	covered := lists.Where(q.Uncommitted(), func(u *model.Cursor) bool { return q.Covers(u.Partition.Topic) })
+	return IndexBy(covered, func(u *model.Cursor) *model.Group { return u.Group })
 })
 
 // WithUncommitted returns the cursors of a group in the order of their partitions, with those at the start of the log
@@ -100,8 +94,6 @@ func WithUncommitted(q *check.Pass, g *model.Group, all []*model.Cursor) []*mode
 		return all
 	}
 	all = append(lists.Where(all, HasOffset), uncommitted.Of(q)[g]...)
-	slices.SortStableFunc(all, func(a, b *model.Cursor) int {
-		return words.ComparePlaces(a.Partition.Place, b.Partition.Place)
-	})
+	slices.SortStableFunc(all, compareCursors)
 	return all
 }

@@ -26,11 +26,7 @@ func ComparePaths(a, b *timing.Path) int {
 
 // PathsTo are the paths to each broker.
 var PathsTo = check.NewSign(func(q *check.Pass) map[netip.AddrPort][]*timing.Path {
-	all := map[netip.AddrPort][]*timing.Path{}
-	for _, p := range AllPaths.Of(q) {
-		all[p.Broker] = append(all[p.Broker], p)
-	}
-	return all
+	return IndexBy(AllPaths.Of(q), func(p *timing.Path) netip.AddrPort { return p.Broker })
 })
 
 var endpointsByAddr = check.NewSign(func(q *check.Pass) map[netip.AddrPort]*model.Endpoint {

@@ -82,20 +82,13 @@ var GroupReadings = check.NewSign(func(q *check.Pass) map[*model.Group][]*audit.
 
 // ClientFlows has the flows of each client.
 var ClientFlows = check.NewSign(func(q *check.Pass) map[*model.Client][]*audit.Production {
-	all := map[*model.Client][]*audit.Production{}
-	for _, f := range Productions.Of(q) {
-		all[f.Client] = append(all[f.Client], f)
-	}
-	return all
+	return IndexBy(Productions.Of(q), func(f *audit.Production) *model.Client { return f.Client })
 })
 
 // TopicLogs has the logs of each topic.
 var TopicLogs = check.NewSign(func(q *check.Pass) map[string][]*audit.Log {
-	all := map[string][]*audit.Log{}
-	for _, l := range lists.Where(Logs.Of(q), func(l *audit.Log) bool { return !l.Partition.IsReplaced() }) {
-		all[l.Partition.Topic] = append(all[l.Partition.Topic], l)
-	}
-	return all
+	current := lists.Where(Logs.Of(q), func(l *audit.Log) bool { return !l.Partition.IsReplaced() })
+	return IndexBy(current, func(l *audit.Log) string { return l.Partition.Topic })
 })
 
 // FlowsPromptly reports whether the traffic has records whose delay would be a finding.

@@ -9,7 +9,6 @@ import (
 	"github.com/kscope/kscope/internal/diagnosis/check"
 	"github.com/kscope/kscope/internal/diagnosis/flow"
 	"github.com/kscope/kscope/internal/diagnosis/model"
-	"github.com/kscope/kscope/internal/diagnosis/words"
 	"github.com/kscope/kscope/internal/traffic"
 )
 
@@ -37,7 +36,7 @@ func (s *Standing) Concerns(u *model.Cursor) bool {
 func (s *Standing) PauseOf(u *model.Cursor) time.Duration { return s.Pauses[s.index(u)] }
 
 func (s *Standing) index(u *model.Cursor) int {
-	i, _ := slices.BinarySearchFunc(s.Cursors, u, func(a, b *model.Cursor) int { return words.ComparePlaces(a.Partition.Place, b.Partition.Place) })
+	i, _ := slices.BinarySearchFunc(s.Cursors, u, compareCursors)
 	return i
 }
 
@@ -53,7 +52,7 @@ var Standings = check.NewSign(func(q *check.Pass) (all []*Standing) {
 	}
 	for _, same := range lists.GroupBy(tracked, func(u *model.Cursor) *model.Consumption { return u.Flow }) {
 		if same[len(same)-1].FromStart {
-			slices.SortFunc(same, func(a, b *model.Cursor) int { return words.ComparePlaces(a.Partition.Place, b.Partition.Place) })
+			slices.SortFunc(same, compareCursors)
 		}
 		u := same[0]
 		p := presentOf(q, same)
@@ -76,11 +75,7 @@ var standingsByFlow = check.NewSign(func(q *check.Pass) map[*model.Consumption]*
 })
 
 var standingsByGroup = check.NewSign(func(q *check.Pass) map[*model.Group][]*Standing {
-	all := map[*model.Group][]*Standing{}
-	for _, s := range Standings.Of(q) {
-		all[s.Group] = append(all[s.Group], s)
-	}
-	return all
+	return IndexBy(Standings.Of(q), func(s *Standing) *model.Group { return s.Group })
 })
 
 // StandingsOf returns the states of the flows of a group.

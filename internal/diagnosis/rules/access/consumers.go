@@ -2,6 +2,7 @@ package access
 
 import (
 	"cmp"
+	"maps"
 	"net/netip"
 	"slices"
 
@@ -36,10 +37,7 @@ func isOwned(u *model.Cursor) bool { return u.Owner != nil }
 
 // cursorsOf has the cursors of each group, also for the partitions without an offset.
 var cursorsOf = check.NewSign(func(q *check.Pass) map[*model.Group][]*model.Cursor {
-	all := map[*model.Group][]*model.Cursor{}
-	for _, same := range signs.ByGroup(q) {
-		all[same[0].Group] = same
-	}
+	all := maps.Clone(signs.GroupCursors.Of(q))
 	for _, g := range q.Groups() {
 		all[g] = signs.WithUncommitted(q, g, all[g])
 	}

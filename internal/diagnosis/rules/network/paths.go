@@ -105,12 +105,9 @@ type hostAndBroker struct {
 
 // ignoredOn has the requests for which the clients on a path have waited in vain.
 var ignoredOn = check.NewSign(func(q *check.Pass) map[hostAndBroker][]model.Unanswered {
-	all := map[hostAndBroker][]model.Unanswered{}
-	for _, u := range signs.Unanswered(q, signs.WasIgnored) {
-		key := hostAndBroker{u.Client.Host, u.Endpoint.Addr}
-		all[key] = append(all[key], u)
-	}
-	return all
+	return signs.IndexBy(signs.Unanswered(q, signs.WasIgnored), func(u model.Unanswered) hostAndBroker {
+		return hostAndBroker{u.Client.Host, u.Endpoint.Addr}
+	})
 })
 
 // timeouts returns the requests on a route that got no response during some evidence.

@@ -32,12 +32,8 @@ var caseForged = &check.Case{
 }
 
 func findConnectionResets(q *check.Pass) {
-	aged := map[*model.Client][]model.Unanswered{}
-	for _, u := range signs.Unanswered(q, func(u model.Unanswered) bool {
-		return u.Reset && u.Age > 0 && u.ClosedBy == capture.Broker
-	}) {
-		aged[u.Client] = append(aged[u.Client], u)
-	}
+	isAged := func(u model.Unanswered) bool { return u.Reset && u.Age > 0 && u.ClosedBy == capture.Broker }
+	aged := signs.IndexBy(signs.Unanswered(q, isAged), func(u model.Unanswered) *model.Client { return u.Client })
 	for _, c := range signs.Clients(q, func(c *model.Client) bool {
 		return c.Resets.Count >= leastResets || c.Forged.Count >= leastForged
 	}) {

@@ -134,9 +134,6 @@ func contrastSize(q *check.Pass, f *check.Draft, x *model.Failure) {
 
 // writtenPartitions has the partitions of each topic that have accepted a batch.
 var writtenPartitions = check.NewSign(func(q *check.Pass) map[string][]*model.Partition {
-	all := map[string][]*model.Partition{}
-	for _, p := range signs.Partitions(q, func(p *model.Partition) bool { return p.Large.Known() }) {
-		all[p.Topic] = append(all[p.Topic], p)
-	}
-	return all
+	written := signs.Partitions(q, func(p *model.Partition) bool { return p.Large.Known() })
+	return signs.IndexBy(written, func(p *model.Partition) string { return p.Topic })
 })
