@@ -9,6 +9,7 @@ import (
 	"github.com/kscope/kscope/catalog"
 	kafka "github.com/kscope/kscope/exchange"
 	"github.com/kscope/kscope/internal/base/bounded"
+	"github.com/kscope/kscope/internal/base/lists"
 	"github.com/kscope/kscope/internal/diagnosis/model"
 	"github.com/kscope/kscope/subject"
 )
@@ -161,12 +162,7 @@ func (l *Log) fill(next int64, x *exchange) {
 	if isUsual || w.last.client == nil || next < from {
 		return
 	}
-	var doubtful []*attempt
-	for _, a := range w.open {
-		if a.Fate == Unanswered && !a.placed {
-			doubtful = append(doubtful, a)
-		}
-	}
+	doubtful := lists.Where(w.open, func(a *attempt) bool { return a.Fate == Unanswered && !a.placed })
 	n, sum := 0, int64(0)
 	for n < len(doubtful) && sum < next-from {
 		sum += int64(len(doubtful[n].records))

@@ -3,6 +3,8 @@ package audit
 import (
 	"slices"
 	"sort"
+
+	"github.com/kscope/kscope/internal/base/lists"
 )
 
 // Range is the offsets from From up to To, which is excluded.
@@ -22,12 +24,7 @@ func isOffset(n int64) bool { return 0 <= n && n < beyond }
 type Ranges []Range
 
 // Len returns the number of offsets.
-func (s Ranges) Len() (n int64) {
-	for _, r := range s {
-		n += r.Len()
-	}
-	return n
-}
+func (s Ranges) Len() int64 { return lists.Total(s, Range.Len) }
 
 // End returns the offset after the last one, or 0.
 func (s Ranges) End() int64 {

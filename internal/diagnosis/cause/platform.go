@@ -4,6 +4,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/kscope/kscope/internal/base/lists"
 	"github.com/kscope/kscope/internal/protocol/facts"
 )
 
@@ -13,7 +14,6 @@ type Platform string
 // platform is an entry of data/platforms.txt.
 type platform struct {
 	id    Platform
-	name  string
 	signs []string // in lower case
 }
 
@@ -52,15 +52,11 @@ func (s *settings) addPlatform(e facts.Entry) error {
 			return e.Errorf("%q needs %d bytes", sign, MinPrefix)
 		}
 	}
-	s.platforms = append(s.platforms, &platform{Platform(e.Text), e.Fields[0].Text, signs})
+	s.platforms = append(s.platforms, &platform{Platform(e.Text), signs})
 	return nil
 }
 
 // symptom returns the signs of a platform as phrases in logs.
 func (p platform) symptom() *Symptom {
-	s := &Symptom{On: p.id}
-	for _, sign := range p.signs {
-		s.Phrases = append(s.Phrases, Phrase(sign))
-	}
-	return s
+	return &Symptom{On: p.id, Phrases: lists.Each(p.signs, func(sign string) Phrase { return Phrase(sign) })}
 }

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/kscope/kscope/internal/base/lists"
 	"github.com/kscope/kscope/internal/diagnosis/cause/risk"
 	"github.com/kscope/kscope/internal/protocol/facts"
 )
@@ -81,13 +82,8 @@ func (c Cause) selected(l Library, on []Platform) []remedy {
 	if i < 0 {
 		i = slices.IndexFunc(c.remedies, func(r remedy) bool { return slices.Contains(r.libraries, l) })
 	}
-	all := []remedy{c.remedies[max(i, 0)]}
-	for _, r := range c.remedies {
-		if r.on != nil && isOn(r.on.id) {
-			all = append(all, r)
-		}
-	}
-	return all
+	additions := lists.Where(c.remedies, func(r remedy) bool { return r.on != nil && isOn(r.on.id) })
+	return append([]remedy{c.remedies[max(i, 0)]}, additions...)
 }
 
 // GeneralRemedy returns the remedy for readers of whom nothing is known. It has the settings of Java,

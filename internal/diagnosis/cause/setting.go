@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"github.com/kscope/kscope/internal/base/lazy"
+	"github.com/kscope/kscope/internal/base/lists"
 	"github.com/kscope/kscope/internal/protocol/facts"
 )
 
@@ -70,13 +71,8 @@ type names struct {
 }
 
 func (s *settings) names(l Library, on []Platform) names {
-	n := names{rows: s.rows, library: l}
-	for _, d := range s.dialects {
-		if s.applies(d.platform, l, on) {
-			n.dialects = append(n.dialects, d)
-		}
-	}
-	return n
+	dialects := lists.Where(s.dialects, func(d dialect) bool { return s.applies(d.platform, l, on) })
+	return names{rows: s.rows, library: l, dialects: dialects}
 }
 
 func (n names) isFramework() bool {

@@ -2,6 +2,8 @@ package logline
 
 import (
 	"bytes"
+	"cmp"
+	"maps"
 	"slices"
 	"strings"
 	"time"
@@ -151,10 +153,7 @@ func messageOf(line string) string {
 	if texts != nil && (line[0] == '{' || strings.Contains(line, "level=")) {
 		return strings.Join(texts, ": ")
 	}
-	if text := logger().ReplaceAllString(line[len(preamble().FindString(line)):], ""); text != "" {
-		return text
-	}
-	return line
+	return cmp.Or(logger().ReplaceAllString(line[len(preamble().FindString(line)):], ""), line)
 }
 
 // summary returns the message of a line for the output.
@@ -164,10 +163,8 @@ func summary(line string) string {
 }
 
 // unknowns returns the failures that no phrase explains, in the order of the log.
-func (l *Log) unknowns() (all []*unknown) {
-	for _, u := range l.unknown {
-		all = append(all, u)
-	}
+func (l *Log) unknowns() []*unknown {
+	all := slices.Collect(maps.Values(l.unknown))
 	slices.SortStableFunc(all, func(a, b *unknown) int { return a.began.order - b.began.order })
 	return all
 }

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/kscope/kscope/internal/base/lazy"
+	"github.com/kscope/kscope/internal/base/lists"
 	"github.com/kscope/kscope/internal/diagnosis/cause"
 	"github.com/kscope/kscope/internal/diagnosis/finding"
 )
@@ -53,10 +54,7 @@ func codecOf(t *tally) string {
 
 // valuesOf returns the values of a problem whose texts are complete.
 func (l *Log) valuesOf(t *tally, p *Problem) finding.Values {
-	var platforms []string
-	for _, on := range l.platformsOf(t) {
-		platforms = append(platforms, string(on))
-	}
+	platforms := lists.Each(l.platformsOf(t), func(on cause.Platform) string { return string(on) })
 	var brokers []string
 	for _, e := range t.episodes {
 		if !e.back.exists() {

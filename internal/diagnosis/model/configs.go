@@ -13,7 +13,7 @@ func (c *Cluster) describeConfigs(x *exchange) {
 			continue
 		}
 		if v.Get("ResourceType").Int() != topicResource {
-			c.describeBroker(v, x.Seen)
+			c.describeBroker(v)
 			continue
 		}
 		topic := validText(v.Get("ResourceName"))

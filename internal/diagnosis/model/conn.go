@@ -239,9 +239,7 @@ func (x *exchange) isOverdue() bool {
 // resumes adds an overdue response after a time without any.
 func (c *Cluster) resumes(x *exchange, e *Endpoint) {
 	from := x.Seen.At.Add(-x.Service)
-	if from.Before(e.quiet.From) {
-		from = e.quiet.From
-	}
+	from = Later(from, e.quiet.From)
 	p := e.Pauses.Last()
 	if p == nil || p.To != e.quiet.To {
 		p = &Pause{Period: Period{from, e.quiet.To}}

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/kscope/kscope/internal/base/bounded"
+	"github.com/kscope/kscope/internal/base/lists"
 	"github.com/kscope/kscope/internal/row"
 	"github.com/kscope/kscope/internal/text/prose"
 	"github.com/kscope/kscope/record"
@@ -132,9 +133,7 @@ func (c *Cluster) fail(r *results, name string, p *row.Part) {
 		return
 	}
 	f.Add(x.Seen, x.Weight)
-	if !slices.Contains(f.APIs, x.API) {
-		f.APIs = append(f.APIs, x.API)
-	}
+	f.APIs = lists.AppendNew(f.APIs, x.API)
 	if x.BrokerAddr != "" {
 		bounded.Insert(&f.Brokers, c.budget, kindFailedAt, x.BrokerAddr)
 	}

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/kscope/kscope/internal/base/lists"
 	"github.com/kscope/kscope/internal/diagnosis/flow"
 	"github.com/kscope/kscope/internal/traffic"
 )
@@ -72,9 +73,7 @@ func formerWork(old *Group, past *traffic.GroupHistory) *FormerWork {
 	}
 	for _, u := range past.Cursors {
 		w.stored[Place{u.Topic, u.Partition}] = u.Last
-		if !slices.Contains(w.topics, u.Topic) {
-			w.topics = append(w.topics, u.Topic)
-		}
+		w.topics = lists.AppendNew(w.topics, u.Topic)
 	}
 	return w
 }

@@ -8,6 +8,7 @@ import (
 	"time"
 	"unique"
 
+	"github.com/kscope/kscope/internal/base/lists"
 	"github.com/kscope/kscope/internal/secret/urlsecret"
 	"github.com/kscope/kscope/internal/text/prose"
 	"github.com/kscope/kscope/tape"
@@ -44,14 +45,11 @@ type Settings struct {
 }
 
 // All returns the settings in the order of their names.
-func (s *Settings) All() (all []Setting) {
+func (s *Settings) All() []Setting {
 	if s == nil {
 		return nil
 	}
-	for _, h := range s.all {
-		all = append(all, h.Value())
-	}
-	return all
+	return lists.Each(s.all, unique.Handle[Setting].Value)
 }
 
 // Changed returns the settings that do not come from a default.
@@ -142,7 +140,7 @@ func sourceIn(setting tape.Value) SettingSource {
 }
 
 // describeBroker reads a result of DescribeConfigs if it is about a single broker.
-func (c *Cluster) describeBroker(result tape.Value, s Seen) {
+func (c *Cluster) describeBroker(result tape.Value) {
 	const brokerResource = 4
 	id, err := strconv.ParseInt(result.Get("ResourceName").Text(), 10, 32)
 	n := c.Node(int32(id))

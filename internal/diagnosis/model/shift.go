@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/kscope/kscope/internal/base/bounded"
+	"github.com/kscope/kscope/internal/base/lists"
 	"github.com/kscope/kscope/internal/secret/urlsecret"
 	"github.com/kscope/kscope/internal/text/prose"
 	"github.com/kscope/kscope/tape"
@@ -63,10 +64,7 @@ func (c *Cluster) relist(p *Partition, kind ShiftKind, brokers *Value[[]int32], 
 }
 
 func idsText(ids []int32) string {
-	var all []string
-	for _, id := range slices.Sorted(slices.Values(ids)) {
-		all = append(all, strconv.Itoa(int(id)))
-	}
+	all := lists.Each(slices.Sorted(slices.Values(ids)), func(id int32) string { return strconv.Itoa(int(id)) })
 	return "[" + strings.Join(all, ", ") + "]"
 }
 

@@ -8,6 +8,7 @@ import (
 
 	"go.yaml.in/yaml/v3"
 
+	"github.com/kscope/kscope/internal/base/lists"
 	"github.com/kscope/kscope/internal/file/yamldoc"
 )
 
@@ -119,12 +120,7 @@ func (c *compose) elements(l layers, key string) (all []*yaml.Node) {
 }
 
 // below returns the mappings of a key.
-func (c *compose) below(l layers, key string) (all layers) {
-	for _, n := range l.all(key) {
-		all = append(all, c.mapping(n))
-	}
-	return all
-}
+func (c *compose) below(l layers, key string) layers { return lists.Each(l.all(key), c.mapping) }
 
 // keys returns the first node of each key.
 func (l layers) keys() (all []*yaml.Node) {

@@ -43,9 +43,7 @@ type TopicUse struct {
 // LastWrite returns the time of the last batch of any client.
 func (u TopicUse) LastWrite() (last time.Time) {
 	for _, f := range u.Productions {
-		if f.Last.After(last) {
-			last = f.Last
-		}
+		last = model.Later(last, f.Last)
 	}
 	return last
 }

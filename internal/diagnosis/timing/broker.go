@@ -6,6 +6,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/kscope/kscope/internal/base/lists"
 	"github.com/kscope/kscope/internal/diagnosis/model"
 )
 
@@ -190,9 +191,7 @@ func (b *Broker) add(x *exchange, class Class, own time.Duration, cluster *model
 	if silence := b.silence.Length(now); now.Sub(b.silence.To) < own/4 && silence > own*3/4 {
 		d.silence = max(d.silence, min(silence, own))
 	}
-	if !slices.Contains(d.APIs, x.API) {
-		d.APIs = append(d.APIs, x.API)
-	}
+	d.APIs = lists.AppendNew(d.APIs, x.API)
 	if len(d.Paths) < maxClients && !slices.Contains(d.Paths, x.conn.path) {
 		d.Paths = append(d.Paths, x.conn.path)
 	}

@@ -3,6 +3,7 @@ package risk
 import (
 	"strings"
 
+	"github.com/kscope/kscope/internal/base/lists"
 	"github.com/kscope/kscope/internal/text/prose"
 )
 
@@ -40,11 +41,7 @@ type Step struct {
 
 // String returns the step after its risks: "Can lose data: Skip the record."
 func (s Step) String() string {
-	var harms []string
-	for _, k := range s.Risks {
-		harms = append(harms, k.Harm())
-	}
-	return "Can " + prose.List(harms) + ": " + s.Text
+	return "Can " + prose.List(lists.Each(s.Risks, Kind.Harm)) + ": " + s.Text
 }
 
 // After returns a harmless remedy followed by risky steps, for outputs that have one text for both.

@@ -3,6 +3,7 @@ package access
 import (
 	"slices"
 
+	"github.com/kscope/kscope/internal/base/lists"
 	"github.com/kscope/kscope/internal/diagnosis/acl"
 	"github.com/kscope/kscope/internal/diagnosis/check"
 	"github.com/kscope/kscope/internal/diagnosis/signs"
@@ -37,10 +38,9 @@ func findWriteMissing(q *check.Pass) {
 		if users == nil {
 			users = general
 		}
-		var all []*refusal
-		for _, user := range users {
-			all = append(all, p.refusalOf(acl.Request{Resource: topic(in.Topic), Principal: user, Operation: acl.Write}))
-		}
+		all := lists.Each(users, func(user string) *refusal {
+			return p.refusalOf(acl.Request{Resource: topic(in.Topic), Principal: user, Operation: acl.Write})
+		})
 		if all == nil {
 			addNoWriter(q, p, in)
 		} else if !slices.Contains(all, nil) {

@@ -190,9 +190,7 @@ func sayInterruptions(f *check.Draft, all []*timing.Stall) {
 		if s.From.After(end) {
 			starts = append(starts, words.Clock(s.From))
 		}
-		if s.To.After(end) {
-			end = s.To
-		}
+		end = model.Later(end, s.To)
 	}
 	if len(starts) > 1 {
 		f.Say("That happened %s: at %s", words.Times(len(starts)), words.Some(starts))
