@@ -37,7 +37,7 @@ type Values struct {
 	Library   string // a cause.Library
 	Platforms []string
 
-	// These are only for an error without a known cause.
+	// These are only for an error without a known cause, or one that need not be about Kafka.
 	Error, Seen string        // its words, and a sentence with its count and its place
 	Age         time.Duration // from its first entry to the end of the log; 0 if that is unknown
 	IsFatal     bool          // it has ended the process

@@ -49,7 +49,7 @@ func (t *Track) endPause(p Point) time.Duration {
 	f, first, weight := t.flow, t.firstRecord(p.Offset), span{t.moved, p.At.UnixNano()}.length()
 	pause, isKnown := t.pause(first, p)
 	if first < p.Offset && t.stoodWith(first) >= Strict {
-		f.noteStop(t, first, t.lasted(t.stoodWith(first+Markers)))
+		f.noteStop(t, t.lasted(t.stoodWith(first+Markers)))
 	}
 	if isKnown {
 		if t.excused > 0 {

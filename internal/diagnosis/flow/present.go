@@ -25,7 +25,7 @@ type Head struct {
 	IsOvertaken bool
 	// Refused is since when the reader keeps going back to the record at the offset; zero if it does not.
 	Refused time.Time
-	// Retried is since when the reader has started anew so often that it would have passed any record of that time; or zero.
+	// Retried is since when the reader has restarted so often that it would have passed any record of that time; or zero.
 	Retried time.Time
 }
 

@@ -151,7 +151,6 @@ func (j *judge) doubt() (lack Lack, left time.Duration) {
 type Stop struct {
 	From, To time.Time
 	Tracks   []*Track
-	Offset   int64 // at which the first of them stood
 	Peak     Peak
 
 	before rhythm
@@ -160,7 +159,7 @@ type Stop struct {
 func (s *Stop) span() span { return span{s.From.UnixNano(), s.To.UnixNano()} }
 
 // noteStop notes a long pause of a track, with the rhythm before it.
-func (f *Flow) noteStop(t *Track, offset int64, s span) {
+func (f *Flow) noteStop(t *Track, s span) {
 	switch old := f.stop; {
 	case s.length() < Strict:
 	case old != nil && s.isSame(old.span()):
@@ -170,8 +169,7 @@ func (f *Flow) noteStop(t *Track, offset int64, s span) {
 		old.From, old.To = time.Unix(0, min(s.from, old.span().from)), time.Unix(0, max(s.to, old.span().to))
 	case old == nil || s.length() > old.span().length():
 		f.stop = &Stop{
-			From: time.Unix(0, s.from), To: time.Unix(0, s.to), Tracks: []*Track{t}, Offset: offset,
-			before: f.pauses.rhythm(),
+			From: time.Unix(0, s.from), To: time.Unix(0, s.to), Tracks: []*Track{t}, before: f.pauses.rhythm(),
 		}
 	}
 }

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"slices"
 	"strconv"
+	"strings"
 
 	"github.com/kscope/kscope/internal/base/lists"
 	"github.com/kscope/kscope/internal/diagnosis/check"
@@ -28,10 +29,11 @@ func WithLogs(q *check.Pass, all, logged finding.Incidents) finding.Incidents {
 		others = takeLoggedEffects(q, others, own)
 	}
 	for _, own := range slices.Concat(blocking, others) {
+		if !slices.Contains(blocking, own) && quoteInStop(q, all, own) {
+			continue
+		}
 		if own.Severity() == finding.Notice {
-			if !quoteInStop(q, all, own) {
-				all = append(all, own)
-			}
+			all = append(all, own)
 			continue
 		}
 		if n := slices.IndexFunc(all, func(in *finding.Incident) bool { return wasStuckAt(q, in, own.Root()) }); n >= 0 {
@@ -46,8 +48,9 @@ func WithLogs(q *check.Pass, all, logged finding.Incidents) finding.Incidents {
 	return all.Sorted()
 }
 
-// quoteInStop gives an error without a known cause to the only stop of its group with which it can have begun, and
-// reports whether there is one. The log ends before now, so its age needs no common clock.
+// quoteInStop gives an error of the application to the only stop of its group with which it can have begun, and reports
+// whether there is one. The log ends before now, so its age needs no common clock. A known cause that other software has
+// too, such as a refused connection, is one of the application if the consumers get as far as their records.
 func quoteInStop(q *check.Pass, all finding.Incidents, own *finding.Incident) bool {
 	logged := own.Root()
 	v := &logged.Log.Values
@@ -56,9 +59,13 @@ func quoteInStop(q *check.Pass, all finding.Incidents, own *finding.Incident) bo
 		isOfGroup := slices.Contains(bareStops, f.Rule) && agree(f.Subject.Group, logged.Subject.Group)
 		isUnexplained := in.Severity() > finding.Notice && !in.IsOver() && (IsSymptom(in) || f.Offset != nil)
 		hasBegunWithIt := v.IsFatal || v.Age <= q.Now.Sub(cmp.Or(in.Course.History.Start, f.Onset))+recoveryTime
-		return isOfGroup && isUnexplained && hasBegunWithIt
+		isOwnError := logged.Cause == "" || !isDeserted(f) || f.Offset != nil
+		return isOfGroup && isUnexplained && hasBegunWithIt && isOwnError
 	})
-	if v.Error == "" || len(stops) != 1 || stops[0].Has((*finding.Finding).IsLogged) {
+	if len(stops) > 1 { // a log is often named after its service
+		stops = lists.Where(stops, func(in *finding.Incident) bool { return strings.Contains(logged.Log.File, in.Lead().Subject.Group) })
+	}
+	if v.Error == "" || logged.IsOver || own.Triage.Folded || len(stops) != 1 || stops[0].Has((*finding.Finding).IsLogged) {
 		return false
 	}
 	f := stops[0].Lead()

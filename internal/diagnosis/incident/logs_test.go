@@ -141,6 +141,9 @@ func TestStopQuotesAnUnknownErrorThatBeganWithIt(t *testing.T) {
 		"false: two groups stand":       func() { stops = append(stops, stopOf("audit")) },
 		"true: the log names the first": func() { stops, logged.Subject.Group = append(stops, stopOf("audit")), "billing" },
 		"false: it names another one":   func() { logged.Subject.Group = "audit" },
+		"true: its file has the name":   func() { stops, logged.Log.File = append(stops, stopOf("audit")), "billing-1.log" },
+		"true: others have it too":      func() { logged.Cause, logged.Severity = "connection-refused", finding.Warning },
+		"false: it may be of Kafka":     func() { logged.Cause, stops[0].Rule = "connection-refused", "no-members" },
 		"false: the stop is over":       func() { stops[0].IsOver = true },
 	})
 }

@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/kscope/kscope/internal/base/lazy"
 	"github.com/kscope/kscope/internal/diagnosis/cause"
@@ -40,11 +41,7 @@ func (l *Log) addGuesses(r *Report, all []*tally) []*tally {
 		isListed := isNotable && !u.hasPhrase && strings.Trim(text, `",`) != ""
 		isExplained := func(o *tally) bool { return o.began == u.began && o.exception == text }
 		if isListed && !slices.ContainsFunc(all, isExplained) {
-			age, isTimed := u.history.end.since(u.began)
-			if !isTimed {
-				age = 0
-			}
-			r.Unknown = append(r.Unknown, Unknown{text, u.count, u.first, u.time, u.fatalEnd() != nil, age})
+			r.Unknown = append(r.Unknown, Unknown{text, u.count, u.first, u.time, u.fatalEnd() != nil, u.history.ageOf(u.began)})
 			r.Unexplained += u.count
 		}
 	}
@@ -197,4 +194,12 @@ func (l *Log) settingIn(message string) string {
 		}
 	}
 	return ""
+}
+
+// ageOf returns the time from a moment to the end of the log, or 0 if that lacks times.
+func (h *history) ageOf(m moment) time.Duration {
+	if age, isTimed := h.end.since(m); isTimed {
+		return age
+	}
+	return 0
 }

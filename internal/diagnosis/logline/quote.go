@@ -30,10 +30,13 @@ type passage struct{ line, phrase string }
 // quote returns the words of the line that the short form has. A guess has no passage.
 func (c *clue) quote() string { return quoteOf(cmp.Or(c.passage.line, c.line), c.passage.phrase) }
 
+// underline matches the marks below a line of code in a traceback.
+var underline = lazy.Compile(`\s+~*\^{3,}[~^…]*`)
+
 // quoteOf returns the sentence of a line that has a phrase, without the parts that a logger has added. Of a long
 // sentence, it returns the clauses around the phrase. The line must be masked. The phrase "" selects the first sentence.
 func quoteOf(line, phrase string) string {
-	line, phrase = withoutLengths(line), withoutLengths(phrase)
+	line, phrase = underline().ReplaceAllString(withoutLengths(line), ""), withoutLengths(phrase)
 	if message := messageOf(line); strings.Contains(message, phrase) {
 		line = message
 	}

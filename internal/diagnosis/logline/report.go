@@ -348,6 +348,10 @@ func (l *Log) problem(t *tally, addr string) Problem {
 		p.Doubt, p.Exception = strings.TrimSpace(p.Doubt+" "+otherReason), ""
 	}
 	p.values = l.valuesOf(t, &p)
+	if t.doubt == notKafka { // it can be an error of the application like any unknown one
+		v, first := &p.values, t.spells[0]
+		v.Error, v.Seen, v.Age, v.IsFatal = p.quote, seenAt(p.Count, p.Time, p.First)+".", first.history.ageOf(first.began.moment), p.IsFatal
+	}
 	return p
 }
 

@@ -46,6 +46,8 @@ type Cluster struct {
 	Holds      []traffic.Abort
 	// Quotas are those for consumers in an Asked cluster, and WriteQuotas those for producers.
 	Quotas, WriteQuotas []Quota
+	// Running are the groups that an Asked cluster has lately listed as stable, before any description of them.
+	Running map[string]time.Time
 	// ACLs are all those of an Asked cluster.
 	ACLs Value[*acl.List]
 

@@ -9,6 +9,7 @@ import (
 
 	"github.com/kscope/kscope/capture"
 	"github.com/kscope/kscope/internal/base/bounded"
+	"github.com/kscope/kscope/internal/diagnosis/flow"
 	"github.com/kscope/kscope/internal/traffic"
 	"github.com/kscope/kscope/tape"
 )
@@ -63,7 +64,7 @@ func describingAPIs() map[string]*api {
 		"DescribeConfigs":           {read: (*Cluster).describeConfigs, tool: true},
 		"DescribeTopicPartitions":   {read: (*Cluster).describeTopics, tool: true},
 		"DescribeCluster":           {read: (*Cluster).describeCluster, tool: true},
-		"ListGroups":                {tool: true},
+		"ListGroups":                {read: (*Cluster).listGroups, tool: true},
 	}
 }
 
@@ -77,6 +78,21 @@ func (c *Cluster) Watched() time.Duration {
 
 // OnlyDescribed reports whether the members of a group are known from its coordinator alone.
 func (g *Group) OnlyDescribed() bool { return g.Status.Known() && g.Heard == g.Status.heard }
+
+func (c *Cluster) listGroups(x *exchange) {
+	if !c.Asked {
+		return
+	}
+	if c.Running == nil {
+		c.Running = map[string]time.Time{}
+	}
+	maps.DeleteFunc(c.Running, func(_ string, at time.Time) bool { return x.Seen.At.Sub(at) > flow.Default })
+	for v := range x.response().Get("Groups").Elements() {
+		if name := validText(v.Get("GroupId")); v.Get("GroupState").Text() == "Stable" && c.Group(name) == nil {
+			c.Running[name] = x.Seen.At
+		}
+	}
+}
 
 func (c *Cluster) describeGroups(x *exchange) {
 	for v := range x.response().Get("Groups").Elements() {

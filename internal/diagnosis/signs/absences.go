@@ -2,6 +2,7 @@ package signs
 
 import (
 	"cmp"
+	"maps"
 	"slices"
 	"strings"
 	"time"
@@ -107,8 +108,8 @@ func successorOf(q *check.Pass, u *model.Cursor, left time.Time) string {
 }
 
 // NewReader returns a group with members that has begun to read the topic of a stopped flow since then, and whose name
-// contains that of the stopped one, or is a part of it. It returns nil if there is none.
-func NewReader(q *check.Pass, s *Standing) *model.Group {
+// contains that of the stopped one, or is a part of it. It returns "" if there is none.
+func NewReader(q *check.Pass, s *Standing) string {
 	for _, u := range CursorsByTopic.Of(q)[s.Topic] {
 		if u.Flow == nil || u.Group == nil || u.Group == s.Group || !HasMembers(u.Group) {
 			continue
@@ -116,10 +117,21 @@ func NewReader(q *check.Pass, s *Standing) *model.Group {
 		began, a, b := u.Flow.First(), Unversioned(u.Group), Unversioned(s.Group)
 		isNew := began.After(s.Since.Add(-HandoverTime)) && began.Sub(cmp.Or(u.Flow.Recalled, q.Start)) > StallTime
 		if isNew && (strings.Contains(a, b) || strings.Contains(b, a)) {
-			return u.Group
+			return u.Group.Name
 		}
 	}
-	return nil
+	return ""
+}
+
+// OtherVersion returns a stable group that the check has left out, and whose name differs from that of a group only in
+// its version. It returns "" if there is none.
+func OtherVersion(q *check.Pass, g *model.Group) string {
+	for _, name := range slices.Sorted(maps.Keys(q.Running)) {
+		if q.Group(name) == nil && versionSuffix().ReplaceAllString(name, "") == Unversioned(g) {
+			return name
+		}
+	}
+	return ""
 }
 
 const (

@@ -16,16 +16,12 @@ func HasOffset(u *model.Cursor) bool {
 	return ok
 }
 
-// Progress returns the committed offset of a group, or its position if it has never committed, and
-// since when it is known to be there.
-func Progress(u *model.Cursor) (offset int64, since time.Time) {
+// Progress returns the committed offset of a group, or its position if it has never committed.
+func Progress(u *model.Cursor) int64 {
 	if u.HasOnlyPosition() {
-		return u.Position.V, u.Position.At
+		return u.Position.V
 	}
-	if at := u.Doubted(); !at.IsZero() {
-		return u.Committed.V, at
-	}
-	return u.Committed.V, u.Moved
+	return u.Committed.V
 }
 
 // LagOf returns the lag of a cursor, which counts from its position if the group has never committed.
@@ -50,7 +46,7 @@ func Waiting(u *model.Cursor) int64 {
 	if mayBeDone(u) {
 		return 0
 	}
-	offset, _ := Progress(u)
+	offset := Progress(u)
 	return min(LagOf(u)-(u.Unread(offset)-offset), u.Partition.End.V-u.Partition.Start.V)
 }
 

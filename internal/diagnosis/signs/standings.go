@@ -136,8 +136,17 @@ func isRead(u *model.Cursor) bool {
 		return true
 	case u.Flow.IsDropped():
 		return false
+	case awaitsAssignment(u):
+		return true
 	}
 	return u.Client != nil || u.Commits.Count > 0 && !isOfFormerMembers(u)
+}
+
+// awaitsAssignment reports whether the coordinator lists members for the group of a cursor, but not yet with their
+// partitions. A poll often meets a consumer that keeps starting like that.
+func awaitsAssignment(u *model.Cursor) bool {
+	g := u.Group
+	return g != nil && g.OnlyDescribed() && !u.FromStart && HasMembers(g) && IsOngoing(g.Status.Rebalancing)
 }
 
 // isOfFormerMembers reports whether the commits of a cursor are from before the present members, which have other topics.
@@ -232,7 +241,7 @@ func HasMembers(g *model.Group) bool {
 }
 
 func headOf(q *check.Pass, u *model.Cursor) flow.Head {
-	offset, _ := Progress(u)
+	offset := Progress(u)
 	if u.Flow.IsPositions {
 		offset = u.Position.V
 	}
@@ -288,6 +297,21 @@ func RunsSince(g *model.Group, since time.Time) []*model.Member {
 	return lists.Where(g.Former, func(m *model.Member) bool { return m.Joined.At.After(since) })
 }
 
+// KeepsStarting reports whether a described group has stopped, and all of its members have started since then. Its
+// rebalances are then evidence in that stop, and no problem of their own.
+func KeepsStarting(q *check.Pass, g *model.Group) bool {
+	return g.OnlyDescribed() && slices.ContainsFunc(StandingsOf(q, g), func(s *Standing) bool {
+		// Polls miss a member that ends at once, but not the epoch that it leaves.
+		wasMissed := !HasMembers(g) && RebalancesOf(g).Last.Sub(model.Later(s.Since, g.Status.Empty.From)) > flow.Strict
+		return s.State == flow.Stopped && (RunsSince(g, s.Since) != nil || wasMissed) && !hasMemberFrom(g, s.Since)
+	})
+}
+
+// hasMemberFrom reports whether a member of a group has joined before a time.
+func hasMemberFrom(g *model.Group, at time.Time) bool {
+	return slices.ContainsFunc(g.Members(), func(m *model.Member) bool { return m.Joined.At.Before(at) })
+}
+
 // retriedSince returns flow.Head.Retried. One start is enough at an odd record, and none is while a member stays.
 func retriedSince(u *model.Cursor) (at time.Time) {
 	tries := LeastRestarts
@@ -298,7 +322,7 @@ func retriedSince(u *model.Cursor) (at time.Time) {
 		return at
 	}
 	at = u.Group.Former[len(u.Group.Former)-tries].Joined.At
-	if slices.ContainsFunc(u.Group.Members(), func(m *model.Member) bool { return m.Joined.At.Before(at) }) {
+	if hasMemberFrom(u.Group, at) {
 		return time.Time{}
 	}
 	return at

@@ -195,7 +195,7 @@ func (c *cluster) Respond(_ context.Context, r *mock.Request) (object, error) {
 		var all []any
 		for name, g := range c.groups {
 			if r.Node.ID == 1 && code == 0 && !c.hides(g) && !c.loading {
-				all = append(all, object{"groupId": name, "groupType": g.kind, "protocolType": typeOf(name)})
+				all = append(all, object{"groupId": name, "groupState": g.state, "groupType": g.kind, "protocolType": typeOf(name)})
 			}
 		}
 		return object{"errorCode": code, "groups": all}, nil

@@ -9,26 +9,35 @@ import (
 	"github.com/kscope/kscope/internal/diagnosis/finding"
 )
 
-// lives say whether the group billing has its member in a round.
-var lives = map[string]func(round int) bool{
-	"hangs":    func(int) bool { return true },
-	"exits":    func(round int) bool { return round < 4 },
-	"restarts": func(round int) bool { return round%6 < 4 },
+// lives have the states of the group billing in each round, which repeat: its member is stable (S), joining (J),
+// killed and started again at once (K), or absent.
+var lives = map[string]string{
+	"hangs":     "S",
+	"exits":     "SSSS" + strings.Repeat(".", 80),
+	"restarts":  "SSSS..",
+	"is brief":  "JJS..J..",
+	"is killed": "SKJK" + strings.Repeat("J", 18),
 }
 
 // stopAt watches a group that stands after 50 values of JSON, before the given ones. From round 50 on, it is past them if
 // it skips. The result has the events, and the finding at round 45.
-func stopAt(t *testing.T, isAlive func(int) bool, skips bool, unread ...string) (events string, f *finding.Finding) {
+func stopAt(t *testing.T, life string, skips bool, unread ...string) (events string, f *finding.Finding) {
 	c, p, s := withLog(t, 50)
 	p.write(plain, values(50, `{"id":1}`)...)
 	p.write(plain, unread...)
 	events = c.events(s, 80, func(v service, round int) {
 		g := c.groups["billing"]
+		state := life[round%len(life)]
+		if g.members == nil || state == 'K' {
+			c.starts++
+		}
 		switch {
-		case !isAlive(round) && g.offsets[0] == 50:
+		case state == 'S' || g.offsets[0] > 50:
+			g.state, g.members = "Stable", [][]any{{0}}
+		case state == '.':
 			g.state, g.members = "Empty", nil
-		case g.members == nil:
-			g.state, g.members, c.starts = "Stable", [][]any{{0}}, c.starts+1
+		default:
+			g.state, g.members = "PreparingRebalance", [][]any{{}}
 		}
 		if round == 45 {
 			all := v.Incidents()
@@ -47,8 +56,8 @@ func stopAt(t *testing.T, isAlive func(int) bool, skips bool, unread ...string) 
 func hasSkip(f *finding.Finding) bool { return strings.Contains(fmt.Sprint(f.Steps), "kscope seek") }
 
 func TestStopIsOneIncidentWhateverItsMembersDo(t *testing.T) {
-	for name, isAlive := range lives {
-		events, f := stopAt(t, isAlive, true, slices.Concat([]string{"POISON"}, values(50, `{"id":1}`))...)
+	for name, life := range lives {
+		events, f := stopAt(t, life, true, slices.Concat([]string{"POISON"}, values(50, `{"id":1}`))...)
 		if f.Cause != "poison-record" || f.Offset == nil || *f.Offset != 50 || !hasSkip(f) {
 			t.Errorf("%s: got %s with %+v", name, f.Text, f.Steps)
 		}
@@ -59,8 +68,8 @@ func TestStopIsOneIncidentWhateverItsMembersDo(t *testing.T) {
 }
 
 func TestNewFormatIsNotSkipped(t *testing.T) {
-	for name, isAlive := range lives {
-		_, f := stopAt(t, isAlive, false, values(50, "a,1")...)
+	for name, life := range lives {
+		_, f := stopAt(t, life, false, values(50, "a,1")...)
 		if f.Cause != "poison-record" || hasSkip(f) || !strings.Contains(f.Remedy, "do not skip") {
 			t.Errorf("%s: got %s with %+v", name, f.Text, f.Steps)
 		}
@@ -71,5 +80,22 @@ func TestWhatKeepsStartingNeedsNoStart(t *testing.T) {
 	_, f := stopAt(t, lives["restarts"], false, values(50, `{"id":1}`)...)
 	if f.Rule != "stalled" || !strings.Contains(f.Headline.Now, "crashes at each start") || strings.Contains(f.Remedy, "Start") {
 		t.Errorf("got %s: %q with %q", f.Rule, f.Headline.Now, f.Remedy)
+	}
+}
+
+func TestNamedGroupNeedsNoStartBesideItsNextVersion(t *testing.T) {
+	c, p, s := withLog(t, 0)
+	p.write(plain, values(10, "x")...)
+	c.groups["billing-v2"] = &group{"classic", "Stable", "orders", []int64{10}, [][]any{{0}}}
+	c.groups["billing"].state, c.groups["billing"].members = "Empty", nil
+	s.Groups = []string{"billing"}
+	var f *finding.Finding
+	c.events(s, 30, func(v service, _ int) {
+		if all := v.Incidents(); len(all) > 0 {
+			f = all[0].Root()
+		}
+	})
+	if f == nil || !strings.Contains(f.Evidence.String(), `"billing-v2"`) || strings.Contains(f.Remedy, "Start") {
+		t.Errorf("got %+v", f)
 	}
 }

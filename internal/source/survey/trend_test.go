@@ -81,7 +81,7 @@ func TestTrends(t *testing.T) {
 			`notice idle-members: Consumer "billing-2" of group "billing" got no partition. The group has 3 members for the 2 partitions of "orders"…`,
 		}},
 		"rebalance": {seconds: 20, before: func(g *group) { g.state = "PreparingRebalance" }, want: []string{
-			`warning long-rebalance: Group "billing" has been rebalancing for …PreparingRebalance…`,
+			`warning long-rebalance: Group "billing" has been rebalancing for …PreparingRebalance…`, "effect stalled: …",
 		}},
 		"no commits": {seconds: 20, before: func(g *group) { g.offsets = nil }, want: []string{"notice no-commits: …orders/0 and orders/1. …counts from the start of the log…"}},
 	} {

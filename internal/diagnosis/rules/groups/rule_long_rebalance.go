@@ -54,6 +54,9 @@ func findLongRebalance(q *check.Pass) {
 		if !signs.IsOngoing(s.Rebalancing) || length < least {
 			continue // the group is stable, or may soon be
 		}
+		if signs.KeepsStarting(q, g) {
+			continue // the coordinator waits for the session of a process that has ended
+		}
 		if g.IsReturning(s.At) {
 			continue // after an outage, the coordinator waits for the old sessions of the members
 		}

@@ -62,8 +62,7 @@ func findRebalanceLoop(q *check.Pass) {
 		if m.Lineage != 0 {
 			v = turns(all)
 		}
-		others := disturbedBy(g, all, v.First)
-		if others == nil && isEvidenceOfStop(q, g) {
+		if signs.KeepsStarting(q, g) {
 			continue
 		}
 		f := q.Report(v, m.Client, "%s kept joining and leaving %s", words.ConsumerNames(all), words.GroupName(g)).In(g)
@@ -79,6 +78,7 @@ func findRebalanceLoop(q *check.Pass) {
 				words.Count(v.Count, "join"), words.Duration(v.Span()), words.Duration(lists.Total(ended, stayOf)/n))
 		}
 		blameMissingOffsets(q, f, g)
+		others := disturbedBy(g, all, v.First)
 		if len(others) == 0 {
 			if f.Is(caseAlone); g.OnlyDescribed() {
 				f.Is(caseOnlyEvidence)
@@ -107,13 +107,6 @@ func disturbedBy(g *model.Group, loop []*model.Member, began time.Time) []*model
 		wasGone := o.Left.Known() && o.Left.At.Before(began) // such as its own run from before the capture
 		isSpared := o.Lineage != 0 && !hasSeenTurn(o, loop)
 		return !looping[o] && !wasGone && !isSpared
-	})
-}
-
-// isEvidenceOfStop reports whether a described group has restarted during a stop, whose finding says so.
-func isEvidenceOfStop(q *check.Pass, g *model.Group) bool {
-	return g.OnlyDescribed() && slices.ContainsFunc(signs.StandingsOf(q, g), func(s *signs.Standing) bool {
-		return s.State == flow.Stopped && signs.RunsSince(g, s.Since) != nil
 	})
 }
 

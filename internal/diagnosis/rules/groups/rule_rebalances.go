@@ -56,8 +56,8 @@ func findRebalances(q *check.Pass) {
 		}
 		v := signs.RebalancesOf(g)
 		changes, odd := rebalanceReasons(g, signs.Roles.Of(q).Group(g))
-		if g.OnlyDescribed() && len(odd) < signs.ManyRebalances && !hasVisitors(g) {
-			continue // deployments and jobs explain them
+		if g.OnlyDescribed() && len(odd) < signs.ManyRebalances && !hasVisitors(g) || signs.KeepsStarting(q, g) {
+			continue // deployments, jobs and restarts explain them
 		}
 		var client *model.Client
 		if len(changes) > 0 {

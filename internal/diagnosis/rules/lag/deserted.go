@@ -114,11 +114,22 @@ func addDeserted(q *check.Pass, s *signs.Standing, all []*model.Cursor) {
 	if lastDeparture(g).Sub(s.Since) > flow.Strict {
 		f.IsTimed = false // it had stopped before, so it has not lacked consumers for that long
 	}
-	if heir := signs.NewReader(q, s); heir != nil && s.State == flow.Stopped {
-		f.ShowFirst("Group %s has begun to read the topic since then", words.Quoted(heir.Name))
-		f.Remedy = "If that group has replaced this one, check that it has begun where this one has stopped."
+	if s.State == flow.Stopped {
+		sayHeir(q, f, s)
 	}
 	explainStop(q, f, s, all)
+}
+
+// sayHeir adds a group that may have replaced a stopped one, which must not be started then.
+func sayHeir(q *check.Pass, f *check.Draft, s *signs.Standing) {
+	if name := signs.NewReader(q, s); name != "" {
+		f.ShowFirst("Group %s has begun to read the topic since then", words.Quoted(name))
+	} else if name := signs.OtherVersion(q, s.Group); name != "" {
+		f.ShowFirst("Group %s has members, but was not checked", words.Quoted(name))
+	} else {
+		return
+	}
+	f.Remedy = "If that group has replaced this one, check that it has begun where this one has stopped."
 }
 
 // showTopics adds what waits for a group, and since when it has had no members if that is known.

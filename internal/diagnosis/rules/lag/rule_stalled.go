@@ -109,8 +109,7 @@ func addStall(q *check.Pass, all []*model.Cursor) {
 
 // stallOf returns the first record that a cursor has not passed.
 func stallOf(u *model.Cursor) signs.Record {
-	offset, _ := signs.Progress(u)
-	return signs.Record{Place: u.Partition.Place, Offset: offset}
+	return signs.Record{Place: u.Partition.Place, Offset: signs.Progress(u)}
 }
 
 // sayCertainty adds for how long some cursors have stood still, or else why that need not be a stall. It reports
@@ -186,7 +185,7 @@ func sayReturn(q *check.Pass, f *check.Draft, u *model.Cursor, length time.Durat
 		return
 	}
 	if stay := q.Now.Sub(m.Joined.At); stay < flow.Strict && length > stay+flow.Strict {
-		f.Show("Its member has only joined at %s, so the group may be about to go on", words.Clock(m.Joined.At))
+		f.Show("%s", finding.Phrase{Now: "Its member has only joined at " + words.Clock(m.Joined.At) + ", so the group may be about to go on"})
 		f.Remedy = "Watch the group for longer."
 	}
 }

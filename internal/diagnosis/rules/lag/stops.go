@@ -31,6 +31,9 @@ func explainStop(q *check.Pass, f *check.Draft, s *signs.Standing, all []*model.
 	if keepsEnding {
 		sayRestarts(f, runs)
 		f.Evidence = slices.Concat(f.Evidence[len(f.Evidence)-1:], f.Evidence[:len(f.Evidence)-1])
+	} else if runs == nil && s.State == flow.Stopped && signs.KeepsStarting(q, s.Group) {
+		keepsEnding = true
+		f.ShowFirst("It {has |}rebalanced while it was empty, so consumers {have come and gone|came and went} between polls")
 	}
 	// Nothing is wrong with a record that has arrived after the last member had left.
 	if left := lastDeparture(s.Group); s.HasReader || left.IsZero() || left.After(s.Since.Add(-briefestPause)) {
