@@ -305,3 +305,13 @@ func TestStopAfterAnotherStateNamesItsBeginning(t *testing.T) {
 		"true false: it had stopped already": func() { old.Rule, now.Onset, now.IsTimed = "stalled", old.First, false },
 	})
 }
+
+// A consumer that ends at a record in one partition still gets on in others at each start.
+func TestDeclineWithinAStopBelongsToIt(t *testing.T) {
+	var decline finding.Finding
+	vary(t, func() { decline = during("lag-growing", 95, 402) }, func() any {
+		return outline(withPresent(replayed(stateDuring("stalled", 100, 400), decline)))
+	}, "stalled +lag-growing", variants{
+		"lag-growing stalled: it goes on after the stop": func() { decline.Last = state.At(900) },
+	})
+}

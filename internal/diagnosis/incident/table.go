@@ -51,7 +51,7 @@ var (
 	standstills = selector{"stalled", "no-members", "records-waiting"}
 	backlogs    = selector{"lag-growing", "lag-remains"}
 	// companions belong to a stop of their group if they are within its time.
-	companions = slices.Concat(turnovers, expiries)
+	companions = slices.Concat(turnovers, expiries, backlogs)
 	// pastHolds are ordinary for some producers, so they are only kept as the cause of a stop.
 	pastHolds = selector{"open-transaction"}
 	// unexplainedStops only blame the consumer for lack of another cause.
