@@ -11,9 +11,17 @@ import (
 // Platform is the id of a service, framework, environment or group protocol with advice of its own, such as msk.
 type Platform string
 
+// Advice is a part of a remedy that only applies on a platform.
+type Advice struct {
+	Platform Platform
+	Name     string // of the platform
+	Text     string
+}
+
 // platform is an entry of data/platforms.txt.
 type platform struct {
 	id    Platform
+	name  string
 	signs []string // in lower case
 }
 
@@ -52,7 +60,7 @@ func (s *settings) addPlatform(e facts.Entry) error {
 			return e.Errorf("%q needs %d bytes", sign, MinPrefix)
 		}
 	}
-	s.platforms = append(s.platforms, &platform{Platform(e.Text), signs})
+	s.platforms = append(s.platforms, &platform{Platform(e.Text), e.Fields[0].Text, signs})
 	return nil
 }
 

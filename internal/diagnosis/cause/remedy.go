@@ -99,6 +99,21 @@ func (c Cause) GeneralRemedy() string {
 	return c.settings.names(Java, nil).translate(risk.After(strings.Join(texts, " "), risky))
 }
 
+// Advice returns the additions to the remedy and its replacements for all platforms.
+func (c Cause) Advice() (all []Advice) {
+	for _, r := range c.remedies {
+		platforms := r.in
+		if r.on != nil {
+			platforms = []Platform{r.on.id}
+		}
+		for _, p := range platforms {
+			text := c.settings.names(Java, []Platform{p}).translate(risk.After(r.text, r.risky))
+			all = append(all, Advice{p, c.settings.platform(p).name, text})
+		}
+	}
+	return all
+}
+
 // Recommended returns the settings that the remedy for a library marks and the library has, in the form of
 // Java: a name, or NAME=VALUE. See [Catalog.Setting].
 func (c Cause) Recommended(l Library, on ...Platform) (java []string) {

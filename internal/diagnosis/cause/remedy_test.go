@@ -1,6 +1,7 @@
 package cause
 
 import (
+	"fmt"
 	"regexp"
 	"slices"
 	"strings"
@@ -177,11 +178,7 @@ func TestFixIsAStep(t *testing.T) {
 		}
 	}
 	for _, found := range c.All() {
-		text := found.GeneralRemedy()
-		for _, p := range c.data().settings.platforms {
-			text += found.Remedy(Java, p.id)
-		}
-		if strings.Contains(text, ">>") {
+		if text := found.GeneralRemedy() + fmt.Sprint(found.Advice()); strings.Contains(text, ">>") {
 			t.Errorf("%s shows its mark: %s", found.ID, text)
 		}
 	}
