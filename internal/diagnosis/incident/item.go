@@ -2,13 +2,13 @@ package incident
 
 import (
 	"cmp"
-	"github.com/kscope/kscope/internal/diagnosis/signs"
 	"time"
 
 	"github.com/kscope/kscope/internal/diagnosis/check"
 	"github.com/kscope/kscope/internal/diagnosis/finding"
 	"github.com/kscope/kscope/internal/diagnosis/flow"
 	"github.com/kscope/kscope/internal/diagnosis/model"
+	"github.com/kscope/kscope/internal/diagnosis/signs"
 	"github.com/kscope/kscope/internal/diagnosis/words"
 )
 
