@@ -26,6 +26,7 @@
 # make frameworks   run Kafka Streams, Flink and others, healthy and broken; FRAMEWORKS="-run Live/flink -record" has the flags
 # make drills       run each drill with a careless and a careful program of four libraries, and compare whole series with journals
 # make conversations  record the responses of Kafka to the conversations of conform, in 5 minutes
+# make sessions     record the sessions of the web reference from Java's client and a real node, and check their sentences
 # make suites       run the tests of kafka-go and franz-go against mock and kfake; SUITES="-v -run Share" has the flags
 # make codecs       run the test vectors through eleven libraries, and through releases with known defects; CODECS="-run /kio" has the flags
 # make soak         run kscope doctor --watch through churn and restarts, and measure it; SOAK="-soak 5m" or "-size 10" replaces both
@@ -53,7 +54,7 @@ GCFLAGS := -gcflags=all=-dwarf=false $(foreach prefix,$(LARGE),'-gcflags=$(prefi
 
 # These targets have the same flags, so that they share their packages. With -trimpath, the two modules could not.
 # Only the target form runs vet.
-QUICK := test unit form released archive growth checks interop lint race engines registry remedies drills frameworks conversations suites codecs screenshots
+QUICK := test unit form released archive growth checks interop lint race engines registry remedies drills frameworks conversations sessions suites codecs screenshots
 $(QUICK): export GOFLAGS := $(shell go env GOFLAGS) -trimpath=false -vet=off $(GCFLAGS)
 $(QUICK): export CGO_ENABLED := 0
 # The compiler and the tests are faster with fewer garbage collections.
@@ -252,6 +253,12 @@ drills: tools
 .PHONY: conversations
 conversations:
 	KSCOPE_REQUIRE=1 go -C interop test -v -count 1 -timeout 30m ./conform -run '^TestConversations$$' -conversations
+
+# The tests fail if the sentences in data/sessions no longer fit the recordings.
+.PHONY: sessions
+sessions:
+	go -C interop run ./sessions ../internal/web/site/data/sessions
+	go test ./internal/web/site -run 'Session|Origins|Course'
 
 # These tests wait for several minutes, and need network namespaces.
 .PHONY: suites

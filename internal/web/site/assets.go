@@ -19,7 +19,7 @@ func scripts() []string {
 
 // styles returns the sources of kscope.css, which follow those of packages view and diff.
 func styles() []string {
-	return []string{"frame.css", "base.css", "home.css", "message.css", "bytes.css", "reference.css", "play.css", "course.css", "election.css"}
+	return []string{"frame.css", "base.css", "home.css", "message.css", "bytes.css", "reference.css", "play.css", "course.css", "election.css", "session.css"}
 }
 
 // FrameStyle returns the style sheet of what all pages share: the colours, the header with the logo, and the severities.

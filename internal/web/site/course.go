@@ -1,7 +1,6 @@
 package site
 
 import (
-	"encoding/base64"
 	"encoding/hex"
 	"fmt"
 	"html/template"
@@ -33,8 +32,8 @@ func courseSteps() (steps []courseStep, err error) {
 	return steps, err
 }
 
-// course returns the pages of the course: its contents and one page for each step. All bytes
-// on them are encoded from JSON when a page is rendered.
+// course returns the pages of the course: its contents and one page for each step. Their bytes
+// are from the sessions, or are encoded from JSON when a page is rendered.
 func (s *Site) course() []*page {
 	first := &page{dir: learnDir, nav: learnDir, title: "Learn the Kafka protocol",
 		about: "Learn the Kafka protocol in ten steps, with real bytes to change, from the first frame to a working client."}
@@ -99,16 +98,6 @@ func (l *lesson) HexFrom(client, name string, correlationID int, json string) (s
 	return hex.EncodeToString(data), err
 }
 
-// Base64 encodes a message with its prefix, for a field that contains it.
-func (l *lesson) Base64(name, json string) (string, error) {
-	spec, err := l.spec(name)
-	if err != nil {
-		return "", err
-	}
-	data, err := spec.Encode(nil, []byte(json), message.Payload, message.Header{})
-	return base64.StdEncoding.EncodeToString(data), err
-}
-
 func (l *lesson) spec(name string) (*message.Spec, error) {
 	specs, err := l.site.builtin.Resolve(name)
 	if err != nil {
@@ -133,11 +122,16 @@ func (l *lesson) Show(id, name, frame string) (*shown, error) {
 	if err != nil {
 		return nil, err
 	}
-	x := &shown{ID: id, Message: spec.Name, Version: spec.Version, Size: len(t.Data)}
+	return l.showDoc(id, spec, &view.Doc{Tape: t, Names: message.NewNames(l.site.builtin.Catalog, t)})
+}
+
+// showDoc is like Show for a frame that has been read.
+func (l *lesson) showDoc(id string, spec *message.Spec, d *view.Doc) (x *shown, err error) {
+	x = &shown{ID: id, Message: spec.Name, Version: spec.Version, Size: len(d.Tape.Data)}
 	if l.Engine() {
-		x.Play = l.To("play") + "#in=" + frame + "&as=" + url.QueryEscape("frame:"+name)
+		x.Play = l.To("play") + "#in=" + hex.EncodeToString(d.Tape.Data) + "&as=" + url.QueryEscape("frame:"+spec.String())
 	}
-	x.Rows, x.Lines, err = panes(&view.Doc{Tape: t, Names: message.NewNames(l.site.builtin.Catalog, t)}, id)
+	x.Rows, x.Lines, err = panes(d, id)
 	return x, err
 }
 

@@ -27,6 +27,8 @@
 //	causes/max-poll-exceeded.html      a cause of problems, with its lines in logs and its remedies
 //	kips/KIP-853.html                  a Kafka improvement proposal
 //	learn/index.html                   a course in steps, each on a page: learn/frame/index.html
+//	sessions/classic/index.html        the diagram of a recorded session; sessions/index.html lists them
+//	sessions/classic/join.html         an exchange of a session
 //	election/1.html                    an exchange of the recorded election, which the pages of its APIs show
 //	types/, records/, rules/, coverage/, diff/, play/
 //	kscope.css, kscope.js, icon.svg
@@ -81,6 +83,28 @@
 // needs-script for elements that only work with the script. On phones, the rows of a
 // table with the class stack become blocks, and data-label replaces the column heading.
 //
+// # Sessions
+//
+// The election and the sessions are recordings: steps with a diagram, and a page for each exchange.
+// make sessions writes all exchanges of a session to data/sessions/NAME.jsonl. Its text is in NAME.txt:
+//
+//	session                    has the keys title, summary, lead, and roles for the lanes of the diagram
+//	step fetch Fetch           the first fitting exchange of an API after the previous step, as fetch.html
+//	  arrow: Consumer -> Leader
+//	  does: reads the records
+//	  text: One sentence, with `code` in backquotes.
+//	  request: FetchOffset=40  conditions of package match, whose paths can begin at any depth
+//	  response: SessionId!=0
+//	also commit OffsetCommit   a step that can also be before the previous one, because the two race
+//	omit Fetch                 counts the remaining exchanges that fit; has the key why, and conditions
+//
+// The conditions repeat the values that the sentence states. New returns an error if a step has no exchange,
+// or an exchange has no entry, so a new recording cannot silently contradict the text.
+//
+// data/sessions/origins.txt lists the fields of requests that repeat fields of responses. A link needs
+// such a pair, the same client, a response before the request, and equal values. Equal values alone
+// are often a coincidence.
+//
 // # Serving
 //
 // Site is an http.Handler. In addition to the files, it redirects names in any
@@ -104,8 +128,8 @@
 //
 // The course uses the engine. An exercise contains the bytes of its solution. The engine
 // reads those of the reader, and its error messages explain what is still wrong, so no
-// exercise needs code or texts of its own. All bytes are encoded from JSON when a page is
-// rendered.
+// exercise needs code or texts of its own. Its bytes are from the sessions, or are
+// encoded from JSON when a page is rendered.
 //
 // The server keeps each file. A page is rendered and compressed when it is first
 // requested. All files together have about 40 MB, but a copy for each response would let

@@ -17,6 +17,7 @@ const learnDir = "learn"
 func menu() []menuEntry {
 	return []menuEntry{
 		{"Learn", []menuPage{{"Learn", learnDir}}},
+		{"Sessions", []menuPage{{"Sessions", sessionsDir}}},
 		{"Messages", []menuPage{{"All messages", "messages"}, {"Records", "records"}, {"Types", "types"}, {"Rules", "rules"}}},
 		{"Errors", []menuPage{{"Errors", "errors"}, {"Causes", "causes"}}},
 		{"Versions", []menuPage{{"Releases", "releases"}, {"Matrix", "matrix"}, {"Compare", "diff"}, {"KIPs", "kips"}, {"Other programs", "coverage"}}},

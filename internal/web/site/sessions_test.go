@@ -1,0 +1,165 @@
+package site
+
+import (
+	"encoding/hex"
+	"fmt"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/kscope/kscope/internal/testkit/golden"
+	"github.com/kscope/kscope/internal/text/prose"
+	"github.com/kscope/kscope/jsonform"
+)
+
+// TestSessionPages checks the links and the size of the pages, and that each step has one sentence before its bytes.
+func TestSessionPages(t *testing.T) {
+	s := newSite(t, "")
+	size := 0
+	for _, p := range slices.Concat(s.sessionPages(), s.electionPages(), s.course()) {
+		text := s.get(t, addressFile(p.dir))
+		if p.nav == sessionsDir {
+			size += len(text)
+		}
+		s.checkLinks(t, addressFile(p.dir))
+		if strings.Contains(text, "ZgotmplZ") {
+			t.Errorf("%s has an invalid link", p.dir)
+		}
+	}
+	t.Logf("%d bytes", size)
+	if size > 2_000_000 {
+		t.Errorf("the pages have %d bytes", size)
+	}
+	for _, x := range s.sessions {
+		for _, step := range x.Steps {
+			if n := len(prose.Sentences(step.Sentence)); n != 1 {
+				t.Errorf("%s has %d sentences", step.Dir, n)
+			}
+			before, _, _ := strings.Cut(s.get(t, step.Dir), `class="sequence`)
+			if !hasID(before, "request") || !hasID(before, "response") {
+				t.Errorf("%s lacks a frame before its diagram", step.Dir)
+			}
+			if !strings.Contains(s.get(t, addressFile(step.API)), step.Dir) {
+				t.Errorf("the page of %s has no link to %s", step.API, step.Dir)
+			}
+		}
+	}
+}
+
+// TestSessionsOfOldRelease checks that steps do not link to versions that the site lacks.
+func TestSessionsOfOldRelease(t *testing.T) {
+	s := newSite(t, "2.8")
+	for _, file := range []string{"sessions/share/acquire.html", "sessions/classic/heartbeat.html", "sessions/classic/fetch.html"} {
+		s.checkLinks(t, file)
+	}
+}
+
+// TestOrigins lists all links between values. They are sorted, because some steps can swap places in a new recording.
+func TestOrigins(t *testing.T) {
+	var lines []string
+	short := strings.NewReplacer(sessionsDir+"/", "", ".html", "").Replace
+	for _, x := range newSite(t, "").sessions {
+		for _, step := range x.Steps {
+			for _, o := range step.Origins {
+				lines = append(lines, fmt.Sprintf("%s %s %s %s %s\n", short(step.Dir), o.Name, o.Verb(), short(o.dir), o.source))
+			}
+		}
+	}
+	slices.Sort(lines)
+	golden.File(t, "testdata/origins.txt", []byte(strings.Join(lines, "")))
+}
+
+// classicSession returns the script and the exchanges of a session, for tests that change them.
+func classicSession(t *testing.T, s *Site) (string, []*recorded) {
+	t.Helper()
+	script, err := embedded.ReadFile("data/sessions/classic.txt")
+	if err != nil {
+		t.Fatal(err)
+	}
+	exchanges, err := s.readRecorded("classic")
+	if err != nil {
+		t.Fatal(err)
+	}
+	return string(script), exchanges
+}
+
+// first returns the first exchange of an API.
+func first(all []*recorded, api string) *recorded {
+	return all[slices.IndexFunc(all, func(x *recorded) bool { return x.api == api })]
+}
+
+// setInResponse changes a field of a recorded response.
+func setInResponse(t *testing.T, s *Site, x *recorded, path, json string) {
+	t.Helper()
+	field, ok := x.frames.response.tape.Find(path)
+	if !ok {
+		t.Fatalf("%s has no field %s", x.api, path)
+	}
+	data, err := jsonform.Set(nil, x.frames.response.tape, field, []byte(json), s.builtin.Records)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if x.frames, err = s.readFrames(x.Request, hex.EncodeToString(data)); err != nil {
+		t.Fatal(err)
+	}
+}
+
+// TestSessionMismatch checks that a recording which contradicts its script is an error.
+func TestSessionMismatch(t *testing.T) {
+	s := newSite(t, "").Site
+	for want, change := range map[string]func([]*recorded) []*recorded{
+		"no ListOffsets that meets": func(all []*recorded) []*recorded {
+			setInResponse(t, s, first(all, "ListOffsets"), "Topics[0].Partitions[0].Offset", "39")
+			return all
+		},
+		"no step and no omission for this SyncGroup": func(all []*recorded) []*recorded {
+			again := *first(all, "SyncGroup")
+			return append(all, &again)
+		},
+		"no OffsetFetch that meets": func(all []*recorded) []*recorded {
+			a, b := first(all, "SyncGroup"), first(all, "OffsetFetch")
+			*a, *b = *b, *a
+			return all
+		},
+	} {
+		script, all := classicSession(t, s)
+		if _, err := s.matchSession("classic", script, change(all)); err == nil || !strings.Contains(err.Error(), want) {
+			t.Errorf("got %v, want %q", err, want)
+		}
+	}
+}
+
+// TestOriginsNeedEvidence checks that a field is not linked to a response with another value, or to one that came too late.
+func TestOriginsNeedEvidence(t *testing.T) {
+	s := newSite(t, "").Site
+	kinds, err := readValueKinds()
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, test := range []struct {
+		want   string
+		change func(metadata, fetch *recorded)
+	}{
+		{"TopicId CurrentLeaderEpoch FetchOffset", func(_, _ *recorded) {}},
+		{"TopicId FetchOffset", func(metadata, _ *recorded) { setInResponse(t, s, metadata, "Topics[0].Partitions[0].LeaderEpoch", "9") }},
+		{"FetchOffset", func(metadata, fetch *recorded) { metadata.Responded = fetch.Responded }},
+	} {
+		script, all := classicSession(t, s)
+		fetch := first(all, "Fetch")
+		test.change(first(all, "Metadata"), fetch)
+		x, err := s.matchSession("classic", script, all)
+		if err != nil {
+			t.Fatal(err)
+		}
+		if err := kinds.trace(x.Steps, all); err != nil {
+			t.Fatal(err)
+		}
+		var got []string
+		for _, o := range x.Steps[fetch.step.Number-1].Origins {
+			got = append(got, o.Name)
+		}
+		if strings.Join(got, " ") != test.want {
+			t.Errorf("got links of %q, want %s", got, test.want)
+		}
+	}
+}
