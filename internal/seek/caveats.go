@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/kscope/kscope/internal/base/lists"
+	"github.com/kscope/kscope/internal/group"
 	"github.com/kscope/kscope/internal/source/topic"
 	"github.com/kscope/kscope/internal/text/prose"
 )
@@ -50,7 +51,7 @@ func (p *Plan) commit(m *Move) topic.Commit { return p.Group.Offsets[m.Topic][m.
 
 // members returns the number of the members of a group, and their clients.
 func members(g *topic.Group) string {
-	clients := lists.Each(g.Members, func(m topic.Member) string {
+	clients := lists.Each(g.Members, func(m group.Member) string {
 		if m.Host == "" {
 			return fmt.Sprintf("%q", m.Client)
 		}
@@ -102,14 +103,14 @@ func (p *Plan) groupCaveats() (all []string) {
 		all = append(all, fmt.Sprintf("the group has no offsets in %s, but in %s", Topics(unread), p.readTopics()))
 	}
 	switch {
-	case g.Type == "":
+	case g.Kind == "":
 		all = append(all, fmt.Sprintf("the cluster has no group %q, so the write creates it", g.Name))
-	case g.Type == topic.ClassicGroup && g.HidesMembers:
+	case g.Kind == group.Classic && g.HidesMembers:
 		all = append(all, "the cluster does not describe groups, so kscope cannot see whether a consumer runs")
-	case g.Type == topic.ClassicGroup && g.Protocol == "":
+	case g.Kind == group.Classic && g.Protocol == "":
 		all = append(all, "no member has ever joined this group, so kscope cannot see whether a consumer runs; "+
 			"one that assigns its partitions itself, as in Flink, overwrites the new offsets")
-	case g.Type == topic.StreamsGroup:
+	case g.Kind == group.Streams:
 		all = append(all, "the state stores and internal topics of the application stay as they are")
 	}
 	return all

@@ -8,6 +8,7 @@ import (
 	"slices"
 
 	"github.com/kscope/kscope/internal/base/lists"
+	"github.com/kscope/kscope/internal/group"
 	"github.com/kscope/kscope/internal/source/topic"
 )
 
@@ -41,7 +42,7 @@ type Target struct {
 
 // Plan is the moves for a request.
 type Plan struct {
-	Group *topic.Group // as it was described last; its type is "" if it does not exist
+	Group *topic.Group // as it was described last; its kind is "" if it does not exist
 	Moves []*Move      // in the order of the topics and partitions
 
 	restores    bool
@@ -94,7 +95,7 @@ func (p *Plan) describe(ctx context.Context) error {
 		return err
 	}
 	switch p.Group = g; {
-	case g.Type == topic.ShareGroup:
+	case g.Kind == group.Share:
 		return fmt.Errorf("%q is a share group, which has no committed offsets; kafka-share-groups.sh --reset-offsets moves its start", g.Name)
 	case g.Protocol != "" && g.Protocol != "consumer":
 		return fmt.Errorf("%q is no consumer group: its members have the protocol %q", g.Name, g.Protocol)

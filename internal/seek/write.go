@@ -170,7 +170,7 @@ func (p *Plan) readBack(ctx context.Context) {
 		}
 		return
 	}
-	g.Type = cmp.Or(g.Type, p.Group.Type)
+	g.Kind = cmp.Or(g.Kind, p.Group.Kind)
 	p.Group = g
 	for _, m := range p.Written() {
 		m.Found = new(p.committed(m))

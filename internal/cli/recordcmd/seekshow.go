@@ -11,6 +11,7 @@ import (
 
 	"github.com/kscope/kscope/internal/base/lists"
 	"github.com/kscope/kscope/internal/cli/env"
+	"github.com/kscope/kscope/internal/group"
 	"github.com/kscope/kscope/internal/seek"
 	"github.com/kscope/kscope/internal/sink/ledger"
 	"github.com/kscope/kscope/internal/source/topic"
@@ -273,7 +274,7 @@ func (s *seeking) showJSON(undo string, failure error) error {
 		members = append(members, map[string]any{"client": m.Client, "host": m.Host})
 	}
 	all := map[string]any{
-		"group": s.Group.Name, "type": cmp.Or(s.Group.Type, topic.ClassicGroup), "topic": nil, "members": members, "partitions": partitions,
+		"group": s.Group.Name, "type": string(cmp.Or(s.Group.Kind, group.Classic)), "topic": nil, "members": members, "partitions": partitions,
 		"undo": orNull(undo), "command": nil, "error": nil,
 	}
 	if len(seek.ByTopic(s.Moves)) == 1 {

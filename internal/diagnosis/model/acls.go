@@ -3,7 +3,6 @@ package model
 import (
 	"github.com/kscope/kscope/internal/base/bounded"
 	"github.com/kscope/kscope/internal/diagnosis/acl"
-	"github.com/kscope/kscope/tape"
 )
 
 // The numbers of the protocol in an ACL.
@@ -35,8 +34,8 @@ func (c *Cluster) describeACLs(x *exchange) {
 }
 
 // describeRights reads what the user of kscope may do with a group. Brokers set the sign bit if they do not say.
-func (g *Group) describeRights(operations tape.Value) {
-	isKnown, mayRead := operations.Int() > 0, operations.Int()&(1<<acl.Read) != 0
+func (g *Group) describeRights(operations int64) {
+	isKnown, mayRead := operations > 0, operations&(1<<acl.Read) != 0
 	g.AdmitsOwnUser, g.RefusesOwnUser = isKnown && mayRead, isKnown && !mayRead
 }
 

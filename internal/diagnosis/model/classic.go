@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/kscope/kscope/internal/base/bounded"
+	"github.com/kscope/kscope/internal/group"
 	"github.com/kscope/kscope/internal/protocol/membership"
 	"github.com/kscope/kscope/internal/text/prose"
 	"github.com/kscope/kscope/tape"
@@ -42,7 +43,7 @@ func (c *Cluster) admit(x *exchange, g *Group) {
 	m, _ := g.member(response.Get("MemberId").Text())
 	isNew := m.Client == nil && (x.conn.invited == m.ID || request.Get("MemberId").Text() == "")
 	c.describe(m, request)
-	c.workerJoins(g, m, request.Get("Protocols").Index(0).Get("Metadata"))
+	c.workerJoins(g, m, wholeBytes(request.Get("Protocols").Index(0).Get("Metadata")))
 	switch {
 	case isNew:
 		announced := m.Joined.Known() // by the list of the leader
@@ -100,8 +101,8 @@ func (c *Cluster) subscription(field tape.Value) bounded.Set[string] {
 }
 
 // assigned reads the bytes of an assignment. The result is valid until the next call.
-func (c *Cluster) assigned(field tape.Value, userData tape.Nester) tape.Value {
-	return membership.Assignment(c.codec, &c.tape, field.Bytes(), userData)
+func (c *Cluster) assigned(data []byte, userData tape.Nester) tape.Value {
+	return membership.Assignment(c.codec, &c.tape, data, userData)
 }
 
 // roster compares the members with the list that the leader of the group receives.
@@ -115,7 +116,7 @@ func (c *Cluster) roster(x *exchange, g *Group, response tape.Value) {
 		m, added := g.member(v.Get("MemberId").Text())
 		listed[m.ID] = true
 		if m.Client == nil {
-			c.workerJoins(g, m, v.Get("Metadata"))
+			c.workerJoins(g, m, wholeBytes(v.Get("Metadata")))
 		}
 		if added && g.complete {
 			m.Joined = x.Seen
@@ -153,11 +154,11 @@ func (c *Cluster) syncGroup(x *exchange) {
 		return
 	}
 	r := g.latest(request.Get("GenerationId").Int())
-	c.classicTasks(g, m, x.response().Get("Assignment"), x.Seen)
+	c.classicTasks(g, m, x.response().Get("Assignment").Bytes(), x.Seen)
 	c.assign(g, m, c.assignment(x.response().Get("Assignment")), x.Seen, r)
 	for v := range request.Get("Assignments").Elements() { // of the leader
 		if other := g.members[v.Get("MemberId").Text()]; other != nil && other.Client == nil {
-			c.classicTasks(g, other, v.Get("Assignment"), x.Seen)
+			c.classicTasks(g, other, v.Get("Assignment").Bytes(), x.Seen)
 			c.assign(g, other, c.assignment(v.Get("Assignment")), x.Seen, r)
 		}
 	}
@@ -165,19 +166,16 @@ func (c *Cluster) syncGroup(x *exchange) {
 
 // assignment returns the partitions in the bytes of an assignment.
 func (c *Cluster) assignment(field tape.Value) (all []Place) {
-	for t := range c.assigned(field, nil).Get("AssignedPartitions").Elements() {
+	for t := range c.assigned(field.Bytes(), nil).Get("AssignedPartitions").Elements() {
 		all = c.appendPlaces(all, t, validText(t.Get("Topic")))
 	}
 	return all
 }
 
-// maxPlaces bounds the partitions of a member. With Kafka Streams, they are the product of two lists.
-const maxPlaces = 1 << 18
-
 // appendPlaces appends the partitions in a struct, for each of some topics.
 func (c *Cluster) appendPlaces(dst []Place, v tape.Value, topics ...string) []Place {
 	indexes := v.Get("Partitions")
-	if n := len(topics) * indexes.Len(); len(dst)+n > maxPlaces {
+	if n := len(topics) * indexes.Len(); len(dst)+n > group.MaxPlaces {
 		c.budget.Drop(kindPlaces, n)
 		return dst
 	}

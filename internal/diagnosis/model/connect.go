@@ -98,11 +98,11 @@ func without(all, others []Job) []Job {
 }
 
 // workerJoins reads the subscription of a worker.
-func (c *Cluster) workerJoins(g *Group, m *Member, field tape.Value) {
-	if g.Type != ConnectType || !field.Complete() {
+func (c *Cluster) workerJoins(g *Group, m *Member, data []byte) {
+	if g.Type != ConnectType || data == nil {
 		return
 	}
-	v := c.connectStruct("connect-subscription", field.Bytes())
+	v := c.connectStruct("connect-subscription", data)
 	if !v.Get("url").Exists() {
 		return
 	}
@@ -116,11 +116,11 @@ func (c *Cluster) workerJoins(g *Group, m *Member, field tape.Value) {
 }
 
 // workerSyncs reads the assignment of a worker, which has only the changes unless it is eager.
-func (c *Cluster) workerSyncs(m *Member, field tape.Value, s Seen) {
-	if m.Worker == nil || !field.Complete() {
+func (c *Cluster) workerSyncs(m *Member, data []byte, s Seen) {
+	if m.Worker == nil || data == nil {
 		return
 	}
-	w, v := m.Worker, c.connectStruct("connect-assignment", field.Bytes())
+	w, v := m.Worker, c.connectStruct("connect-assignment", data)
 	if !v.Get("leader").Exists() {
 		return
 	}
@@ -134,13 +134,13 @@ func (c *Cluster) workerSyncs(m *Member, field tape.Value, s Seen) {
 
 // workersSync reads the assignments of the workers in a SyncGroup that has succeeded.
 func (c *Cluster) workersSync(x *exchange, g *Group, m *Member) {
-	c.workerSyncs(m, x.response().Get("Assignment"), x.Seen)
+	c.workerSyncs(m, wholeBytes(x.response().Get("Assignment")), x.Seen)
 	if w := m.Worker; w != nil && w.Read != w.Agreed { // descriptions do not count, since they stay when it catches up
 		w.Disagrees.Add(x.Seen, 1)
 	}
 	for v := range x.request().Get("Assignments").Elements() { // of the leader
 		if other := g.members[v.Get("MemberId").Text()]; other != nil && other.Client == nil {
-			c.workerSyncs(other, v.Get("Assignment"), x.Seen)
+			c.workerSyncs(other, wholeBytes(v.Get("Assignment")), x.Seen)
 		}
 	}
 }

@@ -8,7 +8,6 @@ import (
 	"github.com/kscope/kscope/internal/diagnosis/flow"
 	"github.com/kscope/kscope/internal/traffic"
 	"github.com/kscope/kscope/internal/value/format"
-	"github.com/kscope/kscope/tape"
 )
 
 // Cursor is how far a group, or a consumer without a known group, has read a partition.
@@ -129,19 +128,6 @@ func (u *Cursor) Offset() (offset int64, ok bool) {
 		return 0, false
 	}
 	return u.Committed.V, true
-}
-
-// Lag returns the records between the committed offset and the high watermark, as Kafka's tools
-// count them. Without one of both, the result is 0, and ok is false.
-func (u *Cursor) Lag() (records int64, ok bool) {
-	if u.shareLag.Known() {
-		return u.shareLag.V, true
-	}
-	offset, ok := u.Offset()
-	if !ok || !u.Partition.End.Known() {
-		return 0, false
-	}
-	return max(u.Partition.End.V-offset, 0), true
 }
 
 // Excess returns the number of offsets by which the committed one is beyond the end of the log. It is 0 unless the
@@ -339,51 +325,4 @@ func (c *Cluster) offsetCommit(x *exchange) {
 			c.cursor(cursorKey{group: g, partition: c.partitionIn(x, request, &request.Partitions[i])}).Client = x.client
 		}
 	}
-}
-
-func (c *Cluster) offsetFetch(x *exchange) {
-	body := x.response()
-	if groups := body.Get("Groups"); groups.Exists() {
-		for g := range groups.Elements() {
-			c.committed(x, g.Get("GroupId").Text(), g)
-		}
-	} else if len(x.Group) == 1 {
-		c.committed(x, x.Group[0], body)
-	}
-}
-
-// committed reads the offsets of a group in a response to OffsetFetch.
-func (c *Cluster) committed(x *exchange, name string, v tape.Value) {
-	if v.Get("ErrorCode").Int() != 0 {
-		return
-	}
-	g := c.group(name)
-	g.Polled, g.lacksOffsets = x.Seen, false
-	if !asksForAllTopics(x.request()) { // only tools do, and they do not read for the group
-		x.client.joins(g)
-	}
-	for t := range v.Get("Topics").Elements() {
-		topic := x.topicName(t)
-		for part := range t.Get("Partitions").Elements() {
-			if isFine(part) {
-				p := c.partition(topic, int32(part.Get("PartitionIndex").Int()))
-				u := c.cursor(cursorKey{group: g, partition: p})
-				c.reported(x, u, part.Get("CommittedOffset").Int())
-				c.annotate(u, part.Get("Metadata").Bytes(), x.Seen)
-				u.resumes = true
-			} else {
-				g.lacksOffsets = true
-			}
-		}
-	}
-	for i := range x.commits {
-		x.commits[i].Cursor.settle(x.Seen.At)
-	}
-}
-
-func asksForAllTopics(offsetFetch tape.Value) bool {
-	if groups := offsetFetch.Get("Groups"); groups.Exists() {
-		offsetFetch = groups.Index(0)
-	}
-	return offsetFetch.Get("Topics").IsNull()
 }

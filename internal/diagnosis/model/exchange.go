@@ -66,6 +66,14 @@ func firstOf(v tape.Value, names ...string) (field tape.Value) {
 	return field
 }
 
+// wholeBytes returns the bytes of a field, or nil if the capture ends within them.
+func wholeBytes(v tape.Value) []byte {
+	if !v.Complete() {
+		return nil
+	}
+	return v.Bytes()
+}
+
 func milliseconds(v tape.Value) time.Duration { return time.Duration(v.Int()) * time.Millisecond }
 
 // validText returns a string as valid UTF-8.

@@ -9,14 +9,15 @@ import (
 	"github.com/kscope/kscope/internal/base/bounded"
 	"github.com/kscope/kscope/internal/base/lazy"
 	"github.com/kscope/kscope/internal/base/lists"
+	"github.com/kscope/kscope/internal/group"
 )
 
 // The protocols of groups.
 const (
-	ClassicProtocol  = "classic"
-	ConsumerProtocol = "consumer" // KIP-848
-	ShareProtocol    = "share"
-	StreamsProtocol  = "streams"
+	ClassicProtocol  = string(group.Classic)
+	ConsumerProtocol = string(group.Consumer) // KIP-848
+	ShareProtocol    = string(group.Share)
+	StreamsProtocol  = string(group.Streams)
 )
 
 // Group is a group of any protocol.
@@ -77,6 +78,12 @@ type Member struct {
 	Assigned      Value[[]Place]
 	Tasks         Tasks
 	Conditions    []Condition
+	// Epoch is the one with which its coordinator describes it, and IsClassic reports that it still uses the classic
+	// protocol in a group with another one.
+	Epoch     int64
+	IsClassic bool
+	// Target is what the coordinator means it to have. It is nil if it has that, or no description has shown it.
+	Target *Target
 	// Assigning is when it got the members as the leader, until it sends their assignments.
 	Assigning Seen
 	// Closed is when its program closed the connection of its last request; zero if that is open.
@@ -102,6 +109,12 @@ type Member struct {
 	conn    int
 	empty   time.Time // since when it has no partitions
 	noticed time.Time // when it learned of a rebalance that it has not joined yet
+}
+
+// Target is the assignment that a member is meant to have.
+type Target struct {
+	Assigned []Place
+	Tasks    Tasks
 }
 
 // Departure is the end of a membership.

@@ -52,20 +52,6 @@ func (u *Cursor) Backlog() *traffic.Backlog {
 	return nil
 }
 
-// Records returns the lag without the offsets that are known to be markers, aborted or deleted. It includes the
-// unexamined ones.
-func (u *Cursor) Records() (records, unexamined int64) {
-	p := u.Partition
-	lag, _ := u.Lag()
-	records = max(min(lag, p.End.V-p.Start.V), 0)
-	b := u.Backlog()
-	if b == nil {
-		return records, records
-	}
-	unexamined = max(p.End.V-b.Read, 0)
-	return min(records, b.Records+unexamined), min(records, unexamined)
-}
-
 // TimestampAge returns the age of the first unread record by its timestamp, which is 0 if there is none. The
 // method is "" if that is unknown. Retention goes by this age. It is not the Wait, because producers can set any timestamp.
 func (u *Cursor) TimestampAge(now time.Time) (time.Duration, traffic.Method) {
@@ -73,7 +59,7 @@ func (u *Cursor) TimestampAge(now time.Time) (time.Duration, traffic.Method) {
 	if b == nil {
 		return 0, ""
 	}
-	if records, _ := u.Records(); records == 0 {
+	if u.Stored().Waiting.Most == 0 {
 		return 0, b.Method
 	}
 	if b.Written.IsZero() {
@@ -107,7 +93,7 @@ func (u *Cursor) Expiry(now time.Time) (left time.Duration, expires bool) {
 		return 0, true
 	}
 	age, method := u.TimestampAge(now)
-	if records, _ := u.Records(); method == "" || records == 0 {
+	if method == "" || u.Stored().Waiting.Most == 0 {
 		return 0, false
 	}
 	b := u.Backlog()

@@ -227,6 +227,12 @@ func (s *sizes) member(m *Member) {
 	s.places(m.Assigned.V)
 	s.places(m.Tasks.Active)
 	s.places(m.Tasks.Standby)
+	if t := m.Target; t != nil {
+		bounded.Struct(s.Meter, t)
+		s.places(t.Assigned)
+		s.places(t.Tasks.Active)
+		s.places(t.Tasks.Standby)
+	}
 	bounded.Slice(s.Meter, m.Conditions)
 	for i := range m.Conditions {
 		s.Text(m.Conditions[i].Detail)

@@ -92,7 +92,7 @@ func (c *Cluster) listedTasks(v tape.Value) Tasks {
 }
 
 // classicTasks reads the tasks and the error code that Kafka Streams adds to the bytes of a classic assignment.
-func (c *Cluster) classicTasks(g *Group, m *Member, assignment tape.Value, s Seen) {
+func (c *Cluster) classicTasks(g *Group, m *Member, assignment []byte, s Seen) {
 	if g.Assignor.V != streamsAssignor {
 		return
 	}

@@ -7,7 +7,7 @@ import (
 
 	"github.com/kscope/kscope/internal/base/bounded"
 	"github.com/kscope/kscope/internal/base/lazy"
-	"github.com/kscope/kscope/tape"
+	"github.com/kscope/kscope/internal/group"
 )
 
 // This file infers joins, departures and rebalances from consecutive descriptions of a group.
@@ -22,12 +22,12 @@ var serial = lazy.Compile(`[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}|\d+`)
 func (m *Member) Program() string { return serial().ReplaceAllString(m.Name(), "") }
 
 // turnover compares a description with the one before.
-func (c *Cluster) turnover(x *exchange, g *Group, described tape.Value) {
+func (c *Cluster) turnover(g *Group, described *group.Group, seen Seen) {
 	var all []*Member
-	for v := range described.Get("Members").Elements() {
-		all = append(all, c.describedMember(x, g, v))
+	for i := range described.Members {
+		all = append(all, c.describedMember(g, &described.Members[i], seen))
 	}
-	c.compareMembers(g, all, described.Get("GroupEpoch").Int(), x.Seen)
+	c.compareMembers(g, all, described.Epoch, seen)
 }
 
 // compareMembers adds the changes that lead to a list of all members.

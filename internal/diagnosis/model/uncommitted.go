@@ -120,12 +120,6 @@ func (u *Cursor) keepsGrowing(now time.Time) bool {
 	return second.Sub(first) < flow.Strict && now.Sub(second) >= u.Flow.Habits().Overdue()
 }
 
-// Meant returns the number of offsets that wait for a cursor without a commit, because its group was meant to read them.
-func (u *Cursor) Meant() int64 {
-	records, _ := u.Records()
-	return min(records, max(u.Partition.End.V-u.origin, 0))
-}
-
 // IsLeftToOther reports whether no member has the partition of a cursor without a commit, and another group reads it as one
 // of only some partitions of the topic.
 func (c *Cluster) IsLeftToOther(u *Cursor) bool {

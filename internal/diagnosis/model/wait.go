@@ -4,6 +4,7 @@ import (
 	"time"
 
 	"github.com/kscope/kscope/internal/diagnosis/flow"
+	"github.com/kscope/kscope/internal/group"
 	"github.com/kscope/kscope/internal/traffic"
 )
 
@@ -21,11 +22,12 @@ func (w TimeLag) IsExamined() bool { return w.Method != "" && !w.AtLeast }
 
 // Wait returns the wait of a cursor at a time, from the curves that also decide the state of its flow.
 func (u *Cursor) Wait(at time.Time) (w TimeLag) {
-	if _, ok := u.Lag(); !ok {
+	stored := u.Stored()
+	if stored.Kind == group.None {
 		return TimeLag{AtLeast: true}
 	}
 	_, w.Method = u.TimestampAge(at)
-	if records, _ := u.Records(); records == 0 {
+	if stored.Waiting.Most == 0 {
 		return w
 	}
 	t := u.Track

@@ -290,7 +290,8 @@ func lagView(q *check.Pass, u *model.Cursor) Lag {
 	l.Records, _ = u.Lag()
 	b := &l.Backlog
 	b.Expiry, b.Expires = u.Expiry(q.Now)
-	b.Records, b.Unexamined = u.Records()
+	waiting := u.Stored().Waiting
+	b.Records, b.Unexamined = waiting.Most, waiting.Spread()
 	if u.Owner != nil && !u.Owner.Left.Known() {
 		l.Owner, l.OwnerID = u.Owner.Name(), u.Owner.ID
 		if c := u.Owner.Client; c != nil {
@@ -310,7 +311,7 @@ func lagView(q *check.Pass, u *model.Cursor) Lag {
 // trendOf returns the released word for the state of a flow, if that is about a cursor.
 func trendOf(q *check.Pass, u *model.Cursor) string {
 	switch {
-	case signs.IsStuck(u), signs.IsIn(q, u, flow.Stopped) && signs.HasRecords(u):
+	case signs.IsStuck(u), signs.IsIn(q, u, flow.Stopped) && u.HasRecords():
 		return "stalled"
 	case signs.IsIn(q, u, flow.FallsBehind):
 		return "growing"

@@ -6,7 +6,6 @@ import (
 
 	"github.com/kscope/kscope/internal/base/lists"
 	"github.com/kscope/kscope/internal/diagnosis/check"
-	"github.com/kscope/kscope/internal/diagnosis/flow"
 	"github.com/kscope/kscope/internal/diagnosis/model"
 )
 
@@ -26,41 +25,10 @@ func Progress(u *model.Cursor) int64 {
 
 // LagOf returns the lag of a cursor, which counts from its position if the group has never committed.
 // It is 0 if it is unknown.
-func LagOf(u *model.Cursor) int64 {
-	if u.HasOnlyPosition() && u.MayReadElsewhere() {
-		return 0
-	}
-	if u.HasOnlyPosition() {
-		return max(u.Partition.End.V-u.Position.V, 0)
-	}
-	lag, _ := u.Lag()
-	return lag
-}
+func LagOf(u *model.Cursor) int64 { return u.Reached().Lag }
 
 // Waiting returns the part of the lag that has not been deleted, and is not known to be markers or aborted records.
-func Waiting(u *model.Cursor) int64 {
-	if u.Backlog() != nil {
-		records, _ := u.Records()
-		return records
-	}
-	if mayBeDone(u) {
-		return 0
-	}
-	offset := Progress(u)
-	return min(LagOf(u)-(u.Unread(offset)-offset), u.Partition.End.V-u.Partition.Start.V)
-}
-
-// mayBeDone reports whether a commit that the capture lacks can have ended the lag of a cursor.
-func mayBeDone(u *model.Cursor) bool {
-	at, end := u.Doubted(), u.Partition.End.V
-	if at.IsZero() {
-		return false
-	}
-	if age, _ := u.Partition.Age(end-1, at); age == 0 {
-		return false // records have arrived since
-	}
-	return !u.Position.Known() || max(u.Position.V, u.Delivered.V)+flow.Markers >= end
-}
+func Waiting(u *model.Cursor) int64 { return u.Reached().Waiting.Most }
 
 // CommitInterval returns how often the programs of a group commit by default, with the beginning of a sentence about that.
 func CommitInterval(q *check.Pass, g *model.Group) (time.Duration, string) {

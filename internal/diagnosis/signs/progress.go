@@ -42,16 +42,6 @@ const (
 	GrowthTime = 8 * time.Second
 )
 
-// HasRecords reports whether the lag of a cursor is known to have records. Only a Fetch tells them from markers.
-func HasRecords(u *model.Cursor) bool {
-	if b := u.Backlog(); b != nil && b.Records > 0 {
-		return true
-	}
-	p := u.Partition
-	_, isNew := p.Age(p.End.V-1, p.End.At)
-	return !u.Group.OnlyDescribed() || !p.HasMarkers || isNew
-}
-
 // Active returns the last sign that a member reads with a cursor.
 func Active(u *model.Cursor) time.Time {
 	if m := u.Owner; m != nil && m.Left.Known() {

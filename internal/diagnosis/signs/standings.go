@@ -9,7 +9,6 @@ import (
 	"github.com/kscope/kscope/internal/diagnosis/check"
 	"github.com/kscope/kscope/internal/diagnosis/flow"
 	"github.com/kscope/kscope/internal/diagnosis/model"
-	"github.com/kscope/kscope/internal/traffic"
 )
 
 // Standing is the state of a flow of the model. No other code decides whether a consumer keeps up.
@@ -94,7 +93,7 @@ func IsIn(q *check.Pass, u *model.Cursor, state flow.State) bool {
 
 // IsStalled reports whether a group is certain to make no progress with a cursor, although it has a member.
 func IsStalled(q *check.Pass, u *model.Cursor) bool {
-	return IsIn(q, u, flow.Stopped) && StandingOf(q, u).HasReader && HasRecords(u)
+	return IsIn(q, u, flow.Stopped) && StandingOf(q, u).HasReader && u.HasRecords()
 }
 
 // Declines reports whether a cursor falls behind beyond the tolerance.
@@ -213,7 +212,7 @@ func presentOf(q *check.Pass, all []*model.Cursor) *flow.Present {
 		p.Patience, p.Interval = StallGaps*p.Interval, oddStay
 	case !q.Asked:
 		p.Patience = patienceInTraffic(q, all, p.Interval)
-	case slices.ContainsFunc(all, func(u *model.Cursor) bool { return certainRecords(u) > 0 && MovesOthers(q, u) }):
+	case slices.ContainsFunc(all, func(u *model.Cursor) bool { return u.Owed() > 0 && MovesOthers(q, u) }):
 		p.Patience = StallTime // commits have left its records out
 	}
 	return p
@@ -241,7 +240,7 @@ func headOf(q *check.Pass, u *model.Cursor) flow.Head {
 	if u.Flow.IsPositions {
 		offset = u.Position.V
 	}
-	h := flow.Head{Track: u.Track, Offset: u.NextOffset(), Waiting: certainRecords(u), Seen: lastSight(q, u), Excused: u.Doubted()}
+	h := flow.Head{Track: u.Track, Offset: u.NextOffset(), Waiting: u.Owed(), Seen: lastSight(q, u), Excused: u.Doubted()}
 	if h.Waiting == 0 && u.Track.HasRecord(q.Now) {
 		h.Waiting = 1
 	}
@@ -257,8 +256,7 @@ func headOf(q *check.Pass, u *model.Cursor) flow.Head {
 		h.Excused = model.Later(h.Excused, u.Flow.First()) // however old its records are
 	}
 	if u.FromStart {
-		records, _ := u.Records()
-		h.HasOlder = records-u.Meant() > flow.Markers
+		h.HasOlder = u.Stored().Waiting.Most-u.Meant() > flow.Markers
 		if q.IsLeftToOther(u) {
 			h.HasOlder, h.Waiting = false, 0
 		}
@@ -307,24 +305,6 @@ var busyUntil = check.NewSign(func(q *check.Pass) map[turn]time.Time {
 	return all
 })
 
-// certainRecords returns the records that wait for a cursor, or 0 if a consumer at the end can have such a lag.
-func certainRecords(u *model.Cursor) int64 {
-	n := Waiting(u)
-	if u.FromStart {
-		n = u.Meant()
-	}
-	if u.Flow.IsPositions && !u.MayReadElsewhere() {
-		n = u.Partition.End.V - max(u.Position.V, u.Partition.Start.V)
-	}
-	// A single one is no proof either, because some programs commit the offset of their last record.
-	isFetched := u.Backlog() != nil && u.Backlog().Method == traffic.Fetched
-	isProof := n > 1 || u.FromStart
-	if n > flow.Markers || isFetched && isProof {
-		return n
-	}
-	return 0
-}
-
 // lastSight returns up to when the traffic would have shown a commit of a cursor.
 func lastSight(q *check.Pass, u *model.Cursor) time.Time {
 	switch g := u.Group; {
@@ -357,7 +337,7 @@ func patienceInTraffic(q *check.Pass, all []*model.Cursor, interval time.Duratio
 	if all[0].Group.OnlyDescribed() {
 		return 0
 	}
-	waiting := lists.Where(all, func(u *model.Cursor) bool { return certainRecords(u) > 0 })
+	waiting := lists.Where(all, func(u *model.Cursor) bool { return u.Owed() > 0 })
 	hasCommitted := slices.ContainsFunc(all, func(u *model.Cursor) bool { return u.Commits.Count >= 2 })
 	switch {
 	case hasCommitted:

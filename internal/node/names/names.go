@@ -4,6 +4,7 @@ import (
 	"context"
 	"sync"
 
+	"github.com/kscope/kscope/internal/group"
 	"github.com/kscope/kscope/internal/node/reach"
 	"github.com/kscope/kscope/internal/node/readonly"
 )
@@ -30,8 +31,9 @@ func (c Cluster) Groups(ctx context.Context, found func(string)) {
 	for id := range s.Brokers() {
 		wg.Go(func() {
 			if r, err := s.Ask(ctx, id, readonly.Request{API: "ListGroups", Versions: reach.From(0)}); err == nil {
-				for g := range r[0].Body.Get("Groups").Elements() {
-					found(g.Get("GroupId").Text())
+				all, _ := group.Listed(r[0].Body) // an error leaves the list empty
+				for _, g := range all {
+					found(g.Name)
 				}
 			}
 		})

@@ -230,7 +230,8 @@ func (s *snapshot) addReading(r reading, all []*model.Partition, cursors []*mode
 func (s *snapshot) addLag(l place, u *model.Cursor) (total, unexamined float64) {
 	offsets, _ := u.Lag()
 	offsets -= u.Excess()
-	records, unknown := u.Records()
+	waiting := u.Stored().Waiting
+	records, unknown := waiting.Most, waiting.Spread()
 	s.addAt(lag, l, float64(offsets))
 	s.addAt(lagRecords, l, float64(records))
 	if wait := u.Wait(u.Committed.At); wait.IsExamined() {

@@ -38,8 +38,7 @@ func (s *survey) tryOwnGroup() {
 	if s.OwnGroup == "" {
 		return
 	}
-	r, _, _ := s.call(s.any(), "DescribeGroups", object{"groups": []any{s.OwnGroup}}) // other errors show in the rounds
-	s.hidesOwnGroup = isDenied(s.errorIn(r.Get("Groups").Index(0)))
+	s.hidesOwnGroup = isDenied(s.refusalOf(s.OwnGroup)) // other errors show in the rounds
 }
 
 // refusals returns what brokers have refused the user.

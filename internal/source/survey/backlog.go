@@ -8,7 +8,6 @@ import (
 
 	"github.com/kscope/kscope/internal/diagnosis/flow"
 	"github.com/kscope/kscope/internal/traffic"
-	"github.com/kscope/kscope/tape"
 )
 
 // position is an offset that a group has committed.
@@ -115,15 +114,13 @@ func (b *backlog) found(method traffic.Method, offset, timestamp int64) {
 	}
 }
 
-// noteCommit notes the offset of a group in a partition of a response.
-func (s *survey) noteCommit(group, topic string, v tape.Value) {
-	offset := v.Get("CommittedOffset").Int() + v.Get("StartOffset").Int()
-	at := position{partition{topic, int32(v.Get("PartitionIndex").Int())}, offset}
-	if s.TimeLag && offset >= 0 {
+// noteCommit notes the offset of a group in a partition.
+func (s *survey) noteCommit(group string, at position) {
+	if s.TimeLag && at.offset >= 0 {
 		c := s.recall.groups[group]
 		s.notePosition(at, group, s.active[group] || c != nil && c.isUnsteady) // its members can have crashed there
 		s.recall.notePosition(group, at)
-		r := reading{group, topic}
+		r := reading{group, at.topic}
 		s.commits[r] = append(s.commits[r], at.index)
 	}
 }

@@ -31,7 +31,8 @@ func backlogs(r *report.Report) string {
 	r.Inspect(func(c *model.Cluster) {
 		for _, u := range c.Cursors() {
 			age, method := u.TimestampAge(c.Now)
-			records, unexamined := u.Records()
+			waiting := u.Stored().Waiting
+			records, unexamined := waiting.Most, waiting.Spread()
 			text := fmt.Sprintf("%s: %d records", method, records)
 			if age > 0 {
 				text += fmt.Sprint(" from ", c.Now.Add(-age).Sub(epoch).Seconds())

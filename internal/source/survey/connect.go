@@ -35,7 +35,7 @@ type statuses struct {
 // hasWorkers reports whether the cluster has a group of workers.
 func (s *survey) hasWorkers() bool {
 	for _, list := range s.listed {
-		if slices.ContainsFunc(list, func(g group) bool { return g.isConnect }) {
+		if slices.ContainsFunc(list, func(g knownGroup) bool { return g.isConnect }) {
 			return true
 		}
 	}

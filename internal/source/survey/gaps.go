@@ -100,13 +100,21 @@ func (s *survey) skip(ctx context.Context, c *check, why obstacle, names ...stri
 
 // errorIn returns the name of the error code of a struct, or "".
 func (s *survey) errorIn(v tape.Value) string {
-	return s.codec.Catalog.ErrorName(int16(v.Get("ErrorCode").Int()))
+	return s.errorName(int16(v.Get("ErrorCode").Int()))
 }
+
+// errorName returns the name of an error code, or "" for 0.
+func (s *survey) errorName(code int16) string { return s.codec.Catalog.ErrorName(code) }
 
 // failed reports whether the struct for a name in the response of a node has an error, and notes the result.
 func (s *survey) failed(ctx context.Context, n *node, c *check, v tape.Value, name string) bool {
-	if code := s.errorIn(v); code != "" {
-		s.skip(ctx, c, refusal(c, n, code), name)
+	return s.failedWith(ctx, n, c, int16(v.Get("ErrorCode").Int()), name)
+}
+
+// failedWith is like failed for an error code.
+func (s *survey) failedWith(ctx context.Context, n *node, c *check, code int16, name string) bool {
+	if code != 0 {
+		s.skip(ctx, c, refusal(c, n, s.errorName(code)), name)
 		return true
 	}
 	s.gaps.succeeded[c] = true

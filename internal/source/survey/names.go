@@ -22,19 +22,18 @@ func (s *survey) permissions(ctx context.Context) {
 			s.skip(ctx, c, refusal(c, nil, code))
 		}
 	}
-	errorFor := func(api, field, list string) string {
-		r, _, _ := s.call(s.any(), api, object{field: []any{finding.Absent}})
-		return s.errorIn(r.Get(list).Index(0))
-	}
 	tasks := []func(){
 		s.tryOwnGroup,
-		func() { hides(hiddenTxnIDs, errorFor("DescribeTransactions", "transactionalIds", "TransactionStates")) },
+		func() {
+			r, _, _ := s.call(s.any(), "DescribeTransactions", object{"transactionalIds": []any{finding.Absent}})
+			hides(hiddenTxnIDs, s.errorIn(r.Get("TransactionStates").Index(0)))
+		},
 	}
 	if len(s.Topics) == 0 {
 		tasks = append(tasks, func() { hides(hiddenTopics, s.topicErrors(finding.Absent)[finding.Absent]) })
 	}
 	if len(s.Groups) == 0 {
-		tasks = append(tasks, func() { hides(hiddenGroups, errorFor("DescribeGroups", "groups", "Groups")) })
+		tasks = append(tasks, func() { hides(hiddenGroups, s.refusalOf(finding.Absent)) })
 	}
 	s.waves.Together(tasks...)
 }
@@ -141,8 +140,8 @@ func (s *survey) selectGroups(ctx context.Context) error {
 		if slices.Contains(names, name) {
 			continue
 		}
-		r, _, _ := s.call(s.any(), "DescribeGroups", object{"groups": []any{name}}) // the lists are enough
-		switch code := s.errorIn(r.Get("Groups").Index(0)); {
+		code := s.refusalOf(name) // the lists are enough
+		switch {
 		case isDenied(code):
 			s.denied[name] = refusal(members, nil, code)
 		case complete && s.Missing != nil && s.HasLog:

@@ -131,7 +131,7 @@ type survey struct {
 	topicIDs  map[string]string
 	retention map[string]retention // of the topics whose settings were asked for
 	backlogs  map[position]*backlog
-	known     map[string]group // the selected groups that are not known to be gone
+	known     map[string]knownGroup // the selected groups that are not known to be gone
 	moves     moves
 	tails     tails
 	related   related
@@ -153,7 +153,7 @@ type survey struct {
 	hadLateSchema            bool
 
 	selected map[string]bool // topics; nil for all
-	listed   map[*node][]group
+	listed   map[*node][]knownGroup
 	stable   map[partition]int64 // the last stable offsets that were below the end
 	gaps     gaps
 	lookups  []*lookup // of this round

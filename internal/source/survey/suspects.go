@@ -8,9 +8,9 @@ import (
 
 	"github.com/kscope/kscope/internal/base/lists"
 	"github.com/kscope/kscope/internal/diagnosis/flow"
+	"github.com/kscope/kscope/internal/group"
 	"github.com/kscope/kscope/internal/source/journal"
 	"github.com/kscope/kscope/internal/traffic"
-	"github.com/kscope/kscope/tape"
 )
 
 // recall is what a survey keeps between two readings of the history.
@@ -38,25 +38,24 @@ type conduct struct {
 }
 
 // noteConduct notes the description of a group, which its offsets follow.
-func (p *recall) noteConduct(name string, described tape.Value) {
+func (p *recall) noteConduct(g *group.Group) {
 	var sum uint32
-	for m := range described.Get("Members").Elements() {
-		sum += crc32.ChecksumIEEE(m.Get("MemberId").Bytes())
+	for i := range g.Members {
+		sum += crc32.ChecksumIEEE([]byte(g.Members[i].ID))
 	}
-	c := p.groups[name]
+	c := p.groups[g.Name]
 	if c == nil {
 		c = &conduct{members: sum}
-		p.groups[name] = c
+		p.groups[g.Name] = c
 	}
-	state := described.Get("GroupState").Text()
-	c.isEmpty = state == "Empty"
-	c.isUnsteady = c.isUnsteady || sum != c.members || state != "Stable" && !c.isEmpty
+	c.isEmpty = g.State == "Empty"
+	c.isUnsteady = c.isUnsteady || sum != c.members || g.State != "Stable" && !c.isEmpty
 	c.members, c.positions = sum, c.positions[:0]
 }
 
 // notePosition notes an offset of a group.
-func (p *recall) notePosition(group string, at position) {
-	if c := p.groups[group]; c != nil {
+func (p *recall) notePosition(name string, at position) {
+	if c := p.groups[name]; c != nil {
 		c.positions = append(c.positions, at)
 	}
 }

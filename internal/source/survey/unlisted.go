@@ -7,6 +7,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/kscope/kscope/internal/group"
 	"github.com/kscope/kscope/internal/traffic"
 	"github.com/kscope/kscope/tape"
 )
@@ -19,12 +20,12 @@ const longestLoad = 15 * time.Minute
 // for the groups that the user has named, and for those of the last round, which stay known until their coordinator
 // denies them. It asks each broker, because FindCoordinator can create a topic.
 func (s *survey) findUnlisted(ctx context.Context) {
-	missing := map[string]group{} // without an API if that is unknown
+	missing := map[string]knownGroup{}
 	for _, name := range s.namedGroups() {
-		missing[name] = group{name: name}
+		missing[name] = knownGroup{name: name}
 	}
 	maps.Copy(missing, s.known)
-	s.known = map[string]group{}
+	s.known = map[string]knownGroup{}
 	for _, list := range s.listed {
 		for _, g := range list {
 			s.found(g, missing)
@@ -38,12 +39,12 @@ func (s *survey) findUnlisted(ctx context.Context) {
 			gone[name] = gone[name] || n.isReady()
 		}
 	})
-	maps.DeleteFunc(missing, func(name string, g group) bool { return gone[name] || g.api == "" })
+	maps.DeleteFunc(missing, func(name string, g knownGroup) bool { return gone[name] || g.kind == "" })
 	s.keepMissing(ctx, missing)
 }
 
 // keepMissing keeps the groups for which no coordinator has responded, and notes that they were not checked.
-func (s *survey) keepMissing(ctx context.Context, missing map[string]group) {
+func (s *survey) keepMissing(ctx context.Context, missing map[string]knownGroup) {
 	why := obstacle{kind: traffic.Unreachable, node: -1, reason: "no broker responds as the coordinator"}
 	isExplained := s.gaps.has(allGroups, "")
 	for name, g := range missing {
@@ -59,9 +60,9 @@ func (s *survey) keepMissing(ctx context.Context, missing map[string]group) {
 }
 
 // hasGroup implements traffic.Round.HasGroup.
-func (s *survey) hasGroup(name string) bool { return s.known[name].api != "" }
+func (s *survey) hasGroup(name string) bool { return s.known[name].kind != "" }
 
-func (s *survey) found(g group, missing map[string]group) {
+func (s *survey) found(g knownGroup, missing map[string]knownGroup) {
 	delete(missing, g.name)
 	if s.isSelectedGroup(g.name) || g.isConnect {
 		s.known[g.name] = g
@@ -69,7 +70,7 @@ func (s *survey) found(g group, missing map[string]group) {
 }
 
 // foundAt adds a group to the list of a node, if it was missing.
-func (s *survey) foundAt(n *node, g group, missing map[string]group) {
+func (s *survey) foundAt(n *node, g knownGroup, missing map[string]knownGroup) {
 	if _, ok := missing[g.name]; ok {
 		s.listed[n] = append(s.listed[n], g)
 		s.found(g, missing)
@@ -85,20 +86,22 @@ func (s *survey) search(ctx context.Context, n *node, api string, fields object)
 	return r
 }
 
-// findDescribed adds the missing groups that a node describes. It returns those that the node has denied to have or to show.
-func (s *survey) findDescribed(ctx context.Context, n *node, missing map[string]group) (absent []string) {
+// findDescribed adds the missing knownGroups that a node describes. It returns those that the node has denied to have or to show.
+func (s *survey) findDescribed(ctx context.Context, n *node, missing map[string]knownGroup) (absent []string) {
 	denied := map[string]bool{}
-	for _, api := range []string{"DescribeGroups", "ConsumerGroupDescribe", "ShareGroupDescribe", "StreamsGroupDescribe"} {
+	for _, kind := range group.Kinds() {
 		names := slices.DeleteFunc(slices.Sorted(maps.Keys(missing)), func(name string) bool {
-			return denied[name] || cmp.Or(missing[name].api, api) != api
+			return denied[name] || cmp.Or(missing[name].kind, kind) != kind
 		})
 		inBatches(s, elements(names), func(some []any) {
-			for g := range s.search(ctx, n, api, object{"groups": some, "groupIds": some}).Get("Groups").Elements() {
-				name, code := g.Get("GroupId").Text(), s.errorIn(g)
-				if code == "" && g.Get("GroupState").Text() != "Dead" {
-					s.foundAt(n, group{name: name, api: api, isConnect: g.Get("ProtocolType").Text() == "connect"}, missing)
+			response := s.search(ctx, n, kind.DescribeAPI(), object{"groups": some, "groupIds": some})
+			for _, g := range s.groupReader().Described(kind, response) {
+				code := s.errorName(g.Code)
+				if code == "" && !g.IsDead() {
+					s.foundAt(n, know(g), missing)
 				} else if code == "" || code == "GROUP_ID_NOT_FOUND" || isDenied(code) {
-					absent, denied[name] = append(absent, name), isDenied(code)
+					absent = append(absent, g.Name)
+					denied[g.Name] = isDenied(code)
 				}
 			}
 		})
@@ -106,27 +109,25 @@ func (s *survey) findDescribed(ctx context.Context, n *node, missing map[string]
 	return absent
 }
 
-// findCommitted adds the missing groups for which a node has offsets.
-func (s *survey) findCommitted(ctx context.Context, n *node, missing map[string]group) {
+// findCommitted adds the missing knownGroups for which a node has offsets.
+func (s *survey) findCommitted(ctx context.Context, n *node, missing map[string]knownGroup) {
 	ask := func(request object, _ ...string) tape.Value { return s.search(ctx, n, "OffsetFetch", request) }
 	anyTopic := func(string) []string { return slices.Sorted(maps.Keys(s.topics)) }
 	inBatches(s, slices.Sorted(maps.Keys(missing)), func(names []string) {
-		s.eachOffsets(n, "OffsetFetch", names, anyTopic, ask, func(name string, g tape.Value) {
-			if topics := topicsWithOffsets(g); s.errorIn(g) == "" && topics != nil {
-				s.foundAt(n, group{name: name, api: cmp.Or(missing[name].api, "DescribeGroups"), topics: topics}, missing)
+		s.eachOffsets(n, "OffsetFetch", names, anyTopic, ask, func(o group.Offsets) {
+			topics := topicsWithOffsets(o)
+			if o.Code == 0 && topics != nil {
+				s.foundAt(n, knownGroup{name: o.Group, kind: cmp.Or(missing[o.Group].kind, group.Classic), topics: topics}, missing)
 			}
 		})
 	})
 }
 
-func topicsWithOffsets(g tape.Value) (names []string) {
-	for t := range g.Get("Topics").Elements() {
-		for p := range t.Get("Partitions").Elements() {
-			if p.Get("CommittedOffset").Int() >= 0 {
-				names = append(names, t.Get("Name").Text())
-				break
-			}
+func topicsWithOffsets(all group.Offsets) (names []string) {
+	for o := range all.All() {
+		if o.Value >= 0 {
+			names = append(names, o.Topic)
 		}
 	}
-	return names
+	return slices.Compact(names)
 }

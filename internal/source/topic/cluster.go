@@ -90,8 +90,11 @@ func (c *Cluster) noteOnce(subject, text string) {
 }
 
 func (c *Cluster) errorIn(v tape.Value) string {
-	return c.Codec.Catalog.ErrorName(int16(v.Get("ErrorCode").Int()))
+	return c.errorName(int16(v.Get("ErrorCode").Int()))
 }
+
+// errorName returns the name of an error code, or "" for 0.
+func (c *Cluster) errorName(code int16) string { return c.Codec.Catalog.ErrorName(code) }
 
 // from returns the versions from one on.
 func from(oldest int16) schema.Versions { return reach.From(oldest) }

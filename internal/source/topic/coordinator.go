@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"time"
 
+	"github.com/kscope/kscope/internal/group"
 	"github.com/kscope/kscope/internal/node/reach"
 	"github.com/kscope/kscope/internal/node/readonly"
 	"github.com/kscope/kscope/internal/text/prose/near"
@@ -23,7 +24,7 @@ type finalError struct{ error }
 
 // Coordinator is the connection to the coordinator of one group. It is not safe for concurrent use.
 type Coordinator struct {
-	// MayBeMissing makes Describe return a group without a type instead of ErrNoGroup, if the coordinator responds.
+	// MayBeMissing makes Describe return a group without a kind instead of ErrNoGroup, if the coordinator responds.
 	MayBeMissing bool
 
 	cluster  *Cluster
@@ -34,8 +35,8 @@ type Coordinator struct {
 }
 
 // Coordinator returns that of a group. It connects when it is used, and the caller must close it.
-func (c *Cluster) Coordinator(group string) *Coordinator {
-	return &Coordinator{cluster: c, group: group}
+func (c *Cluster) Coordinator(name string) *Coordinator {
+	return &Coordinator{cluster: c, group: name}
 }
 
 // Conn returns the connection on which the last call of Describe has succeeded.
@@ -91,20 +92,21 @@ func (k *Coordinator) attempt(ctx context.Context) (*Group, error) {
 			return nil, err
 		}
 	}
-	g := &Group{Name: k.group, Offsets: map[string]map[int32]Commit{}, HidesMembers: k.conn.Version("DescribeGroups", from(0)) < 0}
-	if err := k.readMembers(ctx, g); err != nil || g.Type == ShareGroup {
+	g := &Group{Offsets: map[string]map[int32]Commit{}, HidesMembers: k.conn.Version("DescribeGroups", from(0)) < 0}
+	g.Name = k.group
+	if err := k.readMembers(ctx, g); err != nil || g.Kind == group.Share {
 		return g, err
 	}
 	if err := k.readOffsets(ctx, k.conn, k.offsets, g); err != nil {
 		return nil, err
 	}
-	if g.Type == "" && len(g.Offsets) == 0 {
+	if g.Kind == "" && len(g.Offsets) == 0 {
 		if k.MayBeMissing {
 			return g, nil
 		}
 		return nil, k.missing(ctx)
 	}
-	g.Type = cmp.Or(g.Type, ClassicGroup) // some services describe only groups with members
+	g.Kind = cmp.Or(g.Kind, group.Classic) // some services describe only groups with members
 	return g, nil
 }
 
@@ -160,7 +162,7 @@ func (k *Coordinator) try(ctx context.Context, session *reach.Session, broker in
 		return nil, err
 	}
 	if conn.Version("DescribeGroups", from(0)) >= 0 {
-		_, err = k.describedBy(ctx, conn, "DescribeGroups")
+		_, err = k.describeAs(ctx, conn, group.Classic)
 	} else {
 		err = k.readOffsets(ctx, conn, offsets, &Group{Offsets: map[string]map[int32]Commit{}})
 	}

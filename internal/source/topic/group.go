@@ -6,42 +6,24 @@ import (
 	"fmt"
 	"maps"
 	"slices"
-	"strings"
 
 	"github.com/kscope/kscope/internal/base/lists"
+	"github.com/kscope/kscope/internal/group"
 	"github.com/kscope/kscope/internal/node/reach"
 	"github.com/kscope/kscope/internal/node/readonly"
 	"github.com/kscope/kscope/schema"
-	"github.com/kscope/kscope/tape"
 )
 
-// The types of groups, as in ListGroups.
-const (
-	ClassicGroup  = "classic"
-	ConsumerGroup = "consumer"
-	StreamsGroup  = "streams"
-	ShareGroup    = "share"
-)
-
-// Group is the state of a group.
+// Group is the description of a group with its offsets. Its kind is "" if it does not exist.
 type Group struct {
-	Name, Type string
-	// Protocol is the protocol type of a classic group, such as "consumer" or "connect". It is "" if no member has ever
-	// joined, as with consumers that choose their partitions themselves.
-	Protocol string
-	Members  []Member
+	group.Group
 	// HidesMembers reports that the coordinator has no API which describes classic groups.
 	HidesMembers bool
 	// Offsets has the commits by topic and partition. It is empty for a share group.
 	Offsets map[string]map[int32]Commit
 	// Negative has the partitions of each topic with a committed offset below -1, which Offsets lacks.
 	Negative map[string][]int32
-	// Operations has a bit for each operation of ACLs that the user may apply to the group. It is 0 if that is unknown.
-	Operations int64
 }
-
-// Member is a member of a group.
-type Member struct{ Client, Host string }
 
 // Commit is the committed offset of a partition.
 type Commit struct {
@@ -50,52 +32,47 @@ type Commit struct {
 	IsPending bool // an open transaction has another offset, which replaces this one if it commits
 }
 
-// readMembers sets the type and the members of a group. The type stays "" if no API describes it.
+// readMembers sets the description of a group. Its kind stays "" if no API describes it.
 func (k *Coordinator) readMembers(ctx context.Context, g *Group) error {
-	for _, kind := range []struct{ name, api string }{
-		{ClassicGroup, "DescribeGroups"}, {ConsumerGroup, "ConsumerGroupDescribe"},
-		{StreamsGroup, "StreamsGroupDescribe"}, {ShareGroup, "ShareGroupDescribe"},
-	} {
-		if k.conn.Version(kind.api, from(0)) < 0 {
+	for _, kind := range group.Kinds() {
+		if k.conn.Version(kind.DescribeAPI(), from(0)) < 0 {
 			continue
 		}
-		v, err := k.describedBy(ctx, k.conn, kind.api)
+		described, err := k.describeAs(ctx, k.conn, kind)
 		if err != nil {
 			return err
 		}
-		if !v.Exists() {
-			continue
+		if described != nil {
+			g.Group = *described
+			break
 		}
-		g.Type, g.Protocol = kind.name, v.Get("ProtocolType").Text()
-		g.Operations = max(v.Get("AuthorizedOperations").Int(), 0)
-		for m := range v.Get("Members").Elements() {
-			g.Members = append(g.Members, Member{m.Get("ClientId").Text(), strings.TrimPrefix(m.Get("ClientHost").Text(), "/")})
-		}
-		break
 	}
 	return nil
 }
 
-// describedBy returns the entry of the group in the response of an API. It does not exist for a group of another type.
-func (k *Coordinator) describedBy(ctx context.Context, conn *readonly.Conn, api string) (none tape.Value, err error) {
+// describeAs returns the description of the group, or nil if that is of another kind.
+func (k *Coordinator) describeAs(ctx context.Context, conn *readonly.Conn, kind group.Kind) (*group.Group, error) {
+	api := kind.DescribeAPI()
 	r, _, err := conn.Ask(ctx, api, conn.Version(api, from(0)), object{
 		"groups": []any{k.group}, "groupIds": []any{k.group}, "includeAuthorizedOperations": true,
 	})
 	if err != nil {
-		return none, err
+		return nil, err
 	}
-	v := r.Get("Groups").Index(0)
-	if !v.Exists() {
-		return none, fmt.Errorf("the response to %s lacks the group", api)
+	all := group.Reader{Codec: k.cluster.Codec}.Described(kind, r)
+	if len(all) == 0 {
+		return nil, fmt.Errorf("the response to %s lacks the group", api)
 	}
-	code := k.cluster.errorIn(v)
-	if code == "UNSUPPORTED_VERSION" { // the cluster has not enabled this type
-		return none, nil
+	g := &all[0]
+	code := k.cluster.errorName(g.Code)
+	if code == "UNSUPPORTED_VERSION" { // the cluster has not enabled this kind
+		return nil, nil
 	}
-	if code != "" || v.Get("GroupState").Text() == "Dead" {
-		return none, k.failure(code)
+	if code != "" || g.IsDead() {
+		return nil, k.failure(code)
 	}
-	return v, nil
+	g.Name = k.group
+	return g, nil
 }
 
 // mostNamed limits the partitions that a request for offsets names.
@@ -129,18 +106,15 @@ func (k *Coordinator) readOffsets(ctx context.Context, conn *readonly.Conn, requ
 		return err
 	}
 	for _, response := range all {
-		r := response.Body
-		if list := r.Get("Groups"); list.Exists() {
-			r = list.Index(0)
-		}
-		if !r.Exists() {
+		groups := group.Reader{}.Offsets(response.Body)
+		if len(groups) == 0 {
 			return errors.New("the response to OffsetFetch lacks the group")
 		}
-		if err := k.failure(k.cluster.errorIn(r)); err != nil {
+		if err := k.failure(k.cluster.errorName(groups[0].Code)); err != nil {
 			return err
 		}
-		for t := range r.Get("Topics").Elements() {
-			if err := k.readCommits(g, t); err != nil {
+		for o := range groups[0].All() {
+			if err := k.addCommit(g, o); err != nil {
 				return err
 			}
 		}
@@ -148,39 +122,36 @@ func (k *Coordinator) readOffsets(ctx context.Context, conn *readonly.Conn, requ
 	return nil
 }
 
-// readCommits adds the offsets of a topic in a response.
-func (k *Coordinator) readCommits(g *Group, t tape.Value) error {
-	name := t.Get("Name").Text()
-	for p := range t.Get("Partitions").Elements() {
-		index, code := int32(p.Get("PartitionIndex").Int()), k.cluster.errorIn(p)
-		commit := Commit{Offset: p.Get("CommittedOffset").Int(), Metadata: p.Get("Metadata").Text()}
-		switch earlier, ok := g.Offsets[name][index]; {
-		case code == "UNSTABLE_OFFSET_COMMIT":
-			if ok {
-				commit = earlier
-			}
-			commit.IsPending = true
-		case code == unknown, code == denied: // as in a response with all topics
-			continue
-		case code != "":
-			err := fmt.Errorf("the offset of %s/%d: the broker returned %s", name, index, code)
-			if reach.IsPermanentCode(k.cluster.Codec.Catalog, code) {
-				return finalError{err}
-			}
-			return err
-		case commit.Offset < -1:
-			if g.Negative == nil {
-				g.Negative = map[string][]int32{}
-			}
-			g.Negative[name] = append(g.Negative[name], index)
-			continue
-		case commit.Offset < 0:
-			continue
+// addCommit adds the offset of a partition in a response.
+func (k *Coordinator) addCommit(g *Group, o group.Offset) error {
+	code := k.cluster.errorName(o.Code)
+	commit := Commit{Offset: o.Value, Metadata: string(o.Metadata)}
+	switch {
+	case code == "UNSTABLE_OFFSET_COMMIT":
+		if earlier, ok := g.Offsets[o.Topic][o.Index]; ok {
+			commit = earlier
 		}
-		if g.Offsets[name] == nil {
-			g.Offsets[name] = map[int32]Commit{}
+		commit.IsPending = true
+	case code == unknown, code == denied: // as in a response with all topics
+		return nil
+	case code != "":
+		err := fmt.Errorf("the offset of %s/%d: the broker returned %s", o.Topic, o.Index, code)
+		if reach.IsPermanentCode(k.cluster.Codec.Catalog, code) {
+			return finalError{err}
 		}
-		g.Offsets[name][index] = commit
+		return err
+	case commit.Offset < -1:
+		if g.Negative == nil {
+			g.Negative = map[string][]int32{}
+		}
+		g.Negative[o.Topic] = append(g.Negative[o.Topic], o.Index)
+		return nil
+	case commit.Offset < 0:
+		return nil
 	}
+	if g.Offsets[o.Topic] == nil {
+		g.Offsets[o.Topic] = map[int32]Commit{}
+	}
+	g.Offsets[o.Topic][o.Index] = commit
 	return nil
 }

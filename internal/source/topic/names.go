@@ -10,6 +10,7 @@ import (
 	"strings"
 
 	"github.com/kscope/kscope/internal/base/lists"
+	"github.com/kscope/kscope/internal/group"
 	"github.com/kscope/kscope/internal/text/prose/near"
 )
 
@@ -86,11 +87,10 @@ func (c *Cluster) groupsOf(ctx context.Context, b *broker) (names []string, err 
 	if err != nil {
 		return nil, err
 	}
-	for g := range r.Get("Groups").Elements() {
-		names = append(names, g.Get("GroupId").Text())
-	}
-	if code := c.errorIn(r); code != "" {
-		return names, fmt.Errorf("ListGroups returned %s", code)
+	all, code := group.Listed(r)
+	names = lists.Each(all, func(g group.Group) string { return g.Name })
+	if code != 0 {
+		return names, fmt.Errorf("ListGroups returned %s", c.errorName(code))
 	}
 	return names, nil
 }

@@ -124,7 +124,7 @@ func sayCertainty(q *check.Pass, f *check.Draft, all []*model.Cursor) bool {
 		awaitCommit(q, f, u.Group)
 	case s.State != flow.Stopped:
 		f.Remedy = "Watch the group for longer."
-	case !slices.ContainsFunc(all, signs.HasRecords):
+	case !slices.ContainsFunc(all, (*model.Cursor).HasRecords):
 		f.Is(caseOnlyMarkers)
 		f.Remedy = "Watch the group while records arrive, or capture its traffic."
 		f.Show("The partition has transactions, and got no new record. The lag may be only markers and aborted records, " +

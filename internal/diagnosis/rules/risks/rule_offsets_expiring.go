@@ -86,7 +86,7 @@ func isResting(all []*model.Cursor) bool {
 	}
 	commits := func(u *model.Cursor) bool { return u.Commits.Last.After(g.Status.Empty.From) } // it assigns by hand
 	unread := lists.Total(all, func(u *model.Cursor) int64 {
-		n, _ := u.Records()
+		n := u.Stored().Waiting.Most
 		return n
 	})
 	return unread > 0 && !slices.ContainsFunc(all, commits)

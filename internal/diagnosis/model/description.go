@@ -1,0 +1,236 @@
+package model
+
+import (
+	"cmp"
+	"maps"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/kscope/kscope/internal/base/bounded"
+	"github.com/kscope/kscope/internal/base/lists"
+	"github.com/kscope/kscope/internal/diagnosis/flow"
+	"github.com/kscope/kscope/internal/group"
+)
+
+// This file adds the descriptions of groups.
+
+// Status is what the coordinator reports about a group.
+type Status struct {
+	Seen
+	First time.Time // of the first description
+	State string    // such as Stable or Empty
+	// Epoch and AssignmentEpoch are those of group.Group.
+	Epoch, AssignmentEpoch int64
+	// Empty and Rebalancing are the last times without members, and without a stable assignment.
+	Empty, Rebalancing Period
+	// Emptied is when the last member left, according to the records of the coordinator. It is zero without these.
+	Emptied time.Time
+	// Former is what else these records show, or nil.
+	Former *FormerWork
+
+	heard    Seen // the last value of Group.Heard that came from the coordinator
+	lineages int  // that were given to members
+}
+
+// OnlyDescribed reports whether the members of a group are known from its coordinator alone.
+func (g *Group) OnlyDescribed() bool { return g.Status.Known() && g.Heard == g.Status.heard }
+
+func (c *Cluster) listGroups(x *exchange) {
+	if !c.Asked {
+		return
+	}
+	if c.Running == nil {
+		c.Running = map[string]time.Time{}
+	}
+	maps.DeleteFunc(c.Running, func(_ string, at time.Time) bool { return x.Seen.At.Sub(at) > flow.Default })
+	all, _ := group.Listed(x.response()) // an error leaves the list empty
+	for _, v := range all {
+		name := strings.ToValidUTF8(v.Name, "\ufffd")
+		if v.State == "Stable" && c.Group(name) == nil {
+			c.Running[name] = x.Seen.At
+		}
+	}
+}
+
+// groupReader returns the reader for the response of an exchange.
+func (c *Cluster) groupReader(x *exchange) group.Reader {
+	return group.Reader{Codec: c.codec, TopicName: x.nameOf}
+}
+
+func (c *Cluster) describeGroups(x *exchange) {
+	for _, v := range c.groupReader(x).Described(group.DescribedBy(x.API), x.response()) {
+		if v.IsDead() && c.hasOffsets(v.Name) { // Event Hubs keeps nothing else of an empty group
+			v.State = "Empty"
+		}
+		if v.Code == noError && v.State != "" && !v.IsDead() {
+			c.describeGroup(c.group(v.Name), &v, x.Seen)
+		}
+	}
+}
+
+func (c *Cluster) describeGroup(g *Group, v *group.Group, seen Seen) {
+	g.Protocol = string(v.Kind)
+	if v.Kind == group.Classic {
+		g.Type = v.Protocol
+	}
+	if v.Assignor != "" {
+		g.Assignor = Value[string]{v.Assignor, seen}
+	}
+	s, empty := &g.Status, len(v.Members) == 0
+	s.First = cmp.Or(s.First, seen.At)
+	s.Empty.set(empty, seen.At)
+	if !empty {
+		s.Emptied = time.Time{}
+	}
+	s.Rebalancing.set(!empty && v.State != "Stable", seen.At)
+	s.State = v.State
+	s.Epoch, s.AssignmentEpoch = v.Epoch, v.AssignmentEpoch
+	if c.Asked {
+		g.describeRights(v.Operations)
+	}
+	if g.Heard == s.heard { // otherwise the requests of members show more
+		c.describeMembers(g, v, seen)
+	} else if v.State == "Stable" {
+		c.describeOwners(g, v)
+	}
+	s.Seen = seen
+}
+
+// hasOffsets reports whether kscope has got the offsets of a group. It only describes groups that still exist.
+func (c *Cluster) hasOffsets(name string) bool {
+	g := c.groups.Peek(name)
+	return c.Asked && g != nil && g.Polled.Known()
+}
+
+// describeMembers replaces the members of a group with those in its description.
+func (c *Cluster) describeMembers(g *Group, described *group.Group, seen Seen) {
+	c.describeTopology(g, described.Sources)
+	if c.Asked { // the tools in other traffic ask too rarely
+		c.turnover(g, described, seen)
+	}
+	stable := g.Status.State == "Stable"
+	// Classic coordinators report no assignments during a rebalance.
+	assigned := g.Protocol != ClassicProtocol || g.Type == consumerType && stable
+	if assigned || len(described.Members) == 0 {
+		for _, m := range g.members {
+			c.release(g, m, stable)
+		}
+	}
+	var read []string
+	for i := range described.Members {
+		v := &described.Members[i]
+		m := c.describedMember(g, v, seen)
+		m.HasOldEpoch = v.Epoch < described.AssignmentEpoch
+		if stable {
+			c.workerJoins(g, m, v.RawMetadata)
+			c.workerSyncs(m, v.RawAssignment, seen)
+		}
+		if assigned {
+			c.describeAssignment(g, m, v, seen)
+		}
+		for _, p := range m.Assigned.V {
+			read = append(read, p.Topic)
+		}
+	}
+	maps.DeleteFunc(g.members, func(_ string, m *Member) bool { return m.Heard != seen })
+	topics := slices.Clone(bounded.SetOf(read))
+	for _, m := range g.members {
+		if len(m.Topics) == 0 { // it subscribes with a pattern
+			m.Topics = topics
+		}
+		if !stable {
+			m.empty = time.Time{}
+		} else if !m.empty.IsZero() {
+			m.Idle, m.Among = Period{m.empty, seen.At}, len(g.members)
+		}
+	}
+}
+
+// describeOwners sets the owners of the partitions that members have got before the traffic.
+func (c *Cluster) describeOwners(g *Group, described *group.Group) {
+	if g.Protocol == ShareProtocol || g.Protocol == ClassicProtocol && g.Type != consumerType {
+		return
+	}
+	for _, v := range described.Members {
+		m := g.members[v.ID]
+		if m == nil || m.Assigned.Known() {
+			continue
+		}
+		for _, place := range v.Assigned {
+			u := c.cursor(cursorKey{group: g, partition: c.partition(place.Topic, place.Index)})
+			u.Owner = cmp.Or(u.Owner, m)
+		}
+	}
+}
+
+// describeTopology sets the topics of the subtopologies of Kafka Streams.
+func (c *Cluster) describeTopology(g *Group, sources map[string][]string) {
+	if sources == nil {
+		return
+	}
+	g.sources = map[string]bounded.Set[string]{}
+	for id, topics := range sources {
+		g.sources[id] = bounded.SetOf(topics)
+		c.budget.Charge(len(topics) * textCost)
+	}
+}
+
+// describedMember returns the member in a description, which counts as a request of it.
+func (c *Cluster) describedMember(g *Group, v *group.Member, seen Seen) *Member {
+	m, _ := g.member(v.ID)
+	if m.Client == nil {
+		m.Client = &Client{ID: v.Client, Host: v.Host, Errands: &c.none.errands, naming: &c.none.naming}
+		c.budget.Charge(bounded.SizeOf[Client]())
+	}
+	m.Instance = v.Instance
+	m.Epoch = v.Epoch
+	m.IsClassic = v.Classic
+	m.Heard, g.Heard, g.Status.heard = seen, seen, seen
+	return m
+}
+
+// describeAssignment sets the topics, partitions and tasks of a described member.
+func (c *Cluster) describeAssignment(g *Group, m *Member, v *group.Member, seen Seen) {
+	if v.Omitted > 0 {
+		c.budget.Drop(kindPlaces, v.Omitted)
+	}
+	c.budget.Charge(len(v.Topics)*textCost + (len(v.Tasks)+len(v.Standbys))*bounded.SizeOf[Place]())
+	m.Topics = bounded.SetOf(v.Topics)
+	m.Tasks = Tasks{placesOf(v.Tasks), placesOf(v.Standbys)}
+	m.Target = nil
+	if v.IsReconciling {
+		m.Target = &Target{placesOf(v.Target), Tasks{placesOf(v.TargetTasks), placesOf(v.TargetStandbys)}}
+		c.budget.Charge((len(v.Target) + len(v.TargetTasks) + len(v.TargetStandbys)) * bounded.SizeOf[Place]())
+	}
+	c.classicTasks(g, m, v.RawAssignment, seen)
+	c.owns(g, m, placesOf(v.Assigned), seen)
+}
+
+func placesOf(all []group.Place) []Place {
+	return lists.Each(all, func(p group.Place) Place { return Place(p) })
+}
+
+// release takes the partitions from a member. In a stable group, no other one is about to get them.
+func (c *Cluster) release(g *Group, m *Member, stable bool) {
+	for _, place := range m.Assigned.V {
+		if u := c.cursors.Peek(cursorKey{group: g, partition: c.partitions.Peek(place)}); u != nil {
+			u.Owner = nil
+			if stable {
+				u.Client = nil
+			}
+		}
+	}
+}
+
+// owns sets the partitions of a described member.
+func (c *Cluster) owns(g *Group, m *Member, places []Place, s Seen) {
+	c.assign(g, m, places, s, nil)
+	for _, place := range places {
+		u := c.cursor(cursorKey{group: g, partition: c.partition(place.Topic, place.Index)})
+		if !u.wasOwned { // it could not make progress before
+			u.Moved = s.At
+		}
+		u.Owner, u.Client, u.wasOwned = m, m.Client, true
+	}
+}

@@ -1,0 +1,97 @@
+package model
+
+import (
+	"github.com/kscope/kscope/internal/group"
+	"github.com/kscope/kscope/tape"
+)
+
+// This file adds the offsets that coordinators return.
+
+func (c *Cluster) offsetFetch(x *exchange) {
+	for _, v := range c.groupReader(x).Offsets(x.response()) {
+		if !v.HasGroup && len(x.Group) != 1 {
+			continue // the capture lacks the name in the request
+		}
+		if !v.HasGroup {
+			v.Group = x.Group[0]
+		}
+		if v.Code == noError {
+			c.committed(x, v)
+		}
+	}
+}
+
+// committed adds the offsets of a group in a response to OffsetFetch.
+func (c *Cluster) committed(x *exchange, all group.Offsets) {
+	g := c.group(all.Group)
+	g.Polled = x.Seen
+	g.lacksOffsets = all.IsCut
+	if !asksForAllTopics(x.request()) { // only tools do, and they do not read for the group
+		x.client.joins(g)
+	}
+	for o := range all.All() {
+		if o.Code != noError {
+			g.lacksOffsets = true
+			continue
+		}
+		u := c.cursor(cursorKey{group: g, partition: c.partition(o.Topic, o.Index)})
+		c.reported(x, u, o.Value)
+		c.annotate(u, o.Metadata, x.Seen)
+		u.resumes = true
+	}
+	for i := range x.commits {
+		x.commits[i].Cursor.settle(x.Seen.At)
+	}
+}
+
+func asksForAllTopics(offsetFetch tape.Value) bool {
+	if groups := offsetFetch.Get("Groups"); groups.Exists() {
+		offsetFetch = groups.Index(0)
+	}
+	return offsetFetch.Get("Topics").IsNull()
+}
+
+// polled sets the committed offset from a response of the coordinator. Between two commits the
+// lag of every group grows, so rounds without a commit are not part of the history.
+func (c *Cluster) polled(u *Cursor, offset int64, s Seen) {
+	changed := u.Committed.Known() && offset != u.Committed.V
+	if c.Asked && changed {
+		u.Commits.Add(s, 1)
+		c.polledLeap(u, offset, s)
+		if offset < 0 {
+			c.noteWithdrawal(u)
+		}
+	}
+	if c.Asked && !changed && len(u.history.points) > 0 {
+		u.Committed.Seen = s
+		return
+	}
+	u.commits(offset, s)
+}
+
+func (c *Cluster) shareOffsets(x *exchange) {
+	for _, all := range c.groupReader(x).Offsets(x.response()) {
+		if all.Code != noError || all.IsCut { // the error code is its last field
+			continue
+		}
+		g := c.group(all.Group)
+		g.Polled = x.Seen
+		for o := range all.All() {
+			if o.Code == noError {
+				c.shareOffset(c.cursor(cursorKey{group: g, partition: c.partition(o.Topic, o.Index)}), o, x.Seen)
+			}
+		}
+	}
+}
+
+func (c *Cluster) shareOffset(u *Cursor, o group.Offset, s Seen) {
+	c.polled(u, o.Value, s)
+	if !o.HasLag {
+		u.shareLag = Value[int64]{}
+		return
+	}
+	if o.Lag < u.shareLag.V { // records after the start offset were acknowledged
+		u.Moved = s.At
+	}
+	u.shareLag = Value[int64]{o.Lag, s}
+}

@@ -1,0 +1,107 @@
+package model
+
+import (
+	"github.com/kscope/kscope/internal/diagnosis/flow"
+	"github.com/kscope/kscope/internal/group"
+	"github.com/kscope/kscope/internal/traffic"
+)
+
+// This file alone says how many records wait for a cursor, and where the oldest one lies.
+
+// Stored returns the position that the coordinator has stored for a cursor.
+func (u *Cursor) Stored() group.Position {
+	o := group.Offset{Value: -1, Lag: u.shareLag.V, HasLag: u.shareLag.Known()}
+	o.IsStart = u.Group != nil && u.Group.Protocol == ShareProtocol
+	if u.Committed.Known() {
+		o.Value = u.Committed.V
+	}
+	log := u.Partition.log()
+	if b := u.Backlog(); b != nil {
+		log.IsExamined = true
+		log.Read, log.Records, log.First = b.Read, b.Records, b.First
+	}
+	return o.In(log)
+}
+
+func (p *Partition) log() group.Log {
+	return group.Log{Start: p.Start.V, End: p.End.V, HasEnd: p.End.Known()}
+}
+
+// Lag returns the lag of the stored position. If that is unknown, the result is 0, and ok is false.
+func (u *Cursor) Lag() (records int64, ok bool) {
+	p := u.Stored()
+	return p.Lag, p.Kind != group.None
+}
+
+// Reached returns the position that the reader of a cursor has reached. That is the stored one, unless its requests show
+// more: it reads without commits, or has got the markers after its offset.
+func (u *Cursor) Reached() group.Position {
+	p := u.Stored()
+	if u.HasOnlyPosition() {
+		p = u.fetched()
+	}
+	if u.Backlog() != nil { // a round has examined the records
+		return p
+	}
+	if u.mayBeDone() {
+		p.Waiting = group.Range{}
+		return p
+	}
+	if unread := u.Unread(p.Offset); p.Kind != group.None && unread > p.Offset {
+		p.Waiting.Most = max(min(p.Lag-(unread-p.Offset), p.Waiting.Most), 0)
+	}
+	return p
+}
+
+// fetched returns the position of the last Fetch of a cursor. It is unknown if another broker can serve the consumer.
+func (u *Cursor) fetched() group.Position {
+	if u.MayReadElsewhere() {
+		return group.Position{}
+	}
+	return group.Offset{Value: u.Position.V}.In(u.Partition.log())
+}
+
+// mayBeDone reports whether a commit that the capture lacks can have ended the lag of a cursor.
+func (u *Cursor) mayBeDone() bool {
+	at, end := u.Doubted(), u.Partition.End.V
+	if at.IsZero() {
+		return false
+	}
+	if age, _ := u.Partition.Age(end-1, at); age == 0 {
+		return false // records have arrived since
+	}
+	return !u.Position.Known() || max(u.Position.V, u.Delivered.V)+flow.Markers >= end
+}
+
+// Meant returns the number of offsets that wait for a cursor without a commit, because its group was meant to read them.
+func (u *Cursor) Meant() int64 {
+	return min(u.Stored().Waiting.Most, max(u.Partition.End.V-u.origin, 0))
+}
+
+// Owed returns the records that wait for a cursor with a flow, or 0 if a consumer at the end can have such a lag.
+func (u *Cursor) Owed() int64 {
+	n := u.Reached().Waiting.Most
+	if u.FromStart {
+		n = u.Meant()
+	}
+	if u.Flow.IsPositions && !u.MayReadElsewhere() {
+		n = u.fetched().Waiting.Most
+	}
+	// A single one is no proof either, because some programs commit the offset of their last record.
+	isFetched := u.Backlog() != nil && u.Backlog().Method == traffic.Fetched
+	isProof := n > 1 || u.FromStart
+	if n > flow.Markers || isFetched && isProof {
+		return n
+	}
+	return 0
+}
+
+// HasRecords reports whether the lag of a cursor is known to have records. Only a Fetch tells them from markers.
+func (u *Cursor) HasRecords() bool {
+	if u.Stored().Waiting.Least > 0 {
+		return true
+	}
+	p := u.Partition
+	_, isNew := p.Age(p.End.V-1, p.End.At)
+	return !u.Group.OnlyDescribed() || !p.HasMarkers || isNew
+}
