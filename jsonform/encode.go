@@ -75,7 +75,39 @@ func (s *source) place(err error) error {
 // Set appends the tape's data to dst, with the value at r replaced by that of the
 // JSON in text. It adjusts the sizes around it (see tape.Replace). Errors in text
 // are of type *Error.
+//
+// The tape does not change, so each call begins with the original data. [SetAll] changes
+// several values.
 func Set(dst []byte, t *tape.Tape, r tape.Ref, text []byte, records RecordFormat) ([]byte, error) {
+	value, err := encodeAt(t, r, text, records)
+	if err != nil {
+		return nil, err
+	}
+	return t.Replace(dst, r, value)
+}
+
+// Edit is a new value for a place on a tape.
+type Edit struct {
+	Ref  tape.Ref
+	JSON []byte
+}
+
+// SetAll is like [Set] for several values in any order, which must not overlap. An error in
+// the JSON of an edit wraps an *Error, and has the index of the edit.
+func SetAll(dst []byte, t *tape.Tape, edits []Edit, records RecordFormat) ([]byte, error) {
+	encoded := make([]tape.Edit, len(edits))
+	for i, e := range edits {
+		value, err := encodeAt(t, e.Ref, e.JSON, records)
+		if err != nil {
+			return nil, fmt.Errorf("edit %d (%s): %w", i, t.Info(e.Ref).Name, err)
+		}
+		encoded[i] = tape.Edit{Ref: e.Ref, Data: value}
+	}
+	return t.ReplaceAll(dst, encoded)
+}
+
+// encodeAt returns the bytes of the JSON in text, as a value of the type at r.
+func encodeAt(t *tape.Tape, r tape.Ref, text []byte, records RecordFormat) ([]byte, error) {
 	l, op := t.Layout(r)
 	if k := l.Ops[op].Kind; k == layout.Tags || k == layout.Tagged {
 		return nil, fmt.Errorf("%s has no value of its own: set a field in it, or the struct around it", t.Info(r).Name)
@@ -90,5 +122,5 @@ func Set(dst []byte, t *tape.Tape, r tape.Ref, text []byte, records RecordFormat
 	if err != nil {
 		return nil, src.place(err)
 	}
-	return t.Replace(dst, r, value)
+	return value, nil
 }

@@ -40,3 +40,34 @@ func setHost(codec *message.Codec, frame []byte) ([]byte, error) {
 	ref, _ := host.Ref() // only a tagged field can be without bytes
 	return jsonform.Set(nil, &t, ref, []byte(`"proxy"`), codec.Records)
 }
+
+// Replace the hosts of all brokers in a Metadata response.
+func Example_editSeveral() {
+	frame, err := hex.DecodeString("00000022" + "00000007" + "00000002" + "00000001" + "000161" + "00002384" + "00000002" + "000162" + "00002384" + "00000000")
+	if err != nil {
+		log.Print(err)
+		return
+	}
+	edited, err := setHosts(message.New(catalog.Builtin(), ""), frame)
+	fmt.Printf("%x %v\n", edited, err)
+	// Output:
+	// 0000002a000000070000000200000001000570726f78790000238400000002000570726f78790000238400000000 <nil>
+}
+
+func setHosts(codec *message.Codec, frame []byte) ([]byte, error) {
+	var t tape.Tape
+	request := message.RequestHead{APIKey: 3, Version: 0}
+	if _, err := codec.ReadResponse(&t, frame, message.Frame, request, nil); err != nil {
+		return nil, err
+	}
+	brokers, err := tape.Field[[]tape.Value](t.Body(), "Brokers")
+	if err != nil {
+		return nil, err
+	}
+	var edits []jsonform.Edit
+	for _, broker := range brokers {
+		ref, _ := broker.Get("Host").Ref()
+		edits = append(edits, jsonform.Edit{Ref: ref, JSON: []byte(`"proxy"`)})
+	}
+	return jsonform.SetAll(nil, &t, edits, codec.Records)
+}

@@ -55,7 +55,8 @@ func TestDocumentedLibrary(t *testing.T) {
 		t.Fatal(err)
 	}
 	examples := []string{
-		"message/example_topics_test.go", "message/example_edit_test.go", "capture/example_records_test.go", "mock/mocktest/example_test.go",
+		"message/example_topics_test.go", "message/example_edit_test.go", "message/example_edit_test.go",
+		"capture/example_records_test.go", "mock/mocktest/example_test.go",
 	}
 	blocks := strings.Split(string(text), "```go\n")[1:]
 	if len(blocks) != len(examples) {
