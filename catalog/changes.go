@@ -158,8 +158,8 @@ func describeDifferences(all []schema.Difference, v int16) string {
 		switch d.Kind {
 		case schema.Flexibility:
 			flexible = flexible || d.Path == "" && d.To == "true"
-		case schema.Retyped:
-			clauses[d.Kind] = append(clauses[d.Kind], field+" from "+d.From+" to "+d.To)
+		case schema.Retyped, schema.Redeclared:
+			clauses[schema.Retyped] = append(clauses[schema.Retyped], field+" from "+d.From+" to "+d.To)
 		case schema.FieldRenamed:
 			clauses[d.Kind] = append(clauses[d.Kind], d.From+" to "+d.To)
 		case schema.Nullability:

@@ -14,7 +14,7 @@ const (
 	Added         Kind = iota // only the second layout has the field
 	Removed                   // only the first layout has the field
 	Moved                     // the field has another position
-	Retyped                   // the field has another type
+	Retyped                   // the field has another type, with another encoding
 	Nullability               // the field can be null in only one of them
 	Tagging                   // the field is tagged in only one of them, or has another tag
 	Flexibility               // only one of them has compact lengths and tagged fields
@@ -23,12 +23,13 @@ const (
 	DefaultValue              // the field has another default
 	Ignorability              // the field is ignorable in only one of them
 	Identity                  // the message has another name, type or API key
+	Redeclared                // the field has another type with the same encoding, such as bytes and records
 )
 
 // String returns a short name for the kind.
 func (k Kind) String() string {
 	return [...]string{"added", "removed", "moved", "type", "nullable", "tagged", "flexible",
-		"renamed", "struct renamed", "default", "ignorable", "message"}[k]
+		"renamed", "struct renamed", "default", "ignorable", "message", "type"}[k]
 }
 
 // OnWire reports whether differences of this kind change the encoding. The others
@@ -56,6 +57,8 @@ func (d Difference) String() string {
 		return fmt.Sprintf("%s: added (%s)", where, d.To)
 	case Removed:
 		return fmt.Sprintf("%s: removed (%s)", where, d.From)
+	case Redeclared:
+		return fmt.Sprintf("%s: %s %s -> %s (same encoding)", where, d.Kind, d.From, d.To)
 	}
 	return fmt.Sprintf("%s: %s %s -> %s", where, d.Kind, d.From, d.To)
 }
@@ -151,9 +154,9 @@ func (c *comparison) common(a []*Field, pairs []pair) []*Field {
 	return slices.DeleteFunc(slices.Clone(a), func(f *Field) bool { return !shared[f] })
 }
 
-// match pairs fields by name. Remaining fields with the same position, type and tag
-// count as renamed. The pairs have the order of the second layout, with removed
-// fields near their former positions.
+// match pairs fields by name. Remaining fields with the same position, tag, and type
+// or encoding count as renamed. The pairs have the order of the second layout, with
+// removed fields near their former positions.
 func (c *comparison) match(a, b []*Field) []pair {
 	byName := map[string]*Field{}
 	for _, f := range a {
@@ -182,8 +185,16 @@ func hasName(fields []*Field, name string) bool {
 }
 
 func (c *comparison) alike(a, b *Field) bool {
-	sameType := a.Type == b.Type || a.Type.Array == b.Type.Array && a.Type.IsStruct() && b.Type.IsStruct()
-	return sameType && tagText(a, c.va) == tagText(b, c.vb)
+	return tagText(a, c.va) == tagText(b, c.vb) && (sameType(a.Type, b.Type) || c.sameEncoding(a, b))
+}
+
+// sameType reports whether two types are equal, apart from the names of structs.
+func sameType(a, b FieldType) bool {
+	return a == b || a.Array == b.Array && a.IsStruct() && b.IsStruct()
+}
+
+func (c *comparison) sameEncoding(a, b *Field) bool {
+	return encodingOf(c.a, a, c.va) == encodingOf(c.b, b, c.vb)
 }
 
 func (c *comparison) field(path string, a, b *Field) {
@@ -193,11 +204,16 @@ func (c *comparison) field(path string, a, b *Field) {
 	if a.Flexible != nil || b.Flexible != nil {
 		c.flag(Flexibility, path, flexibleAt(c.a, a, c.va), flexibleAt(c.b, b, c.vb))
 	}
-	c.text(DefaultValue, path, defaultText(a), defaultText(b))
+	if defaultNumber(a) != defaultNumber(b) {
+		c.text(DefaultValue, path, defaultText(a), defaultText(b))
+	}
 	c.flag(Ignorability, path, a.Ignorable, b.Ignorable)
-	if a.Type.Array != b.Type.Array || a.Type.IsStruct() != b.Type.IsStruct() ||
-		a.Type != b.Type && !a.Type.IsStruct() {
-		c.text(Retyped, path, a.Type.String(), b.Type.String())
+	if !sameType(a.Type, b.Type) {
+		kind := Retyped
+		if c.sameEncoding(a, b) {
+			kind = Redeclared
+		}
+		c.text(kind, path, a.Type.String(), b.Type.String())
 		return
 	}
 	c.text(StructRenamed, path, a.Type.String(), b.Type.String())
@@ -233,4 +249,16 @@ func defaultText(f *Field) string {
 		return "0"
 	}
 	return f.Default
+}
+
+// defaultNumber is like defaultText, but returns the number that stands for a bool on the wire.
+func defaultNumber(f *Field) string {
+	text := defaultText(f)
+	if f.Type != (FieldType{Elem: "bool"}) {
+		return text
+	}
+	if text == "true" {
+		return "1"
+	}
+	return "0"
 }

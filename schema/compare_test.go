@@ -18,6 +18,8 @@ func TestCompare(t *testing.T) {
 		{"moved", a + "," + b, b + "," + a, `B: moved before A -> after it`},
 		{"renamed", a, strings.Replace(a, `"A"`, `"Z"`, 1), `Z: renamed A -> Z`},
 		{"type", a, strings.Replace(a, "int32", "int64", 1), `A: type int32 -> int64`},
+		{"same encoding", b, strings.Replace(b, "string", "bytes", 1), `B: type string -> bytes (same encoding)`},
+		{"renamed with the same encoding", a, `{"name":"Z","type":"uint32","versions":"0+"}`, `Z: renamed A -> Z`},
 		{"array", b, strings.Replace(b, "string", "[]string", 1), `B: type string -> []string`},
 		{"struct renamed", s, strings.Replace(s, "In", "Inner", 1), `S: struct renamed []In -> []Inner`},
 		{"inner", s, strings.Replace(s, "int8", "int16", 1), `S.X: type int8 -> int16`},

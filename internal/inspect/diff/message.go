@@ -179,7 +179,7 @@ func (g *merger) both(depth int, path string, a, b *part) {
 		r.Sign = Changed
 	}
 	g.rows = append(g.rows, r)
-	if slices.ContainsFunc(r.Differences, func(d schema.Difference) bool { return d.Kind == schema.Retyped }) {
+	if slices.ContainsFunc(r.Differences, func(d schema.Difference) bool { return d.Kind == schema.Retyped || d.Kind == schema.Redeclared }) {
 		for _, inner := range a.parts {
 			g.one(depth+1, path+b.name+".", inner, Removed)
 		}

@@ -23,9 +23,7 @@ func Breaks(builtin *catalog.Catalog, r catalog.Release, loaded *schema.Message)
 		if released == nil {
 			continue
 		}
-		changes := slices.DeleteFunc(schema.Compare(released, v, loaded, v), func(d schema.Difference) bool {
-			return !changesBytes(d, released, loaded, v)
-		})
+		changes := incompatibleAt(released, loaded, v)
 		if len(changes) == 0 {
 			continue
 		}
@@ -71,6 +69,11 @@ func stableSchema(c *catalog.Catalog, r catalog.Release, m *schema.Message, v in
 		return nil, ""
 	}
 	return released, r
+}
+
+// incompatibleAt returns the differences that change the bytes of version v.
+func incompatibleAt(from, to *schema.Message, v int16) []schema.Difference {
+	return slices.DeleteFunc(schema.Compare(from, v, to, v), func(d schema.Difference) bool { return !changesBytes(d, from, to, v) })
 }
 
 // changesBytes reports whether a difference makes the schemas incompatible in version v.

@@ -44,6 +44,8 @@ func Words(d schema.Difference) string {
 		return "struct was called " + d.From
 	case schema.DefaultValue:
 		return "default " + defaultText(d.To) + ", was " + defaultText(d.From)
+	case schema.Redeclared:
+		return d.To + ", was " + d.From + " with the same encoding"
 	case schema.Ignorability:
 		return pick(on, "ignorable", "no longer ignorable")
 	}

@@ -55,7 +55,7 @@ func (s *Site) otherLayouts(x *subject, v int16) (all []otherLayout) {
 		for i, m := range newest {
 			found := schema.Compare(old[i], v, m, v)
 			l.changed = append(l.changed, changesIn(m.Name, found)...)
-			l.onWire = l.onWire || slices.ContainsFunc(found, func(d schema.Difference) bool { return d.Kind.OnWire() })
+			l.onWire = l.onWire || slices.ContainsFunc(found, needsPage)
 		}
 		all = append(all, l)
 	}
@@ -81,7 +81,7 @@ func differ(from, to []*schema.Message, v int16) bool {
 			continue // most releases share their schemas
 		}
 		if slices.ContainsFunc(schema.Compare(from[i], v, to[i], v), func(d schema.Difference) bool {
-			return d.Kind.OnWire() || d.Kind == schema.FieldRenamed
+			return needsPage(d) || d.Kind == schema.FieldRenamed
 		}) {
 			return true
 		}
@@ -115,3 +115,7 @@ func (s *Site) codecFor(r catalog.Release) *message.Codec {
 	}
 	return c
 }
+
+// needsPage reports whether an older layout with a difference has a page of its own. That includes another type
+// with the same encoding, because releases of the site have published the addresses of these pages.
+func needsPage(d schema.Difference) bool { return d.Kind.OnWire() || d.Kind == schema.Redeclared }
