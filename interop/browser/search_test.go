@@ -57,6 +57,30 @@ func TestSearchKeys(t *testing.T) {
 	want(t, "address", p.Address(), quorum)
 }
 
+// TestSearchFindsPages checks that a page is among the first three results as they are shown.
+func TestSearchFindsPages(t *testing.T) {
+	p := page(t, "errors/index.html")
+	for query, address := range map[string]string{
+		"gzip": "records/gzip/", "snappy": "records/snappy/", "zstd": "records/zstd/", "compression": "records/compressed/",
+		"record batch": "RecordBatch/", "RecordBatch": "RecordBatch/", "control record": "records/control/", "tombstones": "records/nulls/",
+		"error 6": "NOT_LEADER_OR_FOLLOWER", "error code 27": "REBALANCE_IN_PROGRESS", "error_code=3": "UNKNOWN_TOPIC_OR_PARTITION",
+		"api key 3": "../Metadata/", "commit offsets": "../OffsetCommit/", "fetch offsets": "../OffsetFetch/",
+		"gzip compression": "records/gzip/", "how to create a topic": "../CreateTopics/", "end transaction": "../EndTxn/",
+	} {
+		var links []string
+		p.Eval(fmt.Sprintf(`(async input => {
+			input.value = %s;
+			input.dispatchEvent(new Event('input'));
+			await kscope.search.index();
+			await new Promise(requestAnimationFrame);
+			return [...document.querySelectorAll('#k-hits a')].slice(0, 3).map(a => a.getAttribute('href'));
+		})(document.querySelector('[role=combobox]'))`, quoted(query)), &links)
+		if !strings.Contains(strings.Join(links, " "), address) {
+			t.Errorf("%s: %q, want %s", query, links, address)
+		}
+	}
+}
+
 // TestSearchRanks checks the first result of queries, as kind and name.
 func TestSearchRanks(t *testing.T) {
 	testsize.Further(t)

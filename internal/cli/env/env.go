@@ -30,6 +30,9 @@ type Env struct {
 	Color    string
 	Quiet    bool // print no notes
 
+	// SchemaArguments are the schema files that the arguments name. They replace schemas of --schemas.
+	SchemaArguments []string
+
 	connectors []*ConnectFlags  // see AcceptClusters
 	connection *ConnectFlags    // of the running command, or nil
 	piped      pipedConfig      // see loadConfig
@@ -51,14 +54,19 @@ func ColorNames() []string { return []string{"auto", "always", "never"} }
 // Codec returns a codec for the global flags --release and --schemas.
 func (a *Env) Codec() (*message.Codec, error) {
 	c := catalog.Builtin()
-	if len(a.Schemas) > 0 {
+	paths := slices.Concat(a.Schemas, a.SchemaArguments)
+	if len(paths) > 0 {
 		var err error
-		if c, err = c.WithSchemas(a.Schemas...); err != nil {
+		if c, err = c.WithSchemas(paths...); err != nil {
 			return nil, err
 		}
 		a.schemaNotes.Do(func() {
-			a.noteUnknownKeys(c.UnknownKeys())
-			a.noteRefusals()
+			prefix := ""
+			if len(a.Schemas) > 0 {
+				prefix = "--schemas: "
+			}
+			a.noteUnknownKeys(prefix, c.UnknownKeys())
+			a.NoteRefusals(prefix, paths...)
 		})
 	}
 	release := catalog.Release("")
@@ -72,28 +80,28 @@ func (a *Env) Codec() (*message.Codec, error) {
 }
 
 // noteUnknownKeys names the keys of loaded schemas that have no effect.
-func (a *Env) noteUnknownKeys(messages map[string][]string) {
+func (a *Env) noteUnknownKeys(prefix string, messages map[string][]string) {
 	for _, key := range slices.Sorted(maps.Keys(messages)) {
 		where := messages[key][0]
 		if more := len(messages[key]) - 1; more > 0 {
 			where += fmt.Sprintf(" and %d more", more)
 		}
-		a.Note("--schemas: the unknown key %q in %s is ignored; if it changes the encoding, valid messages seem damaged", key, where)
+		a.Note("%sthe unknown key %q in %s is ignored; if it changes the encoding, valid messages seem damaged", prefix, key, where)
 	}
 }
 
-// noteRefusals names the first loaded schema that Kafka's generator would refuse. That is no
+// NoteRefusals names the first schema at the paths that Kafka's generator would refuse. That is no
 // error, because forks and older releases have other generators.
-func (a *Env) noteRefusals() {
+func (a *Env) NoteRefusals(prefix string, paths ...string) {
 	var all []error
-	for _, path := range a.Schemas {
+	for _, path := range paths {
 		all = append(all, schemafile.Refusals(path)...)
 	}
 	switch {
 	case len(all) == 1:
-		a.Note("--schemas: Kafka's generator would refuse %v", all[0])
+		a.Note("%sKafka's generator would refuse %v", prefix, all[0])
 	case len(all) > 1:
-		a.Note("--schemas: Kafka's generator would refuse %d files, first %v", len(all), all[0])
+		a.Note("%sKafka's generator would refuse %d files, first %v", prefix, len(all), all[0])
 	}
 }
 

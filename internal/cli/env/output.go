@@ -103,7 +103,7 @@ func IDJSON[T int32 | int64](id T) any {
 // Milliseconds returns a duration with a precision of a microsecond.
 func Milliseconds(d time.Duration) float64 { return float64(d.Microseconds()) / 1e3 }
 
-// WriteDoc writes a document in the given format.
+// WriteDoc writes a document in the given format. If s is nil, the document has record batches.
 func WriteDoc(w io.Writer, d *view.Doc, s *message.Spec, format string, o view.Options) error {
 	switch format {
 	case "tree":
@@ -116,14 +116,24 @@ func WriteDoc(w io.Writer, d *view.Doc, s *message.Spec, format string, o view.O
 		if err := view.CheckPath(d, o.Path); err != nil {
 			return err
 		}
-		text := append(s.AppendJSON(nil, d.Tape, s.Whole(), jsonform.Options{}), '\n')
-		if o.Path != "" {
-			text = AppendValues(nil, d, o.Path, jsonform.Options{})
-		}
-		_, err := w.Write(text)
+		_, err := w.Write(docJSON(d, s, o.Path))
 		return err
 	}
 	return view.Grid(w, d, o)
+}
+
+// docJSON returns the lines of JSON for the values at a path or, if that is empty, for the message or each batch.
+func docJSON(d *view.Doc, s *message.Spec, path string) (text []byte) {
+	if path != "" {
+		return AppendValues(nil, d, path, jsonform.Options{})
+	}
+	if s != nil {
+		return append(s.AppendJSON(nil, d.Tape, s.Whole(), jsonform.Options{}), '\n')
+	}
+	for batch := range d.Tape.Roots() {
+		text = append(jsonform.Append(text, d.Tape, batch.Node(), jsonform.Options{}), '\n')
+	}
+	return text
 }
 
 // NewTable returns a table on stdout. full turns off the shortening of lines.

@@ -30,7 +30,7 @@ type Traffic struct {
 func (s *server) addMessageTools(to *mcp.Server) {
 	add(s, to, "show_message", "Show the exact fields of a Kafka request or response, with types, versions and defaults. Use it instead of recalling the protocol.",
 		func(c *call, a struct {
-			Message string `json:"message" jsonschema:"an API or message, with a version or not: BeginQuorumEpoch, FetchRequest@17"`
+			Message string `json:"message" jsonschema:"an API or message, with a version or not: BeginQuorumEpoch, FetchRequest@17, RecordBatch"`
 			Output  string `json:"output,omitempty" jsonschema:"fields (default), json for a sample, or page for its bytes too"`
 			Page
 		}) {

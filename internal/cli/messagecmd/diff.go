@@ -15,6 +15,7 @@ import (
 	"github.com/kscope/kscope/internal/cli/env"
 	"github.com/kscope/kscope/internal/cli/trafficcmd"
 	"github.com/kscope/kscope/internal/text/prose"
+	"github.com/kscope/kscope/message"
 	"github.com/kscope/kscope/schema"
 )
 
@@ -29,6 +30,8 @@ for releases, the messages and versions, and layouts that changed without a new
 version. The release "loaded" stands for the schemas of --schemas. A warning
 names each released version whose bytes they change.
 
+Two .json files with schemas are compared in all versions, or in the one after @.
+
 Two capture files show how clients differ, or two releases of the same client:
 which requests they send, in which versions, sizes and order, and how long the
 brokers take. Times leave out requests that wait on purpose, like an idle Fetch.
@@ -40,6 +43,7 @@ describes releases with their new features (KIPs).`,
   kscope diff FetchRequest@12 FetchRequest@13 -o json
   kscope diff 3.9 4.0 -o html > changes.html
   kscope diff 4.4 loaded --schemas ~/src/kafka
+  kscope diff old/FetchRequest.json new/FetchRequest.json
   kscope diff old-client.pcapng new-client.pcapng`,
 		Args: env.ArgCount(2, 2),
 		ValidArgsFunction: func(_ *cobra.Command, args []string, toComplete string) ([]string, cobra.ShellCompDirective) {
@@ -50,6 +54,9 @@ describes releases with their new features (KIPs).`,
 			return append(names, a.ReleaseNames(toComplete)...), how
 		},
 		RunE: func(cmd *cobra.Command, args []string) error {
+			if isSchemaFile(args[0]) && isSchemaFile(args[1]) {
+				return a.diffFiles(args, output)
+			}
 			if trafficcmd.IsFile(args[0]) && trafficcmd.IsFile(args[1]) {
 				return trafficcmd.DiffTraffic(cmd.Context(), a.Env, args, output)
 			}
@@ -77,8 +84,8 @@ func isRelease(s string) bool {
 }
 
 func (a *app) diffMessages(args []string, output string) error {
-	if _, _, isFile := env.SplitSchemaFile(args[1]); isFile {
-		return fmt.Errorf("only the first argument can be a schema; to compare it with a release: kscope diff %s loaded --schemas %s",
+	if isSchemaFile(args[1]) {
+		return fmt.Errorf("the second argument can only be a schema file if the first is one too; to compare it with a release: kscope diff %s loaded --schemas %s",
 			catalog.Builtin().Latest(), prose.Command(args[1]))
 	}
 	first, err := a.loadArgument(args[0])
@@ -89,7 +96,7 @@ func (a *app) diffMessages(args []string, output string) error {
 	if err != nil {
 		return err
 	}
-	from, err := c.Resolve(first)
+	from, err := resolve(c, first)
 	if err != nil {
 		return err
 	}
@@ -97,7 +104,7 @@ func (a *app) diffMessages(args []string, output string) error {
 	if name, _, ok := strings.Cut(first, "@"); ok && isVersion(second) {
 		second = name + "@" + second
 	}
-	to, err := c.Resolve(second)
+	to, err := resolve(c, second)
 	if err != nil {
 		return err
 	}
@@ -105,6 +112,11 @@ func (a *app) diffMessages(args []string, output string) error {
 		return fmt.Errorf("%s and %s cannot be compared: one is a message and the other an API", args[0], args[1])
 	}
 	defer a.warnOfBreaks(c.Release, loadedAmong(c.Catalog, slices.Concat(from, to)))
+	return a.writeComparison(from, to, output)
+}
+
+// writeComparison compares each message of from with the one at the same index of to.
+func (a *app) writeComparison(from, to []*message.Spec, output string) error {
 	if output == "page" || output == "html" {
 		return a.comparison(from, to, output)
 	}
@@ -166,6 +178,7 @@ func (a *app) diffReleases(args []string, output string) error {
 		return err
 	}
 	if i := slices.Index(releases[:], catalog.Loaded); i >= 0 && d.From != d.To {
+		defer a.noteOwnRelease(loadedSchemas(c), releases[1-i])
 		defer a.warnOfBreaks(releases[1-i], loadedSchemas(c))
 		defer a.noteNotLoaded(c, d, releases[1-i])
 	}
@@ -247,13 +260,17 @@ func releasesJSON(d catalog.ReleaseDiff) any {
 		renamed = append(renamed, map[string]any{"from": r.From.Name, "fromType": r.From.Type, "to": r.To.Name, "toType": r.To.Type})
 	}
 	for _, m := range d.Changed {
-		layouts := []any{}
-		for _, l := range m.Layouts {
-			layouts = append(layouts, map[string]any{"versions": l.Versions.String(), "differences": differencesJSON(l.Differences)})
-		}
-		changed = append(changed, map[string]any{"name": m.Entry.Name, "from": m.From.Versions.String(), "to": m.To.Versions.String(),
-			"fromUnstable": m.From.Unstable, "toUnstable": m.To.Unstable, "layouts": layouts})
+		changed = append(changed, changeJSON(m))
 	}
 	return map[string]any{"from": d.From, "to": d.To, "added": entries(d.Added, d.To), "removed": entries(d.Removed, d.From),
 		"renamed": renamed, "changed": changed}
+}
+
+func changeJSON(m catalog.MessageDiff) map[string]any {
+	layouts := []any{}
+	for _, l := range m.Layouts {
+		layouts = append(layouts, map[string]any{"versions": l.Versions.String(), "differences": differencesJSON(l.Differences)})
+	}
+	return map[string]any{"name": m.Entry.Name, "from": m.From.Versions.String(), "to": m.To.Versions.String(),
+		"fromUnstable": m.From.Unstable, "toUnstable": m.To.Unstable, "layouts": layouts}
 }

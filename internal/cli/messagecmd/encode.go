@@ -134,7 +134,7 @@ func (a *app) encodeObjects(coder *vector.Coder, arg, output string) error {
 }
 
 func (a *app) encode(c *message.Codec, args []string, u message.Unit, h message.Header) ([]byte, error) {
-	specs, err := c.Resolve(args[0])
+	specs, err := resolve(c, args[0])
 	if err != nil {
 		return nil, err
 	}

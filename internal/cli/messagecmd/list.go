@@ -12,6 +12,7 @@ import (
 	"github.com/kscope/kscope/internal/base/lists"
 	"github.com/kscope/kscope/internal/cli/env"
 	"github.com/kscope/kscope/internal/diagnosis/report"
+	"github.com/kscope/kscope/internal/inspect/batchpage"
 	"github.com/kscope/kscope/message"
 	"github.com/kscope/kscope/schema"
 )
@@ -81,7 +82,10 @@ func listRows(c *message.Codec, what string) *env.RowSet {
 	case "rules":
 		return listRules()
 	case "messages":
-		return listMessages(c, func(catalog.Entry) bool { return true })
+		rows := listMessages(c, func(catalog.Entry) bool { return true })
+		all := catalog.Span{First: c.Catalog.Releases()[0].Release, Last: c.Catalog.Latest()}
+		rows.Add(batchpage.Name, "batch", nil, batchpage.Versions, all.Releases())
+		return rows
 	case "records":
 		return listMessages(c, isRecord)
 	}

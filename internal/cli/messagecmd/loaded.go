@@ -1,95 +1,17 @@
 package messagecmd
 
 import (
-	"errors"
 	"fmt"
 	"io"
-	"os"
-	"path/filepath"
 	"slices"
 	"strings"
 
 	"github.com/kscope/kscope/catalog"
-	"github.com/kscope/kscope/internal/cli/env"
 	"github.com/kscope/kscope/internal/inspect/diff"
-	"github.com/kscope/kscope/internal/protocol/facts/schemafile"
 	"github.com/kscope/kscope/internal/text/prose"
 	"github.com/kscope/kscope/message"
 	"github.com/kscope/kscope/schema"
 )
-
-// loadArgument adds the schema in an argument such as MyRequest.json@2 to those of --schemas, and
-// returns the message as Resolve accepts it. For a request whose response is in the same folder,
-// that is the API. Other arguments are returned as they are.
-func (a *app) loadArgument(arg string) (string, error) {
-	path, suffix, ok := env.SplitSchemaFile(arg)
-	if !ok {
-		return arg, nil
-	}
-	m, err := readSchema(path)
-	if err != nil {
-		return "", err
-	}
-	_, version, err := message.SplitVersion(m.Name + suffix)
-	if err != nil {
-		return "", err
-	}
-	if version < 0 {
-		version = int(catalog.Span{Versions: m.Valid, Unstable: m.LatestUnstable}.Stable())
-	}
-	if m.Valid.Empty() {
-		return "", fmt.Errorf("%s: %s has no valid versions", path, m.Name)
-	}
-	if !m.Valid.Has(int16(version)) { // otherwise the built-in schema would be used
-		return "", fmt.Errorf("%s: %s has no version %d, only %s", path, m.Name, version, m.Valid)
-	}
-	name := m.Name
-	for _, file := range companions(path, m) {
-		other, err := readSchema(file)
-		if err != nil {
-			return "", err
-		}
-		if other.Type != schema.Header && other.APIKey != m.APIKey {
-			return "", fmt.Errorf("%s has the API key %d, but %s has %d", path, m.APIKey, file, other.APIKey)
-		}
-		a.Schemas = append(a.Schemas, file)
-		if other.Type == schema.Response && other.Valid.Has(int16(version)) {
-			name = m.APIName()
-		}
-	}
-	a.Schemas = append(a.Schemas, path)
-	return name + suffix, nil
-}
-
-// readSchema reads a schema that Kafka's generator accepts.
-func readSchema(path string) (*schema.Message, error) {
-	m, err := schemafile.ReadStrictly(path)
-	if refused := (*schemafile.RefusedError)(nil); errors.As(err, &refused) {
-		return nil, fmt.Errorf("%w (a rule of Kafka's generator; --schemas loads the file anyway)", err)
-	}
-	return m, err
-}
-
-// companions returns the files beside a request or response that its encoding can depend on.
-func companions(path string, m *schema.Message) (files []string) {
-	var names []string
-	switch m.Type {
-	case schema.Request:
-		names = []string{m.APIName() + "Response"}
-	case schema.Response:
-		names = []string{m.APIName() + "Request"}
-	}
-	if len(m.Headers) > 0 {
-		names = append(names, "RequestHeader", "ResponseHeader")
-	}
-	for _, name := range names {
-		file := filepath.Join(filepath.Dir(path), name+".json")
-		if _, err := os.Stat(file); err == nil {
-			files = append(files, file)
-		}
-	}
-	return files
-}
 
 // loadedSchema returns the schema of a message if it is loaded, or else nil.
 func loadedSchema(c *catalog.Catalog, name string) *schema.Message {
@@ -124,17 +46,36 @@ func (a *app) warnOfBreaks(r catalog.Release, loaded []*schema.Message) {
 	builtin := catalog.Builtin()
 	for _, m := range loaded {
 		for _, b := range diff.Breaks(builtin, r, m) {
-			text := b.Differences[0].String()
-			if more := len(b.Differences) - 1; more > 0 {
-				text += fmt.Sprintf(", and %d more", more)
-			}
 			name := m.Name
 			if b.Name != name {
 				name += ", which has the API key of " + b.Name + ","
 			}
-			a.Tell(fmt.Sprintf("warning: %s changes the bytes of version %s, released in Kafka %s: %s", name, b.Versions, b.Release, text))
+			a.Tell(fmt.Sprintf("warning: %s changes the bytes of version %s, released in Kafka %s: %s", name, b.Versions, b.Release, firstDifference(b.LayoutDiff)))
 		}
 	}
+}
+
+// firstDifference returns the first difference and the number of the others.
+func firstDifference(l catalog.LayoutDiff) string {
+	text := l.Differences[0].String()
+	if more := len(l.Differences) - 1; more > 0 {
+		text += fmt.Sprintf(", and %d more", more)
+	}
+	return text
+}
+
+// noteOwnRelease names the release that the loaded schemas derive from, if that is older than r. A comparison
+// with r then mostly shows what Kafka has changed since.
+func (a *app) noteOwnRelease(loaded []*schema.Message, r catalog.Release) {
+	own := diff.Closest(catalog.Builtin(), loaded, r)
+	if !own.Before(r) {
+		return
+	}
+	command := fmt.Sprintf("kscope diff %s loaded", own)
+	for _, path := range a.Schemas {
+		command += " --schemas " + prose.Command(path)
+	}
+	a.Note("the loaded schemas are closest to Kafka %s; to see only their own changes: %s", own, command)
 }
 
 // noteUnstable names the version of a loaded schema that was left out because it is unstable.
@@ -174,8 +115,15 @@ func (a *app) noteNotLoaded(c *catalog.Catalog, d catalog.ReleaseDiff, r catalog
 
 // writeNewVersions writes how each version that a loaded schema adds differs from the one before it.
 func writeNewVersions(w io.Writer, m *schema.Message, released schema.Versions) {
-	for v := max(released.Hi, m.Valid.Lo); v < m.Valid.Hi; v++ {
-		all := schema.Compare(m, v, m, v+1)
-		writeDifferences(w, fmt.Sprintf("    new version %d: ", v+1), all)
+	for _, v := range newVersions(m, released) {
+		writeDifferences(w, fmt.Sprintf("    new version %d: ", v), schema.Compare(m, v-1, m, v))
 	}
+}
+
+// newVersions returns the versions of a schema after the released ones, without its first version.
+func newVersions(m *schema.Message, released schema.Versions) (all []int16) {
+	for v := max(released.Hi, m.Valid.Lo); v < m.Valid.Hi; v++ {
+		all = append(all, v+1)
+	}
+	return all
 }

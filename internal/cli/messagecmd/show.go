@@ -27,18 +27,20 @@ tree with the meaning of each byte. For an API, it prints the request and the
 response. -o fields lists the fields with their versions, defaults and meanings:
 those of @VERSION, or all.
 
-MESSAGE can be a .json file with a schema that Kafka's generator would accept.
-The page of a request includes its response if that is in the same folder.`,
+RecordBatch is the format of records. Its samples include gzip, snappy, lz4, zstd
+and transactional. MessageSet is the format before Kafka 0.11.
+
+MESSAGE can be a .json file with a schema in Kafka's form. The page of a request
+includes its response if that is in the same folder.`,
 		Example: `  kscope show BeginQuorumEpoch
   kscope show Metadata -o fields
+  kscope show RecordBatch --sample typical
   kscope show MyRequest.json
   kscope show FetchResponse@17 --sample full -o tree
   kscope show Metadata --release 2.8 -o html > metadata.html
   kscope show Fetch@17 --path 'Topics[0].Partitions[0]'`,
-		Args: env.ArgCount(1, 2), // so that "Fetch 12" gets a useful error
-		ValidArgsFunction: func(_ *cobra.Command, args []string, toComplete string) ([]string, cobra.ShellCompDirective) {
-			return a.CompleteMessages(args, toComplete)
-		},
+		Args:              env.ArgCount(1, 2), // so that "Fetch 12" gets a useful error
+		ValidArgsFunction: a.completePages,
 		RunE: func(cmd *cobra.Command, args []string) error {
 			if v.Path != "" && !cmd.Flags().Changed("output") {
 				v.Output = "tree" // a page has no parts
@@ -48,7 +50,7 @@ The page of a request includes its response if that is in the same folder.`,
 	}
 	v.Add(cmd, []string{"page", "fields", "tree", "hex", "dump", "json", "nodes", "html"})
 	cmd.Flags().StringVar(&kind, "sample", page.DefaultSample, "`values` of the sample: "+strings.Join(sample.Names(), ", "))
-	env.Complete(cmd, "sample", sample.Names())
+	env.Must(cmd.RegisterFlagCompletionFunc("sample", completeSamples))
 	return cmd
 }
 
@@ -67,6 +69,9 @@ func (a *app) showMessage(args []string, kind string, v *env.ViewFlags) error {
 	p, specs, err := page.Of(c, append([]string{name}, args[1:]...), kind)
 	if err != nil {
 		return err
+	}
+	if len(specs) == 0 {
+		return a.showBatch(c, p, v)
 	}
 	_, version, err := message.SplitVersion(name)
 	if err != nil {

@@ -1,13 +1,15 @@
 package page
 
 import (
-	"fmt"
+	"errors"
 	"os"
 	"strings"
 
 	"golang.org/x/term"
 
-	"github.com/kscope/kscope/internal/text/prose"
+	"github.com/kscope/kscope/catalog"
+	"github.com/kscope/kscope/internal/inspect/batchpage"
+	"github.com/kscope/kscope/internal/text/prose/near"
 	"github.com/kscope/kscope/message"
 	"github.com/kscope/kscope/sample"
 	"github.com/kscope/kscope/view"
@@ -16,34 +18,38 @@ import (
 // DefaultSample is the name of the sample on a page, unless the user chooses another.
 const DefaultSample = "smallest"
 
-// Of returns the page of the message or API that some arguments name, and its messages.
+// Of returns the page of the message or API that some arguments name, and its messages. The page of the
+// record batch has no messages.
 func Of(c *message.Codec, args []string, kind string) (*view.Page, []*message.Spec, error) {
+	name := strings.Join(args, " ")
+	specs, err := c.Resolve(name)
+	if err != nil { // a loaded schema can have one of the names of the batch
+		page, err := ofBatch(c, name, kind, err)
+		return page, nil, err
+	}
 	k, err := sample.Parse(kind)
 	if err != nil {
 		return nil, nil, err
-	}
-	name := strings.Join(args, " ")
-	specs, err := c.Resolve(name)
-	if err != nil {
-		return nil, nil, withBatchHint(err, name)
 	}
 	page, err := view.PageOf(c, specs, k)
 	return page, specs, err
 }
 
-// withBatchHint adds a command to the error for an unknown message, if the name is one of a record format.
-func withBatchHint(err error, name string) error {
-	request := "ProduceRequest"
-	name, _, _ = strings.Cut(name, " ")
-	switch name, _, _ = strings.Cut(name, "@"); strings.ToLower(name) {
-	case "recordbatch", "batch", "record", "records":
-	case "messageset":
-		request += "@2"
-	default:
-		return err
+// ofBatch returns the page of the record batch if a name stands for it. Otherwise it returns the error about the
+// unresolved name, which suggests the batch if that is similar.
+func ofBatch(c *message.Codec, name, kind string, unresolved error) (*view.Page, error) {
+	magic, isBatch, err := batchpage.Magic(name)
+	if err != nil {
+		return nil, err
 	}
-	return fmt.Errorf("%s is a part of other messages; see kscope show %s --sample typical --path %s",
-		name, request, prose.Command("TopicData[0].PartitionData[0].Records"))
+	if isBatch {
+		return batchpage.New(c, magic, kind)
+	}
+	if unknown, ok := errors.AsType[*catalog.UnknownMessageError](unresolved); ok {
+		similar := near.Some(unknown.Name, []string{batchpage.Name, batchpage.OldName}, 1)
+		unknown.Suggestions = append(similar, unknown.Suggestions...)
+	}
+	return nil, unresolved
 }
 
 // OnTerminal is the number of elements of an array that are shown on a terminal without --full.

@@ -5,11 +5,9 @@ import (
 	"io"
 	"path"
 
+	"github.com/kscope/kscope/internal/inspect/batchpage"
 	"github.com/kscope/kscope/internal/protocol/batchvector"
 	"github.com/kscope/kscope/internal/text/prose"
-	"github.com/kscope/kscope/message"
-	"github.com/kscope/kscope/nested"
-	"github.com/kscope/kscope/tape"
 	"github.com/kscope/kscope/view"
 )
 
@@ -49,9 +47,7 @@ func (s *Site) section(p batchPart) (view.Section, error) {
 	if err != nil {
 		return view.Section{}, fmt.Errorf("%s: %w", p.title, err)
 	}
-	t := &tape.Tape{}
-	t.Read(b, nested.New(s.codec, nested.Options{Topic: p.topic}), func(b tape.Builder) { b.Nest(tape.RecordsField) })
-	d := &view.Doc{Tape: t, Names: message.NewNames(s.codec.Catalog)}
+	d := batchpage.Read(s.codec, b, p.topic)
 	return view.Section{Title: p.title, Summary: p.summary + ", " + prose.Count(len(b), "byte"), Doc: d}, nil
 }
 
@@ -60,7 +56,7 @@ const mostBatchRows = 200
 
 func (s *Site) batchPages() (pages []*page) {
 	for _, b := range s.batchTable() {
-		p := &page{dir: b.Dir(), title: b.Title, about: b.Intro, nav: "records", body: func(w io.Writer, _ *page) error {
+		p := &page{dir: b.Dir(), title: b.Title, about: b.Intro, nav: "records", body: func(w io.Writer, p *page) error {
 			g := &view.Page{Title: b.Title, Intro: b.Intro}
 			var docs []*view.Doc
 			for _, part := range b.parts() {
@@ -71,9 +67,28 @@ func (s *Site) batchPages() (pages []*page) {
 				g.Sections, docs = append(g.Sections, section), append(docs, section.Doc)
 			}
 			g.Legend = view.Layers(docs...)
+			if err := s.templates.ExecuteTemplate(w, "batchcrumbs.html", p); err != nil {
+				return err
+			}
 			return g.HTML(w, view.Options{Rows: mostBatchRows})
 		}}
+		p.topic = "record batch"
+		if b.Group != "" && b.Group != otherBatches {
+			p.topic += ", " + lowerFirst(b.Group)
+		}
+		p.aliases = oldFormatAliases(b.Name)
 		pages = append(pages, p)
 	}
 	return pages
+}
+
+// oldFormatAliases returns the addresses of a page of magic 0 or 1 in the notation of kscope show.
+func oldFormatAliases(name string) []string {
+	switch name {
+	case "magic0":
+		return []string{"recordbatch@0", "recordbatch/0", "messageset@0"}
+	case "magic1":
+		return []string{"recordbatch@1", "recordbatch/1", "messageset@1", "messageset"}
+	}
+	return nil
 }

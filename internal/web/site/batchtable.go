@@ -12,9 +12,6 @@ import (
 	"github.com/kscope/kscope/sample"
 )
 
-// oneRecord is the name of the page that the search links to for fields of records.
-const oneRecord = "one"
-
 // otherBatches is the heading of the pages that have no test vector.
 const otherBatches = "Others"
 

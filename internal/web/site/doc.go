@@ -19,6 +19,8 @@
 //	BeginQuorumEpoch/1/full.html       its full sample
 //	BeginQuorumEpoch/1/diff.html       a comparison with the previous version
 //	ApiVersions/3@3.3/index.html       the layout up to release 3.3, if it encodes differently
+//	RecordBatch/index.html             the record batch, with samples like a message
+//	records/gzip/index.html            a test vector of batches
 //	AlterIsr/index.html                a redirect from a former name
 //	releases/4.0/index.html            the APIs and changes of a release
 //	matrix/index.html                  the API versions of each release
@@ -74,7 +76,8 @@
 //
 // Site.references lists the single pages, and Site.pages the methods that return one
 // page for each version, release and so on. The function menu has the entries of the
-// menu. The body of a page is usually a template in templates/, executed by
+// menu. The search finds each page of Site.pages by its title, its description and the name of its folder.
+// The body of a page is usually a template in templates/, executed by
 // Site.templated; it starts with the h1 and uses Page.To for links. The frame adds head,
 // menu and footer.
 //

@@ -21,6 +21,7 @@ type page struct {
 	body  func(w io.Writer, p *page) error
 
 	subject bool     // the page shows a message, and has its own navigation instead of the menu's second row
+	topic   string   // words by which the search finds the page, in addition to its title
 	aliases []string // other addresses that the server redirects, in lower case
 
 	original string // the address of a page with the same contents, "" for none

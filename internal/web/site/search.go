@@ -10,6 +10,7 @@ import (
 
 	"github.com/kscope/kscope/catalog"
 	"github.com/kscope/kscope/internal/base/lazy"
+	"github.com/kscope/kscope/internal/inspect/batchpage"
 	"github.com/kscope/kscope/internal/protocol/facts"
 	"github.com/kscope/kscope/internal/text/prose"
 	"github.com/kscope/kscope/message"
@@ -53,10 +54,11 @@ func (s *Site) searchIndex() file {
 func (s *Site) searchRows() []row {
 	var rows []row
 	for _, of := range []func() []row{
-		s.apiRows, s.messageRows, s.versionRows, s.recordRows, s.fieldRows, s.errorRows, s.causeRows, s.kipRows, s.releaseSearch, s.typeRows, s.pageRows,
+		s.apiRows, s.messageRows, s.versionRows, s.recordRows, s.fieldRows, s.errorRows, s.causeRows, s.kipRows, s.releaseSearch, s.typeRows, s.partRows,
 	} {
 		rows = append(rows, of()...)
 	}
+	rows = append(rows, s.pageRows(rows)...)
 	for where, names := range s.otherNames {
 		if i := slices.IndexFunc(rows, func(r row) bool { return r.where == where }); i >= 0 {
 			rows[i].detail = strings.TrimPrefix(rows[i].detail+", also ", ", ") + names
@@ -132,7 +134,7 @@ func (s *Site) messageRows() (rows []row) {
 		detail := fmt.Sprintf("%s, versions %s", spec.Type, versionRange(x.versions))
 		rows = append(rows, row{"message", name, detail, x.name + "#" + x.section(name), s.codec.Catalog.Purpose(name)})
 	}
-	return rows
+	return append(rows, row{"message", batchpage.Name, "batch, magic 2", batchDir, batchpage.Purpose})
 }
 
 // versionRows returns a row for each version, with its changes.
@@ -211,27 +213,23 @@ func fieldRow(x *subject, spec *message.Spec, f fieldAt, typical bool) row {
 	return row{"field", f.path, fmt.Sprintf("%s %s, versions %s", spec.Name, field.Type, field.Versions), where, field.About}
 }
 
-// recordRows returns a row for each field of record batches and records, which have no
-// schema. They link to the page of a batch with one record.
+// recordRows returns a row for each field of record batches and records, which have no schema.
 func (s *Site) recordRows() (rows []row) {
-	pages := s.batchTable()
-	one := pages[slices.IndexFunc(pages, func(b batchPage) bool { return b.Name == oneRecord })]
-	for _, part := range one.parts() {
-		section, err := s.section(part)
-		if err != nil {
-			return nil // the page reports the error
+	g, err := batchpage.New(s.codec, batchpage.Newest, sample.Typical.String())
+	if err != nil {
+		return nil // the page reports the error
+	}
+	section := g.Sections[0]
+	t, last := section.Doc.Tape, ""
+	for off := range t.Data {
+		path := t.PathAt(off)
+		r, ok := t.Find(path)
+		if path == last || !ok || r.IsPart() {
+			continue
 		}
-		t, last := section.Doc.Tape, ""
-		for off := range t.Data {
-			path := t.PathAt(off)
-			r, ok := t.Find(path)
-			if path == last || !ok || r.IsPart() {
-				continue
-			}
-			last = path
-			info, name := t.Info(r), strings.TrimPrefix(arrayIndex().ReplaceAllString(path, ""), ".")
-			rows = append(rows, row{"field", name, "RecordBatch " + info.Type, one.Dir() + "#f=[0]." + path + "&in=" + section.ID(), info.About})
-		}
+		last = path
+		info, name := t.Info(r), strings.TrimPrefix(arrayIndex().ReplaceAllString(path, ""), ".")
+		rows = append(rows, row{"field", name, batchpage.Name + " " + info.Type, batchDir + "#f=[0]." + path + "&in=" + section.ID(), info.About})
 	}
 	return rows
 }
@@ -301,14 +299,30 @@ func (s *Site) kipRows() (rows []row) {
 	return rows
 }
 
-// pageRows returns rows for the reference pages and for the groups of messages on
-// the page of all messages.
-func (s *Site) pageRows() (rows []row) {
+// pageRows returns a row for each page of the site that the other rows do not lead to. The samples, layouts and
+// comparisons of a message are left out, because the row of its version stands for them.
+func (s *Site) pageRows(others []row) (rows []row) {
+	found := map[string]bool{}
+	for _, r := range others {
+		found[r.where] = true
+	}
+	messages := map[string]bool{batchDir: true}
+	for _, x := range s.subjects {
+		messages[x.name] = true
+	}
+	for _, p := range s.pages() {
+		top, _, _ := strings.Cut(p.dir, "/")
+		if !found[p.dir] && !messages[top] && p.moved == "" {
+			rows = append(rows, row{"page", p.title, p.topic, p.dir, p.about})
+		}
+	}
+	return rows
+}
+
+// partRows returns rows for parts of the front page, and for the groups on the page of all messages.
+func (s *Site) partRows() (rows []row) {
 	rows = append(rows, row{"page", "Command line", "install, download", "#install", "How to build and use the program kscope."})
 	rows = append(rows, row{"page", "Traffic and diagnosis", "kscope demo, run, doctor, records, proxy, report", "#traffic", "The commands that show traffic and find its problems."})
-	for _, p := range slices.Concat(s.references(), []*page{s.play()}, s.course()) {
-		rows = append(rows, row{"page", p.title, "", p.dir, p.about})
-	}
 	for _, g := range s.groups() {
 		rows = append(rows, row{"page", g.Name, prose.Count(len(g.Subjects), "message"), "messages#" + g.ID, g.About})
 	}

@@ -78,7 +78,7 @@ func TestSearchIndex(t *testing.T) {
 	if again := appendIndex(nil, other.searchRows()); !bytes.Equal(script, again) {
 		t.Error("the second index is different")
 	}
-	if len(script) > 740_000 {
+	if len(script) > 780_000 {
 		t.Errorf("%d bytes", len(script))
 	}
 	body, ok := bytes.CutPrefix(script, []byte("kscope.index = "))
@@ -181,5 +181,37 @@ func BenchmarkIndex(b *testing.B) {
 	for b.Loop() {
 		script := appendIndex(nil, s.searchRows())
 		b.SetBytes(int64(len(script)))
+	}
+}
+
+// TestSearchHasAllPages checks that each HTML file is the result of a row, or is linked from the page of a version of its message.
+func TestSearchHasAllPages(t *testing.T) {
+	s := newSite(t, "")
+	found := map[string]bool{}
+	for _, x := range s.searchRows() {
+		if strings.Contains(x.where, "#") {
+			continue
+		}
+		file := addressFile(x.where)
+		found[file] = true
+		if x.kind != "version" && x.where != batchDir {
+			continue
+		}
+		folder, _, _ := strings.Cut(file, "/")
+		for _, m := range href.FindAllStringSubmatch(s.get(t, file), -1) {
+			if to := path.Join(path.Dir(file), m[1]); strings.HasPrefix(to, folder+"/") {
+				found[to] = true
+			}
+		}
+	}
+	for _, p := range s.pages() {
+		if p.moved != "" || p.original != "" { // another address of a page
+			found[addressFile(p.dir)] = found[addressFile(p.dir)] || found[addressFile(p.moved+p.original)]
+		}
+	}
+	for file := range s.Paths() {
+		if strings.HasSuffix(file, ".html") && !found[file] {
+			t.Errorf("the search does not lead to %s", file)
+		}
 	}
 }

@@ -122,7 +122,7 @@ func New(c *message.Codec, o Options) (*Site, error) {
 
 // pages returns all HTML files.
 func (s *Site) pages() []*page {
-	return slices.Concat([]*page{s.front(), s.play()}, s.references(), s.messages(), s.batchPages(), s.diffPages(),
+	return slices.Concat([]*page{s.front(), s.play()}, s.references(), s.messages(), s.recordBatchPages(), s.batchPages(), s.diffPages(),
 		s.course(), s.sessionPages(), s.electionPages(), s.errorPages(), s.causePages(), s.kipPages(), s.releasePages(), s.matrixPages())
 }
 

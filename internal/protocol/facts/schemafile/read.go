@@ -27,12 +27,6 @@ type NoneError struct{ Path string }
 // Error returns an error with the path.
 func (e *NoneError) Error() string { return e.Path + " has no message schemas (.json)" }
 
-// RefusedError reports a schema that Read accepts and Kafka's generator refuses.
-type RefusedError struct{ Err error }
-
-// Error returns the position and the reason.
-func (e *RefusedError) Error() string { return e.Err.Error() }
-
 // file is a schema with its source.
 type file struct {
 	*schema.Message
@@ -59,17 +53,10 @@ func Read(name string) ([]*schema.Message, error) {
 	return all, nil
 }
 
-// ReadStrictly parses one JSON file, and returns a *RefusedError if Kafka's generator would refuse it.
-func ReadStrictly(name string) (*schema.Message, error) {
+// ReadFile parses one JSON file.
+func ReadFile(name string) (*schema.Message, error) {
 	f, err := readOne(name)
-	if err != nil {
-		return nil, err
-	}
-	m, err := schema.ParseStrict(f.path, f.text)
-	if err != nil {
-		return nil, &RefusedError{err}
-	}
-	return m, nil
+	return f.Message, err
 }
 
 // Refusals returns an error for each schema that Read returns and Kafka's generator would

@@ -3,8 +3,9 @@
 {
   const {el} = kscope;
   const perKind = 8; // results shown for each kind
+  const leading = 3; // results shown before the others, whatever their kind
   const kinds = {
-    api: 'APIs', message: 'Messages', version: 'Versions', field: 'Fields', error: 'Errors', cause: 'Causes', kip: 'KIPs',
+    best: 'Best matches', api: 'APIs', message: 'Messages', version: 'Versions', field: 'Fields', error: 'Errors', cause: 'Causes', kip: 'KIPs',
     release: 'Releases', type: 'Types', page: 'Pages', comparison: 'Comparison',
   };
 
@@ -12,53 +13,98 @@
   // "client id" are equal.
   const flat = text => text.toLowerCase().replace(/[^a-z0-9]+/g, '');
 
+  // fillers are the words that do not distinguish results, as in "how to create a topic".
+  const fillers = new Set(['a', 'an', 'the', 'of', 'to', 'for', 'in', 'how', 'what', 'is']);
+
+  /**
+   * stem returns the same text for the forms of a word, such as compression and compressed, and for Kafka's abbreviation of it.
+   * @param {string} word
+   */
+  const stem = word => word.replace(/^txn$/, 'transaction').replace(/^configurations?$/, 'config')
+    .replace(/(?<=ch|sh|ss|x)es$|(?<=..[^s])s$/, '').replace(/(?<=.{6})(ed|ion|ing)$/, '');
+
+  /**
+   * stemsOf returns the stems of the words in a name, sorted, so that "commit offsets" and OffsetCommit have the same.
+   * @param {string} text
+   */
+  const stemsOf = text => wordsOf(text).split(' ').filter(word => word && !fillers.has(word)).map(stem).sort();
+
   // prepare adds the text that queries are compared with. Names in camel case are
   // split into words. Fields are known by the last part of their path. Numbers may be negative, as error codes are.
   const wordsOf = text => ' ' + (text.match(/[A-Z]+(?![a-z])|[A-Z]?[a-z]+|(?<!\w)-\d+|\d+/g) || []).join(' ').toLowerCase() + ' ';
   const prepare = rows => rows.map(([kind, name, cell, where, about], at) => {
     const detail = typeof cell === 'number' ? rows[cell][2] : cell;
     const text = typeof about === 'number' ? rows[about][4] : about;
+    const own = kind === 'field' ? name.slice(name.lastIndexOf('.') + 1) : name;
+    const others = /(?:^|, )also (.*)/.exec(detail)?.[1].split(', ') ?? [];
+    const [, label, number] = /^(API key|code) (-?\d+)/.exec(detail) ?? [];
     return {
       kind, name, detail, where, about: text, at,
-      lower: name.toLowerCase(), flat: flat(kind === 'field' ? name.slice(name.lastIndexOf('.') + 1) : name), path: flat(name), words: wordsOf(name),
+      lower: name.toLowerCase(), flat: flat(own), path: flat(name), words: wordsOf(name), stems: stemsOf(name),
       more: wordsOf(`${kind} ${detail}`), flatMore: flat(detail), rest: `${text} ${kscope.causes[where]?.settings ?? ''}`.toLowerCase(),
-      others: (/(?:^|, )also (.*)/.exec(detail)?.[1].split(', ') ?? []).map(flat),
-      number: /^(?:API key|code) (-?\d+)/.exec(detail)?.[1],
+      others: others.map(flat), phrases: [own, ...others].map(phrase => stemsOf(phrase).join(' ')),
+      number, label: number && flat(kind + label),
     };
   });
 
+  /**
+   * nameByFolders makes the folder of each page another name of it, such as zstd for "Zstandard". A folder that is
+   * named after an API or a message does not compete with that.
+   * @param {{kind: string, flat: string, where: string, more: string, phrases: string[]}[]} rows
+   */
+  const nameByFolders = rows => {
+    const taken = new Set(rows.filter(row => row.kind === 'api' || row.kind === 'message').map(row => row.flat));
+    for (const row of rows) {
+      const folder = /^([a-z][^/#.]*)(?:\.html)?$/i.exec(row.where.slice(row.where.lastIndexOf('/') + 1))?.[1];
+      if (row.kind !== 'page') continue;
+      row.more += wordsOf(row.where);
+      if (folder && !taken.has(flat(folder))) row.phrases.push(stemsOf(folder).join(' '));
+    }
+    return rows;
+  };
+
   // rank returns how well a row matches a word, 0 being the best, or NaN if it does
-  // not match. A word is its text and the same without punctuation.
-  const rank = (row, [word, squeezed]) => {
+  // not match. A word is its text, the same without punctuation, and its stem.
+  const rank = (row, [word, squeezed, root]) => {
     const {words, more} = row;
     if (row.lower === word && row.kind !== 'field' || row.others.includes(squeezed)) return 0;
     if (squeezed && row.flat === squeezed) return 1;
     if (squeezed && row.flat.startsWith(squeezed)) return 2;
-    if (words.includes(` ${word} `)) return 3;
-    if (more.includes(` ${word} `)) return 4;
+    if (words.includes(` ${word} `) || row.stems.includes(root)) return 3;
+    if (more.includes(` ${word} `) || more.includes(root.length > 5 ? ` ${root}` : ` ${root} `)) return 4;
     if (words.includes(' ' + word)) return 5;
     if (squeezed && (row.path.includes(squeezed) || squeezed.length > 2 && row.flatMore.includes(squeezed))) return 6;
-    return row.rest.includes(word) ? 7 : NaN;
+    return row.rest.includes(word) || root.length > 3 && row.rest.includes(root) ? 7 : NaN;
   };
 
-  // bonus ranks rows that match a query as a whole before those that only match its
-  // words. A number is an error code first, then an API key.
-  const bonus = (row, all, squeezed) => {
-    if (row.number === all) return row.kind === 'error' ? -9 : -8;
-    if (!squeezed) return 0;
-    if (row.others.includes(squeezed)) return -3;
-    if (row.flat === squeezed) return row.kind === 'field' ? -2 : -3;
-    return squeezed.length > 3 && row.flatMore.includes(squeezed) ? -1 : 0;
+  /**
+   * whole returns the rank of a row that a query names as a whole, or NaN. These ranks are below 0, so that such rows
+   * precede all that only match the words. A number is an error code first, then an API key, unless a label such as
+   * "error code" or "key" precedes it.
+   * @param {{kind: string, flat: string, others: string[], phrases: string[], number?: string, label?: string}} row
+   * @param {{squeezed: string, phrase: string, label: string, number?: string}} query
+   */
+  const whole = (row, query) => {
+    if (row.number && row.number === query.number && row.label?.includes(query.label)) return row.kind === 'error' ? -9 : -8;
+    if (!query.squeezed) return NaN;
+    const isField = row.kind === 'field'; // many fields have the same name, and would hide all other results
+    if (row.others.includes(query.squeezed) || !isField && row.flat === query.squeezed) return -4;
+    if (!isField && row.phrases.includes(query.phrase)) return -3;
+    if (row.flat === query.squeezed) return -2;
+    return row.phrases.includes(query.phrase) ? -1 : NaN;
   };
 
   // Among equals, short names are first. Fields and versions are last and keep the order
   // of the index: APIs before records, and the newest version first.
   const length = row => row.kind === 'field' || row.kind === 'version' ? 99 : row.name.length;
-  const search = (rows, all, words, matches) => {
-    const squeezed = flat(all), found = [];
+  const search = (rows, query, matches) => {
+    const found = [];
     for (const row of rows) {
-      let sum = bonus(row, all, squeezed);
-      for (const word of words) sum += matches(row, word);
+      let sum = whole(row, query);
+      if (Number.isNaN(sum)) {
+        sum = query.squeezed.length > 3 && row.flatMore.includes(query.squeezed) ? 0 : 1; // such as the name of an exception
+        for (const word of query.words) sum += matches(row, word);
+      }
       if (!Number.isNaN(sum)) found.push({row, sum});
     }
     found.sort((a, b) => a.sum - b.sum || length(a.row) - length(b.row) || a.row.at - b.row.at);
@@ -120,20 +166,33 @@
     return found.sort((a, b) => b.best[0] - a.best[0] || b.best[1] - a.best[1]).map(f => f.row);
   };
 
+  /**
+   * parse returns the forms of a query that rows are compared with.
+   * @param {string} text
+   */
+  const parse = text => {
+    let all = text.trim().toLowerCase();
+    if (/^0x[0-9a-f]{1,4}$/.test(all)) all = String(new Int16Array([+all])[0]); // a code or key copied from bytes
+    const typed = all.split(/\s+/).filter(Boolean);
+    const telling = typed.filter(word => !fillers.has(word));
+    const words = (telling.length ? telling : typed).map(word => [word, flat(word), stem(word)]);
+    const [, label = '', number] = /^(\D*?)(-?\d+)$/.exec(telling.join(' ')) ?? [];
+    return {all, words, squeezed: flat(all), phrase: stemsOf(text).join(' ') || all, label: flat(label).replace(/^kafka/, ''), number};
+  };
+
   // find returns the rows that match all words of a query, best first, and the causes that it
   // shows as a line of a log. If there are none, words may have a mistake.
-  const find = (rows, query) => {
-    let all = query.trim().toLowerCase();
-    if (/^0x[0-9a-f]{1,4}$/.test(all)) all = String(new Int16Array([+all])[0]); // a code or key copied from bytes
-    const words = all.split(/\s+/).filter(Boolean).map(word => [word, flat(word)]);
-    if (!words.length) return [];
-    const named = search(rows, all, words, rank), causes = causesOf(rows, all);
-    const found = [...new Set([...comparison(rows, query), ...words.length > 2 ? causes : [], ...named, ...causes])];
-    return found.length ? found : search(rows, all, words, guess);
+  const find = (rows, text) => {
+    const query = parse(text);
+    if (!query.all) return [];
+    const named = search(rows, query, rank), causes = causesOf(rows, query.all);
+    const isLine = query.all.split(/\s+/).length > 2;
+    const found = [...new Set([...comparison(rows, text), ...isLine ? causes : [], ...named, ...causes])];
+    return found.length ? found : search(rows, query, guess);
   };
 
   let prepared;
-  const index = () => prepared ??= Promise.all([kscope.load('search.js'), kscope.load('causes.js')]).then(() => prepare(kscope.index), error => {
+  const index = () => prepared ??= Promise.all([kscope.load('search.js'), kscope.load('causes.js')]).then(() => nameByFolders(prepare(kscope.index)), error => {
     prepared = undefined;
     throw error;
   });
@@ -157,8 +216,9 @@
 
   const draw = rows => {
     const groups = new Map();
-    for (const row of rows) {
-      const group = groups.get(row.kind) || groups.set(row.kind, []).get(row.kind);
+    for (const [at, row] of rows.entries()) {
+      const kind = at < leading ? 'best' : row.kind;
+      const group = groups.get(kind) || groups.set(kind, []).get(kind);
       if (group.length < perKind) group.push(row);
     }
     let i = 0;
