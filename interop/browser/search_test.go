@@ -65,7 +65,7 @@ func TestSearchFindsPages(t *testing.T) {
 		"record batch": "RecordBatch/", "RecordBatch": "RecordBatch/", "control record": "records/control/", "tombstones": "records/nulls/",
 		"error 6": "NOT_LEADER_OR_FOLLOWER", "error code 27": "REBALANCE_IN_PROGRESS", "error_code=3": "UNKNOWN_TOPIC_OR_PARTITION",
 		"api key 3": "../Metadata/", "commit offsets": "../OffsetCommit/", "fetch offsets": "../OffsetFetch/",
-		"gzip compression": "records/gzip/", "how to create a topic": "../CreateTopics/", "end transaction": "../EndTxn/",
+		"record headers": "records/headers/", "gzip compression": "records/gzip/", "how to create a topic": "../CreateTopics/", "end transaction": "../EndTxn/",
 	} {
 		var links []string
 		p.Eval(fmt.Sprintf(`(async input => {

@@ -48,8 +48,8 @@
   });
 
   /**
-   * nameByFolders makes the folder of each page another name of it, such as zstd for "Zstandard". A folder that is
-   * named after an API or a message does not compete with that.
+   * nameByFolders makes the folder and the address of each page other names of it, such as zstd for "Zstandard". A folder
+   * that is named after an API or a message does not compete with that.
    * @param {{kind: string, flat: string, where: string, more: string, phrases: string[]}[]} rows
    */
   const nameByFolders = rows => {
@@ -58,7 +58,7 @@
       const folder = /^([a-z][^/#.]*)(?:\.html)?$/i.exec(row.where.slice(row.where.lastIndexOf('/') + 1))?.[1];
       if (row.kind !== 'page') continue;
       row.more += wordsOf(row.where);
-      if (folder && !taken.has(flat(folder))) row.phrases.push(stemsOf(folder).join(' '));
+      if (folder && !taken.has(flat(folder))) row.phrases.push(stemsOf(folder).join(' '), stemsOf(row.where).join(' '));
     }
     return rows;
   };
