@@ -121,6 +121,11 @@ func (a *app) fileComparison(from, to *comparedFile, change catalog.MessageDiff,
 	for _, v := range newVersions(to.schema, from.schema.Valid) {
 		pairs = append(pairs, pair{to, v - 1, v})
 	}
+	for _, f := range []*comparedFile{from, to} {
+		if _, err := f.version(""); err != nil { // otherwise the built-in schema of a removed message would be shown
+			return err
+		}
+	}
 	if len(pairs) == 0 {
 		pairs = []pair{{from, from.schema.Valid.Hi, to.schema.Valid.Hi}}
 	}
