@@ -15,7 +15,8 @@ func TestSession(t *testing.T) {
 	p.WaitText("h1", "OffsetCommit stores")
 	p.Wait("document.querySelector('#request [data-off]').getBoundingClientRect().top < innerHeight / 2")
 	p.Click(".origins a[href^='join.html']")
-	p.Wait("window.kscope?.bytes.pinned()?.node.path == 'GenerationId' && kscope.bytes.pinned().section.id == 'response'")
+	p.WaitText("h1", "JoinGroup")
+	p.Wait("typeof kscope != 'undefined' && kscope.bytes.pinned()?.node.path == 'GenerationId' && kscope.bytes.pinned().section.id == 'response'")
 	p.Click(".walk [rel=next]")
 	p.WaitText("h1", "SyncGroup")
 }
