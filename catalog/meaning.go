@@ -42,6 +42,8 @@ type Meaning struct {
 	Kind  MeaningKind
 	Names map[int64]string // of a NamedValue
 	Flags []Flag
+	// Groups label the bits of Flags that contain a number. Their Text is the name of the number 0.
+	Groups []BitGroup
 }
 
 // Flag is the name of a value's bits: the value has the flag if it equals Bits
@@ -73,7 +75,7 @@ func readMeanings() *meanings {
 		meaning := Meaning{Kind: MeaningKind(parts[0])}
 		var err error
 		if meaning.Kind == FlagsValue {
-			meaning.Flags, err = flagNames(names)
+			meaning.Flags, meaning.Groups, err = flagNames(names)
 		} else {
 			meaning.Names, err = valueNames(names)
 		}
@@ -116,9 +118,8 @@ func words(text string) []string {
 }
 
 // flagNames parses "BIT name" and, for bits that contain a number,
-// "FROM-TO:NUMBER name".
-func flagNames(text string) ([]Flag, error) {
-	var flags []Flag
+// "FROM-TO:NUMBER name". The name of the number 0 is "LABEL: name", and gives a group.
+func flagNames(text string) (flags []Flag, groups []BitGroup, err error) {
 	parts := words(text)
 	for i := 0; i+1 < len(parts); i += 2 {
 		place, number, wide := strings.Cut(parts[i], ":")
@@ -133,11 +134,17 @@ func flagNames(text string) ([]Flag, error) {
 		hi, err2 := strconv.ParseUint(to, 10, 6)
 		n, err3 := strconv.ParseUint(number, 10, 63)
 		if err := errors.Join(err, err2, err3); err != nil {
-			return nil, err
+			return nil, nil, err
 		}
-		flags = append(flags, Flag{(2<<(hi-lo) - 1) << lo, int64(n << lo), parts[i+1]})
+		mask := int64(2<<(hi-lo)-1) << lo
+		if n == 0 {
+			label, name, _ := strings.Cut(parts[i+1], ": ")
+			groups = append(groups, BitGroup{mask, label, name})
+			continue
+		}
+		flags = append(flags, Flag{mask, int64(n << lo), parts[i+1]})
 	}
-	return flags, nil
+	return flags, groups, nil
 }
 
 func ruleOf(pattern string, m Meaning) meaningRule {

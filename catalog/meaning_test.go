@@ -49,7 +49,7 @@ func TestMeaning(t *testing.T) {
 
 func TestFlagNamesErrors(t *testing.T) {
 	for _, text := range []string{"x gzip", "0-y gzip", "0-2:z gzip", "64 far"} {
-		if flags, err := flagNames(text); err == nil {
+		if flags, _, err := flagNames(text); err == nil {
 			t.Errorf("%q: %v", text, flags)
 		}
 	}

@@ -45,6 +45,11 @@ func (n *Names) Number(l *layout.Layout, op int, value int64) string {
 	return n.catalog.ValueText(*n.meaning(l, op), value)
 }
 
+// Bits returns the labelled bits of an integer that an op of a layout has read, or nil if it is no set of bits.
+func (n *Names) Bits(l *layout.Layout, op int, value int64) []catalog.BitGroup {
+	return n.catalog.BitGroups(*n.meaning(l, op), value)
+}
+
 // UUID returns the name of the topic if an op has read a topic id that Learn
 // has seen, or "".
 func (n *Names) UUID(l *layout.Layout, op int, id []byte) string {

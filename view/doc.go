@@ -17,15 +17,21 @@
 //	Dump    0x0010 │ 00 00 00 00 │ .... │ +-- VoterId int32 = 0 ...
 //	Caret   0010  67 68 69 6a    |ghij|, with ^^ below the error
 //	Nodes   {"space":0,"offset":16,"size":4,"path":"VoterId","type":"int32","value":0,...}
-//	HTML    grid and tree as elements; Style returns their CSS
+//	HTML    strip, grid and tree as elements; Style returns their CSS
 //
 // # HTML
 //
-// Each run of bytes and each line of a tree is an element with the range of its
-// bytes. Lines can also have their path as an id, for links; the id of a lesson
-// ([Lessons]), which explains how such bytes are encoded; and a mark, which
-// describes what a version changed. Layers differ in colour, and for readers on
-// paper also in underlining, slope and weight.
+// The byte view ([Panes]) has a strip that shows where the bytes go, the grid, and the tree
+// as rows with columns. Each run of bytes and each row is an element with the range of its
+// bytes and the class of its layer. A row also has what a script needs to explain it:
+//
+//	id           its path, for links; only with Options.Anchor
+//	data-why     the id of a lesson ([Lessons]), which explains how such bytes are encoded
+//	data-covers  the end of the bytes that a size, a length or a checksum is about
+//	data-bits    the labels of its bits: MASK|LABEL|TEXT;..., with masks in hex
+//	k-box        the class of containers; k-top that of the first row of a layer, which names it
+//
+// The description of a row can have a mark, which says what a version changed, and a link.
 //
 // # Windows
 //

@@ -89,13 +89,16 @@ func Layers(docs ...*Doc) []layout.Layer {
 		}
 	}
 	var all []layout.Layer
-	for _, l := range append(apiLegend(), layout.Body, layout.NoLayer) {
+	for _, l := range legendOrder() {
 		if seen[l] {
 			all = append(all, l)
 		}
 	}
 	return all
 }
+
+// legendOrder returns all layers in the order of legends.
+func legendOrder() []layout.Layer { return append(apiLegend(), layout.Body, layout.NoLayer) }
 
 // leaves yields the runs of bytes in a space that belong together, in order,
 // with their layers. A container's own bytes, such as its length, precede its
@@ -178,7 +181,7 @@ func space(p *pen, d *Doc, number, opener, rows int) {
 		p.styled(styleFaint, "… "+prose.Count(g.first, "byte"))
 		p.newline()
 	}
-	leaves(d.Tape, number, opener, func(off, end int, l layout.Layer) { g.leaf(max(off, g.first), min(end, last), l) })
+	leaves(d.Tape, number, opener, func(off, end int, l layout.Layer) { g.leaf(off, end, last, l) })
 	if g.style != stylePlain {
 		p.end(g.style)
 	}
@@ -235,15 +238,32 @@ func (g *gridPrinter) heads() {
 	g.style = stylePlain
 }
 
-// leaf writes a run of bytes. In HTML, each leaf has an element in each row. In
-// other forms, a style continues over leaves of the same layer.
-func (g *gridPrinter) leaf(off, end int, l layout.Layer) {
+// leaf writes the bytes of a run that are before the offset last, and not before the first row. In
+// HTML, each leaf has an element in each row. In other forms, a style continues over leaves of the same layer.
+func (g *gridPrinter) leaf(from, to, last int, l layout.Layer) {
 	s := leafStyle(l)
+	off, end := max(from, g.first), min(to, last)
 	for off < end {
 		upto := min(end, off&^(rowLen-1)+rowLen)
 		g.lead(off, s)
-		g.bytes(off, upto, s)
+		g.pen.rangeTag(runClass(s, off > from, upto < to), g.space, off, upto)
+		g.pen.buf = appendSpaced(g.pen.buf, g.tape, g.space, off, upto)
+		g.pen.rangeEnd()
 		off = upto
+	}
+}
+
+// runClass returns the class attribute of a part of a run. The sides on which the run continues are not rounded.
+func runClass(s style, hasBefore, hasAfter bool) string {
+	switch class := looks[s].class; {
+	case hasBefore && hasAfter:
+		return `"` + class + ` k-from k-on"`
+	case hasBefore:
+		return `"` + class + ` k-from"`
+	case hasAfter:
+		return `"` + class + ` k-on"`
+	default:
+		return class
 	}
 }
 
@@ -292,11 +312,4 @@ func (g *gridPrinter) change(s style) {
 		g.pen.begin(s)
 	}
 	g.style = s
-}
-
-func (g *gridPrinter) bytes(off, end int, s style) {
-	p := g.pen
-	p.rangeTag(looks[s].class, g.space, off, end)
-	p.buf = appendSpaced(p.buf, g.tape, g.space, off, end)
-	p.rangeEnd()
 }

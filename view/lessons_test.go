@@ -145,7 +145,7 @@ func TestAnchors(t *testing.T) {
 	if n := len(slices.Compact(slices.Clone(ids))); n != len(ids) {
 		t.Errorf("%d ids, of which %d differ", len(ids), n)
 	}
-	if n := strings.Count(markup, "data-mark"); n != 2 || !strings.Contains(markup, `id="request:Topics" data-mark="v1: &lt;moved&gt;" data-off=20`) {
+	if n := strings.Count(markup, "data-mark"); n != 2 || !strings.Contains(markup, `<em data-mark="v1: &lt;moved&gt;"> The topics.`) {
 		t.Errorf("%d marks in\n%s", n, markup)
 	}
 	if got, want := strings.Count(markup, " data-why="), strings.Count(markup, " data-depth="); got != want {

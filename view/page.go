@@ -20,6 +20,8 @@ type Page struct {
 	Sections []Section
 	// Rules are the rules of the protocol for these messages that no schema has, each with its name as the label.
 	Rules []Fact
+	// FoldSchemas hides the schemas in HTML until the reader opens them, so that the response follows the request.
+	FoldSchemas bool
 }
 
 // Fact is a line of a page's facts.

@@ -3,7 +3,6 @@ package view
 import (
 	"io"
 	"strconv"
-	"strings"
 
 	"github.com/kscope/kscope/schema"
 )
@@ -20,7 +19,11 @@ func (g *Page) HTML(w io.Writer, o Options) error {
 	if g.Title != "" {
 		p.element("h1", g.Title)
 	}
-	p.folded(g.Intro)
+	if g.Intro != "" {
+		p.raw("<p class=\"k-intro\">")
+		p.text(g.Intro)
+		p.raw("</p>\n")
+	}
 	p.raw("<dl class=\"k-facts\">\n")
 	for _, f := range g.Facts {
 		if !f.Repeated {
@@ -34,7 +37,7 @@ func (g *Page) HTML(w io.Writer, o Options) error {
 	legend(p, g.Legend, 0)
 	p.raw("</p>\n")
 	for _, s := range g.Sections {
-		if err := s.html(p, o); err != nil {
+		if err := s.html(p, o, g.FoldSchemas); err != nil {
 			return p.close(err)
 		}
 	}
@@ -59,7 +62,7 @@ func rulesHTML(p *pen, rules []Fact) {
 	p.raw("</div>\n")
 }
 
-func (s *Section) html(p *pen, o Options) error {
+func (s *Section) html(p *pen, o Options, foldSchema bool) error {
 	o.Anchor = s.ID()
 	p.raw("<section")
 	p.attribute("id", o.Anchor)
@@ -71,43 +74,20 @@ func (s *Section) html(p *pen, o Options) error {
 	p.raw("<header>\n")
 	p.element("h2", s.Title)
 	p.element("p", s.Summary)
-	p.raw("</header>\n<div class=\"k-bytes\">\n")
-	p.element("h3", gridHeading(len(s.Doc.Tape.Data)))
-	htmlGrid(p, s.Doc, o)
-	p.raw("</div>\n<div class=\"k-fields\">\n")
-	p.element("h3", treeHeading)
-	if err := htmlTree(p, s.Doc, o); err != nil {
+	p.raw("</header>\n")
+	if err := panes(p, s.Doc, o, true); err != nil {
 		return err
 	}
-	p.raw("</div>\n")
 	if s.Schema != nil {
-		// It is folded, so that the response follows the request.
-		p.raw("<details class=\"k-fold\"><summary>")
+		p.raw(`<details class="k-fold"` + pick(foldSchema, "", " open") + "><summary>")
 		p.text(schemaHeading)
 		p.raw("</summary>\n")
-		p.raw(`<pre class="k-schema" tabindex="0">`) // so that keys can scroll it
+		p.raw(`<pre class="k-schema">`)
 		p.lines(string(schema.Print(s.Schema)))
 		p.raw("</pre></details>\n")
 	}
 	p.raw("</section>\n")
 	return nil
-}
-
-// folded writes a paragraph of which only the part before the first colon is
-// visible until the reader opens it.
-func (p *pen) folded(text string) {
-	if text == "" {
-		return
-	}
-	first, rest, found := strings.Cut(text, ": ")
-	if !found {
-		p.element("p", text)
-		return
-	}
-	p.raw("<details>")
-	p.element("summary", first+":")
-	p.element("p", rest)
-	p.raw("</details>\n")
 }
 
 // element writes an element that holds text only.

@@ -68,19 +68,32 @@ func TestContrast(t *testing.T) {
 	}
 }
 
+// TestContrastOfFills checks the colours of bytes and rows on the fill of each layer.
+func TestContrastOfFills(t *testing.T) {
+	for _, l := range looks[:stylePlain] {
+		for _, text := range []look{looks[stylePlain], looks[styleFaint]} {
+			light := contrast(cssLuminance(t, text.light), cssLuminance(t, l.fill.light))
+			dark := contrast(cssLuminance(t, text.dark), cssLuminance(t, l.fill.dark))
+			if min(light, dark) < 4.5 {
+				t.Errorf("%s on %s: contrast %.2f light, %.2f dark", text.class, l.class, light, dark)
+			}
+		}
+	}
+}
+
 // TestOneColourEach checks that layers differ in every form.
 func TestOneColourEach(t *testing.T) {
 	seen := map[string]layout.Layer{}
 	for l := layout.NoLayer; l <= layout.Body; l++ {
 		k := looks[leafStyle(l)]
-		for form, value := range map[string]string{"class": k.class, "sgr": k.sgr, "light": k.light, "dark": k.dark, "cue": k.cue} {
+		for form, value := range map[string]string{"class": k.class, "sgr": k.sgr, "light": k.light, "dark": k.dark, "light fill": k.fill.light, "dark fill": k.fill.dark} {
 			key := form + value
 			if other, twice := seen[key]; twice {
 				t.Errorf("%s and %s have the same %s %s", l, other, form, value)
 			}
 			seen[key] = l
 		}
-		if css := Style(); !strings.Contains(css, fmt.Sprintf(".%[1]s{color:var(--%[1]s);%s}", k.class, k.cue)) {
+		if css := Style(); !strings.Contains(css, fmt.Sprintf("--k-fill:var(--%s-fill);--k-name:%q}", k.class, l)) {
 			t.Errorf("Style has no rule for %s", k.class)
 		}
 	}

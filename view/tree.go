@@ -23,7 +23,7 @@ func Tree(w io.Writer, d *Doc, o Options) error {
 }
 
 func tree(p *pen, d *Doc, o Options) error {
-	t := newTreePrinter(p, d, o)
+	t := &treePrinter{line{pen: p, values: newValues(d, o.Full)}}
 	defer p.limit(o)()
 	if err := walk(d, o, t); err != nil {
 		return err
@@ -32,62 +32,24 @@ func tree(p *pen, d *Doc, o Options) error {
 	return nil
 }
 
-func newTreePrinter(p *pen, d *Doc, o Options) *treePrinter {
-	t := &treePrinter{line: line{pen: p, values: newValues(d, o.Full)}}
-	if o.Anchor != "" && p.mark == htmlText {
-		t.anchors = &anchors{prefix: o.Anchor, marks: d.Marks, used: map[string]bool{}}
-	}
-	return t
-}
-
-type treePrinter struct {
-	line    line
-	anchors *anchors // nil without Options.Anchor
-}
+// treePrinter writes the lines of a tree as text. HTML has a rowPrinter instead.
+type treePrinter struct{ line line }
 
 func (t *treePrinter) item(it *item) {
 	p := t.line.pen
-	t.begin(it.lead)
-	if t.anchors != nil {
-		t.anchors.open(&t.line, it)
-	} else {
-		p.rangeTag("k-node", it.space, it.off, it.end)
-	}
+	p.buf = append(p.buf, it.lead...)
 	t.line.write(it)
-	p.rangeEnd()
-	t.end()
+	p.newline()
 }
 
 func (t *treePrinter) finding(lead []byte, f tape.Finding) {
-	t.begin(lead)
-	t.line.finding(nil, f)
-	t.end()
+	t.line.finding(lead, f)
+	t.line.pen.newline()
 }
 
 func (t *treePrinter) gap(lead []byte, n int) {
-	t.begin(lead)
-	t.line.gap(nil, n)
-	t.end()
-}
-
-// begin begins a line with the branches that lead to it. A line with an anchor is a row
-// of two elements.
-func (t *treePrinter) begin(lead []byte) {
-	p := t.line.pen
-	if t.anchors == nil {
-		p.buf = append(p.buf, lead...)
-		return
-	}
-	p.raw("<span><i>")
-	p.buf = append(p.buf, lead...)
-	p.raw("</i>")
-}
-
-func (t *treePrinter) end() {
+	t.line.gap(lead, n)
 	t.line.pen.newline()
-	if t.anchors != nil {
-		t.line.pen.raw("</span>")
-	}
 }
 
 // line writes the text of a tree's lines, without the indentation.
@@ -107,28 +69,18 @@ func (l *line) write(it *item) {
 	value, note := l.values.append(p.held[:0], it)
 	if len(value) > 0 {
 		p.raw(" = ")
-		bold := p.mark == htmlText && !it.children
-		if bold {
-			p.raw("<b>")
-		}
 		p.text(string(value))
-		if bold {
-			p.raw("</b>")
-		}
 	}
-	l.notes(l.values.word(it), string(note))
+	if notes := notesOf(l.values.word(it), string(note)); notes != "" {
+		p.raw(" ")
+		p.text(notes)
+	}
 	p.held = l.values.about(value[:0], it)
 	p.raw(" ")
 	l.span(it)
 	if len(p.held) > 0 && !p.isFull() && !l.repeated(string(p.held)) {
 		p.raw(" ")
-		if p.mark == htmlText {
-			p.raw("<em>")
-		}
 		p.text(string(p.held))
-		if p.mark == htmlText {
-			p.raw("</em>")
-		}
 	}
 }
 
@@ -145,25 +97,26 @@ func (l *line) repeated(about string) bool {
 	return before
 }
 
-// notes writes the name of a value and the note on its encoding.
-func (l *line) notes(word, note string) {
-	if word == "" && note == "" {
-		return
+// notesOf returns the name of a value and the note on its encoding in parentheses, or "" if it has neither.
+func notesOf(word, note string) string {
+	switch {
+	case word == "" && note == "":
+		return ""
+	case word == "" || note == "":
+		return "(" + word + note + ")"
 	}
-	p := l.pen
-	p.raw(" (")
-	p.text(word)
-	if word != "" && note != "" {
-		p.raw(", ")
-	}
-	p.text(note)
-	p.raw(")")
+	return "(" + word + ", " + note + ")"
 }
 
 func (l *line) name(it *item) {
-	p := l.pen
 	s := nameStyle(l.values.t.Layer(it.ref), it.children)
-	p.begin(s)
+	l.pen.begin(s)
+	l.nameText(it)
+	l.pen.end(s)
+}
+
+func (l *line) nameText(it *item) {
+	p := l.pen
 	switch {
 	case it.chosen:
 		p.text(it.path.String())
@@ -175,7 +128,6 @@ func (l *line) name(it *item) {
 	default:
 		p.text(it.info.Name)
 	}
-	p.end(s)
 }
 
 func (l *line) span(it *item) {
@@ -205,13 +157,21 @@ func (l *line) gap(lead []byte, n int) {
 
 // failure writes the error of the tape, if there is one.
 func (l *line) failure(err *tape.Error) {
+	for _, text := range failureLines(err) {
+		l.wrapped(text)
+	}
+}
+
+// failureLines returns the lines about the error of a tape, which may be nil.
+func failureLines(err *tape.Error) []string {
 	if err == nil {
-		return
+		return nil
 	}
-	l.wrapped("!! " + err.Error())
+	lines := []string{"!! " + err.Error()}
 	if err.Hint != "" {
-		l.wrapped("hint: " + err.Hint)
+		lines = append(lines, "hint: "+err.Hint)
 	}
+	return lines
 }
 
 // wrapped writes text about an error in lines that fit the terminal.

@@ -22,12 +22,17 @@ type Doc struct {
 	First int
 	// Marks are short remarks on fields, by their paths without indexes.
 	Marks map[string]string
+	// Links are links that HTML shows after the descriptions of fields, by their paths.
+	Links map[string]Link
 	// Response is the response to the request on the tape, from which produced records have
 	// their offsets. It is an empty tape if there was none, and nil for a request alone.
 	Response *tape.Tape
 	// Focus is a node that is shown despite Options.Limit and Options.Rows, or 0.
 	Focus int
 }
+
+// Link is a link from a field to another page. Its address is not checked, so it must not come from the input.
+type Link struct{ Text, Href string }
 
 // Names returns the names of values: of errors, APIs, topics, points in time.
 // [message.Names] is one. The op of the layout is the one that read the value.
@@ -60,8 +65,8 @@ type Options struct {
 	// Color colours layers with ANSI escape sequences.
 	Color bool
 	// Anchor adds attributes to the lines of HTML trees: an id, Anchor:PATH, on
-	// the first line with that path; the id of a lesson in data-why; and the
-	// document's mark in data-mark. A Page uses the ids of its sections.
+	// the first line with that path, and the document's marks and links. A Page
+	// uses the ids of its sections.
 	Anchor string
 }
 

@@ -17,9 +17,7 @@ func GridRows(w io.Writer, d *Doc, space, from, to int) error {
 	g.style = stylePlain
 	last := min(to*rowLen, len(g.data))
 	leavesIn(d.Tape, space, openerOf(d.Tape, space), g.first, last, func(off, end int, l layout.Layer) {
-		if off, end = max(off, g.first), min(end, last); off < end {
-			g.leaf(off, end, l)
-		}
+		g.leaf(off, end, last, l)
 	})
 	if last > g.first {
 		g.ascii(last)
@@ -54,20 +52,27 @@ func NewOutline(d *Doc, o Options) *Outline { return &Outline{d, o, map[int]int{
 // the number of lines of the whole tree.
 func (x *Outline) Write(w io.Writer, from, to int) (total int, err error) {
 	p := newPen(w, htmlText)
-	t := newTreePrinter(p, x.doc, x.opt)
-	out := &window{out: t, from: from, to: to, lines: x.lines}
+	rows := newRowPrinter(p, x.doc, x.opt)
+	out := &window{out: rows, from: from, to: to, lines: x.lines}
 	if err := walk(x.doc, x.opt, out); err != nil {
 		return 0, p.close(err)
 	}
-	if e := x.doc.Tape.Err; e != nil {
+	for _, text := range failureLines(x.doc.Tape.Err) {
 		if out.next() {
-			t.line.failure(e)
-		}
-		if e.Hint != "" {
-			out.at++
+			rows.remark(nil, styleError, text)
 		}
 	}
 	return out.at, p.close(nil)
+}
+
+// Inside returns the number of lines that follow a line and belong to its item: its findings and its contents.
+// It ignores Options.Limit.
+func (x *Outline) Inside(l Line) int {
+	if l.Ref.IsPart() {
+		return 0
+	}
+	w, node := newWalker(x.doc, x.opt, nil), l.Ref.Node()
+	return len(w.findingsAt(node, node+1)) + w.lines(node)
 }
 
 // window is a printer that passes a range of lines to another one.

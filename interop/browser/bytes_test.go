@@ -46,12 +46,11 @@ func TestPointing(t *testing.T) {
 	p.Hover(byteAt(4))
 	p.Wait("document.querySelector('.k-tree .lit')")
 	wantMarked(t, p, "lit", "00 35", "request_api_key")
-	wantMarked(t, p, "wash", "00 35 00 01 00 00 00 00 00 00 00", "BeginQuorumEpochRequest", "RequestHeader")
 	p.Hover("[id='response:Topics[0].Partitions[0].ErrorCode']")
 	p.Wait("document.querySelector('#response .lit')")
 	wantMarked(t, p, "lit", "00 00", "ErrorCode")
 	p.Hover("h1")
-	p.Wait("!document.querySelector('.lit, .wash')")
+	p.Wait("!document.querySelector('.lit')")
 }
 
 // TestPointingAtContainers checks that a container highlights all of its bytes, and
@@ -73,9 +72,6 @@ func TestPointingAtDecompressedBytes(t *testing.T) {
 	p.Hover("#gzip .k-grid [data-space='1'][data-off='4']")
 	p.Wait("document.querySelector('.k-tree .lit')")
 	wantMarked(t, p, "lit", "0e 6f 72 64 65 72 2d 30", "key")
-	if _, lines := marked(p, "wash"); !slices.Equal(lines, []string{"RecordBatch[0]", "compressedRecords", "Record[0]"}) {
-		t.Errorf("marked parents: %v", lines)
-	}
 }
 
 // TestPinning checks that a click pins a field, that pointing elsewhere does not
@@ -152,7 +148,8 @@ func TestWalkingTheTree(t *testing.T) {
 	p := page(t, quorum)
 	p.Focus("#response .k-tree [tabindex='0']")
 	for _, step := range []struct{ key, line string }{
-		{browser.Down, "Frame"}, {browser.Right, "size"}, {browser.Right, "size"}, {browser.Left, "Frame"}, {browser.Left, "BeginQuorumEpochResponse"},
+		{browser.Down, "Frame"}, {browser.Right, "size"}, {browser.Right, "size"}, {browser.Left, "Frame"},
+		{browser.Left, "Frame"}, {browser.Down, "ResponseHeader"}, {browser.Up, "Frame"}, {browser.Left, "BeginQuorumEpochResponse"}, // folded
 		{browser.End, "tagged_fields"}, {browser.Up, "tagged_fields"}, {browser.Home, "BeginQuorumEpochResponse"},
 	} {
 		p.Press(step.key)
@@ -172,7 +169,7 @@ func TestTabStops(t *testing.T) {
 	for _, part := range []string{"#request .k-grid", "#request .k-tree", "#response .k-grid", "#response .k-tree"} {
 		want(t, part, len(p.Texts(part+" [tabindex='0']")), 1)
 	}
-	p.Press(browser.Tab, browser.Tab, browser.Tab, browser.Tab, browser.Tab) // after the four buttons of the card
+	p.Press(strings.Repeat(browser.Tab, 6)) // after the link and the four buttons of the card
 	var outline string
 	p.Eval("getComputedStyle(document.activeElement).outlineStyle + ' ' + document.activeElement.id", &outline)
 	want(t, "next stop", outline, "solid request:VoterId")

@@ -15,14 +15,16 @@ func TestCard(t *testing.T) {
 		path  string
 		texts []string
 	}{
-		{quorum + "#f=RequestHeader.request_api_key", []string{"request_api_key int16 = 53 (BeginQuorumEpoch)", "00 35", "0x0004–0x0005, 2 bytes", "0x0035", "00000000 00110101", "numeric id of the API being invoked"}},
+		{quorum + "#f=RequestHeader.request_api_key", []string{"request_api_key int16 = 53 (BeginQuorumEpoch)", "00 35", "0x0004–0x0005, 2 bytes", "numeric id of the API being invoked"}},
 		{quorum + "#f=Topics.length", []string{"Topics.length", "uvarint = 2 (compact, n+1)", "2 means one element"}},
 		{quorum + "#f=Topics[0].Partitions[0].VoterDirectoryId", []string{"AAAAAAAAAAAAAAAAAAAAAA", "16 bytes of zero"}},
-		{quorum + "#f=VoterId", []string{"new in v1"}},
+		{quorum + "#f=VoterId", []string{"request body", "new in v1"}},
+		{compressed + "#f=[0].attributes&in=gzip", []string{"RecordBatch", "···· ···· ···· ·001\ncodec\ngzip (0 none, 2 snappy", "···· ···· ···0 ····\ntransactional\nno"}},
+		{"DescribeGroups/5/full.html#f=Groups[0].AuthorizedOperations", []string{"allowed", "not allowed"}},
 		{"Fetch/17/full.html#f=ErrorCode&in=response", []string{"CORRUPT_MESSAGE"}},
 		{quorum + "#b=0x3-0x4", []string{"2 bytes", "38 00", "as int16", "14336", "Frame.size, RequestHeader.request_api_key"}},
-		{compressed + "#f=[0].baseTimestamp&in=gzip", []string{"(2023-11-14T22:13:20.000Z)", "local time", "0x0000018bcfe56800"}},
-		{compressed + "#f=[0].compressedRecords[0].length&in=gzip", []string{"01110000", "56 bytes follow", "in decompressed data 1"}},
+		{compressed + "#f=[0].baseTimestamp&in=gzip", []string{"(2023-11-14T22:13:20.000Z)", "local time"}},
+		{compressed + "#f=[0].compressedRecords[0].length&in=gzip", []string{"0 1110000", "112 is even: 112 / 2 = 56", "56 bytes follow", "in decompressed data 1"}},
 		{compressed + "#f=[0].compressedRecords[0].key&in=gzip", []string{`key bytes = "order-0" (varint len=7)`, "0e 6f 72 64 65 72 2d 30"}},
 	} {
 		t.Run(c.path, func(t *testing.T) {
@@ -42,12 +44,12 @@ func TestCard(t *testing.T) {
 // TestCardLinks checks that error codes link to their descriptions.
 func TestCardLinks(t *testing.T) {
 	testsize.Further(t)
-	p := page(t, quorum+"#f=ErrorCode&in=response")
+	p := page(t, "Fetch/17/full.html#f=ErrorCode&in=response")
 	p.Wait("document.querySelector('.pin')")
 	p.Click(".k-card a")
 	p.Wait("location.pathname.endsWith('/errors/')")
 	p.Wait("document.querySelector(location.hash)")
-	want(t, "address", p.Address(), "errors/#e0")
+	want(t, "address", p.Address(), "errors/#e2")
 }
 
 // TestCardSteps checks the buttons for phones, which have no arrow keys.

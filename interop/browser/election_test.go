@@ -21,14 +21,3 @@ func TestElection(t *testing.T) {
 	p.WaitText("#request", "raft-client")
 	p.WaitText("#response", "BeginQuorumEpochResponse")
 }
-
-// TestElectionOnPhone checks that only the steps with the message precede its bytes, until the reader asks for all.
-func TestElectionOnPhone(t *testing.T) {
-	testsize.Further(t)
-	p := page(t, "BeginQuorumEpoch/index.html")
-	p.Phone()
-	const hidden = "[...document.querySelectorAll('.election li')].filter(li => !li.checkVisibility()).length"
-	p.Wait(hidden + " == document.querySelectorAll('.election li:not(.marked)').length")
-	p.Click(".election .steps")
-	p.Wait(hidden + " == 0")
-}

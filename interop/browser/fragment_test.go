@@ -24,7 +24,7 @@ func TestDeepLinks(t *testing.T) {
 	}{
 		{quorum, "f=Topics[0].TopicName", "01", []string{"TopicName"}, "1 means empty"},
 		{quorum, "f=Topics[0].TopicName&in=response", "01", []string{"TopicName"}, "1 means empty"},
-		{quorum, "f=Topics[0].Partitions[0].ErrorCode", "00 00", []string{"ErrorCode"}, "none"},
+		{quorum, "f=Topics[0].Partitions[0].ErrorCode", "00 00", []string{"ErrorCode"}, "ErrorCode int16 = 0"},
 		{quorum, "f=Topics%5B0%5D.Partitions%5B0%5D.VoterDirectoryId", "", []string{"VoterDirectoryId"}, "AAAAAAAAAAAAAAAAAAAAAA"},
 		{quorum, "f=VoterId", "00 00 00 00", []string{"VoterId"}, "new in v1"},
 		{quorum, "b=0x1b-0x2a", "", []string{"VoterDirectoryId"}, "VoterDirectoryId uuid"},

@@ -28,11 +28,12 @@ func TestPictures(t *testing.T) {
 	}
 	t.Run("message", func(t *testing.T) {
 		p := open(t).Page(t, served(t))
-		p.Size(1280, 960)
+		p.Size(1440, 960)
 		p.Scheme("light")
 		p.ReduceMotion()
-		p.Open("BeginQuorumEpoch/index.html")
+		p.Open("BeginQuorumEpoch/1/smallest.html")
 		p.Wait("document.querySelector('#request .k-copy')")
+		p.Eval("document.getElementById('request:Topics.length').click() || scrollTo(0, 0)", nil)
 		store(t, "begin-quorum-epoch.png", p.Screenshot(960))
 	})
 	t.Run("terminal", pictureOfPoisonPill)

@@ -71,7 +71,7 @@ func TestPlayTyping(t *testing.T) {
 	if got := strings.Join(p.Texts("#bytes .k-grid [data-off]"), " "); got != "00 00 00 10 00 12 00 00 00 00 00 01 00 06 6b 73 63 6f 70 65" {
 		t.Errorf("grid: %s", got)
 	}
-	if got := p.Text(line("RequestHeader.client_id")); !strings.Contains(got, `client_id nullable_string = "kscope" (int16 len=6) [0x000c, 8B]`) {
+	if got := p.Texts(line("RequestHeader.client_id"))[0]; !strings.Contains(got, `client_id nullable_string = "kscope" (int16 len=6) [0x000c, 8B]`) {
 		t.Errorf("tree: %s", got)
 	}
 	p.Wait("location.hash === '#in=" + apiVersions + "'")
@@ -311,7 +311,7 @@ func TestPlayMarkup(t *testing.T) {
 	testsize.Further(t)
 	p := playground(t, "#as=string&in="+fmt.Sprintf("%x", "\x00\x1e<img src=x onerror=alert(1)>\"&"))
 	p.WaitText(verdict, "valid")
-	if got := p.Text("#bytes .k-tree"); !strings.Contains(got, `"<img src=x onerror=alert(1)>\"&"`) {
+	if got := p.Texts("#bytes .k-tree")[0]; !strings.Contains(got, `"<img src=x onerror=alert(1)>\"&"`) {
 		t.Errorf("tree: %s", got)
 	}
 	put(p, "text", "<img src=x onerror=alert(1)>")
@@ -379,7 +379,7 @@ func TestPlayLarge(t *testing.T) {
 	put(p, "as", "body:MetadataResponse@12")
 	put(p, "text", fmt.Sprintf("%x", data))
 	p.WaitText(verdict, "valid")
-	lines := len(p.Texts("#bytes .k-node"))
+	lines := len(p.Texts("#bytes [data-why]"))
 	if lines > 500 {
 		t.Errorf("the page contains %d lines", lines)
 	}

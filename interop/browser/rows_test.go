@@ -69,17 +69,3 @@ func TestVisibleRows(t *testing.T) {
 		}
 	}
 }
-
-// TestGridOnPhone checks that all 16 columns of bytes are visible on a phone.
-func TestGridOnPhone(t *testing.T) {
-	testsize.Further(t)
-	l := open(t)
-	p := l.Page(t, l.server.URL)
-	p.Phone()
-	p.Open("Fetch/17/index.html")
-	var hidden int
-	p.Eval("(e => e.scrollWidth - e.clientWidth)(document.querySelector('#request .k-grid'))", &hidden)
-	if hidden > 0 {
-		t.Errorf("%d pixels are outside", hidden)
-	}
-}

@@ -96,7 +96,6 @@ func TestTextWithoutScript(t *testing.T) {
 		p.Eval(`(() => {
 			document.querySelectorAll('details').forEach(d => { d.open = true }); // as a reader does
 			document.querySelectorAll('samp').forEach(s => s.remove());
-			document.querySelectorAll('h3').forEach(h => h.replaceWith(h.textContent + '\n')); // CSS capitalizes them
 		})()`, nil)
 		got := article{Text: p.Text("article.kscope"), Pres: p.Texts("article.kscope pre")}
 		if err := compare(l.codec, path, got); err != nil {

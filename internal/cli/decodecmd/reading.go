@@ -3,9 +3,11 @@ package decodecmd
 import (
 	"io"
 	"iter"
+	"strconv"
 
 	"github.com/kscope/kscope/explain"
 	"github.com/kscope/kscope/internal/cli/env"
+	"github.com/kscope/kscope/internal/web/site"
 	"github.com/kscope/kscope/jsonform"
 	"github.com/kscope/kscope/message"
 	"github.com/kscope/kscope/view"
@@ -38,7 +40,7 @@ func WriteReadings(e *env.Env, all iter.Seq[*explain.Reading], names *message.Na
 
 func (a *app) writeDecoded(all iter.Seq[*decoded], names *message.Names, f *Flags) error {
 	if f.View.Output == "html" {
-		return view.Document(a.Out, "kscope", "", func(w io.Writer) error { return a.writeEach(w, all, names, f) })
+		return site.Document(a.Out, "kscope", func(w io.Writer) error { return a.writeEach(w, all, names, f) })
 	}
 	return a.writeEach(a.Out, all, names, f)
 }
@@ -57,7 +59,7 @@ func (a *app) writeEach(w io.Writer, all iter.Seq[*decoded], names *message.Name
 				return err
 			}
 		}
-		if err := a.writeReading(w, r, doc, f); err != nil {
+		if err := a.writeReading(w, r, doc, f, shown); err != nil {
 			return err
 		}
 		shown++
@@ -97,8 +99,8 @@ func IsLines(output string) bool {
 	return output == "json" || output == "body" || output == "nodes" || output == "html"
 }
 
-// writeReading writes one reading.
-func (a *app) writeReading(w io.Writer, r *decoded, doc *view.Doc, f *Flags) error {
+// writeReading writes one reading, after the given number of others.
+func (a *app) writeReading(w io.Writer, r *decoded, doc *view.Doc, f *Flags, before int) error {
 	o := f.View.Options(a.Env)
 	switch f.View.Output {
 	case "json", "body", "nodes":
@@ -117,6 +119,7 @@ func (a *app) writeReading(w io.Writer, r *decoded, doc *view.Doc, f *Flags) err
 	case "nodes":
 		return view.Nodes(w, doc, o)
 	case "html":
+		o.Anchor = "message-" + strconv.Itoa(before+1)
 		return view.HTML(w, doc, o)
 	case "page":
 		return view.NewBytesPage(doc, r.Spec, r.Unit).Text(w, o)

@@ -117,7 +117,7 @@ func (a *app) writeValue(data []byte, r *value.Result, doc *view.Doc, f *Flags) 
 	if r.JSON == nil || r.Err != nil {
 		tree := *f
 		tree.View.Output = "tree"
-		return a.writeReading(a.Out, &decoded{Reading: &explain.Reading{Tape: doc.Tape}}, doc, &tree)
+		return a.writeReading(a.Out, &decoded{Reading: &explain.Reading{Tape: doc.Tape}}, doc, &tree, 0)
 	}
 	if r.Choices() != "" {
 		fmt.Fprintln(a.Out, strings.TrimSpace(r.Label()))

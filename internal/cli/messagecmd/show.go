@@ -10,6 +10,7 @@ import (
 
 	"github.com/kscope/kscope/internal/cli/env"
 	"github.com/kscope/kscope/internal/cli/page"
+	"github.com/kscope/kscope/internal/web/site"
 	"github.com/kscope/kscope/match"
 	"github.com/kscope/kscope/message"
 	"github.com/kscope/kscope/sample"
@@ -94,7 +95,7 @@ func (a *app) show(page *view.Page, specs []*message.Spec, v *env.ViewFlags) err
 	case "page":
 		return page.Text(a.Out, o)
 	case "html":
-		return view.Document(a.Out, page.Title, "", func(w io.Writer) error { return page.HTML(w, o) })
+		return site.Document(a.Out, page.Title, func(w io.Writer) error { return page.HTML(w, o) })
 	}
 	var missing error
 	shown := 0

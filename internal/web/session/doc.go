@@ -24,10 +24,12 @@
 //	           quick, window
 //	explain    window                                       the open reading, with hints and candidates
 //	messages   from, to                                     messages: number, offset, size, what, about and state of each
-//	view       space, rows [from, to], lines [from, to],    grid and tree: HTML; lines: the number of lines
-//	           full
+//	view       space, rows [from, to], lines [from, to],    grid and tree: HTML; lines: the number of lines that are
+//	           folded [[from, to]...], full                 not folded; all: the number of all lines
+//	strip      {}                                           strip: SVG that shows where the bytes go
 //	short      full                                         short: HTML with the names and values, for the first look
-//	locate     path, or space and offset, or line           a place: line, path, space, off, end
+//	locate     path, or space and offset, or line           a place: line, path, space, off, end; inside: the number
+//	                                                        of lines inside it
 //	value      as locate                                    the place, name, type, text: the value for editing, long: it
 //	                                                        has several lines, why: the reason if it cannot be edited
 //	set        as locate; value, window                     a reading with changed

@@ -38,6 +38,7 @@ func methods() []method {
 		{"explain", with((*Engine).explain)},
 		{"messages", with((*Engine).messages)},
 		{"view", with((*Engine).view)},
+		{"strip", with((*Engine).strip)},
 		{"short", with((*Engine).short)},
 		{"locate", with((*Engine).locate)},
 		{"value", with((*Engine).value)},

@@ -36,6 +36,7 @@ func (e *Engine) sample(r *sampleRequest) (*sampled, error) {
 	if err != nil {
 		return nil, in("message", err)
 	}
+	page.FoldSchemas = true
 	var b bytes.Buffer
 	if err := page.HTML(&b, view.Options{}); err != nil {
 		return nil, err

@@ -15,13 +15,16 @@ type window struct {
 	Rows  [2]int `json:"rows"`
 	Lines [2]int `json:"lines"`
 	Full  bool   `json:"full"` // do not shorten long values
+	// Folded are the ranges of lines that are left out, in order. Lines counts only the others.
+	Folded [][2]int `json:"folded"`
 }
 
 // viewed is the HTML for a window.
 type viewed struct {
 	Grid  string `json:"grid"`
 	Tree  string `json:"tree"`
-	Lines int    `json:"lines"` // the number of lines in the whole tree
+	Lines int    `json:"lines"` // the number of lines in the whole tree, without the folded ones
+	All   int    `json:"all"`   // with them
 }
 
 func (e *Engine) view(w *window) (*viewed, error) {
@@ -39,8 +42,51 @@ func (o *opened) view(w *window) (*viewed, error) {
 	if err := view.GridRows(&grid, o.doc, w.Space, max(0, w.Rows[0]), w.Rows[1]); err != nil {
 		return nil, err
 	}
-	lines, err := o.outline(w.Full).Write(&tree, w.Lines[0], w.Lines[1])
-	return &viewed{grid.String(), tree.String(), lines}, err
+	all := 0
+	for _, lines := range w.unfolded() {
+		var err error
+		if all, err = o.outline(w.Full).Write(&tree, lines[0], lines[1]); err != nil {
+			return nil, err
+		}
+	}
+	shown := all
+	for _, folded := range w.Folded {
+		shown -= max(0, min(folded[1], all)-folded[0])
+	}
+	return &viewed{grid.String(), tree.String(), shown, all}, nil
+}
+
+// unfolded returns the ranges of the whole tree that have the lines of the window. There is at least one.
+func (w *window) unfolded() (ranges [][2]int) {
+	from, to := w.Lines[0], w.Lines[1]
+	for _, folded := range w.Folded {
+		if folded[0] >= to {
+			break
+		}
+		hidden := folded[1] - folded[0]
+		if folded[0] <= from {
+			from += hidden
+		} else {
+			ranges = append(ranges, [2]int{from, folded[0]})
+			from = folded[1]
+		}
+		to += hidden
+	}
+	return append(ranges, [2]int{from, to})
+}
+
+// stripped is the result of strip.
+type stripped struct {
+	Strip string `json:"strip"`
+}
+
+func (e *Engine) strip(*struct{}) (*stripped, error) {
+	if e.open == nil {
+		return nil, errNotOpen
+	}
+	var out bytes.Buffer
+	err := view.Strip(&out, e.open.doc)
+	return &stripped{out.String()}, err
 }
 
 // shortRequest is the request of short.
@@ -87,12 +133,19 @@ type placed struct {
 	End   int    `json:"end"`
 }
 
-func (e *Engine) locate(p *place) (*placed, error) {
+// located is the result of locate.
+type located struct {
+	placed
+	Inside int `json:"inside"` // the number of lines inside the node
+}
+
+func (e *Engine) locate(p *place) (*located, error) {
 	found, err := e.find(p)
 	if err != nil {
 		return nil, err
 	}
-	return &placed{found.Number, string(found.Path), found.Space, found.Off, found.End}, nil
+	at := placed{found.Number, string(found.Path), found.Space, found.Off, found.End}
+	return &located{at, e.open.outline(false).Inside(found)}, nil
 }
 
 // find returns the line at a place.

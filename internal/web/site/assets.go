@@ -10,16 +10,20 @@ import (
 	"github.com/kscope/kscope/view"
 )
 
-// scripts returns the sources of kscope.js, in order. They share the object
-// kscope.
+// viewScripts returns the sources of the script for byte views, in order. They share the object kscope.
+func viewScripts() []string {
+	return []string{"core.js", "codes.js", "section.js", "fold.js", "strip.js", "sight.js", "bits.js", "bytes.js", "fragment.js", "card.js", "copy.js"}
+}
+
+// scripts returns the sources of kscope.js, in order.
 func scripts() []string {
-	return []string{"core.js", "codes.js", "section.js", "bytes.js", "fragment.js", "card.js", "copy.js", "search.js",
-		"share.js", "ask.js", "pane.js", "verdict.js", "source.js", "play.js", "messages.js", "cursor.js", "alter.js", "jsonpane.js", "compare.js", "matrix.js", "home.js", "exercise.js", "election.js"}
+	return append(viewScripts(), "keep.js", "search.js", "share.js", "ask.js", "pane.js", "folds.js", "verdict.js", "source.js",
+		"play.js", "messages.js", "cursor.js", "alter.js", "jsonpane.js", "compare.js", "matrix.js", "home.js", "exercise.js", "election.js")
 }
 
 // styles returns the sources of kscope.css, which follow those of packages view and diff.
 func styles() []string {
-	return []string{"frame.css", "base.css", "home.css", "message.css", "bytes.css", "reference.css", "play.css", "course.css", "election.css", "session.css"}
+	return []string{"frame.css", "base.css", "home.css", "message.css", "card.css", "tools.css", "reference.css", "play.css", "course.css", "election.css", "session.css"}
 }
 
 // FrameStyle returns the style sheet of what all pages share: the colours, the header with the logo, and the severities.
@@ -57,17 +61,42 @@ func Shared() (map[string][]byte, error) {
 	if err != nil {
 		return nil, err
 	}
-	script, err := joined(nil, scripts())
+	script, err := withLessons(scripts())
+	if err != nil {
+		return nil, err
+	}
+	icon, err := embedded.ReadFile("static/icon.svg")
+	return map[string][]byte{"kscope.css": style, "kscope.js": script, "icon.svg": icon}, err
+}
+
+// withLessons joins scripts, and adds the lessons that the card shows.
+func withLessons(names []string) ([]byte, error) {
+	script, err := joined(nil, names)
 	if err != nil {
 		return nil, err
 	}
 	lessons, err := json.Marshal(view.Lessons())
+	return fmt.Appendf(script, "kscope.lessons = %s;\n", lessons), err
+}
+
+// Document is like [view.Document], and adds the script of byte views. The file needs no other, and
+// explains its bytes as the pages of the site do.
+func Document(w io.Writer, title string, body func(io.Writer) error) error {
+	style, err := joined(nil, []string{"card.css"})
 	if err != nil {
-		return nil, err
+		return err
 	}
-	script = fmt.Appendf(script, "kscope.lessons = %s;\n", lessons)
-	icon, err := embedded.ReadFile("static/icon.svg")
-	return map[string][]byte{"kscope.css": style, "kscope.js": script, "icon.svg": icon}, err
+	script, err := withLessons(viewScripts())
+	if err != nil {
+		return err
+	}
+	return view.Document(w, title, string(style), func(w io.Writer) error {
+		if err := body(w); err != nil {
+			return err
+		}
+		_, err := fmt.Fprintf(w, "<script>\n%s</script>\n", script)
+		return err
+	})
 }
 
 // assets returns the files that are not pages.

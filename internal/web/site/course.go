@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"html/template"
 	"io"
-	"math"
 	"net/url"
 	"slices"
 	"strings"
@@ -111,7 +110,7 @@ type shown struct {
 	ID, Message string
 	Version     int16
 	Size        int
-	Rows, Lines template.HTML // of the grid and the tree
+	Panes       template.HTML // the byte view
 	Play        string        // address that opens it in the playground
 }
 
@@ -131,7 +130,7 @@ func (l *lesson) showDoc(id string, spec *message.Spec, d *view.Doc) (x *shown, 
 	if l.Engine() {
 		x.Play = l.To("play") + "#in=" + hex.EncodeToString(d.Tape.Data) + "&as=" + url.QueryEscape("frame:"+spec.String())
 	}
-	x.Rows, x.Lines, err = panes(d, id)
+	x.Panes, err = panes(d, id)
 	return x, err
 }
 
@@ -155,17 +154,9 @@ func (l *lesson) read(name, frame string) (*tape.Tape, *message.Spec, error) {
 	return t, spec, nil
 }
 
-// panes returns the rows of a grid and the lines of a tree.
-func panes(d *view.Doc, anchor string) (rows, lines template.HTML, err error) {
-	rows, err = markup(func(w io.Writer) error { return view.GridRows(w, d, 0, 0, math.MaxInt32) })
-	if err != nil {
-		return "", "", err
-	}
-	lines, err = markup(func(w io.Writer) error {
-		_, err := view.NewOutline(d, view.Options{Anchor: anchor}).Write(w, 0, math.MaxInt)
-		return err
-	})
-	return rows, lines, err
+// panes returns the byte view of a document.
+func panes(d *view.Doc, anchor string) (template.HTML, error) {
+	return markup(func(w io.Writer) error { return view.Panes(w, d, view.Options{Anchor: anchor}) })
 }
 
 // exercise asks the reader to change some bytes.

@@ -45,12 +45,14 @@
 //
 //	<article class="kscope">
 //	  <section id="request" data-message="BeginQuorumEpochRequest" data-version="1">
-//	    <div class="k-bytes">
-//	      <pre class="k-grid"> <i>0000</i> <span class=k-header data-off=4 data-end=6>00 35</span> ... <samp>.5</samp>
-//	    <div class="k-fields">
-//	      <pre class="k-tree"> <span><i>|   +-- </i><span id="request:Topics[0].TopicName" data-mark="new in v1"
-//	                             data-off=21 data-end=22 data-depth=4 data-why=c1>
-//	                             <b class=k-request>TopicName</b> ... <i>[0x0015, 1B]</i> <em>...</em></span></span>
+//	    <div class="k-view"> <svg class=k-strip> <div class="k-panes">
+//	      <div class="k-bytes">
+//	        <pre class="k-grid"> <i>0000</i> <span class=k-header data-off=4 data-end=6>00 35</span> ... <samp>.5</samp>
+//	      <div class="k-fields">
+//	        <pre class="k-tree"> <span><i>|   +-- </i><span id="request:Topics[0].TopicName" class=k-request
+//	                               data-off=21 data-end=22 data-depth=4 data-why=c1><b>TopicName</b>
+//	                               <span><i>string</i> = <b>""</b> <small>(...)</small></span> <i>[0x0015, 1B]</i>
+//	                               <em data-mark="new in v1">...</em></span></span>
 //	    <details class="k-fold"> <pre class="k-schema">
 //
 // Markup is most of the site's size, so attributes have quotes only where necessary.
@@ -68,6 +70,7 @@
 // restore it:
 //
 //	#f=Topics[0].TopicName             a field; with &in=response if the request has the same path
+//	#f=...&kept                        a field that was selected on another page, and may not exist on this one
 //	#b=0x1b-0x2a                       bytes, including the last; with &space=1 in decompressed data
 //	#sample=random:7                   another sample, generated in the browser
 //	play/#in=...&as=...                see static/share.js

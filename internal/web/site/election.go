@@ -54,10 +54,4 @@ func (m *messagePage) Election(p *page) *diagram {
 	return &diagram{recording: e, Page: p, Marked: m.subject.name}
 }
 
-// OfControllers reports whether only controllers receive the subject. The election then
-// explains its purpose, and comes before the bytes.
-func (m *messagePage) OfControllers() bool {
-	return slices.Equal(m.site.listeners(m.subject), []string{"controller"})
-}
-
 func (s *Site) electionPages() []*page { return s.stepPages(s.election, "messages") }

@@ -20,8 +20,8 @@ func TestElection(t *testing.T) {
 	}
 	for _, name := range got {
 		before, _, _ := strings.Cut(s.get(t, addressFile(name)), "<article")
-		if first := strings.Contains(before, `id="election"`); first != (name != "Fetch") {
-			t.Errorf("%s: the election is before the bytes: %t", name, first)
+		if strings.Contains(before, `id="election"`) {
+			t.Errorf("%s: the election is before the bytes", name)
 		}
 	}
 	for _, p := range s.electionPages() {

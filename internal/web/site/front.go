@@ -2,8 +2,6 @@ package site
 
 import (
 	"html/template"
-	"io"
-	"math"
 	"slices"
 
 	"github.com/kscope/kscope/sample"
@@ -69,8 +67,7 @@ type exchangeSide struct {
 	ID, Title, Message string
 	Version            int16
 	Size               int
-	Rows               template.HTML // grid rows, without column headings
-	Lines              template.HTML // tree lines
+	Panes              template.HTML // the byte view
 }
 
 // exchange returns the typical exchange of an API, or nil if the site lacks the API.
@@ -87,14 +84,7 @@ func (s *Site) exchange(p *page, name string) (*exchange, error) {
 	e := &exchange{link: link{Text: name, Href: p.To(name)}}
 	for _, section := range g.Sections {
 		side := exchangeSide{ID: section.ID(), Title: section.Title, Message: section.Message, Version: section.Version, Size: len(section.Doc.Tape.Data)}
-		side.Rows, err = markup(func(w io.Writer) error { return view.GridRows(w, section.Doc, 0, 0, math.MaxInt32) })
-		if err != nil {
-			return nil, err
-		}
-		side.Lines, err = markup(func(w io.Writer) error {
-			_, err := view.NewOutline(section.Doc, view.Options{Anchor: section.ID()}).Write(w, 0, math.MaxInt)
-			return err
-		})
+		side.Panes, err = panes(section.Doc, section.ID())
 		if err != nil {
 			return nil, err
 		}

@@ -74,6 +74,8 @@ func (m *messagePage) write(w io.Writer, p *page) error {
 	}
 	changes := m.mark(g)
 	g.Title = "" // the sticky bar has it
+	// The smallest sample is the page of kscope show, and has all its words without a click.
+	g.FoldSchemas = m.kind != sample.Smallest
 	article, err := markup(func(w io.Writer) error { return g.HTML(w, view.Options{}) })
 	if err != nil {
 		return err
@@ -248,14 +250,18 @@ func (m *messagePage) Play(p *page) string {
 }
 
 // Previous returns a link to the previous subject, or nil.
-func (m *messagePage) Previous(p *page) *link { return subjectLink(p, m.previous) }
+func (m *messagePage) Previous(p *page) *link { return m.neighbour(p, m.previous) }
 
 // Next returns a link to the next subject, or nil.
-func (m *messagePage) Next(p *page) *link { return subjectLink(p, m.next) }
+func (m *messagePage) Next(p *page) *link { return m.neighbour(p, m.next) }
 
-func subjectLink(p *page, x *subject) *link {
+// neighbour returns a link to the same sample of another subject, or nil for none.
+func (m *messagePage) neighbour(p *page, x *subject) *link {
 	if x == nil {
 		return nil
 	}
-	return &link{Text: x.name, Href: p.To(x.name)}
+	if m.kind == sample.Typical {
+		return &link{Text: x.name, Href: p.To(x.name)}
+	}
+	return &link{Text: x.name, Href: p.To(sampleDir(x.dir(x.newest), m.kind))}
 }

@@ -41,7 +41,7 @@
     const [id, ...numbers] = place.split(' '), [space, off, end] = numbers.map(Number);
     const section = kscope.bytes.sections().find(s => id && s.id === id);
     const node = section?.nodes.find(n => n.space === space && n.off === off && n.end === end);
-    if (node) kscope.bytes.pin(section.at(node), node.el);
+    if (node) kscope.bytes.pin(section.at(node));
   };
   live.on('selected', show);
   // open shows the exchange with an id, also if the list does not contain it, and the bytes of a record in it.

@@ -3,7 +3,7 @@
 document.addEventListener('DOMContentLoaded', () => {
   const {play, el} = kscope;
   if (!play) return;
-  const {section, grid, tree} = play;
+  const {section, grid, tree, folds, lineOf} = play;
 
   let editor = null; // shown below the line of the value
   const shut = () => {
@@ -18,7 +18,7 @@ document.addEventListener('DOMContentLoaded', () => {
   };
   const alter = async t => {
     shut();
-    const row = rowOf(t.node.el);
+    const row = lineOf(t.node.el);
     let v;
     try {
       v = await play.call('value', {line: row});
@@ -27,13 +27,6 @@ document.addEventListener('DOMContentLoaded', () => {
     }
     if (v.why) return kscope.notify(v.why);
     openEditor(v, t.node.depth);
-  };
-  // rowOf returns the line number of an element.
-  const rowOf = element => {
-    const range = document.createRange();
-    range.setStart(tree.pre, 0);
-    range.setEndBefore(element);
-    return tree.from + range.toString().split('\n').length - 1;
   };
   const openEditor = (v, depth) => {
     const error = el('p', {class: 'p-error', role: 'alert', id: 'p-edit-error'});
@@ -61,11 +54,11 @@ document.addEventListener('DOMContentLoaded', () => {
       else return;
       e.preventDefault();
     });
-    box.style.top = `${tree.edges(v.line)[1] + 2}px`;
+    box.style.top = `${tree.edges(folds.rowOf(v.line))[1] + 2}px`;
     box.style.left = `${tree.scroller.scrollLeft + Math.min(depth * 20, 80)}px`;
     tree.scroller.append(box);
     editor = box;
-    tree.reveal(v.line);
+    tree.reveal(folds.rowOf(v.line));
     box.scrollIntoView({block: 'nearest', inline: 'nearest'});
     field.focus({preventScroll: true});
     field.select();
@@ -73,7 +66,7 @@ document.addEventListener('DOMContentLoaded', () => {
   play.on.shown.push(shut); // the line numbers may have changed
   tree.scroller.addEventListener('dblclick', e => {
     const t = play.target(e.target.closest?.('[data-why]'));
-    if (!t?.node) return;
+    if (!t?.node || kscope.fold.isAtArrow(e, t.node)) return;
     getSelection().removeAllRanges();
     alter(t);
   });
@@ -90,14 +83,18 @@ document.addEventListener('DOMContentLoaded', () => {
   const follow = async () => {
     const t = kscope.bytes.pinned();
     if (t?.section.element !== section) return;
-    if (t.node && t.space === play.space() && grid.sees(Math.floor(t.off / 16)) && tree.sees(rowOf(t.node.el))) return;
-    await play.place(t.node ? {line: rowOf(t.node.el)} : {space: t.space, offset: t.off}, !t.node && t.end - t.off === 1);
+    if (t.node && t.space === play.space() && grid.sees(Math.floor(t.off / 16)) && tree.sees(folds.rowOf(lineOf(t.node.el)))) return;
+    await play.place(t.node ? {line: lineOf(t.node.el)} : {space: t.space, offset: t.off}, !t.node && t.end - t.off === 1);
   };
-  section.addEventListener('click', () => setTimeout(follow));
+  section.addEventListener('click', e => {
+    const node = play.target(e.target.closest?.('[data-why]'))?.node;
+    // Following the selection would undo a fold around it.
+    if (!node || !kscope.fold.isAtArrow(e, node)) setTimeout(follow);
+  });
   section.addEventListener('keyup', e => e.key.startsWith('Arrow') && follow());
 
   // The card has buttons for editing, because phones have no keys or double-clicks.
-  document.querySelector('.k-card-tools')?.prepend(
+  kscope.card.element.querySelector('.k-card-tools').prepend(
     el('button', {type: 'button', onclick: () => kscope.bytes.pinned()?.node && alter(kscope.bytes.pinned())}, 'edit value'),
     el('button', {type: 'button', onclick: () => kscope.bytes.pinned()?.space === 0 && play.editBytes(kscope.bytes.pinned().off)}, 'edit bytes'));
 

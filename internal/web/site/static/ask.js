@@ -17,7 +17,7 @@
     const section = kscope.bytes.sections().find(s => s.id === link.dataset.edit);
     if (!section?.spaces[0]) return;
     const {message, version} = section.element.dataset;
-    kscope.share.write({text: kscope.codes.hex(section.data()), as: `${message}@${version}`}).then(fragment => {
+    return kscope.share.write({text: kscope.codes.hex(section.data()), as: `${message}@${version}`}).then(fragment => {
       link.href = `${kscope.root}play/index.html${fragment}`;
     });
   };
@@ -36,10 +36,11 @@
       article.replaceChildren(...nodes);
       kscope.bytes.scan();
       kscope.card.show(null); // it may have been in the old contents
-      kscope.fragment.follow();
       const [, seed] = /^random:(\d+)$/.exec(kind) || [];
       if (seed) document.querySelectorAll('[data-sample]').forEach(a => a.href = `#sample=random:${+seed + 1}`);
-      links();
+      await links();
+      kscope.fragment.follow();
+      kscope.keep(kscope.bytes.pinned());
     } catch (e) {
       kscope.notify(e.message);
     }
@@ -60,9 +61,9 @@
     return `${second ? message.replace(/Request$/, '') : message}@${version}`;
   };
 
-  const links = () => document.querySelectorAll('[data-edit]').forEach(linkToPlayground);
+  const links = () => Promise.all([...document.querySelectorAll('[data-edit]')].map(linkToPlayground));
   document.addEventListener('DOMContentLoaded', () => {
-    links();
+    links().then(() => kscope.bytes.pinned() && kscope.card.show(kscope.bytes.pinned(), true)); // the card has such a link
     sample();
   });
   addEventListener('hashchange', sample);

@@ -1,7 +1,7 @@
 // Connects bytes and fields: pointing at one highlights both, a click pins them,
 // and keys move between them. The pinned target is in the address.
 {
-  const {el, Section} = kscope;
+  const {Section, fold} = kscope;
   const sections = new Map(); // by element
   let pinned = null; // target
   let pointed = null; // the highlighted target
@@ -16,12 +16,12 @@
   };
 
   // mark gives elements a class and takes it from those that had it before.
-  const marked = {lit: [], wash: [], pin: []};
+  const marked = {lit: [], covered: [], pin: []};
   const mark = (name, elements) => {
     for (const e of marked[name]) e.classList.remove(name);
     for (const e of elements) e.classList.add(name);
     marked[name] = elements;
-    if (name !== 'wash' && window.Highlight) CSS.highlights.set(`k-${name}`, new Highlight(...elements.map(textOf).filter(Boolean)));
+    if (name !== 'covered' && window.Highlight) CSS.highlights.set(`k-${name}`, new Highlight(...elements.map(textOf).filter(Boolean)));
   };
   // textOf returns the range of the bytes of an element in the text column of its row.
   const textOf = element => {
@@ -38,82 +38,75 @@
   const linesOf = t => t.node ? [t.node.el] : t.section.leavesIn(t.space, t.off, t.end).map(n => n.el);
   const shapeOf = t => [...spansOf(t), ...linesOf(t)];
 
-  // around returns the elements of a node's parents: all of their lines, and the
-  // bytes of the closest parent that has more bytes than the node. The root is
-  // excluded, because it has all bytes.
-  const around = ({section, node}) => {
-    const elements = [];
-    let near = null;
-    for (let p = node?.parent; p; p = p.parent) {
-      elements.push(p.el);
-      if (!near && p.depth > 0 && p.space === node.space && p.end - p.off > node.end - node.off) near = p;
-    }
-    return near ? elements.concat(section.within(near.space, near.off, near.end).map(span => span.el)) : elements;
+  // coveredBy returns the elements of the bytes that a size, a length or a checksum is about.
+  const coveredBy = t => {
+    const end = t?.node?.el.dataset.covers;
+    return end ? t.section.within(t.space, t.end, +end).map(span => span.el) : [];
   };
 
   const same = (a, b) => a === b || !!a && !!b && a.section === b.section && a.space === b.space &&
     a.node === b.node && a.off === b.off && a.end === b.end;
 
-  // align scrolls the other pane to a target if the panes are next to each other. If
-  // the element at is a byte, this scrolls the page, in which the bytes are sticky.
-  const align = (t, at) => {
-    const grid = t.section.element.querySelector('.k-bytes .k-grid');
-    if (!grid || getComputedStyle(grid.parentElement).position !== 'sticky') return;
-    if (grid.contains(at)) {
-      const line = linesOf(t)[0];
-      if (line) scrollTo(line, 'nearest');
-      return;
-    }
-    const byte = spansOf(t)[0]?.getBoundingClientRect(), {top, bottom} = grid.getBoundingClientRect();
-    const end = Math.min(bottom, innerHeight);
-    if (byte && (byte.top < top || byte.bottom > end)) grid.scrollTop += byte.top - top - (end - top) / 3;
-  };
-
-  // follow scrolls a tree of limited height to the line of the byte at. The page does
-  // not move, so that the byte stays under the pointer.
-  const follow = (t, at) => {
-    const line = at?.closest('.k-grid') && linesOf(t)[0];
-    if (!line) return;
-    const tree = line.closest('.k-tree'), box = line.getBoundingClientRect(), {top, bottom, height} = tree.getBoundingClientRect();
-    if (box.top < top || box.bottom > bottom) tree.scrollTop += box.top - top - height / 3;
+  // sightOf returns the first elements of a target, which have to be visible.
+  const sightOf = (t, at) => {
+    const bytes = spansOf(t), clicked = at?.closest('.k-grid [data-off]');
+    return {section: t.section.element, byte: bytes.includes(clicked) ? clicked : bytes[0], row: linesOf(t)[0]};
   };
 
   // point highlights a target. The card shows it unless something is pinned, and
-  // does not cover the element at.
+  // does not cover the element at. The page does not move, so that at stays under the pointer.
   const point = (t, at) => {
     if (same(t, pointed)) return;
     pointed = t;
     mark('lit', t ? shapeOf(t) : []);
-    if (t?.node && t.node.el.contains(at)) align(t, at);
     if (pinned) return;
-    if (t) follow(t, at);
-    mark('wash', t ? around(t) : []);
-    kscope.card?.show(t, false, at);
+    mark('covered', coveredBy(t));
+    kscope.strip.mark(t);
+    kscope.card.show(t, false, at);
+    if (!t) return;
+    const {section, byte, row} = sightOf(t);
+    kscope.sight.inPane(at?.closest('.k-grid') ? row : byte, section);
   };
 
-  // pin pins a target, or null to clear the selection. It scrolls the element
-  // reveal into view. The card does not cover the element at.
-  const pin = (t, reveal, at = reveal) => {
+  // select makes a target the pinned one, or none for null, and scrolls nothing.
+  const select = t => {
     pinned = t;
     pointed = null;
     mark('lit', []);
     for (const e of marked.pin) e.removeAttribute('aria-selected');
     mark('pin', t ? shapeOf(t) : []);
     for (const e of marked.pin) if (e.role) e.setAttribute('aria-selected', 'true');
-    mark('wash', t ? around(t) : []);
-    kscope.card?.show(t, true, at);
+    mark('covered', coveredBy(t));
+    kscope.strip.mark(t);
+    kscope.card.show(t, true);
     kscope.fragment.write(t);
-    if (!t) return;
-    t.section.rove(t);
-    if (reveal) scrollTo(reveal, 'center');
-    align(t, at);
-    follow(t, at);
+    kscope.keep?.(t);
+    t?.section.rove(t);
   };
-  const unpin = () => pin(null);
 
-  // scrollTo scrolls an element into view. For a line, which may be wider than the
-  // window, it uses the name at its start.
-  const scrollTo = (element, block) => (element.firstElementChild || element).scrollIntoView({block, inline: 'nearest'});
+  // pin selects a target, and brings its bytes, its row and the card into the window. The
+  // reader has chosen it at the element at; without one, its row goes to the middle.
+  const pin = (t, at) => {
+    if (t.node) fold.unfoldTo(t.section, t.node);
+    select(t);
+    kscope.sight.keep(sightOf(t, at), kscope.card.element, !at);
+  };
+  const unpin = () => select(null);
+
+  // toggle folds or unfolds the node of a target. A selection that this hides moves to the node.
+  const toggle = t => {
+    t.section.setFolded(t.node, !fold.isFolded(t.node));
+    if (pinned?.node && (pinned.node === t.node || fold.isHidden(pinned.node))) select(t);
+    t.section.rove(pinned?.section === t.section ? pinned : t);
+  };
+
+  // layerOf returns the name of an element's layer, or '' for a container of several layers.
+  const layers = new Map(); // by class
+  const layerOf = element => {
+    const name = element.classList[0];
+    if (!layers.has(name)) layers.set(name, name === 'k-plain' ? '' : getComputedStyle(element).getPropertyValue('--k-name').slice(1, -1));
+    return layers.get(name);
+  };
 
   // rove makes the target the only element of its grid and its tree that Tab
   // reaches ("roving tabindex").
@@ -128,6 +121,12 @@
     this.stops[part]?.setAttribute('tabindex', -1);
     this.stops[part] = element;
     element.setAttribute('tabindex', 0);
+  };
+
+  // goTo pins the leaf at an offset of the input, if the page has its bytes.
+  Section.prototype.goTo = function(offset) {
+    const leaf = this.within(0, offset, offset + 1)[0]?.leaf;
+    if (leaf) pin(this.at(leaf));
   };
 
   // activate parses a section and adds roles for screen readers: bytes are options
@@ -146,10 +145,13 @@
       if (n.el.hasAttribute('role')) continue; // renew has kept its line
       n.el.setAttribute('role', 'treeitem');
       n.el.setAttribute('aria-level', n.depth + 1);
+      if (fold.isBox(n)) n.el.setAttribute('aria-expanded', 'true');
+      if (layerOf(n.el)) n.el.setAttribute('aria-description', layerOf(n.el));
     }
     s.tabStop('grid', s.leaves[0]?.first);
     s.tabStop('tree', s.nodes[0]?.el);
     kscope.copy.offer(s);
+    kscope.card.watch(element);
     return s;
   };
 
@@ -160,8 +162,7 @@
     if (!section) return null;
     const {off, end} = section.of.get(element);
     const box = element.getBoundingClientRect();
-    const width = box.width / (3 * (end - off) - 1); // of a character
-    const i = Math.floor((e.clientX - box.left + width / 2) / (3 * width));
+    const i = Math.floor((e.clientX - box.left) / box.width * (end - off));
     const at = off + Math.min(Math.max(i, 0), end - off - 1);
     return {section, space: +(element.dataset.space || 0), off: at, end: at + 1};
   };
@@ -189,21 +190,24 @@
   const onUp = () => {
     if (!drag?.moved) return drag = null;
     anchor = drag;
-    pin(drag.moved);
+    select(drag.moved);
   };
 
   const onClick = e => {
     const dragged = drag?.moved;
     drag = null;
     if (dragged) return;
+    const onStrip = kscope.strip.offsetAt(e);
+    if (onStrip >= 0) return sectionOf(e.target)?.goTo(onStrip);
     const t = targetAt(e.target);
     if (!t || e.target.closest('a, button')) return;
+    if (t.node && fold.isAtArrow(e, t.node)) return toggle(t);
     const at = byteAt(e);
     if (e.shiftKey) {
       const run = spanning(anchor, at);
       if (run) {
         getSelection().removeAllRanges();
-        return pin(run);
+        return pin(run, e.target);
       }
     } else if (!getSelection().isCollapsed) {
       return; // the click ended the selection of text
@@ -212,12 +216,12 @@
     start = null;
     if (same(t, pinned)) return unpin();
     const element = at ? e.target.closest('[data-off]') : t.node.el;
-    pin(t, null, element);
-    (at ? t.section.stops?.grid : element)?.focus({preventScroll: true});
+    pin(t, element);
+    (at ? t.section.stops?.grid : element)?.focus({preventScroll: true, focusVisible: false});
   };
 
   // In a grid, all arrow keys move from leaf to leaf. In a tree, they move from
-  // line to line and to parents and children.
+  // line to line, fold and unfold, and move to parents and children.
   const steps = {ArrowRight: 1, ArrowDown: 1, ArrowLeft: -1, ArrowUp: -1};
   const walkGrid = (s, leaf, key) => {
     const i = s.leaves.indexOf(leaf);
@@ -226,27 +230,29 @@
     return s.leaves[i + steps[key]];
   };
   const walkTree = (s, node, key) => {
-    const i = s.nodes.indexOf(node);
+    const nodes = s.nodes.filter(n => !fold.isHidden(n)), i = nodes.indexOf(node);
     switch (key) {
-      case 'Home': return s.nodes[0];
-      case 'End': return s.nodes.at(-1);
+      case 'Home': return nodes[0];
+      case 'End': return nodes.at(-1);
       case 'ArrowLeft': return node.parent;
-      case 'ArrowRight': return s.nodes[i + 1]?.parent === node ? s.nodes[i + 1] : undefined;
-      default: return s.nodes[i + steps[key]];
+      case 'ArrowRight': return nodes[i + 1]?.parent === node ? nodes[i + 1] : undefined;
+      default: return nodes[i + steps[key]];
     }
   };
   const onKey = e => {
     if (e.ctrlKey || e.metaKey || e.altKey) return;
     const t = targetAt(e.target);
-    if (!t?.node) return;
+    if (!t?.node || e.target.closest('a')) return;
     if (e.key === 'Enter' || e.key === ' ') {
       e.preventDefault();
       anchor = t;
-      return same(t, pinned) ? unpin() : pin(t, null, e.target);
+      return same(t, pinned) ? unpin() : pin(t, e.target);
     }
     if (!(e.key in steps || e.key === 'Home' || e.key === 'End')) return;
     e.preventDefault();
     const inGrid = !!e.target.closest('.k-grid');
+    const toggles = fold.isBox(t.node) && e.key === (fold.isFolded(t.node) ? 'ArrowRight' : 'ArrowLeft');
+    if (!inGrid && toggles) return toggle(t);
     const next = (inGrid ? walkGrid : walkTree)(t.section, t.node, e.key);
     if (next) walkTo(t, next, inGrid, e.shiftKey);
   };
@@ -256,11 +262,11 @@
     from.section.rove(to);
     const element = inGrid ? node.first : node.el;
     element.focus({preventScroll: true});
-    scrollTo(element, 'nearest');
-    if (inGrid && extend) return pin(spanning(start ??= from, to) || to, null, element);
+    if (inGrid && extend) return pin(spanning(start ??= from, to) || to, element);
     start = null;
     anchor = to;
-    if (pinned) pin(to, null, element);
+    if (pinned) pin(to, element);
+    else element.scrollIntoView({block: 'nearest', inline: 'nearest'});
   };
 
   // onFocus points at the element with the focus, unless it is part of the pinned
@@ -290,7 +296,7 @@
       if (pinned) unpin();
     }
   });
-  kscope.keys.push(['← → ↑ ↓ Home End', 'move between bytes or lines'],
+  kscope.keys.push(['← → ↑ ↓ Home End', 'move between bytes or lines'], ['← → on a struct', 'fold and unfold it; also by a click on its arrow'],
     ['Enter', 'pin the byte or line'], ['Shift + arrows', 'select bytes; also by dragging or Shift + click'],
     ['Esc', 'clear the selection']);
 
@@ -321,6 +327,6 @@
     if (next) pin(pinned.section.at(next), next.first);
   };
 
-  kscope.bytes = {scan, renew, pin, unpin, step, scrollTo, pinned: () => pinned, sections: () => [...sections.values()]};
+  kscope.bytes = {scan, renew, pin, select, unpin, toggle, step, layerOf, pinned: () => pinned, sections: () => [...sections.values()]};
   document.addEventListener('DOMContentLoaded', scan);
 }

@@ -124,10 +124,11 @@
   // offer adds a copy button to a section.
   kscope.copy.offer = section => {
     if (section.element.querySelector('.k-copy')) return;
-    const before = section.element.querySelector('.k-grid');
     const button = el('button', {type: 'button', class: 'x k-copy', 'aria-haspopup': 'menu', 'aria-expanded': 'false',
       onclick: () => kscope.copy(button, null, section)}, 'copy');
-    before?.before(button);
+    const header = section.element.querySelector('header');
+    if (header) header.append(button);
+    else section.element.prepend(button);
   };
   kscope.pressed.c = () => {
     const t = kscope.bytes.pinned();

@@ -4,9 +4,10 @@
 //   #f=Topics[0].TopicName    a field; &in=response selects the section
 //   #b=0x1b-0x2a              bytes, including the last; &space=1 for decompressed data
 //
+// With &kept, the field comes from another page, and it is no error if this one lacks it.
 // Other keys are not changed.
 {
-  const own = ['f', 'b', 'in', 'space'];
+  const own = ['f', 'b', 'in', 'space', 'kept'];
   const sections = () => kscope.bytes.sections();
 
   // Brackets and other characters that are common in paths are not escaped, so that
@@ -90,11 +91,11 @@
   const follow = () => {
     if (document.getElementById('play')) return; // the playground pins targets after decoding
     const t = wanted(read());
-    if (typeof t === 'string') return kscope.notify(t);
+    if (typeof t === 'string') return read().has('kept') ? kscope.bytes.unpin() : kscope.notify(t);
     if (!t) return kscope.bytes.pinned() && kscope.bytes.unpin();
     const shown = read().has('b') ? t.section.within(t.space, t.off, t.end)[0]?.el : t.node.el;
-    kscope.bytes.pin(t, shown);
-    shown?.closest('[tabindex]')?.focus({preventScroll: true});
+    kscope.bytes.pin(t);
+    shown?.closest('[tabindex]')?.focus({preventScroll: true, focusVisible: false});
   };
 
   // If the page has to generate another sample first, ask.js calls follow later.

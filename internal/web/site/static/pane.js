@@ -50,7 +50,7 @@
       const {pre} = this, old = [...pre.children];
       // Lines of trees are elements that end after their newline. Other rows are text.
       const rows = html.match(/[^\n]+\n?(<\/span>)?/g) ?? [];
-      const marked = new Set([...pre.querySelectorAll('.pin, .lit, .wash, .flash, [tabindex]')].map(e => e.parentElement.closest('pre > *')));
+      const marked = new Set([...pre.querySelectorAll('.pin, .lit, .covered, .flash, [tabindex]')].map(e => e.parentElement.closest('pre > *')));
       rows.forEach((row, i) => {
         if (row === this.rows[i] && !marked.has(old[i])) return;
         const block = row.startsWith('<span>') ? row : `<div>${row}</div>`;

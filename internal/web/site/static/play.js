@@ -24,10 +24,11 @@ document.addEventListener('DOMContentLoaded', () => {
   const rows = () => Math.ceil(size() / 16);
   const grid = new kscope.Pane($('grid'), () => look());
   const tree = new kscope.Pane($('tree'), () => look());
+  const folds = new kscope.Folds();
   const live = () => kscope.bytes.sections().find(s => s.element === section);
   const target = element => live()?.target(element);
   const on = {shown: [], settled: []}; // called after a new reading, and after a pause
-  const visible = () => ({space, rows: grid.window(), lines: tree.window(), full: $('full').checked});
+  const visible = () => ({space, rows: grid.window(), lines: tree.window(), folded: folds.ranges(), full: $('full').checked});
 
   // paint shows the rows and lines of a window. The focus and the pinned target stay
   // the same.
@@ -42,6 +43,12 @@ document.addEventListener('DOMContentLoaded', () => {
     const s = kscope.bytes.renew(section);
     s.data = ({space: of = 0, off = 0, end = Infinity} = {}) =>
       of ? Object.getPrototypeOf(s).data.call(s, {space: of, off, end}) : [...data().subarray(off, end)];
+    s.goTo = offset => place({space: 0, offset}, true);
+    s.setFolded = setFolded;
+    for (const [i, row] of [...tree.pre.children].entries()) {
+      if (folds.has(folds.lineAt(tree.from + i))) row.lastElementChild.setAttribute('aria-expanded', 'false');
+      else if (row.lastElementChild.hasAttribute('aria-expanded')) row.lastElementChild.setAttribute('aria-expanded', 'true');
+    }
     const again = t => t.node ? s.nodes.find(n => n.path === t.node.path && n.space === t.space && n.off === t.off) ?? s.nodes.find(n => n.path && n.path === t.node.path) : null;
     if (focus) {
       const node = again(focus);
@@ -49,8 +56,8 @@ document.addEventListener('DOMContentLoaded', () => {
     }
     if (pinned) {
       const node = again(pinned);
-      if (node) kscope.bytes.pin(s.at(node));
-      else if (pinned.end <= size()) kscope.bytes.pin(s.run(pinned.space, pinned.off, pinned.end));
+      if (node) kscope.bytes.select(s.at(node));
+      else if (pinned.end <= size()) kscope.bytes.select(s.run(pinned.space, pinned.off, pinned.end));
       else kscope.bytes.unpin();
     }
     return s;
@@ -73,6 +80,17 @@ document.addEventListener('DOMContentLoaded', () => {
     }
   };
 
+  // lineOf returns the line number of an element of the tree.
+  const lineOf = element => folds.lineAt(tree.from + [...tree.pre.children].indexOf(element.closest('.k-tree > *')));
+
+  // setFolded folds or unfolds a node. The engine then leaves out its lines.
+  const setFolded = async (node, folded) => {
+    const line = lineOf(node.el);
+    if (folded) folds.add(line, (await call('locate', {line})).inside);
+    else folds.remove(line);
+    await look();
+  };
+
   const showSpace = async number => {
     if (number === space || !reading?.spaces.some(s => s.number === number)) return;
     space = number;
@@ -93,11 +111,12 @@ document.addEventListener('DOMContentLoaded', () => {
     if (!at) return null;
     await showSpace(at.space);
     grid.reveal(Math.floor(at.off / 16));
-    tree.reveal(at.line);
+    if (folds.open(at.line)) await look();
+    tree.reveal(folds.rowOf(at.line));
     if (grid.lacks() || tree.lacks()) await look();
     const s = live();
     const node = s?.nodes.find(n => n.path === at.path && n.off === at.off && n.space === at.space);
-    if (pinIt && node) kscope.bytes.pin(s.at(node));
+    if (pinIt && node) kscope.bytes.pin(s.at(node), node.el);
     return {...at, node};
   };
 
@@ -136,11 +155,13 @@ document.addEventListener('DOMContentLoaded', () => {
     section.classList.remove('stale');
     $('as').placeholder = source.as ? '' : result.as || detect;
     spaces();
+    // The lines of another tree have other numbers.
+    const lostFolds = folds.resize(result.view.all);
     paint(result.view, range);
     kscope.verdict.show($('verdict'), result, {go, take: as => change({as})});
     flash(result.changed || []);
     for (const listener of on.shown) listener();
-    if (grid.lacks() || tree.lacks()) look(); // last, because it lays out the page
+    if (lostFolds || grid.lacks() || tree.lacks()) look(); // last, because it lays out the page
     if (!arrived) return;
     arrived = false;
     fold(true);
@@ -210,9 +231,19 @@ document.addEventListener('DOMContentLoaded', () => {
         const result = await call('explain', {window: range}).catch(() => null);
         if (result && of === reading && !busy) show(result, range);
       }
+      await drawStrip();
       await publish();
       for (const listener of on.settled) listener();
     }, 150);
+  };
+  // drawStrip waits for a pause too, because it reads all fields.
+  const drawStrip = async () => {
+    const of = reading;
+    const result = of && await call('strip').catch(() => null);
+    if (!result || of !== reading) return;
+    $('strip').innerHTML = result.strip;
+    kscope.strip.mark(kscope.bytes.pinned());
+    if (!kscope.bytes.pinned()) kscope.card.show(null);
   };
   const empty = () => {
     reading = null;
@@ -317,7 +348,7 @@ document.addEventListener('DOMContentLoaded', () => {
   };
 
   kscope.play = {
-    section, grid, tree, change, edit, place, live, target, on,
+    section, grid, tree, folds, lineOf, change, edit, place, live, target, on,
     call: (...args) => call(...args), reading: () => reading, space: () => space, data, digits,
   };
 

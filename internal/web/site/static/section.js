@@ -92,6 +92,9 @@
       const text = span.el.textContent, n = 3 * (at - span.off); // "00 " a byte
       const rest = {...span, el: span.el.cloneNode(false), off: at};
       for (const name of ['id', 'role', 'tabindex']) rest.el.removeAttribute(name);
+      // The parts of one field stay one run, and the elements of an array each become their own.
+      span.el.classList.toggle('k-on', !!span.leaf && span.leaf.end > at);
+      rest.el.classList.toggle('k-from', !!span.leaf && span.leaf.end > at);
       rest.el.dataset.off = at;
       rest.el.textContent = text.slice(n);
       span.end = at;

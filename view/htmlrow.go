@@ -1,0 +1,224 @@
+package view
+
+import (
+	"slices"
+
+	"github.com/kscope/kscope/layout"
+	"github.com/kscope/kscope/match"
+	"github.com/kscope/kscope/tape"
+)
+
+// rowPrinter writes the lines of a tree as rows of HTML. A row has the text of its line in
+// Tree, in the same order, and an element for each column:
+//
+//	<span><i>BRANCHES</i><span ATTRIBUTES><b>NAME</b> <span><i>TYPE</i> = <b>VALUE</b>
+//	    <small>(NOTE)</small></span> <i>[OFFSET, SIZE]</i> <em>DESCRIPTION</em></span></span>
+//
+// Each row has one line end, before its last tag, so that scripts can split the markup.
+type rowPrinter struct {
+	line   line
+	doc    *Doc
+	anchor string // the prefix of ids; "" for rows without ids
+	// hasID has the paths that have an id. Several rows can have the same path, because a tagged
+	// field shares that of its value and tags may be repeated. Only the first one gets the id.
+	hasID map[string]bool
+	path  []byte
+}
+
+func newRowPrinter(p *pen, d *Doc, o Options) *rowPrinter {
+	return &rowPrinter{line: line{pen: p, values: newValues(d, o.Full)}, doc: d, anchor: o.Anchor, hasID: map[string]bool{}}
+}
+
+// htmlRows writes all rows of a document.
+func htmlRows(p *pen, d *Doc, o Options) error {
+	rows := newRowPrinter(p, d, o)
+	if err := walk(d, o, rows); err != nil {
+		return err
+	}
+	for _, text := range failureLines(d.Tape.Err) {
+		rows.remark(nil, styleError, text)
+	}
+	return nil
+}
+
+func (r *rowPrinter) item(it *item) {
+	p := r.line.pen
+	r.path = it.path.AppendText(r.path[:0])
+	isFirst := r.anchor != "" && !r.hasID[string(r.path)]
+	r.begin(it.lead)
+	r.startTag(it, isFirst)
+	p.raw("<b>")
+	r.line.nameText(it)
+	p.raw("</b>")
+	r.value(it)
+	p.raw(" ")
+	r.line.span(it)
+	r.description(it, isFirst)
+	p.raw("</span>")
+	r.end()
+}
+
+func (r *rowPrinter) finding(lead []byte, f tape.Finding) {
+	r.remark(lead, styleError, "! "+f.Text)
+}
+
+func (r *rowPrinter) gap(lead []byte, n int) {
+	r.remark(lead, styleFaint, string(appendMore(nil, n)))
+}
+
+// remark writes a row that has no item, and so no columns.
+func (r *rowPrinter) remark(lead []byte, s style, text string) {
+	p := r.line.pen
+	r.begin(lead)
+	p.raw(`<span class="k-remark ` + looks[s].class + `" data-indent=`)
+	p.num(int64(len(lead) / len(branch)))
+	p.raw(">")
+	p.text(text)
+	p.raw("</span>")
+	r.end()
+}
+
+func (r *rowPrinter) begin(lead []byte) {
+	p := r.line.pen
+	p.raw("<span><i>")
+	p.buf = append(p.buf, lead...)
+	p.raw("</i>")
+}
+
+func (r *rowPrinter) end() {
+	r.line.pen.newline()
+	r.line.pen.raw("</span>")
+}
+
+// startTag writes the start tag of an item's row, with all that scripts need to explain it.
+func (r *rowPrinter) startTag(it *item, hasID bool) {
+	p, v := r.line.pen, &r.line.values
+	p.raw("<span")
+	if hasID {
+		r.hasID[string(r.path)] = true
+		p.attribute("id", r.anchor+":"+string(r.path))
+	}
+	r.classes(it)
+	p.rangeOf(it.space, it.off, it.end)
+	p.raw(" data-depth=")
+	p.num(int64(len(it.lead) / len(branch)))
+	p.raw(" data-why=")
+	p.raw(v.why(it))
+	if end, ok := v.covered(it); ok {
+		p.raw(" data-covers=")
+		p.num(int64(end))
+	}
+	if bits := v.bits(it); bits != "" {
+		p.attribute("data-bits", bits)
+	}
+	p.raw(">")
+}
+
+// classes writes the class of the layer; k-box for a container; and k-top if the row names its layer.
+func (r *rowPrinter) classes(it *item) {
+	p := r.line.pen
+	class := looks[nameStyle(r.layer(it), it.children)].class
+	switch {
+	case r.beginsLayer(it):
+		p.raw(` class="` + class + ` k-box k-top"`)
+	case it.children:
+		p.raw(` class="` + class + ` k-box"`)
+	default:
+		p.raw(" class=" + class)
+	}
+}
+
+// layer returns the layer of an item. A message with a frame or a header has several, and so none.
+func (r *rowPrinter) layer(it *item) layout.Layer {
+	v := &r.line.values
+	if it.root && it.outer == nil {
+		if why := v.why(it); why == "msg" || why == "rec" {
+			return layout.NoLayer
+		}
+	}
+	return v.t.Layer(it.ref)
+}
+
+// beginsLayer reports whether an item is the outermost container of a layer, and has another name than the layer.
+func (r *rowPrinter) beginsLayer(it *item) bool {
+	layer := r.layer(it)
+	if !it.children || layer == layout.NoLayer || it.info.Name == layer.String() {
+		return false
+	}
+	return it.outer == nil || r.layer(it.outer) != layer
+}
+
+// mark returns the mark of a field, or "". Lengths and elements have none.
+func (r *rowPrinter) mark(it *item) string {
+	if len(r.doc.Marks) == 0 || it.ref.IsPart() || it.info.Element {
+		return ""
+	}
+	return r.doc.Marks[fieldPath(it.path)]
+}
+
+// fieldPath returns a path without its indexes, which is the path of the field
+// in the schema.
+func fieldPath(path match.Path) string {
+	isIndex := func(s match.Step) bool { return s.Kind == match.Index }
+	return slices.DeleteFunc(slices.Clone(path), isIndex).String()
+}
+
+// value writes the columns of the type and the value. They share an element, so that the
+// long name of a struct can take the room of its short value.
+func (r *rowPrinter) value(it *item) {
+	p, v := r.line.pen, &r.line.values
+	p.raw("<span>")
+	if it.info.Type != "" {
+		p.raw(" <i>")
+		p.text(it.info.Type)
+		p.raw("</i>")
+	}
+	value, note := v.append(p.held[:0], it)
+	switch {
+	case len(value) == 0:
+	case it.children:
+		p.raw(" = ")
+		p.text(string(value))
+	default:
+		p.raw(" = <b>")
+		p.text(string(value))
+		p.raw("</b>")
+	}
+	if notes := notesOf(v.word(it), string(note)); notes != "" {
+		p.raw(" <small>")
+		p.text(notes)
+		p.raw("</small>")
+	}
+	p.raw("</span>")
+	p.held = value
+}
+
+// description writes the last column. The first row with a path also has the mark and the link of the field.
+func (r *rowPrinter) description(it *item, isFirst bool) {
+	p := r.line.pen
+	p.held = r.line.values.about(p.held[:0], it)
+	mark, link := "", Link{}
+	if isFirst {
+		mark, link = r.mark(it), r.doc.Links[string(r.path)]
+	}
+	if len(p.held) == 0 && mark == "" && link.Href == "" && !r.beginsLayer(it) {
+		return
+	}
+	p.raw("<em")
+	if mark != "" {
+		p.attribute("data-mark", mark)
+	}
+	p.raw(">")
+	if len(p.held) > 0 {
+		p.raw(" ")
+		p.text(string(p.held))
+	}
+	if link.Href != "" {
+		p.raw(" <a")
+		p.attribute("href", link.Href)
+		p.raw(">")
+		p.text(link.Text)
+		p.raw("</a>")
+	}
+	p.raw("</em>")
+}
