@@ -12,6 +12,7 @@
   kscope.Section = class {
     constructor(element) {
       this.element = element;
+      element.id ||= element.querySelector('.k-tree [id]')?.id.split(':')[0] ?? '';
       this.id = element.id;
       this.nodes = [];
       this.leaves = []; // nodes with spans of their own, in tree order
