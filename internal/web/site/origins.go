@@ -2,6 +2,7 @@ package site
 
 import (
 	"errors"
+	"fmt"
 	"slices"
 	"strconv"
 	"strings"
@@ -49,6 +50,15 @@ func (o origin) Here() string { return "#f=" + o.path + "&in=request" }
 
 // There returns the address of the field in the response.
 func (o origin) There(p *page) string { return p.To(o.dir) + "#f=" + o.source + "&in=response" }
+
+// originLinks returns the links in the rows of a request, by the paths of their fields.
+func originLinks(p *page, all []origin) map[string]view.Link {
+	links := map[string]view.Link{}
+	for _, o := range all {
+		links[o.path] = view.Link{Text: fmt.Sprintf("%s step %d, %s", o.Verb(), o.Step, o.API), Href: o.There(p)}
+	}
+	return links
+}
 
 // valueKind is an entry of data/sessions/origins.txt: a value that clients take from responses.
 type valueKind struct {

@@ -188,7 +188,7 @@ func (s *Site) figures(p *page, r *recording, x step) ([]*shown, error) {
 		}
 	}
 	l := s.lesson(p, -1)
-	request, err := l.showDoc("request", f.request.spec, &view.Doc{Tape: f.request.tape, Names: names, Response: f.response.tape})
+	request, err := l.showDoc("request", f.request.spec, &view.Doc{Tape: f.request.tape, Names: names, Response: f.response.tape, Links: originLinks(p, x.Origins)})
 	if err != nil || f.response.tape == nil {
 		return []*shown{request}, err
 	}

@@ -39,6 +39,10 @@ func TestSessionPages(t *testing.T) {
 			if !hasID(before, "request") || !hasID(before, "response") {
 				t.Errorf("%s lacks a frame before its diagram", step.Dir)
 			}
+			_, rows, _ := strings.Cut(before, "<figure")
+			if n := strings.Count(rows, "in=response"); n != len(step.Origins) {
+				t.Errorf("the rows of %s have %d links to responses, want %d", step.Dir, n, len(step.Origins))
+			}
 			if !strings.Contains(s.get(t, addressFile(step.API)), step.Dir) {
 				t.Errorf("the page of %s has no link to %s", step.API, step.Dir)
 			}
