@@ -55,7 +55,11 @@ func (o origin) There(p *page) string { return p.To(o.dir) + "#f=" + o.source + 
 func originLinks(p *page, all []origin) map[string]view.Link {
 	links := map[string]view.Link{}
 	for _, o := range all {
-		links[o.path] = view.Link{Text: fmt.Sprintf("%s step %d, %s", o.Verb(), o.Step, o.API), Href: o.There(p)}
+		from := "From"
+		if o.computed {
+			from = "Computed from"
+		}
+		links[o.path] = view.Link{Text: fmt.Sprintf("%s step %d, %s", from, o.Step, o.API), Href: o.There(p)}
 	}
 	return links
 }
