@@ -1,4 +1,4 @@
-// Sessions records the sessions of the web reference: Java's client with one real node.
+// Command sessions records the sessions of the web reference: Java's client with one real node.
 //
 //	go -C interop run ./sessions FOLDER
 //
