@@ -22,7 +22,7 @@ type batch struct {
 func (b *Broker) admit(r *request, t *topic, batch []byte, result object) failure {
 	const field = "topicData.partitionData.records"
 	switch limit := b.number(t.resource(), "max.message.bytes"); {
-	case t.name == offsetsTopic, t.partitions[0].vector != nil:
+	case t.isInternal(), t.partitions[0].vector != nil:
 		return failure{code: "INVALID_TOPIC_EXCEPTION"}
 	case int64(len(batch)) > limit:
 		return r.refuse("MESSAGE_TOO_LARGE", field, fmt.Sprintf("the batch has %d bytes, but max.message.bytes is %d", len(batch), limit))

@@ -10,8 +10,15 @@ import (
 
 // queue is the progress of a share group in a partition (KIP-932).
 type queue struct {
-	start   int64      // offset of the first record that is not done
+	start int64 // offset of the first record that is not done
+	// stored is the start that the coordinator reports. Kafka stores it before it applies an acknowledgement.
+	stored  int64
 	records []delivery // from start on, as far as they were ever acquired
+}
+
+func (b *Broker) newQueue(start int64) *queue {
+	_, _ = b.create(sharesTopic, 1) // it fails if the topic exists
+	return &queue{start: start, stored: start}
 }
 
 // delivery is the state of a record in a share group.
@@ -103,7 +110,8 @@ func (q *queue) take(h *record.Batch, c *claim) (ranges []any) {
 
 // acknowledge applies all valid acknowledgements of a partition, or none and returns the name of an
 // error code.
-func (q *queue) acknowledge(batches tape.Value, c *claim) (code string) {
+func (q *queue) acknowledge(p *partition, batches tape.Value, c *claim) (code string) {
+	q.advance(p)
 	now, marks := time.Now(), map[*delivery]int64{}
 	for b := range batches.Elements() {
 		first, last := b.Get("firstOffset").Int(), b.Get("lastOffset").Int()
@@ -128,6 +136,8 @@ func (q *queue) acknowledge(batches tape.Value, c *claim) (code string) {
 		d.done, d.until = kind == ackGap || kind == ackAccept || kind == ackReject, time.Time{}
 		if kind == ackRenew {
 			d.until = now.Add(c.lock)
+		} else {
+			q.stored = q.start
 		}
 	}
 	return ""

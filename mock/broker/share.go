@@ -19,9 +19,9 @@ type shareSession struct {
 // share.auto.offset.reset says.
 func (b *Broker) queue(g *group, key topicPartition, p *partition) *queue {
 	if g.queues[key] == nil {
-		g.queues[key] = &queue{start: p.next}
+		g.queues[key] = b.newQueue(p.next)
 		if b.setting(resource{groupKind, g.id}, "share.auto.offset.reset") == "earliest" {
-			g.queues[key].start = p.start
+			g.queues[key] = b.newQueue(p.start)
 		}
 	}
 	return g.queues[key]
@@ -73,7 +73,7 @@ func (b *Broker) share(ctx context.Context, r *request) (object, error) {
 		results[key] = result
 		code := r.failureOf(asked).code
 		if q := b.queue(g, key, p); code == "" {
-			code = q.acknowledge(asked.Get("acknowledgementBatches"), c)
+			code = q.acknowledge(p, asked.Get("acknowledgementBatches"), c)
 		}
 		if !fetches {
 			fail(result, code)
@@ -168,7 +168,7 @@ func (b *Broker) alterShareGroupOffsets(r *request) object {
 		return object{"errorCode": code}
 	}
 	topics, _ := b.each(r, r.Body.Get("topics").Elements(), commitFields, func(t *topic, p *partition, asked tape.Value, _ object) {
-		g.queues[topicPartition{t.name, asked.Get("partitionIndex").Int()}] = &queue{start: max(min(asked.Get("startOffset").Int(), p.next), 0)}
+		g.queues[topicPartition{t.name, asked.Get("partitionIndex").Int()}] = b.newQueue(max(min(asked.Get("startOffset").Int(), p.next), 0))
 	})
 	return object{"responses": topics}
 }
@@ -217,7 +217,7 @@ func (b *Broker) describeShareGroupOffsets(r *request) object {
 			result := object{"partitionIndex": key.partition, "startOffset": -1, "lag": -1}
 			if q := g.queues[key]; q != nil {
 				q.advance(p)
-				result["startOffset"], result["lag"] = q.start, q.lag(p)
+				result["startOffset"], result["lag"] = q.stored, q.lag(p)
 			}
 			return result
 		})

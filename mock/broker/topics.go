@@ -46,6 +46,11 @@ func (b *Broker) grow(t *topic, n int) {
 // Kafka's, it stays empty.
 const offsetsTopic = "__consumer_offsets"
 
+// sharesTopic exists once a share group has an offset, and has no records either. Tools ask for these offsets only then.
+const sharesTopic = "__share_group_state"
+
+func (t *topic) isInternal() bool { return t.name == offsetsTopic || t.name == sharesTopic }
+
 // find returns the topic that a struct identifies by name or id, or the name of an
 // error code.
 func (b *Broker) find(v tape.Value) (*topic, string) {
@@ -148,7 +153,7 @@ func (t *topic) describe(n mock.Node) object {
 			"eligibleLeaderReplicas": []any{}, "lastKnownElr": []any{}, // Java's client fails on null
 		})
 	}
-	return object{"name": t.name, "topicId": t.id, "isInternal": t.name == offsetsTopic, "partitions": all}
+	return object{"name": t.name, "topicId": t.id, "isInternal": t.isInternal(), "partitions": all}
 }
 
 func (b *Broker) describeCluster(r *request) object {
