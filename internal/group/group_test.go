@@ -3,6 +3,7 @@ package group_test
 import (
 	"fmt"
 	"slices"
+	"strings"
 	"testing"
 
 	"github.com/kscope/kscope/catalog"
@@ -43,10 +44,11 @@ func described(t *testing.T, kind group.Kind, version int16, fields string) grou
 	return all[0]
 }
 
+// expect compares some values with their texts, which spaces separate.
 func expect(t *testing.T, want string, values ...any) {
 	t.Helper()
-	if got := fmt.Sprint(values); got != "["+want+"]" {
-		t.Errorf("got %s, want [%s]", got, want)
+	if got := strings.TrimSpace(fmt.Sprintln(values...)); got != want {
+		t.Errorf("got %s, want %s", got, want)
 	}
 }
 

@@ -17,7 +17,9 @@ type History struct {
 	// Until is the end of the time that the user has asked about, or zero. The rest only leads to the present.
 	Until time.Time `json:"until,omitzero"`
 	// Gaps are sentences without a full stop about what could not be read.
-	Gaps   []string        `json:"gaps,omitzero"`
+	Gaps []string `json:"gaps,omitzero"`
+	// Unseen are phrases for what the cluster usually does not keep, and the user has not asked for by its name.
+	Unseen []string        `json:"unseen,omitzero"`
 	Groups []*GroupHistory `json:"groups,omitzero"`
 	Logs   []*LogHistory   `json:"logs,omitzero"`
 	Aborts []Abort         `json:"aborts,omitzero"`
@@ -64,7 +66,7 @@ type GroupHistory struct {
 // GroupChange is a change of the members of a group.
 type GroupChange struct {
 	At         int64  `json:"at"`
-	Protocol   string `json:"protocol"`            // classic, consumer or streams
+	Protocol   string `json:"protocol"`            // classic, consumer, streams or share
 	Type       string `json:"type,omitzero"`       // of a classic group
 	Generation int64  `json:"generation,omitzero"` // 0 if it stays
 	// Whole reports that Members are all members. Otherwise they are those that are new or have changed.

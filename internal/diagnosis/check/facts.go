@@ -30,6 +30,7 @@ const (
 	Failures
 	ACLs
 	Quorum
+	Deliveries
 )
 
 type factName struct {
@@ -58,13 +59,14 @@ var factNames = []factName{
 	{Checks, "checks", "the checks that were not possible"},
 	{Failures, "failures", "the past failures of tasks and records"},
 	{Quorum, "quorum", "the state of the controllers"},
+	{Deliveries, "deliveries", "the deliveries of share groups"},
 }
 
 // The facts of each source.
 const (
 	InTables  = Outcomes
 	InTraffic = InTables | Requests | Connections | inTrafficAndRounds
-	InRounds  = inTrafficAndRounds | Directories | Settings | Quotas | ACLs | Backlogs | Checks | Quorum
+	InRounds  = inTrafficAndRounds | Directories | Settings | Quotas | ACLs | Backlogs | Checks | Quorum | Deliveries
 	InHistory = Offsets | Commits | Members | Transactions | Checks | Failures
 
 	inTrafficAndRounds = Replicas | Releases | Certificates | Offsets | Commits | Members | Records | Transactions
@@ -93,7 +95,7 @@ func (f Facts) Suffice(needs, orNeeds Facts) bool {
 
 // AreOfClients reports whether the set has a fact about groups, transactions or records.
 func (f Facts) AreOfClients() bool {
-	return f&(Offsets|Commits|Members|Records|Backlogs|Transactions) != 0
+	return f&(Offsets|Commits|Members|Records|Backlogs|Transactions|Deliveries) != 0
 }
 
 // Names returns a word for each fact.

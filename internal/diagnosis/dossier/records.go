@@ -3,6 +3,7 @@ package dossier
 import (
 	"cmp"
 	"slices"
+	"strconv"
 	"strings"
 
 	"github.com/kscope/kscope/internal/base/lists"
@@ -36,6 +37,9 @@ func (t *sheet) addUnread(g *model.Group) {
 		text = words.Name(g.Name) + ": " + text
 	}
 	text += ", from " + t.clock(u.Backlog().Written)
+	if u.IsBound() {
+		text += " or earlier"
+	}
 	if s := signs.SampleOf(u); s != nil {
 		text += ", with " + row.SizeText(int64(s.Size))
 	}
@@ -47,6 +51,10 @@ func (t *sheet) addUnread(g *model.Group) {
 func firstUnread(u *model.Cursor) string {
 	b, at := u.Backlog(), signs.Record{Place: u.Partition.Place, Offset: u.NextOffset()}
 	switch {
+	case u.IsBound():
+		oldest := u.Stored().Oldest
+		at.Offset = oldest.Least
+		return "between " + at.Address() + " and offset " + strconv.FormatInt(oldest.Most, 10)
 	case b.First > 0:
 		at.Offset = b.First
 	case b.Sample != nil:

@@ -138,6 +138,8 @@ const (
 	CommitsResumed EndingKind = "commits-resumed"
 	BacklogDrained EndingKind = "backlog-drained"
 	BrokerReturned EndingKind = "broker-returned"
+	// RecordGivenUp is the loss of the record at which a share group has stood.
+	RecordGivenUp EndingKind = "record-given-up"
 	// TransactionEnded is the commit or abort of one that has held consumers back.
 	TransactionEnded EndingKind = "transaction-ended"
 )
@@ -153,6 +155,8 @@ func (c *Course) EndText() string {
 		return "a consumer joined at " + at
 	case OffsetMoved:
 		return "its offset was moved at " + at + ", which skipped " + prose.Count(int(c.EndedBy.Skipped), "record")
+	case RecordGivenUp:
+		return "the record was given up at " + at
 	case CommitsResumed:
 		return "its commits resumed at " + at
 	case BacklogDrained:

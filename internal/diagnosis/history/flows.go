@@ -100,5 +100,6 @@ func (t *track) play(i int) {
 		t.cursor.Track.Reseat()
 		return
 	}
-	t.cursor.Track.Add(flow.Point{At: time.UnixMilli(c.At), Offset: c.Offset, IsExact: !t.isUndated})
+	isState := t.isUndated || i == 0 && t.past.States != nil // the first one of a queue can be from a snapshot
+	t.cursor.Track.Add(flow.Point{At: time.UnixMilli(c.At), Offset: c.Offset, IsExact: !isState})
 }

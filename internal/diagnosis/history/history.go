@@ -140,7 +140,9 @@ func (r *Replay) addTracks(present []*model.Cursor) {
 	}
 	for _, u := range present {
 		place := u.Partition.Place
-		if offset, ok := u.Offset(); ok && seen[place] == nil && p.logs[place] != nil {
+		// The offset of a share group can have moved without any record in that history.
+		isUnchanged := seen[place] == nil && u.Group.Protocol != model.ShareProtocol
+		if offset, ok := u.Offset(); ok && isUnchanged && p.logs[place] != nil {
 			past := &traffic.CommitHistory{Commits: marks{{At: r.begin, Offset: offset}}}
 			seen[place] = &track{Place: place, past: past, log: p.logs[place], isUndated: true}
 			r.tracks = append(r.tracks, seen[place])

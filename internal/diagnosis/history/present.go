@@ -18,7 +18,7 @@ func (p *History) differing(present map[*model.Group][]*model.Cursor) (names []s
 	recorded := lists.ByKey(p.Groups, func(g *traffic.GroupHistory) string { return g.Name })
 	for g, cursors := range present {
 		if g == nil || g.Protocol == model.ShareProtocol {
-			continue // it keeps its offsets elsewhere
+			continue // the rounds have its offsets from the same records
 		}
 		past := recorded[g.Name]
 		if past == nil && p.Background {

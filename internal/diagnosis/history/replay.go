@@ -155,6 +155,7 @@ func (r *Replay) advance(now int64, isStep bool) (isCalm bool) {
 	r.flows.playUpTo(now)
 	isCalm = isStep && before == r.played
 	for _, t := range r.tracks {
+		r.cluster.ReplayQueue(t.cursor, t.past.States, now)
 		t.poll(now, isStep)
 		isCalm = isCalm && t.isPrompt(now) && len(t.cursor.Leaps) == 0
 	}
@@ -191,6 +192,12 @@ func (r *Replay) commitUpTo(now int64) {
 // setsAround returns the commits of a tool during the absence of the members in which a commit is made. It returns nil
 // if that is not from a tool.
 func (r *Replay) setsAround(t *track, c traffic.Mark) marks {
+	if t.past.States != nil { // the log of a share group shows it
+		if slices.ContainsFunc(t.past.States, func(s traffic.QueueState) bool { return s.IsSet && s.At == c.At }) {
+			return marks{c}
+		}
+		return nil
+	}
 	if r.emptied == 0 || duration(c.At-r.emptied) <= shutdownTime {
 		return nil
 	}

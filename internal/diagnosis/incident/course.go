@@ -142,6 +142,22 @@ func moveOf(all []*signs.Standing, c *finding.Course) finding.Ending {
 	return e
 }
 
+// lossOf returns when a share group has given up its oldest record at the end of an incident, or zero.
+func lossOf(all []*signs.Standing, c *finding.Course) (last time.Time) {
+	for _, s := range all {
+		for _, u := range s.Cursors {
+			if u.Queue() == nil {
+				continue
+			}
+			at := time.UnixMilli(u.Queue().GaveUp).In(c.End.Location())
+			if at.After(c.Onset) && at.Sub(c.End).Abs() <= recoveryTime {
+				last = model.Later(last, at)
+			}
+		}
+	}
+	return last
+}
+
 // recoveryOf returns how the group of a finding has got going again.
 func recoveryOf(q *check.Pass, f *finding.Finding, c *finding.Course) (none finding.Ending) {
 	hasMoved := func(s *signs.Standing) bool {
@@ -152,6 +168,10 @@ func recoveryOf(q *check.Pass, f *finding.Finding, c *finding.Course) (none find
 	}
 	if moved := moveOf(flowsOf(q, f), c); moved.Skipped > 0 {
 		return moved
+	}
+	lost := lossOf(flowsOf(q, f), c)
+	if !lost.IsZero() && !slices.Contains(backlogs, f.Rule) {
+		return finding.Ending{Kind: finding.RecordGivenUp, At: lost}
 	}
 	var joined time.Time
 	for _, at := range q.Group(f.Subject.Group).Joins() {

@@ -116,6 +116,7 @@ func (s *Store) Link(ended []traffic.Abort) {
 			e.Parent = all[i].Finding
 		}
 	}
+	linkDeliveries(all)
 	s.doubtStops(all)
 	s.keep(lists.Where(all, func(e *episode) bool { return !e.isPastHold() || e.hasEffectsIn(all) }))
 }

@@ -45,3 +45,29 @@ func (e *episode) repairs(o *episode) bool {
 	isThen := o.stop.First.Before(e.First) && (o.isOpen && o.repairedAt.IsZero() || e.First.Sub(o.seen) <= recoveryTime)
 	return isThere && isThen
 }
+
+// linkDeliveries makes one incident of a stop of a share group that is over, and the deliveries that have failed in it.
+func linkDeliveries(all []*episode) {
+	for _, stop := range all {
+		if stop.Parent != nil || !slices.Contains(standstills, stop.Rule) || !stop.isOver() {
+			continue
+		}
+		e := lists.Find(all, stop.hasFailedIn)
+		if e == nil {
+			continue
+		}
+		isItsEnd := e.Kind == finding.Damage && e.Parent == nil && e.Last.Sub(stop.Last) <= recoveryTime
+		if isItsEnd {
+			e.Parent, e.Steps = stop.Finding, finding.Steps{}
+		} else {
+			stop.Parent, stop.Steps = e.Finding, e.Steps
+		}
+	}
+}
+
+// hasFailedIn reports whether another finding is about deliveries that have failed during a stop.
+func (e *episode) hasFailedIn(o *episode) bool {
+	isOfGroup := slices.Contains(failedDeliveries, "*/"+o.Cause) && o.Subject.Group == e.Subject.Group
+	isThen := o.First.Sub(e.Last) <= recoveryTime && o.Last.After(e.First)
+	return isOfGroup && isThen && o.Root() != e.Finding
+}

@@ -17,6 +17,8 @@ var subjectProvisos = []proviso{
 	{slices.Concat(standstills, backlogs, steadyDelays), selector{"*"}, endsWithRoot},
 	{backlogs, selector{"records-reread"}, isSerious},
 	{selector{"no-members"}, selector{"group-renamed"}, causeIs("group-renamed/succeeded")},
+	// A share group stands at a record until the broker drops it.
+	{selector{"stalled", "lag-growing"}, selector{"records-dropped"}, causeIs("*/share-redelivery")},
 	{selector{"stalled"}, selector{"unanswered"}, isRepeated},
 	{selector{"stalled/receiving"}, selector{"rebalance-loop"}, noLink},
 	{selector{"*"}, selector{"acl-group-missing"}, mayBeGroupOfUser},
@@ -58,6 +60,8 @@ var (
 	unexplainedStops = selector{"stalled/consumer-stalled"}
 	// moves are the data loss or the duplicates from a move of offsets, which can end a standstill.
 	moves = selector{"*/offsets-set", "*/stall-skipped"}
+	// failedDeliveries are what a share group does with the record at which it stands. They outlast that stop.
+	failedDeliveries = selector{"*/share-lock-expired", "*/share-redelivery"}
 	// inRequests are waits that the requests of a consumer show, and not its commits.
 	inRequests = selector{"records-waiting", "records-late/lag-growing"}
 	// byFlow are no states of a flow, but are usual if that is.
@@ -124,6 +128,7 @@ var (
 	recordEffects = selector{
 		"mixed-formats", "records-corrupt", "message-too-large", "stuck", "slow-poll", "session-expired", "rebalance-loop", "rebalances",
 		"long-rebalance", "member-died", "task-failed", "streams-died", "no-members", "stalled", "lag-growing", "no-commits",
+		"share-lock-expired", "share-redelivery", "records-dropped",
 	}
 	// holdUps keep records from consumers that work.
 	holdUps = selector{"streams-restoring"}

@@ -18,7 +18,7 @@ type Cursor struct {
 	Client    *Client // that fetched or committed last; nil if there is none
 	Owner     *Member // nil if unknown
 
-	Committed Value[int64] // negative if the group has none; see Offset
+	Committed Value[int64] // negative if the group has none; see Offset, and for share groups queue
 	// Moved is when Committed got its value, as far as the traffic shows it.
 	Moved   time.Time
 	Commits Evidence // that changed the offset
@@ -43,15 +43,15 @@ type Cursor struct {
 	Finish Finish
 	// FromStart reports that the group has no offset, and Committed is the start of the log; see Cluster.Uncommitted.
 	FromStart    bool
-	NeverCommits bool         // its group has none in any partition
-	WasOwned     bool         // a round has shown a member with that partition
-	origin       int64        // the offset of its track then
-	hasOldEnd    bool         // at its last commit; see isBuffering
-	resumes      bool         // a consumer has asked for the committed offset, and has not fetched since
-	wasOwned     bool         // by a member that the coordinator has described
-	listsOffsets bool         // see MayListOffsets
-	metadata     uint32       // the checksum of that of the last commit; 0 if it is empty or unknown
-	shareLag     Value[int64] // of a share group, without the records that it has acknowledged
+	NeverCommits bool   // its group has none in any partition
+	WasOwned     bool   // a round has shown a member with that partition
+	origin       int64  // the offset of its track then
+	hasOldEnd    bool   // at its last commit; see isBuffering
+	resumes      bool   // a consumer has asked for the committed offset, and has not fetched since
+	wasOwned     bool   // by a member that the coordinator has described
+	listsOffsets bool   // see MayListOffsets
+	metadata     uint32 // the checksum of that of the last commit; 0 if it is empty or unknown
+	queue        *queue // nil unless its group is a share group
 }
 
 // Jumps is the part of a Cursor that most do not need.

@@ -68,30 +68,3 @@ func (c *Cluster) polled(u *Cursor, offset int64, s Seen) {
 	}
 	u.commits(offset, s)
 }
-
-func (c *Cluster) shareOffsets(x *exchange) {
-	for _, all := range c.groupReader(x).Offsets(x.response()) {
-		if all.Code != noError || all.IsCut { // the error code is its last field
-			continue
-		}
-		g := c.group(all.Group)
-		g.Polled = x.Seen
-		for o := range all.All() {
-			if o.Code == noError {
-				c.shareOffset(c.cursor(cursorKey{group: g, partition: c.partition(o.Topic, o.Index)}), o, x.Seen)
-			}
-		}
-	}
-}
-
-func (c *Cluster) shareOffset(u *Cursor, o group.Offset, s Seen) {
-	c.polled(u, o.Value, s)
-	if !o.HasLag {
-		u.shareLag = Value[int64]{}
-		return
-	}
-	if o.Lag < u.shareLag.V { // records after the start offset were acknowledged
-		u.Moved = s.At
-	}
-	u.shareLag = Value[int64]{o.Lag, s}
-}

@@ -10,17 +10,22 @@ import (
 
 // Stored returns the position that the coordinator has stored for a cursor.
 func (u *Cursor) Stored() group.Position {
-	o := group.Offset{Value: -1, Lag: u.shareLag.V, HasLag: u.shareLag.Known()}
-	o.IsStart = u.Group != nil && u.Group.Protocol == ShareProtocol
-	if u.Committed.Known() {
-		o.Value = u.Committed.V
-	}
 	log := u.Partition.log()
 	if b := u.Backlog(); b != nil {
 		log.IsExamined = true
 		log.Read, log.Records, log.First = b.Read, b.Records, b.First
 	}
-	return o.In(log)
+	if !u.Committed.Known() {
+		return group.Position{}
+	}
+	if q := u.queue; q != nil && u.Committed.V >= 0 {
+		o := group.Offset{Value: u.Committed.V, IsStart: true}
+		if q.stored.Known() {
+			o = q.stored.V
+		}
+		return o.InQueue(q.known(), log)
+	}
+	return group.Offset{Value: u.Committed.V}.In(log)
 }
 
 func (p *Partition) log() group.Log {
@@ -40,7 +45,7 @@ func (u *Cursor) Reached() group.Position {
 	if u.HasOnlyPosition() {
 		p = u.fetched()
 	}
-	if u.Backlog() != nil { // a round has examined the records
+	if u.Backlog() != nil || u.queue != nil { // requests show nothing more
 		return p
 	}
 	if u.mayBeDone() {
@@ -87,6 +92,9 @@ func (u *Cursor) Owed() int64 {
 	if u.Flow.IsPositions && !u.MayReadElsewhere() {
 		n = u.fetched().Waiting.Most
 	}
+	if u.queue != nil && u.Stored().Waiting.Least > 0 {
+		return n
+	}
 	// A single one is no proof either, because some programs commit the offset of their last record.
 	isFetched := u.Backlog() != nil && u.Backlog().Method == traffic.Fetched
 	isProof := n > 1 || u.FromStart
@@ -104,4 +112,19 @@ func (u *Cursor) HasRecords() bool {
 	p := u.Partition
 	_, isNew := p.Age(p.End.V-1, p.End.At)
 	return !u.Group.OnlyDescribed() || !p.HasMarkers || isNew
+}
+
+// StoredOffset returns the offset of a cursor as its coordinator reports it. It is negative if the group has none.
+func (u *Cursor) StoredOffset() int64 {
+	if u.queue != nil && u.queue.stored.Known() {
+		return u.queue.stored.V.Value
+	}
+	return u.Committed.V
+}
+
+// IsDone reports whether the stored position of a cursor leaves no record for its reader.
+func (u *Cursor) IsDone() bool {
+	p := u.Stored()
+	hasPositions := u.Flow != nil && u.Flow.IsPositions
+	return p.Kind != group.None && p.Waiting.Most == 0 && !hasPositions
 }

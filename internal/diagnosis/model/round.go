@@ -13,8 +13,13 @@ func (c *Cluster) EndRound(r *traffic.Round) {
 	c.followSight(r)
 	c.keepTails(r)
 	c.findEventTimes(r)
+	c.placeQueues(r)
 	for _, u := range c.cursors.Values() {
 		u.backlog = r.Backlog(u.Partition.Topic, u.Partition.Index, u.Committed.V)
+		if u.backlog != nil && u.IsBound() { // the record there can be finished, so it is no suspect
+			u.backlog = new(*u.backlog)
+			u.backlog.Sample = nil
+		}
 		u.resample(r.Began)
 		c.followBounds(u, r.Began)
 		if !u.Committed.IsOld(r.Began) {

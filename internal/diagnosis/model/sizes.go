@@ -252,6 +252,14 @@ func (s *sizes) cursor(u *Cursor) {
 	if u.backlog != nil {
 		bounded.Struct(s.Meter, u.backlog)
 	}
+	if u.queue != nil {
+		bounded.Struct(s.Meter, u.queue)
+	}
+	if state := u.Queue(); state != nil {
+		bounded.Struct(s.Meter, state)
+		bounded.Slice(s.Meter, state.Losses)
+		bounded.Slice(s.Meter, state.Delays)
+	}
 	s.clients(u.Client)
 	s.members(u.Owner)
 	if u.isOwn {

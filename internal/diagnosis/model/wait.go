@@ -36,6 +36,7 @@ func (u *Cursor) Wait(at time.Time) (w TimeLag) {
 		t.Add(u.point(at, false))
 	}
 	w.Duration, w.AtLeast = t.Wait(u.NextOffset(), at)
+	w.AtLeast = w.AtLeast || u.IsBound()
 	return w
 }
 

@@ -126,6 +126,10 @@ func (r *Report) askedCoverage() Coverage {
 		Gaps:    slices.Concat(r.current().gaps, r.missingComplaints()),
 	}
 	all.Proof = r.inapplicable()
+	if names := signs.MayReject(r.inquire()); names != nil {
+		all.Remarks = append(all.Remarks, "Not checked: the rejections of share "+words.Groups(names)+
+			", which look like the gaps that transactions and compaction leave")
+	}
 	if r.history != nil {
 		all.Proof, all.Unseen = append(all.Proof, r.history.Extent()), append(all.Unseen, r.history.Unseen...)
 	}

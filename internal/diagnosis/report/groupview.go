@@ -285,7 +285,7 @@ func unknownLag(q *check.Pass, u *model.Cursor) Lag {
 }
 
 func lagView(q *check.Pass, u *model.Cursor) Lag {
-	l := Lag{Place: u.Partition.Place, Committed: u.Committed.V, End: u.Partition.End.V}
+	l := Lag{Place: u.Partition.Place, Committed: u.StoredOffset(), End: u.Partition.End.V}
 	l.Wait, l.History = signs.WaitOf(q, u), u.History()
 	l.Records, _ = u.Lag()
 	b := &l.Backlog
@@ -300,7 +300,7 @@ func lagView(q *check.Pass, u *model.Cursor) Lag {
 	}
 	l.Trend, l.Status = trendOf(q, u), statusAt(q, u)
 	if end := u.Partition.End; len(l.History) > 0 && end.At.After(l.History[len(l.History)-1].At) {
-		l.History = append(l.History, model.Sample{At: end.At, Committed: l.Committed, End: l.End})
+		l.History = append(l.History, model.Sample{At: end.At, Committed: u.Committed.V, End: l.End})
 	}
 	if u.FromStart {
 		l.FromStart, l.Committed, l.HasOlder = true, -1, b.Records > u.Meant()

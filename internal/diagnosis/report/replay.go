@@ -119,6 +119,7 @@ func (r *Report) addHistory(h *traffic.History) {
 	if p.Differing != nil {
 		v.Gaps = append(v.Gaps, differingText(p.Differing))
 	}
+	v.Unseen = slices.Clone(h.Unseen)
 	r.addUnknownLags(v)
 	r.replayProducers(p, v)
 	v.ended = slices.Concat(h.Aborts, h.Holds)

@@ -31,6 +31,7 @@ type given struct {
 	Gone     []string // groups that no longer exist after the first round
 	Reached  []int32  // brokers to which it has connected
 	Tails    []traffic.Tail
+	Queues   []*traffic.Queue // the times of their losses and delays are seconds since the start
 	// Backlog follows each committed offset. Its first record was written at the start.
 	Backlog *struct {
 		traffic.Backlog
@@ -44,6 +45,16 @@ func asking(r *report.Report, settings ...string) *doctor {
 	d := &doctor{Report: r}
 	for _, text := range append([]string{`{"Topics":{"orders":true},"Groups":["billing"]}`}, settings...) {
 		d.err = errors.Join(d.err, json.Unmarshal([]byte(text), &d.given))
+	}
+	at := func(seconds int64) int64 { return state.At(0).UnixMilli() + 1000*seconds }
+	for _, q := range d.Queues {
+		q.Group, q.Topic, q.Failed = "billing", "orders", at(0)
+		for i, l := range q.Losses {
+			q.Losses[i].First, q.Losses[i].Last = at(l.First), at(l.Last)
+		}
+		for i := range q.Delays {
+			q.Delays[i].At = at(q.Delays[i].At)
+		}
 	}
 	d.Survey.Findings = d.given.Findings
 	r.MaxLag = func(string) time.Duration { return time.Duration(d.given.MaxLag) * time.Second }
@@ -80,7 +91,7 @@ func (d *doctor) endRound() {
 	}
 	round := &traffic.Round{Began: d.began, Ended: d.now, Incomplete: true, Backlog: d.backlog}
 	round.HasGroup = func(name string) bool { return d.rounds == 0 || !slices.Contains(d.Gone, name) }
-	round.Tails = d.Tails
+	round.Tails, round.Queues = d.Tails, d.Queues
 	s := traffic.Summary{Survey: d.Survey}
 	if d.rounds > 0 {
 		s.Findings = nil // only the first round has them

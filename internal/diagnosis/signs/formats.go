@@ -36,7 +36,12 @@ func (r Record) String() string {
 }
 
 // Address returns the form that commands take: orders/0@17.
-func (r Record) Address() string { return fmt.Sprintf("%s@%d", r.Place, r.Offset) }
+func (r Record) Address() string {
+	if r.Offset < 0 {
+		return r.Place.String()
+	}
+	return fmt.Sprintf("%s@%d", r.Place, r.Offset)
+}
 
 // UsualFormat returns the format of most values of a topic, or nil, and the number of all values
 // that are not empty.

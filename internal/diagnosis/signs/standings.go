@@ -241,7 +241,7 @@ func headOf(q *check.Pass, u *model.Cursor) flow.Head {
 		offset = u.Position.V
 	}
 	h := flow.Head{Track: u.Track, Offset: u.NextOffset(), Waiting: u.Owed(), Seen: lastSight(q, u), Excused: u.Doubted()}
-	if h.Waiting == 0 && u.Track.HasRecord(q.Now) {
+	if h.Waiting == 0 && !u.IsDone() && u.Track.HasRecord(q.Now) {
 		h.Waiting = 1
 	}
 	h.Lag = LagOf(u)
@@ -274,9 +274,7 @@ func headOf(q *check.Pass, u *model.Cursor) flow.Head {
 		h.Refused = u.Repeat.First
 	}
 	h.Retried = retriedSince(u)
-	if u.Group != nil && u.Group.Protocol == model.ShareProtocol {
-		h.Excused = u.Moved // records after its offset can have been acknowledged
-	}
+	h.Excused = model.Later(h.Excused, u.Overtaken())
 	return h
 }
 

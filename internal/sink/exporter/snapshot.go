@@ -205,7 +205,7 @@ func (s *snapshot) addReading(r reading, all []*model.Partition, cursors []*mode
 		l := s.placeOf(r.group, p, "")
 		u, offset := byPartition[p], -1.0
 		if u != nil {
-			offset = float64(u.Committed.V)
+			offset = float64(u.StoredOffset())
 		}
 		s.addAt(committed, l, offset)
 		offsets += offset

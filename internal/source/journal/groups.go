@@ -31,7 +31,7 @@ func (r *Reader) groupHandler(kind string, key tape.Value) handler {
 	protocol, part, _ := strings.Cut(kind, "Group")
 	protocol = strings.ToLower(protocol)
 	switch {
-	case !r.options.WantsGroup(name), protocol == "share":
+	case !r.options.WantsGroup(name):
 		return nil
 	case strings.HasSuffix(kind, "OffsetCommit"):
 		return r.commitHandler(name, key)

@@ -18,6 +18,7 @@ import (
 const (
 	Offsets      = "__consumer_offsets"
 	Transactions = "__transaction_state"
+	Shares       = "__share_group_state"
 )
 
 // Options are what the readers of a cluster share.
@@ -53,6 +54,7 @@ type Reader struct {
 	handlers   map[string]handler
 	specs      map[[4]byte]*message.Spec // by the type of the key and the version of the value
 	groups     map[string]*group
+	queues     map[QueueKey]*queue
 	batch      *record.Batch
 	pending    map[int64][]commit // by the producer
 	hasRepeat  bool               // a key has occurred twice
@@ -61,7 +63,7 @@ type Reader struct {
 // handler takes the values of one key. The value of a tombstone does not exist.
 type handler func(tape.Value)
 
-// Reader returns a reader for a partition of Offsets or Transactions.
+// Reader returns a reader for a partition of one of these topics.
 func (o *Options) Reader(topic string) *Reader {
 	if o.nester == nil {
 		o.nester = nested.New(o.Codec, nested.Options{})
@@ -69,6 +71,7 @@ func (o *Options) Reader(topic string) *Reader {
 	r := &Reader{
 		options: o, walker: record.NewWalker(&o.Codec.Records.Codecs), handlers: map[string]handler{},
 		specs: map[[4]byte]*message.Spec{}, groups: map[string]*group{}, pending: map[int64][]commit{},
+		queues: map[QueueKey]*queue{},
 	}
 	r.topic, _ = o.nester.Topic(topic)
 	return r
@@ -153,7 +156,11 @@ func (r *Reader) handlerOf(data []byte) (handler, error) {
 	if id := key.Get("TransactionalId"); id.Exists() {
 		return r.transactionHandler(text(id)), nil
 	}
-	return r.groupHandler(strings.TrimSuffix(spec.Schema.Name, "Key"), key), nil
+	kind := strings.TrimSuffix(spec.Schema.Name, "Key")
+	if kind == "ShareSnapshot" || kind == "ShareUpdate" {
+		return r.queueHandler(kind == "ShareSnapshot", key), nil
+	}
+	return r.groupHandler(kind, key), nil
 }
 
 func text(v tape.Value) string { return strings.ToValidUTF8(v.Text(), "\ufffd") }

@@ -159,7 +159,7 @@ func (b *backlog) isNew() bool { return b.log.leader == nil }
 // noteUncommitted adds a position before the start of each partition in which a group lacks an offset.
 func (s *survey) noteUncommitted() {
 	for r, committed := range s.commits {
-		if !s.TimeLag || !s.polled[r.group] || len(committed) >= len(s.topics[r.topic]) {
+		if !s.TimeLag || !s.polled[r.group] || s.isShareGroup(r.group) || len(committed) >= len(s.topics[r.topic]) {
 			continue
 		}
 		slices.Sort(committed)

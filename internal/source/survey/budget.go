@@ -18,6 +18,11 @@ const (
 	waveBytes = 8 << 20
 )
 
+// bytesForOthers returns the bytes for the logs without suspicious groups, if they have some readers with members.
+func bytesForOthers(attended int) int64 {
+	return min(max(otherBytes, int64(attended)*memberBytes), mostOtherBytes)
+}
+
 // budget is a number of bytes, which can be a part of another budget.
 type budget struct {
 	bytes int64

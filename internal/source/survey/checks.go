@@ -58,6 +58,8 @@ var (
 
 	pastEvents = &check{id: "history", words: "the history of groups and transactions", operation: "Read", optional: true}
 
+	deliveries = &check{id: "deliveries", words: "the records that share groups drop or get again", operation: "Read", optional: true}
+
 	connectTasks = &check{id: "tasks", words: "the tasks of Connect", about: ofTopics, operation: "Read", optional: true}
 
 	producers = &check{

@@ -72,7 +72,8 @@ type cluster struct {
 	throttles, withheld int
 	// clock is the time that the leader of the controllers reports. It may be nil.
 	clock   func() time.Time
-	loadsAt int32 // a broker that says so in ListGroups
+	lags    map[string]int64 // of share groups in each partition, unless they have finished one record after their start
+	loadsAt int32            // a broker that says so in ListGroups
 }
 
 // newCluster starts two brokers of a release with the topic orders and the group billing, which has no lag.
@@ -356,7 +357,11 @@ func (c *cluster) offsets(r *mock.Request, name string, code any) object {
 	}
 	var all []any
 	for i, offset := range g.offsets {
-		all = append(all, object{"partitionIndex": i, "committedOffset": offset, "startOffset": offset, "lag": max(c.topics[g.topic][i].end-offset-1, 0)})
+		lag, ok := c.lags[name]
+		if !ok {
+			lag = max(c.topics[g.topic][i].end-offset-1, 0)
+		}
+		all = append(all, object{"partitionIndex": i, "committedOffset": offset, "startOffset": offset, "lag": lag})
 	}
 	return object{"groupId": name, "topics": []any{object{"name": g.topic, "topicName": g.topic, "partitions": all}}}
 }

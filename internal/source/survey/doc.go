@@ -11,6 +11,7 @@
 //	DescribeClientQuotas, DescribeAcls          the quotas and permissions of clients, once
 //	DescribeCluster                             the brokers that are registered but fenced, once
 //	DescribeLogDirs                             disks and the sizes of replicas, at the beginning and the end
+//	ListOffsets, Fetch                          the new records of __share_group_state in each round, if there are share groups
 //	DescribeQuorum                              the time, unless a recent commit confirms the local clock
 //	DescribeProducers, ListTransactions, ...    for partitions that a transaction holds
 //	ListPartitionReassignments                  if replicas are not in sync
@@ -89,6 +90,6 @@
 // # Checks
 //
 // A gap names one of the checks brokers, leaders, offsets, groups, members, lag, hidden-topics, hidden-groups and
-// limits. Those in addresses, min-isr, reassignments, time-lag, samples, producers, tasks, transactions,
-// hidden-transactions and controllers are never errors.
+// limits. Those in addresses, min-isr, reassignments, time-lag, samples, deliveries, producers, tasks,
+// transactions, hidden-transactions and controllers are never errors.
 package survey

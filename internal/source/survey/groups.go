@@ -61,6 +61,7 @@ func (s *survey) isSelectedGroup(name string) bool {
 // groups asks for the members and offsets of the selected groups.
 func (s *survey) groups(ctx context.Context) {
 	s.active, s.polled, s.commits = map[string]bool{}, map[string]bool{}, map[reading][]int32{}
+	s.queues.polled = nil
 	s.pass++
 	withWorkers := s.wantsTasks()
 	s.each(func(n *node) {
@@ -71,8 +72,6 @@ func (s *survey) groups(ctx context.Context) {
 			})
 		})
 	})
-	s.noteUncommitted()
-	s.forgetBacklogs()
 }
 
 func (s *survey) describe(ctx context.Context, n *node, kind group.Kind, names []string) {
@@ -163,7 +162,11 @@ func (s *survey) noteOffsets(ctx context.Context, n *node, all group.Offsets) {
 	s.polled[name] = true
 	for o := range all.All() {
 		s.noteTopic(name, o.Topic)
-		if !s.failedWith(ctx, n, lag, o.Code, name) {
+		switch {
+		case s.failedWith(ctx, n, lag, o.Code, name):
+		case o.IsStart:
+			s.noteQueue(name, o)
+		default:
 			s.noteCommit(name, position{partition{o.Topic, o.Index}, o.Value})
 		}
 	}

@@ -117,7 +117,7 @@ func (q *inquiry) finish(groups []string) {
 func (q *inquiry) readGroups(ctx context.Context, suspects, others []string) {
 	q.options.WantsGroup = func(name string) bool { return isIn(suspects, name) || isIn(others, name) }
 	attended := lists.Where(slices.Concat(suspects, others), func(name string) bool { return q.active[name] })
-	first, second := q.partOf(q.budget, suspectBytes), q.partOf(q.budget, min(max(otherBytes, int64(len(attended))*memberBytes), mostOtherBytes))
+	first, second := q.partOf(q.budget, suspectBytes), q.partOf(q.budget, bytesForOthers(len(attended)))
 	var claims []claim
 	for _, p := range q.journals(ctx, journal.Offsets, slices.Concat(suspects, others)) {
 		c := claim{partition: p, budget: second}
@@ -139,6 +139,7 @@ func (q *inquiry) readGroups(ctx context.Context, suspects, others []string) {
 	if len(q.result.Groups) == 0 { // otherwise the hash is right, and the missing groups are idle
 		q.search(ctx, attended, first)
 	}
+	q.addQueues()
 	q.probeLogs(ctx, suspects)
 }
 
@@ -171,6 +172,7 @@ func (q *inquiry) read(ctx context.Context, groups []string) {
 	q.search(ctx, groups, q.budget)
 	q.lookBack(ctx)
 	q.explainEmptiness(ctx)
+	q.addQueues()
 	q.progress.refine("looking up when records were written")
 	q.probeLogs(ctx, nil)
 	q.waves.Together(func() { q.readStops(ctx) }, q.readLetters)

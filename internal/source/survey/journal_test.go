@@ -153,9 +153,9 @@ func (s *story) member(client string, is bool) {
 	if g.state, g.members = "Empty", nil; len(s.members) > 0 {
 		g.state, g.members = "Stable", [][]any{{0}}
 	}
-	if s.protocol == "consumer" {
-		s.note("ConsumerGroupMemberMetadata", 0, object{"groupId": "billing", "memberId": id}, described)
-		s.note("ConsumerGroupMetadata", 0, object{"groupId": "billing"}, object{"epoch": s.generation})
+	if prefix := map[string]string{"consumer": "Consumer", "share": "Share"}[s.protocol]; prefix != "" {
+		s.note(prefix+"GroupMemberMetadata", 0, object{"groupId": "billing", "memberId": id}, described)
+		s.note(prefix+"GroupMetadata", 0, object{"groupId": "billing"}, object{"epoch": s.generation})
 		return
 	}
 	all := []any{}

@@ -38,7 +38,7 @@ func (q *inquiry) historyOf(group string) *traffic.GroupHistory {
 func (q *inquiry) search(ctx context.Context, groups []string, b *budget) {
 	isMissing := func(name string) bool {
 		c := q.recall.groups[name]
-		return c != nil && len(c.positions) > 0 && q.historyOf(name) == nil
+		return c != nil && len(c.positions) > 0 && !q.isShareGroup(name) && q.historyOf(name) == nil
 	}
 	if len(q.topics[journal.Offsets]) > 0 && q.mayReadJournals() && len(q.incomplete) == 0 && slices.ContainsFunc(groups, isMissing) {
 		q.readAll(ctx, q.journals(ctx, journal.Offsets, nil), b)

@@ -110,7 +110,11 @@ func (s *survey) poll(ctx context.Context, further ...func()) {
 	s.missingGroups(ctx)
 	s.groups(ctx)
 	s.narrow()
+	s.readQueues(ctx)
 	held := s.logEnds(ctx)
+	s.placeQueues()
+	s.noteUncommitted()
+	s.forgetBacklogs()
 	s.polledAt = time.Now()
 	s.waves.Together(func() { s.transactions(ctx, held) }, func() { s.tasks(ctx) }, func() { s.reassignments(ctx) })
 }
@@ -137,6 +141,7 @@ func (s *survey) passRound(ctx context.Context) {
 		Blind: s.gaps.has(allBrokers, ""), Unchecked: map[string]int{}, HasGroup: s.hasGroup,
 	}
 	r.Positions = s.positions
+	r.Queues = lists.Each(s.knownQueues(), s.valueOf)
 	for x, span := range s.gaps.all {
 		if isCurrent := span.once || s.gaps.current[x]; isCurrent && s.matters(x) {
 			r.Unchecked[x.id]++

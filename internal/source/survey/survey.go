@@ -100,9 +100,6 @@ func (src *Source) Info() traffic.Info {
 // maxBrokers is the number of brokers that a survey connects to.
 const maxBrokers = 1000
 
-// shareState is the internal topic of share groups.
-const shareState = "__share_group_state"
-
 // survey is one Read.
 type survey struct {
 	*Source
@@ -138,6 +135,7 @@ type survey struct {
 	newest    map[partition]newest
 	grains    map[string]grain
 	recall    recall
+	queues    queues
 
 	began     time.Time // of this round
 	polledAt  time.Time // when it has got the ends of the logs

@@ -49,6 +49,7 @@ func (s *survey) renew(ctx context.Context) {
 			s.retention[name] = r
 		}
 		clear(s.unreadable)
+		s.queues.denied, s.queues.configs = nil, nil
 		maps.DeleteFunc(s.grains, func(name string, _ grain) bool { return s.lacksTopic(name) })
 		s.tails.isDue = true
 		s.renewInventory(ctx)

@@ -1,8 +1,6 @@
 package scene
 
-import (
-	"strings"
-)
+import "strings"
 
 // describeGroup sends DescribeGroups, or ConsumerGroupDescribe if the statement has an epoch.
 func describeGroup(s *statement) {
@@ -41,4 +39,14 @@ func describeGroup(s *statement) {
 		described["protocolType"], described["protocolData"] = "consumer", "range"
 	}
 	x.run(object{}, func(int) object { return object{"groups": []object{described}} })
+}
+
+// started sends DescribeShareGroupOffsets.
+func started(s *statement, group string, all []place, lag int) {
+	topics := byTopic(all, "topicName", "partitions", func(p place) object {
+		return object{"partitionIndex": p.index, "startOffset": p.offsetOr(-1), "lag": lag}
+	})
+	s.exchange("DescribeShareGroupOffsets", 1).run(object{}, func(code int) object {
+		return object{"groups": []object{{"groupId": group, "errorCode": code, "topics": topics}}}
+	})
 }

@@ -127,6 +127,7 @@
 //	leave [reason=TEXT]
 //	commit PLACES[=OFFSET] [group=NAME]  by default the position
 //	committed PLACES[=OFFSET] [group=NAME]   OffsetFetch; moves the position
+//	committed PLACES=START lag=N         DescribeShareGroupOffsets
 //	members [CLIENT[#N[@HOST]][=PLACES] ...] [group=NAME] [state=Stable] [topics=orders] [instance=ID] [epoch=N]
 //	                                     describes a group; with an epoch, it has the consumer protocol;
 //	                                     rights=BITS are its authorized operations

@@ -325,6 +325,10 @@ func commit(s *statement) {
 
 func committed(s *statement) {
 	all, g := s.places(), s.group()
+	if lag := s.number("lag", -1); lag >= 0 {
+		started(s, g.name, all, lag)
+		return
+	}
 	asked := func() object {
 		return object{"groupId": g.name, "topics": indexesByTopic(all, "name", "partitionIndexes")}
 	}

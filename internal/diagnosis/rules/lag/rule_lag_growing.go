@@ -90,7 +90,9 @@ func findLagGrowing(q *check.Pass) {
 func showMembers(f *check.Draft, s *signs.Standing) {
 	owners := lists.GroupBy(s.Cursors, func(u *model.Cursor) *model.Member { return u.Owner })
 	isKnown := !slices.ContainsFunc(s.Cursors, func(u *model.Cursor) bool { return u.Owner == nil })
-	if isKnown && s.Group.OnlyDescribed() && f.HasUsualCause() {
+	if signs.IsShared(s.Group) { // its partitions are no limit
+		f.Show("It {has|had} %s", words.Count(len(s.Group.Members()), "consumer"))
+	} else if isKnown && s.Group.OnlyDescribed() && f.HasUsualCause() {
 		f.Show("It {has|had} %s for %s", words.Count(len(owners), "consumer"), words.Count(len(s.Cursors), "partition"))
 		allAreBusy := len(s.Concerned()) == len(s.Cursors) // otherwise their rate is not their limit
 		if most := s.Trend.Read / float64(len(owners)) * float64(len(s.Cursors)); allAreBusy && most < s.Trend.Written {

@@ -73,7 +73,7 @@ func findStalled(q *check.Pass) {
 func addStall(q *check.Pass, all []*model.Cursor) {
 	putClearestFirst(q, all)
 	u, s := all[0], signs.StandingOf(q, all[0])
-	at, length := stallOf(u), signs.StalledFor(q, u)
+	at, length := signs.NextRecord(u), signs.StalledFor(q, u)
 	v := check.SeenAt(u.Committed.Seen, u.Partition.End.Seen)
 	v.Last = model.Later(signs.Active(u), u.Committed.At)
 	v.First = v.Last.Add(-length)
@@ -100,16 +100,12 @@ func addStall(q *check.Pass, all []*model.Cursor) {
 	explainStop(q, f, s, all)
 	sayTurn(f, s, all)
 	showPlace(f, all)
+	showDeliveries(f, u)
 	showLag(q, f, lag)
-	if u.Delivered.V > at.Offset { // so the traffic can have the record
+	if at.Offset >= 0 && u.Delivered.V > at.Offset { // so the traffic can have the record
 		signs.SeeRecord(f, at)
 	}
 	signs.SeeLag(q, f, u.Group)
-}
-
-// stallOf returns the first record that a cursor has not passed.
-func stallOf(u *model.Cursor) signs.Record {
-	return signs.Record{Place: u.Partition.Place, Offset: signs.Progress(u)}
 }
 
 // sayCertainty adds for how long some cursors have stood still, or else why that need not be a stall. It reports
@@ -132,7 +128,7 @@ func sayCertainty(q *check.Pass, f *check.Draft, all []*model.Cursor) bool {
 	default:
 		there := "there"
 		if len(all) > 1 {
-			there = "at " + stallOf(u).String()
+			there = "at " + signs.NextRecord(u).String()
 		}
 		f.Say("%s", finding.Phrase{Now: "The group has been stuck " + there + " for " + stoodText(q, u, signs.StalledFor(q, u))})
 		doubtCommits(q, f, u)
@@ -143,7 +139,10 @@ func sayCertainty(q *check.Pass, f *check.Draft, all []*model.Cursor) bool {
 
 // sayReader adds what has become of the consumer of a stalled cursor.
 func sayReader(q *check.Pass, f *check.Draft, u *model.Cursor) {
-	r, offset := q.Book.ReadingOf(u), stallOf(u).Offset
+	if signs.IsShared(u.Group) {
+		return // any member can have the record
+	}
+	r, offset := q.Book.ReadingOf(u), signs.NextRecord(u).Offset
 	if r != nil && isDropped(r) {
 		sayDropped(f, r.Group)
 	} else if u.Owner == nil && hasGone(q, r) {
@@ -163,19 +162,35 @@ func sayReader(q *check.Pass, f *check.Draft, u *model.Cursor) {
 // showPlace adds where some cursors stand, and which consumer has the first one.
 func showPlace(f *check.Draft, all []*model.Cursor) {
 	u, who := all[0], "the group"
-	if u.Owner != nil {
+	if u.Owner != nil && !signs.IsShared(u.Group) {
 		who = "consumer " + words.MemberName(u.Owner)
 	}
 	b := u.Backlog()
 	switch isDated := b != nil && !b.Written.IsZero() && !u.Partition.HasEventTimes(); {
 	case !f.Holds(caseOddRecord) && len(all) > 1:
-		f.Show("%s {stands|stood} at %s, and %s {stand|stood} still", words.Capital(who), stallOf(u).Address(),
+		f.Show("%s {stands|stood} at %s, and %s {stand|stood} still", words.Capital(who), signs.NextRecord(u).Address(),
 			words.Count(len(all), "partition"))
 	case !f.Holds(caseOddRecord):
-		f.Show("%s {stands|stood} at %s", words.Capital(who), stallOf(u).Address())
-	case isDated && signs.Suspect(u) == stallOf(u).Offset:
+		f.Show("%s {stands|stood} at %s", words.Capital(who), signs.NextRecord(u).Address())
+	case isDated && signs.Suspect(u) == signs.NextRecord(u).Offset:
 		f.Show("It was written at %s, and {blocks|blocked} %s", words.ClockBefore(b.Written.In(f.Last.Location()), f.Last), who)
 	}
+}
+
+// showDeliveries adds how often a share group has got the record at which a cursor stands.
+func showDeliveries(f *check.Draft, u *model.Cursor) {
+	s := u.Queue()
+	if s == nil || s.Deliveries == 0 {
+		return
+	}
+	if s.Deliveries > 1 { // otherwise a consumer that hangs has let its lock expire, and none asks for it again
+		f.Has("redelivered")
+	}
+	text := "It was delivered " + words.Times(s.Deliveries) + " and not finished"
+	if s.Limit > 0 {
+		text += "; the broker drops it at delivery " + words.Number(s.Limit)
+	}
+	f.Show("%s", text)
 }
 
 // sayReturn adds that the member of a stalled cursor is too new to be the reason.
@@ -226,7 +241,7 @@ func isAnnotated(u *model.Cursor) bool {
 func doubtCommits(q *check.Pass, f *check.Draft, u *model.Cursor) {
 	hasMoved := func(o *model.Cursor) bool { return o.Commits.Count > 0 }
 	switch {
-	case !u.Group.OnlyDescribed():
+	case !u.Group.OnlyDescribed(), signs.IsShared(u.Group):
 	case u.MayListOffsets():
 		f.Has("annotated-commit")
 	case signs.StillMovesOthers(q, u):

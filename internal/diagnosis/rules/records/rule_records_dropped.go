@@ -12,9 +12,6 @@ import (
 	"github.com/kscope/kscope/internal/diagnosis/words"
 )
 
-// manyRejected in a row point to a fault of the consumer, and not of the records.
-const manyRejected = 20
-
 var RecordsDropped = &check.Rule{
 	Name:     "records-dropped",
 	Title:    "An application loses records",
@@ -22,21 +19,18 @@ var RecordsDropped = &check.Rule{
 	Kind:     finding.Damage,
 	Cause:    "records-dropped",
 	Needs:    check.Requests,
+	OrNeeds:  check.Deliveries,
 	Doc: check.Doc("An application has written an output for each of %v input records, but then commits %v in a "+
 		"row without an output. Outputs are found by the keys, values and ids that they share with their inputs, "+
 		"and are missing after %v and twice their longest delay. On the host of the source of its input, consumer "+
-		"and producer must have the same client id. Or a share group rejects records; that is a notice below %v in "+
-		"a row.",
+		"and producer must have the same client id. Or a share group gives up records, because it rejects them or they "+
+		"reach its delivery limit. Rejections are a notice below %v in a row.",
 		audit.LeastPassed, audit.LeastDropped, audit.OutputDue, manyRejected),
-	Cases: []*check.Case{caseFewRejected, caseAtAnEnd, caseOutputAborted, caseByContent, caseLately},
+	Cases: []*check.Case{caseFewRejected, caseDeliveryLimit, caseForwarded, caseAtAnEnd, caseOutputAborted, caseByContent, caseLately},
 	Find:  findRecordsDropped,
 }
 
 var (
-	caseFewRejected = &check.Case{
-		Severity: check.Notice,
-		When:     check.Doc("A share group rejects fewer than %v records in a row.", manyRejected),
-	}
 	caseAtAnEnd = &check.Case{
 		Cause: "commit-before-work",
 		When:  check.Doc("They are the last records that a consumer got before it ended or lost the partition."),
@@ -64,8 +58,7 @@ func rejected(q *check.Pass) {
 			words.GroupName(g), words.Count(l.Rejected, "record")).In(g)
 		f.Records = l.Rejected
 		f.Say("It rejected up to %s in a row. Only requests without any error are counted", words.Number(l.InARow))
-		f.Remedy = "Reject only records that can never be processed, and release the others. " +
-			"They stay in their topic until their retention ends."
+		f.Remedy = rejectRemedy
 		if l.InARow < manyRejected {
 			f.Is(caseFewRejected)
 		}
@@ -74,6 +67,7 @@ func rejected(q *check.Pass) {
 
 func findRecordsDropped(q *check.Pass) {
 	rejected(q)
+	lostInQueues(q)
 	for _, r := range signs.Dropping.Of(q) {
 		isCounted := func(l *audit.Log) bool { return l.Dropped.Records+l.Failed.Records > 0 }
 		if r.Drop == audit.Aborted && slices.ContainsFunc(signs.TopicLogs.Of(q)[r.Output.Name], isCounted) {

@@ -1,0 +1,103 @@
+package survey
+
+import (
+	"slices"
+
+	"github.com/kscope/kscope/internal/base/lists"
+	"github.com/kscope/kscope/internal/diagnosis/words"
+	"github.com/kscope/kscope/internal/group"
+	"github.com/kscope/kscope/internal/source/journal"
+	"github.com/kscope/kscope/internal/traffic"
+)
+
+// isShareGroup reports whether a group keeps its offsets in the log of the share coordinator.
+func (s *survey) isShareGroup(name string) bool { return s.known[name].kind == group.Share }
+
+// addQueues adds the past of the share groups to the history. The oldest record of each queue stands in for a commit.
+func (q *inquiry) addQueues() {
+	var pruned, unread []string
+	wanted := lists.Where(q.queues.polled, func(x *queue) bool { return q.options.WantsGroup(x.Group) && q.isSelected(x.offset.Topic) })
+	for _, same := range lists.GroupBy(wanted, func(x *queue) string { return x.Group }) {
+		name := same[0].Group
+		if slices.ContainsFunc(same, func(x *queue) bool { return x.state == nil }) {
+			unread = append(unread, name)
+			continue
+		}
+		g := q.historyOf(name)
+		if g == nil {
+			g = &traffic.GroupHistory{Name: name}
+			q.result.Groups = append(q.result.Groups, g)
+		}
+		if q.addPast(g, same) > q.result.From.UnixMilli() {
+			pruned = append(pruned, name)
+		}
+	}
+	if !q.result.Background {
+		q.explainQueues(unread, pruned)
+	}
+}
+
+// explainQueues names the share groups of which the history has nothing, and those of which it lacks the beginning.
+func (q *inquiry) explainQueues(unread, pruned []string) {
+	if unread != nil {
+		q.addGap("the history lacks the progress of %s, because %s could not be read", shareGroups(unread), journal.Shares)
+	}
+	if pruned == nil {
+		return
+	}
+	reason := "Kafka keeps that for only a few minutes"
+	for _, x := range q.queues.logs {
+		if x.isCut {
+			reason = "that exceeds --max-fetch, or Kafka has deleted it"
+		}
+	}
+	// Otherwise no cluster with a share group would ever have a complete history.
+	if len(q.Groups) > 0 {
+		q.addGap("the history lacks the earlier progress of %s, because %s", shareGroups(pruned), reason)
+	} else {
+		q.result.Unseen = append(q.result.Unseen, "the earlier progress of "+shareGroups(pruned)+" ("+reason+")")
+	}
+}
+
+func shareGroups(names []string) string {
+	slices.Sort(names)
+	return "share " + words.Groups(names)
+}
+
+// addPast adds the queues of a group to its history, and returns the time from which these are complete.
+func (q *inquiry) addPast(g *traffic.GroupHistory, all []*queue) (complete int64) {
+	emptied := q.emptiedAt(g)
+	for _, x := range all {
+		since := x.complete
+		states := slices.Clone(x.past)
+		if 0 < emptied && emptied < since && states[0].At <= since { // nothing is finished without members
+			states[0].At, since = emptied, emptied
+		}
+		complete = max(complete, since)
+		g.Cursors = append(g.Cursors, commitsOf(partition{x.offset.Topic, x.Partition}, states))
+	}
+	g.Complete = max(g.Complete, complete)
+	return complete
+}
+
+// emptiedAt returns when the last member has left a group that has none, or 0.
+func (q *inquiry) emptiedAt(g *traffic.GroupHistory) int64 {
+	if q.active[g.Name] || len(g.Changes) == 0 {
+		return 0
+	}
+	return g.Changes[len(g.Changes)-1].At
+}
+
+// commitsOf returns the states of a queue as commits.
+func commitsOf(p partition, states []traffic.QueueState) *traffic.CommitHistory {
+	u := &traffic.CommitHistory{Topic: p.topic, Partition: p.index, States: states}
+	for _, s := range states {
+		n := len(u.Commits)
+		// A bound can be above the next exact offset, which is no step back.
+		if n == 0 || s.Offset() > u.Commits[n-1].Offset || s.IsSet {
+			u.Commits = append(u.Commits, traffic.Mark{At: s.At, Offset: s.Offset()})
+			u.Last = s.At
+		}
+	}
+	return u
+}
