@@ -2,11 +2,9 @@ package decodecmd
 
 import (
 	"encoding/json"
-	"fmt"
 
 	"github.com/kscope/kscope/explain"
 	"github.com/kscope/kscope/internal/protocol/refusal"
-	"github.com/kscope/kscope/internal/text/prose"
 	"github.com/kscope/kscope/tape"
 )
 
@@ -22,26 +20,8 @@ func (d *Decoder) refusalsOf(r *explain.Reading) []refusal.Refusal {
 	return refusal.Of(d.codec.Catalog, r.Tape, refusal.Options{Codecs: &d.codec.Records.Codecs})
 }
 
-// maxRefusals is the number of refused parts that get a note, because one mistake often repeats in all.
-const maxRefusals = 3
-
 // refusalNotes returns the notes on the refusals of a request.
-func refusalNotes(all []refusal.Refusal) (notes []string) {
-	for _, r := range all[:min(len(all), maxRefusals)] {
-		what, how := "request", "with "+r.Code
-		if r.Part != "" {
-			what = "part of the request"
-		}
-		if r.Code == "" {
-			how = "without a response"
-		}
-		notes = append(notes, fmt.Sprintf("Kafka refuses this %s %s, at %s: %s", what, how, r.Field, r.Reason))
-	}
-	if more := len(all) - maxRefusals; more > 0 {
-		notes = append(notes, "Kafka refuses "+prose.Count(more, "more part")+"; -o json lists all")
-	}
-	return notes
-}
+func refusalNotes(all []refusal.Refusal) []string { return refusal.Notes(all, "; -o json lists all") }
 
 // addRefusals adds the field "refusals" to a JSON object, if there are any.
 func addRefusals(object []byte, all []refusal.Refusal) []byte {

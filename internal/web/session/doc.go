@@ -31,7 +31,7 @@
 //	locate     path, or space and offset, or line           a place: line, path, space, off, end; inside: the number
 //	                                                        of lines inside it
 //	value      as locate                                    the place, name, type, text: the value for editing, long: it
-//	                                                        has several lines, why: the reason if it cannot be edited
+//	                                                        has several lines, bytes: it has no type, why: the reason if it cannot be edited
 //	set        as locate; value, window                     a reading with changed
 //	splice     offset, remove, insert (hex), window         a reading with changed
 //	encode     json, window                                 a reading with changed
@@ -60,6 +60,7 @@
 //	findings    space, offset, path, text, damage
 //	errors      the error codes in the message, like findings; text is the name
 //	hints       likely causes
+//	refusals    why Kafka refuses a request although its bytes are valid
 //	candidates  possible messages for unknown bytes: as, what, sure, why
 //	state       valid, guessed if the bytes do not name their message, or damaged
 //	messages    the number of messages in the input; number: that of the open one
@@ -71,7 +72,7 @@
 //	whole       all bytes of the input after an edit, if it has several messages
 //
 // The value for set is JSON in Kafka's own form. In addition, strings may have no
-// quotes, bytes may be 0x and hex digits, and numbers may be 0x and hex digits or the
+// quotes, bytes may be text without quotes or 0x and hex digits, and numbers may be 0x and hex digits or the
 // name that the tree shows for them.
 //
 // If a call fails, the result has only the key error, with text, field (the key of the

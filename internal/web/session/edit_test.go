@@ -58,6 +58,7 @@ func TestSet(t *testing.T) {
 		{"FetchResponse", 12, "Responses[0].Partitions[0].CurrentLeader", "null", "null", true},
 		{"FetchResponse", 12, "Responses[0].Partitions[0].CurrentLeader.LeaderEpoch", "3", "= 3", false},
 		{"ProduceRequest", 9, "TopicData[0].PartitionData[0].Records[0].records[0].value", "0x68656c6c6f", `"hello"`, false},
+		{"ProduceRequest", 9, "TopicData[0].PartitionData[0].Records[0].records[0].value", "beer", `"beer"`, false},
 	} {
 		t.Run(c.path+" "+c.typed, func(t *testing.T) {
 			e.t = t

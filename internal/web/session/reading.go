@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/kscope/kscope/explain"
+	"github.com/kscope/kscope/internal/protocol/refusal"
 	"github.com/kscope/kscope/internal/text/prose"
 	"github.com/kscope/kscope/view"
 )
@@ -25,6 +26,7 @@ type reading struct {
 	Findings   []finding   `json:"findings"`
 	Errors     []finding   `json:"errors"`
 	Hints      []string    `json:"hints"`
+	Refusals   []string    `json:"refusals,omitempty"`
 	Candidates []candidate `json:"candidates"`
 	Damaged    bool        `json:"damaged"`
 	State      state       `json:"state"`
@@ -82,6 +84,7 @@ func (o *opened) result(w *window) (*reading, error) {
 		Notes: o.notes(), Fault: o.fault(), Findings: o.findings(), Errors: o.errorCodes(), Hints: []string{}, Candidates: []candidate{},
 		Damaged: o.Damaged, State: stateOf(o.Reading), Messages: len(o.contents.ends), Number: o.index, Explained: o.explained, Spaces: o.spaces(), View: shown,
 	}
+	a.Refusals = o.refusals()
 	if o.Spec != nil {
 		a.Message = o.Spec.String()
 	}
@@ -92,6 +95,14 @@ func (o *opened) result(w *window) (*reading, error) {
 		a.Candidates = append(a.Candidates, candidate{c.As(), c.String(), c.Sure, c.Why + sameVersions(&c)})
 	}
 	return a, err
+}
+
+// refusals returns why Kafka refuses a request whose bytes are valid.
+func (o *opened) refusals() []string {
+	if o.Spec == nil || !o.Spec.IsRequest() || len(o.Candidates) > 0 || o.Damaged {
+		return nil
+	}
+	return refusal.Notes(refusal.Of(o.codec.Catalog, o.Tape, refusal.Options{Codecs: &o.codec.Records.Codecs}), "")
 }
 
 // what returns the name of the message or the unit.

@@ -9,6 +9,8 @@ import (
 	"math"
 	"strconv"
 	"strings"
+	"unicode"
+	"unicode/utf8"
 
 	"github.com/kscope/kscope/explain"
 	"github.com/kscope/kscope/jsonform"
@@ -19,11 +21,12 @@ import (
 // valued is the result of value.
 type valued struct {
 	placed
-	Name string `json:"name"`
-	Type string `json:"type"`
-	Text string `json:"text"`          // the value for editing
-	Long bool   `json:"long"`          // Text has several lines
-	Why  string `json:"why,omitempty"` // the reason if it cannot be edited
+	Name  string `json:"name"`
+	Type  string `json:"type"`
+	Text  string `json:"text"`            // the value for editing
+	Long  bool   `json:"long"`            // Text has several lines
+	Bytes bool   `json:"bytes,omitempty"` // a quoted value is base64
+	Why   string `json:"why,omitempty"`   // the reason if it cannot be edited
 }
 
 func (e *Engine) value(p *place) (*valued, error) {
@@ -40,6 +43,7 @@ func (e *Engine) value(p *place) (*valued, error) {
 		return v, nil
 	}
 	v.Text, v.Long = o.editText(r)
+	v.Bytes = o.isBytes(r)
 	return v, nil
 }
 
@@ -77,6 +81,9 @@ func (o *opened) valueOf(r tape.Ref) tape.Ref {
 func (o *opened) editText(r tape.Ref) (text string, long bool) {
 	k := o.Tape.Op(r).Kind
 	if b, null := o.Tape.Bytes(r); o.isBytes(r) && !null {
+		if isPlainText(string(b)) && !k.IsRecords() {
+			return string(b), false
+		}
 		return "0x" + hex.EncodeToString(b), false
 	}
 	value := jsonform.AppendValue(nil, o.Tape, r, jsonform.Options{})
@@ -84,6 +91,14 @@ func (o *opened) editText(r tape.Ref) (text string, long bool) {
 		return indented(value), true
 	}
 	return string(value), false
+}
+
+// isPlainText reports whether asJSON reads a text as the bytes that it consists of, and whether it fits into one line.
+func isPlainText(text string) bool {
+	if text == "" || text != strings.TrimSpace(text) || text == "null" || text[0] == '"' || strings.HasPrefix(strings.ToLower(text), "0x") {
+		return false
+	}
+	return !strings.ContainsFunc(text, func(r rune) bool { return r == utf8.RuneError || !unicode.IsPrint(r) })
 }
 
 // isBytes reports whether a value is base64 in JSON.
@@ -104,6 +119,8 @@ func (o *opened) asJSON(r tape.Ref, typed string) []byte {
 		if b, err := hex.DecodeString(strings.Join(strings.Fields(digits), "")); err == nil {
 			return []byte(`"` + base64.StdEncoding.EncodeToString(b) + `"`)
 		}
+	case o.isBytes(r) && !quoted && !k.IsRecords():
+		return []byte(`"` + base64.StdEncoding.EncodeToString([]byte(typed)) + `"`)
 	case k.IsString() && !quoted:
 		return jsonform.AppendString(nil, []byte(typed))
 	case k == layout.UUID && !quoted:

@@ -28,6 +28,15 @@ document.addEventListener('DOMContentLoaded', () => {
     if (v.why) return kscope.notify(v.why);
     openEditor(v, t.node.depth);
   };
+  // asBytes returns quoted text as hex. The tree shows text in quotes, which the engine would take for base64.
+  const asBytes = typed => {
+    try {
+      const text = JSON.parse(typed);
+      return typeof text === 'string' ? `0x${kscope.codes.hex(new TextEncoder().encode(text))}` : typed;
+    } catch {
+      return typed;
+    }
+  };
   const openEditor = (v, depth) => {
     const error = el('p', {class: 'p-error', role: 'alert', id: 'p-edit-error'});
     const field = el(v.long ? 'textarea' : 'input', {spellcheck: 'false', autocomplete: 'off', autocapitalize: 'off',
@@ -36,7 +45,7 @@ document.addEventListener('DOMContentLoaded', () => {
     const commit = async () => {
       if (field.value === v.text) return leave(v.line);
       try {
-        await play.edit('set', {line: v.line, value: field.value});
+        await play.edit('set', {line: v.line, value: v.bytes ? asBytes(field.value) : field.value});
         leave(v.line);
       } catch (e) {
         error.textContent = v.long ? e.message : e.message.replace(/^json line \d+, column \d+: /, '');

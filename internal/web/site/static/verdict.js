@@ -41,7 +41,7 @@
     if (a.state === 'guessed') word = a.candidates[0].sure;
     const form = a.format && a.format !== 'raw' ? `, from ${a.format}` : '';
     return el('p', {class: 'p-state'}, el('span', {class: 'p-mark', 'aria-hidden': 'true'}, mark), ' ', el('b', {}, what(a)), `, ${count(a.size)}${form}: ${word}`,
-      a.errors.length > 0 && `, and reports ${a.errors.length > 1 ? 'errors' : 'an error'}`);
+      a.refusals && ', but Kafka refuses it', a.errors.length > 0 && `, and reports ${a.errors.length > 1 ? 'errors' : 'an error'}`);
   };
   const what = a => {
     if (a.as) return a.what;
@@ -54,6 +54,7 @@
       head(a),
       ...(a.fault ? fault(a.fault, go) : []),
       errors(a.errors, go),
+      a.refusals && el('ul', {class: 'p-codes'}, ...a.refusals.map(text => el('li', {}, text))),
       ...a.hints.map(text => el('p', {class: 'p-cause'}, el('b', {}, 'hint: '), text)),
       !a.explained && el('p', {class: 'p-cause p-wait'}, 'looking for the cause…'),
       candidates(a.candidates, take),
