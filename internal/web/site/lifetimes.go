@@ -31,9 +31,18 @@ func (s *Site) firstWith(x *subject, v int16) catalog.Release {
 // since describes a range of releases: "since 2.4" or "0.11 to 3.9".
 func (s *Site) since(first, last catalog.Release) string {
 	if last == s.codec.Catalog.Latest() || last == catalog.Loaded && first != last {
-		return "since " + string(first)
+		return "since " + firstRelease(first)
 	}
 	return catalog.Span{First: first, Last: last}.Releases()
+}
+
+// firstRelease returns the name of the first release that has something. The catalog does not show what its oldest
+// release has inherited.
+func firstRelease(first catalog.Release) string {
+	if first == catalog.Builtin().Releases()[0].Release {
+		return string(first) + " or earlier"
+	}
+	return string(first)
 }
 
 // lifetime returns the first and the last release that have a version of the

@@ -81,6 +81,9 @@ func folders(dir string) []string {
 // Release returns the relative address of a release's page.
 func (p *page) Release(r catalog.Release) string { return p.To(releaseDir(r)) }
 
+// From returns the name of the first release that has something.
+func (*page) From(first catalog.Release) string { return firstRelease(first) }
+
 // link is a link as templates show it.
 type link struct {
 	Text, Href string // Href is "" if there is no such page
