@@ -31,6 +31,9 @@ func Panes(w io.Writer, d *Doc, o Options) error {
 	return p.close(panes(p, d, o, false))
 }
 
+// longTree is the number of nodes above which the widths of columns do not depend on their contents.
+const longTree = 200
+
 func panes(p *pen, d *Doc, o Options, headings bool) error {
 	p.raw("<div class=\"k-view\">")
 	strip(p, d)
@@ -40,7 +43,7 @@ func panes(p *pen, d *Doc, o Options, headings bool) error {
 	}
 	p.raw(`<pre class="k-grid">`)
 	grid(p, d, o.Rows)
-	p.raw("</pre>\n</div>\n<div class=\"k-fields\">\n")
+	p.raw("</pre>\n</div>\n<div class=\"" + pick(len(d.Tape.Nodes) > longTree, "k-fields k-long", "k-fields") + "\">\n")
 	if headings {
 		p.element("h3", treeHeading)
 	}

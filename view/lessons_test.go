@@ -52,6 +52,9 @@ func TestLessons(t *testing.T) {
 		count(zooDoc(t, g.version, g.hex))
 	}
 	count(oddDoc(t))
+	produced := sampleDoc(t, "ProduceRequest", 13, sample.Typical)
+	produced.Response = sampleDoc(t, "ProduceResponse", 13, sample.Typical).Tape
+	count(produced)
 	lessons := Lessons()
 	for id, n := range used {
 		if lessons[id] == "" {

@@ -199,6 +199,9 @@ func (v *values) whyNumber(it *item) string {
 	case layout.CRC32:
 		return "crcz"
 	}
+	if v.offsetWord(it) != "" {
+		return "asg"
+	}
 	switch it.info.Relation.Kind {
 	case layout.Delta:
 		return "dl"

@@ -136,7 +136,7 @@ func TestRestingPointer(t *testing.T) {
 	p.Focus("#request .k-grid [tabindex='0']")
 	p.Eval(`new Promise(done => {
 		addEventListener('mouseover', () => done());
-		document.querySelector('h1').style.display = 'none';
+		scrollBy(0, document.querySelector('#request .k-grid [data-off="27"]').getBoundingClientRect().top - document.querySelector('h1').getBoundingClientRect().top - 8);
 	})`, nil)
 	wantMarked(t, p, "lit", "00 00 00 38", "size")
 	p.Hover(byteAt(4))

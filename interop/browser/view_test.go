@@ -61,6 +61,25 @@ func TestPlayFolding(t *testing.T) {
 	p.WaitText("#bytes .k-tree .pin", "Name")
 }
 
+// TestPlayTextAndRefusal edits the value of a record as text, and then makes a request that Kafka refuses.
+func TestPlayTextAndRefusal(t *testing.T) {
+	testsize.Further(t)
+	withEngine(t)
+	const value = "TopicData[0].PartitionData[0].Records[0].records[0].value"
+	p := page(t, "Produce/13/index.html#f="+value)
+	p.Wait("document.querySelector('.k-card a[href*=\"#in=\"]')")
+	p.Click(".k-card a[href*='play/']")
+	p.WaitText("#bytes .k-tree .pin", "order")
+	for _, edit := range [][3]string{{value, `"beer"`, `"beer"`}, {value, "coffee", `"coffee"`}, {"Acks", "2", "= 2"}} {
+		p.Eval("kscope.play.place({path: "+quoted(edit[0])+"}, true).then(at => at.node.el.focus())", nil)
+		p.Press(browser.Enter)
+		p.Wait("document.activeElement.closest('.p-edit')")
+		p.Press(edit[1], browser.Enter)
+		p.WaitText(line(edit[0]), edit[2])
+	}
+	p.WaitText(verdict, "INVALID_REQUIRED_ACKS")
+}
+
 // TestCoveredBytes checks the marks of a size and of a checksum.
 func TestCoveredBytes(t *testing.T) {
 	testsize.Further(t)
@@ -87,20 +106,20 @@ func TestStripSelects(t *testing.T) {
 // TestSelectionSurvives follows links to another version, sample and message.
 func TestSelectionSurvives(t *testing.T) {
 	withEngine(t)
-	p := page(t, "Fetch/17/full.html#f=ThrottleTimeMs")
+	p := page(t, "Heartbeat/4/full.html#f=ThrottleTimeMs")
 	follow := func(link, path string) {
 		p.Click(link)
 		p.Wait("location.pathname.endsWith('" + path + "') && document.querySelector('.k-live')")
 	}
 	p.Wait("document.querySelector('.pin')")
-	follow("[aria-label=Versions] [href*='/12/']", "Fetch/12/full.html")
+	follow("[aria-label=Versions] [href*='/2/']", "Heartbeat/2/full.html")
 	p.WaitText("#response .k-tree .pin", "ThrottleTimeMs")
-	follow("[aria-label=Samples] [href*=smallest]", "Fetch/12/smallest.html")
+	follow("[aria-label=Samples] [href*=smallest]", "Heartbeat/2/smallest.html")
 	p.WaitText("#response .k-tree .pin", "ThrottleTimeMs")
 	p.Click("[data-sample]")
 	p.WaitText("article", "random instance")
 	p.WaitText("#response .k-tree .pin", "ThrottleTimeMs")
-	follow("[aria-label=Versions] [href*='/0/']", "Fetch/0/smallest.html") // which lacks the field
+	follow("[aria-label=Versions] [href*='/0/']", "Heartbeat/0/smallest.html") // which lacks the field
 	p.WaitText("article", "random instance")
 	p.Wait("location.hash === '#sample=random:1' && !document.querySelector('#k-notice, .pin')")
 

@@ -129,6 +129,13 @@
     if (leaf) pin(this.at(leaf));
   };
 
+  // breakName lets a long name wrap between its words. The markup has it in one piece, so that it can be searched for.
+  const breakName = name => {
+    if (name.textContent.length < 14) return;
+    const words = name.textContent.split(/(?<=[a-z])(?=[A-Z])|(?<=_)/);
+    name.replaceChildren(...words.flatMap((word, i) => i ? [document.createElement('wbr'), word] : [word]));
+  };
+
   // activate parses a section and adds roles for screen readers: bytes are options
   // of a list, lines are items of a tree.
   const activate = element => {
@@ -141,10 +148,12 @@
     tree.setAttribute('role', 'tree');
     tree.setAttribute('aria-label', `fields of ${title}`);
     for (const {first} of s.leaves) if (!first.hasAttribute('role')) first.setAttribute('role', 'option');
+    const wraps = !tree.closest('#play'); // most rows of the playground have one line
     for (const n of s.nodes) {
       if (n.el.hasAttribute('role')) continue; // renew has kept its line
       n.el.setAttribute('role', 'treeitem');
       n.el.setAttribute('aria-level', n.depth + 1);
+      if (wraps) breakName(n.el.firstElementChild);
       if (fold.isBox(n)) n.el.setAttribute('aria-expanded', 'true');
       if (layerOf(n.el)) n.el.setAttribute('aria-description', layerOf(n.el));
     }
