@@ -29,15 +29,16 @@ type Letter struct {
 	Group            string
 	Exception, Cause string // classes
 	Message          string
+	Deliveries       int64 // to the members of a share group
 	Count            int64 // of the letters with the same classes
 
 	due int64 // the time of the next attempt, in milliseconds
 }
 
 // letterPrefixes begin the names of the headers of Spring Kafka (KafkaHeaders), Spring Cloud Stream,
-// Connect (DeadLetterQueueReporter) and Streams (ExceptionHandlerUtils).
-func letterPrefixes() [5]string {
-	return [...]string{"kafka_dlt-", "kafka_", "x-", "__connect.errors.", "__streams.errors."}
+// Connect (DeadLetterQueueReporter), Streams (ExceptionHandlerUtils), and the broker for share groups (ShareGroupDLQStateManager).
+func letterPrefixes() [6]string {
+	return [...]string{"kafka_dlt-", "kafka_", "x-", "__connect.errors.", "__streams.errors.", "__dlq.errors."}
 }
 
 // ReadHeader adds what a header of a record says about the letter.
@@ -72,8 +73,10 @@ func (l *Letter) setPart(name, value []byte, isUnique bool) {
 		l.From.Index = int32(numberIn(value))
 	case "offset":
 		l.Offset = numberIn(value)
-	case "consumer-group":
+	case "consumer-group", "group":
 		l.Group = text()
+	case "delivery.count":
+		l.Deliveries = numberIn(value)
 	case "connector.name":
 		l.Group = "connect-" + text()
 	case "exception-fqcn", "exception.class.name", "exception":
@@ -104,7 +107,7 @@ func LetterIn(r *record.Record) (l Letter, ok bool) {
 	for name, value, ok := headers.Next(); ok; name, value, ok = headers.Next() {
 		l.set(name, value)
 	}
-	return l, l.From.Topic != "" && cmp.Or(l.Exception, l.Message) != ""
+	return l, l.From.Topic != "" && (cmp.Or(l.Exception, l.Message) != "" || l.Deliveries > 0)
 }
 
 // writesLetters reports whether a client is the one for the dead letters of a task of Connect, which

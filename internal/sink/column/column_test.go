@@ -195,6 +195,8 @@ func TestMatchIsVisible(t *testing.T) {
 		{"value.status:ON_HOLD", "ON_HOLD", nil},
 		{"", "SocketTimeoutException: Read", letter},
 		{"gateway", "Gateway", letter},
+		{"", "Offset rejected", []string{"__dlq.errors.topic", "jobs", "__dlq.errors.delivery.count", "1", "__dlq.errors.message", "Offset rejected"}},
+		{"", "after 5 deliveries", []string{"__dlq.errors.topic", "jobs", "__dlq.errors.delivery.count", "5"}},
 		{"", "boom", []string{"__connect.errors.exception.class.name", "a.DataException", "__connect.errors.exception.message", "boom"}},
 	} {
 		for _, form := range []column.Form{column.Table, column.View} {

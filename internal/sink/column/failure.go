@@ -6,6 +6,7 @@ import (
 
 	"github.com/kscope/kscope/internal/base/lazy"
 	"github.com/kscope/kscope/internal/diagnosis/model"
+	"github.com/kscope/kscope/internal/text/prose"
 	"github.com/kscope/kscope/internal/value"
 )
 
@@ -20,6 +21,9 @@ func FailureOf(headers []value.Header) Failure {
 	var l model.Letter
 	for _, h := range headers {
 		l.ReadHeader(h.Name, h.Value)
+	}
+	if l.Message == "" && l.Deliveries > 0 { // a broker that finishes the letter after a restart has lost the reason
+		l.Message = "given up after " + prose.CountOf(int(l.Deliveries), "delivery", "deliveries")
 	}
 	return Failure{cmp.Or(l.Cause, l.Exception), l.Message}
 }
