@@ -91,6 +91,7 @@ func (a *app) browseCluster(ctx context.Context, p *trafficcmd.Pipeline, source 
 	if p.Values, err = f.values.Decoder(); err != nil {
 		return err
 	}
+	source.GroupConfigs = true
 	codec, config := p.Options.Codec, latestConfig(source)
 	searches := &search.Searches{Codec: codec, Values: p.Values, Decoder: content.NewDecoder(codec, p.Values, false)}
 	defer searches.Close()

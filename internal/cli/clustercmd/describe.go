@@ -18,11 +18,11 @@ import (
 )
 
 const describeHelp = `Describe prints the groups, topics and brokers of a running cluster at once,
-with the facts that kscope ui shows. With a NAME, it prints the members, hosts
-and consumer lag of a group; the groups, changed configs, leaders, replicas and
-ISR of a topic; or the disks and changed configs of a broker. Without its kind,
-NAME stands for all that have it. Topics and groups can be a list with commas,
-and have the wildcards * and ?.
+with the facts that kscope ui shows. With a NAME, it prints the members,
+consumer lag and changed configs of a group; the groups, changed configs, leaders,
+replicas and ISR of a topic; or the disks and changed configs of a broker. Without
+its kind, NAME stands for all that have it. Topics and groups can be a list with
+commas, and have the wildcards * and ?.
 
 For a topic, it also reads the newest 50 records, and prints the formats of their
 keys and values. With --registry, it adds the schemas and their newest versions.
@@ -107,6 +107,14 @@ func showsStatus(ref sheet.Ref, output string) bool {
 	return ref.Kind != sheet.Broker && !isListOfTopics
 }
 
+// showsGroupConfigs reports whether an output has the configs of groups. Lists have them only as JSON.
+func showsGroupConfigs(ref sheet.Ref, output string) bool {
+	if output == "json" {
+		return ref.Kind == sheet.Group || ref.Kind == ""
+	}
+	return ref.Kind == sheet.Group && ref.Name != ""
+}
+
 func isUndecided(g *inventory.Group) bool {
 	return slices.ContainsFunc(g.Flows, func(f inventory.StateJSON) bool { return f.State == flow.NotKnown.String() && !f.Until.IsZero() })
 }
@@ -126,6 +134,7 @@ func (a *app) surveyOnce(ctx context.Context, addrs []string, ref sheet.Ref, f *
 		return nil, err
 	}
 	source.Watch, source.Brief, source.Quorum = true, !showsStatus(ref, f.output), 0
+	source.GroupConfigs = showsGroupConfigs(ref, f.output)
 	source.Pause = func(context.Context) bool { return false }
 	switch {
 	case ref.Kind == sheet.Broker:

@@ -14,6 +14,7 @@ func (c *Cluster) describeConfigs(x *exchange) {
 		}
 		if v.Get("ResourceType").Int() != topicResource {
 			c.describeBroker(v)
+			c.describeGroupConfigs(v)
 			continue
 		}
 		topic := validText(v.Get("ResourceName"))

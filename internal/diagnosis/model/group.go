@@ -29,6 +29,7 @@ type Group struct {
 	Assignor Value[string] // of a classic group
 	Heard    Seen          // the last request of a member
 	Status   Status
+	Settings *Settings
 	Polled   Seen // the last response with its offsets
 	// Missed is the last time in which the rounds of an Asked cluster lacked its members or offsets, up to the beginning of the last one.
 	Missed Period

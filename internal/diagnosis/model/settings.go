@@ -31,14 +31,15 @@ const (
 	FromCluster // at run time, for all brokers
 	FromFile    // the properties of the broker
 	FromDefault
+	FromGroup SettingSource = 8
 )
 
 // String returns a word for the source.
 func (s SettingSource) String() string {
-	return [...]string{"unknown", "topic", "broker", "cluster", "file", "default"}[s]
+	return [...]string{"unknown", "topic", "broker", "cluster", "file", "default", FromGroup: "group"}[s]
 }
 
-// Settings are those of a topic or broker in the last DescribeConfigs, without the secret ones. Topics share
+// Settings are those of a topic, broker or group in the last DescribeConfigs, without the secret ones. Topics share
 // equal settings, so that each takes one word.
 type Settings struct {
 	all []unique.Handle[Setting] // sorted by name
@@ -133,7 +134,7 @@ func sourceIn(setting tape.Value) SettingSource {
 	if setting.Get("IsDefault").Bool() { // only version 0 has it
 		return FromDefault
 	}
-	if s := SettingSource(setting.Get("ConfigSource").Int()); s >= FromTopic && s <= FromDefault {
+	if s := SettingSource(setting.Get("ConfigSource").Int()); s >= FromTopic && s <= FromDefault || s == FromGroup {
 		return s
 	}
 	return FromUnknown

@@ -183,6 +183,7 @@ func (s *sizes) group(g *Group) {
 	if g.key != g.Name {
 		s.Text(g.key)
 	}
+	s.settings(g.Settings)
 	s.evidence(&g.Locks.Again)
 	s.evidence(&g.Locks.Rejections)
 	bounded.Slots(s.Meter, g.members)

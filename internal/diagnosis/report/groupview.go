@@ -12,6 +12,7 @@ import (
 	"github.com/kscope/kscope/internal/diagnosis/model"
 	"github.com/kscope/kscope/internal/diagnosis/signs"
 	"github.com/kscope/kscope/internal/diagnosis/words"
+	"github.com/kscope/kscope/internal/group"
 )
 
 // Group is the state of a group, for pages and metrics.
@@ -88,6 +89,7 @@ type Lag struct {
 	Status                  Status // without a detail; zero if the state of the topic is about other partitions
 	History                 []model.Sample
 	Backlog                 Backlog
+	Position                group.Position
 	// FromStart reports that the group has no offset, so that the lag counts from the start of the log.
 	FromStart bool
 	// HasOlder reports that such a lag has records which the group may have skipped on purpose. Wait leaves them out.
@@ -290,8 +292,8 @@ func lagView(q *check.Pass, u *model.Cursor) Lag {
 	l.Records, _ = u.Lag()
 	b := &l.Backlog
 	b.Expiry, b.Expires = u.Expiry(q.Now)
-	waiting := u.Stored().Waiting
-	b.Records, b.Unexamined = waiting.Most, waiting.Spread()
+	l.Position = u.Stored()
+	b.Records, b.Unexamined = l.Position.Waiting.Most, l.Position.Waiting.Spread()
 	if u.Owner != nil && !u.Owner.Left.Known() {
 		l.Owner, l.OwnerID = u.Owner.Name(), u.Owner.ID
 		if c := u.Owner.Client; c != nil {

@@ -139,9 +139,9 @@ func (d *Diagnosis) stalledAt(s finding.Subject) string {
 	}
 	at := finding.Finding{Subject: s}
 	for _, l := range d.groups[i].Partitions {
-		if l.Trend == "stalled" && l.Committed != nil && l.Topic == cmp.Or(at.Subject.Topic, l.Topic) {
+		if l.Trend == "stalled" && l.Next != nil && l.Topic == cmp.Or(at.Subject.Topic, l.Topic) {
 			at.Subject.Topic = l.Topic
-			at.Offsets = append(at.Offsets, finding.Range{Partition: l.Partition, First: *l.Committed, Last: *l.Committed})
+			at.Offsets = append(at.Offsets, finding.Range{Partition: l.Partition, First: *l.Next, Last: *l.Next})
 		}
 	}
 	return live.RecordsOf(&at)

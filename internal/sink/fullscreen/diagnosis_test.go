@@ -94,8 +94,8 @@ func (fixedItems) Links(int) []tui.Link { return nil }
 
 func TestStalledAt(t *testing.T) {
 	d := Diagnosis{groups: []*inventory.Group{{Name: "g", Partitions: []inventory.Progress{
-		{Topic: "t", Committed: new(int64(5))},
-		{Topic: "t", Partition: 1, Committed: new(int64(20)), LagSum: inventory.LagSum{Trend: "stalled"}},
+		{Topic: "t", Next: new(int64(5))},
+		{Topic: "t", Partition: 1, Committed: new(int64(19)), Next: new(int64(20)), LagSum: inventory.LagSum{Trend: "stalled"}},
 	}}}}
 	for group, want := range map[string]string{"g": `topic == "t" && (partition == 1 && offset >= 20 && offset <= 20)`, "other": ""} {
 		if got := d.stalledAt(finding.Subject{Group: group}); got != want {

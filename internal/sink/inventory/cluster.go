@@ -35,7 +35,7 @@ type Point struct {
 	Value int64
 }
 
-// Setting is a setting of a topic or a broker.
+// Setting is a setting of a topic, a broker or a group.
 type Setting struct {
 	Name   string `json:"name"`
 	Value  string `json:"value"`
@@ -126,6 +126,10 @@ type Group struct {
 	Protocol string `json:"protocol,omitempty"`
 	State    string `json:"state,omitempty"`
 	Assignor string `json:"assignor,omitempty"`
+	// Epoch and AssignmentEpoch are those of group.Group.
+	Epoch           int64     `json:"groupEpoch,omitempty"`
+	AssignmentEpoch int64     `json:"assignmentEpoch,omitempty"`
+	Settings        []Setting `json:"settings,omitempty"` // nil if they are unknown, and for a classic group
 	LagSum
 	Topics     []string          `json:"topics"`
 	Members    []Member          `json:"members"`
@@ -142,11 +146,14 @@ type Group struct {
 
 // Member is a member of a Group.
 type Member struct {
-	ID       string             `json:"memberId"`
-	Instance string             `json:"instanceId,omitempty"`
-	Client   string             `json:"clientId"`
-	Host     string             `json:"host"`
-	Assigned map[string][]int32 `json:"assignment"`
+	ID       string `json:"memberId"`
+	Instance string `json:"instanceId,omitempty"`
+	Client   string `json:"clientId"`
+	Host     string `json:"host"`
+	Work
+	Target    *Work `json:"target,omitempty"` // nil if it has what it is meant to have
+	Epoch     int64 `json:"memberEpoch,omitempty"`
+	IsClassic bool  `json:"classic,omitempty"` // it uses the classic protocol in a group with another one
 	LagSum
 }
 
@@ -167,12 +174,19 @@ type Progress struct {
 	Committed *int64 `json:"committed"`
 	End       *int64 `json:"end"`
 	LagSum
-	Members []string       `json:"memberIds,omitempty"` // several in a share group
-	Next    *int64         `json:"-"`                   // the first unread offset that the log has
+	Members []string       `json:"memberIds,omitempty"`        // several in a share group
+	Oldest  *Offsets       `json:"oldestUnfinished,omitempty"` // in a share group for which records wait
+	Next    *int64         `json:"-"`                          // the offset of the first unread record, if that is certain
 	History []Point        `json:"-"`
 	Backlog report.Backlog `json:"-"`
 	// Owner is the member that reads it. Traffic can show that without an assignment. Its ID is "" if it is unknown.
 	Owner Member `json:"-"`
+}
+
+// Offsets are those between which a record lies, including both.
+type Offsets struct {
+	Least int64 `json:"least"`
+	Most  int64 `json:"most"`
 }
 
 // Topic returns the topic with a name, or nil.

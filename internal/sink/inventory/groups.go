@@ -11,6 +11,7 @@ import (
 	"github.com/kscope/kscope/internal/diagnosis/flow"
 	"github.com/kscope/kscope/internal/diagnosis/model"
 	"github.com/kscope/kscope/internal/diagnosis/report"
+	"github.com/kscope/kscope/internal/group"
 )
 
 // GroupsOf returns the groups of a report in the order of [WorstFirst], with their problems among some incidents.
@@ -76,6 +77,8 @@ func (c *Cluster) addGroup(m *model.Cluster, view *report.Group) {
 		LagSum: lagOf(lags...), Topics: []string{}, Partitions: []Progress{}, Flows: FlowsOf(view), Rebalances: view.Rebalances,
 	}
 	g.History = lists.Each(view.Recent, func(p report.LagPoint) Point { return Point{p.At, p.Records} })
+	g.Epoch, g.AssignmentEpoch = of.Status.Epoch, of.Status.AssignmentEpoch
+	g.Settings = groupSettingsOf(of)
 	if view.IsWorkers {
 		g.Protocol = model.ConnectType
 	}
@@ -93,7 +96,7 @@ func (c *Cluster) addGroup(m *model.Cluster, view *report.Group) {
 		}
 	}
 	for _, l := range lags {
-		g.Partitions, byTopic[l.Topic] = append(g.Partitions, progressOf(m, l, owners[l.Place])), append(byTopic[l.Topic], l)
+		g.Partitions, byTopic[l.Topic] = append(g.Partitions, progressOf(l, owners[l.Place])), append(byTopic[l.Topic], l)
 		for _, id := range owners[l.Place] {
 			byMember[id] = append(byMember[id], l)
 		}
@@ -119,23 +122,20 @@ func (c *Cluster) addGroup(m *model.Cluster, view *report.Group) {
 }
 
 func memberOf(of *model.Member, lag LagSum) Member {
-	m := Member{ID: of.ID, Instance: of.Instance, LagSum: lag}
+	m := Member{ID: of.ID, Instance: of.Instance, Epoch: of.Epoch, IsClassic: of.IsClassic, LagSum: lag}
 	if of.Client != nil {
 		m.Client, m.Host = of.Client.ID, of.Client.Host
 	}
 	if of.Assigned.Known() {
-		m.Assigned = map[string][]int32{}
-		for _, p := range of.Assigned.V {
-			m.Assigned[p.Topic] = append(m.Assigned[p.Topic], p.Index)
-		}
+		m.Work = workOf(of.Assigned.V, of.Tasks)
 	}
-	for _, indexes := range m.Assigned {
-		slices.Sort(indexes)
+	if of.Target != nil {
+		m.Target = new(workOf(of.Target.Assigned, of.Target.Tasks))
 	}
 	return m
 }
 
-func progressOf(m *model.Cluster, l report.Lag, owners []string) Progress {
+func progressOf(l report.Lag, owners []string) Progress {
 	known := func(offset int64) *int64 {
 		if offset < 0 {
 			return nil
@@ -146,8 +146,11 @@ func progressOf(m *model.Cluster, l report.Lag, owners []string) Progress {
 	p := Progress{Topic: l.Topic, Partition: l.Index, Committed: known(l.Committed), End: known(l.End), LagSum: lagOf(l), Members: owners}
 	p.Status, p.Backlog, p.Owner = l.Status, l.Backlog, Member{ID: l.OwnerID, Client: l.Owner, Host: l.OwnerHost}
 	p.History = lists.Each(l.History, func(s model.Sample) Point { return Point{s.At, s.Lag()} })
-	if log := m.Partition(l.Place); log != nil && l.Records > 0 && l.Backlog.Records > 0 {
-		p.Next = new(max(l.Committed, log.Start.V))
+	if offset, ok := l.Position.Record(); ok && l.Records > 0 {
+		p.Next = &offset
+	}
+	if l.Position.Kind == group.Shared && l.Position.Waiting.Most > 0 {
+		p.Oldest = new(Offsets(l.Position.Oldest))
 	}
 	return p
 }

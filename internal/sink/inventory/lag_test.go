@@ -3,19 +3,16 @@ package inventory
 import (
 	"testing"
 
-	"github.com/kscope/kscope/catalog"
 	"github.com/kscope/kscope/internal/diagnosis/model"
 	"github.com/kscope/kscope/internal/diagnosis/report"
 	"github.com/kscope/kscope/internal/traffic"
-	"github.com/kscope/kscope/message"
 )
 
 func TestOlderRecordsLeaveTheTimeLagOfAPartitionUnknown(t *testing.T) {
-	cluster := model.New(message.New(catalog.Builtin(), ""))
 	for _, hasOlder := range []bool{false, true} {
 		l := report.Lag{Committed: -1, End: 653, Records: 653, FromStart: true, HasOlder: hasOlder}
 		l.Wait = model.TimeLag{Method: traffic.Fetched}
-		inTable, inJSON := progressOf(cluster, l, nil).Seconds, backlogOf(l).LagSeconds
+		inTable, inJSON := progressOf(l, nil).Seconds, backlogOf(l).LagSeconds
 		if (inTable == nil) != hasOlder || (inJSON == nil) != hasOlder {
 			t.Errorf("with older records %v: got the time lags %v and %v", hasOlder, inTable, inJSON)
 		}

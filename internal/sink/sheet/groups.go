@@ -2,8 +2,6 @@ package sheet
 
 import (
 	"cmp"
-	"fmt"
-	"maps"
 	"slices"
 	"strings"
 	"time"
@@ -11,7 +9,6 @@ import (
 	"github.com/kscope/kscope/internal/base/lists"
 	"github.com/kscope/kscope/internal/diagnosis/flow"
 	"github.com/kscope/kscope/internal/sink/inventory"
-	"github.com/kscope/kscope/internal/text/prose"
 )
 
 func ofGroups(c *inventory.Cluster, name string) *Sheet {
@@ -24,7 +21,11 @@ func ofGroups(c *inventory.Cluster, name string) *Sheet {
 	}
 	s := about(g)
 	partitions := s.partitionsByTopic(g).without("Host") // the members have their hosts
-	s.Tables = slices.Concat([]*Table{s.members(g)}, tasks(g), []*Table{partitions}, s.access(g.ACLs))
+	s.Tables = slices.Concat([]*Table{s.members(g)}, tasks(g), []*Table{partitions})
+	if g.HasConfigs() {
+		s.Tables = append(s.Tables, settings(g.Settings))
+	}
+	s.Tables = append(s.Tables, s.access(g.ACLs)...)
 	return s
 }
 
@@ -81,8 +82,10 @@ func about(g *inventory.Group) *Sheet {
 	keeping.Text = g.Status.String()
 	s.Facts = []Fact{
 		{"Status", keeping}, {"Lag", s.lag(g.LagSum)}, {"Time lag", timeLag(g.LagSum)}, {"Members", memberCount(g)},
-		{"State", groupState(g)}, {"Protocol", text(g.Protocol)}, {"Assignor", text(g.Assignor)},
+		{"State", groupState(g)}, {"Protocol", protocolOf(g)}, {"Assignor", text(g.Assignor)},
 	}
+	s.Facts = slices.Concat(s.Facts, epochFacts(g), shareFacts(g))
+	s.HasUnread = slices.ContainsFunc(g.Partitions, func(p inventory.Progress) bool { return p.Next != nil || p.Oldest != nil })
 	if !g.OldSince.IsZero() {
 		s.Alerts = []string{"Old values from " + g.OldSince.Format(time.TimeOnly) + ": the last poll could not check this group."}
 	}
@@ -142,47 +145,6 @@ func memberCount(g *inventory.Group) Cell {
 	return count(len(g.Members))
 }
 
-// labels returns a short name for each member, by its id. Members often have the same client id.
-func labels(members []inventory.Member) map[string]string {
-	const idLength = 8
-	name := func(m inventory.Member) string { return cmp.Or(m.Instance, m.Client) }
-	all := map[string]string{}
-	for _, same := range lists.GroupBy(members, name) {
-		for _, m := range same {
-			if all[m.ID] = name(m); len(same) > 1 || name(m) == "" {
-				all[m.ID] = fmt.Sprintf("%s-%.*s", name(m), idLength, strings.TrimPrefix(m.ID, name(m)+"-"))
-			}
-		}
-	}
-	return all
-}
-
-func (s *Sheet) members(g *inventory.Group) *Table {
-	t := &Table{Title: "Members", Empty: "The group has no members.", Columns: []Column{
-		nameColumn("Member", 0), nameColumn("Host", 0), right("Lag", 0), nameColumn("Assignment", 0), left("Member id", 3),
-	}}
-	if g.Members == nil {
-		t.Empty = "The members are unknown."
-	}
-	label := labels(g.Members)
-	for _, m := range g.Members {
-		var parts []string
-		for _, topic := range slices.Sorted(maps.Keys(m.Assigned)) {
-			parts = append(parts, topic+"/"+ranges(m.Assigned[topic]))
-		}
-		assigned := text(cmp.Or(strings.Join(parts, " "), "none"))
-		if m.Assigned == nil {
-			assigned = unknown()
-		} else if len(m.Assigned) > 1 {
-			n := len(slices.Concat(slices.Collect(maps.Values(m.Assigned))...))
-			assigned.summary = prose.Count(n, "partition") + " of " + prose.Count(len(m.Assigned), "topic")
-		}
-		own := lists.Where(g.Partitions, func(p inventory.Progress) bool { return slices.Contains(p.Members, m.ID) })
-		t.add(m.ID, nextRecord(own), text(label[m.ID]), text(m.Host), s.lag(m.LagSum), assigned, Cell{Text: m.ID, Tone: Faint})
-	}
-	return t.withBars("Lag")
-}
-
 // partitionsByTopic returns the partitions of one group, with the lag of each topic.
 func (s *Sheet) partitionsByTopic(g *inventory.Group) *Table {
 	t := s.partitions(g).without("Group")
@@ -195,7 +157,7 @@ func (s *Sheet) partitionsByTopic(g *inventory.Group) *Table {
 
 func (s *Sheet) partitions(groups ...*inventory.Group) *Table {
 	t := &Table{Title: "Partitions", Empty: "No offsets or assignments are known.", Columns: []Column{
-		nameColumn("Group", 4), keyColumn("Partition"), right("Committed", 1), right("End", 1), right("Lag", 0),
+		nameColumn("Group", 4), keyColumn("Partition"), right("Committed", 1), right("Oldest", 1), right("End", 1), right("Lag", 0),
 		right("Records", 3), right("Time lag", 0), left("History", 4), left("Status", 2), nameColumn("Member", 3),
 		nameColumn("Host", 5), left("Topic", 6),
 	}}
@@ -212,7 +174,11 @@ func (s *Sheet) partitions(groups ...*inventory.Group) *Table {
 				keeping = keeping.withSeverity(g.Severity())
 			}
 			owners := strings.Join(lists.Each(p.Members, func(id string) string { return label[id] }), ", ")
-			t.add(name, cmp.Or(next, Ref{Record, name}), link(Group, g.Name), link(Record, name).at(i), number(p.Committed).to(next),
+			offset := number(p.Committed)
+			if !g.IsShared() { // the record at a start offset is usually finished
+				offset = offset.to(next)
+			}
+			t.add(name, cmp.Or(next, Ref{Record, name}), link(Group, g.Name), link(Record, name).at(i), offset, oldest(p),
 				number(p.End), s.lag(p.LagSum), backlog(p), timeLag(p.LagSum), past, keeping,
 				text(cmp.Or(owners, label[p.Owner.ID], p.Owner.Client)), text(p.Owner.Host), link(Topic, p.Topic))
 		}
@@ -220,6 +186,7 @@ func (s *Sheet) partitions(groups ...*inventory.Group) *Table {
 	for _, r := range t.Rows {
 		r.Cells[t.column("History")].Top = top
 	}
+	s.explainStarts(t, groups)
 	return t.withBars("Lag")
 }
 

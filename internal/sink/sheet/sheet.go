@@ -42,6 +42,8 @@ type Sheet struct {
 	Texts    []Text   // after the tables
 	Notes    []string // clauses about the meaning of values
 	Records  Ref      // zero if it has none
+	// HasUnread reports that records wait for its group, also if the first one is not certain.
+	HasUnread bool
 }
 
 // Fact is a value with a label.

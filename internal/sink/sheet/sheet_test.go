@@ -36,8 +36,8 @@ func damaged() *inventory.Cluster {
 			{Name: "a\nb", LagSum: inventory.LagSum{Records: new(int64(900)), Partial: true}},
 			{Name: "abandoned", LagSum: lagging(10_000, ""), Problems: warned},
 			{Name: "billing", LagSum: lagging(55, ""), Problems: warned, Members: []inventory.Member{
-				{ID: "app-0123456789", Client: "app", Assigned: map[string][]int32{"orders": {0, 1, 2, 7}}},
-				{ID: "app-abcdefabcd", Client: "app", Assigned: map[string][]int32{}},
+				{ID: "app-0123456789", Client: "app", Work: inventory.Work{Assigned: map[string][]int32{"orders": {0, 1, 2, 7}}}},
+				{ID: "app-abcdefabcd", Client: "app", Work: inventory.Work{Assigned: map[string][]int32{}}},
 			}, Partitions: []inventory.Progress{
 				{Topic: "orders", Partition: 0, Next: new(int64(3)), LagSum: lagging(50, "")},
 				{Topic: "orders", Partition: 1, Next: new(int64(8)), LagSum: lagging(5, "stalled")},
@@ -83,7 +83,7 @@ func TestLongNamesKeepOffsets(t *testing.T) {
 		}
 	}
 	g := &inventory.Group{
-		Name: "fares", Members: []inventory.Member{{ID: "m", Client: client, Assigned: map[string][]int32{rides: {0, 1}, locks: {0}}}},
+		Name: "fares", Members: []inventory.Member{{ID: "m", Client: client, Work: inventory.Work{Assigned: map[string][]int32{rides: {0, 1}, locks: {0}}}}},
 		Partitions: []inventory.Progress{progress(rides, 0, 1), progress(rides, 1, 9), progress(locks, 0, 5)},
 		TopicLags:  map[string]inventory.LagSum{rides: lagging(10, ""), locks: lagging(5, "")},
 	}

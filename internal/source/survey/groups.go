@@ -72,6 +72,7 @@ func (s *survey) groups(ctx context.Context) {
 			})
 		})
 	})
+	s.describeGroupConfigs()
 }
 
 func (s *survey) describe(ctx context.Context, n *node, kind group.Kind, names []string) {

@@ -181,7 +181,7 @@ func (s *survey) stock(n *node, c *check, x *capture.Exchange, why *obstacle) {
 
 // missingInventory returns the parts of traffic.Survey.Unseen for brokers that have refused a check.
 func (s *survey) missingInventory() (all []string) {
-	for _, c := range []*check{disks, diskGrowth, brokerSettings} {
+	for _, c := range []*check{disks, diskGrowth, brokerSettings, groupSettings} {
 		for _, id := range slices.Sorted(maps.Keys(s.nodes)) {
 			if reason := s.nodes[id].inventory.refusals[c]; reason != "" {
 				all = append(all, c.words+" ("+reason+")")

@@ -54,6 +54,8 @@ type Source struct {
 	Watch bool
 	// Brief leaves out the history, for sinks that show no status of a group.
 	Brief bool
+	// GroupConfigs adds the configs of groups, for sinks that show them.
+	GroupConfigs bool
 	// Reload returns Config again, with the credentials that files have now. It may be nil.
 	Reload func(context.Context) (client.Config, error)
 	// Pause is called after each round. It waits for the next one, or returns false at the end.
@@ -163,6 +165,7 @@ type survey struct {
 	pass       int                 // counts the times that groups were asked
 	commits    map[reading][]int32 // the partitions with an offset
 	unreadable map[string]bool     // topics
+	configured map[string]bool     // the groups whose configs were returned since the last renewal
 	fetched    int64               // bytes
 }
 

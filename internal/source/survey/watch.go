@@ -52,6 +52,7 @@ func (s *survey) renew(ctx context.Context) {
 		s.queues.denied, s.queues.configs = nil, nil
 		maps.DeleteFunc(s.grains, func(name string, _ grain) bool { return s.lacksTopic(name) })
 		s.tails.isDue = true
+		clear(s.configured)
 		s.renewInventory(ctx)
 		s.waves.Together(
 			func() { s.describeCluster(ctx) },
