@@ -162,17 +162,6 @@ func idleShareGroup(g *group) (code string) {
 	return ""
 }
 
-func (b *Broker) alterShareGroupOffsets(r *request) object {
-	g := b.groupOfType(r.Body.Get("groupId").Text(), shareGroup)
-	if code := idleShareGroup(g); code != "" {
-		return object{"errorCode": code}
-	}
-	topics, _ := b.each(r, r.Body.Get("topics").Elements(), commitFields, func(t *topic, p *partition, asked tape.Value, _ object) {
-		g.queues[topicPartition{t.name, asked.Get("partitionIndex").Int()}] = b.newQueue(max(min(asked.Get("startOffset").Int(), p.next), 0))
-	})
-	return object{"responses": topics}
-}
-
 func (b *Broker) deleteShareGroupOffsets(r *request) object {
 	g := b.group(r.Body.Get("groupId").Text())
 	if code := idleShareGroup(g); code != "" {
