@@ -21,6 +21,9 @@ func (e *BusyError) Error() string { return e.text }
 // plan has another effect. Otherwise it returns nil.
 func (p *Plan) Obstacle() error {
 	g := p.Group
+	if len(g.Members) > 0 && p.IsShared() {
+		return &BusyError{fmt.Sprintf("group %q has %s; stop its consumers first. One that has crashed stays a member until its session ends", g.Name, members(g))}
+	}
 	if len(g.Members) > 0 {
 		return &BusyError{fmt.Sprintf("group %q has %s; stop its consumers first. One that has crashed, or has a group.instance.id, "+
 			"stays a member until its session ends", g.Name, members(g))}
@@ -40,6 +43,9 @@ func (p *Plan) Obstacle() error {
 // Consumers usually still run during a preview, so it is no obstacle that they have gone on.
 func (m *Move) exceedsPreview() bool {
 	if m.target.Old == nil || *m.target.Old == m.Old || !m.Changes() {
+		return false
+	}
+	if m.Old <= *m.target.Old && *m.target.Old <= m.Old+m.share.Hidden { // only less is known than in the preview
 		return false
 	}
 	shown := Move{Old: *m.target.Old, New: m.New}
@@ -73,6 +79,9 @@ func (p *Plan) Caveats(ctx context.Context) []string {
 	if p.Changes() == nil {
 		return all
 	}
+	if p.IsShared() {
+		return slices.Concat(all, p.shareCaveats(), p.expiryCaveats(), p.groupCaveats())
+	}
 	return slices.Concat(all, p.startCaveats(ctx), p.undoCaveats(), p.groupCaveats())
 }
 
@@ -86,7 +95,7 @@ func about(moves []*Move, holds func(*Move) bool, format string) []string {
 
 // fallsShort reports whether a move passes fewer records than were asked for.
 func (m *Move) fallsShort() bool {
-	return m.Old != None && m.Records < int64(max(m.target.Shift, -m.target.Shift))
+	return m.Old != None && m.shifted < int64(max(m.target.Shift, -m.target.Shift))
 }
 
 // startCaveats warns of new offsets that the next run of retention leaves outside the log.

@@ -13,6 +13,16 @@ import (
 // object is a struct of a request.
 type object = map[string]any
 
+const alterShares = "AlterShareGroupOffsets"
+
+// writeAPI returns the API that sets the offsets of the group.
+func (p *Plan) writeAPI() string {
+	if p.IsShared() {
+		return alterShares
+	}
+	return "OffsetCommit"
+}
+
 // send writes some moves with one request, and sets their results as far as the response shows them.
 func (p *Plan) send(ctx context.Context, api string, moves []*Move) {
 	if len(moves) == 0 {
@@ -20,9 +30,13 @@ func (p *Plan) send(ctx context.Context, api string, moves []*Move) {
 	}
 	r, isSent, err := p.call(ctx, api, moves)
 	entries := map[string]tape.Value{}
-	for t := range r.Get("Topics").Elements() {
+	list, name := "Topics", "Name"
+	if api == alterShares {
+		list, name = "Responses", "TopicName"
+	}
+	for t := range r.Get(list).Elements() {
 		for entry := range t.Get("Partitions").Elements() {
-			entries[fmt.Sprintf("%s/%d", t.Get("Name").Text(), entry.Get("PartitionIndex").Int())] = entry
+			entries[fmt.Sprintf("%s/%d", t.Get(name).Text(), entry.Get("PartitionIndex").Int())] = entry
 		}
 	}
 	for _, m := range moves {
@@ -46,7 +60,7 @@ func (p *Plan) send(ctx context.Context, api string, moves []*Move) {
 	}
 }
 
-// call sends an OffsetCommit or an OffsetDelete, and returns the body of the response.
+// call sends a request that sets or deletes offsets, and returns the body of the response.
 func (p *Plan) call(ctx context.Context, api string, moves []*Move) (r tape.Value, isSent bool, err error) {
 	conn := p.coordinator.Conn()
 	version := conn.Version(api, schema.Versions{Hi: 9}) // later commits lack the name of the topic
@@ -59,12 +73,18 @@ func (p *Plan) call(ctx context.Context, api string, moves []*Move) (r tape.Valu
 	}
 	// The defaults are those of a tool: no member, no generation and no leader epoch.
 	partition := func(m *Move) object {
+		if api == alterShares {
+			return object{"partitionIndex": m.Partition, "startOffset": m.New}
+		}
 		if m.New == None {
 			return object{"partitionIndex": m.Partition}
 		}
 		return object{"partitionIndex": m.Partition, "committedOffset": m.New, "committedMetadata": m.metadata()}
 	}
 	topics := lists.Each(ByTopic(moves), func(same []*Move) object {
+		if api == alterShares {
+			return object{"topicName": same[0].Topic, "partitions": lists.Each(same, partition)}
+		}
 		return object{"name": same[0].Topic, "partitions": lists.Each(same, partition)}
 	})
 	request, err := json.Marshal(object{"groupId": p.Group.Name, "topics": topics})

@@ -1,8 +1,14 @@
-// Package seek moves the committed offsets of a group.
+// Package seek moves the offsets of a group of any kind.
 //
 // [NewPlan] only reads. It returns the old and the new offset of each partition, or an error if one of them is unknown
 // or the new one is outside the log. [Plan.Write] is the only function that changes the cluster. [Plan.Targets] and
 // [Plan.Undo] are the requests with which a later run applies the plan, or reverts it.
+//
+// # Share groups
+//
+// The old offset of a share group is that of its oldest unfinished record, and not the start offset that Kafka reports, which
+// is late. The group can have finished later records too. A write replaces the states of all records with a start offset, so
+// it can both skip and repeat some, and its undo cannot restore these states. An undo repeats records rather than lose any.
 //
 // # Races
 //

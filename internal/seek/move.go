@@ -5,6 +5,7 @@ import (
 	"strconv"
 
 	"github.com/kscope/kscope/internal/base/lists"
+	"github.com/kscope/kscope/internal/source/topic"
 	"github.com/kscope/kscope/internal/text/prose"
 	"github.com/kscope/kscope/internal/traffic/batch"
 )
@@ -15,9 +16,9 @@ type Move struct {
 	Partition int32
 	Old, New  int64       // offsets, or None
 	Log       batch.Range // as it was measured last
-	// Records is the number of those between both offsets. Unless IsExact is set, it is that of the offsets.
-	Records int64
-	IsExact bool
+	// Skips and Repeats are the records that the group no longer gets, and those that it gets again. Only a share group
+	// can have both.
+	Skips, Repeats Tally
 
 	// These are set by Plan.Write.
 	Result Result
@@ -27,7 +28,23 @@ type Move struct {
 	target      Target
 	topicID     string
 	oldMetadata string
-	planned     int64 // New as the plan has shown it
+	share       topic.Share // beside Old
+	shifted     int64       // the records that it has passed for Target.Shift
+	planned     int64       // New as the plan has shown it
+}
+
+// Tally is a number of records. Unless IsExact is set, it is the highest possible one.
+type Tally struct {
+	Records int64
+	IsExact bool
+}
+
+// Tally returns Skips or Repeats.
+func (m *Move) Tally(d Direction) *Tally {
+	if d == Skipped {
+		return &m.Skips
+	}
+	return &m.Repeats
 }
 
 // Name returns the topic and the partition.
@@ -35,7 +52,7 @@ func (m *Move) Name() string { return fmt.Sprintf("%s/%d", m.Topic, m.Partition)
 
 // Changes reports whether the move has to be written.
 func (m *Move) Changes() bool {
-	return m.Old != m.New || m.metadata() != "" && m.metadata() != m.oldMetadata
+	return m.Old != m.New || m.finishedAhead(m.New) > 0 || m.metadata() != "" && m.metadata() != m.oldMetadata
 }
 
 // metadata returns that of the new commit. It describes the offset that it was committed with, and no other.
@@ -46,11 +63,13 @@ func (m *Move) metadata() string {
 	return m.target.Metadata
 }
 
-// setNew sets the new offset, and estimates the records up to it.
+// setNew sets the new offset, and estimates the records that it skips and repeats.
 func (m *Move) setNew(offset int64) {
 	m.New = offset
-	m.Records = m.between().Len()
-	m.IsExact = m.Records == 0
+	for _, d := range Directions() {
+		n := m.passed(d).Len() + m.unlisted(d)
+		*m.Tally(d) = Tally{n, n == 0}
+	}
 }
 
 // Direction is the effect of a move on the records between its offsets.
@@ -62,10 +81,13 @@ const (
 	Repeated Direction = "repeated"
 )
 
-// Direction returns "" unless the move is from one offset to another.
+// Directions returns both.
+func Directions() []Direction { return []Direction{Skipped, Repeated} }
+
+// Direction returns "" unless the move is from one offset to another, or makes a share group repeat records.
 func (m *Move) Direction() Direction {
 	switch {
-	case m.Old == None || m.New == None || m.Old == m.New:
+	case m.Old == None || m.New == None || m.Old == m.New && m.finishedAhead(m.New) == 0:
 		return ""
 	case m.New > m.Old:
 		return Skipped
@@ -73,12 +95,27 @@ func (m *Move) Direction() Direction {
 	return Repeated
 }
 
-// between returns the offsets that the move passes, as far as the log has them.
-func (m *Move) between() batch.Range {
+// passed returns the offsets that the move skips or repeats, as far as the log has them.
+func (m *Move) passed(d Direction) batch.Ranges {
 	if m.Direction() == "" {
-		return batch.Range{}
+		return nil
 	}
-	return batch.Range{From: max(min(m.Old, m.New), m.Log.From), To: min(max(m.Old, m.New), m.Log.To)}
+	if d == Skipped {
+		return m.share.Finished.Gaps(batch.Range{From: m.Old, To: m.New}).In(m.Log)
+	}
+	all := batch.Ranges{}.With(batch.Range{From: m.New, To: m.Old})
+	for _, r := range m.share.Finished.In(batch.Range{From: m.New, To: m.Log.To}) {
+		all = all.With(r)
+	}
+	return all.In(m.Log)
+}
+
+// unlisted returns how many further records the move can repeat, because a share group may have finished them.
+func (m *Move) unlisted(d Direction) int64 {
+	if d == Skipped || m.Direction() == "" || m.share.Hidden == 0 {
+		return 0
+	}
+	return m.finishedAhead(m.New)
 }
 
 // allows reports whether a consumer can continue at an offset.

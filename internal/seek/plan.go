@@ -28,6 +28,8 @@ type Request struct {
 	Time    int64 // in milliseconds since 1970
 	// Restores marks an undo, which creates a missing group, and takes the start of the log for an offset before it.
 	Restores bool
+	// IsShared demands a share group, and makes an undo create one. Otherwise the group has the kind that it has.
+	IsShared bool
 }
 
 // Target is the new position of a partition, or of several.
@@ -45,6 +47,7 @@ type Plan struct {
 	Group *topic.Group // as it was described last; its kind is "" if it does not exist
 	Moves []*Move      // in the order of the topics and partitions
 
+	kind        group.Kind // Share, or "" for a group with commits
 	restores    bool
 	cluster     *topic.Cluster
 	coordinator *topic.Coordinator
@@ -58,6 +61,9 @@ func NewPlan(ctx context.Context, c *topic.Cluster, r Request) (_ *Plan, err err
 	}
 	p := &Plan{restores: r.Restores, cluster: c, coordinator: c.Coordinator(r.Group)}
 	p.coordinator.MayBeMissing = r.Restores
+	if r.IsShared {
+		p.kind = group.Share
+	}
 	if err = p.describe(ctx); err == nil {
 		err = p.resolve(ctx, r)
 	}
@@ -88,15 +94,19 @@ func checkDistinct(all []Target) error {
 	return nil
 }
 
-// describe sets the group, and returns an error unless that has consumers with committed offsets.
+// describe sets the group, and returns an error unless that has consumers, of the kind that the plan is for.
 func (p *Plan) describe(ctx context.Context) error {
 	g, err := p.coordinator.Describe(ctx)
 	if err != nil {
 		return err
 	}
-	switch p.Group = g; {
-	case g.Kind == group.Share:
-		return fmt.Errorf("%q is a share group, which has no committed offsets; kafka-share-groups.sh --reset-offsets moves its start", g.Name)
+	if p.Group == nil && g.Kind == group.Share {
+		p.kind = group.Share
+	}
+	p.Group = g
+	switch {
+	case g.Kind != "" && p.IsShared() != (g.Kind == group.Share):
+		return fmt.Errorf("%q is a %s group, but the offsets are for one of another kind", g.Name, g.Kind)
 	case g.Protocol != "" && g.Protocol != "consumer":
 		return fmt.Errorf("%q is no consumer group: its members have the protocol %q", g.Name, g.Protocol)
 	}
@@ -119,6 +129,9 @@ func (p *Plan) resolve(ctx context.Context, r Request) error {
 		for t.Topic = range p.Group.Offsets {
 			all = append(all, t)
 		}
+	}
+	if p.IsShared() && slices.ContainsFunc(all, func(t Target) bool { return t.Metadata != "" }) {
+		return fmt.Errorf("%q is a share group, whose offsets have no metadata", p.Group.Name)
 	}
 	if all == nil {
 		return fmt.Errorf("expected a topic after the group; %q has offsets in %s", p.Group.Name, p.readTopics())
@@ -151,6 +164,7 @@ func (p *Plan) addMoves(ctx context.Context, targets []Target, time int64) error
 				return fmt.Errorf("the log of %s is unknown, so nothing is changed: %w", m.Name(), e.Err)
 			}
 			m.Old, m.oldMetadata = p.committed(m), p.commit(m).Metadata
+			m.share = p.commit(m).Share
 			if err := p.place(m, e.At); err != nil {
 				return err
 			}
@@ -198,7 +212,7 @@ func (p *Plan) Changes() []*Move { return lists.Where(p.Moves, (*Move).Changes) 
 
 // Targets returns the request for exactly the offsets of the plan, which a later time or end of a log does not change.
 func (p *Plan) Targets() Request {
-	return Request{Group: p.Group.Name, Restores: p.restores, Targets: lists.Each(p.Moves, func(m *Move) Target {
+	return Request{Group: p.Group.Name, Restores: p.restores, IsShared: p.restores && p.IsShared(), Targets: lists.Each(p.Moves, func(m *Move) Target {
 		return Target{Topic: m.Topic, Partition: m.Partition, Offset: m.New, Metadata: m.metadata(), Old: new(m.Old)}
 	})}
 }

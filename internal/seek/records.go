@@ -19,21 +19,23 @@ const (
 	countBytes  = 32 << 20
 )
 
-// Passing returns the moves that skip records, or those that repeat some.
+// Passing returns the moves that skip records, or those that repeat some, as far as these can be listed.
 func (p *Plan) Passing(d Direction) []*Move {
-	return lists.Where(p.Moves, func(m *Move) bool { return m.Direction() == d && m.Records > 0 })
+	return lists.Where(p.Moves, func(m *Move) bool { return m.Tally(d).Records > 0 && m.passed(d) != nil })
 }
 
 func (m *Move) part() topic.Part { return topic.Part{Topic: m.Topic, Partition: m.Partition} }
 
-// Query returns the query for the records of some moves, the oldest first. The count is for each topic.
-func Query(moves []*Move, count int) topic.Query {
+// Query returns the query for the records that some moves skip or repeat, the oldest first. The count is for each topic.
+func Query(moves []*Move, d Direction, count int) topic.Query {
 	q := topic.Query{
 		Topic: strings.Join(topicsOf(moves), ","), Partition: topic.All, Window: batch.Everything(), Parts: map[topic.Part]batch.Range{},
-		Count: count, CountsIn: topic.EachTopic, Oldest: true,
+		Omitted: map[topic.Part]batch.Ranges{}, Count: count, CountsIn: topic.EachTopic, Oldest: true,
 	}
 	for _, m := range moves {
-		q.Parts[m.part()] = m.between()
+		passed := m.passed(d)
+		q.Parts[m.part()] = passed.Span()
+		q.Omitted[m.part()] = passed.Gaps(passed.Span())
 	}
 	return q
 }
@@ -41,16 +43,23 @@ func Query(moves []*Move, count int) topic.Query {
 // Count reads the records that are skipped or repeated, because markers and compaction take offsets too. The numbers
 // stay inexact if there are too many records, or if they cannot be read.
 func (p *Plan) Count(ctx context.Context) {
-	moves := lists.Where(p.Moves, func(m *Move) bool { return !m.IsExact })
-	if total := lists.Total(moves, func(m *Move) int64 { return m.Records }); total == 0 || total > mostCounted {
+	for _, d := range Directions() {
+		p.count(ctx, d)
+	}
+}
+
+func (p *Plan) count(ctx context.Context, d Direction) {
+	moves := lists.Where(p.Passing(d), func(m *Move) bool { return !m.Tally(d).IsExact })
+	total := lists.Total(moves, func(m *Move) int64 { return m.passed(d).Span().Len() })
+	if total == 0 || total > mostCounted {
 		return
 	}
-	q := Query(moves, topic.All)
+	q := Query(moves, d, topic.All)
 	q.MaxBytes = countBytes
 	found, err := p.read(ctx, q)
 	for _, m := range moves {
 		if passed := found[m.part()]; err == nil && passed.err == nil {
-			m.Records, m.IsExact = passed.records, true
+			*m.Tally(d) = Tally{passed.records + m.unlisted(d), m.share.Hidden == 0}
 		}
 	}
 }
@@ -59,12 +68,17 @@ func (p *Plan) Count(ctx context.Context) {
 // reads them, because a difference of offsets would include markers and compacted records.
 func (p *Plan) shift(ctx context.Context, moves []*Move) error {
 	by := moves[0].target.Shift
-	q := Query(moves, max(by, -by))
+	q := Query(moves, Skipped, max(by, -by))
 	q.Oldest, q.CountsIn = by > 0, topic.EachPartition
 	for _, m := range moves {
 		if !m.allows(m.Old) {
 			return fmt.Errorf("cannot count records from the offset of the group: %w", m.outside(m.Old))
 		}
+		if m.share.Hidden > 0 {
+			return fmt.Errorf("the oldest unfinished record of %s is between the offsets %d and %d, so name an offset instead; it is not certain, because %w",
+				m.Name(), m.Old, m.Old+m.share.Hidden, p.Group.Unread)
+		}
+		q.Omitted[m.part()] = m.share.Finished
 		if q.Parts[m.part()] = (batch.Range{From: m.Old, To: m.Log.To}); by < 0 {
 			q.Parts[m.part()] = batch.Range{From: m.Log.From, To: m.Old}
 		}
@@ -77,13 +91,18 @@ func (p *Plan) shift(ctx context.Context, moves []*Move) error {
 	}
 	for _, m := range moves {
 		passed := found[m.part()]
-		switch m.Records = passed.records; {
+		switch {
 		case passed.records == 0:
 		case by > 0:
-			m.New = passed.offsets.To
+			m.setNew(m.share.Finished.Next(passed.offsets.To)) // a share group would get the finished ones again
+			m.Skips = Tally{passed.records, true}
 		default:
-			m.New = passed.offsets.From
+			m.setNew(passed.offsets.From)
+			if m.share.Finished == nil { // otherwise it repeats these too
+				m.Repeats = Tally{passed.records, true}
+			}
 		}
+		m.shifted = passed.records
 		m.planned = m.New
 	}
 	return nil

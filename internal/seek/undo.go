@@ -9,7 +9,7 @@ import (
 
 // Undo returns the request that restores the old commits.
 func (p *Plan) Undo() Request {
-	return Request{Group: p.Group.Name, Restores: true, Targets: lists.Each(p.Changes(), (*Move).undo)}
+	return Request{Group: p.Group.Name, Restores: true, IsShared: p.IsShared(), Targets: lists.Each(p.Changes(), (*Move).undo)}
 }
 
 func (m *Move) undo() Target {
@@ -27,15 +27,23 @@ const (
 	mayDelete = 1 << 6
 )
 
-// undoCaveats returns where the undo has another result than the old state, or will fail.
+// expiryCaveats returns where the undo has another result than the old state, because the log lacks the old offset.
+func (p *Plan) expiryCaveats() []string {
+	changes := p.Changes()
+	return slices.Concat(
+		about(changes, func(m *Move) bool { return m.isExpired(m.Old) },
+			"the old offset of %s is outside the log, so an undo moves to the start of the log instead"),
+		about(changes, func(m *Move) bool { return m.Old > m.Log.To },
+			"the old offset of %s is outside the log, so an undo removes the offset instead; consumers apply "+p.Reset()+" in both cases"),
+	)
+}
+
+// undoCaveats returns where the undo of commits has another result than the old state, or will fail.
 func (p *Plan) undoCaveats() []string {
 	changes, rights := p.Changes(), p.Group.Operations
 	removes := func(m *Move) bool { return m.undo().Offset == None }
 	all := slices.Concat(
-		about(changes, func(m *Move) bool { return m.isExpired(m.Old) },
-			"the old offset of %s is outside the log, so an undo moves to the start of the log instead"),
-		about(changes, func(m *Move) bool { return m.Old > m.Log.To },
-			"the old offset of %s is outside the log, so an undo removes the offset instead; consumers apply auto.offset.reset in both cases"),
+		p.expiryCaveats(),
 		about(changes, func(m *Move) bool { return slices.Contains(p.Group.Negative[m.Topic], m.Partition) },
 			"the old offset of %s is negative, so it counts as none, and an undo removes the offset instead"),
 	)

@@ -45,10 +45,11 @@ func (p *Plan) Write(ctx context.Context) error {
 	for _, m := range changes {
 		m.Result, m.Reason = NotMoved, "it was not sent after the failure of another partition"
 	}
-	commits := lists.Where(changes, func(m *Move) bool { return m.New != None })
-	p.send(ctx, "OffsetCommit", commits)
+	// A share group loses an offset by getting a negative one.
+	removals, commits := lists.Split(changes, func(m *Move) bool { return m.New == None && !p.IsShared() })
+	p.send(ctx, p.writeAPI(), commits)
 	if have(commits, Accepted) {
-		p.send(ctx, "OffsetDelete", lists.Where(changes, func(m *Move) bool { return m.New == None }))
+		p.send(ctx, "OffsetDelete", removals)
 	}
 	p.settle(ctx)
 	p.tellFollowed()
@@ -102,7 +103,12 @@ func (p *Plan) recheck(ctx context.Context) error {
 		return err
 	}
 	for _, m := range p.Moves {
-		if now := p.committed(m); now != m.Old {
+		now := p.committed(m)
+		if p.IsShared() && now != None && m.Old != None {
+			if hasWorked(topic.Commit{Offset: m.Old, Share: m.share}, p.commit(m)) {
+				return &BusyError{fmt.Sprintf("the state of %s has just changed, so a consumer or a tool still uses group %q", m.Name(), p.Group.Name)}
+			}
+		} else if now != m.Old {
 			return &BusyError{fmt.Sprintf("the offset of %s has just changed from %s to %s, so a consumer or a tool still commits for group %q",
 				m.Name(), Text(m.Old), Text(now), p.Group.Name)}
 		}
@@ -157,7 +163,7 @@ func (p *Plan) settle(ctx context.Context) {
 		for _, m := range expired {
 			m.setNew(m.Log.From)
 		}
-		p.send(ctx, "OffsetCommit", expired)
+		p.send(ctx, p.writeAPI(), expired)
 	}
 }
 
@@ -174,9 +180,13 @@ func (p *Plan) readBack(ctx context.Context) {
 	p.Group = g
 	for _, m := range p.Written() {
 		m.Found = new(p.committed(m))
-		hasMetadata := m.metadata() == "" || m.metadata() == p.commit(m).Metadata
-		switch wasThere := m.Result == Accepted || m.Result == Moved; {
-		case *m.Found == m.New && hasMetadata:
+		wasThere := m.Result == Accepted || m.Result == Moved
+		isWhole := m.metadata() == "" || m.metadata() == p.commit(m).Metadata
+		if p.IsShared() && !wasThere { // the old state can have the same start offset
+			isWhole = isFresh(p.commit(m))
+		}
+		switch {
+		case *m.Found == m.New && isWhole:
 			m.Result, m.Reason = Moved, ""
 		case wasThere && len(g.Members) > 0:
 			m.Result, m.Reason = Overwritten, "a member has joined after the write, and has committed"
@@ -199,7 +209,7 @@ func (p *Plan) checkLogs(ctx context.Context) (expired []*Move) {
 		case err != nil:
 			m.Result, m.Reason = Accepted, err.Error()
 		case !m.allows(m.New):
-			m.Result, m.Reason = Outside, m.outside(m.New).Error()+"; consumers apply auto.offset.reset"
+			m.Result, m.Reason = Outside, m.outside(m.New).Error()+"; consumers apply "+p.Reset()
 			if m.isExpired(m.New) {
 				expired = append(expired, m)
 			}

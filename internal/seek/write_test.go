@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"net"
+	"reflect"
 	"strings"
 	"sync/atomic"
 	"testing"
@@ -165,7 +166,7 @@ func TestRequestsDoNotGrowWithTopics(t *testing.T) {
 		p := n.plan(seek.Request{Group: "billing", Targets: []seek.Target{{Partition: topic.All, Offset: seek.Shifted, Shift: -7}}})
 		p.Count(t.Context())
 		p.Caveats(t.Context())
-		if err := p.Write(t.Context()); err != nil || len(p.Written()) != topics+1 || p.Moves[topics].Records != 6 {
+		if err := p.Write(t.Context()); err != nil || len(p.Written()) != topics+1 || p.Moves[topics].Repeats.Records != 6 {
 			t.Errorf("got %+v and %v", p.Moves[topics], err)
 		}
 		return n.requests.Load()
@@ -191,7 +192,7 @@ func TestUndo(t *testing.T) {
 				t.Fatal(err)
 			}
 			test.change(n)
-			if err := n.plan(undo).Write(t.Context()); err != nil || n.committed() != test.want {
+			if err := n.plan(undo).Write(t.Context()); err != nil || !reflect.DeepEqual(n.committed(), test.want) {
 				t.Errorf("got %+v and %v, want %+v", n.committed(), err, test.want)
 			}
 		})

@@ -19,16 +19,17 @@ import (
 
 type seekFlags struct {
 	*env.ConnectFlags
-	values                    *env.ValueFlags
-	to, output                string
-	old, metadata             []string
-	write, restore, allTopics bool
+	values           *env.ValueFlags
+	to, output       string
+	old, metadata    []string
+	write, allTopics bool
+	restore, share   bool
 }
 
-const seekHelp = `Seek moves the committed offsets of a consumer group, to skip a poison pill or
-all of its consumer lag, or to replay records. It shows the old and new offsets,
-and the first records that are skipped or repeated. Without --write, it changes
-nothing.
+const seekHelp = `Seek moves the offsets of a consumer group or share group, to skip a poison pill
+or all of its consumer lag, or to replay records. It shows the old and new
+offsets, and the first records that are skipped or repeated. Without --write, it
+changes nothing.
 
 OFFSET is that of the next record to read. Several topics and partitions can
 follow each other. A time selects the first record from then on, or else the
@@ -37,8 +38,11 @@ ones. The offset none removes the commit, so that auto.offset.reset applies.
 
 It refuses a group that has members or does not exist, and an offset outside the
 log. It prints the command that undoes the change before it writes, and then
-checks the offsets and the logs again. It works for classic, consumer and
-streams groups; share groups need kafka-share-groups.sh.
+checks the offsets and the logs again.
+
+The old offset of a share group is that of its oldest unfinished record. A write
+forgets which later records are finished, and all delivery counts. An undo
+cannot restore these.
 
 Exit codes: 0 success, 1 the group is in use or has moved, and nothing is
 changed, 2 any other error. After a failed write, it lists the result of each
@@ -63,6 +67,7 @@ func (a *app) seekCommand() *cobra.Command {
 	flags.BoolVar(&f.allTopics, "all-topics", false, "move all topics in which the group has offsets")
 	flags.StringSliceVar(&f.old, "old", nil, "old `offsets` in the preview, one for each partition; refuse to skip other records than it has shown")
 	flags.BoolVar(&f.restore, "restore", false, "for an undo: create the group if it is missing, and take the start of the log for an expired offset")
+	flags.BoolVar(&f.share, "share", false, "for an undo: the group is a share group, also if it has to be created")
 	flags.StringArrayVar(&f.metadata, "metadata", nil, "for an undo: `text` of the metadata of a commit, as TOPIC/PARTITION:BASE64")
 	env.AddOutput(cmd, &f.output, []string{"table", "json"})
 	env.Once(flags, "to")

@@ -53,7 +53,7 @@ func (f *seekFlags) request(args []string, now time.Time) (r seek.Request, err e
 	if len(args) == 0 || args[0] == "" {
 		return r, errors.New("expected a group and a topic after the cluster, such as billing payments/1@6747")
 	}
-	r = seek.Request{Group: args[0], Restores: f.restore}
+	r = seek.Request{Group: args[0], Restores: f.restore, IsShared: f.share}
 	to := seek.Target{Partition: topic.All}
 	if f.to != "" && (len(args) > 1 || f.allTopics) {
 		if r.Time, err = seekPosition(&to, f.to, now); err != nil {
@@ -146,6 +146,9 @@ func seekArguments(r seek.Request) (args, flags []string) {
 	args, flags = []string{r.Group}, []string{"--write"}
 	if r.Restores {
 		flags = append(flags, "--restore")
+	}
+	if r.IsShared {
+		flags = append(flags, "--share")
 	}
 	var old []string
 	for _, t := range r.Targets {

@@ -41,7 +41,7 @@ func (s *seeking) showPlan(ctx context.Context) (err error) {
 		_, err = fmt.Fprintln(s.Out, strings.Join(s.planLines(s.Out.Width()), "\n"))
 	}
 	s.records = map[seek.Direction][]byte{}
-	for _, d := range []seek.Direction{seek.Skipped, seek.Repeated} {
+	for _, d := range seek.Directions() {
 		if moves := s.Passing(d); err == nil && moves != nil {
 			err = s.showRecords(ctx, d, moves)
 		}
@@ -64,7 +64,7 @@ func (s *seeking) planLines(width int) []string {
 		{Title: "START", Right: true, Rank: 1}, {Title: "END", Right: true, Rank: 1}, {Title: "EFFECT"},
 	}}
 	for _, m := range moves {
-		grid.Rows = append(grid.Rows, []string{name(m), seek.Text(m.Old), seek.Text(m.New), seek.Text(m.Log.From), seek.Text(m.Log.To), effectOf(m)})
+		grid.Rows = append(grid.Rows, []string{name(m), seek.Text(m.Old), seek.Text(m.New), seek.Text(m.Log.From), seek.Text(m.Log.To), s.effectOf(m)})
 	}
 	rows := grid.Lines(width)
 	lines := rows[0]
@@ -77,26 +77,33 @@ func (s *seeking) planLines(width int) []string {
 	return lines
 }
 
-func effectOf(m *seek.Move) string {
+func (s *seeking) effectOf(m *seek.Move) string {
 	switch {
 	case !m.Changes():
 		return "no change"
-	case m.Old == m.New:
+	case m.Old == m.New && m.Direction() == "":
 		return "restores the metadata"
 	case m.New == seek.None:
-		return "auto.offset.reset applies"
+		return s.Reset() + " applies"
 	case m.Old == seek.None:
 		return "starts with a lag of " + prose.Number(int(m.Log.To-m.New))
+	case m.Direction() == seek.Skipped && m.Repeats.Records > 0:
+		return "skips " + recordsOf(seek.Skipped, m) + ", repeats " + recordsOf(seek.Repeated, m)
 	case m.Direction() == seek.Skipped:
-		return "skips " + recordsOf(m)
+		return "skips " + recordsOf(seek.Skipped, m)
 	}
-	return "repeats " + recordsOf(m)
+	return "repeats " + recordsOf(seek.Repeated, m)
 }
 
-// recordsOf returns the number of the records that some moves pass.
-func recordsOf(moves ...*seek.Move) string {
-	text := prose.Count(int(lists.Total(moves, func(m *seek.Move) int64 { return m.Records })), "record")
-	if lists.Where(moves, func(m *seek.Move) bool { return !m.IsExact }) != nil {
+// passedBy returns the number of the records that some moves skip or repeat.
+func passedBy(d seek.Direction, moves []*seek.Move) int64 {
+	return lists.Total(moves, func(m *seek.Move) int64 { return m.Tally(d).Records })
+}
+
+// recordsOf is like passedBy, as a part of a sentence.
+func recordsOf(d seek.Direction, moves ...*seek.Move) string {
+	text := prose.Count(int(passedBy(d, moves)), "record")
+	if lists.Where(moves, func(m *seek.Move) bool { return !m.Tally(d).IsExact }) != nil {
 		return "up to " + text
 	}
 	return text
@@ -133,14 +140,14 @@ func (s *seeking) showRecords(ctx context.Context, d seek.Direction, moves []*se
 	f := &recordsFlags{values: s.flags.values, output: s.flags.output}
 	for _, same := range byTopic {
 		e := &excerpt{}
-		f.whole = s.Out.Width() > 0 && lists.Total(same, func(m *seek.Move) int64 { return m.Records }) == 1
+		f.whole = s.Out.Width() > 0 && passedBy(d, same) == 1
 		if e.storedScan, err = s.newScan(o, "", f, nil); err != nil {
 			return err
 		}
 		e.out, e.where = &e.text, func(b *batch.Batch) string { return partitionName(b.Topic, b.Partition) }
 		all[same[0].Topic] = e
 	}
-	r := topicReading{app: s.app, Query: seek.Query(moves, shownRecords)}
+	r := topicReading{app: s.app, Query: seek.Query(moves, d, shownRecords)}
 	r.Result, err = s.cluster.Read(ctx, r.Query, all)
 	for _, e := range all {
 		err = cmp.Or(err, e.Finish())
@@ -163,11 +170,11 @@ func (s *seeking) showExcerpt(d seek.Direction, moves []*seek.Move, e *excerpt) 
 	if s.records[d] = append(s.records[d], e.text.Bytes()...); s.isJSON() {
 		return nil
 	}
-	title := fmt.Sprintf("%s: %s", d, recordsOf(moves...))
+	title := fmt.Sprintf("%s: %s", d, recordsOf(d, moves...))
 	if len(seek.ByTopic(s.Moves)) > 1 {
 		title += " of " + moves[0].Topic
 	}
-	if n := e.Added.Selected; n > 0 && int64(n) < lists.Total(moves, func(m *seek.Move) int64 { return m.Records }) {
+	if n := e.Added.Selected; n > 0 && int64(n) < passedBy(d, moves) {
 		title += fmt.Sprintf("; the first %d:", n)
 	}
 	_, err := fmt.Fprintf(s.Out, "\n%s%s", s.Wrapped(title), &e.text)
@@ -260,10 +267,14 @@ func (s *seeking) showJSON(undo string, failure error) error {
 	}
 	partitions, members := []any{}, []any{}
 	for _, m := range s.Moves {
+		passed := m.Tally(m.Direction())
 		p := map[string]any{
 			"topic": m.Topic, "partition": m.Partition, "old": env.IDJSON(m.Old), "new": env.IDJSON(m.New), "start": m.Log.From, "end": m.Log.To,
-			"effect": orNull(string(m.Direction())), "records": m.Records, "exact": m.IsExact,
+			"effect": orNull(string(m.Direction())), "records": passed.Records, "exact": passed.IsExact,
 			"result": orNull(string(m.Result)), "reason": orNull(m.Reason),
+		}
+		if m.Direction() == seek.Skipped && m.Repeats.Records > 0 {
+			p["alsoRepeats"] = map[string]any{"records": m.Repeats.Records, "exact": m.Repeats.IsExact}
 		}
 		if m.Found != nil {
 			p["found"] = env.IDJSON(*m.Found)
@@ -286,7 +297,7 @@ func (s *seeking) showJSON(undo string, failure error) error {
 	if failure != nil {
 		all["error"] = failure.Error()
 	}
-	for _, d := range []seek.Direction{seek.Skipped, seek.Repeated} {
+	for _, d := range seek.Directions() {
 		records := []json.RawMessage{}
 		for line := range bytes.Lines(s.records[d]) {
 			records = append(records, line)

@@ -252,7 +252,9 @@ func (r *topicReading) noteExtent(isPartial bool) {
 	if r.Partition != topic.All {
 		scope = partitionName(r.Topic, r.Partition)
 	}
-	if r.Group != "" {
+	if r.IsShared {
+		scope += " from the oldest unfinished records of " + r.Group + " on"
+	} else if r.Group != "" {
 		scope += " after the committed offsets of " + r.Group
 	}
 	all := prose.Count(seen.Count, "record") + " in " + scope
@@ -265,7 +267,7 @@ func (r *topicReading) noteExtent(isPartial bool) {
 		if !r.hasCount {
 			r.Note("the newest %s of %s in %s; -n shows more", prose.Count(r.Count, "record"), prose.Count(int(r.Queried), "offset"), scope)
 		}
-	case seen.Count == 0 && offsets > 0 && (r.Window != batch.Everything() || len(r.Ranges) > 0):
+	case seen.Count == 0 && offsets > 0 && (r.Window.Offsets != batch.Unbounded() || r.Window.Times != batch.Unbounded() || len(r.Ranges) > 0):
 		text, _ := r.places(r.Logs)
 		r.Note("no records in this range; the cluster has %s", text)
 	case r.filter == "" && !r.Follow && printed > 0 && printed <= defaultCount: // a short list shows its length

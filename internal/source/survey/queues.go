@@ -11,8 +11,6 @@ import (
 
 	"github.com/kscope/kscope/internal/base/lists"
 	"github.com/kscope/kscope/internal/group"
-	"github.com/kscope/kscope/internal/protocol/partitioner"
-	"github.com/kscope/kscope/internal/protocol/wire"
 	"github.com/kscope/kscope/internal/source/journal"
 	"github.com/kscope/kscope/internal/traffic"
 )
@@ -46,13 +44,8 @@ func (s *survey) noteQueue(name string, o group.Offset) {
 	}
 }
 
-// logOf returns the partition of the log that has a queue. Source: ShareCoordinatorService.partitionFor.
-func (s *survey) logOf(q *queue) int32 {
-	var id [wire.UUIDLen]byte
-	copy(id[:], q.TopicID)
-	key := fmt.Sprintf("%s:%s:%d", q.Group, wire.AppendUUIDText(nil, id[:]), q.Partition)
-	return partitioner.OfGroup(key, len(s.topics[journal.Shares]))
-}
+// logOf returns the partition of the log that has a queue.
+func (s *survey) logOf(q *queue) int32 { return q.Log(len(s.topics[journal.Shares])) }
 
 // readQueues gives the queues of this round their states. It sends nothing in a cluster without share groups.
 func (s *survey) readQueues(ctx context.Context) {

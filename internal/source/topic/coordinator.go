@@ -94,8 +94,11 @@ func (k *Coordinator) attempt(ctx context.Context) (*Group, error) {
 	}
 	g := &Group{Offsets: map[string]map[int32]Commit{}, HidesMembers: k.conn.Version("DescribeGroups", from(0)) < 0}
 	g.Name = k.group
-	if err := k.readMembers(ctx, g); err != nil || g.Kind == group.Share {
-		return g, err
+	if err := k.readMembers(ctx, g); err != nil {
+		return nil, err
+	}
+	if g.Kind == group.Share {
+		return g, k.readShares(ctx, g)
 	}
 	if err := k.readOffsets(ctx, k.conn, k.offsets, g); err != nil {
 		return nil, err

@@ -19,17 +19,21 @@ type Group struct {
 	group.Group
 	// HidesMembers reports that the coordinator has no API which describes classic groups.
 	HidesMembers bool
-	// Offsets has the commits by topic and partition. It is empty for a share group.
+	// Offsets has the commits by topic and partition. A share group can have a topic without any.
 	Offsets map[string]map[int32]Commit
 	// Negative has the partitions of each topic with a committed offset below -1, which Offsets lacks.
 	Negative map[string][]int32
+	// Unread is why the states of the single records of a share group are unknown in some partition, or nil.
+	Unread error
 }
 
-// Commit is the committed offset of a partition.
+// Commit is the committed offset of a partition. For a share group, it is the offset of the oldest record that is not
+// finished, or the lowest one that this can have.
 type Commit struct {
 	Offset    int64 // negative if there is only a pending one
 	Metadata  string
 	IsPending bool // an open transaction has another offset, which replaces this one if it commits
+	Share
 }
 
 // readMembers sets the description of a group. Its kind stays "" if no API describes it.
@@ -132,14 +136,8 @@ func (k *Coordinator) addCommit(g *Group, o group.Offset) error {
 			commit = earlier
 		}
 		commit.IsPending = true
-	case code == unknown, code == denied: // as in a response with all topics
-		return nil
 	case code != "":
-		err := fmt.Errorf("the offset of %s/%d: the broker returned %s", o.Topic, o.Index, code)
-		if reach.IsPermanentCode(k.cluster.Codec.Catalog, code) {
-			return finalError{err}
-		}
-		return err
+		return k.partitionFailure(o, code)
 	case commit.Offset < -1:
 		if g.Negative == nil {
 			g.Negative = map[string][]int32{}
@@ -154,4 +152,17 @@ func (k *Coordinator) addCommit(g *Group, o group.Offset) error {
 	}
 	g.Offsets[o.Topic][o.Index] = commit
 	return nil
+}
+
+// partitionFailure returns the error for the code of an offset, or nil. A response with all topics would leave out those that
+// are deleted or denied, so these are no errors.
+func (k *Coordinator) partitionFailure(o group.Offset, code string) error {
+	if code == "" || code == unknown || code == denied {
+		return nil
+	}
+	err := fmt.Errorf("the offset of %s/%d: the broker returned %s", o.Topic, o.Index, code)
+	if reach.IsPermanentCode(k.cluster.Codec.Catalog, code) {
+		return finalError{err}
+	}
+	return err
 }

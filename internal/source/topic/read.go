@@ -40,9 +40,11 @@ type Query struct {
 	Ranges map[int32]batch.Range
 	// Parts is like Ranges for partitions of different topics, unless it is nil. It also leaves out the logs of the others.
 	Parts map[Part]batch.Range
+	// Omitted leaves out some offsets of some partitions. It may be nil.
+	Omitted map[Part]batch.Ranges
 	// Margin is the number of offsets on each side of a single one that Result.EachAround reads.
 	Margin int64
-	// Group limits the query to the records after the committed offsets of a group, unless it is "".
+	// Group limits the query to the records that a group has not consumed, unless it is "". It replaces Omitted.
 	Group string
 	// Ends leaves out the records that have arrived since another Read; see Result.LogEnds. It may be nil.
 	Ends    map[string]map[int32]int64
@@ -73,6 +75,7 @@ type Gap struct {
 // Result is what a Read has covered.
 type Result struct {
 	Topics      []string
+	IsShared    bool  // the group of the query is a share group
 	Logs        []Gap // the offsets that each partition had at the start
 	Done, Total int64 // offsets of the query
 	// Queried is the number of offsets of the query without its Count. HasMore reports that Count has left out a
@@ -108,7 +111,7 @@ type reader struct {
 	selected         []*topic
 	partitions       []*partition
 	times            batch.Range
-	commits          map[string]map[int32]Commit // of Group
+	consumer         *Group // that of the query
 	sink             batch.Sink
 	matches          matches
 	fetched, offsets int64 // the bytes and the offsets of the batches so far
@@ -344,6 +347,7 @@ func (r *reader) visible(all []batch.Batch) []batch.Batch {
 		case b.Fate == batch.Aborted && r.Committed:
 			r.Aborted += offsets
 		default:
+			b.Window.Omitted = r.Omitted[Part{b.Topic, b.Partition}]
 			kept = append(kept, b)
 		}
 	}

@@ -8,63 +8,101 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/kscope/kscope/internal/base/lists"
+	"github.com/kscope/kscope/internal/group"
 	"github.com/kscope/kscope/internal/text/prose"
+	"github.com/kscope/kscope/internal/traffic/batch"
 )
 
-// selectGroup asks for the offsets of the group, and leaves out the topics in which it has none. That is an error for
-// a topic that the query names, because all of its records would look unconsumed after a typo.
+// selectGroup asks for the offsets of the group, and leaves out the topics in which it has neither one nor a
+// subscription. That is an error for a topic that the query names, because all of its records would look
+// unconsumed after a typo.
 func (r *reader) selectGroup(ctx context.Context) error {
 	k := r.Coordinator(r.Group)
 	g, err := k.Describe(ctx)
-	if k.Release(); err == nil {
-		r.commits = g.Offsets
-	} else if !errors.Is(err, ErrNoGroup) {
+	k.Release()
+	if errors.Is(err, ErrNoGroup) {
+		g = &Group{}
+	} else if err != nil {
 		return err
 	}
-	if len(r.commits) == 0 {
+	topics := lists.Distinct(slices.AppendSeq(g.Topics(), maps.Keys(g.Offsets)))
+	switch {
+	case len(topics) == 0 && g.Kind != "":
+		return fmt.Errorf("the group %q has neither offsets that the user may see, nor members that subscribe to a topic", r.Group)
+	case len(topics) == 0:
 		return fmt.Errorf("no consumer group %q has committed offsets that the user may see; %s lists the groups",
 			r.Group, r.suggested("kscope describe "+strings.Join(r.Addrs, ",")+" groups"))
 	}
+	r.consumer = g
+	r.IsShared = g.Kind == group.Share
+	r.Omitted = map[Part]batch.Ranges{}
 	named := strings.Split(strings.ReplaceAll(r.Topic, " ", ""), ",")
-	isUnread := func(t *topic) bool { return r.commits[t.name] == nil }
+	isUnread := func(t *topic) bool { return !slices.Contains(topics, t.name) }
 	missing := r.Topic
 	if i := slices.IndexFunc(r.selected, func(t *topic) bool { return isUnread(t) && slices.Contains(named, t.name) }); i >= 0 {
 		missing = r.selected[i].name
 	} else if r.selected = slices.DeleteFunc(r.selected, isUnread); len(r.selected) > 0 {
 		return nil
 	}
-	return fmt.Errorf("the group %q has no committed offsets in %s, only in %s", r.Group, missing, someOf(slices.Sorted(maps.Keys(r.commits))))
+	return fmt.Errorf("the group %q has no %ss in %s%s", r.Group, r.offsetNoun(), missing, otherTopics(g, topics))
 }
 
-// skipConsumed removes the offsets before the committed one from those that are wanted.
+// otherTopics returns the end of an error about a topic that is not among those of a group.
+func otherTopics(g *Group, topics []string) string {
+	if len(topics) == len(g.Offsets) {
+		return ", only in " + someOf(topics)
+	}
+	return "; it reads " + someOf(topics)
+}
+
+// offsetNoun returns Kafka's name for an offset of the group.
+func (r *reader) offsetNoun() string {
+	if r.IsShared {
+		return "start offset"
+	}
+	return "committed offset"
+}
+
+// skipConsumed removes the offsets that the group has finished from those that are wanted.
 func (r *reader) skipConsumed(p *partition) {
-	p.want.From = max(p.want.From, r.commits[p.topic.name][p.index].Offset)
+	commit := r.consumer.Offsets[p.topic.name][p.index]
+	p.want.From = max(p.want.From, commit.Offset)
+	r.Omitted[p.part()] = commit.Finished
 }
 
-// noteCommits names the partitions in which a consumer would not continue at a committed offset.
+// noteCommits names the partitions in which a consumer would not continue at the first record that is read.
 func (r *reader) noteCommits(some []*partition) {
 	if r.Group == "" {
 		return
 	}
-	var none, before, beyond []string
+	var none, before, beyond, bounded []string
 	for _, p := range some {
-		commit, ok := r.commits[p.topic.name][p.index]
+		commit, ok := r.consumer.Offsets[p.topic.name][p.index]
+		if n := min(commit.Hidden, p.want.Len()); n > 0 {
+			bounded = append(bounded, fmt.Sprintf("%s in %s", prose.Number(int(n)), p))
+		}
 		switch offset := commit.Offset; {
 		case (!ok || offset < 0) && p.log.Len() > 0:
 			none = append(none, p.String())
-		case ok && offset >= 0 && offset < p.log.From:
-			before = append(before, fmt.Sprintf("%s at %d to %d", p, offset, p.log.From-1))
+		case ok && offset >= 0 && offset+commit.Hidden < p.log.From:
+			before = append(before, fmt.Sprintf("%s at %d to %d", p, offset+commit.Hidden, p.log.From-1))
 		case offset > p.log.To:
 			beyond = append(beyond, p.String())
 		}
 	}
+	if bounded != nil {
+		r.Note(fmt.Sprintf("%s can have finished some of these records, up to %s; which ones is not known, because %v", r.Group, someOf(bounded), r.consumer.Unread))
+	}
 	if none != nil {
-		r.Note(fmt.Sprintf("%s has no committed offset in %s, so all records there are read", r.Group, someOf(none)))
+		r.Note(fmt.Sprintf("%s has no %s in %s, so all records there are read", r.Group, r.offsetNoun(), someOf(none)))
 	}
 	if before != nil {
 		r.Note(fmt.Sprintf("records were deleted before %s consumed them: %s", r.Group, someOf(before)))
 	}
-	if beyond != nil {
+	if beyond != nil && r.IsShared {
+		r.Note(fmt.Sprintf("the start offset of %s is beyond the end of %s", r.Group, someOf(beyond)))
+	} else if beyond != nil {
 		r.Note(fmt.Sprintf("the committed offset of %s is beyond the end of %s, so auto.offset.reset decides where it continues", r.Group, someOf(beyond)))
 	}
 }

@@ -28,14 +28,17 @@ func (r Range) Len() int64 { return max(r.To-r.From, 0) }
 func Unbounded() Range { return Range{math.MinInt64, math.MaxInt64} }
 
 // Window selects records by their offsets, and by their timestamps in milliseconds since 1970.
-type Window struct{ Offsets, Times Range }
+type Window struct {
+	Offsets, Times Range
+	Omitted        Ranges // offsets
+}
 
 // Everything returns the window that selects all records.
-func Everything() Window { return Window{Unbounded(), Unbounded()} }
+func Everything() Window { return Window{Offsets: Unbounded(), Times: Unbounded()} }
 
 // Has reports whether the window selects a record.
 func (w *Window) Has(r *record.Record) bool {
-	return w.Offsets.Has(r.Offset) && w.Times.Has(r.Timestamp)
+	return w.Offsets.Has(r.Offset) && w.Times.Has(r.Timestamp) && (w.Omitted == nil || !w.Omitted.Has(r.Offset))
 }
 
 // Place is a record that a filter has selected.

@@ -1,0 +1,124 @@
+package topic
+
+import (
+	"context"
+	"errors"
+	"fmt"
+
+	"github.com/kscope/kscope/internal/base/lists"
+	"github.com/kscope/kscope/internal/group"
+	"github.com/kscope/kscope/internal/traffic/batch"
+)
+
+// Share is what a share group has in a partition besides the offset of its oldest unfinished record. It is zero for a commit.
+type Share struct {
+	// Start is the start offset that Kafka reports, which is one acknowledgement late.
+	Start int64
+	// Finished has the later offsets that the group has accepted or given up, and Retried those that it has got in vain.
+	Finished, Retried batch.Ranges
+	// Hidden is the highest number of further offsets that can be finished, including the oldest one. See Group.Unread.
+	Hidden int64
+}
+
+// queue is a share group in a partition.
+type queue struct {
+	group.Offset
+	estimate group.Estimate
+}
+
+func (q *queue) part() Part { return Part{q.Topic, q.Index} }
+
+// readShares sets the offsets of a share group: exactly from the log of the share coordinator, or else as bounds.
+func (k *Coordinator) readShares(ctx context.Context, g *Group) error {
+	offsets, err := k.startOffsets(ctx)
+	if err != nil {
+		return err
+	}
+	var all []*queue
+	for _, o := range offsets {
+		if g.Offsets[o.Topic] == nil {
+			g.Offsets[o.Topic] = map[int32]Commit{}
+		}
+		if o.Value >= 0 { // otherwise share.auto.offset.reset applies, or the first acknowledgement is still to come
+			all = append(all, &queue{Offset: o})
+		}
+	}
+	c := k.cluster.fork() // the caller can be in the middle of a Read
+	all, g.Unread = c.readStates(ctx, g, all)
+	if all == nil {
+		return nil
+	}
+	return k.estimate(ctx, c, g, all)
+}
+
+// startOffsets returns those of the group in the topics that the user may see.
+func (k *Coordinator) startOffsets(ctx context.Context) (all []group.Offset, err error) {
+	api := group.Share.OffsetsAPI()
+	version := k.conn.Version(api, from(0))
+	if version < 0 {
+		return nil, finalError{fmt.Errorf("it is a share group, and the broker does not support %s", api)}
+	}
+	// Only a request that names topics can create the log of the share coordinator. This one is about those that are in it.
+	before := k.conn.Harmless
+	k.conn.Harmless = func(name string) bool { return name == api }
+	defer func() { k.conn.Harmless = before }()
+	r, _, err := k.conn.Ask(ctx, api, version, object{"groups": []any{object{"groupId": k.group, "topics": nil}}})
+	if err != nil {
+		return nil, err
+	}
+	groups := group.Reader{}.Offsets(r)
+	if len(groups) == 0 {
+		return nil, fmt.Errorf("the response to %s lacks the group", api)
+	}
+	if err := k.failure(k.cluster.errorName(groups[0].Code)); err != nil {
+		return nil, err
+	}
+	for o := range groups[0].All() {
+		code := k.cluster.errorName(o.Code)
+		if err := k.partitionFailure(o, code); err != nil {
+			return nil, err
+		}
+		if code == "" {
+			all = append(all, o)
+		}
+	}
+	return all, nil
+}
+
+// estimate sets the offsets of some queues from their start offsets and lags. Records can arrive at any time, so a lag only
+// gives bounds together with an end of the log from before it, and one from after it.
+func (k *Coordinator) estimate(ctx context.Context, c *Cluster, g *Group, all []*queue) error {
+	c.addEnds(ctx, all)
+	offsets, err := k.startOffsets(ctx)
+	if err != nil {
+		return err
+	}
+	newer := lists.ByKey(offsets, func(o group.Offset) group.Place { return o.Place })
+	for _, q := range all {
+		o, ok := newer[q.Place]
+		if !ok || o.Value < 0 {
+			return errors.New("its start offsets were removed while they were read")
+		}
+		q.Offset = o
+	}
+	c.addEnds(ctx, all)
+	for _, q := range all {
+		oldest := q.estimate.Oldest
+		g.Offsets[q.Topic][q.Index] = Commit{Offset: oldest.Least, Share: Share{Start: q.Value, Hidden: oldest.Spread()}}
+	}
+	return nil
+}
+
+// addEnds adds the offsets of some queues to their estimates, with the present ends of their logs.
+func (c *Cluster) addEnds(ctx context.Context, all []*queue) {
+	const anyEnd = 1 << 40 // after the start, for a log that is unknown
+	for i, logs := range c.Extents(ctx, lists.Each(all, (*queue).part), -1) {
+		q := all[i]
+		if logs.Err == nil && logs.Extents[0].Err == nil {
+			q.estimate = q.estimate.After(q.Offset, logs.Extents[0].Log.To)
+			continue
+		}
+		// The caller reports the failure if it needs that partition.
+		q.estimate = group.Estimate{Queue: group.Queue{Oldest: group.Range{Least: q.Value, Most: q.Value + anyEnd}}}
+	}
+}

@@ -1,0 +1,63 @@
+package batch
+
+import (
+	"sort"
+
+	"github.com/kscope/kscope/internal/base/lists"
+)
+
+// Ranges are sorted, not empty, and do not touch each other.
+type Ranges []Range
+
+// With returns the ranges with one that does not begin before their end.
+func (all Ranges) With(r Range) Ranges {
+	last := len(all) - 1
+	switch {
+	case r.Len() == 0:
+		return all
+	case last >= 0 && all[last].To == r.From:
+		all[last].To = r.To
+		return all
+	}
+	return append(all, r)
+}
+
+// Has reports whether a number is in one of the ranges.
+func (all Ranges) Has(n int64) bool { return all.Next(n) != n }
+
+// Next returns the first number from one on that the ranges lack.
+func (all Ranges) Next(n int64) int64 {
+	i := sort.Search(len(all), func(i int) bool { return all[i].To > n })
+	if i < len(all) && all[i].Has(n) {
+		return all[i].To
+	}
+	return n
+}
+
+// Len returns the count of their numbers.
+func (all Ranges) Len() int64 { return lists.Total(all, Range.Len) }
+
+// In returns the part of the ranges that is in another one.
+func (all Ranges) In(r Range) (part Ranges) {
+	for _, x := range all {
+		part = part.With(Range{max(x.From, r.From), min(x.To, r.To)})
+	}
+	return part
+}
+
+// Gaps returns the part of another range that the ranges lack.
+func (all Ranges) Gaps(r Range) (gaps Ranges) {
+	for _, x := range all.In(r) {
+		gaps = gaps.With(Range{r.From, x.From})
+		r.From = x.To
+	}
+	return gaps.With(r)
+}
+
+// Span returns the smallest range that has all of them.
+func (all Ranges) Span() Range {
+	if len(all) == 0 {
+		return Range{}
+	}
+	return Range{all[0].From, all[len(all)-1].To}
+}
