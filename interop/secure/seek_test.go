@@ -233,7 +233,7 @@ func (s *secured) repair(t *testing.T, sh shell, admin *lab.Admin, connection st
 	t.Log(report)
 	_, risky, _ := strings.Cut(report, "\n  Risky ")
 	suggested := printed(risky)
-	if out := sh.refused(t, 1, suggested); !strings.Contains(out, "poison pill") || !strings.Contains(out, "stop its consumers") {
+	if out := sh.refused(t, 0, suggested); !strings.Contains(out, "poison pill") || !strings.Contains(out, "stop its consumers") {
 		t.Errorf("%s, with a member:\n%s", suggested, out)
 	}
 	member.Close()

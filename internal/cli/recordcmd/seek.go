@@ -44,8 +44,8 @@ The old offset of a share group is that of its oldest unfinished record. A write
 forgets which later records are finished, and all delivery counts. An undo
 cannot restore these.
 
-Exit codes: 0 success, 1 the group is in use or has moved, and nothing is
-changed, 2 any other error. After a failed write, it lists the result of each
+Exit codes: 0 success, 1 --write is refused, because the group is in use or has
+moved, 2 any other error. After a failed write, it lists the result of each
 partition.`
 
 func (a *app) seekCommand() *cobra.Command {
@@ -115,11 +115,16 @@ func (a *app) seek(ctx context.Context, args []string, f *seekFlags) error {
 		return err
 	}
 	err = s.run(ctx)
-	if _, isBusy := errors.AsType[*seek.BusyError](err); isBusy {
-		a.Tell("kscope: nothing is changed: " + err.Error())
-		return env.ErrDamage
+	_, isBusy := errors.AsType[*seek.BusyError](err)
+	switch {
+	case !isBusy:
+		return err
+	case !f.write: // consumers usually still run during a preview
+		a.Note("--write would be refused now: %v", err)
+		return nil
 	}
-	return err
+	a.Tell("kscope: nothing is changed: " + err.Error())
+	return env.ErrDamage
 }
 
 // run writes a plan that was shown, or prints the command that would.
