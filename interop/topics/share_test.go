@@ -25,6 +25,7 @@ func TestShares(t *testing.T) {
 	f.Create(lab.PlacedTopic("jobs", nil, f.cluster.Nodes))
 	f.produce(f.client(), "jobs", 0, strings.Fields("j0 j1 j2 j3 j4 j5 j6 j7")...)
 	f.SetOffsets("other", "jobs", 1) // creates the log of the group coordinator
+	f.createsNoTopic()
 	f.awaitSeek("workers jobs/0@0 --write --restore --share", "moved group")
 
 	// Only two records are left, with finished ones between and after them.
@@ -49,6 +50,15 @@ func TestShares(t *testing.T) {
 	f.work([]int64{2, 3, 4, 5, 6, 7})
 }
 
+// createsNoTopic asks for the offsets of a share group before the cluster has the log of the share coordinator.
+func (f *fixture) createsNoTopic() {
+	join := &kmsg.ShareGroupHeartbeatRequest{GroupID: "early", MemberID: "AAAAAAAAAAAAAAAAAAAAAQ", SubscribedTopicNames: []string{"missing"}}
+	lab.Ask(f.Admin, join, func(r *kmsg.ShareGroupHeartbeatResponse) error { return kerr.ErrorForCode(r.ErrorCode) })
+	f.expect("jobs --group early", "", "has no start offsets in jobs; it reads missing\nexit status 2")
+	f.Create(lab.PlacedTopic("later", nil, f.cluster.Nodes)) // the controller creates topics in their order
+	f.expect("__share_group_state", "", "lists its topics\nexit status 2")
+}
+
 // withoutState expects bounds for a user who may not read the log of the share coordinator.
 func (f fixture) withoutState() {
 	const login = " --sasl PLAIN --plaintext --user alice --trust-advertised"
@@ -57,6 +67,12 @@ func (f fixture) withoutState() {
 	f.allow(kmsg.ACLResourceTypeGroup, "workers", kmsg.ACLOperationDescribe)
 	f.awaitSeek("workers jobs --to end"+login, "skips up to 6 records")
 	f.expect("--group workers"+login, "j2 j3 j4 j5 j6 j7", "up to 4 in jobs/0")
+	describe, notes := f.command(strings.Fields("group workers" + login)...)
+	describe.Args[1] = "describe"
+	out, _ := describe.Output() // the user lacks other permissions too
+	if !regexp.MustCompile(`jobs/0 +2 +2-6 +8 +2 `).Match(out) {
+		f.Errorf("describe lacks the offsets:\n%s%s", out, notes)
+	}
 	f.expectMove("jobs/0 --to +1"+login, "between the offsets 2 and 6", "exit status 2")
 	f.expectMove("jobs/0@2 --write"+login, "not moved", "GROUP_AUTHORIZATION_FAILED", "exit status 2")
 }

@@ -46,7 +46,7 @@ func (b *Broker) grow(t *topic, n int) {
 // Kafka's, it stays empty.
 const offsetsTopic = "__consumer_offsets"
 
-// sharesTopic exists once a share group has an offset, and has no records either. Tools ask for these offsets only then.
+// sharesTopic exists once a share group has an offset, and has no records either.
 const sharesTopic = "__share_group_state"
 
 func (t *topic) isInternal() bool { return t.name == offsetsTopic || t.name == sharesTopic }

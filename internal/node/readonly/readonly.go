@@ -22,8 +22,6 @@ var ErrNotSent = errors.New("was not sent")
 // Conn is a connection with the versions of its node. It is not safe for concurrent use.
 type Conn struct {
 	*client.Conn
-	// Harmless reports whether an API that can write does not in this cluster. It may be nil.
-	Harmless func(api string) bool
 
 	codec    *message.Codec
 	offer    *client.Offer
@@ -172,7 +170,7 @@ func (c *Conn) check(frame []byte, t *tape.Tape) error {
 		if !rule.When.Holds(t.Body()) {
 			continue
 		}
-		if rule.Effect == catalog.Reads || c.Harmless != nil && c.Harmless(api) {
+		if rule.Effect == catalog.Reads {
 			return nil
 		}
 		return fmt.Errorf("%s %w, because it could have %s", api, ErrNotSent, rule.Text)

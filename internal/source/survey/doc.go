@@ -37,7 +37,6 @@
 //
 // Each request is decoded again before it is sent, and is refused unless the catalog lists it as
 // one that only reads. FindCoordinator is therefore never sent: it creates the internal topics.
-// The exception is DescribeShareGroupOffsets, if the topic that it would create exists.
 //
 // Everything that could not be asked is in the Gaps of the summary, with its obstacle. Brokers
 // leave out the topics, groups and transactions that a user may not see without an error, so the

@@ -12,7 +12,6 @@ import (
 	"github.com/kscope/kscope/capture/tls"
 	"github.com/kscope/kscope/client"
 	"github.com/kscope/kscope/internal/node/readonly"
-	"github.com/kscope/kscope/internal/source/journal"
 	"github.com/kscope/kscope/internal/traffic"
 	"github.com/kscope/kscope/tape"
 )
@@ -104,7 +103,6 @@ func (s *survey) open(ctx context.Context, addr string) (*link, error) {
 		host, _, _ := net.SplitHostPort(addr)
 		l.info.TLS = &tls.Facts{ServerName: host, Decrypted: true}
 	}
-	conn.Harmless = func(api string) bool { return api == "DescribeShareGroupOffsets" && s.topics[journal.Shares] != nil }
 	if s.version(l, "Metadata") < 0 {
 		conn.Close()
 		return nil, fmt.Errorf("%s is no broker that kscope can ask: it does not offer Metadata; for a controller, use kscope quorum doctor", addr)

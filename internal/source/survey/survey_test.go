@@ -336,17 +336,16 @@ func TestProtocols(t *testing.T) {
 	}
 }
 
-func TestCreatesNoTopic(t *testing.T) {
+// ACLs usually hide the internal topic of share groups.
+func TestShareOffsetsWithoutTheirTopic(t *testing.T) {
 	c := newCluster(t, "")
 	c.change(func() { c.groups["billing"].kind = "share" })
-	report, err := c.run(c.source(), 1, nil)
-	if err != nil {
+	if _, err := c.run(c.source(), 1, nil); err != nil {
 		t.Fatal(err)
 	}
-	expect(t, summary(report), "error not-checked: …DescribeShareGroupOffsets was not sent, because it could have created the internal topic…")
 	c.change(func() {
-		if c.sent["DescribeShareGroupOffsets"] > 0 {
-			t.Error("the request was sent")
+		if c.sent["DescribeShareGroupOffsets"] == 0 {
+			t.Error("the request was not sent")
 		}
 	})
 }

@@ -58,10 +58,6 @@ func (k *Coordinator) startOffsets(ctx context.Context) (all []group.Offset, err
 	if version < 0 {
 		return nil, finalError{fmt.Errorf("it is a share group, and the broker does not support %s", api)}
 	}
-	// Only a request that names topics can create the log of the share coordinator. This one is about those that are in it.
-	before := k.conn.Harmless
-	k.conn.Harmless = func(name string) bool { return name == api }
-	defer func() { k.conn.Harmless = before }()
 	r, _, err := k.conn.Ask(ctx, api, version, object{"groups": []any{object{"groupId": k.group, "topics": nil}}})
 	if err != nil {
 		return nil, err
