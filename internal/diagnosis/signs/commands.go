@@ -78,7 +78,15 @@ func SeeStored(q *check.Pass, f *check.Draft, r Record) {
 // SkipRecord adds the command that moves a group past a record. The caller must be certain of the cause.
 func SkipRecord(q *check.Pass, f *check.Draft, u *model.Cursor, offset int64) {
 	skip := finding.Move{Label: "Skip", Effect: "skips the record, which the group then loses", Risk: "the group loses the record"}
-	moveOffsets(q, f, u.Group, nil, []string{fmt.Sprintf("%s@%d", u.Partition.Place, offset+1)}, skip)
+	next := offset + 1
+	// A share group gets all records from its new start offset on, also those that it has finished.
+	if queue := u.Queue(); queue != nil && queue.Oldest == offset {
+		next += queue.Following
+		if queue.Ahead > queue.Following {
+			skip.Risk += ", and gets finished ones again"
+		}
+	}
+	moveOffsets(q, f, u.Group, nil, []string{fmt.Sprintf("%s@%d", u.Partition.Place, next)}, skip)
 }
 
 // MoveToStart adds the command that moves a group to the start of some partitions, as far as they are of the first

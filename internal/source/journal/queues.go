@@ -51,6 +51,8 @@ func (r *Reader) Queue(key QueueKey) (q *traffic.Queue, past []traffic.QueueStat
 	if found.isCut {
 		complete = max(complete, found.past[0].At)
 	}
+	next := found.Oldest + 1
+	found.Following = slices.Clone(found.runs).from(next).oldest(next) - next
 	return &found.Queue, found.past, complete
 }
 

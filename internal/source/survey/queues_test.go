@@ -229,3 +229,18 @@ func TestUnreadStateIsAGap(t *testing.T) {
 		t.Errorf("the time lag is %+v, want at least 200 s", w)
 	}
 }
+
+// A start offset directly after the record would make the group repeat all that it has accepted since.
+func TestSkipPassesFinishedRecords(t *testing.T) {
+	s := newQueueStory(t)
+	s.playPill(3550, func(*story) {
+		s.member("a", true)
+		failing(3550, 20)(s)
+	})
+	s.lags = map[string]int64{"billing": 2}
+	var commands []string
+	for _, f := range s.check().Incidents().Rows() {
+		commands = append(commands, fmt.Sprint(f.Move))
+	}
+	expect(t, strings.Join(commands, " "), fmt.Sprintf("…billing orders/0@%d…", s.next))
+}
