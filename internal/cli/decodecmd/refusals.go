@@ -2,6 +2,7 @@ package decodecmd
 
 import (
 	"encoding/json"
+	"fmt"
 
 	"github.com/kscope/kscope/explain"
 	"github.com/kscope/kscope/internal/protocol/refusal"
