@@ -81,7 +81,7 @@ func builtin() []Column {
 		{Name: "headers", Title: "Headers", Role: Contents, of: headersOf},
 		{Name: "valueFormat", Title: "Format", Role: Minor, of: func(r *reader) any { return string(r.Picker.Value().Format) }},
 		{Name: "valueSchemaId", Title: "Schema", Role: Name, of: func(r *reader) any { return orNil(r.Picker.Value().ID.String()) }},
-		{Name: "exception", Title: "Exception", Role: Contents, of: func(r *reader) any { return orNil(FailureOf(r.Headers).Class) }},
+		{Name: "exception", Title: "Exception", Role: Contents, of: func(r *reader) any { return orNil(FailureOf(r.Headers).reason()) }},
 		{Name: "exceptionMessage", Title: "Message", Role: Contents, of: func(r *reader) any { return orNil(FailureOf(r.Headers).Message) }},
 		{Name: "summary", Title: "Value", otherTitle: "Summary", Role: Summary, plain: plainSummary, of: func(r *reader) any { return r.Picker.Value() }},
 	}

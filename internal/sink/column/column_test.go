@@ -253,3 +253,12 @@ func TestCSV(t *testing.T) {
 		t.Errorf("got %q, want %q", got, want)
 	}
 }
+
+func TestLetterOfABroker(t *testing.T) {
+	letter := recordOf("k", event, "__dlq.errors.topic", "jobs", "__dlq.errors.message", "Offset rejected by client.")
+	for _, name := range []string{"exception", "exceptionMessage"} {
+		if _, line := linesOf(setOf(t, column.Table, name, ""), 0, letter); !strings.Contains(line, "Offset rejected by client.") {
+			t.Errorf("%s: got %q", name, line)
+		}
+	}
+}

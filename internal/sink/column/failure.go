@@ -36,6 +36,9 @@ func (f Failure) String() string {
 	return f.Class + ": " + f.Message
 }
 
+// reason returns the class, or else the message, because the dead letters of a broker have no class.
+func (f Failure) reason() string { return cmp.Or(f.Class, f.Message) }
+
 func (f Failure) shortClass() string { return f.Class[strings.LastIndexByte(f.Class, '.')+1:] }
 
 // wrapping matches what Spring puts before the message of each cause.
