@@ -253,7 +253,7 @@ func (r *topicReading) noteExtent(isPartial bool) {
 		scope = partitionName(r.Topic, r.Partition)
 	}
 	if r.IsShared {
-		scope += " from the oldest unfinished records of " + r.Group + " on"
+		scope += " from the position of " + r.Group + " on"
 	} else if r.Group != "" {
 		scope += " after the committed offsets of " + r.Group
 	}

@@ -49,7 +49,7 @@ func (s State) Summary() string {
 		text = prose.CountOf(s.Matches, "match", "matches")
 	}
 	if s.Group != "" {
-		text += " after the committed offsets of " + s.Group
+		text += " from the position of " + s.Group + " on"
 	}
 	if s.Ascends {
 		end = "oldest"
