@@ -50,6 +50,9 @@ func (s *Sheet) members(g *inventory.Group) *Table {
 	if !slices.ContainsFunc(g.Members, func(m inventory.Member) bool { return m.IsClassic }) {
 		t.without("Protocol")
 	}
+	if slices.ContainsFunc(g.Members, func(m inventory.Member) bool { return m.Tasks != nil }) {
+		t.Columns[t.column("Assignment")].Rank = 2 // it follows from the tasks, so a narrow table can do without it
+	}
 	if !epochsDiffer(g) {
 		t.without("Epoch")
 	}
