@@ -6,7 +6,7 @@ type Queue struct {
 	Oldest Range
 	// Next is the offset at which it would stand if it had finished its records in their order.
 	Next int64
-	// IsRetried reports that the oldest record has been delivered in vain, so that it is no marker.
+	// IsRetried reports that the oldest record has been delivered in vain.
 	IsRetried bool
 }
 
@@ -22,10 +22,14 @@ func (o Offset) InQueue(q Queue, log Log) Position {
 		p.Lag = o.Lag
 	}
 	p.Waiting = log.recordsAmong(min(p.Lag, open))
-	if ahead := q.Next - q.Oldest.Most; ahead > 0 { // the examined records include those that are finished
+	ahead := q.Next - q.Oldest.Most
+	if ahead > 0 { // the examined records include those that are finished
 		p.Waiting.Least = max(min(p.Waiting.Least, log.Records-ahead), 0)
 	}
-	if q.IsRetried {
+	if ahead > 0 && log.First > q.Oldest.Most { // the oldest offset is a marker, and the record after it can be finished
+		p.Waiting.Most = max(min(p.Waiting.Most, log.Records-ahead+max(log.End-log.Read, 0)), p.Waiting.Least)
+		q.Oldest.Most = max(q.Next, log.First+1)
+	} else if q.IsRetried {
 		p.Waiting.Least = max(p.Waiting.Least, min(p.Waiting.Most, 1))
 	}
 	p.Oldest = Range{max(q.Oldest.Least, log.Start), min(max(q.Oldest.Most, log.Start, log.First), log.End-1)}

@@ -27,6 +27,8 @@ type QueueState struct {
 	// Oldest is the offset of the oldest record that is not finished, and Ahead the number of later ones that are.
 	Oldest int64 `json:"oldest"`
 	Ahead  int64 `json:"ahead,omitzero"`
+	// Reached is the offset after the newest record that is known to be finished, and at least Oldest.
+	Reached int64 `json:"reached"`
 	// IsBound reports that it is unknown which of the records are finished, so that the oldest one can be a later one.
 	IsBound bool `json:"bound,omitzero"`
 	// IsSet reports that a tool has set the start offset.

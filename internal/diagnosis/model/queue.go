@@ -116,4 +116,4 @@ func (u *Cursor) Overtaken() time.Time {
 }
 
 // IsBound reports that the oldest record of a share group can be before the offset of a cursor, so that it may not be named.
-func (u *Cursor) IsBound() bool { return u.queue != nil && !u.queue.known().Oldest.IsExact() }
+func (u *Cursor) IsBound() bool { return u.queue != nil && !u.Stored().Oldest.IsExact() }

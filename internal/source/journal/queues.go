@@ -111,7 +111,7 @@ func (q *queue) addUpdate(v tape.Value, now, complete int64) {
 	}
 	isFirst := q.start < 0
 	if isFirst && !q.isNew && 0 < complete && complete < now {
-		q.enter(traffic.QueueState{At: complete, Oldest: start}, true)
+		q.enter(traffic.QueueState{At: complete, Oldest: start, Reached: start}, true)
 		isFirst = false
 	}
 	q.start = max(q.start, start)
@@ -154,6 +154,12 @@ func (q *queue) addLoss(part run, now int64) {
 func (q *queue) state(v tape.Value, now int64) traffic.QueueState {
 	q.runs = q.runs.from(q.start)
 	s := traffic.QueueState{At: now, Oldest: q.runs.oldest(q.start)}
+	s.Reached = s.Oldest
+	for _, r := range q.runs {
+		if r.isFinished() {
+			s.Reached = max(s.Reached, r.last+1)
+		}
+	}
 	finished := q.runs.count(run.isFinished)
 	s.Deliveries = q.runs.at(s.Oldest).deliveries
 	isComplete := q.hasSnapshot

@@ -23,6 +23,7 @@ type queues struct {
 	reading   *inquiry           // has the options of the readers; nil before the first one
 	logs      map[int32]*stretch // each round reads their new records
 	denied    *obstacle          // until the next renewal
+	failures  map[journal.QueueKey]*failures
 	configs   map[string]shareConfig
 	estimates map[journal.QueueKey]group.Estimate
 }
@@ -68,6 +69,7 @@ func (s *survey) readQueues(ctx context.Context) {
 			s.findState(ctx, q, s.queues.logs[index])
 		}
 	}
+	s.checkFailures(ctx)
 	s.readShareConfigs(all)
 }
 

@@ -8,6 +8,7 @@ import (
 	"github.com/kscope/kscope/internal/diagnosis/report"
 	"github.com/kscope/kscope/internal/source/journal"
 	"github.com/kscope/kscope/internal/source/survey"
+	"github.com/kscope/kscope/record"
 )
 
 // The states of records in the log of the share coordinator.
@@ -243,4 +244,39 @@ func TestSkipPassesFinishedRecords(t *testing.T) {
 		commands = append(commands, fmt.Sprint(f.Move))
 	}
 	expect(t, strings.Join(commands, " "), fmt.Sprintf("…billing orders/0@%d…", s.next))
+}
+
+// librdkafka lets the lock of each marker expire, up to the delivery limit.
+func TestUnacknowledgedMarkersAreNoFailures(t *testing.T) {
+	for stop, want := range map[int]string{lastSecond: "", 3400: "warning stalled"} {
+		s := newQueueStory(t)
+		s.member("a", true)
+		for s.now = range lastSecond {
+			if s.now%2 == 0 {
+				s.appendTo(s.topics["orders"][0], record.TransactionalFlag, nil, []byte("x"))
+			} else {
+				s.appendTo(s.topics["orders"][0], record.TransactionalFlag|record.ControlFlag, []byte{0, 0, 0, 1}, make([]byte, 6))
+			}
+			switch {
+			case s.now >= stop:
+			case s.now%2 == 0:
+				s.end(s.now, accepted, 1)
+			default:
+				s.expire()
+			}
+		}
+		s.lags = map[string]int64{"billing": int64(lastSecond - s.oldest - len(s.finished))}
+		r := s.check()
+		got, text := findingsOf(r)
+		if got != want || !strings.Contains(fmt.Sprint(r.Verdict().Limits), "the records that share groups drop") {
+			t.Errorf("with a stop at %d: got %q and %q, want %q and a gap\n%s", stop, got, r.Verdict().Limits, want, text)
+		}
+	}
+}
+
+// expire ends the deliveries of the offsets that have arrived a multiple of the lock duration ago.
+func (s *queueStory) expire() {
+	for deliveries := 1; deliveries <= 6 && s.now > 30*deliveries; deliveries++ {
+		s.end(s.now-30*deliveries, map[bool]int{true: archived, false: released}[deliveries == 6], deliveries)
+	}
 }

@@ -113,7 +113,11 @@ func reportLosses(q *check.Pass, all []loss, verb, reason string) *check.Draft {
 		f.Show("The first is %s, at %s. The newest was %s %s ago",
 			first.record().Address(), words.Clock(from), verb, words.Duration(max(q.Now.Sub(to), time.Second).Round(time.Second)))
 	}
-	if complete := first.cursor.Queue().Complete; complete > 0 {
+	var complete int64
+	for _, l := range all {
+		complete = max(complete, l.cursor.Queue().Complete)
+	}
+	if complete > 0 {
 		say := f.Note
 		if first.First-complete < flow.Strict.Milliseconds() { // they go back to the beginning of the log
 			say = f.Show
