@@ -24,6 +24,7 @@ type queues struct {
 	logs      map[int32]*stretch // each round reads their new records
 	denied    *obstacle          // until the next renewal
 	failures  map[journal.QueueKey]*failures
+	absent    *obstacle // why Metadata lacks the log, or nil
 	configs   map[string]shareConfig
 	estimates map[journal.QueueKey]group.Estimate
 }
@@ -51,10 +52,15 @@ func (s *survey) logOf(q *queue) int32 { return q.Log(len(s.topics[journal.Share
 // readQueues gives the queues of this round their states. It sends nothing in a cluster without share groups.
 func (s *survey) readQueues(ctx context.Context) {
 	all := lists.Where(s.queues.polled, func(q *queue) bool { return s.isSelected(q.offset.Topic) })
-	if len(all) == 0 || !s.TimeLag || s.lacksTopic(journal.Shares) {
+	if len(all) == 0 || !s.TimeLag {
 		return
 	}
-	why := s.queues.denied
+	if !s.lacksTopic(journal.Shares) {
+		s.queues.absent = nil
+	} else if s.queues.absent == nil {
+		s.queues.absent = new(s.whyNoShares())
+	}
+	why := cmp.Or(s.queues.absent, s.queues.denied)
 	if s.FetchLimit == 0 {
 		why = &obstacle{kind: traffic.NotSent, node: -1, reason: "--max-fetch is 0"}
 	}
@@ -71,6 +77,17 @@ func (s *survey) readQueues(ctx context.Context) {
 	}
 	s.checkFailures(ctx)
 	s.readShareConfigs(all)
+}
+
+// whyNoShares returns why Metadata lacks the log of the share coordinator. Brokers leave out a topic that the user may not see.
+func (s *survey) whyNoShares() obstacle {
+	code := s.topicErrors(journal.Shares)[journal.Shares]
+	if !isDenied(code) {
+		return obstacle{kind: traffic.NotSent, node: -1, reason: "the cluster does not offer " + journal.Shares}
+	}
+	why := refusal(deliveries, nil, code)
+	why.reason += " " + journal.Shares
+	return why
 }
 
 // followLogs reads the records that the logs of some queues have got since the last round.

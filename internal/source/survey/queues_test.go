@@ -218,6 +218,16 @@ func TestFinishedRecordDoesNotWait(t *testing.T) {
 	}
 }
 
+func TestHiddenStateIsAGap(t *testing.T) {
+	s := newQueueStory(t)
+	s.play(0, 0, losing(archived, 6))
+	delete(s.topics, journal.Shares)
+	v := s.check().Verdict()
+	if !strings.Contains(fmt.Sprint(v.Limits), "the records that share groups drop") || strings.Contains(v.Text, "No problems found") {
+		t.Errorf("the verdict is %q, with the limits %q", v.Text, v.Limits)
+	}
+}
+
 func TestUnreadStateIsAGap(t *testing.T) {
 	s := newQueueStory(t)
 	s.play(3400, 9999, until(3400))
