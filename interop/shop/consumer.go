@@ -2,25 +2,26 @@ package shop
 
 import (
 	"context"
-	"slices"
 	"sync/atomic"
 	"testing"
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kgo"
-	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"github.com/kscope/kscope/internal/base/pace"
+	"github.com/kscope/kscope/internal/group"
 )
 
 const (
 	shutdownTime = 2 * time.Second // in which a failed consumer is still a member
 	longestPause = time.Minute     // of a back-off
+	slowness     = 3 * orderEvery  // the time that a slow consumer takes for a record
 )
 
 // consumer is a service that commits and counts the records of a topic.
 type consumer struct {
 	group, topic string
+	kind         group.Kind
 	canDecode    func(value []byte) bool
 	count        *atomic.Int64
 	hasJoined    atomic.Bool
@@ -50,14 +51,12 @@ func (s *Shop) supervise(ctx context.Context, c *consumer) error {
 
 // runOnce is the life of a consumer's process. It returns nil after it has left its group at a poison pill.
 func (s *Shop) runOnce(ctx context.Context, c *consumer, run int) error {
-	client, err := s.site.newClient(kgo.ClientID(s.clientID(c.group, run)), kgo.ConsumerGroup(c.group), kgo.ConsumeTopics(c.topic),
-		kgo.DisableAutoCommit(), kgo.OnPartitionsAssigned(func(context.Context, *kgo.Client, map[string][]int32) { c.hasJoined.Store(true) }))
+	m, err := s.join(ctx, c, run)
 	if err != nil {
 		return err
 	}
-	defer client.Close()
-	// A commit for each record of a burst would keep the node busy.
-	if err := c.readToPill(ctx, client, 1+s.Burst/20); err != nil {
+	defer m.leave()
+	if err := s.readToPill(ctx, c, m); err != nil {
 		return err
 	}
 	switch s.Reaction {
@@ -69,40 +68,43 @@ func (s *Shop) runOnce(ctx context.Context, c *consumer, run int) error {
 	return ctx.Err()
 }
 
-// readToPill commits batches of records, up to the first record that it cannot decode.
-func (c *consumer) readToPill(ctx context.Context, client *kgo.Client, batch int) error {
-	// A commit is not canceled, because the broker could store it without its records being counted.
-	committing := kgo.PreCommitFnContext(context.WithoutCancel(ctx), withoutMetadata)
+// batch returns the most records that a consumer polls. A commit for each record of a burst would keep the node busy.
+func (s *Shop) batch() int { return 1 + s.Burst/20 }
+
+// readToPill finishes batches of records, up to the first record that the consumer cannot decode.
+func (s *Shop) readToPill(ctx context.Context, c *consumer, m member) error {
 	for ctx.Err() == nil {
-		fetches := client.PollRecords(ctx, batch)
-		if err := fetches.Err(); err != nil {
+		records, err := m.poll(ctx, s.batch())
+		if err != nil {
 			return err
 		}
-		records := fetches.Records()
-		pill := slices.IndexFunc(records, func(r *kgo.Record) bool { return !c.canDecode(r.Value) })
-		if pill >= 0 {
-			records = records[:pill]
+		decoded, hasPill := s.decode(c, records)
+		if s.isSlow.Load() {
+			_ = pace.Wait(ctx, time.Duration(len(decoded))*slowness) // the loop ends after the commit
 		}
-		if len(records) > 0 {
-			if err := client.CommitRecords(committing, records...); err != nil {
+		if len(decoded) > 0 {
+			// A commit is not canceled, because the broker could store it without its records being counted.
+			if err := m.finish(context.WithoutCancel(ctx), decoded); err != nil {
 				return err
 			}
-			c.count.Add(int64(len(records)))
+			c.count.Add(int64(len(decoded)))
 		}
-		if pill >= 0 {
+		if hasPill {
 			return nil
 		}
 	}
 	return ctx.Err()
 }
 
-// withoutMetadata makes a commit like one of Java's consumer. franz-go adds the random id of the member, which would be in
-// the undo of seek.
-func withoutMetadata(r *kmsg.OffsetCommitRequest) error {
-	for _, topic := range r.Topics {
-		for i := range topic.Partitions {
-			topic.Partitions[i].Metadata = new("")
+// decode returns the records that a consumer processes, and whether it stops after them.
+func (s *Shop) decode(c *consumer, records []*kgo.Record) (decoded []*kgo.Record, stops bool) {
+	for _, r := range records {
+		switch {
+		case c.canDecode(r.Value):
+			decoded = append(decoded, r)
+		case s.Reaction != Releases:
+			return decoded, true
 		}
 	}
-	return nil
+	return decoded, false
 }

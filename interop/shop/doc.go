@@ -1,8 +1,8 @@
 // Package shop runs small shops on a real node, for the tests of the guide, of kscope ui, and of the law below.
 //
 // A [Shop] writes two payments a second, and the consumer group billing reads them. One payment is a poison pill. A
-// [Variant] has all that differs between shops: the consumer's reaction to that record, the hash of keys, the formats,
-// the length of names, the number of partitions and of later records, and the user's distance.
+// [Variant] has all that differs between shops: the kind of group, the consumer's reaction to that record, the hash of keys,
+// the formats, the length of names, the number of partitions and of later records, and the user's distance.
 //
 // # The law
 //
@@ -16,7 +16,14 @@
 //   - After kscope seek and a restart, doctor --group has no such incident that goes on. Doctor --since has one, which is
 //     over and has that record.
 //
-// The test sees only the program and its output. It runs the ten variants of a seed side by side, and takes about four
+// The shops of [OtherFaults] have a consumer that leaves or is slow instead, for each of the four kinds of groups. The law
+// is the same, without the record. For all kinds, these laws hold too:
+//
+//   - Each kscope command that a finding prints ends with the exit code 0.
+//   - When the shop is closed and no records wait, its group has not stopped, with a member or without one.
+//   - Offsets, lags and members equal those of Kafka's tool for that kind.
+//
+// The tests see only the program and its output. Each runs the variants of a seed side by side, and takes several
 // minutes, because the broker dates the commits.
 //
 //	KSCOPE_ALL=1 go test ./shop -seed 7               other variants

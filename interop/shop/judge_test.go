@@ -116,7 +116,11 @@ type law struct {
 
 func (l law) record() string { return fmt.Sprintf("%s/%d@%d", l.Topic(), l.partition, l.offset) }
 
+// isNamedIn reports whether a text names the poison pill. Without one, there is nothing to name.
 func (l law) isNamedIn(text string) bool {
+	if !l.HasPill() {
+		return true
+	}
 	return regexp.MustCompile(regexp.QuoteMeta(l.record()) + `\b`).MatchString(text)
 }
 
@@ -146,6 +150,9 @@ func (l law) only(output string) (incident, error) {
 
 // checkRecord returns an error unless an incident names the poison pill, and has no other record as its cause.
 func (l law) checkRecord(in incident) error {
+	if !l.HasPill() {
+		return l.checkNoPill(in)
+	}
 	for _, f := range in {
 		if f.EffectOf == "" && f.record() != "" && f.record() != l.record() {
 			return fmt.Errorf("the incident names %s, want %s", f.record(), l.record())
@@ -158,6 +165,49 @@ func (l law) checkRecord(in incident) error {
 		return fmt.Errorf("the incident has %s in its evidence, but not in subject and offset", l.record())
 	}
 	return fmt.Errorf("the incident does not name %s", l.record())
+}
+
+// checkNoPill returns an error if an incident blames a record, although all are valid.
+func (l law) checkNoPill(in incident) error {
+	for _, f := range in {
+		if strings.Contains(f.Text, "poison pill") {
+			return fmt.Errorf("all records are valid, but a finding says %q", f.Text)
+		}
+	}
+	return nil
+}
+
+// hasRecord returns an error unless there is one incident, which names the poison pill.
+func (l law) hasRecord(output string) error {
+	in, err := l.only(output)
+	if err != nil {
+		return err
+	}
+	// A loss can have many records, so that its finding has no offset.
+	if !slices.ContainsFunc(in, func(f finding) bool { return l.isNamedIn(f.Evidence) }) {
+		return fmt.Errorf("the incident does not name %s", l.record())
+	}
+	return nil
+}
+
+// atRest returns an error if a group without waiting records has stopped.
+func (l law) atRest(output string) error {
+	for line := range strings.Lines(output) {
+		var row struct {
+			Group string
+			Flows []struct{ State string }
+		}
+		if err := json.Unmarshal([]byte(line), &row); err != nil {
+			return fmt.Errorf("parse %q: %w", line, err)
+		}
+		if row.Group == l.Group() && slices.ContainsFunc(row.Flows, func(f struct{ State string }) bool { return f.State == "stopped" }) {
+			return fmt.Errorf("no records wait, but the group has stopped: %s", line)
+		}
+	}
+	if l.Reaction == shop.Releases {
+		return nil // the dropped record is still reported
+	}
+	return l.afterRepair(output)
 }
 
 func (l law) duringFault(output string) error {
@@ -173,7 +223,7 @@ func (l law) duringFault(output string) error {
 
 // checkFixes returns an error if a fix says to start consumers that run or keep starting. It may say to stop them first.
 func (l law) checkFixes(output string) error {
-	if l.Reaction == shop.Exits {
+	if l.Reaction == shop.Exits || l.Reaction == shop.Leaves {
 		return nil
 	}
 	verb := regexp.MustCompile(`(?i)\b(stop|start) (the|its|a|one of its) (consumer|member)`)
@@ -261,7 +311,7 @@ func (l law) inLines(before, all string) error {
 	incidental, seen := regexp.MustCompile(`\d[\d,.:]*( (s|min)\b)?|\[[a-z-]+\]$`), map[string]bool{}
 	for i, line := range lines[:len(lines)-1] {
 		explanation := incidental.ReplaceAllString(line, "")
-		if seen[explanation] || i > 0 && !l.isNamedIn(line) {
+		if seen[explanation] || i > 0 && !l.isNamedIn(line) || i > 0 && !l.HasPill() {
 			return fmt.Errorf("this line is no new explanation of the record: %s", line)
 		}
 		seen[explanation] = true

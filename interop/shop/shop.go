@@ -5,6 +5,7 @@ import (
 	"encoding/binary"
 	"fmt"
 	"hash/crc32"
+	"sync"
 	"sync/atomic"
 	"testing"
 	"time"
@@ -12,6 +13,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"github.com/kscope/kscope/internal/base/pace"
+	"github.com/kscope/kscope/internal/group"
 )
 
 // The course of a shop is counted in orders, so that each record has the same offset in every run.
@@ -39,6 +41,9 @@ type Shop struct {
 	payments    atomic.Int64 // that are written
 	billed      atomic.Int64 // the payments that billing has committed
 	pill        atomic.Pointer[kgo.Record]
+	isSlow      atomic.Bool // billing takes longer for a payment than the shop does
+	selling     sync.Mutex  // held while an order is written
+	isClosed    bool        // the shop writes no orders; guarded by selling
 	stopBilling func()
 }
 
@@ -49,10 +54,13 @@ func (site *Site) Open(t *testing.T, v Variant) *Shop {
 		site.Create(t, "orders", 2, map[string]string{"max.message.bytes": fmt.Sprint(LargestOrder)})
 	}
 	site.Create(t, v.Topic(), v.Partitions, nil)
+	if v.Kind == group.Share {
+		site.configureGroup(t, v.Group(), "share.auto.offset.reset", "earliest")
+	}
 	s.StartBilling(t)
 	if v.Orders {
-		for _, group := range []string{"mailer", "shipping"} {
-			s.start(t, &consumer{group: group, topic: "orders", canDecode: isJSON, count: new(atomic.Int64)})
+		for _, name := range []string{"mailer", "shipping"} {
+			s.start(t, &consumer{group: name, topic: "orders", canDecode: isJSON, count: new(atomic.Int64)})
 		}
 	}
 	options := []kgo.Opt{kgo.ClientID("checkout")}
@@ -71,14 +79,24 @@ func (s *Shop) StartBilling(t *testing.T) {
 	if s.JSON {
 		canDecode = isJSON
 	}
-	s.stopBilling = s.start(t, &consumer{group: s.Group(), topic: s.Topic(), canDecode: canDecode, count: &s.billed})
+	s.stopBilling = s.start(t, &consumer{group: s.Group(), topic: s.Topic(), kind: s.Kind, canDecode: canDecode, count: &s.billed})
 }
 
 // StopBilling stops the consumer of the payments, and its restarts.
 func (s *Shop) StopBilling(t *testing.T) {
 	s.stopBilling()
 	// A user needs time to type. A history takes a commit right after a member has left for that member's.
-	s.Trade(t, time.Second)
+	_ = pace.Wait(t.Context(), time.Second)
+}
+
+// SlowDown makes billing slower than the shop, or fast again.
+func (s *Shop) SlowDown(isSlow bool) { s.isSlow.Store(isSlow) }
+
+// Close makes the shop stop or resume its orders. No order is being written when it returns.
+func (s *Shop) Close(isClosed bool) {
+	s.selling.Lock()
+	defer s.selling.Unlock()
+	s.isClosed = isClosed
 }
 
 // AwaitPill waits until the shop has traded for some time after the poison pill, and returns that record.
@@ -89,7 +107,11 @@ func (s *Shop) AwaitPill(t *testing.T, age time.Duration) *kgo.Record {
 
 // AwaitBilling waits until billing has committed as many payments as the shop has written, except for the poison pill.
 func (s *Shop) AwaitBilling(t *testing.T) {
-	await(t, "billing has caught up", func() bool { return s.billed.Load() >= s.payments.Load()-1 })
+	pills := int64(0)
+	if s.HasPill() {
+		pills = 1
+	}
+	await(t, "billing has caught up", func() bool { return s.billed.Load() >= s.payments.Load()-pills })
 }
 
 // Trade waits until the shop has written the orders of some time. On a busy machine, that takes longer.
@@ -108,30 +130,46 @@ func await(t *testing.T, event string, hasHappened func() bool) {
 	}
 }
 
-// sell writes each order with its payment.
+// sell writes orders while the shop is open.
 func (s *Shop) sell(ctx context.Context, c *kgo.Client) error {
-	countries := []string{"DE", "FR", "NL"}
-	for ; ; pace.Wait(ctx, orderEvery) {
-		n := firstOrder + s.orders.Load()
-		key, euros := fmt.Append(nil, "order-", n), 10+n*37%90
-		records := []*kgo.Record{{Topic: s.Topic(), Key: key, Value: s.encode(100 * euros)}}
-		if n == firstOrder+SteadyOrders {
-			records[0].Value = s.poison(100 * euros)
-			s.pill.Store(records[0])
-			for i := range int64(s.Burst * s.Partitions) {
-				records = append(records, &kgo.Record{Topic: s.Topic(), Key: fmt.Append(nil, "order-", 100*firstOrder+i), Value: s.encode(1000 + i)})
-			}
-		}
-		s.payments.Add(int64(len(records)))
-		if s.Orders {
-			order := fmt.Appendf(nil, `{"country":%q,"total":%d}`, countries[n%3], euros)
-			records = append([]*kgo.Record{{Topic: "orders", Key: key, Value: order}}, records...)
-		}
-		if err := c.ProduceSync(ctx, records...).FirstErr(); err != nil {
+	for {
+		if err := s.sellOne(ctx, c); err != nil {
 			return err
 		}
-		s.orders.Add(1)
+		if err := pace.Wait(ctx, orderEvery); err != nil {
+			return err
+		}
 	}
+}
+
+// sellOne writes the next order with its payment.
+func (s *Shop) sellOne(ctx context.Context, c *kgo.Client) error {
+	s.selling.Lock()
+	defer s.selling.Unlock()
+	if s.isClosed {
+		return nil
+	}
+	countries := []string{"DE", "FR", "NL"}
+	n := firstOrder + s.orders.Load()
+	key, euros := fmt.Append(nil, "order-", n), 10+n*37%90
+	records := []*kgo.Record{{Topic: s.Topic(), Key: key, Value: s.encode(100 * euros)}}
+	if n == firstOrder+SteadyOrders && s.HasPill() {
+		records[0].Value = s.poison(100 * euros)
+		s.pill.Store(records[0])
+		for i := range int64(s.Burst * s.Partitions) {
+			records = append(records, &kgo.Record{Topic: s.Topic(), Key: fmt.Append(nil, "order-", 100*firstOrder+i), Value: s.encode(1000 + i)})
+		}
+	}
+	s.payments.Add(int64(len(records)))
+	if s.Orders {
+		order := fmt.Appendf(nil, `{"country":%q,"total":%d}`, countries[n%3], euros)
+		records = append([]*kgo.Record{{Topic: "orders", Key: key, Value: order}}, records...)
+	}
+	if err := c.ProduceSync(ctx, records...).FirstErr(); err != nil {
+		return err
+	}
+	s.orders.Add(1)
+	return nil
 }
 
 // encode returns a payment that billing can decode.

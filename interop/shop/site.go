@@ -6,7 +6,9 @@ import (
 	"sync"
 	"testing"
 
+	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kgo"
+	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"github.com/kscope/kscope/interop/lab"
 )
@@ -39,6 +41,20 @@ func (s *Site) Administer(t *testing.T, change func(*lab.Admin)) {
 func (s *Site) Create(t *testing.T, topic string, partitions int, config map[string]string) {
 	replicas := slices.Repeat([][]*lab.Node{s.nodes}, partitions)
 	s.Administer(t, func(a *lab.Admin) { a.Create(lab.PlacedTopic(topic, config, replicas...)) })
+}
+
+// configureGroup sets a config of a group.
+func (s *Site) configureGroup(t *testing.T, name, key, value string) {
+	request := kmsg.NewPtrIncrementalAlterConfigsRequest()
+	request.Resources = []kmsg.IncrementalAlterConfigsRequestResource{{
+		ResourceType: kmsg.ConfigResourceTypeGroupConfig, ResourceName: name,
+		Configs: []kmsg.IncrementalAlterConfigsRequestResourceConfig{{Name: key, Value: &value}},
+	}}
+	s.Administer(t, func(a *lab.Admin) {
+		lab.Ask(a, request, func(r *kmsg.IncrementalAlterConfigsResponse) error {
+			return kerr.ErrorForCode(r.Resources[0].ErrorCode)
+		})
+	})
 }
 
 // Connect returns a client, which is closed at the end of the test.

@@ -5,6 +5,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
 	"sync"
@@ -18,7 +19,11 @@ func check(t *testing.T, err error) {
 }
 
 // user runs kscope against a shop, and stores the outputs in a folder.
-type user struct{ kscope, addr, shop, folder string }
+type user struct {
+	kscope, shop, folder string
+	addr                 string // of the node, or of a slow link to it
+	node                 string
+}
 
 func (u user) file(name string) string { return filepath.Join(u.folder, name) }
 
@@ -55,6 +60,27 @@ func (u user) doctor(t *testing.T, name string, judge func(output string) error,
 		if err := judge(out); err != nil {
 			t.Errorf("doctor %s: %v\n%s\nThe saved check prints:\n%s", strings.Join(flags, " "), err,
 				u.own(outline(out), "\n"), u.own(text, "\n\n"))
+		}
+	})
+}
+
+// printedCommand matches a command in the text of a finding, after its label. A backslash continues it on the next line.
+var printedCommand = regexp.MustCompile(`(?m)^ +(?:[A-Z][a-z]+ +)?(kscope (?:.*\\\n)*.*)$`)
+
+// followCommands runs each command that a check prints, as a shell does.
+func (u user) followCommands(t *testing.T, name string, flags ...string) {
+	text := u.run(t, slices.Concat([]string{"doctor", u.addr, "--explain"}, flags)...)
+	u.write(t, name+".txt", text)
+	u.write(t, "app.log", "INFO the service has started\n") // stands for the user's log in these commands
+	t.Run(name, func(t *testing.T) {
+		for _, found := range printedCommand.FindAllStringSubmatch(text, -1) {
+			cmd := exec.CommandContext(t.Context(), "sh", "-c", found[1])
+			cmd.Dir = u.folder
+			cmd.Env = append(os.Environ(), "PATH="+filepath.Dir(u.kscope)+string(os.PathListSeparator)+os.Getenv("PATH"))
+			if out, err := cmd.CombinedOutput(); err != nil {
+				t.Errorf("%s: %v\n%s", found[1], err, out)
+			}
+			t.Log(found[1])
 		}
 	})
 }

@@ -6,6 +6,8 @@ import (
 	"slices"
 	"strings"
 	"time"
+
+	"github.com/kscope/kscope/internal/group"
 )
 
 // Reaction is what a consumer does at a record that it cannot decode.
@@ -18,11 +20,19 @@ const (
 	Restarts Reaction = "restarts"  // it leaves after two seconds, and is started again after Pause
 	BacksOff Reaction = "backs-off" // like Restarts, but the pause doubles each time, up to a minute
 	Flickers Reaction = "flickers"  // like Restarts, but it leaves at once, so that polls miss it
+	Releases Reaction = "releases"  // in a share group, it releases the record and goes on, until the broker drops that
+)
+
+// The faults of shops without a poison pill. The test causes them.
+const (
+	Leaves Reaction = "leaves" // the consumer is stopped
+	Slows  Reaction = "slows"  // it takes longer for a payment than the shop does
 )
 
 // Variant has the properties of a shop.
 type Variant struct {
-	Name       string // makes the names of the topic and the group unique on a site; can be empty
+	Name       string     // makes the names of the topic and the group unique on a site; can be empty
+	Kind       group.Kind // of billing; classic if empty
 	Reaction   Reaction
 	Pause      time.Duration // before a restart
 	Partitions int           // of the payments
@@ -48,10 +58,48 @@ func Variants(seed uint64) []Variant {
 			return slices.ContainsFunc(all, func(v Variant) bool { return v.CRC32 == crc32 && v.Partitions > 1 })
 		}
 		if spreads(true) && spreads(false) {
-			return all
+			return withKinds(random, all)
 		}
 	}
 }
+
+// withKinds gives the variants of Variants their kinds of groups. Each kind meets a poison pill. A share group only gets
+// consumers that do not restart, because the broker would drop the record after a few restarts.
+func withKinds(random *rand.Rand, all []Variant) []Variant {
+	const notRestarting = 4 // the first variants
+	kinds, committing := group.Kinds(), []group.Kind{group.Classic, group.Consumer, group.Streams}
+	for i, k := range random.Perm(notRestarting) {
+		all[i].Kind = kinds[k]
+	}
+	for i, k := range random.Perm(len(all) - notRestarting) {
+		all[notRestarting+i].Kind = committing[k%len(committing)]
+	}
+	return all
+}
+
+// OtherFaults returns a consumer that leaves and a slow one for each kind of group, and one that releases a poison pill.
+func OtherFaults(seed uint64) []Variant {
+	const withoutBurst = 1<<burstTrait - 1
+	random := rand.New(rand.NewPCG(seed, 1))
+	var all []Variant
+	add := func(kind group.Kind, reaction Reaction) {
+		v := draw(random, reaction, len(all)+1, random.Uint64()&withoutBurst)
+		v.Kind = kind
+		all = append(all, v)
+	}
+	for _, kind := range group.Kinds() {
+		add(kind, Leaves)
+		add(kind, Slows)
+	}
+	add(group.Share, Releases)
+	return all
+}
+
+// HasPill reports whether one of the payments is a poison pill.
+func (v Variant) HasPill() bool { return v.Reaction != Leaves && v.Reaction != Slows }
+
+// burstTrait is the highest bit of the traits of a variant.
+const burstTrait = 5
 
 // draw returns a variant that has a property for each bit of traits.
 func draw(random *rand.Rand, reaction Reaction, number int, traits uint64) Variant {
@@ -64,7 +112,7 @@ func draw(random *rand.Rand, reaction Reaction, number int, traits uint64) Varia
 	if has(4) {
 		v.Partitions = 2 + random.IntN(3)
 	}
-	if has(5) {
+	if has(burstTrait) {
 		v.Burst = 2000 + random.IntN(2000)
 	}
 	return v
