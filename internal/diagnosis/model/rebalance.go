@@ -39,6 +39,8 @@ type Rebalance struct {
 	MovedCount int
 	// First and Last are the members that joined first and last, at these times.
 	First, Last Value[*Member]
+	// IsEmpty reports that the description after it lists no members.
+	IsEmpty bool
 }
 
 // Move is a partition that another member has got.

@@ -88,6 +88,7 @@ func (g *Group) describedRebalance(s Seen, isNewEpoch bool) {
 		return
 	}
 	g.prolong(r, s.At)
+	r.IsEmpty = len(g.members) == 0
 	for _, change := range g.pending {
 		bounded.Append(&r.Changes, g.budget, kindChanges, change)
 	}

@@ -95,6 +95,7 @@ func rebalanceReasons(g *model.Group, role framework.Role) (changes []model.Chan
 		switch {
 		case slices.ContainsFunc(all, func(c model.Change) bool { return c.Kind != model.Rejoined || role.Plans(c.Reason) }):
 			last, changes = r, append(changes, all...)
+		case r.IsEmpty: // a member has come and gone between two polls
 		case r.Generation <= last.Generation+2 && r.At.Sub(last.At) <= secondRoundTime: // of a cooperative rebalance
 		case !g.Obscured: // otherwise, the reason can be in a request that was not read
 			odd, changes = append(odd, r), append(changes, all...)
