@@ -48,6 +48,7 @@ const measure = `async isFirst => {
 	for (const view of views) {
 		const [bytes, fields, grid] = ['.k-bytes', '.k-fields', '.k-grid'].map(s => view.querySelector(s));
 		if (overlap(box(bytes), box(fields))) faults.add('the bytes overlap the tree');
+		if (Math.max(box(bytes).bottom, box(fields).bottom) > box(view).bottom + 1 || !box(grid).height) faults.add('the panes do not fit into the view');
 		if (grid.scrollWidth > grid.clientWidth + 1) faults.add('the grid scrolls sideways');
 		for (const run of grid.querySelectorAll('[data-off]')) {
 			const {fontStyle, fontWeight} = getComputedStyle(run);
@@ -94,31 +95,56 @@ const measure = `async isFirst => {
 	return [...faults].slice(0, 8);
 }`
 
-// TestGeometry measures the byte view on a desktop, a laptop and a phone.
+// inEachWindow runs a test for a desktop, a laptop and a phone. The test calls resize for its page.
+func inEachWindow(t *testing.T, test func(t *testing.T, resize func(*browser.Page), isPhone bool)) {
+	t.Helper()
+	for _, window := range [][2]int{{1440, 900}, {1280, 720}} {
+		t.Run(fmt.Sprintf("%dx%d", window[0], window[1]), func(t *testing.T) {
+			t.Parallel()
+			test(t, func(p *browser.Page) { p.Size(window[0], window[1]) }, false)
+		})
+	}
+	t.Run("390x844", func(t *testing.T) {
+		t.Parallel()
+		test(t, (*browser.Page).Phone, true)
+	})
+}
+
+// TestGeometry measures the byte view on the pages of the site.
 func TestGeometry(t *testing.T) {
 	withEngine(t)
 	pages := drawnPages(t)
-	for _, window := range [][2]int{{1440, 900}, {1280, 720}, {390, 844}} {
-		t.Run(fmt.Sprintf("%dx%d", window[0], window[1]), func(t *testing.T) {
-			t.Parallel()
-			l := open(t)
-			p := l.Page(t, l.server.URL)
-			isPhone := window[0] < 500
-			if isPhone {
-				p.Phone()
-			} else {
-				p.Size(window[0], window[1])
-			}
-			for _, page := range pages {
-				p.Open(page.path)
-				p.Wait("document.querySelector('.k-live .k-strip')")
-				var faults []string
-				p.Eval(fmt.Sprintf("(%s)(%t)", measure, !page.isBelow && !isPhone), &faults)
-				for _, fault := range faults {
-					t.Errorf("%.40s: %s", page.path, fault)
-				}
-			}
-		})
+	inEachWindow(t, func(t *testing.T, resize func(*browser.Page), isPhone bool) {
+		l := open(t)
+		p := l.Page(t, l.server.URL)
+		resize(p)
+		for _, page := range pages {
+			p.Open(page.path)
+			wantDrawn(t, p, page.path, !page.isBelow && !isPhone)
+		}
+	})
+}
+
+// TestLiveGeometry measures the byte view of an exchange on the live page.
+func TestLiveGeometry(t *testing.T) {
+	inEachWindow(t, func(t *testing.T, resize func(*browser.Page), isPhone bool) {
+		p := livePage(t, 3)
+		resize(p)
+		p.Click("#l-rows .l-row")
+		p.WaitText("#l-detail h2", "Metadata")
+		p.Click("[data-do=bytes]")
+		wantDrawn(t, p, "the live page", !isPhone)
+	})
+}
+
+// wantDrawn reports the faults in the geometry of the open page.
+func wantDrawn(t *testing.T, p *browser.Page, name string, hasBytesFirst bool) {
+	t.Helper()
+	p.Wait("document.querySelector('.k-live .k-strip')")
+	var faults []string
+	p.Eval(fmt.Sprintf("(%s)(%t)", measure, hasBytesFirst), &faults)
+	for _, fault := range faults {
+		t.Errorf("%.40s: %s", name, fault)
 	}
 }
 
