@@ -82,6 +82,9 @@ func (s *Shop) readToPill(ctx context.Context, c *consumer, m member) error {
 		if s.isSlow.Load() {
 			_ = pace.Wait(ctx, time.Duration(len(decoded))*slowness) // the loop ends after the commit
 		}
+		for s.isHeld.Load() && ctx.Err() == nil {
+			_ = pace.Wait(ctx, orderEvery)
+		}
 		if len(decoded) > 0 {
 			// A commit is not canceled, because the broker could store it without its records being counted.
 			if err := m.finish(context.WithoutCancel(ctx), decoded); err != nil {

@@ -162,13 +162,12 @@ func followRest(t *testing.T, u user, s *shop.Shop) {
 	if s.Reaction != shop.Leaves {
 		return // Kafka's tools are slow, and one shop of each kind is enough
 	}
-	u.compareWithKafka(t, "tools-with-member", s, true)
+	s.Hold(true)
 	s.Close(false)
-	s.StopBilling(t)
 	s.Trade(t, 2*time.Second)
 	s.Close(true)
-	u.compareWithKafka(t, "tools-with-lag", s, false)
-	s.StartBilling(t)
+	u.compareWithKafka(t, s)
+	s.Hold(false)
 	s.AwaitBilling(t)
 	s.StopBilling(t)
 	check(t, pace.Wait(t.Context(), tolerance+poll))

@@ -6,6 +6,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"github.com/kscope/kscope/internal/base/pace"
 	"github.com/kscope/kscope/internal/group"
 )
 
@@ -29,8 +30,11 @@ func (s *Shop) join(ctx context.Context, c *consumer, run int) (member, error) {
 		// In the strict mode, the member acquires no records before it polls.
 		client, err := s.site.newClient(id, kgo.ShareGroup(c.group), kgo.ConsumeTopics(c.topic),
 			kgo.ShareMaxRecords(int32(s.batch())), kgo.ShareMaxRecordsStrict())
-		c.hasJoined.Store(true) // the client does not report it, and the group begins at the earliest record anyway
-		return &sharer{client: client}, err
+		if err != nil {
+			return nil, err
+		}
+		c.hasJoined.Store(awaitSharer(ctx, client, c.group))
+		return &sharer{client: client}, nil
 	}
 	options := []kgo.Opt{id, kgo.ConsumerGroup(c.group), kgo.ConsumeTopics(c.topic), kgo.DisableAutoCommit(),
 		kgo.OnPartitionsAssigned(func(context.Context, *kgo.Client, map[string][]int32) { c.hasJoined.Store(true) })}
@@ -74,6 +78,19 @@ func withoutMetadata(r *kmsg.OffsetCommitRequest) error {
 type sharer struct {
 	client *kgo.Client
 	polled []*kgo.Record
+}
+
+// awaitSharer waits until a share group has a member, which its client does not report. It returns false if the context ends first.
+func awaitSharer(ctx context.Context, client *kgo.Client, name string) bool {
+	request := kmsg.NewPtrShareGroupDescribeRequest()
+	request.GroupIDs = []string{name}
+	for pace.Wait(ctx, orderEvery/5) == nil {
+		response, err := request.RequestWith(ctx, client)
+		if err == nil && len(response.Groups) > 0 && len(response.Groups[0].Members) > 0 {
+			return true
+		}
+	}
+	return false
 }
 
 func (m *sharer) poll(ctx context.Context, most int) (_ []*kgo.Record, err error) {

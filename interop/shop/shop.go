@@ -42,6 +42,7 @@ type Shop struct {
 	billed      atomic.Int64 // the payments that billing has committed
 	pill        atomic.Pointer[kgo.Record]
 	isSlow      atomic.Bool // billing takes longer for a payment than the shop does
+	isHeld      atomic.Bool // billing does not commit
 	selling     sync.Mutex  // held while an order is written
 	isClosed    bool        // the shop writes no orders; guarded by selling
 	stopBilling func()
@@ -91,6 +92,9 @@ func (s *Shop) StopBilling(t *testing.T) {
 
 // SlowDown makes billing slower than the shop, or fast again.
 func (s *Shop) SlowDown(isSlow bool) { s.isSlow.Store(isSlow) }
+
+// Hold makes billing wait before it commits its next records, or lets it go on.
+func (s *Shop) Hold(isHeld bool) { s.isHeld.Store(isHeld) }
 
 // Close makes the shop stop or resume its orders. No order is being written when it returns.
 func (s *Shop) Close(isClosed bool) {

@@ -21,7 +21,9 @@ type Site struct {
 
 // Start starts a node, which stops at the end of the test.
 func Start(t *testing.T) *Site {
-	nodes := lab.ForTest(t, lab.Options{Release: "4.4.0", Controllers: 1, Combined: true}).Nodes
+	// Otherwise Kafka deletes the past of share groups every five minutes, and a post-mortem has only a part of it.
+	properties := map[string]string{"share.coordinator.state.topic.prune.interval.ms": "3600000"}
+	nodes := lab.ForTest(t, lab.Options{Release: lab.Newest, Controllers: 1, Combined: true, Properties: properties}).Nodes
 	s := &Site{nodes[0].Addr, nodes}
 	s.Administer(t, func(a *lab.Admin) { a.AwaitBrokers(1) })
 	return s

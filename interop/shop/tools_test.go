@@ -46,7 +46,7 @@ func table(output, name string) (rows []map[string]string) {
 }
 
 // kafkasView returns a line for each partition and each member of a shop's group, according to Kafka's tool.
-func (u user) kafkasView(t *testing.T, s *shop.Shop, hasMembers bool) (lines []string) {
+func (u user) kafkasView(t *testing.T, s *shop.Shop) (lines []string) {
 	jars, err := lab.Fetch(t.Context(), lab.Kafka(lab.Newest), "org.apache.kafka:kafka-tools:"+lab.Newest)
 	tool.Require(t, err)
 	describe := func(flags ...string) []map[string]string {
@@ -59,10 +59,8 @@ func (u user) kafkasView(t *testing.T, s *shop.Shop, hasMembers bool) (lines []s
 		lines = append(lines, fmt.Sprintf("%s/%s at %s, lag %s", row["TOPIC"], row["PARTITION"],
 			cmp.Or(row["CURRENT-OFFSET"], row["START-OFFSET"]), cmp.Or(row["LAG"], row["OFFSET-LAG"])))
 	}
-	if hasMembers {
-		for _, row := range describe("--members") {
-			lines = append(lines, "member "+cmp.Or(row["CONSUMER-ID"], row["MEMBER"]))
-		}
+	for _, row := range describe("--members") {
+		lines = append(lines, "member "+cmp.Or(row["CONSUMER-ID"], row["MEMBER"]))
 	}
 	slices.Sort(lines)
 	return lines
@@ -89,9 +87,9 @@ func (u user) ourView(t *testing.T, s *shop.Shop) (lines []string) {
 }
 
 // compareWithKafka compares the offsets, lags and members of a closed shop's group with those of Kafka's tool.
-func (u user) compareWithKafka(t *testing.T, name string, s *shop.Shop, hasMembers bool) {
-	t.Run(name, func(t *testing.T) {
-		ours, theirs := u.ourView(t, s), u.kafkasView(t, s, hasMembers)
+func (u user) compareWithKafka(t *testing.T, s *shop.Shop) {
+	t.Run("tools", func(t *testing.T) {
+		ours, theirs := u.ourView(t, s), u.kafkasView(t, s)
 		if !slices.Equal(ours, theirs) {
 			t.Errorf("kscope has\n%s\nKafka's tool has\n%s", strings.Join(ours, "\n"), strings.Join(theirs, "\n"))
 		}
