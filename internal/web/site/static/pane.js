@@ -2,7 +2,7 @@
 // visible part, because a message of 50 KB has thousands of lines.
 {
   const whole = 400; // panes with at most this many rows contain all of them
-  const margin = 16; // additional rows on both sides; few, because each key press lays them out
+  const margin = 8; // additional rows on both sides; few, because each key press lays them out
   const tallest = 30e6; // height limit of browsers, in pixels
 
   kscope.Pane = class {

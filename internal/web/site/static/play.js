@@ -237,11 +237,12 @@ document.addEventListener('DOMContentLoaded', () => {
     }, 150);
   };
   // drawStrip waits for a pause too, because it reads all fields.
+  let strip = '';
   const drawStrip = async () => {
     const of = reading;
     const result = of && await call('strip').catch(() => null);
-    if (!result || of !== reading) return;
-    $('strip').innerHTML = result.strip;
+    if (!result || of !== reading || result.strip === strip) return;
+    $('strip').innerHTML = strip = result.strip;
     kscope.strip.mark(kscope.bytes.pinned());
     if (!kscope.bytes.pinned()) kscope.card.show(null);
   };
