@@ -52,6 +52,8 @@
 //
 // A reader that keeps starting without passing a record has no rhythm to wait for, so its limit is the tolerance.
 //
+// An offset that a tool has set is no progress. The pause of a reader that stays away goes on, as far as records still wait.
+//
 // A partition that has stopped with its whole flow keeps that state and its onset until it moves, whatever the others do.
 //
 // The backlog that a stop leaves is no decline. The flow only falls behind if its lag then rises further, or stays level.

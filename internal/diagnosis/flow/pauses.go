@@ -87,6 +87,9 @@ func (j *judge) standsSince(h *Head) int64 {
 	if j.hasStoodBeforeFirstSight(h) {
 		from = due
 	}
+	if t.beforeSet != 0 && !j.HasReader { // only a reader that is there gets the time to try the new offset
+		from = max(t.beforeSet, due)
+	}
 	if j.excludesBurst(h, a) {
 		from = min(from, max(t.moved, t.arrivalAtPace(a)+floor))
 	}

@@ -1,6 +1,7 @@
 package flow
 
 import (
+	"cmp"
 	"slices"
 	"time"
 )
@@ -35,6 +36,8 @@ type Track struct {
 	excusedUntil int64
 	missedTurns  float64 // how often its reader has gone through its partitions since the last move
 	standstill   standstill
+	// beforeSet is since when the reader had stood still when a tool set the offset. It is 0 if the reader has moved since.
+	beforeSet int64
 
 	lateness          // at the last commit that shows it
 	isBehind     bool // the last commit has left a backlog
@@ -60,6 +63,8 @@ type Point struct {
 	Offset int64
 	// IsExact reports that At is the time of the commit. Otherwise that is any time since the last point.
 	IsExact bool
+	// IsSet reports that a tool has set the offset, so that it shows no work of the reader.
+	IsSet bool
 	// Unread is an offset before which no record waits, or 0. Markers and aborted records do not wait.
 	Unread int64
 	// Written is the timestamp of the first unread record, or zero.
@@ -82,6 +87,8 @@ func (t *Track) Add(p Point) {
 	switch {
 	case !t.isSeated:
 		t.seat(p)
+	case p.IsSet && p.Offset != t.offset:
+		t.set(p)
 	case p.Offset > t.offset:
 		t.advance(p)
 	case p.Offset < t.offset:
@@ -136,6 +143,22 @@ func (t *Track) seat(p Point) {
 	}
 }
 
+// set adds an offset from a tool. It ends no pause that could become a habit, and nothing was read.
+func (t *Track) set(p Point) {
+	f, before := t.flow, t.offset
+	since := min(max(cmp.Or(t.beforeSet, t.moved), t.arrival(t.unread).latest), p.At.UnixNano())
+	if p.Offset < before {
+		t.rewind(p)
+	} else {
+		pause := t.stoodWith(t.unread)
+		t.moveTo(p)
+		if t.measure(before, p, pause) {
+			f.next.pause = max(f.next.pause, pause) // it explains the backlog that is left
+		}
+	}
+	t.beforeSet = since
+}
+
 // rewind adds a commit that has moved the offset back. The backlog of a replay is no decline, so it begins a new course.
 func (t *Track) rewind(p Point) {
 	former := t.delay
@@ -149,6 +172,7 @@ func (t *Track) rewind(p Point) {
 func (t *Track) moveTo(p Point) {
 	t.offset, t.moved, t.hasMoved, t.excused = p.Offset, p.At.UnixNano(), true, 0
 	t.leftover, t.hasRecord, t.isPassedOver, t.missedTurns, t.standstill = 0, false, false, 0, standstill{}
+	t.beforeSet = 0
 }
 
 // Reseat forgets the offset, so that the next point is no progress.

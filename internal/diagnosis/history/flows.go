@@ -101,5 +101,5 @@ func (t *track) play(i int) {
 		return
 	}
 	isState := t.isUndated || i == 0 && t.past.States != nil // the first one of a queue can be from a snapshot
-	t.cursor.Track.Add(flow.Point{At: time.UnixMilli(c.At), Offset: c.Offset, IsExact: !isState})
+	t.cursor.Track.Add(flow.Point{At: time.UnixMilli(c.At), Offset: c.Offset, IsExact: !isState, IsSet: t.isSet[c]})
 }

@@ -15,13 +15,6 @@ const (
 	longPause = 10 * time.Second
 	// mostRounds is the number of changes, pauses or jumps of a group up to which each gets its own round.
 	mostRounds = 500
-	// mostSets is the number of commits without members that a tool explains. Programs that assign partitions
-	// themselves make more.
-	mostSets = 2
-	// mostRevisions is that number if one of them takes another one back, as a user does and a program does not.
-	mostRevisions = 10
-	// shutdownTime after leaving can still have the last commit of a member.
-	shutdownTime = 200 * time.Millisecond
 )
 
 // Replay is the history of a group. It can be played once.
@@ -73,7 +66,9 @@ func (r *Replay) start(c *model.Cluster) {
 	r.cluster, r.group = c, c.ReplayGroup(r.Name)
 	first := r.seed()
 	r.findAbsences()
+	vacancies := r.vacancies()
 	for _, t := range r.tracks {
+		t.findSets(vacancies)
 		t.cursor = c.ReplayCursor(r.group, t.Place)
 		t.cursor.Partition.Recorded, t.readable = t.log.LogHistory, r.withoutFillers(t)
 	}
@@ -104,6 +99,7 @@ func (r *Replay) dropModel() {
 	r.cluster, r.group, r.flows = nil, nil, player{}
 	for _, t := range r.tracks {
 		t.cursor, t.readable = nil, nil
+		t.restoreSets()
 	}
 }
 
@@ -155,7 +151,7 @@ func (r *Replay) advance(now int64, isStep bool) (isCalm bool) {
 	r.flows.playUpTo(now)
 	isCalm = isStep && before == r.played
 	for _, t := range r.tracks {
-		r.cluster.ReplayQueue(t.cursor, t.past.States, now)
+		r.cluster.ReplayQueue(t.cursor, t.states, now)
 		t.poll(now, isStep)
 		isCalm = isCalm && t.isPrompt(now) && len(t.cursor.Leaps) == 0
 	}
@@ -175,51 +171,15 @@ func (r *Replay) commitUpTo(now int64) {
 			if x, ok := r.leapBefore(t, t.played); ok {
 				r.cluster.AddLeap(t.cursor, x)
 			}
-			sets := r.setsAround(t, c)
-			if isRevised(sets) && c != sets[len(sets)-1] {
-				continue // no consumer has used it
-			}
+			spared, isBound := t.spared(t.played)
 			waited, _ := t.readable.ends.LeastAge(t.cursor.Committed.V, time.UnixMilli(r.emptied))
 			r.cluster.ReplayCommit(t.cursor, model.RecordedCommit{
-				At: time.UnixMilli(max(c.At, r.Complete)), Offset: c.Offset, IsFirst: c.At <= r.Complete, IsSet: sets != nil,
+				At: time.UnixMilli(max(c.At, r.Complete)), Offset: c.Offset, IsFirst: c.At <= r.Complete, IsSet: t.isSet[c],
 				WasBeyondEnd: len(t.log.Probes) > 0 && t.cursor.Committed.V > t.log.End,
-				IsLate:       r.isLate(t, t.played), Waited: waited,
+				IsLate:       r.isLate(t, t.played), Waited: waited, Spared: spared, IsBound: isBound,
 			})
 		}
 	}
-}
-
-// setsAround returns the commits of a tool during the absence of the members in which a commit is made. It returns nil
-// if that is not from a tool.
-func (r *Replay) setsAround(t *track, c traffic.Mark) marks {
-	if t.past.States != nil { // the log of a share group shows it
-		if slices.ContainsFunc(t.past.States, func(s traffic.QueueState) bool { return s.IsSet && s.At == c.At }) {
-			return marks{c}
-		}
-		return nil
-	}
-	if r.emptied == 0 || duration(c.At-r.emptied) <= shutdownTime {
-		return nil
-	}
-	until := r.history.to
-	if r.played < len(r.Changes) {
-		until = r.Changes[r.played].At - 1
-	}
-	all := t.commits[t.commits.upTo(r.emptied):max(t.commits.upTo(until), t.played+1)]
-	if len(all) <= mostSets || len(all) <= mostRevisions && isRevised(all) {
-		return all
-	}
-	return nil
-}
-
-// isRevised reports whether one of some commits goes back behind the one before it.
-func isRevised(all marks) bool {
-	for i := 1; i < len(all); i++ {
-		if 0 <= all[i].Offset && all[i].Offset < all[i-1].Offset {
-			return true
-		}
-	}
-	return false
 }
 
 // poll gives a cursor the end of its log at a round.

@@ -99,6 +99,9 @@ func (c *Cluster) follow(u *Cursor, at time.Time, isExact bool) {
 func (u *Cursor) point(at time.Time, isExact bool) flow.Point {
 	offset := u.Committed.V
 	p := flow.Point{At: at, Offset: offset, IsExact: isExact, Unread: u.Unread(offset), Start: u.Partition.Start.V}
+	if q := u.Queue(); q != nil {
+		p.IsSet = q.IsSet
+	}
 	if b := u.Backlog(); b != nil && b.Records == 0 && b.Written.IsZero() {
 		p.Unread = b.Read
 	} else if b != nil && !u.Partition.HasEventTimes() {

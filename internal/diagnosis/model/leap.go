@@ -25,7 +25,14 @@ type Leap struct {
 	Stood time.Duration
 	// WasAway reports that the group had no members for most of the time before an Outrun or Recreated.
 	WasAway bool
+	// Spared is the number of offsets that a tool has passed, but that the group has read at another time or still has ahead.
+	// If IsBound holds, there can be more.
+	Spared  int64
+	IsBound bool
 }
+
+// Skipped returns the number of offsets that a leap has kept from its group, or the most that it can have.
+func (x Leap) Skipped() int64 { return max(x.To-x.From-x.Spared, 0) }
 
 // LeapKind is what has moved a group.
 type LeapKind uint8
@@ -92,7 +99,7 @@ func (c *Cluster) leap(u *Cursor, x Leap, wasOutside bool) {
 	if r := u.Group.Rebalances.Last(); r != nil && !x.IsSet {
 		x.InHandover = x.At.Sub(r.Pause.To) <= handoverTime
 	}
-	if x.IsSet || x.To < x.From {
+	if x.IsSet && x.Skipped() > 0 || x.To < x.From {
 		c.AddLeap(u, x)
 	}
 }

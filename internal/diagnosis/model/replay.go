@@ -121,13 +121,16 @@ type RecordedCommit struct {
 	IsLate         bool // see Leap
 	// Waited is for how long a record had been at the offset before it when the last member left, if IsSet holds.
 	Waited time.Duration
+	// Spared and IsBound are those of its Leap.
+	Spared  int64
+	IsBound bool
 }
 
 // ReplayCommit adds a commit.
 func (c *Cluster) ReplayCommit(u *Cursor, k RecordedCommit) {
 	s := Seen{At: k.At}
 	if before, ok := u.Offset(); ok && !k.IsFirst && k.Offset >= 0 {
-		x := Leap{Seen: s, From: before, To: k.Offset, IsSet: k.IsSet, IsLate: k.IsLate}
+		x := Leap{Seen: s, From: before, To: k.Offset, IsSet: k.IsSet, IsLate: k.IsLate, Spared: k.Spared, IsBound: k.IsBound}
 		if k.IsSet {
 			x.Stood = max(min(u.Group.Status.Empty.From.Sub(u.Moved), k.Waited), 0)
 		}

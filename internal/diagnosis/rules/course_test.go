@@ -20,7 +20,7 @@ func TestCourseOfPastIncidents(t *testing.T) {
 	for want, n := range map[string]night{
 		"billing was stuck, for 5 min; commits-resumed; 0 lost":        {commits: commitsEvery(5, 1000, 1300)},
 		"billing had no consumers, for 5 min; consumer-joined; 0 lost": {members: members(996, 1299)},
-		"billing was stuck, for 295 s; offset-moved; 1 lost":           {members: members(1280, 1298), commits: skip, set: 1290},
+		"billing was stuck, for 5 min; offset-moved; 1 lost":           {members: members(1280, 1298), commits: skip, set: 1290},
 	} {
 		n.present = presentOf(n.history())
 		all := n.findings(t)

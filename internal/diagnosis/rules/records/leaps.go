@@ -20,6 +20,8 @@ type leaps struct {
 	offsets []finding.Range
 	texts   []string
 	size    int64         // offsets
+	spared  int64         // of these; see model.Leap
+	isBound bool          // more can have been spared
 	most    int           // leaps in one partition
 	stood   time.Duration // the shortest time before one of them; see model.Leap
 	areSet  bool
@@ -59,6 +61,8 @@ func (l *leaps) add(p model.Place, x model.Leap) {
 	l.offsets = append(l.offsets, finding.Range{Partition: p.Index, First: first, Last: end - 1})
 	l.texts = append(l.texts, fmt.Sprintf("from %d to %d in %s", x.From, x.To, p))
 	l.size, l.areSet = l.size+end-first, l.areSet && x.IsSet
+	l.spared += x.Spared
+	l.isBound = l.isBound || x.IsBound
 	l.isPolled = l.isPolled || x.IsPolled
 	l.areLate, l.stood = l.areLate && x.IsLate, min(l.stood, x.Stood)
 }
