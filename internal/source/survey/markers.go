@@ -40,6 +40,19 @@ func failedOffsets(q *traffic.Queue) (all []int64) {
 	return all
 }
 
+// isOvertaken reports whether the last two states of a queue have finished records after the same oldest offset. A marker
+// looks like that until its first lock expires.
+func (q *queue) isOvertaken() bool {
+	n := len(q.past)
+	return n >= 2 && q.past[n-2].Ahead > 0 && q.past[n-2].Oldest == q.state.Oldest
+}
+
+// isMarker reports whether an offset is known to have no record.
+func (f *failures) isMarker(offset int64) bool {
+	isRecord, ok := f.isRecord[offset]
+	return ok && !isRecord
+}
+
 // checkFailures finds the queues that fail on markers, and removes what their logs would wrongly show.
 func (s *survey) checkFailures(ctx context.Context) {
 	before := s.queues.failures
@@ -52,7 +65,11 @@ func (s *survey) checkFailures(ctx context.Context) {
 		}
 		now.hasMarkers = old.hasMarkers
 		s.queues.failures[q.QueueKey] = now
-		for _, offset := range failedOffsets(q.state) {
+		offsets := failedOffsets(q.state)
+		if q.isOvertaken() {
+			offsets = lists.AppendNew(offsets, q.state.Oldest)
+		}
+		for _, offset := range offsets {
 			p := &piece{partition: partition{q.offset.Topic, q.Partition}, from: offset, size: markerBytes, budget: room}
 			if isRecord, ok := old.isRecord[offset]; ok {
 				now.isRecord[offset] = isRecord
@@ -66,13 +83,16 @@ func (s *survey) checkFailures(ctx context.Context) {
 	}
 	for p, f := range owners {
 		f.isRecord[p.from] = !lacksRecord(p)
-		f.hasMarkers = f.hasMarkers || lacksRecord(p)
 	}
 	for _, q := range s.knownQueues() {
-		if f := s.queues.failures[q.QueueKey]; f.hasMarkers {
+		f := s.queues.failures[q.QueueKey]
+		f.hasMarkers = f.hasMarkers || slices.ContainsFunc(failedOffsets(q.state), f.isMarker)
+		if f.hasMarkers {
 			q.ignoreFailures(f)
 			reason := "the consumers of a share group do not acknowledge the markers of transactions, which then look like records that fail"
 			s.skip(ctx, deliveries, obstacle{kind: traffic.NotSent, node: -1, reason: reason})
+		} else if f.isMarker(q.state.Oldest) { // none has failed yet, so the losses are records
+			q.passMarkers()
 		}
 	}
 }
@@ -83,18 +103,26 @@ func lacksRecord(p *piece) bool {
 	return p.why == nil && b.ReadHeader(p.records()) && (b.Control || b.BaseOffset > p.from)
 }
 
-// ignoreFailures lets a queue stand after the newest record that it has finished. It keeps the losses that are known to be records.
+// ignoreFailures is like passMarkers, but keeps only the losses that are known to be records.
 func (q *queue) ignoreFailures(f *failures) {
+	losses := q.state.Losses
+	q.passMarkers()
+	q.state.Losses, q.state.Delays = nil, nil
+	for _, l := range losses {
+		if f.isRecord[l.Offset] {
+			l.Records, l.InARow = 1, 1
+			q.state.Losses = append(q.state.Losses, l)
+		}
+	}
+}
+
+// passMarkers lets a queue stand after the newest record that it has finished.
+func (q *queue) passMarkers() {
 	reached := func(s traffic.QueueState) traffic.QueueState {
 		return traffic.QueueState{At: s.At, Oldest: s.Reached, Reached: s.Reached, IsSet: s.IsSet}
 	}
-	state := &traffic.Queue{Group: q.Group, Partition: q.Partition, QueueState: reached(q.state.QueueState)}
-	for _, l := range q.state.Losses {
-		if f.isRecord[l.Offset] {
-			l.Records, l.InARow = 1, 1
-			state.Losses = append(state.Losses, l)
-		}
-	}
-	q.state = state
+	state := *q.state // the reader has the original
+	state.QueueState, state.Following = reached(state.QueueState), 0
+	q.state = &state
 	q.past = slices.CompactFunc(lists.Each(q.past, reached), func(a, b traffic.QueueState) bool { return a.Oldest == b.Oldest })
 }

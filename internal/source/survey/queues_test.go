@@ -284,6 +284,24 @@ func TestUnacknowledgedMarkersAreNoFailures(t *testing.T) {
 	}
 }
 
+// Until the first lock expires, a marker that is not acknowledged looks like a long job.
+func TestOvertakenMarkerDoesNotWait(t *testing.T) {
+	s := newQueueStory(t)
+	s.member("a", true)
+	for s.now = lastSecond - 24; s.now < lastSecond; s.now += 2 {
+		offset := int(s.topics["orders"][0].end)
+		s.appendTo(s.topics["orders"][0], record.TransactionalFlag, nil, []byte("x"))
+		s.appendTo(s.topics["orders"][0], record.TransactionalFlag|record.ControlFlag, []byte{0, 0, 0, 1}, make([]byte, 6))
+		s.end(offset, accepted, 1)
+	}
+	s.lags = map[string]int64{"billing": 12}
+	r := s.check(func(source *survey.Source) { source.Groups = nil })
+	got, text := findingsOf(r)
+	if wait := r.Groups()[0].Partitions[0].Wait; got != "" || wait.Seconds() > 10 {
+		t.Errorf("got %q with a time lag of %+v\n%s", got, wait, text)
+	}
+}
+
 // expire ends the deliveries of the offsets that have arrived a multiple of the lock duration ago.
 func (s *queueStory) expire() {
 	for deliveries := 1; deliveries <= 6 && s.now > 30*deliveries; deliveries++ {
