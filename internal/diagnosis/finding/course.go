@@ -1,6 +1,7 @@
 package finding
 
 import (
+	"cmp"
 	"encoding/json"
 	"slices"
 	"time"
@@ -126,6 +127,8 @@ type Ending struct {
 	At      time.Time
 	IsRough bool  // At is the time of a poll before or after it
 	Skipped int64 // the records that OffsetMoved has passed
+	// Resumed is the word for what CommitsResumed is about; "commits" if it is empty.
+	Resumed string
 }
 
 // EndingKind is a way in which incidents end.
@@ -158,7 +161,7 @@ func (c *Course) EndText() string {
 	case RecordGivenUp:
 		return "the record was given up at " + at
 	case CommitsResumed:
-		return "its commits resumed at " + at
+		return "its " + cmp.Or(c.EndedBy.Resumed, "commits") + " resumed at " + at
 	case BacklogDrained:
 		return "the backlog drained from " + at + " on"
 	case BrokerReturned:

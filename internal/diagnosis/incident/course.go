@@ -10,6 +10,7 @@ import (
 	"github.com/kscope/kscope/internal/diagnosis/finding"
 	"github.com/kscope/kscope/internal/diagnosis/model"
 	"github.com/kscope/kscope/internal/diagnosis/signs"
+	"github.com/kscope/kscope/internal/diagnosis/words"
 )
 
 // Conclude completes the course of each incident, and puts those that are over into the past tense. It is the last step
@@ -186,5 +187,5 @@ func recoveryOf(q *check.Pass, f *finding.Finding, c *finding.Course) (none find
 	case slices.Contains(backlogs, f.Rule):
 		return finding.Ending{Kind: finding.BacklogDrained, At: c.End}
 	}
-	return finding.Ending{Kind: finding.CommitsResumed, At: c.End}
+	return finding.Ending{Kind: finding.CommitsResumed, At: c.End, Resumed: words.ProgressOf(q.Group(f.Subject.Group)).Plural}
 }

@@ -64,7 +64,7 @@ func habitOf(q *check.Pass, f *item) (none finding.Triage) {
 		return folded(finding.Usual, "Consumers with a constant delay", "Its records usually wait %s", words.Duration(s.Usual))
 	case f.Standing == nil && hasRhythm(s) && fitsRhythm(q, f, s):
 		return folded(finding.Usual, "Pauses that are normal for the consumer group",
-			"Its records usually wait up to %s for a commit", words.Duration(s.Usual))
+			"Its records usually wait up to %s for %s", words.Duration(s.Usual), words.ProgressOf(q.Group(f.Subject.Group)).Noun)
 	}
 	return none
 }

@@ -308,3 +308,33 @@ func (s *queueStory) expire() {
 		s.end(s.now-30*deliveries, map[bool]int{true: archived, false: released}[deliveries == 6], deliveries)
 	}
 }
+
+func TestShareGroupsDoNotCommit(t *testing.T) {
+	for want, story := range map[string]func(*queueStory){
+		"its acknowledgements resumed": func(s *queueStory) {
+			s.play(0, 0, func(s *queueStory) {
+				if !s.in(3400, 3500) {
+					accepting(s)
+				}
+			})
+		},
+		"without an acknowledgement": func(s *queueStory) { s.play(3400, 9999, until(3400)) },
+		"has not finished its oldest record": func(s *queueStory) {
+			s.play(0, 0, func(s *queueStory) {
+				if s.now == 3565 { // it begins at the end of the log, so that its rhythm is unknown
+					s.set(3565)
+				}
+			})
+		},
+	} {
+		s := newQueueStory(t)
+		story(s)
+		var text string
+		for _, f := range s.check().Incidents().Rows() {
+			text += fmt.Sprintln(f.Text, f.Headline.Now, f.Evidence.Texts(), f.Remedy, f.Of.Course.EndText())
+		}
+		if !strings.Contains(text, want) || strings.Contains(text, "commit") {
+			t.Errorf("want %q and no commit in\n%s", want, text)
+		}
+	}
+}

@@ -22,8 +22,8 @@ func deleted(f *check.Draft, all []*model.Cursor) {
 		return max(u.Partition.Start.V-u.Committed.V, 0)
 	})
 	if gone > 0 {
-		f.Say("The log starts after the committed offset, so %s deleted before the group got that far",
-			words.RecordsWere(gone))
+		f.Say("The log starts after the %s, so %s deleted before the group got that far",
+			words.ProgressOf(all[0].Group).Offset, words.RecordsWere(gone))
 	}
 }
 
@@ -31,10 +31,17 @@ func deleted(f *check.Draft, all []*model.Cursor) {
 func awaitCommit(q *check.Pass, f *check.Draft, g *model.Group) {
 	usual, who := signs.CommitInterval(q, g)
 	f.Remedy = "Watch the group for longer."
-	f.Show("The group may be stuck, or only between two commits. %s every %.0f s by default", who, usual.Seconds())
-	if f.Last.Sub(f.First) >= usual*3/2 {
-		f.Say("Some applications commit only once a minute")
-		f.Remedy += " If it should have committed by now, a thread dump of the consumer shows what it waits for."
+	isOverdue := f.Last.Sub(f.First) >= usual*3/2
+	if signs.IsShared(g) { // it has no interval
+		f.Show("The group may be stuck, or only busy with a long job. Its consumers acknowledge records when they have processed them")
+	} else {
+		f.Show("The group may be stuck, or only between two commits. %s every %.0f s by default", who, usual.Seconds())
+		if isOverdue {
+			f.Say("Some applications commit only once a minute")
+		}
+	}
+	if isOverdue {
+		f.Remedy += " If it should have " + words.ProgressOf(g).Done + " by now, a thread dump of the consumer shows what it waits for."
 	}
 }
 

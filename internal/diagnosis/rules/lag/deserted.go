@@ -153,9 +153,9 @@ func sayDeparture(q *check.Pass, f *check.Draft, s *signs.Standing) {
 	switch length := words.Duration(s.Pause); {
 	case s.Pause < briefestPause:
 	case s.AtLeast:
-		f.Say("%s", finding.Phrase{Now: "Records have waited without a commit for at least " + length})
+		f.Say("%s", finding.Phrase{Now: "Records have waited without " + words.ProgressOf(g).Noun + " for at least " + length})
 	default:
-		f.Say("%s", finding.Phrase{Now: "Records have waited without a commit for " + length})
+		f.Say("%s", finding.Phrase{Now: "Records have waited without " + words.ProgressOf(g).Noun + " for " + length})
 	}
 	if g.OnlyStores() {
 		f.Show("The group is only used to store offsets, as by Flink, which can commit minutes apart")

@@ -73,7 +73,7 @@ func behindText(s *signs.Standing) finding.Phrase {
 	case s.State == flow.CatchesUp:
 		return finding.Tenses("{is|was} behind, and {catches|caught} up")
 	case s.IsOverdue && s.Wait <= s.Tolerance.Wait:
-		return finding.Tenses("{commits|committed} too rarely for --max-lag")
+		return finding.Tenses(words.ProgressOf(s.Group).Verb + " too rarely for --max-lag")
 	case s.IsDelayed:
 		return finding.Tenses("{is|was} behind by a constant time")
 	}
@@ -107,7 +107,7 @@ func sayOutlook(f *check.Draft, s *signs.Standing) {
 		f.Is(caseBeyondMaxLag)
 		f.Remedy = ""
 		if s.Wait <= s.Tolerance.Wait {
-			f.Show("Its records usually wait up to %s for a commit", words.Duration(s.Usual))
+			f.Show("Its records usually wait up to %s for %s", words.Duration(s.Usual), words.ProgressOf(s.Group).Noun)
 		}
 		f.Show("%s", words.Capital(words.Tolerance(s.Tolerance)))
 	}

@@ -89,8 +89,8 @@ func findNoCommits(q *check.Pass) {
 			continue // no record has waited for that long
 		}
 		v := check.SeenAt(model.Seen{At: all[0].Moved}, g.Polled)
-		f := signs.Reads(q, v, all, "%s {has|had} not committed an offset for %s", words.GroupName(g), signs.ReadPlaces(all))
-		f.Head("%s {does|did} not commit %s", words.Name(g.Name), signs.ReadPlaces(all))
+		f := signs.Reads(q, v, all, "%s {has|had} not %s %s", words.GroupName(g), words.ProgressOf(g).Any, signs.ReadPlaces(all))
+		f.Head("%s {does|did} not %s %s", words.Name(g.Name), words.ProgressOf(g).Present, signs.ReadPlaces(all))
 		if s := stoppedFlow(q, g); s != nil {
 			f.Is(caseForLong)
 			f.Say("Its members cannot read the records, are stuck at the first ones, or store their offsets elsewhere")
@@ -120,8 +120,8 @@ func addLeftOut(q *check.Pass, g *model.Group) {
 			continue // stalled explains a stop that includes other partitions
 		}
 		v := check.SeenAt(model.Seen{At: s.Since}, g.Polled)
-		f := signs.Reads(q, v, left, "%s {has|had} not committed an offset for %s", words.GroupName(g), signs.ReadPlaces(left))
-		f.Head("%s {does|did} not commit %s", words.Name(g.Name), signs.ReadPlaces(left))
+		f := signs.Reads(q, v, left, "%s {has|had} not %s %s", words.GroupName(g), words.ProgressOf(g).Any, signs.ReadPlaces(left))
+		f.Head("%s {does|did} not %s %s", words.Name(g.Name), words.ProgressOf(g).Present, signs.ReadPlaces(left))
 		f.Is(caseOnlyOthers)
 		f.Say("Records have arrived there since the group began, and it has offsets for other partitions")
 		f.Say("It is stuck at the first records, or has paused the partition. Its lag counts from the start of the log")
@@ -155,9 +155,9 @@ func endedRuns(q *check.Pass, g *model.Group) (most []*model.Member) {
 
 func addRestarts(q *check.Pass, all []*model.Cursor, runs []*model.Member) {
 	g := all[0].Group
-	f := signs.Reads(q, check.SeenAt(runs[0].Left.Seen, g.Polled), all, "%s {restarts|restarted}, but {has|had} not committed an offset for %s",
-		words.GroupName(g), signs.ReadPlaces(all))
-	f.Head("%s {keeps|kept} restarting, and never {commits|committed} %s", words.Name(g.Name), signs.ReadPlaces(all))
+	f := signs.Reads(q, check.SeenAt(runs[0].Left.Seen, g.Polled), all, "%s {restarts|restarted}, but {has|had} not %s %s",
+		words.GroupName(g), words.ProgressOf(g).Any, signs.ReadPlaces(all))
+	f.Head("%s {keeps|kept} restarting, and never "+words.ProgressOf(g).Verb+" %s", words.Name(g.Name), signs.ReadPlaces(all))
 	f.Is(caseRestarts)
 	f.Remedy = "Look in the log of that consumer for why it leaves before it commits. It crashes, or a record takes longer than " +
 		"its group waits for it."

@@ -88,7 +88,7 @@ func addStall(q *check.Pass, all []*model.Cursor) {
 	attach(f, s)
 	if isCertain := sayCertainty(q, f, all); !isCertain {
 		f.Retitle("%s {has |}stayed at %s for %s%s", signs.Reader(u), at, stoodText(q, u, length), withLag(lag))
-		f.Head("%s {has|had} not committed for %s", signs.HeadName(u), stoodText(q, u, length))
+		f.Head("%s {has|had} not %s for %s", signs.HeadName(u), words.ProgressOf(u.Group).Next, stoodText(q, u, length))
 		f.IsTimed = false
 	}
 	sayAge(q, f, all)

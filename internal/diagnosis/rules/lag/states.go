@@ -62,7 +62,7 @@ func sayPause(f *check.Draft, s *signs.Standing) {
 		f.Is(caseUnknownRhythm)
 	}
 	if s.HasHabit && s.Usual >= briefestPause {
-		f.Note("Its records usually wait up to %s for a commit", words.Duration(s.Usual))
+		f.Note("Its records usually wait up to %s for %s", words.Duration(s.Usual), words.ProgressOf(s.Group).Noun)
 	}
 	if s.State == flow.NotKnown && !s.Until.IsZero() {
 		f.Note("It counts as stopped after %s, from %s on", words.Duration(s.Limit), words.Clock(s.Until))

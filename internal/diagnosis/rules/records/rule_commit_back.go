@@ -83,8 +83,8 @@ func reportedBack(q *check.Pass) {
 		if l.most > 1 { // the same offsets can be in each leap
 			how = words.Count(l.most, "time")
 		}
-		f := l.report(q, "the committed offset of %s went back %s in %s",
-			signs.Reader(l.cursors[0]), how, signs.ReadPlaces(l.cursors))
+		f := l.report(q, "the %s of %s went back %s in %s",
+			words.ProgressOf(l.cursors[0].Group).Offset, signs.Reader(l.cursors[0]), how, signs.ReadPlaces(l.cursors))
 		switch {
 		case l.areSet:
 			f.Say("The group reads the records between them again")
