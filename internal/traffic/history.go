@@ -85,6 +85,10 @@ type RecordedMember struct {
 	Session  time.Duration      `json:"session,omitzero"`
 	Topics   []string           `json:"topics,omitzero"`
 	Assigned map[string][]int32 `json:"assigned,omitzero"`
+	// Epoch is that of its assignment. It is 0 if that is unknown, and in the classic protocol.
+	Epoch int64 `json:"epoch,omitzero"`
+	// IsReconciling reports that it has yet to give up partitions, or waits for those of another member.
+	IsReconciling bool `json:"reconciling,omitzero"`
 }
 
 // LogHistory has the timestamps of some records of a partition.

@@ -153,3 +153,20 @@ func TestReplayForgetsOldDepartures(t *testing.T) {
 		"2: the series goes on": func() { s.has(1900, instance("c")) },
 	})
 }
+
+func TestReplayHasTheStoredState(t *testing.T) {
+	var s parts
+	var m traffic.RecordedMember
+	variant.Check(t, func() {
+		s, m = newParts(), instance("a")
+		s.g.Protocol, s.g.generation, m.Epoch = ConsumerProtocol, 3, 2
+	}, func() any {
+		s.has(100, m)
+		return s.g.Status.State
+	}, "Reconciling", variant.Changes{
+		"Stable: it has the epoch":            func() { m.Epoch = 3 },
+		"Stable: no epoch was stored":         func() { m.Epoch = 0 },
+		"Stable: a share group":               func() { s.g.Protocol = ShareProtocol },
+		"Reconciling: it waits for a release": func() { m.Epoch, m.IsReconciling = 3, true },
+	})
+}

@@ -27,7 +27,10 @@ func (c *Cluster) ReplayMembers(g *Group, change *traffic.GroupChange, isFirst b
 	seen, s := Seen{At: time.UnixMilli(change.At)}, &g.Status
 	hasReturned := s.Empty.IsOngoing() && s.Empty.Length(seen.At) >= briefAbsence
 	g.Protocol, g.Type = change.Protocol, change.Type
-	s.First, s.Seen, s.State = cmp.Or(s.First, seen.At), seen, "Stable"
+	epoch := cmp.Or(change.Generation, g.generation)
+	s.First, s.Seen = cmp.Or(s.First, seen.At), seen
+	s.State = storedState(change, epoch)
+	s.Rebalancing.set(s.State != "Stable", seen.At)
 	s.Empty.set(len(change.Members) == 0 && !g.OnlyStores(), seen.At)
 	s.Emptied = time.Time{}
 	if s.Empty.IsOngoing() {
@@ -44,7 +47,8 @@ func (c *Cluster) ReplayMembers(g *Group, change *traffic.GroupChange, isFirst b
 	for i := range change.Members {
 		listed = append(listed, c.pastMember(g, &change.Members[i], seen))
 	}
-	c.compareMembers(g, listed, cmp.Or(change.Generation, g.generation), seen)
+	markAwaited(g, listed, change.Members, epoch)
+	c.compareMembers(g, listed, epoch, seen)
 	s.Seen = seen
 	g.markOverdue(seen)
 	for i, m := range listed {
@@ -59,6 +63,32 @@ func (c *Cluster) ReplayMembers(g *Group, change *traffic.GroupChange, isFirst b
 		}
 	}
 }
+
+// storedState returns the state that the records of the members of a group amount to, as its coordinator derives it.
+// A classic group is only stored when a rebalance has ended.
+func storedState(change *traffic.GroupChange, epoch int64) string {
+	isUnsettled := func(m traffic.RecordedMember) bool { return m.IsReconciling || hasOldEpoch(&m, epoch) }
+	// The members of a share group own nothing, so none waits for another one.
+	if change.Protocol != ShareProtocol && slices.ContainsFunc(change.Members, isUnsettled) {
+		return "Reconciling"
+	}
+	return "Stable"
+}
+
+// markAwaited sets HasOldEpoch of the members that a change lists. The last ones to confirm keep it while their
+// partitions are handed over, because a past rebalance is reported in its last form.
+func markAwaited(g *Group, listed []*Member, stored []traffic.RecordedMember, epoch int64) {
+	isAwaited := func(m traffic.RecordedMember) bool { return hasOldEpoch(&m, epoch) }
+	if g.Status.Rebalancing.IsOngoing() && !slices.ContainsFunc(stored, isAwaited) {
+		return
+	}
+	for i, m := range listed {
+		m.HasOldEpoch = isAwaited(stored[i])
+	}
+}
+
+// hasOldEpoch reports whether a member is known not to have reached the epoch of its group.
+func hasOldEpoch(m *traffic.RecordedMember, epoch int64) bool { return m.Epoch != 0 && m.Epoch < epoch }
 
 // OnlyStores reports whether a group has never had members, because its programs assign partitions themselves.
 func (g *Group) OnlyStores() bool { return g.Protocol == ClassicProtocol && g.Type == "" }

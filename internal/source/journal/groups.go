@@ -101,9 +101,11 @@ func (g *group) describe(c *traffic.GroupChange, id string, v tape.Value) {
 		c.Left = append(c.Left, id)
 		return
 	}
+	old := g.members[id]
 	m := traffic.RecordedMember{
 		ID: id, Instance: text(v.Get("InstanceId")), Client: text(v.Get("ClientId")), Host: hostIn(v),
-		Poll: milliseconds(v.Get("RebalanceTimeoutMs")), Assigned: g.members[id].Assigned,
+		Poll:     milliseconds(v.Get("RebalanceTimeoutMs")),
+		Assigned: old.Assigned, Epoch: old.Epoch, IsReconciling: old.IsReconciling,
 	}
 	for topic := range v.Get("SubscribedTopicNames").Elements() {
 		m.Topics = append(m.Topics, text(topic))
@@ -117,6 +119,8 @@ func (g *group) assign(c *traffic.GroupChange, id string, v tape.Value, names ma
 	}
 	m := g.members[id]
 	m.ID, m.Assigned = id, map[string][]int32{}
+	m.Epoch = v.Get("MemberEpoch").Int()
+	m.IsReconciling = v.Get("State").Int() != stableState(c.Protocol)
 	for _, field := range []string{"AssignedPartitions", "PartitionsPendingRevocation"} {
 		for t := range v.Get(field).Elements() {
 			if name, exists := names[string(t.Get("TopicId").Bytes())]; exists {
@@ -128,6 +132,14 @@ func (g *group) assign(c *traffic.GroupChange, id string, v tape.Value, names ma
 		addPartitions(&m, t, g.sources[t.Get("SubtopologyId").Text()]...)
 	}
 	g.put(c, m)
+}
+
+// stableState returns the number of MemberState.STABLE, which the coordinator defines apart for Kafka Streams.
+func stableState(protocol string) int64 {
+	if protocol == "streams" {
+		return 1
+	}
+	return 0
 }
 
 func (g *group) put(c *traffic.GroupChange, m traffic.RecordedMember) {

@@ -153,7 +153,7 @@ func (s *story) member(client string, is bool) {
 	if g.state, g.members = "Empty", nil; len(s.members) > 0 {
 		g.state, g.members = "Stable", [][]any{{0}}
 	}
-	if prefix := map[string]string{"consumer": "Consumer", "share": "Share"}[s.protocol]; prefix != "" {
+	if prefix := map[string]string{"consumer": "Consumer", "share": "Share", "streams": "Streams"}[s.protocol]; prefix != "" {
 		s.note(prefix+"GroupMemberMetadata", 0, object{"groupId": "billing", "memberId": id}, described)
 		s.note(prefix+"GroupMetadata", 0, object{"groupId": "billing"}, object{"epoch": s.generation})
 		return
