@@ -52,6 +52,7 @@ type Draft struct {
 	Client   *model.Client // whose library the remedy is for
 	Others   []*model.Client
 	Groups   []string // if it is about several
+	Blocks   []string // the groups whose next record it holds back
 	Places   []model.Place
 	Outage   *Outage
 	Node     *model.Node    // that has lost its partitions

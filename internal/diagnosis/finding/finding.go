@@ -96,6 +96,8 @@ type Finding struct {
 
 	Subject Subject
 	Offset  *int64 // of the record in the partition of the subject that it is about, or nil
+	// Blocks are the groups whose next record in that partition it holds back.
+	Blocks []string
 	// Keys name the parts of what it is about. A finding of the same rule that shares one at a later time continues it.
 	// Without any, that one needs the same subject.
 	Keys []string

@@ -101,14 +101,16 @@ func longerOf(a, b []*episode) []*episode {
 func (s *Store) Link(ended []traffic.Abort) {
 	all := s.episodesIn(s.incidents...)
 	roots := lists.Where(all, func(e *episode) bool { return e.Parent == nil })
+	// A transaction in several partitions has a finding for each, of which only one is a root.
+	causes := lists.Where(all, func(e *episode) bool { return e.Parent == nil || e.Blocks != nil })
 	for _, e := range lists.Where(roots, func(e *episode) bool { return e.isReplayed }) {
 		rules := CausesOf(e.Rule)
-		i := slices.IndexFunc(roots, func(cause *episode) bool {
+		cause := lists.Find(causes, func(cause *episode) bool {
 			explains := slices.Contains(rules, cause.Rule) && (e.goesOnBecause(cause) || e.wasHeldBy(cause, ended))
 			return explains && cause.Root() != e.Finding
 		})
-		if i >= 0 {
-			e.Parent, e.Steps = roots[i].Finding, roots[i].Steps
+		if cause != nil {
+			e.Parent, e.Steps = cause.Finding, cause.Steps
 		}
 	}
 	for _, e := range roots {
@@ -142,11 +144,13 @@ func (e *episode) accompanies(stop *episode) bool {
 	return p.From.Sub(e.First) <= recoveryTime && e.Last.Sub(model.Later(p.To, stop.seen)) <= recoveryTime
 }
 
-// goesOnBecause reports whether a finding whose history has no end is about the group of a present one.
+// goesOnBecause reports whether a finding whose history has no end is about the group of a present one, or stands at the
+// offset that this holds back.
 func (e *episode) goesOnBecause(cause *episode) bool {
 	isOfGroup := cause.Subject.Group != "" && e.Subject.Group == cause.Subject.Group
+	isAtOffset := e.Subject.Topic == cause.Subject.Topic && slices.Contains(cause.Blocks, e.Subject.Group)
 	mayExplain := !cause.isReplayed && cause.Severity >= e.Severity
-	return isOfGroup && mayExplain && !e.isOver()
+	return (isOfGroup || isAtOffset) && mayExplain && !e.isOver()
 }
 
 // wasHeldBy reports whether a finding has begun during the transactions of a cause, and has ended with the first commit

@@ -48,7 +48,7 @@ func (f *item) finding(q *check.Pass) *finding.Finding {
 	out := &finding.Finding{
 		Rule: f.Rule.Name, Title: f.Title, Cause: f.Cause, Kind: f.Kind, Severity: f.Severity, Why: f.why,
 		Explains: f.explains, IsRepair: f.IsRepair,
-		Subject: f.Subject, Offset: f.Offset, Keys: f.Keys, Span: f.span(q), Extent: f.extent(),
+		Subject: f.Subject, Offset: f.Offset, Blocks: f.Blocks, Keys: f.Keys, Span: f.span(q), Extent: f.extent(),
 		Records: f.Records, Offsets: f.Offsets, Unchecked: f.Unchecked,
 		Evidence: f.Evidence, Excerpt: finding.Excerpt{Text: f.Excerpt}, Count: f.Count, Exchanges: f.Exchanges,
 		Steps: f.Steps, Commands: f.Commands, Writes: f.Writes, Move: f.Move,

@@ -24,6 +24,12 @@ func isSameGroup(_ *check.Pass, effect, cause *item) bool {
 	return cause.Subject.Group == effect.Subject.Group
 }
 
+// standsAtHold reports whether a group stands at the first offset of a transaction. One that has stopped before or after it has
+// another reason. In traffic, the position of a consumer can be ahead of its commit, so the partition is enough.
+func standsAtHold(q *check.Pass, effect, cause *item) bool {
+	return !q.Asked || slices.Contains(cause.Blocks, effect.Subject.Group)
+}
+
 // isRepeated reports whether a cause is more than a connection that has ended once.
 func isRepeated(_ *check.Pass, _, cause *item) bool { return cause.Count >= signs.LeastClosed }
 

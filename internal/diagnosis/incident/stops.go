@@ -76,7 +76,7 @@ func (c coincidence) join(all finding.Incidents, areDeserted bool, shared *cause
 			stops = stops[1:]
 			continue
 		}
-		clause := fmt.Sprintf(" %s within %s of each other, so they probably waited for the same thing.",
+		clause := fmt.Sprintf(" %s within %s of each other; only that time links them.",
 			c.verb, words.Duration(at(stops[n-1]).Sub(at(stops[0]))))
 		evidence := finding.Fact{
 			Phrase: finding.Plain(words.Some(lists.Each(groups, words.Quoted)) + clause), Short: finding.Plain("They" + clause),

@@ -20,6 +20,7 @@ var subjectProvisos = []proviso{
 	// A share group stands at a record until the broker drops it.
 	{selector{"stalled", "lag-growing"}, selector{"records-dropped"}, causeIs("*/share-redelivery")},
 	{selector{"stalled"}, selector{"unanswered"}, isRepeated},
+	{selector{"stalled"}, pastHolds, standsAtHold},
 	{selector{"stalled/receiving"}, selector{"rebalance-loop"}, noLink},
 	{selector{"*"}, selector{"acl-group-missing"}, mayBeGroupOfUser},
 	// Of all ACLs, only that of the group lets heartbeats fail.

@@ -24,11 +24,12 @@ type story struct {
 	protocol      string
 	members       map[string]string // ids by client
 	generation    int
+	assigned      []any // the partitions of the member a
 }
 
 func newStory(t testing.TB) *story {
 	s := &story{cluster: newCluster(t, "4.4"), began: time.Now().Add(-time.Hour).Truncate(time.Millisecond), protocol: "classic"}
-	s.members = map[string]string{}
+	s.members, s.assigned = map[string]string{}, []any{0}
 	for topic, n := range map[string]int{"orders": 1, journal.Offsets: 3, journal.Transactions: 1} {
 		s.topics[topic] = nil
 		for range n {
@@ -160,7 +161,7 @@ func (s *story) member(client string, is bool) {
 	}
 	all := []any{}
 	for client, id := range s.members {
-		assigned := []any{object{"topic": "orders", "partitions": map[bool][]any{true: {0}, false: {}}[client == "a"]}}
+		assigned := []any{object{"topic": "orders", "partitions": map[bool][]any{true: s.assigned, false: {}}[client == "a"]}}
 		all = append(all, object{
 			"memberId": id, "clientId": client, "clientHost": "/10.0.0.7", "rebalanceTimeout": 60_000,
 			"subscription": s.nested("ConsumerProtocolSubscription", object{"topics": []any{"orders"}}),

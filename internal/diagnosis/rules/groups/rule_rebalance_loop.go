@@ -73,6 +73,7 @@ func findRebalanceLoop(q *check.Pass) {
 		if g.OnlyDescribed() {
 			f.Head("a consumer of %s {keeps|kept} rejoining", words.Name(g.Name))
 			sayTurnover(f, all)
+			showSuspect(q, f, g)
 		} else if n := time.Duration(len(ended)); n > 0 {
 			f.Say("There were %s in %s, and a membership lasted %s on average",
 				words.Count(v.Count, "join"), words.Duration(v.Span()), words.Duration(lists.Total(ended, stayOf)/n))
@@ -95,6 +96,18 @@ func findRebalanceLoop(q *check.Pass) {
 				words.MemberName(m), signs.TopicsOf(m), words.MemberName(others[0]), signs.TopicsOf(others[0]))
 		}
 	}
+}
+
+// showSuspect adds an odd record at which a group stands. The loop can show before that pause counts as a stop.
+func showSuspect(q *check.Pass, f *check.Draft, g *model.Group) {
+	standing := lists.Where(signs.StandingsOf(q, g), func(s *signs.Standing) bool { return s.IsStanding() })
+	u := lists.Find(lists.Flat(standing, (*signs.Standing).Concerned), func(u *model.Cursor) bool { return signs.Suspect(u) >= 0 })
+	if u == nil {
+		return
+	}
+	at, difference := signs.Outlier(u.Partition, signs.SampleOf(u))
+	f.ShowFirst("The group {has|had} not got past an odd record: %s", difference)
+	signs.SeeStored(q, f, at)
 }
 
 // disturbedBy returns the other members of a group, since a loop has begun.

@@ -3,6 +3,7 @@ package lag
 import (
 	"cmp"
 	"slices"
+	"time"
 
 	"github.com/kscope/kscope/internal/base/lists"
 	"github.com/kscope/kscope/internal/diagnosis/check"
@@ -53,7 +54,7 @@ func explainStop(q *check.Pass, f *check.Draft, s *signs.Standing, all []*model.
 // compareRecord adds how the record at which some cursors wait differs from those before and after it, and a command that
 // shows it. Unless the record is blamed, these are only leads, which give way to another cause. A suspect is blamed if a
 // member has got it. One that only follows in the same poll needs members that keep trying, and one in each partition,
-// because any backlog has some odd record by chance.
+// because any backlog has some odd record by chance. A crash stops all partitions, so one is enough if a restart has met it.
 func compareRecord(q *check.Pass, f *check.Draft, s *signs.Standing, all []*model.Cursor, keepsTrying, hasTried bool) {
 	sampled := lists.Where(all, func(u *model.Cursor) bool { return signs.SampleOf(u) != nil })
 	if len(sampled) == 0 || s.IsGone() {
@@ -84,9 +85,19 @@ func compareRecord(q *check.Pass, f *check.Draft, s *signs.Standing, all []*mode
 	}
 	isExact := hasTried && signs.IsAtSuspect(u) && signs.IsIn(q, u, flow.Stopped)
 	isInPoll := keepsTrying && !slices.ContainsFunc(all, func(u *model.Cursor) bool { return signs.Suspect(u) < 0 })
-	if f.Result().Severity > finding.Notice && (isExact || isInPoll) {
+	if f.Result().Severity > finding.Notice && (isExact || isInPoll || keepsTrying && precedesRestart(q, s, u)) {
 		blameRecord(q, f, u, isExact)
 	}
+}
+
+// precedesRestart reports whether a cursor has a suspect that was in the log when the first member joined during a stop.
+func precedesRestart(q *check.Pass, s *signs.Standing, u *model.Cursor) bool {
+	joins := lists.Where(s.Group.Joins(), s.Since.Before)
+	if len(joins) == 0 || signs.Suspect(u) < 0 {
+		return false
+	}
+	wait, _ := u.Track.Wait(signs.Suspect(u), q.Now) // a lower limit does not make it too old
+	return q.Now.Add(-wait).Before(slices.MinFunc(joins, time.Time.Compare))
 }
 
 // blameRecord makes the suspect of a cursor the cause of a stop.

@@ -60,6 +60,17 @@ func hasStoppedReader(q *check.Pass, p *model.Partition) bool {
 	})
 }
 
+// groupsAt returns the groups whose next record in a partition is at an offset. Only markers can be before it.
+func groupsAt(q *check.Pass, p *model.Partition, offset int64) (names []string) {
+	for _, u := range signs.CursorsByTopic.Of(q)[p.Topic] {
+		committed, ok := u.Offset()
+		if ok && u.Partition == p && committed <= offset && offset <= u.NextOffset()+flow.Markers {
+			names = append(names, u.Group.Name)
+		}
+	}
+	return names
+}
+
 // transactionIndex finds open transactions.
 type transactionIndex struct {
 	byFirst map[signs.Record]*model.Transaction  // by the first record that they wrote to a partition
