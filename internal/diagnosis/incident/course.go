@@ -117,12 +117,19 @@ func endingOf(q *check.Pass, in *finding.Incident) (none finding.Ending) {
 	return none // its cause has a remedy, which nothing shows to be needless
 }
 
-// returnOf returns the end of the last outage of a node in an incident.
+// returnOf returns the end of the outage of a node that a finding is about.
 func returnOf(q *check.Pass, f *finding.Finding, end time.Time) (none finding.Ending) {
-	for _, o := range slices.Backward(signs.Downtimes.Of(q)) {
-		if o.IsAt(f.Subject.Node) && !o.To.IsZero() && !o.From.After(end) {
+	own := lists.Where(signs.Downtimes.Of(q), func(o *check.Outage) bool { return o.IsAt(f.Subject.Node) })
+	for _, o := range slices.Backward(own) {
+		// An outage that was over while the finding went on is an earlier one.
+		isEarlier := o.To.Before(f.First) || f.Last.Sub(o.To) > recoveryTime
+		if !o.To.IsZero() && !isEarlier && !o.From.After(end) {
 			return finding.Ending{Kind: finding.BrokerReturned, At: o.To}
 		}
+	}
+	isBack := func(o *check.Outage) bool { return o.Node != nil && o.Node.Present() && o.Heir == nil }
+	if q.Asked && slices.ContainsFunc(own, isBack) {
+		return finding.Ending{Kind: finding.BrokerReturned, At: end} // the poll that has ended the incident lists it
 	}
 	return none
 }
@@ -162,7 +169,7 @@ func lossOf(all []*signs.Standing, c *finding.Course) (last time.Time) {
 // recoveryOf returns how the group of a finding has got going again.
 func recoveryOf(q *check.Pass, f *finding.Finding, c *finding.Course) (none finding.Ending) {
 	hasMoved := func(s *signs.Standing) bool {
-		return slices.ContainsFunc(s.Cursors, func(u *model.Cursor) bool { return u.Flow.HasMoved() && u.Moved.After(c.Onset) })
+		return slices.ContainsFunc(s.Cursors, func(u *model.Cursor) bool { return u.Flow.HasMoved() && u.Flow.LastMove().After(c.Onset) })
 	}
 	if !slices.ContainsFunc(flowsOf(q, f), hasMoved) {
 		return none // it was deleted, replaced or retired
@@ -174,13 +181,7 @@ func recoveryOf(q *check.Pass, f *finding.Finding, c *finding.Course) (none find
 	if !lost.IsZero() && !slices.Contains(backlogs, f.Rule) {
 		return finding.Ending{Kind: finding.RecordGivenUp, At: lost}
 	}
-	var joined time.Time
-	for _, at := range q.Group(f.Subject.Group).Joins() {
-		// An earlier member has not helped.
-		if at.After(c.Onset) && !at.After(c.End.Add(recoveryTime)) && c.End.Sub(at) <= restartTime {
-			joined = model.Later(joined, at)
-		}
-	}
+	joined := joinOf(q, f, c)
 	switch {
 	case !joined.IsZero():
 		return finding.Ending{Kind: finding.ConsumerJoined, At: joined}
@@ -188,4 +189,22 @@ func recoveryOf(q *check.Pass, f *finding.Finding, c *finding.Course) (none find
 		return finding.Ending{Kind: finding.BacklogDrained, At: c.End}
 	}
 	return finding.Ending{Kind: finding.CommitsResumed, At: c.End, Resumed: words.ProgressOf(q.Group(f.Subject.Group)).Plural}
+}
+
+// joinOf returns when the member has joined whose first commit has ended an incident, or zero.
+func joinOf(q *check.Pass, f *finding.Finding, c *finding.Course) (joined time.Time) {
+	for _, s := range flowsOf(q, f) {
+		for _, t := range s.Group.TakeoversAt(c.End, s.Cursors) {
+			isDuring := t.Topic == s.Topic && t.Joined.After(c.Onset) && t.Joined.Sub(c.End) <= recoveryTime
+			// A member that has stood still itself, or has got a partition that moved anyway, has not helped.
+			isPrompt := t.Committed.Sub(t.Joined) <= recoveryTime && t.Committed.Sub(c.End).Abs() <= recoveryTime
+			hadStood := slices.Contains(backlogs, f.Rule) || t.Before.Sub(c.Onset) <= recoveryTime
+			// Without members, only a new one can have gone on. A poll ends that incident before its commit.
+			wasNeeded := isDeserted(f) && (!c.HasHistory() || !t.Joined.After(c.End))
+			if isDuring && hadStood && (isPrompt || wasNeeded) {
+				joined = model.Later(joined, t.Joined)
+			}
+		}
+	}
+	return joined
 }

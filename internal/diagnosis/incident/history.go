@@ -18,6 +18,7 @@ func (s *Store) Recall(replay *Store, history model.Period) bool {
 	var kept [][]*episode
 	replayed := replay.episodesIn(replay.incidents...)
 	slices.SortFunc(replayed, func(a, b *episode) int { return a.ID - b.ID })
+	separateOutages(replayed)
 	replay.keep(replayed)
 	for _, whole := range replay.incidents {
 		in := replay.episodesIn(whole)
@@ -100,6 +101,7 @@ func longerOf(a, b []*episode) []*episode {
 // transactions of a producer. What has accompanied a stop joins that.
 func (s *Store) Link(ended []traffic.Abort) {
 	all := s.episodesIn(s.incidents...)
+	separateOutages(all)
 	roots := lists.Where(all, func(e *episode) bool { return e.Parent == nil })
 	// A transaction in several partitions has a finding for each, of which only one is a root.
 	causes := lists.Where(all, func(e *episode) bool { return e.Parent == nil || e.Blocks != nil })
@@ -167,10 +169,13 @@ func (e *episode) wasHeldBy(cause *episode, ended []traffic.Abort) bool {
 	})
 }
 
-// periodOf returns the time of an incident. Notices do not prolong a fault, and trends have no exact times.
+// periodOf returns the time of an incident. Notices do not prolong a fault, nor rejoining a stop, and trends have no exact times.
 func periodOf(in []*episode) model.Period {
 	var v model.Evidence
 	for i, e := range in {
+		if e.isBesideStop(in) {
+			continue
+		}
 		if i == 0 || e.Severity > finding.Notice && !slices.Contains(backlogs, e.Rule) {
 			v.Add(model.Seen{At: e.First}, 1)
 			v.Add(model.Seen{At: e.Last}, 1)
@@ -202,7 +207,8 @@ func (s *Store) addHistory(in *finding.Incident) {
 	}
 	root, p, goesOn := all[0], periodOf(all), false
 	for _, e := range all {
-		if e.goesOn() && (e.Severity > finding.Notice || e == root || root.Severity == finding.Notice) {
+		counts := e.Severity > finding.Notice || e == root || root.Severity == finding.Notice
+		if counts && e.goesOn() && !e.isBesideStop(all) {
 			p.To, goesOn = model.Later(p.To, e.seen), true
 		}
 		weigh(root.Finding, including(e.Rule, e.Severity))

@@ -54,7 +54,7 @@ var (
 	standstills = selector{"stalled", "no-members", "records-waiting"}
 	backlogs    = selector{"lag-growing", "lag-remains"}
 	// companions belong to a stop of their group if they are within its time.
-	companions = slices.Concat(turnovers, expiries, backlogs)
+	companions = slices.Concat(rejoinings, expiries, backlogs)
 	// pastHolds are ordinary for some producers, so they are only kept as the cause of a stop.
 	pastHolds = selector{"open-transaction"}
 	// unexplainedStops only blame the consumer for lack of another cause.
@@ -76,6 +76,8 @@ var (
 	// turnovers are members that come and go. Interruptions also include topics without new records.
 	turnovers     = selector{"rebalance-loop", "rebalances"}
 	interruptions = slices.Concat(turnovers, selector{"flow-ended"})
+	// rejoinings can explain a stop, but neither begin nor end it.
+	rejoinings = slices.Concat(turnovers, selector{"long-rebalance"})
 	// imbalances only matter if a consumer suffers from them.
 	imbalances = selector{"idle-members", "hot-key", "uneven-partitions", "uneven-members", "dead-letters"}
 	// nodeOutages stay incidents after their end, and are the titles of theirs until then.

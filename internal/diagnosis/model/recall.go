@@ -27,6 +27,7 @@ func (c *Cluster) Recall(replay *Cluster, past *traffic.GroupHistory) {
 		}
 	}
 	g.Status.Former = formerWork(old, past)
+	g.Status.Former.until = replay.Now
 	c.recallMembers(g, old)
 	c.recallFinishes(g, past)
 	tracks := map[*flow.Track]*flow.Track{}
@@ -52,10 +53,13 @@ type FormerWork struct {
 	topics   []string
 	assigned map[string][]Place // to the id of each member, by the last complete rebalance
 	stored   map[Place]int64    // the time of the last commit, in milliseconds
+
+	takeovers []Takeover
+	until     time.Time // the end of the history
 }
 
 func formerWork(old *Group, past *traffic.GroupHistory) *FormerWork {
-	w := &FormerWork{assigned: map[string][]Place{}, stored: map[Place]int64{}}
+	w := &FormerWork{assigned: map[string][]Place{}, stored: map[Place]int64{}, takeovers: old.Status.takeovers}
 	if n := len(past.Changes); n > 0 {
 		w.changed = time.UnixMilli(past.Changes[n-1].At)
 	}

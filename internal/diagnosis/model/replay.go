@@ -166,6 +166,7 @@ func (c *Cluster) ReplayCommit(u *Cursor, k RecordedCommit) {
 		}
 		c.leap(u, x, k.WasBeyondEnd && k.Offset < before)
 		if !k.IsSet {
+			u.noteTakeover(k.At)
 			u.Commits.Add(s, 1)
 		}
 	}

@@ -47,3 +47,37 @@ func presentOf(h *traffic.History) string {
 	return fmt.Sprintf("partition orders/0 | tool call ListGroups@4 | tool members %s=orders/0 | tool committed orders/0=%d | tool offsets orders/0=%d",
 		changes[len(changes)-1].Members[0].ID, commits[len(commits)-1].Offset, h.Logs[0].End)
 }
+
+// Each group is stuck from second 1000 to 1300, and its member is replaced once.
+func TestJoinOnlyEndsAStopIfItsMemberGoesOn(t *testing.T) {
+	for joined, want := range map[int]finding.EndingKind{
+		1297: finding.ConsumerJoined,
+		1220: finding.CommitsResumed, // the new member was stuck too
+		1304: finding.CommitsResumed,
+	} {
+		n := night{members: inSpan(0, joined, "a", "b"), commits: commitsEvery(5, 1000, 1300)}
+		n.present = presentOf(n.history())
+		urgent, _ := finding.Urgent(incidentsOf(n.findings(t)))
+		if len(urgent) != 1 || urgent[0].Course.EndedBy.Kind != want {
+			t.Errorf("with a join at %d: got %+v, want one incident with %s", joined, urgent, want)
+		}
+	}
+}
+
+// A member keeps rejoining from before the first stop until after the second one.
+func TestTwoStopsDuringALoopAreTwoIncidents(t *testing.T) {
+	n := night{members: rejoining(900, 1800), commits: func(s, end, last int) int {
+		return inSpan(1500, 1700, last, commitsEvery(5, 1000, 1200)(s, end, last))(s)
+	}}
+	n.present = presentOf(n.history())
+	var got []string
+	for _, f := range n.findings(t) {
+		if c := &f.Of.Course; f.Rule == "stalled" && f.Severity > finding.Notice {
+			start := time.UnixMilli(nightTime(0))
+			got = append(got, fmt.Sprintf("%.0f-%.0f", c.Onset.Sub(start).Seconds(), c.End.Sub(start).Seconds()))
+		}
+	}
+	if want := "[995-1200 1495-1700]"; fmt.Sprint(got) != want {
+		t.Errorf("got %v, want %s", got, want)
+	}
+}

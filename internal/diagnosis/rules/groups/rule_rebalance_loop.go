@@ -120,16 +120,23 @@ func disturbedBy(g *model.Group, loop []*model.Member, began time.Time) []*model
 	})
 }
 
-// hasSettled reports whether the last member of a described loop has stayed for far longer than those before it, and
-// the group keeps up.
+// hasSettled reports whether the member after a described loop has stayed for far longer than those before it, and the
+// group has kept up meanwhile. A later outage does not change that.
 func hasSettled(q *check.Pass, g *model.Group, all []*model.Member) bool {
 	const longer = 3
-	isBehind := func(s *signs.Standing) bool { return s.State > flow.KeepsUp && s.State != flow.CatchesUp }
 	whole := lists.Where(all, cameAndWent)
-	if !g.OnlyDescribed() || whole == nil || !signs.HasMembers(g) || slices.ContainsFunc(signs.StandingsOf(q, g), isBehind) {
+	if !g.OnlyDescribed() || whole == nil {
 		return false
 	}
-	return q.Now.Sub(g.StableSince()) > max(longer*usualStay(whole), flow.Strict)
+	limit, lastTurn := max(longer*usualStay(whole), flow.Strict), turns(all).Last
+	isStillBehind := func(s *signs.Standing) bool {
+		return s.State > flow.KeepsUp && s.State != flow.CatchesUp && s.Since.Sub(lastTurn) <= limit
+	}
+	if slices.ContainsFunc(signs.StandingsOf(q, g), isStillBehind) {
+		return false
+	}
+	hasStayed := func(m *model.Member) bool { return !m.Joined.At.Before(lastTurn) && stayOf(m) > limit }
+	return slices.ContainsFunc(whole, hasStayed) || signs.HasMembers(g) && q.Now.Sub(g.StableSince()) > limit
 }
 
 // hasSeenTurn reports whether a described member has stayed while one of a loop came or went. The members of a job or
