@@ -79,13 +79,10 @@ func (c *Change) EndText(now time.Time) string {
 	if c.End.Before(now) {
 		text += " at " + c.End.Format(time.TimeOnly)
 	}
-	switch {
-	case length < instant:
+	if length < instant {
 		return text // it was a single event
-	case c.IsOlder:
-		return text + " after at least " + prose.Duration(length)
 	}
-	return text + " after " + prose.Duration(length)
+	return text + " after " + prose.Lower.If(c.IsOlder).Amount(prose.Duration(length))
 }
 
 // Alerts turns the incidents of each round into events about their findings, which it knows by their IDs. The zero value

@@ -61,6 +61,14 @@ func (c *Course) Length() time.Duration {
 	return max(c.Until().Sub(c.Onset), 0)
 }
 
+// OnsetText returns the beginning of the incident with its bound.
+func (c *Course) OnsetText() string { return prose.Upper.If(c.IsOlder).Moment(c.Clock(c.Onset)) }
+
+// LengthText returns its length with its bound.
+func (c *Course) LengthText() string {
+	return prose.Lower.If(c.IsOlder).Amount(prose.Duration(c.Length()))
+}
+
 // Clock formats a time of the incident. It has the date unless that is the one of Seen.
 func (c *Course) Clock(t time.Time) string { return prose.ClockBefore(t.In(c.Seen.Location()), c.Seen) }
 
@@ -72,12 +80,14 @@ func (c Course) MarshalJSON() ([]byte, error) {
 		Onset       time.Time  `json:"onset,omitzero"`
 		IsOlder     bool       `json:"onsetIsUpperBound,omitzero"`
 		End         time.Time  `json:"end,omitzero"`
+		IsRough     bool       `json:"endIsApproximate,omitzero"`
 		PeakLag     int64      `json:"peakLag,omitzero"`
 		LongestWait float64    `json:"longestWaitSeconds,omitzero"`
 		Lost        int64      `json:"records,omitzero"`
 		EndedBy     EndingKind `json:"endedBy,omitzero"`
 	}{
-		moment(c.Onset), c.IsOlder, moment(c.End), c.Peak.Lag, c.Peak.Wait.Round(precision).Seconds(), c.Lost, c.EndedBy.Kind,
+		moment(c.Onset), c.IsOlder, moment(c.End), c.EndedBy.IsRough,
+		c.Peak.Lag, c.Peak.Wait.Round(precision).Seconds(), c.Lost, c.EndedBy.Kind,
 	})
 }
 
@@ -149,10 +159,7 @@ const (
 
 // EndText returns a clause about the ending, or "" if that is unknown.
 func (c *Course) EndText() string {
-	at := c.Clock(c.EndedBy.At)
-	if c.EndedBy.IsRough {
-		at = "about " + at
-	}
+	at := prose.Rough.If(c.EndedBy.IsRough).Moment(c.Clock(c.EndedBy.At))
 	switch c.EndedBy.Kind {
 	case ConsumerJoined:
 		return "a consumer joined at " + at

@@ -49,13 +49,10 @@ func (in *telling) title() title {
 func (in *telling) symptom() string {
 	const leastLength = time.Second
 	text, c := in.lead.withSubject(), &in.Course
-	switch {
-	case !in.lead.IsTimed || c.Length() < leastLength:
+	if !in.lead.IsTimed || c.Length() < leastLength {
 		return text
-	case c.IsOlder:
-		return text + ", for at least " + prose.Duration(c.Length())
 	}
-	return text + ", for " + prose.Duration(c.Length())
+	return text + ", for " + c.LengthText()
 }
 
 // withClause appends a clause to a text, unless it is empty.
@@ -136,10 +133,7 @@ func linesOf(sentences ...string) int {
 // times returns a sentence about the time of an incident that is over or has a history, or else nothing.
 func (in *telling) times() []string {
 	c := &in.Course
-	from, to := c.Clock(c.Onset), c.Clock(c.End)
-	if c.IsOlder {
-		from += " or earlier"
-	}
+	from, to := c.OnsetText(), c.Clock(c.End)
 	switch {
 	case c.IsZero(), c.End.IsZero() && (in.lead.IsTimed || !c.HasHistory()):
 		return nil

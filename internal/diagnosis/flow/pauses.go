@@ -51,9 +51,17 @@ func (j *judge) measure() {
 		j.Usual, j.Limit = j.habits.lull, max(j.Limit, overdue(j.habits.lull))
 	}
 	j.Since = time.Unix(0, longest.onset(since, j.habits.floor))
+	j.IsOlder = longest.isCutAt(since, j.habits.floor)
 	if last := time.Unix(0, j.last); longest.isQueued && !hadStopped && j.standsAsWhole() && last.After(j.Since) {
-		j.Since = last // until then, it has only waited for its turn
+		j.Since, j.IsOlder = last, false // until then, it has only waited for its turn
 	}
+}
+
+// isCutAt reports whether a pause begins at a time only because no earlier point is known. The first commit in a history
+// can repeat an offset that is far older.
+func (t *Track) isCutAt(since int64, floor time.Duration) bool {
+	isFirstPoint := t.moved == t.seated.at && since == t.moved
+	return isFirstPoint && t.arrival(t.unread).latest+int64(floor+slack) < since
 }
 
 // standsAsWhole reports whether no partition has moved for much of the present pause.

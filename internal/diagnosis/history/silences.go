@@ -67,10 +67,12 @@ func (p *History) inflow(logs []*partitionLog, readers []*track) model.TopicHist
 	for _, c := range logs {
 		silent, from = common(silent, c.silences(p.to)), max(from, c.first().At)
 	}
-	if len(silent) > 0 && silent[0].from <= from { // nothing shows a flow before it
+	isNew := len(silent) > 0 && silent[0].from <= from
+	if isNew { // nothing shows a flow before it
 		silent, from = silent[1:], silent[0].to
 	}
 	flow := model.TopicHistory{Topic: logs[0].Topic, Began: time.UnixMilli(from), Steps: p.arrivals(logs), HasMarkers: logs[0].isTransactional}
+	flow.IsNew = isNew
 	for _, s := range silent {
 		records := lists.Total(logs, func(c *partitionLog) int64 { return c.reached(s.from) - c.reached(from) })
 		v := model.Lull{Period: model.Period{From: time.UnixMilli(s.from), To: time.UnixMilli(s.to)}, Before: records}

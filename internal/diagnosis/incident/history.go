@@ -10,6 +10,7 @@ import (
 	"github.com/kscope/kscope/internal/diagnosis/model"
 	"github.com/kscope/kscope/internal/diagnosis/signs"
 	"github.com/kscope/kscope/internal/diagnosis/words"
+	"github.com/kscope/kscope/internal/text/prose"
 	"github.com/kscope/kscope/internal/traffic"
 )
 
@@ -218,7 +219,7 @@ func (s *Store) addHistory(in *finding.Incident) {
 	isUsual := t.State == finding.Usual && isMinor
 	isDoubt := t.Folded && !root.isReplayed // its reason says when kscope will know
 	if !isUsual && !isDoubt {
-		t.State, t.Reason = courseIn(p, all[i].history, goesOn)
+		t.State, t.Reason = courseIn(p, all[i].history, goesOn, beginsEarlier(all, p.From))
 	}
 	if t.State == finding.Over && root.Flow.IsState && isMinor {
 		t.Folded, t.Label = true, "Groups that were behind for a while, as after a deployment or a burst"
@@ -247,18 +248,21 @@ func (e *episode) followsOtherState(began time.Time) bool {
 	return wasStoppedFirst || wasSlowFirst && slices.Contains(standstills, e.Rule)
 }
 
+// beginsEarlier reports whether one of the findings with which an incident begins at a time can be older.
+func beginsEarlier(in []*episode, from time.Time) bool {
+	return slices.ContainsFunc(in, func(e *episode) bool { return e.IsOlder && !model.Earlier(e.Onset, e.First).After(from) })
+}
+
 // courseIn returns the state of an incident in a history, with its reason.
-func courseIn(p, history model.Period, goesOn bool) (finding.State, string) {
+func courseIn(p, history model.Period, goesOn, isOlder bool) (finding.State, string) {
 	now := model.Later(history.To, p.To)
-	from, to := words.ClockBefore(p.From, now), words.ClockBefore(p.To, now)
-	if !p.From.After(history.From) {
-		from += " or earlier"
-	}
+	isOlder = isOlder || !p.From.After(history.From)
+	from, to := prose.Upper.If(isOlder).Moment(words.ClockBefore(p.From, now)), words.ClockBefore(p.To, now)
 	switch {
 	case goesOn:
 		return finding.Ongoing, fmt.Sprintf("It began at %s, and still showed at %s.", from, to)
 	case from == to:
 		return finding.Over, "It happened at " + to + "."
 	}
-	return finding.Over, fmt.Sprintf("It lasted %s, from %s to %s.", words.Duration(p.Length(now)), from, to)
+	return finding.Over, fmt.Sprintf("It lasted %s, from %s to %s.", prose.Lower.If(isOlder).Amount(words.Duration(p.Length(now))), from, to)
 }

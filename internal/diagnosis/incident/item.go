@@ -68,11 +68,26 @@ func (f *item) span(q *check.Pass) finding.Span {
 	span := finding.Span{First: f.First, Last: f.Last, Onset: f.First}
 	switch s := f.Standing; {
 	case s != nil && s.State >= flow.FallsBehind:
-		span.Onset, span.Basis, span.IsOlder = s.Since, finding.ByJudge, s.AtLeast
+		span.Onset, span.Basis, span.IsOlder = s.Since, finding.ByJudge, s.AtLeast || s.IsOlder && s.IsStanding()
 	case s == nil && signs.IsThroughout(q, f.First, f.Last):
 		span.Basis, span.IsOlder = finding.BySample, true
+	case s != nil && s.IsStanding():
+		span.IsOlder = s.AtLeast || s.IsOlder
+	default:
+		span.IsOlder = f.beginsWithLook(q)
 	}
 	return span
+}
+
+// beginsWithLook reports whether the first evidence of a finding is only the time at which kscope began to look at a cluster.
+func (f *item) beginsWithLook(q *check.Pass) bool {
+	switch {
+	case !q.Asked, f.Kind == finding.Damage, f.First.Before(q.Start):
+		return false // something that Kafka has stored dates it
+	case q.IsReplay:
+		return f.First.Equal(q.Start)
+	}
+	return onsetOf(q, f) == finding.Ongoing
 }
 
 // onset returns when a finding began. A briefer failure before its longest one can have had another cause.

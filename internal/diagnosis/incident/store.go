@@ -59,6 +59,8 @@ type memory struct {
 	isOpen   bool      // the last round has it, or could not check it
 	hasEnded bool      // according to its last round
 
+	isStartExact bool // the form that has set start could not have begun earlier
+
 	// stop is the last form in which it was a serious stop, if any, and isStopped reports that its last round has that.
 	stop struct {
 		*finding.Finding
@@ -201,10 +203,11 @@ func (s *Store) begin(f *finding.Finding, r *Round) *episode {
 func (s *Store) date(e *episode, f *finding.Finding) {
 	wasAbsent := f.Basis == finding.BySample && e.start.After(s.first) // the rounds before have not found it
 	if !f.First.IsZero() && f.First.Before(e.start) && !wasAbsent {
-		e.start = f.First
+		e.start, e.isStartExact = f.First, !f.IsOlder
 	}
 	if e.Basis != finding.ByJudge {
 		e.Onset = e.start
+		e.IsOlder = e.IsOlder && !e.isStartExact // a later form does not know that the history has its beginning
 	}
 	e.End = time.Time{}
 	if !f.Last.After(s.last) {

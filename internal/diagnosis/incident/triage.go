@@ -12,6 +12,7 @@ import (
 	"github.com/kscope/kscope/internal/diagnosis/model"
 	"github.com/kscope/kscope/internal/diagnosis/signs"
 	"github.com/kscope/kscope/internal/diagnosis/words"
+	"github.com/kscope/kscope/internal/text/prose"
 )
 
 // setAside separates the findings that are usual for their flows, so that they are neither causes nor effects of the others.
@@ -100,7 +101,7 @@ func courseOf(q *check.Pass, head *item, serious []*item) finding.Triage {
 	case !head.halt().IsZero() && head.halt().Before(q.Start):
 		t.Reason = "It began at " + words.ClockBefore(head.halt(), q.Now) + ", and nothing shows that it has ended."
 	default:
-		t.Reason = "It began at " + words.ClockBefore(earliestSign(q, head), q.Now) + " or earlier."
+		t.Reason = "It began at " + prose.Upper.Moment(words.ClockBefore(earliestSign(q, head), q.Now)) + "."
 	}
 	return t
 }

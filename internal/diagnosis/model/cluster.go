@@ -38,8 +38,8 @@ type Cluster struct {
 	Fenced Value[[]int32]
 	// PastLetters are those of the history that the user has asked for.
 	PastLetters []traffic.LetterHistory
-	// PastTransactional are the topics in which the history shows transactions.
-	PastTransactional []string
+	// PastInflows is how topics have got their records according to the history.
+	PastInflows []TopicHistory
 	// JobOutages, Inflows, Aborts and Holds are only known in a replay of the history.
 	JobOutages []JobOutage
 	Inflows    []TopicHistory

@@ -227,6 +227,8 @@ func (c *Cluster) ForgetEvents(now time.Time) {
 type TopicHistory struct {
 	Topic string
 	Began time.Time
+	// IsNew reports that Began is the time of a record that follows a silence or an empty log, and not that of the first probe.
+	IsNew bool
 	Lulls []Lull // short ones can be missing
 	// HasMarkers reports that it gets transactions, so that it has more offsets than records.
 	HasMarkers bool
@@ -248,9 +250,14 @@ type Lull struct {
 	IsAwaited, IsRead bool
 }
 
+// PastInflow returns how a topic has got its records in the history, or zero if that is unknown.
+func (c *Cluster) PastInflow(topic string) TopicHistory {
+	return lists.Find(c.PastInflows, func(h TopicHistory) bool { return h.Topic == topic })
+}
+
 // HasMarkers reports whether a topic is known to get transactions, so that it has more offsets than records.
 func (c *Cluster) HasMarkers(topic string) bool {
-	if slices.Contains(c.PastTransactional, topic) {
+	if c.PastInflow(topic).HasMarkers {
 		return true
 	}
 	t := c.Topic(topic)

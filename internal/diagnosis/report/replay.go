@@ -238,8 +238,7 @@ func (r *Report) replayProducers(p *history.History, v *History) {
 	o := r.forReplay()
 	o.cluster.ReplayProducers(p.History, p.Inflows())
 	r.store.Inflows = o.cluster.Inflows
-	transactional := lists.Where(o.cluster.Inflows, func(h model.TopicHistory) bool { return h.HasMarkers })
-	r.cluster.PastTransactional = lists.Each(transactional, func(h model.TopicHistory) string { return h.Topic })
+	r.cluster.PastInflows = o.cluster.Inflows
 	r.cluster.PastLetters = datedLetters(p, o.cluster.Inflows, v)
 	o.cluster.PastLetters, o.cluster.JobOutages = r.cluster.PastLetters, r.pastOutages(p)
 	o.store.Add(incident.Round{At: p.To, Incidents: o.examine().incidents, IsReplay: true})

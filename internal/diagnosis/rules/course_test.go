@@ -5,6 +5,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/kscope/kscope/internal/base/lists"
 	"github.com/kscope/kscope/internal/diagnosis/finding"
 	"github.com/kscope/kscope/internal/traffic"
 )
@@ -79,5 +80,16 @@ func TestTwoStopsDuringALoopAreTwoIncidents(t *testing.T) {
 	}
 	if want := "[995-1200 1495-1700]"; fmt.Sprint(got) != want {
 		t.Errorf("got %v, want %s", got, want)
+	}
+}
+
+// The group has stood still since second 1000, and repeats that commit. A cut history begins with such a repetition.
+func TestStopAtTheBeginningOfAHistoryIsALowerBound(t *testing.T) {
+	for complete, want := range map[int]string{0: "billing is stuck, for 43 min", 3000: "billing is stuck, for at least 10 min"} {
+		n := night{commits: commitsEvery(5, 1000, 2*nightSeconds), complete: complete}
+		n.present = presentOf(n.history())
+		if all := incidentsOf(n.findings(t)); len(all) != 1 || all[0].Summary() != want {
+			t.Errorf("got %q, want %q", lists.Each(all, (*finding.Incident).Summary), want)
+		}
 	}
 }

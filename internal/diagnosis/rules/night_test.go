@@ -27,6 +27,7 @@ type night struct {
 	absent     []string // topics
 	set        int      // a second in which a tool commits
 	crowd      int
+	complete   int // the second from which the history was read; it then only has a repetition of the last commit
 
 	compacted, unprobed, background bool
 }
@@ -92,6 +93,10 @@ func (n night) history() *traffic.History {
 		n.commits = commitsEvery(5, 0, 0)
 	}
 	g, written := n.group()
+	if u := g.Cursors[0]; n.complete > 0 {
+		g.Complete = nightTime(n.complete)
+		u.Commits = []traffic.Mark{{At: g.Complete, Offset: u.Commits[len(u.Commits)-1].Offset}}
+	}
 	log := &traffic.LogHistory{Topic: "orders", Start: int64(n.start), End: int64(len(written)), Compacted: n.compacted}
 	written = append(written, nightSeconds)
 	for s := 0; s < nightSeconds && !n.unprobed; s++ {

@@ -7,6 +7,7 @@ import (
 	"github.com/kscope/kscope/internal/diagnosis/flow"
 	"github.com/kscope/kscope/internal/diagnosis/model"
 	"github.com/kscope/kscope/internal/diagnosis/words"
+	"github.com/kscope/kscope/internal/text/prose"
 )
 
 // RareCommitTime is how long records can wait for a healthy group whose rhythm is unknown. Many commit once a minute.
@@ -35,10 +36,7 @@ var lastCommits = check.NewSign(func(q *check.Pass) map[*model.Member]time.Time 
 
 // Lasted returns the length of a state of a group, with "at least" if the first round already had it.
 func Lasted(q *check.Pass, g *model.Group, from time.Time, length time.Duration) string {
-	if q.Asked && from.Equal(g.Status.First) {
-		return "at least " + words.Duration(length)
-	}
-	return words.Duration(length)
+	return prose.Lower.If(q.Asked && from.Equal(g.Status.First)).Amount(words.Duration(length))
 }
 
 // IsSettled reports whether the rounds have shown the same members and assignments of a group for a time, or for

@@ -6,6 +6,7 @@ import (
 	"github.com/kscope/kscope/internal/diagnosis/check"
 	"github.com/kscope/kscope/internal/diagnosis/model"
 	"github.com/kscope/kscope/internal/diagnosis/words"
+	"github.com/kscope/kscope/internal/text/prose"
 	"github.com/kscope/kscope/internal/traffic"
 )
 
@@ -29,9 +30,7 @@ func WaitText(w model.TimeLag) string {
 	case w.Duration == 0, !w.IsExamined() && w.Duration < least:
 		return ""
 	case w.AtLeast:
-		return "at least " + words.Duration(w.Duration)
-	case w.Method == traffic.Searched:
-		return "about " + words.Duration(w.Duration)
+		return prose.Lower.Amount(words.Duration(w.Duration))
 	}
-	return words.Duration(w.Duration)
+	return prose.Rough.If(w.Method == traffic.Searched).Amount(words.Duration(w.Duration))
 }

@@ -94,8 +94,7 @@ func factsOf(in *finding.Incident) (all []Fact) {
 	if c.IsZero() {
 		return nil
 	}
-	add(!c.IsOlder, "From", c.Clock(c.Onset))
-	add(c.IsOlder, "From", c.Clock(c.Onset)+" or earlier")
+	add(true, "From", c.OnsetText())
 	add(!c.End.IsZero(), "To", c.Clock(c.End))
 	add(c.End.IsZero(), "Ongoing at", c.Clock(c.Seen))
 	add(c.Length() >= time.Second && !in.Lead().IsTimed && !c.IsOlder, "Duration", words.Duration(c.Length()))

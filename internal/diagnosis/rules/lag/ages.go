@@ -9,14 +9,15 @@ import (
 	"github.com/kscope/kscope/internal/diagnosis/model"
 	"github.com/kscope/kscope/internal/diagnosis/signs"
 	"github.com/kscope/kscope/internal/diagnosis/words"
+	"github.com/kscope/kscope/internal/text/prose"
 )
 
-// stoodText returns for how long a cursor has stood still, with "at least" if it did so in the first round.
+// stoodText returns for how long a cursor has stood still, with "at least" if it did so in the first round or at the
+// beginning of its history.
 func stoodText(q *check.Pass, u *model.Cursor, length time.Duration) string {
-	if _, isExact := u.Partition.Age(u.Committed.V, q.Now); q.Asked && !isExact && u.Commits.Count == 0 {
-		return "at least " + words.Duration(length)
-	}
-	return words.Duration(length)
+	_, isDated := u.Partition.Age(u.Committed.V, q.Now)
+	isOlder := q.Asked && !isDated && u.Commits.Count == 0 || signs.StandingOf(q, u).IsOlder
+	return prose.Lower.If(isOlder).Amount(words.Duration(length))
 }
 
 // sayAge adds the age of the oldest unread record of cursors that stand still, if a round has found it. That record

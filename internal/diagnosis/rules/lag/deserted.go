@@ -12,6 +12,7 @@ import (
 	"github.com/kscope/kscope/internal/diagnosis/model"
 	"github.com/kscope/kscope/internal/diagnosis/signs"
 	"github.com/kscope/kscope/internal/diagnosis/words"
+	"github.com/kscope/kscope/internal/text/prose"
 )
 
 // This file has the stops of groups that have no members at the moment.
@@ -150,11 +151,8 @@ func sayDeparture(q *check.Pass, f *check.Draft, s *signs.Standing) {
 			words.MemberName(last), words.Moment(last.Left.Seen), words.Duration(q.Now.Sub(last.Left.At)))
 		return
 	}
-	switch length := words.Duration(s.Pause); {
-	case s.Pause < briefestPause:
-	case s.AtLeast:
-		f.Say("%s", finding.Phrase{Now: "Records have waited without " + words.ProgressOf(g).Noun + " for at least " + length})
-	default:
+	if s.Pause >= briefestPause {
+		length := prose.Lower.If(s.AtLeast || s.IsOlder).Amount(words.Duration(s.Pause))
 		f.Say("%s", finding.Phrase{Now: "Records have waited without " + words.ProgressOf(g).Noun + " for " + length})
 	}
 	if g.OnlyStores() {

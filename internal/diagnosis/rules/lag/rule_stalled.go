@@ -248,6 +248,7 @@ func doubtCommits(q *check.Pass, f *check.Draft, u *model.Cursor) {
 		f.Has("others-move")
 		f.Say("Its member {goes|went} on committing other partitions")
 	case u.Flow.HasMoved(): // it has committed before
+	case q.Now.Add(-signs.StandingOf(q, u).Wait).Before(u.Flow.Recalled): // its commits can be in the unread past
 	case !slices.ContainsFunc(signs.GroupCursors.Of(q)[u.Group], hasMoved):
 		f.Has("no-commit-seen")
 	}

@@ -11,6 +11,7 @@ import (
 	"github.com/kscope/kscope/internal/diagnosis/model"
 	"github.com/kscope/kscope/internal/diagnosis/signs"
 	"github.com/kscope/kscope/internal/diagnosis/words"
+	"github.com/kscope/kscope/internal/text/prose"
 )
 
 // This file has what the rules share that explain the state of a flow.
@@ -120,8 +121,5 @@ func lagOf(all []*model.Cursor) int64 {
 
 // waitText returns the age of the oldest unread record of a flow.
 func waitText(s *signs.Standing) string {
-	if s.AtLeast {
-		return "at least " + words.Duration(s.Wait)
-	}
-	return words.Duration(s.Wait)
+	return prose.Lower.If(s.AtLeast).Amount(words.Duration(s.Wait))
 }

@@ -13,6 +13,7 @@ import (
 	"github.com/kscope/kscope/internal/diagnosis/model"
 	"github.com/kscope/kscope/internal/diagnosis/signs"
 	"github.com/kscope/kscope/internal/diagnosis/words"
+	"github.com/kscope/kscope/internal/text/prose"
 	"github.com/kscope/kscope/internal/traffic"
 )
 
@@ -270,7 +271,7 @@ func heldFor(q *check.Pass, f *check.Draft, h *model.Hold) string {
 	case !h.FromStart || q.Round.IsZero():
 		return words.Duration(h.Span())
 	case f.First.Before(h.First) && !f.Holds(caseHanging):
-		return "up to " + words.Duration(f.Last.Sub(f.First)) // it can have begun in another partition
+		return prose.Upper.Amount(words.Duration(f.Last.Sub(f.First))) // it can have begun in another partition
 	}
-	return "at least " + words.Duration(f.Last.Sub(f.First))
+	return prose.Lower.Amount(words.Duration(f.Last.Sub(f.First)))
 }

@@ -297,11 +297,21 @@ func unreadInflows(q *check.Pass) {
 		f := q.Report(in.Evidence(), nil, "producers {write|wrote} to %s, which no group {reads|read}, and %s {waits|waited} on %s",
 			words.Quoted(in.Topic), words.GroupName(groups[other.Topic]), words.Quoted(other.Topic))
 		f.Subject.Topic = other.Topic
-		f.Say("The first topic got %s in %s, and the second one gets none",
-			words.Count(in.Records, "record"), words.Duration(in.Span()))
+		sayInflow(q, f, in)
 		f.Say("The names are similar, so one of them may have a typo")
 		if _, hasEnded := endedPace(q, other); other.Offsets > 0 && !hasEnded {
 			f.Is(signs.CaseSampled)
 		}
 	}
+}
+
+// sayInflow adds since when an unread topic has got records if its history shows that, and otherwise what the rounds have seen.
+func sayInflow(q *check.Pass, f *check.Draft, in *signs.Inflow) {
+	past := q.PastInflow(in.Topic)
+	if !past.IsNew || !past.Began.Before(f.First) {
+		f.Say("The first topic got %s in %s, and the second one gets none", words.Count(in.Records, "record"), words.Duration(in.Span()))
+		return
+	}
+	f.First = past.Began.In(q.Now.Location())
+	f.Say("The first topic has got records since %s, and the second one gets none", words.ClockBefore(f.First, q.Now))
 }
