@@ -142,7 +142,7 @@ func moveOf(all []*signs.Standing, c *finding.Course) finding.Ending {
 			for _, x := range u.Leaps {
 				isDuring := x.At.After(c.Onset) && !x.At.After(c.End)
 				if isDuring && x.IsSet && x.To > x.From {
-					e.At, e.Skipped = model.Later(e.At, x.At), e.Skipped+x.To-x.From
+					e.At, e.Skipped = model.Later(e.At, x.At), e.Skipped+x.Skipped()
 				}
 			}
 		}

@@ -15,7 +15,7 @@ func isStop(f *finding.Finding) bool {
 
 // linkRepairs gives each move of offsets to the stop at which its group had stood. Unless the round still has that stop,
 // the move has ended it. It then stays in that form, and what is left of it is no new finding.
-func linkRepairs(before, shown []*episode) {
+func linkRepairs(before, shown []*episode, r *Round) {
 	isLinked := func(e *episode) bool { return e.hasRepaired } // a replay has a move in only one round
 	for _, move := range slices.Concat(shown, lists.Where(before, isLinked)) {
 		isItsStop := func(e *episode) bool { return move.hasRepaired && e.Finding == move.Parent && e.stop.Finding != nil }
@@ -24,7 +24,8 @@ func linkRepairs(before, shown []*episode) {
 			continue
 		}
 		move.Parent, move.Steps, move.IsRepair, move.hasRepaired = stop.Finding, finding.Steps{}, true, true
-		if !slices.Contains(shown, stop) || !stop.isStopped {
+		isGone := !slices.Contains(shown, stop) && r.sightOf(stop.Finding) == Checked // some rounds only look for damage
+		if isGone || !stop.isStopped {
 			if !stop.isReplayed && stop.repairedAt.IsZero() {
 				form := *stop.stop.Finding
 				form.ID, form.Parent, form.Flow.Peaks = stop.ID, stop.Parent, stop.Flow.Peaks

@@ -142,7 +142,7 @@ func (s *Store) Add(r Round) {
 			all, isShown[e], stored[f], root = append(all, e), true, e.Finding, cmp.Or(root, e.Finding)
 		}
 	}
-	linkRepairs(before, all)
+	linkRepairs(before, all, &r)
 	s.held = 0
 	for _, e := range before {
 		if !isShown[e] && s.keeps(e, &r) {

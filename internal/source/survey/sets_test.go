@@ -43,7 +43,7 @@ func rulesAboutBilling(r *report.Report) string {
 		}
 	}
 	slices.Sort(all)
-	return strings.Join(slices.Compact(all), " ")
+	return strings.Join(all, " ")
 }
 
 func TestSetOffsetIsNoProgress(t *testing.T) {
@@ -57,7 +57,7 @@ func TestSetOffsetIsNoProgress(t *testing.T) {
 	}{
 		{"forward", never, map[int]int{3500: 3402}, skips, "skipped 2 offsets"},
 		{"forward just now", never, map[int]int{3595: 3402}, skips, "skipped 2 offsets"},
-		{"forward twice", never, map[int]int{3480: 3402, 3560: 3404}, skips, "from 3402 to 3404"},
+		{"forward twice", never, map[int]int{3480: 3402, 3560: 3404}, skips + " records-skipped", "from 3402 to 3404"},
 		{"undone", never, map[int]int{3480: 3402, 3560: 3400}, "no-members", "a lag of 200"},
 		{"undone before the return", 3550, map[int]int{3480: 3402, 3500: 3400}, "no-members", "consumer-joined"},
 		{"back, and undone", never, map[int]int{3480: 3395, 3560: 3400}, "no-members", "a lag of 200"},
