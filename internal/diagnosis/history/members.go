@@ -5,6 +5,7 @@ import (
 	"maps"
 	"slices"
 	"sort"
+	"time"
 
 	"github.com/kscope/kscope/internal/base/lists"
 	"github.com/kscope/kscope/internal/diagnosis/model"
@@ -88,11 +89,18 @@ func (r *Replay) change(c *traffic.GroupChange) {
 	whole := *c
 	whole.At = max(c.At, r.Complete)
 	whole.Members = slices.SortedFunc(maps.Values(r.members), func(a, b traffic.RecordedMember) int { return cmp.Compare(a.ID, b.ID) })
+	if r.emptied == 0 || c.At <= r.Complete {
+		r.left = c.At
+	}
 	r.emptied = cmp.Or(r.emptied, whole.At)
 	if len(r.members) > 0 || c.Whole && c.Type == "" { // a group without a type only stores offsets
 		r.emptied = 0
 	}
 	r.cluster.ReplayMembers(r.group, &whole, r.isFirst(c))
+	// The replay plays an older change at its own beginning, but the record has the time at which the member left.
+	if status := &r.group.Status; !status.Emptied.IsZero() {
+		status.Emptied = time.UnixMilli(r.left)
+	}
 }
 
 // isFirst reports whether the history lacks the members before a change, so that it shows a state and no event.

@@ -32,6 +32,7 @@ type Replay struct {
 	absences []span // in which the group had no members, and after which it has returned
 	played   int    // changes
 	emptied  int64  // when the last member has left; 0 unless the group is known to have none
+	left     int64  // the time of the record that has left the group without members
 }
 
 // Begin returns the time from which the replay is complete.

@@ -2,9 +2,11 @@ package survey_test
 
 import (
 	"fmt"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/kscope/kscope/internal/diagnosis/report"
 	"github.com/kscope/kscope/internal/source/survey"
@@ -104,5 +106,26 @@ func TestFinishedRecordsAreNotSkipped(t *testing.T) {
 			all = append(all, fmt.Sprint(f.Text))
 		}
 		expect(t, strings.Join(all, " "), "…"+want+"…")
+	}
+}
+
+// The state of a share group is complete from a later time than its members are.
+func TestDepartureBeforePrunedState(t *testing.T) {
+	s := newQueueStory(t)
+	s.story.play(func(*story) {
+		isThere := !s.in(3000, 3400) && s.now < lastSecond-2
+		s.member("a", isThere)
+		switch {
+		case isThere:
+			accepting(s)
+		case s.now == 3300:
+			s.write("ShareSnapshot", object{"snapshotEpoch": 9, "startOffset": 3000, "deliveryCompleteCount": 0, "stateBatches": []any{}})
+		}
+	})
+	s.prune(3300)
+	_, text := findingsOf(s.check(func(source *survey.Source) { source.Since = s.began }))
+	want := regexp.MustCompile("Its last member left at [0-9 -]*" + time.UnixMilli(s.at(3001)).Format(time.TimeOnly))
+	if !want.MatchString(text) {
+		t.Errorf("no %s in %s", want, text)
 	}
 }
