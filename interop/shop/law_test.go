@@ -162,16 +162,16 @@ func followRest(t *testing.T, u user, s *shop.Shop) {
 	if s.Reaction != shop.Leaves {
 		return // Kafka's tools are slow, and one shop of each kind is enough
 	}
-	s.Hold(true)
-	s.Close(false)
-	s.Trade(t, 2*time.Second)
-	s.Close(true)
-	u.compareWithKafka(t, s)
-	s.Hold(false)
-	s.AwaitBilling(t)
 	s.StopBilling(t)
 	check(t, pace.Wait(t.Context(), tolerance+poll))
 	u.doctor(t, "gone", l.atRest, group...)
+
+	s.Hold(true)
+	s.StartBilling(t)
+	s.Close(false)
+	s.Trade(t, calm)
+	s.Close(true)
+	u.compareWithKafka(t, s)
 }
 
 func TestVariantsCoverProperties(t *testing.T) {

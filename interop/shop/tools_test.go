@@ -90,7 +90,8 @@ func (u user) ourView(t *testing.T, s *shop.Shop) (lines []string) {
 func (u user) compareWithKafka(t *testing.T, s *shop.Shop) {
 	t.Run("tools", func(t *testing.T) {
 		ours, theirs := u.ourView(t, s), u.kafkasView(t, s)
-		if !slices.Equal(ours, theirs) {
+		// The start offset of a share group can move meanwhile, when a lock expires.
+		if !slices.Equal(ours, theirs) && !slices.Equal(u.ourView(t, s), theirs) {
 			t.Errorf("kscope has\n%s\nKafka's tool has\n%s", strings.Join(ours, "\n"), strings.Join(theirs, "\n"))
 		}
 	})
