@@ -35,5 +35,5 @@ func Example() {
 	// 0000000d00120000000000010003796f75
 	// ApiVersionsRequest@0 in a frame, damaged: true, changed: [[0 3 4]]
 	// 000000ff00120000000000010003796f75
-	// {"line":6,"path":"RequestHeader.correlation_id","space":0,"off":8,"end":12,"inside":0}
+	// {"line":6,"path":"RequestHeader.correlation_id","space":0,"off":8,"end":12}
 }

@@ -136,7 +136,7 @@ type placed struct {
 // located is the result of locate.
 type located struct {
 	placed
-	Inside int `json:"inside"` // the number of lines inside the node
+	Inside int `json:"inside,omitempty"` // the number of lines inside the node
 }
 
 func (e *Engine) locate(p *place) (*located, error) {
