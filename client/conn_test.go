@@ -165,7 +165,7 @@ func TestTimeoutsOfSteps(t *testing.T) {
 func TestCancelOfSteps(t *testing.T) {
 	for step, do := range blocked(t) {
 		ctx, cancel := context.WithCancel(t.Context())
-		time.AfterFunc(30*time.Millisecond, cancel)
+		time.AfterFunc(200*time.Millisecond, cancel)
 		err := do(ctx, time.Minute)
 		e := (*client.Error)(nil)
 		if !errors.As(err, &e) || e.Step != step || !errors.Is(err, context.Canceled) {
