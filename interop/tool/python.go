@@ -2,10 +2,12 @@ package tool
 
 import (
 	"context"
+	"crypto/sha256"
 	"fmt"
 	"os"
 	"os/exec"
 	"path/filepath"
+	"strings"
 
 	"github.com/kscope/kscope/internal/node/process"
 )
@@ -28,7 +30,10 @@ func PythonPackages(ctx context.Context, packages ...string) (dir string, err er
 	if err != nil {
 		return "", err
 	}
-	return Cached(ctx, filepath.Join("python", packages[0]), func(dir string) error {
+	// Lists that begin with the same package must not share a directory.
+	list := sha256.Sum256([]byte(strings.Join(packages, " ")))
+	name := fmt.Sprintf("%s-%x", packages[0], list[:4])
+	return Cached(ctx, filepath.Join("python", name), func(dir string) error {
 		cmd := exec.Command(python, append([]string{"-m", "pip", "install", "--quiet", "--no-deps", "--target", dir}, packages...)...)
 		if err := process.Run(ctx, cmd); err != nil {
 			return fmt.Errorf("pip install %s: %w: %w", packages[0], ErrMissing, err)
