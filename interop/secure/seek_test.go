@@ -58,8 +58,8 @@ func (s *secured) seeks(t *testing.T, sh shell, admin *lab.Admin) {
 	}
 	wg.Wait()
 	sh.run(t, `kscope call prod ShareGroupHeartbeat '{"groupId":"queue","memberId":"a","subscribedTopicNames":["ledger"]}' --write`)
-	if out := sh.refused(t, 2, "kscope seek prod queue ledger --to end --write"); !strings.Contains(out, "kafka-share-groups.sh") {
-		t.Errorf("a share group: %s", out)
+	if out := sh.refused(t, 1, "kscope seek prod queue ledger --to end --write"); !strings.Contains(out, "has 1 member") {
+		t.Errorf("a share group with a member: %s", out)
 	}
 }
 
