@@ -52,6 +52,29 @@ func (s QueueState) Offset() int64 {
 	return s.Oldest
 }
 
+// QueueEvent is a change that the log of the share coordinator has for some records.
+type QueueEvent struct {
+	Kind QueueEventKind
+	At   int64
+	// IsEarlier reports that it is from the first snapshot that the log still has, so that it can be older than At.
+	IsEarlier bool
+	// From and To are the offset of its first record and the one after its last, or the start offsets before and after it.
+	From, To   int64
+	Deliveries int
+}
+
+// QueueEventKind is what a QueueEvent has done.
+type QueueEventKind int
+
+// The kinds.
+const (
+	QueueBegan    QueueEventKind = iota // the group has got its first start offset
+	QueueSet                            // a tool has set the start offset
+	QueueAccepted                       // a member has acknowledged the records
+	QueueDropped                        // see Loss
+	QueueReleased                       // a delivery of the records has failed
+)
+
 // Loss are records that a share group has given up within a few seconds, each after the same number of deliveries.
 //
 // The log has the same state for a record that has reached the delivery limit, for one that a consumer has rejected, and for

@@ -98,7 +98,7 @@ func (a *app) browseCluster(ctx context.Context, p *trafficcmd.Pipeline, source 
 	reader := recordcmd.NewSearcher(a.Env, f.values, func(notes *env.Env) *topic.Cluster {
 		return recordcmd.ClusterAt(notes, codec, source.Addrs, config(), f.ConnectFlags)
 	})
-	searches.Plan = reader.Plan
+	searches.Plan, searches.Trace = reader.Plan, reader.Tracer(f.maxFetch)
 	if err := reader.Check(ctx, f.first); err != nil {
 		return err
 	}

@@ -138,6 +138,7 @@ func (s *server) addTrafficTools(to *mcp.Server) {
 			c.set("by", a.By)
 		})
 	add(s, to, "find_records", "Find records in a capture, with who produced, fetched and committed each, or in a log directory or a topic of the cluster. "+
+		"With an offset or a filter, a record of the cluster has what each group has done with it. "+
 		"Use it for a record that is missing, or a poison pill that blocks a consumer group.", findRecords)
 	add(s, to, "check_cluster", "Find problems of the running cluster, and the consumer lag of its groups. Use it when consumers are stuck or behind. "+
 		"With a group or topic, the last item has facts about it, for causes that no rule knows. It needs --cluster.",
@@ -206,11 +207,23 @@ type recordArguments struct {
 	To        string `json:"to,omitempty" jsonschema:"for the cluster: the last offset or time"`
 	Count     uint32 `json:"count,omitempty" jsonschema:"for the cluster: the number of records, which notes call -n"`
 	Cursor    string `json:"cursor,omitempty" jsonschema:"for the cluster: the next page, as the field more of a result has it"`
+	Trail     *bool  `json:"trail,omitempty" jsonschema:"for the cluster: add what each group has committed; default true with an offset or a filter"`
 	Page
+}
+
+// wantsTrail reports whether the records of a cluster get their trails. A plain list does not, so that more records fit a page.
+func (a recordArguments) wantsTrail() bool {
+	if a.Trail != nil {
+		return *a.Trail
+	}
+	return a.Offset != nil || a.Filter != ""
 }
 
 func findRecords(c *call, a recordArguments) {
 	c.command, c.skip = "records", a.Skip
+	if a.File == "" && a.Topic != "" && a.wantsTrail() { // a cursor replaces the offset
+		c.set("trail", "true")
+	}
 	if a.Cursor != "" {
 		c.resume(&a)
 	}

@@ -36,6 +36,8 @@ type recordsFlags struct {
 	whole               bool // see ledger.Format.WholeIfAlone
 	isDump              bool // the records are read from their JSON
 	keep                int  // MiB
+	maxFetch            uint32
+	tracer              *tracer // gets the records of a topic with --trail
 	wait                time.Duration
 }
 
@@ -68,6 +70,10 @@ exceptionMessage for a dead letter queue (DLQ). In -o csv, an apostrophe
 precedes text that a spreadsheet would run as a formula, or whose digits it
 would change.
 
+With ADDR, --trail adds a line for each group of a record's partition, with what
+its stored commits prove: it has committed past the record, skipped it, begun
+after it, or not reached it. A commit does not prove that it was processed.
+
 FILE and -i are those of kscope capture. A record that was produced and fetched
 is one record. --trail adds who produced, fetched and committed it, with refusals,
 retries, duplicates and aborted transactions, and what the capture does not show.`
@@ -77,7 +83,7 @@ func (a *app) recordsCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:     "records ADDR [TOPIC[/PARTITION[@OFFSET]]] | FILE... [FILTER|WORDS]",
 		Aliases: []string{"tail", "consume", "topics"},
-		Short:   "read and search a topic; follow records in traffic to their commit",
+		Short:   "read and search a topic; follow records to their commits",
 		Long:    recordsHelp,
 		Example: `  kscope records localhost:9092 orders -n 100 -f
   kscope records localhost:9092 orders/2@41
@@ -86,6 +92,7 @@ func (a *app) recordsCommand() *cobra.Command {
   kscope records localhost:9092 orders 'value.total > 100' --from -2h -o json
   kscope records prod orders --columns time,key,value.status,size -o csv
   kscope records prod --group billing
+  kscope records prod '*' order-1042 --trail
   kscope records prod readings key:1003 --key-schema long --value-schema double
   kscope records trace.pcap 'key == "order-1010"' --trail
   kscope records -i eth0 'topic == "orders"' -o json
@@ -99,7 +106,8 @@ func (a *app) recordsCommand() *cobra.Command {
 	flags := cmd.Flags()
 	flags.StringVar(&f.columns, "columns", "", "`fields` of a table or of CSV, such as time,key,value.total,size; +FIELD adds to the usual ones")
 	env.Complete(cmd, "columns", column.Names())
-	flags.BoolVar(&f.trail, "trail", false, "show what happened to each record")
+	flags.BoolVar(&f.trail, "trail", false, "show what happened to each record; in a cluster, what each group has done with it")
+	flags.Uint32Var(&f.maxFetch, "max-fetch", defaultTrailFetch, "`MiB` of stored commits that --trail may read from a cluster")
 	flags.BoolVar(&f.full, "full", false, "do not shorten long keys and values")
 	flags.BoolVar(&f.reveal, "reveal", false, env.RevealUsage)
 	flags.IntVar(&f.keep, "keep", ledger.DefaultMemory>>20, "`MiB` for records that wait for their fetches and commits")
@@ -150,6 +158,14 @@ func (f *recordsFlags) checkColumns() error {
 	return nil
 }
 
+func (f *recordsFlags) checkKeep() error {
+	const most = min(math.MaxInt>>20, 1<<20)
+	if f.keep < 1 || f.keep > most {
+		return fmt.Errorf("--keep: expected 1 to %d MiB, found %d", most, f.keep)
+	}
+	return nil
+}
+
 // noteUnfilled points out the columns that may be misspelled, after a number of records.
 func (a *app) noteUnfilled(columns *column.Set, c *row.Coverage, printed int) {
 	isUntold := func(name string) bool { return !slices.Contains(c.Missing(), name) }
@@ -160,6 +176,9 @@ func (a *app) noteUnfilled(columns *column.Set, c *row.Coverage, printed int) {
 
 // writer returns the output. Values and CSV keep their bytes unless they go to a terminal.
 func (f *recordsFlags) writer(a *app) io.Writer {
+	if f.tracer != nil {
+		return f.tracer
+	}
 	if f.ui.Store != nil {
 		return f.ui.Store
 	}
@@ -195,8 +214,8 @@ func (a *app) records(cmd *cobra.Command, args []string, f *recordsFlags) error 
 		}
 		return fmt.Errorf("%s needs the address of a cluster, such as localhost:9092; for files, use a filter such as %s", given, prose.Command("offset >= 40"))
 	}
-	if most := min(math.MaxInt>>20, 1<<20); f.keep < 1 || f.keep > most {
-		return fmt.Errorf("--keep: expected 1 to %d MiB, found %d", most, f.keep)
+	if err := f.checkKeep(); err != nil {
+		return err
 	}
 	if f.trail && !cmd.Flags().Changed("wait") {
 		f.wait = time.Minute

@@ -79,9 +79,12 @@ func (a *app) newScan(o ledger.ScanOptions, filter string, f *recordsFlags, logs
 	if err := o.Choose(f.columns, o.NewFilter()); err != nil {
 		return nil, err
 	}
+	s.decoder, s.isTable = decoder, o.Output == ledger.Table && !s.isKept
+	if f.tracer != nil {
+		f.tracer.format, o.Output = o.Format, ledger.Kept
+	}
 	s.Scan, s.columns = ledger.NewScan(s, c, o), o.Columns
 	s.values, s.codecs = values, &c.Records.Codecs
-	s.decoder, s.isTable = decoder, o.Output == ledger.Table && !s.isKept
 	return s, nil
 }
 

@@ -25,7 +25,7 @@ import (
 
 // clusterRecords is records for a running cluster. The arguments follow its address.
 func (a *app) clusterRecords(cmd *cobra.Command, addrs, args []string, f *recordsFlags) error {
-	if name := env.FirstChanged(cmd, "trail", "interface", "keylog", "port"); name != "" {
+	if name := env.FirstChanged(cmd, "interface", "keylog", "port"); name != "" {
 		return fmt.Errorf("--%s needs captured traffic; a cluster does not know who has produced or fetched a record", name)
 	}
 	if slices.ContainsFunc(args, func(arg string) bool { return strings.HasPrefix(arg, "%") }) && f.follow {
@@ -37,11 +37,14 @@ func (a *app) clusterRecords(cmd *cobra.Command, addrs, args []string, f *record
 	if f.group != "" && len(args) == 0 {
 		args = []string{"*"}
 	}
-	if name := env.FirstChanged(cmd, append(forTopics, "columns")...); name != "" && len(args) == 0 {
+	if name := env.FirstChanged(cmd, append(forTopics, "columns", "trail")...); name != "" && len(args) == 0 {
 		return fmt.Errorf("--%s needs a topic after the address", name)
 	}
 	if f.ui.Given() {
 		return a.browseTopic(cmd, addrs, args, f)
+	}
+	if err := f.checkTrail(cmd); err != nil {
+		return err
 	}
 	ctx, stop := a.Interruptible(cmd.Context())
 	defer stop()
@@ -67,11 +70,14 @@ func (a *app) clusterRecords(cmd *cobra.Command, addrs, args []string, f *record
 	r.Topic, r.Group = cluster.ExpandTopics(ctx, r.Topic), cluster.ExpandGroup(ctx, r.Group)
 	r.hasCount = cmd.Flags().Changed("count")
 	f.whole, r.IsRough = f.whole && !r.Follow, !r.hasCount
+	if f.trail {
+		f.tracer = startTracer(ctx, cluster, f)
+	}
 	return r.read(ctx, cluster, f)
 }
 
 // forTopics are the flags that only apply to a topic in a cluster.
-var forTopics = []string{"count", "from", "to", "ranges", "follow", "read-committed", "group"}
+var forTopics = []string{"count", "from", "to", "ranges", "follow", "read-committed", "group", "max-fetch"}
 
 // ConnectTo returns the cluster of some arguments and flags, for reading or writing records.
 func ConnectTo(ctx context.Context, a *env.Env, args []string, f *env.ConnectFlags) (*topic.Cluster, error) {
@@ -167,8 +173,13 @@ func (r *topicReading) read(ctx context.Context, cluster *topic.Cluster, f *reco
 		return err
 	}
 	err = cmp.Or(r.scan.Finish(), err)
+	if f.tracer != nil {
+		err = f.tracer.finish(ctx, r.app, err)
+	}
 	failure := r.tellGaps()
-	r.noteExtent(err != nil || failure != nil)
+	if f.tracer == nil || !f.tracer.IsFull {
+		r.noteExtent(err != nil || failure != nil)
+	}
 	r.scan.noteUndecoded()
 	if q.Margin > 0 && r.scan.Added.Selected == 1 && len(r.Logs) == 1 {
 		r.noteDifference(ctx, cluster)

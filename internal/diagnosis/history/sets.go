@@ -22,6 +22,25 @@ const (
 	shutdownTime = 200 * time.Millisecond
 )
 
+// Sets returns those commits of a group in a partition that a tool has made. The history of the group ends at a time, and
+// the members are the ids of those that it has then.
+func Sets(g *traffic.GroupHistory, u *traffic.CommitHistory, members []string, end int64) map[traffic.Mark]bool {
+	r := &Replay{GroupHistory: g, history: &History{to: end}}
+	r.seed()
+	for _, id := range members {
+		isMember := func(m traffic.RecordedMember) bool { return m.ID == id }
+		// The newer protocols only write the members that change, so the others have been there all the time.
+		if !slices.ContainsFunc(g.Changes, func(c traffic.GroupChange) bool { return slices.ContainsFunc(c.Members, isMember) }) {
+			r.members[id] = traffic.RecordedMember{ID: id}
+		}
+	}
+	t := &track{commits: u.Marks(), isSet: map[traffic.Mark]bool{}}
+	for _, v := range r.vacancies() {
+		t.noteSets(v)
+	}
+	return t.isSet
+}
+
 // vacancies returns the times in which the group is known to have had no members. The last one can go on.
 func (r *Replay) vacancies() (all []span) {
 	members := maps.Clone(r.members)
@@ -53,17 +72,23 @@ func (t *track) findSets(vacancies []span) {
 		}
 	}
 	for _, v := range vacancies {
-		first := t.commits.upTo(v.from + shutdownTime.Milliseconds())
-		end := max(t.commits.upTo(v.to), first)
-		if t.states == nil && isOfTool(t.commits[t.commits.upTo(v.from):end]) {
-			for _, c := range t.commits[first:end] {
-				t.isSet[c] = true
-			}
-		}
+		first, end := t.noteSets(v)
 		if first < end && t.isSet[t.commits[first]] {
 			t.dropRevised(first, end)
 		}
 	}
+}
+
+// noteSets notes the commits in a vacancy if a tool explains them. It returns the indexes of the first one and of their end.
+func (t *track) noteSets(v span) (first, end int) {
+	first = t.commits.upTo(v.from + shutdownTime.Milliseconds())
+	end = max(t.commits.upTo(v.to), first)
+	if t.states == nil && isOfTool(t.commits[t.commits.upTo(v.from):end]) {
+		for _, c := range t.commits[first:end] {
+			t.isSet[c] = true
+		}
+	}
+	return first, end
 }
 
 // isOfTool reports whether a tool explains the commits during an absence of the members.

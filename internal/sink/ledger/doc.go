@@ -3,7 +3,8 @@
 //
 //	Ledger   the last records with their steps; a sink, and the store of the live page
 //	List     writes the records that a filter selects, with their trails
-//	Scan     writes the records of a topic, a log directory or a dump, which have no trails and need no Ledger
+//	Scan     writes the records of a topic, a log directory or a dump, which need no Ledger
+//	Traced   holds the records of a Scan of a topic, and writes them with the trails that package trail decides
 //	Keys     counts records by their keys
 //	Delays   measures the time from produce to fetch and commit, without reading records
 //

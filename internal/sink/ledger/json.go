@@ -71,6 +71,10 @@ func appendList[T any](dst []byte, before string, list []T, element func([]byte,
 	return append(dst, ']')
 }
 
+func appendNotes(dst []byte, notes []string) []byte {
+	return appendList(dst, `,"notes":`, notes, func(dst []byte, note string) []byte { return appendText(dst, "", note) })
+}
+
 func (f *Format) appendJSON(dst []byte, r *Record) []byte {
 	d := f.Decoder
 	var ends [5]int // of the members about the place, and of the text before them
@@ -107,14 +111,16 @@ func (f *Format) appendJSON(dst []byte, r *Record) []byte {
 			return append(appendText(dst, `,"client":`, d.Client), '}')
 		})
 	}
-	if f.Trail {
+	if r.stored != nil {
+		dst = r.stored.appendJSON(dst)
+	} else if f.Trail {
 		t := r.Trail()
 		dst = appendList(dst, `,"trail":`, t.Lines, func(dst []byte, line Line) []byte {
 			dst = appendText(appendTime(dst, `{"time":`, cmp.Or(line.At, r.Time())), `,"step":`, string(line.Kind))
 			dst = appendText(appendText(dst, `,"client":`, line.Client), `,"group":`, line.Group)
 			return append(appendText(appendNumber(dst, `,"exchange":`, int64(cmp.Or(line.Exchange, -1))), `,"text":`, line.Text), '}')
 		})
-		dst = appendList(dst, `,"notes":`, t.Notes, func(dst []byte, note string) []byte { return appendText(dst, "", note) })
+		dst = appendNotes(dst, t.Notes)
 	}
 	return append(checksums.Append(append(dst, `,"checksum":`...)), '}')
 }

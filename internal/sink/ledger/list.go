@@ -147,22 +147,12 @@ func (l *List) trail(r *Record) {
 	if l.written > 0 {
 		l.buf = append(l.buf, '\n')
 	}
-	key := "no key"
-	if r.Key != nil {
-		key = "key " + l.o.Columns.Text(l.o.Decoder.Key(&r.Record), column.ValueWidth)
-	}
+	key := l.o.keyText(r)
 	if r.Cluster != "" {
 		key += ", in the cluster " + term.OneLine(r.Cluster)
 	}
 	l.buf = fmt.Appendf(l.buf, "%s, %s\n", term.OneLine(r.Title()), key)
-	value := l.o.Decoder.Value(&r.Record)
-	l.buf = fmt.Appendf(l.buf, "  value %s\n", l.o.Columns.Text(value, column.ValueWidth))
-	if err := value.Err; err != nil {
-		l.buf = fmt.Appendf(l.buf, "  the value does not fit its schema: %s\n", term.OneLine(err.Error()))
-	}
-	for _, h := range l.o.Columns.Headers(&r.Record, column.ValueWidth) {
-		l.buf = fmt.Appendf(l.buf, "  header %s\n", h)
-	}
+	l.buf = l.o.appendSummary(l.buf, r)
 	t := r.Trail().Condensed()
 	for _, line := range t.Lines {
 		l.buf = fmt.Appendf(l.buf, "  %s  %s", l.o.Columns.Clock(cmp.Or(line.At, r.Time())), term.OneLine(line.Text))
@@ -174,4 +164,25 @@ func (l *List) trail(r *Record) {
 	for _, note := range t.Notes {
 		l.buf = fmt.Appendf(l.buf, "  %s\n", term.OneLine(note))
 	}
+}
+
+// keyText returns the key of a record for the first line of its trail.
+func (f *Format) keyText(r *Record) string {
+	if r.Key == nil {
+		return "no key"
+	}
+	return "key " + f.Columns.Text(f.Decoder.Key(&r.Record), column.ValueWidth)
+}
+
+// appendSummary appends the lines of a trail with the value and the headers of its record.
+func (f *Format) appendSummary(dst []byte, r *Record) []byte {
+	value := f.Decoder.Value(&r.Record)
+	dst = fmt.Appendf(dst, "  value %s\n", f.Columns.Text(value, column.ValueWidth))
+	if err := value.Err; err != nil {
+		dst = fmt.Appendf(dst, "  the value does not fit its schema: %s\n", term.OneLine(err.Error()))
+	}
+	for _, h := range f.Columns.Headers(&r.Record, column.ValueWidth) {
+		dst = fmt.Appendf(dst, "  header %s\n", h)
+	}
+	return dst
 }

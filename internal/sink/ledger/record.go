@@ -31,6 +31,7 @@ type Record struct {
 
 	line          []byte        // the JSON that it was read from, if that is still its JSON
 	fate          batch.Fate    // for a record of a Scan, which has no steps
+	stored        *storedTrail  // of such a record, while Traced writes it
 	clusterState  *clusterState // of its cluster
 	transactional bool
 	idempotent    bool

@@ -3,6 +3,7 @@ package live
 import (
 	"bytes"
 	"cmp"
+	"context"
 	"errors"
 	"html/template"
 	"net/http"
@@ -11,6 +12,7 @@ import (
 
 	"github.com/kscope/kscope/internal/base/lists"
 	"github.com/kscope/kscope/internal/diagnosis/finding"
+	"github.com/kscope/kscope/internal/diagnosis/trail"
 	"github.com/kscope/kscope/internal/row"
 	"github.com/kscope/kscope/internal/sink/column"
 	"github.com/kscope/kscope/internal/sink/ledger"
@@ -31,10 +33,12 @@ func requestAddress(r search.Request) string {
 		"count", given(r.Count > 0, strconv.Itoa(r.Count)), "follow", given(r.Follow, "1"), "committed", given(r.Committed, "1"))
 }
 
+// brief is how long a response to the page waits for the cluster. The page then asks again.
+const brief = 200 * time.Millisecond
+
 // searchOf returns the search in the parameters, or nil if they are blank. The page names a run, and asks again while that
 // lasts. Other callers wait for the result.
 func (v *Server) searchOf(r *http.Request) (*search.Search, error) {
-	const brief = 200 * time.Millisecond
 	c, run := v.store.Cluster, r.FormValue("run")
 	q := search.Request{
 		Topics: r.FormValue("topic"), Filter: r.FormValue("filter"), From: r.FormValue("start"), To: r.FormValue("end"),
@@ -77,6 +81,31 @@ type hitDetail struct {
 	Parts    recordParts
 	Article  template.HTML
 	Err      error // why it has no article
+	// Trail is nil while IsTracing holds, and if there is no cluster to ask.
+	Trail     *trail.Trail
+	IsTracing bool
+}
+
+// Line returns the sentence of a verdict in the trail.
+func (*hitDetail) Line(v trail.Verdict) string { return v.Text(time.Now()) }
+
+// trace sets the trail of the record. Unless the caller asks again, it waits for that.
+func (d *hitDetail) trace(ctx context.Context, asksAgain bool) {
+	t := d.Tracing()
+	if t == nil {
+		return
+	}
+	var timeout <-chan time.Time
+	if asksAgain {
+		timeout = time.After(brief)
+	}
+	select {
+	case <-t.Done:
+	case <-timeout:
+	case <-ctx.Done():
+	}
+	d.Trail = t.Trail()
+	d.IsTracing = d.Trail == nil
 }
 
 // hits writes the tab Records of a cluster.
@@ -104,6 +133,7 @@ func (v *Server) hits(w http.ResponseWriter, r *http.Request) {
 	}
 	if h := p.Hit(r.FormValue("record")); h != nil {
 		p.Open = v.store.hitDetail(h)
+		p.Open.trace(r.Context(), r.FormValue("run") != "")
 	} else if !p.IsRunning() {
 		p.Missing = r.FormValue("record")
 	}

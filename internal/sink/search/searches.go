@@ -68,9 +68,11 @@ type Searches struct {
 	Values  *value.Decoder
 	Decoder *content.Decoder
 	Plan    Plan
+	Trace   Trace // may be nil
 
-	mu  sync.Mutex
-	all []*Search // the one that was used last is at the end
+	mu       sync.Mutex
+	all      []*Search // the one that was used last is at the end
+	tracings []*Tracing
 }
 
 // Columns returns those of a list for a request. The names may be "". The filter is nil if the request has no valid one.
@@ -134,5 +136,8 @@ func (m *Searches) Close() {
 	defer m.mu.Unlock()
 	for _, s := range m.all {
 		s.Stop()
+	}
+	for _, t := range m.tracings {
+		t.cancel()
 	}
 }

@@ -29,6 +29,7 @@ type Options struct {
 	// HidesBatches reports that coordinators give offsets to batches that no Fetch returns.
 	HidesBatches bool
 	LeastHold    time.Duration // the length of a transaction that can stop a consumer
+	KeepsEvents  bool          // for Reader.Events
 
 	nester *nested.Nester
 }

@@ -35,6 +35,9 @@ type queue struct {
 	isCut              bool  // past has lost its first states
 	retried            int64 // when the last delivery of the oldest record has ended
 	inARow             int64 // the lost records since the last accepted one
+
+	keepsEvents bool
+	events      []traffic.QueueEvent
 }
 
 // Queue returns a share group in a partition without the name of its topic, or nil if the records have no offset for it. Its
@@ -70,6 +73,7 @@ func (r *Reader) queueHandler(isSnapshot bool, key tape.Value) handler {
 		q := r.queues[k]
 		if q == nil {
 			q = &queue{Queue: traffic.Queue{Group: k.Group, Partition: k.Partition}, start: -1}
+			q.keepsEvents = r.options.KeepsEvents
 			q.isNew = isSnapshot && v.Get("SnapshotEpoch").Int() == 0 && v.Get("StateBatches").Len() == 0
 			r.queues[k] = q
 		}
@@ -94,9 +98,18 @@ func (q *queue) addSnapshot(v tape.Value, now, complete int64) {
 	for _, b := range batches {
 		q.runs, _ = q.runs.with(b)
 	}
+	if isFirst {
+		q.noteStart(q.start, now)
+		for _, b := range batches {
+			q.noteRun(b, now, !q.isNew)
+		}
+	}
 	s := q.state(v, now)
 	// Only a tool moves the start without a batch.
 	s.IsSet = !isFirst && len(batches) == 0 && s.Oldest != q.Oldest
+	if s.IsSet {
+		q.note(traffic.QueueEvent{Kind: traffic.QueueSet, At: now, From: q.Oldest, To: s.Oldest})
+	}
 	if isFirst && !q.isNew && complete > 0 {
 		s.At = complete // an earlier change would have left a record
 	}
@@ -110,6 +123,9 @@ func (q *queue) addUpdate(v tape.Value, now, complete int64) {
 		return
 	}
 	isFirst := q.start < 0
+	if isFirst {
+		q.noteStart(start, now)
+	}
 	if isFirst && !q.isNew && 0 < complete && complete < now {
 		q.enter(traffic.QueueState{At: complete, Oldest: start, Reached: start}, true)
 		isFirst = false
@@ -124,7 +140,11 @@ func (q *queue) apply(batches []run, now int64) {
 	for _, b := range batches {
 		var finished []run
 		q.runs, finished = q.runs.with(b)
+		if !b.isFinished() {
+			q.noteRun(b, now, false)
+		}
 		for _, part := range finished {
+			q.noteRun(part, now, false)
 			if part.state == acknowledged {
 				q.inARow = 0
 			} else {

@@ -86,6 +86,11 @@
 // A check of named groups ends with their history once more, and with the records of their stops. Both this and the
 // history since a time have further probes inside backlogs; see closeups.go.
 //
+// # Trails
+//
+// [Source.Trace] is a survey of one round without a feed. After the groups and their offsets, it reads the logs of the coordinators
+// of those that read some partitions, from the oldest traced record on, or whole if that lacks the commit before the record.
+//
 // # Checks
 //
 // A gap names one of the checks brokers, leaders, offsets, groups, members, lag, hidden-topics, hidden-groups and

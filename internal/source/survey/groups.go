@@ -82,6 +82,7 @@ func (s *survey) describe(ctx context.Context, n *node, kind group.Kind, names [
 	for _, g := range s.groupReader().Described(kind, response) {
 		s.active[g.Name] = len(g.Members) > 0
 		s.recall.noteConduct(&g)
+		s.tracing.noteMembers(&g)
 		if s.errorName(g.Code) == "GROUP_ID_NOT_FOUND" || s.failedWith(ctx, n, members, g.Code, g.Name) {
 			continue
 		}
@@ -163,6 +164,7 @@ func (s *survey) noteOffsets(ctx context.Context, n *node, all group.Offsets) {
 	s.polled[name] = true
 	for o := range all.All() {
 		s.noteTopic(name, o.Topic)
+		s.tracing.noteOffset(name, o)
 		switch {
 		case s.failedWith(ctx, n, lag, o.Code, name):
 		case o.IsStart:

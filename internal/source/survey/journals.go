@@ -39,6 +39,7 @@ type stretch struct {
 	perOffset float64 // the bytes in the last piece; 0 before the first one
 	bytes     int64   // that the reader has got
 	isCut     bool    // the budget was too small for the older records
+	isPartial bool    // the older records were not wanted
 	needsRoom bool    // its next batch can be larger than a piece
 	// pieces are those bytes, if a check will need them again. It is nil otherwise.
 	pieces [][]byte
@@ -94,6 +95,7 @@ func (q *inquiry) stretches(ctx context.Context, claims []claim) (all []*stretch
 			}
 		}
 		x.from = max(q.beginning(v[1].Offset, x.end, len(claims)), x.start)
+		x.isPartial = x.from > x.start
 		if c.essential > 0 {
 			cuts[x], length = min(v[2].Offset, x.end-leastEarlier), length+x.length()
 		}

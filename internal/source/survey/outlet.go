@@ -11,7 +11,7 @@ import (
 // outlet passes exchanges and visits to the feed, with the times of the cluster's clock. It holds them back until that is known.
 // It is safe for concurrent use.
 type outlet struct {
-	feed *traffic.Feed
+	feed *traffic.Feed // if it is nil, the outlet never opens
 
 	mu     sync.Mutex
 	isOpen bool
@@ -24,7 +24,7 @@ type outlet struct {
 func (o *outlet) open(skew time.Duration) {
 	o.mu.Lock()
 	defer o.mu.Unlock()
-	if o.isOpen {
+	if o.isOpen || o.feed == nil {
 		return
 	}
 	o.isOpen, o.skew = true, skew
@@ -40,7 +40,7 @@ func (o *outlet) whenOpen(pass func()) {
 	defer o.mu.Unlock()
 	if o.isOpen {
 		pass()
-	} else {
+	} else if o.feed != nil {
 		o.held = append(o.held, pass)
 	}
 }

@@ -34,6 +34,7 @@ type queue struct {
 	journal.QueueKey
 	offset   group.Offset
 	state    *traffic.Queue // nil if the log could not be read
+	why      obstacle       // it could not
 	past     []traffic.QueueState
 	complete int64 // the time from which that has all states
 }
@@ -55,10 +56,18 @@ func (s *survey) readQueues(ctx context.Context) {
 	if len(all) == 0 || !s.TimeLag {
 		return
 	}
+	if s.findStates(ctx, all) {
+		s.checkFailures(ctx)
+		s.readShareConfigs(all)
+	}
+}
+
+// findStates gives some queues their states, and reports whether their log can be read at all.
+func (s *survey) findStates(ctx context.Context, all []*queue) bool {
 	if !s.lacksTopic(journal.Shares) {
 		s.queues.absent = nil
 	} else if s.queues.absent == nil {
-		s.queues.absent = new(s.whyNoShares())
+		s.queues.absent = new(s.whyAbsent(journal.Shares, deliveries))
 	}
 	why := cmp.Or(s.queues.absent, s.queues.denied)
 	if s.FetchLimit == 0 {
@@ -66,7 +75,10 @@ func (s *survey) readQueues(ctx context.Context) {
 	}
 	if why != nil {
 		s.skip(ctx, deliveries, *why)
-		return
+		for _, q := range all {
+			q.why = *why
+		}
+		return false
 	}
 	byLog := lists.IndexBy(all, s.logOf)
 	s.followLogs(ctx, byLog)
@@ -75,18 +87,18 @@ func (s *survey) readQueues(ctx context.Context) {
 			s.findState(ctx, q, s.queues.logs[index])
 		}
 	}
-	s.checkFailures(ctx)
-	s.readShareConfigs(all)
+	return true
 }
 
-// whyNoShares returns why Metadata lacks the log of the share coordinator. Brokers leave out a topic that the user may not see.
-func (s *survey) whyNoShares() obstacle {
-	code := s.topicErrors(journal.Shares)[journal.Shares]
+// whyAbsent returns why Metadata lacks the log of a coordinator, which a check needs. Brokers leave out a topic that the user
+// may not see.
+func (s *survey) whyAbsent(topic string, c *check) obstacle {
+	code := s.topicErrors(topic)[topic]
 	if !isDenied(code) {
-		return obstacle{kind: traffic.NotSent, node: -1, reason: "the cluster does not offer " + journal.Shares}
+		return obstacle{kind: traffic.NotSent, node: -1, reason: "the cluster does not offer " + topic}
 	}
-	why := refusal(deliveries, nil, code)
-	why.reason += " " + journal.Shares
+	why := refusal(c, nil, code)
+	why.reason += " " + topic
 	return why
 }
 
@@ -147,6 +159,7 @@ func (s *survey) findState(ctx context.Context, q *queue, x *stretch) {
 	case x.isCut:
 		why.reason = "the records of " + x.topic + " exceed --max-fetch"
 	}
+	q.why = why
 	s.skip(ctx, deliveries, why)
 }
 

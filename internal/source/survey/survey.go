@@ -138,6 +138,7 @@ type survey struct {
 	grains    map[string]grain
 	recall    recall
 	queues    queues
+	tracing   *tracing // nil unless it is for trails
 
 	began     time.Time // of this round
 	polledAt  time.Time // when it has got the ends of the logs
@@ -172,8 +173,8 @@ type survey struct {
 // leader is a partition of a topic with its leader.
 type leader struct{ index, node int32 }
 
-// Read implements traffic.Source. It ends without an error if the context ends after the first round.
-func (src *Source) Read(ctx context.Context, feed *traffic.Feed) error {
+// newSurvey returns a survey whose requests end with a context. The feed may be nil.
+func (src *Source) newSurvey(ctx context.Context, feed *traffic.Feed) *survey {
 	s := &survey{Source: src, Topics: src.Topics, codec: src.Codec.Newest(), nodes: map[int32]*node{}, denied: map[string]obstacle{}}
 	s.session = reach.New(reach.Options{Codec: s.codec, Addrs: s.Addrs, Config: s.Config, MayConnect: s.MayConnect, Reload: s.Reload})
 	s.out, s.walker, s.grains = &outlet{feed: feed}, record.NewWalker(&s.codec.Records.Codecs), map[string]grain{}
@@ -183,9 +184,15 @@ func (src *Source) Read(ctx context.Context, feed *traffic.Feed) error {
 	s.former, s.recall.groups, s.recall.kept = map[int32]*node{}, map[string]*conduct{}, map[partition]*stretch{}
 	s.gaps.all, s.began = map[gap]span{}, time.Now()
 	s.gaps.beginRound()
-	ctx, cancel := context.WithCancel(ctx)
-	defer s.close(cancel)
 	s.waves.Serve = func(wave []*request) { s.sendWave(ctx, wave) }
+	return s
+}
+
+// Read implements traffic.Source. It ends without an error if the context ends after the first round.
+func (src *Source) Read(ctx context.Context, feed *traffic.Feed) error {
+	ctx, cancel := context.WithCancel(ctx)
+	s := src.newSurvey(ctx, feed)
+	defer s.close(cancel)
 	if err := s.begin(ctx); errors.Is(ctx.Err(), context.Canceled) { // the broker has not failed
 		return context.Cause(ctx)
 	} else if err != nil {
