@@ -31,6 +31,7 @@ type Draft struct {
 	NamesCause    bool
 	IsTimed       bool
 	IsRepair      bool
+	IsAftermath   bool // see finding.Flow
 	Evidence      finding.Evidence
 	Excerpt       string
 	finding.Steps // replace those of the cause, and mark the settings of clients as these do
@@ -101,6 +102,9 @@ func (f *Draft) Retitle(format string, args ...any) { f.Text = finding.Phrasef(f
 
 // Head sets the headline of the short form, if the text has more than the subject and its symptom.
 func (f *Draft) Head(format string, args ...any) { f.Headline = finding.Phrasef(format, args...) }
+
+// Recounts marks the last sentence of the evidence as one that tells events of the history of its group.
+func (f *Draft) Recounts() { f.Evidence[len(f.Evidence)-1].IsOfHistory = true }
 
 // Blame is like Head for a headline that has the cause, so that no other finding needs to follow it.
 func (f *Draft) Blame(format string, args ...any) {

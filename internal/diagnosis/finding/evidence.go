@@ -28,6 +28,8 @@ type Fact struct {
 	Short Phrase // replaces it in the short form, unless it is zero
 	// IsLead reports that it only points to a record that may be at fault; see [Finding.DropLeads].
 	IsLead bool
+	// IsOfHistory reports that it tells events of the history of its group, so that the short form has only one of the two.
+	IsOfHistory bool
 }
 
 // Excerpt is a sentence that quotes records, which outputs for other readers leave out. The zero value is none.

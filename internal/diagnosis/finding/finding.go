@@ -198,7 +198,10 @@ func (f *Finding) AllCommands() []string {
 func (f *Finding) PutInPast() {
 	f.Text = cmp.Or(f.PastText, f.Text)
 	f.Headline.Now, f.Because.Now = cmp.Or(f.Headline.Past, f.Headline.Now), cmp.Or(f.Because.Past, f.Because.Now)
-	f.Evidence = lists.Each(f.Evidence, func(x Fact) Fact { return Fact{Plain(x.Past), x.Rank, Plain(x.Short.Past), x.IsLead} })
+	f.Evidence = lists.Each(f.Evidence, func(x Fact) Fact {
+		x.Phrase, x.Short = Plain(x.Past), Plain(x.Short.Past)
+		return x
+	})
 	f.Evidence = slices.DeleteFunc(f.Evidence, func(x Fact) bool { return x.Now == "" })
 }
 

@@ -57,7 +57,7 @@ func (f *item) finding(q *check.Pass) *finding.Finding {
 	out.Because = cmp.Or(finding.Tenses(f.Because), f.Clause)
 	out.NamesCause, out.IsTimed, out.Leads = f.NamesCause, f.IsTimed, isDown(f)
 	out.Flow.IsState, out.Flow.IsHalt = f.Standing != nil, !f.halt().IsZero()
-	out.Flow.IsAftermath = f.Standing != nil && f.Standing.FollowsStop() && !f.NamesCause
+	out.Flow.IsAftermath = (f.IsAftermath || f.Standing != nil && f.Standing.FollowsStop()) && !f.NamesCause
 	if f.parent != nil && !recordEffects.selects(f.root()) {
 		out.DropLeads()
 	}

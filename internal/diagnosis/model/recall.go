@@ -82,6 +82,11 @@ func formerWork(old *Group, past *traffic.GroupHistory) *FormerWork {
 	return w
 }
 
+// IsRecalledAt reports whether the history of a group reaches up to a time.
+func (g *Group) IsRecalledAt(at time.Time) bool {
+	return g.Status.Former != nil && !g.Status.Former.until.Before(at)
+}
+
 // LastChange returns when the members of a group last changed, if its history has that.
 func (g *Group) LastChange() (at time.Time, ok bool) {
 	if g.Status.Former == nil {

@@ -95,7 +95,7 @@ func addDeserted(q *check.Pass, s *signs.Standing, all []*model.Cursor) {
 	}
 	sayDeparture(q, f, s)
 	sayAge(q, f, all)
-	showTopics(f, g, all)
+	showTopics(q, f, g, all)
 	showLag(q, f, lists.Total(all, signs.LagOf))
 	deleted(f, all)
 	fromStart(f, all)
@@ -132,14 +132,27 @@ func sayHeir(q *check.Pass, f *check.Draft, s *signs.Standing) {
 }
 
 // showTopics adds what waits for a group, and since when it has had no members if that is known.
-func showTopics(f *check.Draft, g *model.Group, all []*model.Cursor) {
+func showTopics(q *check.Pass, f *check.Draft, g *model.Group, all []*model.Cursor) {
 	topics := words.Some(lists.Each(all, func(u *model.Cursor) string { return words.Name(u.Partition.Topic) }))
 	left := lastDeparture(g)
 	if left.IsZero() {
 		f.Show("Records {wait|waited} in %s", topics)
 		return
 	}
-	f.Show("Its last member left at %s, and records {wait|waited} in %s", words.ClockBefore(left, f.Last), topics)
+	at := departureBound(q, g, left).Moment(words.ClockBefore(left, f.Last))
+	f.Show("Its last member left at %s, and records {wait|waited} in %s", at, topics)
+	f.Recounts()
+}
+
+// departureBound returns how certain the time is at which the last member has left a group.
+func departureBound(q *check.Pass, g *model.Group, left time.Time) prose.Bound {
+	switch {
+	case !q.Asked, q.IsReplay, g.IsRecalledAt(q.Round):
+		return prose.Exact
+	case g.IsRecalledAt(left):
+		return prose.Lower // since then, a member can have come and gone between two polls
+	}
+	return prose.Rough
 }
 
 // sayDeparture adds since when a group has had neither members nor commits.

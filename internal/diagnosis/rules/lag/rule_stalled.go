@@ -201,6 +201,8 @@ func sayReturn(q *check.Pass, f *check.Draft, u *model.Cursor, length time.Durat
 	}
 	if stay := q.Now.Sub(m.Joined.At); stay < flow.Strict && length > stay+flow.Strict {
 		f.Show("%s", finding.Phrase{Now: "Its member has only joined at " + words.Clock(m.Joined.At) + ", so the group may be about to go on"})
+		f.Recounts()
+		f.IsAftermath = true
 		f.Remedy = "Watch the group for longer."
 	}
 }

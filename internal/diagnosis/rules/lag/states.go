@@ -88,6 +88,7 @@ func sayRestarts(f *check.Draft, runs []*model.Member) {
 		likeness = ""
 	}
 	f.Show("Its consumers {have |}joined and left %s since %s%s", words.Times(len(runs)), words.Clock(runs[0].Joined.At), likeness)
+	f.Recounts()
 }
 
 // inState returns the flows that are in one of some states.

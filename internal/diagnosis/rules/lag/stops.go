@@ -38,7 +38,12 @@ func explainStop(q *check.Pass, f *check.Draft, s *signs.Standing, all []*model.
 		f.ShowFirst("It {has |}rebalanced while it was empty, so consumers {have come and gone|came and went} between polls")
 	}
 	// Nothing is wrong with a record that has arrived after the last member had left.
-	if left := lastDeparture(s.Group); s.HasReader || left.IsZero() || left.After(s.Since.Add(-briefestPause)) {
+	left := lastDeparture(s.Group)
+	wasMet := func(u *model.Cursor) bool {
+		arrived := model.Earlier(s.Since, q.Now.Add(-u.Wait(q.Now).Duration)) // its partition can have stopped first
+		return left.After(arrived.Add(-briefestPause))
+	}
+	if s.HasReader || left.IsZero() || slices.ContainsFunc(all, wasMet) {
 		compareRecord(q, f, s, all, s.HasReader || keepsEnding, s.HasReader || !left.IsZero())
 	}
 	if !keepsEnding || !f.HasUsualCause() || slices.ContainsFunc(runs, signs.PollsSlowly) {
