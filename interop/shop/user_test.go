@@ -71,7 +71,6 @@ var printedCommand = regexp.MustCompile(`(?m)^ +(?:[A-Z][a-z]+ +)?(kscope (?:.*\
 func (u user) followCommands(t *testing.T, name string, flags ...string) {
 	text := u.run(t, slices.Concat([]string{"doctor", u.addr, "--explain"}, flags)...)
 	u.write(t, name+".txt", text)
-	u.write(t, "app.log", "INFO the service has started\n") // stands for the user's log in these commands
 	t.Run(name, func(t *testing.T) {
 		for _, found := range printedCommand.FindAllStringSubmatch(text, -1) {
 			cmd := exec.CommandContext(t.Context(), "sh", "-c", found[1])

@@ -247,15 +247,17 @@ func (r *Report) nextStep(a *accused) (sentence, command string) {
 	if r.history == nil {
 		lacking, args = append(lacking, "the past"), append(args, "--since=2h")
 	}
+	comment := ""
 	if r.logs == nil {
-		lacking, args = append(lacking, "the log of the application"), append(args, "app.log")
+		lacking = append(lacking, "the log of the application")
+		comment = "  # add the application's log file" // with a name in its place, the command would fail
 	} else {
 		args = append(args, r.logs.Files...)
 	}
 	if lacking == nil {
 		return "The requests of the application can show more", "kscope run -- COMMAND"
 	}
-	return words.Capital(prose.List(lacking)) + " can show more", r.doctorCommand(a.q, args...)
+	return words.Capital(prose.List(lacking)) + " can show more", r.doctorCommand(a.q, args...) + comment
 }
 
 // doctorCommand returns one that checks the cluster again.
