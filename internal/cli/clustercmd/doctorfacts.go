@@ -3,6 +3,7 @@ package clustercmd
 import (
 	"github.com/kscope/kscope/internal/base/lists"
 	"github.com/kscope/kscope/internal/cli/env"
+	"github.com/kscope/kscope/internal/diagnosis/chronicle"
 	"github.com/kscope/kscope/internal/diagnosis/dossier"
 	"github.com/kscope/kscope/internal/diagnosis/report"
 )
@@ -31,8 +32,13 @@ func (a *app) writeFactsJSON(r *report.Report) error {
 	if !a.Explains {
 		return nil
 	}
-	if s := r.Sheet(); s.Facts != nil {
-		return env.WriteJSON(a.Out, map[string]any{"facts": s.Facts})
+	s := r.Sheet()
+	line := struct {
+		Facts   []dossier.Fact   `json:"facts"`
+		History []chronicle.Line `json:"history,omitempty"`
+	}{s.AllFacts(), s.History}
+	if len(line.Facts) == 0 {
+		return nil
 	}
-	return nil
+	return env.WriteJSON(a.Out, line)
 }

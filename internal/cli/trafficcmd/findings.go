@@ -8,6 +8,7 @@ import (
 
 	"github.com/kscope/kscope/internal/base/lists"
 	"github.com/kscope/kscope/internal/cli/env"
+	"github.com/kscope/kscope/internal/diagnosis/chronicle"
 	"github.com/kscope/kscope/internal/diagnosis/dossier"
 	"github.com/kscope/kscope/internal/diagnosis/finding"
 	"github.com/kscope/kscope/internal/diagnosis/report"
@@ -161,8 +162,11 @@ func printEncrypted(to *term.Screen, out *finding.Printer, e *report.Encrypted) 
 	return err
 }
 
-// printFacts writes those about the named groups or topics, and reports whether there are any. The short form only has
-// them if no cause is known.
+// mostEvents is the number of lines of a history in the long form. JSON has all of them.
+const mostEvents = 40
+
+// printFacts writes those about the named groups or topics with their history, and reports whether there are any. The
+// short form only has them if no cause is known.
 func (p *Pipeline) printFacts(out *finding.Printer) bool {
 	s := p.Report.Sheet()
 	if !p.app.IsLong() {
@@ -170,6 +174,7 @@ func (p *Pipeline) printFacts(out *finding.Printer) bool {
 			return false
 		}
 		s.Facts = dossier.Short(s.Facts, s.HasProblem)
+		s.History = dossier.ShortHistory(s.History, s.HasProblem)
 	}
 	lines := lists.Each(s.Facts, func(f dossier.Fact) finding.Line {
 		if f.Kind != dossier.Log {
@@ -180,5 +185,8 @@ func (p *Pipeline) printFacts(out *finding.Printer) bool {
 	if len(lines) > 0 {
 		out.List("Facts about "+s.Subject+":", lines)
 	}
-	return len(lines) > 0
+	if len(s.History) > 0 {
+		out.List("History of "+s.Subject+":", finding.DatedLines(finding.Plainly, chronicle.Shorten(s.History, 0, mostEvents), s.Now))
+	}
+	return len(lines)+len(s.History) > 0
 }

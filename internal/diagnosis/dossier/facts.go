@@ -8,6 +8,7 @@ import (
 
 	"github.com/kscope/kscope/internal/base/lists"
 	"github.com/kscope/kscope/internal/diagnosis/check"
+	"github.com/kscope/kscope/internal/diagnosis/chronicle"
 	"github.com/kscope/kscope/internal/diagnosis/model"
 	"github.com/kscope/kscope/internal/diagnosis/words"
 )
@@ -15,7 +16,7 @@ import (
 // Kind is what a fact is about.
 type Kind string
 
-// The kinds.
+// The kinds. The first two are those of the lines of a history; see [AsFacts].
 const (
 	Change Kind = "change"
 	Member Kind = "member"
@@ -47,6 +48,7 @@ type Fact struct {
 type Subject struct {
 	Groups []*model.Group
 	Topics []string
+	Events map[string][]chronicle.Event // of each group
 	// Onset is the beginning of its problem, or zero without one.
 	Onset    time.Time
 	Settings []Setting // of the application
@@ -56,11 +58,9 @@ type Subject struct {
 // Of returns the facts about a subject, beginning with the most unusual ones.
 func Of(q *check.Pass, s *Subject) []Fact {
 	t := &sheet{q: q, Subject: s}
-	t.addChanges()
 	t.addAccess()
 	t.addSettings()
 	t.addTopicConfigs()
-	t.addMembers()
 	t.addRecords()
 	t.addLog()
 	slices.SortStableFunc(t.all, func(a, b Fact) int { return cmp.Compare(b.Weight, a.Weight) })

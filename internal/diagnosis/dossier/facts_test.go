@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"github.com/kscope/kscope/internal/base/lists"
+	"github.com/kscope/kscope/internal/diagnosis/chronicle"
 	"github.com/kscope/kscope/internal/testkit/state"
 )
 
@@ -31,16 +32,30 @@ func TestMissingTransactionalIDComesFirst(t *testing.T) {
 	if want := "User:app may write to scores, but no ACL gives it a transactional id\n"; !strings.HasPrefix(got, want) {
 		t.Errorf("got\n%s\nwant it to begin with %q", got, want)
 	}
-	for _, want := range []string{"User:app may use group billing", "User:app may read orders", `billing has "app" at`} {
+	for _, want := range []string{"User:app may use group billing", "User:app may read orders"} {
 		if !strings.Contains(got, want) {
 			t.Errorf("got\n%s\nwant %q in it", got, want)
 		}
 	}
 }
 
+func TestHistoryIsShortUnlessSomethingIsUnusual(t *testing.T) {
+	q := state.Pass(t, "asked", "tool metadata orders", "tool members app=orders/0")
+	joined := chronicle.Event{Kind: chronicle.Joined, At: state.At(-60), Joined: []chronicle.Member{{Name: `"app"`}}, Size: 1}
+	s := &Subject{Groups: q.Groups(), Events: map[string][]chronicle.Event{"billing": {joined}}}
+	if got := ShortHistory(History(q, s), false); got != nil {
+		t.Errorf("a group that has only started has %+v", got)
+	}
+	s.Events["billing"] = append(s.Events["billing"], chronicle.Event{Kind: chronicle.Deleted, At: state.At(-30), Topic: "orders"})
+	got := strings.Join(lists.Each(ShortHistory(History(q, s), false), func(l chronicle.Line) string { return l.Text }), "\n")
+	if want := "A member joined (\"app\")\nIts offset was deleted in orders/0\nIt has \"app\" at "; !strings.HasPrefix(got, want) {
+		t.Errorf("got\n%s\nwant it to begin with\n%s", got, want)
+	}
+}
+
 func TestLastLinesAboutTheSubject(t *testing.T) {
 	got := sheetOf(t, Subject{Onset: state.At(0), Log: []string{"orders 1", "orders 2", "billing 3", "other 4"}})
-	if !strings.HasSuffix(got, "\norders 2\nbilling 3") {
+	if got != "orders 2\nbilling 3" {
 		t.Errorf("got\n%s", got)
 	}
 }

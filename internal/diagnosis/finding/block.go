@@ -50,6 +50,7 @@ func (b Block) Heading(line int) string {
 // Line is a sentence or a command in a Block. Neighbours with the same label belong together.
 type Line struct {
 	Label, Text string
+	Time        string   // of an event, which precedes its text
 	Comment     string   // on a command
 	Of          *Finding // whose first line it is, or nil
 
@@ -136,6 +137,7 @@ func (in *Incident) Block(excerpts bool) Block {
 		}
 	}
 	explain(Why, t.lead)
+	t.addHistory(&b)
 	t.addState(&b)
 	first := t.lead
 	for _, first = range t.causes {

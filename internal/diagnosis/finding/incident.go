@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/kscope/kscope/internal/base/lists"
+	"github.com/kscope/kscope/internal/diagnosis/chronicle"
 	"github.com/kscope/kscope/internal/text/prose"
 )
 
@@ -16,6 +17,8 @@ type Incident struct {
 	ID     int
 	Course Course
 	Triage Triage
+	// History is what has happened in its group in its time, if the cluster is asked.
+	History []chronicle.Line
 
 	findings []*Finding // the root, and then the others in the order in which they were linked
 }
@@ -70,7 +73,7 @@ func (in *Incident) Adopt(cause *Finding, other *Incident) {
 
 // Only returns the incident as far as one of its findings shows it. The two share that finding.
 func (in *Incident) Only(f *Finding) *Incident {
-	return &Incident{ID: in.ID, Course: in.Course, Triage: in.TriageOf(f), findings: []*Finding{f}}
+	return &Incident{ID: in.ID, Course: in.Course, Triage: in.TriageOf(f), History: in.History, findings: []*Finding{f}}
 }
 
 // Keeping returns a copy with the root and some of the effects. One that loses its cause gets the cause of that.

@@ -25,7 +25,8 @@ func (in *Incident) Lead() *Finding {
 	if isHarmWithEffect && root.Subject.Group == "" && harms[1].Flow.IsState {
 		harms = harms[1:] // the group suffers, and the other one is its cause
 	}
-	leads := root.Leads || root.Flow.IsState || root.NamesCause
+	isLossLeft := root.IsOver && damage != nil && damage.isBlamedLoss() // the state has ended, and the loss stays
+	leads := root.Leads || root.Flow.IsState && !isLossLeft || root.NamesCause
 	hasGraveDamage := damage != nil && damage.Severity >= Error
 	if leads && (!hasGraveDamage || len(harms) > 1) {
 		return root

@@ -146,6 +146,10 @@ func (p *Printer) block(b Block) {
 		label := b.Heading(i)
 		prefix := "  " + label + strings.Repeat(" ", max(labelWidth-indent-len(label), 1))
 		switch {
+		case l.Time != "" && l.Label == Plainly:
+			p.dated("  ", l)
+		case l.Time != "":
+			p.dated(prefix, l)
 		case l.Label == Plainly:
 			p.write("  ", view.Plain, indent, text{words: l.Text})
 		case l.Label == Write:
@@ -158,6 +162,12 @@ func (p *Printer) block(b Block) {
 			p.write(prefix, view.Aside, labelWidth, text{words: l.Text})
 		}
 	}
+}
+
+// dated writes an event after a prefix. Its further lines begin below its text.
+func (p *Printer) dated(prefix string, l Line) {
+	prefix += l.Time + "  "
+	p.write(prefix, view.Aside, len(prefix), text{words: l.Text})
 }
 
 func (p *Printer) line(text string) {
@@ -235,12 +245,16 @@ func (p *Printer) Lines(isJoined bool, all ...string) {
 	}
 }
 
-// List writes a title with some lines, each after its label.
+// List writes a title with some lines, each after its label or its time.
 func (p *Printer) List(title string, all []Line) {
-	const width = labelWidth + indent // "Member" is longer than the labels of a Block
+	const width = labelWidth + indent // "Record" is longer than the labels of a Block
 	p.Lines(false, title)
 	b := Block{Lines: all}
 	for i, l := range all {
+		if l.Time != "" {
+			p.dated("  ", l)
+			continue
+		}
 		p.write(fmt.Sprintf("  %-*s", width-indent, b.Heading(i)), view.Aside, width, text{words: l.Text})
 	}
 }

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/kscope/kscope/internal/diagnosis/cause/risk"
+	"github.com/kscope/kscope/internal/diagnosis/chronicle"
 )
 
 // Row is a finding for an output that cannot have a tree: a line of JSON, a row of a table, or a series of a metric.
@@ -41,43 +42,48 @@ func (r Row) JSON() any {
 	if f.Count > 0 && exchanges == nil {
 		exchanges = []int{}
 	}
+	var history []chronicle.Line
+	if f.Parent == nil {
+		history = r.Of.History
+	}
 	return struct {
-		Count     int64       `json:"count,omitzero"`
-		Exchanges []int       `json:"exchanges,omitzero"`
-		Evidence  string      `json:"evidence,omitzero"`
-		Remedy    string      `json:"remedy"`
-		Rule      string      `json:"rule"`
-		Severity  string      `json:"severity"`
-		Text      string      `json:"text"`
-		Subject   Subject     `json:"subject,omitzero"`
-		Cause     string      `json:"cause,omitzero"`
-		EffectOf  string      `json:"effectOf,omitzero"`
-		First     time.Time   `json:"first,omitzero"`
-		Last      time.Time   `json:"last,omitzero"`
-		Kind      string      `json:"kind"`
-		Records   int64       `json:"records,omitzero"`
-		Offsets   []Range     `json:"offsets,omitzero"`
-		Commands  []string    `json:"commands,omitempty"`
-		Unchecked []Unchecked `json:"unchecked,omitzero"`
-		Risky     []risk.Step `json:"risky,omitzero"`
-		Offset    *int64      `json:"offset,omitempty"`
-		Excerpt   string      `json:"excerpt,omitempty"` // the end of the evidence, which quotes records
-		State     State       `json:"state,omitzero"`
-		Reason    string      `json:"stateReason,omitzero"`
-		Folded    bool        `json:"folded,omitzero"`
-		Extent    Extent      `json:"extent,omitzero"`
-		Accepted  Acceptance  `json:"accepted,omitzero"`
-		Period    Period      `json:"period,omitzero"`
-		Explains  bool        `json:"explainsComplaint,omitzero"`
-		Log       string      `json:"log,omitzero"`
-		Writes    []string    `json:"write,omitzero"`
-		Line      int         `json:"line,omitzero"`
-		Course    Course      `json:"course,omitzero"`
+		Count     int64            `json:"count,omitzero"`
+		Exchanges []int            `json:"exchanges,omitzero"`
+		Evidence  string           `json:"evidence,omitzero"`
+		Remedy    string           `json:"remedy"`
+		Rule      string           `json:"rule"`
+		Severity  string           `json:"severity"`
+		Text      string           `json:"text"`
+		Subject   Subject          `json:"subject,omitzero"`
+		Cause     string           `json:"cause,omitzero"`
+		EffectOf  string           `json:"effectOf,omitzero"`
+		First     time.Time        `json:"first,omitzero"`
+		Last      time.Time        `json:"last,omitzero"`
+		Kind      string           `json:"kind"`
+		Records   int64            `json:"records,omitzero"`
+		Offsets   []Range          `json:"offsets,omitzero"`
+		Commands  []string         `json:"commands,omitempty"`
+		Unchecked []Unchecked      `json:"unchecked,omitzero"`
+		Risky     []risk.Step      `json:"risky,omitzero"`
+		Offset    *int64           `json:"offset,omitempty"`
+		Excerpt   string           `json:"excerpt,omitempty"` // the end of the evidence, which quotes records
+		State     State            `json:"state,omitzero"`
+		Reason    string           `json:"stateReason,omitzero"`
+		Folded    bool             `json:"folded,omitzero"`
+		Extent    Extent           `json:"extent,omitzero"`
+		Accepted  Acceptance       `json:"accepted,omitzero"`
+		Period    Period           `json:"period,omitzero"`
+		Explains  bool             `json:"explainsComplaint,omitzero"`
+		Log       string           `json:"log,omitzero"`
+		Writes    []string         `json:"write,omitzero"`
+		Line      int              `json:"line,omitzero"`
+		Course    Course           `json:"course,omitzero"`
+		History   []chronicle.Line `json:"history,omitempty"`
 	}{
 		f.Count, exchanges, strings.TrimSpace(f.Evidence.String() + " " + f.Excerpt.Text), f.WholeRemedy(), f.Rule, f.Severity.String(), f.Text,
 		f.Subject, f.Cause, f.EffectOf(), f.First.UTC(), f.Last.UTC(), f.Kind.String(), f.Records, f.Offsets, f.AllCommands(),
 		f.Unchecked, f.Risky, f.Offset, f.Excerpt.Text, t.State, t.Reason, t.Folded && !f.Explains,
-		f.Extent, f.Accepted, period, f.Explains, f.Log.Place(), f.Writes, f.Line, r.Of.Course,
+		f.Extent, f.Accepted, period, f.Explains, f.Log.Place(), f.Writes, f.Line, r.Of.Course, history,
 	}
 }
 

@@ -80,17 +80,32 @@ func (in *telling) shortIn(room int, excerpts bool) Block {
 	if isLogged {
 		in.addBrief(&b, excerpts)
 	} else {
-		others := append(in.times(), in.further()...)
-		b.AddFitting(max(room-linesOf(others...), 1), in.facts(excerpts)...)
-		b.Add(Plainly, others...)
+		in.addEvidence(&b, room, excerpts)
 	}
-	if text := in.Course.EndText(); text != "" {
+	if text := in.Course.EndText(); text != "" && !in.lead.isBlamedLoss() {
 		b.Add(Plainly, "Ended by: "+text+".")
 	} else if !isLogged || !b.IsOver {
 		in.addFix(&b)
 	}
 	in.addCommands(&b)
 	return b
+}
+
+// isBlamedLoss reports whether a finding is damage with its cause. The end of its incident does not repair that.
+func (f *Finding) isBlamedLoss() bool { return f.Kind == Damage && f.NamesCause && !f.IsRepair }
+
+// addEvidence adds the facts of the short form. The history of a loss replaces those that tell the same.
+func (in *telling) addEvidence(b *Block, room int, excerpts bool) {
+	facts, times, history := in.facts(excerpts), in.times(), in.shortHistory(room)
+	if history != nil && in.lead.Kind == Damage {
+		b.Lines, times = append(b.Lines, history...), nil
+		untold := Evidence(lists.Where(in.origin.Evidence, func(f Fact) bool { return !f.IsOfHistory }))
+		facts, history = untold.short(Decisive), nil
+	}
+	others := append(times, in.further()...)
+	b.AddFitting(max(room-linesOf(others...), 1), facts...)
+	b.Lines = append(b.Lines, history...)
+	b.Add(Plainly, others...)
 }
 
 // facts returns the sentences that the short form can have, beginning with the most important one.

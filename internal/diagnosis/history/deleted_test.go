@@ -52,8 +52,22 @@ func TestGroupStaysAwayLongerThanRecordsAreKept(t *testing.T) {
 		h.trim(3400)
 		h.present = withSettings(t, "retention.ms=120000")
 	}, func() any { return h.leaps(model.Outrun) }, "[1000 2500]", variant.Changes{
-		"[]: no retention":               func() { h.present = withSettings(t, "retention.ms=-1") },
-		"[]: a longer one":               func() { h.present = withSettings(t, "retention.ms=3000000") },
+		"[]: no retention":                    func() { h.present = withSettings(t, "retention.ms=-1") },
+		"[]: a longer one":                    func() { h.present = withSettings(t, "retention.ms=3000000") },
+		"[1000 2500]: a slightly shorter one": func() { h.present = withSettings(t, "retention.ms=1490000") },
+		"[1000 2500]: it often pauses":        func() { h.pause(100, 1000) },
+		"[]: the records are still there":     func() { h.log.Start = 1000 },
+	})
+}
+
+func TestGroupStaysAwayWhileALimitedLogTurnsOver(t *testing.T) {
+	var h hour
+	variant.Check(t, func() {
+		h = newHour()
+		h.away(1000, 2500)
+		h.trim(3400)
+		h.present = withSettings(t, "retention.bytes=9000")
+	}, func() any { return h.leaps(model.Outrun) }, "[1000 2500]", variant.Changes{
 		"[]: the log keeps more":         func() { h.log.Start = 2600 },
 		"[]: the flow was faster before": func() { h.commit(1000, 1200) },
 		"[]: it often pauses":            func() { h.pause(100, 1000) },

@@ -29,10 +29,23 @@ func (c *partitionLog) beginsAfter(commit traffic.Mark) bool {
 	return commit.Offset > 0 && slices.ContainsFunc(c.Probes, isFirst)
 }
 
+// absenceBeyondRetention returns the longest time without members in a pause, and the retention of the topic. Both are 0
+// unless records can have expired in that time.
+func (r *Replay) absenceBeyondRetention(t *track, pause span) (absence, retention time.Duration) {
+	for _, s := range r.absencesIn(pause) {
+		absence = max(absence, duration(s.to-s.from))
+	}
+	retention, expires := t.log.settings.Duration("retention.ms")
+	if !expires || absence <= retention {
+		return 0, 0
+	}
+	return absence, retention
+}
+
 // isOutrun reports whether the deleted records that a commit has passed were probably gone by then.
 func (r *Replay) isOutrun(t *track, i int, wasAway bool) bool {
 	if wasAway {
-		return t.resumesAtStart(i, r.history.to) || t.outstaysRetention(i)
+		return t.resumesAtStart(i, r.history.to) || t.outgrowsLog(i)
 	}
 	return t.exceedsPace(i) || slices.Contains(t.chasedCommits(), i)
 }
@@ -54,14 +67,11 @@ func (t *track) resumesAtStart(i int, now int64) bool {
 	return duration(next.At-last.At) > 2*t.pause // the start of a job's log is always in one of its pauses
 }
 
-// outstaysRetention reports whether a steady flow has brought far more records during a pause than the log keeps.
-func (t *track) outstaysRetention(i int) bool {
+// outgrowsLog reports whether a steady flow has brought far more records during a pause than a log of limited size keeps.
+func (t *track) outgrowsLog(i int) bool {
 	log, last, next := t.log, t.commits[i-1], t.commits[i]
-	retention, expires := log.settings.Duration("retention.ms")
-	if _, hasSize := log.settings.Limit("retention.bytes"); hasSize {
-		retention, expires = 0, true
-	}
-	if !expires || duration(next.At-last.At)-retentionCheck <= retention {
+	_, hasSize := log.settings.Limit("retention.bytes")
+	if !hasSize || duration(next.At-last.At) <= retentionCheck {
 		return false
 	}
 	first := t.commits[max(i-1-witnesses, 0)]

@@ -40,7 +40,8 @@ func (r *Replay) leapBefore(t *track, i int) (x model.Leap, ok bool) {
 	case t.log.hasDeleted(last.Offset):
 		x.Kind, x.From, x.To = model.Outrun, last.Offset, min(next.Offset, t.log.Start)
 		x.WasAway = r.wasAway(last.At, next.At)
-		return x, x.To > x.From+flow.Markers && r.isOutrun(t, i, x.WasAway)
+		x.Absence, x.Retention = r.absenceBeyondRetention(t, span{last.At, next.At})
+		return x, x.To > x.From+flow.Markers && (x.Absence > 0 || r.isOutrun(t, i, x.WasAway))
 	case !r.beginsAgain(t, last, next):
 		return x, false
 	}

@@ -55,9 +55,14 @@ func (r *Replay) findAbsences() {
 
 // wasAway reports whether the group had no members for most of a time.
 func (r *Replay) wasAway(from, to int64) bool {
-	i := sort.Search(len(r.absences), func(i int) bool { return r.absences[i].to > from })
-	away := lists.Total(common(r.absences[i:], []span{{from, to}}), func(s span) int64 { return s.to - s.from })
+	away := lists.Total(r.absencesIn(span{from, to}), func(s span) int64 { return s.to - s.from })
 	return 2*away > to-from
+}
+
+// absencesIn returns the parts of a time in which the group had no members, and after which it has returned.
+func (r *Replay) absencesIn(s span) []span {
+	i := sort.Search(len(r.absences), func(i int) bool { return r.absences[i].to > s.from })
+	return common(r.absences[i:], []span{s})
 }
 
 func pastMember(m *model.Member) traffic.RecordedMember {

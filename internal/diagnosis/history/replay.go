@@ -6,6 +6,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/kscope/kscope/internal/diagnosis/chronicle"
 	"github.com/kscope/kscope/internal/diagnosis/model"
 	"github.com/kscope/kscope/internal/traffic"
 )
@@ -24,6 +25,7 @@ type Replay struct {
 	present *model.Group // nil if it no longer exists
 	begin   int64
 	tracks  []*track
+	events  []chronicle.Event
 
 	cluster  *model.Cluster
 	group    *model.Group
@@ -74,6 +76,7 @@ func (r *Replay) start(c *model.Cluster) {
 		t.cursor.Partition.Recorded, t.readable = t.log.LogHistory, r.withoutFillers(t)
 	}
 	r.startFlows()
+	r.events = r.findEvents(vacancies)
 	if len(r.members) > 0 {
 		r.change(&first)
 	}
@@ -130,14 +133,19 @@ func (r *Replay) plan() map[int64]bool {
 
 // pauseEnds returns the last moments of the unusual pauses in which records have waited.
 func (t *track) pauseEnds() (all []int64) {
-	least := max(longPause, t.pause*3/2)
 	for i, c := range t.commits[1:] {
-		before := t.commits[i]
-		if duration(c.At-before.At) >= least && t.log.reached(c.At-longPause.Milliseconds()) > before.Offset {
+		if t.isUnusualPause(t.log, t.commits[i], c.At) {
 			all = append(all, c.At-1)
 		}
 	}
 	return all[max(len(all)-mostRounds, 0):]
+}
+
+// isUnusualPause reports whether the time from a commit up to another time is unusually long, and an offset of a log
+// has waited in it.
+func (t *track) isUnusualPause(log *partitionLog, c traffic.Mark, until int64) bool {
+	isLong := duration(until-c.At) >= max(longPause, t.pause*3/2)
+	return isLong && log.reached(until-longPause.Milliseconds()) > c.Offset
 }
 
 // advance plays everything up to a round.

@@ -25,6 +25,8 @@ type Leap struct {
 	Stood time.Duration
 	// WasAway reports that the group had no members for most of the time before an Outrun or Recreated.
 	WasAway bool
+	// Absence is the longest time without members before an Outrun, if that has exceeded the Retention of its topic.
+	Absence, Retention time.Duration
 	// Spared is the number of offsets that a tool has passed, but that the group has read at another time or still has ahead.
 	// If IsBound holds, there can be more.
 	Spared  int64

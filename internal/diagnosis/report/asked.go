@@ -36,11 +36,13 @@ func (r *Report) Round(x *traffic.Round, s *traffic.Summary) error {
 	r.cluster.Advance(x.Ended)
 	r.cluster.EndRound(x)
 	r.recentLags = map[string][]LagPoint{}
+	r.histories.follow(r.cluster, r.watch.incidents())
 	if x.History != nil {
 		r.addHistory(x.History)
 	}
 	if r.Window > 0 {
 		r.cluster.Retain(x, x.Began.Add(-max(memory, r.Window)))
+		r.histories.retain(r.cluster)
 	}
 	r.cluster.FollowUncommitted(x)
 	if r.Window > 0 {

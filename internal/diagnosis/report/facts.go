@@ -2,8 +2,10 @@ package report
 
 import (
 	"slices"
+	"time"
 
 	"github.com/kscope/kscope/internal/base/lists"
+	"github.com/kscope/kscope/internal/diagnosis/chronicle"
 	"github.com/kscope/kscope/internal/diagnosis/dossier"
 	"github.com/kscope/kscope/internal/diagnosis/finding"
 	"github.com/kscope/kscope/internal/diagnosis/model"
@@ -14,6 +16,8 @@ import (
 type Sheet struct {
 	Subject    string // such as `group "billing"`
 	Facts      []dossier.Fact
+	History    []chronicle.Line
+	Now        time.Time
 	HasProblem bool // a finding can explain the complaint
 	HasCause   bool // an error or a warning says why
 }
@@ -32,7 +36,7 @@ func (r *Report) Sheet() (s Sheet) {
 	if !q.Asked || r.watch != nil || len(a.groups)+len(a.topics)+len(r.namedGroups()) == 0 {
 		return s
 	}
-	subject := &dossier.Subject{Topics: a.topics, Settings: r.settings}
+	subject := &dossier.Subject{Topics: a.topics, Settings: r.settings, Events: r.histories.events}
 	subject.Groups = lists.Each(a.groups, func(g Group) *model.Group { return q.Group(g.Name) })
 	if r.logs != nil {
 		subject.Log = r.logs.Last
@@ -43,7 +47,13 @@ func (r *Report) Sheet() (s Sheet) {
 		subject.Settings = lists.Where(subject.Settings, func(x dossier.Setting) bool { return !slices.Contains(told, x) })
 	}
 	s.Subject, s.Facts, s.HasCause = r.complaintText(), dossier.Of(q, subject), slices.ContainsFunc(all, hasCause)
+	s.History, s.Now = dossier.History(q, subject), q.Now.Local()
 	return s
+}
+
+// AllFacts returns the facts, followed by the lines of the history.
+func (s Sheet) AllFacts() []dossier.Fact {
+	return slices.Concat(s.Facts, dossier.AsFacts(s.History, s.Now))
 }
 
 // addSettings adds the configs of the application to the findings about it that they can cause.

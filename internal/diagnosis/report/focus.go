@@ -147,6 +147,7 @@ func (r *Report) focused(v *result) *result {
 		v.incidents, v.outside = narrow(v.incidents, isWanted)
 	}
 	incident.Conclude(r.inquire(), v.incidents)
+	r.histories.addTo(v.incidents)
 	v.gone = lists.Where(o.Baseline.Without(o.recurred), func(in *finding.Incident) bool {
 		return isWanted(in.Root()) && (o.Omits == nil || !o.Omits(in.Root().Subject))
 	})

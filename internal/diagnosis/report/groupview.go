@@ -8,6 +8,7 @@ import (
 
 	"github.com/kscope/kscope/internal/base/lists"
 	"github.com/kscope/kscope/internal/diagnosis/check"
+	"github.com/kscope/kscope/internal/diagnosis/chronicle"
 	"github.com/kscope/kscope/internal/diagnosis/flow"
 	"github.com/kscope/kscope/internal/diagnosis/model"
 	"github.com/kscope/kscope/internal/diagnosis/signs"
@@ -35,6 +36,7 @@ type Group struct {
 	OldSince time.Time
 	// Recent is its lag before now, if the last round has read its history. These are estimates.
 	Recent []LagPoint
+	Events []chronicle.Event // in a cluster that is asked
 }
 
 // TopicState is the state of a group in a topic.
@@ -132,6 +134,7 @@ func (r *Report) groups() (all []Group) {
 		view.IsWorkers = g.Type == model.ConnectType
 		view.Lag = lists.Total(view.Partitions, func(l Lag) int64 { return l.Records })
 		view.Recent = continued(r.recentLags[g.Name], view.Lag)
+		view.Events = r.histories.events[g.Name]
 		for _, x := range g.Rebalances {
 			view.Rebalances = append(view.Rebalances, Moment{Time: x.At, Kind: "rebalance", Text: RebalanceText(g, x), Exchange: x.Exchange, Group: g.Name})
 		}

@@ -74,6 +74,7 @@ type Report struct {
 	store          incident.Store  // of such a cluster
 	watch          *watch          // nil unless such a cluster is asked without end
 	unrecalled     *incident.Store // the store before it got the recent incidents of named groups, or nil
+	histories      histories       // of the groups of such a cluster
 	history        *History        // nil unless the user has asked for its history
 	isReplay       bool            // of a history
 	historyRemarks []string        // about the last history in the background

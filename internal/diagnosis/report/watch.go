@@ -59,6 +59,9 @@ func (r *Report) follow(x *traffic.Round) {
 	})
 	r.result = r.focused(r.fromStore(&r.store, v))
 	r.watch.update(r.inquire(), r.result.incidents, x.Ended)
+	for _, item := range r.watch.items { // an incident that has just ended has the form of an earlier round
+		r.histories.addTo(finding.Incidents{item.Incident})
+	}
 }
 
 // mostEnded is the number of incidents that a watch keeps after their end.
@@ -156,6 +159,14 @@ func (r *Report) sightOf(f *finding.Finding, x *traffic.Round) incident.Sight {
 		return incident.Partly
 	}
 	return incident.Checked
+}
+
+// incidents returns those of the last round of a watch, which may be nil.
+func (w *watch) incidents() finding.Incidents {
+	if w == nil {
+		return nil
+	}
+	return w.open
 }
 
 // warnsOf reports whether the last round had a finding as an error or a warning.

@@ -252,10 +252,10 @@ func TestNightsWithDeletions(t *testing.T) {
 		{name: "outage beyond the size", members: long, start: 3400, present: sized, want: lost},
 		{name: "outage within retention", members: long, start: 3400, present: week},
 		{name: "outage without retention", members: long, start: 3400},
-		{name: "large segments", members: long, start: 2800, present: brief},
-		{name: "idle in the outage", members: long, writes: inSpan(1000, 1800, 0, 1), start: 2790, present: brief},
+		{name: "large segments", members: long, start: 2800, present: brief, want: lost + ": can have lost up to 1,005 records"},
+		{name: "idle in the outage", members: long, writes: inSpan(1000, 1800, 0, 1), start: 2790, present: brief, want: lost + ": up to 205 "},
 		{name: "job with short retention", members: runsEvery(800, 40), start: 3500, present: brief, want: lost},
-		{name: "job with one commit", members: runsEvery(800, 4), start: 3500, present: brief},
+		{name: "job with one commit", members: runsEvery(800, 4), start: 3500, present: brief, want: lost},
 		{name: "job whose earlier records are gone", members: runsEvery(900, 20), start: 2650, present: week},
 	})
 	// The group reads one record in a second, and more or fewer in some spans.

@@ -64,7 +64,7 @@ func problemsOf(r *report.Report, o *finding.Overview) (p Problems) {
 		p.Notes = slices.Concat(p.Notes, []string{in.Title}, in.Lines)
 		p.Notes[len(p.Notes)-1] += ": " + in.Command
 	}
-	for _, f := range r.Sheet().Facts {
+	for _, f := range r.Sheet().AllFacts() {
 		if f.Kind != dossier.Log { // a page is shared, and a line can quote records
 			p.Notes = append(p.Notes, f.Text)
 		}

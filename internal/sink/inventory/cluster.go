@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/kscope/kscope/internal/diagnosis/acl"
+	"github.com/kscope/kscope/internal/diagnosis/chronicle"
 	"github.com/kscope/kscope/internal/diagnosis/finding"
 	"github.com/kscope/kscope/internal/diagnosis/report"
 )
@@ -139,6 +140,7 @@ type Group struct {
 	Tasks      []Task            `json:"tasks,omitempty"` // of a group of Connect workers
 	OldSince   time.Time         `json:"-"`               // see report.Group
 	History    []Point           `json:"-"`               // of the lag
+	Events     []chronicle.Event `json:"-"`
 	TopicLags  map[string]LagSum `json:"-"`
 	Rebalances []report.Moment   `json:"-"`
 	Problems   Problems          `json:"-"`

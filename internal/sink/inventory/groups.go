@@ -77,6 +77,7 @@ func (c *Cluster) addGroup(m *model.Cluster, view *report.Group) {
 		LagSum: lagOf(lags...), Topics: []string{}, Partitions: []Progress{}, Flows: FlowsOf(view), Rebalances: view.Rebalances,
 	}
 	g.History = lists.Each(view.Recent, func(p report.LagPoint) Point { return Point{p.At, p.Records} })
+	g.Events = view.Events
 	g.Epoch, g.AssignmentEpoch = of.Status.Epoch, of.Status.AssignmentEpoch
 	g.Settings = groupSettingsOf(of)
 	if view.IsWorkers {

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/kscope/kscope/internal/base/lists"
+	"github.com/kscope/kscope/internal/diagnosis/chronicle"
 	"github.com/kscope/kscope/internal/diagnosis/flow"
 	"github.com/kscope/kscope/internal/sink/inventory"
 )
@@ -20,6 +21,7 @@ func ofGroups(c *inventory.Cluster, name string) *Sheet {
 		return nil
 	}
 	s := about(g)
+	s.Events = events(g, c.Time)
 	partitions := s.partitionsByTopic(g).without("Host") // the members have their hosts
 	s.Tables = slices.Concat([]*Table{s.members(g)}, tasks(g), []*Table{partitions})
 	if g.HasConfigs() {
@@ -27,6 +29,14 @@ func ofGroups(c *inventory.Cluster, name string) *Sheet {
 	}
 	s.Tables = append(s.Tables, s.access(g.ACLs)...)
 	return s
+}
+
+// events returns the last lines of the history of a group.
+func events(g *inventory.Group, now time.Time) []Fact {
+	const most = 7
+	return lists.Each(chronicle.Shorten(chronicle.Summarize(g.Events), 0, most), func(l chronicle.Line) Fact {
+		return Fact{l.Clock(now), text(l.Text)}
+	})
 }
 
 // OfGroups returns the list of some groups, in their order.

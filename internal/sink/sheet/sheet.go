@@ -38,6 +38,7 @@ type Sheet struct {
 	Problems inventory.Problems
 	Alerts   []string // sentences about values that are missing or old
 	Chart    Chart
+	Events   []Fact // the history of a group beside its chart; their labels are times
 	Tables   []*Table
 	Texts    []Text   // after the tables
 	Notes    []string // clauses about the meaning of values

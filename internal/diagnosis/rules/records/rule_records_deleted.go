@@ -27,7 +27,8 @@ var RecordsDeleted = &check.Rule{
 		"them; that is a notice unless cleanup.policy has changed, or it misses the deletion of a key. For doctor, "+
 		"the log of a topic that is not only compacted starts after the offset of a group: by more than %v offsets, "+
 		"or past a record that doctor has seen. If the group was away, the finding stays after its return. A "+
-		"history shows a commit that passes deleted offsets after an absence, or far faster than the group reads.",
+		"history shows a commit that passes deleted offsets after an absence, such as one that exceeds the retention, or "+
+		"far faster than the group reads.",
 		audit.Fresh, flow.Markers),
 	Cases: []*check.Case{caseUnwanted, caseCompaction, caseUsualCompaction},
 	Find:  findRecordsDeleted,
@@ -157,9 +158,16 @@ func outrunGroups(q *check.Pass) {
 		f.Head("%s seems to have skipped up to %s", signs.HeadName(u), words.Count(l.size, "deleted record"))
 		f.Say("Its commit at %s passed the offsets from %d to %d of %s, which the log no longer has",
 			words.Clock(x.At), x.From, x.To-1, u.Partition.Place)
-		if length := words.Duration(x.At.Sub(x.Since)); x.WasAway {
+		length := words.Duration(x.At.Sub(x.Since))
+		switch {
+		case x.Absence > 0:
+			lost := words.Count(l.size, "record") + " of " + signs.ReadPlaces(l.cursors)
+			f.Retitle("%s can have lost up to %s to retention", signs.Reader(u), lost)
+			f.Blame("%s can have lost up to %s to retention", signs.HeadName(u), lost)
+			f.Show("The topic keeps records for %s, and the group had no members for %s", words.Duration(x.Retention), words.Duration(x.Absence))
+		case x.WasAway:
 			f.Say("The group had no members for most of the %s before", length)
-		} else {
+		default:
 			f.Say("That took %s, far less than the group needs to read as many. A seek looks the same", length)
 		}
 		f.Note("The cluster does not store when it has deleted them. The log of the consumer shows whether its offset was out of range")

@@ -1,0 +1,143 @@
+package chronicle
+
+import (
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/kscope/kscope/internal/base/lists"
+	"github.com/kscope/kscope/internal/text/prose"
+)
+
+// text returns a sentence about an event without a full stop.
+func (e *Event) text() string {
+	switch e.Kind {
+	case Joined:
+		return e.joinText()
+	case Left:
+		return e.leaveText()
+	case Replaced:
+		return fmt.Sprintf("%s left and %d joined%s, so it had %d", membersText(e.Left), len(e.Joined), namesText(e.Joined), e.Size)
+	case Rebalanced:
+		return "It rebalanced with " + prose.Count(e.Size, "member") + namesText(e.Joined)
+	case Grew:
+		return fmt.Sprintf("Its partitions of %s grew from %d to %d", e.Topic, e.From, e.Offset)
+	case Subscribed:
+		return e.subscriptionText()
+	}
+	if e.IsShared {
+		return e.shareText() + e.moreText()
+	}
+	return e.commitText() + e.moreText()
+}
+
+func (e *Event) joinText() string {
+	text := membersText(e.Joined) + " joined" + namesText(e.Joined)
+	if e.Size > len(e.Joined) {
+		return text + ", so it had " + prose.Number(e.Size)
+	}
+	return text + e.pauseText()
+}
+
+func (e *Event) leaveText() string {
+	if e.Size > 0 {
+		return membersText(e.Left) + " left" + namesText(e.Left) + ", so it had " + prose.Number(e.Size)
+	}
+	text := "Its last member left"
+	if len(e.Left) > 1 {
+		text = "Its last " + prose.Count(len(e.Left), "member") + " left"
+	}
+	text += namesText(e.Left)
+	if e.Offset != Unknown {
+		text += fmt.Sprintf(", at offset %d", e.Offset)
+	}
+	return text
+}
+
+func membersText(all []Member) string {
+	if len(all) == 1 {
+		return "A member"
+	}
+	return prose.Count(len(all), "member")
+}
+
+// namesText returns the names and hosts of some members in parentheses, or "" without any.
+func namesText(all []Member) string {
+	if len(all) == 0 {
+		return ""
+	}
+	text := " (" + prose.Some(lists.Each(all, func(m Member) string { return m.Name }))
+	hosts := lists.Each(all, func(m Member) string { return m.Host })
+	if slices.Contains(hosts, "") {
+		return text + ")"
+	}
+	return text + " at " + prose.Some(hosts) + ")"
+}
+
+func (e *Event) subscriptionText() string {
+	added := lists.Where(e.Topics, func(topic string) bool { return !slices.Contains(e.FormerTopics, topic) })
+	dropped := lists.Where(e.FormerTopics, func(topic string) bool { return !slices.Contains(e.Topics, topic) })
+	switch {
+	case len(dropped) == 0:
+		return "It also subscribed to " + prose.Some(added)
+	case len(added) == 0:
+		return "It no longer subscribed to " + prose.Some(dropped)
+	}
+	return "It subscribed to " + prose.Some(added) + " instead of " + prose.Some(dropped)
+}
+
+func (e *Event) commitText() string {
+	switch e.Kind {
+	case Began:
+		return fmt.Sprintf("Its first commit was offset %d of %s", e.Offset, e.place())
+	case Stopped:
+		return fmt.Sprintf("Its commits stopped, at offset %d of %s", e.Offset, e.place())
+	case Resumed:
+		return fmt.Sprintf("It committed offset %d of %s%s", e.Offset, e.place(), e.pauseText())
+	case WentBack:
+		return fmt.Sprintf("Its offset went back from %d to %d in %s", e.From, e.Offset, e.place())
+	case Deleted:
+		return "Its offset was deleted in " + e.place()
+	}
+	if e.From == Unknown {
+		return fmt.Sprintf("Its offset was set to %d in %s", e.Offset, e.place())
+	}
+	return fmt.Sprintf("Its offset was moved from %d to %d in %s", e.From, e.Offset, e.place())
+}
+
+// shareText is commitText for a share group, whose oldest open record is often only known within a range.
+func (e *Event) shareText() string {
+	switch e.Kind {
+	case Stopped:
+		return "Its progress stopped in " + e.place()
+	case Resumed:
+		return "Its progress resumed in " + e.place() + e.pauseText()
+	case Deleted:
+		return "Its start offset was deleted in " + e.place()
+	}
+	return fmt.Sprintf("Its start offset was set to %d in %s", e.Offset, e.place())
+}
+
+func (e *Event) place() string { return fmt.Sprintf("%s/%d", e.Topic, e.Partition) }
+
+func (e *Event) pauseText() string {
+	if e.Pause <= 0 {
+		return ""
+	}
+	return ", after " + e.PauseBound.Amount(prose.Duration(e.Pause))
+}
+
+// moreText returns the end of a sentence about the further partitions of an event, or "".
+func (e *Event) moreText() string {
+	if e.More == 0 {
+		return ""
+	}
+	text := "; likewise in " + prose.Count(e.More, "more partition")
+	if e.Until.Unix() == e.At.Unix() {
+		return text
+	}
+	return text + " by " + clock(e.Until, e.At)
+}
+
+// clock formats a time in the sentence of a line that has another one.
+func clock(t, of time.Time) string { return prose.ClockBefore(t.Local(), of.Local()) }

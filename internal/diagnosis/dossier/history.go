@@ -1,0 +1,90 @@
+package dossier
+
+import (
+	"slices"
+	"time"
+
+	"github.com/kscope/kscope/internal/base/lists"
+	"github.com/kscope/kscope/internal/diagnosis/cause"
+	"github.com/kscope/kscope/internal/diagnosis/check"
+	"github.com/kscope/kscope/internal/diagnosis/chronicle"
+	"github.com/kscope/kscope/internal/diagnosis/model"
+	"github.com/kscope/kscope/internal/diagnosis/signs"
+	"github.com/kscope/kscope/internal/diagnosis/words"
+)
+
+// History returns the events of the groups of a subject, with the changes in their topics and in the cluster, in the
+// order of their times. It ends with the present members.
+func History(q *check.Pass, s *Subject) []chronicle.Line {
+	all := changes(q, s)
+	for _, g := range s.Groups {
+		lines := append(chronicle.Summarize(s.Events[g.Name]), presentMembers(q, g)...)
+		for _, l := range lines {
+			if len(s.Groups) > 1 {
+				l.Text = words.Name(g.Name) + ": " + l.Text
+			}
+			all = append(all, l)
+		}
+	}
+	slices.SortStableFunc(all, func(a, b chronicle.Line) int { return a.At.Compare(b.At) })
+	return all
+}
+
+// ShortHistory returns the lines of the short form. A subject without a problem only has them if one is unusual.
+func ShortHistory(all []chronicle.Line, hasProblem bool) []chronicle.Line {
+	const most = 7
+	if !hasProblem && !slices.ContainsFunc(all, func(l chronicle.Line) bool { return l.IsUnusual }) {
+		return nil
+	}
+	return chronicle.Shorten(all, 0, most)
+}
+
+// AsFacts returns the lines of a history for outputs that have no column for their times.
+func AsFacts(all []chronicle.Line, now time.Time) []Fact {
+	return lists.Each(all, func(l chronicle.Line) Fact {
+		f := Fact{Kind: Change, Text: l.Clock(now) + ": " + l.Text}
+		if l.Kind.IsOfMembers() {
+			f.Kind = Member
+		}
+		return f
+	})
+}
+
+// changes returns those of the topics and the cluster that are nearest to the onset, or else the last ones.
+func changes(q *check.Pass, s *Subject) []chronicle.Line {
+	all := lists.Where(signs.Changes.Of(q), func(c signs.Change) bool {
+		return c.Group == "" && (c.Topic == "" || slices.Contains(s.Topics, c.Topic))
+	})
+	distance := func(c signs.Change) time.Duration {
+		if s.Onset.IsZero() {
+			return q.Now.Sub(c.At)
+		}
+		return s.Onset.Sub(c.At).Abs()
+	}
+	slices.SortStableFunc(all, func(a, b signs.Change) int { return int(distance(a) - distance(b)) })
+	return lists.Each(all[:min(len(all), signs.MostChanges)], func(c signs.Change) chronicle.Line {
+		return chronicle.Line{Event: chronicle.Event{Kind: chronicle.Changed, At: c.At, Topic: c.Topic}, Text: words.Capital(c.Text)}
+	})
+}
+
+// presentMembers returns a line for the members of each library in a group.
+func presentMembers(q *check.Pass, g *model.Group) []chronicle.Line {
+	members := g.Members()
+	libraryOf := func(m *model.Member) cause.Library { return signs.LibraryOf(q, m.Client) }
+	kinds := lists.GroupBy(members, libraryOf)
+	return lists.Each(kinds, func(same []*model.Member) chronicle.Line {
+		text := "It has " + words.MemberNames(same) + " at " + words.Some(lists.Each(same, hostOf))
+		if library := libraryOf(same[0]); library != cause.Unknown {
+			text += " (" + library.Name() + ")"
+		}
+		e := chronicle.Event{Kind: chronicle.Present, At: q.Now, Size: len(members)}
+		return chronicle.Line{Event: e, Text: text, IsUnusual: len(kinds) > 1}
+	})
+}
+
+func hostOf(m *model.Member) string {
+	if m.Client == nil || m.Client.Host == "" {
+		return "an unknown host"
+	}
+	return m.Client.Host
+}

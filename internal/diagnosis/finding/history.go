@@ -1,0 +1,44 @@
+package finding
+
+import (
+	"slices"
+	"time"
+
+	"github.com/kscope/kscope/internal/base/lists"
+	"github.com/kscope/kscope/internal/diagnosis/chronicle"
+)
+
+// This file shows the history of a group as the evidence of its incidents.
+
+// History is the label of these lines in the long form.
+const History = "Past"
+
+// DatedLines returns a line with a label for each one of a history. Their texts begin with their times.
+func DatedLines(label string, all []chronicle.Line, now time.Time) []Line {
+	return lists.Each(all, func(l chronicle.Line) Line {
+		return Line{Label: label, Time: l.Clock(now), Text: l.Text + "."}
+	})
+}
+
+// addHistory adds the lines of the long form. JSON has all of them.
+func (in *telling) addHistory(b *Block) {
+	const head, tail = 5, 5
+	b.Lines = append(b.Lines, DatedLines(History, chronicle.Shorten(in.History, head, tail), in.Course.Seen)...)
+}
+
+// shortHistory returns the lines of the short form for damage, and for a state without a known cause or end. They must
+// fit into its room, and tell what its sentences do not.
+func (in *telling) shortHistory(room int) []Line {
+	isNews := func(l chronicle.Line) bool { return l.IsUnusual && l.Kind != chronicle.Stopped }
+	isTold := func(f Fact) bool { return f.IsOfHistory && f.Rank == Decisive }
+	hasCause := in.origin != in.lead || in.lead.NamesCause || in.lead.Because.Now != ""
+	isUnexplained := in.lead.Flow.IsState && !hasCause && in.Course.EndText() == ""
+	switch {
+	case len(in.History) > room, !slices.ContainsFunc(in.History, isNews):
+		return nil
+	case in.lead.Kind == Damage:
+	case !isUnexplained, slices.ContainsFunc(in.lead.Evidence, isTold):
+		return nil
+	}
+	return DatedLines(Plainly, in.History, in.Course.Seen)
+}

@@ -1,0 +1,262 @@
+package history
+
+import (
+	"cmp"
+	"maps"
+	"slices"
+	"time"
+
+	"github.com/kscope/kscope/internal/base/lists"
+	"github.com/kscope/kscope/internal/diagnosis/chronicle"
+	"github.com/kscope/kscope/internal/diagnosis/words"
+	"github.com/kscope/kscope/internal/text/prose"
+	"github.com/kscope/kscope/internal/traffic"
+)
+
+// This file lists what the records of a group show, as the events of package chronicle.
+
+// Events returns those of the group in the order of their times. It is empty until Rounds has begun.
+func (r *Replay) Events() []chronicle.Event { return r.events }
+
+// findEvents needs the members from before the first change, and the sets of all tracks.
+func (r *Replay) findEvents(vacancies []span) (all []chronicle.Event) {
+	found := slices.Concat(r.memberEvents(), r.workEvents(), r.firstCommits())
+	for _, t := range r.tracks {
+		found = append(found, r.offsetEvents(t, vacancies)...)
+	}
+	// The records of one batch have the same time. A member commits after it joins, and before it leaves.
+	slices.SortStableFunc(found, func(a, b chronicle.Event) int {
+		return cmp.Or(a.At.Compare(b.At), cmp.Compare(turnOf(a), turnOf(b)))
+	})
+	for _, e := range found {
+		all = chronicle.Append(all, e)
+	}
+	return all
+}
+
+func turnOf(e chronicle.Event) int {
+	if e.Kind == chronicle.Left {
+		return 1
+	}
+	return 0
+}
+
+// memberEvents returns the joins and departures.
+func (r *Replay) memberEvents() (all []chronicle.Event) {
+	members := maps.Clone(r.members)
+	for i := range r.Changes {
+		c := &r.Changes[i]
+		e := chronicle.Event{At: time.UnixMilli(c.At), Offset: r.onlyOffset(c.At)}
+		e.Joined, e.Left = turnover(c, members)
+		apply(c, members)
+		e.Size = len(members)
+		switch {
+		case c.Whole && c.Type == "": // a group without a type only stores offsets
+		case c.At <= r.Complete || i == 0 && r.Complete > 0 && c.Whole:
+			all = r.stateAt(e, c)
+		case len(e.Joined) > 0 && len(e.Left) > 0:
+			e.Kind = chronicle.Replaced
+		case len(e.Joined) > 0:
+			e.Kind = chronicle.Joined
+		case len(e.Left) > 0:
+			e.Kind = chronicle.Left
+		}
+		if e.Kind != "" {
+			all = append(all, e)
+		}
+	}
+	return all
+}
+
+// stateAt returns what a change still shows if records before it are missing. The earlier ones show no more than it does.
+func (r *Replay) stateAt(e chronicle.Event, c *traffic.GroupChange) []chronicle.Event {
+	switch {
+	case e.Size == 0 && (c.Whole || len(c.Left) > 0):
+		e.Kind, e.Left, e.Offset = chronicle.Left, nil, chronicle.Unknown
+	case c.Whole:
+		e.Kind, e.Joined, e.Left = chronicle.Rebalanced, lists.Each(c.Members, memberOf), nil
+	default:
+		return nil
+	}
+	return []chronicle.Event{e}
+}
+
+// turnover returns the members that a change adds to some, and those that it removes.
+func turnover(c *traffic.GroupChange, members map[string]traffic.RecordedMember) (joined, left []chronicle.Member) {
+	isListed := map[string]bool{}
+	for _, m := range c.Members {
+		isListed[m.ID] = true
+		if _, isKnown := members[m.ID]; !isKnown {
+			joined = append(joined, memberOf(m))
+		}
+	}
+	gone := c.Left
+	if c.Whole {
+		gone = slices.Sorted(maps.Keys(members))
+	}
+	for _, id := range gone {
+		if m, isKnown := members[id]; isKnown && !isListed[id] {
+			left = append(left, memberOf(m))
+		}
+	}
+	return joined, left
+}
+
+func memberOf(m traffic.RecordedMember) chronicle.Member {
+	return chronicle.Member{Name: words.Quoted(words.Short(cmp.Or(m.Client, m.ID))), Host: m.Host}
+}
+
+// onlyOffset returns the offset with which a member leaves a group of one partition at a time, or chronicle.Unknown.
+func (r *Replay) onlyOffset(at int64) int64 {
+	if len(r.tracks) != 1 || r.tracks[0].isShared() || r.tracks[0].isUndated {
+		return chronicle.Unknown
+	}
+	return max(r.tracks[0].recorded.at(at+shutdownTime.Milliseconds()), chronicle.Unknown)
+}
+
+func (t *track) isShared() bool { return t.past.States != nil }
+
+// workEvents returns the changes of the topics to which the members subscribe, and of the partitions that these have.
+func (r *Replay) workEvents() (all []chronicle.Event) {
+	var topics []string
+	most := map[string]int64{}
+	members := maps.Clone(r.members)
+	isRecorded := map[string]bool{} // the others have their present subscriptions, or none
+	for i := range r.Changes {
+		c := &r.Changes[i]
+		apply(c, members)
+		for _, m := range c.Members {
+			isRecorded[m.ID] = m.Host != "" && m.Assigned != nil && !m.IsReconciling
+		}
+		subscribed, assigned := workOf(members, isRecorded)
+		if c.At <= r.Complete || subscribed == nil {
+			continue
+		}
+		at := time.UnixMilli(c.At)
+		if topics != nil && !slices.Equal(topics, subscribed) {
+			all = append(all, chronicle.Event{Kind: chronicle.Subscribed, At: at, Topics: subscribed, FormerTopics: topics})
+		}
+		topics = subscribed
+		for _, topic := range topics {
+			if most[topic] > 0 && assigned[topic] > most[topic] {
+				all = append(all, chronicle.Event{Kind: chronicle.Grew, At: at, Topic: topic, From: most[topic], Offset: assigned[topic]})
+			}
+			most[topic] = max(most[topic], assigned[topic])
+		}
+	}
+	return all
+}
+
+// workOf returns the sorted topics of some members, and for each the number of partitions up to the highest assigned one.
+// It returns nil unless the records show that for all members.
+func workOf(members map[string]traffic.RecordedMember, isRecorded map[string]bool) (topics []string, partitions map[string]int64) {
+	partitions = map[string]int64{}
+	for id, m := range members {
+		if !isRecorded[id] {
+			return nil, nil
+		}
+		topics = append(topics, m.Topics...)
+		for topic, indexes := range m.Assigned {
+			for _, index := range indexes {
+				partitions[topic] = max(partitions[topic], int64(index)+1)
+			}
+		}
+	}
+	slices.Sort(topics)
+	return slices.Compact(topics), partitions
+}
+
+// firstCommits returns the first one in each topic, if the history has all records of the group.
+func (r *Replay) firstCommits() (all []chronicle.Event) {
+	for _, same := range lists.GroupBy(r.tracks, func(t *track) string { return t.Topic }) {
+		t := slices.MinFunc(same, func(a, b *track) int { return cmp.Compare(a.recorded[0].At, b.recorded[0].At) })
+		first := t.recorded[0]
+		isUndated := slices.ContainsFunc(same, func(t *track) bool { return t.isUndated })
+		if r.Complete == 0 && !isUndated && !t.isShared() && first.Offset >= 0 && !t.isSet[first] {
+			all = append(all, t.event(chronicle.Began, first, traffic.NoOffset))
+		}
+	}
+	return all
+}
+
+// event returns one about a commit that follows an offset.
+func (t *track) event(kind chronicle.Kind, c traffic.Mark, before int64) chronicle.Event {
+	e := chronicle.Event{Kind: kind, At: time.UnixMilli(c.At), Topic: t.Topic, Partition: t.Index, IsShared: t.isShared()}
+	e.Offset = max(c.Offset, chronicle.Unknown)
+	e.From = max(before, chronicle.Unknown)
+	if e.IsShared { // its states only have a range for the oldest record
+		e.From = chronicle.Unknown
+	}
+	if e.IsShared && kind != chronicle.Moved {
+		e.Offset = chronicle.Unknown
+	}
+	return e
+}
+
+// offsetEvents returns the stops of a track, and the commits that are more than the next step.
+func (r *Replay) offsetEvents(t *track, vacancies []span) (all []chronicle.Event) {
+	before := traffic.Mark{Offset: traffic.NoOffset}
+	var wasOlder bool
+	for i, c := range t.recorded {
+		// Without the commit before it, this one can have repeated the offset.
+		isOlder := t.isUndated || c.At <= r.Complete || i == 0 && r.Complete > 0
+		pause := span{before.At, c.At}
+		switch {
+		case c.At <= r.Complete:
+		case t.isSet[c] && c.Offset >= 0:
+			all = append(all, t.event(chronicle.Moved, c, before.Offset))
+		case before.Offset < 0:
+		case c.Offset < 0:
+			all = append(all, t.event(chronicle.Deleted, c, before.Offset))
+		case c.Offset < before.Offset && !t.isShared():
+			all = append(all, t.event(chronicle.WentBack, c, before.Offset))
+		case t.isStop(before, c.At) || isInterrupted(pause, vacancies):
+			e := t.event(chronicle.Resumed, c, before.Offset)
+			if !t.isSet[before] { // otherwise the pause is older than that move
+				e.Pause, e.PauseBound = duration(c.At-before.At), prose.Lower.If(wasOlder)
+			}
+			all = append(all, e)
+		}
+		end := r.history.to
+		if i+1 < len(t.recorded) {
+			end = t.recorded[i+1].At
+		}
+		// The departure of the last member is the event for a stop that it begins.
+		if end > r.Complete && !t.isSet[c] && t.isStop(c, end) && !isVacated(c.At, vacancies) {
+			e := t.event(chronicle.Stopped, c, traffic.NoOffset)
+			e.Bound, e.Lasted = prose.Upper.If(isOlder), time.UnixMilli(end)
+			all = append(all, e)
+		}
+		before, wasOlder = c, isOlder
+	}
+	return all
+}
+
+// isStop reports whether the group has stayed at a commit up to a time for unusually long, although a record has waited.
+func (t *track) isStop(c traffic.Mark, until int64) bool {
+	return c.Offset >= 0 && t.isUnusualPause(t.readable, c, until)
+}
+
+// isInterrupted reports whether the group had no members at some time in a long pause.
+func isInterrupted(pause span, vacancies []span) bool {
+	if duration(pause.to-pause.from) < longPause {
+		return false
+	}
+	v, ok := vacancyAfter(pause.from, vacancies)
+	return ok && v.from < pause.to
+}
+
+// isVacated reports whether the group had no members at a time, or soon after it.
+func isVacated(at int64, vacancies []span) bool {
+	v, ok := vacancyAfter(at, vacancies)
+	return ok && duration(v.from-at) < longPause
+}
+
+// vacancyAfter returns the first of some vacancies that has not ended at a time.
+func vacancyAfter(at int64, vacancies []span) (v span, ok bool) {
+	i, _ := slices.BinarySearchFunc(vacancies, at, func(v span, at int64) int { return cmp.Compare(v.to, at) })
+	if i == len(vacancies) {
+		return v, false
+	}
+	return vacancies[i], true
+}

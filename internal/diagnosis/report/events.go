@@ -1,0 +1,175 @@
+package report
+
+import (
+	"slices"
+	"time"
+
+	"github.com/kscope/kscope/internal/base/lists"
+	"github.com/kscope/kscope/internal/diagnosis/chronicle"
+	"github.com/kscope/kscope/internal/diagnosis/finding"
+	"github.com/kscope/kscope/internal/diagnosis/flow"
+	"github.com/kscope/kscope/internal/diagnosis/model"
+	"github.com/kscope/kscope/internal/diagnosis/words"
+	"github.com/kscope/kscope/internal/text/prose"
+)
+
+// mostEvents is the number of events that a watch keeps for each group.
+const mostEvents = 200
+
+// histories has the events of each group in a cluster that is asked. Polls continue what the coordinators have stored,
+// until the next reading of that replaces their events with exact ones. The zero value is empty.
+type histories struct {
+	events map[string][]chronicle.Event
+	until  time.Time // the end of the last round
+}
+
+// set replaces the events of a group.
+func (h *histories) set(group string, all []chronicle.Event) {
+	if h.events == nil {
+		h.events = map[string][]chronicle.Event{}
+	}
+	h.events[group] = all
+}
+
+// recall replaces the events of a group with those that its coordinator has stored, which are complete from a time on.
+func (h *histories) recall(group string, stored []chronicle.Event, from time.Time) {
+	if len(stored) > 0 {
+		from = model.Earlier(from, stored[0].At)
+	}
+	older := lists.Where(h.events[group], func(e chronicle.Event) bool { return e.At.Before(from) })
+	h.set(group, append(older, stored...))
+}
+
+// follow adds what the polls have shown since the last round. Open are the incidents of that round.
+func (h *histories) follow(c *model.Cluster, open finding.Incidents) {
+	since := h.until
+	h.until = c.Now
+	if since.IsZero() {
+		return // the first poll shows states, and no changes
+	}
+	for _, g := range c.Groups() {
+		if e, ok := polledTurnover(g, since); ok {
+			h.add(g.Name, e)
+		}
+	}
+	isTroubled := map[string]bool{}
+	for f := range open.Findings() {
+		if f.Flow.IsState && f.Severity > finding.Notice && !f.IsOver {
+			isTroubled[f.Subject.Group] = true
+		}
+	}
+	for _, u := range c.Cursors() {
+		if u.Group != nil && u.Committed.Known() {
+			h.followOffset(u, since, isTroubled[u.Group.Name])
+		}
+	}
+}
+
+// add inserts an event in the order of the times. Only a stop is older than the last one.
+func (h *histories) add(group string, e chronicle.Event) {
+	all := h.events[group]
+	i := len(all)
+	for i > 0 && all[i-1].At.After(e.At) {
+		i--
+	}
+	h.set(group, append(chronicle.Append(slices.Clone(all[:i]), e), all[i:]...))
+}
+
+// polledTurnover returns the event for the members that have joined or left a group after a time.
+func polledTurnover(g *model.Group, since time.Time) (e chronicle.Event, ok bool) {
+	e = chronicle.Event{Bound: prose.Rough, Offset: chronicle.Unknown}
+	for _, m := range g.Members() {
+		e.Size++
+		if m.Joined.At.After(since) {
+			e.At, e.Joined = m.Joined.At, append(e.Joined, polledMember(m))
+		}
+	}
+	for _, m := range g.Former {
+		if m.Left.At.After(since) {
+			e.At, e.Left = m.Left.At, append(e.Left, polledMember(m))
+		}
+	}
+	switch {
+	case e.Left == nil:
+		e.Kind = chronicle.Joined
+	case e.Joined == nil:
+		e.Kind = chronicle.Left
+	default:
+		e.Kind = chronicle.Replaced
+	}
+	return e, !e.At.IsZero()
+}
+
+func polledMember(m *model.Member) chronicle.Member {
+	v := chronicle.Member{Name: words.MemberName(m)}
+	if m.Client != nil {
+		v.Host = m.Client.Host
+	}
+	return v
+}
+
+// followOffset adds the events of a cursor after a time. Only the judge knows which pause is a stop.
+func (h *histories) followOffset(u *model.Cursor, since time.Time, isTroubled bool) {
+	hasMoved := u.Moved.After(since)
+	if !hasMoved && !isTroubled {
+		return
+	}
+	e := chronicle.Event{At: u.Moved, Bound: prose.Rough, Topic: u.Partition.Topic, Partition: u.Partition.Index}
+	e.Offset, e.From = u.Committed.V, chronicle.Unknown
+	if u.Group.Protocol == model.ShareProtocol {
+		e.IsShared, e.Offset = true, chronicle.Unknown
+	}
+	last := lists.FindLast(h.events[u.Group.Name], func(o chronicle.Event) bool { return o.Kind.IsOfOffset() && o.Topic == e.Topic })
+	leap := lists.FindLast(u.Leaps, func(x model.Leap) bool { return x.IsPolled && x.At.After(since) })
+	isStopped := last.Kind == chronicle.Stopped
+	switch {
+	case leap.To < leap.From:
+		e.Kind, e.From = chronicle.WentBack, leap.From
+	case hasMoved && isStopped && last.Partition == e.Partition && (e.IsShared || e.Offset > last.Offset):
+		e.Kind, e.Pause = chronicle.Resumed, e.At.Sub(last.At)
+		e.PauseBound = prose.Rough
+		if last.Bound == prose.Upper {
+			e.PauseBound = prose.Lower
+		}
+	case !hasMoved && !isStopped && isStanding(u, h.until):
+		e.Kind, e.Lasted = chronicle.Stopped, h.until
+		if !u.Flow.HasMoved() { // it can have stood there before the first poll
+			e.Bound = prose.Upper
+		}
+	default:
+		return
+	}
+	h.add(u.Group.Name, e)
+}
+
+// isStanding reports whether a group has members, and has stayed at a record for longer than any tolerance allows.
+func isStanding(u *model.Cursor, now time.Time) bool {
+	return len(u.Group.Members()) > 0 && now.Sub(u.Moved) >= flow.Strict && u.Wait(now).Duration >= flow.Strict
+}
+
+// retain limits the events to the newest ones of the groups in a cluster.
+func (h *histories) retain(c *model.Cluster) {
+	for group, all := range h.events {
+		if c.Group(group) == nil {
+			delete(h.events, group)
+		} else if len(all) > mostEvents {
+			h.events[group] = slices.Clone(all[len(all)-mostEvents:])
+		}
+	}
+}
+
+// addTo gives each incident of one group the events from its time. The ones just before and after it are the changes
+// with which it has begun and ended.
+func (h *histories) addTo(all finding.Incidents) {
+	for _, in := range all {
+		lead, c := in.Lead(), &in.Course
+		if c.IsZero() || lead.Subject.Group == "" || lead.Leads {
+			continue
+		}
+		from, to := c.Onset.Add(-flow.Strict), c.Until().Add(flow.Strict)
+		if lead.Kind == finding.Damage { // its times are those of commits
+			from, to = c.Onset, c.Until()
+		}
+		in.History = chronicle.Summarize(chronicle.Between(h.events[lead.Subject.Group], from, to, lead.Topics()))
+	}
+}
