@@ -149,8 +149,8 @@ func departureBound(q *check.Pass, g *model.Group, left time.Time) prose.Bound {
 	switch {
 	case !q.Asked, q.IsReplay, g.IsRecalledAt(q.Round):
 		return prose.Exact
-	case g.IsRecalledAt(left):
-		return prose.Lower // since then, a member can have come and gone between two polls
+	case g.IsRecalledAt(left): // since then, a member can have come and gone between two polls of a watch
+		return prose.Lower.If(q.Window > 0)
 	}
 	return prose.Rough
 }
