@@ -89,6 +89,9 @@ func (l Line) isFix() bool {
 	return slices.Contains([]string{Fix, Risky, Write}, l.Label) && !l.isCommand
 }
 
+// fix returns a text that blocks with the same remedy have in common.
+func (b Block) fix() string { return fmt.Sprint(lists.Where(b.Lines, Line.isFix)) }
+
 func (l Line) isRepair() bool { return l.isFix() || l.isCommand || l.Label == Run }
 
 // together returns the blocks of one kind that have the same fix. The last one of them has that for all, followed by the
@@ -102,7 +105,7 @@ func together(all []Block) [][]Block {
 		if b.Of == nil { // it is no incident
 			return key{fix: b.Title}
 		}
-		return key{b.kind(), fmt.Sprint(lists.Where(b.Lines, Line.isFix))}
+		return key{b.kind(), b.fix()}
 	})
 	for _, same := range lists.Where(shared, func(same []Block) bool { return len(same) > 1 }) {
 		var repair []Line

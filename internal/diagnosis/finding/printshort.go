@@ -51,7 +51,7 @@ func heightOf(write func(*Printer)) int {
 
 func (p *Printer) short(all Incidents, room int) {
 	blocks := lists.Each(all, func(in *Incident) Block { return in.told().shortIn(room, true) })
-	for _, same := range lists.GroupBy(blocks, Block.kind) {
+	for _, same := range lists.Flat(lists.GroupBy(blocks, Block.kind), bySharedFix) {
 		shown := min(len(same), mostShort)
 		var names []string
 		for _, b := range same[shown:] {
@@ -63,6 +63,24 @@ func (p *Printer) short(all Incidents, room int) {
 		same[shown-1].Add(Also, prose.List(names))
 		p.blocks(same[:shown])
 	}
+}
+
+// bySharedFix divides blocks of one kind if not all of them are shown, so that no name is listed under the fix of others.
+// Those with a fix of their own stay together, because theirs usually differ only in names.
+func bySharedFix(all []Block) [][]Block {
+	if len(all) <= mostShort {
+		return [][]Block{all}
+	}
+	counts := map[string]int{}
+	for _, b := range all {
+		counts[b.fix()]++
+	}
+	return lists.GroupBy(all, func(b Block) string {
+		if counts[b.fix()] == 1 {
+			return ""
+		}
+		return b.fix()
+	})
 }
 
 // NoticesText returns a phrase with the number of some notices and their first rules, or "" if there are none.

@@ -172,6 +172,15 @@ func TestManyIncidentsOfOneRuleAreNamed(t *testing.T) {
 	}
 }
 
+func TestNoGroupIsListedUnderTheFixOfOthers(t *testing.T) {
+	all := []finding.Finding{stall("a"), stall("b"), stall("c"), stall("d"), stall("e"), stall("f"), stall("g")}
+	all[5].Steps = finding.Steps{Remedy: "Skip.", Fix: "Skip."}
+	got := short(t, all...)
+	if _, own, _ := strings.Cut(got, "warning: f is stuck"); !strings.Contains(own, "Fix   Skip.") || strings.Contains(own, "Also") {
+		t.Errorf("got\n%s", got)
+	}
+}
+
 func TestNamesFromUsersHaveNoTenses(t *testing.T) {
 	got := finding.Phrasef("%s {is|was} here%s", "{a|b}", finding.Phrase{Now: " now"})
 	if want := (finding.Phrase{Now: "{a|b} is here now", Past: "{a|b} was here"}); got != want {
