@@ -12,8 +12,10 @@ import (
 	"github.com/kscope/kscope/internal/base/lists"
 	"github.com/kscope/kscope/internal/diagnosis/chart"
 	"github.com/kscope/kscope/internal/diagnosis/finding"
+	"github.com/kscope/kscope/internal/diagnosis/model"
 	"github.com/kscope/kscope/internal/diagnosis/report"
 	"github.com/kscope/kscope/internal/diagnosis/words"
+	"github.com/kscope/kscope/internal/sink/sheet"
 	"github.com/kscope/kscope/internal/text/prose"
 )
 
@@ -192,7 +194,7 @@ func isMeasured(p *chart.Partition) bool {
 	return p.Lines[chart.Written].Last() != chart.Unknown && p.Lines[chart.Committed].Last() != chart.Unknown
 }
 
-// flow draws the records that were written to some partitions, and those that one group has committed.
+// flow draws the lag of one group in some partitions.
 func (a artist) flow(parts []*chart.Partition, marks []mark) *Picture {
 	sum := chart.Total(parts)
 	var topics []string
@@ -200,12 +202,24 @@ func (a artist) flow(parts []*chart.Partition, marks []mark) *Picture {
 		topics = lists.AppendNew(topics, part.Topic)
 	}
 	title := fmt.Sprintf("%s of %s, read by group %q", prose.Count(len(parts), "partition"), prose.Some(topics), sum.Group)
-	p, y := a.picture(title, marks), offsetScale(sum, nil)
-	p.Unit, p.Levels = "records", y.levels(number)
-	p.add("behind", a.lag(sum, y), a.lagLegend(sum))
-	p.add("written", a.line(&sum.Lines[chart.Written], y), "written")
-	p.add("committed", a.line(&sum.Lines[chart.Committed], y), "committed")
+	p := a.picture(title, marks)
+	a.plotLag(p, sum)
 	return p
+}
+
+// plotLag adds the lag of a partition or a total to a picture. Between the two offsets, it would be a thin sliver.
+func (a artist) plotLag(p *Picture, of *chart.Partition) {
+	lag := *of
+	top, ground := &lag.Lines[chart.Written], &lag.Lines[chart.Committed]
+	top.Offsets = lagsOf(of)
+	ground.Offsets = make([]int64, len(top.Offsets))
+	top.Until = model.Earlier(top.Until, ground.Until)
+	y := newScale(0, max(slices.Max(top.Offsets), sheet.LeastTop))
+	p.Unit, p.Levels = "consumer lag", y.levels(number)
+	p.add("behind", a.lag(&lag, y), a.lagLegend(of))
+	if top.Last() != chart.Unknown {
+		p.Paths = append(p.Paths, series{Hue: "lag", Path: a.line(top, y)})
+	}
 }
 
 // marksOf returns the marks for the start and the end of an incident and for the events that can belong to it,

@@ -81,6 +81,19 @@ func TestPictureHasOnsetBeforeTheCheck(t *testing.T) {
 	}
 }
 
+// The group has read for long before it stops, so its offsets are far above its lag.
+func TestTimelineOfClusterPlotsTheLag(t *testing.T) {
+	flows := hanging()
+	r, err := newLab().Check(flows, sim.Check{At: onset + 2*time.Minute, History: flows, Since: true})
+	if err != nil {
+		t.Fatal(err)
+	}
+	p := dashboard.TimelineOf(r, dashboard.Focus{}).Partitions[0]
+	if low, high := p.Levels[0].Text, p.Levels[len(p.Levels)-1].Text; p.Unit != "consumer lag" || low != "0" || high != "300" {
+		t.Errorf("got %s from %s to %s, want a lag of about 240", p.Unit, low, high)
+	}
+}
+
 // At the end of the watch, the report has dropped the samples of the incident.
 func TestLivePageKeepsWhatIsOver(t *testing.T) {
 	var album dashboard.Album
@@ -93,13 +106,21 @@ func TestLivePageKeepsWhatIsOver(t *testing.T) {
 		album.Illustrate(&problems, r)
 		counts = append(counts, len(lists.Where(problems.Counted(), func(in *finding.Incident) bool { return in.Severity() > finding.Notice })))
 	})
-	all := problems.Urgent()
+	if problems.Urgent() != nil || problems.Ended() == nil {
+		t.Fatalf("got %v, and the urgent entries %+v", err, problems.Urgent())
+	}
+	all := problems.Ended().Entries
 	if err != nil || len(all) != 1 || !slices.Equal(slices.Compact(counts), []int{0, 1, 0}) {
 		t.Fatalf("got %v, the counts %v and %+v", err, counts, all)
 	}
 	e := all[0]
 	if !e.IsOver || e.IsOpen || !strings.Contains(e.Title, "was stuck") || e.Picture == nil || e.Picture.Outline == nil || len(e.Picture.Marks) != 2 {
 		t.Errorf("got %+v with the picture %+v", e, e.Picture)
+	}
+	course := &e.Incident.Course
+	want := dashboard.Recap{Times: course.Clock(course.Onset) + " to " + course.Clock(course.End), Cause: "/0@"}
+	if r := e.Recap; r.Times != want.Times || !strings.Contains(r.Cause, want.Cause) || strings.Count(r.Cause, course.EndText()) != 1 {
+		t.Errorf("got %+v, want %+v with the end", r, want)
 	}
 	var times []time.Time
 	for _, event := range dashboard.TimelineOf(last, dashboard.Focus{}).Events {

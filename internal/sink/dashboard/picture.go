@@ -99,7 +99,7 @@ func (s scale) levels(text func(int64) string) (all []tick) {
 
 func number(n int64) string { return prose.Number(int(n)) }
 
-// partition draws the offsets of a partition over time.
+// partition draws the offsets of a partition over time. For a cluster, which shows no deliveries, it draws the lag instead.
 func (a artist) partition(p *chart.Partition, marks []mark) *Picture {
 	picture, gaps := a.picture(p.Place.String(), marks), a.gaps(p)
 	if p.Group != "" {
@@ -109,6 +109,13 @@ func (a artist) partition(p *chart.Partition, marks []mark) *Picture {
 	}
 	if p.Cluster != "" {
 		picture.Title += ", in cluster " + p.Cluster
+	}
+	if a.Asked && isMeasured(p) {
+		a.plotLag(picture, p)
+		for _, g := range gaps {
+			picture.add("unseen", "", g.text)
+		}
+		return picture
 	}
 	y := offsetScale(p, gaps)
 	picture.Unit, picture.Levels = "offsets", y.levels(number)

@@ -81,7 +81,7 @@ func (p Problems) All() finding.Incidents { return slices.Concat(p.Incidents, p.
 // Counted returns those of All that a number beside a tab counts. A cluster keeps the incidents that are over, but
 // they need no attention.
 func (p Problems) Counted() finding.Incidents {
-	return slices.DeleteFunc(p.All(), func(in *finding.Incident) bool { return p.isAsked && in.IsOver() })
+	return slices.DeleteFunc(p.All(), p.isPast)
 }
 
 // WithFolded returns the incidents, including the folded ones, without advice.
@@ -100,6 +100,7 @@ type Entry struct {
 	Incident *finding.Incident
 	Key      string
 	Picture  *Picture
+	Recap    *Recap // nil unless it is an incident of a cluster that is over
 	IsOpen   bool
 	IsUrgent bool // it is an error or a warning, or it concerns what the user asked about
 	// These are only set in a Ticket.
@@ -128,18 +129,64 @@ func (p Problems) Entries() (all []Entry) {
 		if e.IsUrgent = in.Severity() > finding.Notice || in.Explains() || in.Lead().Unchecked != nil; i < len(p.pictures) {
 			e.Picture = p.pictures[i]
 		}
+		if p.isPast(in) {
+			e.Recap = recapOf(in)
+		}
 		all = append(all, e)
 	}
 	return all
 }
 
-// Urgent returns the entries that need no click to be seen. A single one is open unless it is over.
+// Urgent returns the entries that need no click to be seen. A single one is open.
 func (p Problems) Urgent() []Entry {
-	all := lists.Where(p.Entries(), func(e Entry) bool { return e.IsUrgent })
-	if len(all) == 1 && !(p.isAsked && all[0].IsOver) {
+	all := lists.Where(p.Entries(), func(e Entry) bool { return e.IsUrgent && !p.isPast(e.Incident) })
+	if len(all) == 1 {
 		all[0].IsOpen = true
 	}
 	return all
+}
+
+// isPast reports whether an incident of a cluster is over. All incidents of traffic are of equal interest.
+func (p Problems) isPast(in *finding.Incident) bool { return p.isAsked && in.IsOver() }
+
+// Ended is the row with the incidents that were urgent, beginning with the one that has ended last.
+type Ended struct {
+	Title, Gist string
+	Entries     []Entry
+}
+
+// Ended returns nil if there are none.
+func (p Problems) Ended() *Ended {
+	all := lists.Where(p.Entries(), func(e Entry) bool { return e.IsUrgent && p.isPast(e.Incident) })
+	if all == nil {
+		return nil
+	}
+	slices.SortStableFunc(all, func(a, b Entry) int { return b.Incident.Course.Until().Compare(a.Incident.Course.Until()) })
+	gist := lists.Each(all, func(e Entry) string { return strings.TrimSpace(e.Recap.Times + " " + e.Title) })
+	return &Ended{Title: prose.Count(len(all), "past incident"), Gist: strings.Join(gist, " · "), Entries: all}
+}
+
+// Recap is what the closed entry of a past incident shows below its headline.
+type Recap struct{ Times, Cause string }
+
+// recapOf returns the times of an incident, its most important evidence, and what has ended it.
+func recapOf(in *finding.Incident) *Recap {
+	r, c := &Recap{}, &in.Course
+	if !c.IsZero() {
+		r.Times = c.OnsetText()
+	}
+	if to := c.Clock(c.Until()); !c.IsZero() && to != r.Times {
+		r.Times += " to " + to
+	}
+	bare := *in
+	bare.Course = finding.Course{} // so that its lines repeat neither the times nor the end
+	if lines := bare.Short(false).Lines; len(lines) > 0 && lines[0].Label == finding.Plainly {
+		r.Cause = lines[0].Text
+	}
+	if text := c.EndText(); text != "" {
+		r.Cause = strings.TrimSpace(r.Cause + " Ended by: " + text + ".")
+	}
+	return r
 }
 
 // Notices is the row with everything that is not urgent.

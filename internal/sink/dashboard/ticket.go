@@ -122,6 +122,7 @@ func (d *ticketData) addIncidents(r *report.Report) {
 	for i := range d.Entries {
 		e, in := &d.Entries[i], d.Problems.Incidents[i]
 		e.Anchor, e.Facts, e.Lines = anchorOf(i), factsOf(in), linesBesideFacts(in)
+		e.Recap = nil // the timeline and the facts have it
 		if i < mostInTicket {
 			e.Picture = a.incident(in, moments)
 		}
