@@ -90,12 +90,13 @@ type Backlog struct {
 	Sample    *Sample       `json:"sample,omitzero"` // nil unless a group has stayed at the offset
 }
 
-// Sample describes the values around the first record of a Backlog.
+// Sample describes the records around the first record of a Backlog.
 type Sample struct {
 	Offset  int64     `json:"offset,omitzero"` // of that record
 	Size    int       `json:"size,omitzero"`   // its bytes
 	Median  int       `json:"median,omitzero"` // the usual ones
 	Formats []Sampled `json:"formats,omitzero"`
+	Contrast
 }
 
 // Sampled counts the values of a Sample that have the same kind and schema.
@@ -103,8 +104,9 @@ type Sampled struct {
 	format.Format
 	Schema format.Schema `json:"schema,omitzero"` // only looked up if the Sample has several formats
 	Count  int64         `json:"count,omitzero"`
-	Read   int64         `json:"read,omitzero"` // those before the record; older saved checks lack it
-	Next   int64         `json:"next,omitzero"` // the offset of the first one that the group has not read; negative if there is none
+	Read   int64         `json:"read,omitzero"`  // those before the record; older saved checks lack it
+	Next   int64         `json:"next,omitzero"`  // the offset of the first one that the group has not read; negative if there is none
+	Later  int64         `json:"later,omitzero"` // the records of any format after that one; older saved checks lack it
 }
 
 // Wait is something that further rounds can decide.

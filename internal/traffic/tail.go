@@ -24,6 +24,7 @@ type Tail struct {
 	Letters []TailLetter `json:"letters,omitempty"` // fresh ones
 	Pace    Pace         `json:"pace,omitzero"`     // zero unless the sample has the end of each partition
 	Shape   Shape        `json:"shape,omitzero"`
+	Remains Remains      `json:"remains,omitzero"` // zero unless it compacts; older saved checks lack it
 	// Sizes are the mean bytes of a record in successive parts of the busiest partition.
 	Sizes []float64 `json:"sizes,omitempty"`
 
@@ -48,6 +49,13 @@ type Tail struct {
 	// begun and ended at once.
 	Producers int64 `json:"producers,omitzero"`
 	Brief     Pace  `json:"brief,omitzero"`
+}
+
+// Remains counts what compaction has left in the sample of a Tail.
+type Remains struct {
+	Offsets int64 `json:"offsets,omitzero"` // that the sample covers, with those of markers and aborted records
+	Records int64 `json:"records,omitzero"` // at these offsets
+	Keys    int64 `json:"keys,omitzero"`    // different ones among them
 }
 
 // Shape describes the batches of a Tail as a broker checks them. Sizes are after compression.

@@ -22,6 +22,7 @@ func (t *sheet) addRecords() {
 	}
 	for _, name := range t.Topics {
 		t.addNewest(signs.TailOf(t.q, name))
+		t.addRemains(signs.TailOf(t.q, name))
 	}
 }
 
@@ -91,6 +92,17 @@ func (t *sheet) addNewest(tail *traffic.Tail) {
 		text += "; the last is from " + t.clock(last)
 	}
 	t.add(Record, weightIf(len(formats) > 1, Odd), "%s", text)
+}
+
+// addRemains adds what compaction has left of a named topic, whose offsets would otherwise pass for its records.
+func (t *sheet) addRemains(tail *traffic.Tail) {
+	r := tail.Remains
+	if r.Offsets == 0 {
+		return
+	}
+	isNamed := slices.ContainsFunc(t.q.NamedTopics, func(pattern string) bool { return signs.Matches(pattern, []string{tail.Topic}) })
+	t.add(Record, weightIf(isNamed, Chosen), "%s is compacted: a sample of %s still has %s with %s",
+		words.Name(tail.Topic), words.Count(r.Offsets, "offset"), words.Count(r.Records, "record"), words.Count(r.Keys, "key"))
 }
 
 // addLog adds the last lines that name a group or a topic, or else the very last one.

@@ -38,7 +38,7 @@ func (s *sampler) Add(e *traffic.Event) error {
 		grown, isKnown := sample.Grown[p.Index]
 		switch {
 		case e.API == "Fetch":
-			sample.Read(record.NewWalker(&codec.Records.Codecs), p.Index, p.Records)
+			sample.Read(record.NewWalker(&codec.Records.Codecs), p.Index, 0, p.Records)
 		case e.API != "ListOffsets" || p.Offset == 0:
 		case isKnown:
 			sample.Grown[p.Index] = audit.Range{From: grown.From, To: p.Offset}
@@ -114,6 +114,9 @@ const (
 	registered = `write orders/0 n=30 value="\x00\x00\x00\x00\x07a%d" | `
 	letters    = "write refunds/0 header=kafka_dlt-original-topic=orders;kafka_dlt-exception-fqcn=Oops"
 	twice      = "write orders/0 key=a value=v{{t}} timestamp={{start}} | "
+	// twoInstances write each record a few milliseconds apart, and sometimes in the same one.
+	twoInstances = "write orders/0 n=2 keys=a,b value=v{{t}} timestamp={{start + 2000 * t}} | " +
+		"write orders/0 n=2 keys=a,b value=v{{t}} timestamp={{start + 2000 * t + t % 6}}"
 )
 
 var dated = `write orders/0 n=2 keys=a,b value={{start + 1001 * t + 1}} timestamp={{start + 1001 * t + 1`
@@ -299,12 +302,14 @@ var tailCases = map[string][]tailCase{
 		{"one batch", "", "", "write orders/0 n=2 key=a value=v{{t}}", "none"},
 		{"all partitions", "", "", "write orders/0-1 key=a value=v{{t}}", "none"},
 		{"heartbeats", "", "let t = 0 | " + twice + twice, "", "none"},
+		{"two instances", "", "", twoInstances, "none"},
 	},
 	"records-rewritten": {
 		{"events", "", "", dated + "}} | " + dated + " + 9}}", "warning"},
 		{"pairs", "", "", "repeat 2 every 9ms | write orders/0 n=2 keys=a,b value=v{{t}} | end", "notice may be duplicates"},
 		{"pairs and a heartbeat", "", "",
 			"repeat 2 every 9ms | write orders/0 n=2 keys=a,b value=v{{t}} | end | write orders/0 key=c value=up", "notice 24 records"},
+		{"two instances", "", "", twoInstances, "notice 24 records"},
 		{"two turns of a cycle", "", "", "write orders/0 n=4 keys=a,b,c,d value=v{{t % 6}}", "none"},
 		{"states", "", "", "write orders/0 n=4 keys=a,b,c,d value=v{{t % 3}}", "none"},
 	},

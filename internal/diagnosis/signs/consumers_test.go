@@ -10,7 +10,6 @@ import (
 	"github.com/kscope/kscope/internal/diagnosis/timing"
 	"github.com/kscope/kscope/internal/testkit/state"
 	"github.com/kscope/kscope/internal/testkit/variant"
-	"github.com/kscope/kscope/internal/traffic"
 )
 
 // reading is the traffic of a member that has got and committed 5 of 20 records.
@@ -55,19 +54,6 @@ func TestCommitsShowTheLagOfAConsumerThatMayReadElsewhere(t *testing.T) {
 			"app fetch orders/0=5 n=0 rack=a prefer=2"}
 	}, func() any { return LagOf(state.Pass(t, play...).Cursors()[0]) }, "15", variant.Changes{
 		"0: no commit": func() { play[2] = "app committed orders/0=-1" },
-	})
-}
-
-func TestSwitchNeedsManyFormerValues(t *testing.T) {
-	s := &traffic.Sample{Offset: 7}
-	variant.Check(t, func() {
-		s.Formats = []traffic.Sampled{{Next: -1, Count: 50}, {Next: 7, Count: 50}}
-	}, func() any { return IsSwitch(s) }, "true", variant.Changes{
-		"false: two values":                      func() { s.Formats[0].Count = 2 },
-		"true: the group has read some new ones": func() { s.Formats[1].Read = 5 },
-		"true: only some producers have changed": func() { s.Formats[0].Next, s.Formats[0].Read = 8, 20 },
-		"false: both formats were usual":         func() { s.Formats[0].Next, s.Formats[0].Read, s.Formats[1].Read = 8, 10, 10 },
-		"false: the new one is rare":             func() { s.Formats[0].Next, s.Formats[0].Read, s.Formats[1].Count = 8, 20, 1 },
 	})
 }
 

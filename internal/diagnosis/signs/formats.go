@@ -9,6 +9,7 @@ import (
 	"github.com/kscope/kscope/internal/base/lists"
 	"github.com/kscope/kscope/internal/diagnosis/audit"
 	"github.com/kscope/kscope/internal/diagnosis/check"
+	"github.com/kscope/kscope/internal/diagnosis/contrast"
 	"github.com/kscope/kscope/internal/diagnosis/model"
 	"github.com/kscope/kscope/internal/diagnosis/words"
 	"github.com/kscope/kscope/internal/traffic"
@@ -17,7 +18,7 @@ import (
 
 // A topic has a usual format if that many values of its sample, and this share of them, have it.
 const (
-	LeastValues               = 5
+	LeastValues               = contrast.Least
 	UsualShare  check.Percent = 66
 )
 

@@ -2,79 +2,20 @@ package signs
 
 import (
 	"cmp"
-	"fmt"
 	"slices"
 
 	"github.com/kscope/kscope/internal/base/lists"
 	"github.com/kscope/kscope/internal/diagnosis/check"
+	"github.com/kscope/kscope/internal/diagnosis/contrast"
 	"github.com/kscope/kscope/internal/diagnosis/model"
-	"github.com/kscope/kscope/internal/diagnosis/words"
 	"github.com/kscope/kscope/internal/traffic"
 	"github.com/kscope/kscope/internal/value/format"
 )
 
-// OddSize is the factor by which a value must exceed the usual ones to stand out.
-const OddSize = 10
-
-// rareShare is the part of a sample from which values of another format are ordinary, as tombstones can be.
+// rareShare is the part of some records from which a trait is common among them.
 const rareShare check.Percent = 20
 
-// Suspect returns the offset of an unread record on which the consumer of a cursor probably fails, or -1.
-func Suspect(u *model.Cursor) int64 {
-	s := SampleOf(u)
-	if s == nil {
-		return -1
-	}
-	at, text := Outlier(u.Partition, s)
-	usual, all := UsualValue(s)
-	if text == "" || rareShare.Reached(all-usual.Count-1, all) && !IsSwitch(s) {
-		return -1
-	}
-	return at.Offset
-}
-
-// IsAtSuspect reports whether the next record of a cursor is a suspect.
-func IsAtSuspect(u *model.Cursor) bool { return Suspect(u) >= 0 && Suspect(u) == SampleOf(u).Offset }
-
-// readOf returns the number of values in a format that the group of a sample has read.
-func readOf(v traffic.Sampled) int64 {
-	if v.Next < 0 {
-		return v.Count
-	}
-	return v.Read
-}
-
-// switchIn returns the format of the first unread record, and the usual one before it, if the later records are like that
-// record and not like these.
-func switchIn(s *traffic.Sample) (now, before traffic.Sampled, ok bool) {
-	i := slices.IndexFunc(s.Formats, func(v traffic.Sampled) bool { return v.Next == s.Offset })
-	if i < 0 || len(s.Formats) < 2 {
-		return now, before, false
-	}
-	now = s.Formats[i]
-	before = slices.MaxFunc(slices.Concat(s.Formats[:i], s.Formats[i+1:]), func(a, b traffic.Sampled) int { return cmp.Compare(readOf(a), readOf(b)) })
-	unread := lists.Total(s.Formats, func(v traffic.Sampled) int64 { return v.Count - readOf(v) })
-	// Both formats can follow while only some producers have changed.
-	isNewAndCommon := now.Read == 0 && now.Count >= LeastValues && rareShare.Reached(now.Count, unread)
-	return now, before, readOf(before) >= LeastValues && (before.Next < 0 || isNewAndCommon)
-}
-
-// IsSwitch reports whether the format of the values has changed where the group of a sample stands, as far as the
-// sample shows. It does not help then to skip the first unread one.
-func IsSwitch(s *traffic.Sample) bool {
-	_, _, ok := switchIn(s)
-	return ok
-}
-
-// LaterAlike returns the number of sampled values after the first unread one that have its new format.
-func LaterAlike(s *traffic.Sample) int64 {
-	if now, _, ok := switchIn(s); ok {
-		return now.Count - now.Read - 1
-	}
-	return 0
-}
-
-// SampleOf returns the values around the committed offset of a cursor, or nil.
+// SampleOf returns the records around the committed offset of a cursor, or nil.
 func SampleOf(u *model.Cursor) *traffic.Sample {
 	if b := u.Backlog(); b != nil {
 		return b.Sample
@@ -87,60 +28,178 @@ func SampleOf(u *model.Cursor) *traffic.Sample {
 	return nil
 }
 
-// UsualValue returns the most frequent format of a sample, and the number of all values.
-func UsualValue(s *traffic.Sample) (traffic.Sampled, int64) {
-	usual := slices.MaxFunc(s.Formats, func(a, b traffic.Sampled) int { return cmp.Compare(a.Count, b.Count) })
-	return usual, lists.Total(s.Formats, func(v traffic.Sampled) int64 { return v.Count })
+// Oddity is an unread record that differs from those that a group has read. A consumer commits after a whole poll, so
+// the record that it fails on need not be the first unread one.
+type Oddity struct {
+	Record
+	// IsSuspect reports that a consumer probably fails on the record. Otherwise it is only a lead.
+	IsSuspect bool
+
+	differences []traffic.Difference
+	*comparison
 }
 
-// Outlier returns the first unread value of a sample that differs from most, with a sentence, or else "". A consumer
-// commits after a whole poll, so the record that it fails on need not be the first one.
-func Outlier(partition *model.Partition, s *traffic.Sample) (Record, string) {
-	p := partition.Place
-	usual, all := UsualValue(s)
-	if all < LeastValues {
-		return Record{}, ""
+// OddityOf returns the first suspect of a cursor, or else its first odd record, or nil.
+func OddityOf(u *model.Cursor) *Oddity {
+	s := SampleOf(u)
+	if s == nil {
+		return nil
 	}
-	if now, before, ok := switchIn(s); ok {
-		at, earlier := Record{Place: p, Offset: s.Offset}, "the "+words.Count(readOf(before), "value")+" before it"
-		if now.Read > 0 {
-			earlier = "the values up to " + words.Count(now.Read, "record") + " before it"
-		}
-		return at, difference(at, now, earlier, before)
-	}
-	others := lists.Where(s.Formats, func(v traffic.Sampled) bool {
-		return v.Next >= 0 && v.Format != usual.Format && !areUsualTombstones(partition, s, v)
-	})
-	if others != nil && UsualShare.Reached(usual.Count, all) {
-		odd := slices.MinFunc(others, func(a, b traffic.Sampled) int { return cmp.Compare(a.Next, b.Next) })
-		at := Record{Place: p, Offset: odd.Next}
-		around := "the records around it"
-		if all-usual.Count > 1 {
-			around = words.Number(usual.Count) + " of the " + words.Count(all, "record") + " around it"
-		}
-		return at, difference(at, odd, around, usual)
-	}
-	if at := (Record{Place: p, Offset: s.Offset}); s.Median > 0 && s.Size >= OddSize*s.Median {
-		return at, fmt.Sprintf("%s has %s, but a usual value around it has %s",
-			at.Address(), words.Count(s.Size, "byte"), words.Number(int64(s.Median)))
-	}
-	return Record{}, ""
+	return compare(s, u.Partition.IsCompacted()).oddity(u.Partition.Place)
 }
 
-// areUsualTombstones reports whether some values of a sample only delete keys, as is normal in a compacted topic. A
-// consumer that stops exactly at the only tombstone can still be unprepared for it.
-func areUsualTombstones(p *model.Partition, s *traffic.Sample, v traffic.Sampled) bool {
-	isAtOnlyOne := v.Count == 1 && v.Next == s.Offset
-	return v.Kind == format.Empty && p.IsCompacted() && !isAtOnlyOne
+// Suspect returns the offset of an unread record on which the consumer of a cursor probably fails, or -1.
+func Suspect(u *model.Cursor) int64 {
+	if odd := OddityOf(u); odd != nil && odd.IsSuspect {
+		return odd.Offset
+	}
+	return -1
 }
 
-// IsTombstone reports whether the first unread value of some format in a sample deletes its key.
-func IsTombstone(p *model.Partition, s *traffic.Sample, offset int64) bool {
-	isIt := func(v traffic.Sampled) bool { return v.Kind == format.Empty && v.Next == offset }
-	return p.IsCompacted() && slices.ContainsFunc(s.Formats, isIt)
+// IsAtSuspect reports whether the next record of a cursor is a suspect.
+func IsAtSuspect(u *model.Cursor) bool {
+	at := Suspect(u)
+	return at >= 0 && at == SampleOf(u).Offset
 }
 
-// difference returns the sentence about an odd record and some others.
-func difference(at Record, odd traffic.Sampled, others string, usual traffic.Sampled) string {
-	return fmt.Sprintf("%s %s, but %s %s", at.Address(), predicate("is", "has", odd, usual), others, predicate("are", "have", usual, odd))
+// Recurs reports whether later records are often like the odd one, so that it does not help to skip it.
+func (o *Oddity) Recurs() bool { return slices.ContainsFunc(o.differences, o.recurs) }
+
+// IsException reports whether usual records are known to follow the odd one, so that it helps to skip it.
+func (o *Oddity) IsException() bool {
+	return !o.Recurs() && slices.ContainsFunc(o.differences, func(d traffic.Difference) bool { return d.Later > d.Alike })
+}
+
+// IsTombstone reports whether the odd record deletes its key.
+func (o *Oddity) IsTombstone() bool {
+	v, ok := o.formatAt(o.Offset)
+	return ok && v.Kind == format.Empty && o.isCompacted
+}
+
+// comparison is a sample with the figures that all its differences are judged by.
+type comparison struct {
+	*traffic.Sample
+	isCompacted bool            // its topic is
+	all, read   int64           // records
+	usual       traffic.Sampled // the most frequent format of the read values, or of all if too few were read
+}
+
+func compare(s *traffic.Sample, isCompacted bool) *comparison {
+	c := &comparison{Sample: s, isCompacted: isCompacted, read: lists.Total(s.Formats, readOf)}
+	c.all = lists.Total(s.Formats, func(v traffic.Sampled) int64 { return v.Count })
+	c.usual = slices.MaxFunc(s.Formats, func(a, b traffic.Sampled) int { return cmp.Compare(c.weight(a), c.weight(b)) })
+	return c
+}
+
+// readOf returns the number of values in a format that the group of a sample has read.
+func readOf(v traffic.Sampled) int64 {
+	if v.Next < 0 {
+		return v.Count // the oldest saved checks lack Read
+	}
+	return v.Read
+}
+
+// hasPast reports whether the group has read enough records to show what is usual. Otherwise all others stand in.
+func (c *comparison) hasPast() bool { return c.read >= LeastValues }
+
+// weight returns the number of values in a format among those that show what is usual.
+func (c *comparison) weight(v traffic.Sampled) int64 {
+	if c.hasPast() {
+		return readOf(v)
+	}
+	return v.Count
+}
+
+func (c *comparison) oddity(p model.Place) *Oddity {
+	all := c.differences()
+	if all == nil {
+		return nil
+	}
+	i := slices.IndexFunc(all, c.isTelling)
+	o := &Oddity{Record: Record{p, all[max(i, 0)].Offset}, IsSuspect: i >= 0, comparison: c}
+	o.differences = lists.Where(all, func(d traffic.Difference) bool { return d.Offset == o.Offset })
+	if v, ok := c.formatAt(o.Offset); ok && v.Kind != c.usual.Kind { // all else follows from another kind of value
+		o.differences = o.differences[:1]
+	}
+	return o
+}
+
+// differences returns all of the sample by ascending offset. That of the format is the first one of its record.
+func (c *comparison) differences() (all []traffic.Difference) {
+	if c.all < LeastValues {
+		return nil
+	}
+	for _, v := range lists.Where(c.Formats, c.isNew) {
+		all = append(all, c.differenceOf(v))
+	}
+	if c.Compared == nil && c.Median > 0 && c.Size >= contrast.OddSize*c.Median { // older saved checks have only these sizes
+		large := traffic.Trait{Part: traffic.SizePart}
+		all = append(all, traffic.Difference{Trait: large, Offset: c.Offset, Later: c.all - c.read - 1, Size: c.Size, Usual: c.Median})
+	}
+	// A trait that only comes and goes among the later records is optional, although the read ones happen not to show it.
+	all = append(all, lists.Where(c.Differences, func(d traffic.Difference) bool {
+		return d.Offset == c.Offset || d.Alike == 0 || c.recurs(d)
+	})...)
+	slices.SortStableFunc(all, func(a, b traffic.Difference) int { return cmp.Compare(a.Offset, b.Offset) })
+	return all
+}
+
+func (c *comparison) differenceOf(v traffic.Sampled) traffic.Difference {
+	d := traffic.Difference{Trait: traffic.Trait{Part: traffic.FormatPart}, Offset: v.Next, Later: v.Later, Alike: v.Count - v.Read - 1}
+	if c.Compared != nil {
+		return d
+	}
+	// Older saved checks lack Later. It is an estimate unless the value is the first, so it must not make the format last.
+	d.Later = c.all - c.read - 1 - (v.Next - c.Offset)
+	if v.Next > c.Offset {
+		d.Later = max(d.Later, d.Alike+1)
+	}
+	return d
+}
+
+// isNew reports whether a format has unread values, and is not among the usual ones.
+func (c *comparison) isNew(v traffic.Sampled) bool {
+	isAtOnlyOne := v.Count == 1 && v.Next == c.Offset
+	switch {
+	case v.Next < 0, v.Format == c.usual.Format:
+		return false
+	case v.Kind == format.Empty && c.isCompacted && !isAtOnlyOne: // tombstones are normal there
+		return false
+	case !c.hasPast():
+		return UsualShare.Reached(c.usual.Count, c.all)
+	case v.Kind == format.Empty:
+		return v.Read == 0
+	}
+	// A commit does not show that a consumer could decode a value: it passes those that someone has skipped, and a
+	// consumer that commits automatically can pass some before each crash.
+	areSkipped := v.Read < LeastValues && !rareShare.Reached(v.Read, c.read)
+	return areSkipped || c.usual.Next < 0 && v.Next == c.Offset
+}
+
+// formatAt returns the new format whose first unread value is at an offset.
+func (c *comparison) formatAt(offset int64) (traffic.Sampled, bool) {
+	i := slices.IndexFunc(c.Formats, func(v traffic.Sampled) bool { return v.Next == offset && c.isNew(v) })
+	if i < 0 {
+		return traffic.Sampled{}, false
+	}
+	return c.Formats[i], true
+}
+
+// recurs reports whether all later records have a trait, or many of them, as when only some producers have changed.
+func (c *comparison) recurs(d traffic.Difference) bool {
+	isCommon := d.Alike+1 >= LeastValues && rareShare.Reached(d.Alike+1, d.Later+1)
+	return d.IsLasting() || isCommon
+}
+
+// isTelling reports whether a difference is unlikely to be near the offset of a group by chance.
+func (c *comparison) isTelling(d traffic.Difference) bool {
+	switch isFirst := d.Offset == c.Offset; {
+	case d.Part == traffic.FormatPart && !rareShare.Reached(c.all-c.usual.Count-1, c.all):
+		return true // no deserializer expects a rare format, wherever it is in the poll
+	case d.Part == traffic.FormatPart && !c.hasPast():
+		return false // the group can have read such values too
+	case d.IsAddition():
+		return isFirst && c.recurs(d) // most consumers ignore what they do not know
+	}
+	return d.Offset-c.Offset <= c.read // more records than were read have some novelty by chance
 }

@@ -27,6 +27,27 @@ func logWith(seconds ...int64) (data []byte) {
 	return data
 }
 
+func TestRemainsOfCompaction(t *testing.T) {
+	for name, c := range map[string]struct {
+		from, first, step, count int64
+		want                     traffic.Remains
+	}{
+		"gaps":                         {537, 600, 5, 28, traffic.Remains{Offsets: 199, Records: 28, Keys: 1}},
+		"the log begins earlier":       {10, 0, 1, 20, traffic.Remains{Offsets: 20, Records: 20, Keys: 1}},
+		"more than the sample retains": {0, 0, 2, Most + 50, traffic.Remains{Offsets: 2 * Most, Records: Most, Keys: 1}},
+	} {
+		var data []byte
+		for i := range c.count {
+			data = (&record.Single{Offset: c.first + i*c.step, Value: []byte("a")}).Append(data)
+		}
+		s := &Sample{Compacts: true}
+		s.Read(record.NewWalker(&record.Codecs{}), 0, c.from, data)
+		if got := s.Tail(time.Unix(100, 0)).Remains; got != c.want {
+			t.Errorf("%s: got %+v, want %+v", name, got, c.want)
+		}
+	}
+}
+
 func TestBriefProducerIsNewAndEndsAtOnce(t *testing.T) {
 	var all []*write
 	variant.Check(t, func() {
@@ -72,7 +93,7 @@ func TestSampleEndsAtACorruptBatch(t *testing.T) {
 		data = logWith(1, 2, 3)
 	}, func() any {
 		s := &Sample{Partitions: 1, Grown: map[int32]audit.Range{0: {To: 3}}}
-		next := s.Read(record.NewWalker(&record.Codecs{}), 0, data)
+		next := s.Read(record.NewWalker(&record.Codecs{}), 0, 0, data)
 		return variant.Join(next, s.Tail(time.Unix(9, 0)).Pace != traffic.Pace{})
 	}, "3 true", variant.Changes{
 		"2 false: without the newest record, the pace is unknown": func() { data[len(data)-2]++ },
@@ -81,8 +102,8 @@ func TestSampleEndsAtACorruptBatch(t *testing.T) {
 
 func TestOnePartitionShowsEventTimes(t *testing.T) {
 	s, w := &Sample{Partitions: 2}, record.NewWalker(&record.Codecs{})
-	s.Read(w, 0, logWith(90, 20, 91, 21, 92, 22))
-	s.Read(w, 1, logWith(90))
+	s.Read(w, 0, 0, logWith(90, 20, 91, 21, 92, 22))
+	s.Read(w, 1, 0, logWith(90))
 	if !s.Tail(time.Unix(100, 0)).EventTimes {
 		t.Error("the last partition hides the event times of the first")
 	}

@@ -51,6 +51,20 @@ func (s *Sample) keys(all []*entry) (k traffic.TailKeys) {
 	return k
 }
 
+// remains counts the records that compaction has left, in the offsets of which the sample has all.
+func (s *Sample) remains(all []*entry) (r traffic.Remains) {
+	if !s.Compacts {
+		return r
+	}
+	for _, l := range s.logs {
+		r.Offsets += l.next - l.first
+	}
+	all = lists.Where(all, func(e *entry) bool { return e.offset >= s.logs[e.partition].first })
+	r.Records = int64(len(all))
+	r.Keys = int64(len(lists.SetOf(all, func(e *entry) uint64 { return e.keyHash })))
+	return r
+}
+
 // explain returns two hashes that together choose the partitions of all records, or one that does so with an
 // earlier number of partitions and the present one.
 func explain(all []*entry, partitions int32) (hashes []string, former int32) {

@@ -48,7 +48,8 @@ type Sample struct {
 type log struct {
 	records []*entry
 	batches []*write
-	next    int64
+	// The sample has all records from the offset first up to next, and can have some earlier ones.
+	first, next int64
 }
 
 // write is a batch without its bytes.
@@ -65,6 +66,7 @@ type entry struct {
 	offset, millis   int64
 	key              string
 	content, headers uint64 // hashes
+	keyHash          uint64 // also of a long key
 	size             int
 	format           format.Format
 	letter           *model.Letter
@@ -74,21 +76,26 @@ type entry struct {
 
 func (e *entry) isAborted() bool { return e.batch.marker != nil && e.batch.marker.isAbort }
 
-// Read replaces the batches of a partition with the complete and valid ones that some bytes begin with. It returns
-// the offset after them, or 0 if there are none.
-func (s *Sample) Read(w *record.Walker, partition int32, data []byte) (next int64) {
+// Read replaces the batches of a partition with the complete and valid ones that some bytes begin with, which were
+// fetched from an offset. It returns the offset after them, or 0 if there are none.
+func (s *Sample) Read(w *record.Walker, partition int32, from int64, data []byte) (next int64) {
 	if s.logs == nil {
 		s.logs, s.seed = map[int32]*log{}, maphash.MakeSeed()
 	}
-	l := &log{}
+	l := &log{first: from}
 	for b, ok := record.ReadBatch(data); ok && b.Valid(); b, ok = record.ReadBatch(data) {
 		x := &write{Batch: b, isAbort: batch.Aborts(&b)}
 		x.Bytes, data = nil, data[b.Size:]
 		l.add(x)
 		for w.Start(&b); !b.Control && w.Next(); {
 			if b.LastOffset-w.Record.Offset >= Most {
+				l.first = w.Record.Offset + 1
 				continue
 			}
+			if len(l.records) == Most { // the oldest one gives way
+				l.first = max(l.first, l.records[0].offset+1)
+			}
+			l.first = min(l.first, w.Record.Offset) // a batch can begin before the offset that was asked for
 			l.records = append(l.records[max(len(l.records)+1-Most, 0):], s.entryOf(x, partition, &w.Record))
 			if s.Visit != nil {
 				s.Visit(&w.Record)
@@ -136,6 +143,7 @@ func (s *Sample) entryOf(b *write, partition int32, r *record.Record) *entry {
 		batch: b, partition: partition, offset: r.Offset, millis: r.Timestamp,
 		content: pair(r.Key, r.Value), size: len(r.Key) + len(r.Value), format: format.Of(r.Value),
 		isBraced: bytes.HasPrefix(r.Value, []byte("{")), isDated: audit.IsDated(r),
+		keyHash: maphash.Bytes(s.seed, r.Key),
 		isFresh: r.Offset >= s.Grown[partition].From, isKeyless: r.Key == nil,
 	}
 	if len(r.Key) <= longestKey {
@@ -177,6 +185,7 @@ func (s *Sample) Tail(now time.Time) traffic.Tail {
 	t.Records, t.Formats, t.Letters = int64(len(all)), formats(all, now), s.letters(all)
 	t.HasLetters = slices.ContainsFunc(all, s.isLetter)
 	t.Keys = s.keys(all)
+	t.Remains = s.remains(all)
 	t.Sizes = sizes(lists.Where(all, func(e *entry) bool { return e.partition == t.Keys.Busiest }))
 	addCopies(&t, all)
 	t.Echoes = echoes(all)

@@ -23,7 +23,7 @@ func TestEventTimes(t *testing.T) {
 			data = (&record.Single{Offset: int64(i), Timestamp: 1000 * s, ProducerID: int64(i % c.producers)}).Append(data)
 		}
 		sample := &Sample{Partitions: 1}
-		sample.Read(record.NewWalker(&record.Codecs{}), 0, data)
+		sample.Read(record.NewWalker(&record.Codecs{}), 0, 0, data)
 		if got := sample.Tail(time.Unix(100, 0)).EventTimes; got != c.want {
 			t.Errorf("%s: got %t", name, got)
 		}

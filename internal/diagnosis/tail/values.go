@@ -88,7 +88,20 @@ func addCopies(t *traffic.Tail, all []*entry) {
 			repeats = append(repeats, later...)
 		}
 	}
+	if len(lists.Where(pairs, isClose)) > len(copies) { // so equal timestamps are chance, and do not show retries of a library
+		if repeats != nil {
+			repeats = append(repeats, copies...)
+		}
+		copies = nil
+	}
 	t.Copies, t.Repeats = mark(copies), mark(repeats)
+}
+
+// isClose reports whether the second of two equal records follows within a second, with another timestamp. Two instances
+// of a producer write such pairs.
+func isClose(pair []*entry) bool {
+	gap := pair[1].millis - pair[0].millis
+	return gap > 0 && gap <= time.Second.Milliseconds()
 }
 
 // areInterleaved reports whether most pairs begin after the first one has ended. Otherwise the sample can be two

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/kscope/kscope/internal/base/lists"
+	"github.com/kscope/kscope/internal/diagnosis/contrast"
 	"github.com/kscope/kscope/internal/diagnosis/flow"
 	"github.com/kscope/kscope/internal/traffic"
 )
@@ -45,6 +46,9 @@ type errand struct {
 	samplesAtOnce bool  // it leads, and gets a sample with its first record
 	size          int64 // of its next records
 	before        int64 // the offsets by which its sample begins earlier
+	// records and values are what the responses for its sample have had so far, or nil.
+	records *contrast.Records
+	values  *examples
 
 	needsRoom  bool // its next piece must be the first of a request
 	isDeferred bool // its job waits for what another one shows

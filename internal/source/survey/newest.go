@@ -19,8 +19,8 @@ const (
 
 // newest are the batches that a check has read at the end of a log. If it goes on, it only reads what has arrived since.
 type newest struct {
-	data []byte
-	next int64
+	data       []byte
+	from, next int64 // offsets
 }
 
 // chooseTails returns the partitions to read: first those of selected topics, then with a lag or growth. Each topic gets one
@@ -107,14 +107,15 @@ func (s *survey) takeTail(p *piece, sample *tail.Sample) (next int64) {
 		s.unreadable[p.topic] = true
 	}
 	var data []byte
+	from := p.from
 	if old := s.newest[p.partition]; old.next == p.from {
-		data = old.data
+		data, from = old.data, old.from
 	}
 	for b := range batchesIn(p.records()) {
 		data = append(data, b.Bytes...)
 	}
-	if next = sample.Read(s.walker, p.index, data); next > 0 && s.Prolong != nil {
-		s.newest[p.partition] = newest{data, next}
+	if next = sample.Read(s.walker, p.index, from, data); next > 0 && s.Prolong != nil {
+		s.newest[p.partition] = newest{data, from, next}
 	}
 	return next
 }

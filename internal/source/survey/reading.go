@@ -3,9 +3,9 @@ package survey
 import (
 	"slices"
 
+	"github.com/kscope/kscope/internal/diagnosis/contrast"
 	"github.com/kscope/kscope/internal/diagnosis/flow"
 	"github.com/kscope/kscope/internal/traffic"
-	"github.com/kscope/kscope/internal/value/format"
 	"github.com/kscope/kscope/record"
 	"github.com/kscope/kscope/tape"
 )
@@ -18,7 +18,8 @@ const (
 	countBytes  = 1 << 20   // of a backlog, to count its records
 	sampleBytes = 128 << 10 // of a partition, for a Sample; a batch above that is large
 	sampleLeast = 20        // values that the group has read, with which a Sample begins
-	sampleMost  = 500       // values: as many as a consumer gets from one poll by default
+	sampleRead  = 100       // the same, if they are small
+	sampleMost  = 500       // unread values: as many as a consumer gets from one poll by default
 	growth      = 8         // of the size of a piece that was not enough
 )
 
@@ -38,8 +39,8 @@ func (l *look) nextJob(e *errand) (j job, ok bool) {
 	case e.rank == dormant && !e.leads && e.lag() > flow.Markers && l.dormant > fewDormant:
 		return j, false
 	case l.needsSample(e):
-		p.from = max(e.first-e.before, e.log.start)
-		p.size = g.sizeFor(min(e.log.end-p.from, sampleLeast+sampleMost), sampleBytes+g.batch)
+		p.from = max(e.first-e.readBefore(g), e.log.start)
+		p.size = g.sizeFor(min(e.log.end, e.first+sampleMost)-p.from, sampleBytes+g.batch)
 		return job{p, e, (*look).takeSample}, true
 	case e.wantsRecords():
 		switch p.from = e.Read; {
@@ -147,17 +148,23 @@ func (l *look) takeRecords(j job, neighbours []*errand) {
 	e.size, e.cannotRead = min(growth*e.size, responseBytes), isStuck && (j.isFirst || end > j.from)
 }
 
-// takeSample describes the values at which a group has stayed. Earlier values show a change of the format.
+// takeSample describes the records at which a group has stayed. Earlier records show what has changed.
 func (l *look) takeSample(j job, _ []*errand) {
-	e, values := j.errand, &examples{}
+	e := j.errand
 	if e.needsRoom = !j.isFirst && len(j.records()) == 0; e.needsRoom { // a quota also limits the size of a response
 		return
 	}
-	switch e.Sample = l.describeValues(e.first, j.entry, values); {
+	if e.records == nil || e.records.Offset != e.first {
+		e.records, e.values = &contrast.Records{Offset: e.first}, &examples{}
+	}
+	l.collect(e, j.entry)
+	e.Sample = e.records.Sample()
+	switch {
 	case e.Sample != nil:
 		e.sampled, e.sampledTo = true, e.log.end
-		l.nameSample(e.topic, e.backlog, values)
-	case e.before > 0: // the earlier batches have filled the response
+		l.nameSample(e.topic, e.backlog, e.values, e.records)
+		e.records, e.values = nil, nil
+	case e.before > 0: // the earlier batches have filled the response, or their segment has ended; the next one adds to them
 		e.before = 0
 	default:
 		e.sampled, e.needsRoom = j.isFirst, true
@@ -212,48 +219,27 @@ func (l *look) recordsOf(b *backlog, x *record.Batch) (n int64) {
 	return n
 }
 
-// describeValues returns the Sample in a response, or nil if that lacks the record at an offset.
-func (l *look) describeValues(offset int64, entry tape.Value, values *examples) *traffic.Sample {
-	s := &traffic.Sample{Offset: offset, Size: -1}
-	var sizes []int
+// collect adds the records in a response that are near the first one of an errand.
+func (l *look) collect(e *errand, entry tape.Value) {
 	for x, hasRecords := range batches(entry) {
 		if !hasRecords {
 			continue
 		}
-		for l.walker.Start(x); len(sizes) < sampleMost && l.walker.Next(); {
-			r := &l.walker.Record
-			if r.Offset == offset {
-				s.Size = len(r.Value)
-			}
-			if r.Offset >= offset-sampleLeast {
-				sizes = append(sizes, len(r.Value))
-				countValue(s, r)
-				values.add(r)
+		for l.walker.Start(x); e.records.Unread() < sampleMost && l.walker.Next(); {
+			if r := &l.walker.Record; r.Offset >= e.first-sampleRead {
+				e.records.Add(r)
+				e.values.add(r)
 			}
 		}
 	}
-	if s.Size < 0 {
-		return nil
-	}
-	slices.Sort(sizes)
-	s.Median = sizes[len(sizes)/2]
-	return s
 }
 
-func countValue(s *traffic.Sample, r *record.Record) {
-	const mostFormats = 16
-	v := format.Of(r.Value)
-	i := slices.IndexFunc(s.Formats, func(known traffic.Sampled) bool { return known.Format == v })
-	if i < 0 && len(s.Formats) == mostFormats {
-		return
+// readBefore returns the number of offsets by which the sample of an errand begins earlier. The more read records it has,
+// the fewer optional fields seem new, but they must leave room for the unread ones.
+func (e *errand) readBefore(g grain) int64 {
+	const share = 4
+	if e.before == 0 || g.perOffset == 0 {
+		return e.before
 	}
-	if i < 0 {
-		i, s.Formats = len(s.Formats), append(s.Formats, traffic.Sampled{Format: v, Next: -1})
-	}
-	known := &s.Formats[i]
-	if known.Count++; r.Offset < s.Offset {
-		known.Read++
-	} else if known.Next < 0 {
-		known.Next = r.Offset
-	}
+	return min(max(int64(sampleBytes/share/g.perOffset), e.before), sampleRead)
 }

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/kscope/kscope/internal/base/lists"
+	"github.com/kscope/kscope/internal/diagnosis/contrast"
 	"github.com/kscope/kscope/internal/text/prose"
 	"github.com/kscope/kscope/internal/traffic"
 	"github.com/kscope/kscope/internal/value"
@@ -91,14 +92,27 @@ func (x *examples) of(to *format.Schema, matches func(format.Format) bool) wante
 	return wanted{to, lists.Where(x.all, func(e example) bool { return matches(e.format) })}
 }
 
-// nameSample looks up the schemas in the sample of a backlog. If they are late, a watch samples it again.
-func (s *survey) nameSample(topic string, b *backlog, x *examples) {
+// nameSample looks up the schemas in the sample of a backlog, and compares the fields that they show. If they are late, a
+// watch samples it again.
+func (s *survey) nameSample(topic string, b *backlog, x *examples, records *contrast.Records) {
 	var all []wanted
 	for i := range b.Sample.Formats {
 		v := &b.Sample.Formats[i]
 		all = append(all, x.of(&v.Schema, func(f format.Format) bool { return f == v.Format }))
 	}
-	s.findSchemas(topic, all, func() { b.sampled = false })
+	sample := b.Sample
+	formats := lists.Each(sample.Formats, func(v traffic.Sampled) format.Format { return v.Format })
+	compare := func(d *value.Decoder, found []format.Schema) (store func()) {
+		result := records.Compare(func(f format.Format, data []byte) []byte {
+			i := slices.Index(formats, f)
+			if i < 0 || found[i].Type == "" { // the registry would be asked again for each value
+				return nil
+			}
+			return d.Value(topic, data, nil).JSON
+		})
+		return func() { sample.Contrast = result }
+	}
+	s.findSchemas(topic, &lookup{wanted: all, then: compare, onLate: func() { b.sampled = false }})
 }
 
 // nameTail looks up the schemas of the newest records of a topic. Tombstones are ordinary there.
@@ -109,7 +123,7 @@ func (s *survey) nameTail(t *traffic.Tail, x *examples) {
 			all = append(all, x.of(&v.Schema, func(f format.Format) bool { return f.Kind == v.Format.Kind }))
 		}
 	}
-	s.findSchemas(t.Topic, all, nil)
+	s.findSchemas(t.Topic, &lookup{wanted: all})
 }
 
 // lookup finds the schemas of one sample beside the requests to brokers.
@@ -119,18 +133,28 @@ type lookup struct {
 	done   chan struct{}
 	found  []format.Schema // set when done is closed
 	onLate func()          // may be nil
+	// then does further work with the schemas, and returns the function that stores its result. It may be nil.
+	then  func(*value.Decoder, []format.Schema) (store func())
+	store func() // set when done is closed
 }
 
 // findSchemas begins a lookup if a sample has several formats. The results arrive with awaitSchemas.
-func (s *survey) findSchemas(topic string, all []wanted, onLate func()) {
+func (s *survey) findSchemas(topic string, l *lookup) {
+	all := l.wanted
 	if s.Schemas == nil || len(all) < 2 || !slices.ContainsFunc(all, func(w wanted) bool { return w.examples != nil }) {
 		return
 	}
-	l := &lookup{wanted: all, began: time.Now(), done: make(chan struct{}), onLate: onLate}
+	l.began = time.Now()
+	l.done = make(chan struct{})
 	go func() {
 		defer close(l.done)
-		if d := s.Schemas(); d != nil {
-			l.found = lists.Each(all, func(w wanted) format.Schema { return schemaOf(d, topic, w.examples) })
+		d := s.Schemas()
+		if d == nil {
+			return
+		}
+		l.found = lists.Each(all, func(w wanted) format.Schema { return schemaOf(d, topic, w.examples) })
+		if l.then != nil {
+			l.store = l.then(d, l.found)
 		}
 	}()
 	s.lookups = append(s.lookups, l)
@@ -163,6 +187,9 @@ func (l *lookup) await(ctx context.Context) bool {
 	case <-l.done:
 		for i, schema := range l.found {
 			*l.wanted[i].to = schema
+		}
+		if l.store != nil {
+			l.store()
 		}
 		return true
 	default:

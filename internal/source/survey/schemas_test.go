@@ -1,6 +1,7 @@
 package survey_test
 
 import (
+	"fmt"
 	"strings"
 	"sync/atomic"
 	"testing"
@@ -58,6 +59,15 @@ func TestSamplesNameTheirSchemas(t *testing.T) {
 	}
 }
 
+func TestFieldsOfSchemasAreCompared(t *testing.T) {
+	renamed := func(id int64) (value.Definition, error) {
+		const text = `{"type":"record","name":"Parcel","fields":[{"name":"%s","type":"string"}]}`
+		return value.Definition{Format: value.Avro, Text: fmt.Appendf(nil, text, map[int64]string{7: "zip", 8: "postcode"}[id])}, nil
+	}
+	all := append(values(10, payment), values(5, "\x00\x00\x00\x00\x08\x02a")...)
+	expect(t, stalledAt(t, renamed, all), `…From orders/0@10 on, … schema id 8, but … The new ones have "postcode", and lack "zip".…`)
+}
+
 func TestNewestRecordsNameTheirSchemas(t *testing.T) {
 	all := append([]string{"{}"}, values(9, payment)...) // the group has read all
 	expect(t, stalledAt(t, shop, all), "…is JSON, but 9 of 10 sampled values are Avro (shop.Payment)…")
@@ -74,5 +84,5 @@ func TestOneFormatNeedsNoRegistry(t *testing.T) {
 func TestCheckEndsBeforeTheRegistryResponds(t *testing.T) {
 	hangs := func(id int64) (value.Definition, error) { <-t.Context().Done(); return shop(id) }
 	all := append(values(10, payment), values(5, "{}")...)
-	expect(t, stalledAt(t, hangs, all), "…orders/0@10 is JSON, but the 10 values before it have schema id 7.…")
+	expect(t, stalledAt(t, hangs, all), "…From orders/0@10 on, records are JSON, but the 10 records before them have schema id 7.…")
 }

@@ -125,7 +125,7 @@ func (s *survey) noteRepairs() (found bool) {
 		isBlocked := func(at position) bool {
 			b := s.backlogs[at]
 			isOld := s.waitAt(at) >= flow.Strict
-			return isOld && b.Sample != nil && (!c.isEmpty || len(b.Sample.Formats) > 1) // a job also leaves old records
+			return isOld && b.Sample != nil && (!c.isEmpty || len(b.Sample.Formats) > 1 || b.Sample.Differences != nil) // a job also leaves old records
 		}
 		isLeft := func(at position) bool { return !slices.Contains(c.positions, at) }
 		if (c.isUnsteady || c.isEmpty) && slices.ContainsFunc(c.blocked, isLeft) {

@@ -209,10 +209,10 @@ func TestBlocker(t *testing.T) {
 	json, framed := `{"id":1}`, "\x00\x00\x00\x00\x07\x02a"
 	for want, all := range map[string][]string{
 		`orders/0@10 is text, but the records around it are JSON… orders/0@10`:        append(append(values(10, json), "oops"), values(9, json)...),
-		`orders/0@13 is text, but the records around it are JSON… orders/0@13`:        append(values(13, json), "oops"),
+		`orders/0@13 is text, but the records before it are JSON… orders/0@13`:        append(values(13, json), "oops"),
 		`orders/0@13 has schema id 8, but the records …have schema id 7… orders/0@13`: append(values(13, framed), "\x00\x00\x00\x00\x08\x02a"),
-		`orders/0@10 has 40 bytes, but a usual value around it has 4… orders/0@10`:    append(append(values(10, "text"), strings.Repeat("text", 10)), values(5, "text")...),
-		`orders/0, offset 10 does not stand out among the 20 values… orders/0@10`:     append([]string{"read before"}, values(19, json)...),
+		`orders/0@10 has 40 bytes, while a usual value around it has 4… orders/0@10`:  append(append(values(10, "text"), strings.Repeat("text", 10)), values(5, "text")...),
+		`orders/0, offset 10 does not stand out among the 20 records… orders/0@10`:    append([]string{"read before"}, values(19, json)...),
 	} {
 		c, p, s := withLog(t, 10)
 		c.change(func() { p.write(plain, all...) })
@@ -302,8 +302,9 @@ func TestOptionsOfKafkaExporter(t *testing.T) {
 // TestChangeOfFormat has a long backlog in a new format, so that only the values before it show the old one.
 func TestChangeOfFormat(t *testing.T) {
 	for old, want := range map[string]string{
-		`{"id":1}`:                   "…orders/0@10 is text, but the 10 values before it are JSON…",
-		strings.Repeat("long", 5000): "…offset 10 does not stand out…", // these fill a response
+		`{"id":1}`:                               "…From orders/0@10 on, records are text, but the 10 records before them are JSON…",
+		strings.Repeat("long", 5000):             "…offset 10 does not stand out…", // these fill a response
+		"[" + strings.Repeat("1,", 10000) + "1]": "…From orders/0@10 on, records are text, but the … are JSON…",
 	} {
 		c, p, s := withLog(t, 10)
 		c.change(func() {

@@ -105,9 +105,9 @@ func showSuspect(q *check.Pass, f *check.Draft, g *model.Group) {
 	if u == nil {
 		return
 	}
-	at, difference := signs.Outlier(u.Partition, signs.SampleOf(u))
-	f.ShowFirst("The group {has|had} not got past an odd record: %s", difference)
-	signs.SeeStored(q, f, at)
+	odd := signs.OddityOf(u)
+	f.ShowFirst("The group {has|had} not got past an odd record. %s", odd.Text())
+	signs.SeeStored(q, f, odd.Record)
 }
 
 // disturbedBy returns the other members of a group, since a loop has begun.

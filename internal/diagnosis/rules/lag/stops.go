@@ -7,11 +7,11 @@ import (
 
 	"github.com/kscope/kscope/internal/base/lists"
 	"github.com/kscope/kscope/internal/diagnosis/check"
+	"github.com/kscope/kscope/internal/diagnosis/contrast"
 	"github.com/kscope/kscope/internal/diagnosis/finding"
 	"github.com/kscope/kscope/internal/diagnosis/flow"
 	"github.com/kscope/kscope/internal/diagnosis/model"
 	"github.com/kscope/kscope/internal/diagnosis/signs"
-	"github.com/kscope/kscope/internal/diagnosis/words"
 )
 
 // This file explains an offset that does not move, in the same way whether the members hang, restart or have gone.
@@ -19,7 +19,8 @@ import (
 var caseOddRecord = &check.Case{
 	Cause: "poison-record", Role: check.RoleRefines,
 	When: check.Doc("The first unread record, or one of the same poll, looks like a poison pill: "+
-		"it has a rare or a new format, or %v times the usual size.", signs.OddSize),
+		"it differs from the records that the group has read in its format, schema, fields, headers or key, or has %v times their size.",
+		contrast.OddSize),
 }
 
 // explainStop adds what the first unread records of some cursors are like, and whether the members keep starting.
@@ -67,23 +68,25 @@ func compareRecord(q *check.Pass, f *check.Draft, s *signs.Standing, all []*mode
 	}
 	// The stop began with the record that has waited longest.
 	slices.SortStableFunc(sampled, func(a, b *model.Cursor) int { return cmp.Compare(b.Wait(q.Now).Duration, a.Wait(q.Now).Duration) })
-	differs := func(u *model.Cursor) bool {
-		_, text := signs.Outlier(u.Partition, signs.SampleOf(u))
-		return text != ""
-	}
-	u := slices.Concat(lists.Where(sampled, signs.IsAtSuspect), lists.Where(sampled, differs), sampled)[0]
-	sample, before := signs.SampleOf(u), len(f.Commands)
-	at, difference := signs.Outlier(u.Partition, sample)
-	if _, total := signs.UsualValue(sample); difference != "" {
-		f.ShowFirst("%s", difference)
+	differs := func(u *model.Cursor) bool { return signs.OddityOf(u) != nil }
+	hasSuspect := func(u *model.Cursor) bool { return signs.Suspect(u) >= 0 }
+	u := slices.Concat(lists.Where(sampled, signs.IsAtSuspect), lists.Where(sampled, hasSuspect), lists.Where(sampled, differs), sampled)[0]
+	at := signs.Record{Place: u.Partition.Place, Offset: signs.SampleOf(u).Offset}
+	if odd := signs.OddityOf(u); odd != nil {
+		at = odd.Record
+		f.ShowFirst("%s", odd.Text())
 		f.Evidence[0].IsLead = true
-	} else if at = (signs.Record{Place: u.Partition.Place, Offset: sample.Offset}); total >= signs.LeastValues {
+		if odd.Recurs() {
+			f.Note("%s", odd.Extent())
+		}
+	} else if text := signs.Likeness(u); text != "" {
 		say := f.Note
 		if keepsTrying && !s.HasReader { // a record is the first suspect for a crash
 			say = f.Show
 		}
-		say("The value at %s does not stand out among the %s around it, by format or size", at, words.Count(total, "value"))
+		say("%s", text)
 	}
+	before := len(f.Commands)
 	signs.SeeStored(q, f, at)
 	for i := before; i < len(f.Commands); i++ {
 		f.Commands[i].IsLead = true
@@ -107,16 +110,16 @@ func precedesRestart(q *check.Pass, s *signs.Standing, u *model.Cursor) bool {
 
 // blameRecord makes the suspect of a cursor the cause of a stop.
 func blameRecord(q *check.Pass, f *check.Draft, u *model.Cursor, isExact bool) {
-	sample, places := signs.SampleOf(u), f.Places
+	odd, places := signs.OddityOf(u), f.Places
 	f.Is(caseOddRecord).At(u.Partition.Place).Blame("%s {is|was} stuck at a poison pill", signs.HeadName(u))
-	f.Places, f.Offset, f.IsTimed, f.Remedy = places, new(signs.Suspect(u)), true, ""
-	if signs.IsTombstone(u.Partition, sample, *f.Offset) {
+	f.Places, f.Offset, f.IsTimed, f.Remedy = places, new(odd.Offset), true, ""
+	if odd.IsTombstone() {
 		f.Has("tombstone")
 	}
 	switch {
-	case signs.LaterAlike(sample) > 0:
+	case odd.Recurs():
 		f.Has("later-alike")
-	case isExact && !signs.IsSwitch(sample) && !q.IsReplay: // after a stop of the history, the command would move the group back
+	case isExact && odd.IsException() && !q.IsReplay: // after a stop of the history, the command would move the group back
 		signs.SkipRecord(q, f, u, *f.Offset)
 	}
 }
