@@ -180,8 +180,10 @@ func recapOf(in *finding.Incident) *Recap {
 	}
 	bare := *in
 	bare.Course = finding.Course{} // so that its lines repeat neither the times nor the end
-	if lines := bare.Short(false).Lines; len(lines) > 0 && lines[0].Label == finding.Plainly {
-		r.Cause = lines[0].Text
+	evidence := lists.Where(bare.Short(false).Lines, func(l finding.Line) bool { return l.Label == finding.Plainly })
+	undated := lists.Where(evidence, func(l finding.Line) bool { return l.Time == "" }) // a single event says less
+	if lines := lists.Or(undated, evidence); lines != nil {
+		r.Cause = strings.TrimSpace(lines[0].Time + " " + lines[0].Text)
 	}
 	if text := c.EndText(); text != "" {
 		r.Cause = strings.TrimSpace(r.Cause + " Ended by: " + text + ".")
