@@ -244,7 +244,11 @@ func (l law) checkFixes(output string) error {
 
 func (l law) afterRepair(output string) error {
 	all, err := l.serious(output)
-	if slices.ContainsFunc(all, incident.goesOn) {
+	// Shops that have stopped at the same time share an incident, and are repaired one by one.
+	goesOn := func(in incident) bool {
+		return slices.DeleteFunc(slices.Clone(in), func(f finding) bool { return !l.concerns(f) }).goesOn()
+	}
+	if slices.ContainsFunc(all, goesOn) {
 		return errors.New("an incident needs attention after the repair")
 	}
 	return err

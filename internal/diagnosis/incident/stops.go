@@ -92,6 +92,18 @@ func (c coincidence) join(all finding.Incidents, areDeserted bool, shared *cause
 
 func isDeserted(f *finding.Finding) bool { return f.Rule == "no-members" }
 
+// sayRecovered puts some stops that are over into the past tense, and names them in the head of an incident that goes on.
+func sayRecovered(head *finding.Finding, over finding.Incidents) {
+	if len(over) == 0 {
+		return
+	}
+	for f := range over.Findings() {
+		f.PutInPast()
+	}
+	groups := lists.Each(over, func(in *finding.Incident) string { return words.Name(in.Root().Subject.Group) })
+	head.Evidence = head.Evidence.With(finding.Decisive, "It is over for "+words.Some(groups)+".")
+}
+
 // commonStop returns one incident for some stops, each of which keeps its end. Of those that go on, the one that has begun its
 // alert first leads it, so that the alert stays.
 func commonStop(stops finding.Incidents, groups []string, evidence finding.Fact, shared *cause.Cause) *finding.Incident {
@@ -102,6 +114,9 @@ func commonStop(stops finding.Incidents, groups []string, evidence finding.Fact,
 	head.Evidence = slices.Concat(finding.Evidence{evidence}, finding.Sentences(head.Text+"."), head.Evidence)
 	for i := 1; i < len(head.Evidence); i++ {
 		head.Evidence[i].Rank = finding.Method // these are about one of the groups
+	}
+	if !common.IsOver() {
+		sayRecovered(head, lists.Where(stops, (*finding.Incident).IsOver))
 	}
 	symptom := " lost their consumers at the same time"
 	if !isDeserted(head) { // otherwise they have to be started in any case

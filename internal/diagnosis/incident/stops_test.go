@@ -60,6 +60,21 @@ func TestTogether(t *testing.T) {
 	}
 }
 
+func TestCommonStopNamesTheGroupThatIsBack(t *testing.T) {
+	var all []finding.Finding
+	for _, group := range []string{"a", "b", "c"} {
+		f := during("no-members", 10, 100)
+		f.Subject.Group, f.Flow.IsHalt, f.IsOver = group, true, group == "a"
+		f.Text, f.PastText = "has none", "had none"
+		all = append(all, f)
+	}
+	in := Together(forest.Of(all...), cause.New())[0]
+	back := in.Find(func(f *finding.Finding) bool { return f.Subject.Group == "a" })
+	if got := in.Root().Evidence.String(); !strings.HasSuffix(got, "It is over for a.") || back.Text != "had none" {
+		t.Errorf("got the evidence %q, and %q for the group that is back", got, back.Text)
+	}
+}
+
 func TestReturnOfOneGroupIsNoAllClear(t *testing.T) {
 	stop := func(group string) finding.Finding {
 		f := during("no-members", 10, 10)
