@@ -29,16 +29,25 @@ func (in *telling) addHistory(b *Block) {
 // shortHistory returns the lines of the short form for damage, and for a state without a known cause or end. They must
 // fit into its room, and tell what its sentences do not.
 func (in *telling) shortHistory(room int) []Line {
-	isNews := func(l chronicle.Line) bool { return l.IsUnusual && l.Kind != chronicle.Stopped }
-	isTold := func(f Fact) bool { return f.IsOfHistory && f.Rank == Decisive }
-	hasCause := in.origin != in.lead || in.lead.NamesCause || in.lead.Because.Now != ""
-	isUnexplained := in.lead.Flow.IsState && !hasCause && in.Course.EndText() == ""
-	switch {
-	case len(in.History) > room, !slices.ContainsFunc(in.History, isNews):
-		return nil
-	case in.lead.Kind == Damage:
-	case !isUnexplained, slices.ContainsFunc(in.lead.Evidence, isTold):
+	has := func(kinds ...chronicle.Kind) bool {
+		return slices.ContainsFunc(in.History, func(l chronicle.Line) bool { return slices.Contains(kinds, l.Kind) })
+	}
+	hasJump := has(chronicle.Moved, chronicle.WentBack, chronicle.Deleted)
+	// Only a commit shows damage. The sentences about a state have its pauses, but not what has changed in the group.
+	isNews := hasJump || has(chronicle.Resumed)
+	if in.lead.Kind != Damage {
+		hasChange := has(chronicle.Left, chronicle.Replaced, chronicle.Grew, chronicle.Subscribed)
+		isNews = in.isUnexplained() && (hasJump || hasChange)
+	}
+	if !isNews || len(in.History) > room {
 		return nil
 	}
 	return DatedLines(Plainly, in.History, in.Course.Seen)
+}
+
+// isUnexplained reports whether an incident is a state for which the short form has no cause, no end and no events.
+func (in *telling) isUnexplained() bool {
+	hasCause := in.origin != in.lead || in.lead.NamesCause || in.lead.Because.Now != ""
+	hasEvents := slices.ContainsFunc(in.lead.Evidence, func(f Fact) bool { return f.IsOfHistory && f.Rank == Decisive })
+	return in.lead.Flow.IsState && !hasCause && !hasEvents && in.Course.EndText() == ""
 }

@@ -94,13 +94,12 @@ func (in *telling) shortIn(room int, excerpts bool) Block {
 // isBlamedLoss reports whether a finding is damage with its cause. The end of its incident does not repair that.
 func (f *Finding) isBlamedLoss() bool { return f.Kind == Damage && f.NamesCause && !f.IsRepair }
 
-// addEvidence adds the facts of the short form. The history of a loss replaces those that tell the same.
+// addEvidence adds the facts of the short form. The history of a loss replaces its times and its supporting facts.
 func (in *telling) addEvidence(b *Block, room int, excerpts bool) {
 	facts, times, history := in.facts(excerpts), in.times(), in.shortHistory(room)
 	if history != nil && in.lead.Kind == Damage {
 		b.Lines, times = append(b.Lines, history...), nil
-		untold := Evidence(lists.Where(in.origin.Evidence, func(f Fact) bool { return !f.IsOfHistory }))
-		facts, history = untold.short(Decisive), nil
+		facts, history = in.origin.Evidence.short(Decisive), nil
 	}
 	others := append(times, in.further()...)
 	b.AddFitting(max(room-linesOf(others...), 1), facts...)

@@ -8,6 +8,7 @@ import (
 
 	"github.com/kscope/kscope/internal/base/lists"
 	"github.com/kscope/kscope/internal/diagnosis/chronicle"
+	"github.com/kscope/kscope/internal/diagnosis/flow"
 	"github.com/kscope/kscope/internal/diagnosis/words"
 	"github.com/kscope/kscope/internal/text/prose"
 	"github.com/kscope/kscope/internal/traffic"
@@ -234,7 +235,7 @@ func (r *Replay) offsetEvents(t *track, vacancies []span) (all []chronicle.Event
 
 // isStop reports whether the group has stayed at a commit up to a time for unusually long, although a record has waited.
 func (t *track) isStop(c traffic.Mark, until int64) bool {
-	return c.Offset >= 0 && t.isUnusualPause(t.readable, c, until)
+	return c.Offset >= 0 && duration(until-c.At) >= flow.Strict && t.isUnusualPause(t.readable, c, until)
 }
 
 // isInterrupted reports whether the group had no members at some time in a long pause.
