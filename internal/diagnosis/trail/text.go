@@ -87,9 +87,9 @@ func (v Verdict) beginningText(i int, at string) string {
 	case v.IsShare:
 		return fmt.Sprintf("began after it, at offset %d", to)
 	case i > 0:
-		return fmt.Sprintf("began after it, with its next commit at offset %d at %s; what it read before that is not stored", to, at)
+		return fmt.Sprintf("began after it, with its next commit at offset %d at %s; whether it read this record first is not stored", to, at)
 	}
-	return fmt.Sprintf("began after it, with its first commit at offset %d at %s; what it read before that is not stored", to, at)
+	return fmt.Sprintf("began after it, with its first commit at offset %d at %s; whether it read this record first is not stored", to, at)
 }
 
 func (v Verdict) unknownText(i int, at string) string {

@@ -43,7 +43,7 @@ func TestSentences(t *testing.T) {
 			"its offset was moved back from 90 to 30 at 00:00:04; its offset was moved from 30 to 90 at 00:00:05"},
 		{readerOf(9, 40, 90, -1), 1000, "no-offset: committed past it at 00:00:03; its offset was deleted at 00:00:04; has no offset in this partition"},
 		{readerOf(9, 40, -1, 90), 1000, "began: its offset was deleted at 00:00:03; " +
-			"began after it, with its next commit at offset 90 at 00:00:04; what it read before that is not stored"},
+			"began after it, with its next commit at offset 90 at 00:00:04; whether it read this record first is not stored"},
 		// The topic was created again, so the first commits are about other records.
 		{readerOf(9, 40, 90, -1, 10), 4500, "waiting: has not reached it; up to 40 records are before it"},
 		{readerOf(99, 60, 1, 60, 2, 60, 3, 60), 1000, "again: committed past it at 00:00:02; 2 further steps are left out; " +

@@ -59,7 +59,7 @@ func TestTrailsOfCommits(t *testing.T) {
 			"again: committed past it at 505 s; its offset was moved back from 990 to 100 at 1000 s; committed past it again at 1010 s"},
 		{"jump with members", func(s *story) { s.member("a", true); s.work(!s.in(900, 1000)) }, 950, "committed: committed past it at 1000 s"},
 		{"late start", func(s *story) { s.serve(s.now >= 3000) }, 50,
-			"began: began after it, with its first commit at offset 3000 at 3000 s; what it read before that is not stored"},
+			"began: began after it, with its first commit at offset 3000 at 3000 s; whether it read this record first is not stored"},
 		{"deleted offset", resetting(1000, -1), 1005, "committed: committed past it at 1010 s"},
 	} {
 		for _, protocol := range []string{"classic", "consumer", "streams"} {
