@@ -20,8 +20,8 @@ var varying = regexp.MustCompile(strings.Join([]string{
 	`\d\d:\d\d(:\d\d(\.\d+)?)?`,
 	`\b[\d.]+ ((µs|ms|s|min|B|kB|MB)\b|%)`,
 	`^Cluster \S+`,
-	`\bv\d+\b|librdkafka, \S+`, // the release of kcat's library
-	`--explain has [^.]+`,      // a nearly full disk is a notice
+	`\bv\d+\b|librdkafka, \S+`,                 // the release of kcat's library
+	`--explain has [^.]+(\. --all has [^.]+)?`, // a nearly full disk is a notice
 }, "|"))
 
 var (

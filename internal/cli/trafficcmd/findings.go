@@ -37,6 +37,7 @@ func (p *Pipeline) print(to *term.Screen) error {
 // printShort writes what a reader needs in order to act. The problems and the verdict are last, because the last screen stays.
 func (p *Pipeline) printShort(to *term.Screen) (err error) {
 	out, all, v := env.NewPrinter(to), p.Report.Incidents(), p.Report.Verdict()
+	out.Clock = lagtable.Clock(p.Report)
 	hasTable := false
 	if p.Report.IsAsked() {
 		if hasTable, err = lagtable.WriteShort(to, p.Report, p.NamesGroups); hasTable {
@@ -60,7 +61,7 @@ func (p *Pipeline) printShort(to *term.Screen) (err error) {
 	if in != nil && in.Silence != "" {
 		out.Lines(true, in.Silence+".")
 	}
-	out.Lines(true, p.moreLine(notices, urgent != nil))
+	out.Lines(true, p.moreLine(notices, finding.Explained(all), urgent != nil))
 	if in != nil && in.IsSymptom {
 		out.Lines(true, in.Title+".")
 	}
@@ -86,25 +87,32 @@ func (p *Pipeline) verdictLine(v *report.Verdict, all finding.Incidents) string 
 	return text + " " + period + "."
 }
 
-// moreLine returns the sentences about what the short form leaves out.
-func (p *Pipeline) moreLine(notices finding.Incidents, hasProblems bool) string {
+// moreLine returns the sentences about what the short form leaves out. Each notice is promised for the flag that prints it in full.
+func (p *Pipeline) moreLine(notices finding.Incidents, long *finding.Overview, hasProblems bool) string {
 	var sentences []string
 	if p.Report.IsAsked() && !p.Report.HasLogs() {
 		sentences = append(sentences, "Errors of clients were not checked.")
 	}
-	if text := finding.NoticesText(notices); text != "" {
-		return strings.Join(append(sentences, "--explain has "+text+"."), " ")
+	folded, explained := lists.Split(notices, long.Folded)
+	switch {
+	case explained != nil && folded != nil:
+		sentences = append(sentences, "--explain has "+finding.NoticesText(explained)+", and --all "+words.Number(len(folded))+" more.")
+	case explained != nil:
+		sentences = append(sentences, "--explain has "+finding.NoticesText(explained)+".")
+	case folded != nil:
+		sentences = append(sentences, "--explain has the details. --all has "+finding.NoticesText(folded)+".")
+	case hasProblems:
+		sentences = append(sentences, "--explain has the details.")
+	default:
+		sentences = append(sentences, "--explain lists the checks.")
 	}
-	if !hasProblems {
-		return strings.Join(append(sentences, "--explain lists the checks."), " ")
-	}
-	return strings.Join(append(sentences, "--explain has the details."), " ")
+	return strings.Join(sentences, " ")
 }
 
 // printLong writes the findings with all of their evidence. Without errors and warnings, it begins with what was checked.
 func (p *Pipeline) printLong(to *term.Screen) error {
 	out, all := env.NewPrinter(to), p.Report.Incidents()
-	overview := finding.OverviewOf(all)
+	overview := finding.Explained(all)
 	if p.app.ShowsAll {
 		out.All, overview = true, finding.Unfolded(all)
 	}

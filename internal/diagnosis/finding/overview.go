@@ -55,6 +55,31 @@ func OverviewOf(all Incidents) *Overview {
 	return o
 }
 
+// Explained is like OverviewOf for a reader who has asked for the notices. Apart from those that the triage has marked, it only
+// folds the kinds that have many.
+func Explained(all Incidents) *Overview {
+	o := Unfolded(all)
+	for _, part := range []*Incidents{&o.Incidents, &o.Advice} {
+		counts := map[string]int{}
+		for _, in := range *part {
+			if in.Severity() == Notice && !in.folds(false) {
+				counts[in.Lead().Rule]++
+			}
+		}
+		*part = slices.DeleteFunc(*part, func(in *Incident) bool {
+			folds := in.folds(counts[in.Lead().Rule] > mostAdvice)
+			if folds {
+				o.add(in)
+			}
+			return folds
+		})
+	}
+	return o
+}
+
+// Folded reports whether an incident only has the line of its kind.
+func (o *Overview) Folded(in *Incident) bool { return slices.Contains(o.folded, in) }
+
 // Unfolded returns an Overview without folds.
 func Unfolded(all Incidents) *Overview {
 	explaining, others := lists.Split(all.problems(), (*Incident).Explains)

@@ -2,9 +2,11 @@ package finding_test
 
 import (
 	"fmt"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/kscope/kscope/internal/diagnosis/finding"
 	"github.com/kscope/kscope/internal/testkit/forest"
@@ -140,6 +142,44 @@ func TestVerdictCountsPastIncidentsApart(t *testing.T) {
 	} {
 		if got := finding.OverviewOf(forest.Of(all...)).Verdict(); got != want {
 			t.Errorf("got %q, want %q", got, want)
+		}
+	}
+}
+
+func TestExplainedOnlyFoldsUsualAndNumerousNotices(t *testing.T) {
+	var different finding.Incidents
+	for i := range 10 {
+		different = append(different, forest.Of(finding.Finding{Rule: fmt.Sprint("rule-", i), Text: fmt.Sprint("Notice ", i)})...)
+	}
+	for name, others := range map[string]finding.Incidents{"usual": notices(2, finding.Harm, true), "many": notices(6, finding.Harm, false)} {
+		o := finding.Explained(slices.Concat(different, others))
+		if got := overview(t, o, false); strings.Count(got, "\nnotice: ") != len(different) || o.Folded(different[0]) || !o.Folded(others[0]) {
+			t.Errorf("%s:\n%s", name, got)
+		}
+	}
+}
+
+func TestHistoryIsInTheOrderOfTime(t *testing.T) {
+	var all finding.Incidents
+	for _, minute := range []int{3, 1, 0, 2} { // two rules take turns
+		in := forest.Of(finding.Finding{Rule: fmt.Sprint("rule-", minute%2), Severity: finding.Warning, Text: fmt.Sprint("Minute ", minute)})[0]
+		in.Course.Onset = time.Date(2026, 1, 1, 12, minute, 0, 0, time.UTC)
+		all = append(all, in)
+	}
+	for form, write := range map[string]func(*finding.Printer){
+		"short": func(p *finding.Printer) { p.Short(all) },
+		"long":  func(p *finding.Printer) { p.Overview(finding.Explained(all)) },
+	} {
+		var text strings.Builder
+		p := finding.NewPrinter(&text, view.Options{})
+		p.Clock = func(at time.Time) string { return at.Format(time.TimeOnly) }
+		write(p)
+		if err := p.Flush(); err != nil {
+			t.Fatal(err)
+		}
+		got := regexp.MustCompile(`(?:\A|\n\n)warning: Minute (\d)`).FindAllStringSubmatch(text.String(), -1)
+		if len(got) != 4 || got[0][1]+got[1][1]+got[2][1]+got[3][1] != "0123" {
+			t.Errorf("%s:\n%s", form, &text)
 		}
 	}
 }

@@ -20,7 +20,7 @@ type Printer struct {
 	FoldsCommands bool
 	// All adds the reasons for each severity, and lifts the limit on the incidents of one rule.
 	All bool
-	// Clock formats a time. If it is not nil, an Overview begins with a timeline.
+	// Clock formats a time. If it is not nil, incidents are in the order of time, and an Overview begins with a timeline.
 	Clock func(time.Time) string
 
 	out     *bufio.Writer
@@ -121,8 +121,14 @@ const (
 	labelWidth = 8
 )
 
-// blocks writes problems. Those of one kind share a paragraph.
+// blocks writes problems. Those of one kind share a paragraph, unless they are in the order of time.
 func (p *Printer) blocks(all []Block) {
+	if p.Clock != nil { // that would change their order
+		for _, b := range all {
+			p.Block(b)
+		}
+		return
+	}
 	for _, same := range together(all) {
 		p.Block(same...)
 	}

@@ -105,7 +105,11 @@ func (p *Printer) whole(o *Overview) {
 	if p.All {
 		alike, advice = math.MaxInt, math.MaxInt
 	}
-	p.incidents(o.Incidents, alike)
+	problems := o.Incidents
+	if p.Clock != nil {
+		problems = byOnset(problems)
+	}
+	p.incidents(problems, alike)
 	if len(o.Advice) > 0 {
 		p.Paragraph(AdviceTitle)
 		p.started = false

@@ -25,9 +25,13 @@ func Urgent(all Incidents) (urgent, notices Incidents) {
 		urgent, notices = serious, append(suspects, notices...) // the notices would only hide that answer
 	}
 	if slices.ContainsFunc(urgent, func(in *Incident) bool { return in.Course.HasHistory() }) {
-		slices.SortStableFunc(urgent, func(a, b *Incident) int { return a.Course.Onset.Compare(b.Course.Onset) })
+		urgent = byOnset(urgent)
 	}
 	return urgent, notices
+}
+
+func byOnset(all Incidents) Incidents {
+	return slices.SortedStableFunc(slices.Values(all), func(a, b *Incident) int { return a.Course.Onset.Compare(b.Course.Onset) })
 }
 
 // mostLines is the room for the incidents of the short form. With a table and the verdict, that is three small screens.
@@ -50,7 +54,11 @@ func heightOf(write func(*Printer)) int {
 }
 
 func (p *Printer) short(all Incidents, room int) {
+	if p.Clock != nil {
+		all = byOnset(all)
+	}
 	blocks := lists.Each(all, func(in *Incident) Block { return in.told().shortIn(room, true) })
+	kept := map[*Finding]Block{}
 	for _, same := range lists.Flat(lists.GroupBy(blocks, Block.kind), bySharedFix) {
 		shown := min(len(same), mostShort)
 		var names []string
@@ -61,7 +69,18 @@ func (p *Printer) short(all Incidents, room int) {
 			names = append(names[:mostListed], prose.Number(len(names)-mostListed)+" more")
 		}
 		same[shown-1].Add(Also, prose.List(names))
-		p.blocks(same[:shown])
+		if p.Clock == nil {
+			p.blocks(same[:shown])
+			continue
+		}
+		for _, b := range same[:shown] {
+			kept[b.Of] = b
+		}
+	}
+	for _, b := range blocks { // in the order of time, other kinds can lie between those of one kind
+		if shown, ok := kept[b.Of]; ok {
+			p.Block(shown)
+		}
 	}
 }
 
