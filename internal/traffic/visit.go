@@ -33,9 +33,12 @@ type Survey struct {
 	Findings   []finding.Finding `json:"-"`               // about the controllers, which are asked separately
 	// Absent are topics of groups that a broker has confirmed not to exist.
 	Absent []string `json:"absent,omitempty"`
-	// Related are the other topics that can have the dead letters of the named groups and topics. It is nil unless the
-	// survey looks for the causes of their problems.
+	// Related are the other topics that can have the dead letters of the named groups and topics, or whose names differ from
+	// theirs by a typo. It is nil unless the survey looks for the causes of their problems.
 	Related []string `json:"related,omitzero"`
+	// Unread are topics that have such names and get records, and that no group reads. It is only set with Groups, because
+	// the exchanges then lack the other groups.
+	Unread []string `json:"unread,omitzero"`
 	// MayBeTunnel reports that the given addresses are on this machine, and that no broker advertises one of them.
 	MayBeTunnel bool `json:"mayBeTunnel,omitzero"`
 	// Unrecalled are the sorted groups without members whose recent history could have been read, but was not.

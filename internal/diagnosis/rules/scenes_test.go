@@ -18,6 +18,7 @@ import (
 	"github.com/kscope/kscope/internal/diagnosis/report"
 	"github.com/kscope/kscope/internal/diagnosis/rules"
 	"github.com/kscope/kscope/internal/source/packet"
+	"github.com/kscope/kscope/internal/testkit/forest"
 	scenes "github.com/kscope/kscope/internal/testkit/scene"
 	"github.com/kscope/kscope/internal/testkit/synth"
 	"github.com/kscope/kscope/internal/testkit/testsize"
@@ -40,7 +41,12 @@ func reportOf(all ...*check.Rule) *report.Report { return report.Of(all, sharedC
 // findingsIn returns the findings about packets, which it also passes to other sinks.
 func findingsIn(t *testing.T, packets []pcap.Packet, also ...traffic.Sink) []finding.Row {
 	t.Helper()
-	r := newReport()
+	return findingsWith(t, newReport(), packets, also...)
+}
+
+// findingsWith is like findingsIn with a report.
+func findingsWith(t *testing.T, r *report.Report, packets []pcap.Packet, also ...traffic.Sink) []finding.Row {
+	t.Helper()
 	from := packet.Stream{Name: "trace.pcap", Source: synth.Source(packets)}
 	if _, err := traffic.Run(t.Context(), from, traffic.Options{Codec: codec, Processors: 1}, append(also, r)...); err != nil {
 		t.Fatal(err)
@@ -73,7 +79,7 @@ func (p *played) differs(t *testing.T, excuse, format string, args ...any) {
 
 // TestScenes runs the cases in testdata/scenes; package scene describes the format. A file is called RULE.txt
 // or RULE.TOPIC.txt, or all.TOPIC.txt if it is about no rule in particular. A case has the number of its line.
-// Each case runs as it is. In the quick size, only a sample also runs in a crowd, with late starts and from tables.
+// Each case runs as it is. In the quick size, only a sample also runs with names, in a crowd, with late starts and from tables.
 // To work on one file:
 //
 //	KSCOPE_ALL=1 go test ./internal/diagnosis/rules -run 'TestScenes/^stalled$' -v -show
@@ -146,6 +152,7 @@ func runCase(t *testing.T, p *played, tables *sceneTables) {
 	if !p.hasVariants {
 		return
 	}
+	checkNames(t, p, capture.Packets)
 	crowded, err := p.Play(codec, true)
 	if err != nil {
 		t.Fatal(err)
@@ -157,6 +164,19 @@ func runCase(t *testing.T, p *played, tables *sceneTables) {
 		}
 	}
 	checkLateStarts(t, p, capture)
+}
+
+// checkNames checks the law Naming: no selection of a group or topic hides a finding about it.
+func checkNames(t *testing.T, p *played, packets []pcap.Packet) {
+	const mostNames = 4 // some scenes have hundreds of like ones
+	names := forest.NamesIn(p.found)
+	for _, n := range names[:min(len(names), mostNames)] {
+		r := newReport()
+		r.SetFocus(report.Focus{Groups: strings.Fields(n.Group), Topics: n.Topics})
+		for _, line := range n.Hidden(p.found, findingsWith(t, r, packets)) {
+			t.Errorf("%s: %s: %s", p.Place, p.Title, line)
+		}
+	}
 }
 
 // checkLateStarts checks that no part of a capture shows a problem that the whole one does not have, or that

@@ -1,10 +1,6 @@
 package signs
 
 import (
-	"slices"
-	"strings"
-	"unicode"
-
 	"github.com/kscope/kscope/internal/base/lazy"
 	"github.com/kscope/kscope/internal/diagnosis/audit"
 	"github.com/kscope/kscope/internal/diagnosis/model"
@@ -47,8 +43,3 @@ func succeeds(r, old *audit.Reading) bool {
 
 // Unversioned returns the name of a group without a suffix such as -v2.
 func Unversioned(g *model.Group) string { return versionSuffix().ReplaceAllString(g.Name, "") }
-
-// AreNumbered reports whether two names differ only by their numbers, and so are meant for different topics.
-func AreNumbered(a, b string) bool {
-	return slices.Equal(strings.FieldsFunc(a, unicode.IsDigit), strings.FieldsFunc(b, unicode.IsDigit))
-}

@@ -65,9 +65,10 @@
 //
 // # Selections
 //
-// With named groups or topics, the rounds also follow up to 50 other topics whose names suggest dead letters or retries.
-// That needs no further request, unless they have other leaders. The status topics of Connect are read too, up to
-// FetchLimit, because a connector can write a selected topic.
+// With named groups or topics, the rounds also follow up to 50 other topics whose names suggest dead letters or retries,
+// and as many whose names differ from a selected one by a typo. That needs no further request, unless they have other leaders.
+// If such a misspelled topic gets records, all groups are asked whether they read it. The status topics of Connect are read too,
+// up to FetchLimit, because a connector can write a selected topic. So a selection hides no finding about its subject.
 //
 // # History
 //

@@ -14,7 +14,7 @@ import (
 )
 
 // No request returns the dead-letter topics of a consumer. This file guesses them by their names, and the headers of
-// their records show whose they are.
+// their records show whose they are. The names also show the topics that can have the records of a selected one after a typo.
 
 // mostRelated is the number of topics that a survey examines beyond the selected ones.
 const mostRelated = 50
@@ -24,6 +24,7 @@ var rejectingName = lazy.Compile(`(?i)dl[tq]|dead|retr(y|ies)|reject|fail|error|
 // related are the topics outside of the selection that can have its dead letters.
 type related struct {
 	topics  []string // in order; nil unless the survey looks further
+	alike   []string // those whose names differ from a selected one by a typo
 	omitted int
 }
 
@@ -52,10 +53,13 @@ func (s *survey) relate() {
 	for _, group := range s.Groups {
 		names = append(names, strings.TrimPrefix(group, "connect-"))
 	}
-	var near, far []string
+	var alike, near, far []string
 	for _, topic := range slices.Sorted(maps.Keys(s.topics)) {
 		switch {
-		case s.selected[topic], !rejectingName().MatchString(topic), s.WantsTopic != nil && !s.WantsTopic(topic):
+		case s.selected[topic], s.WantsTopic != nil && !s.WantsTopic(topic):
+		case len(alike) < mostRelated && s.resemblesSelection(topic):
+			alike = append(alike, topic)
+		case !rejectingName().MatchString(topic):
 		case slices.ContainsFunc(names, func(name string) bool { return strings.Contains(topic, name) }):
 			near = append(near, topic)
 		default:
@@ -63,7 +67,7 @@ func (s *survey) relate() {
 		}
 	}
 	all := append(append([]string{}, near...), far...)
-	s.related = related{all[:min(len(all), mostRelated)], max(len(all)-mostRelated, 0)}
+	s.related = related{topics: append(all[:min(len(all), mostRelated)], alike...), alike: alike, omitted: max(len(all)-mostRelated, 0)}
 	slices.Sort(s.related.topics)
 }
 

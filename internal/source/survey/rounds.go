@@ -167,7 +167,7 @@ func (s *survey) summarize() {
 	}
 	v.Unrecalled, v.MayBeTunnel = s.unrecalled(), s.mayBeTunnels()
 	v.Absent = lists.Where(s.tails.absent, s.lacksTopic)
-	v.Related = s.related.topics
+	v.Related, v.Unread = s.related.topics, s.tails.unread
 	v.AllTransactions, v.Refusals = s.hasAllTransactions(), s.refusals()
 	v.Withhold(s.isHosted)
 	if s.WantsTopic != nil {

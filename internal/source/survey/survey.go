@@ -134,6 +134,7 @@ type survey struct {
 	moves     moves
 	tails     tails
 	related   related
+	likeness  likeness
 	newest    map[partition]newest
 	grains    map[string]grain
 	recall    recall

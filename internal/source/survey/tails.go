@@ -20,6 +20,7 @@ type tails struct {
 	paces  map[string]traffic.Pace  // of the last sample that had each topic
 	shapes map[string]traffic.Shape // the same
 	absent []string                 // for Survey.Absent
+	unread []string                 // for Survey.Unread
 	isDue  bool
 	missed int // topics of interest without records in the last sample
 }
@@ -65,7 +66,7 @@ func (s *survey) sampleTails(whole *budget) {
 			s.tails.shapes[name] = t.Shape
 		}
 	}
-	s.waves.Together(s.findAbsentTopics, s.findSuccessors)
+	s.waves.Together(s.findAbsentTopics, s.findSuccessors, func() { s.findUnread(wanted) })
 }
 
 // newSamples returns an empty sample for each topic with records of applications.

@@ -20,6 +20,7 @@ func laws() []law {
 		{"NoGuessing", "message"},
 		{"Agreement", "interop"},
 		{"Distance", "internal/source/survey"},
+		{"Naming", "internal/source/survey"},
 	}
 }
 

@@ -232,7 +232,7 @@ func misdirected(q *check.Pass, flow *audit.Production, idle []*audit.Reading) {
 			r = other
 			isRelated = true
 			why = "The client wrote to " + words.Quoted(topic) + " before, and switched at " + words.Clock(flow.First)
-		} else if isMisspelling(name, topic) {
+		} else if near.IsMisspelling(name, topic) {
 			r, isRelated, why = other, true, "The names are similar, so one of them may have a typo"
 		}
 	}
@@ -262,15 +262,6 @@ func isBusy(f *audit.Production) bool {
 	return f.Count >= unreadBatches && f.Span() >= unreadTime && !strings.HasPrefix(f.Topic.Name, "__")
 }
 
-// isMisspelling reports whether two names differ by a typo.
-func isMisspelling(a, b string) bool {
-	common := min(len(a), len(b))
-	return max(len(a), len(b))-common <= typoLength && !signs.AreNumbered(a, b) && near.Best(a, []string{b}) != ""
-}
-
-// typoLength is the most by which a typo changes the length of a name.
-const typoLength = 2
-
 // unreadInflows adds the growing topics without a group whose names resemble those of quiet topics with one.
 func unreadInflows(q *check.Pass) {
 	groups := signs.FirstSubscribers.Of(q)
@@ -280,14 +271,17 @@ func unreadInflows(q *check.Pass) {
 		isKnown := in.Partitions != nil || q.Topic(name) == nil
 		return isKnown && (in.Records == 0 || hasEnded)
 	})
-	for _, in := range signs.Inflows.Of(q) {
+	for _, in := range slices.Concat(signs.Inflows.Of(q), signs.RelatedInflows.Of(q)) {
 		isIdle := in.Records+signs.TailOf(q, in.Topic).Lately == 0
-		if isIdle || groups[in.Topic] != nil || signs.CursorsByTopic.Of(q)[in.Topic] != nil {
+		if isIdle || mayHaveGroup(q, in.Topic) {
 			continue
 		}
-		i := slices.IndexFunc(quiet, func(name string) bool { return isMisspelling(in.Topic, name) })
+		i := slices.IndexFunc(quiet, func(name string) bool { return near.IsMisspelling(in.Topic, name) })
 		if i < 0 {
 			continue // consumers need no group
+		}
+		if !q.Covers(in.Topic) && !q.Covers(quiet[i]) {
+			continue // both are only near the selection
 		}
 		if in.Span() < unreadTime {
 			signs.AwaitTopic(q, in.Topic)
@@ -297,12 +291,22 @@ func unreadInflows(q *check.Pass) {
 		f := q.Report(in.Evidence(), nil, "producers {write|wrote} to %s, which no group {reads|read}, and %s {waits|waited} on %s",
 			words.Quoted(in.Topic), words.GroupName(groups[other.Topic]), words.Quoted(other.Topic))
 		f.Subject.Topic = other.Topic
+		if signs.IsNamedTopic(q, in.Topic) && !signs.IsNamedTopic(q, other.Topic) {
+			f.Subject.Topic = in.Topic // otherwise the selection would leave it out
+		}
 		sayInflow(q, f, in)
 		f.Say("The names are similar, so one of them may have a typo")
 		if _, hasEnded := endedPace(q, other); other.Offsets > 0 && !hasEnded {
 			f.Is(signs.CaseSampled)
 		}
 	}
+}
+
+// mayHaveGroup reports whether a group can read a topic. A check of named groups lacks the others, and only asks them about some topics.
+func mayHaveGroup(q *check.Pass, topic string) bool {
+	hasGroup := signs.FirstSubscribers.Of(q)[topic] != nil || signs.CursorsByTopic.Of(q)[topic] != nil
+	lacksGroups := len(q.Summary.Groups) > 0 && q.Summary.Topics != nil
+	return hasGroup || lacksGroups && !slices.Contains(q.Summary.Unread, topic)
 }
 
 // sayInflow adds since when an unread topic has got records if its history shows that, and otherwise what the rounds have seen.

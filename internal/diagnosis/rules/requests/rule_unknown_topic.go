@@ -168,7 +168,7 @@ func similarTopics(q *check.Pass, name string, known map[string][]string) []stri
 	const most = 3
 	if _, ok := known[name]; !ok && len(known) < mostSuggested {
 		existing := lists.Where(q.Topics(), func(t *model.Topic) bool {
-			return t.Partitions.Known() && !signs.AreNumbered(t.Name, name)
+			return t.Partitions.Known() && !near.AreNumbered(t.Name, name)
 		})
 		known[name] = near.Some(name, lists.Each(existing, func(t *model.Topic) string { return t.Name }), most)
 	}

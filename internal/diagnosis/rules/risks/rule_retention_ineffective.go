@@ -88,6 +88,9 @@ func openSegment(q *check.Pass, t topic) (text string, isOver bool) {
 				p.Place, row.SizeText(size), row.SizeText(r.bytes), row.SizeText(r.segment)), true
 		}
 		rate, _ := signs.WriteRate(q.Node(p.Leader.V).DirectoryOf(p.Place), p.Place)
+		if rate == 0 && r.age > 0 {
+			awaitRate(q, t)
+		}
 		if rate == 0 || r.age == 0 {
 			continue // without new records, the last segment expires too
 		}
@@ -105,6 +108,15 @@ func openSegment(q *check.Pass, t topic) (text string, isOver bool) {
 		}
 	}
 	return text, false
+}
+
+// awaitRate keeps a check of named groups or topics going until it has the rate of a topic whose segments can stay open for too long.
+// Among all topics of a cluster, some always can.
+func awaitRate(q *check.Pass, t topic) {
+	limit, _ := t.Settings.Duration("segment.ms")
+	if !isWhole(q) && limit/lateRoll >= retentionOf(t.Settings).age && signs.InflowOf(q, t.Name).Records > 0 {
+		q.Await("topic "+words.Quoted(t.Name), signs.GrowthSpan-q.Watched())
+	}
 }
 
 func limitsBeyondDisks(q *check.Pass) {
