@@ -250,7 +250,7 @@ func (r *Report) nextStep(a *accused) (sentence, command string) {
 	comment := ""
 	if r.logs == nil {
 		lacking = append(lacking, "the log of the application")
-		comment = "  # add the application's log file" // with a name in its place, the command would fail
+		comment = "  # add a log, such as app.log" // with that name as an argument, the command would fail
 	} else {
 		args = append(args, r.logs.Files...)
 	}
