@@ -10,6 +10,7 @@ import (
 
 	"github.com/kscope/kscope/internal/base/pace"
 	"github.com/kscope/kscope/internal/group"
+	"github.com/kscope/kscope/interop/members"
 )
 
 const (
@@ -55,7 +56,7 @@ func (s *Shop) runOnce(ctx context.Context, c *consumer, run int) error {
 	if err != nil {
 		return err
 	}
-	defer m.leave()
+	defer m.Leave()
 	if err := s.readToPill(ctx, c, m); err != nil {
 		return err
 	}
@@ -72,9 +73,9 @@ func (s *Shop) runOnce(ctx context.Context, c *consumer, run int) error {
 func (s *Shop) batch() int { return 1 + s.Burst/20 }
 
 // readToPill finishes batches of records, up to the first record that the consumer cannot decode.
-func (s *Shop) readToPill(ctx context.Context, c *consumer, m member) error {
+func (s *Shop) readToPill(ctx context.Context, c *consumer, m members.Member) error {
 	for ctx.Err() == nil {
-		records, err := m.poll(ctx, s.batch())
+		records, err := m.Poll(ctx, s.batch())
 		if err != nil {
 			return err
 		}
@@ -87,7 +88,7 @@ func (s *Shop) readToPill(ctx context.Context, c *consumer, m member) error {
 		}
 		if len(decoded) > 0 {
 			// A commit is not canceled, because the broker could store it without its records being counted.
-			if err := m.finish(context.WithoutCancel(ctx), decoded); err != nil {
+			if err := m.Finish(context.WithoutCancel(ctx), decoded); err != nil {
 				return err
 			}
 			c.count.Add(int64(len(decoded)))
@@ -110,4 +111,14 @@ func (s *Shop) decode(c *consumer, records []*kgo.Record) (decoded []*kgo.Record
 		}
 	}
 	return decoded, false
+}
+
+// join returns a new member of a consumer's group. It sets hasJoined when the group has accepted the member.
+func (s *Shop) join(ctx context.Context, c *consumer, run int) (members.Member, error) {
+	newClient := func(options ...kgo.Opt) (*kgo.Client, error) {
+		return s.site.newClient(append(options, kgo.ClientID(s.clientID(c.group, run)))...)
+	}
+	return members.Join(ctx, members.Config{
+		Kind: c.kind, Group: c.group, Topic: c.topic, Batch: s.batch(), NewClient: newClient, Joined: func() { c.hasJoined.Store(true) },
+	})
 }

@@ -1,4 +1,4 @@
-package shop
+package members
 
 import (
 	"context"
@@ -32,18 +32,18 @@ type streamer struct {
 }
 
 // joinStreams joins a group, and waits for the tasks of all partitions.
-func joinStreams(ctx context.Context, site *Site, c *consumer, id kgo.Opt) (member, error) {
-	client, err := site.newClient(id)
+func joinStreams(ctx context.Context, c Config) (Member, error) {
+	client, err := c.NewClient()
 	if err != nil {
 		return nil, err
 	}
-	m := &streamer{client: client, group: c.group, topic: c.topic, id: rand.Text(), stopBeats: func() {}}
+	m := &streamer{client: client, group: c.Group, topic: c.Topic, id: rand.Text(), stopBeats: func() {}}
 	tasks, err := m.awaitTasks(ctx)
 	if err == nil {
 		err = m.consume(ctx, tasks[0].Partitions)
 	}
 	if err != nil {
-		m.leave()
+		m.Leave()
 		return nil, err
 	}
 	beating, stop := context.WithCancel(ctx)
@@ -57,15 +57,11 @@ func joinStreams(ctx context.Context, site *Site, c *consumer, id kgo.Opt) (memb
 		stop()
 		running.Wait()
 	}
-	c.hasJoined.Store(true)
+	c.Joined()
 	return m, nil
 }
 
 func (m *streamer) awaitTasks(ctx context.Context) ([]kmsg.TaskIDs, error) {
-	// The first such request makes the node create the log of its coordinator.
-	if _, err := m.client.Request(ctx, &kmsg.FindCoordinatorRequest{CoordinatorKeys: []string{m.group}}); err != nil {
-		return nil, err
-	}
 	for {
 		tasks, err := m.beat(ctx, []kmsg.TaskIDs{})
 		if len(tasks) > 0 || err != nil && !kerr.IsRetriable(err) {
@@ -93,7 +89,11 @@ func (m *streamer) beat(ctx context.Context, tasks []kmsg.TaskIDs) ([]kmsg.TaskI
 			Subtopologies: []kmsg.StreamsGroupHeartbeatRequestTopologySubtopology{{SubtopologyID: subtopology, SourceTopics: []string{m.topic}}},
 		}
 	}
-	response, err := request.RequestWith(ctx, m.client.SeedBrokers()[0]) // the client cannot route it, and the site has one node
+	coordinator, err := m.coordinator(ctx)
+	if err != nil {
+		return nil, err
+	}
+	response, err := request.RequestWith(ctx, coordinator)
 	if err != nil {
 		return nil, err
 	}
@@ -102,6 +102,17 @@ func (m *streamer) beat(ctx context.Context, tasks []kmsg.TaskIDs) ([]kmsg.TaskI
 	}
 	m.epoch.Store(response.MemberEpoch)
 	return response.ActiveTasks, nil
+}
+
+// coordinator returns the broker for heartbeats, which the client cannot route.
+func (m *streamer) coordinator(ctx context.Context) (*kgo.Broker, error) {
+	request := kmsg.FindCoordinatorRequest{CoordinatorKeys: []string{m.group}}
+	response, err := request.RequestWith(ctx, m.client)
+	if err != nil {
+		return nil, err
+	}
+	found := response.Coordinators[0]
+	return m.client.Broker(int(found.NodeID)), kerr.ErrorForCode(found.ErrorCode)
 }
 
 // consume begins to read partitions at the committed offsets, or else at their start.
@@ -125,11 +136,11 @@ func (m *streamer) consume(ctx context.Context, partitions []int32) error {
 	return kerr.ErrorForCode(response.ErrorCode)
 }
 
-func (m *streamer) poll(ctx context.Context, most int) ([]*kgo.Record, error) {
+func (m *streamer) Poll(ctx context.Context, most int) ([]*kgo.Record, error) {
 	return pollRecords(ctx, m.client, most)
 }
 
-func (m *streamer) finish(ctx context.Context, records []*kgo.Record) error {
+func (m *streamer) Finish(ctx context.Context, records []*kgo.Record) error {
 	next := map[int32]int64{}
 	for _, r := range records {
 		next[r.Partition] = r.Offset + 1
@@ -153,7 +164,7 @@ func (m *streamer) finish(ctx context.Context, records []*kgo.Record) error {
 	return err
 }
 
-func (m *streamer) leave() {
+func (m *streamer) Leave() {
 	const leaving = -1
 	m.stopBeats()
 	m.epoch.Store(leaving)

@@ -1,4 +1,4 @@
-package shop
+package members
 
 import (
 	"context"
@@ -10,38 +10,48 @@ import (
 	"github.com/kscope/kscope/internal/group"
 )
 
-// member is a process in a group of any kind.
-type member interface {
-	// poll waits for records, and returns at most some.
-	poll(ctx context.Context, most int) ([]*kgo.Record, error)
-	// finish commits or acknowledges records.
-	finish(ctx context.Context, records []*kgo.Record) error
-	// leave leaves the group. The records that the member has not finished go to the next one.
-	leave()
+// Member is a process in a group of any kind.
+type Member interface {
+	// Poll waits for records, and returns at most some.
+	Poll(ctx context.Context, most int) ([]*kgo.Record, error)
+	// Finish commits or acknowledges records.
+	Finish(ctx context.Context, records []*kgo.Record) error
+	// Leave leaves the group. The records that the member has not finished go to the next one.
+	Leave()
 }
 
-// join returns a new member of a consumer's group. It sets hasJoined when the group has accepted the member.
-func (s *Shop) join(ctx context.Context, c *consumer, run int) (member, error) {
-	id := kgo.ClientID(s.clientID(c.group, run))
-	switch c.kind {
+// Config describes a member.
+type Config struct {
+	Kind         group.Kind
+	Group, Topic string
+	Batch        int // the records that a member of a share group acquires at a time
+	NewClient    func(...kgo.Opt) (*kgo.Client, error)
+	Joined       func() // is called when the group has accepted the member
+}
+
+// Join returns a new member.
+func Join(ctx context.Context, c Config) (Member, error) {
+	switch c.Kind {
 	case group.Streams:
-		return joinStreams(ctx, s.site, c, id)
+		return joinStreams(ctx, c)
 	case group.Share:
 		// In the strict mode, the member acquires no records before it polls.
-		client, err := s.site.newClient(id, kgo.ShareGroup(c.group), kgo.ConsumeTopics(c.topic),
-			kgo.ShareMaxRecords(int32(s.batch())), kgo.ShareMaxRecordsStrict())
+		client, err := c.NewClient(kgo.ShareGroup(c.Group), kgo.ConsumeTopics(c.Topic),
+			kgo.ShareMaxRecords(int32(c.Batch)), kgo.ShareMaxRecordsStrict())
 		if err != nil {
 			return nil, err
 		}
-		c.hasJoined.Store(awaitSharer(ctx, client, c.group))
+		if awaitSharer(ctx, client, c.Group) {
+			c.Joined()
+		}
 		return &sharer{client: client}, nil
 	}
-	options := []kgo.Opt{id, kgo.ConsumerGroup(c.group), kgo.ConsumeTopics(c.topic), kgo.DisableAutoCommit(),
-		kgo.OnPartitionsAssigned(func(context.Context, *kgo.Client, map[string][]int32) { c.hasJoined.Store(true) })}
-	if c.kind == group.Consumer {
+	options := []kgo.Opt{kgo.ConsumerGroup(c.Group), kgo.ConsumeTopics(c.Topic), kgo.DisableAutoCommit(),
+		kgo.OnPartitionsAssigned(func(context.Context, *kgo.Client, map[string][]int32) { c.Joined() })}
+	if c.Kind == group.Consumer {
 		options = append(options, kgo.ServerSideBalancer())
 	}
-	client, err := s.site.newClient(options...)
+	client, err := c.NewClient(options...)
 	return committer{client}, err
 }
 
@@ -53,15 +63,15 @@ func pollRecords(ctx context.Context, client *kgo.Client, most int) ([]*kgo.Reco
 // committer is a member of a classic group or a consumer group.
 type committer struct{ client *kgo.Client }
 
-func (m committer) poll(ctx context.Context, most int) ([]*kgo.Record, error) {
+func (m committer) Poll(ctx context.Context, most int) ([]*kgo.Record, error) {
 	return pollRecords(ctx, m.client, most)
 }
 
-func (m committer) finish(ctx context.Context, records []*kgo.Record) error {
+func (m committer) Finish(ctx context.Context, records []*kgo.Record) error {
 	return m.client.CommitRecords(kgo.PreCommitFnContext(ctx, withoutMetadata), records...)
 }
 
-func (m committer) leave() { m.client.Close() }
+func (m committer) Leave() { m.client.Close() }
 
 // withoutMetadata makes a commit like one of Java's consumer. franz-go adds the random id of the member, which would be in
 // the undo of seek.
@@ -84,7 +94,7 @@ type sharer struct {
 func awaitSharer(ctx context.Context, client *kgo.Client, name string) bool {
 	request := kmsg.NewPtrShareGroupDescribeRequest()
 	request.GroupIDs = []string{name}
-	for pace.Wait(ctx, orderEvery/5) == nil {
+	for pace.Wait(ctx, beatInterval/10) == nil {
 		response, err := request.RequestWith(ctx, client)
 		if err == nil && len(response.Groups) > 0 && len(response.Groups[0].Members) > 0 {
 			return true
@@ -93,13 +103,13 @@ func awaitSharer(ctx context.Context, client *kgo.Client, name string) bool {
 	return false
 }
 
-func (m *sharer) poll(ctx context.Context, most int) (_ []*kgo.Record, err error) {
+func (m *sharer) Poll(ctx context.Context, most int) (_ []*kgo.Record, err error) {
 	m.release()
 	m.polled, err = pollRecords(ctx, m.client, most)
 	return m.polled, err
 }
 
-func (m *sharer) finish(ctx context.Context, records []*kgo.Record) error {
+func (m *sharer) Finish(ctx context.Context, records []*kgo.Record) error {
 	for _, r := range records {
 		r.Ack(kgo.AckAccept)
 	}
@@ -114,7 +124,7 @@ func (m *sharer) release() {
 	}
 }
 
-func (m *sharer) leave() {
+func (m *sharer) Leave() {
 	m.release()
 	m.client.Close()
 }
