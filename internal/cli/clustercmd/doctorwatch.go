@@ -1,7 +1,6 @@
 package clustercmd
 
 import (
-	"bytes"
 	"context"
 	"errors"
 	"fmt"
@@ -184,7 +183,7 @@ func (l *findingLog) Round(r *traffic.Round, _ *traffic.Summary) error {
 	}
 	changes, _ := l.report.Changes()
 	if l.asJSON {
-		return l.writeJSON(changes, r.Ended)
+		return finding.WriteChanges(l.app.Out, changes, r.Ended)
 	}
 	if !l.app.IsLong() {
 		for _, item := range l.report.News() {
@@ -223,20 +222,4 @@ func (l *findingLog) writeLong(changes []finding.Change, now time.Time) error {
 		l.printer.Incidents(begun)
 	}
 	return l.printer.Flush()
-}
-
-// writeJSON writes the object of each finding with four more members.
-func (l *findingLog) writeJSON(changes []finding.Change, at time.Time) error {
-	for _, c := range changes {
-		var object bytes.Buffer
-		if err := env.WriteJSON(&object, c.JSON()); err != nil {
-			return err
-		}
-		_, err := fmt.Fprintf(l.app.Out, `{"event":%q,"time":%q,"id":%d,"incident":%d,%s`,
-			c.Event, at.UTC().Format(time.RFC3339Nano), c.Number, c.Of.ID, object.Bytes()[1:])
-		if err != nil {
-			return err
-		}
-	}
-	return nil
 }

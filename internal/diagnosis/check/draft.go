@@ -38,6 +38,7 @@ type Draft struct {
 	Commands      finding.Commands
 	Writes        []string
 	Records       int64
+	RecordsBound  prose.Bound
 	Offsets       []finding.Range
 	Unchecked     []finding.Unchecked
 	Count         int64

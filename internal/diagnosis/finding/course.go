@@ -12,17 +12,22 @@ import (
 // Course is the life of an incident. Outputs only copy it.
 type Course struct {
 	Onset time.Time // zero if the incident has no time
-	// IsOlder reports that it can have begun before Onset.
-	IsOlder bool
+	// IsOlder reports that it can have begun before Onset, and IsEstimate that Onset is from a poll, or from the rate of a decline.
+	IsOlder, IsEstimate bool
 	// End is zero while it goes on. Seen is the time up to which kscope has looked.
-	End, Seen time.Time
-	Peak      Peak  // of all groups and topics that it has harmed
-	Lost      int64 // the records that were lost, skipped or repeated
-	EndedBy   Ending
+	End, Seen  time.Time
+	IsEndRough bool  // End is the time of a poll before or after it
+	IsPeakLow  bool  // the true Peak can be higher
+	Peak       Peak  // of all groups and topics that it has harmed
+	Lost       int64 // the records that were lost, skipped or repeated
+	LostBound  prose.Bound
+	EndedBy    Ending
 	// HasMarkers reports that the lag of Peak includes the markers of transactions, which are no records.
 	HasMarkers bool
 	// History is its time in the history of a cluster, or zero without one.
 	History Period
+	// Recorded is the end of that history. Later times are those of polls.
+	Recorded time.Time
 	// Prelude is the past headline of another state with which it has begun there, or "".
 	Prelude string
 }
@@ -38,11 +43,12 @@ func (c *Course) HasHistory() bool { return !c.History.Start.IsZero() }
 
 // peakText returns a clause about the peak.
 func (c *Course) peakText() string {
-	wait := prose.Duration(c.Peak.Wait)
+	unit := "record"
 	if c.HasMarkers {
-		return "the lag reached " + prose.Number(int(c.Peak.Lag)) + ", and records waited for up to " + wait
+		unit = "offset"
 	}
-	return "up to " + prose.Count(int(c.Peak.Lag), "record") + " waited, for up to " + wait
+	// The true peak can be higher, so "up to" would be false.
+	return "the lag reached " + prose.Count(int(c.Peak.Lag), unit) + " and " + prose.Duration(c.Peak.Wait)
 }
 
 // Until returns the end of the incident, or else the last time at which it was seen.
@@ -61,12 +67,20 @@ func (c *Course) Length() time.Duration {
 	return max(c.Until().Sub(c.Onset), 0)
 }
 
+// OnsetBound returns how Onset relates to the true beginning.
+func (c *Course) OnsetBound() prose.Bound {
+	return cmp.Or(prose.Upper.If(c.IsOlder), prose.Rough.If(c.IsEstimate))
+}
+
+// EndBound returns how End relates to the true end.
+func (c *Course) EndBound() prose.Bound { return prose.Rough.If(c.IsEndRough) }
+
 // OnsetText returns the beginning of the incident with its bound.
-func (c *Course) OnsetText() string { return prose.Upper.If(c.IsOlder).Moment(c.Clock(c.Onset)) }
+func (c *Course) OnsetText() string { return c.OnsetBound().Moment(c.Clock(c.Onset)) }
 
 // LengthText returns its length with its bound.
 func (c *Course) LengthText() string {
-	return prose.Lower.If(c.IsOlder).Amount(prose.Duration(c.Length()))
+	return prose.Between(c.OnsetBound(), c.EndBound()).Amount(prose.Duration(c.Length()))
 }
 
 // Clock formats a time of the incident. It has the date unless that is the one of Seen.
@@ -77,17 +91,24 @@ func (c Course) MarshalJSON() ([]byte, error) {
 	const precision = time.Millisecond
 	moment := func(t time.Time) time.Time { return t.UTC().Round(precision) }
 	return json.Marshal(struct {
-		Onset       time.Time  `json:"onset,omitzero"`
-		IsOlder     bool       `json:"onsetIsUpperBound,omitzero"`
-		End         time.Time  `json:"end,omitzero"`
-		IsRough     bool       `json:"endIsApproximate,omitzero"`
-		PeakLag     int64      `json:"peakLag,omitzero"`
-		LongestWait float64    `json:"longestWaitSeconds,omitzero"`
-		Lost        int64      `json:"records,omitzero"`
+		Onset       time.Time `json:"onset,omitzero"`
+		IsOlder     bool      `json:"onsetIsUpperBound,omitzero"`
+		IsEstimate  bool      `json:"onsetIsApproximate,omitzero"`
+		End         time.Time `json:"end,omitzero"`
+		IsRough     bool      `json:"endIsApproximate,omitzero"`
+		PeakLag     int64     `json:"peakLag,omitzero"`
+		LongestWait float64   `json:"longestWaitSeconds,omitzero"`
+		IsPeakLow   bool      `json:"peakIsLowerBound,omitzero"`
+		Lost        int64     `json:"records,omitzero"`
+		boundOfRecords
 		EndedBy     EndingKind `json:"endedBy,omitzero"`
+		EndedAt     time.Time  `json:"endedAt,omitzero"`
+		Skipped     int64      `json:"skipped,omitzero"`
+		SkippedMost bool       `json:"skippedIsUpperBound,omitzero"`
 	}{
-		moment(c.Onset), c.IsOlder, moment(c.End), c.EndedBy.IsRough,
-		c.Peak.Lag, c.Peak.Wait.Round(precision).Seconds(), c.Lost, c.EndedBy.Kind,
+		moment(c.Onset), c.IsOlder, c.OnsetBound() == prose.Rough, moment(c.End), c.IsEndRough,
+		c.Peak.Lag, c.Peak.Wait.Round(precision).Seconds(), c.IsPeakLow, c.Lost, newBoundOfRecords(c.LostBound), c.EndedBy.Kind, moment(c.EndedBy.At), c.EndedBy.Skipped,
+		c.EndedBy.SkippedBound == prose.Upper,
 	})
 }
 
@@ -133,10 +154,11 @@ func (all Peaks) Total() (sum Peak) {
 
 // Ending is what has changed at the end of an incident. The zero value is an unknown one.
 type Ending struct {
-	Kind    EndingKind
-	At      time.Time
-	IsRough bool  // At is the time of a poll before or after it
-	Skipped int64 // the records that OffsetMoved has passed
+	Kind         EndingKind
+	At           time.Time
+	IsRough      bool  // At is the time of a poll before or after it
+	Skipped      int64 // the records that OffsetMoved has passed
+	SkippedBound prose.Bound
 	// Resumed is the word for what CommitsResumed is about; "commits" if it is empty.
 	Resumed string
 }
@@ -164,7 +186,7 @@ func (c *Course) EndText() string {
 	case ConsumerJoined:
 		return "a consumer joined at " + at
 	case OffsetMoved:
-		return "its offset was moved at " + at + ", which skipped " + prose.Count(int(c.EndedBy.Skipped), "record")
+		return "its offset was moved at " + at + ", which skipped " + c.EndedBy.SkippedBound.Amount(prose.Count(int(c.EndedBy.Skipped), "record"))
 	case RecordGivenUp:
 		return "the record was given up at " + at
 	case CommitsResumed:

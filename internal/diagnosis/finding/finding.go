@@ -105,8 +105,9 @@ type Finding struct {
 	Flow   Flow
 	Extent Extent
 	// Records is the number of records that are damaged, or 0 if that is unknown.
-	Records int64
-	Offsets []Range // of the first ones, in the topic of the subject
+	Records      int64
+	RecordsBound prose.Bound
+	Offsets      []Range // of the first ones, in the topic of the subject
 	// Unchecked are the checks that the problem has prevented.
 	Unchecked []Unchecked
 
@@ -147,6 +148,8 @@ type Flow struct {
 	// IsState reports that the finding is the state of a flow. Such findings continue each other whatever their rules, so
 	// that one fault is one alert while its explanation changes.
 	IsState bool
+	// IsStanding reports a state in which its offsets do not move.
+	IsStanding bool
 	// IsAftermath reports a state that can be what is left of a stop, which then explains the incident better.
 	IsAftermath bool
 	// IsHalt reports that a whole flow has stopped at the onset of the finding, without a known cause.

@@ -1,13 +1,16 @@
 package finding
 
 import (
+	"bytes"
 	"encoding/json"
+	"fmt"
 	"io"
 	"strings"
 	"time"
 
 	"github.com/kscope/kscope/internal/diagnosis/cause/risk"
 	"github.com/kscope/kscope/internal/diagnosis/chronicle"
+	"github.com/kscope/kscope/internal/text/prose"
 )
 
 // Row is a finding for an output that cannot have a tree: a line of JSON, a row of a table, or a series of a metric.
@@ -31,6 +34,16 @@ func (r Row) Triage() Triage { return r.Of.TriageOf(r.Finding) }
 
 // Alone returns its incident as far as the finding shows it.
 func (r Row) Alone() *Incident { return r.Of.Only(r.Finding) }
+
+// boundOfRecords has the members that follow a number of records.
+type boundOfRecords struct {
+	IsUpper bool `json:"recordsIsUpperBound,omitzero"`
+	IsLower bool `json:"recordsIsLowerBound,omitzero"`
+}
+
+func newBoundOfRecords(b prose.Bound) boundOfRecords {
+	return boundOfRecords{b == prose.Upper, b == prose.Lower}
+}
 
 // JSON returns the value that represents a finding in JSON.
 func (r Row) JSON() any {
@@ -79,11 +92,12 @@ func (r Row) JSON() any {
 		Line      int              `json:"line,omitzero"`
 		Course    Course           `json:"course,omitzero"`
 		History   []chronicle.Line `json:"history,omitempty"`
+		boundOfRecords
 	}{
 		f.Count, exchanges, strings.TrimSpace(f.Evidence.String() + " " + f.Excerpt.Text), f.WholeRemedy(), f.Rule, f.Severity.String(), f.Text,
 		f.Subject, f.Cause, f.EffectOf(), f.First.UTC(), f.Last.UTC(), f.Kind.String(), f.Records, f.Offsets, f.AllCommands(),
 		f.Unchecked, f.Risky, f.Offset, f.Excerpt.Text, t.State, t.Reason, t.Folded && !f.Explains,
-		f.Extent, f.Accepted, period, f.Explains, f.Log.Place(), f.Writes, f.Line, r.Of.Course, history,
+		f.Extent, f.Accepted, period, f.Explains, f.Log.Place(), f.Writes, f.Line, r.Of.Course, history, newBoundOfRecords(f.RecordsBound),
 	}
 }
 
@@ -93,6 +107,25 @@ func WriteJSON(w io.Writer, all Incidents) error {
 	e.SetEscapeHTML(false)
 	for _, r := range all.Rows() {
 		if err := e.Encode(r.JSON()); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// WriteChanges writes the object of each finding with four more members, for the round of a watch that has ended at a time.
+func WriteChanges(w io.Writer, changes []Change, at time.Time) error {
+	var object bytes.Buffer
+	e := json.NewEncoder(&object)
+	e.SetEscapeHTML(false)
+	for _, c := range changes {
+		object.Reset()
+		if err := e.Encode(c.JSON()); err != nil {
+			return err
+		}
+		_, err := fmt.Fprintf(w, `{"event":%q,"time":%q,"id":%d,"incident":%d,%s`,
+			c.Event, at.UTC().Format(time.RFC3339Nano), c.Number, c.Of.ID, object.Bytes()[1:])
+		if err != nil {
 			return err
 		}
 	}

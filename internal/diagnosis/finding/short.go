@@ -147,7 +147,7 @@ func linesOf(sentences ...string) int {
 // times returns a sentence about the time of an incident that is over or has a history, or else nothing.
 func (in *telling) times() []string {
 	c := &in.Course
-	from, to := c.OnsetText(), c.Clock(c.End)
+	from, to := c.OnsetText(), c.EndBound().Moment(c.Clock(c.End))
 	switch {
 	case c.IsZero(), c.End.IsZero() && (in.lead.IsTimed || !c.HasHistory()):
 		return nil

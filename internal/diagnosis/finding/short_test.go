@@ -127,7 +127,7 @@ func TestWhatIsOverHasAnEndingAndNoFix(t *testing.T) {
 	c.EndedBy = finding.Ending{Kind: finding.OffsetMoved, At: c.End, Skipped: 1}
 	const want = `warning: billing was stuck, for 180 s  [stalled]
   It stood at 7.
-  From 12:00:00 to 12:03:00, up to 370 records waited, for up to 179 s.
+  From 12:00:00 to 12:03:00, the lag reached 370 records and 179 s.
   Ended by: its offset was moved at 12:03:00, which skipped 1 record.
   Look  kscope records prod orders/0@7
 `
@@ -157,7 +157,7 @@ func TestPeakWithMarkersIsNoNumberOfRecords(t *testing.T) {
 	all := afterFiveMinutes(f)
 	c := &all[0].Course
 	c.End, c.Peak, c.HasMarkers = noon.Add(3*time.Minute), finding.Peak{Lag: 3, Wait: 179 * time.Second}, true
-	if got := shortOf(t, all); !strings.Contains(got, "the lag reached 3, and records waited") {
+	if got := shortOf(t, all); !strings.Contains(got, "the lag reached 3 offsets and") {
 		t.Errorf("got\n%s", got)
 	}
 }

@@ -13,8 +13,8 @@ type Span struct {
 	// Onset is the beginning of the problem, which can be before or after First.
 	Onset time.Time
 	Basis Basis // of Onset
-	// IsOlder reports that it can have begun before Onset.
-	IsOlder bool
+	// IsOlder reports that it can have begun before Onset, and IsEstimate that Onset is from a poll, or from the rate of a decline.
+	IsOlder, IsEstimate bool
 	// IsOver reports that it has ended, which it can do before its incident.
 	IsOver bool
 	// End is the last evidence if the last round of a cluster has added none, and otherwise zero.

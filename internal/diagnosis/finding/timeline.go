@@ -42,10 +42,11 @@ func (o *Overview) Timeline() (all []Dated, more int) {
 // Times returns a text such as "12:00:03 to 12:04:10" or "12:00:03, ongoing".
 func (in *Incident) Times(clock func(time.Time) string) string {
 	c := &in.Course
+	from := c.OnsetBound().Moment(clock(c.Onset))
 	if c.End.IsZero() {
-		return clock(c.Onset) + ", ongoing"
+		return from + ", ongoing"
 	}
-	return clock(c.Onset) + " to " + clock(c.End)
+	return from + " to " + c.EndBound().Moment(clock(c.End))
 }
 
 // timeline returns the arguments of list for the incidents with their times.

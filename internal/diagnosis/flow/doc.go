@@ -36,11 +36,12 @@
 //
 // The arrival of a record is the time at which a source first saw it. Its timestamp only counts if that is within the
 // time since the point before, or if the record is older than the first point. The onset of a decline is an estimate
-// from its rate.
+// from its rate. That of a stop is marked as a bound if the points leave more than a commit interval open.
 //
 // # Stops
 //
-// A pause becomes usual after such pauses have ended twice. Where nothing dates the records, the time between two commits
+// A pause becomes usual after such pauses have ended twice, if they take much of the time even without one of them.
+// Where nothing dates the records, the time between two commits
 // stands in for a pause, until measured ones have shown that it does not recur. These long pauses are no stop:
 //
 //   - A partition waits while its consumer works off a backlog in another one, until that has had a second turn.

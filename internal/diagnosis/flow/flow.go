@@ -18,6 +18,7 @@ type Flow struct {
 	// floor is the constant delay that it has had from the first point on, or 0. It is at rest at that delay.
 	floor      time.Duration
 	stop       *Stop
+	resumed    span // the pause that Resumed has ended
 	pace       pace
 	reachesEnd bool // a commit has left no lag
 	// passesMarkers reports that a commit has left no lag during a silence. So the reader leaves no markers, if there are any.
@@ -77,6 +78,14 @@ func (f *Flow) ForgetTimestamps() {
 // LastMove returns the time of the last point that shows progress.
 func (f *Flow) LastMove() time.Time { return time.Unix(0, f.last) }
 
+// Resumed returns the time of the last point that has ended a pause in which the reader had missed a commit, or zero.
+func (f *Flow) Resumed() (none time.Time) {
+	if f.resumed.to == 0 {
+		return none
+	}
+	return time.Unix(0, f.resumed.to)
+}
+
 // Recall replaces what the flow has seen by a replay of its history, unless that begins later. The function returns the
 // track of the replay for a partition, or nil.
 func (f *Flow) Recall(replay *Flow, pastOf func(*Track) *Track) bool {
@@ -85,6 +94,9 @@ func (f *Flow) Recall(replay *Flow, pastOf func(*Track) *Track) bool {
 	}
 	f.first, f.last = replay.first, max(f.last, replay.last)
 	f.reachesEnd = f.reachesEnd || replay.reachesEnd
+	if replay.resumed.to > f.resumed.to {
+		f.resumed = replay.resumed
+	}
 	f.pauses, f.backlogs, f.lulls, f.stop = replay.pauses, replay.backlogs, replay.lulls, nil
 	hasCourse := len(replay.course.samples) > 0
 	if hasCourse {

@@ -47,8 +47,11 @@ func newJudge(f *Flow, p *Present, tolerance Tolerance) *judge {
 		j.patience *= Patience
 	}
 	if p.Hindsight != nil {
-		// A single long pause is no habit in hindsight either.
-		once := j.habits.pauses.once
+		// A single long pause is no habit in hindsight either. The rest of the history can show that it was not the first of a job.
+		once := min(j.habits.pauses.once, p.Hindsight.pauses.once)
+		if p.Hindsight.pauses.isTwice {
+			once = 0
+		}
 		j.habits = *p.Hindsight
 		j.habits.pauses.once = once
 	}
@@ -60,7 +63,7 @@ func newJudge(f *Flow, p *Present, tolerance Tolerance) *judge {
 			j.Limit = min(j.Limit, j.Tolerance.Wait)
 		}
 	}
-	j.Peak = f.peakOf(p, j.Wait)
+	j.Peak = f.peakOf(p)
 	return j
 }
 

@@ -29,7 +29,7 @@ const (
 	floorPercent = 125
 	// leastRecurrences make a wait a habit. A single one can be an outage.
 	leastRecurrences = 2
-	// typicalShare of the time is what the pauses of a rhythm take, divided by their number.
+	// typicalShare of the time is what the pauses of a rhythm take, divided by the number of its repetitions.
 	typicalShare = 0.5
 	// longestRun is the time of work after which a reader is no periodic job, if its earlier past is unknown.
 	longestRun = 15 * time.Minute

@@ -50,11 +50,37 @@ func (j *judge) measure() {
 	if j.habits.lull > j.Usual && longest.isLull(span{since, j.Now.UnixNano()}) {
 		j.Usual, j.Limit = j.habits.lull, max(j.Limit, overdue(j.habits.lull))
 	}
-	j.Since = time.Unix(0, longest.onset(since, j.habits.floor))
-	j.IsOlder = longest.isCutAt(since, j.habits.floor)
+	j.date(longest, since)
 	if last := time.Unix(0, j.last); longest.isQueued && !hadStopped && j.standsAsWhole() && last.After(j.Since) {
-		j.Since, j.IsOlder = last, false // until then, it has only waited for its turn
+		j.Since, j.IsOlder, j.IsCut = last, false, false // until then, it has only waited for its turn
 	}
+}
+
+// date sets the onset of the pause of a track that is certain from a time on, with its bound.
+func (j *judge) date(t *Track, certain int64) {
+	floor := j.habits.floor
+	// A partition whose last commit only a later poll has seen can have been the first to stop.
+	for i := range j.Heads {
+		h := &j.Heads[i]
+		if h.Waiting <= 0 || 2*j.Pauses[i] < j.Pause {
+			continue
+		}
+		if from := j.standsSince(h); h.Track.onset(from, floor) < t.onset(certain, floor) {
+			t, certain = h.Track, from
+		}
+	}
+	onset := t.onset(certain, floor)
+	blur := span{t.earliestOnset(), onset}.length()
+	// A consumer fails between two commits, so no onset is more exact than its pauses. Lookups overstate these.
+	if t.log.arrival(t.unread).isKnown && floor == 0 {
+		blur -= min(j.Usual, j.longestInterval())
+	}
+	j.IsCut = t.isCutAt(certain, floor)
+	j.IsOlder = j.IsCut || blur > slack
+	if j.IsOlder {
+		onset = certain
+	}
+	j.Since = time.Unix(0, onset)
 }
 
 // isCutAt reports whether a pause begins at a time only because no earlier point is known. The first commit in a history
@@ -62,6 +88,17 @@ func (j *judge) measure() {
 func (t *Track) isCutAt(since int64, floor time.Duration) bool {
 	isFirstPoint := t.moved == t.seated.at && since == t.moved
 	return isFirstPoint && t.arrival(t.unread).latest+int64(floor+slack) < since
+}
+
+// earliestOnset returns the earliest time from which a record can have waited at the offset, or 0 if no point limits that.
+func (t *Track) earliestOnset() (at int64) {
+	if a := t.arrival(t.unread); a.isKnown {
+		at = a.earliest
+	}
+	if t.moved > t.seated.at && t.beforeSet == 0 { // the first point can repeat an older offset
+		at = max(at, t.moved-int64(max(t.blur, t.unseen)))
+	}
+	return at
 }
 
 // standsAsWhole reports whether no partition has moved for much of the present pause.

@@ -27,15 +27,27 @@ func (t *Track) waitedBefore(pause time.Duration) time.Duration {
 	if t.isBehind {
 		most += t.delay
 	}
-	wait, _ := t.Wait(t.offset, time.Unix(0, t.confirmed))
-	return min(wait, most)
+	return min(t.leastWait(t.offset, t.confirmed), most)
 }
 
-// peakOf returns the worst of a flow since it has last kept up, given the figures of the present.
-func (f *Flow) peakOf(p *Present, wait time.Duration) Peak {
-	now := Peak{Wait: wait}
+// leastWait is like Wait, but does not guess between lookups by time, which can be minutes apart.
+func (t *Track) leastWait(offset, at int64) time.Duration {
+	offset = max(offset, t.unread)
+	a := t.arrival(offset)
+	if t.log.arrival(offset).isKnown {
+		return time.Duration(max(at-a.likely, 0))
+	}
+	return time.Duration(max(at-a.latest, 0))
+}
+
+// peakOf returns the worst of a flow since it has last kept up, including the present.
+func (f *Flow) peakOf(p *Present) Peak {
+	var now Peak
 	for _, h := range p.Heads {
 		now.Lag += h.Lag
+		if h.Waiting > 0 {
+			now.Wait = max(now.Wait, h.Track.leastWait(h.Offset, h.Seen.UnixNano()))
+		}
 	}
 	return now.Max(f.course.worst)
 }

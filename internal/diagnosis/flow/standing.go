@@ -43,8 +43,9 @@ type Standing struct {
 	Lacks Lack
 	// Since is the onset of a stop or a decline, or the last activity of a reader that is gone.
 	Since time.Time
-	// IsOlder reports that a pause reaches back to the first point of its track, so that it can have begun before Since.
-	IsOlder bool
+	// IsOlder reports that the points do not show the onset, so that it can be well before Since. IsCut reports that the
+	// reason is a pause that reaches back to the first point of its track.
+	IsOlder, IsCut bool
 	// Until is the expected end of catching up, or the time at which the state will be known.
 	Until time.Time
 

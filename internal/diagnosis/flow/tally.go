@@ -102,6 +102,8 @@ type rhythm struct {
 	isKnown bool
 	// once is a longer pause that has taken most of the time, so that it may be the first of a job. It is 0 without one.
 	once time.Duration
+	// isTwice reports that there was a second one, and that the two are still no habit.
+	isTwice bool
 }
 
 // rhythm returns the habit among pauses. Two outages in a night are none: the rarer a pause is, the more of the time
@@ -113,16 +115,17 @@ func (t *tally) rhythm() (r rhythm) {
 			continue
 		}
 		count += c.count
-		share := 1.0
-		if total > 0 {
-			share = t.weightFrom(c.longest/2) / total
+		share, others := 1.0, 1.0
+		if weight := t.weightFrom(c.longest / 2); weight < total {
+			one := weight / float64(count) // it can be an outage, so the others must be typical without it
+			share, others = weight/total, (weight-one)/(total-one)
 		}
-		if count >= leastRecurrences && float64(count)*share >= typicalShare {
+		if count >= leastRecurrences && float64(count-1)*others >= typicalShare {
 			r.usual, r.isKnown = c.longest, true
 			return r
 		}
-		if count == 1 && share > typicalShare {
-			r.once = c.longest
+		if count <= leastRecurrences && share > typicalShare {
+			r.once, r.isTwice = max(r.once, c.longest), count > 1
 		}
 	}
 	return r

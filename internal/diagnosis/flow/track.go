@@ -109,7 +109,9 @@ func (t *Track) keepNext(timestamp time.Time, lastSeen int64) {
 		return
 	}
 	// A timestamp is more exact than the round that has found its record, unless it is the time of an earlier event.
-	if written := timestamp.UnixNano(); !timestamp.IsZero() && written > lastSeen && written < a.latest {
+	written := timestamp.UnixNano()
+	isPossible := written > min(lastSeen, a.earliest) && written < a.latest
+	if !timestamp.IsZero() && isPossible {
 		a.earliest, a.likely, a.latest = written, written, written
 	}
 	t.next = nextRecord{t.unread, a}

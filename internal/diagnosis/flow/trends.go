@@ -71,6 +71,7 @@ func (j *judge) fallsBehind(part stretch, isLevel bool) Standing {
 	t.ReadBefore = j.pace.perSecond()
 	s := j.in(FallsBehind, time.Unix(0, j.onsetOf(part, &t)))
 	s.Trend, s.Parts = t, j.parts(isBehind)
+	s.IsOlder, s.IsCut = !j.course.opening.isRest, false // otherwise it was behind at its first point
 	s.IsOverdue = j.Wait+j.outlook(&t) > j.Tolerance.Wait
 	return s
 }

@@ -11,6 +11,7 @@ import (
 	"github.com/kscope/kscope/internal/diagnosis/model"
 	"github.com/kscope/kscope/internal/diagnosis/signs"
 	"github.com/kscope/kscope/internal/diagnosis/words"
+	"github.com/kscope/kscope/internal/text/prose"
 )
 
 // Conclude completes the course of each incident, and puts those that are over into the past tense. It is the last step
@@ -23,13 +24,31 @@ func Conclude(q *check.Pass, all finding.Incidents) {
 		if in.IsOver() {
 			conclude(q, in, cmp.Or(c.History.End, lastSign(in)))
 		}
+		c.IsPeakLow = missesPeak(q, in)
 	}
 }
 
 // Close concludes an incident that a watch no longer finds. It has the course up to that.
 func Close(q *check.Pass, in *finding.Incident, end time.Time) {
+	if lead := in.Lead(); lead.Flow.IsStanding {
+		// The backlog of a stop can have kept its incident open.
+		if at := resumedAt(q, lead); at.After(lead.Last) && at.Before(end) {
+			end = at
+		}
+	}
 	in.Triage, in.Course.Seen = in.Triage.OverAt(end), q.Now
 	conclude(q, in, end)
+	in.Course.IsPeakLow = missesPeak(q, in)
+}
+
+// missesPeak reports whether the lag of an incident can have been higher between the points of its flows. Only that of a
+// stop that goes on is highest now.
+func missesPeak(q *check.Pass, in *finding.Incident) bool {
+	c := &in.Course
+	hasMoved := func(f *finding.Finding) bool {
+		return f.Flow.Peaks != nil && (!f.Flow.IsStanding || resumedAt(q, f).After(c.Onset))
+	}
+	return c.Peak.Lag > 0 && (c.IsOlder || in.IsOver() || in.Has(hasMoved))
 }
 
 func conclude(q *check.Pass, in *finding.Incident, end time.Time) {
@@ -38,7 +57,9 @@ func conclude(q *check.Pass, in *finding.Incident, end time.Time) {
 	c.EndedBy = endingOf(q, in)
 	// Only a history has the time of the end itself, and none has that of a broker.
 	isOfPoll := !c.HasHistory() && c.EndedBy.At.Equal(c.End) || c.EndedBy.Kind == finding.BrokerReturned
-	c.EndedBy.IsRough = q.Asked && isOfPoll
+	isOfFlow := in.Has(func(f *finding.Finding) bool { return f.Flow.IsState })
+	c.IsEndRough = q.Asked && (isOfPoll || isOfFlow && c.End.After(c.Recorded))
+	c.EndedBy.IsRough = q.Asked && (isOfPoll || isOfFlow && c.EndedBy.At.After(c.Recorded))
 	for f := range in.All() {
 		f.IsOver = true
 		f.PutInPast()
@@ -65,13 +86,14 @@ func measure(in *finding.Incident) {
 		return // it is about configs
 	}
 	c, peaks := &in.Course, finding.Peaks(nil)
+	wasOlder := c.IsOlder // than its history shows
 	for _, f := range matters(in) {
 		peaks = peaks.With(f.Flow.Peaks)
 		if f.Kind == finding.Damage {
-			c.Lost += f.Records
+			c.Lost, c.LostBound = c.Lost+f.Records, c.LostBound.Plus(f.RecordsBound)
 		}
 		if c.Onset.IsZero() || !f.Onset.IsZero() && f.Onset.Before(c.Onset) {
-			c.Onset, c.IsOlder = f.Onset, f.IsOlder
+			c.Onset, c.IsOlder, c.IsEstimate = f.Onset, f.IsOlder, f.IsEstimate
 		}
 	}
 	// The table of groups has the onset that the judge gives, and a history knows more.
@@ -81,9 +103,13 @@ func measure(in *finding.Incident) {
 		lead = cmp.Or(in.Find(func(f *finding.Finding) bool { return f.Flow.IsState && f.Subject.Group == group }), lead)
 	}
 	if lead.Basis == finding.ByJudge {
-		c.Onset, c.IsOlder = lead.Onset, lead.IsOlder
+		c.Onset, c.IsOlder, c.IsEstimate = lead.Onset, lead.IsOlder, lead.IsEstimate
 	}
-	c.Onset, c.Peak = cmp.Or(c.History.Start, c.Onset), peaks.Total()
+	if c.HasHistory() {
+		isOfLead := c.History.Start.Equal(c.Onset)
+		c.Onset, c.IsOlder = c.History.Start, wasOlder || isOfLead && c.IsOlder
+	}
+	c.Peak = peaks.Total()
 }
 
 // hasMarkers reports whether a topic in the peaks of an incident is known to get transactions.
@@ -99,7 +125,7 @@ func endingOf(q *check.Pass, in *finding.Incident) (none finding.Ending) {
 		return none // the model is that of the first cluster
 	}
 	if repair := in.Find(func(f *finding.Finding) bool { return f.IsRepair && f != root }); repair != nil {
-		return finding.Ending{Kind: finding.OffsetMoved, At: repair.Last, Skipped: repair.Records}
+		return finding.Ending{Kind: finding.OffsetMoved, At: repair.Last, Skipped: repair.Records, SkippedBound: repair.RecordsBound}
 	}
 	if slices.Contains(nodeOutages, root.Rule) {
 		return returnOf(q, root, c.End)
@@ -143,6 +169,7 @@ func moveOf(all []*signs.Standing, c *finding.Course) finding.Ending {
 				isDuring := x.At.After(c.Onset) && !x.At.After(c.End)
 				if isDuring && x.IsSet && x.To > x.From {
 					e.At, e.Skipped = model.Later(e.At, x.At), e.Skipped+x.Skipped()
+					e.SkippedBound = e.SkippedBound.Plus(prose.Upper.If(x.IsBound))
 				}
 			}
 		}
@@ -195,6 +222,9 @@ func recoveryOf(q *check.Pass, f *finding.Finding, c *finding.Course) (none find
 func joinOf(q *check.Pass, f *finding.Finding, c *finding.Course) (joined time.Time) {
 	for _, s := range flowsOf(q, f) {
 		for _, t := range s.Group.TakeoversAt(c.End, s.Cursors) {
+			if c.End.After(c.Recorded) && !t.Joined.After(c.End) {
+				t.Committed = model.Earlier(t.Committed, c.End) // polls only show the last commit
+			}
 			isDuring := t.Topic == s.Topic && t.Joined.After(c.Onset) && t.Joined.Sub(c.End) <= recoveryTime
 			// A member that has stood still itself, or has got a partition that moved anyway, has not helped.
 			isPrompt := t.Committed.Sub(t.Joined) <= recoveryTime && t.Committed.Sub(c.End).Abs() <= recoveryTime

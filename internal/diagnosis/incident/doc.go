@@ -43,6 +43,8 @@
 // highest peak. It also gives a move of offsets to the stop that it has repaired. [Conclude] makes the course of the
 // incident of these, and adds how the incident has ended.
 //
+// The offsets alone end a stop: it is over at the commit that follows it, whatever backlog or rejoining is left.
+//
 // [Accept] makes the incidents usual that the user has allowed, or that a Baseline has in much the same size.
 //
 // # Baselines

@@ -67,7 +67,10 @@ func withoutAftermath(in []*episode) []*episode {
 		return head.Flow.IsState && isOfGroup && e.isOver()
 	}
 	for _, e := range lists.Where(in[1:], isAftermath) {
-		head.Flow.Peaks, head.Last = head.Flow.Peaks.With(e.Flow.Peaks), model.Later(head.Last, e.Last)
+		head.Flow.Peaks = head.Flow.Peaks.With(e.Flow.Peaks)
+		if e.Flow.IsStanding || !head.Flow.IsStanding { // a backlog does not prolong a stop
+			head.Last = model.Later(head.Last, e.Last)
+		}
 	}
 	return append(in[:1], slices.DeleteFunc(in[1:], isAftermath)...)
 }
@@ -218,14 +221,16 @@ func (s *Store) addHistory(in *finding.Incident) {
 	t.Folded = t.Folded && isMinor
 	isUsual := t.State == finding.Usual && isMinor
 	isDoubt := t.Folded && !root.isReplayed // its reason says when kscope will know
+	isOlder := beginsEarlier(all, p.From) || p.From.Equal(all[i].history.From)
 	if !isUsual && !isDoubt {
-		t.State, t.Reason = courseIn(p, all[i].history, goesOn, beginsEarlier(all, p.From))
+		t.State, t.Reason = courseIn(p, all[i].history, goesOn, isOlder)
 	}
 	if t.State == finding.Over && root.Flow.IsState && isMinor {
 		t.Folded, t.Label = true, "Groups that were behind for a while, as after a deployment or a burst"
 	}
 	in.SetTriage(t)
-	in.Course.History.Start = p.From.UTC()
+	in.Course.History.Start, in.Course.Recorded = p.From.UTC(), all[i].history.To
+	in.Course.IsOlder = isOlder
 	if !goesOn || isUsual {
 		in.Course.History.End = p.To.UTC()
 	}
@@ -256,7 +261,6 @@ func beginsEarlier(in []*episode, from time.Time) bool {
 // courseIn returns the state of an incident in a history, with its reason.
 func courseIn(p, history model.Period, goesOn, isOlder bool) (finding.State, string) {
 	now := model.Later(history.To, p.To)
-	isOlder = isOlder || !p.From.After(history.From)
 	from, to := prose.Upper.If(isOlder).Moment(words.ClockBefore(p.From, now)), words.ClockBefore(p.To, now)
 	switch {
 	case goesOn:

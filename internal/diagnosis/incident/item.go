@@ -2,6 +2,7 @@ package incident
 
 import (
 	"cmp"
+	"slices"
 	"time"
 
 	"github.com/kscope/kscope/internal/diagnosis/check"
@@ -49,7 +50,7 @@ func (f *item) finding(q *check.Pass) *finding.Finding {
 		Rule: f.Rule.Name, Title: f.Title, Cause: f.Cause, Kind: f.Kind, Severity: f.Severity, Why: f.why,
 		Explains: f.explains, IsRepair: f.IsRepair,
 		Subject: f.Subject, Offset: f.Offset, Blocks: f.Blocks, Keys: f.Keys, Span: f.span(q), Extent: f.extent(),
-		Records: f.Records, Offsets: f.Offsets, Unchecked: f.Unchecked,
+		Records: f.Records, RecordsBound: f.RecordsBound, Offsets: f.Offsets, Unchecked: f.Unchecked,
 		Evidence: f.Evidence, Excerpt: finding.Excerpt{Text: f.Excerpt}, Count: f.Count, Exchanges: f.Exchanges,
 		Steps: f.Steps, Commands: f.Commands, Writes: f.Writes, Move: f.Move,
 	}
@@ -57,6 +58,7 @@ func (f *item) finding(q *check.Pass) *finding.Finding {
 	out.Because = cmp.Or(finding.Tenses(f.Because), f.Clause)
 	out.NamesCause, out.IsTimed, out.Leads = f.NamesCause, f.IsTimed, isDown(f)
 	out.Flow.IsState, out.Flow.IsHalt = f.Standing != nil, !f.halt().IsZero()
+	out.Flow.IsStanding = f.Standing != nil && f.Standing.IsStanding()
 	out.Flow.IsAftermath = (f.IsAftermath || f.Standing != nil && f.Standing.FollowsStop()) && !f.NamesCause
 	if f.parent != nil && !recordEffects.selects(f.root()) {
 		out.DropLeads()
@@ -68,13 +70,17 @@ func (f *item) span(q *check.Pass) finding.Span {
 	span := finding.Span{First: f.First, Last: f.Last, Onset: f.First}
 	switch s := f.Standing; {
 	case s != nil && s.State >= flow.FallsBehind:
-		span.Onset, span.Basis, span.IsOlder = s.Since, finding.ByJudge, s.AtLeast || s.IsOlder && s.IsStanding()
+		span.Onset, span.Basis, span.IsOlder = s.Since, finding.ByJudge, s.AtLeast || s.IsOlder
+		span.IsEstimate = s.State == flow.FallsBehind
 	case s == nil && signs.IsThroughout(q, f.First, f.Last):
 		span.Basis, span.IsOlder = finding.BySample, true
 	case s != nil && s.IsStanding():
-		span.IsOlder = s.AtLeast || s.IsOlder
+		span.IsOlder = s.AtLeast || s.IsOlder || !s.Since.IsZero() && f.First.Sub(s.Since) > max(s.Usual, time.Second)
+	case s != nil:
+		span.IsOlder = true // the backlog was there before its first evidence
 	default:
 		span.IsOlder = f.beginsWithLook(q)
+		span.IsEstimate = q.Asked && slices.Contains(nodeOutages, f.Rule.Name) // it has left between two polls
 	}
 	return span
 }

@@ -1,10 +1,13 @@
 package incident
 
 import (
+	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/kscope/kscope/internal/diagnosis/check"
+	"github.com/kscope/kscope/internal/diagnosis/finding"
 	"github.com/kscope/kscope/internal/diagnosis/model"
 	"github.com/kscope/kscope/internal/testkit/forest"
 	"github.com/kscope/kscope/internal/testkit/state"
@@ -58,6 +61,28 @@ func TestEndThatOnlyPollsShowIsRough(t *testing.T) {
 		Close(q, in, q.Now)
 		if got := in.Course.EndText(); !strings.HasSuffix(got, want) {
 			t.Errorf("got %q, want %q", got, want)
+		}
+	}
+}
+
+func TestReturnIsThatOfTheSameOutage(t *testing.T) {
+	outage := []string{"app@2 close by=broker", "app@2 connect refused", "wait 10s", "app@2 connect refused", "wait 10s"}
+	back := []string{"app@2 heartbeat", "wait 100s", "app@2 heartbeat"}
+	first := slices.Concat([]string{"brokers 1,2", "app metadata", "app@2 heartbeat"}, outage, back)
+	for name, c := range map[string]struct {
+		statements []string
+		from, to   int // of the finding
+		want       time.Time
+	}{
+		"first of two":   {slices.Concat(first, outage, back), 0, 10, state.At(20)},
+		"second of two":  {slices.Concat(first, outage, back), 120, 130, state.At(140)},
+		"without an end": {slices.Concat(first, outage), 120, 130, time.Time{}},
+	} {
+		f := during("node-down", c.from, c.to)
+		f.Subject.Node = "2"
+		got := returnOf(state.Pass(t, c.statements...), &f, state.At(c.to))
+		if !got.At.Truncate(time.Second).Equal(c.want) || (got.Kind == finding.BrokerReturned) == c.want.IsZero() {
+			t.Errorf("%s: got %+v, want %v", name, got, c.want)
 		}
 	}
 }

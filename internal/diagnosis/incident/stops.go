@@ -20,7 +20,7 @@ func (f *item) halt() (none time.Time) {
 	case f.Severity == finding.Notice || !f.HasUsualCause():
 	case s == nil && endedStops.selects(f) && f.Silence > 0:
 		return f.First
-	case s == nil || s.AtLeast || s.IsOlder: // groups whose histories begin together need not have stopped together
+	case s == nil || s.AtLeast || s.IsCut: // groups whose histories begin together need not have stopped together
 	case s.State == flow.Stopped && s.IsWhole:
 		return s.Since
 	}

@@ -2,10 +2,11 @@ package incident
 
 import (
 	"cmp"
-	"github.com/kscope/kscope/internal/base/lists"
 	"slices"
 	"time"
 
+	"github.com/kscope/kscope/internal/base/lists"
+	"github.com/kscope/kscope/internal/diagnosis/check"
 	"github.com/kscope/kscope/internal/diagnosis/finding"
 	"github.com/kscope/kscope/internal/diagnosis/model"
 )
@@ -29,6 +30,8 @@ type Round struct {
 	IsReplay bool
 	// Window is how long other damage stays after its last evidence; 0 is for ever.
 	Window time.Duration
+	// Pass has the flows at that time. Without it, only the findings show whether a stop goes on.
+	Pass *check.Pass
 }
 
 func (r *Round) sightOf(f *finding.Finding) Sight {
@@ -66,8 +69,10 @@ type memory struct {
 		*finding.Finding
 		triage finding.Triage
 	}
-	isStopped   bool
+	isStopped bool
+	standstill
 	repairedAt  time.Time // when a move of offsets has ended that stop, or zero
+	hadStop     bool      // it is a rejoining that a stop of its group has followed from
 	hasRepaired bool      // it is such a move, and its cause is that stop
 
 	// isReplayed reports that its form is from the history. The other fields are only for such a one.
@@ -149,6 +154,10 @@ func (s *Store) Add(r Round) {
 			all = append(all, e)
 		}
 	}
+	for _, e := range all {
+		e.followOffsets(&r)
+		e.endWithStop(all, &r)
+	}
 	s.keep(all)
 	s.last = r.At
 }
@@ -186,7 +195,11 @@ func match(before []*episode, round finding.Incidents) map[*finding.Finding]*epi
 // isContinuedBy reports whether a finding about the same thing is no new episode.
 func (e *episode) isContinuedBy(f *finding.Finding) bool {
 	if !e.repairedAt.IsZero() {
-		return e.isOpen && (f.Severity == finding.Notice || f.Flow.IsAftermath) // anything else is a new fault
+		isLeftOver := e.isOpen || f.First.Before(e.repairedAt)                    // no record can have waited right after the move
+		return isLeftOver && (f.Severity == finding.Notice || f.Flow.IsAftermath) // anything else is a new fault
+	}
+	if e.isReplayed && e.hasRecovered && f.Flow.IsStanding {
+		return false // it is the next outage
 	}
 	isNextEvent := e.isReplayed && f.Offsets != nil // a replay reports each event once
 	return !f.First.After(e.seen) || e.isOpen && !isNextEvent
@@ -236,9 +249,11 @@ func (e *episode) update(f *finding.Finding, r *Round, t finding.Triage, cause *
 	if e.isReplayed {
 		e.First, e.Last = old.First, old.Last // the model blurs old times
 	}
-	if f.Severity >= e.Severity && e.repairedAt.IsZero() { // the recovery does not prolong a fault
+	isRecovery := f.Severity < e.Severity || e.Flow.IsStanding && !f.Flow.IsStanding
+	if !isRecovery && e.repairedAt.IsZero() {
 		e.Last = model.Later(e.Last, f.Last)
 	}
+	e.standstill.update(f)
 	e.isOpen, e.hasEnded, e.seen = true, f.IsOver || !e.repairedAt.IsZero(), model.Later(e.seen, f.Last)
 	if e.isStopped = isStop(f); e.isStopped {
 		e.stop.Finding, e.stop.triage = f, t
@@ -284,6 +299,8 @@ func isAsLarge(f, old *finding.Finding) bool {
 // keeps reports whether an episode stays although a round lacks it.
 func (s *Store) keeps(e *episode, r *Round) bool {
 	switch {
+	case e.wasMereDoubt(r):
+		return false
 	case e.isReplayed:
 		// The present lacks what only a history shows, so it ends no such finding unless it has seen it.
 		e.isOpen = e.isOpen && !r.IsReplay && !e.seen.After(e.history.To)
@@ -294,6 +311,8 @@ func (s *Store) keeps(e *episode, r *Round) bool {
 	case e.isOpen && r.sightOf(e.Finding) != Checked:
 		s.held++
 		return true
+	case e.isOpen && e.Flow.IsStanding && stillStands(r.Pass, e.Finding):
+		return true // no rule has it while its members change
 	case e.Kind != finding.Damage || e.Severity == finding.Notice:
 		return false
 	}

@@ -125,7 +125,7 @@ func (h *histories) followOffset(u *model.Cursor, since time.Time, isTroubled bo
 	switch {
 	case leap.To < leap.From:
 		e.Kind, e.From = chronicle.WentBack, leap.From
-	case hasMoved && isStopped && last.Partition == e.Partition && (e.IsShared || e.Offset > last.Offset):
+	case hasMoved && isStopped && last.Partition == e.Partition && (e.IsShared && u.Flow.LastMove().After(since) || e.Offset > last.Offset):
 		e.Kind, e.Pause = chronicle.Resumed, e.At.Sub(last.At)
 		e.PauseBound = prose.Rough
 		if last.Bound == prose.Upper {

@@ -203,7 +203,7 @@ func (r *Report) replay(p *history.History, g *history.Replay) (peak int64, hasI
 			o.round = at
 			q := o.inquire()
 			found = o.examineWith(q).incidents
-			o.store.Add(incident.Round{At: at, Incidents: found, IsReplay: true})
+			o.store.Add(incident.Round{At: at, Incidents: found, IsReplay: true, Pass: q})
 			if !at.After(p.End()) {
 				peak = max(peak, raise(peaks, signs.Standings.Of(q)))
 			}

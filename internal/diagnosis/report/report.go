@@ -252,7 +252,7 @@ func (r *Report) current() *result {
 	if r.result == nil {
 		v := r.ofAllClusters()
 		if r.cluster.Asked {
-			v = r.fromStore(r.store.With(incident.Round{At: r.cluster.Now, Incidents: v.incidents}), v)
+			v = r.fromStore(r.store.With(incident.Round{At: r.cluster.Now, Incidents: v.incidents, Pass: r.inquire()}), v)
 		} else {
 			v.incidents = incident.Together(v.incidents, r.causes)
 		}

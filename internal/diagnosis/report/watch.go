@@ -54,7 +54,7 @@ func (r *Report) follow(x *traffic.Round) {
 	r.watch.workers = workers
 	v := r.ofAllClusters()
 	r.store.Add(incident.Round{
-		At: x.Ended, Incidents: v.incidents, Window: r.Window,
+		At: x.Ended, Incidents: v.incidents, Window: r.Window, Pass: r.inquire(),
 		SightOf: func(f *finding.Finding) incident.Sight { return r.sightOf(f, x) },
 	})
 	r.result = r.focused(r.fromStore(&r.store, v))

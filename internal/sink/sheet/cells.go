@@ -166,7 +166,7 @@ const fromStartNote = "in a lag with *, partitions without a committed offset co
 func (s *Sheet) lag(l inventory.LagSum) Cell {
 	c := number(l.Records)
 	if l.Partial && l.Records != nil {
-		c.Text = "at least " + c.Text
+		c.Text = prose.Lower.Amount(c.Text)
 	}
 	if l.FromStart {
 		c.Text, s.Notes = c.Text+"*", lists.AppendNew(s.Notes, fromStartNote)

@@ -26,7 +26,7 @@ func ofCluster(c *inventory.Cluster) *Sheet {
 	if c.LacksGroups && len(c.Groups) == 0 {
 		groups.Text = "-"
 	} else if c.LacksGroups {
-		groups.Text = "at least " + groups.Text
+		groups.Text = prose.Lower.Amount(groups.Text)
 	}
 	s.Facts = []Fact{
 		{"Brokers", up.to(Ref{Kind: Broker})},

@@ -7,6 +7,7 @@ import (
 	"github.com/kscope/kscope/internal/base/lists"
 	"github.com/kscope/kscope/internal/diagnosis/report"
 	"github.com/kscope/kscope/internal/sink/inventory"
+	"github.com/kscope/kscope/internal/text/prose"
 	"github.com/kscope/kscope/internal/text/term"
 )
 
@@ -32,7 +33,7 @@ func OfHistory(h *report.History, now []*inventory.Group, clock func(time.Time) 
 			s.Notes = lists.AppendNew(s.Notes, "the history leaves out the partitions without a committed offset")
 		}
 		if g.AtLeast || isPartial[g.Group] {
-			peak.Text = "at least " + peak.Text
+			peak.Text = prose.Lower.Amount(peak.Text)
 		}
 		var curve []int64
 		for some := range slices.Chunk(g.Curve, pointsInCharacter) {

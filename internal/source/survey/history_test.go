@@ -134,7 +134,7 @@ func TestHistory(t *testing.T) {
 			if s.work(!s.in(1000, 1130)); s.now == 1100 {
 				s.commit(1050)
 			}
-		}, "warning stalled 1000-1130", ""},
+		}, "warning stalled 1000-1100", ""},
 		{"rare commits", func(s *story) { s.member("a", true); s.work(s.now%120 == 0) }, "", ""},
 		{"outage", func(s *story) { s.serve(!s.in(1000, 1603)) }, "warning no-members 1000-1605", ""},
 		{"deployments", func(s *story) { s.serve(s.now%400 < 385 || s.now > 3500) }, "", ""},

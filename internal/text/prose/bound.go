@@ -28,3 +28,19 @@ func (b Bound) Amount(text string) string {
 func (b Bound) Moment(text string) string {
 	return [...]string{text, text + " or later", text + " or earlier", "about " + text}[b]
 }
+
+// Plus returns the bound of the sum of two figures.
+func (b Bound) Plus(other Bound) Bound {
+	switch {
+	case b == Exact || b == Rough && other != Exact:
+		return other
+	case other == Exact || other == Rough || other == b:
+		return b // the error of an estimate is small beside an open end
+	}
+	return Rough
+}
+
+// Between returns the bound of the duration from a time to a later one, given the bounds of these.
+func Between(from, to Bound) Bound {
+	return [...]Bound{Exact, Upper, Lower, Rough}[from].Plus(to) // an earlier beginning makes it longer
+}

@@ -18,3 +18,19 @@ func TestBound(t *testing.T) {
 		}
 	}
 }
+
+func TestBetween(t *testing.T) {
+	for _, c := range []struct{ from, to, want prose.Bound }{
+		{prose.Exact, prose.Exact, prose.Exact},
+		{prose.Upper, prose.Exact, prose.Lower},
+		{prose.Upper, prose.Rough, prose.Lower},
+		{prose.Upper, prose.Upper, prose.Rough},
+		{prose.Exact, prose.Upper, prose.Upper},
+		{prose.Exact, prose.Rough, prose.Rough},
+		{prose.Rough, prose.Exact, prose.Rough},
+	} {
+		if got := prose.Between(c.from, c.to); got != c.want {
+			t.Errorf("%+v: got %v", c, got)
+		}
+	}
+}

@@ -11,6 +11,7 @@ import (
 	"github.com/kscope/kscope/internal/diagnosis/model"
 	"github.com/kscope/kscope/internal/diagnosis/signs"
 	"github.com/kscope/kscope/internal/diagnosis/words"
+	"github.com/kscope/kscope/internal/text/prose"
 	"github.com/kscope/kscope/internal/traffic"
 )
 
@@ -102,11 +103,11 @@ func reportLosses(q *check.Pass, all []loss, verb, reason string) *check.Draft {
 	last := slices.MaxFunc(all, func(a, b loss) int { return cmp.Compare(a.Last, b.Last) })
 	from, to := time.UnixMilli(first.First).In(q.Now.Location()), time.UnixMilli(last.Last).In(q.Now.Location())
 	g, records := first.cursor.Group, lists.Total(all, func(l loss) int64 { return l.Records })
-	count := "at least " + words.Count(records, "record")
+	count := prose.Lower.Amount(words.Count(records, "record"))
 	f := q.Report(check.SeenAt(model.Seen{At: from}, model.Seen{At: to}), nil, "share %s has %s %s%s", words.GroupName(g), verb, count, reason)
 	f.Head("%s has %s %s%s", words.Name(g.Name), verb, count, reason)
 	f.In(g).Among(lists.Each(all, func(l loss) model.Place { return l.cursor.Partition.Place }))
-	f.Records = records
+	f.Records, f.RecordsBound = records, prose.Lower
 	if records == 1 {
 		f.Show("The record is %s", first.record().Address())
 	} else {

@@ -11,6 +11,7 @@ import (
 	"github.com/kscope/kscope/internal/diagnosis/model"
 	"github.com/kscope/kscope/internal/diagnosis/signs"
 	"github.com/kscope/kscope/internal/diagnosis/words"
+	"github.com/kscope/kscope/internal/text/prose"
 	"github.com/kscope/kscope/internal/traffic"
 )
 
@@ -177,6 +178,7 @@ func abortedTails(q *check.Pass) {
 		f := signs.InTail(q, t, "at least %s aborted in %s: its producers no longer commit",
 			words.RecordsWere(signs.MarkedRecords(t.Aborted)), words.Quoted(t.Topic))
 		f.Is(caseAlwaysAborts).Records = signs.MarkedRecords(t.Aborted)
+		f.RecordsBound = prose.Lower
 		f.Say("The last %s were aborted, so consumers of committed records get none of them",
 			words.Count(t.Aborts, "transaction"))
 	}

@@ -10,6 +10,7 @@ import (
 	"github.com/kscope/kscope/internal/diagnosis/model"
 	"github.com/kscope/kscope/internal/diagnosis/signs"
 	"github.com/kscope/kscope/internal/diagnosis/words"
+	"github.com/kscope/kscope/internal/text/prose"
 )
 
 var RecordsLost = &check.Rule{
@@ -74,10 +75,9 @@ func findRecordsLost(q *check.Pass) {
 			amount = acknowledgedWere(n)
 		}
 		mayBeMore := slices.ContainsFunc(all, func(d signs.Damaged) bool { return d.Log.AllLost().AtLeast })
-		if mayBeMore {
-			amount = "at least " + amount
-		}
-		f := signs.Damage(q, all, "%s lost in %s", amount, signs.DamagedPlaces(all))
+		bound := prose.Lower.If(mayBeMore)
+		f := signs.Damage(q, all, "%s lost in %s", bound.Amount(amount), signs.DamagedPlaces(all))
+		f.RecordsBound = bound
 		f.Say("The log was truncated, so these offsets are missing or have other records now")
 		if mayBeMore {
 			f.Say("The log went back to an offset from before the capture, so older records are gone too")

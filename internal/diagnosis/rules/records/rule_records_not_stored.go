@@ -13,6 +13,7 @@ import (
 	"github.com/kscope/kscope/internal/diagnosis/model"
 	"github.com/kscope/kscope/internal/diagnosis/signs"
 	"github.com/kscope/kscope/internal/diagnosis/words"
+	"github.com/kscope/kscope/internal/text/prose"
 )
 
 var RecordsNotStored = &check.Rule{
@@ -68,9 +69,7 @@ func unstored(q *check.Pass, fates ...audit.Fate) {
 			continue // after its restart, it reads them from its source again
 		}
 		amount, format := words.RecordsWere(u.Records), "%s sent by %s, but never stored in %s"
-		if u.AtLeast || u.Open > 0 {
-			amount = "at least " + amount
-		}
+		bound := prose.Lower.If(u.AtLeast || u.Open > 0)
 		if fates[0] == audit.Unconfirmed {
 			format = "%s lost on the way from %s to %s"
 		}
@@ -78,7 +77,8 @@ func unstored(q *check.Pass, fates ...audit.Fate) {
 		if u.Other != nil {
 			senders += " and others"
 		}
-		f := signs.Damage(q, all, format, amount, senders, signs.DamagedPlaces(all))
+		f := signs.Damage(q, all, format, bound.Amount(amount), senders, signs.DamagedPlaces(all))
+		f.RecordsBound = bound
 		if fates[0] == audit.Unconfirmed {
 			explainUnconfirmed(f, u.Closed)
 		} else {

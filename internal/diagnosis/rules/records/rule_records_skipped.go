@@ -10,6 +10,7 @@ import (
 	"github.com/kscope/kscope/internal/diagnosis/model"
 	"github.com/kscope/kscope/internal/diagnosis/signs"
 	"github.com/kscope/kscope/internal/diagnosis/words"
+	"github.com/kscope/kscope/internal/text/prose"
 )
 
 var RecordsSkipped = &check.Rule{
@@ -120,12 +121,9 @@ func sayUndelivered(f *check.Draft, all []signs.Damaged) {
 // setForward adds the groups of which only the coordinator shows that a tool has moved their offsets.
 func setForward(q *check.Pass) {
 	for _, l := range leapsOf(q, model.Recommitted, isForward) {
-		skipped, bound := l.size-l.spared, ""
-		if l.isBound {
-			bound = "up to "
-		}
-		f := l.report(q, "%s skipped %s%s of %s", signs.Reader(l.cursors[0]), bound, words.Count(skipped, "offset"), signs.ReadPlaces(l.cursors))
-		f.Records, f.Certain = skipped, !l.isBound
+		skipped, bound := l.size-l.spared, prose.Upper.If(l.isBound)
+		f := l.report(q, "%s skipped %s of %s", signs.Reader(l.cursors[0]), bound.Amount(words.Count(skipped, "offset")), signs.ReadPlaces(l.cursors))
+		f.Records, f.RecordsBound, f.Certain = skipped, bound, !l.isBound
 		if l.spared > 0 {
 			f.Say("That leaves out %s that the group has read at another time, or has still to read", words.Count(l.spared, "offset"))
 		}
@@ -133,7 +131,7 @@ func setForward(q *check.Pass) {
 		f.Is(caseChosen)
 		if u := l.cursors[0]; l.stood >= signs.Tolerance(q, u.Group.Name).Wait {
 			f.Is(caseRepair).IsRepair = true
-			f.Blame("%s skipped %s%s, at which it was stuck", signs.HeadName(u), bound, words.Count(skipped, "record"))
+			f.Blame("%s skipped %s, at which it was stuck", signs.HeadName(u), bound.Amount(words.Count(skipped, "record")))
 			f.Show("Its offset was moved past %s after %s", signs.Record{Place: u.Partition.Place, Offset: l.first.From}.Address(),
 				words.Duration(l.stood))
 		}
