@@ -24,8 +24,13 @@ func main() {
 	mistakes := flag.Bool("mistakes", false, "list the missed faults and the needless warnings")
 	exempt := flag.Bool("ungraded", false, "list the faults that are not graded")
 	story := flag.Int("story", -1, "show the course of the flow with this `number` instead")
+	audited := flag.Int("audited", 100, "`number` of further flows with outages, whose statements are compared with their journals")
 	flag.Parse()
-	if err := run(t, *story, *mistakes, *exempt); err != nil {
+	err := run(t, *story, *mistakes, *exempt)
+	if err == nil && *story < 0 {
+		err = audit(t.Seed, *audited)
+	}
+	if err != nil {
 		fmt.Fprintln(os.Stderr, "simulate:", err)
 		os.Exit(1)
 	}
@@ -59,4 +64,13 @@ func run(t sim.Trial, story int, mistakes, exempt bool) error {
 		return err
 	}
 	return score.Write(os.Stdout, t.Sources)
+}
+
+func audit(seed uint64, flows int) error {
+	a, err := sim.NewLab().Audit(seed, flows)
+	if err != nil {
+		return err
+	}
+	fmt.Println()
+	return a.Write(os.Stdout)
 }

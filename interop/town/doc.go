@@ -10,12 +10,14 @@
 // [Town.Observe] writes these files to a folder:
 //
 //	truth.json          the plan, the times of the faults, and the waits that the clients measured
+//	journal.json        the writes, commits and members that the clients have noted at their sockets
 //	earlier.pcap        the first half of the healthy time, for the baseline
 //	healthy.pcap        its second half
 //	with-doctor.pcap    the same with the traffic of doctor, which the other captures lack
 //	faults.pcap         the second half of the healthy time, and the time of the faults
 //	late.pcap           the second half of the time of the faults, in which all faults have already begun
 //	doctor-*, watch.*   the outputs of doctor, and its saved checks
+//	trail-*             the outputs of records --trail
 //	logs-healthy        the INFO logs of nodes and clients, with a rolling restart that precedes the captures
 //	logs-faults         the same logs at the end
 //
@@ -37,11 +39,15 @@
 // A fault is named if it is the subject of the first finding of an incident. With six faults, that must be among
 // the first seven. For --watch, that is the order in which warnings began after the healthy time, and each fault
 // may raise one alert. Further incidents of the same fault are listed; groups that wait for the same database must
-// be one incident. The grades do not judge causes, numbers or remedies. Doctor cannot see the errors of producers.
+// be one incident. The grades do not judge causes or remedies. Doctor cannot see the errors of producers.
 //
 // A fault that shows only as consumer lag counts once it is due: by the plan, a record has then waited four times
 // as long as without the fault, and at least three minutes. A group that is 5 % too slow is due at a wait of 15 s,
 // and a notice is enough for it. With [DefaultDurations], each fault is due before the last check.
+//
+// One group of each kind has two outages that end, with a deployment between them. These are none of the faults, and count
+// only for the last grade: package internal/testkit/truth compares each statement in the JSON of doctor and of the trails
+// with the journal. The goal is no false one.
 //
 // For error, the healthy logs must give no warning. A dead broker must come first in the logs of the nodes,
 // and rejected records and a missing topic in the log of their producer. The libraries do not log the other faults.

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/kscope/kscope/internal/testkit/truth"
 	"github.com/kscope/kscope/interop/apps"
 )
 
@@ -46,6 +47,8 @@ func (f Fault) needsTraffic() bool { return f.Name == tooLarge || f.Name == miss
 const (
 	sizeLimit = 16 << 10 // of the topic that gets records that are too large
 	slowWork  = 3 * time.Second
+	// fencingTime is the session of a broker, after the election of a controller.
+	fencingTime = 20 * time.Second
 )
 
 // addVictims adds a healthy flow for each fault of clients, and returns all faults.
@@ -99,5 +102,6 @@ func (t *Town) plant(f *Fault) {
 		f.Parties = append(f.Parties, fmt.Sprint(role, " ", n.ID))
 	}
 	t.cluster.Kill(n)
+	t.diary.outage(n, truth.Span{From: f.Began, To: time.Now().Add(fencingTime)}, truth.Span{})
 	t.journal.strike(f.Name)
 }

@@ -40,6 +40,7 @@ func Grade(dir string) ([]Row, error) {
 		return nil, err
 	}
 	var rows []Row
+	ofJSON := t.ofJSON
 	add := func(name, output string, grade func([]byte) Row) {
 		var row Row
 		if data, err := readOutput(dir, output); err != nil {
@@ -80,16 +81,17 @@ func Grade(dir string) ([]Row, error) {
 	add("report, healthy, with doctor", "report-with-doctor.json", quiet(1))
 	add("report, faults, late start", "report-late.json", faults(true))
 	rows[len(rows)-1].Extra = true // such a capture cannot show each fault
-	return rows, nil
+	return append(rows, gradeStatements(dir)), nil
 }
 
-func ofJSON(grade func([]finding) Row) func([]byte) Row {
+// ofJSON leaves out the interrupted groups after the healthy time, because their outages are none of the faults.
+func (t *Truth) ofJSON(grade func([]finding) Row) func([]byte) Row {
 	return func(output []byte) Row {
 		all, err := parseFindings(output)
 		if err != nil {
 			return Row{Result: "invalid JSON: " + err.Error()}
 		}
-		return grade(all)
+		return grade(slices.DeleteFunc(all, t.isAboutInterruption))
 	}
 }
 

@@ -55,6 +55,7 @@ func (in *instance) run(shift context.Context) {
 	program := map[Kind]func(context.Context) error{
 		Producer: in.produce, Consumer: in.consume, Cache: in.cache, Exporter: in.export, Probe: in.probe,
 		Checkpointer: in.checkpoint, Sharer: in.share, Scaler: in.autoscale, Test: in.test,
+		Interrupted: in.endure,
 	}[in.Kind]
 	for shift.Err() == nil && !in.staysDown() {
 		in.note(program(shift))
@@ -95,9 +96,9 @@ func (in *instance) around(mean time.Duration) time.Duration {
 }
 
 // dialer returns a dialer with the address of the client, which changes with each start.
-func (in *instance) dialer() *net.Dialer {
+func (in *instance) dialer() notingDialer {
 	host := fmt.Sprint(in.Network, 1+(in.starts*in.Instances+in.number)%250)
-	return &net.Dialer{LocalAddr: &net.TCPAddr{IP: net.ParseIP(host)}, Timeout: 10 * time.Second}
+	return notingDialer{&net.Dialer{LocalAddr: &net.TCPAddr{IP: net.ParseIP(host)}, Timeout: 10 * time.Second}, &in.town.diary}
 }
 
 // dialWhile returns a function that opens connections for a process. They break when the process ends.

@@ -86,7 +86,7 @@ func (p *planner) addOddRecords() {
 	p.Topics = append(p.Topics, &Topic{Name: r.DeadLetters, Partitions: 1})
 }
 
-// addTools comes last, because nobody writes to its old topic.
+// addTools comes after the readers of old topics, because nobody writes to its own.
 func (p *planner) addTools() {
 	p.reader(p.topic(Topic{Partitions: 1, Old: true}), Service{Role: "abandoned with its topic", Idle: history})
 	p.writer(p.topic(Topic{Partitions: 2}), Service{Role: "unread topic", Instances: 2, Every: p.seconds(4, 8)})

@@ -72,7 +72,7 @@ func (t *Town) Observe(p Program, d Durations, log io.Writer) error {
 	if err != nil {
 		return err
 	}
-	return errors.Join(t.journal.complete(truth), truth.write(p.Dir), saveCaptures(p, truth, packets))
+	return errors.Join(t.journal.complete(truth), truth.write(p.Dir), t.diary.save(t.plan, p.Dir), saveCaptures(p, truth, packets))
 }
 
 func (t *Town) play(p Program, d Durations, log io.Writer) *Truth {
@@ -84,6 +84,7 @@ func (t *Town) play(p Program, d Durations, log io.Writer) *Truth {
 	t.doctor(t.ctx, p, "doctor-earlier.json")
 	truth.Healthy.To = t.visit(p, "doctor-healthy", truth.Healthy.To)
 	t.check(t.saveLogs(p.file(healthyLogs)))
+	t.faulty.Store(&Span{truth.Healthy.To, truth.Healthy.To.Add(d.Broken)})
 	for i := range truth.Faults {
 		t.plant(&truth.Faults[i])
 		fmt.Fprintln(log, "planted", truth.Faults[i].Name, "at", time.Now().Format(time.TimeOnly))
@@ -92,6 +93,7 @@ func (t *Town) play(p Program, d Durations, log io.Writer) *Truth {
 	truth.Checked = truth.Healthy.To.Add(d.Broken - doctorTime)
 	truth.End = t.visit(p, "doctor-faults", truth.Healthy.To.Add(d.Broken))
 	t.check(t.saveLogs(p.file(faultyLogs)))
+	t.inquire(p, d)
 	return truth
 }
 
@@ -108,15 +110,27 @@ func (t *Town) visit(p Program, name string, end time.Time) time.Time {
 	return time.Now()
 }
 
-// doctor runs kscope doctor with the address of a node that stays alive, so that it gets no hint.
+// doctor runs kscope doctor.
 func (t *Town) doctor(ctx context.Context, p Program, output string, flags ...string) {
+	t.ask(ctx, p, output, append([]string{"doctor", t.survivor()}, flags...)...)
+}
+
+// ask runs a command, and notes when it did.
+func (t *Town) ask(ctx context.Context, p Program, output string, args ...string) {
+	began := time.Now()
+	t.check(p.run(ctx, output, args...))
+	t.diary.run(output, began)
+}
+
+// survivor returns the address of a node that stays alive, so that doctor gets no hint.
+func (t *Town) survivor() string {
 	survivor := 0
 	for _, f := range t.plan.Faults {
 		if f.Name == deadBroker {
 			survivor = (f.Node + 1) % nodes
 		}
 	}
-	t.check(p.run(ctx, output, append([]string{"doctor", t.Addrs()[survivor]}, flags...)...))
+	return t.Addrs()[survivor]
 }
 
 func saveCaptures(p Program, t *Truth, all []pcap.Packet) error {

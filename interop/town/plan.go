@@ -8,6 +8,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/kscope/kscope/internal/group"
 	"github.com/kscope/kscope/interop/apps"
 )
 
@@ -43,6 +44,7 @@ const (
 	Sharer       Kind = "sharer"       // a member of a share group
 	Scaler       Kind = "scaler"       // starts and stops consumers by their lag
 	Test         Kind = "test"         // uses a new topic and a new group, whose names begin with its Group
+	Interrupted  Kind = "interrupted"  // a member of any kind of group, whose outages end
 )
 
 // Service is a number of equal clients.
@@ -81,6 +83,9 @@ type Service struct {
 	OwnGroups    bool          `json:",omitzero"` // each start of an instance has a new group with a UUID
 	LagPerWorker int64         `json:",omitzero"` // of a scaler
 
+	Protocol      group.Kind     `json:",omitzero"` // of an interrupted group
+	Interruptions []Interruption `json:",omitzero"`
+
 	// These apply only during the fault of the service.
 	FaultyWork       time.Duration `json:",omitzero"` // for each record
 	Uptime, Downtime time.Duration `json:",omitzero"` // in a crash loop
@@ -103,6 +108,7 @@ func NewPlan(seed uint64, faults ...string) (*Plan, error) {
 	p.addBacklogs()
 	p.addTransients()
 	p.addTools()
+	p.addInterrupted()
 	var known []string
 	for _, f := range possible {
 		known = append(known, f.Name)

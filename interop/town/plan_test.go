@@ -57,7 +57,7 @@ func TestPopulation(t *testing.T) {
 				t.Errorf("seed %d: %s would commit partitions that it has lost", seed, s.Role)
 			}
 		}
-		if len(groups) < 55 || len(groups) > 65 || clients < 115 || clients > 135 || writes > 32 {
+		if len(groups) < 55 || len(groups) > 69 || clients < 115 || clients > 143 || writes > 36 {
 			t.Errorf("seed %d: %d groups, %d clients, %.0f writes a second", seed, len(groups), clients, writes)
 		}
 		if len(networks) != len(p.Services) {

@@ -3,10 +3,12 @@ package town
 import (
 	"fmt"
 	"os"
+	"time"
 
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"github.com/kscope/kscope/internal/testkit/truth"
 	"github.com/kscope/kscope/interop/lab"
 )
 
@@ -18,10 +20,13 @@ func (t *Town) roll() error {
 	}
 	defer admin.Close()
 	for _, n := range t.cluster.Nodes {
+		began := time.Now()
 		if err := t.restart(n); err != nil {
 			return fmt.Errorf("restart node %d: %w", n.ID, err)
 		}
 		admin.AwaitBrokers(nodes)
+		restart := truth.Span{From: began, To: time.Now()}
+		t.diary.outage(n, restart, restart)
 	}
 	// Otherwise the last node would lead nothing, and the leaders would move during a capture.
 	lab.Ask(admin, kmsg.NewPtrElectLeadersRequest(), func(r *kmsg.ElectLeadersResponse) error {

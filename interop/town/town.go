@@ -4,15 +4,18 @@ import (
 	"context"
 	"fmt"
 	"math/rand/v2"
+	"net"
 	"slices"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"github.com/kscope/kscope/internal/base/pace"
+	"github.com/kscope/kscope/internal/testkit/truth"
 	"github.com/kscope/kscope/interop/apps"
 	"github.com/kscope/kscope/interop/lab"
 	"github.com/kscope/kscope/interop/mockclients"
@@ -39,7 +42,10 @@ type Town struct {
 	began   time.Time
 	planted sync.Map // the names of faults by those of their services
 	journal journal
-	logs    logbook
+	diary   diary
+	// faulty is the time with the faults, or nil before it.
+	faulty atomic.Pointer[Span]
+	logs   logbook
 }
 
 // Start returns a healthy town whose groups have formed. The error can be tool.ErrMissing.
@@ -150,6 +156,7 @@ func (t *Town) writeHistory(admin *lab.Admin, topic *Topic) error {
 		for partition := range int32(topic.Partitions) {
 			value := newValue(random, at, usualSize)
 			records = append(records, apps.Record{Value: value, Partition: partition, TimeMs: at.UnixMilli()})
+			t.diary.write(truth.Write{Place: truth.Place{Topic: topic.Name, Partition: partition}, At: at, Offset: int64((history - age) / historyStep), Records: 1})
 		}
 	}
 	if _, err := c(t.ctx, apps.Send, records); err != nil {
@@ -165,7 +172,7 @@ func (t *Town) writeHistory(admin *lab.Admin, topic *Topic) error {
 			t.check(t.joinOnce(s))
 		}
 		offset := oldRecords - int64(s.Idle/historyStep)
-		admin.SetOffsets(s.Group, s.Topic, slices.Repeat([]int64{offset}, topic.Partitions)...)
+		t.move(admin, s, slices.Repeat([]int64{offset}, topic.Partitions))
 	}
 	if topic.Trimmed {
 		admin.DeleteRecords(topic.Name, oldRecords*3/4) // a nightly job loses nothing
@@ -173,11 +180,21 @@ func (t *Town) writeHistory(admin *lab.Admin, topic *Topic) error {
 	return nil
 }
 
+// move sets the offsets of an empty group, as a tool does.
+func (t *Town) move(admin *lab.Admin, s *Service, offsets []int64) {
+	admin.SetOffsets(s.Group, s.Topic, offsets...)
+	for i, offset := range offsets {
+		place := truth.Place{Topic: s.Topic, Partition: int32(i)}
+		t.diary.commit(truth.Commit{Place: place, Group: s.Group, At: time.Now(), Offset: offset, IsMove: true})
+	}
+}
+
 // joinOnce lets a member join and leave a group. Otherwise the group would look like a mere store of offsets.
 func (t *Town) joinOnce(s *Service) error {
 	ctx, cancel := context.WithTimeout(t.ctx, 2*time.Minute)
 	defer cancel()
-	c, err := open(ctx, apps.FranzGo, apps.Settings{Addr: t.cluster.Bootstrap(), Topic: s.Topic, Group: s.Group, Manual: true})
+	dial := notingDialer{&net.Dialer{}, &t.diary}.DialContext
+	c, err := open(ctx, apps.FranzGo, apps.Settings{Addr: t.cluster.Bootstrap(), Topic: s.Topic, Group: s.Group, Manual: true, Dial: dial})
 	if err != nil {
 		return err
 	}

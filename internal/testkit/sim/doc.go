@@ -21,6 +21,11 @@
 // Each Source encodes Kafka's messages, and passes them through package traffic to a real report. The simulator
 // takes the place of package survey: it computes the backlogs and the history that a cluster would return.
 //
+// # Statements
+//
+// [Lab.Audit] has flows of all four kinds with two outages and a deployment. It checks them during and after each outage,
+// with whole and cut histories, and watches them. Package truth compares the JSON of each report with the flow's journal.
+//
 // # Limits
 //
 // There is one broker, which never fails. Nothing is deleted, event times keep their order, and no group replaces

@@ -1,6 +1,7 @@
 package sim
 
 import (
+	"cmp"
 	"context"
 	"net/netip"
 	"slices"
@@ -15,6 +16,7 @@ import (
 	"github.com/kscope/kscope/internal/diagnosis/incident"
 	"github.com/kscope/kscope/internal/diagnosis/report"
 	"github.com/kscope/kscope/internal/diagnosis/rules"
+	"github.com/kscope/kscope/internal/group"
 	"github.com/kscope/kscope/internal/traffic"
 	"github.com/kscope/kscope/message"
 )
@@ -42,6 +44,8 @@ type observer struct {
 	script  func(*observer)
 	isAsked bool
 	client  string
+	codec   *message.Codec
+	err     error // the first message that could not be encoded
 
 	feed              *traffic.Feed
 	now               time.Duration
@@ -60,7 +64,7 @@ func (l *Lab) newReport() *report.Report {
 
 // observe runs a script, whose exchanges are those of kscope if isAsked is set.
 func (l *Lab) observe(r *report.Report, flows []*Flow, isAsked bool, script func(*observer)) error {
-	o := &observer{flows: flows, byTopic: map[string]*Flow{}, script: script, isAsked: isAsked, client: "monitor"}
+	o := &observer{flows: flows, byTopic: map[string]*Flow{}, script: script, isAsked: isAsked, client: "monitor", codec: l.codec}
 	o.conn = &capture.Conn{Number: 1, Broker: netip.MustParseAddrPort("10.0.0.1:9092")}
 	if isAsked {
 		o.client = "kscope"
@@ -74,7 +78,7 @@ func (l *Lab) observe(r *report.Report, flows []*Flow, isAsked bool, script func
 		o.byTopic[f.topic] = f
 	}
 	_, err := traffic.Run(context.Background(), o, traffic.Options{Codec: l.codec, Processors: 1}, r)
-	return err
+	return cmp.Or(err, o.err)
 }
 
 // Info implements traffic.Source.
@@ -94,7 +98,6 @@ func (o *observer) Read(_ context.Context, feed *traffic.Feed) error {
 
 // exchange passes on the messages whose bodies a function writes.
 func (o *observer) exchange(a api, client string, write func(request, response *buffer)) {
-	const latency = 10 * time.Microsecond
 	o.exchanges++
 	o.request.data, o.response.data = o.request.data[:0], o.response.data[:0]
 	o.request.sized(func() {
@@ -102,6 +105,12 @@ func (o *observer) exchange(a api, client string, write func(request, response *
 			write(o.request.int16(a.key).int16(a.version).int32(o.exchanges).text(client), o.response.int32(o.exchanges))
 		})
 	})
+	o.pass()
+}
+
+// pass passes on the request and the response that were written last.
+func (o *observer) pass() {
+	const latency = 10 * time.Microsecond
 	sent, received := Clock(o.now), Clock(o.now+latency)
 	o.now += latency
 	o.feed.Exchange(&capture.Exchange{Conn: o.conn, Exchange: exchange.Exchange{
@@ -125,13 +134,21 @@ func (o *observer) round(at time.Duration, hasBacklogs bool, h *traffic.History)
 	}
 	groups := o.groups()
 	o.listGroups(groups)
-	o.describeGroups(groups)
+	o.describeGroups(lists.Where(groups, (*Flow).isClassic))
+	var queues []*traffic.Queue
 	for _, f := range groups {
-		o.offsetFetch(f)
+		if !f.isClassic() {
+			o.describeNewer(f)
+		}
+		if f.Protocol == group.Share {
+			queues = append(queues, o.shareOffsets(f)...)
+		} else {
+			o.offsetFetch(f)
+		}
 	}
 	o.now = max(o.now, at+time.Millisecond) // so that the times of a flow do not depend on the number of groups
 	o.listOffsets(latest)
-	r := &traffic.Round{Began: Clock(at), Ended: Clock(o.now), History: h, Backlog: o.backlog}
+	r := &traffic.Round{Began: Clock(at), Ended: Clock(o.now), History: h, Backlog: o.backlog, Queues: queues}
 	r.HasGroup = func(string) bool { return true }
 	if h != nil {
 		r.Tails = lists.Each(o.topics, func(f *Flow) traffic.Tail {
@@ -166,6 +183,7 @@ type Watch struct {
 	Seed uint64
 	// NoHistory leaves out the history, and NoBacklogs the timestamps of the first unread records.
 	NoHistory, NoBacklogs bool
+	Cut                   Cut
 }
 
 // Watch calls a function after each round.
@@ -176,7 +194,7 @@ func (l *Lab) Watch(flows []*Flow, w Watch, look func(at time.Duration, r *repor
 	return l.observe(r, flows, true, func(o *observer) {
 		var h *traffic.History
 		if !w.NoHistory {
-			h = history(flows, Span{w.From - Lead, w.From}, true)
+			h = history(flows, Span{max(w.From-Lead, 0), w.From}, true, w.Cut)
 		}
 		for at := w.From; at <= w.To; at, h = at+w.Interval, nil {
 			o.round(at, !w.NoBacklogs, h)
@@ -203,6 +221,9 @@ type Check struct {
 	NoBacklogs bool
 	// IsBrief reports that it has a single round.
 	IsBrief bool
+	// From is the beginning of the history, if that is later than the Lead before its end.
+	From time.Duration
+	Cut  Cut
 }
 
 // checkTime is the length of a Check.
@@ -219,7 +240,7 @@ func (l *Lab) Check(flows []*Flow, c Check) (*report.Report, error) {
 		for at := first; at <= c.At; at += time.Second {
 			var h *traffic.History
 			if isDue := at == first && !c.Since || at == c.At && c.Since; isDue && len(c.History) > 0 {
-				h = history(c.History, Span{c.At - Lead, at}, !c.Since)
+				h = history(c.History, Span{max(c.At-Lead, c.From), at}, !c.Since, c.Cut)
 			}
 			o.round(at, !c.NoBacklogs && (at == first || at == c.At), h)
 		}

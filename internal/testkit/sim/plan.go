@@ -6,6 +6,8 @@ import (
 	"math"
 	"math/rand/v2"
 	"time"
+
+	"github.com/kscope/kscope/internal/group"
 )
 
 // Life is the way in which the consumers of a flow are started.
@@ -83,6 +85,7 @@ func (p *Producer) meanRate() float64 {
 // Consumer describes how a healthy group reads.
 type Consumer struct {
 	Life     Life
+	Protocol group.Kind    // "" is classic
 	Members  int           // 0 if it assigns partitions itself
 	Period   time.Duration // see Life
 	Startup  time.Duration // from the start of a process to its first record
@@ -125,6 +128,7 @@ type Plan struct {
 	Producer
 	Consumer
 	Trouble
+	Outages []Outage // in their order
 }
 
 // Lead is the time before the first observation, which only the history of the cluster shows.

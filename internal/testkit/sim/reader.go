@@ -42,7 +42,8 @@ func (f *Flow) consume(trouble Trouble) Span {
 		if r.now = f.timeOf(r.t); r.now >= trouble.Onset {
 			r.fault = trouble.Fault
 		}
-		if r.followReplay(); !r.followRepair() {
+		r.followReplay()
+		if !r.followRepair() && !r.followOutages() {
 			r.live()
 			r.work()
 		}
@@ -89,6 +90,31 @@ func (r *reader) followRepair() bool {
 	}
 	if r.stop(false); r.t == r.tickAt((repair.From+repair.To)/2) {
 		r.stored[0] = min(r.stored[0]+1, r.written.at(r.t, 0))
+	}
+	return true
+}
+
+// followOutages reports whether an outage keeps the whole group from working.
+func (r *reader) followOutages() bool {
+	i := slices.IndexFunc(r.Outages, func(o Outage) bool { return o.From <= r.now && r.now < o.To })
+	if i < 0 {
+		return false
+	}
+	o := &r.Outages[i]
+	if o.IsPartial {
+		r.fault = Paused
+		return false
+	}
+	r.nextDue = r.now // a consumer that resumes does not make up for its commits
+	if o.Crashes.holds(r.now) && r.now < o.To-tick {
+		r.start()
+	} else if r.now >= o.Left {
+		r.stop(false)
+	}
+	if r.isMove(r.t) {
+		for i, end := range r.written.row(r.t) {
+			r.stored[i] = min(r.stored[i]+o.Skips, end)
+		}
 	}
 	return true
 }

@@ -1,0 +1,89 @@
+package sim
+
+import (
+	"cmp"
+	"encoding/json"
+
+	"github.com/kscope/kscope/internal/group"
+	"github.com/kscope/kscope/internal/traffic"
+	"github.com/kscope/kscope/message"
+)
+
+// This file has the responses about the kinds of groups that are newer than the classic one. Few flows have them, so they
+// are encoded from JSON.
+
+type object = map[string]any
+
+func (f *Flow) isClassic() bool { return f.Protocol == "" || f.Protocol == group.Classic }
+
+// encode passes on an exchange of an API.
+func (o *observer) encode(api string, version int16, request, response object) {
+	o.exchanges++
+	frame := func(name string, body object) []byte {
+		spec, err := o.codec.Spec(name, version)
+		text, invalid := json.Marshal(body)
+		var data []byte
+		if err == nil {
+			data, err = spec.Encode(nil, text, message.Frame, message.Header{CorrelationID: int32(o.exchanges), ClientID: &o.client})
+		}
+		o.err = cmp.Or(o.err, invalid, err)
+		return data
+	}
+	o.request.data, o.response.data = frame(api+"Request", request), frame(api+"Response", response)
+	o.pass()
+}
+
+func (o *observer) describeNewer(f *Flow) {
+	const subtopology = "0"
+	generation := f.rosterAt(o.now)
+	members, state := []object{}, "Empty"
+	for _, m := range f.recordedMembers(generation) {
+		member := object{"memberId": m.ID, "memberEpoch": generation + 1, "clientId": m.Client, "clientHost": "/" + m.Host}
+		if f.Protocol == group.Streams {
+			member["assignment"] = object{"activeTasks": []object{{"subtopologyId": subtopology, "partitions": m.Assigned[f.topic]}}}
+		} else {
+			member["assignment"] = object{"topicPartitions": []object{{"topicName": f.topic, "partitions": m.Assigned[f.topic]}}}
+			member["subscribedTopicNames"] = m.Topics
+		}
+		if f.Protocol != group.Share {
+			member["targetAssignment"] = member["assignment"]
+		}
+		members, state = append(members, member), "Stable"
+	}
+	g := object{"groupId": f.group, "groupState": state, "groupEpoch": generation + 1, "assignmentEpoch": generation + 1, "members": members}
+	version := int16(0)
+	switch f.Protocol {
+	case group.Streams:
+		g["topology"] = object{"subtopologies": []object{{"subtopologyId": subtopology, "sourceTopics": []string{f.topic}}}}
+	case group.Share:
+		version = 1
+	}
+	o.encode(f.Protocol.DescribeAPI(), version, object{"groupIds": []string{f.group}}, object{"groups": []object{g}})
+}
+
+// shareOffsets returns what the log of the share coordinator has at the time of the response.
+func (o *observer) shareOffsets(f *Flow) (queues []*traffic.Queue) {
+	t := f.tickAt(o.now)
+	var partitions []object
+	for i := range f.Partitions {
+		start := f.commitAt(t, i)
+		partitions = append(partitions, object{"partitionIndex": i, "startOffset": start, "lag": int64(f.recordsAt(i, o.now)) - start})
+		changed := f.firstCommit(i, o.now, Cut{})
+		queues = append(queues, &traffic.Queue{Group: f.group, Topic: f.topic, Partition: int32(i), QueueState: f.queueState(changed, i)})
+	}
+	topics := []object{{"topicName": f.topic, "partitions": partitions}}
+	o.encode(f.Protocol.OffsetsAPI(), 1,
+		object{"groups": []object{{"groupId": f.group}}}, object{"groups": []object{{"groupId": f.group, "topics": topics}}})
+	return queues
+}
+
+// queueState returns the state of a share group, which accepts its records in their order.
+func (f *Flow) queueState(t, partition int) traffic.QueueState {
+	offset := f.commitAt(t, partition)
+	s := traffic.QueueState{At: millis(f.timeOf(t)), Oldest: offset, Reached: offset}
+	s.IsSet = f.isMove(t)
+	if f.isChange(t, partition) && !s.IsSet {
+		s.Finished = s.At
+	}
+	return s
+}

@@ -1,0 +1,244 @@
+package truth
+
+import (
+	"cmp"
+	"slices"
+	"sort"
+	"time"
+)
+
+// never is the end of what still goes on.
+func never() time.Time { return time.Date(2200, 1, 1, 0, 0, 0, 0, time.UTC) }
+
+// log has the writes of a partition in the order of their offsets.
+type log []Write
+
+// writtenAt returns the time of the first record from an offset on, or never.
+func (l log) writtenAt(offset int64) time.Time {
+	i := sort.Search(len(l), func(i int) bool { return l[i].Offset+l[i].Records > offset })
+	if i == len(l) {
+		return never()
+	}
+	return l[i].At
+}
+
+// endAt returns the end of the log at a time. Markers can follow the last record, so it is a range.
+func (l log) endAt(t time.Time) (least, most int64) {
+	i := sort.Search(len(l), func(i int) bool { return l[i].At.After(t) })
+	if i > 0 {
+		least = l[i-1].Offset + l[i-1].Records
+	}
+	if i < len(l) {
+		return least, l[i].Offset
+	}
+	return least, least + 1
+}
+
+// track has the commits of a group that have changed its offset in a partition. The first one is offset 0, at no time.
+type track struct {
+	Place
+	log     log
+	commits []Commit
+}
+
+func (k *track) indexAt(t time.Time) int {
+	return max(sort.Search(len(k.commits), func(i int) bool { return k.commits[i].At.After(t) })-1, 0)
+}
+
+func (k *track) offsetAt(t time.Time) int64 { return k.commits[k.indexAt(t)].Offset }
+
+// until returns the time at which the offset of a commit was replaced, or never.
+func (k *track) until(i int) time.Time {
+	if i+1 == len(k.commits) {
+		return never()
+	}
+	return k.commits[i+1].At
+}
+
+// pause is the time for which a record has waited at an offset.
+type pause struct {
+	Span
+	Place
+	offset int64
+	// resumed is the next commit of a consumer. It is after the end if a tool has moved the offset.
+	resumed time.Time
+}
+
+// pauses returns those of the track. An offset that a tool has set does not begin a new one, as far as records still wait.
+func (k *track) pauses() (all []pause) {
+	var moved time.Time
+	for i, c := range k.commits {
+		if !c.IsMove {
+			moved = c.At
+		}
+		last := i
+		for last+1 < len(k.commits) && k.commits[last+1].IsMove {
+			last++
+		}
+		p := pause{Span{later(moved, k.log.writtenAt(c.Offset)), k.until(i)}, k.Place, c.Offset, k.until(last)}
+		if p.Length() > 0 {
+			all = append(all, p)
+		}
+	}
+	return all
+}
+
+// reader is a group with some of its partitions.
+type reader struct {
+	name     string
+	tracks   []*track
+	stays    []Stay
+	interval time.Duration
+}
+
+// on returns the reader of some topics, or of all if there are none.
+func (r reader) on(topics ...string) reader {
+	if len(topics) > 0 {
+		r.tracks = slices.DeleteFunc(slices.Clone(r.tracks), func(k *track) bool { return !slices.Contains(topics, k.Topic) })
+	}
+	return r
+}
+
+// asReturned returns the reader with the times from which its coordinator has returned the offsets.
+func (r reader) asReturned() reader {
+	r.tracks = slices.Clone(r.tracks)
+	for i, k := range r.tracks {
+		late := &track{k.Place, k.log, slices.Clone(k.commits)}
+		for j := 1; j < len(late.commits); j++ {
+			c := &late.commits[j]
+			c.At = later(c.At.Add(c.Latency), late.commits[j-1].At)
+		}
+		r.tracks[i] = late
+	}
+	return r
+}
+
+// began returns the time from which all offsets of the group are known. Before its first commit in a partition, nothing
+// shows where it has started.
+func (r reader) began() (t time.Time) {
+	for _, k := range r.tracks {
+		if len(k.commits) > 1 && k.commits[1].Offset > 0 {
+			t = later(t, k.commits[1].At)
+		}
+	}
+	return t
+}
+
+// track returns that of a partition, or nil.
+func (r reader) track(p Place) *track {
+	if i := slices.IndexFunc(r.tracks, func(k *track) bool { return k.Place == p }); i >= 0 {
+		return r.tracks[i]
+	}
+	return nil
+}
+
+// commitBefore returns the last commit up to a time, or that time if there is none.
+func (r reader) commitBefore(t time.Time) (last time.Time) {
+	for _, k := range r.tracks {
+		last = later(last, k.commits[k.indexAt(t)].At)
+	}
+	return cmp.Or(last, t)
+}
+
+// moves returns the offsets that tools have set in a span, each with the one before it.
+func (r reader) moves(s Span) (all []move) {
+	for _, k := range r.tracks {
+		for i, c := range k.commits {
+			if c.IsMove && s.Has(c.At) {
+				all = append(all, move{c, k.commits[i-1].Offset})
+			}
+		}
+	}
+	return all
+}
+
+type move struct {
+	Commit
+	from int64
+}
+
+// moments returns the ends of a span, and the last moment before each commit in it. The lag and the wait peak at these.
+func (r reader) moments(s Span) []time.Time {
+	all := []time.Time{s.From, s.To}
+	for _, k := range r.tracks {
+		for _, c := range k.commits[k.indexAt(s.From)+1 : k.indexAt(later(s.From, s.To))+1] {
+			all = append(all, c.At.Add(-time.Nanosecond))
+		}
+	}
+	return all
+}
+
+// lagAt returns the offsets that wait at a time, if the logs are seen at another one.
+func (r reader) lagAt(t, logs time.Time) (least, most int64) {
+	for _, k := range r.tracks {
+		low, high := k.log.endAt(logs)
+		least += max(low-k.offsetAt(t), 0)
+		most += max(high-k.offsetAt(t), 0)
+	}
+	return least, most
+}
+
+// waitAt returns the age of the oldest record that the group has not committed.
+func (r reader) waitAt(t time.Time) (longest time.Duration) {
+	for _, k := range r.tracks {
+		longest = max(longest, t.Sub(k.log.writtenAt(k.offsetAt(t))))
+	}
+	return longest
+}
+
+func (r reader) shortestWait(s Span) time.Duration {
+	shortest := r.waitAt(s.From)
+	for _, t := range r.moments(s) {
+		shortest = min(shortest, r.waitAt(t.Add(time.Nanosecond)))
+	}
+	return shortest
+}
+
+func (r reader) longestWait(s Span) (longest time.Duration) {
+	for _, t := range r.moments(s) {
+		longest = max(longest, r.waitAt(t))
+	}
+	return longest
+}
+
+// Grader has a journal in the form for its questions.
+type Grader struct {
+	resolution time.Duration
+	logs       map[Place]log
+	readers    map[string]reader
+	outages    []Outage
+}
+
+// NewGrader returns the grader of a journal, which it does not change.
+func NewGrader(j *Journal) *Grader {
+	g := &Grader{resolution: time.Second + j.Slack, logs: map[Place]log{}, readers: map[string]reader{}, outages: j.Outages}
+	places := map[string][]Place{}
+	for _, w := range j.Writes {
+		if g.logs[w.Place] == nil {
+			places[w.Topic] = append(places[w.Topic], w.Place)
+		}
+		g.logs[w.Place] = append(g.logs[w.Place], w)
+	}
+	for _, l := range g.logs {
+		slices.SortFunc(l, func(a, b Write) int { return cmp.Compare(a.Offset, b.Offset) })
+	}
+	for _, c := range slices.SortedStableFunc(slices.Values(j.Commits), func(a, b Commit) int { return a.At.Compare(b.At) }) {
+		r := g.readers[c.Group]
+		r.name, r.interval = c.Group, j.Intervals[c.Group]
+		for _, p := range places[c.Topic] { // a group owes the partitions in which it has no offset, too
+			if r.track(p) == nil {
+				r.tracks = append(r.tracks, &track{p, g.logs[p], []Commit{{}}})
+			}
+		}
+		if k := r.track(c.Place); k != nil && (len(k.commits) == 1 || k.commits[len(k.commits)-1].Offset != c.Offset) {
+			k.commits = append(k.commits, c)
+		}
+		g.readers[c.Group] = r
+	}
+	for _, s := range j.Stays {
+		r := g.readers[s.Group]
+		r.stays = append(r.stays, s)
+		g.readers[s.Group] = r
+	}
+	return g
+}

@@ -1,0 +1,82 @@
+package truth
+
+import "time"
+
+// Journal is what the clients of a cluster have noted. Its lists can be in any order.
+type Journal struct {
+	// Slack is the time by which the broker can store an event later than its client has noted it.
+	Slack time.Duration
+	// Intervals has the time between two commits for which each group is configured.
+	Intervals map[string]time.Duration
+	Writes    []Write
+	Commits   []Commit
+	Stays     []Stay
+	Outages   []Outage
+}
+
+// Span is a time with both its ends. For an event, it is the time within which that has happened.
+type Span struct{ From, To time.Time }
+
+// At returns the span of an event whose time is known.
+func At(t time.Time) Span { return Span{t, t} }
+
+// Length returns the time between the ends.
+func (s Span) Length() time.Duration { return s.To.Sub(s.From) }
+
+// Has reports whether a time is within the span.
+func (s Span) Has(t time.Time) bool { return !t.Before(s.From) && !t.After(s.To) }
+
+func (s Span) widened(by time.Duration) Span { return Span{s.From.Add(-by), s.To.Add(by)} }
+
+// overlap returns the time that two spans have in common. It is negative if there is a gap between them.
+func (s Span) overlap(o Span) time.Duration { return earlier(s.To, o.To).Sub(later(s.From, o.From)) }
+
+func earlier(a, b time.Time) time.Time {
+	if b.Before(a) {
+		return b
+	}
+	return a
+}
+
+func later(a, b time.Time) time.Time {
+	if b.After(a) {
+		return b
+	}
+	return a
+}
+
+// Place is a partition.
+type Place struct {
+	Topic     string
+	Partition int32
+}
+
+// Write is a batch of records. The offsets that no Write has are markers.
+type Write struct {
+	Place
+	At              time.Time
+	Offset, Records int64
+}
+
+// Commit is an offset that a group has got. For a share group, it is the one after the newest accepted record.
+type Commit struct {
+	Place
+	Group  string
+	At     time.Time
+	Offset int64
+	IsMove bool `json:",omitzero"` // a tool has set it
+	// Latency is the time until its response. The coordinator returns the former offset for that long.
+	Latency time.Duration `json:",omitzero"`
+}
+
+// Stay is the time of a member in its group. Left is zero if it is still there.
+type Stay struct {
+	Group, Member string
+	Joined, Left  Span
+}
+
+// Outage is a time in which a broker was down. Returned is zero if it still is.
+type Outage struct {
+	Node           []string // its id and its addresses
+	Left, Returned Span
+}
