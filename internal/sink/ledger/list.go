@@ -177,7 +177,11 @@ func (f *Format) keyText(r *Record) string {
 // appendSummary appends the lines of a trail with the value and the headers of its record.
 func (f *Format) appendSummary(dst []byte, r *Record) []byte {
 	value := f.Decoder.Value(&r.Record)
-	dst = fmt.Appendf(dst, "  value %s\n", f.Columns.Text(value, column.ValueWidth))
+	text := f.Columns.Text(value, column.ValueWidth)
+	if r.Value == nil && r.Key != nil && text == "null" {
+		text += " (a tombstone: it deletes its key in a compacted topic)"
+	}
+	dst = fmt.Appendf(dst, "  value %s\n", text)
 	if err := value.Err; err != nil {
 		dst = fmt.Appendf(dst, "  the value does not fit its schema: %s\n", term.OneLine(err.Error()))
 	}
