@@ -156,7 +156,8 @@ func (in *telling) times() []string {
 	case c.End.IsZero():
 		return []string{"It began at " + from + "."}
 	case c.Peak.Lag > 0:
-		return []string{"From " + from + " to " + to + ", " + c.peakText() + "."}
+		// The oldest records of a backlog wait on after the end, so the peak need not be within these times.
+		return []string{"It lasted from " + from + " to " + to + "; " + c.peakText() + "."}
 	case from == to:
 		return []string{"It happened at " + to + "."}
 	}

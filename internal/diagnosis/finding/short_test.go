@@ -127,7 +127,7 @@ func TestWhatIsOverHasAnEndingAndNoFix(t *testing.T) {
 	c.EndedBy = finding.Ending{Kind: finding.OffsetMoved, At: c.End, Skipped: 1}
 	const want = `warning: billing was stuck, for 180 s  [stalled]
   It stood at 7.
-  From 12:00:00 to 12:03:00, the lag reached 370 records and 179 s.
+  It lasted from 12:00:00 to 12:03:00; the lag reached 370 records and 179 s.
   Ended by: its offset was moved at 12:03:00, which skipped 1 record.
   Look  kscope records prod orders/0@7
 `

@@ -88,7 +88,7 @@ func (f *item) span(q *check.Pass) finding.Span {
 // beginsWithLook reports whether the first evidence of a finding is only the time at which kscope began to look at a cluster.
 func (f *item) beginsWithLook(q *check.Pass) bool {
 	switch {
-	case !q.Asked, f.Kind == finding.Damage, f.First.Before(q.Start):
+	case !q.Asked, f.First.Before(q.Start):
 		return false // something that Kafka has stored dates it
 	case q.IsReplay:
 		return f.First.Equal(q.Start)

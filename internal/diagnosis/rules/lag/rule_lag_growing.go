@@ -87,13 +87,14 @@ func findLagGrowing(q *check.Pass) {
 }
 
 // showMembers adds how many consumers share the partitions of a flow, which shows whether more of them can help.
+// An incident that is over lacks that, because its last members can be those that have ended it.
 func showMembers(f *check.Draft, s *signs.Standing) {
 	owners := lists.GroupBy(s.Cursors, func(u *model.Cursor) *model.Member { return u.Owner })
 	isKnown := !slices.ContainsFunc(s.Cursors, func(u *model.Cursor) bool { return u.Owner == nil })
 	if signs.IsShared(s.Group) { // its partitions are no limit
-		f.Show("It {has|had} %s", words.Count(len(s.Group.Members()), "consumer"))
+		f.Show("%s", finding.Phrase{Now: "It has " + words.Count(len(s.Group.Members()), "consumer")})
 	} else if isKnown && s.Group.OnlyDescribed() && f.HasUsualCause() {
-		f.Show("It {has|had} %s for %s", words.Count(len(owners), "consumer"), words.Count(len(s.Cursors), "partition"))
+		f.Show("%s", finding.Phrase{Now: "It has " + words.Count(len(owners), "consumer") + " for " + words.Count(len(s.Cursors), "partition")})
 		allAreBusy := len(s.Concerned()) == len(s.Cursors) // otherwise their rate is not their limit
 		if most := s.Trend.Read / float64(len(owners)) * float64(len(s.Cursors)); allAreBusy && most < s.Trend.Written {
 			f.Has("few-partitions")

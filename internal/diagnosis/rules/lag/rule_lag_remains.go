@@ -4,6 +4,7 @@ import (
 	"github.com/kscope/kscope/internal/diagnosis/check"
 	"github.com/kscope/kscope/internal/diagnosis/finding"
 	"github.com/kscope/kscope/internal/diagnosis/flow"
+	"github.com/kscope/kscope/internal/diagnosis/model"
 	"github.com/kscope/kscope/internal/diagnosis/signs"
 	"github.com/kscope/kscope/internal/diagnosis/words"
 )
@@ -54,6 +55,9 @@ func findLagRemains(q *check.Pass) {
 		u := all[0]
 		v := trendOf(s, all)
 		v.Count = 1
+		if q.Asked && s.Lacks == flow.LacksTrend && !s.IsOverdue { // its points can begin long before the backlog
+			v.First = model.Later(v.First, v.Last.Add(-s.Wait))
+		}
 		f := signs.Reads(q, v, all, "%s %s on %s%s", signs.Reader(u), behindText(s), signs.ReadPlaces(all), withLag(lagOf(all)))
 		f.Head("%s %s", signs.HeadName(u), behindText(s))
 		if s.Lag > 0 || !s.IsOverdue {
