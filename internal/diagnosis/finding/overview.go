@@ -56,18 +56,19 @@ func OverviewOf(all Incidents) *Overview {
 }
 
 // Explained is like OverviewOf for a reader who has asked for the notices. Apart from those that the triage has marked, it only
-// folds the kinds that have many.
+// folds the kinds that have several, and only if the notices are more than a few.
 func Explained(all Incidents) *Overview {
 	o := Unfolded(all)
 	for _, part := range []*Incidents{&o.Incidents, &o.Advice} {
-		counts := map[string]int{}
+		counts, total := map[string]int{}, 0
 		for _, in := range *part {
 			if in.Severity() == Notice && !in.folds(false) {
 				counts[in.Lead().Rule]++
+				total++
 			}
 		}
 		*part = slices.DeleteFunc(*part, func(in *Incident) bool {
-			folds := in.folds(counts[in.Lead().Rule] > mostAdvice)
+			folds := in.folds(counts[in.Lead().Rule] > mostAdvice || counts[in.Lead().Rule] > 1 && total > few)
 			if folds {
 				o.add(in)
 			}
@@ -78,7 +79,10 @@ func Explained(all Incidents) *Overview {
 }
 
 // Folded reports whether an incident only has the line of its kind.
-func (o *Overview) Folded(in *Incident) bool { return slices.Contains(o.folded, in) }
+func (o *Overview) Folded(in *Incident) bool {
+	// Each Overview makes its own incidents of the advice.
+	return slices.ContainsFunc(o.folded, func(other *Incident) bool { return other.Root() == in.Root() })
+}
 
 // Unfolded returns an Overview without folds.
 func Unfolded(all Incidents) *Overview {

@@ -151,11 +151,19 @@ func TestExplainedOnlyFoldsUsualAndNumerousNotices(t *testing.T) {
 	for i := range 10 {
 		different = append(different, forest.Of(finding.Finding{Rule: fmt.Sprint("rule-", i), Text: fmt.Sprint("Notice ", i)})...)
 	}
-	for name, others := range map[string]finding.Incidents{"usual": notices(2, finding.Harm, true), "many": notices(6, finding.Harm, false)} {
+	for name, others := range map[string]finding.Incidents{"usual": notices(2, finding.Harm, true), "several": notices(2, finding.Harm, false)} {
 		o := finding.Explained(slices.Concat(different, others))
 		if got := overview(t, o, false); strings.Count(got, "\nnotice: ") != len(different) || o.Folded(different[0]) || !o.Folded(others[0]) {
 			t.Errorf("%s:\n%s", name, got)
 		}
+	}
+}
+
+func TestShortFormDoesNotPromiseFoldedAdvice(t *testing.T) {
+	all := notices(9, finding.Advice, false)
+	_, promised := finding.Urgent(all)
+	if len(promised) != len(all) || !finding.Explained(all).Folded(promised[0]) {
+		t.Errorf("the first of %d notices does not count as folded", len(promised))
 	}
 }
 
