@@ -44,6 +44,15 @@ func TestNewMemberGetsTimeForItsFirstCommit(t *testing.T) {
 	}
 }
 
+func TestNewMemberGetsTimeForItsAssignment(t *testing.T) {
+	lines, _ := watchOf(t,
+		polls(10, "app=orders/0", 0, "{{5 * i}}"), polls(20, "state=Empty", 50, "45"),
+		polls(2, "state=CompletingRebalance other=", 150, "45"), polls(20, "other=orders/0", 160, "{{160 + 5 * i}}"))
+	if want := "begin no-members, end no-members"; lines != want {
+		t.Errorf("got the lines %q, want %q", lines, want)
+	}
+}
+
 func TestPollsContinueTheHistoryOfAGroup(t *testing.T) {
 	_, history := watchOf(t,
 		polls(10, "app=orders/0", 0, "{{5 * i}}"), polls(20, "app=orders/0", 50, "45"),

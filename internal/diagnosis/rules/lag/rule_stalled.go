@@ -193,9 +193,12 @@ func showDeliveries(f *check.Draft, u *model.Cursor) {
 	f.Show("%s", text)
 }
 
-// sayReturn adds that the member of a stalled cursor is too new to be the reason.
+// sayReturn adds that the member of a stalled cursor is too new to be the reason. Without one, that must hold for all members.
 func sayReturn(q *check.Pass, f *check.Draft, u *model.Cursor, length time.Duration) {
 	m := u.Owner
+	if members := u.Group.Members(); m == nil && len(members) > 0 { // the coordinator can take a while to assign the partition
+		m = slices.MinFunc(members, func(a, b *model.Member) int { return a.Joined.At.Compare(b.Joined.At) })
+	}
 	if m == nil || !m.Joined.Known() || !f.HasUsualCause() || signs.RunsSince(u.Group, f.First) != nil {
 		return
 	}
