@@ -11,6 +11,7 @@ import (
 	"github.com/kscope/kscope/internal/base/lists"
 	"github.com/kscope/kscope/internal/diagnosis/check"
 	"github.com/kscope/kscope/internal/diagnosis/finding"
+	"github.com/kscope/kscope/internal/diagnosis/flow"
 	"github.com/kscope/kscope/internal/diagnosis/incident"
 	"github.com/kscope/kscope/internal/diagnosis/model"
 	"github.com/kscope/kscope/internal/diagnosis/rules/apps"
@@ -53,9 +54,10 @@ func (r *Report) follow(x *traffic.Round) {
 	}
 	r.watch.workers = workers
 	v := r.ofAllClusters()
+	q := r.inquire()
 	r.store.Add(incident.Round{
-		At: x.Ended, Incidents: v.incidents, Window: r.Window, Pass: r.inquire(),
-		SightOf: func(f *finding.Finding) incident.Sight { return r.sightOf(f, x) },
+		At: x.Ended, Incidents: v.incidents, Window: r.Window, Pass: q,
+		SightOf: func(f *finding.Finding) incident.Sight { return r.sightOf(q, f, x) },
 	})
 	r.result = r.focused(r.fromStore(&r.store, v))
 	r.watch.update(r.inquire(), r.result.incidents, x.Ended)
@@ -131,7 +133,7 @@ func (r *Report) date(q *check.Pass, all []check.Draft) {
 }
 
 // sightOf returns how well a round has checked the subject of a finding.
-func (r *Report) sightOf(f *finding.Finding, x *traffic.Round) incident.Sight {
+func (r *Report) sightOf(q *check.Pass, f *finding.Finding, x *traffic.Round) incident.Sight {
 	i := slices.IndexFunc(r.rules, func(other *check.Rule) bool { return other.Name == f.Rule })
 	lacksControllers := func(g traffic.Gap) bool { return g.Check == "controllers" }
 	switch {
@@ -139,7 +141,8 @@ func (r *Report) sightOf(f *finding.Finding, x *traffic.Round) incident.Sight {
 		return incident.Checked // it is about the lack of sight
 	case i >= 0 && r.rules[i].IsAboutClients() && r.hasMissed(&f.Subject):
 		return incident.Unseen
-	case i >= 0 && r.rules[i].IsCorrected != nil && r.watch.warnsOf(f) && !r.rules[i].IsCorrected(r.inquire(), f):
+	case i >= 0 && r.rules[i].IsCorrected != nil && r.watch.warnsOf(f) && !r.rules[i].IsCorrected(q, f),
+		r.watch.mayStillDecline(q, f):
 		if f.Severity == finding.Notice {
 			return incident.Unseen // weaker evidence does not replace the warning
 		}
@@ -172,6 +175,20 @@ func (w *watch) incidents() finding.Incidents {
 // warnsOf reports whether the last round had a finding as an error or a warning.
 func (w *watch) warnsOf(f *finding.Finding) bool {
 	return w.open.Has(func(o *finding.Finding) bool { return o.Severity > finding.Notice && o.IsLike(f) })
+}
+
+// mayStillDecline reports whether a finding is about a flow that fell behind in the last round, and whose trend is not known now.
+func (w *watch) mayStillDecline(q *check.Pass, f *finding.Finding) bool {
+	isItsDecline := func(o *finding.Finding) bool {
+		return o.Rule == lag.LagGrowing.Name && o.Severity > finding.Notice && o.IsLike(f)
+	}
+	g := q.Group(f.Subject.Group)
+	if !f.Flow.IsState || g == nil || !w.open.Has(isItsDecline) {
+		return false
+	}
+	return slices.ContainsFunc(signs.StandingsOf(q, g), func(s *signs.Standing) bool {
+		return s.Topic == f.Subject.Topic && s.Lacks == flow.LacksTrend
+	})
 }
 
 // isAway reports whether a broker has left the cluster, but still has replicas.

@@ -19,6 +19,7 @@ type doctor struct {
 	began, now time.Time
 	rounds     int
 	events     []string // of a watch
+	changes    []string // of its findings, with their severities
 	err        error
 }
 
@@ -103,6 +104,10 @@ func (d *doctor) endRound() {
 	d.err = errors.Join(d.err, d.Round(round, &s))
 	for _, item := range d.News() {
 		d.events = append(d.events, string(item.Event)+" "+item.Incident.Root().Rule)
+	}
+	changes, _ := d.Changes()
+	for _, c := range changes {
+		d.changes = append(d.changes, c.Severity.String()+" "+c.Rule)
 	}
 	d.rounds++
 }

@@ -53,6 +53,19 @@ func TestNewMemberGetsTimeForItsAssignment(t *testing.T) {
 	}
 }
 
+// A slow group reads unevenly, so some polls show no trend. That is no sign of a recovery.
+func TestDeclineOutlastsAPollWithoutATrend(t *testing.T) {
+	rounds := "partition orders/0\n"
+	for i, committed := range []int{0, 14, 15, 16, 17, 33, 34, 35, 36} {
+		rounds += "wait 15s\n" + polls(1, "app=orders/0", 15*i, fmt.Sprint(committed))
+	}
+	d := asking(newReport(), `{"Watch":60,"Backlog":{"Method":"fetch","Every":1}}`)
+	(&synth.Recorder{Packets: state.Play(t, codec, rounds)}).Run(t, codec, d)
+	if got, want := strings.Join(d.changes, ", "), "warning lag-growing"; got != want {
+		t.Errorf("got %q, want %q", got, want)
+	}
+}
+
 func TestPollsContinueTheHistoryOfAGroup(t *testing.T) {
 	_, history := watchOf(t,
 		polls(10, "app=orders/0", 0, "{{5 * i}}"), polls(20, "app=orders/0", 50, "45"),
