@@ -314,6 +314,10 @@ func (l law) inLines(before, all string) error {
 	// Other figures or another name of a rule are no new explanation.
 	incidental, seen := regexp.MustCompile(`\d[\d,.:]*( (s|min)\b)?|\[[a-z-]+\]$`), map[string]bool{}
 	for i, line := range lines[:len(lines)-1] {
+		// A poll between the move of the offset and the start of the consumer finds a group that only lacks members.
+		if i >= len(l.news(before)) && l.Reaction == shop.Exits && strings.Contains(line, " has no consumers") {
+			continue
+		}
 		explanation := incidental.ReplaceAllString(line, "")
 		if seen[explanation] || i > 0 && !l.isNamedIn(line) || i > 0 && !l.HasPill() {
 			return fmt.Errorf("this line is no new explanation of the record: %s", line)
