@@ -89,8 +89,12 @@ const deathThroes = 300 * time.Millisecond
 var places = regexp.MustCompile(`127\.0\.0\.1:\d+|kscope-conform-[\w-]+`)
 
 // byChance has the checks whose results depend on timing: kfake may drop responses when a client closes its
-// sending side, and removes a member that has joined with version 0 as soon as it can.
-var byChance = []string{"frames.half-closed", "groups.life", "groups.other-protocol", "groups.rebalance", "groups.leader", "groups.session-expiry"}
+// sending side, and removes a member that has joined with version 0 as soon as it can. A new consumer group can still
+// be Reconciling when it is described.
+var byChance = []string{
+	"frames.half-closed", "groups.life", "groups.other-protocol", "groups.rebalance", "groups.leader", "groups.session-expiry",
+	"consumers.describe",
+}
 
 // TestKfake runs each check on a new kfake and compares the failures with kfake.txt.
 func TestKfake(t *testing.T) {
