@@ -89,11 +89,23 @@ const deathThroes = 300 * time.Millisecond
 var places = regexp.MustCompile(`127\.0\.0\.1:\d+|kscope-conform-[\w-]+`)
 
 // byChance has the checks whose results depend on timing: kfake may drop responses when a client closes its
-// sending side, and removes a member that has joined with version 0 as soon as it can. A new consumer group can still
-// be Reconciling when it is described.
-var byChance = []string{
-	"frames.half-closed", "groups.life", "groups.other-protocol", "groups.rebalance", "groups.leader", "groups.session-expiry",
-	"consumers.describe",
+// sending side, and removes a member that has joined with version 0 as soon as it can.
+var byChance = []string{"frames.half-closed", "groups.life", "groups.other-protocol", "groups.rebalance", "groups.leader", "groups.session-expiry"}
+
+// checkOnKfake runs a check on a new kfake, and returns why that has ended, if it has. A new consumer group of kfake
+// can still be Reconciling when it is described, so that result is tried again.
+func checkOnKfake(t *testing.T, id string) (r conform.Result, died string) {
+	const tries = 4
+	for range tries {
+		died = kfakeAround(t, func(addr string) {
+			_, all := run(t, addr, client.Config{}, conform.Options{Only: []string{id}, Write: true})
+			r = all[id]
+		})
+		if !strings.Contains(r.Words, `found "Reconciling"`) {
+			break
+		}
+	}
+	return r, died
 }
 
 // TestKfake runs each check on a new kfake and compares the failures with kfake.txt.
@@ -110,11 +122,7 @@ func TestKfake(t *testing.T) {
 		wg.Go(func() {
 			turns <- struct{}{}
 			defer func() { <-turns }()
-			var r conform.Result
-			died := kfakeAround(t, func(addr string) {
-				_, all := run(t, addr, client.Config{}, conform.Options{Only: []string{check.ID}, Write: true})
-				r = all[check.ID]
-			})
+			r, died := checkOnKfake(t, check.ID)
 			words := places.ReplaceAllString(r.Words, "node")
 			if died != "" { // at a time that differs between runs
 				r.Verdict, words = conform.Failed, "kfake ended: "+died
