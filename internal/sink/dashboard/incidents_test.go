@@ -118,7 +118,7 @@ func TestLivePageKeepsWhatIsOver(t *testing.T) {
 		t.Errorf("got %+v with the picture %+v", e, e.Picture)
 	}
 	course := &e.Incident.Course
-	want := dashboard.Recap{Times: course.Clock(course.Onset) + " to " + course.Clock(course.End), Cause: "/0@"}
+	want := dashboard.Recap{Times: course.Clock(course.Onset) + " to about " + course.Clock(course.End), Cause: "/0@"}
 	if r := e.Recap; r.Times != want.Times || !strings.Contains(r.Cause, want.Cause) || strings.Count(r.Cause, course.EndText()) != 1 {
 		t.Errorf("got %+v, want %+v with the end", r, want)
 	}

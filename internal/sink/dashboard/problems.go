@@ -175,7 +175,8 @@ func recapOf(in *finding.Incident) *Recap {
 	if !c.IsZero() {
 		r.Times = c.OnsetText()
 	}
-	if to := c.Clock(c.Until()); !c.IsZero() && to != r.Times {
+	to := c.EndBound().Moment(c.Clock(c.Until()))
+	if !c.IsZero() && to != r.Times {
 		r.Times += " to " + to
 	}
 	bare := *in
