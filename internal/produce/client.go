@@ -2,6 +2,7 @@ package produce
 
 import (
 	"context"
+	"errors"
 	"net"
 	"sync/atomic"
 	"time"
@@ -22,9 +23,6 @@ func Compressions() map[string]kgo.CompressionCodec {
 		"lz4": kgo.Lz4Compression(), "zstd": kgo.ZstdCompression(),
 	}
 }
-
-// leaderPause is the least time between two searches for a new leader.
-const leaderPause = 250 * time.Millisecond
 
 // link connects franz-go through the session, and observes the requests of a round.
 type link struct {
@@ -48,7 +46,7 @@ func (l *link) newClient() (*kgo.Client, error) {
 	options := []kgo.Opt{
 		kgo.MaxVersions(versions), kgo.WithLogger(l),
 		kgo.SeedBrokers(s.Addrs...), kgo.ClientID(s.Config.ClientID), kgo.Dialer(l.dial), kgo.WithHooks(l),
-		kgo.DisableClientMetrics(), kgo.MetadataMinAge(leaderPause),
+		kgo.DisableClientMetrics(), kgo.MetadataMinAge(reach.LeastPause), kgo.RetryBackoffFn(reach.Pause),
 		kgo.RequiredAcks(kgo.AllISRAcks()), kgo.StopProducerOnDataLossDetected(), kgo.UnknownTopicRetries(-1),
 		kgo.ProducerBatchCompression(Compressions()[l.compression]),
 		// The rounds determine the batches.
@@ -74,10 +72,22 @@ func (l *link) dial(ctx context.Context, _, addr string) (conn net.Conn, err err
 	if err == nil {
 		conn, err = l.o.Session.Open(ctx, addr)
 	}
-	if err != nil && ctx.Err() == nil {
-		l.failure.Store(&err)
+	if err == nil || ctx.Err() != nil {
+		return conn, err
 	}
-	return conn, err
+	l.failure.Store(&err)
+	if reach.IsPermanent(err) {
+		return nil, err
+	}
+	return nil, transient{err}
+}
+
+// transient is an error of a connection after which franz-go has to try again.
+type transient struct{ error }
+
+// Unwrap adds the kind of error that franz-go retries. After other kinds, it gives up the records that it has not sent yet.
+func (t transient) Unwrap() []error {
+	return []error{&net.OpError{Op: "dial", Err: errors.New(t.Error())}, t.error}
 }
 
 // OnBrokerConnect implements kgo.HookBrokerConnect. The error can also be that of the login.

@@ -7,6 +7,7 @@ import (
 	"strings"
 	"sync"
 	"sync/atomic"
+	"syscall"
 	"testing"
 	"time"
 
@@ -54,7 +55,8 @@ func (b *rotating) Respond(ctx context.Context, r *mock.Request) (map[string]any
 	return response, err
 }
 
-func (b *rotating) session(t *testing.T) *reach.Session {
+// session returns one with the broker. The dialer may be nil.
+func (b *rotating) session(t *testing.T, dialer func(context.Context, string, string) (net.Conn, error)) *reach.Session {
 	codec := message.New(catalog.Builtin(), "")
 	node, err := mock.New(codec, mock.Options{Handler: b})
 	if err != nil {
@@ -66,7 +68,7 @@ func (b *rotating) session(t *testing.T) *reach.Session {
 	}
 	go func() { _ = node.Serve(t.Context(), l) }()
 	load := func(context.Context) (client.Config, error) {
-		return client.Config{SASL: sasl.Plain("user", b.password())}, nil
+		return client.Config{SASL: sasl.Plain("user", b.password()), Dialer: dialer}, nil
 	}
 	o := reach.Options{Codec: codec, Addrs: []string{l.Addr().String()}, MayConnect: func(string) error { return nil }, Reload: load}
 	o.Config, _ = load(t.Context())
@@ -86,7 +88,7 @@ func TestWriterReadsCredentialsAgain(t *testing.T) {
 			b := &rotating{Handler: broker.New(broker.Options{Topics: map[string]int{"orders": 1}})}
 			b.batchesLeft.Store(batch)
 			target := &Target{Topic: "orders", Partitions: 1, Partition: content.NoPartition, Compression: "none"}
-			w, err := NewWriter(target, Options{Session: b.session(t), Patience: time.Minute})
+			w, err := NewWriter(target, Options{Session: b.session(t, nil), Patience: time.Minute})
 			if err != nil {
 				t.Fatal(err)
 			}
@@ -94,6 +96,37 @@ func TestWriterReadsCredentialsAgain(t *testing.T) {
 			receipt, err := w.Write(t.Context(), NewInput(strings.NewReader(strings.Repeat("text\n", lines)), InputOptions{Target: target}))
 			if want := (Offsets{Count: lines, Last: lines - 1}); err != nil || receipt.Partitions[0] != want || b.password() != "new" {
 				t.Errorf("stored %+v, want %+v, with the %s password: %v", receipt.Partitions[0], want, b.password(), err)
+			}
+		})
+	}
+}
+
+func TestWriterWaitsForABrokerThatReturns(t *testing.T) {
+	for name, failure := range map[string]error{
+		"name":  &net.DNSError{Err: "no such host", IsNotFound: true},
+		"port":  syscall.ECONNREFUSED,
+		"proxy": errors.New("the proxy does not reach it"),
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			var failuresLeft atomic.Int32
+			b := &rotating{Handler: broker.New(broker.Options{Topics: map[string]int{"orders": 1}})}
+			s := b.session(t, func(ctx context.Context, network, addr string) (net.Conn, error) {
+				if failuresLeft.Add(-1) >= 0 {
+					return nil, failure
+				}
+				return new(net.Dialer).DialContext(ctx, network, addr)
+			})
+			failuresLeft.Store(6)
+			target := &Target{Topic: "orders", Partitions: 1, Partition: content.NoPartition, Compression: "none"}
+			w, err := NewWriter(target, Options{Session: s, Patience: time.Minute})
+			if err != nil {
+				t.Fatal(err)
+			}
+			defer w.Close()
+			receipt, err := w.Write(t.Context(), NewInput(strings.NewReader("text\n"), InputOptions{Target: target}))
+			if err != nil || receipt.Partitions[0].Count != 1 {
+				t.Errorf("stored %+v: %v", receipt.Partitions[0], err)
 			}
 		})
 	}

@@ -16,10 +16,19 @@ const (
 	permanence = 10 * time.Second
 )
 
+// Pause returns the time before the next attempt after some failures in a row. It doubles with each one.
+func Pause(failures int) time.Duration {
+	pause := LeastPause
+	for i := 1; i < failures && pause < longestPause; i++ {
+		pause *= 2
+	}
+	return min(pause, longestPause)
+}
+
 // Backoff spaces the attempts at something that fails. The zero value has not failed, and is due.
 type Backoff struct {
 	since, next time.Time
-	pause       time.Duration
+	failures    int
 }
 
 // Fail notes a failure, doubles the pause, and returns the time since the first one.
@@ -28,13 +37,22 @@ func (b *Backoff) Fail() time.Duration {
 	if !b.HasFailed() {
 		b.since = now
 	}
-	b.pause = min(max(2*b.pause, LeastPause), longestPause)
-	b.next = now.Add(b.pause)
+	b.failures++
+	b.next = now.Add(Pause(b.failures))
 	return now.Sub(b.since)
 }
 
+// FailWith is Fail for an attempt to connect. The pause is long after a permanent error, so that a refused password does not
+// lock the account.
+func (b *Backoff) FailWith(err error) {
+	b.Fail()
+	if IsPermanent(err) {
+		b.next = time.Now().Add(permanence)
+	}
+}
+
 // HasFailed reports whether Fail was called.
-func (b *Backoff) HasFailed() bool { return b.pause > 0 }
+func (b *Backoff) HasFailed() bool { return b.failures > 0 }
 
 // Left returns the rest of the pause. It is not positive if the next attempt is due.
 func (b *Backoff) Left() time.Duration { return time.Until(b.next) }
@@ -46,7 +64,7 @@ type outage struct {
 }
 
 // connect is dial, but returns the last error of the addresses until their next attempt is due. So callers need not know of
-// each other, and a refused password does not lock the account.
+// each other.
 func (s *Session) connect(ctx context.Context, addrs ...string) (*readonly.Conn, error) {
 	key := strings.Join(addrs, ",")
 	s.mu.Lock()
@@ -62,9 +80,7 @@ func (s *Session) connect(ctx context.Context, addrs ...string) (*readonly.Conn,
 		delete(s.outages, key)
 	} else if ctx.Err() == nil {
 		last.err = err
-		if last.Fail(); IsPermanent(err) {
-			last.next = time.Now().Add(permanence)
-		}
+		last.FailWith(err)
 		s.outages[key] = last
 	}
 	return conn, err

@@ -6,8 +6,9 @@
 // # Failures and load
 //
 // An address that has failed is tried again after a pause that doubles. Until then, each caller gets its last error at once.
-// Callers space their own attempts with a [Backoff], and give up if [IsPermanent] holds. [Session.Ask] holds a Fetch back while
-// those in flight ask for 16 MiB.
+// Callers space their own attempts with a [Backoff], and give up if [IsPermanent] holds. The survey and the producer, which
+// have their own connections, use the same functions. A name that has resolved before is tried again, because that of a pod is
+// missing during a restart. [Session.Ask] holds a Fetch back while those in flight ask for 16 MiB.
 //
 // # Routes
 //

@@ -12,10 +12,11 @@ import (
 	"github.com/kscope/kscope/tape"
 )
 
-// IsPermanent reports whether another attempt would end with the same error.
+// IsPermanent reports whether another attempt would end with the same error. A name that does not resolve is only
+// permanent if it has never resolved in its session.
 func IsPermanent(err error) bool {
 	if name, ok := errors.AsType[*net.DNSError](err); ok {
-		return name.IsNotFound
+		return name.IsNotFound && !is[vanished](err)
 	}
 	isRefused := is[forbidden](err) || is[*client.AuthError](err) || is[*tls.CertificateVerificationError](err)
 	isUnreadable := is[*tape.Error](err) || is[*frame.SizeError](err)

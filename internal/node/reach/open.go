@@ -15,7 +15,12 @@ func (s *Session) Open(ctx context.Context, addr string) (net.Conn, error) {
 	if err != nil {
 		return nil, err
 	}
-	return client.Open(ctx, addr, s.Current())
+	conn, err := client.Open(ctx, addr, s.Current())
+	if err != nil {
+		return nil, s.names.classify(err)
+	}
+	s.names.add(addr)
+	return conn, nil
 }
 
 // Mechanism returns that of SASL with the newest credentials, or nil if the session has none.

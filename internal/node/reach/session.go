@@ -43,6 +43,7 @@ type Session struct {
 	outages  map[string]outage
 
 	inFlight *semaphore.Weighted // bytes
+	names    resolvedNames
 
 	identifying sync.Mutex
 	tunnels     map[int32]string // nil until the given addresses are identified
@@ -177,10 +178,14 @@ func (s *Session) Dial(ctx context.Context, attempt func(client.Config) (*readon
 			err = refusal // the first attempt can have used up the time
 		}
 	}
+	if err != nil {
+		return nil, s.names.classify(err)
+	}
+	s.names.add(conn.Addr())
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.first = cmp.Or(s.first, conn)
-	return conn, err
+	return conn, nil
 }
 
 // Renew reads the credentials again, and reports whether that has worked. A file is incomplete while it is replaced.

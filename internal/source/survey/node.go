@@ -11,6 +11,7 @@ import (
 	"github.com/kscope/kscope/capture"
 	"github.com/kscope/kscope/capture/tls"
 	"github.com/kscope/kscope/client"
+	"github.com/kscope/kscope/internal/node/reach"
 	"github.com/kscope/kscope/internal/node/readonly"
 	"github.com/kscope/kscope/internal/traffic"
 	"github.com/kscope/kscope/tape"
@@ -38,8 +39,8 @@ type node struct {
 	detour  bool
 	dialing chan attempt // nil if no attempt is running
 	abandon func()       // ends that attempt
-	tried   time.Time
-	began   time.Time // the last attempt
+	retry   reach.Backoff
+	began   time.Time // the last attempt; zero before the first one
 	// stalled is the timeout after which the node gets no more requests in this round.
 	stalled   *obstacle
 	forbidden *obstacle   // why addr must not be used
@@ -135,12 +136,8 @@ func (s *survey) dial(ctx context.Context, addr string) (*link, error) {
 	return l, nil
 }
 
-const (
-	// retry is the time between attempts to connect.
-	retry = 2 * time.Second
-	// glance is how long a round waits for an attempt, except for the first one.
-	glance = 200 * time.Millisecond
-)
+// glance is how long a round waits for an attempt, except for the first one.
+const glance = 200 * time.Millisecond
 
 // visit connects to a broker if necessary, and passes the result to the feed.
 func (s *survey) visit(ctx context.Context, n *node) {
@@ -150,13 +147,13 @@ func (s *survey) visit(ctx context.Context, n *node) {
 	}
 	n.detour = false
 	var patience <-chan time.Time
-	if !n.tried.IsZero() {
+	if !n.began.IsZero() {
 		patience = time.After(glance)
 	}
-	if n.dialing == nil && time.Since(n.tried) >= retry {
+	if n.dialing == nil && n.retry.Left() <= 0 {
 		result, addr := make(chan attempt), n.addr
 		ctx, cancel := context.WithCancel(ctx)
-		n.dialing, n.abandon, n.tried, n.began = result, cancel, time.Now(), time.Now()
+		n.dialing, n.abandon, n.began = result, cancel, time.Now()
 		s.dials.Go(func() {
 			defer cancel()
 			l, err := s.dial(ctx, addr)
@@ -181,6 +178,11 @@ func (s *survey) visit(ctx context.Context, n *node) {
 
 // connected handles the end of an attempt to connect.
 func (s *survey) connected(ctx context.Context, n *node, a attempt) {
+	if a.err != nil {
+		n.retry.FailWith(a.err)
+	} else {
+		n.retry = reach.Backoff{}
+	}
 	if n.link = a.link; n.id < 0 || n.detour || ctx.Err() != nil {
 		return
 	}
@@ -218,6 +220,5 @@ func (s *survey) reconnect(ctx context.Context, n *node) {
 	defer cancel()
 	n.began = time.Now()
 	l, err := s.dial(limited, addr)
-	n.tried = time.Now()
 	s.connected(ctx, n, attempt{l, err})
 }
