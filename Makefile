@@ -22,6 +22,7 @@
 # make mutate       disable N random clauses of the diagnosis, and list those that no test misses; SEED and FILES select them
 # make exam         grade kscope report on new faults of a real cluster; EXAM="-seed 7 -keep /a/folder" has the flags
 # make town         grade report, doctor and --watch on a shared cluster, in 15 minutes; TOWN="-seed 7 -keep /a/folder" has the flags
+#                   TOWN=-day instead grades the shipped alerts on a quiet day and three faults, in 16 minutes; needs Prometheus
 # make simulate     grade the diagnosis of lag on simulated groups; SIMULATE="-seed 7 -flows 1000 -mistakes" has the flags
 # make frameworks   run Kafka Streams, Flink and others, healthy and broken; FRAMEWORKS="-run Live/flink -record" has the flags
 # make drills       run each drill with a careless and a careful program of four libraries, and compare whole series with journals

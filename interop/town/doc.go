@@ -51,4 +51,18 @@
 //
 // For error, the healthy logs must give no warning. A dead broker must come first in the logs of the nodes,
 // and rejected records and a missing topic in the log of their producer. The libraries do not log the other faults.
+//
+// # The quiet day
+//
+// [NewDayPlan] draws a small town, and [Town.ObserveDay] runs doctor --watch --metrics on it, beside Prometheus with the shipped
+// alerts. The quiet part has a rolling restart, a throttled reassignment and a deployment. Topics come and go all day, and a test
+// uses a new group each minute. Then one of three tenants dies, a node freezes and resumes, and another one is shut down for good.
+//
+//	day.json    the plan, the times of the faults, and each alert that was pending or firing
+//	watch.txt   the lines of the watch
+//
+// For [GradeDay], an alert belongs to a fault if its labels name the group or the node, and it became active after the fault
+// began. Each fault must have exactly one alert that fires, so two rules for one fault are one too many. Only the alert of the
+// frozen node may end, and it must. All other alerts belong to the quiet part, whenever they fire. The goal for these is at most
+// one, for the first test group, because nothing shows yet that it is one of a series. The lines of the watch have no goal.
 package town

@@ -97,8 +97,7 @@ const faultsPerRun = 6
 // NewPlan returns the town of a seed. It has the faults with the given names, or else six random ones.
 // An even seed and the next one have no fault in common.
 func NewPlan(seed uint64, faults ...string) (*Plan, error) {
-	p := &planner{Plan: &Plan{Seed: seed}, random: rand.New(rand.NewPCG(seed, 0)), taken: map[string]bool{}}
-	p.networks = p.random.Perm(240)
+	p := newPlanner(seed)
 	possible := append(p.addVictims(), p.addLagVictims()...)
 	p.addDeploys()
 	p.addAbsentGroups()
@@ -137,6 +136,12 @@ type planner struct {
 	random   *rand.Rand
 	taken    map[string]bool
 	networks []int
+}
+
+func newPlanner(seed uint64) *planner {
+	p := &planner{Plan: &Plan{Seed: seed}, random: rand.New(rand.NewPCG(seed, 0)), taken: map[string]bool{}}
+	p.networks = p.random.Perm(240)
+	return p
 }
 
 const (
