@@ -64,6 +64,10 @@ public class Login {
                     DelegationToken token = admin.createDelegationToken().delegationToken().get();
                     String options = "username=\"" + token.tokenInfo().tokenId() + "\" password=\"" + token.hmacAsBase64String() + "\"";
                     Files.writeString(Path.of("delegation"), options);
+                    // The controller has created the token, and the broker only accepts it once it has read that record.
+                    while (admin.describeDelegationToken().delegationTokens().get().isEmpty()) {
+                        Thread.sleep(50);
+                    }
                 }
             } catch (Exception e) {
                 System.out.println("failed " + file);
