@@ -14,7 +14,7 @@ func Judge(f *Flow, p *Present, tolerance Tolerance) Standing {
 	} else if s.State == KeepsUp && p.IsUndated {
 		s.State, s.Lacks = NotKnown, LacksAges
 	}
-	s.AtLeast = s.AtLeast || slices.ContainsFunc(p.Heads, func(h Head) bool { return h.MayOweOlder })
+	s.AtLeast = s.AtLeast || j.mayOweOlder()
 	if j.lacksCommit(&s) {
 		return j.withoutCommit()
 	}
@@ -105,6 +105,13 @@ func (j *judge) lacking(lack Lack) Standing {
 	s := j.in(NotKnown, j.Since)
 	s.Lacks = lack
 	return s
+}
+
+// mayOweOlder reports whether a partition without an offset can have records that have waited longer than is known.
+// A reader that works off records from before its own beginning will read those too.
+func (j *judge) mayOweOlder() bool {
+	readsOlder := j.HasReader && j.Now.Add(-j.Wait).Before(j.First().Add(-Default))
+	return slices.ContainsFunc(j.Heads, func(h Head) bool { return h.MayOweOlder || h.HasOlder && readsOlder })
 }
 
 // lacksCommit reports whether only a commit could show what the reader does with a partition that has none.

@@ -74,3 +74,28 @@ func TestFirstCommitAmongOlderRecordsIsNoRise(t *testing.T) {
 	b.read(30, 60)
 	b.wantFall(t, 60)
 }
+
+func TestFetchedTimestampReplacesAnEstimate(t *testing.T) {
+	var f Flow
+	var log Curve
+	log.Add(at(0), oldRecords)
+	track := f.NewTrack(&log)
+	track.Add(Point{At: at(0), Offset: 81, Written: at(-3000)})
+	track.Add(Point{At: at(10), Offset: 81, Written: at(-1800), IsRecord: true})
+	if wait, atLeast := track.Wait(81, at(10)); wait != 1810*time.Second || atLeast {
+		t.Errorf("got a wait of %v, as a lower limit: %t", wait, atLeast)
+	}
+}
+
+func TestWaitOfAReplayIsALowerLimitUntilAllPartitionsHaveCommits(t *testing.T) {
+	b := newBacklogOfTwo()
+	b.read(5, 50)
+	b.seatSecond(Point{At: at(50), Offset: oldRecords})
+	p := &Present{Now: at(50), Start: at(0), HasReader: true, Heads: []Head{
+		{Track: b.tracks[0], Offset: 300, Waiting: 400, Lag: 400, Seen: at(50)},
+		{Track: b.tracks[1], Offset: oldRecords, HasOlder: true, Seen: at(50)},
+	}}
+	if s := Judge(&b.Flow, p, Tolerance{Default, ByDefault}); !s.AtLeast {
+		t.Errorf("the wait of %v is given as exact", s.Wait)
+	}
+}

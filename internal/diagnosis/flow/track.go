@@ -99,19 +99,23 @@ func (t *Track) Add(p Point) {
 	}
 	t.confirmed, t.unread = max(t.confirmed, at), max(t.unread, t.offset, p.Unread)
 	t.hasRecord = p.IsRecord
-	t.keepNext(p.Written, lastSeen)
+	t.keepNext(p, lastSeen)
 }
 
-// keepNext keeps the arrival of the first unread record. Its timestamp is zero if that is unknown.
-func (t *Track) keepNext(timestamp time.Time, lastSeen int64) {
+// keepNext keeps the arrival of the first unread record.
+func (t *Track) keepNext(p Point, lastSeen int64) {
+	written, seen := p.Written.UnixNano(), t.log.arrival(t.unread)
+	if p.IsRecord && !seen.isKnown && written <= seen.latest { // lookups and histories only estimate that timestamp
+		t.next = nextRecord{t.unread, arrival{written, written, written, t.unread, true}}
+		return
+	}
 	a := t.arrival(t.unread)
 	if !a.isKnown || a.latest == never {
 		return
 	}
 	// A timestamp is more exact than the round that has found its record, unless it is the time of an earlier event.
-	written := timestamp.UnixNano()
 	isPossible := written > min(lastSeen, a.earliest) && written < a.latest
-	if !timestamp.IsZero() && isPossible {
+	if !p.Written.IsZero() && isPossible {
 		a.earliest, a.likely, a.latest = written, written, written
 	}
 	t.next = nextRecord{t.unread, a}
