@@ -62,7 +62,8 @@ type memory struct {
 	isOpen   bool      // the last round has it, or could not check it
 	hasEnded bool      // according to its last round
 
-	isStartExact bool // the form that has set start could not have begun earlier
+	// The form that has set start could not have begun earlier, or it could. Both are false if no form has.
+	isStartExact, isStartBound bool
 
 	// stop is the last form in which it was a serious stop, if any, and isStopped reports that its last round has that.
 	stop struct {
@@ -216,16 +217,21 @@ func (s *Store) begin(f *finding.Finding, r *Round) *episode {
 func (s *Store) date(e *episode, f *finding.Finding) {
 	wasAbsent := f.Basis == finding.BySample && e.start.After(s.first) // the rounds before have not found it
 	if !f.First.IsZero() && f.First.Before(e.start) && !wasAbsent {
-		e.start, e.isStartExact = f.First, !f.IsOlder
+		e.startWith(f)
 	}
 	if e.Basis != finding.ByJudge {
 		e.Onset = e.start
-		e.IsOlder = e.IsOlder && !e.isStartExact // a later form does not know that the history has its beginning
+		isOfEarlierForm := e.start.Before(f.First) && e.isStartBound
+		e.IsOlder = isOfEarlierForm || e.IsOlder && !e.isStartExact // a later form does not know the beginning
 	}
 	e.End = time.Time{}
 	if !f.Last.After(s.last) {
 		e.End = f.Last
 	}
+}
+
+func (e *episode) startWith(f *finding.Finding) {
+	e.start, e.isStartExact, e.isStartBound = f.First, !f.IsOlder, f.IsOlder
 }
 
 // update extends an episode to the form that a round has, where it has a triage, and a cause unless that is nil.
@@ -235,6 +241,10 @@ func (e *episode) update(f *finding.Finding, r *Round, t finding.Triage, cause *
 		wasFault := old.Flow.IsState && old.Severity > finding.Notice
 		if wasFault && old.Rule != f.Rule && e.opening.rule == "" {
 			e.opening.rule, e.opening.headline = old.Rule, cmp.Or(old.Headline.Past, old.Headline.Now, old.PastText, old.Text)
+		}
+		hasStopped := old.Flow.IsState && !old.Flow.IsStanding && f.Flow.IsStanding
+		if hasStopped && !e.isReplayed && !f.First.IsZero() { // a stop does not begin with the backlog before it
+			e.startWith(f)
 		}
 		*e.Finding, e.triage, e.isReplayed = *f, t, r.IsReplay
 		e.ID, e.Parent = old.ID, nil

@@ -85,6 +85,23 @@ func TestEventsOfAWatch(t *testing.T) {
 	}
 }
 
+func TestOnsetKeepsItsBoundAndAStopHasItsOwn(t *testing.T) {
+	backlog := finding.Finding{Span: finding.Span{First: state.At(0), IsOlder: true}, Flow: finding.Flow{IsState: true}}
+	for isStop, want := range map[bool]finding.Span{
+		false: {Onset: state.At(0), IsOlder: true},
+		true:  {Onset: state.At(20)},
+	} {
+		var w watch
+		w.round(10, Checked, backlog)
+		later := backlog
+		later.Span, later.Flow.IsStanding = finding.Span{First: state.At(20)}, isStop
+		w.round(30, Checked, later)
+		if got := w.Incidents()[0].Root().Span; !got.Onset.Equal(want.Onset) || got.IsOlder != want.IsOlder {
+			t.Errorf("as a stop: %t, got %+v, want %+v", isStop, got, want)
+		}
+	}
+}
+
 func TestOnsets(t *testing.T) {
 	var w watch
 	all := []finding.Finding{{Keys: []string{"a"}}, {Keys: []string{"b"}, Span: finding.Span{IsOver: true}}}

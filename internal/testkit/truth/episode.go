@@ -150,7 +150,7 @@ type peak struct {
 func (g *Grader) peakOf(e *episode, seen Span) (p peak) {
 	blur, began := e.interval+g.resolution, e.began()
 	for _, t := range e.moments(Span{e.begin.To, earlier(e.end.From, seen.From)}) {
-		if t.Before(began) {
+		if t.Before(began) || t.Before(e.begin.To) || t.After(seen.From) { // a look can be from before the episode
 			continue
 		}
 		lag, _ := e.lagAt(t, t.Add(-blur))
