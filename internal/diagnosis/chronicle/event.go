@@ -35,6 +35,7 @@ const (
 	Subscribed Kind = "subscribed"       // to other topics
 	Changed    Kind = "change"           // something beside the group, such as a topic or a broker
 	Present    Kind = "members"          // the members at the time of the check
+	Cut        Kind = "cut"              // the events before it can be missing
 	Repeated   Kind = "repeated"         // only of a Line that stands for several events
 	Omitted    Kind = "omitted"          // the same
 )
@@ -120,6 +121,15 @@ func absenceBefore(all []Event, e *Event) (time.Duration, prose.Bound) {
 		return 0, prose.Exact
 	}
 	return e.At.Sub(last.At), prose.Rough.If(e.Bound != prose.Exact || last.Bound != prose.Exact)
+}
+
+// WithCut returns some events with one that marks the time from which none is missing. That is zero if none is at all.
+func WithCut(all []Event, complete time.Time) []Event {
+	if complete.IsZero() {
+		return all
+	}
+	i, _ := slices.BinarySearchFunc(all, complete, func(e Event, at time.Time) int { return e.At.Compare(at) })
+	return slices.Concat(all[:i], []Event{{Kind: Cut, At: complete}}, all[i:])
 }
 
 // Between returns the events of a period, with the stops that reach into it. If some topics are given, it leaves out the

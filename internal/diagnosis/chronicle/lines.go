@@ -71,7 +71,7 @@ func Summarize(all []Event) (lines []Line) {
 	for len(all) > 0 {
 		length, times := cycleAt(all)
 		for _, e := range all[:length] {
-			isStart := e.Kind == Joined || e.Kind == Rebalanced || e.Kind == Began
+			isStart := e.Kind == Joined || e.Kind == Rebalanced || e.Kind == Began || e.Kind == Cut
 			lines = append(lines, Line{Event: e, Text: e.text(), IsUnusual: !isStart})
 		}
 		if times > 1 {

@@ -22,6 +22,8 @@ func (e *Event) text() string {
 		return "It rebalanced with " + prose.Count(e.Size, "member") + namesText(e.Joined)
 	case Grew:
 		return fmt.Sprintf("Its partitions of %s grew from %d to %d", e.Topic, e.From, e.Offset)
+	case Cut:
+		return "Events before this time can be missing: Kafka has compacted them, or kscope has not read them"
 	case Subscribed:
 		return e.subscriptionText()
 	}

@@ -1,6 +1,7 @@
 package report
 
 import (
+	"maps"
 	"slices"
 	"time"
 
@@ -8,6 +9,7 @@ import (
 	"github.com/kscope/kscope/internal/diagnosis/chronicle"
 	"github.com/kscope/kscope/internal/diagnosis/finding"
 	"github.com/kscope/kscope/internal/diagnosis/flow"
+	"github.com/kscope/kscope/internal/diagnosis/history"
 	"github.com/kscope/kscope/internal/diagnosis/model"
 	"github.com/kscope/kscope/internal/diagnosis/words"
 	"github.com/kscope/kscope/internal/text/prose"
@@ -20,7 +22,27 @@ const mostEvents = 200
 // until the next reading of that replaces their events with exact ones. The zero value is empty.
 type histories struct {
 	events map[string][]chronicle.Event
-	until  time.Time // the end of the last round
+	// complete has the time from which no event of a group is missing, which is zero for a whole history. The groups that
+	// it lacks are only known from the polls.
+	complete map[string]time.Time
+	until    time.Time // the end of the last round
+}
+
+// of returns the events of a group, with the one that marks the beginning of what is known.
+func (h *histories) of(group string, c *model.Cluster) []chronicle.Event {
+	complete, isRecalled := h.complete[group]
+	if !isRecalled {
+		complete = c.Start
+	}
+	return chronicle.WithCut(h.events[group], complete)
+}
+
+// setComplete notes the time from which no event of a group is missing.
+func (h *histories) setComplete(group string, from time.Time) {
+	if h.complete == nil {
+		h.complete = map[string]time.Time{}
+	}
+	h.complete[group] = from
 }
 
 // set replaces the events of a group.
@@ -31,8 +53,18 @@ func (h *histories) set(group string, all []chronicle.Event) {
 	h.events[group] = all
 }
 
-// recall replaces the events of a group with those that its coordinator has stored, which are complete from a time on.
-func (h *histories) recall(group string, stored []chronicle.Event, from time.Time) {
+// recall replaces the events of a group with those that its coordinator has stored.
+func (h *histories) recall(g *history.Replay, c *model.Cluster) {
+	group, stored, from := g.Name, g.Events(), g.Begin()
+	complete, isRecalled := h.complete[group]
+	switch {
+	case g.Complete == 0:
+		h.setComplete(group, time.Time{})
+	case !isRecalled:
+		h.setComplete(group, model.Earlier(c.Start, time.UnixMilli(g.Complete)))
+	case !complete.IsZero():
+		h.setComplete(group, model.Earlier(complete, time.UnixMilli(g.Complete)))
+	}
 	if len(stored) > 0 {
 		from = model.Earlier(from, stored[0].At)
 	}
@@ -154,8 +186,10 @@ func (h *histories) retain(c *model.Cluster) {
 			delete(h.events, group)
 		} else if len(all) > mostEvents {
 			h.events[group] = slices.Clone(all[len(all)-mostEvents:])
+			h.setComplete(group, h.events[group][0].At)
 		}
 	}
+	maps.DeleteFunc(h.complete, func(group string, _ time.Time) bool { return c.Group(group) == nil })
 }
 
 // addTo gives each incident of one group the events from its time. The ones just before and after it are the changes

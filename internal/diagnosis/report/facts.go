@@ -36,7 +36,10 @@ func (r *Report) Sheet() (s Sheet) {
 	if !q.Asked || r.watch != nil || len(a.groups)+len(a.topics)+len(r.namedGroups()) == 0 {
 		return s
 	}
-	subject := &dossier.Subject{Topics: a.topics, Settings: r.settings, Events: r.histories.events}
+	subject := &dossier.Subject{Topics: a.topics, Settings: r.settings, Events: map[string][]chronicle.Event{}}
+	for _, g := range a.groups {
+		subject.Events[g.Name] = r.histories.of(g.Name, r.cluster)
+	}
 	subject.Groups = lists.Each(a.groups, func(g Group) *model.Group { return q.Group(g.Name) })
 	if r.logs != nil {
 		subject.Log = r.logs.Last

@@ -98,7 +98,7 @@ func (r *Report) addHistory(h *traffic.History) {
 	for _, g := range p.Replays {
 		v.Complete = model.Later(v.Complete, g.Begin().UTC())
 		peak, hasIncidents := r.replay(p, g)
-		r.histories.recall(g.Name, g.Events(), g.Begin())
+		r.histories.recall(g, r.cluster)
 		if r.Window > 0 { // only a watch continues them
 			r.recentLags[g.Name] = g.Lags(h.To.Add(-recentTime))
 		}

@@ -39,7 +39,7 @@ func TestNewMemberGetsTimeForItsFirstCommit(t *testing.T) {
 	if want := "begin no-members, end no-members"; lines != want {
 		t.Errorf("got the lines %q, want %q", lines, want)
 	}
-	if want := "about stopped, about left, about joined, about resumed"; history != want {
+	if want := "cut, about stopped, about left, about joined, about resumed"; history != want {
 		t.Errorf("got the history %q, want %q", history, want)
 	}
 }
@@ -70,7 +70,7 @@ func TestPollsContinueTheHistoryOfAGroup(t *testing.T) {
 	_, history := watchOf(t,
 		polls(10, "app=orders/0", 0, "{{5 * i}}"), polls(20, "app=orders/0", 50, "45"),
 		polls(10, "app=orders/0", 150, "{{150 + 5 * i}}"), polls(1, "app=orders/0", 200, "7"))
-	if want := "about stopped, about resumed, about went-back"; history != want {
+	if want := "cut, about stopped, about resumed, about went-back"; history != want {
 		t.Errorf("got %q, want %q", history, want)
 	}
 }

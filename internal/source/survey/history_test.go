@@ -11,6 +11,7 @@ import (
 
 	"github.com/kscope/kscope/internal/base/lists"
 	"github.com/kscope/kscope/internal/diagnosis/chart"
+	"github.com/kscope/kscope/internal/diagnosis/chronicle"
 	"github.com/kscope/kscope/internal/diagnosis/finding"
 	"github.com/kscope/kscope/internal/diagnosis/report"
 	"github.com/kscope/kscope/internal/protocol/partitioner"
@@ -222,6 +223,31 @@ func TestIncompleteHistory(t *testing.T) {
 		}
 		if p := r.History(); p.Complete.UnixMilli() < s.at(2000) || !strings.Contains(fmt.Sprint(r.Verdict().Limits), "only complete") {
 			t.Errorf("%s: %s", gap, p.Extent())
+		}
+	}
+}
+
+func TestHistoryOfAGroupSaysWhereItIsCut(t *testing.T) {
+	for want, harm := range map[string]func(*story){
+		"whole":             func(*story) {},
+		"cut by compaction": func(s *story) { s.offsets.log = slices.Delete(s.offsets.log, 100, 400) },
+		"cut at the check":  func(s *story) { s.denied["Fetch"] = "TOPIC_AUTHORIZATION_FAILED" },
+	} {
+		s := newStory(t)
+		s.play(stalling)
+		harm(s)
+		got := "whole"
+		for _, l := range s.ask(plainCheck, func(src *survey.Source) { src.Groups = []string{"billing"} }).Sheet().History {
+			switch {
+			case l.Kind != chronicle.Cut:
+			case l.At.UnixMilli() < s.at(lastSecond-100):
+				got = "cut by compaction"
+			default:
+				got = "cut at the check"
+			}
+		}
+		if got != want {
+			t.Errorf("got %s, want %s", got, want)
 		}
 	}
 }
