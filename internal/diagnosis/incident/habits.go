@@ -53,7 +53,7 @@ func habitOf(q *check.Pass, f *item) (none finding.Triage) {
 	case s == nil:
 		return none
 	case s.State == flow.Replaced:
-		return folded(finding.Usual, "Groups that a newer one has replaced", "Group %s has its work", words.Quoted(s.Successor))
+		return folded(finding.Usual, "Groups that a newer one has replaced", "Group %s has taken over its work", words.Quoted(s.Successor))
 	case expiries.selects(f) && s.Wait < flow.Dormant && hadMembers(q, f):
 		return none // however temporary it looks, it was just in use
 	case s.State == flow.Retired:

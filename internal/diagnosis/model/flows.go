@@ -19,6 +19,8 @@ type Consumption struct {
 	Recalled time.Time
 	// Hindsight has the habits from all of a history that is being replayed, or nil.
 	Hindsight *flow.Habits
+	// Successor is the group that had replaced it when a watch last looked.
+	Successor Value[string]
 
 	dropped time.Time // since when its group has only had members with other topics, or zero
 }

@@ -21,6 +21,7 @@ import (
 	"github.com/kscope/kscope/internal/diagnosis/model"
 	"github.com/kscope/kscope/internal/diagnosis/resolution"
 	"github.com/kscope/kscope/internal/diagnosis/rules"
+	"github.com/kscope/kscope/internal/diagnosis/signs"
 	"github.com/kscope/kscope/internal/diagnosis/timing"
 	"github.com/kscope/kscope/internal/traffic"
 	"github.com/kscope/kscope/message"
@@ -287,6 +288,9 @@ func (r *Report) examineWith(q *check.Pass) *result {
 	if q.Asked {
 		found = r.askedPart(q, found)
 		r.date(q, found)
+	}
+	if r.watch != nil {
+		signs.KeepSuccessors(q)
 	}
 	all := incident.Of(q, found)
 	incident.Measure(q, all)

@@ -24,8 +24,8 @@ func describeAbsence(q *check.Pass, p *flow.Present, all []*model.Cursor) {
 	}
 	p.NeedsReader = !g.OnlyStores()
 	p.LastSeen = model.Later(g.Heard.At, g.Status.Emptied)
-	p.Successor = successorOf(q, u, p.LastSeen)
-	p.IsUnused = !p.IsNamed && (isLeftOver(q, all, p.LastSeen) || wasOnlySet(q, all, p.LastSeen))
+	p.Successor = successorOf(q, u)
+	p.IsUnused = !p.IsNamed && (isLeftOver(q, all, p.LastSeen) || wasOnlySet(q, all, p.LastSeen) || isOneOfSeries(q, u))
 	if q.Asked {
 		return
 	}
@@ -68,45 +68,6 @@ var GeneratedPart = lazy.Compile(generatedIDs + `|\d{5,}`)
 var GeneratedID = lazy.Compile(generatedIDs)
 
 const generatedIDs = `-[a-z0-9]{0,9}\d[a-z0-9]{0,9}-[b-df-hj-np-tv-z2-9]{5}$|[0-9a-f]{8}[0-9a-f-]*`
-
-// kin is what the groups have in common that one program uses after another.
-type kin struct{ stem, topic string }
-
-func kinOf(u *model.Cursor) kin {
-	return kin{GeneratedPart().ReplaceAllString(Unversioned(u.Group), ""), u.Partition.Topic}
-}
-
-// heirs has a cursor of the newest group with members for each kin.
-var heirs = check.NewSign(func(q *check.Pass) map[kin]*model.Cursor {
-	all, seen := map[kin]*model.Cursor{}, map[*model.Consumption]bool{}
-	for _, u := range cmp.Or(q.Present, q.Cluster).Cursors() {
-		if u.Flow == nil || u.Group == nil || seen[u.Flow] {
-			continue
-		}
-		seen[u.Flow] = true
-		key := kinOf(u)
-		if old := all[key]; HasMembers(u.Group) && (old == nil || u.Flow.First().After(old.Flow.First())) {
-			all[key] = u
-		}
-	}
-	return all
-})
-
-// successorOf returns the name of the group that reads a topic in place of that of a cursor, or "". Both must have
-// the same name but for a generated part or a version, because unrelated services also begin and end at the same time.
-func successorOf(q *check.Pass, u *model.Cursor, left time.Time) string {
-	heir := heirs.Of(q)[kinOf(u)]
-	if heir == nil || heir.Group.Name == u.Group.Name {
-		return ""
-	}
-	began := heir.Flow.First()
-	isNew := began.After(q.Start.Add(StallTime)) || !heir.Flow.Recalled.IsZero()
-	hasTakenOver := isNew && !left.IsZero() && left.Sub(began) < flow.Patience*flow.Default
-	if hasTakenOver || GeneratedID().MatchString(u.Group.Name) {
-		return heir.Group.Name
-	}
-	return ""
-}
 
 // NewReader returns a group with members that has begun to read the topic of a stopped flow since then, and whose name
 // contains that of the stopped one, or is a part of it. It returns "" if there is none.

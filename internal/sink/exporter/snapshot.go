@@ -10,6 +10,7 @@ import (
 	"github.com/kscope/kscope/internal/diagnosis/finding"
 	"github.com/kscope/kscope/internal/diagnosis/flow"
 	"github.com/kscope/kscope/internal/diagnosis/model"
+	"github.com/kscope/kscope/internal/diagnosis/report"
 	"github.com/kscope/kscope/internal/traffic"
 )
 
@@ -62,28 +63,34 @@ func (s *snapshot) addFindings(all []finding.Row) {
 	}
 }
 
-// addUsual adds the flows whose lag needs no alert.
-func (s *snapshot) addUsual(all []finding.Row) {
+// addFlows adds the state of each flow, and the flows whose lag needs no alert.
+func (s *snapshot) addFlows(r *report.Report, all []finding.Row) {
 	troubled, usual := map[string]bool{}, map[string]bool{}
 	for _, f := range all {
 		troubled[f.Subject.Group] = troubled[f.Subject.Group] || f.Severity > finding.Notice
 	}
+	excuse := func(group, topic string) {
+		if group != "" && !troubled[group] {
+			usual[labels("consumergroup", group, "topic", topic)] = true
+		}
+	}
 	for _, f := range all {
-		isUsualHarm := f.Kind >= finding.Harm && f.Of.Triage.State == finding.Usual
-		if !isUsualHarm || f.Subject.Group == "" || troubled[f.Subject.Group] {
+		if f.Kind < finding.Harm || f.Of.Triage.State != finding.Usual {
 			continue
 		}
 		for _, topic := range f.Topics() {
-			usual[labels("consumergroup", f.Subject.Group, "topic", topic)] = true
+			excuse(f.Subject.Group, topic)
 		}
 	}
+	r.States(func(group, topic string, state flow.State) {
+		s.add(lagState, labels("consumergroup", group, "topic", topic, "lag_state", state.String()), 1)
+		if state == flow.Replaced || state == flow.Retired { // the groups of a series have no findings of their own
+			excuse(group, topic)
+		}
+	})
 	for _, l := range slices.Sorted(maps.Keys(usual)) {
 		s.add(usualLag, l, 1)
 	}
-}
-
-func (s *snapshot) addState(group, topic string, state flow.State) {
-	s.add(lagState, labels("consumergroup", group, "topic", topic, "lag_state", state.String()), 1)
 }
 
 func (s *snapshot) addBrokers(c *model.Cluster) {

@@ -2,7 +2,6 @@ package groups
 
 import (
 	"slices"
-	"strings"
 
 	"github.com/kscope/kscope/internal/base/lists"
 	"github.com/kscope/kscope/internal/diagnosis/audit"
@@ -11,8 +10,6 @@ import (
 	"github.com/kscope/kscope/internal/diagnosis/signs"
 	"github.com/kscope/kscope/internal/diagnosis/words"
 )
-
-const leastNewGroups = 3
 
 var ChangingGroup = &check.Rule{
 	Name:     "changing-group",
@@ -23,7 +20,7 @@ var ChangingGroup = &check.Rule{
 	Doc: check.Doc("On one host, %v new groups read and commit the same partition, each after the previous one has "+
 		"stopped. Doctor finds as many whose names differ only in a generated part, and of which most have no "+
 		"members.",
-		leastNewGroups),
+		signs.LeastSeries),
 	Cases: []*check.Case{caseLeaps},
 	Find:  findChangingGroup,
 }
@@ -46,7 +43,7 @@ func findChangingGroup(q *check.Pass) {
 		for _, onHost := range lists.GroupBy(fresh, func(r *audit.Reading) string { return r.Client.Host }) {
 			series := lists.GroupBy(onHost, signs.ReadingPlace)
 			all := slices.MaxFunc(series, func(a, b []*audit.Reading) int { return len(a) - len(b) })
-			if len(all) < leastNewGroups || !followEachOther(all) {
+			if len(all) < signs.LeastSeries || !followEachOther(all) {
 				continue // several programs read the topic
 			}
 			last := all[len(all)-1]
@@ -85,23 +82,17 @@ func followEachOther(all []*audit.Reading) bool {
 	return true
 }
 
-// leftBehind adds the groups that the earlier starts of a running program have left at their coordinators.
+// leftBehind adds the groups that the earlier starts of a program have left at their coordinators.
 func leftBehind(q *check.Pass) {
-	generated := lists.Where(signs.ByGroup.Of(q), func(all []*model.Cursor) bool {
-		name := all[0].Group.Name
-		isOwn := q.Asked && signs.GeneratedPart().MatchString(name) && !strings.HasPrefix(name, signs.ConsoleConsumer)
-		return isOwn && slices.ContainsFunc(all, signs.HasOffset)
-	})
-	firsts := lists.Each(generated, func(all []*model.Cursor) *model.Cursor { return all[0] })
-	for _, same := range lists.GroupBy(firsts, func(u *model.Cursor) [2]string {
-		return [2]string{signs.GeneratedPart().ReplaceAllString(u.Group.Name, ""), u.Partition.Topic}
-	}) {
+	for _, same := range signs.Series.Of(q) {
 		running := lists.Where(same, func(u *model.Cursor) bool { return len(u.Group.Members()) > 0 })
-		if len(same) < leastNewGroups || len(running) == 0 || 2*len(running) >= len(same) {
-			continue // the program is gone, or each of its instances has a group
+		g, topic := same[0].Group, same[0].Partition.Topic
+		var client *model.Client
+		if len(running) > 0 {
+			g = running[0].Group
+			client = g.Members()[0].Client
 		}
-		g, topic := running[0].Group, same[0].Partition.Topic
-		f := q.Report(check.SeenAt(model.Seen{At: g.Status.First}, g.Status.Seen), g.Members()[0].Client,
+		f := q.Report(check.SeenAt(model.Seen{At: g.Status.First}, g.Status.Seen), client,
 			"a consumer of %s seems to have a new group id at each start: %s, of which %s have no members",
 			words.Quoted(topic), words.Count(len(same), "group"), words.Number(len(same)-len(running)))
 		f.Head("a consumer of %s seems to have a new group id at each start", words.Quoted(topic))

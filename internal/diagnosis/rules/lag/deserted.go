@@ -37,7 +37,9 @@ func findDeserted(q *check.Pass, keepStarting bool) map[*model.Group]bool {
 			return cmp.Or(cmp.Compare(a.State, b.State), cmp.Compare(a.Pause, b.Pause))
 		})
 		isLoop := q.Asked && s.State == flow.Stopped && len(signs.RunsSince(s.Group, s.Since)) >= signs.LeastRestarts
-		if all[s.Group] = true; isLoop == keepStarting {
+		all[s.Group] = true
+		isTold := s.IsGone() && signs.InSeries.Of(q)[s.Group] && !signs.IsNamed(q, s.Group.Name) // by changing-group
+		if isLoop == keepStarting && !isTold {
 			addDeserted(q, s, slices.Concat(lists.Each(same, (*signs.Standing).Concerned)...))
 		}
 	}
@@ -102,7 +104,7 @@ func addDeserted(q *check.Pass, s *signs.Standing, all []*model.Cursor) {
 	switch s.State {
 	case flow.Replaced:
 		f.Is(caseReplaced)
-		f.Show("Group %s reads the topic in its place", words.Quoted(s.Successor))
+		f.Show("Group %s has read the topic in its place", words.Quoted(s.Successor))
 		f.Remedy = "Nothing, if the new group has begun where this one has stopped."
 	case flow.Retired:
 		f.Is(caseRetired)
