@@ -16,9 +16,14 @@ type Visit struct {
 	Addr   string         `json:"addr,omitzero"`   // host and port
 	Remote netip.AddrPort `json:"remote,omitzero"` // of the last connection that worked; invalid if there was none
 	Err    error          `json:"-"`               // nil if the broker responds
+	// Detour is the given address at which the broker responds although Addr fails, such as a forwarded port.
+	Detour string `json:"detour,omitzero"`
 
 	Handshake Handshake `json:"handshake,omitzero"`
 }
+
+// Fails reports whether the broker responds neither at its address nor at a detour.
+func (v Visit) Fails() bool { return v.Err != nil && v.Detour == "" }
 
 // Survey describes what a source with Visits has asked.
 type Survey struct {
@@ -33,6 +38,8 @@ type Survey struct {
 	Findings   []finding.Finding `json:"-"`               // about the controllers, which are asked separately
 	// Absent are topics of groups that a broker has confirmed not to exist.
 	Absent []string `json:"absent,omitempty"`
+	// Vanished are topics that Metadata has named, but that a broker did not have just afterwards.
+	Vanished []string `json:"vanished,omitempty"`
 	// Related are the other topics that can have the dead letters of the named groups and topics, or whose names differ from
 	// theirs by a typo. It is nil unless the survey looks for the causes of their problems.
 	Related []string `json:"related,omitzero"`

@@ -39,6 +39,19 @@ type Outage struct {
 // Affects reports whether the outage can have effects on a client, which may be nil.
 func (o *Outage) Affects(c *model.Client) bool { return o.Only == nil || slices.Contains(o.Only, c) }
 
+// Observed returns the time from the first to the last poll that has missed the node. The outage was at least that long.
+func (o *Outage) Observed() time.Duration {
+	first, last := o.Refusals.First, o.Refusals.Last
+	if a := o.Absence; a != nil {
+		first = model.Earlier(first, a.From)
+		last = model.Later(last, a.Missed)
+	}
+	if o.Pause != nil {
+		last = model.Later(last, o.Pause.To)
+	}
+	return max(last.Sub(first), 0)
+}
+
 // IsAt reports whether the node of a subject, which is an id or an address, is that of the outage.
 func (o *Outage) IsAt(node string) bool {
 	var names []string

@@ -5,7 +5,9 @@ import (
 	"strconv"
 
 	"github.com/kscope/kscope/internal/base/lists"
+	"github.com/kscope/kscope/internal/diagnosis/check"
 	"github.com/kscope/kscope/internal/diagnosis/finding"
+	"github.com/kscope/kscope/internal/diagnosis/signs"
 	"github.com/kscope/kscope/internal/traffic"
 )
 
@@ -25,6 +27,19 @@ func controllerName(id int32) string { return "Controller " + strconv.Itoa(int(i
 // isDown reports whether a finding is about a node that has not come back.
 func isDown(f *item) bool { return nodeOutages.selects(f) && f.Outage != nil && f.Outage.To.IsZero() }
 
+// weighControllers returns the findings about the quorum. A watch dates those about a controller that it has seen go, and
+// they are notices for as long as those about a broker.
+func weighControllers(q *check.Pass) []finding.Finding {
+	all := slices.Clone(q.Summary.Findings)
+	for i := range all {
+		f := &all[i]
+		if !f.First.IsZero() && f.Last.Sub(f.First) < signs.RestartTime {
+			weigh(f, mayBeRestart)
+		}
+	}
+	return all
+}
+
 // takeControllers divides findings about the quorum into the effects of an incident, and the others. A node can be
 // both a broker and a controller, and its end is one fault.
 func takeControllers(head *item, all []finding.Finding, voters ...traffic.Voter) (effects, others []finding.Finding) {
@@ -35,7 +50,7 @@ func takeControllers(head *item, all []finding.Finding, voters ...traffic.Voter)
 		return nil, all
 	}
 	effects, others = lists.Split(all, func(f finding.Finding) bool {
-		isOfQuorum := f.Subject.Node == "" && f.Severity > finding.Notice
+		isOfQuorum := f.Subject.Node == "" && (f.Severity > finding.Notice || !f.First.IsZero())
 		return f.Subject.Node == name || isOfQuorum
 	})
 	for _, f := range effects {

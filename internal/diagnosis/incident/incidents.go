@@ -29,7 +29,7 @@ func Of(q *check.Pass, drafts []check.Draft) (all finding.Incidents) {
 		triage(q, head)
 	}
 	slices.SortStableFunc(heads, byHarm)
-	quorum := q.Summary.Findings
+	quorum := weighControllers(q)
 	for _, head := range heads {
 		relate(q, head)
 		relateEffects(q, head)
@@ -119,7 +119,8 @@ func (f *item) adopt(effect *item) {
 	isPlanned := head.Plays(check.RoleExpected) || plannedStops.selects(head)
 	isLasting := effect.outlasts(head)
 	isPassing := effect.Severity == finding.Warning && effect.Kind != finding.Damage && !isLasting
-	if isPlanned && isPassing {
+	isGapOfRestart := effect.Unchecked != nil && plannedStops.selects(head) // whether a poll meets it is chance
+	if isPlanned && isPassing || isGapOfRestart {
 		effect.weigh(followsPlan)
 	}
 	isSerious := effect.Severity == finding.Error || isLasting

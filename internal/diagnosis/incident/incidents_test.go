@@ -1,6 +1,7 @@
 package incident
 
 import (
+	"strings"
 	"testing"
 	"time"
 
@@ -128,6 +129,21 @@ func TestSettingExplainsHarmForTenMinutes(t *testing.T) {
 		f.Kind, f.Subject.Topic = finding.Damage, "orders"
 		if relateEffects(q, &item{effects: []*item{f}}); len(f.Evidence) != want {
 			t.Errorf("after %d s: got %q", at, f.Evidence)
+		}
+	}
+}
+
+func TestControllerIsANoticeWhileItCanBeRestarting(t *testing.T) {
+	q := passAfter(t, "app metadata")
+	for want, span := range map[string]finding.Span{
+		"notice":               {First: state.At(0), Last: state.At(89)},
+		"error":                {First: state.At(0), Last: state.At(90)},
+		"error: it is undated": {},
+	} {
+		q.Summary.Findings = []finding.Finding{{Rule: "quorum-down", Severity: finding.Error, Span: span}}
+		got := weighControllers(q)[0].Severity.String()
+		if !strings.HasPrefix(want, got) {
+			t.Errorf("got %s, want %s", got, want)
 		}
 	}
 }

@@ -135,8 +135,8 @@ var (
 	}
 	// holdUps keep records from consumers that work.
 	holdUps = selector{"streams-restoring"}
-	// plannedStops are expected to cause warnings.
-	plannedStops = selector{"*/broker-restart"}
+	// plannedStops are restarts, or can still be ones. They are expected to cause warnings.
+	plannedStops = selector{"*/broker-restart", "node-down/brief"}
 	// brokerStandstills are one incident for each broker, whichever rule has found them.
 	brokerStandstills = selector{"*/broker-paused"}
 	// flaps are one incident although they are minutes apart.

@@ -132,11 +132,3 @@ func (c *Cluster) Visited(v traffic.Visit) {
 		c.refusedAt(e, capture.Attempt{Server: v.Remote, Time: v.At, Reset: true})
 	}
 }
-
-// unlisted notes that Metadata no longer names a node. If the node has just responded, it is
-// shutting down in order: controllers take longer to notice a crash.
-func (c *Cluster) unlisted(n *Node, at time.Time) {
-	if n.Visit.Err == nil && at.Sub(n.Visit.At) < beforeFencing {
-		c.mark(&n.Stopping, at)
-	}
-}

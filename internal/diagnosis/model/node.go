@@ -56,6 +56,7 @@ type Absence struct {
 	Period
 	Exchange int       // the first response without it
 	Listed   time.Time // of the last one with it
+	Missed   time.Time // of the last one without it
 }
 
 // Present reports whether the last Metadata response named the node.
@@ -127,8 +128,11 @@ func (c *Cluster) findAbsent(x *exchange) {
 	}
 	for _, n := range c.nodes.Values() {
 		if n.Present() && n.Listed != x.Seen {
-			bounded.Append(&n.Absences, c.budget, kindOutages, &Absence{Period{From: x.Seen.At}, x.Number, n.Listed.At})
-			c.unlisted(n, x.Seen.At)
+			a := &Absence{Period: Period{From: x.Seen.At}, Exchange: x.Number, Listed: n.Listed.At}
+			bounded.Append(&n.Absences, c.budget, kindOutages, a)
+		}
+		if a := n.Absences.Last(); a != nil && a.IsOngoing() {
+			a.Missed = x.Seen.At
 		}
 	}
 }

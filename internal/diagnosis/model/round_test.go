@@ -187,11 +187,12 @@ func TestRetainKeepsAnOutageUntilItsEndIsOld(t *testing.T) {
 	a.round(20, "").retain(15).is("len(e.Outages) => 0")
 }
 
-func TestUnlistedBrokerStopsInOrderIfItHasJustResponded(t *testing.T) {
-	for err, signs := range map[error]int{nil: 1, errors.New("refused"): 0} {
-		a := ask(t).round(0, "brokers 1,2\ntool metadata")
-		a.Visited(visit(1, 2, "10.0.0.10:9092", err))
-		a.round(2, "").is(fmt.Sprint("len(node(2).Stopping) => ", signs))
+func TestAbsenceHasItsLastPoll(t *testing.T) {
+	a := ask(t).round(0, "brokers 1,2\ntool metadata")
+	a.round(2, "").round(17, "")
+	absence := a.Node(2).Absences.Last()
+	if got := absence.Missed.Sub(absence.From).Round(time.Second); got != 15*time.Second {
+		t.Errorf("the polls have missed the broker for %v", got)
 	}
 }
 

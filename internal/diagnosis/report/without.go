@@ -1,6 +1,7 @@
 package report
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"time"
@@ -121,7 +122,7 @@ func doubts(q *check.Pass, held []*model.Partition, nodes []int32) (all []string
 		all = append(all, "the controllers: the check has seen no voters")
 	}
 	for _, n := range signs.Brokers.Of(q) {
-		if n.Visit.Err != nil && !slices.Contains(nodes, n.ID) { // after a crash, it stays in sync for some seconds
+		if n.Visit.Fails() && !slices.Contains(nodes, n.ID) { // after a crash, it stays in sync for some seconds
 			all = append(all, fmt.Sprintf("whether broker %d still runs: %v", n.ID, n.Visit.Err))
 		}
 	}
@@ -134,13 +135,14 @@ func doubts(q *check.Pass, held []*model.Partition, nodes []int32) (all []string
 // unknownMinimums returns the doubts about partitions that depend on a min.insync.replicas which is unknown.
 func unknownMinimums(q *check.Pass, held []*model.Partition) (all []string) {
 	unknown := lists.Where(held, func(p *model.Partition) bool {
-		return q.TraitsOf(p.Topic).Has(model.MinInSync) && !q.TopicNamed(p.Topic).MinInSync.Known()
+		isUnknown := q.TraitsOf(p.Topic).Has(model.MinInSync) && !q.TopicNamed(p.Topic).MinInSync.Known()
+		return isUnknown && !slices.Contains(q.Summary.Vanished, p.Topic)
 	})
 	reason := func(p *model.Partition) string {
-		if q.TopicNamed(p.Topic).Settings != nil {
-			return "the brokers do not report it"
-		}
-		return "it needs the permission DescribeConfigs"
+		gap := lists.Find(q.Summary.Gaps, func(g traffic.Gap) bool {
+			return g.Check == "min-isr" && (g.Subject.Topic == p.Topic || g.Subject.Topic == "")
+		})
+		return cmp.Or(gap.Reason, "the brokers do not report it")
 	}
 	for _, same := range lists.GroupBy(unknown, reason) {
 		names := lists.Each(same, func(p *model.Partition) string { return words.Quoted(p.Topic) })

@@ -3,6 +3,7 @@ package rules_test
 import (
 	"encoding/json"
 	"errors"
+	"fmt"
 	"slices"
 	"time"
 
@@ -26,13 +27,14 @@ type doctor struct {
 // given is what doctor knows apart from the traffic. Times are in seconds.
 type given struct {
 	traffic.Survey
-	Findings []finding.Finding // of the Survey, whose JSON lacks them
-	MaxLag   int
-	Watch    int      // the window
-	Gone     []string // groups that no longer exist after the first round
-	Reached  []int32  // brokers to which it has connected
-	Tails    []traffic.Tail
-	Queues   []*traffic.Queue // the times of their losses and delays are seconds since the start
+	Findings  []finding.Finding // of the Survey, whose JSON lacks them
+	MaxLag    int
+	Watch     int      // the window
+	Gone      []string // groups that no longer exist after the first round
+	Reached   []int32  // brokers to which it has connected
+	Forwarded []int32  // the brokers that only respond at forwarded ports
+	Tails     []traffic.Tail
+	Queues    []*traffic.Queue // the times of their losses and delays are seconds since the start
 	// Backlog follows each committed offset. Its first record was written at the start.
 	Backlog *struct {
 		traffic.Backlog
@@ -80,6 +82,10 @@ func (d *doctor) Close(s *traffic.Summary) error {
 	d.endRound()
 	for _, id := range d.Reached {
 		d.Visited(traffic.Visit{Node: id, At: d.now})
+	}
+	for _, id := range d.Forwarded {
+		addr := fmt.Sprintf("kafka-%d:9092", id)
+		d.Visited(traffic.Visit{Node: id, At: d.now, Addr: addr, Err: errors.New("resolve " + addr), Detour: "localhost:9001"})
 	}
 	selected := *s
 	selected.Survey = d.Survey

@@ -30,9 +30,13 @@ func Failures(q *check.Pass) []*model.Failure {
 	})
 }
 
-// UnexpectedFailures are all failures except those that doctor provokes. They have the names that ids of topics have got since.
+// UnexpectedFailures are those of clients, with the names that ids of topics have got since. The failures of kscope's own
+// requests are gaps of its check.
 var UnexpectedFailures = check.NewSign(func(q *check.Pass) []*model.Failure {
-	all := lists.Where(q.Failures(), func(x *model.Failure) bool {
+	if q.Asked {
+		return nil
+	}
+	all := lists.Where(q.Failures(), func(x *model.Failure) bool { // a capture can have the requests of doctor
 		return !slices.Contains([]string{x.Topic, x.Group, x.Transaction}, finding.Absent)
 	})
 	for i, x := range all {

@@ -17,6 +17,8 @@ const (
 	Fencing = 12 * time.Second
 	// Recovery is the time that clients and followers need after a node has returned.
 	Recovery = 20 * time.Second
+	// RestartTime is for how long polls can miss a node before that is an error.
+	RestartTime = 90 * time.Second
 	// crashMargin is how long before its last sign of life a node that crashes can have effects.
 	crashMargin = 2 * time.Second
 )

@@ -45,7 +45,7 @@ func (q *outageSearch) all() []*check.Outage {
 			o.Fenced, o.From = true, s.From
 			continue
 		}
-		o.Planned = o.Pause == nil && wasPlanned(q.Pass, o)
+		o.Planned = !q.Asked && o.Pause == nil && wasPlanned(q.Pass, o) // the signs of that are seconds apart, like polls
 		if !o.Planned && o.Pause == nil && q.predate(o) {
 			continue
 		}
@@ -57,7 +57,9 @@ func (q *outageSearch) all() []*check.Outage {
 			o.From = silent
 		}
 	}
-	q.addShutdowns()
+	if !q.Asked {
+		q.addShutdowns()
+	}
 	return q.outages
 }
 

@@ -54,7 +54,7 @@ func brokerOf(n *model.Node) *Broker {
 		b.State = Absent
 		return b
 	}
-	if n.Visit.Err != nil {
+	if n.Visit.Fails() {
 		b.State = Unreachable
 	}
 	if b.Disks = lists.Each(n.Directories, diskOf); b.Disks != nil {

@@ -67,11 +67,11 @@ func (s *survey) silence(err error) *obstacle {
 }
 
 // hadContact reports whether the other brokers could be reached during the last attempt for one. Without others, nothing
-// distinguishes the broker from the link.
+// distinguishes the broker from the link, so the broker does not get the blame.
 func (s *survey) hadContact(ctx context.Context, n *node) bool {
 	others := lists.Where(slices.Collect(maps.Values(s.nodes)), func(other *node) bool { return other != n && other.hasWorked.Load() })
 	if len(others) == 0 {
-		return true
+		return false
 	}
 	c := &s.contact
 	c.mu.Lock()
@@ -100,6 +100,20 @@ func (s *survey) detourTo(ctx context.Context, n *node) string {
 		return ""
 	}
 	return s.session.Tunnels(ctx)[n.id]
+}
+
+// takeDetour connects to a broker at a given address. If that fails too, its checks are noted as skipped.
+func (s *survey) takeDetour(ctx context.Context, n *node, addr string) {
+	n.link, _ = s.dial(ctx, addr)
+	n.detour = true
+	if n.failure.Err == nil || ctx.Err() != nil {
+		return
+	}
+	v := n.failure
+	if n.link != nil {
+		v.Detour = addr
+	}
+	s.out.visit(v)
 }
 
 func (s *survey) mayBeTunnels() bool {

@@ -286,7 +286,7 @@ func TestOutageIsOneGap(t *testing.T) {
 			}
 		}
 	})
-	if text := summary(v.Report); len(ids) != 1 || !strings.Contains(text, "No broker can be used") {
+	if text := summary(v.Report); len(ids) != 1 || !strings.Contains(text, "no contact with any broker") {
 		t.Errorf("got %d findings about gaps:\n%s", len(ids), text)
 	}
 }

@@ -163,7 +163,32 @@ func (s *survey) matters(x gap) bool {
 	if x.check == allGroups && len(s.Groups) > 0 {
 		return x.kind != traffic.Denied // the groups are then looked up by their names
 	}
-	return x.about != ofTopics || x.name == "" || s.isSelected(x.name)
+	if x.about != ofTopics || x.name == "" {
+		return true
+	}
+	return s.isSelected(x.name) && !s.isRace(x)
+}
+
+// isRace reports whether a gap is that of a topic which was deleted or created after Metadata. If the topic is still listed
+// and unknown in the next round, or if the user has named it, something is wrong.
+func (s *survey) isRace(x gap) bool {
+	isUnknown := x.code == "UNKNOWN_TOPIC_OR_PARTITION" || x.code == "UNKNOWN_TOPIC_ID"
+	if !isUnknown || x.about != ofTopics || slices.Contains(s.Topics, x.name) {
+		return false
+	}
+	_, failedBefore := s.gaps.before[x.target]
+	return !failedBefore || !s.gaps.current[x] || s.lacksTopic(x.name)
+}
+
+// vanished returns the topics of the races in this round.
+func (s *survey) vanished() (names []string) {
+	for x := range s.gaps.all {
+		if s.isRace(x) {
+			names = append(names, x.name)
+		}
+	}
+	slices.Sort(names)
+	return slices.Compact(names)
 }
 
 // requires reports whether the user has asked for a check that has a gap.

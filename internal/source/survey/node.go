@@ -37,8 +37,9 @@ type node struct {
 	remote netip.AddrPort
 	// detour reports that the link goes to a given address, because addr does not work.
 	detour  bool
-	dialing chan attempt // nil if no attempt is running
-	abandon func()       // ends that attempt
+	failure traffic.Visit // the last one that has failed at addr
+	dialing chan attempt  // nil if no attempt is running
+	abandon func()        // ends that attempt
 	retry   reach.Backoff
 	began   time.Time // the last attempt; zero before the first one
 	// stalled is the timeout after which the node gets no more requests in this round.
@@ -193,7 +194,8 @@ func (s *survey) connected(ctx context.Context, n *node, a attempt) {
 		return
 	}
 	if a.err != nil {
-		s.out.visit(traffic.Visit{Node: n.id, Addr: n.addr, Remote: n.remote, Err: a.err, Handshake: failedHandshake(a.err)})
+		n.failure = traffic.Visit{Node: n.id, Addr: n.addr, Remote: n.remote, Err: a.err, Handshake: failedHandshake(a.err)}
+		s.out.visit(n.failure)
 		return
 	}
 	n.remote = n.link.info.Broker

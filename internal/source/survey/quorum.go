@@ -64,10 +64,10 @@ func isUnsettled(exam *doctor.Exam, broker string) bool {
 
 // awaitExam waits for the end of an exam, and adds its findings to the summary of a survey that has an end.
 func (s *survey) awaitExam() {
-	if s.examining == nil || s.Watch {
+	if s.exams.running == nil || s.Watch {
 		return
 	}
-	r := <-s.examining
+	r := <-s.exams.running
 	s.out.feed.Update(func(sum *traffic.Summary) {
 		sum.Findings, sum.Voters = r.Findings, r.Voters
 		sum.Unseen, sum.Gaps = append(sum.Unseen, r.Unseen...), append(sum.Gaps, r.Gaps...)

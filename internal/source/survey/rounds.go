@@ -158,7 +158,7 @@ func (s *survey) passRound(ctx context.Context) {
 
 // summarize sets the selection, the gaps and the findings about controllers in the summary.
 func (s *survey) summarize() {
-	v := s.exam
+	v := s.exams.last
 	v.Topics, v.Groups, v.Gaps = maps.Clone(s.selected), s.Groups, append(s.unchecked(), v.Gaps...)
 	v.NamedTopics, v.Complaints = s.Topics, slices.Concat(s.complaints(), s.absent)
 	v.Unseen = slices.Concat(s.missingInventory(), s.unseenQuotas, s.unseenACLs, v.Unseen, s.tails.unseen(), s.related.unseen(), s.statuses.unseen)
@@ -169,6 +169,7 @@ func (s *survey) summarize() {
 	v.Absent = lists.Where(s.tails.absent, s.lacksTopic)
 	v.Related, v.Unread = s.related.topics, s.tails.unread
 	v.AllTransactions, v.Refusals = s.hasAllTransactions(), s.refusals()
+	v.Vanished = s.vanished()
 	v.Withhold(s.isHosted)
 	if s.WantsTopic != nil {
 		v.Topics = map[string]bool{}

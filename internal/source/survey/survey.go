@@ -141,13 +141,11 @@ type survey struct {
 	queues    queues
 	tracing   *tracing // nil unless it is for trails
 
-	began     time.Time // of this round
-	polledAt  time.Time // when it has got the ends of the logs
-	hasRound  bool      // the feed has got one
-	rounds    int       // since the last renewal
-	examining <-chan traffic.Survey
-	exam      traffic.Survey // the last result of that
-	examDue   bool
+	began    time.Time // of this round
+	polledAt time.Time // when it has got the ends of the logs
+	hasRound bool      // the feed has got one
+	rounds   int       // since the last renewal
+	exams    exams
 
 	unseenQuotas, unseenACLs []string // for traffic.Survey.Unseen
 	unsampled                []string // the groups whose unread records exceed FetchLimit
@@ -199,7 +197,7 @@ func (src *Source) Read(ctx context.Context, feed *traffic.Feed) error {
 	} else if err != nil {
 		return err
 	}
-	s.examining = s.examine(ctx)
+	s.exams.running = s.examine(ctx)
 	defer s.awaitExam()
 	if src.OnlyPlacement {
 		return s.placement(ctx)
@@ -357,6 +355,7 @@ func (s *survey) brokers(ctx context.Context, list tape.Value) {
 			if old := s.former[id]; old != nil && old.addr == addr { // if it fails now, the address is not at fault
 				s.nodes[id].remote = old.remote
 			}
+			s.exams.noteReturn(id)
 		}
 	}
 	for _, n := range before {
@@ -381,8 +380,7 @@ func (s *survey) connect(ctx context.Context) {
 			return
 		}
 		if addr := s.detourTo(ctx, n); addr != "" {
-			n.link, _ = s.dial(ctx, addr) // without it, the checks are noted as skipped
-			n.detour = true
+			s.takeDetour(ctx, n, addr)
 		}
 	})
 }

@@ -90,7 +90,7 @@ var states = map[string]struct {
 		then: func(c *cluster) {
 			c.change(func() { delete(c.addrs, 2); c.topics["orders"][1].leader = 1 })
 		},
-		want: []string{"notice node-down: Broker 2 at … was shut down in order…", "effect leaders-moved: …orders/1…"},
+		want: []string{"error node-down: Broker 2 at … is down since about …", "effect leaders-moved: …orders/1…"},
 	},
 	"wrong address": {
 		before: func(c *cluster, _ *survey.Source) { c.addrs[2] = hangsUp(c.t) },

@@ -6,7 +6,6 @@ import (
 	"time"
 
 	"github.com/kscope/kscope/client"
-	"github.com/kscope/kscope/internal/diagnosis/finding"
 	"github.com/kscope/kscope/internal/traffic"
 )
 
@@ -40,7 +39,7 @@ func (s *survey) config() *client.Config {
 // renew asks at intervals for everything that rarely changes.
 func (s *survey) renew(ctx context.Context) {
 	if s.rounds++; s.rounds >= renewal {
-		s.rounds, s.examDue = 0, true
+		s.rounds, s.exams.isDue = 0, true
 		maps.DeleteFunc(s.gaps.all, func(_ gap, x span) bool { return x.once })
 		// Compaction removes records without any sign.
 		maps.DeleteFunc(s.backlogs, func(at position, _ *backlog) bool { return s.retention[at.topic].compacts })
@@ -60,20 +59,4 @@ func (s *survey) renew(ctx context.Context) {
 		)
 	}
 	maps.DeleteFunc(s.gaps.all, func(x gap, _ span) bool { return x.check == minInSync && x.kind != traffic.Denied })
-}
-
-// followControllers takes the result of the last exam, and begins the next one if it is due.
-func (s *survey) followControllers(ctx context.Context) {
-	select {
-	case s.exam = <-s.examining:
-		s.examining, s.examDue = nil, s.examDue || finding.Apart(s.exam.Findings...).HasWarnings()
-	default:
-	}
-	if s.examDue && s.examining == nil {
-		s.examining = s.examine(ctx)
-		s.examDue = s.examining == nil
-	}
-	for i := range s.exam.Gaps {
-		s.exam.Gaps[i].Last = s.now()
-	}
 }

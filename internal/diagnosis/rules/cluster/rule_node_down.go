@@ -30,7 +30,7 @@ var NodeDown = &check.Rule{
 	Cases: []*check.Case{
 		casePaused, caseFenced, casePlanned, signs.CaseFirewall, caseUnrouted, caseFrozen, caseMachineSilent,
 		caseAllSilent, caseStillRuns, caseBlip, caseHiddenShutdown, caseNotMissed, caseNoAcknowledgement,
-		caseRetired, caseNewID, caseMissingListener, caseAddressConflict, caseBrokerFlaps, caseAlreadyDown,
+		caseLasting, caseBrief, caseRetired, caseRemoved, caseNewID, caseMissingListener, caseAddressConflict, caseBrokerFlaps, caseAlreadyDown,
 	},
 	Find: findNodeDown,
 }
@@ -46,7 +46,7 @@ var (
 	}
 	casePlanned = &check.Case{
 		Severity: check.Notice, Cause: "broker-restart",
-		When: check.Doc("The node hands over its partitions first."),
+		When: check.Doc("A capture shows that the node hands over its partitions first."),
 	}
 	caseUnrouted = &check.Case{
 		Cause: "network-outage",
@@ -118,7 +118,9 @@ func findNodeDown(q *check.Pass) {
 			f.Say("Only Metadata shows this. A broker that runs is also removed if the controller misses its heartbeats")
 			f.Shorten("It can also be running, without contact to the controller")
 		}
-		if mayBeRetired(q, o) {
+		if q.Asked {
+			weighLength(q, f, o)
+		} else if mayBeRetired(q, o) {
 			f.Is(caseRetired)
 			f.Excuse = &check.Excuse{
 				Text:   finding.Phrasef("%s left the cluster at %s", name, words.Clock(o.From)),
@@ -139,7 +141,7 @@ func findNodeDown(q *check.Pass) {
 			f.Is(caseBrokerFlaps)
 			f.Say("It went missing %s, at %s",
 				words.Times(len(again)), words.Some(lists.Each(again, func(o *check.Outage) string { return words.Clock(o.From) })))
-		} else if f.HasUsualCause() && !o.To.IsZero() {
+		} else if f.HasUsualCause() && !o.To.IsZero() && !f.Holds(caseBrief) {
 			f.Remedy = "The broker is back. Find out from its log, and from that of its machine or container, " +
 				"why it stopped: it can happen again."
 		}
@@ -216,7 +218,7 @@ func explainOutage(q *check.Pass, f *check.Draft, o *check.Outage) {
 			f.Is(caseHiddenShutdown)
 			f.Note("Other brokers went on. The packets are too short to show whether it was shut down in order")
 		}
-	case !o.To.IsZero() && !wasMissed(q, o):
+	case !q.Asked && !o.To.IsZero() && !wasMissed(q, o):
 		f.Is(caseNotMissed) // nothing shows how it stopped
 	}
 }
@@ -250,7 +252,7 @@ func blameConflict(q *check.Pass, f *check.Draft, o *check.Outage) {
 	}
 }
 
-// outagesAround returns the unplanned outages of the node of one, which began near it.
+// outagesAround returns the outages of the node of one which began near it, and are not known to be planned.
 func outagesAround(q *check.Pass, o *check.Outage) []*check.Outage {
 	return lists.Where(signs.Downtimes.Of(q), func(other *check.Outage) bool {
 		isSame := o.Node != nil && other.Node == o.Node
@@ -315,7 +317,7 @@ func evidence(o *check.Outage, now time.Time) *model.Evidence {
 }
 
 // text returns the outage as a sentence, with a word for the state of its node.
-func text(q *check.Pass, o *check.Outage, state string) string {
+func text(q *check.Pass, o *check.Outage, state string) finding.Phrase {
 	name, _ := o.Name()
 	from, length := words.Clock(o.From), words.Duration(o.Length(q.Now))
 	if q.Asked { // it has begun and ended between two polls
@@ -323,19 +325,19 @@ func text(q *check.Pass, o *check.Outage, state string) string {
 	}
 	switch {
 	case o.Fenced:
-		return name + " lost the controller at " + from + ", and was fenced"
+		return finding.Phrasef("%s lost the controller at %s, and was fenced", name, from)
 	case o.Planned && o.To.IsZero():
-		return name + " was shut down in order at " + from
+		return finding.Phrasef("%s was shut down in order at %s", name, from)
 	case o.AtMost:
-		return name + " was restarted in order at " + from + ", which took at most " + length
+		return finding.Phrasef("%s was restarted in order at %s, which took at most %s", name, from, length)
 	case o.Planned:
-		return name + " was restarted in order at " + from + ", which took " + length
+		return finding.Phrasef("%s was restarted in order at %s, which took %s", name, from, length)
 	case o.Pause != nil:
-		return name + " stalled for " + length + " from " + from
+		return finding.Phrasef("%s stalled for %s from %s", name, length, from)
 	case o.To.IsZero():
-		return name + " is " + state + " since " + from
+		return finding.Phrasef("%s {is|was} %s {since|from} %s", name, state, from)
 	default:
-		return name + " was " + state + " for " + length + " from " + from
+		return finding.Phrasef("%s was %s for %s from %s", name, state, length, from)
 	}
 }
 

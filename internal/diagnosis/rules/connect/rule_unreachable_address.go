@@ -28,13 +28,18 @@ var UnreachableAddress = &check.Rule{
 	State:    check.OfNodes,
 	Doc: check.Doc("At least %v connections fail to an address that a broker has advertised, and that never responds.",
 		signs.LeastRefusals),
-	Cases: []*check.Case{signs.CaseFirewall, caseNeighbourResponds},
+	Cases: []*check.Case{signs.CaseFirewall, caseNeighbourResponds, caseForwarded},
 	Find:  findUnreachableAddress,
 }
 
 var caseNeighbourResponds = &check.Case{
 	Cause: "network-outage",
 	When:  check.Doc("The attempts get no response, but a broker at a nearby address responds."),
+}
+
+var caseForwarded = &check.Case{
+	Severity: check.Notice, Role: check.RoleAside,
+	When: check.Doc("The cluster has several brokers, and doctor reaches that one at a forwarded port that the user has named."),
 }
 
 func findUnreachableAddress(q *check.Pass) {
@@ -119,9 +124,19 @@ func failedVisits(q *check.Pass) {
 		return
 	}
 	for _, n := range all {
-		addVisit(q, n, "%s advertises the address %s, which {does|did} not work from here", words.NodeName(n), n.Visit.Addr)
+		f := addVisit(q, n, "%s advertises the address %s, which {does|did} not work from here", words.NodeName(n), n.Visit.Addr)
+		if !n.Visit.Fails() && len(signs.Brokers.Of(q)) > 1 {
+			f.Is(caseForwarded)
+			f.Say("It responds at %s", n.Visit.Detour)
+			f.Remedy = ownTunnels
+		}
 	}
 }
+
+const (
+	advertiseHere = "For other clients on this machine, set advertised.listeners of the brokers to addresses that work here."
+	ownTunnels    = "Nothing, if these are your own tunnels. " + advertiseHere
+)
 
 // addTunnel adds one finding for a cluster that only responds at forwarded ports.
 func addTunnel(q *check.Pass, all []*model.Node) {
@@ -131,10 +146,12 @@ func addTunnel(q *check.Pass, all []*model.Node) {
 	f.Say("They advertise %s", words.Some(lists.Each(all, func(n *model.Node) string { return n.Visit.Addr })))
 	f.Say("%s", words.Capital(first.Visit.Err.Error()))
 	f.Say("The cluster responds at %s, as through a tunnel or the port of a container", q.Summary.Name)
-	const advertise = "For other clients on this machine, set advertised.listeners of the brokers to addresses that work here."
-	f.Remedy = "For a tunnel, name a forwarded port for each broker, or use ssh -D with --proxy socks5://HOST:PORT. " + advertise
+	f.Remedy = "For a tunnel, name a forwarded port for each broker, or use ssh -D with --proxy socks5://HOST:PORT. " + advertiseHere
+	if !slices.ContainsFunc(all, func(n *model.Node) bool { return n.Visit.Fails() }) {
+		f.Is(caseForwarded)
+	}
 	if hasAllPorts := strings.Count(q.Summary.Name, ",")+1 >= len(all); hasAllPorts {
-		f.Remedy = "Nothing, if these are your own tunnels. " + advertise
+		f.Remedy = ownTunnels
 	}
 	f.Outage = &check.Outage{Period: model.Period{From: q.Start}, Node: first, Only: []*model.Client{nil}}
 }

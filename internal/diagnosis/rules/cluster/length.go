@@ -1,0 +1,52 @@
+package cluster
+
+import (
+	"github.com/kscope/kscope/internal/diagnosis/check"
+	"github.com/kscope/kscope/internal/diagnosis/signs"
+	"github.com/kscope/kscope/internal/diagnosis/words"
+)
+
+// Polls cannot tell a planned stop from a crash, because the signs of both are seconds apart. So the length of an outage
+// decides its severity, whatever the interval is.
+var (
+	caseLasting = &check.Case{
+		Severity: check.Error,
+		When:     check.Doc("Polls have missed it for %v, or it is still gone at the end of a check.", signs.RestartTime),
+	}
+	caseBrief = &check.Case{
+		Name: "brief", Severity: check.Notice, Role: check.RoleExpected,
+		When: check.Doc("Polls have missed it for less time, as in a restart."),
+	}
+	caseRemoved = &check.Case{
+		Severity: check.Notice,
+		When:     check.Doc("Polls miss it, and it has no replica."),
+	}
+)
+
+// weighLength decides about an outage that polls have found.
+func weighLength(q *check.Pass, f *check.Draft, o *check.Outage) {
+	goesOn := o.To.IsZero()
+	isEndUnseen := goesOn && q.Window == 0
+	switch {
+	case goesOn && isUnneeded(q, o):
+		f.Is(caseRemoved)
+		f.Say("It has no replica, so it can have been retired")
+		f.Remedy = "Nothing, if the broker was retired. Otherwise find out from its log why it is down, and start it."
+	case isEndUnseen, o.Observed() >= signs.RestartTime:
+		f.Is(caseLasting)
+	case goesOn:
+		f.Is(caseBrief)
+		f.Say("A restart can take that long. After %s, it is an error", words.Duration(signs.RestartTime))
+		f.Remedy = "Nothing, if the broker is being restarted. Otherwise find the reason in its log, and start it again."
+	default:
+		f.Is(caseBrief)
+		f.Remedy = "Nothing, if the broker was restarted. Otherwise find out from its log why it stopped: it can happen again."
+	}
+}
+
+// isUnneeded reports whether a broker has left a cluster in which no partition has a replica on it.
+func isUnneeded(q *check.Pass, o *check.Outage) bool {
+	replicas := replicasOn.Of(q)
+	hasAllTopics := q.Summary.Topics == nil
+	return o.Absence != nil && hasAllTopics && len(replicas) > 0 && replicas[o.Node.ID] == 0
+}
