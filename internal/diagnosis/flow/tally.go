@@ -115,20 +115,27 @@ func (t *tally) rhythm() (r rhythm) {
 			continue
 		}
 		count += c.count
-		share, others := 1.0, 1.0
+		others := 1.0
 		if weight := t.weightFrom(c.longest / 2); weight < total {
 			one := weight / float64(count) // it can be an outage, so the others must be typical without it
-			share, others = weight/total, (weight-one)/(total-one)
+			others = (weight - one) / (total - one)
 		}
 		if count >= leastRecurrences && float64(count-1)*others >= typicalShare {
 			r.usual, r.isKnown = c.longest, true
 			return r
 		}
-		if count <= leastRecurrences && share > typicalShare {
+		if count <= leastRecurrences && t.takesMostTime(c.longest) {
 			r.once, r.isTwice = max(r.once, c.longest), count > 1
 		}
 	}
 	return r
+}
+
+// takesMostTime reports whether the waits of about a length, and longer ones, take most of the time. Those of half the length do
+// not count: one missed commit doubles a pause, so the precision of the points would decide whether all others are like it.
+func (t *tally) takesMostTime(length time.Duration) bool {
+	weight, total := t.weightFrom(length*2/3), t.weightFrom(0)
+	return weight == total || weight > typicalShare*total
 }
 
 // weightFrom returns the weight of the waits that have at least a length.
