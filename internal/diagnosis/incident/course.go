@@ -196,7 +196,8 @@ func lossOf(all []*signs.Standing, c *finding.Course) (last time.Time) {
 // recoveryOf returns how the group of a finding has got going again.
 func recoveryOf(q *check.Pass, f *finding.Finding, c *finding.Course) (none finding.Ending) {
 	hasMoved := func(s *signs.Standing) bool {
-		return slices.ContainsFunc(s.Cursors, func(u *model.Cursor) bool { return u.Flow.HasMoved() && u.Flow.LastMove().After(c.Onset) })
+		isAfterOnset := func(u *model.Cursor) bool { return u.Flow.HasMoved() && u.Flow.LastMove().After(c.Onset) }
+		return !s.IsGone() && slices.ContainsFunc(s.Cursors, isAfterOnset) // a poll can see the last commit after the onset
 	}
 	if !slices.ContainsFunc(flowsOf(q, f), hasMoved) {
 		return none // it was deleted, replaced or retired

@@ -104,9 +104,18 @@ func (u *Cursor) point(at time.Time, isExact bool) flow.Point {
 	if q := u.Queue(); q != nil {
 		p.IsSet = q.IsSet
 	}
-	if b := u.Backlog(); b != nil && b.Records == 0 && b.Written.IsZero() {
+	b := u.Backlog()
+	if b == nil {
+		return p
+	}
+	if b.Records == 0 && b.Written.IsZero() {
 		p.Unread = b.Read
-	} else if b != nil && !u.Partition.HasEventTimes() {
+		return p
+	}
+	if b.Lost == 0 && offset >= 0 { // the offsets before the first record are markers, which arrive earlier
+		p.Unread = max(p.Unread, b.First)
+	}
+	if !u.Partition.HasEventTimes() {
 		p.Written, p.IsRecord = b.Written, b.Method == traffic.Fetched && !b.Written.IsZero()
 	}
 	return p

@@ -6,6 +6,7 @@ import (
 	"regexp"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/kscope/kscope/internal/diagnosis/finding"
 	"github.com/kscope/kscope/internal/diagnosis/model"
@@ -72,6 +73,21 @@ end`
 		if got := r.Groups()[0].Partitions[0].Trend; got != want {
 			t.Errorf("%s: got %q, want %q", backlog, got, want)
 		}
+	}
+}
+
+func TestWaitBeginsWithTheRecordAfterAMarker(t *testing.T) {
+	const rounds = `partition orders/0
+repeat 10 every 2s as i
+  tool call ListGroups@4
+  tool members app=orders/0
+  tool committed orders/0=7
+  tool offsets orders/0={{i < 2 ? 7 : (i < 8 ? 8 : 10)}}
+end`
+	r := newReport()
+	(&synth.Recorder{Packets: state.Play(t, codec, rounds)}).Run(t, codec, asking(r, `{"Backlog":{"Method":"fetch","First":8,"Records":1,"Read":10}}`))
+	if wait := r.Groups()[0].Flows[0].Wait; wait > 5*time.Second {
+		t.Errorf("the record of the last seconds has waited for %v", wait)
 	}
 }
 

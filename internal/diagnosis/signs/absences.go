@@ -48,7 +48,8 @@ func isLeftOver(q *check.Pass, all []*model.Cursor, left time.Time) bool {
 		return true
 	}
 	hasEnded := !left.IsZero() || isNewGroup(q, all[0]) // its members can have come and gone between two rounds
-	return hasEnded && GeneratedID().MatchString(name) && !slices.ContainsFunc(all, isWritten)
+	isTemporary := hasEnded && GeneratedID().MatchString(name) && !isTenant(q, all[0])
+	return isTemporary && !slices.ContainsFunc(all, isWritten)
 }
 
 // wasOnlySet reports whether retention has passed the offsets of a group that has neither had a member nor moved them.

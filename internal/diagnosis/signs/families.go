@@ -184,8 +184,12 @@ func isOneOfSeries(q *check.Pass, u *model.Cursor) bool {
 	followsBrief := slices.ContainsFunc(f, func(before stay) bool {
 		return before.isBrief() && before.from.Before(s.from) && !s.from.Before(before.handover())
 	})
-	isTenant := isNumbered(u.Group.Name) && f.hasSibling(s)
-	return followsBrief && !isTenant
+	return followsBrief && !isTenant(q, u)
+}
+
+// isTenant reports whether a group that has ended has a number, and has read side by side with another such one.
+func isTenant(q *check.Pass, u *model.Cursor) bool {
+	return isNumbered(u.Group.Name) && programs.Of(q)[programOf(u)].hasSibling(stayOf(u, q.Start))
 }
 
 // LeastSeries is the number of groups from which those that a program has left behind are one finding.
