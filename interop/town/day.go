@@ -30,8 +30,8 @@ type Day struct {
 	Alerts string        // the file with the rules for Prometheus
 }
 
-// DefaultDay returns periods in which each shipped alert can fire. A broker needs three minutes to be an error and two more
-// for the alert. A group needs one minute for its warning and ten more.
+// DefaultDay returns periods in which each shipped alert can fire. The dead tenant needs the most time: one minute for its
+// warning, and ten more for the alert.
 func DefaultDay() Day {
 	return Day{Quiet: DefaultDurations().Quiet, Outage: 6 * time.Minute, Alerts: "../deploy/prometheus-alerts.yaml"}
 }

@@ -53,6 +53,14 @@ func (b *buffer) text(s string) *buffer {
 	return b
 }
 
+func (b *buffer) ids(all []int) *buffer {
+	b.int32(len(all))
+	for _, id := range all {
+		b.int32(id)
+	}
+	return b
+}
+
 // sized writes the size of the bytes that a function adds, before these.
 func (b *buffer) sized(add func()) {
 	start := len(b.int32(0).data)
@@ -63,14 +71,18 @@ func (b *buffer) sized(add func()) {
 func (o *observer) metadata() {
 	o.exchange(metadata(), o.client, func(request, response *buffer) {
 		request.int32(null)
-		response.int32(1).int32(brokerID).text(o.conn.Broker.Addr().String()).int32(int(o.conn.Broker.Port())).int16(null)
+		listed, replicas, inSync := o.present(0), o.replicas(), o.present(catchingUp)
+		response.int32(len(listed))
+		for _, id := range listed {
+			response.int32(id).text(addressOf(id).Addr().String()).int32(int(addressOf(id).Port())).int16(null)
+		}
 		response.int32(brokerID).int32(len(o.topics))
 		for _, f := range o.topics {
 			response.int16(0).text(f.topic)
 			response.data = append(response.data, 0) // it is not internal
 			response.int32(f.Partitions)
 			for i := range f.Partitions {
-				response.int16(0).int32(i).int32(brokerID).int32(1).int32(brokerID).int32(1).int32(brokerID)
+				response.int16(0).int32(i).int32(brokerID).ids(replicas).ids(inSync)
 			}
 		}
 	})

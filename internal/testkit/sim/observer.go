@@ -45,11 +45,14 @@ type observer struct {
 	isAsked bool
 	client  string
 	codec   *message.Codec
-	err     error // the first message that could not be encoded
+	// downtimes is nil if the cluster has one broker.
+	downtimes []Downtime
+	err       error // the first message that could not be encoded
 
 	feed              *traffic.Feed
 	now               time.Duration
 	conn              *capture.Conn
+	followers         [failingBroker + 1]*capture.Conn // by their ids
 	request, response buffer
 	exchanges, rounds int
 }
@@ -65,7 +68,7 @@ func (l *Lab) newReport() *report.Report {
 // observe runs a script, whose exchanges are those of kscope if isAsked is set.
 func (l *Lab) observe(r *report.Report, flows []*Flow, isAsked bool, script func(*observer)) error {
 	o := &observer{flows: flows, byTopic: map[string]*Flow{}, script: script, isAsked: isAsked, client: "monitor", codec: l.codec}
-	o.conn = &capture.Conn{Number: 1, Broker: netip.MustParseAddrPort("10.0.0.1:9092")}
+	o.conn = &capture.Conn{Number: 1, Broker: addressOf(brokerID)}
 	if isAsked {
 		o.client = "kscope"
 	} else {
@@ -127,9 +130,12 @@ func (o *observer) groups() []*Flow {
 // round asks the cluster at a time. The history may be nil.
 func (o *observer) round(at time.Duration, hasBacklogs bool, h *traffic.History) {
 	o.now = at
-	if o.rounds++; o.rounds == 1 { // neither of these ever changes
+	o.rounds++
+	if o.rounds == 1 || o.downtimes != nil { // nothing else changes the brokers
 		o.metadata()
-		o.feed.Visit(traffic.Visit{At: Clock(at), Node: brokerID, Addr: o.conn.Broker.String(), Remote: o.conn.Broker})
+		o.visit()
+	}
+	if o.rounds == 1 { // no record is deleted
 		o.listOffsets(earliest)
 	}
 	groups := o.groups()
@@ -184,6 +190,8 @@ type Watch struct {
 	// NoHistory leaves out the history, and NoBacklogs the timestamps of the first unread records.
 	NoHistory, NoBacklogs bool
 	Cut                   Cut
+	// Downtimes give the cluster three brokers, unless they are nil.
+	Downtimes []Downtime
 }
 
 // Watch calls a function after each round.
@@ -192,6 +200,7 @@ func (l *Lab) Watch(flows []*Flow, w Watch, look func(at time.Duration, r *repor
 	r, d := l.newReport(), flows[0].townDice(w.Seed)
 	r.Window = 3*w.Interval + w.Interval/2
 	return l.observe(r, flows, true, func(o *observer) {
+		o.downtimes = w.Downtimes
 		var h *traffic.History
 		if !w.NoHistory {
 			h = history(flows, Span{max(w.From-Lead, 0), w.From}, true, w.Cut)

@@ -46,6 +46,17 @@ func DrawInterrupted(seed, number uint64) Plan {
 	return p
 }
 
+// Postpone adds a healthy time before the outages and deployments of a plan.
+func (p *Plan) Postpone(by time.Duration) {
+	for i, o := range p.Outages {
+		p.Outages[i].Span, p.Outages[i].Left = Span{o.From + by, o.To + by}, o.Left+by
+	}
+	for i, d := range p.Deployments {
+		p.Deployments[i] = Span{d.From + by, d.To + by}
+	}
+	p.Length += by
+}
+
 func (d dice) outage(p *Plan, from time.Duration) Outage {
 	o := Outage{Span: Span{from, from + d.duration(3*time.Minute, 12*time.Minute)}}
 	switch kind := d.Float64(); {

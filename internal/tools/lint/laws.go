@@ -21,6 +21,7 @@ func laws() []law {
 		{"Agreement", "interop"},
 		{"Distance", "internal/source/survey"},
 		{"Naming", "internal/source/survey"},
+		{"Interval", "internal/testkit/sim"},
 		{"Truth", "internal/testkit/sim"},
 	}
 }
