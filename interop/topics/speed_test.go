@@ -47,6 +47,9 @@ func order(i int, random *rand.Rand, isAvro bool) []byte {
 	return fmt.Appendf(nil, `{"id":%q,"total":%d.%02d,%s}`, id, total/100, total%100, rest)
 }
 
+// asPython adds the spaces that json.dumps of Python writes.
+var asPython = strings.NewReplacer(`":`, `": `, ",", ", ")
+
 func (f *fixture) fill(topic string, codec kgo.CompressionCodec) {
 	t := lab.NewTopic(topic, partitions, nil)
 	t.ReplicationFactor = 1
@@ -55,7 +58,11 @@ func (f *fixture) fill(topic string, codec kgo.CompressionCodec) {
 	for from := 0; from < records; from += 10_000 {
 		var all []*kgo.Record
 		for i := from; i < from+10_000; i++ {
-			all = append(all, &kgo.Record{Topic: topic, Partition: int32(i % partitions), Key: fmt.Append(nil, "order-", i), Value: order(i, random, topic == "avro")})
+			value := order(i, random, topic == "avro")
+			if topic == "spaced" {
+				value = []byte(asPython.Replace(string(value)))
+			}
+			all = append(all, &kgo.Record{Topic: topic, Partition: int32(i % partitions), Key: fmt.Append(nil, "order-", i), Value: value})
 		}
 		f.send(c, all...)
 	}
@@ -161,9 +168,10 @@ func BenchmarkRecords(b *testing.B) {
 	f := start(b, lab.Options{Heap: "512m", Listeners: map[string]string{"TLS": "SSL"}, Properties: map[string]string{
 		"ssl.keystore.type": "PEM", "ssl.keystore.location": filepath.Join(dir, "broker.pem"),
 	}})
-	for topic, codec := range map[string]kgo.CompressionCodec{"plain": kgo.NoCompression(), "zstd": kgo.ZstdCompression(), "avro": kgo.NoCompression()} {
-		f.fill(topic, codec)
+	for _, topic := range []string{"plain", "spaced", "avro"} {
+		f.fill(topic, kgo.NoCompression())
 	}
+	f.fill("zstd", kgo.ZstdCompression())
 	node := f.cluster.Nodes[0]
 	env := []string{"K=" + f.kscope, "A=" + f.addr, "TLS=" + node.Listeners["TLS"], "D=" + dir, "LOGS=" + node.DataDir, "SELF=" + os.Args[0]}
 	const kcat, word = "kcat -C -e -q -b $A -t ", "order-999999"
@@ -171,6 +179,7 @@ func BenchmarkRecords(b *testing.B) {
 		{"word/tls", "$K records $TLS --ca $D/ca.pem plain " + word, "kcat -C -e -q -b $TLS -X security.protocol=ssl -X ssl.ca.location=$D/ca.pem -t plain | grep " + word},
 		{"word/avro", "$K records $A avro --value-schema $D/order.avsc " + word, kcat + "avro | grep -a " + word},
 		{"json/avro", "$K records $A avro --value-schema $D/order.avsc --from start -o json", kcat + "avro -J"},
+		{"json/spaced", "$K records $A spaced --from start -o json", kcat + "spaced -J"},
 		{"word/disk", "$K records $LOGS/plain-* " + word, kcat + "plain | grep " + word},
 		{"table/disk", "$K records $LOGS/plain-*", kcat + "plain"},
 	}

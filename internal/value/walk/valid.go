@@ -86,6 +86,9 @@ func inspect(text []byte, withNumbers bool) (ok bool, s Style) {
 		if i == 0 {
 			return false, s
 		}
+		if byteAt(text, i) == ' ' { // as Python writes it after each colon and comma
+			i, s.IsSpaced = i+1, true
+		}
 	}
 	return closing == 0 && next == aComma|anEnd && utf8.Valid(text[unchecked:]), s
 }
@@ -191,17 +194,4 @@ func afterNumber(text []byte, i int) int {
 		i++
 	}
 	return afterDigits(text, i)
-}
-
-// AppendCompact appends valid JSON without white space.
-func AppendCompact(dst, text []byte) []byte {
-	start := 0
-	for i := 0; i < len(text); i++ {
-		if text[i] == '"' {
-			i = closingQuote(text, i)
-		} else if text[i] <= ' ' {
-			dst, start = append(dst, text[start:i]...), i+1
-		}
-	}
-	return append(dst, text[start:]...)
 }
