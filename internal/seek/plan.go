@@ -163,6 +163,9 @@ func (p *Plan) addMoves(ctx context.Context, targets []Target, time int64) error
 			if e.Err != nil {
 				return fmt.Errorf("the log of %s is unknown, so nothing is changed: %w", m.Name(), e.Err)
 			}
+			if e.Untimed != "" && m.target.Offset == AtTime {
+				return fmt.Errorf("%s, so nothing is changed; kscope records with --from and -n 1 finds the offset", e.Untimed)
+			}
 			m.Old, m.oldMetadata = p.committed(m), p.commit(m).Metadata
 			m.share = p.commit(m).Share
 			if err := p.place(m, e.At); err != nil {

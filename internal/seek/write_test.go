@@ -38,9 +38,12 @@ func (n *node) Respond(ctx context.Context, r *mock.Request) (map[string]any, er
 	return n.Handler.Respond(ctx, r)
 }
 
-func start(t *testing.T) *node {
+func start(t *testing.T) *node { return startWith(t, func(h mock.Handler) mock.Handler { return h }) }
+
+// startWith is start for a broker that a function changes.
+func startWith(t *testing.T, change func(mock.Handler) mock.Handler) *node {
 	codec := message.New(catalog.Builtin(), "3.9")
-	n := &node{T: t, Handler: broker.New(broker.Options{Topics: map[string]int{"orders": 1}})}
+	n := &node{T: t, Handler: change(broker.New(broker.Options{Topics: map[string]int{"orders": 1}}))}
 	server, err := mock.New(codec, mock.Options{Handler: n})
 	if err != nil {
 		t.Fatal(err)

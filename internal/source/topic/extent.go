@@ -16,8 +16,10 @@ type Extent struct {
 	TopicID string      // "" for brokers before 2.8
 	Log     batch.Range // from the start to the high watermark
 	// At is the offset of the first record at or after a time, or the end if there is none.
-	At  int64
-	Err error // why the figures are unknown
+	At int64
+	// Untimed says why At is not that offset, or is "".
+	Untimed string
+	Err     error // why the figures are unknown
 }
 
 // Logs are the extents for a Part.
@@ -55,12 +57,19 @@ func (c *Cluster) Extents(ctx context.Context, parts []Part, time int64) []Logs 
 		lookups = append(lookups, lookup{time, uncommitted, func(p *partition, entry tape.Value) { found[p] = offsetIn(entry) }})
 	}
 	failure = c.listOffsets(ctx, asked, lookups...)
+	var isUntimed map[*partition]bool
+	if time >= 0 && failure == nil {
+		isUntimed, failure = c.untimed(ctx, asked, time, found)
+	}
 	for i, some := range chosen {
 		all[i].Err = cmp.Or(all[i].Err, failure)
 		all[i].Extents = lists.Each(some, func(p *partition) Extent {
 			e := Extent{Part: p.part(), TopicID: p.topic.id, Log: p.log, At: p.log.To, Err: p.err}
 			if offset, ok := found[p]; ok && offset >= 0 {
 				e.At = min(max(offset, p.log.From), p.log.To)
+			}
+			if isUntimed[p] {
+				e.Untimed = p.untimedText()
 			}
 			return e
 		})

@@ -223,6 +223,9 @@ func (r *reader) readTimely(ctx context.Context, some []*partition, mayPostpone 
 		return nil, err
 	}
 	some = lists.Where(without(some, late), func(p *partition) bool { return p.err == nil })
+	if err := r.startUntimed(ctx, some, starts); err != nil {
+		return nil, err
+	}
 	for _, p := range some {
 		r.locate(p, starts[p])
 	}
