@@ -40,6 +40,8 @@ func TestClusterPage(t *testing.T) {
 		{"GET", "bytes?topic=orders/0@1", "orders/0 at 2"},
 		{"GET", "records?topic=mixed&start=0&record=mixed/0@1", ">[text]</b> <code>plain"},
 		{"GET", "records?topic=mixed&filter=value.ID>0", "did you mean value.id?"},
+		{"GET", "records?topic=mixed&filter=value.id!=true", "value.id is a number in these records"},
+		{"GET", "records?filter=!(key>5)", "key is a text in these records"},
 		{"GET", "records?filter=key:order*", "not as a pattern"},
 		{"GET", "records?topic=ordrs", "did you mean orders?"},
 		{"GET", "records?topic=" + b.Addr, "expected a topic"},

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"time"
 
 	"github.com/kscope/kscope/internal/base/lazy"
 	"github.com/kscope/kscope/internal/text/prose/near"
@@ -50,6 +51,9 @@ func parseTerm(c *message.Codec, text string) (t bodyTerm, err error) {
 	case value[0] == '"':
 		kind = "text"
 		t.Value, err = strconv.Unquote(value)
+		if at, isTime := parseTime(t.Value, time.Now()); isTime && isTimestamp(t.Path, types) {
+			kind, t.Value = "number", strconv.FormatInt(at.On(time.Now()).At.UnixMilli(), 10)
+		}
 	case value[0] > '9':
 		kind = "bool"
 	}
@@ -60,6 +64,11 @@ func parseTerm(c *message.Codec, text string) (t bodyTerm, err error) {
 		return t, fmt.Errorf("%s is a %s, found %s", name, types[0], value)
 	}
 	return t, err
+}
+
+// isTimestamp reports whether a field has milliseconds since 1970. Schemas show that only by its name.
+func isTimestamp(path match.Path, types []string) bool {
+	return slices.Contains(types, "number") && strings.Contains(strings.ToLower(path[len(path)-1].Text), "timestamp")
 }
 
 // site is a value in a layout: a field, or an element of an array.

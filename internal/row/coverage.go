@@ -13,17 +13,19 @@ import (
 	"github.com/kscope/kscope/internal/text/prose"
 )
 
-// Coverage finds the parts of records that a filter compares although no record has them. Its result would otherwise
-// look as if the record that the user wants did not exist. It is safe for concurrent use, and a nil one finds nothing.
+// Coverage finds the parts of records that a filter compares although no record has them, or has them with a type that fits. Its result
+// would otherwise look as if the record that the user wants did not exist. It is safe for concurrent use, and a nil one finds nothing.
 type Coverage struct {
-	decoder *content.Decoder
-	parts   []coveredPart
-	missing atomic.Int32 // of the parts
-	sampled atomic.Int32 // records
-	pickers sync.Pool
+	decoder  *content.Decoder
+	parts    []coveredPart
+	compared []*coveredComparison
+	missing  atomic.Int32 // of the parts and the comparisons
+	sampled  atomic.Int32 // records
+	pickers  sync.Pool
 
 	mu    sync.Mutex
-	paths pathSet // of the first records
+	paths pathSet  // of the first records
+	told  []string // by NewNotes
 }
 
 type coveredPart struct {
@@ -35,20 +37,31 @@ type coveredPart struct {
 
 // NewCoverage returns the Coverage for a filter, which may be nil. It uses the Decoder that the filter has now.
 func (f *Filter) NewCoverage() *Coverage {
-	paths, _ := f.Shown()
-	if paths = lists.Where(paths, func(p Path) bool { return p.field.steps != nil && p.field.hasParts() }); paths == nil {
+	if f == nil {
 		return nil
 	}
-	c := &Coverage{decoder: f.Decoder, parts: make([]coveredPart, len(paths))}
-	c.pickers.New = func() any { return &Picker{} }
-	c.missing.Store(int32(len(paths)))
+	paths, _ := f.Shown()
+	paths = lists.Where(paths, func(p Path) bool { return p.field.steps != nil && p.field.hasParts() })
+	compared := f.coveredComparisons()
+	if paths == nil && compared == nil {
+		return nil
+	}
+	c := &Coverage{decoder: f.Decoder, parts: make([]coveredPart, len(paths)), compared: compared}
+	c.pickers.New = func() any { return &Picker{Filter{now: f.now}} }
+	c.missing.Store(int32(len(paths) + len(compared)))
 	for i, p := range paths {
-		c.parts[i].Path = p
-		if names := namesIn(p.field.steps); names != nil {
-			c.parts[i].name = []byte(names[len(names)-1])
-		}
+		c.parts[i].Path, c.parts[i].name = p, lastName(&p.field)
 	}
 	return c
+}
+
+// lastName returns the last step of a path that is no index, or nil.
+func lastName(field *recordField) []byte {
+	names := namesIn(field.steps)
+	if names == nil {
+		return nil
+	}
+	return []byte(names[len(names)-1])
 }
 
 // namesIn returns the steps of a path that are no indexes.
@@ -59,7 +72,7 @@ func namesIn(steps []string) []string {
 // IsOpen reports whether Add needs further records. Mostly, the first one has all parts.
 func (c *Coverage) IsOpen() bool { return c != nil && c.missing.Load() > 0 }
 
-// Add looks for the missing parts in a record.
+// Add looks for the missing parts in a record, and tries the comparisons that were not made yet.
 func (c *Coverage) Add(r *content.Record) {
 	const mostSampled = 200
 	if !c.IsOpen() {
@@ -70,7 +83,7 @@ func (c *Coverage) Add(r *content.Record) {
 	picker.Set(c.decoder, r)
 	for i := range c.parts {
 		switch p := &c.parts[i]; {
-		case p.isFound.Load(), c.lacksName(r, p):
+		case p.isFound.Load(), c.lacksName(r, &p.field, p.name):
 		case picker.Pick(&p.Path) != nil:
 			if !p.isFound.Swap(true) {
 				c.missing.Add(-1)
@@ -78,6 +91,9 @@ func (c *Coverage) Add(r *content.Record) {
 		case p.field.name == "key" && picker.Key().JSON == nil, p.field.name == "value" && picker.Value().JSON == nil:
 			p.isOpaque.Store(true)
 		}
+	}
+	for _, covered := range c.compared {
+		c.try(covered, picker, r)
 	}
 	if c.IsOpen() && c.sampled.Load() < mostSampled {
 		c.sampled.Add(1)
@@ -89,10 +105,10 @@ func (c *Coverage) Add(r *content.Record) {
 
 // lacksName reports whether a value is plain JSON without the last name of a path. A search for a rare field thus
 // need not decode each record.
-func (c *Coverage) lacksName(r *content.Record, p *coveredPart) bool {
+func (c *Coverage) lacksName(r *content.Record, field *recordField, name []byte) bool {
 	v := r.Value
 	isObject := len(v) > 1 && v[0] == '{' && v[len(v)-1] == '}' && r.Printed == nil && !c.decoder.HasType(false, r.Topic)
-	return p.field.name == "value" && isObject && !bytes.Contains(v, p.name) && bytes.IndexByte(v, '\\') < 0 && wire.IsPrintable(v)
+	return field.name == "value" && isObject && !bytes.Contains(v, name) && bytes.IndexByte(v, '\\') < 0 && wire.IsPrintable(v)
 }
 
 // Missing returns the names of the parts that no record has had.
@@ -105,7 +121,8 @@ func (c *Coverage) Missing() (names []string) {
 	return names
 }
 
-// Notes returns a sentence for each part that is missing, with the similar ones that records have.
+// Notes returns a sentence for each part that is missing, with the similar ones that records have, and for each
+// comparison that their types never allow.
 func (c *Coverage) Notes() (all []string) {
 	if !c.IsOpen() || c.sampled.Load() == 0 {
 		return nil
@@ -127,6 +144,24 @@ func (c *Coverage) Notes() (all []string) {
 			all = append(all, text+prose.Cut(c.paths.hint(&p.field), hintWidth))
 		}
 	}
+	for _, covered := range c.compared {
+		if text := covered.note(); text != "" && !slices.Contains(all, text) {
+			all = append(all, text)
+		}
+	}
+	return all
+}
+
+// NewNotes returns the Notes that it has not returned before.
+func (c *Coverage) NewNotes() []string {
+	all := c.Notes()
+	if all == nil {
+		return nil
+	}
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	all = lists.Where(all, func(text string) bool { return !slices.Contains(c.told, text) })
+	c.told = append(c.told, all...)
 	return all
 }
 

@@ -9,7 +9,7 @@
 //
 // Fields with several values, such as topics, match if one of the values does, and can be
 // written in the singular. Durations and sizes have units: 100ms, 2s, 1MB, 64KiB. Times are
-// texts such as "15:04" or "2006-01-02 15:04:05".
+// texts such as "15:04", "2006-01-02T15:04:05Z" or "-2h"; see package timetext.
 //
 // The fields of messages have the paths of package match after "request." or "response.", and can be
 // compared with constants:
@@ -24,8 +24,8 @@
 // A word such as key:order-7 or orders/2@41 also selects by these fields. Words and comparisons match
 // the stored bytes of a record, and each form in which an output prints them.
 //
-// A filter with [RecordFields] selects a row if it holds for one of its records. Comparisons of
-// different types are false there, and a missing part is nil:
+// A filter with [RecordFields] selects a row if it holds for one of its records. A missing part is nil, and
+// package compare has the rules for types. A comparison that they do not allow is false, and a [Coverage] names it:
 //
 //	value.customer.id == 7 || value.items[*].price > 100
 package row

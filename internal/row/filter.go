@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"time"
 
 	"github.com/expr-lang/expr"
 	"github.com/expr-lang/expr/builtin"
@@ -35,6 +36,8 @@ type Filter struct {
 	InRecords bool
 	// Undecoded counts the values that MatchesExchange could not read without a schema.
 	Undecoded int
+	// Coverage receives the records of MatchesExchange. It may be nil.
+	Coverage *Coverage
 
 	text     string
 	program  *vm.Program
@@ -47,6 +50,9 @@ type Filter struct {
 	literals []*literal
 	fields   []recordField
 	pattern  *regexp.Regexp // the last one that a field of a record was compared with
+
+	comparisons []fieldComparison
+	now         time.Time // from which times such as -2h count
 
 	hasRecords      bool // names such as key are fields of records
 	hasRecordLabels bool // a term such as key:order-7 has one
@@ -104,7 +110,7 @@ func NewFilter(c *message.Codec, text string) (*Filter, error) {
 var lengthAsSize = lazy.Compile(`\b(len\(\s*(?:key|value)\s*\))\s*[<>]=?\s*(?:[\d_]{3}|[\d.]+[kKMG]?i?B)`)
 
 func (f *Filter) compile(text string) error {
-	f.text = text
+	f.text, f.now = text, time.Now()
 	source, places, err := f.expand(text, f.clauses)
 	if err != nil {
 		return err
@@ -116,7 +122,7 @@ func (f *Filter) compile(text string) error {
 	offsets := &offsetChecker{fields: f.fields}
 	// With a pointer as the environment, the program would look up fields by name in each row.
 	options := []expr.Option{
-		expr.Env(Row{}), expr.AsBool(), expr.Patch(spelling), expr.Patch(corrector{}), expr.Patch(offsets), expr.Patch(lenient{}),
+		expr.Env(Row{}), expr.AsBool(), expr.Patch(spelling), expr.Patch(corrector{}), expr.Patch(offsets), expr.Patch(lenient{filter: f, source: []rune(source)}),
 		expr.Function("bodyTerm", f.holds, new(func(int) bool)),
 		expr.Function("wordTerm", indexed(f.searches, f.finds), new(func(int) bool)),
 		expr.Function("recordField", indexed(f.fields, f.valueOf), new(func(int) any)),
@@ -125,7 +131,7 @@ func (f *Filter) compile(text string) error {
 		expr.Function("either", func(p ...any) (any, error) { return several{p[0], p[1]}, nil }, new(func(any, any) any)),
 		expr.Function("fieldLength", fieldLength, new(func(any) int)),
 	}
-	for _, o := range overloads {
+	for _, o := range slices.Concat(overloads, f.timeOverloads()) {
 		options = append(options, expr.Function(o.name, o.call, o.types...), expr.Operator(o.operator, o.name))
 	}
 	if f.program, err = expr.Compile(source, options...); err != nil {
@@ -175,8 +181,14 @@ func (f *Filter) MatchesExchange(r *Row, bodies Bodies, messages func() Messages
 		return f.Matches(r, bodies)
 	}
 	f.row, f.named, f.bodies = r, f.named[:0], bodies
+	all := messages().records(f.walker, r.Client)
+	if f.Coverage.IsOpen() { // it also needs the records after the first match
+		for record := range all {
+			f.Coverage.Add(record)
+		}
+	}
 	none := true
-	for record := range messages().records(f.walker, r.Client) {
+	for record := range all {
 		f.SetRecord(record)
 		if f.Decoder.LacksSchema(record) {
 			f.Undecoded++
@@ -211,16 +223,18 @@ func (f *Filter) run() (bool, error) {
 }
 
 // special matches a text in quotes and, outside of those, a number with a unit, a field of a
-// message or a field of a record.
-var special = lazy.Compile(quoted + `|\b([0-9]+(?:\.[0-9]+)?)(us|µs|ms|s|m|h|B|kB|MB|GB|KiB|MiB|GiB)\b|` + bodyPattern + "|" + recordPattern)
+// message, a field of a record, or a constant that the language would misread.
+var special = lazy.Compile(quoted + `|\b([0-9]+(?:\.[0-9]+)?)(us|µs|ms|s|m|h|B|kB|MB|GB|KiB|MiB|GiB)\b|` + bodyPattern + "|" + recordPattern +
+	"|(" + constantPattern + ")")
 
 // The indexes of the groups of special in a match.
 const (
-	numberAt = 2
-	unitAt   = 4
-	bodyAt   = 6
-	recordAt = 14
-	pathAt   = 16
+	numberAt   = 2
+	unitAt     = 4
+	bodyAt     = 6
+	recordAt   = 14
+	pathAt     = 16
+	constantAt = 18
 )
 
 // sizes are the units of sizes in bytes.
@@ -275,6 +289,8 @@ func (f *Filter) expansion(text string, m []int) (string, error) {
 	case m[recordAt] >= 0 && f.hasRecords:
 		f.fields = append(f.fields, parseRecordField(group(recordAt), group(pathAt)))
 		return fmt.Sprintf("recordField(%d)", len(f.fields)-1), nil
+	case m[constantAt] >= 0:
+		return expandConstant(group(constantAt)), nil
 	case m[numberAt] < 0:
 		return "", nil
 	}
@@ -373,11 +389,6 @@ var overloads = []overload{
 	{"==", "anyNumberIs", func(p ...any) (any, error) {
 		return slices.Contains(p[0].(Ints), p[1].(int)), nil
 	}, []any{new(func(Ints, int) bool)}},
-	times("==", "isAt", func(order int) bool { return order == 0 }),
-	times("<", "isBefore", func(order int) bool { return order < 0 }),
-	times("<=", "isNotAfter", func(order int) bool { return order <= 0 }),
-	times(">", "isAfter", func(order int) bool { return order > 0 }),
-	times(">=", "isNotBefore", func(order int) bool { return order >= 0 }),
 }
 
 func texts(operator, name string, matches func(v, want string) bool) overload {

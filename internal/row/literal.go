@@ -8,6 +8,7 @@ import (
 	"golang.org/x/text/unicode/norm"
 
 	"github.com/kscope/kscope/internal/base/lazy"
+	"github.com/kscope/kscope/internal/row/compare"
 	"github.com/kscope/kscope/internal/row/content"
 	"github.com/kscope/kscope/internal/value"
 )
@@ -25,6 +26,8 @@ type literal struct {
 	ends [2]string
 	// result is the value of arithmetic such as 2026-12-30, or nil. Only numbers are compared with it.
 	result any
+	// bytes are those that the text is the hex of, or nil.
+	bytes []byte
 }
 
 // cutMark ends a cell that a list has shortened.
@@ -42,7 +45,7 @@ func spellings(typed string) []string {
 
 func newLiteral(typed string) *literal {
 	texts := spellings(typed)
-	l := &literal{text: texts[0]}
+	l := &literal{text: texts[0], bytes: content.BytesOfHex(texts[0])}
 	if isQuoted(typed) {
 		l.add(constant(typed)) // there, \xfc is a character
 	}
@@ -58,7 +61,7 @@ func newLiteral(typed string) *literal {
 			l.ends = [2]string{before, strings.TrimSuffix(after, cutMark)}
 		}
 		if n := jsonLen(text); n > 0 && n == len(text) {
-			l.equals = append(l.equals, textOf(content.Field{Result: value.Result{JSON: []byte(text)}}.Any()))
+			l.equals = append(l.equals, compare.Text(content.Field{Result: value.Result{JSON: []byte(text)}}.Any()))
 		}
 	}
 	if typed == "null" {
@@ -78,7 +81,7 @@ func (l *literal) add(values ...any) {
 // withNumber adds the meaning that a word without quotes has as a number.
 func (l *literal) withNumber() *literal {
 	switch {
-	case decimal().MatchString(l.text):
+	case compare.IsDecimal(l.text):
 		l.values = several{json.Number(l.text)}
 	case strings.Count(l.text, "-")+strings.Count(l.text, "/") > 1:
 		l.result = numberOf(l.text)
@@ -88,33 +91,51 @@ func (l *literal) withNumber() *literal {
 	return l
 }
 
-// matches applies an operator to a value and the literal.
-func (l *literal) matches(op string, v any) bool {
-	anyHolds := func(op string, all several) bool { return all.has(func(w any) bool { return holds(op, v, w) }) }
-	if _, isNumber := v.(json.Number); anyHolds(op, l.values) || isNumber && holds(op, v, l.result) {
+// judge applies an operator to a value and the literal.
+func (l *literal) judge(op string, v any) compare.Result {
+	result := judge(op, v, l.values)
+	if result.Holds {
+		return result
+	}
+	if op == "==" && l.equals != nil {
+		result = result.Or(judge(op, v, l.equals))
+	}
+	if l.matchesOtherwise(op, v) {
+		return compare.Sound(true)
+	}
+	return result
+}
+
+// matchesOtherwise reports whether an operator holds for the literal as arithmetic, or as a shortened text.
+func (l *literal) matchesOtherwise(op string, v any) bool {
+	if _, isNumber := v.(json.Number); isNumber && holds(op, v, l.result) {
 		return true
 	}
 	if op == "==" && l.ends[0] != "" && holds("startsWith", v, l.ends[0]) && holds("endsWith", v, l.ends[1]) {
 		return true
 	}
 	if op == "==" {
-		return anyHolds(op, l.equals) || anyHolds("startsWith", l.beginnings)
+		op = "startsWith"
 	}
-	return op != "endsWith" && anyHolds(op, l.beginnings)
+	return op != "endsWith" && l.beginnings != nil && holds(op, v, l.beginnings)
 }
 
-// holdsForForm reports whether an operator holds for another form of a field than its decoded value.
+// judgeForms applies an operator to the other forms of a field than its decoded value.
+func (f *Filter) judgeForms(op string, field *recordField, operand any) compare.Result {
+	part := f.partOf(field)
+	if part != nil && field.steps == nil {
+		if result := judgeScalars(op, part, operand); result.Holds || isOrder(op) {
+			return result
+		}
+	}
+	if f.record.Record == nil || isOrder(op) || !f.holdsForForm(op, field, operand) {
+		return compare.Result{}
+	}
+	return compare.Sound(true)
+}
+
+// holdsForForm reports whether an operator holds for one of the texts in which a field is stored or printed.
 func (f *Filter) holdsForForm(op string, field *recordField, operand any) bool {
-	c := &f.record
-	if c.Record == nil {
-		return false
-	}
-	if f.holdsForScalar(op, field, operand) {
-		return true
-	}
-	if op[0] == '<' || op[0] == '>' {
-		return false
-	}
 	isWhole := op == "==" || op == "in"
 	hasForm := func(part content.Field, steps []string) bool {
 		forms := part.Stored(steps)
@@ -127,35 +148,41 @@ func (f *Filter) holdsForForm(op string, field *recordField, operand any) bool {
 		return slices.ContainsFunc(forms, func(form string) bool { return holds(op, form, operand) })
 	}
 	switch field.name {
-	case "key":
-		return hasForm(c.field(0, f.Decoder.Key), field.steps)
-	case "value":
-		return hasForm(c.field(1, f.Decoder.Value), field.steps)
+	case "key", "value":
+		part := f.partOf(field)
+		if hasForm(*part, field.steps) {
+			return true
+		}
+		if field.steps != nil {
+			return false
+		}
+		bare, ok := f.Decoder.Bare(*part)
+		return ok && hasForm(bare, nil) || holdsForHex(op, part, operand)
 	case "headers", "header":
-		return slices.ContainsFunc(c.Headers, func(h value.Header) bool {
+		return slices.ContainsFunc(f.record.Headers, func(h value.Header) bool {
 			return (field.steps == nil || h.Name == strings.Join(field.steps, ".")) && hasForm(f.Decoder.Header(h), nil)
 		})
 	}
 	return false
 }
 
-// holdsForScalar reports whether an operator holds for the number or UUID in a key or value that is not decoded. Any
-// type of its size can be equal, which hardly happens by chance. Other operators only apply to the type that lists show.
-func (f *Filter) holdsForScalar(op string, field *recordField, operand any) bool {
-	var part content.Field
-	switch {
-	case field.steps != nil:
-		return false
-	case field.name == "key":
-		part = f.record.field(0, f.Decoder.Key)
-	case field.name == "value":
-		part = f.record.field(1, f.Decoder.Value)
-	}
+// holdsForHex reports whether an operator holds for the bytes of a key or value, and those that an operand is the hex of.
+func holdsForHex(op string, part *content.Field, operand any) bool {
+	l, ok := operand.(*literal)
+	return ok && l.bytes != nil && part.IsBinary() && holds(op, string(part.Bytes), string(l.bytes))
+}
+
+// judgeScalars applies an operator to the number or UUID in a key or value that is not decoded. Any type of its size can be
+// equal, which hardly happens by chance. Other operators only apply to the type that lists show.
+func judgeScalars(op string, part *content.Field, operand any) (result compare.Result) {
 	if op == "==" || op == "in" {
-		return slices.ContainsFunc(part.Scalars(), func(as content.Field) bool { return holds(op, as.Any(), operand) })
+		for _, as := range part.Scalars() {
+			result = result.Or(judge(op, as.Any(), operand))
+		}
+	} else if s := part.Guess(); s != "" {
+		result = judge(op, part.As(s).Any(), operand)
 	}
-	s := part.Guess()
-	return s != "" && holds(op, part.As(s).Any(), operand)
+	return result
 }
 
 // mayBePrinted is content.MayBePrinted for an operand.

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/kscope/kscope/internal/base/lazy"
+	"github.com/kscope/kscope/internal/row/compare"
 )
 
 var (
@@ -14,7 +15,7 @@ var (
 	comparison = lazy.Compile(quoted + `|\b(\w+)(?:` + stepPattern + `)*` +
 		`(?:\s*[=!]=\s*|\s+(?:not\s+)?(?:startsWith|endsWith|contains)\s+)`)
 	// operandSyntax matches a text in quotes or a word. A bracket after it makes it a function or a list.
-	operandSyntax = lazy.Compile(`^(` + quoted + `|-?[\pL\pN_][\pL\pM\pN_.@:/…-]*(?:=+$)?)([(\[]?)`)
+	operandSyntax = lazy.Compile(`^(` + quoted + `|-?\d[\d.]*[eE]\+\d+\b|-?[\pL\pN_][\pL\pM\pN_.@:/…-]*(?:=+$)?)([(\[]?)`)
 	// computed matches the beginning of a word that is a part of a record, or a number with a unit.
 	computed = lazy.Compile(`^-?((key|value|headers|request|response)\.|offset\b|` +
 		`[\d.]+(us|µs|ms|s|m|h|[kMG]?i?B|KiB)$|(nil|true|false)$)`)
@@ -65,7 +66,7 @@ func (f *Filter) operand(field, typed string, isWhole bool) (source, reading str
 		return f.addLiteral(newLiteral(typed), typed), typed
 	case isLiteral:
 		l := newLiteral(typed).withNumber()
-		if decimal().MatchString(typed) || slices.Contains(l.values, nil) {
+		if compare.IsDecimal(typed) || slices.Contains(l.values, nil) {
 			text = typed
 		}
 		return f.addLiteral(l, "nil"), text

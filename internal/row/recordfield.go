@@ -1,12 +1,7 @@
 package row
 
 import (
-	"cmp"
-	"encoding/json"
 	"fmt"
-	"math"
-	"math/big"
-	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -15,6 +10,7 @@ import (
 	"github.com/expr-lang/expr/file"
 
 	"github.com/kscope/kscope/internal/base/lazy"
+	"github.com/kscope/kscope/internal/row/compare"
 	"github.com/kscope/kscope/internal/row/content"
 )
 
@@ -85,11 +81,12 @@ func (c *current) searched(d *content.Decoder) []byte {
 	return c.text
 }
 
-func (c *current) field(i int, decode func(*content.Record) content.Field) content.Field {
+// field returns a pointer, because a copy in an interface would be allocated for each record.
+func (c *current) field(i int, decode func(*content.Record) content.Field) *content.Field {
 	if !c.isDecoded[i] {
 		c.decoded[i], c.isDecoded[i] = decode(c.Record), true
 	}
-	return c.decoded[i]
+	return &c.decoded[i]
 }
 
 // several are the values of a field, of which one has to match. Without a record there are none.
@@ -109,10 +106,8 @@ func (f *Filter) valueOf(field *recordField) any {
 		return several{}
 	}
 	switch field.name {
-	case "key":
-		return descend(c.field(0, f.Decoder.Key).At(field.steps))
-	case "value":
-		return descend(c.field(1, f.Decoder.Value).At(field.steps))
+	case "key", "value":
+		return f.inside(f.partOf(field), field.steps)
 	case "producer":
 		return c.Producer
 	case "size":
@@ -142,6 +137,32 @@ func (f *Filter) valueOf(field *recordField) any {
 		return f.insideHeaders(field.steps)
 	}
 	return all
+}
+
+// partOf returns the key or the value of the current record for a field in it, or else nil.
+func (f *Filter) partOf(field *recordField) *content.Field {
+	c := &f.record
+	switch {
+	case c.Record == nil:
+	case field.name == "key":
+		return c.field(0, f.Decoder.Key)
+	case field.name == "value":
+		return c.field(1, f.Decoder.Value)
+	}
+	return nil
+}
+
+// inside returns the part of a key or value that a path leads to, or nil. The paths that lead to one without a schema still do:
+// the numbers of Protobuf's fields, and those in JSON that does not fit the schema.
+func (f *Filter) inside(part *content.Field, steps []string) any {
+	v := descend(part.At(steps))
+	if v != nil || len(steps) == 0 || part.JSON != nil && namesIn(steps[:1]) != nil {
+		return v
+	}
+	if bare, ok := f.Decoder.Bare(*part); ok {
+		return descend(bare.At(steps))
+	}
+	return nil
 }
 
 // insideHeaders returns the parts of headers that a path leads to, or nil. Names can have dots, so it begins with
@@ -193,45 +214,6 @@ func descend(v any, steps []string) any {
 	return nil
 }
 
-// lenient is an ast.Visitor for the fields of records. Their types differ from one record to the next, so a
-// comparison of other types is false and no error.
-type lenient struct{}
-
-// Visit implements ast.Visitor.
-func (lenient) Visit(node *ast.Node) {
-	call := func(name string, arguments ...ast.Node) ast.Node {
-		return &ast.CallNode{Callee: &ast.IdentifierNode{Value: name}, Arguments: arguments}
-	}
-	condition := func(n *ast.Node) {
-		if isRecordCall(*n) {
-			ast.Patch(n, call("compareField", &ast.StringNode{Value: "=="}, *n, &ast.BoolNode{Value: true}, fieldIndex(nil)))
-		}
-	}
-	switch n := (*node).(type) {
-	case *ast.UnaryNode:
-		if n.Operator == "!" || n.Operator == "not" {
-			condition(&n.Node)
-		}
-	case *ast.BuiltinNode:
-		if n.Name == "len" && len(n.Arguments) == 1 && isRecordCall(n.Arguments[0]) {
-			ast.Patch(node, call("fieldLength", n.Arguments[0]))
-		}
-	case *ast.BinaryNode:
-		switch n.Operator {
-		case "&&", "||", "and", "or":
-			condition(&n.Left)
-			condition(&n.Right)
-		case "==", "!=", "<", "<=", ">", ">=", "in", "contains", "startsWith", "endsWith", "matches":
-			if !isRecordCall(n.Left) && isRecordCall(n.Right) && (n.Operator == "==" || n.Operator == "!=") {
-				n.Left, n.Right = n.Right, n.Left
-			}
-			if isRecordCall(n.Left) || isRecordCall(n.Right) {
-				ast.Patch(node, call("compareField", &ast.StringNode{Value: n.Operator}, n.Left, n.Right, fieldIndex(n.Left)))
-			}
-		}
-	}
-}
-
 // offsetChecker is an ast.Visitor that finds the comparison of an offset or a size with a text that is no number. Unlike
 // keys and values, these have the same type in all records, so that could never hold.
 type offsetChecker struct {
@@ -254,7 +236,7 @@ func (c *offsetChecker) Visit(node *ast.Node) {
 		return
 	}
 	for _, operand := range operands {
-		if text, ok := operand.(*ast.StringNode); ok && !decimal().MatchString(text.Value) {
+		if text, ok := operand.(*ast.StringNode); ok && !compare.IsDecimal(text.Value) {
 			c.err = &file.Error{Location: text.Location(), Message: fmt.Sprintf("expected a number for %s, found %q", c.numberIn(operands[at]), text.Value)}
 		}
 	}
@@ -273,16 +255,6 @@ func (c *offsetChecker) numberIn(n ast.Node) string {
 	return c.fields[i.Value].name
 }
 
-func isRecordCall(n ast.Node) bool { return argumentsOf(n, "recordField") != nil }
-
-// fieldIndex returns the index of the field of a record that a node stands for, or else -1.
-func fieldIndex(n ast.Node) ast.Node {
-	if arguments := argumentsOf(n, "recordField"); len(arguments) == 1 {
-		return arguments[0]
-	}
-	return &ast.IntegerNode{Value: -1}
-}
-
 func fieldLength(p ...any) (any, error) {
 	switch v := p[0].(type) {
 	case string:
@@ -299,141 +271,4 @@ func fieldLength(p ...any) (any, error) {
 		return v.array.Len(), nil
 	}
 	return 0, nil
-}
-
-// compareField applies an operator to two values. The last argument is the fieldIndex of the first one.
-func (f *Filter) compareField(p ...any) (any, error) {
-	op, a, b := p[0].(string), p[1], p[2]
-	holdsInAnyForm := func(op string) bool {
-		index := p[3].(int)
-		return holds(op, a, b) || index >= 0 && f.holdsForForm(op, &f.fields[index], b)
-	}
-	switch op {
-	case "!=":
-		none, isSeveral := a.(several)
-		return !(isSeveral && len(none) == 0) && !holdsInAnyForm("=="), nil
-	case "matches":
-		if text := textOf(b); f.pattern == nil || f.pattern.String() != text {
-			var err error
-			if f.pattern, err = regexp.Compile(text); err != nil {
-				return false, err
-			}
-		}
-		b = f.pattern
-	}
-	return holdsInAnyForm(op), nil
-}
-
-func holds(op string, a, b any) bool {
-	if all, ok := a.(alternatives); ok {
-		return all.has(func(a any) bool { return holds(op, a, b) })
-	}
-	if all, ok := b.(alternatives); ok {
-		if op == "in" {
-			op = "=="
-		}
-		return all.has(func(b any) bool { return holds(op, a, b) })
-	}
-	if l, ok := b.(*literal); ok {
-		return l.matches(op, a)
-	}
-	if a == nil || b == nil {
-		return op == "==" && a == nil && b == nil
-	}
-	switch op {
-	case "in":
-		if large, ok := b.(content.Large); ok {
-			return hasElement(large.Elements(), func(b any) bool { return holds("==", a, b) })
-		}
-		return slices.ContainsFunc(elements(b), func(b any) bool { return holds("==", a, b) })
-	case "contains":
-		return strings.Contains(textOf(a), textOf(b))
-	case "startsWith":
-		return strings.HasPrefix(textOf(a), textOf(b))
-	case "endsWith":
-		return strings.HasSuffix(textOf(a), textOf(b))
-	case "matches":
-		return b.(*regexp.Regexp).MatchString(textOf(a))
-	}
-	order, ok := orderOf(a, b)
-	return ok && (order == 0 && strings.HasSuffix(op, "=") || order < 0 && op[0] == '<' || order > 0 && op[0] == '>')
-}
-
-// elements returns the elements of a list, or the names in an object.
-func elements(v any) (all []any) {
-	switch v := v.(type) {
-	case []any:
-		return v
-	case []int:
-		for _, n := range v {
-			all = append(all, n)
-		}
-	case Names:
-		for _, name := range v {
-			all = append(all, name)
-		}
-	case map[string]any:
-		for name := range v {
-			all = append(all, name)
-		}
-	}
-	return all
-}
-
-// orderOf compares two texts, or else two numbers. A text counts as a number because decimals are text.
-func orderOf(a, b any) (order int, ok bool) {
-	if x, y := floatOf(a), floatOf(b); x < y || x > y { // rounding keeps the order, but can make numbers equal
-		return cmp.Compare(x, y), true
-	}
-	_, isText := a.(string)
-	_, otherIsText := b.(string)
-	x, y := textOf(a), textOf(b)
-	if x == y || isText && otherIsText {
-		return strings.Compare(x, y), true
-	}
-	i, err := strconv.ParseInt(x, 10, 64)
-	if j, err2 := strconv.ParseInt(y, 10, 64); err == nil && err2 == nil {
-		return cmp.Compare(i, j), true
-	}
-	if !decimal().MatchString(x) || !decimal().MatchString(y) {
-		return 0, false
-	}
-	m, _ := new(big.Rat).SetString(x) // the pattern allows only numbers
-	n, _ := new(big.Rat).SetString(y)
-	return m.Cmp(n), true
-}
-
-// floatOf returns a number, or NaN for other values.
-func floatOf(v any) float64 {
-	switch v := v.(type) {
-	case int:
-		return float64(v)
-	case float64:
-		return v
-	case json.Number:
-		if x, err := v.Float64(); err == nil {
-			return x
-		}
-	}
-	return math.NaN()
-}
-
-// decimal matches the numbers that are compared. Longer ones would take much time.
-var decimal = lazy.Compile(`^-?\d{1,80}(\.\d{1,80})?([eE][-+]?\d{1,3})?$`)
-
-// textOf returns a text itself, and JSON for other values.
-func textOf(v any) string {
-	switch v := v.(type) {
-	case string:
-		return v
-	case json.Number:
-		return string(v)
-	case map[string]any, []any:
-		var b strings.Builder
-		e := json.NewEncoder(&b)
-		e.SetEscapeHTML(false)
-		_ = e.Encode(v) // the values come from JSON, or are constants
-		return strings.TrimSuffix(b.String(), "\n")
-	}
-	return fmt.Sprint(v)
 }

@@ -53,7 +53,7 @@ func (m Messages) records(w *record.Walker, client string) iter.Seq[*content.Rec
 						r.Offset = max(reply.Offset, content.NoOffset)
 					}
 				}
-				if !walk(w, p.Records, &r, message == m.Request, yield) {
+				if !walkBatches(w, p.Records, &r, message == m.Request, yield) {
 					return
 				}
 			}
@@ -61,8 +61,8 @@ func (m Messages) records(w *record.Walker, client string) iter.Seq[*content.Rec
 	}
 }
 
-// walk yields the records in some batches. Those that are produced count from the offset of r.
-func walk(w *record.Walker, data []byte, r *content.Record, produced bool, yield func(*content.Record) bool) bool {
+// walkBatches yields the records in some batches. Those that are produced count from the offset of r.
+func walkBatches(w *record.Walker, data []byte, r *content.Record, produced bool, yield func(*content.Record) bool) bool {
 	for b, ok := record.ReadBatch(data); ok; b, ok = record.ReadBatch(data) {
 		if data = data[b.Size:]; b.Control || !b.Valid() { // damage can have moved a secret into the batch
 			continue

@@ -7,6 +7,7 @@ import (
 	"github.com/expr-lang/expr/ast"
 
 	"github.com/kscope/kscope/internal/base/lazy"
+	"github.com/kscope/kscope/internal/row/compare"
 	"github.com/kscope/kscope/internal/row/content"
 )
 
@@ -110,16 +111,10 @@ func (p *Picker) Set(d *content.Decoder, r *content.Record) {
 }
 
 // Key returns the key of the record.
-func (p *Picker) Key() *content.Field { return p.decoded(0, p.filter.Decoder.Key) }
+func (p *Picker) Key() *content.Field { return p.filter.record.field(0, p.filter.Decoder.Key) }
 
 // Value returns the value of the record.
-func (p *Picker) Value() *content.Field { return p.decoded(1, p.filter.Decoder.Value) }
-
-// decoded returns a pointer, because a copy in an interface would be allocated for each record.
-func (p *Picker) decoded(i int, decode func(*content.Record) content.Field) *content.Field {
-	p.filter.record.field(i, decode)
-	return &p.filter.record.decoded[i]
-}
+func (p *Picker) Value() *content.Field { return p.filter.record.field(1, p.filter.Decoder.Value) }
 
 // Pick returns a part as content.Field.Any does, or nil if the record lacks it. Several values are one text with commas.
 func (p *Picker) Pick(part *Path) any {
@@ -141,10 +136,10 @@ func (p *Picker) Pick(part *Path) any {
 	}
 	texts := make([]string, len(all))
 	for i, v := range all {
-		texts[i] = textOf(v)
+		texts[i] = compare.Text(v)
 	}
 	return strings.Join(texts, ", ")
 }
 
 // Text returns a result of Picker.Pick as text without quotes, or as JSON.
-func Text(v any) string { return textOf(v) }
+func Text(v any) string { return compare.Text(v) }

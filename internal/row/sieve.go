@@ -2,10 +2,13 @@ package row
 
 import (
 	"slices"
+	"time"
 
 	"github.com/expr-lang/expr/ast"
 
+	"github.com/kscope/kscope/internal/row/compare"
 	"github.com/kscope/kscope/internal/row/content"
+	"github.com/kscope/kscope/internal/text/timetext"
 )
 
 // Required returns a text that each record has, in some case, which the filter selects together with the
@@ -47,8 +50,9 @@ func (f *Filter) requiredByTerm(t *term) string {
 // requiredIn returns the text that a record has if one of its fields matches the literal, or "".
 func (l *literal) requiredIn(field *recordField) string {
 	isOneText := len(l.values) == 1 && l.values[0] == l.text && l.result == nil && l.equals == nil
-	isNumber := len(field.steps) > 0 && decimal().MatchString(l.text) // which has many forms
-	if field.name != "key" && field.name != "value" || !isOneText || isNumber {
+	isNumber := len(field.steps) > 0 && compare.IsDecimal(l.text) // which has many forms
+	_, isTime := timetext.Parse(l.text, time.Local)               // likewise
+	if field.name != "key" && field.name != "value" || !isOneText || isNumber || isTime {
 		return ""
 	}
 	return content.Searchable(l.text)

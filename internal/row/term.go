@@ -24,7 +24,8 @@ type equality struct {
 	field recordField
 	value *literal
 	// isPlace is set for the parts of orders/2@41, which have to hold for the same record.
-	isPlace bool
+	isPlace    bool
+	comparison fieldComparison
 }
 
 // placeSyntax matches TOPIC[/PARTITION][@OFFSET].
@@ -36,7 +37,7 @@ func (f *Filter) parseSearchTerm(from token) term {
 		name := label[:strings.IndexAny(label+".", ".[")]
 		if text != "" {
 			field := parseRecordField(name, label[len(name):])
-			t.equals = append(t.equals, equality{label, field, newLiteral(text), from.label == ""})
+			t.equals = append(t.equals, equality{label, field, newLiteral(text), from.label == "", fieldComparison{op: "==", left: side{field: &field}}})
 		}
 	}
 	if from.label != "" {
@@ -54,15 +55,25 @@ func (f *Filter) parseSearchTerm(from token) term {
 func (f *Filter) finds(s *search) bool {
 	for i := range *s {
 		t := &(*s)[i]
-		if (t.equals == nil || slices.ContainsFunc(t.equals, f.differs)) && !f.hasWord(&t.word) {
+		if !f.equalsAll(t.equals) && !f.hasWord(&t.word) {
 			return false
 		}
 	}
 	return true
 }
 
+// equalsAll reports whether there are some values, all of which the current row or record has.
+func (f *Filter) equalsAll(all []equality) bool {
+	for i := range all {
+		if f.differs(&all[i]) {
+			return false
+		}
+	}
+	return all != nil
+}
+
 // differs reports whether the current row or record lacks a value.
-func (f *Filter) differs(e equality) bool {
+func (f *Filter) differs(e *equality) bool {
 	r, record, text := f.row, f.record.Record, e.value.text
 	switch e.field.name {
 	case "topic":
@@ -81,7 +92,7 @@ func (f *Filter) differs(e equality) bool {
 	case "api":
 		return r.API != text
 	}
-	return !holds("==", f.valueOf(&e.field), e.value) && !f.holdsForForm("==", &e.field, e.value)
+	return !f.judgeRecord(&e.comparison, "==", f.valueOf(&e.field), e.value).Holds
 }
 
 // readingOf describes a search.

@@ -16,6 +16,7 @@ type word struct {
 	printed [][]byte // those that can be a part of content.Field.Printed
 	ends    [][]byte // around the mark, if a narrow column has left out the middle; both have to occur
 	decoded []byte   // the bytes that the text is the base64 of, or nil
+	bytes   []byte   // those that it is the hex of, or nil
 }
 
 func newWord(spellings ...string) word {
@@ -32,6 +33,7 @@ func newWord(spellings ...string) word {
 			w.printed = append(w.printed, form)
 		}
 	}
+	w.bytes = content.BytesOfHex(strings.ToLower(w.text))
 	if decoded, err := base64.StdEncoding.DecodeString(w.text); err == nil {
 		w.decoded = decoded
 	}
@@ -58,12 +60,24 @@ func (f *Filter) hasWord(w *word) bool {
 			return true
 		}
 	}
-	return mayShow(c.Key) && w.isShownBy("", c.field(0, f.Decoder.Key)) ||
-		mayShow(c.Value) && w.isShownBy("", c.field(1, f.Decoder.Value))
+	return mayShow(c.Key) && w.isInPart(f.Decoder, c.field(0, f.Decoder.Key)) ||
+		mayShow(c.Value) && w.isInPart(f.Decoder, c.field(1, f.Decoder.Value))
+}
+
+// isInPart reports whether an output has the word for a key or value, with its schema or without it.
+func (w *word) isInPart(d *content.Decoder, part *content.Field) bool {
+	if w.isShownBy("", *part) {
+		return true
+	}
+	bare, ok := d.Bare(*part)
+	return ok && w.isShownBy("", bare)
 }
 
 // isShownBy reports whether an output has the word for a field, which follows a label there.
 func (w *word) isShownBy(label string, field content.Field) bool {
+	if w.bytes != nil && field.IsBinary() && bytes.Contains(field.Bytes, w.bytes) {
+		return true
+	}
 	return slices.Contains(field.Encoded(), w.text) || slices.ContainsFunc(field.Printed(), func(text string) bool {
 		return containsAny(content.Lower([]byte(label+text), 0), w.printed)
 	})

@@ -143,6 +143,8 @@ type Result struct {
 	JSON []byte
 	// Branches are the types that unions of Avro have chosen, which JSON does not show.
 	Branches []avro.Branch
+	// Schema has the types of Avro and Protobuf that JSON does not show. It is nil for other formats.
+	Schema walk.Meanings
 	// Fields is a guess for Protobuf without a schema: JSON with numbers as names.
 	Fields []byte
 	// Err is set if the value does not fit its schema. Its offset is in the value.
@@ -227,7 +229,7 @@ func (d *Decoder) result(part, topic string, data []byte, headers []Header) Resu
 	plans, missing := d.plans(room[:0], &in)
 	if p := &plans[0]; missing == nil && p.isDirect() {
 		if json, ok := p.schema.avro.AppendDirect(make([]byte, 0, 64+2*len(data)), data[p.size:]); ok {
-			return Result{Format: Avro, ID: p.id, Type: p.schema.avro.Name, JSON: json}
+			return Result{Format: Avro, ID: p.id, Type: p.schema.avro.Name, JSON: json, Schema: p.schema.avro}
 		}
 	}
 	_, r := d.try(&in, plans, missing)

@@ -240,7 +240,7 @@ func (p *plan) result(t *tape.Tape) Result {
 	case p.schema == nil && p.message != nil:
 		r.Fields = p.message.AppendJSON(dst, t, p.node)
 	case p.message != nil:
-		r.Type, r.JSON = p.message.Name, p.message.AppendJSON(dst, t, p.node)
+		r.Type, r.JSON, r.Schema = p.message.Name, p.message.AppendJSON(dst, t, p.node), p.message
 	case p.schema != nil && p.schema.avro != nil:
 		r.setAvro(dst, p.schema.avro, t, p.node)
 	}
@@ -252,6 +252,7 @@ func (p *plan) result(t *tape.Tape) Result {
 
 func (r *Result) setAvro(dst []byte, s *avro.Schema, t *tape.Tape, node int) {
 	r.Type, r.JSON, r.Branches = s.Name, s.AppendJSON(dst, t, node), s.Branches(t, node)
+	r.Schema = s
 }
 
 // rating returns how well the data on a tape fits: 0 for an error, and 1 for unknown fields.

@@ -114,7 +114,7 @@ func (s *Searcher) Plan(to *search.Search) (func(context.Context) error, error) 
 		r.Ends = to.Ends
 	}
 	r.Following = func(gaps []topic.Gap) {
-		r.noteUnstable(gaps)
+		r.noteFollowing(gaps)
 		to.Follows()
 	}
 	return func(ctx context.Context) (err error) {

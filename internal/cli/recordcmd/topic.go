@@ -161,7 +161,8 @@ func (r *topicReading) read(ctx context.Context, cluster *topic.Cluster, f *reco
 			shown, _ = time.Now(), r.scan.Flush() // the next write fails too
 		}
 	}
-	if q.Following = r.noteUnstable; r.isOne() && r.scan.isTable {
+	q.Following = r.noteFollowing
+	if r.isOne() && r.scan.isTable {
 		q.Margin = neighbours
 	}
 	r.Result, err = cluster.Read(ctx, q, r.scan)
@@ -213,6 +214,12 @@ func (r *topicReading) places(gaps []topic.Gap) (text string, offsets int) {
 		all = append(all[:most], prose.Count(len(all)-most, "more partition"))
 	}
 	return prose.List(all), offsets
+}
+
+// noteFollowing says what should not wait for the end, which may never come.
+func (r *topicReading) noteFollowing(unstable []topic.Gap) {
+	r.noteUnstable(unstable)
+	r.NoteCoverage(r.scan.Coverage)
 }
 
 func (r *topicReading) noteUnstable(gaps []topic.Gap) {

@@ -18,6 +18,7 @@ import (
 	"github.com/kscope/kscope/internal/cli/trafficcmd"
 	"github.com/kscope/kscope/internal/source/topic"
 	"github.com/kscope/kscope/internal/text/prose"
+	"github.com/kscope/kscope/internal/text/timetext"
 	"github.com/kscope/kscope/internal/traffic/batch"
 	"github.com/kscope/kscope/message"
 )
@@ -179,48 +180,25 @@ func (f *topicFlags) narrow(q *topic.Query, now time.Time) error {
 	return nil
 }
 
-// leastTimestamp separates offsets from milliseconds since 1970. It is in 2001.
-const leastTimestamp = 1_000_000_000_000
-
 // ParseBound returns the offsets or the milliseconds that a text covers. A date covers its day.
 func ParseBound(text string, now time.Time) (covered batch.Range, isTime bool, err error) {
 	at := func(t time.Time) batch.Range { return batch.Range{From: t.UnixMilli(), To: t.UnixMilli() + 1} }
 	if n, err := strconv.ParseInt(text, 10, 64); err == nil && n < 0 {
 		return covered, false, fmt.Errorf("%s has no unit; write %ss for a time, or -n %d for the newest records", text, text, -n)
 	} else if err == nil && n < math.MaxInt64 {
-		return batch.Range{From: n, To: n + 1}, n >= leastTimestamp, nil
+		return batch.Range{From: n, To: n + 1}, n >= timetext.LeastMillis, nil
 	}
-	if ago, ok := parseAgo(text); ok {
+	if ago, ok := timetext.Ago(text); ok {
 		return at(now.Add(-ago)), true, nil
 	}
-	if day, err := time.ParseInLocation(time.DateOnly, text, now.Location()); err == nil {
-		return batch.Range{From: day.UnixMilli(), To: day.AddDate(0, 0, 1).UnixMilli()}, true, nil
+	parsed, ok := timetext.Parse(text, now.Location())
+	switch {
+	case !ok:
+		return covered, false, fmt.Errorf("expected start, end, an offset, or a time such as -2h, 12:30 or 2026-12-26T12:30:05Z, found %q", text)
+	case parsed.Unit == timetext.Day:
+		return batch.Range{From: parsed.At.UnixMilli(), To: parsed.End().UnixMilli()}, true, nil
 	}
-	full := text
-	if before, ok := strings.CutSuffix(text, "UTC"); ok { // as reports print it
-		full = strings.TrimSpace(before) + "Z"
-	}
-	full = strings.Replace(full, " ", "T", 1)
-	for _, layout := range []string{"15:04", "15:04Z07:00", "15:04:05", "15:04:05Z07:00"} {
-		if t, err := time.ParseInLocation(time.DateOnly+"T"+layout, full, now.Location()); err == nil {
-			return at(t), true, nil
-		}
-		if t, err := time.ParseInLocation(layout, full, now.Location()); err == nil {
-			year, month, day := now.In(t.Location()).Date() // the zone of the time can have another date than the local one
-			return at(time.Date(year, month, day, t.Hour(), t.Minute(), t.Second(), t.Nanosecond(), t.Location())), true, nil
-		}
-	}
-	return covered, false, fmt.Errorf("expected start, end, an offset, or a time such as -2h, 12:30 or 2026-12-26T12:30:05Z, found %q", text)
-}
-
-// parseAgo parses a time before now, such as -90m or 2d.
-func parseAgo(text string) (time.Duration, bool) {
-	text = strings.TrimPrefix(text, "-")
-	if days, err := strconv.ParseUint(strings.TrimSuffix(text, "d"), 10, 16); err == nil {
-		return time.Duration(days) * 24 * time.Hour, true
-	}
-	d, err := time.ParseDuration(text)
-	return d, err == nil || text == "now"
+	return at(parsed.On(now).At), true, nil
 }
 
 // foreignFlags are those of kcat and of Kafka's console consumer, with what replaces them.

@@ -143,6 +143,9 @@ func (p *Pipeline) Open() error {
 		}
 		f.Decoder = content.NewDecoder(p.Options.Codec, values, false)
 	}
+	if f := p.Options.Filter; f != nil {
+		f.Coverage = f.NewCoverage()
+	}
 	if p.Report != nil {
 		p.Report.Source = p.arguments()
 		p.Report.Suggest = p.app.KeepConnection
@@ -232,6 +235,9 @@ func (p *Pipeline) notes(s *traffic.Summary, err error) {
 	if f := p.Options.Filter; err == nil && f != nil && s.Selected == 0 && f.ReadsRecords() {
 		p.app.Note("%s", f.Reading())
 		p.app.NoteUndecoded(f.Undecoded)
+	}
+	if f := p.Options.Filter; err == nil && f != nil {
+		p.app.NoteCoverage(f.Coverage)
 	}
 	if err == nil {
 		for _, f := range p.results {

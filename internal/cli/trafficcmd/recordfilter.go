@@ -37,14 +37,21 @@ func (p *Pipeline) TakeFilter(reveal bool) (*row.Filter, *content.Decoder) {
 	return filter, decoder
 }
 
-// NoteFilter prints why a filter, which may be nil, has selected nothing. A field that no record has also matters
-// otherwise, because a condition with != then selects all.
+// NoteFilter prints why a filter, which may be nil, has selected nothing, or else calls NoteCoverage.
 func (a *App) NoteFilter(filter *row.Filter, c *row.Coverage, selected int) {
-	notes := c.Notes()
-	if filter != nil && selected == 0 {
-		notes = filter.Reasons(c)
+	if filter == nil || selected > 0 {
+		a.NoteCoverage(c)
+		return
 	}
-	for _, text := range notes {
+	for _, text := range filter.Reasons(c) {
+		a.Note("%s", text)
+	}
+}
+
+// NoteCoverage prints the comparisons that no record has allowed. They also matter if some records are selected, because
+// their negations select all.
+func (a *App) NoteCoverage(c *row.Coverage) {
+	for _, text := range c.NewNotes() {
 		a.Note("%s", text)
 	}
 }

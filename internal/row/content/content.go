@@ -43,6 +43,7 @@ type Field struct {
 // Decoder decodes records. It is safe for concurrent use.
 type Decoder struct {
 	values   *value.Decoder
+	bare     *value.Decoder // without schemas
 	nester   *nested.Nester
 	metadata *nested.Topic // nil if the release has none
 	reveal   bool
@@ -51,10 +52,11 @@ type Decoder struct {
 
 // NewDecoder returns a Decoder that hides secrets unless reveal is set. Without values, it has no schemas.
 func NewDecoder(c *message.Codec, values *value.Decoder, reveal bool) *Decoder {
+	bare := value.NewDecoder(value.Options{})
 	if values == nil {
-		values = value.NewDecoder(value.Options{})
+		values = bare
 	}
-	d := &Decoder{values: values, nester: nested.New(c, nested.Options{}), reveal: reveal, isSecret: c.Catalog.IsSecretOfConnector}
+	d := &Decoder{values: values, bare: bare, nester: nested.New(c, nested.Options{}), reveal: reveal, isSecret: c.Catalog.IsSecretOfConnector}
 	d.metadata, _ = d.nester.Topic(catalog.MetadataTopic)
 	return d
 }
@@ -166,12 +168,12 @@ func (d *Decoder) AppendText(dst []byte, r *Record) []byte {
 	if mayBeLiteral && d.isLiteral(r.Key) {
 		dst = append(dst, r.Key...)
 	} else {
-		dst = d.Key(r).appendSearched(dst)
+		dst = d.appendBothForms(dst, d.Key(r))
 	}
 	if dst = append(dst, '\n'); mayBeLiteral && d.isLiteral(r.Value) && d.withoutSecrets(r) == nil {
 		dst = append(dst, r.Value...)
 	} else {
-		dst = d.Value(r).appendSearched(dst)
+		dst = d.appendBothForms(dst, d.Value(r))
 	}
 	for _, h := range r.Headers {
 		dst = append(append(append(append(dst, '\n'), h.Name...), '='), h.Value...)
@@ -193,6 +195,15 @@ func (d *Decoder) isLiteral(b []byte) bool {
 		}
 	}
 	return true
+}
+
+// appendBothForms appends what a search reads of a key or value, with its schema and without it.
+func (d *Decoder) appendBothForms(dst []byte, f Field) []byte {
+	dst = f.appendSearched(dst)
+	if bare, ok := d.Bare(f); ok {
+		dst = bare.appendSearched(append(dst, '\n'))
+	}
+	return dst
 }
 
 // appendSearched appends the decoded text, or the bytes if there is none.

@@ -58,7 +58,6 @@ func (f Field) Printed() []string {
 // MayBePrinted reports whether a text has a sign of the forms of Printed. Other texts are not looked for
 // in these, because the digits of hex and the letters of escapes would match them by chance.
 func MayBePrinted(text string) bool {
-	const leastHex = 12 // digits
 	isHex := len(text) >= leastHex && strings.Trim(text, "0123456789abcdef") == ""
 	return isHex || strings.ContainsAny(text, `\"{}[](,`) || strings.Contains(text, "0x") || strings.HasPrefix(text, "invalid:")
 }

@@ -2,11 +2,13 @@ package content
 
 import (
 	"bytes"
+	"encoding/base64"
 	"strings"
 
 	"github.com/kscope/kscope/internal/protocol/wire"
 	"github.com/kscope/kscope/internal/text/needle"
 	"github.com/kscope/kscope/internal/value"
+	"github.com/kscope/kscope/internal/value/format"
 	"github.com/kscope/kscope/record"
 )
 
@@ -31,6 +33,8 @@ type Sieve struct {
 	topic                  string
 	needle                 *needle.Needle
 	plainKeys, plainValues bool // text is shown as such
+	isHex                  bool // the text can be a part of the hex of bytes
+	base64Size             int  // of the bytes that it can be the base64 of
 
 	// A batch is searched as a whole, because records are too short for that to be fast.
 	records         []byte
@@ -46,6 +50,7 @@ func (d *Decoder) NewSieve(topic, text string) *Sieve {
 	return &Sieve{
 		decoder: d, topic: topic, needle: needle.New(text),
 		plainKeys: !d.values.HasFile(true, topic), plainValues: !d.values.HasFile(false, topic),
+		isHex: MayBePrinted(strings.ToLower(text)), base64Size: base64.RawStdEncoding.DecodedLen(len(text)),
 	}
 }
 
@@ -101,6 +106,9 @@ func arePlain(headers record.Headers, mayEscape bool) bool {
 func (s *Sieve) avroLacks(r *record.Record, isKey bool, data []byte) bool {
 	if data == nil {
 		return true
+	}
+	if s.isHex || len(data) == s.base64Size || format.HasScalarSize(data) { // see Decoder.Bare
+		return false
 	}
 	d := s.decoder
 	if !d.values.HasSchemas() || d.isLiteral(data) || d.isOwn(&Record{Topic: s.topic, Key: r.Key, Value: r.Value}) {

@@ -33,7 +33,7 @@ func TestConfigOfConnect(t *testing.T) {
 			t.Errorf("want %s in %s", want, text)
 		}
 	}
-	for _, filter := range []string{"s3cret", `value.properties.url == "s3cret"`} {
+	for _, filter := range []string{"s3cret", `value.properties.url == "s3cret"`, "0x733363726574", "733363726574", "value contains 0x733363726574"} {
 		if l, text := s.list(filter, ledger.ListOptions{}); l.Selected > 0 {
 			t.Errorf("%s finds %s", filter, text)
 		}

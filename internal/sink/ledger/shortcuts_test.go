@@ -112,6 +112,7 @@ func TestSieveMissesNoRecordInAnyFormat(t *testing.T) {
 	for _, filter := range []string{
 		"order-1010", `"key"`, "nice", "4711", "refunded", `"total"`, `"invalid:"`, `'"total":4711'`, "value:4711.0",
 		`value.state == "PAID"`, `key.id == "b"`, `value == "4711.0"`, `value.id < "b"`, `value.id matches "^or.*1$"`, `value contains "471"`,
+		"0x4f52444552", "4f524445522d31303130", `value contains "0x4f52"`, "value.state == 1", `"AmHKSQA="`,
 	} {
 		total := 0
 		for i, d := range decoders {

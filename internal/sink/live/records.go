@@ -93,9 +93,7 @@ func (v *Server) records(w http.ResponseWriter, r *http.Request) {
 	}
 	p := recordPage{Filter: r.FormValue("filter"), Count: prose.Count(all, "record"), Notes: s.recordNotes(), Newest: number(r, "until")}
 	if f != nil {
-		if p.Count = prose.Number(len(ids)) + " of " + p.Count; len(ids) == 0 {
-			p.Count += s.emptyHint(f)
-		}
+		p.Count = prose.Number(len(ids)) + " of " + p.Count + s.recordHint(f, len(ids))
 	}
 	if p.IsPaused = p.Newest > 0; p.IsPaused {
 		ids = slices.DeleteFunc(ids, func(id int) bool { return id > p.Newest })
@@ -199,9 +197,9 @@ func (s *Store) recordDetail(r *ledger.Record, about recordFindings) *recordDeta
 	return d
 }
 
-// emptyHint is hint for a list of records, which can also say that these lack a field of the filter.
-func (s *Store) emptyHint(f *row.Filter) string {
-	if f.Misspelling != "" || f.Hint() != "" || !f.ReadsRecords() {
+// recordHint is hint for a list of records, which can also say that these lack a field of the filter, or have it with another type.
+func (s *Store) recordHint(f *row.Filter, selected int) string {
+	if selected == 0 && (f.Misspelling != "" || f.Hint() != "" || !f.ReadsRecords()) {
 		return hint(f)
 	}
 	c := f.NewCoverage()
@@ -210,8 +208,14 @@ func (s *Store) emptyHint(f *row.Filter) string {
 			c.Add(&some[i].Record)
 		}
 	}
-	return strings.Join(append([]string{""}, f.Reasons(c)...), "; ")
+	if selected == 0 {
+		return suffixOf(f.Reasons(c))
+	}
+	return suffixOf(c.Notes())
 }
+
+// suffixOf returns some sentences as the suffix of a count.
+func suffixOf(notes []string) string { return strings.Join(append([]string{""}, notes...), "; ") }
 
 // hint returns a suffix for a count of 0 if a filter, which may be nil, has a misspelled name or searches records.
 func hint(f *row.Filter) string {

@@ -116,7 +116,7 @@ type update struct {
 	Ended bool   `json:"ended"` // the source has ended
 	Error string `json:"error,omitempty"`
 	Notes string `json:"notes,omitempty"` // what the source lacks
-	Hint  string `json:"hint,omitempty"`  // why the selection may be empty
+	Hint  string `json:"hint,omitempty"`  // why the selection may be empty, or not what the filter means
 
 	Encrypted int      `json:"encrypted,omitempty"` // how many of All are connections with TLS, and no exchanges
 	Listens   []string `json:"listens,omitempty"`   // addresses for clients
@@ -185,9 +185,7 @@ func (s *Store) update(l *selected) update {
 		Round: s.round, Missed: s.missed,
 	}
 	u.Encrypted = s.encrypted
-	if u.Count == 0 {
-		u.Hint = l.hint
-	}
+	u.Hint = l.hint
 	if s.err != nil {
 		u.Error = s.err.Error()
 	}

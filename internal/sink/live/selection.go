@@ -45,8 +45,8 @@ type selected struct {
 	id      int
 	gone    int
 	numbers []int
-	hint    string
-	isAll   bool // there is no filter
+	hint    string // follows the count
+	isAll   bool   // there is no filter
 }
 
 // count returns the number of entries, with those that are gone.
@@ -75,7 +75,7 @@ func (l *selection) update(s *Store, how arrangement) (selected, error) {
 		lost++
 	}
 	l.numbers, l.gone = l.numbers[lost:], l.gone+lost
-	all := selected{k, l.id, l.gone, l.numbers, l.hint, l.filter == nil}
+	all := selected{k, l.id, l.gone, l.numbers, l.countHint(), l.filter == nil}
 	if how == (arrangement{}) {
 		return all, l.err
 	}
@@ -83,6 +83,17 @@ func (l *selection) update(s *Store, how arrangement) (selected, error) {
 		l.how, l.arranged = how, all.arrange(s, how)
 	}
 	return l.arranged, l.err
+}
+
+// countHint returns what the types in the records say against the filter, or else why the selection is empty.
+func (l *selection) countHint() string {
+	if l.filter == nil {
+		return ""
+	}
+	if notes := l.filter.Coverage.Notes(); notes != nil || l.gone+len(l.numbers) > 0 {
+		return suffixOf(notes)
+	}
+	return l.hint
 }
 
 // arrange returns a selection with an arrangement. Each one has another id.
@@ -133,6 +144,9 @@ func (s *selections) of(store *Store, text string) (*selection, error) {
 		var err error
 		if l.filter, err = store.newFilter(text); err != nil {
 			return nil, err
+		}
+		if l.filter != nil {
+			l.filter.Coverage = l.filter.NewCoverage()
 		}
 		l.hint, s.all[text] = hint(l.filter), l
 	}

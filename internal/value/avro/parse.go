@@ -103,7 +103,7 @@ func unitOf(object map[string]any) string {
 	case object["type"] == "int" || object["type"] == "long":
 		return name
 	case object["type"] == "bytes" && hasScale:
-		return fmt.Sprint("bytes with the scale ", scale)
+		return fmt.Sprint(scaledBytes, scale)
 	}
 	return ""
 }

@@ -1,0 +1,142 @@
+package row
+
+import (
+	"encoding/json"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/expr-lang/expr/ast"
+
+	"github.com/kscope/kscope/internal/row/compare"
+)
+
+// lenient is an ast.Visitor that replaces the operators for the fields of records with calls. The types of these differ from
+// one record to the next, so a comparison of other types is false and no error.
+type lenient struct {
+	filter *Filter
+	source []rune
+	list   *recordField // while the condition for its elements is visited
+}
+
+// Visit implements ast.Visitor.
+func (l lenient) Visit(node *ast.Node) {
+	switch n := (*node).(type) {
+	case *ast.UnaryNode:
+		if n.Operator == "!" || n.Operator == "not" {
+			l.condition(&n.Node)
+		}
+	case *ast.BuiltinNode:
+		l.builtin(node, n)
+	case *ast.BinaryNode:
+		switch n.Operator {
+		case "&&", "||", "and", "or":
+			l.condition(&n.Left)
+			l.condition(&n.Right)
+		case "==", "!=", "<", "<=", ">", ">=":
+			if l.fieldOf(n.Left) == nil && l.fieldOf(n.Right) != nil {
+				n.Operator, n.Left, n.Right = compare.Mirrored(n.Operator), n.Right, n.Left
+			}
+			l.comparison(node, n.Operator, n.Left, n.Right)
+		case "in", "contains", "startsWith", "endsWith", "matches":
+			l.comparison(node, n.Operator, n.Left, n.Right)
+		}
+	}
+}
+
+func callOf(name string, arguments ...ast.Node) ast.Node {
+	return &ast.CallNode{Callee: &ast.IdentifierNode{Value: name}, Arguments: arguments}
+}
+
+// condition compares a field with true if it stands alone.
+func (l lenient) condition(node *ast.Node) {
+	l.comparison(node, "==", *node, &ast.BoolNode{Value: true})
+}
+
+// builtin handles len(value.items), and the condition in any(value.items, .price > 5).
+func (l lenient) builtin(node *ast.Node, n *ast.BuiltinNode) {
+	if l.list != nil || len(n.Arguments) == 0 || l.fieldOf(n.Arguments[0]) == nil {
+		return
+	}
+	if n.Name == "len" && len(n.Arguments) == 1 {
+		ast.Patch(node, callOf("fieldLength", n.Arguments[0]))
+		return
+	}
+	isPredicate := func(n ast.Node) bool {
+		_, ok := n.(*ast.PredicateNode)
+		return ok
+	}
+	predicate, ok := n.Arguments[len(n.Arguments)-1].(*ast.PredicateNode)
+	if ok && ast.Find(predicate.Node, isPredicate) == nil { // an inner one has elements of its own
+		l.list = l.fieldOf(n.Arguments[0])
+		ast.Walk(&predicate.Node, l)
+	}
+}
+
+// comparison replaces an operator if one of its operands is a part of a record.
+func (l lenient) comparison(node *ast.Node, op string, left, right ast.Node) {
+	if l.fieldOf(left) == nil && l.fieldOf(right) == nil {
+		return
+	}
+	l.keepDigits(&right)
+	f := l.filter
+	f.comparisons = append(f.comparisons, fieldComparison{op, l.sideOf(left), l.sideOf(right)})
+	ast.Patch(node, callOf("compareField", &ast.StringNode{Value: op}, left, right, &ast.IntegerNode{Value: len(f.comparisons) - 1}))
+}
+
+func (l lenient) sideOf(n ast.Node) side {
+	if field := l.fieldOf(n); field != nil {
+		return side{field: field, isElement: argumentsOf(n, "recordField") == nil}
+	}
+	return side{source: n.String()}
+}
+
+// fieldOf returns the part of a record that a node stands for, or nil.
+func (l lenient) fieldOf(node ast.Node) *recordField {
+	switch n := node.(type) {
+	case *ast.PointerNode:
+		if l.list != nil && n.Name == "" {
+			return l.list.child("*", "[*]")
+		}
+	case *ast.MemberNode:
+		name, isName := n.Property.(*ast.StringNode)
+		if outer := l.fieldOf(n.Node); l.list != nil && outer != nil && isName {
+			return outer.child(name.Value, "."+name.Value)
+		}
+	}
+	arguments := argumentsOf(node, "recordField")
+	if len(arguments) != 1 {
+		return nil
+	}
+	index, ok := arguments[0].(*ast.IntegerNode) // the user can have written the call
+	if !ok || index.Value >= len(l.filter.fields) {
+		return nil
+	}
+	return &l.filter.fields[index.Value]
+}
+
+func (f *recordField) child(step, typed string) *recordField {
+	return &recordField{name: f.name, steps: append(slices.Clip(f.steps), step), typed: f.typed + typed}
+}
+
+// keepDigits replaces the numbers in an operand that have more digits than a float, because decimals can have them too.
+func (l lenient) keepDigits(node *ast.Node) {
+	number, sign := *node, ""
+	switch n := number.(type) {
+	case *ast.ArrayNode:
+		for i := range n.Nodes {
+			l.keepDigits(&n.Nodes[i])
+		}
+	case *ast.UnaryNode:
+		number, sign = n.Node, strings.TrimPrefix(n.Operator, "+")
+	}
+	float, ok := number.(*ast.FloatNode)
+	if !ok {
+		return
+	}
+	at := float.Location()
+	digits := string(l.source[at.From:at.To])
+	if compare.IsDecimal(sign+digits) && digits != strconv.FormatFloat(float.Value, 'f', -1, 64) {
+		ast.Patch(node, &ast.ConstantNode{Value: json.Number(sign + digits)})
+	}
+}

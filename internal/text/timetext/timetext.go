@@ -1,0 +1,206 @@
+package timetext
+
+import (
+	"strconv"
+	"strings"
+	"time"
+)
+
+// Day is the Unit of a date.
+const Day = 24 * time.Hour
+
+// LeastMillis separates offsets and durations from milliseconds since 1970. It is in 2001.
+const LeastMillis = 1_000_000_000_000
+
+// Time is a date, a time of day, or both.
+type Time struct {
+	At      time.Time     // for a time of day, on an arbitrary date; see On
+	Unit    time.Duration // of the last digit
+	IsClock bool          // it has no date
+}
+
+// On returns a time of day on the date of another time, in its own zone. It returns a time with a date as it is.
+func (t Time) On(day time.Time) Time {
+	if !t.IsClock {
+		return t
+	}
+	zone := t.At.Location()
+	year, month, date := day.In(zone).Date()
+	hour, minute, second := t.At.Clock()
+	return Time{At: time.Date(year, month, date, hour, minute, second, t.At.Nanosecond(), zone), Unit: t.Unit}
+}
+
+// End returns the first time that the digits do not cover, such as 12:31 for 12:30.
+func (t Time) End() time.Time {
+	if t.Unit == Day { // a day can have 23 or 25 hours
+		return t.At.AddDate(0, 0, 1)
+	}
+	return t.At.Add(t.Unit)
+}
+
+// Ago parses a time before now, such as -90m or 2d.
+func Ago(text string) (time.Duration, bool) {
+	if text == "now" {
+		return 0, true
+	}
+	text = strings.TrimPrefix(text, "-")
+	if number, isDays := strings.CutSuffix(text, "d"); isDays {
+		days, err := strconv.ParseUint(number, 10, 16)
+		return time.Duration(days) * Day, err == nil
+	}
+	return Duration(text)
+}
+
+// Duration parses a duration with a unit, such as 1.5s. It refuses most other texts without an allocation.
+func Duration(text string) (time.Duration, bool) {
+	if text == "" || text[0] > '9' || !strings.Contains("smh", text[len(text)-1:]) {
+		return 0, false
+	}
+	d, err := time.ParseDuration(text)
+	return d, err == nil
+}
+
+// Parse parses a date, a time of day, or both. Filters call it for each record, so it reads the text only once.
+func Parse(text string, local *time.Location) (Time, bool) {
+	s := scanner{rest: text}
+	f := fields{year: 2000, month: 1, day: 1, unit: Day}
+	f.isClock = len(text) < len(time.DateOnly) || text[len("2006")] != '-'
+	if !f.isClock {
+		s.date(&f)
+	}
+	if f.isClock || s.accept("Tt ") {
+		s.clock(&f)
+	}
+	if s.failed {
+		return Time{}, false
+	}
+	zone := f.zoneNamed(strings.TrimPrefix(s.rest, " "), local)
+	if zone == nil {
+		return Time{}, false
+	}
+	return Time{At: f.in(zone), Unit: f.unit, IsClock: f.isClock}, true
+}
+
+// fields are the numbers in a time.
+type fields struct {
+	year, month, day            int
+	hour, minute, second, nanos int
+	unit                        time.Duration
+	isClock                     bool
+}
+
+func (f *fields) in(zone *time.Location) time.Time {
+	return time.Date(f.year, time.Month(f.month), f.day, f.hour, f.minute, f.second, f.nanos, zone)
+}
+
+// zoneNamed returns the zone for the text after a time, or nil.
+func (f *fields) zoneNamed(name string, local *time.Location) *time.Location {
+	switch {
+	case name == "":
+		return local
+	case name == "Z", name == "z", name == "UTC", name == "GMT", strings.HasPrefix(name, "Z["):
+		return time.UTC
+	case f.unit == Day: // such as the key 2026-03-01-07
+		return nil
+	case name[0] == '+', name[0] == '-':
+		return zoneAtOffset(name)
+	}
+	// Names such as CST are ambiguous, so only those of the local zone count.
+	year := f.year
+	if f.isClock {
+		year = time.Now().Year()
+	}
+	for _, at := range [...]time.Time{f.in(local), time.Date(year, 1, 1, 0, 0, 0, 0, local), time.Date(year, 7, 1, 0, 0, 0, 0, local)} {
+		known, offset := at.Zone()
+		if known == name {
+			return time.FixedZone(name, offset)
+		}
+	}
+	return nil
+}
+
+// zoneAtOffset returns the zone for a text that begins with a sign, or nil.
+func zoneAtOffset(text string) *time.Location {
+	s := scanner{rest: text[1:]}
+	minutes := 60 * s.number(2, 2, 23)
+	if s.accept(":") || s.hasDigit() {
+		minutes += s.number(2, 2, 59)
+	}
+	isNamed := strings.HasPrefix(s.rest, "[") || strings.HasPrefix(s.rest, " ") // by Java and by Go
+	if s.failed || s.rest != "" && !isNamed {
+		return nil
+	}
+	if text[0] == '-' {
+		minutes = -minutes
+	}
+	return time.FixedZone("", 60*minutes)
+}
+
+// scanner reads the parts of a time.
+type scanner struct {
+	rest   string
+	failed bool
+}
+
+// accept skips the next byte if it is one of some.
+func (s *scanner) accept(some string) bool {
+	if s.rest == "" || strings.IndexByte(some, s.rest[0]) < 0 {
+		return false
+	}
+	s.rest = s.rest[1:]
+	return true
+}
+
+func (s *scanner) expect(separator string) {
+	if !s.accept(separator) {
+		s.failed = true
+	}
+}
+
+func (s *scanner) hasDigit() bool { return s.rest != "" && s.rest[0]-'0' < 10 }
+
+func (s *scanner) number(leastDigits, mostDigits, highest int) (n int) {
+	digits := 0
+	for ; digits < mostDigits && s.hasDigit(); digits++ {
+		n = 10*n + int(s.rest[0]-'0')
+		s.rest = s.rest[1:]
+	}
+	if digits < leastDigits || n > highest {
+		s.failed = true
+	}
+	return n
+}
+
+func (s *scanner) date(f *fields) {
+	f.year = s.number(4, 4, 9999)
+	s.expect("-")
+	f.month = s.number(2, 2, 12)
+	s.expect("-")
+	f.day = s.number(2, 2, 31)
+	const shortestMonth = 28
+	if f.month == 0 || f.day == 0 || f.day > shortestMonth && f.in(time.UTC).Day() != f.day {
+		s.failed = true
+	}
+}
+
+func (s *scanner) clock(f *fields) {
+	f.hour = s.number(1, 2, 23)
+	s.expect(":")
+	f.minute = s.number(2, 2, 59)
+	f.unit = time.Minute
+	if !s.accept(":") {
+		return
+	}
+	f.second = s.number(2, 2, 59)
+	f.unit = time.Second
+	if !s.accept(".,") {
+		return
+	}
+	for hasDigit := true; hasDigit; hasDigit = s.hasDigit() {
+		digit := s.number(1, 1, 9)
+		if f.unit > time.Nanosecond {
+			f.unit /= 10
+			f.nanos += digit * int(f.unit)
+		}
+	}
+}

@@ -1,0 +1,73 @@
+package avro
+
+import (
+	"strings"
+
+	"github.com/kscope/kscope/internal/value/walk"
+)
+
+// scaledBytes begins the unitProperty of a decimal of Kafka Connect.
+const scaledBytes = "bytes with the scale "
+
+// MeaningsAt implements walk.Meanings.
+func (s *Schema) MeaningsAt(steps []string) []walk.Meaning {
+	f := meaningFinder{seen: map[visit]bool{}}
+	f.find(&s.root, steps)
+	return f.found
+}
+
+// visit is a slot with the number of the steps that are left.
+type visit struct {
+	slot *slot
+	left int
+}
+
+// meaningFinder makes each visit once, because recursive unions would otherwise take exponential time.
+type meaningFinder struct {
+	seen  map[visit]bool
+	found []walk.Meaning
+}
+
+func (f *meaningFinder) find(s *slot, steps []string) {
+	if f.seen[visit{s, len(steps)}] {
+		return
+	}
+	f.seen[visit{s, len(steps)}] = true
+	if s.inner == nil {
+		if len(steps) == 0 {
+			f.found = append(f.found, s.meanings()...)
+		}
+		return
+	}
+	for i := range *s.inner {
+		inner := &(*s.inner)[i]
+		switch {
+		case s.kind == union:
+			f.find(inner, steps)
+		case s.kind == array:
+			f.find(inner, walk.AfterIndex(steps))
+		case len(steps) > 0 && (s.kind == mapping || inner.name == steps[0]):
+			f.find(inner, steps[1:])
+		}
+	}
+}
+
+// meanings returns that of a scalar, or none.
+func (s *slot) meanings() []walk.Meaning {
+	unit, _ := s.node.Props[unitProperty].(string)
+	switch s.typ {
+	case "enum":
+		m := walk.Meaning{Kind: walk.Enum}
+		for number, name := range s.node.Symbols {
+			m.Symbols = append(m.Symbols, walk.Symbol{Name: name, Number: number})
+		}
+		return []walk.Meaning{m}
+	case "decimal", "big-decimal":
+		return []walk.Meaning{{Kind: walk.Decimal}}
+	case "bytes", "fixed":
+		return []walk.Meaning{walk.BytesWithScale(strings.TrimPrefix(unit, scaledBytes))}
+	case "int", "long":
+		return []walk.Meaning{{Kind: walk.Counted, Name: unit}}
+	}
+	return nil
+}
