@@ -49,6 +49,18 @@ tests:
         exp_alerts:
           - exp_labels: {severity: warning, rule: stalled, consumergroup: g}
             exp_annotations: {summary: kscope doctor finds stalled; its log has the evidence and the remedy}
+  - name: a group that has stopped fires once
+    interval: 1m
+    input_series:
+      - {series: 'kscope_finding{rule="no-members",severity="warning",consumergroup="g"}', values: _ 1x20}
+      - {series: 'kscope_consumergroup_lag_seconds{consumergroup="g",topic="t",partition="0",method="fetch"}', values: 0+60x20}
+    alert_rule_test:
+      - {eval_time: 15m, alertname: KafkaWarning}
+      - eval_time: 15m
+        alertname: KafkaGroupBehind
+        exp_alerts:
+          - exp_labels: {severity: warning, consumergroup: g, topic: t}
+            exp_annotations: {summary: Group g is 15m 0s behind in t}
   - name: kscope itself
     interval: 1m
     input_series:

@@ -42,7 +42,13 @@ groups:
         annotations:
           summary: "kscope doctor finds {{ $labels.rule }}; its log has the evidence and the remedy"
       - alert: KafkaWarning
-        expr: kscope_finding{severity="warning", effect_of=""}
+        # A group that has stopped or falls behind fires once, as KafkaGroupBehind if that applies.
+        expr: |
+          kscope_finding{severity="warning", effect_of=""}
+          unless (
+            kscope_finding{rule=~"no-members|stalled|lag-growing|lag-remains"}
+            and on (job, consumergroup) ALERTS{alertname="KafkaGroupBehind"}
+          )
         for: 10m
         labels: {severity: warning}
         annotations:
