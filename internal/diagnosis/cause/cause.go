@@ -1,6 +1,7 @@
 package cause
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 )
@@ -25,6 +26,8 @@ type Cause struct {
 	checks  []Check
 	decider string
 	defect  *defect
+
+	elsewhere struct{ title, remedy string }
 
 	meaning     string
 	responses   []string // "ERROR in API"
@@ -72,6 +75,14 @@ func (c *Catalog) ForResponse(name, api string) (Cause, bool) {
 
 // Meaning returns what happens and why, with the settings of a library.
 func (c Cause) Meaning(l Library) string { return c.settings.names(l, nil).replace(c.meaning, false) }
+
+// CanBeElsewhere reports whether connections to other servers than brokers fail in the same way.
+func (c Cause) CanBeElsewhere() bool { return c.elsewhere.title != "" }
+
+// Elsewhere returns a title and a remedy that hold for any server. Its address can be "".
+func (c Cause) Elsewhere(addr string) (title, remedy string) {
+	return strings.Replace(c.elsewhere.title, "ADDR", cmp.Or(addr, "a server"), 1), c.elsewhere.remedy
+}
 
 // Step is a command that shows more about a problem.
 type Step struct {

@@ -34,6 +34,8 @@
 //	  defect: LIBRARY before VERSION looks like CAUSE with WORD; see [Catalog.Defect]
 //	  decided by: COMMAND # shows TEXT, which replaces next for logs, if they cannot select one of the situations
 //	  hint NAME: the remedy in an error of package client; see package hint
+//	  elsewhere: the title for a phrase of the rank network if the log does not show that ADDR is a broker
+//	  elsewhere remedy: the remedy in that case, without any config of Kafka
 //	  log N
 //	    lines: phrases by which the cause shows in logs, as described below
 //
@@ -41,8 +43,9 @@
 //
 // A cause whose end a log can show also has the field "past", with its title in the past tense.
 //
-// The short form of a finding has the first sentence of a remedy, and the second too if they are the two sides of a
-// condition ("If ... Otherwise ..."). If that is no step to take, the mark >> ends the part for the short form.
+// The short form of a problem in a log has the whole meaning and remedy. That of a rule has the first sentence of
+// a remedy, and the second too if they are the two sides of a condition ("If ... Otherwise ...").
+// If that is no step to take, the mark >> ends the part for the short form.
 //
 // A risky step says when it is right, and what it costs. It is shown after the harmless steps, and a rule
 // only shows it if its evidence excludes the other explanations. A test looks for risky steps without a mark.
@@ -77,6 +80,7 @@
 //	log N
 //	  lines: phrases, separated by " | "
 //	  rank: code, generic, broad or vague (see [Rank]), and network if other services fail alike
+//	  title: replaces the title of the cause, if the meaning below would contradict that
 //	  meaning: replaces the meaning of the cause; $1 to $4 stand for the wildcards
 //	  remedy: replaces the remedy of the cause and its risky steps, in the same way; steps belong here, not in the meaning
 //	  next: COMMAND # shows TEXT, which replaces the next step of the cause

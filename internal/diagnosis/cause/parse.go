@@ -182,6 +182,10 @@ func (t *tables) set(c *Cause, f facts.Field) error {
 	switch f.Key {
 	case "title":
 		c.Title = f.Text
+	case "elsewhere":
+		c.elsewhere.title = f.Text
+	case "elsewhere remedy":
+		c.elsewhere.remedy = f.Text
 	case "past":
 		c.Past = f.Text
 	case "meaning":

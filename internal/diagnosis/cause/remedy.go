@@ -72,6 +72,12 @@ func (c Cause) Fix(l Library, on ...Platform) string {
 	return strings.TrimSpace(strings.Join(steps, " "))
 }
 
+// Fixes returns all harmless steps, for the short form of a problem in a log. The first one may be for another situation.
+func (c Cause) Fixes(l Library, on ...Platform) string {
+	harmless, _ := c.Steps(l, on...)
+	return strings.TrimSuffix(harmless, javaNames)
+}
+
 // Remedy returns the result of Steps as one text, in which each risky step follows its risks.
 func (c Cause) Remedy(l Library, on ...Platform) string { return risk.After(c.Steps(l, on...)) }
 

@@ -46,6 +46,7 @@ type Symptom struct {
 	Harmless  bool   // such lines need no action, although others with this cause do
 	Transient bool   // healthy programs print a few such lines
 	Beside    bool   // the line reports a state with a remedy of its own, whatever the reason
+	Title     string // replaces that of the cause; "" if that fits the meaning
 	Doubt     string // another reason for which libraries print the same; "" if there is none
 	Examine   string // sizes, versions, or ""
 
@@ -293,6 +294,8 @@ func (s *Symptom) set(f facts.Field) error {
 			return f.Errorf("unknown rank %q", name)
 		}
 		s.Rank, s.Network = Rank(i), network
+	case "title":
+		s.Title = f.Text
 	case "meaning":
 		s.meaning = f.Text
 	case "remedy":

@@ -77,7 +77,10 @@ func (in *inquiry) place() cause.Place {
 func (in *inquiry) steps(c cause.Cause) finding.Steps {
 	c = c.At(in.place())
 	library := cmp.Or(cause.Library(in.Library), signs.LibraryIn(in.Pass, in.group, nil))
-	return stepsOf(&c, library, lists.Each(in.Platforms, func(id string) cause.Platform { return cause.Platform(id) })...)
+	platforms := lists.Each(in.Platforms, func(id string) cause.Platform { return cause.Platform(id) })
+	steps := stepsOf(&c, library, platforms...)
+	steps.Fix = c.Fixes(library, platforms...)
+	return steps
 }
 
 // refute lowers an incident that has passed.

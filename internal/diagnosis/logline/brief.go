@@ -12,7 +12,7 @@ import (
 // digest has the parts of a Problem that only its short form needs.
 type digest struct {
 	pastTitle string // "" if that is the title
-	fix       string // the first of the harmless steps; "" if that is all of them
+	fix       string // the harmless steps of the short form; "" if that is the remedy
 	quote     string
 	values    finding.Values
 	isOwn     bool   // the meaning is that of the line, and says more than the title
@@ -58,29 +58,16 @@ func (r *Report) brief(p *Problem) *finding.Brief {
 	if p.State == finding.Over {
 		return b // the meaning is in the present tense
 	}
-	meaning := prose.Sentences(p.Meaning)
+	// A meaning lists the situations of its cause, and any of them can be the right one.
 	switch {
-	case b.When == nil && (p.isOwn || p.Undecided): // the user asks what it means
-		b.Cause = p.Meaning
-	case p.isOwn:
-		b.Cause = beginningOf(meaning)
-	case p.Undecided:
-		b.Cause, b.IsOpen = "Not known from the log.", true
-	case b.When == nil && len(finding.Fitting(finding.EvidenceLines, meaning)) == 0:
-		b.Cause = beginningOf(meaning)
+	case p.Harmless && !p.isOwn && b.When != nil:
+		b.Meaning = prose.Sentences(p.Meaning)
+	case p.Undecided && b.When != nil:
+		b.Cause, b.IsOpen = "Not known from the log. "+p.Meaning, true
 	default:
-		b.Meaning = meaning
+		b.Cause = p.Meaning
 	}
 	return b
-}
-
-// beginningOf returns the sentences that fit into two lines, or more if those are only an introduction.
-func beginningOf(sentences []string) string {
-	n := len(finding.Fitting(2, sentences))
-	if len(strings.Join(sentences[:n], " ")) < finding.ShortWidth/2 {
-		n = min(n+1, len(sentences))
-	}
-	return strings.Join(sentences[:n], " ")
 }
 
 func quoted(text string) string {

@@ -22,6 +22,10 @@
 // An explanation has a doubt if its evidence also occurs outside Kafka, by chance, or for
 // another reason.
 //
+// A network error is about a broker only if the log shows that: the code of Kafka that connects has written it, or its
+// port is that of a broker. Otherwise it is reported with its address, and without advice about Kafka. The failed
+// connections to one address are one problem.
+//
 // For a failure without a phrase, the cause is guessed, always with a doubt: from a phrase in the
 // middle of which the line ends, the code in its stack trace, its words, or a setting that it names.
 // This needs a sign that the entry is about Kafka. Other errors are listed with their deepest exception.

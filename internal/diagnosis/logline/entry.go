@@ -30,6 +30,9 @@ type entry struct {
 	broker      bool     // it mentions a connection to a broker
 	truncated   bool     // it reports missing bytes
 
+	connects      bool // it is from the code of a client or node that connects to brokers
+	hasOwnFailure bool // it has the words of a Kafka client for a failed connection
+
 	platforms []cause.Platform
 	shows     sign
 	node      string // the id in a phrase about the start or stop of a node
@@ -415,6 +418,9 @@ func (l *Log) endEntry() {
 	l.history.pass(e, now.moment)
 	if len(e.clues) > 0 || e.shows&^isNode != 0 {
 		p := e.party()
+		if e.isOfConnection(p) && p.service == "" && !p.isNode { // a node also names its clients
+			l.history.brokerAddrs.add(p.addr)
+		}
 		for i := range e.states {
 			l.count(&e.states[i], p, now)
 		}

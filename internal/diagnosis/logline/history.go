@@ -27,6 +27,8 @@ type history struct {
 	brokers   map[string]bool   // their ids
 	ids       map[string]string // of brokers, by their addresses
 
+	brokerAddrs brokerSet
+
 	processes map[string]*process // by their containers
 
 	registry, worker, group announced
@@ -61,7 +63,7 @@ const maxPeers = 10000
 func newHistory(file string) *history {
 	return &history{file: file, tracks: map[track][]success{}, latest: map[spellKey]*spell{}, brokers: map[string]bool{},
 		ids: map[string]string{}, started: map[string]event{}, missing: map[writer]event{},
-		active: map[writer]activity{}, processes: map[string]*process{}, libraries: map[cause.Library]int{}}
+		brokerAddrs: brokerSet{}, active: map[writer]activity{}, processes: map[string]*process{}, libraries: map[cause.Library]int{}}
 }
 
 // pass notes the time of an entry.
@@ -109,6 +111,9 @@ func (h *history) noteSetting(text []byte) {
 	} else if hasPrefix(text, "group.id = ") && !bytes.HasSuffix(text, []byte(" null")) {
 		h.group.note(text, " = ", WithoutSecrets)
 	} else if list, ok := bytes.CutPrefix(text, []byte("bootstrap.servers = ")); ok {
+		for server := range bytes.SplitSeq(list, []byte(",")) {
+			h.brokerAddrs.add(addressOf(server))
+		}
 		addr := addressOf(list)
 		if h.hasServers && addr != h.server || containsAny(list, ",") {
 			addr = ""
@@ -129,7 +134,7 @@ func (l *Log) revise(c *clue, p party, now event) {
 	if known.ID == unknownTopic && len(h.tracks[p.own(works)]) > 0 {
 		h.missing[p.writer] = now
 	}
-	if len(known.Instead) == 0 || l.entry.about != nil && !l.entry.broker {
+	if len(known.Instead) == 0 || p.service == otherService || l.entry.about != nil && !l.entry.broker {
 		return
 	}
 	replace := func(when cause.Condition, doubt, format string, args ...any) {

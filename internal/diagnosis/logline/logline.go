@@ -256,6 +256,7 @@ func (l *Log) addPart(line []byte, lvl level, continues bool) {
 		for _, h := range l.hits {
 			e.mark(h, part)
 			l.noteNames(h, part)
+			l.noteBroker(h, part)
 			if on := h.symptom.On; on != "" && !h.isCancelled(l.hits) {
 				l.platforms, e.platforms = lists.AppendNew(l.platforms, on), lists.AppendNew(e.platforms, on)
 			}

@@ -100,9 +100,13 @@ func TestEveryPhraseIsFound(t *testing.T) {
 		if usual, ok := causes.ForError(s.Error); ok {
 			want = usual.ID
 		}
+		origin := ""
+		if s.Network {
+			origin = " (clients.NetworkClient)"
+		}
 		for _, phrase := range s.Phrases {
 			line := strings.NewReplacer("*", " x ", "%d", "7777", "%w", "a", "%3d", "77").Replace(strings.TrimSuffix(string(phrase), "$"))
-			got := strings.Fields(strings.ReplaceAll(ids(explain("ERROR "+line)), "?", ""))
+			got := strings.Fields(strings.ReplaceAll(ids(explain("ERROR "+line+origin)), "?", ""))
 			if !isMark(&s) && !slices.Contains(got, want) && !slices.Contains(got, s.Error) || !phrase.Regexp().MatchString(line) {
 				t.Errorf("%q: got %q, want %s%s", phrase, got, s.Cause, s.Error)
 			}
@@ -280,7 +284,7 @@ func TestExcerptsHideSecrets(t *testing.T) {
 // TestShortCuts has the lines for which steps are left out to save time.
 func TestShortCuts(t *testing.T) {
 	explain, filler := explainer(), strings.Repeat("a\n\nb7\nsome words\n", 4)
-	if r := explain(filler + "ERROR\nEPIPE\n1195725856\n" + filler); r.Entries != 27 || r.Unexplained != 1 || ids(r) != "not-kafka connection-closed?" {
+	if r := explain(filler + "ERROR\nEPIPE\n1195725856\n" + filler); r.Entries != 27 || r.Unexplained != 1 || ids(r) != "not-kafka other-service?" {
 		t.Errorf("%d entries, %d unexplained, %s", r.Entries, r.Unexplained, ids(r))
 	}
 	topics := strings.Repeat("Topic ", 5000)

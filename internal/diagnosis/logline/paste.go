@@ -121,7 +121,7 @@ func (l *Log) gapBetween(line, next []byte) (gap string, ok bool) {
 
 // heading matches the beginning of a line with a time, a level, or the prefix of librdkafka or JSON.
 var heading = lazy.Compile(`^(?:\W{0,2}(?:\d{2,4}[-/]\d\d[-/]\d\d|\d\d:\d\d:\d\d` +
-	`|(?:TRACE|DEBUG|INFO|WARN|WARNING|ERROR|FATAL)[ :\]])|%\d\||\{"|time=|level=|[\w.-]+ +\| |\[pod/|\[sarama\]` +
+	`|(?:TRACE|DEBUG|INFO|WARN|WARNING|ERROR|FATAL)[ :\]])|\[(?:debug|info|warn|warning|error)\] |%\d\||\{"|time=|level=|[\w.-]+ +\| |\[pod/|\[sarama\]` +
 	`|[A-Z][a-z]{2} [ \d]\d \d\d:|"?[A-Z][a-z]{2} \d\d?, \d{4} |Exception in thread)`)
 
 func hasHeading(text []byte) bool { return heading().Match(text[:min(len(text), 80)]) }

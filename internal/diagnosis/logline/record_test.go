@@ -55,7 +55,8 @@ func TestFixIsForTheSoftwareOfTheLog(t *testing.T) {
 		"KafkaError{code=_VALUE_DESERIALIZATION,val=-159}":                           "Print the inner exception. In Python, the reason is in __cause__, or after str=.",
 		"ERROR io.confluent.kafka.serializers.Zebra: Error serializing Avro message": "Print the inner exception.",
 	} {
-		if r := explain(text); len(r.Problems) == 0 || r.Problems[0].fix != want {
+		first, rest, _ := strings.Cut(want, ". ")
+		if r := explain(text); len(r.Problems) == 0 || !strings.HasPrefix(r.Problems[0].fix, first) || !strings.Contains(r.Problems[0].fix, rest) {
 			t.Errorf("%s:\ngot %+v, want the fix %q", text, r.Problems, want)
 		}
 	}

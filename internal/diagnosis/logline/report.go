@@ -88,7 +88,7 @@ func (r *Report) IsShort() bool { return r.Entries <= fewEntries }
 // Report returns the problems in the lines so far.
 func (l *Log) Report() *Report {
 	r := l.report
-	all := l.addGuesses(&r, slices.Collect(maps.Values(l.tallies)))
+	all := l.addGuesses(&r, lists.Each(slices.Collect(maps.Values(l.tallies)), l.withBroker))
 	for i, t := range all {
 		all[i] = l.withDefect(l.withRhythm(l.withSetting(t)))
 	}
@@ -120,6 +120,7 @@ func (l *Log) Report() *Report {
 		judged.verdict = l.judge(t, &r)
 		shown[i] = &judged
 	}
+	shown = l.byAddress(shown)
 	l.noteFatal(shown, &r)
 	slices.SortStableFunc(shown, l.compare)
 	l.addProblems(&r, shown, all)
@@ -147,7 +148,7 @@ func (l *Log) addProblems(r *Report, shown, all []*tally) {
 			continue
 		}
 		c, _ := l.causes.ByID(t.cause)
-		isHarmless := c.Harmless || t.clue.symptom.Harmless
+		isHarmless := c.Harmless || t.isHarmlessLine()
 		if doubts[t] == "" && !isCalm || isHarmless {
 			lasting = append(lasting, t)
 			continue
@@ -174,6 +175,9 @@ func (l *Log) addProblems(r *Report, shown, all []*tally) {
 			p.EffectOf = 1 + l.causeAmong(lasting[:i], t)
 		}
 		p.Undecided = p.Undecided && p.EffectOf == 0
+		if p.EffectOf > 0 && p.Severity() == finding.Error && t.sharesAddress(lasting[p.EffectOf-1]) {
+			r.Problems[p.EffectOf-1].isCertain = true // otherwise it would be milder, and stand beside its effect
+		}
 		if p.EffectOf > 0 && r.Problems[p.EffectOf-1].Harmless && t.isRecovery() {
 			p.Harmless, p.Risky = true, nil
 		}
@@ -183,6 +187,11 @@ func (l *Log) addProblems(r *Report, shown, all []*tally) {
 		r.Problems = append(r.Problems, p)
 	}
 	r.Problems = slices.Concat(r.Problems, l.openStarts(lasting), passed)
+}
+
+// isHarmlessLine reports whether the entries of a problem need no action, although others with its cause do.
+func (t *tally) isHarmlessLine() bool {
+	return t.clue.symptom.Harmless || t.clue.symptom.Routine && t.level == debug && t.count < manyRepeats
 }
 
 // isRecovery reports whether a problem has only a few entries without a reason, each soon followed by a success.
@@ -195,7 +204,7 @@ func (t *tally) isRecovery() bool {
 
 // isPersistent reports whether a problem keeps a writer from ever working, whatever its cause is.
 func (t *tally) isPersistent() bool {
-	isAboutKafka := !t.isGuess && !slices.Contains([]string{notKafka, byChance, codeGuess, onlyFailed}, t.doubt)
+	isAboutKafka := !t.isGuess && !slices.Contains([]string{notKafka, notBroker, byChance, codeGuess, onlyFailed}, t.doubt)
 	neverWorks := func(s *spell) bool { return len(s.history.tracks[s.own(responds)]) == 0 }
 	recurs := t.state == finding.Ongoing && t.count >= manyRepeats
 	return isAboutKafka && recurs && t.always(neverWorks)
@@ -214,7 +223,7 @@ func (l *Log) causeAmong(all []*tally, t *tally) int {
 func (t *tally) isSame(o *tally) bool {
 	// Not every line of a node shows its writer.
 	isOfNodes := func(t *tally) bool { return t.always(func(s *spell) bool { return s.isNode || s.process().isNode }) }
-	isSameCause := o.cause == t.cause && o.code == t.code && o.detail == t.detail
+	isSameCause := o.cause == t.cause && o.code == t.code && o.detail == t.detail && o.stranger == t.stranger
 	hasOutage := t.episodes != nil || o.episodes != nil
 	if isSameCause && t.ofNode != o.ofNode && !hasOutage {
 		return isOfNodes(t) && isOfNodes(o)
@@ -263,7 +272,8 @@ func (l *Log) compare(a, b *tally) int {
 		}, true)
 	}
 	return cmp.Or(compareFatal(a, b), cmp.Compare(weakness(b), weakness(a)), cmp.Compare(a.began.order, b.began.order),
-		cmp.Compare(a.cause, b.cause), cmp.Compare(a.code, b.code), cmp.Compare(a.detail, b.detail), cmp.Compare(a.doubt, b.doubt))
+		cmp.Compare(a.cause, b.cause), cmp.Compare(a.code, b.code), cmp.Compare(a.detail, b.detail), cmp.Compare(a.doubt, b.doubt),
+		cmp.Compare(a.stranger.cause, b.stranger.cause), cmp.Compare(a.stranger.addr, b.stranger.addr))
 }
 
 // causesFirst moves each problem before the first one that it explains. A few selected lines need
@@ -326,10 +336,10 @@ func (l *Log) problem(t *tally, addr string) Problem {
 	c, hasCause := l.causes.ByID(t.cause)
 	p := Problem{ID: c.ID, Title: c.Title, Found: withoutLengths(cmp.Or(t.clue.detail.found, t.clue.found)),
 		Line: withoutLengths(t.clue.line), Doubt: t.doubt, IsGuess: t.isGuess, Exception: t.exception,
-		Harmless: !t.isGuess && (c.Harmless || t.clue.symptom.Harmless),
+		Harmless: !t.isGuess && (c.Harmless || t.isHarmlessLine()),
 		Count:    t.count - t.echoes, First: t.first, Time: t.time, Library: t.likelyLibrary(), Topics: t.topics, Groups: t.groups,
 		Record: t.record, Before: t.clue.before, Interval: t.interval(), IsFatal: t.fatal != nil,
-		isCertain: t.isPersistent() || t.fatal != nil && t.doubt == onlyFailed}
+		isCertain: t.isCertain || t.isPersistent() || t.fatal != nil && t.doubt == onlyFailed}
 	p.addStory(t)
 	p.digest = digest{pastTitle: c.Past, quote: t.clue.quote(), last: t.lastSpell().ended, end: t.lastSpell().history.end}
 	for _, name := range t.codes {
@@ -351,7 +361,7 @@ func (l *Log) problem(t *tally, addr string) Problem {
 		p.Doubt, p.Exception = strings.TrimSpace(p.Doubt+" "+otherReason), ""
 	}
 	p.values = l.valuesOf(t, &p)
-	if t.doubt == notKafka { // it can be an error of the application like any unknown one
+	if t.doubt == notKafka || t.doubt == notBroker { // it can be an error of the application like any unknown one
 		v, first := &p.values, t.spells[0]
 		v.Error, v.Seen, v.IsFatal = p.quote, seenAt(p.Count, p.Time, p.First)+".", p.IsFatal
 		v.Age, v.Span = first.history.ageOf(first.began.moment), spanOf(t.began, t.ended)
@@ -387,7 +397,7 @@ func (l *Log) addCause(p *Problem, t *tally, c cause.Cause, addr string) {
 	c = c.At(at)
 	p.Meaning = c.Meaning(p.Library)
 	p.Remedy, p.Risky = c.Steps(p.Library, l.platformsOf(t)...)
-	p.fix = c.Fix(p.Library, l.platformsOf(t)...)
+	p.fix = c.Fixes(p.Library, l.platformsOf(t)...)
 	if own := t.clue.symptom.Meaning(p.Library); t.detail != "" {
 		p.Meaning, p.isOwn = t.detail, true
 	} else if own != "" && !t.isElsewhere() {
@@ -396,11 +406,16 @@ func (l *Log) addCause(p *Problem, t *tally, c cause.Cause, addr string) {
 	if own := t.clue.symptom.Remedy(p.Library, l.platformsOf(t)...); own != "" && !t.isElsewhere() {
 		p.Remedy, p.Risky, p.fix = t.clue.values.Expand(own), nil, ""
 	}
+	s := t.clue.symptom
+	p.Next = cmp.Or(s.Next(at), c.Next(at))
+	if t.stranger != (stranger{}) {
+		l.addStranger(p, t)
+	} else if s.Title != "" && !t.isElsewhere() {
+		p.Title, p.pastTitle = s.Title, ""
+	}
 	if t.state == finding.Over && t.episodes == nil && !p.Harmless {
 		p.Remedy = strings.TrimSpace("Nothing, unless it returns. " + p.Remedy)
 	}
-	s := t.clue.symptom
-	p.Next = cmp.Or(s.Next(at), c.Next(at))
 	isAmbiguous := s.Rank == cause.Broad && !s.HasMeaning() && t.detail == ""
 	p.Undecided = isAmbiguous && !p.Harmless && strings.HasPrefix(p.Next.Command, "kscope ")
 	if step := c.Decider(at); step.Command != "" && !s.HasMeaning() {

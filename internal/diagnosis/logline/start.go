@@ -107,7 +107,7 @@ func (s openStart) problem(c cause.Cause, file, container string) Problem {
 	return Problem{
 		ID: c.ID, Title: c.Title, Found: last, Line: last, Meaning: s.describe(container) + ". " + c.Meaning(cause.Unknown),
 		Remedy: c.Remedy(cause.Unknown), Count: 1, First: Position{file, s.began.line}, Time: s.time,
-		digest: digest{fix: c.Fix(cause.Unknown), quote: quoteOf(last, ""), isOwn: true},
+		digest: digest{fix: c.Fixes(cause.Unknown), quote: quoteOf(last, ""), isOwn: true},
 	}
 }
 

@@ -17,6 +17,7 @@ type key struct {
 	cause, code string // one of them
 	detail      string
 	doubt       string
+	stranger    stranger
 	routine     bool
 	ofNode      bool // it is about the connections of a node, which have other remedies than those of a client
 }
@@ -47,6 +48,7 @@ type tally struct {
 	isUnusual  bool   // an entry is not of a kind that healthy programs print
 	isRunning  bool   // an entry is not part of an orderly stop
 	isGuess    bool
+	isCertain  bool // the failure is, although its cause has a doubt
 
 	spells   []*spell
 	episodes []*episode // if it is an outage
@@ -76,7 +78,7 @@ func (o occurrence) isEchoedBy(next occurrence) bool {
 
 // The limits of what is kept about problems.
 const (
-	MaxDetails = 20  // different numbers that are explained; further ones count for their cause
+	MaxDetails = 20  // different numbers that are explained, and addresses of other services; further ones count for their cause
 	MaxNamed   = 200 // entries of a problem that are searched for topics and groups
 )
 
@@ -92,13 +94,14 @@ const (
 func (l *Log) count(c *clue, p party, now event) {
 	e := &l.entry
 	l.refine(c, p)
+	other := l.strangerOf(c, &p)
 	l.revise(c, p, now)
-	k := l.keyOf(c)
+	k := l.keyOf(c, other)
 	t := l.tallies[k]
 	if t == nil {
 		t = &tally{key: k, first: e.at, time: timeOf(string(e.head)), history: l.history}
 		l.tallies[k] = t
-		if k.detail != "" {
+		if k.detail != "" || k.stranger.addr != "" {
 			l.details++
 		}
 	}
@@ -163,7 +166,7 @@ func (e *entry) isFinal() bool {
 }
 
 // keyOf decides which problem a clue shows, given the rest of its entry.
-func (l *Log) keyOf(c *clue) key {
+func (l *Log) keyOf(c *clue, other stranger) key {
 	e, s := &l.entry, c.symptom
 	if s.Examine == "versions" && c.detail.text == "" {
 		c.detail = l.examineVersions(c.context)
@@ -178,6 +181,8 @@ func (l *Log) keyOf(c *clue) key {
 	switch {
 	case s.Network && e.about != nil && !e.broker:
 		k.cause = e.about.symptom.About
+	case other != (stranger{}):
+		k.cause, k.doubt, k.stranger = otherService, notBroker, other
 	case c.detail.unsure && s.Error != "":
 		k.doubt = codeGuess
 	case c.detail.unsure:
@@ -194,8 +199,11 @@ func (l *Log) keyOf(c *clue) key {
 	known, _ := l.causes.ByID(k.cause)
 	k.ofNode = known.Outage && !known.Harmless && e.isOfNode()
 	k.routine = e.isRoutine(s, known.Harmless, k.doubt != "")
-	if l.tallies[k] == nil && k.detail != "" && l.details >= MaxDetails {
-		k.detail, c.detail = "", detail{}
+	if l.tallies[k] == nil && l.details >= MaxDetails {
+		k.detail, k.stranger.addr = "", ""
+		if c.detail.text != "" {
+			c.detail = detail{}
+		}
 	}
 	return k
 }
