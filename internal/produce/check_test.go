@@ -55,6 +55,28 @@ func TestFewKeysNeedMoreRecords(t *testing.T) {
 	}
 }
 
+func TestChanceSelectsNoHash(t *testing.T) {
+	// Three keys in six partitions fit by chance once in 216 times.
+	for keys, want := range map[int]Partitioner{0: Java, 1: Java, 2: Java, 3: Librdkafka, 1000: Librdkafka} {
+		if got := hashFor(filledBy(hashes()[1], keys)); got.library != want {
+			t.Errorf("%d keys: got %s, want %s", keys, got.library, want)
+		}
+	}
+	one := []content.Record{{Key: []byte("test"), Partition: hashes()[1].of([]byte("test"), 1000)}}
+	if got := hashFor(compacted(1000, one...)); got.library != Java {
+		t.Errorf("one key in 1000 partitions: got %s", got.library)
+	}
+}
+
+func TestFewKeysStayInTheirPartitions(t *testing.T) {
+	java, other := hashes()[0], hashes()[1]
+	want := fmt.Sprintf("%d|%d|%d|", other.of([]byte("k0"), 6), other.of([]byte("k1"), 6), java.of([]byte("k2"), 6))
+	got := readAll("k0:w\nk1:w\nk2:w", InputOptions{Separator: ":", Target: filledBy(other, 2)}, partitionText)
+	if !strings.HasSuffix(got, want) || strings.Count(got, "too little evidence for --partitioner librdkafka") != 1 {
+		t.Errorf("got %q, want a note and %q", got, want)
+	}
+}
+
 func TestNoHashFits(t *testing.T) {
 	for policy, want := range map[string]string{"compact": "--partitioner java writes it anyway", "delete": "names the partition|4|"} {
 		target := filledBy(hash{of: func([]byte, int32) int32 { return 0 }}, 20)

@@ -44,7 +44,7 @@ func (l *link) newClient() (*kgo.Client, error) {
 	}
 	l.attempts.begin()
 	options := []kgo.Opt{
-		kgo.MaxVersions(versions), kgo.WithLogger(l),
+		kgo.MaxVersions(versions),
 		kgo.SeedBrokers(s.Addrs...), kgo.ClientID(s.Config.ClientID), kgo.Dialer(l.dial), kgo.WithHooks(l),
 		kgo.DisableClientMetrics(), kgo.MetadataMinAge(reach.LeastPause), kgo.RetryBackoffFn(reach.Pause),
 		kgo.RequiredAcks(kgo.AllISRAcks()), kgo.StopProducerOnDataLossDetected(), kgo.UnknownTopicRetries(-1),
@@ -72,8 +72,11 @@ func (l *link) dial(ctx context.Context, _, addr string) (conn net.Conn, err err
 	if err == nil {
 		conn, err = l.o.Session.Open(ctx, addr)
 	}
-	if err == nil || ctx.Err() != nil {
-		return conn, err
+	if err == nil {
+		return watch(conn, l.attempts.respond), nil
+	}
+	if ctx.Err() != nil {
+		return nil, err
 	}
 	l.failure.Store(&err)
 	if reach.IsPermanent(err) {
@@ -108,17 +111,6 @@ func (l *link) OnBrokerWrite(_ kgo.BrokerMetadata, key int16, _ int, _, _ time.D
 func (l *link) OnBrokerE2E(_ kgo.BrokerMetadata, key int16, e kgo.BrokerE2E) {
 	if key == kmsg.Produce.Int16() && e.Err() != nil {
 		l.attempts.lose()
-	}
-}
-
-// Level implements kgo.Logger. The errors that franz-go retries are only in its most detailed log.
-func (l *link) Level() kgo.LogLevel { return kgo.LogLevelDebug }
-
-// Log implements kgo.Logger.
-func (l *link) Log(_ kgo.LogLevel, message string, pairs ...any) {
-	if message == "produced" && len(pairs) > 0 {
-		line, _ := pairs[len(pairs)-1].(string)
-		l.attempts.respond(line)
 	}
 }
 

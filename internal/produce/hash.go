@@ -2,6 +2,7 @@ package produce
 
 import (
 	"fmt"
+	"math"
 	"slices"
 
 	"github.com/kscope/kscope/internal/base/lists"
@@ -33,6 +34,8 @@ type hash struct {
 	of      func(key []byte, partitions int32) int32
 	// misfit describes the keys of the topic that contradict it, or is "".
 	misfit string
+	// kept has the partitions of a few keys that fit another hash, although chance can explain that.
+	kept map[string]int32
 }
 
 // hashes returns those of the libraries, the preferred one first.
@@ -44,7 +47,7 @@ func hashes() []hash {
 	return all
 }
 
-// hashFor returns the hash that the user has named, or that fits the newest keys of the topic, or else Java's.
+// hashFor returns the hash that the user has named, or that fits the newest keys of the topic beyond chance, or else Java's.
 func hashFor(t *Target) hash {
 	const furtherRecords = 1000
 	all := hashes()
@@ -52,17 +55,44 @@ func hashFor(t *Target) hash {
 		return all[i]
 	}
 	best, keys := bestOf(all, t.Newest, t.Partitions)
-	if len(best) > 1 && t.Partitions > 1 && t.More != nil { // a few keys fit several hashes by chance
-		best, keys = bestOf(best, slices.Concat(t.Newest, t.More(furtherRecords)), t.Partitions)
+	isSettled := len(best) == 1 && (best[0].library == Java || !best[0].fitsByChance(keys, t.Partitions))
+	if !isSettled && t.Partitions > 1 && t.More != nil {
+		best, keys = bestOf(all, slices.Concat(t.Newest, t.More(furtherRecords)), t.Partitions)
 	}
 	// With two partitions, another hash agrees for half of the keys.
-	if best[0].misses(keys, t.Partitions)*4 <= len(keys) {
+	fits := best[0].misses(keys, t.Partitions)*4 <= len(keys)
+	if fits && (best[0].library == Java || !best[0].fitsByChance(keys, t.Partitions)) {
 		return best[0]
 	}
 	java, others := all[0], all[0].misses(keys, t.Partitions)
-	java.misfit = fmt.Sprintf("%s of the topic %s in another partition than Java chooses, and the hashes of librdkafka and sarama do not fit either",
-		someOf(others, len(keys), "key"), verbFor(others))
+	java.misfit = fmt.Sprintf("%s of the topic %s in another partition than Java chooses", someOf(others, len(keys), "key"), verbFor(others))
+	if !fits {
+		java.misfit += ", and the hashes of librdkafka and sarama do not fit either"
+		return java
+	}
+	java.misfit += fmt.Sprintf("; that is too little evidence for --partitioner %s", best[0].library)
+	java.kept = map[string]int32{}
+	for _, r := range keys {
+		java.kept[string(r.Key)] = r.Partition
+	}
 	return java
+}
+
+// fitsByChance reports whether keys that were placed in any other way would often fit a hash as well as these do.
+func (h *hash) fitsByChance(keys []content.Record, partitions int) bool {
+	const rare = 0.005 // so that one of the two other hashes is chosen for at most 1 % of such topics
+	if len(keys) < 2 || partitions < 2 {
+		return true
+	}
+	// The tail of the binomial distribution, in logarithms because its terms underflow.
+	logFit, logMiss := math.Log(1/float64(partitions)), math.Log1p(-1/float64(partitions))
+	chance, logWays := 0.0, 0.0
+	for misses := range h.misses(keys, partitions) + 1 {
+		fitting := float64(len(keys) - misses)
+		chance += math.Exp(logWays + fitting*logFit + float64(misses)*logMiss)
+		logWays += math.Log(fitting / float64(misses+1))
+	}
+	return chance > rare
 }
 
 // bestOf returns the hashes that miss the fewest keys, and the newest record of each key.
@@ -86,6 +116,9 @@ func (c *checker) partitionOf(key []byte) int32 {
 	if c.hash == nil {
 		c.hash = new(hashFor(c.Target))
 	}
+	if partition, ok := c.hash.kept[string(key)]; ok {
+		return partition
+	}
 	return c.hash.of(key, int32(c.Target.Partitions))
 }
 
@@ -96,6 +129,8 @@ func (c *checker) placeByKey(r *Record) error {
 	case c.hash.library != Java && c.hash.library != t.Partitioner:
 		c.hashName = c.hash.name
 	case c.hash.misfit == "", t.Partitioner != Automatic, r.Value == nil && t.mayCompact: // the key of that tombstone is absent
+	case c.hash.kept != nil:
+		c.noteOnce(fewKeysNote, c.hash.misfit)
 	case t.isCompacted:
 		return fmt.Errorf("%s, so the record can miss its key; TOPIC/PARTITION names the partition, and --partitioner java writes it anyway", c.hash.misfit)
 	case !c.noted[misfitNote]:
@@ -104,4 +139,7 @@ func (c *checker) placeByKey(r *Record) error {
 	return nil
 }
 
-const misfitNote = "keys select partitions as in Java, although %s; TOPIC/PARTITION names the partition"
+const (
+	misfitNote  = "keys select partitions as in Java, although %s; TOPIC/PARTITION names the partition"
+	fewKeysNote = "new keys select partitions as in Java, although %s"
+)

@@ -80,7 +80,6 @@ func (w *Writer) deliver(ctx context.Context) map[*kgo.Record]error {
 		w.client.Close() // an idempotent producer never gives up a record that it has sent
 	}
 	<-finished
-	w.attempts.settle()
 	w.checksLogins.Store(true)
 	return failures
 }
