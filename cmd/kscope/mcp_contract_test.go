@@ -100,6 +100,7 @@ var toolCalls = [][3]string{
 	{"find_records", `{"topic":"t","partition":1,"offset":2}`, `"notes":\["no group has an offset.*"offset":2,.*"trail":\[\]`},
 	{"find_records", `{"topic":"t","count":1,"trail":true}`, `"trail":\[\]`},
 	{"find_records", `{"topic":"t","partition":1,"offset":2,"trail":false}`, `"topic":"t","value"`},
+	{"find_records", `{"topic":"t","latest":true}`, `records without a key were left out`},
 	{"check_cluster", `{"topic":"t","seconds":1,"skip":1}`, `asked again`},
 	{"check_cluster", `{"topic":"t","seconds":1}`, `"facts":\[\{`},
 	{"check_cluster", `{"group":"nobody"}`, `^kscope: .*no group "nobody"`},

@@ -27,6 +27,23 @@ func scalarNamed(name string) *Schema {
 	return &Schema{scalar: format.Scalar(name)}
 }
 
+// WithTypes returns a Decoder that reads the keys and the values of all topics as some types. For "", it reads them as d does.
+func (d *Decoder) WithTypes(key, value format.Scalar) *Decoder {
+	if key == "" && value == "" {
+		return d
+	}
+	o := d.Options
+	if key != "" {
+		o.Keys = Files{"": {scalar: key}}
+	}
+	if value != "" {
+		o.Values = Files{"": {scalar: value}}
+	}
+	other := NewDecoder(o)
+	other.cache, other.wait = d.cache, d.wait
+	return other
+}
+
 // ScalarResult returns the result for bytes that have the size of a type.
 func ScalarResult(s format.Scalar, data []byte) Result {
 	return Result{Format: scalarFormat(s), Type: string(s), JSON: s.AppendJSON(nil, data)}

@@ -62,7 +62,11 @@ func (f *fixture) fill(topic string, codec kgo.CompressionCodec) {
 			if topic == "spaced" {
 				value = []byte(asPython.Replace(string(value)))
 			}
-			all = append(all, &kgo.Record{Topic: topic, Partition: int32(i % partitions), Key: fmt.Append(nil, "order-", i), Value: value})
+			key := i
+			if topic == "updates" { // ten records for each key, on average
+				key = random.IntN(records / 10)
+			}
+			all = append(all, &kgo.Record{Topic: topic, Partition: int32(key % partitions), Key: fmt.Append(nil, "order-", key), Value: value})
 		}
 		f.send(c, all...)
 	}
@@ -168,7 +172,7 @@ func BenchmarkRecords(b *testing.B) {
 	f := start(b, lab.Options{Heap: "512m", Listeners: map[string]string{"TLS": "SSL"}, Properties: map[string]string{
 		"ssl.keystore.type": "PEM", "ssl.keystore.location": filepath.Join(dir, "broker.pem"),
 	}})
-	for _, topic := range []string{"plain", "spaced", "avro"} {
+	for _, topic := range []string{"plain", "spaced", "updates", "avro"} {
 		f.fill(topic, kgo.NoCompression())
 	}
 	f.fill("zstd", kgo.ZstdCompression())
@@ -180,6 +184,8 @@ func BenchmarkRecords(b *testing.B) {
 		{"word/avro", "$K records $A avro --value-schema $D/order.avsc " + word, kcat + "avro | grep -a " + word},
 		{"json/avro", "$K records $A avro --value-schema $D/order.avsc --from start -o json", kcat + "avro -J"},
 		{"json/spaced", "$K records $A spaced --from start -o json", kcat + "spaced -J"},
+		{"latest/updates", "$K records $A updates --latest", kcat + "updates"},
+		{"latest/unique", "$K records $A plain --latest -o value", kcat + "plain"},
 		{"word/disk", "$K records $LOGS/plain-* " + word, kcat + "plain | grep " + word},
 		{"table/disk", "$K records $LOGS/plain-*", kcat + "plain"},
 	}

@@ -69,7 +69,11 @@ func (c *call) resume(a *recordArguments) {
 		c.refuse("expected the cursor of an earlier result for a topic of the cluster, found %q", a.Cursor)
 		return
 	}
-	for i, bound := range []*string{&a.From, &a.To} {
+	bounds := []*string{&a.From, &a.To}
+	if a.Latest { // an earlier end would be that of another table
+		bounds = bounds[:1]
+	}
+	for i, bound := range bounds {
 		if _, err := strconv.Atoi(*bound); err != nil && strings.ContainsAny(*bound, "0123456789") {
 			ms, _ := strconv.ParseInt(m[1+i], 10, 64) // the syntax is valid
 			*bound = time.UnixMilli(ms).UTC().Format(time.RFC3339Nano)

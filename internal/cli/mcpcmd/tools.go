@@ -206,6 +206,7 @@ type recordArguments struct {
 	From      string `json:"from,omitempty" jsonschema:"for the cluster: start, an offset, or a time such as -2h; default the newest records"`
 	To        string `json:"to,omitempty" jsonschema:"for the cluster: the last offset or time"`
 	Count     uint32 `json:"count,omitempty" jsonschema:"for the cluster: the number of records, which notes call -n"`
+	Latest    bool   `json:"latest,omitempty" jsonschema:"for the cluster: only the newest record of each key, without deleted keys"`
 	Cursor    string `json:"cursor,omitempty" jsonschema:"for the cluster: the next page, as the field more of a result has it"`
 	Trail     *bool  `json:"trail,omitempty" jsonschema:"for the cluster: add what each group has committed; default true with an offset or a filter"`
 	Page
@@ -230,6 +231,9 @@ func findRecords(c *call, a recordArguments) {
 	c.set("output", "json", "from", a.From, "to", a.To, "registry", c.registry, "command-config", c.config)
 	if a.Count > 0 {
 		c.set("count", fmt.Sprint(a.Count))
+	}
+	if a.Latest {
+		c.set("latest", "true")
 	}
 	var conditions []string
 	place := ""

@@ -22,6 +22,7 @@ import (
 	"github.com/kscope/kscope/internal/sink/ledger"
 	"github.com/kscope/kscope/internal/source/logdir"
 	"github.com/kscope/kscope/internal/text/prose"
+	"github.com/kscope/kscope/internal/value/format"
 	"github.com/kscope/kscope/view"
 )
 
@@ -33,9 +34,9 @@ type recordsFlags struct {
 	values              *env.ValueFlags
 	output, columns     string
 	trail, full, reveal bool
-	whole               bool // see ledger.Format.WholeIfAlone
-	isDump              bool // the records are read from their JSON
-	keep                int  // MiB
+	whole               bool          // see ledger.Format.WholeIfAlone
+	isDump              bool          // the records are read from their JSON
+	keyType, valueType  format.Scalar // that a page has chosen, or ""
 	maxFetch            uint32
 	tracer              *tracer // gets the records of a topic with --trail
 	wait                time.Duration
@@ -53,6 +54,10 @@ creates no topic. Records of aborted and open transactions are marked. With
 pill would be, and needs no TOPIC.
 TOPIC can be a list with commas, and have the wildcards * and ?. A single record
 is printed whole on a terminal.
+
+--latest prints the newest committed record of each key, without deleted keys:
+the table that a compacted topic stands for, at its end or at --to. A filter
+applies to that table. Each key takes about 100 bytes of memory, up to --keep.
 
 Plain words search keys, values and headers in any case, and in files also
 names. key:order-7 selects a key, and orders/2@41 an offset. Any key or value
@@ -92,6 +97,7 @@ func (a *app) recordsCommand() *cobra.Command {
   kscope records localhost:9092 orders 'value.total > 100' --from -2h -o json
   kscope records prod orders --columns time,key,value.status,size -o csv
   kscope records prod --group billing
+  kscope records prod customers --latest 'value.country == "DE"'
   kscope records prod '*' order-1042 --trail
   kscope records prod readings key:1003 --key-schema long --value-schema double
   kscope records trace.pcap 'key == "order-1010"' --trail
@@ -110,7 +116,7 @@ func (a *app) recordsCommand() *cobra.Command {
 	flags.Uint32Var(&f.maxFetch, "max-fetch", defaultTrailFetch, "`MiB` of stored commits that --trail may read from a cluster")
 	flags.BoolVar(&f.full, "full", false, "do not shorten long keys and values")
 	flags.BoolVar(&f.reveal, "reveal", false, env.RevealUsage)
-	flags.IntVar(&f.keep, "keep", ledger.DefaultMemory>>20, "`MiB` for records that wait for their fetches and commits")
+	flags.IntVar(&f.keep, "keep", ledger.DefaultMemory>>20, "`MiB` for records that wait for their fetches and commits, or for the keys of --latest")
 	flags.DurationVar(&f.wait, "wait", time.Second,
 		"with live traffic, how long to wait for a record's fetch and commit before printing it; 1m with --trail")
 	f.SourceFlags.Add(cmd)

@@ -82,7 +82,7 @@ func (a *app) browseTopic(cmd *cobra.Command, addrs, args []string, f *recordsFl
 	r := &view.First
 	*r = search.Request{
 		Topics: args[0], From: f.from, To: f.to, Ranges: strings.Join(f.ranges, ","), Follow: f.follow, Committed: f.committed,
-		Group: f.group,
+		Group: f.group, Latest: f.latest,
 	}
 	if r.Filter, err = trafficcmd.OneFilter(args[1:]); err != nil {
 		return err

@@ -42,7 +42,8 @@ func (w noteWriter) Write(line []byte) (int, error) {
 func (s *Searcher) prepare(q search.Request, now time.Time, note noteWriter) (r *topicReading, err error) {
 	inner := *s.app.Env
 	inner.Err, inner.Quiet = &term.Screen{Text: note}, false
-	f := &recordsFlags{values: s.values}
+	f := &recordsFlags{values: s.values, keyType: q.KeyType, valueType: q.ValueType}
+	f.latest, f.keep = q.Latest, ledger.DefaultMemory>>20
 	f.count, f.from, f.to, f.follow, f.committed = cmp.Or(q.Count, q.Limit()), q.From, q.To, q.Follow, q.Committed
 	if f.group = q.Group; q.Ranges != "" {
 		f.ranges = strings.Split(q.Ranges, ",")
@@ -71,7 +72,7 @@ func (s *Searcher) Check(ctx context.Context, q search.Request) error {
 	if err != nil {
 		return err
 	}
-	r.Count, r.Follow = 0, false
+	r.Count, r.Follow, r.Latest = 0, false, false
 	return s.read(ctx, r, r.scan)
 }
 
@@ -92,7 +93,7 @@ func (s *Searcher) reading(ctx context.Context, first search.Request, view *traf
 		f.output, f.whole, f.ui.Store = string(ledger.Kept), false, view.Store
 		return r.read(ctx, cluster, f)
 	}
-	isLong := filter != "" || q.Count == topic.All
+	isLong := filter != "" || q.Latest || q.Count == topic.All
 	return &live.Reading{Read: read, Follows: q.Follow, OnDemand: isLong && !q.Follow}, nil
 }
 
@@ -128,6 +129,10 @@ func (s *Searcher) Plan(to *search.Search) (func(context.Context) error, error) 
 			to.Note(missing.Error() + "; the next record is shown if there is one")
 			r.Window.Offsets.To, r.Count = math.MaxInt64, 1
 			err = s.read(ctx, r, sink)
+		}
+		if err == nil {
+			r.noteTable()
+			err = r.missingKeys(r.scan.Searched.Count)
 		}
 		if r.scan.noteUndecoded(); err == nil {
 			r.NoteFilter(r.scan.filter, r.scan.Coverage, r.scan.Searched.Selected)

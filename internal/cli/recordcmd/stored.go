@@ -55,6 +55,7 @@ func (a *app) newScan(o ledger.ScanOptions, filter string, f *recordsFlags, logs
 	if err != nil {
 		return nil, err
 	}
+	values = values.WithTypes(f.keyType, f.valueType)
 	s := &storedScan{app: a, bar: a.Progress(), out: f.writer(a), isWatched: a.OnTerminal() || f.ui.Given(), isKept: f.ui.Given()}
 	if f.ui.Terminal {
 		s.bar = a.Bar(0, false)

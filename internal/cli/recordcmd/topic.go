@@ -46,6 +46,9 @@ func (a *app) clusterRecords(cmd *cobra.Command, addrs, args []string, f *record
 	if err := f.checkTrail(cmd); err != nil {
 		return err
 	}
+	if err := f.checkKeep(); err != nil && f.latest {
+		return err
+	}
 	ctx, stop := a.Interruptible(cmd.Context())
 	defer stop()
 	cluster, err := ConnectTo(ctx, a.Env, addrs, f.ConnectFlags)
@@ -77,7 +80,7 @@ func (a *app) clusterRecords(cmd *cobra.Command, addrs, args []string, f *record
 }
 
 // forTopics are the flags that only apply to a topic in a cluster.
-var forTopics = []string{"count", "from", "to", "ranges", "follow", "read-committed", "group", "max-fetch"}
+var forTopics = []string{"count", "from", "to", "ranges", "follow", "read-committed", "latest", "group", "max-fetch"}
 
 // ConnectTo returns the cluster of some arguments and flags, for reading or writing records.
 func ConnectTo(ctx context.Context, a *env.Env, args []string, f *env.ConnectFlags) (*topic.Cluster, error) {
@@ -181,11 +184,12 @@ func (r *topicReading) read(ctx context.Context, cluster *topic.Cluster, f *reco
 	if f.tracer == nil || !f.tracer.IsFull {
 		r.noteExtent(err != nil || failure != nil)
 	}
+	r.noteTable()
 	r.scan.noteUndecoded()
 	if q.Margin > 0 && r.scan.Added.Selected == 1 && len(r.Logs) == 1 {
 		r.noteDifference(ctx, cluster)
 	}
-	return cmp.Or(err, failure, r.scan.damage, r.missingRecord())
+	return cmp.Or(err, failure, r.scan.damage, r.missingRecord(), r.missingKeys(r.scan.Added.Count))
 }
 
 func partitionName(topic string, index int32) string { return fmt.Sprintf("%s/%d", topic, index) }
@@ -223,7 +227,9 @@ func (r *topicReading) noteFollowing(unstable []topic.Gap) {
 }
 
 func (r *topicReading) noteUnstable(gaps []topic.Gap) {
-	if text, n := r.places(gaps); n > 0 && r.Committed {
+	if text, n := r.places(gaps); n > 0 && r.Latest {
+		r.Note("an open transaction hides %s, which can have newer records: %s", prose.Count(n, "offset"), text)
+	} else if n > 0 && r.Committed {
 		r.Note("an open transaction hides %s: %s; without --read-committed, they are shown", prose.Count(n, "offset"), text)
 	} else if n > 0 {
 		r.Note("an open transaction hides %s from consumers with read_committed: %s", prose.Count(n, "offset"), text)
@@ -270,6 +276,9 @@ func (r *topicReading) noteExtent(isPartial bool) {
 	if r.Partition != topic.All {
 		scope = partitionName(r.Topic, r.Partition)
 	}
+	if r.Latest {
+		scope += " (the newest of each key)"
+	}
 	if r.IsShared {
 		scope += " from the position of " + r.Group + " on"
 	} else if r.Group != "" {
@@ -285,7 +294,7 @@ func (r *topicReading) noteExtent(isPartial bool) {
 		if !r.hasCount {
 			r.Note("the newest %s of %s in %s; -n shows more", prose.Count(r.Count, "record"), prose.Count(int(r.Queried), "offset"), scope)
 		}
-	case seen.Count == 0 && offsets > 0 && (r.Window.Offsets != batch.Unbounded() || r.Window.Times != batch.Unbounded() || len(r.Ranges) > 0):
+	case seen.Count == 0 && offsets > 0 && !r.Latest && (r.Window.Offsets != batch.Unbounded() || r.Window.Times != batch.Unbounded() || len(r.Ranges) > 0):
 		text, _ := r.places(r.Logs)
 		r.Note("no records in this range; the cluster has %s", text)
 	case r.filter == "" && !r.Follow && printed > 0 && printed <= defaultCount: // a short list shows its length
@@ -302,6 +311,9 @@ func (r *topicReading) noteExtent(isPartial bool) {
 	if n := r.scan.Added.Uncommitted; n > 0 && !r.scan.isTable { // a program that reads them can miss their mark
 		r.Note("%s from aborted or open transactions; --read-committed leaves such records out", prose.CountOf(n, "printed record is", "printed records are"))
 	}
+	if r.Latest { // aborted records are no part of a table
+		return
+	}
 	if n := int(r.Aborted); n > 0 && r.Count != topic.All {
 		r.Note("%s left out", prose.CountOf(n, "aborted record between them was", "aborted records between them were"))
 	} else if n > 0 {
@@ -309,7 +321,9 @@ func (r *topicReading) noteExtent(isPartial bool) {
 	}
 }
 
-func (r *topicReading) isOne() bool { return r.Window.Offsets.From >= 0 && r.Window.Offsets.Len() == 1 }
+func (r *topicReading) isOne() bool {
+	return r.Window.Offsets.From >= 0 && r.Window.Offsets.Len() == 1 && !r.Latest
+}
 
 // missingRecord returns the reason if one record was asked for, and there is none.
 func (r *topicReading) missingRecord() error {

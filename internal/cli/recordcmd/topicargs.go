@@ -30,6 +30,8 @@ type topicFlags struct {
 	from, to, group   string
 	ranges            []string
 	follow, committed bool
+	latest            bool
+	keep              int // MiB
 }
 
 // defaultCount is the number of records without a search or a range.
@@ -44,6 +46,7 @@ func (f *topicFlags) add(a *app, cmd *cobra.Command) {
 	flags.StringVar(&f.group, "group", "", "read what the consumer or share group with this `name` has not consumed; nothing is committed")
 	flags.BoolVarP(&f.follow, "follow", "f", false, "wait for new records of a topic")
 	flags.BoolVar(&f.committed, "read-committed", false, "leave out the records of a topic that are aborted, or behind an open transaction")
+	flags.BoolVar(&f.latest, "latest", false, "print only the newest record of each key of a topic, without deleted keys")
 	f.ConnectFlags = a.AddConnect(cmd, message.MaxFrame)
 	f.Observes = true
 	f.AddTrust(cmd)
@@ -108,8 +111,14 @@ func (f *topicFlags) query(place string, hasFilter, hasCount bool, now time.Time
 	case f.follow && f.ranges != nil:
 		return q, errors.New("expected either --follow or --ranges")
 	}
+	if err := f.checkLatest(); err != nil {
+		return q, err
+	}
 	q = topic.Query{Topic: m[1], Partition: topic.All, Window: batch.Everything(), Count: f.count, Committed: f.committed, Follow: f.follow}
 	q.Group = f.group
+	if f.latest {
+		q.Latest, q.Committed, q.KeyMemory = true, true, int64(f.keep)<<20
+	}
 	if index, err := strconv.Atoi(m[2]); err == nil {
 		q.Partition = int32(index)
 	}
@@ -121,14 +130,14 @@ func (f *topicFlags) query(place string, hasFilter, hasCount bool, now time.Time
 	}
 	if offset, err := strconv.ParseInt(m[3], 10, 64); err == nil {
 		q.Window.Offsets.From, q.Oldest = offset, true
-		if isRange := hasCount || f.follow || f.to != ""; !isRange && !hasFilter {
+		if isRange := hasCount || f.follow || f.latest || f.to != ""; !isRange && !hasFilter {
 			q.Window.Offsets.To = offset + 1
 		}
 	}
 	if q.Window.Offsets.From >= q.Window.Offsets.To || q.Window.Times.From >= q.Window.Times.To {
 		return q, fmt.Errorf("--to %s is before the start", f.to)
 	}
-	if hasRange := q.Oldest || f.to != "" || f.ranges != nil; !hasCount && (hasFilter || hasRange) {
+	if hasRange := q.Oldest || f.latest || f.to != "" || f.ranges != nil; !hasCount && (hasFilter || hasRange) {
 		q.Count = topic.All
 	}
 	return q, nil

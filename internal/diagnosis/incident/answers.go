@@ -58,7 +58,7 @@ func (in *inquiry) fillIn(f *finding.Finding) {
 	f.Commands = f.Commands.Map(in.place().Fill)
 	hasUsualRemedy := needsAction(f) && !in.HasOwnRemedy
 	if c, ok := in.Causes.ByID(f.Cause); ok && hasUsualRemedy {
-		f.Steps = in.steps(c)
+		f.Steps = in.steps(c, true)
 	}
 }
 
@@ -74,12 +74,15 @@ func (in *inquiry) place() cause.Place {
 	return at
 }
 
-func (in *inquiry) steps(c cause.Cause) finding.Steps {
+// steps returns those of a cause. While it is open which of its situations applies, the short form has them all.
+func (in *inquiry) steps(c cause.Cause, isOpen bool) finding.Steps {
 	c = c.At(in.place())
 	library := cmp.Or(cause.Library(in.Library), signs.LibraryIn(in.Pass, in.group, nil))
 	platforms := lists.Each(in.Platforms, func(id string) cause.Platform { return cause.Platform(id) })
 	steps := stepsOf(&c, library, platforms...)
-	steps.Fix = c.Fixes(library, platforms...)
+	if isOpen {
+		steps.Fix = c.Fixes(library, platforms...)
+	}
 	return steps
 }
 
@@ -101,7 +104,9 @@ func (in *inquiry) confirm(f *finding.Finding, c cause.Cause, k cause.Check, fac
 	}
 	c = c.Given(k)
 	if k.HasRemedy() && (k.Result != cause.Confirmed || !in.HasOwnRemedy) {
-		f.Steps = in.steps(c)
+		f.Steps = in.steps(c, false)
+	} else if !in.HasOwnRemedy {
+		f.Fix = in.steps(c, false).Fix
 	}
 	if k.Result != cause.Confirmed {
 		f.SetLogTitle(c.Title)

@@ -80,7 +80,13 @@ func (d *Decoder) key(r *Record) Field {
 			return f
 		}
 	}
-	return Field{d.values.Key(r.Topic, r.Key, r.Headers), r.Key}
+	whole := d.values.Key(r.Topic, r.Key, r.Headers)
+	if whole.JSON == nil {
+		if f, ok := d.windowed(r); ok {
+			return f
+		}
+	}
+	return Field{whole, r.Key}
 }
 
 // Value returns the value of a record.
@@ -220,6 +226,9 @@ func (f Field) appendSearched(dst []byte) []byte {
 	}
 	if f.Format == value.JSON && len(f.Bytes) > len(f.JSON) {
 		dst = append(append(dst, f.Bytes...), '\n')
+	}
+	if key, _, ok := f.withoutWindow(); ok {
+		dst = append(key.appendSearched(dst), '\n')
 	}
 	for _, b := range f.Branches {
 		dst = append(append(dst, b.Type...), '\n')

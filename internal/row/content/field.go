@@ -57,6 +57,9 @@ func (f Field) Cell() string {
 	if s := f.Guess(); s != "" {
 		return f.guessed(s)
 	}
+	if key, w, ok := f.withoutWindow(); ok {
+		return windowCell(key, w)
+	}
 	text := f.Label() + f.Text()
 	if f.JSON == nil && (f.ID.Kind != value.NoID || f.Fields != nil) {
 		text = f.Summary(f.Bytes)
@@ -93,6 +96,11 @@ func (f Field) AppendMembers(dst []byte, name string) []byte {
 	return f.appendMembers(dst, name, new(Checksums))
 }
 
+// keepsBase64 reports whether JSON has the bytes beside the decoded field, because programs for earlier releases read them.
+func (f Field) keepsBase64() bool {
+	return f.Format == value.Mirror || f.Format == value.Integer || f.Format == Windowed
+}
+
 // appendMembers also adds the members of Naming to some checksums.
 func (f Field) appendMembers(dst []byte, name string, c *Checksums) []byte {
 	member := func(suffix string) []byte {
@@ -103,7 +111,7 @@ func (f Field) appendMembers(dst []byte, name string, c *Checksums) []byte {
 	} else {
 		dst = append(base64.StdEncoding.AppendEncode(fmt.Appendf(dst, `null,"%sBase64":"`, name), f.Bytes), '"')
 	}
-	hasBoth := f.JSON != nil && (f.Format == value.Mirror || f.Format == value.Integer) // programs for earlier releases read the bytes
+	hasBoth := f.JSON != nil && f.keepsBase64()
 	if hasBoth {
 		dst = append(base64.StdEncoding.AppendEncode(fmt.Appendf(dst, `,"%sBase64":"`, name), f.Bytes), '"')
 	}

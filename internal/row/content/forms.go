@@ -21,6 +21,9 @@ func (f Field) Stored(steps []string) (forms []string) {
 	if f.JSON == nil && len(steps) == 0 {
 		forms = append(forms, string(f.Bytes), string(appendUTF8(nil, f.Bytes, func(r rune) rune { return r })))
 	}
+	if len(steps) == 0 {
+		forms = append(forms, f.windowForms()...)
+	}
 	texts := [...][]byte{f.JSON, f.Fields, nil}
 	if f.Format == value.JSON && string(f.Bytes) != string(f.JSON) {
 		texts[2] = f.Bytes
@@ -66,7 +69,7 @@ func MayBePrinted(text string) bool {
 // between the quotes of a text that has some.
 func (f Field) Encoded() []string {
 	switch n := len(f.Bytes); {
-	case f.JSON == nil || f.Format == value.Mirror || f.Format == value.Integer:
+	case f.JSON == nil || f.keepsBase64():
 		return []string{base64.StdEncoding.EncodeToString(f.Bytes)}
 	case n > 1 && f.Bytes[0] == '"' && f.Bytes[n-1] == '"':
 		return []string{string(f.Bytes[1 : n-1])}

@@ -49,5 +49,12 @@ func (r *Record) Size() int {
 	return size
 }
 
+// WithTypes is like value.Decoder.WithTypes.
+func (d *Decoder) WithTypes(key, value format.Scalar) *Decoder {
+	other := *d
+	other.values = d.values.WithTypes(key, value)
+	return &other
+}
+
 // HasType reports whether the user has named the schema or the type for the keys or values of a topic.
 func (d *Decoder) HasType(isKey bool, topic string) bool { return d.values.HasFile(isKey, topic) }

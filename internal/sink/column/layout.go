@@ -23,6 +23,7 @@ type Layout struct {
 	today   string
 	widest  [][2]int // of the cells of each column so far: as they are, and compact
 	widths  []int    // of the columns; 0 for those that are left out
+	topics  term.Names
 	compact bool
 	isFixed bool // the titles are written
 }
@@ -57,6 +58,10 @@ func (l *Layout) Measure(cells []Cell) (grows bool) {
 			break
 		}
 		c = c.escaped()
+		if l.width > 0 && l.hasTopics(i) {
+			topic, _, _ := strings.Cut(c.Text, "/")
+			l.topics.Add(topic)
+		}
 		n, w := widthOf(c.Text), &l.widest[i]
 		if !isLast {
 			n = min(n, CellWidth)
@@ -71,6 +76,11 @@ func (l *Layout) Measure(cells []Cell) (grows bool) {
 		}
 	}
 	return grows
+}
+
+func (l *Layout) hasTopics(column int) bool {
+	role := l.set.Columns[column].Role
+	return role == Topic || role == Place
 }
 
 // brief returns a cell as a compact layout has it.
@@ -221,6 +231,8 @@ func (l *Layout) appendLine(dst []byte, cells []Cell, isTitle bool) []byte {
 			continue
 		case l.width > 0 && !isTitle && spansOf(c.Text, l.set.Columns[i].sought) != nil:
 			c.Text = l.set.Fit(Cell{Text: c.Text, Near: c.Text}, l.widths[i])
+		case l.width > 0 && !isTitle && l.hasTopics(i):
+			c.Text = l.topics.ShortenPlace(c.Text, l.widths[i])
 		case l.width > 0 && !l.set.Columns[i].IsRight():
 			c.Text = term.Shorten(c.Text, l.widths[i])
 		}

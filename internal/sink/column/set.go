@@ -102,6 +102,9 @@ func (o *Options) usual(further []string) (all []string) {
 	if o.Anonymous {
 		usual = slices.DeleteFunc(usual, func(name string) bool { return name == "producer" })
 	}
+	if i := slices.Index(usual, "topicPartition"); i >= 0 && o.OneTopic {
+		usual[i] = "partition"
+	}
 	for _, name := range further {
 		if !slices.Contains(usual, name) {
 			all = lists.AppendNew(all, name)

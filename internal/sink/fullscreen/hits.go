@@ -58,6 +58,7 @@ func (d *Diagnosis) singleHit(place string) *tui.List {
 
 func follow(r *search.Request) {
 	r.Topics, _, _ = strings.Cut(r.Topics, "@")
+	r.Latest = false
 	if r.Follow, r.From, r.To, r.Ranges, r.Group = true, "", "", "", ""; r.Filter != "" {
 		r.From = "end"
 	}
@@ -72,7 +73,7 @@ func (s *hitItems) goTo(place string) error {
 
 func (s *hitItems) choose(topics string) error {
 	return s.restart(func(r *search.Request) {
-		*r = search.Request{Topics: topics, Filter: r.Filter, Committed: r.Committed, Group: r.Group}
+		*r = search.Request{Topics: topics, Filter: r.Filter, Committed: r.Committed, Group: r.Group, Latest: r.Latest}
 	})
 }
 

@@ -48,7 +48,7 @@
 //
 //	GET  sheet     the cluster, a list or one of its items, as HTML: kind, name, filter, sort, all
 //	GET  topics    the names of the topics
-//	GET  records   a search: topic, filter, start, end, ranges, count, follow, committed, run, from, record
+//	GET  records   a search: topic, filter, start, end, ranges, count, follow, committed, latest, keys, values, run, from, record
 //	GET  bytes     a record of that search with its fields
 //	POST stop      stops a search: run
 //

@@ -14,10 +14,12 @@ import (
 	"github.com/kscope/kscope/internal/diagnosis/finding"
 	"github.com/kscope/kscope/internal/diagnosis/trail"
 	"github.com/kscope/kscope/internal/row"
+	"github.com/kscope/kscope/internal/row/content"
 	"github.com/kscope/kscope/internal/sink/column"
 	"github.com/kscope/kscope/internal/sink/ledger"
 	"github.com/kscope/kscope/internal/sink/search"
 	"github.com/kscope/kscope/internal/sink/sheet"
+	"github.com/kscope/kscope/internal/value/format"
 	"github.com/kscope/kscope/view"
 )
 
@@ -30,21 +32,30 @@ func requestAddress(r search.Request) string {
 		return ""
 	}
 	return Address("records", "topic", r.Topics, "filter", r.Filter, "start", r.From, "end", r.To, "ranges", r.Ranges, "unread", r.Group,
-		"count", given(r.Count > 0, strconv.Itoa(r.Count)), "follow", given(r.Follow, "1"), "committed", given(r.Committed, "1"))
+		"count", given(r.Count > 0, strconv.Itoa(r.Count)), "follow", given(r.Follow, "1"), "committed", given(r.Committed, "1"),
+		"latest", given(r.Latest, "1"))
 }
 
 // brief is how long a response to the page waits for the cluster. The page then asks again.
 const brief = 200 * time.Millisecond
 
+// requestIn returns the request in the parameters.
+func requestIn(r *http.Request) search.Request {
+	typeIn := func(parameter string) format.Scalar {
+		return lists.Find(format.Scalars(), func(s format.Scalar) bool { return string(s) == r.FormValue(parameter) })
+	}
+	return search.Request{
+		Topics: r.FormValue("topic"), Filter: r.FormValue("filter"), From: r.FormValue("start"), To: r.FormValue("end"),
+		Ranges: r.FormValue("ranges"), Count: number(r, "count"), Follow: r.FormValue("follow") != "", Committed: r.FormValue("committed") != "",
+		Group: r.FormValue("unread"), Latest: r.FormValue("latest") != "", KeyType: typeIn("keys"), ValueType: typeIn("values"),
+	}
+}
+
 // searchOf returns the search in the parameters, or nil if they are blank. The page names a run, and asks again while that
 // lasts. Other callers wait for the result.
 func (v *Server) searchOf(r *http.Request) (*search.Search, error) {
 	c, run := v.store.Cluster, r.FormValue("run")
-	q := search.Request{
-		Topics: r.FormValue("topic"), Filter: r.FormValue("filter"), From: r.FormValue("start"), To: r.FormValue("end"),
-		Ranges: r.FormValue("ranges"), Count: number(r, "count"), Follow: r.FormValue("follow") != "", Committed: r.FormValue("committed") != "",
-		Group: r.FormValue("unread"),
-	}
+	q := requestIn(r)
 	var timeout <-chan time.Time
 	if run != "" {
 		timeout = time.After(brief)
@@ -72,6 +83,18 @@ type hitsPage struct {
 	First, Previous, Next int    // positions of pages
 	Open                  *hitDetail
 	Missing               string // the name of a record that is wanted, but not listed
+}
+
+// typeChoice is the data for the template that chooses the format of keys or values.
+type typeChoice struct {
+	Parameter, Label string
+	Chosen           format.Scalar
+	All              []format.Scalar
+}
+
+// TypeChoices returns those for the keys and the values.
+func (p hitsPage) TypeChoices() []typeChoice {
+	return []typeChoice{{"keys", "Keys", p.KeyType, format.Scalars()}, {"values", "Values", p.ValueType, format.Scalars()}}
 }
 
 // hitDetail is a record that is open.
@@ -132,7 +155,7 @@ func (v *Server) hits(w http.ResponseWriter, r *http.Request) {
 		p.Next = p.First + pageRecords
 	}
 	if h := p.Hit(r.FormValue("record")); h != nil {
-		p.Open = v.store.hitDetail(h)
+		p.Open = v.store.hitDetail(h, columns.Decoder)
 		p.Open.trace(r.Context(), r.FormValue("run") != "")
 	} else if !p.IsRunning() {
 		p.Missing = r.FormValue("record")
@@ -141,6 +164,7 @@ func (v *Server) hits(w http.ResponseWriter, r *http.Request) {
 	for _, h := range p.Hits[p.First:min(p.First+pageRecords, len(p.Hits))] {
 		p.Table.add(recordRow{Name: h.Name, IsOpen: p.Open != nil && p.Open.Hit == h, Mark: string(h.Fate)}, h.Cells(columns))
 	}
+	p.Table.shortenPlaces(p.Open != nil)
 	v.execute(w, "hits.html", p)
 }
 
@@ -161,8 +185,8 @@ func (v *Server) listedHits(r *http.Request) ([]*ledger.Record, *row.Filter, err
 	return lists.Each(hits, (*search.Hit).Stored), filter, err
 }
 
-func (s *Store) hitDetail(h *search.Hit) *hitDetail {
-	d, c := &hitDetail{Hit: h, Parts: s.partsOf(&h.Record)}, s.Cluster.Current()
+func (s *Store) hitDetail(h *search.Hit, decoder *content.Decoder) *hitDetail {
+	d, c := &hitDetail{Hit: h, Parts: partsOf(decoder, &h.Record)}, s.Cluster.Current()
 	if t := c.Topic(h.Topic); t != nil {
 		for _, f := range t.Problems {
 			if sheet.RecordsOf(c, f.Finding).Name == h.Name {
@@ -175,7 +199,7 @@ func (s *Store) hitDetail(h *search.Hit) *hitDetail {
 
 // HitText returns the problems, the facts and the contents of a record. The text is not escaped.
 func (s *Store) HitText(h *search.Hit) string {
-	d := s.hitDetail(h)
+	d := s.hitDetail(h, s.Decoder)
 	text := problemLines(d.Problems)
 	for _, f := range h.Facts() {
 		text += f.Label + ": " + f.Value + "\n"

@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/kscope/kscope/capture"
+	"github.com/kscope/kscope/internal/base/lazy"
 	"github.com/kscope/kscope/internal/diagnosis/finding"
 	"github.com/kscope/kscope/internal/row"
 	"github.com/kscope/kscope/internal/sink/dashboard"
@@ -175,7 +176,8 @@ func (s *Store) functions() template.FuncMap {
 		"has": s.has, "link": s.link, "action": s.action, "text": s.linked, "step": s.linkedStep,
 		"headline": s.linkedHeadline,
 		"group":    named("group"), "topic": named("topic"), "client": named("client"),
-		"evidence": ExchangesOf, "records": RecordsOf,
+		"breakable": breakable,
+		"evidence":  ExchangesOf, "records": RecordsOf,
 
 		"names": func(all stats.Counts) string {
 			return strings.Join(frequent(all, func(name string) string { return name }), ", ")
@@ -184,6 +186,23 @@ func (s *Store) functions() template.FuncMap {
 			return template.HTML(strings.Join(frequent(all, func(name string) string { return string(s.named("client", name, name)) }), ", "))
 		},
 	}
+}
+
+// tagOrWordEnd matches a tag of HTML, or the end of a word in a name. Browsers break a line after a hyphen by themselves.
+var tagOrWordEnd = lazy.Compile(`<[^>]*>|\w[._]+`)
+
+// breakable returns a title, which is a string or HTML, with lines that can break between the words of a name.
+func breakable(title any) template.HTML {
+	escaped, ok := title.(template.HTML)
+	if !ok {
+		escaped = template.HTML(template.HTMLEscaper(title))
+	}
+	return template.HTML(tagOrWordEnd().ReplaceAllStringFunc(string(escaped), func(found string) string {
+		if found[0] == '<' {
+			return found
+		}
+		return found + "<wbr>"
+	}))
 }
 
 // frequent returns the texts of the most frequent names, and the number of the others.

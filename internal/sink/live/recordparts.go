@@ -31,14 +31,14 @@ type recordPart struct {
 	isJSON                    bool // Text is whole, and indented
 }
 
-func (s *Store) partsOf(r *content.Record) recordParts {
+func partsOf(d *content.Decoder, r *content.Record) recordParts {
 	all := recordParts{
 		Exception: prose.Cut(column.FailureOf(r.Headers).String(), detailText),
-		Key:       partOf("Key", s.Decoder.Key(r)), Value: partOf("Value", s.Decoder.Value(r)),
+		Key:       partOf("Key", d.Key(r)), Value: partOf("Value", d.Value(r)),
 	}
 	all.Value.IsShort = false
 	for _, h := range r.Headers {
-		all.Headers = append(all.Headers, partOf(h.Name, s.Decoder.Header(h)))
+		all.Headers = append(all.Headers, partOf(h.Name, d.Header(h)))
 	}
 	return all
 }

@@ -126,6 +126,7 @@ func (v *Server) records(w http.ResponseWriter, r *http.Request) {
 			p.Table.add(line, p.Table.Cells(nil, found.Listed()))
 		}
 	}
+	p.Table.shortenPlaces(p.Open != nil)
 	v.execute(w, "records.html", p)
 }
 
@@ -193,7 +194,7 @@ func (s *Store) recordDetail(r *ledger.Record, about recordFindings) *recordDeta
 	if i := slices.IndexFunc(d.Story.Lines, func(l ledger.Line) bool { return l.Row != nil }); i >= 0 {
 		d.Exchange = d.Story.Lines[i].Exchange
 	}
-	d.Parts = s.partsOf(&r.Record)
+	d.Parts = partsOf(s.Decoder, &r.Record)
 	return d
 }
 

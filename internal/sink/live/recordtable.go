@@ -12,6 +12,7 @@ import (
 
 	"github.com/kscope/kscope/internal/base/lists"
 	"github.com/kscope/kscope/internal/row"
+	"github.com/kscope/kscope/internal/row/content"
 	"github.com/kscope/kscope/internal/sink/column"
 	"github.com/kscope/kscope/internal/sink/ledger"
 	"github.com/kscope/kscope/internal/sink/sheet"
@@ -41,6 +42,7 @@ type recordCell struct {
 	Date   string // before the time of day; a phone has no room for it
 	Format string // if it differs from that of the other records
 	Pieces []column.Piece
+	Whole  string // the text of a cell that is shortened, or ""
 }
 
 // MarkedColumn returns the index of the column that has the marks of the rows.
@@ -64,9 +66,34 @@ func (t *recordTable) add(r recordRow, cells []column.Cell) {
 		if of.HasContents() {
 			pieces = t.Pieces(text)
 		}
-		r.Cells = append(r.Cells, recordCell{of, date, t.census.Mark(c.Shape), pieces})
+		r.Cells = append(r.Cells, recordCell{Column: of, Date: date, Format: t.census.Mark(c.Shape), Pieces: pieces})
 	}
 	t.Rows = append(t.Rows, r)
+}
+
+// shortenPlaces shortens the topics of the rows. The browser would cut off their ends and the partition.
+func (t *recordTable) shortenPlaces(isBesideRecord bool) {
+	width := 60 // characters
+	if isBesideRecord {
+		width = 28
+	}
+	var topics term.Names
+	var cells []*recordCell
+	for _, r := range t.Rows {
+		for i := range r.Cells {
+			if c := &r.Cells[i]; c.Role == column.Place || c.Role == column.Topic {
+				topic, _, _ := strings.Cut(c.Pieces[0].Text, "/")
+				topics.Add(topic)
+				cells = append(cells, c)
+			}
+		}
+	}
+	for _, c := range cells {
+		whole := c.Pieces[0].Text
+		if short := topics.ShortenPlace(whole, width); short != whole {
+			c.Whole, c.Pieces[0].Text = whole, short
+		}
+	}
 }
 
 // columns returns those of a list of traffic. The filter may be nil.
@@ -88,7 +115,9 @@ func (s *Store) namesIn(r *http.Request) string {
 // downloadAddress returns the address of the records that a request lists, without a format.
 func downloadAddress(r *http.Request) string {
 	parameters := url.Values{}
-	for _, key := range []string{"topic", "filter", "start", "end", "ranges", "unread", "count", "follow", "committed", "columns", "run", "until"} {
+	for _, key := range []string{
+		"topic", "filter", "start", "end", "ranges", "unread", "count", "follow", "committed", "latest", "keys", "values", "columns", "run", "until",
+	} {
 		if r.Form.Has(key) {
 			parameters.Set(key, r.Form.Get(key))
 		}
@@ -98,14 +127,18 @@ func downloadAddress(r *http.Request) string {
 
 // RecordText returns a record for the clipboard: as the line of records -o json, or its key or value alone.
 func (s *Store) RecordText(r *ledger.Record, form string) string {
+	return recordText(s.Decoder, r, form)
+}
+
+func recordText(d *content.Decoder, r *ledger.Record, form string) string {
 	switch form {
 	case "key":
-		return s.Decoder.Key(&r.Record).Text()
+		return d.Key(&r.Record).Text()
 	case "value":
-		return s.Decoder.Value(&r.Record).Text()
+		return d.Value(&r.Record).Text()
 	}
 	var b bytes.Buffer
-	_ = (&ledger.Format{Decoder: s.Decoder, Output: ledger.JSON}).WriteAll(&b, []*ledger.Record{r}) // a Buffer has no errors
+	_ = (&ledger.Format{Decoder: d, Output: ledger.JSON}).WriteAll(&b, []*ledger.Record{r}) // a Buffer has no errors
 	return b.String()
 }
 
@@ -125,16 +158,17 @@ func (v *Server) recordCommand(r *ledger.Record) string {
 // download writes the records of a list as a file, or the one in the parameter record as text.
 func (v *Server) download(w http.ResponseWriter, r *http.Request) {
 	s, form := v.store, r.FormValue("format")
-	list := v.listedRecords
+	list, decoder := v.listedRecords, s.Decoder
 	if s.Cluster != nil && r.FormValue("run")+r.FormValue("topic") != "" {
-		list = v.listedHits
+		q := requestIn(r)
+		list, decoder = v.listedHits, decoder.WithTypes(q.KeyType, q.ValueType)
 	}
 	all, f, err := list(r)
 	if err == nil && r.FormValue("record") != "" && len(all) != 1 {
 		err = fmt.Errorf("the list does not have the record %s any more", r.FormValue("record"))
 	}
 	if err == nil && r.FormValue("record") != "" {
-		text := s.RecordText(all[0], form)
+		text := recordText(decoder, all[0], form)
 		if form == "command" {
 			text = v.recordCommand(all[0])
 		}
@@ -145,7 +179,7 @@ func (v *Server) download(w http.ResponseWriter, r *http.Request) {
 	if kind[0] == "" {
 		err = cmp.Or(err, fmt.Errorf("format: expected csv or json, found %q", form))
 	}
-	format := ledger.Format{Decoder: s.Decoder, Output: ledger.Output(form), Anonymous: !s.has("exchanges")}
+	format := ledger.Format{Decoder: decoder, Output: ledger.Output(form), Anonymous: !s.has("exchanges")}
 	if err = cmp.Or(err, format.Choose(s.namesIn(r), f)); err != nil {
 		http.Error(w, reason(err), http.StatusBadRequest)
 		return

@@ -12,6 +12,7 @@ import (
 	"github.com/kscope/kscope/internal/row/content"
 	"github.com/kscope/kscope/internal/sink/column"
 	"github.com/kscope/kscope/internal/value"
+	"github.com/kscope/kscope/internal/value/format"
 	"github.com/kscope/kscope/message"
 )
 
@@ -23,6 +24,9 @@ type Request struct {
 	Group             string // whose committed offsets the records follow
 	Count             int    // of the records to keep; 0 for the default
 	Follow, Committed bool
+	Latest            bool // only the newest record of each key
+	// KeyType and ValueType replace the formats of keys and values, unless they are "".
+	KeyType, ValueType format.Scalar
 }
 
 // The default numbers of records.
@@ -50,7 +54,7 @@ func (r Request) IsBlank() bool { return r.Topics == "" && r.Filter == "" && r.G
 
 // IsSingle reports whether the request is for the record at one offset.
 func (r Request) IsSingle() bool {
-	return strings.Contains(r.Topics, "@") && r == Request{Topics: r.Topics, Committed: r.Committed}
+	return strings.Contains(r.Topics, "@") && r == Request{Topics: r.Topics, Committed: r.Committed, KeyType: r.KeyType, ValueType: r.ValueType}
 }
 
 // Plan checks the request of a search without using the network, and returns the function that reads its records.
@@ -75,13 +79,21 @@ type Searches struct {
 	tracings []*Tracing
 }
 
+// DecoderFor returns the decoder with the types of a request.
+func (m *Searches) DecoderFor(r Request) *content.Decoder {
+	if r.KeyType == "" && r.ValueType == "" {
+		return m.Decoder
+	}
+	return m.Decoder.WithTypes(r.KeyType, r.ValueType)
+}
+
 // Columns returns those of a list for a request. The names may be "". The filter is nil if the request has no valid one.
 func (m *Searches) Columns(r Request, names string) (_ *column.Set, filter *row.Filter, err error) {
 	if r.Filter != "" {
 		filter, _ = row.NewFilter(m.Codec, r.Filter) // the search reports a mistake
 	}
 	set, err := column.New(column.Options{
-		Form: column.View, Names: names, Filter: filter, Decoder: m.Decoder, Anonymous: true, Dates: true,
+		Form: column.View, Names: names, Filter: filter, Decoder: m.DecoderFor(r), Anonymous: true, Dates: true,
 		OneTopic: r.Topics != "" && !strings.ContainsAny(r.Topics, ",*?"),
 	})
 	if err != nil {

@@ -51,6 +51,9 @@ func (s State) Summary() string {
 	if s.Group != "" {
 		text += " from the position of " + s.Group + " on"
 	}
+	if s.Latest {
+		text += " · latest"
+	}
 	if s.Ascends {
 		end = "oldest"
 	}
@@ -62,7 +65,7 @@ func (s State) Summary() string {
 	switch {
 	case s.Phase == Following:
 		return text + " · waiting for new ones"
-	case s.Phase == Reading && (s.Filter == "" || s.Total == 0):
+	case s.Phase == Reading && (s.Filter == "" && !s.Latest || s.Total == 0):
 		return "reading…"
 	case s.Phase == Reading:
 		return text + " · searching, " + part
@@ -72,7 +75,7 @@ func (s State) Summary() string {
 		return text + " · stopped"
 	case s.Phase == Failed:
 		return text + " · incomplete"
-	case s.Filter != "" && !s.Follow:
+	case s.Filter != "" && !s.Follow && !s.Latest:
 		return text + " · searched " + all
 	}
 	return text + " · " + end + " first"
@@ -102,5 +105,5 @@ func (s State) FrequentKey() string {
 	if most < leastRecords || 3*most < len(s.Hits) || s.Filter != "" {
 		return ""
 	}
-	return prose.Percent(int64(most), int64(len(s.Hits))) + " of them have the key " + prose.Cut(top.owner.Decoder.Key(&top.Record).Cell(), keyWidth)
+	return prose.Percent(int64(most), int64(len(s.Hits))) + " of them have the key " + prose.Cut(top.owner.DecoderFor(s.Request).Key(&top.Record).Cell(), keyWidth)
 }

@@ -15,6 +15,8 @@
 // Below the last stable offset, the broker names the aborted transactions. Beyond it, the markers are
 // read first, so that a record is only called open if none follows it.
 //
+// The newest record of each key takes two passes. The first keeps only a hash and an offset for each key.
+//
 // A throttle is no failure. The reader asks for smaller responses.
 //
 // Partitions whose offsets are late are read after the others, unless an exact Count needs all of them. After an interrupt, a

@@ -46,6 +46,10 @@ type Query struct {
 	Margin int64
 	// Group limits the query to the records that a group has not consumed, unless it is "". It replaces Omitted.
 	Group string
+	// Latest limits the query to the newest record of each key in each partition, unless that is a tombstone. The end of Window
+	// is the moment of that table. It needs Committed, and replaces Omitted. KeyMemory limits its bytes; see KeyBytes.
+	Latest    bool
+	KeyMemory int64
 	// Ends leaves out the records that have arrived since another Read; see Result.LogEnds. It may be nil.
 	Ends    map[string]map[int32]int64
 	FromEnd bool // only records that arrive later
@@ -87,6 +91,7 @@ type Result struct {
 	Unstable         []Gap // what is behind an open transaction
 	Removed          []Gap // by retention, before it was read
 	Unread           []Gap // after an error or an interrupt
+	Table            Table
 
 	reader *reader // for EachAround
 }
@@ -230,6 +235,11 @@ func (r *reader) readTimely(ctx context.Context, some []*partition, mayPostpone 
 		r.locate(p, starts[p])
 	}
 	r.noteCommits(some)
+	if r.Latest {
+		if err := r.omitOutdated(ctx, some); err != nil {
+			return nil, err
+		}
+	}
 	if r.Count == All {
 		return late, r.deliver(ctx, some)
 	}
@@ -350,8 +360,9 @@ func (r *reader) visible(all []batch.Batch) []batch.Batch {
 		case b.Fate == batch.Aborted && r.Committed:
 			r.Aborted += offsets
 		default:
-			b.Window.Omitted = r.Omitted[Part{b.Topic, b.Partition}]
-			kept = append(kept, b)
+			if b.Omit(r.Omitted[Part{b.Topic, b.Partition}]) {
+				kept = append(kept, b)
+			}
 		}
 	}
 	if r.Progress != nil {

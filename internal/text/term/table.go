@@ -166,12 +166,14 @@ func Shorten(name string, width int) string {
 	return string(all[:(width-1)/2]) + "…" + string(all[len(all)-width/2:])
 }
 
-// ShortenEach is like Shorten for several names. If two would look the same, it shows the part in which they differ.
+// ShortenEach is like Shorten for several names. It first leaves out the words that they share. If two would still look
+// the same, it shows the part in which they differ.
 func ShortenEach(names []string, width int) []string {
 	short := make([]string, len(names))
 	alike := map[string][]int{}
+	shared := sharingOf(names)
 	for i, name := range names {
-		short[i] = Shorten(name, width)
+		short[i] = shared.shorten(name, width)
 		alike[short[i]] = append(alike[short[i]], i)
 	}
 	for _, same := range alike {

@@ -15,6 +15,17 @@ type Batch struct {
 	Window    Window // the records that were asked for
 }
 
+// Omit leaves some offsets out of the window of a batch, and reports whether the batch can have others.
+func (b *Batch) Omit(offsets Ranges) (hasOthers bool) {
+	if offsets == nil || b.Legacy() { // a compressed message hides its first offset
+		b.Window.Omitted = offsets
+		return true
+	}
+	own := Range{b.FirstOffset(), b.LastOffset + 1}
+	b.Window.Omitted = offsets.overlapping(own) // the search for each record is then short
+	return b.Window.Omitted.Next(own.From) < own.To
+}
+
 // Range is a range of numbers without its end.
 type Range struct{ From, To int64 }
 

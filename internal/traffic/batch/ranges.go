@@ -34,6 +34,12 @@ func (all Ranges) Next(n int64) int64 {
 	return n
 }
 
+// overlapping returns the ranges that have a number of another one.
+func (all Ranges) overlapping(r Range) Ranges {
+	all = all[sort.Search(len(all), func(i int) bool { return all[i].To > r.From }):]
+	return all[:sort.Search(len(all), func(i int) bool { return all[i].From >= r.To })]
+}
+
 // Len returns the count of their numbers.
 func (all Ranges) Len() int64 { return lists.Total(all, Range.Len) }
 

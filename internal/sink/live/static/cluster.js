@@ -16,6 +16,7 @@
 
   /** @returns {Record<string, string>} */
   const keys = () => Object.fromEntries(kscope.fragment.read());
+  const chosenTypes = () => ({keys: keys().keys, values: keys().values});
   const rows = () => Array.from(panel.querySelectorAll('tr')).filter(r => r.dataset.row);
   /** @type {(row?: Element) => HTMLElement | null | undefined} */
   const opener = row => row?.querySelector('td:first-child > :is(a, button)');
@@ -120,7 +121,9 @@
     e.preventDefault();
     if (tab !== 'records') return opener(rows()[0])?.focus();
     const fields = Array.from(bar.querySelectorAll('input'), input => [input.name, input.value.trim()]);
-    go({tab, committed: keys().committed, unread: keys().unread, ...Object.fromEntries(fields)});
+    const {committed, unread, latest, topic} = keys();
+    const types = $('topic').value.trim() === (topic ?? '') ? chosenTypes() : {}; // another topic has other formats
+    go({tab, committed, unread, latest, ...types, ...Object.fromEntries(fields)});
     panel.focus();
   });
   $('filter').addEventListener('input', () => tab !== 'records' && set({filter: $('filter').value}));
@@ -136,6 +139,9 @@
     chooseColumns();
   });
   $('topic').addEventListener('focus', listTopics);
+  panel.addEventListener('change', ({target}) => {
+    if (target instanceof HTMLSelectElement && tab === 'records') set({[target.name]: target.value});
+  });
 
   /** @param {HTMLElement} row */
   const select = row => {
@@ -148,7 +154,11 @@
     'l-more': button => go({...keys(), count: button.value, from: button.dataset.from}, {run}),
     'l-follow': () => {
       const {topic, filter, committed, columns} = keys();
-      go({tab, topic: topic?.split('@')[0], filter, committed, columns, start: filter && 'end', follow: 1});
+      go({tab, topic: topic?.split('@')[0], filter, committed, columns, ...chosenTypes(), start: filter && 'end', follow: 1});
+    },
+    'l-latest': () => {
+      const {topic, filter, start, end, columns, latest} = keys();
+      go({tab, topic, filter, start: start === 'end' ? '' : start, end, columns, ...chosenTypes(), latest: !latest && 1});
     },
     'l-bytes': () => {
       history.pushState(history.state, '');
@@ -176,7 +186,8 @@
   document.addEventListener('keydown', e => {
     if (!(e.target instanceof HTMLElement)) return;
     const down = {ArrowDown: 1, ArrowUp: -1}[e.key], right = {ArrowRight: 1, ArrowLeft: -1}[e.key];
-    if (down && e.target.closest('tr[data-row], #l-filter')) {
+    const listsRecords = tab === 'records' && !panel.hidden && !e.target.closest('input, select, [role=menu], dialog, section');
+    if (down && (listsRecords || e.target.closest('tr[data-row], #l-filter'))) {
       e.preventDefault();
       step(down);
     } else if (right && tabs.includes(e.target)) {
@@ -201,8 +212,8 @@
   });
   kscope.keys = [
     [`1 … ${tabs.length}`, 'overview, groups and the other tabs'], ['/', 'filter the rows, or search records'],
-    ['j k', 'next and previous row; Enter opens it'], ['f', 'follow new records'], ['s', 'stop a search'],
-    ['b', 'show the bytes of the record'], ['c', 'copy the record'],
-    ...kscope.keys.filter((/** @type {string[]} */ [key]) => key !== '/'),
+    ['j k ↓ ↑', 'next and previous row; Enter opens it'], ['f', 'follow new records'], ['s', 'stop a search'],
+    ['b', 'show the bytes of the record'], ['c', 'copy the record, or the field of its bytes'],
+    ...kscope.keys.filter((/** @type {string[]} */ [key]) => key !== '/' && key !== 'c'),
   ];
 }
