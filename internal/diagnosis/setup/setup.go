@@ -79,22 +79,26 @@ func checkProperties(text []byte, o Options) (*Result, error) {
 			configs[key] = propertyIn(lines, key, text)
 		}
 	}
+	prefixes := misspeltPrefixes(p.Keys(), lines)
 	return solve(func(edits []edit) (*round, error) {
 		n := &node{release: release(o.Release), isFirstPatch: o.IsFirstPatch, configs: maps.Clone(configs)}
 		for _, e := range edits {
 			e.applyTo(n.configs)
 		}
-		return examineNode(n)
+		return examineNode(n, prefixes)
 	})
 }
 
 // examineNode checks the node of a properties file.
-func examineNode(n *node) (*round, error) {
+func examineNode(n *node, prefixes []misspeltPrefix) (*round, error) {
 	if err := n.admitConfigs(); err != nil {
 		return nil, err
 	}
 	n.check()
 	r := &round{}
+	for _, p := range prefixes {
+		r.add(n.checkPrefix(p))
+	}
 	r.addNode(n)
 	all := n.votersIn(voters)
 	// Only brokers on the same machine can join a controller at a loopback address, and such clusters are rare.

@@ -156,6 +156,25 @@ func TestMistakesInCompose(t *testing.T) {
 	}
 }
 
+func TestPrefixOfAListenerIsInLowerCase(t *testing.T) {
+	const file = `node.id=1
+process.roles=broker
+controller.quorum.voters=2@other:9093
+controller.listener.names=CONTROLLER
+listeners=PLAINTEXT://localhost:9092
+`
+	for key, want := range map[string]string{
+		"listener.name.plaintext.ssl.key.password":       "",
+		"listener.name.PLAINTEXT.ssl.key.password":       "with listener.name.plaintext. instead",
+		"listener.name.plaintext.PLAIN.sasl.jaas.config": "with listener.name.plaintext.plain. instead",
+	} {
+		got := summary(t, file+key+"=secret\n", setup.Options{})
+		if !strings.Contains(got, want) || (got == "") != (want == "") || strings.Contains(got, "secret") {
+			t.Errorf("%s: got %q, want %q", key, got, want)
+		}
+	}
+}
+
 func TestVariablesOfEnvFile(t *testing.T) {
 	file := strings.Replace(single, "NODE_ID: 1", "NODE_ID: ${ID:-1}", 1)
 	if got := summary(t, file, setup.Options{Env: []byte("# ids\nexport ID=\"7\"\n")}); !strings.Contains(got, "its id 7 is not among") {
