@@ -83,6 +83,11 @@ func (w *writer) object(parent int, fields map[string]any) {
 		w.text = append(w.text, `,"`+TagsKey+`":`...)
 		w.plain(tags)
 	}
+	w.closeObject(start)
+}
+
+// closeObject puts braces around the members from a position on.
+func (w *writer) closeObject(start int) {
 	if len(w.text) == start {
 		w.text = append(w.text, ',')
 	}
@@ -103,6 +108,9 @@ func (w *writer) value(op int, v any) {
 			w.array(op, v)
 			return
 		}
+	case Table:
+		w.table(op, v)
+		return
 	case []byte: // package json would make nil a null
 		w.text = append(base64.StdEncoding.AppendEncode(append(w.text, '"'), v), '"')
 		return

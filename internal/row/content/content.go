@@ -2,9 +2,11 @@ package content
 
 import (
 	"strings"
+	"sync/atomic"
 
 	"github.com/kscope/kscope/catalog"
 	"github.com/kscope/kscope/internal/secret/connectconfig"
+	"github.com/kscope/kscope/internal/text/needle"
 	"github.com/kscope/kscope/internal/value"
 	"github.com/kscope/kscope/internal/value/format"
 	"github.com/kscope/kscope/internal/value/walk"
@@ -48,6 +50,8 @@ type Decoder struct {
 	metadata *nested.Topic // nil if the release has none
 	reveal   bool
 	isSecret func(name string, value []byte) bool // for the settings of connectors
+
+	needle atomic.Pointer[needle.Needle] // of the last Sieve
 }
 
 // NewDecoder returns a Decoder that hides secrets unless reveal is set. Without values, it has no schemas.

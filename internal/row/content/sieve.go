@@ -48,10 +48,20 @@ func (d *Decoder) NewSieve(topic, text string) *Sieve {
 		return nil
 	}
 	return &Sieve{
-		decoder: d, topic: topic, needle: needle.New(text),
+		decoder: d, topic: topic, needle: d.needleFor(text),
 		plainKeys: !d.values.HasFile(true, topic), plainValues: !d.values.HasFile(false, topic),
 		isHex: MayBePrinted(strings.ToLower(text)), base64Size: base64.RawStdEncoding.DecodedLen(len(text)),
 	}
+}
+
+// needleFor returns the Needle for a text. It is large, and a search of many topics needs it for each of their batches.
+func (d *Decoder) needleFor(text string) *needle.Needle {
+	n := d.needle.Load()
+	if n == nil || n.Word() != text {
+		n = needle.New(text)
+		d.needle.Store(n)
+	}
+	return n
 }
 
 // Start begins the batch that a Walker has just started.

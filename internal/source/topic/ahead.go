@@ -26,7 +26,7 @@ func (r *reader) withAhead(j job) job {
 	first, size := max(r.Window.Offsets.From-r.Margin, 0), max((2*r.Margin+1)*offsetBytes, fewBytes)
 	requests, read := j.requests, j.read
 	j.requests = func(b *broker, some []*partition) []readonly.Request {
-		fetch := fetchRequest(some, func(*partition) object { return object{"fetchOffset": first, "partitionMaxBytes": size} })
+		fetch := fetchRequest(some, func(*partition) fetchEntry { return fetchEntry{offset: first, bytes: size, lastEpoch: -1} })
 		fetch.Fields["maxBytes"], fetch.Fields["isolationLevel"] = size, committed
 		return append(requests(b, some), fetch)
 	}

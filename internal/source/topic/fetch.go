@@ -12,6 +12,7 @@ import (
 	"github.com/kscope/kscope/internal/base/lists"
 	"github.com/kscope/kscope/internal/node/reach"
 	"github.com/kscope/kscope/internal/node/readonly"
+	"github.com/kscope/kscope/internal/protocol/body"
 	"github.com/kscope/kscope/internal/traffic/batch"
 	"github.com/kscope/kscope/internal/traffic/fetched"
 	"github.com/kscope/kscope/record"
@@ -71,11 +72,11 @@ func (s *scan) isLate() bool {
 
 func (s *scan) request(b *broker, some []*partition) []readonly.Request {
 	var sum int64
-	r := fetchRequest(some, func(p *partition) object {
-		size := s.bytesFor(p)
-		entry := object{"fetchOffset": p.rest.From, "partitionMaxBytes": size}
-		if sum += size; s.follows {
-			entry["lastFetchedEpoch"] = p.endEpoch
+	r := fetchRequest(some, func(p *partition) fetchEntry {
+		entry := fetchEntry{offset: p.rest.From, bytes: s.bytesFor(p), lastEpoch: -1}
+		sum += entry.bytes
+		if s.follows {
+			entry.lastEpoch = p.endEpoch
 		}
 		return entry
 	})
@@ -92,15 +93,23 @@ func (s *scan) request(b *broker, some []*partition) []readonly.Request {
 	return []readonly.Request{r}
 }
 
+// fetchEntry is what a request asks of a partition.
+type fetchEntry struct {
+	offset, bytes int64
+	lastEpoch     int64 // of the batch before the offset, or -1
+}
+
 // fetchRequest returns a request for some partitions, without its limits. A function returns the start and the limit of each.
-func fetchRequest(some []*partition, entryOf func(*partition) object) readonly.Request {
+func fetchRequest(some []*partition, entryOf func(*partition) fetchEntry) readonly.Request {
 	versions := from(2)
+	keys := []string{"partition", "currentLeaderEpoch", "fetchOffset", "lastFetchedEpoch", "partitionMaxBytes"}
 	topics := lists.Each(lists.GroupBy(some, func(p *partition) *topic { return p.topic }), func(same []*partition) any {
-		t := object{"topic": same[0].topic.name, "partitions": lists.Each(same, func(p *partition) any {
-			entry := entryOf(p)
-			entry["partition"], entry["currentLeaderEpoch"] = p.index, p.epoch
-			return entry
-		})}
+		entries := body.Table{Keys: keys}
+		for _, p := range same {
+			e := entryOf(p)
+			entries.Values = append(entries.Values, int64(p.index), p.epoch, e.offset, e.lastEpoch, e.bytes)
+		}
+		t := object{"topic": same[0].topic.name, "partitions": entries}
 		if id := same[0].topic.id; id != "" {
 			t["topicId"] = id
 		} else {

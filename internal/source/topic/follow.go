@@ -93,8 +93,10 @@ func (r *reader) includeNew() []*partition {
 
 // addNew adds batches that have just arrived, so their transactions can still be open.
 func (r *reader) addNew(all []batch.Batch) error {
+	observed := make([]*partition, len(all))
 	for i := range all {
 		b, p := &all[i], r.partitionAt(all[i].Topic, all[i].Partition)
+		observed[i] = p
 		if first, aborts := p.fates.Observe(&b.Batch); aborts && !r.Committed && first < b.Window.Offsets.From {
 			r.Note(fmt.Sprintf("the transaction that was open in %s from offset %d on is aborted", p, first))
 		}
@@ -107,7 +109,7 @@ func (r *reader) addNew(all []batch.Batch) error {
 	if err := add(all); err != nil {
 		return err
 	}
-	for _, p := range r.partitions {
+	for _, p := range observed {
 		p.fates.Forget()
 	}
 	return r.sink.Flush()

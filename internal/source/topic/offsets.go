@@ -12,6 +12,7 @@ import (
 	"github.com/kscope/kscope/internal/base/lists"
 	"github.com/kscope/kscope/internal/node/reach"
 	"github.com/kscope/kscope/internal/node/readonly"
+	"github.com/kscope/kscope/internal/protocol/body"
 	"github.com/kscope/kscope/internal/traffic/batch"
 	"github.com/kscope/kscope/tape"
 )
@@ -45,11 +46,15 @@ func (c *Cluster) listOffsets(ctx context.Context, all []*partition, lookups ...
 
 func (c *Cluster) offsetsJob(lookups []lookup) job {
 	requests := func(_ *broker, some []*partition) []readonly.Request {
+		keys := []string{"partitionIndex", "currentLeaderEpoch", "timestamp"}
+		byTopic := lists.GroupBy(some, func(p *partition) *topic { return p.topic })
 		return lists.Each(lookups, func(l lookup) readonly.Request {
-			topics := lists.Each(lists.GroupBy(some, func(p *partition) *topic { return p.topic }), func(same []*partition) any {
-				return object{"name": same[0].topic.name, "partitions": lists.Each(same, func(p *partition) any {
-					return object{"partitionIndex": p.index, "currentLeaderEpoch": p.epoch, "timestamp": l.at}
-				})}
+			topics := lists.Each(byTopic, func(same []*partition) any {
+				entries := body.Table{Keys: keys, Values: make([]int64, 0, len(keys)*len(same))}
+				for _, p := range same {
+					entries.Values = append(entries.Values, int64(p.index), p.epoch, l.at)
+				}
+				return object{"name": same[0].topic.name, "partitions": entries}
 			})
 			fields := object{"replicaId": -1, "isolationLevel": l.isolation, "topics": topics, "timeoutMs": c.Config.Timeout.Milliseconds()}
 			return readonly.Request{API: "ListOffsets", Versions: from(1), Fields: fields}

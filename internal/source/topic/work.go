@@ -10,6 +10,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/kscope/kscope/internal/base/lists"
 	"github.com/kscope/kscope/internal/node/reach"
 	"github.com/kscope/kscope/internal/node/readonly"
 	"github.com/kscope/kscope/internal/traffic/batch"
@@ -61,7 +62,7 @@ type job struct {
 	deliver func() error
 	// over ends the job early. It may be nil.
 	over func() bool
-	// late receives the partitions that are not done when all should be, and reports whether the job ends without them.
+	// late receives the partitions that are not done when no other has been for long, and reports whether the job ends without them.
 	// It may be nil.
 	late func([]*partition) bool
 	// added is called after each new Metadata, and returns further partitions. A job that has it asks for Metadata regularly.
@@ -88,10 +89,13 @@ const (
 type worker struct {
 	*Cluster
 	job
-	queue   []*partition
+	queues  queues
 	replies chan reply
 	busy    map[*broker][]*partition
 	spare   [][]byte
+
+	patience *time.Timer // ends when no partition has been done for the usual time
+	wasLate  bool
 
 	// Metadata is asked for beside the job, because the broker that gets the request can be silent too.
 	listings  chan listing
@@ -103,6 +107,7 @@ type worker struct {
 func (c *Cluster) work(ctx context.Context, j job, todo []*partition) error {
 	ctx, cancel := context.WithCancel(ctx)
 	w := &worker{Cluster: c, job: j, replies: make(chan reply), busy: map[*broker][]*partition{}, listings: make(chan listing, 1), listedAt: time.Now()}
+	w.queues = newQueues()
 	w.enqueue(todo)
 	defer func() {
 		cancel()
@@ -112,8 +117,8 @@ func (c *Cluster) work(ctx context.Context, j job, todo []*partition) error {
 	}()
 	tick := time.NewTicker(reach.LeastPause)
 	defer tick.Stop()
-	late := time.After(c.usualTime())
-	for w.start(ctx); len(w.busy) > 0 || len(w.queue) > 0 && !w.isOver(); w.start(ctx) {
+	w.patience = time.NewTimer(c.usualTime())
+	for w.resume(ctx); len(w.busy) > 0 || !w.queues.isEmpty() && !w.isOver(); w.start(ctx) {
 		select {
 		case r := <-w.replies:
 			if err := w.receive(ctx, r); err != nil {
@@ -121,11 +126,14 @@ func (c *Cluster) work(ctx context.Context, j job, todo []*partition) error {
 			}
 		case l := <-w.listings:
 			w.relist(l)
-		case <-late:
+			w.resume(ctx)
+		case <-w.patience.C:
+			w.wasLate = true
 			if w.late != nil && w.late(w.unfinished()) {
 				return nil
 			}
 		case <-tick.C:
+			w.resume(ctx)
 		case <-ctx.Done():
 			return context.Cause(ctx)
 		}
@@ -134,15 +142,21 @@ func (c *Cluster) work(ctx context.Context, j job, todo []*partition) error {
 }
 
 func (w *worker) unfinished() []*partition {
-	return slices.Concat(append(slices.Collect(maps.Values(w.busy)), w.queue)...)
+	return slices.Concat(append(slices.Collect(maps.Values(w.busy)), w.queues.all())...)
 }
 
 func (w *worker) isOver() bool { return w.over != nil && w.over() }
 
 func (w *worker) enqueue(some []*partition) {
 	for _, p := range some {
-		if p.err == nil {
-			w.queue = append(w.queue, p)
+		p.err = cmp.Or(p.err, p.topic.lost())
+		b := w.brokers[p.leader]
+		switch {
+		case p.err != nil:
+		case b == nil, p.isStale, p.retry.HasFailed():
+			w.queues.waiting = append(w.queues.waiting, p)
+		default:
+			w.queues.push(b, p)
 		}
 	}
 }
@@ -155,7 +169,11 @@ func (w *worker) receive(ctx context.Context, r reply) (err error) {
 		w.failed(r)
 		return nil
 	}
-	w.enqueue(w.read(r.broker, r.asked, r.all))
+	again := w.read(r.broker, r.asked, r.all)
+	if len(again) < len(r.asked) && !w.wasLate { // a large cluster takes long without any broker being late
+		w.patience.Reset(w.usualTime())
+	}
+	w.enqueue(again)
 	w.start(ctx)
 	if w.deliver != nil {
 		err = w.deliver()
@@ -209,45 +227,61 @@ func (c *Cluster) refused(p *partition, code string) bool {
 	return true
 }
 
-// start sends the partitions at the front of the queue to their leaders, as far as these are idle.
-func (w *worker) start(ctx context.Context) {
+// resume gives the partitions whose pauses have ended to their leaders.
+func (w *worker) resume(ctx context.Context) {
 	if w.isOver() || ctx.Err() != nil {
 		return
 	}
 	w.findLeaders(ctx)
-	lists, awaitsLeaders := map[*broker][]*partition{}, !w.isListing || time.Since(w.listedAt) < w.usualTime()
-	w.queue = slices.DeleteFunc(w.queue, func(p *partition) bool {
+	awaitsLeaders := !w.isListing || time.Since(w.listedAt) < w.usualTime()
+	w.queues.waiting = slices.DeleteFunc(w.queues.waiting, func(p *partition) bool {
 		b := w.brokers[p.leader]
-		if p.err = cmp.Or(p.err, p.topic.lost()); p.err != nil || p.retry.Left() > 0 {
-			return p.err != nil
-		}
-		if p.isStale && awaitsLeaders {
+		switch {
+		case p.err != nil:
+		case p.retry.Left() > 0, p.isStale && awaitsLeaders:
 			return false
-		}
-		if b == nil {
+		case b == nil:
 			w.trouble(p, errors.New("it has no leader"))
 			return p.err != nil
+		default:
+			w.queues.push(b, p)
 		}
-		isFull := w.most > 0 && len(lists[b]) == w.most
-		isBeyond := lists[b] == nil && w.deliver != nil && len(w.busy)+len(lists) >= mostBuffers
-		if w.busy[b] != nil || isFull || isBeyond {
-			return false
-		}
-		lists[b] = append(lists[b], p)
 		return true
 	})
-	for b, list := range lists {
-		requests := w.requests(b, list)
-		if n := len(w.spare); requests[0].Tape != nil && n > 0 {
-			requests[0].Buffer, w.spare = w.spare[n-1], w.spare[:n-1]
-		}
-		w.busy[b] = list
-		go func() {
-			began := time.Now()
-			all, err := w.session.Ask(ctx, b.id, requests...)
-			w.replies <- reply{b, list, all, time.Since(began), err}
-		}()
+	w.start(ctx)
+}
+
+// start sends the partitions at the fronts of the queues to their leaders, as far as these are idle.
+func (w *worker) start(ctx context.Context) {
+	if w.isOver() || ctx.Err() != nil {
+		return
 	}
+	for _, b := range slices.Clone(w.queues.turns) {
+		if w.deliver != nil && len(w.busy) >= mostBuffers {
+			return
+		}
+		for w.busy[b] == nil && w.queues.ready[b] != nil {
+			w.send(ctx, b, w.queues.pop(b, w.most))
+		}
+	}
+}
+
+// send begins the requests for some partitions, unless all have been left out since they were queued.
+func (w *worker) send(ctx context.Context, b *broker, some []*partition) {
+	some = slices.DeleteFunc(some, func(p *partition) bool { return p.err != nil })
+	if len(some) == 0 {
+		return
+	}
+	requests := w.requests(b, some)
+	if n := len(w.spare); requests[0].Tape != nil && n > 0 {
+		requests[0].Buffer, w.spare = w.spare[n-1], w.spare[:n-1]
+	}
+	w.busy[b] = some
+	go func() {
+		began := time.Now()
+		all, err := w.session.Ask(ctx, b.id, requests...)
+		w.replies <- reply{b, some, all, time.Since(began), err}
+	}()
 }
 
 // findLeaders asks for the leaders again if the next attempt of a partition is due, or a job looks for new ones.
@@ -257,12 +291,12 @@ func (w *worker) findLeaders(ctx context.Context) {
 		return
 	}
 	name := w.listing
-	i := slices.IndexFunc(w.queue, func(p *partition) bool { return p.isStale && p.retry.Left() <= 0 })
-	if i < 0 && (w.added == nil || age < lookAround) {
+	due := lists.Find(w.queues.waiting, func(p *partition) bool { return p.isStale && p.retry.Left() <= 0 })
+	if due == nil && (w.added == nil || age < lookAround) {
 		return
 	}
-	if w.added == nil && !slices.ContainsFunc(w.queue, func(p *partition) bool { return p.topic != w.queue[i].topic }) {
-		name = w.queue[i].topic.name
+	if w.added == nil && !slices.ContainsFunc(w.queues.all(), func(p *partition) bool { return p.topic != due.topic }) {
+		name = due.topic.name
 	}
 	w.isListing, w.listedAt = true, time.Now()
 	session := w.session // the job can end before
@@ -274,10 +308,14 @@ func (w *worker) findLeaders(ctx context.Context) {
 
 // relist takes new Metadata. Its error does not matter, because the partitions have their own.
 func (w *worker) relist(l listing) {
-	for _, p := range w.queue {
+	queued := w.queues.all()
+	for _, p := range queued {
 		p.isStale = p.isStale && p.retry.Left() > 0
 	}
-	if w.isListing, w.listedAt = false, time.Now(); w.adopt(l) == nil && w.added != nil {
-		w.enqueue(w.added())
+	w.isListing, w.listedAt = false, time.Now()
+	if w.adopt(l) == nil && w.added != nil {
+		queued = append(queued, w.added()...)
 	}
+	w.queues = newQueues() // any leader can have changed
+	w.enqueue(queued)
 }

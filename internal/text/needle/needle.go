@@ -30,6 +30,9 @@ func New(word string) *Needle {
 	return n
 }
 
+// Word returns the word of a Needle.
+func (n *Needle) Word() string { return n.word }
+
 func hash(text []byte, at int) uint32 {
 	const goldenRatio, caseBits = 0x9e3779b1, caseBit * 0x01010101
 	gram := binary.LittleEndian.Uint32(text[at:at+gramBytes:at+gramBytes]) | caseBits
