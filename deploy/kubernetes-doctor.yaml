@@ -29,6 +29,9 @@ spec:
             - --command-config=/settings/client.properties
             - --watch
             - --metrics=:9308
+            # - --no-partition-metrics # for a large cluster; the alerts and the dashboard work without these series
+          env:
+            - {name: GOMEMLIMIT, value: 420MiB} # the pages of the program count for the limit too
           ports:
             - {name: metrics, containerPort: 9308}
           readinessProbe: # it stays ready while the cluster is down, so that Prometheus sees that

@@ -30,6 +30,25 @@ tests:
           - exp_labels: {severity: critical, consumergroup: late, topic: t}
             exp_annotations: {summary: Retention can delete records of t in 2m 0s that late has not read}
       - {eval_time: 12m, alertname: KafkaGroupLosesRecords}
+  - name: lag without partitions
+    interval: 1m
+    input_series:
+      - {series: 'kscope_consumergroup_lag_seconds{consumergroup="late",topic="t",method="estimate"}', values: 600x15}
+      - {series: 'kscope_consumergroup_lag_records{consumergroup="late",topic="t"}', values: 50x15}
+      - {series: 'kscope_consumergroup_retention_seconds{consumergroup="late",topic="t"}', values: 120x15}
+      - {series: 'kafka_consumergroup_lag_sum{consumergroup="late",topic="t"}', values: 50x15}
+      - {series: 'kafka_consumergroup_members{consumergroup="late"}', values: 1x15}
+    alert_rule_test:
+      - eval_time: 6m
+        alertname: KafkaGroupBehind
+        exp_alerts:
+          - exp_labels: {severity: warning, consumergroup: late, topic: t}
+            exp_annotations: {summary: Group late is 10m 0s behind in t}
+      - eval_time: 6m
+        alertname: KafkaGroupLosesRecords
+        exp_alerts:
+          - exp_labels: {severity: critical, consumergroup: late, topic: t}
+            exp_annotations: {summary: Retention can delete records of t in 2m 0s that late has not read}
   - name: findings
     interval: 1m
     input_series:

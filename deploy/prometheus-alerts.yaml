@@ -1,13 +1,14 @@
 # Alerts for kscope doctor --metrics. Check changes with promtool test rules prometheus-alerts-test.yaml.
+# They also work with --no-partition-metrics, whose series lack the label partition.
 groups:
   - name: kscope
     rules:
       - alert: KafkaGroupBehind
-        # ListOffsets cannot tell a record from the markers that end transactions.
+        # Only a Fetch can tell a record from the markers that end transactions.
         expr: |
           max without (partition, method) (
             kscope_consumergroup_lag_seconds{method="fetch"}
-            or (kscope_consumergroup_lag_seconds{method="list-offsets"} and ignoring (method) kscope_consumergroup_lag_records > 2)
+            or (kscope_consumergroup_lag_seconds{method!="fetch"} and ignoring (method) kscope_consumergroup_lag_records > 2)
           ) > 300
           unless kscope_consumergroup_usual
         for: 5m
@@ -21,7 +22,7 @@ groups:
           min without (partition) (
             kscope_consumergroup_retention_seconds < 3600
             and kscope_consumergroup_retention_seconds < ignoring (method) kscope_consumergroup_lag_seconds
-            and delta(kafka_consumergroup_lag[10m]) >= 0
+            and (delta(kafka_consumergroup_lag[10m]) >= 0 or delta(kafka_consumergroup_lag_sum[10m]) >= 0)
           )
           and on (job, consumergroup) (
             max_over_time(kafka_consumergroup_members[7d]) > 0 or changes(kafka_consumergroup_current_offset_sum[1d]) > 0

@@ -61,7 +61,13 @@ const (
 	// Searched is a bisection of timestamps. It takes markers and aborted records for records, and returns
 	// the highest timestamp up to the offset.
 	Searched Method = "list-offsets"
+	// Estimated is none: the ends of the log in the rounds, or a single lookup by time, show about when the first record has
+	// arrived. Written is only set in the second case. It also takes markers and aborted records for records.
+	Estimated Method = "estimate"
 )
+
+// IsRough reports whether a method has not read the first record.
+func (m Method) IsRough() bool { return m == Searched || m == Estimated }
 
 // Backlog describes the records that follow a committed offset. Markers and aborted records are none.
 type Backlog struct {

@@ -50,6 +50,8 @@ type Survey struct {
 	MayBeTunnel bool `json:"mayBeTunnel,omitzero"`
 	// Unrecalled are the sorted groups without members whose recent history could have been read, but was not.
 	Unrecalled []string `json:"unrecalled,omitzero"`
+	// Prompt are the sorted groups whose history was left out, because they keep up and have many partitions together.
+	Prompt []string `json:"prompt,omitzero"`
 	// Voters are the controllers that elect the leader of the quorum; nil if they are unknown.
 	Voters []Voter `json:"voters,omitempty"`
 	// AllTransactions reports that each coordinator has described all its open transactions in the last round.

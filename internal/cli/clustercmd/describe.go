@@ -10,6 +10,7 @@ import (
 	"github.com/kscope/kscope/internal/base/lists"
 	"github.com/kscope/kscope/internal/cli/env"
 	"github.com/kscope/kscope/internal/cli/recordcmd"
+	"github.com/kscope/kscope/internal/cli/trafficcmd"
 	"github.com/kscope/kscope/internal/diagnosis/flow"
 	"github.com/kscope/kscope/internal/sink/inventory"
 	"github.com/kscope/kscope/internal/sink/sheet"
@@ -148,6 +149,7 @@ func (a *app) surveyOnce(ctx context.Context, addrs []string, ref sheet.Ref, f *
 	}
 	a.accompany(source, f)
 	p.Source, p.Silent = source, true
+	trafficcmd.CollectEarly(trafficcmd.ClusterGrowth)
 	recorder := &inventory.Recorder{Report: p.Diagnosis()}
 	p.Add(recorder)
 	if _, err = p.Run(ctx); err != nil || !recorder.HasRound() {

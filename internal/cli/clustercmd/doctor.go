@@ -160,7 +160,9 @@ func (a *app) doctor(ctx context.Context, args []string, flags *doctorFlags) err
 	}
 	a.accompany(source, flags)
 	p.Source, p.Name, source.Schemas = source, flags.ClusterName(), flags.values.Optional()
-	if !flags.ui.Given() { // it would delay the first screen and searches
+	if flags.ui.Given() { // to collect often would delay the first screen and searches
+		trafficcmd.CollectEarly(trafficcmd.ClusterGrowth)
+	} else {
 		trafficcmd.CollectOften()
 	}
 	if flags.watch.isOn() {

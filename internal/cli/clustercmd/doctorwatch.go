@@ -53,6 +53,8 @@ func (w *watchFlags) check(output string) error {
 		return fmt.Errorf("--interval %v is shorter than %v", w.interval, shortest)
 	case w.isOn() && output == "html":
 		return errors.New("-o html needs an end; use it without --watch and --metrics")
+	case w.metrics == "" && w.scrapes.noPartitions:
+		return errors.New("--no-partition-metrics needs --metrics")
 	case w.metrics == "" && w.scrapes.given():
 		return errors.New("--kafka.labels, --offset.show-all and --server.tls.* need --metrics")
 	case !w.isOn() && w.changed("interval"):
@@ -132,13 +134,17 @@ func (a *app) watch(ctx context.Context, p *trafficcmd.Pipeline, source *survey.
 		}
 		p.Plan(traffic.Visits, func() (traffic.Sink, error) {
 			e := exporter.New(report, 2*w.interval+3*source.Config.Timeout)
-			e.Labels, e.OnlyAssigned = w.scrapes.labels, !w.scrapes.showAll
+			e.Options = exporter.Options{Labels: w.scrapes.labels, OnlyAssigned: !w.scrapes.showAll, NoPartitions: w.scrapes.noPartitions}
+			source.Responded = e.Progress
 			addr, err := p.ListenForScrapes(w.metrics, e, secure)
 			if err == nil {
 				a.Note("metrics are at %s://%s/metrics", scheme, addr)
 			}
 			return e, err
 		})
+		if !w.scrapes.noPartitions {
+			p.Add(&sizeNote{app: a, report: report})
+		}
 	}
 	if flags.ui.Given() {
 		return a.browseCluster(ctx, p, source, flags)

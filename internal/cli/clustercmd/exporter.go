@@ -9,19 +9,26 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/kscope/kscope/internal/base/lists"
+	"github.com/kscope/kscope/internal/diagnosis/model"
+	"github.com/kscope/kscope/internal/diagnosis/report"
+	"github.com/kscope/kscope/internal/diagnosis/words"
 	"github.com/kscope/kscope/internal/sink/exporter"
+	"github.com/kscope/kscope/internal/traffic"
 )
 
 // scrapeFlags are the flags of doctor --metrics, with the names that kafka_exporter has.
 type scrapeFlags struct {
 	labels        exporter.Labels
 	showAll       bool
+	noPartitions  bool
 	cert, key, ca string
 }
 
 func (s *scrapeFlags) add(cmd *cobra.Command) {
 	f := cmd.Flags()
 	f.Var(&s.labels, "kafka.labels", "add these `labels` to the metrics, as name=value,name=value")
+	f.BoolVar(&s.noPartitions, "no-partition-metrics", false, "serve the lag for each group and topic, and no series of single partitions")
 	f.BoolVar(&s.showAll, "offset.show-all", true, "serve the lag also for partitions that no member has")
 	f.StringVar(&s.cert, "server.tls.cert-file", "", "serve the metrics with TLS, with the certificate in this PEM `file`")
 	f.StringVar(&s.key, "server.tls.key-file", "", "PEM `file` with the key of that certificate")
@@ -59,4 +66,31 @@ func (s *scrapeFlags) tlsConfig() (*tls.Config, error) {
 		return nil, fmt.Errorf("--server.tls.ca-file: %s has no certificate in PEM", s.ca)
 	}
 	return config, nil
+}
+
+// manyPartitions make a scrape of about 10 MB.
+const manyPartitions = 10_000
+
+// sizeNote suggests --no-partition-metrics once, if a cluster is large.
+type sizeNote struct {
+	noExchanges
+	app     *app
+	report  *report.Report
+	isNoted bool
+}
+
+// Round implements traffic.RoundSink.
+func (n *sizeNote) Round(_ *traffic.Round, s *traffic.Summary) error {
+	if n.isNoted {
+		return nil
+	}
+	var covered []*model.Partition
+	n.report.Inspect(func(c *model.Cluster) {
+		covered = lists.Where(c.Partitions(), func(p *model.Partition) bool { return s.Covers(p.Topic) })
+	})
+	if len(covered) >= manyPartitions {
+		n.isNoted = true
+		n.app.Note("each of the %s has about 12 series; --no-partition-metrics leaves these out", words.Count(len(covered), "partition"))
+	}
+	return nil
 }

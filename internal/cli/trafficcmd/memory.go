@@ -41,6 +41,8 @@ const (
 const (
 	pageGrowth   = 10
 	ReportGrowth = 75
+	// ClusterGrowth is that of the state of a cluster that is asked.
+	ClusterGrowth = 30
 )
 
 // CollectEarly keeps a process with a large state near the size of that, and lets a small one collect
@@ -98,9 +100,8 @@ func isDue(live, used, goal uint64) bool {
 
 // CollectOften keeps doctor small. Responses with records are garbage at once, and its state is small.
 func CollectOften() {
-	const growth = 30
 	if os.Getenv("GOGC") == "" {
-		debug.SetGCPercent(growth)
+		debug.SetGCPercent(ClusterGrowth)
 	}
 }
 

@@ -67,7 +67,7 @@ func (t *Track) dropRead() {
 		i = len(t.dated.steps)
 	}
 	t.dated.steps = slices.Clone(t.dated.steps[max(i-1, 0):])
-	t.dated.thin()
+	t.dated.Thin(keptPoints)
 }
 
 // bridge returns the step from the last timestamp to the first end that was seen, and the offset at which it begins.

@@ -33,7 +33,7 @@ func (c *Curve) Add(at time.Time, end int64) {
 	}
 	c.steps = append(c.steps, Step{First: t, Last: t, End: end})
 	if len(c.steps) >= mostPoints {
-		c.thin()
+		c.Thin(keptPoints)
 	}
 }
 
@@ -61,10 +61,10 @@ func (c *Curve) Extend(from, to time.Time, end int64) {
 	c.steps = append(c.steps, s)
 }
 
-// thin merges the steps whose loss changes the ages of their records least, in proportion to these ages. So silences
-// and bursts outlast an even pace.
-func (c *Curve) thin() {
-	for len(c.steps) > keptPoints {
+// Thin keeps some steps, at least two. It merges those whose loss changes the ages of their records least, in proportion to
+// these ages. So silences and bursts outlast an even pace.
+func (c *Curve) Thin(kept int) {
+	for len(c.steps) > kept {
 		now, best, least := c.steps[len(c.steps)-1].Last, 1, math.Inf(1)
 		for i := 1; i+1 < len(c.steps); i++ {
 			a, b := &c.steps[i], &c.steps[i+1]

@@ -276,7 +276,7 @@ func (c *Cluster) repeat(x *exchange, u *Cursor, from int64, data []byte) {
 
 func (c *Cluster) listOffsets(x *exchange) {
 	request, response := x.request(), x.Message(true)
-	asked := map[*Partition]int64{}
+	asked := make(map[*Partition]int64, len(response.Partitions))
 	for t := range request.Get("Topics").Elements() {
 		topic := x.topicName(t)
 		for v := range t.Get("Partitions").Elements() {

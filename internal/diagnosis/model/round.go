@@ -31,6 +31,7 @@ func (c *Cluster) EndRound(r *traffic.Round) {
 		f.Settle(r.Ended)
 	}
 	c.keepWholeLogs(r)
+	c.sparePoints()
 }
 
 // resample completes the sample of a round, which asks for the end of the log after the committed offset.
@@ -67,10 +68,14 @@ func (u *Cursor) TimestampAge(now time.Time) (time.Duration, traffic.Method) {
 	if u.Stored().Waiting.Most == 0 {
 		return 0, b.Method
 	}
-	if b.Written.IsZero() {
-		return 0, ""
+	if !b.Written.IsZero() {
+		return max(now.Sub(b.Written), 0), b.Method
 	}
-	return max(now.Sub(b.Written), 0), b.Method
+	age, hasArrived := u.Partition.Age(b.Offset, now)
+	if b.Method == traffic.Estimated && hasArrived {
+		return age, b.Method
+	}
+	return 0, ""
 }
 
 // SegmentAge returns the age of the newest record that is known to share its segment with the first unread one.

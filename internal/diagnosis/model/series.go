@@ -34,19 +34,19 @@ func addPoint[T point[T]](s *series[T], v T) {
 	}
 	s.points = append(s.points, v)
 	if n+1 == maxPoints {
-		thin(s)
+		thin(s, keptPoints)
 	}
 }
 
 // thin removes the points that leave the smallest gaps. On the scale of the fourth root of their
 // age, the others are about evenly spaced.
-func thin[T point[T]](s *series[T]) {
+func thin[T point[T]](s *series[T], kept int) {
 	var buffer [maxPoints]float64
 	now, scale := s.points[len(s.points)-1].time(), buffer[:len(s.points)]
 	for i, p := range s.points {
 		scale[i] = math.Sqrt(math.Sqrt(1 + time.Duration(now-p.time()).Abs().Seconds()))
 	}
-	for len(s.points) > keptPoints {
+	for len(s.points) > kept {
 		drop := 1
 		for i := 2; i < len(scale)-1; i++ {
 			if scale[i-1]-scale[i+1] < scale[drop-1]-scale[drop+1] {

@@ -189,12 +189,26 @@ func (c *Cluster) readings() (all []reading, offsets map[reading]int) {
 		}
 		offsets[r] = before + n
 	}
+	// The cursors of a reading mostly follow each other, so it is looked up once for them.
+	var last reading
+	count := 0
 	for _, u := range c.Cursors() {
-		if _, ok := u.Offset(); ok {
-			add(reading{u.Group, u.Partition.Topic}, 1)
-		} else if u.Owner != nil {
-			add(reading{u.Group, u.Partition.Topic}, 0)
+		_, hasOffset := u.Offset()
+		if !hasOffset && u.Owner == nil {
+			continue
 		}
+		r := reading{u.Group, u.Partition.Topic}
+		if r != last && last.group != nil {
+			add(last, count)
+			count = 0
+		}
+		last = r
+		if hasOffset {
+			count++
+		}
+	}
+	if last.group != nil {
+		add(last, count)
 	}
 	for _, g := range c.groups.Values() {
 		for _, m := range g.members {

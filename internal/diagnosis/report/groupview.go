@@ -121,9 +121,10 @@ func (r *Report) groups() (all []Group) {
 	isCovered := func(u *model.Cursor) bool { return r.summary.Covers(u.Partition.Topic) }
 	for _, g := range r.coveredGroups() {
 		view := Group{Name: g.Name, Protocol: g.Protocol, State: g.Status.State, Members: len(g.Members())}
-		for _, u := range signs.WithUncommitted(q, g, lists.Where(signs.GroupCursors.Of(q)[g], isCovered)) {
+		cursors := signs.WithUncommitted(q, g, lists.Where(signs.GroupCursors.Of(q)[g], isCovered))
+		for i, u := range cursors {
 			if _, ok := u.Lag(); ok {
-				view.Partitions = append(view.Partitions, lagView(q, u))
+				view.Partitions = append(slices.Grow(view.Partitions, len(cursors)-i), lagView(q, u))
 				view.OldSince = cmp.Or(u.OldSince(cmp.Or(view.OldSince, r.round)), view.OldSince)
 			} else if u.Owner != nil || signs.HasOffset(u) || u.FromStart {
 				view.Unknown = append(view.Unknown, unknownLag(q, u))

@@ -27,12 +27,15 @@ func (r *Report) Waits(left, longest time.Duration) []traffic.Wait {
 	}
 	hasHistory := slices.ContainsFunc(q.Groups(), func(g *model.Group) bool { return g.Status.Former != nil })
 	for _, g := range r.coveredGroups() {
+		_, isPrompt := slices.BinarySearch(r.summary.Prompt, g.Name) // it needs neither a history nor commits
+		lacksPast := !isPrompt && !hasHistory && signs.HasMembers(g)
 		isOpen := func(s *signs.Standing) bool {
 			matters := q.Covers(s.Topic) && !s.IsGone()
-			return matters && (needsCommits(q, s, hasHistory) || canChange(s, left))
+			lacksCommits := !isPrompt && needsCommits(q, s, hasHistory)
+			return matters && (lacksCommits || canChange(s, left))
 		}
 		switch {
-		case g.Status.Rebalancing.IsOngoing(), !hasHistory && signs.HasMembers(g), slices.ContainsFunc(signs.StandingsOf(q, g), isOpen):
+		case g.Status.Rebalancing.IsOngoing(), lacksPast, slices.ContainsFunc(signs.StandingsOf(q, g), isOpen):
 			q.Await(words.GroupName(g), left)
 		case hasFinding[g.Name]:
 			// Rules take a state for lasting if it has held for most of a check, however short that is.

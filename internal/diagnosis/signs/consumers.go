@@ -1,6 +1,7 @@
 package signs
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 
@@ -12,9 +13,13 @@ import (
 
 // AllCursors are in the order of their partitions.
 var AllCursors = check.NewSign(func(q *check.Pass) []*model.Cursor {
-	all := q.Cursors()
-	slices.SortStableFunc(all, compareCursors)
-	return all
+	// Topics are far fewer than cursors, and their names are slow to compare.
+	topics := lists.GroupBy(q.Cursors(), func(u *model.Cursor) string { return u.Partition.Topic })
+	slices.SortFunc(topics, func(a, b []*model.Cursor) int { return compareCursors(a[0], b[0]) })
+	for _, same := range topics {
+		slices.SortStableFunc(same, func(a, b *model.Cursor) int { return cmp.Compare(a.Partition.Index, b.Partition.Index) })
+	}
+	return slices.Concat(topics...)
 })
 
 func compareCursors(a, b *model.Cursor) int {

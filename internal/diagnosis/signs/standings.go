@@ -189,7 +189,7 @@ func toleranceOf(q *check.Pass, all []*model.Cursor) flow.Tolerance {
 func presentOf(q *check.Pass, all []*model.Cursor) *flow.Present {
 	u, g := all[0], all[0].Group
 	p := &flow.Present{Now: q.Now, Start: cmp.Or(q.Asks, q.Start), Hindsight: u.Flow.Hindsight, HasReader: true}
-	p.GoesOn = isPatient(q)
+	p.GoesOn, p.Heads = isPatient(q), make([]flow.Head, 0, len(all))
 	for _, u := range all {
 		h := headOf(q, u)
 		p.Heads, p.IsOld = append(p.Heads, h), p.IsOld || isOld(q, u, &h)

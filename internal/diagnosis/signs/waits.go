@@ -7,7 +7,6 @@ import (
 	"github.com/kscope/kscope/internal/diagnosis/model"
 	"github.com/kscope/kscope/internal/diagnosis/words"
 	"github.com/kscope/kscope/internal/text/prose"
-	"github.com/kscope/kscope/internal/traffic"
 )
 
 // WaitOf returns the wait of a cursor as the judge of its flow has it: at the last sight of its offset. If that is not
@@ -32,5 +31,5 @@ func WaitText(w model.TimeLag) string {
 	case w.AtLeast:
 		return prose.Lower.Amount(words.Duration(w.Duration))
 	}
-	return prose.Rough.If(w.Method == traffic.Searched).Amount(words.Duration(w.Duration))
+	return prose.Rough.If(w.Method.IsRough()).Amount(words.Duration(w.Duration))
 }

@@ -23,15 +23,26 @@ type Exporter struct {
 	process http.Handler
 	rounds  int
 	last    atomic.Pointer[snapshot]
+	// active is when a round has last made progress, or has ended. It is never nil.
+	active atomic.Pointer[time.Time]
 }
 
-// New returns an Exporter whose values expire at some time after the end of their round.
+// New returns an Exporter whose values expire if the next round makes no progress for some time.
 func New(report *report.Report, overdue time.Duration) *Exporter {
 	r := prometheus.NewRegistry()
 	r.MustRegister(collectors.NewProcessCollector(collectors.ProcessCollectorOpts{}), collectors.NewGoCollector())
 	e := &Exporter{report: report, overdue: overdue, process: promhttp.HandlerFor(r, promhttp.HandlerOpts{})}
 	e.last.Store(&snapshot{})
+	e.active.Store(&time.Time{})
 	return e
+}
+
+// Progress notes that a round goes on, so that the values of the last one stay however long it takes.
+func (e *Exporter) Progress() { e.active.Store(new(time.Now())) }
+
+// isOverdue reports whether the values of a round have expired. The sinks of the next one can take as long as that round did.
+func (e *Exporter) isOverdue(s *snapshot) bool {
+	return s.ended.IsZero() || time.Since(*e.active.Load())-s.ended.Sub(s.began) > e.overdue
 }
 
 // Needs implements traffic.Sink.
@@ -45,7 +56,7 @@ func (*Exporter) Close(*traffic.Summary) error { return nil }
 
 // Round implements traffic.RoundSink.
 func (e *Exporter) Round(r *traffic.Round, sum *traffic.Summary) error {
-	s := &snapshot{began: r.Began, ended: r.Ended, taken: time.Now(), onlyAssigned: e.OnlyAssigned}
+	s := &snapshot{began: r.Began, ended: r.Ended, onlyAssigned: e.OnlyAssigned, noPartitions: e.NoPartitions}
 	for m, before := range &e.last.Load().series {
 		s.series[m] = make([]sample, 0, len(before))
 	}
@@ -58,6 +69,7 @@ func (e *Exporter) Round(r *traffic.Round, sum *traffic.Summary) error {
 	_, held := e.report.Changes()
 	s.add(heldFindings, "", float64(held))
 	e.report.Inspect(func(c *model.Cluster) { s.addCluster(c, sum.Topics) })
+	e.Progress()
 	e.last.Store(s)
 	return nil
 }
@@ -75,7 +87,7 @@ func (e *Exporter) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	e.process.ServeHTTP(w, r)
 	s, out := e.last.Load(), bufio.NewWriterSize(w, 64<<10)
 	for m := range metricCount {
-		if m == success && time.Since(s.taken) > e.overdue {
+		if m == success && e.isOverdue(s) {
 			s = &snapshot{}
 			s.add(success, "", 0)
 		}

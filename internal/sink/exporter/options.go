@@ -12,6 +12,8 @@ type Options struct {
 	Labels Labels // of all series except those about the process
 	// OnlyAssigned leaves out the offsets and the lag of partitions that no member of their group has.
 	OnlyAssigned bool
+	// NoPartitions leaves out the series of single partitions. The metrics of kscope then have one for each group and topic.
+	NoPartitions bool
 }
 
 // Labels is a flag with constant labels, in the form name=value,name=value.

@@ -31,9 +31,12 @@ type measured struct {
 	method traffic.Method
 }
 
-func (s *snapshot) add(m metric, labels string, value float64) {
-	s.addAt(m, place{int32(len(s.labels)), -1}, value)
+func (s *snapshot) add(m metric, labels string, value float64) { s.addAt(m, s.newPlace(labels), value) }
+
+// newPlace returns some labels without a partition.
+func (s *snapshot) newPlace(labels string) place {
 	s.labels = append(s.labels, around{before: labels})
+	return place{int32(len(s.labels) - 1), -1}
 }
 
 func (s *snapshot) addAt(m metric, at place, value float64) {

@@ -7,6 +7,7 @@ import (
 	"strconv"
 	"time"
 
+	"github.com/kscope/kscope/internal/base/lists"
 	"github.com/kscope/kscope/internal/diagnosis/finding"
 	"github.com/kscope/kscope/internal/diagnosis/flow"
 	"github.com/kscope/kscope/internal/diagnosis/model"
@@ -17,8 +18,8 @@ import (
 // snapshot has the series of a round.
 type snapshot struct {
 	began, ended time.Time
-	taken        time.Time // by the local clock
 	onlyAssigned bool
+	noPartitions bool
 	series       [metricCount][]sample
 	labels       []around
 	shared       map[measured]int32 // while it is made
@@ -140,7 +141,9 @@ func (s *snapshot) addCluster(c *model.Cluster, selected map[string]bool) {
 		if selected != nil && !selected[p.Topic] {
 			continue
 		}
-		s.addPartition(p)
+		if !s.noPartitions {
+			s.addPartition(p)
+		}
 		if s.has(p.Leader.Seen) || s.has(p.End.Seen) {
 			topics[p.Topic] = append(topics[p.Topic], p)
 		}
@@ -171,11 +174,9 @@ func (s *snapshot) addCluster(c *model.Cluster, selected map[string]bool) {
 			s.addReading(r, shown, cursors[r])
 		}
 	}
-	for _, u := range c.Uncommitted() {
-		if topics[u.Partition.Topic] != nil && (!s.onlyAssigned || u.Owner != nil) {
-			s.addUncommitted(u)
-		}
-	}
+	s.addUncommitted(lists.Where(c.Uncommitted(), func(u *model.Cursor) bool {
+		return topics[u.Partition.Topic] != nil && (!s.onlyAssigned || u.Owner != nil)
+	}))
 }
 
 // shown returns the partitions of a topic for which a group has series.
@@ -190,62 +191,4 @@ func (s *snapshot) shown(g *model.Group, all []*model.Partition) []*model.Partit
 		}
 	}
 	return slices.DeleteFunc(slices.Clone(all), func(p *model.Partition) bool { return !assigned[p.Place] })
-}
-
-// addUncommitted adds a lag that counts from the start of the log, which the metrics of kafka_exporter leave out.
-func (s *snapshot) addUncommitted(u *model.Cursor) {
-	p := u.Partition
-	if offsets, ok := u.Lag(); ok && s.has(u.Group.Polled) && s.has(p.End.Seen) {
-		s.addAt(lagUncommitted, s.placeOf(u.Group, p, ""), float64(offsets))
-	}
-}
-
-// addReading adds the lag of a group in each partition of a topic. It leaves out a sum that would lack one of them.
-func (s *snapshot) addReading(r reading, all []*model.Partition, cursors []*model.Cursor) {
-	byPartition := map[*model.Partition]*model.Cursor{}
-	for _, u := range cursors {
-		byPartition[u.Partition] = u
-	}
-	var offsets, lags, unexamined float64
-	both, isWhole := labels("consumergroup", r.group.Name, "topic", r.topic), true
-	for _, p := range all {
-		l := s.placeOf(r.group, p, "")
-		u, offset := byPartition[p], -1.0
-		if u != nil {
-			offset = float64(u.StoredOffset())
-		}
-		s.addAt(committed, l, offset)
-		offsets += offset
-		switch {
-		case u == nil:
-			s.addAt(lag, l, -1)
-		case s.has(p.End.Seen):
-			total, unknown := s.addLag(l, u)
-			lags, unexamined = lags+total, unexamined+unknown
-		default:
-			isWhole = false
-		}
-	}
-	s.add(committedSum, both, offsets)
-	if isWhole {
-		s.add(lagSum, both, lags)
-		s.add(lagUnexamined, both, unexamined)
-	}
-}
-
-// addLag adds the lag in a partition, and returns it with its unexamined part.
-func (s *snapshot) addLag(l place, u *model.Cursor) (total, unexamined float64) {
-	offsets, _ := u.Lag()
-	offsets -= u.Excess()
-	waiting := u.Stored().Waiting
-	records, unknown := waiting.Most, waiting.Spread()
-	s.addAt(lag, l, float64(offsets))
-	s.addAt(lagRecords, l, float64(records))
-	if wait := u.Wait(u.Committed.At); wait.IsExamined() {
-		s.addAt(lagSeconds, s.placeOf(u.Group, u.Partition, wait.Method), wait.Round(time.Millisecond).Seconds())
-	}
-	if left, ok := u.Expiry(s.ended); ok {
-		s.addAt(retention, l, left.Round(time.Second).Seconds())
-	}
-	return float64(offsets), float64(unknown)
 }

@@ -105,6 +105,8 @@ type Partition struct {
 type LagSum struct {
 	Records *int64   `json:"lag"`
 	Seconds *float64 `json:"lagSeconds"` // the time lag
+	// IsEstimate reports that the time lag is not from the first unread record of each partition.
+	IsEstimate bool `json:"lagSecondsEstimated,omitempty"`
 	// Partial reports that Records lacks partitions, and FromStart that it counts some from the start of their logs.
 	Partial   bool          `json:"lagPartial,omitempty"`
 	FromStart bool          `json:"lagFromStart,omitempty"`
@@ -182,8 +184,11 @@ type Progress struct {
 	History []Point        `json:"-"`
 	Backlog report.Backlog `json:"-"`
 	// Owner is the member that reads it. Traffic can show that without an assignment. Its ID is "" if it is unknown.
-	Owner Member `json:"-"`
+	Owner Owner `json:"-"`
 }
+
+// Owner has the names of a Member.
+type Owner struct{ ID, Client, Host string }
 
 // Offsets are those between which a record lies, including both.
 type Offsets struct {

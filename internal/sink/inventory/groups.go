@@ -66,6 +66,7 @@ func (c *Cluster) addGroups(m *model.Cluster, views []report.Group) {
 	slices.SortFunc(views, func(a, b report.Group) int { return cmp.Compare(a.Name, b.Name) })
 	for i := range views {
 		c.addGroup(m, &views[i])
+		views[i] = report.Group{} // otherwise all partitions would be in memory twice
 	}
 }
 
@@ -74,7 +75,7 @@ func (c *Cluster) addGroup(m *model.Cluster, view *report.Group) {
 	of, lags := cmp.Or(m.Group(view.Name), &model.Group{}), partitionsOf(*view)
 	g := &Group{
 		Name: view.Name, Protocol: view.Protocol, State: view.State, Assignor: of.Assignor.V, OldSince: view.OldSince,
-		LagSum: lagOf(lags...), Topics: []string{}, Partitions: []Progress{}, Flows: FlowsOf(view), Rebalances: view.Rebalances,
+		LagSum: lagOf(lags...), Topics: []string{}, Partitions: make([]Progress, 0, len(lags)), Flows: FlowsOf(view), Rebalances: view.Rebalances,
 	}
 	g.History = lists.Each(view.Recent, func(p report.LagPoint) Point { return Point{p.At, p.Records} })
 	g.Events = view.Events
@@ -96,8 +97,15 @@ func (c *Cluster) addGroup(m *model.Cluster, view *report.Group) {
 			byTopic[subscribed] = nil
 		}
 	}
-	for _, l := range lags {
-		g.Partitions, byTopic[l.Topic] = append(g.Partitions, progressOf(l, owners[l.Place])), append(byTopic[l.Topic], l)
+	for _, member := range members {
+		byMember[member.ID] = make([]report.Lag, 0, len(member.Assigned.V))
+	}
+	first := 0 // of the partitions of a topic
+	for i, l := range lags {
+		if l.Topic != lags[first].Topic {
+			first = i
+		}
+		g.Partitions, byTopic[l.Topic] = append(g.Partitions, progressOf(l, owners[l.Place])), lags[first:i+1]
 		for _, id := range owners[l.Place] {
 			byMember[id] = append(byMember[id], l)
 		}
@@ -145,7 +153,7 @@ func progressOf(l report.Lag, owners []string) Progress {
 	}
 	l.Wait = l.WholeWait()
 	p := Progress{Topic: l.Topic, Partition: l.Index, Committed: known(l.Committed), End: known(l.End), LagSum: lagOf(l), Members: owners}
-	p.Status, p.Backlog, p.Owner = l.Status, l.Backlog, Member{ID: l.OwnerID, Client: l.Owner, Host: l.OwnerHost}
+	p.Status, p.Backlog, p.Owner = l.Status, l.Backlog, Owner{ID: l.OwnerID, Client: l.Owner, Host: l.OwnerHost}
 	p.History = lists.Each(l.History, func(s model.Sample) Point { return Point{s.At, s.Lag()} })
 	if offset, ok := l.Position.Record(); ok && l.Records > 0 {
 		p.Next = &offset

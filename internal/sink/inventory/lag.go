@@ -5,11 +5,11 @@ import (
 	"slices"
 	"time"
 
+	"github.com/kscope/kscope/internal/base/lists"
 	"github.com/kscope/kscope/internal/diagnosis/flow"
 	"github.com/kscope/kscope/internal/diagnosis/model"
 	"github.com/kscope/kscope/internal/diagnosis/report"
 	"github.com/kscope/kscope/internal/diagnosis/signs"
-	"github.com/kscope/kscope/internal/traffic"
 )
 
 // certaintyOf returns the method and the certainty that a wait in some partitions has, without its length.
@@ -18,7 +18,7 @@ func certaintyOf(g report.Group) (w model.TimeLag) {
 	isSurvey := slices.ContainsFunc(g.Partitions, func(l report.Lag) bool { return l.Wait.Method != "" }) // traffic examines none
 	for _, l := range g.Partitions {
 		w.AtLeast = w.AtLeast || l.Wait.AtLeast || isSurvey && !l.Wait.IsExamined()
-		if w.Method != traffic.Searched {
+		if !w.Method.IsRough() {
 			w.Method = cmp.Or(l.Wait.Method, w.Method)
 		}
 	}
@@ -42,6 +42,7 @@ func (l LagSum) judged(f *report.TopicState, all []report.Lag) LagSum {
 	wait := certaintyOf(groupOf(all))
 	wait.Duration, wait.AtLeast = f.Wait, wait.AtLeast || f.AtLeast
 	l.Wait, l.WaitText, l.Seconds = wait.Duration, signs.WaitText(wait), secondsOf(wait)
+	l.IsEstimate = wait.Method.IsRough()
 	return l
 }
 
@@ -60,18 +61,23 @@ func hasUnknownLag(g report.Group) bool {
 
 // partitionsOf returns all partitions of a group in their order.
 func partitionsOf(g report.Group) []report.Lag {
+	if len(g.Unknown) == 0 {
+		return g.Partitions
+	}
 	all := slices.Concat(g.Partitions, g.Unknown)
 	slices.SortStableFunc(all, func(x, y report.Lag) int { return cmp.Or(cmp.Compare(x.Topic, y.Topic), cmp.Compare(x.Index, y.Index)) })
 	return all
 }
 
+// groupOf returns a group with some partitions, which it shares with its argument if all their lags are known.
 func groupOf(all []report.Lag) (g report.Group) {
-	for _, l := range all {
-		if l.Records < 0 {
-			g.Unknown = append(g.Unknown, l)
-		} else {
-			g.Partitions, g.Lag = append(g.Partitions, l), g.Lag+l.Records
-		}
+	isKnown := func(l report.Lag) bool { return l.Records >= 0 }
+	g.Partitions = all
+	if slices.ContainsFunc(all, func(l report.Lag) bool { return !isKnown(l) }) {
+		g.Partitions, g.Unknown = lists.Split(all, isKnown)
+	}
+	for i := range g.Partitions {
+		g.Lag += g.Partitions[i].Records
 	}
 	return g
 }
@@ -79,7 +85,7 @@ func groupOf(all []report.Lag) (g report.Group) {
 // lagOf adds up some partitions.
 func lagOf(all ...report.Lag) LagSum {
 	g := groupOf(all)
-	if g.Partitions == nil {
+	if len(g.Partitions) == 0 {
 		return LagSum{}
 	}
 	wait := certaintyOf(g)
@@ -91,7 +97,7 @@ func lagOf(all ...report.Lag) LagSum {
 	sum := LagSum{
 		Records: new(g.Lag), Partial: hasUnknownLag(g), Wait: wait.Duration, WaitText: signs.WaitText(wait), Seconds: secondsOf(wait),
 		FromStart: slices.ContainsFunc(g.Partitions, func(l report.Lag) bool { return l.FromStart && l.Records > 0 }),
-		BeyondEnd: slices.ContainsFunc(g.Partitions, isBeyondEnd),
+		BeyondEnd: slices.ContainsFunc(g.Partitions, isBeyondEnd), IsEstimate: wait.Method.IsRough(),
 	}
 	for _, worse := range []string{"shrinking", "growing", "stalled"} {
 		if slices.ContainsFunc(g.Partitions, func(l report.Lag) bool { return l.Trend == worse }) {

@@ -23,6 +23,7 @@ func topicsOf(m *model.Cluster, s *traffic.Survey, began time.Time) []*Topic {
 		if known := m.Topic(t.Name); known != nil {
 			t.Settings = settingsOf(known.Settings)
 		}
+		t.Partitions = make([]Partition, 0, len(same))
 		for _, p := range same {
 			t.Partitions, t.Replicas = append(t.Partitions, partitionOf(m, p, began)), min(t.Replicas, len(p.Replicas.V))
 		}

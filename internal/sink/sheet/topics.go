@@ -28,7 +28,7 @@ func ofTopics(c *inventory.Cluster, name string) *Sheet {
 	s.Title, s.Problems, s.Records = "Topic "+name, t.Problems, Ref{Record, name}
 	s.Facts = []Fact{
 		{"Partitions", count(len(t.Partitions))}, {"Replicas", count(t.Replicas)}, {"Records", number(t.Records).to(s.Records)},
-		{"Size", size(t.Bytes)}, {"Records/s", rate(t)}, {"Newest record", newest(t)},
+		{sizeLabel(t), size(t.Bytes)}, {"Records/s", rate(t)}, {"Newest record", newest(t)},
 		{"Retention", retention(t.Settings)}, {"Problem", health(t.Partitions)},
 	}
 	if strings.Contains(retention(t.Settings).Text, "compact") {
@@ -158,4 +158,13 @@ func (s *Sheet) readers(c *inventory.Cluster, of *inventory.Topic) *Table {
 	t := s.groups(inventory.WorstFirst(all)).without("History", "Topics")
 	t.Empty = "No group is known to read it."
 	return t
+}
+
+// sizeLabel names the size of a topic. Brokers only report that of its local segments.
+func sizeLabel(t *inventory.Topic) string {
+	isTiered := func(s inventory.Setting) bool { return s.Name == "remote.storage.enable" && s.Value == "true" }
+	if slices.ContainsFunc(t.Settings, isTiered) {
+		return "Local size"
+	}
+	return "Size"
 }

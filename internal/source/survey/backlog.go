@@ -6,6 +6,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/kscope/kscope/internal/base/lists"
 	"github.com/kscope/kscope/internal/diagnosis/flow"
 	"github.com/kscope/kscope/internal/traffic"
 )
@@ -44,6 +45,7 @@ type backlog struct {
 	sampled   bool
 	sampledTo int64 // the end of the log at the time of the Sample
 	search    search
+	estimate  estimate // it counts until the first record is found
 	segment   segment
 	unread    unread // it outlasts the deletion of the first record
 }
@@ -88,7 +90,7 @@ func (b *backlog) advance(offset int64) {
 		return
 	}
 	if b.Read = offset; b.Method != traffic.Fetched {
-		b.search = search{}
+		b.search, b.estimate = search{}, estimate{}
 		b.found("", -1, 0)
 	}
 }
@@ -128,7 +130,11 @@ func (s *survey) noteCommit(group string, at position) {
 // notePosition notes that a group is at a position.
 func (s *survey) notePosition(at position, group string, hasMembers bool) {
 	b := s.backlogs[at]
+	isNamed := slices.Contains(s.Groups, group) || slices.Contains(s.complaints(), group)
 	if b == nil {
+		if !isNamed && s.isRecent(at) {
+			return
+		}
 		if _, hasLog := s.starts[at.partition]; !hasLog {
 			return
 		}
@@ -138,7 +144,6 @@ func (s *survey) notePosition(at position, group string, hasMembers bool) {
 	if b.pass != s.pass {
 		b.active, b.named, b.pass = false, false, s.pass
 	}
-	isNamed := slices.Contains(s.Groups, group) || slices.Contains(s.complaints(), group)
 	if hasMembers || isNamed || !b.active && !b.named {
 		b.group = group
 	}
@@ -173,7 +178,13 @@ func (s *survey) noteUncommitted() {
 
 // positions implements traffic.Round.Positions.
 func (s *survey) positions(yield func(traffic.Position) bool) {
-	for at := range s.backlogs {
+	all := lists.Set(slices.Collect(maps.Keys(s.backlogs)))
+	for _, c := range s.recall.groups {
+		for _, at := range lists.Where(c.positions, s.isRecent) {
+			all[at] = true
+		}
+	}
+	for at := range all {
 		if !yield(traffic.Position{Topic: at.topic, Partition: at.index, Offset: at.offset}) {
 			return
 		}
@@ -182,8 +193,12 @@ func (s *survey) positions(yield func(traffic.Position) bool) {
 
 // backlogAt implements traffic.Round.Backlog.
 func (s *survey) backlogAt(topic string, index int32, offset int64) *traffic.Backlog {
-	b := s.backlogs[position{partition{topic, index}, offset}]
-	if b == nil || b.isNew() {
+	at := position{partition{topic, index}, offset}
+	b := s.backlogs[at]
+	if b == nil {
+		return s.recentBacklog(at)
+	}
+	if b.isNew() {
 		return nil
 	}
 	v, limits := b.Backlog, s.retention[topic]
@@ -192,6 +207,9 @@ func (s *survey) backlogAt(topic string, index int32, offset int64) *traffic.Bac
 	}
 	v.Method, v.Retention = cmp.Or(v.Method, traffic.Fetched), limits.age
 	v.IsUndated = b.first < 0 && b.Read < b.log.end
+	if v.IsUndated && b.estimate.isKnown {
+		b.estimate.applyTo(&v)
+	}
 	if b.Method == traffic.Fetched {
 		v.First = max(b.first, 0)
 	}
@@ -231,12 +249,11 @@ func (s *survey) renewBacklogs() (all []*errand) {
 		if b.Sample != nil && b.sampledTo < min(b.first+sampleLeast, log.end) { // it lacks the records after the first one
 			b.sampled = false
 		}
-		b.hasStayed = b.first >= 0
+		b.hasStayed, b.estimate = b.first >= 0, estimate{}
 		mayBlock := b.hasStayed && !b.sampled && s.rankOf(b) <= attended
 		if mayBlock || b.lacksRecord() || b.needsDate(s.retention[at.topic], now) {
 			all = append(all, newErrand(at.partition, b))
 		}
 	}
-	slices.SortFunc(all, func(a, b *errand) int { return cmp.Or(a.compare(b.partition), cmp.Compare(a.Offset, b.Offset)) })
 	return all
 }

@@ -18,6 +18,9 @@ const (
 	waveBytes = 8 << 20
 )
 
+// spareLookups is the number of partitions that get a lookup or a history although nothing is suspicious there.
+const spareLookups = 5000
+
 // bytesForOthers returns the bytes for the logs without suspicious groups, if they have some readers with members.
 func bytesForOthers(attended int) int64 {
 	return min(max(otherBytes, int64(attended)*memberBytes), mostOtherBytes)

@@ -114,8 +114,8 @@ func (s *survey) skewOfCommits(ends map[partition]int64) (skew time.Duration) {
 	byLeader := lists.GroupBy(slices.SortedFunc(maps.Keys(ends), partition.compare), s.leaderOf)
 	for range commitWaits {
 		requests := lists.Each(byLeader, func(all []partition) *request {
-			topics := topicsOf(all, func(p partition) (partition, object) {
-				return p, object{"partition": p.index, "fetchOffset": ends[p], "partitionMaxBytes": 1}
+			topics := topicsOf(all, fetchKeys, func(p partition, values []int64) (string, []int64) {
+				return p.topic, append(values, int64(p.index), ends[p], 1)
 			})
 			fields := object{"replicaId": -1, "maxWaitMs": commitWait.Milliseconds(), "minBytes": 1, "maxBytes": 1, "topics": topics}
 			return &request{node: s.leaderOf(all[0]), api: "Fetch", fields: fields, isDispensable: true}

@@ -36,6 +36,8 @@ type partition struct {
 	times             []int64 // of each offset, if they are not a second apart
 	refusesTimes      bool    // in ListOffsets
 	adding            []any   // replicas
+	local             int64   // the first offset that is not only in remote storage
+	lookups, remote   int     // those by time; the requests for remote offsets
 }
 
 type group struct {
@@ -295,10 +297,17 @@ func (c *cluster) listOffsets(r *mock.Request) object {
 				return object{"partitionIndex": index, "errorCode": "NOT_LEADER_OR_FOLLOWER"}
 			} else if v.Get("Timestamp").Int() == -2 {
 				offset = p.start
+			} else if v.Get("Timestamp").Int() == -4 {
+				offset = max(p.start, p.local)
 			} else if p.refusesTimes && v.Get("Timestamp").Int() >= 0 {
 				return object{"partitionIndex": index, "errorCode": "KAFKA_STORAGE_ERROR"}
 			} else if at := v.Get("Timestamp").Int(); at >= 0 {
-				return p.firstFrom(index, at)
+				found := p.firstFrom(index, at)
+				p.lookups++
+				if first, ok := found["offset"].(int64); ok {
+					p.open(first)
+				}
+				return found
 			}
 			return object{"partitionIndex": index, "offset": offset}
 		})}

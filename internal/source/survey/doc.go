@@ -33,6 +33,15 @@
 // waited for hours. The highest lag of such a group in each topic is read whatever its batches cost. Other backlogs share small
 // budgets, and get their timestamps from a search with ListOffsets beyond them.
 //
+// # Large clusters
+//
+// Above a few hundred new backlogs, a healthy one costs no request. The ends of its log in the last rounds show that its
+// records are new, and the sinks estimate their wait from these. Only the first rounds need one lookup by time for that. Of the
+// backlogs that have waited, those whose arrival the rounds have seen are only searched if they lead; see horizon.go. The history
+// of healthy groups, and lookups without any suspicion, end at spareLookups partitions.
+//
+// In a tiered topic, a group that reads local segments causes no request for remote ones; see tiers.go.
+//
 // # Guarantees
 //
 // Each request is decoded again before it is sent, and is refused unless the catalog lists it as

@@ -52,6 +52,7 @@ func (s *survey) mayReadJournals() bool {
 // readRecent prepares the recent history of the groups that are suspicious or new.
 func (s *survey) readRecent(ctx context.Context, b *budget) {
 	suspects, others := s.dueGroups()
+	others = s.withoutPrompt(others)
 	if !s.recall.isRead && s.FetchLimit == 0 {
 		for _, c := range s.recall.groups {
 			c.isIncomplete = c.isEmpty // the rounds show the others

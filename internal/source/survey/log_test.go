@@ -89,6 +89,7 @@ func (c *cluster) fetch(r *mock.Request, code any) object {
 		return object{"topic": name, "partitions": list(t.Get("Partitions"), func(v tape.Value) object {
 			index, limit := v.Get("Partition").Int(), min(int(v.Get("PartitionMaxBytes").Int()), max(left, 0))
 			p := c.topics[name][index]
+			p.open(v.Get("FetchOffset").Int())
 			data, aborts := []byte{}, []any{}
 			from := sort.Search(len(p.log), func(i int) bool { return p.log[i].last >= v.Get("FetchOffset").Int() })
 			for _, b := range p.log[from:] {
@@ -110,6 +111,13 @@ func (c *cluster) fetch(r *mock.Request, code any) object {
 			return object{"partitionIndex": index, "errorCode": code, "records": data, "abortedTransactions": aborts}
 		})}
 	})}
+}
+
+// open notes that a request needs the segment with an offset.
+func (p *partition) open(offset int64) {
+	if offset < p.local {
+		p.remote++
+	}
 }
 
 // firstFrom returns the response of ListOffsets for a time.

@@ -62,6 +62,11 @@ func newErrand(p partition, b *backlog) *errand {
 	return &errand{backlog: b, partition: p, size: firstBytes, before: sampleLeast}
 }
 
+// compareTo orders errands by their positions.
+func (e *errand) compareTo(other *errand) int {
+	return cmp.Or(e.compare(other.partition), cmp.Compare(e.Offset, other.Offset))
+}
+
 func (s *survey) newLook(whole *budget, all []*errand) *look {
 	return &look{survey: s, errands: all, whole: whole, further: s.partOf(whole, furtherBytes), remainder: s.partOf(whole, remainderBytes)}
 }
@@ -89,6 +94,9 @@ func (s *survey) leastAge(b *backlog) time.Duration {
 	if b.first < 0 && b.search.high > 0 {
 		return s.now().Sub(time.UnixMilli(b.search.high))
 	}
+	if b.first < 0 && b.estimate.seen > 0 {
+		return s.now().Sub(time.UnixMilli(b.estimate.seen))
+	}
 	return 0
 }
 
@@ -109,6 +117,9 @@ func (s *survey) leadingBacklogs() map[reading]*backlog {
 
 // order sorts the errands. Among those that do not lead, small backlogs are first: they cost little, and can be mere markers.
 func (l *look) order() {
+	if len(l.errands) == 0 {
+		return
+	}
 	leading := l.leadingBacklogs()
 	l.dormant = 0
 	for _, e := range l.errands {
@@ -144,9 +155,13 @@ func (l *look) step(ctx context.Context) bool {
 		isRead[j.errand] = true
 	}
 	searched := lists.Where(l.errands, func(e *errand) bool {
-		needsRank := l.pass == 0 && !l.hasRound // a batch can be too large to give it one
-		willBeRead := isRead[e] || e.isDeferred && e.active && l.pass == 0
-		return e.first < 0 && e.Read < e.log.end && !e.isUnknown && (needsRank || !willBeRead)
+		if e.first >= 0 || e.Read >= e.log.end || e.isUnknown || e.estimate.isKnown && !e.leads {
+			return false
+		}
+		isTiered := l.sparesTier(e.partition, e.Read)
+		needsRank := l.pass == 0 && !l.hasRound && !isTiered // a batch can be too large to give it one
+		willBeRead := isRead[e] || e.isDeferred && (e.active || isTiered) && l.pass == 0
+		return needsRank || !willBeRead
 	})
 	l.waves.Together(func() { l.read(pl, jobs) }, func() { l.searchFor(ctx, searched) })
 	l.pass++
@@ -188,7 +203,8 @@ func (l *look) searchFor(ctx context.Context, all []*errand) {
 	now, times := l.now().UnixMilli(), map[partition][]int64{}
 	for _, e := range all {
 		ages := []time.Duration{longPause, flow.Dormant}
-		if e.active || e.named {
+		e.search.staysNear = l.sparesTier(e.partition, e.Read)
+		if e.active || e.named || e.search.staysNear {
 			ages = ages[:1]
 		}
 		times[e.partition] = append(times[e.partition], e.search.times(e.Read, now, l.knowsPeaks(e.log.leader), ages...)...)

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/kscope/kscope/internal/base/lists"
+	"github.com/kscope/kscope/internal/protocol/body"
 	"github.com/kscope/kscope/internal/traffic"
 	"github.com/kscope/kscope/tape"
 )
@@ -14,6 +15,12 @@ const earliest, latest = -2, -1
 
 // ListOffsets returns the record with the highest timestamp for this time, from this version on.
 const maxTimestamp, maxTimestampVersion = -3, 7
+
+// The fields of a partition in ListOffsets and in Fetch.
+var (
+	lookupKeys = []string{"partitionIndex", "timestamp"}
+	fetchKeys  = []string{"partition", "fetchOffset", "partitionMaxBytes"}
+)
 
 // leaderOf returns the leader of a partition, or nil.
 func (s *survey) leaderOf(p partition) *node {
@@ -58,8 +65,8 @@ func (s *survey) lookUpOr(times map[partition][]int64, failed func(partition, ob
 	}
 	requests := make([]*request, len(turns))
 	for i, t := range turns {
-		topics := topicsOf(t.named, func(p partition) (partition, object) {
-			return p, object{"partitionIndex": p.index, "timestamp": times[p][t.index]}
+		topics := topicsOf(t.named, lookupKeys, func(p partition, values []int64) (string, []int64) {
+			return p.topic, append(values, int64(p.index), times[p][t.index])
 		})
 		fields := object{"replicaId": -1, "topics": topics, "timeoutMs": 5000}
 		requests[i] = &request{node: t.node, api: "ListOffsets", fields: fields, readsDisk: true}
@@ -92,19 +99,23 @@ func (s *survey) lookUpAll(all []partition, times ...int64) map[partition][]traf
 	return s.lookUp(each)
 }
 
-// topicsOf returns the topics of a request with an entry for each item. The first item stays first.
-func topicsOf[T any](items []T, entry func(T) (partition, object)) (topics []any) {
-	byName := map[string]object{}
+// topicsOf returns the topics of a request with an entry for each item. A function returns the topic of an item, and appends its
+// values for some keys. The first item stays first.
+func topicsOf[T any](items []T, keys []string, entry func(T, []int64) (string, []int64)) []any {
+	var names []string
+	var row []int64
+	values := map[string][]int64{}
 	for _, item := range items {
-		p, fields := entry(item)
-		t := byName[p.topic]
-		if t == nil {
-			t = object{"name": p.topic, "topic": p.topic, "partitions": []any{}}
-			byName[p.topic], topics = t, append(topics, t)
+		var name string
+		name, row = entry(item, row[:0])
+		if values[name] == nil {
+			names = append(names, name)
 		}
-		t["partitions"] = append(t["partitions"].([]any), fields)
+		values[name] = append(values[name], row...)
 	}
-	return topics
+	return lists.Each(names, func(name string) any {
+		return object{"name": name, "topic": name, "partitions": body.Table{Keys: keys, Values: values[name]}}
+	})
 }
 
 // entriesOf returns the partitions in the topics of a response.

@@ -53,6 +53,7 @@ func (s *survey) chooseTails(samples map[string]*tail.Sample, all map[string]int
 // tailOf returns the piece with the newest records of a partition that have not been read.
 func (s *survey) tailOf(p partition) *piece {
 	log, g := s.extents[p], s.grains[p.topic]
+	log.start = s.localStart(p)
 	x := &piece{partition: p, from: max(log.end-tail.Most, log.start), size: tailBytes}
 	if g.batch > tailBytes {
 		x.from, x.size = max(log.end-1, log.start), g.sizeFor(0, 0)

@@ -82,6 +82,16 @@ func (n *node) close() {
 	}
 }
 
+// releaseTapes frees the tapes of a large cluster, whose sinks need the memory at the end of a round.
+func (s *survey) releaseTapes() {
+	if !s.isLarge {
+		return
+	}
+	for _, n := range append(s.allNodes(), s.bootstrap) {
+		clear(n.tapes[:])
+	}
+}
+
 // open connects to an address.
 func (s *survey) open(ctx context.Context, addr string) (*link, error) {
 	var handshake traffic.Handshake

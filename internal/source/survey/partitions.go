@@ -9,6 +9,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/kscope/kscope/internal/protocol/body"
 	"github.com/kscope/kscope/tape"
 )
 
@@ -99,15 +100,11 @@ func (s *survey) logEnds(ctx context.Context) (held map[*node]byTopic) {
 func (s *survey) listOffsets(ctx context.Context, n *node, list byTopic, timestamp int64, isolation int) map[partition]int64 {
 	var topics []any
 	count := 0
-	entries := map[int32]object{} // which topics share
 	for name, indexes := range list {
 		count += len(indexes)
-		partitions := make([]any, len(indexes))
-		for i, index := range indexes {
-			if entries[index] == nil {
-				entries[index] = object{"partitionIndex": index, "timestamp": timestamp}
-			}
-			partitions[i] = entries[index]
+		partitions := body.Table{Keys: lookupKeys, Values: make([]int64, 0, len(lookupKeys)*len(indexes))}
+		for _, index := range indexes {
+			partitions.Values = append(partitions.Values, int64(index), timestamp)
 		}
 		topics = append(topics, object{"name": name, "partitions": partitions})
 	}
@@ -180,6 +177,7 @@ type retention struct {
 	bytes    int64
 	compacts bool
 
+	tiering      tiering
 	onlyCompacts bool
 	isCurrent    bool // otherwise it only stands in until a broker responds again
 }
@@ -199,6 +197,7 @@ func retentionIn(configs tape.Value) retention {
 	if bytes, err := strconv.ParseInt(values["retention.bytes"], 10, 64); err == nil && bytes >= 0 {
 		r.bytes = max(bytes, 1)
 	}
+	r.tiering = tieringIn(values, r)
 	return r
 }
 

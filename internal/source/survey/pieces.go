@@ -80,8 +80,8 @@ func (s *survey) fetch(pl *plan) {
 	var parcels []*parcel
 	for _, led := range lists.GroupBy(pl.pieces, func(p *piece) *node { return s.leaderOf(p.partition) }) {
 		for _, c := range pack(led) {
-			topics := topicsOf(c.pieces, func(p *piece) (partition, object) {
-				return p.partition, object{"partition": p.index, "fetchOffset": p.from, "partitionMaxBytes": p.size}
+			topics := topicsOf(c.pieces, fetchKeys, func(p *piece, values []int64) (string, []int64) {
+				return p.topic, append(values, int64(p.index), p.from, p.size)
 			})
 			fields := object{"replicaId": -1, "maxBytes": c.bytes, "isolationLevel": c.pieces[0].isolation, "topics": topics}
 			requests = append(requests, &request{node: s.leaderOf(led[0].partition), api: "Fetch", fields: fields, readsDisk: true})

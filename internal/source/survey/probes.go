@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/kscope/kscope/internal/base/lists"
+	"github.com/kscope/kscope/internal/diagnosis/flow"
 	"github.com/kscope/kscope/internal/traffic"
 )
 
@@ -114,6 +115,7 @@ func (q *inquiry) plan(suspects []string) map[partition]*prober {
 		h.Step = max(h.End().Sub(h.From)/time.Duration(steps), leastStep).Round(time.Second)
 	}
 	begins, committed := q.spansOfCommits()
+	remote := q.remotelyRead(suspects)
 	urgent := q.pauses(lists.Where(h.Groups, func(g *traffic.GroupHistory) bool { return h.Background && isIn(suspects, g.Name) }))
 	for _, p := range slices.SortedFunc(maps.Keys(pauses), partition.compare) {
 		x := &prober{LogHistory: &traffic.LogHistory{Topic: p.topic, Partition: p.index, Compacted: q.retention[p.topic].compacts}}
@@ -127,8 +129,28 @@ func (q *inquiry) plan(suspects []string) map[partition]*prober {
 			continue
 		}
 		x.planRecent(pauses[p], max(h.From.UnixMilli(), begins[p]), h)
+		if !remote[p] {
+			x.planned = slices.DeleteFunc(x.planned, func(at int64) bool { return !q.isLocalAt(p, at) })
+		}
 		if _, isUrgent := urgent[p]; !isUrgent {
 			x.planned = x.planned[:min(len(x.planned), max(evenProbes/len(pauses), leastProbes))]
+		}
+	}
+	return all
+}
+
+// remotelyRead returns the logs in which one of some groups needs remote segments itself, or has waited beyond the tolerance.
+func (q *inquiry) remotelyRead(suspects []string) map[partition]bool {
+	all := map[partition]bool{}
+	for _, name := range suspects {
+		c := q.recall.groups[name]
+		if c == nil {
+			continue
+		}
+		for _, at := range c.positions {
+			if at.offset < q.localStart(at.partition) || q.waitAt(at) >= flow.Default {
+				all[at.partition] = true
+			}
 		}
 	}
 	return all

@@ -40,6 +40,9 @@ func (l *look) nextJob(e *errand) (j job, ok bool) {
 		return j, false
 	case l.needsSample(e):
 		p.from = max(e.first-e.readBefore(g), e.log.start)
+		if l.sparesTier(e.partition, e.first) {
+			p.from = max(p.from, l.localStart(e.partition))
+		}
 		p.size = g.sizeFor(min(e.log.end, e.first+sampleMost)-p.from, sampleBytes+g.batch)
 		return job{p, e, (*look).takeSample}, true
 	case e.wantsRecords():
@@ -83,6 +86,7 @@ func (l *look) choose() (pl *plan, jobs []job) {
 		}
 		// Until a topic has shown the size of its batches, each request for it can bring a large one.
 		g, isUnranked := l.grains[e.topic], e.rank == deserted && e.first < 0 && e.search.stage == 0
+		isUnranked = isUnranked && !l.sparesTier(e.partition, e.Read) // a Fetch ranks it without remote storage
 		covers := func(p *piece) bool {
 			distance := float64(j.from-p.from) * g.perOffset
 			return -float64(g.batch) < distance && distance < float64(p.size)

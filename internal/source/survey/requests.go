@@ -99,6 +99,9 @@ func (s *survey) sendWave(ctx context.Context, wave []*request) {
 		}
 		s.sendWithinQuota(ctx, n, all)
 	})
+	if s.Responded != nil && slices.ContainsFunc(wave, func(r *request) bool { return r.why == nil }) {
+		s.Responded()
+	}
 }
 
 // mostThrottles is the number of attempts in a row in which a quota can hold back all requests.

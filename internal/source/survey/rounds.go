@@ -44,7 +44,14 @@ func (s *survey) gather(ctx context.Context, withTails, withHistory bool) {
 	if withHistory && !isAskedFor && s.mayReadJournals() && !s.lacksTopic(journal.Offsets) { // a few large batches could take all
 		past.bytes, whole.bytes = s.FetchLimit/2, s.FetchLimit-s.FetchLimit/2
 	}
-	l := s.newLook(whole, s.renewBacklogs())
+	errands := s.renewBacklogs()
+	s.waves.Together(func() { errands = s.screen(errands) }, func() {
+		if withTails || withHistory || !s.hasRound {
+			s.findLocalStarts()
+		}
+	})
+	slices.SortFunc(errands, (*errand).compareTo)
+	l := s.newLook(whole, errands)
 	l.begin(ctx)
 	s.waves.Together(func() { l.finish(ctx) }, func() {
 		if withHistory && !isAskedFor {
@@ -105,6 +112,7 @@ func (s *survey) lookClosely(ctx context.Context) {
 // poll sends the requests that all rounds have. Some further tasks run beside its first ones.
 func (s *survey) poll(ctx context.Context, further ...func()) {
 	s.relate()
+	s.advanceHorizons()
 	// In this order, a commit that is outside of its log cannot be the result of a race, and no lag is too low.
 	s.waves.Together(append(further, func() { s.logStarts(ctx) })...)
 	s.missingGroups(ctx)
@@ -112,6 +120,7 @@ func (s *survey) poll(ctx context.Context, further ...func()) {
 	s.narrow()
 	s.readQueues(ctx)
 	held := s.logEnds(ctx)
+	s.markHorizons()
 	s.placeQueues()
 	s.noteUncommitted()
 	s.forgetBacklogs()
@@ -129,6 +138,7 @@ func (s *survey) endRound(ctx context.Context) {
 // passRound passes the gaps and the evidence of a round to the feed.
 func (s *survey) passRound(ctx context.Context) {
 	s.hasRound = true
+	s.releaseTapes()
 	s.awaitSchemas(ctx)
 	s.progress.enter("")
 	if s.Watch {
@@ -164,6 +174,10 @@ func (s *survey) summarize() {
 	v.Unseen = slices.Concat(s.missingInventory(), s.unseenQuotas, s.unseenACLs, v.Unseen, s.tails.unseen(), s.related.unseen(), s.statuses.unseen)
 	if len(s.unsampled) > 0 {
 		v.Unseen = append(v.Unseen, "the unread records of "+words.Groups(s.unsampled)+" (they exceed --max-fetch)")
+	}
+	v.Prompt = s.promptGroups()
+	if n := len(v.Prompt); n > 0 && !s.Watch { // a watch sees enough of them itself
+		v.Unseen = append(v.Unseen, "the recent past of "+words.Count(n, "group")+" without a time lag (--group reads it)")
 	}
 	v.Unrecalled, v.MayBeTunnel = s.unrecalled(), s.mayBeTunnels()
 	v.Absent = lists.Where(s.tails.absent, s.lacksTopic)

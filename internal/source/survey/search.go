@@ -16,6 +16,8 @@ type search struct {
 	// below is an offset that has the timestamp low, and above the first one that is later than high.
 	below, above int64
 	stage        int
+	// staysNear reports that it must not ask for far earlier times than its result, because these are in remote storage.
+	staysNear bool
 }
 
 const (
@@ -30,13 +32,21 @@ const (
 // times returns those that the next stage asks for. The first one only ranks the backlog, and finds the ends of the range.
 func (x *search) times(target, now int64, knowsPeaks bool, ages ...time.Duration) (all []int64) {
 	if x.stage++; x.stage == 1 {
-		if all = append(all, 0); knowsPeaks {
+		if !x.staysNear {
+			all = append(all, 0)
+		}
+		if knowsPeaks {
 			all = append(all, maxTimestamp)
 		}
 		for _, age := range ages {
 			all = append(all, now-age.Milliseconds())
 		}
 		return all
+	}
+	if x.isSteppingBack() {
+		const growth = 3
+		step := float64(longPause.Milliseconds()) * math.Pow(growth, float64(x.stage-2))
+		return []int64{max(x.high-int64(step), 0)}
 	}
 	if x.high == 0 {
 		return []int64{x.low + 1, max(now, x.low) + clockSkew.Milliseconds()}
@@ -51,6 +61,9 @@ func (x *search) times(target, now int64, knowsPeaks bool, ages ...time.Duration
 	}
 	return slices.DeleteFunc(all, func(at int64) bool { return at <= x.low || at > x.high })
 }
+
+// isSteppingBack reports whether the search still looks for a time before its result.
+func (x *search) isSteppingBack() bool { return x.staysNear && x.low == 0 && x.high > 0 }
 
 // narrow takes a response for the log of the search.
 func (x *search) narrow(target, end int64, v traffic.Probe) {
@@ -80,6 +93,9 @@ func (x *search) narrow(target, end int64, v traffic.Probe) {
 
 // isDone reports whether low is the result, with a precision. The oldest format has no timestamps.
 func (x *search) isDone(precision int64) bool {
-	const mostStages = 16 // only a broker that contradicts itself needs them
+	const mostStages = 24 // only a broker that contradicts itself needs them
+	if x.isSteppingBack() {
+		return x.stage >= mostStages
+	}
 	return x.low <= 0 || x.high != 0 && x.high-x.low <= precision || x.stage >= mostStages
 }

@@ -72,6 +72,8 @@ type Source struct {
 	Until time.Time
 	// Progress is called with what takes long in the first and the last round, and with "" after that. It may be nil.
 	Progress func(string)
+	// Responded is called whenever brokers have responded, which shows that a long round goes on. It may be nil.
+	Responded func()
 	// Skewed is called in the first round if the local clock is behind that of the cluster, or ahead for a negative time. All
 	// times are then those of the cluster. It can change Since and Until, and may be nil.
 	Skewed func(time.Duration)
@@ -130,6 +132,7 @@ type survey struct {
 	topicIDs  map[string]string
 	retention map[string]retention // of the topics whose settings were asked for
 	backlogs  map[position]*backlog
+	horizons  map[partition]*horizon
 	known     map[string]knownGroup // the selected groups that are not known to be gone
 	moves     moves
 	tails     tails
@@ -167,6 +170,10 @@ type survey struct {
 	unreadable map[string]bool     // topics
 	configured map[string]bool     // the groups whose configs were returned since the last renewal
 	fetched    int64               // bytes
+
+	// isLarge reports that a round has had too many backlogs to read all. Recent positions then have none; see horizon.go.
+	isLarge     bool
+	localStarts map[partition]int64 // of tiered logs, when they were last asked for
 }
 
 // leader is a partition of a topic with its leader.
@@ -177,7 +184,7 @@ func (src *Source) newSurvey(ctx context.Context, feed *traffic.Feed) *survey {
 	s := &survey{Source: src, Topics: src.Topics, codec: src.Codec.Newest(), nodes: map[int32]*node{}, denied: map[string]obstacle{}}
 	s.session = reach.New(reach.Options{Codec: s.codec, Addrs: s.Addrs, Config: s.Config, MayConnect: s.MayConnect, Reload: s.Reload})
 	s.out, s.walker, s.grains = &outlet{feed: feed}, record.NewWalker(&s.codec.Records.Codecs), map[string]grain{}
-	s.newest = map[partition]newest{}
+	s.newest, s.horizons, s.localStarts = map[partition]newest{}, map[partition]*horizon{}, map[partition]int64{}
 	s.progress = progress{show: src.Progress, stage: "asking for brokers, topics and groups", began: time.Now()}
 	s.retention, s.backlogs, s.unreadable = map[string]retention{}, map[position]*backlog{}, map[string]bool{}
 	s.former, s.recall.groups, s.recall.kept = map[int32]*node{}, map[string]*conduct{}, map[partition]*stretch{}

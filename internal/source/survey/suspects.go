@@ -33,6 +33,7 @@ type conduct struct {
 	wasSuspect bool // in one of these
 	// isIncomplete reports that a budget or a failure has left some of its recent history unread.
 	isIncomplete bool
+	isPrompt     bool // its history was left out, because it kept up
 	positions    []position
 	blocked      []position // those of the last round at which members have stood for long
 }
@@ -97,7 +98,7 @@ func (s *survey) essentialPast(name string) time.Duration {
 // hasUnreadSuspects reports whether a group has fallen behind whose history has only got the bytes of a healthy one.
 func (s *survey) hasUnreadSuspects() bool {
 	for _, c := range s.recall.groups {
-		if c.isIncomplete && !c.wasSuspect && c.isEmpty && s.isBehind(c) {
+		if c.isIncomplete && !c.wasSuspect && (c.isEmpty || c.isPrompt) && s.isBehind(c) {
 			return true
 		}
 	}
@@ -151,7 +152,7 @@ func (s *survey) dueGroups() (suspects, others []string) {
 		}
 		isBehind, isNew := s.isBehind(c), !c.wasDue || c.isIncomplete && !c.wasSuspect
 		if c.isUnsteady || isNew && (isBehind || slices.Contains(s.namedGroups(), name)) || isBehind && s.recall.repeatsSuspects {
-			suspects, c.wasSuspect = append(suspects, name), true
+			suspects, c.wasSuspect, c.isPrompt = append(suspects, name), true, false
 		} else if !c.wasDue {
 			others = append(others, name)
 		}
@@ -160,4 +161,29 @@ func (s *survey) dueGroups() (suspects, others []string) {
 	slices.Sort(suspects)
 	slices.Sort(others)
 	return suspects, others
+}
+
+// withoutPrompt returns some groups that are no suspects, without those that have members if these have many partitions. Each of
+// them is due when it falls behind.
+func (s *survey) withoutPrompt(names []string) []string {
+	attended, others := lists.Split(names, func(name string) bool { return s.active[name] })
+	if lists.Total(attended, func(name string) int { return len(s.recall.groups[name].positions) }) <= spareLookups {
+		return names
+	}
+	for _, name := range attended {
+		c := s.recall.groups[name]
+		c.isIncomplete, c.isPrompt = true, true
+	}
+	return others
+}
+
+// promptGroups implements traffic.Survey.Prompt.
+func (s *survey) promptGroups() (names []string) {
+	for name, c := range s.recall.groups {
+		if c.isPrompt {
+			names = append(names, name)
+		}
+	}
+	slices.Sort(names)
+	return names
 }

@@ -23,15 +23,20 @@ type tails struct {
 	unread []string                 // for Survey.Unread
 	isDue  bool
 	missed int // topics of interest without records in the last sample
+	// unpeaked is the number of partitions that the last sample has not asked for their highest timestamps.
+	unpeaked int
 }
 
 // unseen returns what the last sample lacks, for Survey.Unseen.
-func (t *tails) unseen() []string {
-	if t.missed == 0 {
-		return nil
+func (t *tails) unseen() (all []string) {
+	if t.missed > 0 {
+		all = append(all, "the keys and values of "+prose.CountOf(t.missed, "topic", "topics")+
+			" (the sample needs the permission Read, and is limited; --topic selects one)")
 	}
-	return []string{"the keys and values of " + prose.CountOf(t.missed, "topic", "topics") +
-		" (the sample needs the permission Read, and is limited; --topic selects one)"}
+	if t.unpeaked > 0 {
+		all = append(all, "timestamps from the future in "+prose.Count(t.unpeaked, "partition")+" (there are too many; --topic selects one)")
+	}
+	return all
 }
 
 // sampleTails describes the newest records of the topics that are most likely to explain a problem.
@@ -43,11 +48,12 @@ func (s *survey) sampleTails(whole *budget) {
 		}
 	}
 	var lately map[string]int64
-	s.waves.Together(func() { lately = s.latelyWritten(samples) }, func() { s.findPeaks(samples) })
+	var unpeaked int
+	s.waves.Together(func() { lately = s.latelyWritten(samples) }, func() { unpeaked = s.findPeaks(samples) })
 	wanted := s.interests(samples, lately)
 	s.readTails(samples, wanted, whole)
 	before := s.tails
-	s.tails = tails{ends: s.extents, found: []traffic.Tail{}, paces: map[string]traffic.Pace{}}
+	s.tails = tails{ends: s.extents, found: []traffic.Tail{}, paces: map[string]traffic.Pace{}, unpeaked: unpeaked}
 	s.tails.shapes = map[string]traffic.Shape{}
 	if !s.Watch {
 		s.tails.ends = before.ends
@@ -93,14 +99,30 @@ func (s *survey) latelyWritten(samples map[string]*tail.Sample) map[string]int64
 	if s.Lately == 0 {
 		return nil
 	}
-	logs := lists.Where(slices.Collect(maps.Keys(s.extents)), func(p partition) bool { return samples[p.topic] != nil })
+	since := s.now().Add(-s.Lately).UnixMilli()
+	logs := lists.Where(slices.Collect(maps.Keys(s.extents)), func(p partition) bool { return samples[p.topic] != nil && s.isLocalAt(p, since) })
+	if len(logs) > spareLookups { // the rounds stand in where they have seen records arrive
+		isQuiet := map[string]bool{}
+		for name, sample := range samples {
+			isQuiet[name] = growthOf(sample) == 0
+		}
+		logs = lists.Where(logs, func(p partition) bool { return isQuiet[p.topic] })
+	}
 	all := map[string]int64{}
-	for p, found := range s.lookUpAll(logs, s.now().Add(-s.Lately).UnixMilli()) {
+	for p, found := range s.lookUpAll(logs, since) {
 		if first := found[0]; first.Offset >= 0 {
 			all[p.topic] += max(s.extents[p].end-first.Offset, 0)
 		}
 	}
 	return all
+}
+
+// growthOf returns the number of offsets that the rounds have seen a topic get.
+func growthOf(sample *tail.Sample) (n int64) {
+	for _, grown := range sample.Grown {
+		n += grown.Len()
+	}
+	return n
 }
 
 // interest orders the topics for the sample. Those without any are left out.
@@ -112,8 +134,8 @@ type interest struct {
 func (s *survey) interests(samples map[string]*tail.Sample, lately map[string]int64) map[string]interest {
 	all := map[string]interest{}
 	for name, sample := range samples {
-		growth := lists.Total(slices.Collect(maps.Values(sample.Grown)), audit.Range.Len)
-		if growth = max(growth, lately[name]); growth > 0 || s.selected[name] {
+		growth := max(growthOf(sample), lately[name])
+		if growth > 0 || s.selected[name] {
 			all[name] = interest{growth: growth}
 		}
 	}
@@ -132,19 +154,28 @@ func (s *survey) interests(samples map[string]*tail.Sample, lately map[string]in
 }
 
 // findPeaks asks for the highest timestamps. A single record from the future keeps all later segments from expiring. Without a
-// response, the newest records stand in.
-func (s *survey) findPeaks(samples map[string]*tail.Sample) {
+// response, the newest records stand in. It returns the number of partitions that it has left out, because there are too many.
+func (s *survey) findPeaks(samples map[string]*tail.Sample) (omitted int) {
 	var all []partition
 	for p, log := range s.extents {
 		if sample := samples[p.topic]; sample != nil && sample.Retention > 0 && s.knowsPeaks(log.leader) {
 			all = append(all, p)
 		}
 	}
-	slices.SortFunc(all, partition.compare)
+	// Each topic gets one before any gets a second.
+	slices.SortFunc(all, func(a, b partition) int {
+		if a.index != b.index {
+			return cmp.Compare(a.index, b.index)
+		}
+		return cmp.Compare(a.topic, b.topic)
+	})
+	omitted = max(len(all)-max(spareLookups, len(samples)), 0)
+	all = all[:len(all)-omitted]
 	found := s.lookUpAll(all, maxTimestamp)
 	for _, p := range all {
 		if v := found[p]; v != nil {
 			samples[p.topic].Peak(p.index, v[0].Offset, v[0].Written)
 		}
 	}
+	return omitted
 }

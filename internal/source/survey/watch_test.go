@@ -80,7 +80,7 @@ func TestMetricsOfKafkaExporter(t *testing.T) {
 
 func TestOverdueRound(t *testing.T) {
 	c, v := newCluster(t, ""), service{Report: report.New(codec, "4.4")}
-	v.page = exporter.New(v.Report, -1)
+	v.page = exporter.New(v.Report, -time.Hour)
 	expect(t, v.series("kafka_|kscope_"), "kscope_round_success 0")
 	if err := c.runWith(c.source(), 1, nil, v.Report, v.page); err != nil {
 		t.Fatal(err)
