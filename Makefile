@@ -190,6 +190,7 @@ bench:
 	cd interop && go test -run '^$$' -bench . -benchtime 5x ./program
 	cd interop && go test -run '^$$' -bench . -benchtime 1x -timeout 30m ./topics
 	cd interop && go test -run '^$$' -bench . -benchtime 1x -timeout 60m ./oldtown
+	cd interop && go test -run '^$$' -bench . -benchtime 1x -timeout 30m ./large
 
 # The profile finds calls by their lines in a function, so it gains less as these change.
 # It leaves out the making of the input, and the care of a heap that all runs share.
