@@ -38,7 +38,7 @@ spec:
             httpGet: {path: /healthz, port: metrics}
           resources:
             requests: {cpu: 20m, memory: 64Mi}
-            limits: {memory: 512Mi}
+            limits: {memory: 512Mi} # for 100,000 partitions, double this and GOMEMLIMIT
           securityContext:
             runAsNonRoot: true
             runAsUser: 65532
