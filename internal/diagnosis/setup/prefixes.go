@@ -1,10 +1,10 @@
 package setup
 
 import (
-	"fmt"
 	"strings"
 
 	"github.com/kscope/kscope/internal/base/lazy"
+	"github.com/kscope/kscope/internal/base/lists"
 	"github.com/kscope/kscope/internal/diagnosis/finding"
 )
 
@@ -37,9 +37,9 @@ const mostPrefixes = 20
 // checkPrefix returns the finding about configs that Kafka ignores. Without its key store or its JAAS config, a listener
 // does not start, but another config or a JAAS file can supply these.
 func (n *node) checkPrefix(p misspeltPrefix) *draft {
-	n.doubts = append(n.doubts, fmt.Sprintf("it can need the configs that begin with %s", p.text))
-	d := n.report(finding.Warning, "listener-config", "Kafka ignores the configs that begin with %s", p.text)
-	d.cite(p.line, p.text+"…")
+	n.doubts = lists.AppendNew(n.doubts, "it can need the configs that Kafka ignores")
+	d := n.report(finding.Warning, "listener-config", "Kafka ignores the configs %s*", p.text)
+	d.cite(p.line, p.text+"*")
 	d.say("Kafka only reads this prefix in lower case. A listener that lacks its JAAS config or its key store does not start")
 	return d.advise("Begin these configs with %s instead", strings.ToLower(p.text))
 }
