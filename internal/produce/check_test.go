@@ -9,6 +9,7 @@ import (
 	"testing/synctest"
 	"time"
 
+	"github.com/kscope/kscope/internal/base/lists"
 	"github.com/kscope/kscope/internal/row/content"
 )
 
@@ -74,6 +75,20 @@ func TestFewKeysStayInTheirPartitions(t *testing.T) {
 	got := readAll("k0:w\nk1:w\nk2:w", InputOptions{Separator: ":", Target: filledBy(other, 2)}, partitionText)
 	if !strings.HasSuffix(got, want) || strings.Count(got, "too little evidence for --partitioner librdkafka") != 1 {
 		t.Errorf("got %q, want a note and %q", got, want)
+	}
+}
+
+func TestKeyOfATestStaysAmongThoseOfJava(t *testing.T) {
+	java, other := hashes()[0], hashes()[1]
+	stray := lists.Find([]string{"a", "b", "c", "d"}, func(key string) bool { return java.of([]byte(key), 6) != other.of([]byte(key), 6) })
+	want := fmt.Sprintf("%d|%d|", other.of([]byte(stray), 6), java.of([]byte("new"), 6))
+	for _, keys := range []int{1, 2, 4, 100} {
+		target := filledBy(java, keys)
+		target.Newest = append(target.Newest, content.Record{Topic: "t", Partition: other.of([]byte(stray), 6), Key: []byte(stray), Value: []byte("v")})
+		got := readAll(stray+":w\nnew:w", InputOptions{Separator: ":", Target: target}, partitionText)
+		if !strings.HasSuffix(got, want) {
+			t.Errorf("beside %d keys: got %q, want %q", keys, got, want)
+		}
 	}
 }
 

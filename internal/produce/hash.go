@@ -34,7 +34,7 @@ type hash struct {
 	of      func(key []byte, partitions int32) int32
 	// misfit describes the keys of the topic that contradict it, or is "".
 	misfit string
-	// kept has the partitions of a few keys that fit another hash, although chance can explain that.
+	// kept has the partitions of a few keys that only another hash explains, such as those of a test. They stay there.
 	kept map[string]int32
 }
 
@@ -60,20 +60,29 @@ func hashFor(t *Target) hash {
 		best, keys = bestOf(all, slices.Concat(t.Newest, t.More(furtherRecords)), t.Partitions)
 	}
 	// With two partitions, another hash agrees for half of the keys.
-	fits := best[0].misses(keys, t.Partitions)*4 <= len(keys)
-	if fits && (best[0].library == Java || !best[0].fitsByChance(keys, t.Partitions)) {
+	fits := func(h *hash) bool { return h.misses(keys, t.Partitions)*4 <= len(keys) }
+	if best[0].library != Java && fits(&best[0]) && !best[0].fitsByChance(keys, t.Partitions) {
 		return best[0]
 	}
-	java, others := all[0], all[0].misses(keys, t.Partitions)
-	java.misfit = fmt.Sprintf("%s of the topic %s in another partition than Java chooses", someOf(others, len(keys), "key"), verbFor(others))
-	if !fits {
-		java.misfit += ", and the hashes of librdkafka and sarama do not fit either"
+	java := all[0]
+	strays := java.missed(keys, t.Partitions)
+	tester := lists.Find(all[1:], func(h hash) bool {
+		return h.misses(strays, t.Partitions) == 0 && h.fitsByChance(strays, t.Partitions)
+	})
+	if tester.library != "" {
+		java.kept = map[string]int32{}
+		for _, r := range strays {
+			java.kept[string(r.Key)] = r.Partition
+		}
+	}
+	if fits(&java) {
 		return java
 	}
-	java.misfit += fmt.Sprintf("; that is too little evidence for --partitioner %s", best[0].library)
-	java.kept = map[string]int32{}
-	for _, r := range keys {
-		java.kept[string(r.Key)] = r.Partition
+	java.misfit = fmt.Sprintf("%s of the topic %s in another partition than Java chooses", someOf(len(strays), len(keys), "key"), verbFor(len(strays)))
+	if java.kept == nil {
+		java.misfit += ", and the hashes of librdkafka and sarama do not fit either"
+	} else {
+		java.misfit += fmt.Sprintf("; that is too little evidence for --partitioner %s", tester.library)
 	}
 	return java
 }
@@ -107,8 +116,13 @@ func bestOf(all []hash, newest []content.Record, partitions int) (best []hash, k
 	return lists.Where(all, func(h hash) bool { return h.misses(keys, partitions) == fewest }), keys
 }
 
+// missed returns the records that are in another partition than the hash chooses.
+func (h *hash) missed(keys []content.Record, partitions int) []content.Record {
+	return lists.Where(keys, func(r content.Record) bool { return h.of(r.Key, int32(partitions)) != r.Partition })
+}
+
 func (h *hash) misses(keys []content.Record, partitions int) int {
-	return len(lists.Where(keys, func(r content.Record) bool { return h.of(r.Key, int32(partitions)) != r.Partition }))
+	return len(h.missed(keys, partitions))
 }
 
 // partitionOf returns the partition of a key.
