@@ -6,6 +6,8 @@ import (
 	"fmt"
 	"strings"
 	"time"
+
+	"github.com/kscope/kscope/internal/base/lazy"
 )
 
 // Result is that of a comparison.
@@ -91,17 +93,22 @@ func (op operator) texts(a, b string) Result {
 		return result
 	case !isTime(a) && !isTime(b), op == "==" && (a == "" || b == ""):
 		return op.of(strings.Compare(a, b))
-	case beginsWithYear(a) && beginsWithYear(b):
-		// Such as 2026-03, or the key 2026-03-01/7. Beyond the date, the separators and zones can differ.
-		result = op.of(strings.Compare(a, b))
-		result.IsSound = min(len(a), len(b)) <= len(time.DateOnly)
+	case isPartOfDate(a), isPartOfDate(b), extendsDate(a, b), extendsDate(b, a):
+		return op.of(strings.Compare(a, b))
 	}
 	return result
 }
 
-func beginsWithYear(text string) bool {
-	year, _, _ := strings.Cut(text, "-")
-	return len(year) == len("2006") && strings.Trim(year, "0123456789") == ""
+// partOfDate matches a year or a month, which is in order with the times that begin with a date.
+var partOfDate = lazy.Compile(`^\d{4}(-(0[1-9]|1[0-2]))?$`)
+
+func isPartOfDate(text string) bool { return partOfDate().MatchString(text) }
+
+// extendsDate reports whether a text begins with a date, as the key 2026-03-01/7 does, and another one is only a date.
+// Beyond that, the separators and zones can differ.
+func extendsDate(text, date string) bool {
+	const length = len(time.DateOnly)
+	return len(date) == length && len(text) > length && isTime(date) && isTime(text[:length])
 }
 
 // others compares values that are not both texts, numbers, times or durations. They can be equal by their JSON.

@@ -130,6 +130,11 @@ func (m meant) compare(op string, operand any) Result {
 	if result := Values(op, m.reading, operand); result.IsSound {
 		return result
 	}
+	isDecimal := m.meaning.Kind == walk.Decimal || m.meaning.Kind == walk.Unscaled
+	if isDecimal { // its digits have no order as a text
+		isPasted := op == "==" && Text(m.shown) == Text(operand)
+		return Result{isPasted, isPasted}
+	}
 	result := Values(op, m.shown, operand)
 	if m.meaning.Kind == walk.Enum {
 		result.IsSound = op != "==" && result.IsSound || numberOfSymbol(m.meaning.Symbols, Text(operand)) != nil
