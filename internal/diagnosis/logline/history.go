@@ -111,9 +111,6 @@ func (h *history) noteSetting(text []byte) {
 	} else if hasPrefix(text, "group.id = ") && !bytes.HasSuffix(text, []byte(" null")) {
 		h.group.note(text, " = ", WithoutSecrets)
 	} else if list, ok := bytes.CutPrefix(text, []byte("bootstrap.servers = ")); ok {
-		for server := range bytes.SplitSeq(list, []byte(",")) {
-			h.brokerAddrs.add(addressOf(server))
-		}
 		addr := addressOf(list)
 		if h.hasServers && addr != h.server || containsAny(list, ",") {
 			addr = ""

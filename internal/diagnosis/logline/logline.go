@@ -224,6 +224,7 @@ func (l *Log) addPart(line []byte, lvl level, continues bool) {
 	line = withSingleSpaces(line)
 	text := bytes.TrimSpace(line)
 	l.history.noteServices(text)
+	l.history.brokerAddrs.addServers(text)
 	isDumped := len(text) > 0 && line[0] == '\t' && isAssignment(text)
 	if len(text) == 0 || isSetting(text) || isDumped {
 		l.history.noteSetting(text)

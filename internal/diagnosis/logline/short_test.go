@@ -67,6 +67,7 @@ func TestOtherLinesCanShowABroker(t *testing.T) {
 		refused:          "other-service?",
 		config + refused: "connection-refused",
 		refused + config: "connection-refused",
+		"INFO starting with KAFKA_BOOTSTRAP_SERVERS=a:31089,b:31090\n" + refused: "connection-refused",
 	} {
 		if got := ids(explain(text)); got != want {
 			t.Errorf("%s: got %q, want %q", text, got, want)

@@ -33,6 +33,24 @@ func (all brokerSet) add(addr string) {
 	}
 }
 
+// serverList matches the value of bootstrap.servers in the spellings of libraries, variables and JSON.
+var serverList = lazy.Compile(`^(?i:strap[._ -]?servers?)["']?\s*[=:]\s*["'\[]*([^\s"'\],]+(?:, ?[^\s"'\],]+)*)`)
+
+// addServers adds the bootstrap servers that a line names.
+func (all brokerSet) addServers(line []byte) {
+	i := max(bytes.Index(line, []byte("strap")), bytes.Index(line, []byte("STRAP")))
+	if i < 0 {
+		return
+	}
+	m := serverList().FindSubmatch(line[i:])
+	if m == nil {
+		return
+	}
+	for server := range bytes.SplitSeq(m[1], []byte(",")) {
+		all.add(addressOf(server))
+	}
+}
+
 // has compares only the port if there is one, because errors have the IP address where a config has the name.
 func (all brokerSet) has(addr string) bool {
 	host, port := splitAddress(addr)
