@@ -111,7 +111,7 @@ func (j *judge) lacking(lack Lack) Standing {
 // A reader that works off records from before its own beginning will read those too.
 func (j *judge) mayOweOlder() bool {
 	readsOlder := j.HasReader && j.Now.Add(-j.Wait).Before(j.First().Add(-Default))
-	return slices.ContainsFunc(j.Heads, func(h Head) bool { return h.MayOweOlder || h.IsUncommitted && readsOlder })
+	return slices.ContainsFunc(j.Heads, func(h Head) bool { return h.MayOweOlder || readsOlder && h.Oldest > j.Wait+Strict })
 }
 
 // lacksCommit reports whether only a commit could show what the reader does with a partition that has none.

@@ -19,8 +19,8 @@ type Head struct {
 	Excused time.Time
 	// HasOlder reports that the reader has no offset, and that there are records which it may have skipped on purpose.
 	HasOlder bool
-	// IsUncommitted reports that the reader has no offset, although there are records.
-	IsUncommitted bool
+	// Oldest is the age of the first record in the log if the reader has no offset; 0 if it has one, or if that is unknown.
+	Oldest time.Duration
 	// MayOweOlder reports that nothing shows whether it was meant to read these, so that its wait is a lower limit.
 	MayOweOlder bool
 	// IsOvertaken reports that its next records are deleted, so that the oldest one that is left understates the pause.

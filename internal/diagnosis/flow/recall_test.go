@@ -93,7 +93,7 @@ func TestWaitOfAReplayIsALowerLimitUntilAllPartitionsHaveCommits(t *testing.T) {
 	b.seatSecond(Point{At: at(50), Offset: oldRecords})
 	p := &Present{Now: at(50), Start: at(0), HasReader: true, Heads: []Head{
 		{Track: b.tracks[0], Offset: 300, Waiting: 400, Lag: 400, Seen: at(50)},
-		{Track: b.tracks[1], Offset: oldRecords, IsUncommitted: true, Seen: at(50)},
+		{Track: b.tracks[1], Offset: oldRecords, Oldest: 2 * time.Hour, Seen: at(50)},
 	}}
 	if s := Judge(&b.Flow, p, Tolerance{Default, ByDefault}); !s.AtLeast {
 		t.Errorf("the wait of %v is given as exact", s.Wait)

@@ -71,6 +71,8 @@ type Point struct {
 	Written time.Time
 	// IsRecord reports that this timestamp is known not to be that of a marker.
 	IsRecord bool
+	// IsPresumed reports that Written is only the time from which the reader is taken to owe that record.
+	IsPresumed bool
 	// Since is a time from which the reader is known to have been at its first offset, or zero.
 	Since time.Time
 	// Start is the first offset of the log.
@@ -105,7 +107,7 @@ func (t *Track) Add(p Point) {
 // keepNext keeps the arrival of the first unread record.
 func (t *Track) keepNext(p Point, lastSeen int64) {
 	written, seen := p.Written.UnixNano(), t.log.arrival(t.unread)
-	if p.IsRecord && !seen.isKnown && written <= seen.latest { // lookups and histories only estimate that timestamp
+	if p.IsRecord && !p.IsPresumed && !seen.isKnown && written <= seen.latest { // lookups and histories only estimate that timestamp
 		t.next = nextRecord{t.unread, arrival{written, written, written, t.unread, true}}
 		return
 	}

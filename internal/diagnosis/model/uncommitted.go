@@ -81,7 +81,7 @@ func (c *Cluster) followOrigin(u *Cursor, began time.Time) {
 		if u.Flow.Recalled.IsZero() { // the group can be of any age
 			began = point.Written
 		}
-		point.Written = began
+		point.Written, point.IsPresumed = began, true
 	}
 	isLeftOut := u.Owner == nil && g.Status.State == "Stable"
 	last, wasRead := c.withdrawn[u.key()]

@@ -257,9 +257,9 @@ func headOf(q *check.Pass, u *model.Cursor) flow.Head {
 	}
 	if u.FromStart {
 		h.HasOlder = u.Stored().Waiting.Most-u.Meant() > flow.Markers
-		h.IsUncommitted = h.Lag > flow.Markers
+		h.Oldest, _ = u.TimestampAge(q.Now)
 		if q.IsLeftToOther(u) {
-			h.HasOlder, h.IsUncommitted, h.Waiting = false, false, 0
+			h.HasOlder, h.Oldest, h.Waiting = false, 0, 0
 		}
 		isDated := u.Backlog() != nil && !u.Partition.HasEventTimes() && !u.Flow.Recalled.IsZero()
 		h.MayOweOlder = h.HasOlder && !isDated
