@@ -27,8 +27,8 @@ func controllerName(id int32) string { return "Controller " + strconv.Itoa(int(i
 // isDown reports whether a finding is about a node that has not come back.
 func isDown(f *item) bool { return nodeOutages.selects(f) && f.Outage != nil && f.Outage.To.IsZero() }
 
-// weighControllers returns the findings about the quorum. A watch dates those about a controller that it has seen go, and
-// they are notices for as long as those about a broker.
+// weighControllers returns the findings about the quorum. A watch dates those about one controller that it has seen begin,
+// and they are notices for as long as those about a broker.
 func weighControllers(q *check.Pass) []finding.Finding {
 	all := slices.Clone(q.Summary.Findings)
 	for i := range all {

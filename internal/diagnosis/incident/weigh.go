@@ -24,7 +24,7 @@ var (
 	costsOnlyTime      = harmless("It costs only time, and records flowed as usual.")
 	drainsBacklog      = harmless("Its group is working off a backlog.")
 	followsPlan        = harmless("It is a passing effect of a restart, or of something that was planned.")
-	mayBeRestart       = harmless("The controller has been gone for less time than a restart can take.")
+	mayBeRestart       = harmless("It has lasted less time than the restart of a controller can take.")
 )
 
 // folding is the circumstance of an incident whose triage makes it usual, accepted or over without harm.

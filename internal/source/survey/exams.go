@@ -25,11 +25,15 @@ type exams struct {
 	missed map[loss]time.Time
 }
 
-// loss is a finding which a controller causes by being gone.
-type loss struct{ rule, node string }
+// loss is the trouble that a controller has or causes while it is gone or starts. The rule can change during that.
+type loss struct {
+	node     string
+	severity finding.Severity
+}
 
 func lossOf(f finding.Finding) (loss, bool) {
-	return loss{f.Rule, f.Subject.Node}, f.Rule == "quorum-down" || f.Rule == "quorum-no-reserve"
+	isOfOne := f.Subject.Node != "" || f.Rule == "quorum-no-reserve"
+	return loss{f.Subject.Node, f.Severity}, isOfOne && f.Severity > finding.Notice
 }
 
 // followControllers takes the result of the last exam, and begins the next one if it is due.
