@@ -3,6 +3,7 @@ package clustercmd
 import (
 	"cmp"
 	"context"
+	"runtime"
 	"slices"
 
 	"github.com/spf13/cobra"
@@ -136,6 +137,7 @@ func (a *app) surveyOnce(ctx context.Context, addrs []string, ref sheet.Ref, f *
 	}
 	source.Watch, source.Brief, source.Quorum = true, !showsStatus(ref, f.output), 0
 	source.GroupConfigs = showsGroupConfigs(ref, f.output)
+	source.SkipsDisks = ref.Kind == sheet.Group
 	source.Pause = func(context.Context) bool { return false }
 	switch {
 	case ref.Kind == sheet.Broker:
@@ -149,12 +151,13 @@ func (a *app) surveyOnce(ctx context.Context, addrs []string, ref sheet.Ref, f *
 	}
 	a.accompany(source, f)
 	p.Source, p.Silent = source, true
-	trafficcmd.CollectEarly(trafficcmd.ClusterGrowth)
-	recorder := &inventory.Recorder{Report: p.Diagnosis()}
+	trafficcmd.CollectEarly(trafficcmd.SheetGrowth)
+	recorder := &inventory.Recorder{Report: p.Diagnosis(), IsOnce: true}
 	p.Add(recorder)
 	if _, err = p.Run(ctx); err != nil || !recorder.HasRound() {
 		return nil, cmp.Or(err, context.Canceled)
 	}
+	runtime.GC() // the copy takes the place of the survey
 	c := recorder.Current()
 	if ref.Kind != sheet.Topic || ref.Name != "" && c.Topic(ref.Name) == nil {
 		return c, nil

@@ -43,6 +43,8 @@ const (
 	ReportGrowth = 75
 	// ClusterGrowth is that of the state of a cluster that is asked.
 	ClusterGrowth = 30
+	// SheetGrowth is that of such a state which is copied once, for a sheet.
+	SheetGrowth = 20
 )
 
 // CollectEarly keeps a process with a large state near the size of that, and lets a small one collect

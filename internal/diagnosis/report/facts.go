@@ -27,6 +27,9 @@ func (r *Report) SetSettings(all []dossier.Setting) { r.settings = all }
 
 // Sheet returns the facts of a check with named groups or topics. Any other report has none.
 func (r *Report) Sheet() (s Sheet) {
+	if !r.namesAny() { // the groups of a large cluster take seconds
+		return s
+	}
 	all, groups := r.Incidents(), r.Groups()
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -52,6 +55,13 @@ func (r *Report) Sheet() (s Sheet) {
 	s.Subject, s.Facts, s.HasCause = r.complaintText(), dossier.Of(q, subject), slices.ContainsFunc(all, hasCause)
 	s.History, s.Now = dossier.History(q, subject), q.Now.Local()
 	return s
+}
+
+// namesAny reports whether the user has named a group or a topic.
+func (r *Report) namesAny() bool {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	return len(r.namedGroups())+len(r.namedTopics()) > 0
 }
 
 // AllFacts returns the facts, followed by the lines of the history.

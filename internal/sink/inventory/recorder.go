@@ -19,8 +19,12 @@ type Recorder struct {
 	Report *report.Report
 	// Judges adds the problems, which need several rounds.
 	Judges bool
+	// IsOnce reports that the source ends after one round, and that Current is only called then. The copy of the model
+	// waits for that call, so that it is not in memory together with the state of the source.
+	IsOnce bool
 
 	mu         sync.Mutex
+	uncopied   *round   // the one round, until Current is called
 	last       *Cluster // nil before the end of the first round
 	early      *Cluster // nil if the model has changed since
 	lags, ends histories
@@ -46,36 +50,64 @@ func (*Recorder) Close(*traffic.Summary) error { return nil }
 func (r *Recorder) HasRound() bool {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	return r.last != nil
+	return r.last != nil || r.uncopied != nil
 }
 
 // Current returns the cluster after the last round. During the first one, it returns what is known so far.
 func (r *Recorder) Current() *Cluster {
 	r.mu.Lock()
 	defer r.mu.Unlock()
+	if r.uncopied != nil {
+		r.keep(r.clusterAfter(r.uncopied))
+		r.uncopied = nil
+	}
 	if r.last == nil && r.early == nil {
 		r.early = r.describe(&traffic.Survey{}, time.Time{})
 	}
 	return cmp.Or(r.last, r.early)
 }
 
+// round is what a cluster takes from the end of a round.
+type round struct {
+	survey       traffic.Survey
+	began, ended time.Time
+	isIncomplete bool
+}
+
 // Round implements traffic.RoundSink.
 func (r *Recorder) Round(x *traffic.Round, s *traffic.Summary) error {
-	c := r.describe(&s.Survey, x.Began)
-	c.Time, c.Incomplete = x.Ended, x.Blind || x.Incomplete
-	for _, g := range s.Survey.Gaps {
-		c.Unchecked = lists.AppendNew(c.Unchecked, g.What+" ("+g.Reason+")")
-		c.LacksGroups = c.LacksGroups || g.Check == "groups"
-	}
-	c.Unchecked = append(c.Unchecked, s.Survey.Unseen...)
-	if r.Judges {
-		c.addProblems(r.Report.Incidents())
+	end := &round{s.Survey, x.Began, x.Ended, x.Blind || x.Incomplete}
+	var c *Cluster
+	if !r.IsOnce {
+		c = r.clusterAfter(end) // without the lock, so that pages keep the last round meanwhile
 	}
 	r.mu.Lock()
 	defer r.mu.Unlock()
+	if c == nil {
+		r.uncopied = end
+		return nil
+	}
+	r.keep(c)
+	return nil
+}
+
+func (r *Recorder) keep(c *Cluster) {
 	r.addHistories(c)
 	r.last, r.early = c, nil
-	return nil
+}
+
+func (r *Recorder) clusterAfter(x *round) *Cluster {
+	c := r.describe(&x.survey, x.began)
+	c.Time, c.Incomplete = x.ended, x.isIncomplete
+	for _, g := range x.survey.Gaps {
+		c.Unchecked = lists.AppendNew(c.Unchecked, g.What+" ("+g.Reason+")")
+		c.LacksGroups = c.LacksGroups || g.Check == "groups"
+	}
+	c.Unchecked = append(c.Unchecked, x.survey.Unseen...)
+	if r.Judges {
+		c.addProblems(r.Report.Incidents())
+	}
+	return c
 }
 
 // describe copies the model. Offsets from before the beginning of the round count as unknown.

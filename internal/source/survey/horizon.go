@@ -2,6 +2,7 @@ package survey
 
 import (
 	"maps"
+	"slices"
 	"time"
 
 	"github.com/kscope/kscope/internal/base/lists"
@@ -13,6 +14,9 @@ import (
 
 // fewBacklogs are all read, because they fit into one wave. Their time lags are then exact.
 const fewBacklogs = 500
+
+// horizonsAtOnce are looked up in one wave. Its requests and responses take about 2 kB of memory for each.
+const horizonsAtOnce = 15_000
 
 // mark is an offset that a log has reached at a time, in milliseconds. All later records are newer.
 type mark struct{ offset, at int64 }
@@ -67,7 +71,12 @@ func (s *survey) screen(all []*errand) []*errand {
 	if !s.isLarge {
 		return all
 	}
-	s.lookUpHorizons(undated)
+	if len(undated) > horizonsAtOnce { // so that each wave has all brokers, and few topics
+		slices.SortFunc(undated, (*errand).compareTo)
+	}
+	for some := range slices.Chunk(undated, horizonsAtOnce) {
+		s.lookUpHorizons(some)
+	}
 	for _, e := range undated {
 		h := s.horizons[e.partition]
 		e.estimate = s.estimateAt(h, e.Read)

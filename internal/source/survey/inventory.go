@@ -43,7 +43,7 @@ func (s *survey) takeInventory() {
 		if !v.isCurrent {
 			tasks = append(tasks, func() { s.describeBroker(n) })
 		}
-		if s.needsDirectories(n) {
+		if !s.SkipsDisks && s.needsDirectories(n) {
 			tasks = append(tasks, func() { s.describeDirectories(n) })
 		}
 		s.waves.Together(tasks...)

@@ -82,9 +82,9 @@ func (n *node) close() {
 	}
 }
 
-// releaseTapes frees the tapes of a large cluster, whose sinks need the memory at the end of a round.
+// releaseTapes frees the tapes of a large cluster, between two stages of a round. Each has room for its largest response.
 func (s *survey) releaseTapes() {
-	if !s.isLarge {
+	if !s.isLarge && len(s.starts) <= spareLookups {
 		return
 	}
 	for _, n := range append(s.allNodes(), s.bootstrap) {

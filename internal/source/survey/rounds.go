@@ -115,11 +115,13 @@ func (s *survey) poll(ctx context.Context, further ...func()) {
 	s.advanceHorizons()
 	// In this order, a commit that is outside of its log cannot be the result of a race, and no lag is too low.
 	s.waves.Together(append(further, func() { s.logStarts(ctx) })...)
+	s.releaseTapes()
 	s.missingGroups(ctx)
 	s.groups(ctx)
 	s.narrow()
 	s.readQueues(ctx)
 	held := s.logEnds(ctx)
+	s.releaseTapes()
 	s.markHorizons()
 	s.placeQueues()
 	s.noteUncommitted()

@@ -54,6 +54,8 @@ type Source struct {
 	Watch bool
 	// Brief leaves out the history, for sinks that show no status of a group.
 	Brief bool
+	// SkipsDisks leaves out the directories of brokers, for sinks that show no size.
+	SkipsDisks bool
 	// GroupConfigs adds the configs of groups, for sinks that show them.
 	GroupConfigs bool
 	// Reload returns Config again, with the credentials that files have now. It may be nil.
