@@ -51,7 +51,7 @@ type Decoder struct {
 	reveal   bool
 	isSecret func(name string, value []byte) bool // for the settings of connectors
 
-	needle atomic.Pointer[needle.Needle] // of the last Sieve
+	needle *atomic.Pointer[needle.Needle] // of the last Sieve; copies of the Decoder share it
 }
 
 // NewDecoder returns a Decoder that hides secrets unless reveal is set. Without values, it has no schemas.
@@ -61,6 +61,7 @@ func NewDecoder(c *message.Codec, values *value.Decoder, reveal bool) *Decoder {
 		values = bare
 	}
 	d := &Decoder{values: values, bare: bare, nester: nested.New(c, nested.Options{}), reveal: reveal, isSecret: c.Catalog.IsSecretOfConnector}
+	d.needle = new(atomic.Pointer[needle.Needle])
 	d.metadata, _ = d.nester.Topic(catalog.MetadataTopic)
 	return d
 }
