@@ -14,7 +14,12 @@ from zoneinfo import ZoneInfo
 
 import duckdb
 import fastavro
-from google.protobuf import descriptor_pb2, descriptor_pool, message_factory, timestamp_pb2
+from google.protobuf import (
+    descriptor_pb2,
+    descriptor_pool,
+    message_factory,
+    timestamp_pb2,
+)
 
 SEED, COUNT, ZONE = int(sys.argv[1]), int(sys.argv[2]), ZoneInfo(sys.argv[3])
 ROWS = 120
@@ -202,14 +207,15 @@ def write_avro(row: Row) -> bytes:
     return out.getvalue()
 
 
+PROTO_FIELDS = " ".join(f"optional {c.protobuf} {c.name} = {i + 1};" for i, c in enumerate(COLUMNS))
+PROTO_STATES = " ".join(f"{name} = {i};" for i, name in enumerate(STATES))
 PROTO = """syntax = "proto2";
 import "google/protobuf/timestamp.proto"; import "google/type/date.proto"; import "google/type/timeofday.proto";
 import "confluent/type/decimal.proto";
-message Row { %s repeated Row items = 99; }
+message Row { FIELDS repeated Row items = 99; }
 message VariableScaleDecimal { optional int32 scale = 1; optional bytes value = 2; }
-enum State { %s }
-""" % (" ".join(f"optional {c.protobuf} {c.name} = {i + 1};" for i, c in enumerate(COLUMNS)),
-       " ".join(f"{name} = {i};" for i, name in enumerate(STATES)))
+enum State { STATES }
+""".replace("FIELDS", PROTO_FIELDS).replace("STATES", PROTO_STATES)
 
 
 def protobuf_class() -> Any:
@@ -320,7 +326,7 @@ def draw_condition(depth: int) -> Condition:
 
 
 def main() -> None:
-    rows = [draw_fields() | {"items": [draw_fields() | {"items": []} for _ in range(draw.randrange(3))]} for _ in range(ROWS)]
+    rows: list[dict[str, Any]] = [draw_fields() | {"items": [draw_fields() | {"items": []} for _ in range(draw.randrange(3))]} for _ in range(ROWS)]
     db = duckdb.connect(config={"threads": 1})
     db.execute(f"SET TimeZone = '{ZONE}'")
     listed = ", ".join(f"({i}, {{{sql_fields(row)}}})" for i, row in enumerate(rows))

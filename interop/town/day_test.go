@@ -15,7 +15,8 @@ import (
 )
 
 func TestDayPlan(t *testing.T) {
-	if asJSON(t, NewDayPlan(1)) != asJSON(t, NewDayPlan(1)) || asJSON(t, NewDayPlan(1).Services) == asJSON(t, NewDayPlan(2).Services) {
+	first, again, other := NewDayPlan(1), NewDayPlan(1), NewDayPlan(2)
+	if asJSON(t, first) != asJSON(t, again) || asJSON(t, first.Services) == asJSON(t, other.Services) {
 		t.Error("the seed does not decide the plan")
 	}
 	numbered := regexp.MustCompile(`^export-\d{8}$`)
