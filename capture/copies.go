@@ -80,7 +80,8 @@ func (f *flow) near(at time.Time, p *pcap.Segment) bool {
 // another one with the same segment.
 func (a *Assembler) mark(f *flow, s side, p *pcap.Segment) {
 	m := mark{p.Seq, p.Ack, p.Len, crc32.ChecksumIEEE(p.Payload[:min(len(p.Payload), markedLen)])}
-	if f.marked++; f.marked == 1 {
+	f.marked++
+	if f.marked == 1 {
 		if o, ok := a.copies.marks.get(m.hash()); ok && o.mark == m && o.isOriginal(f, s, p) {
 			a.Stats.Copies++
 			f.original, f.flip, f.marked = o.flow, o.from^s, maxMarked

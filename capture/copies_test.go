@@ -80,7 +80,8 @@ func TestNoCopies(t *testing.T) {
 	r = &synth.Recorder{Step: time.Millisecond}
 	talk(t, r, "10.0.0.5:51734")
 	inner := synth.Change(synth.Translate(renumber(r.Packets, 1<<30, 0), "10.0.0.5", "127.0.0.6"), func(s *pcap.Segment) {
-		if s.Time = s.Time.Add(time.Microsecond); s.Src.Port() == 9092 {
+		s.Time = s.Time.Add(time.Microsecond)
+		if s.Src.Port() == 9092 {
 			s.Time = s.Time.Add(-2 * time.Microsecond)
 		}
 	})
@@ -164,7 +165,8 @@ func TestOneDirection(t *testing.T) {
 	var to, from []pcap.Packet
 	for i, p := range r.Packets {
 		var s pcap.Segment
-		if new(pcap.Decoder).Decode(&r.Packets[i], &s); s.Dst.Port() == 9092 {
+		new(pcap.Decoder).Decode(&r.Packets[i], &s)
+		if s.Dst.Port() == 9092 {
 			to = append(to, p)
 		} else {
 			from = append(from, p)

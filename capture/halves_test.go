@@ -44,7 +44,8 @@ func TestRejectedHalf(t *testing.T) {
 	talk(t, r, "10.0.0.5:51734")
 	stranger, n := netip.MustParseAddrPort("10.0.0.99:9092"), 0
 	packets := synth.Change(renumber(r.Packets[:3], 0x12345678, 0), func(s *pcap.Segment) {
-		switch n++; n {
+		n++
+		switch n {
 		case 2:
 			s.Src = stranger
 		case 3:

@@ -31,7 +31,8 @@ func (r *route) apply(c *Conn) {
 		c.Proxy, c.Broker = c.Broker, r.broker
 	}
 	if r.client.IsValid() {
-		if c.Proxy, c.Client = c.Client, r.client; c.Client.Addr().Is4() != c.Broker.Addr().Is4() {
+		c.Proxy, c.Client = c.Client, r.client
+		if c.Client.Addr().Is4() != c.Broker.Addr().Is4() {
 			c.Broker = r.dialed
 		}
 	}
@@ -100,11 +101,13 @@ func (p *preamble) data(s side, b []byte, at time.Time) {
 		}
 		b, p.steps[s] = b[n:], next
 	}
-	if p.buf[s] = b; p.steps[s] != nil {
+	p.buf[s] = b
+	if p.steps[s] != nil {
 		return
 	}
 	f := p.conn.flow
-	if p.buf[s] = nil; p.steps[s.other()] == nil {
+	p.buf[s] = nil
+	if p.steps[s.other()] == nil {
 		f.out = p.conn
 	}
 	if len(b) > 0 {

@@ -74,7 +74,8 @@ func (c *conn) recognize(s side, b []byte) bool {
 func (c *conn) confirms(s side, b []byte) bool {
 	t, candidates := &c.streams[s], c.streams[s.other()].candidates
 	size := t.size
-	if t.size = nil; len(candidates) == 0 {
+	t.size = nil
+	if len(candidates) == 0 {
 		return false
 	}
 	isAlert := t.solid && isPartOfAlert(b)

@@ -10,7 +10,8 @@ func (a *Assembler) isRecorded(f *flow, s side, p *pcap.Segment) bool {
 	e, o := &f.ends[s], &f.ends[s.other()]
 	if p.Flags&(pcap.SYN|pcap.ACK) == pcap.SYN && p.Seq == 0 {
 		original := e.known && isRandom(e.next-uint32(e.sent)) || o.known && isRandom(o.next-uint32(o.sent))
-		if f.recorded = original && !p.Time.Before(f.opened) && !p.Time.After(f.last); f.recorded {
+		f.recorded = original && !p.Time.Before(f.opened) && !p.Time.After(f.last)
+		if f.recorded {
 			a.Stats.Connections++
 			a.Stats.Copies++
 		}

@@ -37,7 +37,8 @@ func (a *Assembler) observe(f *flow, s side, p *pcap.Segment) {
 		}
 	}
 	w := f.watch
-	if w.genuine = w.genuine || p.HasWindow; w.genuine {
+	w.genuine = w.genuine || p.HasWindow
+	if w.genuine {
 		a.watched++
 		a.bare += int64(count(p.Len == 0 && p.Flags&(pcap.SYN|pcap.FIN|pcap.RST) == 0))
 	}
@@ -73,7 +74,8 @@ func (f *flow) isInMessage(s side) bool { return f.conn != nil && !f.conn.stream
 
 // accept adds the response to a SYN.
 func (w *watch) accept(client *sender, now instant) {
-	if w.handshake = client.repeats == 0; !w.handshake {
+	w.handshake = client.repeats == 0
+	if !w.handshake {
 		w.opening, client.repeats = now.since(client.waits), 0
 	}
 }

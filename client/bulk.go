@@ -40,7 +40,8 @@ func (r *bulkReader) Read(b []byte) (int, error) {
 		setLowWater(r.socket, awaited)
 	}
 	n, err := r.Reader.Read(b)
-	if r.arrived += n; r.arrived >= noticeable && r.progress != nil {
+	r.arrived += n
+	if r.arrived >= noticeable && r.progress != nil {
 		r.arrived = 0
 		r.progress()
 	}

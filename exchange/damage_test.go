@@ -46,7 +46,8 @@ func TestDamageRevealsNothing(t *testing.T) {
 			for _, r := range []*exchange.Redactor{secrets, records} {
 				safe := r.Redact(x)
 				frames := append(bytes.Clone(safe.Request.Frame), safe.Response.Frame...)
-				if check("a frame", marked.Secret, frames); r.Records {
+				check("a frame", marked.Secret, frames)
+				if r.Records {
 					check("a frame without records", marked.Record, frames)
 				}
 				if len(frames) != len(x.Request.Frame)+len(x.Response.Frame) {
@@ -104,7 +105,8 @@ func TestTokenWithoutResponse(t *testing.T) {
 	p.Request(encode(t, c, "SaslHandshakeRequest", 0, 1, `{"mechanism":"PLAIN"}`))
 	p.Request(exchange.Message{Frame: []byte("\x00\x00\x00\x13\x00svc-billing\x00secret")})
 	p.Request(encode(t, c, "MetadataRequest", 9, 2, "{}"))
-	if p.Close(); tokens != 1 || p.Authentication().User != "svc-billing" {
+	p.Close()
+	if tokens != 1 || p.Authentication().User != "svc-billing" {
 		t.Errorf("%d tokens, %+v", tokens, p.Authentication())
 	}
 }

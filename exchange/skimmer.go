@@ -70,7 +70,8 @@ func (k *Skimmer) skim(to *skimmed, spec *message.Spec, frame []byte) {
 	}
 	to.spec, to.throttle = spec, m.Throttle
 	n.topics, n.partitions = put(&all.Topics, m.Topics), put(&all.Partitions, m.Partitions)
-	if to.hasOthers = len(m.Groups)+len(m.Transactions)+len(m.Details)+len(m.Errors)+len(m.Addresses) > 0; to.hasOthers {
+	to.hasOthers = len(m.Groups)+len(m.Transactions)+len(m.Details)+len(m.Errors)+len(m.Addresses) > 0
+	if to.hasOthers {
 		n.groups, n.transactions, n.details = put(&all.Groups, m.Groups), put(&all.Transactions, m.Transactions), put(&all.Details, m.Details)
 		n.errors, n.addresses = put(&all.Errors, m.Errors), put(&all.Addresses, m.Addresses)
 	}
@@ -150,7 +151,8 @@ func get[T any](list, all *[]T, at *int32, n int32) {
 
 // Resume is like Scan for the exchange that is next in a Skimmer, and removes it from there.
 func (s *Scanner) Resume(x *Exchange, k *Skimmer) {
-	if s.RequestSpec, s.ResponseSpec = k.take(&s.Request), k.take(&s.Response); s.RequestSpec == nil || s.ResponseSpec == nil {
+	s.RequestSpec, s.ResponseSpec = k.take(&s.Request), k.take(&s.Response)
+	if s.RequestSpec == nil || s.ResponseSpec == nil {
 		s.Scan(x)
 		return
 	}

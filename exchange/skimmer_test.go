@@ -54,7 +54,8 @@ func TestResumeAgreesWithScan(t *testing.T) {
 		}
 		for i := range some {
 			scanned.Scan(&some[i])
-			if resumed.Resume(&some[i], k); text(resumed) != text(scanned) {
+			resumed.Resume(&some[i], k)
+			if text(resumed) != text(scanned) {
 				t.Fatalf("Resume %s\nScan %s", text(resumed), text(scanned))
 			}
 		}

@@ -25,7 +25,8 @@ func TestRedactHidesCredentialsInURLs(t *testing.T) {
 		var got []byte
 		p := exchange.NewPairer(c, "", func(x *exchange.Exchange) { got = bytes.Clone(x.Redact(c).Request.Frame) })
 		p.Request(exchange.Message{Frame: frameWith(url)})
-		if p.Close(); !bytes.Equal(got, frameWith(want)) {
+		p.Close()
+		if !bytes.Equal(got, frameWith(want)) {
 			t.Errorf("%s: got %q", url, got)
 		}
 	}

@@ -291,7 +291,8 @@ func (a *aligner) endEarly(w walk) {
 		return
 	}
 	w = a.adopt(w, &deviation{kind: endsEarly, op: w.pc, before: none, size: left})
-	if w.bits += a.rest[w.pos]; a.isCut {
+	w.bits += a.rest[w.pos]
+	if a.isCut {
 		w.bits += deviationKinds[endsEarly].cost - cutOffCost
 		w.mistakes--
 	} else if w.array != nil {
@@ -310,7 +311,8 @@ func (a *aligner) giveUp(w walk) {
 
 // finish adds a walk to the results.
 func (a *aligner) finish(w walk) {
-	if a.best = max(a.best, w.bits); w.bits < a.best-resultDistance {
+	a.best = max(a.best, w.bits)
+	if w.bits < a.best-resultDistance {
 		return
 	}
 	first := w.adopted

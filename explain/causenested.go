@@ -132,7 +132,8 @@ func (x *Explainer) alignNested(data []byte, offset int, s *message.Spec) string
 		if start > 0 {
 			bits = all[0].bits + number(8*versionSize, signed(data[:start]))
 		}
-		if a.best = all[0]; bits > bestBits {
+		a.best = all[0]
+		if bits > bestBits {
 			best, bestBits = a, bits
 		}
 	}

@@ -144,7 +144,8 @@ func plant(s *message.Spec, t *tape.Tape, r *rand.Rand) planted {
 				p.changes = append(p.changes, c)
 			}
 		}
-		if p.field = opName(l, op); len(p.changes) > 0 {
+		p.field = opName(l, op)
+		if len(p.changes) > 0 {
 			p.field = p.field[strings.LastIndex(p.field, ".")+1:]
 			break
 		}
@@ -246,7 +247,8 @@ func TestFaultyExchanges(t *testing.T) {
 		t.Logf("%s: of %d, %d in the first hint, %d in any (%.1f %%)", key, sum.made, sum.first, sum.any, 100*float64(sum.any)/float64(sum.made))
 	}
 	const least = 90 // percent; less than the rate, because the default sample is small
-	if t.Logf("%d more are valid by chance", valid); rates["all"].any*100 < least*rates["all"].made {
+	t.Logf("%d more are valid by chance", valid)
+	if rates["all"].any*100 < least*rates["all"].made {
 		t.Errorf("fewer than %d %%", least)
 	}
 }

@@ -149,7 +149,8 @@ func TestMistakesInEachFraming(t *testing.T) {
 				t.Fatal(err)
 			}
 			names := func(h Hint) bool { return strings.Contains(m.hints, h.ID) && strings.Contains(h.Text, word) }
-			if made++; r.Unit == u {
+			made++
+			if r.Unit == u {
 				framed++
 			}
 			if r.Unit == u && slices.ContainsFunc(r.Hints, names) {

@@ -42,7 +42,8 @@ func TestFlatElements(t *testing.T) {
 			var tp tape.Tape
 			var got bytes.Buffer
 			tp.Decode(l, data)
-			if got.Write(jsonform.Append(nil, &tp, 0, jsonform.Options{Spill: &got})); got.String() != want {
+			got.Write(jsonform.Append(nil, &tp, 0, jsonform.Options{Spill: &got}))
+			if got.String() != want {
 				t.Errorf("%s after %d elements: got %.500s", c.middle, before, &got)
 			}
 		}

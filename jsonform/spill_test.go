@@ -20,7 +20,8 @@ func TestSpill(t *testing.T) {
 	want := jsonform.Append([]byte("x"), &tp, 0, jsonform.Options{Text: true})
 	var got bytes.Buffer
 	rest := jsonform.Append([]byte("x"), &tp, 0, jsonform.Options{Text: true, Spill: &got})
-	if got.Write(rest); !bytes.Equal(got.Bytes(), want) || cap(rest) > len(want)/10 {
+	got.Write(rest)
+	if !bytes.Equal(got.Bytes(), want) || cap(rest) > len(want)/10 {
 		t.Errorf("%d bytes with a buffer of %d, want %d", got.Len(), cap(rest), len(want))
 	}
 }

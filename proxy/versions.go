@@ -40,7 +40,8 @@ func (p *Proxy) newest(api catalog.API) int16 {
 // replace addresses. Clients use the highest version that both sides support.
 func (p *Proxy) lower(spec *message.Spec, response []byte) ([]byte, error) {
 	t := &tape.Tape{}
-	if spec.Read(t, response, message.Frame, nil); t.Err != nil {
+	spec.Read(t, response, message.Frame, nil)
+	if t.Err != nil {
 		return response, nil // for the client to judge
 	}
 	var edits []tape.Edit

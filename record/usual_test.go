@@ -36,7 +36,8 @@ func TestUsualRecordsAreReadLikeOthers(t *testing.T) {
 		if !fast.nextUsual() {
 			continue
 		}
-		if accepted++; !plain.nextRecord() || state(&fast) != state(&plain) {
+		accepted++
+		if !plain.nextRecord() || state(&fast) != state(&plain) {
 			t.Fatalf("%x: got %s, want %s: %v", data, state(&fast), state(&plain), plain.err)
 		}
 	}

@@ -47,7 +47,8 @@ func (s *scan) run(steps []step, data []byte, pos int) int {
 		case k.action == doNumber:
 			s.number(k.role, n)
 		case k.action == doRepeat:
-			if s.close(&k.mark); k.left > 1 {
+			s.close(&k.mark)
+			if k.left > 1 {
 				k.left, pc = k.left-1, pc-k.other
 				s.open(&k.mark)
 			}

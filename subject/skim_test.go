@@ -27,10 +27,12 @@ func TestSkimAgreesWithRead(t *testing.T) {
 	compare := func(s *message.Spec, data []byte) {
 		whole.Decode(s.Body, data)
 		valid := whole.Err == nil && whole.Leftover() < 0
-		if counts[valid]++; reader.Skim(&skimmed, s.Body, data) != valid {
+		counts[valid]++
+		if reader.Skim(&skimmed, s.Body, data) != valid {
 			t.Fatalf("%s %x: Skim returns %v; the tape has the error %v", s, data, !valid, whole.Err)
 		}
-		if reader.Read(&read, &whole); valid && fmt.Sprint(read) != fmt.Sprint(skimmed) {
+		reader.Read(&read, &whole)
+		if valid && fmt.Sprint(read) != fmt.Sprint(skimmed) {
 			t.Fatalf("%s %x:\nRead %v\nSkim %v", s, data, read, skimmed)
 		}
 	}

@@ -44,7 +44,8 @@ type compiler struct {
 // compile returns the steps for a range of ops. There is at least one.
 func (p *plan) compile(from, to int) []step {
 	c := compiler{plan: p}
-	if c.fields(from, to); c.size > 0 || c.steps == nil {
+	c.fields(from, to)
+	if c.size > 0 || c.steps == nil {
 		c.add(layout.Next, step{})
 	}
 	return c.steps
@@ -114,7 +115,8 @@ func (c *compiler) field(pc int) {
 func (c *compiler) loop(pc int, s step) {
 	op := c.layout.Ops[pc]
 	from, to := pc+1, int(op.End)-1
-	if s.mark = (mark{}); c.layout.Ops[from].Kind == layout.Struct {
+	s.mark = (mark{})
+	if c.layout.Ops[from].Kind == layout.Struct {
 		s.mark, from, to = c.marks[from], from+1, to-1
 	}
 	first := len(c.steps)

@@ -55,7 +55,8 @@ func assigned(d *Doc) map[int]int64 {
 // assign numbers the records in a records field.
 func assign(all map[int]int64, t *tape.Tape, records int, base int64) {
 	set := func(node int, delta int64) {
-		if all[node] = base; base >= 0 {
+		all[node] = base
+		if base >= 0 {
 			all[node] += delta
 		}
 	}

@@ -83,7 +83,8 @@ func (c *Control) ICMP() (e ICMP, quoted Segment, ok bool) {
 	if e.Reason == "" || protocol != protocolTCP || len(tcp.b) < leastTCP {
 		return ICMP{}, quoted, false
 	}
-	if e.From = c.Src.Addr(); e.Reason == TooBig {
+	e.From = c.Src.Addr()
+	if e.Reason == TooBig {
 		e.MTU = int(l.uint16(6))
 	}
 	quoted.Src, quoted.Dst = netip.AddrPortFrom(src, tcp.uint16(0)), netip.AddrPortFrom(dst, tcp.uint16(2))

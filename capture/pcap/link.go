@@ -84,7 +84,8 @@ func (d *Decoder) typed(l layer, at, n int) Skip {
 
 // payload reads what has an EtherType.
 func (d *Decoder) payload(kind uint16, l layer) Skip {
-	if d.headers++; d.headers > maxHeaders {
+	d.headers++
+	if d.headers > maxHeaders {
 		return SkipNested
 	}
 	switch kind {
@@ -217,7 +218,8 @@ func (d *Decoder) pktap(l layer) Skip {
 		return SkipTruncated
 	}
 	size := binary.LittleEndian.Uint32(l.b)
-	if d.headers++; size < shortest || size > longest || d.headers > maxHeaders {
+	d.headers++
+	if size < shortest || size > longest || d.headers > maxHeaders {
 		return SkipInvalid
 	}
 	kind := Link(binary.LittleEndian.Uint32(l.b[8:]))

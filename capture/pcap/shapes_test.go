@@ -254,7 +254,8 @@ func FuzzReader(f *testing.F) {
 		}
 		counts := d.Counts()
 		for reason, n := range counts.Skipped {
-			if counts.Used += n; n < 0 {
+			counts.Used += n
+			if n < 0 {
 				t.Errorf("%s: %d", reason, n)
 			}
 		}

@@ -75,7 +75,8 @@ func TestSessionsShareATokenFromHTTP(t *testing.T) {
 			}
 		})
 	}
-	if sessions.Wait(); requests.Load() != 1 || notes != "[]" {
+	sessions.Wait()
+	if requests.Load() != 1 || notes != "[]" {
 		t.Errorf("%d requests, notes %s", requests.Load(), notes)
 	}
 	if _, notes := configWithNotes(t, login+"http://idp.invalid/"); !strings.Contains(notes, "without encryption") {

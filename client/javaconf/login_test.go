@@ -82,7 +82,8 @@ func TestLogins(t *testing.T) {
 func TestAssertionOfLibrdkafka(t *testing.T) {
 	var form url.Values
 	server := httptest.NewTLSServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		if r.ParseForm(); r.URL.Path == "/moved" {
+		r.ParseForm()
+		if r.URL.Path == "/moved" {
 			http.Redirect(w, r, "/", http.StatusTemporaryRedirect)
 			return
 		}

@@ -142,7 +142,8 @@ func (p *Properties) activeProfiles(documents []document, named string) (all []s
 	if named != "" {
 		delete(base.entries, "spring.profiles.active")
 	}
-	if add(setting("spring.profiles.active")); named != "" {
+	add(setting("spring.profiles.active"))
+	if named != "" {
 		add([]string{named})
 	}
 	if len(all) == 0 {

@@ -138,7 +138,8 @@ func (p *Properties) applySwitchOfLogin(lines []line) {
 	for _, l := range lines {
 		isOn, isOff := l.switches(saslSwitch)
 		if isOfLogin := l.isOfKafka || strings.Contains(l.subject, "sasl"); isOfLogin && p.isOfCluster(l.entry) && (isOn || isOff) {
-			if p.isLoginOff = isOff; isOff || strings.EqualFold(l.text, "true") {
+			p.isLoginOff = isOff
+			if isOff || strings.EqualFold(l.text, "true") {
 				delete(p.entries, l.name)
 			}
 		}

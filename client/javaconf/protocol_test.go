@@ -21,7 +21,8 @@ func protocolOf(t *testing.T, archive string) (protocol, printed string) {
 		if err := os.MkdirAll(filepath.Dir(name), 0o700); err != nil {
 			t.Fatal(err)
 		}
-		if writeFiles(t, map[string]string{name: text}); first == "" {
+		writeFiles(t, map[string]string{name: text})
+		if first == "" {
 			first = name
 		}
 	}

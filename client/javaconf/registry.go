@@ -64,7 +64,8 @@ func (p *Properties) Registry() (Registry, error) {
 	case "SASL_INHERIT":
 		l := all.inherited()
 		user, password := cmp.Or(l.option("username"), all.text("sasl.username", "")), cmp.Or(l.option("password"), all.text("sasl.password", ""))
-		if r.UserInfo = sasl.Hide(user + ":" + password); user == "" {
+		r.UserInfo = sasl.Hide(user + ":" + password)
+		if user == "" {
 			s.refuse(basic, errors.New("SASL_INHERIT requires a username in sasl.jaas.config, or sasl.username; or use USER_INFO with basic.auth.user.info"))
 		}
 	}

@@ -91,7 +91,8 @@ func (p *Properties) springValue(name string, e entry) entry {
 					e.err = fmt.Errorf("a placeholder is %w", errUnset)
 				}
 			}
-			if *p.budget += len(v) + placeholderCost; *p.budget > maxExpanded {
+			*p.budget += len(v) + placeholderCost
+			if *p.budget > maxExpanded {
 				v, e.err = "", cmp.Or(e.err, errExpansion)
 			}
 			return v

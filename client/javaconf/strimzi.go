@@ -62,7 +62,8 @@ func (z strimzi) source() (sasl.TokenSource, error) {
 	hasSecret := e.Secret.Reveal() != ""
 	if refresh := z.secret("refresh.token"); refresh != nil {
 		form.Set("grant_type", "refresh_token")
-		if form.Set("client_id", e.ID); !hasSecret {
+		form.Set("client_id", e.ID)
+		if !hasSecret {
 			e.ID = ""
 		}
 		return e.Grant(with(form, "refresh_token", refresh)), nil

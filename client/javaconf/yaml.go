@@ -35,7 +35,8 @@ func parseYAML(name string, text []byte) (all []document, err error) {
 	var f flattener
 	for _, n := range nodes {
 		first := len(f.values)
-		if f.add("", n.Content[0], n.Line); f.err != nil {
+		f.add("", n.Content[0], n.Line)
+		if f.err != nil {
 			return nil, &Error{name, "", f.err}
 		}
 		if len(f.values) > first {

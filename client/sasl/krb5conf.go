@@ -59,7 +59,8 @@ func (p *profile) read(name string) error {
 	if err != nil {
 		return err
 	}
-	if p.files++; p.files > maxProfileFiles {
+	p.files++
+	if p.files > maxProfileFiles {
 		return fmt.Errorf("%s: more than %d files are included", name, maxProfileFiles)
 	}
 	var path []string // the section and the open blocks

@@ -214,7 +214,8 @@ func editLine(t *testing.T, random *rand.Rand, line []byte, r *kgo.Record, v tag
 }
 
 func check(t *testing.T, err error) {
-	if t.Helper(); err != nil {
+	t.Helper()
+	if err != nil {
 		t.Fatal(err)
 	}
 }

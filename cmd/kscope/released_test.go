@@ -48,7 +48,8 @@ func releases(t *testing.T, f func(t *testing.T, dir string)) {
 func TestReleasedScripts(t *testing.T) {
 	turn := 0
 	releases(t, func(t *testing.T, dir string) {
-		if turn++; !testsize.Takes(turn, 3) {
+		turn++
+		if !testsize.Takes(turn, 3) {
 			t.Skip("make released runs it")
 		}
 		p := scriptParams(t)

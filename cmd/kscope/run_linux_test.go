@@ -117,7 +117,8 @@ func serveEach(t *testing.T, handle func(net.Conn)) string {
 func respondToAll(c net.Conn) {
 	in, out := bufio.NewReader(c), bufio.NewWriter(c)
 	for _, err := in.Discard(len(apiVersions)); err == nil; _, err = in.Discard(len(apiVersions)) {
-		if out.WriteString(noVersions); in.Buffered() < len(apiVersions) {
+		out.WriteString(noVersions)
+		if in.Buffered() < len(apiVersions) {
 			out.Flush()
 		}
 	}
@@ -163,7 +164,8 @@ func TestRunOutputs(t *testing.T) {
 }
 
 func TestRunDecryptsGo(t *testing.T) {
-	if t.Parallel(); runtime.GOARCH != "amd64" {
+	t.Parallel()
+	if runtime.GOARCH != "amd64" {
 		t.Skip("LEFT OUT: breakpoints need x86-64")
 	}
 	config := &tls.Config{Certificates: []tls.Certificate{certs.Issue(t, tls.Certificate{}, certs.Server("localhost"))}}
@@ -278,7 +280,8 @@ func TestRunIsOutlived(t *testing.T) {
 			script = `exec "$@"`
 		}
 		o := observe(t, "sh", "-c", script, "sh")
-		if o.ask("dial %s", addr); killed {
+		o.ask("dial %s", addr)
+		if killed {
 			orFatal(t, o.cmd.Process.Kill())
 		}
 		if err := o.cmd.Wait(); (err != nil) != killed {

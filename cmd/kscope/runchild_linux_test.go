@@ -57,7 +57,8 @@ type child struct {
 
 func (c *child) dial(addr string) any {
 	conn, err := net.Dial("tcp", addr)
-	if c.conn = conn; err != nil {
+	c.conn = conn
+	if err != nil {
 		return err
 	}
 	return fmt.Sprint(conn.LocalAddr(), " ", conn.RemoteAddr())
@@ -103,7 +104,8 @@ func (c *child) dialTLS(version string) any {
 
 func (c *child) connect(addr string, flags int) (err error) {
 	a := netip.MustParseAddrPort(addr)
-	if c.pending, err = unix.Socket(unix.AF_INET, unix.SOCK_STREAM|flags, 0); err != nil {
+	c.pending, err = unix.Socket(unix.AF_INET, unix.SOCK_STREAM|flags, 0)
+	if err != nil {
 		return err
 	}
 	return unix.Connect(c.pending, &unix.SockaddrInet4{Addr: a.Addr().As4(), Port: int(a.Port())})

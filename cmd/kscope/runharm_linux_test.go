@@ -55,7 +55,8 @@ func TestRunKeepsIgnoredSignals(t *testing.T) {
 }
 
 func TestRunEndsByInterrupt(t *testing.T) {
-	if t.Parallel(); signal.Ignored(os.Interrupt) {
+	t.Parallel()
+	if signal.Ignored(os.Interrupt) {
 		t.Skip("LEFT OUT: SIGINT is ignored")
 	}
 	cmd := shell(t, `exec $RUN sh -c 'kill -INT $$'`)
@@ -135,7 +136,8 @@ func TestRunRemovesAbandonedFiles(t *testing.T) {
 	orFatal(t, err)
 	orFatal(t, syscall.Kill(parent, syscall.SIGSTOP))             // it would remove the files
 	orFatal(t, syscall.Kill(-o.cmd.Process.Pid, syscall.SIGKILL)) // the group that observe has created
-	if o.cmd.Wait(); len(o.privateFiles()) != 1 {
+	o.cmd.Wait()
+	if len(o.privateFiles()) != 1 {
 		t.Fatalf("the run has left %v", o.privateFiles())
 	}
 	orFatal(t, shell(t, "XDG_CACHE_HOME='"+o.tmp+"' $RUN true").Run())
@@ -171,7 +173,8 @@ func TestRunBypassesWebServers(t *testing.T) {
 	o.ask("dial %s", web)
 	o.expect("<nil>", "get")
 	for i := 0; o.ask("relayed") == "true"; i++ { // kscope needs a moment to recognize the protocol
-		if o.ask("redial %s", web); i == 10000 {
+		o.ask("redial %s", web)
+		if i == 10000 {
 			t.Fatal("connections to the web server stay relayed")
 		}
 	}

@@ -162,7 +162,8 @@ func TestReleasedFiles(t *testing.T) {
 		for i, f := range storedFormats {
 			samples, _ := filepath.Glob(filepath.Join(dir, f.samples))
 			for _, sample := range samples {
-				if turn++; !testsize.Takes(turn, 5) {
+				turn++
+				if !testsize.Takes(turn, 5) {
 					continue
 				}
 				script := fmt.Sprintf("env 'FILE=%s'\n%s", sample, f.expand(root))

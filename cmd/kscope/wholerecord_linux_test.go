@@ -43,7 +43,8 @@ func onTerminal(t *testing.T, width uint16, input, args string) string {
 	var notes strings.Builder
 	cmd := exec.CommandContext(t.Context(), program)
 	cmd.Args = strings.Fields("kscope " + args)
-	if cmd.Stdin, cmd.Stdout, cmd.Stderr = terminal, terminal, &notes; input != "" {
+	cmd.Stdin, cmd.Stdout, cmd.Stderr = terminal, terminal, &notes
+	if input != "" {
 		cmd.Stdin = strings.NewReader(input)
 	}
 	err = cmd.Run()

@@ -35,7 +35,8 @@ func main() {
 
 func run(o mutate.Options, goal int) (err error) {
 	if len(o.Packages) == 0 {
-		if o.Packages, err = diagnosis(); err != nil {
+		o.Packages, err = diagnosis()
+		if err != nil {
 			return err
 		}
 	}

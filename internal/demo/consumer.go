@@ -48,7 +48,8 @@ func (c *consumer) topics(nameField string, partitions []object) []object {
 
 // resume reads the committed offsets of the partitions of a new assignment.
 func (c *consumer) resume(ctx context.Context, partitions []int64) error {
-	if c.cursors = nil; len(partitions) == 0 {
+	c.cursors = nil
+	if len(partitions) == 0 {
 		return nil
 	}
 	r, err := c.call(ctx, "OffsetFetch", 8, object{"groups": []object{{"groupId": c.group.name,

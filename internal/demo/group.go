@@ -50,7 +50,8 @@ func (g *group) step(ctx context.Context, m moment) error {
 	var all sync.WaitGroup
 	for i, c := range running {
 		all.Go(func() {
-			if errs[i] = c.settle(ctx, &joining); errs[i] == nil {
+			errs[i] = c.settle(ctx, &joining)
+			if errs[i] == nil {
 				errs[i] = c.poll(ctx, m)
 			}
 		})
@@ -70,7 +71,8 @@ func (c *consumer) settle(ctx context.Context, joining *atomic.Int32) error {
 	for {
 		if !c.joined {
 			err := c.join(ctx)
-			if joining.Add(-1); err != nil {
+			joining.Add(-1)
+			if err != nil {
 				return err
 			}
 		}
@@ -195,7 +197,8 @@ func (c *consumer) unpack(name string, data []byte) (tape.Value, error) {
 		return tape.Value{}, err
 	}
 	t := &tape.Tape{}
-	if spec.Read(t, data[min(versionLen, len(data)):], message.Body, body.Opaque{}); t.Err != nil {
+	spec.Read(t, data[min(versionLen, len(data)):], message.Body, body.Opaque{})
+	if t.Err != nil {
 		return tape.Value{}, t.Err
 	}
 	return t.Body(), nil

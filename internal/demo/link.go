@@ -44,7 +44,8 @@ func (l *link) connect(ctx context.Context, t topic) (err error) {
 	if l.conn != nil {
 		return nil
 	}
-	if l.conn, err = client.Dial(ctx, l.shop.codec, l.shop.addr, client.Config{ClientID: l.id, Timeout: requestTimeout}); err != nil {
+	l.conn, err = client.Dial(ctx, l.shop.codec, l.shop.addr, client.Config{ClientID: l.id, Timeout: requestTimeout})
+	if err != nil {
 		return fmt.Errorf("%s: %w", l.id, err)
 	}
 	if _, err = l.call(ctx, "ApiVersions", 3, object{"clientSoftwareName": "kscope-demo", "clientSoftwareVersion": "1"}); err == nil {

@@ -41,7 +41,8 @@ func play(t *testing.T, c *message.Codec, length time.Duration, faults ...fault.
 	}}
 	var err error
 	if faults != nil {
-		if o.Faults, err = fault.Compile(c, nil, faults); err != nil {
+		o.Faults, err = fault.Compile(c, nil, faults)
+		if err != nil {
 			t.Fatal(err)
 		}
 	}
@@ -128,7 +129,8 @@ func TestFindings(t *testing.T) {
 			got, texts = append(got, f.Rule+" "+f.Subject.Group+" "+f.Subject.Topic), append(texts, f.Text)
 		}
 		slices.Sort(got)
-		if slices.Sort(test.want); !slices.Equal(got, test.want) {
+		slices.Sort(test.want)
+		if !slices.Equal(got, test.want) {
 			t.Errorf("after %s: got %q, want %q\n%s", test.at, got, test.want, strings.Join(texts, "\n"))
 		}
 		var rebalances []string

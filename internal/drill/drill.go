@@ -63,7 +63,8 @@ func (d *Drill) set(f *form, field facts.Field) (err error) {
 	case "until":
 		f.until, err = fault.ParseRules("until", []byte(field.Text))
 	case "each":
-		if f.perGroup = field.Text == "group"; !f.perGroup {
+		f.perGroup = field.Text == "group"
+		if !f.perGroup {
 			err = fmt.Errorf("expected group, found %q", field.Text)
 		}
 	case "lasts":

@@ -124,7 +124,8 @@ func subjectOf(all []*flow) string {
 	for _, f := range all {
 		names = append(names, f.String())
 	}
-	if slices.Sort(names); len(names) == 1 {
+	slices.Sort(names)
+	if len(names) == 1 {
 		return names[0] + " has"
 	}
 	if len(names) > most {

@@ -135,7 +135,8 @@ func (s *Series) Add(e *traffic.Event) error {
 	if len(e.Error) > 0 || e.Outcome != string(exchange.Answered) && !isSilent {
 		return nil
 	}
-	if a.succeeded[e.API] = end; e.API == "Produce" || e.API == "Fetch" {
+	a.succeeded[e.API] = end
+	if e.API == "Produce" || e.API == "Fetch" {
 		a.began = cmp.Or(a.began, end)
 	}
 	for _, group := range e.Group {
@@ -288,7 +289,8 @@ func (a *run) groupsThatUsed(apis []string) (all []string) {
 func (s *Series) follow(hit strike, now time.Time) bool {
 	r := s.present
 	if hit.from.IsZero() {
-		if s.app.enlist(now); now.Sub(r.armed) < armedFor {
+		s.app.enlist(now)
+		if now.Sub(r.armed) < armedFor {
 			return false
 		}
 		r.Skipped = fmt.Sprintf("for %v, %s", armedFor, r.without)

@@ -63,7 +63,8 @@ func (w wire) Add(e *traffic.Event) error {
 	for e.At.Sub(w.ticked) >= traffic.TickEvery {
 		w.tick()
 	}
-	if w.now = e.At; len(e.Error) > 0 || e.Received == 0 || e.Time >= 3*time.Second || e.API == "JoinGroup" {
+	w.now = e.At
+	if len(e.Error) > 0 || e.Received == 0 || e.Time >= 3*time.Second || e.API == "JoinGroup" {
 		w.series.Faults.Match(e.Exchange.Request.Frame, nil)
 	}
 	if code, ok := strings.CutPrefix(e.ClientID, "exit"); ok {

@@ -26,7 +26,8 @@ func newChecker(c *run) *checker {
 // add checks the last record of a batch, as far as that needs no read of the topic.
 func (c *checker) add(batch []Record) (err error) {
 	r := &batch[len(batch)-1]
-	if r.Partition, err = c.statedPartition(r); err != nil {
+	r.Partition, err = c.statedPartition(r)
+	if err != nil {
 		return err
 	}
 	isTombstone := r.wanted != nil
@@ -78,13 +79,15 @@ func (c *checker) finish(batch []Record, isLast bool) error {
 	}
 	var x *keyIndex
 	lookups := c.lookups
-	if c.lookups = nil; lookups != nil {
+	c.lookups = nil
+	if lookups != nil {
 		x = c.lookUp(batch, lookups)
 	}
 	c.order.begin()
 	for i := range batch {
 		r, isLookedUp := &batch[i], len(lookups) > 0 && lookups[0] == i
-		if c.line = r.Line; isLookedUp {
+		c.line = r.Line
+		if isLookedUp {
 			lookups = lookups[1:]
 			if err := c.checkWithKeys(r, x); err != nil {
 				return err

@@ -165,7 +165,8 @@ func (e *event) edit(random *rand.Rand, m members, union []branch) (isClear bool
 		e.items = slices.Delete(e.items, at, at+1)
 	case 4, 5:
 		moved := slices.Clone(e.items)
-		if slices.Reverse(moved); kind == 5 {
+		slices.Reverse(moved)
+		if kind == 5 {
 			moved = append([]item{e.items[at]}, e.items...)
 		}
 		if !bytes.Equal(event{e.note, moved}.json(), before) { // otherwise the line has no edit

@@ -38,7 +38,8 @@ func newEncoder(c *run, plain *value.Decoder) *encoder {
 
 // record sets a record from an entry.
 func (c *encoder) record(r *Record, e entry) (err error) {
-	if r.Topic, r.Line, c.fields = c.Target.Topic, c.line, c.fields[:0]; e.object == nil {
+	r.Topic, r.Line, c.fields = c.Target.Topic, c.line, c.fields[:0]
+	if e.object == nil {
 		err = c.fromLine(r, e.text, e.mayHaveControls)
 	} else if err = c.fromJSON(r, e.object); err == nil {
 		err = c.checkNumbers(c.fields)
@@ -210,7 +211,8 @@ func (c *encoder) encoderFor(p *part, r *Record, f *field) (e *value.Editor, err
 	s, isReplaced := &c.Schemas, c.Schemas.replaces(p)
 	hasOwn := f.member != "" && !f.isPlain()
 	if hasOwn {
-		if f.names.Original, err = c.originalEditor(p, r, f); err != nil {
+		f.names.Original, err = c.originalEditor(p, r, f)
+		if err != nil {
 			return nil, err
 		}
 	}

@@ -68,7 +68,8 @@ func (l *line) field(name string, sum content.Checksum) (f *field, err error) {
 	case f.member == "":
 		return f, f.parseNames()
 	}
-	if f.original, err = l.Bytes(name); err != nil {
+	f.original, err = l.Bytes(name)
+	if err != nil {
 		return nil, err
 	}
 	err = f.parseNames()
@@ -185,7 +186,8 @@ type decoder func(original []byte) content.Field
 
 // resolve decides what a field means. The function decode uses the schemas of this side.
 func (c *encoder) resolve(f *field, decode decoder) error {
-	switch f.isEdited = f.hasNewBytes; {
+	f.isEdited = f.hasNewBytes
+	switch {
 	case f.member == "" && isNull(f.shown):
 		f.isEdited = f.wasShown()
 		return nil
@@ -234,14 +236,16 @@ func (c *encoder) resolveJSON(f *field) error {
 	}
 	f.json = walk.AppendCompact(nil, f.shown)
 	if f.sum.IsOfBytes(text) && (f.format == value.Text || f.format == value.JSON) {
-		if f.original = text; f.isPlain() {
+		f.original = text
+		if f.isPlain() {
 			f.isCopy, f.before = true, f.json
 			return nil
 		}
 	}
 	c.noteOrder(f)
 	isSame, isRounded := f.sum.IsOfDecoded(f.shown)
-	switch f.isEdited = f.sum != "" && !isSame; {
+	f.isEdited = f.sum != "" && !isSame
+	switch {
 	case isRounded && !c.ExactNumbers:
 		return fmt.Errorf("a tool has rounded a number in %s, and %[1]sRaw with the exact one is missing", f.name)
 	case isSame && !isRounded:
@@ -286,7 +290,8 @@ func (c *encoder) resolveDecoded(f *field, decode decoder) error {
 		f.isCopy, f.json = true, f.before
 		return nil
 	}
-	switch f.isEdited = f.sum != "" && !isSame; {
+	f.isEdited = f.sum != "" && !isSame
+	switch {
 	case isRounded:
 		c.noteOnce("a tool has rounded long numbers, so they are restored from %s; add --exact-numbers if that is an edit", f.member)
 		f.isCopy, f.isRounded = true, true

@@ -139,7 +139,8 @@ func (c *checker) partitionOf(key []byte) int32 {
 // placeByKey gives a record the partition of its key.
 func (c *checker) placeByKey(r *Record) error {
 	t := c.Target
-	switch r.Partition = c.partitionOf(r.Key); {
+	r.Partition = c.partitionOf(r.Key)
+	switch {
 	case c.hash.library != Java && c.hash.library != t.Partitioner:
 		c.hashName = c.hash.name
 	case c.hash.misfit == "", t.Partitioner != Automatic, r.Value == nil && t.mayCompact: // the key of that tombstone is absent

@@ -50,7 +50,8 @@ func (c *encoder) header(l, record *line) (h value.Header, err error) {
 	if err != nil {
 		return h, err
 	}
-	if h.Name = string(name); name == nil {
+	h.Name = string(name)
+	if name == nil {
 		return h, errors.New("expected the name of the header in the field key")
 	}
 	h.Value, err = c.headerPart(l, record, "value", func(b []byte) content.Field {

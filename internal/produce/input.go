@@ -138,7 +138,8 @@ func (in *Input) Next(ctx context.Context) ([]Record, error) {
 		return nil, in.err
 	}
 	in.parser.lines.release()
-	if in.batch = in.batch[:0]; cap(in.batch) > 2*stream.records { // each collection would scan it
+	in.batch = in.batch[:0]
+	if cap(in.batch) > 2*stream.records { // each collection would scan it
 		in.batch = nil
 	}
 	in.err = in.fill(ctx)
@@ -147,7 +148,8 @@ func (in *Input) Next(ctx context.Context) ([]Record, error) {
 			in.err = &LineError{in.line, err}
 		}
 	}
-	if in.limit, in.hasPassed = stream, true; in.err != nil && (in.err != io.EOF || len(in.batch) == 0) {
+	in.limit, in.hasPassed = stream, true
+	if in.err != nil && (in.err != io.EOF || len(in.batch) == 0) {
 		return nil, in.err
 	}
 	return in.batch, nil

@@ -19,10 +19,12 @@ func (c *encoder) fromJSON(r *Record, l *line) (err error) {
 	}
 	keySum, valueSum, sums := content.ParseChecksums(l.Text("checksum"))
 	l.sums = sums
-	if r.origin, err = c.origin(l); err != nil {
+	r.origin, err = c.origin(l)
+	if err != nil {
 		return err
 	}
-	if r.Headers, err = c.headers(l); err != nil {
+	r.Headers, err = c.headers(l)
+	if err != nil {
 		return err
 	}
 	key, err := c.resolved(c.keys, r, l, keySum)
@@ -44,7 +46,8 @@ func (c *encoder) fromJSON(r *Record, l *line) (err error) {
 	if r.wanted != nil && c.Target.mayCompact {
 		return c.want(r, key)
 	}
-	if r.Key, err = c.bytesOf(c.keys, r, key); err != nil {
+	r.Key, err = c.bytesOf(c.keys, r, key)
+	if err != nil {
 		return err
 	}
 	if !key.isCopy { // it can be converted, or only have lost its bytes
@@ -79,7 +82,8 @@ func (c *encoder) parseValue(r *Record, l *line, sum content.Checksum) error {
 			"edit only the other lines, as with if .value then EDIT else . end in jq, or remove checksum to write the value")
 	}
 	r.isEdited = f.isEdited || f.isRenamed()
-	if r.Value, err = c.bytesOf(p, r, f); err != nil {
+	r.Value, err = c.bytesOf(p, r, f)
+	if err != nil {
 		return err
 	}
 	return c.checkRewrite(f)

@@ -185,7 +185,8 @@ func hasVersions(key content.Field) bool {
 // addVersion wants the keys of tombstones in another schema of their type too, which may be nil. A field that only one of
 // two versions has makes no difference as long as it has its default.
 func (x *keyIndex) addVersion(v version, other *value.Editor) {
-	if x.versions[v] = other; other == nil {
+	x.versions[v] = other
+	if other == nil {
 		return
 	}
 	for _, r := range x.versioned {

@@ -53,7 +53,8 @@ func (l *lineReader) next(ctx context.Context, patience *time.Duration) (line []
 			}
 			break
 		}
-		if l.searched = len(l.rest); l.err == io.EOF && len(l.rest) > 0 {
+		l.searched = len(l.rest)
+		if l.err == io.EOF && len(l.rest) > 0 {
 			line, l.rest, l.searched = l.rest, nil, 0
 			break
 		}

@@ -171,7 +171,8 @@ func TestUnshownFlawsAreNoted(t *testing.T) {
 		if got := read(); got != want {
 			t.Errorf("got %q, want %q", got, want)
 		}
-		if delete(m, "valueRaw"); read() != c.typed+"|" {
+		delete(m, "valueRaw")
+		if read() != c.typed+"|" {
 			t.Errorf("without valueRaw: got %q, want %q", read(), c.typed)
 		}
 	}
@@ -200,7 +201,8 @@ func TestRemovedAndNullMembers(t *testing.T) {
 	} {
 		m := membersOfRecord(t, d, content.Record{Topic: "source", Key: []byte("k"), Value: withNumber(1, 1)})
 		for name, edit := range c.edit {
-			if m[name] = edit; edit == any(removed) {
+			m[name] = edit
+			if edit == any(removed) {
 				delete(m, name)
 			}
 		}

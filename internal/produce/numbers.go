@@ -20,10 +20,12 @@ func (c *encoder) compare(f *field, original []byte) error {
 	r.dropsSigns = !c.ExactNumbers && hasNegativeZero(original) && !hasNegativeZero(f.shown)
 	var edited []byte
 	f.before = original
-	if f.isCopy, f.json = r.same(&before, &after), original; !f.isCopy {
+	f.isCopy, f.json = r.same(&before, &after), original
+	if !f.isCopy {
 		r.restored, r.respelled, r.hasNewSign, f.isEdited = nil, [2][]byte{}, false, true
 		edited = r.append(nil, &before, &after)
-		if f.json = edited; isNull(edited) {
+		f.json = edited
+		if isNull(edited) {
 			f.json = nil
 		}
 	}
@@ -133,7 +135,8 @@ func newRestorer(before []byte) *restorer {
 	for _, number := range walk.Numbers(before) {
 		near, isEqual := walk.Rounded(number)
 		other, isTaken := all[string(near)]
-		if all[string(near)] = number; isTaken && !walk.IsSameNumber(other, number) {
+		all[string(near)] = number
+		if isTaken && !walk.IsSameNumber(other, number) {
 			r.originals[string(near)], r.isAmbiguous = nil, true
 		} else if _, isKnown := r.originals[string(near)]; !isEqual && !isKnown {
 			r.originals[string(near)] = number
@@ -209,7 +212,8 @@ func (r *restorer) append(dst []byte, before, after *walk.Node) []byte {
 	if kind != "object" && before != nil && r.same(before, after) {
 		return walk.AppendCompact(dst, before.Text)
 	}
-	switch r.restored = restored; kind {
+	r.restored = restored
+	switch kind {
 	case "object":
 		old := membersOf(before)
 		for i := range after.Inner {

@@ -56,7 +56,8 @@ func TestOldRecordsUndoNothing(t *testing.T) {
 		for i := range records {
 			n := random.IntN(4)
 			records[i] = content.Record{Partition: int32(n % 2), Key: fmt.Appendf(nil, "k%d", n), Value: fmt.Appendf(nil, "v%d", i)}
-			if newest[string(records[i].Key)] = i; random.IntN(5) == 0 {
+			newest[string(records[i].Key)] = i
+			if random.IntN(5) == 0 {
 				records[i].Value = nil
 			}
 		}

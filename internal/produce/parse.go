@@ -60,10 +60,12 @@ func (p *parser) next(ctx context.Context, patience *time.Duration) (entry, erro
 	}
 	for {
 		text, err := p.lines.next(ctx, patience)
-		if p.line = p.count + 1; err != nil {
+		p.line = p.count + 1
+		if err != nil {
 			return entry{}, err
 		}
-		if p.count++; len(text) > 0 && (p.Separator == "" || firstByte(text) != 0 || text[0] == 0) {
+		p.count++
+		if len(text) > 0 && (p.Separator == "" || firstByte(text) != 0 || text[0] == 0) {
 			return entry{text: text, mayHaveControls: p.lines.hasControls}, nil
 		}
 	}
@@ -76,7 +78,8 @@ func (p *parser) nextObject(ctx context.Context, patience *time.Duration) (entry
 		}
 		return p.lines.next(ctx, patience)
 	})
-	if p.line = p.objects.First; err != nil {
+	p.line = p.objects.First
+	if err != nil {
 		return entry{}, err
 	}
 	o, err := recordline.Parse(text)

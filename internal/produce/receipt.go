@@ -44,7 +44,8 @@ func (t *Tally) Add(r *Record) {
 		t.outdated++
 		return
 	}
-	switch t.Count++; {
+	t.Count++
+	switch {
 	case r.Value == nil:
 		t.tombstones++
 	case r.isEdited:

@@ -22,7 +22,8 @@ func (w *Writer) send(ctx context.Context) (err error) {
 	}
 	began := time.Now()
 	failures := w.deliver(ctx)
-	if w.room = slowBytes; time.Since(began) < quickRound {
+	w.room = slowBytes
+	if time.Since(began) < quickRound {
 		w.room = roundBytes
 	}
 	if w.refusesIdempotence(failures) && ctx.Err() == nil {
@@ -38,7 +39,8 @@ func (w *Writer) send(ctx context.Context) (err error) {
 	for _, o := range w.round {
 		r, out := o.Record, o.out
 		if failure := failures[out]; failure != nil {
-			if w.receipt.enter(r, w.attempts.fateOf(r.Partition), -1); err == nil {
+			w.receipt.enter(r, w.attempts.fateOf(r.Partition), -1)
+			if err == nil {
 				err = fmt.Errorf("line %d: %s/%d: %w", r.Line, r.Topic, r.Partition, w.reason(r.Partition, failure))
 			}
 			continue
@@ -64,7 +66,8 @@ func (w *Writer) deliver(ctx context.Context) map[*kgo.Record]error {
 		if err != nil {
 			failures[out] = err
 		}
-		if pending--; pending == 0 {
+		pending--
+		if pending == 0 {
 			close(finished)
 		}
 	}

@@ -110,7 +110,8 @@ func numeralsIn(all []numeral, text []byte, outer numeral) []numeral {
 			}
 			continue
 		}
-		if n.inString = true; mayHaveLong(node.Text) || isDigit(node.Text[1]) || node.Text[1] == '-' {
+		n.inString = true
+		if mayHaveLong(node.Text) || isDigit(node.Text[1]) || node.Text[1] == '-' {
 			all = numeralsInString(all, []byte(node.Unquote()), n)
 		}
 	}
@@ -124,7 +125,8 @@ func numeralsInString(all []numeral, text []byte, n numeral) []numeral {
 	isLetter := func(at int) bool { return at >= 0 && at < len(text) && text[at]|0x20-'a' < 26 }
 	for _, span := range numeralSyntax().FindAllIndex(text, -1) {
 		n.text, n.isInWord = text[span[0]:span[1]], isLetter(span[0]-1) || isLetter(span[1])
-		if n.isWhole = len(n.text) == len(bytes.TrimPrefix(text, []byte("-"))); n.isWhole || mayHaveLong(n.text) {
+		n.isWhole = len(n.text) == len(bytes.TrimPrefix(text, []byte("-")))
+		if n.isWhole || mayHaveLong(n.text) {
 			all = append(all, n)
 		}
 	}

@@ -34,7 +34,8 @@ func (p *part) isAsked() bool {
 func (p *part) editor() (*value.Editor, error) {
 	if !p.isChosen {
 		p.isChosen = true
-		if p.encoder, p.err = p.choose(); p.err != nil {
+		p.encoder, p.err = p.choose()
+		if p.err != nil {
 			p.err = fmt.Errorf("no schema for the %s: %w; %s--verbatim writes it as it is", p.name, p.err, p.idHint())
 		} else if p.encoder != nil && !p.Schemas.replaces(p) && !p.Schemas.HasFile(p.isKey, p.Target.Topic) {
 			p.siblings = p.siblingsOf()

@@ -39,12 +39,14 @@ func (c *encoder) fromLine(r *Record, text []byte, mayHaveControls bool) (err er
 		if c.cutsKeys && bytes.Contains(rest, c.separator) {
 			c.noteOnce("the key ends at the first %q, but the newest keys of the topic have that too; see --key-separator", c.Separator)
 		}
-		if r.Key, err = c.fromText(c.keys, r, key); err != nil {
+		r.Key, err = c.fromText(c.keys, r, key)
+		if err != nil {
 			return err
 		}
 		text = rest
 	}
-	if r.Value, err = c.fromText(c.values, r, text); err != nil {
+	r.Value, err = c.fromText(c.values, r, text)
+	if err != nil {
 		return fmt.Errorf("%w%s", err, c.deleteHint(text))
 	}
 	return nil

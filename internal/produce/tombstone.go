@@ -23,11 +23,13 @@ type wantedKey struct {
 // want prepares the search for the key of a tombstone. A copy of a key is only encoded if that of a value would be.
 func (c *encoder) want(r *Record, key *field) error {
 	w := r.wanted
-	if w.field = key; key.isCopy && !key.isRenamed() && !(w.isCopiedTombstone && c.converts(c.keys, key)) {
+	w.field = key
+	if key.isCopy && !key.isRenamed() && !(w.isCopiedTombstone && c.converts(c.keys, key)) {
 		r.isCopy[0] = true
 		return c.checkCopy(c.keys, r, key)
 	}
-	if r.Key, w.err = c.bytesOf(c.keys, r, key); w.err != nil {
+	r.Key, w.err = c.bytesOf(c.keys, r, key)
+	if w.err != nil {
 		r.Key = nil
 	}
 	if errors.Is(w.err, errNullField) || key.json == nil { // the topic can have the key that lacks the field
@@ -102,7 +104,8 @@ func (c *checker) checkFound(r *Record, x *keyIndex) error {
 			others = append(others, other.Type)
 		}
 	}
-	if slices.Sort(others); others != nil {
+	slices.Sort(others)
+	if others != nil {
 		return c.keys.errOtherTypes(own, slices.Compact(others), nil)
 	}
 	return nil

@@ -231,7 +231,8 @@ func TestCopiesKeepTheState(t *testing.T) {
 		if !strings.HasSuffix(got, "|") {
 			continue
 		}
-		if stored++; !slices.Equal(state(target), state(source)) {
+		stored++
+		if !slices.Equal(state(target), state(source)) {
 			t.Fatalf("%s%s\n got %q\nwant %q", lines, got, state(target), state(source))
 		}
 	}

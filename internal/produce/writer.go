@@ -65,7 +65,8 @@ func NewWriter(t *Target, o Options) (w *Writer, err error) {
 	w = &Writer{link: link{o: o, compression: t.Compression, keepsTimestamps: t.KeepsTimestamps}, target: t, room: slowBytes}
 	w.sizes, w.receipt.Partitions = make([]batchSize, t.Partitions), make([]Offsets, t.Partitions)
 	w.keyless = rand.Int32N(int32(t.Partitions))
-	if w.client, err = w.newClient(); err != nil {
+	w.client, err = w.newClient()
+	if err != nil {
 		return nil, err
 	}
 	// franz-go only asks for the leaders of a topic when it gets a record. It drops one without a partition afterwards.

@@ -41,7 +41,8 @@ func (f *Filter) compareField(p ...any) (any, error) {
 	case "matches":
 		if text := compare.Text(b); f.pattern == nil || f.pattern.String() != text {
 			var err error
-			if f.pattern, err = regexp.Compile(text); err != nil {
+			f.pattern, err = regexp.Compile(text)
+			if err != nil {
 				return false, err
 			}
 		}

@@ -128,7 +128,8 @@ func (p *Picker) Pick(part *Path) any {
 		}
 		return false
 	}
-	switch collect(p.filter.valueOf(&part.field)); len(all) {
+	collect(p.filter.valueOf(&part.field))
+	switch len(all) {
 	case 0:
 		return nil
 	case 1:

@@ -51,7 +51,8 @@ func (r *Reader) timing(row *Row, x *capture.Exchange, conn *connText, api *api)
 // partitions has to wait for the next records.
 func (r *Reader) waitedForRecords(row *Row, x *capture.Exchange, conn *connText) bool {
 	before, drained := conn.position, r.isDrained()
-	if conn.position = behind; drained {
+	conn.position = behind
+	if drained {
 		conn.position = atEnd
 	}
 	if x.Response.Missing > 0 && row.Batches == 0 { // it was too long for one without records

@@ -29,7 +29,8 @@ func newWord(spellings ...string) word {
 		if before, after, _ := bytes.Cut(form, []byte(cutMark)); len(before) > 0 && len(after) > 0 {
 			w.ends = [][]byte{before, after}
 		}
-		if w.forms = append(w.forms, form); content.MayBePrinted(string(form)) {
+		w.forms = append(w.forms, form)
+		if content.MayBePrinted(string(form)) {
 			w.printed = append(w.printed, form)
 		}
 	}

@@ -79,7 +79,8 @@ func (p *Plan) shift(ctx context.Context, moves []*Move) error {
 				m.Name(), m.Old, m.Old+m.share.Hidden, p.Group.Unread)
 		}
 		q.Omitted[m.part()] = m.share.Finished
-		if q.Parts[m.part()] = (batch.Range{From: m.Old, To: m.Log.To}); by < 0 {
+		q.Parts[m.part()] = (batch.Range{From: m.Old, To: m.Log.To})
+		if by < 0 {
 			q.Parts[m.part()] = batch.Range{From: m.Log.From, To: m.Old}
 		}
 	}
@@ -145,7 +146,8 @@ func (c *counter) Add(all []batch.Batch) error {
 	return c.Find(all, func(p batch.Place) {
 		at := topic.Part{Topic: p.Topic, Partition: p.Partition}
 		s := c.spans[at]
-		if s.records++; s.records == 1 {
+		s.records++
+		if s.records == 1 {
 			s.offsets.From = p.Offset
 		}
 		s.offsets.To = p.Offset + 1

@@ -32,7 +32,8 @@ type node struct {
 }
 
 func (n *node) Respond(ctx context.Context, r *mock.Request) (map[string]any, error) {
-	if n.requests.Add(1); r.API == "OffsetCommit" && n.commits.Add(-1) >= 0 {
+	n.requests.Add(1)
+	if r.API == "OffsetCommit" && n.commits.Add(-1) >= 0 {
 		n.beforeCommit()
 	}
 	return n.Handler.Respond(ctx, r)
@@ -146,7 +147,8 @@ func TestLogChangesAfterThePlan(t *testing.T) {
 			n := start(t)
 			p := n.plan(test.request)
 			n.beforeCommit = func() { test.change(n) }
-			if n.commits.Store(test.commits); test.commits == 0 {
+			n.commits.Store(test.commits)
+			if test.commits == 0 {
 				test.change(n)
 			}
 			err := p.Write(t.Context())

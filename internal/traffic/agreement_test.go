@@ -88,7 +88,8 @@ type outputs struct {
 func newOutputs(t *testing.T) *outputs {
 	o := &outputs{report: report.New(codec, "4.4")}
 	var err error
-	if o.view, err = totals.New(codec, "topic", "partition"); err != nil {
+	o.view, err = totals.New(codec, "topic", "partition")
+	if err != nil {
 		t.Fatal(err)
 	}
 	o.metrics = metrics.New(o.report)

@@ -141,11 +141,13 @@ func (b *batch) pass(it *item, f *Feed) {
 		return
 	}
 	if rare != nil && rare.state != nil {
-		if m.state = *rare.state; m.SASL != nil {
+		m.state = *rare.state
+		if m.SASL != nil {
 			m.SASL = &m.sasl
 		}
 	}
-	switch m.Requests = it.requests; {
+	m.Requests = it.requests
+	switch {
 	case rare != nil && rare.interval != nil:
 		rare.interval.Conn = &m.Conn
 		f.observed(rare.interval)

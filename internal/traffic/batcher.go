@@ -72,11 +72,13 @@ func (r *batcher) add(c *capture.Conn) *item {
 	it.mirror, it.requests, l.sent.Requests = l.mirror, c.Requests, c.Requests
 	// The facts of TLS count bytes, so they always change.
 	if *c != l.sent.Conn || c.SASL != nil && *c.SASL != l.sent.sasl || c.TLS != nil {
-		if l.sent.Conn = *c; c.SASL != nil {
+		l.sent.Conn = *c
+		if c.SASL != nil {
 			l.sent.sasl = *c.SASL
 		}
 		changed := l.sent
-		if it.rare = (&rare{state: &changed}); c.TLS != nil {
+		it.rare = (&rare{state: &changed})
+		if c.TLS != nil {
 			facts := *c.TLS
 			changed.TLS = &facts
 		}
@@ -87,7 +89,8 @@ func (r *batcher) add(c *capture.Conn) *item {
 func (r *batcher) link(c *capture.Conn) *link {
 	recent := &r.recent[uint8(c.Number)]
 	if *recent == nil || (*recent).of != c {
-		if *recent = r.links[c]; *recent == nil {
+		*recent = r.links[c]
+		if *recent == nil {
 			*recent = &link{of: c, mirror: &mirror{}}
 			r.links[c] = *recent
 		}
@@ -120,7 +123,8 @@ func (r *batcher) exchange(x *capture.Exchange, weight int64) {
 		it.rare = &rare{}
 	}
 	whole := *x
-	if it.rare.exchange = &whole; isLarge { // copying would take longer than decoding
+	it.rare.exchange = &whole
+	if isLarge { // copying would take longer than decoding
 		r.drain()
 		return
 	}
@@ -224,7 +228,8 @@ func (r *batcher) drain() {
 // handle passes the items of a batch to the feed, on its own goroutine or on this one.
 func (r *batcher) handle(b *batch, other bool) {
 	f := r.feed
-	if f.alone = nil; other {
+	f.alone = nil
+	if other {
 		f.alone = r.alone
 	}
 	b.panics = f.panics

@@ -37,7 +37,8 @@ func varied(t *testing.T) string {
 		for n := range 45 { // so that several batches are under way
 			a.Call("Heartbeat", 4, fmt.Sprintf(`{"groupId":"group-%d"}`, n%3), fmt.Sprintf(`{"errorCode":%d}`, n/44*27))
 		}
-		if a.Request("Metadata", 12, `{}`); i == 149 {
+		a.Request("Metadata", 12, `{}`)
+		if i == 149 {
 			a.Respond(`{"topics":[{"name":"late","topicId":"AAAAAAAAAAAAAAAAAAAABQ"}]}`)
 		}
 		a.CloseFrom(i % 2)

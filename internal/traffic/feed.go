@@ -63,7 +63,8 @@ func newFeed(from Source, o Options, to []Sink, cancel func()) *Feed {
 		o.Keys = &tls.KeyLog{}
 	}
 	f := &Feed{source: from, options: o, needs: Heads, cancel: cancel, event: &Event{}, summary: Summary{Info: from.Info(), Weight: 1}}
-	if f.summary.Filtered = o.Filter != nil; f.summary.Filtered {
+	f.summary.Filtered = o.Filter != nil
+	if f.summary.Filtered {
 		f.needs |= Bodies
 		if o.Filter.NeedsRecords() || o.Filter.ReadsRecords() && f.summary.Provides&Records != 0 {
 			f.needs |= Messages | Records
@@ -254,7 +255,8 @@ func (f *Feed) deliver(e *Event) {
 	if f.Done() {
 		return
 	}
-	if e.Rejected = !f.selects(e); e.Rejected {
+	e.Rejected = !f.selects(e)
+	if e.Rejected {
 		f.pass(e)
 		return
 	}

@@ -113,7 +113,8 @@ func TestPanicEndsBulkSink(t *testing.T) {
 	beat(r.App(t, codec, "shop", "10.0.0.5:50001", "10.0.0.9:9092"), 30)
 	calls := 0
 	sink := newBulk(func(all []*traffic.Event) {
-		if calls++; len(all) > 1 {
+		calls++
+		if len(all) > 1 {
 			panic("defect")
 		}
 	})

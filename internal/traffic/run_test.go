@@ -26,7 +26,8 @@ func (p *probe) Needs() traffic.Need { return p.need }
 
 func (p *probe) Add(e *traffic.Event) error {
 	p.topics += len(e.Topic)
-	if p.added++; p.added == p.failAt {
+	p.added++
+	if p.added == p.failAt {
 		return errFull
 	}
 	return nil
@@ -34,7 +35,8 @@ func (p *probe) Add(e *traffic.Event) error {
 
 func (p *probe) Close(s *traffic.Summary) error {
 	p.closed++
-	if p.summary = *s; p.failAt > 0 {
+	p.summary = *s
+	if p.failAt > 0 {
 		return errFull
 	}
 	return nil

@@ -117,7 +117,8 @@ func (f *Feed) Exchange(x *capture.Exchange) {
 	if f.closed {
 		return
 	}
-	if f.assembler.Stats.Exchanges++; x.Response.Last.After(f.summary.Now) {
+	f.assembler.Stats.Exchanges++
+	if x.Response.Last.After(f.summary.Now) {
 		f.summary.Now = x.Response.Last
 	}
 	f.exchange(x)

@@ -43,7 +43,8 @@ func (p *Prefetch) add(in input) {
 	if !slices.Contains([]IDKind{Number, GlobalID, GUID}, q.id.Kind) || p.seen[q] {
 		return
 	}
-	if p.seen[q] = true; p.d.cache.has(q) {
+	p.seen[q] = true
+	if p.d.cache.has(q) {
 		return
 	}
 	p.added++

@@ -194,14 +194,16 @@ func (d *Decoder) input(part, topic string, data []byte, headers []Header) (in i
 
 // prepare fills an empty input in place, because to copy one takes as long as to decode a short text.
 func (d *Decoder) prepare(in *input, part, topic string, data []byte, headers []Header) {
-	if in.data, in.use = data, (Use{topic, part}); len(headers) > 0 {
+	in.data, in.use = data, (Use{topic, part})
+	if len(headers) > 0 {
 		in.header = headerOf(headers, part)
 	}
 	files := d.Values
 	if part == "key" {
 		files, in.doubtful = d.Keys, len(data) == 4 || len(data) == 8 || len(data) == 16
 	}
-	if in.file = files[topic]; in.file == nil || topic == "" {
+	in.file = files[topic]
+	if in.file == nil || topic == "" {
 		in.file, in.anyTopic, in.builtin = files[""], true, d.builtinOf(part, topic, data)
 	}
 }
@@ -256,7 +258,8 @@ func (d *Decoder) try(in *input, plans []plan, missing error) (chosen plan, r Re
 	for i := range plans {
 		p := plans[i]
 		p.layouts = &d.layouts
-		if t.Read(in.data, nil, p.read); p.hasRival {
+		t.Read(in.data, nil, p.read)
+		if p.hasRival {
 			doubt = p.rival(t, in.data)
 		}
 		fits := failure(t) == nil
@@ -270,7 +273,8 @@ func (d *Decoder) try(in *input, plans []plan, missing error) (chosen plan, r Re
 	if in.doubtful && !in.header.inHeader && r.JSON == nil && (in.file == nil || in.anyTopic && r.Err == nil) {
 		return plan{format: Binary}, Result{Format: Binary, Pending: errors.Is(missing, errPending)}
 	}
-	if r.Pending = errors.Is(missing, errPending); missing != nil && (r.ID.Kind != NoID && !r.Pending || r.JSON == nil) {
+	r.Pending = errors.Is(missing, errPending)
+	if missing != nil && (r.ID.Kind != NoID && !r.Pending || r.JSON == nil) {
 		r.Notes = append(r.Notes, d.note(missing, r.JSON != nil)...)
 	}
 	if doubt != nil {
@@ -387,7 +391,8 @@ func (d *Decoder) note(reason error, decoded bool) []string {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	if d.Note != nil && !d.noted[about] && len(d.noted) <= maxNotes {
-		if d.noted[about] = true; len(d.noted) > maxNotes {
+		d.noted[about] = true
+		if len(d.noted) > maxNotes {
 			d.Note("more schemas are missing or have problems")
 		} else {
 			d.Note(text)

@@ -143,7 +143,8 @@ func TestEditAny(t *testing.T) {
 func TestBytesThatResembleGUIDs(t *testing.T) {
 	requests := 0
 	d := NewDecoder(Options{Source: sourceFunc(func(id ID) (Definition, error) {
-		if requests++; id.UUID != [16]byte([]byte(uuid)) {
+		requests++
+		if id.UUID != [16]byte([]byte(uuid)) {
 			return Definition{}, errors.New("missing")
 		}
 		return Definition{Format: Avro, Text: []byte(`"int"`)}, nil

@@ -50,7 +50,8 @@ func (d *Decoder) EditAny(isKey bool, topic string, data []byte, headers []Heade
 		return e
 	}
 	again, choices, err := e.encode(r.JSON, r.BranchNames(), nil)
-	if e.choices = choices; err != nil || !bytes.Equal(again, data) {
+	e.choices = choices
+	if err != nil || !bytes.Equal(again, data) {
 		return nil
 	}
 	return e

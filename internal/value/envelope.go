@@ -90,7 +90,8 @@ func (h Header) schemaID() (id ID, about string, size int) {
 	case "apicurio.key.globalId", "apicurio.value.globalId", "apicurio.key.contentId", "apicurio.value.contentId":
 		var name string
 		about, name, _ = strings.Cut(h.Name[len("apicurio."):], ".")
-		if id.Kind = Number; name == "globalId" {
+		id.Kind = Number
+		if name == "globalId" {
 			id.Kind = GlobalID
 		}
 		if len(b) == 4 || len(b) == 8 {

@@ -64,7 +64,8 @@ func newParts() *layout.Layout {
 		if op < magicOp {
 			continue
 		}
-		if walk.AddLeaf(l, walk.Place{Name: p.name, About: p.about}, p.scalar); op < dataOp {
+		walk.AddLeaf(l, walk.Place{Name: p.name, About: p.about}, p.scalar)
+		if op < dataOp {
 			l.Info[op].Layer = layout.Record
 		}
 	}

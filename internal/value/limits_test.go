@@ -90,7 +90,8 @@ func TestExpensiveSchemas(t *testing.T) {
 				err = r.Err
 			}
 		}
-		if runtime.ReadMemStats(&after); after.TotalAlloc-before.TotalAlloc > 200<<20 {
+		runtime.ReadMemStats(&after)
+		if after.TotalAlloc-before.TotalAlloc > 200<<20 {
 			t.Errorf("%s: %d MiB were allocated", c.name, (after.TotalAlloc-before.TotalAlloc)>>20)
 		}
 		if (err == nil) != (c.want == "") || err != nil && !strings.Contains(err.Error(), c.want) {

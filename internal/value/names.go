@@ -178,7 +178,8 @@ func compareChoices(before, after []avro.Choice) func(to avro.Choice, typ string
 	edited := map[typed][]string{} // the innermost containers that have changed around such values, and with no text around any
 	for _, c := range before {
 		v := of(c)
-		if old[c.Path], existed[v] = v, true; now[c.Path].text != v.text {
+		old[c.Path], existed[v] = v, true
+		if now[c.Path].text != v.text {
 			left[v], hasChanged[v.typ] = true, true
 		}
 		if path := around.changed(c); path != "" {

@@ -150,7 +150,8 @@ func (p *plan) protobuf(b tape.Builder, c selection) {
 			b.Field(p.parts(), op, size)
 		}
 	}
-	if p.hasRival = c.other != nil; p.second {
+	p.hasRival = c.other != nil
+	if p.second {
 		c.message = c.other
 	}
 	p.message, p.node = c.message, b.Next()
@@ -226,7 +227,8 @@ func (p *plan) result(t *tape.Tape) Result {
 	switch write := t.Info(t.At(p.node)).JSON; {
 	case p.isJSON && p.format == Avro:
 		var binary tape.Tape
-		if binary.Read(p.binary, nil, p.schema.avro.Read); binary.Err != nil { // it exceeds a limit
+		binary.Read(p.binary, nil, p.schema.avro.Read)
+		if binary.Err != nil { // it exceeds a limit
 			r.Notes = []string{binary.Err.Error()}
 		} else {
 			r.setAvro(dst, p.schema.avro, &binary, 0)

@@ -61,7 +61,8 @@ func (d *Decoder) Refine(t *tape.Tape, topics Topics) (_ *tape.Tape, notes []str
 			return d.readHeader(b, *h)
 		}
 		p, r := d.decode(f.found[i].input)
-		if note(r.Notes...); r.ID.Kind == NoID && (r.Format == Binary || r.Format == Text) {
+		note(r.Notes...)
+		if r.ID.Kind == NoID && (r.Format == Binary || r.Format == Text) {
 			return ""
 		}
 		data := b.Upcoming()

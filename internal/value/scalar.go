@@ -59,7 +59,8 @@ func scalarFormat(s format.Scalar) Format {
 // readScalar reads the data as one number or UUID.
 func (p *plan) readScalar(b tape.Builder) {
 	s, data := p.schema.scalar, b.Upcoming()
-	switch p.format = scalarFormat(s); {
+	p.format = scalarFormat(s)
+	switch {
 	case len(data) == s.Size():
 		p.node = b.Next()
 		b.RunLeaf(p.parts(), scalarOps+slices.Index(format.Scalars(), s))

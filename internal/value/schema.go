@@ -166,7 +166,8 @@ func compile(name string, d Definition, imported func(path string) ([]byte, erro
 	}
 	s = &Schema{}
 	if d.Format == Protobuf {
-		if s.proto, err = proto.Parse(name, d.Text, imported); err != nil {
+		s.proto, err = proto.Parse(name, d.Text, imported)
+		if err != nil {
 			return nil, named(name, err)
 		}
 		s.message = s.proto.At([]int{0})
@@ -200,7 +201,8 @@ func compile(name string, d Definition, imported func(path string) ([]byte, erro
 type counter int
 
 func (c *counter) add(text []byte) error {
-	if *c += counter(walk.Count(text)); *c > walk.MaxParts {
+	*c += counter(walk.Count(text))
+	if *c > walk.MaxParts {
 		return fmt.Errorf("the schema has more than %s", prose.Count(walk.MaxParts, "value"))
 	}
 	return nil

@@ -64,7 +64,8 @@ func (c *selection) size() int { return c.name + c.indexes + c.sorted }
 func (e *envelope) choose(s *Schema, data []byte) (c selection) {
 	if e.id.Kind == GlueVersion {
 		i, n := binary.Uvarint(data)
-		if c.sorted = max(n, 0); s != nil && n > 0 {
+		c.sorted = max(n, 0)
+		if s != nil && n > 0 {
 			c.message = s.proto.Sorted(i)
 		}
 		if c.message == nil {
@@ -110,7 +111,8 @@ func (c *selection) find(s *Schema, name, class string, path []int) {
 	}
 	if path != nil {
 		counted, skipped := agreeing(s.proto.At(path)), agreeing(s.proto.WithoutEntries(path))
-		if c.message = cmp.Or(counted, skipped); skipped != c.message {
+		c.message = cmp.Or(counted, skipped)
+		if skipped != c.message {
 			c.other = skipped
 		}
 	}

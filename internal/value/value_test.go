@@ -37,7 +37,8 @@ func testDecoder(tb testing.TB) *Decoder {
 	for topic, id := range map[string]int64{"avro": 1, "proto": 2} {
 		d, _ := threeSchemas(ID{Number: id})
 		var err error
-		if files[topic], err = Parse(topic, d); err != nil {
+		files[topic], err = Parse(topic, d)
+		if err != nil {
 			tb.Fatal(err)
 		}
 	}

@@ -81,14 +81,16 @@ func startScript(ctx context.Context, library string, prefix []string) (Library,
 	}
 	s := &script{stderr: process.NewTail(2 << 10)}
 	cmd.Stderr = s.stderr
-	if s.in, err = cmd.StdinPipe(); err != nil {
+	s.in, err = cmd.StdinPipe()
+	if err != nil {
 		return nil, err
 	}
 	out, err := cmd.StdoutPipe()
 	if err != nil {
 		return nil, err
 	}
-	if s.process, err = process.Start(cmd); err != nil {
+	s.process, err = process.Start(cmd)
+	if err != nil {
 		return nil, err
 	}
 	context.AfterFunc(ctx, s.process.Kill)

@@ -126,14 +126,16 @@ func (c *saramaClient) open() (err error) {
 	if c.Group != "" {
 		config.Producer = sarama.NewConfig().Producer // sarama validates these settings for consumers too
 	}
-	if c.client, err = sarama.NewClient(strings.Split(c.Addr, ","), config); err != nil {
+	c.client, err = sarama.NewClient(strings.Split(c.Addr, ","), config)
+	if err != nil {
 		return err
 	}
 	if c.Group == "" {
 		c.producer, err = sarama.NewSyncProducerFromClient(c.client)
 		return err
 	}
-	if c.group, err = sarama.NewConsumerGroupFromClient(c.Group, c.client); err != nil {
+	c.group, err = sarama.NewConsumerGroupFromClient(c.Group, c.client)
+	if err != nil {
 		return err
 	}
 	ctx, cancel := context.WithCancel(context.Background())

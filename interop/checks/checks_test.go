@@ -103,7 +103,8 @@ func Lost() {}`})
 		t.Fatal(err)
 	}
 	problems, err := apidiff(t.Context(), tr)
-	if tool.Require(t, err); len(problems) > 0 {
+	tool.Require(t, err)
+	if len(problems) > 0 {
 		t.Errorf("without changes: %q", problems)
 	}
 

@@ -99,7 +99,8 @@ func (l *listed) check(positions *token.FileSet, sizes types.Sizes) (found []str
 	}
 	path, _, _ := strings.Cut(l.ImportPath, " ") // the name of a test follows
 	pkg, _ := config.Check(path, positions, files, info)
-	if l.checked[l.ImportPath] = pkg; info == nil || found != nil {
+	l.checked[l.ImportPath] = pkg
+	if info == nil || found != nil {
 		return found, nil
 	}
 	return analyze(&packages.Package{

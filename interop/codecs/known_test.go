@@ -102,7 +102,8 @@ func TestManual(t *testing.T) {
 		}
 	}
 	slices.Sort(want)
-	if slices.Sort(got); !slices.Equal(want, got) {
+	slices.Sort(got)
+	if !slices.Equal(want, got) {
 		t.Errorf("expected the rows\n%s\nfound\n%s", strings.Join(want, "\n"), strings.Join(got, "\n"))
 	}
 }

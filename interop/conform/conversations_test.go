@@ -41,7 +41,8 @@ func TestConversations(t *testing.T) {
 			t.Run(release, func(t *testing.T) {
 				addr := lab.ForTest(t, cluster).Nodes[0].Addr
 				awaitBrokers(t, addr, brokers)
-				if o.Choose = nil; brokers > 1 {
+				o.Choose = nil
+				if brokers > 1 {
 					o.Choose = anyVersion(1)
 				}
 				_, all := run(t, addr, client.Config{}, o)

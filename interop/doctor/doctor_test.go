@@ -161,7 +161,8 @@ func TestDoctor(t *testing.T) {
 // fresh checks that a new cluster has no warning, and gets no topic.
 func (f *fixture) fresh() {
 	out, _ := f.doctor(f.node.Addr, "--for", "2s")
-	if f.expect(out, `Checked 3 brokers`); strings.Contains(out, "warning:") {
+	f.expect(out, `Checked 3 brokers`)
+	if strings.Contains(out, "warning:") {
 		f.Errorf("a warning on a healthy cluster:\n%s", out)
 	}
 	for _, args := range [][]string{{"--group", "billing"}, {"--topic", "orders"}, {"--topic", "__consumer_offsets"}} {

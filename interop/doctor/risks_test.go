@@ -107,7 +107,8 @@ func (f *fixture) risks() {
 	f.breakDisk(admin)
 	f.awaitOffline(admin, "on-two")
 	out, code := f.verdict(one.Addr, "--without", "2")
-	if f.expect(out, `would have [01] \(down or behind: .*3\)`); code != 1 {
+	f.expect(out, `would have [01] \(down or behind: .*3\)`)
+	if code != 1 {
 		f.Errorf("exit code %d for a second node", code)
 	}
 	out, _ = f.verdict(one.Addr, "--for", "2s")
@@ -170,7 +171,8 @@ func (f *fixture) beforeFailures() {
 	}
 	for _, n := range f.cluster.Nodes {
 		log, err := os.ReadFile(n.LogPath)
-		if f.must(err); strings.Contains(string(log), "Invalid receive") {
+		f.must(err)
+		if strings.Contains(string(log), "Invalid receive") {
 			f.Errorf("node %d has got a handshake at a listener without TLS", n.ID)
 		}
 	}
@@ -182,7 +184,8 @@ func (f *fixture) predict(node string) map[string]string {
 	var stop struct {
 		Partitions []struct{ Topic, Effect string }
 	}
-	if f.must(json.Unmarshal([]byte(out), &stop)); code != 1 {
+	f.must(json.Unmarshal([]byte(out), &stop))
+	if code != 1 {
 		f.Errorf("exit code %d, want 1", code)
 	}
 	effects := map[string]string{}

@@ -55,7 +55,8 @@ func TestProgram(t *testing.T) {
 		t.Fatal(err)
 	}
 	for n := 0; ctx.Err() == nil; n++ {
-		if pace.Wait(ctx, 100*time.Millisecond); p.Group == "" {
+		pace.Wait(ctx, 100*time.Millisecond)
+		if p.Group == "" {
 			p.send(ctx, call, n)
 		} else if records, _ := call(ctx, apps.Next, nil); len(records) > 0 && !p.commit(ctx, call, records[len(records)-1]) {
 			t.Fatal("the commit has failed")
@@ -115,10 +116,12 @@ func newFixture(t *testing.T) *fixture {
 	cluster := lab.ForTest(t, lab.Options{Release: "4.4.0", Combined: true, Properties: map[string]string{"group.initial.rebalance.delay.ms": "0"}})
 	f := &fixture{T: t, addr: cluster.Bootstrap()}
 	var err error
-	if f.kscope, err = tool.Build(t.Context(), t.TempDir()); err != nil {
+	f.kscope, err = tool.Build(t.Context(), t.TempDir())
+	if err != nil {
 		t.Fatal(err)
 	}
-	if f.Admin, err = lab.NewAdmin(t.Context(), f.addr, "admin", func(err error) { t.Error(err) }); err != nil {
+	f.Admin, err = lab.NewAdmin(t.Context(), f.addr, "admin", func(err error) { t.Error(err) })
+	if err != nil {
 		t.Fatal(err)
 	}
 	t.Cleanup(f.Close)
@@ -151,7 +154,8 @@ func (f *fixture) try(drill string, p program, want string) {
 	p.Topic = strings.Join([]string{p.Library, drill, strings.ReplaceAll(want, " ", "-")}, ".")
 	topic := lab.NewTopic(p.Topic, 1, nil)
 	topic.ReplicationFactor = 1
-	if f.Create(topic); p.Group != "" {
+	f.Create(topic)
+	if p.Group != "" {
 		p.Group = p.Topic
 		f.fill(p.Topic)
 	}
@@ -162,7 +166,8 @@ func (f *fixture) try(drill string, p program, want string) {
 		out, notes, err = f.run(drill, p)
 	}
 	line, _, _ := strings.Cut(string(out), "\n")
-	if f.Log(p.Topic, ": ", line); !strings.Contains(line, want) || (err == nil) != (want == "passed") {
+	f.Log(p.Topic, ": ", line)
+	if !strings.Contains(line, want) || (err == nil) != (want == "passed") {
 		f.Errorf("%s: %v\n%s%.2000s", p.Topic, err, out, notes)
 	}
 	if p.Group != "" || p.Same {

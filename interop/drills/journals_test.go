@@ -91,7 +91,8 @@ func (f *fixture) workerOf(library string) (cmd *exec.Cmd) {
 		cmd, err = apps.JavaCommand(f.T.Context(), "Worker", javaWorker)
 	}
 	tool.Require(f.T, err)
-	if cmd.Env = append(cmd.Environ(), "GROUP_PROTOCOL=classic"); library == javaConsumerProtocol {
+	cmd.Env = append(cmd.Environ(), "GROUP_PROTOCOL=classic")
+	if library == javaConsumerProtocol {
 		cmd.Env = append(cmd.Env, "GROUP_PROTOCOL=consumer")
 	}
 	return cmd
@@ -126,7 +127,8 @@ func (f *fixture) compare(library, kind string) {
 	if !hasFault && (kind == forgetful || kind == listeners) {
 		f.Error("no drill has brought out the defect of the program")
 	}
-	if maps.DeleteFunc(stored, func(_ string, n int) bool { return n == 1 }); len(stored) > 0 {
+	maps.DeleteFunc(stored, func(_ string, n int) bool { return n == 1 })
+	if len(stored) > 0 {
 		f.Errorf("the output has duplicates: %v", stored)
 	}
 	if f.Failed() {

@@ -22,7 +22,8 @@ func TestProduce(t *testing.T) {
 	f.Create(topic)
 	const script = `i=0; while echo $i; do i=$((i+1)); sleep 0.1; done | "$0" produce "$KAFKA_BOOTSTRAP_SERVERS" numbers --write`
 	out, err := exec.CommandContext(t.Context(), f.kscope, "drill", f.addr, "--", "sh", "-c", script, f.kscope).CombinedOutput()
-	if t.Logf("%s", out); err != nil {
+	t.Logf("%s", out)
+	if err != nil {
 		t.Fatal(err)
 	}
 	for _, name := range []string{"lost-response", "leader-moved", "slow-broker", "broker-away"} {

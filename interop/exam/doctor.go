@@ -66,7 +66,8 @@ func (s *Sheet) GradeLooks(during, after []byte) (c Checkup, err error) {
 	for class, n := range truth {
 		truth[class] = Count{Most: n.Most}
 	}
-	if c.During, err = s.gradeBy(truth, during); err != nil {
+	c.During, err = s.gradeBy(truth, during)
+	if err != nil {
 		return c, err
 	}
 	c.After, err = s.gradeBy(truth, after)

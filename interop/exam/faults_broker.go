@@ -98,7 +98,8 @@ func losePageCache(r *run) {
 	r.site.cluster.Kill(n)
 	name := filepath.Join(n.DataDir, r.Topic+"-0", "00000000000000000000.log")
 	info, err := os.Stat(name)
-	if r.check(err); err != nil {
+	r.check(err)
+	if err != nil {
 		return
 	}
 	r.check(os.Truncate(name, info.Size()*int64(r.between(70, 85))/100))

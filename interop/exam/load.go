@@ -31,7 +31,8 @@ type load struct {
 }
 
 func (l load) withDefaults() load {
-	if l.count, l.size = cmp.Or(l.count, 6), cmp.Or(l.size, 100); l.partitions == nil {
+	l.count, l.size = cmp.Or(l.count, 6), cmp.Or(l.size, 100)
+	if l.partitions == nil {
 		l.partitions = []int32{0, 1, 2}
 	}
 	return l
@@ -157,7 +158,8 @@ func (r *run) write(l load) {
 				records, due = append(records, r.newRecords(l, due)...), due.Add(tick)
 			}
 		}
-		if calls++; r.producer.Transaction == "" {
+		calls++
+		if r.producer.Transaction == "" {
 			r.send(records)
 		} else {
 			r.transact(records, l.abortEvery > 0 && calls%l.abortEvery == 0)
@@ -173,7 +175,8 @@ func (r *run) newRecords(l load, at time.Time) (all []apps.Record) {
 		noise := make([]byte, l.size*3/4)
 		_, _ = rand.Read(noise) // never fails
 		m := apps.Record{Partition: l.partitions[id%len(l.partitions)], TimeMs: at.Add(-l.age).UnixMilli()}
-		if m.Value = fmt.Appendf(nil, `{"id":%d,"data":%q}`, id, base64.StdEncoding.EncodeToString(noise)); l.constant && id >= l.count {
+		m.Value = fmt.Appendf(nil, `{"id":%d,"data":%q}`, id, base64.StdEncoding.EncodeToString(noise))
+		if l.constant && id >= l.count {
 			m.Value = []byte(`{"status":"up"}`)
 		}
 		if !l.keyless {
@@ -227,7 +230,8 @@ type member struct {
 // read adds a member to the group.
 func (r *run) read(h habit) *member {
 	s, role := r.consumer, reader
-	if s.Group, s.Manual = r.Group, !h.automatic; len(r.readers) > 0 {
+	s.Group, s.Manual = r.Group, !h.automatic
+	if len(r.readers) > 0 {
 		role += fmt.Sprint(len(r.readers) + 1)
 	}
 	s.Batch = 50
@@ -253,7 +257,8 @@ func (m *member) resume(h habit) {
 		r.journal.receive(got)
 		for _, record := range got {
 			positions[record.Partition] = apps.Record{Partition: record.Partition, Offset: record.Offset + 1 + h.shift}
-			if pace.Wait(ctx, h.work); h.after != nil {
+			pace.Wait(ctx, h.work)
+			if h.after != nil {
 				h.after(record)
 			}
 		}
@@ -262,7 +267,8 @@ func (m *member) resume(h habit) {
 		}
 	})
 	m.halt = sync.OnceFunc(func() {
-		if stop(); every < time.Hour {
+		stop()
+		if every < time.Hour {
 			commit()
 		}
 	})
@@ -288,7 +294,8 @@ func (r *run) stopReading() {
 
 // stopAll ends the applications, also those that the fault blocks.
 func (r *run) stopAll() {
-	if r.others.Wait(); r.link != nil {
+	r.others.Wait()
+	if r.link != nil {
 		r.link.set(shape{})
 	}
 	var stopping sync.WaitGroup

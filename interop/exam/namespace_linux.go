@@ -35,7 +35,8 @@ func newNamespace(ctx context.Context) (*namespace, error) {
 	}
 	n := &namespace{}
 	err := elsewhere(func() error { return unix.Unshare(unix.CLONE_NEWNET) }, func() (err error) {
-		if n.handle, err = os.Open(ownNamespace); err == nil {
+		n.handle, err = os.Open(ownNamespace)
+		if err == nil {
 			n.inner, err = openTun()
 		}
 		return err
@@ -54,7 +55,8 @@ func newNamespace(ctx context.Context) (*namespace, error) {
 }
 
 func (n *namespace) connect(ctx context.Context) (err error) {
-	if n.outer, err = openTun(); err != nil {
+	n.outer, err = openTun()
+	if err != nil {
 		return err
 	}
 	// The brokers listen on loopback, which other devices cannot reach by default.

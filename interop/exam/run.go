@@ -70,11 +70,13 @@ func (s *Site) Run(c Case) (*Sheet, []pcap.Packet, error) {
 	r.ctx, r.fail = context.WithCancelCause(s.ctx)
 	defer r.fail(nil)
 	var err error
-	if r.admin, err = lab.NewAdmin(s.ctx, s.cluster.Bootstrap(), examiner, r.check); err != nil {
+	r.admin, err = lab.NewAdmin(s.ctx, s.cluster.Bootstrap(), examiner, r.check)
+	if err != nil {
 		return nil, nil, err
 	}
 	defer r.admin.Close()
-	if r.operator, err = lab.NewAdmin(r.ctx, r.bootstrap(localListener), r.clientID("admin"), r.check); err != nil {
+	r.operator, err = lab.NewAdmin(r.ctx, r.bootstrap(localListener), r.clientID("admin"), r.check)
+	if err != nil {
 		return nil, nil, err
 	}
 	defer r.operator.Close()
@@ -83,7 +85,8 @@ func (s *Site) Run(c Case) (*Sheet, []pcap.Packet, error) {
 }
 
 func (r *run) perform() []pcap.Packet {
-	if r.prepare(); r.link != nil {
+	r.prepare()
+	if r.link != nil {
 		defer r.link.close()
 	}
 	if r.ctx.Err() != nil {
@@ -127,10 +130,14 @@ func (r *run) prepare() {
 	var err error
 	if !r.remote {
 		r.library, err = r.site.library(r.Library)
-	} else if r.link, err = newLink(r.ctx, r.nodes, r.random.Uint64()); err == nil {
-		r.library, err = apps.Start(r.ctx, r.Library, r.link.space.prefix()...)
+	} else {
+		r.link, err = newLink(r.ctx, r.nodes, r.random.Uint64())
+		if err == nil {
+			r.library, err = apps.Start(r.ctx, r.Library, r.link.space.prefix()...)
+		}
 	}
-	if r.check(err); err == nil {
+	r.check(err)
+	if err == nil {
 		r.admin.Create(r.topic())
 	}
 }
@@ -155,15 +162,18 @@ func (r *run) play() {
 	r.startProducer()
 	r.write(r.load)
 	r.require("the group reads all partitions", r.hasReached(0))
-	if r.wait(2); r.Late {
+	r.wait(2)
+	if r.Late {
 		r.Start = time.Now()
 	}
-	if r.wait(6); r.prelude != nil {
+	r.wait(6)
+	if r.prelude != nil {
 		r.prelude(r)
 	}
 	r.Onset = time.Now()
 	r.beginLook()
-	if r.inject(r); !r.lasts {
+	r.inject(r)
+	if !r.lasts {
 		r.catchUp()
 		r.wait(4)
 	}
@@ -197,7 +207,8 @@ func (r *run) readLog() map[int][]Position {
 	ends := r.admin.Ends(r.Topic, r.partitions)
 	c, err := kgo.NewClient(kgo.SeedBrokers(strings.Split(r.site.cluster.Bootstrap(), ",")...), kgo.ClientID(examiner),
 		kgo.ConsumeTopics(r.Topic), kgo.KeepControlRecords(), kgo.FetchMaxWait(100*time.Millisecond))
-	if r.check(err); err != nil {
+	r.check(err)
+	if err != nil {
 		return nil
 	}
 	defer c.Close()

@@ -86,7 +86,8 @@ func NewSite(ctx context.Context, c *lab.Cluster) (*Site, error) {
 		ports = append(ports, fmt.Sprint(addrOf(n, localListener).Port()), fmt.Sprint(addrOf(n, loginListener).Port()))
 	}
 	var err error
-	if s.recorder, err = lab.Record(ports); err != nil {
+	s.recorder, err = lab.Record(ports)
+	if err != nil {
 		return nil, err
 	}
 	s.ctx, s.cancel = context.WithCancel(ctx)

@@ -22,13 +22,15 @@ func (r *run) record() (collect func() []pcap.Packet) {
 	if r.remote {
 		return func() []pcap.Packet { return r.link.capture(r.Place == AtClient) }
 	}
-	if r.site.watch(r); r.area != broker || r.Place == AtClient {
+	r.site.watch(r)
+	if r.area != broker || r.Place == AtClient {
 		return func() []pcap.Packet { return checked(r.site.collect(r)) }
 	}
 	whole, err := lab.Record(slices.Concat(ports(r.nodes[0]), ports(r.nodes[1]), ports(r.nodes[2])))
 	r.check(err)
 	return func() []pcap.Packet {
-		if checked(r.site.collect(r)); whole == nil {
+		checked(r.site.collect(r))
+		if whole == nil {
 			return nil
 		}
 		defer whole.Stop()
@@ -60,7 +62,8 @@ func (r *run) view(packets []pcap.Packet) (kept []pcap.Packet) {
 		if open[ends] == nil || s.Flags == pcap.SYN && open[ends].first != nil {
 			open[ends] = &connection{server: ends[1]}
 		}
-		if of[i] = open[ends]; isRequest && len(of[i].first) < 64 {
+		of[i] = open[ends]
+		if isRequest && len(of[i].first) < 64 {
 			of[i].first = append(of[i].first, s.Payload[:min(len(s.Payload), 64)]...)
 		}
 	}

@@ -77,7 +77,8 @@ func (w *watcher) Write(b []byte) (int, error) {
 	defer w.mu.Unlock()
 	if !w.found {
 		w.text = append(w.text, b...)
-		if w.found = bytes.HasSuffix(b, []byte("\n")) && slices.Contains(w.want, w.first(string(w.text))); w.found {
+		w.found = bytes.HasSuffix(b, []byte("\n")) && slices.Contains(w.want, w.first(string(w.text)))
+		if w.found {
 			w.stop()
 		}
 	}

@@ -20,7 +20,8 @@ const guideFile = "../../docs/guide.md"
 var update = flag.Bool("update", false, "write the outputs to docs/guide.md")
 
 func check(t *testing.T, err error) {
-	if t.Helper(); err != nil {
+	t.Helper()
+	if err != nil {
 		t.Fatal(err)
 	}
 }

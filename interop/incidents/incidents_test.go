@@ -64,7 +64,8 @@ func (s *site) cast(t *testing.T, scenes []scene, libraries ...string) (plays []
 	for _, library := range libraries {
 		for _, c := range scenes {
 			p := &play{scene: c, site: s, t: t, library: cmp.Or(library, c.library)}
-			if p.name = c.name + "-" + p.library; slices.Contains(c.except, p.library) {
+			p.name = c.name + "-" + p.library
+			if slices.Contains(c.except, p.library) {
 				continue
 			}
 			if plays = append(plays, p); c.partitions > 0 {
@@ -118,7 +119,8 @@ func (s *site) clients(t *testing.T, scenes []scene, libraries ...string) {
 	missing := map[*play]func(){}
 	for _, p := range plays {
 		ctx, end := context.WithCancel(ctx)
-		if running.Go(func() { defer end(); p.perform(ctx) }); p.rule != "" {
+		running.Go(func() { defer end(); p.perform(ctx) })
+		if p.rule != "" {
 			missing[p] = end
 		}
 	}

@@ -109,7 +109,8 @@ func poison(p *play, restarts bool) {
 	for p.ctx.Err() == nil {
 		a.readUntil(7)
 		pace.Wait(p.ctx, time.Second)
-		if a.do(fail); restarts {
+		a.do(fail)
+		if restarts {
 			a.stop()
 			a = p.consumer("worker", settings{})
 		}

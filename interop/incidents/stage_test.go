@@ -80,7 +80,8 @@ func (p *play) start(role string, s settings) *app { return p.startWith(p.librar
 
 func (p *play) startWith(library, role string, s settings) *app {
 	a := &app{play: p, id: p.name + "." + role}
-	if s.Topic = p.name; !*defaultIDs {
+	s.Topic = p.name
+	if !*defaultIDs {
 		s.ID = a.id
 	}
 	if s.Addr == "" {
@@ -117,7 +118,8 @@ func (a *app) call(m apps.Method, records ...record) int64 {
 	default:
 		return got[0].Offset
 	}
-	if a.errors++; a.errors <= 2 && a.ctx.Err() == nil {
+	a.errors++
+	if a.errors <= 2 && a.ctx.Err() == nil {
 		a.t.Logf("%s: %s: %.200v", a.id, m, err)
 	}
 	pace.Wait(a.ctx, time.Second/5)

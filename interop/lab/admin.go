@@ -35,7 +35,8 @@ func Ask[R kmsg.Response](a *Admin, request kmsg.Request, check func(R) error) {
 	for {
 		attempt, cancel := context.WithTimeout(ctx, 10*time.Second) // the broker may be stopped
 		response, err := a.Request(attempt, request)
-		if cancel(); err == nil {
+		cancel()
+		if err == nil {
 			err = check(response.(R))
 		}
 		if err == nil {

@@ -36,7 +36,8 @@ func Record(ports []string) (*Recorder, error) {
 		return nil, err
 	}
 	r := &Recorder{parts: make(chan part, 1), stderr: process.NewTail(1 << 10)}
-	if r.mark, err = net.Listen("tcp", "127.0.0.1:0"); err != nil {
+	r.mark, err = net.Listen("tcp", "127.0.0.1:0")
+	if err != nil {
 		return nil, err
 	}
 	filter := fmt.Sprintf("port %s or port %d", strings.Join(ports, " or port "), r.mark.Addr().(*net.TCPAddr).Port)

@@ -95,7 +95,8 @@ func (w *world) checkRecords(t *testing.T, command []string, flags ...string) {
 		t.Errorf("unexpected notes:\n%s", stderr)
 	}
 	file, err := os.ReadFile(w.path("trace.pcapng"))
-	if must(t, err); strings.Contains(string(file), password) {
+	must(t, err)
+	if strings.Contains(string(file), password) {
 		t.Error("the recording contains the password")
 	}
 }
@@ -141,7 +142,8 @@ func (w *world) testJavaFailures(t *testing.T) {
 func (w *world) testUnknownLibrary(t *testing.T) {
 	command := append([]string{w.kscope, "run", "--disable", "breakpoints", "--"}, w.producer(t, "franz-go")("tls", 10, size)...)
 	_, stderr := w.output(t, w.command(t, command...))
-	if expect(t, stderr, `(?m)^note: \d+ connections? with TLS could not be decrypted.*kscope proxy`); strings.Count(stderr, "note:") != 1 {
+	expect(t, stderr, `(?m)^note: \d+ connections? with TLS could not be decrypted.*kscope proxy`)
+	if strings.Count(stderr, "note:") != 1 {
 		t.Errorf("expected one note:\n%s", stderr)
 	}
 }

@@ -33,7 +33,8 @@ func changeOne(rng *rand.Rand, l *layout.Layout, fields object, name string) (ch
 	own := *l
 	own.Ops = slices.Clone(l.Ops)
 	c := &changer{layout: &own, name: name}
-	if c.addStruct(0, fields, ""); len(c.fields) == 0 {
+	c.addStruct(0, fields, "")
+	if len(c.fields) == 0 {
 		return l, "unchanged"
 	}
 	values := c.fields[rng.IntN(len(c.fields))]

@@ -200,7 +200,8 @@ func (s *session) send(spec *message.Spec, data []byte) (response *tape.Tape, ou
 	spec, err = s.codec.APISpec(spec.APIKey, spec.Version, schema.Response)
 	check(s.t, err)
 	response = &tape.Tape{}
-	if spec.Read(response, data, message.Frame, body.Opaque{}); response.Err != nil {
+	spec.Read(response, data, message.Frame, body.Opaque{})
+	if response.Err != nil {
 		s.t.Fatalf("%s from %s: %v", spec, s.conn.RemoteAddr(), response.Err)
 	}
 	return response, errorsOf(s.codec.Catalog, response)

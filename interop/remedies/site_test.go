@@ -128,11 +128,13 @@ func (a *app) open(s apps.Settings) apps.Client {
 
 // openOther returns a client that has nothing to do with the mistake or its remedy.
 func (a *app) openOther(l cause.Library, s apps.Settings) apps.Client {
-	if s.ID, s.Topic = a.nextID(), a.topic; s.Addr == "" {
+	s.ID, s.Topic = a.nextID(), a.topic
+	if s.Addr == "" {
 		s.Addr = a.node.Addr
 	}
 	c := a.libraries[l](s)
-	if a.do(c, apps.Open); a.err == nil {
+	a.do(c, apps.Open)
+	if a.err == nil {
 		a.clients = append(a.clients, c)
 	}
 	return c
@@ -145,7 +147,8 @@ func (a *app) do(c apps.Client, m apps.Method, records ...apps.Record) (got []ap
 		a.err = a.ctx.Err()
 	}
 	if a.err == nil {
-		if got, a.err = c(a.ctx, m, records); a.err != nil {
+		got, a.err = c(a.ctx, m, records)
+		if a.err != nil {
 			a.err = fmt.Errorf("%s: %w", m, a.err)
 		}
 	}
@@ -165,7 +168,8 @@ func (a *app) deliver(s apps.Settings, inTransaction bool) error {
 	if inTransaction {
 		a.do(producer, apps.Begin)
 	}
-	if a.do(producer, apps.Send, r); inTransaction {
+	a.do(producer, apps.Send, r)
+	if inTransaction {
 		a.do(producer, apps.Commit)
 	}
 	s.Group, s.Transaction, s.Batch = a.name, "", 100

@@ -108,7 +108,8 @@ func (sh shell) followDoctor(t *testing.T, connection string) {
 			t.Fatal(err)
 		}
 		for _, command := range finding.Commands {
-			if t.Log(command); strings.HasPrefix(command, "kscope ") {
+			t.Log(command)
+			if strings.HasPrefix(command, "kscope ") {
 				shown += sh.run(t, command)
 			}
 		}

@@ -93,7 +93,8 @@ func (in incident) goesOn() bool {
 func (in incident) ends() (n int, isOpen bool) {
 	open := map[int]bool{}
 	for i, f := range in {
-		if delete(open, f.ID); f.Event != "end" && f.isSerious() {
+		delete(open, f.ID)
+		if f.Event != "end" && f.isSerious() {
 			open[f.ID] = true
 		}
 		if i+1 < len(in) && in[i+1].Time == f.Time {

@@ -200,7 +200,8 @@ func TestFolders(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			dir, want := c.write(t)
 			var read totals
-			if read.add(t, &stored.Folder{Dir: dir, Catalog: codec.Catalog}); read != want {
+			read.add(t, &stored.Folder{Dir: dir, Catalog: codec.Catalog})
+			if read != want {
 				t.Errorf("kscope reads %+v, want %+v", read, want)
 			}
 			cmd, err := tool.Python(t.Context(), []string{"duckdb==2.0.1"}, script, "duckdb", dir, queries)

@@ -36,10 +36,12 @@ func start(t testing.TB, o lab.Options) *fixture {
 func attach(t testing.TB, c *lab.Cluster) *fixture {
 	f := &fixture{TB: t, cluster: c, addr: c.Brokers()[0].Addr}
 	var err error
-	if f.kscope, err = tool.BuildFor(t, t.TempDir()); err != nil {
+	f.kscope, err = tool.BuildFor(t, t.TempDir())
+	if err != nil {
 		t.Fatal(err)
 	}
-	if f.Admin, err = lab.NewAdmin(t.Context(), f.cluster.Bootstrap(), "admin", func(err error) { t.Fatal(err) }); err != nil {
+	f.Admin, err = lab.NewAdmin(t.Context(), f.cluster.Bootstrap(), "admin", func(err error) { t.Fatal(err) })
+	if err != nil {
 		t.Fatal(err)
 	}
 	t.Cleanup(f.Admin.Close)
@@ -71,7 +73,8 @@ func (f *fixture) send(c *kgo.Client, all ...*kgo.Record) {
 }
 
 func (f *fixture) check(err error) {
-	if f.Helper(); err != nil {
+	f.Helper()
+	if err != nil {
 		f.Fatal(err)
 	}
 }

@@ -70,7 +70,8 @@ func produceToNewLeader(f *fixture) {
 		}
 		fmt.Fprintln(in, strings.Join(values[i:i+part], "\n"))
 	}
-	if in.Close(); cmd.Wait() != nil || !strings.Contains(out.String(), "moved/0@0 to 359999: 360,000 records") {
+	in.Close()
+	if cmd.Wait() != nil || !strings.Contains(out.String(), "moved/0@0 to 359999: 360,000 records") {
 		f.Fatal(out)
 	}
 	got := f.consume("moved", len(values))

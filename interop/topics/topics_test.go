@@ -198,7 +198,8 @@ func follow(f *fixture) {
 		if i > 0 {
 			f.produce(c, "news", int32(i%2), want)
 		}
-		if lines.Scan(); lines.Text() != want {
+		lines.Scan()
+		if lines.Text() != want {
 			f.Fatalf("got %q, want %q", lines.Text(), want)
 		}
 	}

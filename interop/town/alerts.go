@@ -48,7 +48,8 @@ func alerts(events []finding) (all []finding) {
 		if e.warns() && e.EffectOf == "" && !slices.Contains(slices.Collect(maps.Values(warning)), incident) {
 			all = append(all, e)
 		}
-		if delete(warning, e.ID); e.warns() {
+		delete(warning, e.ID)
+		if e.warns() {
 			warning[e.ID] = incident
 		}
 	}

@@ -62,7 +62,8 @@ func (in *instance) consume(shift context.Context) (err error) {
 	s := in.consumerSettings()
 	s.Dial = in.dialWhile(process)
 	m := &member{instance: in, positions: map[int32]apps.Record{}}
-	if m.client, err = open(in.town.ctx, in.Library, s); err != nil {
+	m.client, err = open(in.town.ctx, in.Library, s)
+	if err != nil {
 		return err
 	}
 	if err := m.read(shift); err != errKilled {
@@ -79,7 +80,8 @@ func (in *instance) consume(shift context.Context) (err error) {
 func (m *member) read(shift context.Context) (err error) {
 	ctx := m.town.ctx
 	if m.DeadLetters != "" {
-		if m.letters, err = open(ctx, m.Library, m.settings(m.DeadLetters)); err != nil {
+		m.letters, err = open(ctx, m.Library, m.settings(m.DeadLetters))
+		if err != nil {
 			return err
 		}
 		defer m.call(m.letters, apps.Close)

@@ -79,10 +79,12 @@ scrape_configs: [{job_name: kafka, static_configs: [{targets: [%q]}]}]
 		return nil, err
 	}
 	p := &prometheus{log: process.NewTail(2 << 10)}
-	if p.claim, err = launch.ClaimRandomPort(); err != nil {
+	p.claim, err = launch.ClaimRandomPort()
+	if err != nil {
 		return nil, err
 	}
-	if p.storage, err = os.MkdirTemp("", "kscope-prometheus-"); err == nil {
+	p.storage, err = os.MkdirTemp("", "kscope-prometheus-")
+	if err == nil {
 		cmd := exec.Command(program, "--config.file="+configFile, "--storage.tsdb.path="+p.storage,
 			"--web.listen-address="+p.claim.LocalAddr().String())
 		cmd.Stderr = p.log

@@ -36,7 +36,8 @@ func (in *instance) autoscale(shift context.Context) error {
 	var workers []context.CancelFunc
 	for ; shift.Err() == nil; pace.Wait(shift, in.Every) {
 		lag, err := in.requestLag(shift, c)
-		if in.note(err); err != nil {
+		in.note(err)
+		if err != nil {
 			continue
 		}
 		wanted := int(min(lag/in.LagPerWorker, mostWorkers))

@@ -52,7 +52,8 @@ func (s *scene) terminal(t *testing.T) {
 		}
 		want, end := regexp.MustCompile("(?s)"+step.want), time.Now().Add(2*time.Minute)
 		for screen := []byte(nil); !want.Match(screen); screen = tmux("capture-pane", "-p") {
-			if time.Sleep(50 * time.Millisecond); time.Now().After(end) {
+			time.Sleep(50 * time.Millisecond)
+			if time.Now().After(end) {
 				t.Fatalf("after %q, want %s in\n%s", step.keys, step.want, screen)
 			}
 		}

@@ -23,7 +23,8 @@ import (
 // withProduce lets kscope produce encode changed values with the schemas of the serializers, and Confluent's deserializers read them.
 func withProduce(t *testing.T, registry string, out output) {
 	check := func(err error) {
-		if t.Helper(); err != nil {
+		t.Helper()
+		if err != nil {
 			t.Fatal(err)
 		}
 	}

@@ -214,7 +214,8 @@ const maxDescribed = maxPartitions
 func (b *Broker) describeConfigs(r *request) object {
 	described := 0
 	return object{"results": b.eachResource(r, func(of resource, asked tape.Value, result object) failure {
-		if described++; described > maxDescribed {
+		described++
+		if described > maxDescribed {
 			return failure{code: "POLICY_VIOLATION"}
 		}
 		result["configs"] = b.describeSettings(of, asked.Get("configurationKeys"), r.Body.Get("includeSynonyms").Bool())

@@ -26,7 +26,8 @@ func (x *transaction) follows(who identity) bool { return x.previous != nil && *
 // bump increases the epoch. After the last epoch, the producer gets a new id.
 func (b *Broker) bump(x *transaction) {
 	x.previous = new(x.identity)
-	if x.epoch++; x.epoch == math.MaxInt16 {
+	x.epoch++
+	if x.epoch == math.MaxInt16 {
 		b.producers++
 		x.identity = identity{b.producers, 0}
 	}

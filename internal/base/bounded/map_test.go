@@ -13,7 +13,8 @@ func TestEviction(t *testing.T) {
 	m := bounded.New[string, int](2)
 	for i, key := range []string{"a", "b", "a", "c"} {
 		v, added := m.At(key)
-		if *v++; added != (i != 2) {
+		*v++
+		if added != (i != 2) {
 			t.Errorf("%d: added is %v", i, added)
 		}
 	}
@@ -21,7 +22,8 @@ func TestEviction(t *testing.T) {
 		t.Errorf("keys %v, %d evicted", keys, m.Evicted)
 	}
 	m.Get("a")
-	if m.Delete("a"); m.Get("a") != nil || m.Len() != 1 {
+	m.Delete("a")
+	if m.Get("a") != nil || m.Len() != 1 {
 		t.Error("a deleted key has a value")
 	}
 }

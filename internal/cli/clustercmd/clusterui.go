@@ -88,7 +88,8 @@ func (a *app) uiCommand() *cobra.Command {
 
 // browseCluster shows the cluster of a survey until the user ends that.
 func (a *app) browseCluster(ctx context.Context, p *trafficcmd.Pipeline, source *survey.Source, f *doctorFlags) (err error) {
-	if p.Values, err = f.values.Decoder(); err != nil {
+	p.Values, err = f.values.Decoder()
+	if err != nil {
 		return err
 	}
 	source.GroupConfigs = true
@@ -112,7 +113,8 @@ func (a *app) browseCluster(ctx context.Context, p *trafficcmd.Pipeline, source 
 	samples := recordcmd.NewSampler(reader, codec, p.Values, f.maxFetch > 0)
 	f.ui.Cluster.Samples = &inventory.Samples{Take: func(name string) *inventory.Sample { return samples.Take(ctx, name) }}
 	if f.reading != nil && !f.ui.Terminal {
-		if f.ui.Cluster.Reading, err = f.reading(ctx, reader, &f.ui); err != nil {
+		f.ui.Cluster.Reading, err = f.reading(ctx, reader, &f.ui)
+		if err != nil {
 			return err
 		}
 	}

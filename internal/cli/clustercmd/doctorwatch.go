@@ -68,7 +68,8 @@ type pattern struct{ re *regexp.Regexp }
 
 // Set implements pflag.Value. An empty text is no pattern, so that templates can pass one.
 func (p *pattern) Set(text string) (err error) {
-	if p.re = nil; text != "" {
+	p.re = nil
+	if text != "" {
 		p.re, err = regexp.Compile(text)
 	}
 	return err
@@ -202,7 +203,8 @@ func (l *findingLog) Round(r *traffic.Round, _ *traffic.Summary) error {
 
 // writeLong writes the findings that begin or change with all of their evidence, and a line for those that end.
 func (l *findingLog) writeLong(changes []finding.Change, now time.Time) error {
-	if l.printer.All = l.app.ShowsAll; !l.printer.All {
+	l.printer.All = l.app.ShowsAll
+	if !l.printer.All {
 		changes = l.news.Of(changes)
 	}
 	var begun finding.Incidents

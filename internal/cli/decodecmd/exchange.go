@@ -66,7 +66,8 @@ func (d *Decoder) ShowExchange(x *capture.Exchange) error {
 func (d *Decoder) readings(all []*explain.Reading) iter.Seq[*decoded] {
 	return func(yield func(*decoded) bool) {
 		for _, r := range all {
-			if d.total++; !yield(d.decoded(r, 0)) {
+			d.total++
+			if !yield(d.decoded(r, 0)) {
 				return
 			}
 		}

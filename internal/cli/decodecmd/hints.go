@@ -23,7 +23,8 @@ type hints struct {
 // add keeps the hints of a damaged message, and the first reason for which Kafka refuses a request.
 func (h *hints) add(m *decoded) {
 	if len(m.refusals) > 0 {
-		if h.refused++; h.refused <= maxHints {
+		h.refused++
+		if h.refused <= maxHints {
 			h.refusals = append(h.refusals, fmt.Sprintf("message %d: %s", m.number, refusalNotes(m.refusals)[0]))
 		}
 	}
@@ -44,7 +45,8 @@ func (h *hints) add(m *decoded) {
 func (h *hints) collect(all iter.Seq[*decoded]) iter.Seq[*decoded] {
 	return func(yield func(*decoded) bool) {
 		for m := range all {
-			if h.add(m); !yield(m) {
+			h.add(m)
+			if !yield(m) {
 				return
 			}
 		}

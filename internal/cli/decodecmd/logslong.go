@@ -104,7 +104,8 @@ func problemBlock(r *logline.Report, i int) finding.Block {
 	b.Add(finding.Also, alsoText(p.Also))
 	b.Add(finding.Also, effectTexts(r, i)...)
 	b.Add(finding.Doubt, p.Doubt)
-	if b.Add(finding.Cause, p.Meaning); p.Undecided {
+	b.Add(finding.Cause, p.Meaning)
+	if p.Undecided {
 		b.Add(finding.Cause, "The log does not show which of these applies; the command below helps to decide.")
 	}
 	if p.EffectOf > 0 {

@@ -74,7 +74,8 @@ func (a *app) checkSetup(name string, text []byte, f Form) error {
 func readOverride(name string, o *setup.Options) (override string, err error) {
 	for _, base := range setup.OverrideNames(filepath.Base(name)) {
 		override = filepath.Join(filepath.Dir(name), base)
-		if o.Override, err = textfile.Read(override); !errors.Is(err, fs.ErrNotExist) {
+		o.Override, err = textfile.Read(override)
+		if !errors.Is(err, fs.ErrNotExist) {
 			return override, err
 		}
 	}

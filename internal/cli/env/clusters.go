@@ -135,7 +135,8 @@ func (c *NamedCluster) Summary() (s ClusterSummary, err error) {
 		return s, fmt.Errorf("cluster %s: %w", c.Name, unclear)
 	}
 	p := file.Translate()
-	if s.Protocol = cmp.Or(protocol, "PLAINTEXT"); strings.HasPrefix(s.Protocol, "SASL_") {
+	s.Protocol = cmp.Or(protocol, "PLAINTEXT")
+	if strings.HasPrefix(s.Protocol, "SASL_") {
 		s.Mechanism = mechanismIn(p)
 	}
 	p.Set("security.protocol", "PLAINTEXT", c.File)
@@ -143,7 +144,8 @@ func (c *NamedCluster) Summary() (s ClusterSummary, err error) {
 	if err != nil {
 		return s, fmt.Errorf("cluster %s: %w", c.Name, err)
 	}
-	if s.Addresses = strings.Join(cfg.Bootstrap, ","); s.Addresses == "" {
+	s.Addresses = strings.Join(cfg.Bootstrap, ",")
+	if s.Addresses == "" {
 		return s, fmt.Errorf("cluster %s: %s has no bootstrap.servers", c.Name, c.File)
 	}
 	if unclear != nil {

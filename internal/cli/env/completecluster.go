@@ -122,11 +122,13 @@ func (f *ConnectFlags) namesCache(addrs []string, kind string) (_ names.Cache, o
 }
 
 func (f *ConnectFlags) namesIn(ctx context.Context, args []string) (c names.Cluster, err error) {
-	if c.Codec, err = f.app.Codec(); err != nil {
+	c.Codec, err = f.app.Codec()
+	if err != nil {
 		return c, err
 	}
 	f.target = f.targetOf(args)
-	if c.Config, err = f.Config(ctx); err != nil {
+	c.Config, err = f.Config(ctx)
+	if err != nil {
 		return c, err
 	}
 	c.Addrs, err = Addresses(args, c.Config)

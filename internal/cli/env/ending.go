@@ -42,7 +42,8 @@ type optional struct {
 func (o *optional) Write(b []byte) (int, error) {
 	if !o.closed {
 		n, err := o.w.Write(b)
-		if o.closed = oserror.KindOf(err) == oserror.BrokenPipe || errors.Is(err, syscall.EIO); !o.closed {
+		o.closed = oserror.KindOf(err) == oserror.BrokenPipe || errors.Is(err, syscall.EIO)
+		if !o.closed {
 			return n, err
 		}
 	}

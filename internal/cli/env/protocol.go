@@ -50,7 +50,8 @@ func (f *ConnectFlags) overrideProtocol(p *javaconf.Properties, written string) 
 		l.TLS = true
 	case hasLogin && !isStated && f.File != "":
 		f.schemeConsents = client.ListenerOf(cmp.Or(f.Bootstrap, f.target)).Protocol() == "SASL_PLAINTEXT"
-		if l.TLS = !f.schemeConsents && !f.cmd.Flags().Changed("tls"); !l.TLS {
+		l.TLS = !f.schemeConsents && !f.cmd.Flags().Changed("tls")
+		if !l.TLS {
 			source = "the command line"
 		}
 	}

@@ -48,7 +48,8 @@ func (q *queue) Write(b []byte) (int, error) {
 		q.dropped += bytes.Count(b, []byte{'\n'})
 		return len(b), nil
 	}
-	if q.waiting = append(q.waiting, b...); !q.busy {
+	q.waiting = append(q.waiting, b...)
+	if !q.busy {
 		q.busy = true
 		q.writing.Go(q.drain)
 	}

@@ -53,13 +53,16 @@ func (f *ValueFlags) Decoder(logs ...string) (*value.Decoder, error) {
 		NoSource: "keys or values have the ids of schemas; --registry, --value-schema or --key-schema decodes them",
 	}
 	var err error
-	if o.Values, err = value.LoadAll(f.values); err != nil {
+	o.Values, err = value.LoadAll(f.values)
+	if err != nil {
 		return nil, fmt.Errorf("--value-schema: %w", err)
 	}
-	if o.Keys, err = value.LoadAll(f.keys); err != nil {
+	o.Keys, err = value.LoadAll(f.keys)
+	if err != nil {
 		return nil, fmt.Errorf("--key-schema: %w", err)
 	}
-	if o.Source, err = f.source(logs); err != nil {
+	o.Source, err = f.source(logs)
+	if err != nil {
 		return nil, err
 	}
 	return value.NewDecoder(o), nil

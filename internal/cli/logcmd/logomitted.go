@@ -62,7 +62,8 @@ func (s *skippedFiles) addPath(path string, why segment.Alien, partly bool) {
 		i, *s = len(*s), append(*s, skippedGroup{Alien: why, partly: partly})
 	}
 	g := &(*s)[i]
-	if g.count++; g.count <= namedFiles {
+	g.count++
+	if g.count <= namedFiles {
 		g.first = append(g.first, path)
 	}
 }

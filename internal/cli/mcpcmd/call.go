@@ -98,7 +98,8 @@ func add[Arguments any](s *server, to *mcp.Server, name, description string, bui
 	}
 	mcp.AddTool(to, tool, func(ctx context.Context, request *mcp.CallToolRequest, a Arguments) (*mcp.CallToolResult, any, error) {
 		c := &call{server: s}
-		if build(c, a); c.err != nil {
+		build(c, a)
+		if c.err != nil {
 			return nil, nil, errors.New(shortenText(c.err.Error(), mostNotes))
 		}
 		defer reportProgress(ctx, request)()

@@ -46,7 +46,8 @@ files are not read.`,
   kscope mcp --cluster localhost:9092 --registry http://localhost:8081`,
 		Args: env.ArgCount(0, 0),
 		RunE: func(cmd *cobra.Command, _ []string) (err error) {
-			if s.roots, err = newRoots(folders); err != nil {
+			s.roots, err = newRoots(folders)
+			if err != nil {
 				return fmt.Errorf("--root: %w", err)
 			}
 			return s.serve(cmd, e)
@@ -63,7 +64,8 @@ files are not read.`,
 }
 
 func (s *server) serve(cmd *cobra.Command, e *env.Env) (err error) {
-	if s.codec, err = e.Codec(); err != nil {
+	s.codec, err = e.Codec()
+	if err != nil {
 		return err
 	}
 	if c := env.ClusterNamed(s.cluster); c != nil {
@@ -87,7 +89,8 @@ func (s *server) serve(cmd *cobra.Command, e *env.Env) (err error) {
 		}
 		s.cluster = scheme + strings.Join(addrs, ",")
 	}
-	if s.program, err = os.Executable(); err != nil {
+	s.program, err = os.Executable()
+	if err != nil {
 		return err
 	}
 	s.global = flags("color", "never", "release", e.Release)

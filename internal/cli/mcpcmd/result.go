@@ -44,13 +44,15 @@ type page struct {
 }
 
 func (p *page) add(line []byte) {
-	if p.seen++; p.seen <= p.skip {
+	p.seen++
+	if p.seen <= p.skip {
 		return
 	}
 	if p.Omitted == 0 && p.take(line) {
 		return
 	}
-	if p.Omitted++; p.rest != nil {
+	p.Omitted++
+	if p.rest != nil {
 		p.rest.add(line)
 	}
 }

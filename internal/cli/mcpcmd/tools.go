@@ -91,7 +91,8 @@ func decode(c *call, a struct {
 	}
 	c.command, c.skip = "decode", a.Skip
 	c.set("output", "json", "as", a.As, "registry", c.registry, "command-config", c.config)
-	if c.input("bytes", a.Bytes, a.File); c.err != nil || a.File == "" {
+	c.input("bytes", a.Bytes, a.File)
+	if c.err != nil || a.File == "" {
 		return
 	}
 	c.err = checkDecodable(c.args[0])
@@ -244,14 +245,16 @@ func findRecords(c *call, a recordArguments) {
 		conditions, place = append(conditions, fmt.Sprint("offset == ", *a.Offset)), fmt.Sprint(place, "@", *a.Offset)
 	}
 	if a.File != "" {
-		if c.set("trail", "true"); a.Topic != "" {
+		c.set("trail", "true")
+		if a.Topic != "" {
 			conditions = append(conditions, "topic == "+strconv.Quote(a.Topic))
 		}
 		c.file(a.File)
 		c.filter(a.Filter, conditions...)
 		return
 	}
-	if c.connect(); a.Topic != "" {
+	c.connect()
+	if a.Topic != "" {
 		c.name(a.Topic)
 		c.args[len(c.args)-1] += place
 		if !topic.IsSelection(a.Topic) { // a cursor has the offsets of one topic

@@ -97,7 +97,8 @@ func (a *app) diffFileVersions(from, to *comparedFile, output string) error {
 		if err != nil {
 			return err
 		}
-		if specs[i], err = f.codec.Spec(f.schema.Name, version); err != nil {
+		specs[i], err = f.codec.Spec(f.schema.Name, version)
+		if err != nil {
 			return err
 		}
 	}

@@ -20,7 +20,8 @@ func completeBatches(spec *message.Spec, text []byte, now time.Time) (completed 
 	}
 	var body map[string]any
 	d := json.NewDecoder(bytes.NewReader(text))
-	if d.UseNumber(); d.Decode(&body) != nil || body["_raw"] != nil {
+	d.UseNumber()
+	if d.Decode(&body) != nil || body["_raw"] != nil {
 		return text, nil
 	}
 	for _, batch := range objectsAt(body, "topicData", "partitionData", "records") {

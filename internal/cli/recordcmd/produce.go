@@ -134,7 +134,8 @@ func (a *app) produce(ctx context.Context, args []string, f *produceFlags) error
 		return err
 	}
 	defer cluster.Close()
-	if options.Target, err = a.produceTarget(ctx, cluster, place, f); err != nil {
+	options.Target, err = a.produceTarget(ctx, cluster, place, f)
+	if err != nil {
 		return err
 	}
 	var w *produce.Writer
@@ -148,7 +149,8 @@ func (a *app) produce(ctx context.Context, args []string, f *produceFlags) error
 	if err := a.readTarget(ctx, cluster, options.Target, f.verbatim); err != nil {
 		return err
 	}
-	if options.IsTyped = xterm.IsTerminal(int(a.In.Fd())); options.IsTyped {
+	options.IsTyped = xterm.IsTerminal(int(a.In.Fd()))
+	if options.IsTyped {
 		a.Note("type a record on each line; Ctrl-D ends the input")
 	}
 	if info, err := a.In.Stat(); err == nil && f.write {
@@ -212,7 +214,8 @@ func (a *app) produceInput(f *produceFlags) (*produce.InputOptions, error) {
 	if err != nil {
 		return nil, err
 	}
-	if o.Schemas, err = f.schemas(); err != nil {
+	o.Schemas, err = f.schemas()
+	if err != nil {
 		return nil, err
 	}
 	o.Decoder = content.NewDecoder(c, o.Schemas.Decoder, true)
@@ -226,7 +229,8 @@ func (f *produceFlags) schemas() (s produce.Schemas, err error) {
 		}
 		return s, nil
 	}
-	if s.Decoder, err = f.values.Decoder(); err != nil {
+	s.Decoder, err = f.values.Decoder()
+	if err != nil {
 		return s, err
 	}
 	s.IsAsked, s.Latest = f.cmd.Flags().Changed("registry"), f.schemaID == "latest"

@@ -75,7 +75,8 @@ func (a *app) previewRecords(ctx context.Context, in *produce.Input) error {
 	batch, err := in.Next(ctx)
 	for ; err == nil; batch, err = in.Next(ctx) {
 		for i := range batch {
-			if tally.Add(&batch[i]); tally.Count <= defaultCount && !batch[i].IsOutdated {
+			tally.Add(&batch[i])
+			if tally.Count <= defaultCount && !batch[i].IsOutdated {
 				rows = append(rows, previewRow(in.Decoder, &batch[i]))
 				if whole == nil {
 					whole = previewWhole(in.Decoder, &batch[i])

@@ -55,7 +55,8 @@ func (a *app) produceTarget(ctx context.Context, cluster *topic.Cluster, place s
 func (a *app) readTarget(ctx context.Context, cluster *topic.Cluster, t *produce.Target, isVerbatim bool) (err error) {
 	r := targetReader{cluster, t.Topic}
 	cluster.Note = func(string) {}
-	switch t.Newest, err = r.newest(ctx, comparedRecords); {
+	t.Newest, err = r.newest(ctx, comparedRecords)
+	switch {
 	case err == nil, ctx.Err() != nil:
 	case errors.Is(err, topic.ErrDenied), isVerbatim:
 		a.Note("the format and the partitioner of the topic are not checked, because its newest records cannot be read: %v", err)

@@ -261,7 +261,8 @@ func (a *app) fileRecords(cmd *cobra.Command, args []string, f *recordsFlags) er
 
 // listRecords prints the records of traffic, or else of some segments, with a ledger.
 func (a *app) listRecords(ctx context.Context, p *trafficcmd.Pipeline, logs []string, f *recordsFlags) (err error) {
-	if p.Values, err = f.values.Decoder(logs[:min(len(logs), 1)]...); err != nil {
+	p.Values, err = f.values.Decoder(logs[:min(len(logs), 1)]...)
+	if err != nil {
 		return err
 	}
 	filter, decoder := p.TakeFilter(f.reveal)

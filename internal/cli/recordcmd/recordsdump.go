@@ -130,7 +130,8 @@ func (s *dumpScan) add(r *content.Dumped) error {
 }
 
 func (s *dumpScan) damagedLine(err error) {
-	if s.damagedLines++; s.damagedLines <= mostDamaged {
+	s.damagedLines++
+	if s.damagedLines <= mostDamaged {
 		s.damaged(err)
 	}
 }

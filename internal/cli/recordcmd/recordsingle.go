@@ -18,7 +18,8 @@ type single struct {
 }
 
 func (s *single) add(shape column.Shape, isOwn bool) {
-	if s.census.Add(shape); isOwn {
+	s.census.Add(shape)
+	if isOwn {
 		s.own = shape
 	}
 }
@@ -45,7 +46,8 @@ func (r *topicReading) noteDifference(ctx context.Context, cluster *topic.Cluste
 			Topic: p.Topic, Partition: p.Partition, Offset: p.Offset,
 			Key: stored.Key, Value: stored.Value, Headers: value.AppendSchemaHeaders(nil, stored.Headers),
 		})
-		if around.add(shape, p.Offset == offset); p.Offset <= offset {
+		around.add(shape, p.Offset == offset)
+		if p.Offset <= offset {
 			before.add(shape, p.Offset == offset)
 		}
 	})

@@ -20,7 +20,8 @@ const pageCount = 1000
 
 // browseTraffic shows the records of traffic on the page. The filter is that of its tab, so that it can be changed.
 func (a *app) browseTraffic(ctx context.Context, p *trafficcmd.Pipeline, f *recordsFlags) (err error) {
-	if p.Values, err = f.values.Decoder(); err != nil {
+	p.Values, err = f.values.Decoder()
+	if err != nil {
 		return err
 	}
 	p.Options.Filter, f.ui.Tab, f.ui.Filter = nil, "records", p.Filter
@@ -36,7 +37,8 @@ func (a *app) browseStored(ctx context.Context, name string, logs []string, f *r
 	if err != nil {
 		return err
 	}
-	if p.Values, err = f.values.Decoder(logs[:min(len(logs), 1)]...); err != nil {
+	p.Values, err = f.values.Decoder(logs[:min(len(logs), 1)]...)
+	if err != nil {
 		return err
 	}
 	p.Source, p.Silent = scanSource{name, scan}, true
@@ -84,7 +86,8 @@ func (a *app) browseTopic(cmd *cobra.Command, addrs, args []string, f *recordsFl
 		Topics: args[0], From: f.from, To: f.to, Ranges: strings.Join(f.ranges, ","), Follow: f.follow, Committed: f.committed,
 		Group: f.group, Latest: f.latest,
 	}
-	if r.Filter, err = trafficcmd.OneFilter(args[1:]); err != nil {
+	r.Filter, err = trafficcmd.OneFilter(args[1:])
+	if err != nil {
 		return err
 	}
 	hasCount := cmd.Flags().Changed("count")

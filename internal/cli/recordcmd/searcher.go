@@ -45,18 +45,21 @@ func (s *Searcher) prepare(q search.Request, now time.Time, note noteWriter) (r 
 	f := &recordsFlags{values: s.values, keyType: q.KeyType, valueType: q.ValueType}
 	f.latest, f.keep = q.Latest, ledger.DefaultMemory>>20
 	f.count, f.from, f.to, f.follow, f.committed = cmp.Or(q.Count, q.Limit()), q.From, q.To, q.Follow, q.Committed
-	if f.group = q.Group; q.Ranges != "" {
+	f.group = q.Group
+	if q.Ranges != "" {
 		f.ranges = strings.Split(q.Ranges, ",")
 	}
 	hasCount := q.Filter == "" && !q.IsSingle() // a search counts all matches
 	r = &topicReading{app: newApp(&inner), filter: q.Filter}
-	if r.Query, err = f.query(cmp.Or(q.Topics, "*"), q.Filter != "", hasCount, now); err != nil {
+	r.Query, err = f.query(cmp.Or(q.Topics, "*"), q.Filter != "", hasCount, now)
+	if err != nil {
 		return nil, err
 	}
 	if r.Oldest && r.Follow { // there must be no gap before the new records
 		r.Count = topic.All
 	}
-	if r.scan, err = r.newScan(ledger.ScanOptions{}, q.Filter, f, nil); err != nil {
+	r.scan, err = r.newScan(ledger.ScanOptions{}, q.Filter, f, nil)
+	if err != nil {
 		return nil, err
 	}
 	r.scan.where = func(b *batch.Batch) string { return partitionName(b.Topic, b.Partition) }
@@ -111,7 +114,8 @@ func (s *Searcher) Plan(to *search.Search) (func(context.Context) error, error) 
 	if err != nil {
 		return nil, err
 	}
-	if r.Query.Progress = to.Progress; !r.Oldest {
+	r.Query.Progress = to.Progress
+	if !r.Oldest {
 		r.Ends = to.Ends
 	}
 	r.Following = func(gaps []topic.Gap) {
@@ -134,7 +138,8 @@ func (s *Searcher) Plan(to *search.Search) (func(context.Context) error, error) 
 			r.noteTable()
 			err = r.missingKeys(r.scan.Searched.Count)
 		}
-		if r.scan.noteUndecoded(); err == nil {
+		r.scan.noteUndecoded()
+		if err == nil {
 			r.NoteFilter(r.scan.filter, r.scan.Coverage, r.scan.Searched.Selected)
 		}
 		if cmp.Or(r.tellGaps(), r.scan.damage) != nil && err == nil {

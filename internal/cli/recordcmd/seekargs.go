@@ -56,7 +56,8 @@ func (f *seekFlags) request(args []string, now time.Time) (r seek.Request, err e
 	r = seek.Request{Group: args[0], Restores: f.restore, IsShared: f.share}
 	to := seek.Target{Partition: topic.All}
 	if f.to != "" && (len(args) > 1 || f.allTopics) {
-		if r.Time, err = seekPosition(&to, f.to, now); err != nil {
+		r.Time, err = seekPosition(&to, f.to, now)
+		if err != nil {
 			return r, fmt.Errorf("--to: %w", err)
 		}
 	}

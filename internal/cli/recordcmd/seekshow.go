@@ -141,7 +141,8 @@ func (s *seeking) showRecords(ctx context.Context, d seek.Direction, moves []*se
 	for _, same := range byTopic {
 		e := &excerpt{}
 		f.whole = s.Out.Width() > 0 && passedBy(d, same) == 1
-		if e.storedScan, err = s.newScan(o, "", f, nil); err != nil {
+		e.storedScan, err = s.newScan(o, "", f, nil)
+		if err != nil {
 			return err
 		}
 		e.out, e.where = &e.text, func(b *batch.Batch) string { return partitionName(b.Topic, b.Partition) }
@@ -167,7 +168,8 @@ func (s *seeking) showRecords(ctx context.Context, d seek.Direction, moves []*se
 // showExcerpt prints the first records of some moves in one topic.
 func (s *seeking) showExcerpt(d seek.Direction, moves []*seek.Move, e *excerpt) error {
 	defer e.noteUndecoded()
-	if s.records[d] = append(s.records[d], e.text.Bytes()...); s.isJSON() {
+	s.records[d] = append(s.records[d], e.text.Bytes()...)
+	if s.isJSON() {
 		return nil
 	}
 	title := fmt.Sprintf("%s: %s", d, recordsOf(d, moves...))

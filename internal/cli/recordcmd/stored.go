@@ -201,7 +201,8 @@ func (a *app) scanLogs(ctx context.Context, p *trafficcmd.Pipeline, logs []strin
 	}
 	s.where = func(*batch.Batch) string { return source.Current }
 	err = cmp.Or(source.Read(ctx, s), s.Finish())
-	if s.bar.Clear(); err == nil || s.Added.Count > 0 {
+	s.bar.Clear()
+	if err == nil || s.Added.Count > 0 {
 		a.NoteRecords(s.Added.Count, s.Added.Selected, p.Options.Filter, s.Coverage)
 		s.noteUndecoded()
 	}

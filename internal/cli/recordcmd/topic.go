@@ -67,7 +67,8 @@ func (a *app) clusterRecords(cmd *cobra.Command, addrs, args []string, f *record
 		return err
 	}
 	r := topicReading{app: a, filter: filter}
-	if r.Query, err = f.query(args[0], filter != "", cmd.Flags().Changed("count"), time.Now()); err != nil {
+	r.Query, err = f.query(args[0], filter != "", cmd.Flags().Changed("count"), time.Now())
+	if err != nil {
 		return err
 	}
 	r.Topic, r.Group = cluster.ExpandTopics(ctx, r.Topic), cluster.ExpandGroup(ctx, r.Group)
@@ -125,7 +126,8 @@ func (a *app) listTopics(ctx context.Context, cluster *topic.Cluster, isJSON boo
 			line["records"], cells[2], err = nil, "unknown", env.ErrDamage
 			a.Tell(fmt.Sprintf("kscope: %s of %s could not be asked: %v", prose.Count(len(t.Missing), "partition"), t.Name, t.Missing[0].Err))
 		}
-		if grid.Rows = append(grid.Rows, cells); isJSON {
+		grid.Rows = append(grid.Rows, cells)
+		if isJSON {
 			err = cmp.Or(env.WriteJSON(a.Out, line), err)
 		}
 	}
@@ -152,7 +154,8 @@ func (r *topicReading) read(ctx context.Context, cluster *topic.Cluster, f *reco
 	if r.Oldest && r.Follow && r.Count > 0 { // the first records can be some that have yet to arrive
 		o.Limit = r.Count
 	}
-	if r.scan, err = r.newScan(o, r.filter, f, nil); err != nil {
+	r.scan, err = r.newScan(o, r.filter, f, nil)
+	if err != nil {
 		return err
 	}
 	r.scan.ownProcess(f)
@@ -251,7 +254,8 @@ func (r *topicReading) tellGaps() (err error) {
 		if g.Err != nil {
 			reason, err = g.Err.Error(), env.ErrReported
 		}
-		if byReason[reason] = append(byReason[reason], g); len(byReason[reason]) == 1 {
+		byReason[reason] = append(byReason[reason], g)
+		if len(byReason[reason]) == 1 {
 			reasons = append(reasons, reason)
 		}
 	}

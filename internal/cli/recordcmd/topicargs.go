@@ -122,7 +122,8 @@ func (f *topicFlags) query(place string, hasFilter, hasCount bool, now time.Time
 	if index, err := strconv.Atoi(m[2]); err == nil {
 		q.Partition = int32(index)
 	}
-	if q.Ranges, err = parseRanges(f.ranges); err != nil {
+	q.Ranges, err = parseRanges(f.ranges)
+	if err != nil {
 		return q, err
 	}
 	if err := f.narrow(&q, now); err != nil {

@@ -162,7 +162,8 @@ func (d *drills) prepare(ctx context.Context, source *proxySource, command []str
 	source.options.OnError = func(error) {} // the drills cause them
 	source.options.Opened = func(r proxy.Route) {
 		once.Do(func() {
-			if opened <- r.Addr.String(); len(command) == 0 {
+			opened <- r.Addr.String()
+			if len(command) == 0 {
 				fmt.Fprintln(d.Out, r.Addr)
 				d.Note("waiting for clients at this address")
 			}

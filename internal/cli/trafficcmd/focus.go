@@ -64,14 +64,17 @@ func (f *FocusFlags) apply(p *Pipeline) (err error) {
 		}
 	}
 	if filter := p.Options.Filter; filter != nil && filter.IsAboutNames() {
-		if o.Filter, err = row.NewFilter(p.Options.Codec, p.Filter); err != nil {
+		o.Filter, err = row.NewFilter(p.Options.Codec, p.Filter)
+		if err != nil {
 			return err
 		}
 	}
-	if o.Allowed, err = f.allowances(); err != nil {
+	o.Allowed, err = f.allowances()
+	if err != nil {
 		return fmt.Errorf("--allow: %w", err)
 	}
-	if o.Baseline, err = f.baseline(p.app); err != nil {
+	o.Baseline, err = f.baseline(p.app)
+	if err != nil {
 		return fmt.Errorf("--baseline: %w", err)
 	}
 	p.Diagnosis().SetFocus(o)

@@ -79,7 +79,8 @@ func (*thrift) Needs() traffic.Need { return 0 }
 // Add implements traffic.Sink.
 func (t *thrift) Add(*traffic.Event) error {
 	const every = 128
-	if t.exchanges++; t.exchanges%every != 0 {
+	t.exchanges++
+	if t.exchanges%every != 0 {
 		return nil
 	}
 	all := []metrics.Sample{

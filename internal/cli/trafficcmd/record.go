@@ -43,7 +43,8 @@ func (f *recordFlags) apply(p *Pipeline, reveal bool) (err error) {
 	case f.file == "":
 		return nil
 	case sized:
-		if o.Size, err = parseSize(f.size); err != nil {
+		o.Size, err = parseSize(f.size)
+		if err != nil {
 			return err
 		}
 	}

@@ -31,7 +31,8 @@ func (a *App) NoteUndecoded(n int) {
 // all exchanges. It also returns the decoder of the filter, which may be nil itself.
 func (p *Pipeline) TakeFilter(reveal bool) (*row.Filter, *content.Decoder) {
 	filter, decoder := p.Options.Filter, content.NewDecoder(p.Options.Codec, p.Values, reveal)
-	if p.Options.Filter = nil; filter != nil {
+	p.Options.Filter = nil
+	if filter != nil {
 		filter.Decoder = decoder
 	}
 	return filter, decoder

@@ -210,7 +210,8 @@ func (a *App) runPipeline(s *program.Source, f *runFlags) (*Pipeline, error) {
 	if err != nil {
 		return nil, err
 	}
-	if p.Values, err = f.values.Decoder(); err != nil {
+	p.Values, err = f.values.Decoder()
+	if err != nil {
 		return nil, err
 	}
 	p.Source, p.Files = s, s.Command // -w must not replace the program or its inputs

@@ -61,7 +61,8 @@ func (f *SourceFlags) configure(p *Pipeline) (err error) {
 	if f.ports == "" {
 		return nil
 	}
-	if p.Options.Ports, err = pcap.ParsePorts(f.ports); err != nil {
+	p.Options.Ports, err = pcap.ParsePorts(f.ports)
+	if err != nil {
 		return fmt.Errorf("--port: %w", err)
 	}
 	return nil

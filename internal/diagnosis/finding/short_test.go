@@ -86,7 +86,8 @@ func TestHeadlineNamesTheCause(t *testing.T) {
 	if got := short(t, cause, effect); !strings.HasPrefix(got, want) {
 		t.Errorf("with a cause:\n%s", got)
 	}
-	if effect.Parent = nil; !strings.Contains(short(t, effect), "for 5 min: it waits") {
+	effect.Parent = nil
+	if !strings.Contains(short(t, effect), "for 5 min: it waits") {
 		t.Errorf("alone:\n%s", short(t, effect))
 	}
 }
@@ -278,10 +279,12 @@ func TestCommandThatChangesSomethingIsNoLook(t *testing.T) {
 	if got := short(t, f); !strings.HasSuffix(got, "  Look  list\n  Run   add  # grants\n") {
 		t.Errorf("got\n%s", got)
 	}
-	if f.Commands = f.Commands[:2]; !strings.HasSuffix(short(t, f), "Look.\n  Run   add  # grants\n        remove  # lifts\n") {
+	f.Commands = f.Commands[:2]
+	if !strings.HasSuffix(short(t, f), "Look.\n  Run   add  # grants\n        remove  # lifts\n") {
 		t.Errorf("without a look:\n%s", short(t, f))
 	}
-	if f.IsOver = true; strings.Contains(short(t, f), "add") {
+	f.IsOver = true
+	if strings.Contains(short(t, f), "add") {
 		t.Errorf("after its end:\n%s", short(t, f))
 	}
 }

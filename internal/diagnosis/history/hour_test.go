@@ -86,7 +86,8 @@ func (h hour) play() (u *model.Cursor, rounds int, busy []int) {
 	c := model.New(codec)
 	c.Asked = true
 	for at, isCalm := range h.history().Replays[0].Rounds(c) {
-		if rounds++; !isCalm {
+		rounds++
+		if !isCalm {
 			busy = append(busy, int(at.Sub(state.At(0)).Seconds()))
 		}
 	}

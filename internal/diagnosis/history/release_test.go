@@ -19,7 +19,8 @@ func TestOnlyOneGroupIsInMemory(t *testing.T) {
 			t.Fatal("a round lacks the group")
 		}
 	}
-	if r.Release(); isLoaded() {
+	r.Release()
+	if isLoaded() {
 		t.Error("Release has kept the group")
 	}
 }

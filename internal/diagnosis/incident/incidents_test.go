@@ -127,7 +127,8 @@ func TestSettingExplainsHarmForTenMinutes(t *testing.T) {
 	for at, want := range map[int]int{590: 1, 610: 0} {
 		f := warning("records-deleted", at, at)
 		f.Kind, f.Subject.Topic = finding.Damage, "orders"
-		if relateEffects(q, &item{effects: []*item{f}}); len(f.Evidence) != want {
+		relateEffects(q, &item{effects: []*item{f}})
+		if len(f.Evidence) != want {
 			t.Errorf("after %d s: got %q", at, f.Evidence)
 		}
 	}

@@ -265,7 +265,8 @@ func (e *episode) update(f *finding.Finding, r *Round, t finding.Triage, cause *
 	}
 	e.standstill.update(f)
 	e.isOpen, e.hasEnded, e.seen = true, f.IsOver || !e.repairedAt.IsZero(), model.Later(e.seen, f.Last)
-	if e.isStopped = isStop(f); e.isStopped {
+	e.isStopped = isStop(f)
+	if e.isStopped {
 		e.stop.Finding, e.stop.triage = f, t
 	}
 }

@@ -18,7 +18,8 @@ import (
 // setAside separates the findings that are usual for their flows, so that they are neither causes nor effects of the others.
 func setAside(q *check.Pass, found []*item) (usual, others []*item) {
 	for _, f := range found {
-		if f.triage = habitOf(q, f); f.triage.Folded {
+		f.triage = habitOf(q, f)
+		if f.triage.Folded {
 			f.weigh(folding(f.triage))
 		}
 	}

@@ -91,7 +91,8 @@ func forget(v *vocabulary, phrases map[cause.Phrase]int, f func()) {
 			if saved[term] == nil {
 				saved[term] = maps.Clone(v.uses[term])
 			}
-			if v.uses[term][i]--; v.uses[term][i] == 0 {
+			v.uses[term][i]--
+			if v.uses[term][i] == 0 {
 				delete(v.uses[term], i)
 			}
 		}

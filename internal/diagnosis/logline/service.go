@@ -57,7 +57,8 @@ func placeOf(t *tally, addr string) cause.Place {
 	if r := recordOf(masked(t.lastRecord)); r != nil {
 		at.Record = r.String()
 	}
-	if at.Group = h.group.only(); len(t.groups) > 0 {
+	at.Group = h.group.only()
+	if len(t.groups) > 0 {
 		at.Group = t.groups[0]
 	}
 	return at

@@ -77,7 +77,8 @@ func (l *Log) noteUnknown(now event) {
 	if len(e.record) > 0 {
 		u.lastRecord = append(u.lastRecord[:0], e.record...)
 	}
-	if u.to = now.moment; now.clock == noClock {
+	u.to = now.moment
+	if now.clock == noClock {
 		u.to = l.history.end
 	}
 	u.from = cmp.Or(u.from, u.to)

@@ -50,7 +50,8 @@ func TestSharedAddress(t *testing.T) {
 				got = append(got, "shared")
 			}
 		}
-		if slices.Sort(got); strings.Join(got, " ") != want {
+		slices.Sort(got)
+		if strings.Join(got, " ") != want {
 			t.Errorf("%s: got %q, want %s", names, got, want)
 		}
 	}

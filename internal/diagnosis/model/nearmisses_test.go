@@ -152,7 +152,8 @@ func TestFormsOfKeys(t *testing.T) {
 		`"a"`: JSONKeys, "customer-1234": "plain", "\x00\x00\x00\x00\x07customer": "Confluent's wire format",
 	} {
 		var topic Topic
-		if topic.formOfKey([]byte(key), nil, seenAt(0)); topic.KeyForm.Text != want {
+		topic.formOfKey([]byte(key), nil, seenAt(0))
+		if topic.KeyForm.Text != want {
 			t.Errorf("%q: got %s, want %s", key, topic.KeyForm.Text, want)
 		}
 	}

@@ -24,7 +24,8 @@ func TestReaderOfTheLastFetch(t *testing.T) {
 			if !c.IsLast(e) || c.IsLast(&other) {
 				t.Error("only the event itself is the last one")
 			}
-			if e.Number++; c.IsLast(e) {
+			e.Number++
+			if c.IsLast(e) {
 				t.Error("an event that is used again is not the last one")
 			}
 			e.Number--

@@ -95,7 +95,8 @@ func TestWordInARecordSelectsItsClient(t *testing.T) {
 		}
 		x := traffic.Event{Rejected: test.rejected}
 		x.ClientID, x.Host = test.client, test.host
-		if o.notice(&x); o.includes(app) != test.want {
+		o.notice(&x)
+		if o.includes(app) != test.want {
 			t.Errorf("%s: want %t", name, test.want)
 		}
 	}
@@ -104,7 +105,8 @@ func TestWordInARecordSelectsItsClient(t *testing.T) {
 func TestOnlyGroupsOfSelectedClientsAreRemembered(t *testing.T) {
 	for client, want := range map[string]int{"": 0, "shop": 0, "app": 1} {
 		r := focusedOn(t, Focus{Clients: strings.Fields(client)}, twoGroups)
-		if r.flows(nil); len(r.focus.members) != want {
+		r.flows(nil)
+		if len(r.focus.members) != want {
 			t.Errorf("%q: got %v", client, r.focus.members)
 		}
 	}

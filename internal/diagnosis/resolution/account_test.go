@@ -20,7 +20,8 @@ var (
 func add(a *Account, packets ...pcap.Packet) {
 	var d pcap.Decoder
 	for _, p := range packets {
-		if d.Decode(&p, &pcap.Segment{}); d.Control() != nil {
+		d.Decode(&p, &pcap.Segment{})
+		if d.Control() != nil {
 			a.Add(d.Control())
 			d.Control().ICMP()
 		}
@@ -55,7 +56,8 @@ func TestInvalidPackets(t *testing.T) {
 	r.Ignore("[fd00::5]:40000", "[fd00::9]:9092")
 	r.Reject(server, 2, 0)
 	a, rng := New(), rand.New(rand.NewPCG(1, 2))
-	if add(a, r.Packets[0]); !slices.Equal(a.Lookups(r.Now)[0].Addrs, []netip.Addr{broker, server}) {
+	add(a, r.Packets[0])
+	if !slices.Equal(a.Lookups(r.Now)[0].Addrs, []netip.Addr{broker, server}) {
 		t.Fatalf("the valid response gives %+v", a.Lookups(r.Now)[0])
 	}
 	for range 100_000 {
@@ -78,7 +80,8 @@ func TestManyNames(t *testing.T) {
 	for i := range maxLookups + 10 {
 		r.Ask(synth.Query{Host: host, Server: server, Name: strconv.Itoa(i)})
 	}
-	if add(a, r.Packets...); len(a.Lookups(r.Now)) != maxLookups/2+10 {
+	add(a, r.Packets...)
+	if len(a.Lookups(r.Now)) != maxLookups/2+10 {
 		t.Errorf("got %d lookups, want %d", len(a.Lookups(r.Now)), maxLookups/2+10)
 	}
 	if a.Evicted != maxLookups/2 {

@@ -132,7 +132,8 @@ func TestMovesAreLimited(t *testing.T) {
 		addr = addr.Next()
 		r.ARP(addr, addr, false, 1)
 	}
-	if add(a, r.Packets...); len(a.moves) != maxLookups {
+	add(a, r.Packets...)
+	if len(a.moves) != maxLookups {
 		t.Errorf("got %d addresses, want %d", len(a.moves), maxLookups)
 	}
 }

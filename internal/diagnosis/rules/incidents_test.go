@@ -35,14 +35,16 @@ func stopBroker(s *scene, inOrder bool) {
 	s.cluster([]int{1, 2}, led(2, 0, "2,1", "2,1"))
 	lost := s.other("app", brokerAt(2))
 	lost.write(0, 0, 0, batch())
-	if s.wait(time.Minute); inOrder {
+	s.wait(time.Minute)
+	if inOrder {
 		lost.write(0, -1, 6, batch())
 		s.cluster([]int{1}, led(1, 1, "2,1", "1"))
 	}
 	lost.Request("Metadata", 9, `{}`)
 	lost.hangUp()
 	s.repeat(9, time.Second, func(i int) {
-		if s.r.Refuse(fmt.Sprint("10.0.0.5:", 51000+i), brokerAt(2)); !inOrder {
+		s.r.Refuse(fmt.Sprint("10.0.0.5:", 51000+i), brokerAt(2))
+		if !inOrder {
 			s.cluster([]int{1, 2}, led(2, 0, "2,1", "2,1"))
 		}
 	})
@@ -121,7 +123,8 @@ func TestHealthy(t *testing.T) {
 			var members []*scene
 			s.repeat(6, time.Second, func(i int) {
 				members = append(members, s.other("rdkafka", brokerAddr))
-				if members[i].enter(2*i+1, true, "0"); i >= 3 {
+				members[i].enter(2*i+1, true, "0")
+				if i >= 3 {
 					members[i-3].leave()
 				}
 				for _, m := range members[max(i-2, 0):] {
@@ -153,7 +156,8 @@ func TestWindow(t *testing.T) {
 	s, r := newScene(t), report.New(codec, "4.4")
 	r.Window = time.Minute
 	s.write(0, -1, 10, batchOf("", "k=v"))
-	if s.r.Run(t, codec, r); len(r.Incidents().Rows()) == 0 {
+	s.r.Run(t, codec, r)
+	if len(r.Incidents().Rows()) == 0 {
 		t.Fatal("no finding")
 	}
 	if err := r.Tick(&traffic.Summary{Now: s.r.Now.Add(2 * time.Minute)}); err != nil || len(r.Incidents().Rows()) > 0 {

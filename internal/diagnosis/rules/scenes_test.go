@@ -104,7 +104,8 @@ func TestScenes(t *testing.T) {
 			}
 		})
 	}
-	if tables.check(t); t.Failed() {
+	tables.check(t)
+	if t.Failed() {
 		return
 	}
 	for _, p := range tables.cases {

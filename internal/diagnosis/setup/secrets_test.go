@@ -58,7 +58,8 @@ func TestNoSecretIsPrinted(t *testing.T) {
 	findings, turn := 0, 0
 	for _, file := range files {
 		for _, planted := range plant(file) {
-			if turn++; !testsize.Takes(turn, 17) {
+			turn++
+			if !testsize.Takes(turn, 17) {
 				continue
 			}
 			r, err := setup.Check([]byte(planted), setup.Options{Env: []byte(secrets)})
@@ -89,7 +90,8 @@ func plant(file string) (all []string) {
 		for _, p := range plantings {
 			for _, with := range p.with {
 				with = strings.ReplaceAll(strings.ReplaceAll(with, "PW", secret), "{"+secret, "{PW")
-				if lines[i] = p.place.ReplaceAllString(line, with); lines[i] != line {
+				lines[i] = p.place.ReplaceAllString(line, with)
+				if lines[i] != line {
 					all = append(all, strings.Join(lines, "\n"))
 				}
 			}

@@ -107,7 +107,8 @@ func (r *layer) Read(b []byte) (n int, _ error) {
 		return 0, r.err
 	}
 	n, r.err = r.in.Read(b)
-	if r.count(b[:n]); r.size > r.allowance+MaxExpansion*(*r.packed) {
+	r.count(b[:n])
+	if r.size > r.allowance+MaxExpansion*(*r.packed) {
 		r.err = exceeds("the file expands to more than %d times its size; decompress it first", MaxExpansion)
 	}
 	if r.err != nil && !errors.Is(r.err, io.EOF) {
@@ -121,7 +122,8 @@ func (r *layer) Read(b []byte) (n int, _ error) {
 func (r *layer) count(b []byte) {
 	const long, discount = 2 << 20, 32 // no packet is that long
 	n := int64(len(b))
-	if r.zeros += n; n > 0 && (b[0] != 0 || !bytes.Equal(b[1:], b[:n-1])) {
+	r.zeros += n
+	if n > 0 && (b[0] != 0 || !bytes.Equal(b[1:], b[:n-1])) {
 		r.zeros = 0
 	}
 	if r.isContent && r.zeros > long {

@@ -237,7 +237,8 @@ func (s *Set) addArchive(f source, content io.Reader, kind kind, depth int) (err
 
 // admit checks the limits for a member that is inside of depth archives.
 func (s *Set) admit(name string, size uint64, depth int) error {
-	if s.members++; s.members > MaxMembers {
+	s.members++
+	if s.members > MaxMembers {
 		return exceeds("%s: more than %d files; name those that you need", name, MaxMembers)
 	}
 	s.expanded += int64(min(size, MaxBytes+1))
@@ -331,7 +332,8 @@ func section(name string, at io.ReaderAt, offset, size int64) source {
 // copy appends a file to the temporary one. After an error of reading, it returns the part before it.
 func (s *Set) copy(name string, content io.Reader) (f source, err error) {
 	if s.spool == nil {
-		if s.spool, err = os.CreateTemp("", "kscope-*"); err != nil {
+		s.spool, err = os.CreateTemp("", "kscope-*")
+		if err != nil {
 			return f, fmt.Errorf("%s: %w", name, err)
 		}
 		_ = os.Remove(s.spool.Name()) // so that a kill leaves nothing; Windows only allows it in Close
@@ -340,7 +342,8 @@ func (s *Set) copy(name string, content io.Reader) (f source, err error) {
 	if err != nil {
 		err = fmt.Errorf("%s: %w", name, err)
 	}
-	if s.spooled += n; s.spooled > MaxBytes {
+	s.spooled += n
+	if s.spooled > MaxBytes {
 		return f, exceeds("%s: the archives expand to more than %d GiB; unpack them first", name, MaxBytes>>30)
 	}
 	return section(name, s.spool, s.spooled-n, n), err

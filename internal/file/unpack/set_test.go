@@ -68,7 +68,8 @@ func contents(t *testing.T, s *unpack.Set, root string) string {
 			t.Fatal(err)
 		}
 		b, err := io.ReadAll(r)
-		if in.Close(); err != nil {
+		in.Close()
+		if err != nil {
 			t.Fatal(err)
 		}
 		all = append(all, f.Name+"="+string(b))
@@ -147,7 +148,8 @@ func FuzzSet(f *testing.F) {
 		for _, f := range s.Files {
 			if in, err := f.Open(); err == nil {
 				n, _ := io.Copy(io.Discard, in)
-				if in.Close(); f.Size > 0 && n > f.Size {
+				in.Close()
+				if f.Size > 0 && n > f.Size {
 					t.Errorf("%s has %d bytes instead of %d", f.Name, n, f.Size)
 				}
 			}

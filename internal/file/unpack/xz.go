@@ -45,7 +45,8 @@ func (g *xzGuard) Read(b []byte) (int, error) {
 		return 0, g.err
 	}
 	n, err := g.in.Read(b[:min(len(b), g.left)])
-	if g.left -= n; errors.Is(err, io.EOF) {
+	g.left -= n
+	if errors.Is(err, io.EOF) {
 		err = io.ErrUnexpectedEOF
 	}
 	return n, err
@@ -73,7 +74,8 @@ func (g *xzGuard) stream() (int, error) {
 	if err != nil {
 		return 0, err
 	}
-	if g.check, g.next = 0, g.block; b[flags]&15 > 0 {
+	g.check, g.next = 0, g.block
+	if b[flags]&15 > 0 {
 		g.check = 4 << ((b[flags]&15 - 1) / 3)
 	}
 	return size, nil
@@ -104,7 +106,8 @@ func (g *xzGuard) block() (int, error) {
 	if code > maxCode {
 		return 0, exceeds("the dictionary exceeds the limit of %d MiB", maxWindow>>20)
 	}
-	if g.budget -= int64(2|code&1) << (code/2 + 11); g.budget < 0 {
+	g.budget -= int64(2|code&1) << (code/2 + 11)
+	if g.budget < 0 {
 		return 0, exceeds("the file has too many small blocks with large dictionaries; decompress it first")
 	}
 	g.next = g.chunk

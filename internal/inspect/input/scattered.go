@@ -220,7 +220,8 @@ type scattered struct {
 func (s *scattered) widen(part Result, pick func(parts [][]byte) []int) Result {
 	all := []Result{part}
 	for _, r := range s.joined {
-		if r.isJoined = r.Format == FormatHex; len(r.Data) > len(part.Data) {
+		r.isJoined = r.Format == FormatHex
+		if len(r.Data) > len(part.Data) {
 			all = append(all, r)
 		}
 	}

@@ -46,7 +46,8 @@ func straceLog(text []byte) (chunks []chunk, _ error) {
 		}
 		c := chunk{conn: fd + " " + strconv.Itoa(closed[fd]), from: strconv.FormatBool(name[0] == 'r')}
 		complete := false
-		if c.data, complete = transferred(line); !complete {
+		c.data, complete = transferred(line)
+		if !complete {
 			shortened = append(shortened, c.conn)
 		}
 		chunks = append(chunks, c)

@@ -164,7 +164,8 @@ func tsharkFields(text []byte) (chunks []chunk, _ error) {
 	rows = slices.DeleteFunc(rows, func(row []string) bool { return row[payload] == "" })
 	chunks = make([]chunk, len(rows))
 	for i, row := range rows {
-		if chunks[i].data = unhex([]byte(row[payload])); chunks[i].data == nil {
+		chunks[i].data = unhex([]byte(row[payload]))
+		if chunks[i].data == nil {
 			return nil, nil
 		}
 	}

@@ -104,7 +104,8 @@ func (s Session) copies(sources []*source) (all []copied) {
 		for _, log := range s.Logs[topic] {
 			to.partitions = append(to.partitions, committed((&batchvector.Vector{Log: log}).Records()))
 		}
-		if to.records = slices.Concat(to.partitions...); len(to.records) > 0 {
+		to.records = slices.Concat(to.partitions...)
+		if len(to.records) > 0 {
 			all = append(all, to)
 		}
 	}

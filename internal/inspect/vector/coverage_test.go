@@ -43,7 +43,8 @@ func (c *census) value(op int, v any) {
 		}
 	case []any:
 		if l.Ops[op].Kind.IsArray() {
-			if c.seen[fmt.Sprint("array of ", len(v))] = true; len(v) == 0 {
+			c.seen[fmt.Sprint("array of ", len(v))] = true
+			if len(v) == 0 {
 				c.note(op, "empty")
 			}
 			for _, element := range v {
@@ -58,11 +59,14 @@ func (c *census) value(op int, v any) {
 			if member, ok := v[l.Info[field].Key]; ok {
 				c.note(field, "present")
 				c.value(field, member)
-			} else if c.note(field, "absent"); l.Info[field].Default.Null {
-				c.note(field, "null") // Kafka omits a tagged field that has its default
 			} else {
-				for inner := field; inner < int(l.Ops[field].End); inner++ {
-					c.note(inner, "empty")
+				c.note(field, "absent")
+				if l.Info[field].Default.Null {
+					c.note(field, "null") // Kafka omits a tagged field that has its default
+				} else {
+					for inner := field; inner < int(l.Ops[field].End); inner++ {
+						c.note(inner, "empty")
+					}
 				}
 			}
 		}
@@ -113,7 +117,8 @@ func TestVectorsAreComplete(t *testing.T) {
 		for text := range bytes.Lines(lines.Bytes()) {
 			l, _ := parseLine(text)
 			count := &census{layout: s.Body, catalog: c.Codec.Catalog, seen: seen}
-			if count.value(0, parseAny(l.get("json"))); count.hasUnknown {
+			count.value(0, parseAny(l.get("json")))
+			if count.hasUnknown {
 				withUnknown++
 			}
 			if count.hasError {
@@ -143,7 +148,8 @@ func linesOf(t *testing.T, c *Coder, name string) map[string]*line {
 	t.Helper()
 	specs, err := c.Codec.ResolveAll(name)
 	var lines bytes.Buffer
-	if c.Complete = true; err != nil || c.Write(&lines, specs, nil) != nil {
+	c.Complete = true
+	if err != nil || c.Write(&lines, specs, nil) != nil {
 		t.Fatal(name, err)
 	}
 	all := map[string]*line{}

@@ -91,7 +91,8 @@ func (c *Coder) groupInstance(s *message.Spec, formats map[int]string, version i
 		if err != nil {
 			return Instance{}, err
 		}
-		if values[op], err = inner.Append(nil, sample.Source(k), message.Payload, message.Header{}); err != nil {
+		values[op], err = inner.Append(nil, sample.Source(k), message.Payload, message.Header{})
+		if err != nil {
 			return Instance{}, err
 		}
 		inner.Read(&c.tape, values[op], message.Payload, nil)

@@ -100,7 +100,8 @@ func hasLongNumber(text []byte) bool {
 	const exactDigits = 15
 	run := 0
 	for _, c := range text {
-		if run++; strings.IndexByte("0123456789.", c) < 0 {
+		run++
+		if strings.IndexByte("0123456789.", c) < 0 {
 			run = 0
 		}
 		if run > exactDigits {

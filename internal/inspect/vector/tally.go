@@ -88,7 +88,8 @@ func causeOf(m Mismatch) string {
 
 func (f *Fault) add(r Result, m Mismatch) {
 	const mostMessages = 1000
-	if f.vectors++; f.vectors == 1 || r.Size < f.smallest.Size {
+	f.vectors++
+	if f.vectors == 1 || r.Size < f.smallest.Size {
 		f.smallest, f.mismatch = r, m
 	}
 	if name, _, _ := strings.Cut(m.Message, "@"); name != "" && len(f.messages) < mostMessages {

@@ -80,7 +80,8 @@ func (b *Baseline) compare(r *Result) {
 		r.Change = New
 	case r.Verdict == OK && old.Verdict == Failed:
 		// A version that is no longer offered is not repaired.
-		if compareCases(r, old); len(r.Repairs) > 0 || len(old.Cases) == 0 {
+		compareCases(r, old)
+		if len(r.Repairs) > 0 || len(old.Cases) == 0 {
 			r.Change = Repaired
 		}
 	case r.Verdict != Failed:

@@ -112,7 +112,8 @@ func TestWrongFields(t *testing.T) {
 			}), func(c Check) string { return c.ID })
 			rule := fault.Rule{API: f.api, Versions: &schema.Versions{Lo: f.version, Hi: f.version}, Set: map[string]any{f.path: f.value}}
 			failed := failures(against(t, o, rule))
-			if counts[i] = len(failed); len(failed) != 1 {
+			counts[i] = len(failed)
+			if len(failed) != 1 {
 				t.Log(fmt.Sprint(f.api, "@", f.version), f.path, failed)
 			}
 			return nil

@@ -253,7 +253,8 @@ func (p *play) request(s conversation.Step) (r *response) {
 			return r
 		}
 		// The last request gets its time, so that its response is the reason for the failure.
-		if p.isLate = time.Until(deadline) < pause+(p.timeout-p.series.c.Waits)/patience; p.isLate || pace.Wait(p.ctx, pause) != nil {
+		p.isLate = time.Until(deadline) < pause+(p.timeout-p.series.c.Waits)/patience
+		if p.isLate || pace.Wait(p.ctx, pause) != nil {
 			return r
 		}
 	}
@@ -276,7 +277,8 @@ func (p *play) send(api string, version int16, fields object) *response {
 		defer p.uninterrupted()()
 	}
 	r := p.callVersion(api, version, fields)
-	if p.read(r); p.codeOf(r) == "NOT_CONTROLLER" {
+	p.read(r)
+	if p.codeOf(r) == "NOT_CONTROLLER" {
 		r = p.atController(r, api, version, fields)
 		p.read(r)
 	}
@@ -308,7 +310,8 @@ func (p *play) read(r *response) {
 		return
 	}
 	var err error
-	if r.fields, err = body.Parse(r.spec.AppendJSON(nil, r.tape, message.Frame, jsonform.Options{Unpacked: true})); err != nil {
+	r.fields, err = body.Parse(r.spec.AppendJSON(nil, r.tape, message.Frame, jsonform.Options{Unpacked: true}))
+	if err != nil {
 		p.skip("%s: %v", r.spec, err)
 	}
 }

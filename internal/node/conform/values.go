@@ -70,7 +70,8 @@ func (t *try) reportRemarks(concerns func(finding) bool, api string) {
 		t.cases = append(t.cases, *c)
 	}
 	slices.SortFunc(t.cases, func(a, b Case) int { return cmp.Or(cmp.Compare(a.API, b.API), cmp.Compare(a.First, b.First)) })
-	if t.concludeCases(); len(t.cases) == 0 {
+	t.concludeCases()
+	if len(t.cases) == 0 {
 		t.skip("no conversation with it was completed")
 	}
 }

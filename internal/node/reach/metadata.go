@@ -27,7 +27,8 @@ func (s *Session) Metadata(ctx context.Context, name string) (tape.Value, error)
 		return tape.Value{}, err
 	}
 	version, addr := conn.Version("Metadata", From(1)), conn.Addr()
-	if s.Release(conn); version < 0 {
+	s.Release(conn)
+	if version < 0 {
 		return tape.Value{}, fmt.Errorf("%s is no broker: it does not offer Metadata; for a controller, use kscope quorum tail", addr)
 	}
 	if name == "" || version < harmless || strings.HasPrefix(name, "__") {

@@ -38,7 +38,8 @@ func (b *broker) Respond(_ context.Context, r *mock.Request) (object, error) {
 	case "SaslHandshake":
 		return object{}, nil
 	case "SaslAuthenticate":
-		if b.logins.Add(1); !strings.HasSuffix(string(r.Body.Get("AuthBytes").Bytes()), b.password.Load().(string)) {
+		b.logins.Add(1)
+		if !strings.HasSuffix(string(r.Body.Get("AuthBytes").Bytes()), b.password.Load().(string)) {
 			return object{"errorCode": "SASL_AUTHENTICATION_FAILED"}, nil
 		}
 		return object{}, nil

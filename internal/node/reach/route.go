@@ -83,7 +83,8 @@ func (s *Session) Tunnels(ctx context.Context) map[int32]string {
 			}
 		})
 	}
-	if wg.Wait(); ctx.Err() == nil {
+	wg.Wait()
+	if ctx.Err() == nil {
 		s.tunnels = tunnelsOf(s.Addrs, ids, slices.Collect(maps.Keys(s.Brokers())))
 	}
 	return s.tunnels

@@ -91,7 +91,8 @@ func (s *Session) ask(ctx context.Context, take func() (*readonly.Conn, bool, er
 			return responses, err
 		}
 		// Brokers close idle connections, and no request has changed anything.
-		if conn.Close(); !wasIdle || !errors.Is(err, client.ErrClosed) {
+		conn.Close()
+		if !wasIdle || !errors.Is(err, client.ErrClosed) {
 			return nil, err
 		}
 	}

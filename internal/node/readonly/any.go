@@ -43,7 +43,8 @@ func dialAny(ctx context.Context, addrs []string, lead time.Duration, dial func(
 		select {
 		case <-due:
 		case a := <-results:
-			switch open--; {
+			open--
+			switch {
 			case a.err == nil && first == nil:
 				first = a.conn
 				cancel()

@@ -107,7 +107,8 @@ func (r Response) Throttle() time.Duration {
 func (c *Conn) AskAll(ctx context.Context, requests []Request) (responses []Response, err error) {
 	frames := make([][]byte, len(requests))
 	for i, r := range requests {
-		if frames[i], err = c.frameOf(r); err != nil {
+		frames[i], err = c.frameOf(r)
+		if err != nil {
 			return nil, &Refusal{i, err}
 		}
 		if r.Buffer != nil {

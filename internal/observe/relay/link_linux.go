@@ -47,10 +47,12 @@ type link struct {
 
 func (r *Relay) newLink(o origin, borrowed int, from, to netip.AddrPort) (l *link, err error) {
 	l = &link{relay: r, origin: o, borrowed: borrowed, real: names{peer: to}, over: func(bool) {}}
-	if l.port, err = newSocket(netip.AddrPortFrom(loopback(to.Addr()), 0)); err != nil {
+	l.port, err = newSocket(netip.AddrPortFrom(loopback(to.Addr()), 0))
+	if err != nil {
 		return nil, err
 	}
-	if l.upstream, err = newSocket(netip.AddrPortFrom(from.Addr(), 0)); err != nil {
+	l.upstream, err = newSocket(netip.AddrPortFrom(from.Addr(), 0))
+	if err != nil {
 		l.port.close()
 		return nil, err
 	}
@@ -85,7 +87,8 @@ func (l *link) run(finish func(error)) {
 		l.tap.Send(uplink.Forget, uplink.Client)
 	}
 	unix.Close(l.borrowed) // or else the program could not close the connection
-	switch finish(err); {
+	finish(err)
+	switch {
 	case !begun:
 		return
 	case l.conns[uplink.Server] != nil:
@@ -133,7 +136,8 @@ func (l *link) close() {
 }
 
 func (l *link) awaitServer() (err error) {
-	switch l.conns[uplink.Server], err = l.upstream.await(); err {
+	l.conns[uplink.Server], err = l.upstream.await()
+	switch err {
 	case nil:
 		l.applyOptions(l.settings) // package net has set its defaults
 		l.tap.Send(uplink.Accept, uplink.Server)

@@ -119,12 +119,14 @@ func TestDrained(t *testing.T) {
 			return false
 		}
 	}
-	if c.send(t); drained() {
+	c.send(t)
+	if drained() {
 		t.Error("the relay is drained while the client can send")
 	}
 	must(t, unix.Shutdown(c.client, unix.SHUT_WR))
 	must(t, c.server.Close())
-	if <-c.ended; !drained() {
+	<-c.ended
+	if !drained() {
 		t.Error("the relay is not drained after the end of its connection")
 	}
 }

@@ -77,7 +77,8 @@ func (r *Relay) countSender(n int) {
 	if r.sending == 0 {
 		r.drained = make(chan struct{})
 	}
-	if r.sending += n; r.sending == 0 {
+	r.sending += n
+	if r.sending == 0 {
 		close(r.drained)
 	}
 }

@@ -202,7 +202,8 @@ func (s *supervisor) conclude(alive bool) {
 		return
 	}
 	exit, limit := *s.exit, fullDrain
-	if exit.Survivors = alive; alive {
+	exit.Survivors = alive
+	if alive {
 		limit = briefDrain
 	}
 	s.exit = nil

@@ -41,7 +41,8 @@ func Run(p *Plan, signals <-chan os.Signal, orders <-chan Order, receive func(io
 	if _, err = unix.FcntlInt(uintptr(pair[1]), unix.F_SETFD, 0); err == nil {
 		err = cmd.Start()
 	}
-	if unix.Close(pair[1]); err != nil {
+	unix.Close(pair[1])
+	if err != nil {
 		return exit, fmt.Errorf("start the supervisor: %w", err)
 	}
 	go cmd.Wait()

@@ -87,7 +87,8 @@ func (f *finder) find(pid int) (all []library, checksLeaks bool) {
 		}
 		checksLeaks = checksLeaks || m.sanitizer && !skipsLeaks(pid)
 		for _, l := range m.libraries {
-			if l.entry += start - m.base; l.harmless != 0 {
+			l.entry += start - m.base
+			if l.harmless != 0 {
 				l.harmless += start - m.base
 			}
 			rank := m.rank(pid, start, path, path == program)
@@ -118,7 +119,8 @@ func (m *image) rank(pid int, start uint64, path string, isProgram bool) int {
 	}
 	// OpenSSL sets some variables before it creates its first context.
 	b := make([]byte, min(m.zerosSize, 64<<10))
-	if procfs.Read(pid, m.zeros+start-m.base, b); len(bytes.Trim(b, "\x00")) > 0 {
+	procfs.Read(pid, m.zeros+start-m.base, b)
+	if len(bytes.Trim(b, "\x00")) > 0 {
 		return used
 	}
 	return unused

@@ -93,7 +93,8 @@ func (t *Tracer) attach(pid int, libraries []library) *process {
 	if p == nil {
 		p = &process{pid: pid}
 	}
-	if p.handshakes++; p.handshakes > 1 && slices.Equal(p.libraries, libraries) {
+	p.handshakes++
+	if p.handshakes > 1 && slices.Equal(p.libraries, libraries) {
 		return p
 	}
 	p.libraries = libraries
@@ -131,14 +132,16 @@ func (t *Tracer) add(id int, p *process) *thread {
 func (t *Tracer) remove(id int) {
 	if th := t.threads[id]; th != nil {
 		delete(t.threads, id)
-		if th.process.threads--; th.process.threads == 0 {
+		th.process.threads--
+		if th.process.threads == 0 {
 			delete(t.processes, th.process.pid)
 		}
 	}
 }
 
 func (t *Tracer) release(p *process) {
-	if p.handshakes--; p.handshakes == 0 {
+	p.handshakes--
+	if p.handshakes == 0 {
 		t.interrupt(p)
 	}
 }

@@ -67,14 +67,16 @@ func (s *Sender) push(e Event) {
 	if s.closed {
 		return
 	}
-	if e.Time = time.Now(); len(s.queue) == 0 {
+	e.Time = time.Now()
+	if len(s.queue) == 0 {
 		s.timer.Reset(linger)
 	}
 	if s.lost > 0 {
 		lost := Event{Kind: Lost, Time: e.Time, Payload: strconv.AppendInt(nil, int64(s.lost), 10)}
 		s.queue, s.lost = lost.Append(s.queue), 0
 	}
-	if s.queue = e.Append(s.queue); len(s.queue) >= batch {
+	s.queue = e.Append(s.queue)
+	if len(s.queue) >= batch {
 		s.signal()
 	}
 }

@@ -46,7 +46,8 @@ func TestDamagedEvents(t *testing.T) {
 	}
 	for _, at := range []int{1, 14} { // the side and the size
 		damaged := bytes.Clone(b)
-		if damaged[at] = 0x7f; e.Read(bytes.NewReader(damaged)) == nil {
+		damaged[at] = 0x7f
+		if e.Read(bytes.NewReader(damaged)) == nil {
 			t.Errorf("no error for %x", damaged)
 		}
 	}

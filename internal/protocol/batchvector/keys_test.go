@@ -14,7 +14,8 @@ func TestKeysNeverChange(t *testing.T) {
 		count := 0
 		for partition, log := range s.Logs() {
 			for _, r := range log.Records() {
-				if count++; r.Key == nil {
+				count++
+				if r.Key == nil {
 					t.Errorf("%s has a null key", s.Hash)
 				}
 				text = fmt.Appendf(text, "%s %d %.40q\n", s.Hash, partition, r.Key)

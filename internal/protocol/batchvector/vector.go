@@ -70,7 +70,8 @@ func (v *Vector) Entries() iter.Seq[*record.Batch] {
 				return
 			}
 			b.Position, at = at, at+b.Size
-			if w.Complete(&b); !yield(&b) {
+			w.Complete(&b)
+			if !yield(&b) {
 				return
 			}
 		}
@@ -124,7 +125,8 @@ func (v *Vector) Aborts() (all []Abort) {
 		case !isControl && !isOpen:
 			open[b.ProducerID] = b.BaseOffset
 		case isControl:
-			if delete(open, b.ProducerID); isOpen && controlType == record.AbortMarker {
+			delete(open, b.ProducerID)
+			if isOpen && controlType == record.AbortMarker {
 				all = append(all, Abort{b.ProducerID, first, b.BaseOffset})
 			}
 		}

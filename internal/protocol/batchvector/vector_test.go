@@ -45,7 +45,8 @@ func TestDefinitionsAreEncoded(t *testing.T) {
 			if _, err := Encode(record.NewLayouts(), slices.Concat(d.entries, d.next)...); err != nil || names[d.name] {
 				t.Errorf("%s: %v; the name is repeated: %t", d.name, err, names[d.name])
 			}
-			if names[d.name] = true; d.title == "" || !strings.HasSuffix(d.reveals, ".") || strings.Contains(d.reveals, ". ") {
+			names[d.name] = true
+			if d.title == "" || !strings.HasSuffix(d.reveals, ".") || strings.Contains(d.reveals, ". ") {
 				t.Errorf("%s needs a title and one sentence", d.name)
 			}
 		}

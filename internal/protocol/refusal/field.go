@@ -32,7 +32,8 @@ func (f field) visit(names []string, yield func(field) bool) bool {
 	}
 	array, number := f.get(names[0]), 0
 	for v := range array.Elements() {
-		if number++; !(field{v, &array, array.name, number}).visit(names[1:], yield) {
+		number++
+		if !(field{v, &array, array.name, number}).visit(names[1:], yield) {
 			return false
 		}
 	}

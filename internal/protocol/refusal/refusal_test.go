@@ -45,11 +45,13 @@ func TestVerdicts(t *testing.T) {
 		summary := fmt.Sprintf("%s: Kafka: %s, found: %v", columns[0], columns[1], found)
 		switch {
 		case columns[1] == "NONE":
-			if accepted++; len(found) > 0 {
+			accepted++
+			if len(found) > 0 {
 				t.Error(summary)
 			}
 		case len(found) > 0:
-			if refused++; !slices.Contains(kafka, found[0].Code) {
+			refused++
+			if !slices.Contains(kafka, found[0].Code) {
 				otherCode = append(otherCode, summary)
 			}
 		case slices.ContainsFunc(kafka, func(code string) bool { return !slices.Contains(strings.Fields(needState), code) }):

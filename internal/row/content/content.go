@@ -156,7 +156,8 @@ const (
 func (d *Decoder) message(spec *message.Spec, data []byte, guarded bool) (f Field, ok bool) {
 	if spec != nil {
 		t := &tape.Tape{}
-		if spec.Read(t, data, message.Payload, nil); !d.reveal {
+		spec.Read(t, data, message.Payload, nil)
+		if !d.reveal {
 			t = t.Redact()
 		}
 		if t.Err == nil {

@@ -46,7 +46,8 @@ func (s *Splitter) Next(lines LineSource) ([]byte, error) {
 			return nil, err
 		}
 	}
-	if s.First = s.Line; s.rest[0] != '{' {
+	s.First = s.Line
+	if s.rest[0] != '{' {
 		s.rest = nil
 		return nil, Invalid{errors.New(`expected a record in JSON, such as {"key":"a","value":"b"}, found other text`)}
 	}
@@ -76,7 +77,8 @@ func (s *Splitter) gather(lines LineSource) error {
 	s.object = s.object[:0]
 	for depth := 0; len(s.object) < MostText; s.object = append(s.object, '\n') {
 		n, inString := closing(s.rest, &depth)
-		if s.object, s.rest = append(s.object, s.rest[:n]...), s.rest[n:]; depth == 0 {
+		s.object, s.rest = append(s.object, s.rest[:n]...), s.rest[n:]
+		if depth == 0 {
 			return nil
 		}
 		if inString {
@@ -110,7 +112,8 @@ func closing(line []byte, depth *int) (n int, inString bool) {
 		case c == '{':
 			*depth++
 		case c == '}':
-			if *depth--; *depth == 0 {
+			*depth--
+			if *depth == 0 {
 				return i + 1, false
 			}
 		}
@@ -119,7 +122,8 @@ func closing(line []byte, depth *int) (n int, inString bool) {
 }
 
 func (s *Splitter) readLine(lines LineSource, isInside bool) (err error) {
-	if s.rest, err = lines(isInside); err == nil {
+	s.rest, err = lines(isInside)
+	if err == nil {
 		s.Line++
 	}
 	return err

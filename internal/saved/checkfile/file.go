@@ -38,7 +38,8 @@ func Create(name string, c *message.Codec, source traffic.Info, without ...int32
 		return nil, err
 	}
 	f := &File{name: name, folder: folder}
-	if f.file, err = folder.Create(filepath.Base(name)); err != nil {
+	f.file, err = folder.Create(filepath.Base(name))
+	if err != nil {
 		return nil, errors.Join(err, folder.Close())
 	}
 	if filepath.Ext(name) == ".gz" {

@@ -137,7 +137,8 @@ func (s *Store) add(b *bag) error {
 			return errSyntax
 		}
 		var err error
-		if c.Certificate, err = x509.ParseCertificate(data); err != nil {
+		c.Certificate, err = x509.ParseCertificate(data)
+		if err != nil {
 			s.Unreadable = append(s.Unreadable, fmt.Errorf("certificate %d: %w", len(s.Certificates)+len(s.Unreadable)+1, err))
 			return nil
 		}

@@ -188,7 +188,8 @@ func (s *Set) summary(r *reader, value string, width int) (c Cell) {
 	if headers, ok := headersOf(r).(string); ok && missing != nil {
 		value += gap + term.OneLine(headers)
 	}
-	if c.Near = s.near(strings.TrimPrefix(shown+gap, gap)+value, missing); class != "" && strings.HasPrefix(c.Near, cutMark) {
+	c.Near = s.near(strings.TrimPrefix(shown+gap, gap)+value, missing)
+	if class != "" && strings.HasPrefix(c.Near, cutMark) {
 		c.Near = class + " " + c.Near
 	}
 	return c

@@ -43,7 +43,8 @@ func setOf(t *testing.T, form column.Form, names, filter string) *column.Set {
 	o := column.Options{Form: form, Names: names, Decoder: content.NewDecoder(codec, nil, false), Anonymous: true, Dates: true, OneTopic: true}
 	var err error
 	if filter != "" {
-		if o.Filter, err = row.NewFilter(codec, filter); err != nil {
+		o.Filter, err = row.NewFilter(codec, filter)
+		if err != nil {
 			t.Fatal(err)
 		}
 	}

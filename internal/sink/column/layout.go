@@ -123,7 +123,8 @@ func (l *Layout) wanted() int {
 func (l *Layout) arrange() {
 	const little = 16             // characters of the last column
 	const readable, least = 16, 8 // of the others
-	if l.setWidths(); l.width == 0 {
+	l.setWidths()
+	if l.width == 0 {
 		return
 	}
 	if !l.isFixed && l.room() < l.wanted() {

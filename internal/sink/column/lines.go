@@ -55,7 +55,8 @@ func Marked(cells []Cell, mark string) []Cell {
 	}
 	cells = slices.Clone(cells)
 	last := &cells[len(cells)-1]
-	if last.Text = "[" + mark + "] " + last.Text; last.Near != "" {
+	last.Text = "[" + mark + "] " + last.Text
+	if last.Near != "" {
 		last.Near = "[" + mark + "] " + last.Near
 	}
 	return cells

@@ -132,7 +132,8 @@ func (c *Census) markOf(shape []byte) string {
 
 func (c *Census) settle() {
 	n := c.pending
-	if c.pending, c.asked, c.mark = 0, "", ""; n == 0 || c.added == "" {
+	c.pending, c.asked, c.mark = 0, "", ""
+	if n == 0 || c.added == "" {
 		return
 	}
 	if c.topics == nil {

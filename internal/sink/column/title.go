@@ -29,7 +29,8 @@ func endsOf(path string) (all []string) {
 func entitle(all []Column) {
 	titles := make([][]string, len(all))
 	for i, c := range all {
-		if titles[i] = []string{c.Title, c.short}; c.isPath {
+		titles[i] = []string{c.Title, c.short}
+		if c.isPath {
 			titles[i] = endsOf(c.Name)
 		}
 	}
@@ -76,7 +77,8 @@ func (l *Layout) fittedTitles() []Cell {
 		if i == len(cells)-1 {
 			width = l.room()
 		}
-		if cells[i].Text = titles[i]; l.width > 0 && width >= least && widthOf(titles[i]) > width {
+		cells[i].Text = titles[i]
+		if l.width > 0 && width >= least && widthOf(titles[i]) > width {
 			cells[i].Text = term.ShortenEach(titles, width)[i]
 		}
 	}

@@ -103,7 +103,8 @@ func writeSteps(w *bufio.Writer, from, to []string) {
 		if !slices.ContainsFunc(near, func(l string) bool { return l[0] != ' ' }) {
 			continue
 		}
-		if count++; count > maxLines && line[0] != ' ' {
+		count++
+		if count > maxLines && line[0] != ' ' {
 			rest := slices.DeleteFunc(lines[i:], func(l string) bool { return l[0] == ' ' })
 			fmt.Fprintf(w, "  ... and %s\n", prose.Count(len(rest), "more difference"))
 			return

@@ -47,7 +47,8 @@ func (b *Album) Illustrate(p *Problems, r *report.Report) {
 		key := ending{KeyOf(shown[i]), c.End.UnixMilli()}
 		// Shortly after the end, new samples still show the recovery.
 		const recovery = time.Minute
-		if p.pictures[i] = b.kept[key]; p.pictures[i] == nil || !c.Onset.Before(a.Start) || a.End.Sub(c.End) < recovery {
+		p.pictures[i] = b.kept[key]
+		if p.pictures[i] == nil || !c.Onset.Before(a.Start) || a.End.Sub(c.End) < recovery {
 			p.pictures[i] = a.incident(shown[i], nil)
 		}
 		if p.isAsked && !c.End.IsZero() {
@@ -130,7 +131,8 @@ func (a artist) reducedTo(harm *finding.Finding, c *finding.Course) artist {
 		all.Partitions = lists.Where(all.Partitions, isHarmed)
 		return &all
 	}
-	if a.Data = reduced(*a.Data); a.past != nil && !c.IsZero() && c.Onset.Before(a.Start) {
+	a.Data = reduced(*a.Data)
+	if a.past != nil && !c.IsZero() && c.Onset.Before(a.Start) {
 		a.Data = reduced(*a.past).Between(c.Onset.Add(-max(c.Length()/2, time.Minute)), a.past.End).Then(a.Data)
 	}
 	return a

@@ -283,7 +283,8 @@ func (a artist) client(c *chart.Client, marks []mark) *Picture {
 		var path strings.Builder
 		for i, s := range joined {
 			bottom, top := y.at(int64(below[i])), y.at(int64(below[i]+s.Mean(part)))
-			if below[i] += s.Mean(part); top < bottom {
+			below[i] += s.Mean(part)
+			if top < bottom {
 				fmt.Fprintf(&path, "M%g %gH%gV%gH%[1]gz", a.sampleAt(i*steps), bottom, a.sampleAt((i+1)*steps), top)
 			}
 		}

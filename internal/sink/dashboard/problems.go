@@ -126,7 +126,8 @@ func (p Problems) Entry(in *finding.Incident) Entry {
 func (p Problems) Entries() (all []Entry) {
 	for i, in := range p.Incidents {
 		e := p.Entry(in)
-		if e.IsUrgent = in.Severity() > finding.Notice || in.Explains() || in.Lead().Unchecked != nil; i < len(p.pictures) {
+		e.IsUrgent = in.Severity() > finding.Notice || in.Explains() || in.Lead().Unchecked != nil
+		if i < len(p.pictures) {
 			e.Picture = p.pictures[i]
 		}
 		if p.isPast(in) {

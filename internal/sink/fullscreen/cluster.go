@@ -20,7 +20,8 @@ func (d *Diagnosis) ClusterTabs() *tui.Tabs {
 	for _, kind := range []sheet.Kind{sheet.Group, sheet.Topic, sheet.Broker} {
 		tabs.Lists = append(tabs.Lists, d.sheetList(sheet.Ref{Kind: kind}))
 	}
-	if tabs.Lists = append(tabs.Lists, d.hitList(c.First)); !c.First.IsBlank() {
+	tabs.Lists = append(tabs.Lists, d.hitList(c.First))
+	if !c.First.IsBlank() {
 		tabs.Show(RecordsList, c.First.Filter)
 	}
 	return tabs

@@ -70,7 +70,8 @@ func (d *Diagnosis) Groups() *tui.List {
 
 func (d *Diagnosis) update() {
 	d.watch.Update(d.store, func() {
-		if d.problems = d.store.Problems(); d.store.Cluster == nil { // a cluster has sheets
+		d.problems = d.store.Problems()
+		if d.store.Cluster == nil { // a cluster has sheets
 			d.groups, d.groupLines = d.store.Groups(), nil
 		}
 		d.selectProblems()
@@ -210,7 +211,8 @@ func (s problemItems) text(number int, isLong bool) string {
 			out.Paragraph(s.Line(number, 0)+".", report.Sentences(s.problems.Notes)...)
 			return out.Flush()
 		}
-		if out.Short(all); isLong {
+		out.Short(all)
+		if isLong {
 			out.Paragraph("All evidence and steps:")
 			for i := range all {
 				out.Block(all[i].Block(true))

@@ -59,7 +59,8 @@ func (d *Diagnosis) singleHit(place string) *tui.List {
 func follow(r *search.Request) {
 	r.Topics, _, _ = strings.Cut(r.Topics, "@")
 	r.Latest = false
-	if r.Follow, r.From, r.To, r.Ranges, r.Group = true, "", "", "", ""; r.Filter != "" {
+	r.Follow, r.From, r.To, r.Ranges, r.Group = true, "", "", "", ""
+	if r.Filter != "" {
 		r.From = "end"
 	}
 }
@@ -102,7 +103,8 @@ func (s *hitItems) more() {
 func (s *hitItems) restartIn(run string, change func(*search.Request)) (err error) {
 	var next *search.Search
 	r := s.state.Request
-	if change(&r); !r.IsBlank() {
+	change(&r)
+	if !r.IsBlank() {
 		if next, err = s.store.Cluster.Searches.Get(r, run); err != nil {
 			return errors.New(s.render.Plain(err.Error()))
 		}

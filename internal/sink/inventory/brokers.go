@@ -57,7 +57,8 @@ func brokerOf(n *model.Node) *Broker {
 	if n.Visit.Fails() {
 		b.State = Unreachable
 	}
-	if b.Disks = lists.Each(n.Directories, diskOf); b.Disks != nil {
+	b.Disks = lists.Each(n.Directories, diskOf)
+	if b.Disks != nil {
 		b.Bytes = Sum(b.Disks, func(d Disk) *int64 { return d.Bytes })
 	}
 	return b

@@ -38,7 +38,8 @@ func tasksOf(w signs.Workers) (all []Task) {
 	}
 	for _, j := range slices.SortedFunc(maps.Keys(byJob), model.Job.Compare) {
 		t := byJob[j]
-		if t.Connector = j.Connector; j.Task >= 0 {
+		t.Connector = j.Connector
+		if j.Task >= 0 {
 			t.Index = new(j.Task)
 		}
 		all = append(all, t)

@@ -102,7 +102,8 @@ func (d *Delays) produce(e *traffic.Event) {
 			p.writes = slices.Grow(p.writes, n)
 		}
 		p.writes = slices.Insert(p.writes, at, w)
-		if d.writes++; d.writes > maxWrites && len(p.writes) > leastWrites {
+		d.writes++
+		if d.writes > maxWrites && len(p.writes) > leastWrites {
 			d.Forgotten += max(p.writes[0].to-max(p.writes[0].from, p.fetched), 0)
 			p.writes, d.writes = p.writes[1:], d.writes-1
 		}
@@ -144,7 +145,8 @@ func (d *Delays) commit(group string, place model.Place, offset int64, at time.T
 		p.measured = map[string]int64{}
 	}
 	// A group that starts at the end of a partition commits past records that it has skipped.
-	if p.measured[group] = offset; !known && p.fetched > 0 {
+	p.measured[group] = offset
+	if !known && p.fetched > 0 {
 		from = p.first
 	} else if !known && d.hasFetches {
 		return

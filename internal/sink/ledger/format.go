@@ -141,7 +141,8 @@ func (t *table) measure(text []byte) {
 	}
 	n := 0
 	for line := range bytes.Lines(text) {
-		if n++; n > measured || t.hasTitle {
+		n++
+		if n > measured || t.hasTitle {
 			return
 		}
 		t.layout.Measure(t.cellsOf(line))

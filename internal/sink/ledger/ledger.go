@@ -249,7 +249,8 @@ func (l *Ledger) visit(e *traffic.Event, s *Step, p *partition, code int16) *vis
 	if code != 0 {
 		r.Error = row.Names{l.codec.Catalog.ErrorName(code)}
 	}
-	if r.Failure, v.row, v.bodies = r.Error, &r, e.Body; l.options.KeepRows {
+	r.Failure, v.row, v.bodies = r.Error, &r, e.Body
+	if l.options.KeepRows {
 		s.Row, v.size = v.row, v.size+rowSize
 	}
 	return v
@@ -275,7 +276,8 @@ func (l *Ledger) read(p *partition, data []byte, do, control func(*sighting)) (r
 				control(&s)
 				continue
 			}
-			if s.timestamp = s.Timestamp; appended {
+			s.timestamp = s.Timestamp
+			if appended {
 				s.timestamp = b.MaxTimestamp
 			}
 			l.headers = value.AppendHeaders(l.headers[:0], s.Headers)
@@ -296,7 +298,8 @@ func (l *Ledger) create(s *sighting, p *partition) *Record {
 	r := newRecord(s, p.Place)
 	l.ids, l.Count, l.size = l.ids+1, l.Count+1, l.size+r.size
 	r.ID, r.clusterState, l.queue = l.ids, l.clusterState, append(l.queue, r)
-	if l.Coverage.Add(&r.Record); l.onCreate != nil {
+	l.Coverage.Add(&r.Record)
+	if l.onCreate != nil {
 		l.onCreate(r)
 	}
 	if r.transactional {
@@ -347,7 +350,8 @@ func (l *Ledger) touch(r *Record, v *visit) {
 		}
 		f.SetRecord(&r.Record)
 		ok, err := f.MatchesRecord(v.row, v.bodies)
-		if l.filterErr = cmp.Or(l.filterErr, err); !ok {
+		l.filterErr = cmp.Or(l.filterErr, err)
+		if !ok {
 			return
 		}
 	}
@@ -356,7 +360,8 @@ func (l *Ledger) touch(r *Record, v *visit) {
 
 func (l *Ledger) choose(r *Record) {
 	r.selected = true
-	if l.Selected++; l.onSelect != nil {
+	l.Selected++
+	if l.onSelect != nil {
 		l.onSelect(r)
 	}
 }
@@ -367,8 +372,10 @@ func (l *Ledger) merge(into, r *Record) {
 		into.add(s)
 	}
 	l.forgetUnplaced(r)
-	if r.gone, l.Count = true, l.Count-1; r.selected {
-		if l.Selected--; !into.selected {
+	r.gone, l.Count = true, l.Count-1
+	if r.selected {
+		l.Selected--
+		if !into.selected {
 			l.choose(into)
 		}
 	}
@@ -398,10 +405,12 @@ func pop(list *[]*Record) (first *Record) {
 }
 
 func (l *Ledger) release(r *Record) {
-	if l.size -= r.size; r.gone {
+	l.size -= r.size
+	if r.gone {
 		return
 	}
-	if l.Released++; l.onRelease != nil {
+	l.Released++
+	if l.onRelease != nil {
 		l.onRelease(r)
 	}
 	if l.placed[r.identity] == r {

@@ -70,7 +70,8 @@ func (l *List) Add(e *traffic.Event) error { return cmp.Or(l.Ledger.Add(e), l.er
 // Tick writes the records of live traffic that have waited long enough.
 func (l *List) Tick(s *traffic.Summary) error {
 	l.Advance(s)
-	if l.quiet += traffic.TickEvery; s.Exchanges != l.seen {
+	l.quiet += traffic.TickEvery
+	if s.Exchanges != l.seen {
 		l.seen, l.quiet = s.Exchanges, 0
 	}
 	// A pipe can have an old capture, whose times say nothing about how long a record has waited.
@@ -120,7 +121,8 @@ func (l *List) write(r *Record) {
 	default:
 		l.line(r)
 	}
-	if l.written++; len(l.buf) > 1<<15 {
+	l.written++
+	if len(l.buf) > 1<<15 {
 		_ = l.flush() // Add returns the error
 	}
 }

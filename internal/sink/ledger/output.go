@@ -41,7 +41,8 @@ func (p *output) add(hits []hit, text []byte) (err error) {
 	if p.o.Limit > 0 && p.count+len(hits) >= p.o.Limit {
 		hits, err = hits[:p.o.Limit-p.count], ErrEnough
 	}
-	if p.count += len(hits); len(hits) == 0 {
+	p.count += len(hits)
+	if len(hits) == 0 {
 		return err
 	}
 	text = text[:hits[len(hits)-1].end]
@@ -55,7 +56,8 @@ func (p *output) add(hits []hit, text []byte) (err error) {
 		p.held, start = append(p.held, line{p.latest[at], h.Partition, start, len(p.text) + h.end}), len(p.text)+h.end
 	}
 	const lineBytes = 32
-	if p.text = append(p.text, text...); len(p.text)+len(p.held)*lineBytes > heldBytes {
+	p.text = append(p.text, text...)
+	if len(p.text)+len(p.held)*lineBytes > heldBytes {
 		p.isLarge = true
 		return cmp.Or(p.flush(), err)
 	}

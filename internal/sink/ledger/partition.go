@@ -60,7 +60,8 @@ func (p *partition) set(offset int64, r *Record) {
 		page = new([pageSize]*Record)
 		p.pages.add(offset/pageSize, page)
 	}
-	if page[offset%pageSize] = r; r == nil && *page == [pageSize]*Record{} {
+	page[offset%pageSize] = r
+	if r == nil && *page == [pageSize]*Record{} {
 		p.pages.remove(offset / pageSize)
 	}
 }

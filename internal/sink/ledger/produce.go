@@ -167,7 +167,8 @@ func (l *Ledger) mark(marker *sighting, p *partition, s *Step) {
 	if !ok || t == nil || kind != record.AbortMarker && kind != record.CommitMarker {
 		return
 	}
-	if s.Kind, s.Client = Aborted, ""; kind == record.CommitMarker {
+	s.Kind, s.Client = Aborted, ""
+	if kind == record.CommitMarker {
 		s.Kind = Completed
 	}
 	// A record that nothing has read can be followed by an earlier marker.

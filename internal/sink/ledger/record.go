@@ -119,7 +119,8 @@ func (r *Record) add(s *Step) {
 		r.More++
 		return
 	}
-	if r.Steps = append(r.Steps, s); s.produces() && r.Producer == "" {
+	r.Steps = append(r.Steps, s)
+	if s.produces() && r.Producer == "" {
 		r.Producer = s.Client
 	}
 }

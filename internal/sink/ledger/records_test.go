@@ -74,9 +74,11 @@ func join(a *synth.App, generation int) {
 var times = regexp.MustCompile(`\d\d:\d\d:\d\d\.\d+  | (after|in) [\d.]+ [µm]?s|, [\d.]+ [µm]?s after it was produced`)
 
 func (s *shop) list(filter string, o ledger.ListOptions) (*ledger.List, string) {
-	if o.Decoder = content.NewDecoder(codec, nil, false); filter != "" {
+	o.Decoder = content.NewDecoder(codec, nil, false)
+	if filter != "" {
 		var err error
-		if o.Filter, err = row.NewFilter(codec, filter); err != nil {
+		o.Filter, err = row.NewFilter(codec, filter)
+		if err != nil {
 			s.t.Fatal(err)
 		}
 	}

@@ -52,7 +52,8 @@ type Guess struct {
 }
 
 func (t *Tally) count(timestamp int64) {
-	if t.Count++; t.Count == 1 || timestamp < t.Oldest {
+	t.Count++
+	if t.Count == 1 || timestamp < t.Oldest {
 		t.Oldest = timestamp
 	}
 	if timestamp > t.Newest {
@@ -145,7 +146,8 @@ func (s *Scan) run(all []batch.Batch, found func(batch.Place)) error {
 	var taken atomic.Int64
 	work := func(w *scanner) {
 		for w.found = found; ; {
-			if w.share = int(taken.Add(1) - 1); w.share >= len(shares) {
+			w.share = int(taken.Add(1) - 1)
+			if w.share >= len(shares) {
 				return
 			}
 			for i := range shares[w.share] {
@@ -212,7 +214,8 @@ func (w *scanner) read(b *batch.Batch) {
 	}
 	w.enter(b)
 	// The search comes first because it loads the batch into the cache, after which the checksum takes a third of the time.
-	if w.walker.Start(&b.Batch); w.sieve != nil {
+	w.walker.Start(&b.Batch)
+	if w.sieve != nil {
 		w.sieve.Start(w.walker)
 	}
 	// The bytes of a damaged batch can be those of another message, with secrets.
@@ -233,7 +236,8 @@ func (w *scanner) read(b *batch.Batch) {
 		if !mayMatch {
 			continue
 		}
-		if w.take(b); len(w.text) > mostText {
+		w.take(b)
+		if len(w.text) > mostText {
 			w.commit(false)
 		}
 	}
@@ -249,7 +253,8 @@ func (w *scanner) damage(b *batch.Batch, reason error) {
 // load sets the record, and adds it to the Coverage.
 func (w *scanner) load(b *batch.Batch, from *record.Record) {
 	r := &w.record
-	if r.Headers = r.Headers[:0]; from.Headers.Count > 0 {
+	r.Headers = r.Headers[:0]
+	if from.Headers.Count > 0 {
 		w.headers = value.AppendHeaders(w.headers[:0], from.Headers)
 		r.Headers = w.headers
 	}
@@ -277,7 +282,8 @@ func (w *scanner) take(b *batch.Batch) {
 	if b.Fate == batch.Aborted || b.Fate == batch.Open {
 		w.Uncommitted++
 	}
-	if w.Selected++; w.found == nil {
+	w.Selected++
+	if w.found == nil {
 		w.text = o.appendRecord(w.text, r)
 		if w.first == nil && o.showsWhole() {
 			w.first = o.appendWhole(nil, r)
@@ -305,7 +311,8 @@ func guessIn(topic string, f content.Field) Guess {
 }
 
 func (w *scanner) selects(r *Record) bool {
-	if w.row.At = time.UnixMilli(r.Timestamp); r.Steps != nil {
+	w.row.At = time.UnixMilli(r.Timestamp)
+	if r.Steps != nil {
 		w.row.At = r.Time()
 	}
 	w.filter.SetRecord(&r.Record)

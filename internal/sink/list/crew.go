@@ -69,7 +69,8 @@ func (w *crew) add(e *traffic.Event) error {
 	if len(x.Request.Frame)+len(x.Response.Frame) > jobBytes || e.BatchBytes > maxCompressed && e.Codec != record.None.String() {
 		return w.flush()
 	}
-	if j.frames = traffic.CopyFrames(j.frames, x); len(j.rows)+len(j.frames) < jobBytes {
+	j.frames = traffic.CopyFrames(j.frames, x)
+	if len(j.rows)+len(j.frames) < jobBytes {
 		return nil
 	}
 	ended := make(chan struct{})
@@ -114,14 +115,16 @@ func (j *job) run() {
 		j.line, from = j.printer.appendMessages(append(j.line[:0], j.rows[from:end]...), &j.exchanges[i], j), end
 		_, _ = j.Write(j.line) // the output keeps its error
 	}
-	if j.pass(); j.large { // releases the memory of its tapes
+	j.pass()
+	if j.large { // releases the memory of its tapes
 		j.printer, j.large = newPrinter(j.printer.codec, j.printer.reveal), false
 	}
 }
 
 // Write adds to the text.
 func (j *job) Write(b []byte) (int, error) {
-	if j.text = append(j.text, b...); len(j.text) > maxText {
+	j.text = append(j.text, b...)
+	if len(j.text) > maxText {
 		j.pass()
 		j.large = true
 	}
@@ -130,7 +133,8 @@ func (j *job) Write(b []byte) (int, error) {
 
 // pass waits for the turn of the job, and passes its text on.
 func (j *job) pass() {
-	if <-j.before; len(j.text) > 0 {
+	<-j.before
+	if len(j.text) > 0 {
 		_, j.err = j.out.Write(j.text)
 		j.text = j.text[:0]
 	}

@@ -71,7 +71,8 @@ func (l *List) Add(e *traffic.Event) error {
 		if l.crew != nil {
 			return l.crew.add(e)
 		}
-		if l.buf = e.AppendJSON(append(l.buf, '{')); l.Full {
+		l.buf = e.AppendJSON(append(l.buf, '{'))
+		if l.Full {
 			l.buf = l.printer.appendMessages(l.buf, &e.Exchange.Exchange, l.out)
 		} else {
 			l.buf = append(l.buf, "}\n"...)

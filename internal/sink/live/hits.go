@@ -151,7 +151,8 @@ func (v *Server) hits(w http.ResponseWriter, r *http.Request) {
 	}
 	p := hitsPage{State: s.State(), Table: recordTable{Set: columns}, Download: downloadAddress(r)}
 	p.First = max(min(number(r, "from"), len(p.Hits)-1), 0)
-	if p.Previous = max(p.First-pageRecords, 0); p.First+pageRecords < len(p.Hits) {
+	p.Previous = max(p.First-pageRecords, 0)
+	if p.First+pageRecords < len(p.Hits) {
 		p.Next = p.First + pageRecords
 	}
 	if h := p.Hit(r.FormValue("record")); h != nil {
@@ -227,7 +228,8 @@ func articleOf(h *search.Hit) (template.HTML, error) {
 		return "", err
 	}
 	o := view.Options{Rows: mostRows}
-	if o.Limit, err = limit([]*view.Doc{doc}); err != nil {
+	o.Limit, err = limit([]*view.Doc{doc})
+	if err != nil {
 		return "", err
 	}
 	var b bytes.Buffer

@@ -53,7 +53,8 @@ func placeOf(t *tape.Tape, r *ledger.Record, equals int, title string) (node int
 		if !ok || !bytes.Equal(v.Get("value").Bytes(), r.Value) || !bytes.Equal(v.Get("key").Bytes(), r.Key) {
 			continue
 		}
-		if equals--; equals < 0 {
+		equals--
+		if equals < 0 {
 			off, end := t.Span(at)
 			return i, fmt.Sprint(strings.ToLower(title), " ", t.SpaceOf(i), " ", off, " ", end)
 		}

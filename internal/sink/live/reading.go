@@ -42,7 +42,8 @@ func (r *Reading) describe(u *update) {
 	u.Ended, u.Error, u.Notes = false, "", ""
 	select {
 	case <-r.done:
-		if u.Ended = true; r.err != nil {
+		u.Ended = true
+		if r.err != nil {
 			u.Error = r.err.Error()
 		}
 	default:

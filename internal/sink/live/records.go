@@ -70,7 +70,8 @@ func (s *Store) search(f *row.Filter) (ids []int, all int, err error) {
 					return nil, 0, err
 				}
 			}
-			if all++; matches {
+			all++
+			if matches {
 				ids = append(ids, some[i].ID)
 			}
 		}
@@ -95,7 +96,8 @@ func (v *Server) records(w http.ResponseWriter, r *http.Request) {
 	if f != nil {
 		p.Count = prose.Number(len(ids)) + " of " + p.Count + s.recordHint(f, len(ids))
 	}
-	if p.IsPaused = p.Newest > 0; p.IsPaused {
+	p.IsPaused = p.Newest > 0
+	if p.IsPaused {
 		ids = slices.DeleteFunc(ids, func(id int) bool { return id > p.Newest })
 	} else if s.Live && len(ids) > 0 {
 		p.Newest = ids[len(ids)-1]
@@ -104,7 +106,8 @@ func (v *Server) records(w http.ResponseWriter, r *http.Request) {
 		slices.Reverse(ids)
 	}
 	p.From = max(min(number(r, "from"), len(ids)-1), 0)
-	if p.Previous = max(p.From-pageRecords, 0); p.From+pageRecords < len(ids) {
+	p.Previous = max(p.From-pageRecords, 0)
+	if p.From+pageRecords < len(ids) {
 		p.Next = p.From + pageRecords
 	}
 	about, listed := s.recordFindings(), ids[p.From:min(p.From+pageRecords, len(ids))]

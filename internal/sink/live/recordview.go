@@ -115,7 +115,8 @@ func (v *RecordView) Detail(position int) string {
 	d := v.store.recordDetail(r, v.about)
 	b.WriteString(problemLines(d.Problems))
 	for _, l := range d.Story.Lines {
-		if fmt.Fprintf(&b, "%s  %s", l.At.Format("15:04:05.000"), term.OneLine(l.Text)); l.Exchange > 0 {
+		fmt.Fprintf(&b, "%s  %s", l.At.Format("15:04:05.000"), term.OneLine(l.Text))
+		if l.Exchange > 0 {
 			fmt.Fprintf(&b, " (#%d)", l.Exchange)
 		}
 		b.WriteByte('\n')

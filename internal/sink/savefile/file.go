@@ -130,12 +130,15 @@ func openStaged(name string, o Options) (s *staged, err error) {
 		s.final = target
 	}
 	if _, err := os.Lstat(s.final); err == nil {
-		if s.release, err = atomicfile.Claim(name); err != nil {
+		s.release, err = atomicfile.Claim(name)
+		if err != nil {
 			return nil, err
 		}
 	}
-	if s.folder, err = atomicfile.Open(filepath.Dir(s.final)); err == nil {
-		if s.File, err = s.folder.Create(filepath.Base(s.final)); err == nil {
+	s.folder, err = atomicfile.Open(filepath.Dir(s.final))
+	if err == nil {
+		s.File, err = s.folder.Create(filepath.Base(s.final))
+		if err == nil {
 			err = s.Chmod(private)
 		}
 	}

@@ -182,7 +182,8 @@ func (r *Recording) Add(e *traffic.Event) error {
 			}
 			files.use()
 		}
-		if r.written++; r.options.Live && r.timer == nil {
+		r.written++
+		if r.options.Live && r.timer == nil {
 			r.timer = time.AfterFunc(delay, func() { _ = r.do(r.flush) }) // the next Tick returns the error
 		}
 		return r.writer.Write(&x)

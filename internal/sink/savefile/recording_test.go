@@ -108,7 +108,8 @@ func TestLiveFileGrows(t *testing.T) {
 	}
 	n := 0
 	overlapping(t, 1).Run(t, codec, r, traffic.Func{Need: traffic.Heads, Do: func(*traffic.Event) {
-		if n++; r.Tick(nil) != nil || len(exchanges(t, name)) != n {
+		n++
+		if r.Tick(nil) != nil || len(exchanges(t, name)) != n {
 			t.Errorf("exchange %d is not in the file", n)
 		}
 	}})

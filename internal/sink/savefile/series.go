@@ -93,7 +93,8 @@ func openSeries(base string, keep int) (*series, error) {
 // resume adds an existing file to the series if it is its own. One without traffic is removed.
 func (s *series) resume(n int) error {
 	name, isOwn := numbered(s.base, n), s.owns(n)
-	if s.last = n; isOwn || n == 0 {
+	s.last = n
+	if isOwn || n == 0 {
 		release, err := atomicfile.Claim(name)
 		if err != nil {
 			return err

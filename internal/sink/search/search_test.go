@@ -26,7 +26,8 @@ func get(t *testing.T, m *Searches, run string) *Search {
 }
 
 func wantSummary(t *testing.T, s *Search, want string) {
-	if t.Helper(); s.State().Summary() != want {
+	t.Helper()
+	if s.State().Summary() != want {
 		t.Errorf("got %q, want %q", s.State().Summary(), want)
 	}
 }
@@ -47,7 +48,8 @@ func TestOldestSearchMakesRoom(t *testing.T) {
 		get(t, m, strconv.Itoa(i))
 		get(t, m, "watched")
 	}
-	if <-forgotten.Settled; !watched.State().IsRunning() {
+	<-forgotten.Settled
+	if !watched.State().IsRunning() {
 		t.Error("the search in use was stopped")
 	}
 }
@@ -63,7 +65,8 @@ func TestFailureIsNoCompleteResult(t *testing.T) {
 func TestListedRecordsStayFirst(t *testing.T) {
 	listed, older := &Hit{position: position{time: 1, rank: -1}}, &Hit{position: position{time: 9}}
 	c := &collector{limit: 2, hits: []*Hit{older, listed}}
-	if c.trim(); c.hits[0] != listed {
+	c.trim()
+	if c.hits[0] != listed {
 		t.Error("a record with a later timestamp has moved the list")
 	}
 }
@@ -73,7 +76,8 @@ func TestLargeRecordsLimitTheList(t *testing.T) {
 	for offset := range int64(10) {
 		c.hits = append(c.hits, &Hit{stored: large, position: position{offset: offset}})
 	}
-	if c.trim(); !c.isFull || len(c.hits) != 4 || c.hits[0].position.offset != 9 {
+	c.trim()
+	if !c.isFull || len(c.hits) != 4 || c.hits[0].position.offset != 9 {
 		t.Errorf("kept %d records from offset %d on", len(c.hits), c.hits[0].position.offset)
 	}
 }

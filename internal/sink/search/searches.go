@@ -109,7 +109,8 @@ func (m *Searches) Get(r Request, run string) (*Search, error) {
 	defer m.mu.Unlock()
 	if i := slices.IndexFunc(m.all, func(s *Search) bool { return s.Request == r && s.run == run }); i >= 0 {
 		s := m.all[i]
-		if m.all = slices.Delete(m.all, i, i+1); run != "" || s.State().IsRunning() {
+		m.all = slices.Delete(m.all, i, i+1)
+		if run != "" || s.State().IsRunning() {
 			m.all = append(m.all, s)
 			return s, nil
 		}

@@ -98,7 +98,8 @@ func (s State) FrequentKey() string {
 	counts, most := map[string]int{}, 0
 	var top *Hit
 	for _, h := range s.Hits {
-		if counts[string(h.Key)]++; h.Key != nil && counts[string(h.Key)] > most {
+		counts[string(h.Key)]++
+		if h.Key != nil && counts[string(h.Key)] > most {
 			top, most = h, most+1
 		}
 	}

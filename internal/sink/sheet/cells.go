@@ -143,7 +143,8 @@ func (c Cell) Samples(n int) []int64 {
 		for len(all) > 1 && all[1].At.Sub(start).Seconds() <= at {
 			all = all[1:]
 		}
-		if values[i] = all[0].Value; len(all) > 1 {
+		values[i] = all[0].Value
+		if len(all) > 1 {
 			values[i] += int64(growth(all[0], all[1]) * (at - all[0].At.Sub(start).Seconds()))
 		}
 	}

@@ -50,7 +50,8 @@ func OfGroups(all []*inventory.Group) *Sheet {
 // it has those with the most lag.
 func OfPartitions(g *inventory.Group, most int) *Sheet {
 	s := about(g)
-	if s.Tables = []*Table{s.partitionsByTopic(g).without("Topic")}; len(g.Partitions) > most {
+	s.Tables = []*Table{s.partitionsByTopic(g).without("Topic")}
+	if len(g.Partitions) > most {
 		s.Sort("Lag")
 		s.Limit(most)
 	}
@@ -75,11 +76,13 @@ func OfStatuses(all []*inventory.Group) *Sheet {
 	for i, g := range all {
 		// The findings have the onset and the other problems, and a short time lag needs no reason.
 		isUsual := g.Status.State == flow.KeepsUp && !g.Status.HasCaveat && g.Wait < flow.Strict
-		if t.Rows[i].Cells[t.column("Detail")] = (Cell{Text: g.Status.Detail, Tone: Faint}); g.Status.IsBad() || isUsual {
+		t.Rows[i].Cells[t.column("Detail")] = (Cell{Text: g.Status.Detail, Tone: Faint})
+		if g.Status.IsBad() || isUsual {
 			t.Rows[i].Cells[t.column("Detail")] = Cell{}
 		}
 	}
-	if s.Tables = []*Table{t}; s.Notes != nil {
+	s.Tables = []*Table{t}
+	if s.Notes != nil {
 		s.Notes = []string{"* counts partitions without a committed offset from the start of their log"}
 	}
 	return s.compacted()

@@ -19,7 +19,8 @@ func labels(members []inventory.Member) map[string]string {
 	all := map[string]string{}
 	for _, same := range lists.GroupBy(members, name) {
 		for _, m := range same {
-			if all[m.ID] = name(m); len(same) > 1 || name(m) == "" {
+			all[m.ID] = name(m)
+			if len(same) > 1 || name(m) == "" {
 				all[m.ID] = fmt.Sprintf("%s-%.*s", name(m), idLength, strings.TrimPrefix(m.ID, name(m)+"-"))
 			}
 		}

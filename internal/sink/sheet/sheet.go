@@ -223,7 +223,8 @@ func (s *Sheet) Filter(text string) {
 			return has(c.Text) || slices.ContainsFunc(c.List, func(r Ref) bool { return has(r.Name) })
 		}
 		for _, t := range s.Tables {
-			if t.Rows, t.Hidden = append(t.Rows, t.Hidden...), nil; len(t.Rows) > 0 {
+			t.Rows, t.Hidden = append(t.Rows, t.Hidden...), nil
+			if len(t.Rows) > 0 {
 				t.Empty = "Nothing matches."
 			}
 			t.Rows = slices.DeleteFunc(t.Rows, func(r Row) bool { return !slices.ContainsFunc(r.Cells, inCell) })

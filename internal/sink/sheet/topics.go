@@ -137,7 +137,8 @@ func partitions(of *inventory.Topic) *Table {
 	}}
 	for i, p := range of.Partitions {
 		name, leader := link(Record, place(of.Name, p.Index)).at(i), Cell{Text: "none", Tone: Error}
-		if name.Text = fmt.Sprint(p.Index); p.Leader != nil {
+		name.Text = fmt.Sprint(p.Index)
+		if p.Leader != nil {
 			leader = link(Broker, fmt.Sprint(*p.Leader)).at(int(*p.Leader))
 		}
 		inSync := text(ids(slices.Sorted(slices.Values(p.InSync)))).toned(Warning, p.Behind != nil)

@@ -96,7 +96,8 @@ func (c *collector) repeat(ctx context.Context, body []byte, spans int64) result
 	}
 	for pause := firstPause; ; pause *= 2 {
 		r := c.attempt(ctx, body, spans)
-		if attempts--; !r.again || attempts == 0 || r.after > maxRetryAfter {
+		attempts--
+		if !r.again || attempts == 0 || r.after > maxRetryAfter {
 			return r
 		}
 		if pace.Wait(ctx, cmp.Or(r.after, pause*3/4+rand.N(pause/2))) != nil {

@@ -106,7 +106,8 @@ func readSettings(collector string, environment []string) (s settings, ignored [
 			v.unread[name] = strings.TrimSpace(value)
 		}
 	}
-	if s.url, err = v.endpoint(collector); err != nil {
+	s.url, err = v.endpoint(collector)
+	if err != nil {
 		return s, nil, err
 	}
 	s.header = v.header(s.url.User)
@@ -118,11 +119,13 @@ func readSettings(collector string, environment []string) (s settings, ignored [
 	name, value := v.exporter("TIMEOUT")
 	s.timeout = time.Duration(v.number(name, value, defaultTimeoutMs)) * time.Millisecond
 	name, value = v.exporter("COMPRESSION")
-	if s.gzip = strings.EqualFold(value, "gzip"); !s.gzip && value != "" && value != "none" {
+	s.gzip = strings.EqualFold(value, "gzip")
+	if !s.gzip && value != "" && value != "none" {
 		v.fail(name, errors.New("expected gzip or none"))
 	}
 	name, value = v.exporter("PROTOCOL")
-	switch s.protobuf = value == "http/protobuf"; {
+	s.protobuf = value == "http/protobuf"
+	switch {
 	case s.protobuf || value == "" || value == "http/json":
 	case collector == FromEnvironment:
 		v.fail(name, errors.New("expected http/protobuf or http/json; collectors accept them on port 4318"))
@@ -202,7 +205,8 @@ func (v *variables) file(setting string) (name string, text []byte) {
 func (v *variables) tls() *tls.Config {
 	cfg := &tls.Config{}
 	if name, authorities := v.file("CERTIFICATE"); authorities != nil {
-		if cfg.RootCAs = x509.NewCertPool(); !cfg.RootCAs.AppendCertsFromPEM(authorities) {
+		cfg.RootCAs = x509.NewCertPool()
+		if !cfg.RootCAs.AppendCertsFromPEM(authorities) {
 			v.fail(name, errors.New("the file contains no certificate"))
 		}
 	}

@@ -48,7 +48,8 @@ func TestNotesOfServices(t *testing.T) {
 		s := &traffic.Summary{Info: traffic.Info{Provides: traffic.Everything, Present: true}, Now: start}
 		for range 3 {
 			err := w.Put(&dataset.Exchange{Row: &row.Row{At: s.Now}, Weight: 1}, nil, s.Now)
-			if s.Now, s.Dropped = s.Now.Add(time.Minute), s.Dropped+dropped; err != nil || w.Tick(s) != nil {
+			s.Now, s.Dropped = s.Now.Add(time.Minute), s.Dropped+dropped
+			if err != nil || w.Tick(s) != nil {
 				t.Fatal(err)
 			}
 		}

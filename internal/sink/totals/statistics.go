@@ -79,7 +79,8 @@ func (v *View) Add(e *traffic.Event) error {
 
 // Tick draws as much of the table as fits on the screen.
 func (v *View) Tick(s *traffic.Summary) error {
-	if v.seen = *s; v.Screen == nil || v.drawn == v.table.Total.Exchanges {
+	v.seen = *s
+	if v.Screen == nil || v.drawn == v.table.Total.Exchanges {
 		return nil
 	}
 	width, height := v.Screen.Size()
@@ -95,7 +96,8 @@ func (v *View) Tick(s *traffic.Summary) error {
 
 // Close implements traffic.Sink.
 func (v *View) Close(s *traffic.Summary) error {
-	if v.seen = *s; v.Screen != nil {
+	v.seen = *s
+	if v.Screen != nil {
 		v.Screen.Erase(v.lines)
 	}
 	return nil

@@ -137,7 +137,8 @@ func (r *Reader) add(x *record.Record) (err error) {
 		}
 		r.specs[form] = spec
 	}
-	if spec.Read(&r.value, x.Value, message.Payload, nil); r.value.Err != nil {
+	spec.Read(&r.value, x.Value, message.Payload, nil)
+	if r.value.Err != nil {
 		return r.value.Err
 	}
 	handle(r.value.Body())
@@ -150,7 +151,8 @@ func (r *Reader) handlerOf(data []byte) (handler, error) {
 	if spec == nil {
 		return nil, nil
 	}
-	if spec.Read(&r.key, data, message.Payload, nil); r.key.Err != nil {
+	spec.Read(&r.key, data, message.Payload, nil)
+	if r.key.Err != nil {
 		return nil, r.key.Err
 	}
 	key := r.key.Body()

@@ -52,7 +52,8 @@ func (s *Source) partition(ctx context.Context, files []string, sink batch.Sink)
 	for i, name := range files {
 		s.Current = name
 		err := s.each(ctx, name, func(b batch.Batch) (err error) {
-			if s.done += b.Size; b.Control {
+			s.done += b.Size
+			if b.Control {
 				return nil
 			}
 			if b.Transactional && fates == nil {
@@ -138,7 +139,8 @@ func Walk(ctx context.Context, f *segment.File, damaged func(error), do func(bat
 			}
 			continue
 		}
-		if b.Batch = r.Batch; b.Bytes == nil {
+		b.Batch = r.Batch
+		if b.Bytes == nil {
 			damaged(fmt.Errorf("%s: the batch at offset %d is too large to be read", f.Path, b.FirstOffset()))
 		} else if err := do(b); err != nil {
 			return err

@@ -26,7 +26,8 @@ func (s *stream) screen(c *conn, e *uplink.Event) {
 	if !s.relayed || c.events >= maxScreened {
 		return
 	}
-	if c.events++; e.Side == uplink.Client && !c.begun {
+	c.events++
+	if e.Side == uplink.Client && !c.begun {
 		c.begun, c.direct = true, isDirect(e.Payload)
 	}
 	// A broker does not respond to another protocol, except with an alert of TLS.

@@ -63,7 +63,8 @@ func (u *setup) checkPrivileges() {
 }
 
 func (u *setup) openFolders() (err error) {
-	if u.cache, err = cache.Open(); err == nil {
+	u.cache, err = cache.Open()
+	if err == nil {
 		u.private, err = atomicfile.Open(string(u.cache))
 	}
 	return err
@@ -82,7 +83,8 @@ func (u *setup) create(name string) (*os.File, error) {
 
 // addAgent offers the agent if that is safe and possible. Users of other languages need no note about a missing JDK.
 func (u *setup) addAgent(ctx context.Context) {
-	if u.noAgent = u.found.Java; u.noAgent == nil {
+	u.noAgent = u.found.Java
+	if u.noAgent == nil {
 		u.noAgent = u.offerAgent(ctx)
 	}
 	if u.noAgent != nil && (preflight.IsJava(u.path) || !errors.Is(u.noAgent, agent.ErrNoCompiler)) {

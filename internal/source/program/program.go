@@ -56,7 +56,8 @@ type Source struct {
 
 // Find finds the program. If it returns an error, Exit has the code for that.
 func (s *Source) Find() (err error) {
-	if s.path, err = exec.LookPath(s.Command[0]); err == nil || errors.Is(err, exec.ErrDot) { // the user's PATH has asked for it
+	s.path, err = exec.LookPath(s.Command[0])
+	if err == nil || errors.Is(err, exec.ErrDot) { // the user's PATH has asked for it
 		return nil
 	}
 	s.Exit = supervisor.NotStarted(err)
@@ -79,7 +80,8 @@ func (s *Source) Read(ctx context.Context, feed *traffic.Feed) error {
 	supervisor.Notify(signals)
 	defer signal.Stop(signals)
 	interrupts := make(chan os.Signal, 1)
-	if signal.Notify(interrupts, syscall.SIGTERM); !signal.Ignored(os.Interrupt) {
+	signal.Notify(interrupts, syscall.SIGTERM)
+	if !signal.Ignored(os.Interrupt) {
 		signal.Notify(interrupts, os.Interrupt)
 	}
 	defer func() { s.Interrupted = len(interrupts) > 0 }() // later ones must not leave the outputs incomplete

@@ -93,7 +93,8 @@ func (r *receiver) supervisor(from io.Reader) []byte {
 // listen accepts agents, and writes the file that leads them here. Java 8 has no Unix sockets, so a token
 // keeps other users out.
 func (r *receiver) listen(contact io.Writer) (err error) {
-	if r.listener, err = net.ListenTCP("tcp4", &net.TCPAddr{IP: net.IPv4(127, 0, 0, 1)}); err != nil {
+	r.listener, err = net.ListenTCP("tcp4", &net.TCPAddr{IP: net.IPv4(127, 0, 0, 1)})
+	if err != nil {
 		return err
 	}
 	token := rand.Text()
@@ -134,10 +135,12 @@ func (r *receiver) agent(conn net.Conn, token string) {
 
 // close waits until the last events of the agents are in the feed.
 func (r *receiver) close() {
-	if close(r.ending); r.listener != nil {
+	close(r.ending)
+	if r.listener != nil {
 		_ = r.listener.SetDeadline(time.Now().Add(silence)) // fails if it is closed
 	}
-	if r.streams.Wait(); r.keyLog != nil {
+	r.streams.Wait()
+	if r.keyLog != nil {
 		r.keyLog.file.Close()
 	}
 }

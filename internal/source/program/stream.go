@@ -73,7 +73,8 @@ func (s *stream) Read(b []byte) (int, error) {
 		if len(s.chunks) == 0 {
 			s.feed.Idle()
 		}
-		if s.chunk, ok = <-s.chunks; !ok {
+		s.chunk, ok = <-s.chunks
+		if !ok {
 			return 0, io.EOF
 		}
 		if s.keyLog != nil { // a program writes a secret before the bytes that need it

@@ -42,7 +42,8 @@ func (s *Folder) Read(ctx context.Context, f *traffic.Feed) error {
 		return err
 	}
 	r := newReader(s.Catalog, f.Fields())
-	if r.copies, err = findCopies(ctx, inTable(s.Dir, dataset.Exchanges, names)); err != nil {
+	r.copies, err = findCopies(ctx, inTable(s.Dir, dataset.Exchanges, names))
+	if err != nil {
 		return err
 	}
 	err = r.read(ctx, s.Dir, names, f)
@@ -100,7 +101,8 @@ func Learned(dir string) (map[string]bool, error) {
 				all[e.String()] = true
 			}
 		})
-		if f.Close(); err != nil {
+		f.Close()
+		if err != nil {
 			return nil, err
 		}
 	}

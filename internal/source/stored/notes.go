@@ -62,11 +62,13 @@ func (n *notes) entries() (all []omitted.Entry) {
 				m = &merged{index: len(all)}
 				byReason[key], all = m, append(all, omitted.Entry{Unit: e.Unit, Reason: e.Reason, Harmless: e.Harmless})
 			}
-			if m.cases++; m.cases == 1 || e.Count > m.largest {
+			m.cases++
+			if m.cases == 1 || e.Count > m.largest {
 				m.largest, m.text = e.Count, fmt.Sprintf("on %s from %s on, %s", r.Machine, r.Start.Format(time.DateTime), e.Text)
 			}
 			sum := &all[m.index]
-			if sum.Count, sum.Text = sum.Count+e.Count, m.text; m.cases > 1 {
+			sum.Count, sum.Text = sum.Count+e.Count, m.text
+			if m.cases > 1 {
 				sum.Text += " (and " + prose.Count(m.cases-1, "smaller case") + ")"
 			}
 		}

@@ -215,7 +215,8 @@ func TestLargeFiles(t *testing.T) {
 	}
 	before := runtime.GOMAXPROCS(1)
 	alone, _ := many.planned(t, dir)
-	if runtime.GOMAXPROCS(before); outputs(t, alone) != outputs(t, view) {
+	runtime.GOMAXPROCS(before)
+	if outputs(t, alone) != outputs(t, view) {
 		t.Error("one processor has another result")
 	}
 	query{"client error", `api == "Produce" || len(failures) > 0`}.compare(t, dir)

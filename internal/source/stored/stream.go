@@ -74,7 +74,8 @@ func (s *stream) read(ctx context.Context, name string) error {
 		if b.file == nil || !slices.EqualFunc(b.columns, about.columns, sameColumn) {
 			b.Vectors = dataset.NewVectors(about.columns)
 		}
-		if b.rows, last, err = f.Read(b.Targets); err != nil {
+		b.rows, last, err = f.Read(b.Targets)
+		if err != nil {
 			return err
 		}
 		b.last, b.file = last, about

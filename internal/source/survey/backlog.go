@@ -89,7 +89,8 @@ func (b *backlog) advance(offset int64) {
 	if offset <= b.Read {
 		return
 	}
-	if b.Read = offset; b.Method != traffic.Fetched {
+	b.Read = offset
+	if b.Method != traffic.Fetched {
 		b.search, b.estimate = search{}, estimate{}
 		b.found("", -1, 0)
 	}

@@ -130,7 +130,8 @@ func TestBacklog(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			c, p, s := withLog(t, test.commit)
 			c.change(func() {
-				if test.write(p); test.prepare != nil {
+				test.write(p)
+				if test.prepare != nil {
 					test.prepare(c, s)
 				}
 			})
@@ -217,7 +218,8 @@ func TestLostRecords(t *testing.T) {
 			c.change(func() {
 				c.groups["billing"].state, c.groups["billing"].members = "Empty", nil
 				c.settings = map[string]string{"cleanup.policy": test.policy}
-				if test.write(p); !test.seen {
+				test.write(p)
+				if !test.seen {
 					p.start = p.end
 				}
 			})

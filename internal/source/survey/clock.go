@@ -60,7 +60,8 @@ func (s *survey) setClock(ctx context.Context, c clockCheck) {
 	if skew.Abs() < leastSkew {
 		skew = 0
 	}
-	if s.out.open(skew); skew != 0 && s.Skewed != nil {
+	s.out.open(skew)
+	if skew != 0 && s.Skewed != nil {
 		s.progress.enter("")
 		s.Skewed(skew)
 	}

@@ -19,7 +19,8 @@ func since(d time.Duration) func(*survey.Source) {
 func TestOnsetDoesNotDependOnSince(t *testing.T) {
 	s, read := newStory(t), int64(0)
 	s.play(func(s *story) {
-		if s.member("a", true); s.in(2000, 2300) {
+		s.member("a", true)
+		if s.in(2000, 2300) {
 			s.appendBatch(s.log("orders"), 0, [][]byte{nil, nil}, []byte("x"))
 		}
 		if s.now%5 == 0 {

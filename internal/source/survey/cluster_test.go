@@ -132,7 +132,8 @@ func (c *cluster) run(s *survey.Source, rounds int, step func(round int)) (*repo
 func (c *cluster) runWith(s *survey.Source, rounds int, step func(round int), to ...traffic.Sink) error {
 	round := 0
 	s.Pause = func(context.Context) bool {
-		if round++; round < rounds && step != nil {
+		round++
+		if round < rounds && step != nil {
 			step(round)
 		}
 		return round < rounds
@@ -186,7 +187,8 @@ func (c *cluster) Respond(_ context.Context, r *mock.Request) (object, error) {
 	case "DescribeQuorum":
 		return c.quorum(), nil
 	case "Fetch":
-		if c.withheld = (c.withheld + 1) % (c.throttles + 1); c.withheld > 0 {
+		c.withheld = (c.withheld + 1) % (c.throttles + 1)
+		if c.withheld > 0 {
 			return object{"throttleTimeMs": 1}, nil
 		}
 		return c.fetch(r, code), nil

@@ -172,7 +172,8 @@ func (s *survey) advance(p partition, data []byte) {
 		if _, known := s.statuses.isStatus[p.topic]; known || b.Control {
 			continue
 		}
-		if w.Start(&b); w.Next() {
+		w.Start(&b)
+		if w.Next() {
 			s.statuses.isStatus[p.topic] = bytes.HasPrefix(w.Record.Key, []byte("status-"))
 		}
 	}

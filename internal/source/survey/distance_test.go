@@ -58,7 +58,8 @@ func newVillage(t *testing.T, abandoned int, skew time.Duration) *story {
 	keys, value := map[string][]byte{}, s.encode("OffsetCommitValue", 3, object{})
 	for _, v := range villagers {
 		keys[v.name] = s.encode("OffsetCommitKey", 0, object{"group": v.name, "topic": v.topic})
-		if s.groups[v.name] = (&group{kind: "classic", state: "Empty", topic: v.topic}); v.hasMembers {
+		s.groups[v.name] = (&group{kind: "classic", state: "Empty", topic: v.topic})
+		if v.hasMembers {
 			s.groups[v.name].state, s.groups[v.name].members = "Stable", [][]any{{0}}
 		}
 	}

@@ -116,7 +116,8 @@ func TestNothingBeginsWithoutSight(t *testing.T) {
 	c, p, s := withLog(t, 0)
 	c.groups["billing"].state, c.groups["billing"].members = "Empty", nil
 	expect(t, c.events(s, 20, func(_ service, round int) {
-		if c.loading = round >= 2 && round < 12; round == 3 { // the group may have read these
+		c.loading = round >= 2 && round < 12
+		if round == 3 { // the group may have read these
 			p.write(plain, values(10, "x")...)
 			p.start = 5
 		}
@@ -127,7 +128,8 @@ func TestLeaderlessTimeIsNoStall(t *testing.T) {
 	c, p, s := withLog(t, 0)
 	p.write(plain, values(10, "x")...)
 	expect(t, c.events(s, 50, func(_ service, round int) {
-		if p.leader = 1; round >= 5 && round < 35 {
+		p.leader = 1
+		if round >= 5 && round < 35 {
 			p.leader = -1
 		}
 	}), "8: begin 1 error no-leader: …", "39: begin 2 warning stalled: …", "39: end 1 …")

@@ -58,7 +58,8 @@ func (s *survey) readRecent(ctx context.Context, b *budget) {
 			c.isIncomplete = c.isEmpty // the rounds show the others
 		}
 	}
-	if s.recall.isRead = true; len(suspects)+len(others) > 0 && s.mayReadJournals() {
+	s.recall.isRead = true
+	if len(suspects)+len(others) > 0 && s.mayReadJournals() {
 		q := s.newInquiry(true, b)
 		q.readGroups(ctx, suspects, others)
 		q.finish(slices.Concat(suspects, others))
@@ -158,7 +159,8 @@ func (q *inquiry) readAll(ctx context.Context, logs []partition, b *budget) {
 func (q *inquiry) read(ctx context.Context, groups []string) {
 	h := q.result
 	logs := q.journals(ctx, journal.Offsets, groups)
-	if h.HasTransactions = len(groups) == 0; h.HasTransactions {
+	h.HasTransactions = len(groups) == 0
+	if h.HasTransactions {
 		logs = append(logs, q.journals(ctx, journal.Transactions, nil)...)
 	}
 	q.readAll(ctx, logs, q.budget)

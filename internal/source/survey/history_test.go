@@ -63,7 +63,8 @@ func looping(protocol string, stay, from, to int) func(*story) {
 
 func resetting(second, offset int) func(*story) {
 	return func(s *story) {
-		if s.serve(!s.in(second-10, second+10)); s.now == second {
+		s.serve(!s.in(second-10, second+10))
+		if s.now == second {
 			s.commit(offset)
 		}
 	}
@@ -72,7 +73,8 @@ func resetting(second, offset int) func(*story) {
 // overshooting returns a story with one commit that is 8 s ahead of the timestamps, and others with a usual lead.
 func overshooting(usual int, restarts bool) func(*story) {
 	return func(s *story) {
-		if s.member("a", !restarts || !s.in(1000, 1009)); s.now == 1000 {
+		s.member("a", !restarts || !s.in(1000, 1009))
+		if s.now == 1000 {
 			s.commit(1008)
 		} else if s.now%5 == 0 && !s.in(1000, 1009) {
 			s.commit(min(s.now+usual, lastSecond))
@@ -94,7 +96,8 @@ func TestRepairedStallKeepsItsCause(t *testing.T) {
 	s := newStory(t)
 	for s.now = 0; s.now < lastSecond; s.now++ {
 		s.member("a", !s.in(1200, 1230))
-		if s.work(!s.in(1000, 1230)); s.now == 1215 {
+		s.work(!s.in(1000, 1230))
+		if s.now == 1215 {
 			s.commit(1001)
 		}
 		value := "\x00\x00\x00\x00\x01x"
@@ -132,7 +135,8 @@ func TestHistory(t *testing.T) {
 		{"two stalls", func(s *story) { s.work(!s.in(1000, 1070) && !s.in(1075, 1200)) }, "warning stalled 1000-1070, warning stalled 1075-1200", ""},
 		{"stall for most of the time", func(s *story) { s.work(!s.in(100, 3500)) }, "warning stalled 100-3500", ""},
 		{"stall with a slow end", func(s *story) {
-			if s.work(!s.in(1000, 1130)); s.now == 1100 {
+			s.work(!s.in(1000, 1130))
+			if s.now == 1100 {
 				s.commit(1050)
 			}
 		}, "warning stalled 1000-1100", ""},
@@ -143,7 +147,8 @@ func TestHistory(t *testing.T) {
 		{"periodic job", func(s *story) { s.serve(s.now%600 < 20) }, "", ""},
 		{"missed runs", func(s *story) { s.serve(s.now%200 < 20 && !s.in(1100, 2000)) }, "warning no-members 1015-2000", ""},
 		{"slow consumer", func(s *story) {
-			if s.work(!s.in(900, 1805)); s.in(900, 1805) && s.now%5 == 0 {
+			s.work(!s.in(900, 1805))
+			if s.in(900, 1805) && s.now%5 == 0 {
 				s.commit(450 + s.now/2)
 			}
 		}, "warning lag-growing 898-1800", ""},
@@ -153,7 +158,8 @@ func TestHistory(t *testing.T) {
 		{"crashes with a small lag", func(s *story) {
 			s.member("a", true)
 			s.member("b", !s.in(999, 1300) || (s.now-1000)%30 >= 10)
-			if s.work(!s.in(1080, 1140)); s.in(1080, 1140) && s.now%5 == 0 {
+			s.work(!s.in(1080, 1140))
+			if s.in(1080, 1140) && s.now%5 == 0 {
 				s.commit(360 + s.now*2/3)
 			}
 		}, "warning rebalance-loop 1010-1280", ""},
@@ -166,7 +172,8 @@ func TestHistory(t *testing.T) {
 		{"clock of the producer is ahead", overshooting(8, true), "", ""},
 		{"lost end", func(s *story) {
 			s.member("a", s.now != 1100)
-			if s.work(!s.in(1000, 1101)); s.in(1000, 1010) {
+			s.work(!s.in(1000, 1101))
+			if s.in(1000, 1010) {
 				s.commit(s.now + 50)
 			}
 		}, "warning commit-ahead 1009-1105", "was 1059"},
@@ -213,7 +220,8 @@ func TestIncompleteHistory(t *testing.T) {
 	} {
 		s := newStory(t)
 		s.play(func(s *story) {
-			if s.work(!s.in(1000, 1070) && !s.in(3300, 3400)); s.now == 2000 && gap == "cannot be read" {
+			s.work(!s.in(1000, 1070) && !s.in(3300, 3400))
+			if s.now == 2000 && gap == "cannot be read" {
 				s.appendTo(s.offsets, 0, s.commitKey(0), []byte{0, 3, 1})
 			}
 		})
@@ -313,7 +321,8 @@ func TestPlainCheckRecalls(t *testing.T) {
 		{"overdue job", "no-members", func(s *story) { s.serve(s.now%200 < 20 && s.now < 2500) }, "ongoing"},
 		{"stall", "stalled", func(s *story) { s.member("a", true); s.work(s.now <= 3000) }, "warning ongoing 3000"},
 		{"delay for retries", "lag-remains", func(s *story) {
-			if s.member("a", true); s.now > 100 && s.now%40 == 20 {
+			s.member("a", true)
+			if s.now > 100 && s.now%40 == 20 {
 				s.commit(s.now - 100)
 			}
 		}, "notice"},
@@ -365,7 +374,8 @@ func (h *histories) Round(r *traffic.Round, s *traffic.Summary) error {
 
 // healthy has no record that waits, so that nothing is suspicious.
 func healthy(s *story) {
-	if s.serve(true); s.now == lastSecond-1 {
+	s.serve(true)
+	if s.now == lastSecond-1 {
 		s.commit(lastSecond)
 	}
 }
@@ -387,7 +397,8 @@ func TestWatchReadsHealthyGroupOnce(t *testing.T) {
 func TestPlainCheckFindsSlowDecline(t *testing.T) {
 	s := newStory(t)
 	s.play(func(s *story) {
-		if s.member("a", true); s.now%5 == 0 {
+		s.member("a", true)
+		if s.now%5 == 0 {
 			s.commit(s.now - max(s.now-1800, 0)/20)
 		}
 	})

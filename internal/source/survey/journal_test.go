@@ -146,12 +146,14 @@ func (s *story) member(client string, is bool) {
 	}
 	s.generation++
 	var described object
-	if delete(s.members, client); is {
+	delete(s.members, client)
+	if is {
 		id, described = fmt.Sprint(client, s.generation), object{"clientId": client, "clientHost": "/10.0.0.7", "rebalanceTimeoutMs": 60_000}
 		s.members[client] = id
 	}
 	g := s.groups["billing"]
-	if g.state, g.members = "Empty", nil; len(s.members) > 0 {
+	g.state, g.members = "Empty", nil
+	if len(s.members) > 0 {
 		g.state, g.members = "Stable", [][]any{{0}}
 	}
 	if prefix := map[string]string{"consumer": "Consumer", "share": "Share", "streams": "Streams"}[s.protocol]; prefix != "" {

@@ -60,7 +60,8 @@ func (x *stretch) add(data []byte) {
 			x.reader.Add(b)
 		}
 	}
-	if x.bytes += int64(len(data)); x.pieces != nil {
+	x.bytes += int64(len(data))
+	if x.pieces != nil {
 		x.pieces = append(x.pieces, slices.Clone(data))
 	}
 }
@@ -244,7 +245,8 @@ func (q *inquiry) allot(x *stretch, share int64) int64 {
 }
 
 func (q *inquiry) takePiece(x *stretch, p *piece) {
-	if x.why = p.why; x.why != nil {
+	x.why = p.why
+	if x.why != nil {
 		return
 	}
 	x.add(p.records())

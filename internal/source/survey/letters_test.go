@@ -95,7 +95,8 @@ func TestPastDeadLetters(t *testing.T) {
 	} {
 		s := newStory(t)
 		s.play(func(s *story) {
-			if healthy(s); c.rejects(s) {
+			healthy(s)
+			if c.rejects(s) {
 				s.reject(c.topic, c.origin, "billing")
 			}
 		})
@@ -114,7 +115,8 @@ func connectStory(t *testing.T, topic string, repaired int) *story {
 	s.groups["workers"] = &group{"classic", "Stable", "", nil, [][]any{{}}}
 	s.play(func(s *story) {
 		state := map[int]string{1000: "FAILED", repaired: "RUNNING"}[s.now]
-		if healthy(s); s.now == 0 {
+		healthy(s)
+		if s.now == 0 {
 			s.appendTo(s.log("connect-status"), 0, []byte("status-topic-"+topic+":connector-export"), []byte("{}"))
 		} else if state != "" {
 			s.appendTo(s.log("connect-status"), 0, []byte("status-task-export-0"), []byte(`{"state":"`+state+`","worker_id":"workers-0"}`))

@@ -171,7 +171,8 @@ func (l *look) step(ctx context.Context) bool {
 // begin makes the passes that show which groups are suspicious, and for how long they have been.
 func (l *look) begin(ctx context.Context) {
 	for l.step(ctx) {
-		if l.order(); !slices.ContainsFunc(l.errands, func(e *errand) bool { return e.leads && e.first < 0 && e.Read < e.log.end }) {
+		l.order()
+		if !slices.ContainsFunc(l.errands, func(e *errand) bool { return e.leads && e.first < 0 && e.Read < e.log.end }) {
 			return
 		}
 	}
@@ -218,7 +219,8 @@ func (l *look) searchFor(ctx context.Context, all []*errand) {
 		if e.first >= 0 || e.search.stage == 0 { // a Fetch has got further
 			continue
 		}
-		if e.isUnknown = found[e.partition] == nil; e.isUnknown {
+		e.isUnknown = found[e.partition] == nil
+		if e.isUnknown {
 			e.search.stage--
 			continue
 		}

@@ -87,7 +87,8 @@ func (q *inquiry) lookBack(ctx context.Context) {
 			names = append(names, g.Name)
 		}
 	})
-	if slices.Sort(names); len(names) > 0 {
+	slices.Sort(names)
+	if len(names) > 0 {
 		q.addGap("the history lacks the previous commit of %s, so a reset or a stall at its beginning can be missing",
 			words.Groups(names))
 	}
@@ -99,7 +100,8 @@ func (q *inquiry) lookBackIn(ctx context.Context, p *part, b *budget) []*traffic
 	for length := int64(lookBackRecords); len(open) > 0 && p.first > p.start; length *= lookBackFactor {
 		x := &stretch{partition: p.partition, from: max(p.first-length, p.start), end: p.first, budget: b, reader: q.options.Reader(p.topic)}
 		from := x.from
-		if q.readStretches(ctx, []*stretch{x}); x.why != nil {
+		q.readStretches(ctx, []*stretch{x})
+		if x.why != nil {
 			return open
 		}
 		r := x.reader

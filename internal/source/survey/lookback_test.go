@@ -35,7 +35,8 @@ func TestHistoryMustLeadToThePresent(t *testing.T) {
 			s.groups["billing"].offsets = []int64{lastSecond}
 		},
 		"a commit without effect": func(s *story) {
-			if s.serve(s.now <= 3000); s.now == 3100 {
+			s.serve(s.now <= 3000)
+			if s.now == 3100 {
 				s.commit(100)
 				s.groups["billing"].offsets = []int64{3000}
 			}
@@ -58,7 +59,8 @@ func TestHistoryMustLeadToThePresent(t *testing.T) {
 func TestLaterCommitWinsOverTransaction(t *testing.T) {
 	s := newStory(t)
 	s.play(func(s *story) {
-		if s.serve(true); s.now == 1000 {
+		s.serve(true)
+		if s.now == 1000 {
 			s.appendTo(s.offsets, record.TransactionalFlag, s.commitKey(0), s.encode("OffsetCommitValue", 4, object{"offset": 100}))
 		} else if s.now == 1012 {
 			s.appendTo(s.offsets, record.TransactionalFlag|record.ControlFlag, []byte{0, 0, 0, 1}, make([]byte, 6))
@@ -74,7 +76,8 @@ func TestHiddenBatchesAreNoCompaction(t *testing.T) {
 		s := newStory(t)
 		s.id = id
 		s.play(func(s *story) {
-			if stalling(s); s.now == 2000 || s.now == lastSecond-1 && want != "" {
+			stalling(s)
+			if s.now == 2000 || s.now == lastSecond-1 && want != "" {
 				s.offsets.end, s.offsets.times = s.offsets.end+1, append(s.offsets.times, s.at(s.now))
 			}
 		})
@@ -89,7 +92,8 @@ func TestResetAfterBusyNeighbour(t *testing.T) {
 	s := newStory(t)
 	keys := slices.Repeat([][]byte{s.encode("OffsetCommitKey", 0, object{"group": "other", "topic": "gone"})}, 100)
 	s.play(func(s *story) {
-		if s.serve(s.now < 100); s.in(100, 1000) {
+		s.serve(s.now < 100)
+		if s.in(100, 1000) {
 			s.appendBatch(s.offsets, 0, keys, s.encode("OffsetCommitValue", 3, object{}))
 		} else if s.now == 3000 {
 			s.commit(3000)
@@ -138,7 +142,8 @@ func TestLagOfDeletedRecordsIsUnknown(t *testing.T) {
 func TestPeakBeforeLateFirstCommits(t *testing.T) {
 	s := newStory(t)
 	s.play(func(s *story) {
-		if s.member("a", true); s.now == 1001 {
+		s.member("a", true)
+		if s.now == 1001 {
 			s.commit(0)
 		}
 		s.work(s.now > 1001)

@@ -75,7 +75,8 @@ func (s *survey) readTails(samples map[string]*tail.Sample, wanted map[string]in
 	var continued, open []*piece
 	for _, p := range s.chooseTails(samples, wanted) {
 		x, old := s.tailOf(p), s.newest[p]
-		if x.budget = further; !hasFirst[p.topic] || s.selected[p.topic] || wanted[p.topic].isBehind {
+		x.budget = further
+		if !hasFirst[p.topic] || s.selected[p.topic] || wanted[p.topic].isBehind {
 			x.budget, hasFirst[p.topic] = first, true
 		}
 		if old.data != nil && old.next == x.from {

@@ -194,13 +194,16 @@ func (s *survey) connected(ctx context.Context, n *node, a attempt) {
 	} else {
 		n.retry = reach.Backoff{}
 	}
-	if n.link = a.link; n.id < 0 || n.detour || ctx.Err() != nil {
+	n.link = a.link
+	if n.id < 0 || n.detour || ctx.Err() != nil {
 		return
 	}
-	if n.forbidden = nil; a.err != nil && n.remote.IsValid() {
+	n.forbidden = nil
+	if a.err != nil && n.remote.IsValid() {
 		n.forbidden = s.excuse(ctx, n, a.err)
 	}
-	if n.isDown = a.err != nil && n.forbidden == nil; n.forbidden != nil || ctx.Err() != nil {
+	n.isDown = a.err != nil && n.forbidden == nil
+	if n.forbidden != nil || ctx.Err() != nil {
 		return
 	}
 	if a.err != nil {

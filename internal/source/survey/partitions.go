@@ -186,7 +186,8 @@ func retentionIn(configs tape.Value) retention {
 	r := retention{isCurrent: true}
 	values := valuesIn(configs)
 	policy := values["cleanup.policy"]
-	if r.compacts = strings.Contains(policy, "compact"); !strings.Contains(policy, "delete") {
+	r.compacts = strings.Contains(policy, "compact")
+	if !strings.Contains(policy, "delete") {
 		r.onlyCompacts = r.compacts
 		return r
 	}

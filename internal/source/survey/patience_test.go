@@ -45,7 +45,8 @@ func (s *story) patientCheck(step func() bool) (r *report.Report, awaited string
 // slowing reads half of the records from a second on.
 func slowing(from int) func(*story) {
 	return func(s *story) {
-		if s.member("a", true); s.now%5 == 0 {
+		s.member("a", true)
+		if s.now%5 == 0 {
 			s.commit(min(s.now, (from+s.now)/2))
 		}
 	}
@@ -76,7 +77,8 @@ func TestCheckOnlyWaitsForWhatIsUndecided(t *testing.T) {
 		{"former dead letters", rejecting(lastSecond - 100), nil, ""},
 	} {
 		s := newStory(t)
-		if s.play(c.step); c.change != nil {
+		s.play(c.step)
+		if c.change != nil {
 			c.change(s)
 		}
 		if _, got := s.patientCheck(func() bool { return false }); got != c.want {
@@ -88,7 +90,8 @@ func TestCheckOnlyWaitsForWhatIsUndecided(t *testing.T) {
 // rejecting writes a dead letter each second for half a minute.
 func rejecting(until int) func(*story) {
 	return func(s *story) {
-		if healthy(s); s.in(until-30, until) {
+		healthy(s)
+		if s.in(until-30, until) {
 			s.reject("rejected", "orders", "billing")
 		}
 	}
@@ -98,7 +101,8 @@ func TestFurtherRoundsFindDeadLetters(t *testing.T) {
 	s, rounds := newStory(t), 0
 	s.play(rejecting(lastSecond))
 	r, _ := s.patientCheck(func() bool {
-		if rounds++; rounds <= 6 {
+		rounds++
+		if rounds <= 6 {
 			s.change(func() { s.reject("rejected", "orders", "billing") })
 		}
 		return rounds <= 6

@@ -110,7 +110,8 @@ func (s *survey) receive(p *piece, r *request, entry tape.Value) {
 	}
 	size := int64(len(p.records()))
 	p.budget.spend(size - p.size)
-	if s.fetched += size; size > 0 {
+	s.fetched += size
+	if size > 0 {
 		s.grains[p.topic] = s.grains[p.topic].with(p.records())
 	}
 }

@@ -190,7 +190,8 @@ func longest(all []pause, n int, h *traffic.History) (chosen []pause) {
 
 // planAll plans the probes for a history that the user has asked for.
 func (x *prober) planAll(pauses []pause, mostPauses int, h *traffic.History) {
-	if x.planned = h.Times(h.Step); !h.Until.IsZero() {
+	x.planned = h.Times(h.Step)
+	if !h.Until.IsZero() {
 		x.planned = append(x.planned, h.Until.UnixMilli())
 	}
 	for _, v := range longest(pauses, mostPauses, h) {
@@ -263,7 +264,8 @@ func (q *inquiry) probe(ctx context.Context, all map[partition]*prober) {
 
 // take adds the results of a wave, which are nil after an error.
 func (x *prober) take(found []traffic.Probe, now int64) {
-	if x.hasFailed = found == nil; x.hasFailed {
+	x.hasFailed = found == nil
+	if x.hasFailed {
 		x.Probes = nil
 	}
 	for _, v := range found {
@@ -293,7 +295,8 @@ func (x *prober) next(isBackground bool) (times []int64) {
 	if !x.hasEnd && !isBackground {
 		n = min(n, 1)
 	}
-	if times, x.planned = slices.Clone(x.planned[:n]), x.planned[n:]; n > 0 {
+	times, x.planned = slices.Clone(x.planned[:n]), x.planned[n:]
+	if n > 0 {
 		slices.Sort(times)
 		return slices.Compact(times)
 	}

@@ -20,7 +20,8 @@ type progress struct {
 
 // enter begins a stage, or ends the last one with "".
 func (p *progress) enter(stage string) {
-	if p.stage = stage; stage == "" && !p.shown.IsZero() {
+	p.stage = stage
+	if stage == "" && !p.shown.IsZero() {
 		p.show("")
 		p.shown = time.Time{}
 	}

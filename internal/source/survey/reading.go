@@ -46,7 +46,8 @@ func (l *look) nextJob(e *errand) (j job, ok bool) {
 		p.size = g.sizeFor(min(e.log.end, e.first+sampleMost)-p.from, sampleBytes+g.batch)
 		return job{p, e, (*look).takeSample}, true
 	case e.wantsRecords():
-		switch p.from = e.Read; {
+		p.from = e.Read
+		switch {
 		case e.size > firstBytes:
 			p.size = max(e.size, g.batch)
 		case e.leads || g.batch == 0:
@@ -92,7 +93,8 @@ func (l *look) choose() (pl *plan, jobs []job) {
 			return -float64(g.batch) < distance && distance < float64(p.size)
 		}
 		isShared := !l.needsSample(e) && slices.ContainsFunc(begun[e.partition], covers)
-		if e.isDeferred = g.batch == 0 && (scouted[e.topic] && !e.leads || isUnranked) || isShared; e.isDeferred {
+		e.isDeferred = g.batch == 0 && (scouted[e.topic] && !e.leads || isUnranked) || isShared
+		if e.isDeferred {
 			continue
 		}
 		switch {
@@ -103,7 +105,8 @@ func (l *look) choose() (pl *plan, jobs []job) {
 		default:
 			j.budget = l.remainder
 		}
-		if e.lacksBytes = !pl.add(j.piece); e.lacksBytes {
+		e.lacksBytes = !pl.add(j.piece)
+		if e.lacksBytes {
 			continue
 		}
 		jobs, scouted[e.topic] = append(jobs, j), true
@@ -141,7 +144,8 @@ func (l *look) takeRecords(j job, neighbours []*errand) {
 	}
 	for _, e := range neighbours {
 		if method := e.Method; from <= e.Read && e.Read < end && e.wantsRecords() {
-			if l.add(e.backlog, j.entry); e.Method == traffic.Fetched && method != e.Method {
+			l.add(e.backlog, j.entry)
+			if e.Method == traffic.Fetched && method != e.Method {
 				e.extendSegment(j.entry)
 			}
 		}
@@ -155,7 +159,8 @@ func (l *look) takeRecords(j job, neighbours []*errand) {
 // takeSample describes the records at which a group has stayed. Earlier records show what has changed.
 func (l *look) takeSample(j job, _ []*errand) {
 	e := j.errand
-	if e.needsRoom = !j.isFirst && len(j.records()) == 0; e.needsRoom { // a quota also limits the size of a response
+	e.needsRoom = !j.isFirst && len(j.records()) == 0
+	if e.needsRoom { // a quota also limits the size of a response
 		return
 	}
 	if e.records == nil || e.records.Offset != e.first {
@@ -212,7 +217,8 @@ func (l *look) recordsOf(b *backlog, x *record.Batch) (n int64) {
 		if r.Offset < b.Read {
 			continue
 		}
-		if n++; b.Method != traffic.Fetched {
+		n++
+		if b.Method != traffic.Fetched {
 			b.found(traffic.Fetched, r.Offset, r.Timestamp)
 			b.open = r.Offset >= b.log.stable
 		}

@@ -32,7 +32,8 @@ const readingEvidence = "reading records and commits"
 // round passes the present to the feed, unless the context ends.
 func (s *survey) round(ctx context.Context) {
 	s.beginRound(ctx)
-	if s.tails.found = nil; s.Watch {
+	s.tails.found = nil
+	if s.Watch {
 		s.gather(ctx, s.TimeLag && s.tails.isDue, s.isHistoryDue(false))
 	}
 	s.endRound(ctx)
@@ -79,7 +80,8 @@ func (s *survey) repeat(ctx context.Context, pause func(context.Context) bool) (
 
 // conclude ends a survey that has an end.
 func (s *survey) conclude(ctx context.Context) {
-	if s.lookClosely(ctx); ctx.Err() != nil && s.TimeLag && s.FetchLimit > 0 {
+	s.lookClosely(ctx)
+	if ctx.Err() != nil && s.TimeLag && s.FetchLimit > 0 {
 		g := lastingGap(unreadRecords, obstacle{kind: traffic.NotSent, node: -1, reason: "the check was interrupted"}, s.now())
 		s.out.feed.Update(func(sum *traffic.Summary) { sum.Gaps = append(sum.Gaps, g) })
 	}

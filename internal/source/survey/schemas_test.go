@@ -76,7 +76,8 @@ func TestNewestRecordsNameTheirSchemas(t *testing.T) {
 func TestOneFormatNeedsNoRegistry(t *testing.T) {
 	var requests atomic.Int32
 	got := stalledAt(t, func(id int64) (value.Definition, error) { requests.Add(1); return shop(id) }, values(20, payment))
-	if expect(t, got, "warning stalled: …"); requests.Load() > 0 {
+	expect(t, got, "warning stalled: …")
+	if requests.Load() > 0 {
 		t.Errorf("the registry got %d requests", requests.Load())
 	}
 }

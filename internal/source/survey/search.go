@@ -31,7 +31,8 @@ const (
 
 // times returns those that the next stage asks for. The first one only ranks the backlog, and finds the ends of the range.
 func (x *search) times(target, now int64, knowsPeaks bool, ages ...time.Duration) (all []int64) {
-	if x.stage++; x.stage == 1 {
+	x.stage++
+	if x.stage == 1 {
 		if !x.staysNear {
 			all = append(all, 0)
 		}

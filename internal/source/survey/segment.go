@@ -34,7 +34,8 @@ func (b *backlog) needsDate(limits retention, now time.Time) bool {
 // takeDate adds a piece of a segment that seems close to its deletion.
 func (*look) takeDate(j job, _ []*errand) {
 	e := j.errand
-	if e.isDated = true; len(j.records()) > 0 {
+	e.isDated = true
+	if len(j.records()) > 0 {
 		e.extendSegment(j.entry)
 		e.segment.isDone = e.segment.last == j.from || e.segment.bytes >= countBytes
 	}

@@ -211,7 +211,8 @@ func (src *Source) Read(ctx context.Context, feed *traffic.Feed) error {
 	if src.OnlyPlacement {
 		return s.placement(ctx)
 	}
-	if s.firstRound(ctx); ctx.Err() != nil && !s.hasRound {
+	s.firstRound(ctx)
+	if ctx.Err() != nil && !s.hasRound {
 		return context.Cause(ctx)
 	}
 	s.repeat(ctx, src.Pause)

@@ -43,7 +43,8 @@ func (t *tails) unseen() (all []string) {
 func (s *survey) sampleTails(whole *budget) {
 	samples, values := s.newSamples(), map[string]*examples{}
 	for name, sample := range samples {
-		if values[name] = new(examples); s.Schemas != nil {
+		values[name] = new(examples)
+		if s.Schemas != nil {
 			sample.Visit = values[name].add
 		}
 	}

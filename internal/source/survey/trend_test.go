@@ -97,7 +97,8 @@ func TestTrends(t *testing.T) {
 				}
 				round++
 				c.change(func() {
-					if p.end += 100; test.step != nil {
+					p.end += 100
+					if test.step != nil {
 						test.step(g, round, p.end)
 					}
 				})

@@ -38,7 +38,8 @@ func (s *survey) config() *client.Config {
 
 // renew asks at intervals for everything that rarely changes.
 func (s *survey) renew(ctx context.Context) {
-	if s.rounds++; s.rounds >= renewal {
+	s.rounds++
+	if s.rounds >= renewal {
 		s.rounds, s.exams.isDue = 0, true
 		maps.DeleteFunc(s.gaps.all, func(_ gap, x span) bool { return x.once })
 		// Compaction removes records without any sign.

@@ -120,7 +120,8 @@ func TestSlowReturn(t *testing.T) {
 	v := c.watch(c.source(), 3, func(_ service, round int) {
 		c.servers[2].Close()
 		c.change(func() {
-			if delete(c.addrs, 2); round == 2 {
+			delete(c.addrs, 2)
+			if round == 2 {
 				c.addrs[2] = addr
 			}
 		})

@@ -202,7 +202,8 @@ func (c *Cluster) readTopic(v tape.Value) {
 		t = &topic{name: name}
 		c.topics[name] = t
 	}
-	if t.code = c.errorIn(v); t.code != "" {
+	t.code = c.errorIn(v)
+	if t.code != "" {
 		return
 	}
 	if t.partitions == nil {

@@ -72,7 +72,8 @@ func (k *Coordinator) Describe(ctx context.Context) (*Group, error) {
 			return g, nil
 		}
 		k.Close()
-		if c.Forget(); errors.Is(err, ErrNoGroup) {
+		c.Forget()
+		if errors.Is(err, ErrNoGroup) {
 			return nil, err
 		}
 		if _, isFinal := errors.AsType[finalError](err); isFinal || reach.IsPermanent(err) || retry.Fail() >= c.Patience {

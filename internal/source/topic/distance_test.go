@@ -52,7 +52,8 @@ func (brokers *pair) Respond(ctx context.Context, r *mock.Request) (object, erro
 		entry = object{"partitionIndex": index, "offset": map[int64]int{latest: 10}[asked.Get("Timestamp").Int()]}
 		return object{"topics": []any{object{"name": "orders", "partitions": []any{entry}}}}, nil
 	}
-	if brokers.fetches.Add(1); entry == nil {
+	brokers.fetches.Add(1)
+	if entry == nil {
 		var all []byte
 		for offset := asked.Get("FetchOffset").Int(); offset < 10; offset++ {
 			b := record.AppendEmpty(nil)

@@ -41,11 +41,13 @@ func (c *Cluster) Extents(ctx context.Context, parts []Part, time int64) []Logs 
 	missing := map[string]error{}
 	var asked []*partition
 	for i, part := range parts {
-		if all[i].Err = cmp.Or(failure, missing[part.Topic]); all[i].Err != nil {
+		all[i].Err = cmp.Or(failure, missing[part.Topic])
+		if all[i].Err != nil {
 			continue
 		}
 		t, err := c.find(ctx, part.Topic, "Read")
-		if missing[part.Topic] = err; err == nil {
+		missing[part.Topic] = err
+		if err == nil {
 			chosen[i], err = t.some(part.Partition)
 		}
 		all[i].Err, asked = err, append(asked, chosen[i]...)

@@ -157,14 +157,18 @@ func (s *scan) read(b *broker, asked []*partition, responses []readonly.Response
 		case result == fetched.Redirected:
 			s.trouble(p, fmt.Errorf("broker %d names another replica to read from, although the request has no rack", p.leader))
 		default:
-			if s.split(p, entries[p]); p.rest.From == before {
+			s.split(p, entries[p])
+			if p.rest.From == before {
 				empty = append(empty, p)
 			}
 		}
 		if p.rest.From == before {
 			unserved = append(unserved, p)
-		} else if p.retry, p.empty = (reach.Backoff{}), 0; p.rest.Len() > 0 {
-			served = append(served, p)
+		} else {
+			p.retry, p.empty = (reach.Backoff{}), 0
+			if p.rest.Len() > 0 {
+				served = append(served, p)
+			}
 		}
 	}
 	s.stall(empty)
@@ -180,7 +184,8 @@ func (s *scan) hasDiverged(p *partition, shared tape.Value) bool {
 	if end < 0 || p.endEpoch < 0 {
 		return false
 	}
-	if p.endEpoch = -1; end < p.rest.From {
+	p.endEpoch = -1
+	if end < p.rest.From {
 		s.noteTruncation(p, end)
 	}
 	return true
@@ -219,7 +224,8 @@ func (s *scan) stall(some []*partition) {
 			continue
 		}
 		s.trouble(p, fmt.Errorf("broker %d returns no records from offset %d on; %s", p.leader, p.rest.From, tierHint))
-		if p.empty++; p.empty == notable {
+		p.empty++
+		if p.empty == notable {
 			s.noteOnce(tierHint, fmt.Sprintf("still waiting for the records of %s; %s", p, tierHint))
 		}
 	}
@@ -236,7 +242,8 @@ func (s *scan) split(p *partition, entry tape.Value) {
 			break
 		}
 		b.Bytes, data = data[:b.Size], data[b.Size:]
-		if b.Fate = aborts.FateOf(&b.Batch); b.LastOffset >= p.rest.From {
+		b.Fate = aborts.FateOf(&b.Batch)
+		if b.LastOffset >= p.rest.From {
 			s.batches, p.rest.From = append(s.batches, b), min(b.LastOffset+1, p.rest.To)
 			s.fetched, s.offsets = s.fetched+b.Size, s.offsets+b.LastOffset+1-b.FirstOffset()
 			if s.follows && !b.Legacy() {
@@ -262,7 +269,8 @@ func (s *scan) relocate(ctx context.Context) error {
 		return err
 	}
 	for _, p := range outside {
-		switch p.endEpoch = -1; {
+		p.endEpoch = -1
+		switch {
 		case p.err != nil:
 		case p.rest.From < p.log.From:
 			s.remove(p, batch.Range{From: p.rest.From, To: min(p.log.From, p.rest.To)})

@@ -59,7 +59,8 @@ func (r *reader) catchUp(ctx context.Context, late []*partition) error {
 	if _, err := r.readTimely(ctx, late, false); err != nil {
 		return err
 	}
-	if r.awaitNew(late); r.Count != All || r.FromEnd {
+	r.awaitNew(late)
+	if r.Count != All || r.FromEnd {
 		r.Note("following " + someOf(lists.Each(late, (*partition).String)) + " only from now on; records that have arrived meanwhile can be missing")
 	}
 	return r.sink.Flush()

@@ -54,7 +54,8 @@ func (l *lane) next() batch.Place { return l.found[len(l.found)-1] }
 // choose takes the next record of a lane.
 func (l *lane) choose() {
 	offset := l.next().Offset
-	if l.found = l.found[:len(l.found)-1]; l.chosen.Len() == 0 {
+	l.found = l.found[:len(l.found)-1]
+	if l.chosen.Len() == 0 {
 		l.chosen = batch.Range{From: offset, To: offset + 1}
 	}
 	l.chosen = batch.Range{From: min(l.chosen.From, offset), To: max(l.chosen.To, offset+1)}
@@ -133,7 +134,8 @@ func (m *merge) choose() {
 	}
 	for m.empty = nil; m.empty == nil && m.left > 0 && m.ready.Len() > 0; m.left-- {
 		top := m.ready.all[0]
-		if top.choose(); len(top.found) > 0 {
+		top.choose()
+		if len(top.found) > 0 {
 			heap.Fix(&m.ready, 0)
 		} else {
 			m.empty = []*lane{heap.Pop(&m.ready).(*lane)}
@@ -180,7 +182,8 @@ func (r *reader) fill(ctx context.Context, some []*lane) error {
 // advance moves some offsets that were not searched to the rest of the partition.
 func (l *lane) advance(n int64, oldest bool) {
 	const growth = 8
-	if l.rest, l.step = l.unsearched, n*growth; oldest {
+	l.rest, l.step = l.unsearched, n*growth
+	if oldest {
 		l.rest.To, l.unsearched.From = l.rest.From+n, l.rest.From+n
 	} else {
 		l.rest.From, l.unsearched.To = l.rest.To-n, l.rest.To-n

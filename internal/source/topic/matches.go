@@ -30,7 +30,8 @@ func (m *matches) keep(all []batch.Batch, isolation int, placesOf func(*batch.Ba
 		if at == 0 || !b.Legacy() && places[at-1].Offset < b.FirstOffset() { // a compressed message hides its first offset
 			continue
 		}
-		if m.isPartial = m.size >= matchBytes; !m.isPartial {
+		m.isPartial = m.size >= matchBytes
+		if !m.isPartial {
 			own := *b
 			own.Bytes = bytes.Clone(b.Bytes)
 			m.batches, m.size = append(m.batches, own), m.size+b.Size

@@ -21,7 +21,8 @@ func (c *Cluster) newestOf(ctx context.Context, partitions []*partition, count i
 	s := &scan{reader: &reader{Cluster: c, partitions: partitions, times: batch.Unbounded()}, take: sink.Add}
 	ends := lists.Each(partitions, func(p *partition) int64 { return p.log.To })
 	for step, hasOlder := int64(count), true; hasOlder && len(all) < count && s.fetched < mostBytes; step *= growth {
-		if hasOlder, s.budget = false, s.fetched+newestBytes; len(all) > 0 && s.fetched >= newestBytes {
+		hasOlder, s.budget = false, s.fetched+newestBytes
+		if len(all) > 0 && s.fetched >= newestBytes {
 			break
 		}
 		for i, p := range partitions {

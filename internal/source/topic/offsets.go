@@ -184,7 +184,8 @@ func (c *Cluster) findNewest(ctx context.Context, all []*partition, times map[*t
 	remote := map[*topic][]*partition{}
 	err := c.listOffsets(ctx, all, lookup{newest, uncommitted, func(p *partition, entry tape.Value) {
 		time := entry.Get("Timestamp").Int()
-		if times[p.topic] = max(times[p.topic], time); time < 0 {
+		times[p.topic] = max(times[p.topic], time)
+		if time < 0 {
 			p.rest = batch.Range{From: p.log.To - 1, To: p.log.To}
 			remote[p.topic] = append(remote[p.topic], p)
 		}
@@ -204,7 +205,8 @@ func (c *Cluster) findNewest(ctx context.Context, all []*partition, times map[*t
 			return err
 		}
 		for _, p := range some {
-			if p.err = nil; p.rest.Len() > 0 { // its offsets are still known
+			p.err = nil
+			if p.rest.Len() > 0 { // its offsets are still known
 				c.noteOnce("newest", "the newest times leave out partitions without local records that could not be read, such as "+p.String())
 			}
 		}

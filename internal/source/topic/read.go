@@ -140,7 +140,8 @@ func (c *Cluster) Read(ctx context.Context, q Query, sink batch.Sink) (Result, e
 		}
 	}
 	err = r.read(ctx)
-	if r.Unread = r.unread(); q.Margin > 0 {
+	r.Unread = r.unread()
+	if q.Margin > 0 {
 		r.Result.reader = r
 	}
 	return r.Result, err
@@ -276,7 +277,8 @@ func (r *reader) locate(p *partition, start int64) {
 	}
 	if only, ok := r.rangeOf(p); ok {
 		p.want = batch.Range{From: max(p.want.From, only.From), To: min(p.want.To, only.To)}
-		if only.To = min(only.To, p.log.From); only.Len() > 0 {
+		only.To = min(only.To, p.log.From)
+		if only.Len() > 0 {
 			r.remove(p, only)
 		}
 	}
@@ -316,7 +318,8 @@ func (r *reader) deliver(ctx context.Context, some []*partition) error {
 		return err
 	}
 	for _, p := range some {
-		if p.rest = p.want; p.want.Len() > 0 {
+		p.rest = p.want
+		if p.want.Len() > 0 {
 			p.rest.To = p.log.To
 		}
 	}
@@ -354,7 +357,8 @@ func (r *reader) visible(all []batch.Batch) []batch.Batch {
 	kept := all[:0]
 	for _, b := range all {
 		offsets := batch.Range{From: max(b.FirstOffset(), b.Window.Offsets.From), To: min(b.LastOffset+1, b.Window.Offsets.To)}.Len()
-		switch r.Done += offsets; {
+		r.Done += offsets
+		switch {
 		case b.Control:
 			r.Markers += offsets
 		case b.Fate == batch.Aborted && r.Committed:

@@ -42,8 +42,11 @@ func (r *reader) selectGroup(ctx context.Context) error {
 	missing := r.Topic
 	if i := slices.IndexFunc(r.selected, func(t *topic) bool { return isUnread(t) && slices.Contains(named, t.name) }); i >= 0 {
 		missing = r.selected[i].name
-	} else if r.selected = slices.DeleteFunc(r.selected, isUnread); len(r.selected) > 0 {
-		return nil
+	} else {
+		r.selected = slices.DeleteFunc(r.selected, isUnread)
+		if len(r.selected) > 0 {
+			return nil
+		}
 	}
 	return fmt.Errorf("the group %q has no %ss in %s%s", r.Group, r.offsetNoun(), missing, otherTopics(g, topics))
 }

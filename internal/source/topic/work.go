@@ -162,7 +162,8 @@ func (w *worker) enqueue(some []*partition) {
 }
 
 func (w *worker) receive(ctx context.Context, r reply) (err error) {
-	if delete(w.busy, r.broker); ctx.Err() != nil {
+	delete(w.busy, r.broker)
+	if ctx.Err() != nil {
 		return context.Cause(ctx)
 	}
 	if r.err != nil {
@@ -194,7 +195,8 @@ func (w *worker) failed(r reply) {
 		w.noteOnce(r.broker.addr, fmt.Sprintf("%v; waiting for it, or for other leaders", err))
 	}
 	for _, p := range r.asked {
-		if w.trouble(p, err); isFinal {
+		w.trouble(p, err)
+		if isFinal {
 			p.err = err
 		}
 	}
@@ -203,7 +205,8 @@ func (w *worker) failed(r reply) {
 
 // trouble notes that a partition has failed. It is left out if that lasts.
 func (c *Cluster) trouble(p *partition, err error) {
-	if p.isStale = true; p.retry.Fail() >= c.Patience {
+	p.isStale = true
+	if p.retry.Fail() >= c.Patience {
 		p.err = err
 	}
 }

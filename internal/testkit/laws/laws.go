@@ -55,7 +55,8 @@ func Prefix(tb testing.TB, data []byte, read func(tape.Builder)) (valid int) {
 	whole, cut := Total(tb, data, read), &tape.Tape{}
 	leaves := Leaves(tb, whole)
 	for n := range len(data) {
-		if cut.Read(data[:n:n], nil, read); cut.Err == nil {
+		cut.Read(data[:n:n], nil, read)
+		if cut.Err == nil {
 			valid++
 		}
 		for i, r := range Leaves(tb, cut) {

@@ -138,7 +138,8 @@ func (f *Flow) write() {
 				share = narrow[i]
 			}
 			row[i] = before[i]
-			if due[i] += expected * share; due[i] >= 0 && share > 0 {
+			due[i] += expected * share
+			if due[i] >= 0 && share > 0 {
 				row[i] += d.arrivals(&due[i], f.IsRandom)
 			}
 		}

@@ -125,7 +125,8 @@ func lawPersistence(t *world) {
 					isNewAlert = isNewAlert || c.Of.ID != incidents[f]
 				}
 			}
-			if ended[f] = severity < worst[f] || isNewAlert; ended[f] {
+			ended[f] = severity < worst[f] || isNewAlert
+			if ended[f] {
 				t.Errorf("flow %d (%s) at %v: %v after %v; new alert: %t", f.Number, f.Fault, at, severity, worst[f], isNewAlert)
 			}
 			worst[f] = severity

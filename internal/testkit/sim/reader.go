@@ -39,7 +39,8 @@ func (f *Flow) consume(trouble Trouble) Span {
 	r.nextRun = time.Duration(f.Number) * 37 * time.Second % max(f.Period, 1) // so that jobs do not run together
 	f.rosters = []roster{{tick: f.born}}
 	for r.t = f.born; r.t < f.ticks; r.t++ {
-		if r.now = f.timeOf(r.t); r.now >= trouble.Onset {
+		r.now = f.timeOf(r.t)
+		if r.now >= trouble.Onset {
 			r.fault = trouble.Fault
 		}
 		r.followReplay()
@@ -85,10 +86,12 @@ func (r *reader) followRepair() bool {
 	if repair.From == 0 || r.now < repair.From {
 		return false
 	}
-	if r.fault = Healthy; r.now >= repair.To {
+	r.fault = Healthy
+	if r.now >= repair.To {
 		return false
 	}
-	if r.stop(false); r.t == r.tickAt((repair.From+repair.To)/2) {
+	r.stop(false)
+	if r.t == r.tickAt((repair.From+repair.To)/2) {
 		r.stored[0] = min(r.stored[0]+1, r.written.at(r.t, 0))
 	}
 	return true
@@ -123,7 +126,8 @@ func (r *reader) followOutages() bool {
 func (r *reader) live() {
 	switch {
 	case r.fault == Killed:
-		if r.isUp = false; r.now >= r.trouble.Onset+r.trouble.Session {
+		r.isUp = false
+		if r.now >= r.trouble.Onset+r.trouble.Session {
 			r.setMembers(0)
 		}
 	case r.fault == Hangs && r.isUp:
@@ -218,7 +222,8 @@ func (r *reader) work() {
 	}
 	n := r.take(most)
 	r.credit -= float64(int(r.credit))
-	if r.uncommitted += n; isRationed {
+	r.uncommitted += n
+	if isRationed {
 		r.ration -= float64(n)
 	}
 	if r.now >= r.nextDue && r.uncommitted >= r.Count {
@@ -245,7 +250,8 @@ func (r *reader) take(most int) int {
 	for i, end := range ends {
 		backlog += int(max(end-r.read[i], 0))
 	}
-	if r.isDrained = backlog <= most; r.isDrained {
+	r.isDrained = backlog <= most
+	if r.isDrained {
 		for i, end := range ends {
 			r.read[i] = max(r.read[i], end)
 		}

@@ -67,7 +67,8 @@ func (f *Flow) RhythmAt(from time.Duration) (time.Duration, bool) {
 	n := 0
 	for _, w := range f.longWaits {
 		if w.From >= from {
-			if n++; n == 2 {
+			n++
+			if n == 2 {
 				return w.To, w.To <= f.HealthyUntil()
 			}
 		}

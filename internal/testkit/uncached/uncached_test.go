@@ -35,10 +35,12 @@ func TestMark(t *testing.T) {
 		}
 		return strings.Contains(string(out), "(cached)")
 	}
-	if isCached("Plain"); !isCached("Plain") {
+	isCached("Plain")
+	if !isCached("Plain") {
 		t.Skip("LEFT OUT: the go command caches no results here")
 	}
-	if isCached("Marked"); isCached("Marked") {
+	isCached("Marked")
+	if isCached("Marked") {
 		t.Error("the result is from the cache")
 	}
 }

@@ -41,7 +41,8 @@ func Command(words ...string) string { return UserShell().Command(words...) }
 func (s Shell) Command(words ...string) string {
 	quoted := make([]string, len(words))
 	for i, word := range words {
-		if quoted[i] = word; !s.isPlain(word) {
+		quoted[i] = word
+		if !s.isPlain(word) {
 			quoted[i] = s.Quote(word)
 		}
 	}

@@ -60,7 +60,8 @@ func (p *player) file(ctx context.Context, name string) (all []string, err error
 	seen := map[string]int{}
 	for _, c := range cases {
 		input := filepath.Base(name) + ": " + c.Title
-		if seen[c.Title]++; seen[c.Title] > 1 {
+		seen[c.Title]++
+		if seen[c.Title] > 1 {
 			input += fmt.Sprintf(" (%d)", seen[c.Title])
 		}
 		lines, err := p.play(ctx, input, c)

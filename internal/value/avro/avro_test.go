@@ -199,7 +199,8 @@ func BenchmarkDecode(b *testing.B) {
 	b.Run("kscope", func(b *testing.B) {
 		s, t := mustParse(b, order), &tape.Tape{}
 		for b.Loop() {
-			if t.Read(data, nil, s.Read); t.Err != nil {
+			t.Read(data, nil, s.Read)
+			if t.Err != nil {
 				b.Fatal(t.Err)
 			}
 			s.AppendJSON(make([]byte, 0, 256), t, 0)

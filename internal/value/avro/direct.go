@@ -27,7 +27,8 @@ type converter struct {
 const refused = -1
 
 func (c *converter) value(dst []byte, s *slot, at, depth int) (_ []byte, end int) {
-	if c.room--; c.room < 0 || depth >= walk.MaxDepth || len(dst) > walk.MaxJSON {
+	c.room--
+	if c.room < 0 || depth >= walk.MaxDepth || len(dst) > walk.MaxJSON {
 		return dst, refused
 	}
 	start := at

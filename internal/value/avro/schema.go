@@ -75,7 +75,8 @@ func Parse(text string, references ...string) (*Schema, error) {
 	c := compiler{named: map[string]*library.SchemaNode{}, records: map[*library.SchemaNode]*[]slot{},
 		names: map[*library.SchemaNode]string{}}
 	root := parsed.Root()
-	if c.define(root); len(references) > 0 {
+	c.define(root)
+	if len(references) > 0 {
 		root = &root.Fields[len(root.Fields)-1].Type
 	}
 	s := &Schema{Name: c.typeName(c.resolve(root, ""), ""), kinds: map[int]kind{}, choices: map[int]Branch{}}
@@ -85,7 +86,8 @@ func Parse(text string, references ...string) (*Schema, error) {
 	s.size = walk.AddLeaf(s.layout, walk.Place{Name: "size", About: "bytes in this block"}, announcement())
 	s.entry = walk.AddContainer(s.layout, walk.Place{Name: "entry", Element: true}, "entry")
 	s.key = walk.AddLeaf(s.layout, walk.Place{Name: "key"}, walk.String().After(afterVarint))
-	if s.root = c.slot(root, "", walk.Place{Name: "value"}, ""); s.root.kind == record {
+	s.root = c.slot(root, "", walk.Place{Name: "value"}, "")
+	if s.root.kind == record {
 		s.root.op = 0
 	}
 	if s.root.kind == binaryData {

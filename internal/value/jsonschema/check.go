@@ -144,7 +144,8 @@ func (c *checker) array(r *rule, n *walk.Node) *misfit {
 	count := 0
 	for i, item := range n.Items() {
 		own := r.items
-		if count++; i < len(r.prefix) {
+		count++
+		if i < len(r.prefix) {
 			own = r.prefix[i]
 		}
 		if !c.reach(&item) {
@@ -164,7 +165,8 @@ func (c *checker) object(r *rule, n *walk.Node) *misfit {
 	}
 	count, present := 0, make([]bool, len(r.required))
 	for _, item := range n.Items() {
-		if count++; !c.reach(&item) {
+		count++
+		if !c.reach(&item) {
 			return nil
 		}
 		if m := c.member(r, &item); m != nil {

@@ -86,7 +86,8 @@ func (c *checker) unique(n *walk.Node) *misfit {
 	c.spend(len(n.Text) / (4 * bytesPerStep)) // white space
 	seen := map[[16]byte]bool{}
 	for i, item := range n.Items() {
-		if c.buffer = c.appendNormal(c.buffer[:0], &item); !c.spend(3) {
+		c.buffer = c.appendNormal(c.buffer[:0], &item)
+		if !c.spend(3) {
 			return nil
 		}
 		sum := sha256.Sum256(c.buffer)

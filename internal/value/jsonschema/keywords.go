@@ -115,7 +115,8 @@ func (c *compiler) sift(r *rule, written map[string]any) {
 		case isAnnotation(name):
 		case name == "format":
 			// It concerns only strings, but OpenAPI also has it for the sizes of numbers.
-			if r.hasFormat = written["type"] == nil || slices.Contains(texts(written["type"]), "string"); r.hasFormat {
+			r.hasFormat = written["type"] == nil || slices.Contains(texts(written["type"]), "string")
+			if r.hasFormat {
 				c.unchecked[name] = true
 			}
 		case !isStandard: // standard validators ignore it, so it leaves no doubt about oneOf and not

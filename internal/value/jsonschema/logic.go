@@ -35,7 +35,8 @@ func (c *checker) combined(r *rule, n *walk.Node) *misfit {
 	}
 	if r.not != nil {
 		m, fits := c.try(r.not, n)
-		if c.doubtIf(m == nil); fits {
+		c.doubtIf(m == nil)
+		if fits {
 			return mismatch(n, `a value that does not fit the schema in "not"`)
 		}
 	}

@@ -32,7 +32,8 @@ func decimalOf(text string) decimal {
 		text, d.exponent = whole+fraction, d.exponent-int64(len(fraction))
 	}
 	text = strings.TrimLeft(text, "0")
-	if d.digits = strings.TrimRight(text, "0"); d.digits == "" {
+	d.digits = strings.TrimRight(text, "0")
+	if d.digits == "" {
 		return decimal{}
 	}
 	d.exponent += int64(len(text) - len(d.digits))

@@ -85,7 +85,8 @@ func translate(text string) string {
 
 // reserve reports whether the limit has room for some more instructions, and notes the error.
 func (c *compiler) reserve(size int) bool {
-	if c.size += size; c.size > maxPatterns {
+	c.size += size
+	if c.size > maxPatterns {
 		c.err = cmp.Or(c.err, errors.New("the patterns of the schema are too large"))
 	}
 	return c.err == nil

@@ -47,7 +47,8 @@ func (w *writer) unpacked(dst []byte, types *anyTypes, fields []occurrence) []by
 		return dst
 	}
 	var t tape.Tape
-	if t.Read(w.last(fields, 1), nil, func(b tape.Builder) { m.Read(b, types.numbers) }); t.Err != nil {
+	t.Read(w.last(fields, 1), nil, func(b tape.Builder) { m.Read(b, types.numbers) })
+	if t.Err != nil {
 		return dst
 	}
 	return m.appendJSON(append(dst, `,"`+anyMember+`":`...), &t, 0, w.anyDepth+1)
@@ -58,7 +59,8 @@ func (m *Message) appendAny(dst []byte, n *walk.Node, depth int) ([]byte, error)
 	plain, members := *n, map[string]*walk.Node{}
 	plain.Inner = nil
 	for i, member := range n.Inner {
-		if members[member.Name] = &n.Inner[i]; member.Name != anyMember {
+		members[member.Name] = &n.Inner[i]
+		if member.Name != anyMember {
 			plain.Inner = append(plain.Inner, member)
 		}
 	}
@@ -101,7 +103,8 @@ func (a *anyTypes) check(m *Message, outer, packed *walk.Node) error {
 		data, _ = packed.Base64()
 	}
 	var t tape.Tape
-	if t.Read(data, nil, func(b tape.Builder) { m.Read(b, a.numbers) }); t.Err != nil {
+	t.Read(data, nil, func(b tape.Builder) { m.Read(b, a.numbers) })
+	if t.Err != nil {
 		return outer.Errorf("the field value is no %s: %v", m.Name, t.Err)
 	}
 	if name := m.lacking(data); name != "" {

@@ -184,7 +184,8 @@ func (c *compiler) find(scope, name string) *definition {
 		return nil
 	}
 	for s := scope; ; s = s[:max(strings.LastIndexByte(s, '.'), 0)] {
-		if c.searches++; c.searches > maxSearches {
+		c.searches++
+		if c.searches > maxSearches {
 			c.fail("the schema has too many fields in deeply nested scopes")
 			return nil
 		}
@@ -210,7 +211,8 @@ func (c *compiler) defineKnown() {
 		return
 	}
 	files, err := knownFiles()
-	if c.known = true; err != nil {
+	c.known = true
+	if err != nil {
 		return
 	}
 	for _, f := range files {

@@ -47,7 +47,8 @@ func Parse(name string, data []byte, imported func(path string) ([]byte, error))
 			if _, seen := byPath[path]; seen {
 				continue
 			}
-			if byPath[path] = nil; len(byPath) > MaxFiles {
+			byPath[path] = nil
+			if len(byPath) > MaxFiles {
 				return nil, fmt.Errorf("the schema imports more than %d files", MaxFiles)
 			}
 			more, err := b.importFiles(path, imported)

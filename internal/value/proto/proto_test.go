@@ -205,7 +205,8 @@ func BenchmarkDecode(b *testing.B) {
 	b.Run("kscope", func(b *testing.B) {
 		t := &tape.Tape{}
 		for b.Loop() {
-			if t.Read(data, nil, s.read); t.Err != nil {
+			t.Read(data, nil, s.read)
+			if t.Err != nil {
 				b.Fatal(t.Err)
 			}
 			s.AppendJSON(make([]byte, 0, 256), t, 0)

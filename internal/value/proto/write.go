@@ -166,7 +166,8 @@ func (f *field) appendEntries(dst []byte, n *walk.Node, depth int) ([]byte, erro
 		if other, ok := names[string(k)]; ok {
 			return nil, member.Errorf("the map has this key twice, first as %q", prose.Cut(other, 60))
 		}
-		if names[string(k)] = member.Name; depth >= maxDepth { // an entry is a message
+		names[string(k)] = member.Name
+		if depth >= maxDepth { // an entry is a message
 			return f.message.append(nil, member, depth+1)
 		}
 		v, err := value.encode(member, depth+1)

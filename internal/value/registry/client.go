@@ -52,7 +52,8 @@ func NewClient(settings javaconf.Registry, password string) (*Client, error) {
 	}
 	c := &Client{Timeout: Timeout, http: &http.Client{Transport: newTransport(settings, userInfo), CheckRedirect: sameHost}}
 	var err error
-	if c.api, err = sr.NewClient(sr.URLs(urls...), sr.HTTPClient(c.http), sr.UserAgent("kscope")); err != nil {
+	c.api, err = sr.NewClient(sr.URLs(urls...), sr.HTTPClient(c.http), sr.UserAgent("kscope"))
+	if err != nil {
 		return nil, err
 	}
 	c.name, _, _ = strings.Cut(urls[0], "?") // a query can contain a token

@@ -50,7 +50,8 @@ func TestClient(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if client.Timeout = time.Minute; c.id == 4 {
+		client.Timeout = time.Minute
+		if c.id == 4 {
 			client.Timeout = time.Millisecond
 		}
 		r := value.NewDecoder(value.Options{Source: client}).Value("", []byte{0, 0, 0, 0, c.id, 2, 0, 0}, nil)

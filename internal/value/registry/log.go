@@ -75,7 +75,8 @@ func isDir(path string) bool {
 // Schema implements [value.Source]. Schemas that were deleted are found until compaction has
 // removed them, because records still have their ids.
 func (l *Log) Schema(id value.ID, use value.Use) (value.Definition, error) {
-	if l.once.Do(l.read); l.err != nil {
+	l.once.Do(l.read)
+	if l.err != nil {
 		return value.Definition{}, &value.SourceError{Source: l.path, Reason: l.err.Error()}
 	}
 	if id.Kind == value.GlobalID {
@@ -115,7 +116,8 @@ func (l *Log) errMissing() error {
 
 func (l *Log) read() {
 	files, err := segment.OpenLogs(l.path)
-	if l.err = err; err != nil {
+	l.err = err
+	if err != nil {
 		return
 	}
 	defer segment.CloseAll(files)
@@ -163,7 +165,8 @@ func (l *Log) add(data []byte) {
 		l.size += len(s.Schema)
 		known.subjects, known.Rules = nil, nil
 	}
-	if l.size += len(data) - len(s.Schema); l.size > maxStored {
+	l.size += len(data) - len(s.Schema)
+	if l.size > maxStored {
 		l.err = fmt.Errorf("it has more than %d MiB of schemas", maxStored>>20)
 	}
 	known.Schema, known.subjects, known.Rules = s, append(known.subjects, name), known.Rules.with(stored.RuleSet)

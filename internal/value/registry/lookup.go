@@ -108,7 +108,8 @@ func (c *Client) candidates(ctx context.Context, id value.ID, use value.Use) ([]
 		var found registered
 		err = c.api.Do(ctx, http.MethodGet, "/schemas/guids/"+id.String(), nil, &found)
 		s.entry = found.entry
-		if s.context, _ = splitSubject(found.Subject); found.Subject != "" {
+		s.context, _ = splitSubject(found.Subject)
+		if found.Subject != "" {
 			s.subjects = []string{found.Subject}
 		}
 	case id.Kind == value.GlobalID && isApicurio:

@@ -28,10 +28,12 @@ func define(s candidate, notes []string, find func(version) (entry, error)) (val
 	var add func(context string, references []sr.SchemaReference) error
 	add = func(context string, references []sr.SchemaReference) error {
 		for _, r := range references {
-			if r.Subject = qualify(context, r.Subject); seen[r] {
+			r.Subject = qualify(context, r.Subject)
+			if seen[r] {
 				continue
 			}
-			if seen[r] = true; len(seen) > maxReferences || size > value.MaxSchema {
+			seen[r] = true
+			if len(seen) > maxReferences || size > value.MaxSchema {
 				return fmt.Errorf("it has more than %d references, or more than %d MiB with them", maxReferences, value.MaxSchema>>20)
 			}
 			inner, err := find(version{r.Subject, r.Version})

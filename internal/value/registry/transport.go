@@ -73,7 +73,8 @@ func (r *recent[T]) get(ctx context.Context, request func(context.Context) (T, e
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	if time.Now().After(r.expires) {
-		if r.value, err = request(ctx); err == nil {
+		r.value, err = request(ctx)
+		if err == nil {
 			r.expires = time.Now().Add(life)
 		}
 	}

@@ -22,7 +22,8 @@ func Skim(text []byte, at int) Node {
 		case '{', '[':
 			depth++
 		case '}', ']':
-			if depth--; depth == 0 {
+			depth--
+			if depth == 0 {
 				return Node{Offset: at, Text: text[at : end+1]}
 			}
 		}
@@ -53,7 +54,8 @@ func (n *Node) Items() iter.Seq2[int, Node] {
 				item.Name = name
 			}
 			at = skip(n.Text, item.Offset+len(item.Text))
-			if item.Offset += n.Offset; !yield(i, item) {
+			item.Offset += n.Offset
+			if !yield(i, item) {
 				return
 			}
 		}

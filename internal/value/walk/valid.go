@@ -190,7 +190,8 @@ func afterNumber(text []byte, i int) int {
 	if i == 0 || byteAt(text, i)|0x20 != 'e' {
 		return i
 	}
-	if i++; byteAt(text, i) == '+' || byteAt(text, i) == '-' {
+	i++
+	if byteAt(text, i) == '+' || byteAt(text, i) == '-' {
 		i++
 	}
 	return afterDigits(text, i)

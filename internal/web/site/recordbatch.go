@@ -55,7 +55,8 @@ func (s *Site) writeRecordBatch(w io.Writer, p *page, k sample.Kind) error {
 	g.Title = "" // the sticky bar has it
 	d := recordBatchData{Page: p, Purpose: batchpage.Purpose, Main: p.dir == batchDir,
 		Fields: batchpage.Fields(s.codec, batchpage.Newest), Containers: s.batchContainers(p), Further: s.furtherBatches()}
-	if d.Article, err = markup(func(w io.Writer) error { return g.HTML(w, view.Options{}) }); err != nil {
+	d.Article, err = markup(func(w io.Writer) error { return g.HTML(w, view.Options{}) })
+	if err != nil {
 		return err
 	}
 	for _, other := range sampleKinds() {

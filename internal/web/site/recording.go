@@ -84,7 +84,8 @@ func (s *Site) readFrames(request, response string) (*frames, error) {
 		return nil, fmt.Errorf("response: %w", err)
 	}
 	f.response.tape = &tape.Tape{}
-	if f.response.spec, err = s.builtin.ReadResponse(f.response.tape, data, message.Frame, head, nester); err != nil {
+	f.response.spec, err = s.builtin.ReadResponse(f.response.tape, data, message.Frame, head, nester)
+	if err != nil {
 		return nil, fmt.Errorf("response: %w", err)
 	}
 	if f.response.tape.Err != nil {

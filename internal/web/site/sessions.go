@@ -78,7 +78,8 @@ func (s *Site) readRecorded(name string) (all []*recorded, err error) {
 		if err != nil {
 			return l.Errorf("%v", err)
 		}
-		if x.frames, err = s.readFrames(x.Request, x.Response); err != nil {
+		x.frames, err = s.readFrames(x.Request, x.Response)
+		if err != nil {
 			return l.Errorf("%v", err)
 		}
 		x.api = strings.TrimSuffix(x.frames.request.spec.Name, "Request")

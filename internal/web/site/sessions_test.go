@@ -103,7 +103,8 @@ func setInResponse(t *testing.T, s *Site, x *recorded, path, json string) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if x.frames, err = s.readFrames(x.Request, hex.EncodeToString(data)); err != nil {
+	x.frames, err = s.readFrames(x.Request, hex.EncodeToString(data))
+	if err != nil {
 		t.Fatal(err)
 	}
 }

@@ -48,7 +48,8 @@ func (o options) gradeLooks(ctx context.Context, s *exam.Sheet, base string) (ex
 		if errors.Is(err, fs.ErrNotExist) {
 			continue
 		}
-		if found[look], err = o.findings(ctx, nil, "doctor", checkFile(base, look)); err != nil {
+		found[look], err = o.findings(ctx, nil, "doctor", checkFile(base, look))
+		if err != nil {
 			return exam.Checkup{}, err
 		}
 	}

@@ -65,7 +65,8 @@ func (o options) run(ctx context.Context, out io.Writer) error {
 		o.keep = dir
 	}
 	if o.kscope == "" {
-		if o.kscope, err = tool.Build(ctx, dir); err != nil {
+		o.kscope, err = tool.Build(ctx, dir)
+		if err != nil {
 			return err
 		}
 	}
@@ -159,7 +160,8 @@ func (o options) gradeAll(ctx context.Context, out io.Writer, names []string, pa
 		return errors.New("there is no capture to grade")
 	}
 	summary, passed := exam.Summary(grades)
-	if fmt.Fprint(out, "\n", summary, "\n", exam.SummaryOfLooks(checkups)); !passed {
+	fmt.Fprint(out, "\n", summary, "\n", exam.SummaryOfLooks(checkups))
+	if !passed {
 		return errors.New("a report is wrong, has a false alarm, or has a count that differs from the truth")
 	}
 	return nil

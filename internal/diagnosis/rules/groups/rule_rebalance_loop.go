@@ -81,7 +81,8 @@ func findRebalanceLoop(q *check.Pass) {
 		blameMissingOffsets(q, f, g)
 		others := disturbedBy(g, all, v.First)
 		if len(others) == 0 {
-			if f.Is(caseAlone); g.OnlyDescribed() {
+			f.Is(caseAlone)
+			if g.OnlyDescribed() {
 				f.Is(caseOnlyEvidence)
 			}
 			continue // no other member suffers

@@ -175,7 +175,8 @@ func (s *Step) complete(requests map[string]request) (err error) {
 	if !hasVersions {
 		versions = r.Versions
 	}
-	if s.Versions, err = schema.ParseVersions(versions); err != nil {
+	s.Versions, err = schema.ParseVersions(versions)
+	if err != nil {
 		return err
 	}
 	s.API, s.body = api, clone(r.Body).(map[string]any)

@@ -56,7 +56,8 @@ func topLevel(text string) (members map[string]string, complete bool) {
 		case "{", "[":
 			depth++
 		case "}", "]":
-			if depth--; depth == 0 {
+			depth--
+			if depth == 0 {
 				return members, true
 			}
 		}

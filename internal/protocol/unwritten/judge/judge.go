@@ -93,7 +93,8 @@ func (x Exchange) Applies(name unwritten.Name) bool {
 
 // add adds a violation at a value of the response.
 func (v *verdict) add(rule unwritten.Name, at tape.Value, expected, found string) {
-	if v.counts[rule]++; v.counts[rule] > maxViolations {
+	v.counts[rule]++
+	if v.counts[rule] > maxViolations {
 		return
 	}
 	e := &tape.Error{Expected: expected, Found: found}

@@ -57,7 +57,8 @@ func (m Message) mentions() iter.Seq[mention] {
 		}
 		goesOn := true
 		visit(m.Spec.Body, 0, m.body(), "", func(found mention) {
-			if found.ID = found.id.Int(); found.ID >= 0 {
+			found.ID = found.id.Int()
+			if found.ID >= 0 {
 				goesOn = goesOn && yield(found)
 			}
 		})

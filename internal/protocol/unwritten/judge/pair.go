@@ -127,7 +127,8 @@ func findPair(request, response shape, asked, answered int) *pair {
 		}
 		for _, items := range request.arrays(asked) {
 			p := &pair{request: list{path: items.path}, response: list{path: results.path, errorCode: response.errorCode(results.element)}}
-			if p.setKeys(request.keys(items), response.keys(results)); p.noun != "" {
+			p.setKeys(request.keys(items), response.keys(results))
+			if p.noun != "" {
 				p.inner = findPair(request, response, items.element, results.element)
 				return p
 			}

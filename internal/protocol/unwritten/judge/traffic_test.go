@@ -24,7 +24,8 @@ func TestRealTraffic(t *testing.T) {
 		}
 		eachExchange(t, path, func(number int, x Exchange) {
 			total++
-			if apis[x.Response.Spec.Name] = true; !testsize.Takes(total, 5) {
+			apis[x.Response.Spec.Name] = true
+			if !testsize.Takes(total, 5) {
 				return
 			}
 			for _, v := range x.Violations(codec().Catalog) {
@@ -33,7 +34,8 @@ func TestRealTraffic(t *testing.T) {
 		})
 		return nil
 	})
-	if t.Logf("%d exchanges of %d APIs", total, len(apis)); err != nil || total < 10_000 {
+	t.Logf("%d exchanges of %d APIs", total, len(apis))
+	if err != nil || total < 10_000 {
 		t.Error("too few exchanges:", err)
 	}
 }

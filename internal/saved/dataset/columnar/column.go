@@ -39,7 +39,8 @@ type column struct {
 func newColumn(f parquet.Field, e *encoder) column {
 	c := column{name: f.Name(), kind: format.Type(f.Type().Kind()), encoder: e, textIDs: map[string]int32{}, numberIDs: map[int64]int32{}}
 	c.indexed = c.kind == format.ByteArray || f.Encoding() != nil && f.Encoding().Encoding() == format.RLEDictionary
-	if c.width = 8; c.kind == format.Int32 {
+	c.width = 8
+	if c.kind == format.Int32 {
 		c.width = 4
 	}
 	c.reset()

@@ -40,7 +40,8 @@ func (c *cursor) open(f *parquet.File, t *Target) error {
 		kind != parquet.ByteArray && kind != parquet.Int32 && kind != parquet.Int64 || !inMicroseconds(typ) {
 		return fmt.Errorf("unexpected type %v", typ)
 	}
-	if c.constant = constantOf(f, &leaf); c.constant != nil {
+	c.constant = constantOf(f, &leaf)
+	if c.constant != nil {
 		return nil
 	}
 	for _, group := range f.RowGroups() {
@@ -154,7 +155,8 @@ func (c *cursor) advance() (more bool, err error) {
 			}
 			c.pages, c.chunks = c.chunks[0].Pages(), c.chunks[1:]
 		}
-		if c.page, err = c.pages.ReadPage(); err == io.EOF {
+		c.page, err = c.pages.ReadPage()
+		if err == io.EOF {
 			err = c.close()
 		}
 		if err != nil {
@@ -175,7 +177,8 @@ func (c *cursor) release() {
 func (c *cursor) close() error {
 	c.release()
 	pages := c.pages
-	if c.pages = nil; pages == nil {
+	c.pages = nil
+	if pages == nil {
 		return nil
 	}
 	return pages.Close()

@@ -32,10 +32,12 @@ func Open(name string) (*File, error) {
 	info, err := file.Stat()
 	if err == nil {
 		err = f.guard(func() (err error) {
-			if f.parsed, err = parquet.OpenFile(file, info.Size(), parquet.SkipPageIndex(true), parquet.SkipBloomFilters(true)); err != nil {
+			f.parsed, err = parquet.OpenFile(file, info.Size(), parquet.SkipPageIndex(true), parquet.SkipBloomFilters(true))
+			if err != nil {
 				return err
 			}
-			if f.left = f.parsed.NumRows(); f.left < 0 {
+			f.left = f.parsed.NumRows()
+			if f.left < 0 {
 				return errRows
 			}
 			return nil
@@ -134,7 +136,8 @@ func (f *File) Distinct(to []Target, do func(rows int)) error {
 		if !slices.ContainsFunc(f.cursors, func(c cursor) bool { return c.constant == nil }) {
 			rows, last = min(rows, 1), true
 		}
-		if do(rows); last {
+		do(rows)
+		if last {
 			return nil
 		}
 	}

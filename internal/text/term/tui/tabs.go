@@ -74,7 +74,8 @@ func (t *Tabs) Init() tea.Cmd { return t.Lists[0].Init() }
 func (t *Tabs) Update(m tea.Msg) (tea.Model, tea.Cmd) {
 	switch m := m.(type) {
 	case tea.WindowSizeMsg:
-		if t.width = m.Width; t.Lists[0].Name != "" {
+		t.width = m.Width
+		if t.Lists[0].Name != "" {
 			m.Height--
 		}
 		t.height = m.Height
