@@ -113,6 +113,8 @@ func TestTopics(t *testing.T) {
 	expect(t, n.call("Metadata@13", `{"topics":[{"topicId":"AAAAAAAAAAAAAAAAAAAABA","name":null}]}`), `{"errorCode":100,"name":null`)
 	id := topicID(all)
 	expect(t, n.call("Metadata@13", `{"topics":[{"topicId":"`+id+`","name":null}]}`), `{"errorCode":0,"name":"t"`)
+	expect(t, n.call("Metadata@13", `{"topics":[{"name":"new"},{"topicId":"`+id+`","name":""}]}`), `"topics":[{"errorCode":0,"name":"t"`)
+	expect(t, n.call("Metadata@13", `{"topics":[{"topicId":"AAAAAAAAAAAAAAAAAAAABA","name":""}]}`), `{"errorCode":100,"name":null`)
 	expect(t, n.call("DescribeCluster@1", `{}`), `"clusterId":"cluster","controllerId":7,"brokers":[{"brokerId":7,`)
 	expect(t, n.call("DescribeTopicPartitions@0", `{"topics":[{"name":"t"},{"name":"u"}]}`), `"errorCode":0,"name":"t"`, `"errorCode":3,"name":"u"`)
 

@@ -52,9 +52,9 @@ const sharesTopic = "__share_group_state"
 func (t *topic) isInternal() bool { return t.name == offsetsTopic || t.name == sharesTopic }
 
 // find returns the topic that a struct identifies by name or id, or the name of an
-// error code.
+// error code. An id wins, because Java's client sends an empty name beside it.
 func (b *Broker) find(v tape.Value) (*topic, string) {
-	if name := topicNameOf(v); name.Exists() && !name.IsNull() {
+	if name := topicNameOf(v); name.Exists() && !name.IsNull() && !hasTopicID(v) {
 		if t := b.topics[name.Text()]; t != nil {
 			return t, ""
 		}
@@ -65,6 +65,15 @@ func (b *Broker) find(v tape.Value) (*topic, string) {
 		return b.order[i], ""
 	}
 	return nil, "UNKNOWN_TOPIC_ID"
+}
+
+// noTopicID is the text of the uuid that stands for no id.
+const noTopicID = "AAAAAAAAAAAAAAAAAAAAAA"
+
+// hasTopicID reports whether a struct identifies a topic by its id.
+func hasTopicID(v tape.Value) bool {
+	id := v.Get("topicId")
+	return id.Exists() && id.Text() != noTopicID
 }
 
 // topicNameOf returns the name of a topic, whose field is called topic or topicName in some APIs.
@@ -92,7 +101,11 @@ func (b *Broker) metadata(r *request) object {
 	if asked.IsNull() || r.Version == 0 && asked.Len() == 0 {
 		topics = b.describeAll(r.Node)
 	}
+	byID := slices.ContainsFunc(slices.Collect(asked.Elements()), hasTopicID)
 	for topic := range asked.Elements() {
+		if byID && !hasTopicID(topic) {
+			continue // Kafka ignores all names in a request that has an id
+		}
 		topics = append(topics, b.topicMetadata(r, topic))
 	}
 	return object{
@@ -109,6 +122,8 @@ func (b *Broker) topicMetadata(r *request, asked tape.Value) object {
 	name, create := asked.Get("name"), r.Body.Get("allowAutoTopicCreation")
 	switch {
 	case t != nil || name.IsNull():
+	case hasTopicID(asked):
+		return object{"errorCode": code, "name": nil, "topicId": asked.Get("topicId").Text()}
 	case r.failureOf(asked).code != "":
 		code = r.failureOf(asked).code
 	case (!create.Exists() || create.Bool()) && !b.opts.NoCreation:
