@@ -1,4 +1,5 @@
 # This workflow is checked with actionlint, but has not run yet. It only calls the targets that a developer calls.
+# It takes the newest patch of Go, because go.mod names the oldest one that works, which lacks security fixes.
 name: ci
 
 on:
@@ -28,7 +29,8 @@ jobs:
       - uses: actions/checkout@v5
       - uses: actions/setup-go@v6
         with:
-          go-version-file: go.mod
+          go-version: "1.26"
+          check-latest: true
           cache-dependency-path: "**/go.sum"
       - uses: actions/setup-java@v5
         with:
@@ -62,7 +64,8 @@ jobs:
       - uses: actions/checkout@v5
       - uses: actions/setup-go@v6
         with:
-          go-version-file: go.mod
+          go-version: "1.26"
+          check-latest: true
       - uses: actions/setup-java@v5
         with:
           distribution: temurin
