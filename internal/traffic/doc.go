@@ -11,6 +11,14 @@
 // A sink declares what it reads. Run decodes no more than all sinks and the filter need
 // together, and refuses a source that cannot provide it before it reads anything.
 //
+// A row needs no tape, because package subject reads its few fields from the bytes. A tape is only built for a damaged
+// message, or when a sink asks for a body.
+//
+// # Agreement
+//
+// Package row has the only definition of each figure, such as latency, failure and rebalance. agreement_test.go compares
+// the totals of all outputs, and transactions_test.go their committed offsets.
+//
 // # Order and concurrency
 //
 // Events arrive in the order in which their exchanges ended. The methods of sinks are never
