@@ -10,7 +10,10 @@ import (
 
 // checker compares records with their topic, and gives them their partitions.
 type checker struct {
-	*run
+	InputOptions
+	parts
+	notes *notes
+
 	hash     *hash // nil until a key needs it
 	hashName string
 	kinship  *kinship  // nil until it is known
@@ -19,34 +22,34 @@ type checker struct {
 	order    inputOrder
 }
 
-func newChecker(c *run) *checker {
-	return &checker{run: c, order: inputOrder{awaited: map[place]*LineError{}, highest: map[int32]int64{}}}
+func newChecker(o InputOptions, parts parts, notes *notes) *checker {
+	order := inputOrder{awaited: map[place]*LineError{}, highest: map[int32]int64{}}
+	return &checker{InputOptions: o, parts: parts, notes: notes, order: order}
 }
 
-// add checks the last record of a batch, as far as that needs no read of the topic.
-func (c *checker) add(batch []Record) (err error) {
-	r := &batch[len(batch)-1]
+// add checks the record at an index of the batch. It leaves the checks that have to read the topic to finish.
+func (c *checker) add(r *Record, index int) (err error) {
 	r.Partition, err = c.statedPartition(r)
 	if err != nil {
 		return err
 	}
 	isTombstone := r.wanted != nil
 	if isTombstone && c.Target.mayCompact {
-		c.lookups = append(c.lookups, len(batch)-1)
+		c.lookups = append(c.lookups, index)
 		return nil
 	}
 	if err := c.complete(r); err != nil {
 		return err
 	}
 	if c.returnsToItsKey(r) {
-		c.lookups = append(c.lookups, len(batch)-1)
+		c.lookups = append(c.lookups, index)
 	}
 	if !isTombstone {
 		return nil
 	}
 	homes := c.sampledHomes(r)
 	if r.wanted.isBareNull && len(homes) == 0 {
-		c.noteOnce("value is null, so the record is a tombstone; for a value that it cannot decode, kscope records has the bytes in valueBase64")
+		c.notes.once(r.Line, "value is null, so the record is a tombstone; for a value that it cannot decode, kscope records has the bytes in valueBase64")
 	}
 	return c.checkNull(r, homes)
 }
@@ -72,7 +75,7 @@ func (c *checker) complete(r *Record) error {
 }
 
 // finish looks up the keys of the tombstones of a batch, and of the records that return to a compacted topic, in one pass.
-// With an error, the line of the run is that of its record.
+// The error is a *LineError.
 func (c *checker) finish(batch []Record, isLast bool) error {
 	if !c.Target.mayCompact || c.Format != JSON && !c.Tombstones {
 		return nil
@@ -86,23 +89,21 @@ func (c *checker) finish(batch []Record, isLast bool) error {
 	c.order.begin()
 	for i := range batch {
 		r, isLookedUp := &batch[i], len(lookups) > 0 && lookups[0] == i
-		c.line = r.Line
 		if isLookedUp {
 			lookups = lookups[1:]
 			if err := c.checkWithKeys(r, x); err != nil {
-				return err
+				return &LineError{r.Line, err}
 			}
 		}
 		if err := c.checkOrder(r); err != nil {
-			return err
+			return &LineError{r.Line, err}
 		}
 		if x != nil && !r.IsOutdated {
 			x.addFromInput(&r.Record)
 		}
 	}
 	if missing := c.order.firstMissing(isLast); missing != nil {
-		c.line = missing.Line
-		return missing.Err
+		return missing
 	}
 	return nil
 }
@@ -125,7 +126,7 @@ func (c *checker) checkWithKeys(r *Record, x *keyIndex) error {
 // sampledHomes returns the places of the key of a record among the newest records.
 func (c *checker) sampledHomes(r *Record) []home {
 	if c.sampled == nil {
-		c.sampled = newKeyIndex(c.run)
+		c.sampled = newKeyIndex(c.Target, c.Decoder, c.Schemas)
 		c.sampled.addNewest(true)
 	}
 	return c.sampled.homes[c.sampled.nameOf(&r.Record)]
@@ -139,7 +140,7 @@ func (c *checker) checkUpdate(r *Record) error {
 	}
 	all, own := c.sampledHomes(r), home{key: string(r.Key), partition: r.Partition}
 	if len(all) == 0 && isJSON(r.Key) && isJSON(c.keys.newest[0].Key) && hasSpaces(r.Key) != hasSpaces(c.keys.newest[0].Key) {
-		c.noteOnce("only one of this key and the newest one of the topic has spaces in its JSON, and a key with other bytes is another key")
+		c.notes.once(r.Line, "only one of this key and the newest one of the topic has spaces in its JSON, and a key with other bytes is another key")
 	}
 	if len(all) == 0 || r.origin != nil && r.origin.hasNewPartition {
 		return nil
@@ -152,7 +153,7 @@ func (c *checker) checkUpdate(r *Record) error {
 	switch {
 	case len(others) == 0:
 	case !t.isCompacted, slices.ContainsFunc(all, func(h home) bool { return h.is(own) && !h.isDeleted }):
-		c.noteOnce("the topic also has this key in %s, where this record does not replace it", describe(others, own))
+		c.notes.once(r.Line, "the topic also has this key in %s, where this record does not replace it", describe(others, own))
 	default:
 		return fmt.Errorf("the topic has this key in %s, so the record would not replace it; %s, or add --partitioner key for a second key",
 			describe(others, own), hint)

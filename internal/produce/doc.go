@@ -10,7 +10,18 @@
 //	checker  compares a record with the topic and chooses its partition; a keyIndex then looks up the keys of a batch
 //	Writer   sends a batch
 //
-// An [Input] passes entries through the first three, and returns a batch only if all of its records have passed.
+// An [Input] calls the first three steps, and passes the result of each to the next. It returns a batch only if all of its
+// records have passed. An entry and a Record carry the number of their line, for errors and notes.
+//
+// # Terms
+//
+//	target    the topic that is written
+//	part      the keys or the values of the target, with their usual format and schema
+//	member    a name and its value in an object of JSON
+//	field     all members of a line that describe its key, or its value, such as value, valueRaw and valueFormat
+//	original  the record from which kscope records has printed a line
+//	copy      a key or value that is written with the bytes in its line, instead of being encoded
+//	tool      a program between kscope records and produce, such as jq, which can change JSON unasked
 //
 // # Refusals
 //

@@ -22,48 +22,51 @@ import (
 
 // encoder makes the records for entries.
 type encoder struct {
-	*run
+	InputOptions
+	parts
+	notes *notes
+
 	plain     *value.Decoder // without schemas
 	separator []byte
 	cutsKeys  bool     // all the newest keys of the topic have the separator
 	fields    []*field // of the present line, for checkNumbers
 }
 
-func newEncoder(c *run, plain *value.Decoder) *encoder {
-	e := &encoder{run: c, plain: plain, separator: []byte(c.Separator)}
+func newEncoder(o InputOptions, parts parts, plain *value.Decoder, notes *notes) *encoder {
+	e := &encoder{InputOptions: o, parts: parts, notes: notes, plain: plain, separator: []byte(o.Separator)}
 	lacksSeparator := func(r content.Record) bool { return !bytes.Contains(r.Key, e.separator) || isJSON(r.Key) }
-	e.cutsKeys = len(c.keys.newest) > 0 && !slices.ContainsFunc(c.keys.newest, lacksSeparator)
+	e.cutsKeys = len(parts.keys.newest) > 0 && !slices.ContainsFunc(parts.keys.newest, lacksSeparator)
 	return e
 }
 
 // record sets a record from an entry.
 func (c *encoder) record(r *Record, e entry) (err error) {
-	r.Topic, r.Line, c.fields = c.Target.Topic, c.line, c.fields[:0]
+	r.Topic, r.Line, c.fields = c.Target.Topic, e.line, c.fields[:0]
 	if e.object == nil {
-		err = c.fromLine(r, e.text, e.mayHaveControls)
+		err = c.fromLine(r, e)
 	} else if err = c.fromJSON(r, e.object); err == nil {
 		err = c.checkNumbers(c.fields)
 	}
 	if i := slices.IndexFunc(r.Headers, c.addsHeader); i >= 0 {
-		c.noteOnce("--header adds a second header %q; to change the first one, edit it in the input", r.Headers[i].Name)
+		c.notes.once(r.Line, "--header adds a second header %q; to change the first one, edit it in the input", r.Headers[i].Name)
 	}
 	r.Headers = append(r.Headers, c.Headers...)
-	if err == nil && (string(r.Key) == "null" && !r.isCopy[0] || string(r.Value) == "null" && !r.isCopy[1]) {
-		c.noteOnce("the key or the value is the text null, as jq also prints it for a missing field or a tombstone%s", c.deleteHint(r.Value))
+	if err == nil && (string(r.Key) == "null" && !r.keyInfo.isCopy || string(r.Value) == "null" && !r.valueInfo.isCopy) {
+		c.notes.once(r.Line, "the key or the value is the text null, as jq also prints it for a missing field or a tombstone%s", c.deleteHint(r.Value))
 	}
 	return err
 }
 
-func (c *run) addsHeader(h value.Header) bool {
+func (c *encoder) addsHeader(h value.Header) bool {
 	return slices.ContainsFunc(c.Headers, func(given value.Header) bool { return given.Name == h.Name })
 }
 
 // deleteHint returns the end of a message about the value of a line, if that is how other tools delete a key.
-func (c *run) deleteHint(text []byte) string {
-	if c.Separator == "" || !bytes.EqualFold(text, []byte("null")) {
+func (o *InputOptions) deleteHint(text []byte) string {
+	if o.Separator == "" || !bytes.EqualFold(text, []byte("null")) {
 		return ""
 	}
-	return "; to delete the key, end the line after " + strconv.Quote(c.Separator) + " and add --tombstones"
+	return "; to delete the key, end the line after " + strconv.Quote(o.Separator) + " and add --tombstones"
 }
 
 // bytesOf returns the bytes for a key or value that is resolved and not null, of a record that has its headers.
@@ -72,7 +75,7 @@ func (c *encoder) bytesOf(p *part, r *Record, f *field) ([]byte, error) {
 	if err != nil {
 		return data, err
 	}
-	e := r.encodings[p.index()]
+	e := p.infoOf(r).encoder
 	if e == nil || e.Format == value.JSONSchema {
 		c.noteUnshown(f, data)
 	}
@@ -82,7 +85,7 @@ func (c *encoder) bytesOf(p *part, r *Record, f *field) ([]byte, error) {
 func (c *encoder) copyOrEncode(p *part, r *Record, f *field) ([]byte, error) {
 	switch {
 	case f.isCopy && !c.converts(p, f):
-		r.isCopy[p.index()] = true
+		p.infoOf(r).isCopy = true
 		return f.original, c.checkCopy(p, r, f)
 	case f.isCopy && f.json == nil && f.hasNewBytes:
 		return nil, fmt.Errorf("%s was edited, but another schema or type is encoded from the JSON; edit %s instead, "+
@@ -125,7 +128,7 @@ func (c *encoder) converts(p *part, f *field) bool {
 	if !f.isPlain() || f.json == nil {
 		return false
 	}
-	e, err := p.editor()
+	e, err := p.editor(f.lineNumber)
 	return e != nil || err != nil || f.names.Type != "" && !c.Verbatim
 }
 
@@ -151,12 +154,12 @@ func (c *encoder) decoderIn(topic string, p *part, r *Record) decoder {
 
 // checkCopy returns an error if the original bytes are not what the line shows, with the schemas of the target.
 func (c *encoder) checkCopy(p *part, r *Record, f *field) error {
-	r.isUnchanged[p.index()] = !f.hasNewBytes
+	p.infoOf(r).isUnchanged = !f.hasNewBytes
 	if f.isPlain() && f.names.Type == "" && f.names.Branches == nil && (f.json != nil || c.Schemas.Source == nil) {
 		return nil
 	}
 	here := c.decoderIn(c.Target.Topic, p, r)(f.original)
-	r.copied[p.index()] = &value.Result{ID: here.ID, Type: here.Type}
+	p.infoOf(r).copied = &value.Result{ID: here.ID, Type: here.Type}
 	isOther := here.Err != nil && (f.line.Object[f.name+"Error"] == nil || f.hasNewBytes) // a copy of a corrupt record cannot fit
 	if here.JSON != nil && f.wasShown() && !f.hasNewBytes {
 		isSame, _ := f.sum.IsOfDecoded(here.JSON)
@@ -223,7 +226,7 @@ func (c *encoder) encoderFor(p *part, r *Record, f *field) (e *value.Editor, err
 	number, notNumber := strconv.ParseInt(f.schemaID, 10, 32)
 	switch {
 	case isReplaced:
-		e, err = p.editor()
+		e, err = p.editor(r.Line)
 	case hasOwn && own == nil:
 		return nil, fmt.Errorf("the %s was edited, but its schema is missing, or its JSON lacks a part of its bytes, such as unknown "+
 			"fields; remove %s to encode only the JSON, with --registry or --%[1]s-schema", f.name, f.member)
@@ -232,7 +235,7 @@ func (c *encoder) encoderFor(p *part, r *Record, f *field) (e *value.Editor, err
 	case notNumber == nil && s.Source != nil:
 		e, err = s.Encoder(p.isKey, c.Target.Topic, value.ID{Kind: value.Number, Number: number}, f.names.Type)
 	default:
-		e, err = p.editor()
+		e, err = p.editor(r.Line)
 	}
 	if e == nil || err != nil {
 		return nil, err
@@ -275,15 +278,15 @@ func (c *encoder) encode(p *part, r *Record, e *value.Editor, text []byte, names
 	if before != "" && !strings.ContainsAny(before, ".eE") {
 		return nil, fmt.Errorf("the schema (%s) cannot hold %s, but only %s", kindOf(e), before, after)
 	} else if before != "" {
-		c.noteOnce("the schema cannot hold %s, which is stored as %s", before, after)
+		c.notes.once(r.Line, "the schema cannot hold %s, which is stored as %s", before, after)
 	}
 	if unchecked := e.Unchecked(); len(unchecked) > 0 {
-		c.noteOnce("not checked in the schema of the "+p.name+": %s", prose.Cut(prose.List(unchecked), walk.MaxName))
+		c.notes.once(r.Line, "not checked in the schema of the "+p.name+": %s", prose.Cut(prose.List(unchecked), walk.MaxName))
 	}
 	if e.ID.Kind == value.NoID && len(p.newest) == 0 && !c.Schemas.HasScalar(p.isKey, c.Target.Topic) && names.Original == nil {
-		c.noteOnce("the %s gets no schema id, which Confluent's deserializers need; see --registry and --schema-id", p.name)
+		c.notes.once(r.Line, "the %s gets no schema id, which Confluent's deserializers need; see --registry and --schema-id", p.name)
 	}
-	r.encodings[p.index()] = e
+	p.infoOf(r).encoder = e
 	r.setSchemaHeaders(p.isKey, e.Headers)
 	return data, nil
 }

@@ -18,12 +18,13 @@ import (
 
 // field is what a line has about a key or a value.
 type field struct {
-	line     *line
-	name     string
-	shown    []byte // its JSON; nil if the member is missing
-	member   string // with the original bytes, or ""
-	original []byte
-	sum      content.Checksum // "" if it is missing
+	line       *line // nil for a line of text
+	lineNumber int
+	name       string
+	shown      []byte // its JSON; nil if the member is missing
+	member     string // with the original bytes, or ""
+	original   []byte
+	sum        content.Checksum // "" if it is missing
 
 	// What the line names, or the zero values.
 	format   value.Format
@@ -56,7 +57,7 @@ func isNull(text []byte) bool { return recordline.IsNull(text) }
 func (f *field) isNull() bool { return !f.isCopy && f.json == nil }
 
 func (l *line) field(name string, sum content.Checksum) (f *field, err error) {
-	f = &field{line: l, name: name, shown: l.Object[name], member: l.BytesMember(name), sum: sum}
+	f = &field{line: l, lineNumber: l.lineNumber, name: name, shown: l.Object[name], member: l.BytesMember(name), sum: sum}
 	switch {
 	case !isNull(l.Object[name+"Hidden"]), f.member == "" && bytes.Contains(f.shown, []byte(jsonform.Hidden)):
 		return nil, errHidden(name)
@@ -293,10 +294,10 @@ func (c *encoder) resolveDecoded(f *field, decode decoder) error {
 	f.isEdited = f.sum != "" && !isSame
 	switch {
 	case isRounded:
-		c.noteOnce("a tool has rounded long numbers, so they are restored from %s; add --exact-numbers if that is an edit", f.member)
+		c.notes.once(f.lineNumber, "a tool has rounded long numbers, so they are restored from %s; add --exact-numbers if that is an edit", f.member)
 		f.isCopy, f.isRounded = true, true
 	case f.sum == "" && c.Verbatim:
-		c.noteOnce("--verbatim writes the bytes of %s; without checksum or schema, an edit of the decoded %s is not applied", f.member, f.name)
+		c.notes.once(f.lineNumber, "--verbatim writes the bytes of %s; without checksum or schema, an edit of the decoded %s is not applied", f.member, f.name)
 		f.isCopy = true
 	case f.isEdited && isNull(f.shown):
 	case f.name == "value" && c.Schemas.replaces(c.values) && f.sum == "":

@@ -14,13 +14,13 @@ import (
 
 // checkFormat reports a key or value that the consumers of the topic may be unable to read.
 func (c *checker) checkFormat(p *part, r *Record) error {
-	i, data := p.index(), p.of(&r.Record)
+	info, data := p.infoOf(r), p.of(&r.Record)
 	isUnknown := len(p.usual) == 0 && c.Schemas.Source == nil && len(r.Headers) == 0
 	if c.Verbatim || isUnknown || data == nil || p.isKey && r.hasStoredKey {
 		return nil
 	}
-	s, e := shape{kind: format.JSON}, r.encodings[i]
-	if !r.isJSON[i] || len(r.Headers) > 0 {
+	s, e := shape{kind: format.JSON}, info.encoder
+	if !info.isJSON || len(r.Headers) > 0 {
 		s = p.shapeOf(&r.Record)
 	}
 	if e != nil && e.HasPrefix() { // also if it resembles a number
@@ -40,7 +40,7 @@ func (c *checker) checkFormat(p *part, r *Record) error {
 	case problem == "":
 		return nil
 	case !isCertain, e != nil && isChosen, e == nil && c.Format == Lines:
-		c.noteOnce("the "+p.name+" has another format: %s", problem)
+		c.notes.once(r.Line, "the "+p.name+" has another format: %s", problem)
 		return nil
 	case s.kind == format.Empty && c.Separator != "" && !p.isKey:
 		problem += "; --tombstones deletes the key"
@@ -54,7 +54,7 @@ func (c *checker) checkFormat(p *part, r *Record) error {
 
 // compareShape describes how a shape differs from that of the newest records, or returns "".
 func (c *checker) compareShape(p *part, r *Record, s shape) string {
-	e, isCopy, data := r.encodings[p.index()], r.isCopy[p.index()], p.of(&r.Record)
+	e, isCopy, data := p.infoOf(r).encoder, p.infoOf(r).isCopy, p.of(&r.Record)
 	if len(p.usual) == 0 {
 		return ""
 	}
@@ -85,9 +85,9 @@ func (c *checker) fitsFile(p *part, r *Record) bool {
 
 // compareSchema describes why a key or value does not fit the schemas of the topic, or returns "".
 func (c *checker) compareSchema(p *part, r *Record, s shape) string {
-	subject, _ := p.editor() // a copy does not depend on the registry
-	e := r.encodings[p.index()]
-	if s.inHeader && e == nil && !r.isCopy[p.index()] {
+	subject, _ := p.editor(r.Line) // a copy does not depend on the registry
+	e := p.infoOf(r).encoder
+	if s.inHeader && e == nil && !p.infoOf(r).isCopy {
 		return "a header names its schema, but it is not encoded"
 	}
 	if !p.hasIDs() && (subject == nil || subject.ID.Kind == value.NoID) || e != nil && e == subject {
@@ -97,7 +97,7 @@ func (c *checker) compareSchema(p *part, r *Record, s shape) string {
 	switch {
 	case here.ID.Kind == value.NoID && subject != nil:
 		return fmt.Sprintf("it is %s, but the topic has a schema (%s)", s, kindOf(subject))
-	case here.Err != nil && c.Schemas.Source != nil, r.isCorrupt[p.index()] && e == nil:
+	case here.Err != nil && c.Schemas.Source != nil, p.infoOf(r).isCorrupt && e == nil:
 		return "it does not fit its schema"
 	case c.Schemas.Source == nil, subject == nil, here.ID == subject.ID:
 		return ""

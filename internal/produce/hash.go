@@ -145,11 +145,11 @@ func (c *checker) placeByKey(r *Record) error {
 		c.hashName = c.hash.name
 	case c.hash.misfit == "", t.Partitioner != Automatic, r.Value == nil && t.mayCompact: // the key of that tombstone is absent
 	case c.hash.kept != nil:
-		c.noteOnce(fewKeysNote, c.hash.misfit)
+		c.notes.once(r.Line, fewKeysNote, c.hash.misfit)
 	case t.isCompacted:
 		return fmt.Errorf("%s, so the record can miss its key; TOPIC/PARTITION names the partition, and --partitioner java writes it anyway", c.hash.misfit)
-	case !c.noted[misfitNote]:
-		c.noteOnce(misfitNote, c.hash.misfit)
+	case !c.notes.isPrinted[misfitNote]: // the call would allocate its arguments for each record
+		c.notes.once(r.Line, misfitNote, c.hash.misfit)
 	}
 	return nil
 }

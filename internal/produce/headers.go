@@ -16,7 +16,7 @@ import (
 func (c *encoder) headers(record *line) (all []value.Header, err error) {
 	text := record.Object["headers"]
 	if text == nil && record.isPrinted() && record.Object["exchanges"] != nil { // it is no selection
-		c.noteOnce("headers was removed, so the record has none")
+		c.notes.once(record.lineNumber, "headers was removed, so the record has none")
 	}
 	if text == nil || isNull(text) && !record.isPrinted() {
 		return nil, nil
@@ -26,7 +26,7 @@ func (c *encoder) headers(record *line) (all []value.Header, err error) {
 		return nil, cmp.Or(err, recordline.ErrHeaders)
 	}
 	for i, o := range list {
-		h, err := c.header(&line{Object: o, isReordered: record.isReordered}, record)
+		h, err := c.header(&line{Object: o, lineNumber: record.lineNumber, isReordered: record.isReordered}, record)
 		if err != nil {
 			return nil, fmt.Errorf("headers[%d]: %w", i, err)
 		}
@@ -113,12 +113,12 @@ func (c *encoder) checkBareHeader(f *field) error {
 	switch first := f.shown[0]; {
 	case !f.isPrintedHeader, f.name == "key", f.line.Object["valueFormat"] != nil:
 	case first == '{' || first == '[':
-		c.noteOnce("a header has JSON without valueRaw and valueFormat, so it is written without its spaces, as a tool has left it")
+		c.notes.once(f.lineNumber, "a header has JSON without valueRaw and valueFormat, so it is written without its spaces, as a tool has left it")
 	case first != '"' && c.Decoder.Header(binary).Format == value.Integer:
 		return errors.New("value lacks its bytes, and would be written as text; keep valueRaw, " +
 			`as with map(select(.key != "x")) in jq, or put the number in quotes`)
 	case binary.IsAboutSchemaOf(true) || binary.IsAboutSchemaOf(false):
-		c.noteOnce("a header with the id of a schema has no valueRaw, so it is written as text")
+		c.notes.once(f.lineNumber, "a header with the id of a schema has no valueRaw, so it is written as text")
 	}
 	return nil
 }

@@ -15,21 +15,26 @@ import (
 // Record is a record of the input. Its partition is negative if any will do.
 type Record struct {
 	content.Record
-	Line int // where it begins, from 1
+	Line int // the number of the line on which the record begins, from 1
 
-	origin    *origin          // nil for a line of text
-	wanted    *wantedKey       // nil unless it is a tombstone
-	encodings [2]*value.Editor // of the key and the value; nil if one is not encoded
-	copied    [2]*value.Result // the ids and types of copies, if they were decoded
+	origin             *origin    // where the original record was read; nil for a line of text
+	wanted             *wantedKey // the key that a tombstone deletes; nil for other records
+	keyInfo, valueInfo partInfo
 
 	// IsOutdated is set if a later line has the newest record of its key in a compacted topic. Such a record is not written.
 	IsOutdated   bool
-	isJSON       [2]bool // the key or the value is known to be an object or an array
-	isCorrupt    [2]bool // they do not fit their schemas
-	isCopy       [2]bool // they have their original bytes
-	isUnchanged  [2]bool // they are copies, and the line shows no edit of those bytes
-	hasStoredKey bool    // with the bytes from the topic
-	isEdited     bool    // the value
+	hasStoredKey bool // the bytes of the key were taken from a record in the topic
+	isEdited     bool // the user has edited the value
+}
+
+// partInfo describes how the encoder has made the bytes of a key or value, for the checker.
+type partInfo struct {
+	encoder     *value.Editor // the encoder that has made the bytes; nil if they were not encoded
+	copied      *value.Result // the schema id and the type of a copy; nil if the copy was not decoded
+	isJSON      bool          // the bytes are known to be an object or an array
+	isCorrupt   bool          // kscope records has reported that the bytes do not fit their schema
+	isCopy      bool          // the bytes were taken from the line as they are
+	isUnchanged bool          // the bytes are a copy, and the line shows no edit of them
 }
 
 // LineError is an error in the input.
@@ -74,23 +79,6 @@ type InputOptions struct {
 	Note func(text string)
 }
 
-// run is what all steps of an input share.
-type run struct {
-	InputOptions
-	keys, values *part
-	line         int  // that a step works on
-	hasPassed    bool // a batch
-	noted        map[string]bool
-}
-
-// noteOnce passes on a note for the first line that it applies to.
-func (c *run) noteOnce(format string, args ...any) {
-	if !c.noted[format] {
-		c.noted[format] = true
-		c.Note(fmt.Sprintf("line %d: ", c.line) + fmt.Sprintf(format, args...))
-	}
-}
-
 // batchLimit says when a batch ends.
 type batchLimit struct {
 	records, bytes int
@@ -107,26 +95,38 @@ var (
 
 // Input reads the records for a topic from a text.
 type Input struct {
-	*run
+	InputOptions
 	parser  *parser
 	encoder *encoder
 	checker *checker
-	batch   []Record
-	limit   batchLimit
-	err     error // of all later calls
+
+	batch        []Record
+	limit        batchLimit
+	isFirstBatch bool
+	err          error // the error that has ended the input, which all later calls of Next return
 }
 
 // NewInput returns an Input that reads from r.
 func NewInput(r io.Reader, o InputOptions) *Input {
-	c, plain := &run{InputOptions: o, noted: map[string]bool{}}, value.NewDecoder(value.Options{})
-	if c.Schemas.Decoder == nil {
-		c.Schemas.Decoder = plain
+	plain := value.NewDecoder(value.Options{})
+	if o.Schemas.Decoder == nil {
+		o.Schemas.Decoder = plain
 	}
 	o.Target.prepare()
-	c.keys, c.values = newPart(c, true), newPart(c, false)
-	in := &Input{run: c, parser: newParser(c, r), encoder: newEncoder(c, plain), checker: newChecker(c), limit: wholeInput}
-	if in.parser.fileSize > int64(wholeInput.bytes) { // it would take the memory, and not fit
-		in.limit, in.batch = stream, make([]Record, 0, stream.records)
+	notes := newNotes(o.Note)
+	parts := newParts(o, notes)
+	in := &Input{
+		InputOptions: o,
+		parser:       newParser(r, o.Format, o.Separator != ""),
+		encoder:      newEncoder(o, parts, plain, notes),
+		checker:      newChecker(o, parts, notes),
+		limit:        wholeInput,
+		isFirstBatch: true,
+	}
+	// A file of this size cannot be checked whole, so a large first batch would only cost memory.
+	if in.parser.fileSize > int64(wholeInput.bytes) {
+		in.limit = stream
+		in.batch = make([]Record, 0, stream.records)
 	}
 	return in
 }
@@ -145,11 +145,13 @@ func (in *Input) Next(ctx context.Context) ([]Record, error) {
 	in.err = in.fill(ctx)
 	if in.err == nil || in.err == io.EOF {
 		if err := in.checker.finish(in.batch, in.err == io.EOF); err != nil {
-			in.err = &LineError{in.line, err}
+			in.err = err
 		}
 	}
-	in.limit, in.hasPassed = stream, true
-	if in.err != nil && (in.err != io.EOF || len(in.batch) == 0) {
+	in.limit = stream
+	in.isFirstBatch = false
+	isLastBatch := in.err == io.EOF && len(in.batch) > 0 // the next call returns io.EOF
+	if in.err != nil && !isLastBatch {
 		return nil, in.err
 	}
 	return in.batch, nil
@@ -161,13 +163,7 @@ func (in *Input) fill(ctx context.Context) error {
 	for size := 0; len(in.batch) < in.limit.records && size < in.limit.bytes; {
 		e, err := in.parser.next(ctx, patience)
 		if err == nil {
-			if len(in.batch) == stream.records { // many copies would follow
-				in.batch = slices.Grow(in.batch, in.limit.records-len(in.batch))
-			}
-			in.batch = append(in.batch, Record{})
-			if err = in.encoder.record(&in.batch[len(in.batch)-1], e); err == nil {
-				err = in.checker.add(in.batch)
-			}
+			err = in.add(e)
 		}
 		switch {
 		case err == errPause:
@@ -175,9 +171,11 @@ func (in *Input) fill(ctx context.Context) error {
 		case err == io.EOF, err != nil && errors.Is(err, ctx.Err()):
 			return err
 		case err != nil:
-			return &LineError{in.line, err}
+			return &LineError{e.line, err}
 		}
-		if size += len(e.text); len(in.checker.lookups) > 0 && in.limit != wholeInput {
+		size += len(e.text)
+		// A batch whose keys are looked up reads the topic, so there should be few such batches.
+		if len(in.checker.lookups) > 0 && in.limit != wholeInput {
 			in.limit, patience = wholeInput, nil
 		}
 		if patience == nil && in.IsTyped {
@@ -187,6 +185,24 @@ func (in *Input) fill(ctx context.Context) error {
 		}
 	}
 	return nil
+}
+
+// add encodes an entry, checks its record, and appends the record to the batch.
+func (in *Input) add(e entry) error {
+	// Validating JSON takes half of the time for a line. After this many lines, the source has shown that it writes valid JSON.
+	const validatedLines = 8192
+	e.isTrusted = !in.isFirstBatch && e.line > validatedLines
+
+	if len(in.batch) == stream.records { // append would copy a large batch many times
+		in.batch = slices.Grow(in.batch, in.limit.records-len(in.batch))
+	}
+	index := len(in.batch)
+	in.batch = append(in.batch, Record{})
+	r := &in.batch[index]
+	if err := in.encoder.record(r, e); err != nil {
+		return err
+	}
+	return in.checker.add(r, index)
 }
 
 // Hash returns the name of the hash that has given keys their partitions because it fits the topic. It is "" for Java's.

@@ -15,7 +15,7 @@ func (c *encoder) fromJSON(r *Record, l *line) (err error) {
 		return fmt.Errorf("the transaction of the record is %s, but a copy would count as committed; "+
 			"kscope records --read-committed leaves it out, or remove the field remark to write it", remark)
 	} else if remark != "" {
-		c.noteOnce("records with the remark %q become ordinary records", remark)
+		c.notes.once(r.Line, "records with the remark %q become ordinary records", remark)
 	}
 	keySum, valueSum, sums := content.ParseChecksums(l.Text("checksum"))
 	l.sums = sums
@@ -104,7 +104,7 @@ func (c *encoder) resolved(p *part, r *Record, l *line, sum content.Checksum) (*
 		return f, f.errDiffers()
 	}
 	isRepair := f.hasNewBytes && c.Schemas.Source != nil // checkCopy decodes it
-	r.isCorrupt[p.index()] = f.isCopy && !isNull(l.Object[p.name+"Error"]) && !isRepair
+	p.infoOf(r).isCorrupt = f.isCopy && !isNull(l.Object[p.name+"Error"]) && !isRepair
 	return f, f.checkFields(func(original []byte) content.Field {
 		if p.isKey {
 			return content.Field{Result: c.plain.Key("", original, r.Headers)}

@@ -31,7 +31,10 @@ type home struct {
 
 // keyIndex has the homes of some keys by their names; see nameOf.
 type keyIndex struct {
-	*run
+	target  *Target
+	decoder *content.Decoder
+	schemas Schemas
+
 	homes     map[string][]home         // a name without any is wanted too
 	aliases   map[string][]string       // the names of a wanted key in other versions of its schema
 	versioned []*Record                 // the tombstones whose keys have a schema
@@ -46,19 +49,22 @@ type version struct {
 	typ string
 }
 
-func newKeyIndex(c *run) *keyIndex {
-	return &keyIndex{run: c, homes: map[string][]home{}, aliases: map[string][]string{}, versions: map[version]*value.Editor{}}
+func newKeyIndex(target *Target, decoder *content.Decoder, schemas Schemas) *keyIndex {
+	return &keyIndex{
+		target: target, decoder: decoder, schemas: schemas,
+		homes: map[string][]home{}, aliases: map[string][]string{}, versions: map[version]*value.Editor{},
+	}
 }
 
 // lookUp reads the topic once for the keys of some records of a batch. Without tombstones, it only reads what follows them.
 func (c *checker) lookUp(batch []Record, lookups []int) *keyIndex {
-	x, needsAll, from := newKeyIndex(c.run), false, map[int32]int64{}
+	x, needsAll, from := newKeyIndex(c.Target, c.Decoder, c.Schemas), false, map[int32]int64{}
 	for _, i := range lookups {
 		r := &batch[i]
 		for _, name := range x.namesOf(r) {
 			x.homes[name] = nil
 		}
-		if r.wanted != nil && r.Key != nil && hasVersions(x.Decoder.Key(&r.Record)) {
+		if r.wanted != nil && r.Key != nil && hasVersions(x.decoder.Key(&r.Record)) {
 			x.versioned = append(x.versioned, r)
 		}
 		needsAll = needsAll || r.wanted != nil || r.origin.hasNewPartition || r.origin.partition != r.Partition
@@ -80,7 +86,7 @@ func (c *checker) lookUp(batch []Record, lookups []int) *keyIndex {
 
 // addNewest adds the newest records of the topic: all of them, or those whose keys are wanted.
 func (x *keyIndex) addNewest(takesAll bool) {
-	for _, r := range slices.Backward(x.Target.Newest) {
+	for _, r := range slices.Backward(x.target.Newest) {
 		x.addStored(&r, takesAll)
 	}
 }
@@ -90,14 +96,14 @@ func (x *keyIndex) addStored(r *content.Record, takesAll bool) {
 	if r.Key == nil {
 		return
 	}
-	key := x.Decoder.Key(r)
+	key := x.decoder.Key(r)
 	x.undecoded = x.undecoded || key.JSON == nil && key.Guess() == ""
 	if v := (version{key.ID, key.Type}); hasVersions(key) && x.versions[v] == nil {
-		x.addVersion(v, x.Schemas.EditAny(true, x.Target.Topic, slices.Clone(r.Key), keyHeaders(r)))
+		x.addVersion(v, x.schemas.EditAny(true, x.target.Topic, slices.Clone(r.Key), keyHeaders(r)))
 	}
 	if h := x.homeOf(nameOf(key), r, takesAll); h != nil && r.Offset >= h.offset {
 		h.offset, h.timestamp, h.wasDeleted, h.isDeleted = r.Offset, r.Timestamp, r.Value == nil, r.Value == nil
-		h.isUnshown = r.Value != nil && isNull(x.Decoder.Value(r).JSON)
+		h.isUnshown = r.Value != nil && isNull(x.decoder.Value(r).JSON)
 	}
 }
 
@@ -140,13 +146,13 @@ func (x *keyIndex) namesOf(r *Record) (names []string) {
 	if r.Key != nil {
 		names = append(names, x.nameOf(&r.Record))
 	}
-	if w := r.wanted; w != nil && w.json != nil && (r.encodings[0] != nil || w.err != nil) { // as text, 1.10 is not 1.1
+	if w := r.wanted; w != nil && w.json != nil && (r.keyInfo.encoder != nil || w.err != nil) { // as text, 1.10 is not 1.1
 		names = append(names, nameOfJSON(w.json))
 	}
 	return names
 }
 
-func (x *keyIndex) nameOf(r *content.Record) string { return nameOf(x.Decoder.Key(r)) }
+func (x *keyIndex) nameOf(r *content.Record) string { return nameOf(x.decoder.Key(r)) }
 
 // nameOf returns what the forms of a key have in common: its text, its JSON in one spelling, or else its bytes after any schema id.
 func nameOf(key content.Field) string {
@@ -190,19 +196,19 @@ func (x *keyIndex) addVersion(v version, other *value.Editor) {
 		return
 	}
 	for _, r := range x.versioned {
-		key := x.Decoder.Key(&r.Record)
+		key := x.decoder.Key(&r.Record)
 		if v.id == key.ID || v.typ != key.Type || walk.Count(key.JSON) > walk.MaxTree {
 			continue
 		}
 		text, types := key.JSON, value.Names{Branches: key.BranchNames(), AreOlder: true}
-		if own := cmp.Or(r.encodings[0], x.Schemas.EditAny(true, x.Target.Topic, r.Key, r.Headers)); own != nil {
+		if own := cmp.Or(r.keyInfo.encoder, x.schemas.EditAny(true, x.target.Topic, r.Key, r.Headers)); own != nil {
 			fewer := appendCommon(nil, new(walk.Scan(text, 0)), new(walk.Scan(other.JSON, 0)))
 			if data, err := own.EncodeAs(fewer, types); err == nil && bytes.Equal(data, r.Key) {
 				text = fewer
 			}
 		}
 		if data, err := other.EncodeAs(text, types); err == nil {
-			name := x.nameOf(&content.Record{Topic: x.Target.Topic, Key: data, Headers: other.Headers})
+			name := x.nameOf(&content.Record{Topic: x.target.Topic, Key: data, Headers: other.Headers})
 			if _, isWanted := x.homes[name]; !isWanted {
 				x.homes[name] = nil
 			}

@@ -37,9 +37,9 @@ func (c *encoder) checkNulls(f *field, e *value.Editor, data []byte) error {
 		case isOmitted && (f.isEdited || f.format == value.Protobuf):
 			return fmt.Errorf("%s %w; to clear the field, remove it, as with del(.%[1]s)", name, errNullField)
 		case isOmitted: // as Protobuf's own JSON defines it
-			c.noteOnce("%s is null, so Protobuf omits the field", name)
+			c.notes.once(f.lineNumber, "%s is null, so Protobuf omits the field", name)
 		case f.before != nil:
-			c.noteOnce("the edit has made %s null, as a typo in jq does too", name)
+			c.notes.once(f.lineNumber, "the edit has made %s null, as a typo in jq does too", name)
 		}
 	}
 	return nil
@@ -89,14 +89,14 @@ func (c *encoder) checkNullKey(f *field) error {
 	case f.sum == content.WasNull:
 	case f.shown == nil && f.isPlain():
 		if f.sum != "" && f.line.Object["exchanges"] != nil { // it is no selection
-			c.noteOnce("key was removed, so the record has none")
+			c.notes.once(f.lineNumber, "key was removed, so the record has none")
 		}
 	case f.sum == content.WasBytes, f.sum == "" && !f.isPlain():
 		return errors.New("key is null because it has bytes that were not decoded, but keyBase64 with these is missing")
 	case f.sum != "":
-		c.noteOnce("key has become null, so the record has none")
+		c.notes.once(f.lineNumber, "key has become null, so the record has none")
 	case !isStated && !f.line.isWhole() && len(c.keys.newest) > 0 && isNull(c.keys.decodedNewest()[0].JSON):
-		c.noteOnce("the key is null, as the binary keys of this topic are too without keyBase64")
+		c.notes.once(f.lineNumber, "the key is null, as the binary keys of this topic are too without keyBase64")
 	}
 	return nil
 }
@@ -108,9 +108,9 @@ func (c *encoder) checkRewrite(f *field) error {
 	case f.wasShown() && c.Target.mayCompact:
 		return fmt.Errorf("value was removed, but the bytes of %s would become the value of the key; --verbatim writes them, and %s", f.member, tombstoneHint)
 	case f.wasShown():
-		c.noteOnce("value was removed, so the bytes of %s are written", f.member)
+		c.notes.once(f.lineNumber, "value was removed, so the bytes of %s are written", f.member)
 	case c.Target.isCompacted && f.sum != "":
-		c.noteOnce("the value is not decoded, so the bytes of %s are written; %s", f.member, tombstoneHint)
+		c.notes.once(f.lineNumber, "the value is not decoded, so the bytes of %s are written; %s", f.member, tombstoneHint)
 	}
 	return nil
 }

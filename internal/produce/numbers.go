@@ -29,32 +29,32 @@ func (c *encoder) compare(f *field, original []byte) error {
 			f.json = nil
 		}
 	}
-	if err := c.checkStrays(r, edited, original); err != nil {
+	if err := c.checkStrays(f.lineNumber, r, edited, original); err != nil {
 		return err
 	}
 	if f.isCopy && r.isReordered && f.isText() {
-		c.noteOnce("tools sort fields, so their order stays as in %s; remove that and checksum if the order is an edit", f.member)
+		c.notes.once(f.lineNumber, "tools sort fields, so their order stays as in %s; remove that and checksum if the order is an edit", f.member)
 	}
 	if r.restored != nil {
-		c.noteOnce("a tool has rounded long numbers, so they are restored from %s: %s becomes %s; add --exact-numbers if that is an edit",
+		c.notes.once(f.lineNumber, "a tool has rounded long numbers, so they are restored from %s: %s becomes %s; add --exact-numbers if that is an edit",
 			f.member, plainly(r.restored), r.restored)
 	}
 	if r.hasNewSign {
-		c.noteOnce("JavaScript prints -0 as 0, so the sign is restored from %s; add --exact-numbers if that is an edit", f.member)
+		c.notes.once(f.lineNumber, "JavaScript prints -0 as 0, so the sign is restored from %s; add --exact-numbers if that is an edit", f.member)
 	}
 	if r.respelled[0] != nil && f.isText() {
-		c.noteOnce("tools change how numbers are written, so %s stays %s, as in %s; add --exact-numbers if that is an edit",
+		c.notes.once(f.lineNumber, "tools change how numbers are written, so %s stays %s, as in %s; add --exact-numbers if that is an edit",
 			r.respelled[1], r.respelled[0], f.member)
 	}
 	if lost := lostSpelling(edited, original); lost != nil && f.isText() && !c.ExactNumbers {
-		c.noteOnce("tools change how numbers are written, and the edit has %s instead of %s", plainly(lost), lost)
+		c.notes.once(f.lineNumber, "tools change how numbers are written, and the edit has %s instead of %s", plainly(lost), lost)
 	}
 	return nil
 }
 
 // checkStrays returns an error if an edit has the rounded form of a long number at another path, where it can be that number or
 // a new one. It counts as a new one only if it is short, and the long one is still in its place.
-func (c *encoder) checkStrays(r *restorer, edited, original []byte) error {
+func (c *encoder) checkStrays(lineNumber int, r *restorer, edited, original []byte) error {
 	const hint = "use one that keeps them, such as jq 1.7, and add --exact-numbers"
 	if r.strays == nil {
 		return nil
@@ -69,7 +69,7 @@ func (c *encoder) checkStrays(r *restorer, edited, original []byte) error {
 			return fmt.Errorf("the edit has %s in a new place, where it can be a new number, or %s after a tool has rounded long numbers; %s",
 				number, exact, hint)
 		default:
-			c.noteOnce("the new %s stays as it is, although it is also the rounded form of %s", number, exact)
+			c.notes.once(lineNumber, "the new %s stays as it is, although it is also the rounded form of %s", number, exact)
 		}
 	}
 	return nil

@@ -30,9 +30,9 @@ func (c *encoder) noteOrder(f *field) {
 		return
 	}
 	if !f.line.isReordered {
-		c.noteOnce("the %s has fields with numbers as names, which JavaScript sorts, so it can have other bytes even without an edit", f.label())
+		c.notes.once(f.lineNumber, "the %s has fields with numbers as names, which JavaScript sorts, so it can have other bytes even without an edit", f.label())
 	} else {
-		c.noteOnce("a tool has reordered the fields of the line, so the %s is written in the new order, and can have other bytes "+
+		c.notes.once(f.lineNumber, "a tool has reordered the fields of the line, so the %s is written in the new order, and can have other bytes "+
 			"even without an edit; use one that keeps the order, such as jq without -S", f.label())
 	}
 }

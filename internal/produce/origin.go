@@ -73,14 +73,14 @@ func (c *encoder) checkTimestamp(l *line, o *origin) error {
 	switch {
 	case !t.KeepsTimestamps:
 		if o.offset < 0 && !o.isPrinted && (o.timestamp >= 0 || !isNull(l.Object["time"])) { // the user may have typed it
-			c.noteOnce("records get the present time; --keep-timestamps gives them the field timestamp")
+			c.notes.once(l.lineNumber, "records get the present time; --keep-timestamps gives them the field timestamp")
 		}
 	case o.timestamp < 0 || o.timestamp > most:
 		return errors.New("--keep-timestamps needs the field timestamp, with milliseconds from 1970 to 2262")
 	case t.Settings["message.timestamp.type"] == "":
-		c.noteOnce("the configs of the topic are unknown; with LogAppendTime, the broker replaces the timestamps")
+		c.notes.once(l.lineNumber, "the configs of the topic are unknown; with LogAppendTime, the broker replaces the timestamps")
 	case t.deletes && retention > 0 && time.Now().UnixMilli()-o.timestamp > retention:
-		c.noteOnce("the timestamp is older than retention.ms=%d of the topic, so the broker can delete the record within minutes", retention)
+		c.notes.once(l.lineNumber, "the timestamp is older than retention.ms=%d of the topic, so the broker can delete the record within minutes", retention)
 	}
 	return nil
 }

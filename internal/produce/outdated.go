@@ -47,11 +47,11 @@ func (c *checker) returnsToItsKey(r *Record) bool {
 	case o == nil, !t.mayCompact, c.Overwrites, r.Key == nil, o.hasNewKey && (!o.isOwn || o.offset < 0 || o.partition != r.Partition):
 	case o.topic == "" || o.isOwn && o.offset < 0:
 		if t.isCompacted && o.isCopied && (r.Value != nil || r.hasStoredKey) {
-			c.noteOnce("without topic and offset, it is not checked whether the record undoes a newer one of its key")
+			c.notes.once(r.Line, "without topic and offset, it is not checked whether the record undoes a newer one of its key")
 		}
 	case !o.isOwn:
 	case !t.isCompacted:
-		c.noteOnce("the configs of the topic are unknown; if it is compacted, an old record undoes a newer one of its key")
+		c.notes.once(r.Line, "the configs of the topic are unknown; if it is compacted, an old record undoes a newer one of its key")
 	default:
 		return true
 	}
@@ -63,7 +63,7 @@ func (c *checker) returnsToItsKey(r *Record) bool {
 func (c *checker) checkOutdated(r *Record, x *keyIndex) error {
 	o := r.origin
 	if x.err != nil {
-		c.noteOnce("old records can undo newer ones of their keys, because the topic cannot be read: %v", x.err)
+		c.notes.once(r.Line, "old records can undo newer ones of their keys, because the topic cannot be read: %v", x.err)
 		return nil
 	}
 	all, source := x.find(r), home{key: string(r.Key), partition: o.partition}
@@ -77,7 +77,7 @@ func (c *checker) checkOutdated(r *Record, x *keyIndex) error {
 	})
 	if i < 0 {
 		if r.Value != nil && !o.hasNewKey && !slices.ContainsFunc(all, func(h home) bool { return h.offset >= 0 }) {
-			c.noteOnce("the topic no longer has this key, so the record brings it back")
+			c.notes.once(r.Line, "the topic no longer has this key, so the record brings it back")
 		}
 		return nil
 	}

@@ -22,29 +22,33 @@ const excerptWidth = 30
 
 // entry is a record as the input has it.
 type entry struct {
+	line            int // the number of the line on which the entry begins
 	text            []byte
 	object          *line // nil unless the format is JSON
-	mayHaveControls bool  // a zero byte or a carriage return
+	mayHaveControls bool  // the text can contain a zero byte or a carriage return
+	isTrusted       bool  // text that begins and ends like an object of JSON need not be validated
 }
 
 // line is a record or a header in JSON, with the sums of its members as they were printed, which a header lacks.
 type line struct {
 	recordline.Object
+	lineNumber  int // where the record begins in the input
 	sums        content.MemberSums
 	isReordered bool // a tool has changed the order of the members of the record
 }
 
 // parser splits an input into entries.
 type parser struct {
-	*run
+	format   Format
+	hasKeys  bool // lines of text have a key and a separator
 	lines    lineReader
 	objects  recordline.Splitter
 	count    int   // of the lines of text
 	fileSize int64 // 0 for a stream
 }
 
-func newParser(c *run, r io.Reader) *parser {
-	p := &parser{run: c, lines: lineReader{r: textfile.NewDecoder(r)}}
+func newParser(r io.Reader, format Format, hasKeys bool) *parser {
+	p := &parser{format: format, hasKeys: hasKeys, lines: lineReader{r: textfile.NewDecoder(r)}}
 	if file, ok := r.(*os.File); ok {
 		if info, err := file.Stat(); err == nil && info.Mode().IsRegular() {
 			p.lines.isFile, p.fileSize = true, info.Size()
@@ -53,20 +57,21 @@ func newParser(c *run, r io.Reader) *parser {
 	return p
 }
 
-// next returns the next entry, and sets the line of the run. The patience is that of lineReader.next.
+// next returns the next entry. With an error, the entry has the number of the faulty line. For patience, see lineReader.next.
 func (p *parser) next(ctx context.Context, patience *time.Duration) (entry, error) {
-	if p.Format == JSON {
+	if p.format == JSON {
 		return p.nextObject(ctx, patience)
 	}
 	for {
 		text, err := p.lines.next(ctx, patience)
-		p.line = p.count + 1
 		if err != nil {
-			return entry{}, err
+			return entry{line: p.count + 1}, err
 		}
 		p.count++
-		if len(text) > 0 && (p.Separator == "" || firstByte(text) != 0 || text[0] == 0) {
-			return entry{text: text, mayHaveControls: p.lines.hasControls}, nil
+		// Without keys, a line of spaces is a value. firstByte also returns 0 for a zero byte, which the encoder reports.
+		isBlank := len(text) == 0 || p.hasKeys && firstByte(text) == 0 && text[0] != 0
+		if !isBlank {
+			return entry{line: p.count, text: text, mayHaveControls: p.lines.hasControls}, nil
 		}
 	}
 }
@@ -78,20 +83,21 @@ func (p *parser) nextObject(ctx context.Context, patience *time.Duration) (entry
 		}
 		return p.lines.next(ctx, patience)
 	})
-	p.line = p.objects.First
+	e := entry{line: p.objects.First, text: text}
 	if err != nil {
-		return entry{}, err
+		return e, err
 	}
 	o, err := recordline.Parse(text)
 	if err != nil {
-		return entry{}, err
+		return e, err
 	}
-	l := &line{Object: o}
-	if text := string(o["tombstone"]); text != "" && text != "true" && text != "false" && text != "null" {
-		return entry{}, fmt.Errorf("tombstone: expected true or false, found %s", prose.Cut(text, excerptWidth))
+	tombstone := string(o["tombstone"])
+	if !slices.Contains([]string{"", "true", "false", "null"}, tombstone) {
+		return e, fmt.Errorf("tombstone: expected true or false, found %s", prose.Cut(tombstone, excerptWidth))
 	}
-	l.isReordered = l.hasOtherOrder(text)
-	return entry{text: text, object: l}, l.check()
+	e.object = &line{Object: o, lineNumber: e.line}
+	e.object.isReordered = e.object.hasOtherOrder(text)
+	return e, e.object.check()
 }
 
 // knownMember matches the members of kscope records -o json.

@@ -15,7 +15,13 @@ import (
 
 // part is the keys or the values of a topic: their format, and the schema for new ones.
 type part struct {
-	*run
+	target      *Target
+	decoder     *content.Decoder
+	schemas     Schemas
+	inputFormat Format
+	notes       *notes
+	values      *part // the values of the same topic; for the values, the part itself
+
 	isKey bool
 	name  string
 
@@ -37,12 +43,27 @@ type part struct {
 	siblings   []*value.Editor // for the other types of the newest records
 }
 
-func newPart(c *run, isKey bool) *part {
-	p := &part{run: c, isKey: isKey, name: "value", counts: map[shape]int{}}
+// parts are the keys and the values of the target.
+type parts struct{ keys, values *part }
+
+// newParts infers the formats of the keys and the values of the target from its newest records.
+func newParts(o InputOptions, notes *notes) parts {
+	keys := newPart(o, notes, true)
+	values := newPart(o, notes, false)
+	keys.values = values
+	values.values = values
+	return parts{keys, values}
+}
+
+func newPart(o InputOptions, notes *notes, isKey bool) *part {
+	p := &part{
+		target: o.Target, decoder: o.Decoder, schemas: o.Schemas, inputFormat: o.Format, notes: notes,
+		isKey: isKey, name: "value", counts: map[shape]int{},
+	}
 	if isKey {
 		p.name = "key"
 	}
-	for _, r := range c.Target.Newest {
+	for _, r := range o.Target.Newest {
 		if len(p.of(&r)) > 0 {
 			p.newest = append(p.newest, r)
 		}
@@ -61,7 +82,7 @@ func newPart(c *run, isKey bool) *part {
 	}
 	p.usual = slices.DeleteFunc(p.usual, func(s shape) bool { return s.strictness() < strictest })
 	slices.SortStableFunc(p.usual, func(a, b shape) int { return p.counts[b] - p.counts[a] })
-	if c.Schemas.Source == nil {
+	if o.Schemas.Source == nil {
 		p.takesText = len(p.usual) == 0 || p.usual[0] == shape{kind: format.Text}
 		p.takesJSON = !p.takesText && p.usual[0] == shape{kind: format.JSON}
 	}
@@ -92,12 +113,12 @@ func (p *part) of(r *content.Record) []byte {
 	return r.Value
 }
 
-// index returns 0 for the keys, and 1 for the values.
-func (p *part) index() int {
+// infoOf returns the description of a record's key, or of its value.
+func (p *part) infoOf(r *Record) *partInfo {
 	if p.isKey {
-		return 0
+		return &r.keyInfo
 	}
-	return 1
+	return &r.valueInfo
 }
 
 // shape is as much of a format as each consumer depends on.
@@ -131,7 +152,7 @@ func (p *part) shapeOf(r *content.Record) shape {
 // isUsualText reports quickly whether a part of a line of text has no schema, and the format of the topic, as most have.
 func (p *part) isUsualText(r *Record) bool {
 	isPlain := r.origin == nil && r.Headers == nil && p.encoder == nil
-	return isPlain && (p.takesText || p.takesJSON && r.isJSON[p.index()])
+	return isPlain && (p.takesText || p.takesJSON && p.infoOf(r).isJSON)
 }
 
 // isJSON reports whether some bytes are an object or an array.

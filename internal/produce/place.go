@@ -77,7 +77,7 @@ func (c *checker) place(r *Record) error {
 	case o.topic == "":
 		return fmt.Errorf("the line has the partition %d, but no topic; --partitioner original keeps it, and --partitioner key does not", o.partition)
 	case (t.KeepsTimestamps || o.topic == t.Topic) && !o.hasNewKey, o.offset < 0: // it can be a restore, or a choice
-		c.noteOnce("the record leaves its partition %d; --partitioner original keeps that too", o.partition)
+		c.notes.once(r.Line, "the record leaves its partition %d; --partitioner original keeps that too", o.partition)
 	}
 	return nil
 }
@@ -87,9 +87,9 @@ func (c *checker) noteKeptPartition(r *Record) {
 	switch o := r.origin; {
 	case o.hasNewPartition, r.hasStoredKey, r.Key == nil, !o.hidesNewKey && !o.isDoubtful, c.partitionOf(r.Key) == o.partition:
 	case o.hidesNewKey:
-		c.noteOnce("the record keeps its partition %d, although its key selects another one; add --partitioner key if that was edited", o.partition)
+		c.notes.once(r.Line, "the record keeps its partition %d, although its key selects another one; add --partitioner key if that was edited", o.partition)
 	default:
-		c.noteOnce("the record keeps its partition %d, but the topic no longer shows that it is from here; "+
+		c.notes.once(r.Line, "the record keeps its partition %d, but the topic no longer shows that it is from here; "+
 			"for a copy from another cluster, add --partitioner key", o.partition)
 	}
 }

@@ -51,7 +51,7 @@ func (t *Tally) Add(r *Record) {
 	case r.isEdited:
 		t.edited++
 	}
-	e := r.encodings[1]
+	e := r.valueInfo.encoder
 	if e == nil {
 		return
 	}

@@ -32,7 +32,7 @@ func (c *encoder) checkNumbers(all []*field) error {
 			case f.isEdited: // the checksum shows that a tool has made the number
 				return fmt.Errorf("the edited %s has %s, which looks as if jq 1.6 or JavaScript had rounded it; %s", f.label(), n.text, hint)
 			case f.sum == "" && !n.inString:
-				c.noteOnce("%s is written as it is, although jq 1.6 and JavaScript round long numbers to such ones", n.text)
+				c.notes.once(f.lineNumber, "%s is written as it is, although jq 1.6 and JavaScript round long numbers to such ones", n.text)
 			}
 		}
 	}

@@ -12,12 +12,12 @@ const rulesHint = "--verbatim writes text and bytes as they are, without this ch
 // checkRules returns an error if a key or value may need rules of the registry, such as encryption. Each record passes it,
 // however its bytes were made.
 func (c *checker) checkRules(p *part, r *Record) error {
-	s, e, data := &c.Schemas, r.encodings[p.index()], p.of(&r.Record)
+	s, e, data := &c.Schemas, p.infoOf(r).encoder, p.of(&r.Record)
 	if s.Source == nil || data == nil || p.isKey && r.hasStoredKey || s.HasScalar(p.isKey, c.Target.Topic) && !s.replaces(p) {
 		return nil
 	}
 	var found value.Result
-	switch copied := r.copied[p.index()]; {
+	switch copied := p.infoOf(r).copied; {
 	case e != nil:
 		found = e.Result
 	case copied != nil:
@@ -31,7 +31,7 @@ func (c *checker) checkRules(p *part, r *Record) error {
 	if p.gate == nil {
 		p.gate = s.NewGate(p.isKey, c.Target.Topic, p.decodedNewest())
 	}
-	if err := p.gate.Check(found, e == nil && r.isUnchanged[p.index()]); err != nil {
+	if err := p.gate.Check(found, e == nil && p.infoOf(r).isUnchanged); err != nil {
 		return fmt.Errorf("the %s cannot be written to this topic: %w; %s", p.name, err, rulesHint)
 	}
 	return nil

@@ -26,18 +26,18 @@ func (s *Schemas) replaces(p *part) bool { return !p.isKey && (s.Latest || s.ID.
 
 // isAsked reports whether a flag demands that keys or values are encoded.
 func (p *part) isAsked() bool {
-	s := &p.Schemas
-	return s.HasFile(p.isKey, p.Target.Topic) || s.replaces(p) || s.IsAsked && !p.isKey
+	s := &p.schemas
+	return s.HasFile(p.isKey, p.target.Topic) || s.replaces(p) || s.IsAsked && !p.isKey
 }
 
 // editor returns the encoder for new keys or values, or nil if they are written as they are.
-func (p *part) editor() (*value.Editor, error) {
+func (p *part) editor(lineNumber int) (*value.Editor, error) {
 	if !p.isChosen {
 		p.isChosen = true
-		p.encoder, p.err = p.choose()
+		p.encoder, p.err = p.choose(lineNumber)
 		if p.err != nil {
 			p.err = fmt.Errorf("no schema for the %s: %w; %s--verbatim writes it as it is", p.name, p.err, p.idHint())
-		} else if p.encoder != nil && !p.Schemas.replaces(p) && !p.Schemas.HasFile(p.isKey, p.Target.Topic) {
+		} else if p.encoder != nil && !p.schemas.replaces(p) && !p.schemas.HasFile(p.isKey, p.target.Topic) {
 			p.siblings = p.siblingsOf()
 		}
 	}
@@ -52,8 +52,8 @@ func (p *part) idHint() string {
 }
 
 // choose returns the newest schema of the topic: that of its subject, or else of its records, or else the file.
-func (p *part) choose() (*value.Editor, error) {
-	s, topic := &p.Schemas, p.Target.Topic
+func (p *part) choose(lineNumber int) (*value.Editor, error) {
+	s, topic := &p.schemas, p.target.Topic
 	hasFile, isAsked := s.HasFile(p.isKey, topic), p.isAsked()
 	if s.Source == nil && !isAsked {
 		return nil, nil
@@ -76,7 +76,7 @@ func (p *part) choose() (*value.Editor, error) {
 	}
 	id, failure := s.NewestID(p.isKey, topic)
 	if id.Kind != value.NoID && isPlain {
-		p.noteOnce("the topic has a schema, but its newest values have no schema id, so this one is not encoded; --schema-id latest encodes it")
+		p.notes.once(lineNumber, "the topic has a schema, but its newest values have no schema id, so this one is not encoded; --schema-id latest encodes it")
 		return nil, nil
 	}
 	if id.Kind != value.NoID {
@@ -93,11 +93,11 @@ func (p *part) choose() (*value.Editor, error) {
 	case like != nil && (failure == nil || isOlderFile):
 		return like, nil
 	case failure != nil && !isAsked && !hasIDs && (len(p.newest) > 0 || p.isKey):
-		p.noteOnce("the "+p.name+" is not encoded, because it is unknown whether the topic has a schema: %v", failure)
+		p.notes.once(lineNumber, "the "+p.name+" is not encoded, because it is unknown whether the topic has a schema: %v", failure)
 		return nil, nil
 	case failure != nil, hasIDs:
 		return nil, cmp.Or(failure, err)
-	case s.IsAsked && (hasFile || !p.isKey && p.Format != JSON):
+	case s.IsAsked && (hasFile || !p.isKey && p.inputFormat != JSON):
 		return nil, noSubject
 	case !hasFile:
 		return nil, nil
@@ -109,7 +109,7 @@ func (p *part) choose() (*value.Editor, error) {
 // whose keys show nothing either.
 func (p *part) distrustsNewest() bool {
 	hasID := func(v value.Result) bool { return v.ID.Kind != value.NoID }
-	return p.Schemas.replaces(p.values) && !slices.ContainsFunc(p.values.decodedNewest(), hasID)
+	return p.schemas.replaces(p.values) && !slices.ContainsFunc(p.values.decodedNewest(), hasID)
 }
 
 // likeNewest returns the newest key or value of the topic that has the id of a schema. The encoder writes others like
@@ -137,14 +137,14 @@ func (p *part) likeNewest() (_ *value.Editor, newest value.Result, err error) {
 func (p *part) encoderLike(r *content.Record, found value.Result) (*value.Editor, error) {
 	isConfluent := found.ID.Kind == value.Number && !p.shapeOf(r).inHeader
 	isProtobuf := found.Format == value.Protobuf // whose file can name another message than the record has
-	if isConfluent && (p.Schemas.Source != nil || isProtobuf) {
-		e, err := p.Schemas.Encoder(p.isKey, r.Topic, found.ID, found.Type)
+	if isConfluent && (p.schemas.Source != nil || isProtobuf) {
+		e, err := p.schemas.Encoder(p.isKey, r.Topic, found.ID, found.Type)
 		if err != nil {
 			return nil, err
 		}
 		return e, nil
 	}
-	if e := p.Schemas.EditAny(p.isKey, r.Topic, p.of(r), r.Headers); e != nil && e.Err == nil && e.ID == found.ID {
+	if e := p.schemas.EditAny(p.isKey, r.Topic, p.of(r), r.Headers); e != nil && e.Err == nil && e.ID == found.ID {
 		return e, nil
 	}
 	return nil, nil
@@ -152,7 +152,7 @@ func (p *part) encoderLike(r *content.Record, found value.Result) (*value.Editor
 
 func (p *part) decode(r *content.Record) content.Field {
 	if p.isKey {
-		return p.Decoder.Key(r)
+		return p.decoder.Key(r)
 	}
-	return p.Decoder.Value(r)
+	return p.decoder.Value(r)
 }

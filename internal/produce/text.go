@@ -16,16 +16,17 @@ import (
 )
 
 // fromLine sets the key and the value of a record from a line of text.
-func (c *encoder) fromLine(r *Record, text []byte, mayHaveControls bool) (err error) {
-	if mayHaveControls && bytes.IndexByte(text, 0) >= 0 {
+func (c *encoder) fromLine(r *Record, e entry) (err error) {
+	text := e.text
+	if e.mayHaveControls && bytes.IndexByte(text, 0) >= 0 {
 		return errors.New("expected text, found a zero byte; binary values need --input json with valueBase64")
 	}
 	if c.Format == Unstated {
-		if err := c.checkUnstated(text); err != nil {
+		if err := c.checkUnstated(e.line, text); err != nil {
 			return err
 		}
-		if mayHaveControls && bytes.IndexByte(text, '\r') >= 0 {
-			c.noteOnce("a carriage return alone ends no line, and stays in the record")
+		if e.mayHaveControls && bytes.IndexByte(text, '\r') >= 0 {
+			c.notes.once(r.Line, "a carriage return alone ends no line, and stays in the record")
 		}
 	}
 	if c.Separator != "" {
@@ -37,15 +38,15 @@ func (c *encoder) fromLine(r *Record, text []byte, mayHaveControls bool) (err er
 			return c.tombstoneFor(r, key)
 		}
 		if c.cutsKeys && bytes.Contains(rest, c.separator) {
-			c.noteOnce("the key ends at the first %q, but the newest keys of the topic have that too; see --key-separator", c.Separator)
+			c.notes.once(r.Line, "the key ends at the first %q, but the newest keys of the topic have that too; see --key-separator", c.Separator)
 		}
-		r.Key, err = c.fromText(c.keys, r, key)
+		r.Key, err = c.fromText(c.keys, r, key, e.isTrusted)
 		if err != nil {
 			return err
 		}
 		text = rest
 	}
-	r.Value, err = c.fromText(c.values, r, text)
+	r.Value, err = c.fromText(c.values, r, text, e.isTrusted)
 	if err != nil {
 		return fmt.Errorf("%w%s", err, c.deleteHint(text))
 	}
@@ -57,28 +58,28 @@ func (c *encoder) tombstoneFor(r *Record, key []byte) error {
 	if !utf8.Valid(key) {
 		return errors.New("the key is not UTF-8; binary keys need --input json with keyBase64")
 	}
-	if e, _ := c.keys.editor(); e == nil || !isJSON(key) && (e.Format != value.Integer || !isValid(key)) { // fromJSON reports the error
+	if e, _ := c.keys.editor(r.Line); e == nil || !isJSON(key) && (e.Format != value.Integer || !isValid(key)) { // fromJSON reports the error
 		key = quote(key)
 	}
-	return c.fromJSON(r, &line{Object: recordline.Object{"key": key, "tombstone": []byte("true")}})
+	return c.fromJSON(r, &line{Object: recordline.Object{"key": key, "tombstone": []byte("true")}, lineNumber: r.Line})
 }
 
 var tableHeading = lazy.Compile(`^TIME +(TOPIC +)?PART(ITION)? +OFFSET +KEY `)
 
 // checkUnstated reports a line that the user may not mean as text.
-func (c *encoder) checkUnstated(text []byte) error {
+func (c *encoder) checkUnstated(lineNumber int, text []byte) error {
 	switch first := firstByte(text); {
-	case c.line == 1 && tableHeading().Match(text):
+	case lineNumber == 1 && tableHeading().Match(text):
 		return errors.New("found the table of kscope records; its -o json and --input json copy records, and --input lines writes this text")
 	case first == 0: // it looks empty in an editor
-		c.noteOnce("a line of only spaces is a record too")
+		c.notes.once(lineNumber, "a line of only spaces is a record too")
 	case first != '{' || !beginsLikeRecord(text) || !isJSON(text):
 	default:
 		o, _ := recordline.Parse(text) // nil has no value
 		if l := (&line{Object: o}); l.check() == nil && (l.isPrinted() || l.isWhole()) {
 			return errors.New("found the JSON of a record; --input json writes that record, and --input lines this text")
 		} else if l.check() == nil && len(o) > 1 {
-			c.noteOnce("the whole line is the value; with --input json, its fields are the key and the value of a record")
+			c.notes.once(lineNumber, "the whole line is the value; with --input json, its fields are the key and the value of a record")
 		}
 	}
 	return nil
@@ -96,10 +97,8 @@ func beginsLikeRecord(text []byte) bool {
 }
 
 // fromText returns the bytes for the key or value of a line.
-func (c *encoder) fromText(p *part, r *Record, text []byte) ([]byte, error) {
-	// A parser takes half of the time of a line. The first lines have shown that the source of the input writes valid JSON.
-	const firstLines = 8192
-	isWhole := c.hasPassed && c.line > firstLines && isPaired(text) || isJSON(text)
+func (c *encoder) fromText(p *part, r *Record, text []byte, isTrusted bool) ([]byte, error) {
+	isWhole := isTrusted && isPaired(text) || isJSON(text)
 	switch {
 	case c.Format != Unstated:
 	case !isWhole && p == c.keys && isBrokenJSON(text):
@@ -111,9 +110,9 @@ func (c *encoder) fromText(p *part, r *Record, text []byte) ([]byte, error) {
 	case hasHidden(text):
 		return nil, errHidden(p.name)
 	}
-	e, err := p.editor()
+	e, err := p.editor(r.Line)
 	if e == nil || err != nil {
-		r.isJSON[p.index()] = isWhole
+		p.infoOf(r).isJSON = isWhole
 		return text, err
 	}
 	data, err := c.encode(p, r, e, text, value.Names{})
@@ -125,7 +124,7 @@ func (c *encoder) fromText(p *part, r *Record, text []byte) ([]byte, error) {
 	if err != nil {
 		return nil, err
 	}
-	return data, c.checkNulls(&field{name: p.name, json: text}, e, data)
+	return data, c.checkNulls(&field{lineNumber: r.Line, name: p.name, json: text}, e, data)
 }
 
 // isPaired reports whether a text begins and ends like an object with members.

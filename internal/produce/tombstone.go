@@ -25,7 +25,7 @@ func (c *encoder) want(r *Record, key *field) error {
 	w := r.wanted
 	w.field = key
 	if key.isCopy && !key.isRenamed() && !(w.isCopiedTombstone && c.converts(c.keys, key)) {
-		r.isCopy[0] = true
+		r.keyInfo.isCopy = true
 		return c.checkCopy(c.keys, r, key)
 	}
 	r.Key, w.err = c.bytesOf(c.keys, r, key)
@@ -48,20 +48,20 @@ func (c *checker) aim(r *Record, x *keyIndex) error {
 		return cmp.Or(w.err, c.checkNull(r, all))
 	case len(all) > 0:
 	case x.err != nil:
-		c.noteOnce("tombstones may miss their keys, because the topic cannot be read: %v", x.err)
+		c.notes.once(r.Line, "tombstones may miss their keys, because the topic cannot be read: %v", x.err)
 		return w.err
 	case w.isCopiedTombstone && !w.isEdited: // compaction has removed the values before it
 		return w.err
 	case x.undecoded:
-		c.noteOnce("no key of the topic is this one, but some are binary, and need --registry, --key-schema or keyBase64")
+		c.notes.once(r.Line, "no key of the topic is this one, but some are binary, and need --registry, --key-schema or keyBase64")
 		return w.err
 	default:
-		c.noteOnce("the topic has no record with this key, so the tombstone deletes nothing")
+		c.notes.once(r.Line, "the topic has no record with this key, so the tombstone deletes nothing")
 		return w.err
 	}
 	h, err := c.chooseHome(r, all)
 	if err != nil && w.isCopiedTombstone && w.isCopy && t.Partitioner == Original {
-		c.noteOnce("the tombstone is copied as it is, although it misses its key in %s", partitionsOf(all))
+		c.notes.once(r.Line, "the tombstone is copied as it is, although it misses its key in %s", partitionsOf(all))
 		return nil
 	}
 	if err != nil {
@@ -155,7 +155,7 @@ func (c *checker) chooseHome(r *Record, all []home) (home, error) {
 	}
 	chosen := append(live, placed...)[0] // a deletion can be repeated
 	if others := besides(all, chosen); len(others) > 0 {
-		c.noteOnce("the topic also has this key in %s, where this tombstone does not delete it", describe(others, chosen))
+		c.notes.once(r.Line, "the topic also has this key in %s, where this tombstone does not delete it", describe(others, chosen))
 	}
 	return chosen, nil
 }

@@ -77,7 +77,7 @@ func (p *part) errOtherTypes(e *value.Editor, others []string, result error) err
 
 // withType returns the encoder for the type that is named, if the topic has that, or the schema has that message of Protobuf.
 func (p *part) withType(e *value.Editor, names *value.Names) (*value.Editor, error) {
-	if e.Format == value.JSONSchema && p.Schemas.replaces(p) { // it has no names
+	if e.Format == value.JSONSchema && p.schemas.replaces(p) { // it has no names
 		names.Type = ""
 	}
 	if e == p.encoder && names.Type != "" && !e.HasType(names.Type) {
@@ -89,5 +89,5 @@ func (p *part) withType(e *value.Editor, names *value.Names) (*value.Editor, err
 	if e.Format != value.Protobuf || names.Type == "" || e.HasType(names.Type) || !isSelectable {
 		return e, nil
 	}
-	return p.Schemas.Encoder(p.isKey, p.Target.Topic, e.ID, names.Type)
+	return p.schemas.Encoder(p.isKey, p.target.Topic, e.ID, names.Type)
 }

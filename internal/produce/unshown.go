@@ -20,7 +20,7 @@ func (c *encoder) noteUnshown(f *field, data []byte) {
 		return
 	}
 	if flaw := flawOf(text); flaw != "" && flaw != flawOf(f.shown) {
-		c.noteOnce("%s has %s, which %s does not show, and which is written again; remove %[1]s to write only the JSON", f.member, flaw, f.name)
+		c.notes.once(f.lineNumber, "%s has %s, which %s does not show, and which is written again; remove %[1]s to write only the JSON", f.member, flaw, f.name)
 	}
 }
 
