@@ -9,14 +9,15 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 )
 
-// attempts are the Produce requests of a round, of which franz-go returns only the last error. Its hooks report each
-// request and each lost response, and the connections report the other responses. It is safe for concurrent use.
+// attempts follows the Produce requests of a round, to decide whether a failed record may be stored. franz-go itself returns
+// only the last error. Its hooks report each request and each lost response, and a watchedConn reports the other responses. It
+// is safe for concurrent use.
 type attempts struct {
 	mu       sync.Mutex
 	open     int  // requests whose results are unknown so far
-	isLost   bool // one has no response
+	isLost   bool // a request has ended without a response
 	isUnsure map[int32]bool
-	last     map[int32]string // error
+	last     map[int32]string // the last error of each partition
 }
 
 func (a *attempts) begin() {
@@ -53,7 +54,7 @@ func (a *attempts) respond(r *kmsg.ProduceResponse) {
 	}
 }
 
-// isRefusal reports whether an error excludes that the broker has appended the batch.
+// isRefusal reports whether an error proves that the broker has not appended the batch.
 func isRefusal(err error) bool {
 	return slices.ContainsFunc([]error{
 		kerr.MessageTooLarge, kerr.RecordListTooLarge, kerr.InvalidRecord, kerr.CorruptMessage, kerr.InvalidTimestamp,
@@ -62,7 +63,7 @@ func isRefusal(err error) bool {
 	}, func(refusal error) bool { return errors.Is(err, refusal) })
 }
 
-// fateOf returns what the attempts without an acknowledgement have done with the records of a partition.
+// fateOf returns whether the unacknowledged records of a partition are certainly not stored, or may be stored.
 func (a *attempts) fateOf(partition int32) Fate {
 	a.mu.Lock()
 	defer a.mu.Unlock()

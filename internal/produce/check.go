@@ -14,11 +14,11 @@ type checker struct {
 	parts
 	notes *notes
 
-	hash     *hash // nil until a key needs it
+	hash     *hash // chooses the partitions of keys; nil until a key needs it
 	hashName string
-	kinship  *kinship  // nil until it is known
-	sampled  *keyIndex // of the newest records; nil until it is needed
-	lookups  []int     // the records of the batch whose keys have to be found in the topic
+	kinship  *kinship  // whether the lines come from the target; nil until the first line shows it
+	sampled  *keyIndex // the keys of the topic's newest records; nil until it is needed
+	lookups  []int     // the indexes of the records in the batch whose keys finish has to find in the topic
 	order    inputOrder
 }
 
@@ -54,8 +54,8 @@ func (c *checker) add(r *Record, index int) (err error) {
 	return c.checkNull(r, homes)
 }
 
-// complete chooses the partition of a record that has its key, and checks its bytes. A record that the topic would refuse is an
-// error too, because the broker would refuse its whole batch.
+// complete chooses the partition of a record whose key is final, and checks its key and value. It also returns an error for a
+// record that the broker would refuse, because the broker would refuse the whole batch with it.
 func (c *checker) complete(r *Record) error {
 	if err := c.place(r); err != nil {
 		return err
@@ -77,7 +77,8 @@ func (c *checker) complete(r *Record) error {
 // finish looks up the keys of the tombstones of a batch, and of the records that return to a compacted topic, in one pass.
 // The error is a *LineError.
 func (c *checker) finish(batch []Record, isLast bool) error {
-	if !c.Target.mayCompact || c.Format != JSON && !c.Tombstones {
+	mayNeedKeys := c.Format == JSON || c.Tombstones // other inputs have neither tombstones nor copies
+	if !c.Target.mayCompact || !mayNeedKeys {
 		return nil
 	}
 	var x *keyIndex
@@ -123,7 +124,7 @@ func (c *checker) checkWithKeys(r *Record, x *keyIndex) error {
 	return nil
 }
 
-// sampledHomes returns the places of the key of a record among the newest records.
+// sampledHomes returns where the newest records of the topic have the key of a record.
 func (c *checker) sampledHomes(r *Record) []home {
 	if c.sampled == nil {
 		c.sampled = newKeyIndex(c.Target, c.Decoder, c.Schemas)
@@ -132,14 +133,16 @@ func (c *checker) sampledHomes(r *Record) []home {
 	return c.sampled.homes[c.sampled.nameOf(&r.Record)]
 }
 
-// checkUpdate returns an error if one of the newest records shows that a record would not replace the value of its key.
+// checkUpdate returns an error if a record would not replace the old value of its key in a compacted topic, because the newest
+// records have that key in another partition or with other bytes.
 func (c *checker) checkUpdate(r *Record) error {
 	t := c.Target
-	if !t.mayCompact || r.Key == nil || r.Value == nil || t.Partition >= 0 || t.Partitioner != Automatic || len(c.keys.newest) == 0 {
+	isUpdate := t.mayCompact && r.Key != nil && r.Value != nil
+	if !isUpdate || t.userChoosesPartition() || len(c.keys.newest) == 0 {
 		return nil
 	}
 	all, own := c.sampledHomes(r), home{key: string(r.Key), partition: r.Partition}
-	if len(all) == 0 && isJSON(r.Key) && isJSON(c.keys.newest[0].Key) && hasSpaces(r.Key) != hasSpaces(c.keys.newest[0].Key) {
+	if len(all) == 0 && differInSpacing(r.Key, c.keys.newest[0].Key) {
 		c.notes.once(r.Line, "only one of this key and the newest one of the topic has spaces in its JSON, and a key with other bytes is another key")
 	}
 	if len(all) == 0 || r.origin != nil && r.origin.hasNewPartition {
@@ -152,6 +155,7 @@ func (c *checker) checkUpdate(r *Record) error {
 	}
 	switch {
 	case len(others) == 0:
+	// It is only a note if the topic may not be compacted, or if the record does replace one of the key's values.
 	case !t.isCompacted, slices.ContainsFunc(all, func(h home) bool { return h.is(own) && !h.isDeleted }):
 		c.notes.once(r.Line, "the topic also has this key in %s, where this record does not replace it", describe(others, own))
 	default:
@@ -159,6 +163,11 @@ func (c *checker) checkUpdate(r *Record) error {
 			describe(others, own), hint)
 	}
 	return nil
+}
+
+// differInSpacing reports whether two keys are JSON, and only one of them has spaces between its tokens.
+func differInSpacing(a, b []byte) bool {
+	return isJSON(a) && isJSON(b) && hasSpaces(a) != hasSpaces(b)
 }
 
 func hasSpaces(json []byte) bool {

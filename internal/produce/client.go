@@ -29,9 +29,9 @@ type link struct {
 	o               Options
 	compression     string
 	keepsTimestamps bool
-	isPlain         bool // without idempotence
+	isPlain         bool // the producer works without idempotence
 	attempts        attempts
-	failure         atomic.Pointer[error] // the last one of a connection
+	failure         atomic.Pointer[error] // the last error of an attempt to connect in this round
 	// checksLogins is set once the credentials can be outdated: after the first round, or a failure to connect.
 	checksLogins atomic.Bool
 }
@@ -40,7 +40,7 @@ func (l *link) newClient() (*kgo.Client, error) {
 	s, versions := l.o.Session, kversion.Stable()
 	handshake := s.Version("ApiVersions", reach.From(0))
 	if newest, _ := versions.LookupMaxKeyVersion(kmsg.ApiVersions.Int16()); handshake >= 0 && handshake < newest {
-		versions.SetMaxKeyVersion(kmsg.ApiVersions.Int16(), handshake) // franz-go cannot read each refusal of a newer one
+		versions.SetMaxKeyVersion(kmsg.ApiVersions.Int16(), handshake) // franz-go cannot read how some brokers refuse a newer version
 	}
 	l.attempts.begin()
 	options := []kgo.Opt{
@@ -127,7 +127,7 @@ func (m mechanism) Name() string { return m.Mechanism().Name }
 
 // Authenticate implements sasl.Mechanism.
 func (m mechanism) Authenticate(ctx context.Context, addr string) (sasl.Session, []byte, error) {
-	addr, _ = m.Route(ctx, addr) // it is connected, so the address is allowed and valid
+	addr, _ = m.Route(ctx, addr) // the connection exists, so routing its address cannot fail
 	host, _, _ := net.SplitHostPort(addr)
 	next, err := m.Mechanism().Start(ctx, host)
 	if err != nil {
@@ -141,6 +141,6 @@ type session client.TokenFunc
 
 // Challenge implements sasl.Session.
 func (s session) Challenge(challenge []byte) (isDone bool, token []byte, err error) {
-	token, err = s(append([]byte{}, challenge...)) // nil would begin again
+	token, err = s(append([]byte{}, challenge...)) // a nil challenge would start the login again
 	return token == nil, token, err
 }

@@ -26,10 +26,10 @@ type encoder struct {
 	parts
 	notes *notes
 
-	plain     *value.Decoder // without schemas
+	plain     *value.Decoder // a decoder that uses no schemas
 	separator []byte
-	cutsKeys  bool     // all the newest keys of the topic have the separator
-	fields    []*field // of the present line, for checkNumbers
+	cutsKeys  bool     // all the newest keys of the topic contain the separator, so it probably cuts new keys short
+	fields    []*field // the key, value and headers of the present line, for checkNumbers
 }
 
 func newEncoder(o InputOptions, parts parts, plain *value.Decoder, notes *notes) *encoder {
@@ -39,7 +39,7 @@ func newEncoder(o InputOptions, parts parts, plain *value.Decoder, notes *notes)
 	return e
 }
 
-// record sets a record from an entry.
+// record fills an empty record from an entry.
 func (c *encoder) record(r *Record, e entry) (err error) {
 	r.Topic, r.Line, c.fields = c.Target.Topic, e.line, c.fields[:0]
 	if e.object == nil {
@@ -51,7 +51,9 @@ func (c *encoder) record(r *Record, e entry) (err error) {
 		c.notes.once(r.Line, "--header adds a second header %q; to change the first one, edit it in the input", r.Headers[i].Name)
 	}
 	r.Headers = append(r.Headers, c.Headers...)
-	if err == nil && (string(r.Key) == "null" && !r.keyInfo.isCopy || string(r.Value) == "null" && !r.valueInfo.isCopy) {
+	keyIsNullText := string(r.Key) == "null" && !r.keyInfo.isCopy
+	valueIsNullText := string(r.Value) == "null" && !r.valueInfo.isCopy
+	if err == nil && (keyIsNullText || valueIsNullText) {
 		c.notes.once(r.Line, "the key or the value is the text null, as jq also prints it for a missing field or a tombstone%s", c.deleteHint(r.Value))
 	}
 	return err
@@ -61,7 +63,8 @@ func (c *encoder) addsHeader(h value.Header) bool {
 	return slices.ContainsFunc(c.Headers, func(given value.Header) bool { return given.Name == h.Name })
 }
 
-// deleteHint returns the end of a message about the value of a line, if that is how other tools delete a key.
+// deleteHint returns advice on how to delete a key if the value of a line is the word null, with which other programs delete a
+// key. Otherwise it returns "". The advice is meant for the end of a message.
 func (o *InputOptions) deleteHint(text []byte) string {
 	if o.Separator == "" || !bytes.EqualFold(text, []byte("null")) {
 		return ""
@@ -69,7 +72,8 @@ func (o *InputOptions) deleteHint(text []byte) string {
 	return "; to delete the key, end the line after " + strconv.Quote(o.Separator) + " and add --tombstones"
 }
 
-// bytesOf returns the bytes for a key or value that is resolved and not null, of a record that has its headers.
+// bytesOf returns the bytes to write for a key or value. The field must be resolved and not null, and the record must have its
+// headers.
 func (c *encoder) bytesOf(p *part, r *Record, f *field) ([]byte, error) {
 	data, err := c.copyOrEncode(p, r, f)
 	if err != nil {
@@ -96,7 +100,8 @@ func (c *encoder) copyOrEncode(p *part, r *Record, f *field) ([]byte, error) {
 	}
 	f.isCopy = false
 	e, err := c.encoderFor(p, r, f)
-	switch isNamed := f.names.Type != "" || f.names.Branches != nil || f.schemaID != ""; {
+	isNamed := f.namesType() || f.schemaID != ""
+	switch {
 	case err != nil:
 		return nil, err
 	case e != nil:
@@ -106,6 +111,7 @@ func (c *encoder) copyOrEncode(p *part, r *Record, f *field) ([]byte, error) {
 			f.names.Bytes = f.original
 		}
 		return c.encode(p, r, e, f.json, f.names)
+	// The line asks for a schema, and there is none. --verbatim overrides what was printed, but not what the user has edited.
 	case f.isRenamed() || !c.Verbatim && (isNamed || !f.isPlain()):
 		return nil, fmt.Errorf("the line names the format or type of its %s, but there is no schema; --registry or --%[1]s-schema "+
 			"encodes it, and --verbatim writes the JSON", f.name)
@@ -113,14 +119,16 @@ func (c *encoder) copyOrEncode(p *part, r *Record, f *field) ([]byte, error) {
 	return literal(f.json), nil
 }
 
-// isForeignTo reports whether the line shows that its JSON is from a schema with named types, which need not be that of an encoder.
+// isForeignTo reports whether the JSON of a field was decoded with a schema that has named types, and that can differ from the
+// schema of the encoder e. isReplaced reports that --schema-id has chosen e.
 func (f *field) isForeignTo(e *value.Editor, isReplaced bool) bool {
 	hasNames := f.format == value.Avro || f.format == value.Protobuf || f.format == value.Text && f.schemaID != ""
-	isSame := f.schemaID == e.ID.String() && !isReplaced && f.member == "" && !f.line.isEdited(f.name+"SchemaId") // registries share ids
+	isSame := f.schemaID == e.ID.String() && !isReplaced && f.member == "" && !f.line.isEdited(f.name+"SchemaId") // two registries can use one id for different schemas
 	return hasNames && !isSame
 }
 
-// converts reports whether a copy has to be encoded from its JSON.
+// converts reports whether an unedited field must be encoded from its JSON instead of being copied, because it gets another
+// schema.
 func (c *encoder) converts(p *part, f *field) bool {
 	if c.Schemas.replaces(p) || f.isRenamed() {
 		return true
@@ -129,6 +137,7 @@ func (c *encoder) converts(p *part, f *field) bool {
 		return false
 	}
 	e, err := p.editor(f.lineNumber)
+	// Plain JSON is encoded if the topic has or may have a schema, or if the line names a type.
 	return e != nil || err != nil || f.names.Type != "" && !c.Verbatim
 }
 
@@ -152,15 +161,17 @@ func (c *encoder) decoderIn(topic string, p *part, r *Record) decoder {
 	}
 }
 
-// checkCopy returns an error if the original bytes are not what the line shows, with the schemas of the target.
+// checkCopy returns an error if the schemas of the target decode the bytes of a copy to something else than its line shows.
 func (c *encoder) checkCopy(p *part, r *Record, f *field) error {
 	p.infoOf(r).isUnchanged = !f.hasNewBytes
-	if f.isPlain() && f.names.Type == "" && f.names.Branches == nil && (f.json != nil || c.Schemas.Source == nil) {
+	// Bytes without JSON can have the id of a schema, which a registry can check.
+	mayHaveSchema := !f.isPlain() || f.namesType() || f.json == nil && c.Schemas.Source != nil
+	if !mayHaveSchema {
 		return nil
 	}
 	here := c.decoderIn(c.Target.Topic, p, r)(f.original)
 	p.infoOf(r).copied = &value.Result{ID: here.ID, Type: here.Type}
-	isOther := here.Err != nil && (f.line.Object[f.name+"Error"] == nil || f.hasNewBytes) // a copy of a corrupt record cannot fit
+	isOther := here.Err != nil && (f.line.Object[f.name+"Error"] == nil || f.hasNewBytes) // the error is expected if the original was corrupt too
 	if here.JSON != nil && f.wasShown() && !f.hasNewBytes {
 		isSame, _ := f.sum.IsOfDecoded(here.JSON)
 		isOther = isOther || !isSame
@@ -170,7 +181,7 @@ func (c *encoder) checkCopy(p *part, r *Record, f *field) error {
 			cmp.Or(here.Problem(), "it decodes to another "+f.name), p.copyHint())
 	}
 	if isOther {
-		here.JSON = nil // a file is for other records
+		here.JSON = nil // a schema file that does not fit is meant for other records, so its types are not compared
 	}
 	if err := f.checkNames(here); err != nil && !c.Verbatim {
 		return fmt.Errorf("%w; %s", err, p.copyHint())
@@ -185,13 +196,16 @@ func (p *part) copyHint() string {
 	return "--schema-id latest encodes decoded JSON again, and --verbatim writes its bytes"
 }
 
-// checkNames returns an error if the line names another schema or type than its original bytes have, as far as they are decoded.
+// checkNames returns an error if the line names another schema id, type or branch than its original bytes have. The argument is
+// the result of decoding those bytes.
 func (f *field) checkNames(here content.Field) error {
 	differs := func(end, named, actual string) error {
 		return fmt.Errorf("%s%s has %q, but the bytes of %s have %q", f.name, end, prose.Cut(named, walk.MaxName), f.member, actual)
 	}
 	_, notNumber := strconv.Atoi(f.schemaID) // only a registry can tell a GUID from other bytes
-	if id := here.ID.String(); f.schemaID != "" && f.schemaID != id && (id != "" || notNumber == nil) {
+	id := here.ID.String()
+	isComparable := id != "" || notNumber == nil
+	if f.schemaID != "" && f.schemaID != id && isComparable {
 		return differs("SchemaId", f.schemaID, id)
 	}
 	if here.JSON == nil || here.Type == "" {
@@ -240,29 +254,32 @@ func (c *encoder) encoderFor(p *part, r *Record, f *field) (e *value.Editor, err
 	if e == nil || err != nil {
 		return nil, err
 	}
-	if f.schemaID != "" && f.schemaID != e.ID.String() && (!isReplaced || f.line.isEdited(f.name+"SchemaId")) {
+	namesOtherSchema := f.schemaID != "" && f.schemaID != e.ID.String()
+	// --schema-id overrides the id that kscope records has printed, but not an id that the user has edited.
+	if namesOtherSchema && (!isReplaced || f.line.isEdited(f.name+"SchemaId")) {
 		return nil, fmt.Errorf("the line names the schema %s, but the %s would be %s; remove %[2]sSchemaId to accept that",
 			prose.Cut(f.schemaID, excerptWidth), f.name, kindOf(e))
 	}
-	if !isReplaced && !f.isPlain() && f.format != value.Text && !isSameFormat(e.Format, f.format) {
+	namesOtherFormat := !f.isPlain() && f.format != value.Text && !isSameFormat(e.Format, f.format)
+	if !isReplaced && namesOtherFormat {
 		return nil, fmt.Errorf("the line has %s, but the %s would be %s; remove %[2]sFormat to accept that", f.format, f.name, kindOf(e))
 	}
 	return p.withType(e, &f.names)
 }
 
-// originalEditor returns the encoder of the original bytes, or nil if this side lacks their schema.
+// originalEditor returns an encoder with the schema of a field's original bytes, or nil if this command lacks that schema.
 func (c *encoder) originalEditor(p *part, r *Record, f *field) (*value.Editor, error) {
 	topic := c.originalTopic(p, r)
 	switch here := c.decoderIn(topic, p, r)(f.original); {
 	case f.isDecodedAs(here):
 		return c.Schemas.EditAny(p.isKey, topic, f.original, r.Headers), nil
-	case f.line.sums == "" && f.sum != "" && here.JSON != nil && here.Type == f.names.Type: // an older release shows no edit of the bytes
+	case f.line.sums == "" && f.sum != "" && here.JSON != nil && here.Type == f.names.Type: // the bytes were edited, which the checksum of an older release cannot show
 		return nil, f.errDiffers()
 	}
 	return nil, nil
 }
 
-// encode returns the bytes for some JSON, and replaces the headers about their schema.
+// encode returns the bytes for some JSON. It also replaces the record's headers that name the schema of these bytes.
 func (c *encoder) encode(p *part, r *Record, e *value.Editor, text []byte, names value.Names) ([]byte, error) {
 	data, err := e.EncodeAs(text, names)
 	if others := p.otherTypes(e, text, names); others != nil {
@@ -271,7 +288,7 @@ func (c *encoder) encode(p *part, r *Record, e *value.Editor, text []byte, names
 	if err != nil {
 		return nil, p.errEncoding(e, err)
 	}
-	if e.Format == value.UUID && len(p.usual) > 0 && p.usual[0].kind == format.Text { // as Kafka's UUIDSerializer writes it
+	if e.Format == value.UUID && len(p.usual) > 0 && p.usual[0].kind == format.Text { // Kafka's UUIDSerializer writes a UUID as text
 		return literal(text), nil
 	}
 	before, after := e.Rounding(text, data)
@@ -283,7 +300,8 @@ func (c *encoder) encode(p *part, r *Record, e *value.Editor, text []byte, names
 	if unchecked := e.Unchecked(); len(unchecked) > 0 {
 		c.notes.once(r.Line, "not checked in the schema of the "+p.name+": %s", prose.Cut(prose.List(unchecked), walk.MaxName))
 	}
-	if e.ID.Kind == value.NoID && len(p.newest) == 0 && !c.Schemas.HasScalar(p.isKey, c.Target.Topic) && names.Original == nil {
+	hasNoExample := len(p.newest) == 0 && names.Original == nil // nothing shows whether the consumers expect an id
+	if e.ID.Kind == value.NoID && hasNoExample && !c.Schemas.HasScalar(p.isKey, c.Target.Topic) {
 		c.notes.once(r.Line, "the %s gets no schema id, which Confluent's deserializers need; see --registry and --schema-id", p.name)
 	}
 	p.infoOf(r).encoder = e
@@ -291,7 +309,7 @@ func (c *encoder) encode(p *part, r *Record, e *value.Editor, text []byte, names
 	return data, nil
 }
 
-// withoutPlace removes the line and column from an error about JSON, because they are not those of the input.
+// withoutPlace removes the line and column from an error about JSON, because they refer to one value and not to the input.
 func withoutPlace(err error) error {
 	if placed, ok := errors.AsType[*value.JSONError](err); ok {
 		return placed.Err
@@ -335,7 +353,7 @@ func kindOf(e *value.Editor) string {
 
 func quote(text []byte) []byte {
 	if !utf8.Valid(text) {
-		return text // it has no JSON
+		return text // no string of JSON can hold these bytes
 	}
 	return jsonform.AppendString(nil, text)
 }

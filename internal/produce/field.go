@@ -16,30 +16,31 @@ import (
 	"github.com/kscope/kscope/jsonform"
 )
 
-// field is what a line has about a key or a value.
+// field is a key or a value in a line of JSON, with all members that describe it.
 type field struct {
 	line       *line // nil for a line of text
 	lineNumber int
 	name       string
-	shown      []byte // its JSON; nil if the member is missing
-	member     string // with the original bytes, or ""
+	shown      []byte // the JSON of the member key or value; nil if that member is missing
+	member     string // the name of the member with the original bytes, such as valueRaw; "" if there is none
 	original   []byte
-	sum        content.Checksum // "" if it is missing
+	sum        content.Checksum // the checksum of what kscope records has printed; "" if the line has none
 
-	// What the line names, or the zero values.
+	// The format, schema and types that the line names, or the zero values.
 	format   value.Format
 	schemaID string
 	names    value.Names
 
 	hasNewBytes bool // the checksum shows that original was edited
 	isHeader    bool
-	// isPrintedHeader is set in a line of kscope records. Headers have no checksum, so a copy looks like a new one.
+	// isPrintedHeader is set for a header in a line of kscope records. Headers have no checksum, so a copied header looks like a new
+	// one.
 	isPrintedHeader bool
 
 	// encoder.resolve sets these.
-	isCopy    bool   // of original
-	json      []byte // with exact numbers; nil if it is unknown
-	isEdited  bool   // as far as that is known
+	isCopy    bool   // the bytes in original are written
+	json      []byte // the JSON to encode, with rounded numbers restored; nil if it is unknown
+	isEdited  bool   // the user is known to have edited the field
 	before    []byte // the exact JSON of the original; nil if it is unknown
 	isRounded bool   // the checksum shows that shown has rounded numbers, but before is unknown
 }
@@ -82,8 +83,8 @@ func errHidden(name string) error {
 	return fmt.Errorf("the %s has hidden secrets; read it with kscope records --reveal", name)
 }
 
-// areBytesEdited reports whether the bytes are known to differ from the printed ones. It needs no schema, so that no flag can
-// hide such an edit.
+// areBytesEdited reports whether the checksum shows an edit of the member with the bytes, such as valueRaw. It uses no schema,
+// so that no flag can hide such an edit.
 func (f *field) areBytesEdited() bool {
 	switch {
 	case f.sum == "", f.isPlain() && f.sum.IsOfBytes(f.original):
@@ -91,7 +92,7 @@ func (f *field) areBytesEdited() bool {
 	case f.line.sums != "":
 		return !f.line.sums.HasOriginal(f.name, f.original)
 	}
-	return f.sum == content.WasNull || f.format == value.JSON && f.isPlain() // older releases have no sum of other bytes
+	return f.sum == content.WasNull || f.format == value.JSON && f.isPlain() // in older releases, the checksum covers the bytes only in these cases
 }
 
 func (f *field) parseNames() error {
@@ -109,13 +110,16 @@ func (f *field) parseNames() error {
 	return nil
 }
 
+// namesType reports whether the line names a type, or branches of unions, for the field.
+func (f *field) namesType() bool { return f.names.Type != "" || f.names.Branches != nil }
+
 // isRenamed reports whether a member that names the schema or a type was edited.
 func (f *field) isRenamed() bool {
 	return slices.ContainsFunc(content.Naming(), func(end string) bool { return f.line.isEdited(f.name + end) })
 }
 
-// checkNullNames returns an error if a member that named the schema or a type is null now. A selection also has null for
-// one that was never printed, so the original bytes have to show that it was.
+// checkNullNames returns an error if a member that named the schema or a type has become null. A selection in jq also yields
+// null for a member that was never printed, so the original bytes have to show that the member had a value.
 func (f *field) checkNullNames(decode decoder) error {
 	l := f.line
 	for _, end := range content.Naming() {
@@ -145,14 +149,15 @@ func (f *field) isPlain() bool {
 // isText reports whether the bytes of the field contain its JSON as text.
 func (f *field) isText() bool { return isSameFormat(f.format, value.JSON) }
 
-// wasShown reports whether the checksum is that of a text or of JSON.
+// wasShown reports whether kscope records has printed the field as text or JSON, and not as null.
 func (f *field) wasShown() bool {
 	return f.sum != "" && f.sum != content.WasNull && f.sum != content.WasBytes
 }
 
 // isOnlyBytes reports whether the field has bytes, and no JSON that could differ from them.
 func (f *field) isOnlyBytes() bool {
-	return f.member != "" && (f.shown == nil || isNull(f.shown) && strings.HasSuffix(f.member, "Base64") && !f.wasShown())
+	isUndecoded := isNull(f.shown) && strings.HasSuffix(f.member, "Base64") && !f.wasShown()
+	return f.member != "" && (f.shown == nil || isUndecoded)
 }
 
 // literal returns the text of a string, nil for null, and other JSON without spaces.
@@ -171,7 +176,7 @@ func (f *field) errDiffers() error {
 		"to write the new %[1]s, remove the other fields that begin with %[1]s", f.name, f.member, f.flagForBytes())
 }
 
-// flagForBytes returns what a hint has to add if it advises to remove the JSON of a field.
+// flagForBytes returns the flag that the user also needs after removing the JSON of a field, as a part of a hint. It can be "".
 func (f *field) flagForBytes() string {
 	switch {
 	case f.sum == "" || f.hasNewBytes:
@@ -185,7 +190,8 @@ func (f *field) flagForBytes() string {
 // decoder decodes the original bytes of a field.
 type decoder func(original []byte) content.Field
 
-// resolve decides what a field means. The function decode uses the schemas of this side.
+// resolve decides whether a field is null, a copy of its original bytes, or JSON to encode. The function decode uses the schemas
+// of this command, which can differ from the schemas that kscope records had.
 func (c *encoder) resolve(f *field, decode decoder) error {
 	f.isEdited = f.hasNewBytes
 	switch {
@@ -209,7 +215,7 @@ func (c *encoder) resolve(f *field, decode decoder) error {
 }
 
 // resolveNewBytes resolves a field that was decoded with a schema, and whose bytes were edited. Its JSON stays unknown, because
-// nothing shows that this side has the schema of these bytes.
+// this command may not have the schema of the new bytes.
 func (c *encoder) resolveNewBytes(f *field, decode decoder) error {
 	isSame, isRounded := f.sum.IsOfDecoded(f.shown)
 	if isEdited := !isSame || isRounded && c.ExactNumbers; isEdited {
@@ -224,7 +230,9 @@ func (c *encoder) resolveNewBytes(f *field, decode decoder) error {
 
 // resolveJSON resolves a field that has no original bytes.
 func (c *encoder) resolveJSON(f *field) error {
-	if wasPrinted := f.sum != "" || f.isPrintedHeader; wasPrinted && f.member == "" && f.shown[0] != '"' && f.isText() {
+	wasPrinted := f.sum != "" || f.isPrintedHeader
+	isBareJSON := f.member == "" && f.shown[0] != '"' && f.isText()
+	if wasPrinted && isBareJSON {
 		f.shown = walk.Unescaped(walk.AppendCompact(nil, f.shown)) // the original had no rare escapes, so they are from a tool
 	}
 	text := literal(f.shown)
@@ -257,14 +265,14 @@ func (c *encoder) resolveJSON(f *field) error {
 
 // resolvePlain resolves text or JSON with original bytes.
 func (c *encoder) resolvePlain(f *field) error {
-	before := c.plain.Value("", f.original, nil) // whatever schemas this side has
+	before := c.plain.Value("", f.original, nil) // the field was printed without a schema, so none may apply
 	if before.JSON == nil || walk.Count(before.JSON) > walk.MaxTree {
 		return f.errDiffers()
 	}
 	if err := c.compare(f, before.JSON); err != nil || f.isCopy {
 		return err
 	}
-	if f.sum == "" || !f.sum.IsOfBytes(f.original) { // either can be the new one
+	if f.sum == "" || !f.sum.IsOfBytes(f.original) { // the JSON and the bytes differ, and nothing shows which of them was edited
 		return f.errDiffers()
 	}
 	return nil
@@ -281,7 +289,7 @@ func (c *encoder) resolveDecoded(f *field, decode decoder) error {
 		if before = decode(f.original); f.isDecodedAs(before) {
 			return c.compare(f, before.JSON)
 		}
-		// JSON needs no schema, and its id can mean another one here.
+		// Try without schemas: JSON needs none, and its schema id can mean another schema in this registry.
 		if plain := (content.Field{Result: c.plain.Value("", f.original, nil)}); f.sum != "" && f.isDecodedAs(plain) {
 			return c.compare(f, plain.JSON)
 		}
@@ -311,7 +319,7 @@ func (c *encoder) resolveDecoded(f *field, decode decoder) error {
 	return nil
 }
 
-// isDecodedAs reports whether the schemas of this side decode the original bytes as those of kscope records did.
+// isDecodedAs reports whether this command decodes the original bytes to the same result as kscope records did.
 func (f *field) isDecodedAs(here content.Field) bool {
 	if here.JSON == nil || walk.Count(here.JSON) > walk.MaxTree || !isSameFormat(here.Format, f.format) {
 		return false
@@ -341,7 +349,8 @@ func (f *field) errNoSchema(here content.Field) error {
 		f.name, hint, f.format, f.member, f.flagForBytes())
 }
 
-// checkFields returns an error if the guessed fields of Protobuf, from which no bytes can be made, differ from the original.
+// checkFields returns an error if keyFields or valueFields was edited. That member is a guess at Protobuf without a schema, so
+// it cannot be encoded.
 func (f *field) checkFields(decode decoder) error {
 	shown := f.line.Object[f.name+"Fields"]
 	if isNull(shown) {

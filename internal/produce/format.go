@@ -12,24 +12,27 @@ import (
 	"github.com/kscope/kscope/internal/value/format"
 )
 
-// checkFormat reports a key or value that the consumers of the topic may be unable to read.
+// checkFormat returns an error, or prints a note, if the consumers of the topic may be unable to read a key or value.
 func (c *checker) checkFormat(p *part, r *Record) error {
 	info, data := p.infoOf(r), p.of(&r.Record)
-	isUnknown := len(p.usual) == 0 && c.Schemas.Source == nil && len(r.Headers) == 0
-	if c.Verbatim || isUnknown || data == nil || p.isKey && r.hasStoredKey {
+	hasNothingToCompare := len(p.usual) == 0 && c.Schemas.Source == nil && len(r.Headers) == 0
+	isFromTopic := p.isKey && r.hasStoredKey
+	if c.Verbatim || hasNothingToCompare || data == nil || isFromTopic {
 		return nil
 	}
 	s, e := shape{kind: format.JSON}, info.encoder
 	if !info.isJSON || len(r.Headers) > 0 {
 		s = p.shapeOf(&r.Record)
 	}
-	if e != nil && e.HasPrefix() { // also if it resembles a number
+	if e != nil && e.HasPrefix() { // the encoder has written a prefix, even if the bytes resemble a number
 		s.kind = format.Prefix(data).Kind
 	}
 	problem, isCertain := c.compareShape(p, r, s), false
 	if problem != "" {
 		isText := s.kind == format.Text || s.kind == format.Empty
-		isCertain = p.hasIDs() && !s.hasSchemaID() || isText && (p.usual[0].kind == format.JSON || p.usual[0].isQuoted)
+		lacksID := p.hasIDs() && !s.hasSchemaID()
+		topicHasJSON := p.usual[0].kind == format.JSON || p.usual[0].isQuoted
+		isCertain = lacksID || isText && topicHasJSON
 	}
 	if !isCertain {
 		proof := c.compareSchema(p, r, s)
@@ -39,6 +42,7 @@ func (c *checker) checkFormat(p *part, r *Record) error {
 	switch {
 	case problem == "":
 		return nil
+	// The record is written if the problem is a guess, or if the user has chosen this schema or --input lines.
 	case !isCertain, e != nil && isChosen, e == nil && c.Format == Lines:
 		c.notes.once(r.Line, "the "+p.name+" has another format: %s", problem)
 		return nil
@@ -46,6 +50,7 @@ func (c *checker) checkFormat(p *part, r *Record) error {
 		problem += "; --tombstones deletes the key"
 	case !p.isKey && c.deleteHint(data) != "":
 		return fmt.Errorf("the value could be a poison pill: %s%s", problem, c.deleteHint(data))
+	// A schema would help, and the command has no registry.
 	case p.hasIDs() && s.kind != format.Binary && !s.hasSchemaID() && c.Schemas.Source == nil:
 		problem += "; --registry or --" + p.name + "-schema encodes it"
 	}
@@ -58,7 +63,8 @@ func (c *checker) compareShape(p *part, r *Record, s shape) string {
 	if len(p.usual) == 0 {
 		return ""
 	}
-	if e != nil && e.Format == value.Integer && p.numberSize > 0 && len(data) != p.numberSize {
+	isInteger := e != nil && e.Format == value.Integer
+	if isInteger && p.numberSize > 0 && len(data) != p.numberSize {
 		return fmt.Sprintf("it has %d bytes, but %s of the topic %s %d bytes long", len(data),
 			someOf(len(p.newest), len(p.newest), p.name), verbFor(len(p.newest)), p.numberSize)
 	}
@@ -66,6 +72,7 @@ func (c *checker) compareShape(p *part, r *Record, s shape) string {
 	case slices.Contains(p.usual, s), usual.isQuoted && isValid(data):
 	case usual == shape{kind: format.Text} && !s.hasSchemaID(): // JSON is text too
 	case usual == shape{kind: format.Binary} && (isCopy || e != nil && e.ID.Kind == value.NoID): // bytes can resemble anything
+	// Some of the newest records have this kind of id, or this very schema.
 	case e != nil && s.hasSchemaID() && (p.counts[s] > 0 || p.hasNewest(e.ID)):
 	case isCopy && c.Schemas.HasScalar(p.isKey, c.Target.Topic) && c.fitsFile(p, r):
 	default:
@@ -85,12 +92,14 @@ func (c *checker) fitsFile(p *part, r *Record) bool {
 
 // compareSchema describes why a key or value does not fit the schemas of the topic, or returns "".
 func (c *checker) compareSchema(p *part, r *Record, s shape) string {
-	subject, _ := p.editor(r.Line) // a copy does not depend on the registry
+	subject, _ := p.editor(r.Line) // the error is ignored, because a copy can be written without the registry
 	e := p.infoOf(r).encoder
 	if s.inHeader && e == nil && !p.infoOf(r).isCopy {
 		return "a header names its schema, but it is not encoded"
 	}
-	if !p.hasIDs() && (subject == nil || subject.ID.Kind == value.NoID) || e != nil && e == subject {
+	topicHasSchema := p.hasIDs() || subject != nil && subject.ID.Kind != value.NoID
+	usesThatSchema := e != nil && e == subject
+	if !topicHasSchema || usesThatSchema {
 		return ""
 	}
 	here := p.decode(&r.Record)
@@ -112,7 +121,7 @@ func (c *checker) compareSchema(p *part, r *Record, s shape) string {
 // isTypeOfTopic reports whether the subject of the topic, or most of its newest records, have the type of a key or value.
 func (c *checker) isTypeOfTopic(p *part, newest *value.Editor, here content.Field) bool {
 	same := lists.Where(p.decodedNewest(), func(r value.Result) bool { return r.Format == here.Format && r.Type == here.Type })
-	if 2*len(same) > len(p.newest) { // the newest version can have another name
+	if 2*len(same) > len(p.newest) { // the newest version of the subject can have renamed the type
 		return true
 	}
 	e, err := p.withType(newest, &value.Names{Type: here.Type})

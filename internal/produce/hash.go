@@ -16,7 +16,7 @@ type Partitioner string
 // The partitioners.
 const (
 	Automatic Partitioner = ""         // Original for a record that returns to its topic with its key, and else ByKey
-	Original  Partitioner = "original" // the member partition
+	Original  Partitioner = "original" // the partition that the line of the record names
 	ByKey     Partitioner = "key"      // with the hash that fits the keys of the topic
 
 	// These are like ByKey, with the default hash of a library.
@@ -32,13 +32,14 @@ type hash struct {
 	library Partitioner
 	name    string
 	of      func(key []byte, partitions int32) int32
-	// misfit describes the keys of the topic that contradict it, or is "".
+	// misfit is a clause about the keys of the topic that contradict the hash, or "" if the hash fits.
 	misfit string
-	// kept has the partitions of a few keys that only another hash explains, such as those of a test. They stay there.
+	// kept has the partitions of a few stored keys that only another hash explains, such as keys of a test. New records with these
+	// keys go to the same partitions.
 	kept map[string]int32
 }
 
-// hashes returns those of the libraries, the preferred one first.
+// hashes returns the default hashes of the client libraries, with Java's first.
 func hashes() []hash {
 	all := []hash{{library: Java, name: "murmur2"}, {library: Librdkafka, name: "CRC32"}, {library: Sarama, name: "FNV-1a"}}
 	for i := range all {
@@ -59,7 +60,7 @@ func hashFor(t *Target) hash {
 	if !isSettled && t.Partitions > 1 && t.More != nil {
 		best, keys = bestOf(all, slices.Concat(t.Newest, t.More(furtherRecords)), t.Partitions)
 	}
-	// With two partitions, another hash agrees for half of the keys.
+	// A hash must explain three quarters of the keys, because with two partitions even a wrong hash explains half.
 	fits := func(h *hash) bool { return h.misses(keys, t.Partitions)*4 <= len(keys) }
 	if best[0].library != Java && fits(&best[0]) && !best[0].fitsByChance(keys, t.Partitions) {
 		return best[0]
@@ -87,7 +88,7 @@ func hashFor(t *Target) hash {
 	return java
 }
 
-// fitsByChance reports whether keys that were placed in any other way would often fit a hash as well as these do.
+// fitsByChance reports whether chance can explain how well the hash fits the partitions of some keys.
 func (h *hash) fitsByChance(keys []content.Record, partitions int) bool {
 	const rare = 0.005 // so that one of the two other hashes is chosen for at most 1 % of such topics
 	if len(keys) < 2 || partitions < 2 {
@@ -104,7 +105,7 @@ func (h *hash) fitsByChance(keys []content.Record, partitions int) bool {
 	return chance > rare
 }
 
-// bestOf returns the hashes that miss the fewest keys, and the newest record of each key.
+// bestOf returns the hashes that explain the partitions of the most keys. It also returns the newest record of each key.
 func bestOf(all []hash, newest []content.Record, partitions int) (best []hash, keys []content.Record) {
 	seen := map[string]bool{"": true} // libraries differ in whether they hash an empty key
 	for _, r := range newest {
@@ -143,7 +144,8 @@ func (c *checker) placeByKey(r *Record) error {
 	switch {
 	case c.hash.library != Java && c.hash.library != t.Partitioner:
 		c.hashName = c.hash.name
-	case c.hash.misfit == "", t.Partitioner != Automatic, r.Value == nil && t.mayCompact: // the key of that tombstone is absent
+	case c.hash.misfit == "", t.Partitioner != Automatic:
+	case r.Value == nil && t.mayCompact: // a tombstone only gets here if the topic lacks its key, so it cannot miss it
 	case c.hash.kept != nil:
 		c.notes.once(r.Line, fewKeysNote, c.hash.misfit)
 	case t.isCompacted:

@@ -12,10 +12,10 @@ import (
 	"github.com/kscope/kscope/internal/value/walk"
 )
 
-// headers returns those of a line.
+// headers returns the headers of the record in a line.
 func (c *encoder) headers(record *line) (all []value.Header, err error) {
 	text := record.Object["headers"]
-	if text == nil && record.isPrinted() && record.Object["exchanges"] != nil { // it is no selection
+	if text == nil && record.isPrinted() && record.Object["exchanges"] != nil { // the line is otherwise whole, so the user has not just selected a few members
 		c.notes.once(record.lineNumber, "headers was removed, so the record has none")
 	}
 	if text == nil || isNull(text) && !record.isPrinted() {
@@ -57,14 +57,15 @@ func (c *encoder) header(l, record *line) (h value.Header, err error) {
 	h.Value, err = c.headerPart(l, record, "value", func(b []byte) content.Field {
 		return c.Decoder.Header(value.Header{Name: h.Name, Value: b})
 	})
+	// kscope records prints "valueBase64":null for a header that is really null, so this header has lost its bytes.
 	if err == nil && record.isPrinted() && h.Value == nil && l.Object["valueBase64"] == nil {
 		err = errors.New(`value is null, as a binary one is too without valueBase64; keep that, or add "valueBase64":null`)
 	}
 	return h, err
 }
 
-// headerPart returns the bytes for the name or the value of a header. Headers have no checksum, so each member that
-// differs from the bytes is an error: either can be the new one.
+// headerPart returns the bytes for the name or the value of a header. It returns an error if the JSON differs from the bytes in
+// the line, because headers have no checksum that shows which of them was edited.
 func (c *encoder) headerPart(l, record *line, name string, decode decoder) ([]byte, error) {
 	f, err := l.field(name, "")
 	if err == nil {
@@ -74,7 +75,7 @@ func (c *encoder) headerPart(l, record *line, name string, decode decoder) ([]by
 	switch {
 	case err != nil:
 		return nil, err
-	case f.member == "" && (!f.isPlain() || f.names.Type != "" || f.names.Branches != nil):
+	case f.member == "" && (!f.isPlain() || f.namesType()):
 		return nil, fmt.Errorf("expected %sRaw or %[1]sBase64 with the bytes, because headers are not encoded", name)
 	case f.member == "" && isNull(f.shown):
 		return nil, nil
@@ -82,7 +83,7 @@ func (c *encoder) headerPart(l, record *line, name string, decode decoder) ([]by
 		err = cmp.Or(c.checkBareHeader(f), c.resolveJSON(f))
 		return literal(f.shown), err
 	}
-	// Any bytes can be called binary. Older releases, and readers with other schemas, find other formats.
+	// The printed format only counts if it is not "binary", and if neither an older release nor a schema has determined it.
 	before, hasFormat := decode(f.original), !isNull(l.Object[name+"Format"]) && f.format != value.Binary
 	isComparable := record.sums != "" && f.schemaID == ""
 	isDecoded := hasFormat && f.format == before.Format && before.JSON != nil
@@ -106,8 +107,8 @@ func (c *encoder) headerPart(l, record *line, name string, decode decoder) ([]by
 	return f.original, nil
 }
 
-// checkBareHeader reports the value of a header that can have lost its bytes, as in jq's from_entries. In a line of kscope
-// records, only text has neither bytes nor a format.
+// checkBareHeader returns an error or prints a note if a tool may have dropped the bytes of a header's value, as jq's
+// from_entries does. kscope records prints a header without bytes and format only if it is text.
 func (c *encoder) checkBareHeader(f *field) error {
 	binary := value.Header{Name: f.line.Text("key"), Value: []byte{0}}
 	switch first := f.shown[0]; {

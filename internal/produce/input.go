@@ -12,7 +12,7 @@ import (
 	"github.com/kscope/kscope/internal/value"
 )
 
-// Record is a record of the input. Its partition is negative if any will do.
+// Record is a record of the input. Its partition is negative if the Writer may choose any.
 type Record struct {
 	content.Record
 	Line int // the number of the line on which the record begins, from 1
@@ -61,7 +61,7 @@ type InputOptions struct {
 	Format    Format
 	Separator string         // between the key and the value of a line, or "" for no keys
 	Headers   []value.Header // to add to each record
-	IsTyped   bool           // at a terminal, so no line waits for others
+	IsTyped   bool           // the user types at a terminal, so each line is written without waiting for more
 
 	Target  *Target
 	Decoder *content.Decoder
@@ -73,7 +73,7 @@ type InputOptions struct {
 	Tombstones bool
 	// ExactNumbers takes long numbers in JSON as they are, also if they look rounded.
 	ExactNumbers bool
-	// Overwrites takes a record for its own compacted topic, also if its key has a newer one.
+	// Overwrites accepts an old record for its own compacted topic, even if the topic has a newer record with the same key.
 	Overwrites bool
 
 	Note func(text string)
@@ -82,14 +82,14 @@ type InputOptions struct {
 // batchLimit says when a batch ends.
 type batchLimit struct {
 	records, bytes int
-	patience       time.Duration // for all waits after its first line
+	patience       time.Duration // the total time for which a batch waits for input after its first line
 }
 
 var (
-	// wholeInput applies to the first batch, so that most inputs are checked before anything is written. It also applies
-	// to a batch whose keys are looked up, because each one reads the topic.
+	// wholeInput limits the first batch. It is large, so that most inputs are checked before anything is written. It also limits a
+	// batch whose keys are looked up, because each such batch reads the topic.
 	wholeInput = batchLimit{100_000, 64 << 20, 3 * time.Second}
-	// stream fits one round.
+	// stream limits all other batches, so that each fits into one round of the Writer.
 	stream = batchLimit{roundRecords, roundBytes * 7 / 8, 5 * time.Millisecond}
 )
 
@@ -131,15 +131,15 @@ func NewInput(r io.Reader, o InputOptions) *Input {
 	return in
 }
 
-// Next returns a batch of records, which are valid until the next call. With an error, there are none. That is io.EOF, a
-// *LineError, or the error of the context, in which case a goroutine can still wait for the next line.
+// Next returns a batch of records, which are valid until the next call, or else an error. The error is io.EOF, a *LineError, or
+// the error of the context. After the context has ended, a goroutine can still be waiting for the next line.
 func (in *Input) Next(ctx context.Context) ([]Record, error) {
 	if in.err != nil {
 		return nil, in.err
 	}
 	in.parser.lines.release()
 	in.batch = in.batch[:0]
-	if cap(in.batch) > 2*stream.records { // each collection would scan it
+	if cap(in.batch) > 2*stream.records { // drop a large batch, which each garbage collection would scan
 		in.batch = nil
 	}
 	in.err = in.fill(ctx)
@@ -205,5 +205,6 @@ func (in *Input) add(e entry) error {
 	return in.checker.add(r, index)
 }
 
-// Hash returns the name of the hash that has given keys their partitions because it fits the topic. It is "" for Java's.
+// Hash returns the name of the hash that has chosen the partitions, if it was inferred from the keys of the topic. It returns ""
+// for Java's hash, and for a hash that the user has named.
 func (in *Input) Hash() string { return in.checker.hashName }

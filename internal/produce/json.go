@@ -9,7 +9,7 @@ import (
 	"github.com/kscope/kscope/internal/row/content"
 )
 
-// fromJSON sets a record from an object.
+// fromJSON fills a record from a line of JSON.
 func (c *encoder) fromJSON(r *Record, l *line) (err error) {
 	if remark := l.Text("remark"); remark == "aborted" || remark == "open" {
 		return fmt.Errorf("the transaction of the record is %s, but a copy would count as committed; "+
@@ -31,7 +31,9 @@ func (c *encoder) fromJSON(r *Record, l *line) (err error) {
 	if err != nil {
 		return err
 	}
-	if key.shown == nil && key.isCopy && key.sum != "" && !key.hasNewBytes && !c.Verbatim {
+	isKeyRemoved := key.shown == nil && key.sum != ""
+	keepsOldBytes := key.isCopy && !key.hasNewBytes
+	if isKeyRemoved && keepsOldBytes && !c.Verbatim {
 		return fmt.Errorf("key was removed, but %s has its bytes; remove that too for no key, or add --verbatim to write them", key.member)
 	}
 	r.Key, r.origin.hasNewKey = key.original, key.isEdited || key.isRenamed()
@@ -50,7 +52,7 @@ func (c *encoder) fromJSON(r *Record, l *line) (err error) {
 	if err != nil {
 		return err
 	}
-	if !key.isCopy { // it can be converted, or only have lost its bytes
+	if !key.isCopy { // an encoded key is only new if its bytes differ from those of the original
 		isConverted := key.original != nil && !bytes.Equal(r.Key, key.original)
 		r.origin.hasNewKey = (r.origin.hasNewKey || isConverted) && !sums.HasOriginal("key", r.Key)
 	}
@@ -61,14 +63,12 @@ func (c *encoder) parseValue(r *Record, l *line, sum content.Checksum) error {
 	p := c.values
 	f, err := c.resolved(p, r, l, sum)
 	switch {
-	case l.isTombstone() && f != nil && (f.isEdited && !isNull(f.shown) || f.hasNewBytes || f.isRenamed()):
-		return errors.New(`value was edited, but the line has "tombstone":true`)
-	case l.isTombstone() && sum == "" && !l.isWhole() && (!isNull(l.Object["value"]) || l.BytesMember("value") != ""):
-		return errors.New(`the line has both a value and "tombstone":true; remove the fields that begin with value to delete the key, ` +
-			"or tombstone to write the value")
 	case l.isTombstone():
+		if err := l.checkTombstone(f, sum); err != nil {
+			return err
+		}
 		if f != nil {
-			f.json = nil // it is not stored
+			f.json = nil // the value is not written, so checkNumbers must ignore it
 		}
 		r.wanted = &wantedKey{isCopiedTombstone: sum == content.WasNull}
 		return nil
@@ -89,6 +89,25 @@ func (c *encoder) parseValue(r *Record, l *line, sum content.Checksum) error {
 	return c.checkRewrite(f)
 }
 
+// checkTombstone returns an error if a line with "tombstone":true also has a value that the user seems to want written.
+// The field of that value is nil if it could not be parsed.
+func (l *line) checkTombstone(f *field, sum content.Checksum) error {
+	if f != nil {
+		hasNewJSON := f.isEdited && !isNull(f.shown)
+		if hasNewJSON || f.hasNewBytes || f.isRenamed() {
+			return errors.New(`value was edited, but the line has "tombstone":true`)
+		}
+	}
+	// A line of kscope records can keep its old value, because the user has only added the tombstone.
+	isHandwritten := sum == "" && !l.isWhole()
+	hasValue := !isNull(l.Object["value"]) || l.BytesMember("value") != ""
+	if isHandwritten && hasValue {
+		return errors.New(`the line has both a value and "tombstone":true; remove the fields that begin with value to delete the key, ` +
+			"or tombstone to write the value")
+	}
+	return nil
+}
+
 // resolved returns the key or the value of a line. It can return both a field and an error.
 func (c *encoder) resolved(p *part, r *Record, l *line, sum content.Checksum) (*field, error) {
 	f, err := l.field(p.name, sum)
@@ -100,10 +119,10 @@ func (c *encoder) resolved(p *part, r *Record, l *line, sum content.Checksum) (*
 	if err := cmp.Or(f.checkNullNames(decode), c.resolve(f, decode)); err != nil {
 		return f, err
 	}
-	if f.isEdited && f.sum == "" && f.member != "" { // either can be the new one
+	if f.isEdited && f.sum == "" && f.member != "" { // without a checksum, nothing shows whether the JSON or the bytes were edited
 		return f, f.errDiffers()
 	}
-	isRepair := f.hasNewBytes && c.Schemas.Source != nil // checkCopy decodes it
+	isRepair := f.hasNewBytes && c.Schemas.Source != nil // checkCopy verifies the new bytes with the registry
 	p.infoOf(r).isCorrupt = f.isCopy && !isNull(l.Object[p.name+"Error"]) && !isRepair
 	return f, f.checkFields(func(original []byte) content.Field {
 		if p.isKey {

@@ -15,32 +15,33 @@ import (
 	"github.com/kscope/kscope/internal/value/walk"
 )
 
-// home is a key in a partition. Compaction treats the same key with other bytes, or in another partition, as another one.
+// home is a key with its exact bytes in one partition. For compaction, a key with the same meaning but other bytes, or in
+// another partition, is a different key.
 type home struct {
 	key       string
-	headers   []value.Header // about its schema
+	headers   []value.Header // the headers that name the schema of the key
 	partition int32
 
-	// These describe its newest record in the topic. The offset is negative if only the input has one.
+	// These fields describe the key's newest record in the topic. The offset is negative if only the input has the key.
 	offset, timestamp int64
 	wasDeleted        bool
-	isUnshown         bool // kscope records prints its value as null
+	isUnshown         bool // the record has a value, but kscope records prints it as null
 
-	isDeleted bool // after the lines of the input so far
+	isDeleted bool // the key is deleted once the lines of the input so far are written
 }
 
-// keyIndex has the homes of some keys by their names; see nameOf.
+// keyIndex finds where a topic has some keys. It identifies a key by a name that does not depend on the encoding; see nameOf.
 type keyIndex struct {
 	target  *Target
 	decoder *content.Decoder
 	schemas Schemas
 
-	homes     map[string][]home         // a name without any is wanted too
+	homes     map[string][]home         // by name; a name with an empty list is a wanted key that was not found yet
 	aliases   map[string][]string       // the names of a wanted key in other versions of its schema
 	versioned []*Record                 // the tombstones whose keys have a schema
 	versions  map[version]*value.Editor // the schemas of the keys of the topic
 	undecoded bool                      // some keys of the topic have a schema that is unknown
-	err       error                     // of the read
+	err       error                     // why the topic could not be read, or nil
 }
 
 // version is a schema of keys.
@@ -56,7 +57,8 @@ func newKeyIndex(target *Target, decoder *content.Decoder, schemas Schemas) *key
 	}
 }
 
-// lookUp reads the topic once for the keys of some records of a batch. Without tombstones, it only reads what follows them.
+// lookUp reads the topic once, to find the keys of the records at some indexes of a batch. If all these records return to their
+// own partitions and none is a tombstone, it reads only from their original offsets on.
 func (c *checker) lookUp(batch []Record, lookups []int) *keyIndex {
 	x, needsAll, from := newKeyIndex(c.Target, c.Decoder, c.Schemas), false, map[int32]int64{}
 	for _, i := range lookups {
@@ -67,6 +69,7 @@ func (c *checker) lookUp(batch []Record, lookups []int) *keyIndex {
 		if r.wanted != nil && r.Key != nil && hasVersions(x.decoder.Key(&r.Record)) {
 			x.versioned = append(x.versioned, r)
 		}
+		// The key of a tombstone, or of a record that changes its partition, can be anywhere in the topic.
 		needsAll = needsAll || r.wanted != nil || r.origin.hasNewPartition || r.origin.partition != r.Partition
 		if first, ok := from[r.Partition]; !ok || r.origin.offset < first {
 			from[r.Partition] = r.origin.offset
@@ -114,7 +117,8 @@ func (x *keyIndex) addFromInput(r *content.Record) {
 	}
 }
 
-// homeOf returns the home of a record, which it adds if needed. It returns nil if its name is not wanted.
+// homeOf returns the home of a record's key, and adds that home if it is new. It returns nil for a record without a key, and for
+// a key that is not wanted unless takesAll is set.
 func (x *keyIndex) homeOf(name string, r *content.Record, takesAll bool) *home {
 	all, isWanted := x.homes[name]
 	if !isWanted && !takesAll || r.Key == nil {
@@ -128,7 +132,7 @@ func (x *keyIndex) homeOf(name string, r *content.Record, takesAll bool) *home {
 	return &all[i]
 }
 
-// find returns the homes of the keys that mean the same as that of a record.
+// find returns the homes of all keys that have the same meaning as a record's key.
 func (x *keyIndex) find(r *Record) (all []home) {
 	names := x.namesOf(r)
 	for _, name := range names {
@@ -141,12 +145,16 @@ func (x *keyIndex) find(r *Record) (all []home) {
 	return all
 }
 
-// namesOf returns the names for the bytes of the key of a record, and for the JSON of a tombstone.
+// namesOf returns the names under which the topic can have a record's key: the name of its bytes, and for a tombstone also the
+// name of its JSON.
 func (x *keyIndex) namesOf(r *Record) (names []string) {
 	if r.Key != nil {
 		names = append(names, x.nameOf(&r.Record))
 	}
-	if w := r.wanted; w != nil && w.json != nil && (r.keyInfo.encoder != nil || w.err != nil) { // as text, 1.10 is not 1.1
+	w := r.wanted
+	// Only a key that needs a schema is compared as JSON. As text, 1.10 is another key than 1.1.
+	needsSchema := w != nil && (r.keyInfo.encoder != nil || w.err != nil)
+	if needsSchema && w.json != nil {
 		names = append(names, nameOfJSON(w.json))
 	}
 	return names
@@ -154,9 +162,10 @@ func (x *keyIndex) namesOf(r *Record) (names []string) {
 
 func (x *keyIndex) nameOf(r *content.Record) string { return nameOf(x.decoder.Key(r)) }
 
-// nameOf returns what the forms of a key have in common: its text, its JSON in one spelling, or else its bytes after any schema id.
+// nameOf returns a name that is the same for all encodings of a key. The name is the key's text, its canonical JSON, or else its
+// bytes without a schema id.
 func nameOf(key content.Field) string {
-	key.Err = nil // a long is still a number if the user names the type int
+	key.Err = nil // guess the type even if the key does not fit the type that the user has named
 	if guess := key.Guess(); guess != "" {
 		key = key.As(guess)
 	}
@@ -183,13 +192,15 @@ func keyHeaders(r *content.Record) (all []value.Header) {
 	return all
 }
 
-// hasVersions reports whether a key has a schema that fills in missing fields.
+// hasVersions reports whether a key is Avro or Protobuf with a schema id, so that another version of the schema can encode the
+// same key.
 func hasVersions(key content.Field) bool {
 	return key.JSON != nil && key.ID.Kind != value.NoID && (key.Format == value.Avro || key.Format == value.Protobuf)
 }
 
-// addVersion wants the keys of tombstones in another schema of their type too, which may be nil. A field that only one of
-// two versions has makes no difference as long as it has its default.
+// addVersion notes a schema that some keys of the topic have; its encoder may be nil. It encodes the key of each tombstone with
+// that schema too, and adds the result to the wanted keys. A field that only one version has does not distinguish two keys as
+// long as it has its default value.
 func (x *keyIndex) addVersion(v version, other *value.Editor) {
 	x.versions[v] = other
 	if other == nil {
@@ -233,12 +244,12 @@ func appendCommon(dst []byte, n, example *walk.Node) []byte {
 
 func (h *home) is(other home) bool { return h.key == other.key && h.partition == other.partition }
 
-// besides returns the homes that have a value, except one.
+// besides returns the homes other than own in which the key is not deleted.
 func besides(all []home, own home) []home {
 	return lists.Where(all, func(h home) bool { return !h.isDeleted && !h.is(own) })
 }
 
-// describe returns where some keys are, besides one.
+// describe names the partitions of some homes for a message, and says so if their keys have other bytes than the key of own.
 func describe(others []home, own home) string {
 	if slices.ContainsFunc(others, func(h home) bool { return h.key != own.key }) {
 		return partitionsOf(others) + " with other bytes"

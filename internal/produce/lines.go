@@ -13,7 +13,7 @@ import (
 const (
 	blockSize  = 256 << 10
 	leastRead  = 16 << 10
-	mostBlocks = 2 * roundBytes / blockSize // that are used again
+	mostBlocks = 2 * roundBytes / blockSize // the number of blocks that are kept for reuse
 	// mostText limits the text of a record. Brokers refuse requests of 100 MiB.
 	mostText = 90 << 20
 )
@@ -24,11 +24,11 @@ var errPause = errors.New("the input pauses")
 // lineReader splits a text at LF and CRLF. It overwrites a line only after release, so records need no copies.
 type lineReader struct {
 	r          io.Reader
-	isFile     bool   // so it never pauses
-	rest       []byte // read, but not returned
-	searched   int    // bytes of rest without a line end
-	err        error  // after rest
-	block      []byte // that rest is in
+	isFile     bool   // the reader is a regular file, which never pauses
+	rest       []byte // bytes that were read, but not yet returned as lines
+	searched   int    // how many bytes of rest are known to have no line end
+	err        error  // the error of the reader, which next returns when rest is used up
+	block      []byte // the buffer that contains rest
 	full, free [][]byte
 	// hasControls is set after a zero byte or a carriage return. Searching a block is much faster than searching its lines.
 	hasControls bool
@@ -40,10 +40,10 @@ type readResult struct {
 	err error
 }
 
-// next returns a line without its end. Only the last one may lack that, and only if there was no error. Unless patience is
-// nil, next subtracts from it how long it has waited, and returns errPause when none is left.
+// next returns the next line without its line end. A last line without an end is only returned if the input has ended without an
+// error. Unless patience is nil, next subtracts its waiting time from it, and returns errPause when no time is left.
 func (l *lineReader) next(ctx context.Context, patience *time.Duration) (line []byte, err error) {
-	const byteOrderMark = "\ufeff" // also that of each file after cat
+	const byteOrderMark = "\ufeff" // removed from every line, because cat can join several files that have one
 	for {
 		if i := bytes.IndexByte(l.rest[l.searched:], '\n'); i >= 0 {
 			end := l.searched + i
@@ -106,7 +106,7 @@ func (l *lineReader) read(ctx context.Context, patience *time.Duration) error {
 	}
 }
 
-// add takes the result of a read into the space after rest.
+// add extends rest by the n bytes that a read has stored after it, and keeps the error of that read.
 func (l *lineReader) add(n int, err error) {
 	text := l.rest[len(l.rest):][:n]
 	l.rest, l.err, l.pending = l.rest[:len(l.rest)+n], err, nil
@@ -126,5 +126,5 @@ func (l *lineReader) renew(size int) {
 	l.rest = append(l.block[:0], l.rest...)
 }
 
-// release allows to overwrite the lines that next has returned.
+// release lets the reader reuse the memory of the lines that next has returned.
 func (l *lineReader) release() { l.free, l.full = append(l.free, l.full...), l.full[:0] }

@@ -15,8 +15,8 @@ import (
 
 var errNullField = errors.New("is null, as it is after a typo in jq, and Protobuf has no null there")
 
-// checkNulls reports a null in the JSON of a field that can stand for a typo. Protobuf omits such a field, so there it is an error
-// in an edit. Other formats store the null or refuse it themselves. The encoder may be nil.
+// checkNulls looks for new nulls in the JSON of a field, because a typo in jq yields null. Protobuf would silently omit such a
+// field, so there an edit to null is an error. Other formats get a note. The encoder may be nil.
 func (c *encoder) checkNulls(f *field, e *value.Editor, data []byte) error {
 	isUnchanged := f.sum != "" && !f.isEdited || bytes.Equal(f.json, f.before)
 	if f.isCopy || isUnchanged || !bytes.Contains(f.json, []byte("null")) || !isJSON(f.json) {
@@ -36,7 +36,7 @@ func (c *encoder) checkNulls(f *field, e *value.Editor, data []byte) error {
 		case now[path] <= before[path]:
 		case isOmitted && (f.isEdited || f.format == value.Protobuf):
 			return fmt.Errorf("%s %w; to clear the field, remove it, as with del(.%[1]s)", name, errNullField)
-		case isOmitted: // as Protobuf's own JSON defines it
+		case isOmitted: // in Protobuf's own JSON, null means that the field is absent
 			c.notes.once(f.lineNumber, "%s is null, so Protobuf omits the field", name)
 		case f.before != nil:
 			c.notes.once(f.lineNumber, "the edit has made %s null, as a typo in jq does too", name)
@@ -45,7 +45,8 @@ func (c *encoder) checkNulls(f *field, e *value.Editor, data []byte) error {
 	return nil
 }
 
-// nullsIn counts the nulls in some JSON, which may be nil, by their paths. These have no indexes, because elements can move.
+// nullsIn counts the nulls in some JSON, which may be nil, by their paths. The paths have no indexes of arrays, because elements
+// can move.
 func nullsIn(text []byte) map[string]int {
 	all := map[string]int{}
 	var visit func(n *walk.Node, path string)
@@ -82,26 +83,28 @@ func (c *encoder) checkNullValue(f *field) error {
 	return nil
 }
 
-// checkNullKey reports a null key that has replaced another one.
+// checkNullKey returns an error or prints a note if a key is null although the original record may have had one.
 func (c *encoder) checkNullKey(f *field) error {
 	_, isStated := f.line.Object["keyBase64"]
 	switch {
 	case f.sum == content.WasNull:
 	case f.shown == nil && f.isPlain():
-		if f.sum != "" && f.line.Object["exchanges"] != nil { // it is no selection
+		if f.sum != "" && f.line.Object["exchanges"] != nil { // the line is otherwise whole, so the user has not just selected a few members
 			c.notes.once(f.lineNumber, "key was removed, so the record has none")
 		}
 	case f.sum == content.WasBytes, f.sum == "" && !f.isPlain():
 		return errors.New("key is null because it has bytes that were not decoded, but keyBase64 with these is missing")
 	case f.sum != "":
 		c.notes.once(f.lineNumber, "key has become null, so the record has none")
+	// The user has selected a few members from a topic with binary keys, and has probably forgotten keyBase64.
 	case !isStated && !f.line.isWhole() && len(c.keys.newest) > 0 && isNull(c.keys.decodedNewest()[0].JSON):
 		c.notes.once(f.lineNumber, "the key is null, as the binary keys of this topic are too without keyBase64")
 	}
 	return nil
 }
 
-// checkRewrite reports that a value has only bytes, where the user may have removed it or set it to null to delete the key.
+// checkRewrite returns an error or prints a note if a value has only its bytes. The user may have removed its JSON in order to
+// delete the key, but the bytes would be written again.
 func (c *encoder) checkRewrite(f *field) error {
 	switch {
 	case !f.isOnlyBytes(), f.hasNewBytes, c.Verbatim:

@@ -11,7 +11,8 @@ import (
 	"github.com/kscope/kscope/jsonform"
 )
 
-// compare resolves a field with original bytes that have some JSON. An edit gets the exact numbers of the original.
+// compare resolves a field by comparing its JSON with the JSON of its original bytes. If only a tool has changed it, the field
+// is a copy. Otherwise it is an edit, in which compare restores the numbers that a tool has rounded.
 func (c *encoder) compare(f *field, original []byte) error {
 	r, before, after := newRestorer(original), walk.Scan(original, 0), walk.Scan(f.shown, 0)
 	if c.ExactNumbers {
@@ -52,8 +53,8 @@ func (c *encoder) compare(f *field, original []byte) error {
 	return nil
 }
 
-// checkStrays returns an error if an edit has the rounded form of a long number at another path, where it can be that number or
-// a new one. It counts as a new one only if it is short, and the long one is still in its place.
+// checkStrays returns an error if an edit has the rounded form of a long number at another path than the original. That can be
+// the moved number or a new one. It only counts as new if it is short, and the long number is still in the record.
 func (c *encoder) checkStrays(lineNumber int, r *restorer, edited, original []byte) error {
 	const hint = "use one that keeps them, such as jq 1.7, and add --exact-numbers"
 	if r.strays == nil {
@@ -115,12 +116,12 @@ func withoutZeroSigns(text []byte) (dst []byte) {
 // restorer compares JSON with what a tool has made of it, and undoes the rounding of numbers. It decides for each number
 // alone, because tools such as Python round some and keep others.
 type restorer struct {
-	// originals are the numbers that no double holds, by their rounded forms. One is nil if several numbers have that form.
-	// The map is nil if there is nothing to restore.
+	// originals are the numbers that a double cannot hold, by their rounded forms. An entry is nil if several numbers have that
+	// rounded form. The map is nil if no number may be restored.
 	originals   map[string][]byte
-	isAmbiguous bool // one of them is nil
-	isLiteral   bool // it keeps how numbers are written
-	dropsSigns  bool // the tool has left no negative zero
+	isAmbiguous bool // an entry of originals is nil
+	isLiteral   bool // another spelling of a number, such as 3 for 3.0, counts as an edit
+	dropsSigns  bool // the tool seems to print -0 as 0
 
 	respelled   [2][]byte // the last number that is equal but written in another way, before and after
 	isReordered bool      // an object has its members in another order
@@ -145,7 +146,8 @@ func newRestorer(before []byte) *restorer {
 	return r
 }
 
-// same reports whether JSON is unchanged, except for what tools do that only pass it on.
+// same reports whether two values of JSON are equal, apart from the changes that tools make unasked: order, escapes, spelling
+// and rounding.
 func (r *restorer) same(before, after *walk.Node) bool {
 	if before.Kind() != after.Kind() {
 		return false
@@ -187,7 +189,8 @@ func (r *restorer) same(before, after *walk.Node) bool {
 	return bytes.Equal(before.Text, after.Text)
 }
 
-// isRespelled reports whether a tool can have written a number in another way. None adds zeros to a number without an exponent.
+// isRespelled reports whether a tool, and not the user, can have changed the spelling of a number. No tool adds zeros to a
+// number without an exponent.
 func (r *restorer) isRespelled(before, after []byte) bool {
 	hasExponent := bytes.ContainsAny(before, "eE") || bytes.ContainsAny(after, "eE")
 	if r.isLiteral || !hasExponent && len(after) > len(before) {
@@ -206,7 +209,7 @@ func membersOf(n *walk.Node) map[string]*walk.Node {
 	return all
 }
 
-// append appends edited JSON without spaces, in which the unchanged parts are as before. That is nil for a new part.
+// append appends the edited JSON after, without spaces. It takes each unchanged part from before, which is nil if after is new.
 func (r *restorer) append(dst []byte, before, after *walk.Node) []byte {
 	start, kind, restored := len(dst), after.Kind(), r.restored
 	if kind != "object" && before != nil && r.same(before, after) {
@@ -236,8 +239,8 @@ func (r *restorer) append(dst []byte, before, after *walk.Node) []byte {
 	return append(dst, after.Text...)
 }
 
-// originalsOf returns what each element of an edited array has been, or nil. Elements can have moved, so their places
-// show nothing if several numbers have the same rounded form.
+// originalsOf returns the original element for each element of an edited array, or nil for a new one. Elements can have moved,
+// so it matches none if several numbers have the same rounded form.
 func (r *restorer) originalsOf(before, after *walk.Node) []*walk.Node {
 	all := make([]*walk.Node, len(after.Inner))
 	if before == nil || before.Kind() != "array" || r.isAmbiguous {
@@ -256,7 +259,8 @@ func (r *restorer) originalsOf(before, after *walk.Node) []*walk.Node {
 	hasLost := slices.ContainsFunc(old, func(form string) bool { return gains[form] < 0 })
 	for i, form := range now {
 		// If elements were also replaced or repeated, one that resembles a rounded one can be new.
-		hasMoved := byForm[form] != nil && (!(hasNew && hasLost) && gains[form] <= 0 || fitsDoubles(byForm[form].Text))
+		isOnlyRearranged := !(hasNew && hasLost) && gains[form] <= 0
+		hasMoved := byForm[form] != nil && (isOnlyRearranged || fitsDoubles(byForm[form].Text))
 		switch {
 		case len(now) == len(old) && (form == old[i] || !hasMoved):
 			all[i] = &before.Inner[i]
@@ -267,7 +271,7 @@ func (r *restorer) originalsOf(before, after *walk.Node) []*walk.Node {
 	return all
 }
 
-// formsOf returns a text for each element of an array that is the same after the tool has passed it on.
+// formsOf returns a canonical text for each element of an array, which does not change if a tool rounds or reorders the element.
 func (r *restorer) formsOf(array *walk.Node) []string {
 	return lists.Each(array.Inner, func(n walk.Node) string {
 		text := walk.Canonical(n.Text)
@@ -294,7 +298,8 @@ func gainsOf(edited, original []byte) map[string]int {
 	return counts
 }
 
-// lostSpelling returns a number of some JSON, such as 3.0, that its edit only has without the zeros at its end, or nil.
+// lostSpelling returns a number of the original, such as 3.0, that has lost its trailing zeros in the edit. It returns nil if
+// there is none.
 func lostSpelling(edited, original []byte) []byte {
 	counts := gainsOf(edited, original)
 	for _, number := range walk.Numbers(original) {
@@ -307,6 +312,6 @@ func lostSpelling(edited, original []byte) []byte {
 
 // plainly returns a number as jq and JavaScript print it after rounding.
 func plainly(number []byte) []byte {
-	x, _ := strconv.ParseFloat(string(number), 64) // it is a number
+	x, _ := strconv.ParseFloat(string(number), 64) // the text is a number of valid JSON
 	return strconv.AppendFloat(nil, x, 'f', -1, 64)
 }

@@ -7,7 +7,7 @@ import (
 	"github.com/kscope/kscope/internal/value/walk"
 )
 
-// hasOtherOrder reports whether the text of a record shows that a tool has changed the order in which kscope records prints it.
+// hasOtherOrder reports whether a tool has changed the order in which kscope records prints the members of a line.
 func (l *line) hasOtherOrder(text []byte) bool {
 	var names []string
 	o, n := l.Object, walk.Skim(text, 0)
@@ -17,13 +17,15 @@ func (l *line) hasOtherOrder(text []byte) bool {
 	if l.isWhole() {
 		return !slices.IsSorted([]int{slices.Index(names, "topic"), slices.Index(names, "partition"), slices.Index(names, "offset")})
 	}
-	return slices.IsSorted(names) && (o["checksum"] != nil || o["valueFormat"] != nil && o["offset"] != nil) // a selection has any order
+	// A selection of members can have any order, so only the alphabetical order shows a tool that sorts.
+	isFromRecords := o["checksum"] != nil || o["valueFormat"] != nil && o["offset"] != nil
+	return isFromRecords && slices.IsSorted(names)
 }
 
 var numberAsName = lazy.Compile(`"\d+"\s*:`)
 
-// noteOrder reports JSON without original bytes whose members a tool can have reordered. Its checksum cannot tell that
-// from an edit, and does not have the old order.
+// noteOrder prints a note if a tool may have reordered the members of a key or value whose line lacks the original bytes. The
+// old order cannot be restored, and the checksum cannot distinguish a new order from an edit.
 func (c *encoder) noteOrder(f *field) {
 	mayBeSorted := f.line.isReordered || f.sum != "" && numberAsName().Match(f.shown)
 	if !mayBeSorted || !f.isText() || walk.Count(f.shown) > walk.MaxTree || !hasOrder(new(walk.Scan(f.shown, 0))) {

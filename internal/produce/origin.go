@@ -21,13 +21,14 @@ type origin struct {
 	hidesNewKey       bool // no checksum would show an edit of the key
 	hasNewPartition   bool
 	isPrinted         bool // the line has a checksum
-	isCopied          bool // it has that, or a part of its place
+	isCopied          bool // the line has a checksum, a topic, a partition or an offset, so it describes an existing record
 	hasNewTimestamp   bool
-	isOfTraffic       bool // so its timestamp is that of the producer, which the broker may have replaced
+	isOfTraffic       bool // the line is from a capture, so it has the producer's timestamp, which the broker may have replaced
 	kinship
 }
 
-// origin returns the place of a line. It is an error if that has an edit which cannot be applied.
+// origin returns where the record of a line was read. It returns an error if the topic, partition, offset or time has an edit
+// that cannot be applied.
 func (c *encoder) origin(l *line) (*origin, error) {
 	o := &origin{
 		topic: l.Text("topic"), partition: int32(l.number("partition", 32)), offset: l.number("offset", 64), timestamp: l.number("timestamp", 64),
@@ -38,11 +39,14 @@ func (c *encoder) origin(l *line) (*origin, error) {
 	t := c.Target
 	for _, name := range content.Placing() {
 		isChosenElsewhere := name == "partition" && (t.Partition >= 0 || t.Partitioner.usesKeys())
-		if text := l.Object[name]; string(text) == "null" && l.sums != "" && !l.sums.Has(name, text) && !isChosenElsewhere {
+		text := l.Object[name]
+		becameNull := string(text) == "null" && l.sums != "" && !l.sums.Has(name, text)
+		if becameNull && !isChosenElsewhere {
 			return nil, errBecameNull(name)
 		}
 	}
-	shown, _ := time.Parse(time.RFC3339Nano, l.Text("time")) // a zero time equals no timestamp
+	shown, _ := time.Parse(time.RFC3339Nano, l.Text("time")) // an invalid time is zero, and so differs from every timestamp
+	commandOverridesPartition := t.Partitioner.usesKeys() || t.Partition >= 0 && t.Partition != o.partition
 	switch {
 	case o.partition < 0 && !isNull(l.Object["partition"]):
 		return nil, fmt.Errorf("partition: expected a number from 0, found %s", prose.Cut(string(l.Object["partition"]), excerptWidth))
@@ -54,9 +58,9 @@ func (c *encoder) origin(l *line) (*origin, error) {
 		return nil, errors.New("time was edited, but a record has only its timestamp; edit that field, and add --keep-timestamps")
 	case o.hasNewTimestamp && !t.KeepsTimestamps:
 		return nil, errors.New("timestamp was edited, but records get the present time unless you add --keep-timestamps")
-	case o.hasNewPartition && (t.Partitioner.usesKeys() || t.Partition >= 0 && t.Partition != o.partition):
+	case o.hasNewPartition && commandOverridesPartition:
 		return nil, errors.New("partition was edited, but the command chooses the partition too")
-	case l.isEdited("topic"): // the record is not from there
+	case l.isEdited("topic"): // the line now names the target, but its record was read elsewhere
 		o.topic, o.offset = "", -1
 		if t.Partitioner != Original && !o.hasNewPartition {
 			o.partition = -1
@@ -69,10 +73,12 @@ func (c *encoder) origin(l *line) (*origin, error) {
 func (c *encoder) checkTimestamp(l *line, o *origin) error {
 	const most = math.MaxInt64 / int64(time.Millisecond) // franz-go counts in nanoseconds
 	t := c.Target
-	retention, _ := strconv.ParseInt(t.Settings["retention.ms"], 10, 64) // it can be missing
+	retention, _ := strconv.ParseInt(t.Settings["retention.ms"], 10, 64) // a missing config means no limit
 	switch {
 	case !t.KeepsTimestamps:
-		if o.offset < 0 && !o.isPrinted && (o.timestamp >= 0 || !isNull(l.Object["time"])) { // the user may have typed it
+		isHandwritten := o.offset < 0 && !o.isPrinted
+		hasTime := o.timestamp >= 0 || !isNull(l.Object["time"])
+		if isHandwritten && hasTime {
 			c.notes.once(l.lineNumber, "records get the present time; --keep-timestamps gives them the field timestamp")
 		}
 	case o.timestamp < 0 || o.timestamp > most:

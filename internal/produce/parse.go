@@ -20,7 +20,7 @@ import (
 // excerptWidth limits the characters of the input in an error.
 const excerptWidth = 30
 
-// entry is a record as the input has it.
+// entry is one record of the input, before it is encoded.
 type entry struct {
 	line            int // the number of the line on which the entry begins
 	text            []byte
@@ -29,7 +29,8 @@ type entry struct {
 	isTrusted       bool  // text that begins and ends like an object of JSON need not be validated
 }
 
-// line is a record or a header in JSON, with the sums of its members as they were printed, which a header lacks.
+// line is a record or a header as an object of JSON. A record also has the checksums that kscope records has printed for its
+// members.
 type line struct {
 	recordline.Object
 	lineNumber  int // where the record begins in the input
@@ -43,7 +44,7 @@ type parser struct {
 	hasKeys  bool // lines of text have a key and a separator
 	lines    lineReader
 	objects  recordline.Splitter
-	count    int   // of the lines of text
+	count    int   // the number of lines of text that were read
 	fileSize int64 // 0 for a stream
 }
 
@@ -119,10 +120,10 @@ func (l *line) check() error {
 	return nil
 }
 
-// names returns those of the members, sorted.
+// names returns the names of the line's members, sorted.
 func (l *line) names() []string { return slices.Sorted(maps.Keys(l.Object)) }
 
-// number returns a member that is an integer with some bits, or -1.
+// number returns the value of a member as an integer of the given size in bits, or -1 if it is missing or no such integer.
 func (l *line) number(name string, bits int) int64 {
 	n, _ := l.Number(name, bits)
 	return n
@@ -130,7 +131,7 @@ func (l *line) number(name string, bits int) int64 {
 
 func (l *line) isTombstone() bool { return string(l.Object["tombstone"]) == "true" }
 
-// isPrinted reports whether a line is from kscope records, which gives a header with a null value the member valueBase64.
+// isPrinted reports whether a line has the checksum that kscope records prints.
 func (l *line) isPrinted() bool { return l.Object["checksum"] != nil }
 
 // isWhole reports whether a line has the members that all releases of kscope records print.
@@ -138,7 +139,8 @@ func (l *line) isWhole() bool {
 	return !slices.ContainsFunc(append(content.Placing(), "key", "value", "headers", "exchanges"), func(name string) bool { return l.Object[name] == nil })
 }
 
-// isEdited reports whether a member of content.Placing or content.Naming is known to be new or changed.
+// isEdited reports whether the checksum shows that the user has added or changed a member. It only works for the members in
+// content.Placing and content.Naming.
 func (l *line) isEdited(name string) bool {
 	return l.sums != "" && !isNull(l.Object[name]) && !l.sums.Has(name, l.Object[name])
 }

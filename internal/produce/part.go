@@ -13,7 +13,7 @@ import (
 	"github.com/kscope/kscope/internal/value/walk"
 )
 
-// part is the keys or the values of a topic: their format, and the schema for new ones.
+// part describes the keys or the values of a topic: their usual format, and the schema that encodes new keys or values.
 type part struct {
 	target      *Target
 	decoder     *content.Decoder
@@ -25,22 +25,24 @@ type part struct {
 	isKey bool
 	name  string
 
-	newest  []content.Record // of the topic, as far as they have bytes in this part
+	newest  []content.Record // the newest records of the topic whose key or value is not empty
 	decoded []value.Result   // see decodedNewest
 	usual   []shape          // the format of the topic, the most frequent shape first
 	counts  map[shape]int
-	// numberSize is the size of all the newest ones if they are numbers, which resemble texts and prefixes by chance, or 0.
+	// numberSize is the common size in bytes of the newest keys or values if they look like binary numbers, or else 0. A number can
+	// resemble text or the prefix of a schema by chance.
 	numberSize int
-	// takesText and takesJSON are set if that is the format of the topic, and no registry can contradict it.
+	// takesText and takesJSON report that the topic has plain text or plain JSON. Both are false if there is a registry, which could
+	// demand a schema.
 	takesText, takesJSON bool
 
-	gate *value.Gate // nil until it is needed
+	gate *value.Gate // checks the rules of the registry; nil until it is needed
 
-	isChosen   bool // the following fields are set
+	isChosen   bool // the method editor has set the following fields
 	encoder    *value.Editor
-	hasSubject bool // the encoder is from that
+	hasSubject bool // the encoder has the newest schema of the topic's subject
 	err        error
-	siblings   []*value.Editor // for the other types of the newest records
+	siblings   []*value.Editor // encoders for the other types that the newest records have
 }
 
 // parts are the keys and the values of the target.
@@ -72,7 +74,7 @@ func newPart(o InputOptions, notes *notes, isKey bool) *part {
 	for _, r := range p.newest {
 		p.counts[p.shapeOf(&r)]++
 	}
-	// A few records with another format are poison pills. So are many, if they are what the consumers of the others reject.
+	// A rare shape is that of poison pills. Of the frequent shapes, only the strictest count, because their consumers reject the rest.
 	const rare = 5
 	strictest := 0
 	for _, r := range p.newest {
@@ -89,7 +91,8 @@ func newPart(o InputOptions, notes *notes, isKey bool) *part {
 	return p
 }
 
-// sizeOfNumbers returns the size of the newest keys or values if that is one of a number, and they have no format in common.
+// sizeOfNumbers returns the size of the newest keys or values if they look like binary numbers, or else 0. They do if all have
+// the size of one numeric type, and no format such as text explains all of them.
 func (p *part) sizeOfNumbers() int {
 	formats, sizes := map[format.Format]bool{}, map[int]bool{}
 	for _, r := range p.newest {
@@ -100,12 +103,14 @@ func (p *part) sizeOfNumbers() int {
 		formats[f], sizes[len(p.of(&r))] = true, true
 	}
 	isOfNumber := slices.ContainsFunc(format.Scalars(), func(s format.Scalar) bool { return sizes[s.Size()] })
-	if hasFormat := len(formats) == 1 && !formats[format.Format{}]; len(sizes) > 1 || !isOfNumber || hasFormat {
+	hasFormat := len(formats) == 1 && !formats[format.Format{}]
+	if len(sizes) > 1 || !isOfNumber || hasFormat {
 		return 0
 	}
 	return len(p.of(&p.newest[0]))
 }
 
+// of returns the key of a record if the part is the keys, and otherwise its value.
 func (p *part) of(r *content.Record) []byte {
 	if p.isKey {
 		return r.Key
@@ -121,14 +126,14 @@ func (p *part) infoOf(r *Record) *partInfo {
 	return &r.valueInfo
 }
 
-// shape is as much of a format as each consumer depends on.
+// shape is the coarse format of a key or value. A consumer that expects one shape usually fails on another.
 type shape struct {
 	kind     format.Kind
-	inHeader bool // the id of a schema
-	isQuoted bool // text as a string of JSON
+	inHeader bool // a header has the id of the schema
+	isQuoted bool // the text is a string of JSON, with quotes
 }
 
-// shapeOf returns the shape of a part that is not null.
+// shapeOf returns the shape of a record's key or value, which must not be null.
 func (p *part) shapeOf(r *content.Record) shape {
 	const longest = 64
 	data := p.of(r)
@@ -139,7 +144,7 @@ func (p *part) shapeOf(r *content.Record) shape {
 	case inHeader, format.IsShortDouble(data), len(data) == p.numberSize && len(data) > 0 && !wire.IsPrintable(data):
 		return shape{kind: format.Binary, inHeader: inHeader}
 	}
-	isNumber := len(data) == 4 || len(data) == 8 // which can resemble a prefix
+	isNumber := len(data) == 4 || len(data) == 8 // a small int or long begins with a zero byte, like the prefix of a schema
 	if kind := format.Prefix(data).Kind; kind != format.Binary && !(isNumber && p.isKey && !p.hasIDs()) {
 		return shape{kind: kind}
 	}
@@ -149,13 +154,14 @@ func (p *part) shapeOf(r *content.Record) shape {
 	return shape{kind: format.Binary}
 }
 
-// isUsualText reports quickly whether a part of a line of text has no schema, and the format of the topic, as most have.
+// isUsualText is a shortcut for the most common input. It reports whether a key or value comes from a line of text, needs no
+// schema, and has the format of the topic.
 func (p *part) isUsualText(r *Record) bool {
 	isPlain := r.origin == nil && r.Headers == nil && p.encoder == nil
 	return isPlain && (p.takesText || p.takesJSON && p.infoOf(r).isJSON)
 }
 
-// isJSON reports whether some bytes are an object or an array.
+// isJSON reports whether data is a valid object or array of JSON.
 func isJSON(data []byte) bool {
 	if c := firstByte(data); c != '{' && c != '[' {
 		return false
@@ -169,7 +175,7 @@ func isValid(data []byte) bool {
 	return ok
 }
 
-// hasIDs reports whether the format of the topic has the ids of schemas.
+// hasIDs reports whether the keys or values of the topic usually have the id of a schema.
 func (p *part) hasIDs() bool { return len(p.usual) > 0 && p.usual[0].hasSchemaID() }
 
 func (s shape) hasSchemaID() bool { return s.inHeader || format.Format{Kind: s.kind}.HasSchemaID() }
@@ -185,7 +191,7 @@ func (s shape) strictness() int {
 	return 1
 }
 
-// String returns a name for use after "is".
+// String returns the name of the shape, for a sentence such as "it is JSON".
 func (s shape) String() string {
 	switch {
 	case s.inHeader:
@@ -198,7 +204,7 @@ func (s shape) String() string {
 	return s.kind.String()
 }
 
-// decodedNewest returns the newest keys or values of the topic.
+// decodedNewest returns the newest keys or values of the topic, which it decodes in the first call.
 func (p *part) decodedNewest() []value.Result {
 	for i := len(p.decoded); i < len(p.newest); i++ {
 		p.decoded = append(p.decoded, p.decode(&p.newest[i]).Result)

@@ -6,14 +6,16 @@ import (
 	"fmt"
 )
 
-// kinship is whether the lines that name the topic of the target are from that, or from its namesake in another cluster.
+// kinship says whether lines that have the target's name as their topic were really read from the target. They can also come
+// from a topic with the same name in another cluster.
 type kinship struct {
 	isOwn      bool
-	isProven   bool // by a record in the topic
-	isDoubtful bool // that record is gone, or cannot be read
+	isProven   bool // the target has a record with the offset and the timestamp of a line
+	isDoubtful bool // the record at the offset of the line is gone, or cannot be read
 }
 
-// kinshipOf returns whether a record returns to its topic. It assumes so unless the first unedited place shows otherwise.
+// kinshipOf decides whether a record is written back to the topic that it was read from. It looks up the first line with an
+// unedited partition and timestamp in the target, and uses the result for all lines. In doubt, the topic counts as the same.
 func (c *checker) kinshipOf(r *Record) kinship {
 	o, t := r.origin, c.Target
 	switch {
@@ -28,7 +30,7 @@ func (c *checker) kinshipOf(r *Record) kinship {
 	if k.isOwn && min(int64(o.partition), o.offset, o.timestamp) >= 0 {
 		key, timestamp, err := t.Find(o.partition, o.offset)
 		k.isProven = err == nil && timestamp == o.timestamp
-		// Nothing vouches for the timestamp of a line that has lost its checksum.
+		// The timestamp is unreliable in a line from captured traffic or without a checksum, so an equal key suffices there.
 		hasKey := err == nil && (o.isOfTraffic || !o.isPrinted) && key != nil && bytes.Equal(key, r.Key)
 		k.isDoubtful = err != nil && !errors.Is(err, ErrNotYet)
 		k.isOwn = k.isProven || hasKey || k.isDoubtful
@@ -51,7 +53,7 @@ func (c *checker) statedPartition(r *Record) (int32, error) {
 		return 0, errors.New("--partitioner original needs the field partition")
 	case t.Partitioner.usesKeys(), !hasPartition:
 		return -1, nil
-	case t.Partitioner != Original && o.hasNewPartition && !o.isOwn: // the same edit can have left other lines as they were
+	case t.Partitioner != Original && o.hasNewPartition && !o.isOwn: // a line that already had the new number would look unedited, and be placed by its key
 		return 0, errors.New("partition was edited, but keys choose the partitions unless you add --partitioner original")
 	case t.Partitioner == Original, o.hasNewPartition, o.isOwn && !o.hasNewKey:
 		if int(o.partition) >= t.Partitions {
@@ -70,22 +72,25 @@ func (c *checker) place(r *Record) error {
 			return err
 		}
 	}
-	switch isUnasked := t.Partition < 0 && t.Partitioner == Automatic && t.Partitions > 1; {
+	isUnasked := !t.userChoosesPartition() && t.Partitions > 1
+	switch {
 	case !isUnasked || o == nil || o.partition < 0:
 	case r.Partition == o.partition:
 		c.noteKeptPartition(r)
 	case o.topic == "":
 		return fmt.Errorf("the line has the partition %d, but no topic; --partitioner original keeps it, and --partitioner key does not", o.partition)
-	case (t.KeepsTimestamps || o.topic == t.Topic) && !o.hasNewKey, o.offset < 0: // it can be a restore, or a choice
+	case (t.KeepsTimestamps || o.topic == t.Topic) && !o.hasNewKey, o.offset < 0: // the user may be restoring a topic, or has typed the partition
 		c.notes.once(r.Line, "the record leaves its partition %d; --partitioner original keeps that too", o.partition)
 	}
 	return nil
 }
 
-// noteKeptPartition reports a record that keeps the partition of its line, although its key may belong to another one.
+// noteKeptPartition prints a note if a record keeps the partition of its line, although its key may belong in another partition.
 func (c *checker) noteKeptPartition(r *Record) {
 	switch o := r.origin; {
-	case o.hasNewPartition, r.hasStoredKey, r.Key == nil, !o.hidesNewKey && !o.isDoubtful, c.partitionOf(r.Key) == o.partition:
+	case o.hasNewPartition, r.hasStoredKey, r.Key == nil: // the partition does not depend on the key of the line
+	case !o.hidesNewKey && !o.isDoubtful: // the record returns to its topic with the same key
+	case c.partitionOf(r.Key) == o.partition:
 	case o.hidesNewKey:
 		c.notes.once(r.Line, "the record keeps its partition %d, although its key selects another one; add --partitioner key if that was edited", o.partition)
 	default:

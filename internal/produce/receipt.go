@@ -22,20 +22,20 @@ const (
 // Receipt is what Write has stored.
 type Receipt struct {
 	Tally
-	Partitions []Offsets // by their indexes
-	Skipped    int       // records of the input that this call has stored itself
+	Partitions []Offsets // the stored offsets, by the index of the partition
+	Skipped    int       // input records that were left out because this call had written them itself
 	IsPlain    bool      // the producer was not idempotent
-	MayRepeat  bool      // and it has sent records again that may have been stored
-	// Runs cover all records that were sent. There is only one unless a record has failed.
+	MayRepeat  bool      // without idempotence, a retry may have stored some records twice
+	// Runs cover all records that were sent. There is only one run unless a record has failed.
 	Runs []Run
 }
 
-// Tally counts records, and those that are more than a copy of their input.
+// Tally counts records, and among them the tombstones and the edited and encoded values.
 type Tally struct {
 	Count              int
 	tombstones, edited int
-	outdated           int            // they are not among the others
-	encoded            map[string]int // by the description of the schema
+	outdated           int            // skipped records, which Count does not include
+	encoded            map[string]int // the number of encoded values, by the description of their schema
 }
 
 // Add counts a record.
@@ -87,13 +87,14 @@ func (t *Tally) Outdated() string {
 	return "skipped " + prose.Count(t.outdated, "outdated record") + ", because later lines have the same keys; --overwrite writes all"
 }
 
-// Offsets are those of the stored records of a partition. Records of other producers can be between them.
+// Offsets is the range of offsets at which a partition has stored records of the input. Records of other producers can be in
+// that range too.
 type Offsets struct {
 	Count       int
 	First, Last int64 // negative if the broker has not reported them
 }
 
-// Run is a range of lines in which records with the same fate begin.
+// Run is a range of input lines whose records all have the same fate.
 type Run struct {
 	Fate        Fate
 	First, Last int
@@ -119,7 +120,7 @@ func (p *Receipt) enter(r *Record, fate Fate, offset int64) {
 // Lines returns a text for each fate, with its lines.
 func (p *Receipt) Lines() (all []string) {
 	except := ""
-	if p.outdated+p.Skipped > 0 { // a run goes on across them
+	if p.outdated+p.Skipped > 0 { // the range of a run includes the lines that were skipped
 		except = ", except those that were skipped"
 	}
 	for _, fate := range []Fate{Stored, Unknown, NotStored} {

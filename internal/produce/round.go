@@ -12,7 +12,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 )
 
-// grace is the time for outstanding responses after an interrupt, or after the patience is over.
+// grace is the further time that the Writer waits for outstanding responses after an interrupt, or after Options.Patience.
 const grace = 3 * time.Second
 
 // send writes the round, and adds its results to the receipt.
@@ -62,7 +62,7 @@ func (w *Writer) deliver(ctx context.Context) map[*kgo.Record]error {
 	w.beginRound()
 	failures := map[*kgo.Record]error{}
 	pending, finished := len(w.round), make(chan struct{})
-	done := func(out *kgo.Record, err error) { // franz-go makes one call at a time
+	done := func(out *kgo.Record, err error) { // no lock is needed, because franz-go makes one call at a time
 		if err != nil {
 			failures[out] = err
 		}
@@ -80,7 +80,7 @@ func (w *Writer) deliver(ctx context.Context) map[*kgo.Record]error {
 	defer context.AfterFunc(ctx, func() { time.AfterFunc(grace, cancel) })()
 	w.noteWait(ctx)
 	if w.client.Flush(limit) != nil {
-		w.client.Close() // an idempotent producer never gives up a record that it has sent
+		w.client.Close() // only this ends the wait, because an idempotent producer retries a sent record forever
 	}
 	<-finished
 	w.checksLogins.Store(true)
@@ -110,7 +110,7 @@ func (w *Writer) arrange() {
 	}
 }
 
-// noteWait begins to flush the round, and tells why if that takes long.
+// noteWait begins to flush the round. If that takes long, it prints a note with the last error, at most once for a Writer.
 func (w *Writer) noteWait(ctx context.Context) {
 	const longWait = 5 * time.Second
 	if w.isNoted || w.o.Note == nil {
@@ -128,8 +128,9 @@ func (w *Writer) noteWait(ctx context.Context) {
 	w.o.Note(fmt.Sprintf("still trying, for up to %v in all: %v", w.o.Patience, w.unacknowledged(r.Partition, wait)))
 }
 
-// refusesIdempotence reports whether the first round has failed as it does for a topic with an old format, or for a user without
-// the permission IdempotentWrite. For one without Write, the next attempt gets the error that names the topic.
+// refusesIdempotence reports whether the first round has failed because the cluster allows no idempotent producer. That happens
+// for a topic with an old message format, and for a user without the permission IdempotentWrite. A user without Write looks the
+// same at first, and gets the right error in the attempt without idempotence.
 func (w *Writer) refusesIdempotence(failures map[*kgo.Record]error) bool {
 	if w.isPlain || len(w.receipt.Runs) > 0 || len(failures) < len(w.round) {
 		return false
@@ -143,7 +144,7 @@ func (w *Writer) refusesIdempotence(failures map[*kgo.Record]error) bool {
 	return true
 }
 
-// reason replaces the errors with which franz-go gives up.
+// reason returns the error to show for a failed record. It replaces the errors of franz-go that would not help the user.
 func (w *Writer) reason(partition int32, err error) error {
 	if errors.Is(err, kerr.TopicAuthorizationFailed) {
 		return fmt.Errorf("the user lacks the permission Write on the topic (%s)", kerr.TopicAuthorizationFailed.Message)
@@ -157,7 +158,8 @@ func (w *Writer) reason(partition int32, err error) error {
 	return w.unacknowledged(partition, w.o.Patience)
 }
 
-// unacknowledged returns what is known about the records of a partition that have waited for a time.
+// unacknowledged returns the error for records of a partition that got no acknowledgement in time, with the last errors of the
+// broker and of the connection.
 func (w *Writer) unacknowledged(partition int32, wait time.Duration) error {
 	text := fmt.Sprintf("no acknowledgement in %v", wait)
 	if last := w.attempts.lastError(partition); last != "" {

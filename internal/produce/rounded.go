@@ -9,8 +9,8 @@ import (
 	"github.com/kscope/kscope/internal/value/walk"
 )
 
-// checkNumbers returns an error if a part of a line has a number of the original record that a tool has rounded. It runs after
-// compare has restored those at their own paths.
+// checkNumbers returns an error if the key, the value or a header has a number of the original record that a tool has rounded.
+// It runs after compare, which has restored the rounded numbers that are still at their original paths.
 func (c *encoder) checkNumbers(all []*field) error {
 	hasLong := func(f *field) bool { return f.isRounded || mayHaveLong(f.before) || mayHaveLong(f.json) }
 	if c.ExactNumbers || !slices.ContainsFunc(all, hasLong) {
@@ -39,10 +39,10 @@ func (c *encoder) checkNumbers(all []*field) error {
 	return nil
 }
 
-// originals are the numbers that the fields of a line had before any tool, by their rounded forms.
+// originals are the numbers of the original record, indexed by their nearest doubles.
 type originals struct {
-	rounded map[string]string // those that no double holds
-	exact   map[string]bool   // the others
+	rounded map[string]string // the numbers that a double cannot hold exactly
+	exact   map[string]bool   // the numbers that a double holds exactly
 	own     map[ownNumeral]bool
 }
 
@@ -79,8 +79,8 @@ func originalsIn(all []*field) originals {
 type numeral struct {
 	text     []byte
 	inString bool
-	isWhole  bool // it is all of its string or of its field
-	isInWord bool // such as a hash
+	isWhole  bool // the number is the whole string or the whole field
+	isInWord bool // the digits touch a letter, as in a hash
 }
 
 func (n *numeral) isInteger() bool { return !bytes.ContainsAny(n.text, ".eE") }
@@ -96,7 +96,7 @@ func (n *numeral) looksRounded() bool {
 
 var numeralSyntax = lazy.Compile(`\d+(\.\d+)?(e[-+]\d+)?`)
 
-// numeralsIn appends the numbers of some JSON that can be long or rounded. The JSON is in the string of outer, if that has one.
+// numeralsIn appends the numbers in some JSON that may be long or rounded. If the JSON is itself inside a string, outer says so.
 func numeralsIn(all []numeral, text []byte, outer numeral) []numeral {
 	for at := 0; at < len(text); at++ {
 		if c := text[at]; c != '"' && !isDigit(c) {
@@ -135,7 +135,7 @@ func numeralsInString(all []numeral, text []byte, n numeral) []numeral {
 
 func isDigit(c byte) bool { return c-'0' < 10 }
 
-// mayHaveLong reports quickly whether a text can have a number that is not short, or that has a positive exponent.
+// mayHaveLong reports quickly whether a text can have a number with 16 or more characters, or with a positive exponent.
 func mayHaveLong(text []byte) bool {
 	const least = len("9007199254740992")
 	for end, run := least-1, 0; end < len(text); end, run = end+least-run, 0 {

@@ -6,14 +6,19 @@ import (
 	"github.com/kscope/kscope/internal/value"
 )
 
-// rulesHint names the flag that decides if the registry does not.
+// rulesHint is the advice for a record that is refused because of the rules of a registry.
 const rulesHint = "--verbatim writes text and bytes as they are, without this check"
 
-// checkRules returns an error if a key or value may need rules of the registry, such as encryption. Each record passes it,
-// however its bytes were made.
+// checkRules returns an error if a rule of the registry, such as encryption, may apply to a key or value. kscope cannot apply
+// such rules. The check covers copies and plain text as well as encoded values.
 func (c *checker) checkRules(p *part, r *Record) error {
 	s, e, data := &c.Schemas, p.infoOf(r).encoder, p.of(&r.Record)
-	if s.Source == nil || data == nil || p.isKey && r.hasStoredKey || s.HasScalar(p.isKey, c.Target.Topic) && !s.replaces(p) {
+	if s.Source == nil || data == nil {
+		return nil
+	}
+	isFromTopic := p.isKey && r.hasStoredKey
+	isScalar := s.HasScalar(p.isKey, c.Target.Topic) && !s.replaces(p) // a number or a UUID has no schema in the registry
+	if isFromTopic || isScalar {
 		return nil
 	}
 	var found value.Result

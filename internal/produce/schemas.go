@@ -13,15 +13,16 @@ import (
 // Schemas determine how JSON is encoded. The zero value encodes nothing.
 type Schemas struct {
 	*value.Decoder
-	// IsAsked is set if the user has named the registry for this command, and not only in the configuration of a cluster.
-	// That makes no difference for a topic with a schema, but one without is an error for lines of text.
+	// IsAsked is set if the user has named the registry with a flag, and not only in the config file of a cluster. Lines of text for
+	// a topic without a schema are then an error.
 	IsAsked bool
-	// ID replaces the schema of each value, unless its kind is NoID. Latest does so with the newest one of the subject.
+	// ID is the schema that --schema-id chooses for all values, unless its kind is NoID. Latest chooses the newest schema of the
+	// topic's subject instead.
 	ID     value.ID
 	Latest bool
 }
 
-// replaces reports whether the user has chosen the schema for all keys or values.
+// replaces reports whether --schema-id chooses the schema of a part. It never does for keys.
 func (s *Schemas) replaces(p *part) bool { return !p.isKey && (s.Latest || s.ID.Kind != value.NoID) }
 
 // isAsked reports whether a flag demands that keys or values are encoded.
@@ -30,7 +31,8 @@ func (p *part) isAsked() bool {
 	return s.HasFile(p.isKey, p.target.Topic) || s.replaces(p) || s.IsAsked && !p.isKey
 }
 
-// editor returns the encoder for new keys or values, or nil if they are written as they are.
+// editor returns the encoder for new keys or values, or nil if they are written as they are. The first call chooses the encoder,
+// and can print a note about the given line.
 func (p *part) editor(lineNumber int) (*value.Editor, error) {
 	if !p.isChosen {
 		p.isChosen = true
@@ -51,7 +53,8 @@ func (p *part) idHint() string {
 	return "--schema-id chooses one, and "
 }
 
-// choose returns the newest schema of the topic: that of its subject, or else of its records, or else the file.
+// choose returns the encoder for new keys or values. It prefers the newest schema of the topic's subject, then the schema of the
+// topic's newest records, and then a schema file.
 func (p *part) choose(lineNumber int) (*value.Editor, error) {
 	s, topic := &p.schemas, p.target.Topic
 	hasFile, isAsked := s.HasFile(p.isKey, topic), p.isAsked()
@@ -70,9 +73,9 @@ func (p *part) choose(lineNumber int) (*value.Editor, error) {
 	case p.isKey && isPlain:
 		return nil, nil // whatever the registry has, the topic has plain keys
 	case like != nil && p.isKey:
-		return like, nil // with a newer id, it would be another key
+		return like, nil // a newer schema id would change the bytes, and so make it another key
 	case like != nil && !(like.HasPrefix() && like.ID.Kind == value.Number) && !s.replaces(p):
-		return like, nil // only the records show such an id
+		return like, nil // a subject yields only Confluent's numeric prefix, and these records have another kind of id
 	}
 	id, failure := s.NewestID(p.isKey, topic)
 	if id.Kind != value.NoID && isPlain {
@@ -92,11 +95,13 @@ func (p *part) choose(lineNumber int) (*value.Editor, error) {
 		return nil, cmp.Or(failure, noSubject)
 	case like != nil && (failure == nil || isOlderFile):
 		return like, nil
+	// The registry has failed, but neither the user nor the records of the topic ask for a schema.
 	case failure != nil && !isAsked && !hasIDs && (len(p.newest) > 0 || p.isKey):
 		p.notes.once(lineNumber, "the "+p.name+" is not encoded, because it is unknown whether the topic has a schema: %v", failure)
 		return nil, nil
 	case failure != nil, hasIDs:
 		return nil, cmp.Or(failure, err)
+	// The user has named a registry in order to encode this part. Only JSON input can do without, because it can consist of copies.
 	case s.IsAsked && (hasFile || !p.isKey && p.inputFormat != JSON):
 		return nil, noSubject
 	case !hasFile:
@@ -105,15 +110,15 @@ func (p *part) choose(lineNumber int) (*value.Editor, error) {
 	return s.Encoder(p.isKey, topic, value.ID{}, "")
 }
 
-// distrustsNewest reports whether the user has chosen a schema that the newest values lack. They are then poison pills,
-// whose keys show nothing either.
+// distrustsNewest reports whether --schema-id has chosen a schema although none of the topic's newest values has one. Those
+// records are then probably poison pills, so their keys do not show the topic's format either.
 func (p *part) distrustsNewest() bool {
 	hasID := func(v value.Result) bool { return v.ID.Kind != value.NoID }
 	return p.schemas.replaces(p.values) && !slices.ContainsFunc(p.values.decodedNewest(), hasID)
 }
 
-// likeNewest returns the newest key or value of the topic that has the id of a schema. The encoder writes others like
-// these, and the error is why there is none.
+// likeNewest returns an encoder with the schema of the topic's newest keys or values, and the newest key or value that has a
+// schema id. If there is such an id but no encoder, the error has the reason.
 func (p *part) likeNewest() (_ *value.Editor, newest value.Result, err error) {
 	for _, r := range p.newest {
 		found := p.decode(&r)
@@ -133,10 +138,11 @@ func (p *part) likeNewest() (_ *value.Editor, newest value.Result, err error) {
 	return nil, newest, err
 }
 
-// encoderLike returns the encoder for keys or values like one of the topic. It can be nil without an error.
+// encoderLike returns an encoder with the schema of a stored record's key or value. It returns nil and no error if that schema
+// is unknown.
 func (p *part) encoderLike(r *content.Record, found value.Result) (*value.Editor, error) {
 	isConfluent := found.ID.Kind == value.Number && !p.shapeOf(r).inHeader
-	isProtobuf := found.Format == value.Protobuf // whose file can name another message than the record has
+	isProtobuf := found.Format == value.Protobuf // a schema file can select another message than the record has
 	if isConfluent && (p.schemas.Source != nil || isProtobuf) {
 		e, err := p.schemas.Encoder(p.isKey, r.Topic, found.ID, found.Type)
 		if err != nil {

@@ -53,12 +53,14 @@ func (c *encoder) fromLine(r *Record, e entry) (err error) {
 	return nil
 }
 
-// tombstoneFor sets a record from the line in JSON that deletes a key.
+// tombstoneFor makes a record the tombstone for a key in a line of text. It builds the equivalent line of JSON.
 func (c *encoder) tombstoneFor(r *Record, key []byte) error {
 	if !utf8.Valid(key) {
 		return errors.New("the key is not UTF-8; binary keys need --input json with keyBase64")
 	}
-	if e, _ := c.keys.editor(r.Line); e == nil || !isJSON(key) && (e.Format != value.Integer || !isValid(key)) { // fromJSON reports the error
+	e, _ := c.keys.editor(r.Line) // fromJSON reports the error
+	isEncodedAsJSON := e != nil && (isJSON(key) || e.Format == value.Integer && isValid(key))
+	if !isEncodedAsJSON {
 		key = quote(key)
 	}
 	return c.fromJSON(r, &line{Object: recordline.Object{"key": key, "tombstone": []byte("true")}, lineNumber: r.Line})
@@ -66,16 +68,17 @@ func (c *encoder) tombstoneFor(r *Record, key []byte) error {
 
 var tableHeading = lazy.Compile(`^TIME +(TOPIC +)?PART(ITION)? +OFFSET +KEY `)
 
-// checkUnstated reports a line that the user may not mean as text.
+// checkUnstated checks a line if the user has not given --input. It returns an error or prints a note if the line is probably
+// not meant as text, such as the output of kscope records.
 func (c *encoder) checkUnstated(lineNumber int, text []byte) error {
 	switch first := firstByte(text); {
 	case lineNumber == 1 && tableHeading().Match(text):
 		return errors.New("found the table of kscope records; its -o json and --input json copy records, and --input lines writes this text")
-	case first == 0: // it looks empty in an editor
+	case first == 0: // a line of spaces looks empty in an editor
 		c.notes.once(lineNumber, "a line of only spaces is a record too")
 	case first != '{' || !beginsLikeRecord(text) || !isJSON(text):
 	default:
-		o, _ := recordline.Parse(text) // nil has no value
+		o, _ := recordline.Parse(text) // after an error, the object is nil and fails the check below
 		if l := (&line{Object: o}); l.check() == nil && (l.isPrinted() || l.isWhole()) {
 			return errors.New("found the JSON of a record; --input json writes that record, and --input lines this text")
 		} else if l.check() == nil && len(o) > 1 {
@@ -85,7 +88,7 @@ func (c *encoder) checkUnstated(lineNumber int, text []byte) error {
 	return nil
 }
 
-// beginsLikeRecord reports whether the first member of an object can be one of a record.
+// beginsLikeRecord reports quickly whether an object of JSON can be a record, by the name of its first member.
 func beginsLikeRecord(text []byte) bool {
 	name := text[bytes.IndexByte(text, '"')+1:]
 	for _, start := range [...]string{"key", "value", "headers", "checksum", "exchanges", "time", "topic", "tombstone", "partition", "offset"} {
@@ -116,7 +119,10 @@ func (c *encoder) fromText(p *part, r *Record, text []byte, isTrusted bool) ([]b
 		return text, err
 	}
 	data, err := c.encode(p, r, e, text, value.Names{})
-	if first := firstByte(text); err != nil && first != '{' && first != '[' && !isUndecided(err) { // such as for the schema "string"
+	// A schema such as "string" needs the text in quotes, which the user should not have to type.
+	first := firstByte(text)
+	mayBeString := first != '{' && first != '['
+	if err != nil && mayBeString && !isUndecided(err) {
 		if quoted, failure := c.encode(p, r, e, quote(text), value.Names{}); failure == nil {
 			data, err = quoted, checkText(p, text, quoted)
 		}
@@ -138,7 +144,8 @@ func hasHidden(text []byte) bool {
 	return bytes.IndexByte(text, jsonform.Hidden[rare]) >= 0 && bytes.Contains(text, []byte(jsonform.Hidden))
 }
 
-// checkText returns an error if a text was encoded as a string of JSON that its schema takes for base64.
+// checkText returns an error if the encoder has decoded a plain text as base64, because the schema has the type bytes. The user
+// may have meant the text itself.
 func checkText(p *part, text, data []byte) error {
 	if decoded, err := base64.StdEncoding.DecodeString(string(text)); err != nil || len(decoded) == 0 || !bytes.HasSuffix(data, decoded) {
 		return nil
@@ -158,7 +165,7 @@ func firstByte(text []byte) byte {
 
 var beginsWithName = lazy.Compile(`^[\s\[]*\{\s*"`)
 
-// isBrokenJSON reports whether a text that is not valid is a piece of JSON, unlike "[INFO] started" or "{name}".
+// isBrokenJSON reports whether a text that is no valid JSON was probably meant as JSON, unlike "[INFO] started" or "{name}".
 func isBrokenJSON(text []byte) bool {
 	if c := firstByte(text); c != '{' && c != '[' {
 		return false

@@ -15,12 +15,13 @@ import (
 // wantedKey is the key of a tombstone, as its line has it.
 type wantedKey struct {
 	*field                  // nil unless the topic can be compacted
-	err               error // why the JSON has no bytes, which does not matter if the topic has them
+	err               error // why the key could not be encoded; that does not matter if the key is found in the topic
 	isCopiedTombstone bool
-	isBareNull        bool // only a null value says that the key is deleted
+	isBareNull        bool // the line has a null value, and no checksum or flag confirms that it means a tombstone
 }
 
-// want prepares the search for the key of a tombstone. A copy of a key is only encoded if that of a value would be.
+// want prepares the search for the key of a tombstone in the topic. An unedited key keeps its bytes, unless the line renames its
+// type, or a tombstone is copied to a topic that needs another schema.
 func (c *encoder) want(r *Record, key *field) error {
 	w := r.wanted
 	w.field = key
@@ -32,25 +33,25 @@ func (c *encoder) want(r *Record, key *field) error {
 	if w.err != nil {
 		r.Key = nil
 	}
-	if errors.Is(w.err, errNullField) || key.json == nil { // the topic can have the key that lacks the field
+	if errors.Is(w.err, errNullField) || key.json == nil { // a search would find another key without the null field, or has no JSON to look for
 		return w.err
 	}
 	return nil
 }
 
-// aim gives a tombstone the bytes and the partition of its key in the topic. A partition that is set has to be one of these.
+// aim gives a tombstone the bytes and the partition that its key has in the topic. If the tombstone already has a partition, the
+// key must be in that partition.
 func (c *checker) aim(r *Record, x *keyIndex) error {
 	t, w := c.Target, r.wanted
 	all := lists.Where(x.find(r), func(h home) bool { return w.isCopy && h.key == string(r.Key) || w.hasTypes(c.decodeHome(h)) })
-	isChosen := t.Partition >= 0 || t.Partitioner != Automatic
 	switch {
-	case isChosen && c.Verbatim:
+	case t.userChoosesPartition() && c.Verbatim:
 		return cmp.Or(w.err, c.checkNull(r, all))
 	case len(all) > 0:
 	case x.err != nil:
 		c.notes.once(r.Line, "tombstones may miss their keys, because the topic cannot be read: %v", x.err)
 		return w.err
-	case w.isCopiedTombstone && !w.isEdited: // compaction has removed the values before it
+	case w.isCopiedTombstone && !w.isEdited: // it is normal that a copied tombstone finds no value
 		return w.err
 	case x.undecoded:
 		c.notes.once(r.Line, "no key of the topic is this one, but some are binary, and need --registry, --key-schema or keyBase64")
@@ -60,7 +61,8 @@ func (c *checker) aim(r *Record, x *keyIndex) error {
 		return w.err
 	}
 	h, err := c.chooseHome(r, all)
-	if err != nil && w.isCopiedTombstone && w.isCopy && t.Partitioner == Original {
+	isExactCopy := w.isCopiedTombstone && w.isCopy && t.Partitioner == Original
+	if err != nil && isExactCopy {
 		c.notes.once(r.Line, "the tombstone is copied as it is, although it misses its key in %s", partitionsOf(all))
 		return nil
 	}
@@ -69,11 +71,12 @@ func (c *checker) aim(r *Record, x *keyIndex) error {
 	}
 	r.Key, r.Partition, r.hasStoredKey = []byte(h.key), h.partition, true
 	r.setSchemaHeaders(true, h.headers)
-	r.origin.hasNewKey = r.origin.hasNewKey && !w.sum.IsOfBytes(r.Key) && !w.line.sums.HasOriginal("key", r.Key) // it can have lost keyRaw
+	r.origin.hasNewKey = r.origin.hasNewKey && !w.sum.IsOfBytes(r.Key) && !w.line.sums.HasOriginal("key", r.Key) // a key that has only lost keyRaw is not new
 	return cmp.Or(c.checkNull(r, []home{h}), c.checkFound(r, x))
 }
 
-// checkNull returns an error if the null of a line can be what kscope records has printed for the present value of its key.
+// checkNull returns an error if a null value may not mean a tombstone, because kscope records also prints the stored value of
+// that key as null.
 func (c *checker) checkNull(r *Record, homes []home) error {
 	if r.wanted.isBareNull && slices.ContainsFunc(homes, func(h home) bool { return h.isUnshown }) {
 		return errors.New("value is null, as kscope records also prints the present value of this key; " + tombstoneHint + ", and so does --tombstones")
@@ -81,8 +84,8 @@ func (c *checker) checkNull(r *Record, homes []home) error {
 	return nil
 }
 
-// checkFound returns an error if the JSON of a tombstone can mean another key than the one that it has found. That the topic
-// has only this one shows nothing, because the other can have been deleted.
+// checkFound returns an error if the JSON of a tombstone's key fits several types, so that the key found in the topic may be the
+// wrong one. It does not help that the topic has only one of these keys, because the intended key can have been deleted already.
 func (c *checker) checkFound(r *Record, x *keyIndex) error {
 	w := r.wanted
 	if w.isCopy || w.json == nil {
@@ -97,7 +100,11 @@ func (c *checker) checkFound(r *Record, x *keyIndex) error {
 	}
 	var others []string
 	for _, other := range x.versions {
-		if other == nil || other.Type == own.Type || w.names.Type != "" || w.schemaID == own.ID.String() && other.ID != own.ID {
+		if other == nil || other.Type == own.Type {
+			continue
+		}
+		isExcludedByLine := w.names.Type != "" || w.schemaID == own.ID.String() && other.ID != own.ID
+		if isExcludedByLine {
 			continue
 		}
 		if _, err := other.EncodeAs(w.json, w.names); err == nil || isUndecided(err) {
@@ -127,7 +134,7 @@ func (f *field) hasTypes(key content.Field) bool {
 	return f.names.Type == "" || is(key.Type, f.names.Type) || is(branches[""], f.names.Type)
 }
 
-// chooseHome returns the one of several similar keys that a tombstone is for.
+// chooseHome returns the home that a tombstone deletes, among the homes of keys with the same meaning.
 func (c *checker) chooseHome(r *Record, all []home) (home, error) {
 	t, w := c.Target, r.wanted
 	hasBytes := w.isCopy || c.Verbatim
@@ -153,7 +160,7 @@ func (c *checker) chooseHome(r *Record, all []home) (home, error) {
 	if len(live) > 1 {
 		return home{}, errSeveral(t, live)
 	}
-	chosen := append(live, placed...)[0] // a deletion can be repeated
+	chosen := append(live, placed...)[0] // prefer a key with a value, but a deleted key can be deleted again
 	if others := besides(all, chosen); len(others) > 0 {
 		c.notes.once(r.Line, "the topic also has this key in %s, where this tombstone does not delete it", describe(others, chosen))
 	}

@@ -15,7 +15,7 @@ import (
 // siblingsOf returns an encoder for each other type of the newest records. A topic has several types if its
 // subjects are named after them, or if the versions of its subject are different records of Avro.
 func (p *part) siblingsOf() (all []*value.Editor) {
-	if p.hasSubject && (p.encoder.Format != value.Avro || strings.HasPrefix(p.encoder.Type, "(")) { // the schema has all types
+	if p.hasSubject && (p.encoder.Format != value.Avro || strings.HasPrefix(p.encoder.Type, "(")) { // one schema then defines all types of the topic
 		return nil
 	}
 	seen := map[string]bool{"": true, p.encoder.Type: true}
@@ -23,21 +23,21 @@ func (p *part) siblingsOf() (all []*value.Editor) {
 		if seen[found.Type] || found.ID.Kind == value.NoID {
 			continue
 		}
-		if e, _ := p.encoderLike(&p.newest[i], found); e != nil { // an older record of the type can have one
+		if e, _ := p.encoderLike(&p.newest[i], found); e != nil { // after an error, an older record of the same type can still yield an encoder
 			all, seen[found.Type] = append(all, e), true
 		}
 	}
 	return all
 }
 
-// otherTypes returns the types besides that of an encoder which some JSON can mean, because it fits them and names none.
+// otherTypes returns the types other than the encoder's that some JSON also fits. It returns nil if the line names a type.
 func (p *part) otherTypes(e *value.Editor, text []byte, names value.Names) (others []string) {
 	if names.Type != "" {
 		return nil
 	}
 	if e.Format == value.Protobuf {
 		used := lists.Each(p.decodedNewest(), func(r value.Result) string { return r.Type })
-		if others = e.OtherMessages(text, used); slices.Contains(used, e.Type) { // the other messages can be parts of that one
+		if others = e.OtherMessages(text, used); slices.Contains(used, e.Type) { // messages that the topic does not use are probably only nested types
 			others = lists.Where(others, func(name string) bool { return slices.Contains(used, name) })
 		}
 	}
@@ -46,7 +46,7 @@ func (p *part) otherTypes(e *value.Editor, text []byte, names value.Names) (othe
 	}
 	for _, sibling := range p.siblings {
 		_, err := sibling.EncodeAs(text, names)
-		fits := err == nil || isUndecided(err) || sibling.CheckRules() != nil // rules hide whether it does
+		fits := err == nil || isUndecided(err) || sibling.CheckRules() != nil // a schema with rules refuses all JSON, so assume that it fits
 		if fits && !slices.Contains(others, sibling.Type) {
 			others = append(others, sibling.Type)
 		}
@@ -60,7 +60,8 @@ func isUndecided(err error) bool {
 	return ok && misfit.Fits != nil
 }
 
-// errOtherTypes returns the error for JSON that fits other types. The result is that of the encoder.
+// errOtherTypes returns the error for JSON that fits other types than the encoder's. The argument result is the error of that
+// encoder, or nil.
 func (p *part) errOtherTypes(e *value.Editor, others []string, result error) error {
 	noun, hint := "types of the topic", ""
 	if e.Format == value.Protobuf {
@@ -75,9 +76,10 @@ func (p *part) errOtherTypes(e *value.Editor, others []string, result error) err
 		p.name, kindOf(e), misfit, misfit.Fits[0], hint)
 }
 
-// withType returns the encoder for the type that is named, if the topic has that, or the schema has that message of Protobuf.
+// withType returns the encoder for the type that a line names, if that is another type of the topic or another message of the
+// same Protobuf schema. Otherwise it returns e.
 func (p *part) withType(e *value.Editor, names *value.Names) (*value.Editor, error) {
-	if e.Format == value.JSONSchema && p.schemas.replaces(p) { // it has no names
+	if e.Format == value.JSONSchema && p.schemas.replaces(p) { // JSON Schema has no named types
 		names.Type = ""
 	}
 	if e == p.encoder && names.Type != "" && !e.HasType(names.Type) {
@@ -86,7 +88,8 @@ func (p *part) withType(e *value.Editor, names *value.Names) (*value.Editor, err
 		}
 	}
 	isSelectable := e.ID.Kind == value.NoID || e.ID.Kind == value.Number && e.HasPrefix()
-	if e.Format != value.Protobuf || names.Type == "" || e.HasType(names.Type) || !isSelectable {
+	namesOtherMessage := e.Format == value.Protobuf && names.Type != "" && !e.HasType(names.Type)
+	if !namesOtherMessage || !isSelectable {
 		return e, nil
 	}
 	return p.schemas.Encoder(p.isKey, p.target.Topic, e.ID, names.Type)

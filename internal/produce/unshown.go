@@ -9,14 +9,17 @@ import (
 	"github.com/kscope/kscope/internal/value/walk"
 )
 
-// noteUnshown reports a flaw that the bytes for a field keep from the original, although its JSON lacks it. A line in which
-// the user has typed the JSON again to repair it is the same as that of a copy.
+// noteUnshown prints a note if the written bytes keep a flaw of the original that the printed JSON does not show, such as a byte
+// order mark. A user who types the JSON again to repair the record produces the same line as an unedited copy.
 func (c *encoder) noteUnshown(f *field, data []byte) {
-	if c.Verbatim || f.member == "" || f.hasNewBytes || isNull(f.shown) || !f.isText() {
+	hasOriginal := f.member != "" && !f.hasNewBytes
+	showsJSON := !isNull(f.shown) && f.isText()
+	if c.Verbatim || !hasOriginal || !showsJSON {
 		return
 	}
 	text := data[format.Prefix(data).Start:]
-	if bytes.Equal(text, f.shown) || !f.isCopy && f.shown[0] == '"' && f.format == value.JSON { // the latter is no JSON now
+	becameText := !f.isCopy && f.shown[0] == '"' && f.format == value.JSON // an edit has replaced the JSON with a string
+	if bytes.Equal(text, f.shown) || becameText {
 		return
 	}
 	if flaw := flawOf(text); flaw != "" && flaw != flawOf(f.shown) {
@@ -29,7 +32,7 @@ func flawOf(text []byte) string {
 	switch isValid, _ := walk.Valid(text); {
 	case bytes.HasPrefix(text, []byte("\ufeff")):
 		return "a byte order mark"
-	case !isValid, walk.Count(text) > walk.MaxTree: // such as after a prefix that only its registry shows
+	case !isValid, walk.Count(text) > walk.MaxTree: // the JSON can be invalid because it follows a prefix that only its registry explains
 		return ""
 	case !utf8.Valid(text):
 		return "bytes that are not UTF-8"

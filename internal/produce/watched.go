@@ -17,7 +17,7 @@ type watchedConn struct {
 	respond func(*kmsg.ProduceResponse)
 
 	mu       sync.Mutex
-	versions map[int32]int16 // of the open Produce requests, by their correlation ids
+	versions map[int32]int16 // the versions of the Produce requests that await a response, by correlation id
 	received []byte          // the beginning of the next response
 }
 

@@ -16,8 +16,8 @@ import (
 
 // Options describe the connections to a cluster.
 type Options struct {
-	Session  *reach.Session // which has asked for Metadata
-	Patience time.Duration  // for the acknowledgement of a record
+	Session  *reach.Session // the connections to the cluster; it must have requested Metadata already
+	Patience time.Duration  // how long a record may wait for its acknowledgement
 	// Note is called at most once, when records have waited for some seconds. It may be nil.
 	Note func(text string)
 }
@@ -26,11 +26,12 @@ type Options struct {
 const (
 	roundRecords = 16 << 10
 	roundBytes   = 4 << 20 // with 2 MiB, waking the threads after each round takes a tenth of the processor time
-	batchBytes   = 1 << 20 // of one partition
-	// slowBytes applies unless the last round was quick, because franz-go has a timeout for a whole request.
+	batchBytes   = 1 << 20 // the limit for the records of one partition
+	// slowBytes replaces roundBytes unless the last round took less than quickRound. franz-go has a timeout for a whole request,
+	// which a large round could exceed on a slow link.
 	slowBytes  = 2 << 20
 	quickRound = time.Second
-	// cautiousBytes applies if the limit of the topic is unknown. It is the batch.size of Java.
+	// cautiousBytes replaces batchBytes if max.message.bytes of the topic is unknown. It is the default batch.size of Java.
 	cautiousBytes = 16 << 10
 )
 
@@ -41,13 +42,13 @@ type Writer struct {
 	target  *Target
 	client  *kgo.Client
 	round   []outgoing
-	sent    []kgo.Record // those of the round, in the order of their partitions
-	size    int          // of the round
-	room    int          // for that
-	sizes   []batchSize  // of its batches, by their partitions
-	keyless int32        // the partition of its records without a key
+	sent    []kgo.Record // the records of the round in franz-go's form, sorted by partition
+	size    int          // the bytes of the round so far
+	room    int          // the limit on the bytes of the round
+	sizes   []batchSize  // the size of the round's batch for each partition
+	keyless int32        // the partition that gets the next record without a key
 	copies  copies
-	isNoted bool // that records wait
+	isNoted bool // the note that records are waiting has been printed
 }
 
 // outgoing is a record of a round, with its form for franz-go.
@@ -56,7 +57,7 @@ type outgoing struct {
 	out *kgo.Record
 }
 
-// batchSize is what a batch has so far.
+// batchSize counts the records and bytes that a batch has so far.
 type batchSize struct{ records, bytes int }
 
 // NewWriter returns a Writer, which the caller must close. It connects in the background, while the caller reads the newest
@@ -69,9 +70,9 @@ func NewWriter(t *Target, o Options) (w *Writer, err error) {
 	if err != nil {
 		return nil, err
 	}
-	// franz-go only asks for the leaders of a topic when it gets a record. It drops one without a partition afterwards.
+	// franz-go requests the leaders of a topic only when it gets a record. This one has no partition, so it is never sent.
 	w.client.Produce(context.Background(), &kgo.Record{Topic: t.Topic, Partition: content.NoPartition}, nil)
-	go w.client.ProducerID(context.Background()) // the first round gets the error
+	go w.client.ProducerID(context.Background()) // an error recurs in the first round, which reports it
 	return w, nil
 }
 
@@ -90,7 +91,8 @@ func (w *Writer) Write(ctx context.Context, in *Input) (*Receipt, error) {
 			err = w.add(ctx, &batch[i])
 		}
 		if err == nil {
-			err, w.keyless = w.send(ctx), (w.keyless+1)%int32(t.Partitions)
+			err = w.send(ctx)
+			w.keyless = (w.keyless + 1) % int32(t.Partitions)
 		}
 		if err == io.EOF {
 			return &w.receipt, nil
@@ -100,7 +102,7 @@ func (w *Writer) Write(ctx context.Context, in *Input) (*Receipt, error) {
 	}
 }
 
-// add adds a record to the round, which it sends first if it is full.
+// add adds a record to the round. If the round is full, add sends it first.
 func (w *Writer) add(ctx context.Context, r *Record) error {
 	if r.IsOutdated {
 		w.receipt.Add(r)
@@ -123,7 +125,9 @@ func (w *Writer) add(ctx context.Context, r *Record) error {
 		r.Partition = w.keyless
 	}
 	b := &w.sizes[r.Partition]
-	if b.bytes+size > room || w.size+size > w.room || len(w.round) == roundRecords {
+	isBatchFull := b.bytes+size > room
+	isRoundFull := w.size+size > w.room || len(w.round) == roundRecords
+	if isBatchFull || isRoundFull {
 		if err := w.send(ctx); err != nil {
 			return err
 		}

@@ -106,7 +106,8 @@ func partitioners() []string {
 	return []string{string(produce.ByKey), string(produce.Original), string(produce.Java), string(produce.Librdkafka), string(produce.Sarama)}
 }
 
-// partitionerFor also accepts the names of the hashes.
+// partitionerFor returns the value of --partitioner in its usual spelling. It translates the name of a hash, such as murmur2, to
+// its library.
 func partitionerFor(name string) string {
 	name = strings.ToLower(name)
 	return cmp.Or(string(map[string]produce.Partitioner{
@@ -163,7 +164,7 @@ func (a *app) produce(ctx context.Context, args []string, f *produceFlags) error
 	if f.write {
 		err = a.writeRecords(ctx, in, w)
 	} else {
-		stop() // there is nothing to report after an interrupt
+		stop() // Ctrl-C may end a preview at once, because it has no receipt to print
 		err = a.previewRecords(context.WithoutCancel(ctx), in)
 	}
 	if _, ok := errors.AsType[*produce.LineError](err); ok {
@@ -173,8 +174,8 @@ func (a *app) produce(ctx context.Context, args []string, f *produceFlags) error
 	return err
 }
 
-// takesTurns reports whether a write only reads lines and sends them, one after the other. Further processors then
-// cost time, because they wake each other. They help to compress, and to compare records with the topic.
+// takesTurns reports whether a write only alternates between reading lines and sending them. One processor is then cheapest,
+// because several would spend time waking each other. Several only help to compress, or to compare records with the topic.
 func takesTurns(o *produce.InputOptions) bool {
 	return o.Target.Compression == "none" && o.Format != produce.JSON && !o.Tombstones
 }

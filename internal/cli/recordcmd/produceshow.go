@@ -17,7 +17,8 @@ import (
 	"github.com/kscope/kscope/internal/text/term"
 )
 
-// writeRecords writes an input, and prints where its records are. After an error, it adds their lines.
+// writeRecords writes an input, and prints the offsets of the stored records. After an error, it also prints which lines are
+// stored.
 func (a *app) writeRecords(ctx context.Context, in *produce.Input, w *produce.Writer) error {
 	receipt, err := w.Write(ctx, in)
 	name := in.Target.Topic
@@ -41,7 +42,7 @@ func (a *app) writeRecords(ctx context.Context, in *produce.Input, w *produce.Wr
 	return cmp.Or(err, failure)
 }
 
-// hashOf returns the end of a summary, which names the hash of the keys unless that is Java's.
+// hashOf returns a clause for the summary that names the inferred hash of the keys. It returns "" for Java's hash.
 func hashOf(in *produce.Input, records int) string {
 	if in.Hash() == "" || records == 0 {
 		return ""
@@ -71,7 +72,7 @@ func remarksOf(r *produce.Receipt) (lines []string) {
 func (a *app) previewRecords(ctx context.Context, in *produce.Input) error {
 	var rows [][]column.Cell
 	var tally produce.Tally
-	var whole []byte // of the first record
+	var whole []byte // the first record in full, which is printed if it is the only one
 	batch, err := in.Next(ctx)
 	for ; err == nil; batch, err = in.Next(ctx) {
 		for i := range batch {
@@ -90,7 +91,7 @@ func (a *app) previewRecords(ctx context.Context, in *produce.Input) error {
 	switch {
 	case tally.Count == 0:
 		err = nil
-	case tally.Count == 1 && a.Out.Width() > 0: // as in records, a pipe gets the table
+	case tally.Count == 1 && a.Out.Width() > 0: // like kscope records, show a single record in full only on a terminal
 		_, err = a.Out.Write(whole)
 	default:
 		_, err = a.Out.Write(column.AppendTable(nil, previewColumns(), rows, a.Out.Width()))

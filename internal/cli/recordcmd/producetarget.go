@@ -51,7 +51,7 @@ func (a *app) produceTarget(ctx context.Context, cluster *topic.Cluster, place s
 	return t, nil
 }
 
-// readTarget gives a target its newest records, and the means to read others.
+// readTarget reads the newest records of a target, and sets the functions with which package produce reads further records.
 func (a *app) readTarget(ctx context.Context, cluster *topic.Cluster, t *produce.Target, isVerbatim bool) (err error) {
 	r := targetReader{cluster, t.Topic}
 	cluster.Note = func(string) {}
@@ -65,7 +65,7 @@ func (a *app) readTarget(ctx context.Context, cluster *topic.Cluster, t *produce
 	}
 	if len(t.Newest) >= comparedRecords {
 		t.More = func(count int) []content.Record {
-			some, _ := r.newest(context.WithoutCancel(ctx), count) // any of them help
+			some, _ := r.newest(context.WithoutCancel(ctx), count) // after an error, the records that were read are still useful
 			return some
 		}
 	}
@@ -89,7 +89,7 @@ type targetReader struct {
 	name    string
 }
 
-// newest returns the newest records. With an error, there can still be some.
+// newest returns the newest records of the topic. It can return some records together with an error.
 func (r targetReader) newest(ctx context.Context, count int) (all []content.Record, _ error) {
 	found, err := r.cluster.Recent(ctx, r.name, count)
 	for _, s := range found {

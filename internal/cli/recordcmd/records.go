@@ -35,8 +35,8 @@ type recordsFlags struct {
 	output, columns     string
 	trail, full, reveal bool
 	whole               bool          // see ledger.Format.WholeIfAlone
-	isDump              bool          // the records are read from their JSON
-	keyType, valueType  format.Scalar // that a page has chosen, or ""
+	isDump              bool          // the input is a dump: a file with the output of records -o json
+	keyType, valueType  format.Scalar // the types that the user has chosen on the web page, or ""
 	maxFetch            uint32
 	tracer              *tracer // gets the records of a topic with --trail
 	wait                time.Duration
@@ -104,7 +104,7 @@ func (a *app) recordsCommand() *cobra.Command {
   kscope records -i eth0 'topic == "orders"' -o json
   kscope records orders.jsonl.gz 'value.total > 100'
   kscope records /var/lib/kafka/orders-2 'offset >= 40'`,
-		Args: func(*cobra.Command, []string) error { return translateOffset(f.output) }, // for the others, see PipelineOf
+		Args: func(*cobra.Command, []string) error { return translateOffset(f.output) }, // PipelineOf checks the arguments themselves
 		RunE: func(cmd *cobra.Command, args []string) error { return a.records(cmd, args, &f) },
 	}
 	cmd.SetFlagErrorFunc(translateFlag)
@@ -146,7 +146,7 @@ func (f *recordsFlags) format(a *app, d *content.Decoder) ledger.Format {
 	return format
 }
 
-// checkColumns returns an error if the names of the columns are invalid, or the output has none.
+// checkColumns returns an error if --columns has an invalid name, or if the chosen output has no columns.
 func (f *recordsFlags) checkColumns() error {
 	switch output := ledger.Output(f.output); {
 	case f.trail && output == ledger.CSV:
@@ -172,7 +172,7 @@ func (f *recordsFlags) checkKeep() error {
 	return nil
 }
 
-// noteUnfilled points out the columns that may be misspelled, after a number of records.
+// noteUnfilled prints a note about the columns that were empty in all printed records, because their names may be misspelled.
 func (a *app) noteUnfilled(columns *column.Set, c *row.Coverage, printed int) {
 	isUntold := func(name string) bool { return !slices.Contains(c.Missing(), name) }
 	if names := lists.Where(columns.Unfilled(), isUntold); names != nil && printed > 0 {
@@ -180,7 +180,7 @@ func (a *app) noteUnfilled(columns *column.Set, c *row.Coverage, printed int) {
 	}
 }
 
-// writer returns the output. Values and CSV keep their bytes unless they go to a terminal.
+// writer returns where the records are written. Values and CSV are only escaped if they go to a terminal.
 func (f *recordsFlags) writer(a *app) io.Writer {
 	if f.tracer != nil {
 		return f.tracer
@@ -229,7 +229,7 @@ func (a *app) records(cmd *cobra.Command, args []string, f *recordsFlags) error 
 	return a.fileRecords(cmd, args, f)
 }
 
-// fileRecords is records for an interface, captures, log directories or dumps.
+// fileRecords runs the command records for a network interface, captures, log directories or dumps.
 func (a *app) fileRecords(cmd *cobra.Command, args []string, f *recordsFlags) error {
 	p, err := a.PipelineOf(args, &f.SourceFlags)
 	if err != nil {
@@ -259,7 +259,8 @@ func (a *app) fileRecords(cmd *cobra.Command, args []string, f *recordsFlags) er
 	return a.listRecords(cmd.Context(), p, logs, f)
 }
 
-// listRecords prints the records of traffic, or else of some segments, with a ledger.
+// listRecords prints the records in some segments, or in the traffic of the pipeline if logs is nil. It uses a ledger, which
+// merges all sightings of a record.
 func (a *app) listRecords(ctx context.Context, p *trafficcmd.Pipeline, logs []string, f *recordsFlags) (err error) {
 	p.Values, err = f.values.Decoder(logs[:min(len(logs), 1)]...)
 	if err != nil {

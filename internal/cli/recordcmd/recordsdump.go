@@ -25,7 +25,8 @@ type dumpFile struct {
 	pipe io.Reader // nil if the file can be opened again
 }
 
-// dumpsIn returns the files of a pipeline if they have JSON, or else nil. The pipeline then gets back what was read of a pipe.
+// dumpsIn returns the input files of a pipeline if they are dumps, and nil otherwise. If it has looked into a pipe that is no
+// dump, it gives the bytes that it has read back to the pipeline.
 func (a *app) dumpsIn(p *trafficcmd.Pipeline, f *recordsFlags) (dumps []dumpFile, err error) {
 	other := ""
 	for _, name := range p.Files {
@@ -46,17 +47,22 @@ func (a *app) dumpsIn(p *trafficcmd.Pipeline, f *recordsFlags) (dumps []dumpFile
 		}
 		if isDump {
 			dumps = append(dumps, dumpFile{name, all})
-		} else if other = name; isPipe {
+			continue
+		}
+		other = name
+		if isPipe {
 			p.Source.(*packet.Files).Stream = all
 		}
 	}
-	if info, err := os.Stat(other); dumps != nil && other != "" && (err != nil || info.Size() > 0) { // a dump without records is empty
+	info, err := os.Stat(other)
+	isEmpty := err == nil && info.Size() == 0 // an empty file can be a dump without records
+	if dumps != nil && other != "" && !isEmpty {
 		return nil, fmt.Errorf("expected either captures or the JSON of records, found %s and %s", other, dumps[0].name)
 	}
 	return dumps, nil
 }
 
-// dumpRecords is records for its own JSON.
+// dumpRecords runs the command records for dumps, which are files with its own JSON.
 func (a *app) dumpRecords(cmd *cobra.Command, p *trafficcmd.Pipeline, dumps []dumpFile, f *recordsFlags) error {
 	if name := env.FirstChanged(cmd, "trail", "keylog", "port"); name != "" {
 		return fmt.Errorf("--%s needs captured traffic, but %s has JSON", name, p.Title())
@@ -75,7 +81,7 @@ type dumpScan struct {
 	single       single
 }
 
-// mostDamaged limits the errors about lines, because a file can consist of them.
+// mostDamaged limits the errors that are printed for invalid lines, because every line of a file can be invalid.
 const mostDamaged = 5
 
 // scanDumps prints the records of some dumps.
@@ -90,7 +96,7 @@ func (a *app) scanDumps(ctx context.Context, p *trafficcmd.Pipeline, dumps []dum
 	}
 	s.ownProcess(f)
 	r := &dump.Reader{Damaged: s.damagedLine, Add: func(record *content.Dumped) error {
-		if s.Added.Count == 0 && record.Producer != "" { // the records are from traffic, and get a column for that
+		if s.Added.Count == 0 && record.Producer != "" { // the dump is from captured traffic, so start again with a column for the producer
 			damage := s.damage
 			if err := begin(false); err != nil {
 				return err
@@ -119,7 +125,8 @@ func (a *app) scanDumps(ctx context.Context, p *trafficcmd.Pipeline, dumps []dum
 	return cmp.Or(err, s.damage)
 }
 
-// add writes a record if it is selected. As long as at most one is, it also counts the formats.
+// add writes a record if the filter selects it. Until a second record is selected, it also counts the formats, for the note
+// about a single record.
 func (s *dumpScan) add(r *content.Dumped) error {
 	before := s.Added.Selected
 	err := s.AddDumped(r)
@@ -151,7 +158,8 @@ func (s *dumpScan) read(r *dump.Reader, d dumpFile) error {
 	return r.Read(d.name, in)
 }
 
-// flushing is a pipe that writes the records so far before it waits for more, as after records -f.
+// flushing reads a pipe, and prints the buffered records before each read. The read can block for long if the pipe comes from
+// records -f.
 type flushing struct {
 	in   io.Reader
 	scan *dumpScan

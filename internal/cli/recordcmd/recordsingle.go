@@ -11,7 +11,7 @@ import (
 	"github.com/kscope/kscope/record"
 )
 
-// single compares the only record of an output with others, because a list of one has no marks.
+// single compares the format of the only printed record with other records. A longer list marks rare formats itself.
 type single struct {
 	census column.Census
 	own    column.Shape
@@ -24,7 +24,8 @@ func (s *single) add(shape column.Shape, isOwn bool) {
 	}
 }
 
-// note prints how the record differs from the others in a place, and reports whether it does.
+// note prints a note if the record's format differs from the other records, and reports whether it does. The place says where
+// those records are, such as "around it".
 func (s *single) note(a *app, place string) bool {
 	text := s.census.Difference(s.own, place)
 	if text != "" {
@@ -52,6 +53,6 @@ func (r *topicReading) noteDifference(ctx context.Context, cluster *topic.Cluste
 		}
 	})
 	if err == nil && !around.note(r.app, "around it") {
-		before.note(r.app, "before it") // it can be the first one after a change of the format
+		before.note(r.app, "before it") // the record can be the first one after a change of the format
 	}
 }

@@ -18,7 +18,8 @@ import (
 // pageCount is the number of records of a topic that a page begins with.
 const pageCount = 1000
 
-// browseTraffic shows the records of traffic on the page. The filter is that of its tab, so that it can be changed.
+// browseTraffic shows the records of captured traffic on the web page. It passes the filter to the tab Records instead of the
+// pipeline, so that the user can change it there.
 func (a *app) browseTraffic(ctx context.Context, p *trafficcmd.Pipeline, f *recordsFlags) (err error) {
 	p.Values, err = f.values.Decoder()
 	if err != nil {
@@ -28,7 +29,7 @@ func (a *app) browseTraffic(ctx context.Context, p *trafficcmd.Pipeline, f *reco
 	return f.ui.Browse(ctx, p, f.reveal)
 }
 
-// browseStored shows the records that a function scans in some segments, or else in dumps.
+// browseStored shows the records of segments or dumps on the web page. The function scan reads them; logs is nil for dumps.
 func (a *app) browseStored(ctx context.Context, name string, logs []string, f *recordsFlags, scan func(context.Context) error) error {
 	if f.trail {
 		return errors.New("--trail needs captured traffic for a page")
@@ -69,10 +70,11 @@ type View struct {
 	Reading Reading        // may be nil
 }
 
-// Reading returns the reading of a View's first request into the store that the flags have when the page is open.
+// Reading prepares the read of a View's first request. It is called when the page is open, because only then do the flags have
+// the store for the records.
 type Reading func(context.Context, *Searcher, *trafficcmd.UIFlags) (*live.Reading, error)
 
-// Browser shows a View of the cluster at some addresses, until the user ends that.
+// Browser shows a View of the cluster at some addresses, until the user ends the program.
 type Browser func(cmd *cobra.Command, addrs []string, at *View) error
 
 // browseTopic opens the view of a cluster at the records that the arguments after its address select.

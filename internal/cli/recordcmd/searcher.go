@@ -38,7 +38,7 @@ func (w noteWriter) Write(line []byte) (int, error) {
 	return len(line), nil
 }
 
-// prepare returns the reading of a request, whose notes go to a function.
+// prepare translates a search of the web page or the terminal view into a topicReading, whose notes go to a function.
 func (s *Searcher) prepare(q search.Request, now time.Time, note noteWriter) (r *topicReading, err error) {
 	inner := *s.app.Env
 	inner.Err, inner.Quiet = &term.Screen{Text: note}, false
@@ -55,7 +55,7 @@ func (s *Searcher) prepare(q search.Request, now time.Time, note noteWriter) (r 
 	if err != nil {
 		return nil, err
 	}
-	if r.Oldest && r.Follow { // there must be no gap before the new records
+	if r.Oldest && r.Follow { // a limit would leave a gap between the oldest records and the new ones
 		r.Count = topic.All
 	}
 	r.scan, err = r.newScan(ledger.ScanOptions{}, q.Filter, f, nil)
@@ -79,7 +79,7 @@ func (s *Searcher) Check(ctx context.Context, q search.Request) error {
 	return s.read(ctx, r, r.scan)
 }
 
-// reading returns the reading of the command line of records into the store of a view.
+// reading prepares the read that the command line of records --ui describes. Its records go to the store of the view.
 func (s *Searcher) reading(ctx context.Context, first search.Request, view *trafficcmd.UIFlags, f *recordsFlags, hasCount bool) (*live.Reading, error) {
 	if !hasCount {
 		f.count = pageCount
@@ -100,7 +100,7 @@ func (s *Searcher) reading(ctx context.Context, first search.Request, view *traf
 	return &live.Reading{Read: read, Follows: q.Follow, OnDemand: isLong && !q.Follow}, nil
 }
 
-// read uses connections of its own, so that searches do not wait for each other.
+// read runs a query on connections of its own, so that searches do not wait for each other.
 func (s *Searcher) read(ctx context.Context, r *topicReading, to batch.Sink) (err error) {
 	cluster := s.connect(r.app.Env)
 	defer cluster.Close()
@@ -129,7 +129,7 @@ func (s *Searcher) Plan(to *search.Search) (func(context.Context) error, error) 
 			to.Ends = r.LogEnds()
 		}
 		isIntact := err == nil && r.Unread == nil && r.scan.damage == nil
-		if missing := r.missingRecord(); isIntact && missing != nil { // groups commit such offsets
+		if missing := r.missingRecord(); isIntact && missing != nil { // a committed offset often has no record, for example at a marker
 			to.Note(missing.Error() + "; the next record is shown if there is one")
 			r.Window.Offsets.To, r.Count = math.MaxInt64, 1
 			err = s.read(ctx, r, sink)

@@ -33,7 +33,7 @@ type storedScan struct {
 	app       *app
 	bar       *env.Bar
 	out       io.Writer
-	where     func(*batch.Batch) string // names its source
+	where     func(*batch.Batch) string // names the partition or file of a batch, for errors
 	isWatched bool                      // the output is a terminal
 	isKept    bool                      // the records go to a page, which has columns of its own
 	filter    *row.Filter               // for notes; may be nil
@@ -41,11 +41,11 @@ type storedScan struct {
 	decoder   *content.Decoder
 	values    *value.Decoder
 	codecs    *record.Codecs
-	isTable   bool // people read the output
+	isTable   bool // the output is a table for people, and not for programs
 	damage    error
 }
 
-// newScan returns a scan with the flags. Without logs, the records are those of a topic or a dump.
+// newScan returns a scan that the flags configure. The logs are the segments to read, or nil for a topic or a dump.
 func (a *app) newScan(o ledger.ScanOptions, filter string, f *recordsFlags, logs []string) (*storedScan, error) {
 	c, err := a.Codec()
 	if err != nil {
@@ -71,7 +71,7 @@ func (a *app) newScan(o ledger.ScanOptions, filter string, f *recordsFlags, logs
 			return nil, err
 		}
 		o.NewFilter = func() *row.Filter {
-			next, _ := row.NewFilter(c, filter) // it is valid
+			next, _ := row.NewFilter(c, filter) // storedFilter has checked the text
 			next.Decoder, next.InRecords = decoder, logs == nil
 			return next
 		}
@@ -101,8 +101,8 @@ func (s *storedScan) Find(all []batch.Batch, found func(batch.Place)) error {
 	return s.Scan.Find(all, found)
 }
 
-// prefetchFor lets the first schema that is missing request those of all records in some batches, until end is called.
-// Batches whose schemas are known are thus read only once.
+// prefetchFor arranges that the first unknown schema makes the decoder request the schemas of all records in some batches at
+// once. If all schemas are known, the batches need no extra pass. The returned function ends the arrangement.
 func (s *storedScan) prefetchFor(all []batch.Batch) (end func()) {
 	s.values.Missing = sync.OnceFunc(func() {
 		ahead, w := s.values.Prefetch(), record.NewWalker(s.codecs)
@@ -122,7 +122,7 @@ func (s *storedScan) prefetchFor(all []batch.Batch) (end func()) {
 // storedFilter returns the text of a valid filter for the records of a topic, of segments or of a dump.
 func (a *app) storedFilter(c *message.Codec, text string, isLog, isDump bool) (string, error) {
 	compile := a.NewFilter
-	if isLog || isDump { // their pipeline has printed the notes
+	if isLog || isDump { // the pipeline has already printed the notes about the filter
 		compile = row.NewFilter
 	}
 	f, err := compile(c, text)
@@ -136,13 +136,13 @@ func (a *app) storedFilter(c *message.Codec, text string, isLog, isDump bool) (s
 	switch {
 	case name == "":
 		return text, nil
-	case trafficcmd.PlainWords().MatchString(text) && !strings.Contains(text, " "): // such as the word rebalance
+	case trafficcmd.PlainWords().MatchString(text) && !strings.Contains(text, " "): // a single word that is also a field of traffic, such as rebalance, is a search
 		return strconv.Quote(text), nil
 	}
 	return "", fmt.Errorf("filter: "+has, name)
 }
 
-// ownProcess adapts the process to a scan that is its only work.
+// ownProcess tunes the garbage collector and the output pipe for a scan, unless the process also serves a page.
 func (s *storedScan) ownProcess(f *recordsFlags) {
 	if !f.ui.Given() {
 		trafficcmd.CollectEarly(trafficcmd.ReportGrowth)
@@ -150,7 +150,7 @@ func (s *storedScan) ownProcess(f *recordsFlags) {
 	}
 }
 
-// Write writes records in the place of the progress bar.
+// Write writes the text of records. On a terminal, it first clears the progress bar.
 func (s *storedScan) Write(text []byte) (int, error) {
 	if s.isWatched {
 		s.bar.Clear()
@@ -164,7 +164,7 @@ func (s *storedScan) damaged(err error) {
 	s.damage = env.ErrDamage
 }
 
-// noteUndecoded says what the output or the filter may have missed for lack of a schema, or of a field.
+// noteUndecoded prints notes about values that lack a schema, bytes that look like numbers, and columns that stayed empty.
 func (s *storedScan) noteUndecoded() {
 	s.app.NoteUndecoded(max(s.Added.Undecoded, s.Searched.Undecoded))
 	var flags []string
@@ -209,7 +209,8 @@ func (a *app) scanLogs(ctx context.Context, p *trafficcmd.Pipeline, logs []strin
 	return cmp.Or(err, s.damage)
 }
 
-// segmentsIn returns the segments among some files and folders. If there are none, these are captures.
+// segmentsIn returns the log segments among some files and folders. It returns nil if there are none, and an error if they are
+// mixed with other input.
 func segmentsIn(paths []string) (logs []string, err error) {
 	var others []string
 	for _, path := range paths {
@@ -223,7 +224,8 @@ func segmentsIn(paths []string) (logs []string, err error) {
 		}
 		files = slices.DeleteFunc(files, func(name string) bool {
 			n := segment.ParseName(name)
-			return n.Kind != segment.Log || n.Snapshot() || name != path && (n.Base < 0 || n.Ending != "")
+			isInactive := n.Base < 0 || n.Ending != "" // such a file is only read if the user has named it
+			return n.Kind != segment.Log || n.Snapshot() || isInactive && name != path
 		})
 		if logs = append(logs, files...); len(files) == 0 {
 			others = append(others, path)
@@ -235,13 +237,13 @@ func segmentsIn(paths []string) (logs []string, err error) {
 	return logs, nil
 }
 
-// readLogs passes segments to a list, which follows each record through them, and closes it.
+// readLogs passes the batches of some segments to a list, and then closes the list.
 func (a *app) readLogs(ctx context.Context, logs []string, list *ledger.List) (err error) {
 	var damage error
 	for i := 0; i < len(logs) && err == nil; i++ {
 		var f *segment.File
 		if f, err = segment.Open(logs[i]); errors.Is(err, fs.ErrNotExist) {
-			a.Note("%v any more", err) // brokers delete segments
+			a.Note("%v any more", err) // a running broker can have deleted the segment since it was listed
 			err = nil
 		} else if err == nil {
 			err = logdir.Walk(ctx, f, func(err error) {

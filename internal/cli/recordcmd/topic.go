@@ -23,7 +23,7 @@ import (
 	"github.com/kscope/kscope/message"
 )
 
-// clusterRecords is records for a running cluster. The arguments follow its address.
+// clusterRecords runs the command records for a running cluster. args are the arguments after its address.
 func (a *app) clusterRecords(cmd *cobra.Command, addrs, args []string, f *recordsFlags) error {
 	if name := env.FirstChanged(cmd, "interface", "keylog", "port"); name != "" {
 		return fmt.Errorf("--%s needs captured traffic; a cluster does not know who has produced or fetched a record", name)
@@ -99,7 +99,7 @@ func ConnectTo(ctx context.Context, a *env.Env, args []string, f *env.ConnectFla
 
 // ClusterAt is like ConnectTo for a known config.
 func ClusterAt(a *env.Env, c *message.Codec, addrs []string, cfg client.Config, f *env.ConnectFlags) *topic.Cluster {
-	// A cluster takes 9 s to notice that a leader has died.
+	// The default timeout outlasts the 9 s that a cluster takes to notice that a leader has died.
 	cfg.ConnectTimeout, cfg.Timeout = cmp.Or(f.Timeout, 3*time.Second), cmp.Or(f.Timeout, 20*time.Second)
 	return &topic.Cluster{
 		Codec: c.Newest(), Addrs: addrs, Config: cfg, Patience: cfg.Timeout, Suggest: a.KeepConnection,
@@ -151,7 +151,7 @@ type topicReading struct {
 
 func (r *topicReading) read(ctx context.Context, cluster *topic.Cluster, f *recordsFlags) (err error) {
 	o := ledger.ScanOptions{Format: ledger.Format{Anonymous: true, OneTopic: !topic.IsSelection(r.Topic)}, Sort: true}
-	if r.Oldest && r.Follow && r.Count > 0 { // the first records can be some that have yet to arrive
+	if r.Oldest && r.Follow && r.Count > 0 { // the scan has to count, because some of the first N records may not have arrived yet
 		o.Limit = r.Count
 	}
 	r.scan, err = r.newScan(o, r.filter, f, nil)
@@ -163,8 +163,9 @@ func (r *topicReading) read(ctx context.Context, cluster *topic.Cluster, f *reco
 	q, shown := r.Query, time.Now()
 	q.Progress = func(done, total int64) {
 		r.scan.bar.Show(done, total, "offsets")
-		if time.Since(shown) > time.Second && r.scan.isWatched { // a hit does not wait for the end of a long search
-			shown, _ = time.Now(), r.scan.Flush() // the next write fails too
+		if time.Since(shown) > time.Second && r.scan.isWatched { // print matches each second, and not only at the end of a long search
+			shown = time.Now()
+			_ = r.scan.Flush() // the next write returns the same error
 		}
 	}
 	q.Following = r.noteFollowing
@@ -197,7 +198,7 @@ func (r *topicReading) read(ctx context.Context, cluster *topic.Cluster, f *reco
 
 func partitionName(topic string, index int32) string { return fmt.Sprintf("%s/%d", topic, index) }
 
-// topicNames returns the first topics that were read.
+// topicNames lists the names of the topics that were read, for a sentence. It shortens a long list.
 func (r *topicReading) topicNames() string {
 	const most = 6
 	if more := len(r.Topics) - most; more > 0 {
@@ -206,7 +207,7 @@ func (r *topicReading) topicNames() string {
 	return prose.List(r.Topics)
 }
 
-// places returns some ranges in words, and the number of their offsets.
+// places describes some ranges of offsets for a sentence, and returns how many offsets they have in all.
 func (r *topicReading) places(gaps []topic.Gap) (text string, offsets int) {
 	const most = 6
 	var all []string
@@ -223,7 +224,8 @@ func (r *topicReading) places(gaps []topic.Gap) (text string, offsets int) {
 	return prose.List(all), offsets
 }
 
-// noteFollowing says what should not wait for the end, which may never come.
+// noteFollowing prints the notes about open transactions and the filter when -f begins to wait, because the command may never
+// end.
 func (r *topicReading) noteFollowing(unstable []topic.Gap) {
 	r.noteUnstable(unstable)
 	r.NoteCoverage(r.scan.Coverage)
@@ -269,7 +271,7 @@ func (r *topicReading) tellGaps() (err error) {
 	return err
 }
 
-// noteExtent says what was searched, and how to see more.
+// noteExtent prints a note that says which records were searched, and how to see more.
 func (r *topicReading) noteExtent(isPartial bool) {
 	seen, printed := r.scan.Added, r.scan.Added.Selected
 	if r.Count != topic.All && !r.Follow {
@@ -292,16 +294,20 @@ func (r *topicReading) noteExtent(isPartial bool) {
 	if seen.Oldest > 0 {
 		all += fmt.Sprintf(", from %s to %s", time.UnixMilli(seen.Oldest).Format(time.DateTime), time.UnixMilli(seen.Newest).Format(time.DateTime))
 	}
-	switch isLimited := printed == r.Count && (r.HasMore || r.Unsearched > 0); {
+	isLimited := printed == r.Count && (r.HasMore || r.Unsearched > 0)
+	hasRange := r.Window.Offsets != batch.Unbounded() || r.Window.Times != batch.Unbounded() || len(r.Ranges) > 0
+	isRangeEmpty := hasRange && seen.Count == 0 && offsets > 0
+	isShortList := printed > 0 && printed <= defaultCount
+	switch {
 	case r.isOne() || isPartial && seen.Count == 0:
 	case isLimited && !r.Follow && !isPartial:
 		if !r.hasCount {
 			r.Note("the newest %s of %s in %s; -n shows more", prose.Count(r.Count, "record"), prose.Count(int(r.Queried), "offset"), scope)
 		}
-	case seen.Count == 0 && offsets > 0 && !r.Latest && (r.Window.Offsets != batch.Unbounded() || r.Window.Times != batch.Unbounded() || len(r.Ranges) > 0):
+	case isRangeEmpty && !r.Latest:
 		text, _ := r.places(r.Logs)
 		r.Note("no records in this range; the cluster has %s", text)
-	case r.filter == "" && !r.Follow && printed > 0 && printed <= defaultCount: // a short list shows its length
+	case r.filter == "" && !r.Follow && isShortList: // the user can count these lines at a glance
 	case r.filter == "" || seen.Count == 0:
 		r.Note("%s", prose.Count(printed, "record")+" in "+scope)
 	case printed == 0:
@@ -312,10 +318,10 @@ func (r *topicReading) noteExtent(isPartial bool) {
 	if seen.Count > 0 && !r.isOne() {
 		r.NoteFilter(r.scan.filter, r.scan.Coverage, printed)
 	}
-	if n := r.scan.Added.Uncommitted; n > 0 && !r.scan.isTable { // a program that reads them can miss their mark
+	if n := r.scan.Added.Uncommitted; n > 0 && !r.scan.isTable { // a program that reads the output can overlook the remark
 		r.Note("%s from aborted or open transactions; --read-committed leaves such records out", prose.CountOf(n, "printed record is", "printed records are"))
 	}
-	if r.Latest { // aborted records are no part of a table
+	if r.Latest { // --latest always ignores aborted records, so that needs no note
 		return
 	}
 	if n := int(r.Aborted); n > 0 && r.Count != topic.All {
@@ -329,7 +335,7 @@ func (r *topicReading) isOne() bool {
 	return r.Window.Offsets.From >= 0 && r.Window.Offsets.Len() == 1 && !r.Latest
 }
 
-// missingRecord returns the reason if one record was asked for, and there is none.
+// missingRecord returns an error with the reason if the query names a single offset, and that offset has no record.
 func (r *topicReading) missingRecord() error {
 	if !r.isOne() || r.scan.Added.Count+r.scan.Searched.Count > 0 {
 		return nil

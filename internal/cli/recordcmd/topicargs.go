@@ -31,7 +31,7 @@ type topicFlags struct {
 	ranges            []string
 	follow, committed bool
 	latest            bool
-	keep              int // MiB
+	keep              int // the value of --keep, in MiB
 }
 
 // defaultCount is the number of records without a search or a range.
@@ -65,7 +65,8 @@ func (f *topicFlags) namesCluster(args []string) (isCluster, hasAddress bool) {
 	return f.Bootstrap+f.File != "" && f.beginsWithTopic(args), false
 }
 
-// beginsWithTopic reports whether the arguments of records are those that follow an address. They can be empty.
+// beginsWithTopic reports whether the arguments of records begin with a topic, and not with an address or a file. That includes
+// no arguments at all.
 func (f *topicFlags) beginsWithTopic(args []string) bool {
 	switch {
 	case len(args) == 0:
@@ -92,7 +93,8 @@ func IsAddress(arg string) bool {
 // placeSyntax matches TOPIC[/PARTITION][@OFFSET], in which TOPIC can be a list with patterns and shortened names.
 var placeSyntax = lazy.Compile(`^([\w.*?…-]+(?:, ?[\w.*?…-]+)*)(?:/(\d{1,9}))?(?:@(\d{1,18}))?$`)
 
-// query returns the query for a place. Without a filter or a range, it is for the newest records.
+// query returns the query for an argument TOPIC[/PARTITION][@OFFSET] and the flags. Without a filter or a range, the query
+// selects the newest records.
 func (f *topicFlags) query(place string, hasFilter, hasCount bool, now time.Time) (q topic.Query, err error) {
 	m := placeSyntax().FindStringSubmatch(place)
 	switch {
@@ -155,7 +157,9 @@ func parseRanges(texts []string) (map[int32]batch.Range, error) {
 			closed += strconv.FormatInt(math.MaxInt64-1, 10)
 		}
 		_, err := fmt.Sscanf(closed+"\n", "%d@%d-%d\n", &partition, &first, &last)
-		if _, isRepeated := all[partition]; err != nil || isRepeated || partition < 0 || first < 0 || last+1 <= first {
+		_, isRepeated := all[partition]
+		isValid := partition >= 0 && first >= 0 && first < last+1
+		if err != nil || isRepeated || !isValid {
 			return nil, fmt.Errorf("--ranges: expected PARTITION@FIRST-LAST, once for a partition, found %q", text)
 		}
 		all[partition] = batch.Range{From: first, To: last + 1}
@@ -190,7 +194,8 @@ func (f *topicFlags) narrow(q *topic.Query, now time.Time) error {
 	return nil
 }
 
-// ParseBound returns the offsets or the milliseconds that a text covers. A date covers its day.
+// ParseBound parses the value of --from or --to. It returns a range of offsets, or of milliseconds since 1970 if isTime is set.
+// A date covers its whole day.
 func ParseBound(text string, now time.Time) (covered batch.Range, isTime bool, err error) {
 	at := func(t time.Time) batch.Range { return batch.Range{From: t.UnixMilli(), To: t.UnixMilli() + 1} }
 	if n, err := strconv.ParseInt(text, 10, 64); err == nil && n < 0 {
@@ -211,7 +216,7 @@ func ParseBound(text string, now time.Time) (covered batch.Range, isTime bool, e
 	return at(parsed.On(now).At), true, nil
 }
 
-// foreignFlags are those of kcat and of Kafka's console consumer, with what replaces them.
+// foreignFlags lists flags of kcat and of Kafka's console consumer, each with advice on what to write for kscope.
 const foreignFlags = `-t, --topic: name the topic after the address: kscope records ADDR TOPIC
 -p, --partition: name the partition with its topic: TOPIC/2
 --offset: name the offset with its partition: TOPIC/2@41
@@ -230,7 +235,7 @@ const foreignFlags = `-t, --topic: name the topic after the address: kscope reco
 
 var unknownFlag = lazy.Compile(`^unknown (?:shorthand flag: '(.)'|flag: (--\S+))`)
 
-// translateFlag returns the error for a flag, with the form of kscope if it is one of another program.
+// translateFlag returns the error for an invalid flag. If the flag is in foreignFlags, the error has its advice.
 func translateFlag(cmd *cobra.Command, err error) error { return translateWith(foreignFlags, cmd, err) }
 
 // translateWith is translateFlag for a list in the form of foreignFlags.
@@ -249,7 +254,7 @@ func translateWith(list string, cmd *cobra.Command, err error) error {
 	return cmd.Root().FlagErrorFunc()(cmd, err)
 }
 
-// translateOffset returns an error if an output is an offset as kcat takes it.
+// translateOffset returns an error with advice if the value of -o is an offset, which is what -o means in kcat.
 func translateOffset(output string) error {
 	n, err := strconv.ParseInt(output, 10, 64)
 	form := ""

@@ -22,7 +22,7 @@ func (f *topicFlags) checkLatest() error {
 	return nil
 }
 
-// noteTable says where the newest records differ from a table with one row for each key.
+// noteTable prints notes for --latest about records without a key, and about keys that are in several partitions.
 func (r *topicReading) noteTable() {
 	if n := int(r.Table.Keyless); n > 0 {
 		r.Note("%s left out", prose.CountOf(n, "record without a key was", "records without a key were"))
@@ -33,8 +33,8 @@ func (r *topicReading) noteTable() {
 	}
 }
 
-// missingKeys returns an error if fewer records were read than the table has. Compaction removes one as soon as a newer one has
-// arrived, which can happen between the two passes.
+// missingKeys returns an error if the second pass of --latest has read fewer records than the first pass has found keys. That
+// happens if a newer record arrives between the passes, and compaction removes the older one.
 func (r *topicReading) missingKeys(read int) error {
 	isWhole := r.Count == topic.All && r.Unread == nil && r.Window.Times.From == batch.Unbounded().From
 	missing := int(r.Table.Keys) - read

@@ -20,7 +20,7 @@ import (
 	"github.com/kscope/kscope/message"
 )
 
-// The limits of a sample. It only adds to a description, so it waits less for a partition than records does.
+// The limits of a sample. A sample is optional for describe, so it waits less for a partition than records does.
 const (
 	sampledRecords  = 50
 	sampledVersions = 10
@@ -46,7 +46,7 @@ func NewSampler(s *Searcher, c *message.Codec, d *value.Decoder, readsRecords bo
 	return &Sampler{brief, c, d, readsRecords}
 }
 
-// Take returns the sample of a topic, or of all for "".
+// Take returns the sample of a topic. For the name "", it returns only the times of the newest records of all topics.
 func (s *Sampler) Take(ctx context.Context, name string) *inventory.Sample {
 	sample := &inventory.Sample{Newest: map[string]time.Time{}}
 	fail := func(what string, err error) {
@@ -63,7 +63,7 @@ func (s *Sampler) Take(ctx context.Context, name string) *inventory.Sample {
 	}
 	fail("the times of the newest records", <-times)
 	fail("the formats of the records", err)
-	if _, ok := sample.Newest[name]; !ok && !newest.IsZero() { // brokers before 3.0
+	if _, ok := sample.Newest[name]; !ok && !newest.IsZero() { // brokers before 3.0 cannot report the highest timestamp, so use the fetched record
 		sample.Newest[name] = newest
 	}
 	if name != "" {
@@ -74,7 +74,7 @@ func (s *Sampler) Take(ctx context.Context, name string) *inventory.Sample {
 
 func (s *Sampler) addTimes(ctx context.Context, name string, to *inventory.Sample) error {
 	quiet := *s.app.Env
-	quiet.Err = &term.Screen{Text: noteWriter(func(string) {})} // the rounds report brokers that fail
+	quiet.Err = &term.Screen{Text: noteWriter(func(string) {})} // drop the notes, because the polls of the cluster already report failing brokers
 	cluster := s.connect(&quiet)
 	defer cluster.Close()
 	all, err := cluster.Summarize(ctx, name)
@@ -86,7 +86,7 @@ func (s *Sampler) addTimes(ctx context.Context, name string, to *inventory.Sampl
 	return err
 }
 
-// addFormats also returns the time of the newest record, or zero.
+// addFormats adds the formats of a topic's newest records to a sample. It returns the time of the newest record, or zero.
 func (s *Sampler) addFormats(ctx context.Context, name string, to *inventory.Sample) (newest time.Time, _ error) {
 	searches := &search.Searches{Codec: s.codec, Values: s.decoder, Decoder: content.NewDecoder(s.codec, s.decoder, false), Plan: s.Plan}
 	defer searches.Close()
@@ -107,13 +107,14 @@ func (s *Sampler) addFormats(ctx context.Context, name string, to *inventory.Sam
 	if state.Err == nil && state.Hits != nil && state.Hits[0].Timestamp > 0 {
 		newest = time.UnixMilli(state.Hits[0].Timestamp).UTC()
 	}
-	if state.Err != nil && state.Notes != nil { // the last one has the reason
+	if state.Err != nil && state.Notes != nil { // the last note has the reason for the error
 		return newest, errors.New(state.Notes[len(state.Notes)-1])
 	}
 	return newest, state.Err
 }
 
-// addVersions asks for the subjects of the parts that have the ids of schemas, or of the values if no record was read.
+// addVersions adds the versions of a topic's subjects in the registry to a sample. It requests the subject of the keys or values
+// if these have schema ids, and the subject of the values if no record was read.
 func (s *Sampler) addVersions(ctx context.Context, name string, to *inventory.Sample) (err error) {
 	client, ok := s.decoder.Source.(*registry.Client)
 	if !ok {

@@ -17,7 +17,7 @@ import (
 	"github.com/kscope/kscope/internal/text/prose"
 )
 
-// defaultTrailFetch is the default of --max-fetch in MiB. It has about 300,000 commits.
+// defaultTrailFetch is the default of --max-fetch in MiB. That is enough for about 300,000 commits.
 const defaultTrailFetch = 32
 
 // checkTrail returns an error if the flags about the trails of a topic contradict the others.
@@ -68,7 +68,8 @@ func startTracer(ctx context.Context, c *topic.Cluster, f *recordsFlags) *tracer
 	return t
 }
 
-// finish prints the records with their trails. It returns the error of the scan, or else one if the trails are missing.
+// finish prints the records with their trails. It returns the error of the scan, or else an error if the trails could not be
+// read.
 func (t *tracer) finish(ctx context.Context, a *app, failure error) error {
 	close(t.scanned)
 	<-t.done
@@ -85,7 +86,7 @@ func (t *tracer) finish(ctx context.Context, a *app, failure error) error {
 	return cmp.Or(t.WriteTrails(a.Out, t.format, t.evidence, time.Now()), failure)
 }
 
-// unknownTrails returns the evidence after an error.
+// unknownTrails returns evidence that only says why the groups of a record could not be read.
 func unknownTrails(err error) *trail.Evidence {
 	if errors.Is(err, context.Canceled) {
 		err = errors.New("kscope was interrupted")

@@ -17,17 +17,17 @@ import (
 // Cell is the text of a column for a record. It has no tabs or line feeds, and is not escaped otherwise.
 type Cell struct {
 	Text string
-	// Near has the parts that a search has found. Only the last cell of a record has it. See Set.Fit.
+	// Near is an excerpt of the full text around the matches of a search. Only the last cell of a record has it. See Set.Fit.
 	Near string
-	// Shape is that of the record. Only the last cell has it, and only if that is the value.
+	// Shape has the formats of the record. It is only set in the last cell, and only if that cell shows the value.
 	Shape Shape
-	// Mark is the result of Census.Mark for the shape, which the list sets.
+	// Mark names the record's format if that is rare. The list sets it with Census.Mark.
 	Mark string
 }
 
 func (c Cell) label() string { return "[" + c.Mark + "] " }
 
-// escaped returns a cell as a screen shows it, because the escape of a character such as a carriage return takes room.
+// escaped returns the cell with control characters escaped, so that its width can be measured as the screen shows it.
 func (c Cell) escaped() Cell {
 	c.Text, c.Near = value.Printable(c.Text), value.Printable(c.Near)
 	return c
@@ -48,8 +48,8 @@ const gap = "  "
 // Cells appends the cells of a record.
 func (s *Set) Cells(dst []Cell, of Record) []Cell { return ParseLine(dst, s.AppendLine(nil, of)) }
 
-// AppendLine appends the cells of a record as a line, in which they can wait in a buffer. It has the text of each
-// cell, and the Near and the Shape of the last one, with tabs between them.
+// AppendLine appends the cells of a record as one line of text, which is cheap to buffer. The line has the text of each cell,
+// and then the Near and the Shape of the last cell, with tabs between them.
 func (s *Set) AppendLine(dst []byte, of Record) []byte {
 	r := s.reader(of)
 	defer s.readers.Put(r)
@@ -85,7 +85,8 @@ func ParseLine(dst []Cell, line []byte) []Cell {
 	return dst
 }
 
-// cutShape splits a line before its Near, and reports whether that is empty. Otherwise only the shape is valid.
+// cutShape splits a line of Set.AppendLine into the texts of its cells and its Shape, and reports whether its Near is empty. If
+// Near is not empty, only the shape is valid.
 func cutShape(line []byte) (before, shape []byte, lacksNear bool) {
 	i := bytes.LastIndexByte(line, '\t')
 	return line[:i-1], line[i+1 : len(line)-1], line[i-1] == '\t'
@@ -94,14 +95,16 @@ func cutShape(line []byte) (before, shape []byte, lacksNear bool) {
 // cell returns the cell of a column, with a width in characters.
 func (s *Set) cell(r *reader, column, width int) (cell Cell) {
 	c, isLast := &s.Columns[column], column == len(s.Columns)-1
-	switch text := s.text(s.valueOf(r, column)); {
+	text := s.text(s.valueOf(r, column))
+	keepsEnd := (c.isPath || c.Name == "exception") && c.sought == nil // ids and names of classes differ at their ends
+	switch {
 	case c.Role == Summary:
 		cell = s.summary(r, text, width)
-	case c.Role == Offset && r.Remark != "" && s.Form != View: // views mark it in their own way
+	case c.Role == Offset && r.Remark != "" && s.Form != View: // the page and the terminal view show the remark elsewhere
 		cell.Text = text + " " + term.OneLine(r.Remark)
 	case c.Role != Contents:
 		cell.Text = text
-	case !isLast && (c.isPath || c.Name == "exception") && c.sought == nil && !s.Full: // names of classes differ at their ends
+	case !isLast && keepsEnd && !s.Full:
 		cell.Text = term.Shorten(text, width)
 	case !isLast && c.Name == "key":
 		cell.Text = s.cut(text, width)
@@ -129,7 +132,7 @@ func (s *Set) text(v any) string {
 	return cmp.Or(term.OneLine(row.Text(v)), `""`)
 }
 
-// Clock returns a time as the lists have it.
+// Clock formats a time for a list of records.
 func (o *Options) Clock(t time.Time) string {
 	switch {
 	case t.IsZero():
@@ -147,12 +150,12 @@ func (o *Options) cut(text string, width int) string {
 	return prose.Cut(text, width)
 }
 
-// Text returns a key, a value or a header on one line, with at most some characters.
+// Text returns a key, a value or a header on one line, with at most width characters.
 func (o *Options) Text(f content.Field, width int) string {
 	return o.cut(term.OneLine(f.Cell()), width)
 }
 
-// Headers returns the headers of a record as NAME=VALUE, with at most some characters of each value.
+// Headers returns the headers of a record as NAME=VALUE, with at most width characters of each value.
 func (o *Options) Headers(r *content.Record, width int) (all []string) {
 	for i, h := range r.Headers {
 		if i == mostHeaders && !o.Full {

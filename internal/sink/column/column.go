@@ -26,12 +26,13 @@ type Column struct {
 	Role  Role
 
 	short      string // replaces Title if there is little room, unless it is ""
-	otherTitle string // replaces both if another column has the same Title
+	otherTitle string // replaces Title and short if another column has the same Title
 	isPath     bool   // the title is the user's own text, whose case matters
-	sought     []word // that the filter looks for in this field only
-	// of returns nil for a missing value, json.Number or bool for what is no text, *content.Field, or else what row.Text takes.
+	sought     []word // the words that the filter looks for in this field only
+	// of returns the column's value for a record: nil if it is missing, a json.Number, a bool, a *content.Field, or any other value
+	// that row.Text accepts.
 	of func(*reader) any
-	// plain may be nil; see plain.go.
+	// plain appends the cell without allocations, if it can; see plain.go. It may be nil.
 	plain func(dst []byte, s *Set, r *reader, width int) (_ []byte, ok bool)
 }
 
@@ -42,12 +43,12 @@ type Role string
 const (
 	Time     Role = "time"
 	Number   Role = "number"
-	Offset   Role = "offset"   // lists add the remark
-	Topic    Role = "topic"    // it is the same in many lists
+	Offset   Role = "offset"   // the offset, to which a table adds the remark
+	Topic    Role = "topic"    // the topic, which can be left out if all records have the same one
 	Place    Role = "place"    // the topic with the partition
 	Name     Role = "name"     // a short text
 	Minor    Role = "minor"    // like Name, but left out if there is little room
-	Contents Role = "contents" // of the record
+	Contents Role = "contents" // text from the key, the value or the headers
 	Summary  Role = "summary"  // the exception, the value and the headers
 )
 
@@ -56,16 +57,16 @@ type reader struct {
 	Record
 	row.Picker
 	decoder *content.Decoder
-	formats [2]string // for its Shape, as far as they are known
+	formats [2]string // the formats of the value and the key, for the Shape; "" if not known yet
 
-	// The texts of an earlier record, which the next ones mostly share.
+	// These fields cache texts of the previous record, because most records share their second and their topic with it.
 	second int64
 	zone   *time.Location
-	clock  string    // of that second, without the milliseconds
-	topic  [2]string // as it is, and on one line
+	clock  string    // the formatted second, without the milliseconds
+	topic  [2]string // the topic as it is, and escaped to one line
 }
 
-// builtin returns the columns that are no paths of a filter, or that show more than a filter compares.
+// builtin returns the columns with fixed names. All other columns are paths, such as value.total; see ofPath.
 func builtin() []Column {
 	return []Column{
 		{Name: "time", Title: "Time", Role: Time, plain: plainTime, of: func(r *reader) any { return orNil(r.Time) }},
@@ -106,7 +107,7 @@ func orNil[T comparable](v T) any {
 	return v
 }
 
-// natural returns nil for a negative number, which is unknown.
+// natural returns a number as the value of a column. It returns nil for a negative number, which means unknown.
 func natural(n int64) any {
 	if n < 0 {
 		return nil

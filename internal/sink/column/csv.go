@@ -40,7 +40,7 @@ func (s *Set) AppendCSV(dst []byte, of Record) []byte {
 		dst = append(dst, ',')
 	}
 	if dst = dst[:len(dst)-1]; len(dst) == start {
-		dst = append(dst, `""`...) // readers skip an empty line
+		dst = append(dst, `""`...) // readers of CSV would skip an empty line
 	}
 	return append(dst, '\n')
 }
@@ -53,7 +53,7 @@ func appendCSVField(dst []byte, f content.Field) []byte {
 		return appendCSVText(dst, "")
 	case f.Format == value.Integer && f.JSON != nil && f.JSON[0] != '"':
 		return append(dst, f.JSON...)
-	case f.JSON == nil: // a guess at its fields would lack bytes
+	case f.JSON == nil: // print all bytes, because guessed fields of Protobuf would leave some out
 		return appendCSVText(dst, row.Text(content.Field{Bytes: f.Bytes}.Any()))
 	}
 	return appendCSVText(dst, f.Text())

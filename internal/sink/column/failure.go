@@ -12,7 +12,7 @@ import (
 
 // Failure is the exception in the headers of a dead letter. It is zero for other records.
 type Failure struct {
-	Class   string // of the cause if that is known, because frameworks wrap all exceptions in the same class
+	Class   string // the class of the cause if that is known, because frameworks wrap all exceptions in the same class
 	Message string
 }
 
@@ -44,7 +44,7 @@ func (f Failure) shortClass() string { return f.Class[strings.LastIndexByte(f.Cl
 // wrapping matches what Spring puts before the message of each cause.
 var wrapping = lazy.Compile(`^Listener (?:failed|method '[^']*' threw exception); (?:nested exception is [\w.$]+: )?`)
 
-// brief is String without the parts that all dead letters share.
+// brief is like String, but without the package of the class and without Spring's prefix of the message.
 func (f Failure) brief() string {
 	return Failure{f.shortClass(), f.Message[len(wrapping().FindString(f.Message)):]}.String()
 }

@@ -19,16 +19,16 @@ type Layout struct {
 	Paint func(text string, isMatch bool) string
 
 	set     *Set
-	width   int // of the terminal, or 0
+	width   int // the width of the terminal, or 0
 	today   string
-	widest  [][2]int // of the cells of each column so far: as they are, and compact
-	widths  []int    // of the columns; 0 for those that are left out
+	widest  [][2]int // the width of each column's widest cell so far: in full, and in the compact form
+	widths  []int    // the chosen width of each column; 0 for a column that is left out
 	topics  term.Names
 	compact bool
 	isFixed bool // the titles are written
 }
 
-// NewLayout returns a layout for the width of a terminal, or for any if it is 0.
+// NewLayout returns a layout for the width of a terminal. A width of 0 is unlimited.
 func (s *Set) NewLayout(width int, now time.Time) *Layout {
 	if s.Full {
 		width = 0
@@ -36,8 +36,8 @@ func (s *Set) NewLayout(width int, now time.Time) *Layout {
 	return &Layout{set: s, width: width, today: now.Format(time.DateOnly), widest: make([][2]int, len(s.Columns))}
 }
 
-// AppendTable appends cells that are no fields of stored records as the lines of a table. Each column only needs
-// its Title and Role. For the width, see [Set.NewLayout].
+// AppendTable appends a table of arbitrary cells, such as the preview of produce. Each column only needs its Title and Role. For
+// the width, see [Set.NewLayout].
 func AppendTable(dst []byte, columns []Column, rows [][]Cell, width int) []byte {
 	l := (&Set{Columns: columns}).NewLayout(width, time.Now())
 	for _, cells := range rows {
@@ -50,7 +50,7 @@ func AppendTable(dst []byte, columns []Column, rows [][]Cell, width int) []byte 
 	return dst
 }
 
-// Measure widens the columns for the cells of a record, and reports whether that has changed one.
+// Measure widens the columns for the cells of a record, and reports whether a column has grown.
 func (l *Layout) Measure(cells []Cell) (grows bool) {
 	for i, c := range cells {
 		isLast := i == len(cells)-1
@@ -83,7 +83,7 @@ func (l *Layout) hasTopics(column int) bool {
 	return role == Topic || role == Place
 }
 
-// brief returns a cell as a compact layout has it.
+// brief returns the compact form of a cell: a shorter time, or a partition without its topic.
 func (l *Layout) brief(column int, text string) string {
 	const year, date, minutes, seconds = len("2006-"), len("2006-01-02 "), len("15:04"), len(time.TimeOnly)
 	switch role := l.set.Columns[column].Role; {
@@ -121,8 +121,8 @@ func (l *Layout) wanted() int {
 
 // arrange sets the widths of the columns.
 func (l *Layout) arrange() {
-	const little = 16             // characters of the last column
-	const readable, least = 16, 8 // of the others
+	const little = 16             // the width that the last column gets even at the cost of important columns
+	const readable, least = 16, 8 // the widths to which the other columns shrink: at first, and at worst
 	l.setWidths()
 	if l.width == 0 {
 		return
@@ -132,7 +132,7 @@ func (l *Layout) arrange() {
 		l.setWidths()
 	}
 	wanted := l.wanted()
-	isKept := func(c *Column) bool { return c.isPath || c.Name == "exception" } // the user is looking for these
+	isKept := func(c *Column) bool { return c.isPath || c.Name == "exception" } // these columns shrink last, because the user has asked for them
 	l.shrink(wanted, readable, func(c *Column) bool { return !isKept(c) })
 	l.shrink(min(wanted, little), readable, isKept)
 	l.shrink(min(wanted, little), least, func(*Column) bool { return true })
@@ -153,12 +153,15 @@ func (l *Layout) setWidths() {
 	}
 }
 
-// shrink narrows the widest of some columns with text, down to a limit, until the last one has some room.
+// shrink narrows the widest text columns for which applies is true, until the last column has the width room. No column gets
+// narrower than limit.
 func (l *Layout) shrink(room, limit int, applies func(*Column) bool) {
 	for l.room() < room {
 		at, most := -1, limit
 		for i, w := range l.widths[:len(l.widths)-1] {
-			if c := &l.set.Columns[i]; w > most && c.Role != Time && !c.IsRight() && applies(c) {
+			c := &l.set.Columns[i]
+			hasText := c.Role != Time && !c.IsRight() // a shortened time or number would be useless
+			if w > most && hasText && applies(c) {
 				at, most = i, w
 			}
 		}
@@ -188,8 +191,8 @@ func (l *Layout) AppendRow(dst []byte, cells []Cell) []byte {
 	return l.appendLine(dst, cells, false)
 }
 
-// AppendPlainRow is AppendRow for a line of Set.AppendLine in a long table. It reports false unless that goes to a pipe
-// or a file, needs no mark, and has ASCII that fits into the columns.
+// AppendPlainRow is a faster AppendRow for a line of Set.AppendLine. It only works if the output is no terminal, the record
+// needs no mark, and its cells are ASCII and fit their columns. Otherwise it reports false.
 func (l *Layout) AppendPlainRow(dst []byte, line []byte, c *Census) (_ []byte, ok bool) {
 	const spaces = "                                          " // for the widest column and the gap
 	if l.width > 0 || l.Paint != nil {
@@ -243,7 +246,7 @@ func (l *Layout) appendLine(dst []byte, cells []Cell, isTitle bool) []byte {
 			}
 		}
 	}
-	if l.width > 0 && l.room() < 1 { // even the short columns are too many
+	if l.width > 0 && l.room() < 1 { // the terminal is too narrow even for the shortened columns
 		return append(dst[:start], ansi.Truncate(string(dst[start:]), l.width, cutMark)...)
 	}
 	return dst

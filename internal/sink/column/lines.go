@@ -8,17 +8,17 @@ import (
 // Lines is the Layout of a list in the terminal view, whose records and width change.
 type Lines struct {
 	*Set
-	// Paint is that of Layout.
+	// Paint colors a part of a line; see Layout.
 	Paint func(text string, isMatch bool) string
 
 	layout          *Layout
 	width, measured int
 	census          *Census
-	counted         [3]int // the block of records for that, the length of the list, and its version
+	counted         [3]int // what census is valid for: the first index of its block of records, the length of the list, and the list's version
 }
 
-// Titles returns the titles of a list with a number of records, of which it measures the first ones. A function
-// returns the cells for an index, or nil.
+// Titles returns the line with the titles for a list of records, and chooses the widths from its first records. cells returns
+// the cells of the record at an index, or nil.
 func (l *Lines) Titles(width, records int, cells func(index int) []Cell) string {
 	const most = 100
 	if records = min(records, most); l.layout == nil || l.width != width || l.measured != records {
@@ -48,7 +48,7 @@ func (l *Lines) Line(index, records, version int, cells func(index int) []Cell) 
 	return string(l.layout.AppendRow(nil, l.census.Marked(own)))
 }
 
-// Marked returns cells whose last one begins with a word such as aborted, unless that is "".
+// Marked returns the cells with a mark such as [aborted] before the text of the last cell. An empty mark changes nothing.
 func Marked(cells []Cell, mark string) []Cell {
 	if mark == "" {
 		return cells

@@ -19,7 +19,7 @@ const cutMark = "…"
 // word is a text that a search looks for in any case.
 type word struct {
 	lower   string
-	pattern *regexp.Regexp // nil for ASCII, which has a faster way
+	pattern *regexp.Regexp // nil for a word in ASCII, which find searches without a regular expression
 }
 
 func newWords(texts []string) (all []word) {
@@ -71,7 +71,8 @@ func spansOf(text string, words []word) (all []span) {
 	return all
 }
 
-// near returns the fields of a text that have some words, and what follows the last one. It is "" if there are none.
+// near returns an excerpt of a text: each field that contains one of the words, and the text after the last such field. It
+// returns "" if no word occurs.
 func (s *Set) near(text string, words []word) string {
 	if words == nil || s.Full {
 		return ""
@@ -98,7 +99,7 @@ func (s *Set) near(text string, words []word) string {
 	return b.String() + prose.Cut(text[last:], max(s.Width, ValueWidth))
 }
 
-// around extends a span to the field of JSON or the header that contains it, or by a few characters in a long one.
+// around extends a match to the field of JSON or the header that contains it. In a long field, it adds only a few characters.
 func around(text string, found span) span {
 	const reach, context = 48, 12
 	start := max(found.from-reach, 0)
@@ -119,8 +120,8 @@ func around(text string, found span) span {
 	return field
 }
 
-// Fit returns the text of a cell for a width, or for any if that is 0. That is its beginning, unless only Near shows
-// all that the search has found.
+// Fit shortens the text of a cell to a width, where 0 is unlimited. It returns the beginning of the text, or the excerpt Near if
+// the beginning would not show all matches of the search.
 func (s *Set) Fit(c Cell, width int) string {
 	text := cutEnd(c.Text, width)
 	if c.Near == "" {
@@ -136,12 +137,12 @@ func (s *Set) Fit(c Cell, width int) string {
 		before := []rune(near[:first.from])
 		near = cutMark + string(before[min(excess+1, len(before)):]) + near[first.from:]
 	}
-	// Spare room goes to the beginning.
+	// If room is left, the beginning of the text is shown before the excerpt.
 	const leastBeginning = 24
 	if spare := cmp.Or(width, ValueWidth) - widthOf(near); spare >= leastBeginning && strings.HasPrefix(near, cutMark) {
 		before := c.Text
 		if lead := strings.TrimPrefix(c.Near[:first.from], cutMark); lead != "" {
-			before, _, _ = strings.Cut(before, lead) // the match itself can be escaped there
+			before, _, _ = strings.Cut(before, lead) // cut at the text before the match, because Text can have the match in an escaped form
 		}
 		if beginning := cutEnd(before, spare); spansOf(beginning, s.sought) == nil {
 			return strings.TrimSuffix(beginning, cutMark) + near

@@ -10,7 +10,7 @@ import (
 )
 
 // The functions of this file append the usual cells of the usual records. They have the results of Set.cell without
-// its allocations, which would take most of the time for a table. Each reports false for the cells that it leaves to that.
+// its allocations, which would take most of the time for a table. Each reports false if Set.cell has to make the cell.
 
 func plainTime(dst []byte, s *Set, r *reader, _ int) ([]byte, bool) {
 	if r.Time.IsZero() {
@@ -68,7 +68,7 @@ func formatOfPlain(kind value.Format, data []byte) string {
 	return string(kind)
 }
 
-// cutAfter is cut for the end of a text.
+// cutAfter shortens the part of a text from start on to a width, like cut.
 func (o *Options) cutAfter(text []byte, start, width int) []byte {
 	if o.Full {
 		return text

@@ -14,7 +14,7 @@ import (
 	"github.com/kscope/kscope/internal/text/prose/near"
 )
 
-// Form is a kind of list, as the names of its usual columns. Further ones follow the key.
+// Form is a kind of list, written as the names of its usual columns. Additional columns are inserted after the key.
 type Form string
 
 // The forms.
@@ -36,7 +36,7 @@ type Options struct {
 	Dates     bool // times have their dates
 	Full      bool // cells are not shortened
 	OneTopic  bool // all records have the same topic, which the user knows
-	// Width is the number of characters of a value if that is more than usual.
+	// Width raises the limit on the characters of a value, if it is greater than ValueWidth.
 	Width int
 }
 
@@ -45,9 +45,9 @@ type Set struct {
 	Options
 	Columns []Column
 
-	words         []word // that the filter looks for anywhere
-	sought        []word // also those of single columns
-	named         []int  // the columns of the user
+	words         []word // the words that the filter looks for anywhere in a record
+	sought        []word // those words, and the words that it looks for in single columns
+	named         []int  // the indexes of the columns that the user has named
 	filled        []atomic.Bool
 	endsWithValue bool
 	readers       sync.Pool
@@ -86,7 +86,7 @@ func New(o Options) (*Set, error) {
 			s.named = append(s.named, i)
 		}
 		if c.Role == Minor && (at >= 0 || slices.Contains(own, name)) {
-			c.Role = Name // it was asked for
+			c.Role = Name // a column that the user has named or filters by is never left out
 		}
 		s.Columns = append(s.Columns, c)
 	}
@@ -96,7 +96,7 @@ func New(o Options) (*Set, error) {
 	return s, nil
 }
 
-// usual returns the names of the form with some further ones.
+// usual returns the names of the form's usual columns, with the further columns inserted after the key.
 func (o *Options) usual(further []string) (all []string) {
 	usual := strings.Split(string(o.Form), ",")
 	if o.Anonymous {
@@ -131,7 +131,7 @@ func find(name string) (Column, error) {
 		name, hint, strings.Join(Names(), ", "))
 }
 
-// Unfilled returns the paths of the user for which no record has had a value so far.
+// Unfilled returns the columns that the user has named by a path, and for which no record has had a value so far.
 func (s *Set) Unfilled() (names []string) {
 	for _, i := range s.named {
 		if s.Columns[i].isPath && !s.filled[i].Load() {
@@ -141,7 +141,7 @@ func (s *Set) Unfilled() (names []string) {
 	return names
 }
 
-// reader returns one for a record, which the caller must put back.
+// reader returns a reader for a record. The caller must put it back into s.readers.
 func (s *Set) reader(of Record) *reader {
 	r := s.readers.Get().(*reader)
 	r.Record, r.formats = of, [2]string{}
@@ -149,7 +149,7 @@ func (s *Set) reader(of Record) *reader {
 	return r
 }
 
-// valueOf returns the result of Column.of.
+// valueOf returns the value of a column for a record, and notes for Unfilled that the column has had one.
 func (s *Set) valueOf(r *reader, column int) any {
 	v := s.Columns[column].of(r)
 	if v != nil && !s.filled[column].Load() {

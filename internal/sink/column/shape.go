@@ -18,11 +18,12 @@ type Shape string
 // The formats of a Shape that package value lacks.
 const (
 	unknownSchema = "unknown schema"
-	// shortText has the size of a binary number, whose bytes can all be printable by chance.
+	// shortText is text with the size of a binary number. It can also be a number whose bytes are printable by chance.
 	shortText = "text?"
 )
 
-// formatOf returns the format of a key or value for a Shape. It is "" for those that fit all topics, such as a tombstone.
+// formatOf returns the format of a key or value for a Shape. It returns "" for null, empty and hidden values, which fit any
+// topic.
 func formatOf(f *content.Field) string {
 	hasID := f.ID.Kind != value.NoID
 	switch {
@@ -32,11 +33,11 @@ func formatOf(f *content.Field) string {
 		return string(value.JSONSchema)
 	case f.JSON == nil && f.Err == nil && hasID:
 		return unknownSchema
-	case f.JSON == nil && f.Err == nil: // Protobuf is then only a guess
+	case f.JSON == nil && f.Err == nil: // undecoded bytes count as binary, even if they resemble Protobuf
 		return string(value.Binary)
 	case f.Format != value.Text:
 		return string(f.Format)
-	case len(f.Bytes) > 0 && f.Bytes[0] < ' ' && !wire.IsPrintable(f.Bytes) && format.IsProtobuf(f.Bytes): // its first tag is a line feed
+	case len(f.Bytes) > 0 && f.Bytes[0] < ' ' && !wire.IsPrintable(f.Bytes) && format.IsProtobuf(f.Bytes): // Protobuf can pass for text, because the tag of its first field is often a line feed
 		return string(value.Binary)
 	}
 	return formatOfText(f.Bytes)
@@ -61,7 +62,7 @@ func (r *reader) appendShape(dst []byte) []byte {
 	return append(append(append(dst, r.formats[1]...), ','), r.topicText()...)
 }
 
-// ShapeOf returns the Shape of a record that no list has.
+// ShapeOf returns the Shape of a record without making its cells.
 func ShapeOf(d *content.Decoder, r *content.Record) Shape {
 	return Shape(formatOf(new(d.Value(r))) + "," + formatOf(new(d.Key(r))) + "," + r.Topic)
 }
@@ -79,13 +80,13 @@ const mostTopics = 10_000
 // Census counts the formats in each topic of a list, to mark the records that differ from the others. The zero value
 // has no records.
 type Census struct {
-	topics map[string]*[2]tally // of the values and the keys
+	topics map[string]*[2]tally // for each topic, the formats of its values and of its keys
 
-	// Nearly all records have the shape of the one before, so these spare them the maps.
+	// Nearly all records have the same shape as the previous record, so these fields cache the last call of Add and of Mark.
 	added   Shape
-	pending int // records with that shape that topics lacks
+	pending int // records with the shape added that are not counted in topics yet
 	asked   Shape
-	mark    string // for that
+	mark    string // the result of Mark for the shape asked
 }
 
 // tally has the number of records for each format.
@@ -118,11 +119,11 @@ func (c *Census) AddLine(line []byte) {
 	if _, shape, _ := cutShape(line); string(shape) != string(c.added) {
 		c.Add(Shape(shape))
 	} else {
-		c.pending++ // without a copy of the shape
+		c.pending++ // like Add, but without allocating a string
 	}
 }
 
-// markOf is Mark without a copy of the usual shape.
+// markOf is like Mark, but allocates no string if the shape is the same as in the last call.
 func (c *Census) markOf(shape []byte) string {
 	if c.pending == 0 && string(shape) == string(c.asked) {
 		return c.mark
@@ -146,7 +147,7 @@ func (c *Census) settle() {
 	}
 	if tallies == nil {
 		tallies = &[2]tally{{}, {}}
-		c.topics[strings.Clone(topic)] = tallies // a shape can be a part of a long line
+		c.topics[strings.Clone(topic)] = tallies // without the copy, the key would keep a long line in memory
 	}
 	for i, name := range formats {
 		if name != "" {
@@ -184,11 +185,12 @@ func (c *Census) Marked(cells []Cell) []Cell {
 	return cells
 }
 
-// leastCompared is the number of records with one format from which another one is remarkable.
+// leastCompared is the number of records that must share a format before Difference reports a record with another format.
 const leastCompared = 3
 
-// Difference returns a clause such as "its value is JSON, but 40 of the 40 values around it are Avro", or "" unless
-// most records of the topic have another format than one that was added. The place says where the others are.
+// Difference returns a clause such as "its value is JSON, but 40 of the 40 values around it are Avro" for a record that was
+// added. It returns "" unless most records of the topic have another format. The place says where those records are, such as
+// "around it".
 func (c *Census) Difference(s Shape, place string) string {
 	c.settle()
 	formats, topic := s.parts()
@@ -197,7 +199,9 @@ func (c *Census) Difference(s Shape, place string) string {
 	}
 	for i, part := range [...]string{"value", "key"} {
 		t := c.topics[topic][i]
-		if usual, others := t.usual(); t.isRare(formats[i]) && t[usual] >= leastCompared && 2*t[usual] > others+1 {
+		usual, others := t.usual()
+		hasMajority := t[usual] >= leastCompared && 2*t[usual] > others+1
+		if hasMajority && t.isRare(formats[i]) {
 			own := strings.TrimSuffix(formats[i], "?")
 			return fmt.Sprintf("its %s %s, but %s of the %s %s %s", part, predicate("is", "has", own, usual),
 				prose.Number(t[usual]), prose.Count(others, part), place, predicate("are", "have", usual, own))
@@ -206,7 +210,7 @@ func (c *Census) Difference(s Shape, place string) string {
 	return ""
 }
 
-// usual returns the most frequent format, and the number of all records but one.
+// usual returns the most frequent format, and the number of records without the one that is being compared.
 func (t tally) usual() (name string, others int) {
 	for format, n := range t {
 		if others += n; n > t[name] {
@@ -216,7 +220,8 @@ func (t tally) usual() (name string, others int) {
 	return name, others - 1
 }
 
-// predicate returns what values with a format are or have, in contrast to those with another one.
+// predicate returns a phrase such as "is JSON" or "has a schema id" for the format name, worded to contrast with the format
+// other.
 func predicate(is, has, name, other string) string {
 	switch f := value.Format(other); {
 	case name != unknownSchema:
@@ -227,7 +232,7 @@ func predicate(is, has, name, other string) string {
 	return has + " a schema id"
 }
 
-// isRare reports whether another format is at least as frequent as one.
+// isRare reports whether some other format is at least as frequent as the given format.
 func (t tally) isRare(name string) bool {
 	own := strings.TrimSuffix(name, "?")
 	for other, n := range t {

@@ -24,8 +24,8 @@ func endsOf(path string) (all []string) {
 	return append(all, path)
 }
 
-// entitle makes the titles of different columns differ, also in their case. A path gets its shortest end that no other
-// column has as its short title.
+// entitle gives different columns titles that differ in more than upper and lower case. The short title of a path is its
+// shortest end that no other column uses, such as id for value.customer.id.
 func entitle(all []Column) {
 	titles := make([][]string, len(all))
 	for i, c := range all {
@@ -65,10 +65,10 @@ func (l *Layout) title(column int) string {
 	return strings.ToUpper(title)
 }
 
-// fittedTitles returns the titles for the widths of their columns. Those that would look alike then keep the part in
+// fittedTitles returns the titles, shortened to the widths of their columns. Titles that would then look alike keep the part in
 // which they differ.
 func (l *Layout) fittedTitles() []Cell {
-	const least = 4 // characters, for a difference between two marks
+	const least = 4 // the least width that shows a difference between two cut marks
 	cells, titles := make([]Cell, len(l.widths)), make([]string, len(l.widths))
 	for i := range titles {
 		titles[i] = l.title(i)

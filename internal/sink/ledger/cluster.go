@@ -10,16 +10,16 @@ import (
 	"github.com/kscope/kscope/internal/traffic"
 )
 
-// leastModel is the least number of bytes for the consumers and their groups.
+// leastModel is the least memory, in bytes, for the model that follows consumers and their groups.
 const leastModel = 32 << 20
 
-// Diagnosis has a model and an account of records, which others may read while they hold the lock.
+// Diagnosis shares its model of the cluster and its account of records, so that a Ledger need not build its own.
 type Diagnosis interface {
-	// Lend returns both with that lock.
+	// Lend returns the model, the account, and the lock that a reader of either must hold.
 	Lend() (*model.Cluster, *audit.Book, sync.Locker)
 }
 
-// clusterState is what a Ledger has for each cluster. The model and the account are its own, or those of a Diagnosis.
+// clusterState is the state of a Ledger for one cluster. Its model and its account are its own, or borrowed from a Diagnosis.
 type clusterState struct {
 	partitions *bounded.Map[model.Place, partition]
 	producers  *bounded.Map[int64, transaction]
@@ -29,12 +29,12 @@ type clusterState struct {
 	router  *model.Router
 	shared  bool
 
-	// latest is the model that has the last exchange. A Diagnosis lacks those that the page has sent,
-	// which go to aside.
+	// latest is the model that has received the last exchange: cluster or aside. Exchanges that the user sends from the web page
+	// bypass the Diagnosis, so they go to the separate model aside.
 	latest, aside *model.Cluster
 }
 
-// addCluster adds the state of a further cluster. Only the first can be lent.
+// addCluster adds the state for a further cluster. Only the first cluster can borrow from the Diagnosis.
 func (l *Ledger) addCluster() {
 	own, o := model.New(l.codec), l.options
 	b := &clusterState{
@@ -61,7 +61,8 @@ func (l *Ledger) addCluster() {
 	l.clusterState, l.clusters = b, append(l.clusters, b)
 }
 
-// Names implements traffic.Namer. A record would otherwise be listed twice, if some clients use the id of its topic.
+// Names implements traffic.Namer. It infers the names of topic ids, because a record would be listed twice if one client used
+// the name of its topic and another the id.
 func (l *Ledger) Names(read func(add func(*traffic.Event))) map[string]string {
 	names := model.InferNames(l.codec, l.options.Filter, read)
 	l.inferred = len(names)
@@ -85,7 +86,7 @@ func (l *Ledger) clusterOf(r *Record) string {
 	return ""
 }
 
-// enter adds an exchange, unless the Diagnosis has done so. It reports whether the latest model has it.
+// enter adds an exchange to the model, unless the Diagnosis has done so. It reports whether b.latest has the exchange.
 func (b *clusterState) enter(e *traffic.Event) bool {
 	b.latest = b.cluster
 	switch {
@@ -95,7 +96,7 @@ func (b *clusterState) enter(e *traffic.Event) bool {
 		b.aside.Add(e)
 	case b.book != nil:
 		b.book.Add(e, b.cluster.Add(e))
-	case e.API != "Produce": // the model is then only needed for consumers
+	case e.API != "Produce": // without an account, the model only has to follow consumers
 		b.cluster.Add(e)
 	default:
 		return false

@@ -35,7 +35,8 @@ func (l *Ledger) fetch(e *traffic.Event) {
 	}
 }
 
-// deliver adds the records in a response. Those without a visit are only in their batch.
+// deliver adds the records in a Fetch or ShareFetch response. visitOf returns nil for a record that the consumer has not asked
+// for, and only got as a part of its batch.
 func (l *Ledger) deliver(e *traffic.Event, p *partition, data []byte, visitOf func(offset int64) *visit) {
 	var skipped *visit
 	l.read(p, data, func(seen *sighting) {
@@ -65,7 +66,7 @@ func (l *Ledger) commit() {
 	}
 }
 
-// applyCommit adds a commit to the records from the previous offset of the group up to its own.
+// applyCommit adds a commit as a step to the records between the group's previous offset and the committed offset.
 func (l *Ledger) applyCommit(k *model.Commit, kind Kind) {
 	p, by := l.partition(k.Place), &k.Sender
 	s := Step{
@@ -73,10 +74,10 @@ func (l *Ledger) applyCommit(k *model.Commit, kind Kind) {
 		Client: cmp.Or(by.ClientID, by.Host), conn: by.Conn, host: by.Host, began: p.began[k.Group],
 	}
 	from := k.Before
-	if from < 0 && l.latest != l.cluster { // the page has sent it
+	if from < 0 && l.latest != l.cluster { // the user has sent the commit from the web page, so only the main model has the previous offset
 		from = l.cluster.Committed(k.Group, k.Place)
 	}
-	// Other records can have been committed before the capture.
+	// If the previous offset is unknown, only records that the capture shows as produced or fetched can belong to this commit.
 	isNew := func(o *Step) bool {
 		return o.produces() || o.Kind == Fetched && (o.Group == s.Group || o.sameClient(&s))
 	}
@@ -160,7 +161,7 @@ func (l *Ledger) acknowledge(e *traffic.Event) {
 	})
 }
 
-// acknowledgements are the names of their types. Source: AcknowledgeType.java.
+// acknowledgements are the names of the types of acknowledgements, by their numbers. Source: AcknowledgeType.java.
 var acknowledgements = [...]string{"a gap", "accepted", "released", "rejected", "renewed"}
 
 // settle adds a batch of acknowledgements, which has one type for all of its offsets or one for each.
@@ -171,7 +172,9 @@ func (l *Ledger) settle(p *partition, batch tape.Value, steps []*Step) {
 	}
 	offsets := spanOf(batch)
 	for r := range p.within(offsets) {
-		if i := min(r.Offset-offsets.from, int64(len(types)-1)); i >= 0 && types[i] >= 0 && types[i] < int64(len(steps)) {
+		i := min(r.Offset-offsets.from, int64(len(types)-1))
+		isKnownType := i >= 0 && types[i] >= 0 && types[i] < int64(len(steps))
+		if isKnownType {
 			r.add(steps[types[i]])
 		}
 	}

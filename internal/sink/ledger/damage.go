@@ -11,15 +11,15 @@ import (
 	"github.com/kscope/kscope/internal/row/content"
 )
 
-// Damage is what the account of records says about one of them.
+// Damage is a loss, a duplicate or a similar fault of one record, as package audit has found it.
 type Damage struct {
-	Rule   string // that counts the record in a report
-	Group  string // whose damage it is, or ""
-	Client string // the same for a consumer without a known group
+	Rule   string // the rule of kscope report that counts the record
+	Group  string // the affected group, or ""
+	Client string // the affected consumer if its group is unknown, or ""
 	text   string
 }
 
-// The rules with a remark.
+// The rules that affect the remark or the trail of a record.
 const (
 	ruleLost       = "records-lost"
 	ruleDeleted    = "records-deleted"
@@ -31,16 +31,17 @@ const (
 type posting struct {
 	Damage
 	of audit.Damage
-	// applies reports whether the damage is that of the record which had one of its offsets in a period.
+	// applies reports whether the damage concerns the record that had an offset during a period. After a truncation, another record
+	// can have the same offset.
 	applies func(offset int64, tenure model.Period) bool
 }
 
-// logDamage is the damage of a partition after some exchanges.
+// logDamage caches the damage of a partition until the next exchange.
 type logDamage struct {
-	added    int // see Ledger
+	added    int // the value of Ledger.added for which the cache is valid
 	postings []posting
 	twins    map[int64]int64
-	isMixed  bool // the log can be that of several clusters, whose offsets do not add up
+	isMixed  bool // the traffic may mix this partition of several clusters, so no damage can be trusted
 }
 
 // damageOf returns the present damage of a log.
@@ -52,7 +53,7 @@ func (b *clusterState) damageOf(log *audit.Log) *logDamage {
 	lost := log.AllLost().Damage
 	a.add(Damage{Rule: ruleLost, text: "lost: the log was truncated, and no longer has the record"}, lost,
 		func(offset int64, tenure model.Period) bool {
-			if tenure.To.IsZero() { // only the high watermark shows it
+			if tenure.To.IsZero() { // no other record has taken the offset, so only a lower high watermark can show the loss
 				return !log.Lost.Offsets.Has(offset)
 			}
 			return !tenure.To.After(lost.Last)
@@ -106,7 +107,8 @@ func (a *logDamage) addReading(r *audit.Reading) {
 	add("aborted-delivered", "aborted, but delivered: %s received it with read_uncommitted", r.Aborted)
 }
 
-// add adds damage. If applies is nil, it is that of the records which had its offsets when it was seen.
+// add adds one kind of damage. If applies is nil, the damage concerns the records that had its offsets at the time when it was
+// seen.
 func (a *logDamage) add(d Damage, of audit.Damage, applies func(int64, model.Period) bool) {
 	if of.Records == 0 {
 		return
@@ -159,7 +161,8 @@ func (l *Ledger) judged(r Record) *Record {
 	return &r
 }
 
-// unmarked returns the number of damaged records whose offsets the account has not kept, and of logs that it cannot judge.
+// unmarked returns the number of damaged records that cannot be marked because the account has not kept their offsets. It also
+// returns the number of partitions that could not be checked.
 func (b *clusterState) unmarked() (records, logs int) {
 	for _, log := range b.book.Logs() {
 		a := b.damageOf(log)
@@ -175,12 +178,12 @@ func (b *clusterState) unmarked() (records, logs int) {
 	return records, logs
 }
 
-// has reports whether a rule counts the record.
+// has reports whether the record has damage that the given rule reports.
 func (r *Record) has(rule string) bool {
 	return slices.ContainsFunc(r.Damage, func(d Damage) bool { return d.Rule == rule })
 }
 
-// isSkippedBy reports whether a group has skipped the record.
+// isSkippedBy reports whether a group has skipped the record. The name "" stands for any group.
 func (r *Record) isSkippedBy(group string) bool {
 	return slices.ContainsFunc(r.Damage, func(d Damage) bool { return d.Rule == ruleSkipped && d.Group == cmp.Or(group, d.Group) })
 }

@@ -14,9 +14,9 @@ import (
 
 // Limits of Delays.
 const (
-	maxWrites      = 1 << 19 // batches of all partitions
-	leastWrites    = 16      // that each partition can keep beyond it
-	maxEarlyReads  = 8       // of a partition
+	maxWrites      = 1 << 19 // the batches that are remembered in all partitions together
+	leastWrites    = 16      // the batches that each partition may keep even beyond maxWrites
+	maxEarlyReads  = 8       // the fetches that are remembered in each partition
 	maxDelayGroups = 10_000
 )
 
@@ -31,20 +31,20 @@ type Delay struct {
 // Delays measures the delays of records that were produced in the traffic. It reads only the
 // headers of batches. The zero value is ready to use.
 type Delays struct {
-	// Forgotten is the number of records that had to make room before a consumer fetched them.
+	// Forgotten is the number of records that were dropped from memory before a consumer fetched them.
 	Forgotten int64
 
 	all        map[[2]string]*Delay
 	partitions *bounded.Map[model.Place, progress]
 	commits    model.Commits
 	writes     int
-	hasFetches bool // of consumers, also without records
+	hasFetches bool // the traffic has a Fetch of a consumer, even an empty one
 }
 
 // progress has the last batches of a partition.
 type progress struct {
-	writes   []timed          // ascending
-	reads    []timed          // that can have overtaken the response to their producer
+	writes   []timed          // the produced batches, by ascending offset
+	reads    []timed          // the last fetches, which can be seen before the Produce response for the same records
 	first    int64            // the offset of the first record that a consumer got, if fetched is not 0
 	fetched  int64            // the offset after the last record that a consumer got
 	measured map[string]int64 // for each group, the offset up to which commits have a delay
@@ -89,7 +89,7 @@ func (d *Delays) produce(e *traffic.Event) {
 		w := timed{span{base, base + int64(records)}, e.At.UnixNano()}
 		at := len(p.writes)
 		if at > 0 && p.writes[at-1].to > w.from {
-			if at = p.search(w.from); p.writes[at].from < w.to { // a retry
+			if at = p.search(w.from); p.writes[at].from < w.to { // the offsets are known already, so this is a retry
 				continue
 			}
 		}

@@ -7,8 +7,8 @@ import (
 	"github.com/kscope/kscope/internal/traffic/batch"
 )
 
-// AddDumped writes a record from JSON if the filter selects it. As JSON, it keeps its line, so that the checksum
-// still reveals an edit.
+// AddDumped writes a record of a dump if the filter selects it. The output JSON repeats the line of the dump unchanged, so that
+// its checksum still reveals an edit.
 func (s *Scan) AddDumped(d *content.Dumped) error {
 	w, b := s.scanners[0], &batch.Batch{Topic: d.Topic, Partition: d.Partition, Fate: batch.Fate(d.Remark)}
 	w.enter(b)

@@ -27,13 +27,13 @@ const (
 type Format struct {
 	Decoder *content.Decoder
 	Output  Output
-	// Columns are those of a table or of CSV. If they are nil, a list has the usual ones.
+	// Columns are the columns of a table or of CSV. If they are nil, the usual columns are used.
 	Columns *column.Set
 	Trail   bool
-	Width   int // of the terminal, or 0
-	// Paint is that of column.Layout.
+	Width   int // the width of the terminal, or 0
+	// Paint colors a part of a line; see column.Layout.
 	Paint func(text string, isMatch bool) string
-	// WholeIfAlone replaces a table that would have one record by all parts of that.
+	// WholeIfAlone prints a single record in full, on several lines, instead of as a table with one row.
 	WholeIfAlone bool
 	Full         bool // do not shorten keys and values
 	Dates        bool // times have their dates
@@ -56,14 +56,14 @@ func (f *Format) Choose(names string, filter *row.Filter) (err error) {
 	return err
 }
 
-// prepare sets the usual columns unless there are some.
+// prepare sets the usual columns unless columns were chosen.
 func (f *Format) prepare(filter *row.Filter) {
 	if f.Columns == nil {
 		_ = f.Choose("", filter) // only names can be invalid
 	}
 }
 
-// Listed returns the record for its columns.
+// Listed returns the record in the form that package column takes.
 func (r *Record) Listed() column.Record {
 	return column.Record{Record: &r.Record, Time: r.Time(), Remark: r.Remark()}
 }
@@ -87,7 +87,7 @@ func (f *Format) WriteAll(w io.Writer, all []*Record) error {
 	return err
 }
 
-// appendHead appends what precedes the records, even if there are none.
+// appendHead appends the titles of CSV, which are written even without records. Other outputs have no head.
 func (f *Format) appendHead(dst []byte) []byte {
 	if f.Output == CSV {
 		return f.Columns.AppendCSVTitles(dst)
@@ -95,7 +95,7 @@ func (f *Format) appendHead(dst []byte) []byte {
 	return dst
 }
 
-// appendRecord appends the line of a record. That of a table still needs table.appendRows.
+// appendRecord appends the line of a record. For a table, table.appendRows still has to align that line.
 func (f *Format) appendRecord(dst []byte, r *Record) []byte {
 	switch f.Output {
 	case JSON:
@@ -113,7 +113,7 @@ func (f *Format) appendRecord(dst []byte, r *Record) []byte {
 	return f.Columns.AppendLine(dst, r.Listed())
 }
 
-// measured is the number of records for the widths of the columns.
+// measured is the number of records from which the widths of the columns are chosen.
 const measured = 1000
 
 // table aligns the lines of Format.appendRecord, and marks those with a rare format.
@@ -149,7 +149,7 @@ func (t *table) measure(text []byte) {
 	}
 }
 
-// appendRows appends lines that were measured, after the titles if they are the first.
+// appendRows aligns and appends lines that were measured. The first call puts the titles before them.
 func (t *table) appendRows(dst, text []byte) []byte {
 	if !t.hasTitle {
 		dst, t.hasTitle = append(t.layout.AppendTitles(dst), '\n'), true

@@ -77,8 +77,9 @@ func appendNotes(dst []byte, notes []string) []byte {
 
 func (f *Format) appendJSON(dst []byte, r *Record) []byte {
 	d := f.Decoder
-	var ends [5]int // of the members about the place, and of the text before them
-	ends[0], dst = len(dst), appendTime(dst, `{"time":`, r.Time())
+	var ends [5]int // where the object begins, and where time, topic, partition and offset end, for their checksums
+	ends[0] = len(dst)
+	dst = appendTime(dst, `{"time":`, r.Time())
 	ends[1], dst = len(dst), appendText(dst, `,"topic":`, r.Topic)
 	ends[2], dst = len(dst), appendNumber(dst, `,"partition":`, int64(r.Partition))
 	ends[3], dst = len(dst), appendNumber(dst, `,"offset":`, r.Offset)

@@ -10,7 +10,8 @@ import (
 	"github.com/kscope/kscope/internal/traffic/batch"
 )
 
-// kept is a line of the output Kept. As text, it passes the buffers in which a Scan sorts and limits records.
+// kept is a record in the internal output Kept. It is encoded as a line of JSON, so that a Scan can sort and limit it like any
+// other line.
 type kept struct {
 	content.Record
 	Timestamp int64

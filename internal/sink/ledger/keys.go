@@ -37,7 +37,7 @@ type Keys struct {
 	dropped int64 // records of groups that were removed
 }
 
-// groupID is a hash of the whole values of a group, whose texts can be cut.
+// groupID is a hash of the values by which records are grouped. The values themselves are only kept in a shortened form.
 type groupID [sha256.Size]byte
 
 type keyGroup struct {
@@ -47,8 +47,8 @@ type keyGroup struct {
 	places         []string
 }
 
-// NewKeys returns Keys that group by fields: key, producer, and those of the first exchange
-// of a record. The error reports an unknown one.
+// NewKeys returns Keys that group records by some fields: key, producer, or fields of a record's first exchange. It returns an
+// error for an unknown field.
 func NewKeys(c *message.Codec, d *content.Decoder, f *row.Filter, by []string) (*Keys, error) {
 	k := &Keys{by: by, decoder: d, groups: map[groupID]*keyGroup{}}
 	for _, name := range by {
@@ -66,7 +66,7 @@ func (k *Keys) Close(*traffic.Summary) error {
 	for _, r := range slices.Concat(k.held, k.queue) {
 		k.count(r)
 	}
-	k.late = 0 // they have no effect on the counts
+	k.late = 0 // later sightings of released records do not change the counts, so they need no note
 	return nil
 }
 

@@ -25,9 +25,9 @@ const DefaultMemory = 256 << 20
 // Limits on the entries of each kind.
 const (
 	maxPartitions = 100_000
-	maxProducers  = 20_000 // with open transactions
+	maxProducers  = 20_000 // producers with open transactions
 
-	maxPartitionBytes = 48 << 20 // without their records
+	maxPartitionBytes = 48 << 20 // the memory for the state of partitions, without their records
 )
 
 // Options configure a Ledger.
@@ -46,33 +46,33 @@ type Ledger struct {
 	Count, Selected, Released int
 	// Unread is the number of batches that are corrupt, too large, or truncated in a request.
 	Unread   int
-	Coverage *row.Coverage // of the filter
+	Coverage *row.Coverage // which fields of the filter the records have had
 
 	options       Options
 	onCreate      func(*Record) // may be nil
 	onSelect      func(*Record) // may be nil
 	onRelease     func(*Record) // may be nil
 	codec         *message.Codec
-	*clusterState // of the last exchange
+	*clusterState // the state for the cluster of the last exchange
 	clusters      []*clusterState
 	router        *model.Router
-	lock          sync.Locker // for their models and accounts
-	numbered      int         // partitions so far
-	added         int         // counts the changes of the book
+	lock          sync.Locker // guards the models and accounts of the clusters
+	numbered      int         // the number of partitions so far, which gives each its number
+	added         int         // counts the changes of the account, to invalidate each logDamage
 	now           time.Time   // the end of the last exchange
 	walker        *record.Walker
 	seed          maphash.Seed
-	unplaced      map[uint64][]*Record // without an offset, by their identity
-	placed        map[uint64]*Record   // the last one of each identity
+	unplaced      map[uint64][]*Record // the records whose offset is unknown, by their identity
+	placed        map[uint64]*Record   // the last record of each identity that has got an offset
 	repeats       map[uint64]uint64    // see digest
 	headers       []value.Header
 
-	queue, held    []*Record // by ID; held has the selected ones that have left queue
+	queue, held    []*Record // the records by ID; held has the selected records that were too old for queue
 	size, heldSize int
 	ids            int
 	late           int // sightings of records that were released
 	cut            int // exchanges whose records were not captured completely
-	inferred       int // see Names
+	inferred       int // the number of topics whose names were inferred; see Names
 	filterErr      error
 }
 
@@ -91,7 +91,7 @@ func NewLedger(c *message.Codec, o Options) *Ledger {
 // Needs implements traffic.Sink.
 func (l *Ledger) Needs() traffic.Need { return traffic.Bodies | traffic.Messages | traffic.Records }
 
-// Add implements traffic.Sink. The error is that of the filter.
+// Add implements traffic.Sink. Only the filter can cause an error.
 func (l *Ledger) Add(e *traffic.Event) error {
 	l.lock.Lock()
 	defer l.lock.Unlock()
@@ -112,7 +112,8 @@ func (l *Ledger) Add(e *traffic.Event) error {
 	if isEntered {
 		l.commit()
 	}
-	if e.Missing > 0 && (e.API == "Produce" || e.API == "Fetch" || e.API == "ShareFetch") {
+	hasRecords := e.API == "Produce" || e.API == "Fetch" || e.API == "ShareFetch"
+	if e.Missing > 0 && hasRecords {
 		l.cut++
 	}
 	l.trim()
@@ -135,7 +136,8 @@ func (l *Ledger) Ended(c *capture.Conn) {
 	}
 }
 
-// Advance passes the state of the source to the account, which concludes nothing from absence after a filter.
+// Advance tells the account whether the traffic has ended, and whether it is filtered. In filtered traffic, a missing request
+// proves nothing.
 func (l *Ledger) Advance(s *traffic.Summary) {
 	l.added++
 	for _, b := range l.clusters {
@@ -185,7 +187,7 @@ func (l *Ledger) Notes() (all []string) {
 	return all
 }
 
-// Copy appends copies of at most n records with IDs above one, in the order of their IDs.
+// Copy appends copies of at most n records whose IDs are greater than after, in the order of their IDs.
 func (l *Ledger) Copy(dst []Record, after, n int) []Record {
 	for _, list := range [...][]*Record{l.held, l.queue} {
 		i, _ := slices.BinarySearchFunc(list, after+1, func(r *Record, id int) int { return cmp.Compare(r.ID, id) })
@@ -198,7 +200,8 @@ func (l *Ledger) Copy(dst []Record, after, n int) []Record {
 	return dst
 }
 
-// Record returns a copy of the record with an ID, or nil. Unlike Copy, it changes the Ledger.
+// Record returns a copy of the record with an ID and its damage, or nil. Unlike Copy, it updates a cache, so it must not run
+// beside other readers.
 func (l *Ledger) Record(id int) *Record {
 	if found := l.Copy(nil, id-1, 1); len(found) == 1 && found[0].ID == id {
 		l.lock.Lock()
@@ -221,12 +224,12 @@ func (l *Ledger) partition(place model.Place) *partition {
 	return p
 }
 
-// visit is a step with the fields of its exchange, while that is added.
+// visit is a step together with the fields of its exchange, for the filter. It is only valid while that exchange is added.
 type visit struct {
 	*Step
 	row    *row.Row // nil if neither the filter nor the step needs it
 	bodies row.Bodies
-	size   int // that the next record accounts for
+	size   int // the memory of the step, until the first record that keeps the step is charged for it
 }
 
 // step returns a step for an exchange.
@@ -256,15 +259,15 @@ func (l *Ledger) visit(e *traffic.Event, s *Step, p *partition, code int16) *vis
 	return v
 }
 
-// read calls do for the records in the complete batches of some bytes, and control for those of
-// control batches. It returns the bytes after them.
+// read calls do for each record in the complete batches of data, and control for each control record. It returns the bytes after
+// the last complete batch.
 func (l *Ledger) read(p *partition, data []byte, do, control func(*sighting)) (rest []byte) {
 	for b, ok := record.ReadBatch(data); ok; b, ok = record.ReadBatch(data) {
 		if data = data[b.Size:]; !b.Valid() {
 			l.Unread++
 			continue
 		}
-		// The broker leaves the producer's timestamps in a batch whose time it sets.
+		// With LogAppendTime, a batch still has the producer's timestamps. Read those, because they identify the records.
 		appended := b.LogAppendTime
 		b.LogAppendTime = appended && b.Legacy()
 		if len(l.repeats) > 0 {
@@ -330,7 +333,7 @@ func (l *Ledger) forgetUnplaced(r *Record) {
 	}
 }
 
-// attach adds a step to a record. The first record that keeps it accounts for its size.
+// attach adds a step to a record. Many records share a step, so only the first one is charged for its memory.
 func (l *Ledger) attach(r *Record, v *visit) {
 	r.add(v.Step)
 	if r.More == 0 && len(l.queue) > 0 && r.ID >= l.queue[0].ID {
@@ -366,7 +369,7 @@ func (l *Ledger) choose(r *Record) {
 	}
 }
 
-// merge moves the steps of a record without an offset to the one that it has turned out to be.
+// merge moves the steps of r, which has no offset, to the record into, after both have turned out to be the same record.
 func (l *Ledger) merge(into, r *Record) {
 	for _, s := range r.Steps {
 		into.add(s)
@@ -381,7 +384,8 @@ func (l *Ledger) merge(into, r *Record) {
 	}
 }
 
-// trim releases records until the others fit. Those that a filter has selected can take half of the memory.
+// trim releases the oldest records until the rest fits into the memory. Records that a filter has selected are kept longer, in
+// up to half of the memory.
 func (l *Ledger) trim() {
 	for l.size > l.options.Memory && len(l.queue) > 1 {
 		r := pop(&l.queue)
@@ -421,10 +425,10 @@ func (l *Ledger) release(r *Record) {
 	} else if p := r.clusterState.partitions.Peek(r.Place()); p != nil && p.at(r.Offset) == r {
 		p.release(r.Offset)
 	}
-	*r = Record{ID: r.ID, gone: true} // other lists can still refer to it
+	*r = Record{ID: r.ID, gone: true} // free its contents, because other lists can still point to the record
 }
 
-// addStored adds a batch in a file of a log directory. The error is that of the filter.
+// addStored adds a batch from a file of a log directory. Only the filter can cause an error.
 func (l *Ledger) addStored(place model.Place, batch []byte, file string) error {
 	p, s := l.partition(place), &Step{Kind: Stored, Detail: file}
 	v := &visit{Step: s, row: &row.Row{Topic: row.Names{p.Topic}, Partition: row.Ints{int(p.Index)}, Key: row.NoKey}, size: stepSize}

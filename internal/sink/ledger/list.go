@@ -36,7 +36,7 @@ type List struct {
 	waiting []*Record
 	isAlone bool // the only record is written whole
 	written int
-	ahead   int // the first records, which were measured before they were written
+	ahead   int // the number of records that were measured for the table before the first was written
 	table   *table
 	buf     []byte
 	seen    int64 // exchanges at the last tick
@@ -127,7 +127,7 @@ func (l *List) write(r *Record) {
 	}
 }
 
-// line writes a record as a line of a table. The first one measures those that wait.
+// line writes a record as a line of a table. The first call measures the waiting records, to choose the widths of the columns.
 func (l *List) line(r *Record) {
 	if l.written == 0 {
 		var lines []byte

@@ -13,9 +13,9 @@ type output struct {
 	table   *table
 	count   int
 	held    []line
-	text    []byte         // of the lines that are held
+	text    []byte         // the text of the held lines
 	latest  map[lane]int64 // the highest timestamp so far, by partition
-	isLarge bool           // the records did not fit into the buffer
+	isLarge bool           // the records have exceeded heldBytes, so further ones are written unsorted
 	isOver  bool
 	head    []byte // is written before anything else
 	buf     []byte
@@ -29,12 +29,12 @@ type lane struct {
 
 // line is a record that waits to be sorted.
 type line struct {
-	time       int64 // ascends in a partition, so that its order stays
+	time       int64 // the highest timestamp of the partition so far, so that sorting keeps the order within a partition
 	partition  int32
 	start, end int
 }
 
-// heldBytes limits the lines that wait, with their texts.
+// heldBytes limits the memory of the lines that wait to be sorted.
 const heldBytes = 1 << 20
 
 func (p *output) add(hits []hit, text []byte) (err error) {

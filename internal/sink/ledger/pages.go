@@ -3,11 +3,11 @@ package ledger
 // pageSize is the number of offsets in a page.
 const pageSize = 16
 
-// pages has the pages of a partition by their numbers. Most lookups are for the newest one, and a quiet partition
-// has no other, so that one needs no map.
+// pages has the records of a partition in pages of consecutive offsets. The newest page is kept outside of the map, because most
+// lookups are for that page, and a quiet partition has no other.
 type pages struct {
 	newest *[pageSize]*Record // may be nil
-	number int64              // of that
+	number int64              // the number of the newest page
 	others map[int64]*[pageSize]*Record
 }
 

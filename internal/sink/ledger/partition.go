@@ -11,12 +11,12 @@ import (
 type partition struct {
 	model.Place
 	number   int
-	modelled *model.Partition // can have the name of a topic of which Place has only the id; may be nil
-	damage   *logDamage       // of the last record that was judged; may be nil
+	modelled *model.Partition // the same partition in the model, which can know the name of a topic id; may be nil
+	damage   *logDamage       // a cache for Ledger.judged; may be nil
 	pages    pages
-	released []span           // ascending
+	released []span           // the offsets whose records have left the memory, in ascending order
 	began    map[string]int64 // the lowest offset that each group has asked for
-	longest  int              // length of such a name
+	longest  int              // the length of the longest name in began
 	weight   int              // the last size that the Ledger has counted
 }
 
@@ -27,7 +27,7 @@ func (p *partition) size() int {
 	return fixed + len(p.Topic) + cap(p.released)*spanSize + min(n, 1)*table + n*(group+p.longest)
 }
 
-// span is a range of offsets without its end.
+// span is a range of offsets that includes from and excludes to.
 type span struct{ from, to int64 }
 
 // Limits on the lists of a partition.
@@ -41,7 +41,10 @@ func (p *partition) asked(group string, offset int64) {
 	if p.began == nil {
 		p.began = map[string]int64{}
 	}
-	if before, ok := p.began[group]; ok && offset < before || !ok && len(p.began) < maxGroups {
+	before, isKnown := p.began[group]
+	isLower := isKnown && offset < before
+	isNewAndFits := !isKnown && len(p.began) < maxGroups
+	if isLower || isNewAndFits {
 		p.began[group], p.longest = offset, max(p.longest, len(group))
 	}
 }
@@ -105,7 +108,8 @@ func (p *partition) wasReleased(offset int64) bool {
 	return i < len(p.released) && p.released[i].from <= offset
 }
 
-// release removes the record at an offset. If there are too many spans, the first two become one.
+// release removes the record at an offset, and adds the offset to the released spans. If there are too many spans, it merges the
+// first two.
 func (p *partition) release(offset int64) {
 	p.set(offset, nil)
 	i := p.search(offset)

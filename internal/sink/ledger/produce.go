@@ -10,7 +10,7 @@ import (
 	"github.com/kscope/kscope/subject"
 )
 
-// partitionIn returns a partition with records in the last exchange.
+// partitionIn returns the Ledger's state for a partition in a message of the last exchange.
 func (l *Ledger) partitionIn(e *traffic.Event, m *subject.Message, in *subject.Partition) *partition {
 	p := l.partition(model.PlaceOf(e, m, in))
 	if l.book != nil && l.latest == l.cluster {
@@ -52,9 +52,9 @@ func (l *Ledger) produce(e *traffic.Event) {
 	}
 }
 
-// written returns the record that a step produces at an offset, which is negative if it is unknown.
+// written finds or creates the record that a Produce request has sent. The offset is negative if the response has not shown it.
 func (l *Ledger) written(seen *sighting, p *partition, s *Step, offset int64) *Record {
-	var attempt *Record // of which this is a retry
+	var attempt *Record // the record of an earlier failed attempt that this request repeats
 	if list := l.unplaced[seen.identity]; len(list) > 0 {
 		if last := list[len(list)-1]; last.find(func(o *Step) bool { return o.failed() && o.sameClient(s) }) != nil {
 			attempt = last
@@ -62,7 +62,7 @@ func (l *Ledger) written(seen *sighting, p *partition, s *Step, offset int64) *R
 	}
 	same := l.placed[seen.identity]
 	if offset < 0 {
-		// A request without a response ends with its connection, which can be after the retry.
+		// A request without a response is only seen when its connection ends, so a retry or a fetch can have shown its record first.
 		isEarlier := same != nil && (same.Producer == "" && s.uncertain() || s.failed() && same.Producer == s.Client)
 		switch {
 		case attempt != nil:
@@ -108,7 +108,7 @@ func (l *Ledger) identify(seen *sighting, p *partition) *Record {
 	}
 	l.place(r, p, seen.Offset)
 	if same != nil {
-		// The attempt that failed has left a copy, too.
+		// The same record has another offset too, so this copy comes from an attempt that seemed to fail.
 		if s := same.find(func(s *Step) bool { return s.Kind == Unanswered || s.Kind == Doubtful }); s != nil {
 			r.Producer = s.Client
 		}
@@ -131,7 +131,8 @@ func (t *transaction) add(r *Record) {
 	t.records = append(t.records, r)
 }
 
-// end adds a step to the records that it applies to, and forgets these.
+// end adds the step that ends the transaction to each record for which applies is true, and removes these records from the
+// transaction.
 func (t *transaction) end(s *Step, applies func(*Record) bool) {
 	t.records = slices.DeleteFunc(t.records, func(r *Record) bool {
 		if r.gone || !applies(r) {
@@ -160,19 +161,22 @@ func (l *Ledger) endTransaction(e *traffic.Event) {
 	l.producers.Weigh(end.Producer, t.size())
 }
 
-// mark reads a control record. The step has the time and the exchange.
+// mark ends the transaction of a producer's records if a control record is its commit or abort marker. The step has the time and
+// the exchange.
 func (l *Ledger) mark(marker *sighting, p *partition, s *Step) {
 	kind, ok := record.ControlType(marker.Key)
 	t := l.producers.Get(marker.batch.ProducerID)
-	if !ok || t == nil || kind != record.AbortMarker && kind != record.CommitMarker {
+	endsTransaction := ok && (kind == record.AbortMarker || kind == record.CommitMarker)
+	if t == nil || !endsTransaction {
 		return
 	}
 	s.Kind, s.Client = Aborted, ""
 	if kind == record.CommitMarker {
 		s.Kind = Completed
 	}
-	// A record that nothing has read can be followed by an earlier marker.
+	// Only records that were read count. For the others, an unseen earlier marker can have ended their transaction.
 	t.end(s, func(r *Record) bool {
-		return r.Place() == p.Place && r.Offset >= 0 && r.Offset < marker.Offset && r.find(func(o *Step) bool { return o.reads() || o.Kind == Stored }) != nil
+		precedesMarker := r.Place() == p.Place && r.Offset >= 0 && r.Offset < marker.Offset
+		return precedesMarker && r.find(func(o *Step) bool { return o.reads() || o.Kind == Stored }) != nil
 	})
 }

@@ -14,28 +14,28 @@ import (
 	"github.com/kscope/kscope/record"
 )
 
-// Record is a record with what happened to it. A copy does not change.
+// Record is a record with the steps that happened to it. A copy of a Record is a snapshot, which later exchanges do not change.
 type Record struct {
 	content.Record
 	ID        int     // counts the records of a Ledger from 1
 	Timestamp int64   // in milliseconds since 1970; negative if it has none
 	Steps     []*Step // in the order in which they were seen; only appended
-	More      int     // steps beyond the limit
+	More      int     // the number of steps that were dropped because of maxSteps or maxFetches
 	// Damage and Twin are only set in the records that a List writes, and that Ledger.Record returns.
 	Damage []Damage
 	Twin   int64 // another offset with the same record, or content.NoOffset
-	// Cluster is set in the same records. It is its id if the traffic has several, or else "".
+	// Cluster is the id of the record's cluster if the traffic has several, or else "". It is set together with Damage.
 	Cluster string
 
-	Delta int32 // its offset in its batch
+	Delta int32 // the offset of the record relative to its batch
 
-	line          []byte        // the JSON that it was read from, if that is still its JSON
-	fate          batch.Fate    // for a record of a Scan, which has no steps
-	stored        *storedTrail  // of such a record, while Traced writes it
-	clusterState  *clusterState // of its cluster
+	line          []byte        // the line of the dump that the record was read from, if that line can be printed unchanged
+	fate          batch.Fate    // the state of the transaction, for a record of a Scan, which has no steps
+	stored        *storedTrail  // the trail from stored commits, while Traced writes the record
+	clusterState  *clusterState // the state for the record's cluster
 	transactional bool
 	idempotent    bool
-	epoch         int16 // of the producer
+	epoch         int16 // the epoch of the producer
 	selected      bool
 	replaces      bool   // a lost record had its offset; set with Damage
 	waiting       bool   // a List has not written it yet
@@ -54,7 +54,7 @@ const (
 	Produced     Kind = "produced"   // the broker acknowledged it
 	Sent         Kind = "sent"       // with acks=0
 	Unanswered   Kind = "unanswered" // the capture has no response
-	Doubtful     Kind = "doubtful"   // an error after which the broker can have it
+	Doubtful     Kind = "doubtful"   // failed with an error after which the broker may still have stored the record
 	Refused      Kind = "refused"
 	Fetched      Kind = "fetched"
 	Skipped      Kind = "skipped" // in a batch, but before the offset that the consumer asked for
@@ -72,8 +72,8 @@ const (
 type Step struct {
 	Kind     Kind
 	At       time.Time
-	Exchange int    // its number; 0 if it has none
-	Client   string // its id, or else its host
+	Exchange int    // the number of the exchange; 0 if there is none
+	Client   string // the client id, or else the client's host
 	Group    string // "" if it is unknown
 	Detail   string // an error, a transactional id, a kind of acknowledgement or a file
 	// Row has the fields of the exchange, with only the partition of the records. It is nil unless
@@ -83,10 +83,10 @@ type Step struct {
 	took       time.Duration
 	conn       int
 	host       string
-	rebalances int   // of the group so far
-	deliveries int   // in a share group
+	rebalances int   // the number of the group's rebalances so far
+	deliveries int   // the delivery count in a share group
 	began      int64 // for a commit, the first offset that its group was seen to ask for; 0 if there is none
-	unwanted   bool  // its client wanted to commit the transaction
+	unwanted   bool  // the transaction was aborted although its client wanted to commit it
 }
 
 // size estimates the bytes of the step without its row.
@@ -108,7 +108,7 @@ func (s *Step) reads() bool {
 
 func (s *Step) sameClient(o *Step) bool { return s.Client == o.Client && s.host == o.host }
 
-// Limits on the steps of a record. Fetches leave room for the commit.
+// Limits on the steps of a record. The limit for fetches is lower, so that a later commit still fits.
 const (
 	maxSteps   = 64
 	maxFetches = 48
@@ -167,6 +167,7 @@ func (r *Record) Remark() string {
 		return string(r.fate)
 	case r.find(func(s *Step) bool { return s.Kind == Aborted }) != nil:
 		return "aborted"
+	// No attempt to write the record has succeeded, or can have succeeded unnoticed.
 	case r.Offset == content.NoOffset && r.find((*Step).uncertain) == nil && r.find(func(s *Step) bool { return s.Kind == Produced }) == nil:
 		return "refused"
 	case r.has(ruleLost):
@@ -197,11 +198,11 @@ type sighting struct {
 	*record.Record
 	batch              *record.Batch
 	headers            []value.Header
-	timestamp          int64 // as consumers get it
+	timestamp          int64 // the timestamp that consumers see, which the broker may have set
 	contents, identity uint64
 }
 
-// digest sets the hashes of a sighting. Equal records of one batch differ by their order.
+// digest sets the hashes of a sighting. Equal records in one batch get different identities, by counting them.
 func (l *Ledger) digest(s *sighting, p *partition) {
 	var h maphash.Hash
 	var b [8]byte

@@ -42,7 +42,7 @@ type Tally struct {
 	Undecoded            int   // records that need a schema, if the Decoder has none
 	Uncommitted          int   // selected records of aborted and open transactions
 	Oldest, Newest       int64 // timestamps; 0 without records
-	KeyGuess, ValueGuess Guess // the first ones
+	KeyGuess, ValueGuess Guess // the first key and the first value that looked like a number or a UUID
 }
 
 // Guess is the type that a key or value in a topic probably has; see content.Field.Guess.
@@ -76,8 +76,8 @@ func (t *Tally) add(o *Tally) {
 // Scan writes stored records that a filter selects. They have no trail, so it keeps none of them. It is a
 // batch.Sink that uses all processors, and is not safe for concurrent use.
 type Scan struct {
-	Added, Searched Tally         // by Add, and by Find
-	Coverage        *row.Coverage // of the filter
+	Added, Searched Tally         // the records that Add has read, and the records that Find has read
+	Coverage        *row.Coverage // which fields of the filter the records have had
 
 	o        ScanOptions
 	scanners []*scanner
@@ -85,7 +85,7 @@ type Scan struct {
 
 	mu   sync.Mutex
 	turn sync.Cond
-	done []bool // for each share of the running call
+	done []bool // which shares of the running call have passed on all their results
 	next int    // the first share that is not done
 	err  error
 }
@@ -111,7 +111,8 @@ func (s *Scan) Find(all []batch.Batch, found func(batch.Place)) error { return s
 // Flush implements batch.Sink.
 func (s *Scan) Flush() error { return s.output.flush() }
 
-// Finish is the last Flush. A reading that has failed to start must not call it.
+// Finish writes all remaining output. It must not be called if reading has failed to start, because it would write the titles of
+// CSV.
 func (s *Scan) Finish() error {
 	s.output.isOver = true
 	i := slices.IndexFunc(s.scanners, func(w *scanner) bool { return w.first != nil })
@@ -123,7 +124,8 @@ func (s *Scan) Finish() error {
 	return err
 }
 
-// shareBytes is the size of the records that a processor takes at once. With less, it would often wait for its turn.
+// shareBytes is the size of a share: the batches that a processor takes at once. With smaller shares, processors would often
+// wait for their turn to write.
 const shareBytes = 256 << 10
 
 // weight estimates the size of the records in a batch.
@@ -138,9 +140,14 @@ func weight(b *batch.Batch) int64 {
 // run divides batches into shares, which the processors read at the same time and write in their order.
 func (s *Scan) run(all []batch.Batch, found func(batch.Place)) error {
 	var shares [][]batch.Batch
-	for start, end, size := 0, 0, int64(0); end < len(all); {
-		if size, end = size+weight(&all[end]), end+1; size >= shareBytes || end == len(all) {
-			shares, start, size = append(shares, all[start:end]), end, 0
+	start := 0
+	var size int64
+	for i := range all {
+		size += weight(&all[i])
+		if size >= shareBytes || i == len(all)-1 {
+			shares = append(shares, all[start:i+1])
+			start = i + 1
+			size = 0
 		}
 	}
 	var taken atomic.Int64
@@ -171,16 +178,16 @@ type scanner struct {
 	scan   *Scan
 	walker *record.Walker
 	filter *row.Filter
-	found  func(batch.Place) // nil if records are written
+	found  func(batch.Place) // receives the matches during Find; nil during Add
 	share  int
 
 	row     row.Row
 	sieve   *content.Sieve // nil if the filter requires no text
 	record  Record
 	headers []value.Header
-	first   []byte // the first record that it has written, as a whole
+	first   []byte // the first record that this scanner has selected, in full, in case it stays the only one
 
-	// The results since the last commit.
+	// The results that commit has not passed on yet.
 	Tally
 	hits    []hit
 	text    []byte
@@ -188,14 +195,14 @@ type scanner struct {
 	err     error
 }
 
-// hit is a selected record with the end of its text.
+// hit is a selected record, with the position in scanner.text at which its line ends.
 type hit struct {
 	*batch.Batch
 	Offset, Timestamp int64
 	end               int
 }
 
-// enter sets the fields of a batch.
+// enter sets the fields of the row and the record that are the same for a whole batch.
 func (w *scanner) enter(b *batch.Batch) {
 	if w.row.Topic == nil || w.row.Topic[0] != b.Topic {
 		w.row = row.Row{Topic: row.Names{b.Topic}, Partition: row.Ints{0}, Key: row.NoKey}
@@ -250,7 +257,7 @@ func (w *scanner) damage(b *batch.Batch, reason error) {
 	w.damaged = append(w.damaged, func() { w.scan.o.Damaged(b, reason) })
 }
 
-// load sets the record, and adds it to the Coverage.
+// load makes a record of a batch the scanner's present record, and adds it to the Coverage.
 func (w *scanner) load(b *batch.Batch, from *record.Record) {
 	r := &w.record
 	r.Headers = r.Headers[:0]
@@ -273,7 +280,7 @@ func (w *scanner) take(b *batch.Batch) {
 	}
 	isSelected := w.filter == nil || w.selects(r)
 	mayBeScalar := format.HasScalarSize(r.Key) || format.HasScalarSize(r.Value)
-	if mayBeScalar && (isSelected || o.OneTopic) { // in a search of many topics, most are of no interest
+	if mayBeScalar && (isSelected || o.OneTopic) { // in a search of many topics, a hint about records that do not match would be noise
 		w.guess(r)
 	}
 	if !isSelected {
@@ -292,7 +299,8 @@ func (w *scanner) take(b *batch.Batch) {
 	w.hits = append(w.hits, hit{b, r.Offset, r.Timestamp, len(w.text)})
 }
 
-// guess notes the first key and value that look like a number or a UUID. The first condition spares most the decoding.
+// guess notes the first key and the first value that look like a number or a UUID. It tests the bytes first, so that most
+// records need not be decoded.
 func (w *scanner) guess(r *Record) {
 	d := w.scan.o.Decoder
 	if format.Guess(r.Key) != "" && w.KeyGuess.Type == "" && !d.HasType(true, r.Topic) {
@@ -323,7 +331,8 @@ func (w *scanner) selects(r *Record) bool {
 	return ok
 }
 
-// commit passes the results on when the shares before have done so. Counts have no order.
+// commit passes the scanner's results to the output, after all earlier shares have done so. A scanner that has only counts need
+// not wait for its turn.
 func (w *scanner) commit(isLast bool) {
 	s := w.scan
 	s.mu.Lock()

@@ -45,7 +45,7 @@ func (t *Traced) Write(lines []byte) (int, error) {
 // Records returns the places and the timestamps of the records.
 func (t *Traced) Records() []trail.Record { return lists.Each(t.records, (*Record).Traced) }
 
-// Traced returns what the trail of a stored record needs of it.
+// Traced returns the place and the timestamp of the record, from which package trail finds its trail.
 func (r *Record) Traced() trail.Record {
 	return trail.Record{Place: group.Place{Topic: r.Topic, Index: r.Partition}, Offset: r.Offset, Timestamp: r.Timestamp}
 }
@@ -76,7 +76,7 @@ func (t *Traced) WriteTrails(w io.Writer, f Format, e *trail.Evidence, now time.
 	return nil
 }
 
-// storedTrail is the trail of a record of a topic, at a time.
+// storedTrail is the trail of a record according to the stored commits, with the present time for printing.
 type storedTrail struct {
 	trail.Trail
 	now time.Time

@@ -11,13 +11,13 @@ import (
 	"github.com/kscope/kscope/internal/text/prose"
 )
 
-// Line is a step in words.
+// Line is a step with its description.
 type Line struct {
 	*Step
 	Text string
 }
 
-// Trail is the story of a record.
+// Trail describes what happened to a record in captured traffic.
 type Trail struct {
 	Lines []Line // in the order of time
 	// Notes are about the damage of the record, and what the capture does not show.
@@ -63,7 +63,7 @@ func (r *Record) Trail() (t Trail) {
 	return t
 }
 
-// Condensed returns the trail with one line for three or more equal ones that follow each other.
+// Condensed returns the trail with each run of three or more equal lines reduced to one line.
 func (t Trail) Condensed() Trail {
 	var lines []Line
 	for rest := t.Lines; len(rest) > 0; {
@@ -84,7 +84,8 @@ func (t Trail) Condensed() Trail {
 	return Trail{lines, t.Notes, t.isCut}
 }
 
-// withGroup returns a fetch with the group for which its client has committed the record later.
+// withGroup returns a copy of a fetch step with its group, inferred from a commit of the record by the same client. The group
+// stays unknown if that client has committed for several groups.
 func (r *Record) withGroup(s *Step) *Step {
 	known := *s
 	for _, o := range r.Steps {
@@ -109,7 +110,7 @@ func last(steps []*Step, matches func(*Step) bool) *Step {
 
 func durationText(d time.Duration) string { return cmp.Or(row.DurationText(int64(d)), "0 s") }
 
-// describe returns the words for a step after others.
+// describe returns the sentence for a step, given the steps before it.
 func describe(s *Step, before []*Step) string {
 	switch s.Kind {
 	case Fetched:
@@ -160,7 +161,9 @@ func describeProduce(s *Step, again bool) string {
 
 func describeFetch(s *Step, before []*Step) string {
 	earlier := last(before, func(o *Step) bool {
-		return o.Kind == Fetched && (s.Group != "" && o.Group == s.Group || o.sameClient(s) && (o.Group == "" || s.Group == ""))
+		isSameGroup := s.Group != "" && o.Group == s.Group
+		isGroupUnknown := o.Group == "" || s.Group == ""
+		return o.Kind == Fetched && (isSameGroup || isGroupUnknown && o.sameClient(s))
 	})
 	switch {
 	case earlier == nil && s.Group == "":
@@ -198,7 +201,7 @@ func describeEnd(s *Step) string {
 	return "transaction " + s.Detail + " " + verb + " by " + s.Client + effect
 }
 
-// missing returns what the steps lack for a record that was consumed.
+// missing returns a phrase for each step that a consumed record should have, but that the capture does not show.
 func (r *Record) missing(steps []*Step) (all []string) {
 	has := func(kinds ...Kind) bool {
 		return slices.ContainsFunc(steps, func(s *Step) bool { return slices.Contains(kinds, s.Kind) })
@@ -213,7 +216,8 @@ func (r *Record) missing(steps []*Step) (all []string) {
 		add(r.Remark() != "refused", "whether the broker stored it")
 		return all
 	}
-	add(!r.idempotent && r.Twin == content.NoOffset && has(Produced) && has(Unanswered, Doubtful),
+	wasRetried := has(Produced) && has(Unanswered, Doubtful)
+	add(wasRetried && !r.idempotent && r.Twin == content.NoOffset,
 		"whether the attempt that failed has left a duplicate, as it can without idempotence")
 	add(r.transactional && !has(Completed, Aborted), "the end of its transaction")
 	if has(Stored) {
@@ -235,7 +239,7 @@ func (r *Record) missing(steps []*Step) (all []string) {
 	return all
 }
 
-// skippedBy returns a clause if the group of a commit has begun to read after the record, or "".
+// skippedBy returns a clause for a commit whose group began to read after the record, and "" for other commits.
 func (r *Record) skippedBy(s *Step) string {
 	if s.began <= r.Offset {
 		return ""

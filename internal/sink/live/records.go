@@ -20,7 +20,7 @@ const (
 	pageRecords  = 100
 	shortText    = 100     // bytes
 	detailText   = 1 << 18 // characters
-	copiedAtOnce = 512     // records, so that a search does not delay the traffic
+	copiedAtOnce = 512     // records that a search copies under the lock, so that it does not delay the traffic
 )
 
 // recordPage is the data for records.html.
@@ -33,8 +33,8 @@ type recordPage struct {
 	Previous   int
 	Notes      []string
 	Open       *recordDetail
-	Newest     int  // ID of live traffic at which the list can be paused, else 0
-	IsPaused   bool // at Newest
+	Newest     int  // for live traffic, the ID of the newest listed record, at which the user can pause the list; otherwise 0
+	IsPaused   bool // the list leaves out the records after Newest
 }
 
 // recordDetail is the record that is open.
@@ -43,7 +43,7 @@ type recordDetail struct {
 	Problems []*finding.Finding
 	Parts    recordParts
 	Story    ledger.Trail
-	Exchange int // the first one that contains it, or 0
+	Exchange int // the number of the first exchange that contains the record, or 0
 }
 
 // copyRecords returns the next records after an ID.
@@ -60,7 +60,7 @@ func (s *Store) record(id int) *ledger.Record {
 	return s.ledger.Record(id)
 }
 
-// search returns the IDs of the records that a filter selects, which may be nil, and the number of all.
+// search returns the IDs of the records that a filter selects, and the number of all records. A nil filter selects all.
 func (s *Store) search(f *row.Filter) (ids []int, all int, err error) {
 	for some := s.copyRecords(nil, 0, copiedAtOnce); len(some) > 0; some = s.copyRecords(some, some[len(some)-1].ID, copiedAtOnce) {
 		for i := range some {
@@ -133,7 +133,7 @@ func (v *Server) records(w http.ResponseWriter, r *http.Request) {
 	v.execute(w, "records.html", p)
 }
 
-// census returns the formats for the page that begins at an index of some IDs.
+// census counts the formats of the records on and around the page that begins at ids[from].
 func (s *Store) census(columns *column.Set, ids []int, from int) *column.Census {
 	return column.CensusAround(from, from+pageRecords, len(ids), func(i int) []column.Cell {
 		if found := s.copyRecords(nil, ids[i]-1, 1); len(found) == 1 {
@@ -168,7 +168,8 @@ func (s *Store) recordFindings() (all recordFindings) {
 	return all
 }
 
-// of returns those about a record. For damage, its trail knows better, since an offset can have had several records.
+// of returns the findings that name the offset of a record. A finding about lost or duplicated records only counts if the ledger
+// has marked this record too, because after a truncation several records can have had the same offset.
 func (all recordFindings) of(r *ledger.Record) (found []*finding.Finding) {
 	has := func(in finding.Range) bool { return in.First <= r.Offset && r.Offset <= in.Last }
 	for _, f := range all {
@@ -191,7 +192,7 @@ func (all recordFindings) mark(r *ledger.Record) string {
 
 func (s *Store) recordDetail(r *ledger.Record, about recordFindings) *recordDetail {
 	d := &recordDetail{Record: r, Problems: about.of(r), Story: r.Trail().Condensed()}
-	if !s.has("exchanges") { // it is from a log, which has no trail
+	if !s.has("exchanges") { // the record is from a topic or a file, so it has no trail
 		d.Story = ledger.Trail{Notes: []string{strings.TrimSpace("timestamp " + r.Time().Format(time.DateTime+".000 MST ") + r.Remark())}}
 	}
 	if i := slices.IndexFunc(d.Story.Lines, func(l ledger.Line) bool { return l.Row != nil }); i >= 0 {
@@ -201,7 +202,8 @@ func (s *Store) recordDetail(r *ledger.Record, about recordFindings) *recordDeta
 	return d
 }
 
-// recordHint is hint for a list of records, which can also say that these lack a field of the filter, or have it with another type.
+// recordHint returns a suffix for the count of matches. Like hint, it explains an empty result. It also says if the records lack
+// a field of the filter, or have that field with another type.
 func (s *Store) recordHint(f *row.Filter, selected int) string {
 	if selected == 0 && (f.Misspelling != "" || f.Hint() != "" || !f.ReadsRecords()) {
 		return hint(f)
@@ -221,7 +223,8 @@ func (s *Store) recordHint(f *row.Filter, selected int) string {
 // suffixOf returns some sentences as the suffix of a count.
 func suffixOf(notes []string) string { return strings.Join(append([]string{""}, notes...), "; ") }
 
-// hint returns a suffix for a count of 0 if a filter, which may be nil, has a misspelled name or searches records.
+// hint returns a suffix that explains why a filter, which may be nil, has no matches: a name is misspelled, or how a search of
+// records was understood.
 func hint(f *row.Filter) string {
 	switch {
 	case f == nil:

@@ -10,14 +10,14 @@ import (
 	"github.com/kscope/kscope/tape"
 )
 
-// ahead is committed records that were fetched together with the offsets of their log.
+// ahead holds committed records of a partition that were fetched early, in the same round trip as its start and end offsets.
 type ahead struct {
 	from  int64
-	entry tape.Value // of the partition in the response
+	entry tape.Value // the entry of the partition in the Fetch response
 }
 
-// withAhead lets a job for offsets also fetch the record of a query for a single one, which saves a round trip.
-// The guess can fail in many ways. The scan then asks again, and handles the error.
+// withAhead adds a Fetch to a job that requests offsets, if the query names a single record. That saves a round trip. An error
+// of this early Fetch is ignored, because the scan then fetches the record again and handles the error.
 func (r *reader) withAhead(j job) job {
 	const offsetBytes = 2 << 10
 	if len(r.partitions) != 1 || r.Window.Offsets.From < 0 || r.Window.Offsets.Len() != 1 {
@@ -40,7 +40,7 @@ func (r *reader) withAhead(j job) job {
 	return j
 }
 
-// useAhead takes the batches that have been fetched already.
+// useAhead passes the batches that withAhead has fetched to the scan.
 func (s *scan) useAhead(all []*partition) error {
 	s.batches = s.batches[:0]
 	for _, p := range all {
@@ -54,8 +54,8 @@ func (s *scan) useAhead(all []*partition) error {
 	return s.take(s.batches)
 }
 
-// EachAround is like Cluster.Each for the record of a query with a Margin, and for those around it. That usually needs no
-// request. It is only valid until the next call of the Cluster.
+// EachAround visits the single record of a query, and the records within Query.Margin offsets of it. That usually needs no
+// request. It must be called before any other call of the Cluster.
 func (r *Result) EachAround(ctx context.Context, visit func(batch.Place, *record.Record)) error {
 	before := r.reader
 	s := &sampler{walker: record.NewWalker(&record.NewLayouts().Codecs), visit: visit, skipsAborted: true}

@@ -28,7 +28,7 @@ type object = map[string]any
 // Cluster is a running cluster. It is not safe for concurrent use.
 type Cluster struct {
 	Codec  *message.Codec // with the newest names of fields
-	Addrs  []string       // of which one must respond
+	Addrs  []string       // the bootstrap addresses, of which one must respond
 	Config client.Config
 	// MayConnect returns an error for advertised addresses that must not be used.
 	MayConnect func(addr string) error
@@ -38,32 +38,32 @@ type Cluster struct {
 	IsHasty bool
 	// Note receives what the user should know at once, such as a broker that is waited for.
 	Note func(text string)
-	// Reload is that of reach.Options.
+	// Reload reads the credentials again; see reach.Options.
 	Reload func(context.Context) (client.Config, error)
 	// Suggest adds the settings of the connection to a command. It may be nil.
 	Suggest func(command string) string
 
 	session *reach.Session
 	listed  map[string]tape.Value // the last responses to Metadata, by the name that was asked for
-	reached time.Duration         // the longest time that it has taken to begin
+	reached time.Duration         // the longest time that connecting and the first Metadata request have taken
 	brokers map[int32]*broker
 	topics  map[string]*topic
 	noted   map[string]bool
 }
 
-// broker is a leader. One request uses it at a time.
+// broker is the leader of some partitions. It has at most one request in flight.
 type broker struct {
 	id         int32
 	addr       string
-	tape       tape.Tape // of its last response
+	tape       tape.Tape // holds the broker's last Fetch response
 	quota      quota
-	hasRecords bool // in that response
+	hasRecords bool // the last Fetch response had records
 }
 
 type topic struct {
 	name       string
 	id         string // "" for brokers before 2.8
-	code       string // of an error
+	code       string // the name of the topic's error in Metadata, or ""
 	partitions []*partition
 }
 
@@ -96,7 +96,7 @@ func (c *Cluster) errorIn(v tape.Value) string {
 // errorName returns the name of an error code, or "" for 0.
 func (c *Cluster) errorName(code int16) string { return c.Codec.Catalog.ErrorName(code) }
 
-// from returns the versions from one on.
+// from returns the range of all versions from oldest on.
 func from(oldest int16) schema.Versions { return reach.From(oldest) }
 
 // ask sends one request to a broker.
@@ -108,13 +108,14 @@ func (c *Cluster) ask(ctx context.Context, broker int32, api string, fields obje
 	return r[0].Body, nil
 }
 
-// begin asks for a topic, or for all if the name is "", and forgets the state of earlier calls.
+// begin requests the Metadata of a topic, or of all topics if the name is "", and forgets the state of earlier calls.
 func (c *Cluster) begin(ctx context.Context, name string) error {
 	c.Forget()
 	return c.resume(ctx, name)
 }
 
-// resume is like begin, but keeps the leaders that are known. A partition whose leader has changed asks again.
+// resume is like begin, but reuses earlier Metadata if there is some. If a leader has changed since, its error causes a new
+// request.
 func (c *Cluster) resume(ctx context.Context, name string) error {
 	c.brokers, c.topics, c.noted = map[int32]*broker{}, map[string]*topic{}, map[string]bool{}
 	for _, known := range []string{name, ""} {
@@ -129,14 +130,14 @@ func (c *Cluster) resume(ctx context.Context, name string) error {
 	return client.Diagnose(ctx, c.Codec, c.Config, err)
 }
 
-// usualTime returns that in which all brokers should have returned offsets. It follows from the first one, which has needed
-// a login too.
+// usualTime returns the time within which a healthy broker returns offsets. It is derived from the first Metadata request, which
+// has needed a connection and a login too.
 func (c *Cluster) usualTime() time.Duration { return max(3*c.reached, 2*time.Second) }
 
 // Forget makes the next call ask for the topics and their leaders again.
 func (c *Cluster) Forget() { c.listed = nil }
 
-// fork returns a Cluster for another goroutine, with the same connections and leaders. It has no notes.
+// fork returns a Cluster for another goroutine, with the same connections and leaders. The fork prints no notes.
 func (c *Cluster) fork() *Cluster {
 	other := *c
 	other.Note, other.listed = func(string) {}, maps.Clone(c.listed)
@@ -160,7 +161,7 @@ func (c *Cluster) refresh(ctx context.Context, name string) error {
 	return c.adopt(listing{name, r, err})
 }
 
-// adopt takes a listing, or returns its error.
+// adopt updates the brokers and topics from a listing, or returns the error of the listing.
 func (c *Cluster) adopt(l listing) error {
 	if l.err != nil {
 		return l.err
@@ -168,14 +169,14 @@ func (c *Cluster) adopt(l listing) error {
 	c.listed = map[string]tape.Value{l.name: l.response}
 	for name, t := range c.topics {
 		if name == l.name || l.name == "" && t.code == "" {
-			t.code = unknown // unless the response has it
+			t.code = unknown // readMetadata resets this if the response has the topic
 		}
 	}
 	c.readMetadata(l.response)
 	return nil
 }
 
-// readMetadata takes a response to Metadata.
+// readMetadata updates the brokers and topics from a Metadata response.
 func (c *Cluster) readMetadata(r tape.Value) {
 	c.readBrokers(r.Get("Brokers"))
 	for t := range r.Get("Topics").Elements() {
@@ -223,7 +224,7 @@ func (c *Cluster) readTopic(v tape.Value) {
 	}
 }
 
-// intOr returns a number, or another one if the version lacks the field.
+// intOr returns the integer in a field, or missing if the version of the response lacks the field.
 func intOr(v tape.Value, missing int64) int64 {
 	if !v.Exists() {
 		return missing
@@ -231,7 +232,7 @@ func intOr(v tape.Value, missing int64) int64 {
 	return v.Int()
 }
 
-// partition returns nil for an index that the topic lacks.
+// partition returns the partition with an index, or nil if the topic has none.
 func (t *topic) partition(index int64) *partition {
 	if index < 0 || index >= int64(len(t.partitions)) {
 		return nil
@@ -244,13 +245,14 @@ const (
 	unknown   = "UNKNOWN_TOPIC_OR_PARTITION"
 	invalid   = "INVALID_TOPIC_EXCEPTION"
 	denied    = "TOPIC_AUTHORIZATION_FAILED"
-	recreated = "recreated" // no code of Kafka
+	recreated = "recreated" // not an error of Kafka: the id of the topic has changed
 )
 
-// find returns a topic for which the user needs a permission. The error suggests names for one that does not exist.
+// find returns the topic with a name. If the topic is missing or denied, the error suggests similar names, or names the given
+// permission.
 func (c *Cluster) find(ctx context.Context, name, permission string) (*topic, error) {
 	if _, isNamed := c.listed[name]; c.topics[name] == nil && !isNamed {
-		_ = c.refresh(ctx, name) // only for the reason: the list of all topics lacks those that are denied
+		_ = c.refresh(ctx, name) // a list of all topics omits denied ones, so ask by name to get the error code
 	}
 	t := cmp.Or(c.topics[name], &topic{code: unknown})
 	if t.code == "" {
@@ -258,7 +260,7 @@ func (c *Cluster) find(ctx context.Context, name, permission string) (*topic, er
 	}
 	code := t.code
 	delete(c.topics, name)
-	_ = c.refresh(ctx, "") // only for the suggestion
+	_ = c.refresh(ctx, "") // list all topics, to suggest similar names
 	hint := near.Hint(near.Some(name, slices.Sorted(maps.Keys(c.topics)), 3)...)
 	switch code {
 	case unknown, invalid:

@@ -31,10 +31,10 @@ type Coordinator struct {
 	group    string
 	conn     *readonly.Conn // nil if the coordinator is unknown
 	wasFound bool
-	offsets  []readonly.Request // for those of the group
+	offsets  []readonly.Request // the OffsetFetch requests for the group
 }
 
-// Coordinator returns that of a group. It connects when it is used, and the caller must close it.
+// Coordinator returns the Coordinator of a group. It connects when it is first used, and the caller must close it.
 func (c *Cluster) Coordinator(name string) *Coordinator {
 	return &Coordinator{cluster: c, group: name}
 }
@@ -42,7 +42,7 @@ func (c *Cluster) Coordinator(name string) *Coordinator {
 // Conn returns the connection on which the last call of Describe has succeeded.
 func (k *Coordinator) Conn() *readonly.Conn { return k.conn }
 
-// Release returns a connection that works to the cluster, for its other requests. Describe takes it again.
+// Release returns the connection to the cluster's session, so that other requests can use it. Describe takes a connection again.
 func (k *Coordinator) Release() {
 	if k.conn != nil {
 		k.cluster.Session().Release(k.conn)
@@ -76,7 +76,8 @@ func (k *Coordinator) Describe(ctx context.Context) (*Group, error) {
 		if errors.Is(err, ErrNoGroup) {
 			return nil, err
 		}
-		if _, isFinal := errors.AsType[finalError](err); isFinal || reach.IsPermanent(err) || retry.Fail() >= c.Patience {
+		_, isFinal := errors.AsType[finalError](err)
+		if isFinal || reach.IsPermanent(err) || retry.Fail() >= c.Patience {
 			return nil, fmt.Errorf("group %q: %w", k.group, err)
 		}
 		select {
@@ -128,7 +129,7 @@ func (k *Coordinator) find(ctx context.Context) error {
 	}
 	k.offsets = k.offsetRequests()
 	session, offsets := c.Session(), k.offsets
-	results := make(chan result, len(c.brokers)) // those of the other brokers go on, so that their connections are kept
+	results := make(chan result, len(c.brokers)) // buffered, so that the attempts at other brokers can finish and keep their connections
 	for _, b := range c.brokers {
 		go func() {
 			conn, err := k.try(ctx, session, b.id, offsets)
@@ -181,7 +182,7 @@ func (k *Coordinator) try(ctx context.Context, session *reach.Session, broker in
 	return nil, err
 }
 
-// failure returns the error for the code of a group in a response, or nil.
+// failure returns the error for a group's error code in a response, or nil if the code is no failure.
 func (k *Coordinator) failure(code string) error {
 	switch code {
 	case "", "GROUP_ID_NOT_FOUND":

@@ -10,14 +10,14 @@ import (
 	"github.com/kscope/kscope/tape"
 )
 
-// Extent is the log of a partition.
+// Extent has the start and end offsets of a partition.
 type Extent struct {
 	Part
 	TopicID string      // "" for brokers before 2.8
 	Log     batch.Range // from the start to the high watermark
 	// At is the offset of the first record at or after a time, or the end if there is none.
 	At int64
-	// Untimed says why At is not that offset, or is "".
+	// Untimed explains why At is unreliable if the broker cannot look up times. It is "" otherwise.
 	Untimed string
 	Err     error // why the figures are unknown
 }
@@ -25,11 +25,11 @@ type Extent struct {
 // Logs are the extents for a Part.
 type Logs struct {
 	Extents []Extent
-	Err     error // why there are none
+	Err     error // why there are no extents
 }
 
-// Extents returns the logs for each of some parts, whose Partition can be All. It looks up a time in milliseconds since 1970,
-// unless that is negative. It uses the topics that are known; see Forget.
+// Extents returns the start and end offsets for each Part, whose Partition can be All. It also looks up the offset for a time in
+// milliseconds since 1970, unless the time is negative. It reuses earlier Metadata; see Forget.
 func (c *Cluster) Extents(ctx context.Context, parts []Part, time int64) []Logs {
 	all, chosen := make([]Logs, len(parts)), make([][]*partition, len(parts))
 	if len(parts) == 0 {
@@ -52,7 +52,7 @@ func (c *Cluster) Extents(ctx context.Context, parts []Part, time int64) []Logs 
 		}
 		all[i].Err, asked = err, append(asked, chosen[i]...)
 	}
-	// In this order, a record that arrives between the requests is found, or is after the end.
+	// The time is looked up after the end, so a record that arrives in between cannot be missed below that end.
 	found := map[*partition]int64{}
 	lookups := logLookups()
 	if time >= 0 {
@@ -79,7 +79,7 @@ func (c *Cluster) Extents(ctx context.Context, parts []Part, time int64) []Logs 
 	return all
 }
 
-// KeepStarts returns those of some topics whose configs show that retention never moves the start of their logs.
+// KeepStarts returns the topics among names from which retention never deletes records, according to their configs.
 func (c *Cluster) KeepStarts(ctx context.Context, names []string) []string {
 	all := c.settings(ctx, names...)
 	return lists.Where(names, func(name string) bool {

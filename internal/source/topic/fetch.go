@@ -20,28 +20,28 @@ import (
 )
 
 const (
-	fetchBytes      = 2 << 20  // of a response; a larger batch is sent alone
-	fewBytes        = 64 << 10 // of a partition, and of a response that is probably empty
-	fetchPartitions = 200      // in a request, unless it waits for new records
+	fetchBytes      = 2 << 20  // the limit for a response; a broker sends a larger batch alone
+	fewBytes        = 64 << 10 // the lowest limit for a partition, and the limit for a response that is probably empty
+	fetchPartitions = 200      // the most partitions in a request, unless the scan waits for new records
 	fetchWait       = 500 * time.Millisecond
 )
 
-// scan is one pass over the offsets in the rest of some partitions.
+// scan is one pass over some partitions. It fetches the offsets in the field rest of each partition.
 type scan struct {
 	*reader
 	isolation int
-	follows   bool      // it waits for new records
-	until     time.Time // when it ends early; zero for never
+	follows   bool      // the scan waits for new records
+	until     time.Time // the scan ends early at this time; zero for never
 	// take receives all batches that are asked for, including markers, while the next ones are fetched.
 	take func([]batch.Batch) error
 
-	budget int64 // the value of fetched at which it ends early; 0 for none
+	budget int64 // the scan ends early when reader.fetched reaches this many bytes; 0 for no limit
 
-	batches []batch.Batch // of the last response
-	outside []*partition  // whose offsets the log does not have, or are not known yet
+	batches []batch.Batch // the batches of the last response
+	outside []*partition  // partitions whose next offset is out of range, or whose start and end are not known yet
 }
 
-// run reads until the rest of each partition is empty, or it has an error.
+// run fetches until each partition has no offsets left in its rest, or has failed.
 func (s *scan) run(ctx context.Context, all []*partition) error {
 	j := job{most: fetchPartitions, over: func() bool { return s.outside != nil || s.isLate() }}
 	if err := s.useAhead(all); err != nil {
@@ -50,7 +50,8 @@ func (s *scan) run(ctx context.Context, all []*partition) error {
 	return s.repeat(ctx, j, func() []*partition { return all })
 }
 
-// repeat runs a job for the partitions that have a rest, and again whenever some offsets have left their logs.
+// repeat runs a job for the partitions that have offsets left to read. If an offset turns out to be out of range, repeat
+// corrects it and runs the job again.
 func (s *scan) repeat(ctx context.Context, j job, all func() []*partition) error {
 	j.requests, j.read, j.deliver = s.request, s.read, func() error { return s.take(s.batches) }
 	for !s.isLate() {
@@ -80,7 +81,7 @@ func (s *scan) request(b *broker, some []*partition) []readonly.Request {
 		}
 		return entry
 	})
-	// What is asked for counts as in flight, so brokers that have little leave room for the others.
+	// The session limits the requested bytes in flight, so ask for no more than needed, to leave room for other brokers.
 	most := min(int64(b.quota.limit()), sum)
 	if s.follows && !b.hasRecords {
 		most = min(most, fewBytes)
@@ -96,10 +97,11 @@ func (s *scan) request(b *broker, some []*partition) []readonly.Request {
 // fetchEntry is what a request asks of a partition.
 type fetchEntry struct {
 	offset, bytes int64
-	lastEpoch     int64 // of the batch before the offset, or -1
+	lastEpoch     int64 // the leader epoch of the batch before the offset, or -1
 }
 
-// fetchRequest returns a request for some partitions, without its limits. A function returns the start and the limit of each.
+// fetchRequest returns a Fetch request for some partitions, to which the caller adds maxBytes. entryOf returns the offset and
+// the limit of each partition.
 func fetchRequest(some []*partition, entryOf func(*partition) fetchEntry) readonly.Request {
 	versions := from(2)
 	keys := []string{"partition", "currentLeaderEpoch", "fetchOffset", "lastFetchedEpoch", "partitionMaxBytes"}
@@ -113,14 +115,15 @@ func fetchRequest(some []*partition, entryOf func(*partition) fetchEntry) readon
 		if id := same[0].topic.id; id != "" {
 			t["topicId"] = id
 		} else {
-			versions.Hi = 12 // later ones have no names
+			versions.Hi = 12 // later versions identify topics only by their ids
 		}
 		return t
 	})
 	return readonly.Request{API: "Fetch", Versions: versions, Fields: object{"replicaId": -1, "minBytes": 1, "topics": topics}}
 }
 
-// bytesFor returns the limit for a partition. A few offsets do not need the batches that follow them.
+// bytesFor returns how many bytes to request from a partition. It requests less if few offsets are left, because the broker
+// would fill the rest with later batches.
 func (s *scan) bytesFor(p *partition) int64 {
 	const most, usual = fetchBytes / 2, 2 << 10
 	if p.rest.Len() > most {
@@ -129,8 +132,8 @@ func (s *scan) bytesFor(p *partition) int64 {
 	return min(max(p.rest.Len()*max(2*s.fetched/max(s.offsets, 1), usual), fewBytes), most)
 }
 
-// read returns the partitions without records first, because only the first one with records gets a batch
-// that is larger than the limit.
+// read handles a Fetch response, and returns the partitions to fetch again. The partitions that got no records come first,
+// because a broker sends a batch above the limit only for the first partition that has records.
 func (s *scan) read(b *broker, asked []*partition, responses []readonly.Response) []*partition {
 	r := responses[0].Body
 	s.batches = s.batches[:0]
@@ -177,8 +180,8 @@ func (s *scan) read(b *broker, asked []*partition, responses []readonly.Response
 	return append(unserved, served...)
 }
 
-// hasDiverged handles the end of the last epoch that the log still shares with what was read; see KIP-320. After an unclean
-// election, the log can have grown beyond the offset of the reader again.
+// hasDiverged reports whether a response has a diverging epoch (KIP-320), and moves the partition back if its log was truncated.
+// Offsets alone would not show that, because after an unclean election the log can have grown past the reader's offset again.
 func (s *scan) hasDiverged(p *partition, shared tape.Value) bool {
 	end := intOr(shared.Get("EndOffset"), -1)
 	if end < 0 || p.endEpoch < 0 {
@@ -215,11 +218,11 @@ func entriesOf(asked []*partition, r tape.Value) map[*partition]tape.Value {
 	return entries
 }
 
-// stall notes that some partitions have returned none of the records that they have.
+// stall handles partitions that have records to read, but have returned none.
 func (s *scan) stall(some []*partition) {
-	const notable = 5 // responses in a row
+	const notable = 5 // empty responses in a row, after which the user gets a note
 	for _, p := range some {
-		if len(s.batches) > 0 { // other partitions have taken the room
+		if len(s.batches) > 0 { // that is no failure if other partitions have filled the response
 			p.retry = reach.Backoff{}
 			continue
 		}
@@ -233,11 +236,12 @@ func (s *scan) stall(some []*partition) {
 
 const tierHint = "with tiered storage, remote reads may take longer than remote.fetch.max.wait.ms of the broker"
 
-// split appends the batches of a partition that are in its rest, and moves that on.
+// split appends the wanted batches in a partition's entry of a response to s.batches, and advances the partition's rest past
+// them.
 func (s *scan) split(p *partition, entry tape.Value) {
 	data, aborts := entry.Get("Records").Bytes(), batch.ListedIn(entry.Get("AbortedTransactions"))
 	b := batch.Batch{Topic: p.topic.name, Partition: p.index, Window: batch.Window{Offsets: p.rest, Times: s.times}}
-	for b.ReadHeader(data) && b.Size <= int64(len(data)) && p.rest.Len() > 0 { // the last one can be cut
+	for b.ReadHeader(data) && b.Size <= int64(len(data)) && p.rest.Len() > 0 { // a broker can truncate the last batch
 		if b.Size < int64(record.LeastSize(b.Magic)) {
 			break
 		}
@@ -257,7 +261,8 @@ func (s *scan) split(p *partition, entry tape.Value) {
 	}
 }
 
-// relocate moves the partitions whose offsets have left the log to what it has now.
+// relocate handles the partitions in s.outside. It requests their present start and end, and moves their next offsets into that
+// range.
 func (s *scan) relocate(ctx context.Context) error {
 	late := lists.Where(s.outside, func(p *partition) bool { return p.isPostponed })
 	outside := without(s.outside, late)

@@ -11,8 +11,8 @@ import (
 	"github.com/kscope/kscope/internal/traffic/batch"
 )
 
-// follow passes new records to the sink. A partition is tried for ever, unless its error is permanent. The late ones are
-// fetched only to learn when their leaders respond.
+// follow passes new records to the sink until the context ends. It retries a partition forever, unless its error is permanent.
+// The late partitions have not returned their offsets yet; they are fetched only to learn when their leaders respond.
 func (r *reader) follow(ctx context.Context, late []*partition) error {
 	r.awaitNew(without(r.partitions, late))
 	for _, p := range late {
@@ -34,14 +34,14 @@ func (r *reader) follow(ctx context.Context, late []*partition) error {
 	return s.repeat(ctx, j, func() []*partition { return r.partitions })
 }
 
-// awaitNew sets the rest of some partitions that have been read to the offsets after the query.
+// awaitNew prepares partitions that have been read for following: each continues after the last offset of the query.
 func (r *reader) awaitNew(some []*partition) {
 	for _, p := range some {
 		p.rest = batch.Range{From: max(p.end, r.Window.Offsets.From), To: math.MaxInt64}
 		if p.rest.From != p.log.To {
 			p.endEpoch = -1
 		}
-		if p.rest.From > p.log.To && p.err == nil { // a broker refuses to fetch there
+		if p.rest.From > p.log.To && p.err == nil { // a broker refuses an offset beyond the end, so follow from the end and drop records until then
 			p.awaited, p.rest.From = p.rest.From, p.log.To
 			r.noteOnce("awaited", fmt.Sprintf("%s ends at offset %d; waiting for offset %d", p, p.log.To, p.awaited))
 		}
@@ -66,14 +66,16 @@ func (r *reader) catchUp(ctx context.Context, late []*partition) error {
 	return r.sink.Flush()
 }
 
-// includeNew adds the topics and partitions that were created since the start, and returns the latter.
+// includeNew adds the topics and partitions that were created since the start, and returns the new partitions.
 func (r *reader) includeNew() []*partition {
 	known, before := map[*topic]int{}, len(r.partitions)
 	for _, p := range r.partitions {
 		known[p.topic]++
 	}
 	for _, name := range slices.Sorted(maps.Keys(r.topics)) {
-		if t := r.topics[name]; r.Group == "" && t.code == "" && Selects(r.Topic, name) && !slices.Contains(r.selected, t) {
+		t := r.topics[name]
+		isSelected := r.Group == "" && t.code == "" && Selects(r.Topic, name) // the topics of a group were fixed at the start
+		if isSelected && !slices.Contains(r.selected, t) {
 			r.selected, r.Result.Topics = append(r.selected, t), append(r.Result.Topics, name)
 		}
 	}
@@ -92,7 +94,7 @@ func (r *reader) includeNew() []*partition {
 	return r.partitions[before:]
 }
 
-// addNew adds batches that have just arrived, so their transactions can still be open.
+// addNew passes batches that have just arrived to the sink. Their transactions can still be open.
 func (r *reader) addNew(all []batch.Batch) error {
 	observed := make([]*partition, len(all))
 	for i := range all {

@@ -27,10 +27,10 @@ type Group struct {
 	Unread error
 }
 
-// Commit is the committed offset of a partition. For a share group, it is the offset of the oldest record that is not
-// finished, or the lowest one that this can have.
+// Commit is the committed offset of a partition. For a share group, it is the offset of the oldest unfinished record, or a lower
+// bound of that offset.
 type Commit struct {
-	Offset    int64 // negative if there is only a pending one
+	Offset    int64 // negative if the partition has only a pending offset in an open transaction
 	Metadata  string
 	IsPending bool // an open transaction has another offset, which replaces this one if it commits
 	Share
@@ -54,7 +54,7 @@ func (k *Coordinator) readMembers(ctx context.Context, g *Group) error {
 	return nil
 }
 
-// describeAs returns the description of the group, or nil if that is of another kind.
+// describeAs describes the group with the API for one kind of groups. It returns nil if the group is of another kind.
 func (k *Coordinator) describeAs(ctx context.Context, conn *readonly.Conn, kind group.Kind) (*group.Group, error) {
 	api := kind.DescribeAPI()
 	r, _, err := conn.Ask(ctx, api, conn.Version(api, from(0)), object{
@@ -82,9 +82,10 @@ func (k *Coordinator) describeAs(ctx context.Context, conn *readonly.Conn, kind 
 // mostNamed limits the partitions that a request for offsets names.
 const mostNamed = 4096
 
-// offsetRequests returns those for all offsets of the group. There are two, because a stable response has no offset where one
-// is pending. They name the partitions of the cluster, as ordinary clients do, because some brokers fail or crash without
-// that. A cluster with too many, or with a topic that hides them, is asked for whatever the group has.
+// offsetRequests returns two OffsetFetch requests for all offsets of the group. The one with requireStable shows where a
+// transaction has a pending offset, and the other returns the committed offset there. Both name all partitions of the cluster,
+// because some brokers fail or crash otherwise. If the partitions are too many or not all known, the requests ask for all topics
+// of the group instead.
 func (k *Coordinator) offsetRequests() []readonly.Request {
 	all := slices.Collect(maps.Values(k.cluster.topics))
 	areKnown := !slices.ContainsFunc(all, func(t *topic) bool { return t.partitions == nil })
@@ -154,8 +155,8 @@ func (k *Coordinator) addCommit(g *Group, o group.Offset) error {
 	return nil
 }
 
-// partitionFailure returns the error for the code of an offset, or nil. A response with all topics would leave out those that
-// are deleted or denied, so these are no errors.
+// partitionFailure returns the error for the error code of one partition's offset, or nil. A deleted or denied topic is no
+// error, because a request for all topics would leave it out too.
 func (k *Coordinator) partitionFailure(o group.Offset, code string) error {
 	if code == "" || code == unknown || code == denied {
 		return nil

@@ -17,12 +17,12 @@ const KeyBytes = 100
 
 // Table counts what Query.Latest has found.
 type Table struct {
-	Keys    int64 // whose newest record is no tombstone, and is within the offsets of the query
-	Keyless int64 // records, which belong to no table
+	Keys    int64 // keys whose newest record is no tombstone, and is within the offsets of the query
+	Keyless int64 // records that were left out because they have no key
 	Spread  int64 // further records of keys that are in several partitions
 }
 
-// digest stands for a key of a topic. With 128 random bits, two keys do not have the same one.
+// digest is a hash that stands for a key of a topic. With 128 bits and random seeds, collisions can be ignored.
 type digest [2]uint64
 
 // keyPlace is a key in one partition.
@@ -33,7 +33,7 @@ type keyPlace struct {
 
 // lastPlace is the place of the newest record of a key.
 type lastPlace struct {
-	partition int32 // its index in keyTable.partitions
+	partition int32 // the index of the partition in keyTable.partitions
 	offset    int64
 }
 
@@ -99,7 +99,7 @@ func (t *keyTable) set(key digest, at lastPlace, isDeleted bool) {
 	}
 }
 
-// offsets returns those of the newest records in ascending order, by the indexes of their partitions.
+// offsets returns the offsets of the newest records in ascending order, with one list for each of t.partitions.
 func (t *keyTable) offsets() [][]int64 {
 	all := make([][]int64, len(t.partitions))
 	for _, at := range t.places {
@@ -115,7 +115,7 @@ func (t *keyTable) offsets() [][]int64 {
 	return all
 }
 
-// spread returns the number of records that repeat the key of one in another partition.
+// spread returns the number of records whose key is already counted in another partition.
 func (t *keyTable) spread() (n int64) {
 	seen := map[digest]bool{}
 	for place := range t.further {
@@ -127,8 +127,8 @@ func (t *keyTable) spread() (n int64) {
 	return n
 }
 
-// omitOutdated reads the keys of some partitions, and narrows the offsets that are wanted to the newest record of each. It
-// keeps no records, so they are fetched again.
+// omitOutdated is the first pass of Query.Latest. It reads the keys of some partitions, and narrows the wanted offsets to the
+// newest record of each key. It keeps no records, so the second pass fetches them again.
 func (r *reader) omitOutdated(ctx context.Context, some []*partition) error {
 	table, err := r.readKeys(ctx, some)
 	if err != nil {
@@ -141,7 +141,7 @@ func (r *reader) omitOutdated(ctx context.Context, some []*partition) error {
 	}
 	for i, offsets := range table.offsets() {
 		p := some[i]
-		if p.err != nil { // it stays unread
+		if p.err != nil { // a failed partition keeps its wanted offsets, and is reported as unread
 			continue
 		}
 		var kept batch.Ranges
@@ -157,7 +157,8 @@ func (r *reader) omitOutdated(ctx context.Context, some []*partition) error {
 	return nil
 }
 
-// readKeys reads beyond the Ranges of the query, because a later record replaces one in them.
+// readKeys returns the newest offset of each key. It also reads past the Ranges of the query, because a later record can replace
+// a record within them.
 func (r *reader) readKeys(ctx context.Context, some []*partition) (*keyTable, error) {
 	for _, p := range some {
 		p.rest = p.want

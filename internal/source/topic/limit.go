@@ -13,20 +13,20 @@ import (
 
 // Limits on the offsets of a partition that are searched in one step.
 const (
-	leastStep = 1 << 10 // that the limit for all partitions leaves
-	mostSteps = 1 << 16 // of all partitions together
+	leastStep = 1 << 10 // each partition may take this many, however many partitions share mostSteps
+	mostSteps = 1 << 16 // the limit for all partitions together
 )
 
-// lane is a partition while the records of a limit are chosen.
+// lane is the state of a partition during the search for the newest or oldest Query.Count records.
 type lane struct {
 	*partition
 	unsearched batch.Range
 	step       int64
-	found      []batch.Place // in the last step, and not chosen yet; the next one is last
+	found      []batch.Place // matches of the last step that are not chosen yet; the next to choose is at the end
 	chosen     batch.Range
 }
 
-// lanes is a heap of those with a record. The top has the next one to choose.
+// lanes is a heap of the lanes that have a match. The lane at the top has the next record to choose.
 type lanes struct {
 	all    []*lane
 	oldest bool
@@ -61,7 +61,8 @@ func (l *lane) choose() {
 	l.chosen = batch.Range{From: min(l.chosen.From, offset), To: max(l.chosen.To, offset+1)}
 }
 
-// deliverLimited passes the records of the limit to the sink. After an interrupt, these are the ones that were found.
+// deliverLimited finds the newest or oldest Query.Count records, and passes them to the sink. After an interrupt, it passes the
+// matches found so far.
 func (r *reader) deliverLimited(ctx context.Context, some []*partition) error {
 	markers, aborted := r.Markers, r.Aborted
 	err := r.limit(ctx, some)
@@ -76,11 +77,11 @@ func (r *reader) deliverLimited(ctx context.Context, some []*partition) error {
 	return err
 }
 
-// limit narrows the offsets that are wanted to those of the newest or oldest records. It merges the
-// partitions by their timestamps, from that end on. After an error, it goes on among the records that were found.
+// limit narrows the wanted offsets to the newest or oldest Query.Count records. It searches the partitions from their ends or
+// starts, and merges the matches by timestamp. After an error, it chooses among the matches found so far.
 func (r *reader) limit(ctx context.Context, some []*partition) (err error) {
 	all := lists.Each(some, func(p *partition) *lane {
-		return &lane{partition: p, unsearched: p.want, step: min(int64(r.Count), mostSteps) + 1} // one more shows whether any are left out
+		return &lane{partition: p, unsearched: p.want, step: min(int64(r.Count), mostSteps) + 1} // one more offset shows whether the count leaves out a record
 	})
 	merges := lists.Each(lists.GroupBy(all, r.CountsIn.of), func(same []*lane) *merge {
 		return &merge{ready: lanes{oldest: r.Oldest}, empty: same, left: r.Count}
@@ -119,13 +120,13 @@ func (s Scope) of(l *lane) Part {
 // merge chooses the records of one scope.
 type merge struct {
 	ready lanes
-	empty []*lane // that have to be filled before the next choice
+	empty []*lane // lanes without a match, which must be searched further before the next choice
 	left  int
 }
 
 func (m *merge) isDone() bool { return m.left == 0 || m.empty == nil }
 
-// choose takes records until a lane has to be filled again.
+// choose takes records in the order of time, until it has enough or a lane runs out of matches.
 func (m *merge) choose() {
 	for _, l := range m.empty {
 		if len(l.found) > 0 {
@@ -143,7 +144,7 @@ func (m *merge) choose() {
 	}
 }
 
-// fill searches on in some lanes, until each has a record or has no more offsets.
+// fill continues the search in some lanes, until each has a match or no more offsets.
 func (r *reader) fill(ctx context.Context, some []*lane) error {
 	most := max(mostSteps/int64(len(r.partitions)), leastStep)
 	for len(some) > 0 {
@@ -155,7 +156,7 @@ func (r *reader) fill(ctx context.Context, some []*lane) error {
 		}
 		s := &scan{reader: r, isolation: r.isolation()}
 		if !slices.ContainsFunc(partitions, func(p *partition) bool { return p.rest.To > p.stable }) {
-			s.isolation = committed // the same batches, but with their fates
+			s.isolation = committed // below the last stable offset, this returns the same batches, and also lists the aborted transactions
 		}
 		s.take = func(all []batch.Batch) error {
 			all = r.visible(all)
@@ -179,7 +180,7 @@ func (r *reader) fill(ctx context.Context, some []*lane) error {
 	return nil
 }
 
-// advance moves some offsets that were not searched to the rest of the partition.
+// advance makes the next n unsearched offsets the range to fetch, and enlarges the following step.
 func (l *lane) advance(n int64, oldest bool) {
 	const growth = 8
 	l.rest, l.step = l.unsearched, n*growth

@@ -9,19 +9,19 @@ import (
 	"github.com/kscope/kscope/internal/traffic/batch"
 )
 
-// matchBytes limits the copies of matches, apart from one batch.
+// matchBytes limits the memory of matches. The last batch can exceed it.
 const matchBytes = 8 << 20
 
-// matches are copies of the batches in which a search with a limit has found records. An interrupt prints these, because the
-// link may be what the user has given up on.
+// matches are copies of the batches in which a search with a Count has found records. After an interrupt, these are printed
+// without another request, because the user may have interrupted a connection that hangs.
 type matches struct {
 	batches    []batch.Batch
 	size       int64
-	isPartial  bool // the limit has left out a batch
-	lacksFates bool // of a transaction
+	isPartial  bool // a batch was left out because of matchBytes
+	lacksFates bool // it is unknown whether the transaction of some batch was committed
 }
 
-// keep copies the batches that have one of the places of their partition, which ascend.
+// keep copies the batches that contain a match. placesOf returns the matches in the partition of a batch, in ascending order.
 func (m *matches) keep(all []batch.Batch, isolation int, placesOf func(*batch.Batch) []batch.Place) {
 	for i := 0; i < len(all) && !m.isPartial; i++ {
 		b := &all[i]
@@ -40,7 +40,7 @@ func (m *matches) keep(all []batch.Batch, isolation int, placesOf func(*batch.Ba
 	}
 }
 
-// deliverMatches passes the offsets that are wanted to the sink as far as there are copies, without a request.
+// deliverMatches passes the wanted records in the copied batches to the sink. It sends no request.
 func (r *reader) deliverMatches(some []*partition) error {
 	m := &r.matches
 	for i := range m.batches {
@@ -49,7 +49,7 @@ func (r *reader) deliverMatches(some []*partition) error {
 		b.Window.Offsets = batch.Range{From: max(searched.From, want.From), To: min(searched.To, want.To)}
 	}
 	all := lists.Where(m.batches, func(b batch.Batch) bool { return b.Window.Offsets.Len() > 0 })
-	slices.SortFunc(all, func(a, b batch.Batch) int { // steps go backwards, and two can have the same batch
+	slices.SortFunc(all, func(a, b batch.Batch) int { // the search can go backwards, and two of its steps can have the same batch
 		return cmp.Or(cmp.Compare(a.LastOffset, b.LastOffset), cmp.Compare(a.Window.Offsets.From, b.Window.Offsets.From))
 	})
 	if m.isPartial {

@@ -14,7 +14,7 @@ import (
 	"github.com/kscope/kscope/internal/text/prose/near"
 )
 
-// Names are those that a user can see in a cluster, in their order.
+// Names has the sorted names of the topics, groups and brokers that a user can see in a cluster.
 type Names struct {
 	Topics, Groups []string
 	Brokers        []string // ids and addresses
@@ -36,8 +36,8 @@ func (c *Cluster) Names(ctx context.Context) (all Names, err error) {
 	return all, nil
 }
 
-// ExpandTopics returns a list of topics with the full names of those that a table has shortened. A name stays as it is
-// unless it stands for exactly one topic, so that the request for it fails with the reason.
+// ExpandTopics restores the names in a list of topics that a table has shortened with "…". A name stays as it is unless it
+// matches exactly one topic, so that the request for it fails with the reason.
 func (c *Cluster) ExpandTopics(ctx context.Context, list string) string {
 	if !near.IsShortened(list) || c.begin(ctx, "") != nil {
 		return list
@@ -58,14 +58,15 @@ func (c *Cluster) ExpandGroup(ctx context.Context, name string) string {
 	return near.Expand(name, all.Groups)
 }
 
-// groupNames returns the groups of the brokers that respond, and the error of another one.
+// groupNames returns the names of the groups on all brokers that respond. It also returns the error of the first broker that
+// fails.
 func (c *Cluster) groupNames(ctx context.Context) (all []string, failure error) {
 	type result struct {
 		names []string
 		err   error
 	}
 	results := make(chan result)
-	for _, b := range c.brokers { // at once, so that a broker that is down does not take the time of the others
+	for _, b := range c.brokers { // in parallel, so that a broker that is down does not delay the others
 		go func() {
 			names, err := c.groupsOf(ctx, b)
 			if err != nil {

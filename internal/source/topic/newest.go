@@ -8,10 +8,11 @@ import (
 	"github.com/kscope/kscope/internal/traffic/batch"
 )
 
-// newestBytes is what Recent reads of a broker, apart from one larger batch, once it has any record.
+// newestBytes is how much Recent reads from a broker before it is content with fewer records. One large batch can exceed it.
 const newestBytes = 256 << 10
 
-// newestOf steps back from the ends of some partitions until it has enough records, or bytes.
+// newestOf reads backwards from the ends of some partitions, until it has count records with values or reaches its limit of
+// bytes.
 func (c *Cluster) newestOf(ctx context.Context, partitions []*partition, count int) (all []Sampled, err error) {
 	const growth, mostBytes = 8, 16 * newestBytes // a log can end with many tombstones or markers
 	if err := c.measure(ctx, partitions); err != nil {

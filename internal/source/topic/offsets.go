@@ -30,7 +30,8 @@ const (
 	committed   = 1
 )
 
-// lookup asks for the first record from a timestamp on. Its offset and its timestamp are -1 if there is none.
+// lookup is a ListOffsets request for the first record at or after a timestamp. If there is none, the response has -1 as offset
+// and timestamp.
 type lookup struct {
 	at        int64
 	isolation int
@@ -112,7 +113,7 @@ func (t *topic) index(entries map[*partition]tape.Value, v tape.Value) {
 	}
 }
 
-// errorOf returns the error of the entry of a partition, which a response can lack.
+// errorOf returns the name of the error in a partition's entry of a response, or "". A missing entry is an error too.
 func (c *Cluster) errorOf(entry tape.Value) string {
 	if !entry.Exists() {
 		return "a response without the partition"
@@ -120,7 +121,7 @@ func (c *Cluster) errorOf(entry tape.Value) string {
 	return c.errorIn(entry)
 }
 
-// logLookups returns those for the start and the end of a log.
+// logLookups returns the lookups that set the start and the end of a partition's log.
 func logLookups() []lookup {
 	return []lookup{
 		{earliest, uncommitted, func(p *partition, entry tape.Value) { p.log.From = offsetIn(entry) }},
@@ -141,7 +142,7 @@ type Summary struct {
 	Partitions int
 	// Offsets is the sum of the lengths of the logs. Markers and compaction make it more than the records.
 	Offsets int64
-	Newest  time.Time // the highest timestamp; zero if it is empty, or brokers are older than 3.0
+	Newest  time.Time // the highest timestamp; zero if the topic is empty, or the brokers are older than 3.0
 	Missing []Gap     // partitions that are not in the figures
 }
 
@@ -178,7 +179,7 @@ func (c *Cluster) Summarize(ctx context.Context, only string) ([]Summary, error)
 // remoteTime limits the reading of remote storage for a list of topics.
 const remoteTime = 10 * time.Second
 
-// findNewest sets the highest timestamp of the topics of some partitions with records.
+// findNewest stores the highest timestamp of each topic in times. The given partitions must not be empty.
 func (c *Cluster) findNewest(ctx context.Context, all []*partition, times map[*topic]int64) error {
 	// ListOffsets only searches local segments. For a log that has all records in remote storage, its last batch stands in.
 	remote := map[*topic][]*partition{}
@@ -206,7 +207,7 @@ func (c *Cluster) findNewest(ctx context.Context, all []*partition, times map[*t
 		}
 		for _, p := range some {
 			p.err = nil
-			if p.rest.Len() > 0 { // its offsets are still known
+			if p.rest.Len() > 0 { // the last batch could not be read, but the partition still counts with its offsets
 				c.noteOnce("newest", "the newest times leave out partitions without local records that could not be read, such as "+p.String())
 			}
 		}

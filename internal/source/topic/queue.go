@@ -5,11 +5,12 @@ import (
 	"slices"
 )
 
-// queues has the partitions of a job that no request has at the moment. A response costs only the time for its own partitions.
+// queues has the partitions of a job that wait for their next request. There is a queue for each broker, so that handling a
+// response does not walk over the partitions of all brokers.
 type queues struct {
-	ready map[*broker][]*partition // in their order, for each leader that has any
+	ready map[*broker][]*partition // the queue of each leader that has partitions to request
 	turns []*broker                // the keys of ready, beginning with the one that has waited longest
-	// waiting are those that have failed, or lack a leader.
+	// waiting has the partitions that pause after a failure, or have no leader.
 	waiting []*partition
 }
 
@@ -23,7 +24,8 @@ func (q *queues) push(b *broker, p *partition) {
 	q.ready[b] = append(q.ready[b], p)
 }
 
-// pop removes the first partitions of a broker, or all for a limit of 0. The others wait for its next turn.
+// pop removes and returns up to most partitions from a broker's queue, or all if most is 0. The remaining partitions wait for
+// the broker's next turn.
 func (q *queues) pop(b *broker, most int) []*partition {
 	all := q.ready[b]
 	q.turns = slices.DeleteFunc(q.turns, func(other *broker) bool { return other == b })
@@ -35,7 +37,7 @@ func (q *queues) pop(b *broker, most int) []*partition {
 	return all[:most:most]
 }
 
-// all returns the partitions. Those of a broker are in their order.
+// all returns all queued and waiting partitions. The partitions of one broker keep their order.
 func (q *queues) all() []*partition {
 	return slices.Concat(append(slices.Collect(maps.Values(q.ready)), q.waiting)...)
 }

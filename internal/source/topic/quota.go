@@ -9,26 +9,27 @@ import (
 )
 
 const (
-	leastBytes = 4 << 10 // of a response under a quota
+	leastBytes = 4 << 10 // the smallest response that is requested under a quota
 	// longestThrottle is the least time that a reader waits for a quota without getting a record. Brokers measure rates
 	// over 11 s by default, so a batch that does not fit by then never does.
 	longestThrottle = time.Minute
 )
 
-// quota is what the throttles of a broker have shown. A broker drops a response that would exceed the quota, so one that
-// is too large never arrives.
+// quota adapts the size of Fetch requests to the throttles of a broker. A broker sends an empty response instead of one that
+// would exceed the quota, so a request for too many bytes never gets records.
 type quota struct {
-	bytes  int           // to ask for; 0 before the first throttle
-	asked  int           // in the last request
-	waited time.Duration // for throttles since the last records
+	bytes  int           // how many bytes to request next; 0 before the first response
+	asked  int           // the bytes that the last request has asked for
+	waited time.Duration // the sum of the throttle times since the last records
 }
 
 func (q *quota) limit() int { return cmp.Or(q.bytes, fetchBytes) }
 
-// pace adapts the size of the next request to the throttle of a response, which can be 0. The connection waits for its end.
+// pace adapts the size of the next request to the throttle time of a response, which can be 0. The connection itself waits until
+// that time is over.
 func (s *scan) pace(b *broker, throttle time.Duration) {
 	q := &b.quota
-	if throttle <= 0 || len(s.batches) > 0 { // brokers before 2.0 delay the response instead
+	if throttle <= 0 || len(s.batches) > 0 { // brokers before 2.0 throttle by delaying a response that has records
 		*q = quota{bytes: min(q.limit()+q.limit()/4, fetchBytes)}
 		return
 	}

@@ -12,7 +12,7 @@ import (
 	"github.com/kscope/kscope/tape"
 )
 
-// All is the Partition and the Count of a Query without a limit.
+// All means all partitions in Query.Partition, and all records in Query.Count.
 const All = -1
 
 // Part is a partition of a topic.
@@ -31,44 +31,46 @@ const (
 	EachPartition
 )
 
-// Query is a part of some topics.
+// Query selects the records to read from some topics.
 type Query struct {
 	Topic     string // a name, or names and patterns with commas between them
 	Partition int32
 	Window    batch.Window
 	// Ranges limits the query to some offsets of some partitions, unless it is empty.
 	Ranges map[int32]batch.Range
-	// Parts is like Ranges for partitions of different topics, unless it is nil. It also leaves out the logs of the others.
+	// Parts is like Ranges for partitions of different topics, unless it is nil. Other partitions get no requests, and are missing
+	// from Result.Logs.
 	Parts map[Part]batch.Range
 	// Omitted leaves out some offsets of some partitions. It may be nil.
 	Omitted map[Part]batch.Ranges
-	// Margin is the number of offsets on each side of a single one that Result.EachAround reads.
+	// Margin applies to a query for a single offset. It is the number of offsets before and after that offset that Result.EachAround
+	// reads.
 	Margin int64
 	// Group limits the query to the records that a group has not consumed, unless it is "". It replaces Omitted.
 	Group string
-	// Latest limits the query to the newest record of each key in each partition, unless that is a tombstone. The end of Window
-	// is the moment of that table. It needs Committed, and replaces Omitted. KeyMemory limits its bytes; see KeyBytes.
+	// Latest limits the query to the newest record of each key in each partition, without tombstones. Records after the end of
+	// Window do not count. Latest needs Committed, and replaces Omitted. KeyMemory limits the memory for the keys; see KeyBytes.
 	Latest    bool
 	KeyMemory int64
 	// Ends leaves out the records that have arrived since another Read; see Result.LogEnds. It may be nil.
 	Ends    map[string]map[int32]int64
-	FromEnd bool // only records that arrive later
-	// Count limits the records that the sink selects, to the newest ones or else to the Oldest.
+	FromEnd bool // read only the records that arrive after the Read has begun
+	// Count limits the query to the newest records that the sink selects, or to the oldest ones if Oldest is set.
 	Count    int
 	Oldest   bool
-	CountsIn Scope // each of which has that many records
+	CountsIn Scope // whether Count applies to the whole query, to each topic or to each partition
 	// IsRough lets partitions that are late have a Count of their own, so that the others need not wait for them.
 	IsRough   bool
-	MaxBytes  int64 // of batches, after which the rest stays unread; 0 for no limit
+	MaxBytes  int64 // the Read ends after this many bytes of batches; 0 for no limit
 	Committed bool  // leave out what a consumer with read_committed does not get
 	Follow    bool  // wait for new records until the context ends
-	// Progress receives the number of offsets that were read, and of all. It may be nil.
+	// Progress receives the number of offsets that were read, and the total number. It may be nil.
 	Progress func(done, total int64)
 	// Following receives Result.Unstable when the waiting for new records begins. It may be nil.
 	Following func([]Gap)
 }
 
-// Gap is a range of offsets in a partition that was not read. It is empty if even that is unknown.
+// Gap is a range of offsets in a partition that was not read. The range is empty if the offsets of the partition are unknown.
 type Gap struct {
 	Topic     string
 	Partition int32
@@ -81,16 +83,16 @@ type Result struct {
 	Topics      []string
 	IsShared    bool  // the group of the query is a share group
 	Logs        []Gap // the offsets that each partition had at the start
-	Done, Total int64 // offsets of the query
+	Done, Total int64 // the offsets that were read, and all offsets of the query
 	// Queried is the number of offsets of the query without its Count. HasMore reports that Count has left out a
 	// record, and Unsearched is the number of offsets that can have further ones.
 	Queried, Unsearched int64
 	HasMore             bool
 	// Markers and Aborted count the offsets of control records, and of records that Committed has left out.
 	Markers, Aborted int64
-	Unstable         []Gap // what is behind an open transaction
-	Removed          []Gap // by retention, before it was read
-	Unread           []Gap // after an error or an interrupt
+	Unstable         []Gap // the offsets from the first open transaction on
+	Removed          []Gap // the offsets that retention has deleted before they were read
+	Unread           []Gap // the offsets that an error or an interrupt has left unread
 	Table            Table
 
 	reader *reader // for EachAround
@@ -108,7 +110,7 @@ func (r *Result) LogEnds() map[string]map[int32]int64 {
 	return ends
 }
 
-// reader is one Read.
+// reader is the state of one call of Read.
 type reader struct {
 	*Cluster
 	Query
@@ -116,7 +118,7 @@ type reader struct {
 	selected         []*topic
 	partitions       []*partition
 	times            batch.Range
-	consumer         *Group // that of the query
+	consumer         *Group // the group that Query.Group names, or nil
 	sink             batch.Sink
 	matches          matches
 	fetched, offsets int64 // the bytes and the offsets of the batches so far
@@ -147,7 +149,7 @@ func (c *Cluster) Read(ctx context.Context, q Query, sink batch.Sink) (Result, e
 	return r.Result, err
 }
 
-// unread returns what has failed, or is still wanted.
+// unread returns a gap for each partition that has failed, or still has wanted offsets.
 func (r *reader) unread() (all []Gap) {
 	for _, p := range r.partitions {
 		if p.err != nil || p.want.Len() > 0 {
@@ -178,7 +180,7 @@ func (r *reader) include(t *topic) error {
 	return nil
 }
 
-// some returns the partition with an index, or All.
+// some returns the partition with an index, or all partitions for the index All.
 func (t *topic) some(index int32) ([]*partition, error) {
 	if index == All {
 		return t.partitions, nil
@@ -193,7 +195,7 @@ func (r *reader) partitionAt(topic string, index int32) *partition {
 	return r.topics[topic].partitions[index]
 }
 
-// read goes on without the partitions whose offsets are late, and reads them afterwards.
+// read reads all partitions. If the query allows it, partitions whose leaders are slow to return offsets are read last.
 func (r *reader) read(ctx context.Context) error {
 	late, err := r.readTimely(ctx, r.partitions, r.Count == All || r.IsRough)
 	switch {
@@ -210,7 +212,8 @@ func (r *reader) read(ctx context.Context) error {
 	return err
 }
 
-// readTimely reads some partitions, or returns them if they are late and may be postponed.
+// readTimely reads some partitions. If mayPostpone is set, it skips the partitions whose leaders are slow to return offsets, and
+// returns them.
 func (r *reader) readTimely(ctx context.Context, some []*partition, mayPostpone bool) (late []*partition, err error) {
 	starts := map[*partition]int64{}
 	j := r.locating(starts)
@@ -218,7 +221,7 @@ func (r *reader) readTimely(ctx context.Context, some []*partition, mayPostpone 
 		if r.overdue(waiting) {
 			return true
 		}
-		waiting = without(some, without(some, waiting)) // in their order
+		waiting = without(some, without(some, waiting)) // this sorts them like some
 		r.noteOnce("late", "still waiting for the leaders of "+someOf(lists.Each(waiting, (*partition).String)))
 		if mayPostpone && len(waiting) < len(some) {
 			late = waiting
@@ -255,9 +258,10 @@ func without(all, some []*partition) []*partition {
 	return lists.Where(all, func(p *partition) bool { return !isLeftOut[p] })
 }
 
-// locating returns the job for the offsets of the logs, and for the first ones in the time of the query.
+// locating returns the job that requests the start, the end and the last stable offset of each partition. If the query begins at
+// a time, the job stores the offset for that time in starts.
 func (r *reader) locating(starts map[*partition]int64) job {
-	// In this order, a record that arrives between the requests does not look like a transaction.
+	// The last stable offset is requested after the end. Otherwise a record that arrives in between would look like an open transaction.
 	lookups := append(logLookups(), lookup{latest, committed, func(p *partition, entry tape.Value) { p.stable = min(offsetIn(entry), p.log.To) }})
 	if r.times.From > 0 {
 		lookups = append(lookups, lookup{r.times.From, uncommitted, func(p *partition, entry tape.Value) { starts[p] = offsetIn(entry) }})
@@ -265,7 +269,8 @@ func (r *reader) locating(starts map[*partition]int64) job {
 	return r.withAhead(r.offsetsJob(lookups))
 }
 
-// locate sets the offsets that are wanted of a partition. The start is negative if all records are before the time.
+// locate sets the wanted offsets of a partition. start is the offset for the time at which the query begins, and is negative if
+// all records are older.
 func (r *reader) locate(p *partition, start int64) {
 	r.Logs = append(r.Logs, p.gap(p.log))
 	p.want = batch.Range{From: max(p.log.From, r.Window.Offsets.From, start), To: min(p.log.To, r.Window.Offsets.To)}
@@ -309,7 +314,8 @@ func (r *reader) isolation() int {
 	return uncommitted
 }
 
-// deliver passes the offsets that are wanted of some partitions to the sink.
+// deliver passes the wanted offsets of some partitions to the sink. Below the last stable offset, the broker names the aborted
+// transactions. The offsets above it are read twice: first for the markers of transactions, and then for the records.
 func (r *reader) deliver(ctx context.Context, some []*partition) error {
 	for _, p := range some {
 		p.rest = batch.Range{From: p.want.From, To: min(p.want.To, p.stable)}
@@ -332,7 +338,7 @@ func (r *reader) deliver(ctx context.Context, some []*partition) error {
 	return (&scan{reader: r, take: r.addUnstable}).pass(ctx, some)
 }
 
-// pass is run, and removes what it has read from the offsets that are wanted.
+// pass runs the scan, and removes the offsets that it has read from the wanted offsets.
 func (s *scan) pass(ctx context.Context, some []*partition) error {
 	err := s.run(ctx, some)
 	for _, p := range some {
@@ -341,7 +347,8 @@ func (s *scan) pass(ctx context.Context, some []*partition) error {
 	return err
 }
 
-// remove notes offsets that have left the log. Several scans can come across the same ones.
+// remove adds offsets that retention has deleted to Result.Removed. It merges ranges, because several scans can report the same
+// offsets.
 func (r *reader) remove(p *partition, offsets batch.Range) {
 	for i := range r.Removed {
 		if g := &r.Removed[i]; g.Topic == p.topic.name && g.Partition == p.index && offsets.From <= g.Offsets.To {
@@ -384,7 +391,7 @@ func (r *reader) observe(all []batch.Batch) error {
 	return nil
 }
 
-// addUnstable adds batches that were observed.
+// addUnstable passes batches above the last stable offset to the sink, with the fates that observe has learned from the markers.
 func (r *reader) addUnstable(all []batch.Batch) error {
 	for i := range all {
 		all[i].Fate = r.partitionAt(all[i].Topic, all[i].Partition).fates.Of(&all[i].Batch)

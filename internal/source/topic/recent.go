@@ -9,20 +9,20 @@ import (
 	"github.com/kscope/kscope/internal/base/lists"
 )
 
-// share is what the partitions of one leader add to Recent.
+// share is the progress and the result of one leader in a call of Recent.
 type share struct {
 	isReached bool // the leader has accepted a connection
-	hasFailed bool // it has not
+	hasFailed bool // the attempt to connect has failed
 	isDone    bool
 	records   []Sampled
 	err       error
 }
 
-// Recent returns about the newest records with values of a topic, the newest first. It is meant for a guess about the topic,
-// so it reads little. It waits for each leader that it reaches, however slow or throttled, and for the others only while
-// there is no record. The error is nil if any partition could be read.
+// Recent returns roughly the newest records of a topic without tombstones, the newest first. It is meant for a guess about the
+// topic, so it reads little. It waits for each leader that accepts a connection, however slow or throttled. It waits for the
+// other leaders only until it has a record. The error is nil if any partition could be read.
 func (c *Cluster) Recent(ctx context.Context, name string, count int) (all []Sampled, _ error) {
-	// A new connection with TLS and SASL takes ten round trips, and the first records take at least two.
+	// Another leader can need five times as long as the first: TLS and SASL take ten round trips, and records at least two.
 	const silence, slowerLogin = 2 * time.Second, 5
 	topics, err := c.open(ctx, name)
 	if err != nil {
@@ -43,8 +43,12 @@ func (c *Cluster) Recent(ctx context.Context, name string, count int) (all []Sam
 		}()
 	}
 	var silent <-chan time.Time // nil while there is no record
-	isSilent := false           // each leader that has neither accepted nor refused a connection
-	isAwaited := func(s share) bool { return !s.isDone && (silent == nil || s.isReached || !s.hasFailed && !isSilent) }
+	isSilent := false           // the wait is over for the leaders that have neither accepted nor refused a connection
+	isAwaited := func(s share) bool {
+		lacksRecords := silent == nil
+		mayStillConnect := !s.hasFailed && !isSilent
+		return !s.isDone && (lacksRecords || s.isReached || mayStillConnect)
+	}
 	for slices.ContainsFunc(shares, isAwaited) {
 		select {
 		case update := <-updates:

@@ -19,8 +19,8 @@ type Sampled struct {
 	Headers    [][2][]byte // names and values
 }
 
-// Sample returns the records of a query with a small Count or Window, the newest first. A Count is about records with values,
-// because tombstones show no format.
+// Sample returns copies of the records of a small query, the newest first. A query with a Count skips tombstones, because they
+// do not show the format of a topic.
 func (c *Cluster) Sample(ctx context.Context, q Query) ([]Sampled, Result, error) {
 	var all []Sampled
 	result, err := c.Read(ctx, q, collector(&all, q.Count != All))
@@ -73,7 +73,7 @@ type sampler struct {
 	visit        func(batch.Place, *record.Record)
 	skipsAborted bool
 	skipsNull    bool
-	damage       error // of the first batch that has some
+	damage       error // the error of the first corrupt batch
 }
 
 func (s *sampler) each(all []batch.Batch, found func(batch.Place, *record.Record)) {

@@ -10,13 +10,14 @@ import (
 	"strings"
 )
 
-// wildcards are those of a shell. Like a comma, they cannot be in the name of a topic.
+// wildcards are the characters of patterns, as in a shell. Like a comma, they cannot be in the name of a topic.
 const wildcards = "*?"
 
 // IsSelection reports whether the Topic of a Query is a list or a pattern.
 func IsSelection(text string) bool { return strings.ContainsAny(text, ","+wildcards) }
 
-// requested returns the name for a Metadata request that covers a Topic, which is "" for all.
+// requested returns the topic to request in Metadata for a Query.Topic. For a list or a pattern, it returns "", which means all
+// topics.
 func requested(text string) string {
 	if IsSelection(text) {
 		return ""
@@ -58,7 +59,8 @@ func (c *Cluster) open(ctx context.Context, text string) (all []*topic, err erro
 	return all, nil
 }
 
-// matching returns the names for a pattern. Kafka's internal topics need one that begins like them.
+// matching returns the names of the topics that match a pattern. Kafka's internal topics only match a pattern that begins with
+// "_".
 func (c *Cluster) matching(pattern string) []string {
 	return slices.DeleteFunc(slices.Collect(maps.Keys(c.topics)), func(name string) bool { return !Selects(pattern, name) })
 }

@@ -10,13 +10,16 @@ import (
 	"github.com/kscope/kscope/internal/traffic/batch"
 )
 
-// Share is what a share group has in a partition besides the offset of its oldest unfinished record. It is zero for a commit.
+// Share is the state of a share group in a partition, besides the offset of its oldest unfinished record. It is zero for other
+// kinds of groups.
 type Share struct {
 	// Start is the start offset that Kafka reports, which is one acknowledgement late.
 	Start int64
-	// Finished has the later offsets that the group has accepted or given up, and Retried those that it has got in vain.
+	// Finished has the later offsets that the group has accepted or given up. Retried has the offsets whose delivery has failed so
+	// far.
 	Finished, Retried batch.Ranges
-	// Hidden is the highest number of further offsets that can be finished, including the oldest one. See Group.Unread.
+	// Hidden is the number of offsets from Commit.Offset on that may be finished although Finished lacks them. It is 0 if the state
+	// is exact; see Group.Unread.
 	Hidden int64
 }
 
@@ -51,7 +54,7 @@ func (k *Coordinator) readShares(ctx context.Context, g *Group) error {
 	return k.estimate(ctx, c, g, all)
 }
 
-// startOffsets returns those of the group in the topics that the user may see.
+// startOffsets returns the start offsets of the share group in the topics that the user may see.
 func (k *Coordinator) startOffsets(ctx context.Context) (all []group.Offset, err error) {
 	api := group.Share.OffsetsAPI()
 	version := k.conn.Version(api, from(0))
@@ -81,8 +84,8 @@ func (k *Coordinator) startOffsets(ctx context.Context) (all []group.Offset, err
 	return all, nil
 }
 
-// estimate sets the offsets of some queues from their start offsets and lags. Records can arrive at any time, so a lag only
-// gives bounds together with an end of the log from before it, and one from after it.
+// estimate sets bounds for the oldest unfinished records of some queues, from their start offsets and lags. Records can arrive
+// at any time, so it reads the end of each log both before and after the lag.
 func (k *Coordinator) estimate(ctx context.Context, c *Cluster, g *Group, all []*queue) error {
 	c.addEnds(ctx, all)
 	offsets, err := k.startOffsets(ctx)
@@ -107,7 +110,7 @@ func (k *Coordinator) estimate(ctx context.Context, c *Cluster, g *Group, all []
 
 // addEnds adds the offsets of some queues to their estimates, with the present ends of their logs.
 func (c *Cluster) addEnds(ctx context.Context, all []*queue) {
-	const anyEnd = 1 << 40 // after the start, for a log that is unknown
+	const anyEnd = 1 << 40 // the assumed length of a log whose end is unknown
 	for i, logs := range c.Extents(ctx, lists.Each(all, (*queue).part), -1) {
 		q := all[i]
 		if logs.Err == nil && logs.Extents[0].Err == nil {

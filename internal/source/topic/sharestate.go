@@ -17,12 +17,12 @@ import (
 // Limits on the reading of the log of the share coordinator. That writes the whole state of a queue after 500 updates, so the
 // newest offsets suffice unless a busy group shares the partition with an idle one.
 const (
-	stateOffsets = 100_000 // of each partition
+	stateOffsets = 100_000 // the newest offsets that are read in each partition
 	stateBytes   = 32 << 20
 )
 
-// readStates sets the offsets of the queues whose state is in the log of the share coordinator. It returns the others, and
-// the reason for the first of them.
+// readStates sets the offsets of the queues whose state it finds in __share_group_state. It returns the remaining queues, and
+// why the first of them was not found.
 func (c *Cluster) readStates(ctx context.Context, g *Group, all []*queue) (unknown []*queue, why error) {
 	if all == nil {
 		return nil, nil
@@ -38,7 +38,7 @@ func (c *Cluster) readStates(ctx context.Context, g *Group, all []*queue) (unkno
 	options := &journal.Options{Codec: c.Codec, WantsGroup: func(name string) bool { return name == g.Name }}
 	byIndex := stateLogs{}
 	for _, q := range all {
-		id, _ := base64.RawURLEncoding.DecodeString(cmp.Or(c.topics[q.Topic], &topic{}).id) // readTopic has encoded it
+		id, _ := base64.RawURLEncoding.DecodeString(cmp.Or(c.topics[q.Topic], &topic{}).id) // readTopic has encoded the id, so it is valid
 		keys[q] = journal.QueueKey{Group: g.Name, TopicID: string(id), Partition: q.Index}
 		index := keys[q].Log(len(log.partitions))
 		if byIndex[index] == nil {
@@ -99,7 +99,7 @@ func (l *stateLog) open(key journal.QueueKey) (journal.Open, error) {
 	return open, nil
 }
 
-// stateLogs is a batch.Sink for some partitions of that log.
+// stateLogs is a batch.Sink that passes the batches of __share_group_state to the readers of their partitions.
 type stateLogs map[int32]*stateLog
 
 func (all stateLogs) Add(batches []batch.Batch) error {

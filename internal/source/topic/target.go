@@ -10,7 +10,7 @@ import (
 // Target is what a producer needs to know about a topic.
 type Target struct {
 	Partitions int
-	Settings   map[string]string // empty if the user may not see them
+	Settings   map[string]string // the configs of the topic; empty if the user may not see them
 }
 
 // Target describes a topic that exists.
@@ -39,7 +39,7 @@ func (c *Cluster) settings(ctx context.Context, names ...string) map[string]map[
 	}
 	r, _ := c.ask(ctx, reach.Any, "DescribeConfigs", object{"resources": lists.Each(names, func(name string) any {
 		return object{"resourceType": topicResource, "resourceName": name, "configurationKeys": nil}
-	})}) // they are optional
+	})}) // after an error, the callers work without the configs
 	for result := range r.Get("Results").Elements() {
 		own := map[string]string{}
 		for setting := range result.Get("Configs").Elements() {

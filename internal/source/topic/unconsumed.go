@@ -14,9 +14,8 @@ import (
 	"github.com/kscope/kscope/internal/traffic/batch"
 )
 
-// selectGroup asks for the offsets of the group, and leaves out the topics in which it has neither one nor a
-// subscription. That is an error for a topic that the query names, because all of its records would look
-// unconsumed after a typo.
+// selectGroup requests the offsets of the query's group, and drops the topics in which the group has neither an offset nor a
+// subscription. If the query names such a topic, that is an error: after a typo, all of its records would look unconsumed.
 func (r *reader) selectGroup(ctx context.Context) error {
 	k := r.Coordinator(r.Group)
 	g, err := k.Describe(ctx)
@@ -51,7 +50,7 @@ func (r *reader) selectGroup(ctx context.Context) error {
 	return fmt.Errorf("the group %q has no %ss in %s%s", r.Group, r.offsetNoun(), missing, otherTopics(g, topics))
 }
 
-// otherTopics returns the end of an error about a topic that is not among those of a group.
+// otherTopics returns a clause that lists the topics of a group, for the error about a topic that the group does not read.
 func otherTopics(g *Group, topics []string) string {
 	if len(topics) == len(g.Offsets) {
 		return ", only in " + someOf(topics)
@@ -74,7 +73,7 @@ func (r *reader) skipConsumed(p *partition) {
 	r.Omitted[p.part()] = commit.Finished
 }
 
-// noteCommits names the partitions in which a consumer would not continue at the first record that is read.
+// noteCommits prints notes about the partitions in which the group's offset is missing, inexact, or outside of the log.
 func (r *reader) noteCommits(some []*partition) {
 	if r.Group == "" {
 		return
@@ -110,7 +109,7 @@ func (r *reader) noteCommits(some []*partition) {
 	}
 }
 
-// someOf returns the first of some names as a list in a sentence.
+// someOf joins names to a list for a sentence, and shortens a long list.
 func someOf(names []string) string {
 	const most = 6
 	if more := len(names) - most; more > 0 {

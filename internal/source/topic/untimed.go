@@ -9,9 +9,9 @@ import (
 	"github.com/kscope/kscope/internal/traffic/batch"
 )
 
-// untimed returns the partitions whose brokers have found no offset for a time although their last batch is not older. Some
-// implementations of Kafka find none for any time. One that has found an offset in any partition is not among these, so most
-// lookups need no further request.
+// untimed returns the partitions whose brokers have found no offset for a time, although the last batch of the partition is at
+// or after that time. Some implementations of Kafka never find one. A broker that has found an offset in any partition is
+// trusted, so most lookups need no further request.
 func (c *Cluster) untimed(ctx context.Context, all []*partition, at int64, found map[*partition]int64) (map[*partition]bool, error) {
 	hasIndex := map[int32]bool{}
 	for p, offset := range found {
@@ -48,7 +48,8 @@ func (p *partition) untimedText() string {
 	return fmt.Sprintf("broker %d finds no offset for that time, although %s has a later record", p.leader, p)
 }
 
-// startUntimed lets the partitions that are untimed begin at their start. The sink leaves out the older records.
+// startUntimed lets a query with a start time read a partition from its start, if the broker cannot look up times. The sink then
+// leaves out the older records.
 func (r *reader) startUntimed(ctx context.Context, some []*partition, starts map[*partition]int64) error {
 	if r.times.From <= 0 {
 		return nil

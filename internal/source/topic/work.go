@@ -21,25 +21,25 @@ type partition struct {
 	topic  *topic
 	index  int32
 	leader int32 // negative if it has none
-	epoch  int64 // of the leader; -1 if it is unknown
+	epoch  int64 // the leader epoch; -1 if it is unknown
 
 	log    batch.Range // from the start to the high watermark
 	stable int64       // the last stable offset
-	want   batch.Range // what remains of the query
-	end    int64       // of the query
-	rest   batch.Range // what remains of the running scan
+	want   batch.Range // the offsets of the query that the sink has not got yet
+	end    int64       // the offset at which the query ends, and following begins
+	rest   batch.Range // the offsets that the running scan still has to fetch
 	fates  batch.Fates
-	// endEpoch is that of the leader that has written the offset before the rest while following, or -1.
+	// endEpoch is the leader epoch of the last batch before rest, or -1. A reader that follows sends it to detect a truncated log.
 	endEpoch int64
 	// awaited is the first offset to follow from, if the log had not reached it at the start.
 	awaited     int64
-	isPostponed bool   // following has begun without its offsets
-	ahead       *ahead // nil if no records have come with its offsets
+	isPostponed bool   // following has begun before the leader has returned the start and the end
+	ahead       *ahead // records that were fetched early, or nil
 
 	retry   reach.Backoff // zero after a success
-	isStale bool          // it has failed since the last Metadata
-	empty   int           // responses in a row without any records, although it had some
-	err     error         // why it is left out
+	isStale bool          // a request has failed since the last Metadata, so the leader may have changed
+	empty   int           // responses in a row without records, although the partition has some to read
+	err     error         // why the partition was given up, or nil
 }
 
 func (p *partition) String() string { return fmt.Sprintf("%s/%d", p.topic.name, p.index) }
@@ -50,28 +50,29 @@ func (p *partition) gap(offsets batch.Range) Gap {
 	return Gap{Topic: p.topic.name, Partition: p.index, Offsets: offsets}
 }
 
-// job is a kind of request that leaders get until their partitions are done.
+// job describes requests that are sent to the leaders of some partitions, again and again until each partition is done.
 type job struct {
-	most int // partitions in a request; 0 for all
-	// requests returns those that a broker gets together. A single one can have a Tape, and then gets a Buffer.
+	most int // the most partitions in a request; 0 for no limit
+	// requests returns the requests to send to a broker in one round trip. If the first request has a Tape, the worker gives it a
+	// reused Buffer.
 	requests func(*broker, []*partition) []readonly.Request
-	// read takes the responses, and returns the partitions to ask again. It passes those with errors to
+	// read handles the responses, and returns the partitions that need another request. It passes failed partitions to
 	// Cluster.trouble.
 	read func(b *broker, asked []*partition, r []readonly.Response) (again []*partition)
 	// deliver is called after read, when the next requests are on their way. It may be nil.
 	deliver func() error
-	// over ends the job early. It may be nil.
+	// over reports whether the job should end early. It may be nil.
 	over func() bool
-	// late receives the partitions that are not done when no other has been for long, and reports whether the job ends without them.
-	// It may be nil.
+	// late is called with the unfinished partitions if none has finished for Cluster.usualTime. It reports whether the job should
+	// end without them. It may be nil.
 	late func([]*partition) bool
 	// added is called after each new Metadata, and returns further partitions. A job that has it asks for Metadata regularly.
 	added func() []*partition
-	// listing is the name for Metadata if there is added.
+	// listing is the topic for those regular Metadata requests, or "" for all topics.
 	listing string
 }
 
-// reply is the end of a request.
+// reply has the responses of a broker, or the error of its requests.
 type reply struct {
 	broker *broker
 	asked  []*partition
@@ -81,11 +82,11 @@ type reply struct {
 }
 
 const (
-	mostBuffers = 32              // of responses with records that are awaited, or wait for the sink
+	mostBuffers = 32              // the most Fetch responses that are in flight or wait for the sink
 	lookAround  = 5 * time.Second // how often a reader that follows asks for new partitions
 )
 
-// worker is one job that runs.
+// worker is the state of a running job.
 type worker struct {
 	*Cluster
 	job
@@ -97,13 +98,13 @@ type worker struct {
 	patience *time.Timer // ends when no partition has been done for the usual time
 	wasLate  bool
 
-	// Metadata is asked for beside the job, because the broker that gets the request can be silent too.
+	// Metadata is requested in the background, because the broker that gets the request can hang too.
 	listings  chan listing
 	isListing bool
-	listedAt  time.Time // when that has last begun or ended
+	listedAt  time.Time // when the last Metadata request has begun or ended
 }
 
-// work runs a job for some partitions. Those that fail for too long get an err.
+// work runs a job for some partitions. It sets the field err of a partition that fails for longer than Patience.
 func (c *Cluster) work(ctx context.Context, j job, todo []*partition) error {
 	ctx, cancel := context.WithCancel(ctx)
 	w := &worker{Cluster: c, job: j, replies: make(chan reply), busy: map[*broker][]*partition{}, listings: make(chan listing, 1), listedAt: time.Now()}
@@ -111,7 +112,7 @@ func (c *Cluster) work(ctx context.Context, j job, todo []*partition) error {
 	w.enqueue(todo)
 	defer func() {
 		cancel()
-		for range w.busy { // the next job uses the tapes of their brokers
+		for range w.busy { // await the requests in flight, because the next job reuses the tapes of their brokers
 			<-w.replies
 		}
 	}()
@@ -179,7 +180,7 @@ func (w *worker) receive(ctx context.Context, r reply) (err error) {
 	if w.deliver != nil {
 		err = w.deliver()
 	}
-	// With a buffer, a connection waits for many bytes at once, which on a slow link would look like silence.
+	// Reuse buffers only on a fast link. With one, a connection waits for many bytes at once, which on a slow link looks like a hang.
 	const fast = 1 << 20 // bytes in a second
 	if frame := r.all[0].Exchange.Response.Frame; float64(len(frame)) > fast*r.took.Seconds() {
 		w.spare = append(w.spare, frame)
@@ -203,7 +204,7 @@ func (w *worker) failed(r reply) {
 	w.enqueue(r.asked)
 }
 
-// trouble notes that a partition has failed. It is left out if that lasts.
+// trouble notes that a request for a partition has failed. It gives the partition up if the failures last for Patience.
 func (c *Cluster) trouble(p *partition, err error) {
 	p.isStale = true
 	if p.retry.Fail() >= c.Patience {
@@ -214,7 +215,7 @@ func (c *Cluster) trouble(p *partition, err error) {
 // ErrDenied reports a topic that may not be read.
 var ErrDenied = errors.New("the user lacks the permission Read on the topic")
 
-// refused reports whether the entry of a partition in a response has an error, and notes the result.
+// refused reports whether a partition's error code is an error. It then gives the partition up, or schedules a retry.
 func (c *Cluster) refused(p *partition, code string) bool {
 	if code == "" {
 		return false
@@ -230,7 +231,7 @@ func (c *Cluster) refused(p *partition, code string) bool {
 	return true
 }
 
-// resume gives the partitions whose pauses have ended to their leaders.
+// resume queues the waiting partitions whose pause after a failure has ended, and sends the next requests.
 func (w *worker) resume(ctx context.Context) {
 	if w.isOver() || ctx.Err() != nil {
 		return
@@ -287,7 +288,8 @@ func (w *worker) send(ctx context.Context, b *broker, some []*partition) {
 	}()
 }
 
-// findLeaders asks for the leaders again if the next attempt of a partition is due, or a job looks for new ones.
+// findLeaders requests Metadata in the background if a failed partition is due for its retry, or if the job looks for new
+// partitions.
 func (w *worker) findLeaders(ctx context.Context) {
 	age := time.Since(w.listedAt)
 	if w.isListing || age < reach.LeastPause {
@@ -302,14 +304,15 @@ func (w *worker) findLeaders(ctx context.Context) {
 		name = due.topic.name
 	}
 	w.isListing, w.listedAt = true, time.Now()
-	session := w.session // the job can end before
+	session := w.session // copied, because the goroutine can outlive the job
 	go func() {
 		r, err := session.Metadata(ctx, name)
 		w.listings <- listing{name, r, err}
 	}()
 }
 
-// relist takes new Metadata. Its error does not matter, because the partitions have their own.
+// relist applies new Metadata, and queues each partition at its present leader. It ignores an error of the listing, because the
+// partitions report their own errors.
 func (w *worker) relist(l listing) {
 	queued := w.queues.all()
 	for _, p := range queued {

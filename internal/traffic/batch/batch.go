@@ -6,7 +6,7 @@ import (
 	"github.com/kscope/kscope/record"
 )
 
-// Batch is a batch of a partition. Its checksum has not been compared.
+// Batch is a record batch of a partition. Its checksum has not been verified.
 type Batch struct {
 	record.Batch
 	Topic     string
@@ -15,18 +15,18 @@ type Batch struct {
 	Window    Window // the records that were asked for
 }
 
-// Omit leaves some offsets out of the window of a batch, and reports whether the batch can have others.
+// Omit excludes some offsets from the window of a batch, and reports whether the batch can still have other records.
 func (b *Batch) Omit(offsets Ranges) (hasOthers bool) {
 	if offsets == nil || b.Legacy() { // a compressed message hides its first offset
 		b.Window.Omitted = offsets
 		return true
 	}
 	own := Range{b.FirstOffset(), b.LastOffset + 1}
-	b.Window.Omitted = offsets.overlapping(own) // the search for each record is then short
+	b.Window.Omitted = offsets.overlapping(own) // keep only the relevant ranges, because each record searches them
 	return b.Window.Omitted.Next(own.From) < own.To
 }
 
-// Range is a range of numbers without its end.
+// Range is a range of numbers that includes From and excludes To.
 type Range struct{ From, To int64 }
 
 // Has reports whether a number is in the range.
@@ -41,7 +41,7 @@ func Unbounded() Range { return Range{math.MinInt64, math.MaxInt64} }
 // Window selects records by their offsets, and by their timestamps in milliseconds since 1970.
 type Window struct {
 	Offsets, Times Range
-	Omitted        Ranges // offsets
+	Omitted        Ranges // offsets that are left out, although they are within Offsets
 }
 
 // Everything returns the window that selects all records.
@@ -63,7 +63,7 @@ type Place struct {
 type Sink interface {
 	// Add writes the records that are selected.
 	Add([]Batch) error
-	// Find passes them to found instead, in their order.
+	// Find passes the selected records to found, in their order, instead of writing them.
 	Find(all []Batch, found func(Place)) error
 	// Flush writes the records that wait to be sorted.
 	Flush() error

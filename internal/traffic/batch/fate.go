@@ -7,7 +7,7 @@ import (
 	"github.com/kscope/kscope/record"
 )
 
-// Fate is the state of the transaction of a batch. It is "" without one, and after a commit.
+// Fate is the state of a batch's transaction. It is "" for a batch outside of a transaction, and for a committed batch.
 type Fate string
 
 // The fates.
@@ -18,12 +18,12 @@ const (
 
 // Fates finds the ends of the transactions in a partition from their markers. The zero value is empty.
 type Fates struct {
-	open    map[int64]int64   // the first offset that was seen, by producer
-	aborted map[int64][]Range // ascending, by producer
+	open    map[int64]int64   // the first seen offset of each open transaction, by producer id
+	aborted map[int64][]Range // the offsets of the aborted transactions in ascending order, by producer id
 }
 
-// Observe takes the batches of a partition in their order. If one aborts a transaction, it returns
-// the first offset of that among the batches so far.
+// Observe must be called for the batches of a partition in their order. If a batch is an abort marker, Observe returns the first
+// offset that it has seen of the aborted transaction.
 func (f *Fates) Observe(b *record.Batch) (first int64, aborts bool) {
 	if !b.Transactional {
 		return 0, false

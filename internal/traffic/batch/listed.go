@@ -10,7 +10,7 @@ import (
 
 // Listed are the aborted transactions that a response lists.
 type Listed struct {
-	coming []abort // by their first offsets
+	coming []abort // the transactions that no batch has reached yet, sorted by first offset
 	active map[int64]bool
 }
 
@@ -28,7 +28,8 @@ func ListedIn(list tape.Value) (a Listed) {
 	return a
 }
 
-// FateOf takes the batches of the response in their order. Source: CompletedFetch.java.
+// FateOf returns whether a batch is aborted. It must be called for the batches of the response in their order. Source:
+// CompletedFetch.java.
 func (a *Listed) FateOf(b *record.Batch) Fate {
 	for len(a.coming) > 0 && a.coming[0].first <= b.LastOffset {
 		a.active[a.coming[0].producer], a.coming = true, a.coming[1:]

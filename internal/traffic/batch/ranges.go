@@ -9,7 +9,7 @@ import (
 // Ranges are sorted, not empty, and do not touch each other.
 type Ranges []Range
 
-// With returns the ranges with one that does not begin before their end.
+// With appends a range, which must not begin before the end of the last range. It merges ranges that touch.
 func (all Ranges) With(r Range) Ranges {
 	last := len(all) - 1
 	switch {
@@ -25,7 +25,7 @@ func (all Ranges) With(r Range) Ranges {
 // Has reports whether a number is in one of the ranges.
 func (all Ranges) Has(n int64) bool { return all.Next(n) != n }
 
-// Next returns the first number from one on that the ranges lack.
+// Next returns the smallest number from n on that is in none of the ranges.
 func (all Ranges) Next(n int64) int64 {
 	i := sort.Search(len(all), func(i int) bool { return all[i].To > n })
 	if i < len(all) && all[i].Has(n) {
@@ -34,16 +34,16 @@ func (all Ranges) Next(n int64) int64 {
 	return n
 }
 
-// overlapping returns the ranges that have a number of another one.
+// overlapping returns the ranges that overlap r.
 func (all Ranges) overlapping(r Range) Ranges {
 	all = all[sort.Search(len(all), func(i int) bool { return all[i].To > r.From }):]
 	return all[:sort.Search(len(all), func(i int) bool { return all[i].From >= r.To })]
 }
 
-// Len returns the count of their numbers.
+// Len returns how many numbers the ranges contain.
 func (all Ranges) Len() int64 { return lists.Total(all, Range.Len) }
 
-// In returns the part of the ranges that is in another one.
+// In returns the parts of the ranges that are inside r.
 func (all Ranges) In(r Range) (part Ranges) {
 	for _, x := range all {
 		part = part.With(Range{max(x.From, r.From), min(x.To, r.To)})
@@ -51,7 +51,7 @@ func (all Ranges) In(r Range) (part Ranges) {
 	return part
 }
 
-// Gaps returns the part of another range that the ranges lack.
+// Gaps returns the parts of r that no range covers.
 func (all Ranges) Gaps(r Range) (gaps Ranges) {
 	for _, x := range all.In(r) {
 		gaps = gaps.With(Range{r.From, x.From})
@@ -60,7 +60,7 @@ func (all Ranges) Gaps(r Range) (gaps Ranges) {
 	return gaps.With(r)
 }
 
-// Span returns the smallest range that has all of them.
+// Span returns the smallest range that contains all the ranges.
 func (all Ranges) Span() Range {
 	if len(all) == 0 {
 		return Range{}
