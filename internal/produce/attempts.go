@@ -23,7 +23,10 @@ type attempts struct {
 func (a *attempts) begin() {
 	a.mu.Lock()
 	defer a.mu.Unlock()
-	a.open, a.isLost, a.isUnsure, a.last = 0, false, map[int32]bool{}, map[int32]string{}
+	a.open = 0
+	a.isLost = false
+	a.isUnsure = map[int32]bool{}
+	a.last = map[int32]string{}
 }
 
 func (a *attempts) send() {

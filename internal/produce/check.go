@@ -89,7 +89,8 @@ func (c *checker) finish(batch []Record, isLast bool) error {
 	}
 	c.order.begin()
 	for i := range batch {
-		r, isLookedUp := &batch[i], len(lookups) > 0 && lookups[0] == i
+		r := &batch[i]
+		isLookedUp := len(lookups) > 0 && lookups[0] == i
 		if isLookedUp {
 			lookups = lookups[1:]
 			if err := c.checkWithKeys(r, x); err != nil {
@@ -141,7 +142,8 @@ func (c *checker) checkUpdate(r *Record) error {
 	if !isUpdate || t.userChoosesPartition() || len(c.keys.newest) == 0 {
 		return nil
 	}
-	all, own := c.sampledHomes(r), home{key: string(r.Key), partition: r.Partition}
+	all := c.sampledHomes(r)
+	own := home{key: string(r.Key), partition: r.Partition}
 	if len(all) == 0 && differInSpacing(r.Key, c.keys.newest[0].Key) {
 		c.notes.once(r.Line, "only one of this key and the newest one of the topic has spaces in its JSON, and a key with other bytes is another key")
 	}

@@ -37,7 +37,8 @@ type link struct {
 }
 
 func (l *link) newClient() (*kgo.Client, error) {
-	s, versions := l.o.Session, kversion.Stable()
+	s := l.o.Session
+	versions := kversion.Stable()
 	handshake := s.Version("ApiVersions", reach.From(0))
 	if newest, _ := versions.LookupMaxKeyVersion(kmsg.ApiVersions.Int16()); handshake >= 0 && handshake < newest {
 		versions.SetMaxKeyVersion(kmsg.ApiVersions.Int16(), handshake) // franz-go cannot read how some brokers refuse a newer version

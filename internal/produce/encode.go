@@ -41,7 +41,9 @@ func newEncoder(o InputOptions, parts parts, plain *value.Decoder, notes *notes)
 
 // record fills an empty record from an entry.
 func (c *encoder) record(r *Record, e entry) (err error) {
-	r.Topic, r.Line, c.fields = c.Target.Topic, e.line, c.fields[:0]
+	r.Topic = c.Target.Topic
+	r.Line = e.line
+	c.fields = c.fields[:0]
 	if e.object == nil {
 		err = c.fromLine(r, e)
 	} else if err = c.fromJSON(r, e.object); err == nil {
@@ -143,7 +145,8 @@ func (c *encoder) converts(p *part, f *field) bool {
 
 // originalTopic returns the topic whose schemas apply to the original bytes of a line.
 func (c *encoder) originalTopic(p *part, r *Record) string {
-	s, topic := &c.Schemas, r.origin.topic
+	s := &c.Schemas
+	topic := r.origin.topic
 	if topic == "" || !s.HasFile(p.isKey, topic) && s.HasFile(p.isKey, c.Target.Topic) {
 		return c.Target.Topic
 	}
@@ -225,7 +228,8 @@ func (f *field) checkNames(here content.Field) error {
 
 // encoderFor returns the encoder for the JSON of a field, or nil if it is written as it is.
 func (c *encoder) encoderFor(p *part, r *Record, f *field) (e *value.Editor, err error) {
-	s, isReplaced := &c.Schemas, c.Schemas.replaces(p)
+	s := &c.Schemas
+	isReplaced := c.Schemas.replaces(p)
 	hasOwn := f.member != "" && !f.isPlain()
 	if hasOwn {
 		f.names.Original, err = c.originalEditor(p, r, f)

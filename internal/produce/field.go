@@ -102,7 +102,8 @@ func (f *field) parseNames() error {
 			return fmt.Errorf("%s: expected a string", member)
 		}
 	}
-	f.format, f.names.Type = cmp.Or(value.Format(o.Text(f.name+"Format")), value.Text), o.Text(f.name+"Type")
+	f.format = cmp.Or(value.Format(o.Text(f.name+"Format")), value.Text)
+	f.names.Type = o.Text(f.name + "Type")
 	f.schemaID = string(literal(o[f.name+"SchemaId"]))
 	if text := o[f.name+"Branches"]; text != nil && json.Unmarshal(text, &f.names.Branches) != nil {
 		return fmt.Errorf(`%sBranches: expected an object such as {"event":"shop.Paid"}`, f.name)
@@ -218,7 +219,8 @@ func (c *encoder) resolve(f *field, decode decoder) error {
 // this command may not have the schema of the new bytes.
 func (c *encoder) resolveNewBytes(f *field, decode decoder) error {
 	isSame, isRounded := f.sum.IsOfDecoded(f.shown)
-	if isEdited := !isSame || isRounded && c.ExactNumbers; isEdited {
+	isEdited := !isSame || isRounded && c.ExactNumbers
+	if isEdited {
 		here := decode(f.original).JSON
 		if here == nil || walk.Count(here) > walk.MaxTree || !bytes.Equal(walk.Canonical(here), walk.Canonical(f.shown)) {
 			return f.errDiffers()
@@ -247,7 +249,8 @@ func (c *encoder) resolveJSON(f *field) error {
 	if f.sum.IsOfBytes(text) && (f.format == value.Text || f.format == value.JSON) {
 		f.original = text
 		if f.isPlain() {
-			f.isCopy, f.before = true, f.json
+			f.isCopy = true
+			f.before = f.json
 			return nil
 		}
 	}
@@ -282,11 +285,13 @@ func (c *encoder) resolvePlain(f *field) error {
 func (c *encoder) resolveDecoded(f *field, decode decoder) error {
 	isSame, isRounded := f.sum.IsOfDecoded(f.shown)
 	if isRounded && c.ExactNumbers {
-		isSame, isRounded = false, false
+		isSame = false
+		isRounded = false
 	}
 	var before content.Field
 	if !isSame || isRounded || f.isText() { // the checksum does not show the spelling of numbers
-		if before = decode(f.original); f.isDecodedAs(before) {
+		before = decode(f.original)
+		if f.isDecodedAs(before) {
 			return c.compare(f, before.JSON)
 		}
 		// Try without schemas: JSON needs none, and its schema id can mean another schema in this registry.
@@ -296,14 +301,16 @@ func (c *encoder) resolveDecoded(f *field, decode decoder) error {
 	}
 	if isSame && !isRounded {
 		f.before = walk.AppendCompact(nil, f.shown)
-		f.isCopy, f.json = true, f.before
+		f.isCopy = true
+		f.json = f.before
 		return nil
 	}
 	f.isEdited = f.sum != "" && !isSame
 	switch {
 	case isRounded:
 		c.notes.once(f.lineNumber, "a tool has rounded long numbers, so they are restored from %s; add --exact-numbers if that is an edit", f.member)
-		f.isCopy, f.isRounded = true, true
+		f.isCopy = true
+		f.isRounded = true
 	case f.sum == "" && c.Verbatim:
 		c.notes.once(f.lineNumber, "--verbatim writes the bytes of %s; without checksum or schema, an edit of the decoded %s is not applied", f.member, f.name)
 		f.isCopy = true

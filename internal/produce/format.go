@@ -14,20 +14,23 @@ import (
 
 // checkFormat returns an error, or prints a note, if the consumers of the topic may be unable to read a key or value.
 func (c *checker) checkFormat(p *part, r *Record) error {
-	info, data := p.infoOf(r), p.of(&r.Record)
+	info := p.infoOf(r)
+	data := p.of(&r.Record)
 	hasNothingToCompare := len(p.usual) == 0 && c.Schemas.Source == nil && len(r.Headers) == 0
 	isFromTopic := p.isKey && r.hasStoredKey
 	if c.Verbatim || hasNothingToCompare || data == nil || isFromTopic {
 		return nil
 	}
-	s, e := shape{kind: format.JSON}, info.encoder
+	s := shape{kind: format.JSON}
+	e := info.encoder
 	if !info.isJSON || len(r.Headers) > 0 {
 		s = p.shapeOf(&r.Record)
 	}
 	if e != nil && e.HasPrefix() { // the encoder has written a prefix, even if the bytes resemble a number
 		s.kind = format.Prefix(data).Kind
 	}
-	problem, isCertain := c.compareShape(p, r, s), false
+	problem := c.compareShape(p, r, s)
+	isCertain := false
 	if problem != "" {
 		isText := s.kind == format.Text || s.kind == format.Empty
 		lacksID := p.hasIDs() && !s.hasSchemaID()
@@ -36,7 +39,8 @@ func (c *checker) checkFormat(p *part, r *Record) error {
 	}
 	if !isCertain {
 		proof := c.compareSchema(p, r, s)
-		problem, isCertain = cmp.Or(proof, problem), proof != ""
+		problem = cmp.Or(proof, problem)
+		isCertain = proof != ""
 	}
 	isChosen := c.Schemas.replaces(p) || c.Schemas.HasFile(p.isKey, c.Target.Topic) || p.distrustsNewest()
 	switch {
@@ -59,7 +63,9 @@ func (c *checker) checkFormat(p *part, r *Record) error {
 
 // compareShape describes how a shape differs from that of the newest records, or returns "".
 func (c *checker) compareShape(p *part, r *Record, s shape) string {
-	e, isCopy, data := p.infoOf(r).encoder, p.infoOf(r).isCopy, p.of(&r.Record)
+	e := p.infoOf(r).encoder
+	isCopy := p.infoOf(r).isCopy
+	data := p.of(&r.Record)
 	if len(p.usual) == 0 {
 		return ""
 	}

@@ -95,8 +95,10 @@ func (h *hash) fitsByChance(keys []content.Record, partitions int) bool {
 		return true
 	}
 	// The tail of the binomial distribution, in logarithms because its terms underflow.
-	logFit, logMiss := math.Log(1/float64(partitions)), math.Log1p(-1/float64(partitions))
-	chance, logWays := 0.0, 0.0
+	logFit := math.Log(1 / float64(partitions))
+	logMiss := math.Log1p(-1 / float64(partitions))
+	chance := 0.0
+	logWays := 0.0
 	for misses := range h.misses(keys, partitions) + 1 {
 		fitting := float64(len(keys) - misses)
 		chance += math.Exp(logWays + fitting*logFit + float64(misses)*logMiss)
@@ -110,7 +112,8 @@ func bestOf(all []hash, newest []content.Record, partitions int) (best []hash, k
 	seen := map[string]bool{"": true} // libraries differ in whether they hash an empty key
 	for _, r := range newest {
 		if !seen[string(r.Key)] {
-			keys, seen[string(r.Key)] = append(keys, r), true
+			keys = append(keys, r)
+			seen[string(r.Key)] = true
 		}
 	}
 	fewest := slices.Min(lists.Each(all, func(h hash) int { return h.misses(keys, partitions) }))

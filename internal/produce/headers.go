@@ -69,7 +69,9 @@ func (c *encoder) header(l, record *line) (h value.Header, err error) {
 func (c *encoder) headerPart(l, record *line, name string, decode decoder) ([]byte, error) {
 	f, err := l.field(name, "")
 	if err == nil {
-		f.isHeader, f.isPrintedHeader, c.fields = true, record.isPrinted(), append(c.fields, f)
+		f.isHeader = true
+		f.isPrintedHeader = record.isPrinted()
+		c.fields = append(c.fields, f)
 		err = f.checkFields(decode)
 	}
 	switch {
@@ -84,7 +86,8 @@ func (c *encoder) headerPart(l, record *line, name string, decode decoder) ([]by
 		return literal(f.shown), err
 	}
 	// The printed format only counts if it is not "binary", and if neither an older release nor a schema has determined it.
-	before, hasFormat := decode(f.original), !isNull(l.Object[name+"Format"]) && f.format != value.Binary
+	before := decode(f.original)
+	hasFormat := !isNull(l.Object[name+"Format"]) && f.format != value.Binary
 	isComparable := record.sums != "" && f.schemaID == ""
 	isDecoded := hasFormat && f.format == before.Format && before.JSON != nil
 	switch err := f.checkNames(before); {

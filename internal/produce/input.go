@@ -176,7 +176,8 @@ func (in *Input) fill(ctx context.Context) error {
 		size += len(e.text)
 		// A batch whose keys are looked up reads the topic, so there should be few such batches.
 		if len(in.checker.lookups) > 0 && in.limit != wholeInput {
-			in.limit, patience = wholeInput, nil
+			in.limit = wholeInput
+			patience = nil
 		}
 		if patience == nil && in.IsTyped {
 			patience = new(stream.patience)

@@ -36,13 +36,15 @@ func (c *encoder) fromJSON(r *Record, l *line) (err error) {
 	if isKeyRemoved && keepsOldBytes && !c.Verbatim {
 		return fmt.Errorf("key was removed, but %s has its bytes; remove that too for no key, or add --verbatim to write them", key.member)
 	}
-	r.Key, r.origin.hasNewKey = key.original, key.isEdited || key.isRenamed()
+	r.Key = key.original
+	r.origin.hasNewKey = key.isEdited || key.isRenamed()
 	r.origin.hidesNewKey = key.sum == "" || key.isOnlyBytes() && sums == ""
 	if err := c.parseValue(r, l, valueSum); err != nil {
 		return err
 	}
 	if key.isNull() {
-		r.Key, r.wanted = nil, nil
+		r.Key = nil
+		r.wanted = nil
 		return c.checkNullKey(key)
 	}
 	if r.wanted != nil && c.Target.mayCompact {

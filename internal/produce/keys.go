@@ -60,7 +60,9 @@ func newKeyIndex(target *Target, decoder *content.Decoder, schemas Schemas) *key
 // lookUp reads the topic once, to find the keys of the records at some indexes of a batch. If all these records return to their
 // own partitions and none is a tombstone, it reads only from their original offsets on.
 func (c *checker) lookUp(batch []Record, lookups []int) *keyIndex {
-	x, needsAll, from := newKeyIndex(c.Target, c.Decoder, c.Schemas), false, map[int32]int64{}
+	x := newKeyIndex(c.Target, c.Decoder, c.Schemas)
+	needsAll := false
+	from := map[int32]int64{}
 	for _, i := range lookups {
 		r := &batch[i]
 		for _, name := range x.namesOf(r) {
@@ -105,7 +107,10 @@ func (x *keyIndex) addStored(r *content.Record, takesAll bool) {
 		x.addVersion(v, x.schemas.EditAny(true, x.target.Topic, slices.Clone(r.Key), keyHeaders(r)))
 	}
 	if h := x.homeOf(nameOf(key), r, takesAll); h != nil && r.Offset >= h.offset {
-		h.offset, h.timestamp, h.wasDeleted, h.isDeleted = r.Offset, r.Timestamp, r.Value == nil, r.Value == nil
+		h.offset = r.Offset
+		h.timestamp = r.Timestamp
+		h.wasDeleted = r.Value == nil
+		h.isDeleted = r.Value == nil
 		h.isUnshown = r.Value != nil && isNull(x.decoder.Value(r).JSON)
 	}
 }
@@ -126,7 +131,8 @@ func (x *keyIndex) homeOf(name string, r *content.Record, takesAll bool) *home {
 	}
 	i := slices.IndexFunc(all, func(h home) bool { return h.partition == r.Partition && h.key == string(r.Key) })
 	if i < 0 {
-		i, all = len(all), append(all, home{key: string(r.Key), headers: keyHeaders(r), partition: r.Partition, offset: -1})
+		i = len(all)
+		all = append(all, home{key: string(r.Key), headers: keyHeaders(r), partition: r.Partition, offset: -1})
 		x.homes[name] = all
 	}
 	return &all[i]
@@ -211,7 +217,8 @@ func (x *keyIndex) addVersion(v version, other *value.Editor) {
 		if v.id == key.ID || v.typ != key.Type || walk.Count(key.JSON) > walk.MaxTree {
 			continue
 		}
-		text, types := key.JSON, value.Names{Branches: key.BranchNames(), AreOlder: true}
+		text := key.JSON
+		types := value.Names{Branches: key.BranchNames(), AreOlder: true}
 		if own := cmp.Or(r.keyInfo.encoder, x.schemas.EditAny(true, x.target.Topic, r.Key, r.Headers)); own != nil {
 			fewer := appendCommon(nil, new(walk.Scan(text, 0)), new(walk.Scan(other.JSON, 0)))
 			if data, err := own.EncodeAs(fewer, types); err == nil && bytes.Equal(data, r.Key) {
@@ -233,7 +240,8 @@ func appendCommon(dst []byte, n, example *walk.Node) []byte {
 	if n.Kind() != "object" || example.Kind() != "object" {
 		return append(dst, n.Text...)
 	}
-	start, known := len(dst), membersOf(example)
+	start := len(dst)
+	known := membersOf(example)
 	for i := range n.Inner {
 		if member := &n.Inner[i]; known[member.Name] != nil {
 			dst = appendCommon(append(dst, walk.Member(member.Name)...), member, known[member.Name])

@@ -47,7 +47,9 @@ func (l *lineReader) next(ctx context.Context, patience *time.Duration) (line []
 	for {
 		if i := bytes.IndexByte(l.rest[l.searched:], '\n'); i >= 0 {
 			end := l.searched + i
-			line, l.rest, l.searched = l.rest[:end], l.rest[end+1:], 0
+			line = l.rest[:end]
+			l.rest = l.rest[end+1:]
+			l.searched = 0
 			if l.hasControls {
 				line = bytes.TrimSuffix(line, []byte("\r"))
 			}
@@ -55,7 +57,9 @@ func (l *lineReader) next(ctx context.Context, patience *time.Duration) (line []
 		}
 		l.searched = len(l.rest)
 		if l.err == io.EOF && len(l.rest) > 0 {
-			line, l.rest, l.searched = l.rest, nil, 0
+			line = l.rest
+			l.rest = nil
+			l.searched = 0
 			break
 		}
 		if l.err != nil {
@@ -109,7 +113,9 @@ func (l *lineReader) read(ctx context.Context, patience *time.Duration) error {
 // add extends rest by the n bytes that a read has stored after it, and keeps the error of that read.
 func (l *lineReader) add(n int, err error) {
 	text := l.rest[len(l.rest):][:n]
-	l.rest, l.err, l.pending = l.rest[:len(l.rest)+n], err, nil
+	l.rest = l.rest[:len(l.rest)+n]
+	l.err = err
+	l.pending = nil
 	l.hasControls = l.hasControls || bytes.IndexByte(text, 0) >= 0 || bytes.IndexByte(text, '\r') >= 0
 }
 
@@ -119,7 +125,8 @@ func (l *lineReader) renew(size int) {
 		l.full = append(l.full, l.block)
 	}
 	if last := len(l.free) - 1; size == blockSize && last >= 0 {
-		l.block, l.free = l.free[last], l.free[:last]
+		l.block = l.free[last]
+		l.free = l.free[:last]
 	} else {
 		l.block = make([]byte, size)
 	}
@@ -127,4 +134,7 @@ func (l *lineReader) renew(size int) {
 }
 
 // release lets the reader reuse the memory of the lines that next has returned.
-func (l *lineReader) release() { l.free, l.full = append(l.free, l.full...), l.full[:0] }
+func (l *lineReader) release() {
+	l.free = append(l.free, l.full...)
+	l.full = l.full[:0]
+}

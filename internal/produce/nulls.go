@@ -26,12 +26,15 @@ func (c *encoder) checkNulls(f *field, e *value.Editor, data []byte) error {
 	if !isProtobuf && f.before == nil {
 		return nil
 	}
-	now, before, stored := nullsIn(f.json), nullsIn(f.before), map[string]int(nil)
+	now := nullsIn(f.json)
+	before := nullsIn(f.before)
+	stored := map[string]int(nil)
 	if isProtobuf {
 		stored = nullsIn(e.Decode(data))
 	}
 	for _, path := range slices.Sorted(maps.Keys(now)) {
-		name, isOmitted := f.name+value.Printable(path), isProtobuf && now[path] > stored[path]
+		name := f.name + value.Printable(path)
+		isOmitted := isProtobuf && now[path] > stored[path]
 		switch {
 		case now[path] <= before[path]:
 		case isOmitted && (f.isEdited || f.format == value.Protobuf):

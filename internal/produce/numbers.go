@@ -14,16 +14,22 @@ import (
 // compare resolves a field by comparing its JSON with the JSON of its original bytes. If only a tool has changed it, the field
 // is a copy. Otherwise it is an edit, in which compare restores the numbers that a tool has rounded.
 func (c *encoder) compare(f *field, original []byte) error {
-	r, before, after := newRestorer(original), walk.Scan(original, 0), walk.Scan(f.shown, 0)
+	r := newRestorer(original)
+	before := walk.Scan(original, 0)
+	after := walk.Scan(f.shown, 0)
 	if c.ExactNumbers {
 		r = &restorer{isLiteral: f.isText()}
 	}
 	r.dropsSigns = !c.ExactNumbers && hasNegativeZero(original) && !hasNegativeZero(f.shown)
 	var edited []byte
 	f.before = original
-	f.isCopy, f.json = r.same(&before, &after), original
+	f.isCopy = r.same(&before, &after)
+	f.json = original
 	if !f.isCopy {
-		r.restored, r.respelled, r.hasNewSign, f.isEdited = nil, [2][]byte{}, false, true
+		r.restored = nil
+		r.respelled = [2][]byte{}
+		r.hasNewSign = false
+		f.isEdited = true
 		edited = r.append(nil, &before, &after)
 		f.json = edited
 		if isNull(edited) {
@@ -107,7 +113,8 @@ func withoutZeroSigns(text []byte) (dst []byte) {
 	done := 0
 	for at, number := range walk.Numbers(text) {
 		if isNegativeZero(number) {
-			dst, done = append(append(dst, text[done:at]...), '0'), at+len(number)
+			dst = append(append(dst, text[done:at]...), '0')
+			done = at + len(number)
 		}
 	}
 	return append(dst, text[done:]...)
@@ -138,7 +145,8 @@ func newRestorer(before []byte) *restorer {
 		other, isTaken := all[string(near)]
 		all[string(near)] = number
 		if isTaken && !walk.IsSameNumber(other, number) {
-			r.originals[string(near)], r.isAmbiguous = nil, true
+			r.originals[string(near)] = nil
+			r.isAmbiguous = true
 		} else if _, isKnown := r.originals[string(near)]; !isEqual && !isKnown {
 			r.originals[string(near)] = number
 		}
@@ -211,7 +219,9 @@ func membersOf(n *walk.Node) map[string]*walk.Node {
 
 // append appends the edited JSON after, without spaces. It takes each unchanged part from before, which is nil if after is new.
 func (r *restorer) append(dst []byte, before, after *walk.Node) []byte {
-	start, kind, restored := len(dst), after.Kind(), r.restored
+	start := len(dst)
+	kind := after.Kind()
+	restored := r.restored
 	if kind != "object" && before != nil && r.same(before, after) {
 		return walk.AppendCompact(dst, before.Text)
 	}
@@ -247,7 +257,8 @@ func (r *restorer) originalsOf(before, after *walk.Node) []*walk.Node {
 		return all
 	}
 	old, now := r.formsOf(before), r.formsOf(after)
-	byForm, gains := map[string]*walk.Node{}, map[string]int{}
+	byForm := map[string]*walk.Node{}
+	gains := map[string]int{}
 	for i, form := range old {
 		byForm[form] = &before.Inner[i]
 		gains[form]--

@@ -10,7 +10,8 @@ import (
 // hasOtherOrder reports whether a tool has changed the order in which kscope records prints the members of a line.
 func (l *line) hasOtherOrder(text []byte) bool {
 	var names []string
-	o, n := l.Object, walk.Skim(text, 0)
+	o := l.Object
+	n := walk.Skim(text, 0)
 	for _, member := range n.Items() {
 		names = append(names, member.Name)
 	}

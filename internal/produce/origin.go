@@ -61,7 +61,8 @@ func (c *encoder) origin(l *line) (*origin, error) {
 	case o.hasNewPartition && commandOverridesPartition:
 		return nil, errors.New("partition was edited, but the command chooses the partition too")
 	case l.isEdited("topic"): // the line now names the target, but its record was read elsewhere
-		o.topic, o.offset = "", -1
+		o.topic = ""
+		o.offset = -1
 		if t.Partitioner != Original && !o.hasNewPartition {
 			o.partition = -1
 		}

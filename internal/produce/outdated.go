@@ -45,7 +45,8 @@ func (o *inputOrder) firstMissing(hasEnded bool) (first *LineError) {
 // returnsToItsKey reports whether a record is written back to its own compacted topic, so that checkOutdated has to look for a
 // newer record of its key. It prints a note if that check would be needed but is not possible.
 func (c *checker) returnsToItsKey(r *Record) bool {
-	t, o := c.Target, r.origin
+	t := c.Target
+	o := r.origin
 	switch {
 	case o == nil, !t.mayCompact, c.Overwrites, r.Key == nil:
 	// An edited key can be another spelling of the old key. checkOutdated detects that, but only at the place of the original.
@@ -73,7 +74,8 @@ func (c *checker) checkOutdated(r *Record, x *keyIndex) error {
 		c.notes.once(r.Line, "old records can undo newer ones of their keys, because the topic cannot be read: %v", x.err)
 		return nil
 	}
-	all, source := x.find(r), home{key: string(r.Key), partition: o.partition}
+	all := x.find(r)
+	source := home{key: string(r.Key), partition: o.partition}
 	if o.partition < 0 && !c.Target.userChoosesPartition() {
 		source.partition = r.Partition
 	}
@@ -100,9 +102,12 @@ func (c *checker) checkOutdated(r *Record, x *keyIndex) error {
 			return nil
 		}
 	}
-	h, state, effect := all[i], "has a newer value", "replace it"
+	h := all[i]
+	state := "has a newer value"
+	effect := "replace it"
 	if h.wasDeleted {
-		state, effect = "was deleted", "bring it back"
+		state = "was deleted"
+		effect = "bring it back"
 	} else if r.Value == nil {
 		effect = "delete it"
 	}
@@ -122,7 +127,9 @@ func (c *checker) checkOutdated(r *Record, x *keyIndex) error {
 
 // checkOrder returns an error if an earlier line of the batch has a record for the same key that can be newer.
 func (c *checker) checkOrder(r *Record) error {
-	t, o, order := c.Target, r.origin, &c.order
+	t := c.Target
+	o := r.origin
+	order := &c.order
 	if o == nil {
 		return nil
 	}

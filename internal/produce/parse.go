@@ -52,7 +52,8 @@ func newParser(r io.Reader, format Format, hasKeys bool) *parser {
 	p := &parser{format: format, hasKeys: hasKeys, lines: lineReader{r: textfile.NewDecoder(r)}}
 	if file, ok := r.(*os.File); ok {
 		if info, err := file.Stat(); err == nil && info.Mode().IsRegular() {
-			p.lines.isFile, p.fileSize = true, info.Size()
+			p.lines.isFile = true
+			p.fileSize = info.Size()
 		}
 	}
 	return p

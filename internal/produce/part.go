@@ -79,7 +79,8 @@ func newPart(o InputOptions, notes *notes, isKey bool) *part {
 	strictest := 0
 	for _, r := range p.newest {
 		if s := p.shapeOf(&r); p.counts[s]*rare > len(p.newest) && !slices.Contains(p.usual, s) {
-			p.usual, strictest = append(p.usual, s), max(strictest, s.strictness())
+			p.usual = append(p.usual, s)
+			strictest = max(strictest, s.strictness())
 		}
 	}
 	p.usual = slices.DeleteFunc(p.usual, func(s shape) bool { return s.strictness() < strictest })
@@ -94,13 +95,15 @@ func newPart(o InputOptions, notes *notes, isKey bool) *part {
 // sizeOfNumbers returns the size of the newest keys or values if they look like binary numbers, or else 0. They do if all have
 // the size of one numeric type, and no format such as text explains all of them.
 func (p *part) sizeOfNumbers() int {
-	formats, sizes := map[format.Format]bool{}, map[int]bool{}
+	formats := map[format.Format]bool{}
+	sizes := map[int]bool{}
 	for _, r := range p.newest {
 		f := format.Prefix(p.of(&r))
 		if f.Kind == format.Binary && wire.IsPrintable(p.of(&r)) {
 			f.Kind = format.Text
 		}
-		formats[f], sizes[len(p.of(&r))] = true, true
+		formats[f] = true
+		sizes[len(p.of(&r))] = true
 	}
 	isOfNumber := slices.ContainsFunc(format.Scalars(), func(s format.Scalar) bool { return sizes[s.Size()] })
 	hasFormat := len(formats) == 1 && !formats[format.Format{}]

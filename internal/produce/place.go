@@ -17,7 +17,8 @@ type kinship struct {
 // kinshipOf decides whether a record is written back to the topic that it was read from. It looks up the first line with an
 // unedited partition and timestamp in the target, and uses the result for all lines. In doubt, the topic counts as the same.
 func (c *checker) kinshipOf(r *Record) kinship {
-	o, t := r.origin, c.Target
+	o := r.origin
+	t := c.Target
 	switch {
 	case o.topic != t.Topic:
 		return kinship{}
@@ -41,7 +42,8 @@ func (c *checker) kinshipOf(r *Record) kinship {
 
 // statedPartition returns the partition that the command or the line chooses for a record, or -1 if its key does.
 func (c *checker) statedPartition(r *Record) (int32, error) {
-	t, o := c.Target, r.origin
+	t := c.Target
+	o := r.origin
 	if o != nil {
 		o.kinship = c.kinshipOf(r)
 	}
@@ -66,7 +68,8 @@ func (c *checker) statedPartition(r *Record) (int32, error) {
 
 // place sets the partition of a record, unless the command, its line or the topic has chosen one.
 func (c *checker) place(r *Record) error {
-	t, o := c.Target, r.origin
+	t := c.Target
+	o := r.origin
 	if r.Partition < 0 && r.Key != nil {
 		if err := c.placeByKey(r); err != nil {
 			return err

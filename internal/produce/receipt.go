@@ -114,7 +114,8 @@ func (p *Receipt) enter(r *Record, fate Fate, offset int64) {
 	if o.Count == 0 {
 		o.First = offset
 	}
-	o.Count, o.Last = o.Count+1, offset
+	o.Count++
+	o.Last = offset
 }
 
 // Lines returns a text for each fate, with its lines.

@@ -37,7 +37,8 @@ func (w *Writer) send(ctx context.Context) (err error) {
 		failures = w.deliver(ctx)
 	}
 	for _, o := range w.round {
-		r, out := o.Record, o.out
+		r := o.Record
+		out := o.out
 		if failure := failures[out]; failure != nil {
 			w.receipt.enter(r, w.attempts.fateOf(r.Partition), -1)
 			if err == nil {
@@ -52,7 +53,8 @@ func (w *Writer) send(ctx context.Context) (err error) {
 			w.receipt.MayRepeat = w.receipt.MayRepeat || w.attempts.fateOf(r.Partition) == Unknown
 		}
 	}
-	w.round, w.size = w.round[:0], 0
+	w.round = w.round[:0]
+	w.size = 0
 	clear(w.sizes)
 	return cmp.Or(ctx.Err(), err)
 }
@@ -61,7 +63,8 @@ func (w *Writer) send(ctx context.Context) (err error) {
 func (w *Writer) deliver(ctx context.Context) map[*kgo.Record]error {
 	w.beginRound()
 	failures := map[*kgo.Record]error{}
-	pending, finished := len(w.round), make(chan struct{})
+	pending := len(w.round)
+	finished := make(chan struct{})
 	done := func(out *kgo.Record, err error) { // no lock is needed, because franz-go makes one call at a time
 		if err != nil {
 			failures[out] = err
@@ -91,7 +94,8 @@ func (w *Writer) deliver(ctx context.Context) map[*kgo.Record]error {
 // times, which takes much longer if it is scattered in memory.
 func (w *Writer) arrange() {
 	w.sent = slices.Grow(w.sent[:0], len(w.round))[:len(w.round)]
-	next, now := make([]int, len(w.sizes)), time.Now() // the place in sent for each partition
+	now := time.Now()
+	next := make([]int, len(w.sizes)) // the index in sent for the next record of each partition
 	for i, b := range w.sizes[:len(next)-1] {
 		next[i+1] = next[i] + b.records
 	}
@@ -100,7 +104,12 @@ func (w *Writer) arrange() {
 		w.round[i].out = out
 		next[r.Partition]++
 		// The other fields are results, which franz-go overwrites.
-		out.Topic, out.Partition, out.Key, out.Value, out.Headers, out.Timestamp = r.Topic, r.Partition, r.Key, r.Value, out.Headers[:0], now
+		out.Topic = r.Topic
+		out.Partition = r.Partition
+		out.Key = r.Key
+		out.Value = r.Value
+		out.Headers = out.Headers[:0]
+		out.Timestamp = now
 		if w.keepsTimestamps {
 			out.Timestamp = time.UnixMilli(r.origin.timestamp)
 		}

@@ -58,7 +58,8 @@ func originalsIn(all []*field) originals {
 	for _, f := range all {
 		for _, n := range numeralsIn(nil, f.before, numeral{}) {
 			if near, isEqual := walk.Rounded(n.text); isEqual {
-				o.exact[string(near)], o.own[ownNumeral{f, string(near), n.inString}] = true, true
+				o.exact[string(near)] = true
+				o.own[ownNumeral{f, string(near), n.inString}] = true
 			} else if !n.inString || !isShort(plainly(n.text)) { // few tools convert strings, and short numbers occur by chance
 				o.rounded[string(near)] = string(n.text)
 			}
@@ -102,9 +103,12 @@ func numeralsIn(all []numeral, text []byte, outer numeral) []numeral {
 		if c := text[at]; c != '"' && !isDigit(c) {
 			continue
 		}
-		node, n := walk.Scan(text, at), outer
-		if at += len(node.Text) - 1; node.Kind() == "number" {
-			n.text, n.isWhole = node.Text, len(node.Text) == len(bytes.TrimPrefix(text, []byte("-")))
+		node := walk.Scan(text, at)
+		n := outer
+		at += len(node.Text) - 1
+		if node.Kind() == "number" {
+			n.text = node.Text
+			n.isWhole = len(node.Text) == len(bytes.TrimPrefix(text, []byte("-")))
 			if n.isWhole || mayHaveLong(n.text) {
 				all = append(all, n)
 			}
@@ -124,7 +128,8 @@ func numeralsInString(all []numeral, text []byte, n numeral) []numeral {
 	}
 	isLetter := func(at int) bool { return at >= 0 && at < len(text) && text[at]|0x20-'a' < 26 }
 	for _, span := range numeralSyntax().FindAllIndex(text, -1) {
-		n.text, n.isInWord = text[span[0]:span[1]], isLetter(span[0]-1) || isLetter(span[1])
+		n.text = text[span[0]:span[1]]
+		n.isInWord = isLetter(span[0]-1) || isLetter(span[1])
 		n.isWhole = len(n.text) == len(bytes.TrimPrefix(text, []byte("-")))
 		if n.isWhole || mayHaveLong(n.text) {
 			all = append(all, n)

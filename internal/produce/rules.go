@@ -12,7 +12,9 @@ const rulesHint = "--verbatim writes text and bytes as they are, without this ch
 // checkRules returns an error if a rule of the registry, such as encryption, may apply to a key or value. kscope cannot apply
 // such rules. The check covers copies and plain text as well as encoded values.
 func (c *checker) checkRules(p *part, r *Record) error {
-	s, e, data := &c.Schemas, p.infoOf(r).encoder, p.of(&r.Record)
+	s := &c.Schemas
+	e := p.infoOf(r).encoder
+	data := p.of(&r.Record)
 	if s.Source == nil || data == nil {
 		return nil
 	}

@@ -56,8 +56,10 @@ func (p *part) idHint() string {
 // choose returns the encoder for new keys or values. It prefers the newest schema of the topic's subject, then the schema of the
 // topic's newest records, and then a schema file.
 func (p *part) choose(lineNumber int) (*value.Editor, error) {
-	s, topic := &p.schemas, p.target.Topic
-	hasFile, isAsked := s.HasFile(p.isKey, topic), p.isAsked()
+	s := &p.schemas
+	topic := p.target.Topic
+	hasFile := s.HasFile(p.isKey, topic)
+	isAsked := p.isAsked()
 	if s.Source == nil && !isAsked {
 		return nil, nil
 	}
@@ -84,7 +86,8 @@ func (p *part) choose(lineNumber int) (*value.Editor, error) {
 	}
 	if id.Kind != value.NoID {
 		var e *value.Editor
-		if e, failure = s.Encoder(p.isKey, topic, id, newest.Type); !errors.Is(failure, value.ErrOtherSchema) {
+		e, failure = s.Encoder(p.isKey, topic, id, newest.Type)
+		if !errors.Is(failure, value.ErrOtherSchema) {
 			p.hasSubject = failure == nil
 			return e, failure
 		}

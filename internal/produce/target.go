@@ -45,7 +45,8 @@ var ErrNotYet = errors.New("the partition ends before this offset")
 func (t *Target) prepare() {
 	t.limit, _ = strconv.Atoi(t.Settings["max.message.bytes"]) // a missing config means no limit
 	policy, isKnown := t.Settings["cleanup.policy"]
-	t.isCompacted, t.deletes = strings.Contains(policy, "compact"), strings.Contains(policy, "delete")
+	t.isCompacted = strings.Contains(policy, "compact")
+	t.deletes = strings.Contains(policy, "delete")
 	t.mayCompact = t.isCompacted || !isKnown
 }
 

@@ -124,7 +124,8 @@ func (c *encoder) fromText(p *part, r *Record, text []byte, isTrusted bool) ([]b
 	mayBeString := first != '{' && first != '['
 	if err != nil && mayBeString && !isUndecided(err) {
 		if quoted, failure := c.encode(p, r, e, quote(text), value.Names{}); failure == nil {
-			data, err = quoted, checkText(p, text, quoted)
+			data = quoted
+			err = checkText(p, text, quoted)
 		}
 	}
 	if err != nil {

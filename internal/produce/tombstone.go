@@ -42,7 +42,8 @@ func (c *encoder) want(r *Record, key *field) error {
 // aim gives a tombstone the bytes and the partition that its key has in the topic. If the tombstone already has a partition, the
 // key must be in that partition.
 func (c *checker) aim(r *Record, x *keyIndex) error {
-	t, w := c.Target, r.wanted
+	t := c.Target
+	w := r.wanted
 	all := lists.Where(x.find(r), func(h home) bool { return w.isCopy && h.key == string(r.Key) || w.hasTypes(c.decodeHome(h)) })
 	switch {
 	case t.userChoosesPartition() && c.Verbatim:
@@ -69,7 +70,9 @@ func (c *checker) aim(r *Record, x *keyIndex) error {
 	if err != nil {
 		return err
 	}
-	r.Key, r.Partition, r.hasStoredKey = []byte(h.key), h.partition, true
+	r.Key = []byte(h.key)
+	r.Partition = h.partition
+	r.hasStoredKey = true
 	r.setSchemaHeaders(true, h.headers)
 	r.origin.hasNewKey = r.origin.hasNewKey && !w.sum.IsOfBytes(r.Key) && !w.line.sums.HasOriginal("key", r.Key) // a key that has only lost keyRaw is not new
 	return cmp.Or(c.checkNull(r, []home{h}), c.checkFound(r, x))
@@ -136,7 +139,8 @@ func (f *field) hasTypes(key content.Field) bool {
 
 // chooseHome returns the home that a tombstone deletes, among the homes of keys with the same meaning.
 func (c *checker) chooseHome(r *Record, all []home) (home, error) {
-	t, w := c.Target, r.wanted
+	t := c.Target
+	w := r.wanted
 	hasBytes := w.isCopy || c.Verbatim
 	some := lists.Where(all, func(h home) bool { return !hasBytes || h.key == string(r.Key) })
 	if len(some) == 0 {

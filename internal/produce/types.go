@@ -24,7 +24,8 @@ func (p *part) siblingsOf() (all []*value.Editor) {
 			continue
 		}
 		if e, _ := p.encoderLike(&p.newest[i], found); e != nil { // after an error, an older record of the same type can still yield an encoder
-			all, seen[found.Type] = append(all, e), true
+			all = append(all, e)
+			seen[found.Type] = true
 		}
 	}
 	return all
@@ -37,7 +38,8 @@ func (p *part) otherTypes(e *value.Editor, text []byte, names value.Names) (othe
 	}
 	if e.Format == value.Protobuf {
 		used := lists.Each(p.decodedNewest(), func(r value.Result) string { return r.Type })
-		if others = e.OtherMessages(text, used); slices.Contains(used, e.Type) { // messages that the topic does not use are probably only nested types
+		others = e.OtherMessages(text, used)
+		if slices.Contains(used, e.Type) { // messages that the topic does not use are probably only nested types
 			others = lists.Where(others, func(name string) bool { return slices.Contains(used, name) })
 		}
 	}
@@ -63,9 +65,11 @@ func isUndecided(err error) bool {
 // errOtherTypes returns the error for JSON that fits other types than the encoder's. The argument result is the error of that
 // encoder, or nil.
 func (p *part) errOtherTypes(e *value.Editor, others []string, result error) error {
-	noun, hint := "types of the topic", ""
+	noun := "types of the topic"
+	hint := ""
 	if e.Format == value.Protobuf {
-		noun, hint = "messages", fmt.Sprintf(", or with --%s-schema FILE#NAME", p.name)
+		noun = "messages"
+		hint = fmt.Sprintf(", or with --%s-schema FILE#NAME", p.name)
 	}
 	misfit := &walk.Misfit{Text: fmt.Sprintf("%v; it fits %s", withoutPlace(result), others[0]), Fits: others}
 	if result == nil {

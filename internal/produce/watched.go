@@ -28,7 +28,10 @@ func watch(conn net.Conn, respond func(*kmsg.ProduceResponse)) net.Conn {
 // Write notes a Produce request. franz-go writes each request in one call.
 func (c *watchedConn) Write(frame []byte) (int, error) {
 	header := kbin.Reader{Src: frame}
-	size, key, version, id := header.Int32(), header.Int16(), header.Int16(), header.Int32()
+	size := header.Int32()
+	key := header.Int16()
+	version := header.Int16()
+	id := header.Int32()
 	if header.Ok() && int(size) == len(frame)-4 && key == kmsg.Produce.Int16() {
 		c.mu.Lock()
 		c.versions[id] = version

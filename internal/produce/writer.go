@@ -64,7 +64,8 @@ type batchSize struct{ records, bytes int }
 // records of the target and checks the input.
 func NewWriter(t *Target, o Options) (w *Writer, err error) {
 	w = &Writer{link: link{o: o, compression: t.Compression, keepsTimestamps: t.KeepsTimestamps}, target: t, room: slowBytes}
-	w.sizes, w.receipt.Partitions = make([]batchSize, t.Partitions), make([]Offsets, t.Partitions)
+	w.sizes = make([]batchSize, t.Partitions)
+	w.receipt.Partitions = make([]Offsets, t.Partitions)
 	w.keyless = rand.Int32N(int32(t.Partitions))
 	w.client, err = w.newClient()
 	if err != nil {
@@ -132,7 +133,9 @@ func (w *Writer) add(ctx context.Context, r *Record) error {
 			return err
 		}
 	}
-	b.records, b.bytes, w.size = b.records+1, b.bytes+size, w.size+size
+	b.records++
+	b.bytes += size
+	w.size += size
 	w.round = append(w.round, outgoing{Record: r})
 	return nil
 }

@@ -96,7 +96,8 @@ func (a *app) produceCommand() *cobra.Command {
 	f.OmitsAddress = func(args []string) bool { return len(args) == 0 || len(args) == 1 && !IsAddress(args[0]) }
 	cmd.ValidArgsFunction = f.CompleteTopicArgument
 	flags.Lookup("timeout").Usage = "`time` to retry a record, such as 500ms or 10, in seconds (default 1m)"
-	f.cmd, f.values = cmd, a.AddValues(cmd)
+	f.cmd = cmd
+	f.values = a.AddValues(cmd)
 	return cmd
 }
 
@@ -126,7 +127,8 @@ func (a *app) produce(ctx context.Context, args []string, f *produceFlags) error
 	}
 	ctx, stop := a.WithCleanup(ctx)
 	defer stop()
-	addrs, place := args[:len(args)-1], args[len(args)-1]
+	addrs := args[:len(args)-1]
+	place := args[len(args)-1]
 	if len(addrs) == 0 && IsAddress(place) {
 		return errors.New("expected a topic after the cluster")
 	}
@@ -234,7 +236,8 @@ func (f *produceFlags) schemas() (s produce.Schemas, err error) {
 	if err != nil {
 		return s, err
 	}
-	s.IsAsked, s.Latest = f.cmd.Flags().Changed("registry"), f.schemaID == "latest"
+	s.IsAsked = f.cmd.Flags().Changed("registry")
+	s.Latest = f.schemaID == "latest"
 	number, err := strconv.ParseInt(f.schemaID, 10, 32)
 	switch {
 	case f.schemaID == "":

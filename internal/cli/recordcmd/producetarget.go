@@ -122,7 +122,10 @@ func (r targetReader) scan(ctx context.Context, bar *env.Bar, partition int32, w
 	q.Progress = func(done, total int64) { bar.Show(done, total, "keys") }
 	one := content.Record{Topic: r.name}
 	return r.cluster.Each(ctx, q, func(p batch.Place, stored *record.Record) {
-		one.Partition, one.Offset, one.Key, one.Value = p.Partition, p.Offset, stored.Key, stored.Value
+		one.Partition = p.Partition
+		one.Offset = p.Offset
+		one.Key = stored.Key
+		one.Value = stored.Value
 		one.Timestamp = stored.Timestamp
 		one.Headers = value.AppendSchemaHeaders(one.Headers[:0], stored.Headers)
 		visit(&one)

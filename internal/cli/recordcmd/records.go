@@ -201,7 +201,8 @@ func (a *app) records(cmd *cobra.Command, args []string, f *recordsFlags) error 
 	if err := f.checkColumns(); err != nil {
 		return err
 	}
-	f.whole, f.ui.Columns = a.OnTerminal() && env.FirstChanged(cmd, "output", "columns") == "", f.columns
+	f.whole = a.OnTerminal() && env.FirstChanged(cmd, "output", "columns") == ""
+	f.ui.Columns = f.columns
 	if isCluster, hasAddress := f.namesCluster(args); hasAddress {
 		return a.clusterRecords(cmd, args[:1], args[1:], f)
 	} else if isCluster && f.Interface == "" {

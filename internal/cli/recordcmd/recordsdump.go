@@ -67,7 +67,8 @@ func (a *app) dumpRecords(cmd *cobra.Command, p *trafficcmd.Pipeline, dumps []du
 	if name := env.FirstChanged(cmd, "trail", "keylog", "port"); name != "" {
 		return fmt.Errorf("--%s needs captured traffic, but %s has JSON", name, p.Title())
 	}
-	f.isDump, f.whole = true, f.whole && dumps[0].pipe == nil
+	f.isDump = true
+	f.whole = f.whole && dumps[0].pipe == nil
 	if f.ui.Given() {
 		return a.browseStored(cmd.Context(), p.Title(), nil, f, func(ctx context.Context) error { return a.scanDumps(ctx, p, dumps, f) })
 	}

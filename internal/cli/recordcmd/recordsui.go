@@ -25,7 +25,9 @@ func (a *app) browseTraffic(ctx context.Context, p *trafficcmd.Pipeline, f *reco
 	if err != nil {
 		return err
 	}
-	p.Options.Filter, f.ui.Tab, f.ui.Filter = nil, "records", p.Filter
+	p.Options.Filter = nil
+	f.ui.Tab = "records"
+	f.ui.Filter = p.Filter
 	return f.ui.Browse(ctx, p, f.reveal)
 }
 
@@ -42,8 +44,10 @@ func (a *app) browseStored(ctx context.Context, name string, logs []string, f *r
 	if err != nil {
 		return err
 	}
-	p.Source, p.Silent = scanSource{name, scan}, true
-	f.output, f.ui.Tabs = string(ledger.Kept), []string{"records"}
+	p.Source = scanSource{name, scan}
+	p.Silent = true
+	f.output = string(ledger.Kept)
+	f.ui.Tabs = []string{"records"}
 	return f.ui.Browse(ctx, p, f.reveal)
 }
 

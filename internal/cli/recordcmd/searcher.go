@@ -41,10 +41,16 @@ func (w noteWriter) Write(line []byte) (int, error) {
 // prepare translates a search of the web page or the terminal view into a topicReading, whose notes go to a function.
 func (s *Searcher) prepare(q search.Request, now time.Time, note noteWriter) (r *topicReading, err error) {
 	inner := *s.app.Env
-	inner.Err, inner.Quiet = &term.Screen{Text: note}, false
+	inner.Err = &term.Screen{Text: note}
+	inner.Quiet = false
 	f := &recordsFlags{values: s.values, keyType: q.KeyType, valueType: q.ValueType}
-	f.latest, f.keep = q.Latest, ledger.DefaultMemory>>20
-	f.count, f.from, f.to, f.follow, f.committed = cmp.Or(q.Count, q.Limit()), q.From, q.To, q.Follow, q.Committed
+	f.latest = q.Latest
+	f.keep = ledger.DefaultMemory >> 20
+	f.count = cmp.Or(q.Count, q.Limit())
+	f.from = q.From
+	f.to = q.To
+	f.follow = q.Follow
+	f.committed = q.Committed
 	f.group = q.Group
 	if q.Ranges != "" {
 		f.ranges = strings.Split(q.Ranges, ",")
@@ -75,7 +81,9 @@ func (s *Searcher) Check(ctx context.Context, q search.Request) error {
 	if err != nil {
 		return err
 	}
-	r.Count, r.Follow, r.Latest = 0, false, false
+	r.Count = 0
+	r.Follow = false
+	r.Latest = false
 	return s.read(ctx, r, r.scan)
 }
 
@@ -93,7 +101,9 @@ func (s *Searcher) reading(ctx context.Context, first search.Request, view *traf
 		r := topicReading{app: s.app, Query: q, filter: filter}
 		cluster := s.connect(s.app.Env)
 		defer cluster.Close()
-		f.output, f.whole, f.ui.Store = string(ledger.Kept), false, view.Store
+		f.output = string(ledger.Kept)
+		f.whole = false
+		f.ui.Store = view.Store
 		return r.read(ctx, cluster, f)
 	}
 	isLong := filter != "" || q.Latest || q.Count == topic.All
@@ -131,7 +141,8 @@ func (s *Searcher) Plan(to *search.Search) (func(context.Context) error, error) 
 		isIntact := err == nil && r.Unread == nil && r.scan.damage == nil
 		if missing := r.missingRecord(); isIntact && missing != nil { // a committed offset often has no record, for example at a marker
 			to.Note(missing.Error() + "; the next record is shown if there is one")
-			r.Window.Offsets.To, r.Count = math.MaxInt64, 1
+			r.Window.Offsets.To = math.MaxInt64
+			r.Count = 1
 			err = s.read(ctx, r, sink)
 		}
 		if err == nil {

@@ -60,9 +60,13 @@ func (a *app) newScan(o ledger.ScanOptions, filter string, f *recordsFlags, logs
 	if f.ui.Terminal {
 		s.bar = a.Bar(0, false)
 	}
-	decoder, given := content.NewDecoder(c, values, f.reveal), o.Format
+	decoder := content.NewDecoder(c, values, f.reveal)
+	given := o.Format
 	o.Format = f.format(a, decoder)
-	o.Dates, o.Anonymous, o.OneTopic, o.NewFilter = true, given.Anonymous, given.OneTopic, func() *row.Filter { return nil }
+	o.Dates = true
+	o.Anonymous = given.Anonymous
+	o.OneTopic = given.OneTopic
+	o.NewFilter = func() *row.Filter { return nil }
 	o.Damaged = func(b *batch.Batch, reason error) {
 		s.damaged(fmt.Errorf("%s: the batch at offset %d cannot be read: %w", s.where(b), b.FirstOffset(), reason))
 	}
@@ -72,7 +76,8 @@ func (a *app) newScan(o ledger.ScanOptions, filter string, f *recordsFlags, logs
 		}
 		o.NewFilter = func() *row.Filter {
 			next, _ := row.NewFilter(c, filter) // storedFilter has checked the text
-			next.Decoder, next.InRecords = decoder, logs == nil
+			next.Decoder = decoder
+			next.InRecords = logs == nil
 			return next
 		}
 		s.filter = o.NewFilter()
@@ -80,12 +85,16 @@ func (a *app) newScan(o ledger.ScanOptions, filter string, f *recordsFlags, logs
 	if err := o.Choose(f.columns, o.NewFilter()); err != nil {
 		return nil, err
 	}
-	s.decoder, s.isTable = decoder, o.Output == ledger.Table && !s.isKept
+	s.decoder = decoder
+	s.isTable = o.Output == ledger.Table && !s.isKept
 	if f.tracer != nil {
-		f.tracer.format, o.Output = o.Format, ledger.Kept
+		f.tracer.format = o.Format
+		o.Output = ledger.Kept
 	}
-	s.Scan, s.columns = ledger.NewScan(s, c, o), o.Columns
-	s.values, s.codecs = values, &c.Records.Codecs
+	s.Scan = ledger.NewScan(s, c, o)
+	s.columns = o.Columns
+	s.values = values
+	s.codecs = &c.Records.Codecs
 	return s, nil
 }
 
@@ -105,7 +114,8 @@ func (s *storedScan) Find(all []batch.Batch, found func(batch.Place)) error {
 // once. If all schemas are known, the batches need no extra pass. The returned function ends the arrangement.
 func (s *storedScan) prefetchFor(all []batch.Batch) (end func()) {
 	s.values.Missing = sync.OnceFunc(func() {
-		ahead, w := s.values.Prefetch(), record.NewWalker(s.codecs)
+		ahead := s.values.Prefetch()
+		w := record.NewWalker(s.codecs)
 		defer ahead.Wait()
 		for i := range all {
 			b := &all[i]
@@ -129,9 +139,11 @@ func (a *app) storedFilter(c *message.Codec, text string, isLog, isDump bool) (s
 	if err != nil || isLog {
 		return text, row.AboutRecords(err)
 	}
-	name, has := f.Unavailable(), "only captured traffic has %s; a topic has key, value, headers, offset, partition, time, size and compression"
+	name := f.Unavailable()
+	has := "only captured traffic has %s; a topic has key, value, headers, offset, partition, time, size and compression"
 	if isDump {
-		name, has = f.UnavailableInJSON(), "the JSON of records lacks %s; it has key, value, headers, topic, partition, offset, time, size and producer"
+		name = f.UnavailableInJSON()
+		has = "the JSON of records lacks %s; it has key, value, headers, topic, partition, offset, time, size and producer"
 	}
 	switch {
 	case name == "":
@@ -227,7 +239,8 @@ func segmentsIn(paths []string) (logs []string, err error) {
 			isInactive := n.Base < 0 || n.Ending != "" // such a file is only read if the user has named it
 			return n.Kind != segment.Log || n.Snapshot() || isInactive && name != path
 		})
-		if logs = append(logs, files...); len(files) == 0 {
+		logs = append(logs, files...)
+		if len(files) == 0 {
 			others = append(others, path)
 		}
 	}

@@ -71,9 +71,11 @@ func (a *app) clusterRecords(cmd *cobra.Command, addrs, args []string, f *record
 	if err != nil {
 		return err
 	}
-	r.Topic, r.Group = cluster.ExpandTopics(ctx, r.Topic), cluster.ExpandGroup(ctx, r.Group)
+	r.Topic = cluster.ExpandTopics(ctx, r.Topic)
+	r.Group = cluster.ExpandGroup(ctx, r.Group)
 	r.hasCount = cmd.Flags().Changed("count")
-	f.whole, r.IsRough = f.whole && !r.Follow, !r.hasCount
+	f.whole = f.whole && !r.Follow
+	r.IsRough = !r.hasCount
 	if f.trail {
 		f.tracer = startTracer(ctx, cluster, f)
 	}
@@ -100,7 +102,8 @@ func ConnectTo(ctx context.Context, a *env.Env, args []string, f *env.ConnectFla
 // ClusterAt is like ConnectTo for a known config.
 func ClusterAt(a *env.Env, c *message.Codec, addrs []string, cfg client.Config, f *env.ConnectFlags) *topic.Cluster {
 	// The default timeout outlasts the 9 s that a cluster takes to notice that a leader has died.
-	cfg.ConnectTimeout, cfg.Timeout = cmp.Or(f.Timeout, 3*time.Second), cmp.Or(f.Timeout, 20*time.Second)
+	cfg.ConnectTimeout = cmp.Or(f.Timeout, 3*time.Second)
+	cfg.Timeout = cmp.Or(f.Timeout, 20*time.Second)
 	return &topic.Cluster{
 		Codec: c.Newest(), Addrs: addrs, Config: cfg, Patience: cfg.Timeout, Suggest: a.KeepConnection,
 		MayConnect: func(addr string) error { return f.MayConnect(cfg, addrs, addr) }, Note: func(text string) { a.Note("%s", text) },
@@ -120,10 +123,13 @@ func (a *app) listTopics(ctx context.Context, cluster *topic.Cluster, isJSON boo
 		line := map[string]any{"topic": t.Name, "partitions": t.Partitions, "records": t.Offsets, "newest": nil}
 		cells := []string{term.OneLine(t.Name), strconv.Itoa(t.Partitions), prose.Number(int(t.Offsets)), "-"}
 		if !t.Newest.IsZero() {
-			line["newest"], cells[3] = t.Newest.UTC(), t.Newest.Format(time.DateTime)
+			line["newest"] = t.Newest.UTC()
+			cells[3] = t.Newest.Format(time.DateTime)
 		}
 		if len(t.Missing) > 0 {
-			line["records"], cells[2], err = nil, "unknown", env.ErrDamage
+			line["records"] = nil
+			cells[2] = "unknown"
+			err = env.ErrDamage
 			a.Tell(fmt.Sprintf("kscope: %s of %s could not be asked: %v", prose.Count(len(t.Missing), "partition"), t.Name, t.Missing[0].Err))
 		}
 		grid.Rows = append(grid.Rows, cells)
@@ -160,7 +166,8 @@ func (r *topicReading) read(ctx context.Context, cluster *topic.Cluster, f *reco
 	}
 	r.scan.ownProcess(f)
 	r.scan.where = func(b *batch.Batch) string { return partitionName(b.Topic, b.Partition) }
-	q, shown := r.Query, time.Now()
+	q := r.Query
+	shown := time.Now()
 	q.Progress = func(done, total int64) {
 		r.scan.bar.Show(done, total, "offsets")
 		if time.Since(shown) > time.Second && r.scan.isWatched { // print matches each second, and not only at the end of a long search
@@ -175,7 +182,8 @@ func (r *topicReading) read(ctx context.Context, cluster *topic.Cluster, f *reco
 	r.Result, err = cluster.Read(ctx, q, r.scan)
 	r.scan.bar.Clear()
 	if errors.Is(err, ledger.ErrEnough) || r.Follow && errors.Is(err, context.Canceled) {
-		err, r.Unread = nil, nil
+		err = nil
+		r.Unread = nil
 	}
 	if r.Logs == nil && r.Unread == nil {
 		return err
@@ -213,7 +221,8 @@ func (r *topicReading) places(gaps []topic.Gap) (text string, offsets int) {
 	var all []string
 	for _, g := range gaps {
 		place := partitionName(g.Topic, g.Partition)
-		if offsets += int(g.Offsets.Len()); g.Offsets.Len() > 0 {
+		offsets += int(g.Offsets.Len())
+		if g.Offsets.Len() > 0 {
 			place += fmt.Sprintf(" at %d to %d", g.Offsets.From, g.Offsets.To-1)
 		}
 		all = append(all, place)
@@ -254,7 +263,8 @@ func (r *topicReading) tellGaps() (err error) {
 	for _, g := range r.Unread {
 		reason := ""
 		if g.Err != nil {
-			reason, err = g.Err.Error(), env.ErrReported
+			reason = g.Err.Error()
+			err = env.ErrReported
 		}
 		byReason[reason] = append(byReason[reason], g)
 		if len(byReason[reason]) == 1 {
@@ -273,7 +283,8 @@ func (r *topicReading) tellGaps() (err error) {
 
 // noteExtent prints a note that says which records were searched, and how to see more.
 func (r *topicReading) noteExtent(isPartial bool) {
-	seen, printed := r.scan.Added, r.scan.Added.Selected
+	seen := r.scan.Added
+	printed := r.scan.Added.Selected
 	if r.Count != topic.All && !r.Follow {
 		seen = r.scan.Searched
 	}

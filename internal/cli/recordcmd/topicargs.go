@@ -51,7 +51,8 @@ func (f *topicFlags) add(a *app, cmd *cobra.Command) {
 	f.Observes = true
 	f.AddTrust(cmd)
 	_ = cmd.RegisterFlagCompletionFunc("group", f.CompleteGroups) // the flag exists
-	f.ReadsFiles, cmd.ValidArgsFunction = true, f.CompleteTopicArgument
+	f.ReadsFiles = true
+	cmd.ValidArgsFunction = f.CompleteTopicArgument
 	f.OmitsAddress = func(args []string) bool { return !flags.Changed("interface") && f.beginsWithTopic(args) }
 	flags.Lookup("timeout").Usage = "timeout of each step, and for a partition that fails, such as 500ms or 10, in seconds (default 20s)"
 	flags.Lookup("command-config").Usage = "properties `file` with the configs of the cluster and the schema registry"
@@ -119,7 +120,9 @@ func (f *topicFlags) query(place string, hasFilter, hasCount bool, now time.Time
 	q = topic.Query{Topic: m[1], Partition: topic.All, Window: batch.Everything(), Count: f.count, Committed: f.committed, Follow: f.follow}
 	q.Group = f.group
 	if f.latest {
-		q.Latest, q.Committed, q.KeyMemory = true, true, int64(f.keep)<<20
+		q.Latest = true
+		q.Committed = true
+		q.KeyMemory = int64(f.keep) << 20
 	}
 	if index, err := strconv.Atoi(m[2]); err == nil {
 		q.Partition = int32(index)
@@ -132,15 +135,18 @@ func (f *topicFlags) query(place string, hasFilter, hasCount bool, now time.Time
 		return q, err
 	}
 	if offset, err := strconv.ParseInt(m[3], 10, 64); err == nil {
-		q.Window.Offsets.From, q.Oldest = offset, true
-		if isRange := hasCount || f.follow || f.latest || f.to != ""; !isRange && !hasFilter {
+		q.Window.Offsets.From = offset
+		q.Oldest = true
+		isRange := hasCount || f.follow || f.latest || f.to != ""
+		if !isRange && !hasFilter {
 			q.Window.Offsets.To = offset + 1
 		}
 	}
 	if q.Window.Offsets.From >= q.Window.Offsets.To || q.Window.Times.From >= q.Window.Times.To {
 		return q, fmt.Errorf("--to %s is before the start", f.to)
 	}
-	if hasRange := q.Oldest || f.latest || f.to != "" || f.ranges != nil; !hasCount && (hasFilter || hasRange) {
+	hasRange := q.Oldest || f.latest || f.to != "" || f.ranges != nil
+	if !hasCount && (hasFilter || hasRange) {
 		q.Count = topic.All
 	}
 	return q, nil
@@ -170,7 +176,8 @@ func parseRanges(texts []string) (map[int32]batch.Range, error) {
 // narrow applies --from and --to.
 func (f *topicFlags) narrow(q *topic.Query, now time.Time) error {
 	isEnd := func(text string) bool { return slices.Contains([]string{"end", "latest"}, text) }
-	q.Oldest, q.FromEnd = f.from != "" || f.group != "", isEnd(f.from)
+	q.Oldest = f.from != "" || f.group != ""
+	q.FromEnd = isEnd(f.from)
 	rangeOf := func(isTime bool) *batch.Range {
 		if isTime {
 			return &q.Window.Times

@@ -40,7 +40,8 @@ func NewSampler(s *Searcher, c *message.Codec, d *value.Decoder, readsRecords bo
 	brief := *s
 	brief.connect = func(notes *env.Env) *topic.Cluster {
 		cluster := s.connect(notes)
-		cluster.Patience, cluster.IsHasty = samplePatience, true
+		cluster.Patience = samplePatience
+		cluster.IsHasty = true
 		return cluster
 	}
 	return &Sampler{brief, c, d, readsRecords}

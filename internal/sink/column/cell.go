@@ -29,7 +29,8 @@ func (c Cell) label() string { return "[" + c.Mark + "] " }
 
 // escaped returns the cell with control characters escaped, so that its width can be measured as the screen shows it.
 func (c Cell) escaped() Cell {
-	c.Text, c.Near = value.Printable(c.Text), value.Printable(c.Near)
+	c.Text = value.Printable(c.Text)
+	c.Near = value.Printable(c.Near)
 	return c
 }
 
@@ -55,20 +56,25 @@ func (s *Set) AppendLine(dst []byte, of Record) []byte {
 	defer s.readers.Put(r)
 	near := ""
 	for i := range s.Columns {
-		c, width, isLast := &s.Columns[i], CellWidth, i == len(s.Columns)-1
+		c := &s.Columns[i]
+		width := CellWidth
+		isLast := i == len(s.Columns)-1
 		if isLast {
 			width = max(s.Width, ValueWidth)
 		}
-		if mayHaveNear := s.sought != nil && (isLast || c.Role == Summary); c.plain != nil && !mayHaveNear {
+		mayHaveNear := s.sought != nil && (isLast || c.Role == Summary)
+		if c.plain != nil && !mayHaveNear {
 			if longer, ok := c.plain(dst, s, r, width); ok {
 				dst = append(longer, '\t')
 				continue
 			}
 		}
 		cell := s.cell(r, i, width)
-		dst, near = append(append(dst, cell.Text...), '\t'), cell.Near
+		dst = append(append(dst, cell.Text...), '\t')
+		near = cell.Near
 	}
-	if dst = append(append(dst, near...), '\t'); s.endsWithValue {
+	dst = append(append(dst, near...), '\t')
+	if s.endsWithValue {
 		dst = r.appendShape(dst)
 	}
 	return append(dst, '\n')
@@ -94,7 +100,8 @@ func cutShape(line []byte) (before, shape []byte, lacksNear bool) {
 
 // cell returns the cell of a column, with a width in characters.
 func (s *Set) cell(r *reader, column, width int) (cell Cell) {
-	c, isLast := &s.Columns[column], column == len(s.Columns)-1
+	c := &s.Columns[column]
+	isLast := column == len(s.Columns)-1
 	text := s.text(s.valueOf(r, column))
 	keepsEnd := (c.isPath || c.Name == "exception") && c.sought == nil // ids and names of classes differ at their ends
 	switch {
@@ -171,7 +178,8 @@ func (s *Set) summary(r *reader, value string, width int) (c Cell) {
 	c.Text = s.cut(value, width)
 	var failure Failure
 	if len(r.Headers) > 0 {
-		c.Text, failure = c.Text+gap+strings.Join(s.Headers(r.Record.Record, headerWidth), gap), FailureOf(r.Headers)
+		c.Text = c.Text + gap + strings.Join(s.Headers(r.Record.Record, headerWidth), gap)
+		failure = FailureOf(r.Headers)
 	}
 	shown := ""
 	if failure != (Failure{}) {
@@ -181,7 +189,8 @@ func (s *Set) summary(r *reader, value string, width int) (c Cell) {
 	if s.words == nil || s.Full {
 		return c
 	}
-	class, key := term.OneLine(failure.shortClass()), s.Text(*r.Picker.Key(), CellWidth)
+	class := term.OneLine(failure.shortClass())
+	key := s.Text(*r.Picker.Key(), CellWidth)
 	var missing []word
 	for _, w := range s.words {
 		if !w.isIn(key) && !w.isIn(class) {

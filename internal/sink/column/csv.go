@@ -23,7 +23,8 @@ func (s *Set) AppendCSVTitles(dst []byte) []byte {
 // AppendCSV appends the line of a record, in which nothing is shortened. A missing value and null are an empty
 // field, and an empty text is "".
 func (s *Set) AppendCSV(dst []byte, of Record) []byte {
-	start, r := len(dst), s.reader(of)
+	start := len(dst)
+	r := s.reader(of)
 	defer s.readers.Put(r)
 	for i := range s.Columns {
 		switch v := s.valueOf(r, i).(type) {
@@ -39,7 +40,8 @@ func (s *Set) AppendCSV(dst []byte, of Record) []byte {
 		}
 		dst = append(dst, ',')
 	}
-	if dst = dst[:len(dst)-1]; len(dst) == start {
+	dst = dst[:len(dst)-1]
+	if len(dst) == start {
 		dst = append(dst, `""`...) // readers of CSV would skip an empty line
 	}
 	return append(dst, '\n')

@@ -62,17 +62,20 @@ func (l *Layout) Measure(cells []Cell) (grows bool) {
 			topic, _, _ := strings.Cut(c.Text, "/")
 			l.topics.Add(topic)
 		}
-		n, w := widthOf(c.Text), &l.widest[i]
+		n := widthOf(c.Text)
+		w := &l.widest[i]
 		if !isLast {
 			n = min(n, CellWidth)
 		} else if c.Mark != "" {
 			c.Text = c.label() + c.Text
 			n = widthOf(c.Text)
 		}
-		grows, w[0] = grows || n > w[0], max(w[0], n)
+		grows = grows || n > w[0]
+		w[0] = max(w[0], n)
 		if l.width > 0 {
 			n = min(n, widthOf(l.brief(i, c.Text)))
-			grows, w[1] = grows || n > w[1], max(w[1], n)
+			grows = grows || n > w[1]
+			w[1] = max(w[1], n)
 		}
 	}
 	return grows
@@ -157,12 +160,14 @@ func (l *Layout) setWidths() {
 // narrower than limit.
 func (l *Layout) shrink(room, limit int, applies func(*Column) bool) {
 	for l.room() < room {
-		at, most := -1, limit
+		at := -1
+		most := limit
 		for i, w := range l.widths[:len(l.widths)-1] {
 			c := &l.set.Columns[i]
 			hasText := c.Role != Time && !c.IsRight() // a shortened time or number would be useless
 			if w > most && hasText && applies(c) {
-				at, most = i, w
+				at = i
+				most = w
 			}
 		}
 		if at < 0 {
@@ -204,7 +209,8 @@ func (l *Layout) AppendPlainRow(dst []byte, line []byte, c *Census) (_ []byte, o
 		if n > l.widest[i][0] {
 			return dst, false
 		}
-		dst, line = append(append(dst, line[:n]...), spaces[:width-n+len(gap)]...), line[n+1:]
+		dst = append(append(dst, line[:n]...), spaces[:width-n+len(gap)]...)
+		line = line[n+1:]
 	}
 	text, shape, lacksNear := cutShape(line)
 	isPlain := lacksNear && wire.IsPrintable(dst[start:]) && c.markOf(shape) == ""
@@ -212,12 +218,14 @@ func (l *Layout) AppendPlainRow(dst []byte, line []byte, c *Census) (_ []byte, o
 }
 
 func (l *Layout) appendLine(dst []byte, cells []Cell, isTitle bool) []byte {
-	start, room := len(dst), 0
+	start := len(dst)
+	room := 0
 	if l.width > 0 {
 		room = max(l.room(), 1)
 	}
 	for i, c := range cells {
-		if c = c.escaped(); l.compact && !isTitle {
+		c = c.escaped()
+		if l.compact && !isTitle {
 			c.Text = l.brief(i, c.Text)
 		}
 		isLast := i == len(cells)-1
@@ -240,7 +248,8 @@ func (l *Layout) appendLine(dst []byte, cells []Cell, isTitle bool) []byte {
 		case l.width > 0 && !l.set.Columns[i].IsRight():
 			c.Text = term.Shorten(c.Text, l.widths[i])
 		}
-		if dst = l.appendText(dst, c.Text, !isTitle && l.set.Columns[i].HasContents()); !isLast {
+		dst = l.appendText(dst, c.Text, !isTitle && l.set.Columns[i].HasContents())
+		if !isLast {
 			for range max(l.widths[i]-widthOf(c.Text), 0) + len(gap) {
 				dst = append(dst, ' ')
 			}

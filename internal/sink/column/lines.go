@@ -21,8 +21,11 @@ type Lines struct {
 // the cells of the record at an index, or nil.
 func (l *Lines) Titles(width, records int, cells func(index int) []Cell) string {
 	const most = 100
-	if records = min(records, most); l.layout == nil || l.width != width || l.measured != records {
-		l.layout, l.width, l.measured = l.NewLayout(width, time.Now()), width, records
+	records = min(records, most)
+	if l.layout == nil || l.width != width || l.measured != records {
+		l.layout = l.NewLayout(width, time.Now())
+		l.width = width
+		l.measured = records
 		census := CensusAround(0, records, records, cells)
 		for i := range records {
 			l.layout.Measure(census.Marked(slices.Clone(cells(i))))
@@ -42,7 +45,8 @@ func (l *Lines) Line(index, records, version int, cells func(index int) []Cell) 
 		return ""
 	}
 	if now := [3]int{index / block * block, records, version}; l.census == nil || now != l.counted {
-		l.census, l.counted = CensusAround(now[0], now[0]+block, records, cells), now
+		l.census = CensusAround(now[0], now[0]+block, records, cells)
+		l.counted = now
 	}
 	l.layout.Paint = l.Paint
 	return string(l.layout.AppendRow(nil, l.census.Marked(own)))

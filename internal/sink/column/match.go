@@ -103,7 +103,8 @@ func (s *Set) near(text string, words []word) string {
 func around(text string, found span) span {
 	const reach, context = 48, 12
 	start := max(found.from-reach, 0)
-	before, after := text[start:min(found.from+1, len(text))], text[found.to:min(found.to+context, len(text))]
+	before := text[start:min(found.from+1, len(text))]
+	after := text[found.to:min(found.to+context, len(text))]
 	field := span{max(found.from-context, 0), found.to + len(after)}
 	if i := max(strings.LastIndex(before, `,"`), strings.LastIndex(before, `{"`), strings.LastIndex(before, gap)); i >= 0 {
 		field.from = start + i + 1
@@ -132,7 +133,8 @@ func (s *Set) Fit(c Cell, width int) string {
 		return text
 	}
 	// The first match has priority over the name of its field.
-	near, first := c.Near, found[0]
+	near := c.Near
+	first := found[0]
 	if excess := widthOf(near[:first.to]) + 1 - width; width > 0 && excess > 0 {
 		before := []rune(near[:first.from])
 		near = cutMark + string(before[min(excess+1, len(before)):]) + near[first.from:]
@@ -161,7 +163,8 @@ type Piece struct {
 func (s *Set) Pieces(text string) (all []Piece) {
 	for found := spansOf(text, s.sought); found != nil; found = spansOf(text, s.sought) {
 		m := found[0]
-		all, text = append(all, Piece{Text: text[:m.from]}, Piece{text[m.from:m.to], true}), text[m.to:]
+		all = append(all, Piece{Text: text[:m.from]}, Piece{text[m.from:m.to], true})
+		text = text[m.to:]
 	}
 	return append(all, Piece{Text: text})
 }

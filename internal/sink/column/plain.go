@@ -18,7 +18,9 @@ func plainTime(dst []byte, s *Set, r *reader, _ int) ([]byte, bool) {
 	}
 	if second := r.Time.Unix(); second != r.second || r.Time.Location() != r.zone {
 		text := s.Clock(r.Time)
-		r.second, r.zone, r.clock = second, r.Time.Location(), text[:len(text)-len("000")]
+		r.second = second
+		r.zone = r.Time.Location()
+		r.clock = text[:len(text)-len("000")]
 	}
 	millis := r.Time.Nanosecond() / int(time.Millisecond)
 	return append(append(dst, r.clock...), byte('0'+millis/100), byte('0'+millis/10%10), byte('0'+millis%10)), true

@@ -27,7 +27,7 @@ const (
 // Options select columns, and say how their cells are written.
 type Options struct {
 	Form Form
-	// Names are those of the user, with commas. They replace the usual ones, unless they begin with +.
+	// Names are the columns that the user has asked for, with commas. They replace the usual columns, unless the list begins with +.
 	Names   string
 	Filter  *row.Filter // may be nil
 	Decoder *content.Decoder
@@ -144,7 +144,8 @@ func (s *Set) Unfilled() (names []string) {
 // reader returns a reader for a record. The caller must put it back into s.readers.
 func (s *Set) reader(of Record) *reader {
 	r := s.readers.Get().(*reader)
-	r.Record, r.formats = of, [2]string{}
+	r.Record = of
+	r.formats = [2]string{}
 	r.Set(s.Decoder, of.Record)
 	return r
 }

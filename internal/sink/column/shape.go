@@ -133,7 +133,9 @@ func (c *Census) markOf(shape []byte) string {
 
 func (c *Census) settle() {
 	n := c.pending
-	c.pending, c.asked, c.mark = 0, "", ""
+	c.pending = 0
+	c.asked = ""
+	c.mark = ""
 	if n == 0 || c.added == "" {
 		return
 	}
@@ -173,7 +175,8 @@ func (c *Census) Mark(s Shape) string {
 			}
 		}
 	}
-	c.asked, c.mark = s, strings.Join(marks, ", ")
+	c.asked = s
+	c.mark = strings.Join(marks, ", ")
 	return c.mark
 }
 
@@ -213,7 +216,8 @@ func (c *Census) Difference(s Shape, place string) string {
 // usual returns the most frequent format, and the number of records without the one that is being compared.
 func (t tally) usual() (name string, others int) {
 	for format, n := range t {
-		if others += n; n > t[name] {
+		others += n
+		if n > t[name] {
 			name = format
 		}
 	}

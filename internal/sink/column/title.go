@@ -48,7 +48,8 @@ func entitle(all []Column) {
 				c.short = titles[i][at]
 			}
 		} else if c.otherTitle != "" && isTaken(c.Title, i, all) {
-			c.Title, c.short = c.otherTitle, ""
+			c.Title = c.otherTitle
+			c.short = ""
 		}
 	}
 }
@@ -69,7 +70,8 @@ func (l *Layout) title(column int) string {
 // which they differ.
 func (l *Layout) fittedTitles() []Cell {
 	const least = 4 // the least width that shows a difference between two cut marks
-	cells, titles := make([]Cell, len(l.widths)), make([]string, len(l.widths))
+	cells := make([]Cell, len(l.widths))
+	titles := make([]string, len(l.widths))
 	for i := range titles {
 		titles[i] = l.title(i)
 	}

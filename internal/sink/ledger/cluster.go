@@ -36,7 +36,8 @@ type clusterState struct {
 
 // addCluster adds the state for a further cluster. Only the first cluster can borrow from the Diagnosis.
 func (l *Ledger) addCluster() {
-	own, o := model.New(l.codec), l.options
+	own := model.New(l.codec)
+	o := l.options
 	b := &clusterState{
 		router:     l.router,
 		cluster:    own,
@@ -51,14 +52,16 @@ func (l *Ledger) addCluster() {
 			b.book.Memory = leastModel
 		}
 	case o.Diagnosis != nil:
-		b.shared, b.aside = true, own
+		b.shared = true
+		b.aside = own
 		b.cluster, b.book, l.lock = o.Diagnosis.Lend()
 	default:
 		own.Memory = min(max(o.Memory/3, leastModel), model.DefaultMemory)
 		b.book = audit.New(l.codec, own)
 		b.book.Memory = min(own.Memory, audit.DefaultMemory)
 	}
-	l.clusterState, l.clusters = b, append(l.clusters, b)
+	l.clusterState = b
+	l.clusters = append(l.clusters, b)
 }
 
 // Names implements traffic.Namer. It infers the names of topic ids, because a record would be listed twice if one client used

@@ -17,12 +17,14 @@ func (l *Ledger) fetch(e *traffic.Event) {
 		if len(got.Records) == 0 {
 			continue
 		}
-		p, s := l.partitionIn(e, m, got), step(e, Fetched)
+		p := l.partitionIn(e, m, got)
+		s := step(e, Fetched)
 		reader := l.latest.Reader(p.Place)
 		if reader.Replica {
 			s.Kind = Replicated
 		} else if reader.Group != nil {
-			s.Group, s.rebalances = reader.Group.Name, reader.Group.RebalanceCount
+			s.Group = reader.Group.Name
+			s.rebalances = reader.Group.RebalanceCount
 			p.asked(s.Group, reader.From)
 		}
 		v := l.visit(e, s, p, 0)
@@ -40,7 +42,8 @@ func (l *Ledger) fetch(e *traffic.Event) {
 func (l *Ledger) deliver(e *traffic.Event, p *partition, data []byte, visitOf func(offset int64) *visit) {
 	var skipped *visit
 	l.read(p, data, func(seen *sighting) {
-		r, v := l.identify(seen, p), visitOf(seen.Offset)
+		r := l.identify(seen, p)
+		v := visitOf(seen.Offset)
 		switch {
 		case r == nil:
 		case v != nil:
@@ -68,7 +71,8 @@ func (l *Ledger) commit() {
 
 // applyCommit adds a commit as a step to the records between the group's previous offset and the committed offset.
 func (l *Ledger) applyCommit(k *model.Commit, kind Kind) {
-	p, by := l.partition(k.Place), &k.Sender
+	p := l.partition(k.Place)
+	by := &k.Sender
 	s := Step{
 		Kind: kind, At: by.At, Exchange: by.Exchange, Group: k.Group, Detail: by.Transaction,
 		Client: cmp.Or(by.ClientID, by.Host), conn: by.Conn, host: by.Host, began: p.began[k.Group],
@@ -106,7 +110,8 @@ func spanOf(v tape.Value) span {
 
 // acquire adds the records in the response to a share consumer.
 func (l *Ledger) acquire(e *traffic.Event) {
-	m, group := e.Message(true), e.Body(false).Get("GroupId").Text()
+	m := e.Message(true)
+	group := e.Body(false).Get("GroupId").Text()
 	data := map[model.Place][]byte{}
 	for i := range m.Partitions {
 		data[model.PlaceOf(e, m, &m.Partitions[i])] = m.Partitions[i].Records
@@ -120,8 +125,10 @@ func (l *Ledger) acquire(e *traffic.Event) {
 		var visits []*visit
 		for acquired := range v.Get("AcquiredRecords").Elements() {
 			s := step(e, Acquired)
-			s.Group, s.deliveries = group, int(acquired.Get("DeliveryCount").Int())
-			spans, visits = append(spans, spanOf(acquired)), append(visits, l.visit(e, s, p, 0))
+			s.Group = group
+			s.deliveries = int(acquired.Get("DeliveryCount").Int())
+			spans = append(spans, spanOf(acquired))
+			visits = append(visits, l.visit(e, s, p, 0))
 		}
 		l.deliver(e, p, data[place], func(offset int64) *visit {
 			if i := slices.IndexFunc(spans, func(s span) bool { return s.from <= offset && offset < s.to }); i >= 0 {
@@ -153,7 +160,10 @@ func (l *Ledger) acknowledge(e *traffic.Event) {
 		var steps [len(acknowledgements)]*Step
 		for i, name := range acknowledgements {
 			s := step(e, Acknowledged)
-			s.At, s.Group, s.Detail, steps[i] = e.At, request.Get("GroupId").Text(), name+result, s
+			s.At = e.At
+			s.Group = request.Get("GroupId").Text()
+			s.Detail = name + result
+			steps[i] = s
 		}
 		for batch := range v.Get("AcknowledgementBatches").Elements() {
 			l.settle(l.partition(place), batch, steps[:])

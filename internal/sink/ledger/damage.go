@@ -72,7 +72,8 @@ func (b *clusterState) damageOf(log *audit.Log) *logDamage {
 		a.addReading(r)
 	}
 	for _, c := range log.Copies {
-		a.twins[c.Original], a.twins[c.Offset] = c.Offset, c.Original
+		a.twins[c.Original] = c.Offset
+		a.twins[c.Offset] = c.Original
 	}
 	return a
 }
@@ -81,13 +82,16 @@ func (a *logDamage) addReading(r *audit.Reading) {
 	var reader Damage
 	name := "a consumer"
 	if r.Group != nil {
-		reader.Group, name = r.Group.Name, "group "+r.Group.Name
+		reader.Group = r.Group.Name
+		name = "group " + r.Group.Name
 	} else if r.Client != nil {
-		reader.Client, name = r.Client.Name(), r.Client.Name()
+		reader.Client = r.Client.Name()
+		name = r.Client.Name()
 	}
 	add := func(rule, format string, d audit.Damage) {
 		if d.Records > 0 {
-			reader.Rule, reader.text = rule, fmt.Sprintf(format, name)
+			reader.Rule = rule
+			reader.text = fmt.Sprintf(format, name)
 			a.add(reader, d, nil)
 		}
 	}
@@ -211,7 +215,8 @@ func (l *Ledger) TrailOfDamage(rule string, since, until time.Time) (lines []str
 			continue
 		}
 		r := l.Record(kept.ID)
-		if isUnstored := rule == "records-not-stored" && r.Offset == content.NoOffset; !isUnstored && !r.has(rule) {
+		isUnstored := rule == "records-not-stored" && r.Offset == content.NoOffset
+		if !isUnstored && !r.has(rule) {
 			continue
 		}
 		t := r.Trail().Condensed()

@@ -59,7 +59,8 @@ type timed struct {
 // Add adds an exchange with its messages.
 func (d *Delays) Add(e *traffic.Event) {
 	if d.all == nil {
-		d.all, d.partitions = map[[2]string]*Delay{}, bounded.New[model.Place, progress](maxPartitions)
+		d.all = map[[2]string]*Delay{}
+		d.partitions = bounded.New[model.Place, progress](maxPartitions)
 	}
 	switch e.API {
 	case "Produce":
@@ -80,16 +81,19 @@ func (d *Delays) Add(e *traffic.Event) {
 func (d *Delays) produce(e *traffic.Event) {
 	m := e.Messages()
 	for i := range m.Request.Partitions {
-		sent, base := &m.Request.Partitions[i], model.WriteOf(e, m.Reply(i)).Offset
+		sent := &m.Request.Partitions[i]
+		base := model.WriteOf(e, m.Reply(i)).Offset
 		if base < 0 {
 			continue
 		}
-		place, records := model.PlaceOf(e, m.Request, sent), e.BatchesOf(false, i).Records
+		place := model.PlaceOf(e, m.Request, sent)
+		records := e.BatchesOf(false, i).Records
 		p, _ := d.partitions.Near(place.Hint(), place)
 		w := timed{span{base, base + int64(records)}, e.At.UnixNano()}
 		at := len(p.writes)
 		if at > 0 && p.writes[at-1].to > w.from {
-			if at = p.search(w.from); p.writes[at].from < w.to { // the offsets are known already, so this is a retry
+			at = p.search(w.from)
+			if p.writes[at].from < w.to { // the offsets are known already, so this is a retry
 				continue
 			}
 		}
@@ -105,7 +109,8 @@ func (d *Delays) produce(e *traffic.Event) {
 		d.writes++
 		if d.writes > maxWrites && len(p.writes) > leastWrites {
 			d.Forgotten += max(p.writes[0].to-max(p.writes[0].from, p.fetched), 0)
-			p.writes, d.writes = p.writes[1:], d.writes-1
+			p.writes = p.writes[1:]
+			d.writes--
 		}
 	}
 }
@@ -123,13 +128,15 @@ func (d *Delays) fetch(e *traffic.Event) {
 		if len(got.Records) == 0 {
 			continue
 		}
-		place, b := model.PlaceOf(e, m, got), e.BatchesOf(true, i)
+		place := model.PlaceOf(e, m, got)
+		b := e.BatchesOf(true, i)
 		p, _ := d.partitions.At(place)
 		if p.fetched == 0 || b.First.BaseOffset < p.first {
 			p.first = b.First.BaseOffset
 		}
 		if r := (timed{span{max(b.First.BaseOffset, p.fetched), b.Next}, e.End().UnixNano()}); r.to > r.from {
-			p.fetched, p.reads = r.to, append(p.reads[max(len(p.reads)-maxEarlyReads+1, 0):], r)
+			p.fetched = r.to
+			p.reads = append(p.reads[max(len(p.reads)-maxEarlyReads+1, 0):], r)
 			d.measureAll(p, place.Topic, "", r)
 		}
 	}

@@ -152,7 +152,8 @@ func (t *table) measure(text []byte) {
 // appendRows aligns and appends lines that were measured. The first call puts the titles before them.
 func (t *table) appendRows(dst, text []byte) []byte {
 	if !t.hasTitle {
-		dst, t.hasTitle = append(t.layout.AppendTitles(dst), '\n'), true
+		dst = append(t.layout.AppendTitles(dst), '\n')
+		t.hasTitle = true
 	}
 	for line := range bytes.Lines(text) {
 		longer, ok := t.layout.AppendPlainRow(dst, line, &t.census)

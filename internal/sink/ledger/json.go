@@ -33,7 +33,10 @@ func appendUTC(dst []byte, t time.Time) []byte {
 	hour, minute, second := t.Clock()
 	millis := t.Nanosecond() / 1e6
 	text := [...]byte{4: '-', 7: '-', 10: 'T', 13: ':', 16: ':', 19: '.', 22: byte('0' + millis%10)}
-	put := func(at, n int) { text[at], text[at+1] = byte('0'+uint(n)/10), byte('0'+uint(n)%10) }
+	put := func(at, n int) {
+		text[at] = byte('0' + uint(n)/10)
+		text[at+1] = byte('0' + uint(n)%10)
+	}
 	put(0, year/100)
 	put(2, year%100)
 	put(5, int(month))
@@ -80,9 +83,12 @@ func (f *Format) appendJSON(dst []byte, r *Record) []byte {
 	var ends [5]int // where the object begins, and where time, topic, partition and offset end, for their checksums
 	ends[0] = len(dst)
 	dst = appendTime(dst, `{"time":`, r.Time())
-	ends[1], dst = len(dst), appendText(dst, `,"topic":`, r.Topic)
-	ends[2], dst = len(dst), appendNumber(dst, `,"partition":`, int64(r.Partition))
-	ends[3], dst = len(dst), appendNumber(dst, `,"offset":`, r.Offset)
+	ends[1] = len(dst)
+	dst = appendText(dst, `,"topic":`, r.Topic)
+	ends[2] = len(dst)
+	dst = appendNumber(dst, `,"partition":`, int64(r.Partition))
+	ends[3] = len(dst)
+	dst = appendNumber(dst, `,"offset":`, r.Offset)
 	ends[4] = len(dst)
 	dst, checksums := d.AppendMembers(append(dst, ','), &r.Record)
 	for i, end := range ends[1:] {

@@ -31,12 +31,14 @@ func (l *Ledger) Keep(lines []byte) error {
 			return err
 		}
 		fields := &row.Row{At: time.UnixMilli(k.Timestamp), Topic: row.Names{k.Topic}, Partition: row.Ints{int(k.Partition)}, Key: row.NoKey}
-		l.ids, l.Count = l.ids+1, l.Count+1
+		l.ids++
+		l.Count++
 		r := &Record{
 			Record: k.Record, ID: l.ids, Timestamp: k.Timestamp, Twin: content.NoOffset, Steps: []*Step{{Kind: Stored, Row: fields}},
 			fate: k.Fate, clusterState: l.clusterState, size: len(line) + recordSize + stepSize + rowSize,
 		}
-		l.queue, l.size = append(l.queue, r), l.size+r.size
+		l.queue = append(l.queue, r)
+		l.size += r.size
 		l.trim()
 	}
 	return nil

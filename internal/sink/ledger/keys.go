@@ -57,7 +57,8 @@ func NewKeys(c *message.Codec, d *content.Decoder, f *row.Filter, by []string) (
 		}
 	}
 	k.Ledger = NewLedger(c, Options{Memory: keysMemory, Filter: f, KeepRows: len(by) > 1})
-	k.onRelease, k.book = k.count, nil
+	k.onRelease = k.count
+	k.book = nil
 	return k, nil
 }
 
@@ -101,7 +102,10 @@ func (k *Keys) count(r *Record) {
 		k.groups[id] = g
 	}
 	size := int64(len(r.Key) + len(r.Value))
-	g.records, g.bytes, k.total.records, k.total.bytes = g.records+1, g.bytes+size, k.total.records+1, k.total.bytes+size
+	g.records++
+	g.bytes += size
+	k.total.records++
+	k.total.bytes += size
 	if place := r.Place().String(); len(g.places) <= maxPlaces && !slices.Contains(g.places, place) {
 		g.places = append(g.places, place)
 	}

@@ -95,7 +95,8 @@ func (l *Ledger) Needs() traffic.Need { return traffic.Bodies | traffic.Messages
 func (l *Ledger) Add(e *traffic.Event) error {
 	l.lock.Lock()
 	defer l.lock.Unlock()
-	l.added, l.now = l.added+1, e.End()
+	l.added++
+	l.now = e.End()
 	l.route(e)
 	isEntered := l.enter(e)
 	switch e.API {
@@ -193,7 +194,8 @@ func (l *Ledger) Copy(dst []Record, after, n int) []Record {
 		i, _ := slices.BinarySearchFunc(list, after+1, func(r *Record, id int) int { return cmp.Compare(r.ID, id) })
 		for ; i < len(list) && n > 0; i++ {
 			if !list[i].gone {
-				dst, n = append(dst, *list[i]), n-1
+				dst = append(dst, *list[i])
+				n--
 			}
 		}
 	}
@@ -244,17 +246,27 @@ func (l *Ledger) visit(e *traffic.Event, s *Step, p *partition, code int16) *vis
 		return v
 	}
 	r := e.Row
-	r.Topic, r.Partition, r.Group, r.Error, r.Detail, r.Inferred = row.Names{p.Topic}, row.Ints{int(p.Index)}, nil, nil, nil, nil
-	r.Clients, r.Brokers, r.Transaction = slices.Clone(r.Clients), slices.Clone(r.Brokers), slices.Clone(r.Transaction)
+	r.Topic = row.Names{p.Topic}
+	r.Partition = row.Ints{int(p.Index)}
+	r.Group = nil
+	r.Error = nil
+	r.Detail = nil
+	r.Inferred = nil
+	r.Clients = slices.Clone(r.Clients)
+	r.Brokers = slices.Clone(r.Brokers)
+	r.Transaction = slices.Clone(r.Transaction)
 	if s.Group != "" {
 		r.Group = row.Names{s.Group}
 	}
 	if code != 0 {
 		r.Error = row.Names{l.codec.Catalog.ErrorName(code)}
 	}
-	r.Failure, v.row, v.bodies = r.Error, &r, e.Body
+	r.Failure = r.Error
+	v.row = &r
+	v.bodies = e.Body
 	if l.options.KeepRows {
-		s.Row, v.size = v.row, v.size+rowSize
+		s.Row = v.row
+		v.size += rowSize
 	}
 	return v
 }
@@ -263,7 +275,8 @@ func (l *Ledger) visit(e *traffic.Event, s *Step, p *partition, code int16) *vis
 // the last complete batch.
 func (l *Ledger) read(p *partition, data []byte, do, control func(*sighting)) (rest []byte) {
 	for b, ok := record.ReadBatch(data); ok; b, ok = record.ReadBatch(data) {
-		if data = data[b.Size:]; !b.Valid() {
+		data = data[b.Size:]
+		if !b.Valid() {
 			l.Unread++
 			continue
 		}
@@ -273,7 +286,8 @@ func (l *Ledger) read(p *partition, data []byte, do, control func(*sighting)) (r
 		if len(l.repeats) > 0 {
 			l.repeats = make(map[uint64]uint64, min(max(b.Count, 0), 1024))
 		}
-		s, isCut := sighting{Record: &l.walker.Record, batch: &b}, false
+		s := sighting{Record: &l.walker.Record, batch: &b}
+		isCut := false
 		for l.walker.Start(&b); l.walker.Next(); {
 			if b.Control {
 				control(&s)
@@ -284,7 +298,8 @@ func (l *Ledger) read(p *partition, data []byte, do, control func(*sighting)) (r
 				s.timestamp = b.MaxTimestamp
 			}
 			l.headers = value.AppendHeaders(l.headers[:0], s.Headers)
-			s.headers, isCut = l.headers, isCut || len(l.headers) == value.MaxHeaders
+			s.headers = l.headers
+			isCut = isCut || len(l.headers) == value.MaxHeaders
 			l.digest(&s, p)
 			do(&s)
 			l.trim()
@@ -299,8 +314,12 @@ func (l *Ledger) read(p *partition, data []byte, do, control func(*sighting)) (r
 // create adds a record without an offset.
 func (l *Ledger) create(s *sighting, p *partition) *Record {
 	r := newRecord(s, p.Place)
-	l.ids, l.Count, l.size = l.ids+1, l.Count+1, l.size+r.size
-	r.ID, r.clusterState, l.queue = l.ids, l.clusterState, append(l.queue, r)
+	l.ids++
+	l.Count++
+	l.size += r.size
+	r.ID = l.ids
+	r.clusterState = l.clusterState
+	l.queue = append(l.queue, r)
 	l.Coverage.Add(&r.Record)
 	if l.onCreate != nil {
 		l.onCreate(r)
@@ -316,7 +335,9 @@ func (l *Ledger) create(s *sighting, p *partition) *Record {
 // place sets the offset of a record.
 func (l *Ledger) place(r *Record, p *partition, offset int64) {
 	l.forgetUnplaced(r)
-	r.Offset, r.placedAt, l.placed[r.identity] = offset, l.now, r
+	r.Offset = offset
+	r.placedAt = l.now
+	l.placed[r.identity] = r
 	p.set(offset, r)
 }
 
@@ -327,7 +348,8 @@ func (l *Ledger) forgetUnplaced(r *Record) {
 	case len(list) == 1:
 		delete(l.unplaced, r.identity)
 	case i == 0:
-		list[0], l.unplaced[r.identity] = nil, list[1:]
+		list[0] = nil
+		l.unplaced[r.identity] = list[1:]
 	default:
 		l.unplaced[r.identity] = slices.Delete(list, i, i+1)
 	}
@@ -337,7 +359,9 @@ func (l *Ledger) forgetUnplaced(r *Record) {
 func (l *Ledger) attach(r *Record, v *visit) {
 	r.add(v.Step)
 	if r.More == 0 && len(l.queue) > 0 && r.ID >= l.queue[0].ID {
-		r.size, l.size, v.size = r.size+v.size, l.size+v.size, 0
+		r.size += v.size
+		l.size += v.size
+		v.size = 0
 	}
 }
 
@@ -375,7 +399,8 @@ func (l *Ledger) merge(into, r *Record) {
 		into.add(s)
 	}
 	l.forgetUnplaced(r)
-	r.gone, l.Count = true, l.Count-1
+	r.gone = true
+	l.Count--
 	if r.selected {
 		l.Selected--
 		if !into.selected {
@@ -393,7 +418,8 @@ func (l *Ledger) trim() {
 			l.release(r)
 			continue
 		}
-		l.held, l.heldSize = append(l.held, r), l.heldSize+r.size
+		l.held = append(l.held, r)
+		l.heldSize += r.size
 		for l.heldSize > l.options.Memory/2 {
 			r := pop(&l.held)
 			l.heldSize -= r.size
@@ -403,7 +429,8 @@ func (l *Ledger) trim() {
 }
 
 func pop(list *[]*Record) (first *Record) {
-	first, (*list)[0] = (*list)[0], nil
+	first = (*list)[0]
+	(*list)[0] = nil
 	*list = (*list)[1:]
 	return first
 }
@@ -430,11 +457,13 @@ func (l *Ledger) release(r *Record) {
 
 // addStored adds a batch from a file of a log directory. Only the filter can cause an error.
 func (l *Ledger) addStored(place model.Place, batch []byte, file string) error {
-	p, s := l.partition(place), &Step{Kind: Stored, Detail: file}
+	p := l.partition(place)
+	s := &Step{Kind: Stored, Detail: file}
 	v := &visit{Step: s, row: &row.Row{Topic: row.Names{p.Topic}, Partition: row.Ints{int(p.Index)}, Key: row.NoKey}, size: stepSize}
 	l.read(p, batch, func(seen *sighting) {
 		if r := l.identify(seen, p); r != nil {
-			v.row.At, v.row.Codec = time.UnixMilli(seen.timestamp), seen.batch.Codec.String()
+			v.row.At = time.UnixMilli(seen.timestamp)
+			v.row.Codec = seen.batch.Codec.String()
 			l.touch(r, v)
 		}
 	}, func(marker *sighting) { l.mark(marker, p, &Step{At: time.UnixMilli(marker.Timestamp)}) })

@@ -52,7 +52,10 @@ func NewList(out io.Writer, c *message.Codec, o ListOptions) *List {
 			l.Undecoded++
 		}
 	}
-	l.onSelect = func(r *Record) { l.waiting, r.waiting = append(l.waiting, r), true }
+	l.onSelect = func(r *Record) {
+		l.waiting = append(l.waiting, r)
+		r.waiting = true
+	}
 	l.onRelease = func(r *Record) {
 		l.writeWhile(func(*Record) bool {
 			if r.waiting {
@@ -72,10 +75,12 @@ func (l *List) Tick(s *traffic.Summary) error {
 	l.Advance(s)
 	l.quiet += traffic.TickEvery
 	if s.Exchanges != l.seen {
-		l.seen, l.quiet = s.Exchanges, 0
+		l.seen = s.Exchanges
+		l.quiet = 0
 	}
 	// A pipe can have an old capture, whose times say nothing about how long a record has waited.
-	if isRecent := time.Since(s.Now) < time.Minute; s.Live && (isRecent || l.quiet >= l.o.Wait) {
+	isRecent := time.Since(s.Now) < time.Minute
+	if s.Live && (isRecent || l.quiet >= l.o.Wait) {
 		l.writeWhile(func(r *Record) bool { return time.Since(r.Time()) >= l.o.Wait })
 	}
 	return l.flush()
@@ -133,7 +138,8 @@ func (l *List) line(r *Record) {
 		var lines []byte
 		for _, next := range l.waiting[:min(len(l.waiting), measured)] {
 			if !next.gone {
-				lines, l.ahead = l.o.appendRecord(lines, l.judged(*next)), l.ahead+1
+				lines = l.o.appendRecord(lines, l.judged(*next))
+				l.ahead++
 			}
 		}
 		l.table.measure(lines)

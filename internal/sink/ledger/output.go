@@ -39,7 +39,8 @@ const heldBytes = 1 << 20
 
 func (p *output) add(hits []hit, text []byte) (err error) {
 	if p.o.Limit > 0 && p.count+len(hits) >= p.o.Limit {
-		hits, err = hits[:p.o.Limit-p.count], ErrEnough
+		hits = hits[:p.o.Limit-p.count]
+		err = ErrEnough
 	}
 	p.count += len(hits)
 	if len(hits) == 0 {
@@ -53,7 +54,8 @@ func (p *output) add(hits []hit, text []byte) (err error) {
 	for _, h := range hits {
 		at := lane{h.Topic, h.Partition}
 		p.latest[at] = max(p.latest[at], h.Timestamp)
-		p.held, start = append(p.held, line{p.latest[at], h.Partition, start, len(p.text) + h.end}), len(p.text)+h.end
+		p.held = append(p.held, line{p.latest[at], h.Partition, start, len(p.text) + h.end})
+		start = len(p.text) + h.end
 	}
 	const lineBytes = 32
 	p.text = append(p.text, text...)
@@ -72,13 +74,15 @@ func (p *output) flush() error {
 	for _, l := range p.held {
 		sorted = append(sorted, p.text[l.start:l.end]...)
 	}
-	p.held, p.text = nil, nil
+	p.held = nil
+	p.text = nil
 	return p.write(sorted)
 }
 
 func (p *output) write(text []byte) error {
 	if p.head != nil && (len(text) > 0 || p.isOver) {
-		text, p.head = append(p.head, text...), nil
+		text = append(p.head, text...)
+		p.head = nil
 	}
 	if len(text) == 0 {
 		return nil

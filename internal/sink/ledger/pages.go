@@ -26,7 +26,8 @@ func (p *pages) add(number int64, page *[pageSize]*Record) {
 		}
 		p.others[p.number] = p.newest
 	}
-	p.newest, p.number = page, number
+	p.newest = page
+	p.number = number
 }
 
 func (p *pages) remove(number int64) {

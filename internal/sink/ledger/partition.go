@@ -45,7 +45,8 @@ func (p *partition) asked(group string, offset int64) {
 	isLower := isKnown && offset < before
 	isNewAndFits := !isKnown && len(p.began) < maxGroups
 	if isLower || isNewAndFits {
-		p.began[group], p.longest = offset, max(p.longest, len(group))
+		p.began[group] = offset
+		p.longest = max(p.longest, len(group))
 	}
 }
 
@@ -77,7 +78,8 @@ func (p *partition) within(s span) iter.Seq[*Record] {
 				return r != nil && r.Offset >= s.from && r.Offset < s.to && !yield(r)
 			})
 		}
-		first, last := max(s.from, 0)/pageSize, max(s.to, 0)/pageSize
+		first := max(s.from, 0) / pageSize
+		last := max(s.to, 0) / pageSize
 		if last-first > int64(len(p.pages.others)) {
 			for _, page := range p.pages.others {
 				if !visit(page) {
@@ -117,7 +119,8 @@ func (p *partition) release(offset int64) {
 		p.released = slices.Insert(p.released, i, span{offset, offset + 1})
 	}
 	s := &p.released[i]
-	s.from, s.to = min(s.from, offset), max(s.to, offset+1)
+	s.from = min(s.from, offset)
+	s.to = max(s.to, offset+1)
 	join := func(i int) {
 		p.released[i+1].from = p.released[i].from
 		p.released = slices.Delete(p.released, i, i+1)

@@ -23,19 +23,28 @@ func (l *Ledger) produce(e *traffic.Event) {
 	m := e.Messages()
 	for i := range m.Request.Partitions {
 		sent := &m.Request.Partitions[i]
-		p, s := l.partitionIn(e, m.Request, sent), step(e, Unanswered)
-		s.At, s.took, s.Detail = e.At, e.Time, e.Closed
-		offset, code := int64(content.NoOffset), int16(0)
+		p := l.partitionIn(e, m.Request, sent)
+		s := step(e, Unanswered)
+		s.At = e.At
+		s.took = e.Time
+		s.Detail = e.Closed
+		offset := int64(content.NoOffset)
+		code := int16(0)
 		reply := m.Reply(i)
 		switch w := model.WriteOf(e, reply); w.Result {
 		case model.WriteUnconfirmed:
 			s.Kind = Sent
 		case model.WriteStored:
-			s.Kind, offset = Produced, w.Offset
+			s.Kind = Produced
+			offset = w.Offset
 		case model.WriteInDoubt:
-			s.Kind, s.Detail, code = Doubtful, l.codec.Catalog.ErrorName(reply.Error), reply.Error
+			s.Kind = Doubtful
+			s.Detail = l.codec.Catalog.ErrorName(reply.Error)
+			code = reply.Error
 		case model.WriteRefused:
-			s.Kind, s.Detail, code = Refused, l.codec.Catalog.ErrorName(reply.Error), reply.Error
+			s.Kind = Refused
+			s.Detail = l.codec.Catalog.ErrorName(reply.Error)
+			code = reply.Error
 		}
 		v := l.visit(e, s, p, code)
 		rest := l.read(p, sent.Records, func(seen *sighting) {
@@ -100,7 +109,8 @@ func (l *Ledger) identify(seen *sighting, p *partition) *Record {
 		l.late++
 		return nil
 	}
-	list, same := l.unplaced[seen.identity], l.placed[seen.identity]
+	list := l.unplaced[seen.identity]
+	same := l.placed[seen.identity]
 	if i := slices.IndexFunc(list, func(r *Record) bool { return r.find((*Step).uncertain) != nil }); i >= 0 {
 		r = list[i]
 	} else {
@@ -152,7 +162,8 @@ func (l *Ledger) endTransaction(e *traffic.Event) {
 		return
 	}
 	s := step(e, Aborted)
-	s.Detail, s.unwanted = e.Body(false).Get("TransactionalId").Text(), end.Result == model.EndFailed
+	s.Detail = e.Body(false).Get("TransactionalId").Text()
+	s.unwanted = end.Result == model.EndFailed
 	if end.Result == model.EndCommitted {
 		s.Kind = Completed
 	}
@@ -170,7 +181,8 @@ func (l *Ledger) mark(marker *sighting, p *partition, s *Step) {
 	if t == nil || !endsTransaction {
 		return
 	}
-	s.Kind, s.Client = Aborted, ""
+	s.Kind = Aborted
+	s.Client = ""
 	if kind == record.CommitMarker {
 		s.Kind = Completed
 	}

@@ -254,7 +254,8 @@ func newRecord(s *sighting, p model.Place) *Record {
 		Delta: int32(s.Offset - s.batch.BaseOffset), transactional: s.batch.Transactional, idempotent: s.batch.ProducerID >= 0, epoch: s.batch.ProducerEpoch,
 	}
 	for _, h := range s.headers {
-		r.Headers, r.size = append(r.Headers, value.Header{Name: h.Name, Value: keep(h.Value)}), r.size+headerSize+len(h.Name)
+		r.Headers = append(r.Headers, value.Header{Name: h.Name, Value: keep(h.Value)})
+		r.size = r.size + headerSize + len(h.Name)
 	}
 	return r
 }

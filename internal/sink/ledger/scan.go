@@ -66,10 +66,14 @@ func (t *Tally) add(o *Tally) {
 		t.Oldest = o.Oldest
 	}
 	if o.Count > 0 {
-		t.Oldest, t.Newest = min(t.Oldest, o.Oldest), max(t.Newest, o.Newest)
+		t.Oldest = min(t.Oldest, o.Oldest)
+		t.Newest = max(t.Newest, o.Newest)
 	}
-	t.KeyGuess, t.ValueGuess = cmp.Or(t.KeyGuess, o.KeyGuess), cmp.Or(t.ValueGuess, o.ValueGuess)
-	t.Count, t.Selected, t.Undecoded = t.Count+o.Count, t.Selected+o.Selected, t.Undecoded+o.Undecoded
+	t.KeyGuess = cmp.Or(t.KeyGuess, o.KeyGuess)
+	t.ValueGuess = cmp.Or(t.ValueGuess, o.ValueGuess)
+	t.Count += o.Count
+	t.Selected += o.Selected
+	t.Undecoded += o.Undecoded
 	t.Uncommitted += o.Uncommitted
 }
 
@@ -95,7 +99,8 @@ func NewScan(out io.Writer, c *message.Codec, o ScanOptions) *Scan {
 	const mostScanners = 8 // each has buffers
 	o.prepare(o.NewFilter())
 	s := &Scan{o: o, output: &output{out: out, o: &o, table: newTable(&o.Format), head: o.appendHead(nil), latest: map[lane]int64{}}}
-	s.turn.L, s.Coverage = &s.mu, o.NewFilter().NewCoverage()
+	s.turn.L = &s.mu
+	s.Coverage = o.NewFilter().NewCoverage()
 	for range min(runtime.GOMAXPROCS(0), mostScanners) {
 		s.scanners = append(s.scanners, &scanner{scan: s, walker: record.NewWalker(&c.Records.Codecs), filter: o.NewFilter()})
 	}
@@ -119,7 +124,8 @@ func (s *Scan) Finish() error {
 	if i < 0 || s.Added.Selected != 1 {
 		return s.Flush()
 	}
-	s.output.held, s.output.text = nil, nil
+	s.output.held = nil
+	s.output.text = nil
 	_, err := s.output.out.Write(s.scanners[i].first)
 	return err
 }
@@ -164,7 +170,8 @@ func (s *Scan) run(all []batch.Batch, found func(batch.Place)) error {
 		}
 	}
 	var wg sync.WaitGroup
-	s.done, s.next = make([]bool, len(shares)), 0
+	s.done = make([]bool, len(shares))
+	s.next = 0
 	for _, w := range s.scanners[1:max(min(len(s.scanners), len(shares)), 1)] {
 		wg.Go(func() { work(w) })
 	}
@@ -210,7 +217,8 @@ func (w *scanner) enter(b *batch.Batch) {
 			w.sieve = w.scan.o.Decoder.NewSieve(b.Topic, w.filter.Required(&w.row))
 		}
 	}
-	w.row.Partition[0], w.row.Codec = int(b.Partition), b.Codec.String()
+	w.row.Partition[0] = int(b.Partition)
+	w.row.Codec = b.Codec.String()
 	w.record = Record{Record: content.Record{Topic: b.Topic, Partition: b.Partition}, Twin: content.NoOffset, fate: b.Fate}
 }
 
@@ -268,13 +276,17 @@ func (w *scanner) load(b *batch.Batch, from *record.Record) {
 	if len(r.Headers) == value.MaxHeaders {
 		w.damage(b, fmt.Errorf("the record at offset %d has more headers than are read", from.Offset))
 	}
-	r.Offset, r.Timestamp, r.Key, r.Value = from.Offset, from.Timestamp, from.Key, from.Value
+	r.Offset = from.Offset
+	r.Timestamp = from.Timestamp
+	r.Key = from.Key
+	r.Value = from.Value
 	w.scan.Coverage.Add(&r.Record)
 }
 
 // take applies the filter to the record, and writes it to the text.
 func (w *scanner) take(b *batch.Batch) {
-	r, o := &w.record, &w.scan.o
+	r := &w.record
+	o := &w.scan.o
 	if o.Decoder.LacksSchema(&r.Record) {
 		w.Undecoded++
 	}
@@ -344,7 +356,11 @@ func (w *scanner) commit(isLast bool) {
 	if s.err == nil {
 		s.err = cmp.Or(w.pass(), w.err)
 	}
-	w.Tally, w.hits, w.text, w.damaged, w.err = Tally{}, w.hits[:0], w.text[:0], nil, s.err
+	w.Tally = Tally{}
+	w.hits = w.hits[:0]
+	w.text = w.text[:0]
+	w.damaged = nil
+	w.err = s.err
 	s.done[w.share] = isLast
 	for s.next < len(s.done) && s.done[s.next] {
 		s.next++

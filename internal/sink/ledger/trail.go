@@ -47,7 +47,8 @@ func (r *Record) Trail() (t Trail) {
 		}
 		t.Lines = append(t.Lines, Line{steps[i], describe(steps[i], steps[:i])})
 	}
-	t.Notes, t.isCut = r.damageNotes(), r.More > 0
+	t.Notes = r.damageNotes()
+	t.isCut = r.More > 0
 	if r.More > 0 {
 		t.Notes = append(t.Notes, prose.CountOf(r.More, "more step is", "more steps are")+" not shown")
 	}
@@ -67,7 +68,8 @@ func (r *Record) Trail() (t Trail) {
 func (t Trail) Condensed() Trail {
 	var lines []Line
 	for rest := t.Lines; len(rest) > 0; {
-		line, n := rest[0], 1
+		line := rest[0]
+		n := 1
 		for n < len(rest) && rest[n].Text == line.Text {
 			n++
 		}
@@ -79,7 +81,8 @@ func (t Trail) Condensed() Trail {
 		default:
 			line.Text += fmt.Sprintf(", %d times in %s", n, durationText(rest[n-1].At.Sub(line.At)))
 		}
-		lines, rest = append(lines, line), rest[n:]
+		lines = append(lines, line)
+		rest = rest[n:]
 	}
 	return Trail{lines, t.Notes, t.isCut}
 }
@@ -93,7 +96,8 @@ func (r *Record) withGroup(s *Step) *Step {
 			if known.Group != "" && known.Group != o.Group {
 				return s
 			}
-			known.Group, known.rebalances = o.Group, -1
+			known.Group = o.Group
+			known.rebalances = -1
 		}
 	}
 	return &known
@@ -188,9 +192,11 @@ func describeCommit(s *Step, before []*Step) string {
 }
 
 func describeEnd(s *Step) string {
-	verb, effect := "committed", ""
+	verb := "committed"
+	effect := ""
 	if s.Kind == Aborted {
-		verb, effect = "aborted", "; consumers with read_committed skip the record"
+		verb = "aborted"
+		effect = "; consumers with read_committed skip the record"
 	}
 	if s.Client == "" {
 		return "transaction " + verb + ", according to its marker" + effect

@@ -110,7 +110,8 @@ func (v *Server) records(w http.ResponseWriter, r *http.Request) {
 	if p.From+pageRecords < len(ids) {
 		p.Next = p.From + pageRecords
 	}
-	about, listed := s.recordFindings(), ids[p.From:min(p.From+pageRecords, len(ids))]
+	about := s.recordFindings()
+	listed := ids[p.From:min(p.From+pageRecords, len(ids))]
 	open := s.record(number(r, "record"))
 	if open == nil && len(listed) == 1 && f != nil {
 		open = s.record(listed[0])
@@ -118,7 +119,8 @@ func (v *Server) records(w http.ResponseWriter, r *http.Request) {
 	if open != nil {
 		p.Open = s.recordDetail(open, about)
 	}
-	p.Table.Set, p.Download = s.columns(f), downloadAddress(r)
+	p.Table.Set = s.columns(f)
+	p.Download = downloadAddress(r)
 	p.Table.census = s.census(p.Table.Set, ids, p.From)
 	for _, id := range listed {
 		if found := s.record(id); found != nil {
@@ -239,7 +241,8 @@ func hint(f *row.Filter) string {
 
 // find writes the number of the entry for the exchange in the parameter id.
 func (v *Server) find(w http.ResponseWriter, r *http.Request) {
-	k, id := v.store.kept(), number(r, "id")
+	k := v.store.kept()
+	id := number(r, "id")
 	if i := slices.IndexFunc(k.entries, func(e *entry) bool { return e.Number == id }); i >= 0 {
 		writeJSON(w, k.first+i)
 		return

@@ -24,14 +24,17 @@ func (r *reader) withAhead(j job) job {
 		return j
 	}
 	first, size := max(r.Window.Offsets.From-r.Margin, 0), max((2*r.Margin+1)*offsetBytes, fewBytes)
-	requests, read := j.requests, j.read
+	requests := j.requests
+	read := j.read
 	j.requests = func(b *broker, some []*partition) []readonly.Request {
 		fetch := fetchRequest(some, func(*partition) fetchEntry { return fetchEntry{offset: first, bytes: size, lastEpoch: -1} })
-		fetch.Fields["maxBytes"], fetch.Fields["isolationLevel"] = size, committed
+		fetch.Fields["maxBytes"] = size
+		fetch.Fields["isolationLevel"] = committed
 		return append(requests(b, some), fetch)
 	}
 	j.read = func(b *broker, asked []*partition, all []readonly.Response) []*partition {
-		last, p := len(all)-1, asked[0]
+		last := len(all) - 1
+		p := asked[0]
 		if entry := entriesOf(asked, all[last].Body)[p]; r.errorOf(entry) == "" {
 			p.ahead = &ahead{first, entry}
 		}

@@ -78,7 +78,8 @@ func (c *Cluster) Session() *reach.Session {
 // Close closes all connections. A later call opens new ones.
 func (c *Cluster) Close() {
 	c.Session().Close()
-	c.session, c.listed = nil, nil
+	c.session = nil
+	c.listed = nil
 }
 
 // noteOnce passes on the first note about a subject.
@@ -117,7 +118,9 @@ func (c *Cluster) begin(ctx context.Context, name string) error {
 // resume is like begin, but reuses earlier Metadata if there is some. If a leader has changed since, its error causes a new
 // request.
 func (c *Cluster) resume(ctx context.Context, name string) error {
-	c.brokers, c.topics, c.noted = map[int32]*broker{}, map[string]*topic{}, map[string]bool{}
+	c.brokers = map[int32]*broker{}
+	c.topics = map[string]*topic{}
+	c.noted = map[string]bool{}
 	for _, known := range []string{name, ""} {
 		if r, ok := c.listed[known]; ok {
 			c.readMetadata(r)
@@ -140,8 +143,11 @@ func (c *Cluster) Forget() { c.listed = nil }
 // fork returns a Cluster for another goroutine, with the same connections and leaders. The fork prints no notes.
 func (c *Cluster) fork() *Cluster {
 	other := *c
-	other.Note, other.listed = func(string) {}, maps.Clone(c.listed)
-	other.brokers, other.topics, other.noted = map[int32]*broker{}, map[string]*topic{}, map[string]bool{}
+	other.Note = func(string) {}
+	other.listed = maps.Clone(c.listed)
+	other.brokers = map[int32]*broker{}
+	other.topics = map[string]*topic{}
+	other.noted = map[string]bool{}
 	for _, r := range c.listed {
 		other.readMetadata(r)
 	}
@@ -194,7 +200,8 @@ func (c *Cluster) readBrokers(list tape.Value) {
 }
 
 func (c *Cluster) readTopic(v tape.Value) {
-	name, id := v.Get("Name").Text(), ""
+	name := v.Get("Name").Text()
+	id := ""
 	if raw := v.Get("TopicId").Bytes(); slices.ContainsFunc(raw, func(b byte) bool { return b != 0 }) {
 		id = base64.RawURLEncoding.EncodeToString(raw)
 	}
@@ -219,7 +226,8 @@ func (c *Cluster) readTopic(v tape.Value) {
 	}
 	for entry := range v.Get("Partitions").Elements() {
 		if p := t.partition(entry.Get("PartitionIndex").Int()); p != nil {
-			p.leader, p.epoch = int32(entry.Get("LeaderId").Int()), intOr(entry.Get("LeaderEpoch"), -1)
+			p.leader = int32(entry.Get("LeaderId").Int())
+			p.epoch = intOr(entry.Get("LeaderEpoch"), -1)
 		}
 	}
 }

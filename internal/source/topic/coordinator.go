@@ -128,7 +128,8 @@ func (k *Coordinator) find(ctx context.Context) error {
 		err  error
 	}
 	k.offsets = k.offsetRequests()
-	session, offsets := c.Session(), k.offsets
+	session := c.Session()
+	offsets := k.offsets
 	results := make(chan result, len(c.brokers)) // buffered, so that the attempts at other brokers can finish and keep their connections
 	for _, b := range c.brokers {
 		go func() {
@@ -140,7 +141,8 @@ func (k *Coordinator) find(ctx context.Context) error {
 	for left := len(c.brokers); left > 0; left-- {
 		switch r := <-results; {
 		case r.err == nil:
-			k.conn, k.wasFound = r.conn, true
+			k.conn = r.conn
+			k.wasFound = true
 			go func() { // several brokers can respond as the coordinator while it moves
 				for range left - 1 {
 					if r := <-results; r.err == nil {

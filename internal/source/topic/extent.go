@@ -31,7 +31,8 @@ type Logs struct {
 // Extents returns the start and end offsets for each Part, whose Partition can be All. It also looks up the offset for a time in
 // milliseconds since 1970, unless the time is negative. It reuses earlier Metadata; see Forget.
 func (c *Cluster) Extents(ctx context.Context, parts []Part, time int64) []Logs {
-	all, chosen := make([]Logs, len(parts)), make([][]*partition, len(parts))
+	all := make([]Logs, len(parts))
+	chosen := make([][]*partition, len(parts))
 	if len(parts) == 0 {
 		return all
 	}
@@ -50,7 +51,8 @@ func (c *Cluster) Extents(ctx context.Context, parts []Part, time int64) []Logs 
 		if err == nil {
 			chosen[i], err = t.some(part.Partition)
 		}
-		all[i].Err, asked = err, append(asked, chosen[i]...)
+		all[i].Err = err
+		asked = append(asked, chosen[i]...)
 	}
 	// The time is looked up after the end, so a record that arrives in between cannot be missed below that end.
 	found := map[*partition]int64{}

@@ -53,7 +53,9 @@ func (s *scan) run(ctx context.Context, all []*partition) error {
 // repeat runs a job for the partitions that have offsets left to read. If an offset turns out to be out of range, repeat
 // corrects it and runs the job again.
 func (s *scan) repeat(ctx context.Context, j job, all func() []*partition) error {
-	j.requests, j.read, j.deliver = s.request, s.read, func() error { return s.take(s.batches) }
+	j.requests = s.request
+	j.read = s.read
+	j.deliver = func() error { return s.take(s.batches) }
 	for !s.isLate() {
 		some := slices.DeleteFunc(slices.Clone(all()), func(p *partition) bool { return p.rest.Len() == 0 })
 		if err := s.work(ctx, j, some); err != nil || s.outside == nil {
@@ -90,7 +92,10 @@ func (s *scan) request(b *broker, some []*partition) []readonly.Request {
 		most = min(most, s.budget-s.fetched)
 	}
 	b.quota.asked = int(most)
-	r.Tape, r.Fields["maxBytes"], r.Fields["maxWaitMs"], r.Fields["isolationLevel"] = &b.tape, most, fetchWait.Milliseconds(), s.isolation
+	r.Tape = &b.tape
+	r.Fields["maxBytes"] = most
+	r.Fields["maxWaitMs"] = fetchWait.Milliseconds()
+	r.Fields["isolationLevel"] = s.isolation
 	return []readonly.Request{r}
 }
 
@@ -137,10 +142,12 @@ func (s *scan) bytesFor(p *partition) int64 {
 func (s *scan) read(b *broker, asked []*partition, responses []readonly.Response) []*partition {
 	r := responses[0].Body
 	s.batches = s.batches[:0]
-	entries, f := entriesOf(asked, r), fetched.Of(r, s.isolation == committed)
+	entries := entriesOf(asked, r)
+	f := fetched.Of(r, s.isolation == committed)
 	var unserved, served, empty []*partition
 	for _, p := range asked {
-		result, before := f.ResultOf(entries[p], p.rest.From), p.rest.From
+		result := f.ResultOf(entries[p], p.rest.From)
+		before := p.rest.From
 		if s.errorIn(r) != "" {
 			result = fetched.Failed
 		}
@@ -168,7 +175,8 @@ func (s *scan) read(b *broker, asked []*partition, responses []readonly.Response
 		if p.rest.From == before {
 			unserved = append(unserved, p)
 		} else {
-			p.retry, p.empty = (reach.Backoff{}), 0
+			p.retry = (reach.Backoff{})
+			p.empty = 0
 			if p.rest.Len() > 0 {
 				served = append(served, p)
 			}
@@ -201,9 +209,11 @@ func (s *scan) noteTruncation(p *partition, end int64) {
 
 // entriesOf returns the entries of some partitions in a response, whose topics have either names or ids.
 func entriesOf(asked []*partition, r tape.Value) map[*partition]tape.Value {
-	byName, byID := map[string]*topic{}, map[string]*topic{}
+	byName := map[string]*topic{}
+	byID := map[string]*topic{}
 	for _, p := range asked {
-		byName[p.topic.name], byID[p.topic.id] = p.topic, p.topic
+		byName[p.topic.name] = p.topic
+		byID[p.topic.id] = p.topic
 	}
 	entries := map[*partition]tape.Value{}
 	for v := range r.Get("Responses").Elements() {
@@ -239,17 +249,21 @@ const tierHint = "with tiered storage, remote reads may take longer than remote.
 // split appends the wanted batches in a partition's entry of a response to s.batches, and advances the partition's rest past
 // them.
 func (s *scan) split(p *partition, entry tape.Value) {
-	data, aborts := entry.Get("Records").Bytes(), batch.ListedIn(entry.Get("AbortedTransactions"))
+	data := entry.Get("Records").Bytes()
+	aborts := batch.ListedIn(entry.Get("AbortedTransactions"))
 	b := batch.Batch{Topic: p.topic.name, Partition: p.index, Window: batch.Window{Offsets: p.rest, Times: s.times}}
 	for b.ReadHeader(data) && b.Size <= int64(len(data)) && p.rest.Len() > 0 { // a broker can truncate the last batch
 		if b.Size < int64(record.LeastSize(b.Magic)) {
 			break
 		}
-		b.Bytes, data = data[:b.Size], data[b.Size:]
+		b.Bytes = data[:b.Size]
+		data = data[b.Size:]
 		b.Fate = aborts.FateOf(&b.Batch)
 		if b.LastOffset >= p.rest.From {
-			s.batches, p.rest.From = append(s.batches, b), min(b.LastOffset+1, p.rest.To)
-			s.fetched, s.offsets = s.fetched+b.Size, s.offsets+b.LastOffset+1-b.FirstOffset()
+			s.batches = append(s.batches, b)
+			p.rest.From = min(b.LastOffset+1, p.rest.To)
+			s.fetched += b.Size
+			s.offsets = s.offsets + b.LastOffset + 1 - b.FirstOffset()
 			if s.follows && !b.Legacy() {
 				p.endEpoch = int64(b.LeaderEpoch)
 			}

@@ -16,9 +16,11 @@ import (
 func (r *reader) follow(ctx context.Context, late []*partition) error {
 	r.awaitNew(without(r.partitions, late))
 	for _, p := range late {
-		p.isPostponed, p.rest = true, batch.Range{To: math.MaxInt64}
+		p.isPostponed = true
+		p.rest = batch.Range{To: math.MaxInt64}
 	}
-	r.Patience, r.Progress = math.MaxInt64, nil
+	r.Patience = math.MaxInt64
+	r.Progress = nil
 	err := r.sink.Flush()
 	if r.Following != nil {
 		r.Following(r.Unstable)
@@ -42,7 +44,8 @@ func (r *reader) awaitNew(some []*partition) {
 			p.endEpoch = -1
 		}
 		if p.rest.From > p.log.To && p.err == nil { // a broker refuses an offset beyond the end, so follow from the end and drop records until then
-			p.awaited, p.rest.From = p.rest.From, p.log.To
+			p.awaited = p.rest.From
+			p.rest.From = p.log.To
 			r.noteOnce("awaited", fmt.Sprintf("%s ends at offset %d; waiting for offset %d", p, p.log.To, p.awaited))
 		}
 	}
@@ -68,7 +71,8 @@ func (r *reader) catchUp(ctx context.Context, late []*partition) error {
 
 // includeNew adds the topics and partitions that were created since the start, and returns the new partitions.
 func (r *reader) includeNew() []*partition {
-	known, before := map[*topic]int{}, len(r.partitions)
+	known := map[*topic]int{}
+	before := len(r.partitions)
 	for _, p := range r.partitions {
 		known[p.topic]++
 	}
@@ -76,7 +80,8 @@ func (r *reader) includeNew() []*partition {
 		t := r.topics[name]
 		isSelected := r.Group == "" && t.code == "" && Selects(r.Topic, name) // the topics of a group were fixed at the start
 		if isSelected && !slices.Contains(r.selected, t) {
-			r.selected, r.Result.Topics = append(r.selected, t), append(r.Result.Topics, name)
+			r.selected = append(r.selected, t)
+			r.Result.Topics = append(r.Result.Topics, name)
 		}
 	}
 	for _, t := range r.selected {
@@ -88,7 +93,8 @@ func (r *reader) includeNew() []*partition {
 		}
 		for _, added := range t.partitions[known[t]:] {
 			added.rest = batch.Range{To: math.MaxInt64}
-			r.partitions, r.Logs = append(r.partitions, added), append(r.Logs, added.gap(batch.Range{}))
+			r.partitions = append(r.partitions, added)
+			r.Logs = append(r.Logs, added.gap(batch.Range{}))
 		}
 	}
 	return r.partitions[before:]
@@ -98,7 +104,8 @@ func (r *reader) includeNew() []*partition {
 func (r *reader) addNew(all []batch.Batch) error {
 	observed := make([]*partition, len(all))
 	for i := range all {
-		b, p := &all[i], r.partitionAt(all[i].Topic, all[i].Partition)
+		b := &all[i]
+		p := r.partitionAt(all[i].Topic, all[i].Partition)
 		observed[i] = p
 		if first, aborts := p.fates.Observe(&b.Batch); aborts && !r.Committed && first < b.Window.Offsets.From {
 			r.Note(fmt.Sprintf("the transaction that was open in %s from offset %d on is aborted", p, first))

@@ -65,7 +65,8 @@ func (t *keyTable) add(p *partition, b *batch.Batch, w *record.Walker, before in
 	if sum := record.Checksum(b.Bytes); sum != b.CRC {
 		return &record.ChecksumError{Computed: sum, Stored: b.CRC}
 	}
-	index, seeds := t.indexes[p], t.seeds[p.topic]
+	index := t.indexes[p]
+	seeds := t.seeds[p.topic]
 	w.Start(&b.Batch)
 	for w.Next() {
 		r := &w.Record
@@ -166,9 +167,16 @@ func (r *reader) readKeys(ctx context.Context, some []*partition) (*keyTable, er
 			p.rest.To = min(p.stable, r.Window.Offsets.To)
 		}
 	}
-	table, walker := newKeyTable(some), record.NewWalker(&r.Codec.Records.Codecs)
-	done, markers, aborted := r.Done, r.Markers, r.Aborted
-	defer func() { r.Done, r.Markers, r.Aborted = done, markers, aborted }()
+	table := newKeyTable(some)
+	walker := record.NewWalker(&r.Codec.Records.Codecs)
+	done := r.Done
+	markers := r.Markers
+	aborted := r.Aborted
+	defer func() {
+		r.Done = done
+		r.Markers = markers
+		r.Aborted = aborted
+	}()
 	take := func(all []batch.Batch) error {
 		all = r.visible(all)
 		for i := range all {

@@ -37,12 +37,14 @@ func (h *lanes) Swap(i, j int) { h.all[i], h.all[j] = h.all[j], h.all[i] }
 func (h *lanes) Push(l any)    { h.all = append(h.all, l.(*lane)) }
 
 func (h *lanes) Pop() (l any) {
-	l, h.all = h.all[len(h.all)-1], h.all[:len(h.all)-1]
+	l = h.all[len(h.all)-1]
+	h.all = h.all[:len(h.all)-1]
 	return l
 }
 
 func (h *lanes) Less(i, j int) bool {
-	a, b := h.all[i].next(), h.all[j].next()
+	a := h.all[i].next()
+	b := h.all[j].next()
 	if a.Timestamp == b.Timestamp {
 		return a.Partition < b.Partition == h.oldest
 	}
@@ -64,10 +66,13 @@ func (l *lane) choose() {
 // deliverLimited finds the newest or oldest Query.Count records, and passes them to the sink. After an interrupt, it passes the
 // matches found so far.
 func (r *reader) deliverLimited(ctx context.Context, some []*partition) error {
-	markers, aborted := r.Markers, r.Aborted
+	markers := r.Markers
+	aborted := r.Aborted
 	err := r.limit(ctx, some)
-	r.Markers, r.Aborted = markers, aborted
-	r.Done, r.Total = 0, lists.Total(some, func(p *partition) int64 { return p.want.Len() })
+	r.Markers = markers
+	r.Aborted = aborted
+	r.Done = 0
+	r.Total = lists.Total(some, func(p *partition) int64 { return p.want.Len() })
 	if err == nil {
 		err = r.deliver(ctx, some)
 	}
@@ -100,7 +105,9 @@ func (r *reader) limit(ctx context.Context, some []*partition) (err error) {
 	}
 	for _, l := range all {
 		if l.err == nil {
-			l.want, r.HasMore, r.Unsearched = l.chosen, r.HasMore || len(l.found) > 0, r.Unsearched+l.unsearched.Len()+l.rest.Len()
+			l.want = l.chosen
+			r.HasMore = r.HasMore || len(l.found) > 0
+			r.Unsearched = r.Unsearched + l.unsearched.Len() + l.rest.Len()
 		}
 	}
 	return err
@@ -149,9 +156,11 @@ func (r *reader) fill(ctx context.Context, some []*lane) error {
 	most := max(mostSteps/int64(len(r.partitions)), leastStep)
 	for len(some) > 0 {
 		some = slices.DeleteFunc(slices.Clone(some), func(l *lane) bool { return len(l.found) > 0 || l.unsearched.Len() == 0 || l.err != nil })
-		lanes, partitions := map[*partition]*lane{}, make([]*partition, len(some))
+		lanes := map[*partition]*lane{}
+		partitions := make([]*partition, len(some))
 		for i, l := range some {
-			lanes[l.partition], partitions[i] = l, l.partition
+			lanes[l.partition] = l
+			partitions[i] = l.partition
 			l.advance(min(l.step, most, l.unsearched.Len()), r.Oldest)
 		}
 		s := &scan{reader: r, isolation: r.isolation()}
@@ -183,10 +192,13 @@ func (r *reader) fill(ctx context.Context, some []*lane) error {
 // advance makes the next n unsearched offsets the range to fetch, and enlarges the following step.
 func (l *lane) advance(n int64, oldest bool) {
 	const growth = 8
-	l.rest, l.step = l.unsearched, n*growth
+	l.rest = l.unsearched
+	l.step = n * growth
 	if oldest {
-		l.rest.To, l.unsearched.From = l.rest.From+n, l.rest.From+n
+		l.rest.To = l.rest.From + n
+		l.unsearched.From = l.rest.From + n
 	} else {
-		l.rest.From, l.unsearched.To = l.rest.To-n, l.rest.To-n
+		l.rest.From = l.rest.To - n
+		l.unsearched.To = l.rest.To - n
 	}
 }

@@ -34,7 +34,8 @@ func (m *matches) keep(all []batch.Batch, isolation int, placesOf func(*batch.Ba
 		if !m.isPartial {
 			own := *b
 			own.Bytes = bytes.Clone(b.Bytes)
-			m.batches, m.size = append(m.batches, own), m.size+b.Size
+			m.batches = append(m.batches, own)
+			m.size += b.Size
 			m.lacksFates = m.lacksFates || b.Transactional && isolation != committed
 		}
 	}
@@ -45,7 +46,8 @@ func (r *reader) deliverMatches(some []*partition) error {
 	m := &r.matches
 	for i := range m.batches {
 		b := &m.batches[i]
-		searched, want := b.Window.Offsets, r.partitionAt(b.Topic, b.Partition).want
+		searched := b.Window.Offsets
+		want := r.partitionAt(b.Topic, b.Partition).want
 		b.Window.Offsets = batch.Range{From: max(searched.From, want.From), To: min(searched.To, want.To)}
 	}
 	all := lists.Where(m.batches, func(b batch.Batch) bool { return b.Window.Offsets.Len() > 0 })

@@ -77,7 +77,8 @@ func (c *Cluster) groupNames(ctx context.Context) (all []string, failure error) 
 	}
 	for range c.brokers {
 		r := <-results
-		all, failure = append(all, r.names...), cmp.Or(failure, r.err)
+		all = append(all, r.names...)
+		failure = cmp.Or(failure, r.err)
 	}
 	slices.Sort(all)
 	return slices.Compact(all), failure

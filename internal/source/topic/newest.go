@@ -22,13 +22,15 @@ func (c *Cluster) newestOf(ctx context.Context, partitions []*partition, count i
 	s := &scan{reader: &reader{Cluster: c, partitions: partitions, times: batch.Unbounded()}, take: sink.Add}
 	ends := lists.Each(partitions, func(p *partition) int64 { return p.log.To })
 	for step, hasOlder := int64(count), true; hasOlder && len(all) < count && s.fetched < mostBytes; step *= growth {
-		hasOlder, s.budget = false, s.fetched+newestBytes
+		hasOlder = false
+		s.budget = s.fetched + newestBytes
 		if len(all) > 0 && s.fetched >= newestBytes {
 			break
 		}
 		for i, p := range partitions {
 			p.rest = batch.Range{From: max(ends[i]-step, p.log.From), To: ends[i]}
-			ends[i], hasOlder = p.rest.From, hasOlder || p.err == nil && p.rest.From > p.log.From
+			ends[i] = p.rest.From
+			hasOlder = hasOlder || p.err == nil && p.rest.From > p.log.From
 		}
 		if err := s.run(ctx, partitions); err != nil {
 			return all, err

@@ -126,7 +126,8 @@ func logLookups() []lookup {
 	return []lookup{
 		{earliest, uncommitted, func(p *partition, entry tape.Value) { p.log.From = offsetIn(entry) }},
 		{latest, uncommitted, func(p *partition, entry tape.Value) {
-			p.log.To, p.endEpoch = offsetIn(entry), intOr(entry.Get("LeaderEpoch"), -1)
+			p.log.To = offsetIn(entry)
+			p.endEpoch = intOr(entry.Get("LeaderEpoch"), -1)
 		}},
 	}
 }

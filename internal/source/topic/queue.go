@@ -33,7 +33,8 @@ func (q *queues) pop(b *broker, most int) []*partition {
 		delete(q.ready, b)
 		return all
 	}
-	q.ready[b], q.turns = all[most:], append(q.turns, b)
+	q.ready[b] = all[most:]
+	q.turns = append(q.turns, b)
 	return all[:most:most]
 }
 

@@ -34,7 +34,8 @@ func (s *scan) pace(b *broker, throttle time.Duration) {
 		return
 	}
 	s.noteOnce("quota", fmt.Sprintf("broker %d throttles this client because of a quota, so reading takes longer", b.id))
-	q.bytes, q.waited = max(q.asked/2, leastBytes), q.waited+max(throttle, reach.LeastPause)
+	q.bytes = max(q.asked/2, leastBytes)
+	q.waited += max(throttle, reach.LeastPause)
 	if q.waited <= max(s.Patience, longestThrottle) {
 		return
 	}

@@ -176,7 +176,8 @@ func (r *reader) include(t *topic) error {
 			return ok
 		})
 	}
-	r.Result.Topics, r.partitions = append(r.Result.Topics, t.name), append(r.partitions, some...)
+	r.Result.Topics = append(r.Result.Topics, t.name)
+	r.partitions = append(r.partitions, some...)
 	return nil
 }
 
@@ -296,7 +297,9 @@ func (r *reader) locate(p *partition, start int64) {
 	if r.Committed && !r.FromEnd {
 		p.want.To = min(p.want.To, p.stable)
 	}
-	p.end, r.Total, r.Queried = p.want.To, r.Total+p.want.Len(), r.Queried+p.want.Len()
+	p.end = p.want.To
+	r.Total += p.want.Len()
+	r.Queried += p.want.Len()
 }
 
 // rangeOf returns the offsets to which Parts or Ranges limit a partition.

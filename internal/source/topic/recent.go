@@ -31,7 +31,9 @@ func (c *Cluster) Recent(ctx context.Context, name string, count int) (all []Sam
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
 	byLeader := lists.GroupBy(topics[0].partitions, func(p *partition) int32 { return p.leader })
-	shares, updates, began := make([]share, len(byLeader)), make(chan func(), 2*len(byLeader)), time.Now()
+	shares := make([]share, len(byLeader))
+	updates := make(chan func(), 2*len(byLeader))
+	began := time.Now()
 	for i, some := range byLeader {
 		own := c.fork()
 		partitions := lists.Each(some, func(p *partition) *partition { return own.topics[name].partitions[p.index] })
@@ -79,7 +81,9 @@ func (c *Cluster) reaches(ctx context.Context, broker int32) bool {
 func newestIn(shares []share, count int) (all []Sampled, err error) {
 	isRead := false
 	for _, s := range shares {
-		all, err, isRead = append(all, s.records...), cmp.Or(err, s.err), isRead || s.isDone && s.err == nil
+		all = append(all, s.records...)
+		err = cmp.Or(err, s.err)
+		isRead = isRead || s.isDone && s.err == nil
 	}
 	if isRead {
 		err = nil

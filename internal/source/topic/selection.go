@@ -37,7 +37,8 @@ func (c *Cluster) open(ctx context.Context, text string) (all []*topic, err erro
 		if strings.ContainsAny(part, wildcards) {
 			some = c.matching(some[0])
 		}
-		if names = append(names, some...); len(some) == 0 {
+		names = append(names, some...)
+		if len(some) == 0 {
 			unmatched = append(unmatched, strconv.Quote(part))
 		}
 	}

@@ -34,7 +34,8 @@ func (c *Cluster) readStates(ctx context.Context, g *Group, all []*queue) (unkno
 	if log == nil || len(log.partitions) == 0 {
 		return all, errors.New(journal.Shares + " is not visible to the user")
 	}
-	keys, logs := map[*queue]journal.QueueKey{}, map[*queue]*stateLog{}
+	keys := map[*queue]journal.QueueKey{}
+	logs := map[*queue]*stateLog{}
 	options := &journal.Options{Codec: c.Codec, WantsGroup: func(name string) bool { return name == g.Name }}
 	byIndex := stateLogs{}
 	for _, q := range all {
@@ -52,7 +53,8 @@ func (c *Cluster) readStates(ctx context.Context, g *Group, all []*queue) (unkno
 	for _, q := range all {
 		open, err := logs[q].open(keys[q])
 		if err != nil {
-			unknown, why = append(unknown, q), cmp.Or(why, err)
+			unknown = append(unknown, q)
+			why = cmp.Or(why, err)
 			continue
 		}
 		g.Offsets[q.Topic][q.Index] = Commit{Offset: open.Oldest, Share: Share{Start: open.Start, Finished: open.Finished, Retried: open.Retried}}

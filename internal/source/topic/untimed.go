@@ -38,7 +38,8 @@ func (c *Cluster) untimed(ctx context.Context, all []*partition, at int64, found
 	}}
 	err := s.run(ctx, doubted)
 	for _, p := range doubted {
-		p.err, p.rest = nil, batch.Range{} // a batch that cannot be read is no evidence against the broker
+		p.err = nil // a batch that cannot be read is no evidence against the broker
+		p.rest = batch.Range{}
 	}
 	return isUntimed, err
 }

@@ -278,7 +278,8 @@ func (w *worker) send(ctx context.Context, b *broker, some []*partition) {
 	}
 	requests := w.requests(b, some)
 	if n := len(w.spare); requests[0].Tape != nil && n > 0 {
-		requests[0].Buffer, w.spare = w.spare[n-1], w.spare[:n-1]
+		requests[0].Buffer = w.spare[n-1]
+		w.spare = w.spare[:n-1]
 	}
 	w.busy[b] = some
 	go func() {
@@ -303,7 +304,8 @@ func (w *worker) findLeaders(ctx context.Context) {
 	if w.added == nil && !slices.ContainsFunc(w.queues.all(), func(p *partition) bool { return p.topic != due.topic }) {
 		name = due.topic.name
 	}
-	w.isListing, w.listedAt = true, time.Now()
+	w.isListing = true
+	w.listedAt = time.Now()
 	session := w.session // copied, because the goroutine can outlive the job
 	go func() {
 		r, err := session.Metadata(ctx, name)
@@ -318,7 +320,8 @@ func (w *worker) relist(l listing) {
 	for _, p := range queued {
 		p.isStale = p.isStale && p.retry.Left() > 0
 	}
-	w.isListing, w.listedAt = false, time.Now()
+	w.isListing = false
+	w.listedAt = time.Now()
 	if w.adopt(l) == nil && w.added != nil {
 		queued = append(queued, w.added()...)
 	}

@@ -29,7 +29,8 @@ func (f *Fates) Observe(b *record.Batch) (first int64, aborts bool) {
 		return 0, false
 	}
 	if f.open == nil {
-		f.open, f.aborted = map[int64]int64{}, map[int64][]Range{}
+		f.open = map[int64]int64{}
+		f.aborted = map[int64][]Range{}
 	}
 	first, isOpen := f.open[b.ProducerID]
 	if !b.Control {

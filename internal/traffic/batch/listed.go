@@ -32,7 +32,8 @@ func ListedIn(list tape.Value) (a Listed) {
 // CompletedFetch.java.
 func (a *Listed) FateOf(b *record.Batch) Fate {
 	for len(a.coming) > 0 && a.coming[0].first <= b.LastOffset {
-		a.active[a.coming[0].producer], a.coming = true, a.coming[1:]
+		a.active[a.coming[0].producer] = true
+		a.coming = a.coming[1:]
 	}
 	if Aborts(b) {
 		delete(a.active, b.ProducerID)
