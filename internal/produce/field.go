@@ -130,6 +130,7 @@ func (f *field) checkNullNames(decode decoder) error {
 		}
 		here := decode(f.original)
 		printed := map[string]string{"Format": string(here.Format), "Type": here.Type, "SchemaId": here.ID.String()}
+		// The member had a value if the checksum covers what the bytes decode to, or if the bytes have branches.
 		if l.sums.Has(name, quote([]byte(printed[end]))) || end == "Branches" && f.wasShown() && len(here.BranchNames()) > 0 {
 			return errBecameNull(name)
 		}

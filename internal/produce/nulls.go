@@ -19,6 +19,7 @@ var errNullField = errors.New("is null, as it is after a typo in jq, and Protobu
 // field, so there an edit to null is an error. Other formats get a note. The encoder may be nil.
 func (c *encoder) checkNulls(f *field, e *value.Editor, data []byte) error {
 	isUnchanged := f.sum != "" && !f.isEdited || bytes.Equal(f.json, f.before)
+	// Only a new or edited object or array can have a new null.
 	if f.isCopy || isUnchanged || !bytes.Contains(f.json, []byte("null")) || !isJSON(f.json) {
 		return nil
 	}

@@ -29,6 +29,7 @@ var numberAsName = lazy.Compile(`"\d+"\s*:`)
 // old order cannot be restored, and the checksum cannot distinguish a new order from an edit.
 func (c *encoder) noteOrder(f *field) {
 	mayBeSorted := f.line.isReordered || f.sum != "" && numberAsName().Match(f.shown)
+	// The order only changes the bytes of JSON that is stored as text, and has an object with several members.
 	if !mayBeSorted || !f.isText() || walk.Count(f.shown) > walk.MaxTree || !hasOrder(new(walk.Scan(f.shown, 0))) {
 		return
 	}

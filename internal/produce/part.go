@@ -148,6 +148,7 @@ func (p *part) shapeOf(r *content.Record) shape {
 		return shape{kind: format.Binary, inHeader: inHeader}
 	}
 	isNumber := len(data) == 4 || len(data) == 8 // a small int or long begins with a zero byte, like the prefix of a schema
+	// A key with the size of a number only counts as prefixed if the keys of the topic have schema ids.
 	if kind := format.Prefix(data).Kind; kind != format.Binary && !(isNumber && p.isKey && !p.hasIDs()) {
 		return shape{kind: kind}
 	}

@@ -85,7 +85,8 @@ func (a *app) seekCommand() *cobra.Command {
 func (a *app) seek(ctx context.Context, args []string, f *seekFlags) error {
 	var addrs []string
 	if f.hasAddress(args) {
-		addrs, args = args[:1], args[1:]
+		addrs = args[:1]
+		args = args[1:]
 	}
 	request, err := f.request(args, time.Now())
 	if err != nil {
@@ -143,7 +144,7 @@ func (s *seeking) run(ctx context.Context) error {
 			return fmt.Errorf("nothing is changed, because the undo could not be printed: %w", err)
 		}
 	}
-	err := s.Write(ctx) // also without changes, because the log can have moved
+	err := s.Write(ctx) // even a plan without changes is written, because retention can have moved the log
 	switch {
 	case err != nil && !errors.Is(err, seek.ErrIncomplete):
 		return cmp.Or(s.showJSON("", err), s.unsent(err))
@@ -160,7 +161,7 @@ func (s *seeking) notePipe(command string) {
 	}
 }
 
-// unsent adds to an error before the write that the undo is not needed.
+// unsent adds to an error that nothing was sent, so that the user knows that the undo is not needed.
 func (s *seeking) unsent(err error) error {
 	if _, isBusy := errors.AsType[*seek.BusyError](err); !isBusy {
 		s.Tell("kscope: nothing is changed")
@@ -168,11 +169,11 @@ func (s *seeking) unsent(err error) error {
 	return err
 }
 
-// command returns the command that writes a request, with the connection of this one.
+// command returns the command line that writes a request, with the connection flags of the present command.
 func (s *seeking) command(r seek.Request) string {
 	head := []string{"kscope", "seek", strings.Join(s.cluster.Addrs, ",")}
 	args, flags := seekArguments(r)
-	if slices.ContainsFunc(args, func(arg string) bool { return strings.HasPrefix(arg, "-") }) { // it would be a flag
+	if slices.ContainsFunc(args, func(arg string) bool { return strings.HasPrefix(arg, "-") }) { // without "--", such a name would be parsed as a flag
 		return prose.Visible(s.KeepConnection(prose.Command(slices.Concat(head, flags, []string{"--"}, args)...)))
 	}
 	return prose.Visible(s.KeepConnection(prose.Command(slices.Concat(head, args, flags)...)))

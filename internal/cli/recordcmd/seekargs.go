@@ -79,7 +79,7 @@ func (f *seekFlags) request(args []string, now time.Time) (r seek.Request, err e
 	return r, cmp.Or(f.addOld(r.Targets), f.addMetadata(r.Targets))
 }
 
-// targets returns those of a place, given that of --to.
+// targets returns the targets for an argument TOPIC[/PARTITION[@OFFSET]], given the target that --to describes.
 func (f *seekFlags) targets(place string, t seek.Target) (all []seek.Target, err error) {
 	m := seekPlace().FindStringSubmatch(place)
 	switch {
@@ -93,7 +93,7 @@ func (f *seekFlags) targets(place string, t seek.Target) (all []seek.Target, err
 	if index, err := strconv.Atoi(m[2]); err == nil {
 		t.Partition = int32(index)
 	}
-	if offset, ok := seekOffset(m[3]); ok { // also one as large as a time
+	if offset, ok := seekOffset(m[3]); ok { // a number after @ is always an offset, even if it is as large as a timestamp
 		t.Offset = offset
 	} else if m[3] != "" {
 		err = seekShift(&t, m[3])
@@ -144,7 +144,8 @@ func (f *seekFlags) addMetadata(all []seek.Target) error {
 
 // seekArguments returns the arguments and flags that write a request with offsets of single partitions.
 func seekArguments(r seek.Request) (args, flags []string) {
-	args, flags = []string{r.Group}, []string{"--write"}
+	args = []string{r.Group}
+	flags = []string{"--write"}
 	if r.Restores {
 		flags = append(flags, "--restore")
 	}
@@ -154,7 +155,8 @@ func seekArguments(r seek.Request) (args, flags []string) {
 	var old []string
 	for _, t := range r.Targets {
 		name := partitionName(t.Topic, t.Partition)
-		if args = append(args, name+"@"+seek.Text(t.Offset)); t.Old != nil {
+		args = append(args, name+"@"+seek.Text(t.Offset))
+		if t.Old != nil {
 			old = append(old, seek.Text(*t.Old))
 		}
 		if t.Metadata != "" {
@@ -173,7 +175,8 @@ func seekShift(t *seek.Target, text string) error {
 	if err != nil || n == 0 {
 		return fmt.Errorf("expected a number of records such as +1 or -100, or a past time with a unit such as -2h, found %q", text)
 	}
-	t.Offset, t.Shift = seek.Shifted, int(n)
+	t.Offset = seek.Shifted
+	t.Shift = int(n)
 	return nil
 }
 
@@ -200,14 +203,14 @@ func seekTarget(text string, now time.Time) (target, at int64, err error) {
 	switch {
 	case err != nil || !isTime:
 		return covered.From, 0, err
-	case covered.From > now.UnixMilli(): // such as the 23:00 of yesterday
+	case covered.From > now.UnixMilli(): // a time in the future, as when the user means 23:00 of yesterday
 		return 0, 0, fmt.Errorf("%s is in the future, so all records would be skipped; add a date, or write --to end",
 			time.UnixMilli(covered.From).In(now.Location()).Format(time.DateTime+" MST"))
 	}
 	return seek.AtTime, max(covered.From, 0), nil
 }
 
-// resetFlags are those of kafka-consumer-groups.sh, with what replaces them.
+// resetFlags lists flags of kafka-consumer-groups.sh, each with advice on what to write for kscope.
 const resetFlags = `--execute: write --write
 --dry-run, --reset-offsets: leave it out; nothing is changed without --write
 --to-earliest: write --to start

@@ -55,9 +55,12 @@ func (s *seeking) showPlan(ctx context.Context) (err error) {
 // planLines returns the table of the offsets. As in describe group, a terminal gets each topic once, above its partitions,
 // and without a width each row has its whole name for grep.
 func (s *seeking) planLines(width int) []string {
-	moves, name, hasHeadings := s.Moves, (*seek.Move).Name, width > 0
+	moves := s.Moves
+	name := (*seek.Move).Name
+	hasHeadings := width > 0
 	if hasHeadings {
-		moves, name = slices.Concat(seek.ByTopic(moves)...), func(m *seek.Move) string { return fmt.Sprint(m.Partition) }
+		moves = slices.Concat(seek.ByTopic(moves)...)
+		name = func(m *seek.Move) string { return fmt.Sprint(m.Partition) }
 	}
 	grid := &term.Grid{Columns: []term.GridColumn{
 		{Title: "PARTITION", Right: hasHeadings}, {Title: "OLD", Right: true}, {Title: "NEW", Right: true},
@@ -133,9 +136,11 @@ func (e excerpts) Find(all []batch.Batch, found func(batch.Place)) error {
 
 func (e excerpts) Flush() error { return nil }
 
-// showRecords prints the first records of some moves. One that cannot be read can still be skipped, so that is no error.
+// showRecords prints the first records that some moves skip or repeat. A failure to read them is no error, because the user may
+// want to skip exactly such a record.
 func (s *seeking) showRecords(ctx context.Context, d seek.Direction, moves []*seek.Move) (err error) {
-	all, byTopic := excerpts{}, seek.ByTopic(moves)
+	all := excerpts{}
+	byTopic := seek.ByTopic(moves)
 	o := ledger.ScanOptions{Format: ledger.Format{Anonymous: true, OneTopic: true}, Sort: true}
 	f := &recordsFlags{values: s.flags.values, output: s.flags.output}
 	for _, same := range byTopic {
@@ -145,7 +150,8 @@ func (s *seeking) showRecords(ctx context.Context, d seek.Direction, moves []*se
 		if err != nil {
 			return err
 		}
-		e.out, e.where = &e.text, func(b *batch.Batch) string { return partitionName(b.Topic, b.Partition) }
+		e.out = &e.text
+		e.where = func(b *batch.Batch) string { return partitionName(b.Topic, b.Partition) }
 		all[same[0].Topic] = e
 	}
 	r := topicReading{app: s.app, Query: seek.Query(moves, d, shownRecords)}
@@ -202,7 +208,8 @@ func (s *seeking) showPreview(obstacle error) (err error) {
 	return err
 }
 
-// showUndo prints the undo. The JSON follows the write, so it is on stderr too.
+// showUndo prints the command that undoes the change. With -o json it goes to stderr, because the JSON is only printed after the
+// write.
 func (s *seeking) showUndo(command string) (err error) {
 	if s.isJSON() {
 		_, err = fmt.Fprintf(s.Err, "to undo the change:\n  %s\n", command)
@@ -212,7 +219,7 @@ func (s *seeking) showUndo(command string) (err error) {
 	return err
 }
 
-// showResults prints what a write has left. If the output is closed, stderr gets that, with the undo that nobody may have read.
+// showResults prints the offsets after a write. If stdout is closed, it prints them to stderr, and repeats the undo there.
 func (s *seeking) showResults(undo string, failure error) (err error) {
 	if n := len(s.Group.Members); n > 0 && failure == nil {
 		s.Note("%s joined after the write", prose.CountOf(n, "member has", "members have"))
@@ -267,7 +274,8 @@ func (s *seeking) showJSON(undo string, failure error) error {
 		}
 		return text
 	}
-	partitions, members := []any{}, []any{}
+	partitions := []any{}
+	members := []any{}
 	for _, m := range s.Moves {
 		passed := m.Tally(m.Direction())
 		p := map[string]any{

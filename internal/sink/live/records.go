@@ -207,6 +207,7 @@ func (s *Store) recordDetail(r *ledger.Record, about recordFindings) *recordDeta
 // recordHint returns a suffix for the count of matches. Like hint, it explains an empty result. It also says if the records lack
 // a field of the filter, or have that field with another type.
 func (s *Store) recordHint(f *row.Filter, selected int) string {
+	// If the filter itself explains the empty result, the records need not be read again.
 	if selected == 0 && (f.Misspelling != "" || f.Hint() != "" || !f.ReadsRecords()) {
 		return hint(f)
 	}
