@@ -27,6 +27,7 @@
 # make frameworks   run Kafka Streams, Flink and others, healthy and broken; FRAMEWORKS="-run Live/flink -record" has the flags
 # make drills       run each drill with a careless and a careful program of four libraries, and compare whole series with journals
 # make conversations  record the responses of Kafka to the conversations of conform, in 5 minutes
+# make defaults     record the configs and features that mock reports from a node of each release, or only of KAFKA=X.Y
 # make sessions     record the sessions of the web reference from Java's client and a real node, and check their sentences
 # make suites       run the tests of kafka-go and franz-go against mock and kfake; SUITES="-v -run Share" has the flags
 # make codecs       run the test vectors through eleven libraries, and through releases with known defects; CODECS="-run /kio" has the flags
@@ -55,7 +56,7 @@ GCFLAGS := -gcflags=all=-dwarf=false $(foreach prefix,$(LARGE),'-gcflags=$(prefi
 
 # These targets have the same flags, so that they share their packages. With -trimpath, the two modules could not.
 # Only the target form runs vet.
-QUICK := test unit form released archive growth checks interop lint race engines registry remedies drills frameworks conversations sessions suites codecs screenshots
+QUICK := test unit form released archive growth checks interop lint race engines registry remedies drills frameworks conversations defaults sessions suites codecs screenshots
 $(QUICK): export GOFLAGS := $(shell go env GOFLAGS) -trimpath=false -vet=off $(GCFLAGS)
 $(QUICK): export CGO_ENABLED := 0
 # The compiler and the tests are faster with fewer garbage collections.
@@ -255,6 +256,10 @@ drills: tools
 .PHONY: conversations
 conversations:
 	KSCOPE_REQUIRE=1 go -C interop test -v -count 1 -timeout 30m ./conform -run '^TestConversations$$' -conversations
+
+.PHONY: defaults
+defaults:
+	go -C interop run ./mockclients/record ../internal/protocol/defaults/recorded.jsonl $(KAFKA)
 
 # The tests fail if the sentences in data/sessions no longer fit the recordings.
 .PHONY: sessions

@@ -9,7 +9,7 @@ import (
 const apiVersions = 18
 
 // apiVersions returns the response to an ApiVersions request of any version.
-func (o Offer) apiVersions(r *Request) map[string]any {
+func (o Offer) apiVersions(r *Request, handler Handler) map[string]any {
 	if len(r.Refusals) > 0 {
 		return map[string]any{"errorCode": "INVALID_REQUEST"}
 	}
@@ -20,6 +20,8 @@ func (o Offer) apiVersions(r *Request) map[string]any {
 	response := map[string]any{"apiKeys": keys}
 	if r.Version != r.response.Version {
 		response["errorCode"] = "UNSUPPORTED_VERSION"
+	} else if h, ok := handler.(FeatureHandler); ok {
+		maps.Copy(response, h.Features(r, o))
 	}
 	return response
 }

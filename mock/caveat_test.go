@@ -23,7 +23,7 @@ func TestCaveats(t *testing.T) {
 		{"CreateTopics@7", `{"validateOnly":true,` + topic + `}`, ""},
 		{"CreateTopics@7", `{` + topic + `}`, "not enforced: retention.ms; not kept: more than one replica"},
 		{"AlterConfigs@2", `{"resources":[{"resourceType":4,"configs":[{"name":"num.io.threads","value":"9"}]}]}`,
-			"not kept: configs other than those of topics and groups"},
+			"not enforced: num.io.threads"},
 		{"DeleteTopics@5", `{"topicNames":["t"]}`, ""},
 	} {
 		c.call(x.request, x.body)

@@ -34,6 +34,14 @@ type FrameHandler interface {
 	Frame(r *Request) []byte
 }
 
+// FeatureHandler is a Handler whose node reports features, such as transaction.version (KIP-584).
+type FeatureHandler interface {
+	Handler
+	// Features returns the fields about features for the response to a valid ApiVersions request,
+	// in the form of Respond. The offer is that of the node.
+	Features(r *Request, offer Offer) map[string]any
+}
+
 // respond returns the response frame before any faults, or nil if the request has no
 // response.
 func (s *Server) respond(ctx context.Context, r *Request) ([]byte, error) {
@@ -87,7 +95,7 @@ func (s *Server) handle(ctx context.Context, r *Request) (map[string]any, error)
 		if r.Body.Exists() {
 			r.Refusals = refusal.Of(s.codec.Catalog, r.Body.Tape(), refusal.Options{})
 		}
-		return s.offer.apiVersions(r), nil
+		return s.offer.apiVersions(r, s.opts.Handler), nil
 	}
 	return s.opts.Handler.Respond(ctx, r)
 }

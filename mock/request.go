@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"net"
 
+	"github.com/kscope/kscope/catalog"
 	"github.com/kscope/kscope/frame"
 	"github.com/kscope/kscope/internal/protocol/body"
 	"github.com/kscope/kscope/internal/protocol/refusal"
@@ -22,9 +23,10 @@ type Request struct {
 	Body       tape.Value // with the newest names of fields; records are not decoded
 	NoResponse bool       // the client does not expect a response, as for acks 0
 	Peer       net.Addr
-	Node       Node // that responds
+	Node       Node            // that responds
+	Release    catalog.Release // of the node; "" is the newest
 	// Caveat is set by a handler that reports success for more than it does, such as
-	// "not enforced: retention.ms". It becomes that of the exchange.
+	// "not enforced: retention.ms", or that refuses what Kafka supports. It becomes that of the exchange.
 	Caveat string
 	// Refusals are set by a handler that refuses the request or parts of it, and become those of the exchange.
 	Refusals []Refusal
@@ -53,7 +55,7 @@ func (s *Server) read(data []byte, peer net.Addr) (*Request, error) {
 	if !ok {
 		return nil, fmt.Errorf("a frame of %d bytes is too short for a request header", len(data)-frame.SizeLen)
 	}
-	r := &Request{RequestHead: head, Frame: data, Peer: peer, Node: s.node(), tape: &tape.Tape{}}
+	r := &Request{RequestHead: head, Frame: data, Peer: peer, Node: s.node(), Release: s.codec.Release, tape: &tape.Tape{}}
 	versions, ok := s.offer[head.APIKey]
 	api, err := s.codec.Catalog.API(int(head.APIKey))
 	if !ok || err != nil {

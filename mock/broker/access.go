@@ -120,6 +120,7 @@ func (b *Broker) createAcls(r *request) object {
 }
 
 func (b *Broker) describeAcls(r *request) object {
+	caveat(r, "not enforced: access rules")
 	all, resources := []any{}, map[acl]object{}
 	for _, a := range b.acls() {
 		if !a.passes(r.Body) {

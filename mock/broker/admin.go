@@ -71,7 +71,7 @@ func (b *Broker) createTopics(r *request) object {
 			return refused
 		}
 		result["topicId"], result["numPartitions"], result["replicationFactor"] = t.id, n, 1
-		result["configs"] = b.describeSettings(t.resource(), tape.Value{}, false)
+		result["configs"] = b.describeSettings(r, t.resource(), tape.Value{})
 		if replicas > 1 { // accepted, so that applications can run with their usual settings
 			caveat(r, "not kept: more than one replica")
 		}
@@ -132,16 +132,20 @@ func (b *Broker) remove(t *topic) {
 	b.created -= len(t.partitions)
 	b.store(t.resource(), nil)
 	delete(b.topics, t.name)
+	delete(b.metricNames, metricName(t.name))
 	b.order = slices.DeleteFunc(b.order, func(other *topic) bool { return other == t })
 }
 
 // forgetOffsets deletes the offsets of a deleted topic, so that a new one with its name is
-// read from the start.
+// assigned again and read from the start.
 func (b *Broker) forgetOffsets(t *topic) {
 	inTopic := func(p topicPartition, _ commit) bool { return p.topic == t.name }
 	for _, g := range b.groups {
 		maps.DeleteFunc(g.offsets, inTopic)
 		g.forgetQueues(t)
+		for _, m := range g.members {
+			m.outdated = m.outdated || m.subscribes(t.name)
+		}
 	}
 	for _, x := range b.transactions {
 		for _, offsets := range x.offsets {

@@ -51,14 +51,16 @@ type Broker struct {
 	records  *record.Layouts
 	handlers map[string]func(context.Context, *request) (object, error) // by API
 
-	definitions map[int64]map[string]*definition // of settings
+	static settings // as in the server.properties of a real broker
 
 	mu           sync.Mutex
 	changed      chan struct{} // closed and replaced at every change that requests wait for
 	topics       map[string]*topic
-	order        []*topic // in the order of creation
+	order        []*topic        // in the order of creation
+	metricNames  map[string]bool // of all topics
 	groups       map[string]*group
 	transactions map[string]*transaction
+	definitions  map[catalog.Release]definitions // of the releases that requests have needed
 	settings     map[resource]settings
 	settingBytes int      // size of all settings
 	deleted      []string // names of the latest deleted topics
@@ -77,7 +79,10 @@ func New(o Options) *Broker {
 	o.MaxLog, o.MaxLogs = cmp.Or(o.MaxLog, 64<<20), cmp.Or(o.MaxLogs, 512<<20)
 	b := &Broker{opts: o, records: record.NewLayouts(), changed: make(chan struct{}), topics: map[string]*topic{}, groups: map[string]*group{}, transactions: map[string]*transaction{}}
 	b.codec = message.New(catalog.Builtin(), "")
-	b.definitions, b.settings = readDefinitions(), map[resource]settings{}
+	b.definitions = map[catalog.Release]definitions{}
+	b.settings = map[resource]settings{}
+	b.metricNames = map[string]bool{}
+	b.static = b.staticConfigs()
 	for name, partitions := range o.Topics {
 		b.create(name, partitions)
 		b.created = 0
@@ -87,6 +92,7 @@ func New(o Options) *Broker {
 	}
 	b.register()
 	b.registerAccess()
+	b.registerCluster()
 	return b
 }
 

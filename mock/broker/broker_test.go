@@ -55,7 +55,7 @@ func (n node) call(request, text string) string {
 	fields, err := n.broker.Respond(n.Context(), &mock.Request{
 		RequestHead: message.RequestHead{APIKey: int16(spec.APIKey), Version: int16(version)},
 		API:         api, ClientID: &client, Body: t.Body(), NoResponse: n.codec.Silent(t, spec),
-		Node: mock.Node{ID: 7, Host: "localhost", Port: 9092, ClusterID: "cluster"},
+		Node: mock.Node{ID: 7, Host: "localhost", Port: 9092, ClusterID: "cluster"}, Release: n.codec.Release,
 	})
 	if err != nil || fields == nil {
 		n.Fatalf("%s: %v, %v", request, fields, err)

@@ -26,46 +26,17 @@ const (
 
 func (t *topic) resource() resource { return resource{topicKind, t.name} }
 
-// thisBroker stands for the broker's id. The resource without a name has the defaults of all
-// brokers.
-var thisBroker = resource{brokerKind, "this"}
+var (
+	thisBroker = resource{brokerKind, "this"} // stands for the broker's id
+	allBrokers = resource{kind: brokerKind}   // has the defaults of the cluster
+)
 
 // settings are the values that clients have set, by name.
 type settings map[string]string
 
-// Sources of values in DescribeConfigs.
-const (
-	fromTopic      = 1
-	fromBroker     = 2
-	fromAllBrokers = 3
-	fromOptions    = 4
-	fromDefault    = 5
-	fromGroup      = 8
-)
-
-// lookup returns the value that is in effect, and its source.
-func (b *Broker) lookup(of resource, d *definition) (value string, source int) {
-	if v, ok := b.settings[of][d.name]; ok && of.kind == topicKind {
-		return v, fromTopic
-	} else if ok && of.kind == groupKind {
-		return v, fromGroup
-	}
-	if v, ok := b.settings[thisBroker][d.brokerName]; ok && of.name != "" {
-		return v, fromBroker
-	}
-	if v, ok := b.settings[resource{kind: brokerKind}][d.brokerName]; ok {
-		return v, fromAllBrokers
-	}
-	if d.brokerName == "message.max.bytes" && b.opts.MaxMessage != 0 && b.opts.MaxMessage != DefaultMaxMessage {
-		return strconv.Itoa(b.opts.MaxMessage), fromOptions
-	}
-	return d.standard, fromDefault
-}
-
-// setting returns the value of a setting in settings.txt.
+// setting returns the value of a config that is in effect. The broker behaves as the newest release does.
 func (b *Broker) setting(of resource, name string) string {
-	value, _ := b.lookup(of, b.definitions[of.kind][name])
-	return value
+	return b.lookup(of, b.definitionsOf("")[of.kind][name], b.static).value
 }
 
 // number returns the value of a numeric setting.
@@ -112,18 +83,23 @@ const (
 	opSubtract
 )
 
+// otherConfigs is the caveat for the configs that the recording lacks.
+const otherConfigs = "not kept: configs of listeners, plugins, loggers and client metrics"
+
 // configure applies changes to s and stores it, unless one of them is refused.
 func (b *Broker) configure(r *request, of resource, s settings, changes tape.Value) failure {
 	var caveats []string
 	for change := range changes.Elements() {
 		name := change.Get("name").Text()
-		d := b.definitions[of.kind][name]
+		d := b.definitionsOf(r.Release)[of.kind][name]
 		switch {
 		case d == nil && (of.kind == topicKind || of.kind == groupKind):
 			return r.refuse("INVALID_CONFIG", "configs", fmt.Sprintf("Unknown config name: %.*q", refusal.MaxTopicName, name))
 		case d == nil:
-			caveats = append(caveats, "not kept: configs other than those of topics and groups")
+			caveats = append(caveats, otherConfigs)
 			continue
+		case d.ReadOnly && change.Get("configOperation").Int() != opDelete:
+			return r.refuse("INVALID_REQUEST", "configs", name+" is read-only while the broker runs")
 		}
 		if refused := b.change(of, s, d, change); refused.code != "" {
 			return r.refuse(refused.code, "configs", refused.message)
@@ -146,12 +122,12 @@ func (b *Broker) change(of resource, s settings, d *definition, change tape.Valu
 	op, value := change.Get("configOperation").Int(), strings.TrimSpace(change.Get("value").Text())
 	switch {
 	case op == opDelete:
-		delete(s, d.name)
+		delete(s, d.Name)
 		return failure{}
-	case op != opSet && d.kind != "list":
-		return failure{"INVALID_CONFIG", "Cannot append to or subtract from " + d.name + ", because it is not a list."}
+	case op != opSet && d.Type != "list":
+		return failure{"INVALID_CONFIG", "Cannot append to or subtract from " + d.Name + ", because it is not a list."}
 	case op != opSet:
-		old, _ := b.lookup(of, d)
+		old := b.lookup(of, d, b.static).value
 		given := items(value)
 		list := slices.DeleteFunc(items(old), func(item string) bool { return slices.Contains(given, item) })
 		if op == opAppend {
@@ -160,9 +136,13 @@ func (b *Broker) change(of resource, s settings, d *definition, change tape.Valu
 		value = strings.Join(list, ",")
 	}
 	if expected := d.check(value); expected != "" {
-		return failure{"INVALID_CONFIG", "Invalid value for configuration " + d.name + ": expected " + expected}
+		code := "INVALID_CONFIG"
+		if of.kind == brokerKind {
+			code = "INVALID_REQUEST"
+		}
+		return failure{code, "Invalid value for configuration " + d.Name + ": expected " + expected}
 	}
-	s[d.name] = value
+	s[d.Name] = value
 	return failure{}
 }
 
@@ -205,45 +185,4 @@ func (b *Broker) alterConfigs(r *request) object {
 		}
 		return refused
 	})}
-}
-
-// maxDescribed limits the resources of one DescribeConfigs, whose response is a thousand times
-// as large as the request.
-const maxDescribed = maxPartitions
-
-func (b *Broker) describeConfigs(r *request) object {
-	described := 0
-	return object{"results": b.eachResource(r, func(of resource, asked tape.Value, result object) failure {
-		described++
-		if described > maxDescribed {
-			return failure{code: "POLICY_VIOLATION"}
-		}
-		result["configs"] = b.describeSettings(of, asked.Get("configurationKeys"), r.Body.Get("includeSynonyms").Bool())
-		return failure{}
-	})}
-}
-
-// describeSettings returns the settings with the given names, or all if there are none. The only synonym of a setting
-// is itself, if it has been set.
-func (b *Broker) describeSettings(of resource, names tape.Value, withSynonyms bool) []any {
-	known, wanted := b.definitions[of.kind], map[string]bool{}
-	for name := range names.Elements() {
-		wanted[name.Text()] = true
-	}
-	all := []any{}
-	for _, name := range slices.Sorted(maps.Keys(known)) {
-		d := known[name]
-		value, source := b.lookup(of, d)
-		hidden := source == fromDefault && (d.hidden || of.name == "")
-		if hidden || len(wanted) > 0 && !wanted[name] {
-			continue
-		}
-		synonyms := []any{}
-		if withSynonyms && source != fromDefault {
-			synonyms = append(synonyms, object{"name": name, "value": value, "source": source})
-		}
-		all = append(all, object{"synonyms": synonyms, "name": name, "value": value, "configSource": source, "isDefault": source == fromDefault,
-			"configType": slices.Index(kinds, d.kind), "documentation": nil})
-	}
-	return all
 }

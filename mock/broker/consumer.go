@@ -1,6 +1,7 @@
 package broker
 
 import (
+	"cmp"
 	"maps"
 	"regexp"
 	"slices"
@@ -25,10 +26,13 @@ type subscriber struct {
 	topics          []string
 	pattern         *regexp.Regexp
 	expression      string // of the pattern
+	assignor        string // that it has asked for, or ""
+	rack            any    // or nil
 	epoch, previous int64
 	oldest          int64        // epoch from which it has lost no partitions, and so may commit
 	assigned        partitionSet // what it was told
 	revoked         partitionSet // what it was told before, and has not given up yet
+	outdated        bool         // a topic of assigned was deleted; a new one with its name has another id
 	revokedAt       time.Time
 }
 
@@ -38,9 +42,6 @@ const (
 	leaveEpoch = -1
 	pauseEpoch = -2 // a static member leaves and keeps its partitions
 )
-
-// heartbeatInterval is shorter than Kafka's, so that rebalances do not delay tests.
-const heartbeatInterval = 500 * time.Millisecond
 
 // groupOfType returns a group, and creates it if necessary. It returns nil if the group is in
 // use with another type.
@@ -61,6 +62,10 @@ func (b *Broker) groupHeartbeat(kind string) func(*request) object {
 		id, epoch := r.Body.Get("groupId").Text(), r.Body.Get("memberEpoch").Int()
 		g := b.group(id)
 		if epoch == joinEpoch {
+			hasClassicConsumers := g.kind == classicGroup && g.protocolType == "consumer" && len(g.members) > 0
+			if kind == consumerGroup && hasClassicConsumers {
+				return r.unsupported("GROUP_ID_NOT_FOUND", mixedProtocols).in(object{})
+			}
 			g = b.groupOfType(id, kind)
 		}
 		if g == nil || g.kind != kind {
@@ -76,7 +81,9 @@ func (b *Broker) groupHeartbeat(kind string) func(*request) object {
 			g.remove(func(other *member) bool { return other == m && (epoch == leaveEpoch || m.instance == nil) })
 			return object{"memberId": m.id, "memberEpoch": epoch}
 		}
-		response := object{"memberId": m.id, "heartbeatIntervalMs": heartbeatInterval.Milliseconds(), "assignment": nil}
+		interval := b.number(resource{groupKind, g.id}, kind+".heartbeat.interval.ms")
+		response := object{"memberId": m.id, "heartbeatIntervalMs": interval, "assignment": nil}
+		b.assign(g)
 		changed := b.reconcile(g, m, r.Body.Get("topicPartitions"))
 		// Members repeat their subscription if they may have missed a response.
 		if changed || epoch != m.epoch || !r.Body.Get("subscribedTopicNames").IsNull() {
@@ -106,6 +113,10 @@ func (b *Broker) identify(g *group, r *request, epoch int64) (m *member, code st
 		return nil, "FENCED_MEMBER_EPOCH"
 	}
 	m.seen = time.Now()
+	m.host = clientHost(r)
+	// Heartbeats omit the fields that have not changed.
+	m.assignor = cmp.Or(r.Body.Get("serverAssignor").Text(), m.assignor)
+	m.rack = cmp.Or(nullable(r.Body.Get("rackId")), m.rack)
 	m.session = time.Duration(b.number(resource{groupKind, g.id}, g.kind+".session.timeout.ms")) * time.Millisecond
 	if timeout := milliseconds(r.Body.Get("rebalanceTimeoutMs")); timeout > 0 {
 		m.rebalance = timeout
@@ -139,7 +150,8 @@ func (b *Broker) subscribe(g *group, r *request) *member {
 	case g.members[i].id != m.id && g.members[i].epoch != pauseEpoch:
 		return nil
 	default:
-		g.members[i] = m
+		*g.members[i] = *m // in place, so that the member keeps its target
+		return g.members[i]
 	}
 	return m
 }
@@ -163,13 +175,15 @@ func (b *Broker) reconcile(g *group, m *member, owned tape.Value) (changed bool)
 		}
 		maps.DeleteFunc(next, func(p topicPartition, _ bool) bool { return !m.assigned[p] && g.holds(p) })
 	}
-	if m.epoch != joinEpoch && !lost && maps.Equal(next, m.assigned) {
+	isCurrent := !lost && !m.outdated && maps.Equal(next, m.assigned)
+	if m.epoch != joinEpoch && isCurrent {
 		if epoch := int64(g.generation); m.epoch != epoch { // other members have changed the group
 			m.previous, m.epoch = m.epoch, epoch
 		}
 		return false
 	}
 	g.generation++
+	m.outdated = false
 	if lost || m.epoch == joinEpoch {
 		m.oldest = int64(g.generation)
 	}
@@ -193,25 +207,6 @@ func (b *Broker) ownsAny(owned tape.Value, set partitionSet) bool {
 		}
 	}
 	return false
-}
-
-// target returns the partitions that a member should have. Consumers get them in turns, and
-// members of share groups get all.
-func (b *Broker) target(g *group, m *member) partitionSet {
-	all, turn := partitionSet{}, 0
-	for _, t := range b.order {
-		others := slices.DeleteFunc(slices.Clone(g.members), func(other *member) bool { return !other.subscribes(t.name) })
-		if len(others) == 0 {
-			continue
-		}
-		for i := range t.partitions {
-			if others[turn%len(others)] == m || g.kind == shareGroup && slices.Contains(others, m) {
-				all[topicPartition{t.name, int64(i)}] = true
-			}
-			turn++
-		}
-	}
-	return all
 }
 
 // byTopic returns the topics of a response for the existing partitions of a set, in order.
@@ -254,14 +249,17 @@ func (b *Broker) describeGroupsOf(kind string) func(*request) object {
 				all = append(all, r.failureOf(id).in(object{"groupId": g.id, "errorCode": "GROUP_ID_NOT_FOUND"}))
 				continue
 			}
+			b.assign(g)
 			members := []any{}
 			for _, m := range g.members {
 				members = append(members, object{"memberId": m.id, "instanceId": m.instance, "memberEpoch": m.epoch, "clientId": m.client,
+					"clientHost": m.host, "rackId": m.rack,
 					"subscribedTopicNames": append([]string{}, m.topics...), "subscribedTopicRegex": m.expression, "memberType": 1,
 					"assignment": b.assignment(m.assigned), "targetAssignment": b.assignment(b.target(g, m))})
 			}
 			all = append(all, object{"groupId": g.id, "groupState": g.state(), "groupEpoch": g.generation,
-				"assignmentEpoch": g.generation, "assignorName": "uniform", "members": members})
+				"assignmentEpoch": g.generation, "assignorName": g.assignor(), "members": members,
+				"authorizedOperations": r.operations("includeAuthorizedOperations", groupOperations)})
 		}
 		return object{"groups": all}
 	}

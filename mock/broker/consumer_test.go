@@ -83,3 +83,11 @@ func TestShareGroup(t *testing.T) {
 	n.call("DeleteShareGroupOffsets@0", `{"groupId":"g","topics":[{"topicName":"t"}]}`)
 	expect(t, offsets(), `"topics":[]`)
 }
+
+func TestRecreatedTopicIsAssignedAgain(t *testing.T) {
+	n := withTopic(t)
+	n.call("ConsumerGroupHeartbeat@1", `{"groupId":"g","memberId":"a","rebalanceTimeoutMs":1000,"subscribedTopicNames":["t"],"topicPartitions":[]}`)
+	n.call("DeleteTopics@1", `{"topicNames":["t"]}`)
+	created := n.call("CreateTopics@7", `{"topics":[{"name":"t","numPartitions":2,"replicationFactor":1}]}`)
+	expect(t, n.call("ConsumerGroupHeartbeat@1", `{"groupId":"g","memberId":"a","memberEpoch":1}`), topicID(created), `"memberEpoch":2`)
+}

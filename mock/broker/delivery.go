@@ -46,6 +46,7 @@ type claim struct {
 	lock          time.Duration
 	attempts      int64
 	locks         int64
+	readCommitted bool
 	records       int64 // that it still wants
 	bytes         int
 	exact, gotAny bool // exact: records is a limit also inside a batch
@@ -67,10 +68,12 @@ func (q *queue) acquire(p *partition, c *claim) (batches []byte, ranges []any) {
 	for _, b := range p.batches[i:] {
 		h, _ := record.ReadHeader(b.data)
 		full := c.records <= 0 || c.gotAny && len(b.data) > c.bytes
-		if full || h.BaseOffset >= q.start+c.locks {
+		isUnstable := c.readCommitted && h.BaseOffset >= p.lastStable()
+		if full || isUnstable || h.BaseOffset >= q.start+c.locks {
 			break
 		}
-		if taken := q.take(&h, c); len(taken) > 0 {
+		skip := h.Control || c.readCommitted && p.isAborted(&h)
+		if taken := q.take(&h, c, skip); len(taken) > 0 {
 			batches, ranges = append(batches, b.data...), append(ranges, taken...)
 			c.bytes, c.gotAny = c.bytes-len(b.data), true
 		}
@@ -78,8 +81,8 @@ func (q *queue) acquire(p *partition, c *claim) (batches []byte, ranges []any) {
 	return batches, ranges
 }
 
-// take locks the available records of a batch, and returns their ranges.
-func (q *queue) take(h *record.Batch, c *claim) (ranges []any) {
+// take locks the available records of a batch, and returns their ranges. With skip, the records are done at once.
+func (q *queue) take(h *record.Batch, c *claim, skip bool) (ranges []any) {
 	now := time.Now()
 	var last object
 	for offset := max(h.BaseOffset, q.start); offset <= min(h.LastOffset, q.start+c.locks-1); offset++ {
@@ -87,7 +90,7 @@ func (q *queue) take(h *record.Batch, c *claim) (ranges []any) {
 			break
 		}
 		if offset-q.start == int64(len(q.records)) {
-			q.records = append(q.records, delivery{done: h.Control})
+			q.records = append(q.records, delivery{done: skip})
 		}
 		d := &q.records[offset-q.start]
 		if d.done || d.locked(now) {
@@ -133,7 +136,9 @@ func (q *queue) acknowledge(p *partition, batches tape.Value, c *claim) (code st
 		}
 	}
 	for d, kind := range marks {
-		d.done, d.until = kind == ackGap || kind == ackAccept || kind == ackReject, time.Time{}
+		isLastAttempt := kind == ackRelease && d.count >= c.attempts
+		d.done = kind == ackGap || kind == ackAccept || kind == ackReject || isLastAttempt
+		d.until = time.Time{}
 		if kind == ackRenew {
 			d.until = now.Add(c.lock)
 		} else {

@@ -9,8 +9,9 @@
 //
 //	topics        Metadata, DescribeCluster, DescribeTopicPartitions, CreateTopics,
 //	              CreatePartitions, DeleteTopics
-//	sizes         DescribeLogDirs
-//	settings      DescribeConfigs, AlterConfigs, IncrementalAlterConfigs
+//	cluster       DescribeLogDirs, DescribeQuorum, ElectLeaders
+//	settings      DescribeConfigs, AlterConfigs, IncrementalAlterConfigs,
+//	              ListConfigResources
 //	access        the APIs for ACLs, quotas and SCRAM users, which are kept but not enforced
 //	logs          Produce (checks every record, and detects repeated batches by
 //	              their sequence numbers), Fetch (waits as requested, up to a minute),
@@ -33,13 +34,18 @@
 // It refuses invalid requests with the errors of Kafka 4.4, and sets the Refusals of the
 // request. If only one topic, partition or resource is invalid, it handles the others.
 //
+// The configs and features are those that a real node of the request's release has reported,
+// except where the broker behaves otherwise. It reports those configs as static ones.
+//
 // Settings are checked and kept. The broker obeys max.message.bytes,
 // message.timestamp.after.max.ms and message.timestamp.type, and compacted topics need
-// keys. Groups obey their session timeouts, and share groups their start, locks and delivery
-// limit. For other settings, and for more than one replica, it sets the Caveat of the request.
+// keys. Groups obey their session timeouts and heartbeat intervals, and share groups their start,
+// isolation level, locks and delivery limit.
+// For other settings, and for more than one replica, it sets the Caveat of the request.
 //
 // The broker has no replication, fetch sessions, retention by time,
 // compaction, throttling or access control. It refuses records
 // of magic 0 and 1, and members of streams groups (KIP-1071) as brokers do that have
-// them disabled. A group cannot have members of different protocols.
+// them disabled. A group cannot have members of different protocols. The Caveat of such a
+// request begins with "not supported".
 package broker

@@ -35,6 +35,9 @@ var missingGroupSince = map[string]int16{"OffsetCommit": 9, "TxnOffsetCommit": 6
 // checkCommit returns the name of an error code if the sender of an OffsetCommit or TxnOffsetCommit may not
 // change the offsets of the group.
 func (g *group) checkCommit(r *request) (code string) {
+	if g.kind == shareGroup {
+		return "GROUP_ID_NOT_FOUND"
+	}
 	generation, transactional := int64(-1), r.API == "TxnOffsetCommit"
 	if v := r.Body.Get("generationIdOrMemberEpoch"); v.Exists() {
 		generation = v.Int()

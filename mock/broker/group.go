@@ -2,6 +2,7 @@ package broker
 
 import (
 	"fmt"
+	"net"
 	"slices"
 	"time"
 
@@ -22,14 +23,16 @@ type group struct {
 	joining      bool      // the next generation is being formed
 	assigned     bool      // the leader has sent the assignments of this generation
 	offsets      map[topicPartition]commit
-	queues       map[topicPartition]*queue // of a share group
-	sessions     map[string]*shareSession  // by member id
+	owners       map[topicPartition]*member // the target assignment of a consumer group
+	queues       map[topicPartition]*queue  // of a share group
+	sessions     map[string]*shareSession   // by member id
 }
 
 type member struct {
 	id         string
 	instance   any // group.instance.id or nil
 	client     any // client id or nil
+	host       string
 	protocols  []protocol
 	joined     bool // is part of the next generation
 	assignment []byte
@@ -212,4 +215,17 @@ func (b *Broker) newMemberID(r *request) string {
 }
 
 // unsupportedGroup refuses members of streams groups.
-func unsupportedGroup(*request) object { return object{"errorCode": "UNSUPPORTED_VERSION"} }
+func unsupportedGroup(r *request) object {
+	return r.unsupported("UNSUPPORTED_VERSION", "streams groups").in(object{})
+}
+
+// mixedProtocols names the migration of a running group between the protocols, which the broker lacks.
+const mixedProtocols = "both protocols in one group"
+
+// clientHost returns the address of a request's sender, as Java prints it.
+func clientHost(r *request) string {
+	if peer, ok := r.Peer.(*net.TCPAddr); ok {
+		return "/" + peer.IP.String()
+	}
+	return ""
+}

@@ -15,6 +15,9 @@ const checkInterval = 200 * time.Millisecond
 // end of their timeout.
 func (b *Broker) joinGroup(ctx context.Context, r *request) (object, error) {
 	g := b.groupOfType(r.Body.Get("groupId").Text(), classicGroup)
+	if g == nil && b.group(r.Body.Get("groupId").Text()).kind == consumerGroup {
+		return refuse(r.unsupported("INCONSISTENT_GROUP_PROTOCOL", mixedProtocols).code, ""), nil
+	}
 	if g == nil {
 		return refuse("INCONSISTENT_GROUP_PROTOCOL", ""), nil
 	}
@@ -100,7 +103,8 @@ func (b *Broker) enter(g *group, r *request) (m *member, refused object) {
 		g.members = append(g.members, m)
 	}
 	g.protocolType = protocolType
-	if r.ClientID != nil {
+	m.host = clientHost(r)
+	if r.ClientID != nil && !returns { // Kafka keeps the first client id of a static member
 		m.client = *r.ClientID
 	}
 	m.protocols, m.seen, m.session = protocols, time.Now(), session

@@ -50,7 +50,7 @@ func (b *Broker) limitGroups() {
 		}
 	}
 	for id, g := range b.groups {
-		size += 2*entry + len(id)
+		size += 2*entry + len(id) + entry*len(g.owners)
 		offsets(g.offsets)
 		for _, id := range g.pending {
 			size += len(id)
@@ -63,6 +63,8 @@ func (b *Broker) limitGroups() {
 		}
 		for _, m := range g.members {
 			size += entry*(1+len(m.assigned)+len(m.revoked)) + len(m.id) + len(m.assignment)
+			rack, _ := m.rack.(string)
+			size += len(rack)
 			for _, name := range m.topics {
 				size += entry + len(name)
 			}

@@ -1,5 +1,7 @@
 package broker
 
+const logDir = "/memory"
+
 // describeLogDirs reports the memory as one directory, whose capacity is unknown.
 func (b *Broker) describeLogDirs(r *request) object {
 	type place struct {
@@ -24,5 +26,5 @@ func (b *Broker) describeLogDirs(r *request) object {
 			topics = append(topics, object{"name": t.name, "partitions": partitions})
 		}
 	}
-	return object{"results": []any{object{"logDir": "/memory", "topics": topics}}}
+	return object{"results": []any{object{"logDir": logDir, "topics": topics}}}
 }

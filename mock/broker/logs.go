@@ -32,7 +32,7 @@ func (b *Broker) append(t *topic, p *partition, r *request, records []byte, resu
 	size := int64(len(records))
 	// Before version 3, Kafka accepts several entries, and those of magic 0 and 1.
 	if !ok || h.Legacy() || h.Size < record.HeaderLen || h.Size > size || r.Version < 3 && h.Size < size {
-		return failure{"INVALID_RECORD", "The fake broker only keeps single batches of magic 2."}
+		return r.unsupported("INVALID_RECORD", "records other than a single batch of magic 2")
 	}
 	records = records[:h.Size]
 	if refused = b.admit(r, t, records, result); refused.code == "" && h.Transactional && h.ProducerID >= 0 {
@@ -79,7 +79,10 @@ func (b *Broker) fetchNow(r *request) (response object, bytes int, failed string
 		limit = 50 << 20 // versions 0 to 2 have no limit
 	}
 	fields := shape{"partitions", "partitions", "partition", "partitionIndex", object{"highWatermark": -1, "abortedTransactions": nil, "records": []byte{}}}
-	responses, failed := b.each(r, r.Body.Get("topics").Elements(), fields, func(_ *topic, p *partition, asked tape.Value, result object) {
+	responses, failed := b.each(r, r.Body.Get("topics").Elements(), fields, func(t *topic, p *partition, asked tape.Value, result object) {
+		if t.isInternal() {
+			caveat(r, "not kept: records of internal topics")
+		}
 		offset := asked.Get("fetchOffset").Int()
 		if refused := checkFetch(r, p, asked); refused.code != "" {
 			refused.in(result)
@@ -120,8 +123,10 @@ func isReadCommitted(r *request) bool { return r.Body.Get("isolationLevel").Int(
 
 // Special timestamps of ListOffsets.
 const (
-	latest       = -1
-	maxTimestamp = -3
+	latest        = -1
+	maxTimestamp  = -3
+	latestTiered  = -5
+	pendingUpload = -6
 )
 
 func (b *Broker) listOffsets(r *request) object {
@@ -146,6 +151,8 @@ func (b *Broker) listOffset(p *partition, timestamp, end int64, result object) {
 	switch {
 	case timestamp == latest:
 		result["offset"] = end
+		return
+	case timestamp == latestTiered, timestamp == pendingUpload: // there is no remote storage
 		return
 	case timestamp < 0 && timestamp != maxTimestamp: // the earliest, local or remote
 		result["offset"] = p.start

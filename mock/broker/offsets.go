@@ -52,7 +52,7 @@ func (b *Broker) offsetCommit(r *request) object {
 var commitFields = shape{"partitions", "partitions", "partitionIndex", "partitionIndex", nil}
 
 func commitOf(asked tape.Value) commit {
-	c := commit{offset: asked.Get("committedOffset").Int(), epoch: -1, metadata: nullable(asked.Get("committedMetadata"))}
+	c := commit{offset: asked.Get("committedOffset").Int(), epoch: -1, metadata: asked.Get("committedMetadata").Text()}
 	if epoch := asked.Get("committedLeaderEpoch"); epoch.Exists() {
 		c.epoch = epoch.Int()
 	}
@@ -157,10 +157,11 @@ func (b *Broker) describeGroups(r *request) object {
 		}
 		members := []any{}
 		for _, m := range g.members {
-			members = append(members, object{"memberId": m.id, "groupInstanceId": m.instance, "clientId": m.client,
+			members = append(members, object{"memberId": m.id, "groupInstanceId": m.instance, "clientId": m.client, "clientHost": m.host,
 				"memberAssignment": m.assignment, "memberMetadata": m.metadata(g.protocol)})
 		}
 		described := object{"groupId": id, "groupState": g.state(), "protocolType": g.protocolType, "members": members}
+		described["authorizedOperations"] = r.operations("includeAuthorizedOperations", groupOperations)
 		if len(members) > 0 {
 			described["protocolData"] = g.protocol
 		}

@@ -13,14 +13,14 @@ func (b *Broker) describeTopicPartitions(r *request) object {
 	var all []object
 	for asked := range r.Body.Get("topics").Elements() {
 		if t, code := b.find(asked); t != nil {
-			all = append(all, t.describe(r.Node))
+			all = append(all, t.describe(r))
 		} else {
 			all = append(all, r.failureOf(asked).in(unknownTopic(asked, code)))
 		}
 	}
 	if len(all) == 0 {
 		for _, t := range b.order {
-			all = append(all, t.describe(r.Node))
+			all = append(all, t.describe(r))
 		}
 	}
 	name := func(topic object) string { text, _ := topic["name"].(string); return text }

@@ -59,6 +59,8 @@ func (p *partition) repeated(h *record.Batch) (int64, string) {
 	switch {
 	case h.ProducerEpoch < last.epoch:
 		return -1, "INVALID_PRODUCER_EPOCH"
+	case h.ProducerEpoch > last.epoch && h.BaseSequence != 0:
+		return -1, "OUT_OF_ORDER_SEQUENCE_NUMBER"
 	case h.ProducerEpoch > last.epoch:
 		return -1, ""
 	}
@@ -88,6 +90,10 @@ func (p *partition) add(h *record.Batch, data []byte) {
 		}
 		recent := append(p.recent[h.ProducerID], sequence{h.ProducerEpoch, h.BaseSequence, advance(h.BaseSequence, h.Count-1), p.next, h.MaxTimestamp})
 		p.recent[h.ProducerID] = recent[max(0, len(recent)-keepSequences):]
+	}
+	if recent := p.recent[h.ProducerID]; h.Control && len(recent) > 0 && recent[len(recent)-1].epoch < h.ProducerEpoch {
+		// The marker begins an epoch, whose sequence numbers start at 0.
+		p.recent[h.ProducerID] = []sequence{{h.ProducerEpoch, -1, -1, p.next, h.MaxTimestamp}}
 	}
 	if h.Transactional && h.ProducerID >= 0 && !h.Control {
 		p.begin(h.ProducerID)
@@ -166,4 +172,11 @@ func (p *partition) abortedBetween(offset, end int64) []any {
 		}
 	}
 	return all
+}
+
+// isAborted reports whether a batch of the log belongs to an aborted transaction.
+func (p *partition) isAborted(h *record.Batch) bool {
+	return slices.ContainsFunc(p.aborted, func(a abort) bool {
+		return a.producer == h.ProducerID && a.first <= h.BaseOffset && h.BaseOffset < a.last
+	})
 }

@@ -84,3 +84,10 @@ func (r *request) refuse(code, field, reason string) failure {
 	r.Refusals = append(r.Refusals, mock.Refusal{Code: code, Field: field, Reason: reason, Part: field, Kind: code})
 	return failure{code, reason}
 }
+
+// unsupported returns the error for something that Kafka supports and the broker lacks. The caveat names it too,
+// because not all responses have a message, and not all clients show it.
+func (r *request) unsupported(code, what string) failure {
+	caveat(r, "not supported: "+what)
+	return failure{code, "kscope mock does not support " + what + "."}
+}

@@ -9,7 +9,7 @@ func saslHandshake(r *request) object {
 	response := object{"mechanisms": mechanisms}
 	// After version 0, tokens come without a request header.
 	if r.Version == 0 || !slices.Contains(mechanisms, r.Body.Get("mechanism").Text()) {
-		response["errorCode"] = "UNSUPPORTED_SASL_MECHANISM"
+		r.unsupported("UNSUPPORTED_SASL_MECHANISM", "this kind of SASL login").in(response)
 	}
 	return response
 }

@@ -19,10 +19,7 @@ type shareSession struct {
 // share.auto.offset.reset says.
 func (b *Broker) queue(g *group, key topicPartition, p *partition) *queue {
 	if g.queues[key] == nil {
-		g.queues[key] = b.newQueue(p.next)
-		if b.setting(resource{groupKind, g.id}, "share.auto.offset.reset") == "earliest" {
-			g.queues[key] = b.newQueue(p.start)
-		}
+		g.queues[key] = b.newQueue(b.firstShareOffset(g, p))
 	}
 	return g.queues[key]
 }
@@ -48,13 +45,14 @@ func (g *group) continueSession(r *request) (s *shareSession, code string) {
 func (b *Broker) claimOf(g *group, r *request) *claim {
 	of := resource{groupKind, g.id}
 	return &claim{
-		member:   r.Body.Get("memberId").Text(),
-		lock:     time.Duration(b.number(of, "share.record.lock.duration.ms")) * time.Millisecond,
-		attempts: b.number(of, "share.delivery.count.limit"),
-		locks:    b.number(of, "share.partition.max.record.locks"),
-		records:  r.Body.Get("maxRecords").Int(),
-		bytes:    int(r.Body.Get("maxBytes").Int()),
-		exact:    r.Body.Get("shareAcquireMode").Int() == 1,
+		member:        r.Body.Get("memberId").Text(),
+		lock:          time.Duration(b.number(of, "share.record.lock.duration.ms")) * time.Millisecond,
+		attempts:      b.number(of, "share.delivery.count.limit"),
+		locks:         b.number(of, "share.partition.max.record.locks"),
+		readCommitted: b.setting(of, "share.isolation.level") == "read_committed",
+		records:       r.Body.Get("maxRecords").Int(),
+		bytes:         int(r.Body.Get("maxBytes").Int()),
+		exact:         r.Body.Get("shareAcquireMode").Int() == 1,
 	}
 }
 

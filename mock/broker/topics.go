@@ -3,6 +3,7 @@ package broker
 import (
 	"cmp"
 	"slices"
+	"strings"
 
 	"github.com/kscope/kscope/internal/protocol/refusal"
 	"github.com/kscope/kscope/mock"
@@ -22,6 +23,8 @@ func (b *Broker) create(name string, partitions int) (*topic, string) {
 		return nil, "INVALID_TOPIC_EXCEPTION"
 	case b.topics[name] != nil:
 		return nil, "TOPIC_ALREADY_EXISTS"
+	case b.metricNames[metricName(name)]:
+		return nil, "INVALID_TOPIC_EXCEPTION"
 	case partitions < 1:
 		return nil, "INVALID_PARTITIONS"
 	case b.created+partitions > maxPartitions:
@@ -30,9 +33,13 @@ func (b *Broker) create(name string, partitions int) (*topic, string) {
 	t := &topic{name: name, id: newUUID()}
 	b.grow(t, partitions)
 	b.topics[name] = t
+	b.metricNames[metricName(name)] = true
 	b.order = append(b.order, t)
 	return t, ""
 }
+
+// metricName returns the name of a topic in Kafka's metrics. Kafka refuses two topics that would share one.
+func metricName(topic string) string { return strings.ReplaceAll(topic, ".", "_") }
 
 // grow adds partitions to a topic until it has n.
 func (b *Broker) grow(t *topic, n int) {
@@ -99,7 +106,7 @@ func (b *Broker) metadata(r *request) object {
 	asked := r.Body.Get("topics")
 	// An empty list means all topics in version 0. Later null does.
 	if asked.IsNull() || r.Version == 0 && asked.Len() == 0 {
-		topics = b.describeAll(r.Node)
+		topics = b.describeAll(r)
 	}
 	byID := slices.ContainsFunc(slices.Collect(asked.Elements()), hasTopicID)
 	for topic := range asked.Elements() {
@@ -111,7 +118,8 @@ func (b *Broker) metadata(r *request) object {
 	return object{
 		"brokers":   []any{describeNode(r.Node)},
 		"clusterId": r.Node.ClusterID, "controllerId": r.Node.ID,
-		"topics": topics,
+		"topics":                      topics,
+		"clusterAuthorizedOperations": r.operations("includeClusterAuthorizedOperations", clusterOperations),
 	}
 }
 
@@ -137,7 +145,7 @@ func (b *Broker) topicMetadata(r *request, asked tape.Value) object {
 	if t == nil {
 		return unknownTopic(asked, code)
 	}
-	return t.describe(r.Node)
+	return t.describe(r)
 }
 
 // unknownTopic is the result for a topic that does not exist.
@@ -151,15 +159,17 @@ func describeNode(n mock.Node) object {
 	return object{"nodeId": n.ID, "brokerId": n.ID, "host": n.Host, "port": n.Port}
 }
 
-func (b *Broker) describeAll(n mock.Node) []any {
+func (b *Broker) describeAll(r *request) []any {
 	topics := []any{}
 	for _, t := range b.order {
-		topics = append(topics, t.describe(n))
+		topics = append(topics, t.describe(r))
 	}
 	return topics
 }
 
-func (t *topic) describe(n mock.Node) object {
+func (t *topic) describe(r *request) object {
+	n := r.Node
+	operations := r.operations("includeTopicAuthorizedOperations", topicOperations)
 	all := []any{}
 	for i := range t.partitions {
 		all = append(all, object{
@@ -168,12 +178,13 @@ func (t *topic) describe(n mock.Node) object {
 			"eligibleLeaderReplicas": []any{}, "lastKnownElr": []any{}, // Java's client fails on null
 		})
 	}
-	return object{"name": t.name, "topicId": t.id, "isInternal": t.isInternal(), "partitions": all}
+	return object{"name": t.name, "topicId": t.id, "isInternal": t.isInternal(), "partitions": all, "topicAuthorizedOperations": operations}
 }
 
 func (b *Broker) describeCluster(r *request) object {
 	return object{
 		"clusterId": r.Node.ClusterID, "controllerId": r.Node.ID, "endpointType": cmp.Or(r.Body.Get("endpointType").Int(), 1),
-		"brokers": []any{describeNode(r.Node)},
+		"brokers":                     []any{describeNode(r.Node)},
+		"clusterAuthorizedOperations": r.operations("includeClusterAuthorizedOperations", clusterOperations),
 	}
 }

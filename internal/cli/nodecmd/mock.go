@@ -95,7 +95,8 @@ data is lost at the end. It keeps configs of topics, added partitions and
 deletions, and refuses batches above max.message.bytes. Other requests, or all
 requests with --stateless, get a response without errors that contains what they
 asked for. If that leaves out a change, such as a reassignment, the line of
-the exchange says "not kept". It says "not enforced" for configs without effect.
+the exchange says "not kept". It says "not enforced" for configs without effect,
+and "not supported" for streams groups and other things that mock refuses.
 
 mock refuses invalid requests as Kafka 4.4 does, except with --stateless and
 --replay. The line of such an exchange has the error code and the reason, and at

@@ -21,7 +21,7 @@ func bans() []ban {
 		{pkg: "os", names: []string{"Exit"}, why: "only a main function ends the program", tests: true, but: []string{"cmd/kscope/main.go", "cmd/import/main.go", "cmd/engine/main.go", "cmd/dist/main.go",
 			"cmd/mutate/main.go", "cmd/show/main.go", "cmd/simulate/main.go", "cmd/testreport/main.go", "cmd/verdicts/main.go", "interop/town/run/main.go",
 			"interop/bench/main.go", "interop/checks/main.go", "interop/fleet/main.go", "interop/exam/run/main.go", "interop/sessions/main.go", "interop/suites/main.go",
-			"interop/large/kadmlag/main.go", "interop/large/standin/main.go"}},
+			"interop/large/kadmlag/main.go", "interop/large/standin/main.go", "interop/mockclients/record/main.go"}},
 		{pkg: "log", names: []string{"Fatal", "Fatalf", "Fatalln", "Panic", "Panicf", "Panicln"}, why: "return an error", tests: true},
 		{pkg: "fmt", names: []string{"Print", "Printf", "Println"}, why: "write to an io.Writer that the caller passes", but: []string{"cmd", "interop/bench", "internal/web/site/learn/topics"}},
 		{names: []string{"panic"}, why: "return an error", but: []string{
