@@ -24,7 +24,7 @@ import (
 var releases = []struct {
 	release string
 	pairs   int
-}{{"4.4.0", 744}, {"3.9.1", 740}, {"2.8.2", 514}}
+}{{lab.Newest, 744}, {"3.9.1", 740}, {"2.8.2", 514}}
 
 // The number of random instances of each pair. Small messages have more instances,
 // so that each pair has about instanceBytes. The quick size has only the first ones.

@@ -9,6 +9,7 @@ import (
 	"github.com/kscope/kscope/catalog"
 	"github.com/kscope/kscope/internal/testkit/golden"
 	"github.com/kscope/kscope/internal/testkit/testsize"
+	"github.com/kscope/kscope/interop/lab"
 	"github.com/kscope/kscope/interop/oracle"
 	"github.com/kscope/kscope/interop/tool"
 	"github.com/kscope/kscope/message"
@@ -17,7 +18,7 @@ import (
 
 // confirmers are the releases that confirm the published vectors, the newest first.
 // Kafka's classes support JSON from 2.8 on.
-var confirmers = []string{"4.4.0", "3.9.1", "2.8.2"}
+var confirmers = []string{lab.Newest, "3.9.1", "2.8.2"}
 
 // TestVectorsConfirmed lets Kafka's classes check the vectors of `kscope vectors`,
 // each by the newest release that has its schema. The list of releases is part of

@@ -42,7 +42,7 @@ type fixtures struct {
 
 var shared = fixtures{
 	// The default timeout causes elections on a busy machine.
-	quorum: start(lab.Options{Release: "4.4.0", Controllers: 3, Brokers: 1,
+	quorum: start(lab.Options{Release: lab.Newest, Controllers: 3, Brokers: 1,
 		Properties: map[string]string{"controller.quorum.fetch.timeout.ms": "6000"}}),
 	combined:  start(lab.Options{Release: "3.9.1", Combined: true}),
 	zooKeeper: start(lab.Options{Release: "2.8.2", Brokers: 1}),

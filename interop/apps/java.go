@@ -11,7 +11,6 @@ import (
 
 	"github.com/kscope/kscope/internal/node/process"
 	"github.com/kscope/kscope/interop/lab"
-	"github.com/kscope/kscope/interop/mockclients"
 	"github.com/kscope/kscope/interop/tool"
 )
 
@@ -25,11 +24,11 @@ func JavaCommand(ctx context.Context, class string, text []byte) (*exec.Cmd, err
 	if err != nil {
 		return nil, err
 	}
-	jars, err := lab.Fetch(ctx, lab.Kafka(mockclients.Release))
+	jars, err := lab.Fetch(ctx, lab.Kafka(lab.Newest))
 	if err != nil {
 		return nil, err
 	}
-	name := fmt.Sprintf("%s-%.8x", mockclients.Release, sha256.Sum256(text))
+	name := fmt.Sprintf("%s-%.8x", lab.Newest, sha256.Sum256(text))
 	dir, err := tool.Cached(ctx, filepath.Join("apps", name), func(dir string) error {
 		source := filepath.Join(dir, class+".java")
 		if err := os.WriteFile(source, text, 0o644); err != nil {

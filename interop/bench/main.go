@@ -15,6 +15,7 @@ import (
 	"time"
 
 	"github.com/kscope/kscope/catalog"
+	"github.com/kscope/kscope/interop/lab"
 	"github.com/kscope/kscope/interop/oracle"
 	"github.com/kscope/kscope/interop/tool"
 	"github.com/kscope/kscope/message"
@@ -85,7 +86,7 @@ func run(ctx context.Context, out io.Writer, m *meter, capture string, names []s
 
 // codecs compares reading and writing of messages.
 func codecs(ctx context.Context, out io.Writer, codec *message.Codec, m *meter) error {
-	o, err := oracle.StartWarm(ctx, "4.4.0")
+	o, err := oracle.StartWarm(ctx, lab.Newest)
 	switch {
 	case err == nil:
 		m.oracle = o

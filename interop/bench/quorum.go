@@ -20,13 +20,12 @@ const (
 
 // quorums compares kscope quorum describe with Kafka's tool, which asks only the leader.
 func quorums(ctx context.Context, out io.Writer, binary string) error {
-	const release = "4.4.0"
-	cluster, err := lab.Start(ctx, lab.Options{Release: release, Controllers: controllers, Ready: 5 * time.Minute})
+	cluster, err := lab.Start(ctx, lab.Options{Release: lab.Newest, Controllers: controllers, Ready: 5 * time.Minute})
 	if err != nil {
 		return err
 	}
 	defer cluster.Stop()
-	set, err := lab.Fetch(ctx, "org.apache.kafka:kafka_2.13:"+release, "org.apache.kafka:kafka-tools:"+release)
+	set, err := lab.Fetch(ctx, "org.apache.kafka:kafka_2.13:"+lab.Newest, "org.apache.kafka:kafka-tools:"+lab.Newest)
 	if err != nil {
 		return err
 	}

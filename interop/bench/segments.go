@@ -9,6 +9,7 @@ import (
 	"text/tabwriter"
 	"time"
 
+	"github.com/kscope/kscope/interop/lab"
 	"github.com/kscope/kscope/interop/logs"
 )
 
@@ -36,7 +37,7 @@ var segmentRows = []segmentRow{
 }
 
 func segments(ctx context.Context, out io.Writer, binary string) error {
-	dumper, err := logs.NewDumper(ctx, "4.4.0")
+	dumper, err := logs.NewDumper(ctx, lab.Newest)
 	if err != nil {
 		return err
 	}

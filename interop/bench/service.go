@@ -34,7 +34,7 @@ func service(ctx context.Context, out io.Writer, c *message.Codec, binary string
 	if err != nil || os.Geteuid() != 0 {
 		return fmt.Errorf("tcpdump as root: %w", tool.ErrMissing)
 	}
-	cluster, err := lab.Start(ctx, lab.Options{Release: "4.4.0", Combined: true})
+	cluster, err := lab.Start(ctx, lab.Options{Release: lab.Newest, Combined: true})
 	if err != nil {
 		return err
 	}

@@ -17,11 +17,11 @@ import (
 // them from the disk.
 func tail(ctx context.Context, out io.Writer, binary string) error {
 	const requests, users, target = 200, 5000, 5
-	dumper, err := logs.NewDumper(ctx, "4.4.0")
+	dumper, err := logs.NewDumper(ctx, lab.Newest)
 	if err != nil {
 		return err
 	}
-	cluster, err := lab.Start(ctx, lab.Options{Release: "4.4.0"})
+	cluster, err := lab.Start(ctx, lab.Options{Release: lab.Newest})
 	if err != nil {
 		return err
 	}

@@ -36,7 +36,7 @@ func record(t *testing.T) *recording {
 	r := &recording{}
 	var dump *lab.Recorder
 	cluster := lab.ForTest(t, lab.Options{
-		Release: "4.4.0", Controllers: 3, Brokers: 2, Ready: 10 * time.Minute,
+		Release: lab.Newest, Controllers: 3, Brokers: 2, Ready: 10 * time.Minute,
 		Properties: map[string]string{"controller.quorum.fetch.timeout.ms": "5000"}, // a busy machine must not cause elections
 		Prepared: func(c *lab.Cluster) (err error) {
 			for _, n := range c.Nodes {

@@ -12,7 +12,7 @@ import (
 	"testing"
 
 	"github.com/kscope/kscope/internal/inspect/vector"
-	"github.com/kscope/kscope/interop/mockclients"
+	"github.com/kscope/kscope/interop/lab"
 	"github.com/kscope/kscope/interop/tool"
 	"github.com/kscope/kscope/message"
 )
@@ -28,7 +28,7 @@ type library struct {
 func libraries() []library {
 	const typing, cramjam = "typing-extensions==4.16.0", "cramjam==2.15.1"
 	return []library{
-		{name: "kafka-clients", version: mockclients.Release, install: java},
+		{name: "kafka-clients", version: lab.Newest, install: java},
 		{name: "confluent-kafka", version: "2.16.2", install: python("adapt_confluent.py", "confluent-kafka")},
 		{name: "kafka-python", version: "3.0.13", unit: message.Frame,
 			install: python("adapt_kafka_python.py", "kafka-python", cramjam, "python-snappy==0.7.3", "lz4==4.4.5", "xxhash==4.1.0", "zstandard==0.26.0")},

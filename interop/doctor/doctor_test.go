@@ -18,8 +18,6 @@ import (
 	"github.com/kscope/kscope/interop/tool"
 )
 
-const release = "4.4.0"
-
 type fixture struct {
 	*testing.T
 	kscope  string
@@ -111,9 +109,9 @@ func (f *fixture) consume() *kgo.Client {
 }
 
 func TestDoctor(t *testing.T) {
-	jars, err := lab.Fetch(t.Context(), "org.apache.kafka:kafka_2.13:"+release, "org.apache.kafka:kafka-tools:"+release)
+	jars, err := lab.Fetch(t.Context(), "org.apache.kafka:kafka_2.13:"+lab.Newest, "org.apache.kafka:kafka-tools:"+lab.Newest)
 	tool.Require(t, err)
-	f := start(t, withRisks(t, lab.Options{Release: release, Controllers: 3, Combined: true, Listeners: map[string]string{"SASL": "SASL_PLAINTEXT"}, Properties: map[string]string{
+	f := start(t, withRisks(t, lab.Options{Release: lab.Newest, Controllers: 3, Combined: true, Listeners: map[string]string{"SASL": "SASL_PLAINTEXT"}, Properties: map[string]string{
 		"authorizer.class.name": "org.apache.kafka.metadata.authorizer.StandardAuthorizer", "super.users": "User:ANONYMOUS",
 		"auto.create.topics.enable": "true", "sasl.enabled.mechanisms": "PLAIN", "log.cleaner.backoff.ms": "200",
 		"listener.name.sasl.plain.sasl.jaas.config": `org.apache.kafka.common.security.plain.PlainLoginModule required user_alice="alice-password";`,

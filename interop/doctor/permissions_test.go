@@ -17,10 +17,10 @@ import (
 )
 
 func TestPermissions(t *testing.T) {
-	jars, err := lab.Fetch(t.Context(), "org.apache.kafka:kafka_2.13:"+release, "org.apache.kafka:kafka-tools:"+release)
+	jars, err := lab.Fetch(t.Context(), "org.apache.kafka:kafka_2.13:"+lab.Newest, "org.apache.kafka:kafka-tools:"+lab.Newest)
 	tool.Require(t, err)
 	f := start(t, lab.Options{
-		Release: release, Controllers: 1, Combined: true, Listeners: map[string]string{"SASL": "SASL_PLAINTEXT"},
+		Release: lab.Newest, Controllers: 1, Combined: true, Listeners: map[string]string{"SASL": "SASL_PLAINTEXT"},
 		Properties: map[string]string{
 			"authorizer.class.name": "org.apache.kafka.metadata.authorizer.StandardAuthorizer", "super.users": "User:ANONYMOUS",
 			"sasl.enabled.mechanisms":                   "PLAIN",

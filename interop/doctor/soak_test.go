@@ -30,7 +30,7 @@ func TestSoak(t *testing.T) {
 	if *soak == 0 {
 		t.Skip("make soak runs it")
 	}
-	f := start(t, lab.Options{Release: release, Controllers: 3, Combined: true})
+	f := start(t, lab.Options{Release: lab.Newest, Controllers: 3, Combined: true})
 	a := f.admin()
 	a.Create(lab.NewTopic("steady", 6, nil))
 	stopFlow := f.repeat(time.Second/2, f.flow())
@@ -192,7 +192,7 @@ func TestSize(t *testing.T) {
 	if *size == 0 {
 		t.Skip("make soak runs it")
 	}
-	options := lab.Options{Release: release, Combined: true, Heap: "1g", Properties: map[string]string{"log.index.size.max.bytes": "1024"}}
+	options := lab.Options{Release: lab.Newest, Combined: true, Heap: "1g", Properties: map[string]string{"log.index.size.max.bytes": "1024"}}
 	if *size > 5 { // a broker keeps a file open for each partition
 		options.Controllers = 3
 	}

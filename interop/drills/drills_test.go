@@ -113,7 +113,7 @@ type fixture struct {
 }
 
 func newFixture(t *testing.T) *fixture {
-	cluster := lab.ForTest(t, lab.Options{Release: "4.4.0", Combined: true, Properties: map[string]string{"group.initial.rebalance.delay.ms": "0"}})
+	cluster := lab.ForTest(t, lab.Options{Release: lab.Newest, Combined: true, Properties: map[string]string{"group.initial.rebalance.delay.ms": "0"}})
 	f := &fixture{T: t, addr: cluster.Bootstrap()}
 	var err error
 	f.kscope, err = tool.Build(t.Context(), t.TempDir())

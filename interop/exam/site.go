@@ -14,7 +14,6 @@ import (
 	"github.com/kscope/kscope/internal/base/pace"
 	"github.com/kscope/kscope/interop/apps"
 	"github.com/kscope/kscope/interop/lab"
-	"github.com/kscope/kscope/interop/mockclients"
 )
 
 // Listeners of the cluster that Start returns. The brokers use another one for each other.
@@ -29,7 +28,7 @@ const user, password = "shop", "made-up"
 // Start starts a cluster on which all faults can run. The caller must stop it.
 func Start(ctx context.Context) (*lab.Cluster, error) {
 	return lab.Start(ctx, lab.Options{
-		Release: mockclients.Release, Combined: true, Controllers: 3, Ready: 10 * time.Minute, Heap: "384m",
+		Release: lab.Newest, Combined: true, Controllers: 3, Ready: 10 * time.Minute, Heap: "384m",
 		Listeners: map[string]string{localListener: "PLAINTEXT", loginListener: "SASL_PLAINTEXT", remoteListener: "PLAINTEXT"},
 		Properties: map[string]string{
 			"controller.quorum.fetch.timeout.ms":    "5000", // a busy machine must not cause elections

@@ -17,7 +17,6 @@ import (
 )
 
 const (
-	release     = "4.4.0"
 	plainModule = "org.apache.kafka.common.security.plain.PlainLoginModule required"
 	password    = "alice-password"
 	topic       = "orders"
@@ -56,7 +55,7 @@ func startBroker(t *testing.T) (*lab.Node, map[string]string) {
 	}
 	lost := closedPort(t)
 	n := lab.ForTest(t, lab.Options{
-		Release: release, Combined: true,
+		Release: lab.Newest, Combined: true,
 		Listeners: map[string]string{"TLS": "SSL", "SASL": "SASL_PLAINTEXT", "LOST": "PLAINTEXT"},
 		Properties: map[string]string{
 			"auto.create.topics.enable": "false", "ssl.keystore.type": "PEM", "ssl.keystore.location": store,

@@ -103,7 +103,7 @@ func kafkaJS(ctx context.Context) library {
 }
 
 func java(ctx context.Context) library {
-	set, err := lab.Fetch(ctx, "org.apache.kafka:kafka-tools:"+release, "org.apache.kafka:kafka_2.13:"+release, "org.apache.logging.log4j:log4j-slf4j-impl:2.25.5")
+	set, err := lab.Fetch(ctx, "org.apache.kafka:kafka-tools:"+lab.Newest, "org.apache.kafka:kafka_2.13:"+lab.Newest, "org.apache.logging.log4j:log4j-slf4j-impl:2.25.5")
 	if err != nil {
 		return missing(err)
 	}

@@ -101,7 +101,7 @@ func TestLive(t *testing.T) {
 	}
 	k := build(t)
 	cluster := lab.ForTest(t, lab.Options{
-		Release: "4.4.0", Combined: true, Listeners: map[string]string{toolListener: "PLAINTEXT"},
+		Release: lab.Newest, Combined: true, Listeners: map[string]string{toolListener: "PLAINTEXT"},
 		Properties: map[string]string{
 			"auto.create.topics.enable":                                   "false",
 			"transaction.abort.timed.out.transaction.cleanup.interval.ms": "3000",

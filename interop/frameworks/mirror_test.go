@@ -27,7 +27,7 @@ func mirrorScenarios() []scenario {
 // startMirror copies the topic NAME-in under the same name from the cluster of the stage to a new one, whose batches
 // can have 2,000 bytes in that topic. Doctor then watches the new cluster.
 func (s *stage) startMirror(odd map[int]string) {
-	target := lab.ForTest(s.T, lab.Options{Release: "4.4.0", Combined: true, Listeners: map[string]string{toolListener: "PLAINTEXT"}}).Brokers()[0]
+	target := lab.ForTest(s.T, lab.Options{Release: lab.Newest, Combined: true, Listeners: map[string]string{toolListener: "PLAINTEXT"}}).Brokers()[0]
 	s.tools = target.Listeners[toolListener]
 	admin, err := lab.NewAdmin(s.Context(), s.tools, "admin", func(err error) { s.Error(err) })
 	tool.Require(s, err)

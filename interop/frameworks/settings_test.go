@@ -36,7 +36,7 @@ type dialect struct {
 }
 
 func dialects() map[cause.Platform]dialect {
-	protocol := dialect{[]string{lab.Kafka("4.4.0")}, [][2]string{{`(.+) of the group`, group}, {`(.+)`, clients}}}
+	protocol := dialect{[]string{lab.Kafka(lab.Newest)}, [][2]string{{`(.+) of the group`, group}, {`(.+)`, clients}}}
 	return map[cause.Platform]dialect{
 		"consumer-protocol": protocol, "streams-protocol": protocol, "share-protocol": protocol,
 		"streams": {streams.jars, [][2]string{

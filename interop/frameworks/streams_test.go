@@ -7,7 +7,7 @@ import (
 	"github.com/kscope/kscope/interop/lab"
 )
 
-var streams = &program{jars: []string{"org.slf4j:slf4j-simple:1.7.36", "org.apache.kafka:kafka-streams:4.4.0"}, main: "Streams"}
+var streams = &program{jars: []string{"org.slf4j:slf4j-simple:1.7.36", "org.apache.kafka:kafka-streams:" + lab.Newest}, main: "Streams"}
 
 const (
 	running      = `State transition from REBALANCING to RUNNING`

@@ -9,6 +9,7 @@ import (
 
 	"github.com/kscope/kscope/catalog"
 	"github.com/kscope/kscope/internal/kraft/image"
+	"github.com/kscope/kscope/interop/lab"
 	"github.com/kscope/kscope/interop/oracle"
 	"github.com/kscope/kscope/interop/tool"
 	"github.com/kscope/kscope/message"
@@ -38,7 +39,7 @@ func TestRealLog(t *testing.T) { agree(t, logValues(t)) }
 
 // agree compares the images after each record.
 func agree(t *testing.T, all [][]byte) {
-	o, err := oracle.Start(t.Context(), "4.4.0")
+	o, err := oracle.Start(t.Context(), lab.Newest)
 	tool.Require(t, err)
 	defer o.Close()
 	images, refusals, err := o.Images(t.Context(), all)

@@ -17,7 +17,6 @@ import (
 	"github.com/kscope/kscope/internal/testkit/certs"
 	"github.com/kscope/kscope/interop/apps"
 	"github.com/kscope/kscope/interop/lab"
-	"github.com/kscope/kscope/interop/mockclients"
 	"github.com/kscope/kscope/interop/tool"
 )
 
@@ -62,7 +61,7 @@ func newSite(t *testing.T) *site {
 	t.Cleanup(func() { held.Close() })
 	nowhere := held.LocalAddr().String()
 	s.cluster = lab.ForTest(t, lab.Options{
-		Release: mockclients.Release, Combined: true, Controllers: len(s.relays), Ready: 10 * time.Minute, Heap: "384m", Properties: properties(t),
+		Release: lab.Newest, Combined: true, Controllers: len(s.relays), Ready: 10 * time.Minute, Heap: "384m", Properties: properties(t),
 		Listeners: map[string]string{sasl: "SASL_PLAINTEXT", secure: "SSL", relayed: plaintext, misplaced: plaintext},
 		NodeProperties: func(n *lab.Node) map[string]string {
 			var all []string

@@ -1,6 +1,6 @@
 // Package lab downloads Kafka's jars and starts real clusters on loopback for tests.
 //
-//	c := lab.ForTest(t, lab.Options{Release: "4.4.0", Controllers: 3, Brokers: 1})
+//	c := lab.ForTest(t, lab.Options{Release: lab.Newest, Controllers: 3, Brokers: 1})
 //	response, err := lab.Roundtrip(ctx, c.Brokers()[0].Addr, frame)
 //	c.Kill(c.Controllers()[0])
 //

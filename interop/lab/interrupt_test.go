@@ -28,7 +28,7 @@ func TestChild(t *testing.T) {
 	if os.Getenv(childVar) == "" {
 		t.Skip("only runs as a child of TestInterrupted")
 	}
-	c := lab.ForTest(t, lab.Options{Release: "4.4.0", Combined: true})
+	c := lab.ForTest(t, lab.Options{Release: lab.Newest, Combined: true})
 	if err := json.NewEncoder(os.Stderr).Encode(childReport{c.Dir, pids(c)}); err != nil {
 		t.Fatal(err)
 	}

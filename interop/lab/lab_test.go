@@ -66,7 +66,7 @@ func pids(c *lab.Cluster) []int {
 func TestQuorum(t *testing.T) {
 	testsize.Further(t)
 	begin := time.Now()
-	c := lab.ForTest(t, lab.Options{Release: "4.4.0", Controllers: 3, Brokers: 1})
+	c := lab.ForTest(t, lab.Options{Release: lab.Newest, Controllers: 3, Brokers: 1})
 	t.Logf("3 controllers and 1 broker are ready after %v", time.Since(begin).Round(time.Millisecond))
 	if len(c.Controllers()) != 3 || len(c.Brokers()) != 1 || c.Bootstrap() != c.Nodes[3].Addr {
 		t.Errorf("nodes: %+v", c.Nodes)
@@ -93,7 +93,7 @@ func TestQuorum(t *testing.T) {
 }
 
 func TestCombined(t *testing.T) {
-	for _, release := range []string{"3.3.2", "3.9.1", "4.4.0"} {
+	for _, release := range []string{"3.3.2", "3.9.1", lab.Newest} {
 		t.Run(release, func(t *testing.T) {
 			lab.FurtherIfOld(t, release)
 			begin := time.Now()
@@ -126,7 +126,7 @@ func TestZooKeeper(t *testing.T) {
 func TestStopsWithItsContext(t *testing.T) {
 	ctx, cancel := context.WithCancel(t.Context())
 	defer cancel()
-	c, err := lab.Start(ctx, lab.Options{Release: "4.4.0", Combined: true})
+	c, err := lab.Start(ctx, lab.Options{Release: lab.Newest, Combined: true})
 	tool.Require(t, err)
 	all := pids(c)
 	cancel()
@@ -140,7 +140,7 @@ func TestStartErrors(t *testing.T) {
 		"start":  {"authorizer.class.name": "no.such.Authorizer"},
 	} {
 		t.Run(name, func(t *testing.T) {
-			_, err := lab.Start(t.Context(), lab.Options{Release: "4.4.0", Combined: true,
+			_, err := lab.Start(t.Context(), lab.Options{Release: lab.Newest, Combined: true,
 				NodeProperties: func(*lab.Node) map[string]string { return properties }})
 			if tool.Skippable(err) {
 				tool.Require(t, err)
@@ -157,7 +157,7 @@ func TestStartErrors(t *testing.T) {
 // The first start of the broker has no time to register. The second has Kafka's default.
 func TestBrokerStartsAgain(t *testing.T) {
 	const impatient = "initial.broker.registration.timeout.ms=1\n"
-	c := lab.ForTest(t, lab.Options{Release: "4.4.0", Controllers: 1, Brokers: 1, Prepared: func(c *lab.Cluster) error {
+	c := lab.ForTest(t, lab.Options{Release: lab.Newest, Controllers: 1, Brokers: 1, Prepared: func(c *lab.Cluster) error {
 		broker := c.Brokers()[0]
 		path := filepath.Join(broker.Dir, "server.properties")
 		config, err := os.ReadFile(path)
@@ -184,8 +184,8 @@ func TestBrokerStartsAgain(t *testing.T) {
 func TestInvalidOptions(t *testing.T) {
 	for _, o := range []lab.Options{
 		{},
-		{Release: "4.4.0", Combined: true, Brokers: 1},
-		{Release: "4.4.0", Brokers: -1},
+		{Release: lab.Newest, Combined: true, Brokers: 1},
+		{Release: lab.Newest, Brokers: -1},
 		{Release: "2.8.2", Combined: true},
 	} {
 		if c, err := lab.Start(t.Context(), o); err == nil {

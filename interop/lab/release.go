@@ -6,7 +6,8 @@ import (
 	"github.com/kscope/kscope/internal/testkit/testsize"
 )
 
-// Newest is the newest release of Kafka that the tests use.
+// Newest is the newest release of Kafka in the catalog. A test names a release by its number only if it means that
+// release, as for a recording.
 const Newest = "4.4.0"
 
 // FurtherIfOld calls [testsize.Further] unless a release is [Newest].

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"testing"
 
+	"github.com/kscope/kscope/interop/lab"
 	"github.com/kscope/kscope/interop/oracle"
 	"github.com/kscope/kscope/interop/tool"
 	"github.com/kscope/kscope/record"
@@ -101,7 +102,7 @@ func verdicts(ours, kafka []place) string {
 
 func newest(t *testing.T) *oracle.Oracle {
 	t.Helper()
-	o, err := oracle.Start(t.Context(), "4.4.0")
+	o, err := oracle.Start(t.Context(), lab.Newest)
 	tool.Require(t, err)
 	t.Cleanup(func() { _ = o.Close() })
 	return o

@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"github.com/kscope/kscope/internal/testkit/testsize"
+	"github.com/kscope/kscope/interop/lab"
 	"github.com/kscope/kscope/interop/logs"
 	"github.com/kscope/kscope/interop/oracle"
 	"github.com/kscope/kscope/interop/tool"
@@ -39,7 +40,7 @@ func TestEveryRecord(t *testing.T) {
 // TestLargeRecords is TestEveryRecord for segments with many batches.
 func TestLargeRecords(t *testing.T) {
 	testsize.Further(t)
-	o, err := oracle.Start(t.Context(), "4.4.0")
+	o, err := oracle.Start(t.Context(), lab.Newest)
 	tool.Require(t, err)
 	defer o.Close()
 	for _, c := range []struct {

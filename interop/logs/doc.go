@@ -5,9 +5,9 @@
 //
 // # Recipes
 //
-//	modern   4.4.0, one combined node, shut down properly
-//	killed   4.4.0, killed: indexes still have their initial length
-//	tiered   4.4.0 with remote storage
+//	modern   the newest release, one combined node, shut down properly
+//	killed   the newest release, killed: indexes still have their initial length
+//	tiered   the newest release with remote storage
 //	formats  2.8.2 with ZooKeeper: magic 0, 1 and 2
 //
 // A directory is generated in about ten seconds, by Kafka's own clients and a broker

@@ -149,7 +149,7 @@ func strip(batches []map[string]any) {
 // TestProduced sends batches in JSON to a real broker, with every codec, and reads
 // them from the broker's files.
 func TestProduced(t *testing.T) {
-	c := lab.ForTest(t, lab.Options{Release: "4.4.0", Combined: true})
+	c := lab.ForTest(t, lab.Options{Release: lab.Newest, Combined: true})
 	p, o := newProducer(t), newest(t)
 	for codec, name := range []string{"none", "gzip", "snappy", "lz4", "zstd"} {
 		topic := "by-hand-" + name

@@ -49,7 +49,10 @@ func TestFixtures(t *testing.T) {
 	if golden.Update() {
 		refresh(t)
 	}
-	for _, release := range []string{"2.8.2", "4.4.0"} {
+	folders, err := os.ReadDir(fixtures)
+	tool.Require(t, err)
+	for _, folder := range folders {
+		release := folder.Name()
 		t.Run(release, func(t *testing.T) {
 			o, err := oracle.Start(t.Context(), release)
 			tool.Require(t, err)

@@ -11,6 +11,7 @@ import (
 	"github.com/kscope/kscope/catalog"
 	"github.com/kscope/kscope/internal/protocol/wire"
 	"github.com/kscope/kscope/interop/agreement"
+	"github.com/kscope/kscope/interop/lab"
 	"github.com/kscope/kscope/interop/logs"
 	"github.com/kscope/kscope/interop/oracle"
 	"github.com/kscope/kscope/interop/tool"
@@ -179,7 +180,7 @@ func (in *reader) same(where string, s *message.Spec, payload []byte, prefix int
 // TestEveryTypeOfRecord compares random instances of every version of every record,
 // because brokers only write some of them. Kafka's classes generate the instances.
 func TestEveryTypeOfRecord(t *testing.T) {
-	in := newReader(t, "4.4.0")
+	in := newReader(t, lab.Newest)
 	list, err := in.oracle.List(t.Context())
 	if err != nil {
 		t.Fatal(err)

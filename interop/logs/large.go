@@ -7,6 +7,7 @@ import (
 	"math"
 	"path/filepath"
 
+	"github.com/kscope/kscope/interop/lab"
 	"github.com/kscope/kscope/interop/oracle"
 	"github.com/kscope/kscope/interop/tool"
 )
@@ -27,10 +28,6 @@ func Middle() Size { return Size{Records: 400_000} }
 // Big returns 256 MB.
 func Big() Size { return Size{Bytes: 256 << 20} }
 
-// largeRelease is the release that writes large segments. Magic 2 is the same in all
-// releases.
-const largeRelease = "4.4.0"
-
 // Large returns the path of a segment of magic 2 with one partition's records
 // from offset 0 on. Kafka's MemoryRecordsBuilder writes it once, which takes
 // about a second for 50 MB. codec is none, gzip, snappy, lz4 or zstd. The file
@@ -48,7 +45,7 @@ func Large(ctx context.Context, codec string, size Size) (path string, err error
 }
 
 func writeLarge(ctx context.Context, path, codec string, size Size) error {
-	o, err := oracle.StartWarm(ctx, largeRelease)
+	o, err := oracle.StartWarm(ctx, lab.Newest)
 	if err != nil {
 		return err
 	}

@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"github.com/kscope/kscope/internal/testkit/testsize"
+	"github.com/kscope/kscope/interop/lab"
 	"github.com/kscope/kscope/interop/logs"
 	"github.com/kscope/kscope/interop/tool"
 )
@@ -20,7 +21,7 @@ func TestLargeAndDump(t *testing.T) {
 		if err != nil || info.Size() < 1<<20 || info.Size() > 1<<20+1<<16 {
 			t.Errorf("%s: %v", codec, err)
 		}
-		d, err := logs.NewDumper(t.Context(), "4.4.0")
+		d, err := logs.NewDumper(t.Context(), lab.Newest)
 		tool.Require(t, err)
 		var list, deep bytes.Buffer
 		shallowTime, err := d.Dump(t.Context(), &list, path)

@@ -38,7 +38,7 @@ func Named(name string) (Recipe, bool) {
 }
 
 func modern() Recipe {
-	return Recipe{Name: "modern", Release: "4.4.0",
+	return Recipe{Name: "modern", Release: lab.Newest,
 		options: lab.Options{Combined: true, Listeners: map[string]string{saslListener: "SASL_PLAINTEXT"}, Properties: with(few(), map[string]string{
 			"log.cleaner.backoff.ms":                          "100",
 			"authorizer.class.name":                           "org.apache.kafka.metadata.authorizer.StandardAuthorizer",
@@ -57,14 +57,14 @@ func modern() Recipe {
 }
 
 func killed() Recipe {
-	return Recipe{Name: "killed", Release: "4.4.0", killed: true,
+	return Recipe{Name: "killed", Release: lab.Newest, killed: true,
 		options: lab.Options{Combined: true, Properties: few()},
 		ready:   func(string) bool { return true },
 	}
 }
 
 func tiered() Recipe {
-	return Recipe{Name: "tiered", Release: "4.4.0",
+	return Recipe{Name: "tiered", Release: lab.Newest,
 		options: lab.Options{Combined: true, Properties: with(few(), map[string]string{
 			"remote.log.storage.system.enable":                         "true",
 			"remote.log.storage.manager.class.name":                    "Remote",

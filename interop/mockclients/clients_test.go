@@ -13,6 +13,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"github.com/kscope/kscope/internal/testkit/testsize"
+	"github.com/kscope/kscope/interop/lab"
 	"github.com/kscope/kscope/interop/mockclients"
 	"github.com/kscope/kscope/interop/tool"
 )
@@ -51,7 +52,7 @@ func TestClients(t *testing.T) {
 		administer(t, kscope, tools)
 	})
 	all := clients(t, tools)
-	t.Run("4.4", func(t *testing.T) { everyClient(t, kscope, all, "4.4") })
+	t.Run(lab.Newest, func(t *testing.T) { everyClient(t, kscope, all, lab.Newest) })
 	t.Run("2.8", func(t *testing.T) {
 		testsize.Further(t)
 		everyClient(t, kscope, all, "2.8")

@@ -9,9 +9,6 @@ import (
 	"github.com/kscope/kscope/interop/tool"
 )
 
-// Release is the release of Kafka's tools.
-const Release = "4.4.0"
-
 // Tools are Kafka's own command line tools.
 type Tools struct{ java, classpath string }
 
@@ -21,7 +18,7 @@ func NewTools(ctx context.Context) (*Tools, error) {
 	if err != nil {
 		return nil, err
 	}
-	set, err := lab.Fetch(ctx, "org.apache.kafka:kafka_2.13:"+Release, "org.apache.kafka:kafka-tools:"+Release)
+	set, err := lab.Fetch(ctx, "org.apache.kafka:kafka_2.13:"+lab.Newest, "org.apache.kafka:kafka-tools:"+lab.Newest)
 	return &Tools{java, set.Classpath}, err
 }
 

@@ -4,7 +4,7 @@
 // release. The program responds to JSON lines. It finds Kafka's generated classes
 // and JSON converters in the jars, so that new releases need no change.
 //
-//	o, err := oracle.Start(ctx, "4.4.0")
+//	o, err := oracle.Start(ctx, lab.Newest)
 //	o.List      all messages with their versions
 //	o.Decode    bytes -> Kafka's JSON
 //	o.Random    random instances as bytes and JSON

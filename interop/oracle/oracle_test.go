@@ -34,7 +34,7 @@ func batch(t *testing.T, o *oracle.Oracle, requests []oracle.Request) []oracle.R
 
 // TestRandomCoversTheEdges checks that random instances contain all edge values.
 func TestRandomCoversTheEdges(t *testing.T) {
-	o := start(t, "4.4.0")
+	o := start(t, lab.Newest)
 	all := map[string]bool{}
 	for _, message := range []string{"FetchResponse", "ProduceRequest", "DescribeTopicPartitionsResponse"} {
 		version := map[string]int{"FetchResponse": 17, "ProduceRequest": 12}[message]
@@ -65,7 +65,7 @@ func note(all map[string]bool, s oracle.Sample) {
 }
 
 func TestRandomIsRepeatable(t *testing.T) {
-	o := start(t, "4.4.0")
+	o := start(t, lab.Newest)
 	two, err := o.Random(t.Context(), "MetadataResponse", 12, 5, 2)
 	if err != nil {
 		t.Fatal(err)
@@ -80,7 +80,7 @@ func TestRandomIsRepeatable(t *testing.T) {
 }
 
 func TestRefusals(t *testing.T) {
-	o := start(t, "4.4.0")
+	o := start(t, lab.Newest)
 	empty := oracle.Value{JSON: json.RawMessage(`{}`)}
 	for _, c := range []struct {
 		request oracle.Request
@@ -143,7 +143,7 @@ func TestErrorsAndAPIKeys(t *testing.T) {
 func TestEndsWithItsContext(t *testing.T) {
 	ctx, cancel := context.WithCancel(t.Context())
 	defer cancel()
-	o, err := oracle.Start(ctx, "4.4.0")
+	o, err := oracle.Start(ctx, lab.Newest)
 	tool.Require(t, err)
 	defer o.Close()
 	cancel()
@@ -156,7 +156,7 @@ func TestEndsWithItsContext(t *testing.T) {
 }
 
 func TestBatchStopsWithItsContext(t *testing.T) {
-	o := start(t, "4.4.0")
+	o := start(t, lab.Newest)
 	ctx, cancel := context.WithTimeout(t.Context(), 300*time.Millisecond)
 	defer cancel()
 	many := make([]oracle.Request, 20_000)
@@ -169,7 +169,7 @@ func TestBatchStopsWithItsContext(t *testing.T) {
 }
 
 func TestBench(t *testing.T) {
-	o, err := oracle.StartWarm(t.Context(), "4.4.0")
+	o, err := oracle.StartWarm(t.Context(), lab.Newest)
 	tool.Require(t, err)
 	defer o.Close()
 	for _, what := range []oracle.Work{oracle.DecodeWork, oracle.ToJSONWork, oracle.FromJSONWork} {
@@ -185,7 +185,7 @@ func TestBench(t *testing.T) {
 
 // TestNames checks names of schemas that end in Data themselves.
 func TestNames(t *testing.T) {
-	o := start(t, "4.4.0")
+	o := start(t, lab.Newest)
 	list, err := o.List(t.Context())
 	if err != nil {
 		t.Fatal(err)
@@ -203,7 +203,7 @@ func TestNames(t *testing.T) {
 }
 
 func TestConvert(t *testing.T) {
-	o := start(t, "4.4.0")
+	o := start(t, lab.Newest)
 	rack := oracle.Value{JSON: json.RawMessage(`{"replicaId":-1,"maxWaitMs":0,"minBytes":0,"maxBytes":1,"isolationLevel":0,"sessionId":0,
 		"sessionEpoch":-1,"topics":[],"forgottenTopicsData":[],"rackId":"a"}`)}
 	responses := batch(t, o, []oracle.Request{

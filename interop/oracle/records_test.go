@@ -7,6 +7,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/kscope/kscope/interop/lab"
 	"github.com/kscope/kscope/interop/oracle"
 )
 
@@ -23,7 +24,7 @@ func bytesOf(t *testing.T, crc string) []byte {
 }
 
 func TestMemoryRecords(t *testing.T) {
-	for _, release := range []string{"2.8.2", "4.0.2", "4.4.0"} {
+	for _, release := range []string{"2.8.2", "4.0.2", lab.Newest} {
 		t.Run(release, func(t *testing.T) {
 			o := start(t, release)
 			var seen []*oracle.Batch
@@ -48,7 +49,7 @@ func TestMemoryRecords(t *testing.T) {
 }
 
 func TestMemoryRecordsRefused(t *testing.T) {
-	o := start(t, "4.4.0")
+	o := start(t, lab.Newest)
 	data := bytesOf(t, "00000000")
 	broken := append(data, data...)
 	broken[len(data)+16] = 77 // magic of the second
@@ -68,7 +69,7 @@ func TestMemoryRecordsRefused(t *testing.T) {
 
 // TestRecordsLeftEarly checks that the oracle can be used after leaving a loop early.
 func TestRecordsLeftEarly(t *testing.T) {
-	o := start(t, "4.4.0")
+	o := start(t, lab.Newest)
 	data := bytesOf(t, "00000000")
 	many := strings.Repeat(string(data), 500)
 	for range o.MemoryRecords(t.Context(), []byte(many)) {
@@ -81,7 +82,7 @@ func TestRecordsLeftEarly(t *testing.T) {
 }
 
 func TestRecordsErrors(t *testing.T) {
-	o := start(t, "4.4.0")
+	o := start(t, lab.Newest)
 	for _, err := range o.Records(t.Context(), "no/such/file.log") {
 		var refusal *oracle.Refusal
 		if !errors.As(err, &refusal) {

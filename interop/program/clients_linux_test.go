@@ -13,7 +13,7 @@ import (
 	"testing"
 
 	"github.com/kscope/kscope/internal/testkit/testsize"
-	"github.com/kscope/kscope/interop/mockclients"
+	"github.com/kscope/kscope/interop/lab"
 )
 
 const count, size = 1200, 300 // several requests, each with several records of TLS
@@ -133,7 +133,7 @@ func expect(t *testing.T, text string, patterns ...string) {
 }
 
 func (w *world) testJavaFailures(t *testing.T) {
-	java := w.java(t, mockclients.Release)
+	java := w.java(t, lab.Newest)
 	expect(t, w.failure(t, append(java, w.addr("tls"), "t", "distrust", "2", "10")...), `(?m)^error: TLS handshakes (.*\n +)+The client .*does not trust`)
 	closed := closedPort(t)
 	expect(t, w.failure(t, append(java, closed, "t", "refused", "2", "10")...), "could not connect to "+closed)

@@ -61,7 +61,7 @@ func newFolder(t testing.TB) *world {
 func newWorld(t testing.TB) *world {
 	t.Helper()
 	w := newFolder(t)
-	w.node = lab.ForTest(t, lab.Options{Release: mockclients.Release, Combined: true,
+	w.node = lab.ForTest(t, lab.Options{Release: lab.Newest, Combined: true,
 		Listeners: map[string]string{"TLS": "SSL", "OLD": "SSL", "MUTUAL": "SSL", "SASL": "SASL_SSL"},
 		Properties: map[string]string{
 			"ssl.keystore.type": "PEM", "ssl.keystore.location": w.path("server.pem"),
@@ -170,7 +170,7 @@ func (w *world) producer(t testing.TB, name string) producer {
 		w.need(t, "kcat", "-V")
 		return func(security string, count, size int) []string { return w.kcat(t, security, count, size) }
 	case "java":
-		command = w.java(t, mockclients.Release)
+		command = w.java(t, lab.Newest)
 	case "kafkajs":
 		w.need(t, "node", "--version")
 		w.install(t, "node_modules", filepath.Join("npm", mockclients.KafkaJS), func(dir string) *exec.Cmd {

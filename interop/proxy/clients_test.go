@@ -52,7 +52,7 @@ func TestClients(t *testing.T) {
 	}
 	all := clients(t, tools)
 	const listener = "CLIENTS"
-	cluster := lab.ForTest(t, lab.Options{Release: "4.4.0", Brokers: 3, Ready: 5 * time.Minute, Listeners: map[string]string{listener: "PLAINTEXT"},
+	cluster := lab.ForTest(t, lab.Options{Release: lab.Newest, Brokers: 3, Ready: 5 * time.Minute, Listeners: map[string]string{listener: "PLAINTEXT"},
 		Properties: map[string]string{"offsets.topic.replication.factor": "3", "offsets.topic.num.partitions": "3",
 			"transaction.state.log.replication.factor": "3", "transaction.state.log.num.partitions": "3",
 			"transaction.state.log.min.isr": "2", "min.insync.replicas": "2"}})

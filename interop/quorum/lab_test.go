@@ -11,7 +11,7 @@ import (
 
 // TestLab uses each key of kscope quorum lab, with jars that have no logging back end.
 func TestLab(t *testing.T) {
-	jars, err := lab.Fetch(t.Context(), lab.Kafka("4.4.0"))
+	jars, err := lab.Fetch(t.Context(), lab.Kafka(lab.Newest))
 	tool.Require(t, err)
 	f := &fixture{T: t}
 	if f.kscope, err = tool.Build(t.Context(), t.TempDir()); err != nil {

@@ -22,7 +22,7 @@ func TestFailures(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer wires.close()
-	f := newFixture(t, lab.Options{Release: "4.4.0", Controllers: 3, Advertised: func(n *lab.Node) string {
+	f := newFixture(t, lab.Options{Release: lab.Newest, Controllers: 3, Advertised: func(n *lab.Node) string {
 		r := wires.relays[n.ID%10] // also after Replace
 		r.start(n.Listeners["CONTROLLER"])
 		return r.Addr().String()
@@ -136,7 +136,7 @@ var lastOffset = regexp.MustCompile(`(?m)^baseOffset: .* lastOffset: (\d+) `)
 // tool.
 func logEnd(t *testing.T, n *lab.Node) int64 {
 	t.Helper()
-	dumper, err := logs.NewDumper(t.Context(), "4.4.0")
+	dumper, err := logs.NewDumper(t.Context(), lab.Newest)
 	tool.Require(t, err)
 	files, err := filepath.Glob(filepath.Join(n.DataDir, "__cluster_metadata-0", "*.log"))
 	if err != nil || len(files) == 0 {

@@ -24,7 +24,7 @@ func frequentSnapshots() map[string]string {
 
 // TestTail reads the log during an election, and compares it with the files of the new leader.
 func TestTail(t *testing.T) {
-	for _, o := range []lab.Options{{Release: "4.4.0"}, {Release: "3.9.1", Static: true}} {
+	for _, o := range []lab.Options{{Release: lab.Newest}, {Release: "3.9.1", Static: true}} {
 		t.Run(o.Release, func(t *testing.T) {
 			lab.FurtherIfOld(t, o.Release)
 			o.Controllers, o.Properties = 3, frequentSnapshots()
@@ -92,7 +92,7 @@ var dumpedRecord = regexp.MustCompile(`(?m)^\| offset: (\d+) CreateTime: (\d+) .
 // dump returns offset, timestamp and payload of the records in a file, according to Kafka's tool.
 func (f *fixture) dump(name string) [][]string {
 	f.Helper()
-	dumper, err := logs.NewDumper(f.Context(), "4.4.0")
+	dumper, err := logs.NewDumper(f.Context(), lab.Newest)
 	tool.Require(f, err)
 	var out strings.Builder
 	if _, err := dumper.Dump(f.Context(), &out, name, "--cluster-metadata-decoder"); err != nil {

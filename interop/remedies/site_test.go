@@ -17,7 +17,6 @@ import (
 	"github.com/kscope/kscope/internal/testkit/certs"
 	"github.com/kscope/kscope/interop/apps"
 	"github.com/kscope/kscope/interop/lab"
-	"github.com/kscope/kscope/interop/mockclients"
 	"github.com/kscope/kscope/interop/tool"
 )
 
@@ -57,7 +56,7 @@ func newSite(t *testing.T) *site {
 	s.writeCertificates(t)
 	jaas := fmt.Sprintf("org.apache.kafka.common.security.plain.PlainLoginModule required user_%s=%q;", user, password)
 	s.node = lab.ForTest(t, lab.Options{
-		Release: mockclients.Release, Combined: true, Ready: patience,
+		Release: lab.Newest, Combined: true, Ready: patience,
 		Listeners: map[string]string{"LOGIN": "SASL_PLAINTEXT", "SECURE": "SASL_SSL"},
 		Properties: map[string]string{
 			"ssl.keystore.type": "PEM", "ssl.keystore.location": s.identity,

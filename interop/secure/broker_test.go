@@ -20,7 +20,6 @@ import (
 )
 
 const (
-	release  = "4.4.0"
 	user     = "alice"
 	password = "alice-password"
 	// reauthentication is the lifetime of sessions on listener SHORT. Brokers reject a
@@ -73,7 +72,7 @@ func startBroker(t *testing.T) *secured {
 		t.Setenv("JAVA_TOOL_OPTIONS", "-Djava.security.krb5.conf="+s.kdc.config)
 		t.Setenv("KRB5_CONFIG", s.kdc.config)
 	}
-	c := lab.ForTest(t, lab.Options{Release: release, Combined: true, Listeners: listeners, Properties: properties})
+	c := lab.ForTest(t, lab.Options{Release: lab.Newest, Combined: true, Listeners: listeners, Properties: properties})
 	s.node = c.Nodes[0]
 	s.addUser(t)
 	return s

@@ -53,7 +53,7 @@ func (s *stores) unusual() map[string]string {
 // logins passes the same files to the clients for Java and to package javaconf. Both must connect,
 // and send the same requests to a token endpoint.
 func (s *secured) logins(t *testing.T) {
-	set, err := lab.Fetch(t.Context(), "org.apache.kafka:kafka-clients:"+release, "io.strimzi:kafka-oauth-client:0.17.1")
+	set, err := lab.Fetch(t.Context(), "org.apache.kafka:kafka-clients:"+lab.Newest, "io.strimzi:kafka-oauth-client:0.17.1")
 	tool.Require(t, err)
 	program, _ := filepath.Abs("testdata/Login.java")
 	t.Chdir(s.dir)

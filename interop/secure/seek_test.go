@@ -45,7 +45,7 @@ func (sh shell) refused(t *testing.T, code int, command string) string {
 
 // seeks moves a group of each type.
 func (s *secured) seeks(t *testing.T, sh shell, admin *lab.Admin) {
-	jars, err := lab.Fetch(t.Context(), "org.apache.kafka:kafka_2.13:"+release, "org.apache.kafka:kafka-tools:"+release)
+	jars, err := lab.Fetch(t.Context(), "org.apache.kafka:kafka_2.13:"+lab.Newest, "org.apache.kafka:kafka-tools:"+lab.Newest)
 	tool.Require(t, err)
 	k := &seeker{secured: s, shell: sh, jars: jars}
 	one := []*lab.Node{s.node}

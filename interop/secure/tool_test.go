@@ -25,7 +25,7 @@ var toolLine = regexp.MustCompile(`(?m)^\s*\w+\((\d+)\): (\d+)(?: to (\d+))? `)
 // sameFile passes properties files to Kafka's own tool and to package javaconf. Both
 // must be able to connect with them.
 func (s *secured) sameFile(t *testing.T) {
-	set, err := lab.Fetch(t.Context(), "org.apache.kafka:kafka_2.13:"+release, "org.apache.kafka:kafka-tools:"+release)
+	set, err := lab.Fetch(t.Context(), "org.apache.kafka:kafka_2.13:"+lab.Newest, "org.apache.kafka:kafka-tools:"+lab.Newest)
 	tool.Require(t, err)
 	files := map[string]struct{ listener, text string }{
 		"mutual, JKS": {"MUTUAL", ssl + s.settings("truststore", "JKS", "trust.jks") + s.settings("keystore", "JKS", "client.jks")},

@@ -13,6 +13,8 @@ import (
 	"strings"
 	"sync"
 	"time"
+
+	"github.com/kscope/kscope/interop/lab"
 )
 
 // clients are the packages with the tests.
@@ -20,7 +22,7 @@ var clients = []string{"github.com/segmentio/kafka-go", "github.com/twmb/franz-g
 
 // environment configures the tests. Without a version, kafka-go leaves out most of its own.
 var environment = []string{
-	"KAFKA_VERSION=4.4.0", "KAFKA_SKIP_NETTEST=1",
+	"KAFKA_VERSION=" + lab.Newest, "KAFKA_SKIP_NETTEST=1",
 	"KGO_SEEDS=" + address, "KGO_TEST_RF=1", "KGO_TEST_RECORDS=2000", "KGO_LOG_LEVEL=none",
 }
 

@@ -68,7 +68,7 @@ func TestFeatures(t *testing.T) {
 func compileTier(t *testing.T) string {
 	javac, err := tool.Path("javac")
 	tool.Require(t, err)
-	jars, err := lab.Fetch(t.Context(), lab.Kafka(release))
+	jars, err := lab.Fetch(t.Context(), lab.Kafka(lab.Newest))
 	tool.Require(t, err)
 	dir := t.TempDir()
 	cmd := exec.CommandContext(t.Context(), javac, "-J-XX:TieredStopAtLevel=1", "-proc:none", "-cp", jars.Classpath, "-d", dir, "testdata/FolderTier.java")

@@ -18,8 +18,6 @@ import (
 	"github.com/kscope/kscope/interop/tool"
 )
 
-const release = "4.4.0"
-
 type fixture struct {
 	testing.TB
 	*lab.Admin
@@ -29,7 +27,7 @@ type fixture struct {
 }
 
 func start(t testing.TB, o lab.Options) *fixture {
-	o.Release, o.Combined = release, true
+	o.Release, o.Combined = lab.Newest, true
 	return attach(t, lab.ForTest(t, o))
 }
 

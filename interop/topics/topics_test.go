@@ -106,7 +106,7 @@ func transactions(f *fixture) {
 }
 
 func sameAsConsoleConsumer(f *fixture, topic string) {
-	jars, err := lab.Fetch(f.TB.Context(), "org.apache.kafka:kafka_2.13:"+release, "org.apache.kafka:kafka-tools:"+release)
+	jars, err := lab.Fetch(f.TB.Context(), "org.apache.kafka:kafka_2.13:"+lab.Newest, "org.apache.kafka:kafka-tools:"+lab.Newest)
 	tool.Require(f, err)
 	for level, flags := range map[string][]string{"read_committed": {"--read-committed"}, "read_uncommitted": nil} {
 		cmd, _ := f.command(append(flags, topic, "--from", "start", "-o", "value")...)

@@ -18,7 +18,6 @@ import (
 	"github.com/kscope/kscope/internal/testkit/truth"
 	"github.com/kscope/kscope/interop/apps"
 	"github.com/kscope/kscope/interop/lab"
-	"github.com/kscope/kscope/interop/mockclients"
 )
 
 const (
@@ -52,7 +51,7 @@ type Town struct {
 // The caller must call Stop.
 func Start(ctx context.Context, plan *Plan) (*Town, error) {
 	cluster, err := lab.Start(ctx, lab.Options{
-		Release: mockclients.Release, Combined: true, Controllers: nodes, Ready: 10 * time.Minute, Heap: "384m",
+		Release: lab.Newest, Combined: true, Controllers: nodes, Ready: 10 * time.Minute, Heap: "384m",
 		Listeners: map[string]string{listener: "PLAINTEXT"},
 		Properties: map[string]string{
 			"controller.quorum.fetch.timeout.ms":    "5000", // a busy machine must not cause elections
