@@ -23,6 +23,7 @@ type conformFlags struct {
 	each     bool
 	full     bool
 	brief    bool
+	explain  bool
 	reveal   bool
 }
 
@@ -35,13 +36,18 @@ func (a *app) conformCommand() *cobra.Command {
 brokers and proxies. It sends ordinary requests in every version that the node
 supports, and compares each field of the responses with Kafka's. Records, groups,
 transactions and administration need --write. It also checks frames and timers.
-For a failed check, it prints why clients depend on it, the source, and both
-messages with the mismatch. The other checks then use a version that works. It
-ends with a table of APIs and versions. ADDR is as in kscope call.
+It prints which versions of each API work, differ or are broken, and a line for
+each failure. With --only or --explain, it prints why clients depend on a failed
+check, its source, and both messages. ADDR is as in kscope call.
 
-The level of a check is must if clients fail or lose data without it, should if
-clients or their users notice, and may otherwise. Kafka 4.4 passes all checks.
+The level of a failure is must if clients fail or lose data, should if clients or
+their users notice, and may otherwise. A response without the harm that its check
+is about is a difference, which fails only with --level may. A version is broken
+if its plain use fails. The other checks then use a version that works.
 --list shows them. JSON output has one object a line: the results and a summary.
+
+conform waits for a response as long as the request allows, and then for --timeout.
+If that is less than the 30s that clients wait, the result is not known.
 
 Without --write, conform changes nothing on the node. With --write, it creates
 topics named kscope-conform-… and deletes them, even after Ctrl-C; a second Ctrl-C
@@ -58,10 +64,11 @@ Checks with malformed requests run last and one at a time. If the node crashes,
 the report names the check after which it was gone.
 
 Exit codes: 0 all checks passed, 1 a check failed or the node crashed, 2 wrong
-usage, no connection, or no check has run for --write, for --topic or for a name
-in --only, 130 interrupted.`,
+usage, no connection, a result is not known, or no check has run for --write, for
+--topic or for a name in --only, 130 interrupted.`,
 		Example: `  kscope conform localhost:9092
-  kscope conform localhost:9092 --write --level may --brief
+  kscope conform localhost:9092 --write --level may
+  kscope conform localhost:9092 --write -o markdown
   kscope conform localhost:9092 --only answers --each
   kscope conform localhost:9092 --only 'produce.*,fetch' --skip fetch.codecs --write
   kscope conform localhost:9092 --write --baseline known.jsonl
@@ -95,7 +102,7 @@ func (f *conformFlags) add(a *app, cmd *cobra.Command) {
 	f.connect = a.AddConnect(cmd, env.SmallResponse)
 	f.connect.AddTrust(cmd)
 	flags := cmd.Flags()
-	flags.Lookup("timeout").Usage = fmt.Sprintf("time limit of each check (default %v)", conform.DefaultTimeout)
+	flags.Lookup("timeout").Usage = fmt.Sprintf("time for a response, beyond what its request allows (default %v)", conform.DefaultTimeout)
 	flags.BoolVar(&f.options.Write, "write", false, "include checks that write, to their own topic, groups and transactions")
 	flags.StringVar(&f.options.Topic, "topic", "", "use the topic `NAME`; with --write, it keeps the records of the checks")
 	flags.StringSliceVar(&f.options.Only, "only", nil, "run only these checks, of any level: `IDs`, groups, or patterns with *")
@@ -104,11 +111,12 @@ func (f *conformFlags) add(a *app, cmd *cobra.Command) {
 	flags.IntVar(&f.options.Parallel, "parallel", conform.DefaultParallel, "number of concurrent checks")
 	flags.StringVar(&f.baseline, "baseline", "", "accept the failures in `FILE`, from an earlier -o json; fail for new failures and skips")
 	flags.BoolVar(&f.list, "list", false, "list the checks and exit")
+	flags.BoolVar(&f.explain, "explain", false, "show each check, and the reason and the messages of each failure")
 	flags.BoolVar(&f.each, "each", false, "show the result of each API and version")
-	flags.BoolVar(&f.brief, "brief", false, "omit the messages of failed checks")
+	flags.BoolVar(&f.brief, "brief", false, "with --only or --explain, omit the messages of failed checks")
 	flags.BoolVar(&f.full, "full", false, "do not truncate long bytes, text and arrays")
 	flags.BoolVar(&f.reveal, "reveal", false, env.RevealUsage)
-	env.AddOutput(cmd, &f.output, []string{"table", "json", "junit"})
+	env.AddOutput(cmd, &f.output, []string{"table", "json", "junit", "markdown"})
 	env.Complete(cmd, "level", levelNames())
 	env.Must(cmd.RegisterFlagCompletionFunc("only", completeChecks))
 	env.Must(cmd.RegisterFlagCompletionFunc("skip", completeChecks))

@@ -2,9 +2,11 @@ package nodecmd
 
 import (
 	"io"
+	"strings"
 
 	"github.com/kscope/kscope/internal/cli/env"
 	"github.com/kscope/kscope/internal/node/conform"
+	"github.com/kscope/kscope/internal/text/prose"
 	"github.com/kscope/kscope/message"
 )
 
@@ -31,7 +33,30 @@ func (a *app) conformReport(c *message.Codec, addr string, f *conformFlags) conf
 	if !f.full {
 		o.Limit = inFailure
 	}
-	return &conform.Text{W: a.Out, Codec: c, View: o, Each: f.each, Brief: f.brief}
+	isLong := f.explain || f.each || f.full || f.reveal || len(f.options.Only) > 0
+	if isLong && f.output != "markdown" {
+		return &conform.Text{W: a.Out, Codec: c, View: o, Each: f.each, Brief: f.brief}
+	}
+	command := func(id string) string { return a.KeepConnection(f.commandFor(addr, id)) }
+	return &conform.Overview{W: a.Out, View: o, Markdown: f.output == "markdown", Command: command}
+}
+
+// commandFor returns the command that repeats one check of the run.
+func (f *conformFlags) commandFor(addr, id string) string {
+	words := []string{"kscope", "conform", addr}
+	if f.options.Write {
+		words = append(words, "--write")
+	}
+	if f.options.Topic != "" {
+		words = append(words, "--topic", f.options.Topic)
+	}
+	if f.options.Timeout != 0 {
+		words = append(words, "--timeout", f.options.Timeout.String())
+	}
+	if len(f.options.Skip) > 0 { // a check of the group values runs others, which may crash the node
+		words = append(words, "--skip", strings.Join(f.options.Skip, ","))
+	}
+	return prose.Command(append(words, "--only", id)...)
 }
 
 // jsonReport writes JSON Lines: one for each result, and one for the summary.
@@ -47,6 +72,12 @@ func (j jsonReport) Result(r conform.Result) error {
 
 func (j jsonReport) Summary(s conform.Summary) error {
 	line := map[string]any{"type": "summary", "ok": s.OK, "failed": s.Failed, "skipped": s.Skipped}
+	if s.Differing > 0 {
+		line["differing"] = s.Differing
+	}
+	if s.Unknown > 0 {
+		line["unknown"] = s.Unknown
+	}
 	if len(s.Unchecked) > 0 {
 		line["unchecked"] = s.Unchecked
 	}

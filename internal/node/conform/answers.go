@@ -74,6 +74,7 @@ func (t *try) checkAll(all []*outcome, p property) {
 		c := Case{API: a.api, First: a.version, Last: a.version, Verdict: OK}
 		if fault != nil {
 			c.Verdict, c.Words = Failed, cmp.Or(a.x.Note, unplaced(fault))
+			t.gradeLoss(&c, a, all)
 			x := *a.x
 			x.Fault = fault
 			t.wire = append(t.wire, &x)
@@ -100,7 +101,7 @@ func addCase(all []Case, c Case) []Case {
 	if last < 0 || all[last].API != c.API || all[last].First != c.First {
 		return append(all, c)
 	}
-	if all[last].Verdict == OK {
+	if all[last].weight() < c.weight() {
 		all[last] = c
 	}
 	return all
@@ -202,7 +203,7 @@ func canonical(tags bool) property {
 			ref := a.tape.At(f.Node)
 			if isTag := a.tape.Op(ref).Kind == layout.Tagged && f.Damage; isTag == tags {
 				return &tape.Error{Space: a.tape.SpaceOf(f.Node), Offset: f.Offset, Path: a.tape.PathAt(f.Offset),
-					Expected: "the encoding of Kafka", Found: f.Text}, true
+					Expected: "the encoding of Kafka", Found: "another one: " + f.Text}, true
 			}
 		}
 		return nil, true

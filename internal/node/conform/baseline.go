@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"github.com/kscope/kscope/internal/base/lists"
+	"github.com/kscope/kscope/internal/node/conform/conversation"
 	"github.com/kscope/kscope/internal/text/prose"
 	"github.com/kscope/kscope/schema"
 )
@@ -76,6 +77,8 @@ func (b *Baseline) compare(r *Result) {
 	}
 	old, isKnown := b.results[r.ID]
 	switch {
+	case r.IsUnknown && b.excuses(r.ID), r.Verdict == OK && r.Differs:
+	case old.Verdict == Failed && strings.HasPrefix(r.Words, olderKafka):
 	case r.Verdict == Skipped && isKnown && old.Verdict != Skipped && r.Words != interrupted:
 		r.Change = New
 	case r.Verdict == OK && old.Verdict == Failed:
@@ -85,12 +88,29 @@ func (b *Baseline) compare(r *Result) {
 			r.Change = Repaired
 		}
 	case r.Verdict != Failed:
-	case old.Verdict != Failed:
+	case b.hides(r.ID):
+		r.Change = Known
+	case old.Verdict != Failed, old.Differs && !r.Differs:
 		r.Change = New
 	default:
 		r.Change = Known
 		compareCases(r, old)
 	}
+}
+
+// excuses reports whether a check may end at a time limit, because it has not passed in the baseline either.
+func (b *Baseline) excuses(id string) bool {
+	return b != nil && (b.results[id].Verdict == Failed || b.results[id].IsUnknown || b.hides(id))
+}
+
+// hides reports whether a baseline of release 0.8 has skipped a check for a failure that no longer skips any.
+// The failure of such a check is no change of the node.
+func (b *Baseline) hides(id string) bool {
+	old := b.results[id]
+	_, culprit, _ := strings.Cut(old.Words, hasFailedIn)
+	return old.Verdict == Skipped && slices.ContainsFunc(conversation.All(), func(c *conversation.Conversation) bool {
+		return c.ID == culprit && c.First
+	})
 }
 
 // compareCases compares the versions of a check that has failed before.
@@ -108,9 +128,9 @@ func compareCases(r *Result, old resultJSON) {
 		o, hasFailed := before(c)
 		isNewField := slices.ContainsFunc(c.Fields, func(f string) bool { return len(o.Fields) > 0 && !slices.Contains(o.Fields, f) })
 		switch {
-		case c.Verdict == OK && hasFailed:
+		case c.Verdict == OK && !c.Differs && hasFailed:
 			r.Repairs = append(r.Repairs, c)
-		case c.Verdict == Failed && len(old.Cases) > 0 && (!hasFailed || isNewField):
+		case c.Verdict == Failed && len(old.Cases) > 0 && (!hasFailed || isNewField || o.Differs && c.harms()):
 			r.Change, r.News = New, append(r.News, c)
 		}
 	}

@@ -35,6 +35,12 @@ func TestBaseline(t *testing.T) {
 		"fewer versions":    {known, Result{Verdict: Failed, Cases: failing(3, 3, "a")}, Known, "", "Fetch 2"},
 		"more versions":     {known, Result{Verdict: Failed, Cases: failing(2, 5, "a")}, New, "Fetch 4-5", ""},
 		"another field":     {known, Result{Verdict: Failed, Cases: failing(2, 3, "a", "b")}, New, "Fetch 2-3", ""},
+		"now a difference":  {known, Result{Verdict: OK, Differs: true}, "", "", ""},
+		"now harmful":       {Result{Verdict: Failed, Differs: true}, known, New, "", ""},
+		"still too slow":    {known, Result{Verdict: Skipped, IsUnknown: true}, "", "", ""},
+		"now too slow":      {Result{Verdict: OK}, Result{Verdict: Skipped, IsUnknown: true}, New, "", ""},
+		"hidden by 0.8":     {Result{Verdict: Skipped, Words: "OffsetFetch has failed in groups.no-offset"}, known, Known, "", ""},
+		"as older Kafka":    {known, Result{Verdict: Skipped, Words: olderKafka + "A@1"}, "", "", ""},
 		"run without any":   {Result{Verdict: Failed}, known, Known, "", ""},
 	} {
 		c.before.ID, c.now.ID = "a.b", "a.b"

@@ -70,8 +70,8 @@ func (c Check) Group() string {
 // takesPartition reports whether the check uses the topic that the checks share.
 func (c Check) takesPartition() bool { return c.Needs != Nothing && !c.apart }
 
-// isPlain reports whether other checks avoid the versions in which the check fails.
-func (c Check) isPlain() bool { return c.talk != nil && len(c.talk.Plain) > 0 }
+// isPlain reports whether the check runs before the others, which avoid the versions that it finds broken.
+func (c Check) isPlain() bool { return c.talk != nil && (len(c.talk.Plain) > 0 || c.talk.First) }
 
 // Verdict is the outcome of a check.
 type Verdict string
@@ -87,6 +87,11 @@ const (
 type Result struct {
 	Check
 	Verdict Verdict
+	// Differs is set if the node deviates from Kafka, but without the harm that Reason names. In a run that includes
+	// the level May, the check then fails at that level. Otherwise it passes.
+	Differs bool
+	// IsUnknown is set if the check is skipped because it has ended at a time limit of the run.
+	IsUnknown bool
 	// Words describe the result in one line: the values found, the mismatch of a
 	// failed check, or the reason for skipping it.
 	Words string
@@ -111,6 +116,9 @@ type Case struct {
 	Verdict     Verdict
 	Words       string
 	Fields      []string // that differ from Kafka's, in a conversation
+	Differs     bool     // as in a Result
+
+	isBroken bool // it has failed in the plain use of the API
 }
 
 // String returns the API, the versions and the words.
@@ -128,7 +136,7 @@ func (c Case) String() string {
 // isLike reports whether two cases have the same result. The values of a conversation differ between its plays.
 func (c Case) isLike(d Case) bool {
 	isSameField := len(c.Fields) > 0 && c.Fields[0] != conversation.Outcome && slices.Equal(c.Fields, d.Fields)
-	return c.API == d.API && c.Verdict == d.Verdict && (isSameField || c.Words == d.Words)
+	return c.API == d.API && c.weight() == d.weight() && (isSameField || c.Words == d.Words)
 }
 
 // mergeCases joins the cases of consecutive versions of an API that have the same
@@ -155,17 +163,21 @@ type Exchange struct {
 	// Fault is the mismatch in the response, nil if there is none.
 	Fault *tape.Error
 	Note  string // why there is no response, or no complete one
+
+	isSilent bool // the connection was still open at the time limit
 }
 
 // Summary counts the results of a run.
 type Summary struct {
 	OK, Failed, Skipped int
-	Took                time.Duration
+	// Differing counts the passed checks with a difference, and Unknown the skipped ones whose result is not known.
+	Differing, Unknown int
+	Took               time.Duration
 	// Changes has the ids of the checks with each change, and is nil without a baseline.
 	Changes map[Change][]string
 	// Left has the topics and groups of the run that still exist.
 	Left []Leftover
-	// APIs says which versions of the node were right.
+	// APIs says which versions of the node work, differ or are broken.
 	APIs []APIVerdict
 	// Unchecked is what the options asked for, but was skipped. A run only passes without it.
 	Unchecked []Gap

@@ -48,9 +48,9 @@ func (t *try) foreignTopic() {
 
 func notLeader(t *try) {
 	t.foreignTopic()
-	t.call("Produce", t.topic.produce(t.batch(), -1)).code(producedCode, "NOT_LEADER_OR_FOLLOWER")
-	t.call("Fetch", t.topic.fetch(0, nil)).code(fetchedCode, "NOT_LEADER_OR_FOLLOWER")
-	t.call("ListOffsets", t.topic.offsets(latest)).code(listedCode, "NOT_LEADER_OR_FOLLOWER")
+	t.expectRefusal("Produce", t.topic.produce(t.batch(), -1), producedCode, "NOT_LEADER_OR_FOLLOWER")
+	t.expectRefusal("Fetch", t.topic.fetch(0, nil), fetchedCode, "NOT_LEADER_OR_FOLLOWER")
+	t.expectRefusal("ListOffsets", t.topic.offsets(latest), listedCode, "NOT_LEADER_OR_FOLLOWER")
 }
 
 func notCoordinator(t *try) {
@@ -59,7 +59,7 @@ func notCoordinator(t *try) {
 		t.names[groupKey] = fmt.Sprintf("%s-%d", t.key, n)
 		if t.coordinator(groupKey) != t.id {
 			join := object{"sessionTimeoutMs": 10_000, "protocolType": "consumer", "protocols": list{object{"name": "range"}}}
-			t.call("JoinGroup", t.inGroup(join)).code("ErrorCode", "NOT_COORDINATOR")
+			t.expectRefusal("JoinGroup", t.inGroup(join), "ErrorCode", "NOT_COORDINATOR")
 			return
 		}
 	}

@@ -33,7 +33,7 @@ func (t *try) dialAs(cfg client.Config) *connection {
 	}
 	conn, err := client.Dial(t.ctx, t.codec, t.addr, cfg)
 	if err != nil {
-		t.fail("%v", err)
+		t.lose(err, err.Error())
 		return nil
 	}
 	l := &connection{t: t, conn: conn, next: 1}
@@ -103,7 +103,7 @@ func (l *connection) send(frames ...[]byte) {
 		l.t.wire, l.open = append(l.t.wire, x), append(l.open, x)
 	}
 	if err := l.conn.Send(l.t.ctx, bytes.Join(frames, nil)); err != nil {
-		l.t.fail("%v", err)
+		l.t.lose(err, err.Error())
 	}
 }
 
@@ -117,7 +117,7 @@ func (l *connection) sendMore(b []byte) {
 	h, _ := x.Head()
 	x.Version = h.Version
 	if err := l.conn.Send(l.t.ctx, b); err != nil {
-		l.t.fail("%v", err)
+		l.t.lose(err, err.Error())
 	}
 }
 
@@ -147,7 +147,7 @@ func (l *connection) receiveFrame() *response {
 	l.open = l.open[1:]
 	r := &response{t: l.t, x: x}
 	if err := l.receiveInto(l.t.ctx, x); err != nil {
-		l.t.fail("%s: %s", l.t.title(x), x.Note)
+		l.t.lose(err, l.t.title(x)+": "+x.Note)
 		return r
 	}
 	want, _ := x.Head()
@@ -163,6 +163,7 @@ func (l *connection) receiveFrame() *response {
 func (l *connection) receiveInto(ctx context.Context, x *Exchange) (err error) {
 	if x.Response, err = l.conn.Receive(ctx, x.Request.Frame); err != nil {
 		x.Outcome, x.Note = exchange.Lost, l.reason(err)
+		x.isSilent = timedOut(err)
 		return err
 	}
 	x.Outcome = exchange.Answered

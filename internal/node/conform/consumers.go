@@ -136,9 +136,14 @@ const (
 
 // share sends a request of a share session for the check's partition.
 func (t *try) share(api string, epoch int, partition object) *response {
-	return t.call(api, object{"groupId": t.names[groupKey], "memberId": firstID, "shareSessionEpoch": epoch,
+	return t.call(api, t.shareBody(epoch, partition))
+}
+
+// shareBody returns the body of such a request.
+func (t *try) shareBody(epoch int, partition object) object {
+	return object{"groupId": t.names[groupKey], "memberId": firstID, "shareSessionEpoch": epoch,
 		"maxWaitMs": 100, "minBytes": 1, "maxRecords": 100, "batchSize": 100,
-		"topics": list{object{"topicId": t.topic.id, "partitions": list{merge(object{"partitionIndex": t.topic.partition}, partition)}}}})
+		"topics": list{object{"topicId": t.topic.id, "partitions": list{merge(object{"partitionIndex": t.topic.partition}, partition)}}}}
 }
 
 func shareDelivery(t *try) {
@@ -185,7 +190,8 @@ func shareDelivery(t *try) {
 }
 
 func shareSession(t *try) {
+	t.lenient = true // bytes after a response do not hide its error
 	t.findCoordinator(groupKey)
 	t.needEnabled(t.callGroup(shareHeartbeat, "ErrorCode", object{"memberId": firstID, "memberEpoch": -1}), shareHeartbeat)
-	t.share("ShareFetch", 7, nil).code("ErrorCode", "SHARE_SESSION_NOT_FOUND")
+	t.expectRefusal("ShareFetch", t.shareBody(7, nil), "ErrorCode", "SHARE_SESSION_NOT_FOUND")
 }

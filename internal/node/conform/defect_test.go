@@ -99,7 +99,7 @@ func (w defect) test(t *testing.T, c Check, s replay.Script, now time.Time) {
 	if want == "" {
 		want = w.path + ": expected"
 	}
-	if r.Verdict != Failed || !strings.Contains(r.Words, want) {
+	if r.Verdict != Failed && !r.Differs || !strings.Contains(r.Words, want) {
 		t.Errorf("%s: %s %q, want a failure with %q", c.ID, r.Verdict, r.Words, want)
 	}
 	if w.finds == "" && faultOf(r) != w.path {

@@ -3,6 +3,7 @@
 //
 //	conform.Checks()                                      lists the checks
 //	conform.Run(ctx, codec, addr, cfg, options, report)   runs them and reports each result
+//	conform.Overview                                      writes the short report, as text or Markdown
 //	conform.Text, conform.JUnit, conform.AppendJSON       write results for people, build servers and programs
 //
 // # Terminology
@@ -42,11 +43,15 @@
 // repository verify that. Clients fail or lose data if a must check fails. Clients
 // or their users notice if a should check fails. The rest are may checks.
 //
+// A check has its level only for the harm that its reason names (conversation.Harm). Any other
+// deviation is a difference, which has the level may. A check that ends at a time limit of the run,
+// before clients would give up, is skipped as not known.
+//
 // # Running
 //
 // A run starts with the versions that the node supports. Checks that need another
 // API or version are skipped. Each check has its own connections and its own
-// deadline, so checks run concurrently, and a node that does not respond cannot
+// deadlines, so checks run concurrently, and a node that does not respond cannot
 // block the run. Checks with unusual requests run alone, and those with malformed
 // ones last. If the node is gone after a check, that check fails, the remaining
 // ones are skipped, and Summary.Crash is set.

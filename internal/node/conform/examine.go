@@ -18,8 +18,8 @@ func (p *play) keep(s conversation.Step, r *response) []conversation.Difference 
 	return p.values.Keep(s, r.fields)
 }
 
-// examine compares the response to a step with Kafka's, or with success if it is only sent. A decisive difference
-// ends the play.
+// examine compares the response to a step with Kafka's, or with success if it is only sent. A difference
+// with the harm of the step ends the play.
 func (p *play) examine(s conversation.Step, r *response, useless []conversation.Difference) {
 	if !r.isRead() {
 		return
@@ -30,24 +30,43 @@ func (p *play) examine(s conversation.Step, r *response, useless []conversation.
 	}
 	all := p.differences(s, r, useless)
 	at := apiVersion{s.API, r.spec.Version}
-	decisive := lists.Where(all, func(d conversation.Difference) bool { return d.IsDecisive })
-	if len(decisive) == 0 {
-		p.right = lists.AppendNew(p.right, s.API)
-		for _, d := range all {
-			x := *r.x
-			x.Fault = p.faultOf(r, d)
-			p.remarks = append(p.remarks, finding{apiVersion: at, x: &x, fields: []string{d.Field}, isSlight: d.IsSlight || d.InRefusal})
+	decisive, others := lists.Split(all, func(d conversation.Difference) bool { return d.IsDecisive })
+	harmful := lists.Where(decisive, func(d conversation.Difference) bool { return s.Harm.Has(p.deviation(s, at.version, d)) })
+	if len(harmful) > 0 {
+		p.fault = &finding{apiVersion: at, x: r.x, fields: fieldsOf(harmful), isJudged: s.IsJudged(), isSlight: harmful[0].InRefusal}
+		fault := p.faultOf(r, harmful[0])
+		if p.isLate {
+			fault.Found += ", also after waiting (--timeout)"
 		}
+		r.fault(fault)
 		return
 	}
-	d := decisive[0]
-	p.fault = &finding{apiVersion: at, x: r.x, isJudged: s.IsJudged(), isSlight: d.InRefusal}
-	for _, other := range decisive {
-		if d.Field != conversation.Outcome || other.Field == d.Field { // the others follow from an error
-			p.fault.fields = lists.AppendNew(p.fault.fields, other.Field)
-		}
+	p.right = lists.AppendNew(p.right, s.API)
+	if len(decisive) > 0 {
+		p.harmless = append(p.harmless, finding{apiVersion: at, x: p.marked(r, decisive[0]), fields: fieldsOf(decisive), isSlight: true})
+		return
 	}
-	r.fault(p.faultOf(r, d))
+	for _, d := range others {
+		p.remarks = append(p.remarks, finding{apiVersion: at, x: p.marked(r, d), fields: []string{d.Field}, isSlight: d.IsSlight || d.InRefusal})
+	}
+}
+
+// fieldsOf returns the fields of some decisive differences, without those that follow from an error.
+func fieldsOf(decisive []conversation.Difference) (fields []string) {
+	if decisive[0].Field == conversation.Outcome {
+		return []string{conversation.Outcome}
+	}
+	for _, d := range decisive {
+		fields = lists.AppendNew(fields, d.Field)
+	}
+	return fields
+}
+
+// marked returns a copy of the exchange of a response, with a difference as its fault.
+func (p *play) marked(r *response, d conversation.Difference) *Exchange {
+	x := *r.x
+	x.Fault = p.faultOf(r, d)
+	return &x
 }
 
 // differences returns those of a response, the most important first.

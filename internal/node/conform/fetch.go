@@ -23,7 +23,7 @@ func fetchChecks() []Check {
 		{ID: "fetch.max-wait", Title: "a fetch without new records gets its response after the maximum wait", Level: Should,
 			Reason: "early responses cause a busy loop, and late ones a timeout", Source: guide + ", Fetch",
 			Needs: Write, APIs: []string{fetches}, run: maxWait},
-		{ID: "fetch.min-bytes", Title: "a waiting fetch gets its response when records arrive", Level: Must,
+		{ID: "fetch.min-bytes", Title: "a waiting fetch gets its response when records arrive", Level: Should,
 			Reason: "otherwise each record is delayed by the maximum wait", Source: guide + ", Fetch",
 			Needs: Write, APIs: []string{produces, fetches}, relies: []string{"records"}, run: minBytes},
 		{ID: "fetch.no-wait", Title: "a fetch with a minimum of 0 bytes gets its response immediately", Level: Should,
@@ -90,15 +90,19 @@ func noWait(t *try) {
 // minBytes waits for records on one connection and produces them on another.
 func minBytes(t *try) {
 	l := t.dial()
-	began := time.Now()
 	l.send(l.frame("Fetch", t.newest("Fetch"), t.topic.fetch(0, object{"maxWaitMs": 60_000})))
 	t.store(t.batch())
+	stored := time.Now()
+	isWaiting := t.running()
 	r := l.receive()
+	if isWaiting && time.Since(stored) > late {
+		t.isCut = false // the delay is the subject of the check
+	}
 	r.noError(fetchedCode)
 	if r.count(records) == 0 {
 		r.mismatch(records, "the produced records", "none")
 	}
-	if took := time.Since(began); took > late {
+	if took := time.Since(stored); took > late {
 		t.fail("expected an immediate response, found one after %v", took.Round(time.Millisecond))
 	}
 }

@@ -32,7 +32,7 @@ func frameChecks() []Check {
 		{ID: "frames.client-id", Title: "a client id may be null, empty or 32,767 bytes long", Level: Must,
 			Reason: "the client id is optional, and users set it to any text", Source: guide + ", headers",
 			APIs: asked, run: clientIDs},
-		{ID: "frames.header-tags", Title: "unknown tagged fields in a request header are ignored", Level: Must, rule: unwritten.UnknownTags,
+		{ID: "frames.header-tags", Title: "unknown tagged fields in a request header are ignored", Level: Should, rule: unwritten.UnknownTags,
 			APIs: asked, run: headerTags},
 		{ID: "frames.body-tags", Title: "unknown tagged fields in a request body are ignored", Level: Must, rule: unwritten.UnknownTags,
 			APIs: asked, run: bodyTags},
@@ -141,10 +141,13 @@ func correlationIDs(t *try) {
 func clientIDs(t *try) {
 	l := t.dial()
 	empty, long := "", strings.Repeat("k", math.MaxInt16)
-	for _, id := range []*string{nil, &empty, &long} {
+	send := func(id *string) {
 		l.send(l.request(apiVersions, t.newest(apiVersions), clientSoftware(), func(h *message.Header) { h.ClientID = id }))
 		l.receive()
 	}
+	send(nil)
+	send(&empty)
+	t.withoutHarm(func() { send(&long) })
 }
 
 // unknownTags are tagged fields that no Kafka release defines; one has no data.
@@ -224,7 +227,9 @@ func hugeCount(t *try) {
 	}
 	body, _ := spec.Encode(nil, []byte(`{"topics":[]}`), message.Body, message.Header{})
 	head := len(frame) - len(body)
-	t.expectClose(l, resized(append(append(frame[:head:head], 0xff, 0xff, 0xff, 0xff, 7), frame[head+1:]...)))
+	t.withoutHarm(func() { // only a crash is the harm
+		t.expectClose(l, resized(append(append(frame[:head:head], 0xff, 0xff, 0xff, 0xff, 7), frame[head+1:]...)))
+	})
 }
 
 func cutFrame(t *try) {

@@ -1,11 +1,17 @@
 package conform
 
-import "slices"
+import (
+	"fmt"
+	"slices"
+
+	"github.com/kscope/kscope/internal/base/lists"
+	"github.com/kscope/kscope/internal/text/prose"
+)
 
 // Gap is a part of a run that the options asked for, but of which no check has run.
 type Gap struct {
 	// Check is "write" for the checks with the scratch topic, "topic" for those with Options.Topic,
-	// a pattern of Options.Only, or "*" for the whole run.
+	// a pattern of Options.Only, "timeout" for those whose result is not known, or "*" for the whole run.
 	Check  string `json:"check"`
 	Node   string `json:"node"`
 	Reason string `json:"reason"`
@@ -18,6 +24,8 @@ func (g Gap) String() string {
 		return "no check that writes has run: " + g.Reason
 	case "topic":
 		return "no check with the topic has run: " + g.Reason
+	case "timeout":
+		return g.Reason
 	case "*":
 		return "no check has run: " + g.Reason
 	}
@@ -33,7 +41,7 @@ func (n *node) unchecked(o Options, results []Result) (gaps []Gap) {
 			if !includes(r.Check) {
 				continue
 			}
-			if r.Verdict != Skipped {
+			if r.Verdict != Skipped || r.IsUnknown {
 				return
 			}
 			if reason == "" || r.Words == n.noTopic {
@@ -57,6 +65,14 @@ func (n *node) unchecked(o Options, results []Result) (gaps []Gap) {
 	}
 	if len(gaps) == 0 {
 		require("*", func(Check) bool { return true })
+	}
+	unknown := lists.Where(results, func(r Result) bool { return r.IsUnknown && !o.Baseline.excuses(r.ID) })
+	if len(unknown) > 0 {
+		reason := fmt.Sprintf("the result of %s is not known within --timeout %v", prose.Count(len(unknown), "check"), n.timeout)
+		if n.timeout < ClientTimeout {
+			reason += fmt.Sprintf("; --timeout %v waits as long as clients do", ClientTimeout)
+		}
+		gaps = append(gaps, Gap{"timeout", n.addr, reason})
 	}
 	return gaps
 }

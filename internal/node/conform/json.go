@@ -10,20 +10,20 @@ import (
 
 // AppendJSON appends a result as a JSON object on one line, without a newline:
 //
-//	{"id","group","title","level","verdict","words","baseline","reason","source","ms",
-//	 "cases":[{"api","first","last","verdict","words","fields"}],
+//	{"id","group","title","level","verdict","differs","unknown","words","baseline","reason","source","ms",
+//	 "cases":[{"api","first","last","verdict","words","fields","differs"}],
 //	 "exchanges":[{"request","answer","version","note","fault":{"offset","path","expected","found"}}]}
 //
 // Frames are hex, in which the bytes of secrets are ** unless r.Reveal is set. Empty values
-// are omitted, and so are the exchanges of checks that did not fail.
+// are omitted, and so are the exchanges of checks that neither fail nor differ.
 func AppendJSON(dst []byte, c *message.Codec, r Result) []byte {
 	o := resultJSON{ID: r.ID, Group: r.Group(), Title: r.Title, Level: r.Level, Verdict: r.Verdict, Words: r.Words, Change: r.Change,
-		Reason: r.Reason, Source: r.Source, Ms: float64(r.Took.Round(time.Microsecond)) / float64(time.Millisecond)}
+		Differs: r.Differs, IsUnknown: r.IsUnknown, Reason: r.Reason, Source: r.Source, Ms: float64(r.Took.Round(time.Microsecond)) / float64(time.Millisecond)}
 	for _, m := range mergeCases(r.Cases) {
-		o.Cases = append(o.Cases, caseJSON{m.API, m.First, m.Last, m.Verdict, m.Words, m.Fields})
+		o.Cases = append(o.Cases, caseJSON{m.API, m.First, m.Last, m.Verdict, m.Words, m.Fields, m.Differs})
 	}
 	for _, x := range r.Exchanges {
-		if r.Verdict != Failed {
+		if r.Verdict != Failed && !r.Differs {
 			break
 		}
 		request, response := x.docs(c, r.Reveal)
@@ -48,6 +48,8 @@ type resultJSON struct {
 	Title     string         `json:"title"`
 	Level     Level          `json:"level"`
 	Verdict   Verdict        `json:"verdict"`
+	Differs   bool           `json:"differs,omitempty"`
+	IsUnknown bool           `json:"unknown,omitempty"`
 	Words     string         `json:"words,omitempty"`
 	Change    Change         `json:"baseline,omitempty"`
 	Reason    string         `json:"reason"`
@@ -64,6 +66,7 @@ type caseJSON struct {
 	Verdict Verdict  `json:"verdict"`
 	Words   string   `json:"words,omitempty"`
 	Fields  []string `json:"fields,omitempty"`
+	Differs bool     `json:"differs,omitempty"`
 }
 
 type exchangeJSON struct {

@@ -22,8 +22,9 @@ type finding struct {
 	apiVersion
 	x        *Exchange
 	fields   []string
-	isJudged bool // it is the subject of its check
-	isSlight bool // Kafka refuses the request too, or clients have no reason to notice it
+	check    string // the id of its conversation, in a remark
+	isJudged bool   // it is the subject of its check
+	isSlight bool   // Kafka refuses the request too, or clients have no reason to notice it
 }
 
 // words describe the finding, without its offset.
@@ -32,6 +33,11 @@ func (f finding) words() string {
 		return f.x.Note
 	}
 	return unplaced(f.x.Fault)
+}
+
+// breaks reports whether the finding is in the plain use of its API.
+func (f finding) breaks(c *conversation.Conversation) bool {
+	return slices.Contains(c.Plain, f.api) && !f.isSlight
 }
 
 // isIn reports whether the finding is about a field, or about a value inside it.
@@ -46,6 +52,7 @@ type ledger struct {
 	failed  map[apiVersion]map[string]string
 	remarks []finding // that have failed no check
 	passed  []apiVersion
+	slow    []apiVersion // whose plain use has ended at a time limit of the run
 }
 
 // pass notes a version in which a conversation was completed.
@@ -75,7 +82,7 @@ func (l *ledger) fail(c *conversation.Conversation, f finding) {
 		l.failed[f.apiVersion] = map[string]string{}
 	}
 	id := ""
-	if slices.Contains(c.Plain, f.api) && !f.isSlight {
+	if f.breaks(c) {
 		id = c.ID
 	}
 	for _, field := range f.fields {
@@ -83,8 +90,28 @@ func (l *ledger) fail(c *conversation.Conversation, f finding) {
 	}
 }
 
+// cut notes a request that has ended at a time limit of the run. After a plain use, other checks avoid its version,
+// because each would wait as long.
+func (l *ledger) cut(c *conversation.Conversation, f finding) {
+	if !f.breaks(c) {
+		return
+	}
+	l.fail(c, f)
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	l.slow = append(l.slow, f.apiVersion)
+}
+
+// isSlow reports whether the plain use of a version has ended at a time limit of the run.
+func (l *ledger) isSlow(at apiVersion) bool {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	return slices.Contains(l.slow, at)
+}
+
 // remark notes a finding for the checks of the group values. Of those for one field, it keeps the first.
-func (l *ledger) remark(f finding) {
+func (l *ledger) remark(c *conversation.Conversation, f finding) {
+	f.check = c.ID
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	if !slices.ContainsFunc(l.remarks, func(old finding) bool {
@@ -123,6 +150,9 @@ func (l *ledger) culprit(at apiVersion, fields ...string) (id string) {
 	return id
 }
 
+// hasFailedIn is in the reason for skipping a check that needs a broken API.
+const hasFailedIn = " has failed in "
+
 // allVersions is the range without limits.
 var allVersions = schema.Versions{Hi: 1<<15 - 1}
 
@@ -141,8 +171,10 @@ func (t *try) working(api string, span schema.Versions, fields ...string) (all [
 	case len(all) > 0:
 	case culprit != "" && t.isCleanUp:
 		return []int16{offered.Hi}
+	case t.ledger.isSlow(apiVersion{api, offered.Hi}):
+		t.skip("%s has run out of time in %s", api, culprit)
 	case culprit != "":
-		t.skip("%s has failed in %s", api, culprit)
+		t.skip("%s", api+hasFailedIn+culprit)
 	case t.span(api).Empty():
 		t.skip("the node does not support %s", api)
 	case !offered.Empty():

@@ -21,17 +21,19 @@ import (
 // node is the state that all checks of a run share. Except for its last fields, it
 // does not change while checks run.
 type node struct {
-	codec    *message.Codec
-	addr     string
-	cfg      client.Config
-	timeout  time.Duration // for one check
-	parallel int           // number of concurrent checks
-	poll     time.Duration // between repeated requests
-	seed     string        // part of the names of topics, groups and transactional ids
-	now      time.Time     // of records
+	codec         *message.Codec
+	addr          string
+	cfg           client.Config
+	timeout       time.Duration // for one check
+	clientTimeout time.Duration // after which a missing response is a failure
+	parallel      int           // number of concurrent checks
+	poll          time.Duration // between repeated requests
+	seed          string        // part of the names of topics, groups and transactional ids
+	now           time.Time     // of records
 
 	offer          map[int16]schema.Versions // versions by API key; nil if the node did not return them
 	offerError     string                    // why offer is nil, or incomplete in the newest version
+	isOfferCut     bool                      // offerError is a time limit of the run
 	offerExchanges []*Exchange               // the requests for offer
 	id             int64                     // of the node; -1 if unknown
 	controller     string                    // the address that Metadata has for it, or ""
@@ -102,6 +104,7 @@ func (n *node) fetchOffer(ctx context.Context) {
 		silent := ctx.Err() != nil || len(t.wire) == 0
 		if n.offerError == "" {
 			n.offerExchanges = t.wire
+			n.isOfferCut = t.isCut
 		}
 		t.close()
 		cancel()

@@ -15,6 +15,7 @@ type topic struct {
 	id        string // 22 characters; noID if the node has no topic ids
 	partition int
 	leader    int64
+	epoch     int64 // of the leader; -1 if unknown
 	start     int64 // the end of the log before the check; the offsets of checks are relative to it
 }
 
@@ -26,7 +27,12 @@ func (r *response) partitions() (all []topic) {
 	id, _ := r.find("TopicId")
 	for p := range r.elements("Partitions") {
 		if p.int("ErrorCode") == 0 && p.int("LeaderId") >= 0 {
-			all = append(all, topic{name: r.text("Name"), id: cmp.Or(id.Text(), noID), partition: int(p.int("PartitionIndex")), leader: p.int("LeaderId")})
+			epoch := int64(-1)
+			if p.has("LeaderEpoch") {
+				epoch = p.int("LeaderEpoch")
+			}
+			all = append(all, topic{name: r.text("Name"), id: cmp.Or(id.Text(), noID), partition: int(p.int("PartitionIndex")),
+				leader: p.int("LeaderId"), epoch: epoch})
 		}
 	}
 	slices.SortStableFunc(all, func(a, b topic) int { return cmp.Compare(a.partition, b.partition) })

@@ -27,10 +27,14 @@ type play struct {
 	right    []string   // those of them that have had a right response
 	behind   []*pending // steps with Meanwhile
 
-	fault   *finding  // that has ended the play
-	remarks []finding // other differences
-	undone  []string  // names of the requests for the end
-	isLate  bool      // it has run out of time
+	fault    *finding  // that has ended the play
+	harmless []finding // decisive differences without the harm of the check
+	remarks  []finding // other differences
+	undone   []string  // names of the requests for the end
+	isLate   bool      // an awaited value has not come
+
+	limits    limits
+	throttled time.Duration // by the last response
 }
 
 // pending is a step that runs beside the others.
@@ -41,19 +45,12 @@ type pending struct {
 	response *response
 }
 
-// patience is the part of the timeout that remains after a play has used it up, so that a defect does not cost
-// the whole time in each version.
-const patience = 5
-
 func (s *series) newPlay(versions map[string]int16) *play {
 	s.played++
 	t := s.aside(s.whole)
 	t.key = fmt.Sprintf("%s-%d", s.key, s.played)
 	t.names = [2]string{groupKey: t.key + "-group", transactionKey: t.key + "-txn"}
-	if s.isLate {
-		t.timeout = (t.timeout-s.c.Waits)/patience + s.c.Waits
-	}
-	return &play{try: t, series: s, versions: versions}
+	return &play{try: t, series: s, versions: versions, limits: s.nextLimits()}
 }
 
 // setUpTimeouts is the time for creating a topic and finding coordinators, in timeouts of a check.
@@ -75,14 +72,15 @@ func (p *play) takeTurn() (release func()) {
 func (p *play) run() {
 	release := p.takeTurn()
 	defer release()
-	ctx, cancel := context.WithTimeout(p.whole, setUpTimeouts*p.node.timeout)
+	p.timeout = setUpTimeouts * p.node.timeout
+	ctx, cancel := context.WithTimeout(p.whole, p.timeout)
 	p.ctx = ctx
 	p.setUp()
 	cancel()
 	if p.series.c.Waits > 0 {
 		release()
 	}
-	p.ctx, cancel = context.WithTimeout(p.whole, p.timeout)
+	p.ctx, cancel = context.WithCancel(p.whole)
 	for _, s := range p.series.c.Steps {
 		switch {
 		case !p.running():
@@ -95,7 +93,6 @@ func (p *play) run() {
 			p.examine(s, r, p.keep(s, r))
 		}
 	}
-	p.isLate = p.isLate || isPast(p.ctx)
 	cancel()
 	p.join()
 	p.close()
@@ -147,6 +144,10 @@ func (p *play) setUp() {
 		p.values.Set("largeBytes", "", base64.StdEncoding.EncodeToString([]byte(large)))
 	}
 	p.values.Set("now", "timestamp", now.UnixMilli())
+	hasPartition := c.Topic != nil || p.series.check.takesPartition()
+	if hasPartition && p.topic.epoch >= 0 {
+		p.values.Set(conversation.LeaderEpoch, "", p.topic.epoch)
+	}
 	if p.id >= 0 {
 		p.values.Set("node", "", p.id)
 	}
@@ -164,9 +165,11 @@ func (p *play) version(s conversation.Step) int16 {
 		return v
 	}
 	all := p.working(s.API, s.Versions, s.Decisive()...)
-	others := lists.Where(all, func(v int16) bool { return p.series.avoided[apiVersion{s.API, v}] == "" })
+	others := lists.Where(all, func(v int16) bool { return p.series.avoided[apiVersion{s.API, v}] == nil })
 	if len(others) == 0 && len(all) > 0 {
-		p.skip("%s", p.series.avoided[apiVersion{s.API, all[len(all)-1]}])
+		last := p.series.avoided[apiVersion{s.API, all[len(all)-1]}]
+		p.skip("the check needs %s %d: %s", s.API, last.fault.version, last.fault.words())
+		p.isCut = last.isCut
 	}
 	if v, ok := p.versions[s.API]; ok && slices.Contains(others, v) {
 		p.used = lists.AppendNew(p.used, s.API)
@@ -177,7 +180,8 @@ func (p *play) version(s conversation.Step) int16 {
 
 // begin starts a step on another connection.
 func (p *play) begin(s conversation.Step) {
-	b := &pending{play: &play{try: p.aside(p.ctx), series: p.series, versions: p.versions, values: p.values.Clone()}, step: s, done: make(chan struct{})}
+	b := &pending{play: &play{try: p.aside(p.ctx), series: p.series, versions: p.versions, limits: p.limits, values: p.values.Clone()},
+		step: s, done: make(chan struct{})}
 	p.behind = append(p.behind, b)
 	go func() {
 		defer close(b.done)
@@ -198,6 +202,8 @@ func (p *play) join() (all []*pending) {
 		if p.running() {
 			p.wire = append(p.wire, b.wire...)
 			p.verdict, p.words, p.fault = b.verdict, b.words, b.fault
+			p.isCut = b.isCut
+			p.harmless = append(p.harmless, b.harmless...)
 		}
 		b.response.t = p.try
 	}
@@ -212,62 +218,6 @@ func (p *play) await() {
 	}
 	for i, b := range all {
 		p.examine(b.step, b.response, useless[i])
-	}
-}
-
-// longestPause limits the growing pause between repeated requests.
-const longestPause = 400 * time.Millisecond
-
-// request sends a step, and repeats it as clients do, or until the response has the awaited values.
-func (p *play) request(s conversation.Step) (r *response) {
-	version := p.version(s)
-	fields, err := p.values.Request(s)
-	if err != nil {
-		p.skip("%v", err)
-	}
-	deadline, _ := p.ctx.Deadline()
-	first := len(p.wire)
-	for pause, joins := p.poll, 0; p.running(); pause = min(2*pause, longestPause) {
-		p.wire = p.wire[:first] // a report has the last attempt
-		r = p.send(s.API, version, fields)
-		if !p.running() {
-			p.noteSilence(s, version, first)
-			break
-		}
-		code := p.codeOf(r)
-		isNewMember := s.API == "JoinGroup" && !s.Once && s.With["memberId"] == nil && joins < 2*mostJoins
-		switch {
-		case isNewMember && code == "MEMBER_ID_REQUIRED":
-			fields["memberId"], joins = r.text("MemberId"), joins+1
-			continue
-		case isNewMember && code == "UNKNOWN_MEMBER_ID" && joins > 0:
-			// Whenever a topic is deleted, as by other checks, Kafka forgets the ids that it has offered for empty groups.
-			fields["memberId"], joins = "", joins+1
-			continue
-		case code == "COORDINATOR_NOT_AVAILABLE" && s.API == "FindCoordinator" && pause == p.poll:
-			keyType, _ := fields["keyType"].(int)
-			p.needReplicas(keyType)
-		case slices.Contains(p.series.c.Unless, code), isForbidden(code):
-			return r
-		case !isTransient(code) && len(p.values.Awaited(s, r.fields)) == 0:
-			return r
-		}
-		// The last request gets its time, so that its response is the reason for the failure.
-		p.isLate = time.Until(deadline) < pause+(p.timeout-p.series.c.Waits)/patience
-		if p.isLate || pace.Wait(p.ctx, pause) != nil {
-			return r
-		}
-	}
-	return &response{}
-}
-
-// mostJoins is the number of attempts to join a new group.
-const mostJoins = 4
-
-// noteSilence notes the request that had no readable response.
-func (p *play) noteSilence(s conversation.Step, version int16, first int) {
-	if p.verdict == Failed && len(p.wire) > first {
-		p.fault = &finding{apiVersion: apiVersion{s.API, version}, x: p.wire[len(p.wire)-1], fields: []string{conversation.Outcome}, isJudged: s.IsJudged()}
 	}
 }
 
@@ -324,9 +274,10 @@ func (p *play) codeOf(r *response) string {
 	return ""
 }
 
-// isTransient reports whether clients repeat a request at the same coordinator after an error.
+// isTransient reports whether clients repeat a request at the same node after an error.
 func isTransient(code string) bool {
-	return slices.Contains([]string{"COORDINATOR_LOAD_IN_PROGRESS", "COORDINATOR_NOT_AVAILABLE", "NOT_COORDINATOR", "CONCURRENT_TRANSACTIONS"}, code)
+	return slices.Contains([]string{"COORDINATOR_LOAD_IN_PROGRESS", "COORDINATOR_NOT_AVAILABLE", "NOT_COORDINATOR", "CONCURRENT_TRANSACTIONS",
+		"THROTTLING_QUOTA_EXCEEDED"}, code)
 }
 
 // isForbidden reports whether an error says that the user or the cluster does not allow a request.

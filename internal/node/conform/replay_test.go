@@ -57,7 +57,7 @@ func replayed(t *testing.T, p *replay.Player, s replay.Script, now time.Time) (r
 		cfg.SASL = sasl.Plain("kscope", "secret")
 	}
 	seed := fmt.Sprintf("%08x", crc32.ChecksumIEEE([]byte(s.Name)))
-	o := Options{Only: []string{s.Name}, Write: true, Seed: seed, Now: now, NodeID: new(int64(1)), poll: time.Microsecond}
+	o := Options{Only: []string{s.Name}, Write: true, Seed: seed, Now: now, NodeID: new(int64(1)), poll: time.Microsecond, clientTimeout: DefaultTimeout}
 	if _, err := Run(t.Context(), codec(), addr, cfg, o, func(got Result) { r = got }); err != nil {
 		t.Fatal(err)
 	}

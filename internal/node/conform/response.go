@@ -49,6 +49,9 @@ func (r *response) read(version int16) {
 		r.fault(e)
 	}
 	r.t.heard.add(r)
+	if r.t.check.ID != "" && r.isWithheld() { // a play has no check of its own, and repeats the request
+		r.t.skip("a quota has withheld the records")
+	}
 }
 
 // damage returns the error that ended the decoding before the last byte, nil if there

@@ -33,7 +33,7 @@ type Options struct {
 	// Only and Skip include and exclude checks by id, by group, or by pattern with
 	// *. Only overrides Level.
 	Only, Skip []string
-	// Timeout limits the duration of each check; 0 is DefaultTimeout.
+	// Timeout limits the wait for a response, beyond the time that its request allows; 0 is DefaultTimeout.
 	Timeout time.Duration
 	// Parallel is the number of concurrent checks; 0 is DefaultParallel.
 	Parallel int
@@ -55,7 +55,8 @@ type Options struct {
 	// Choose returns the index of one of n versions, where a conversation would take the newest. It is called concurrently.
 	Choose func(n int) int
 
-	poll time.Duration // replaces the constant, so that tests need not repeat recorded waits
+	poll          time.Duration // replaces the constant, so that tests need not repeat recorded waits
+	clientTimeout time.Duration // replaces the constant, so that tests need not wait for it
 }
 
 // Defaults of Options.
@@ -125,9 +126,10 @@ func Run(ctx context.Context, c *message.Codec, addr string, cfg client.Config, 
 	var results []Result
 	table := verdicts{}
 	n.runAll(ctx, checks, o.Topic, func(r Result) {
+		r.grade(o.Level)
 		o.Baseline.compare(&r)
 		s.count(r)
-		results = append(results, Result{Check: r.Check, Verdict: r.Verdict, Words: r.Words})
+		results = append(results, Result{Check: r.Check, Verdict: r.Verdict, Words: r.Words, IsUnknown: r.IsUnknown})
 		table.add(n, r)
 		report(r)
 	})
@@ -157,17 +159,24 @@ func (s *Summary) count(r Result) {
 	switch r.Verdict {
 	case OK:
 		s.OK++
+		if r.Differs {
+			s.Differing++
+		}
 	case Failed:
 		s.Failed++
 	case Skipped:
 		s.Skipped++
+		if r.IsUnknown {
+			s.Unknown++
+		}
 	}
 }
 
 func newNode(c *message.Codec, addr string, cfg client.Config, o Options) *node {
 	n := &node{codec: c, addr: addr, cfg: cfg, id: -1, write: o.Write, timeout: cmp.Or(o.Timeout, DefaultTimeout), seed: o.Seed, now: o.Now}
 	n.cfg.ClientID = cmp.Or(cfg.ClientID, "kscope")
-	n.cfg.Timeout = 10*n.timeout + time.Minute // contexts expire earlier, which identifies the check
+	n.cfg.Timeout = 10*n.timeout + 2*time.Minute // contexts expire earlier, which identifies the check
+	n.clientTimeout = cmp.Or(o.clientTimeout, ClientTimeout)
 	n.poll = cmp.Or(o.poll, poll)
 	n.brokers, n.trailing = map[int64]string{}, map[string]bool{}
 	n.topicTurns = make(chan struct{}, mostTopics)
@@ -243,10 +252,16 @@ func (n *node) run(ctx context.Context, c Check) Result {
 		n.moved.Add(1)
 	}
 	switch {
-	case r.Verdict != Failed:
+	case r.Verdict == OK && t.difference == "":
 	case n.whole.Err() != nil:
 		r.Verdict, r.Words = Skipped, interrupted
-	case isMoved:
+	case t.isCut:
+		r.Verdict, r.Words = Skipped, r.Words+unknownSuffix
+		r.IsUnknown = true
+	case r.Verdict == OK:
+		r.Verdict, r.Words = Failed, t.difference
+		r.Differs = true
+	case r.Verdict == Failed && isMoved:
 		r.Words = fmt.Sprintf("broker %d, the leader of the partition: %s", leader, r.Words)
 	}
 	return r

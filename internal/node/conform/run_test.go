@@ -105,7 +105,7 @@ func accept(t *testing.T, serve func(net.Listener, net.Conn)) string {
 // others are skipped.
 func TestSilent(t *testing.T) {
 	addr := accept(t, func(net.Listener, net.Conn) {})
-	s, err := Run(t.Context(), codec(), addr, client.Config{}, Options{Level: May, Write: true, Timeout: 200 * time.Millisecond}, func(r Result) {
+	s, err := Run(t.Context(), codec(), addr, client.Config{}, Options{Level: May, Write: true, Timeout: 200 * time.Millisecond, clientTimeout: 1}, func(r Result) {
 		if want := r.ID == "versions.offer"; (r.Verdict == Failed) != want || (r.Verdict == Skipped) == want {
 			t.Errorf("%s: %s %s", r.ID, r.Verdict, r.Words)
 		}

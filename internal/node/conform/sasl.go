@@ -12,7 +12,7 @@ func saslChecks() []Check {
 			Reason: "clients need it to choose the versions of their SASL requests", Source: "KIP-152", APIs: []string{apiVersions}, run: saslVersions},
 		{ID: "sasl.first", Title: "other requests before authentication close the connection", Level: Must,
 			Reason: "otherwise anyone can use the node without credentials", Source: saslServer, APIs: []string{"Metadata"}, run: saslFirst},
-		{ID: "sasl.mechanism", Title: "an unsupported mechanism gets UNSUPPORTED_SASL_MECHANISM and the supported ones", Level: Must,
+		{ID: "sasl.mechanism", Title: "an unsupported mechanism gets UNSUPPORTED_SASL_MECHANISM and the supported ones", Level: Should,
 			Reason: "clients show the list to users who chose the wrong mechanism", Source: "KIP-43", APIs: []string{"SaslHandshake@1"}, run: saslMechanism},
 	}
 }

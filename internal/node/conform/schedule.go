@@ -150,6 +150,9 @@ func (s *schedule) isCaught(ctx context.Context, r Result, alone bool) bool {
 // nodeGone is the reason for skipping a check until the cause of the crash is known.
 const nodeGone = "the node is gone"
 
+// goneAfter begins the words of the check that has caused a crash.
+const goneAfter = "the node was gone after this check"
+
 // blame returns the cause of a crash and corrects the results of the checks that it has interrupted.
 func (s *schedule) blame(caught []*Result, alone bool) *Crash {
 	c := &Crash{}
@@ -164,12 +167,16 @@ func (s *schedule) blame(caught []*Result, alone bool) *Crash {
 		c.After = s.last
 	}
 	for _, r := range caught {
+		if slices.Equal(c.After, []string{r.ID}) { // a crash harms all clients
+			r.Differs = false
+			r.IsUnknown = false
+		}
 		hasMismatch := slices.ContainsFunc(r.Exchanges, func(x Exchange) bool { return x.Fault != nil })
 		switch isCause := slices.Equal(c.After, []string{r.ID}); {
 		case isCause && r.Verdict == Failed:
-			r.Words = "the node was gone after this check: " + r.Words
+			r.Words = goneAfter + ": " + r.Words
 		case isCause:
-			r.Verdict, r.Words = Failed, "the node was gone after this check"
+			r.Verdict, r.Words = Failed, goneAfter
 		case !hasMismatch:
 			*r = Result{Check: r.Check, Verdict: Skipped, Words: c.String()}
 		}

@@ -23,21 +23,23 @@ import (
 // several new versions fails, each of them is played again with versions that have passed.
 type series struct {
 	*try
-	c         *conversation.Conversation
-	pending   map[string][]int16 // versions without a verdict, by judged API
-	passed    map[string][]int16
-	avoided   map[apiVersion]string // why a step that was only sent has failed
-	sent      map[apiVersion]bool   // in plays that have passed
-	doubts    []*play               // that have failed with several new versions
-	isCareful bool                  // a play has only one new version
-	played    int
-	reason    string // why a play was not completed, if that is no failure of the check
-	isLate    bool   // the last play ran out of time
+	c          *conversation.Conversation
+	pending    map[string][]int16 // versions without a verdict, by judged API
+	passed     map[string][]int16
+	avoided    map[apiVersion]*play // in which a step that was only sent has failed
+	sent       map[apiVersion]bool  // in plays that have passed
+	doubts     []*play              // that have failed with several new versions
+	isCareful  bool                 // a play has only one new version
+	played     int
+	unfinished *play     // that was not completed, if that is no failure of the check
+	wasLate    bool      // the last play has waited for a value in vain
+	wasCut     bool      // the last play has ended at a time limit of the run
+	harmless   []finding // of all plays
 }
 
 // converse plays a conversation, and ends the try with its verdict.
 func (t *try) converse(c *conversation.Conversation) {
-	s := &series{try: t, c: c, pending: map[string][]int16{}, passed: map[string][]int16{}, avoided: map[apiVersion]string{},
+	s := &series{try: t, c: c, pending: map[string][]int16{}, passed: map[string][]int16{}, avoided: map[apiVersion]*play{},
 		sent: map[apiVersion]bool{}}
 	t.needTimer(c)
 	if t.recording != nil && c.Topic == nil && c.Uses("now") {
@@ -49,7 +51,7 @@ func (t *try) converse(c *conversation.Conversation) {
 	for _, api := range c.Judged() {
 		s.pending[api] = s.judgeable(api)
 	}
-	for t.running() && t.whole.Err() == nil && s.reason == "" {
+	for t.running() && t.whole.Err() == nil && s.unfinished == nil {
 		plays := s.next()
 		if len(plays) == 0 && !s.resolveDoubts() {
 			break
@@ -145,9 +147,11 @@ func without(all []int16, v int16) []int16 {
 
 // learn takes the verdicts of a play.
 func (s *series) learn(p *play) {
-	s.isLate = p.verdict == Failed && p.isLate
+	s.wasLate = p.isLate
+	s.wasCut = p.isCut
+	s.harmless = append(s.harmless, p.harmless...)
 	for _, r := range p.remarks {
-		s.ledger.remark(r)
+		s.ledger.remark(s.c, r)
 	}
 	switch f := p.fault; {
 	case p.running():
@@ -162,15 +166,21 @@ func (s *series) learn(p *play) {
 		}
 		return
 	case f == nil:
-		s.reason = p.words
+		s.unfinished = p
+	case p.isCut && f.isJudged:
+		s.judge(Case{API: f.api, First: f.version, Last: f.version, Verdict: Skipped, Words: f.words()})
+		s.wire = append(s.wire, f.x)
+		s.ledger.cut(s.c, *f)
+	case p.isCut:
+		s.avoided[f.apiVersion] = p
 	case f.isJudged && len(s.suspects(p)) > 1 && !s.isCareful:
 		s.doubts = append(s.doubts, p)
 		return
 	case f.isJudged, len(s.suspects(p)) == 1 && s.sent[f.apiVersion]:
 		s.blame(p, append(s.suspects(p), f.api)[0])
 	default:
-		s.ledger.remark(*f)
-		s.avoided[f.apiVersion] = fmt.Sprintf("the check needs %s %d: %s", f.api, f.version, f.words())
+		s.ledger.remark(s.c, *f)
+		s.avoided[f.apiVersion] = p
 	}
 	s.again(p)
 }
@@ -187,7 +197,8 @@ func (s *series) blame(p *play, api string) {
 		words = fmt.Sprintf("%s after it: %s", f.api, words)
 		f.apiVersion, f.fields, f.isSlight = apiVersion{api, p.versions[api]}, []string{conversation.Outcome}, false
 	}
-	s.judge(Case{API: api, First: f.version, Last: f.version, Verdict: Failed, Words: words, Fields: f.fields})
+	s.judge(Case{API: api, First: f.version, Last: f.version, Verdict: Failed, Words: words, Fields: f.fields,
+		isBroken: f.breaks(s.c)})
 	s.wire = append(s.wire, p.wire...)
 	s.ledger.fail(s.c, f)
 }
@@ -230,13 +241,13 @@ func (s *series) again(p *play) {
 	}
 }
 
-// judge notes the verdict of a version. One failure is enough to make it wrong.
+// judge notes the verdict of a version. The worst one of its plays counts.
 func (s *series) judge(c Case) {
 	at := slices.IndexFunc(s.cases, func(old Case) bool { return old.API == c.API && old.First == c.First })
 	switch {
 	case at < 0:
 		s.cases = append(s.cases, c)
-	case s.cases[at].Verdict == OK:
+	case s.cases[at].weight() < c.weight():
 		s.cases[at] = c
 	default:
 		return
@@ -248,21 +259,53 @@ func (s *series) judge(c Case) {
 }
 
 func (s *series) conclude() {
+	for _, f := range s.harmless {
+		s.judge(Case{API: f.api, First: f.version, Last: f.version, Verdict: Failed, Differs: true, Words: f.words(), Fields: f.fields})
+		s.wire = append(s.wire, f.x)
+		s.ledger.fail(s.c, f)
+	}
 	order := s.c.Judged()
 	slices.SortFunc(s.cases, func(a, b Case) int {
 		return cmp.Or(slices.Index(order, a.API)-slices.Index(order, b.API), cmp.Compare(a.First, b.First))
 	})
+	s.excuseAge()
 	s.concludeCases()
-	if s.whole.Err() != nil || s.reason != "" {
-		s.skip("%s", cmp.Or(s.reason, interrupted))
+	switch {
+	case !s.running():
+	case s.whole.Err() != nil:
+		s.skip(interrupted)
+	case s.unfinished != nil:
+		s.skip("%s", s.unfinished.words)
+		s.isCut = s.unfinished.isCut
 	}
 	s.saw("%s", strings.Join(caseTexts(mergeCases(s.cases)), ", "))
 }
 
-// concludeCases fails the try if one of its cases has failed.
+// olderKafka begins the reason for skipping a check that Kafka fails too with the versions of the node.
+const olderKafka = "Kafka fails it too before "
+
+// excuseAge skips a check that has failed on a node with older versions than Kafka needs to pass it.
+func (s *series) excuseAge() {
+	isOlder := s.c.Since != "" && s.missing([]string{s.c.Since}) != ""
+	if isOlder && slices.ContainsFunc(s.cases, Case.harms) {
+		s.cases = nil
+		s.skip("%s", olderKafka+s.c.Since)
+	}
+}
+
+// concludeCases gives the try the result of its worst cases.
 func (t *try) concludeCases() {
-	bad := lists.Where(t.cases, func(c Case) bool { return c.Verdict == Failed })
-	if len(bad) > 0 {
-		t.fail("%d of %s: %s", len(bad), prose.Count(len(t.cases), "version"), strings.Join(caseTexts(mergeCases(bad)), "; "))
+	if len(t.cases) == 0 || !t.running() {
+		return
+	}
+	worst := slices.MaxFunc(t.cases, func(a, b Case) int { return a.weight() - b.weight() })
+	if worst.Verdict == OK {
+		return
+	}
+	bad := lists.Where(t.cases, func(c Case) bool { return c.weight() == worst.weight() })
+	t.fail("%d of %s: %s", len(bad), prose.Count(len(t.cases), "version"), strings.Join(caseTexts(mergeCases(bad)), "; "))
+	t.isCut = worst.Verdict == Skipped
+	if worst.Differs {
+		t.tolerate()
 	}
 }

@@ -18,48 +18,84 @@ import (
 func (t *Text) Summary(s Summary) error {
 	w := bufio.NewWriter(t.W)
 	t.flush(w)
+	fmt.Fprintln(w)
 	writeVerdicts(w, s.APIs)
-	failed := fmt.Sprintf("%d failed", s.Failed)
-	var levels []string
-	for _, l := range Levels() {
-		if n := t.failed[l]; n > 0 {
-			levels = append(levels, fmt.Sprintf("%d %s", n, l))
-		}
-	}
-	if s.Failed > 0 {
-		failed = t.View.Paint(view.Bad, failed) + " (" + strings.Join(levels, ", ") + ")"
-	}
-	if s.Crash != nil {
-		fmt.Fprintf(w, "\n%s\n", t.View.Paint(view.Bad, s.Crash.String()))
-	}
-	fmt.Fprintf(w, "\n%d ok, %s, %d skipped in %v\n", s.OK, failed, s.Skipped, s.Took.Round(10*time.Millisecond))
-	if s.Changes != nil {
-		fmt.Fprintf(w, "baseline: %d known, %d new, %d repaired\n", len(s.Changes[Known]), len(s.Changes[New]), len(s.Changes[Repaired]))
-	}
-	for _, c := range []Change{New, Dropped, Repaired} {
-		if ids := s.Changes[c]; len(ids) > 0 {
-			fmt.Fprintln(w, prose.Wrap(string(c)+": "+strings.Join(ids, ", "), summaryWidth))
-		}
+	for _, line := range totals(s, t.failed, t.View) {
+		fmt.Fprintln(w, line)
 	}
 	return w.Flush()
 }
 
+// totals returns the last lines of a report. It takes the level of each failure.
+func totals(s Summary, failures []Level, o view.Options) (lines []string) {
+	if s.Crash != nil {
+		lines = append(lines, o.Paint(view.Bad, s.Crash.String()))
+	}
+	lines = append(lines, counts(s, failures, o))
+	if s.Changes != nil {
+		lines = append(lines, fmt.Sprintf("baseline: %d known, %d new, %d repaired", len(s.Changes[Known]), len(s.Changes[New]), len(s.Changes[Repaired])))
+	}
+	for _, c := range []Change{New, Dropped, Repaired} {
+		ids := s.Changes[c]
+		if len(ids) > 0 {
+			lines = append(lines, prose.Wrap(string(c)+": "+strings.Join(ids, ", "), summaryWidth))
+		}
+	}
+	return lines
+}
+
+// counts returns the line with the number of checks for each verdict.
+func counts(s Summary, failures []Level, o view.Options) string {
+	ok := fmt.Sprintf("%d ok", s.OK)
+	if s.Differing > 0 {
+		ok += fmt.Sprintf(" (%d with a difference)", s.Differing)
+	}
+	var levels []string
+	for _, level := range Levels() {
+		n := len(lists.Where(failures, func(l Level) bool { return l == level }))
+		if n > 0 {
+			levels = append(levels, fmt.Sprintf("%d %s", n, level))
+		}
+	}
+	failed := fmt.Sprintf("%d failed", s.Failed)
+	if s.Failed > 0 {
+		failed = o.Paint(view.Bad, failed) + " (" + strings.Join(levels, ", ") + ")"
+	}
+	skipped := fmt.Sprintf("%d skipped", s.Skipped)
+	if s.Unknown > 0 {
+		skipped += fmt.Sprintf(" (%d not known within --timeout)", s.Unknown)
+	}
+	return fmt.Sprintf("%s, %s, %s in %v", ok, failed, skipped, s.Took.Round(10*time.Millisecond))
+}
+
 const summaryWidth = 80
 
-// writeVerdicts writes the table of APIs and versions. APIs of which no version was exercised are only counted.
+var verdictColumns = []string{"API", "WORKS", "DIFFERS", "BROKEN", "NOT EXERCISED"}
+
+// verdictCells returns the rows of the table of APIs and versions. APIs of which no version was exercised are only counted.
+func verdictCells(all []APIVerdict) (rows [][]string) {
+	exercised, others := lists.Split(all, func(a APIVerdict) bool { return len(a.Right)+len(a.Wrong) > 0 })
+	cell := func(spans []string) string { return cmp.Or(strings.Join(spans, ","), "-") }
+	for _, a := range exercised {
+		rows = append(rows, []string{a.API, cell(a.Right), cell(a.Differs), cell(a.Broken), cell(a.NotExercised)})
+	}
+	if len(exercised) > 0 && len(others) > 0 {
+		rows = append(rows, []string{prose.Count(len(others), "other API"), "-", "-", "-", "all"})
+	}
+	return rows
+}
+
+// writeVerdicts writes that table and an empty line, or nothing without rows.
 func writeVerdicts(w io.Writer, all []APIVerdict) {
-	rows := lists.Where(all, func(a APIVerdict) bool { return len(a.Right)+len(a.Wrong) > 0 })
+	rows := verdictCells(all)
 	if len(rows) == 0 {
 		return
 	}
 	table := tabwriter.NewWriter(w, 0, 0, 2, ' ', 0)
-	fmt.Fprint(table, "\nAPI\tRIGHT\tWRONG\tNOT EXERCISED\n")
-	cell := func(spans []string) string { return cmp.Or(strings.Join(spans, ","), "-") }
-	for _, a := range rows {
-		fmt.Fprintf(table, "%s\t%s\t%s\t%s\n", a.API, cell(a.Right), cell(a.Wrong), cell(a.NotExercised))
-	}
-	if n := len(all) - len(rows); n > 0 {
-		fmt.Fprintf(table, "%s\t-\t-\tall\n", prose.Count(n, "other API"))
+	fmt.Fprintln(table, strings.Join(verdictColumns, "\t"))
+	for _, cells := range rows {
+		fmt.Fprintln(table, strings.Join(cells, "\t"))
 	}
 	_ = table.Flush() // the writer below it keeps errors
+	fmt.Fprintln(w)
 }

@@ -38,6 +38,7 @@ type outcome struct {
 	x       *Exchange
 	spec    *message.Spec
 	tape    *tape.Tape // of the response
+	isCut   bool       // it has ended at a time limit of the run
 }
 
 // surveyors is the number of APIs that are surveyed concurrently.
@@ -116,12 +117,14 @@ func (n *node) surveyRequest(ctx context.Context, a *outcome, spec *message.Spec
 	l.send(l.encode(spec, body, func(*message.Header) {}))
 	if len(t.wire) == 0 {
 		a.x = &Exchange{Note: t.words}
+		a.isCut = t.isCut
 		return false
 	}
 	a.x = t.wire[0]
 	err := l.receiveInto(ctx, a.x)
 	n.survey.size.Add(int64(len(a.x.Response.Frame)))
 	if err != nil {
+		a.isCut = timedOut(err) && n.timeout < n.clientTimeout
 		return !timedOut(err)
 	}
 	if spec, err := a.x.spec(n.codec, schema.Response); err == nil {

@@ -34,7 +34,7 @@ type Text struct {
 
 	group   string
 	skipped []Result // of the current group, written at its end
-	failed  map[Level]int
+	failed  []Level
 }
 
 // idWidth is the width of the column of ids.
@@ -46,10 +46,7 @@ func (t *Text) Result(r Result) error {
 	w := bufio.NewWriter(t.W)
 	t.heading(w, r.Group())
 	if r.Verdict == Failed {
-		if t.failed == nil {
-			t.failed = map[Level]int{}
-		}
-		t.failed[r.Level]++
+		t.failed = append(t.failed, r.Level)
 	}
 	switch {
 	case r.Change == Known:
@@ -57,6 +54,11 @@ func (t *Text) Result(r Result) error {
 		t.changes(w, r)
 	case r.Change == New && r.Verdict == Skipped:
 		fmt.Fprintf(w, "  %s  %-*s  %s\n", t.View.Paint(view.Bad, "SKIP"), idWidth, r.ID, noLongerRuns+printable(r.Words))
+	case r.IsUnknown:
+		fmt.Fprintf(w, "  %s %-*s  %s\n", t.View.Paint(view.Aside, unknownLabel), idWidth-2, r.ID, printable(r.Words))
+	case r.Verdict == OK && r.Differs:
+		fmt.Fprintf(w, "  %s %-*s  %s\n", t.View.Paint(view.Aside, differsLabel), idWidth-2, r.ID, r.Title)
+		t.failure(w, r)
 	case r.Verdict == Skipped:
 		t.skipped = append(t.skipped, r)
 	case r.Verdict == OK:
@@ -140,26 +142,42 @@ func (t *Text) each(w io.Writer, cases []Case) {
 	}
 	for _, c := range cases {
 		verdict := t.View.Paint(view.Good, string(OK)) + "  "
-		if c.Verdict == Failed {
+		switch {
+		case c.Verdict == Failed:
 			verdict = t.View.Paint(view.Bad, "FAIL")
+		case c.weight() > 0:
+			verdict = t.View.Paint(view.Aside, c.label())
 		}
 		fmt.Fprintf(w, "          %s  %s\n", verdict, printable(c.String()))
 	}
+}
+
+// label returns the word before a case that is not as on Kafka.
+func (c Case) label() string {
+	switch {
+	case c.Differs:
+		return differsLabel
+	case c.Verdict == Skipped:
+		return unknownLabel
+	}
+	return "error"
 }
 
 // failure writes the details of a failed check.
 func (t *Text) failure(w io.Writer, r Result) {
 	bad := mergeCases(r.Cases)
 	if len(r.Cases) == 0 {
-		t.line(w, "error", t.View.Paint(view.Bad, printable(r.Words)))
+		t.line(w, Case{Differs: r.Differs}.label(), t.View.Paint(view.Bad, printable(r.Words)))
 	}
 	for _, c := range bad {
-		if c.Verdict == Failed && !t.Each {
-			t.line(w, "error", t.View.Paint(view.Bad, printable(c.String())))
+		if c.weight() > 0 && !t.Each {
+			t.line(w, c.label(), t.View.Paint(view.Bad, printable(c.String())))
 		}
 	}
 	t.each(w, r.Cases)
-	t.line(w, "why", r.Reason)
+	if !r.Differs { // the reason names a harm that has not happened
+		t.line(w, "why", r.Reason)
+	}
 	t.line(w, "source", r.Source)
 	if len(r.Exchanges) == 0 || t.Brief {
 		return

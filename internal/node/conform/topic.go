@@ -16,7 +16,7 @@ const poll = 20 * time.Millisecond
 // pause waits for that delay and reports whether the deadline has not passed.
 func (t *try) pause() bool {
 	if pace.Wait(t.ctx, t.poll) != nil {
-		t.fail("timeout after %v", t.timeout)
+		t.expire("timeout after %v", t.timeout)
 	}
 	return t.running()
 }

@@ -33,6 +33,8 @@ type try struct {
 
 	verdict     Verdict // "" until the try ends
 	words       string
+	difference  string // the words of a deviation without harm
+	isCut       bool   // it has ended at a time limit of the run, so its result is not known
 	cases       []Case
 	wire        []*Exchange
 	connection  *connection // of call and callVersion

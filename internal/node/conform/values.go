@@ -64,7 +64,8 @@ func (t *try) reportRemarks(concerns func(finding) bool, api string) {
 			cases[f.apiVersion] = c
 			t.wire = slices.Insert(t.wire, 0, f.x)
 		}
-		c.Words, c.Fields = strings.TrimPrefix(c.Words+"; "+f.words(), "; "), append(c.Fields, f.fields...)
+		c.Words = strings.TrimPrefix(c.Words+"; "+f.words()+" (in "+f.check+")", "; ")
+		c.Fields = append(c.Fields, f.fields...)
 	}
 	for _, c := range cases {
 		t.cases = append(t.cases, *c)

@@ -12,25 +12,46 @@ import (
 // An APIVerdict divides the versions of an API that the node supports. Each field has ranges, such as "0-3".
 type APIVerdict struct {
 	API string `json:"api"`
-	// Right has the versions whose responses were compared with Kafka's, and are in no failed check.
+	// Right has the versions that work: their responses were compared with Kafka's, and none deviates.
 	Right []string `json:"right,omitempty"`
+	// Wrong has those of Differs and Broken.
 	Wrong []string `json:"wrong,omitempty"`
+	// Differs has the versions that deviate from Kafka, but not in their plain use.
+	Differs []string `json:"differs,omitempty"`
+	// Broken has the versions whose plain use fails.
+	Broken []string `json:"broken,omitempty"`
 	// NotExercised has the others. The checks of the group answers may have seen the form of their responses.
 	NotExercised []string `json:"notExercised,omitempty"`
 }
 
-// verdicts collects the verdicts of versions from results.
-type verdicts map[apiVersion]Verdict
+// A grade is the verdict of one version. The highest one of all checks counts.
+type grade int
+
+const (
+	notExercised grade = iota
+	works
+	differs
+	broken
+)
+
+// verdicts collects the grades of versions from results.
+type verdicts map[apiVersion]grade
+
+func (all verdicts) raise(at apiVersion, g grade) { all[at] = max(all[at], g) }
 
 func (all verdicts) add(n *node, r Result) {
-	note := func(at apiVersion, v Verdict) {
-		if all[at] != Failed {
-			all[at] = v
-		}
+	if r.Words == interrupted {
+		return
 	}
 	for _, c := range r.Cases {
-		if c.Verdict == Failed || r.talk != nil {
-			note(apiVersion{c.API, c.First}, c.Verdict)
+		at := apiVersion{c.API, c.First}
+		switch {
+		case c.isBroken:
+			all.raise(at, broken)
+		case c.Verdict == Failed, c.Differs:
+			all.raise(at, differs)
+		case c.Verdict == OK && r.talk != nil:
+			all.raise(at, works)
 		}
 	}
 	if len(r.Cases) > 0 || r.Verdict == Skipped {
@@ -42,8 +63,11 @@ func (all verdicts) add(n *node, r Result) {
 			continue
 		}
 		at := apiVersion{spec.Schema.APIName(), spec.Version}
-		if x.Fault != nil || r.Verdict == OK && r.ID == "versions.every" {
-			note(at, r.Verdict)
+		switch {
+		case x.Fault != nil:
+			all.raise(at, differs)
+		case r.Verdict == OK && r.ID == "versions.every":
+			all.raise(at, works)
 		}
 	}
 }
@@ -55,13 +79,14 @@ func (all verdicts) rows(n *node) (rows []APIVerdict) {
 		if err != nil {
 			continue
 		}
-		by := map[Verdict][]int16{}
+		by := map[grade][]int16{}
 		offered := n.offer[key]
 		for v := int(max(0, offered.Lo)); v <= int(offered.Hi); v++ {
 			verdict := all[apiVersion{api.Name, int16(v)}]
 			by[verdict] = append(by[verdict], int16(v))
 		}
-		rows = append(rows, APIVerdict{API: api.Name, Right: spanTexts(by[OK]), Wrong: spanTexts(by[Failed]), NotExercised: spanTexts(by[""])})
+		rows = append(rows, APIVerdict{API: api.Name, Right: spanTexts(by[works]), Wrong: spanTexts(slices.Concat(by[differs], by[broken])),
+			Differs: spanTexts(by[differs]), Broken: spanTexts(by[broken]), NotExercised: spanTexts(by[notExercised])})
 	}
 	return rows
 }

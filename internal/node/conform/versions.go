@@ -30,7 +30,7 @@ func versionChecks() []Check {
 		{ID: "versions.known", Title: "version ranges are within those of Apache Kafka", Level: Should,
 			Reason: "a future Kafka release will define the other versions differently", Source: guide + ", API keys",
 			APIs: []string{apiVersions}, run: known},
-		{ID: "versions.produce", Level: Must, rule: unwritten.ProduceFromZero, APIs: []string{apiVersions, "Produce"}, run: produceOffered},
+		{ID: "versions.produce", Level: Should, rule: unwritten.ProduceFromZero, APIs: []string{apiVersions, "Produce"}, run: produceOffered},
 		{ID: "versions.fallback", Level: Must, rule: unwritten.APIVersionsFallback,
 			APIs: []string{apiVersions}, run: fallback},
 		{ID: "versions.fallback-range", Title: "the response to an unsupported version of ApiVersions contains its supported range", Level: Should,
@@ -55,6 +55,7 @@ func offers(t *try) {
 	t.wire = t.offerExchanges
 	if t.offer == nil {
 		t.fail("%s", t.offerError)
+		t.isCut = t.isOfferCut
 	}
 	t.saw("%d APIs", len(t.offer))
 }

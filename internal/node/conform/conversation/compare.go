@@ -80,6 +80,10 @@ func (c *comparison) add(at place, expected, found string) {
 }
 
 func (c *comparison) value(at place, want, got any) {
+	isCompared := c.epoch(at, want, got)
+	if isCompared {
+		return
+	}
 	wantObject, isObject := want.(object)
 	gotObject, gotIsObject := got.(object)
 	wantList, isList := want.(list)

@@ -24,6 +24,8 @@ type Conversation struct {
 	Reads bool
 	// Plain has the APIs of which it is the plainest use. Other checks avoid the versions that fail here.
 	Plain []string
+	// First is set if it runs among the plain ones, although its failure skips no other check.
+	First bool
 	// Topic is set if each play needs a new topic.
 	Topic *Topic
 	// Waits is the time for timers of the broker, in addition to the timeout.
@@ -33,7 +35,10 @@ type Conversation struct {
 	// Unless has the errors with which a node says that it does not offer the subject of the check. They
 	// skip the check, except in a step with Or.
 	Unless []string
-	Steps  []Step
+	// Since is the API@VERSION with which Kafka has begun to pass the check. A node without that version is compared too,
+	// but the check is skipped instead of failing.
+	Since string
+	Steps []Step
 
 	variables map[string]bool // in its requests
 }
@@ -57,6 +62,11 @@ type Step struct {
 	Quirks []string
 	// Or has errors that clients treat like Kafka's, or "any".
 	Or []string
+	// Harm has the deviations for which the check fails at its level. In a check of the level must, a step that Kafka
+	// refuses has to declare them.
+	Harm Harm
+	// Within replaces the time that the request allows for its response.
+	Within time.Duration
 	// Until has values for which the request is repeated, until the outermost fields with their names have them.
 	// For a list of objects, the value is its length.
 	Until map[string]any
@@ -183,5 +193,5 @@ func (s *Step) complete(requests map[string]request) (err error) {
 	if unknown := change(s.body, s.With); len(unknown) > 0 {
 		return fmt.Errorf("the default request has no %s", unknown[0])
 	}
-	return nil
+	return s.Harm.validate()
 }

@@ -3,7 +3,7 @@
 //
 // # Format
 //
-// A conversation in data/*.yaml is a check with a list of requests. It has no expected values. Those are in
+// A conversation in data/*.yaml is a check with a list of requests. The expected responses are in
 // data/kafka.txt, which "make conversations" records from Kafka.
 //
 //	# fetch.yaml
@@ -25,6 +25,7 @@
 //
 //	$name                        a name that only this play uses
 //	$topic, $topicId, $partition the partition of the check, or the first one of its own topic
+//	$leaderEpoch                 the epoch of that partition in Metadata
 //	$group, $txn                 a new group and a new transactional id that the node coordinates
 //	$node, $client, $now         the id of the node, the client id, and the time in milliseconds
 //	$large, $largeBytes          a text of 300 kB, and the same as bytes
@@ -35,6 +36,11 @@
 // # Differences
 //
 // A difference is decisive if it concerns an error code, the key of something that has an error code, or a field
-// that the step names. Only those fail the check, because its level says what they do to clients. All others are
-// still returned, except for the [Tolerances].
+// that the step names. Only those concern the check. All others are still returned, except for the [Tolerances].
+//
+// "harm" lists the kinds of decisive differences that do what the reason of the check says (see [Deviation]). Only those
+// fail it at its level. After any other, the play goes on, because a later step can still show the harm:
+//
+//	# A repeated batch may get DUPLICATE_SEQUENCE_NUMBER or any offset. The next one shows whether it was stored twice.
+//	- {judge: Produce, with: *fromProducer, fields: [baseOffset], harm: [fatal, retriable]}
 package conversation

@@ -103,8 +103,8 @@ func (p *Play) Keep(s Step, response map[string]any) (all []Difference) {
 			switch n, isNumber := number(v); {
 			case isRepeated && tolerance(field, SameID) != nil:
 				d.Expected = "a new id"
-			case isNumber && n < 0:
-				d.Expected = "at least 0"
+			case isNumber && n < p.leastKept(field):
+				d.Expected = fmt.Sprint("at least ", p.leastKept(field))
 			case isNumber:
 				p.Set(name, field, n)
 			case v == nil || v == "":

@@ -24,6 +24,8 @@ const (
 	AnyTime     How = "the time that was sent, or else any time"
 	SameID      How = "the same in the whole conversation"
 	FromFirst   How = "counted from the first one of the conversation"
+	Ordered     How = "by their order: equal to an earlier one of the conversation, or above it"
+	OfPartition How = "the epoch that Metadata has for the partition"
 	OnlyFirst   How = "as records from the fetched offset on, of which later ones may be missing"
 	Quirk       How = "not compared for a repeated batch; any error for a batch outside of its transaction"
 	AnyNeutral  How = "beside an error, null, empty, 0 and -1 are the same"
@@ -46,7 +48,9 @@ var Tolerances = []Tolerance{
 	{[]string{"partition", "partitions", "index", "partitionIndex"}, SameID, "each check has its own partition"},
 	{[]string{"baseOffset", "offset", "firstOffset", "endOffset", "highWatermark", "lastStableOffset", "currentTxnStartOffset"}, FromFirst,
 		"the partition has older records"},
-	{[]string{"generationId", "memberEpoch", "groupEpoch", "assignmentEpoch"}, FromFirst, "it depends on timing"},
+	{[]string{"generationId", "memberEpoch", "groupEpoch", "assignmentEpoch"}, Ordered, "they depend on timing"},
+	{[]string{"producerEpoch"}, Ordered, "a producer only needs a higher one"},
+	{[]string{"leaderEpoch", "partitionLeaderEpoch"}, OfPartition, "the first leader may have any epoch"},
 	{[]string{"records"}, OnlyFirst, "consumers skip earlier ones, and fetch again"},
 	{[]string{"logAppendTimeMs", "errorCode"}, Quirk, "Kafka's value is an accident there"},
 	{[]string{"*"}, AnyNeutral, "Kafka's choice depends on where it notices the error"},
@@ -122,7 +126,7 @@ func (p *Play) general(field string, leaf any) any {
 		return p.generalText(s)
 	}
 	n, ok := number(leaf)
-	row := tolerance(field, AnyBroker, AnyTime, SameID, FromFirst)
+	row := tolerance(field, AnyBroker, AnyTime, SameID, FromFirst, Ordered)
 	switch {
 	case !ok || n < 0 || row == nil:
 		return leaf

@@ -6,7 +6,7 @@ admin:
     source: *controller
     steps:
       - {send: CreateTopics}
-      - {judge: CreateTopics}
+      - {judge: CreateTopics, harm: [fatal, retriable, value]}
 
   - id: admin.create-invalid
     level: should

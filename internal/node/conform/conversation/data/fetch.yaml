@@ -9,7 +9,16 @@ fetch:
       - {send: Produce}
       - {send: Produce, with: {index: 1, valueText: other}}
       - {judge: Fetch, with: {$start: 0, partitions: [{partition: 2}, {partition: 1}, {partition: 0}]}, fields: [records, highWatermark]}
-      - {judge: Fetch, with: {$start: 0, partitions: [{partition: 1, fetchOffset: 9}, {partition: 0}]}}
+      - {judge: Fetch, with: {$start: 0, partitions: [{partition: 1, fetchOffset: 9}, {partition: 0}]}, harm: [value]}
+
+  - id: fetch.empty
+    level: must
+    title: an empty key or value is not returned as null
+    reason: consumers take a null value for the deletion of its key
+    source: KIP-98
+    steps:
+      - {send: Produce, keep: {start: baseOffset}, with: {records: [{records: [{}, {timestampDelta: 1, offsetDelta: 1, keyText: "", valueText: ""}]}]}}
+      - {judge: Fetch, fields: [records]}
 
   - id: fetch.codecs
     level: must
@@ -58,8 +67,8 @@ fetch:
     reads: true
     steps:
       - {send: ListOffsets, keep: {end: offset}}
-      - {judge: Fetch, with: {fetchOffset: $end+1000000}}
-      - {judge: Fetch, with: {fetchOffset: -5}}
+      - {judge: Fetch, with: {fetchOffset: $end+1000000}, harm: *anyOther}
+      - {judge: Fetch, with: {fetchOffset: -5}, harm: []}
 
   - id: fetch.unknown-partition
     level: must
@@ -68,7 +77,7 @@ fetch:
     source: *replicas
     reads: true
     steps:
-      - {judge: Fetch, with: {partition: 1048576, fetchOffset: 0}, or: [NOT_LEADER_OR_FOLLOWER]}
+      - {judge: Fetch, with: {partition: 1048576, fetchOffset: 0}, or: [NOT_LEADER_OR_FOLLOWER], harm: *unrecovered}
 
   - id: fetch.unknown-topic
     level: must
@@ -77,7 +86,7 @@ fetch:
     source: *replicas
     reads: true
     steps:
-      - {judge: Fetch@4-12, with: {<<: *unknown, fetchOffset: 0}}
+      - {judge: Fetch@4-12, with: {<<: *unknown, fetchOffset: 0}, harm: *unrecovered}
 
   - id: fetch.unknown-id
     level: must
@@ -86,7 +95,7 @@ fetch:
     source: KIP-516
     reads: true
     steps:
-      - {judge: Fetch@13+, with: {<<: *unknown, fetchOffset: 0}}
+      - {judge: Fetch@13+, with: {<<: *unknown, fetchOffset: 0}, harm: *unrecovered}
 
   - id: fetch.max-bytes
     level: must
@@ -145,7 +154,7 @@ fetch:
       - {send: Produce, with: {index: 1}}
       - {judge: ListOffsets, with: {partitions: [{partitionIndex: 1}, {partitionIndex: 0}]}, fields: [offset]}
       - {judge: ListOffsets, with: {partitions: [{partitionIndex: 1, timestamp: -2}]}, fields: [offset]}
-      - {judge: ListOffsets, with: {partitions: [{partitionIndex: 7}, {partitionIndex: 1}]}, or: [NOT_LEADER_OR_FOLLOWER]}
+      - {judge: ListOffsets, with: {partitions: [{partitionIndex: 7}, {partitionIndex: 1}]}, or: [NOT_LEADER_OR_FOLLOWER], harm: [value]}
 
   - id: offsets.by-time
     level: should
@@ -178,7 +187,6 @@ fetch:
     source: KIP-320
     steps:
       - *store
-      - {send: ListOffsets@4+, keep: {epoch: leaderEpoch}}
       - {judge: OffsetForLeaderEpoch, fields: [endOffset]}
 
   - id: offsets.unknown-topic
@@ -188,5 +196,5 @@ fetch:
     source: *replicas
     reads: true
     steps:
-      - {judge: ListOffsets, with: *unknown}
+      - {judge: ListOffsets, with: *unknown, harm: *unrecovered}
 

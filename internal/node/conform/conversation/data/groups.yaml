@@ -59,7 +59,7 @@ groups:
     reason: the partition may belong to another member by now
     source: *groups
     steps:
-      - {judge: OffsetCommit, with: {generationIdOrMemberEpoch: 1, memberId: unknown}, or: [GROUP_ID_NOT_FOUND, ILLEGAL_GENERATION, UNKNOWN_MEMBER_ID]}
+      - {judge: OffsetCommit, with: {generationIdOrMemberEpoch: 1, memberId: unknown}, or: [GROUP_ID_NOT_FOUND, ILLEGAL_GENERATION, UNKNOWN_MEMBER_ID], harm: *accepted}
 
   - id: groups.commit-topic
     level: should

@@ -30,8 +30,8 @@ members:
     steps:
       - *join
       - *sync
-      - {judge: Heartbeat, with: {generationId: $generation+5}}
-      - {judge: OffsetCommit, with: {<<: *asMember, generationIdOrMemberEpoch: $generation+5}}
+      - {judge: Heartbeat, with: {generationId: $generation+5}, harm: *accepted}
+      - {judge: OffsetCommit, with: {<<: *asMember, generationIdOrMemberEpoch: $generation+5}, harm: *accepted}
 
   - id: groups.commit-outsider
     level: must
@@ -42,7 +42,7 @@ members:
     steps:
       - *join
       - *sync
-      - {judge: OffsetCommit, or: [any]}
+      - {judge: OffsetCommit, or: [any], harm: *accepted}
 
   - id: groups.members
     level: should
@@ -82,7 +82,7 @@ members:
     reason: this is how clients notice that they were removed from the group
     source: *groups
     steps:
-      - {judge: Heartbeat, with: &nobody {$member: unknown, $generation: 1}}
+      - {judge: Heartbeat, with: &nobody {$member: unknown, $generation: 1}, harm: *unrecovered}
 
   - id: groups.sync-unknown
     level: must
@@ -90,7 +90,7 @@ members:
     reason: clients join again on this error
     source: *groups
     steps:
-      - {judge: SyncGroup, with: {<<: *nobody, assignments: []}}
+      - {judge: SyncGroup, with: {<<: *nobody, assignments: []}, harm: *unrecovered}
 
   - id: groups.leave-unknown
     level: should
@@ -135,7 +135,7 @@ members:
       - *join
       - *sync
       - {judge: JoinGroup, meanwhile: true, keep: {second: memberId}, fields: [generationId]}
-      - {judge: Heartbeat, until: {errorCode: 27}}
+      - {judge: Heartbeat, until: {errorCode: 27}, harm: *anyOther}
       - {send: JoinGroup, with: {memberId: $member}, keep: {leader: leader, next: generationId}}
       - {await: true}
       - {send: SyncGroup, with: {$generation: $next, $member: $leader, assignments: [{memberId: $member}, {memberId: $second, assignment: AAAAAAAAAAAAAA==}]}}
@@ -167,8 +167,8 @@ members:
       - &brief {send: JoinGroup, with: {sessionTimeoutMs: 6000}, keep: {member: memberId, generation: generationId}}
       - *sync
       # The second member waits for the first, so that no request of the first renews its session.
-      - {judge: JoinGroup, keep: {second: memberId}, fields: [leader, members]}
-      - {judge: Heartbeat, or: [REBALANCE_IN_PROGRESS, ILLEGAL_GENERATION]}
+      - {judge: JoinGroup, within: 30s, keep: {second: memberId}, fields: [leader, members]}
+      - {judge: Heartbeat, or: [REBALANCE_IN_PROGRESS, ILLEGAL_GENERATION], harm: *accepted}
 
   - id: groups.lone-expiry
     level: should
@@ -193,7 +193,7 @@ members:
       - {send: JoinGroup@5+, with: &static {groupInstanceId: first}, keep: {member: memberId, generation: generationId}}
       - {send: SyncGroup@3+, with: *static}
       - {judge: JoinGroup@5+, with: *static, keep: {second: memberId}}
-      - {judge: Heartbeat@3+, with: *static}
+      - {judge: Heartbeat@3+, with: *static, harm: *accepted}
 
   - id: groups.static-return
     level: should
@@ -217,7 +217,7 @@ members:
     unless: [UNSUPPORTED_VERSION]
     steps:
       - *subscribe
-      - {judge: ConsumerGroupHeartbeat, with: {<<: *beat, memberEpoch: $epoch+5}}
+      - {judge: ConsumerGroupHeartbeat, with: {<<: *beat, memberEpoch: $epoch+5}, harm: *unrecovered}
 
   - id: consumers.commit
     level: must
@@ -230,7 +230,7 @@ members:
     steps:
       - *subscribe
       - {judge: OffsetCommit@9+, with: {memberId: $member, generationIdOrMemberEpoch: $epoch}}
-      - {judge: OffsetCommit@9+, with: {memberId: $member, generationIdOrMemberEpoch: $epoch+5, committedOffset: 7}, or: [FENCED_MEMBER_EPOCH]}
+      - {judge: OffsetCommit@9+, with: {memberId: $member, generationIdOrMemberEpoch: $epoch+5, committedOffset: 7}, or: [FENCED_MEMBER_EPOCH], harm: *accepted}
       - {judge: OffsetFetch@9+, with: {memberId: $member, memberEpoch: $epoch}, fields: [committedOffset]}
 
   - id: consumers.describe

@@ -25,6 +25,15 @@ metadata:
     steps:
       - {judge: Metadata@12+, with: {name: null, topicId: $topicId}, ours: [partitions]}
 
+  - id: metadata.empty-name
+    level: must
+    title: a topic can be requested by its id with an empty name
+    reason: Java consumers with group.protocol=consumer find the topics of a pattern this way, and otherwise read nothing
+    source: KIP-848
+    reads: true
+    steps:
+      - {judge: Metadata@12+, with: {name: "", topicId: $topicId}, ours: [partitions]}
+
   - id: metadata.unknown-topic
     level: must
     title: an unknown topic gets UNKNOWN_TOPIC_OR_PARTITION and is not created
@@ -32,8 +41,8 @@ metadata:
     source: KIP-204
     reads: true
     steps:
-      - {judge: Metadata, with: *unknown}
-      - {judge: Metadata, with: *unknown}
+      - {judge: Metadata, with: *unknown, harm: *accepted}
+      - {judge: Metadata, with: *unknown, harm: *accepted}
 
   - id: metadata.unknown-id
     level: must
@@ -42,7 +51,7 @@ metadata:
     source: KIP-516
     reads: true
     steps:
-      - {judge: Metadata@12+, with: {name: null, topicId: a3Njb3BlLWNvbmZvcm0tMA}}
+      - {judge: Metadata@12+, with: {name: null, topicId: a3Njb3BlLWNvbmZvcm0tMA}, harm: *accepted}
 
   - id: metadata.invalid-topic
     level: should
@@ -61,7 +70,7 @@ metadata:
     rule: all-requested
     reads: true
     steps:
-      - {judge: Metadata, with: {topics: [{name: $name-a}, {name: $name-b}, {name: $name-c}]}, or: [any]}
+      - {judge: Metadata, with: {topics: [{name: $name-a}, {name: $name-b}, {name: $name-c}]}, or: [any], harm: [value]}
 
   - id: metadata.cluster
     level: should

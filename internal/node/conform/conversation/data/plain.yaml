@@ -79,7 +79,7 @@ plain:
     title: an offset has the leader epoch of its partition
     reason: consumers send it back to detect a truncation of the log
     source: KIP-320
-    plain: [ListOffsets]
+    first: true
     steps:
       - *store
       - {judge: ListOffsets@4+, fields: [leaderEpoch]}
@@ -91,7 +91,7 @@ plain:
     source: KIP-98
     plain: [Fetch]
     steps:
-      - {send: Produce, keep: {start: baseOffset}, with: {records: [{records: [{}, {timestampDelta: 1, offsetDelta: 1, keyText: "", valueText: ""}]}]}}
+      - *store
       - {send: Produce}
       - {judge: Fetch, fields: [records, preferredReadReplica]}
       - {judge: Fetch, with: {fetchOffset: $start+2}, fields: [records]}
@@ -130,7 +130,7 @@ plain:
     title: a partition without a committed offset returns -1 and no error
     reason: consumers apply auto.offset.reset only then
     source: protocol guide, OffsetFetch
-    plain: [OffsetFetch]
+    first: true # a version that passes here is not blamed for a commit that stores nothing
     steps:
       - {judge: OffsetFetch, fields: [committedOffset]}
 
@@ -173,7 +173,7 @@ plain:
     steps:
       - *commit
       - {judge: DeleteGroups}
-      - {judge: OffsetFetch, until: {committedOffset: -1}}
+      - {judge: OffsetFetch, until: {committedOffset: -1}, harm: [value]}
 
   - id: groups.join
     level: must
@@ -197,7 +197,7 @@ plain:
       - {judge: SyncGroup, fields: [assignment]}
       - {judge: Heartbeat}
       - {judge: LeaveGroup}
-      - {judge: Heartbeat}
+      - {judge: Heartbeat, harm: []}
 
   - id: consumers.assignment
     level: must
@@ -213,7 +213,7 @@ plain:
       - {judge: ConsumerGroupHeartbeat, until: {partitions: [0, 1]}, keep: {member: memberId, epoch: memberEpoch}, fields: [topicId]}
       - {judge: ConsumerGroupHeartbeat, with: &beat {memberEpoch: $epoch, rebalanceTimeoutMs: -1, subscribedTopicNames: null, topicPartitions: null}, fields: [memberEpoch]}
       - {judge: ConsumerGroupHeartbeat, with: {<<: *beat, memberEpoch: -1}}
-      - {judge: ConsumerGroupHeartbeat, with: *beat, or: [GROUP_ID_NOT_FOUND, UNKNOWN_MEMBER_ID]}
+      - {judge: ConsumerGroupHeartbeat, with: *beat, or: [GROUP_ID_NOT_FOUND, UNKNOWN_MEMBER_ID], harm: []}
 
   - id: transactions.end
     level: must
@@ -233,6 +233,7 @@ plain:
     source: KIP-98, KIP-447
     plain: [AddOffsetsToTxn, TxnOffsetCommit]
     steps:
+      - *commit
       - *init
       - {judge: AddOffsetsToTxn}
       - {judge: TxnOffsetCommit}

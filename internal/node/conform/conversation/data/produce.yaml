@@ -8,7 +8,7 @@ produce:
     steps:
       - {judge: Produce, with: {partitionData: [{index: 1}, {index: 0}]}, fields: [baseOffset]}
       - {judge: Produce, with: {partitionData: [{index: 2}, {index: 1}]}, fields: [baseOffset]}
-      - {judge: Produce, with: {partitionData: [{index: 7}, {index: 0}]}}
+      - {judge: Produce, with: {partitionData: [{index: 7}, {index: 0}]}, harm: [value]}
 
   - id: produce.bad-crc
     level: must
@@ -16,7 +16,7 @@ produce:
     reason: data that was corrupted on the way must not be stored
     source: *validator
     steps:
-      - {judge: Produce, with: {records: [{crc: 1}]}, or: [any]}
+      - {judge: Produce, with: {records: [{crc: 1}]}, or: [any], harm: *accepted}
 
   - id: produce.bad-magic
     level: should
@@ -34,7 +34,7 @@ produce:
     source: org.apache.kafka.common.requests.ProduceRequest
     steps:
       # A batch with one record, without its last three bytes.
-      - {judge: Produce, with: {records: AAAAAAAAAAAAAAA5AAAAAAJPI+5DAAAAAAAAAAABos6L1AAAAAGizovUAP//////////////////AAAAAQ4AAAAB}, or: [any]}
+      - {judge: Produce, with: {records: AAAAAAAAAAAAAAA5AAAAAAJPI+5DAAAAAAAAAAABos6L1AAAAAGizovUAP//////////////////AAAAAQ4AAAAB}, or: [any], harm: *accepted}
 
   - id: produce.short-length
     level: must
@@ -43,7 +43,7 @@ produce:
     source: org.apache.kafka.common.record.ByteBufferLogInputStream
     steps:
       # A batch with one record, whose length is 7.
-      - {judge: Produce, with: {records: AAAAAAAAAAAAAAAHAAAAAAJPI+5DAAAAAAAAAAABos6L1AAAAAGizovUAP//////////////////AAAAAQ4AAAABAnYA}, or: [any]}
+      - {judge: Produce, with: {records: AAAAAAAAAAAAAAAHAAAAAAJPI+5DAAAAAAAAAAABos6L1AAAAAGizovUAP//////////////////AAAAAQ4AAAABAnYA}, or: [any], harm: *accepted}
 
   - id: produce.wrong-count
     level: must
@@ -52,8 +52,8 @@ produce:
     source: *validator
     steps:
       # A batch with one record, whose count and last offset are those of two.
-      - {judge: Produce, with: {records: AAAAAAAAAAAAAAA5AAAAAALE18n7AAAAAAABAAABos6L1AAAAAGizovUAP//////////////////AAAAAg4AAAABAnYA}, or: [any]}
-      - {judge: Produce, with: {records: [{lastOffsetDelta: 2}]}, or: [any]}
+      - {judge: Produce, with: {records: AAAAAAAAAAAAAAA5AAAAAALE18n7AAAAAAABAAABos6L1AAAAAGizovUAP//////////////////AAAAAg4AAAABAnYA}, or: [any], harm: *accepted}
+      - {judge: Produce, with: {records: [{lastOffsetDelta: 2}]}, or: [any], harm: *accepted}
 
   - id: produce.empty-batch
     level: should
@@ -84,7 +84,7 @@ produce:
     reason: control batches end transactions, so only coordinators may write them
     source: *validator
     steps:
-      - {judge: Produce, with: {records: [{attributes: 32}]}, or: [any]}
+      - {judge: Produce, with: {records: [{attributes: 32}]}, or: [any], harm: *accepted}
 
   - id: produce.too-large
     level: should
@@ -121,7 +121,7 @@ produce:
     reason: *refresh
     source: *replicas
     steps:
-      - {judge: Produce@3-12, with: *unknown}
+      - {judge: Produce@3-12, with: *unknown, harm: *unrecovered}
 
   - id: produce.unknown-partition
     level: must
@@ -129,7 +129,7 @@ produce:
     reason: *refresh
     source: *replicas
     steps:
-      - {judge: Produce, with: {index: 1048576}, or: [NOT_LEADER_OR_FOLLOWER]}
+      - {judge: Produce, with: {index: 1048576}, or: [NOT_LEADER_OR_FOLLOWER], harm: *unrecovered}
 
   - id: produce.unknown-id
     level: must
@@ -137,7 +137,7 @@ produce:
     reason: *recreated
     source: KIP-516
     steps:
-      - {judge: Produce@13+, with: *unknown}
+      - {judge: Produce@13+, with: *unknown, harm: *unrecovered}
 
   - id: produce.acks
     level: should
@@ -155,7 +155,7 @@ produce:
     steps:
       - *idempotent
       - {send: Produce, with: *fromProducer}
-      - {judge: Produce, with: {<<: *fromProducer, baseSequence: 3}}
+      - {judge: Produce, with: {<<: *fromProducer, baseSequence: 3}, harm: *accepted}
 
   - id: produce.duplicate
     level: must
@@ -166,7 +166,7 @@ produce:
       - *idempotent
       - {judge: Produce, with: *fromProducer, keep: {start: baseOffset}}
       - {judge: Produce, with: {<<: *fromProducer, baseSequence: 2}, fields: [baseOffset]}
-      - {judge: Produce, with: *fromProducer, fields: [baseOffset], quirks: [logAppendTimeMs]}
+      - {judge: Produce, with: *fromProducer, fields: [baseOffset], quirks: [logAppendTimeMs], harm: [fatal, retriable]}
       - {judge: Produce, with: {<<: *fromProducer, baseSequence: 4}, fields: [baseOffset]}
 
   - id: produce.old-epoch
@@ -177,5 +177,5 @@ produce:
     steps:
       - *idempotent
       - {send: Produce, with: {<<: *fromProducer, producerEpoch: $epoch+3}}
-      - {judge: Produce, with: {<<: *fromProducer, producerEpoch: $epoch+2, baseSequence: 2}, or: *fenced}
+      - {judge: Produce, with: {<<: *fromProducer, producerEpoch: $epoch+2, baseSequence: 2}, or: *fenced, harm: *accepted}
 

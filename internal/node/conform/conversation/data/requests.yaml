@@ -49,7 +49,7 @@ requests:
     versions: 0+
     body:
       replicaId: -1
-      topics: [{topic: $topic, partitions: [{partition: $partition, currentLeaderEpoch: $epoch, leaderEpoch: $epoch}]}]
+      topics: [{topic: $topic, partitions: [{partition: $partition, currentLeaderEpoch: $leaderEpoch, leaderEpoch: $leaderEpoch}]}]
   DeleteRecords:
     versions: 0+
     body: {timeoutMs: 3000, topics: [{name: $topic, partitions: [{partitionIndex: $partition, offset: 2}]}]}
@@ -214,6 +214,9 @@ anchors:
   - &committed {isolationLevel: 1, minBytes: 0}
   - &unknown {$topic: $name, $topicId: a3Njb3BlLWNvbmZvcm0tMA, $partition: 0}
   - &fenced [PRODUCER_FENCED, INVALID_PRODUCER_EPOCH]
+  - &accepted [success, value] # any error prevents the harm
+  - &unrecovered [success, fatal, value] # any error from which clients recover does
+  - &anyOther [success, fatal, retriable, normal, value] # only Kafka's error does
   - &keyed {records: [{records: [{}, {timestampDelta: 1, offsetDelta: 1}]}]}
   - &replicas kafka.server.ReplicaManager
   - &validator org.apache.kafka.storage.internals.log.LogValidator

@@ -9,7 +9,7 @@ transactions:
 
   - id: transactions.init
     level: must
-    title: a transactional id keeps its producer id, and the epoch increases by 1
+    title: a transactional id keeps its producer id, and the epoch increases
     reason: the epoch distinguishes a producer from its predecessors
     source: KIP-98
     steps:
@@ -62,7 +62,7 @@ transactions:
     steps:
       - *init
       - {judge: Produce@12+, with: *inTransaction, keep: {start: baseOffset}}
-      - {judge: EndTxn@5+, fields: [producerId, producerEpoch]}
+      - {judge: EndTxn@5+, keep: {next: producerEpoch}, fields: [producerId]}
       - {judge: Fetch, with: *committed, until: {lastStableOffset: $start+3}}
 
   - id: transactions.implicit-offsets
@@ -81,6 +81,7 @@ transactions:
     title: a transactional batch for a partition that was not added gets an error
     reason: no marker would end it, and read_committed consumers would stop there
     source: KIP-890
+    since: AddPartitionsToTxn@4
     steps:
       - *init
       - {judge: Produce@3-11, with: *inTransaction, or: [any], quirks: [errorCode]} # it depends on concurrent requests
@@ -93,9 +94,9 @@ transactions:
     steps:
       - *init
       - {send: InitProducerId}
-      - {judge: AddPartitionsToTxn, or: *fenced}
-      - {judge: AddOffsetsToTxn, or: *fenced}
-      - {judge: EndTxn, or: *fenced}
+      - {judge: AddPartitionsToTxn, or: *fenced, harm: *accepted}
+      - {judge: AddOffsetsToTxn, or: *fenced, harm: *accepted}
+      - {judge: EndTxn, or: *fenced, harm: *accepted}
 
   - id: transactions.successor
     level: must
@@ -128,7 +129,7 @@ transactions:
       - *add
       - {send: EndTxn}
       - {judge: EndTxn}
-      - {judge: EndTxn, with: {committed: false}, or: [any]}
+      - {judge: EndTxn, with: {committed: false}, or: [any], harm: []}
 
   - id: transactions.end-repeated
     level: must
@@ -138,7 +139,7 @@ transactions:
     steps:
       - *init
       - *add
-      - {judge: EndTxn@5+, fields: [producerEpoch]}
+      - {judge: EndTxn@5+, keep: {next: producerEpoch}}
       - {judge: EndTxn@5+, fields: [producerEpoch]}
 
   - id: transactions.unknown-id
@@ -187,8 +188,8 @@ transactions:
       - *init
       - {send: AddOffsetsToTxn}
       - {judge: TxnOffsetCommit@3-4, with: *asMember}
-      - {judge: TxnOffsetCommit@3-4, with: {<<: *asMember, generationIdOrMemberEpoch: $generation+5}}
-      - {judge: TxnOffsetCommit@3-4, with: {<<: *asMember, memberId: unknown}}
+      - {judge: TxnOffsetCommit@3-4, with: {<<: *asMember, generationIdOrMemberEpoch: $generation+5}, harm: *accepted}
+      - {judge: TxnOffsetCommit@3-4, with: {<<: *asMember, memberId: unknown}, harm: *accepted}
 
   - id: transactions.stable-offsets
     level: must
@@ -200,7 +201,7 @@ transactions:
       - *init
       - {send: AddOffsetsToTxn}
       - {send: TxnOffsetCommit}
-      - {judge: OffsetFetch@7+, with: {requireStable: true}}
+      - {judge: OffsetFetch@7+, with: {requireStable: true}, harm: *unrecovered}
       - {send: EndTxn, with: {committed: false}}
       - {judge: OffsetFetch@7+, with: {requireStable: true}, until: {committedOffset: 42}}
 
@@ -213,7 +214,7 @@ transactions:
       - *init
       - {judge: InitProducerId@3+, with: &renewal {producerId: $producer, producerEpoch: $epoch}, keep: {epoch: producerEpoch}}
       - {send: InitProducerId}
-      - {judge: InitProducerId@3+, with: *renewal, or: *fenced}
+      - {judge: InitProducerId@3+, with: *renewal, or: *fenced, harm: *accepted}
 
   - id: transactions.list
     level: should
@@ -261,5 +262,5 @@ transactions:
       - *add
       - *write
       - {judge: Fetch, with: *committed, until: {lastStableOffset: $start+3}, fields: [abortedTransactions]}
-      - {judge: EndTxn, or: [any]}
+      - {judge: EndTxn, or: [any], harm: *accepted}
 
