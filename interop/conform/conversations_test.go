@@ -4,6 +4,7 @@ import (
 	"flag"
 	"math/rand/v2"
 	"os"
+	"strings"
 	"sync"
 	"testing"
 	"time"
@@ -16,6 +17,8 @@ import (
 )
 
 var recordConversations = flag.Bool("conversations", false, "record the responses of Kafka to the conversations")
+
+var added = flag.String("added", "", "ids of new conversations, with commas; the recording keeps the responses to the others")
 
 // anyVersion returns a value for Options.Choose that takes random versions.
 func anyVersion(seed uint64) func(int) int {
@@ -36,6 +39,10 @@ func TestConversations(t *testing.T) {
 	}
 	o := conform.Options{Write: true, Timeout: 30 * time.Second, Recording: &conversation.Recording{},
 		Only: lists.Each(conversation.All(), func(c *conversation.Conversation) string { return c.ID })}
+	if *added != "" {
+		o.Recording = conversation.Kafka()
+		o.Only = strings.Split(*added, ",")
+	}
 	for _, release := range []string{"4.4.0", "3.9.1"} {
 		for brokers, cluster := range map[int]lab.Options{1: options(release), 3: threeBrokers(release)} {
 			t.Run(release, func(t *testing.T) {

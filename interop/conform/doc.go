@@ -6,9 +6,12 @@
 // 4.4.0 with other defaults must fail no check either. TestKfake records in testdata/kfake.txt what the checks
 // find in kfake, the fake cluster of franz-go.
 //
+// TestReleases expects no failure from the first patch of each release since 3.3, and TestProductionCluster none
+// from three brokers with quotas and a long rebalance delay.
+//
 // TestLibrdkafka and TestMokapi compare two other brokers with their baselines.
 //
-// TestConversations records the expected responses (make conversations).
+// TestConversations records the expected responses (make conversations), or with -added only those to new checks.
 // TestRecord records those of 4.4.0 to the checks that are code (go test -run TestRecord -update), so
 // that the tests of the checks themselves need no Kafka. TestReadOnly verifies
 // effects.txt: requests that read leave the data directory of a broker unchanged.

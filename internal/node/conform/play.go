@@ -151,6 +151,9 @@ func (p *play) setUp() {
 	if p.id >= 0 {
 		p.values.Set("node", "", p.id)
 	}
+	if p.id >= 0 && c.Uses("nodeName") {
+		p.values.Set("nodeName", "", fmt.Sprint(p.id))
+	}
 	if c.Topic != nil || !c.Uses("topic") {
 		p.values.Set("partition", "", int64(0))
 	} else {

@@ -62,7 +62,7 @@ func TestSelect(t *testing.T) {
 	}{
 		{"id", Options{Only: []string{"fetch.session"}}, "fetch.session"},
 		{"pattern", Options{Only: []string{"produce.acks*"}}, "produce.acks produce.acks-0 produce.acks-0-error"},
-		{"group but one", Options{Only: []string{"offsets"}, Skip: []string{"*.by-time", "offsets.max-*"}}, "offsets.latest offsets.ends offsets.epoch offsets.partitions offsets.epoch-end offsets.unknown-topic"},
+		{"group but one", Options{Only: []string{"offsets"}, Skip: []string{"*.by-time", "offsets.max-*"}}, "offsets.latest offsets.ends offsets.epoch offsets.partitions offsets.not-tiered offsets.epoch-end offsets.unknown-topic"},
 		{"values with their conversations", Options{Only: []string{"values.offsetdelete"}}, "groups.delete-offsets values.offsetdelete"},
 		{"none left", Options{Only: []string{"produce.acks"}, Skip: []string{"produce"}}, "the options exclude all checks"},
 		{"typo", Options{Skip: []string{"produce.bad-src"}}, `unknown check "produce.bad-src"; did you mean produce.bad-crc`},

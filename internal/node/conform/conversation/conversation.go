@@ -58,7 +58,8 @@ type Step struct {
 	Keep map[string]string
 	// Fields are the decisive fields, in addition to those of Keep and Until.
 	Fields []string
-	// Quirks are fields that are not compared, because Kafka has their value by accident. An error has to be one of Or.
+	// Quirks are fields that are not compared, because Kafka has their value by accident or from its configs.
+	// An error has to be one of Or.
 	Quirks []string
 	// Or has errors that clients treat like Kafka's, or "any".
 	Or []string

@@ -28,6 +28,7 @@
 //	$leaderEpoch                 the epoch of that partition in Metadata
 //	$group, $txn                 a new group and a new transactional id that the node coordinates
 //	$node, $client, $now         the id of the node, the client id, and the time in milliseconds
+//	$nodeName                    the id of the node as text
 //	$large, $largeBytes          a text of 300 kB, and the same as bytes
 //
 // "keep" adds variables from a response. Text after a variable is appended to a string ($name-b), or added to a

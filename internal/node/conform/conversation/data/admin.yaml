@@ -18,6 +18,29 @@ admin:
       - {judge: CreateTopics, with: {replicationFactor: 0}, or: [any]}
       - {judge: CreateTopics, with: {configs: [{name: retention.ms, value: long}]}, or: [any]}
 
+  - id: admin.colliding-name
+    level: may
+    title: a topic whose name differs from another only in . and _ is refused
+    reason: both would have the same names of metrics
+    source: org.apache.kafka.common.internals.Topic
+    steps:
+      - {send: CreateTopics, with: {name: $name.a}}
+      - {judge: CreateTopics, with: {name: $name_a}, or: [any]}
+      - {send: DeleteTopics, with: {$topic: $name.a}}
+
+  - id: admin.broker-configs
+    level: may
+    title: a broker returns its defaults for new topics
+    reason: applications that read them at their start get null otherwise
+    source: KIP-133
+    reads: true
+    steps:
+      - judge: DescribeConfigs
+        with: {resourceType: 4, resourceName: $nodeName, configurationKeys: [num.partitions, default.replication.factor, auto.create.topics.enable]}
+        ours: [configs]
+        fields: [name]
+        quirks: [value, configSource, isDefault, readOnly]
+
   - id: admin.create-configs
     level: should
     title: a topic can be created with configs

@@ -180,6 +180,15 @@ fetch:
       - {send: Produce}
       - {judge: ListOffsets@7+, with: {timestamp: -3}, fields: [offset, timestamp]}
 
+  - id: offsets.not-tiered
+    level: may
+    title: timestamp -5 returns no offset without remote storage
+    reason: otherwise tools show records as tiered that are not
+    source: KIP-1005
+    steps:
+      - *store
+      - {judge: ListOffsets@9+, with: {timestamp: -5}, fields: [offset]}
+
   - id: offsets.epoch-end
     level: must
     title: the current leader epoch ends at the end of the log

@@ -24,6 +24,24 @@ groups:
       - {judge: OffsetCommit}
       - {judge: OffsetFetch, fields: [metadata]}
 
+  - id: groups.null-metadata
+    level: should
+    title: an offset can be committed with null as its metadata
+    reason: clients send null if the application has no metadata
+    source: protocol guide, OffsetCommit
+    steps:
+      - {judge: OffsetCommit, with: {committedMetadata: null}}
+      - {judge: OffsetFetch, fields: [committedOffset]}
+
+  - id: groups.operations
+    level: may
+    title: the authorized operations of a group are returned on request
+    reason: admin clients return null otherwise
+    source: KIP-430
+    steps:
+      - *commit
+      - {judge: DescribeGroups@3+, with: {includeAuthorizedOperations: true}, keep: {allowed: authorizedOperations}, quirks: [authorizedOperations]}
+
   - id: groups.leader-epoch
     level: should
     title: an offset is returned with its leader epoch

@@ -34,6 +34,15 @@ metadata:
     steps:
       - {judge: Metadata@12+, with: {name: "", topicId: $topicId}, ours: [partitions]}
 
+  - id: metadata.operations
+    level: may
+    title: the authorized operations of a topic are returned on request
+    reason: admin clients return null otherwise
+    source: KIP-430
+    reads: true
+    steps:
+      - {judge: Metadata@8+, with: {includeTopicAuthorizedOperations: true}, ours: [partitions], keep: {allowed: topicAuthorizedOperations}}
+
   - id: metadata.unknown-topic
     level: must
     title: an unknown topic gets UNKNOWN_TOPIC_OR_PARTITION and is not created

@@ -56,7 +56,7 @@ requests:
 
   Metadata:
     versions: 4+ # older ones may create a topic
-    body: {allowAutoTopicCreation: false, topics: [{name: $topic, topicId: AAAAAAAAAAAAAAAAAAAAAA}]}
+    body: {allowAutoTopicCreation: false, includeTopicAuthorizedOperations: false, topics: [{name: $topic, topicId: AAAAAAAAAAAAAAAAAAAAAA}]}
   DescribeTopicPartitions:
     versions: 0+
     body: {topics: [{name: $topic}], responsePartitionLimit: 2000, cursor: null}
@@ -137,7 +137,7 @@ requests:
     body: {groupId: $group, topics: [{name: $topic, partitions: [{partitionIndex: $partition}]}]}
   DescribeGroups:
     versions: 0+
-    body: {groups: [$group]}
+    body: {groups: [$group], includeAuthorizedOperations: false}
   ListGroups:
     versions: 0+
     body: {statesFilter: []}

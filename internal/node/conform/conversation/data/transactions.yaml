@@ -248,6 +248,18 @@ transactions:
       - *write
       - {judge: DescribeProducers, fields: [producerId, currentTxnStartOffset]}
 
+  - id: transactions.producer-ended
+    level: may
+    title: a partition has the new epoch of a producer after its commit
+    reason: operators compare it with that of the coordinator to find a transaction that hangs
+    source: KIP-664, KIP-890
+    topic: {partitions: 1}
+    steps:
+      - *init
+      - {send: Produce@12+, with: *inTransaction}
+      - {send: EndTxn@5+, keep: {next: producerEpoch}}
+      - {judge: DescribeProducers, until: {currentTxnStartOffset: -1}, fields: [producerEpoch, lastSequence], quirks: [lastTimestamp]}
+
   - id: transactions.expiry
     level: must
     title: a transaction is aborted after its timeout
