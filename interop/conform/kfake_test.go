@@ -98,7 +98,7 @@ func checkOnKfake(t *testing.T, id string) (r conform.Result, died string) {
 	const tries = 4
 	for range tries {
 		died = kfakeAround(t, func(addr string) {
-			_, all := run(t, addr, client.Config{}, conform.Options{Only: []string{id}, Write: true})
+			_, all := run(t, addr, client.Config{}, conform.Options{Only: []string{id}, Level: conform.May, Write: true})
 			r = all[id]
 		})
 		if !strings.Contains(r.Words, `found "Reconciling"`) {

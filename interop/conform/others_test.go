@@ -39,6 +39,7 @@ func againstBaseline(t *testing.T, name string, conform func(flags ...string) *e
 			ID      string `json:"id"`
 			Level   string `json:"level"`
 			Verdict string `json:"verdict"`
+			Unknown any    `json:"unknown,omitempty"` // a number in the summary
 			Words   string `json:"words,omitempty"`
 		}
 		if err := d.Decode(&r); err != nil {

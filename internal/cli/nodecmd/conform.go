@@ -4,9 +4,11 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"strings"
 
 	"github.com/spf13/cobra"
 
+	"github.com/kscope/kscope/internal/base/lists"
 	"github.com/kscope/kscope/internal/cli/env"
 	"github.com/kscope/kscope/internal/file/textfile"
 	"github.com/kscope/kscope/internal/node/conform"
@@ -228,8 +230,8 @@ func (a *app) conform(ctx context.Context, args []string, f *conformFlags) error
 		}
 		return env.ErrDamage
 	}
-	for _, g := range s.Unchecked {
-		err = errors.Join(err, errors.New(g.String()))
+	if len(s.Unchecked) == 0 {
+		return nil
 	}
-	return err
+	return errors.New(strings.Join(lists.Each(s.Unchecked, conform.Gap.String), "; "))
 }

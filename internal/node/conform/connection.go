@@ -206,4 +206,4 @@ func (l *connection) reason(err error) string {
 }
 
 // title returns the name and version of a request.
-func (n *node) title(x *Exchange) string { return x.name(n.codec, schema.Request, "these bytes") }
+func (n *node) title(x *Exchange) string { return x.name(n.codec, schema.Request, "the request") }

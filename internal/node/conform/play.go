@@ -4,6 +4,7 @@ import (
 	"context"
 	"encoding/base64"
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 	"sync"
@@ -23,8 +24,9 @@ type play struct {
 	series   *series
 	versions map[string]int16
 	values   *conversation.Play
-	used     []string   // the APIs of versions that have been sent
-	right    []string   // those of them that have had a right response
+	used     []string // the APIs of versions that have been sent
+	right    []string // those of them that have had a right response
+	members  members
 	behind   []*pending // steps with Meanwhile
 
 	fault    *finding  // that has ended the play
@@ -50,7 +52,7 @@ func (s *series) newPlay(versions map[string]int16) *play {
 	t := s.aside(s.whole)
 	t.key = fmt.Sprintf("%s-%d", s.key, s.played)
 	t.names = [2]string{groupKey: t.key + "-group", transactionKey: t.key + "-txn"}
-	return &play{try: t, series: s, versions: versions, limits: s.nextLimits()}
+	return &play{try: t, series: s, versions: versions, members: members{}, limits: s.nextLimits()}
 }
 
 // setUpTimeouts is the time for creating a topic and finding coordinators, in timeouts of a check.
@@ -183,9 +185,11 @@ func (p *play) version(s conversation.Step) int16 {
 
 // begin starts a step on another connection.
 func (p *play) begin(s conversation.Step) {
-	b := &pending{play: &play{try: p.aside(p.ctx), series: p.series, versions: p.versions, limits: p.limits, values: p.values.Clone()},
+	b := &pending{play: &play{try: p.aside(p.ctx), series: p.series, versions: p.versions, limits: p.limits,
+		members: maps.Clone(p.members), values: p.values.Clone()},
 		step: s, done: make(chan struct{})}
 	p.behind = append(p.behind, b)
+	p.connection = nil // the step may use it
 	go func() {
 		defer close(b.done)
 		b.response = b.request(s)
@@ -197,7 +201,8 @@ func (p *play) join() (all []*pending) {
 	all, p.behind = p.behind, nil
 	for _, b := range all {
 		<-b.done
-		b.close()
+		p.connections = append(p.connections, b.connections...)
+		maps.Copy(p.members, b.members)
 		p.undoing = append(p.undoing, b.undoing...)
 		for _, api := range b.used {
 			p.used = lists.AppendNew(p.used, api)
@@ -239,6 +244,7 @@ func (p *play) send(api string, version int16, fields object) *response {
 	case !p.running():
 	case api == "JoinGroup" && r.text("MemberId") != "":
 		id := r.text("MemberId")
+		p.members[id] = p.connection
 		p.undoOnce("leave "+id, "LeaveGroup", object{"memberId": id, "members": list{object{"memberId": id}}})
 	case api == consumerHeartbeat:
 		p.undoOnce("leave", api, object{"memberId": fields["memberId"], "memberEpoch": -1})

@@ -22,6 +22,7 @@ func (p *play) request(s conversation.Step) *response {
 	if err != nil {
 		p.skip("%v", err)
 	}
+	p.connectAs(s, fields)
 	deadline := time.Now().Add(p.limits.value)
 	first := len(p.wire)
 	for pause, joins := p.poll, 0; p.running(); pause = min(2*pause, longestPause) {
@@ -120,5 +121,6 @@ func (p *play) noteLoss(s conversation.Step, version int16, first int) {
 		return
 	}
 	p.harmless = append(p.harmless, f)
+	clear(p.members) // the connection may be closed
 	p.tolerate()
 }

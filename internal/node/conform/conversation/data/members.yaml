@@ -167,7 +167,8 @@ members:
       - &brief {send: JoinGroup, with: {sessionTimeoutMs: 6000}, keep: {member: memberId, generation: generationId}}
       - *sync
       # The second member waits for the first, so that no request of the first renews its session.
-      - {judge: JoinGroup, within: 30s, keep: {second: memberId}, fields: [leader, members]}
+      # A broker may end the rebalance shortly before that session, so only a join that does not end is the harm.
+      - {judge: JoinGroup, within: 30s, keep: {second: memberId}, fields: [leader, members], harm: [fatal]}
       - {judge: Heartbeat, or: [REBALANCE_IN_PROGRESS, ILLEGAL_GENERATION], harm: *accepted}
 
   - id: groups.lone-expiry

@@ -206,7 +206,7 @@ transactions:
       - {judge: OffsetFetch@7+, with: {requireStable: true}, until: {committedOffset: 42}}
 
   - id: transactions.init-replaced
-    level: must
+    level: should
     title: a producer can increase its epoch, unless it was replaced
     reason: otherwise a replaced producer recovers from an error by fencing its successor
     source: KIP-360
