@@ -162,7 +162,7 @@ members:
     reason: otherwise a failed consumer keeps its partitions
     source: *groups
     waits: 9s
-    unless: [INVALID_SESSION_TIMEOUT]
+    unless: [INVALID_SESSION_TIMEOUT, UNKNOWN_MEMBER_ID] # the short session has ended before a late response
     steps:
       - &brief {send: JoinGroup, with: {sessionTimeoutMs: 6000}, keep: {member: memberId, generation: generationId}}
       - *sync
@@ -177,7 +177,7 @@ members:
     reason: otherwise tools show a failed consumer as running, and refuse to reset its offsets
     source: *groups
     waits: 9s
-    unless: [INVALID_SESSION_TIMEOUT]
+    unless: [INVALID_SESSION_TIMEOUT, UNKNOWN_MEMBER_ID] # the short session has ended before a late response
     steps:
       - *commit
       - *brief
