@@ -198,7 +198,7 @@ func TestLookup(t *testing.T) {
 		{"Nonsense", "", `unknown message "Nonsense"`},
 		{"heartbeat", "", `unknown message "heartbeat"; did you mean HeartbeatRequest, HeartbeatResponse?`},
 		{"12", "", `unknown message "12"; did you mean HeartbeatRequest, HeartbeatResponse?`},
-		{"FetchRequest", "5.0", `unknown release "5.0", the catalog has 0.11 to 4.4`},
+		{"FetchRequest", "5.0", `unknown release "5.0", the catalog has 0.11 to ` + string(Builtin().Latest())},
 	} {
 		e, err := c.Lookup(tt.name, tt.release)
 		got := fmt.Sprint(err)
@@ -257,7 +257,7 @@ func TestSchemaOfReleases(t *testing.T) {
 		want    string // edition and valid versions, or the error
 	}{
 		{"FetchRequest", 2, "", "3.9 0-17"},
-		{"FetchRequest", 18, "", "4.4 4-18"},
+		{"FetchRequest", 18, "", string(Builtin().Latest()) + " 4-18"},
 		{"FetchRequest", 2, "1.0", "0-6"},
 		{"ApiVersionsResponse", 3, "2.4", "2.6 0-3"},
 		{"OffsetCommitKey", 1, "", "4.0 0-1"},

@@ -43,7 +43,7 @@ func TestConversations(t *testing.T) {
 		o.Recording = conversation.Kafka()
 		o.Only = strings.Split(*added, ",")
 	}
-	for _, release := range []string{"4.4.0", "3.9.1"} {
+	for _, release := range []string{lab.Newest, "3.9.1"} {
 		for brokers, cluster := range map[int]lab.Options{1: options(release), 3: threeBrokers(release)} {
 			t.Run(release, func(t *testing.T) {
 				addr := lab.ForTest(t, cluster).Nodes[0].Addr

@@ -1,9 +1,9 @@
 // Package conform runs the conformance checks against real brokers and other
 // implementations.
 //
-// Kafka 4.4.0 is the reference. It must pass every check at every level, with and
+// The newest Kafka is the reference. It must pass every check at every level, with and
 // without --write, and a run must leave no topics on it. Three brokers of 3.9.1 and of
-// 4.4.0 with other defaults must fail no check either. TestKfake records in testdata/kfake.txt what the checks
+// the newest release with other defaults must fail no check either. TestKfake records in testdata/kfake.txt what the checks
 // find in kfake, the fake cluster of franz-go.
 //
 // TestReleases expects no failure from the first patch of each release since 3.3, and TestProductionCluster none

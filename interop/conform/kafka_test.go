@@ -76,7 +76,7 @@ func show(t *testing.T, r conform.Result) {
 }
 
 func TestKafka(t *testing.T) {
-	o := options("4.4.0")
+	o := options(lab.Newest)
 	o.Listeners[tlsListener] = "SSL"
 	o.Properties["ssl.keystore.type"], o.Properties["ssl.keystore.location"] = "PEM", keystore(t)
 	c := lab.ForTest(t, o)
@@ -161,7 +161,7 @@ func checkInterrupt(t *testing.T, addr string) {
 // TestOtherClusters runs the checks on an older release, and on clusters of three with other defaults.
 func TestOtherClusters(t *testing.T) {
 	testsize.Further(t)
-	for name, cluster := range map[string]lab.Options{"3.9.1": options("3.9.1"), "three 3.9.1": threeBrokers("3.9.1"), "three 4.4.0": threeBrokers("4.4.0")} {
+	for name, cluster := range map[string]lab.Options{"3.9.1": options("3.9.1"), "three 3.9.1": threeBrokers("3.9.1"), "three " + lab.Newest: threeBrokers(lab.Newest)} {
 		t.Run(name, func(t *testing.T) {
 			nodes := lab.ForTest(t, cluster).Nodes
 			addr := nodes[len(nodes)/2].Addr
@@ -203,7 +203,7 @@ func awaitBrokers(t *testing.T, addr string, n int) {
 // factors, which are too high for it to create its internal topics.
 func TestFewBrokers(t *testing.T) {
 	testsize.Further(t)
-	c := lab.ForTest(t, lab.Options{Release: "4.4.0", Combined: true, Properties: map[string]string{
+	c := lab.ForTest(t, lab.Options{Release: lab.Newest, Combined: true, Properties: map[string]string{
 		"offsets.topic.replication.factor":                 "3",
 		"transaction.state.log.replication.factor":         "3",
 		"share.coordinator.state.topic.replication.factor": "3",

@@ -23,7 +23,7 @@ import (
 // TestReadOnly sends every request that reads, by effects.txt, to a new node.
 // None of them may change its data directory.
 func TestReadOnly(t *testing.T) {
-	for _, release := range []string{"4.4.0", "3.9.1"} {
+	for _, release := range []string{lab.Newest, "3.9.1"} {
 		t.Run(release, func(t *testing.T) {
 			lab.FurtherIfOld(t, release)
 			c := lab.ForTest(t, lab.Options{Release: release, Combined: true, Properties: map[string]string{

@@ -244,10 +244,11 @@ func TestMatrix(t *testing.T) {
 // TestNewestFirst checks the order of columns in the tables of releases.
 func TestNewestFirst(t *testing.T) {
 	s := newSite(t, "")
+	latest := string(catalog.Builtin().Latest())
 	for _, path := range []string{"matrix/index.html", "matrix/Fetch.html"} {
 		page := s.get(t, path)
-		if newest, oldest := strings.Index(page, "4.4</"), strings.Index(page, ">0.11</"); newest < 0 || newest > oldest {
-			t.Errorf("%s: 4.4 is at %d, 0.11 at %d", path, newest, oldest)
+		if newest, oldest := strings.Index(page, latest+"</"), strings.Index(page, ">0.11</"); newest < 0 || newest > oldest {
+			t.Errorf("%s: %s is at %d, 0.11 at %d", path, latest, newest, oldest)
 		}
 	}
 }
