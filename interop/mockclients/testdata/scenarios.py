@@ -33,7 +33,7 @@ class Scenario:
             self.report(fact, call())
         except (TypeError, AttributeError):  # mistakes of the scenario would be equal for both brokers
             raise
-        except Exception as error:
+        except Exception as error:  # noqa: BLE001 - the error is the result
             self.report(fact, self.error_name(error))
 
     def play(self) -> None:
@@ -41,7 +41,7 @@ class Scenario:
             self.create()
             getattr(self, self.scenario.split(".")[0])()
             self.report("end", "ok")
-        except Exception as error:
+        except Exception as error:  # noqa: BLE001 - the error is the result
             self.report("end", repr(error))
 
 
