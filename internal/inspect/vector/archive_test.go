@@ -60,7 +60,7 @@ func TestArchive(t *testing.T) {
 	}
 	for name, want := range map[string]string{
 		"README.md":                     "# Test vectors",
-		"vectors/VoteRequest.jsonl":     `"confirmed":"4.4.0"}`,
+		"vectors/VoteRequest.jsonl":     `"confirmed":"` + string(catalog.Builtin().Latest()) + ".",
 		"adapters/go/lines.go":          "package main",
 		"text/PartitionRecord.txt":      "# PartitionRecord@2 full\nPartitionRecord message v2",
 		"vectors/VoteResponse.jsonl":    `"unit":"frame","sample":"full","correlationId":0,`,
