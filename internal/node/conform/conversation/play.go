@@ -163,10 +163,28 @@ func awaitable(response object, name string) map[string]any {
 
 // FirstError returns the first error code of a response that is not 0, as a difference from a response without errors.
 func FirstError(response map[string]any) (d Difference, ok bool) {
+	if !hasError("", response) { // most responses have none, and their paths take long to build
+		return d, false
+	}
 	eachField(response, "", func(path, field string, v any) {
 		if n, _ := number(v); n != 0 && isError(field) && !ok {
 			d, ok = Difference{Path: path, Field: Outcome, Expected: "0", Found: text(v), IsDecisive: true, IsCode: true}, true
 		}
 	})
 	return d, ok
+}
+
+// hasError reports whether the value of a field is or contains an error code that is not 0.
+func hasError(field string, v any) bool {
+	switch v := v.(type) {
+	case object:
+		for key, inner := range v {
+			if hasError(key, inner) {
+				return true
+			}
+		}
+	case list:
+		return slices.ContainsFunc(v, func(e any) bool { return hasError("", e) })
+	}
+	return isError(field) && integer(v) != 0
 }

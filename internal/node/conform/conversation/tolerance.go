@@ -59,9 +59,9 @@ var Tolerances = []Tolerance{
 
 // tolerance returns the row of a field for some ways to compare, nil if there is none.
 func tolerance(field string, ways ...How) *Tolerance {
-	for _, t := range Tolerances {
+	for i, t := range Tolerances {
 		if slices.Contains(ways, t.How) && slices.Contains(t.Fields, field) {
-			return &t
+			return &Tolerances[i]
 		}
 	}
 	return nil
