@@ -59,9 +59,9 @@ var Tolerances = []Tolerance{
 
 // tolerance returns the row of a field for some ways to compare, nil if there is none.
 func tolerance(field string, ways ...How) *Tolerance {
-	for i, t := range Tolerances {
+	for _, t := range Tolerances {
 		if slices.Contains(ways, t.How) && slices.Contains(t.Fields, field) {
-			return &Tolerances[i]
+			return new(t) // &t would allocate each row that is passed over
 		}
 	}
 	return nil
