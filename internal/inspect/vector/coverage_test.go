@@ -59,15 +59,15 @@ func (c *census) value(op int, v any) {
 			if member, ok := v[l.Info[field].Key]; ok {
 				c.note(field, "present")
 				c.value(field, member)
-			} else {
-				c.note(field, "absent")
-				if l.Info[field].Default.Null {
-					c.note(field, "null") // Kafka omits a tagged field that has its default
-				} else {
-					for inner := field; inner < int(l.Ops[field].End); inner++ {
-						c.note(inner, "empty")
-					}
-				}
+				continue
+			}
+			c.note(field, "absent")
+			if l.Info[field].Default.Null {
+				c.note(field, "null") // Kafka omits a tagged field that has its default
+				continue
+			}
+			for inner := field; inner < int(l.Ops[field].End); inner++ {
+				c.note(inner, "empty")
 			}
 		}
 	}

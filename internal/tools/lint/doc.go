@@ -19,6 +19,7 @@
 //	deps      RATIONALE.md has a reason for each module that go.mod requires
 //	manual    the links of the documents work
 //	skips     a test that does not run calls Skip, instead of returning as passed
+//	steps     no if or switch begins with a call or with an assignment to a field
 //
 // The rules parse files without building them, so they also cover the interop module.
 // For each rule, testdata has a small tree that violates it and a golden file with the

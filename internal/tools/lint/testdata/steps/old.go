@@ -1,0 +1,7 @@
+package p
+
+func g(s *session) {
+	if s.release(); s.isIdle {
+		return
+	}
+}
