@@ -1,6 +1,7 @@
 package broker
 
 import (
+	"fmt"
 	"maps"
 	"slices"
 
@@ -61,11 +62,11 @@ func (b *Broker) createTopics(r *request) object {
 		if refused := checkBrokers(r, asked); refused.code != "" {
 			return refused
 		}
-		t, code := b.create(asked.Get("name").Text(), n)
+		t, refused := b.create(asked.Get("name").Text(), n)
 		if t == nil {
-			return failure{code: code}
+			return refused
 		}
-		refused := b.configure(r, t.resource(), settings{}, asked.Get("configs"))
+		refused = b.configure(r, t.resource(), settings{}, asked.Get("configs"))
 		if refused.code != "" {
 			b.remove(t)
 			return refused
@@ -91,13 +92,13 @@ func (b *Broker) createPartitions(r *request) object {
 		n, assigned := int(asked.Get("count").Int()), asked.Get("assignments").Len()
 		switch added := n - len(t.partitions); {
 		case added < 1:
-			return failure{"INVALID_PARTITIONS", "The topic already has at least that many partitions."}
+			return failure{"INVALID_PARTITIONS", fmt.Sprintf("count is %d, but must be at least %d to add a partition", n, len(t.partitions)+1)}
 		case assigned > 0 && assigned != added:
 			return failure{"INVALID_REPLICA_ASSIGNMENT", "The number of assignments is not that of the added partitions."}
 		case checkBrokers(r, asked).code != "":
 			return checkBrokers(r, asked)
 		case b.created+added > maxPartitions:
-			return failure{code: "POLICY_VIOLATION"}
+			return tooManyPartitions
 		case !r.Body.Get("validateOnly").Bool():
 			b.grow(t, n)
 		}

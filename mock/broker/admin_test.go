@@ -160,3 +160,24 @@ func TestDeleteOffsets(t *testing.T) {
 	expect(t, n.call("OffsetFetch@7", fetch), `"committedOffset":-1`)
 	expect(t, n.setting("retention.ms"), `"value":"604800000"`)
 }
+
+func TestConflictingSettings(t *testing.T) {
+	n := withTopic(t)
+	expect(t, n.alter(2, "t", 0, "max.compaction.lag.ms", "5"), `"errorCode":0`)
+	expect(t, n.alter(2, "t", 0, "min.compaction.lag.ms", "5"), `"errorCode":0`)
+	expect(t, n.alter(2, "t", 0, "min.compaction.lag.ms", "6"), `"errorCode":40`)
+	expect(t, n.setting("min.compaction.lag.ms"), `"value":"5"`)
+	expect(t, n.alter(2, "t", 0, "remote.storage.enable", "true"), `"errorCode":40`)
+	expect(t, n.alter(2, "t", 0, "remote.storage.enable", "false"), `"errorCode":0`)
+}
+
+func TestMessagesOfRefusedTopics(t *testing.T) {
+	n := withTopic(t)
+	const create = `{"timeoutMs":1000,"topics":[{"name":%q,"numPartitions":2,"replicationFactor":1}]}`
+	expect(t, n.call("CreateTopics@7", fmt.Sprintf(create, "ad.x")), `"errorCode":0`)
+	expect(t, n.call("CreateTopics@7", fmt.Sprintf(create, "ad.x")), "already exists")
+	expect(t, n.call("CreateTopics@7", fmt.Sprintf(create, "ad_x")), "collides")
+	const grow = `{"timeoutMs":1000,"topics":[{"name":"ad.x","count":%d,"assignments":null}]}`
+	expect(t, n.call("CreatePartitions@3", fmt.Sprintf(grow, 1)), "above the number of partitions")
+	expect(t, n.call("CreatePartitions@3", fmt.Sprintf(grow, 2)), "at least 3")
+}

@@ -108,13 +108,36 @@ func (b *Broker) configure(r *request, of resource, s settings, changes tape.Val
 			caveats = append(caveats, "not enforced: "+name)
 		}
 	}
+	old := b.settings[of]
 	if refused := b.store(of, s); refused.code != "" {
 		return refused
+	}
+	conflict := b.conflict(of)
+	if conflict != "" {
+		b.store(of, old)
+		return r.refuse("INVALID_CONFIG", "configs", conflict)
 	}
 	for _, text := range caveats {
 		caveat(r, text)
 	}
 	return failure{}
+}
+
+// conflict returns why the configs of a topic do not fit each other or the broker, "" if they do.
+func (b *Broker) conflict(of resource) string {
+	if of.kind != topicKind {
+		return ""
+	}
+	least := b.number(of, "min.compaction.lag.ms")
+	most := b.number(of, "max.compaction.lag.ms")
+	if least > most {
+		return fmt.Sprintf("min.compaction.lag.ms is %d, but must be at most max.compaction.lag.ms, which is %d", least, most)
+	}
+	isTiered := strings.EqualFold(b.setting(of, "remote.storage.enable"), "true")
+	if isTiered {
+		return "remote.storage.enable is true, but the broker has no tiered storage"
+	}
+	return ""
 }
 
 // change applies one change to s.

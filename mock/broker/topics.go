@@ -16,27 +16,30 @@ type topic struct {
 	partitions []*partition
 }
 
-// create creates a topic, or returns the name of an error code.
-func (b *Broker) create(name string, partitions int) (*topic, string) {
+// create creates a topic, or returns why it cannot.
+func (b *Broker) create(name string, partitions int) (*topic, failure) {
 	switch {
 	case !refusal.IsTopicName(name):
-		return nil, "INVALID_TOPIC_EXCEPTION"
+		return nil, failure{"INVALID_TOPIC_EXCEPTION", "The name is not valid for a topic."}
 	case b.topics[name] != nil:
-		return nil, "TOPIC_ALREADY_EXISTS"
+		return nil, failure{"TOPIC_ALREADY_EXISTS", "Topic '" + name + "' already exists."}
 	case b.metricNames[metricName(name)]:
-		return nil, "INVALID_TOPIC_EXCEPTION"
+		return nil, failure{"INVALID_TOPIC_EXCEPTION", "Topic '" + name + "' collides with a topic whose name differs only in '.' and '_'."}
 	case partitions < 1:
-		return nil, "INVALID_PARTITIONS"
+		return nil, failure{"INVALID_PARTITIONS", "A topic needs at least 1 partition."}
 	case b.created+partitions > maxPartitions:
-		return nil, "POLICY_VIOLATION" // as in Kafka if there are too many
+		return nil, tooManyPartitions
 	}
 	t := &topic{name: name, id: newUUID()}
 	b.grow(t, partitions)
 	b.topics[name] = t
 	b.metricNames[metricName(name)] = true
 	b.order = append(b.order, t)
-	return t, ""
+	return t, failure{}
 }
+
+// tooManyPartitions has the code that Kafka returns at its own limit.
+var tooManyPartitions = failure{"POLICY_VIOLATION", "The broker would have too many partitions."}
 
 // metricName returns the name of a topic in Kafka's metrics. Kafka refuses two topics that would share one.
 func metricName(topic string) string { return strings.ReplaceAll(topic, ".", "_") }
@@ -135,7 +138,9 @@ func (b *Broker) topicMetadata(r *request, asked tape.Value) object {
 	case r.failureOf(asked).code != "":
 		code = r.failureOf(asked).code
 	case (!create.Exists() || create.Bool()) && !b.opts.NoCreation:
-		t, code = b.create(name.Text(), b.opts.Partitions)
+		var refused failure
+		t, refused = b.create(name.Text(), b.opts.Partitions)
+		code = refused.code
 		// Kafka creates topics after its response. That matters to clients that check a deletion.
 		if i := slices.Index(b.deleted, name.Text()); i >= 0 {
 			b.deleted = slices.Delete(b.deleted, i, i+1)

@@ -18,8 +18,8 @@ func (b *Broker) addVectors() {
 
 // addLogs creates a topic with a partition for each log.
 func (b *Broker) addLogs(name string, logs ...*batchvector.Vector) {
-	t, code := b.create(name, len(logs))
-	if code != "" {
+	t, _ := b.create(name, len(logs))
+	if t == nil {
 		return // Options.Topics has one with this name
 	}
 	for i, v := range logs {

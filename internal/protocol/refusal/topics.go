@@ -152,7 +152,10 @@ func createPartitions(r *request) {
 	controllerTimeout(r)
 	r.checkOnce("topics", invalidRequest)
 	for t := range r.each("topics") {
-		r.only(t, "INVALID_PARTITIONS").ifBelow(t.get("count"), 2) // it is the new total, and a topic has at least one
+		count := t.get("count")
+		if count.Exists() && count.Int() < 2 { // a topic has at least one partition
+			r.only(t, "INVALID_PARTITIONS").refuse(count, "is %d, but must be above the number of partitions that the topic has", count.Int())
+		}
 		if f := t.get("assignments"); f.isEmpty() {
 			r.only(t, invalidAssignment).refuse(f, "is empty, but must be null or have an element for each new partition")
 		}
