@@ -16,6 +16,7 @@ import (
 
 // conformFlags are the flags of conform.
 type conformFlags struct {
+	version  string // of kscope
 	connect  *env.ConnectFlags
 	options  conform.Options
 	level    string
@@ -87,6 +88,7 @@ usage, no connection, a result is not known, or no check has run for --write, fo
 				}
 				return a.conformList(&f)
 			}
+			f.version, _, _ = strings.Cut(cmd.Root().Version, " ")
 			until := a.Interruptible
 			if f.options.Write {
 				until = a.WithCleanup
@@ -147,6 +149,7 @@ func (f *conformFlags) check() error {
 		return err
 	}
 	f.options.Level, f.options.Timeout = conform.Level(f.level), f.connect.Timeout
+	f.options.Prerequisites = true
 	if f.baseline == "" {
 		return nil
 	}

@@ -17,6 +17,13 @@ import (
 // against runs checks against a fake broker.
 func against(t *testing.T, o Options, rules ...fault.Rule) map[string]Result {
 	t.Helper()
+	_, all := summaryAgainst(t, o, rules...)
+	return all
+}
+
+// summaryAgainst is like against, and also returns the summary.
+func summaryAgainst(t *testing.T, o Options, rules ...fault.Rule) (Summary, map[string]Result) {
+	t.Helper()
 	node, err := mock.New(codec(), mock.Options{Rules: rules, Handler: broker.New(broker.Options{Topics: map[string]int{"orders": 2}})})
 	if err != nil {
 		t.Fatal(err)
@@ -36,10 +43,11 @@ func against(t *testing.T, o Options, rules ...fault.Rule) map[string]Result {
 		<-done
 	}()
 	all := map[string]Result{}
-	if _, err := Run(t.Context(), codec(), l.Addr().String(), client.Config{}, o, func(r Result) { all[r.ID] = r }); err != nil {
+	s, err := Run(t.Context(), codec(), l.Addr().String(), client.Config{}, o, func(r Result) { all[r.ID] = r })
+	if err != nil {
 		t.Fatal(err)
 	}
-	return all
+	return s, all
 }
 
 // TestSurvey runs the checks of the survey against a fake broker without defects.

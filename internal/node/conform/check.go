@@ -59,6 +59,9 @@ type Check struct {
 	relies []string                   // fields that have to be right in the plain use of its APIs
 	talk   *conversation.Conversation // nil if it is code
 	run    func(*try)
+
+	plainUse       []string // the APIs of which a check in code is the plain use
+	isPrerequisite bool     // it runs only because a selected check depends on it
 }
 
 // Group returns the part of the id before the dot.
@@ -181,6 +184,8 @@ type Summary struct {
 	APIs []APIVerdict
 	// Unchecked is what the options asked for, but was skipped. A run only passes without it.
 	Unchecked []Gap
+	// Obstacles has the id and the mismatch of each prerequisite that has failed or timed out.
+	Obstacles []string
 	// Crash is set if the node was gone before the end of the run, which then does not pass.
 	Crash *Crash
 	// Moved is the number of checks that ran at another broker, because it leads their partition.

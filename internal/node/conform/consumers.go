@@ -4,6 +4,8 @@ import (
 	"fmt"
 	"slices"
 	"time"
+
+	"github.com/kscope/kscope/internal/node/conform/conversation"
 )
 
 // The APIs with which members get assignments from the coordinator.
@@ -25,7 +27,8 @@ func consumerChecks() []Check {
 			Needs: Write, apart: true, APIs: apis, relies: []string{"topicId", "partitions", "memberEpoch"}, waits: assigning, run: revocation},
 		{ID: "shares.delivery", Title: "released records are delivered again, and accepted ones are not", Level: Must,
 			Reason: "otherwise share consumers lose records or never finish them", Source: "KIP-932",
-			Needs: Write, apart: true, APIs: shares, waits: 2 * assigning, run: shareDelivery},
+			Needs: Write, apart: true, APIs: shares, waits: 2 * assigning, run: shareDelivery,
+			plainUse: []string{shareHeartbeat, "ShareFetch", "ShareAcknowledge"}},
 		{ID: "shares.session-unknown", Title: "an unknown share session gets SHARE_SESSION_NOT_FOUND", Level: Must,
 			Reason: "clients start a new session on this error", Source: "KIP-932",
 			Needs: Write, APIs: []string{"FindCoordinator", shareHeartbeat + "@1", "ShareFetch@1"}, run: shareSession},
@@ -163,11 +166,17 @@ func shareDelivery(t *try) {
 	// therefore produces, and the check follows the first offset that it acquires.
 	first := int64(-1)
 	deliver := func(count int64, how int) {
+		var last *response
+		lastError := ""
 		t.until(func() string {
 			if count == 1 {
 				t.store(t.batch())
 			}
 			r := next("ShareFetch", nil)
+			if t.running() {
+				last = r
+				lastError = r.errorName(fetchedCode)
+			}
 			if !r.has(acquired + "FirstOffset") {
 				return fmt.Sprintf("delivery %d did not arrive", count)
 			}
@@ -180,6 +189,7 @@ func shareDelivery(t *try) {
 			next("ShareAcknowledge", object{"acknowledgementBatches": batches}).noError(fetchedCode)
 			return ""
 		})
+		t.blameLastingError(last, lastError)
 	}
 	deliver(1, released)
 	deliver(2, accepted)
@@ -187,6 +197,18 @@ func shareDelivery(t *try) {
 		r.atLeast(acquired+"FirstOffset", first+1)
 	}
 	t.saw("2 deliveries")
+}
+
+// blameLastingError fails a try that has run out of time, if its last ShareFetch has had a fatal error for the partition.
+// Earlier errors do not count, because a broker prepares the state of a new share group in the background.
+func (t *try) blameLastingError(last *response, name string) {
+	isFatal := t.errorDeviation("ShareFetch", name) == conversation.Fatal
+	if !isFatal || t.verdict != Failed {
+		return
+	}
+	t.verdict = ""
+	t.isCut = false
+	last.noError(fetchedCode)
 }
 
 func shareSession(t *try) {

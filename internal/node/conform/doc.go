@@ -36,6 +36,7 @@
 // A defect in the plain use of an API fails one check. The plain conversations run first, and all other checks avoid
 // the versions that have failed there in a field that they need. If none is left, they are
 // skipped. So is a check whose preparation fails; the group values then has the reason.
+// With Options.Prerequisites, the plain conversations that a check depends on run even if Options.Only omits them.
 //
 // # Levels
 //

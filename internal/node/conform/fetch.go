@@ -1,9 +1,11 @@
 package conform
 
 import (
+	"context"
 	"fmt"
 	"time"
 
+	"github.com/kscope/kscope/internal/base/lists"
 	"github.com/kscope/kscope/internal/protocol/unwritten"
 )
 
@@ -93,10 +95,17 @@ func minBytes(t *try) {
 	l.send(l.frame("Fetch", t.newest("Fetch"), t.topic.fetch(0, object{"maxWaitMs": 60_000})))
 	t.store(t.batch())
 	stored := time.Now()
-	isWaiting := t.running()
+	if !t.running() {
+		return
+	}
+	fetch := l.open[0]
 	r := l.receive()
-	if isWaiting && time.Since(stored) > late {
+	// A report shows the last exchange, and the Fetch has ended last.
+	t.wire = append(lists.Where(t.wire, func(x *Exchange) bool { return x != fetch }), fetch)
+	isOverslept := t.isCut && time.Since(stored) > late && t.fetchesAtOnce()
+	if isOverslept {
 		t.isCut = false // the delay is the subject of the check
+		t.words += " (--timeout), although a new fetch gets one"
 	}
 	r.noError(fetchedCode)
 	if r.count(records) == 0 {
@@ -105,6 +114,16 @@ func minBytes(t *try) {
 	if took := time.Since(stored); took > late {
 		t.fail("expected an immediate response, found one after %v", took.Round(time.Millisecond))
 	}
+}
+
+// fetchesAtOnce reports whether a fetch that does not wait gets a timely response. Otherwise all fetches are slow.
+func (t *try) fetchesAtOnce() bool {
+	ctx, cancel := context.WithTimeout(t.whole, late)
+	defer cancel()
+	probe := t.aside(ctx)
+	defer probe.close()
+	probe.call("Fetch", t.topic.fetch(0, nil))
+	return probe.running()
 }
 
 func session(t *try) {

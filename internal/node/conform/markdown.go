@@ -11,14 +11,37 @@ import (
 	"github.com/kscope/kscope/view"
 )
 
+// legend explains the table of versions to readers who do not have the manual.
+const legend = `- WORKS: these versions of the API serve ordinary requests, and respond as Kafka does in all checks.
+- DIFFERS: some response is not Kafka's, but no plain use has failed.
+- BROKEN: a plain use fails, such as a first join or a commit.
+- NOT EXERCISED: the run does not show whether these versions work.
+`
+
 func (o *Overview) writeMarkdown(w io.Writer, s Summary) {
-	writeMarkdownTable(w, verdictColumns, verdictCells(s.APIs))
+	fmt.Fprintf(w, "## Conformance to Apache Kafka\n\n**%s**\n\n", counts(s, o.failed, view.Options{}))
+	caveats := slices.Concat(incidents(s, view.Options{}), lists.Each(s.Unchecked, func(g Gap) string { return printable(g.String()) }), baselineChanges(s))
+	writeMarkdownList(w, caveats)
+	if len(caveats) > 0 {
+		fmt.Fprintln(w)
+	}
+	fmt.Fprintf(w, "Checked with kscope %s.\n\n", o.Version)
+	versions := verdictCells(s.APIs)
+	writeMarkdownTable(w, verdictColumns, versions)
+	if len(versions) > 0 {
+		fmt.Fprintln(w, legend)
+	}
 	rows := lists.Each(o.entries, func(e entry) []string { return []string{e.result(), e.id, e.title, e.words} })
 	writeMarkdownTable(w, []string{"RESULT", "CHECK", "REQUIREMENT", "FOUND"}, rows)
-	if len(o.entries) > 0 {
-		fmt.Fprintf(w, "%s\n\n    %s\n\n", showsWhole, o.Command(o.entries[0].id))
+	command := o.suggestion()
+	if command != "" {
+		fmt.Fprintf(w, "%s\n\n    %s\n\n", showsWhole, command)
 	}
-	for _, line := range slices.Concat(o.skips(), totals(s, o.failed, view.Options{})) {
+	writeMarkdownList(w, o.skips())
+}
+
+func writeMarkdownList(w io.Writer, lines []string) {
+	for _, line := range lines {
 		fmt.Fprintln(w, "-", escapeMarkdown(line))
 	}
 }

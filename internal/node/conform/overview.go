@@ -21,6 +21,8 @@ type Overview struct {
 	View view.Options
 	// Markdown selects that format instead of text.
 	Markdown bool
+	// Version is that of kscope, which Markdown names.
+	Version string
 	// Command returns the command that shows the check with an id.
 	Command func(id string) string
 
@@ -45,7 +47,7 @@ const (
 )
 
 // labels has them in the order of an overview.
-var labels = []string{failLabel, lostLabel, unknownLabel, knownLabel, differsLabel}
+var labels = []string{failLabel, unknownLabel, lostLabel, knownLabel, differsLabel}
 
 // Result notes the result of one check.
 func (o *Overview) Result(r Result) error {
@@ -95,6 +97,9 @@ func headline(r Result) string {
 	}
 	cases = mergeCases(cases)
 	slices.SortStableFunc(cases, func(a, b Case) int { return b.weight() - a.weight() })
+	if r.IsUnknown { // the versions have had different time limits
+		return prose.Cut(strings.Join(caseTexts(cases), "; "), headlineWidth)
+	}
 	text := prose.Cut(cases[0].String(), headlineWidth)
 	if len(cases) > 1 {
 		text += "; also " + prose.Cut(versionTexts(cases[1:]), headlineWidth/3)
@@ -126,6 +131,7 @@ func (o *Overview) Summary(s Summary) error {
 	slices.SortStableFunc(o.entries, func(a, b entry) int {
 		return cmp.Or(slices.Index(labels, a.label)-slices.Index(labels, b.label), slices.Index(Levels(), a.level)-slices.Index(Levels(), b.level))
 	})
+	o.entries = mergeLost(o.entries)
 	w := bufio.NewWriter(o.W)
 	if o.Markdown {
 		o.writeMarkdown(w, s)
@@ -133,6 +139,33 @@ func (o *Overview) Summary(s Summary) error {
 		o.writeText(w, s)
 	}
 	return w.Flush()
+}
+
+// mergeLost joins the entries of checks that no longer run for the same reason. The totals have their ids.
+func mergeLost(entries []entry) []entry {
+	alike := lists.GroupBy(entries, func(e entry) string {
+		if e.label == lostLabel {
+			return e.words
+		}
+		return e.id
+	})
+	return lists.Each(alike, func(same []entry) entry {
+		if len(same) == 1 {
+			return same[0]
+		}
+		reason := strings.TrimPrefix(same[0].words, noLongerRuns)
+		return entry{label: lostLabel, id: prose.Count(len(same), "check"), words: "each has run in the baseline, but now " + reason}
+	})
+}
+
+// suggestion returns the command for the first check that has messages to show, "" if there is none.
+func (o *Overview) suggestion() string {
+	for _, e := range o.entries {
+		if e.label != lostLabel {
+			return o.Command(e.id)
+		}
+	}
+	return ""
 }
 
 // result returns the label of an entry with its level.
@@ -147,8 +180,9 @@ func (o *Overview) writeText(w io.Writer, s Summary) {
 		}
 		fmt.Fprintf(w, "%s %-*s %s\n", o.View.Paint(style, fmt.Sprintf("%-12s", e.result())), idWidth, e.id, e.words)
 	}
-	if len(o.entries) > 0 {
-		fmt.Fprintf(w, "\n%s\n  %s\n\n", showsWhole, o.Command(o.entries[0].id))
+	command := o.suggestion()
+	if command != "" {
+		fmt.Fprintf(w, "\n%s\n  %s\n\n", showsWhole, command)
 	}
 	for _, line := range slices.Concat(o.skips(), totals(s, o.failed, o.View)) {
 		fmt.Fprintln(w, line)

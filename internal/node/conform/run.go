@@ -33,6 +33,9 @@ type Options struct {
 	// Only and Skip include and exclude checks by id, by group, or by pattern with
 	// *. Only overrides Level.
 	Only, Skip []string
+	// Prerequisites also runs the checks that those of Only depend on, so that their verdicts are those of a full run.
+	// Prerequisites are neither reported nor counted.
+	Prerequisites bool
 	// Timeout limits the wait for a response, beyond the time that its request allows; 0 is DefaultTimeout.
 	Timeout time.Duration
 	// Parallel is the number of concurrent checks; 0 is DefaultParallel.
@@ -108,6 +111,9 @@ func Run(ctx context.Context, c *message.Codec, addr string, cfg client.Config, 
 	if err != nil {
 		return Summary{}, err
 	}
+	if o.Prerequisites {
+		checks = withPrerequisites(checks, o)
+	}
 	conn, err := client.Dial(ctx, c, addr, cfg)
 	if err != nil {
 		return Summary{}, err
@@ -125,16 +131,22 @@ func Run(ctx context.Context, c *message.Codec, addr string, cfg client.Config, 
 	}
 	var results []Result
 	table := verdicts{}
+	needsSweep := false
 	n.runAll(ctx, checks, o.Topic, func(r Result) {
 		r.grade(o.Level)
+		table.add(n, r)
+		needsSweep = needsSweep || r.mayLeaveTopics()
+		if r.isPrerequisite {
+			s.notePrerequisite(r)
+			return
+		}
 		o.Baseline.compare(&r)
 		s.count(r)
 		results = append(results, Result{Check: r.Check, Verdict: r.Verdict, Words: r.Words, IsUnknown: r.IsUnknown})
-		table.add(n, r)
 		report(r)
 	})
 	s.Unchecked, s.Crash, s.Moved = n.unchecked(o, results), n.crash, int(n.moved.Load())
-	if slices.ContainsFunc(results, Result.mayLeaveTopics) || n.scratch {
+	if needsSweep || n.scratch {
 		s.Left = n.sweep(ctx)
 	}
 	s.APIs, s.Took = table.rows(n), time.Since(began)
@@ -248,7 +260,7 @@ func (n *node) run(ctx context.Context, c Check) Result {
 	t.close()
 	t.undoAll(ctx)
 	r := Result{Check: c, Verdict: cmp.Or(t.verdict, OK), Words: t.words, Cases: t.cases, Exchanges: t.exchanges(), Took: time.Since(began)}
-	if isMoved {
+	if isMoved && !c.isPrerequisite {
 		n.moved.Add(1)
 	}
 	switch {

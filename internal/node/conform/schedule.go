@@ -10,7 +10,6 @@ import (
 	"golang.org/x/sync/errgroup"
 
 	"github.com/kscope/kscope/exchange"
-	"github.com/kscope/kscope/internal/node/conform/conversation"
 	"github.com/kscope/kscope/internal/text/prose"
 )
 
@@ -65,8 +64,7 @@ func rounds(checks []Check, parallel int) [][]int {
 			together = append(together, i)
 		}
 	}
-	place := func(round []int) int { return slices.Index(conversation.All(), checks[round[0]].talk) }
-	slices.SortFunc(plain, func(a, b []int) int { return place(a) - place(b) })
+	slices.SortFunc(plain, func(a, b []int) int { return checks[a[0]].place() - checks[b[0]].place() })
 	// Those that wait longest begin first.
 	slices.SortStableFunc(together, func(a, b int) int { return cmp.Compare(checks[b].waits, checks[a].waits) })
 	return slices.Concat(plain, first, [][]int{together}, after, batches, values, frames)

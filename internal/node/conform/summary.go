@@ -5,6 +5,7 @@ import (
 	"cmp"
 	"fmt"
 	"io"
+	"slices"
 	"strings"
 	"text/tabwriter"
 	"time"
@@ -27,11 +28,23 @@ func (t *Text) Summary(s Summary) error {
 }
 
 // totals returns the last lines of a report. It takes the level of each failure.
-func totals(s Summary, failures []Level, o view.Options) (lines []string) {
+func totals(s Summary, failures []Level, o view.Options) []string {
+	return slices.Concat(incidents(s, o), []string{counts(s, failures, o)}, baselineChanges(s))
+}
+
+// incidents returns the lines about what has hindered the checks.
+func incidents(s Summary, o view.Options) (lines []string) {
+	for _, obstacle := range s.Obstacles {
+		lines = append(lines, "prerequisite "+obstacle)
+	}
 	if s.Crash != nil {
 		lines = append(lines, o.Paint(view.Bad, s.Crash.String()))
 	}
-	lines = append(lines, counts(s, failures, o))
+	return lines
+}
+
+// baselineChanges returns the lines about the comparison with a baseline.
+func baselineChanges(s Summary) (lines []string) {
 	if s.Changes != nil {
 		lines = append(lines, fmt.Sprintf("baseline: %d known, %d new, %d repaired", len(s.Changes[Known]), len(s.Changes[New]), len(s.Changes[Repaired])))
 	}
@@ -74,10 +87,14 @@ var verdictColumns = []string{"API", "WORKS", "DIFFERS", "BROKEN", "NOT EXERCISE
 
 // verdictCells returns the rows of the table of APIs and versions. APIs of which no version was exercised are only counted.
 func verdictCells(all []APIVerdict) (rows [][]string) {
-	exercised, others := lists.Split(all, func(a APIVerdict) bool { return len(a.Right)+len(a.Wrong) > 0 })
+	exercised, others := lists.Split(all, func(a APIVerdict) bool { return len(a.Right)+len(a.Wrong)+len(a.Unknown) > 0 })
 	cell := func(spans []string) string { return cmp.Or(strings.Join(spans, ","), "-") }
 	for _, a := range exercised {
-		rows = append(rows, []string{a.API, cell(a.Right), cell(a.Differs), cell(a.Broken), cell(a.NotExercised)})
+		rest := cell(a.NotExercised)
+		if len(a.Unknown) > 0 {
+			rest += " (timed out: " + cell(a.Unknown) + ")"
+		}
+		rows = append(rows, []string{a.API, cell(a.Right), cell(a.Differs), cell(a.Broken), rest})
 	}
 	if len(exercised) > 0 && len(others) > 0 {
 		rows = append(rows, []string{prose.Count(len(others), "other API"), "-", "-", "-", "all"})

@@ -56,6 +56,7 @@ func (t *Text) Result(r Result) error {
 		fmt.Fprintf(w, "  %s  %-*s  %s\n", t.View.Paint(view.Bad, "SKIP"), idWidth, r.ID, noLongerRuns+printable(r.Words))
 	case r.IsUnknown:
 		fmt.Fprintf(w, "  %s %-*s  %s\n", t.View.Paint(view.Aside, unknownLabel), idWidth-2, r.ID, printable(r.Words))
+		t.evidence(w, r)
 	case r.Verdict == OK && r.Differs:
 		fmt.Fprintf(w, "  %s %-*s  %s\n", t.View.Paint(view.Aside, differsLabel), idWidth-2, r.ID, r.Title)
 		t.failure(w, r)
@@ -175,6 +176,11 @@ func (t *Text) failure(w io.Writer, r Result) {
 		}
 	}
 	t.each(w, r.Cases)
+	t.evidence(w, r)
+}
+
+// evidence writes the reason and the source of a check, and the exchange that has ended it.
+func (t *Text) evidence(w io.Writer, r Result) {
 	if !r.Differs { // the reason names a harm that has not happened
 		t.line(w, "why", r.Reason)
 	}
@@ -182,7 +188,12 @@ func (t *Text) failure(w io.Writer, r Result) {
 	if len(r.Exchanges) == 0 || t.Brief {
 		return
 	}
-	at := slices.IndexFunc(r.Exchanges, func(x Exchange) bool { return x.Fault != nil })
+	at := slices.IndexFunc(r.Exchanges, func(x Exchange) bool {
+		if r.IsUnknown {
+			return x.isSilent
+		}
+		return x.Fault != nil
+	})
 	if at < 0 {
 		at = len(r.Exchanges) - 1
 	}

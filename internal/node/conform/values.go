@@ -73,6 +73,6 @@ func (t *try) reportRemarks(concerns func(finding) bool, api string) {
 	slices.SortFunc(t.cases, func(a, b Case) int { return cmp.Or(cmp.Compare(a.API, b.API), cmp.Compare(a.First, b.First)) })
 	t.concludeCases()
 	if len(t.cases) == 0 {
-		t.skip("no conversation with it was completed")
+		t.skip("there are no responses to compare, because the other checks of the API failed or were skipped")
 	}
 }
