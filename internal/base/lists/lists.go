@@ -8,13 +8,28 @@ import (
 // GroupBy returns the items with the same key together, in the order of their first ones.
 func GroupBy[T any, K comparable](items []T, key func(T) K) (groups [][]T) {
 	index := map[K]int{}
-	for _, item := range items {
-		k := key(item)
+	add := func(k K, run []T) {
 		i, ok := index[k]
 		if !ok {
-			i, index[k], groups = len(groups), len(groups), append(groups, nil)
+			i = len(groups)
+			index[k] = i
+			groups = append(groups, nil)
 		}
-		groups[i] = append(groups[i], item)
+		groups[i] = append(groups[i], run...)
+	}
+	// Many lists are sorted by their key. A run of equal keys takes one lookup and one allocation.
+	var runKey K
+	first := 0
+	for i, item := range items {
+		k := key(item)
+		if i > 0 && k != runKey {
+			add(runKey, items[first:i])
+			first = i
+		}
+		runKey = k
+	}
+	if len(items) > 0 {
+		add(runKey, items[first:])
 	}
 	return groups
 }
@@ -31,6 +46,7 @@ func Where[T any](items []T, holds func(T) bool) (kept []T) {
 
 // Each returns a value for each item.
 func Each[T, V any](items []T, of func(T) V) (values []V) {
+	values = slices.Grow(values, len(items))
 	for _, item := range items {
 		values = append(values, of(item))
 	}

@@ -151,7 +151,7 @@ func (a *app) surveyOnce(ctx context.Context, addrs []string, ref sheet.Ref, f *
 	}
 	a.accompany(source, f)
 	p.Source, p.Silent = source, true
-	trafficcmd.CollectEarly(trafficcmd.SheetGrowth)
+	trafficcmd.Heap{Ceiling: trafficcmd.SheetCeiling}.Manage()
 	recorder := &inventory.Recorder{Report: p.Diagnosis(), IsOnce: true}
 	p.Add(recorder)
 	if _, err = p.Run(ctx); err != nil || !recorder.HasRound() {

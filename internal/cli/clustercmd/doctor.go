@@ -160,11 +160,8 @@ func (a *app) doctor(ctx context.Context, args []string, flags *doctorFlags) err
 	}
 	a.accompany(source, flags)
 	p.Source, p.Name, source.Schemas = source, flags.ClusterName(), flags.values.Optional()
-	if flags.ui.Given() { // to collect often would delay the first screen and searches
-		trafficcmd.CollectEarly(trafficcmd.ClusterGrowth)
-	} else {
-		trafficcmd.CollectOften()
-	}
+	// Frequent collections would delay the first screen of a page, and its searches.
+	trafficcmd.Heap{Ceiling: trafficcmd.WatchCeiling, IsTight: !flags.ui.Given()}.Manage()
 	if flags.watch.isOn() {
 		return a.watch(ctx, p, source, flags)
 	}

@@ -41,10 +41,6 @@ const (
 const (
 	pageGrowth   = 10
 	ReportGrowth = 75
-	// ClusterGrowth is that of the state of a cluster that is asked.
-	ClusterGrowth = 30
-	// SheetGrowth is that of such a state which is copied once, for a sheet.
-	SheetGrowth = 20
 )
 
 // CollectEarly keeps a process with a large state near the size of that, and lets a small one collect
@@ -99,13 +95,6 @@ func (*thrift) Close(*traffic.Summary) error { return nil }
 // isDue reports whether a tight heap has used half of its room. The runtime begins a collection shortly after that.
 func isDue(live, used, goal uint64) bool {
 	return usualHeap < live && live < tightHeap && 2*used > live+goal
-}
-
-// CollectOften keeps doctor small. Responses with records are garbage at once, and its state is small.
-func CollectOften() {
-	if os.Getenv("GOGC") == "" {
-		debug.SetGCPercent(ClusterGrowth)
-	}
 }
 
 // Resting returns a pause that first returns the garbage of a round to the system, since a service mostly waits.

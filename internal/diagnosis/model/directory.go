@@ -31,6 +31,15 @@ type Replica struct {
 	IsFuture bool  // it will replace the copy in another directory of the broker
 }
 
+// Added returns the bytes by which replicas have grown since Before, which must not be nil. Replicas that have shrunk do not
+// count, because the files of deleted segments stay for a while.
+func (d *Directory) Added() (bytes int64) {
+	for p, r := range d.Replicas {
+		bytes += max(r.Size-d.Before.Replicas[p].Size, 0)
+	}
+	return bytes
+}
+
 // IsOffline reports whether the broker has stopped using the directory after an I/O error.
 func (d *Directory) IsOffline() bool { return d.Error == "KAFKA_STORAGE_ERROR" }
 
@@ -75,7 +84,8 @@ func (c *Cluster) describeLogDirs(x *exchange) {
 func (c *Cluster) directory(x *exchange, v tape.Value) *Directory {
 	d := &Directory{
 		Seen: x.Seen, Path: validText(v.Get("LogDir")), Error: c.codec.Catalog.ErrorName(int16(v.Get("ErrorCode").Int())),
-		Total: max(v.Get("TotalBytes").Int(), 0), Usable: max(v.Get("UsableBytes").Int(), 0), Replicas: map[Place]Replica{},
+		Total: max(v.Get("TotalBytes").Int(), 0), Usable: max(v.Get("UsableBytes").Int(), 0),
+		Replicas:   make(map[Place]Replica, v.Get("Topics").Len()),
 		IsCordoned: v.Get("IsCordoned").Bool(),
 	}
 	for t := range v.Get("Topics").Elements() {

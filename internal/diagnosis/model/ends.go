@@ -13,15 +13,21 @@ type Cut struct {
 	From, To int64
 }
 
-// Rises returns the numbers of offsets by which the end of the log was seen to advance after a time.
-func (p *Partition) Rises(since time.Time) (all []Value[int64]) {
+// AppendRises appends the numbers of offsets by which the end of the log was seen to advance after a time.
+func (p *Partition) AppendRises(all []Rise, since time.Time) []Rise {
 	points := p.arrivals.Steps()
 	for i := 1; i < len(points); i++ {
-		if at := time.Unix(0, points[i].Last).In(p.End.At.Location()); at.After(since) {
-			all = append(all, Value[int64]{points[i].End - points[i-1].End, Seen{At: at}})
+		if time.Unix(0, points[i].Last).After(since) {
+			all = append(all, Rise{points[i].Last, points[i].End - points[i-1].End})
 		}
 	}
 	return all
+}
+
+// Rise is an advance of the end of a log.
+type Rise struct {
+	At      int64 // in nanoseconds since 1970
+	Offsets int64
 }
 
 // compareEnds notes an end that has gone back. Rounds ask one after the other, so no response overtakes another one.

@@ -69,7 +69,7 @@ func (c *Cluster) findEventTimes(r *traffic.Round) {
 	}
 	for _, u := range c.cursors.Values() {
 		p := u.Partition
-		b := r.Backlog(p.Topic, p.Index, u.Committed.V)
+		b := u.backlog
 		if b == nil || b.Written.IsZero() {
 			continue
 		}

@@ -276,24 +276,18 @@ func (c *Cluster) repeat(x *exchange, u *Cursor, from int64, data []byte) {
 
 func (c *Cluster) listOffsets(x *exchange) {
 	request, response := x.request(), x.Message(true)
-	asked := make(map[*Partition]int64, len(response.Partitions))
-	for t := range request.Get("Topics").Elements() {
-		topic := x.topicName(t)
-		for v := range t.Get("Partitions").Elements() {
-			asked[c.partition(topic, int32(v.Get("PartitionIndex").Int()))] = v.Get("Timestamp").Int()
-		}
-	}
+	timestampOf := c.timestampsIn(x, request)
 	stable := request.Get("IsolationLevel").Int() == readCommitted
 	for i := range response.Partitions {
 		r := &response.Partitions[i]
+		p := c.partitionIn(x, response, r)
 		if r.Error != 0 || r.Offset < 0 {
 			continue
 		}
-		p := c.partitionIn(x, response, r)
-		switch {
-		case asked[p] == earliestOffset:
+		switch asked := timestampOf(p); {
+		case asked == earliestOffset:
 			p.Start = Value[int64]{r.Offset, x.Seen}
-		case asked[p] != latestOffset:
+		case asked != latestOffset:
 		case stable:
 			p.listed = r.Offset
 			p.ends(max(r.Offset, p.End.V), x.Seen)
@@ -304,4 +298,21 @@ func (c *Cluster) listOffsets(x *exchange) {
 			p.sampleEnd(r.Offset, x.Seen)
 		}
 	}
+}
+
+// timestampsIn returns a function for the timestamp that a ListOffsets request has for a partition.
+func (c *Cluster) timestampsIn(x *exchange, request tape.Value) func(*Partition) int64 {
+	topics := request.Get("Topics")
+	if c.Asked { // a poll has one timestamp for all partitions of a request
+		timestamp := topics.Index(0).Get("Partitions").Index(0).Get("Timestamp").Int()
+		return func(*Partition) int64 { return timestamp }
+	}
+	asked := map[*Partition]int64{}
+	for t := range topics.Elements() {
+		topic := x.topicName(t)
+		for v := range t.Get("Partitions").Elements() {
+			asked[c.partition(topic, int32(v.Get("PartitionIndex").Int()))] = v.Get("Timestamp").Int()
+		}
+	}
+	return func(p *Partition) int64 { return asked[p] }
 }

@@ -12,10 +12,15 @@ import (
 func (c *Cluster) EndRound(r *traffic.Round) {
 	c.followSight(r)
 	c.keepTails(r)
+	for _, u := range c.cursors.Values() {
+		u.takeBacklog(r)
+	}
 	c.findEventTimes(r)
 	c.placeQueues(r)
 	for _, u := range c.cursors.Values() {
-		u.backlog = r.Backlog(u.Partition.Topic, u.Partition.Index, u.Committed.V)
+		if u.queue != nil { // placeQueues can have moved its offset
+			u.takeBacklog(r)
+		}
 		if u.backlog != nil && u.IsBound() { // the record there can be finished, so it is no suspect
 			u.backlog = new(*u.backlog)
 			u.backlog.Sample = nil
@@ -32,6 +37,10 @@ func (c *Cluster) EndRound(r *traffic.Round) {
 	}
 	c.keepWholeLogs(r)
 	c.sparePoints()
+}
+
+func (u *Cursor) takeBacklog(r *traffic.Round) {
+	u.backlog = r.Backlog(u.Partition.Topic, u.Partition.Index, u.Committed.V)
 }
 
 // resample completes the sample of a round, which asks for the end of the log after the committed offset.

@@ -43,6 +43,8 @@ func (s SettingSource) String() string {
 // equal settings, so that each takes one word.
 type Settings struct {
 	all []unique.Handle[Setting] // sorted by name
+	// isDiskless reports that a topic lies in an object store. Rules ask that for each replica.
+	isDiskless bool
 }
 
 // All returns the settings in the order of their names.
@@ -127,6 +129,7 @@ func (c *Cluster) settings(list tape.Value) *Settings {
 		return cmp.Compare(a.Value().Name, b.Value().Name)
 	})
 	s.all = slices.Clone(s.all) // without spare capacity
+	s.isDiskless = s.IsOn("diskless.enable") || s.IsOn("inkless.enable")
 	return s
 }
 

@@ -105,7 +105,7 @@ func (c *Cluster) Traits() Traits {
 
 // Of returns the traits of a topic in the cluster. Some clusters keep single topics in an object store.
 func (t Traits) Of(topic *Topic) Traits {
-	if topic.Settings.IsOn("diskless.enable") || topic.Settings.IsOn("inkless.enable") {
+	if topic.Settings != nil && topic.Settings.isDiskless {
 		t.Lacks |= Copies | ManualPlacement | Elections | MinInSync
 	}
 	return t

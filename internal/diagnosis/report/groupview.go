@@ -117,7 +117,7 @@ type Backlog struct {
 
 // groups returns those in the cluster of the Report itself.
 func (r *Report) groups() (all []Group) {
-	q := r.inquire()
+	q := r.lastPass()
 	isCovered := func(u *model.Cursor) bool { return r.summary.Covers(u.Partition.Topic) }
 	for _, g := range r.coveredGroups() {
 		view := Group{Name: g.Name, Protocol: g.Protocol, State: g.Status.State, Members: len(g.Members())}
@@ -176,7 +176,7 @@ func (r *Report) States(visit func(group, topic string, state flow.State)) {
 // standings returns the states of the selected groups and topics, and those of consumers without a group.
 func (r *Report) standings() []*signs.Standing {
 	covered := lists.Set(r.coveredGroups())
-	return lists.Where(signs.Standings.Of(r.inquire()), func(s *signs.Standing) bool {
+	return lists.Where(signs.Standings.Of(r.lastPass()), func(s *signs.Standing) bool {
 		return (s.Group == nil || covered[s.Group]) && r.summary.Covers(s.Topic)
 	})
 }

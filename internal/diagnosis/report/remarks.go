@@ -84,6 +84,9 @@ func goneText(gone finding.Incidents) []string {
 func (r *Report) Unused() []incident.Allowance {
 	r.mu.Lock()
 	defer r.mu.Unlock()
+	if len(r.focus.Allowed) == 0 {
+		return nil
+	}
 	r.current()
 	return lists.Where(r.focus.Allowed, func(a incident.Allowance) bool { return !r.focus.used[a] })
 }

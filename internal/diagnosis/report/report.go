@@ -90,7 +90,8 @@ type Report struct {
 // result is what the rules have found.
 type result struct {
 	incidents finding.Incidents
-	gaps      []string // see Coverage
+	gaps      []string    // see Coverage
+	pass      *check.Pass // that has found them in a cluster that is asked; otherwise nil
 
 	// The effects of the focus.
 	unmatched  []string               // the gaps about its names
@@ -296,7 +297,19 @@ func (r *Report) examineWith(q *check.Pass) *result {
 	incident.Measure(q, all)
 	r.first.completeCommands(all)
 	r.remarks = append(relaysProof(q), lastChanges(q)...)
-	return &result{incidents: all, gaps: slices.Sorted(slices.Values(q.Gaps))}
+	v := &result{incidents: all, gaps: slices.Sorted(slices.Values(q.Gaps))}
+	if q.Asked && !q.IsReplay {
+		v.pass = q
+	}
+	return v
+}
+
+// lastPass returns the pass of the current result, in which all flows are judged already, or else a new pass.
+func (r *Report) lastPass() *check.Pass {
+	if r.result != nil && r.result.pass != nil {
+		return r.result.pass
+	}
+	return r.inquire()
 }
 
 // completeCommands applies Suggest, so that no rule has to know how the user has connected.

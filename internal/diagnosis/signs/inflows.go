@@ -58,18 +58,17 @@ func inflowsIn(q *check.Pass, own []*model.Partition) []*Inflow {
 }
 
 func inflowOf(all []*model.Partition, since time.Time) *Inflow {
-	in := &Inflow{Topic: all[0].Topic, Partitions: all, Got: map[*model.Partition]int64{}}
-	var rises []model.Value[int64]
+	in := &Inflow{Topic: all[0].Topic, Partitions: all, Got: make(map[*model.Partition]int64, len(all))}
+	rises := make([]model.Rise, 0, 256) // most topics then need no allocation
 	for _, p := range all {
 		in.Offsets += p.End.V
-		for _, r := range p.Rises(since) {
-			in.Got[p] += r.V
-			rises = append(rises, r)
-		}
+		first := len(rises)
+		rises = p.AppendRises(rises, since)
+		in.Got[p] = lists.Total(rises[first:], func(r model.Rise) int64 { return r.Offsets })
 	}
-	slices.SortFunc(rises, func(a, b model.Value[int64]) int { return a.At.Compare(b.At) })
+	slices.SortFunc(rises, func(a, b model.Rise) int { return cmp.Compare(a.At, b.At) })
 	for _, r := range rises {
-		in.Add(r.At, r.V)
+		in.Add(time.Unix(0, r.At).In(all[0].End.At.Location()), r.Offsets)
 	}
 	slices.SortStableFunc(all, func(a, b *model.Partition) int { return cmp.Compare(in.Got[b], in.Got[a]) })
 	return in

@@ -19,13 +19,17 @@ const WaveLength = 10 * time.Second
 // Partitions returns the partitions for which a condition holds, in their order. There are none if
 // the traffic has several clusters.
 func Partitions(q *check.Pass, holds func(*model.Partition) bool) []*model.Partition {
+	return lists.Where(coveredPartitions.Of(q), holds)
+}
+
+var coveredPartitions = check.NewSign(func(q *check.Pass) []*model.Partition {
 	if HasSeveralClusters(q) {
 		return nil
 	}
-	all := lists.Where(q.Partitions(), func(p *model.Partition) bool { return q.Covers(p.Topic) && holds(p) })
+	all := slices.DeleteFunc(q.Partitions(), func(p *model.Partition) bool { return !q.Covers(p.Topic) })
 	slices.SortStableFunc(all, func(a, b *model.Partition) int { return words.ComparePlaces(a.Place, b.Place) })
 	return all
-}
+})
 
 // PartitionsWith is like Partitions for the topics that have some traits.
 func PartitionsWith(q *check.Pass, traits model.Trait, holds func(*model.Partition) bool) []*model.Partition {

@@ -59,7 +59,7 @@ func Places(all []model.Place) string {
 
 // ComparePlaces orders partitions by their topics, and then by their indexes.
 func ComparePlaces(a, b model.Place) int {
-	return cmp.Or(cmp.Compare(a.Topic, b.Topic), cmp.Compare(a.Index, b.Index))
+	return cmp.Or(strings.Compare(a.Topic, b.Topic), cmp.Compare(a.Index, b.Index))
 }
 
 // Ids lists the ids of nodes.

@@ -5,6 +5,8 @@ import (
 	"encoding/base64"
 	"encoding/json"
 	"fmt"
+	"maps"
+	"slices"
 
 	"github.com/kscope/kscope/catalog"
 	"github.com/kscope/kscope/jsonform"
@@ -41,11 +43,21 @@ func Parse(text []byte) (fields map[string]any, err error) {
 // Append appends one unit of a message. An int16 may be given as the name of an
 // error code.
 func Append(dst []byte, c *catalog.Catalog, s *message.Spec, fields map[string]any, u message.Unit, h message.Header) ([]byte, error) {
+	partitions, hasPartitions := fields[partitionsKey].(*Partitions)
+	if hasPartitions {
+		fields = maps.Clone(fields)
+		delete(fields, partitionsKey)
+	}
 	text, err := JSON(c, s.Body, fields)
 	if err != nil {
 		return nil, fmt.Errorf("%s: %w", s, err)
 	}
-	dst, err = s.Append(dst, jsonform.NewSource(text), u, h)
+	src := jsonform.NewSource(text)
+	if hasPartitions {
+		src = partitions.over(src, s.Body)
+		dst = slices.Grow(dst, partitions.size())
+	}
+	dst, err = s.Append(dst, src, u, h)
 	if err != nil {
 		return nil, fmt.Errorf("%s: %w", s, err)
 	}
@@ -108,9 +120,6 @@ func (w *writer) value(op int, v any) {
 			w.array(op, v)
 			return
 		}
-	case Table:
-		w.table(op, v)
-		return
 	case []byte: // package json would make nil a null
 		w.text = append(base64.StdEncoding.AppendEncode(append(w.text, '"'), v), '"')
 		return

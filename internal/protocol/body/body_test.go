@@ -19,9 +19,6 @@ func TestJSON(t *testing.T) {
 	}{
 		{"ListGroupsResponse", 0, map[string]any{"throttleTimeMs": 1, "errorCode": "INVALID_REQUEST", "_taggedFields": []any{}}, `{"errorCode":42}`},
 		{"ListGroupsResponse", 3, map[string]any{"groups": []any{map[string]any{"groupId": "g"}}, "_taggedFields": []any{}}, `{"groups":[{"groupId":"g"}],"_taggedFields":[]}`},
-		{"ListOffsetsRequest", 1, map[string]any{"topics": []any{map[string]any{"partitions": body.Table{
-			Keys: []string{"partitionIndex", "currentLeaderEpoch", "timestamp"}, Values: []int64{0, 5, -1, 1, 5, -2},
-		}}}}, `{"topics":[{"partitions":[{"partitionIndex":0,"timestamp":-1},{"partitionIndex":1,"timestamp":-2}]}]}`},
 		{"MetadataRequest", 1, map[string]any{"topics": nil}, `{"topics":null}`},
 		{"MetadataRequest", 0, map[string]any{"topics": nil}, `{}`},
 		{"SaslAuthenticateResponse", 0, map[string]any{"authBytes": []byte(nil)}, `{"errorMessage":null,"authBytes":""}`},

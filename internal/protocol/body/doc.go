@@ -2,7 +2,7 @@
 //
 // A body is the map that encoding/json makes of Kafka's JSON form (see package
 // jsonform): structs are map[string]any, arrays []any, numbers json.Number. Code
-// that builds one may also use Go's integers, []byte instead of base64, and a [Table].
+// that builds one may also use Go's integers, []byte instead of base64, and [Partitions].
 //
 // The same map works for all versions of a message. Fields that a version lacks
 // are left out, missing fields have their default, and so does null where the

@@ -136,7 +136,7 @@ func (s *survey) notePosition(at position, group string, hasMembers bool) {
 		if !isNamed && s.isRecent(at) {
 			return
 		}
-		if _, hasLog := s.starts[at.partition]; !hasLog {
+		if _, hasLog := s.starts.get(at.partition); !hasLog {
 			return
 		}
 		b = &backlog{}
@@ -242,7 +242,7 @@ func (b *backlog) renew(offset int64, log extent, topicID string) {
 func (s *survey) renewBacklogs() (all []*errand) {
 	now := s.now()
 	for at, b := range s.backlogs {
-		log, ok := s.extents[at.partition]
+		log, ok := s.extents.get(at.partition)
 		if !ok || b.pass != s.pass {
 			continue
 		}

@@ -100,7 +100,7 @@ func (s *survey) skewOfQuorum(ctx context.Context) (skew time.Duration, isKnown 
 // hasBusyMembers reports whether records wait for a group that can be about to commit.
 func (s *survey) hasBusyMembers() bool {
 	for at, b := range s.backlogs {
-		if b.active && at.offset < s.extents[at.partition].end {
+		if b.active && at.offset < s.extents.at(at.partition).end {
 			return true
 		}
 	}

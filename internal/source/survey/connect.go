@@ -120,7 +120,7 @@ func (s *survey) readStatuses(ctx context.Context, topic string) (why *obstacle)
 }
 
 func (s *survey) readPartition(ctx context.Context, n *node, p partition) *obstacle {
-	if log, ok := s.extents[p]; ok && s.statuses.next[p] == log.end && s.statuses.isStatus[p.topic] {
+	if log, ok := s.extents.get(p); ok && s.statuses.next[p] == log.end && s.statuses.isStatus[p.topic] {
 		return nil // it has nothing new
 	}
 	for read := 0; read < statusRound; {
@@ -146,7 +146,7 @@ func (s *survey) readPartition(ctx context.Context, n *node, p partition) *obsta
 		}
 		data := v.Get("Records").Bytes()
 		if code := s.errorIn(v); code == "OFFSET_OUT_OF_RANGE" {
-			s.statuses.next[p] = s.listOffsets(ctx, n, byTopic{p.topic: {p.index}}, earliest, 0)[p]
+			s.statuses.next[p] = max(s.listOffsets(ctx, n, []partition{p}, earliest, 0)[0], 0)
 		} else if code != "" {
 			return new(refusal(connectTasks, n, code))
 		}

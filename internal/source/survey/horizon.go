@@ -37,11 +37,12 @@ func (s *survey) advanceHorizons() {
 		period = flow.Default / 2
 	}
 	due := s.began.Add(-period).UnixMilli()
-	for p, h := range s.horizons {
-		if s.lacksTopic(p.topic) {
-			delete(s.horizons, p)
-		} else if h.next.at <= due {
-			h.recent, h.isScreened = h.next, true
+	maps.DeleteFunc(s.horizons, func(key page, _ []slot[horizon]) bool { return s.lacksTopic(key.topic) })
+	for p, h := range s.horizons.all() {
+		if h.next.at <= due {
+			h.recent = h.next
+			h.isScreened = true
+			s.horizons.set(p, h)
 		}
 	}
 }
@@ -51,12 +52,15 @@ func (s *survey) markHorizons() {
 	if !s.TimeLag {
 		return
 	}
+	if len(s.horizons) == 0 {
+		s.horizons = roomFor[horizon](s)
+	}
 	now := time.Now().UnixMilli()
-	for p, log := range s.extents {
-		h, end := s.horizons[p], mark{log.end, now}
+	for p, log := range s.extents.all() {
+		h, end := s.horizons.find(p), mark{log.end, now}
 		switch {
 		case h == nil, log.end < h.next.offset: // it is another log then
-			s.horizons[p] = &horizon{first: end, recent: end, next: end}
+			s.horizons.set(p, horizon{first: end, recent: end, next: end})
 		case h.isScreened && h.next == h.recent:
 			h.next = end
 		}
@@ -78,7 +82,7 @@ func (s *survey) screen(all []*errand) []*errand {
 		s.lookUpHorizons(some)
 	}
 	for _, e := range undated {
-		h := s.horizons[e.partition]
+		h := s.horizons.find(e.partition)
 		e.estimate = s.estimateAt(h, e.Read)
 		if e.Read < h.recent.offset {
 			kept = append(kept, e)
@@ -96,19 +100,19 @@ func (s *survey) isRecent(at position) bool {
 	if !s.isLarge {
 		return false
 	}
-	h := s.horizons[at.partition]
-	return h != nil && at.offset >= h.recent.offset && at.offset >= s.starts[at.partition]
+	h := s.horizons.find(at.partition)
+	return h != nil && at.offset >= h.recent.offset && at.offset >= s.starts.at(at.partition)
 }
 
 // recentBacklog implements traffic.Round.Backlog for a position that has none. It returns nil unless that is recent.
 func (s *survey) recentBacklog(at position) *traffic.Backlog {
-	log, isCurrent := s.extents[at.partition]
+	log, isCurrent := s.extents.get(at.partition)
 	if !isCurrent || !s.isRecent(at) {
 		return nil
 	}
 	v := &traffic.Backlog{Offset: at.offset, Read: at.offset, Method: traffic.Fetched, Retention: s.retention[at.topic].age}
 	if at.offset < log.end {
-		s.estimateAt(s.horizons[at.partition], at.offset).applyTo(v)
+		s.estimateAt(s.horizons.find(at.partition), at.offset).applyTo(v)
 	}
 	return v
 }
@@ -117,7 +121,7 @@ func (s *survey) recentBacklog(at position) *traffic.Backlog {
 func (s *survey) lookUpHorizons(all []*errand) {
 	times, since := map[partition][]int64{}, []int64{s.out.at(s.began).Add(-longPause).UnixMilli()}
 	for _, e := range all {
-		h := s.horizons[e.partition]
+		h := s.horizons.find(e.partition)
 		if !h.isScreened && e.Read < h.recent.offset {
 			times[e.partition] = since
 		}
@@ -125,7 +129,7 @@ func (s *survey) lookUpHorizons(all []*errand) {
 	results := s.lookUp(times)
 	now, skew := s.now().UnixMilli(), s.out.skew.Milliseconds()
 	for p, found := range results {
-		h, v := s.horizons[p], found[0]
+		h, v := s.horizons.find(p), found[0]
 		h.isScreened = true
 		// A timestamp from the future shows nothing about the records after it.
 		if v.Offset >= 0 && v.Offset < h.recent.offset && v.Written <= now+clockError.Milliseconds() {

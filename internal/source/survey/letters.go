@@ -89,7 +89,7 @@ func (q *inquiry) pastSamples() map[string]*tail.Sample {
 	all := map[string]*tail.Sample{}
 	hasLetters := lists.Where(q.tails.found, func(t traffic.Tail) bool { return t.Letters != nil })
 	for _, log := range q.result.Logs {
-		now, isKnown := q.extents[partition{log.Topic, log.Partition}]
+		now, isKnown := q.extents.get(partition{log.Topic, log.Partition})
 		isSuspect := rejectingName().MatchString(log.Topic) ||
 			slices.ContainsFunc(hasLetters, func(t traffic.Tail) bool { return t.Topic == log.Topic })
 		if !isSuspect || !isKnown || len(log.Probes) == 0 || log.Probes[0].Offset >= now.end {

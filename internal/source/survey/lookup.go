@@ -1,6 +1,7 @@
 package survey
 
 import (
+	"iter"
 	"maps"
 	"slices"
 
@@ -74,9 +75,9 @@ func (s *survey) lookUpOr(times map[partition][]int64, failed func(partition, ob
 	s.waves.Wait(requests...)
 	found := make(map[partition][]traffic.Probe, len(times))
 	for i, t := range turns {
-		entries := entriesOf(requests[i].body.Get("Topics"), "Name")
-		for _, p := range t.named {
-			switch v, why := entries[p], requests[i].why; {
+		for j, v := range entriesFor(t.named, requests[i].body) {
+			p := t.named[j]
+			switch why := requests[i].why; {
 			case why != nil:
 				failed(p, *why)
 			case s.errorIn(v) != "":
@@ -101,26 +102,53 @@ func (s *survey) lookUpAll(all []partition, times ...int64) map[partition][]traf
 
 // topicsOf returns the topics of a request with an entry for each item. A function returns the topic of an item, and appends its
 // values for some keys. The first item stays first.
-func topicsOf[T any](items []T, keys []string, entry func(T, []int64) (string, []int64)) []any {
-	var names []string
+func topicsOf[T any](items []T, keys []string, entry func(T, []int64) (string, []int64)) *body.Partitions {
 	var row []int64
-	values := map[string][]int64{}
-	for _, item := range items {
-		var name string
+	topicOf := func(item T) (name string) {
 		name, row = entry(item, row[:0])
-		if values[name] == nil {
-			names = append(names, name)
-		}
-		values[name] = append(values[name], row...)
+		return name
 	}
-	return lists.Each(names, func(name string) any {
-		return object{"name": name, "topic": name, "partitions": body.Table{Keys: keys, Values: values[name]}}
-	})
+	topics := body.NewPartitions(keys, len(items))
+	for _, item := range slices.Concat(lists.GroupBy(items, topicOf)...) {
+		name := topicOf(item)
+		topics.Add(name, "", row...)
+	}
+	return topics
+}
+
+// entriesFor returns the entry of each requested partition in a response to ListOffsets, with the index of the partition. A
+// missing entry does not exist.
+func entriesFor(asked []partition, response tape.Value) iter.Seq2[int, tape.Value] {
+	return func(yield func(int, tape.Value) bool) {
+		// Most responses have the order of their request, and need no map.
+		i := 0
+	inOrder:
+		for t := range response.Get("Topics").Elements() {
+			name := t.Get("Name").Bytes()
+			for v := range t.Get("Partitions").Elements() {
+				isNext := i < len(asked) && asked[i].topic == string(name) && int64(asked[i].index) == v.Get("PartitionIndex").Int()
+				if !isNext {
+					break inOrder
+				}
+				if !yield(i, v) {
+					return
+				}
+				i++
+			}
+		}
+		if i == len(asked) {
+			return
+		}
+		entries := entriesOf(response.Get("Topics"), "Name")
+		for i < len(asked) && yield(i, entries[asked[i]]) {
+			i++
+		}
+	}
 }
 
 // entriesOf returns the partitions in the topics of a response.
 func entriesOf(topics tape.Value, nameField string) map[partition]tape.Value {
-	entries := map[partition]tape.Value{}
+	entries := make(map[partition]tape.Value, topics.Len())
 	for t := range topics.Elements() {
 		name := t.Get(nameField).Text()
 		for p := range t.Get("Partitions").Elements() {

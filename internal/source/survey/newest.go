@@ -52,7 +52,7 @@ func (s *survey) chooseTails(samples map[string]*tail.Sample, all map[string]int
 
 // tailOf returns the piece with the newest records of a partition that have not been read.
 func (s *survey) tailOf(p partition) *piece {
-	log, g := s.extents[p], s.grains[p.topic]
+	log, g := s.extents.at(p), s.grains[p.topic]
 	log.start = s.localStart(p)
 	x := &piece{partition: p, from: max(log.end-tail.Most, log.start), size: tailBytes}
 	if g.batch > tailBytes {
@@ -93,7 +93,7 @@ func (s *survey) readTails(samples map[string]*tail.Sample, wanted map[string]in
 		s.fetch(pl)
 		var again []*piece
 		for _, p := range pl.pieces {
-			next, end := s.takeTail(p, samples[p.topic]), s.extents[p.partition].end
+			next, end := s.takeTail(p, samples[p.topic]), s.extents.at(p.partition).end
 			if p.why == nil && next < end && p.size == tailBytes {
 				from := max(end-max(2*(next-p.from), 1), p.from)
 				again = append(again, &piece{partition: p.partition, from: from, size: 4 * tailBytes, budget: p.budget})

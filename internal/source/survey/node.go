@@ -84,7 +84,7 @@ func (n *node) close() {
 
 // releaseTapes frees the tapes of a large cluster, between two stages of a round. Each has room for its largest response.
 func (s *survey) releaseTapes() {
-	if !s.isLarge && len(s.starts) <= spareLookups {
+	if !s.isLarge && s.logCount <= spareLookups {
 		return
 	}
 	for _, n := range append(s.allNodes(), s.bootstrap) {

@@ -9,6 +9,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/kscope/kscope/internal/base/lists"
 	"github.com/kscope/kscope/internal/protocol/body"
 	"github.com/kscope/kscope/tape"
 )
@@ -19,7 +20,7 @@ type partition struct {
 }
 
 func (p partition) compare(other partition) int {
-	return cmp.Or(cmp.Compare(p.topic, other.topic), cmp.Compare(p.index, other.index))
+	return cmp.Or(strings.Compare(p.topic, other.topic), cmp.Compare(p.index, other.index))
 }
 
 // byTopic are partitions.
@@ -32,18 +33,15 @@ func (s *survey) isSelected(topic string) bool {
 	return isNamed && (s.WantsTopic == nil || s.WantsTopic(topic))
 }
 
-// eachLeader runs a task for each leader of examined partitions.
-func (s *survey) eachLeader(do func(*node, byTopic)) {
-	led := map[int32]byTopic{}
-	for topic, list := range s.topics {
-		if !s.isExamined(topic) && !s.statuses.isStatus[topic] { // the end of that shows whether it needs a Fetch
+// eachLeader runs a task for each leader of examined partitions. The partitions of a topic are in a row.
+func (s *survey) eachLeader(do func(*node, []partition)) {
+	led := map[int32][]partition{}
+	for _, topic := range slices.Sorted(maps.Keys(s.topics)) {
+		if !s.isExamined(topic) && !s.statuses.isStatus[topic] { // the end of a status topic shows whether it needs a Fetch
 			continue
 		}
-		for _, p := range list {
-			if led[p.node] == nil {
-				led[p.node] = byTopic{}
-			}
-			led[p.node][topic] = append(led[p.node][topic], p.index)
+		for _, p := range s.topics[topic] {
+			led[p.node] = append(led[p.node], partition{topic, p.index})
 		}
 	}
 	s.each(func(n *node) {
@@ -55,21 +53,28 @@ func (s *survey) eachLeader(do func(*node, byTopic)) {
 
 // logStarts asks for the first offsets of the selected partitions.
 func (s *survey) logStarts(ctx context.Context) {
-	s.starts = make(map[partition]int64, len(s.starts))
-	s.eachLeader(func(n *node, list byTopic) {
-		found := s.listOffsets(ctx, n, list, earliest, readUncommitted)
-		maps.Copy(s.starts, found)
+	s.starts = roomFor[int64](s)
+	s.logCount = 0
+	s.eachLeader(func(n *node, list []partition) {
+		s.logCount += len(list)
+		for i, start := range s.listOffsets(ctx, n, list, earliest, readUncommitted) {
+			if start >= 0 {
+				s.starts.set(list[i], start)
+			}
+		}
 	})
 }
 
-// logEnds asks for the ends of the selected partitions. It returns those whose last stable offset has stayed below
+// logEnds asks for the ends of the selected partitions. It returns the partitions whose last stable offset has stayed below
 // their end since the last round.
 func (s *survey) logEnds(ctx context.Context) (held map[*node]byTopic) {
 	before := s.stable
-	held, s.stable, s.extents = map[*node]byTopic{}, map[partition]int64{}, make(map[partition]extent, len(s.extents))
-	s.eachLeader(func(n *node, list byTopic) {
+	held = map[*node]byTopic{}
+	s.stable = map[partition]int64{}
+	s.extents = roomFor[extent](s)
+	s.eachLeader(func(n *node, list []partition) {
 		// In this order, a record that arrives between both requests does not look like a transaction.
-		var end, stable map[partition]int64
+		var end, stable []int64
 		s.waves.Together(func() { end = s.listOffsets(ctx, n, list, latest, readUncommitted) }, func() {
 			if s.version(n.link, "ListOffsets") >= 2 { // else the broker has no transactions
 				stable = s.listOffsets(ctx, n, list, latest, readCommitted)
@@ -79,16 +84,18 @@ func (s *survey) logEnds(ctx context.Context) (held map[*node]byTopic) {
 			stable = end
 		}
 		held[n] = byTopic{}
-		for p, offset := range stable {
-			first, hasStart := s.starts[p]
-			if last, ok := end[p]; ok && hasStart {
-				s.extents[p] = extent{n, first, offset, max(last, offset)}
-			}
-			if offset >= end[p] {
+		for i, p := range list {
+			if stable[i] < 0 || end[i] < 0 {
 				continue
 			}
-			s.stable[p] = offset
-			if last, ok := before[p]; ok && last == offset {
+			if start, ok := s.starts.get(p); ok {
+				s.extents.set(p, extent{n, start, stable[i], max(end[i], stable[i])})
+			}
+			if stable[i] >= end[i] {
+				continue
+			}
+			s.stable[p] = stable[i]
+			if last, ok := before[p]; ok && last == stable[i] {
 				held[n][p.topic] = append(held[n][p.topic], p.index)
 			}
 		}
@@ -97,25 +104,19 @@ func (s *survey) logEnds(ctx context.Context) (held map[*node]byTopic) {
 	return held
 }
 
-func (s *survey) listOffsets(ctx context.Context, n *node, list byTopic, timestamp int64, isolation int) map[partition]int64 {
-	var topics []any
-	count := 0
-	for name, indexes := range list {
-		count += len(indexes)
-		partitions := body.Table{Keys: lookupKeys, Values: make([]int64, 0, len(lookupKeys)*len(indexes))}
-		for _, index := range indexes {
-			partitions.Values = append(partitions.Values, int64(index), timestamp)
-		}
-		topics = append(topics, object{"name": name, "partitions": partitions})
+// listOffsets returns the offset of each partition at a timestamp, or -1 where the broker has returned none.
+func (s *survey) listOffsets(ctx context.Context, n *node, list []partition, timestamp int64, isolation int) []int64 {
+	topics := body.NewPartitions(lookupKeys, len(list))
+	for _, p := range list {
+		topics.Add(p.topic, "", int64(p.index), timestamp)
 	}
+	names := slices.Compact(lists.Each(list, func(p partition) string { return p.topic }))
 	request := object{"replicaId": -1, "isolationLevel": isolation, "topics": topics, "timeoutMs": 5000}
-	found := make(map[partition]int64, count)
-	for t := range s.ask(ctx, n, ends, "ListOffsets", request, list.names()...).Get("Topics").Elements() {
-		name := t.Get("Name").Text()
-		for p := range t.Get("Partitions").Elements() {
-			if offset := p.Get("Offset").Int(); !s.failed(ctx, n, ends, p, name) && offset >= 0 {
-				found[partition{name, int32(p.Get("PartitionIndex").Int())}] = offset
-			}
+	response := s.ask(ctx, n, ends, "ListOffsets", request, names...)
+	found := slices.Repeat([]int64{-1}, len(list))
+	for i, v := range entriesFor(list, response) {
+		if v.Exists() && !s.failed(ctx, n, ends, v, list[i].topic) {
+			found[i] = v.Get("Offset").Int()
 		}
 	}
 	return found

@@ -120,7 +120,7 @@ func (q *inquiry) plan(suspects []string) map[partition]*prober {
 	for _, p := range slices.SortedFunc(maps.Keys(pauses), partition.compare) {
 		x := &prober{LogHistory: &traffic.LogHistory{Topic: p.topic, Partition: p.index, Compacted: q.retention[p.topic].compacts}}
 		h.Logs, all[p], q.probers[p] = append(h.Logs, x.LogHistory), x, x
-		if log, ok := q.extents[p]; ok {
+		if log, ok := q.extents.get(p); ok {
 			x.reached = max(log.end, committed[p]) // the clock of a coordinator can be a little behind
 		}
 		slices.SortStableFunc(pauses[p], q.byInterest)

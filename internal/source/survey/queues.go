@@ -169,7 +169,7 @@ func (s *survey) placeQueues() {
 	s.queues.estimates = map[journal.QueueKey]group.Estimate{}
 	for _, q := range s.queues.polled {
 		at := position{partition{q.offset.Topic, q.Partition}, q.offset.Value}
-		if log, ok := s.extents[at.partition]; ok {
+		if log, ok := s.extents.get(at.partition); ok {
 			s.queues.estimates[q.QueueKey] = before[q.QueueKey].After(q.offset, log.end)
 			at.offset = s.queues.estimates[q.QueueKey].Next
 		}

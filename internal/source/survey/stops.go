@@ -43,7 +43,7 @@ func (q *inquiry) stops() (chosen []stop) {
 		most = mostRecentStops
 	}
 	for _, s := range all {
-		log, known := q.extents[s.partition], offsets[s.partition]
+		log, known := q.extents.at(s.partition), offsets[s.partition]
 		hasRecord := q.hasWaitedIn(s) && log.start <= s.offset && s.offset < log.stable
 		if hasRecord && len(chosen) < most && len(known) < mostPartitionStops && !slices.Contains(known, s.offset) {
 			chosen, offsets[s.partition] = append(chosen, s), append(known, s.offset)
@@ -64,7 +64,7 @@ func (q *inquiry) hasWaitedIn(s stop) bool {
 func (q *inquiry) readStops(ctx context.Context) {
 	all := lists.Each(q.stops(), func(s stop) *errand {
 		e := newErrand(s.partition, &backlog{})
-		e.renew(s.offset, q.extents[s.partition], q.topicIDs[s.topic])
+		e.renew(s.offset, q.extents.at(s.partition), q.topicIDs[s.topic])
 		e.samplesAtOnce, e.counted, e.isDated, e.isUnknown = true, true, true, true // only the sample is wanted
 		return e
 	})

@@ -134,7 +134,7 @@ type survey struct {
 	topicIDs  map[string]string
 	retention map[string]retention // of the topics whose settings were asked for
 	backlogs  map[position]*backlog
-	horizons  map[partition]*horizon
+	horizons  byPartition[horizon]
 	known     map[string]knownGroup // the selected groups that are not known to be gone
 	moves     moves
 	tails     tails
@@ -163,8 +163,9 @@ type survey struct {
 	gaps     gaps
 	lookups  []*lookup // of this round
 
-	starts     map[partition]int64
-	extents    map[partition]extent
+	logCount   int // the partitions that this round asks for
+	starts     byPartition[int64]
+	extents    byPartition[extent]
 	active     map[string]bool     // the groups with members
 	polled     map[string]bool     // those whose offsets were returned
 	pass       int                 // counts the times that groups were asked
@@ -186,7 +187,8 @@ func (src *Source) newSurvey(ctx context.Context, feed *traffic.Feed) *survey {
 	s := &survey{Source: src, Topics: src.Topics, codec: src.Codec.Newest(), nodes: map[int32]*node{}, denied: map[string]obstacle{}}
 	s.session = reach.New(reach.Options{Codec: s.codec, Addrs: s.Addrs, Config: s.Config, MayConnect: s.MayConnect, Reload: s.Reload})
 	s.out, s.walker, s.grains = &outlet{feed: feed}, record.NewWalker(&s.codec.Records.Codecs), map[string]grain{}
-	s.newest, s.horizons, s.localStarts = map[partition]newest{}, map[partition]*horizon{}, map[partition]int64{}
+	s.newest = map[partition]newest{}
+	s.localStarts = map[partition]int64{}
 	s.progress = progress{show: src.Progress, stage: "asking for brokers, topics and groups", began: time.Now()}
 	s.retention, s.backlogs, s.unreadable = map[string]retention{}, map[position]*backlog{}, map[string]bool{}
 	s.former, s.recall.groups, s.recall.kept = map[int32]*node{}, map[string]*conduct{}, map[partition]*stretch{}

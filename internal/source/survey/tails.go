@@ -15,7 +15,7 @@ import (
 
 // tails is the state of the samples.
 type tails struct {
-	ends   map[partition]extent     // of the first round, or of the last sample of a watch
+	ends   byPartition[extent]      // of the first round, or of the last sample of a watch
 	found  []traffic.Tail           // in this round
 	paces  map[string]traffic.Pace  // of the last sample that had each topic
 	shapes map[string]traffic.Shape // the same
@@ -79,7 +79,7 @@ func (s *survey) sampleTails(whole *budget) {
 // newSamples returns an empty sample for each topic with records of applications.
 func (s *survey) newSamples() map[string]*tail.Sample {
 	all := map[string]*tail.Sample{}
-	for p, log := range s.extents {
+	for p, log := range s.extents.all() {
 		if log.start >= log.end || strings.HasPrefix(p.topic, "_") || !s.isExamined(p.topic) {
 			continue
 		}
@@ -89,7 +89,7 @@ func (s *survey) newSamples() map[string]*tail.Sample {
 				Retention: limits.age, Compacts: limits.compacts, Grown: map[int32]audit.Range{},
 			}
 		}
-		before := cmp.Or(s.tails.ends[p], log)
+		before := cmp.Or(s.tails.ends.at(p), log)
 		all[p.topic].Grown[p.index] = audit.Range{From: min(before.end, log.end), To: log.end}
 	}
 	return all
@@ -101,7 +101,7 @@ func (s *survey) latelyWritten(samples map[string]*tail.Sample) map[string]int64
 		return nil
 	}
 	since := s.now().Add(-s.Lately).UnixMilli()
-	logs := lists.Where(slices.Collect(maps.Keys(s.extents)), func(p partition) bool { return samples[p.topic] != nil && s.isLocalAt(p, since) })
+	logs := lists.Where(s.extents.partitions(), func(p partition) bool { return samples[p.topic] != nil && s.isLocalAt(p, since) })
 	if len(logs) > spareLookups { // the rounds stand in where they have seen records arrive
 		isQuiet := map[string]bool{}
 		for name, sample := range samples {
@@ -112,7 +112,7 @@ func (s *survey) latelyWritten(samples map[string]*tail.Sample) map[string]int64
 	all := map[string]int64{}
 	for p, found := range s.lookUpAll(logs, since) {
 		if first := found[0]; first.Offset >= 0 {
-			all[p.topic] += max(s.extents[p].end-first.Offset, 0)
+			all[p.topic] += max(s.extents.at(p).end-first.Offset, 0)
 		}
 	}
 	return all
@@ -158,7 +158,7 @@ func (s *survey) interests(samples map[string]*tail.Sample, lately map[string]in
 // response, the newest records stand in. It returns the number of partitions that it has left out, because there are too many.
 func (s *survey) findPeaks(samples map[string]*tail.Sample) (omitted int) {
 	var all []partition
-	for p, log := range s.extents {
+	for p, log := range s.extents.all() {
 		if sample := samples[p.topic]; sample != nil && sample.Retention > 0 && s.knowsPeaks(log.leader) {
 			all = append(all, p)
 		}

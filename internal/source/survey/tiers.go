@@ -39,7 +39,7 @@ func tieringIn(values map[string]string, whole retention) tiering {
 // findLocalStarts asks for the first local offsets of the tiered logs.
 func (s *survey) findLocalStarts() {
 	var all []partition
-	for p, log := range s.extents {
+	for p, log := range s.extents.all() {
 		if s.retention[p.topic].tiering.isOn && s.version(log.leader.link, "ListOffsets") >= earliestLocalVersion {
 			all = append(all, p)
 		}
@@ -52,7 +52,7 @@ func (s *survey) findLocalStarts() {
 
 // localStart returns the first offset of a log that is not known to be remote.
 func (s *survey) localStart(p partition) int64 {
-	log := s.extents[p]
+	log := s.extents.at(p)
 	return max(log.start, min(s.localStarts[p], log.end))
 }
 
@@ -65,6 +65,6 @@ func (s *survey) sparesTier(p partition, offset int64) bool {
 func (s *survey) isLocalAt(p partition, at int64) bool {
 	t := s.retention[p.topic].tiering
 	local, isKnown := s.localStarts[p]
-	isAllLocal := !t.isOn || isKnown && local <= s.extents[p].start
+	isAllLocal := !t.isOn || isKnown && local <= s.extents.at(p).start
 	return isAllLocal || at >= s.now().Add(-t.localAge).UnixMilli()
 }

@@ -109,7 +109,7 @@ func (s *survey) findReaders() {
 				continue
 			}
 			r := &trail.Reader{Group: x.group, Offset: traffic.NoOffset}
-			r.Backlog.Start = s.starts[partition{place.Topic, place.Index}]
+			r.Backlog.Start = s.starts.at(partition{place.Topic, place.Index})
 			o, hasOffset := s.tracing.offsets[x.group][place]
 			if hasOffset {
 				r.Offset = o.Value

@@ -110,21 +110,20 @@ type fetchEntry struct {
 func fetchRequest(some []*partition, entryOf func(*partition) fetchEntry) readonly.Request {
 	versions := from(2)
 	keys := []string{"partition", "currentLeaderEpoch", "fetchOffset", "lastFetchedEpoch", "partitionMaxBytes"}
-	topics := lists.Each(lists.GroupBy(some, func(p *partition) *topic { return p.topic }), func(same []*partition) any {
-		entries := body.Table{Keys: keys}
-		for _, p := range same {
-			e := entryOf(p)
-			entries.Values = append(entries.Values, int64(p.index), p.epoch, e.offset, e.lastEpoch, e.bytes)
-		}
-		t := object{"topic": same[0].topic.name, "partitions": entries}
-		if id := same[0].topic.id; id != "" {
-			t["topicId"] = id
-		} else {
+	topics := body.NewPartitions(keys, len(some))
+	for _, p := range inTopics(some) {
+		e := entryOf(p)
+		topics.Add(p.topic.name, p.topic.id, int64(p.index), p.epoch, e.offset, e.lastEpoch, e.bytes)
+		if p.topic.id == "" {
 			versions.Hi = 12 // later versions identify topics only by their ids
 		}
-		return t
-	})
+	}
 	return readonly.Request{API: "Fetch", Versions: versions, Fields: object{"replicaId": -1, "minBytes": 1, "topics": topics}}
+}
+
+// inTopics returns some partitions so that the partitions of each topic are in a row. The first partition stays first.
+func inTopics(some []*partition) []*partition {
+	return slices.Concat(lists.GroupBy(some, func(p *partition) *topic { return p.topic })...)
 }
 
 // bytesFor returns how many bytes to request from a partition. It requests less if few offsets are left, because the broker

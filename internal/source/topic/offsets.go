@@ -48,15 +48,12 @@ func (c *Cluster) listOffsets(ctx context.Context, all []*partition, lookups ...
 func (c *Cluster) offsetsJob(lookups []lookup) job {
 	requests := func(_ *broker, some []*partition) []readonly.Request {
 		keys := []string{"partitionIndex", "currentLeaderEpoch", "timestamp"}
-		byTopic := lists.GroupBy(some, func(p *partition) *topic { return p.topic })
+		some = inTopics(some)
 		return lists.Each(lookups, func(l lookup) readonly.Request {
-			topics := lists.Each(byTopic, func(same []*partition) any {
-				entries := body.Table{Keys: keys, Values: make([]int64, 0, len(keys)*len(same))}
-				for _, p := range same {
-					entries.Values = append(entries.Values, int64(p.index), p.epoch, l.at)
-				}
-				return object{"name": same[0].topic.name, "partitions": entries}
-			})
+			topics := body.NewPartitions(keys, len(some))
+			for _, p := range some {
+				topics.Add(p.topic.name, "", int64(p.index), p.epoch, l.at)
+			}
 			fields := object{"replicaId": -1, "isolationLevel": l.isolation, "topics": topics, "timeoutMs": c.Config.Timeout.Milliseconds()}
 			return readonly.Request{API: "ListOffsets", Versions: from(1), Fields: fields}
 		})

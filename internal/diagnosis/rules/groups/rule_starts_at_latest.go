@@ -98,13 +98,17 @@ func beganLater(q *check.Pass, u *model.Cursor) bool {
 
 // waitsAtEnd adds the quiet partitions with old records but no offset, whose members keep up with others.
 func waitsAtEnd(q *check.Pass, g *model.Group, all []*model.Cursor) {
+	uncommitted := lists.Where(signs.WithUncommitted(q, g, all), func(u *model.Cursor) bool { return u.FromStart })
+	if uncommitted == nil {
+		return // it has an offset in each partition
+	}
 	isBehind := func(u *model.Cursor) bool { return signs.WaitOf(q, u).Duration >= signs.RareCommitTime }
 	if !signs.IsSettled(q, g, signs.StallTime) || slices.ContainsFunc(all, isBehind) {
 		return // their turn may still come
 	}
-	all = lists.Where(signs.WithUncommitted(q, g, all), func(u *model.Cursor) bool {
+	all = lists.Where(uncommitted, func(u *model.Cursor) bool {
 		age, _ := u.TimestampAge(q.Now)
-		isOld := u.FromStart && age >= signs.RareCommitTime && u.Meant() == 0
+		isOld := age >= signs.RareCommitTime && u.Meant() == 0
 		return isOld && signs.MovesOthers(q, u)
 	})
 	if all == nil {

@@ -84,11 +84,14 @@ func findCommitShort(q *check.Pass) {
 func restsBeforeEnds(q *check.Pass) {
 	for _, all := range signs.ByReader(q, func(u *model.Cursor) bool { return u.Owner != nil && signs.HasOffset(u) }) {
 		short := lists.Where(all, func(u *model.Cursor) bool {
+			if signs.LagOf(u) != 1 {
+				return false
+			}
 			wait := signs.WaitOf(q, u) // only a Fetch shows that it is no marker
 			if u.Flow != nil && u.Flow.HasMoved() && q.Now.Sub(u.Moved) < signs.WaitingNoticeTime {
 				return false // it is at work, and the timestamp can be that of an event
 			}
-			return signs.LagOf(u) == 1 && wait.Method == traffic.Fetched && wait.Duration >= signs.WaitingNoticeTime
+			return wait.Method == traffic.Fetched && wait.Duration >= signs.WaitingNoticeTime
 		})
 		if len(short) < 2 || !shortShare.Reached(int64(len(short)), int64(len(all))) || slices.ContainsFunc(all, isLevel) {
 			continue // it can be working on that record, or can commit everything

@@ -70,6 +70,9 @@ func judgeDisk(q *check.Pass, n *model.Node, d *model.Directory) {
 	if tight.Reached(used, d.Total) {
 		horizon = max(soon, reach*min(d.At.Sub(cmp.Or(d.Before, d).At), tightTime/reach))
 	}
+	if !nearlyFull.Reached(used, d.Total) && writeRateOf(d)*horizon.Seconds() <= float64(d.Usable) {
+		return // it has time even without retention
+	}
 	logs := logsIn(q, d)
 	left, fills := timeToFill(logs, d.Usable, horizon)
 	isFull, isOwn := nearlyFull.Reached(used, d.Total), ownShare.Reached(d.Size, used)
@@ -167,11 +170,16 @@ func foreignGrowth(d *model.Directory) float64 {
 	if d.At.Sub(b.At) < signs.GrowthSpan {
 		return 0
 	}
-	var own int64 // without deleted segments, whose files stay for a while
-	for p, r := range d.Replicas {
-		own += max(r.Size-b.Replicas[p].Size, 0)
+	return float64(b.Usable-d.Usable-d.Added()) / d.At.Sub(b.At).Seconds()
+}
+
+// writeRateOf returns the bytes per second that all logs of a directory have added, or 0 if that is not known yet.
+func writeRateOf(d *model.Directory) float64 {
+	span := d.At.Sub(cmp.Or(d.Before, d).At)
+	if span < signs.GrowthSpan {
+		return 0
 	}
-	return float64(b.Usable-d.Usable-own) / d.At.Sub(b.At).Seconds()
+	return float64(d.Added()) / span.Seconds()
 }
 
 // sayLargest adds the largest topic, and the one that grows fastest.

@@ -135,7 +135,11 @@ func limitsBeyondDisks(q *check.Pass) {
 
 // beyondDisk describes a directory that is full before a topic reaches its limit there, or returns "".
 func beyondDisk(q *check.Pass, t topic) string {
-	limit, counts := localRetentionOf(t.Settings).bytes, map[*model.Directory]int64{}
+	limit := localRetentionOf(t.Settings).bytes
+	if limit == 0 {
+		return ""
+	}
+	counts := map[*model.Directory]int64{}
 	for _, p := range t.partitions {
 		for _, id := range p.Replicas.V {
 			counts[q.Node(id).DirectoryOf(p.Place)]++

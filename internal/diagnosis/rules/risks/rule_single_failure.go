@@ -55,6 +55,9 @@ func findSingleFailure(q *check.Pass) {
 	})
 	held := map[int32][]*model.Partition{}
 	for _, p := range whole {
+		if len(signs.InSync(q, p)) > max(signs.Needed(q, p), 1) {
+			continue // it can spare any one replica
+		}
 		for _, id := range p.InSync.V {
 			held[id] = append(held[id], p)
 		}
