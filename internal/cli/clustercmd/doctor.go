@@ -116,14 +116,16 @@ func (a *app) runDoctor(cmd *cobra.Command, args []string, flags *doctorFlags) e
 		return err
 	}
 	hasCluster := flags.File != "" || flags.Bootstrap != ""
+
 	args = env.ExpandFiles(args)
 	e, err := sortEvidence(args, hasCluster)
+	hasOnlyLogs := e.logs != nil && len(e.logs) == len(args) && !hasCluster
 	switch {
 	case err != nil:
 		return err
 	case flags.keyLog != "" && e.captures == nil:
 		return errors.New("--keylog needs a capture")
-	case len(e.logs) == len(args) && e.logs != nil && !hasCluster:
+	case hasOnlyLogs:
 		return a.explainLogs(cmd, e.logs, flags)
 	}
 	if err := a.gatherLogs(e.logs, flags); err != nil {
@@ -141,6 +143,7 @@ func (a *app) runDoctor(cmd *cobra.Command, args []string, flags *doctorFlags) e
 	return a.doctor(cmd.Context(), e.addrs, flags)
 }
 
+// doctor asks a running cluster, either once or as a watch.
 func (a *app) doctor(ctx context.Context, args []string, flags *doctorFlags) error {
 	p, err := a.NewPipeline("", "")
 	if err != nil {
@@ -159,7 +162,9 @@ func (a *app) doctor(ctx context.Context, args []string, flags *doctorFlags) err
 		return err
 	}
 	a.accompany(source, flags)
-	p.Source, p.Name, source.Schemas = source, flags.ClusterName(), flags.values.Optional()
+	p.Source = source
+	p.Name = flags.ClusterName()
+	source.Schemas = flags.values.Optional()
 	// Frequent collections would delay the first screen of a page, and its searches.
 	trafficcmd.Heap{Ceiling: trafficcmd.WatchCeiling, IsTight: !flags.ui.Given()}.Manage()
 	if flags.watch.isOn() {
@@ -167,14 +172,16 @@ func (a *app) doctor(ctx context.Context, args []string, flags *doctorFlags) err
 	}
 	a.paceCheck(source, p.Diagnosis(), flags)
 	// A consumer that cannot join leaves no group. Its log or the configs of the brokers can show why.
-	source.Missing, source.HasLog = func(err error) { flags.missing = err }, flags.gate.Logs != nil
+	source.Missing = func(err error) { flags.missing = err }
+	source.HasLog = flags.gate.Logs != nil
 	return a.check(ctx, p, flags)
 }
 
 // check prints the findings of a source that has an end.
 func (a *app) check(ctx context.Context, p *trafficcmd.Pipeline, flags *doctorFlags) error {
 	report := p.Diagnosis()
-	report.Address, p.NamesGroups = p.Source.Info().Name, len(flags.gate.Groups) > 0
+	report.Address = p.Source.Info().Name
+	p.NamesGroups = len(flags.gate.Groups) > 0
 	if flags.output == "html" {
 		report.KeepChart(0)
 	}
@@ -194,6 +201,7 @@ func (a *app) check(ctx context.Context, p *trafficcmd.Pipeline, flags *doctorFl
 			return flags.gate.Judge(p, err)
 		}
 	}
+	// A named group that does not exist is only an error message, unless a log or a finding can say why.
 	if flags.missing != nil && !report.HasLogs() && !report.Incidents().HasWarnings() {
 		return flags.gate.Judge(p, flags.missing)
 	}
@@ -207,6 +215,7 @@ func (a *app) check(ctx context.Context, p *trafficcmd.Pipeline, flags *doctorFl
 	return flags.gate.Judge(p, cmp.Or(unsaved(), flags.missing, err))
 }
 
+// source validates the flags, and returns the survey of the cluster that they describe.
 func (f *doctorFlags) source(ctx context.Context, c *message.Codec, args []string) (*survey.Source, error) {
 	switch {
 	case f.period < 0:
@@ -241,6 +250,7 @@ func (f *doctorFlags) source(ctx context.Context, c *message.Codec, args []strin
 
 // impatient replaces the timeouts of clients, which are too long for a cluster in which brokers have failed.
 func (f *doctorFlags) impatient(cfg client.Config) client.Config {
-	cfg.ConnectTimeout, cfg.Timeout = cmp.Or(f.Timeout, 3*time.Second), cmp.Or(f.Timeout, 10*time.Second)
+	cfg.ConnectTimeout = cmp.Or(f.Timeout, 3*time.Second)
+	cfg.Timeout = cmp.Or(f.Timeout, 10*time.Second)
 	return cfg
 }

@@ -55,12 +55,15 @@ func (a *app) recheck(ctx context.Context, args []string, flags *doctorFlags) er
 		return err
 	}
 	flags.Recognize(source.Info().Name)
-	p.Source, p.Name, flags.input = source, flags.ClusterName(), args[0]
+	p.Source = source
+	p.Name = flags.ClusterName()
+	flags.input = args[0]
 	a.Note("%s", source)
 	return a.showSaved(ctx, p, source.Without(), flags)
 }
 
-// showSaved chooses the output for a saved check. One that was made without some nodes only has the facts for a stop.
+// showSaved chooses the output for a saved check. A check that was saved with --without only has the facts that
+// show whether nodes can be stopped.
 func (a *app) showSaved(ctx context.Context, p *trafficcmd.Pipeline, without []int32, flags *doctorFlags) (err error) {
 	switch {
 	case flags.watch.changed("without"):
@@ -90,7 +93,7 @@ func (a *app) checkSelection(p *trafficcmd.Pipeline, flags *doctorFlags) error {
 	return nil
 }
 
-// browseSaved shows the cluster of a saved check until the user ends that. It never connects to that cluster.
+// browseSaved shows the cluster of a saved check until the user quits. It never connects to that cluster.
 func browseSaved(ctx context.Context, p *trafficcmd.Pipeline, flags *doctorFlags) error {
 	searches := &search.Searches{Codec: p.Options.Codec}
 	searches.Plan = func(*search.Search) (func(context.Context) error, error) {
@@ -103,7 +106,7 @@ func browseSaved(ctx context.Context, p *trafficcmd.Pipeline, flags *doctorFlags
 	return flags.ui.Browse(ctx, p, false)
 }
 
-// save adds the file of -w to a pipeline. The result returns the error of that file after the run.
+// save adds the file of -w to a pipeline. After the run, failure returns the error of writing that file.
 func (f *doctorFlags) save(p *trafficcmd.Pipeline, without ...int32) (failure func() error) {
 	if f.write == "" {
 		return func() error { return nil }

@@ -32,6 +32,7 @@ type evidence struct {
 
 // sortEvidence returns the kind of each argument. With hasCluster, a flag has the address.
 func sortEvidence(args []string, hasCluster bool) (e evidence, err error) {
+	isOnlyInput := len(args) == 1 && !hasCluster
 	for _, arg := range args {
 		switch kind := env.KindOf(arg); {
 		case kind == env.Check:
@@ -42,10 +43,10 @@ func sortEvidence(args []string, hasCluster bool) (e evidence, err error) {
 			return e, fmt.Errorf("%s: there is no such file", arg)
 		case kind == env.Capture, stored.IsFolder(arg):
 			e.captures = append(e.captures, arg)
-		case len(args) == 1 && !hasCluster && (isPipe(arg) || isOtherJSON(arg)): // the error says that it is none
+		case isOnlyInput && (isPipe(arg) || isOtherJSON(arg)): // if this is no saved check, recheck says so
 			e.checks = append(e.checks, arg)
-		case kind == env.Setup && len(args) == 1 && !hasCluster:
-			e.logs = append(e.logs, arg) // kscope error takes it too
+		case isOnlyInput && kind == env.Setup:
+			e.logs = append(e.logs, arg) // kscope error also takes the configs of brokers
 		case kind == env.Setup:
 			return e, fmt.Errorf("%s has the configs of brokers, and is checked alone: kscope doctor %s", arg, prose.Visible(prose.Command(arg)))
 		case kind&^env.Text != 0, isOtherJSON(arg), slices.Contains([]string{".yml", ".yaml"}, filepath.Ext(arg)):
@@ -76,7 +77,7 @@ var (
 	logMember = lazy.Compile(`(?i)"@?(message|msg|log|level|severity|textPayload)"\s*:`)
 )
 
-// isOtherJSON reports whether a file has the name of JSON, but no lines of a log. It would seem to have no problems.
+// isOtherJSON reports whether a file has the name of JSON, but no lines of a log. Read as a log, it would seem to have no problems.
 func isOtherJSON(name string) bool {
 	return jsonName().MatchString(name) && !logMember().Match(textfile.Plain(env.HeadOf(name)))
 }
@@ -106,7 +107,7 @@ func firstChangedOf(flags *doctorFlags, names string) string {
 	return ""
 }
 
-// explainLogs prints what kscope error does.
+// explainLogs prints the problems in some logs, as kscope error does.
 func (a *app) explainLogs(cmd *cobra.Command, files []string, flags *doctorFlags) (err error) {
 	cmd.LocalNonPersistentFlags().VisitAll(func(f *pflag.Flag) {
 		if f.Changed && !slices.Contains([]string{"output", "explain", "all"}, f.Name) {
@@ -119,7 +120,7 @@ func (a *app) explainLogs(cmd *cobra.Command, files []string, flags *doctorFlags
 	return decodecmd.ExplainLogs(a.Env, files, decodecmd.Form{Output: flags.output, IsLong: a.IsLong()})
 }
 
-// examineCaptures prints what kscope report does.
+// examineCaptures prints the problems in some captures, as kscope report does.
 func (a *app) examineCaptures(ctx context.Context, files []string, flags *doctorFlags) error {
 	if name := firstChangedOf(flags, askingFlags+" without"); name != "" && !slices.Contains(valueFlags(), name) {
 		return fmt.Errorf("--%s needs a running cluster, but %s is a capture", name, files[0])
@@ -134,11 +135,12 @@ func valueFlags() []string { return []string{"registry", "value-schema", "key-sc
 // withOnlyLogs prints the findings of the logs if the cluster could not be checked, because they can say why.
 func (a *app) withOnlyLogs(failure error, addr string, flags *doctorFlags) error {
 	logs := flags.gate.Logs
-	if logs == nil || len(logs.Incidents) == 0 || flags.output == "html" || errors.Is(failure, context.Canceled) {
+	hasFindings := logs != nil && len(logs.Incidents) > 0
+	if !hasFindings || flags.output == "html" || errors.Is(failure, context.Canceled) {
 		return failure
 	}
 	a.Note("the cluster was not checked, so the findings are only those of %s", prose.List(logs.Files))
-	settings, _ := flags.settings() // the failure is that error, or matters more
+	settings, _ := flags.settings() // an error here is the same as failure, or matters less
 	for f := range logs.Incidents.Findings() {
 		f.Commands = report.ForCluster(f.Commands, addr).Map(dossier.Services(settings).Fill).Map(a.KeepConnection)
 	}

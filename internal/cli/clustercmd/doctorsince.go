@@ -11,7 +11,7 @@ import (
 	"github.com/kscope/kscope/internal/source/survey"
 )
 
-// parseSince returns the time of --since. A time of day that is still to come is that of yesterday.
+// parseSince returns the time of --since. A time of day that is still to come means yesterday.
 func parseSince(text string, now time.Time) (time.Time, error) {
 	covered, isTime, err := recordcmd.ParseBound(text, now)
 	if err != nil || !isTime {
@@ -26,8 +26,8 @@ func parseSince(text string, now time.Time) (time.Time, error) {
 	return time.UnixMilli(max(covered.From, 0)), nil
 }
 
-// parseUntil returns the time of --until. A date includes its day. A time of day that is still to come is that of yesterday,
-// if the history has that.
+// parseUntil returns the time of --until. A date includes its day. A time of day that is still to come means yesterday,
+// if the result is after since.
 func parseUntil(text string, since, now time.Time) (time.Time, error) {
 	covered, isTime, err := recordcmd.ParseBound(text, now)
 	if err != nil || !isTime {
@@ -55,7 +55,8 @@ func (a *app) askForHistory(source *survey.Source, flags *doctorFlags) error {
 	case !flags.watch.changed("since"):
 		return nil
 	}
-	if flags.watch.metrics != "" || flags.watch.on && !flags.ui.Given() {
+	isService := flags.watch.metrics != "" || flags.watch.on && !flags.ui.Given() // a UI also sets watch.on
+	if isService {
 		return errors.New("--since reports incidents that are over; use it without --watch and --metrics")
 	}
 	return flags.setPeriod(source, time.Now())

@@ -28,7 +28,7 @@ func (a *app) accompany(source *survey.Source, flags *doctorFlags) {
 		}
 		a.Note("this machine's clock is %s %s the cluster's; all times are those of the cluster", words.Duration(skew.Abs()), relation)
 		if flags.since != "" {
-			_ = flags.setPeriod(source, time.Now().Add(skew)) // a time that was valid stays
+			_ = flags.setPeriod(source, time.Now().Add(skew)) // after an error, the source keeps the times by the local clock
 		}
 	}
 }
@@ -51,7 +51,8 @@ func (a *app) paceCheck(source *survey.Source, r *report.Report, flags *doctorFl
 		}
 		return
 	}
-	pause, end := source.Pause, time.Time{}
+	pause := source.Pause
+	var end time.Time
 	source.Pause = func(ctx context.Context) bool {
 		if end.IsZero() {
 			end = time.Now().Add(flags.period)

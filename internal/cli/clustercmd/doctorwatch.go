@@ -33,7 +33,8 @@ type watchFlags struct {
 
 func (w *watchFlags) add(cmd *cobra.Command) {
 	f := cmd.Flags()
-	w.interval, w.changed = 15*time.Second, f.Changed
+	w.interval = 15 * time.Second
+	w.changed = f.Changed
 	f.BoolVar(&w.on, "watch", false, "run until stopped, and print findings when they begin and end")
 	f.StringVar(&w.metrics, "metrics", "", "serve metrics for Prometheus at this `address`, such as :9308; implies --watch")
 	f.Var((*env.Seconds)(&w.interval), "interval", "`time` between the polls of --watch")
@@ -89,7 +90,7 @@ func (*pattern) Type() string { return "regexp" }
 // nameFilter selects names as kafka_exporter does.
 type nameFilter struct{ include, exclude pattern }
 
-// matcher returns nil if all names are selected.
+// matcher returns a function that reports whether a name is selected, or nil if all names are.
 func (f nameFilter) matcher() func(string) bool {
 	in, out := f.include.re, f.exclude.re
 	if in == nil && out == nil {
@@ -101,12 +102,13 @@ func (f nameFilter) matcher() func(string) bool {
 	}
 }
 
-// pageInterval is the time between the rounds while someone looks at them.
+// pageInterval is the time between the rounds while someone looks at the UI.
 const pageInterval = 5 * time.Second
 
 // watch runs doctor as a service.
 func (a *app) watch(ctx context.Context, p *trafficcmd.Pipeline, source *survey.Source, flags *doctorFlags) error {
-	w, report := &flags.watch, p.Diagnosis()
+	w := &flags.watch
+	report := p.Diagnosis()
 	if err := flags.gate.Apply(p); err != nil {
 		return err
 	}
@@ -117,7 +119,8 @@ func (a *app) watch(ctx context.Context, p *trafficcmd.Pipeline, source *survey.
 	if w.changed("for") {
 		period = flags.period
 	}
-	source.Watch, source.Pause = true, trafficcmd.Resting(survey.Every(w.interval, period))
+	source.Watch = true
+	source.Pause = trafficcmd.Resting(survey.Every(w.interval, period))
 	source.Reload = func(ctx context.Context) (client.Config, error) {
 		cfg, err := flags.Reload(ctx, source.Config)
 		return flags.impatient(cfg), err
@@ -201,7 +204,7 @@ func (l *findingLog) Round(r *traffic.Round, _ *traffic.Summary) error {
 	return l.writeLong(changes, r.Ended)
 }
 
-// writeLong writes the findings that begin or change with all of their evidence, and a line for those that end.
+// writeLong writes the findings that begin or change with all of their evidence, and a line for each finding that ends.
 func (l *findingLog) writeLong(changes []finding.Change, now time.Time) error {
 	l.printer.All = l.app.ShowsAll
 	if !l.printer.All {
@@ -209,7 +212,8 @@ func (l *findingLog) writeLong(changes []finding.Change, now time.Time) error {
 	}
 	var begun finding.Incidents
 	var verbs []string
-	at, hasEvent := now.Format(time.DateTime), map[*finding.Finding]bool{}
+	at := now.Format(time.DateTime)
+	hasEvent := map[*finding.Finding]bool{}
 	for _, c := range changes {
 		if c.Event == finding.Ends {
 			l.printer.Paragraph(fmt.Sprintf("%s  %s: %s  [%s]", at, c.EndText(now), c.Text, c.Rule))

@@ -69,7 +69,8 @@ func (a *app) without(ctx context.Context, args []string, flags *doctorFlags) er
 
 // judgeStop prints whether some nodes of the cluster in a pipeline can be stopped.
 func (a *app) judgeStop(ctx context.Context, p *trafficcmd.Pipeline, nodes []int32, flags *doctorFlags) error {
-	diagnosis, unsaved := p.Diagnosis(), flags.save(p, nodes...)
+	diagnosis := p.Diagnosis()
+	unsaved := flags.save(p, nodes...)
 	if err := p.Open(); err != nil {
 		return err
 	}
@@ -141,7 +142,8 @@ func nodesNamed(ids []int32) string {
 }
 
 func alreadyDown(ids []int32, isSaved bool) string {
-	name, is, was := words.Capital(nodesNamed(ids)), "is", "was"
+	name := words.Capital(nodesNamed(ids))
+	is, was := "is", "was"
 	if len(ids) > 1 {
 		is, was = "are", "were"
 	}
@@ -163,7 +165,8 @@ func writeStopped(b *strings.Builder, all []report.Stopped, showsAll bool) {
 	b.WriteString("\n")
 	table := &term.Table{Out: b, Held: [][]string{{"PARTITION", "EFFECT", "REPLICAS", "ISR", "MIN ISR", "FIX"}}}
 	for _, p := range shown {
-		fix, least := "wait for the other replicas", "?"
+		fix := "wait for the other replicas"
+		least := "?"
 		if p.Lasting {
 			fix = "add a replica elsewhere"
 		}

@@ -152,11 +152,11 @@ func (s *server) addTrafficTools(to *mcp.Server) {
 			c.command, c.skip = "doctor", a.Skip
 			c.set("output", "json", "group", a.Group, "topic", a.Topic, "for", fmt.Sprint(cmp.Or(a.Seconds, 10)), "command-config", c.config)
 			c.set("explain", "true")
-			c.connect()
+			c.addCluster()
 		})
 }
 
-func (c *call) connect() {
+func (c *call) addCluster() {
 	if c.cluster == "" {
 		c.refuse("kscope mcp was started without --cluster")
 	}
@@ -253,7 +253,7 @@ func findRecords(c *call, a recordArguments) {
 		c.filter(a.Filter, conditions...)
 		return
 	}
-	c.connect()
+	c.addCluster()
 	if a.Topic != "" {
 		c.name(a.Topic)
 		c.args[len(c.args)-1] += place

@@ -24,7 +24,7 @@ type Change struct {
 	Event  Event
 	Number int // the same in all events of a finding, from 1 on
 
-	causes []string // that it has had
+	causes []string // the causes that the finding has had
 	origin int      // the ID of its first incident, to which it returns when it leaves another one
 	story  story
 }
@@ -49,9 +49,13 @@ func (s story) continued(old *Finding, f Row, severity Severity) story {
 	switch {
 	case severity < s.severity, f.Flow.IsAftermath && s.severity > Notice:
 	case isSameExplanation(s.Finding, f.Finding):
-		s.Row, s.severity, s.rounds = f, severity, s.rounds+1
+		s.Row = f
+		s.severity = severity
+		s.rounds = s.rounds + 1
 	case s.severity == Notice && severity > Notice, f.Rule == s.Rule, s.run > s.rounds:
-		s.Row, s.severity, s.rounds = f, severity, s.run
+		s.Row = f
+		s.severity = severity
+		s.rounds = s.run
 	}
 	return s
 }
@@ -63,24 +67,27 @@ func (c *Change) ending(now time.Time) Row {
 		form = c.story.Row
 	}
 	f := new(*form.Finding)
-	f.Parent, f.End = c.Parent, cmp.Or(c.End, now)
+	f.Parent = c.Parent
+	f.End = cmp.Or(c.End, now)
 	if f.OwnText != "" { // the others can go on
 		f.SetText(Plain(f.OwnText), Phrase{})
 	}
 	in := form.Of.Only(f)
-	in.ID, in.Course.Peak = c.Of.ID, c.Of.Course.Peak
+	in.ID = c.Of.ID
+	in.Course.Peak = c.Of.Course.Peak
 	return Row{f, in}
 }
 
 // EndText returns the words for an end, in the round that has ended at a time.
 func (c *Change) EndText(now time.Time) string {
 	const instant = time.Second
-	text, length := "ended", c.End.Sub(c.Onset)
+	text := "ended"
+	length := c.End.Sub(c.Onset)
 	if c.End.Before(now) {
 		text += " at " + c.End.Format(time.TimeOnly)
 	}
 	if length < instant {
-		return text // it was a single event
+		return text // the finding was a single event
 	}
 	return text + " after " + prose.Lower.If(c.IsOlder).Amount(prose.Duration(length))
 }
@@ -93,7 +100,7 @@ type Alerts struct {
 	numbers, incidents int       // so far
 }
 
-// Update gives the incidents of a round their IDs, and returns how their findings differ from those of the last one. An
+// Update gives the incidents of a round their IDs, and returns how their findings differ from the last round. An
 // effect that begins or changes follows an event for the root of its incident, so that it is not taken for another one.
 func (a *Alerts) Update(all Incidents, now time.Time) (changes []Change) {
 	a.first = cmp.Or(a.first, now)
@@ -105,19 +112,27 @@ func (a *Alerts) Update(all Incidents, now time.Time) (changes []Change) {
 	var open []Change
 	var silent []Change // the root of the current incident, as long as it has no event
 	for _, f := range all.Rows() {
-		c, old := Change{Row: f, Event: Changes}, earlier[f.ID]
+		c := Change{Row: f, Event: Changes}
+		old := earlier[f.ID]
 		delete(earlier, f.ID)
 		if old == nil {
 			a.numbers++
-			c.Event, c.Number, c.origin, c.story = Begins, a.numbers, f.Of.ID, story{f, f.Severity, 1, 1}
+			c.Event = Begins
+			c.Number = a.numbers
+			c.origin = f.Of.ID
+			c.story = story{f, f.Severity, 1, 1}
 		} else {
-			c.Number, c.causes, c.origin, c.story = old.Number, old.causes, old.origin, old.story.continued(old.Finding, f, f.Severity)
+			c.Number = old.Number
+			c.causes = old.causes
+			c.origin = old.origin
+			c.story = old.story.continued(old.Finding, f, f.Severity)
 		}
 		if f.Parent == nil {
 			silent = nil
 		}
 		if hasNewCause := c.noteCause(); hasNewCause || differs(old.Finding, f.Finding) {
-			changes, silent = append(append(changes, silent...), c), nil
+			changes = append(append(changes, silent...), c)
+			silent = nil
 		} else if f.Parent == nil {
 			silent = []Change{c}
 		}
@@ -125,7 +140,8 @@ func (a *Alerts) Update(all Incidents, now time.Time) (changes []Change) {
 	}
 	for _, c := range a.open {
 		if earlier[c.ID] != nil {
-			c.Row, c.Event = c.ending(now), Ends
+			c.Row = c.ending(now)
+			c.Event = Ends
 			if c.Basis != ByJudge { // otherwise it does not matter when the watch began
 				c.IsOlder = !c.Onset.After(a.first)
 			}
@@ -145,11 +161,12 @@ func (a *Alerts) identify(all Incidents, earlier map[int]*Change) {
 		if i := slices.IndexFunc(had, func(id int) bool { return !isTaken[id] }); i >= 0 {
 			in.ID = had[i]
 		}
-		a.incidents, isTaken[in.ID] = max(a.incidents, in.ID), true
+		a.incidents = max(a.incidents, in.ID)
+		isTaken[in.ID] = true
 	}
 }
 
-// formerIDs returns those of the incidents in which the findings of one have been, beginning with the most severe and oldest.
+// formerIDs returns the IDs of the earlier incidents that had findings of in, beginning with the most severe and oldest.
 func formerIDs(in *Incident, earlier map[int]*Change) (ids []int) {
 	var known []*Change
 	for f := range in.All() {
@@ -160,7 +177,7 @@ func formerIDs(in *Incident, earlier map[int]*Change) (ids []int) {
 	slices.SortStableFunc(known, func(a, b *Change) int { return cmp.Or(cmp.Compare(b.Severity, a.Severity), a.Number-b.Number) })
 	for _, c := range known {
 		if c.ID == in.Root().ID && c.Parent != nil {
-			ids = append(ids, c.origin) // it has left the incident of its cause
+			ids = append(ids, c.origin) // the root has left the incident of its cause
 		}
 		ids = append(ids, c.Of.ID)
 	}

@@ -102,7 +102,7 @@ func together(all []Block) [][]Block {
 		fix string
 	}
 	shared := lists.GroupBy(all, func(b Block) key {
-		if b.Of == nil { // it is no incident
+		if b.Of == nil { // the block is no incident
 			return key{fix: b.Title}
 		}
 		return key{b.kind(), b.fix()}
@@ -152,7 +152,7 @@ func (in *Incident) Block(excerpts bool) Block {
 	for _, line := range first.Writes {
 		b.Lines = append(b.Lines, Line{Label: Write, Text: line})
 	}
-	if t.lead.Kind == Damage { // it has a remedy of its own: the setting that allowed it
+	if t.lead.Kind == Damage { // damage has a remedy of its own: the setting that allowed it
 		b.AddRemedy(t.lead.Remedy, t.lead.Risky)
 	}
 	b.AddRemedy("", first.Risky)
@@ -163,7 +163,7 @@ func (in *Incident) Block(excerpts bool) Block {
 	return b
 }
 
-// block returns one without lines.
+// block returns the block of the incident, still without lines.
 func (t *telling) block(title string, of *Finding) Block {
 	return Block{Severity: t.Severity().String(), Title: title, Rule: of.Rule, Of: of, IsOver: t.IsOver(), cause: t.origin.Cause}
 }
@@ -213,14 +213,15 @@ func (in *Incident) addReasons(b *Block) {
 }
 
 func (in *telling) addEffects(b *Block) {
-	shown, hidden := map[string]int{}, 0
+	shown := map[string]int{}
+	hidden := 0
 	for _, effect := range in.effects() {
 		if b.has(effect.Text) {
 			continue
 		}
 		shown[effect.Rule]++
 		switch {
-		case effect.Kind == Advice: // it stands apart
+		case effect.Kind == Advice: // advice stands apart
 		case shown[effect.Rule] > mostEffects:
 			hidden++
 		default:

@@ -37,7 +37,8 @@ func (f *Finding) withSubject() string {
 // addBrief adds the evidence of an incident whose cause is in a log.
 func (in *telling) addBrief(b *Block, excerpts bool) {
 	root := in.origin
-	brief, further := root.Log.Brief, in.further()
+	brief := root.Log.Brief
+	further := in.further()
 	left := room(EvidenceLines - linesOf(further...)) // data loss is never left out
 	times := left.take(in.times()...)
 	quote, when := brief.within(&left, excerpts)
@@ -115,7 +116,7 @@ func (in *telling) loggedEffects() string {
 }
 
 // Screen writes blocks so that the first one is still visible after the last. As far as they would take more than a
-// number of lines, those at the end only get their titles.
+// number of lines, the blocks at the end only get their titles.
 func (p *Printer) Screen(lines int, all []Block) {
 	whole := len(all)
 	for whole > 1 && heightOf(func(trial *Printer) { trial.screen(all, whole) }) > lines {

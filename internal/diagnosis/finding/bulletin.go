@@ -37,12 +37,14 @@ type explanation struct {
 
 // Update returns the events after a round, whose incidents must have their IDs.
 func (b *Bulletin) Update(all Incidents) (items []Item) {
-	before, goOn := b.open, map[int]bool{}
+	before := b.open
+	goOn := map[int]bool{}
 	b.open = map[int]*entry{}
 	for _, in := range lists.Where(all, func(in *Incident) bool { return in.Severity() > Notice }) {
 		e := cmp.Or(before[in.ID], &entry{})
 		delete(before, in.ID)
-		items, b.open[in.ID] = append(items, e.update(in)...), e
+		items = append(items, e.update(in)...)
+		b.open[in.ID] = e
 		for f := range in.All() {
 			goOn[f.ID] = !e.isOver
 		}
@@ -53,7 +55,7 @@ func (b *Bulletin) Update(all Incidents) (items []Item) {
 		switch {
 		case e.isOver, e.isMoment():
 		case hasJoinedOther:
-			b.open[id] = e // it has had a line of its own, so it gets its own end
+			b.open[id] = e // the incident has had a line of its own, so it gets its own end
 		default:
 			items = append(items, e.end())
 		}
@@ -63,7 +65,9 @@ func (b *Bulletin) Update(all Incidents) (items []Item) {
 
 // update returns the event that the form of a round is for an incident, or nothing.
 func (e *entry) update(in *Incident) []Item {
-	wasOver, isNew, now := e.isOver, e.last == nil, in.told()
+	wasOver := e.isOver
+	isNew := e.last == nil
+	now := in.told()
 	e.isOver = in.IsOver()
 	if e.isOver {
 		e.last = in
@@ -74,7 +78,7 @@ func (e *entry) update(in *Incident) []Item {
 			return []Item{e.end()}
 		case !isNew && e.isMoment():
 			return nil
-		case e.isMoment(): // it has happened, and its group can still be in trouble
+		case e.isMoment(): // the incident was a single event, and its group can still be in trouble
 			return []Item{{Begins, in}}
 		}
 		return []Item{{Ends, in}}
@@ -84,7 +88,8 @@ func (e *entry) update(in *Incident) []Item {
 		*e = entry{last: in, story: story{Row: form, severity: in.Severity()}, course: in.Course}
 	}
 	e.story = e.story.continued(e.last.Lead(), form, in.Severity())
-	e.last, e.course.Seen = in, in.Course.Seen
+	e.last = in
+	e.course.Seen = in.Course.Seen
 	e.course.Peak = Peak{max(e.course.Peak.Lag, in.Course.Peak.Lag), max(e.course.Peak.Wait, in.Course.Peak.Wait)}
 	e.course.HasMarkers = e.course.HasMarkers || in.Course.HasMarkers
 	why := explanation{in.Severity(), cmp.Or(now.origin.Cause, now.origin.Rule)}

@@ -12,9 +12,10 @@ import (
 // Course is the life of an incident. Outputs only copy it.
 type Course struct {
 	Onset time.Time // zero if the incident has no time
-	// IsOlder reports that it can have begun before Onset, and IsEstimate that Onset is from a poll, or from the rate of a decline.
+	// IsOlder reports that the incident can have begun before Onset. IsEstimate reports that Onset is from a poll, or from
+	// the rate of a decline.
 	IsOlder, IsEstimate bool
-	// End is zero while it goes on. Seen is the time up to which kscope has looked.
+	// End is zero while the incident goes on. Seen is the time up to which kscope has looked.
 	End, Seen  time.Time
 	IsEndRough bool  // End is the time of a poll before or after it
 	IsPeakLow  bool  // the true Peak can be higher
@@ -26,9 +27,9 @@ type Course struct {
 	HasMarkers bool
 	// History is its time in the history of a cluster, or zero without one.
 	History Period
-	// Recorded is the end of that history. Later times are those of polls.
+	// Recorded is the end of that history. Later times come from polls.
 	Recorded time.Time
-	// Prelude is the past headline of another state with which it has begun there, or "".
+	// Prelude is the past headline of another state with which the incident has begun in the history, or "".
 	Prelude string
 }
 
@@ -83,7 +84,7 @@ func (c *Course) LengthText() string {
 	return prose.Between(c.OnsetBound(), c.EndBound()).Amount(prose.Duration(c.Length()))
 }
 
-// Clock formats a time of the incident. It has the date unless that is the one of Seen.
+// Clock formats a time of the incident. The text has the date unless the time is on the day of Seen.
 func (c *Course) Clock(t time.Time) string { return prose.ClockBefore(t.In(c.Seen.Location()), c.Seen) }
 
 // MarshalJSON implements json.Marshaler.

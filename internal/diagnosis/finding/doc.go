@@ -9,7 +9,7 @@
 //
 // # Layout
 //
-// All outputs for people show an incident as a [Block]. Those of one kind with the same fix share a paragraph. The title
+// All outputs for people show an incident as a [Block]. Blocks of one kind with the same fix share a paragraph. The title
 // of the short form is [Incident.Summary], and that of the long form is what the user suffers:
 //
 //	error: Group "billing" is stuck at payments/0, offset 153 (lag 642)  [stuck]

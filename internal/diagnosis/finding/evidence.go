@@ -25,17 +25,18 @@ const (
 type Fact struct {
 	Phrase
 	Rank  Rank
-	Short Phrase // replaces it in the short form, unless it is zero
-	// IsLead reports that it only points to a record that may be at fault; see [Finding.DropLeads].
+	Short Phrase // replaces the sentence in the short form, unless it is zero
+	// IsLead reports that the fact only points to a record that may be at fault; see [Finding.DropLeads].
 	IsLead bool
-	// IsOfHistory reports that it tells events of the history of its group, so that the short form has only one of the two.
+	// IsOfHistory reports that the fact tells events from the history of its group. The short form has either the fact or
+	// the history.
 	IsOfHistory bool
 }
 
 // Excerpt is a sentence that quotes records, which outputs for other readers leave out. The zero value is none.
 type Excerpt struct {
 	Text string
-	// IsOfLog reports that it is a line of a log, which only confirms the evidence.
+	// IsOfLog reports that Text is a line of a log, which only confirms the evidence.
 	IsOfLog bool
 }
 

@@ -10,7 +10,7 @@ type Extent struct {
 	Delay      float64  `json:"delaySeconds,omitzero"`
 	Period     float64  `json:"periodSeconds,omitzero"` // in which its exchanges and records were counted
 	Backlog    *Backlog `json:"backlog,omitempty"`
-	// Clients are those besides the one in the subject.
+	// Clients are the affected clients besides the one in the subject.
 	Clients []Subject `json:"-"`
 }
 
@@ -28,8 +28,8 @@ type Backlog struct {
 // Acceptance records that the user has declared a finding as known. The zero value is none.
 type Acceptance struct {
 	By       string `json:"by"`             // ByAllowance or ByBaseline
-	Severity string `json:"severity"`       // that it would have otherwise
-	Folds    bool   `json:"folds,omitzero"` // it would not be folded otherwise
+	Severity string `json:"severity"`       // that the finding would have otherwise
+	Folds    bool   `json:"folds,omitzero"` // the finding would not be folded otherwise
 }
 
 // The ways to accept a finding.
@@ -49,7 +49,7 @@ func (f *Finding) Topics() []string {
 	return append([]string{f.Subject.Topic}, f.Extent.Topics...)
 }
 
-// Names returns those in a subject, the most telling first.
+// Names returns the names in a subject, the most telling first.
 func (s Subject) Names() []string {
 	all := []string{s.Topic, s.Group, s.Transaction, s.Client, s.User, s.Node, s.Host, s.Connector}
 	if s.Partition != "" {

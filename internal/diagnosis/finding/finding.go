@@ -33,7 +33,7 @@ func (s Severity) String() string { return [...]string{"notice", "warning", "err
 // Kind is the role of a Finding in its incident.
 type Kind int
 
-// The kinds. An incident is shown by its finding with the last of them.
+// The kinds, from the mildest to the worst. [Incident.Lead] prefers the worse kinds.
 const (
 	Advice  Kind = iota - 1 // for any client with such settings; it explains nothing
 	Problem                 // a cause, or the party that is responsible
@@ -86,20 +86,20 @@ type Finding struct {
 	Cause    string // the id in package cause, or ""
 	Kind     Kind
 	Severity Severity
-	Why      []Reason // the last one has the severity
+	Why      []Reason // how Severity came about; the last reason has its present value
 	Accepted Acceptance
-	// Explains reports that it can be the reason for what the user has asked about. Its incident comes first, and is
+	// Explains reports that the finding can be the reason for what the user has asked about. Its incident comes first, and is
 	// not folded.
 	Explains bool
-	// IsRepair reports that it is the data loss by which someone has ended a stall.
+	// IsRepair reports that the finding is the data loss by which someone has ended a stall.
 	IsRepair bool
 
 	Subject Subject
-	Offset  *int64 // of the record in the partition of the subject that it is about, or nil
-	// Blocks are the groups whose next record in that partition it holds back.
+	Offset  *int64 // of the record that the finding is about, in the partition of Subject, or nil
+	// Blocks are the groups whose next record in the partition of Subject is held back by the problem.
 	Blocks []string
-	// Keys name the parts of what it is about. A finding of the same rule that shares one at a later time continues it.
-	// Without any, that one needs the same subject.
+	// Keys name the parts of what the finding is about. A later finding of the same rule continues this one if they share
+	// a key. Without keys, the two need the same subject.
 	Keys []string
 	Span
 	Flow   Flow
@@ -107,7 +107,7 @@ type Finding struct {
 	// Records is the number of records that are damaged, or 0 if that is unknown.
 	Records      int64
 	RecordsBound prose.Bound
-	Offsets      []Range // of the first ones, in the topic of the subject
+	Offsets      []Range // of the first damaged records, in the topic of the subject
 	// Unchecked are the checks that the problem has prevented.
 	Unchecked []Unchecked
 
@@ -120,12 +120,12 @@ type Finding struct {
 	// Count is the number of exchanges that show the problem, with their weights, or of
 	// connections if Exchanges is empty. It is 0 for findings that are not about traffic.
 	Count     int64
-	Exchanges []int // numbers of the first ones
+	Exchanges []int // the numbers of the first exchanges that show the problem
 	Log       Logged
 
 	Steps
 	Commands Commands
-	// Writes are the lines that the remedy puts into a file of configs. Line is the one there with the mistake, or 0.
+	// Writes are the lines that the remedy puts into a file of configs. Line is the number of the wrong line in that file, or 0.
 	Writes []string
 	Line   int
 	Move   Move
@@ -135,11 +135,12 @@ type Finding struct {
 type Heading struct {
 	// Headline is the form of Text for a reader who has to act, or zero if that is Text. It has the name of the subject.
 	Headline Phrase
-	// Because is a clause with the cause, for the case that no other finding has that. It can be zero.
+	// Because is a clause with the cause, for the case that no other finding names the cause. The clause can be zero.
 	Because Phrase
 	// NamesCause reports that Headline says why, and IsTimed that the duration of the incident follows it.
 	NamesCause, IsTimed bool
-	// Leads reports that it is the title of its incident, unless that has little else than damage which is an error.
+	// Leads reports that the finding, if it is the root of an incident, is a better title than its effects, as a broker
+	// that is down is. [Incident.Lead] has the exception for damage.
 	Leads bool
 }
 
@@ -148,7 +149,7 @@ type Flow struct {
 	// IsState reports that the finding is the state of a flow. Such findings continue each other whatever their rules, so
 	// that one fault is one alert while its explanation changes.
 	IsState bool
-	// IsStanding reports a state in which its offsets do not move.
+	// IsStanding reports a state in which the offsets of the group do not move.
 	IsStanding bool
 	// IsAftermath reports a state that can be what is left of a stop, which then explains the incident better.
 	IsAftermath bool
@@ -197,10 +198,11 @@ func (f *Finding) AllCommands() []string {
 	return append(all, f.Move.String())
 }
 
-// PutInPast changes the texts to those for the time after its end. It does not change the evidence of copies.
+// PutInPast puts the texts of a finding that has ended into the past tense. It does not change the evidence of copies.
 func (f *Finding) PutInPast() {
 	f.Text = cmp.Or(f.PastText, f.Text)
-	f.Headline.Now, f.Because.Now = cmp.Or(f.Headline.Past, f.Headline.Now), cmp.Or(f.Because.Past, f.Because.Now)
+	f.Headline.Now = cmp.Or(f.Headline.Past, f.Headline.Now)
+	f.Because.Now = cmp.Or(f.Because.Past, f.Because.Now)
 	f.Evidence = lists.Each(f.Evidence, func(x Fact) Fact {
 		x.Phrase, x.Short = Plain(x.Past), Plain(x.Short.Past)
 		return x
@@ -209,7 +211,7 @@ func (f *Finding) PutInPast() {
 }
 
 // DropLeads removes the facts and commands that point to a record, for a finding whose cause is not the record. They stay
-// if the headline blames it. DropLeads does not change copies.
+// if the headline blames the record. DropLeads does not change copies.
 func (f *Finding) DropLeads() {
 	if f.NamesCause {
 		return
@@ -220,12 +222,16 @@ func (f *Finding) DropLeads() {
 
 // SetText replaces the text and the headline in both tenses, and removes the clause with the cause.
 func (f *Finding) SetText(text, headline Phrase) {
-	f.Text, f.PastText, f.Headline, f.Because = text.Now, text.Past, headline, Phrase{}
+	f.Text, f.PastText = text.Now, text.Past
+	f.Headline = headline
+	f.Because = Phrase{}
 }
 
 // SetLogTitle sets the texts of a problem in a log, given the title of its cause.
 func (f *Finding) SetLogTitle(title string) {
-	f.Title, f.Headline, f.Text = title, Plain(title), title+", according to "+f.Log.File
+	f.Title = title
+	f.Headline = Plain(title)
+	f.Text = title + ", according to " + f.Log.File
 }
 
 // SortBySeverity moves the most severe findings to the front, and keeps the order otherwise.

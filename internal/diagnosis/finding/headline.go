@@ -11,7 +11,8 @@ const lineWidth = 100
 
 // name returns the name by which users know the subject.
 func (f *Finding) name() string {
-	s, node := &f.Subject, f.Subject.Node
+	s := &f.Subject
+	node := f.Subject.Node
 	if _, err := strconv.Atoi(node); err == nil {
 		node = "node " + node
 	}

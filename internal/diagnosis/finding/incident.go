@@ -17,7 +17,7 @@ type Incident struct {
 	ID     int
 	Course Course
 	Triage Triage
-	// History is what has happened in its group in its time, if the cluster is asked.
+	// History is what has happened in the group of the incident while it lasted, if the cluster is asked.
 	History []chronicle.Line
 
 	findings []*Finding // the root, and then the others in the order in which they were linked
@@ -40,13 +40,13 @@ func (in *Incident) Has(holds func(*Finding) bool) bool { return in.Find(holds) 
 // HasEffects reports whether there is more than the root.
 func (in *Incident) HasEffects() bool { return len(in.findings) > 1 }
 
-// Severity returns that of the root, which the linking raises to that of its worst effect.
+// Severity returns the severity of the root, which the linking has raised to the severity of its worst effect.
 func (in *Incident) Severity() Severity { return in.Root().Severity }
 
-// Explains reports whether it can be the reason for what the user has asked about.
+// Explains reports whether the incident can be the reason for what the user has asked about.
 func (in *Incident) Explains() bool { return in.Has(func(f *Finding) bool { return f.Explains }) }
 
-// IsOver reports whether it has ended.
+// IsOver reports whether the incident has ended.
 func (in *Incident) IsOver() bool { return in.Triage.State == Over }
 
 // SetTriage replaces the judgement, which also decides whether each finding is over.
@@ -57,7 +57,7 @@ func (in *Incident) SetTriage(t Triage) {
 	}
 }
 
-// TriageOf returns the judgement of the incident, unless one of its findings has ended before that.
+// TriageOf returns the judgement of one finding. It is that of the incident, but over if only the finding has ended.
 func (in *Incident) TriageOf(f *Finding) Triage {
 	if f.IsOver && (in.Triage.State == New || in.Triage.State == Ongoing) {
 		return in.Triage.OverAt(f.Last)
@@ -65,10 +65,11 @@ func (in *Incident) TriageOf(f *Finding) Triage {
 	return in.Triage
 }
 
-// Adopt moves the findings of another incident below one of its own. The other one must not be used after that.
+// Adopt moves the findings of another incident below cause, a finding of this one. The other incident must not be used again.
 func (in *Incident) Adopt(cause *Finding, other *Incident) {
 	other.Root().Parent = cause
-	in.findings, in.Course.History = append(in.findings, other.findings...), cmp.Or(in.Course.History, other.Course.History)
+	in.findings = append(in.findings, other.findings...)
+	in.Course.History = cmp.Or(in.Course.History, other.Course.History)
 }
 
 // Only returns the incident as far as one of its findings shows it. The two share that finding.
@@ -76,9 +77,11 @@ func (in *Incident) Only(f *Finding) *Incident {
 	return &Incident{ID: in.ID, Course: in.Course, Triage: in.TriageOf(f), History: in.History, findings: []*Finding{f}}
 }
 
-// Keeping returns a copy with the root and some of the effects. One that loses its cause gets the cause of that.
+// Keeping returns a copy with the root and some of the effects. An effect whose cause is left out
+// gets the nearest indirect cause that stays.
 func (in *Incident) Keeping(stays func(*Finding) bool) *Incident {
-	c, copies := in.Only(new(*in.Root())), make(map[*Finding]*Finding, len(in.findings))
+	c := in.Only(new(*in.Root()))
+	copies := make(map[*Finding]*Finding, len(in.findings))
 	copies[in.Root()] = c.Root()
 	for _, f := range lists.Where(in.findings[1:], stays) {
 		copies[f] = new(*f)
@@ -99,7 +102,7 @@ func (in *Incident) Clone() *Incident { return in.Keeping(func(*Finding) bool { 
 // Incidents is the result of a diagnosis.
 type Incidents []*Incident
 
-// Trees returns an incident for each finding without a parent, with all that follow from it.
+// Trees returns an incident for each finding without a parent, with all findings that follow from it.
 func Trees(all ...*Finding) (trees Incidents) {
 	of := map[*Finding]*Incident{}
 	for _, f := range all {
@@ -128,7 +131,7 @@ func Apart(all ...Finding) Incidents {
 // Clone returns a copy with its own findings.
 func (all Incidents) Clone() Incidents { return lists.Each(all, (*Incident).Clone) }
 
-// Findings returns those of all incidents.
+// Findings returns the findings of all incidents.
 func (all Incidents) Findings() iter.Seq[*Finding] {
 	return func(yield func(*Finding) bool) {
 		for _, in := range all {
@@ -165,7 +168,7 @@ func (all Incidents) problems() Incidents {
 	return lists.Where(all, func(in *Incident) bool { return in.Lead().Kind != Advice })
 }
 
-// advice returns an incident for each piece of advice, because that explains none of the others.
+// advice returns an incident for each piece of advice, because no advice explains other advice.
 func (all Incidents) advice() (apart Incidents) {
 	for _, in := range all {
 		for _, f := range lists.Where(in.findings, func(f *Finding) bool { return f.Kind == Advice }) {
@@ -201,6 +204,6 @@ func (counts Counts) phrases() (parts []string) {
 
 // Source has the current incidents. It is safe for concurrent use.
 type Source interface {
-	// Incidents returns them, beginning with the most severe ones. The caller must not change them.
+	// Incidents returns the incidents, beginning with the most severe ones. The caller must not change them.
 	Incidents() Incidents
 }

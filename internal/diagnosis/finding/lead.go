@@ -6,15 +6,41 @@ import (
 	"github.com/kscope/kscope/internal/base/lists"
 )
 
-// Lead returns the finding that people notice of an incident: the worst damage, or else the only harm. A cause that harms
-// many is the better title, and so is the state of a group, or a headline with the cause.
+// Lead returns the finding of an incident that people notice, from which its title is made. That is the first of these:
+//
+//  1. The root, if it makes a good title. Damage that is an error overrides that, unless there are several harms.
+//  2. The first harm that names its cause, if all harms are about the group of the root, and no damage is an error.
+//  3. The worst damage.
+//  4. The only harm.
+//  5. The root.
 func (in *Incident) Lead() *Finding {
 	root := in.Root()
-	var damage *Finding
-	var harms []*Finding
+	damage, harms := in.damageAndHarms()
+	hasGraveDamage := damage != nil && damage.Severity >= Error
+	yieldsToDamage := hasGraveDamage && len(harms) <= 1
+	if isGoodTitle(root, damage) && !yieldsToDamage {
+		return root
+	}
+	harmWithCause := lists.Find(harms, func(f *Finding) bool { return f.NamesCause })
+	isOfOneGroup := !slices.ContainsFunc(harms, func(f *Finding) bool { return f.Subject.Group != root.Subject.Group })
+	switch {
+	case harmWithCause != nil && isOfOneGroup && !hasGraveDamage:
+		return harmWithCause
+	case damage != nil:
+		return damage
+	case len(harms) == 1:
+		return harms[0]
+	}
+	return root
+}
+
+// damageAndHarms returns the candidates for the lead among the warnings and errors: the worst damage or nil, and the harms.
+func (in *Incident) damageAndHarms() (damage *Finding, harms []*Finding) {
+	root := in.Root()
 	for _, f := range in.findings {
 		switch {
-		case f.Severity == Notice, f.IsRepair && f != root:
+		case f.Severity == Notice:
+		case f.IsRepair && f != root: // a repair is how the incident ended, not what it was
 		case f.Kind == Harm:
 			harms = append(harms, f)
 		case f.Kind == Damage && (damage == nil || isWorse(f, damage)):
@@ -23,25 +49,19 @@ func (in *Incident) Lead() *Finding {
 	}
 	isHarmWithEffect := len(harms) == 2 && harms[0] == root
 	if isHarmWithEffect && root.Subject.Group == "" && harms[1].Flow.IsState {
-		harms = harms[1:] // the group suffers, and the other one is its cause
+		harms = harms[1:] // the group suffers, and the root is only the cause of that
+	}
+	return damage, harms
+}
+
+// isGoodTitle reports whether the root of an incident says enough by itself: it is marked to lead, names its cause, or is
+// the state of a group. damage is the worst damage of the incident, or nil.
+func isGoodTitle(root, damage *Finding) bool {
+	if root.Leads || root.NamesCause {
+		return true
 	}
 	isLossLeft := root.IsOver && damage != nil && damage.isBlamedLoss() // the state has ended, and the loss stays
-	leads := root.Leads || root.Flow.IsState && !isLossLeft || root.NamesCause
-	hasGraveDamage := damage != nil && damage.Severity >= Error
-	if leads && (!hasGraveDamage || len(harms) > 1) {
-		return root
-	}
-	isOfOneGroup := !slices.ContainsFunc(harms, func(f *Finding) bool { return f.Subject.Group != root.Subject.Group })
-	if i := slices.IndexFunc(harms, func(f *Finding) bool { return f.NamesCause }); i >= 0 && isOfOneGroup && !hasGraveDamage {
-		return harms[i]
-	}
-	switch {
-	case damage != nil:
-		return damage
-	case len(harms) == 1:
-		return harms[0]
-	}
-	return root
+	return root.Flow.IsState && !isLossLeft
 }
 
 // isWorse reports whether some damage is more severe than other damage, or far larger.
@@ -71,8 +91,12 @@ func (in *Incident) told() *telling {
 		}
 		t.causes = append(t.causes, f.Parent)
 	}
-	if n := len(t.causes); n > 0 && !t.lead.NamesCause && t.causes[n-1].Rule != t.lead.Rule { // otherwise it is the same symptom elsewhere
-		t.origin = t.causes[n-1]
+	if len(t.causes) == 0 || t.lead.NamesCause {
+		return t
+	}
+	first := t.causes[len(t.causes)-1]
+	if first.Rule != t.lead.Rule { // a finding of the same rule is only the same symptom elsewhere
+		t.origin = first
 	}
 	return t
 }

@@ -10,8 +10,8 @@ type News struct {
 	told map[int]int // Incident.ID by Change.Number
 }
 
-// Of returns the changes of a round without those of folded findings. A finding begins when it is first
-// not folded, and only such a one ends. A new cause of an incident that was told is a change.
+// Of returns the changes of a round, except for folded findings. A finding begins in the first round in which it is not
+// folded, and only a finding that has begun can end. A new cause of an incident that was told is a change.
 func (n *News) Of(changes []Change) (news []Change) {
 	if n.told == nil {
 		n.told = map[int]int{}
@@ -25,9 +25,11 @@ func (n *News) Of(changes []Change) (news []Change) {
 		case c.Event == Ends || c.Of.Triage.Folded:
 			continue
 		case isTold, c.Parent == nil && slices.Contains(known, c.Of.ID):
-			c.Event, n.told[c.Number] = Changes, c.Of.ID
+			c.Event = Changes
+			n.told[c.Number] = c.Of.ID
 		default:
-			c.Event, n.told[c.Number] = Begins, c.Of.ID
+			c.Event = Begins
+			n.told[c.Number] = c.Of.ID
 		}
 		news = append(news, c)
 	}

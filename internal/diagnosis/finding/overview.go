@@ -13,12 +13,12 @@ import (
 // few is the number of different incidents up to which notices and advice are shown in full.
 const few = 6
 
-// Overview divides incidents into those that are shown in full, and folds for the others.
+// Overview has the incidents that are shown in full, and folds for the other incidents.
 type Overview struct {
-	// Incidents are the problems that are shown in full, beginning with those that can explain a complaint.
+	// Incidents are the problems that are shown in full, beginning with the problems that can explain a complaint.
 	Incidents Incidents
 	Advice    Incidents // that is shown in full
-	Folds     []*Fold   // those with advice are last
+	Folds     []*Fold   // the folds with advice are last
 
 	folded Incidents
 }
@@ -39,7 +39,8 @@ const mostNames = 3
 
 // OverviewOf folds the incidents that the triage has marked, and all notices if there are many incidents.
 func OverviewOf(all Incidents) *Overview {
-	o, texts := Unfolded(all), map[string]bool{}
+	o := Unfolded(all)
+	texts := map[string]bool{}
 	for _, part := range []*Incidents{&o.Incidents, &o.Advice} { // in this order, so that much advice does not fold the only cause
 		for _, in := range *part {
 			texts[in.Lead().Text] = true
@@ -55,12 +56,13 @@ func OverviewOf(all Incidents) *Overview {
 	return o
 }
 
-// Explained is like OverviewOf for a reader who has asked for the notices. Apart from those that the triage has marked, it only
+// Explained is like OverviewOf for a reader who has asked for the notices. Apart from the incidents that the triage has marked, it only
 // folds the kinds that have several, and only if the notices are more than a few.
 func Explained(all Incidents) *Overview {
 	o := Unfolded(all)
 	for _, part := range []*Incidents{&o.Incidents, &o.Advice} {
-		counts, total := map[string]int{}, 0
+		counts := map[string]int{}
+		total := 0
 		for _, in := range *part {
 			if in.Severity() == Notice && !in.folds(false) {
 				counts[in.Lead().Rule]++
@@ -93,7 +95,7 @@ func Unfolded(all Incidents) *Overview {
 func isSeriousDamage(f *Finding) bool { return f.Kind == Damage && f.Severity > Notice }
 
 // Verdict returns a sentence without a full stop about the errors and warnings, or "" if there are none.
-// Those that are over are counted apart.
+// Incidents that are over are counted apart.
 func (o *Overview) Verdict() string {
 	var open, over Counts
 	damage := ""
@@ -143,14 +145,19 @@ func (in *Incident) label() string {
 }
 
 func (o *Overview) add(in *Incident) {
-	lead, label := in.Lead(), in.label()
+	lead := in.Lead()
+	label := in.label()
 	i := slices.IndexFunc(o.Folds, func(f *Fold) bool { return f.Label == label })
 	if i < 0 {
-		i, o.Folds = len(o.Folds), append(o.Folds, &Fold{Label: label, State: in.Triage.State})
+		i = len(o.Folds)
+		o.Folds = append(o.Folds, &Fold{Label: label, State: in.Triage.State})
 	}
-	f, name := o.Folds[i], lead.name()
-	o.folded, f.Incidents = append(o.folded, in), append(f.Incidents, in)
-	f.rules, f.hasDamage = lists.AppendNew(f.rules, lead.Rule), f.hasDamage || lead.Kind == Damage
+	f := o.Folds[i]
+	name := lead.name()
+	o.folded = append(o.folded, in)
+	f.Incidents = append(f.Incidents, in)
+	f.rules = lists.AppendNew(f.rules, lead.Rule)
+	f.hasDamage = f.hasDamage || lead.Kind == Damage
 	if f.State != in.Triage.State {
 		f.State = ""
 	}
@@ -166,13 +173,15 @@ func (f *Fold) Count() int { return len(f.Incidents) }
 // Line returns the label with the first name, and with further ones as far as they fit in a number of characters.
 func (f *Fold) Line(room int) string {
 	const more = ", …"
-	line, separator := f.Label, ": "
+	line := f.Label
+	separator := ": "
 	for i, name := range f.names {
 		longer := line + separator + name
 		if i == mostNames || i > 0 && utf8.RuneCountInString(longer+more) > room {
 			return line + more
 		}
-		line, separator = longer, ", "
+		line = longer
+		separator = ", "
 	}
 	return line
 }

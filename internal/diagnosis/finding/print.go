@@ -54,9 +54,11 @@ func (p *Printer) incidents(all Incidents, most int) {
 	more := 0
 	for _, whole := range all {
 		in := whole.told()
-		if len(shown) > 0 && (in.lead.Rule != shown[0].lead.Rule || in.Severity() != shown[0].Severity()) {
+		beginsOtherKind := len(shown) > 0 && (in.lead.Rule != shown[0].lead.Rule || in.Severity() != shown[0].Severity())
+		if beginsOtherKind {
 			p.alike(shown, more)
-			shown, more = shown[:0], 0
+			shown = shown[:0]
+			more = 0
 		}
 		switch i := slices.IndexFunc(shown, func(r replicated) bool { return in.isReplicaOf(r.lead) }); {
 		case i >= 0:
@@ -76,7 +78,7 @@ type replicated struct {
 	hosts []string // the other ones
 }
 
-// isReplicaOf reports whether an incident is that of another lead on a further host, and has nothing else to tell.
+// isReplicaOf reports whether an incident repeats another lead on a further host, and has nothing else to tell.
 func (in *telling) isReplicaOf(lead *Finding) bool {
 	isSame := in.lead.Text == lead.Text && in.lead.Remedy == lead.Remedy
 	return !in.HasEffects() && isSame && in.lead.Subject.Host != lead.Subject.Host
@@ -121,9 +123,9 @@ const (
 	labelWidth = 8
 )
 
-// blocks writes problems. Those of one kind share a paragraph, unless they are in the order of time.
+// blocks writes problems. Blocks of one kind share a paragraph, unless they are in the order of time.
 func (p *Printer) blocks(all []Block) {
-	if p.Clock != nil { // that would change their order
+	if p.Clock != nil { // shared paragraphs would change the order
 		for _, b := range all {
 			p.Block(b)
 		}
@@ -143,7 +145,8 @@ func (p *Printer) Block(all ...Block) {
 }
 
 func (p *Printer) block(b Block) {
-	tone, title := toneOf(b.Severity), text{words: b.Title, tone: view.Heading, rule: b.Rule}
+	tone := toneOf(b.Severity)
+	title := text{words: b.Title, tone: view.Heading, rule: b.Rule}
 	if b.IsOver || b.Severity == Notice.String() {
 		tone, title.tone = view.Plain, view.Plain
 	}
@@ -213,14 +216,17 @@ func (p *Printer) command(line string) string {
 	if !p.FoldsCommands || labelWidth+len(line) <= p.options.Width {
 		return line
 	}
-	folded, column := "", labelWidth
+	folded := ""
+	column := labelWidth
 	for i, word := range shellWord().FindAllString(line, -1) {
 		if i > 0 && column+1+len(word)+len(more) > p.options.Width {
-			folded, column = folded+more+"\n"+strings.Repeat(" ", further), further
+			folded = folded + more + "\n" + strings.Repeat(" ", further)
+			column = further
 		} else if i > 0 {
 			word = " " + word
 		}
-		folded, column = folded+word, column+len(word)
+		folded = folded + word
+		column = column + len(word)
 	}
 	return folded
 }
@@ -293,7 +299,8 @@ type text struct {
 // write writes a text after a prefix. Further lines are indented.
 func (p *Printer) write(prefix string, tone view.Tone, indent int, t text) {
 	width := p.options.Width
-	lines, room := []string{inert(t.words)}, width-max(len(prefix), indent)
+	lines := []string{inert(t.words)}
+	room := width - max(len(prefix), indent)
 	if width > 0 && len(lines[0]) > room {
 		lines = strings.Split(wrap(lines[0], max(room, 1)), "\n")
 	}
@@ -307,7 +314,8 @@ func (p *Printer) write(prefix string, tone view.Tone, indent int, t text) {
 		p.out.WriteString(p.options.Paint(t.tone, line))
 	}
 	if t.rule != "" {
-		gap, name := "  ", "["+t.rule+"]"
+		gap := "  "
+		name := "[" + t.rule + "]"
 		if width > 0 && len(lines[len(lines)-1])+len(gap)+len(name) > room {
 			gap = margin
 			p.lines++

@@ -19,7 +19,8 @@ const mostListed = 20
 // A single incident needs no list. Without errors and warnings, the caller writes the verdict.
 func (p *Printer) Overview(o *Overview) {
 	listed, more := o.listed()
-	verdict, hasList := o.Verdict(), len(listed) > 1
+	verdict := o.Verdict()
+	hasList := len(listed) > 1
 	columns := func(in *Incident) string { return Columns(in.Severity().String(), in.Triage.State) }
 	if p.Clock != nil {
 		listed, more, columns = p.timeline(o)
@@ -54,7 +55,8 @@ func (p *Printer) folds(all []*Fold) {
 	count := 0
 	for _, f := range all {
 		if slices.Contains(rest, f) {
-			count, rules = count+f.Count(), append(rules, f.rules...)
+			count = count + f.Count()
+			rules = append(rules, f.rules...)
 		} else {
 			line(f.Count(), f.State, f.Line)
 		}

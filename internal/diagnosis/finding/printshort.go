@@ -15,14 +15,17 @@ import (
 // mostShort is the number of incidents of one kind that have evidence in the short form. A line names the others.
 const mostShort = 5
 
-// Urgent returns the incidents of the short form: the errors and warnings, and what can explain a complaint. Those of
-// a history are in the order of their onsets. It also returns the notices that it leaves out.
+// Urgent returns the incidents of the short form: the errors and warnings, and what can explain a complaint. If any of them
+// has a history, they are in the order of their onsets. Urgent also returns the notices that it leaves out.
 func Urgent(all Incidents) (urgent, notices Incidents) {
 	o := Unfolded(all)
 	isSerious := func(in *Incident) bool { return in.Severity() > Notice }
 	urgent, notices = lists.Split(slices.Concat(o.Incidents, o.Advice), func(in *Incident) bool { return isSerious(in) || in.Explains() })
-	if serious, suspects := lists.Split(urgent, isSerious); slices.ContainsFunc(serious, (*Incident).Explains) {
-		urgent, notices = serious, append(suspects, notices...) // the notices would only hide that answer
+	serious, suspects := lists.Split(urgent, isSerious)
+	if slices.ContainsFunc(serious, (*Incident).Explains) {
+		// A warning or an error explains the complaint, and notices would only hide that answer.
+		urgent = serious
+		notices = append(suspects, notices...)
 	}
 	if slices.ContainsFunc(urgent, func(in *Incident) bool { return in.Course.HasHistory() }) {
 		urgent = byOnset(urgent)
@@ -77,7 +80,7 @@ func (p *Printer) short(all Incidents, room int) {
 			kept[b.Of] = b
 		}
 	}
-	for _, b := range blocks { // in the order of time, other kinds can lie between those of one kind
+	for _, b := range blocks { // in the order of time, other kinds can lie between the blocks of one kind
 		if shown, ok := kept[b.Of]; ok {
 			p.Block(shown)
 		}
@@ -85,7 +88,7 @@ func (p *Printer) short(all Incidents, room int) {
 }
 
 // bySharedFix divides blocks of one kind if not all of them are shown, so that no name is listed under the fix of others.
-// Those with a fix of their own stay together, because theirs usually differ only in names.
+// Blocks with a fix of their own stay together, because such fixes usually differ only in names.
 func bySharedFix(all []Block) [][]Block {
 	if len(all) <= mostShort {
 		return [][]Block{all}
@@ -114,13 +117,17 @@ func NoticesText(notices Incidents) string {
 func (p *Printer) Item(at time.Time, item Item) {
 	in := item.Incident.told()
 	t := in.title()
-	word, tone, text := in.Severity().String(), toneOf(in.Severity().String()), t.text
+	word := in.Severity().String()
+	tone := toneOf(word)
+	text := t.text
 	if t.below != nil {
 		text += "; " + t.below.headline()
 	}
 	switch facts := in.facts(true); {
 	case item.Event == Ends:
-		word, tone, text = "over", view.Good, withClause(text, "; ", in.Course.EndText())
+		word = "over"
+		tone = view.Good
+		text = withClause(text, "; ", in.Course.EndText())
 	case len(facts) > 0 && in.lead.NamesCause:
 		text += ": " + facts[0]
 	}

@@ -30,12 +30,12 @@ type stored struct {
 
 // ReadJSON returns an incident for each finding in the JSON of report or doctor, without their evidence and remedies. The objects
 // can also be indented, or in an array. An accepted finding has the severity that it would have had otherwise.
-// The groups are those for which doctor has written a line.
+// groups are the consumer groups for which doctor has written a line.
 func ReadJSON(text []byte) (all Incidents, groups []string, err error) {
 	d := json.NewDecoder(bytes.NewReader(text))
 	isArray := bytes.HasPrefix(bytes.TrimSpace(text), []byte("["))
 	if isArray {
-		_, _ = d.Token() // it is that bracket
+		_, _ = d.Token() // the opening bracket
 	}
 	for {
 		rest := bytes.TrimLeft(text[d.InputOffset():], ", \t\r\n")

@@ -29,7 +29,7 @@ func (all Incidents) Rows() (rows []Row) {
 	return rows
 }
 
-// Triage returns that of the finding.
+// Triage returns the judgement of the finding.
 func (r Row) Triage() Triage { return r.Of.TriageOf(r.Finding) }
 
 // Alone returns its incident as far as the finding shows it.
@@ -47,9 +47,11 @@ func newBoundOfRecords(b prose.Bound) boundOfRecords {
 
 // JSON returns the value that represents a finding in JSON.
 func (r Row) JSON() any {
-	f, t, exchanges := r.Finding, r.Triage(), r.Exchanges
+	f := r.Finding
+	t := r.Triage()
+	exchanges := r.Exchanges
 	period := r.Of.Course.History
-	if r.Of.Course.HasHistory() && t != r.Of.Triage { // it has ended before its incident
+	if r.Of.Course.HasHistory() && t != r.Of.Triage { // the finding has ended before its incident
 		period.End = f.Last.UTC()
 	}
 	if f.Count > 0 && exchanges == nil {

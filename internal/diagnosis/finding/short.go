@@ -16,14 +16,14 @@ const (
 	EvidenceLines = 3
 )
 
-// Summary returns the headline of an incident, which names its subject once. That is the cause, except that the state of
-// a consumer group with its duration comes first.
+// Summary returns the headline of an incident, which names its subject once. The headline states the cause. If the lead
+// is the state of a consumer group, that state and its duration come first.
 func (in *Incident) Summary() string { return in.told().title().text }
 
 // title is the headline of an incident.
 type title struct {
 	text  string
-	of    *Finding // whose headline begins the text
+	of    *Finding // the finding whose headline begins the text
 	below *Finding // the harm or the cause, if the text lacks it; otherwise nil
 }
 
@@ -45,10 +45,11 @@ func (in *telling) title() title {
 	return title{in.symptom(), lead, cause}
 }
 
-// symptom returns the headline of the lead, with the duration if that is timed.
+// symptom returns the headline of the lead, with the duration of the incident if the lead is timed.
 func (in *telling) symptom() string {
 	const leastLength = time.Second
-	text, c := in.lead.withSubject(), &in.Course
+	text := in.lead.withSubject()
+	c := &in.Course
 	if !in.lead.IsTimed || c.Length() < leastLength {
 		return text
 	}
@@ -91,15 +92,19 @@ func (in *telling) shortIn(room int, excerpts bool) Block {
 	return b
 }
 
-// isBlamedLoss reports whether a finding is damage with its cause. The end of its incident does not repair that.
+// isBlamedLoss reports whether a finding is damage with its cause. The end of its incident does not repair the damage.
 func (f *Finding) isBlamedLoss() bool { return f.Kind == Damage && f.NamesCause && !f.IsRepair }
 
 // addEvidence adds the facts of the short form. The history of a loss replaces its times and its supporting facts.
 func (in *telling) addEvidence(b *Block, room int, excerpts bool) {
-	facts, times, history := in.facts(excerpts), in.times(), in.shortHistory(room)
+	facts := in.facts(excerpts)
+	times := in.times()
+	history := in.shortHistory(room)
 	if history != nil && in.lead.Kind == Damage {
-		b.Lines, times = append(b.Lines, history...), nil
-		facts, history = in.origin.Evidence.short(Decisive), nil
+		b.Lines = append(b.Lines, history...)
+		times = nil
+		facts = in.origin.Evidence.short(Decisive)
+		history = nil
 	}
 	others := append(times, in.further()...)
 	b.AddFitting(max(room-linesOf(others...), 1), facts...)
@@ -113,7 +118,7 @@ func (in *telling) facts(excerpts bool) (all []string) {
 	all = root.Evidence.short(Decisive)
 	place := 0
 	if root.Excerpt.IsOfLog {
-		place = len(all) // otherwise a long line would take the room of what decides
+		place = len(all) // otherwise a long line would take the room of the decisive facts
 	}
 	all = lists.Or(all, root.Evidence.short(Supporting))
 	if excerpt := cmp.Or(root.Excerpt.Text, in.lead.Excerpt.Text); excerpts && excerpt != "" {
@@ -149,7 +154,9 @@ func (in *telling) times() []string {
 	c := &in.Course
 	from, to := c.OnsetText(), c.EndBound().Moment(c.Clock(c.End))
 	switch {
-	case c.IsZero(), c.End.IsZero() && (in.lead.IsTimed || !c.HasHistory()):
+	case c.IsZero():
+		return nil
+	case c.End.IsZero() && (in.lead.IsTimed || !c.HasHistory()): // the headline has the duration, or no history has the onset
 		return nil
 	case c.End.IsZero() && c.Prelude != "":
 		return []string{"It began at " + from + ", when " + c.Prelude + "."}
@@ -170,12 +177,15 @@ func (in *telling) further() (sentences []string) {
 	var losses, subjects []string
 	for _, f := range slices.Concat(in.causes, in.effects()) {
 		isEnding := f.IsRepair && in.Course.EndedBy.Kind == OffsetMoved
+		isNewKindOfLoss := f.Kind == Damage && f.Rule != in.lead.Rule && !slices.Contains(losses, f.Rule)
+		isOfGroupOrConnector := f.Subject.Group != "" || f.Subject.Connector != ""
 		switch {
 		case f.Severity == Notice, isEnding, f.Text == in.origin.Text:
-		case f.Log.Brief != nil && in.origin.Log.Brief != nil: // loggedEffects has it
-		case f.Kind == Damage && f.Rule != in.lead.Rule && !slices.Contains(losses, f.Rule):
-			losses, sentences = append(losses, f.Rule), append(sentences, "Also: "+f.headline()+".")
-		case f.Subject.Group+f.Subject.Connector != "" && f.name() != in.lead.name() && f.name() != in.origin.name():
+		case f.Log.Brief != nil && in.origin.Log.Brief != nil: // loggedEffects reports this finding
+		case isNewKindOfLoss:
+			losses = append(losses, f.Rule)
+			sentences = append(sentences, "Also: "+f.headline()+".")
+		case isOfGroupOrConnector && f.name() != in.lead.name() && f.name() != in.origin.name():
 			subjects = lists.AppendNew(subjects, f.name())
 		}
 	}
@@ -194,7 +204,7 @@ func (p Phrase) in(s State) string {
 	return p.Now
 }
 
-// addFix adds the first steps against the cause, and those against the data loss that it has led to.
+// addFix adds the first steps against the cause, and against the data loss that it has led to.
 func (in *telling) addFix(b *Block) {
 	root := in.origin
 	b.Add(Fix, in.timed(root, root.FirstSteps()))
@@ -204,7 +214,8 @@ func (in *telling) addFix(b *Block) {
 	for _, line := range root.Writes { // Add would leave out a line that two services need
 		b.Lines = append(b.Lines, Line{Label: Write, Text: line})
 	}
-	if root.Remedy == "" && len(root.Risky) > 0 && in.move().Command == "" {
+	hasOnlyRiskySteps := root.Remedy == "" && len(root.Risky) > 0 && in.move().Command == ""
+	if hasOnlyRiskySteps {
 		b.Add(Risky, root.Risky[0].String())
 	}
 }

@@ -13,9 +13,10 @@ type Span struct {
 	// Onset is the beginning of the problem, which can be before or after First.
 	Onset time.Time
 	Basis Basis // of Onset
-	// IsOlder reports that it can have begun before Onset, and IsEstimate that Onset is from a poll, or from the rate of a decline.
+	// IsOlder reports that the finding can have begun before Onset. IsEstimate reports that Onset is from a poll, or from
+	// the rate of a decline.
 	IsOlder, IsEstimate bool
-	// IsOver reports that it has ended, which it can do before its incident.
+	// IsOver reports that the finding has ended, which it can do before its incident.
 	IsOver bool
 	// End is the last evidence if the last round of a cluster has added none, and otherwise zero.
 	End time.Time
@@ -28,7 +29,7 @@ type Basis int
 const (
 	ByEvidence Basis = iota // the first one in any round
 	ByJudge                 // of package flow, which dates the stop or the decline of a group
-	BySample                // it only shows in a sample or a config, so it is dated by the first round that has it
+	BySample                // the finding only shows in a sample or a config, so it is dated by the first round that has it
 )
 
 // Part is one of the things that a finding is about. A later finding with the same part can continue it.

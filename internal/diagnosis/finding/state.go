@@ -7,8 +7,8 @@ type State string
 
 // The states.
 const (
-	New     State = "new"     // it began while kscope was looking, and goes on
-	Ongoing State = "ongoing" // it began before that, and goes on
+	New     State = "new"     // the incident began while kscope was looking, and goes on
+	Ongoing State = "ongoing" // the incident began before kscope looked, and goes on
 	Over    State = "over"
 	Usual   State = "usual" // the flow is always like that, or the user has said so
 )
@@ -26,6 +26,7 @@ type Triage struct {
 
 // OverAt returns the judgement after an end that no history dates.
 func (t Triage) OverAt(end time.Time) Triage {
-	t.State, t.Reason = Over, "It ended at "+end.Format(time.TimeOnly)+", as far as later traffic shows."
+	t.State = Over
+	t.Reason = "It ended at " + end.Format(time.TimeOnly) + ", as far as later traffic shows."
 	return t
 }

@@ -12,7 +12,7 @@ type Steps struct {
 	Remedy string // the harmless steps
 	Fix    string // the first of them, for the short form; "" if that has all of Remedy
 	Risky  []risk.Step
-	// IsForNow reports that they repair a present state, so that they are needless after its end.
+	// IsForNow reports that the steps repair a present state, so that they are needless after its end.
 	IsForNow bool
 }
 
@@ -22,7 +22,7 @@ func (s *Steps) WholeRemedy() string { return risk.After(s.Remedy, s.Risky) }
 // FirstSteps returns the harmless steps of the short form.
 func (s *Steps) FirstSteps() string { return cmp.Or(s.Fix, s.Remedy) }
 
-// timed returns some steps against the cause of an incident, and marks those that its end has made needless.
+// timed returns some steps against the cause of an incident, and marks them if the end of the incident has made them needless.
 func (in *Incident) timed(cause *Finding, steps string) string {
 	if steps == "" || !in.IsOver() || !cause.IsForNow {
 		return steps
@@ -49,8 +49,8 @@ func (m Move) String() string {
 // Command shows more, or carries out a remedy. It is for a POSIX shell.
 type Command struct {
 	Text string
-	Risk string // a clause about what it changes, or "" if it only shows something
-	// IsLead reports that it shows a record which may be at fault; see [Finding.DropLeads].
+	Risk string // a clause about what the command changes, or "" if it only shows something
+	// IsLead reports that the command shows a record which may be at fault; see [Finding.DropLeads].
 	IsLead bool
 }
 

@@ -54,7 +54,8 @@ func (p *Printer) timeline(o *Overview) (all Incidents, more int, columns func(*
 	dated, more := o.Timeline()
 	width := 0
 	for _, in := range dated {
-		all, width = append(all, in.Incident), max(width, len(in.Times(p.Clock)))
+		all = append(all, in.Incident)
+		width = max(width, len(in.Times(p.Clock)))
 	}
 	return all, more, func(in *Incident) string { return fmt.Sprintf("%-*s  %-7s  ", width, in.Times(p.Clock), in.Severity()) }
 }

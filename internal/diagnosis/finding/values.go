@@ -24,14 +24,14 @@ func (l *Logged) Place() string {
 	return fmt.Sprintf("%s:%d", l.File, l.Line)
 }
 
-// IsLogged reports whether it is a problem in a log.
+// IsLogged reports whether the finding is a problem in a log.
 func (f *Finding) IsLogged() bool { return f.Log.Line > 0 }
 
 // Values are what the lines of a problem in a log name besides its group and topics, so that a cluster can be asked about
 // it. Each can be zero.
 type Values struct {
 	Record    *Record  // in its last entry that has one
-	Brokers   []string // the ids, or else the addresses, of those that are away at the end of the log; "" for an unknown one
+	Brokers   []string // the ids, or else the addresses, of the brokers that are away at the end of the log; "" for an unknown one
 	Codec     string   // in lower case
 	User      string   // a principal, such as User:billing
 	Connector string
@@ -43,7 +43,7 @@ type Values struct {
 	Error, Seen string        // its words, and a sentence with its count and its place
 	Age         time.Duration // from its first entry to the end of the log; 0 if that is unknown
 	Span        time.Duration // from its first entry to its last one; 0 if that is unknown
-	IsFatal     bool          // it has ended the process
+	IsFatal     bool          // the problem has ended the process
 
 	IsSpecific   bool // a line shows the cause, and not only a failure that can have it
 	IsExact      bool // a line selects one of the situations of the cause

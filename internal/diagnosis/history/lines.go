@@ -18,8 +18,8 @@ const (
 	lagSteps  = 120
 )
 
-// Course is the lag of a group through a history.
-type Course struct {
+// LagCurve is the lag of a group through a history.
+type LagCurve struct {
 	Group    string    `json:"group"`
 	Complete time.Time `json:"completeSince"`
 	// Curve has an estimate of the highest lag in each of the equal parts of the history, or -1 where it is unknown.
@@ -62,11 +62,11 @@ func (r *Replay) Lags(from time.Time) (all []Point) {
 	return slices.Clone(all) // a watch keeps those of all groups, so spare capacity counts
 }
 
-// Course returns the lags of the whole history with the peak that the judge has measured in its rounds. Incidents have
+// LagCurve returns the lags of the whole history with the peak that the judge has measured in its rounds. Incidents have
 // that figure, so an estimate only exceeds it while the group is prompt. It is negative for a group without incidents.
-func (r *Replay) Course(judged int64) Course {
+func (r *Replay) LagCurve(judged int64) LagCurve {
 	p, lags := r.history, r.Lags(r.history.From)
-	c := Course{Group: r.Name, Complete: r.Begin().UTC(), Curve: slices.Repeat([]int64{chart.Unknown}, lagSteps)}
+	c := LagCurve{Group: r.Name, Complete: r.Begin().UTC(), Curve: slices.Repeat([]int64{chart.Unknown}, lagSteps)}
 	c.Deleted, c.AtLeast = r.unknownLags()
 	if len(lags) == 0 {
 		c.Peak = chart.Unknown
@@ -87,7 +87,7 @@ func (r *Replay) Course(judged int64) Course {
 	return c
 }
 
-// unknownLags returns Course.Deleted and Course.AtLeast.
+// unknownLags returns LagCurve.Deleted and LagCurve.AtLeast.
 func (r *Replay) unknownLags() (deleted []string, atLeast bool) {
 	for _, t := range r.tracks {
 		if t.hasLostTimes(r.begin) {
@@ -98,9 +98,9 @@ func (r *Replay) unknownLags() (deleted []string, atLeast bool) {
 	return deleted, atLeast || deleted != nil || r.begin > r.history.from
 }
 
-// EndingWith returns the course with the lag that a later round has measured. If that has partitions without a commit,
+// EndingWith returns the curve with the lag that a later round has measured. If that has partitions without a commit,
 // the earlier lag was higher than the history shows.
-func (c Course) EndingWith(lag int64, at time.Time, lacksCommits bool) Course {
+func (c LagCurve) EndingWith(lag int64, at time.Time, lacksCommits bool) LagCurve {
 	c.Curve, c.AtLeast = slices.Clone(c.Curve), c.AtLeast || lacksCommits && lag < c.Peak
 	if last := &c.Curve[len(c.Curve)-1]; lag > *last {
 		*last = lag
@@ -154,7 +154,7 @@ func (r *Replay) lagAt(at int64) int64 {
 	return sum
 }
 
-// Lines returns the course of the partitions for pictures. If there are too many, it prefers some groups, which also have details.
+// Lines returns the past of the partitions for pictures. If there are too many, it prefers some groups, which also have details.
 func (p *History) Lines(prefers func(group string) bool) *chart.Data {
 	h := &chart.Data{Start: p.From, End: p.End(), Step: max(p.End().Sub(p.From)/lineSteps, 1), Asked: true}
 	isRead := map[model.Place]bool{}

@@ -72,13 +72,13 @@ func TestPresentHasTheOffsetsThatHaveNotChanged(t *testing.T) {
 	})
 }
 
-func TestCourseHasThePeakOfTheJudge(t *testing.T) {
+func TestLagCurveHasThePeakOfTheJudge(t *testing.T) {
 	var h hour
 	var judged int64
 	variant.Check(t, func() {
 		h, judged = newHour(), 101
 		h.pause(100, 200)
-	}, func() any { return h.history().Replays[0].Course(judged).Peak }, "101", variant.Changes{
+	}, func() any { return h.history().Replays[0].LagCurve(judged).Peak }, "101", variant.Changes{
 		"90: the estimate is above the peak of the judge": func() { judged = 90 },
 		"5: before a gap": func() { h.group.Complete, judged = millis(300), 0 },
 	})

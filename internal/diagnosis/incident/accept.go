@@ -14,7 +14,8 @@ func Accept(all finding.Incidents, allowed []Allowance, b *Baseline) finding.Inc
 }
 
 func accept(in *finding.Incident, allowed []Allowance, b *Baseline) {
-	known, isOpen := map[*finding.Finding]bool{}, false
+	known := map[*finding.Finding]bool{}
+	isOpen := false
 	for f := range in.All() {
 		if allowanceFor(f, allowed) != nil {
 			f.Accepted = finding.Acceptance{By: finding.ByAllowance, Severity: f.Severity.String()}
@@ -34,13 +35,15 @@ func accept(in *finding.Incident, allowed []Allowance, b *Baseline) {
 	}
 	t := finding.Triage{State: finding.Usual, Folded: true, Reason: "The baseline has it.", Label: "Known from the baseline"}
 	if a := allowanceFor(in.Root(), allowed); a != nil {
-		t.Reason, t.Label = a.reason(), "Allowed"
+		t.Reason = a.reason()
+		t.Label = "Allowed"
 	}
 	for f := range in.All() {
 		if known[f] {
 			f.Accepted = finding.Acceptance{By: finding.ByBaseline, Severity: f.Severity.String()}
 		}
-		f.Accepted.Folds, f.Explains = f.IsAccepted() && !in.Triage.Folded, false
+		f.Accepted.Folds = f.IsAccepted() && !in.Triage.Folded
+		f.Explains = false
 		weigh(f, folding(t))
 	}
 	in.SetTriage(t)

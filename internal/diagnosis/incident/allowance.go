@@ -37,7 +37,8 @@ func (a Allowance) Accepts(f *finding.Finding) bool {
 
 // Narrowest returns the allowance for a finding that accepts the fewest others in a later run.
 func Narrowest(f *finding.Finding) Allowance {
-	a, group := Allowance{Rule: f.Rule}, f.Subject.Group
+	a := Allowance{Rule: f.Rule}
+	group := f.Subject.Group
 	switch {
 	case group == "":
 		a.Subject = cmp.Or(f.Subject.Names()...)
@@ -52,7 +53,7 @@ func Narrowest(f *finding.Finding) Allowance {
 	return a
 }
 
-// allowanceFor returns the allowance for a finding, or nil. An effect has that of its cause, unless it is damage, or the
+// allowanceFor returns the allowance for a finding, or nil. An effect has the allowance of its cause, unless it is damage, or the
 // cause is about another group.
 func allowanceFor(f *finding.Finding, allowed []Allowance) *Allowance {
 	if i := slices.IndexFunc(allowed, func(a Allowance) bool { return a.Accepts(f) }); i >= 0 {

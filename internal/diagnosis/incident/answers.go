@@ -74,7 +74,7 @@ func (in *inquiry) place() cause.Place {
 	return at
 }
 
-// steps returns those of a cause. While it is open which of its situations applies, the short form has them all.
+// steps returns the steps against a cause. While it is open which of its situations applies, the short form has them all.
 func (in *inquiry) steps(c cause.Cause, isOpen bool) finding.Steps {
 	c = c.At(in.place())
 	library := cmp.Or(cause.Library(in.Library), signs.LibraryIn(in.Pass, in.group, nil))
@@ -92,7 +92,9 @@ func refute(in *finding.Incident, reason string) {
 	t.State, t.Reason = finding.Over, reason
 	in.SetTriage(t)
 	for f := range in.All() {
-		f.Steps, f.Commands, f.Explains = finding.Steps{Remedy: "Nothing, unless the application still logs it."}, nil, false
+		f.Steps = finding.Steps{Remedy: "Nothing, unless the application still logs it."}
+		f.Commands = nil
+		f.Explains = false
 		weigh(f, folding(t))
 	}
 }
@@ -100,7 +102,9 @@ func refute(in *finding.Incident, reason string) {
 // confirm replaces the possible explanations of an incident with the one that the cluster shows.
 func (in *inquiry) confirm(f *finding.Finding, c cause.Cause, k cause.Check, facts []string) {
 	if other, ok := in.Causes.ByID(k.Other); ok {
-		c, f.Rule, f.Cause = other, other.ID, other.ID
+		c = other
+		f.Rule = other.ID
+		f.Cause = other.ID
 	}
 	c = c.Given(k)
 	if k.HasRemedy() && (k.Result != cause.Confirmed || !in.HasOwnRemedy) {
@@ -110,13 +114,18 @@ func (in *inquiry) confirm(f *finding.Finding, c cause.Cause, k cause.Check, fac
 	}
 	if k.Result != cause.Confirmed {
 		f.SetLogTitle(c.Title)
-		f.Commands = nil // they would show what is known now
+		f.Commands = nil // the commands would only show what is known now
 	}
 	brief := *cmp.Or(f.Log.Brief, &finding.Brief{})
 	if !in.IsExact {
-		f.Evidence, brief.Meaning, brief.Cause = slices.Clip(f.Evidence[:1]), nil, "" // the first says where the lines are
+		// the first says where the lines are
+		f.Evidence = slices.Clip(f.Evidence[:1])
+		brief.Meaning = nil
+		brief.Cause = ""
 	}
-	brief.Doubt, brief.IsOpen, f.Log.Brief = "", false, &brief
+	brief.Doubt = ""
+	brief.IsOpen = false
+	f.Log.Brief = &brief
 	addFacts(f, finding.Decisive, facts)
 	weigh(f, confirmedByCluster)
 }
@@ -127,6 +136,7 @@ func addFacts(f *finding.Finding, rank finding.Rank, facts []string) {
 	}
 	if f.Log.Brief != nil {
 		brief := *f.Log.Brief // the next round begins with the same findings of the log
-		brief.Facts, f.Log.Brief = slices.Concat(brief.Facts, facts), &brief
+		brief.Facts = slices.Concat(brief.Facts, facts)
+		f.Log.Brief = &brief
 	}
 }

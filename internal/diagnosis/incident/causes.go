@@ -50,7 +50,7 @@ func fits(effect, cause *item) bool {
 	return !effect.First.After(cause.Last.Add(signs.Nearby)) && !effect.Last.Before(cause.First.Add(-signs.Nearby))
 }
 
-// causes finds the causes of findings among the earlier ones.
+// causes is an index of the findings that are already linked, in which later findings look for their causes.
 type causes struct {
 	linked  map[link][]*item
 	outages map[string][]*item // by rule
@@ -58,12 +58,14 @@ type causes struct {
 	q       *check.Pass
 }
 
-// These stand for the findings of all rules: the causes that are warnings or errors, and the harm that is or is not.
+// These names stand for the findings of any rule in the index. anyFault has the outages and the causes that are warnings
+// or errors, anyHarm has the harm that is a warning or an error, and anyHint has the harm that is a notice.
 const anyFault, anyHarm, anyHint = "any fault", "any harm", "any hint"
 
 // mostCauses is the number of causes that are tried for each link, so that the time stays linear.
 const mostCauses = 32
 
+// add makes a finding available as a cause of later findings.
 func (c *causes) add(f *item) {
 	if f.Plays(check.RoleAside) {
 		return
@@ -105,13 +107,14 @@ func (c *causes) addAs(rule string, f *item) {
 	}
 }
 
-// has reports whether a rule with more knowledge has found the harm that an account has left over.
-func (c *causes) has(f *item) bool {
+// isCovered reports whether a rule with more knowledge has already found the harm that the remainder f reports.
+func (c *causes) isCovered(f *item) bool {
 	if c.of(f, []string{anyHarm}, c.meetsProvisos) != nil {
 		return true
 	}
-	if mereSymptoms.selects(f) && f.Severity < finding.Error && c.ofParty(f, c.meetsProvisos, anyFault) != nil {
-		return true // it adds nothing to its cause
+	isMildSymptom := mereSymptoms.selects(f) && f.Severity < finding.Error
+	if isMildSymptom && c.ofParty(f, c.meetsProvisos, anyFault) != nil {
+		return true // the symptom adds nothing to its cause
 	}
 	return f.Severity == finding.Notice && c.ofParty(f, c.meetsProvisos, anyHint) != nil
 }
@@ -138,7 +141,8 @@ func (c *causes) ofGroup(f *item) *item {
 	return lists.Find(all, func(cause *item) bool { return fits(f, cause) && c.meetsProvisos(f, cause) })
 }
 
-// of returns the cause of a finding among those of some rules, or nil.
+// of returns the cause of f among the findings of some rules, or nil. It tries the rules in order. Within a rule, it prefers
+// an outage of the node of f, then any outage at the time of f, and then a finding that shares a part of its subject.
 func (c *causes) of(f *item, rules []string, admits func(effect, cause *item) bool) *item {
 	for _, name := range rules {
 		if c.q.Asked && slices.Contains(unlinkedOutages, name) && f.Rule.IsAboutClients() {
@@ -163,7 +167,9 @@ func (c *causes) of(f *item, rules []string, admits func(effect, cause *item) bo
 				c.q.Omit("a %s has more than %d possible causes, so some of their effects can appear as incidents of their own",
 					l.field, mostCauses)
 			}
-			if own := slices.IndexFunc(all, func(cause *item) bool { return cause.Client == f.Client }); len(all) > 0 {
+			if len(all) > 0 {
+				// A cause at the same client is better than the first one.
+				own := slices.IndexFunc(all, func(cause *item) bool { return cause.Client == f.Client })
 				return all[max(own, 0)]
 			}
 		}
@@ -191,6 +197,7 @@ func (c *causes) during(rule string, effect *item, t time.Time) (found *item) {
 		if o.Longest > 0 && o.Longest*leastDelays < effect.Silence-effect.Queued {
 			continue // such delays neither end a session, nor make a record that late
 		}
+		// The best outage is the latest one that had begun by t.
 		if found == nil || o.From.After(found.Outage.From) && !o.From.After(t.Add(margin)) {
 			found = f
 		}

@@ -19,7 +19,8 @@ func relate(q *check.Pass, head *item) {
 	if isMinor || isOutage && !head.Outage.IsOnlyUnlisted() {
 		return // there is nothing to explain, or a node was down
 	}
-	all, incident := signs.Changes.Of(q), append([]*item{head}, head.effects...)
+	all := signs.Changes.Of(q)
+	incident := append([]*item{head}, head.effects...)
 	from := sort.Search(len(all), func(i int) bool { return all[i].At.After(head.First.Add(-signs.SettingBefore)) })
 	to := sort.Search(len(all), func(i int) bool { return all[i].At.After(head.First.Add(signs.ChangeAfter)) })
 	related := lists.Where(all[max(from, to-signs.NearChanges):to], func(c signs.Change) bool {
@@ -45,7 +46,8 @@ func relate(q *check.Pass, head *item) {
 
 // relateEffects adds the last thing that an operator did to the topic or group of each damage or harm in an incident.
 func relateEffects(q *check.Pass, head *item) {
-	all, said := signs.Changes.Of(q), slices.Clone(head.changes)
+	all := signs.Changes.Of(q)
+	said := slices.Clone(head.changes)
 	for _, f := range lists.Where(head.effects, func(f *item) bool {
 		return f.Kind >= finding.Harm && f.Severity > finding.Notice
 	}) {

@@ -21,8 +21,10 @@ func complete(q *check.Pass, f *item) {
 		c := known.At(cause.Place{Group: f.Subject.Group, Topic: f.Subject.Topic, Connector: f.Subject.Connector})
 		f.Steps = stepsOf(&c, signs.LibraryIn(q, f.Subject.Group, f.Client), platformsOf(q, f)...)
 	} else if strings.Contains(f.Remedy, "{") {
-		l, on := signs.LibraryIn(q, f.Subject.Group, f.Client), platformsOf(q, f)
-		f.Remedy, f.Fix = q.Causes.Translate(f.Remedy, l, on...), q.Causes.Translate(f.Fix, l, on...)
+		l := signs.LibraryIn(q, f.Subject.Group, f.Client)
+		on := platformsOf(q, f)
+		f.Remedy = q.Causes.Translate(f.Remedy, l, on...)
+		f.Fix = q.Causes.Translate(f.Fix, l, on...)
 	}
 	if !f.Certain {
 		f.doubt()
@@ -44,12 +46,17 @@ func complete(q *check.Pass, f *item) {
 
 func stepsOf(c *cause.Cause, l cause.Library, on ...cause.Platform) (s finding.Steps) {
 	s.Remedy, s.Risky = c.Steps(l, on...)
-	s.Fix, s.IsForNow = c.Fix(l, on...), c.Passing
+	s.Fix = c.Fix(l, on...)
+	s.IsForNow = c.Passing
 	return s
 }
 
 // doubt removes the risky steps of a finding, and their command.
-func (f *item) doubt() { f.Certain, f.Risky, f.Move = false, nil, finding.Move{} }
+func (f *item) doubt() {
+	f.Certain = false
+	f.Risky = nil
+	f.Move = finding.Move{}
+}
 
 // platformsOf returns the platforms that the names and addresses around a finding suggest.
 func platformsOf(q *check.Pass, f *item) []cause.Platform {
@@ -77,7 +84,8 @@ func isUnusual(q *check.Pass, f *item) bool {
 	h := cmp.Or(signs.RoleOf(q, &f.Draft).Habit(f.Rule.Name), signs.RoleOf(q, &f.Draft).Habit(f.Rule.Name+"/"+f.Cause))
 	if h != nil {
 		f.weigh(normalForFramework)
-		f.Steps, f.Role = finding.Steps{Remedy: h.Reason}, f.Role|check.RoleExpected
+		f.Steps = finding.Steps{Remedy: h.Reason}
+		f.Role = f.Role | check.RoleExpected
 	}
 	return h == nil || h.Noted
 }

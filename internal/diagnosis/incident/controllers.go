@@ -17,7 +17,7 @@ func controllerOf(f *item) string {
 	case !isDown(f):
 		return ""
 	case f.Outage.Node == nil:
-		return "Controller " + f.Subject.Node // it was down from the beginning, so only its id is known
+		return "Controller " + f.Subject.Node // the controller was down from the beginning, so only its id is known
 	}
 	return controllerName(f.Outage.Node.ID)
 }
@@ -27,8 +27,8 @@ func controllerName(id int32) string { return "Controller " + strconv.Itoa(int(i
 // isDown reports whether a finding is about a node that has not come back.
 func isDown(f *item) bool { return nodeOutages.selects(f) && f.Outage != nil && f.Outage.To.IsZero() }
 
-// weighControllers returns the findings about the quorum. A watch dates those about one controller that it has seen begin,
-// and they are notices for as long as those about a broker.
+// weighControllers returns the findings about the quorum. A finding about one controller has a time if a watch has seen it
+// begin. It is then a notice for as long as a restart can take, like a finding about a broker.
 func weighControllers(q *check.Pass) []finding.Finding {
 	all := slices.Clone(q.Summary.Findings)
 	for i := range all {

@@ -14,13 +14,14 @@ import (
 	"github.com/kscope/kscope/internal/text/prose"
 )
 
-// Conclude completes the course of each incident, and puts those that are over into the past tense. It is the last step
+// Conclude completes the course of each incident, and puts the ended incidents into the past tense. It is the last step
 // before the outputs.
 func Conclude(q *check.Pass, all finding.Incidents) {
 	for _, in := range all {
 		measure(in)
 		c := &in.Course
-		c.Seen, c.HasMarkers = q.Now, hasMarkers(q, in)
+		c.Seen = q.Now
+		c.HasMarkers = hasMarkers(q, in)
 		if in.IsOver() {
 			conclude(q, in, cmp.Or(c.History.End, lastSign(in)))
 		}
@@ -28,7 +29,7 @@ func Conclude(q *check.Pass, all finding.Incidents) {
 	}
 }
 
-// Close concludes an incident that a watch no longer finds. It has the course up to that.
+// Close concludes an incident that a watch no longer finds. The incident must have its course up to that round.
 func Close(q *check.Pass, in *finding.Incident, end time.Time) {
 	if lead := in.Lead(); lead.Flow.IsStanding {
 		// The backlog of a stop can have kept its incident open.
@@ -36,13 +37,14 @@ func Close(q *check.Pass, in *finding.Incident, end time.Time) {
 			end = at
 		}
 	}
-	in.Triage, in.Course.Seen = in.Triage.OverAt(end), q.Now
+	in.Triage = in.Triage.OverAt(end)
+	in.Course.Seen = q.Now
 	conclude(q, in, end)
 	in.Course.IsPeakLow = missesPeak(q, in)
 }
 
-// missesPeak reports whether the lag of an incident can have been higher between the points of its flows. Only that of a
-// stop that goes on is highest now.
+// missesPeak reports whether the lag of an incident can have been higher between the points of its flows. Only in a stop
+// that goes on is the present lag sure to be the highest.
 func missesPeak(q *check.Pass, in *finding.Incident) bool {
 	c := &in.Course
 	hasMoved := func(f *finding.Finding) bool {
@@ -55,7 +57,7 @@ func conclude(q *check.Pass, in *finding.Incident, end time.Time) {
 	c := &in.Course
 	c.End = end
 	c.EndedBy = endingOf(q, in)
-	// Only a history has the time of the end itself, and none has that of a broker.
+	// Only a history has the exact time of an end, and even a history lacks the time at which a broker returned.
 	isOfPoll := !c.HasHistory() && c.EndedBy.At.Equal(c.End) || c.EndedBy.Kind == finding.BrokerReturned
 	isOfFlow := in.Has(func(f *finding.Finding) bool { return f.Flow.IsState })
 	c.IsEndRough = q.Asked && (isOfPoll || isOfFlow && c.End.After(c.Recorded))
@@ -83,14 +85,16 @@ func lastSign(in *finding.Incident) (last time.Time) {
 // measure sets the onset, the peak and the loss of an incident.
 func measure(in *finding.Incident) {
 	if in.Root().Kind == finding.Advice {
-		return // it is about configs
+		return // advice is about configs, and has no time
 	}
-	c, peaks := &in.Course, finding.Peaks(nil)
-	wasOlder := c.IsOlder // than its history shows
+	c := &in.Course
+	var peaks finding.Peaks
+	wasOlder := c.IsOlder // the incident began earlier than its history shows
 	for _, f := range matters(in) {
 		peaks = peaks.With(f.Flow.Peaks)
 		if f.Kind == finding.Damage {
-			c.Lost, c.LostBound = c.Lost+f.Records, c.LostBound.Plus(f.RecordsBound)
+			c.Lost = c.Lost + f.Records
+			c.LostBound = c.LostBound.Plus(f.RecordsBound)
 		}
 		if c.Onset.IsZero() || !f.Onset.IsZero() && f.Onset.Before(c.Onset) {
 			c.Onset, c.IsOlder, c.IsEstimate = f.Onset, f.IsOlder, f.IsEstimate
@@ -107,7 +111,8 @@ func measure(in *finding.Incident) {
 	}
 	if c.HasHistory() {
 		isOfLead := c.History.Start.Equal(c.Onset)
-		c.Onset, c.IsOlder = c.History.Start, wasOlder || isOfLead && c.IsOlder
+		c.Onset = c.History.Start
+		c.IsOlder = wasOlder || isOfLead && c.IsOlder
 	}
 	c.Peak = peaks.Total()
 }
@@ -131,7 +136,7 @@ func endingOf(q *check.Pass, in *finding.Incident) (none finding.Ending) {
 		return returnOf(q, root, c.End)
 	}
 	if slices.Contains(pastHolds, root.Rule) && in.HasEffects() {
-		if !c.HasHistory() { // rounds only show when it was last open
+		if !c.HasHistory() { // rounds only show when the transaction was last open
 			return finding.Ending{Kind: finding.TransactionEnded, At: c.End}
 		}
 		return finding.Ending{Kind: finding.TransactionEnded, At: root.Last}
@@ -140,7 +145,7 @@ func endingOf(q *check.Pass, in *finding.Incident) (none finding.Ending) {
 	if lead := in.Lead(); isOfFlow || lead.NamesCause && lead.Flow.IsState {
 		return recoveryOf(q, lead, c)
 	}
-	return none // its cause has a remedy, which nothing shows to be needless
+	return none // an ending would hide the remedy of the cause, which may still be needed
 }
 
 // returnOf returns the end of the outage of a node that a finding is about.
@@ -155,7 +160,7 @@ func returnOf(q *check.Pass, f *finding.Finding, end time.Time) (none finding.En
 	}
 	isBack := func(o *check.Outage) bool { return o.Node != nil && o.Node.Present() && o.Heir == nil }
 	if q.Asked && slices.ContainsFunc(own, isBack) {
-		return finding.Ending{Kind: finding.BrokerReturned, At: end} // the poll that has ended the incident lists it
+		return finding.Ending{Kind: finding.BrokerReturned, At: end} // the poll that has ended the incident lists the broker
 	}
 	return none
 }
@@ -168,7 +173,8 @@ func moveOf(all []*signs.Standing, c *finding.Course) finding.Ending {
 			for _, x := range u.Leaps {
 				isDuring := x.At.After(c.Onset) && !x.At.After(c.End)
 				if isDuring && x.IsSet && x.To > x.From {
-					e.At, e.Skipped = model.Later(e.At, x.At), e.Skipped+x.Skipped()
+					e.At = model.Later(e.At, x.At)
+					e.Skipped = e.Skipped + x.Skipped()
 					e.SkippedBound = e.SkippedBound.Plus(prose.Upper.If(x.IsBound))
 				}
 			}
@@ -200,7 +206,7 @@ func recoveryOf(q *check.Pass, f *finding.Finding, c *finding.Course) (none find
 		return !s.IsGone() && slices.ContainsFunc(s.Cursors, isAfterOnset) // a poll can see the last commit after the onset
 	}
 	if !slices.ContainsFunc(flowsOf(q, f), hasMoved) {
-		return none // it was deleted, replaced or retired
+		return none // the group was deleted, replaced or retired
 	}
 	if moved := moveOf(flowsOf(q, f), c); moved.Skipped > 0 {
 		return moved
@@ -230,7 +236,7 @@ func joinOf(q *check.Pass, f *finding.Finding, c *finding.Course) (joined time.T
 			// A member that has stood still itself, or has got a partition that moved anyway, has not helped.
 			isPrompt := t.Committed.Sub(t.Joined) <= recoveryTime && t.Committed.Sub(c.End).Abs() <= recoveryTime
 			hadStood := slices.Contains(backlogs, f.Rule) || t.Before.Sub(c.Onset) <= recoveryTime
-			// Without members, only a new one can have gone on. A poll ends that incident before its commit.
+			// Without members, only a new member can have gone on. A poll ends that incident before its commit.
 			wasNeeded := isDeserted(f) && (!c.HasHistory() || !t.Joined.After(c.End))
 			if isDuring && hadStood && (isPrompt || wasNeeded) {
 				joined = model.Later(joined, t.Joined)

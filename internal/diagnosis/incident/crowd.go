@@ -90,7 +90,8 @@ func outlastsNeighbours(q *check.Pass, effect *item, o *check.Outage) bool {
 
 // excuseOf returns why a finding without a cause is ordinary in a shared cluster, or the zero value.
 func excuseOf(q *check.Pass, f *item) (none finding.Triage) {
-	state, length := stateOf(q, f), f.Last.Sub(beginningOf(q, f))
+	state := stateOf(q, f)
+	length := f.Last.Sub(beginningOf(q, f))
 	switch {
 	case imbalances.selects(f):
 		return excuseImbalance(q, f, state)

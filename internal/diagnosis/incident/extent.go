@@ -47,7 +47,8 @@ func Measure(q *check.Pass, all finding.Incidents) {
 
 // flowsOf returns the states of the group of a finding in its topics.
 func flowsOf(q *check.Pass, f *finding.Finding) []*signs.Standing {
-	g, topics := q.Group(f.Subject.Group), f.Topics()
+	g := q.Group(f.Subject.Group)
+	topics := f.Topics()
 	if g == nil {
 		return nil
 	}
@@ -70,8 +71,10 @@ func withFlow(b *finding.Backlog, s *signs.Standing) *finding.Backlog {
 	for _, u := range s.Cursors {
 		if lag, ok := u.Lag(); ok && !u.FromStart {
 			b = cmp.Or(b, &finding.Backlog{Members: len(s.Group.Members())})
-			b.Lag, b.Committed = b.Lag+lag, b.Committed+u.Committed.V
-			b.Wait, b.AtLeast = max(b.Wait, inSeconds(s.Wait)), b.AtLeast || s.AtLeast
+			b.Lag = b.Lag + lag
+			b.Committed = b.Committed + u.Committed.V
+			b.Wait = max(b.Wait, inSeconds(s.Wait))
+			b.AtLeast = b.AtLeast || s.AtLeast
 		}
 	}
 	return b

@@ -83,7 +83,7 @@ func isVisit(q *check.Pass, f *item) bool {
 	return goneReaders.selects(f) && !signs.IsNamed(q, g) && signs.IsVisit(q, q.Group(g), f.Client)
 }
 
-// fitsRhythm reports whether the usual pauses of a flow explain a wait, or members that come and go as those of a job.
+// fitsRhythm reports whether the usual pauses of a flow explain a wait, or members that come and go as in a periodic job.
 func fitsRhythm(q *check.Pass, f *item, s *flow.Standing) bool {
 	if s.State != flow.KeepsUp && s.Lacks != flow.LacksOffsets {
 		return false
@@ -124,7 +124,8 @@ func doubtOf(q *check.Pass, f *item) (none finding.Triage) {
 	if !inRequests.selects(f) || f.Severity == finding.Notice {
 		return none
 	}
-	waited, tolerance := max(f.Silence, f.Last.Sub(f.First)), signs.Tolerance(q, f.Subject.Group)
+	waited := max(f.Silence, f.Last.Sub(f.First))
+	tolerance := signs.Tolerance(q, f.Subject.Group)
 	switch s := standingOf(q, f); {
 	case s != nil && s.State == flow.CatchesUp:
 		return folded(stateOf(q, f), "Consumers that catch up", "Its backlog will end at about %s", words.Clock(s.Until))

@@ -30,7 +30,9 @@ func weighHarm(q *check.Pass, found []*item) {
 			f.weigh(costsOnlyTime)
 			f.Role |= check.RoleAside
 			if f.Excuse != nil {
-				f.Text, f.Headline, f.Steps = f.Excuse.Text, finding.Phrase{}, finding.Steps{Remedy: f.Excuse.Remedy}
+				f.Text = f.Excuse.Text
+				f.Headline = finding.Phrase{}
+				f.Steps = finding.Steps{Remedy: f.Excuse.Remedy}
 			}
 			f.Say("The traffic shows no delay from that: no request timed out, and no record was left waiting or %s late",
 				words.Duration(audit.LateAfter))
@@ -54,7 +56,7 @@ func weighHarmless(found []*item) {
 	}
 }
 
-// union sorts periods, and joins those that overlap.
+// union sorts periods, and joins overlapping periods.
 func union(periods []model.Period) (all []model.Period) {
 	slices.SortStableFunc(periods, func(a, b model.Period) int { return a.From.Compare(b.From) })
 	for _, p := range periods {

@@ -42,10 +42,13 @@ func (s *Store) Recall(replay *Store, history model.Period) bool {
 		began := periodOf(in).From
 		for _, e := range in {
 			s.ids++
-			e.ID, e.history, e.began = s.ids, history, began
+			e.ID = s.ids
+			e.history = history
+			e.began = began
 		}
 	}
-	recalled, all := slices.Concat(kept...), s.episodesIn(s.incidents...)
+	recalled := slices.Concat(kept...)
+	all := s.episodesIn(s.incidents...)
 	all = append(lists.Where(all, func(e *episode) bool { return !e.isRetoldIn(recalled) || e.hasEffectsIn(all) }), recalled...)
 	slices.SortStableFunc(all, func(a, b *episode) int { return a.began.Compare(b.began) })
 	s.keep(all)
@@ -96,7 +99,8 @@ func longerOf(a, b []*episode) []*episode {
 	}
 	const again = "This is the longest of several such times."
 	if !a[0].recurs {
-		a[0].Evidence, a[0].recurs = a[0].Evidence.With(finding.Supporting, again), true
+		a[0].Evidence = a[0].Evidence.With(finding.Supporting, again)
+		a[0].recurs = true
 	}
 	return a
 }
@@ -116,7 +120,8 @@ func (s *Store) Link(ended []traffic.Abort) {
 			return explains && cause.Root() != e.Finding
 		})
 		if cause != nil {
-			e.Parent, e.Steps = cause.Finding, cause.Steps
+			e.Parent = cause.Finding
+			e.Steps = cause.Steps
 		}
 	}
 	for _, e := range roots {
@@ -194,7 +199,7 @@ func periodOf(in []*episode) model.Period {
 	return model.Period{From: v.First, To: v.Last}
 }
 
-// goesOn reports whether a finding has no end. That of an event has one unless the event still recurs.
+// goesOn reports whether a finding has no end. A finding about an event has an end unless the event still recurs.
 func (e *episode) goesOn() bool {
 	isEvent := e.Offsets != nil || e.Kind == finding.Damage || e.Subject.Group == ""
 	recurs := e.history.To.Sub(e.Last) <= min(lately, e.Last.Sub(e.First)/4)
@@ -209,15 +214,19 @@ func (s *Store) addHistory(in *finding.Incident) {
 	if i < 0 {
 		return
 	}
-	root, p, goesOn := all[0], periodOf(all), false
+	root := all[0]
+	p := periodOf(all)
+	goesOn := false
 	for _, e := range all {
 		counts := e.Severity > finding.Notice || e == root || root.Severity == finding.Notice
 		if counts && e.goesOn() && !e.isBesideStop(all) {
-			p.To, goesOn = model.Later(p.To, e.seen), true
+			p.To = model.Later(p.To, e.seen)
+			goesOn = true
 		}
 		weigh(root.Finding, including(e.Rule, e.Severity))
 	}
-	t, isMinor := in.Triage, root.Severity == finding.Notice
+	t := in.Triage
+	isMinor := root.Severity == finding.Notice
 	t.Folded = t.Folded && isMinor
 	isUsual := t.State == finding.Usual && isMinor
 	isDoubt := t.Folded && !root.isReplayed // its reason says when kscope will know
@@ -226,16 +235,19 @@ func (s *Store) addHistory(in *finding.Incident) {
 		t.State, t.Reason = courseIn(p, all[i].history, goesOn, isOlder)
 	}
 	if t.State == finding.Over && root.Flow.IsState && isMinor {
-		t.Folded, t.Label = true, "Groups that were behind for a while, as after a deployment or a burst"
+		t.Folded = true
+		t.Label = "Groups that were behind for a while, as after a deployment or a burst"
 	}
 	in.SetTriage(t)
-	in.Course.History.Start, in.Course.Recorded = p.From.UTC(), all[i].history.To
+	in.Course.History.Start = p.From.UTC()
+	in.Course.Recorded = all[i].history.To
 	in.Course.IsOlder = isOlder
 	if !goesOn || isUsual {
 		in.Course.History.End = p.To.UTC()
 	}
 	for _, e := range lists.Where(all, func(e *episode) bool { return goesOn && e.followsOtherState(p.From) }) {
-		e.IsTimed, e.Evidence = false, e.Evidence.With(finding.Supporting, "Before that, "+e.opening.headline+".")
+		e.IsTimed = false
+		e.Evidence = e.Evidence.With(finding.Supporting, "Before that, "+e.opening.headline+".")
 		if e.Finding == in.Lead() {
 			in.Course.Prelude = e.opening.headline
 		}
@@ -261,7 +273,8 @@ func beginsEarlier(in []*episode, from time.Time) bool {
 // courseIn returns the state of an incident in a history, with its reason.
 func courseIn(p, history model.Period, goesOn, isOlder bool) (finding.State, string) {
 	now := model.Later(history.To, p.To)
-	from, to := prose.Upper.If(isOlder).Moment(words.ClockBefore(p.From, now)), words.ClockBefore(p.To, now)
+	from := prose.Upper.If(isOlder).Moment(words.ClockBefore(p.From, now))
+	to := words.ClockBefore(p.To, now)
 	switch {
 	case goesOn:
 		return finding.Ongoing, fmt.Sprintf("It began at %s, and still showed at %s.", from, to)

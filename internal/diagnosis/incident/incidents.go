@@ -24,7 +24,7 @@ func Of(q *check.Pass, drafts []check.Draft) (all finding.Incidents) {
 	weighComplaint(q, others)
 	weighHarmless(others)
 	weighHarm(q, others)
-	heads := append(connect(q, others), connect(q, usual)...)
+	heads := append(linkFindings(q, others), linkFindings(q, usual)...)
 	for _, head := range heads {
 		triage(q, head)
 	}
@@ -52,13 +52,14 @@ func isCurrent(q *check.Pass, f *item) bool {
 	return q.Window == 0 || cmp.Or(q.Round, q.Now).Sub(f.Last) <= q.Window
 }
 
-// connect gives each finding to its cause or to a sibling, and returns those that have neither.
-func connect(q *check.Pass, found []*item) (heads []*item) {
+// linkFindings gives each finding to its cause or to a sibling. It returns the findings that have neither: each is the
+// head of an incident. Causes must come before their effects in found.
+func linkFindings(q *check.Pass, found []*item) (heads []*item) {
 	c := causes{q: q, linked: map[link][]*item{}, outages: map[string][]*item{}, kin: map[kinship]*item{}}
 	for _, f := range lists.Where(found, lists.With(q, isCurrent)) {
 		cause := c.of(f, CausesOf(f.Rule.Name), c.meetsProvisos)
 		if f.Plays(check.RoleRemainder) && cause == nil {
-			if c.has(f) {
+			if c.isCovered(f) {
 				continue
 			}
 			cause = c.ofParty(f, c.meetsProvisos, anyFault, anyHint)
@@ -85,58 +86,101 @@ func connect(q *check.Pass, found []*item) (heads []*item) {
 	return heads
 }
 
-// adopt adds an effect to the incident of a finding.
+// adopt makes f the direct cause of an effect, and adds the effect to the incident of f. The order of the steps matters,
+// because each one sees the severities and remedies that the earlier ones have left.
 func (f *item) adopt(effect *item) {
 	effect.parent = f
-	if recordBlames.selects(effect) && !oddRecords.selects(f) {
-		effect.doubt() // the record is not at fault
-		if effect.NamesCause {
-			effect.Headline, effect.NamesCause = finding.Phrase{}, false
-		}
-	}
-	if effect.Tentative && f.Severity > finding.Notice && effect.First.After(f.First) {
-		effect.weigh(duringFault(f.Rule.Name))
-	}
-	isDraining := f.Standing != nil && f.Standing.State == flow.CatchesUp && f.Severity == finding.Notice
-	if isDraining && lateRecords.selects(effect) {
-		effect.weigh(drainsBacklog)
-	}
-	holdsBack := f.Input != nil || holdUps.selects(f) || f.Plays(check.RoleExpected)
-	onlyWaits := effect.Plays(check.RoleBorrows | check.RoleRemainder)
-	onlyWaits = onlyWaits || holdsBack && effect.Kind == finding.Harm
-	if onlyWaits && f.Remedy != "" && !effect.outlastsPlan(f) {
-		effect.Steps = f.Steps // changing the consumers would not help
-	}
-	if effect.Plays(check.RoleRefines) && f.Remedy != effect.Remedy && !slices.Contains(f.refinedBy, effect.Cause) {
-		fix := effect.FirstSteps()
-		if isDown(f) && missingSpares.selects(effect) {
-			fix = f.FirstSteps()
-		}
-		f.Fix, f.refinedBy = fix, append(f.refinedBy, effect.Cause)
-		f.Remedy += " " + effect.Remedy
-	}
+	effect.dropBlameOfRecord(f)
+	effect.weighByCause(f)
+	effect.borrowSteps(f)
+	f.refineRemedy(effect)
+
 	head := f.root()
-	isPlanned := head.Plays(check.RoleExpected) || plannedStops.selects(head)
-	isLasting := effect.outlasts(head)
-	isPassing := effect.Severity == finding.Warning && effect.Kind != finding.Damage && !isLasting
-	isGapOfRestart := effect.Unchecked != nil && plannedStops.selects(head) // whether a poll meets it is chance
-	if isPlanned && isPassing || isGapOfRestart {
-		effect.weigh(followsPlan)
-	}
-	isSerious := effect.Severity == finding.Error || isLasting
-	if isPlanned && isSerious && head.Severity < effect.Severity {
-		head.Remedy, head.Fix = effect.Remedy, effect.Fix // what was planned should not have had this effect
-		if isDown(head) && missingSpares.selects(effect) {
-			head.Fix = "Start the broker again."
-			head.Remedy = head.Fix + " " + head.Remedy
-		}
-		if isLasting && !head.Outage.To.IsZero() {
-			head.Show("Requests still failed %s after its return", words.Duration(effect.Last.Sub(head.Outage.To)))
-		}
+	if head.Plays(check.RoleExpected) || plannedStops.selects(head) {
+		head.excusePassingEffect(effect)
+		head.takeRemedyOfSeriousEffect(effect)
 	}
 	head.isRaised = head.isRaised || head.Severity == finding.Notice
 	head.weigh(including(effect.Rule.Name, effect.Severity))
 	head.effects = append(head.effects, effect)
+}
+
+// dropBlameOfRecord withdraws the claim of f that a record is at fault, unless its cause is an odd record too.
+func (f *item) dropBlameOfRecord(cause *item) {
+	if !recordBlames.selects(f) || oddRecords.selects(cause) {
+		return
+	}
+	f.doubt()
+	if f.NamesCause {
+		f.Headline = finding.Phrase{}
+		f.NamesCause = false
+	}
+}
+
+// weighByCause raises a tentative finding that began during a fault. It lowers a finding about late records if their
+// group is only working off a backlog.
+func (f *item) weighByCause(cause *item) {
+	beganDuringFault := cause.Severity > finding.Notice && f.First.After(cause.First)
+	if f.Tentative && beganDuringFault {
+		f.weigh(duringFault(cause.Rule.Name))
+	}
+	isDraining := cause.Standing != nil && cause.Standing.State == flow.CatchesUp && cause.Severity == finding.Notice
+	if isDraining && lateRecords.selects(f) {
+		f.weigh(drainsBacklog)
+	}
+}
+
+// borrowSteps gives f the steps of its cause if the clients of f only wait for that cause. Changing them would not help.
+func (f *item) borrowSteps(cause *item) {
+	holdsBack := cause.Input != nil || holdUps.selects(cause) || cause.Plays(check.RoleExpected)
+	isHeldBack := holdsBack && f.Kind == finding.Harm
+	onlyWaits := isHeldBack || f.Plays(check.RoleBorrows|check.RoleRemainder)
+	if onlyWaits && cause.Remedy != "" && !f.outlastsPlan(cause) {
+		f.Steps = cause.Steps
+	}
+}
+
+// refineRemedy appends the remedy of an effect to the remedy of f, if the rule of the effect knows more exactly what
+// to do. The first steps of the effect then become the fix of the short form.
+func (f *item) refineRemedy(effect *item) {
+	hasRemedyAlready := f.Remedy == effect.Remedy || slices.Contains(f.refinedBy, effect.Cause)
+	if !effect.Plays(check.RoleRefines) || hasRemedyAlready {
+		return
+	}
+	fix := effect.FirstSteps()
+	if isDown(f) && missingSpares.selects(effect) {
+		fix = f.FirstSteps() // getting the broker back comes before adding replicas
+	}
+	f.Fix = fix
+	f.refinedBy = append(f.refinedBy, effect.Cause)
+	f.Remedy += " " + effect.Remedy
+}
+
+// excusePassingEffect makes an effect a notice if it is to be expected of the planned event f.
+func (f *item) excusePassingEffect(effect *item) {
+	isPassing := effect.Severity == finding.Warning && effect.Kind != finding.Damage && !effect.outlasts(f)
+	isGapOfRestart := effect.Unchecked != nil && plannedStops.selects(f) // whether a poll meets the restart is chance
+	if isPassing || isGapOfRestart {
+		effect.weigh(followsPlan)
+	}
+}
+
+// takeRemedyOfSeriousEffect replaces the remedy of the planned event f with the remedy of an effect that no plan should
+// have: an error, or harm that lasts. The effect must be more severe than the incident is so far.
+func (f *item) takeRemedyOfSeriousEffect(effect *item) {
+	isLasting := effect.outlasts(f)
+	isSerious := effect.Severity == finding.Error || isLasting
+	if !isSerious || effect.Severity <= f.Severity {
+		return
+	}
+	f.Remedy, f.Fix = effect.Remedy, effect.Fix
+	if isDown(f) && missingSpares.selects(effect) {
+		f.Fix = "Start the broker again."
+		f.Remedy = f.Fix + " " + f.Remedy
+	}
+	if isLasting && !f.Outage.To.IsZero() {
+		f.Show("Requests still failed %s after its return", words.Duration(effect.Last.Sub(f.Outage.To)))
+	}
 }
 
 // outlastsPlan reports whether the cause is a planned stop, whose remedy is to do nothing, although clients still suffer.

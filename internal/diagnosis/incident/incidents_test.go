@@ -67,7 +67,7 @@ func TestFindingsOfOneGroupAreLinked(t *testing.T) {
 	vary(t, reset, func() bool { c.add(first); return c.ofGroup(f) == first }, "true", variants{
 		"false: one lost request explains no stall": func() { first.Count = 1 },
 	})
-	vary(t, reset, func() bool { c.addAs(anyHint, first); return c.has(f) }, "false", variants{
+	vary(t, reset, func() bool { c.addAs(anyHint, first); return c.isCovered(f) }, "false", variants{
 		"true: a notice replaces only a notice": func() { f.Severity = finding.Notice },
 	})
 	vary(t, reset, func() bool { f.Rule = first.Rule; c.sibling(first); return c.sibling(f) == first }, "true", variants{

@@ -20,25 +20,28 @@ type item struct {
 	why       []finding.Reason
 	triage    finding.Triage
 	ofPeer    bool  // see blamePeer
-	isRaised  bool  // only by its effects
+	isRaised  bool  // the finding was a notice when it got an effect
 	explains  bool  // see finding.Finding
 	parent    *item // its cause
 	effects   []*item
-	refinedBy []string       // the causes of the effects whose steps it has
-	changes   []signs.Change // that its evidence has
+	refinedBy []string       // the cause ids of the effects whose remedies refineRemedy has appended
+	changes   []signs.Change // the changes that the evidence already mentions
 }
 
 func newItem(d check.Draft) *item { return &item{Draft: d, Outcome: d.Result(), why: d.Reasons()} }
 
 // incident returns the finding with its effects, followed by some findings about the quorum.
 func (f *item) incident(q *check.Pass, controllers []finding.Finding) *finding.Incident {
-	all, of := []*finding.Finding(nil), map[*item]*finding.Finding{}
+	var all []*finding.Finding
+	of := map[*item]*finding.Finding{}
 	for _, x := range append([]*item{f}, f.effects...) {
 		of[x] = x.finding(q)
-		of[x].Parent, all = of[x.parent], append(all, of[x])
+		of[x].Parent = of[x.parent]
+		all = append(all, of[x])
 	}
 	for _, effect := range controllers {
-		effect.Parent, all = of[f], append(all, &effect)
+		effect.Parent = of[f]
+		all = append(all, &effect)
 	}
 	in := finding.Trees(all...)[0]
 	in.SetTriage(f.triage)
@@ -56,10 +59,14 @@ func (f *item) finding(q *check.Pass) *finding.Finding {
 	}
 	out.SetText(f.Text.Map(words.Capital), cmp.Or(f.Headline, f.Text))
 	out.Because = cmp.Or(finding.Tenses(f.Because), f.Clause)
-	out.NamesCause, out.IsTimed, out.Leads = f.NamesCause, f.IsTimed, isDown(f)
-	out.Flow.IsState, out.Flow.IsHalt = f.Standing != nil, !f.halt().IsZero()
+	out.NamesCause = f.NamesCause
+	out.IsTimed = f.IsTimed
+	out.Leads = isDown(f)
+	out.Flow.IsState = f.Standing != nil
+	out.Flow.IsHalt = !f.halt().IsZero()
 	out.Flow.IsStanding = f.Standing != nil && f.Standing.IsStanding()
-	out.Flow.IsAftermath = (f.IsAftermath || f.Standing != nil && f.Standing.FollowsStop()) && !f.NamesCause
+	followsStop := f.IsAftermath || f.Standing != nil && f.Standing.FollowsStop()
+	out.Flow.IsAftermath = followsStop && !f.NamesCause
 	if f.parent != nil && !recordEffects.selects(f.root()) {
 		out.DropLeads()
 	}
@@ -70,17 +77,21 @@ func (f *item) span(q *check.Pass) finding.Span {
 	span := finding.Span{First: f.First, Last: f.Last, Onset: f.First}
 	switch s := f.Standing; {
 	case s != nil && s.State >= flow.FallsBehind:
-		span.Onset, span.Basis, span.IsOlder = s.Since, finding.ByJudge, s.AtLeast || s.IsOlder
+		span.Onset = s.Since
+		span.Basis = finding.ByJudge
+		span.IsOlder = s.AtLeast || s.IsOlder
 		span.IsEstimate = s.State == flow.FallsBehind
 	case s == nil && signs.IsThroughout(q, f.First, f.Last):
-		span.Basis, span.IsOlder = finding.BySample, true
+		span.Basis = finding.BySample
+		span.IsOlder = true
 	case s != nil && s.IsStanding():
-		span.IsOlder = s.AtLeast || s.IsOlder || !s.Since.IsZero() && f.First.Sub(s.Since) > max(s.Usual, time.Second)
+		stoodBeforeEvidence := !s.Since.IsZero() && f.First.Sub(s.Since) > max(s.Usual, time.Second)
+		span.IsOlder = s.AtLeast || s.IsOlder || stoodBeforeEvidence
 	case s != nil:
 		span.IsOlder = true // the backlog was there before its first evidence
 	default:
 		span.IsOlder = f.beginsWithLook(q)
-		span.IsEstimate = q.Asked && slices.Contains(nodeOutages, f.Rule.Name) // it has left between two polls
+		span.IsEstimate = q.Asked && slices.Contains(nodeOutages, f.Rule.Name) // the node has left between two polls
 	}
 	return span
 }
@@ -104,7 +115,7 @@ func (f *item) onset() time.Time {
 	return f.First
 }
 
-// worstKind returns the last kind among a finding and its effects.
+// worstKind returns the worst kind among a finding and its effects: damage, harm, problem or advice, in that order.
 func (f *item) worstKind() finding.Kind {
 	kind := f.Kind
 	for _, effect := range f.effects {

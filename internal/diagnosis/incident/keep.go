@@ -8,7 +8,7 @@ import (
 	"github.com/kscope/kscope/internal/diagnosis/model"
 )
 
-// Keep removes the incidents whose times a function rejects. Those about checks that were not possible stay.
+// Keep removes the incidents whose times a function rejects. Incidents about checks that were not possible stay.
 func (s *Store) Keep(accepts func(model.Period) bool) {
 	s.incidents = slices.DeleteFunc(s.incidents, func(in *finding.Incident) bool {
 		return in.Root().Unchecked == nil && !accepts(periodOf(s.episodesIn(in)))

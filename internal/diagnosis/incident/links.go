@@ -19,9 +19,9 @@ const unlisted = "*"
 
 // linkTable is the contents of links.txt.
 type linkTable struct {
-	rank     map[string]int
-	follows  map[string][]string // also has the sets
-	followed map[string]bool
+	rank     map[string]int      // the place of each rule in the file
+	follows  map[string][]string // the possible causes of each rule, and the members of each set
+	followed map[string]bool     // the rules that can be a cause
 }
 
 var linksTable = lazy.Value(func() *linkTable {
@@ -31,11 +31,13 @@ var linksTable = lazy.Value(func() *linkTable {
 		line, _, _ = strings.Cut(line, "#")
 		for word := range strings.FieldsSeq(line) {
 			if name, ok := strings.CutSuffix(word, ":"); ok {
-				effect, t.rank[name] = name, len(t.rank)
+				effect = name
+				t.rank[name] = len(t.rank)
 			} else if set := t.follows[word]; word[0] == '$' && set != nil {
 				t.follows[effect] = append(t.follows[effect], set...)
 			} else {
-				t.follows[effect], t.followed[word] = append(t.follows[effect], word), true
+				t.follows[effect] = append(t.follows[effect], word)
+				t.followed[word] = true
 			}
 		}
 	}

@@ -11,7 +11,7 @@ import (
 	"github.com/kscope/kscope/internal/diagnosis/signs"
 )
 
-// WithLogs adds the incidents in logs to those of the rules. A problem in a log stands for the rules that have its
+// WithLogs adds the incidents in logs to the incidents of the rules. A problem in a log stands for the rules that have its
 // cause, so links.txt applies to it, besides the causes that the catalog lists for a cause. The clocks of logs have
 // no reliable date or zone, so only the states of two findings must fit, and not their times.
 func WithLogs(q *check.Pass, all, logged finding.Incidents) finding.Incidents {
@@ -57,17 +57,20 @@ func takeLoggedEffects(q *check.Pass, all finding.Incidents, own *finding.Incide
 	quoting := own.Find(func(f *finding.Finding) bool { return f.Log.Values.QuotesReason })
 	if quoting != nil && root.Log.Brief != nil && !root.Log.Values.IsExact {
 		brief := *root.Log.Brief
-		brief.Quote, root.Log.Brief, root.Excerpt = quoting.Log.Brief.Quote, &brief, quoting.Excerpt
+		brief.Quote = quoting.Log.Brief.Quote
+		root.Log.Brief = &brief
+		root.Excerpt = quoting.Excerpt
 	}
 	return rest
 }
 
-// takeEffects moves the incidents that one of a log explains into that, and returns the others.
+// takeEffects moves the incidents that own, an incident of a log, explains into own. It returns the other incidents.
 func takeEffects(q *check.Pass, all finding.Incidents, own *finding.Incident) (rest finding.Incidents) {
 	causes := map[*finding.Incident]*finding.Finding{}
 	_, blocks := newInquiry(q, own.Root()).groupStands()
 	for _, in := range all {
-		if in.Root().IsLogged() || blocks && in.IsOver() || isSuperseded(in, all) { // the group has gone on since then
+		hasGoneOnSince := blocks && in.IsOver() // the group stands at the record now, so an ended incident is another one
+		if in.Root().IsLogged() || hasGoneOnSince || isSuperseded(in, all) {
 			continue
 		}
 		if cause := own.Find(func(f *finding.Finding) bool { return explainsFound(q, f, in.Root()) }); cause != nil {
@@ -125,7 +128,8 @@ func addLogged(in *finding.Incident, cause *finding.Finding, own *finding.Incide
 // wasStuckAt reports whether an incident that is over is the stop at the record which a log names. The log alone cannot
 // show that its consumer has got past it.
 func wasStuckAt(q *check.Pass, stop *finding.Incident, logged *finding.Finding) bool {
-	r, found := logged.Log.Values.Record, stop.Root()
+	r := logged.Log.Values.Record
+	found := stop.Root()
 	hasEnded := stop.IsOver() && !stop.Triage.Folded
 	if r == nil || found.IsLogged() || !hasEnded {
 		return false
@@ -182,7 +186,7 @@ func explainsLogged(q *check.Pass, found, logged *finding.Finding) bool {
 	return isSpecific || found.Severity > finding.Notice && follows(q, logged, found)
 }
 
-// isAnonymous reports whether a finding names no application or topic. That holds for those about nodes, and for the logs
+// isAnonymous reports whether a finding names no application or topic. That holds for findings about nodes, and for the logs
 // of many libraries. Such a log is only linked by its cause, and only if one incident fits.
 func isAnonymous(f *finding.Finding) bool {
 	s := &f.Subject
@@ -221,7 +225,7 @@ func isDetailOf(q *check.Pass, logged, found *finding.Finding) bool {
 	return found.Offset != nil && slices.Contains(c.Follows, logged.Cause)
 }
 
-// isListed reports whether the catalog has the cause of a finding among those of another one, or of its rule.
+// isListed reports whether the catalog says that the cause of an effect, or of its rule, can follow from another finding.
 func isListed(q *check.Pass, effect, of *finding.Finding) bool {
 	ids := []string{effect.Cause}
 	if r := lists.Find(q.Rules, func(r *check.Rule) bool { return r.Name == effect.Rule }); r != nil && !effect.IsLogged() {

@@ -46,7 +46,8 @@ func (e *episode) followOffsets(r *Round) {
 	}
 	e.standsNow = false
 	if !e.resumed.IsZero() {
-		e.Last, e.hasEnded = e.resumed, true
+		e.Last = e.resumed
+		e.hasEnded = true
 	}
 }
 
@@ -71,7 +72,9 @@ func (e *episode) endWithStop(all []*episode, r *Round) {
 	effects := lists.Where(all, func(o *episode) bool { return o.Parent == e.Finding && o.Severity > finding.Notice })
 	e.hadStop = e.hadStop || e.isBesideStop(effects)
 	if e.hadStop && len(effects) == 0 && resumedAt(r.Pass, e.Finding).After(e.Last) {
-		e.triage, e.IsOver, e.hasEnded = e.triage.OverAt(e.Last), true, true
+		e.triage = e.triage.OverAt(e.Last)
+		e.IsOver = true
+		e.hasEnded = true
 	}
 }
 

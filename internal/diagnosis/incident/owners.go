@@ -88,15 +88,21 @@ func quoteInStop(q *check.Pass, all finding.Incidents, own *finding.Incident) bo
 	if present := lists.Where(stops, func(in *finding.Incident) bool { return !in.IsOver() }); present != nil {
 		stops = present
 	}
-	if v.Error == "" || own.Triage.Folded || len(stops) != 1 || !canPrecede(logged, stops[0].Lead()) || stops[0].Has((*finding.Finding).IsLogged) {
+	if v.Error == "" || own.Triage.Folded || len(stops) != 1 { // with several stops, the error could belong to any
+		return false
+	}
+	hasLogAlready := stops[0].Has((*finding.Finding).IsLogged)
+	if hasLogAlready || !canPrecede(logged, stops[0].Lead()) {
 		return false
 	}
 	f := stops[0].Lead()
-	f.Excerpt, f.Evidence = finding.Excerpt{Text: "> " + v.Error}, f.Evidence.WithFirst(v.Seen)
+	f.Excerpt = finding.Excerpt{Text: "> " + v.Error}
+	f.Evidence = f.Evidence.WithFirst(v.Seen)
 	if f.NamesCause { // the record matters more than the count
 		f.Evidence[0], f.Evidence[1] = f.Evidence[1], f.Evidence[0]
 	} else {
-		f.NamesCause, f.Steps = true, finding.Steps{Remedy: "Correct the cause of that error. The group then reads the records that wait."}
+		f.NamesCause = true
+		f.Steps = finding.Steps{Remedy: "Correct the cause of that error. The group then reads the records that wait."}
 	}
 	join(stops[0], f, own)
 	return true

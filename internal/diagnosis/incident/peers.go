@@ -12,7 +12,7 @@ import (
 // anyPeerFault stands for the findings about connections that a broker cannot set up.
 const anyPeerFault = "any fault between nodes"
 
-// blamePeer makes failed handshakes and logins an outage for all clients, if they are those of a broker.
+// blamePeer makes failed handshakes and logins an outage for all clients, if the client that fails is a broker.
 func blamePeer(q *check.Pass, f *item) {
 	if !handshakeFaults.selects(f) {
 		return
@@ -23,7 +23,8 @@ func blamePeer(q *check.Pass, f *item) {
 	if !isNode && !mayBeNode || f.Count < signs.LeastRefusals {
 		return
 	}
-	f.Outage, f.ofPeer = &check.Outage{Period: model.Period{From: f.First, To: f.Last}, Node: n}, true
+	f.Outage = &check.Outage{Period: model.Period{From: f.First, To: f.Last}, Node: n}
+	f.ofPeer = true
 	if isNode {
 		f.Say("That client is a part of a broker, which needs such connections to copy records and to stay in the cluster")
 		return

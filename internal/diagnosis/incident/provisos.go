@@ -42,7 +42,7 @@ func isSameError(_ *check.Pass, effect, cause *item) bool {
 	return effect.Refusal == "" || cause.Failure == nil || cause.Failure.Error == effect.Refusal
 }
 
-// isNoWriteOfInput excludes the errors of those who write the input of a consumer, because these do not end it.
+// isNoWriteOfInput excludes the errors of the producers that write the input of a consumer. Such errors do not end the consumer.
 func isNoWriteOfInput(_ *check.Pass, effect, cause *item) bool {
 	return cause.Failure == nil || cause.Failure.APIs[0] != "Produce" || cause.Subject.Topic != effect.Subject.Topic
 }
@@ -56,7 +56,8 @@ func leadsToNode(_ *check.Pass, effect, cause *item) bool {
 
 func leadsToFollower(_ *check.Pass, effect, cause *item) bool {
 	return slices.ContainsFunc(cause.Outage.Route, func(p *timing.Path) bool {
-		return p.Host.String() == effect.Subject.Host || effect.Outage.Replicated && signs.FetcherOn(p) != nil
+		isFromFollower := p.Host.String() == effect.Subject.Host
+		return isFromFollower || effect.Outage.Replicated && signs.FetcherOn(p) != nil
 	})
 }
 

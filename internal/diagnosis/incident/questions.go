@@ -104,7 +104,8 @@ func hasConfig(who string, x cause.Question, all ...*model.Settings) (string, bo
 		return "", false
 	}
 	isListed := func(value string) bool { return all[0].Lists(x.Name, value) }
-	return who + " " + x.Name + "=" + values[0] + ".", x.Values == nil && x.IsInRange(values[0]) || slices.ContainsFunc(x.Values, isListed)
+	isInRange := x.Values == nil && x.IsInRange(values[0])
+	return who + " " + x.Name + "=" + values[0] + ".", isInRange || slices.ContainsFunc(x.Values, isListed)
 }
 
 // brokerResponds asks about the whole cluster, unless the log has the id of each broker. An address can be any listener.
@@ -184,7 +185,7 @@ func (in *inquiry) isAtRecord(u *model.Cursor) bool {
 }
 
 // isBlocked reports whether a cursor cannot get past the record. A consumer that fails within the records of one poll
-// need not have committed those before it.
+// need not have committed the records before the bad one.
 func (in *inquiry) isBlocked(u *model.Cursor) bool {
 	if !in.isAtRecord(u) {
 		return false
@@ -257,8 +258,8 @@ func (in *inquiry) access(r acl.Resource, op acl.Operation, wantsAllowed bool) (
 	return "The ACLs now allow " + words.Some(users) + what + ".", len(users) > 0 && len(allowed) == len(users)
 }
 
-// users returns the user in the log, or else those for whom an ACL names the group. A client that has never worked can
-// well have another one.
+// users returns the user in the log, or else the users for whom an ACL names the group. A client that has never worked can
+// well have another user.
 func (in *inquiry) users(list *acl.List) (all []string) {
 	if in.User != "" {
 		return []string{in.User}

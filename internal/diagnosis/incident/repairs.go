@@ -23,15 +23,23 @@ func linkRepairs(before, shown []*episode, r *Round) {
 		if stop == nil {
 			continue
 		}
-		move.Parent, move.Steps, move.IsRepair, move.hasRepaired = stop.Finding, finding.Steps{}, true, true
+		move.Parent = stop.Finding
+		move.Steps = finding.Steps{}
+		move.IsRepair = true
+		move.hasRepaired = true
 		isGone := !slices.Contains(shown, stop) && r.sightOf(stop.Finding) == Checked // some rounds only look for damage
 		if isGone || !stop.isStopped {
 			if !stop.isReplayed && stop.repairedAt.IsZero() {
 				form := *stop.stop.Finding
-				form.ID, form.Parent, form.Flow.Peaks = stop.ID, stop.Parent, stop.Flow.Peaks
-				*stop.Finding, stop.triage = form, stop.stop.triage
+				form.ID = stop.ID
+				form.Parent = stop.Parent
+				form.Flow.Peaks = stop.Flow.Peaks
+				*stop.Finding = form
+				stop.triage = stop.stop.triage
 			}
-			stop.repairedAt, stop.hasEnded, stop.IsOver = move.Last, true, true
+			stop.repairedAt = move.Last
+			stop.hasEnded = true
+			stop.IsOver = true
 		}
 	}
 }
@@ -59,9 +67,11 @@ func linkDeliveries(all []*episode) {
 		}
 		isItsEnd := e.Kind == finding.Damage && e.Parent == nil && e.Last.Sub(stop.Last) <= recoveryTime
 		if isItsEnd {
-			e.Parent, e.Steps = stop.Finding, finding.Steps{}
+			e.Parent = stop.Finding
+			e.Steps = finding.Steps{}
 		} else {
-			stop.Parent, stop.Steps = e.Finding, e.Steps
+			stop.Parent = e.Finding
+			stop.Steps = e.Steps
 		}
 	}
 }

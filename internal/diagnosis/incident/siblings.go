@@ -11,11 +11,11 @@ import (
 	"github.com/kscope/kscope/internal/diagnosis/signs"
 )
 
-// sibling returns the first finding of a rule about the same party at the same time, or nil if this is
-// it. The same symptom in several topics or at several brokers is one fault. So is the same error of several
+// sibling returns the first finding of a rule about the same party at the same time, or nil if f is the
+// first. The same symptom in several topics or at several brokers is one fault. So is the same error of several
 // clients for one group or topic.
 func (c *causes) sibling(f *item) *item {
-	if samples.selects(f) && f.Severity == finding.Notice { // one that a complaint has raised keeps its own text
+	if samples.selects(f) && f.Severity == finding.Notice { // a sample that a complaint has raised keeps its own text
 		key := kinship{rule: f.Rule, cause: f.Cause, isSample: true}
 		first := c.kin[key]
 		c.kin[key] = cmp.Or(first, f)
@@ -26,7 +26,8 @@ func (c *causes) sibling(f *item) *item {
 	}
 	keys := []kinship{{rule: f.Rule, cause: f.Cause, client: f.Client, group: f.Subject.Group}}
 	if s := &f.Subject; f.Client == nil {
-		keys[0].topic, keys[0].node = s.Topic, cmp.Or(s.Node, s.Host)
+		keys[0].topic = s.Topic
+		keys[0].node = cmp.Or(s.Node, s.Host)
 		if s.Topic == "" && keys[0].node == "" {
 			keys = nil
 		}
@@ -37,7 +38,8 @@ func (c *causes) sibling(f *item) *item {
 	}
 	apart := signs.ChangeAfter
 	if brokerStandstills.selects(f) && f.Outage != nil {
-		keys[0], apart = kinship{cause: f.Cause, endpoint: f.Outage.Endpoint}, signs.Nearby
+		keys[0] = kinship{cause: f.Cause, endpoint: f.Outage.Endpoint}
+		apart = signs.Nearby
 	}
 	if flaps.selects(f) {
 		apart = signs.FlapsWithin
@@ -45,7 +47,8 @@ func (c *causes) sibling(f *item) *item {
 	keys = append(keys, widerKinships(f)...)
 	for _, key := range keys {
 		first := c.kin[key]
-		if first != nil && !f.First.After(first.Last.Add(apart)) && !first.First.After(f.Last.Add(apart)) {
+		isCloseInTime := first != nil && !f.First.After(first.Last.Add(apart)) && !first.First.After(f.Last.Add(apart))
+		if isCloseInTime {
 			c.kin[keys[0]] = first
 			return first
 		}
@@ -58,7 +61,7 @@ func (c *causes) sibling(f *item) *item {
 	return nil
 }
 
-// widerKinships returns what a finding can have in common with those about other parties.
+// widerKinships returns what a finding can have in common with findings about other parties.
 func widerKinships(f *item) (keys []kinship) {
 	for _, row := range widerKin {
 		if !row.of.selects(f) {
@@ -135,6 +138,7 @@ func machinesOf(f *item) (keys []kinship) {
 	return keys
 }
 
+// kinship is what sibling findings have in common. Each kind of kinship sets only some of the fields.
 type kinship struct {
 	rule         *check.Rule
 	cause, error string

@@ -18,10 +18,12 @@ func (s *Store) doubtStops(all []*episode) {
 	)
 	for _, e := range all {
 		isUnexplained := e.Parent == nil && slices.Contains(unexplainedStops, e.Rule+"/"+e.Cause)
-		isPast, hasDoubt := e.isReplayed && e.isOver(), e.Remedy == remedy
+		isPast := e.isReplayed && e.isOver()
+		hasDoubt := e.Remedy == remedy
 		isSuspect := isUnexplained && isPast && !hasDoubt
 		if isSuspect && slices.ContainsFunc(s.Inflows, e.fallsIntoLull) {
-			e.Evidence, e.Steps = e.Evidence.WithFirst(doubt), finding.Steps{Remedy: remedy}
+			e.Evidence = e.Evidence.WithFirst(doubt)
+			e.Steps = finding.Steps{Remedy: remedy}
 		}
 	}
 }

@@ -104,13 +104,14 @@ func sayRecovered(head *finding.Finding, over finding.Incidents) {
 	head.Evidence = head.Evidence.With(finding.Decisive, "It is over for "+words.Some(groups)+".")
 }
 
-// commonStop returns one incident for some stops, each of which keeps its end. Of those that go on, the one that has begun its
-// alert first leads it, so that the alert stays.
+// commonStop returns one incident for some stops, each of which keeps its end. Among the stops that go on, the stop with the
+// oldest alert becomes the root, so that this alert stays.
 func commonStop(stops finding.Incidents, groups []string, evidence finding.Fact, shared *cause.Cause) *finding.Incident {
 	slices.SortStableFunc(stops, func(a, b *finding.Incident) int {
 		return cmp.Or(rank(a.IsOver())-rank(b.IsOver()), a.Root().ID-b.Root().ID)
 	})
-	common, head := stops[0], stops[0].Root()
+	common := stops[0]
+	head := stops[0].Root()
 	head.Evidence = slices.Concat(finding.Evidence{evidence}, finding.Sentences(head.Text+"."), head.Evidence)
 	for i := 1; i < len(head.Evidence); i++ {
 		head.Evidence[i].Rank = finding.Method // these are about one of the groups
@@ -120,12 +121,16 @@ func commonStop(stops finding.Incidents, groups []string, evidence finding.Fact,
 	}
 	symptom := " lost their consumers at the same time"
 	if !isDeserted(head) { // otherwise they have to be started in any case
-		symptom, head.Steps = " stopped at the same time", stepsOf(shared, cause.Unknown)
+		symptom = " stopped at the same time"
+		head.Steps = stepsOf(shared, cause.Unknown)
 	}
-	head.OwnText, head.NamesCause = head.Text, false
+	head.OwnText = head.Text
+	head.NamesCause = false
 	head.SetText(finding.Plain(words.Count(len(groups), "group")+" stopped at the same time"),
 		finding.Plain(words.Some(lists.Each(groups, words.Name))+symptom))
-	head.Leads, head.Cause, head.Flow.IsHalt = true, shared.ID, false
+	head.Leads = true
+	head.Cause = shared.ID
+	head.Flow.IsHalt = false
 	for _, in := range stops[1:] {
 		in.Root().Steps = head.Steps
 		common.Adopt(head, in)

@@ -18,7 +18,7 @@ type Sight int
 const (
 	Checked Sight = iota
 	Partly        // a finding can begin, but its absence shows nothing
-	Unseen        // neither shows anything
+	Unseen        // neither a finding nor its absence shows anything
 )
 
 // Round is a look at a cluster, in the present or in its history.
@@ -26,9 +26,9 @@ type Round struct {
 	At        time.Time // its end
 	Incidents finding.Incidents
 	SightOf   func(*finding.Finding) Sight // nil if everything was checked
-	// IsReplay reports that it is a moment of the history. Its findings stay after their end, in their worst forms.
+	// IsReplay reports that the round is a moment of the history. Its findings stay after their end, in their worst forms.
 	IsReplay bool
-	// Window is how long other damage stays after its last evidence; 0 is for ever.
+	// Window is how long damage outside of a replay stays after its last evidence; 0 is for ever.
 	Window time.Duration
 	// Pass has the flows at that time. Without it, only the findings show whether a stop goes on.
 	Pass *check.Pass
@@ -47,25 +47,27 @@ type Store struct {
 	// Inflows are the times in which topics have got records, according to a history.
 	Inflows []model.TopicHistory
 
-	incidents   finding.Incidents // those of the last round first, in its order
+	incidents   finding.Incidents // the incidents of the last round come first, in the order of that round
 	memories    map[int]*memory   // by the IDs of their findings
 	ids         int
 	held        int
 	first, last time.Time // of the rounds
 }
 
-// memory is what the rounds have shown about a finding besides its form.
+// memory is what the rounds have shown about a finding besides its form. A form is the finding as one round reports it:
+// its rule, severity and texts can change from round to round.
 type memory struct {
-	since    time.Time // the end of the first round that had it
+	since    time.Time // the end of the first round that had the finding
 	start    time.Time // its first evidence in any form
-	seen     time.Time // its last one
-	isOpen   bool      // the last round has it, or could not check it
+	seen     time.Time // its last evidence
+	isOpen   bool      // the last round has the finding, or could not check it
 	hasEnded bool      // according to its last round
 
-	// The form that has set start could not have begun earlier, or it could. Both are false if no form has.
+	// isStartExact reports that the finding began at start, and isStartBound that it can have begun earlier. Both are false
+	// while start is only the time of a round.
 	isStartExact, isStartBound bool
 
-	// stop is the last form in which it was a serious stop, if any, and isStopped reports that its last round has that.
+	// stop is the last form in which the finding was a serious stop, if any. isStopped reports that it was one in its last round.
 	stop struct {
 		*finding.Finding
 		triage finding.Triage
@@ -73,15 +75,15 @@ type memory struct {
 	isStopped bool
 	standstill
 	repairedAt  time.Time // when a move of offsets has ended that stop, or zero
-	hadStop     bool      // it is a rejoining that a stop of its group has followed from
-	hasRepaired bool      // it is such a move, and its cause is that stop
+	hadStop     bool      // the finding is a rejoining that has caused a stop of its group
+	hasRepaired bool      // the finding is a move of offsets, and its cause is the stop that it has ended
 
-	// isReplayed reports that its form is from the history. The other fields are only for such a one.
+	// isReplayed reports that the form of the finding is from the history. The fields below are for such findings.
 	isReplayed bool
 	history    model.Period // of its replay
-	began      time.Time    // the beginning of its incident there
-	recurs     bool         // it stands for several minor ones
-	other      time.Time    // since when rounds have explained it by another rule; zero if the last one has not
+	began      time.Time    // the beginning of its incident in the replay
+	recurs     bool         // the finding stands for several minor episodes
+	other      time.Time    // since when rounds have explained it by another rule; zero if the last round has not
 	// opening is the form with which a state has begun, if the rule has changed since then.
 	opening struct{ rule, headline string }
 }
@@ -103,13 +105,14 @@ func (s *Store) episodesIn(all ...*finding.Incident) (episodes []*episode) {
 	return episodes
 }
 
-// keep replaces the incidents with those that the links between some episodes make. A finding whose cause is not among
-// them gets the cause of that.
+// keep rebuilds the incidents from some episodes and their links. A finding whose cause is not among the episodes gets
+// the nearest indirect cause that is.
 func (s *Store) keep(all []*episode) {
 	s.memories = make(map[int]*memory, len(all))
 	triages := make(map[*finding.Finding]finding.Triage, len(all))
 	for _, e := range all {
-		s.memories[e.ID], triages[e.Finding] = e.memory, e.triage
+		s.memories[e.ID] = e.memory
+		triages[e.Finding] = e.triage
 	}
 	for _, e := range all {
 		for e.Parent != nil && s.memories[e.Parent.ID] == nil {
@@ -130,10 +133,11 @@ func (s *Store) Held() int { return s.held }
 func (s *Store) Add(r Round) {
 	s.first = cmp.Or(s.first, r.At)
 	before := s.episodesIn(s.incidents...)
-	earlier, isShown := match(before, r.Incidents), map[*episode]bool{}
+	earlier := match(before, r.Incidents)
+	isShown := map[*episode]bool{}
 	var all []*episode
 	for _, in := range r.Incidents {
-		var root *finding.Finding // the first one that the round has seen
+		var root *finding.Finding // the first finding that the round has seen
 		stored := map[*finding.Finding]*finding.Finding{}
 		for f := range in.All() {
 			if r.sightOf(f) == Unseen {
@@ -145,7 +149,10 @@ func (s *Store) Add(r Round) {
 			}
 			e.update(f, &r, in.Triage, cmp.Or(stored[f.Parent], root), e.hasRepaired || s.isReplayed(e.Parent))
 			s.date(e, f)
-			all, isShown[e], stored[f], root = append(all, e), true, e.Finding, cmp.Or(root, e.Finding)
+			all = append(all, e)
+			isShown[e] = true
+			stored[f] = e.Finding
+			root = cmp.Or(root, e.Finding)
 		}
 	}
 	linkRepairs(before, all, &r)
@@ -168,7 +175,7 @@ func (s *Store) isReplayed(f *finding.Finding) bool {
 	return f != nil && s.memories[f.ID] != nil && s.memories[f.ID].isReplayed
 }
 
-// match returns the episodes that the findings of a round continue. No two get the same one.
+// match returns the episodes that the findings of a round continue. No two findings get the same episode.
 func match(before []*episode, round finding.Incidents) map[*finding.Finding]*episode {
 	byPart := map[finding.Part][]*episode{}
 	for _, e := range before {
@@ -176,7 +183,8 @@ func match(before []*episode, round finding.Incidents) map[*finding.Finding]*epi
 			byPart[p] = append(byPart[p], e)
 		}
 	}
-	earlier, isTaken := map[*finding.Finding]*episode{}, map[*episode]bool{}
+	earlier := map[*finding.Finding]*episode{}
+	isTaken := map[*episode]bool{}
 	for _, mustBeAsOld := range []bool{true, false} { // a broker can have several outages
 		for f := range round.Findings() {
 			fits := func(e *episode) bool {
@@ -185,7 +193,8 @@ func match(before []*episode, round finding.Incidents) map[*finding.Finding]*epi
 			}
 			for _, p := range f.Parts() {
 				if j := slices.IndexFunc(byPart[p], fits); j >= 0 && earlier[f] == nil {
-					earlier[f], isTaken[byPart[p][j]] = byPart[p][j], true
+					earlier[f] = byPart[p][j]
+					isTaken[byPart[p][j]] = true
 				}
 			}
 		}
@@ -200,7 +209,7 @@ func (e *episode) isContinuedBy(f *finding.Finding) bool {
 		return isLeftOver && (f.Severity == finding.Notice || f.Flow.IsAftermath) // anything else is a new fault
 	}
 	if e.isReplayed && e.hasRecovered && f.Flow.IsStanding {
-		return false // it is the next outage
+		return false // f is the next outage
 	}
 	isNextEvent := e.isReplayed && f.Offsets != nil // a replay reports each event once
 	return !f.First.After(e.seen) || e.isOpen && !isNextEvent
@@ -209,13 +218,14 @@ func (e *episode) isContinuedBy(f *finding.Finding) bool {
 func (s *Store) begin(f *finding.Finding, r *Round) *episode {
 	s.ids++
 	e := &episode{Finding: new(*f), memory: &memory{since: r.At, start: r.At, isReplayed: r.IsReplay}}
-	e.ID, e.Parent = s.ids, nil
+	e.ID = s.ids
+	e.Parent = nil
 	return e
 }
 
 // date completes the span of an episode with the form that a round has.
 func (s *Store) date(e *episode, f *finding.Finding) {
-	wasAbsent := f.Basis == finding.BySample && e.start.After(s.first) // the rounds before have not found it
+	wasAbsent := f.Basis == finding.BySample && e.start.After(s.first) // the rounds before have not had the finding
 	if !f.First.IsZero() && f.First.Before(e.start) && !wasAbsent {
 		e.startWith(f)
 	}
@@ -231,23 +241,29 @@ func (s *Store) date(e *episode, f *finding.Finding) {
 }
 
 func (e *episode) startWith(f *finding.Finding) {
-	e.start, e.isStartExact, e.isStartBound = f.First, !f.IsOlder, f.IsOlder
+	e.start = f.First
+	e.isStartExact, e.isStartBound = !f.IsOlder, f.IsOlder
 }
 
-// update extends an episode to the form that a round has, where it has a triage, and a cause unless that is nil.
+// update extends an episode with f, its form in a round. t and cause are the triage and the cause of f in that round;
+// cause may be nil. With hasPastCause, the earlier cause of the episode stays unless the round has another one.
 func (e *episode) update(f *finding.Finding, r *Round, t finding.Triage, cause *finding.Finding, hasPastCause bool) {
 	old := *e.Finding
 	if e.prefers(f, r, t) {
 		wasFault := old.Flow.IsState && old.Severity > finding.Notice
 		if wasFault && old.Rule != f.Rule && e.opening.rule == "" {
-			e.opening.rule, e.opening.headline = old.Rule, cmp.Or(old.Headline.Past, old.Headline.Now, old.PastText, old.Text)
+			e.opening.rule = old.Rule
+			e.opening.headline = cmp.Or(old.Headline.Past, old.Headline.Now, old.PastText, old.Text)
 		}
 		hasStopped := old.Flow.IsState && !old.Flow.IsStanding && f.Flow.IsStanding
 		if hasStopped && !e.isReplayed && !f.First.IsZero() { // a stop does not begin with the backlog before it
 			e.startWith(f)
 		}
-		*e.Finding, e.triage, e.isReplayed = *f, t, r.IsReplay
-		e.ID, e.Parent = old.ID, nil
+		*e.Finding = *f
+		e.triage = t
+		e.isReplayed = r.IsReplay
+		e.ID = old.ID
+		e.Parent = nil
 		if hasPastCause { // otherwise the round knows better
 			e.Parent = old.Parent
 		}
@@ -264,14 +280,16 @@ func (e *episode) update(f *finding.Finding, r *Round, t finding.Triage, cause *
 		e.Last = model.Later(e.Last, f.Last)
 	}
 	e.standstill.update(f)
-	e.isOpen, e.hasEnded, e.seen = true, f.IsOver || !e.repairedAt.IsZero(), model.Later(e.seen, f.Last)
+	e.isOpen = true
+	e.hasEnded = f.IsOver || !e.repairedAt.IsZero()
+	e.seen = model.Later(e.seen, f.Last)
 	e.isStopped = isStop(f)
 	if e.isStopped {
 		e.stop.Finding, e.stop.triage = f, t
 	}
 }
 
-// prefers reports whether an episode takes the form that a round has. The present shows the last one, and a history the worst.
+// prefers reports whether an episode takes the form that a round has. The present shows the last form, and a history the worst.
 func (e *episode) prefers(f *finding.Finding, r *Round, t finding.Triage) bool {
 	if f.Rule == e.Rule {
 		e.other = time.Time{}
@@ -313,7 +331,7 @@ func (s *Store) keeps(e *episode, r *Round) bool {
 	case e.wasMereDoubt(r):
 		return false
 	case e.isReplayed:
-		// The present lacks what only a history shows, so it ends no such finding unless it has seen it.
+		// The present lacks what only a history shows, so it only ends a replayed finding that it has seen itself.
 		e.isOpen = e.isOpen && !r.IsReplay && !e.seen.After(e.history.To)
 		return true
 	case !e.repairedAt.IsZero():
@@ -323,12 +341,14 @@ func (s *Store) keeps(e *episode, r *Round) bool {
 		s.held++
 		return true
 	case e.isOpen && e.Flow.IsStanding && stillStands(r.Pass, e.Finding):
-		return true // no rule has it while its members change
+		return true // no rule reports a stop while the members of its group change
 	case e.Kind != finding.Damage || e.Severity == finding.Notice:
 		return false
 	}
 	if e.isOpen { // the records stay lost when the group has gone on
-		e.isOpen, e.IsOver, e.End = false, true, e.Last
+		e.isOpen = false
+		e.IsOver = true
+		e.End = e.Last
 	}
 	return r.Window == 0 || r.At.Sub(e.Last) <= r.Window
 }
@@ -343,7 +363,8 @@ func (s *Store) With(r Round) *Store {
 // Clone returns a copy.
 func (s *Store) Clone() *Store {
 	c := *s
-	c.incidents, c.memories = s.incidents.Clone(), make(map[int]*memory, len(s.memories))
+	c.incidents = s.incidents.Clone()
+	c.memories = make(map[int]*memory, len(s.memories))
 	for id, m := range s.memories {
 		c.memories[id] = new(*m)
 	}
@@ -360,7 +381,7 @@ func (s *Store) Incidents() finding.Incidents {
 }
 
 // Onsets returns a function for the time of the round in which a finding that goes on has begun. That is zero for
-// any other one.
+// a finding that does not go on.
 func (s *Store) Onsets() func(*finding.Finding) time.Time {
 	since := map[finding.Part]time.Time{}
 	for _, e := range s.episodesIn(s.incidents...) {

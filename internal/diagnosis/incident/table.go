@@ -50,7 +50,7 @@ var outageProvisos = []proviso{
 
 // Findings about flows.
 var (
-	// standstills are consumers that have stopped, and backlogs those that read too slowly.
+	// standstills are consumers that have stopped, and backlogs are consumers that read too slowly.
 	standstills = selector{"stalled", "no-members", "records-waiting"}
 	backlogs    = selector{"lag-growing", "lag-remains"}
 	// companions belong to a stop of their group if they are within its time.
@@ -126,7 +126,8 @@ var (
 	// missingSpares have remedies for the next outage. While a broker is down, the first step is to start it.
 	missingSpares = selector{"*/only-replica-down", "*/no-spare-replica"}
 	// recordBlames have advice that skips a record. Of their causes, only oddRecords support that.
-	recordBlames, oddRecords = selector{"stuck"}, selector{"mixed-formats"}
+	recordBlames = selector{"stuck"}
+	oddRecords   = selector{"mixed-formats"}
 	// recordEffects can be what a record does to its consumer. Any other cause of a stop shows that no record is at fault.
 	recordEffects = selector{
 		"mixed-formats", "records-corrupt", "message-too-large", "stuck", "slow-poll", "session-expired", "rebalance-loop", "rebalances",
@@ -150,7 +151,8 @@ var (
 	movingReaders  = selector{"lag-growing", "lag-remains", "records-late"}
 	goneReaders    = selector{"no-members", "records-waiting"}
 	failingReaders = selector{"*/poison-record", "*/consumer-stalled", "*/no-members", "*/consumer-gone"}
-	// byWayOfNamed are about other topics and groups than the named ones. A limited check only has those that concern these.
+	// byWayOfNamed are about other topics and groups than the named ones. A limited check only has such a
+	// finding if it concerns a named topic or group.
 	byWayOfNamed = selector{"dead-letters", "task-failed", "tasks-unassigned"}
 	// bareStops show that a group does not work, and bareDelays that it works badly, but not why. Any error in the log of
 	// its application explains them.

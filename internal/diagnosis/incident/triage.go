@@ -28,7 +28,8 @@ func setAside(q *check.Pass, found []*item) (usual, others []*item) {
 
 // triage gives all findings of an incident its state, and makes them notices if nobody needs to act.
 func triage(q *check.Pass, head *item) {
-	all, t := append([]*item{head}, head.effects...), head.triage
+	all := append([]*item{head}, head.effects...)
+	t := head.triage
 	if !t.Folded {
 		t = judge(q, all)
 	}
@@ -41,6 +42,8 @@ func triage(q *check.Pass, head *item) {
 	}
 }
 
+// judge returns the state of an incident, given its head followed by its effects. The incident is folded if it is over
+// without harm, or if each of its serious findings has an excuse.
 func judge(q *check.Pass, all []*item) finding.Triage {
 	head := all[0]
 	if head.Kind == finding.Advice {
@@ -52,7 +55,7 @@ func judge(q *check.Pass, all []*item) finding.Triage {
 	serious := lists.Where(all, func(f *item) bool {
 		return f.Severity > finding.Notice || head.Severity == finding.Notice
 	})
-	t := courseOf(q, head, serious)
+	t := triageByTime(q, head, serious)
 	isKept := func(f *item) bool {
 		isLoss := f.Kind == finding.Damage || q.Asked && moves.selects(f) // the group then skips or repeats records
 		return isLoss || f.Severity == finding.Error || nodeOutages.selects(f)
@@ -79,8 +82,8 @@ func judge(q *check.Pass, all []*item) finding.Triage {
 	return excuses[0]
 }
 
-// courseOf returns whether an incident is new, ongoing or over.
-func courseOf(q *check.Pass, head *item, serious []*item) finding.Triage {
+// triageByTime returns whether an incident is new, ongoing or over.
+func triageByTime(q *check.Pass, head *item, serious []*item) finding.Triage {
 	t := finding.Triage{State: finding.Over, Label: head.Title}
 	if summaries.selects(head) {
 		t.Label = words.Capital(head.Text.Now)
@@ -156,11 +159,13 @@ func earliestSign(q *check.Pass, f *item) time.Time {
 
 // onsetOf returns New if kscope has seen a time without a finding, and otherwise Ongoing.
 func onsetOf(q *check.Pass, f *item) finding.State {
-	if q.Asked && f.First.Equal(f.Last) && q.Window == 0 {
-		return finding.Ongoing // that is only the time of the last round
+	isSeenOnce := q.Asked && f.First.Equal(f.Last)
+	if isSeenOnce && q.Window == 0 {
+		return finding.Ongoing // f.First is only the time of the last round
 	}
 	watched := cmp.Or(f.Since, q.Now).Sub(q.Start) // so that the state stays while a watch goes on
-	if beginningOf(q, f).Sub(q.Start) > min(max(leastBefore, 2*meanGap(f), watched/4), mostBefore) {
+	quietNeeded := min(max(leastBefore, 2*meanGap(f), watched/4), mostBefore)
+	if beginningOf(q, f).Sub(q.Start) > quietNeeded {
 		return finding.New
 	}
 	return finding.Ongoing
@@ -174,7 +179,7 @@ func hasEnded(q *check.Pass, f *item) bool {
 	}
 	switch {
 	case f.IsRepair, q.Asked && moves.selects(f):
-		return true // a tool has done it once
+		return true // a tool has moved the offsets once
 	case nodeOutages.selects(f) && f.Outage != nil:
 		return !f.Outage.To.IsZero()
 	case f.Restored && slices.Concat(standstills, expiries, pastHolds, turnovers).selects(f):
@@ -186,13 +191,13 @@ func hasEnded(q *check.Pass, f *item) bool {
 	case f.Restored && q.Asked && f.Rule.State == check.OfNodes:
 		return true // the brokers have reported its end
 	case f.Standing != nil, f.Rule.State != 0 && (q.Asked || f.Client == nil), f.Plays(check.RoleTimeless), standstills.selects(f):
-		return false // it is a state, of which the traffic shows only samples
+		return false // the finding is a state, of which the traffic shows only samples
 	case q.Now.Sub(f.Last) < quiet:
 		return false
 	case f.Failure != nil:
 		return f.Failure.Recovered
 	case f.Client != nil && f.Client.Work.Last.Sub(f.Last) >= quiet/2:
-		return true
+		return true // the client has gone on working without the problem
 	}
 	if g := q.Group(f.Subject.Group); g != nil {
 		return g.Heard.At.Sub(f.Last) >= quiet/2
@@ -200,7 +205,8 @@ func hasEnded(q *check.Pass, f *item) bool {
 	return f.Outage != nil && f.Outage.Only == nil && !f.Outage.To.IsZero()
 }
 
-// byHarm orders incidents: the severe ones first, and among them those that go on, with the worst kind, and that are new.
+// byHarm orders incidents by severity. Within a severity, advice comes last, before it the folded incidents, and before
+// them the incidents that are over without damage. Further ties go to the worse kind, and then to the new incident.
 func byHarm(a, b *item) int {
 	key := func(f *item) []int {
 		isPast := f.triage.State == finding.Over && f.worstKind() != finding.Damage

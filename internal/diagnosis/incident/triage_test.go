@@ -60,7 +60,7 @@ func TestOutageIsOverWithItsEffects(t *testing.T) {
 		head, effect = outage("node-down"), warning("under-replicated", 0, 100)
 		head.Outage.To, effect.parent, effect.Rule.State = state.At(1), head, check.OfNodes
 	}, func() string {
-		return strings.Join(strings.Fields(courseOf(q, head, []*item{head, effect}).Reason)[:3], " ")
+		return strings.Join(strings.Fields(triageByTime(q, head, []*item{head, effect}).Reason)[:3], " ")
 	}, "The outage ended", variants{
 		"It ended at: the replicas are back": func() { effect.Restored = true },
 		"It ended at: the evidence is old":   func() { effect.Last = state.At(1) },

@@ -47,7 +47,7 @@ func including(rule string, s finding.Severity) circumstance {
 	return circumstance{s, finding.Error, "Its incident includes " + rule + "."}
 }
 
-// allowedUpTo is the circumstance of a finding that the user accepts, in an incident whose others have a severity.
+// allowedUpTo is the circumstance of a finding that the user accepts. rest is the severity of the rest of its incident.
 func allowedUpTo(rest finding.Severity, a *Allowance) circumstance {
 	return circumstance{finding.Notice, rest, a.reason()}
 }
@@ -55,7 +55,8 @@ func allowedUpTo(rest finding.Severity, a *Allowance) circumstance {
 // decide is the only function that changes a severity after the rules. It records why.
 func decide(level *finding.Severity, why *[]finding.Reason, c circumstance) {
 	if to := min(max(*level, c.least), c.most); to != *level {
-		*level, *why = to, append(slices.Clip(*why), finding.Reason{Severity: to, Text: c.reason})
+		*level = to
+		*why = append(slices.Clip(*why), finding.Reason{Severity: to, Text: c.reason})
 	}
 }
 

@@ -73,9 +73,11 @@ func worseBacklog(old, f *finding.Finding) string {
 
 func worseAmount(old, f *finding.Finding) string {
 	before, now := &old.Extent, &f.Extent
-	scale, period := 1.0, ""
+	scale := 1.0
+	period := ""
 	if before.Period > 0 && now.Period > 0 {
-		scale, period = now.Period/before.Period, " in "+secondsText(before.Period)
+		scale = now.Period / before.Period
+		period = " in " + secondsText(before.Period)
 	} else if lasted := old.Last.Sub(old.First); lasted > 0 {
 		scale = max(1, f.Last.Sub(f.First).Seconds()/lasted.Seconds())
 	}

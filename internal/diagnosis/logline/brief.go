@@ -119,18 +119,18 @@ func (p *Problem) times() (all []string, gist string) {
 		}
 		return all, ""
 	}
-	all = []string{p.course(seenAt(p.Count, p.Time, p.First))}
+	all = []string{p.withOutcome(seenAt(p.Count, p.Time, p.First))}
 	switch {
 	case p.State == finding.Over && !p.IsFatal:
 		return all, p.StateReason
 	case p.Time == "":
 		return all, all[0]
 	}
-	return all, p.course(seenSince(p.Count, p.Time))
+	return all, p.withOutcome(seenSince(p.Count, p.Time))
 }
 
-// course completes the beginning of a sentence about the entries of a problem.
-func (p *Problem) course(seen string) string {
+// withOutcome completes the beginning of a sentence about the entries of a problem.
+func (p *Problem) withOutcome(seen string) string {
 	silence, isTimed := p.end.since(p.last.moment)
 	switch {
 	case p.IsFatal:

@@ -41,8 +41,15 @@ func (r *Report) route(x *traffic.Event) *Report {
 // split adds the Report of a further cluster. All share the memory of one.
 func (r *Report) split() {
 	p := Of(r.rules, r.causes, r.codec, r.release)
-	p.Window, p.Source, p.provided, p.summary = r.Window, r.Source, r.provided, r.summary
-	p.book.Partial, p.router, p.first, p.lookups, p.inferred = r.book.Partial, nil, r, r.lookups, r.inferred
+	p.Window = r.Window
+	p.Source = r.Source
+	p.provided = r.provided
+	p.summary = r.summary
+	p.book.Partial = r.book.Partial
+	p.router = nil
+	p.first = r
+	p.lookups = r.lookups
+	p.inferred = r.inferred
 	r.parts = append(r.parts, p)
 	for _, p := range r.parts {
 		p.cluster.Memory = min(p.cluster.Memory, model.DefaultMemory/len(r.parts))
@@ -64,16 +71,19 @@ func (r *Report) ofAllClusters() *result {
 			func(a, b *Report) int { return a.cluster.Now.Compare(b.cluster.Now) }).cluster.Now)
 	}
 	for i, p := range r.parts {
-		one, name := p.examine(), signs.ClusterName(p.inquire())
+		one := p.examine()
+		name := signs.ClusterName(p.inquire())
 		for f := range one.incidents.Findings() {
 			f.Subject.Cluster = r.router.IDs[i]
 			f.Headline = f.Headline.Map(func(text string) string { return text + " in " + name })
 			f.Evidence = f.Evidence.With(finding.Supporting, "This is in "+name+".")
 		}
 		all.incidents = append(all.incidents, one.incidents...)
-		all.gaps, r.err = append(all.gaps, one.gaps...), cmp.Or(r.err, p.err)
+		all.gaps = append(all.gaps, one.gaps...)
+		r.err = cmp.Or(r.err, p.err)
 	}
-	all.incidents, all.gaps = all.incidents.Sorted(), lists.Distinct(all.gaps)
+	all.incidents = all.incidents.Sorted()
+	all.gaps = lists.Distinct(all.gaps)
 	return all
 }
 
@@ -103,7 +113,8 @@ func (r *Report) Groups() (all []Group) {
 			if seen[g.Name] {
 				g.Name += inParentheses("cluster " + r.router.IDs[i])
 			}
-			all, seen[g.Name] = append(all, g), true
+			all = append(all, g)
+			seen[g.Name] = true
 		}
 	}
 	slices.SortStableFunc(all, func(a, b Group) int { return cmp.Compare(a.Name, b.Name) })

@@ -69,7 +69,7 @@ func (r *Report) missingComplaints() (gaps []string) {
 type suspicion struct {
 	phrase string
 	rules  []string // that report it
-	checks []string // the ids of those without which they cannot
+	checks []string // the ids of the checks that these rules need
 	// isSeen reports whether the check has the evidence, without which no finding means nothing.
 	isSeen func(*accused) bool
 }
@@ -139,6 +139,7 @@ func accusedIn(q *check.Pass, groups []Group) *accused {
 	}
 	a.groups = lists.Where(groups, func(g Group) bool {
 		reads := func(l Lag) bool { return slices.Contains(a.topics, l.Topic) }
+		// If the user has named no group, the complaint is about the readers of its topics.
 		return signs.IsNamed(q, g.Name) || len(q.Named) == 0 && slices.ContainsFunc(g.Partitions, reads)
 	})
 	return a
@@ -147,10 +148,10 @@ func accusedIn(q *check.Pass, groups []Group) *accused {
 // isAnswer reports whether an incident is an error or a warning that can explain the complaint.
 func isAnswer(in *finding.Incident) bool { return in.Explains() && in.Severity() > finding.Notice }
 
-// hasCause reports whether it also says why.
+// hasCause reports whether an incident answers the complaint with a cause, and not only with a symptom.
 func hasCause(in *finding.Incident) bool { return isAnswer(in) && !incident.IsSymptom(in) }
 
-// SetAside returns some incidents without those of other groups than the named ones, and a line about these, or "".
+// SetAside removes the incidents of groups that the user has not named. others is a line about what it has removed, or "".
 func (r *Report) SetAside(all finding.Incidents) (own finding.Incidents, others string) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -184,16 +185,19 @@ func (r *Report) inquest(all finding.Incidents, groups []Group) *Inquest {
 	}
 	in := &Inquest{Title: "No error or warning explains a problem of " + r.complaintText()}
 	if slices.ContainsFunc(all, isAnswer) {
-		in.Title, in.IsSymptom = "That is only a symptom; its cause is not known", true
+		in.Title = "That is only a symptom; its cause is not known"
+		in.IsSymptom = true
 	}
 	if phrases := a.ruledOut(all); phrases != nil {
 		in.Lines = append(in.Lines, "Ruled out: "+strings.Join(phrases, "; "))
 	}
 	for _, text := range a.silences() {
-		in.Lines, in.Silence = append(in.Lines, text), text
+		in.Lines = append(in.Lines, text)
+		in.Silence = text
 	}
 	lacking, command := r.nextStep(a)
-	in.Lines, in.Command = append(in.Lines, lacking), command
+	in.Lines = append(in.Lines, lacking)
+	in.Command = command
 	return in
 }
 
@@ -242,10 +246,12 @@ func (r *Report) nextStep(a *accused) (sentence, command string) {
 		args = lists.AppendNew(args, "--topic="+name)
 	}
 	if slices.ContainsFunc(a.groups, func(g Group) bool { return g.Status.State == flow.NotKnown && len(g.Flows) > 0 }) {
-		lacking, args = append(lacking, "a longer check"), append(args, "--for=3m")
+		lacking = append(lacking, "a longer check")
+		args = append(args, "--for=3m")
 	}
 	if r.history == nil {
-		lacking, args = append(lacking, "the past"), append(args, "--since=2h")
+		lacking = append(lacking, "the past")
+		args = append(args, "--since=2h")
 	}
 	comment := ""
 	if r.logs == nil {
@@ -260,7 +266,7 @@ func (r *Report) nextStep(a *accused) (sentence, command string) {
 	return words.Capital(prose.List(lacking)) + " can show more", r.doctorCommand(a.q, args...) + comment
 }
 
-// doctorCommand returns one that checks the cluster again.
+// doctorCommand returns a command line that checks the cluster again.
 func (r *Report) doctorCommand(q *check.Pass, args ...string) string {
 	command := prose.Command(slices.Concat([]string{"kscope", "doctor", cmp.Or(r.Address, signs.BrokerAddress.Of(q), "ADDR")}, args)...)
 	if r.Suggest != nil {

@@ -50,7 +50,8 @@ func (r *Report) Coverage() (c Coverage) {
 	if r.logs != nil {
 		c.Checked += ", and " + words.Count(r.logs.Lines, "line") + " of " + words.Some(r.logs.Files)
 	}
-	c.Remarks, c.Tolerance = r.focusRemarks(), r.toleranceText()
+	c.Remarks = r.focusRemarks()
+	c.Tolerance = r.toleranceText()
 	return c
 }
 
@@ -122,7 +123,8 @@ func shortForTrends() string { return check.Doc("slow trends (less than %v)", tr
 
 // recordsProof returns a sentence with the records in each stage, or nothing if there are none.
 func (r *Report) recordsProof() []string {
-	t, shared := &r.book.Totals, lists.Total(r.cluster.Groups(), func(g *model.Group) int64 { return g.Locks.Acquired })
+	t := &r.book.Totals
+	shared := lists.Total(r.cluster.Groups(), func(g *model.Group) int64 { return g.Locks.Acquired })
 	if *t == (audit.Totals{}) && shared == 0 {
 		return nil
 	}
@@ -186,7 +188,7 @@ func (r *Report) unaudited() (all []string) {
 }
 
 // countClients returns the number of clients that are no nodes. Exchanges without the header of a request
-// are taken for those of another client on their host, if there is one.
+// are attributed to another client on their host, if there is one.
 func countClients(c *model.Cluster) int {
 	withHeaders := lists.Where(c.Clients(), func(x *model.Client) bool { return x.HasHeaders })
 	known := lists.SetOf(withHeaders, func(x *model.Client) string { return x.Host })
@@ -235,7 +237,7 @@ func (r *Report) Totals() string {
 		return ""
 	}
 	text := periodText(r.cluster.Start, r.cluster.Now) + "."
-	if !r.cluster.Asked { // otherwise the exchanges are those of kscope
+	if !r.cluster.Asked { // otherwise the exchanges are kscope's own
 		text = words.Count(r.summary.Selected, "exchange") + ", " + text
 	}
 	if tally := r.current().incidents.Tally(); tally != "" {

@@ -25,7 +25,7 @@ type Description struct {
 	Limits   []string // of the triage, in sentences
 }
 
-// CaseDescription describes a case of a rule. Empty fields are those of the rule, or of an earlier case that holds.
+// CaseDescription describes a case of a rule. Empty fields are inherited from the rule, or from an earlier case that holds.
 type CaseDescription struct {
 	When     string `json:"when"`
 	Severity string `json:"severity,omitempty"`
@@ -79,7 +79,7 @@ var sources = []Source{
 	{"history", "the history of a cluster", check.InHistory},
 }
 
-// Sources returns those that have the facts which the rule needs.
+// Sources returns the sources that have the facts which the rule needs.
 func (d Description) Sources() []Source {
 	return lists.Where(sources, func(s Source) bool { return s.Facts.Suffice(d.Needs, d.OrNeeds) })
 }

@@ -77,7 +77,8 @@ func (r *Report) Encrypted() *Encrypted {
 }
 
 func encryptedRow(c *capture.Conn) []string {
-	t, silent := &c.Turns, capture.Client
+	t := &c.Turns
+	silent := capture.Client
 	if t.Silence[1] > t.Silence[0] {
 		silent = capture.Broker
 	}

@@ -53,9 +53,11 @@ func (h *histories) set(group string, all []chronicle.Event) {
 	h.events[group] = all
 }
 
-// recall replaces the events of a group with those that its coordinator has stored.
+// recall replaces the events of a group with the events that its coordinator has stored.
 func (h *histories) recall(g *history.Replay, c *model.Cluster) {
-	group, stored, from := g.Name, g.Events(), g.Begin()
+	group := g.Name
+	stored := g.Events()
+	from := g.Begin()
 	complete, isRecalled := h.complete[group]
 	switch {
 	case g.Complete == 0:
@@ -113,12 +115,14 @@ func polledTurnover(g *model.Group, since time.Time) (e chronicle.Event, ok bool
 	for _, m := range g.Members() {
 		e.Size++
 		if m.Joined.At.After(since) {
-			e.At, e.Joined = m.Joined.At, append(e.Joined, polledMember(m))
+			e.At = m.Joined.At
+			e.Joined = append(e.Joined, polledMember(m))
 		}
 	}
 	for _, m := range g.Former {
 		if m.Left.At.After(since) {
-			e.At, e.Left = m.Left.At, append(e.Left, polledMember(m))
+			e.At = m.Left.At
+			e.Left = append(e.Left, polledMember(m))
 		}
 	}
 	switch {
@@ -147,25 +151,33 @@ func (h *histories) followOffset(u *model.Cursor, since time.Time, isTroubled bo
 		return
 	}
 	e := chronicle.Event{At: u.Moved, Bound: prose.Rough, Topic: u.Partition.Topic, Partition: u.Partition.Index}
-	e.Offset, e.From = u.Committed.V, chronicle.Unknown
+	e.Offset = u.Committed.V
+	e.From = chronicle.Unknown
 	if u.Group.Protocol == model.ShareProtocol {
-		e.IsShared, e.Offset = true, chronicle.Unknown
+		e.IsShared = true
+		e.Offset = chronicle.Unknown
 	}
 	last := lists.FindLast(h.events[u.Group.Name], func(o chronicle.Event) bool { return o.Kind.IsOfOffset() && o.Topic == e.Topic })
 	leap := lists.FindLast(u.Leaps, func(x model.Leap) bool { return x.IsPolled && x.At.After(since) })
 	isStopped := last.Kind == chronicle.Stopped
+	// The events of a share group have no offset, so only its flow shows progress.
+	hasAdvanced := func() bool { return e.Offset > last.Offset || e.IsShared && u.Flow.LastMove().After(since) }
+	wasStoppedHere := isStopped && last.Partition == e.Partition
 	switch {
 	case leap.To < leap.From:
-		e.Kind, e.From = chronicle.WentBack, leap.From
-	case hasMoved && isStopped && last.Partition == e.Partition && (e.IsShared && u.Flow.LastMove().After(since) || e.Offset > last.Offset):
-		e.Kind, e.Pause = chronicle.Resumed, e.At.Sub(last.At)
+		e.Kind = chronicle.WentBack
+		e.From = leap.From
+	case hasMoved && wasStoppedHere && hasAdvanced():
+		e.Kind = chronicle.Resumed
+		e.Pause = e.At.Sub(last.At)
 		e.PauseBound = prose.Rough
 		if last.Bound == prose.Upper {
 			e.PauseBound = prose.Lower
 		}
 	case !hasMoved && !isStopped && isStanding(u, h.until):
-		e.Kind, e.Lasted = chronicle.Stopped, h.until
-		if !u.Flow.HasMoved() { // it can have stood there before the first poll
+		e.Kind = chronicle.Stopped
+		e.Lasted = h.until
+		if !u.Flow.HasMoved() { // the group can have stood there before the first poll
 			e.Bound = prose.Upper
 		}
 	default:
@@ -196,7 +208,8 @@ func (h *histories) retain(c *model.Cluster) {
 // with which it has begun and ended.
 func (h *histories) addTo(all finding.Incidents) {
 	for _, in := range all {
-		lead, c := in.Lead(), &in.Course
+		lead := in.Lead()
+		c := &in.Course
 		if c.IsZero() || lead.Subject.Group == "" || lead.Leads {
 			continue
 		}

@@ -30,7 +30,8 @@ func (r *Report) Sheet() (s Sheet) {
 	if !r.namesAny() { // the groups of a large cluster take seconds
 		return s
 	}
-	all, groups := r.Incidents(), r.Groups()
+	all := r.Incidents()
+	groups := r.Groups()
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	q := r.inquire()
@@ -48,12 +49,16 @@ func (r *Report) Sheet() (s Sheet) {
 		subject.Log = r.logs.Last
 	}
 	for _, f := range lists.Where(all.Rows(), func(f finding.Row) bool { return f.Explains && !f.IsOver }) {
-		s.HasProblem, subject.Onset = true, model.Earlier(subject.Onset, f.Of.Course.Onset)
-		told := dossier.Bearing(r.settings, f.Rule) // the finding has these
+		s.HasProblem = true
+		subject.Onset = model.Earlier(subject.Onset, f.Of.Course.Onset)
+		told := dossier.Bearing(r.settings, f.Rule) // the finding already names these settings
 		subject.Settings = lists.Where(subject.Settings, func(x dossier.Setting) bool { return !slices.Contains(told, x) })
 	}
-	s.Subject, s.Facts, s.HasCause = r.complaintText(), dossier.Of(q, subject), slices.ContainsFunc(all, hasCause)
-	s.History, s.Now = dossier.History(q, subject), q.Now.Local()
+	s.Subject = r.complaintText()
+	s.Facts = dossier.Of(q, subject)
+	s.HasCause = slices.ContainsFunc(all, hasCause)
+	s.History = dossier.History(q, subject)
+	s.Now = q.Now.Local()
 	return s
 }
 
@@ -80,7 +85,8 @@ func (r *Report) addSettings(all finding.Incidents) {
 		f.Evidence = f.Evidence.WithFirst(text)
 		if f.Log.Brief != nil {
 			brief := *f.Log.Brief // the next round begins with the same findings of the log
-			brief.Facts, f.Log.Brief = append([]string{text}, brief.Facts...), &brief
+			brief.Facts = append([]string{text}, brief.Facts...)
+			f.Log.Brief = &brief
 		}
 	}
 }

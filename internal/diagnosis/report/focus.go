@@ -99,9 +99,10 @@ func (o *focus) includes(p parties) bool {
 	return o.Filter == nil || o.passes(p) || o.hasMatched(p)
 }
 
-// flows returns those of all clusters, and of some findings.
+// flows returns the flows of all clusters, and of some findings.
 func (r *Report) flows(found finding.Incidents) map[party]bool {
-	all, o := map[party]bool{}, &r.focus
+	all := map[party]bool{}
+	o := &r.focus
 	for _, p := range r.parts {
 		addFlows(all, p.cluster)
 	}
@@ -141,7 +142,7 @@ func (r *Report) focused(v *result) *result {
 		v.hidesGroup = func(name string) bool { return !o.includes(partiesOf(d[party{group: name}]...)) }
 		v.unmatched = o.unmatched(partiesOf(slices.Collect(maps.Keys(flows))...), d)
 		if beyond := r.beyondSelection(); beyond != nil {
-			v.unmatched = beyond // they say why a name was not seen
+			v.unmatched = beyond // these gaps say why a name was not seen
 		}
 		v.gaps = append(v.gaps, v.unmatched...)
 		v.incidents, v.outside = narrow(v.incidents, isWanted)
@@ -157,7 +158,8 @@ func (r *Report) focused(v *result) *result {
 // isGone reports whether a group is known to have no members in any cluster.
 func (r *Report) isGone(group string) bool {
 	isOmitted := r.focus.Omits != nil && r.focus.Omits(finding.Subject{Group: group})
-	if isOmitted || len(r.summary.Groups) > 0 && !slices.Contains(r.summary.Groups, group) {
+	isUnselected := len(r.summary.Groups) > 0 && !slices.Contains(r.summary.Groups, group)
+	if isOmitted || isUnselected {
 		return false
 	}
 	return !slices.ContainsFunc(r.parts, func(p *Report) bool {

@@ -11,7 +11,7 @@ import (
 	"github.com/kscope/kscope/internal/diagnosis/incident"
 )
 
-// Logs are those of applications or brokers, as evidence besides the traffic.
+// Logs are the logs of applications or brokers, as evidence besides the traffic.
 type Logs struct {
 	Files     []string
 	Lines     int
@@ -31,7 +31,8 @@ func (r *Report) withLogs(v *result) *result {
 		return v
 	}
 	logged := r.logs.Incidents.Clone()
-	named, services := slices.Compact(r.namedGroups()), dossier.Services(r.settings)
+	named := slices.Compact(r.namedGroups())
+	services := dossier.Services(r.settings)
 	for f := range logged.Findings() {
 		if f.Subject.Group == "" && len(named) == 1 {
 			f.Subject.Group = named[0] // most libraries do not log their group
@@ -43,7 +44,7 @@ func (r *Report) withLogs(v *result) *result {
 	}
 	r.completeCommands(logged)
 	q := r.inquire()
-	q.Rules = r.rules // a log has the facts of those that need a capture
+	q.Rules = r.rules // a log has the facts of the rules that need a capture
 	v.incidents = incident.WithLogs(q, v.incidents, logged)
 	return v
 }
@@ -53,7 +54,8 @@ func (r *Report) loggedLibraries() map[string]cause.Library {
 	if r.logs == nil {
 		return nil
 	}
-	all, named := map[string]cause.Library{}, slices.Compact(r.namedGroups())
+	all := map[string]cause.Library{}
+	named := slices.Compact(r.namedGroups())
 	for f := range r.logs.Incidents.Findings() {
 		group := f.Subject.Group
 		if group == "" && len(named) == 1 {
@@ -66,8 +68,8 @@ func (r *Report) loggedLibraries() map[string]cause.Library {
 	return all
 }
 
-// ForCluster returns the commands of a problem in a log with the address of its cluster. It leaves out those that would
-// only check that again.
+// ForCluster returns the commands of a problem in a log with the address of its cluster. It leaves out the commands that would
+// only check that cluster again.
 func ForCluster(commands finding.Commands, addr string) finding.Commands {
 	commands = lists.Where(commands, func(c finding.Command) bool { return !strings.HasPrefix(c.Text, "kscope doctor ") })
 	return commands.Map(cause.Place{Addr: addr}.Fill)

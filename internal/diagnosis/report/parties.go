@@ -91,7 +91,8 @@ func flowsIn(f *finding.Finding) []party {
 // around returns the parties of a finding. A group stands for its clients, a client for its groups, and a topic without
 // either for all of its users.
 func (d directory) around(f *finding.Finding) parties {
-	own, s := flowsIn(f), &f.Subject
+	own := flowsIn(f)
+	s := &f.Subject
 	all := slices.Concat(own, d[party{group: s.Group}])
 	for _, x := range own {
 		if s.Group == "" && (x.topic == "" || s.Client == "") {

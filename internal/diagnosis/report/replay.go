@@ -24,10 +24,10 @@ type History struct {
 	From time.Time `json:"from"`
 	To   time.Time `json:"to"`
 	// Complete is the time from which all groups that were read have all their records.
-	Complete time.Time        `json:"completeSince"`
-	Gaps     []string         `json:"gaps,omitzero"`
-	Unseen   []string         `json:"notJudged,omitzero"`
-	Groups   []history.Course `json:"groups"` // that were active, beginning with the highest lag
+	Complete time.Time          `json:"completeSince"`
+	Gaps     []string           `json:"gaps,omitzero"`
+	Unseen   []string           `json:"notJudged,omitzero"`
+	Groups   []history.LagCurve `json:"groups"` // that were active, beginning with the highest lag
 
 	read  time.Time       // when the cluster was asked for it
 	ended []traffic.Abort // the transactions that can have held a group back
@@ -68,7 +68,7 @@ func (r *Report) History() *History {
 			v.Groups[i] = c.EndingWith(max(g.Lag, peak), r.cluster.Now, g.lacksCommits())
 		}
 	}
-	slices.SortStableFunc(v.Groups, func(a, b history.Course) int { return cmp.Compare(b.Peak, a.Peak) })
+	slices.SortStableFunc(v.Groups, func(a, b history.LagCurve) int { return cmp.Compare(b.Peak, a.Peak) })
 	return &v
 }
 
@@ -81,7 +81,7 @@ func (p *History) Extent() string {
 		return text + ", and is only complete for all of them since " + clock(p.Complete)
 	case len(p.Gaps) > 0:
 		return text + ", and is not complete"
-	case slices.ContainsFunc(p.Groups, func(g history.Course) bool { return g.Deleted != nil }):
+	case slices.ContainsFunc(p.Groups, func(g history.LagCurve) bool { return g.Deleted != nil }):
 		return text + " with all commits, but not all of the lag is known"
 	}
 	return text + ", and is complete"
@@ -90,7 +90,10 @@ func (p *History) Extent() string {
 // addHistory gives the groups of the model their past. If the history is judged, it also finds its incidents.
 func (r *Report) addHistory(h *traffic.History) {
 	p := history.New(h, r.cluster)
-	v := &History{From: h.From.UTC(), To: h.End().UTC(), Complete: h.From.UTC(), Gaps: slices.Clone(h.Gaps), Groups: []history.Course{}, read: h.To}
+	v := &History{
+		From: h.From.UTC(), To: h.End().UTC(), Complete: h.From.UTC(), Gaps: slices.Clone(h.Gaps),
+		Groups: []history.LagCurve{}, read: h.To,
+	}
 	if h.Named {
 		r.unrecalled = r.store.Clone()
 	}
@@ -104,7 +107,7 @@ func (r *Report) addHistory(h *traffic.History) {
 		}
 		if !h.Background && g.IsActive() {
 			if len(g.Cursors) > 0 || r.summary.Topics == nil {
-				v.Groups = append(v.Groups, g.Course(peak))
+				v.Groups = append(v.Groups, g.LagCurve(peak))
 			}
 			troubled[g.Name] = hasIncidents
 		}
@@ -131,9 +134,11 @@ func (r *Report) addHistory(h *traffic.History) {
 	if !h.HasTransactions {
 		v.Unseen = append(v.Unseen, "past transactions (--group reads them only if the newest records are transactional)")
 	}
-	r.history, r.asks = v, h.From
+	r.history = v
+	r.asks = h.From
 	if r.recorder != nil {
-		v.lines, r.recorder.Span = p.Lines(func(group string) bool { return troubled[group] }), 0
+		v.lines = p.Lines(func(group string) bool { return troubled[group] })
+		r.recorder.Span = 0
 	}
 }
 
@@ -158,7 +163,7 @@ func (r *Report) isNamed(group string) bool {
 // if the user has asked about the group.
 func (r *Report) addUnknownLags(v *History) {
 	var named, others []string
-	for _, g := range lists.Where(v.Groups, func(g history.Course) bool { return g.Deleted != nil }) {
+	for _, g := range lists.Where(v.Groups, func(g history.LagCurve) bool { return g.Deleted != nil }) {
 		// Kafka Streams deletes the records of these topics when it has read them.
 		isKept := func(topic string) bool { return !strings.HasSuffix(topic, "-repartition") }
 		if r.isNamed(g.Group) && slices.ContainsFunc(g.Deleted, isKept) {
@@ -180,19 +185,26 @@ func (r *Report) forReplay() *Report {
 	known := check.InHistory &^ check.Checks // the present has the gaps
 	o := Of(lists.Where(r.rules, func(x *check.Rule) bool { return known.Suffice(x.Needs, x.OrNeeds) }), r.causes, r.codec, r.release)
 	o.Adapt(r.provided)
-	o.present, o.MaxLag, o.Suggest = r.cluster, r.MaxLag, r.first.Suggest
+	o.present = r.cluster
+	o.MaxLag = r.MaxLag
+	o.Suggest = r.first.Suggest
 	o.isReplay = true
-	o.summary.Name, o.summary.Related = r.summary.Name, r.summary.Related
-	o.summary.Topics, o.summary.Groups = r.summary.Topics, slices.Concat(r.summary.Groups, r.focus.Groups)
-	o.summary.NamedTopics, o.summary.Complaints = r.namedTopics(), r.summary.Complaints
+	o.summary.Name = r.summary.Name
+	o.summary.Related = r.summary.Related
+	o.summary.Topics = r.summary.Topics
+	o.summary.Groups = slices.Concat(r.summary.Groups, r.focus.Groups)
+	o.summary.NamedTopics = r.namedTopics()
+	o.summary.Complaints = r.summary.Complaints
 	return o
 }
 
 // replay plays the history of a group. If it has incidents, it returns the highest lag that the judge has measured.
 func (r *Report) replay(p *history.History, g *history.Replay) (peak int64, hasIncidents bool) {
 	const leastWindow = time.Minute
-	o, isJudged := r.forReplay(), p.IsJudged() && g.IsActive()
-	o.Window, o.isOneGroup = max(leastWindow, 2*p.Step), true
+	o := r.forReplay()
+	isJudged := p.IsJudged() && g.IsActive()
+	o.Window = max(leastWindow, 2*p.Step)
+	o.isOneGroup = true
 	var found finding.Incidents
 	peaks := map[string]int64{} // of each topic, since the last round without a finding
 	for at, isCalm := range g.Rounds(o.cluster) {
@@ -241,7 +253,8 @@ func (r *Report) replayProducers(p *history.History, v *History) {
 	r.store.Inflows = o.cluster.Inflows
 	r.cluster.PastInflows = o.cluster.Inflows
 	r.cluster.PastLetters = datedLetters(p, o.cluster.Inflows, v)
-	o.cluster.PastLetters, o.cluster.JobOutages = r.cluster.PastLetters, r.pastOutages(p)
+	o.cluster.PastLetters = r.cluster.PastLetters
+	o.cluster.JobOutages = r.pastOutages(p)
 	o.store.Add(incident.Round{At: p.To, Incidents: o.examine().incidents, IsReplay: true})
 	r.err = cmp.Or(r.err, o.err)
 	r.store.Recall(&o.store, model.Period{From: p.From, To: p.To.Local()})

@@ -32,7 +32,8 @@ func (r *Report) selection() string {
 
 // beyondSelection returns a gap for each name of the focus about which the check has not asked everything.
 func (r *Report) beyondSelection() (gaps []string) {
-	o, s := &r.focus, &r.summary
+	o := &r.focus
+	s := &r.summary
 	if r.selection() == "" {
 		return nil
 	}

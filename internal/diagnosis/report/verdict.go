@@ -27,27 +27,30 @@ type Verdict struct {
 	Pending []string
 	// Notes say what was checked, and what was not.
 	Notes []string
-	// Limits are the few of these that a reader of the short form has to know.
+	// Limits are the few notes that a reader of the short form has to know.
 	Limits []string
-	// Inquest is nil unless the user has a complaint whose cause no error or warning has.
+	// Inquest is nil unless the user has a complaint that no error or warning explains.
 	Inquest *Inquest
 }
 
 // limit is a reason for which the findings can be incomplete.
 type limit struct {
-	verdict string // replaces that of a complete check
+	verdict string // replaces the verdict of a complete check
 	gaps    []string
 }
 
 // Verdict returns the result. It is only fine if all of the traffic was used, and all of the question was decided.
 func (r *Report) Verdict() Verdict {
-	c, all, groups := r.Coverage(), r.Incidents(), r.Groups()
+	c := r.Coverage()
+	all := r.Incidents()
+	groups := r.Groups()
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	undecided, late := r.undecided(groups, all)
 	v := Verdict{Notes: c.notes(), Pending: slices.Concat(lagUnknown(undecided), pendingIn(all))}
 	for _, l := range r.limits(&c) {
-		v.Text, v.Gaps = cmp.Or(v.Text, l.verdict), append(v.Gaps, l.gaps...)
+		v.Text = cmp.Or(v.Text, l.verdict)
+		v.Gaps = append(v.Gaps, l.gaps...)
 	}
 	v.Gaps = append(v.Gaps, late...)
 	v.Answer = finding.AnswerOf(all.HasWarnings(), slices.Concat(v.Gaps, v.Pending))
@@ -74,7 +77,7 @@ func (r *Report) limitsOf(v *Verdict, c *Coverage) []string {
 		return v.Notes
 	}
 	all := lists.Each(c.Gaps, words.Capital)
-	if v.Answer != finding.Unknown || len(v.Gaps) > 0 { // otherwise the text has them
+	if v.Answer != finding.Unknown || len(v.Gaps) > 0 { // otherwise v.Text already says what is pending
 		all = append(all, lists.Each(v.Pending, words.Capital)...)
 	}
 	var denied, failed []string
@@ -112,7 +115,7 @@ func (r *Report) ExcuseTLS(connections int64) {
 	r.otherTLS = connections
 }
 
-// limits returns all reasons, beginning with the one that leaves out the most.
+// limits returns the reasons for which the findings can be incomplete, beginning with the one that leaves out the most.
 func (r *Report) limits(c *Coverage) (all []limit) {
 	const noTraffic = "no Kafka traffic was seen"
 	add := func(holds bool, verdict string, gaps ...string) {
@@ -120,7 +123,8 @@ func (r *Report) limits(c *Coverage) (all []limit) {
 			all = append(all, limit{verdict, gaps})
 		}
 	}
-	s, unmatched := &r.summary, r.unmatched()
+	s := &r.summary
+	unmatched := r.unmatched()
 	switch {
 	case r.outsideOfTLS() != "":
 		add(true, "No errors or warnings outside of TLS, which hides the Kafka requests", noTraffic)
@@ -131,7 +135,7 @@ func (r *Report) limits(c *Coverage) (all []limit) {
 	}
 	add(len(unmatched) > 0 && len(unmatched) == len(s.Groups),
 		"Nothing matches: no selected group reads a selected topic, so no lag was checked", "no selected group reads a selected topic")
-	add(len(r.current().unmatched) > 0, "Not all of the selection was seen, so not all of it was checked") // c.Gaps has them
+	add(len(r.current().unmatched) > 0, "Not all of the selection was seen, so not all of it was checked") // c.Gaps names the rest
 	// A filter is part of the question, so the other exchanges are no gap.
 	add(s.Filtered && !r.Overhears() && s.Selected < s.Exchanges,
 		"The exchanges that match the filter show no errors or warnings; the others were not checked")
@@ -142,8 +146,8 @@ func (r *Report) limits(c *Coverage) (all []limit) {
 	return all
 }
 
-// undecided returns the groups of a cluster that is asked of which it is not known whether they keep up. It also returns
-// a gap for each of them that the user has named, and whose records have already waited for as long as a stop takes.
+// undecided returns the names of the groups that may or may not keep up, in a cluster that is asked. late has a gap for
+// each such group that the user has named, and whose records have already waited for longer than their limit.
 func (r *Report) undecided(groups []Group, all finding.Incidents) (names, late []string) {
 	if !r.cluster.Asked {
 		return nil, nil // the account of records has the consumers in traffic, also without commits
@@ -151,9 +155,11 @@ func (r *Report) undecided(groups []Group, all finding.Incidents) (names, late [
 	if r.history != nil && r.history.IsCut() {
 		return nil, nil // the present is not asked for
 	}
-	q, isKnown := r.inquire(), map[string]bool{}
+	q := r.inquire()
+	isKnown := map[string]bool{}
 	for f := range all.Findings() {
-		if f.IsAccepted() || f.Severity > finding.Notice && !f.IsOver {
+		isPresentProblem := f.Severity > finding.Notice && !f.IsOver
+		if f.IsAccepted() || isPresentProblem {
 			isKnown[f.Subject.Group] = true
 		}
 	}

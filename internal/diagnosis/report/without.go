@@ -40,7 +40,7 @@ type Stopped struct {
 	Replicas  []int32 `json:"replicas"`
 	InSync    []int32 `json:"inSync"`
 	MinInSync int     `json:"minInSync,omitempty"`
-	// Lasting reports that it would also stop with all replicas in sync, so that waiting does not help.
+	// Lasting reports that the partition would also stop with all replicas in sync, so that waiting does not help.
 	Lasting bool `json:"lasting"`
 }
 
@@ -99,7 +99,7 @@ func isStoppedBroker(q *check.Pass, id int32) bool {
 	return slices.Contains(q.Replicas(), id)
 }
 
-// knownNodes returns the ids of brokers and voters, also of those that are down.
+// knownNodes returns the ids of brokers and voters, also of the nodes that are down.
 func knownNodes(q *check.Pass) []int32 {
 	nodes := lists.Each(q.Nodes(), func(n *model.Node) int32 { return n.ID })
 	voters := lists.Each(q.Summary.Voters, func(v traffic.Voter) int32 { return v.ID })

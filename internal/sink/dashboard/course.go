@@ -12,8 +12,8 @@ import (
 	"github.com/kscope/kscope/internal/diagnosis/words"
 )
 
-// course is the incidents of a Ticket on one axis of time.
-type course struct {
+// ganttChart is the incidents of a Ticket on one axis of time.
+type ganttChart struct {
 	Period string
 	Ticks  []tick
 	Bars   []bar
@@ -34,15 +34,15 @@ func (a artist) spanOf(in *finding.Incident) (from, to time.Time) {
 	return in.Course.Onset.In(a.End.Location()), in.Course.Until().In(a.End.Location())
 }
 
-// courseOf returns the timeline of an overview, or nil if that is empty.
-func (a artist) courseOf(o *finding.Overview) *course {
+// ganttChartOf returns the timeline of an overview, or nil if that is empty.
+func (a artist) ganttChartOf(o *finding.Overview) *ganttChart {
 	const leastWidth = 0.8
 	all, more := o.Timeline()
 	if all == nil {
 		return nil
 	}
 	axis := a.axisFor(all)
-	c := &course{Period: period(axis.Start, axis.End), Ticks: axis.picture("", nil).Ticks, More: more}
+	c := &ganttChart{Period: period(axis.Start, axis.End), Ticks: axis.picture("", nil).Ticks, More: more}
 	for _, in := range all {
 		from, to := a.spanOf(in.Incident)
 		b := bar{Severity: in.Severity().String(), Text: in.Summary(), Times: in.Times(in.Course.Clock)}

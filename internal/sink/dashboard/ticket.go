@@ -47,7 +47,7 @@ type ticketData struct {
 	Tone      string // the worst severity, or "" without errors and warnings
 	IsPartial bool
 	Inquest   *report.Inquest
-	Course    *course
+	Gantt     *ganttChart
 	Problems  Problems
 	Entries   []Entry
 	Checked   []string
@@ -137,7 +137,7 @@ func (d *ticketData) addIncidents(r *report.Report) {
 			return cmp.Or(cmp.Compare(oneIf(y.IsUrgent), oneIf(x.IsUrgent)), x.Incident.Course.Onset.Compare(y.Incident.Course.Onset))
 		})
 	}
-	d.Course = a.courseOf(overview)
+	d.Gantt = a.ganttChartOf(overview)
 }
 
 // first returns the first items, and the number of the others.

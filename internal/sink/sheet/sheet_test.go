@@ -209,7 +209,7 @@ func TestHistoryOfAStallIsARamp(t *testing.T) {
 }
 
 func TestHistoryLacksPartitionsWithoutCommits(t *testing.T) {
-	h := &report.History{Groups: []past.Course{{Group: "audit"}, {Group: "billing", Peak: 7}}}
+	h := &report.History{Groups: []past.LagCurve{{Group: "audit"}, {Group: "billing", Peak: 7}}}
 	now := []*inventory.Group{{Name: "audit", LagSum: inventory.LagSum{FromStart: true}}, {Name: "billing"}}
 	s := OfHistory(h, now, func(time.Time) string { return "" }, 0)
 	rows := s.Tables[0].Rows
@@ -219,8 +219,8 @@ func TestHistoryLacksPartitionsWithoutCommits(t *testing.T) {
 }
 
 func TestHistoryKeepsItsCurveIn80Columns(t *testing.T) {
-	g := past.Course{Group: strings.Repeat("long-", 12), Peak: 4280, Curve: slices.Repeat([]int64{4280}, 120)}
-	s := OfHistory(&report.History{Groups: []past.Course{g}}, nil, func(time.Time) string { return "05:48:33" }, 80)
+	g := past.LagCurve{Group: strings.Repeat("long-", 12), Peak: 4280, Curve: slices.Repeat([]int64{4280}, 120)}
+	s := OfHistory(&report.History{Groups: []past.LagCurve{g}}, nil, func(time.Time) string { return "05:48:33" }, 80)
 	if line := s.Tables[0].Lines(80, nil)[1]; !strings.HasSuffix(line, " "+strings.Repeat("█", 20)) || utf8.RuneCountInString(line) > 80 {
 		t.Errorf("got %q", line)
 	}

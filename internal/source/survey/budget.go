@@ -1,17 +1,17 @@
 package survey
 
-// Evidence has budgets in bytes, and none in time, so that a slow link delays an answer but does not change it. All are a part
-// of FetchLimit, and those below grow with it beyond usualLimit.
+// Evidence from brokers has budgets in bytes, not in time, so that a slow link delays an answer but does not change it. All are a part
+// of FetchLimit, and the budgets below grow with it beyond usualLimit.
 const (
 	usualLimit = 256 << 20
 
 	furtherBytes     = 8 << 20   // of the backlogs of groups with members, and the further ones of suspects
 	remainderBytes   = 512 << 10 // of other backlogs, and of large batches
 	firstTailBytes   = 8 << 20   // of the newest records in topics that are selected or have a lag, and in one partition of each other
-	furtherTailBytes = 1 << 20   // of those in further partitions
+	furtherTailBytes = 1 << 20   // of the newest records in further partitions
 	suspectBytes     = 16 << 20  // of the logs that have suspicious groups
 	otherBytes       = 2 << 20   // of the other logs, unless they have many groups with members
-	memberBytes      = 64 << 10  // for each of those
+	memberBytes      = 64 << 10  // for each group with members
 	mostOtherBytes   = 32 << 20
 
 	// waveBytes limits the records that one task has in flight.

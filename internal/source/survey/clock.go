@@ -11,13 +11,14 @@ import (
 	"github.com/kscope/kscope/tape"
 )
 
-// This file compares the local clock with those of the brokers. A wrong one would make each record seem older or younger.
+// This file compares the local clock with the clocks of the brokers. A wrong clock would make each record seem older or younger.
 
 const (
 	// leastSkew is the error from which the local clock is replaced. It is below the lowest tolerance for a lag.
 	leastSkew = 10 * time.Second
 	// commitWait is how long brokers are asked to wait for a commit, at most commitWaits times.
-	commitWait, commitWaits = time.Second, 3
+	commitWait  = time.Second
+	commitWaits = 3
 )
 
 // now returns the time of the cluster.
@@ -34,7 +35,8 @@ func (s *survey) checkClock() (c clockCheck) {
 	if !s.TimeLag {
 		return clockCheck{isRight: true}
 	}
-	now, times := time.Now(), map[partition][]int64{}
+	now := time.Now()
+	times := map[partition][]int64{}
 	for _, p := range s.topics[journal.Offsets] {
 		times[partition{journal.Offsets, p.index}] = []int64{latest, now.Add(-leastSkew).UnixMilli(), now.Add(leastSkew).UnixMilli()}
 	}
@@ -42,7 +44,8 @@ func (s *survey) checkClock() (c clockCheck) {
 	hasRecent, hasFuture := false, false
 	for p, found := range s.lookUp(times) {
 		c.ends[p] = found[0].Offset
-		hasRecent, hasFuture = hasRecent || found[1].Offset >= 0, hasFuture || found[2].Offset >= 0
+		hasRecent = hasRecent || found[1].Offset >= 0
+		hasFuture = hasFuture || found[2].Offset >= 0
 	}
 	c.isRight = hasRecent && !hasFuture
 	return c

@@ -35,11 +35,13 @@ func (q *inquiry) probeClosely(ctx context.Context) {
 			if len(times) == 0 || len(times)*len(g.Cursors) > left {
 				continue
 			}
-			g.Probed, left = times, left-len(times)*len(g.Cursors)
+			g.Probed = times
+			left = left - len(times)*len(g.Cursors)
 			for _, u := range g.Cursors {
 				p := partition{u.Topic, u.Partition}
 				if x := q.probers[p]; x != nil && len(x.Probes) > 0 {
-					x.planned, all[p] = append(x.planned, times...), x
+					x.planned = append(x.planned, times...)
+					all[p] = x
 				}
 			}
 		}
@@ -49,7 +51,8 @@ func (q *inquiry) probeClosely(ctx context.Context) {
 
 // closeTimes returns the sorted times for the further probes of a group.
 func (q *inquiry) closeTimes(g *traffic.GroupHistory) (times []int64) {
-	h, spans := q.result, q.backlogSpans(g)
+	h := q.result
+	spans := q.backlogSpans(g)
 	slices.SortStableFunc(spans, func(a, b backlogSpan) int { return longerFirst(a.pause, b.pause) })
 	for _, s := range spans[:min(len(spans), mostCloseUp)] {
 		// A decline begins before its records wait for long.
@@ -68,7 +71,7 @@ func (q *inquiry) closeTimes(g *traffic.GroupHistory) (times []int64) {
 	return slices.Compact(times)
 }
 
-// nearCommit returns a time just before the last commit within a step, or else the end of that. Only a probe there proves that
+// nearCommit returns a time just before the last commit within a step, or else the end of the step. Only a probe there proves that
 // the commit was prompt.
 func nearCommit(g *traffic.GroupHistory, step pause) int64 {
 	last := step.from
@@ -93,7 +96,7 @@ func commitAt(u *traffic.CommitHistory, at int64) (c traffic.Mark, ok bool) {
 	return commits[n-1], true
 }
 
-// backlogSpans returns those of a group that the user can have asked about. They do not overlap.
+// backlogSpans returns the times of the backlogs of a group that the user can have asked about. They do not overlap.
 func (q *inquiry) backlogSpans(g *traffic.GroupHistory) (merged []backlogSpan) {
 	var all []backlogSpan
 	for _, u := range g.Cursors {
@@ -115,7 +118,8 @@ func (q *inquiry) backlogSpans(g *traffic.GroupHistory) (merged []backlogSpan) {
 	slices.SortFunc(all, func(a, b backlogSpan) int { return cmp.Compare(a.from, b.from) })
 	for _, s := range all {
 		if n := len(merged) - 1; n >= 0 && s.from <= merged[n].to {
-			merged[n].to, merged[n].known = max(merged[n].to, s.to), min(merged[n].known, s.known)
+			merged[n].to = max(merged[n].to, s.to)
+			merged[n].known = min(merged[n].known, s.known)
 		} else {
 			merged = append(merged, s)
 		}
@@ -127,7 +131,8 @@ func (q *inquiry) backlogSpans(g *traffic.GroupHistory) (merged []backlogSpan) {
 func (q *inquiry) hasWaitedFor(u *traffic.CommitHistory, v traffic.Probe) bool {
 	due := v.Written + flow.Strict.Milliseconds()
 	c, ok := commitAt(u, due)
-	return ok && due <= q.result.To.UnixMilli() && 0 <= c.Offset && c.Offset <= v.Offset
+	isBeforeRecord := ok && 0 <= c.Offset && c.Offset <= v.Offset
+	return isBeforeRecord && due <= q.result.To.UnixMilli()
 }
 
 // isAskedFor reports whether a pause is within the time whose incidents are reported.

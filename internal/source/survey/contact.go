@@ -52,7 +52,7 @@ func answered(n *node, err error) *obstacle {
 	return nil
 }
 
-// silence returns the obstacle for a request that has no broker to go to. The error is that of the given addresses, or nil.
+// silence returns the obstacle for a request that has no broker to go to. err is why the given addresses failed, or nil.
 func (s *survey) silence(err error) *obstacle {
 	why := &obstacle{kind: traffic.Unreachable, node: -1, reason: "no broker responds"}
 	if err != nil {

@@ -26,8 +26,9 @@
 // # Waves and budgets
 //
 // The parts of a survey are tasks of package lockstep. Whenever all wait, their requests go to all brokers at once, so round
-// trips grow with the stages of a question, and not with partitions or groups. A quota only delays a wave. No deadline chooses
-// evidence: it has the budgets of budget.go, which are spent in the order of suspicion.
+// trips grow with the stages of a question, and not with partitions or groups. A quota only delays a wave. The budgets of
+// budget.go choose the evidence that is read from brokers, and are spent in the order of suspicion. Schemas have a deadline
+// instead: if the registry is late, a sample goes to the sinks without the names and fields of its schemas; see schemas.go.
 //
 // A group is suspicious if it is named or unsteady, or if its records have waited, unless it has no members and they have
 // waited for hours. The highest lag of such a group in each topic is read whatever its batches cost. Other backlogs share small
@@ -93,17 +94,18 @@
 // history stays incomplete is in traffic.Survey.Unrecalled. A renewal only reads the groups that are suspicious or new. The probes
 // are at the longest pauses between commits, and at 10 s, 20 s, 40 s and so on before the present.
 //
-// A check of named groups ends with their history once more, and with the records of their stops. Both this and the
+// A check of named groups ends with their history once more, and with the records of their stops. Both that history and the
 // history since a time have further probes inside backlogs; see closeups.go.
 //
 // # Trails
 //
 // [Source.Trace] is a survey of one round without a feed. After the groups and their offsets, it reads the logs of the coordinators
-// of those that read some partitions, from the oldest traced record on, or whole if that lacks the commit before the record.
+// of the groups that read the traced partitions. It reads a log from the time of the oldest traced record on, or whole if that
+// part lacks the commit before the record.
 //
 // # Checks
 //
 // A gap names one of the checks brokers, leaders, offsets, groups, members, lag, hidden-topics, hidden-groups and
-// limits. Those in addresses, min-isr, reassignments, time-lag, samples, deliveries, producers, tasks,
+// limits. Gaps in addresses, min-isr, reassignments, time-lag, samples, deliveries, producers, tasks,
 // transactions, hidden-transactions and controllers are never errors.
 package survey

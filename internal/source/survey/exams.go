@@ -73,7 +73,9 @@ func (e *exams) take(result traffic.Survey, now time.Time) {
 			f.First, f.Last = first, now
 		}
 	}
-	e.running, e.last, e.ended = nil, result, now
+	e.running = nil
+	e.last = result
+	e.ended = now
 	e.isDue = e.isDue || finding.Apart(result.Findings...).HasWarnings()
 }
 
@@ -89,5 +91,6 @@ func (e *exams) noteReturn(id int32) {
 		key, isLoss := lossOf(f)
 		return isLoss && (key.node == name || key.node == "")
 	})
-	e.running, e.isDue = nil, true
+	e.running = nil
+	e.isDue = true
 }

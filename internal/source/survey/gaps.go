@@ -38,7 +38,7 @@ type gaps struct {
 	// now and before have the obstacle of each target in this round and in the one before, which is nil
 	// during the first.
 	now, before map[target]traffic.Obstacle
-	current     map[gap]bool    // those of this round
+	current     map[gap]bool    // the gaps of this round
 	succeeded   map[*check]bool // for any name, in this round
 	mu          sync.Mutex      // for skip, which attempts to connect call side by side
 }
@@ -47,7 +47,8 @@ type gaps struct {
 func (g *gaps) beginRound() {
 	maps.DeleteFunc(g.all, func(x gap, s span) bool { return x.isRoutine() && !s.once })
 	g.before, g.now = g.now, map[target]traffic.Obstacle{}
-	g.current, g.succeeded = map[gap]bool{}, map[*check]bool{}
+	g.current = map[gap]bool{}
+	g.succeeded = map[*check]bool{}
 }
 
 type onceKey struct{}
@@ -55,7 +56,7 @@ type onceKey struct{}
 // once returns the context for requests that later rounds do not repeat.
 func once(ctx context.Context) context.Context { return context.WithValue(ctx, onceKey{}, true) }
 
-// keepCurrent forgets the gaps of earlier rounds, except those whose request is not repeated: they still hold.
+// keepCurrent forgets the gaps of earlier rounds, except the gaps whose request is not repeated: they still hold.
 func (g *gaps) keepCurrent() {
 	for x, s := range g.all {
 		if s.once {
@@ -88,13 +89,15 @@ func (s *survey) skip(ctx context.Context, c *check, why obstacle, names ...stri
 	for _, name := range names {
 		targets = append(targets, target{check: c, name: name})
 	}
-	g, now := &s.gaps, time.Now()
+	g := &s.gaps
+	now := time.Now()
 	g.mu.Lock()
 	defer g.mu.Unlock()
 	for _, t := range targets {
 		x := gap{t, why}
 		g.all[x] = span{cmp.Or(g.all[x].first, now), now, ctx.Value(onceKey{}) != nil}
-		g.now[t], g.current[x] = why.kind, true
+		g.now[t] = why.kind
+		g.current[x] = true
 	}
 }
 
@@ -137,7 +140,10 @@ func (s *survey) unchecked() (list []traffic.Gap) {
 			continue
 		}
 		v := x.value()
-		v.Lasting, v.Required, v.First, v.Last = lasting, s.requires(x), s.out.at(span.first), s.out.at(span.last)
+		v.Lasting = lasting
+		v.Required = s.requires(x)
+		v.First = s.out.at(span.first)
+		v.Last = s.out.at(span.last)
 		list = append(list, v)
 	}
 	return list
@@ -151,10 +157,12 @@ func (x gap) value() traffic.Gap {
 	return traffic.Gap{Unchecked: v, What: x.words, Obstacle: x.kind}
 }
 
-// lastingGap returns one that is found outside of the rounds.
+// lastingGap returns a gap that is found outside of the rounds.
 func lastingGap(c *check, why obstacle, at time.Time) traffic.Gap {
 	g := gap{target{check: c}, why}.value()
-	g.Lasting, g.First, g.Last = true, at, at
+	g.Lasting = true
+	g.First = at
+	g.Last = at
 	return g
 }
 
@@ -169,7 +177,7 @@ func (s *survey) matters(x gap) bool {
 	return s.isSelected(x.name) && !s.isRace(x)
 }
 
-// isRace reports whether a gap is that of a topic which was deleted or created after Metadata. If the topic is still listed
+// isRace reports whether a gap is about a topic which was deleted or created after Metadata. If the topic is still listed
 // and unknown in the next round, or if the user has named it, something is wrong.
 func (s *survey) isRace(x gap) bool {
 	isUnknown := x.code == "UNKNOWN_TOPIC_OR_PARTITION" || x.code == "UNKNOWN_TOPIC_ID"
@@ -200,7 +208,9 @@ func (s *survey) requires(x gap) bool {
 		return true
 	case x.about == ofGroups && len(s.Groups) == 0 && len(s.Topics) > 0: // a producer may not see groups
 		return false
-	case x.about == ofGroups && len(s.Groups) > 0, x.about == ofTopics && x.name != "" && s.selected != nil:
+	case x.about == ofGroups && len(s.Groups) > 0: // the user has asked about groups
+		return true
+	case x.about == ofTopics && x.name != "" && s.selected != nil: // the gap is about a topic in a limited check
 		return true
 	}
 	return !s.gaps.succeeded[cmp.Or(x.sample, x.check)]

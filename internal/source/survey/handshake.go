@@ -38,7 +38,7 @@ func ownCertificate(c *tls.Certificate) *traffic.Certificate {
 
 // limiting returns the certificate with whose end the last valid chain of a broker ends.
 func limiting(state *tls.ConnectionState) (last *traffic.Certificate) {
-	if len(state.VerifiedChains) == 0 { // it is unknown which of the others are needed
+	if len(state.VerifiedChains) == 0 { // it is unknown which of the other certificates are needed
 		return firstToEnd(state.PeerCertificates[:min(len(state.PeerCertificates), 1)])
 	}
 	for _, chain := range state.VerifiedChains {
@@ -66,7 +66,8 @@ func failedHandshake(err error) (h traffic.Handshake) {
 		h.Refusal = traffic.LoginRefused
 	}
 	if e, ok := errors.AsType[*tls.CertificateVerificationError](err); ok {
-		h.Broker, h.Refusal = firstToEnd(e.UnverifiedCertificates), traffic.Untrusted
+		h.Broker = firstToEnd(e.UnverifiedCertificates)
+		h.Refusal = traffic.Untrusted
 	}
 	if _, ok := errors.AsType[x509.UnknownAuthorityError](err); ok {
 		h.Refusal = traffic.Untrusted
@@ -75,7 +76,8 @@ func failedHandshake(err error) (h traffic.Handshake) {
 		h.Refusal = traffic.WrongName
 	}
 	if e, ok := errors.AsType[x509.CertificateInvalidError](err); ok && e.Reason == x509.Expired {
-		h.Broker, h.Refusal = firstToEnd([]*x509.Certificate{e.Cert}), traffic.Expired
+		h.Broker = firstToEnd([]*x509.Certificate{e.Cert})
+		h.Refusal = traffic.Expired
 	}
 	if op, ok := errors.AsType[*net.OpError](err); ok && op.Op == "remote error" {
 		h.Refusal = refusalFor(op.Err)
@@ -83,7 +85,7 @@ func failedHandshake(err error) (h traffic.Handshake) {
 	return h
 }
 
-// refusalFor returns the meaning of an alert. Package tls does not export the type of those that it receives.
+// refusalFor returns the meaning of an alert. Package tls does not export the type of the alerts that it receives.
 func refusalFor(alert error) traffic.Refusal {
 	const failure, expired, version, weakCipher tls.AlertError = 40, 45, 70, 71
 	switch alert.Error() {

@@ -26,7 +26,7 @@ type inquiry struct {
 	probers map[partition]*prober
 	hash    partitioner.GroupHash
 	tried   []partition // the logs of coordinators
-	parts   []*part     // of those that could be read
+	parts   []*part     // of the logs that could be read
 	budget  *budget
 	// incomplete has the logs of which a failure, or a budget with NotSent, has left records unread.
 	incomplete map[partition]traffic.Obstacle
@@ -68,8 +68,10 @@ func (s *survey) readRecent(ctx context.Context, b *budget) {
 
 // readNamed prepares the history of the named groups with the records of their stops.
 func (s *survey) readNamed(ctx context.Context) {
-	q, names := s.newInquiry(true, &budget{bytes: s.FetchLimit}), slices.Sorted(slices.Values(s.Groups))
-	q.result.Named, q.result.Step = true, leastStep
+	q := s.newInquiry(true, &budget{bytes: s.FetchLimit})
+	names := slices.Sorted(slices.Values(s.Groups))
+	q.result.Named = true
+	q.result.Step = leastStep
 	q.readGroups(ctx, names, nil)
 	q.readStops(ctx)
 	q.finish(names)
@@ -89,12 +91,14 @@ func (s *survey) newInquiry(isBackground bool, b *budget) *inquiry {
 	q := &inquiry{survey: s, result: h, budget: b, probers: map[partition]*prober{}, incomplete: map[partition]traffic.Obstacle{}}
 	q.options = journal.Options{Codec: s.codec, WantsGroup: s.isSelectedGroup, WantsTopic: s.isSelected, TopicNames: map[string]string{}}
 	q.options.LeastHold = flow.Strict
-	q.hash, q.options.HidesBatches = s.traits().Groups, !s.traits().Has(model.DenseJournals)
+	q.hash = s.traits().Groups
+	q.options.HidesBatches = !s.traits().Has(model.DenseJournals)
 	for name, id := range s.topicIDs {
 		q.options.TopicNames[id] = name
 	}
 	if isBackground {
-		h.From, h.Step = h.To.Add(-backgroundTime), backgroundTime
+		h.From = h.To.Add(-backgroundTime)
+		h.Step = backgroundTime
 	} else if s.Until.Before(h.To) {
 		h.Until = s.Until.Truncate(time.Millisecond)
 	}
@@ -104,7 +108,8 @@ func (s *survey) newInquiry(isBackground bool, b *budget) *inquiry {
 // finish keeps the history for the end of this round, and notes for which of its groups that is incomplete.
 func (q *inquiry) finish(groups []string) {
 	slices.SortStableFunc(q.result.Groups, func(a, b *traffic.GroupHistory) int { return cmp.Compare(a.Name, b.Name) })
-	q.recall.history, q.recall.isRead = q.result, true
+	q.recall.history = q.result
+	q.recall.isRead = true
 	for _, name := range groups {
 		if c := q.recall.groups[name]; c != nil {
 			index, ok := q.hash.Of(name, max(len(q.topics[journal.Offsets]), 1))
@@ -119,13 +124,15 @@ func (q *inquiry) finish(groups []string) {
 func (q *inquiry) readGroups(ctx context.Context, suspects, others []string) {
 	q.options.WantsGroup = func(name string) bool { return isIn(suspects, name) || isIn(others, name) }
 	attended := lists.Where(slices.Concat(suspects, others), func(name string) bool { return q.active[name] })
-	first, second := q.partOf(q.budget, suspectBytes), q.partOf(q.budget, bytesForOthers(len(attended)))
+	first := q.partOf(q.budget, suspectBytes)
+	second := q.partOf(q.budget, bytesForOthers(len(attended)))
 	var claims []claim
 	for _, p := range q.journals(ctx, journal.Offsets, slices.Concat(suspects, others)) {
 		c := claim{partition: p, budget: second}
 		for _, name := range suspects {
 			if index, ok := q.hash.Of(name, len(q.topics[p.topic])); !ok || index == p.index {
-				c.budget, c.essential = first, max(c.essential, q.essentialPast(name))
+				c.budget = first
+				c.essential = max(c.essential, q.essentialPast(name))
 			}
 		}
 		claims = append(claims, c)
@@ -182,7 +189,7 @@ func (q *inquiry) read(ctx context.Context, groups []string) {
 }
 
 // journals returns the partitions of an internal topic that should have some groups, or all if there are none. It leaves
-// out those that were tried before.
+// out the partitions that were tried before.
 func (q *inquiry) journals(ctx context.Context, topic string, groups []string) (all []partition) {
 	list := q.topics[topic]
 	if len(list) == 0 {

@@ -41,7 +41,7 @@ type stretch struct {
 	isCut     bool    // the budget was too small for the older records
 	isPartial bool    // the older records were not wanted
 	needsRoom bool    // its next batch can be larger than a piece
-	// pieces are those bytes, if a check will need them again. It is nil otherwise.
+	// pieces are the bytes that the reader has got, if a check will need them again. It is nil otherwise.
 	pieces [][]byte
 }
 
@@ -81,7 +81,9 @@ func (q *inquiry) stretches(ctx context.Context, claims []claim) (all []*stretch
 		q.tried = append(q.tried, c.partition)
 		times[c.partition] = []int64{earliest, q.result.From.UnixMilli(), q.result.To.Add(-c.essential).UnixMilli(), latest}
 	}
-	found, cuts, length := q.lookUp(times), map[*stretch]int64{}, int64(0)
+	found := q.lookUp(times)
+	cuts := map[*stretch]int64{}
+	length := int64(0)
 	for _, c := range claims {
 		v := found[c.partition]
 		if v == nil {
@@ -98,7 +100,8 @@ func (q *inquiry) stretches(ctx context.Context, claims []claim) (all []*stretch
 		x.from = max(q.beginning(v[1].Offset, x.end, len(claims)), x.start)
 		x.isPartial = x.from > x.start
 		if c.essential > 0 {
-			cuts[x], length = min(v[2].Offset, x.end-leastEarlier), length+x.length()
+			cuts[x] = min(v[2].Offset, x.end-leastEarlier)
+			length = length + x.length()
 		}
 		if x.start < x.end {
 			all = append(all, x)
@@ -106,7 +109,8 @@ func (q *inquiry) stretches(ctx context.Context, claims []claim) (all []*stretch
 	}
 	for x, from := range cuts {
 		if length > easyRecords && from > x.from {
-			x.from, x.isCut = from, true
+			x.from = from
+			x.isCut = true
 		}
 	}
 	return all
@@ -126,11 +130,15 @@ func (q *inquiry) beginning(first, end int64, logs int) int64 {
 // resume gives a stretch the records that an earlier reading of a check has kept, and lets it keep its own.
 func (q *inquiry) resume(x *stretch) {
 	x.pieces = [][]byte{}
-	if old := q.recall.kept[x.partition]; old != nil && old.why == nil && len(old.pieces) > 0 && x.start <= old.from && old.end <= x.end {
+	old := q.recall.kept[x.partition]
+	hasKeptRecords := old != nil && old.why == nil && len(old.pieces) > 0
+	if hasKeptRecords && x.start <= old.from && old.end <= x.end {
 		for _, data := range old.pieces {
 			x.add(data)
 		}
-		x.from, x.perOffset, x.isCut = x.reader.Next, old.perOffset, old.isCut
+		x.from = x.reader.Next
+		x.perOffset = old.perOffset
+		x.isCut = old.isCut
 	}
 	q.recall.kept[x.partition] = x
 }
@@ -151,7 +159,8 @@ func (q *inquiry) readJournals(ctx context.Context, all []*stretch) {
 
 // keep adds the contents of a log to the history.
 func (q *inquiry) keep(x *stretch) {
-	h, r := q.result, x.reader
+	h := q.result
+	r := x.reader
 	for _, g := range r.Groups {
 		g.Complete = r.Complete
 		if !h.IsJudged() { // otherwise the closer probes keep searching the commits
@@ -160,7 +169,8 @@ func (q *inquiry) keep(x *stretch) {
 			}
 		}
 	}
-	h.Groups, h.Aborts = append(h.Groups, r.Groups...), append(h.Aborts, r.Aborts...)
+	h.Groups = append(h.Groups, r.Groups...)
+	h.Aborts = append(h.Aborts, r.Aborts...)
 	h.Holds = append(h.Holds, r.Holds...)
 	switch {
 	case r.Complete <= h.From.UnixMilli():
@@ -212,7 +222,8 @@ func (q *inquiry) planPieces(open []*stretch) (pl *plan, planned []*stretch) {
 	for x, share := range shares {
 		x.budget.spend(-share)
 	}
-	pl, open = &plan{}, lists.Where(open, func(x *stretch) bool { return shares[x] > 0 })
+	pl = &plan{}
+	open = lists.Where(open, func(x *stretch) bool { return shares[x] > 0 })
 	slices.SortStableFunc(open, func(a, b *stretch) int { return cmp.Compare(shares[a], shares[b]) })
 	for i, x := range open {
 		size := min(shares[x], max((waveBytes-pl.bytes)/int64(len(open)-i), firstBytes))
@@ -239,7 +250,10 @@ func (q *inquiry) allot(x *stretch, share int64) int64 {
 	}
 	// The margin saves a second cut if later records are larger.
 	fit := int64(float64(share) / x.perOffset)
-	x.reader, x.from, x.bytes, x.isCut = q.options.Reader(x.topic), x.end-max(fit*7/8, 1), 0, true
+	x.reader = q.options.Reader(x.topic)
+	x.from = x.end - max(fit*7/8, 1)
+	x.bytes = 0
+	x.isCut = true
 	x.pieces = x.pieces[:0]
 	return share
 }
@@ -252,12 +266,13 @@ func (q *inquiry) takePiece(x *stretch, p *piece) {
 	x.add(p.records())
 	switch next := x.reader.Next; {
 	case next > x.from:
-		x.perOffset, x.from = float64(len(p.records()))/float64(next-x.from), next
+		x.perOffset = float64(len(p.records())) / float64(next-x.from)
+		x.from = next
 		x.needsRoom = false
 	case !p.isFirst:
 		x.needsRoom = true
 	case next > 0 && q.options.HidesBatches:
-		x.end = x.from // it ends with such batches
+		x.end = x.from // the log ends with hidden batches
 	default:
 		x.why = &obstacle{kind: traffic.NotSent, node: -1, reason: fmt.Sprintf("%s/%d returns no record at offset %d", x.topic, x.index, x.from)}
 	}

@@ -24,7 +24,7 @@ var rejectingName = lazy.Compile(`(?i)dl[tq]|dead|retr(y|ies)|reject|fail|error|
 // related are the topics outside of the selection that can have its dead letters.
 type related struct {
 	topics  []string // in order; nil unless the survey looks further
-	alike   []string // those whose names differ from a selected one by a typo
+	alike   []string // the topics whose names differ from a selected one by a typo
 	omitted int
 }
 
@@ -44,7 +44,7 @@ func (s *survey) isExamined(topic string) bool {
 	return s.isSelected(topic) || isIn(s.related.topics, topic)
 }
 
-// relate chooses the related topics. It prefers those whose names contain a selected topic, group or connector.
+// relate chooses the related topics. It prefers topics whose names contain a selected topic, group or connector.
 func (s *survey) relate() {
 	if !s.looksFurther() {
 		return
@@ -73,7 +73,8 @@ func (s *survey) relate() {
 
 // readLetters takes a sample of the records that the possible dead-letter topics have got in the history.
 func (q *inquiry) readLetters() {
-	samples, wanted := q.pastSamples(), map[string]interest{}
+	samples := q.pastSamples()
+	wanted := map[string]interest{}
 	for name := range samples {
 		wanted[name] = interest{}
 	}
@@ -92,7 +93,8 @@ func (q *inquiry) pastSamples() map[string]*tail.Sample {
 		now, isKnown := q.extents.get(partition{log.Topic, log.Partition})
 		isSuspect := rejectingName().MatchString(log.Topic) ||
 			slices.ContainsFunc(hasLetters, func(t traffic.Tail) bool { return t.Topic == log.Topic })
-		if !isSuspect || !isKnown || len(log.Probes) == 0 || log.Probes[0].Offset >= now.end {
+		hasGrown := isKnown && len(log.Probes) > 0 && log.Probes[0].Offset < now.end
+		if !isSuspect || !hasGrown {
 			continue
 		}
 		if all[log.Topic] == nil {

@@ -20,7 +20,7 @@ const (
 	suspicious rank = iota // its records have waited, or the user has named its group
 	attended               // its group has members
 	deserted
-	dormant // it has no members, and records have waited for so long that it is presumably abandoned
+	dormant // the group has no members, and records have waited for so long that it is presumably abandoned
 )
 
 // mostPasses are made for the backlogs that do not lead. Each would only use what the one before has left over.
@@ -41,9 +41,9 @@ type errand struct {
 	*backlog
 	partition
 	rank rank
-	// leads reports that it has the highest lag of a suspicious group in its topic. It gets all the bytes that it needs.
+	// leads reports that the backlog has the highest lag of a suspicious group in its topic. It gets all the bytes that it needs.
 	leads         bool
-	samplesAtOnce bool  // it leads, and gets a sample with its first record
+	samplesAtOnce bool  // the backlog leads, and gets a sample with its first record
 	size          int64 // of its next records
 	before        int64 // the offsets by which its sample begins earlier
 	// records and values are what the responses for its sample have had so far, or nil.
@@ -100,22 +100,25 @@ func (s *survey) leastAge(b *backlog) time.Duration {
 	return 0
 }
 
-// leadingBacklogs returns the one with the highest lag of each suspicious group in each topic. It can need no more requests.
+// leadingBacklogs returns the backlog with the highest lag of each suspicious group in each topic. Such a backlog
+// may already be complete.
 func (s *survey) leadingBacklogs() map[reading]*backlog {
-	all, indexes := map[reading]*backlog{}, map[reading]int32{}
+	all := map[reading]*backlog{}
+	indexes := map[reading]int32{}
 	for at, b := range s.backlogs {
 		if b.isNew() || b.pass != s.pass || at.offset == traffic.NoOffset || s.rankOf(b) != suspicious {
 			continue
 		}
 		r := reading{b.group, at.topic}
 		if all[r] == nil || cmp.Or(cmp.Compare(b.lag(), all[r].lag()), cmp.Compare(indexes[r], at.index)) > 0 {
-			all[r], indexes[r] = b, at.index
+			all[r] = b
+			indexes[r] = at.index
 		}
 	}
 	return all
 }
 
-// order sorts the errands. Among those that do not lead, small backlogs are first: they cost little, and can be mere markers.
+// order sorts the errands. Among the errands that do not lead, small backlogs are first: they cost little, and can be mere markers.
 func (l *look) order() {
 	if len(l.errands) == 0 {
 		return
@@ -123,7 +126,8 @@ func (l *look) order() {
 	leading := l.leadingBacklogs()
 	l.dormant = 0
 	for _, e := range l.errands {
-		e.rank, e.leads = l.rankOf(e.backlog), e.samplesAtOnce || leading[reading{e.group, e.topic}] == e.backlog
+		e.rank = l.rankOf(e.backlog)
+		e.leads = e.samplesAtOnce || leading[reading{e.group, e.topic}] == e.backlog
 		if e.rank == dormant {
 			l.dormant++
 		}
@@ -155,11 +159,13 @@ func (l *look) step(ctx context.Context) bool {
 		isRead[j.errand] = true
 	}
 	searched := lists.Where(l.errands, func(e *errand) bool {
-		if e.first >= 0 || e.Read >= e.log.end || e.isUnknown || e.estimate.isKnown && !e.leads {
+		isSettled := e.first >= 0 || e.Read >= e.log.end || e.isUnknown
+		isEstimateEnough := e.estimate.isKnown && !e.leads
+		if isSettled || isEstimateEnough {
 			return false
 		}
 		isTiered := l.sparesTier(e.partition, e.Read)
-		needsRank := l.pass == 0 && !l.hasRound && !isTiered // a batch can be too large to give it one
+		needsRank := l.pass == 0 && !l.hasRound && !isTiered // a batch can be too large to give the backlog a rank
 		willBeRead := isRead[e] || e.isDeferred && (e.active || isTiered) && l.pass == 0
 		return needsRank || !willBeRead
 	})
@@ -192,16 +198,18 @@ func (l *look) finish(ctx context.Context) {
 func (l *look) unsampled() []string {
 	names := map[string]bool{}
 	for _, e := range l.errands {
-		if e.leads && e.active && e.lacksBytes && e.Sample == nil && l.FetchLimit > 0 {
+		missesSample := e.lacksBytes && e.Sample == nil
+		if e.leads && e.active && missesSample && l.FetchLimit > 0 {
 			names[e.group] = true
 		}
 	}
 	return slices.Sorted(maps.Keys(names))
 }
 
-// searchFor makes the next stage of some searches. Those in the same partition share their results.
+// searchFor makes the next stage of some searches. Searches in the same partition share their results.
 func (l *look) searchFor(ctx context.Context, all []*errand) {
-	now, times := l.now().UnixMilli(), map[partition][]int64{}
+	now := l.now().UnixMilli()
+	times := map[partition][]int64{}
 	for _, e := range all {
 		ages := []time.Duration{longPause, flow.Dormant}
 		e.search.staysNear = l.sparesTier(e.partition, e.Read)

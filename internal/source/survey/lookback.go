@@ -40,7 +40,8 @@ func (q *inquiry) search(ctx context.Context, groups []string, b *budget) {
 		c := q.recall.groups[name]
 		return c != nil && len(c.positions) > 0 && !q.isShareGroup(name) && q.historyOf(name) == nil
 	}
-	if len(q.topics[journal.Offsets]) > 0 && q.mayReadJournals() && len(q.incomplete) == 0 && slices.ContainsFunc(groups, isMissing) {
+	isCompleteSoFar := len(q.topics[journal.Offsets]) > 0 && q.mayReadJournals() && len(q.incomplete) == 0
+	if isCompleteSoFar && slices.ContainsFunc(groups, isMissing) {
 		q.readAll(ctx, q.journals(ctx, journal.Offsets, nil), b)
 	}
 }
@@ -65,7 +66,7 @@ func (q *inquiry) explainEmptiness(ctx context.Context) {
 func (q *inquiry) lacksPredecessor(g *traffic.GroupHistory) bool {
 	from := q.result.From.UnixMilli()
 	if g.Complete > from {
-		return false // it has a gap already
+		return false // the history of the group has a gap already
 	}
 	isNew := len(g.Changes) > 0 && g.Changes[0].Generation == 1
 	return slices.ContainsFunc(g.Cursors, func(u *traffic.CommitHistory) bool {
@@ -94,7 +95,7 @@ func (q *inquiry) lookBack(ctx context.Context) {
 	}
 }
 
-// lookBackIn reads earlier stretches of a log. It returns the groups whose predecessors can be before those.
+// lookBackIn reads earlier stretches of a log. It returns the groups whose preceding commits can be even earlier.
 func (q *inquiry) lookBackIn(ctx context.Context, p *part, b *budget) []*traffic.GroupHistory {
 	open := lists.Where(p.groups, q.lacksPredecessor)
 	for length := int64(lookBackRecords); len(open) > 0 && p.first > p.start; length *= lookBackFactor {
@@ -118,9 +119,10 @@ func (q *inquiry) lookBackIn(ctx context.Context, p *part, b *budget) []*traffic
 	return nil
 }
 
-// prepend adds the records that directly precede those of a group. They are complete from a time on.
+// prepend adds the records that directly precede the history of a group. They are complete from a time on.
 func prepend(g, earlier *traffic.GroupHistory, complete int64) {
-	g.Changes, g.Complete = append(earlier.Changes, g.Changes...), complete
+	g.Changes = append(earlier.Changes, g.Changes...)
+	g.Complete = complete
 	before := map[partition][]traffic.Mark{}
 	for _, u := range earlier.Cursors {
 		before[partition{u.Topic, u.Partition}] = u.Commits

@@ -57,9 +57,12 @@ func (f *failures) isMarker(offset int64) bool {
 func (s *survey) checkFailures(ctx context.Context) {
 	before := s.queues.failures
 	s.queues.failures = map[journal.QueueKey]*failures{}
-	pl, room, owners := &plan{}, s.partOf(&budget{bytes: s.FetchLimit}, furtherBytes), map[*piece]*failures{}
+	pl := &plan{}
+	room := s.partOf(&budget{bytes: s.FetchLimit}, furtherBytes)
+	owners := map[*piece]*failures{}
 	for _, q := range s.knownQueues() {
-		old, now := before[q.QueueKey], &failures{isRecord: map[int64]bool{}}
+		old := before[q.QueueKey]
+		now := &failures{isRecord: map[int64]bool{}}
 		if old == nil {
 			old = &failures{}
 		}
@@ -122,7 +125,8 @@ func (q *queue) passMarkers() {
 		return traffic.QueueState{At: s.At, Oldest: s.Reached, Reached: s.Reached, IsSet: s.IsSet}
 	}
 	state := *q.state // the reader has the original
-	state.QueueState, state.Following = reached(state.QueueState), 0
+	state.QueueState = reached(state.QueueState)
+	state.Following = 0
 	q.state = &state
 	q.past = slices.CompactFunc(lists.Each(q.past, reached), func(a, b traffic.QueueState) bool { return a.Oldest == b.Oldest })
 }

@@ -41,7 +41,8 @@ func (s *survey) permissions(ctx context.Context) {
 // topicErrors returns the errors for the offsets of some topics that Metadata lacks, which show whether they are missing or
 // hidden. Some brokers create each topic that Metadata is asked for.
 func (s *survey) topicErrors(names ...string) map[string]string {
-	partitions, codes := map[string][]int32{}, map[string]string{}
+	partitions := map[string][]int32{}
+	codes := map[string]string{}
 	for _, name := range names {
 		partitions[name] = []int32{0}
 	}
@@ -147,7 +148,7 @@ func (s *survey) selectGroups(ctx context.Context) error {
 		case complete && s.Missing != nil && s.HasLog:
 			s.Missing(unknown("group", name, names))
 			s.absent = append(s.absent, name)
-		case complete && s.Missing != nil && names == nil && s.topics["__consumer_offsets"] == nil:
+		case complete && s.Missing != nil && names == nil && s.topics["__consumer_offsets"] == nil: // no group has ever worked
 			s.Missing(unknownGroup(name, names))
 			s.absent = append(s.absent, name)
 		case complete:

@@ -23,8 +23,8 @@ type newest struct {
 	from, next int64 // offsets
 }
 
-// chooseTails returns the partitions to read: first those of selected topics, then with a lag or growth. Each topic gets one
-// before any gets a second.
+// chooseTails returns the partitions to read. Selected topics come first, then topics with a lag or growth. Each topic gets one
+// partition before any gets a second.
 func (s *survey) chooseTails(samples map[string]*tail.Sample, all map[string]interest) (chosen []partition) {
 	rank := func(topic string) int {
 		if s.isSelected(topic) {
@@ -52,11 +52,13 @@ func (s *survey) chooseTails(samples map[string]*tail.Sample, all map[string]int
 
 // tailOf returns the piece with the newest records of a partition that have not been read.
 func (s *survey) tailOf(p partition) *piece {
-	log, g := s.extents.at(p), s.grains[p.topic]
+	log := s.extents.at(p)
+	g := s.grains[p.topic]
 	log.start = s.localStart(p)
 	x := &piece{partition: p, from: max(log.end-tail.Most, log.start), size: tailBytes}
 	if g.batch > tailBytes {
-		x.from, x.size = max(log.end-1, log.start), g.sizeFor(0, 0)
+		x.from = max(log.end-1, log.start)
+		x.size = g.sizeFor(0, 0)
 	}
 	if old, ok := s.newest[p]; ok && x.from <= old.next && old.next <= log.end {
 		x.from = old.next
@@ -68,20 +70,25 @@ func (s *survey) tailOf(p partition) *piece {
 // once more with fewer.
 func (s *survey) readTails(samples map[string]*tail.Sample, wanted map[string]interest, whole *budget) {
 	const waves = 3 // the later ones get what the estimates have left
-	first, further, hasFirst := s.partOf(whole, firstTailBytes), s.partOf(whole, furtherTailBytes), map[string]bool{}
+	first := s.partOf(whole, firstTailBytes)
+	further := s.partOf(whole, furtherTailBytes)
+	hasFirst := map[string]bool{}
 	if s.Watch { // nobody waits for a renewal
 		further = s.partOf(whole, firstTailBytes)
 	}
 	var continued, open []*piece
 	for _, p := range s.chooseTails(samples, wanted) {
-		x, old := s.tailOf(p), s.newest[p]
+		x := s.tailOf(p)
+		old := s.newest[p]
 		x.budget = further
 		if !hasFirst[p.topic] || s.selected[p.topic] || wanted[p.topic].isBehind {
-			x.budget, hasFirst[p.topic] = first, true
+			x.budget = first
+			hasFirst[p.topic] = true
 		}
 		if old.data != nil && old.next == x.from {
 			x.budget.bytes -= int64(len(old.data))
-			x.budget, continued = whole, append(continued, x)
+			x.budget = whole
+			continued = append(continued, x)
 		} else {
 			open = append(open, x)
 		}
@@ -93,7 +100,8 @@ func (s *survey) readTails(samples map[string]*tail.Sample, wanted map[string]in
 		s.fetch(pl)
 		var again []*piece
 		for _, p := range pl.pieces {
-			next, end := s.takeTail(p, samples[p.topic]), s.extents.at(p.partition).end
+			next := s.takeTail(p, samples[p.topic])
+			end := s.extents.at(p.partition).end
 			if p.why == nil && next < end && p.size == tailBytes {
 				from := max(end-max(2*(next-p.from), 1), p.from)
 				again = append(again, &piece{partition: p.partition, from: from, size: 4 * tailBytes, budget: p.budget})
@@ -111,7 +119,8 @@ func (s *survey) takeTail(p *piece, sample *tail.Sample) (next int64) {
 	var data []byte
 	from := p.from
 	if old := s.newest[p.partition]; old.next == p.from {
-		data, from = old.data, old.from
+		data = old.data
+		from = old.from
 	}
 	for b := range batchesIn(p.records()) {
 		data = append(data, b.Bytes...)

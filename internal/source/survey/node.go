@@ -98,7 +98,8 @@ func (s *survey) open(ctx context.Context, addr string) (*link, error) {
 	wasPlain := false
 	conn, err := s.session.Dial(ctx, func(cfg client.Config) (*readonly.Conn, error) {
 		cfg = cfg.Upgraded()
-		handshake, wasPlain = traffic.Handshake{}, cfg.TLS == nil
+		handshake = traffic.Handshake{}
+		wasPlain = cfg.TLS == nil
 		return readonly.Dial(ctx, s.codec, addr, noting(cfg, &handshake))
 	})
 	if err != nil {
@@ -162,9 +163,12 @@ func (s *survey) visit(ctx context.Context, n *node) {
 		patience = time.After(glance)
 	}
 	if n.dialing == nil && n.retry.Left() <= 0 {
-		result, addr := make(chan attempt), n.addr
+		result := make(chan attempt)
+		addr := n.addr
 		ctx, cancel := context.WithCancel(ctx)
-		n.dialing, n.abandon, n.began = result, cancel, time.Now()
+		n.dialing = result
+		n.abandon = cancel
+		n.began = time.Now()
 		s.dials.Go(func() {
 			defer cancel()
 			l, err := s.dial(ctx, addr)

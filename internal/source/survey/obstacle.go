@@ -41,7 +41,9 @@ func (s *survey) failure(n *node, api string, err error) obstacle {
 	o := obstacle{kind: traffic.Failed, node: n.id}
 	switch {
 	case errors.Is(err, readonly.ErrNotSent):
-		o.kind, o.node, o.reason = traffic.NotSent, -1, err.Error()
+		o.kind = traffic.NotSent
+		o.node = -1
+		o.reason = err.Error()
 	case errors.Is(err, context.DeadlineExceeded):
 		o.kind = traffic.TimedOut
 		o.reason = fmt.Sprintf("%s did not respond to %s within %v", n.name(), api, cmp.Or(s.config().Timeout, client.DefaultTimeout))

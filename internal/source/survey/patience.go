@@ -32,11 +32,13 @@ type Patience struct {
 // Apply makes a source end after the time Shortest from now, unless there are waits.
 func (p *Patience) Apply(src *Source) {
 	end := time.Now().Add(Shortest)
-	src.Prolong, src.Lately = p.prolong, p.Longest
+	src.Prolong = p.prolong
+	src.Lately = p.Longest
 	src.Pause = func(ctx context.Context) bool {
 		left := time.Until(end)
 		if p.first.IsZero() { // only a second round shows what grows
-			p.first, left = time.Now(), max(left, patientStep)
+			p.first = time.Now()
+			left = max(left, patientStep)
 		}
 		return left > 0 && pace.Wait(ctx, min(left, patientStep)) == nil
 	}
@@ -60,12 +62,14 @@ func (p *Patience) Remaining(left time.Duration) (all []traffic.Wait) {
 	if left <= 0 {
 		return nil
 	}
-	waits, awaited := p.Waits(left, p.Longest), map[string]bool{}
+	waits := p.Waits(left, p.Longest)
+	awaited := map[string]bool{}
 	slices.SortStableFunc(waits, func(a, b traffic.Wait) int { return cmp.Compare(b.Left, a.Left) })
 	for _, w := range waits {
 		counts := p.awaited == nil || p.awaited[w.Subject] || w.IsNamed
 		if counts && !awaited[w.Subject] {
-			all, awaited[w.Subject] = append(all, w), true
+			all = append(all, w)
+			awaited[w.Subject] = true
 		}
 	}
 	p.awaited = awaited

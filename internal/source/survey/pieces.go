@@ -26,7 +26,7 @@ type piece struct {
 	from, size int64
 	isolation  int
 	budget     *budget
-	// isFirst reports that it is the first of its request. Only that gets a batch which is larger than its size.
+	// isFirst reports that the piece is the first of its request. Only the first piece can get a batch that exceeds its size.
 	isFirst bool
 
 	entry tape.Value // valid until the next wave; it does not exist with an obstacle
@@ -47,7 +47,8 @@ func (pl *plan) add(p *piece) bool {
 		return false
 	}
 	p.budget.spend(p.size)
-	pl.pieces, pl.bytes = append(pl.pieces, p), pl.bytes+p.size
+	pl.pieces = append(pl.pieces, p)
+	pl.bytes = pl.bytes + p.size
 	return true
 }
 
@@ -66,10 +67,14 @@ func pack(all []*piece) (parcels []*parcel) {
 			return c.bytes+p.size <= responseBytes && !c.named[p.partition] && c.pieces[0].isolation == p.isolation
 		})
 		if i < 0 || p.isFirst {
-			i, parcels, p.isFirst = len(parcels), append(parcels, &parcel{named: map[partition]bool{}}), true
+			i = len(parcels)
+			parcels = append(parcels, &parcel{named: map[partition]bool{}})
+			p.isFirst = true
 		}
 		c := parcels[i]
-		c.pieces, c.bytes, c.named[p.partition] = append(c.pieces, p), c.bytes+p.size, true
+		c.pieces = append(c.pieces, p)
+		c.bytes = c.bytes + p.size
+		c.named[p.partition] = true
 	}
 	return parcels
 }
@@ -126,7 +131,9 @@ func (g grain) with(data []byte) grain {
 	var b record.Batch
 	var largest, bytes, offsets int64
 	for b.ReadHeader(data) && b.Size >= int64(record.LeastSize(b.Magic)) {
-		largest, bytes, offsets = max(largest, b.Size), bytes+b.Size, offsets+max(b.LastOffset+1-max(b.BaseOffset, 0), 1)
+		largest = max(largest, b.Size)
+		bytes = bytes + b.Size
+		offsets = offsets + max(b.LastOffset+1-max(b.BaseOffset, 0), 1)
 		data = data[min(b.Size, int64(len(data))):]
 	}
 	if offsets == 0 {

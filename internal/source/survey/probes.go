@@ -22,7 +22,7 @@ const (
 	leastStep             = 5 * time.Second
 	backgroundSteps       = 24 // in a history that the user has not asked for
 	backgroundPauses      = 4  // that are probed in each of its partitions
-	// leastDistance from the present is that of the newest probe there. It doubles from each probe to the next.
+	// leastDistance is the age of the newest probe in such a history. The age doubles from each probe to the next.
 	leastDistance = 10 * time.Second
 
 	longPause       = 10 * time.Second // between two commits or records, whose ends are probed
@@ -49,7 +49,7 @@ type pause struct{ from, to int64 }
 
 func longerFirst(a, b pause) int { return cmp.Compare(b.to-b.from, a.to-a.from) }
 
-// byInterest orders pauses by their length, beginning with those whose incidents are reported.
+// byInterest orders pauses by their length, beginning with the pauses whose incidents are reported.
 func (q *inquiry) byInterest(a, b pause) int {
 	switch {
 	case q.isAskedFor(a) == q.isAskedFor(b):
@@ -60,10 +60,11 @@ func (q *inquiry) byInterest(a, b pause) int {
 	return 1
 }
 
-// pauses returns the partitions to probe, with the times in which one of some groups has not moved there: long ones,
-// those without an offset, and those with a change of members.
+// pauses returns the partitions to probe, with the times in which one of some groups has not moved there: long pauses,
+// pauses without an offset, and pauses with a change of members.
 func (q *inquiry) pauses(groups []*traffic.GroupHistory) map[partition][]pause {
-	h, all := q.result, map[partition][]pause{}
+	h := q.result
+	all := map[partition][]pause{}
 	for topic, list := range q.topics {
 		if h.Background || !q.isExamined(topic) || strings.HasPrefix(topic, "__") {
 			continue
@@ -75,22 +76,24 @@ func (q *inquiry) pauses(groups []*traffic.GroupHistory) map[partition][]pause {
 	var unpacker traffic.Unpacker
 	for _, g := range groups {
 		for _, u := range g.Cursors {
-			p, to := partition{u.Topic, u.Partition}, h.To.UnixMilli()
+			p := partition{u.Topic, u.Partition}
+			to := h.To.UnixMilli()
 			if q.topics[u.Topic] == nil {
-				continue // it was deleted, or the user may not see it
+				continue // the topic was deleted, or the user may not see it
 			}
 			commits := unpacker.Marks(u)
 			if h.Background && (len(commits) < 2 || u.Last < h.From.UnixMilli()) {
-				continue // it has no rhythm
+				continue // the commits show no rhythm
 			}
 			if _, ok := all[p]; !ok && h.Background {
 				all[p] = nil // a group can fall behind without any pause
 			}
 			for _, c := range slices.Backward(commits) {
-				isLast := to == h.To.UnixMilli() && c.At < to && !h.Background // it shows whether the lag has grown since
+				isLast := to == h.To.UnixMilli() && c.At < to && !h.Background // the last pause shows whether the lag has grown since
 				isHandover := !h.Background && hasChanged(g, pause{c.At, to})
 				isBreak := to-c.At >= longPause.Milliseconds() || c.Offset == traffic.NoOffset || isHandover
-				if isLast || to > h.From.UnixMilli() && isBreak && c.At < h.End().UnixMilli() {
+				isWithinHistory := to > h.From.UnixMilli() && c.At < h.End().UnixMilli()
+				if isLast || isBreak && isWithinHistory {
 					all[p] = append(all[p], pause{c.At, to})
 				}
 				to = c.At
@@ -109,7 +112,9 @@ func hasChanged(g *traffic.GroupHistory, p pause) bool {
 // plan returns the probers of a history. In the background, the partitions of some suspects get all their probes, and the
 // others share evenProbes.
 func (q *inquiry) plan(suspects []string) map[partition]*prober {
-	h, pauses, all := q.result, q.pauses(q.result.Groups), map[partition]*prober{}
+	h := q.result
+	pauses := q.pauses(q.result.Groups)
+	all := map[partition]*prober{}
 	steps := min(max(evenProbes/max(len(pauses), 1), leastSteps), mostSteps)
 	if !h.Background {
 		h.Step = max(h.End().Sub(h.From)/time.Duration(steps), leastStep).Round(time.Second)
@@ -119,7 +124,9 @@ func (q *inquiry) plan(suspects []string) map[partition]*prober {
 	urgent := q.pauses(lists.Where(h.Groups, func(g *traffic.GroupHistory) bool { return h.Background && isIn(suspects, g.Name) }))
 	for _, p := range slices.SortedFunc(maps.Keys(pauses), partition.compare) {
 		x := &prober{LogHistory: &traffic.LogHistory{Topic: p.topic, Partition: p.index, Compacted: q.retention[p.topic].compacts}}
-		h.Logs, all[p], q.probers[p] = append(h.Logs, x.LogHistory), x, x
+		h.Logs = append(h.Logs, x.LogHistory)
+		all[p] = x
+		q.probers[p] = x
 		if log, ok := q.extents.get(p); ok {
 			x.reached = max(log.end, committed[p]) // the clock of a coordinator can be a little behind
 		}
@@ -178,7 +185,7 @@ func (q *inquiry) spansOfCommits() (begins, offsets map[partition]int64) {
 	return begins, offsets
 }
 
-// longest returns the first n of some sorted pauses, and those of the next n that still go on.
+// longest returns the first n of some sorted pauses, and each of the next n pauses that still goes on.
 func longest(all []pause, n int, h *traffic.History) (chosen []pause) {
 	for i, v := range all {
 		if i < n || v.to == h.To.UnixMilli() && i < 2*n {
@@ -202,9 +209,10 @@ func (x *prober) planAll(pauses []pause, mostPauses int, h *traffic.History) {
 }
 
 // planRecent plans the probes from a time on, for a history in the background. The most useful ones are first, because
-// partitions can only get those.
+// a partition may get only the first few probes.
 func (x *prober) planRecent(pauses []pause, from int64, h *traffic.History) {
-	to, chosen := h.To.UnixMilli(), longest(pauses, backgroundPauses, h)
+	to := h.To.UnixMilli()
+	chosen := longest(pauses, backgroundPauses, h)
 	x.planned = nil
 	// These show whether records have waited in the pauses, and so the rhythm.
 	for _, v := range chosen {
@@ -271,9 +279,11 @@ func (x *prober) take(found []traffic.Probe, now int64) {
 	for _, v := range found {
 		switch v.Asked {
 		case latest:
-			x.End, x.hasEnd = min(v.Offset, cmp.Or(x.reached, v.Offset)), true
+			x.End = min(v.Offset, cmp.Or(x.reached, v.Offset))
+			x.hasEnd = true
 		case earliest:
-			x.Start, x.End = v.Offset, max(x.End, v.Offset)
+			x.Start = v.Offset
+			x.End = max(x.End, v.Offset)
 		default:
 			if !x.covers(v.Asked) {
 				x.add(v, now)
@@ -338,7 +348,8 @@ func (x *prober) silenceTimes() (times []int64) {
 // add adds a response. Of the probes with the same result, only the earliest is kept.
 func (x *prober) add(v traffic.Probe, now int64) {
 	if v.Offset < 0 || v.Offset >= x.End {
-		v.Offset, v.Written = x.End, now
+		v.Offset = x.End
+		v.Written = now
 	}
 	i, _ := slices.BinarySearchFunc(x.Probes, v, func(a, b traffic.Probe) int { return cmp.Compare(a.Asked, b.Asked) })
 	if i < len(x.Probes) && x.Probes[i].Offset == v.Offset {

@@ -36,7 +36,8 @@ func (p *progress) refine(stage string) {
 
 func (p *progress) update() {
 	spent := time.Since(p.began)
-	if p.show != nil && p.stage != "" && spent >= progressAfter && time.Since(p.shown) >= progressEvery/2 {
+	isDue := spent >= progressAfter && time.Since(p.shown) >= progressEvery/2
+	if p.show != nil && p.stage != "" && isDue {
 		p.shown = time.Now()
 		p.show(fmt.Sprintf("%d s: %s", spent/time.Second, p.stage))
 	}
@@ -48,7 +49,8 @@ func sideBySide[T any](s *survey, items []T, do func(T)) {
 	for _, item := range items {
 		wg.Go(func() { do(item) })
 	}
-	done, ticks := make(chan struct{}), time.Tick(progressEvery)
+	done := make(chan struct{})
+	ticks := time.Tick(progressEvery)
 	go func() {
 		wg.Wait()
 		close(done)

@@ -37,7 +37,7 @@ func (q *inquiry) addQueues() {
 	}
 }
 
-// explainQueues names the share groups of which the history has nothing, and those of which it lacks the beginning.
+// explainQueues names the share groups of which the history has nothing, and the groups of which it lacks the beginning.
 func (q *inquiry) explainQueues(unread, pruned []string) {
 	if unread != nil {
 		q.addGap("the history lacks the progress of %s, because %s could not be read", shareGroups(unread), journal.Shares)
@@ -71,7 +71,8 @@ func (q *inquiry) addPast(g *traffic.GroupHistory, all []*queue) (complete int64
 		since := x.complete
 		states := slices.Clone(x.past)
 		if 0 < emptied && emptied < since && states[0].At <= since { // nothing is finished without members
-			states[0].At, since = emptied, emptied
+			states[0].At = emptied
+			since = emptied
 		}
 		complete = max(complete, since)
 		g.Cursors = append(g.Cursors, commitsOf(partition{x.offset.Topic, x.Partition}, states))

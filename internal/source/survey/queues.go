@@ -15,7 +15,8 @@ import (
 	"github.com/kscope/kscope/internal/traffic"
 )
 
-// This file follows the log of the share coordinator. Only that has the oldest record of a share group, and those that it loses.
+// This file follows the log of the share coordinator. Only that log shows the oldest record of a share group, and the
+// records that the group loses.
 
 // queues is what a survey keeps about share groups.
 type queues struct {
@@ -34,7 +35,7 @@ type queue struct {
 	journal.QueueKey
 	offset   group.Offset
 	state    *traffic.Queue // nil if the log could not be read
-	why      obstacle       // it could not
+	why      obstacle       // why the log could not be read
 	past     []traffic.QueueState
 	complete int64 // the time from which that has all states
 }
@@ -105,17 +106,20 @@ func (s *survey) whyAbsent(topic string, c *check) obstacle {
 // followLogs reads the records that the logs of some queues have got since the last round.
 func (s *survey) followLogs(ctx context.Context, byLog map[int32][]*queue) {
 	if s.queues.reading == nil {
-		s.queues.reading, s.queues.logs = s.newInquiry(true, nil), map[int32]*stretch{}
+		s.queues.reading = s.newInquiry(true, nil)
+		s.queues.logs = map[int32]*stretch{}
 	}
 	maps.DeleteFunc(s.queues.logs, func(index int32, _ *stretch) bool { return byLog[index] == nil })
 	indexes := slices.Sorted(maps.Keys(byLog))
 	found := s.lookUpAll(lists.Each(indexes, func(index int32) partition { return partition{journal.Shares, index} }), earliest, latest)
 	whole := &budget{bytes: s.FetchLimit}
-	first, second := s.partOf(whole, suspectBytes), s.partOf(whole, bytesForOthers(len(s.queues.polled)))
+	first := s.partOf(whole, suspectBytes)
+	second := s.partOf(whole, bytesForOthers(len(s.queues.polled)))
 	var all []*stretch
 	for _, index := range indexes {
 		p := partition{journal.Shares, index}
-		x, ends := s.queues.logs[index], found[p]
+		x := s.queues.logs[index]
+		ends := found[p]
 		if x == nil || ends != nil && ends[1].Offset < x.from { // the log can have been truncated
 			x = &stretch{partition: p, reader: s.queues.reading.options.Reader(p.topic)}
 			s.queues.logs[index] = x
@@ -125,7 +129,9 @@ func (s *survey) followLogs(ctx context.Context, byLog map[int32][]*queue) {
 			continue
 		}
 		x.from, x.end = max(x.from, ends[0].Offset), ends[1].Offset
-		x.why, x.bytes, x.budget = nil, 0, second
+		x.why = nil
+		x.bytes = 0
+		x.budget = second
 		if slices.ContainsFunc(byLog[index], s.isSuspectQueue) {
 			x.budget = first
 		}
@@ -153,7 +159,9 @@ func (s *survey) findState(ctx context.Context, q *queue, x *stretch) {
 	case x.reader.Err != nil:
 		why.reason = fmt.Sprintf("a record of %s/%d cannot be read: %v", x.topic, x.index, x.reader.Err)
 	case state != nil:
-		q.state, q.past, q.complete = state, past, complete
+		q.state = state
+		q.past = past
+		q.complete = complete
 		s.gaps.succeeded[deliveries] = true
 		return
 	case x.isCut:
@@ -182,8 +190,10 @@ func (s *survey) placeQueues() {
 
 // valueOf returns a copy of the state of a queue.
 func (s *survey) valueOf(q *queue) *traffic.Queue {
-	v, config := *q.state, s.queues.configs[q.Group]
-	v.Topic, v.Complete = q.offset.Topic, q.complete
+	v := *q.state
+	config := s.queues.configs[q.Group]
+	v.Topic = q.offset.Topic
+	v.Complete = q.complete
 	v.Limit, v.Lock = config.limit, config.lock
 	v.Losses, v.Delays = slices.Clone(v.Losses), slices.Clone(v.Delays)
 	return &v
@@ -225,7 +235,8 @@ func (s *survey) describeShareConfigs(names []string) {
 	})
 	broker := object{"resourceType": brokerResource, "resourceName": strconv.Itoa(int(n.id)), "configurationKeys": []any{"group." + limit}}
 	r, _, _ := s.try(n, "DescribeConfigs", object{"resources": append(resources, broker)}) // findings do without the values
-	values, usualLimit := map[string]map[string]int{}, 0
+	values := map[string]map[string]int{}
+	usualLimit := 0
 	for result := range r.Get("Results").Elements() {
 		found := map[string]int{}
 		for v := range result.Get("Configs").Elements() {

@@ -24,12 +24,14 @@ func (s *survey) examine(ctx context.Context) <-chan traffic.Survey {
 	if s.Quorum == 0 || s.version(n.link, "DescribeQuorum") < 0 {
 		return nil
 	}
-	addr, options := n.link.Addr(), quorum.Options{Config: *s.config(), Follow: s.MayConnect}
+	addr := n.link.Addr()
+	options := quorum.Options{Config: *s.config(), Follow: s.MayConnect}
 	if s.OnlyPlacement || !s.suitsControllers() {
 		options.Follow = func(string) error { return errors.New("only brokers are asked") }
 	}
 	options.Config.Timeout = max(options.Config.ConnectTimeout, controllerTimeout)
-	isSingle, period := len(s.nodes) == 1, s.Quorum
+	isSingle := len(s.nodes) == 1
+	period := s.Quorum
 	if s.Prolong != nil {
 		period = min(period, Shortest)
 	}
@@ -69,8 +71,10 @@ func (s *survey) awaitExam() {
 	}
 	r := <-s.exams.running
 	s.out.feed.Update(func(sum *traffic.Summary) {
-		sum.Findings, sum.Voters = r.Findings, r.Voters
-		sum.Unseen, sum.Gaps = append(sum.Unseen, r.Unseen...), append(sum.Gaps, r.Gaps...)
+		sum.Findings = r.Findings
+		sum.Voters = r.Voters
+		sum.Unseen = append(sum.Unseen, r.Unseen...)
+		sum.Gaps = append(sum.Gaps, r.Gaps...)
 	})
 }
 
@@ -82,7 +86,7 @@ func withoutControllers(why obstacle) traffic.Survey {
 func conclusions(exam *doctor.Exam, broker string) (r traffic.Survey) {
 	after := exam.After
 	failure := after.Err()
-	after.Views = slices.DeleteFunc(after.Views, func(v quorum.View) bool { return v.Addr == broker }) // it is no controller
+	after.Views = slices.DeleteFunc(after.Views, func(v quorum.View) bool { return v.Addr == broker }) // the broker is no controller
 	// Brokers that have stopped stay in the list for minutes.
 	if q := after.Quorum; q != nil {
 		q.Observers = slices.DeleteFunc(q.Observers, func(o quorum.Replica) bool { return q.Pause(&o) > controllerTimeout })

@@ -32,11 +32,14 @@ type job struct {
 
 // nextJob returns the most urgent one of an errand, or false if it needs none.
 func (l *look) nextJob(e *errand) (j job, ok bool) {
-	g, p := l.grains[e.topic], &piece{partition: e.partition, isolation: readCommitted, isFirst: e.needsRoom}
+	g := l.grains[e.topic]
+	p := &piece{partition: e.partition, isolation: readCommitted, isFirst: e.needsRoom}
 	switch {
-	case e.cannotRead || l.unreadable[e.topic] || l.pass >= mostPasses && !e.leads && !l.needsSample(e):
+	case e.cannotRead || l.unreadable[e.topic]:
 		return j, false
-	case e.rank == dormant && !e.leads && e.lag() > flow.Markers && l.dormant > fewDormant:
+	case l.pass >= mostPasses && !e.leads && !l.needsSample(e): // only leading backlogs and samples get further passes
+		return j, false
+	case e.rank == dormant && !e.leads && e.lag() > flow.Markers && l.dormant > fewDormant: // too many abandoned backlogs to read each
 		return j, false
 	case l.needsSample(e):
 		p.from = max(e.first-e.readBefore(g), e.log.start)
@@ -60,7 +63,9 @@ func (l *look) nextJob(e *errand) (j job, ok bool) {
 		}
 		return job{p, e, (*look).takeRecords}, true
 	case !e.isDated && e.rank != dormant && e.needsDate(l.retention[e.topic], l.now()):
-		p.from, p.size, p.isolation = e.segment.last, max(sampleBytes, 2*g.batch), readUncommitted
+		p.from = e.segment.last
+		p.size = max(sampleBytes, 2*g.batch)
+		p.isolation = readUncommitted
 		return job{p, e, (*look).takeDate}, true
 	}
 	return j, false
@@ -72,13 +77,15 @@ func (l *look) nextJob(e *errand) (j job, ok bool) {
 func (l *look) needsSample(e *errand) bool {
 	hasWaited := e.rank == suspicious && e.first >= 0 && l.leastAge(e.backlog) >= longPause
 	stands := e.hasStayed && e.active || l.hasRecords && hasWaited && (e.hasStayed || !l.hasRound)
-	return (stands || e.samplesAtOnce && e.Method == traffic.Fetched) && !e.sampled && !e.open
+	isWanted := stands || e.samplesAtOnce && e.Method == traffic.Fetched
+	return isWanted && !e.sampled && !e.open
 }
 
 // choose returns the jobs of a pass, as far as their budgets allow.
 func (l *look) choose() (pl *plan, jobs []job) {
 	pl = &plan{}
-	scouted, begun := map[string]bool{}, map[partition][]*piece{}
+	scouted := map[string]bool{}
+	begun := map[partition][]*piece{}
 	for _, e := range l.errands {
 		j, ok := l.nextJob(e)
 		e.isDeferred = false
@@ -86,7 +93,8 @@ func (l *look) choose() (pl *plan, jobs []job) {
 			continue
 		}
 		// Until a topic has shown the size of its batches, each request for it can bring a large one.
-		g, isUnranked := l.grains[e.topic], e.rank == deserted && e.first < 0 && e.search.stage == 0
+		g := l.grains[e.topic]
+		isUnranked := e.rank == deserted && e.first < 0 && e.search.stage == 0
 		isUnranked = isUnranked && !l.sparesTier(e.partition, e.Read) // a Fetch ranks it without remote storage
 		covers := func(p *piece) bool {
 			distance := float64(j.from-p.from) * g.perOffset
@@ -109,7 +117,8 @@ func (l *look) choose() (pl *plan, jobs []job) {
 		if e.lacksBytes {
 			continue
 		}
-		jobs, scouted[e.topic] = append(jobs, j), true
+		jobs = append(jobs, j)
+		scouted[e.topic] = true
 		if !l.needsSample(e) && e.wantsRecords() {
 			begun[e.partition] = append(begun[e.partition], j.piece)
 		}
@@ -138,9 +147,11 @@ func (l *look) read(pl *plan, jobs []job) {
 
 // takeRecords adds a piece to all backlogs that it reaches.
 func (l *look) takeRecords(j job, neighbours []*errand) {
-	from, end := j.from, int64(0)
+	from := j.from
+	end := int64(0)
 	for x := range batches(j.entry) {
-		from, end = min(from, max(x.BaseOffset, 0)), x.LastOffset+1
+		from = min(from, max(x.BaseOffset, 0))
+		end = x.LastOffset + 1
 	}
 	for _, e := range neighbours {
 		if method := e.Method; from <= e.Read && e.Read < end && e.wantsRecords() {
@@ -153,7 +164,8 @@ func (l *look) takeRecords(j job, neighbours []*errand) {
 	e := j.errand
 	isStuck := e.Read == j.from && e.wantsRecords()
 	e.needsRoom = isStuck && e.leads
-	e.size, e.cannotRead = min(growth*e.size, responseBytes), isStuck && (j.isFirst || end > j.from)
+	e.size = min(growth*e.size, responseBytes)
+	e.cannotRead = isStuck && (j.isFirst || end > j.from)
 }
 
 // takeSample describes the records at which a group has stayed. Earlier records show what has changed.
@@ -164,29 +176,32 @@ func (l *look) takeSample(j job, _ []*errand) {
 		return
 	}
 	if e.records == nil || e.records.Offset != e.first {
-		e.records, e.values = &contrast.Records{Offset: e.first}, &examples{}
+		e.records = &contrast.Records{Offset: e.first}
+		e.values = &examples{}
 	}
 	l.collect(e, j.entry)
 	e.Sample = e.records.Sample()
 	switch {
 	case e.Sample != nil:
-		e.sampled, e.sampledTo = true, e.log.end
+		e.sampled = true
+		e.sampledTo = e.log.end
 		l.nameSample(e.topic, e.backlog, e.values, e.records)
 		e.records, e.values = nil, nil
 	case e.before > 0: // the earlier batches have filled the response, or their segment has ended; the next one adds to them
 		e.before = 0
 	default:
-		e.sampled, e.needsRoom = j.isFirst, true
+		e.sampled = j.isFirst
+		e.needsRoom = true
 	}
 }
 
-// add adds the batches in a response that follow those which a backlog has.
+// add gives a backlog the batches of a response that follow what it has already read.
 func (l *look) add(b *backlog, entry tape.Value) {
 	for x, hasRecords := range batches(entry) {
 		if x.LastOffset < b.Read {
 			continue
 		}
-		if x.BaseOffset >= b.log.end { // it has arrived after the end was seen
+		if x.BaseOffset >= b.log.end { // the batch has arrived after the end was seen
 			b.advance(b.log.end)
 			return
 		}
@@ -201,7 +216,8 @@ func (l *look) add(b *backlog, entry tape.Value) {
 			return
 		}
 		b.uneven = b.uneven || x.Transactional || records <= x.LastOffset-b.Read
-		b.bytes, b.spanned = b.bytes+x.Size, b.spanned+x.LastOffset+1-min(b.Read, max(x.BaseOffset, 0))
+		b.bytes = b.bytes + x.Size
+		b.spanned = b.spanned + x.LastOffset + 1 - min(b.Read, max(x.BaseOffset, 0))
 		b.Records += records
 		b.advance(x.LastOffset + 1)
 	}

@@ -45,7 +45,8 @@ func (s *survey) reassignments(ctx context.Context) {
 	o := *why
 	if o.kind == traffic.TimedOut || o.code == "REQUEST_TIMED_OUT" {
 		o = obstacle{kind: traffic.Unreachable, node: -1, reason: "the controller did not respond to ListPartitionReassignments"}
-		m.timeout, m.timedOut = o, time.Now()
+		m.timeout = o
+		m.timedOut = time.Now()
 	}
 	s.skip(ctx, moving, o)
 }

@@ -16,8 +16,8 @@ import (
 	"github.com/kscope/kscope/record"
 )
 
-// The time from the start of a lookup for which the end of a round waits for it. A name only adds to a finding, so a
-// registry that has been late once gets little more than the time to read its cache.
+// How long the end of a round waits for a lookup of schemas, from the start of that lookup. A schema only adds to a finding, so
+// a registry that has been late once gets little more than the time to read its cache.
 const (
 	schemaPatience = time.Second
 	latePatience   = 20 * time.Millisecond
@@ -48,7 +48,10 @@ type examples struct {
 func (x *examples) add(r *record.Record) {
 	const selector = 2
 	headers := value.AppendSchemaHeaders(nil, r.Headers)
-	if len(x.all) == mostExamples || len(r.Value) == 0 || format.BeginsAsText(r.Value) && headers == nil {
+	if len(x.all) == mostExamples || len(r.Value) == 0 {
+		return
+	}
+	if format.BeginsAsText(r.Value) && headers == nil { // neither a prefix nor a header names a schema
 		return
 	}
 	f := format.Of(r.Value)
@@ -60,7 +63,8 @@ func (x *examples) add(r *record.Record) {
 	for i := range headers {
 		headers[i].Value = bytes.Clone(headers[i].Value)
 	}
-	x.all, x.bytes = append(x.all, example{f, bytes.Clone(r.Value), headers}), x.bytes+len(r.Value)
+	x.all = append(x.all, example{f, bytes.Clone(r.Value), headers})
+	x.bytes = x.bytes + len(r.Value)
 }
 
 // schemaOf returns what the schemas of some values have in common. A value that does not fit its schema has none,
@@ -69,11 +73,15 @@ func schemaOf(d *value.Decoder, topic string, all []example) (common format.Sche
 	for i, e := range all {
 		r := d.Value(topic, e.data, e.headers)
 		hasSchema := r.Format == value.Avro || r.Format == value.Protobuf || r.Format == value.JSONSchema
-		if !hasSchema || r.JSON == nil || r.Err != nil || i > 0 && common.Type != string(r.Format) {
+		isDecoded := hasSchema && r.JSON != nil && r.Err == nil
+		hasOtherType := i > 0 && common.Type != string(r.Format)
+		if !isDecoded || hasOtherType {
 			return format.Schema{}
 		}
 		name := value.Printable(prose.Cut(r.Type, longestName))
-		if isUnion := strings.HasPrefix(name, "("); isUnion || i > 0 && name != common.Name {
+		isUnion := strings.HasPrefix(name, "(")
+		hasOtherName := i > 0 && name != common.Name
+		if isUnion || hasOtherName {
 			name = ""
 		}
 		common = format.Schema{Type: string(r.Format), Name: name}
@@ -92,8 +100,8 @@ func (x *examples) of(to *format.Schema, matches func(format.Format) bool) wante
 	return wanted{to, lists.Where(x.all, func(e example) bool { return matches(e.format) })}
 }
 
-// nameSample looks up the schemas in the sample of a backlog, and compares the fields that they show. If they are late, a
-// watch samples it again.
+// nameSample looks up the schemas in the sample of a backlog, and compares the fields that they show. If the schemas are late,
+// a watch samples the backlog again.
 func (s *survey) nameSample(topic string, b *backlog, x *examples, records *contrast.Records) {
 	var all []wanted
 	for i := range b.Sample.Formats {
@@ -160,8 +168,8 @@ func (s *survey) findSchemas(topic string, l *lookup) {
 	s.lookups = append(s.lookups, l)
 }
 
-// awaitSchemas adds the schemas to the samples of a round. It drops those that are late, because the sinks then have
-// the samples.
+// awaitSchemas adds the schemas to the samples of a round. It drops the schemas that are late, because the sinks own the
+// samples by the time that they arrive.
 func (s *survey) awaitSchemas(ctx context.Context) {
 	patience := max(schemaPatience, s.Config.ConnectTimeout) // a registry can be as far away as the brokers
 	if s.hadLateSchema {

@@ -16,7 +16,7 @@ type search struct {
 	// below is an offset that has the timestamp low, and above the first one that is later than high.
 	below, above int64
 	stage        int
-	// staysNear reports that it must not ask for far earlier times than its result, because these are in remote storage.
+	// staysNear reports that the search must not ask for far earlier times than its result, because these are in remote storage.
 	staysNear bool
 }
 
@@ -29,7 +29,7 @@ const (
 	mostPoints = 15
 )
 
-// times returns those that the next stage asks for. The first one only ranks the backlog, and finds the ends of the range.
+// times returns the timestamps that the next stage asks for. The first stage only ranks the backlog, and finds the ends of the range.
 func (x *search) times(target, now int64, knowsPeaks bool, ages ...time.Duration) (all []int64) {
 	x.stage++
 	if x.stage == 1 {
@@ -56,7 +56,8 @@ func (x *search) times(target, now int64, knowsPeaks bool, ages ...time.Duration
 	width := float64(x.high - x.low)
 	all = []int64{x.low + 1, x.low + int64(math.Ceil(width*float64(target-x.below)/float64(max(x.above-1-x.below, 1))))}
 	present := max(now, x.high) + time.Second.Milliseconds()
-	youngest, points := float64(present-x.high), min(1<<min(x.stage-1, 8)-1, mostPoints)
+	youngest := float64(present - x.high)
+	points := min(1<<min(x.stage-1, 8)-1, mostPoints)
 	for i := range points {
 		all = append(all, present-int64(youngest*math.Pow(1+width/youngest, float64(i+1)/float64(points+1))))
 	}
@@ -86,7 +87,9 @@ func (x *search) narrow(target, end int64, v traffic.Probe) {
 	case v.Offset > target && v.Asked > 0:
 		upTo(v.Asked-1, v.Offset)
 	case v.Offset >= target: // compaction can have removed the first records
-		x.low, x.high, x.below = v.Written, v.Written, target
+		x.low = v.Written
+		x.high = v.Written
+		x.below = target
 	case v.Written > x.low:
 		x.low, x.below = v.Written, v.Offset
 	}
@@ -98,5 +101,6 @@ func (x *search) isDone(precision int64) bool {
 	if x.isSteppingBack() {
 		return x.stage >= mostStages
 	}
-	return x.low <= 0 || x.high != 0 && x.high-x.low <= precision || x.stage >= mostStages
+	isPrecise := x.high != 0 && x.high-x.low <= precision
+	return x.low <= 0 || isPrecise || x.stage >= mostStages
 }

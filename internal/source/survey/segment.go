@@ -10,15 +10,16 @@ import (
 // segment is the known part of the segment with the first record of a backlog. No API lists segments, but a broker
 // reads the batches of a response from only one.
 type segment struct {
-	last   int64 // the highest offset that is known to be in it
-	bytes  int64 // that were read of it
+	last   int64 // the highest offset that is known to be in the segment
+	bytes  int64 // that were read of the segment
 	isDone bool  // no further response can add to it
 }
 
 // extendSegment adds a response that begins in the segment of the first record.
 func (b *backlog) extendSegment(entry tape.Value) {
 	for x := range batches(entry) {
-		b.segment.last, b.segment.bytes = x.LastOffset, b.segment.bytes+x.Size
+		b.segment.last = x.LastOffset
+		b.segment.bytes = b.segment.bytes + x.Size
 		if at := time.UnixMilli(x.MaxTimestamp); at.After(b.Newest) {
 			b.Newest = at
 		}

@@ -38,15 +38,19 @@ func (q *inquiry) stops() (chosen []stop) {
 		}
 	}
 	slices.SortStableFunc(all, func(a, b stop) int { return q.byInterest(a.pause, b.pause) })
-	offsets, most := map[partition][]int64{}, mostStops
+	offsets := map[partition][]int64{}
+	most := mostStops
 	if q.result.Background {
 		most = mostRecentStops
 	}
 	for _, s := range all {
-		log, known := q.extents.at(s.partition), offsets[s.partition]
+		log := q.extents.at(s.partition)
+		known := offsets[s.partition]
 		hasRecord := q.hasWaitedIn(s) && log.start <= s.offset && s.offset < log.stable
-		if hasRecord && len(chosen) < most && len(known) < mostPartitionStops && !slices.Contains(known, s.offset) {
-			chosen, offsets[s.partition] = append(chosen, s), append(known, s.offset)
+		hasRoom := len(chosen) < most && len(known) < mostPartitionStops
+		if hasRecord && hasRoom && !slices.Contains(known, s.offset) {
+			chosen = append(chosen, s)
+			offsets[s.partition] = append(known, s.offset)
 		}
 	}
 	return chosen
@@ -65,7 +69,11 @@ func (q *inquiry) readStops(ctx context.Context) {
 	all := lists.Each(q.stops(), func(s stop) *errand {
 		e := newErrand(s.partition, &backlog{})
 		e.renew(s.offset, q.extents.at(s.partition), q.topicIDs[s.topic])
-		e.samplesAtOnce, e.counted, e.isDated, e.isUnknown = true, true, true, true // only the sample is wanted
+		// only the sample is wanted
+		e.samplesAtOnce = true
+		e.counted = true
+		e.isDated = true
+		e.isUnknown = true
 		return e
 	})
 	q.newLook(q.budget, all).finish(ctx)

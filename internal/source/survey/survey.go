@@ -38,13 +38,13 @@ type Source struct {
 	// OwnGroup is the group.id in the settings of the connections, or "". It limits nothing.
 	OwnGroup string
 	// Missing, unless it is nil, gets the error for one of Groups that does not exist, if the survey goes on because it can
-	// show why. It does if no group has ever worked in the cluster, and with HasLog.
+	// show why. The survey goes on if no group has ever worked in the cluster, and with HasLog.
 	Missing func(error)
 	// HasLog reports that the user has added the log of an application.
 	HasLog bool
-	// WantsGroup and WantsTopic limit it further, unless they are nil.
+	// WantsGroup and WantsTopic limit the survey further, unless they are nil.
 	WantsGroup, WantsTopic func(name string) bool
-	// TimeLag adds the backlogs to rounds, for which each reads up to FetchLimit bytes of records.
+	// TimeLag adds the backlogs to rounds, and each round reads up to FetchLimit bytes of their records.
 	TimeLag    bool
 	FetchLimit int64
 	// Schemas returns the decoder for samples with several formats, or nil if there are no schemas. It is called from
@@ -70,14 +70,14 @@ type Source struct {
 	Quorum time.Duration
 	// Since is the beginning of the history that the user asks for, or zero. It needs TimeLag, and has its own FetchLimit.
 	Since time.Time
-	// Until is the end of that time, or zero for the present.
+	// Until is the end of that history, or zero for the present.
 	Until time.Time
 	// Progress is called with what takes long in the first and the last round, and with "" after that. It may be nil.
 	Progress func(string)
 	// Responded is called whenever brokers have responded, which shows that a long round goes on. It may be nil.
 	Responded func()
-	// Skewed is called in the first round if the local clock is behind that of the cluster, or ahead for a negative time. All
-	// times are then those of the cluster. It can change Since and Until, and may be nil.
+	// Skewed is called in the first round if the local clock is wrong, with the time by which it is behind the cluster (negative
+	// if it is ahead). All times then follow the clock of the cluster. Skewed can change Since and Until, and may be nil.
 	Skewed func(time.Duration)
 	// OnlyPlacement limits the survey to one round without the offsets and records of logs.
 	OnlyPlacement bool
@@ -106,10 +106,10 @@ func (src *Source) Info() traffic.Info {
 // maxBrokers is the number of brokers that a survey connects to.
 const maxBrokers = 1000
 
-// survey is one Read.
+// survey is the state of one Read.
 type survey struct {
 	*Source
-	// Topics hides those of the Source. It has the matches of the first round in place of their patterns.
+	// Topics hides Source.Topics. In place of each pattern, it has the topics that matched in the first round.
 	Topics []string
 
 	codec     *message.Codec // with the newest names of fields
@@ -126,11 +126,11 @@ type survey struct {
 
 	bootstrap *node
 	nodes     map[int32]*node
-	former    map[int32]*node // that Metadata has stopped naming
+	former    map[int32]*node // the brokers that Metadata has stopped naming
 	topics    map[string][]leader
 	statuses  statuses
 	denied    map[string]obstacle // the named groups that the user may not see
-	absent    []string            // those that do not exist; the verdict treats them like a missing OwnGroup
+	absent    []string            // the named groups that do not exist; the verdict treats them like a missing OwnGroup
 	topicIDs  map[string]string
 	retention map[string]retention // of the topics whose settings were asked for
 	backlogs  map[position]*backlog
@@ -144,11 +144,11 @@ type survey struct {
 	grains    map[string]grain
 	recall    recall
 	queues    queues
-	tracing   *tracing // nil unless it is for trails
+	tracing   *tracing // nil unless the survey is for trails
 
 	began    time.Time // of this round
-	polledAt time.Time // when it has got the ends of the logs
-	hasRound bool      // the feed has got one
+	polledAt time.Time // when this round has got the ends of the logs
+	hasRound bool      // the feed has got a round
 	rounds   int       // since the last renewal
 	exams    exams
 
@@ -167,14 +167,14 @@ type survey struct {
 	starts     byPartition[int64]
 	extents    byPartition[extent]
 	active     map[string]bool     // the groups with members
-	polled     map[string]bool     // those whose offsets were returned
+	polled     map[string]bool     // the groups whose offsets were returned
 	pass       int                 // counts the times that groups were asked
 	commits    map[reading][]int32 // the partitions with an offset
 	unreadable map[string]bool     // topics
 	configured map[string]bool     // the groups whose configs were returned since the last renewal
 	fetched    int64               // bytes
 
-	// isLarge reports that a round has had too many backlogs to read all. Recent positions then have none; see horizon.go.
+	// isLarge reports that a round has had too many backlogs to read all. Recent positions then get no backlog; see horizon.go.
 	isLarge     bool
 	localStarts map[partition]int64 // of tiered logs, when they were last asked for
 }
@@ -186,13 +186,20 @@ type leader struct{ index, node int32 }
 func (src *Source) newSurvey(ctx context.Context, feed *traffic.Feed) *survey {
 	s := &survey{Source: src, Topics: src.Topics, codec: src.Codec.Newest(), nodes: map[int32]*node{}, denied: map[string]obstacle{}}
 	s.session = reach.New(reach.Options{Codec: s.codec, Addrs: s.Addrs, Config: s.Config, MayConnect: s.MayConnect, Reload: s.Reload})
-	s.out, s.walker, s.grains = &outlet{feed: feed}, record.NewWalker(&s.codec.Records.Codecs), map[string]grain{}
+	s.out = &outlet{feed: feed}
+	s.walker = record.NewWalker(&s.codec.Records.Codecs)
+	s.grains = map[string]grain{}
 	s.newest = map[partition]newest{}
 	s.localStarts = map[partition]int64{}
 	s.progress = progress{show: src.Progress, stage: "asking for brokers, topics and groups", began: time.Now()}
-	s.retention, s.backlogs, s.unreadable = map[string]retention{}, map[position]*backlog{}, map[string]bool{}
-	s.former, s.recall.groups, s.recall.kept = map[int32]*node{}, map[string]*conduct{}, map[partition]*stretch{}
-	s.gaps.all, s.began = map[gap]span{}, time.Now()
+	s.retention = map[string]retention{}
+	s.backlogs = map[position]*backlog{}
+	s.unreadable = map[string]bool{}
+	s.former = map[int32]*node{}
+	s.recall.groups = map[string]*conduct{}
+	s.recall.kept = map[partition]*stretch{}
+	s.gaps.all = map[gap]span{}
+	s.began = time.Now()
 	s.gaps.beginRound()
 	s.waves.Serve = func(wave []*request) { s.sendWave(ctx, wave) }
 	return s
@@ -308,7 +315,7 @@ func (s *survey) any() *node {
 
 // metadata reads the brokers and leaders, and connects to the brokers.
 func (s *survey) metadata(ctx context.Context) *obstacle {
-	defer s.connect(ctx)
+	defer s.visitBrokers(ctx)
 	all := object{"topics": nil, "allowAutoTopicCreation": false}
 	n := s.any()
 	if n.link == nil {
@@ -325,13 +332,14 @@ func (s *survey) metadata(ctx context.Context) *obstacle {
 	if code := s.errorIn(r); code != "" {
 		return new(refusal(allBrokers, n, code))
 	}
-	if r.Get("Brokers").Len() == 0 && len(s.nodes) > 0 { // it has just started, and would seem to deny all topics
+	if r.Get("Brokers").Len() == 0 && len(s.nodes) > 0 { // the broker has just started, and would seem to deny all topics
 		return &obstacle{kind: traffic.Unreachable, node: -1, reason: "the cluster names no broker"}
 	}
 	s.clusterID.CompareAndSwap(nil, new(r.Get("ClusterId").Text()))
 	s.out.exchange(x)
 	s.brokers(ctx, r.Get("Brokers"))
-	s.moves.controller, s.moves.shrunk = int32(r.Get("ControllerId").Int()), nil
+	s.moves.controller = int32(r.Get("ControllerId").Int())
+	s.moves.shrunk = nil
 	s.topics, s.topicIDs = map[string][]leader{}, map[string]string{}
 	for t := range r.Get("Topics").Elements() {
 		list := []leader{}
@@ -342,18 +350,20 @@ func (s *survey) metadata(ctx context.Context) *obstacle {
 			}
 		}
 		if name := t.Get("Name").Text(); !s.failed(ctx, n, leaders, t, name) {
-			s.topics[name], s.topicIDs[name] = list, string(t.Get("TopicId").Bytes())
+			s.topics[name] = list
+			s.topicIDs[name] = string(t.Get("TopicId").Bytes())
 		}
 	}
 	return nil
 }
 
-// brokers replaces the nodes with those in a response.
+// brokers replaces the nodes with the brokers in a response.
 func (s *survey) brokers(ctx context.Context, list tape.Value) {
 	before := s.nodes
 	s.nodes = map[int32]*node{}
 	for b := range list.Elements() {
-		id, addr := int32(b.Get("NodeId").Int()), net.JoinHostPort(b.Get("Host").Text(), strconv.FormatInt(b.Get("Port").Int(), 10))
+		id := int32(b.Get("NodeId").Int())
+		addr := net.JoinHostPort(b.Get("Host").Text(), strconv.FormatInt(b.Get("Port").Int(), 10))
 		switch n := before[id]; {
 		case id < 0 || s.nodes[id] != nil:
 		case len(s.nodes) == maxBrokers:
@@ -364,7 +374,7 @@ func (s *survey) brokers(ctx context.Context, list tape.Value) {
 			delete(before, id)
 		default:
 			s.nodes[id] = &node{id: id, addr: addr}
-			if old := s.former[id]; old != nil && old.addr == addr { // if it fails now, the address is not at fault
+			if old := s.former[id]; old != nil && old.addr == addr { // if the broker fails now, the address is not at fault
 				s.nodes[id].remote = old.remote
 			}
 			s.exams.noteReturn(id)
@@ -379,8 +389,8 @@ func (s *survey) brokers(ctx context.Context, list tape.Value) {
 	}
 }
 
-// connect visits all brokers. A given address stands in for an advertised one that has never worked.
-func (s *survey) connect(ctx context.Context) {
+// visitBrokers connects to all brokers. A given address stands in for an advertised one that has never worked.
+func (s *survey) visitBrokers(ctx context.Context) {
 	sideBySide(s, s.allNodes(), func(n *node) {
 		if err := s.MayConnect(n.addr); err != nil {
 			n.forbidden = &obstacle{kind: traffic.NotSent, node: n.id, reason: err.Error()}

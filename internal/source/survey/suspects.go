@@ -26,8 +26,8 @@ type recall struct {
 
 // conduct is what the rounds have shown of a group.
 type conduct struct {
-	members    uint32 // the sum of the checksums of their ids
-	isUnsteady bool   // it was rebalancing, or its members have changed
+	members    uint32 // the sum of the checksums of the ids of the members
+	isUnsteady bool   // the group was rebalancing, or its members have changed
 	isEmpty    bool
 	wasDue     bool // a reading of the history has included it
 	wasSuspect bool // in one of these
@@ -35,7 +35,7 @@ type conduct struct {
 	isIncomplete bool
 	isPrompt     bool // its history was left out, because it kept up
 	positions    []position
-	blocked      []position // those of the last round at which members have stood for long
+	blocked      []position // the positions of the last round at which members have stood for long
 }
 
 // noteConduct notes the description of a group, which its offsets follow.
@@ -51,7 +51,8 @@ func (p *recall) noteConduct(g *group.Group) {
 	}
 	c.isEmpty = g.State == "Empty"
 	c.isUnsteady = c.isUnsteady || sum != c.members || g.State != "Stable" && !c.isEmpty
-	c.members, c.positions = sum, c.positions[:0]
+	c.members = sum
+	c.positions = c.positions[:0]
 }
 
 // notePosition notes an offset of a group.
@@ -98,7 +99,8 @@ func (s *survey) essentialPast(name string) time.Duration {
 // hasUnreadSuspects reports whether a group has fallen behind whose history has only got the bytes of a healthy one.
 func (s *survey) hasUnreadSuspects() bool {
 	for _, c := range s.recall.groups {
-		if c.isIncomplete && !c.wasSuspect && (c.isEmpty || c.isPrompt) && s.isBehind(c) {
+		wasReadAsHealthy := c.isIncomplete && !c.wasSuspect
+		if wasReadAsHealthy && (c.isEmpty || c.isPrompt) && s.isBehind(c) {
 			return true
 		}
 	}
@@ -107,11 +109,13 @@ func (s *survey) hasUnreadSuspects() bool {
 
 // unrecalled implements traffic.Survey.Unrecalled.
 func (s *survey) unrecalled() (names []string) {
-	if !s.TimeLag || s.Brief || slices.Contains(s.recall.denied, journal.Offsets) || s.lacksTopic(journal.Offsets) {
+	wantsHistory := s.TimeLag && !s.Brief
+	if !wantsHistory || slices.Contains(s.recall.denied, journal.Offsets) || s.lacksTopic(journal.Offsets) {
 		return nil
 	}
 	for name, c := range s.recall.groups {
-		if (c.isIncomplete || !c.wasDue && !s.recall.isRead) && c.isEmpty && s.isBehind(c) {
+		lacksHistory := c.isIncomplete || !c.wasDue && !s.recall.isRead
+		if lacksHistory && c.isEmpty && s.isBehind(c) {
 			names = append(names, name)
 		}
 	}
@@ -126,11 +130,17 @@ func (s *survey) noteRepairs() (found bool) {
 		isBlocked := func(at position) bool {
 			b := s.backlogs[at]
 			isOld := s.waitAt(at) >= flow.Strict
-			return isOld && b.Sample != nil && (!c.isEmpty || len(b.Sample.Formats) > 1 || b.Sample.Differences != nil) // a job also leaves old records
+			if !isOld || b.Sample == nil {
+				return false
+			}
+			// A job also leaves old records, so a group without members only counts as blocked at an odd record.
+			hasOddRecord := len(b.Sample.Formats) > 1 || b.Sample.Differences != nil
+			return !c.isEmpty || hasOddRecord
 		}
 		isLeft := func(at position) bool { return !slices.Contains(c.positions, at) }
 		if (c.isUnsteady || c.isEmpty) && slices.ContainsFunc(c.blocked, isLeft) {
-			found, c.isUnsteady = true, true
+			found = true
+			c.isUnsteady = true
 		}
 		c.blocked = lists.Where(c.positions, isBlocked)
 	}
@@ -142,7 +152,7 @@ func (s *survey) noteRepairs() (found bool) {
 // behind, or were named by the user.
 func (s *survey) dueGroups() (suspects, others []string) {
 	maps.DeleteFunc(s.recall.groups, func(name string, _ *conduct) bool { return !s.polled[name] })
-	readsSelected := map[string]bool{} // it lacks the groups without any topic
+	readsSelected := map[string]bool{} // the map lacks the groups without any topic
 	for r := range s.commits {
 		readsSelected[r.group] = readsSelected[r.group] || s.isSelected(r.topic)
 	}
@@ -150,21 +160,27 @@ func (s *survey) dueGroups() (suspects, others []string) {
 		if reads, hasTopics := readsSelected[name]; hasTopics && !reads && !slices.Contains(s.namedGroups(), name) {
 			continue
 		}
-		isBehind, isNew := s.isBehind(c), !c.wasDue || c.isIncomplete && !c.wasSuspect
-		if c.isUnsteady || isNew && (isBehind || slices.Contains(s.namedGroups(), name)) || isBehind && s.recall.repeatsSuspects {
-			suspects, c.wasSuspect, c.isPrompt = append(suspects, name), true, false
+		isBehind := s.isBehind(c)
+		isNew := !c.wasDue || c.isIncomplete && !c.wasSuspect
+		isNewSuspect := isNew && (isBehind || slices.Contains(s.namedGroups(), name))
+		isRepeatedSuspect := isBehind && s.recall.repeatsSuspects
+		if c.isUnsteady || isNewSuspect || isRepeatedSuspect {
+			suspects = append(suspects, name)
+			c.wasSuspect = true
+			c.isPrompt = false
 		} else if !c.wasDue {
 			others = append(others, name)
 		}
-		c.isUnsteady, c.wasDue = false, true
+		c.isUnsteady = false
+		c.wasDue = true
 	}
 	slices.Sort(suspects)
 	slices.Sort(others)
 	return suspects, others
 }
 
-// withoutPrompt returns some groups that are no suspects, without those that have members if these have many partitions. Each of
-// them is due when it falls behind.
+// withoutPrompt takes groups that are no suspects, and removes the groups with members if these have many partitions. The
+// history of a removed group is read when it falls behind.
 func (s *survey) withoutPrompt(names []string) []string {
 	attended, others := lists.Split(names, func(name string) bool { return s.active[name] })
 	if lists.Total(attended, func(name string) int { return len(s.recall.groups[name].positions) }) <= spareLookups {
@@ -172,7 +188,8 @@ func (s *survey) withoutPrompt(names []string) []string {
 	}
 	for _, name := range attended {
 		c := s.recall.groups[name]
-		c.isIncomplete, c.isPrompt = true, true
+		c.isIncomplete = true
+		c.isPrompt = true
 	}
 	return others
 }

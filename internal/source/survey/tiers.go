@@ -25,8 +25,11 @@ func tieringIn(values map[string]string, whole retention) tiering {
 	if values["remote.storage.enable"] != "true" {
 		return tiering{}
 	}
-	bytes, age := values["local.retention.bytes"], values["local.retention.ms"]
-	if bytes == likeWhole && whole.bytes > 0 || !slices.Contains([]string{"", likeWhole, never}, bytes) {
+	bytes := values["local.retention.bytes"]
+	age := values["local.retention.ms"]
+	inheritsSizeLimit := bytes == likeWhole && whole.bytes > 0
+	hasOwnSizeLimit := !slices.Contains([]string{"", likeWhole, never}, bytes)
+	if inheritsSizeLimit || hasOwnSizeLimit {
 		return tiering{isOn: true}
 	}
 	if age == likeWhole || age == never { // no record is only remote

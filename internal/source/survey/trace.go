@@ -39,7 +39,8 @@ func (t *tracing) noteMembers(g *group.Group) {
 
 // noteOffset notes an offset of a group, like noteMembers.
 func (t *tracing) noteOffset(name string, o group.Offset) {
-	if t == nil || t.targets[o.Place] == nil || o.Code != 0 || o.Value < 0 {
+	hasOffset := o.Code == 0 && o.Value >= 0
+	if t == nil || t.targets[o.Place] == nil || !hasOffset {
 		return
 	}
 	if t.offsets[name] == nil {

@@ -15,7 +15,7 @@ import (
 	stored "github.com/kscope/kscope/internal/traffic/batch"
 )
 
-// This file reads the logs that trails need: those of the coordinators, and the records that wait before the traced ones.
+// This file reads what trails need: the logs of the coordinators, and the records that wait before the traced ones.
 
 // tracedBacklogBytes are read to count the records between groups and the traced ones. Beyond that, the count is a bound.
 const tracedBacklogBytes = 2 << 20
@@ -42,7 +42,9 @@ func (s *survey) traceCommits(ctx context.Context) {
 	q.readStretches(ctx, all)
 	whole := map[*stretch]*stretch{}
 	s.tracing.eachReader(func(t *traced, r *trail.Reader) {
-		if x := q.stretchOf(r, all); x != nil && whole[x] == nil && x.lacksStart() && lacksCommitBefore(x, t, r) {
+		x := q.stretchOf(r, all)
+		canGoBack := x != nil && whole[x] == nil && x.lacksStart()
+		if canGoBack && lacksCommitBefore(x, t, r) {
 			whole[x] = &stretch{partition: x.partition, start: x.start, from: x.start, end: x.end, budget: x.budget, perOffset: x.perOffset}
 			whole[x].reader = q.options.Reader(x.topic)
 		}
@@ -73,13 +75,16 @@ func (x *stretch) historyOf(name string) *traffic.GroupHistory {
 	return lists.Find(x.reader.Groups, func(g *traffic.GroupHistory) bool { return g.Name == name })
 }
 
-// stretchOf returns the one of some stretches that has the commits of a reader, or nil.
+// stretchOf returns the stretch that has the commits of a reader, or nil.
 func (q *inquiry) stretchOf(r *trail.Reader, all []*stretch) *stretch {
 	if r.Queue != nil {
 		return nil
 	}
 	index, isKnown := q.hash.Of(r.Group, max(len(q.topics[journal.Offsets]), 1))
-	return lists.Find(all, func(x *stretch) bool { return isKnown && x.index == index || !isKnown && x.historyOf(r.Group) != nil })
+	if isKnown {
+		return lists.Find(all, func(x *stretch) bool { return x.index == index })
+	}
+	return lists.Find(all, func(x *stretch) bool { return x.historyOf(r.Group) != nil })
 }
 
 // lacksCommitBefore reports whether a stretch fails to show that a reader has been before the traced records.
@@ -136,7 +141,8 @@ func (s *survey) traceQueues(ctx context.Context) {
 	if all == nil {
 		return
 	}
-	s.queues.reading, s.queues.logs = s.newInquiry(true, nil), map[int32]*stretch{}
+	s.queues.reading = s.newInquiry(true, nil)
+	s.queues.logs = map[int32]*stretch{}
 	s.queues.reading.options.KeepsEvents = true
 	s.findStates(ctx, all)
 	for _, q := range all {
@@ -153,8 +159,10 @@ func (s *survey) traceQueues(ctx context.Context) {
 
 func giveEvents(r *trail.Reader, q *queue, x *stretch) {
 	open, isExact := x.reader.Open(q.QueueKey)
-	r.Queue.IsRead, r.Queue.IsExact = true, isExact
-	r.Queue.Oldest, r.Queue.Finished = q.state.Oldest, open.Finished
+	r.Queue.IsRead = true
+	r.Queue.IsExact = isExact
+	r.Queue.Oldest = q.state.Oldest
+	r.Queue.Finished = open.Finished
 	r.Queue.Events, r.Complete = x.reader.Events(q.QueueKey)
 	switch {
 	case r.Complete == 0:
@@ -180,7 +188,8 @@ func (s *survey) traceBacklogs() {
 		readers[at] = append(readers[at], r)
 	})
 	const leastBytes, offsetBytes = 4 << 10, 2 << 10
-	pl, b := &plan{}, &budget{bytes: min(tracedBacklogBytes, s.FetchLimit)}
+	pl := &plan{}
+	b := &budget{bytes: min(tracedBacklogBytes, s.FetchLimit)}
 	distance := func(at position) int64 {
 		return s.tracing.targets[group.Place{Topic: at.topic, Index: at.index}].last - at.offset
 	}
@@ -193,12 +202,14 @@ func (s *survey) traceBacklogs() {
 	for _, p := range pl.pieces {
 		read, records := s.recordsIn(p)
 		for _, r := range readers[position{p.partition, p.from}] {
-			r.Backlog.From, r.Backlog.Read, r.Backlog.Records = p.from, read, records
+			r.Backlog.From = p.from
+			r.Backlog.Read = read
+			r.Backlog.Records = records
 		}
 	}
 }
 
-// recordsIn returns the offset after a piece, and those of its records that consumers get.
+// recordsIn returns the offset after a piece, and the records in it that consumers get.
 func (s *survey) recordsIn(p *piece) (read int64, records stored.Ranges) {
 	read = p.from
 	for b, hasRecords := range batches(p.entry) {

@@ -16,8 +16,8 @@ import (
 const longestLoad = 15 * time.Minute
 
 // findUnlisted adds the groups that exist although no broker has listed them: old brokers list groups only for
-// administrators, Event Hubs omits those without members, and a new coordinator those that it has yet to load. It looks
-// for the groups that the user has named, and for those of the last round, which stay known until their coordinator
+// administrators, Event Hubs omits groups without members, and a new coordinator omits groups that it has yet to load. It looks
+// for the groups that the user has named, and for the groups of the last round, which stay known until their coordinator
 // denies them. It asks each broker, because FindCoordinator can create a topic.
 func (s *survey) findUnlisted(ctx context.Context) {
 	missing := map[string]knownGroup{}
@@ -86,7 +86,7 @@ func (s *survey) search(ctx context.Context, n *node, api string, fields object)
 	return r
 }
 
-// findDescribed adds the missing knownGroups that a node describes. It returns those that the node has denied to have or to show.
+// findDescribed adds the missing knownGroups that a node describes. It returns the groups that the node has denied to have or to show.
 func (s *survey) findDescribed(ctx context.Context, n *node, missing map[string]knownGroup) (absent []string) {
 	denied := map[string]bool{}
 	for _, kind := range group.Kinds() {

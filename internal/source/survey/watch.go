@@ -40,7 +40,8 @@ func (s *survey) config() *client.Config {
 func (s *survey) renew(ctx context.Context) {
 	s.rounds++
 	if s.rounds >= renewal {
-		s.rounds, s.exams.isDue = 0, true
+		s.rounds = 0
+		s.exams.isDue = true
 		maps.DeleteFunc(s.gaps.all, func(_ gap, x span) bool { return x.once })
 		// Compaction removes records without any sign.
 		maps.DeleteFunc(s.backlogs, func(at position, _ *backlog) bool { return s.retention[at.topic].compacts })
@@ -49,7 +50,8 @@ func (s *survey) renew(ctx context.Context) {
 			s.retention[name] = r
 		}
 		clear(s.unreadable)
-		s.queues.denied, s.queues.configs = nil, nil
+		s.queues.denied = nil
+		s.queues.configs = nil
 		maps.DeleteFunc(s.grains, func(name string, _ grain) bool { return s.lacksTopic(name) })
 		s.tails.isDue = true
 		clear(s.configured)

@@ -230,7 +230,7 @@ func lawOneAnswer(t *world) {
 		if row.Status.State != s.State || row.Records != nil && row.Wait != s.Wait {
 			t.Errorf("flow %d: its row has %q and %v, and the judge %q and %v", f.Number, row.Status.State, row.Wait, s.State, s.Wait)
 		}
-		i := slices.IndexFunc(courses, func(c history.Course) bool { return c.Group == f.Group() })
+		i := slices.IndexFunc(courses, func(c history.LagCurve) bool { return c.Group == f.Group() })
 		if i >= 0 && row.Records != nil && courses[i].Peak < *row.Records {
 			t.Errorf("flow %d: its highest lag is %d, and its lag %d", f.Number, courses[i].Peak, *row.Records)
 		}

@@ -46,7 +46,8 @@ func (s *survey) hasWorkers() bool {
 func (s *survey) selectsTasks() bool {
 	for _, list := range s.listed {
 		for _, g := range list {
-			if (g.isConnect || strings.HasPrefix(g.name, "connect-")) && slices.Contains(s.Groups, g.name) {
+			isOfConnect := g.isConnect || strings.HasPrefix(g.name, "connect-") // workers, or the consumers of a sink
+			if isOfConnect && slices.Contains(s.Groups, g.name) {
 				return true
 			}
 		}
@@ -77,7 +78,8 @@ func (s *survey) tasks(ctx context.Context) {
 	if s.statuses.next == nil {
 		s.statuses = statuses{next: map[partition]int64{}, isStatus: map[string]bool{}}
 	}
-	s.statuses.unseen, s.statuses.left = nil, math.MaxInt64
+	s.statuses.unseen = nil
+	s.statuses.left = math.MaxInt64
 	if !s.selectsTasks() {
 		s.statuses.left = s.FetchLimit
 	}
@@ -85,7 +87,9 @@ func (s *survey) tasks(ctx context.Context) {
 	maps.DeleteFunc(s.statuses.isStatus, func(name string, _ bool) bool { return s.topics[name] == nil })
 	var names []string
 	for name := range s.topics {
-		if is, known := s.statuses.isStatus[name]; (is || !known) && strings.Contains(strings.ToLower(name), "status") {
+		isStatus, isKnown := s.statuses.isStatus[name]
+		mayBeStatus := isStatus || !isKnown
+		if mayBeStatus && strings.Contains(strings.ToLower(name), "status") {
 			names = append(names, name)
 		}
 	}
@@ -121,7 +125,7 @@ func (s *survey) readStatuses(ctx context.Context, topic string) (why *obstacle)
 
 func (s *survey) readPartition(ctx context.Context, n *node, p partition) *obstacle {
 	if log, ok := s.extents.get(p); ok && s.statuses.next[p] == log.end && s.statuses.isStatus[p.topic] {
-		return nil // it has nothing new
+		return nil // the partition has nothing new
 	}
 	for read := 0; read < statusRound; {
 		size := statusProbe
@@ -168,7 +172,8 @@ func (s *survey) readPartition(ctx context.Context, n *node, p partition) *obsta
 func (s *survey) advance(p partition, data []byte) {
 	w := record.NewWalker(&s.codec.Records.Codecs)
 	for b, ok := record.ReadBatch(data); ok; b, ok = record.ReadBatch(data) {
-		data, s.statuses.next[p] = data[b.Size:], max(s.statuses.next[p], b.LastOffset+1)
+		data = data[b.Size:]
+		s.statuses.next[p] = max(s.statuses.next[p], b.LastOffset+1)
 		if _, known := s.statuses.isStatus[p.topic]; known || b.Control {
 			continue
 		}
