@@ -143,3 +143,14 @@ func (f *Feed) Forget(c *capture.Conn) {
 	defer f.mu.Unlock()
 	f.rows.Forget(c)
 }
+
+// ReleaseBuffers frees the memory in which the feed decodes messages. That memory has room for the largest message so far,
+// such as the Metadata of a large cluster.
+func (f *Feed) ReleaseBuffers() {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	if f.rows != nil && f.event.decoded == f.rows {
+		f.rows = f.rows.Twin()
+		f.event.decoded = f.rows
+	}
+}

@@ -72,7 +72,7 @@ func (a *app) describeCommand() *cobra.Command {
 
 // describeSheet prints one sheet, whose name can be a list with patterns.
 func (a *app) describeSheet(ctx context.Context, addrs []string, ref sheet.Ref, f *doctorFlags, values *env.ValueFlags) error {
-	c, err := a.surveyOnce(ctx, addrs, surveyed(ref), f, values)
+	c, err := a.surveyOnce(ctx, addrs, ref, f, values)
 	if err != nil {
 		return err
 	}
@@ -123,6 +123,8 @@ func isUndecided(g *inventory.Group) bool {
 
 // surveyOnce returns the cluster after one round that asks for what a sheet needs.
 func (a *app) surveyOnce(ctx context.Context, addrs []string, ref sheet.Ref, f *doctorFlags, values *env.ValueFlags) (*inventory.Cluster, error) {
+	isList := ref.Name == ""
+	ref = surveyed(ref)
 	p, err := a.NewPipeline("", "")
 	if err != nil {
 		return nil, err
@@ -153,6 +155,7 @@ func (a *app) surveyOnce(ctx context.Context, addrs []string, ref sheet.Ref, f *
 	p.Source, p.Silent = source, true
 	trafficcmd.Heap{Ceiling: trafficcmd.SheetCeiling}.Manage()
 	recorder := &inventory.Recorder{Report: p.Diagnosis(), IsOnce: true}
+	recorder.OnlySums = isList && f.output != "json"
 	p.Add(recorder)
 	if _, err = p.Run(ctx); err != nil || !recorder.HasRound() {
 		return nil, cmp.Or(err, context.Canceled)

@@ -19,7 +19,7 @@ type Heap struct {
 // With these ceilings and the pages of the program, a watch stays below 512 MiB, and a single sheet below 400 MiB.
 const (
 	WatchCeiling = 440 << 20
-	SheetCeiling = 345 << 20
+	SheetCeiling = 335 << 20
 )
 
 const (
@@ -29,7 +29,7 @@ const (
 	tightGrowth, largeGrowth = 30, 200
 	// leastOverhead is the percentage by which the memory can always exceed the state. With less, a state that outgrows
 	// the ceiling would be collected without pause.
-	leastOverhead = 30
+	leastOverhead = 20
 )
 
 // Manage adapts the garbage collector to the size of the state, now and after each collection.

@@ -41,7 +41,7 @@ func (t *Track) advance(p Point) {
 	}
 	if p.Start > before && p.Offset-p.Start < p.Start-before && t.isBehind {
 		// Retention has deleted most of these offsets before the reader got there.
-		read, f.course.isLossy = max(p.Offset-p.Start, 0), true
+		read, f.excursion.isLossy = max(p.Offset-p.Start, 0), true
 	}
 	f.next.read += read
 	f.next.pause = max(f.next.pause, stood)
@@ -82,7 +82,7 @@ func (t *Track) noteResumption(first, at int64) {
 		return
 	}
 	// While the rhythm is unknown, each pause in the backlog of a stop would pass for another stop.
-	isAftermath := len(f.course.moving()) > 0 && 2*waited < f.resumed.length()
+	isAftermath := len(f.excursion.moving()) > 0 && 2*waited < f.resumed.length()
 	if !isAftermath || t.beforeSet != 0 {
 		f.resumed = span{at - int64(waited), at}
 	}

@@ -66,7 +66,7 @@
 //  1. Is the reader gone for good? Then it is replaced or retired.
 //  2. Has a pause reached the limit, or does the reader refuse a record? Then it has stopped.
 //  3. Are the offsets old, or does no record wait?
-//  4. Is it behind? Then it catches up or falls behind if its course shows a trend. A flow that was at rest also falls
+//  4. Is it behind? Then it catches up or falls behind if its excursion shows a trend. A flow that was at rest also falls
 //     behind if it lets a record wait for as long as a stop takes, and reads no faster than before.
 //  5. Is the pause unusual? Then the state is not known yet.
 //

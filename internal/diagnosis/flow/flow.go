@@ -14,7 +14,7 @@ type Flow struct {
 	pauses      pauses
 	backlogs    tally // the highest waits of the excursions that no pause explains
 	lulls       tally // the pauses during which its topic was mostly silent
-	course      course
+	excursion   excursion
 	// floor is the constant delay that it has had from the first point on, or 0. It is at rest at that delay.
 	floor      time.Duration
 	stop       *Stop
@@ -56,7 +56,7 @@ func (f *Flow) Measure(m *bounded.Meter) {
 	f.pauses.measure(m)
 	bounded.Slice(m, f.backlogs.classes)
 	bounded.Slice(m, f.lulls.classes)
-	bounded.Slice(m, f.course.samples)
+	bounded.Slice(m, f.excursion.samples)
 	bounded.Slice(m, f.tracks)
 	for _, t := range f.tracks {
 		bounded.Struct(m, t)
@@ -66,7 +66,7 @@ func (f *Flow) Measure(m *bounded.Meter) {
 
 // ForgetTimestamps drops all that the timestamps of the records have shown.
 func (f *Flow) ForgetTimestamps() {
-	f.backlogs, f.lulls, f.course, f.floor, f.stop = tally{}, tally{}, course{}, 0, nil
+	f.backlogs, f.lulls, f.excursion, f.floor, f.stop = tally{}, tally{}, excursion{}, 0, nil
 	f.pauses.forgetTimestamps(f.last)
 	f.next, f.isPending, f.sampled = sample{}, false, 0
 	for _, t := range f.tracks {
@@ -98,10 +98,10 @@ func (f *Flow) Recall(replay *Flow, pastOf func(*Track) *Track) bool {
 		f.resumed = replay.resumed
 	}
 	f.pauses, f.backlogs, f.lulls, f.stop = replay.pauses, replay.backlogs, replay.lulls, nil
-	hasCourse := len(replay.course.samples) > 0
-	if hasCourse {
-		f.course, f.floor, f.sampled, f.pace = replay.course, replay.floor, replay.sampled, replay.pace
-		f.course.samples = slices.Clone(f.course.samples)
+	hasExcursion := len(replay.excursion.samples) > 0
+	if hasExcursion {
+		f.excursion, f.floor, f.sampled, f.pace = replay.excursion, replay.floor, replay.sampled, replay.pace
+		f.excursion.samples = slices.Clone(f.excursion.samples)
 	}
 	for _, t := range f.tracks {
 		if !t.isSeated || t.isGone {
@@ -109,8 +109,8 @@ func (f *Flow) Recall(replay *Flow, pastOf func(*Track) *Track) bool {
 		}
 		if old := pastOf(t); old != nil && old.isSeated {
 			t.recall(old)
-		} else if end, _, ok := t.end(t.confirmed); ok && hasCourse && end > t.offset {
-			f.course.include(end - t.offset) // a history lacks the partitions without a commit
+		} else if end, _, ok := t.end(t.confirmed); ok && hasExcursion && end > t.offset {
+			f.excursion.include(end - t.offset) // a history lacks the partitions without a commit
 		}
 	}
 	return true

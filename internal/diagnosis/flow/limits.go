@@ -62,7 +62,7 @@ const (
 	steadyShare = 20
 	// baseShare is the part by which a delay can exceed the lowest one before a decline begins.
 	baseShare = 10
-	// latelyShare is the last part of a course that stands for its present.
+	// latelyShare is the last part of an excursion that stands for its present.
 	latelyShare = 4
 	// fallShare is the part of the time behind that a recovery must last, because a gap in the arrivals also lowers the lag
 	// for a moment. It is also the part of the fall that its later half must have.
@@ -94,7 +94,7 @@ const (
 
 // What bounds the memory.
 const (
-	// A curve or a course that has reached mostPoints is thinned to keptPoints, so that this is not done for each point.
+	// A curve or an excursion that has reached mostPoints is thinned to keptPoints, so that this is not done for each point.
 	mostPoints, keptPoints = 32, 24
 	// lengthShare is the part of its length that a step costs when it is merged, because the pace within it is lost.
 	lengthShare = 4

@@ -49,5 +49,5 @@ func (f *Flow) peakOf(p *Present) Peak {
 			now.Wait = max(now.Wait, h.Track.leastWait(h.Offset, h.Seen.UnixNano()))
 		}
 	}
-	return now.Max(f.course.worst)
+	return now.Max(f.excursion.worst)
 }

@@ -51,8 +51,8 @@ func (b *backlogOfTwo) wantFall(t *testing.T, second float64) {
 	if s := Judge(&b.Flow, p, Tolerance{Default, ByDefault}); s.State != CatchesUp || s.Trend.Before <= s.Trend.After {
 		t.Errorf("got %v with %+v, want a lag that falls", s.State, s.Trend)
 	}
-	if whole := b.course.whole(); whole.rise() >= 0 {
-		t.Errorf("the lag of the course goes from %d to %d", whole.from.lag, whole.to.lag)
+	if whole := b.excursion.whole(); whole.rise() >= 0 {
+		t.Errorf("the lag of the excursion goes from %d to %d", whole.from.lag, whole.to.lag)
 	}
 }
 

@@ -8,8 +8,8 @@ import (
 // Settle completes the points of a commit or a round. The partitions that move together make one sample of the flow.
 func (f *Flow) Settle(now time.Time) {
 	at := now.UnixNano()
-	if f.sampled == 0 && f.course.opening.at == 0 && !f.isPending {
-		f.course.opening = f.opening(at)
+	if f.sampled == 0 && f.excursion.opening.at == 0 && !f.isPending {
+		f.excursion.opening = f.opening(at)
 	}
 	if !f.isPending || time.Duration(at-f.sampled) < sampleStep {
 		return
@@ -61,7 +61,7 @@ func (f *Flow) sample(at int64) sample {
 	return s
 }
 
-// add adds a sample to the course and the habits.
+// add adds a sample to the excursion and the habits.
 func (f *Flow) add(s sample) {
 	if f.stop != nil && f.stop.To.UnixNano() > f.sampled { // these commits have ended it
 		f.stop.Peak = f.stop.Peak.Max(s.peak())
@@ -69,20 +69,20 @@ func (f *Flow) add(s sample) {
 	if s.isRest && s.delay < f.floor/2 {
 		f.floor = 0 // it was a backlog
 	}
-	if s.isMeasured && (isAtFloor(f.floor, s.delay-s.blur) || f.course.returnsWith(s)) {
+	if s.isMeasured && (isAtFloor(f.floor, s.delay-s.blur) || f.excursion.returnsWith(s)) {
 		s.isRest = true
 	}
 	if s.isRest {
-		if peak, ok := f.course.backlogBefore(s); ok {
+		if peak, ok := f.excursion.backlogBefore(s); ok {
 			f.backlogs.add(peak, 0)
 		}
 		f.pace.add(s.read, time.Duration(s.at-max(f.sampled, f.first)))
 	}
-	f.course.add(s)
+	f.excursion.add(s)
 	if s.isRest {
-		f.course.usualPause = f.pauses.rhythm().usual
+		f.excursion.usualPause = f.pauses.rhythm().usual
 	}
 	if f.floor == 0 {
-		f.floor = f.course.constantDelay()
+		f.floor = f.excursion.constantDelay()
 	}
 }

@@ -18,7 +18,7 @@ func before(all []sample, length time.Duration) sample {
 	return all[0]
 }
 
-// stretch is the part of a course between two samples.
+// stretch is the part of an excursion between two samples.
 type stretch struct{ from, to sample }
 
 func (s stretch) length() time.Duration { return time.Duration(s.to.at - s.from.at) }
@@ -35,13 +35,13 @@ func (s stretch) perSecond(n int64) float64 {
 
 // noise returns by how much the lag can differ between the ends of a stretch without a trend. It consists of the
 // sawtooth of the commits, of chance in the arrivals, and of the blur of the points.
-func (c *course) noise(s stretch) int64 {
+func (c *excursion) noise(s stretch) int64 {
 	tooth := s.perSecond(s.written()) * max(c.recurringPause(), s.from.blur, s.to.blur).Seconds()
 	return int64(tooth+noiseDeviations*math.Sqrt(float64(s.written()))) + s.from.lagBlur + s.to.lagBlur + 1
 }
 
 // isLevel reports whether the delay has stayed the same for long enough to show that it is constant.
-func (c *course) isLevel(least time.Duration) bool {
+func (c *excursion) isLevel(least time.Duration) bool {
 	all := c.moving()
 	if len(all) < leastSamples || c.isLossy {
 		return false
@@ -65,13 +65,13 @@ func lowestDelay(all []sample) time.Duration {
 
 // recovery returns the time in which the flow catches up. A reader that is too slow also gains while its producer
 // pauses, so after a relapse it must get further than it did before.
-func (c *course) recovery() (s stretch, ok bool) {
+func (c *excursion) recovery() (s stretch, ok bool) {
 	s, ok = c.fall()
 	return s, ok && (c.relapse == 0 || s.to.lag < c.relapse)
 }
 
 // fall returns the later half of the time in which the lag has fallen from its highest value, if it still does.
-func (c *course) fall() (s stretch, ok bool) {
+func (c *excursion) fall() (s stretch, ok bool) {
 	all := c.samples[c.highest():]
 	whole := stretch{all[0], all[len(all)-1]}
 	least := max(leastDecline, time.Duration(whole.to.at-c.moving()[0].at)/fallShare)
@@ -86,7 +86,7 @@ func (c *course) fall() (s stretch, ok bool) {
 
 // decline returns the time in which the flow has fallen behind, if it has. Its delay shows that however slowly it
 // happens, but the lag shows it sooner, and also if the times of the records are unknown.
-func (c *course) decline() (s stretch, ok bool) {
+func (c *excursion) decline() (s stretch, ok bool) {
 	all := c.moving()
 	if len(all) < 2 {
 		return s, false
@@ -106,7 +106,7 @@ func (c *course) decline() (s stretch, ok bool) {
 }
 
 // riseOfLag returns the time from the lowest lag on, which can be that of the opening.
-func (c *course) riseOfLag(behind stretch) stretch {
+func (c *excursion) riseOfLag(behind stretch) stretch {
 	s, whole := stretch{c.samples[c.lowest()], behind.to}, stretch{c.opening, behind.to}
 	if c.opening.at == 0 || c.opening.isRest && behind.length() < leastDecline/2 {
 		return s
@@ -120,17 +120,17 @@ func (c *course) riseOfLag(behind stretch) stretch {
 }
 
 // rises reports whether the lag has grown in a stretch by more than chance explains.
-func (c *course) rises(s stretch) bool {
+func (c *excursion) rises(s stretch) bool {
 	return s.length() >= leastDecline && s.rise() > max(c.noise(s), leastRecords)
 }
 
-// keepsRising is like rises for the last part of the course, but needs a sample within it. A single rise can be a restart.
-func (c *course) keepsRising(s stretch) bool {
+// keepsRising is like rises for the last part of the excursion, but needs a sample within it. A single rise can be a restart.
+func (c *excursion) keepsRising(s stretch) bool {
 	return c.rises(s) && s.from.at < c.samples[len(c.samples)-2].at
 }
 
 // sinceStop returns the time after the last pause that has reached a limit, if the flow was at rest before its backlog.
-func (c *course) sinceStop(limit time.Duration) (s stretch, ok bool) {
+func (c *excursion) sinceStop(limit time.Duration) (s stretch, ok bool) {
 	all := c.moving()
 	for _, end := range slices.Backward(all) {
 		if end.pause >= limit {
@@ -141,7 +141,7 @@ func (c *course) sinceStop(limit time.Duration) (s stretch, ok bool) {
 }
 
 // lowest returns the index of the last sample with the lowest possible lag.
-func (c *course) lowest() (index int) {
+func (c *excursion) lowest() (index int) {
 	for i, s := range c.samples {
 		if low := &c.samples[index]; s.lag+s.lagBlur <= low.lag+low.lagBlur {
 			index = i
@@ -150,8 +150,8 @@ func (c *course) lowest() (index int) {
 	return index
 }
 
-// lowestLately returns the lowest delay in the last part of the course, which has at least two samples.
-func (c *course) lowestLately(length time.Duration) time.Duration {
+// lowestLately returns the lowest delay in the last part of the excursion, which has at least two samples.
+func (c *excursion) lowestLately(length time.Duration) time.Duration {
 	all := c.moving()
 	last := all[len(all)-1]
 	lowest := min(last.delay, all[len(all)-2].delay)

@@ -140,7 +140,7 @@ func (t *Track) seat(p Point) {
 	if !ok {
 		counted = t.offset
 	}
-	t.flow.course.include(counted - t.offset)
+	t.flow.excursion.include(counted - t.offset)
 	// Before the first record, no commit shows how prompt the reader is.
 	hasRecords := end > Markers || end > 0 && p.Offset > 0
 	if p.IsExact && hasRecords {
@@ -167,13 +167,13 @@ func (t *Track) set(p Point) {
 	t.beforeSet = since
 }
 
-// rewind adds a commit that has moved the offset back. The backlog of a replay is no decline, so it begins a new course.
+// rewind adds a commit that has moved the offset back. The backlog of a replay is no decline, so it begins a new excursion.
 func (t *Track) rewind(p Point) {
 	former := t.delay
 	t.moveTo(p)
 	t.unread = 0
 	if t.measure(t.offset, p, 0) && t.delay > former+Default {
-		t.flow.course = course{}
+		t.flow.excursion = excursion{}
 	}
 }
 

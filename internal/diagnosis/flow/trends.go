@@ -4,14 +4,14 @@ import "time"
 
 // isBehind reports whether the last commits have left a backlog that is larger than the usual ones.
 func (j *judge) isBehind() bool {
-	if len(j.course.moving()) == 0 || j.parts(isBehind) == nil {
+	if len(j.excursion.moving()) == 0 || j.parts(isBehind) == nil {
 		return false
 	}
 	if j.Hindsight != nil && j.isAtFloor() {
 		return false // the replay has only not seen that delay for long enough
 	}
 	pause := j.habits.pauses.usual
-	if before := j.course.usualPause; before > 0 && j.Hindsight == nil {
+	if before := j.excursion.usualPause; before > 0 && j.Hindsight == nil {
 		pause = min(pause, before) // pauses that began with the excursion are a part of it
 	}
 	return j.AtLeast || j.Wait > max(percent(j.habits.backlog, backlogPercent), overdue(pause))
@@ -19,12 +19,12 @@ func (j *judge) isBehind() bool {
 
 func (j *judge) isAtFloor() bool { return isAtFloor(j.habits.floor, j.Wait-j.Limit) }
 
-// trend returns the state of a flow that is behind, if its course shows where that leads.
+// trend returns the state of a flow that is behind, if its excursion shows where that leads.
 func (j *judge) trend() (s Standing, ok bool) {
 	if !j.isBehind() {
 		return s, false
 	}
-	c, limit := &j.course, j.Limit
+	c, limit := &j.excursion, j.Limit
 	if stop := j.pastStop(); stop != nil { // it can have raised the limit, but does not excuse itself
 		limit = min(limit, j.limit(stop.before, false))
 	}
@@ -51,15 +51,15 @@ func (j *judge) trend() (s Standing, ok bool) {
 // hasSlipped reports whether a flow that was at rest has let a record wait for as long as a stop takes, without hurrying.
 // That needs no trend, for which sparse points or rare records can be too few.
 func (j *judge) hasSlipped() bool {
-	whole := j.course.whole()
-	if !j.course.beganAtRest() || j.Wait-j.habits.floor < j.Limit {
+	whole := j.excursion.whole()
+	if !j.excursion.beganAtRest() || j.Wait-j.habits.floor < j.Limit {
 		return false
 	}
 	return whole.rise() > 0 && !j.pace.isExceeded(whole.read(), whole.length())
 }
 
 func (j *judge) catchesUp(part stretch) Standing {
-	s := j.in(CatchesUp, j.course.onset())
+	s := j.in(CatchesUp, j.excursion.onset())
 	left := min(float64(j.Lag)/part.perSecond(-part.rise()), longestOutlook.Seconds())
 	s.Trend, s.Until, s.Parts = part.trend(), j.Now.Add(time.Duration(left*float64(time.Second))), j.parts(isBehind)
 	return s
@@ -67,11 +67,11 @@ func (j *judge) catchesUp(part stretch) Standing {
 
 func (j *judge) fallsBehind(part stretch, isLevel bool) Standing {
 	t := part.trend()
-	t.IsLevel = isLevel && j.course.isLevel(part.length()*2/3) // for most of the time, and not only lately
+	t.IsLevel = isLevel && j.excursion.isLevel(part.length()*2/3) // for most of the time, and not only lately
 	t.ReadBefore = j.pace.perSecond()
 	s := j.in(FallsBehind, time.Unix(0, j.onsetOf(part, &t)))
 	s.Trend, s.Parts = t, j.parts(isBehind)
-	s.IsOlder, s.IsCut = !j.course.opening.isRest, false // otherwise it was behind at its first point
+	s.IsOlder, s.IsCut = !j.excursion.opening.isRest, false // otherwise it was behind at its first point
 	s.IsOverdue = j.Wait+j.outlook(&t) > j.Tolerance.Wait
 	return s
 }
@@ -82,7 +82,7 @@ func (j *judge) onsetOf(part stretch, t *Trend) int64 {
 		return part.from.at
 	}
 	earliest := j.first
-	if opening := j.course.opening; opening.isRest { // it has kept up until then
+	if opening := j.excursion.opening; opening.isRest { // it has kept up until then
 		earliest = opening.at
 	}
 	length := min(float64(part.to.delay-j.habits.floor)/t.Growth, float64(part.to.at-earliest))
@@ -118,13 +118,13 @@ func (j *judge) withoutTrend() Standing {
 		}
 		return s
 	}
-	switch whole := j.course.whole(); {
-	case j.course.isLevel(j.Tolerance.Wait):
+	switch whole := j.excursion.whole(); {
+	case j.excursion.isLevel(j.Tolerance.Wait):
 		return j.delayed(whole.to.delay)
 	case j.AtLeast, whole.to.delay > Strict:
 		return j.awaitsTrend(whole, time.Time{})
 	}
-	s.IsSlipping = j.course.highest() == len(j.course.samples)-1
+	s.IsSlipping = j.excursion.highest() == len(j.excursion.samples)-1
 	return s
 }
 

@@ -234,6 +234,15 @@ func (c *Cluster) Partition(p Place) *Partition { return c.partitions.Peek(p) }
 // Group returns the group with a name, or nil.
 func (c *Cluster) Group(name string) *Group { return c.groups.Peek(name) }
 
+// CursorOf returns the cursor of a group in a partition, or nil.
+func (c *Cluster) CursorOf(group string, p Place) *Cursor {
+	g := c.Group(group)
+	if g == nil {
+		return nil
+	}
+	return c.cursors.Peek(cursorKey{group: g, partition: c.Partition(p)})
+}
+
 // Transaction returns a transactional id, or nil.
 func (c *Cluster) Transaction(id string) *Transaction { return c.transactions.Peek(id) }
 

@@ -86,6 +86,7 @@ func (c *Cluster) fetch(x *exchange) {
 		}
 		switch result := f.Result(r, x.conn.offsets[p]); {
 		case follower >= 0 && r.Error == noError:
+			c.ownWrites(p)
 			bounded.Insert(&p.followers, c.budget, kindReplicas, int32(follower))
 		case follower >= 0:
 		case r.Error == offsetOutOfRange:

@@ -60,6 +60,7 @@ func (r *rare) owned() *bool { return &r.isOwn }
 // nothing has the shared values, which never change.
 type nothing struct {
 	trouble   Trouble
+	writes    Writes
 	jumps     Jumps
 	irregular Irregular
 	errands   Errands

@@ -45,18 +45,14 @@ type Partition struct {
 	// Start is the first offset of the log, End the high watermark, and Stable the last stable offset.
 	Start, End, Stable Value[int64]
 	Written            int64 // records that were produced in the traffic
-	// Large is the size of the last accepted batch that was among the largest, and LargeAt the address of its broker.
-	Large   Value[int]
-	LargeAt string
+	*Writes
 	*Trouble
 
 	topic        *Topic
-	former       *Partition         // see TakeFormer
-	cursors      []*Cursor          // of groups
-	followers    bounded.Set[int32] // the nodes that have fetched it
+	former       *Partition // see TakeFormer
+	cursors      []*Cursor  // of groups
 	stamps       stamps
 	arrivals     flow.Curve
-	runs         []Run // a ring of the last maxRuns
 	listed       int64 // the last end that ListOffsets returned
 	sampled      int64 // offset up to which records were considered for the sample of the topic
 	fetched      int64 // offset up to which fetched records were added to it
@@ -74,6 +70,23 @@ func (p *Partition) TakeFormer() (former *Partition) {
 		former, p.former = p.former, nil
 	}
 	return former
+}
+
+// Writes is the part of a Partition that only the requests of producers and followers fill.
+type Writes struct {
+	// Large is the size of the last accepted batch that was among the largest, and LargeAt the address of its broker.
+	Large   Value[int]
+	LargeAt string
+
+	followers bounded.Set[int32] // the nodes that have fetched the partition
+	runs      []Run              // a ring of the last maxRuns
+}
+
+// ownWrites gives a partition Writes that can be changed. Until then, all partitions share empty ones.
+func (c *Cluster) ownWrites(p *Partition) {
+	if p.Writes == &c.none.writes {
+		p.Writes = &Writes{}
+	}
 }
 
 // Trouble is the part of a Partition that most do not need.
@@ -139,6 +152,7 @@ func (c *Cluster) partition(topic string, index int32) *Partition {
 	p, added := c.partitions.Near(place.Hint(), place, len(topic))
 	if added {
 		p.Place, p.Trouble, p.listed = place, &c.none.trouble, -1
+		p.Writes = &c.none.writes
 		p.topic = c.topic(p.Topic)
 		c.twins.meets(p)
 	}

@@ -106,6 +106,7 @@ func (c *Cluster) produce(x *exchange) {
 		if code == noError {
 			c.store(x, w, sent, b.Records, base)
 			if size := b.Bytes / b.Count; size >= p.Large.V-p.Large.V/16 {
+				c.ownWrites(p)
 				set(&p.Large, size, x.Seen)
 				p.LargeAt = x.BrokerAddr
 			}
@@ -191,6 +192,7 @@ func (c *Cluster) store(x *exchange, w *Writer, sent *subject.Partition, records
 	if end >= p.End.V { // a lower one is that of a retry, or of a truncated log, and confirms nothing
 		p.ends(end, x.Seen)
 	}
+	c.ownWrites(p)
 	p.wrote(x, base, end)
 	p.sampled = max(p.sampled, end)
 }

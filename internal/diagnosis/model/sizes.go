@@ -159,6 +159,9 @@ func (s *sizes) partition(p *Partition) {
 	follow(s, (*sizes).topic, p.topic)
 	bounded.Slice(s.Meter, p.Replicas.V)
 	bounded.Slice(s.Meter, p.InSync.V)
+	if p.Large.Known() || p.followers != nil || p.runs != nil { // otherwise the partition shares its Writes
+		bounded.Struct(s.Meter, p.Writes)
+	}
 	bounded.Slice(s.Meter, p.followers)
 	bounded.Slice(s.Meter, p.cursors)
 	bounded.Slice(s.Meter, p.arrivals.Steps())

@@ -101,22 +101,36 @@ func (r *Report) coverageOfAll() Coverage {
 
 // Groups returns the selected groups in the order of their names. If a cluster has the name of a group in an earlier
 // one, its id follows that name.
-func (r *Report) Groups() (all []Group) {
+func (r *Report) Groups() []Group { return r.groupsWith(true) }
+
+// groupsWith is Groups with or without their partitions, which take most of the memory.
+func (r *Report) groupsWith(hasPartitions bool) (all []Group) {
+	r.EachGroup(func(_ *model.Cluster, g Group) {
+		if !hasPartitions {
+			g.Partitions = nil
+		}
+		all = append(all, g)
+	})
+	slices.SortStableFunc(all, func(a, b Group) int { return cmp.Compare(a.Name, b.Name) })
+	return all
+}
+
+// EachGroup calls a function with the model of the first cluster and with each of Groups, in any order. The function must not
+// use the Report, and must not change or keep the model.
+func (r *Report) EachGroup(visit func(*model.Cluster, Group)) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	seen := map[string]bool{}
 	for i, p := range r.parts {
-		for _, g := range p.groups() {
+		for g := range p.groups {
 			if r.focus.Selects() && r.current().hidesGroup(g.Name) {
 				continue
 			}
 			if seen[g.Name] {
 				g.Name += inParentheses("cluster " + r.router.IDs[i])
 			}
-			all = append(all, g)
 			seen[g.Name] = true
+			visit(r.cluster, g)
 		}
 	}
-	slices.SortStableFunc(all, func(a, b Group) int { return cmp.Compare(a.Name, b.Name) })
-	return all
 }

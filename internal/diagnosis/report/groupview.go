@@ -115,8 +115,8 @@ type Backlog struct {
 	Records, Unexamined int64
 }
 
-// groups returns those in the cluster of the Report itself.
-func (r *Report) groups() (all []Group) {
+// groups is the sequence of the groups in the cluster of the Report itself.
+func (r *Report) groups(yield func(Group) bool) {
 	q := r.lastPass()
 	isCovered := func(u *model.Cursor) bool { return r.summary.Covers(u.Partition.Topic) }
 	for _, g := range r.coveredGroups() {
@@ -141,9 +141,10 @@ func (r *Report) groups() (all []Group) {
 		for _, x := range g.Rebalances {
 			view.Rebalances = append(view.Rebalances, Moment{Time: x.At, Kind: "rebalance", Text: RebalanceText(g, x), Exchange: x.Exchange, Group: g.Name})
 		}
-		all = append(all, view)
+		if !yield(view) {
+			return
+		}
 	}
-	return all
 }
 
 func (r *Report) flowsOf(q *check.Pass, g *model.Group) (all []TopicState) {

@@ -59,7 +59,7 @@ func (r *Report) History() *History {
 	if r.history == nil {
 		return nil
 	}
-	present := lists.ByKey(r.groups(), func(g Group) string { return g.Name })
+	present := lists.ByKey(slices.Collect(r.groups), func(g Group) string { return g.Name })
 	v := *r.history
 	v.Groups = slices.Clone(v.Groups)
 	for i, c := range v.Groups {

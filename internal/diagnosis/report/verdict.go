@@ -43,7 +43,7 @@ type limit struct {
 func (r *Report) Verdict() Verdict {
 	c := r.Coverage()
 	all := r.Incidents()
-	groups := r.Groups()
+	groups := r.groupsWith(r.hasNames())
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	undecided, late := r.undecided(groups, all)
@@ -256,4 +256,11 @@ func (r *Report) outsideOfTLS() string {
 		all = append(all, "TCP on "+words.Count(len(r.times.Paths()), "path")+" to brokers (loss, stalls and delays)")
 	}
 	return strings.Join(all, ", and ")
+}
+
+// hasNames reports whether the user has named a group or a topic. Only then does a verdict look at single partitions.
+func (r *Report) hasNames() bool {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	return len(r.namedGroups())+len(r.namedTopics()) > 0
 }

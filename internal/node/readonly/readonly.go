@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"sync"
 	"time"
 
 	"github.com/kscope/kscope/catalog"
@@ -65,12 +66,31 @@ type Request struct {
 	// Tape and Buffer are overwritten by the response, unless they are nil. Only a single request can have a Buffer.
 	Tape   *tape.Tape
 	Buffer []byte
+	// Digest, unless it is nil, gets the body of the response, which is only valid during the call. The Response then has no
+	// Body. A tape is several times as large as its bytes, and this way the connections to many brokers share a few.
+	Digest func(body tape.Value)
+	// Scratch has the tapes that are needed for a moment only. It may be nil.
+	Scratch *sync.Pool
+}
+
+// borrowTape returns a tape for a short use, and the function that ends the use.
+func (r *Request) borrowTape() (t *tape.Tape, release func()) {
+	if r.Scratch == nil {
+		return cmp.Or(r.Tape, &tape.Tape{}), func() {}
+	}
+	t, ok := r.Scratch.Get().(*tape.Tape)
+	if !ok {
+		t = &tape.Tape{}
+	}
+	return t, func() { r.Scratch.Put(t) }
 }
 
 // Response has the body of a response, whose records are not decoded.
 type Response struct {
 	Body     tape.Value
 	Exchange *exchange.Exchange
+
+	throttle time.Duration
 }
 
 // Ask is AskAll for one request in a version.
@@ -98,9 +118,7 @@ func (r *Refusal) Unwrap() error { return r.Err }
 const longestThrottle = time.Minute
 
 // Throttle returns the time for which the broker reads no further request, because the client has exceeded a quota.
-func (r Response) Throttle() time.Duration {
-	return min(time.Duration(r.Body.Get("ThrottleTimeMs").Int())*time.Millisecond, longestThrottle)
-}
+func (r Response) Throttle() time.Duration { return min(r.throttle, longestThrottle) }
 
 // AskAll sends some requests in one round trip, or none of them if one is refused. With another error, it returns the responses
 // before the one that has failed.
@@ -133,6 +151,11 @@ func (c *Conn) AskAll(ctx context.Context, requests []Request) (responses []Resp
 func (c *Conn) responseIn(x *exchange.Exchange, to Request) (Response, error) {
 	head, _ := x.Head()
 	t := cmp.Or(to.Tape, &tape.Tape{})
+	if to.Digest != nil {
+		borrowed, release := to.borrowTape()
+		defer release()
+		t = borrowed
+	}
 	_, err := c.codec.ReadResponse(t, x.Response.Frame, message.Frame, head, body.Opaque{})
 	if err == nil && t.Err != nil {
 		err = t.Err
@@ -140,7 +163,13 @@ func (c *Conn) responseIn(x *exchange.Exchange, to Request) (Response, error) {
 	if err != nil {
 		return Response{}, fmt.Errorf("response from %s to %s: %w", c.Addr(), to.API, err)
 	}
-	return Response{t.Body(), x}, nil
+	r := Response{Exchange: x, throttle: time.Duration(t.Body().Get("ThrottleTimeMs").Int()) * time.Millisecond}
+	if to.Digest != nil {
+		to.Digest(t.Body())
+	} else {
+		r.Body = t.Body()
+	}
+	return r, nil
 }
 
 func (c *Conn) frameOf(r Request) ([]byte, error) {
@@ -157,7 +186,9 @@ func (c *Conn) frameOf(r Request) ([]byte, error) {
 	if err != nil {
 		return nil, fmt.Errorf("%s %w: %w", r.API, ErrNotSent, err)
 	}
-	return frame, c.check(frame, cmp.Or(r.Tape, &tape.Tape{}))
+	t, release := r.borrowTape()
+	defer release()
+	return frame, c.check(frame, t)
 }
 
 // check returns an error unless a frame is a request that changes nothing.

@@ -146,6 +146,8 @@ type Group struct {
 	TopicLags  map[string]LagSum `json:"-"`
 	Rebalances []report.Moment   `json:"-"`
 	Problems   Problems          `json:"-"`
+	// HasPartitions reports that the group has an offset or an assignment, also if Partitions are left out.
+	HasPartitions bool `json:"-"`
 }
 
 // Member is a member of a Group.

@@ -17,8 +17,15 @@ import (
 // GroupsOf returns the groups of a report in the order of [WorstFirst], with their problems among some incidents.
 // Unlike a Recorder, it needs no survey.
 func GroupsOf(r *report.Report, found finding.Incidents) []*Group {
-	c, views := &Cluster{}, viewsOf(r)
-	r.Inspect(func(m *model.Cluster) { c.addGroups(m, views) })
+	return groupsOf(r, found, false)
+}
+
+// SumsOf is like GroupsOf for a list, which needs no Partitions, and no lags of members.
+func SumsOf(r *report.Report, found finding.Incidents) []*Group { return groupsOf(r, found, true) }
+
+func groupsOf(r *report.Report, found finding.Incidents, onlySums bool) []*Group {
+	c := &Cluster{}
+	c.addGroups(r, onlySums)
 	c.addProblems(found)
 	return WorstFirst(c.Groups)
 }
@@ -62,20 +69,23 @@ func (g *Group) Severity() finding.Severity {
 	return worst
 }
 
-func (c *Cluster) addGroups(m *model.Cluster, views []report.Group) {
-	slices.SortFunc(views, func(a, b report.Group) int { return cmp.Compare(a.Name, b.Name) })
-	for i := range views {
-		c.addGroup(m, &views[i])
-		views[i] = report.Group{} // otherwise all partitions would be in memory twice
+// addGroups adds the groups of a report in the order of their names.
+func (c *Cluster) addGroups(r *report.Report, onlySums bool) {
+	r.EachGroup(func(m *model.Cluster, view report.Group) { c.addGroup(m, &view, onlySums) })
+	slices.SortFunc(c.Groups, func(a, b *Group) int { return cmp.Compare(a.Name, b.Name) })
+	for _, t := range c.Topics {
+		slices.SortFunc(t.Readers, func(a, b Reader) int { return cmp.Compare(a.Group, b.Group) })
 	}
 }
 
 // addGroup adds a group, also as a reader of its topics.
-func (c *Cluster) addGroup(m *model.Cluster, view *report.Group) {
-	of, lags := cmp.Or(m.Group(view.Name), &model.Group{}), partitionsOf(*view)
+func (c *Cluster) addGroup(m *model.Cluster, view *report.Group, onlySums bool) {
+	hideOldEnds(m, view)
+	of := cmp.Or(m.Group(view.Name), &model.Group{})
+	lags := partitionsOf(*view)
 	g := &Group{
 		Name: view.Name, Protocol: view.Protocol, State: view.State, Assignor: of.Assignor.V, OldSince: view.OldSince,
-		LagSum: lagOf(lags...), Topics: []string{}, Partitions: make([]Progress, 0, len(lags)), Flows: FlowsOf(view), Rebalances: view.Rebalances,
+		LagSum: lagOf(lags...), Topics: []string{}, HasPartitions: len(lags) > 0, Flows: FlowsOf(view), Rebalances: view.Rebalances,
 	}
 	g.History = lists.Each(view.Recent, func(p report.LagPoint) Point { return Point{p.At, p.Records} })
 	g.Events = view.Events
@@ -87,34 +97,27 @@ func (c *Cluster) addGroup(m *model.Cluster, view *report.Group) {
 	if view.State != "" {
 		g.Members = []Member{}
 	}
-	owners, byTopic, byMember := map[model.Place][]string{}, map[string][]report.Lag{}, map[string][]report.Lag{}
+	byTopic := map[string][]report.Lag{}
 	members := of.Members()
 	for _, member := range members {
-		for _, p := range member.Assigned.V {
-			owners[p] = append(owners[p], member.ID)
-		}
+		g.Members = append(g.Members, memberOf(member))
 		for _, subscribed := range member.Topics {
 			byTopic[subscribed] = nil
 		}
 	}
-	for _, member := range members {
-		byMember[member.ID] = make([]report.Lag, 0, len(member.Assigned.V))
+	if !onlySums {
+		g.addPartitions(lags, members)
 	}
 	first := 0 // of the partitions of a topic
-	for i, l := range lags {
-		if l.Topic != lags[first].Topic {
+	for i := range lags {
+		if lags[i].Topic != lags[first].Topic {
 			first = i
 		}
-		g.Partitions, byTopic[l.Topic] = append(g.Partitions, progressOf(l, owners[l.Place])), lags[first:i+1]
-		for _, id := range owners[l.Place] {
-			byMember[id] = append(byMember[id], l)
-		}
+		byTopic[lags[i].Topic] = lags[first : i+1]
 	}
 	g.LagSum = g.judged(view.In(view.Topic), byTopic[view.Topic])
-	g.Status, g.Seconds = view.Status, secondsOf(waitOf(*view)) // JSON has the longest wait of any topic
-	for _, member := range members {
-		g.Members = append(g.Members, memberOf(member, lagOf(byMember[member.ID]...)))
-	}
+	g.Status = view.Status
+	g.Seconds = secondsOf(waitOf(*view)) // JSON has the longest wait of any topic
 	g.TopicLags = map[string]LagSum{}
 	for _, name := range slices.Sorted(maps.Keys(byTopic)) {
 		g.TopicLags[name] = lagOf(byTopic[name]...).judged(view.In(name), byTopic[name])
@@ -130,8 +133,30 @@ func (c *Cluster) addGroup(m *model.Cluster, view *report.Group) {
 	c.Groups = append(c.Groups, g)
 }
 
-func memberOf(of *model.Member, lag LagSum) Member {
-	m := Member{ID: of.ID, Instance: of.Instance, Epoch: of.Epoch, IsClassic: of.IsClassic, LagSum: lag}
+// addPartitions adds the partitions of a group with their owners, and the lag of each member.
+func (g *Group) addPartitions(lags []report.Lag, members []*model.Member) {
+	owners := make(map[model.Place][]string, len(lags))
+	byMember := map[string][]report.Lag{}
+	for _, member := range members {
+		byMember[member.ID] = make([]report.Lag, 0, len(member.Assigned.V))
+		for _, p := range member.Assigned.V {
+			owners[p] = append(owners[p], member.ID)
+		}
+	}
+	g.Partitions = make([]Progress, len(lags))
+	for i, l := range lags {
+		g.Partitions[i] = progressOf(l, owners[l.Place])
+		for _, id := range owners[l.Place] {
+			byMember[id] = append(byMember[id], l)
+		}
+	}
+	for i := range g.Members {
+		g.Members[i].LagSum = lagOf(byMember[g.Members[i].ID]...)
+	}
+}
+
+func memberOf(of *model.Member) Member {
+	m := Member{ID: of.ID, Instance: of.Instance, Epoch: of.Epoch, IsClassic: of.IsClassic}
 	if of.Client != nil {
 		m.Client, m.Host = of.Client.ID, of.Client.Host
 	}

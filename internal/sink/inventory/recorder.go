@@ -22,6 +22,8 @@ type Recorder struct {
 	// IsOnce reports that the source ends after one round, and that Current is only called then. The copy of the model
 	// waits for that call, so that it is not in memory together with the state of the source.
 	IsOnce bool
+	// OnlySums leaves out the Partitions of groups and the lags of their members, which a list does not show.
+	OnlySums bool
 
 	mu         sync.Mutex
 	uncopied   *round   // the one round, until Current is called
@@ -112,13 +114,15 @@ func (r *Recorder) clusterAfter(x *round) *Cluster {
 
 // describe copies the model. Offsets from before the beginning of the round count as unknown.
 func (r *Recorder) describe(s *traffic.Survey, began time.Time) *Cluster {
-	c, groups := &Cluster{Groups: []*Group{}}, viewsOf(r.Report)
+	c := &Cluster{Groups: []*Group{}}
 	r.Report.Inspect(func(m *model.Cluster) {
 		if len(m.IDs) == 1 {
 			c.ID = m.IDs[0]
 		}
 		c.Brokers, c.Topics, c.Measured = brokersOf(m), topicsOf(m, s, began), measured(m)
-		c.addGroups(m, groups)
+	})
+	c.addGroups(r.Report, r.OnlySums)
+	r.Report.Inspect(func(m *model.Cluster) {
 		c.addACLs(m.ACLs.V)
 		c.addTasks(m)
 	})

@@ -14,7 +14,7 @@ import (
 func topicsOf(m *model.Cluster, s *traffic.Survey, began time.Time) []*Topic {
 	listed := lists.Where(m.Partitions(), func(p *model.Partition) bool { return p.Leader.Known() && s.Covers(p.Topic) })
 	slices.SortFunc(listed, func(a, b *model.Partition) int {
-		return cmp.Or(cmp.Compare(a.Topic, b.Topic), cmp.Compare(a.Index, b.Index))
+		return cmp.Or(strings.Compare(a.Topic, b.Topic), cmp.Compare(a.Index, b.Index))
 	})
 	all := []*Topic{}
 	for _, same := range lists.GroupBy(listed, func(p *model.Partition) string { return p.Topic }) {

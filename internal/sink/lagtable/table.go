@@ -29,8 +29,12 @@ func groupsOf(r *report.Report, areNamed bool) []*inventory.Group {
 	if h := r.History(); h != nil && h.IsCut() {
 		return nil
 	}
-	return lists.Where(inventory.GroupsOf(r, r.Incidents()), func(g *inventory.Group) bool {
-		return areNamed || len(g.Partitions) > 0 || g.Protocol == model.ConnectType
+	list := inventory.SumsOf
+	if areNamed {
+		list = inventory.GroupsOf
+	}
+	return lists.Where(list(r, r.Incidents()), func(g *inventory.Group) bool {
+		return areNamed || g.HasPartitions || g.Protocol == model.ConnectType
 	})
 }
 

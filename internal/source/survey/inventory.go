@@ -110,22 +110,31 @@ func (s *survey) lastDirectories() {
 }
 
 func (s *survey) describeDirectories(n *node) {
-	r, x, why := s.try(n, "DescribeLogDirs", object{"topics": nil})
-	if code := s.errorIn(r); code != "" {
+	var code string
+	var isBlank, hasFailed bool
+	r := &request{node: n, api: "DescribeLogDirs", fields: object{"topics": nil}, isDispensable: true}
+	r.digest = func(response tape.Value) {
+		code = s.errorIn(response)
+		isBlank = s.isBlank(n, response.Get("Results"))
+		for d := range response.Get("Results").Elements() {
+			hasFailed = hasFailed || s.errorIn(d) == "KAFKA_STORAGE_ERROR"
+		}
+	}
+	s.waves.Wait(r)
+	why := r.why
+	if code != "" {
 		why = new(refusal(disks, n, code))
 		if isDenied(code) && s.isHosted() {
 			why.reason = traffic.Withheld
 		}
-	} else if why == nil && s.isBlank(n, r.Get("Results")) { // old versions have no error for a missing permission
+	} else if isBlank { // old versions have no error for a missing permission
 		why = &obstacle{kind: traffic.NotSent, reason: n.name() + " reports none"}
 	}
 	n.inventory.failedOn = nil
-	for d := range r.Get("Results").Elements() {
-		if s.errorIn(d) == "KAFKA_STORAGE_ERROR" {
-			n.inventory.failedOn = n.link
-		}
+	if hasFailed {
+		n.inventory.failedOn = n.link
 	}
-	s.stock(n, disks, x, why)
+	s.stock(n, disks, r.exchange, why)
 }
 
 // isBlank reports whether the directories of a broker are missing, or lack all the partitions that it leads.

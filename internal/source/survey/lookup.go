@@ -1,7 +1,6 @@
 package survey
 
 import (
-	"iter"
 	"maps"
 	"slices"
 
@@ -65,25 +64,25 @@ func (s *survey) lookUpOr(times map[partition][]int64, failed func(partition, ob
 		}
 	}
 	requests := make([]*request, len(turns))
+	entries := make([][]offsetEntry, len(turns))
 	for i, t := range turns {
 		topics := topicsOf(t.named, lookupKeys, func(p partition, values []int64) (string, []int64) {
 			return p.topic, append(values, int64(p.index), times[p][t.index])
 		})
 		fields := object{"replicaId": -1, "topics": topics, "timeoutMs": 5000}
 		requests[i] = &request{node: t.node, api: "ListOffsets", fields: fields, readsDisk: true}
+		requests[i].digest = func(response tape.Value) { entries[i] = offsetsIn(response, t.named) }
 	}
 	s.waves.Wait(requests...)
 	found := make(map[partition][]traffic.Probe, len(times))
 	for i, t := range turns {
-		for j, v := range entriesFor(t.named, requests[i].body) {
-			p := t.named[j]
-			switch why := requests[i].why; {
-			case why != nil:
+		for j, p := range t.named {
+			if why := requests[i].why; why != nil {
 				failed(p, *why)
-			case s.errorIn(v) != "":
-				failed(p, refusal(timeLag, t.node, s.errorIn(v)))
-			case v.Exists():
-				found[p] = append(found[p], traffic.Probe{Asked: times[p][t.index], Offset: v.Get("Offset").Int(), Written: v.Get("Timestamp").Int()})
+			} else if e := entries[i][j]; e.code != 0 {
+				failed(p, refusal(timeLag, t.node, s.errorName(e.code)))
+			} else if e.exists {
+				found[p] = append(found[p], traffic.Probe{Asked: times[p][t.index], Offset: e.offset, Written: e.timestamp})
 			}
 		}
 	}
@@ -116,34 +115,32 @@ func topicsOf[T any](items []T, keys []string, entry func(T, []int64) (string, [
 	return topics
 }
 
-// entriesFor returns the entry of each requested partition in a response to ListOffsets, with the index of the partition. A
-// missing entry does not exist.
-func entriesFor(asked []partition, response tape.Value) iter.Seq2[int, tape.Value] {
-	return func(yield func(int, tape.Value) bool) {
-		// Most responses have the order of their request, and need no map.
-		i := 0
-	inOrder:
-		for t := range response.Get("Topics").Elements() {
-			name := t.Get("Name").Bytes()
-			for v := range t.Get("Partitions").Elements() {
-				isNext := i < len(asked) && asked[i].topic == string(name) && int64(asked[i].index) == v.Get("PartitionIndex").Int()
-				if !isNext {
-					break inOrder
-				}
-				if !yield(i, v) {
-					return
-				}
-				i++
+// offsetEntry is a partition in a response to ListOffsets.
+type offsetEntry struct {
+	offset, timestamp int64
+	code              int16
+	exists            bool
+}
+
+// offsetsIn returns the entry of each requested partition in a response to ListOffsets. The partitions must be sorted.
+func offsetsIn(response tape.Value, asked []partition) []offsetEntry {
+	entries := make([]offsetEntry, len(asked))
+	next := 0
+	for t := range response.Get("Topics").Elements() {
+		name := t.Get("Name").Text()
+		for v := range t.Get("Partitions").Elements() {
+			p := partition{name, int32(v.Get("PartitionIndex").Int())}
+			isAsked := next < len(asked) && asked[next] == p
+			if !isAsked { // a broker can choose any order
+				next, isAsked = slices.BinarySearchFunc(asked, p, partition.compare)
+			}
+			if isAsked {
+				entries[next] = offsetEntry{v.Get("Offset").Int(), v.Get("Timestamp").Int(), int16(v.Get("ErrorCode").Int()), true}
+				next++
 			}
 		}
-		if i == len(asked) {
-			return
-		}
-		entries := entriesOf(response.Get("Topics"), "Name")
-		for i < len(asked) && yield(i, entries[asked[i]]) {
-			i++
-		}
 	}
+	return entries
 }
 
 // entriesOf returns the partitions in the topics of a response.

@@ -90,6 +90,7 @@ func (s *survey) releaseTapes() {
 	for _, n := range append(s.allNodes(), s.bootstrap) {
 		clear(n.tapes[:])
 	}
+	s.out.whenOpen(func() { s.out.feed.ReleaseBuffers() })
 }
 
 // open connects to an address.

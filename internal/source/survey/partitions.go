@@ -33,7 +33,7 @@ func (s *survey) isSelected(topic string) bool {
 	return isNamed && (s.WantsTopic == nil || s.WantsTopic(topic))
 }
 
-// eachLeader runs a task for each leader of examined partitions. The partitions of a topic are in a row.
+// eachLeader runs a task for each leader of examined partitions. The partitions are sorted.
 func (s *survey) eachLeader(do func(*node, []partition)) {
 	led := map[int32][]partition{}
 	for _, topic := range slices.Sorted(maps.Keys(s.topics)) {
@@ -46,6 +46,7 @@ func (s *survey) eachLeader(do func(*node, []partition)) {
 	}
 	s.each(func(n *node) {
 		if list := led[n.id]; len(list) > 0 {
+			slices.SortFunc(list, partition.compare) // Metadata has the partitions of a topic in any order
 			do(n, list)
 		}
 	})
@@ -104,19 +105,25 @@ func (s *survey) logEnds(ctx context.Context) (held map[*node]byTopic) {
 	return held
 }
 
-// listOffsets returns the offset of each partition at a timestamp, or -1 where the broker has returned none.
+// listOffsets returns the offset of each of some sorted partitions at a timestamp, or -1 where the broker has returned none.
 func (s *survey) listOffsets(ctx context.Context, n *node, list []partition, timestamp int64, isolation int) []int64 {
 	topics := body.NewPartitions(lookupKeys, len(list))
 	for _, p := range list {
 		topics.Add(p.topic, "", int64(p.index), timestamp)
 	}
-	names := slices.Compact(lists.Each(list, func(p partition) string { return p.topic }))
-	request := object{"replicaId": -1, "isolationLevel": isolation, "topics": topics, "timeoutMs": 5000}
-	response := s.ask(ctx, n, ends, "ListOffsets", request, names...)
+	var entries []offsetEntry
+	r := &request{node: n, api: "ListOffsets", fields: object{"replicaId": -1, "isolationLevel": isolation, "topics": topics, "timeoutMs": 5000}}
+	r.digest = func(response tape.Value) { entries = offsetsIn(response, list) }
+	s.waves.Wait(r)
 	found := slices.Repeat([]int64{-1}, len(list))
-	for i, v := range entriesFor(list, response) {
-		if v.Exists() && !s.failed(ctx, n, ends, v, list[i].topic) {
-			found[i] = v.Get("Offset").Int()
+	if r.why != nil {
+		s.skip(ctx, ends, *r.why, slices.Compact(lists.Each(list, func(p partition) string { return p.topic }))...)
+		return found
+	}
+	s.out.exchange(r.exchange)
+	for i, e := range entries {
+		if e.exists && !s.failedWith(ctx, n, ends, e.code, list[i].topic) {
+			found[i] = e.offset
 		}
 	}
 	return found

@@ -30,6 +30,8 @@ type request struct {
 	readsDisk     bool
 	isRepeated    bool
 	tape          *tape.Tape
+	// digest, unless it is nil, gets the response in place of body. It runs beside the digests of other brokers.
+	digest func(tape.Value)
 
 	body     tape.Value // valid until the next wave
 	exchange *capture.Exchange
@@ -169,7 +171,7 @@ func (s *survey) send(ctx context.Context, n *node, all []*request) {
 // exchange is the only place that sends requests. It returns the number of those that have got their responses.
 func (s *survey) exchange(ctx context.Context, l *link, all []*request) (answered int, _ error) {
 	responses, err := l.AskAll(ctx, lists.Each(all, func(r *request) readonly.Request {
-		return readonly.Request{API: r.api, Versions: usable(r.api), Fields: r.fields, Tape: r.tape}
+		return readonly.Request{API: r.api, Versions: usable(r.api), Fields: r.fields, Tape: r.tape, Digest: r.digest, Scratch: &s.scratch}
 	}))
 	for i, response := range responses {
 		r := all[i]

@@ -115,6 +115,7 @@ type survey struct {
 	codec     *message.Codec // with the newest names of fields
 	session   *reach.Session
 	waves     lockstep.Group[*request]
+	scratch   sync.Pool // see readonly.Request
 	walker    *record.Walker
 	out       *outlet
 	progress  progress

@@ -31,6 +31,9 @@ func (l *writeLimit) deviation() float64 { return math.Abs(l.written/l.Rate - 1)
 
 // writeLimitOf returns the quota that best fits the growth of a topic, or nil. Logs do not name their producers.
 func writeLimitOf(q *check.Pass, in *signs.Inflow) (best *writeLimit) {
+	if len(q.WriteQuotas) == 0 {
+		return nil
+	}
 	size := float64(signs.TailOf(q, in.Topic).Shape.RecordBytes)
 	for _, led := range lists.GroupBy(in.Partitions, func(p *model.Partition) int32 { return p.Leader.V }) {
 		written := size * writeRateOf(led)

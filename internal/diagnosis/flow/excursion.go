@@ -21,8 +21,8 @@ type sample struct {
 	isRest       bool
 }
 
-// course is the present excursion of a flow, from its last rest on.
-type course struct {
+// excursion is the present excursion of a flow, from its last rest on.
+type excursion struct {
 	samples []sample
 	// opening is from before the first commit, a recent rest, or zero. Its figures can be at any height of the sawtooth, so it only
 	// shows a rise.
@@ -39,7 +39,7 @@ type course struct {
 	recovered, relapse int64
 }
 
-func (c *course) add(s sample) {
+func (c *excursion) add(s sample) {
 	s.done = s.read + s.unsampled
 	if len(c.samples) > 0 {
 		s.done += c.samples[len(c.samples)-1].done
@@ -69,25 +69,25 @@ func (c *course) add(s sample) {
 }
 
 // include adds the backlog of a partition that the samples so far lack, so that it is no rise of the lag.
-func (c *course) include(backlog int64) {
+func (c *excursion) include(backlog int64) {
 	c.opening = sample{}
 	for i := range c.samples {
 		c.samples[i].lag += max(backlog, 0)
 	}
 }
 
-// begin starts a new course at a rest. The first seconds of a decline still pass for rests, so one with a lower lag
+// begin starts a new excursion at a rest. The first seconds of a decline still pass for rests, so one with a lower lag
 // stays its opening for a while.
-func (c *course) begin(rest sample) {
+func (c *excursion) begin(rest sample) {
 	opening := c.opening
 	isRising := opening.isRest && rest.lag > opening.lag && time.Duration(rest.at-opening.at) < Strict
 	if !isRising || len(c.moving()) > 0 {
 		opening = rest
 	}
-	*c = course{samples: c.samples[:0], opening: opening}
+	*c = excursion{samples: c.samples[:0], opening: opening}
 }
 
-func (c *course) noteRecovery(lag int64) {
+func (c *excursion) noteRecovery(lag int64) {
 	if c.highest() == len(c.samples)-1 {
 		c.recovered, c.relapse = 0, max(c.relapse, c.recovered)
 	} else if _, ok := c.fall(); ok {
@@ -96,7 +96,7 @@ func (c *course) noteRecovery(lag int64) {
 }
 
 // constantDelay returns the delay of a flow that has had no other one, or 0 if it has none.
-func (c *course) constantDelay() time.Duration {
+func (c *excursion) constantDelay() time.Duration {
 	last := c.whole().to
 	if c.beganAtRest() || last.delay > percent(c.least, floorPercent)+last.blur || !c.isLevel(Default) {
 		return 0
@@ -105,7 +105,7 @@ func (c *course) constantDelay() time.Duration {
 }
 
 // thin drops the samples that leave the smallest gaps for their age. The highest lag stays.
-func (c *course) thin() {
+func (c *excursion) thin() {
 	for len(c.samples) > keptPoints {
 		all, top := c.samples, c.highest()
 		now, best, least := all[len(all)-1].at, 1, math.Inf(1)
@@ -122,7 +122,7 @@ func (c *course) thin() {
 }
 
 // highest returns the index of the last sample with the highest certain lag.
-func (c *course) highest() (index int) {
+func (c *excursion) highest() (index int) {
 	for i, s := range c.samples {
 		if top := &c.samples[index]; s.lag-s.lagBlur >= top.lag-top.lagBlur {
 			index = i
@@ -131,16 +131,16 @@ func (c *course) highest() (index int) {
 	return index
 }
 
-func (c *course) beganAtRest() bool { return len(c.samples) > 0 && c.samples[0].isRest }
+func (c *excursion) beganAtRest() bool { return len(c.samples) > 0 && c.samples[0].isRest }
 
-// whole returns all of a course that has a sample, and onset its beginning.
-func (c *course) whole() stretch { return stretch{c.samples[0], c.samples[len(c.samples)-1]} }
+// whole returns all of an excursion that has a sample, and onset its beginning.
+func (c *excursion) whole() stretch { return stretch{c.samples[0], c.samples[len(c.samples)-1]} }
 
-func (c *course) onset() time.Time { return time.Unix(0, c.samples[0].at) }
+func (c *excursion) onset() time.Time { return time.Unix(0, c.samples[0].at) }
 
 // returnsWith reports whether a sample ends a stop, because it has about the delay of the rest before that. Points that are
 // sparse show a short constant delay as a rest only now and then.
-func (c *course) returnsWith(s sample) bool {
+func (c *excursion) returnsWith(s sample) bool {
 	if !c.beganAtRest() || !isAtFloor(c.samples[0].delay, s.delay) {
 		return false
 	}
@@ -148,7 +148,7 @@ func (c *course) returnsWith(s sample) bool {
 }
 
 // backlogBefore returns the highest wait of the excursion that a rest ends, unless a pause or lost records explain it.
-func (c *course) backlogBefore(rest sample) (peak span, ok bool) {
+func (c *excursion) backlogBefore(rest sample) (peak span, ok bool) {
 	if len(c.moving()) == 0 || c.isLossy {
 		return peak, false
 	}
@@ -157,14 +157,14 @@ func (c *course) backlogBefore(rest sample) (peak span, ok bool) {
 }
 
 // moving returns the samples after the rest.
-func (c *course) moving() []sample {
+func (c *excursion) moving() []sample {
 	if c.beganAtRest() {
 		return c.samples[1:]
 	}
 	return c.samples
 }
 
-func (c *course) longestPause() (longest time.Duration) {
+func (c *excursion) longestPause() (longest time.Duration) {
 	for _, s := range c.moving() {
 		longest = max(longest, s.pause)
 	}
@@ -172,7 +172,7 @@ func (c *course) longestPause() (longest time.Duration) {
 }
 
 // recurringPause returns the longest pause that has occurred twice, as in a crash loop.
-func (c *course) recurringPause() (second time.Duration) {
+func (c *excursion) recurringPause() (second time.Duration) {
 	all := c.moving()
 	for i, a := range all {
 		for _, b := range all[:i] {
