@@ -48,7 +48,7 @@ func (l *login) withPrefix(prefix string) map[string]string {
 // unused returns the printable names of the options that were not read.
 func (l *login) unused() []string {
 	names := slices.DeleteFunc(slices.Sorted(maps.Keys(l.options)), func(name string) bool { return slices.Contains(l.used, name) })
-	return lists.Each(names, printableOption)
+	return lists.Map(names, printableOption)
 }
 
 func parseLogin(text string) (*login, error) {

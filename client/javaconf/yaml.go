@@ -74,7 +74,7 @@ func (f *flattener) add(key string, n *yaml.Node, line int) {
 			f.add(fmt.Sprintf("%s[%d]", key, i), element, element.Line)
 		}
 	case n.Kind == yaml.SequenceNode:
-		texts := lists.Each(n.Content, func(element *yaml.Node) string { return cmp.Or(element.Alias, element).Value })
+		texts := lists.Map(n.Content, func(element *yaml.Node) string { return cmp.Or(element.Alias, element).Value })
 		f.values = append(f.values, leaf{key, strings.Join(texts, ","), line})
 	default:
 		f.values = append(f.values, leaf{key, n.Value, line})

@@ -76,7 +76,7 @@ func commandLines(parent *cobra.Command) string {
 	} else if parent.Use != parent.Name() { // it has arguments of its own
 		return ""
 	}
-	return section("Commands", columns(lists.Each(all, func(c *cobra.Command) [2]string { return [2]string{c.Name(), c.Short} })), shortHelpLines)
+	return section("Commands", columns(lists.Map(all, func(c *cobra.Command) [2]string { return [2]string{c.Name(), c.Short} })), shortHelpLines)
 }
 
 // example matches a command with the lines that continue it, and captures it without its comment.
@@ -108,7 +108,7 @@ var flagWord = lazy.Compile(` (--?)([a-zA-Z][\w-]*)`)
 func flagsByUse(cmd *cobra.Command) []*pflag.Flag {
 	names := commonFlagsOf(cmd)
 	if names != nil || !cmd.HasParent() {
-		return lists.Each(names, cmd.Flag)
+		return lists.Map(names, cmd.Flag)
 	}
 	own := cmd.LocalNonPersistentFlags()
 	for _, m := range flagWord().FindAllStringSubmatch(cmd.Example, -1) {
@@ -124,7 +124,7 @@ func flagsByUse(cmd *cobra.Command) []*pflag.Flag {
 	})
 	// Examples also have the flags of other programs.
 	isListed := func(f *pflag.Flag) bool { return f != nil && !f.Hidden && !env.IsRare(f) && f.Name != "help" }
-	return lists.Where(lists.Each(names, cmd.Flag), isListed)
+	return lists.Where(lists.Map(names, cmd.Flag), isListed)
 }
 
 func commonFlagsOf(cmd *cobra.Command) []string {
@@ -138,7 +138,7 @@ func commonFlagsOf(cmd *cobra.Command) []string {
 
 // flagLines returns each flag with the first clause of its description.
 func flagLines(all []*pflag.Flag) []string {
-	return columns(lists.Each(all, func(f *pflag.Flag) [2]string {
+	return columns(lists.Map(all, func(f *pflag.Flag) [2]string {
 		argument, usage := pflag.UnquoteUsage(forHelp(*f))
 		name := "--" + f.Name
 		if f.Shorthand != "" {
@@ -158,7 +158,7 @@ func columns(rows [][2]string) []string {
 	for _, r := range rows {
 		width = max(width, len(r[0]))
 	}
-	return lists.Each(rows, func(r [2]string) string {
+	return lists.Map(rows, func(r [2]string) string {
 		name := fmt.Sprintf("  %-*s  ", width, r[0])
 		return name + strings.ReplaceAll(prose.Wrap(r[1], helpWidth-len(name)), "\n", "\n"+strings.Repeat(" ", len(name)))
 	})

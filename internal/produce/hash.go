@@ -116,7 +116,7 @@ func bestOf(all []hash, newest []content.Record, partitions int) (best []hash, k
 			seen[string(r.Key)] = true
 		}
 	}
-	fewest := slices.Min(lists.Each(all, func(h hash) int { return h.misses(keys, partitions) }))
+	fewest := slices.Min(lists.Map(all, func(h hash) int { return h.misses(keys, partitions) }))
 	return lists.Where(all, func(h hash) bool { return h.misses(keys, partitions) == fewest }), keys
 }
 

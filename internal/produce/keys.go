@@ -267,7 +267,7 @@ func describe(others []home, own home) string {
 
 func partitionsOf(all []home) string {
 	slices.SortFunc(all, func(a, b home) int { return cmp.Compare(a.partition, b.partition) })
-	numbers := slices.Compact(lists.Each(all, func(h home) string { return fmt.Sprint(h.partition) }))
+	numbers := slices.Compact(lists.Map(all, func(h home) string { return fmt.Sprint(h.partition) }))
 	if len(numbers) == 1 {
 		return "partition " + numbers[0]
 	}

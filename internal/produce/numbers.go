@@ -284,7 +284,7 @@ func (r *restorer) originalsOf(before, after *walk.Node) []*walk.Node {
 
 // formsOf returns a canonical text for each element of an array, which does not change if a tool rounds or reorders the element.
 func (r *restorer) formsOf(array *walk.Node) []string {
-	return lists.Each(array.Inner, func(n walk.Node) string {
+	return lists.Map(array.Inner, func(n walk.Node) string {
 		text := walk.Canonical(n.Text)
 		if r.dropsSigns {
 			text = withoutZeroSigns(text)

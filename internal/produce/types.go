@@ -37,7 +37,7 @@ func (p *part) otherTypes(e *value.Editor, text []byte, names value.Names) (othe
 		return nil
 	}
 	if e.Format == value.Protobuf {
-		used := lists.Each(p.decodedNewest(), func(r value.Result) string { return r.Type })
+		used := lists.Map(p.decodedNewest(), func(r value.Result) string { return r.Type })
 		others = e.OtherMessages(text, used)
 		if slices.Contains(used, e.Type) { // messages that the topic does not use are probably only nested types
 			others = lists.Where(others, func(name string) bool { return slices.Contains(used, name) })

@@ -105,19 +105,19 @@ func (s *pathSet) hint(f *recordField) string {
 	const mostSimilar, mostListed = 3, 8
 	own := namesOfField(f)
 	last := func(names []string) string { return spelled(names[len(names)-1]) }
-	similar := near.Some(last(own), lists.Each(s.all, func(p knownPath) string { return last(p.names) }), 1)
+	similar := near.Some(last(own), lists.Map(s.all, func(p knownPath) string { return last(p.names) }), 1)
 	for _, resembles := range []func(knownPath) bool{
 		func(p knownPath) bool { return spelled(p.names[1:]...) == spelled(own[1:]...) },
 		func(p knownPath) bool { return last(p.names) == last(own) },
 		func(p knownPath) bool { return slices.Contains(similar, last(p.names)) },
 	} {
 		if found := lists.Where(s.all, resembles); found != nil {
-			return near.Hint(lists.Each(found[:min(len(found), mostSimilar)], func(p knownPath) string { return p.text })...)
+			return near.Hint(lists.Map(found[:min(len(found), mostSimilar)], func(p knownPath) string { return p.text })...)
 		}
 	}
 	for n := len(own) - 1; n > 0; n-- {
 		inner := lists.Where(s.all, func(p knownPath) bool { return slices.Equal(p.names[:len(p.names)-1], own[:n]) })
-		texts := lists.Each(inner, func(p knownPath) string { return p.text })
+		texts := lists.Map(inner, func(p knownPath) string { return p.text })
 		if len(texts) > mostListed {
 			texts = append(texts[:mostListed], "more")
 		}

@@ -57,7 +57,7 @@ func (p *Plan) commit(m *Move) topic.Commit { return p.Group.Offsets[m.Topic][m.
 
 // members returns the number of the members of a group, and their clients.
 func members(g *topic.Group) string {
-	clients := lists.Each(g.Members, func(m group.Member) string {
+	clients := lists.Map(g.Members, func(m group.Member) string {
 		if m.Host == "" {
 			return fmt.Sprintf("%q", m.Client)
 		}

@@ -81,11 +81,11 @@ func (p *Plan) call(ctx context.Context, api string, moves []*Move) (r tape.Valu
 		}
 		return object{"partitionIndex": m.Partition, "committedOffset": m.New, "committedMetadata": m.metadata()}
 	}
-	topics := lists.Each(ByTopic(moves), func(same []*Move) object {
+	topics := lists.Map(ByTopic(moves), func(same []*Move) object {
 		if api == alterShares {
-			return object{"topicName": same[0].Topic, "partitions": lists.Each(same, partition)}
+			return object{"topicName": same[0].Topic, "partitions": lists.Map(same, partition)}
 		}
-		return object{"name": same[0].Topic, "partitions": lists.Each(same, partition)}
+		return object{"name": same[0].Topic, "partitions": lists.Map(same, partition)}
 	})
 	request, err := json.Marshal(object{"groupId": p.Group.Name, "topics": topics})
 	if err != nil {

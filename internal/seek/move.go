@@ -150,10 +150,10 @@ func Topics(moves []*Move) string {
 }
 
 func topicsOf(moves []*Move) []string {
-	return lists.Each(ByTopic(moves), func(same []*Move) string { return same[0].Topic })
+	return lists.Map(ByTopic(moves), func(same []*Move) string { return same[0].Topic })
 }
 
-func names(moves []*Move) string { return some(lists.Each(moves, (*Move).Name), "partition") }
+func names(moves []*Move) string { return some(lists.Map(moves, (*Move).Name), "partition") }
 
 // some returns a list of the first names, and the number of the others.
 func some(names []string, unit string) string {

@@ -153,7 +153,7 @@ func (p *Plan) addMoves(ctx context.Context, targets []Target, time int64) error
 	if !slices.ContainsFunc(targets, func(t Target) bool { return t.Offset == AtTime }) {
 		time = -1
 	}
-	parts := lists.Each(targets, func(t Target) topic.Part { return topic.Part{Topic: t.Topic, Partition: t.Partition} })
+	parts := lists.Map(targets, func(t Target) topic.Part { return topic.Part{Topic: t.Topic, Partition: t.Partition} })
 	for i, logs := range p.cluster.Extents(ctx, parts, time) {
 		if logs.Err != nil {
 			return logs.Err
@@ -215,7 +215,7 @@ func (p *Plan) Changes() []*Move { return lists.Where(p.Moves, (*Move).Changes) 
 
 // Targets returns the request for exactly the offsets of the plan, which a later time or end of a log does not change.
 func (p *Plan) Targets() Request {
-	return Request{Group: p.Group.Name, Restores: p.restores, IsShared: p.restores && p.IsShared(), Targets: lists.Each(p.Moves, func(m *Move) Target {
+	return Request{Group: p.Group.Name, Restores: p.restores, IsShared: p.restores && p.IsShared(), Targets: lists.Map(p.Moves, func(m *Move) Target {
 		return Target{Topic: m.Topic, Partition: m.Partition, Offset: m.New, Metadata: m.metadata(), Old: new(m.Old)}
 	})}
 }

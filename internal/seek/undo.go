@@ -9,7 +9,7 @@ import (
 
 // Undo returns the request that restores the old commits.
 func (p *Plan) Undo() Request {
-	return Request{Group: p.Group.Name, Restores: true, IsShared: p.IsShared(), Targets: lists.Each(p.Changes(), (*Move).undo)}
+	return Request{Group: p.Group.Name, Restores: true, IsShared: p.IsShared(), Targets: lists.Map(p.Changes(), (*Move).undo)}
 }
 
 func (m *Move) undo() Target {

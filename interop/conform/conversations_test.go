@@ -38,7 +38,7 @@ func TestConversations(t *testing.T) {
 		t.Skip("only with -conversations")
 	}
 	o := conform.Options{Write: true, Timeout: 30 * time.Second, Recording: &conversation.Recording{},
-		Only: lists.Each(conversation.All(), func(c *conversation.Conversation) string { return c.ID })}
+		Only: lists.Map(conversation.All(), func(c *conversation.Conversation) string { return c.ID })}
 	if *added != "" {
 		o.Recording = conversation.Kafka()
 		o.Only = strings.Split(*added, ",")

@@ -93,7 +93,7 @@ func TestDayAlerts(t *testing.T) {
 		d := smallDay()
 		c.change(d)
 		failed := lists.Where(d.gradeAlerts(), func(r Row) bool { return !r.Passed })
-		if got := strings.Join(lists.Each(failed, func(r Row) string { return strings.TrimPrefix(r.Name, "alerts, ") }), ","); got != c.fails {
+		if got := strings.Join(lists.Map(failed, func(r Row) string { return strings.TrimPrefix(r.Name, "alerts, ") }), ","); got != c.fails {
 			t.Errorf("%s: %q has failed, want %q", name, got, c.fails)
 		}
 	}
@@ -111,7 +111,7 @@ func TestDayFolder(t *testing.T) {
 	tool.Require(t, os.WriteFile(filepath.Join(dir, dayWatch), []byte(output), 0o644))
 	rows, err := GradeDay(dir)
 	tool.Require(t, err)
-	got := lists.Each(rows, func(r Row) string { return fmt.Sprint(r.Name, ": ", strings.Split(r.Result, " (")[0]) })
+	got := lists.Map(rows, func(r Row) string { return fmt.Sprint(r.Name, ": ", strings.Split(r.Result, " (")[0]) })
 	want := []string{
 		"alerts, quiet: 0 for the first test group", "alerts, dead-tenant: 1", "alerts, frozen-broker: 1", "alerts, stopped-broker: 1",
 		"lines, quiet: 1 warnings or errors, 0 ends", "lines, dead-tenant: 1 warnings or errors, 0 ends",

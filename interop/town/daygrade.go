@@ -47,7 +47,7 @@ func (d *dayTruth) ownerOf(text string, at time.Time) string {
 		if at.Before(f.Began.Truncate(time.Second)) { // lines have whole seconds
 			continue
 		}
-		names := regexp.MustCompile(`(?i)\b(` + strings.Join(lists.Each(f.Parties, regexp.QuoteMeta), "|") + `)\b`)
+		names := regexp.MustCompile(`(?i)\b(` + strings.Join(lists.Map(f.Parties, regexp.QuoteMeta), "|") + `)\b`)
 		if match := names.FindStringIndex(text); match != nil && match[0] < first {
 			owner, first = f.Name, match[0]
 		}

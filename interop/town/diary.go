@@ -251,7 +251,7 @@ func (d *diary) save(plan *Plan, dir string) error {
 			d.Intervals[c.Group] = max(s.Commits, usualInterval)
 		}
 	}
-	d.Stays = lists.Each(slices.Collect(maps.Values(d.members)), (*stay).complete)
+	d.Stays = lists.Map(slices.Collect(maps.Values(d.members)), (*stay).complete)
 	data, err := json.Marshal(d.minutes)
 	if err != nil {
 		return err

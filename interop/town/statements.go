@@ -34,7 +34,7 @@ func gradeStatements(dir string) Row {
 			row.Details = append(row.Details, output+": "+err.Error())
 		}
 		all = append(all, found...)
-		row.Details = append(row.Details, lists.Each(found.With(truth.False), func(s truth.Statement) string { return output + ": " + s.String() })...)
+		row.Details = append(row.Details, lists.Map(found.With(truth.False), func(s truth.Statement) string { return output + ": " + s.String() })...)
 	}
 	row.Passed = failures == 0 && len(all.With(truth.False)) == 0 && len(all.With(truth.True)) > 0
 	row.Result = all.Summary()

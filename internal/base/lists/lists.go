@@ -44,8 +44,8 @@ func Where[T any](items []T, holds func(T) bool) (kept []T) {
 	return kept
 }
 
-// Each returns a value for each item.
-func Each[T, V any](items []T, of func(T) V) (values []V) {
+// Map returns a value for each item.
+func Map[T, V any](items []T, of func(T) V) (values []V) {
 	values = slices.Grow(values, len(items))
 	for _, item := range items {
 		values = append(values, of(item))

@@ -188,5 +188,5 @@ func oneOrAll[T any](name string, find func(string) T, all []T) []any {
 	if name != "" {
 		return []any{find(name)}
 	}
-	return lists.Each(all, func(item T) any { return item })
+	return lists.Map(all, func(item T) any { return item })
 }

@@ -147,7 +147,7 @@ func (a *app) fullName(ctx context.Context, addrs []string, ref sheet.Ref, f *en
 // a group can have any character, so the whole list can be one.
 func groupMatcher(list string) func(name string) bool {
 	wildcards := strings.NewReplacer(`\*`, ".*", `\?`, ".")
-	parts := lists.Each(strings.Split(strings.ToValidUTF8(list, "?"), ","), func(part string) string {
+	parts := lists.Map(strings.Split(strings.ToValidUTF8(list, "?"), ","), func(part string) string {
 		return wildcards.Replace(regexp.QuoteMeta(strings.TrimSpace(part)))
 	})
 	pattern, err := regexp.Compile(`(?s)^(?:` + strings.Join(parts, "|") + `)$`)

@@ -21,7 +21,7 @@ func (f *doctorFlags) settings() ([]dossier.Setting, error) {
 	if p == nil {
 		return nil, err
 	}
-	return lists.Each(p.Keys(), func(name string) dossier.Setting {
+	return lists.Map(p.Keys(), func(name string) dossier.Setting {
 		value, _ := p.Get(name)
 		return dossier.Setting{Name: name, Value: value}
 	}), nil

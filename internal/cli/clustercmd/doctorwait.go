@@ -69,7 +69,7 @@ func (a *app) paceCheck(source *survey.Source, r *report.Report, flags *doctorFl
 // waitText returns a line about some waits, of which the first is the longest. The subjects are last, because a
 // narrow terminal cuts the line.
 func waitText(waits []traffic.Wait) string {
-	subjects := lists.Each(waits, func(w traffic.Wait) string { return w.Subject })
+	subjects := lists.Map(waits, func(w traffic.Wait) string { return w.Subject })
 	seconds := max(waits[0].Left.Round(time.Second), time.Second) / time.Second
 	return "watching for up to " + words.Number(int64(seconds)) + " s more (Ctrl-C ends that): " + words.Some(subjects)
 }

@@ -160,7 +160,7 @@ func writeStopped(b *strings.Builder, all []report.Stopped, showsAll bool) {
 		shown = all[:min(len(all), most)]
 	}
 	ids := func(list []int32) string {
-		return strings.Join(lists.Each(list, func(id int32) string { return strconv.Itoa(int(id)) }), ",")
+		return strings.Join(lists.Map(list, func(id int32) string { return strconv.Itoa(int(id)) }), ",")
 	}
 	b.WriteString("\n")
 	table := &term.Table{Out: b, Held: [][]string{{"PARTITION", "EFFECT", "REPLICAS", "ISR", "MIN ISR", "FIX"}}}

@@ -55,7 +55,7 @@ func together(all []finding.Block) []finding.Block {
 		b.Title = all[0].Title
 	}
 	if len(all) > 1 {
-		rules := lists.Each(all, func(b finding.Block) string { return b.Rule })
+		rules := lists.Map(all, func(b finding.Block) string { return b.Rule })
 		b.Title, b.Rule = "Harmless unless they persist: "+prose.Some(rules), ""
 	}
 	return []finding.Block{b}
@@ -63,7 +63,7 @@ func together(all []finding.Block) []finding.Block {
 
 // unknownBlocks returns the first entries without an explanation.
 func unknownBlocks(all []logline.Unknown, level string) []finding.Block {
-	return lists.Each(all[:min(len(all), mostUnknown)], func(u logline.Unknown) finding.Block {
+	return lists.Map(all[:min(len(all), mostUnknown)], func(u logline.Unknown) finding.Block {
 		b := finding.Block{Severity: "unknown", Title: level + u.Quote()}
 		if u.IsFatal {
 			b.Add(finding.Plainly, u.Seen()+" It ended the process.")

@@ -138,5 +138,5 @@ func followsText(rules []string, all bool) string {
 }
 
 func sourcesOf(d report.Description) []string {
-	return lists.Each(d.Sources(), func(s report.Source) string { return s.Phrase })
+	return lists.Map(d.Sources(), func(s report.Source) string { return s.Phrase })
 }

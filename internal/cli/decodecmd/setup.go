@@ -97,17 +97,17 @@ func setupTables(r *setup.Result) (nodes, routes [][]string) {
 	verdicts := map[finding.Answer]string{finding.Fine: "no mistake found", finding.HasProblem: "will not start", finding.Unknown: "not known"}
 	nodes = [][]string{{"NODE", "RESULT", "ADVERTISES"}}
 	for _, n := range r.Nodes {
-		nodes = append(nodes, lists.Each([]string{cmp.Or(n.Service, "this one"), verdicts[n.Starts], strings.Join(n.Advertised, ",")}, term.OneLine))
+		nodes = append(nodes, lists.Map([]string{cmp.Or(n.Service, "this one"), verdicts[n.Starts], strings.Join(n.Advertised, ",")}, term.OneLine))
 	}
 	routes = [][]string{{"CLIENT", "CONNECTS TO", "AND THEN TO", "WORKS"}}
 	for _, x := range r.Routes {
-		routes = append(routes, lists.Each([]string{cmp.Or(x.From, "the host"), x.Bootstrap, cmp.Or(x.Advertised, "-"), works[x.Answer]}, term.OneLine))
+		routes = append(routes, lists.Map([]string{cmp.Or(x.From, "the host"), x.Bootstrap, cmp.Or(x.Advertised, "-"), works[x.Answer]}, term.OneLine))
 	}
 	return nodes, routes
 }
 
 func unknownSentences(r *setup.Result) []string {
-	return lists.Each(r.Unknown, func(text string) string { return text + "." })
+	return lists.Map(r.Unknown, func(text string) string { return text + "." })
 }
 
 func checkedText(r *setup.Result) string {

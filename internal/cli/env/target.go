@@ -200,7 +200,7 @@ func (f *ConnectFlags) ClusterName() string {
 
 // Recognize lets suggested commands have the name of the cluster with some addresses, if there is exactly one.
 func (f *ConnectFlags) Recognize(addrs string) {
-	same := lists.Where(lists.Each(ClusterNames(), ClusterNamed), func(c *NamedCluster) bool {
+	same := lists.Where(lists.Map(ClusterNames(), ClusterNamed), func(c *NamedCluster) bool {
 		if c == nil {
 			return false
 		}

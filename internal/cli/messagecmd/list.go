@@ -205,7 +205,7 @@ func listReleases(c *catalog.Catalog) *env.RowSet {
 func listRules() *env.RowSet {
 	r := &env.RowSet{Columns: env.Columns("RULE", "rule", "SEVERITY", "severity", "KIND", "kind", "FOUND IN", "sources", "MEANING", "meaning")}
 	for _, d := range report.Descriptions() {
-		sources := lists.Each(d.Sources(), func(s report.Source) string { return s.Name })
+		sources := lists.Map(d.Sources(), func(s report.Source) string { return s.Name })
 		r.Add(d.Name, d.Severity.String(), d.Kind.String(), sources, d.Title)
 	}
 	return r

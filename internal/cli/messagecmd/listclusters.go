@@ -35,7 +35,7 @@ func (a *app) listClusters(output string) error {
 		isDefault := c.Name == os.Getenv(env.ClusterVariable)
 		r.Add(c.Name, isDefault, orNull(s.Addresses), orNull(s.Protocol), orNull(s.Mechanism), orNull(s.Registry))
 	}
-	places := lists.Each(all, func(c env.NamedCluster) string { return pattern(filepath.Dir(c.File)) })
+	places := lists.Map(all, func(c env.NamedCluster) string { return pattern(filepath.Dir(c.File)) })
 	defer a.Note("the configs are in %s", prose.List(slices.Compact(places)))
 	return cmp.Or(a.writeRows(r, output), damage)
 }

@@ -115,7 +115,7 @@ func writeVerdict(w *bufio.Writer, t *vector.Tally, v vector.Verified) {
 		say("%s", fault)
 	}
 	for _, same := range lists.GroupBy(t.Baseline.Repaired(), func(f vector.Failure) string { return f.Field }) {
-		vectors := lists.Each(same, func(f vector.Failure) string { return f.Vector })
+		vectors := lists.Map(same, func(f vector.Failure) string { return f.Vector })
 		say("repaired: %s in %s", cmp.Or(same[0].Field, "the line"), prose.Some(vectors))
 	}
 	if missing := t.Baseline.Missing(); len(missing) > 0 {

@@ -236,5 +236,5 @@ func (a *app) conform(ctx context.Context, args []string, f *conformFlags) error
 	if len(s.Unchecked) == 0 {
 		return nil
 	}
-	return errors.New(strings.Join(lists.Each(s.Unchecked, conform.Gap.String), "; "))
+	return errors.New(strings.Join(lists.Map(s.Unchecked, conform.Gap.String), "; "))
 }

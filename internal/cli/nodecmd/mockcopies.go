@@ -84,7 +84,7 @@ func writeCopies(w io.Writer, c *vector.Copies) {
 	writeCopyFaults(w, "read or written wrongly", c.Wrong)
 	if len(c.Incomplete) > mostExplained {
 		fmt.Fprintf(w, "%d topics were not copied completely. One batch can stall a consumer for all, so copy each topic alone:\n  %s\n",
-			len(c.Incomplete), someTopics(lists.Each(c.Incomplete, func(f vector.CopyFault) string { return f.Topic })))
+			len(c.Incomplete), someTopics(lists.Map(c.Incomplete, func(f vector.CopyFault) string { return f.Topic })))
 	} else {
 		writeCopyFaults(w, "not read, or not written", c.Incomplete)
 	}
@@ -111,7 +111,7 @@ func writeCopyFaults(w io.Writer, heading string, faults []vector.CopyFault) {
 		fmt.Fprintf(w, "  %s: %s\n    %s\n", f.Topic, f.Text, f.Reveals)
 	}
 	if rest := faults[len(explained):]; len(rest) > 0 {
-		fmt.Fprintf(w, "  also %s\n", someTopics(lists.Each(rest, func(f vector.CopyFault) string { return f.Topic })))
+		fmt.Fprintf(w, "  also %s\n", someTopics(lists.Map(rest, func(f vector.CopyFault) string { return f.Topic })))
 	}
 }
 

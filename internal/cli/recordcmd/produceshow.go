@@ -38,7 +38,7 @@ func (a *app) writeRecords(ctx context.Context, in *produce.Input, w *produce.Wr
 	if err != nil {
 		lines = append(lines, receipt.Lines()...)
 	}
-	_, failure := io.WriteString(a.Out, strings.Join(lists.Each(lines, a.Wrapped), ""))
+	_, failure := io.WriteString(a.Out, strings.Join(lists.Map(lines, a.Wrapped), ""))
 	return cmp.Or(err, failure)
 }
 

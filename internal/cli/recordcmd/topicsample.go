@@ -102,7 +102,7 @@ func (s *Sampler) addFormats(ctx context.Context, name string, to *inventory.Sam
 	}
 	state := running.State()
 	if state.Err == nil || state.Hits != nil {
-		records := lists.Each(state.Hits, func(h *search.Hit) *content.Record { return &h.Record })
+		records := lists.Map(state.Hits, func(h *search.Hit) *content.Record { return &h.Record })
 		to.Formats = inventory.FormatsOf(records, searches.Decoder, s.decoder.Source)
 	}
 	if state.Err == nil && state.Hits != nil && state.Hits[0].Timestamp > 0 {

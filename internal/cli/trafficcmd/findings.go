@@ -184,7 +184,7 @@ func (p *Pipeline) printFacts(out *finding.Printer) bool {
 		s.Facts = dossier.Short(s.Facts, s.HasProblem)
 		s.History = dossier.ShortHistory(s.History, s.HasProblem)
 	}
-	lines := lists.Each(s.Facts, func(f dossier.Fact) finding.Line {
+	lines := lists.Map(s.Facts, func(f dossier.Fact) finding.Line {
 		if f.Kind != dossier.Log {
 			f.Text += "."
 		}

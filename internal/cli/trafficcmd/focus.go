@@ -55,7 +55,7 @@ func (f *FocusFlags) apply(p *Pipeline) (err error) {
 	}
 	o := report.Focus{Groups: f.Groups, Clients: f.clients}
 	for _, list := range f.Topics { // as in records; no topic has a comma
-		o.Topics = append(o.Topics, lists.Each(strings.Split(list, ","), strings.TrimSpace)...)
+		o.Topics = append(o.Topics, lists.Map(strings.Split(list, ","), strings.TrimSpace)...)
 	}
 	if s, ok := p.Source.(*survey.Source); ok { // it asks only for these groups and topics
 		o.Groups, o.Topics = nil, nil

@@ -43,7 +43,7 @@ func (all *LagLimits) Set(text string) error {
 
 // String implements pflag.Value.
 func (all *LagLimits) String() string {
-	return strings.Join(lists.Each(*all, func(l lagLimit) string {
+	return strings.Join(lists.Map(*all, func(l lagLimit) string {
 		return strings.TrimPrefix(l.group+"="+l.Most.String(), "=")
 	}), ",")
 }
@@ -74,7 +74,7 @@ func (all *LagLimits) NoteUnused(a *App, r *report.Report) {
 	if len(named) == 0 {
 		return
 	}
-	seen := lists.Each(r.Groups(), func(g report.Group) string { return g.Name })
+	seen := lists.Map(r.Groups(), func(g report.Group) string { return g.Name })
 	for _, l := range named {
 		if !signs.Matches(l.group, seen) {
 			a.Note("--max-lag: no group matches %q", l.group)

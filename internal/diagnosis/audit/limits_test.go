@@ -124,7 +124,7 @@ func TestJournalHasTheOutputsOfHostsThatRead(t *testing.T) {
 		h, _ := record.ReadHeader(data)
 		h.Transactional = true
 		r.Log.book.noteOutput(r.Log, &h, data, base, exchangeAt(100, r.Client))
-		return lists.Each(j.outputs, func(o output) string { return variant.Join(o.offset, o.transaction != nil) })
+		return lists.Map(j.outputs, func(o output) string { return variant.Join(o.offset, o.transaction != nil) })
 	}, "[7 true]", variant.Changes{
 		"[]: no input":                 func() { j.inputs = nil },
 		"[]: another host":             func() { r.Client.Host = "10.0.0.6" },

@@ -158,7 +158,7 @@ func (f *Production) Sizes() []float64 { return sizesIn(f.buckets) }
 
 func sizesIn(all []bucket) []float64 {
 	filled := lists.Where(all, func(b bucket) bool { return b.records > 0 })
-	return lists.Each(filled, func(b bucket) float64 { return float64(b.bytes) / float64(b.records) })
+	return lists.Map(filled, func(b bucket) float64 { return float64(b.bytes) / float64(b.records) })
 }
 
 // usualSize returns the median of the bytes per record in some buckets, or 0.

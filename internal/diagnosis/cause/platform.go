@@ -30,7 +30,7 @@ func (c *Catalog) Platforms(names ...string) []Platform {
 	text := strings.ToLower(strings.Join(names, "\n"))
 	occurs := func(sign string) bool { return strings.Contains(text, sign) }
 	found := lists.Where(c.data().settings.platforms, func(p *platform) bool { return slices.ContainsFunc(p.signs, occurs) })
-	return lists.Each(found, func(p *platform) Platform { return p.id })
+	return lists.Map(found, func(p *platform) Platform { return p.id })
 }
 
 // platform returns the platform with an id, or nil.
@@ -60,5 +60,5 @@ func (s *settings) addPlatform(e facts.Entry) error {
 
 // symptom returns the signs of a platform as phrases in logs.
 func (p platform) symptom() *Symptom {
-	return &Symptom{On: p.id, Phrases: lists.Each(p.signs, func(sign string) Phrase { return Phrase(sign) })}
+	return &Symptom{On: p.id, Phrases: lists.Map(p.signs, func(sign string) Phrase { return Phrase(sign) })}
 }

@@ -197,7 +197,7 @@ func (t *tables) parseSymptoms(fsys fs.FS) ([]Symptom, error) {
 		entries(fsys, "data/marks.txt", texts, p.addMark),
 		entries(fsys, "data/causes/*.txt", symptoms, p.addNested),
 		entries(fsys, "data/errors.txt", symptoms, p.addNested))
-	p.all = append(p.all, lists.Each(t.settings.platforms, (*platform).symptom)...)
+	p.all = append(p.all, lists.Map(t.settings.platforms, (*platform).symptom)...)
 	// Symptoms are large, so it is quicker to sort pointers.
 	slices.SortStableFunc(p.all, func(a, b *Symptom) int { return a.order - b.order })
 	all := make([]Symptom, len(p.all))

@@ -100,12 +100,12 @@ func (f Facts) AreOfClients() bool {
 
 // Names returns a word for each fact.
 func (f Facts) Names() []string {
-	return lists.Each(f.named(), func(x factName) string { return x.name })
+	return lists.Map(f.named(), func(x factName) string { return x.name })
 }
 
 // Phrases returns the facts as parts of a sentence.
 func (f Facts) Phrases() []string {
-	return lists.Each(f.named(), func(x factName) string { return x.phrase })
+	return lists.Map(f.named(), func(x factName) string { return x.phrase })
 }
 
 func (f Facts) named() []factName {

@@ -105,13 +105,13 @@ type Route []*timing.Path
 func (r Route) Clients() []*model.Client {
 	all := lists.Flat(r, func(p *timing.Path) []*model.Client { return p.Clients })
 	all = lists.Where(all, func(c *model.Client) bool { return c.HasHeaders })
-	return lists.Each(lists.GroupBy(all, func(c *model.Client) *model.Client { return c }),
+	return lists.Map(lists.GroupBy(all, func(c *model.Client) *model.Client { return c }),
 		func(same []*model.Client) *model.Client { return same[0] })
 }
 
 // LimitedTo returns the route without its other clients.
 func (r Route) LimitedTo(clients ...*model.Client) Route {
-	return lists.Each(r, func(p *timing.Path) *timing.Path {
+	return lists.Map(r, func(p *timing.Path) *timing.Path {
 		limited := *p
 		limited.Clients = lists.Where(p.Clients, func(c *model.Client) bool { return slices.Contains(clients, c) })
 		return &limited

@@ -60,7 +60,7 @@ func Doc(format string, thresholds ...any) Text { return Text{format, thresholds
 
 // String returns the form for sentences.
 func (d Text) String() string {
-	values := lists.Each(d.thresholds, func(v any) any {
+	values := lists.Map(d.thresholds, func(v any) any {
 		switch v := v.(type) {
 		case time.Duration:
 			return strings.Replace(words.Duration(v), ".0 ", " ", 1)

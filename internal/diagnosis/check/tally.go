@@ -139,7 +139,7 @@ func (c *Hits) At(node string, s finding.Subject) {
 
 // Details lists the most frequent details.
 func (c *Hits) Details() string {
-	names := lists.Each(c.What.Sorted(), func(x stats.Count) string { return x.Name })
+	names := lists.Map(c.What.Sorted(), func(x stats.Count) string { return x.Name })
 	if len(names) > MaxNodes { // then one of them stands for all that were not kept
 		names = slices.DeleteFunc(names, func(name string) bool { return name == stats.Other })
 	}

@@ -68,8 +68,8 @@ func namesText(all []Member) string {
 	if len(all) == 0 {
 		return ""
 	}
-	text := " (" + prose.Some(lists.Each(all, func(m Member) string { return m.Name }))
-	hosts := lists.Each(all, func(m Member) string { return m.Host })
+	text := " (" + prose.Some(lists.Map(all, func(m Member) string { return m.Name }))
+	hosts := lists.Map(all, func(m Member) string { return m.Host })
 	if slices.Contains(hosts, "") {
 		return text + ")"
 	}

@@ -117,7 +117,7 @@ func countFormat(s *traffic.Sample, e *entry, later int) {
 
 // medianSize returns that of the values that are not empty, or 0.
 func medianSize(all []*entry) int {
-	sizes := lists.Each(lists.Where(all, func(e *entry) bool { return e.size > 0 }), func(e *entry) int { return e.size })
+	sizes := lists.Map(lists.Where(all, func(e *entry) bool { return e.size > 0 }), func(e *entry) int { return e.size })
 	if sizes == nil {
 		return 0
 	}
@@ -137,7 +137,7 @@ func (c *Records) Compare(decode Decode) (result traffic.Contrast) {
 	}
 	median := medianSize(usual)
 	for _, part := range parts(median, decode) {
-		known := lists.Where(lists.Each(usual, part.of), func(v any) bool { return v != nil })
+		known := lists.Where(lists.Map(usual, part.of), func(v any) bool { return v != nil })
 		if len(known) < Least {
 			continue
 		}
@@ -232,7 +232,7 @@ func (p part) differences(usual *pattern, records []*entry) []traffic.Difference
 	for _, t := range all {
 		t.Later = int64(compared - t.first)
 	}
-	return lists.Each(withoutData(all), func(t *tally) traffic.Difference { return t.Difference })
+	return lists.Map(withoutData(all), func(t *tally) traffic.Difference { return t.Difference })
 }
 
 // withoutData leaves out the names that can be data, because their object keeps getting new ones.

@@ -78,7 +78,7 @@ func (t *sheet) addOutputs(list *acl.List, user string) {
 }
 
 func namesOf(all []acl.Pattern) string {
-	return words.Some(lists.Each(all, func(p acl.Pattern) string {
+	return words.Some(lists.Map(all, func(p acl.Pattern) string {
 		if p.Prefixed && !strings.HasSuffix(p.Name, "*") {
 			return words.Name(p.Name) + "…"
 		}

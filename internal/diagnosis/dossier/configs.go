@@ -70,14 +70,14 @@ func Bearing(all []Setting, rule string) []Setting {
 // addSettings adds the configs of the application that differ from the defaults.
 func (t *sheet) addSettings() {
 	if chosen := lists.Where(t.Settings, Setting.isChosen); chosen != nil {
-		t.add(Config, Chosen, "The application sets %s", strings.Join(lists.Each(chosen, Setting.String), ", "))
+		t.add(Config, Chosen, "The application sets %s", strings.Join(lists.Map(chosen, Setting.String), ", "))
 	}
 }
 
 // addTopicConfigs adds those that differ from the defaults of Kafka.
 func (t *sheet) addTopicConfigs() {
 	text := func(all []model.Setting) string {
-		return strings.Join(lists.Each(all, func(s model.Setting) string { return s.Name + "=" + s.Value }), ", ")
+		return strings.Join(lists.Map(all, func(s model.Setting) string { return s.Name + "=" + s.Value }), ", ")
 	}
 	isOwn := func(s model.Setting) bool { return s.Source == model.FromTopic }
 	var inherited []model.Setting
@@ -98,7 +98,7 @@ func (t *sheet) addTopicConfigs() {
 func Services(all []Setting) cause.Place {
 	only := func(name lazy.Regexp) string {
 		named := lists.Where(all, func(s Setting) bool { return name().MatchString(s.Name) })
-		if urls := slices.Compact(lists.Each(named, func(s Setting) string { return cause.ServiceURL(s.Value) })); len(urls) == 1 {
+		if urls := slices.Compact(lists.Map(named, func(s Setting) string { return cause.ServiceURL(s.Value) })); len(urls) == 1 {
 			return urls[0]
 		}
 		return ""

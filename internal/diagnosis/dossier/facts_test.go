@@ -15,7 +15,7 @@ func sheetOf(t *testing.T, s Subject, statements ...string) string {
 	usual := []string{"asked", "tool metadata orders", "tool members app=orders/0", "tool committed orders/0=5", "tool offsets orders/0=9"}
 	q := state.Pass(t, append(usual, statements...)...)
 	s.Groups, s.Topics = q.Groups(), []string{"orders"}
-	return strings.Join(lists.Each(Short(Of(q, &s), !s.Onset.IsZero()), func(f Fact) string { return f.Text }), "\n")
+	return strings.Join(lists.Map(Short(Of(q, &s), !s.Onset.IsZero()), func(f Fact) string { return f.Text }), "\n")
 }
 
 func TestHealthySubjectOnlyHasWhatIsUnusual(t *testing.T) {
@@ -47,7 +47,7 @@ func TestHistoryIsShortUnlessSomethingIsUnusual(t *testing.T) {
 		t.Errorf("a group that has only started has %+v", got)
 	}
 	s.Events["billing"] = append(s.Events["billing"], chronicle.Event{Kind: chronicle.Deleted, At: state.At(-30), Topic: "orders"})
-	got := strings.Join(lists.Each(ShortHistory(History(q, s), false), func(l chronicle.Line) string { return l.Text }), "\n")
+	got := strings.Join(lists.Map(ShortHistory(History(q, s), false), func(l chronicle.Line) string { return l.Text }), "\n")
 	if want := "A member joined (\"app\")\nIts offset was deleted in orders/0\nIt has \"app\" at "; !strings.HasPrefix(got, want) {
 		t.Errorf("got\n%s\nwant it to begin with\n%s", got, want)
 	}

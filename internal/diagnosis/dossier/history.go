@@ -41,7 +41,7 @@ func ShortHistory(all []chronicle.Line, hasProblem bool) []chronicle.Line {
 
 // AsFacts returns the lines of a history for outputs that have no column for their times.
 func AsFacts(all []chronicle.Line, now time.Time) []Fact {
-	return lists.Each(all, func(l chronicle.Line) Fact {
+	return lists.Map(all, func(l chronicle.Line) Fact {
 		f := Fact{Kind: Change, Text: l.Clock(now) + ": " + l.Text}
 		if l.Kind.IsOfMembers() {
 			f.Kind = Member
@@ -62,7 +62,7 @@ func changes(q *check.Pass, s *Subject) []chronicle.Line {
 		return s.Onset.Sub(c.At).Abs()
 	}
 	slices.SortStableFunc(all, func(a, b signs.Change) int { return int(distance(a) - distance(b)) })
-	return lists.Each(all[:min(len(all), signs.MostChanges)], func(c signs.Change) chronicle.Line {
+	return lists.Map(all[:min(len(all), signs.MostChanges)], func(c signs.Change) chronicle.Line {
 		return chronicle.Line{Event: chronicle.Event{Kind: chronicle.Changed, At: c.At, Topic: c.Topic}, Text: words.Capital(c.Text)}
 	})
 }
@@ -72,8 +72,8 @@ func presentMembers(q *check.Pass, g *model.Group) []chronicle.Line {
 	members := g.Members()
 	libraryOf := func(m *model.Member) cause.Library { return signs.LibraryOf(q, m.Client) }
 	kinds := lists.GroupBy(members, libraryOf)
-	return lists.Each(kinds, func(same []*model.Member) chronicle.Line {
-		text := "It has " + words.MemberNames(same) + " at " + words.Some(lists.Each(same, hostOf))
+	return lists.Map(kinds, func(same []*model.Member) chronicle.Line {
+		text := "It has " + words.MemberNames(same) + " at " + words.Some(lists.Map(same, hostOf))
 		if library := libraryOf(same[0]); library != cause.Unknown {
 			text += " (" + library.Name() + ")"
 		}

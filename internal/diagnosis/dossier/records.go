@@ -73,7 +73,7 @@ func (t *sheet) addNewest(tail *traffic.Tail) {
 	formats := slices.SortedStableFunc(slices.Values(tail.Formats), func(a, b traffic.TailFormat) int {
 		return cmp.Compare(b.Pace.Records, a.Pace.Records)
 	})
-	traits := []string{prose.List(lists.Each(formats, func(f traffic.TailFormat) string { return signs.FormatText(cmp.Or(f.Newest, f.Format)) }))}
+	traits := []string{prose.List(lists.Map(formats, func(f traffic.TailFormat) string { return signs.FormatText(cmp.Or(f.Newest, f.Format)) }))}
 	for _, x := range []struct {
 		holds bool
 		text  string
@@ -108,7 +108,7 @@ func (t *sheet) addRemains(tail *traffic.Tail) {
 // addLog adds the last lines that name a group or a topic, or else the very last one.
 func (t *sheet) addLog() {
 	const most = 2
-	names := append(lists.Each(t.Groups, func(g *model.Group) string { return g.Name }), t.Topics...)
+	names := append(lists.Map(t.Groups, func(g *model.Group) string { return g.Name }), t.Topics...)
 	lines := lists.Where(t.Log, func(line string) bool {
 		return slices.ContainsFunc(names, func(name string) bool { return strings.Contains(line, name) })
 	})

@@ -128,7 +128,7 @@ func (p *Printer) Screen(lines int, all []Block) {
 func (p *Printer) screen(all []Block, whole int) {
 	p.blocks(all[:whole])
 	if whole < len(all) {
-		p.Block(lists.Each(all[whole:], func(b Block) Block {
+		p.Block(lists.Map(all[whole:], func(b Block) Block {
 			return Block{Severity: b.Severity, Title: b.Title, Rule: b.Rule, IsOver: b.IsOver}
 		})...)
 	}

@@ -45,7 +45,7 @@ type Evidence []Fact
 
 // Sentences returns evidence of supporting facts that have no tenses.
 func Sentences(all ...string) Evidence {
-	return lists.Each(all, func(text string) Fact { return Fact{Phrase: Plain(text)} })
+	return lists.Map(all, func(text string) Fact { return Fact{Phrase: Plain(text)} })
 }
 
 // With returns a copy with a further sentence, so that findings can share their evidence.
@@ -68,7 +68,7 @@ func (e Evidence) WithFirst(sentence string) Evidence {
 }
 
 // Texts returns all sentences.
-func (e Evidence) Texts() []string { return lists.Each(e, Fact.String) }
+func (e Evidence) Texts() []string { return lists.Map(e, Fact.String) }
 
 // String returns all sentences as a paragraph.
 func (e Evidence) String() string { return strings.Join(e.Texts(), " ") }
@@ -76,5 +76,5 @@ func (e Evidence) String() string { return strings.Join(e.Texts(), " ") }
 // short returns the sentences of a rank as the short form has them.
 func (e Evidence) short(rank Rank) []string {
 	ranked := lists.Where(e, func(f Fact) bool { return f.Rank == rank })
-	return lists.Each(ranked, func(f Fact) string { return cmp.Or(f.Short.Now, f.Now) })
+	return lists.Map(ranked, func(f Fact) string { return cmp.Or(f.Short.Now, f.Now) })
 }

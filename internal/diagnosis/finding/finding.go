@@ -179,7 +179,7 @@ func (f *Finding) Cited() string {
 	if len(f.Exchanges) == 0 {
 		return ""
 	}
-	numbers := lists.Each(f.Exchanges, strconv.Itoa)
+	numbers := lists.Map(f.Exchanges, strconv.Itoa)
 	if more := int(f.Count) - len(numbers); more > 0 && len(numbers) == MaxExchanges {
 		numbers = append(numbers, prose.Number(more)+" more")
 	}
@@ -203,7 +203,7 @@ func (f *Finding) PutInPast() {
 	f.Text = cmp.Or(f.PastText, f.Text)
 	f.Headline.Now = cmp.Or(f.Headline.Past, f.Headline.Now)
 	f.Because.Now = cmp.Or(f.Because.Past, f.Because.Now)
-	f.Evidence = lists.Each(f.Evidence, func(x Fact) Fact {
+	f.Evidence = lists.Map(f.Evidence, func(x Fact) Fact {
 		x.Phrase, x.Short = Plain(x.Past), Plain(x.Short.Past)
 		return x
 	})

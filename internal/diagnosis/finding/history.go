@@ -15,7 +15,7 @@ const History = "Past"
 
 // DatedLines returns a line with a label for each one of a history. Their texts begin with their times.
 func DatedLines(label string, all []chronicle.Line, now time.Time) []Line {
-	return lists.Each(all, func(l chronicle.Line) Line {
+	return lists.Map(all, func(l chronicle.Line) Line {
 		return Line{Label: label, Time: l.Clock(now), Text: l.Text + "."}
 	})
 }

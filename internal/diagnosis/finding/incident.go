@@ -122,14 +122,14 @@ func Trees(all ...*Finding) (trees Incidents) {
 
 // Apart returns an incident for a copy of each finding.
 func Apart(all ...Finding) Incidents {
-	return Trees(lists.Each(all, func(f Finding) *Finding {
+	return Trees(lists.Map(all, func(f Finding) *Finding {
 		f.Parent = nil
 		return &f
 	})...)
 }
 
 // Clone returns a copy with its own findings.
-func (all Incidents) Clone() Incidents { return lists.Each(all, (*Incident).Clone) }
+func (all Incidents) Clone() Incidents { return lists.Map(all, (*Incident).Clone) }
 
 // Findings returns the findings of all incidents.
 func (all Incidents) Findings() iter.Seq[*Finding] {

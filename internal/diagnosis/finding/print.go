@@ -105,7 +105,7 @@ func (r *replicated) withHosts() Block {
 
 // alike writes incidents of one rule, and the number of further ones.
 func (p *Printer) alike(all []replicated, more int) {
-	p.blocks(lists.Each(all, func(r replicated) Block {
+	p.blocks(lists.Map(all, func(r replicated) Block {
 		b := r.withHosts()
 		if p.All {
 			r.addReasons(&b)

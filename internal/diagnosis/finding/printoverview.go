@@ -80,7 +80,7 @@ func smallest(all []*Fold, save int) []*Fold {
 func (o *Overview) listed() (first Incidents, more int) {
 	for _, in := range o.Incidents {
 		switch {
-		case slices.ContainsFunc(lists.Each(first, (*Incident).Lead), in.told().isReplicaOf):
+		case slices.ContainsFunc(lists.Map(first, (*Incident).Lead), in.told().isReplicaOf):
 		case len(first) < mostListed:
 			first = append(first, in)
 		default:

@@ -60,7 +60,7 @@ func (p *Printer) short(all Incidents, room int) {
 	if p.Clock != nil {
 		all = byOnset(all)
 	}
-	blocks := lists.Each(all, func(in *Incident) Block { return in.told().shortIn(room, true) })
+	blocks := lists.Map(all, func(in *Incident) Block { return in.told().shortIn(room, true) })
 	kept := map[*Finding]Block{}
 	for _, same := range lists.Flat(lists.GroupBy(blocks, Block.kind), bySharedFix) {
 		shown := min(len(same), mostShort)
@@ -110,7 +110,7 @@ func NoticesText(notices Incidents) string {
 	if len(notices) == 0 {
 		return ""
 	}
-	return prose.Count(len(notices), "notice") + " (" + prose.Some(lists.Each(notices, func(in *Incident) string { return in.Lead().Rule })) + ")"
+	return prose.Count(len(notices), "notice") + " (" + prose.Some(lists.Map(notices, func(in *Incident) string { return in.Lead().Rule })) + ")"
 }
 
 // Item writes the line for an event of a watch. It is not wrapped, so that logs have one line for each event.

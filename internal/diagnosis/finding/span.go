@@ -47,7 +47,7 @@ func (f *Finding) Parts() []Part {
 	if f.Flow.IsState {
 		family = "flow"
 	}
-	return lists.Each(f.Keys, func(key string) Part { return Part{family: family, key: key} })
+	return lists.Map(f.Keys, func(key string) Part { return Part{family: family, key: key} })
 }
 
 // IsLike reports whether two findings have a part in common.

@@ -59,11 +59,11 @@ type Commands []Command
 
 // Map returns a copy with a function applied to each text.
 func (all Commands) Map(change func(string) string) Commands {
-	return lists.Each(all, func(c Command) Command { return Command{change(c.Text), c.Risk, c.IsLead} })
+	return lists.Map(all, func(c Command) Command { return Command{change(c.Text), c.Risk, c.IsLead} })
 }
 
 func (all Commands) texts() []string {
-	return lists.Each(all, func(c Command) string { return c.Text })
+	return lists.Map(all, func(c Command) string { return c.Text })
 }
 
 func (c Command) isRepair() bool { return c.Risk != "" }

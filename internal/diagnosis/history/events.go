@@ -75,7 +75,7 @@ func (r *Replay) stateAt(e chronicle.Event, c *traffic.GroupChange) []chronicle.
 	case e.Size == 0 && (c.Whole || len(c.Left) > 0):
 		e.Kind, e.Left, e.Offset = chronicle.Left, nil, chronicle.Unknown
 	case c.Whole:
-		e.Kind, e.Joined, e.Left = chronicle.Rebalanced, lists.Each(c.Members, memberOf), nil
+		e.Kind, e.Joined, e.Left = chronicle.Rebalanced, lists.Map(c.Members, memberOf), nil
 	default:
 		return nil
 	}

@@ -52,7 +52,7 @@ func (p *History) Inflows() (all []model.TopicHistory) {
 	}
 	tracks := lists.IndexBy(loaded, func(t *track) string { return t.Topic })
 	for _, same := range lists.GroupBy(p.Logs, func(l *traffic.LogHistory) string { return l.Topic }) {
-		logs := lists.Each(same, func(l *traffic.LogHistory) *partitionLog {
+		logs := lists.Map(same, func(l *traffic.LogHistory) *partitionLog {
 			return p.logs[model.Place{Topic: l.Topic, Index: l.Partition}]
 		})
 		if !slices.ContainsFunc(logs, func(c *partitionLog) bool { return !c.isDated() }) {
@@ -95,7 +95,7 @@ func (p *History) arrivals(logs []*partitionLog) []model.Arrival {
 	all := make([]model.Arrival, (p.to-p.from)/step+1)
 	for _, c := range logs {
 		before := c.Probes[0].Offset
-		for _, m := range lists.Each(c.ends.Steps(), markOf) {
+		for _, m := range lists.Map(c.ends.Steps(), markOf) {
 			if m.Offset <= before {
 				continue
 			}

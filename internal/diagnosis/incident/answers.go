@@ -78,7 +78,7 @@ func (in *inquiry) place() cause.Place {
 func (in *inquiry) steps(c cause.Cause, isOpen bool) finding.Steps {
 	c = c.At(in.place())
 	library := cmp.Or(cause.Library(in.Library), signs.LibraryIn(in.Pass, in.group, nil))
-	platforms := lists.Each(in.Platforms, func(id string) cause.Platform { return cause.Platform(id) })
+	platforms := lists.Map(in.Platforms, func(id string) cause.Platform { return cause.Platform(id) })
 	steps := stepsOf(&c, library, platforms...)
 	if isOpen {
 		steps.Fix = c.Fixes(library, platforms...)

@@ -15,13 +15,13 @@ import (
 
 // extent returns the part of the extent that the rule has stated.
 func (f *item) extent() finding.Extent {
-	topics := lists.Distinct(lists.Each(f.Places, func(p model.Place) string { return p.Topic }))
+	topics := lists.Distinct(lists.Map(f.Places, func(p model.Place) string { return p.Topic }))
 	e := finding.Extent{Topics: topics, Partitions: len(f.Places), Delay: inSeconds(f.Silence)}
 	if f.Failure != nil {
 		e.Error = f.Failure.Error
 	}
 	others := lists.Where(f.Others, func(c *model.Client) bool { return c != nil })
-	e.Clients = lists.Each(others, func(c *model.Client) finding.Subject { return finding.Subject{Client: c.Name(), Host: c.Host} })
+	e.Clients = lists.Map(others, func(c *model.Client) finding.Subject { return finding.Subject{Client: c.Name(), Host: c.Host} })
 	return e
 }
 

@@ -18,7 +18,7 @@ func weighHarm(q *check.Pass, found []*item) {
 	if !signs.FlowsPromptly(q) {
 		return // the traffic would not show the harm
 	}
-	troubles := union(lists.Each(lists.Where(found, isTrouble), func(f *item) model.Period {
+	troubles := union(lists.Map(lists.Where(found, isTrouble), func(f *item) model.Period {
 		return model.Period{From: f.First, To: f.Last}
 	}))
 	for _, f := range lists.Where(found, func(f *item) bool {

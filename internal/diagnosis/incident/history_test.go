@@ -74,7 +74,7 @@ func withPresent(s *Store, present ...finding.Finding) []finding.Row {
 
 // outline returns the texts of findings, with a + before each effect.
 func outline(all []finding.Row) string {
-	return strings.Join(lists.Each(all, func(f finding.Row) string { return strings.Repeat("+", rank(f.Parent != nil)) + f.Text }), " ")
+	return strings.Join(lists.Map(all, func(f finding.Row) string { return strings.Repeat("+", rank(f.Parent != nil)) + f.Text }), " ")
 }
 
 func TestHistoryKeepsTheWorstFormOfAFault(t *testing.T) {

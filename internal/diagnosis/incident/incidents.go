@@ -15,7 +15,7 @@ import (
 // Of weighs the findings of the rules, links them, and gives each incident its state.
 // It returns the most severe incidents first. The findings of the source about the quorum are among them.
 func Of(q *check.Pass, drafts []check.Draft) (all finding.Incidents) {
-	found := lists.Where(lists.Each(drafts, newItem), lists.With(q, isUnusual))
+	found := lists.Where(lists.Map(drafts, newItem), lists.With(q, isUnusual))
 	slices.SortStableFunc(found, func(a, b *item) int {
 		return cmp.Or(cmp.Compare(rankOf(a.Rule), rankOf(b.Rule)), cmp.Compare(b.Count, a.Count),
 			a.First.Compare(b.First), cmp.Compare(a.Text.Now, b.Text.Now))

@@ -79,7 +79,7 @@ var limits = []limit{
 // LimitsOf returns sentences about the limits that the triage applies to the findings of a rule.
 func LimitsOf(r *check.Rule) []string {
 	own := lists.Where(limits, func(l limit) bool { return l.appliesTo(r) })
-	return lists.Each(own, func(l limit) string { return l.text.String() })
+	return lists.Map(own, func(l limit) string { return l.text.String() })
 }
 
 // among returns a function that reports whether some selectors can select a finding of a rule.

@@ -45,7 +45,7 @@ func TestLinksBetweenLogsAndRules(t *testing.T) {
 	} {
 		q := &check.Pass{Cluster: model.New(message.New(catalog.Builtin(), "")), Causes: cause.New()}
 		got := WithLogs(q, forest.Of(test.found...), forest.Of(test.logged)).Rows()
-		text := strings.Join(lists.Each(got, func(f finding.Row) string {
+		text := strings.Join(lists.Map(got, func(f finding.Row) string {
 			if f.Parent != nil {
 				return ">" + f.Rule
 			}

@@ -60,7 +60,7 @@ func (in *inquiry) answer(x cause.Question) (fact string, holds bool) {
 	case cause.TopicHas:
 		return hasConfig("The topic "+words.Quoted(in.topic)+" has", x, in.TopicNamed(in.topic).Settings)
 	case cause.BrokersHave:
-		all := lists.Each(signs.Brokers.Of(in.Pass), func(n *model.Node) *model.Settings { return n.Settings })
+		all := lists.Map(signs.Brokers.Of(in.Pass), func(n *model.Node) *model.Settings { return n.Settings })
 		return hasConfig("The brokers have", x, all...)
 	case cause.OneNode:
 		all := signs.Brokers.Of(in.Pass)
@@ -99,7 +99,7 @@ func (in *inquiry) answer(x cause.Question) (fact string, holds bool) {
 
 // hasConfig asks for a config that has the same value in some settings.
 func hasConfig(who string, x cause.Question, all ...*model.Settings) (string, bool) {
-	values := slices.Compact(lists.Each(all, func(s *model.Settings) string { return s.Text(x.Name) }))
+	values := slices.Compact(lists.Map(all, func(s *model.Settings) string { return s.Text(x.Name) }))
 	if len(values) != 1 || strings.Trim(values[0], "*") == "" { // a saved check has stars for what it hides
 		return "", false
 	}
@@ -124,12 +124,12 @@ func (in *inquiry) brokerResponds() (string, bool) {
 		ids = lists.Distinct(ids)
 		return "The cluster has " + signs.BrokersNamed(ids) + " again, and kscope gets responses there.", !slices.ContainsFunc(ids, isAway)
 	}
-	all := lists.Each(signs.Brokers.Of(in.Pass), func(n *model.Node) int32 { return n.ID })
+	all := lists.Map(signs.Brokers.Of(in.Pass), func(n *model.Node) int32 { return n.ID })
 	ids = slices.Concat(ids, all, signs.Fenced.Of(in.Pass), in.Replicas())
 	return "All brokers respond now.", len(all) > 0 && !slices.ContainsFunc(ids, isAway)
 }
 
-func (in *inquiry) topicNames() string { return words.Some(lists.Each(in.topics, words.Quoted)) }
+func (in *inquiry) topicNames() string { return words.Some(lists.Map(in.topics, words.Quoted)) }
 
 func (in *inquiry) allTopics(holds func(string) bool) bool {
 	return len(in.topics) > 0 && len(lists.Where(in.topics, holds)) == len(in.topics)

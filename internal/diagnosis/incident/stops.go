@@ -79,7 +79,7 @@ func (c coincidence) join(all finding.Incidents, areDeserted bool, shared *cause
 		clause := fmt.Sprintf(" %s within %s of each other; only that time links them.",
 			c.verb, words.Duration(at(stops[n-1]).Sub(at(stops[0]))))
 		evidence := finding.Fact{
-			Phrase: finding.Plain(words.Some(lists.Each(groups, words.Quoted)) + clause), Short: finding.Plain("They" + clause),
+			Phrase: finding.Plain(words.Some(lists.Map(groups, words.Quoted)) + clause), Short: finding.Plain("They" + clause),
 			Rank: finding.Decisive,
 		}
 		coincides := func(in *finding.Incident) bool { return slices.Contains(stops[:n], in) }
@@ -100,7 +100,7 @@ func sayRecovered(head *finding.Finding, over finding.Incidents) {
 	for f := range over.Findings() {
 		f.PutInPast()
 	}
-	groups := lists.Each(over, func(in *finding.Incident) string { return words.Name(in.Root().Subject.Group) })
+	groups := lists.Map(over, func(in *finding.Incident) string { return words.Name(in.Root().Subject.Group) })
 	head.Evidence = head.Evidence.With(finding.Decisive, "It is over for "+words.Some(groups)+".")
 }
 
@@ -127,7 +127,7 @@ func commonStop(stops finding.Incidents, groups []string, evidence finding.Fact,
 	head.OwnText = head.Text
 	head.NamesCause = false
 	head.SetText(finding.Plain(words.Count(len(groups), "group")+" stopped at the same time"),
-		finding.Plain(words.Some(lists.Each(groups, words.Name))+symptom))
+		finding.Plain(words.Some(lists.Map(groups, words.Name))+symptom))
 	head.Leads = true
 	head.Cause = shared.ID
 	head.Flow.IsHalt = false

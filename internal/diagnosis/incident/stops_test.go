@@ -46,13 +46,13 @@ func TestTogether(t *testing.T) {
 			}
 			all = append(all, f)
 		}
-		got := lists.Each(Together(forest.Of(all...), causes), func(whole *finding.Incident) string {
+		got := lists.Map(Together(forest.Of(all...), causes), func(whole *finding.Incident) string {
 			in := slices.Collect(whole.All())
 			isWhole := in[0].Text == "3 groups stopped at the same time" && strings.Contains(in[len(in)-1].Remedy, "brokers")
 			if isWhole != (len(in) > 1) {
 				t.Errorf("%s: got %+v", stops, in)
 			}
-			return strings.Join(lists.Each(in, func(f *finding.Finding) string { return f.Subject.Group }), "")
+			return strings.Join(lists.Map(in, func(f *finding.Finding) string { return f.Subject.Group }), "")
 		})
 		if got := strings.Join(got, " "); got != want {
 			t.Errorf("%s: got %q, want %q", stops, got, want)
@@ -86,7 +86,7 @@ func TestReturnOfOneGroupIsNoAllClear(t *testing.T) {
 	var got []string
 	for i, all := range [][]finding.Finding{{a, b}, {a, b, c}, {b, c}} {
 		w.Add(Round{At: state.At(20 + i), Incidents: forest.Of(all...)})
-		got = lists.Each(w.Update(Together(w.Incidents(), cause.New()), state.At(20+i)), func(c finding.Change) string {
+		got = lists.Map(w.Update(Together(w.Incidents(), cause.New()), state.At(20+i)), func(c finding.Change) string {
 			return fmt.Sprint(c.Event, " ", c.Text, " ", c.Of.ID)
 		})
 	}

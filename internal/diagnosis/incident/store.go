@@ -119,7 +119,7 @@ func (s *Store) keep(all []*episode) {
 			e.Parent = e.Parent.Parent
 		}
 	}
-	s.incidents = finding.Trees(lists.Each(all, func(e *episode) *finding.Finding { return e.Finding })...)
+	s.incidents = finding.Trees(lists.Map(all, func(e *episode) *finding.Finding { return e.Finding })...)
 	for _, in := range s.incidents {
 		in.Triage = triages[in.Root()]
 		in.Triage = in.TriageOf(in.Root())

@@ -26,7 +26,7 @@ func (w *watch) round(second int, sight Sight, all ...finding.Finding) []finding
 }
 
 func eventsOf(all []finding.Change) string {
-	return strings.Join(lists.Each(all, func(c finding.Change) string {
+	return strings.Join(lists.Map(all, func(c finding.Change) string {
 		return fmt.Sprint(c.Event, " ", c.Rule, strings.Repeat(" over", rank(c.IsOver)))
 	}), ", ")
 }

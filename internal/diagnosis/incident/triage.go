@@ -70,7 +70,7 @@ func judge(q *check.Pass, all []*item) finding.Triage {
 		t.Reason += " The traffic shows no data loss or lasting delay."
 		return t
 	}
-	excuses := lists.Each(serious, func(f *item) finding.Triage {
+	excuses := lists.Map(serious, func(f *item) finding.Triage {
 		if doubt := doubtOf(q, f); doubt.Folded || !isShared {
 			return doubt
 		}

@@ -88,7 +88,7 @@ func (r *Report) IsShort() bool { return r.Entries <= fewEntries }
 // Report returns the problems in the lines so far.
 func (l *Log) Report() *Report {
 	r := l.report
-	all := l.addGuesses(&r, lists.Each(slices.Collect(maps.Values(l.tallies)), l.withBroker))
+	all := l.addGuesses(&r, lists.Map(slices.Collect(maps.Values(l.tallies)), l.withBroker))
 	for i, t := range all {
 		all[i] = l.withDefect(l.withRhythm(l.withSetting(t)))
 	}

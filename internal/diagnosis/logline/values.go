@@ -54,8 +54,8 @@ func codecOf(t *tally) string {
 
 // valuesOf returns the values of a problem whose texts are complete.
 func (l *Log) valuesOf(t *tally, p *Problem) finding.Values {
-	platforms := lists.Each(l.platformsOf(t), func(on cause.Platform) string { return string(on) })
-	brokers := lists.Each(lists.Where(t.episodes, func(e *episode) bool { return !e.back.exists() }), (*episode).broker)
+	platforms := lists.Map(l.platformsOf(t), func(on cause.Platform) string { return string(on) })
+	brokers := lists.Map(lists.Where(t.episodes, func(e *episode) bool { return !e.back.exists() }), (*episode).broker)
 	isSpecific := !t.isGuess && t.clue.symptom.Rank > cause.Broad
 	return finding.Values{
 		Record: recordOf(masked(t.lastRecord)), Codec: codecOf(t), User: submatch(principal, t.clue.context),

@@ -210,7 +210,7 @@ func (c *Cluster) describeAssignment(g *Group, m *Member, v *group.Member, seen 
 }
 
 func placesOf(all []group.Place) []Place {
-	return lists.Each(all, func(p group.Place) Place { return Place(p) })
+	return lists.Map(all, func(p group.Place) Place { return Place(p) })
 }
 
 // release takes the partitions from a member. In a stable group, no other one is about to get them.

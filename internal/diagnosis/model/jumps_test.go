@@ -81,7 +81,7 @@ func TestLogOvertakesAnOffsetBeyondItsEnd(t *testing.T) {
 	}, func() any {
 		s.p.End = offsetAt(200, 111)
 		s.c.followBounds(s.u, atSecond(110))
-		return lists.Each(s.u.Leaps, func(x Leap) int64 { return x.To - x.From })
+		return lists.Map(s.u.Leaps, func(x Leap) int64 { return x.To - x.From })
 	}, "[50]", variant.Changes{
 		"[]: the round lacks the offset": func() { s.u.Committed.Seen = seenAt(100) },
 		"[]: a share group":              func() { s.g.Protocol = ShareProtocol },

@@ -52,7 +52,7 @@ func (s *Settings) All() []Setting {
 	if s == nil {
 		return nil
 	}
-	return lists.Each(s.all, unique.Handle[Setting].Value)
+	return lists.Map(s.all, unique.Handle[Setting].Value)
 }
 
 // Changed returns the settings that do not come from a default.

@@ -64,7 +64,7 @@ func (c *Cluster) relist(p *Partition, kind ShiftKind, brokers *Value[[]int32], 
 }
 
 func idsText(ids []int32) string {
-	all := lists.Each(slices.Sorted(slices.Values(ids)), func(id int32) string { return strconv.Itoa(int(id)) })
+	all := lists.Map(slices.Sorted(slices.Values(ids)), func(id int32) string { return strconv.Itoa(int(id)) })
 	return "[" + strings.Join(all, ", ") + "]"
 }
 

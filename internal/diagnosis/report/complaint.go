@@ -44,12 +44,12 @@ func (r *Report) complaintText() string {
 	if len(names) == 0 {
 		kind, names = "topic", r.namedTopics()
 	}
-	return words.Named(kind, lists.Each(lists.Distinct(names), words.Quoted))
+	return words.Named(kind, lists.Map(lists.Distinct(names), words.Quoted))
 }
 
 // missingComplaints returns a gap for each group of an application that the cluster does not have.
 func (r *Report) missingComplaints() (gaps []string) {
-	names := lists.Each(r.cluster.Groups(), func(g *model.Group) string { return g.Name })
+	names := lists.Map(r.cluster.Groups(), func(g *model.Group) string { return g.Name })
 	for _, name := range r.summary.Complaints {
 		isDenied := r.summary.Refusals != nil && r.summary.Refusals.HidesOwnGroup // a finding says so
 		lacksList := slices.ContainsFunc(r.summary.Gaps, func(g traffic.Gap) bool { return g.Check == "groups" })
@@ -134,7 +134,7 @@ func (a *accused) has(group string, topics ...string) bool {
 func accusedIn(q *check.Pass, groups []Group) *accused {
 	a := &accused{q: q, topics: slices.Sorted(maps.Keys(signs.ReadByNamed.Of(q)))}
 	if len(q.NamedTopics) > 0 {
-		all := lists.Each(q.Topics(), func(t *model.Topic) string { return t.Name })
+		all := lists.Map(q.Topics(), func(t *model.Topic) string { return t.Name })
 		a.topics = lists.Where(all, func(name string) bool { return fits(q.NamedTopics, name) })
 	}
 	a.groups = lists.Where(groups, func(g Group) bool {
@@ -233,7 +233,7 @@ func (a *accused) silences() []string {
 	if len(topics) == 0 {
 		return nil
 	}
-	return []string{"No producer wrote to " + words.Some(lists.Each(topics, words.Quoted)) + " during the check"}
+	return []string{"No producer wrote to " + words.Some(lists.Map(topics, words.Quoted)) + " during the check"}
 }
 
 // nextStep returns a sentence about the evidence that is missing, and one command that gets all of it.

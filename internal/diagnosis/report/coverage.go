@@ -57,7 +57,7 @@ func (r *Report) Coverage() (c Coverage) {
 
 // toleranceText returns a sentence with the tolerances that apply to consumers, or "" if there are none.
 func (r *Report) toleranceText() string {
-	all := lists.Each(lists.Flat(r.parts, (*Report).standings), func(s *signs.Standing) flow.Tolerance { return s.Tolerance })
+	all := lists.Map(lists.Flat(r.parts, (*Report).standings), func(s *signs.Standing) flow.Tolerance { return s.Tolerance })
 	if len(all) == 0 {
 		return ""
 	}
@@ -68,7 +68,7 @@ func (r *Report) toleranceText() string {
 	all = slices.CompactFunc(all, func(a, b flow.Tolerance) bool {
 		return a == b || a.Basis == flow.ByBrevity && b.Basis == a.Basis
 	})
-	return "Time lag: " + strings.Join(lists.Each(all, words.Tolerance), "; ")
+	return "Time lag: " + strings.Join(lists.Map(all, words.Tolerance), "; ")
 }
 
 // coverage is Coverage for the cluster of the Report itself, with the gaps of its rules.
@@ -156,7 +156,7 @@ func (r *Report) errorsProof() []string {
 		return lists.Total(same, func(x *model.Failure) int64 { return x.Count })
 	}
 	slices.SortStableFunc(all, func(a, b []*model.Failure) int { return cmp.Compare(sum(b), sum(a)) })
-	return []string{"Errors in responses: " + words.Some(lists.Each(all, func(same []*model.Failure) string {
+	return []string{"Errors in responses: " + words.Some(lists.Map(all, func(same []*model.Failure) string {
 		return same[0].Error + " " + words.Times(sum(same))
 	}))}
 }

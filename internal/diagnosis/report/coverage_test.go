@@ -19,7 +19,7 @@ import (
 
 func TestAllWarningsButFewNoticesAreNamedAsGone(t *testing.T) {
 	for severity, want := range map[finding.Severity]string{finding.Warning: "f", finding.Notice: "1 more notice"} {
-		gone := lists.Each(strings.Fields("a a b c d e f"), func(rule string) finding.Finding {
+		gone := lists.Map(strings.Fields("a a b c d e f"), func(rule string) finding.Finding {
 			return finding.Finding{Rule: rule, Severity: severity}
 		})
 		if got := goneText(forest.Of(gone...)); !slices.Equal(got, []string{"Gone since the baseline: a, b, c, d, e and " + want}) {

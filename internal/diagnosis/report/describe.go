@@ -34,10 +34,10 @@ type CaseDescription struct {
 
 // Descriptions returns all rules, causes before their effects.
 func Descriptions() []Description {
-	return lists.Each(incident.InOrder(rules.All()), func(r *check.Rule) Description {
+	return lists.Map(incident.InOrder(rules.All()), func(r *check.Rule) Description {
 		return Description{
 			Name: r.Name, Title: r.Title, Severity: r.Severity.After(finding.Notice), Kind: r.Kind, Cause: r.Cause,
-			Evidence: r.Doc.String(), Cases: lists.Each(r.Cases, describeCase),
+			Evidence: r.Doc.String(), Cases: lists.Map(r.Cases, describeCase),
 			Needs: r.Needs, OrNeeds: r.OrNeeds, Follows: incident.CausesOf(r.Name), Limits: incident.LimitsOf(r),
 		}
 	})

@@ -44,7 +44,7 @@ func (r *Report) Sheet() (s Sheet) {
 	for _, g := range a.groups {
 		subject.Events[g.Name] = r.histories.of(g.Name, r.cluster)
 	}
-	subject.Groups = lists.Each(a.groups, func(g Group) *model.Group { return q.Group(g.Name) })
+	subject.Groups = lists.Map(a.groups, func(g Group) *model.Group { return q.Group(g.Name) })
 	if r.logs != nil {
 		subject.Log = r.logs.Last
 	}
@@ -81,7 +81,7 @@ func (r *Report) addSettings(all finding.Incidents) {
 		if bearing == nil || !f.Explains {
 			continue
 		}
-		text := "The application sets " + prose.List(lists.Each(bearing, dossier.Setting.String)) + "."
+		text := "The application sets " + prose.List(lists.Map(bearing, dossier.Setting.String)) + "."
 		f.Evidence = f.Evidence.WithFirst(text)
 		if f.Log.Brief != nil {
 			brief := *f.Log.Brief // the next round begins with the same findings of the log

@@ -45,7 +45,7 @@ func filter(t *testing.T, text string) *row.Filter {
 }
 
 func rulesOf(all finding.Incidents) string {
-	return strings.Join(lists.Each(all.Rows(), func(f finding.Row) string { return f.Rule }), " ")
+	return strings.Join(lists.Map(all.Rows(), func(f finding.Row) string { return f.Rule }), " ")
 }
 
 func TestSelectionNeedsAllOfItsNames(t *testing.T) {
@@ -68,7 +68,7 @@ func TestSelectionNeedsAllOfItsNames(t *testing.T) {
 			o.Filter = filter(t, test.filter)
 		}
 		r.SetFocus(o) // after the traffic, which was not filtered
-		groups := strings.Join(lists.Each(r.Groups(), func(g Group) string { return g.Name }), " ")
+		groups := strings.Join(lists.Map(r.Groups(), func(g Group) string { return g.Name }), " ")
 		if gap := strings.Join(r.Unmatched(), "; "); groups != test.groups || gap != test.gap {
 			t.Errorf("%+v: got %q and %q", test, groups, gap)
 		}

@@ -193,7 +193,7 @@ func worstOf(all []TopicState) (s Status, topic string) {
 	switch {
 	case s.State == flow.KeepsUp && left != nil: // that can be a mistake
 		s.HasCaveat = true
-		s.Detail = "but no longer reads " + words.Some(lists.Each(left, func(f TopicState) string { return f.Topic }))
+		s.Detail = "but no longer reads " + words.Some(lists.Map(left, func(f TopicState) string { return f.Topic }))
 	case s.Detail != "" && slices.ContainsFunc(all, func(f TopicState) bool { return f.State != s.State }):
 		s.Detail = worst.Topic + ": " + s.Detail
 	}

@@ -57,7 +57,7 @@ type parties struct{ groups, topics, clients, hosts []string }
 
 func partiesOf(all ...party) parties {
 	names := func(of func(party) string) []string {
-		return lists.Where(lists.Distinct(lists.Each(all, of)), func(name string) bool { return name != "" })
+		return lists.Where(lists.Distinct(lists.Map(all, of)), func(name string) bool { return name != "" })
 	}
 	return parties{
 		names(func(x party) string { return x.group }), names(func(x party) string { return x.topic }),
@@ -85,7 +85,7 @@ func flowsIn(f *finding.Finding) []party {
 	for _, c := range f.Extent.Clients {
 		all = append(all, party{client: c.Client, host: c.Host})
 	}
-	return append(all, lists.Each(f.Topics(), func(topic string) party { return party{topic: topic} })...)
+	return append(all, lists.Map(f.Topics(), func(topic string) party { return party{topic: topic} })...)
 }
 
 // around returns the parties of a finding. A group stands for its clients, a client for its groups, and a topic without

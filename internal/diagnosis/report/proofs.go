@@ -18,7 +18,7 @@ import (
 // at for a problem that no account shows.
 func lastChanges(q *check.Pass) []string {
 	all := signs.Changes.Of(q)
-	last := lists.Each(all[max(len(all)-signs.MostChanges, 0):], func(c signs.Change) string {
+	last := lists.Map(all[max(len(all)-signs.MostChanges, 0):], func(c signs.Change) string {
 		return "at " + words.Clock(c.At) + ", " + c.Text
 	})
 	if len(all) > signs.MostChanges {

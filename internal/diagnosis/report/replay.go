@@ -128,7 +128,7 @@ func (r *Report) addHistory(h *traffic.History) {
 	r.replayProducers(p, v)
 	v.ended = slices.Concat(h.Aborts, h.Holds)
 	if len(p.Untimed) > 0 {
-		topics := words.Some(lists.Each(p.Untimed, words.Quoted))
+		topics := words.Some(lists.Map(p.Untimed, words.Quoted))
 		v.Unseen = append(v.Unseen, "the past lag on "+topics+" (the times of writing are unknown)")
 	}
 	if !h.HasTransactions {

@@ -347,7 +347,7 @@ func (r *Report) inquire() *check.Pass {
 		Source: r.Source, Window: r.Window, Round: r.round,
 		Named: r.namedGroups(), NamedTopics: r.namedTopics(), Libraries: r.first.loggedLibraries(),
 		IsReplay: r.isReplay, Present: r.present, Asks: r.asks, MaxLag: r.first.MaxLag,
-		Clusters: func() []*check.Pass { return lists.Each(r.first.parts, (*Report).inquire) },
+		Clusters: func() []*check.Pass { return lists.Map(r.first.parts, (*Report).inquire) },
 	}
 	if i := slices.Index(r.first.parts, r); i < len(q.Router.IDs) {
 		q.ClusterID = q.Router.IDs[i]

@@ -27,7 +27,7 @@ func (r *Report) selection() string {
 	if len(names) == 0 {
 		return ""
 	}
-	return words.Named(kind, lists.Each(names, words.Quoted))
+	return words.Named(kind, lists.Map(names, words.Quoted))
 }
 
 // beyondSelection returns a gap for each name of the focus about which the check has not asked everything.
@@ -72,8 +72,8 @@ func (r *Report) Absent() []string {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	o := focus{Focus: Focus{Groups: r.focus.Groups, Topics: r.focus.Topics}}
-	groups := lists.Each(r.cluster.Groups(), func(g *model.Group) string { return g.Name })
-	topics := lists.Each(r.cluster.Topics(), func(t *model.Topic) string { return t.Name })
+	groups := lists.Map(r.cluster.Groups(), func(g *model.Group) string { return g.Name })
+	topics := lists.Map(r.cluster.Topics(), func(t *model.Topic) string { return t.Name })
 	unseen := o.unseen(parties{groups: groups, topics: lists.Where(topics, r.summary.Covers)})
 	if beyond := r.beyondSelection(); unseen != nil && beyond != nil {
 		return beyond

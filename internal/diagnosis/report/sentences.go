@@ -8,5 +8,5 @@ import (
 
 // Sentences returns the notes of a verdict with capital letters and full stops.
 func Sentences(all []string) []string {
-	return lists.Each(all, func(text string) string { return strings.ToUpper(text[:1]) + text[1:] + "." })
+	return lists.Map(all, func(text string) string { return strings.ToUpper(text[:1]) + text[1:] + "." })
 }

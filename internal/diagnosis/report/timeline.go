@@ -156,7 +156,7 @@ func RebalanceText(g *model.Group, r *model.Rebalance) string {
 		text += fmt.Sprintf(" to %s %d", unit, r.Generation)
 	}
 	if all := signs.Reasons(r); len(all) > 0 {
-		text += ", because " + words.Some(lists.Each(all, signs.ChangeText))
+		text += ", because " + words.Some(lists.Map(all, signs.ChangeText))
 	}
 	if g.OnlyDescribed() {
 		return text // descriptions are too far apart to show its length
@@ -169,7 +169,7 @@ func RebalanceText(g *model.Group, r *model.Rebalance) string {
 			parts = append(parts, words.Count(r.MovedCount, "partition")+" moved in all")
 			break
 		}
-		moved := words.Places(lists.Each(same, func(m model.Move) model.Place { return m.Place }))
+		moved := words.Places(lists.Map(same, func(m model.Move) model.Place { return m.Place }))
 		parts = append(parts,
 			fmt.Sprintf("%s moved from %s to %s", moved, words.MemberName(same[0].From), words.MemberName(same[0].To)))
 	}

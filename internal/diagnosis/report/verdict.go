@@ -57,7 +57,7 @@ func (r *Report) Verdict() Verdict {
 	if v.Text == "" {
 		v.Text = r.verdictOfWhole(all, v.Pending)
 	} else {
-		v.Notes = append(v.Notes, lists.Each(v.Pending, words.Capital)...)
+		v.Notes = append(v.Notes, lists.Map(v.Pending, words.Capital)...)
 	}
 	if outside := r.outsideOfTLS(); outside != "" {
 		v.Notes = []string{"Checked " + outside,
@@ -76,9 +76,9 @@ func (r *Report) limitsOf(v *Verdict, c *Coverage) []string {
 	if r.summary.Selected == 0 {
 		return v.Notes
 	}
-	all := lists.Each(c.Gaps, words.Capital)
+	all := lists.Map(c.Gaps, words.Capital)
 	if v.Answer != finding.Unknown || len(v.Gaps) > 0 { // otherwise v.Text already says what is pending
-		all = append(all, lists.Each(v.Pending, words.Capital)...)
+		all = append(all, lists.Map(v.Pending, words.Capital)...)
 	}
 	var denied, failed []string
 	for _, g := range r.summary.Gaps {
@@ -187,7 +187,7 @@ func lagUnknown(groups []string) []string {
 	}
 	subject := "group " + words.Quoted(groups[0]) + " keeps"
 	if len(groups) > 1 {
-		subject = "the groups " + words.Some(lists.Each(groups, words.Quoted)) + " keep"
+		subject = "the groups " + words.Some(lists.Map(groups, words.Quoted)) + " keep"
 	}
 	return []string{"it is not known whether " + subject + " up"}
 }
@@ -240,7 +240,7 @@ func (c *Coverage) notes() []string {
 	if len(c.Unseen) > 0 {
 		notes = append(notes, "Not checked: "+prose.List(c.Unseen))
 	}
-	return slices.Concat(notes, lists.Each(c.Gaps, words.Capital), c.Remarks)
+	return slices.Concat(notes, lists.Map(c.Gaps, words.Capital), c.Remarks)
 }
 
 // outsideOfTLS returns what was checked in traffic whose requests are all encrypted, or "" for other traffic.

@@ -43,7 +43,7 @@ func (r *Report) Waits(left, longest time.Duration) []traffic.Wait {
 		}
 	}
 	isNamed := func(g *model.Group) bool { return slices.Contains(q.Named, g.Name) }
-	named := lists.Each(lists.Where(r.coveredGroups(), isNamed), words.GroupName)
+	named := lists.Map(lists.Where(r.coveredGroups(), isNamed), words.GroupName)
 	for i, w := range q.Waits {
 		q.Waits[i].IsNamed = slices.Contains(named, w.Subject)
 	}

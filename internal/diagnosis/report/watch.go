@@ -226,14 +226,14 @@ func keys(f *check.Draft) []string {
 	case f.Keys != nil:
 		return f.Keys
 	case f.Unchecked != nil:
-		return slices.Compact(lists.Each(f.Unchecked, func(u finding.Unchecked) string {
+		return slices.Compact(lists.Map(f.Unchecked, func(u finding.Unchecked) string {
 			return fmt.Sprint(*cmp.Or(u.Node, new(int32(-1))), u.Error) // the reason changes during an outage
 		}))
 	case group == "":
-		return lists.Each(f.Places, model.Place.String)
+		return lists.Map(f.Places, model.Place.String)
 	case f.Places == nil:
 		return []string{group} // whichever member it names
 	}
-	topics := slices.Compact(lists.Each(f.Places, func(p model.Place) string { return p.Topic }))
-	return lists.Each(topics, func(topic string) string { return topic + "/" + group })
+	topics := slices.Compact(lists.Map(f.Places, func(p model.Place) string { return p.Topic }))
+	return lists.Map(topics, func(topic string) string { return topic + "/" + group })
 }

@@ -81,7 +81,7 @@ func (r *Report) Without(nodes []int32) (*Stop, error) {
 }
 
 func (s *Stop) add(q *check.Pass, effect string, all []model.Place) {
-	for _, p := range lists.Each(all, q.Partition) {
+	for _, p := range lists.Map(all, q.Partition) {
 		others := lists.Where(p.Replicas.V, func(id int32) bool { return !slices.Contains(s.Without, id) })
 		s.Partitions = append(s.Partitions, Stopped{
 			Topic: p.Topic, Partition: p.Index, Effect: effect, Replicas: slices.Clone(p.Replicas.V),
@@ -101,8 +101,8 @@ func isStoppedBroker(q *check.Pass, id int32) bool {
 
 // knownNodes returns the ids of brokers and voters, also of the nodes that are down.
 func knownNodes(q *check.Pass) []int32 {
-	nodes := lists.Each(q.Nodes(), func(n *model.Node) int32 { return n.ID })
-	voters := lists.Each(q.Summary.Voters, func(v traffic.Voter) int32 { return v.ID })
+	nodes := lists.Map(q.Nodes(), func(n *model.Node) int32 { return n.ID })
+	voters := lists.Map(q.Summary.Voters, func(v traffic.Voter) int32 { return v.ID })
 	return lists.Distinct(slices.Concat(nodes, voters, q.Replicas()))
 }
 
@@ -145,7 +145,7 @@ func unknownMinimums(q *check.Pass, held []*model.Partition) (all []string) {
 		return cmp.Or(gap.Reason, "the brokers do not report it")
 	}
 	for _, same := range lists.GroupBy(unknown, reason) {
-		names := lists.Each(same, func(p *model.Partition) string { return words.Quoted(p.Topic) })
+		names := lists.Map(same, func(p *model.Partition) string { return words.Quoted(p.Topic) })
 		all = append(all, "min.insync.replicas of "+words.Some(names)+": "+reason(same[0]))
 	}
 	return all
@@ -173,7 +173,7 @@ func peculiarities(q *check.Pass, held []*model.Partition) (all []string) {
 	}
 	isShared := func(p *model.Partition) bool { return !q.TraitsOf(p.Topic).Has(model.Copies) }
 	if shared := lists.Where(held, isShared); shared != nil {
-		places := words.FewPlaces(lists.Each(shared, func(p *model.Partition) model.Place { return p.Place }))
+		places := words.FewPlaces(lists.Map(shared, func(p *model.Partition) model.Place { return p.Place }))
 		all = append(all, "The records of "+places+" are outside of the brokers, so that any other broker can take over")
 	}
 	if !q.Traits().Has(model.Administration) && len(q.Summary.Voters) == 0 {

@@ -89,7 +89,7 @@ func TestStopAtTheBeginningOfAHistoryIsALowerBound(t *testing.T) {
 		n := night{commits: commitsEvery(5, 1000, 2*nightSeconds), complete: complete}
 		n.present = presentOf(n.history())
 		if all := incidentsOf(n.findings(t)); len(all) != 1 || all[0].Summary() != want {
-			t.Errorf("got %q, want %q", lists.Each(all, (*finding.Incident).Summary), want)
+			t.Errorf("got %q, want %q", lists.Map(all, (*finding.Incident).Summary), want)
 		}
 	}
 }

@@ -48,7 +48,7 @@ const idempotent = `"producerId":7,"producerEpoch":0,"baseSequence":%d,`
 
 // incidentsOf returns the incidents of some rows.
 func incidentsOf(all []finding.Row) finding.Incidents {
-	return slices.Compact(lists.Each(all, func(f finding.Row) *finding.Incident { return f.Of }))
+	return slices.Compact(lists.Map(all, func(f finding.Row) *finding.Incident { return f.Of }))
 }
 
 // effectsIn returns the findings of an incident that are not on the way from its lead to its root.

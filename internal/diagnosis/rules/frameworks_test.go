@@ -13,7 +13,7 @@ import (
 
 func TestHabitsNameRules(t *testing.T) {
 	for _, f := range framework.All() {
-		for _, name := range slices.AppendSeq(lists.Each(f.Habits, func(h framework.Habit) string { return h.Rule }), maps.Keys(f.Doubts)) {
+		for _, name := range slices.AppendSeq(lists.Map(f.Habits, func(h framework.Habit) string { return h.Rule }), maps.Keys(f.Doubts)) {
 			name, _, _ = strings.Cut(name, "/")
 			if !slices.ContainsFunc(sharedRules, func(r *check.Rule) bool { return r.Name == name }) {
 				t.Errorf("%s: there is no rule %s", f.ID, name)

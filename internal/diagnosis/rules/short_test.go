@@ -52,7 +52,7 @@ var shortForms struct {
 func noteShortForms(all []finding.Row) {
 	shortForms.Lock()
 	defer shortForms.Unlock()
-	for _, in := range append(incidentsOf(all), lists.Each(all, finding.Row.Alone)...) {
+	for _, in := range append(incidentsOf(all), lists.Map(all, finding.Row.Alone)...) {
 		f, causes := in.Lead(), in.Causes()
 		if f.Text == "" {
 			continue // a test of links has given only its rule

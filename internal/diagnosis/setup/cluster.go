@@ -63,7 +63,7 @@ func (w *network) isStranger(from *service, host string) bool {
 
 // quorumKeys returns what identifies the controllers or the ZooKeeper of a node.
 func (n *node) quorumKeys() []string {
-	keys := lists.Each(n.quorum(), func(v voter) string {
+	keys := lists.Map(n.quorum(), func(v voter) string {
 		if n.isOwnContainer(v.host) {
 			return n.service.name
 		}
@@ -149,7 +149,7 @@ func (w *network) checkCluster(all []*node) (found []*draft) {
 func (w *network) isWhole(cluster []*node) bool {
 	isOutside := func(host string) bool { return !isLoopback(host) && w.serviceAt(host) == nil }
 	for _, n := range cluster {
-		hosts := lists.Each(n.quorum(), func(v voter) string { return v.host })
+		hosts := lists.Map(n.quorum(), func(v voter) string { return v.host })
 		for _, addr := range n.get(zooKeeper).list() {
 			host, _, _ := strings.Cut(addr, ":")
 			hosts = append(hosts, host)
@@ -327,7 +327,7 @@ func (n *node) asVoter() (voter, bool) {
 
 // withAddresses returns voters with the addresses of the controllers that have their ids.
 func (w *network) withAddresses(all []voter) []voter {
-	return lists.Each(all, func(v voter) voter {
+	return lists.Map(all, func(v voter) voter {
 		if own, ok := w.nodeAt(v.host).asVoter(); ok && own.id == v.id {
 			v.port = own.port // its name can stay
 			return v

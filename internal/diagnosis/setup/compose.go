@@ -162,7 +162,7 @@ func (c *compose) sequence(n *yaml.Node) (all []*yaml.Node) {
 	if n.Kind != yaml.SequenceNode {
 		return []*yaml.Node{n}
 	}
-	return lists.Each(n.Content, resolved)
+	return lists.Map(n.Content, resolved)
 }
 
 // value returns a scalar, which may be nil, with its variables replaced.
@@ -205,8 +205,8 @@ func (c *compose) service(name string, m layers) *service {
 		c.addPort(s, n)
 	}
 	commands := append(c.sequence(m.get("entrypoint")), c.sequence(m.get("command"))...)
-	s.commands = lists.Each(commands, c.value)
-	s.script = strings.Join(lists.Each(commands, func(n *yaml.Node) string { return n.Value + " " }), "")
+	s.commands = lists.Map(commands, c.value)
+	s.script = strings.Join(lists.Map(commands, func(n *yaml.Node) string { return n.Value + " " }), "")
 	s.elsewhere, s.isOptional = c.otherSource(s, m), m.get("profiles") != nil
 	has := func(key string) bool { return m.get(key) != nil }
 	s.isBuilt = has("build")

@@ -154,7 +154,7 @@ func (d *draft) leaveToUser(key string) *draft {
 
 // spell returns a new text for a value, in which the entries that stay keep their variables.
 func (v value) spell(text string) string {
-	return strings.Join(lists.Each(strings.Split(text, ","), func(entry string) string {
+	return strings.Join(lists.Map(strings.Split(text, ","), func(entry string) string {
 		return cmp.Or(v.spellings[entry], strings.ReplaceAll(entry, hole, cmp.Or(v.spellings[hole], hole)))
 	}), ",")
 }

@@ -142,7 +142,7 @@ func (n *node) addDefaults() {
 	if s.image.derivesListeners && n.get(listeners).isMissing() && n.get(roles).text != "controller" {
 		all, invalid := parseListeners(from)
 		if invalid == "" && all != nil {
-			n.configs[listeners] = value{text: joined(lists.Each(all, func(l listener) listener { return listener{l.name, "0.0.0.0", l.port} }))}
+			n.configs[listeners] = value{text: joined(lists.Map(all, func(l listener) listener { return listener{l.name, "0.0.0.0", l.port} }))}
 		} else if from.unknown != "" {
 			n.configs[listeners] = value{unknown: from.unknown}
 		}

@@ -117,7 +117,7 @@ func (c *compose) elements(l layers, key string) []*yaml.Node {
 }
 
 // below returns the mappings of a key.
-func (c *compose) below(l layers, key string) layers { return lists.Each(l.all(key), c.mapping) }
+func (c *compose) below(l layers, key string) layers { return lists.Map(l.all(key), c.mapping) }
 
 // keys returns the first node of each key.
 func (l layers) keys() (all []*yaml.Node) {

@@ -25,10 +25,10 @@ func (l listener) address() string { return net.JoinHostPort(l.host, strconv.Ito
 
 func (l listener) String() string { return l.name + "://" + l.address() }
 
-func joined(all []listener) string { return strings.Join(lists.Each(all, listener.String), ",") }
+func joined(all []listener) string { return strings.Join(lists.Map(all, listener.String), ",") }
 
 func namesOf(all []listener) []string {
-	return lists.Each(all, func(l listener) string { return l.name })
+	return lists.Map(all, func(l listener) string { return l.name })
 }
 
 // named returns the first listener with a name.
@@ -197,7 +197,7 @@ func (n *node) controllers() []string { return n.get(controllerNames).list() }
 func (n *node) usedNames() []string {
 	all := slices.Concat(namesOf(n.listening), namesOf(n.advertising))
 	if n.isKRaft() && !n.hasRole("controller") {
-		all = append(all, lists.Each(n.controllers(), strings.ToUpper)...)
+		all = append(all, lists.Map(n.controllers(), strings.ToUpper)...)
 	}
 	if n.get(peerListener).isSet() && n.get(peerListener).unknown == "" && !n.isBroker() {
 		all = append(all, n.peerName()) // that of a broker has to be advertised anyway
@@ -216,11 +216,11 @@ func (n *node) mapFor(added, like string) string {
 			names = lists.AppendNew(names, strings.ToUpper(strings.TrimSpace(name)))
 		}
 	}
-	names = lists.AppendNew(names, slices.Concat(n.usedNames(), lists.Each(n.controllers(), strings.ToUpper))...)
+	names = lists.AppendNew(names, slices.Concat(n.usedNames(), lists.Map(n.controllers(), strings.ToUpper))...)
 	if added != "" {
 		names, known[added] = lists.AppendNew(names, added), known[like]
 	}
-	return strings.Join(lists.Each(names, func(name string) string { return name + ":" + cmp.Or(known[name], protocolIn(name)) }), ",")
+	return strings.Join(lists.Map(names, func(name string) string { return name + ":" + cmp.Or(known[name], protocolIn(name)) }), ",")
 }
 
 // protocolIn returns the security protocol that the name of a listener suggests.
@@ -347,7 +347,7 @@ func (n *node) advertisingConfig() string {
 
 // routable returns listeners with a host to which a client can connect.
 func (n *node) routable(all []listener) []listener {
-	return lists.Each(all, func(l listener) listener {
+	return lists.Map(all, func(l listener) listener {
 		if l.host == "" || l.host == "0.0.0.0" {
 			l.host = n.hostFor(l)
 		}
@@ -357,7 +357,7 @@ func (n *node) routable(all []listener) []listener {
 
 // withoutWildcards returns the advertised listeners with a host in place of each 0.0.0.0.
 func (n *node) withoutWildcards() []listener {
-	return lists.Each(n.advertisedEntries(), func(l listener) listener {
+	return lists.Map(n.advertisedEntries(), func(l listener) listener {
 		if l.host == "0.0.0.0" {
 			l.host = n.hostFor(l)
 		}

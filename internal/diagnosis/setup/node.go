@@ -80,7 +80,7 @@ func (v value) parts() []string {
 	if v.text == "" {
 		return nil
 	}
-	return lists.Each(strings.Split(v.text, ","), strings.TrimSpace)
+	return lists.Map(strings.Split(v.text, ","), strings.TrimSpace)
 }
 
 // list returns the parts that are not empty, each once.

@@ -18,7 +18,7 @@ type voter struct {
 
 func (v voter) String() string { return strconv.Itoa(v.id) + "@" + v.address() }
 
-func joinedVoters(all []voter) string { return strings.Join(lists.Each(all, voter.String), ",") }
+func joinedVoters(all []voter) string { return strings.Join(lists.Map(all, voter.String), ",") }
 
 var (
 	voterSyntax = lazy.Compile(`^(\d{1,9})@(?:\w+://)?\[?([0-9a-zA-Z\-%._:\x00]*?)\]?:(\d{1,5})$`)
@@ -52,7 +52,7 @@ func (n *node) votersIn(key string) []voter {
 		all = nil
 	}
 	if key == quorumServers {
-		all = lists.Each(all, func(v voter) voter { return voter{noID, v.listener} })
+		all = lists.Map(all, func(v voter) voter { return voter{noID, v.listener} })
 	}
 	if n.parsed == nil {
 		n.parsed = map[string][]voter{}
@@ -134,7 +134,7 @@ func (n *node) likelyVoters() (all []voter) {
 		mayShare := o == n || n.quorum() == nil || n.sharesQuorum(o)
 		switch known := o.votersIn(voters); {
 		case known != nil && (!n.hasRole("controller") || slices.ContainsFunc(known, isOwn)):
-			return lists.Each(known, o.seenFromOutside)
+			return lists.Map(known, o.seenFromOutside)
 		case known != nil || !hasID:
 		case o.hasRole("controller") && mayShare:
 			all = append(all, o.ownVoter())
@@ -226,5 +226,5 @@ func (n *node) checkQuorumServers() *draft {
 	}
 	all, _ := parseVoters(v) // it repairs the addresses, and removes ids
 	d := n.fails("quorum-config", "%q is no address of a controller", v.parts()[i]).at(quorumServers)
-	return d.say("An entry has the form HOST:PORT, without an id").repair(quorumServers, strings.Join(lists.Each(all, voter.address), ","))
+	return d.say("An entry has the form HOST:PORT, without an id").repair(quorumServers, strings.Join(lists.Map(all, voter.address), ","))
 }

@@ -202,7 +202,7 @@ type use struct {
 // usesOf returns the first use of each address, in variables for brokers and in other ones.
 func usesOf(s *service) (all []use) {
 	seen := map[use]bool{}
-	values := lists.Each(slices.Sorted(maps.Keys(s.variables)), func(name string) value { return s.variables[name] })
+	values := lists.Map(slices.Sorted(maps.Keys(s.variables)), func(name string) value { return s.variables[name] })
 	for _, v := range append(values, s.commands...) {
 		isBootstrap := bootstrapName().MatchString(v.name)
 		for field := range strings.FieldsSeq(v.text) {

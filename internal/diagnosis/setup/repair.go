@@ -208,7 +208,7 @@ func (p *plan) findings(unapplied []*draft) (all []finding.Finding) {
 		final[e.target] = e
 	}
 	for _, d := range p.drafts {
-		d.edits = lists.Each(d.edits, func(e edit) edit { return final[e.target] })
+		d.edits = lists.Map(d.edits, func(e edit) edit { return final[e.target] })
 	}
 	alike := map[string]int{}
 	for _, d := range slices.Concat(p.drafts, unapplied) {

@@ -265,15 +265,15 @@ func (r *Result) explainHidden() {
 func (m *mask) showIn(r *Result) {
 	for i := range r.Findings {
 		f := &r.Findings[i]
-		f.Text, f.Remedy, f.Writes = m.show(f.Text), m.show(f.Remedy), lists.Each(f.Writes, m.show)
-		f.Evidence = finding.Sentences(lists.Each(f.Evidence.Texts(), m.show)...)
+		f.Text, f.Remedy, f.Writes = m.show(f.Text), m.show(f.Remedy), lists.Map(f.Writes, m.show)
+		f.Evidence = finding.Sentences(lists.Map(f.Evidence.Texts(), m.show)...)
 	}
 	for i := range r.Nodes {
-		r.Nodes[i].Advertised = lists.Each(r.Nodes[i].Advertised, m.show)
+		r.Nodes[i].Advertised = lists.Map(r.Nodes[i].Advertised, m.show)
 	}
 	for i := range r.Routes {
 		route := &r.Routes[i]
 		route.Bootstrap, route.Advertised = m.show(route.Bootstrap), m.show(route.Advertised)
 	}
-	r.Unknown = lists.Each(r.Unknown, m.show)
+	r.Unknown = lists.Map(r.Unknown, m.show)
 }

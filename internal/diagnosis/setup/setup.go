@@ -151,7 +151,7 @@ func checkCompose(text []byte, o Options) (*Result, error) {
 		return nil, err
 	}
 	r, err := solve(func(edits []edit) (*round, error) {
-		return examineNetwork(&network{mask: &c.mask, services: lists.Each(services, func(s *service) *service { return s.edited(edits) })})
+		return examineNetwork(&network{mask: &c.mask, services: lists.Map(services, func(s *service) *service { return s.edited(edits) })})
 	})
 	if err == nil {
 		c.showIn(r)
@@ -274,7 +274,7 @@ func (r *round) addNode(n *node) {
 	if n.mistake != nil {
 		r.add(n.mistake)
 	} else if n.isBroker() {
-		view.Advertised = lists.Each(n.forClients(n.advertising), func(l listener) string { return withoutHoles(l.String()) })
+		view.Advertised = lists.Map(n.forClients(n.advertising), func(l listener) string { return withoutHoles(l.String()) })
 	}
 	if n.doubts != nil && n.mistake == nil {
 		r.Unknown = append(r.Unknown, n.title()+" was only checked in part: "+strings.Join(n.doubts, ", and "))

@@ -53,7 +53,7 @@ func shiftChanges(q *check.Pass) (all []Change) {
 		return s
 	}
 	for _, same := range lists.GroupBy(q.Shifts, alike) {
-		s, list := same[0], words.Places(lists.Each(same, func(s model.Shift) model.Place { return s.Place }))
+		s, list := same[0], words.Places(lists.Map(same, func(s model.Shift) model.Place { return s.Place }))
 		c := Change{Seen: s.Seen, Topic: s.Topic, Group: s.Group}
 		switch s.Kind {
 		case model.MorePartitions:
@@ -138,7 +138,7 @@ func nodeChanges(q *check.Pass) []Change {
 		keptRunning := o.Pause != nil || o.Fenced
 		return !o.To.IsZero() && o.Absence != nil && !keptRunning
 	})
-	return lists.Each(restarts, func(o *check.Outage) Change {
+	return lists.Map(restarts, func(o *check.Outage) Change {
 		name, _ := o.Name()
 		return Change{
 			Seen: model.Seen{At: o.To}, Text: name + " came back, and can have other configs since", Outage: o,
@@ -151,7 +151,7 @@ func memberChanges(q *check.Pass) (all []Change) {
 	for _, g := range q.Groups() {
 		for _, r := range g.Rebalances {
 			if why := Reasons(r); len(why) > 0 && r.At.Sub(q.Start) >= Settled {
-				text := fmt.Sprintf("in %s, %s", words.GroupName(g), words.Some(lists.Each(why, ChangeText)))
+				text := fmt.Sprintf("in %s, %s", words.GroupName(g), words.Some(lists.Map(why, ChangeText)))
 				all = append(all, Change{Seen: r.Seen, Text: text, Group: g.Name, Effect: true, Shown: true})
 			}
 		}
@@ -170,7 +170,7 @@ func recordChanges(q *check.Pass) (all []Change) {
 				who = words.ClientName(c.Setter)
 			}
 			text := fmt.Sprintf("%s set the offsets of %s in %s",
-				who, words.GroupName(g), words.Places(lists.Each(set, ReadingPlace)))
+				who, words.GroupName(g), words.Places(lists.Map(set, ReadingPlace)))
 			all = append(all, Change{Seen: c.Set.Seen, Text: text, Group: g.Name})
 		}
 	}

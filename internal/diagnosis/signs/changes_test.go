@@ -23,7 +23,7 @@ func TestFormatIsNewInASampleOnlyAfterALongAbsence(t *testing.T) {
 		topic := q.Topic("orders")
 		topic.Formats, topic.Tail = []*model.Format{usual, null}, &model.Value[traffic.Tail]{V: traffic.Tail{Records: 200}}
 	}, func() any {
-		return lists.Each(formatChanges(q), func(c Change) string { return c.Text })
+		return lists.Map(formatChanges(q), func(c Change) string { return c.Text })
 	}, `[topic "orders" got a value that is empty or null, after 150 in other formats]`, variant.Changes{
 		"[]: tombstones all through the sample": func() { null.Earlier = 20 },
 		"[]: a sample of few records":           func() { null.Earlier, null.Count, q.Topic("orders").Tail.V.Records = 4, 10, 12 },

@@ -35,7 +35,7 @@ func LibraryOf(q *check.Pass, c *model.Client) cause.Library {
 func LibraryIn(q *check.Pass, group string, c *model.Client) cause.Library {
 	own, logged := LibraryOf(q, c), q.Libraries[group]
 	if g := q.Group(group); c == nil && g != nil {
-		all := slices.Compact(lists.Each(Members(g), func(m *model.Member) cause.Library { return LibraryOf(q, m.Client) }))
+		all := slices.Compact(lists.Map(Members(g), func(m *model.Member) cause.Library { return LibraryOf(q, m.Client) }))
 		if len(all) == 1 {
 			own = all[0]
 		}

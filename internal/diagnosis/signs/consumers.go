@@ -75,7 +75,7 @@ func HeadName(u *model.Cursor) string {
 }
 
 // ReadPlaces names the partitions of cursors in a first line.
-func ReadPlaces(all []*model.Cursor) string { return words.FewPlaces(lists.Each(all, CursorPlace)) }
+func ReadPlaces(all []*model.Cursor) string { return words.FewPlaces(lists.Map(all, CursorPlace)) }
 
 // Reads adds a finding about the cursors of one reader.
 func Reads(q *check.Pass, v *model.Evidence, all []*model.Cursor, format string, args ...any) *check.Draft {
@@ -83,7 +83,7 @@ func Reads(q *check.Pass, v *model.Evidence, all []*model.Cursor, format string,
 	if m := all[0].Owner; client == nil && m != nil {
 		client = m.Client // it has neither fetched nor committed in the traffic
 	}
-	return q.Report(v, client, format, args...).In(GroupOf(q, all[0])).Among(lists.Each(all, CursorPlace))
+	return q.Report(v, client, format, args...).In(GroupOf(q, all[0])).Among(lists.Map(all, CursorPlace))
 }
 
 // GroupOf returns the group of a cursor, or else the one for which its client has sent heartbeats since before the

@@ -86,7 +86,7 @@ func DamagedReadings(all []*audit.Reading, of func(*audit.Reading) audit.Damage)
 }
 
 // DamagedPlaces names the partitions in a first line.
-func DamagedPlaces(all []Damaged) string { return words.FewPlaces(lists.Each(all, Damaged.Place)) }
+func DamagedPlaces(all []Damaged) string { return words.FewPlaces(lists.Map(all, Damaged.Place)) }
 
 // mostRanges is the number of partitions, and of ranges in each, that the evidence lists. JSON has more.
 const mostRanges = 4
@@ -97,7 +97,7 @@ const mostRangesInJSON = 64
 // Damage adds a finding about damage in one topic, with its count and offsets.
 func Damage(q *check.Pass, all []Damaged, format string, args ...any) *check.Draft {
 	v := check.Merged(all, func(d Damaged) *model.Evidence { return &d.Evidence })
-	f := q.Report(v, all[0].Client, format, args...).About(lists.Each(all, Damaged.Place))
+	f := q.Report(v, all[0].Client, format, args...).About(lists.Map(all, Damaged.Place))
 	f.Records = lists.Total(all, Damaged.Size)
 	if r := all[0].Reading; r != nil {
 		f.In(r.Group)
@@ -148,7 +148,7 @@ func offsetsNamed(all audit.Ranges) string {
 	if all.Len() == 1 {
 		unit = "offset "
 	}
-	return unit + words.Some(lists.Each(all, func(r audit.Range) string {
+	return unit + words.Some(lists.Map(all, func(r audit.Range) string {
 		if r.Len() == 1 {
 			return strconv.FormatInt(r.From, 10)
 		}

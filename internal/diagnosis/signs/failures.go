@@ -84,7 +84,7 @@ func Failed(q *check.Pass, x *model.Failure, format string, args ...any) *check.
 
 // FailedPlaces returns the partitions of a failure.
 func FailedPlaces(x *model.Failure) []model.Place {
-	return lists.Each(x.Partitions, func(i int32) model.Place { return model.Place{Topic: x.Topic, Index: i} })
+	return lists.Map(x.Partitions, func(i int32) model.Place { return model.Place{Topic: x.Topic, Index: i} })
 }
 
 // Target returns what a failure is about: `orders/0 in group "billing"`. It is "" if there is nothing.

@@ -75,7 +75,7 @@ func Died(m *model.Member) bool {
 }
 
 // TopicsOf lists the subscription of a member.
-func TopicsOf(m *model.Member) string { return words.Some(lists.Each(m.Topics, words.Quoted)) }
+func TopicsOf(m *model.Member) string { return words.Some(lists.Map(m.Topics, words.Quoted)) }
 
 const AbandonedTime = 15 * time.Second // from the departure of the last member to the newest record
 

@@ -54,7 +54,7 @@ func inflowsIn(q *check.Pass, own []*model.Partition) []*Inflow {
 	isUnseen := func(p *model.Partition) bool { return !p.End.Known() || p.End.IsOld(q.Round) }
 	topics := lists.GroupBy(own, func(p *model.Partition) string { return p.Topic })
 	seen := lists.Where(topics, func(same []*model.Partition) bool { return !slices.ContainsFunc(same, isUnseen) })
-	return lists.Each(seen, func(same []*model.Partition) *Inflow { return inflowOf(same, inflowsSince(q)) })
+	return lists.Map(seen, func(same []*model.Partition) *Inflow { return inflowOf(same, inflowsSince(q)) })
 }
 
 func inflowOf(all []*model.Partition, since time.Time) *Inflow {

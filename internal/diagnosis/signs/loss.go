@@ -160,7 +160,7 @@ func (l Loss) Clauses(q *check.Pass) (all []string) {
 		all = append(all, words.FewPlaces(l.Refusing)+" would refuse writes with acks=all")
 	}
 	if names := l.Groups(q); names != nil {
-		all = append(all, "groups could not commit ("+words.Some(lists.Each(names, words.Quoted))+")")
+		all = append(all, "groups could not commit ("+words.Some(lists.Map(names, words.Quoted))+")")
 	}
 	if l.Has(TransactionsTopic) {
 		all = append(all, "transactions with their coordinator there would fail")

@@ -28,7 +28,7 @@ func (o *Oddity) Text() string {
 		return d.Alike
 	})
 	slices.SortStableFunc(groups, func(a, b []traffic.Difference) int { return int(b[0].Alike - a[0].Alike) })
-	return strings.Join(lists.Each(groups[:min(len(groups), mostSentences)], o.sentence), ". ")
+	return strings.Join(lists.Map(groups[:min(len(groups), mostSentences)], o.sentence), ". ")
 }
 
 // verbs are the words for one odd record, or for several.
@@ -151,7 +151,7 @@ func Likeness(u *model.Cursor) string {
 		return ""
 	}
 	parts := append([]traffic.Part{traffic.FormatPart}, lists.Or(c.Compared, []traffic.Part{traffic.SizePart})...)
-	names := lists.Each(parts, func(p traffic.Part) string {
+	names := lists.Map(parts, func(p traffic.Part) string {
 		switch p {
 		case traffic.KeyPart:
 			return "key format"

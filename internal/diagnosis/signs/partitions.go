@@ -38,7 +38,7 @@ func PartitionsWith(q *check.Pass, traits model.Trait, holds func(*model.Partiti
 
 // BrokersNamed returns "broker 2" or "brokers 1 and 3".
 func BrokersNamed(all []int32) string {
-	return words.Named("broker", lists.Each(lists.Distinct(all), func(id int32) string { return strconv.Itoa(int(id)) }))
+	return words.Named("broker", lists.Map(lists.Distinct(all), func(id int32) string { return strconv.Itoa(int(id)) }))
 }
 
 // Moves returns the changes of leaders from the same broker at about the same time together.
@@ -61,14 +61,14 @@ func Moves(c *model.Cluster) [][]model.LeaderChange {
 
 // MovedPlaces returns the different partitions of some changes.
 func MovedPlaces(same []model.LeaderChange) []model.Place {
-	all := lists.Each(same, func(x model.LeaderChange) model.Place { return x.Place })
+	all := lists.Map(same, func(x model.LeaderChange) model.Place { return x.Place })
 	slices.SortStableFunc(all, words.ComparePlaces)
 	return slices.Compact(all)
 }
 
 // MoveText describes changes of leaders that belong together.
 func MoveText(same []model.LeaderChange) string {
-	to := lists.Each(same, func(x model.LeaderChange) int32 { return x.To })
+	to := lists.Map(same, func(x model.LeaderChange) int32 { return x.To })
 	return fmt.Sprintf("the leader of %s moved from broker %d to %s",
 		words.FewPlaces(MovedPlaces(same)), same[0].From, BrokersNamed(to))
 }

@@ -44,7 +44,7 @@ func stallsOfHost(paths []*timing.Path) []model.Period {
 	if len(stalled) < 2 {
 		return nil
 	}
-	return lists.Flat(stalled[:min(len(stalled), most)], func(p *timing.Path) []model.Period { return lists.Each(p.Stalls, StallPeriod) })
+	return lists.Flat(stalled[:min(len(stalled), most)], func(p *timing.Path) []model.Period { return lists.Map(p.Stalls, StallPeriod) })
 }
 
 // StallPeriod returns the time of a stall.
@@ -52,7 +52,7 @@ func StallPeriod(s *timing.Stall) model.Period { return model.Period{From: s.Fro
 
 // FaultsOf returns the times in which a path had stalls, loss or a queue.
 func FaultsOf(p *timing.Path) []model.Period {
-	all := lists.Each(p.Stalls, StallPeriod)
+	all := lists.Map(p.Stalls, StallPeriod)
 	if l := p.Loss(); IsLossy(p) {
 		all = append(all, model.Period{From: l.First.Add(-lossMargin), To: l.Last.Add(lossMargin)})
 	}

@@ -56,7 +56,7 @@ const ManyRebalances = 3 // a deployment causes fewer
 
 // RebalancesOf returns the evidence of the rebalances of a group.
 func RebalancesOf(g *model.Group) *model.Evidence {
-	v := check.SeenAt(lists.Each(g.Rebalances, func(r *model.Rebalance) model.Seen { return r.Seen })...)
+	v := check.SeenAt(lists.Map(g.Rebalances, func(r *model.Rebalance) model.Seen { return r.Seen })...)
 	v.Count, v.First = int64(g.RebalanceCount), g.FirstRebalance.At
 	return v
 }

@@ -22,7 +22,7 @@ type Standing struct {
 
 // Concerned returns the cursors that the state is about.
 func (s *Standing) Concerned() []*model.Cursor {
-	return lists.Each(s.Parts, func(i int) *model.Cursor { return s.Cursors[i] })
+	return lists.Map(s.Parts, func(i int) *model.Cursor { return s.Cursors[i] })
 }
 
 // Concerns reports whether the state is about a cursor.
@@ -372,7 +372,7 @@ func awaitsRecords(q *check.Pass, u *model.Cursor, at time.Time) bool {
 var ReadByNamed = check.NewSign(func(q *check.Pass) map[string]bool {
 	named := lists.Where(q.Groups(), func(g *model.Group) bool { return IsNamed(q, g.Name) })
 	return lists.Set(lists.Flat(named, func(g *model.Group) []string {
-		read := lists.Each(GroupCursors.Of(q)[g], func(u *model.Cursor) string { return u.Partition.Topic })
+		read := lists.Map(GroupCursors.Of(q)[g], func(u *model.Cursor) string { return u.Partition.Topic })
 		return append(read, SubscribedBy(g)...)
 	}))
 })

@@ -20,7 +20,7 @@ var CaseSampled = &check.Case{
 // Tails are the samples of the newest records of topics.
 var Tails = check.NewSign(func(q *check.Pass) []*traffic.Tail {
 	sampled := lists.Where(q.Topics(), func(t *model.Topic) bool { return t.Tail != nil })
-	return lists.Each(sampled, func(t *model.Topic) *traffic.Tail { return &t.Tail.V })
+	return lists.Map(sampled, func(t *model.Topic) *traffic.Tail { return &t.Tail.V })
 })
 
 // TailOf returns the sample of a topic, which is empty if there is none.
@@ -56,7 +56,7 @@ func MarkedRecords(all []traffic.Marked) int64 {
 
 // TailDamage returns some records of a sample as damage. Its logs have only their places.
 func TailDamage(q *check.Pass, t *traffic.Tail, marked []traffic.Marked) []Damaged {
-	return lists.Each(marked, func(m traffic.Marked) Damaged {
+	return lists.Map(marked, func(m traffic.Marked) Damaged {
 		d := audit.Damage{Evidence: *Throughout(q), Records: int64(len(m.Offsets)), Offsets: audit.RangesOf(m.Offsets)}
 		p := &model.Partition{Place: model.Place{Topic: t.Topic, Index: m.Partition}}
 		return Damaged{Damage: d, Log: &audit.Log{Partition: p}}

@@ -27,22 +27,22 @@ func UnansweredEndpoint(u model.Unanswered) *model.Endpoint { return u.Endpoint 
 
 // UnansweredEvidence returns the times and exchanges of requests.
 func UnansweredEvidence(all []model.Unanswered) *model.Evidence {
-	return check.SeenAt(lists.Each(all, func(u model.Unanswered) model.Seen { return u.Seen })...)
+	return check.SeenAt(lists.Map(all, func(u model.Unanswered) model.Seen { return u.Seen })...)
 }
 
 // LongestWait returns how long the client of any of the requests has waited.
 func LongestWait(all []model.Unanswered) time.Duration {
-	return slices.Max(lists.Each(all, func(u model.Unanswered) time.Duration { return u.Waited }))
+	return slices.Max(lists.Map(all, func(u model.Unanswered) time.Duration { return u.Waited }))
 }
 
 // APIsOf lists the APIs of requests.
 func APIsOf(all []model.Unanswered) string {
-	return words.Some(lists.Each(all, func(u model.Unanswered) string { return cmp.Or(u.API, "unknown") }))
+	return words.Some(lists.Map(all, func(u model.Unanswered) string { return cmp.Or(u.API, "unknown") }))
 }
 
 // EndpointsOf lists the brokers that got requests.
 func EndpointsOf(q *check.Pass, all []model.Unanswered) string {
-	return words.Some(lists.Each(lists.GroupBy(all, UnansweredEndpoint), func(same []model.Unanswered) string {
+	return words.Some(lists.Map(lists.GroupBy(all, UnansweredEndpoint), func(same []model.Unanswered) string {
 		return EndpointName(q, same[0].Endpoint)
 	}))
 }

@@ -22,7 +22,7 @@ var RemovedVersions = &check.Counter{
 // newer ones themselves. APIs that are gone were for brokers only.
 func watchRefusedVersion(q *check.Pass, t *check.Tally) check.Watcher {
 	apis := q.Codec.Catalog.APIs()
-	oldest := make([]int, slices.Max(lists.Each(apis, func(api catalog.API) int { return api.Key }))+1) // by the key
+	oldest := make([]int, slices.Max(lists.Map(apis, func(api catalog.API) int { return api.Key }))+1) // by the key
 	for _, api := range apis {
 		if span, ok := api.Request.At(q.Release); ok {
 			oldest[api.Key] = int(span.Versions.Lo)

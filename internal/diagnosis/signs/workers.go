@@ -46,7 +46,7 @@ var ConnectClusters = check.NewSign(func(q *check.Pass) (all []Workers) {
 		all, linked[w.Group] = append(all, w), true
 	}
 	alone := lists.Where(groups, func(g *model.Group) bool { return !linked[g] })
-	return append(all, lists.Each(alone, func(g *model.Group) Workers { return Workers{Group: g, Name: g.Name} })...)
+	return append(all, lists.Map(alone, func(g *model.Group) Workers { return Workers{Group: g, Name: g.Name} })...)
 })
 
 // restURL returns the URL of the REST API of a worker without its last slash, or "".

@@ -38,7 +38,7 @@ func (s *Sample) keys(all []*entry) (k traffic.TailKeys) {
 			k.Top, k.TopText = n, same[0].key
 		}
 		parts := lists.GroupBy(same, partitionOf)
-		places = append(places, lists.Each(parts, func(part []*entry) *entry { return part[0] })...)
+		places = append(places, lists.Map(parts, func(part []*entry) *entry { return part[0] })...)
 		if len(parts) > 1 {
 			k.Split++
 			left = append(left, lists.Where(same, func(e *entry) bool { return e.partition != same[len(same)-1].partition })...)

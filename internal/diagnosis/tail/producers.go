@@ -82,7 +82,7 @@ func shapeOf(batches []*write, all []*entry) (s traffic.Shape) {
 		return s
 	}
 	size := func(b *write) int64 { return int64(b.Size) }
-	s.BatchBytes = slices.Sorted(slices.Values(lists.Each(batches, size)))[len(batches)/2]
+	s.BatchBytes = slices.Sorted(slices.Values(lists.Map(batches, size)))[len(batches)/2]
 	s.RecordBytes = lists.Total(batches, size) / lists.Total(batches, func(b *write) int64 { return int64(max(b.Count, 1)) })
 	s.Keyless = 2*len(lists.Where(all, func(e *entry) bool { return e.isKeyless })) > len(all)
 	last := batches[len(batches)-1]

@@ -229,7 +229,7 @@ func mark(all []*entry) (marked []traffic.Marked) {
 		last := same[len(same)-1]
 		marked = append(marked, traffic.Marked{
 			Partition: last.partition, Millis: last.millis, Idempotent: last.batch.ProducerID >= 0,
-			Offsets: slices.Compact(lists.Each(same, func(e *entry) int64 { return e.offset })),
+			Offsets: slices.Compact(lists.Map(same, func(e *entry) int64 { return e.offset })),
 		})
 	}
 	return marked

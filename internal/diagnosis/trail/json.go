@@ -57,7 +57,7 @@ func (s Step) json() stepJSON {
 func (v Verdict) AppendJSON(dst []byte, now time.Time) []byte {
 	object := verdictJSON{stepJSON: v.Last().json(), Group: v.Group, Text: v.Text(now), Offset: offsetJSON(v.Offset), Hidden: v.Hidden}
 	object.Step = v.Outcome
-	object.Steps = append([]stepJSON{}, lists.Each(v.Steps, Step.json)...)
+	object.Steps = append([]stepJSON{}, lists.Map(v.Steps, Step.json)...)
 	if v.Outcome == Waiting {
 		object.Before = &rangeJSON{v.Before.Least, v.Before.Most}
 	}

@@ -87,7 +87,7 @@ func TestStepsAreTheCrossings(t *testing.T) {
 			wasPast = isPast
 		}
 		v := readerOf(random.Int64N(15)+1, offsets...).Decide(x)
-		got := lists.Each(v.Steps, func(s trail.Step) int64 { return s.At })
+		got := lists.Map(v.Steps, func(s trail.Step) int64 { return s.At })
 		isBehind := v.Outcome == trail.Waiting || v.Outcome == trail.NoOffset
 		if !slices.Equal(got, want) || isBehind == wasPast || !isBehind && v.Last().At == 0 {
 			t.Fatalf("offset %d and the commits %v: got %s at %v, want %v", x.Offset, offsets, v.Outcome, got, want)

@@ -23,7 +23,7 @@ func FewPlaces(all []model.Place) string {
 func MemberName(m *model.Member) string { return Quoted(Short(m.Name())) }
 
 // MemberNames lists the first of some members.
-func MemberNames(all []*model.Member) string { return Some(lists.Each(all, MemberName)) }
+func MemberNames(all []*model.Member) string { return Some(lists.Map(all, MemberName)) }
 
 // ConsumerNames names members in a first line: `consumer "a"`, or `consumers "a" and 4 more`.
 func ConsumerNames(all []*model.Member) string {

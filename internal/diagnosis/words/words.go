@@ -54,7 +54,7 @@ func Named(kind string, names []string) string {
 // Places lists partitions.
 func Places(all []model.Place) string {
 	slices.SortStableFunc(all, ComparePlaces)
-	return Some(lists.Each(all, model.Place.String))
+	return Some(lists.Map(all, model.Place.String))
 }
 
 // ComparePlaces orders partitions by their topics, and then by their indexes.
@@ -64,7 +64,7 @@ func ComparePlaces(a, b model.Place) int {
 
 // Ids lists the ids of nodes.
 func Ids(all []int32) string {
-	return prose.List(lists.Each(all, func(id int32) string { return strconv.Itoa(int(id)) }))
+	return prose.List(lists.Map(all, func(id int32) string { return strconv.Itoa(int(id)) }))
 }
 
 // Count returns a number with its unit: "1 record" or "1,200 records".
@@ -185,5 +185,5 @@ func Groups(names []string) string {
 	if len(names) == 1 {
 		return "group " + Quoted(names[0])
 	}
-	return "the groups " + Some(lists.Each(names, Quoted))
+	return "the groups " + Some(lists.Map(names, Quoted))
 }

@@ -120,7 +120,7 @@ func (d document) compare(found []piece) (Result, bool) {
 	}
 	res := d.results(all)
 	if !isDump(res.Format) { // its offsets would be among the hex
-		s.joined, s.blocks = lists.Each(joined, d.result), lists.Each(findBlocks(d.plain), d.result)
+		s.joined, s.blocks = lists.Map(joined, d.result), lists.Map(findBlocks(d.plain), d.result)
 	}
 	res.scattered = s
 	return res, true

@@ -228,7 +228,7 @@ func (s *scattered) widen(part Result, pick func(parts [][]byte) []int) Result {
 	if len(all) == 1 {
 		return part
 	}
-	if chosen := pick(lists.Each(all, func(r Result) []byte { return r.Data })); len(chosen) > 0 {
+	if chosen := pick(lists.Map(all, func(r Result) []byte { return r.Data })); len(chosen) > 0 {
 		return all[chosen[len(chosen)-1]] // several begin with the same frame, and the last has the most after it
 	}
 	for _, block := range s.blocks {

@@ -29,7 +29,7 @@ func (v *verifier) judgeRecords() Result {
 	if i < 0 {
 		found := "a line without topic or name"
 		if name != "" {
-			found = unknown(name, lists.Each(all, (*batchvector.Vector).Topic))
+			found = unknown(name, lists.Map(all, (*batchvector.Vector).Topic))
 		}
 		v.differ("records", "", "a topic of kscope mock --vectors", found)
 		return Result{ID: digest([]byte(name))}
@@ -50,7 +50,7 @@ func (v *verifier) compareRecords(whole, got []batchvector.Consumed) {
 		want, got = committed(whole), committed(got)
 	}
 	offsets := func(records []batchvector.Consumed) []int64 {
-		return lists.Each(records, func(r batchvector.Consumed) int64 { return r.Offset })
+		return lists.Map(records, func(r batchvector.Consumed) int64 { return r.Offset })
 	}
 	if w, g := offsets(want), offsets(got); !slices.Equal(w, g) {
 		wantText, gotText := showOffsets(w, g)
@@ -77,7 +77,7 @@ func showOffsets(want, got []int64) (w, g string) {
 	const most = 8
 	from := max(0, commonPrefix(want, got)-most/2)
 	excerpt := func(offsets []int64) string {
-		words := lists.Each(offsets[from:min(len(offsets), from+most)], func(n int64) string { return strconv.FormatInt(n, 10) })
+		words := lists.Map(offsets[from:min(len(offsets), from+most)], func(n int64) string { return strconv.FormatInt(n, 10) })
 		if from > 0 {
 			words = slices.Insert(words, 0, "…")
 		}

@@ -48,7 +48,7 @@ func sources() (all []*source) {
 		all = append(all, &source{topic: v.Topic(), name: v.Name, reveals: v.Reveals, records: v.Records()})
 	}
 	for _, s := range batchvector.KeySets() {
-		records := slices.Concat(lists.Each(s.Logs(), (*batchvector.Vector).Records)...)
+		records := slices.Concat(lists.Map(s.Logs(), (*batchvector.Vector).Records)...)
 		all = append(all, &source{topic: s.Topic(), name: s.Hash, reveals: s.Reveals, records: records, keys: s})
 	}
 	return all

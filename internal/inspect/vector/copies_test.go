@@ -60,7 +60,7 @@ func whole(prefix string, edit func([]consumed) []consumed) func(string, []consu
 }
 
 func faultsOf(c *Copies) string {
-	return strings.Join(lists.Each(slices.Concat(c.Wrong, c.Incomplete, c.Keys), func(f CopyFault) string { return f.Topic + ": " + f.Text }), "\n")
+	return strings.Join(lists.Map(slices.Concat(c.Wrong, c.Incomplete, c.Keys), func(f CopyFault) string { return f.Topic + ": " + f.Text }), "\n")
 }
 
 func TestCorrectCopies(t *testing.T) {

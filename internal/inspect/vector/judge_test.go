@@ -67,7 +67,7 @@ func TestJudge(t *testing.T) {
 	} {
 		coder := New(message.New(catalog.Builtin(), ""))
 		coder.Lenient = c.lenient
-		got := strings.Join(lists.Each(coder.Verify([]byte("{"+c.line+"}")), Mismatch.String), "\n")
+		got := strings.Join(lists.Map(coder.Verify([]byte("{"+c.line+"}")), Mismatch.String), "\n")
 		if !strings.Contains(got, c.want) || c.want == "" && got != "" {
 			t.Errorf("%s: got %q, want %q", c.line, got, c.want)
 		}
@@ -139,7 +139,7 @@ func TestBaseline(t *testing.T) {
 		heartbeat(2, `"error":"crash"`),
 		heartbeat(1, `"parsed":{"errorCode":0}`),
 	)
-	fresh := lists.Each(tally.Faults(), func(f *Fault) string { return f.mismatch.Field })
+	fresh := lists.Map(tally.Faults(), func(f *Fault) string { return f.mismatch.Field })
 	if tally.Known != 1 || !slices.Equal(fresh, []string{"throttleTimeMs", "error"}) {
 		t.Errorf("%d known, new %q", tally.Known, fresh)
 	}

@@ -13,7 +13,7 @@ import (
 func (v *verifier) judgeKeys() Result {
 	name, _, _ := v.given.text("partitioner")
 	sets := batchvector.KeySets()
-	names := lists.Each(sets, func(s *batchvector.KeySet) string { return s.Hash })
+	names := lists.Map(sets, func(s *batchvector.KeySet) string { return s.Hash })
 	i := slices.Index(names, name)
 	if i < 0 {
 		v.differ("keys", "", "the partitioner of a file in keys/", unknown(name, names))

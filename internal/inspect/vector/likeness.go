@@ -113,7 +113,7 @@ func (k *likeness) arrays(path string, want, got []any) (all []difference) {
 	if len(all) == 0 || len(want) == 1 || len(want) > mostSearched {
 		return all
 	}
-	texts := lists.Each(got, func(v any) element { return element{fmt.Sprint(v), v} })
+	texts := lists.Map(got, func(v any) element { return element{fmt.Sprint(v), v} })
 	slices.SortFunc(texts, func(a, b element) int { return strings.Compare(a.text, b.text) })
 	type pair struct {
 		want, got   int

@@ -56,7 +56,7 @@ func (c *Coder) instance(s *message.Spec, name string) (Instance, *Error) {
 		}
 		c.further[s] = further
 	}
-	names := lists.Each(further, func(in Instance) string { return in.Name })
+	names := lists.Map(further, func(in Instance) string { return in.Name })
 	if i := slices.Index(names, name); i >= 0 {
 		return further[i], nil
 	}

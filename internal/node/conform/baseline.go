@@ -160,6 +160,6 @@ func (b *Baseline) dropped(n *node) (all []string) {
 
 // versionTexts returns the APIs and versions of some cases.
 func versionTexts(cases []Case) string {
-	bare := lists.Each(cases, func(c Case) Case { return Case{API: c.API, First: c.First, Last: c.Last} })
+	bare := lists.Map(cases, func(c Case) Case { return Case{API: c.API, First: c.First, Last: c.Last} })
 	return strings.Join(caseTexts(mergeCases(bare)), ", ")
 }

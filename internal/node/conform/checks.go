@@ -14,7 +14,7 @@ var groups = []string{"frames", "versions", "answers", "sasl", "produce", "fetch
 
 // Checks lists all checks, group by group.
 func Checks() []Check {
-	all := slices.Concat(lists.Each(conversation.All(), conversationCheck), frameChecks(), versionChecks(), answerChecks(), saslChecks(),
+	all := slices.Concat(lists.Map(conversation.All(), conversationCheck), frameChecks(), versionChecks(), answerChecks(), saslChecks(),
 		produceChecks(), fetchChecks(), metadataChecks(), consumerChecks(), clusterChecks(), adminChecks(), valueChecks())
 	slices.SortStableFunc(all, func(a, b Check) int { return slices.Index(groups, a.Group()) - slices.Index(groups, b.Group()) })
 	for i := range all {

@@ -105,9 +105,9 @@ func TestWrongFields(t *testing.T) {
 		f := randomField(t, r)
 		g.Go(func() error {
 			values := lists.Where(valueChecks(), func(c Check) bool { return slices.Contains(c.APIs, f.api) })
-			only := lists.Each(lists.Where(Checks(), func(c Check) bool { return c.isPlain() || c.feeds(values[0]) }), func(c Check) string { return c.ID })
+			only := lists.Map(lists.Where(Checks(), func(c Check) bool { return c.isPlain() || c.feeds(values[0]) }), func(c Check) string { return c.ID })
 			o := Options{Level: May, Write: true, Timeout: 3 * time.Second}
-			o.Skip = lists.Each(lists.Where(Checks(), func(c Check) bool {
+			o.Skip = lists.Map(lists.Where(Checks(), func(c Check) bool {
 				return !slices.Contains(only, c.ID) && c.Group() != valuesGroup || c.waits > 5*time.Second
 			}), func(c Check) string { return c.ID })
 			rule := fault.Rule{API: f.api, Versions: &schema.Versions{Lo: f.version, Hi: f.version}, Set: map[string]any{f.path: f.value}}

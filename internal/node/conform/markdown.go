@@ -53,7 +53,7 @@ func writeMarkdownTable(w io.Writer, columns []string, rows [][]string) {
 	}
 	fmt.Fprintf(w, "| %s |\n|%s\n", strings.Join(columns, " | "), strings.Repeat("---|", len(columns)))
 	for _, cells := range rows {
-		fmt.Fprintf(w, "| %s |\n", strings.Join(lists.Each(cells, escapeMarkdown), " | "))
+		fmt.Fprintf(w, "| %s |\n", strings.Join(lists.Map(cells, escapeMarkdown), " | "))
 	}
 	fmt.Fprintln(w)
 }

@@ -115,5 +115,5 @@ func (all verdicts) rows(n *node) (rows []APIVerdict) {
 }
 
 func spanTexts(versions []int16) []string {
-	return lists.Each(conversation.Spans(versions), schema.Versions.String)
+	return lists.Map(conversation.Spans(versions), schema.Versions.String)
 }

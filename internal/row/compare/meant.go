@@ -186,7 +186,7 @@ func (m meant) kind() string {
 		return "bytes"
 	case walk.Enum:
 		symbols := m.meaning.Symbols
-		names := lists.Each(symbols[:min(len(symbols), mostSymbols)], func(s walk.Symbol) string { return s.Name + " = " + strconv.Itoa(s.Number) })
+		names := lists.Map(symbols[:min(len(symbols), mostSymbols)], func(s walk.Symbol) string { return s.Name + " = " + strconv.Itoa(s.Number) })
 		if len(symbols) > mostSymbols {
 			names = append(names, prose.Number(len(symbols)-mostSymbols)+" more")
 		}

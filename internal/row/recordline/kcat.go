@@ -44,7 +44,7 @@ func withKcatBytes(text []byte) []byte {
 	if err != nil || failure != nil {
 		return nil
 	}
-	list := lists.Each(headers, func(h Object) []byte { return h.narrowed() })
+	list := lists.Map(headers, func(h Object) []byte { return h.narrowed() })
 	o["headers"] = append(append([]byte("["), bytes.Join(list, []byte(","))...), ']')
 	return o.narrowed()
 }
@@ -65,5 +65,5 @@ func (o Object) narrowed() (dst []byte) {
 }
 
 func narrow(wide string) []byte {
-	return lists.Each([]rune(wide), func(r rune) byte { return byte(r) })
+	return lists.Map([]rune(wide), func(r rune) byte { return byte(r) })
 }

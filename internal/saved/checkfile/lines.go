@@ -136,7 +136,7 @@ type verdict struct {
 }
 
 func storeSurvey(s traffic.Survey) *survey {
-	return &survey{s, lists.Each(s.Findings, func(f finding.Finding) verdict {
+	return &survey{s, lists.Map(s.Findings, func(f finding.Finding) verdict {
 		return verdict{f.Rule, f.Severity.String(), f.Subject, f.Text, f.Evidence.Texts(), f.Cause, f.Remedy, f.Fix, f.Risky}
 	})}
 }

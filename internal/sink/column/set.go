@@ -64,10 +64,10 @@ func New(o Options) (*Set, error) {
 	s.words = newWords(words)
 	s.sought = slices.Clone(s.words)
 	list, adds := strings.CutPrefix(strings.TrimSpace(o.Names), "+")
-	own := lists.Each(nameSyntax().FindAllString(list, -1), strings.TrimSpace)
+	own := lists.Map(nameSyntax().FindAllString(list, -1), strings.TrimSpace)
 	names := own
 	if adds || o.Names == "" {
-		names = o.usual(append(lists.Each(paths, func(p row.Path) string { return p.Name }), own...))
+		names = o.usual(append(lists.Map(paths, func(p row.Path) string { return p.Name }), own...))
 	}
 	if len(names) == 0 {
 		return nil, fmt.Errorf("expected names such as time,key,value.total, found %q", o.Names)
@@ -114,7 +114,7 @@ func (o *Options) usual(further []string) (all []string) {
 }
 
 // Names returns the names of the columns that are no paths.
-func Names() []string { return lists.Each(builtin(), func(c Column) string { return c.Name }) }
+func Names() []string { return lists.Map(builtin(), func(c Column) string { return c.Name }) }
 
 func find(name string) (Column, error) {
 	if i := slices.Index(Names(), name); i >= 0 {

@@ -49,7 +49,7 @@ func ticketAt(t *testing.T, at time.Duration, since bool) (string, *finding.Inci
 	var b strings.Builder
 	urgent, _ := finding.Urgent(r.Incidents())
 	if err := new(dashboard.Ticket).Write(&b, r); err != nil || len(urgent) != 1 {
-		t.Fatalf("got %v, and the incidents %q", err, lists.Each(urgent, (*finding.Incident).Summary))
+		t.Fatalf("got %v, and the incidents %q", err, lists.Map(urgent, (*finding.Incident).Summary))
 	}
 	_, body, _ := strings.Cut(b.String(), "<body>")
 	return body, urgent[0]

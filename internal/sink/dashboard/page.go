@@ -91,7 +91,7 @@ func worst(all finding.Incidents) string {
 	if len(all) == 0 {
 		return ""
 	}
-	severity := slices.Max(lists.Each(all, (*finding.Incident).Severity))
+	severity := slices.Max(lists.Map(all, (*finding.Incident).Severity))
 	all = slices.DeleteFunc(all, func(in *finding.Incident) bool { return in.Severity() != severity })
 	return prose.Count(len(all), severity.String())
 }

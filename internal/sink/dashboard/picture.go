@@ -277,7 +277,7 @@ func (a artist) client(c *chart.Client, marks []mark) *Picture {
 	if !c.Divided {
 		names[chart.InBroker] = "in the broker and the network"
 	}
-	p.Outline = a.outline("The time of an average request", steps, lists.Each(joined, func(s chart.Spent) int64 { return int64(s.Delay()) }))
+	p.Outline = a.outline("The time of an average request", steps, lists.Map(joined, func(s chart.Spent) int64 { return int64(s.Delay()) }))
 	below := make([]time.Duration, len(joined))
 	for part, hue := range [...]string{"in-client", "in-network", "in-broker", "waited"} {
 		var path strings.Builder

@@ -163,7 +163,7 @@ func (p Problems) Ended() *Ended {
 		return nil
 	}
 	slices.SortStableFunc(all, func(a, b Entry) int { return b.Incident.Course.Until().Compare(a.Incident.Course.Until()) })
-	gist := lists.Each(all, func(e Entry) string { return strings.TrimSpace(e.Recap.Times + " " + e.Title) })
+	gist := lists.Map(all, func(e Entry) string { return strings.TrimSpace(e.Recap.Times + " " + e.Title) })
 	return &Ended{Title: prose.Count(len(all), "past incident"), Gist: strings.Join(gist, " · "), Entries: all}
 }
 
@@ -209,9 +209,9 @@ func (p Problems) Notices() *Notices {
 	}
 	n.Title = prose.Count(count, "notice")
 	n.Gist = strings.Join(slices.Concat(
-		lists.Each(n.Entries, func(e Entry) string { return e.Title }),
-		lists.Each(p.Folds, func(f *finding.Fold) string { return f.Label }),
-		lists.Each(p.Advice, (*finding.Incident).Summary),
+		lists.Map(n.Entries, func(e Entry) string { return e.Title }),
+		lists.Map(p.Folds, func(f *finding.Fold) string { return f.Label }),
+		lists.Map(p.Advice, (*finding.Incident).Summary),
 	), " · ")
 	return n
 }

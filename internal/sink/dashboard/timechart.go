@@ -42,7 +42,7 @@ type layer struct {
 // pictures returns those of requests, data and errors.
 func (p *Page) pictures(groups []*stats.Group) []*Picture {
 	total := &p.apis.Total.Timeline
-	only := func(hue string, of func(stats.Bin) int64) layer { return layer{"", hue, lists.Each(total.Bins(), of)} }
+	only := func(hue string, of func(stats.Bin) int64) layer { return layer{"", hue, lists.Map(total.Bins(), of)} }
 	all := []*Picture{
 		stacked(total, "Requests", number, requestLayers(total, groups)...),
 		stacked(total, "Data", row.SizeText, only("hue-response", func(b stats.Bin) int64 { return b.Bytes })),
@@ -56,7 +56,7 @@ func (p *Page) pictures(groups []*stats.Group) []*Picture {
 // requestLayers returns one for each of the most frequent APIs, and one for the others.
 func requestLayers(total *stats.Timeline, groups []*stats.Group) (all []layer) {
 	exchanges := func(b stats.Bin) int64 { return b.Exchanges }
-	rest := lists.Each(total.Bins(), exchanges)
+	rest := lists.Map(total.Bins(), exchanges)
 	groups = slices.SortedStableFunc(slices.Values(groups), func(a, b *stats.Group) int { return cmp.Compare(b.Exchanges, a.Exchanges) })
 	for i, g := range groups[:min(len(groups), len(hues))] {
 		values := make([]int64, len(rest))

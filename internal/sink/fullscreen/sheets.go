@@ -49,7 +49,7 @@ func (d *Diagnosis) sheetList(ref sheet.Ref) *tui.List {
 }
 
 func (s *sheetItems) notes() string {
-	unchecked := lists.Each(s.drawn.cluster.Unchecked, func(text string) string { return "not checked: " + text })
+	unchecked := lists.Map(s.drawn.cluster.Unchecked, func(text string) string { return "not checked: " + text })
 	return s.render.Plain(strings.Join(report.Sentences(append(unchecked, s.sheet.Notes...)), "\n"))
 }
 
@@ -77,7 +77,7 @@ func (s *sheetItems) draw() {
 	s.sheet.Filter(s.drawn.filter)
 	s.sheet.Sort(s.drawn.order)
 	paint := s.painter()
-	head := lists.Each(s.head(), func(line string) string { return paint(line, "") })
+	head := lists.Map(s.head(), func(line string) string { return paint(line, "") })
 	if all := s.sheet.Problems; len(all) > 0 {
 		severity := all[0].Severity.String()
 		head = slices.Insert(head, 1, paint(severity+": "+term.OneLine(all[0].Alone().Summary()), severity))
@@ -118,7 +118,7 @@ func (s *sheetItems) head() []string {
 	}
 	if points := of.Chart.Points; len(points) > 1 {
 		values := sheet.Cell{History: points}.Samples(max(width/3, 2))
-		top := slices.Max(lists.Each(points, func(p inventory.Point) int64 { return p.Value }))
+		top := slices.Max(lists.Map(points, func(p inventory.Point) int64 { return p.Value }))
 		all = append(all, fmt.Sprintf("%s since %s: %s up to %s %s",
 			of.Chart.Title, points[0].At.Format("15:04"), term.ScaledSparkline(values, sheet.LeastTop), prose.Number(int(top)), of.Chart.Unit))
 	}

@@ -57,7 +57,7 @@ func brokerOf(n *model.Node) *Broker {
 	if n.Visit.Fails() {
 		b.State = Unreachable
 	}
-	b.Disks = lists.Each(n.Directories, diskOf)
+	b.Disks = lists.Map(n.Directories, diskOf)
 	if b.Disks != nil {
 		b.Bytes = Sum(b.Disks, func(d Disk) *int64 { return d.Bytes })
 	}
@@ -88,5 +88,5 @@ func measured(m *model.Cluster) (at time.Time) {
 }
 
 func settingsOf(all *model.Settings) []Setting {
-	return lists.Each(all.All(), func(s model.Setting) Setting { return Setting{s.Name, s.Value, s.Source.String()} })
+	return lists.Map(all.All(), func(s model.Setting) Setting { return Setting{s.Name, s.Value, s.Source.String()} })
 }

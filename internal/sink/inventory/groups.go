@@ -87,7 +87,7 @@ func (c *Cluster) addGroup(m *model.Cluster, view *report.Group, onlySums bool) 
 		Name: view.Name, Protocol: view.Protocol, State: view.State, Assignor: of.Assignor.V, OldSince: view.OldSince,
 		LagSum: lagOf(lags...), Topics: []string{}, HasPartitions: len(lags) > 0, Flows: FlowsOf(view), Rebalances: view.Rebalances,
 	}
-	g.History = lists.Each(view.Recent, func(p report.LagPoint) Point { return Point{p.At, p.Records} })
+	g.History = lists.Map(view.Recent, func(p report.LagPoint) Point { return Point{p.At, p.Records} })
 	g.Events = view.Events
 	g.Epoch, g.AssignmentEpoch = of.Status.Epoch, of.Status.AssignmentEpoch
 	g.Settings = groupSettingsOf(of)
@@ -179,7 +179,7 @@ func progressOf(l report.Lag, owners []string) Progress {
 	l.Wait = l.WholeWait()
 	p := Progress{Topic: l.Topic, Partition: l.Index, Committed: known(l.Committed), End: known(l.End), LagSum: lagOf(l), Members: owners}
 	p.Status, p.Backlog, p.Owner = l.Status, l.Backlog, Owner{ID: l.OwnerID, Client: l.Owner, Host: l.OwnerHost}
-	p.History = lists.Each(l.History, func(s model.Sample) Point { return Point{s.At, s.Lag()} })
+	p.History = lists.Map(l.History, func(s model.Sample) Point { return Point{s.At, s.Lag()} })
 	if offset, ok := l.Position.Record(); ok && l.Records > 0 {
 		p.Next = &offset
 	}

@@ -59,5 +59,5 @@ func taskNames(tasks []model.Place) []string {
 	sorted := slices.SortedFunc(slices.Values(tasks), func(a, b model.Place) int {
 		return cmp.Or(cmp.Compare(len(a.Topic), len(b.Topic)), cmp.Compare(a.Topic, b.Topic), cmp.Compare(a.Index, b.Index))
 	})
-	return lists.Each(sorted, model.TaskName)
+	return lists.Map(sorted, model.TaskName)
 }

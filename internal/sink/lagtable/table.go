@@ -83,7 +83,7 @@ func summary(all []*inventory.Group, areFurther bool) string {
 	if len(byStatus) == 1 && all[0].Status.State == flow.KeepsUp {
 		return prose.CountOf(len(all), noun+" keeps up.", noun+"s keep up.")
 	}
-	return prose.Count(len(all), noun) + ": " + prose.List(lists.Each(byStatus, countText)) + "."
+	return prose.Count(len(all), noun) + ": " + prose.List(lists.Map(byStatus, countText)) + "."
 }
 
 // countText returns the number of some groups with their common status.

@@ -43,7 +43,7 @@ func (t *Traced) Write(lines []byte) (int, error) {
 }
 
 // Records returns the places and the timestamps of the records.
-func (t *Traced) Records() []trail.Record { return lists.Each(t.records, (*Record).Traced) }
+func (t *Traced) Records() []trail.Record { return lists.Map(t.records, (*Record).Traced) }
 
 // Traced returns the place and the timestamp of the record, from which package trail finds its trail.
 func (r *Record) Traced() trail.Record {

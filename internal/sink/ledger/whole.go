@@ -31,7 +31,7 @@ func (f *Format) appendWhole(dst []byte, r *Record) []byte {
 
 func appendPart(dst []byte, label, text string) []byte {
 	for line := range strings.Lines(text) {
-		cells := lists.Each(strings.Split(strings.TrimSuffix(line, "\n"), "\t"), term.OneLine) // stack traces have tabs
+		cells := lists.Map(strings.Split(strings.TrimSuffix(line, "\n"), "\t"), term.OneLine) // stack traces have tabs
 		dst = fmt.Appendf(dst, "  %-10s%s\n", label, strings.Join(cells, "\t"))
 		label = ""
 	}

@@ -61,7 +61,7 @@ func (v *Server) clusterRoutes() *http.ServeMux {
 	mux.Handle("/", ofTraffic)
 	mux.HandleFunc("GET /sheet", v.sheet)
 	mux.HandleFunc("GET /topics", func(w http.ResponseWriter, _ *http.Request) {
-		writeJSON(w, lists.Each(v.store.Cluster.Current().Topics, func(t *inventory.Topic) string { return t.Name }))
+		writeJSON(w, lists.Map(v.store.Cluster.Current().Topics, func(t *inventory.Topic) string { return t.Name }))
 	})
 	mux.HandleFunc("GET /records", func(w http.ResponseWriter, r *http.Request) {
 		if r.FormValue("run") == "" && r.FormValue("topic") == "" {

@@ -183,7 +183,7 @@ func (v *Server) listedHits(r *http.Request) ([]*ledger.Record, *row.Filter, err
 		return nil, nil, state.Err
 	}
 	_, filter, err := v.store.Cluster.Searches.Columns(s.Request, "")
-	return lists.Each(hits, (*search.Hit).Stored), filter, err
+	return lists.Map(hits, (*search.Hit).Stored), filter, err
 }
 
 func (s *Store) hitDetail(h *search.Hit, decoder *content.Decoder) *hitDetail {

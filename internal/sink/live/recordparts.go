@@ -62,7 +62,7 @@ func (p recordPart) Beginning() string {
 
 // text returns the parts for a terminal. Long headers are last, because a stack trace would displace the value.
 func (all recordParts) text() string {
-	headers := lists.Each(all.Headers, func(h recordPart) recordPart {
+	headers := lists.Map(all.Headers, func(h recordPart) recordPart {
 		h.Name = "Header " + h.Name
 		return h
 	})

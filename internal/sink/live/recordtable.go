@@ -200,5 +200,5 @@ func (v *Server) listedRecords(r *http.Request) (all []*ledger.Record, f *row.Fi
 	if until := number(r, "until"); until > 0 {
 		ids = lists.Where(ids, func(id int) bool { return id <= until })
 	}
-	return lists.Where(lists.Each(ids, v.store.record), func(r *ledger.Record) bool { return r != nil }), f, err
+	return lists.Where(lists.Map(ids, v.store.record), func(r *ledger.Record) bool { return r != nil }), f, err
 }

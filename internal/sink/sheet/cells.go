@@ -81,7 +81,7 @@ func size(bytes *int64) Cell {
 const mostNames = 2
 
 func names(kind Kind, all []string) Cell {
-	c := Cell{List: lists.Each(all, func(name string) Ref { return Ref{kind, name} })}
+	c := Cell{List: lists.Map(all, func(name string) Ref { return Ref{kind, name} })}
 	c.Text = strings.Join(all[:len(c.First())], ", ") + c.Rest()
 	return c
 }
@@ -98,7 +98,7 @@ func (c Cell) Rest() string {
 }
 
 func ids(all []int32) string {
-	return strings.Join(lists.Each(all, func(id int32) string { return fmt.Sprint(id) }), ",")
+	return strings.Join(lists.Map(all, func(id int32) string { return fmt.Sprint(id) }), ",")
 }
 
 // ranges returns ascending numbers as 0-3,7.

@@ -125,5 +125,5 @@ func schemaLines(schema string) []string {
 	if more := len(lines) - most; more > 0 {
 		lines = append(lines[:most], "and "+prose.Count(more, "more line")+", which describe -o json has")
 	}
-	return lists.Each(lines, func(line string) string { return cmp.Or(strings.ReplaceAll(line, "\t", "  "), " ") })
+	return lists.Map(lines, func(line string) string { return cmp.Or(strings.ReplaceAll(line, "\t", "  "), " ") })
 }

@@ -34,7 +34,7 @@ func ofGroups(c *inventory.Cluster, name string) *Sheet {
 // events returns the last lines of the history of a group.
 func events(g *inventory.Group, now time.Time) []Fact {
 	const most = 7
-	return lists.Each(chronicle.Shorten(chronicle.Summarize(g.Events), 0, most), func(l chronicle.Line) Fact {
+	return lists.Map(chronicle.Shorten(chronicle.Summarize(g.Events), 0, most), func(l chronicle.Line) Fact {
 		return Fact{l.Clock(now), text(l.Text)}
 	})
 }
@@ -186,7 +186,7 @@ func (s *Sheet) partitions(groups ...*inventory.Group) *Table {
 			if top = max(top, past.Top); p.Status.IsBad() {
 				keeping = keeping.withSeverity(g.Severity())
 			}
-			owners := strings.Join(lists.Each(p.Members, func(id string) string { return label[id] }), ", ")
+			owners := strings.Join(lists.Map(p.Members, func(id string) string { return label[id] }), ", ")
 			offset := number(p.Committed)
 			if !g.IsShared() { // the record at a start offset is usually finished
 				offset = offset.to(next)

@@ -107,11 +107,11 @@ func Of(c *inventory.Cluster, ref Ref) (*Sheet, error) {
 	var names []string
 	switch ref.Kind {
 	case Group:
-		s, names = ofGroups(c, ref.Name), lists.Each(c.Groups, func(g *inventory.Group) string { return g.Name })
+		s, names = ofGroups(c, ref.Name), lists.Map(c.Groups, func(g *inventory.Group) string { return g.Name })
 	case Topic:
-		s, names = ofTopics(c, ref.Name), lists.Each(c.Topics, func(t *inventory.Topic) string { return t.Name })
+		s, names = ofTopics(c, ref.Name), lists.Map(c.Topics, func(t *inventory.Topic) string { return t.Name })
 	case Broker:
-		s, names = ofBrokers(c, ref.Name), lists.Each(c.Brokers, (*inventory.Broker).Name)
+		s, names = ofBrokers(c, ref.Name), lists.Map(c.Brokers, (*inventory.Broker).Name)
 	default:
 		s = ofCluster(c)
 	}

@@ -231,7 +231,7 @@ func TestConfigsKeepTheirValues(t *testing.T) {
 		{Name: "listeners", Value: "PLAINTEXT://127.0.0.1:29772,TLS://127.0.0.1:29774"},
 		{Name: "transaction.state.log.replication.factor", Value: "1"},
 	}
-	got := lists.Each(settings(all).Layout(80, nil)[1:], func(l Line) string { return l.Row.Key + "=" + l.Text[42:] })
+	got := lists.Map(settings(all).Layout(80, nil)[1:], func(l Line) string { return l.Row.Key + "=" + l.Text[42:] })
 	want := []string{"listeners=PLAINTEXT://127.0.0.1:29772,", "listeners=TLS://127.0.0.1:29774", all[1].Name + "=1"}
 	if !slices.Equal(got, want) {
 		t.Errorf("got %q, want %q", got, want)

@@ -68,7 +68,7 @@ type Line struct {
 
 // Lines returns the texts of Layout.
 func (t *Table) Lines(width int, paint func(text, tone string) string) []string {
-	return lists.Each(t.Layout(width, paint), func(l Line) string { return l.Text })
+	return lists.Map(t.Layout(width, paint), func(l Line) string { return l.Text })
 }
 
 // Layout returns the titles and the lines of each row, or only Empty. Partitions follow a heading with the lag of their

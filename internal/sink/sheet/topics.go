@@ -53,7 +53,7 @@ func topics(c *inventory.Cluster) *Table {
 			if trouble.Text == "" {
 				trouble = problem(lists.Where(t.Problems, func(f finding.Row) bool { return f.Subject.Group == "" }))
 			}
-			groups := lists.Each(t.Readers, func(r inventory.Reader) string { return r.Group })
+			groups := lists.Map(t.Readers, func(r inventory.Reader) string { return r.Group })
 			table.add(t.Name, records, link(Topic, t.Name).toned(Faint, isInternal), count(len(t.Partitions)), count(t.Replicas),
 				number(t.Records).to(records), size(t.Bytes), rate(t), history(perMinute(t.Written)), sinceNewest(t, c.Time), retention(t.Settings),
 				trouble, names(Group, groups))
@@ -150,7 +150,7 @@ func partitions(of *inventory.Topic) *Table {
 
 // readers returns the groups of a topic, with their lag and their problems in that topic.
 func (s *Sheet) readers(c *inventory.Cluster, of *inventory.Topic) *Table {
-	all := lists.Each(of.Readers, func(r inventory.Reader) *inventory.Group {
+	all := lists.Map(of.Readers, func(r inventory.Reader) *inventory.Group {
 		g := *c.Group(r.Group)
 		g.LagSum, g.Partitions = r.LagSum, nil
 		g.Problems = lists.Where(g.Problems, func(f finding.Row) bool { return cmp.Or(f.Subject.Topic, of.Name) == of.Name })

@@ -117,7 +117,7 @@ func (s *survey) skewOfCommits(ends map[partition]int64) (skew time.Duration) {
 	}
 	byLeader := lists.GroupBy(slices.SortedFunc(maps.Keys(ends), partition.compare), s.leaderOf)
 	for range commitWaits {
-		requests := lists.Each(byLeader, func(all []partition) *request {
+		requests := lists.Map(byLeader, func(all []partition) *request {
 			topics := topicsOf(all, fetchKeys, func(p partition, values []int64) (string, []int64) {
 				return p.topic, append(values, int64(p.index), ends[p], 1)
 			})

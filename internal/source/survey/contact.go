@@ -81,7 +81,7 @@ func (s *survey) hadContact(ctx context.Context, n *node) bool {
 	}
 	cfg := s.config()
 	cfg.Timeout = max(cfg.ConnectTimeout, reconnectTimeout)
-	conn, err := readonly.DialAny(ctx, s.codec, lists.Each(others, func(other *node) string { return other.addr }), *cfg)
+	conn, err := readonly.DialAny(ctx, s.codec, lists.Map(others, func(other *node) string { return other.addr }), *cfg)
 	if err == nil {
 		conn.Close()
 	} else if !reach.IsAboutCredentials(err) {
@@ -117,5 +117,5 @@ func (s *survey) takeDetour(ctx context.Context, n *node, addr string) {
 }
 
 func (s *survey) mayBeTunnels() bool {
-	return reach.MayBeTunnels(s.Addrs, lists.Each(s.allNodes(), func(n *node) string { return n.addr }))
+	return reach.MayBeTunnels(s.Addrs, lists.Map(s.allNodes(), func(n *node) string { return n.addr }))
 }

@@ -228,7 +228,7 @@ func TestOrderOfResponsesIsNoSkew(t *testing.T) {
 			}
 		})
 		log := *s.topics["orders"][0]
-		s.topics["orders"] = lists.Each(leaders, func(id int) *partition {
+		s.topics["orders"] = lists.Map(leaders, func(id int) *partition {
 			return &partition{leader: id, replicas: log.replicas, inSync: log.inSync, end: log.end, log: log.log, times: log.times}
 		})
 		source, r := s.source(), report.New(codec, "4.4")

@@ -36,7 +36,7 @@ func (s *survey) listGroups(ctx context.Context) {
 	s.listed = map[*node][]knownGroup{}
 	s.each(func(n *node) {
 		list, _ := group.Listed(s.ask(ctx, n, allGroups, "ListGroups", nil)) // ask has noted the error
-		s.listed[n] = lists.Each(list, know)
+		s.listed[n] = lists.Map(list, know)
 	})
 	if s.hasOffline("__consumer_offsets") {
 		s.skip(ctx, allGroups, obstacle{kind: traffic.Unreachable, node: -1, reason: "some groups have no coordinator"})
@@ -67,7 +67,7 @@ func (s *survey) groups(ctx context.Context) {
 	s.each(func(n *node) {
 		wanted := lists.Where(s.listed[n], func(g knownGroup) bool { return s.isSelectedGroup(g.name) || withWorkers && g.isConnect })
 		lockstep.Each(&s.waves, lists.GroupBy(wanted, func(g knownGroup) group.Kind { return g.kind }), func(same []knownGroup) {
-			inBatches(s, lists.Each(same, func(g knownGroup) string { return g.name }), func(names []string) {
+			inBatches(s, lists.Map(same, func(g knownGroup) string { return g.name }), func(names []string) {
 				s.waves.Together(func() { s.describe(ctx, n, same[0].kind, names) }, func() { s.committed(ctx, n, same[0].kind, names) })
 			})
 		})
@@ -132,8 +132,8 @@ func (s *survey) eachOffsets(
 	about := func(id string) object {
 		fields := object{"groupId": id, "memberId": nil, "topics": nil}
 		if s.version(n.link, "ListGroups") < 0 {
-			fields["topics"] = elements(lists.Each(topicsOf(id), func(name string) object {
-				return object{"name": name, "partitionIndexes": elements(lists.Each(s.topics[name], func(p leader) int32 { return p.index }))}
+			fields["topics"] = elements(lists.Map(topicsOf(id), func(name string) object {
+				return object{"name": name, "partitionIndexes": elements(lists.Map(s.topics[name], func(p leader) int32 { return p.index }))}
 			}))
 		}
 		return fields
@@ -147,7 +147,7 @@ func (s *survey) eachOffsets(
 		})
 		return
 	}
-	list := elements(lists.Each(names, about))
+	list := elements(lists.Map(names, about))
 	for _, o := range s.groupReader().Offsets(ask(object{"groups": list}, names...)) {
 		if s.errorName(o.Code) != "GROUP_ID_NOT_FOUND" {
 			use(o)

@@ -159,7 +159,7 @@ func isIn(sorted []string, name string) bool {
 
 // readAll adds some logs to the history.
 func (q *inquiry) readAll(ctx context.Context, logs []partition, b *budget) {
-	q.readJournals(ctx, q.stretches(ctx, lists.Each(logs, func(p partition) claim { return claim{partition: p, budget: b} })))
+	q.readJournals(ctx, q.stretches(ctx, lists.Map(logs, func(p partition) claim { return claim{partition: p, budget: b} })))
 }
 
 // read reads the history of some groups, or of everything if there are none.
@@ -202,7 +202,7 @@ func (q *inquiry) journals(ctx context.Context, topic string, groups []string) (
 		}
 	}
 	if all == nil {
-		all = lists.Each(list, func(p leader) partition { return partition{topic, p.index} })
+		all = lists.Map(list, func(p leader) partition { return partition{topic, p.index} })
 	}
 	return lists.Where(all, func(p partition) bool { return !slices.Contains(q.tried, p) })
 }

@@ -425,7 +425,7 @@ func TestSuspectsAreFirst(t *testing.T) {
 	}
 	h := s.recent(2, func(src *survey.Source) { src.FetchLimit = 2 * (size + size/8) })[0]
 	if len(h.Groups) != 2 || h.Groups[0].Complete != 0 || h.Groups[1].Complete == 0 {
-		t.Errorf("got %s", lists.Each(h.Groups, func(g *traffic.GroupHistory) string { return fmt.Sprint(g.Name, " from ", g.Complete) }))
+		t.Errorf("got %s", lists.Map(h.Groups, func(g *traffic.GroupHistory) string { return fmt.Sprint(g.Name, " from ", g.Complete) }))
 	}
 }
 
@@ -481,5 +481,5 @@ func BenchmarkMillionCommits(b *testing.B) {
 
 // inFull returns all that is known about the findings of a report.
 func inFull(r *report.Report) string {
-	return fmt.Sprint(lists.Each(r.Incidents().Rows(), func(f finding.Row) string { return fmt.Sprint(*f.Finding, f.Triage()) }))
+	return fmt.Sprint(lists.Map(r.Incidents().Rows(), func(f finding.Row) string { return fmt.Sprint(*f.Finding, f.Triage()) }))
 }

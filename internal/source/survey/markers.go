@@ -128,5 +128,5 @@ func (q *queue) passMarkers() {
 	state.QueueState = reached(state.QueueState)
 	state.Following = 0
 	q.state = &state
-	q.past = slices.CompactFunc(lists.Each(q.past, reached), func(a, b traffic.QueueState) bool { return a.Oldest == b.Oldest })
+	q.past = slices.CompactFunc(lists.Map(q.past, reached), func(a, b traffic.QueueState) bool { return a.Oldest == b.Oldest })
 }

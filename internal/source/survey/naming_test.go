@@ -22,7 +22,7 @@ import (
 func namesOf(r *report.Report) []forest.Name {
 	all := lists.Where(forest.NamesIn(r.Incidents().Rows()), func(n forest.Name) bool { return n.Group == "" })
 	for _, g := range r.Groups() {
-		all = append(all, forest.Name{Group: g.Name, Topics: lists.Distinct(lists.Each(g.Partitions, func(l report.Lag) string { return l.Topic }))})
+		all = append(all, forest.Name{Group: g.Name, Topics: lists.Distinct(lists.Map(g.Partitions, func(l report.Lag) string { return l.Topic }))})
 	}
 	return all
 }

@@ -117,7 +117,7 @@ func (s *survey) listOffsets(ctx context.Context, n *node, list []partition, tim
 	s.waves.Wait(r)
 	found := slices.Repeat([]int64{-1}, len(list))
 	if r.why != nil {
-		s.skip(ctx, ends, *r.why, slices.Compact(lists.Each(list, func(p partition) string { return p.topic }))...)
+		s.skip(ctx, ends, *r.why, slices.Compact(lists.Map(list, func(p partition) string { return p.topic }))...)
 		return found
 	}
 	s.out.exchange(r.exchange)

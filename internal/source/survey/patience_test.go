@@ -20,7 +20,7 @@ import (
 const longestCheck = 20 * time.Second
 
 func subjects(all []traffic.Wait) string {
-	return strings.Join(lists.Each(all, func(w traffic.Wait) string { return w.Subject }), ", ")
+	return strings.Join(lists.Map(all, func(w traffic.Wait) string { return w.Subject }), ", ")
 }
 
 // patientCheck runs a check whose step before each further round reports whether that follows. It returns the first waits.
@@ -113,7 +113,7 @@ func TestFurtherRoundsFindDeadLetters(t *testing.T) {
 func TestNewWaitsDoNotProlongACheck(t *testing.T) {
 	var next []string
 	p := &survey.Patience{Waits: func(time.Duration, time.Duration) []traffic.Wait {
-		return lists.Each(next, func(s string) traffic.Wait {
+		return lists.Map(next, func(s string) traffic.Wait {
 			return traffic.Wait{Subject: s, Left: time.Duration(len(s)), IsNamed: s == "named"}
 		})
 	}}

@@ -111,7 +111,7 @@ func (s *survey) followLogs(ctx context.Context, byLog map[int32][]*queue) {
 	}
 	maps.DeleteFunc(s.queues.logs, func(index int32, _ *stretch) bool { return byLog[index] == nil })
 	indexes := slices.Sorted(maps.Keys(byLog))
-	found := s.lookUpAll(lists.Each(indexes, func(index int32) partition { return partition{journal.Shares, index} }), earliest, latest)
+	found := s.lookUpAll(lists.Map(indexes, func(index int32) partition { return partition{journal.Shares, index} }), earliest, latest)
 	whole := &budget{bytes: s.FetchLimit}
 	first := s.partOf(whole, suspectBytes)
 	second := s.partOf(whole, bytesForOthers(len(s.queues.polled)))
@@ -230,7 +230,7 @@ func (s *survey) describeShareConfigs(names []string) {
 	const brokerResource, groupResource = 4, 32
 	const limit, lock = "share.delivery.count.limit", "share.record.lock.duration.ms"
 	n := s.any()
-	resources := lists.Each(names, func(name string) any {
+	resources := lists.Map(names, func(name string) any {
 		return object{"resourceType": groupResource, "resourceName": name, "configurationKeys": []any{limit, lock}}
 	})
 	broker := object{"resourceType": brokerResource, "resourceName": strconv.Itoa(int(n.id)), "configurationKeys": []any{"group." + limit}}

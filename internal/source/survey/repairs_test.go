@@ -12,7 +12,7 @@ import (
 // told returns the headline and the ending of each incident that the short form has.
 func told(r *report.Report) string {
 	urgent, _ := finding.Urgent(r.Incidents())
-	return strings.Join(lists.Each(urgent, func(in *finding.Incident) string {
+	return strings.Join(lists.Map(urgent, func(in *finding.Incident) string {
 		return in.Summary() + " | " + string(in.Course.EndedBy.Kind)
 	}), "\n")
 }

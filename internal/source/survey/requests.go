@@ -170,7 +170,7 @@ func (s *survey) send(ctx context.Context, n *node, all []*request) {
 
 // exchange is the only place that sends requests. It returns the number of those that have got their responses.
 func (s *survey) exchange(ctx context.Context, l *link, all []*request) (answered int, _ error) {
-	responses, err := l.AskAll(ctx, lists.Each(all, func(r *request) readonly.Request {
+	responses, err := l.AskAll(ctx, lists.Map(all, func(r *request) readonly.Request {
 		return readonly.Request{API: r.api, Versions: usable(r.api), Fields: r.fields, Tape: r.tape, Digest: r.digest, Scratch: &s.scratch}
 	}))
 	for i, response := range responses {

@@ -155,7 +155,7 @@ func (s *survey) passRound(ctx context.Context) {
 		Blind: s.gaps.has(allBrokers, ""), Unchecked: map[string]int{}, HasGroup: s.hasGroup,
 	}
 	r.Positions = s.positions
-	r.Queues = lists.Each(s.knownQueues(), s.valueOf)
+	r.Queues = lists.Map(s.knownQueues(), s.valueOf)
 	for x, span := range s.gaps.all {
 		if isCurrent := span.once || s.gaps.current[x]; isCurrent && s.matters(x) {
 			r.Unchecked[x.id]++

@@ -109,7 +109,7 @@ func (s *survey) nameSample(topic string, b *backlog, x *examples, records *cont
 		all = append(all, x.of(&v.Schema, func(f format.Format) bool { return f == v.Format }))
 	}
 	sample := b.Sample
-	formats := lists.Each(sample.Formats, func(v traffic.Sampled) format.Format { return v.Format })
+	formats := lists.Map(sample.Formats, func(v traffic.Sampled) format.Format { return v.Format })
 	compare := func(d *value.Decoder, found []format.Schema) (store func()) {
 		result := records.Compare(func(f format.Format, data []byte) []byte {
 			i := slices.Index(formats, f)
@@ -160,7 +160,7 @@ func (s *survey) findSchemas(topic string, l *lookup) {
 		if d == nil {
 			return
 		}
-		l.found = lists.Each(all, func(w wanted) format.Schema { return schemaOf(d, topic, w.examples) })
+		l.found = lists.Map(all, func(w wanted) format.Schema { return schemaOf(d, topic, w.examples) })
 		if l.then != nil {
 			l.store = l.then(d, l.found)
 		}

@@ -66,7 +66,7 @@ func (q *inquiry) hasWaitedIn(s stop) bool {
 
 // readStops describes the records at which groups have stopped, so that a stall keeps its cause after its end.
 func (q *inquiry) readStops(ctx context.Context) {
-	all := lists.Each(q.stops(), func(s stop) *errand {
+	all := lists.Map(q.stops(), func(s stop) *errand {
 		e := newErrand(s.partition, &backlog{})
 		e.renew(s.offset, q.extents.at(s.partition), q.topicIDs[s.topic])
 		// only the sample is wanted

@@ -33,7 +33,7 @@ type traced struct {
 // noteMembers notes the description of a group. A survey without trails has a nil tracing.
 func (t *tracing) noteMembers(g *group.Group) {
 	if t != nil {
-		t.members[g.Name] = lists.Each(g.Members, func(m group.Member) string { return m.ID })
+		t.members[g.Name] = lists.Map(g.Members, func(m group.Member) string { return m.ID })
 	}
 }
 

@@ -36,7 +36,7 @@ func (s *story) trace(x trail.Record, changes ...func(*survey.Source)) string {
 		s.t.Fatal(err)
 	}
 	t := e.Trail(x, "")
-	lines := lists.Each(t.Verdicts, func(v trail.Verdict) string { return fmt.Sprintf("%s: %s", v.Outcome, v.Text(time.Time{})) })
+	lines := lists.Map(t.Verdicts, func(v trail.Verdict) string { return fmt.Sprintf("%s: %s", v.Outcome, v.Text(time.Time{})) })
 	return regexp.MustCompile(`\d+-\d+-\d+ \d+:\d+:\d+`).ReplaceAllStringFunc(strings.Join(append(lines, t.Notes...), "\n"), func(text string) string {
 		at, _ := time.Parse(time.DateTime, text)
 		return fmt.Sprint(at.Unix()-s.began.Unix(), " s")
@@ -196,7 +196,7 @@ func TestDistanceOfTrails(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		got := lists.Each(e.Trail(found.records[0], "").Verdicts, func(v trail.Verdict) string { return fmt.Sprint(v.Group, " ", v.Outcome) })
+		got := lists.Map(e.Trail(found.records[0], "").Verdicts, func(v trail.Verdict) string { return fmt.Sprint(v.Group, " ", v.Outcome) })
 		expect(t, strings.Join(got, ", "), "analytics committed, job committed, mailer committed, shipping committed")
 		if counts := link.Counts(); counts.RoundTrips > mostTrips || len(found.records) != int(n) {
 			t.Errorf("%d records: %v", len(found.records), counts)

@@ -38,7 +38,7 @@ func (s *survey) traceCommits(ctx context.Context) {
 	names = lists.Distinct(names)
 	q.options.WantsGroup = func(name string) bool { return isIn(names, name) }
 	logs := q.journals(ctx, journal.Offsets, names)
-	all := q.stretches(ctx, lists.Each(logs, func(p partition) claim { return claim{partition: p, budget: q.budget} }))
+	all := q.stretches(ctx, lists.Map(logs, func(p partition) claim { return claim{partition: p, budget: q.budget} }))
 	q.readStretches(ctx, all)
 	whole := map[*stretch]*stretch{}
 	s.tracing.eachReader(func(t *traced, r *trail.Reader) {
@@ -49,7 +49,7 @@ func (s *survey) traceCommits(ctx context.Context) {
 			whole[x].reader = q.options.Reader(x.topic)
 		}
 	})
-	q.readStretches(ctx, lists.Where(lists.Each(all, func(x *stretch) *stretch { return whole[x] }), func(x *stretch) bool { return x != nil }))
+	q.readStretches(ctx, lists.Where(lists.Map(all, func(x *stretch) *stretch { return whole[x] }), func(x *stretch) bool { return x != nil }))
 	for x, longer := range whole {
 		if longer.why == nil && longer.reader.First <= x.reader.First {
 			*x = *longer

@@ -58,7 +58,7 @@ func (s *survey) findUnread(wanted map[string]interest) {
 			return response
 		}
 		lockstep.Each(&s.waves, lists.GroupBy(s.listed[n], func(g knownGroup) group.Kind { return g.kind }), func(same []knownGroup) {
-			inBatches(s, lists.Each(same, func(g knownGroup) string { return g.name }), func(names []string) {
+			inBatches(s, lists.Map(same, func(g knownGroup) string { return g.name }), func(names []string) {
 				s.eachTopicOf(n, same[0].kind, names, ask, read)
 			})
 		})

@@ -37,7 +37,7 @@ func (c *Cluster) Extents(ctx context.Context, parts []Part, time int64) []Logs 
 		return all
 	}
 	byTopic := lists.GroupBy(parts, func(p Part) string { return p.Topic })
-	names := lists.Each(byTopic, func(same []Part) string { return same[0].Topic })
+	names := lists.Map(byTopic, func(same []Part) string { return same[0].Topic })
 	failure := c.resume(ctx, requested(strings.Join(names, ",")))
 	missing := map[string]error{}
 	var asked []*partition
@@ -67,7 +67,7 @@ func (c *Cluster) Extents(ctx context.Context, parts []Part, time int64) []Logs 
 	}
 	for i, some := range chosen {
 		all[i].Err = cmp.Or(all[i].Err, failure)
-		all[i].Extents = lists.Each(some, func(p *partition) Extent {
+		all[i].Extents = lists.Map(some, func(p *partition) Extent {
 			e := Extent{Part: p.part(), TopicID: p.topic.id, Log: p.log, At: p.log.To, Err: p.err}
 			if offset, ok := found[p]; ok && offset >= 0 {
 				e.At = min(max(offset, p.log.From), p.log.To)

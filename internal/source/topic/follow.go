@@ -64,7 +64,7 @@ func (r *reader) catchUp(ctx context.Context, late []*partition) error {
 	}
 	r.awaitNew(late)
 	if r.Count != All || r.FromEnd {
-		r.Note("following " + someOf(lists.Each(late, (*partition).String)) + " only from now on; records that have arrived meanwhile can be missing")
+		r.Note("following " + someOf(lists.Map(late, (*partition).String)) + " only from now on; records that have arrived meanwhile can be missing")
 	}
 	return r.sink.Flush()
 }

@@ -91,11 +91,11 @@ func (k *Coordinator) offsetRequests() []readonly.Request {
 	areKnown := !slices.ContainsFunc(all, func(t *topic) bool { return t.partitions == nil })
 	var topics any
 	if areKnown && lists.Total(all, func(t *topic) int { return len(t.partitions) }) <= mostNamed {
-		topics = append([]any{}, lists.Each(all, func(t *topic) any {
-			return object{"name": t.name, "partitionIndexes": lists.Each(t.partitions, func(p *partition) any { return p.index })}
+		topics = append([]any{}, lists.Map(all, func(t *topic) any {
+			return object{"name": t.name, "partitionIndexes": lists.Map(t.partitions, func(p *partition) any { return p.index })}
 		})...)
 	}
-	return lists.Each([]bool{false, true}, func(isStable bool) readonly.Request {
+	return lists.Map([]bool{false, true}, func(isStable bool) readonly.Request {
 		// Earlier versions cannot return all topics, and later ones lack their names.
 		return readonly.Request{API: "OffsetFetch", Versions: schema.Versions{Lo: 2, Hi: 9}, Fields: object{
 			"groupId": k.group, "topics": topics, "requireStable": isStable,

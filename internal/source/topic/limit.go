@@ -85,10 +85,10 @@ func (r *reader) deliverLimited(ctx context.Context, some []*partition) error {
 // limit narrows the wanted offsets to the newest or oldest Query.Count records. It searches the partitions from their ends or
 // starts, and merges the matches by timestamp. After an error, it chooses among the matches found so far.
 func (r *reader) limit(ctx context.Context, some []*partition) (err error) {
-	all := lists.Each(some, func(p *partition) *lane {
+	all := lists.Map(some, func(p *partition) *lane {
 		return &lane{partition: p, unsearched: p.want, step: min(int64(r.Count), mostSteps) + 1} // one more offset shows whether the count leaves out a record
 	})
-	merges := lists.Each(lists.GroupBy(all, r.CountsIn.of), func(same []*lane) *merge {
+	merges := lists.Map(lists.GroupBy(all, r.CountsIn.of), func(same []*lane) *merge {
 		return &merge{ready: lanes{oldest: r.Oldest}, empty: same, left: r.Count}
 	})
 	for { // all scopes share the requests of a step
@@ -97,7 +97,7 @@ func (r *reader) limit(ctx context.Context, some []*partition) (err error) {
 			break
 		}
 		if err == nil {
-			err = r.fill(ctx, slices.Concat(lists.Each(merges, func(m *merge) []*lane { return m.empty })...))
+			err = r.fill(ctx, slices.Concat(lists.Map(merges, func(m *merge) []*lane { return m.empty })...))
 		}
 		for _, m := range merges {
 			m.choose()

@@ -43,7 +43,7 @@ func (c *Cluster) ExpandTopics(ctx context.Context, list string) string {
 		return list
 	}
 	names := slices.Collect(maps.Keys(c.topics))
-	return strings.Join(lists.Each(strings.Split(list, ","), func(part string) string { return near.Expand(strings.TrimSpace(part), names) }), ",")
+	return strings.Join(lists.Map(strings.Split(list, ","), func(part string) string { return near.Expand(strings.TrimSpace(part), names) }), ",")
 }
 
 // ExpandGroup is like ExpandTopics for one group.
@@ -90,7 +90,7 @@ func (c *Cluster) groupsOf(ctx context.Context, b *broker) (names []string, err 
 		return nil, err
 	}
 	all, code := group.Listed(r)
-	names = lists.Each(all, func(g group.Group) string { return g.Name })
+	names = lists.Map(all, func(g group.Group) string { return g.Name })
 	if code != 0 {
 		return names, fmt.Errorf("ListGroups returned %s", c.errorName(code))
 	}

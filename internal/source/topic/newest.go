@@ -20,7 +20,7 @@ func (c *Cluster) newestOf(ctx context.Context, partitions []*partition, count i
 	}
 	sink := collector(&all, true)
 	s := &scan{reader: &reader{Cluster: c, partitions: partitions, times: batch.Unbounded()}, take: sink.Add}
-	ends := lists.Each(partitions, func(p *partition) int64 { return p.log.To })
+	ends := lists.Map(partitions, func(p *partition) int64 { return p.log.To })
 	for step, hasOlder := int64(count), true; hasOlder && len(all) < count && s.fetched < mostBytes; step *= growth {
 		hasOlder = false
 		s.budget = s.fetched + newestBytes

@@ -49,7 +49,7 @@ func (c *Cluster) offsetsJob(lookups []lookup) job {
 	requests := func(_ *broker, some []*partition) []readonly.Request {
 		keys := []string{"partitionIndex", "currentLeaderEpoch", "timestamp"}
 		some = inTopics(some)
-		return lists.Each(lookups, func(l lookup) readonly.Request {
+		return lists.Map(lookups, func(l lookup) readonly.Request {
 			topics := body.NewPartitions(keys, len(some))
 			for _, p := range some {
 				topics.Add(p.topic.name, "", int64(p.index), p.epoch, l.at)
@@ -59,7 +59,7 @@ func (c *Cluster) offsetsJob(lookups []lookup) job {
 		})
 	}
 	read := func(_ *broker, asked []*partition, responses []readonly.Response) (again []*partition) {
-		entries := lists.Each(responses, c.offsetEntries)
+		entries := lists.Map(responses, c.offsetEntries)
 		for _, p := range asked {
 			if slices.ContainsFunc(entries, func(some map[*partition]tape.Value) bool { return c.refused(p, c.errorOf(some[p])) }) {
 				again = append(again, p)

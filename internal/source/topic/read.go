@@ -223,7 +223,7 @@ func (r *reader) readTimely(ctx context.Context, some []*partition, mayPostpone 
 			return true
 		}
 		waiting = without(some, without(some, waiting)) // this sorts them like some
-		r.noteOnce("late", "still waiting for the leaders of "+someOf(lists.Each(waiting, (*partition).String)))
+		r.noteOnce("late", "still waiting for the leaders of "+someOf(lists.Map(waiting, (*partition).String)))
 		if mayPostpone && len(waiting) < len(some) {
 			late = waiting
 		}

@@ -36,7 +36,7 @@ func (c *Cluster) Recent(ctx context.Context, name string, count int) (all []Sam
 	began := time.Now()
 	for i, some := range byLeader {
 		own := c.fork()
-		partitions := lists.Each(some, func(p *partition) *partition { return own.topics[name].partitions[p.index] })
+		partitions := lists.Map(some, func(p *partition) *partition { return own.topics[name].partitions[p.index] })
 		go func() {
 			isReached := own.reaches(ctx, partitions[0].leader)
 			updates <- func() { shares[i] = share{isReached: isReached, hasFailed: !isReached} }

@@ -109,7 +109,7 @@ func TestRecentWaitsForLeadersThatRespond(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
 				c, began := test.cluster.start(t, codec), time.Now()
 				all, err := c.Recent(t.Context(), "orders", 20)
-				got := slices.Sorted(slices.Values(lists.Each(all, func(s Sampled) int32 { return s.Partition })))
+				got := slices.Sorted(slices.Values(lists.Map(all, func(s Sampled) int32 { return s.Partition })))
 				if err != nil || !slices.Equal(got, test.want) || time.Since(began) > test.within {
 					t.Errorf("got records of the partitions %v after %v, want %v within %v: %v", got, time.Since(began), test.want, test.within, err)
 				}

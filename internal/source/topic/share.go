@@ -111,7 +111,7 @@ func (k *Coordinator) estimate(ctx context.Context, c *Cluster, g *Group, all []
 // addEnds adds the offsets of some queues to their estimates, with the present ends of their logs.
 func (c *Cluster) addEnds(ctx context.Context, all []*queue) {
 	const anyEnd = 1 << 40 // the assumed length of a log whose end is unknown
-	for i, logs := range c.Extents(ctx, lists.Each(all, (*queue).part), -1) {
+	for i, logs := range c.Extents(ctx, lists.Map(all, (*queue).part), -1) {
 		q := all[i]
 		if logs.Err == nil && logs.Extents[0].Err == nil {
 			q.estimate = q.estimate.After(q.Offset, logs.Extents[0].Log.To)

@@ -65,7 +65,7 @@ func (c *Cluster) readStates(ctx context.Context, g *Group, all []*queue) (unkno
 // readStateLogs passes the newest records of some partitions to their readers.
 func (c *Cluster) readStateLogs(ctx context.Context, all stateLogs) error {
 	q := Query{Topic: journal.Shares, Partition: All, Window: batch.Everything(), Parts: map[Part]batch.Range{}, Count: All, MaxBytes: stateBytes}
-	parts := lists.Each(slices.Sorted(maps.Keys(all)), func(index int32) Part { return Part{journal.Shares, index} })
+	parts := lists.Map(slices.Sorted(maps.Keys(all)), func(index int32) Part { return Part{journal.Shares, index} })
 	for _, logs := range c.Extents(ctx, parts, -1) {
 		if logs.Err != nil {
 			return logs.Err

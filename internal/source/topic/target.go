@@ -37,7 +37,7 @@ func (c *Cluster) settings(ctx context.Context, names ...string) map[string]map[
 	if len(names) == 0 {
 		return all
 	}
-	r, _ := c.ask(ctx, reach.Any, "DescribeConfigs", object{"resources": lists.Each(names, func(name string) any {
+	r, _ := c.ask(ctx, reach.Any, "DescribeConfigs", object{"resources": lists.Map(names, func(name string) any {
 		return object{"resourceType": topicResource, "resourceName": name, "configurationKeys": nil}
 	})}) // after an error, the callers work without the configs
 	for result := range r.Get("Results").Elements() {

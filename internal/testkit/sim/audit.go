@@ -168,7 +168,7 @@ func (f *Flow) tracedReader(at time.Duration, cut Cut) *trail.Reader {
 	if cut.At > 0 {
 		r.Hidden = "its history is cut"
 	}
-	members := lists.Each(f.recordedMembers(f.rosterAt(at)), func(m traffic.RecordedMember) string { return m.ID })
+	members := lists.Map(f.recordedMembers(f.rosterAt(at)), func(m traffic.RecordedMember) string { return m.ID })
 	r.SetHistory(g, group.Place{Topic: f.topic}, members, millis(at))
 	return r
 }

@@ -72,7 +72,7 @@ func (f *Flow) pastMembers(s Span, cut Cut) (all []traffic.GroupChange) {
 		if f.isClassic() {
 			c.Protocol, c.Type, c.Whole = string(group.Classic), f.protocolType(), true
 		} else if i > 0 && at >= cut.At {
-			c.Left = lists.Each(f.recordedMembers(i-1), func(m traffic.RecordedMember) string { return m.ID })
+			c.Left = lists.Map(f.recordedMembers(i-1), func(m traffic.RecordedMember) string { return m.ID })
 		}
 		all = append(all, c)
 	}

@@ -41,7 +41,7 @@ func stateOf(f *sim.Flow, r *report.Report) flow.State {
 
 // verdictOf returns the state of a flow with the rules and severities of its warnings.
 func verdictOf(f *sim.Flow, r *report.Report) string {
-	return fmt.Sprint(stateOf(f, r), lists.Each(f.Warnings(r.Incidents().Rows()), func(x finding.Row) string {
+	return fmt.Sprint(stateOf(f, r), lists.Map(f.Warnings(r.Incidents().Rows()), func(x finding.Row) string {
 		return fmt.Sprint(x.Severity, " ", x.Rule)
 	}))
 }
@@ -146,7 +146,7 @@ func lawIndependenceOfAWatch(t *world) {
 	verdicts := func(watched []*sim.Flow) (all []string) {
 		w := sim.Watch{Span: sim.Span{From: sim.Lead, To: sim.Lead + lawLength}, Interval: 2 * time.Minute}
 		t.watch(watched, w, func(at time.Duration, r *report.Report) {
-			all = append(all, fmt.Sprint(at, lists.Each(flows, func(f *sim.Flow) string { return verdictOf(f, r) })))
+			all = append(all, fmt.Sprint(at, lists.Map(flows, func(f *sim.Flow) string { return verdictOf(f, r) })))
 		})
 		return all
 	}
@@ -267,7 +267,7 @@ func lawWholeLife(t *world) {
 			}
 			events = append(events, lists.Where(r.News(), func(e finding.Item) bool { return f.Warnings(finding.Incidents{e.Incident}.Rows()) != nil })...)
 		})
-		story := lists.Each(events, func(e finding.Item) string { return fmt.Sprint(e.Event, " ", e.Incident.Root().Rule) })
+		story := lists.Map(events, func(e finding.Item) string { return fmt.Sprint(e.Event, " ", e.Incident.Root().Rule) })
 		story = slices.DeleteFunc(story, func(text string) bool { return strings.HasPrefix(text, string(finding.Changes)) })
 		if len(story) != 2 || !slices.Contains(before, story[1]) {
 			t.Errorf("flow %d (%s) has the events %q, want a beginning and one of %q", f.Number, f.Fault, story, before)

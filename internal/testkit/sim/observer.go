@@ -157,7 +157,7 @@ func (o *observer) round(at time.Duration, hasBacklogs bool, h *traffic.History)
 	r := &traffic.Round{Began: Clock(at), Ended: Clock(o.now), History: h, Backlog: o.backlog, Queues: queues}
 	r.HasGroup = func(string) bool { return true }
 	if h != nil {
-		r.Tails = lists.Each(o.topics, func(f *Flow) traffic.Tail {
+		r.Tails = lists.Map(o.topics, func(f *Flow) traffic.Tail {
 			return traffic.Tail{Topic: f.topic, Shape: traffic.Shape{Transactional: f.HasMarkers}}
 		})
 	}

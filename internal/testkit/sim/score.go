@@ -70,10 +70,10 @@ func (s Score) kinds(ofFaults bool) []string {
 func (s Score) Write(w io.Writer, sources []Source) error {
 	table := tabwriter.NewWriter(w, 0, 0, 3, ' ', 0)
 	row := func(title, kind string, cell func(Rates) string) {
-		cells := lists.Each(sources, func(source Source) string { return cell(s.Rates(source, kind)) })
+		cells := lists.Map(sources, func(source Source) string { return cell(s.Rates(source, kind)) })
 		fmt.Fprintf(table, "%s\t%s\n", title, strings.Join(cells, "\t"))
 	}
-	fmt.Fprintf(table, "\t%s\n", strings.Join(lists.Each(sources, func(s Source) string { return string(s) }), "\t"))
+	fmt.Fprintf(table, "\t%s\n", strings.Join(lists.Map(sources, func(s Source) string { return string(s) }), "\t"))
 	row("faults named", "", Rates.named)
 	for _, kind := range s.kinds(true) {
 		row("  "+kind, kind, Rates.named)

@@ -171,7 +171,7 @@ func (e *exam) watch() error {
 		healthy, fault Grade
 		rhythm         time.Duration
 	}
-	all := lists.Each(e.flows, func(f *Flow) grades {
+	all := lists.Map(e.flows, func(f *Flow) grades {
 		g := grades{healthy: newGrade(Watched, f, false), fault: newGrade(Watched, f, true)}
 		at, ok := f.RhythmAt(0)
 		if !ok {

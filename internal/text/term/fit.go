@@ -84,17 +84,17 @@ func lineWidth(columns []fittedColumn, slack int) int {
 
 // cells returns the cells of a column in its width. Those that wrap have line feeds.
 func (c fittedColumn) cells(rows [][]string) []string {
-	all := lists.Each(rows, func(r []string) string { return r[c.index] })
+	all := lists.Map(rows, func(r []string) string { return r[c.index] })
 	if !slices.ContainsFunc(all, func(text string) bool { return ansi.StringWidth(text) > c.width }) {
 		return all
 	}
 	if c.Wraps {
-		return lists.Each(all, func(text string) string { return wrapList(text, c.width) })
+		return lists.Map(all, func(text string) string { return wrapList(text, c.width) })
 	}
 	if !c.IsProse {
 		all = ShortenEach(all, c.width) // it counts characters, so a name with wide ones is also cut
 	}
-	return lists.Each(all, func(text string) string { return cut(text, c.width) })
+	return lists.Map(all, func(text string) string { return cut(text, c.width) })
 }
 
 // wrapList breaks a text after commas, and an item that is wider than a line wherever that is full.

@@ -76,7 +76,7 @@ func (g *Grid) Lines(width int) [][]string {
 		rows[0] = append(rows[0], OneLine(c.Title))
 	}
 	for _, r := range g.Rows {
-		rows = append(rows, lists.Each(r, OneLine))
+		rows = append(rows, lists.Map(r, OneLine))
 	}
 	var text strings.Builder
 	t := &Table{Out: &text, Width: width}

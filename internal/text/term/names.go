@@ -19,7 +19,7 @@ type sharing map[string]int
 func sharingOf(names []string) sharing {
 	counts := sharing{}
 	for _, name := range slices.Compact(slices.Sorted(slices.Values(names))) {
-		words := lists.Each(wordOfName().FindAllString(name, -1), bareWord)
+		words := lists.Map(wordOfName().FindAllString(name, -1), bareWord)
 		for _, word := range slices.Compact(slices.Sorted(slices.Values(words))) {
 			counts[word]++
 		}

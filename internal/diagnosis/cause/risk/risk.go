@@ -41,7 +41,7 @@ type Step struct {
 
 // String returns the step after its risks: "Can lose data: Skip the record."
 func (s Step) String() string {
-	return "Can " + prose.List(lists.Each(s.Risks, Kind.Harm)) + ": " + s.Text
+	return "Can " + prose.List(lists.Map(s.Risks, Kind.Harm)) + ": " + s.Text
 }
 
 // After returns a harmless remedy followed by risky steps, for outputs that have one text for both.

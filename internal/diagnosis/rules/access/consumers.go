@@ -88,7 +88,7 @@ func (s *standstill) add(q *check.Pass, all []*model.Cursor) {
 // needs the permissions on both the group and the topic, and ACLs do not tell partitions apart.
 func goesOnElsewhere(q *check.Pass, s *signs.Standing) bool {
 	works := func(u *model.Cursor) bool { return !s.Concerns(u) && q.Now.Sub(u.Commits.Last) < s.Pause/2 }
-	working := lists.Each(lists.Where(s.Cursors, works), hostOf)
+	working := lists.Map(lists.Where(s.Cursors, works), hostOf)
 	isApart := func(u *model.Cursor) bool { return !slices.Contains(working, hostOf(u)) }
 	return working != nil && !slices.ContainsFunc(s.Concerned(), isApart)
 }
@@ -107,7 +107,7 @@ func hasWork(u *model.Cursor) bool {
 
 // hosts returns the addresses of the members that stand still, or "" for any.
 func (s *standstill) hosts() (all []string) {
-	members := lists.Each(lists.Where(s.cursors, isOwned), func(u *model.Cursor) *model.Member { return u.Owner })
+	members := lists.Map(lists.Where(s.cursors, isOwned), func(u *model.Cursor) *model.Member { return u.Owner })
 	for _, m := range lists.Where(lists.Or(members, s.Members()), func(m *model.Member) bool { return m.Client != nil }) {
 		if _, err := netip.ParseAddr(m.Client.Host); err == nil {
 			all = lists.AppendNew(all, m.Client.Host)
@@ -191,7 +191,7 @@ func (p *permissions) leastRefused(s *standstill, users []string, host string) [
 }
 
 func (p *permissions) refusalsOf(s *standstill, user, host string) (all []*refusal) {
-	for _, r := range append([]acl.Resource{group(s.Name)}, lists.Each(s.topics, topic)...) {
+	for _, r := range append([]acl.Resource{group(s.Name)}, lists.Map(s.topics, topic)...) {
 		// Read includes Describe, which a consumer needs to find its coordinator and its leaders, but a DENY can take that away.
 		read := acl.Request{Resource: r, Principal: user, Host: host, Operation: acl.Read}
 		describe := acl.Request{Resource: r, Principal: user, Host: host, Operation: acl.Describe}

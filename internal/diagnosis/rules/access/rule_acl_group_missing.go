@@ -144,7 +144,7 @@ func checkUnusedGroups(q *check.Pass, user string, in *signs.Inflow, granted []a
 		words.Quoted(in.Topic), userName(user))
 	f.Subject.Topic, f.Subject.User = in.Topic, user[len(acl.UserType):]
 	f.Is(caseUnusedGroups)
-	f.Say("Its ACLs are for %s", words.Some(lists.Each(granted, patternName)))
+	f.Say("Its ACLs are for %s", words.Some(lists.Map(granted, patternName)))
 	f.Remedy = "If the application runs, compare its {group.id} with these names, and add an ACL for it in place of GROUP."
 	allow(q, f, user, acl.Read, group("GROUP"))
 	return true

@@ -68,13 +68,13 @@ func isTold(q *check.Pass, m *mistake) bool {
 // addTwins adds the principals that differ only in their case.
 func addTwins(q *check.Pass, p *permissions) {
 	asked := lists.Where(p.meant.All(), lists.With(q, isAsked))
-	principals := slices.Compact(lists.Each(asked, func(a *acl.ACL) string { return a.Principal }))
+	principals := slices.Compact(lists.Map(asked, func(a *acl.ACL) string { return a.Principal }))
 	twins := lists.Where(lists.GroupBy(principals, strings.ToLower), func(same []string) bool { return len(same) > 1 })
 	if twins == nil {
 		return // all have one spelling
 	}
 	f := q.Report(signs.Throughout(q), nil, "the ACLs have principals that differ only in their case: %s",
-		words.Some(lists.Each(slices.Concat(twins...), userName)))
+		words.Some(lists.Map(slices.Concat(twins...), userName)))
 	f.Subject.User = strings.TrimPrefix(twins[0][0], acl.UserType)
 	f.Say("Brokers treat them as different users")
 	f.Remedy = "Give all these ACLs the spelling with which the application logs in."

@@ -45,11 +45,11 @@ func findReadMissing(q *check.Pass) {
 		if isUser(first.Principal) {
 			who = userName(first.Principal)
 		}
-		what := words.Some(lists.Each(l.refusals, func(r *refusal) string { return resourceName(r.Resource) }))
+		what := words.Some(lists.Map(l.refusals, func(r *refusal) string { return resourceName(r.Resource) }))
 		f := q.Report(l.evidence(), nil, "%s cannot consume", words.GroupName(l.Group))
 		f.In(l.Group).Explain("the ACLs do not let %s read %s", who, what)
 		if len(l.topics) == 1 {
-			f.About(lists.Each(l.cursors, signs.CursorPlace))
+			f.About(lists.Map(l.cursors, signs.CursorPlace))
 		}
 		for _, r := range l.refusals[:min(len(l.refusals), mostRefusals)] {
 			own := *r
@@ -72,7 +72,7 @@ func findReadMissing(q *check.Pass) {
 }
 
 func sayUsers(f *check.Draft, l *lockout) {
-	names := words.Some(lists.Each(l.users, userName))
+	names := words.Some(lists.Map(l.users, userName))
 	if l.isNamed {
 		f.Note("Brokers do not report the user of a member. The ACLs of the group name %s", names)
 	} else {

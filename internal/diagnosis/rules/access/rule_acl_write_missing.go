@@ -35,7 +35,7 @@ func findWriteMissing(q *check.Pass) {
 	}
 	for _, in := range silentTopics.Of(q) {
 		users := lists.Or(p.grantees(acl.Write, topic(in.Topic)))
-		all := lists.Each(users, func(user string) *refusal {
+		all := lists.Map(users, func(user string) *refusal {
 			return p.refusalOf(acl.Request{Resource: topic(in.Topic), Principal: user, Operation: acl.Write})
 		})
 		if all == nil {

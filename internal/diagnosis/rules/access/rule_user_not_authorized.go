@@ -70,7 +70,7 @@ func findUserNotAuthorized(q *check.Pass) {
 }
 
 func addRefusedTopics(q *check.Pass, g *model.Group, topics []string) *check.Draft {
-	names := words.Some(lists.Each(topics, func(name string) string { return resourceName(topic(name)) }))
+	names := words.Some(lists.Map(topics, func(name string) string { return resourceName(topic(name)) }))
 	verb := "lacks"
 	if q.Summary.Refusals == nil {
 		verb = "seems to lack"

@@ -116,7 +116,7 @@ func (p *permissions) sayMissing(f *check.Draft, r *refusal) {
 	case twin >= 0:
 		f.Say("The ACL with %s is for another user, because the case of a principal matters", aclName(allows[twin]))
 	case own != nil:
-		operations := lists.Each(own, func(a *acl.ACL) string { return a.Operation.String() })
+		operations := lists.Map(own, func(a *acl.ACL) string { return a.Operation.String() })
 		f.Say("On %s, its ACLs allow %s, but not %v", name, words.Some(operations), r.Operation)
 	case r.verdict == acl.Unprotected:
 		f.Say("No ACL matches %s, so brokers refuse it unless allow.everyone.if.no.acl.found is true", name)

@@ -84,7 +84,7 @@ func describeLetters(f *check.Draft, topic string, all *model.Letters, isSample 
 	f.Excerpt = "The exception is " + excerpt(strings.TrimPrefix(cmp.Or(l.Cause, l.Exception)+": "+l.Message, ": "))
 	if len(reasons) > 1 {
 		f.Excerpt += " Others are " +
-			excerpt(words.Some(lists.Each(reasons[1:], func(l model.Letter) string { return cmp.Or(l.Cause, l.Exception) })))
+			excerpt(words.Some(lists.Map(reasons[1:], func(l model.Letter) string { return cmp.Or(l.Cause, l.Exception) })))
 	}
 	return l
 }

@@ -63,7 +63,7 @@ func findDeadLetters(q *check.Pass) {
 			return isRetryTopic(r) && r.Letters.Reasons[0].From.Topic == from
 		})
 		if len(retries) > 0 {
-			f.Say("Before that, the retry topics got %s", words.Some(lists.Each(retries, func(r *model.Topic) string {
+			f.Say("Before that, the retry topics got %s", words.Some(lists.Map(retries, func(r *model.Topic) string {
 				return countOf(r) + " in " + words.Quoted(r.Name)
 			})))
 		}

@@ -34,7 +34,7 @@ func findRestartDelayed(q *check.Pass) {
 			continue // no join has waited for a stopped instance
 		}
 		r := all[len(all)-1]
-		m, v := awaited(r), check.SeenAt(lists.Each(all, func(r *model.Rebalance) model.Seen { return r.Seen })...)
+		m, v := awaited(r), check.SeenAt(lists.Map(all, func(r *model.Rebalance) model.Seen { return r.Seen })...)
 		v.First = all[0].Pause.From
 		f := q.Report(v, m.Client, "%s waited %s for the session of a stopped instance%s",
 			applicationName(g), words.Duration(r.At.Sub(r.Pause.From)), words.Repeatedly(v.Count)).In(g)

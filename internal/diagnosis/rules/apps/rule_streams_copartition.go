@@ -29,7 +29,7 @@ func findStreamsCopartition(q *check.Pass) {
 		parts := g.Subtopologies()
 		for _, id := range slices.Sorted(maps.Keys(parts)) {
 			topics := lists.Where(parts[id], lists.With(q, exists))
-			sizes := lists.Each(topics, lists.With(q, partitionsOf))
+			sizes := lists.Map(topics, lists.With(q, partitionsOf))
 			if len(sizes) == 0 || slices.Min(sizes) == slices.Max(sizes) {
 				continue // its topics fit, as far as they are known
 			}
@@ -49,7 +49,7 @@ func findStreamsCopartition(q *check.Pass) {
 // as many tasks can own it instead, and those that read a repartition topic normally do.
 func hasStore(q *check.Pass, g *model.Group, parts map[string][]string, id string) bool {
 	tasksOf := func(topics []string) int {
-		return slices.Max(append(lists.Each(topics, lists.With(q, partitionsOf)), 0))
+		return slices.Max(append(lists.Map(topics, lists.With(q, partitionsOf)), 0))
 	}
 	tasks := tasksOf(parts[id])
 	isStore := func(name string) bool { return strings.HasSuffix(name, "-changelog") && partitionsOf(q, name) == tasks }
@@ -65,5 +65,5 @@ func hasStore(q *check.Pass, g *model.Group, parts map[string][]string, id strin
 
 // assignedAt returns the evidence of the assignments of a group.
 func assignedAt(g *model.Group) *model.Evidence {
-	return check.SeenAt(lists.Each(g.Members(), func(m *model.Member) model.Seen { return m.Assigned.Seen })...)
+	return check.SeenAt(lists.Map(g.Members(), func(m *model.Member) model.Seen { return m.Assigned.Seen })...)
 }

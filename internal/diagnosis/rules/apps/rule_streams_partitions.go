@@ -32,7 +32,7 @@ var caseOutgrown = &check.Case{
 func findStreamsPartitions(q *check.Pass) {
 	for _, g := range applications.Of(q) {
 		inputs := lists.Where(inputsOf(q, g), lists.With(q, exists))
-		sizes := lists.Each(inputs, lists.With(q, partitionsOf))
+		sizes := lists.Map(inputs, lists.With(q, partitionsOf))
 		unfit := lists.Where(internalTopics.Of(q)[g.Name], func(name string) bool {
 			return !slices.Contains(sizes, partitionsOf(q, name))
 		})

@@ -138,7 +138,7 @@ func addCondition(q *check.Pass, g *model.Group, m *model.Member, c *model.Condi
 func sayMissing(q *check.Pass, f *check.Draft, g *model.Group) {
 	missing := lists.Where(inputsOf(q, g), func(name string) bool { return unknownTopics.Of(q)[name] && !exists(q, name) })
 	if len(missing) > 0 {
-		f.Say("Brokers do not have the source topic %s", words.Some(lists.Each(missing, words.Quoted)))
+		f.Say("Brokers do not have the source topic %s", words.Some(lists.Map(missing, words.Quoted)))
 	}
 }
 
@@ -165,7 +165,7 @@ func notReady(q *check.Pass, g *model.Group) {
 	}
 	if missing := lists.Where(inputs, func(name string) bool { return !exists(q, name) }); len(missing) > 0 {
 		f.Is(caseNoSource)
-		f.Say("Brokers did not list the source topic %s", words.Some(lists.Each(missing, words.Quoted)))
+		f.Say("Brokers did not list the source topic %s", words.Some(lists.Map(missing, words.Quoted)))
 	}
 	if length < conditionTime {
 		f.Is(caseJustStarted)

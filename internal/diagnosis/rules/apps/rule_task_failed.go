@@ -137,11 +137,11 @@ func addFailedJobs(q *check.Pass, w signs.Workers, same []*model.JobStatus) {
 	f.Subject.Group, f.Subject.Connector = w.Name, s.Connector
 	f.In(sinkGroup(q, s.Job))
 	if s.Task >= 0 {
-		f.Subject.Tasks = strings.Join(lists.Each(same, func(s *model.JobStatus) string {
+		f.Subject.Tasks = strings.Join(lists.Map(same, func(s *model.JobStatus) string {
 			return strconv.Itoa(s.Task)
 		}), ", ")
 	}
-	f.Keys = lists.Each(same, func(s *model.JobStatus) string { return w.Topic + "/" + jobName(s.Job) })
+	f.Keys = lists.Map(same, func(s *model.JobStatus) string { return w.Topic + "/" + jobName(s.Job) })
 	hasWorkers := w.Group != nil && len(w.Group.Members()) > 0
 	if q.Asked && w.Name != "" && !hasWorkers {
 		f.Say("All workers have stopped since")
@@ -170,7 +170,7 @@ func sayLastRecords(q *check.Pass, f *check.Draft, c *model.Client) {
 		return audit.Ranges{{From: firstUncommitted(u), To: u.Delivered.V}}
 	}
 	f.Say("The last records of the task, which it did not commit, are in %s",
-		words.Some(lists.Each(all, func(u *model.Cursor) string {
+		words.Some(lists.Map(all, func(u *model.Cursor) string {
 			return u.Partition.Place.String() + signs.OffsetsText(held(u))
 		})))
 	for _, u := range all {

@@ -99,7 +99,7 @@ func addDelay(q *check.Pass, w signs.Workers, last *model.Member, lost []model.J
 	}
 	what := "the tasks of a worker that has left"
 	if len(lost) > 0 {
-		what = words.Some(lists.Each(lost, jobName))
+		what = words.Some(lists.Map(lost, jobName))
 	} else if len(w.Jobs) > 0 && w.Group.HasAllMembers() {
 		return // the worker had none
 	}
@@ -121,8 +121,8 @@ func addUnassigned(q *check.Pass, w signs.Workers, last *model.Member, lost []mo
 	if len(stopped) == 0 {
 		return // they are only being moved
 	}
-	lost = lists.Each(stopped, func(s *model.JobStatus) model.Job { return s.Job })
-	f := addLost(q, w, check.SeenAt(stopped[0].Seen, last.Heard), words.Some(lists.Each(lost, jobName)), lost)
+	lost = lists.Map(stopped, func(s *model.JobStatus) model.Job { return s.Job })
+	f := addLost(q, w, check.SeenAt(stopped[0].Seen, last.Heard), words.Some(lists.Map(lost, jobName)), lost)
 	f.Say("The state {has been|was} UNASSIGNED for %s, and the leader {announces|announced} no delay",
 		words.Duration(last.Heard.At.Sub(stopped[0].Since)))
 	f.Is(caseNoDelay)

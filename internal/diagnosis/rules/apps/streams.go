@@ -20,12 +20,12 @@ func applicationName(g *model.Group) string { return "Streams application " + wo
 
 // taskNames returns "task 0_0" or "tasks 0_0 and 1_0".
 func taskNames(all []model.Place) string {
-	return words.Named("task", lists.Each(slices.SortedStableFunc(slices.Values(all), words.ComparePlaces), model.TaskName))
+	return words.Named("task", lists.Map(slices.SortedStableFunc(slices.Values(all), words.ComparePlaces), model.TaskName))
 }
 
 // inputsOf returns the names of the topics that an application reads, apart from those that it has made.
 func inputsOf(q *check.Pass, g *model.Group) []string {
-	read := lists.Each(signs.GroupCursors.Of(q)[g], func(u *model.Cursor) string { return u.Partition.Topic })
+	read := lists.Map(signs.GroupCursors.Of(q)[g], func(u *model.Cursor) string { return u.Partition.Topic })
 	subscribed := lists.Flat(signs.Members(g), func(m *model.Member) []string { return m.Topics })
 	all := slices.Concat(g.SourceTopics(), read, subscribed)
 	return lists.Where(lists.Distinct(all), func(name string) bool { return !signs.Roles.Of(q).Topic(name).Is("streams") })
@@ -37,7 +37,7 @@ func exists(q *check.Pass, topic string) bool { return partitionsOf(q, topic) > 
 
 // withPartitions lists topics with their sizes: `"orders" (4 partitions)`.
 func withPartitions(q *check.Pass, topics []string) string {
-	return words.Some(lists.Each(slices.Sorted(slices.Values(topics)), func(name string) string {
+	return words.Some(lists.Map(slices.Sorted(slices.Values(topics)), func(name string) string {
 		return words.Quoted(name) + " (" + words.Count(partitionsOf(q, name), "partition") + ")"
 	}))
 }

@@ -60,7 +60,7 @@ func isInSpell(b *timing.Broker, d *timing.Delay) bool {
 }
 
 func longestDelay(all []*timing.Delay) time.Duration {
-	return slices.Max(lists.Each(all, func(d *timing.Delay) time.Duration { return d.Longest }))
+	return slices.Max(lists.Map(all, func(d *timing.Delay) time.Duration { return d.Longest }))
 }
 
 func areHarmful(all []*timing.Delay) bool {
@@ -83,7 +83,7 @@ func delayEvidence(all []*timing.Delay) *model.Evidence {
 }
 
 func delayedAPIs(all []*timing.Delay) string {
-	return words.Some(slices.Concat(lists.Each(all, func(d *timing.Delay) []string { return d.APIs })...))
+	return words.Some(slices.Concat(lists.Map(all, func(d *timing.Delay) []string { return d.APIs })...))
 }
 
 // onBroker adds a finding about a broker, which explains the problems of all clients at that time.

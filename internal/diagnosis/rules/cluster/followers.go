@@ -70,7 +70,7 @@ func stalledFollowers(q *check.Pass, p *model.Partition, leader int32) []int32 {
 	}
 	replicas := p.Replicas.V
 	if !p.Replicas.Known() { // a capture that begins late has no Metadata
-		replicas = lists.Each(lists.Where(q.Nodes(), func(n *model.Node) bool { return len(n.Silences) > 0 }),
+		replicas = lists.Map(lists.Where(q.Nodes(), func(n *model.Node) bool { return len(n.Silences) > 0 }),
 			func(n *model.Node) int32 { return n.ID })
 	}
 	return lists.Where(slices.Sorted(slices.Values(replicas)), func(id int32) bool {

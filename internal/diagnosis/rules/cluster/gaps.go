@@ -64,13 +64,13 @@ func addGaps(q *check.Pass, gaps []traffic.Gap, format string, args ...any) *che
 func checksOf(gaps []traffic.Gap) string {
 	var parts []string
 	for _, same := range lists.GroupBy(gaps, func(g traffic.Gap) string { return g.What }) {
-		names := lists.Each(same, func(g traffic.Gap) string {
+		names := lists.Map(same, func(g traffic.Gap) string {
 			return g.Subject.Topic + g.Subject.Group + g.Subject.Transaction
 		})
 		names = lists.Where(names, func(name string) bool { return name != "" })
 		text := same[0].What
 		if len(names) > 0 {
-			text += " (" + words.Some(lists.Each(names, words.Quoted)) + ")"
+			text += " (" + words.Some(lists.Map(names, words.Quoted)) + ")"
 		}
 		parts = append(parts, text)
 	}

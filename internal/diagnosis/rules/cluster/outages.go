@@ -28,7 +28,7 @@ func blameNetwork(q *check.Pass, f *check.Draft, o *check.Outage) {
 	if len(others) > 0 {
 		f.Is(caseAllSilent)
 		f.Say("Attempts to connect to %s got no response either, so the network is more likely at fault",
-			words.Some(lists.Each(others, lists.With(q, signs.EndpointName))))
+			words.Some(lists.Map(others, lists.With(q, signs.EndpointName))))
 	}
 }
 

@@ -51,7 +51,7 @@ func findBelowMinISR(q *check.Pass) {
 	for _, same := range lists.GroupBy(all, func(p *model.Partition) [3]int {
 		return [3]int{len(p.InSync.V), len(p.Replicas.V), least(p)}
 	}) {
-		p, list := same[0], lists.Each(same, placeOf)
+		p, list := same[0], lists.Map(same, placeOf)
 		f := q.Report(check.SeenAt(p.InSync.Seen), nil,
 			"too few replicas of %s {are|were} in sync: %d of %d, but min.insync.replicas is %d",
 			words.FewPlaces(list), len(p.InSync.V), len(p.Replicas.V), least(p)).Among(list)

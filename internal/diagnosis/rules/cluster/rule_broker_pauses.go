@@ -57,7 +57,7 @@ func findBrokerPauses(q *check.Pass) {
 		if len(all) == 1 {
 			f.Retitle("%s paused for %s", signs.BrokerAt(q, b.Addr), longest)
 		}
-		began := lists.Each(all, func(d *timing.Delay) string { return words.Clock(d.From) })
+		began := lists.Map(all, func(d *timing.Delay) string { return words.Clock(d.From) })
 		f.Say("The broker stalled at %s: it responded to nothing, and %s requests waited",
 			words.Some(began), delayedAPIs(all))
 		sayNetwork(q, f, b.Addr)
@@ -110,9 +110,9 @@ func lateResponses(q *check.Pass) {
 		}
 		v := check.SeenAt(model.Seen{At: all[0].From}, model.Seen{At: all[len(all)-1].To})
 		f := q.Report(v, nil, "broker %d at %s responded late %s, by up to %s", n.ID, n.Addrs.Last(),
-			words.Times(len(all)), words.Duration(slices.Max(lists.Each(all, excess)))).On(n.Addrs.Last())
+			words.Times(len(all)), words.Duration(slices.Max(lists.Map(all, excess)))).On(n.Addrs.Last())
 		f.Say("Requests of kscope that need no disk and no other node waited at %s, for %s in all",
-			words.Some(lists.Each(all, func(w model.LateResponse) string { return words.Clock(w.From) })), words.Duration(lost))
+			words.Some(lists.Map(all, func(w model.LateResponse) string { return words.Clock(w.From) })), words.Duration(lost))
 		if isWitnessed {
 			f.Outage = &check.Outage{Period: signs.PeriodOf(v), Node: n}
 			f.Say("%s responded much sooner. So this one pauses or is overloaded, or only the packets to it get lost",

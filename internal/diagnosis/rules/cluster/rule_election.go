@@ -47,7 +47,7 @@ func findElection(q *check.Pass) {
 		if e.To.IsZero() && e.Length(q.Now) < electionBegun {
 			continue // the traffic ends too early
 		}
-		v := check.SeenAt(lists.Each(e.Steps, func(s model.Step) model.Seen { return s.Seen })...)
+		v := check.SeenAt(lists.Map(e.Steps, func(s model.Step) model.Seen { return s.Seen })...)
 		v.Add(model.Seen{At: e.From}, 0)
 		v.Add(model.Seen{At: e.Until(q.Now)}, 0)
 		f := q.Report(v, nil, "%s", signs.ElectionText(e, q.Now))
@@ -56,7 +56,7 @@ func findElection(q *check.Pass) {
 				e.Before.V, words.Moment(e.Before.Seen))
 		}
 		if votes := lists.Where(e.Steps, func(s model.Step) bool { return s.API == "Vote" }); len(votes) > 0 {
-			candidates := lists.Distinct(lists.Each(votes, func(s model.Step) int32 { return s.From }))
+			candidates := lists.Distinct(lists.Map(votes, func(s model.Step) int32 { return s.From }))
 			granted := lists.Where(votes, func(s model.Step) bool { return s.Granted })
 			f.Say("Controller %s asked for %s, PreVotes included, and got %d",
 				words.Ids(candidates), words.Count(len(votes), "vote"), len(granted))

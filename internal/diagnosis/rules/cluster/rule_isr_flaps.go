@@ -42,7 +42,7 @@ func findISRFlaps(q *check.Pass) {
 	var places []model.Place
 	var worst []model.Shift
 	times := func(all []model.Shift) *model.Evidence {
-		return check.SeenAt(lists.Each(all, func(s model.Shift) model.Seen { return s.Seen })...)
+		return check.SeenAt(lists.Map(all, func(s model.Shift) model.Seen { return s.Seen })...)
 	}
 	for _, same := range lists.GroupBy(drops, func(s model.Shift) string { return s.Place.String() + s.To }) {
 		span := times(same).Span()

@@ -44,7 +44,7 @@ func findLeadersMoved(q *check.Pass) {
 		if same == nil {
 			continue // the topics were not selected, or have a finding
 		}
-		v := check.SeenAt(slices.Compact(lists.Each(same, func(x model.LeaderChange) model.Seen { return x.Seen }))...)
+		v := check.SeenAt(slices.Compact(lists.Map(same, func(x model.LeaderChange) model.Seen { return x.Seen }))...)
 		f := q.Report(v, nil, "%s", signs.MoveText(same)).On(strconv.Itoa(int(same[0].From)))
 		f.Node = q.Node(same[0].From)
 		f.Among(signs.MovedPlaces(same)).Say("The traffic showed the change %s", words.Moment(same[0].Seen))
@@ -63,7 +63,7 @@ func flappingLeaders(q *check.Pass) map[model.Place]bool {
 	for _, all := range lists.GroupBy(slices.Concat(signs.Moves(q.Cluster)...), func(x model.LeaderChange) model.Place {
 		return x.Place
 	}) {
-		own := check.SeenAt(lists.Each(all, func(x model.LeaderChange) model.Seen { return x.Seen })...)
+		own := check.SeenAt(lists.Map(all, func(x model.LeaderChange) model.Seen { return x.Seen })...)
 		if len(all) >= manyLeaders && own.Span() < time.Duration(len(all))*signs.LoopInterval && isElected(q, all[0]) {
 			found[all[0].Place], list, most = true, append(list, all[0].Place), max(most, len(all))
 			v.Merge(own)

@@ -60,7 +60,7 @@ func findNoLeader(q *check.Pass) {
 		return fmt.Sprint(p.Replicas.V, p.Leaderless.To.IsZero())
 	}) {
 		v := during(same, func(p *model.Partition) (model.Period, model.Seen) { return p.Leaderless, p.Leader.Seen })
-		p, list := same[0], lists.Each(same, placeOf)
+		p, list := same[0], lists.Map(same, placeOf)
 		text := finding.Phrasef("there {is|was} no leader for %s", words.FewPlaces(list))
 		if !p.Leaderless.To.IsZero() {
 			text = finding.Phrasef("for %s there was no leader for %s", words.Duration(v.Span()), words.FewPlaces(list))

@@ -140,7 +140,7 @@ func findNodeDown(q *check.Pass) {
 		if again := outagesAround(q, o); f.HasUsualCause() && len(again) >= leastFlaps {
 			f.Is(caseBrokerFlaps)
 			f.Say("It went missing %s, at %s",
-				words.Times(len(again)), words.Some(lists.Each(again, func(o *check.Outage) string { return words.Clock(o.From) })))
+				words.Times(len(again)), words.Some(lists.Map(again, func(o *check.Outage) string { return words.Clock(o.From) })))
 		} else if f.HasUsualCause() && !o.To.IsZero() && !f.Holds(caseBrief) {
 			f.Remedy = "The broker is back. Find out from its log, and from that of its machine or container, " +
 				"why it stopped: it can happen again."

@@ -42,7 +42,7 @@ func findReassignmentSlow(q *check.Pass) {
 	for _, same := range lists.GroupBy(signs.Partitions(q, isLong), func(p *model.Partition) string {
 		return words.Ids(p.Reassignment.Adding)
 	}) {
-		r, list := &same[0].Reassignment, lists.Each(same, placeOf)
+		r, list := &same[0].Reassignment, lists.Map(same, placeOf)
 		i := slices.IndexFunc(trailingFollowers.Of(q), func(t trailing) bool { return slices.Contains(r.Adding, t.ID) })
 		if i < 0 {
 			f := q.Report(&r.Evidence, nil, "the reassignment of %s {has been running|ran} for %s",
@@ -65,7 +65,7 @@ func findReassignmentSlow(q *check.Pass) {
 func runningReassignments(q *check.Pass, all []*model.Partition) {
 	targets := func(p *model.Partition) string { return words.Ids(slices.Sorted(slices.Values(p.Joining()))) }
 	for _, same := range lists.GroupBy(all, targets) {
-		p, list := same[0], lists.Each(same, placeOf)
+		p, list := same[0], lists.Map(same, placeOf)
 		absent := lists.Where(p.Joining(), func(id int32) bool { return !hasAll(q, []int32{id}) })
 		progress, state := copyingOf(q, same, p.Joining()), "is running"
 		if len(absent) == 0 && progress.isFutile() {

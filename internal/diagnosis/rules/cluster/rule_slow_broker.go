@@ -165,7 +165,7 @@ func singleDelays(q *check.Pass, b *timing.Broker) []slowness {
 // explainedDelays are the times in which a broker paused, and those that slow-follower reports.
 var explainedDelays = check.NewSign(func(q *check.Pass) (all []model.Period) {
 	for _, pauses := range pausesOf.Of(q) {
-		all = append(all, lists.Each(pauses, func(d *timing.Delay) model.Period { return d.Period })...)
+		all = append(all, lists.Map(pauses, func(d *timing.Delay) model.Period { return d.Period })...)
 	}
 	for _, p := range signs.Partitions(q, func(p *model.Partition) bool { return p.Delayed.Count > 0 }) {
 		if isLongWrite := p.AckDelay >= slowWrite && len(p.Replicas.V) > 1; isLongWrite ||
@@ -329,7 +329,7 @@ func followersOf(q *check.Pass, b *timing.Broker) []*timing.Follower {
 func addDelays(q *check.Pass, s slowness) *check.Draft {
 	f := onBroker(q, s.broker, delayEvidence(s.delays), "%s", slownessText(q, s))
 	f.Outage.Longest = longestDelay(s.delays)
-	began := lists.Each(s.delays, func(d *timing.Delay) string { return words.Clock(d.From) })
+	began := lists.Map(s.delays, func(d *timing.Delay) string { return words.Clock(d.From) })
 	f.Say("Requests waited for the broker %s, at %s", words.Times(len(s.delays)), words.Some(began))
 	switch isSilent := slices.ContainsFunc(s.delays, (*timing.Delay).IsSilent); {
 	case !isSilent && delayedAPIs(s.delays) == "ApiVersions":
@@ -349,5 +349,5 @@ var staleFollowers = check.NewSign(func(q *check.Pass) []model.Period {
 	stale := lists.Where(signs.InvisibleRecords.Of(q), func(all []signs.Damaged) bool {
 		return signs.ReadsFromFollower(q, all[0].Log)
 	})
-	return lists.Each(stale, func(all []signs.Damaged) model.Period { return signs.PeriodOf(&all[0].Evidence) })
+	return lists.Map(stale, func(all []signs.Damaged) model.Period { return signs.PeriodOf(&all[0].Evidence) })
 })

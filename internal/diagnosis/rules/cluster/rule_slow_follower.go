@@ -102,12 +102,12 @@ func sayLeader(q *check.Pass, f *check.Draft, p *model.Partition) {
 
 // delays adds a finding about partitions whose producers have waited. The format has the longest delay.
 func delays(q *check.Pass, all []*model.Partition, format string, delay func(*model.Partition) time.Duration) *check.Draft {
-	v, list := &model.Evidence{}, lists.Each(all, placeOf)
+	v, list := &model.Evidence{}, lists.Map(all, placeOf)
 	for _, p := range all {
 		v.Merge(&p.Delayed)
 	}
 	f := q.Report(v, nil, "writes with acks=all to %s "+format, words.FewPlaces(list),
-		words.Duration(slices.Max(lists.Each(all, delay)))).Among(list)
+		words.Duration(slices.Max(lists.Map(all, delay)))).Among(list)
 	f.Say("%s took a second or more. The leader responds when all in-sync replicas have the records",
 		words.Count(v.Count, "write"))
 	return f

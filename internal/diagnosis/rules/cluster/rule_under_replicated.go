@@ -56,7 +56,7 @@ func findUnderReplicated(q *check.Pass) {
 	missingIn := func(p *model.Partition) string { return words.Ids(slices.Sorted(slices.Values(p.Dropped))) }
 	for _, same := range lists.GroupBy(all, missingIn) {
 		v := during(same, func(p *model.Partition) (model.Period, model.Seen) { return p.Shrunk, p.InSync.Seen })
-		p, list, lasts := same[0], lists.Each(same, placeOf), slices.ContainsFunc(same, lists.With(q, isShrunk))
+		p, list, lasts := same[0], lists.Map(same, placeOf), slices.ContainsFunc(same, lists.With(q, isShrunk))
 		verb := finding.Plain("lacked")
 		if lasts {
 			verb.Now = "lack"

@@ -30,7 +30,7 @@ func unfencedBrokers(q *check.Pass) {
 			f.Say("Metadata keeps a stopped broker until the controllers miss its heartbeats")
 		}
 		if led := signs.Partitions(q, func(p *model.Partition) bool { return p.Leader.V == n.ID }); len(led) > 0 {
-			f.Show("It {is|was} still the leader of %s", words.FewPlaces(lists.Each(led, placeOf)))
+			f.Show("It {is|was} still the leader of %s", words.FewPlaces(lists.Map(led, placeOf)))
 		}
 		if signs.IsBootstrap(q, n) {
 			f.Say("Its address is among the bootstrap addresses")

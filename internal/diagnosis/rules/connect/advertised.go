@@ -19,7 +19,7 @@ func readvertised(advertised, listeners, from, to string) string {
 	if advertised == "" { // the broker advertises its listeners then, with its own name for those without a host
 		advertised, ending = listeners, from[max(strings.LastIndex(from, ":"), 0):]
 	}
-	entries := lists.Each(strings.Split(advertised, ","), strings.TrimSpace)
+	entries := lists.Map(strings.Split(advertised, ","), strings.TrimSpace)
 	i := slices.IndexFunc(entries, func(entry string) bool { return strings.HasSuffix(entry, ending) })
 	if i < 0 {
 		return ""

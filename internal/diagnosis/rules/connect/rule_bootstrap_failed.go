@@ -103,7 +103,7 @@ func findBootstrapFailed(q *check.Pass) {
 		for _, e := range list {
 			v.Merge(&e.Refusals)
 		}
-		addrs := words.Some(lists.Each(list, func(e *model.Endpoint) string { return e.Addr.String() }))
+		addrs := words.Some(lists.Map(list, func(e *model.Endpoint) string { return e.Addr.String() }))
 		f := q.Report(v, nil, "clients at %s {cannot|could not} connect to %s",
 			words.Some(first.RefusedHosts), addrs).On(first.Addr.String())
 		if first.ICMP.Reason != "" {
@@ -121,7 +121,7 @@ func findBootstrapFailed(q *check.Pass) {
 			f.Is(caseCutOff)
 			f.Others = cutOff
 			f.Say("Other brokers respond, but no longer get requests from there. That affects %s",
-				words.Some(lists.Each(cutOff, words.ClientName)))
+				words.Some(lists.Map(cutOff, words.ClientName)))
 		case len(working) > 0:
 			f.Is(caseOthersRespond)
 			f.Say("Other brokers respond, so this may be a part of a bootstrap list")
@@ -165,7 +165,7 @@ func lockedOut(q *check.Pass) {
 			f.Others = cutOff
 			attempts(f, &p.Failed, o.Endpoint)
 			f.Say("Other brokers have responded since the shutdown, but no longer get requests from there. That affects %s",
-				words.Some(lists.Each(cutOff, words.ClientName)))
+				words.Some(lists.Map(cutOff, words.ClientName)))
 		}
 	}
 }

@@ -222,7 +222,7 @@ func explainRefusal(t *check.Tally, c *capture.Conn) func(*check.Draft) {
 			return // the client can go by its subject, or the name is right
 		}
 		f.Say("The certificate of %s is for %s, but not for %s",
-			broker, words.Some(lists.Each(strings.Fields(cert.Names), words.Quoted)), words.Quoted(wanted))
+			broker, words.Some(lists.Map(strings.Fields(cert.Names), words.Quoted)), words.Quoted(wanted))
 		if isTrusted || name != "" { // some clients do not send the name that they want
 			f.Is(caseWrongName)
 		}
@@ -288,7 +288,7 @@ func explainVersions(f *tls.Facts) func(*check.Draft) {
 		return nil // the ciphers or the keys can be at fault
 	}
 	return func(f *check.Draft) {
-		f.Say("The client offers only %s", words.Some(lists.Each(known, gotls.VersionName)))
+		f.Say("The client offers only %s", words.Some(lists.Map(known, gotls.VersionName)))
 		f.Remedy = "Compare that with ssl.enabled.protocols of the listener, and add the newer version, TLS 1.2 or 1.3, " +
 			"on the side that lacks it."
 	}

@@ -53,7 +53,7 @@ func findUnreachableAddress(q *check.Pass) {
 		if n != nil && len(n.Absences) > 0 {
 			continue // the broker is down
 		}
-		clients := lists.Each(all, func(l learner) *model.Client { return l.client })
+		clients := lists.Map(all, func(l learner) *model.Client { return l.client })
 		f := addUnreachable(q, e, addr, likelyCallers(clients, e))
 		if n != nil && n.Listed.Known() {
 			f.Say("The address is that of %s, which the cluster still had at %s", words.NodeName(n), words.Clock(n.Listed.At))
@@ -93,11 +93,11 @@ func addUnreachable(q *check.Pass, e *model.Endpoint, addr string, likely []*mod
 		return f
 	}
 	f := q.Report(&e.Refusals, nil, text,
-		"a client at "+words.Some(lists.Each(likely, func(c *model.Client) string { return c.Host })), addr).On(addr)
+		"a client at "+words.Some(lists.Map(likely, func(c *model.Client) string { return c.Host })), addr).On(addr)
 	f.Subject.Host = likely[0].Host
 	attempts(f, &e.Refusals, e)
 	f.Note("The attempts do not show which client: %s learned the address",
-		words.Some(lists.Each(likely, func(c *model.Client) string { return words.Quoted(c.Name()) })))
+		words.Some(lists.Map(likely, func(c *model.Client) string { return words.Quoted(c.Name()) })))
 	return f
 }
 
@@ -143,7 +143,7 @@ func addTunnel(q *check.Pass, all []*model.Node) {
 	first := all[0]
 	f := q.Report(&first.FailedVisits, nil, "none of the %d brokers {can|could} be reached at its advertised address", len(all))
 	f.On(first.Visit.Addr)
-	f.Say("They advertise %s", words.Some(lists.Each(all, func(n *model.Node) string { return n.Visit.Addr })))
+	f.Say("They advertise %s", words.Some(lists.Map(all, func(n *model.Node) string { return n.Visit.Addr })))
 	f.Say("%s", words.Capital(first.Visit.Err.Error()))
 	f.Say("The cluster responds at %s, as through a tunnel or the port of a container", q.Summary.Name)
 	f.Remedy = "For a tunnel, name a forwarded port for each broker, or use ssh -D with --proxy socks5://HOST:PORT. " + advertiseHere

@@ -17,7 +17,7 @@ func leftSeen(m *model.Member) model.Seen { return m.Left.Seen }
 
 // departed adds a finding about members that have left a group in the same way, and returns the last of them.
 func departed(q *check.Pass, g *model.Group, all []*model.Member, format string, args ...any) (*check.Draft, *model.Member) {
-	v, last := check.SeenAt(lists.Each(all, leftSeen)...), all[len(all)-1]
+	v, last := check.SeenAt(lists.Map(all, leftSeen)...), all[len(all)-1]
 	f := q.Report(v, last.Client, "%s%s", fmt.Sprintf(format, args...), words.Repeatedly(v.Count)).In(g)
 	f.Silence = last.Left.Silence
 	listConsumers(f, all)

@@ -35,7 +35,7 @@ func findChangingGroup(q *check.Pass) {
 	leftBehind(q)
 	for topic, use := range signs.Uses.Of(q) {
 		fresh := lists.Where(use.Readings, func(r *audit.Reading) bool { return r.IsNew && r.Commits.All > 0 })
-		first := lists.Where(lists.Each(fresh, signs.FormerReading), func(r *audit.Reading) bool {
+		first := lists.Where(lists.Map(fresh, signs.FormerReading), func(r *audit.Reading) bool {
 			return r != nil && !r.IsNew
 		})
 		fresh = append(fresh, first...) // the capture can begin after its start
@@ -47,13 +47,13 @@ func findChangingGroup(q *check.Pass) {
 				continue // several programs read the topic
 			}
 			last := all[len(all)-1]
-			v := check.SeenAt(lists.Each(all, func(r *audit.Reading) model.Seen { return r.Position.Seen })...)
+			v := check.SeenAt(lists.Map(all, func(r *audit.Reading) model.Seen { return r.Position.Seen })...)
 			f := q.Report(v, last.Client, "a consumer of %s {has|had} a new group id at each start: %s in %s",
 				words.Quoted(topic), words.Count(len(all), "group"), words.Duration(v.Span()))
 			f.Head("a consumer of %s {has|had} a new group id at each start", words.Quoted(topic))
 			f.Subject.Topic = topic
 			f.Say("The groups are %s",
-				words.Some(lists.Each(all, func(r *audit.Reading) string { return words.Quoted(r.Group.Name) })))
+				words.Some(lists.Map(all, func(r *audit.Reading) string { return words.Quoted(r.Group.Name) })))
 			f.Say("None finds the offsets of the last one, so each reads the records again (duplicates), " +
 				"or skips those since the restart")
 			if lists.Total(series, lastLeap) >= signs.ManyReread {
@@ -97,8 +97,8 @@ func leftBehind(q *check.Pass) {
 			words.Quoted(topic), words.Count(len(same), "group"), words.Number(len(same)-len(running)))
 		f.Head("a consumer of %s seems to have a new group id at each start", words.Quoted(topic))
 		f.Subject.Topic, f.Keys = topic, []string{topic}
-		f.Groups = lists.Each(same, func(u *model.Cursor) string { return u.Group.Name })
-		f.Say("The groups are %s", words.Some(lists.Each(f.Groups, words.Quoted)))
+		f.Groups = lists.Map(same, func(u *model.Cursor) string { return u.Group.Name })
+		f.Say("The groups are %s", words.Some(lists.Map(f.Groups, words.Quoted)))
 		f.Say("A new group reads the records again (duplicates), or skips those since the restart")
 	}
 }

@@ -49,7 +49,7 @@ func findDuplicateInstanceID(q *check.Pass) {
 		for _, m := range lists.Where(signs.Members(g), func(m *model.Member) bool { return m.Client == x.Client }) {
 			instance = cmp.Or(instance, m.Instance) // old versions of requests lack it
 		}
-		f := sharedInstance(q, v, g, instance, lists.Each(all, func(x *model.Failure) *model.Client { return x.Client }))
+		f := sharedInstance(q, v, g, instance, lists.Map(all, func(x *model.Failure) *model.Client { return x.Client }))
 		f.Say("The coordinator refused one of them %s with %s", words.HowOften(v), x.Error)
 		if x.Error == "UNRELEASED_INSTANCE_ID" && x.Recovered && x.Longest < releaseTime {
 			f.Is(caseReleased) // the last instance had not left yet
@@ -60,7 +60,7 @@ func findDuplicateInstanceID(q *check.Pass) {
 		takeTurns(q, g)
 		all := lists.Where(g.Former, func(m *model.Member) bool { return m.Left.Ousted && m.Left.Returned })
 		if len(all) > 0 && !refused[g.Name] {
-			v := check.SeenAt(lists.Each(all, leftSeen)...)
+			v := check.SeenAt(lists.Map(all, leftSeen)...)
 			f := sharedInstance(q, v, g, all[0].Instance, []*model.Client{all[0].Client})
 			f.Say("One fenced the other %s, which got UNKNOWN_MEMBER_ID and joined again", words.HowOften(v))
 		}
@@ -70,11 +70,11 @@ func findDuplicateInstanceID(q *check.Pass) {
 // sharedInstance adds a finding about clients that were refused for an instance id, which is "" if it is unknown.
 func sharedInstance(q *check.Pass, v *model.Evidence, g *model.Group, instance string, refused []*model.Client) *check.Draft {
 	f := q.Report(v, refused[0], "two consumers of %s {have|had} the same group.instance.id", words.GroupName(g)).In(g)
-	names := lists.Each(refused, func(c *model.Client) string { return words.Quoted(c.Name()) })
+	names := lists.Map(refused, func(c *model.Client) string { return words.Quoted(c.Name()) })
 	if instance != "" {
 		f.Say("That id is %s", words.Quoted(instance))
 		names = append(names,
-			lists.Each(lists.Where(signs.Members(g), func(m *model.Member) bool { return m.Instance == instance }),
+			lists.Map(lists.Where(signs.Members(g), func(m *model.Member) bool { return m.Instance == instance }),
 				words.MemberName)...)
 	}
 	if slices.ContainsFunc(names, func(name string) bool { return name != names[0] }) {
@@ -89,15 +89,15 @@ func takeTurns(q *check.Pass, g *model.Group) {
 	static := lists.Where(signs.Members(g), func(m *model.Member) bool { return m.Lineage != 0 && m.Instance != "" })
 	for _, same := range lists.GroupBy(static, func(m *model.Member) string { return m.Instance }) {
 		replaced := lists.Where(same, func(m *model.Member) bool { return m.Left.How == model.Replaced })
-		turns := slices.Compact(lists.Each(same, identity))
+		turns := slices.Compact(lists.Map(same, identity))
 		hasReturned := len(turns) > len(lists.GroupBy(same, identity))
 		if n := len(lists.Where(replaced, isFleeting)); n == 0 || n == 1 && !hasReturned {
 			continue // each restart replaces a static member
 		}
-		v := check.SeenAt(lists.Each(replaced, leftSeen)...)
+		v := check.SeenAt(lists.Map(replaced, leftSeen)...)
 		f := sharedInstance(q, v, g, same[0].Instance, []*model.Client{same[0].Client})
 		f.Say("A new member took it over %s, from %s", words.HowOften(v),
-			words.Some(lists.Each(same, func(m *model.Member) string { return m.Client.Host })))
+			words.Some(lists.Map(same, func(m *model.Member) string { return m.Client.Host })))
 		if !hasReturned {
 			f.Is(caseSameClient)
 			f.Retitle("%s, or one {keeps|kept} restarting", f.Text)

@@ -58,7 +58,7 @@ func findRebalanceLoop(q *check.Pass) {
 		if all == nil || g.Protocol == model.ShareProtocol {
 			continue // the members of a share group do not disturb each other
 		}
-		v, m := check.SeenAt(lists.Each(all, func(m *model.Member) model.Seen { return m.Joined })...), all[0]
+		v, m := check.SeenAt(lists.Map(all, func(m *model.Member) model.Seen { return m.Joined })...), all[0]
 		if m.Lineage != 0 {
 			v = turns(all)
 		}
@@ -156,7 +156,7 @@ func blameMissingOffsets(q *check.Pass, f *check.Draft, g *model.Group) {
 	if unplaced != nil && !q.Book.HasHoles(f.Client, model.Period{From: f.First, To: q.Now}) {
 		f.Is(caseNoOffset)
 		f.Say("The group has no committed offset for %s, and the traffic has no lookup of where to begin",
-			words.FewPlaces(lists.Each(unplaced, signs.ReadingPlace)))
+			words.FewPlaces(lists.Map(unplaced, signs.ReadingPlace)))
 	}
 }
 
@@ -183,7 +183,7 @@ func sayTurnover(f *check.Draft, all []*model.Member) {
 
 // usualStay returns the median length of some memberships, of which there must be one.
 func usualStay(whole []*model.Member) time.Duration {
-	return slices.Sorted(slices.Values(lists.Each(whole, stayOf)))[(len(whole)-1)/2]
+	return slices.Sorted(slices.Values(lists.Map(whole, stayOf)))[(len(whole)-1)/2]
 }
 
 // turns returns the joins of a described loop, and its time without the long memberships before and after it.

@@ -67,7 +67,7 @@ func findRebalances(q *check.Pass) {
 		f.Subject = finding.Subject{Group: g.Name}
 		signs.SeeMembers(f, g)
 		if len(changes) > 0 {
-			f.Say("The reason was that %s", words.Some(lists.Each(changes, signs.ChangeText)))
+			f.Say("The reason was that %s", words.Some(lists.Map(changes, signs.ChangeText)))
 		} else if !g.OnlyDescribed() {
 			f.Say("The traffic does not show why")
 		}

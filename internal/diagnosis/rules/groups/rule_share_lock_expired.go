@@ -71,7 +71,7 @@ func expiredInQueues(q *check.Pass) {
 		g, lock := same[0].Group, words.Duration(same[0].Queue().Lock)
 		f := q.Report(&v, nil, "share %s {seems|seemed} to hold records for longer than their lock of %s", words.GroupName(g), lock)
 		f.Head("%s {seems|seemed} to hold records for longer than their lock of %s", words.Name(g.Name), lock)
-		f.Is(caseLateFailures).In(g).Among(lists.Each(same, signs.CursorPlace))
+		f.Is(caseLateFailures).In(g).Among(lists.Map(same, signs.CursorPlace))
 		f.Show("A delivery of %s failed at %s, %s after the one before", at.Address(), words.Clock(v.Last), words.Duration(newest.Length))
 		signs.SeeStored(q, f, at)
 	}

@@ -40,7 +40,7 @@ func findDeserted(q *check.Pass, keepStarting bool) map[*model.Group]bool {
 		all[s.Group] = true
 		isTold := s.IsGone() && signs.InSeries.Of(q)[s.Group] && !signs.IsNamed(q, s.Group.Name) // by changing-group
 		if isLoop == keepStarting && !isTold {
-			addDeserted(q, s, slices.Concat(lists.Each(same, (*signs.Standing).Concerned)...))
+			addDeserted(q, s, slices.Concat(lists.Map(same, (*signs.Standing).Concerned)...))
 		}
 	}
 	return all
@@ -52,7 +52,7 @@ func unread(q *check.Pass, v *model.Evidence, c *model.Client, all []*model.Curs
 	lag := finding.Phrase{Now: "a lag of " + words.Count(lists.Total(all, signs.LagOf), "record"), Past: "a lag"}
 	f := q.Report(v, c, "%s {has|had} no members, but %s on %s", words.GroupName(g), lag, signs.ReadPlaces(all))
 	f.Head("%s {has|had} no consumers", words.Name(g.Name))
-	f.In(g).Among(lists.Each(all, signs.CursorPlace))
+	f.In(g).Among(lists.Map(all, signs.CursorPlace))
 	signs.SeeLag(q, f, g)
 	return f
 }
@@ -135,7 +135,7 @@ func sayHeir(q *check.Pass, f *check.Draft, s *signs.Standing) {
 
 // showTopics adds what waits for a group, and since when it has had no members if that is known.
 func showTopics(q *check.Pass, f *check.Draft, g *model.Group, all []*model.Cursor) {
-	topics := words.Some(lists.Each(all, func(u *model.Cursor) string { return words.Name(u.Partition.Topic) }))
+	topics := words.Some(lists.Map(all, func(u *model.Cursor) string { return words.Name(u.Partition.Topic) }))
 	left := lastDeparture(g)
 	if left.IsZero() {
 		f.Show("Records {wait|waited} in %s", topics)

@@ -89,7 +89,7 @@ func leftOutOfCommits(q *check.Pass) {
 			if len(all) == 0 {
 				continue
 			}
-			list, first := lists.Each(all, signs.ReadingPlace), all[0].FirstReceived
+			list, first := lists.Map(all, signs.ReadingPlace), all[0].FirstReceived
 			f := q.Report(check.SeenAt(first, best.Commits.Offset.Seen), best.Client,
 				"%s {makes|made} no progress on %s: it {commits|committed} only other partitions of %s",
 				signs.ReaderOf(best), words.FewPlaces(list), words.Quoted(topic))

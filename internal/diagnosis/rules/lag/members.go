@@ -34,7 +34,7 @@ func isDropped(r *audit.Reading) bool {
 func sayDropped(f *check.Draft, g *model.Group) {
 	f.Is(caseUnsubscribed)
 	f.Show("No member subscribes to the topic any more; the group reads %s",
-		words.Some(lists.Each(signs.SubscribedBy(g), words.Quoted)))
+		words.Some(lists.Map(signs.SubscribedBy(g), words.Quoted)))
 }
 
 var (

@@ -121,7 +121,7 @@ func saySkew(q *check.Pass, f *check.Draft, all []*model.Cursor) {
 // sayRefetching adds that most records which the consumers of some cursors get are those that they had got before.
 func sayRefetching(q *check.Pass, f *check.Draft, all []*model.Cursor) {
 	var once, again int64
-	for _, r := range lists.Each(all, q.Book.ReadingOf) {
+	for _, r := range lists.Map(all, q.Book.ReadingOf) {
 		if r != nil && r.Reread.Records+r.Uncommitted.Records == 0 { // records-reread has those
 			once, again = once+r.Delivered, again+r.Again
 		}

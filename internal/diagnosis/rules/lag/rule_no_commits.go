@@ -181,7 +181,7 @@ func readsWithoutCommits(q *check.Pass) {
 		if len(all) == 0 {
 			continue // its first commit may still come
 		}
-		v, list := check.SeenAt(all[0].FirstReceived, g.Heard), lists.Each(all, signs.ReadingPlace)
+		v, list := check.SeenAt(all[0].FirstReceived, g.Heard), lists.Map(all, signs.ReadingPlace)
 		f := q.Report(v, all[0].Client, "%s {has|had} not committed an offset for %s",
 			words.GroupName(g), words.FewPlaces(list)).In(g).Among(list)
 		f.Head("%s {does|did} not commit %s", words.Name(g.Name), words.FewPlaces(list))

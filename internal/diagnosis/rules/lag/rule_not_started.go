@@ -133,7 +133,7 @@ func heldUp(q *check.Pass) {
 			f.Say("The traffic has no response")
 		}
 		if len(same) > 1 {
-			f.Say("This affects %s", words.Some(lists.Each(same, words.ClientName)))
+			f.Say("This affects %s", words.Some(lists.Map(same, words.ClientName)))
 		}
 		if s.Span() < signs.LongRebalanceTime {
 			f.Is(caseBrieflyHeld)
@@ -235,8 +235,8 @@ func lacksTopics(q *check.Pass, g *model.Group) {
 		f.Say("Its subscription names no topic, as if its pattern matches none")
 		return
 	}
-	f.Say("It subscribes to %s, which the brokers do not list", words.Some(lists.Each(topics, words.Quoted)))
-	names := lists.Where(lists.Each(q.Topics(), func(t *model.Topic) string { return t.Name }), exists)
+	f.Say("It subscribes to %s, which the brokers do not list", words.Some(lists.Map(topics, words.Quoted)))
+	names := lists.Where(lists.Map(q.Topics(), func(t *model.Topic) string { return t.Name }), exists)
 	for _, name := range near.Some(topics[0], names, 1) {
 		f.Say("The cluster has a topic with a similar name: %s", words.Quoted(name))
 	}
@@ -271,7 +271,7 @@ func neverFetches(q *check.Pass, c *model.Client, g *model.Group) {
 func sayRebalance(f *check.Draft, g *model.Group) {
 	for _, r := range g.Rebalances {
 		if all := signs.Reasons(r); len(all) > 0 && r.At.Sub(f.Last).Abs() < signs.SameMoment {
-			f.Say("The group rebalanced because %s", words.Some(lists.Each(all, signs.ChangeText)))
+			f.Say("The group rebalanced because %s", words.Some(lists.Map(all, signs.ChangeText)))
 		}
 	}
 }

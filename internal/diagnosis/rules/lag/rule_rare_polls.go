@@ -49,7 +49,7 @@ func findRarePolls(q *check.Pass) {
 		}
 		f := q.Report(&s.Evidence, w.Client, "records {wait|waited} for %s, which {fetches|fetched} only every %s",
 			words.ClientName(w.Client), words.Duration(s.Mean()))
-		f.About(lists.Each(signs.Cursors(q, func(u *model.Cursor) bool { return u.Client == w.Client }), signs.CursorPlace))
+		f.About(lists.Map(signs.Cursors(q, func(u *model.Cursor) bool { return u.Client == w.Client }), signs.CursorPlace))
 		f.Say("The consumer let up to %s pass between a response and its next Fetch, %s, and the broker had records at once",
 			words.Duration(s.Max), words.Times(s.Count))
 		f.Note("That time is in the application or its library, not in the broker or the network")

@@ -56,7 +56,7 @@ func findRecordGivenUp(q *check.Pass) {
 		if others := lists.Where(all, func(o *model.Cursor) bool { return o != u }); len(others) > 0 {
 			f.Say("The consumer also repeated %s. A handler goes back in all partitions of a poll, "+
 				"so each of these can be the failed one",
-				words.Some(lists.Each(others, func(o *model.Cursor) string {
+				words.Some(lists.Map(others, func(o *model.Cursor) string {
 					return signs.Record{Place: o.Partition.Place, Offset: o.Passed.Offset}.String()
 				})))
 		}

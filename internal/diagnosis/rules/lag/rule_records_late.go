@@ -128,7 +128,7 @@ func findRecordsLate(q *check.Pass) {
 			blameBurst(q, f, all[0].Reading)
 		}
 		blameRecovery(q, f)
-		if held := slices.Max(lists.Each(all, held)); 2*held >= latest(all).Longest {
+		if held := slices.Max(lists.Map(all, held)); 2*held >= latest(all).Longest {
 			f.Is(caseInTransaction)
 			f.Say("It reads only committed records, and a transaction was open for %s", words.Duration(held))
 			if p := all[0].Log.Partition; p.Brief >= signs.SteadyBatches && held >= signs.LastingDelay &&
@@ -272,7 +272,7 @@ func late(q *check.Pass, all []signs.Damaged, format string, args ...any) *check
 
 // latest returns the late records of the partition with the longest delay.
 func latest(all []signs.Damaged) *audit.Late {
-	return slices.MaxFunc(lists.Each(all, latenessOf), func(a, b *audit.Late) int {
+	return slices.MaxFunc(lists.Map(all, latenessOf), func(a, b *audit.Late) int {
 		return cmp.Compare(a.Longest, b.Longest)
 	})
 }

@@ -57,14 +57,14 @@ type backlog struct {
 
 func findRecordsWaiting(q *check.Pass) {
 	for _, same := range signs.Readings.Of(q) {
-		all := lists.Where(lists.Each(same, lists.With(q, backlogOf)), func(b backlog) bool {
+		all := lists.Where(lists.Map(same, lists.With(q, backlogOf)), func(b backlog) bool {
 			return b.age >= signs.WaitingNoticeTime
 		})
 		if len(all) == 0 {
 			continue
 		}
 		oldest := slices.MaxFunc(all, func(a, b backlog) int { return cmp.Compare(a.age, b.age) })
-		list := lists.Each(all, func(b backlog) signs.Damaged { return b.Damaged })
+		list := lists.Map(all, func(b backlog) signs.Damaged { return b.Damaged })
 		f := signs.Damage(q, list, "%s {does|did} not read %s: %s waited for up to %s",
 			signs.ReaderOf(oldest.Reading), signs.DamagedPlaces(list),
 			words.Count(lists.Total(list, signs.Damaged.Size), "record"), words.Duration(oldest.age))

@@ -81,7 +81,7 @@ func findStuck(q *check.Pass) {
 		f := stuckAt(q, u)
 		suspectTurns(q, f, u)
 		if others := lists.Where(all, func(o *model.Cursor) bool { return o != u }); len(others) > 0 {
-			f.Say("The consumer also repeats records of %s", words.Places(lists.Each(others, signs.CursorPlace)))
+			f.Say("The consumer also repeats records of %s", words.Places(lists.Map(others, signs.CursorPlace)))
 			suspectKill(f, u)
 		}
 	}

@@ -84,7 +84,7 @@ func findUnreadPartitions(q *check.Pass) {
 		if len(u.Readings) == 0 || proven[topic] {
 			continue
 		}
-		until := slices.MaxFunc(lists.Each(u.Readings, (*audit.Reading).Fetched), time.Time.Compare)
+		until := slices.MaxFunc(lists.Map(u.Readings, (*audit.Reading).Fetched), time.Time.Compare)
 		isFetched := func(r *audit.Reading) bool { return r.Position.Known() }
 		all := lists.Where(signs.TopicLogs.Of(q)[topic], func(l *audit.Log) bool {
 			isRead := slices.ContainsFunc(l.Readings(), isFetched) || unnamedIndexes.Of(q)[l.Partition.Index]
@@ -134,14 +134,14 @@ func ownerless(q *check.Pass, g *model.Group) {
 		f := q.Report(check.SeenAt(model.Seen{At: since}, g.Status.Seen), g.Members()[0].Client,
 			"no member of %s {reads|read} %s (lag %s)",
 			words.GroupName(g), signs.ReadPlaces(all), words.Number(lists.Total(all, signs.LagOf)))
-		f.In(g).Among(lists.Each(all, signs.CursorPlace))
+		f.In(g).Among(lists.Map(all, signs.CursorPlace))
 		if last := g.LastCommit(all[0].Partition.Place); q.Now.Sub(last) < q.Longest {
 			q.Await(words.GroupName(g), q.Left) // a consumer outside of the group can commit it again
 		}
 		switch u := all[0]; {
 		case !slices.Contains(subscribed, u.Partition.Topic):
 			f.Is(caseTopicLeft)
-			f.Say("The group has offsets for the topic, but subscribes only to %s", words.Some(lists.Each(subscribed, words.Quoted)))
+			f.Say("The group has offsets for the topic, but subscribes only to %s", words.Some(lists.Map(subscribed, words.Quoted)))
 		case u.FromStart:
 			f.Say("The group {subscribes|subscribed} to the topic, but its assignment {lacks|lacked} these partitions")
 			f.Say("It has no offset for %s, as if that was added after its last rebalance", u.Partition.Place)
@@ -239,7 +239,7 @@ var unnamedIndexes = check.NewSign(func(q *check.Pass) map[int32]bool {
 
 // addUnread adds a finding about logs. The format has the reader and the partitions.
 func addUnread(q *check.Pass, all []*audit.Log, c *model.Client, format, who string) *check.Draft {
-	list := lists.Each(all, func(l *audit.Log) model.Place { return l.Partition.Place })
+	list := lists.Map(all, func(l *audit.Log) model.Place { return l.Partition.Place })
 	v := check.Merged(all, func(l *audit.Log) *model.Evidence { return &l.Writes })
 	f := q.Report(v, c, format, who, words.FewPlaces(list)).Among(list)
 	f.Say("%s written to them in %s",

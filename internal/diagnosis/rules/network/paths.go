@@ -20,7 +20,7 @@ func routes(all []*timing.Path) []check.Route {
 	if byBroker := lists.GroupBy(all, pathBroker); len(byBroker) < len(groups) {
 		groups = byBroker
 	}
-	return lists.Each(groups, func(same []*timing.Path) check.Route { return same })
+	return lists.Map(groups, func(same []*timing.Path) check.Route { return same })
 }
 
 // near names the clients of a route in a first line.
@@ -91,10 +91,10 @@ func outage(r check.Route, v *model.Evidence) *check.Outage {
 func listParties(q *check.Pass, f *check.Draft, r check.Route) {
 	if f.Subject.Node == "" {
 		f.Note("The paths lead to %s",
-			words.Some(lists.Each(r, func(p *timing.Path) string { return signs.BrokerAt(q, p.Broker) })))
+			words.Some(lists.Map(r, func(p *timing.Path) string { return signs.BrokerAt(q, p.Broker) })))
 	}
 	if clients := r.Clients(); len(clients) > 1 {
-		f.Say("This affects %s", words.Some(lists.Each(clients, words.ClientName)))
+		f.Say("This affects %s", words.Some(lists.Map(clients, words.ClientName)))
 	}
 }
 

@@ -64,7 +64,7 @@ func findDeadPath(q *check.Pass) {
 		v, conns := stallEvidence(all), words.Count(stalledConns(all), "connection")
 		isAlone := len(lists.Where(all, (*timing.Stall).IsAlone)) == len(all)
 		if isAlone {
-			r = r.LimitedTo(lists.Each(all, (*timing.Stall).Client)...)
+			r = r.LimitedTo(lists.Map(all, (*timing.Stall).Client)...)
 		}
 		f := onRoute(q, r, v, "no packets got through %s for %s", between(q, r), words.Duration(longestStall(all)))
 		f.Say("TCP got no acknowledgement for %s on %s, from %s on, and no FIN or RST announced that",

@@ -36,7 +36,7 @@ func findIdleDrop(q *check.Pass) {
 		v, u := signs.UnansweredEvidence(all), all[0]
 		f := q.Report(v, u.Client, "%s got no response on a connection that had been idle, %s",
 			words.ClientName(u.Client), words.Times(v.Count))
-		quiet := slices.Min(lists.Each(all, func(u model.Unanswered) time.Duration { return u.Quiet }))
+		quiet := slices.Min(lists.Map(all, func(u model.Unanswered) time.Duration { return u.Quiet }))
 		f.On(u.Endpoint.Addr.String())
 		f.Say("The client sent %s after %s or more without traffic, and lost up to %s",
 			signs.APIsOf(all), words.Duration(quiet), words.Duration(signs.LongestWait(all)))

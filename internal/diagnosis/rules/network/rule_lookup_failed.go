@@ -141,7 +141,7 @@ func addUnresolved(q *check.Pass, l *resolution.Lookups) *check.Draft {
 	}
 	if l.Addrs != nil {
 		f.Say("The name resolved to %s, last at %s",
-			words.Some(lists.Each(l.Addrs, netip.Addr.String)), words.Clock(l.Resolved))
+			words.Some(lists.Map(l.Addrs, netip.Addr.String)), words.Clock(l.Resolved))
 	} else if l.Error == "NXDOMAIN" {
 		f.Is(caseUnknownName)
 	}

@@ -34,7 +34,7 @@ func findMTUBlackHole(q *check.Pass) {
 			f.Say("TCP retransmitted segments of %s bytes %s, on %s, and got no acknowledgement: these %s never arrived",
 				words.Number(s.Size), words.Times(repeatsOf(all)), words.Count(stalledConns(all), "connection"), messages)
 		}
-		if passed := slices.Max(lists.Each(all, passedSince)); passed > 0 {
+		if passed := slices.Max(lists.Map(all, passedSince)); passed > 0 {
 			f.Say("The largest segment that got through since then had %s bytes", words.Number(passed))
 		}
 		if icmp := errorIn(all); icmp.Reason != "" {

@@ -50,7 +50,7 @@ func findPacketLoss(q *check.Pass) {
 	congested := lists.Set(slices.Concat(congestions.Of(q)...)) // a full queue drops packets, and slow-link says so
 	isOwn := func(p *timing.Path) bool { return signs.IsLossy(p) && !congested[p] }
 	for _, r := range routes(lists.Where(signs.AllPaths.Of(q), isOwn)) {
-		losses := lists.Each(r, (*timing.Path).Loss)
+		losses := lists.Map(r, (*timing.Path).Loss)
 		v := check.Merged(losses, func(l *timing.Loss) *model.Evidence { return &l.Evidence })
 		if v.Count < signs.LostSegments {
 			continue // any network loses some

@@ -97,7 +97,7 @@ func findSlowLink(q *check.Pass) {
 		}
 		listParties(q, f, r)
 		if len(others) > 0 {
-			f.Say("At the same time, packets were slow %s", words.Some(lists.Each(routes(others), lists.With(q, between))))
+			f.Say("At the same time, packets were slow %s", words.Some(lists.Map(routes(others), lists.With(q, between))))
 		}
 		v := check.Merged(all, func(p *timing.Path) *model.Evidence { s, _ := slowestWay(p); return &s.Evidence })
 		f.Outage = outage(all, v)

@@ -173,7 +173,7 @@ func turnedAway(q *check.Pass) map[string]bool {
 		f.Say("%s closed them before any response, but went on serving other connections, "+
 			"as at a limit such as max.connections.per.ip",
 			words.Capital(signs.EndpointsOf(q, all)))
-		f.Say("This affects %s", words.Some(lists.Each(f.Others, words.ClientName)))
+		f.Say("This affects %s", words.Some(lists.Map(f.Others, words.ClientName)))
 		f.See("stats", fmt.Sprintf("host == %q", host), "--by=client")
 	}
 	return hosts
@@ -202,9 +202,9 @@ func leftWaiting(q *check.Pass, e *model.Endpoint, ignored []model.Unanswered) [
 	if p := slices.MaxFunc(paths,
 		func(a, b *timing.Path) int { return cmp.Compare(a.MostOpen, b.MostOpen) }); p.MostOpen > 1 {
 		f.Say("Of the hosts in the traffic, %s held the most connections there: %s, of %s",
-			p.Host, words.Number(int(p.MostOpen)), words.Some(lists.Each(p.Clients, words.ClientName)))
+			p.Host, words.Number(int(p.MostOpen)), words.Some(lists.Map(p.Clients, words.ClientName)))
 	}
-	f.Say("This affects %s", words.Some(lists.Each(clients, words.ClientName)))
+	f.Say("This affects %s", words.Some(lists.Map(clients, words.ClientName)))
 	return nil
 }
 
@@ -267,7 +267,7 @@ var (
 
 // clientsOf returns the senders of requests, once each.
 func clientsOf(all []model.Unanswered) []*model.Client {
-	return lists.Each(lists.GroupBy(all, signs.UnansweredClient), func(same []model.Unanswered) *model.Client {
+	return lists.Map(lists.GroupBy(all, signs.UnansweredClient), func(same []model.Unanswered) *model.Client {
 		return same[0].Client
 	})
 }
@@ -293,9 +293,9 @@ func sayTrait(f *check.Draft, all []model.Unanswered) {
 	if len(all) < signs.LeastClosed {
 		return // anything can be chance
 	}
-	smallest := slices.Min(lists.Each(all, func(u model.Unanswered) int { return u.Size }))
+	smallest := slices.Min(lists.Map(all, func(u model.Unanswered) int { return u.Size }))
 	answered := all[0].Endpoint.Largest
-	sizes := slices.Sorted(slices.Values(lists.Each(all, func(u model.Unanswered) int64 { return u.Received })))
+	sizes := slices.Sorted(slices.Values(lists.Map(all, func(u model.Unanswered) int64 { return u.Received })))
 	odd := len(sizes) / 10 // such as a connection from before the fault
 	least, most := sizes[odd], sizes[len(sizes)-1-odd]
 	switch {

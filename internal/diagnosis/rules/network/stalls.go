@@ -21,7 +21,7 @@ func stalledRoutes(q *check.Pass, holds func(*timing.Stall) bool, add func(check
 		stalls[p] = lists.Where(signs.OutagesOn(q, p), holds)
 	}
 	for _, r := range routes(lists.Where(signs.AllPaths.Of(q), func(p *timing.Path) bool { return stalls[p] != nil })) {
-		add(r, slices.Concat(lists.Each(r, func(p *timing.Path) []*timing.Stall { return stalls[p] })...))
+		add(r, slices.Concat(lists.Map(r, func(p *timing.Path) []*timing.Stall { return stalls[p] })...))
 	}
 }
 
@@ -47,7 +47,7 @@ func repeatsOf(all []*timing.Stall) int {
 }
 
 func longestStall(all []*timing.Stall) time.Duration {
-	return slices.Max(lists.Each(all, func(s *timing.Stall) time.Duration { return s.Length() }))
+	return slices.Max(lists.Map(all, func(s *timing.Stall) time.Duration { return s.Length() }))
 }
 
 // passedSince returns the size of the largest segment that has gone the way of a stall since it began, or 0.
@@ -55,7 +55,7 @@ func passedSince(s *timing.Stall) int { return s.Path.Ways[s.Way].LargestSince(s
 
 // errorIn returns the first ICMP error of some stalls, or none.
 func errorIn(all []*timing.Stall) pcap.ICMP {
-	received := lists.Each(all, func(s *timing.Stall) pcap.ICMP { return s.ICMP })
+	received := lists.Map(all, func(s *timing.Stall) pcap.ICMP { return s.ICMP })
 	return lists.Find(received, func(e pcap.ICMP) bool { return e.Reason != "" })
 }
 

@@ -24,7 +24,7 @@ var idleTimeouts = check.NewSign(func(q *check.Pass) map[*model.Client]time.Dura
 	found := map[*model.Client]time.Duration{}
 	closed := signs.Unanswered(q, func(u model.Unanswered) bool { return u.ClosedBy == capture.Broker && !u.IsCut })
 	for _, all := range lists.GroupBy(closed, signs.UnansweredClient) {
-		times := slices.Sorted(slices.Values(lists.Each(all, silence)))
+		times := slices.Sorted(slices.Values(lists.Map(all, silence)))
 		usual := times[len(times)/4] // a proxy can be late, and other closings early
 		alike := lists.Where(all, func(u model.Unanswered) bool {
 			return u.Waited == 0 && !signs.TraitMargin.Reached(int64((silence(u)-usual).Abs()), int64(usual))
@@ -42,7 +42,7 @@ var idleTimeouts = check.NewSign(func(q *check.Pass) map[*model.Client]time.Dura
 
 // sameAge returns the range of the ages at which connections have ended, and reports whether it is narrow.
 func sameAge(all []model.Unanswered) (youngest, oldest time.Duration, ok bool) {
-	ages := lists.Each(all, func(u model.Unanswered) time.Duration { return u.Age })
+	ages := lists.Map(all, func(u model.Unanswered) time.Duration { return u.Age })
 	youngest, oldest = slices.Min(ages), slices.Max(ages)
 	return youngest, oldest, youngest >= signs.IgnoredAfter &&
 		!signs.TraitMargin.Reached(int64(oldest-youngest), int64(oldest))

@@ -36,17 +36,17 @@ func aborted(q *check.Pass, all []traffic.Abort, format string) *check.Draft {
 	f.Retitle("%s%s", f.Text, words.Repeatedly(int64(len(all))))
 	f.Subject.Transaction, f.Subject.Topic = first.ID, onlyTopic(all)
 	f.Say("The coordinator aborted a transaction for %s after %s; its timeout is %s",
-		words.Some(lists.Each(first.Topics, words.Quoted)), words.Duration(time.UnixMilli(first.At).Sub(began)),
+		words.Some(lists.Map(first.Topics, words.Quoted)), words.Duration(time.UnixMilli(first.At).Sub(began)),
 		words.Duration(first.Timeout))
 	if first.Fenced { // the timeout was not the reason
-		f.Shorten("The coordinator aborted a transaction for %s", words.Some(lists.Each(first.Topics, words.Quoted)))
+		f.Shorten("The coordinator aborted a transaction for %s", words.Some(lists.Map(first.Topics, words.Quoted)))
 	}
 	return f
 }
 
 // onlyTopic returns the topic of some transactions, or "" if they have several.
 func onlyTopic(all []traffic.Abort) string {
-	topics := lists.Each(all, func(a traffic.Abort) []string { return a.Topics })
+	topics := lists.Map(all, func(a traffic.Abort) []string { return a.Topics })
 	if names := slices.Compact(slices.Concat(topics...)); len(names) == 1 {
 		return names[0]
 	}

@@ -36,7 +36,7 @@ func apply(t *testing.T, q *check.Pass, rule *check.Rule) []check.Draft {
 }
 
 func severities(all []check.Draft) []finding.Severity {
-	return lists.Each(all, func(f check.Draft) finding.Severity { return f.Result().Severity })
+	return lists.Map(all, func(f check.Draft) finding.Severity { return f.Result().Severity })
 }
 
 func TestMovedKeysMatterToAMemberThatIsBehind(t *testing.T) {

@@ -129,7 +129,7 @@ func addLeftOut(q *check.Pass, flow *audit.Production, u signs.TopicUse) {
 	if all == nil {
 		return
 	}
-	list, last := lists.Each(all, func(l *audit.Log) model.Place { return l.Partition.Place }), all[0].Writes.Last
+	list, last := lists.Map(all, func(l *audit.Log) model.Place { return l.Partition.Place }), all[0].Writes.Last
 	v := check.SeenAt(model.Seen{At: last}, flow.Latest)
 	f := q.Report(v, flow.Client, "%s stopped writing to %s at %s, but not to the other partitions",
 		words.ClientName(flow.Client), words.FewPlaces(list), words.Clock(last))

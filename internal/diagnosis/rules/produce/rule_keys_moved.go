@@ -71,7 +71,7 @@ func findKeysMoved(q *check.Pass) {
 func keysParted(q *check.Pass) {
 	tried := map[[2]*model.Topic]bool{}
 	for _, g := range q.Groups() {
-		all := slices.Compact(lists.Each(signs.GroupReadings.Of(q)[g], func(r *audit.Reading) *model.Topic {
+		all := slices.Compact(lists.Map(signs.GroupReadings.Of(q)[g], func(r *audit.Reading) *model.Topic {
 			return q.TopicNamed(r.Log.Topic.Name)
 		}))
 		for _, t := range lists.Where(all, func(t *model.Topic) bool { return t.Grown.Known() && t.Keyed > 0 }) {

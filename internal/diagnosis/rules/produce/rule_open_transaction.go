@@ -134,7 +134,7 @@ func suggestTransactionTool(q *check.Pass, f *check.Draft, p *model.Partition, t
 func pastHolds(q *check.Pass) {
 	for _, a := range q.Holds {
 		v := check.SeenAt(model.Seen{At: time.UnixMilli(a.Began)}, model.Seen{At: time.UnixMilli(a.At)})
-		name, topics := words.Quoted(words.Short(a.ID)), words.Some(lists.Each(a.Topics, words.Name))
+		name, topics := words.Quoted(words.Short(a.ID)), words.Some(lists.Map(a.Topics, words.Name))
 		f := q.Report(v, nil, "open transaction %s blocked %s for %s", name, topics, words.Duration(v.Span()))
 		f.Head("open transaction %s blocked %s", name, topics)
 		f.Subject.Transaction, f.Subject.Topic = a.ID, onlyTopic([]traffic.Abort{a})

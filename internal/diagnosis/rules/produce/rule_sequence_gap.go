@@ -21,7 +21,7 @@ var SequenceGap = &check.Rule{
 func findSequenceGap(q *check.Pass) {
 	for _, all := range signs.ByTopic(q, func(w *model.Writer) bool { return w.Gaps.Count > 0 }) {
 		v := check.Merged(all, func(w *model.Writer) *model.Evidence { return &w.Gaps })
-		c, list := all[0].Client, lists.Each(all, signs.WriterPlace)
+		c, list := all[0].Client, lists.Map(all, signs.WriterPlace)
 		f := q.Report(v, c, "%s skipped sequence numbers in %s%s",
 			words.ClientName(c), words.FewPlaces(list), words.Repeatedly(v.Count))
 		f.Among(list).Say("Producer id %d sent a batch that does not continue the one before it", all[0].ProducerID)

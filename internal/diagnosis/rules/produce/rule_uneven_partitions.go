@@ -84,7 +84,7 @@ func unevenInflows(q *check.Pass) {
 		if keys.Keyed == 0 && !isUsual && got < stickyRecords*int64(len(busy)) {
 			continue // without keys, producers stay at one partition for a while
 		}
-		places := lists.Each(busy, func(p *model.Partition) model.Place { return p.Place })
+		places := lists.Map(busy, func(p *model.Partition) model.Place { return p.Place })
 		f := addUneven(q, in.Evidence(), nil, places, prose.Percent(got, in.Records))
 		if keys.Distinct >= keysPerPartition*int64(len(in.Partitions)) && 2*keys.Top < keys.Keyed {
 			f.Say("The newest records have %s, so the producer seems to choose partitions without their hash",

@@ -106,7 +106,7 @@ func reportLosses(q *check.Pass, all []loss, verb, reason string) *check.Draft {
 	count := prose.Lower.Amount(words.Count(records, "record"))
 	f := q.Report(check.SeenAt(model.Seen{At: from}, model.Seen{At: to}), nil, "share %s has %s %s%s", words.GroupName(g), verb, count, reason)
 	f.Head("%s has %s %s%s", words.Name(g.Name), verb, count, reason)
-	f.In(g).Among(lists.Each(all, func(l loss) model.Place { return l.cursor.Partition.Place }))
+	f.In(g).Among(lists.Map(all, func(l loss) model.Place { return l.cursor.Partition.Place }))
 	f.Records, f.RecordsBound = records, prose.Lower
 	if records == 1 {
 		f.Show("The record is %s", first.record().Address())

@@ -61,8 +61,8 @@ func findCommitAhead(q *check.Pass) {
 			continue
 		}
 		v := check.Merged(all, func(r *audit.Reading) *model.Evidence { return &r.Commits.Ahead })
-		list := lists.Each(all, signs.ReadingPlace)
-		excess := slices.Max(lists.Each(all, func(r *audit.Reading) int64 { return r.Commits.Excess }))
+		list := lists.Map(all, signs.ReadingPlace)
+		excess := slices.Max(lists.Map(all, func(r *audit.Reading) int64 { return r.Commits.Excess }))
 		f := q.Report(v, all[0].Commits.AheadBy, "%s {commits|committed} offsets of %s that it {has|had} not received",
 			signs.ReaderOf(all[0]), words.FewPlaces(list))
 		f.In(all[0].Group).Among(list)
@@ -73,7 +73,7 @@ func findCommitAhead(q *check.Pass) {
 		}
 		if others := lists.Where(same, lacksCommit); others != nil {
 			f.Say("It did not commit %s, so it seems to commit offsets for the wrong partition",
-				words.FewPlaces(lists.Each(others, signs.ReadingPlace)))
+				words.FewPlaces(lists.Map(others, signs.ReadingPlace)))
 		}
 		isBeyond := func(r *audit.Reading) bool { return r.Commits.Offset.V > r.Log.Partition.End.V }
 		if slices.ContainsFunc(all, isBeyond) {

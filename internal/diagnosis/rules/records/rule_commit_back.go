@@ -54,7 +54,7 @@ func findCommitBack(q *check.Pass) {
 			continue
 		}
 		v := check.Merged(all, func(r *audit.Reading) *model.Evidence { return &r.Commits.Back })
-		list := lists.Each(all, signs.ReadingPlace)
+		list := lists.Map(all, signs.ReadingPlace)
 		f := q.Report(v, all[0].Client, "the committed offset of %s {goes|went} back in %s",
 			signs.ReaderOf(all[0]), words.FewPlaces(list)).In(all[0].Group).Among(list)
 		f.Say("A commit overwrote a higher one %s. After a restart or a rebalance, the group reads the records between them again",

@@ -71,7 +71,7 @@ func findCommitShort(q *check.Pass) {
 			continue // the capture can lack the records or the commits that would show that
 		}
 		all = lists.Where(all, func(r *audit.Reading) bool { return r.Commits.Short.Count > 0 })
-		list := lists.Each(all, signs.ReadingPlace)
+		list := lists.Map(all, signs.ReadingPlace)
 		f := q.Report(v, all[0].Client, "%s {commits|committed} offsets of %s that {are|were} one too low",
 			signs.ReaderOf(all[0]), words.FewPlaces(list)).In(all[0].Group).Among(list)
 		f.Say("%s of %s are the offset of the last record that it had received or of a batch, and not that offset plus 1",

@@ -30,7 +30,7 @@ var caseStaleFollower = &check.Case{
 
 func findRecordsInvisible(q *check.Pass) {
 	for _, same := range signs.ByReader(q, func(u *model.Cursor) bool { return signs.UnseenBy(q, u).Records > 0 }) {
-		all := lists.Each(same, lists.With(q, signs.UnseenBy))
+		all := lists.Map(same, lists.With(q, signs.UnseenBy))
 		f := signs.Damage(q, all, "%s {gets|got} none of %s of %s, although it {keeps|kept} fetching", signs.Reader(same[0]),
 			words.Count(lists.Total(all, signs.Damaged.Size), "acknowledged record"), signs.DamagedPlaces(all)).In(same[0].Group)
 		f.Records = 0

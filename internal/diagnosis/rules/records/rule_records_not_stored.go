@@ -58,7 +58,7 @@ func unstored(q *check.Pass, fates ...audit.Fate) {
 	for _, all := range signs.DamagedLogs(q, func(l *audit.Log) audit.Damage {
 		return audit.UnstoredIn([]*audit.Log{l}, fates...).Damage
 	}) {
-		logs := lists.Each(all, func(d signs.Damaged) *audit.Log { return d.Log })
+		logs := lists.Map(all, func(d signs.Damaged) *audit.Log { return d.Log })
 		u := audit.UnstoredIn(logs, fates...)
 		if u.AtLeast && slices.ContainsFunc(signs.Downtimes.Of(q), func(o *check.Outage) bool {
 			return signs.Explains(o, all[0].Last, q.Now)

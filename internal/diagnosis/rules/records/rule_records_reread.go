@@ -225,7 +225,7 @@ func retraced(q *check.Pass, same []*audit.Reading) {
 	retreating := lists.Where(same, func(r *audit.Reading) bool { return r.Retreats > 0 })
 	all := signs.DamagedReadings(retreating, func(r *audit.Reading) audit.Damage { return r.Retraced })
 	n := lists.Total(all, signs.Damaged.Size)
-	retreats := slices.Max(lists.Each(same, func(r *audit.Reading) int { return r.Retreats }))
+	retreats := slices.Max(lists.Map(same, func(r *audit.Reading) int { return r.Retreats }))
 	if n < signs.ManyReread {
 		return
 	}
@@ -256,7 +256,7 @@ func endedUncommitted(q *check.Pass, same []*audit.Reading) {
 		return
 	}
 	n := lists.Total(all, signs.Damaged.Size)
-	restarts := slices.Max(lists.Each(all, func(d signs.Damaged) int { return d.Reading.Restarts }))
+	restarts := slices.Max(lists.Map(all, func(d signs.Damaged) int { return d.Reading.Restarts }))
 	f := signs.Damage(q, all, "%s read %s of %s again (duplicates)",
 		signs.ReaderOf(all[0].Reading), words.Count(n, "record"), signs.DamagedPlaces(all))
 	f.Is(caseUncommitted)

@@ -57,7 +57,7 @@ func findRecordsUndelivered(q *check.Pass) {
 		if len(all) == 0 {
 			continue
 		}
-		r, list := all[0], lists.Each(all, signs.ReadingPlace)
+		r, list := all[0], lists.Map(all, signs.ReadingPlace)
 		f := q.Report(&r.Starved, r.Client, "%s {gets|got} no records from %s, although some {are|were} waiting",
 			signs.ReaderOf(r), words.FewPlaces(list)).In(r.Group).Among(list)
 		f.Say("The broker responded %s to a Fetch for offset %d of %s with only the beginning of a batch",
@@ -72,7 +72,7 @@ func getsEmptyResponses(q *check.Pass) {
 		if len(all) == 0 {
 			continue
 		}
-		r, list, v := all[0], lists.Each(all, signs.ReadingPlace), all[0].Withheld()
+		r, list, v := all[0], lists.Map(all, signs.ReadingPlace), all[0].Withheld()
 		f := q.Report(&v, r.Client, "%s {gets|got} no records from %s", signs.ReaderOf(r), words.FewPlaces(list))
 		f.In(r.Group).Among(list).Explain("the broker {responds|responded} without them")
 		f.Is(caseWithheld)
@@ -89,7 +89,7 @@ func givesUpFetches(q *check.Pass) {
 		if len(all) == 0 {
 			continue
 		}
-		r, list := all[0], lists.Each(all, signs.ReadingPlace)
+		r, list := all[0], lists.Map(all, signs.ReadingPlace)
 		if !r.GaveUp {
 			f := q.Report(&r.Interrupted, r.Client, "%s {is|was} stuck at %s",
 				signs.ReaderOf(r), signs.Record{Place: list[0], Offset: r.Position.V})

@@ -23,7 +23,7 @@ var ResentBatches = &check.Rule{
 func findResentBatches(q *check.Pass) {
 	for _, all := range signs.ByTopic(q, lists.With(q, mayHaveCopies)) {
 		v := check.Merged(all, func(w *model.Writer) *model.Evidence { return &w.Resent })
-		c, list := all[0].Client, lists.Each(all, signs.WriterPlace)
+		c, list := all[0].Client, lists.Map(all, signs.WriterPlace)
 		if slices.ContainsFunc(all, func(w *model.Writer) bool { return duplicates(q, w) > 0 }) {
 			f := q.Report(v, c, "%s sent %s again without idempotence", words.ClientName(c), words.Batches(v.Count)).Among(list)
 			if repeatingProxies.Of(q)[c] {

@@ -30,7 +30,7 @@ func findFetchAbandoned(q *check.Pass) {
 		return isEarly && u.ClosedBy == capture.Client && signs.IsUnexplained(q, u)
 	})
 	for _, all := range lists.GroupBy(closed, signs.UnansweredClient) {
-		c, usual := all[0].Client, slices.Sorted(slices.Values(lists.Each(all, patience)))[len(all)/2]
+		c, usual := all[0].Client, slices.Sorted(slices.Values(lists.Map(all, patience)))[len(all)/2]
 		all = lists.Where(all, func(u model.Unanswered) bool {
 			return !signs.TraitMargin.Reached(int64((patience(u) - usual).Abs()), int64(usual))
 		})

@@ -95,7 +95,7 @@ func findUnknownTopic(q *check.Pass) {
 				f.Is(caseNoPartition)
 			}
 		} else if names := similarTopics(q, x.Topic, similar); len(names) > 0 {
-			f.Say("The cluster has a topic with a similar name: %s", prose.List(lists.Each(names, words.Quoted)))
+			f.Say("The cluster has a topic with a similar name: %s", prose.List(lists.Map(names, words.Quoted)))
 		}
 		if refusal := refusedCreations.Of(q)[x.Topic]; refusal != nil && !appeared {
 			f.IsWith(caseCreationRefused, signs.CauseOf(q, refusal))
@@ -130,7 +130,7 @@ func addSubscribers(q *check.Pass, topic string, similar map[string][]string) {
 		}
 		f.Say("It was deleted or never created, or the name is wrong")
 		if names := similarTopics(q, topic, similar); len(names) > 0 {
-			f.Say("The cluster has a topic with a similar name: %s", prose.List(lists.Each(names, words.Quoted)))
+			f.Say("The cluster has a topic with a similar name: %s", prose.List(lists.Map(names, words.Quoted)))
 		}
 		hasWork := slices.ContainsFunc(g.Members(), func(m *model.Member) bool { return len(m.Assigned.V) > 0 })
 		if hasWork || q.Now.Sub(g.Status.First) < signs.Lasting {
@@ -170,7 +170,7 @@ func similarTopics(q *check.Pass, name string, known map[string][]string) []stri
 		existing := lists.Where(q.Topics(), func(t *model.Topic) bool {
 			return t.Partitions.Known() && !near.AreNumbered(t.Name, name)
 		})
-		known[name] = near.Some(name, lists.Each(existing, func(t *model.Topic) string { return t.Name }), most)
+		known[name] = near.Some(name, lists.Map(existing, func(t *model.Topic) string { return t.Name }), most)
 	}
 	return known[name]
 }

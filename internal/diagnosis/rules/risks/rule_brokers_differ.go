@@ -44,7 +44,7 @@ func findBrokersDiffer(q *check.Pass) {
 	}
 	f := q.Report(signs.Present(q), nil, "brokers differ in %s", words.Some(names))
 	for _, name := range names[:min(len(names), mostShown)] {
-		values := lists.Each(sides(name), func(same []*model.Node) string { return valueOf(name, same[0]) + " on " + brokerNames(same) })
+		values := lists.Map(sides(name), func(same []*model.Node) string { return valueOf(name, same[0]) + " on " + brokerNames(same) })
 		f.Say("%s is %s", name, words.Some(values))
 	}
 }

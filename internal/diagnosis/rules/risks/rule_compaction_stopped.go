@@ -56,7 +56,7 @@ func findCompactionStopped(q *check.Pass) {
 	}
 	all := lists.Flat(compacted, lists.With(q, bloatedIn))
 	for _, same := range lists.GroupBy(all, func(b bloated) int32 { return b.broker }) {
-		b, places := same[0], lists.Each(same, func(b bloated) model.Place { return b.Place })
+		b, places := same[0], lists.Map(same, func(b bloated) model.Place { return b.Place })
 		f := q.Report(signs.Present(q), nil, "the log cleaner of broker %d seems not to compact %s",
 			b.broker, words.FewPlaces(places)).Among(places).On(strconv.Itoa(int(b.broker)))
 		f.Say("%s takes %s there, although about %s would hold its keys", b.Place, row.SizeText(b.size), row.SizeText(b.clean))

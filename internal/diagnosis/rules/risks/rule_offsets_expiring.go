@@ -102,7 +102,7 @@ func expiryOf(q *check.Pass, all []*model.Cursor, kept time.Duration) expiry {
 		return expiry{g, kept - q.Now.Sub(since), basis}
 	}
 	e := expiry{g, kept - q.Now.Sub(g.Status.Empty.From), byWatching}
-	age := slices.Max(lists.Each(all, func(u *model.Cursor) time.Duration {
+	age := slices.Max(lists.Map(all, func(u *model.Cursor) time.Duration {
 		age, _ := u.TimestampAge(q.Now)
 		return age
 	}))
@@ -160,8 +160,8 @@ func addExpiry(q *check.Pass, all []expiry, kept time.Duration) {
 		f.Say("It is unknown since when it is empty. Its first unread record is %s old", words.Duration(kept-e.left))
 	}
 	f.Say("Its next consumer then starts where auto.offset.reset says, and skips records or reads them again")
-	f.Keys = lists.Each(all, func(e expiry) string { return e.group.Name })
+	f.Keys = lists.Map(all, func(e expiry) string { return e.group.Name })
 	if len(all) > 1 {
-		f.Say("The offsets of %s follow", words.Some(lists.Each(f.Keys[1:], words.Quoted)))
+		f.Say("The offsets of %s follow", words.Some(lists.Map(f.Keys[1:], words.Quoted)))
 	}
 }

@@ -93,7 +93,7 @@ func rackFailures(q *check.Pass, partitions []*model.Partition) (all []failure) 
 		return nil // the cluster is not meant to survive that
 	}
 	for _, same := range racks {
-		ids := lists.Each(same, idOf)
+		ids := lists.Map(same, idOf)
 		x := failure{name: "rack " + words.Quoted(same[0].Rack), Loss: signs.LossOf(q, partitions, ids...)}
 		if !slices.ContainsFunc(ids, func(id int32) bool { return signs.MajorityWithout(q, id).IsLost() }) {
 			x.majority = signs.MajorityWithout(q, ids...) // otherwise the quorum has a finding of its own
@@ -121,14 +121,14 @@ func addFailures(q *check.Pass, kind string, all []failure) *check.Draft {
 		f.Is(casePlacedByCluster)
 	}
 	layout := func(p *model.Partition) [2]int { return [2]int{len(p.Replicas.V), signs.Needed(q, p)} }
-	for _, same := range lists.GroupBy(lists.Each(places, q.Partition), layout) {
+	for _, same := range lists.GroupBy(lists.Map(places, q.Partition), layout) {
 		text := fmt.Sprint("The replication factor is ", len(same[0].Replicas.V))
 		if least := signs.Needed(q, same[0]); least > 1 && signs.NeedsMajority(q, same[0]) {
 			text += fmt.Sprintf(", of which a majority is %d,", least)
 		} else if least > 1 {
 			text += fmt.Sprintf(", and min.insync.replicas requires %d,", least)
 		}
-		f.Say("%s for %s", text, words.Some(lists.Each(same, func(p *model.Partition) string { return words.Quoted(p.Topic) })))
+		f.Say("%s for %s", text, words.Some(lists.Map(same, func(p *model.Partition) string { return words.Quoted(p.Topic) })))
 	}
 	for _, x := range all[:min(len(all), mostShown)] {
 		clauses := x.Clauses(q)
@@ -138,7 +138,7 @@ func addFailures(q *check.Pass, kind string, all []failure) *check.Draft {
 		f.Say("Without %s, %s", x.name, strings.Join(clauses, "; "))
 	}
 	if len(all) > mostShown {
-		f.Say("Partitions also depend on %s", words.Some(lists.Each(all[mostShown:], func(x failure) string { return x.name })))
+		f.Say("Partitions also depend on %s", words.Some(lists.Map(all[mostShown:], func(x failure) string { return x.name })))
 	}
 	return f
 }

@@ -27,8 +27,8 @@ func findUpgradeUnfinished(q *check.Pass) {
 	if len(brokers) == 0 || !isWhole(q) {
 		return // it is not what the user has asked about
 	}
-	level := slices.Max(lists.Each(brokers, func(n *model.Node) int { return n.Feature(name).Level }))
-	most := slices.Min(lists.Each(brokers, func(n *model.Node) int { return n.Feature(name).Most }))
+	level := slices.Max(lists.Map(brokers, func(n *model.Node) int { return n.Feature(name).Level }))
+	most := slices.Min(lists.Map(brokers, func(n *model.Node) int { return n.Feature(name).Most }))
 	if level == 0 || level >= most {
 		return // the cluster uses ZooKeeper, or has nothing to finalize
 	}

@@ -25,7 +25,7 @@ type topic struct {
 var topics = check.NewSign(func(q *check.Pass) []topic {
 	listed := signs.Partitions(q, func(p *model.Partition) bool { return p.Replicas.Known() })
 	byTopic := lists.GroupBy(listed, func(p *model.Partition) string { return p.Topic })
-	return lists.Each(byTopic, func(same []*model.Partition) topic { return topic{q.TopicNamed(same[0].Topic), same} })
+	return lists.Map(byTopic, func(same []*model.Partition) topic { return topic{q.TopicNamed(same[0].Topic), same} })
 })
 
 // topicNames returns `topic "a"` or `topics "a" and 3 more`.
@@ -38,17 +38,17 @@ func topicNames(all []topic) string {
 
 // about sets the subject of a finding to topics, and lists those that topicNames leaves out.
 func about(f *check.Draft, all []topic) {
-	f.Keys = lists.Each(all, func(t topic) string { return t.Name })
+	f.Keys = lists.Map(all, func(t topic) string { return t.Name })
 	if len(all) == 1 {
 		f.Subject.Topic = all[0].Name
 	} else {
-		f.Say("The topics are %s", words.Some(lists.Each(f.Keys, words.Quoted)))
+		f.Say("The topics are %s", words.Some(lists.Map(f.Keys, words.Quoted)))
 	}
 }
 
 func idOf(n *model.Node) int32 { return n.ID }
 
-func brokerNames(all []*model.Node) string { return signs.BrokersNamed(lists.Each(all, idOf)) }
+func brokerNames(all []*model.Node) string { return signs.BrokersNamed(lists.Map(all, idOf)) }
 
 // retention has the settings that limit the size of a partition. Each limit is 0 if there is none.
 type retention struct {
