@@ -21,7 +21,7 @@ type sample struct {
 	isRest       bool
 }
 
-// excursion is the present excursion of a flow, from its last rest on.
+// excursion has the samples of a flow from its last rest on.
 type excursion struct {
 	samples []sample
 	// opening is from before the first commit, a recent rest, or zero. Its figures can be at any height of the sawtooth, so it only

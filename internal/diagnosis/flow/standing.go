@@ -82,7 +82,7 @@ type Standing struct {
 	Successor string
 }
 
-// Trend is the excursion of a flow that catches up or falls behind.
+// Trend is the direction of a flow that catches up or falls behind.
 type Trend struct {
 	From, To      time.Time
 	Before, After int64   // the lag at these times
