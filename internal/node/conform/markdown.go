@@ -20,7 +20,7 @@ const legend = `- WORKS: these versions of the API serve ordinary requests, and 
 
 func (o *Overview) writeMarkdown(w io.Writer, s Summary) {
 	fmt.Fprintf(w, "## Conformance to Apache Kafka\n\n**%s**\n\n", counts(s, o.failed, view.Options{}))
-	caveats := slices.Concat(incidents(s, view.Options{}), lists.Each(s.Unchecked, func(g Gap) string { return printable(g.String()) }), baselineChanges(s))
+	caveats := slices.Concat(incidents(s, view.Options{}), lists.Map(s.Unchecked, func(g Gap) string { return printable(g.String()) }), baselineChanges(s))
 	writeMarkdownList(w, caveats)
 	if len(caveats) > 0 {
 		fmt.Fprintln(w)
@@ -31,7 +31,7 @@ func (o *Overview) writeMarkdown(w io.Writer, s Summary) {
 	if len(versions) > 0 {
 		fmt.Fprintln(w, legend)
 	}
-	rows := lists.Each(o.entries, func(e entry) []string { return []string{e.result(), e.id, e.title, e.words} })
+	rows := lists.Map(o.entries, func(e entry) []string { return []string{e.result(), e.id, e.title, e.words} })
 	writeMarkdownTable(w, []string{"RESULT", "CHECK", "REQUIREMENT", "FOUND"}, rows)
 	command := o.suggestion()
 	if command != "" {

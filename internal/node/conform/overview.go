@@ -149,7 +149,7 @@ func mergeLost(entries []entry) []entry {
 		}
 		return e.id
 	})
-	return lists.Each(alike, func(same []entry) entry {
+	return lists.Map(alike, func(same []entry) entry {
 		if len(same) == 1 {
 			return same[0]
 		}

@@ -58,7 +58,7 @@ func (c Check) uses(api string) bool {
 		apis = append(withOwnTopic(apis...), "ListOffsets")
 	}
 	if c.talk != nil {
-		apis = append(apis, lists.Each(c.talk.Steps, func(s conversation.Step) string { return s.API })...)
+		apis = append(apis, lists.Map(c.talk.Steps, func(s conversation.Step) string { return s.API })...)
 	}
 	return slices.ContainsFunc(apis, func(used string) bool {
 		name, _, _ := message.SplitVersion(used)
