@@ -18,8 +18,8 @@ type Heap struct {
 
 // With these ceilings and the pages of the program, a watch stays below 512 MiB, and a single sheet below 400 MiB.
 const (
-	WatchCeiling = 440 << 20
-	SheetCeiling = 335 << 20
+	WatchCeiling = 450 << 20
+	SheetCeiling = 355 << 20
 )
 
 const (

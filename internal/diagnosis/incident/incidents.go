@@ -156,7 +156,7 @@ func (f *item) refineRemedy(effect *item) {
 	f.Remedy += " " + effect.Remedy
 }
 
-// excusePassingEffect makes an effect a notice if it must be expected of the planned event f.
+// excusePassingEffect makes an effect a notice if the planned event f usually has that effect.
 func (f *item) excusePassingEffect(effect *item) {
 	isPassing := effect.Severity == finding.Warning && effect.Kind != finding.Damage && !effect.outlasts(f)
 	isGapOfRestart := effect.Unchecked != nil && plannedStops.selects(f) // whether a poll meets the restart is chance
