@@ -8,11 +8,11 @@ import (
 	"github.com/kscope/kscope/internal/diagnosis/finding"
 )
 
-// Case is a variant of the findings of a rule. The rule only states which of its cases hold. Each field that
-// is set replaces that of the rule, and that of the earlier cases in its list; roles add up.
+// Case is a variant of the findings of a rule. The rule only states which of its cases hold. Each field that is set replaces
+// the same field of the rule and of the rule's earlier cases; roles add up.
 type Case struct {
-	Name     string // for the table of links; most cases need none
-	Title    string // for a case in which that of the rule is not true
+	Name     string // the name for the table of links; most cases need none
+	Title    string // replaces the rule's title where that title would be untrue
 	Severity Level
 	Kind     *finding.Kind
 	Cause    string // id in package cause, or varies
@@ -34,7 +34,7 @@ const (
 	Warning
 	Error
 	Tentative      // a notice that becomes a warning if it begins during a fault
-	AtLeastWarning // an error stays one
+	AtLeastWarning // an error stays an error
 	OneLess        // than without this case
 )
 
@@ -45,7 +45,7 @@ func (l Level) String() string {
 	}[l]
 }
 
-// After returns the severity of a finding that had another one without this level.
+// After returns the severity of a finding after this level is applied to its earlier severity s.
 func (l Level) After(s finding.Severity) finding.Severity {
 	switch l {
 	case Notice, Tentative:
@@ -67,20 +67,20 @@ type Role uint16
 
 // The roles.
 const (
-	RoleApart     Role = 1 << iota // it is no effect of another finding
-	RoleAside                      // it is no cause of another finding
-	RoleRemainder                  // an account has left it over, so that any fault of its party can explain it
-	RoleTimeless                   // it delays nothing, so that it explains no remainder
-	RoleDelays                     // it is damage that also explains a delay
-	RoleBorrows                    // if it has a cause, only the remedy of that helps
-	RoleHandover                   // a rebalance can explain it
-	RoleRefines                    // it shows more than its cause, whose remedy needs its steps too
-	RoleExpected                   // it happens by design, and so do the warnings that it causes
-	RoleNeedsHarm                  // it costs only time, so that it is a notice if records flow as usual
-	RoleSuspect                    // it is a notice only because its harm cannot be seen, so that a complaint about its subject raises it
+	RoleApart     Role = 1 << iota // the finding is not an effect of another finding
+	RoleAside                      // the finding is not a cause of another finding
+	RoleRemainder                  // an account has left the finding over, so that any fault of its party can explain it
+	RoleTimeless                   // the finding delays nothing, so that it explains no remainder
+	RoleDelays                     // the finding is damage that also explains a delay
+	RoleBorrows                    // if the finding has a cause, only the remedy of the cause helps
+	RoleHandover                   // a rebalance can explain the finding
+	RoleRefines                    // the finding shows more than its cause, so the cause's remedy needs the finding's steps too
+	RoleExpected                   // the finding happens by design, and so do the warnings that it causes
+	RoleNeedsHarm                  // the finding costs only time, so that it is a notice if records flow as usual
+	RoleSuspect                    // the finding is a notice only because its harm cannot be seen, so a complaint about its subject raises it
 )
 
-// Outcome is what the declarations make of a finding.
+// Outcome has the properties of a finding that follow from its rule and its cases.
 type Outcome struct {
 	Title     string
 	Severity  finding.Severity
@@ -105,7 +105,7 @@ type holding struct {
 // Is states that a case of the rule holds.
 func (f *Draft) Is(c *Case) *Draft { return f.IsWith(c, c.Cause) }
 
-// IsWith states that a case holds whose cause varies. An empty cause leaves the earlier one.
+// IsWith states that a case holds whose cause varies. An empty cause leaves the earlier cause.
 func (f *Draft) IsWith(c *Case, cause string) *Draft {
 	f.held = append(f.held, holding{c, cause})
 	return f

@@ -20,12 +20,12 @@ import (
 	"github.com/kscope/kscope/internal/text/prose"
 )
 
-// Draft is a finding as a rule writes it. It has no severity and no cause, because these follow from its cases.
-// The first fields are those of finding.Finding.
+// Draft is a finding as a rule writes it. It has no severity and no cause, because both follow from its cases. The first
+// fields match the fields of finding.Finding.
 type Draft struct {
 	Subject       finding.Subject
 	Offset        *int64
-	Text          finding.Phrase // it begins with a small letter, unless that is a name
+	Text          finding.Phrase // begins with a lower-case letter, unless the first word is a name
 	Headline      finding.Phrase // see Head
 	Clause        finding.Phrase // see Explain
 	NamesCause    bool
@@ -34,7 +34,7 @@ type Draft struct {
 	IsAftermath   bool // see finding.Flow
 	Evidence      finding.Evidence
 	Excerpt       string
-	finding.Steps // replace those of the cause, and mark the settings of clients as these do
+	finding.Steps // replace the steps of the cause, and mark client configs in the same way
 	Commands      finding.Commands
 	Writes        []string
 	Records       int64
@@ -45,31 +45,31 @@ type Draft struct {
 	Exchanges     []int
 	First, Last   time.Time
 	Keys          []string
-	// Since is when a cluster that is asked without end has first shown it, or zero.
+	// Since is when a watch first showed the finding, or zero.
 	Since time.Time
 	// Restored reports that a state of nodes was seen to end at Last.
 	Restored bool
 
-	// Its parties, for the links to other findings. Each can be nil or empty.
+	// The parties of the finding, for the links to other findings. Each field can be nil or empty.
 	Client   *model.Client // whose library the remedy is for
 	Others   []*model.Client
-	Groups   []string // if it is about several
-	Blocks   []string // the groups whose next record it holds back
+	Groups   []string // the groups, if the finding is about several
+	Blocks   []string // the groups whose next record the problem holds back
 	Places   []model.Place
 	Outage   *Outage
-	Node     *model.Node    // that has lost its partitions
-	Input    *model.Group   // whose records its client processes, if it is about the output
-	Relay    *audit.Relay   // whose input or output it is about
-	Standing *flow.Standing // of the flow, if the finding is its state
+	Node     *model.Node    // the node that has lost its partitions
+	Input    *model.Group   // the group whose records the client processes, if the finding is about the output
+	Relay    *audit.Relay   // the relay whose input or output the finding is about
+	Standing *flow.Standing // the standing of the flow, if the finding is its state
 	Failure  *model.Failure
 	Refusal  string        // the error with which all of its records were refused
-	Silence  time.Duration // of its member, or the delay of its records
+	Silence  time.Duration // the silence of the finding's member, or the delay of its records
 	Queued   time.Duration // the part of silence in a request, where short delays add up
-	Interval time.Duration // between its events on average, if it has lost their Count
-	Lifetime time.Duration // of its connections, if something limits it
+	Interval time.Duration // the average time between the finding's events, if it has lost their Count
+	Lifetime time.Duration // the lifetime of the finding's connections, if something limits it
 
-	// What selects the remedy.
-	Traits  []cause.Platform // of its party
+	// The fields below select the remedy.
+	Traits  []cause.Platform // the platforms of the finding's party
 	Certain bool             // the evidence excludes other explanations, so the remedy has its risky steps
 	Move    finding.Move     // the command for such a step
 	Excuse  *Excuse
@@ -79,13 +79,13 @@ type Draft struct {
 	source []string
 }
 
-// Excuse has the texts for a finding that needs harm, in case there was none.
+// Excuse has the texts for a finding that needs harm, in case there was no harm.
 type Excuse struct {
 	Text   finding.Phrase
 	Remedy string
 }
 
-// Report adds a finding of the current rule. The client may be nil. All formats are those of finding.Phrasef.
+// Report adds a finding of the current rule. The client may be nil. All format strings work as in finding.Phrasef.
 func (q *Pass) Report(v *model.Evidence, client *model.Client, format string, args ...any) *Draft {
 	f := &Draft{
 		Rule: q.Rule, Client: client, source: q.Source, Text: finding.Phrasef(format, args...),
@@ -98,13 +98,13 @@ func (q *Pass) Report(v *model.Evidence, client *model.Client, format string, ar
 	return f
 }
 
-// Retitle replaces the text. That is an argument of the format if the new one extends it.
+// Retitle replaces the text of the finding. To extend the old text, pass it as an argument of the format.
 func (f *Draft) Retitle(format string, args ...any) { f.Text = finding.Phrasef(format, args...) }
 
 // Head sets the headline of the short form, if the text has more than the subject and its symptom.
 func (f *Draft) Head(format string, args ...any) { f.Headline = finding.Phrasef(format, args...) }
 
-// Recounts marks the last sentence of the evidence as one that tells events of the history of its group.
+// Recounts marks the last sentence of the evidence as a description of events in the group's history.
 func (f *Draft) Recounts() { f.Evidence[len(f.Evidence)-1].IsOfHistory = true }
 
 // Blame is like Head for a headline that has the cause, so that no other finding needs to follow it.
@@ -121,12 +121,12 @@ func (f *Draft) Explain(format string, args ...any) *Draft {
 	return f
 }
 
-// Show adds a decisive sentence to the evidence. The short form has the first ones of these.
+// Show adds a decisive sentence to the evidence. The short form has the first decisive sentences.
 func (f *Draft) Show(format string, args ...any) {
 	f.add(finding.Decisive, finding.Phrasef(format, args...))
 }
 
-// ShowFirst is like Show for a sentence that matters more than those so far.
+// ShowFirst is like Show for a sentence that matters more than the sentences so far.
 func (f *Draft) ShowFirst(format string, args ...any) {
 	earlier := f.Evidence
 	f.Evidence = nil
@@ -134,7 +134,7 @@ func (f *Draft) ShowFirst(format string, args ...any) {
 	f.Evidence = append(f.Evidence, earlier...)
 }
 
-// Say adds a supporting sentence. The short form only has these if none is decisive.
+// Say adds a supporting sentence. The short form only has supporting sentences if no sentence is decisive.
 func (f *Draft) Say(format string, args ...any) {
 	f.add(finding.Supporting, finding.Phrasef(format, args...))
 }
@@ -160,7 +160,7 @@ func (f *Draft) add(rank finding.Rank, p finding.Phrase) {
 	f.Evidence = append(f.Evidence, finding.Fact{Phrase: ended, Rank: rank})
 }
 
-// In sets the group of the subject. It may be nil.
+// In sets the group of the subject. The group may be nil.
 func (f *Draft) In(g *model.Group) *Draft {
 	if g != nil {
 		f.Subject.Group = g.Name
@@ -184,7 +184,7 @@ func (f *Draft) On(node string) *Draft {
 // Has adds a trait.
 func (f *Draft) Has(trait cause.Platform) { f.Traits = append(f.Traits, trait) }
 
-// See adds a command of kscope for the source of the traffic, if that can be read again.
+// See adds a command of kscope for the source of the traffic, if the source can be read again.
 func (f *Draft) See(command string, args ...string) {
 	if len(f.source) > 0 {
 		f.Run(slices.Concat([]string{"kscope", command}, f.source, args)...)
@@ -231,7 +231,7 @@ func Merged[T any](items []T, of func(T) *model.Evidence) *model.Evidence {
 	return v
 }
 
-// Among sets the subject to partitions, and lists those that FewPlaces leaves out.
+// Among sets the subject to partitions, and lists the partitions in a note if FewPlaces would leave some out.
 func (f *Draft) Among(all []model.Place) *Draft {
 	if len(all) > words.MostNamed {
 		f.Note("The partitions {are|were} %s", words.Places(all))

@@ -19,21 +19,21 @@ type Outage struct {
 	Node     *model.Node     // nil if unknown
 	Endpoint *model.Endpoint // nil if no connection was refused
 	Refusals model.Evidence
-	Resets   int64          // among them
-	ICMP     pcap.ICMP      // that one of them got
-	Absence  *model.Absence // nil if Metadata does not show it
-	Pause    *model.Pause   // nil unless it went on with its connections
-	Heir     *model.Node    // that has come back at its address, with another id; may be nil
+	Resets   int64          // the number of resets among Refusals
+	ICMP     pcap.ICMP      // the ICMP message that a refused connection got
+	Absence  *model.Absence // nil if Metadata does not show the outage
+	Pause    *model.Pause   // nil unless the node went on with its connections
+	Heir     *model.Node    // the node that has come back at the same address with another id; may be nil
 	Planned  bool
-	Fenced   bool              // it ran, but could not reach the controller
-	AtMost   bool              // it can have ended long before the traffic shows that
+	Fenced   bool              // the node ran, but could not reach the controller
+	AtMost   bool              // the outage can have ended long before the traffic shows that
 	Serves   bool              // the endpoint has responded between its refusals
-	Lapse    *model.Unanswered // the request that shows its beginning; may be nil
-	Only     []*model.Client   // that it affects; nil for all
+	Lapse    *model.Unanswered // the request that shows the beginning of the outage; may be nil
+	Only     []*model.Client   // the clients that the outage affects; nil for all
 	// Replicated reports that the slow requests of a broker wait for its followers.
 	Replicated bool
-	Longest    time.Duration // of the delays of a slow broker; 0 if nothing got through
-	Route      Route         // of a fault of the network
+	Longest    time.Duration // the longest of the delays of a slow broker; 0 if nothing got through
+	Route      Route         // the route of a fault of the network
 }
 
 // Affects reports whether the outage can have effects on a client, which may be nil.
@@ -52,7 +52,7 @@ func (o *Outage) Observed() time.Duration {
 	return max(last.Sub(first), 0)
 }
 
-// IsAt reports whether the node of a subject, which is an id or an address, is that of the outage.
+// IsAt reports whether the node of a subject, which is an id or an address, is the node of the outage.
 func (o *Outage) IsAt(node string) bool {
 	var names []string
 	if o.Endpoint != nil {
@@ -79,7 +79,7 @@ func (o *Outage) Name() (text, subject string) {
 	return words.NodeName(o.Node), strconv.Itoa(int(o.Node.ID))
 }
 
-// Merge adds another sign of the outage. Those at endpoints come first.
+// Merge adds another sign of the outage. Signs at endpoints come first.
 func (o *Outage) Merge(sign *Outage) {
 	if sign.Endpoint != nil {
 		// Users know a node that is broker and controller by the address for clients.

@@ -25,8 +25,8 @@ func (q *Pass) TopicNamed(name string) *model.Topic {
 	return &model.Topic{Scatter: &model.Scatter{}}
 }
 
-// Pass is one application of the rules to a cluster. It has all that they can read, and none of it may change
-// while it is in use.
+// Pass is one application of the rules to a cluster. It has all the data that rules can read. That data must not change
+// while the Pass is in use.
 type Pass struct {
 	*model.Cluster
 	Book     *audit.Book
@@ -39,40 +39,40 @@ type Pass struct {
 
 	ClusterID string
 	Router    *model.Router
-	Clusters  func() []*Pass // returns a new one for each cluster in the traffic
+	Clusters  func() []*Pass // returns a new Pass for each cluster in the traffic
 
 	Codec       *message.Codec
 	Release     catalog.Release
 	Causes      *cause.Catalog
-	Rules       []*Rule // that apply to the source
+	Rules       []*Rule // the rules that apply to the source
 	Provided    traffic.Need
 	Source      []string                         // the arguments with which commands read the same traffic, or nil
 	Window      time.Duration                    // how long a finding stays after its last evidence; 0 is for ever
-	Round       time.Time                        // when the last one of an Asked cluster began
+	Round       time.Time                        // when the last round of an Asked cluster began
 	Named       []string                         // the groups that the user has asked about
 	NamedTopics []string                         // the same for topics
-	Libraries   map[string]cause.Library         // of the groups whose logs the user has given
-	MaxLag      func(group string) time.Duration // that the user has stated, or 0; it may be nil
+	Libraries   map[string]cause.Library         // the client libraries of the groups whose logs the user has given
+	MaxLag      func(group string) time.Duration // returns the time lag that the user allows, or 0; MaxLag may be nil
 	Present     *model.Cluster                   // the whole cluster, if this is the replay of a group
 	Asks        time.Time                        // the beginning of the history that the user has asked for, or zero
-	IsReplay    bool                             // of a history, which does not show the restarts of brokers
+	IsReplay    bool                             // the pass is a replay of a history, which does not show the restarts of brokers
 
 	Patience
 
-	Rule  *Rule    // the current one
-	Gaps  []string // what limits have left unchecked
+	Rule  *Rule    // the rule that is running
+	Gaps  []string // the things that limits have left unchecked
 	found []*Draft
 	signs map[any]any
 }
 
-// Sign is a result that several rules use. It is computed when the first one asks for it, and rules
-// share nothing else, so that their order does not matter.
+// Sign is a result that several rules use. It is computed when the first rule asks for it, and rules share nothing else, so
+// that their order does not matter.
 type Sign[T any] struct{ find func(*Pass) T }
 
 // NewSign returns the sign that a function computes. The function must not use the current rule.
 func NewSign[T any](find func(*Pass) T) *Sign[T] { return &Sign[T]{find} }
 
-// Of returns the result, which the caller must not change.
+// Of returns the value of the sign, which is computed once for each Pass. The caller must not change the value.
 func (f *Sign[T]) Of(q *Pass) T {
 	if q.signs == nil {
 		q.signs = map[any]any{}
@@ -98,7 +98,7 @@ func (q *Pass) Omit(format string, args ...any) {
 	q.Gaps = lists.AppendNew(q.Gaps, fmt.Sprintf(format, args...))
 }
 
-// Covers reports whether a topic is among those that the source has selected.
+// Covers reports whether the source has selected a topic.
 func (q *Pass) Covers(topic string) bool { return q.Summary.Covers(topic) }
 
 // Reported returns the number of findings of the current rule so far.
@@ -110,8 +110,8 @@ func (q *Pass) IsClaimed(x *model.Failure) bool {
 	return r != nil && (r.Explains == nil || r.Explains(q, x))
 }
 
-// Apply returns the findings of a rule. They are copies, so that the rule cannot change them afterwards.
-// A rule that panics has none, and neither has one whose traits the cluster lacks.
+// Apply returns the findings of a rule. They are copies, so that the rule cannot change them afterwards. A rule that panics
+// has no findings, and neither has a rule whose traits the cluster lacks.
 func (q *Pass) Apply(r *Rule) (all []Draft, err error) {
 	defer func() {
 		if v := recover(); v != nil {

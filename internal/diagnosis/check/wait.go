@@ -6,10 +6,10 @@ import (
 	"github.com/kscope/kscope/internal/traffic"
 )
 
-// Patience is the time that a check of a cluster can still spend on further rounds. It is zero in each Pass but those
-// that decide whether the check goes on.
+// Patience is the time that a check of a cluster can still spend on further rounds. It is zero in each Pass except the
+// passes that decide whether the check goes on.
 type Patience struct {
-	Left, Longest time.Duration // of the whole check
+	Left, Longest time.Duration // the remaining time and the time limit of the whole check
 	Waits         []traffic.Wait
 }
 

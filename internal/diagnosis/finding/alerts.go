@@ -8,13 +8,13 @@ import (
 	"github.com/kscope/kscope/internal/text/prose"
 )
 
-// Event is what has happened to a finding.
+// Event is the kind of a change to a finding.
 type Event string
 
 // The events.
 const (
 	Begins  Event = "begin"
-	Changes Event = "change" // its severity, its cause, what it is about, its place in an incident, or that it is over
+	Changes Event = "change" // the finding has another severity, cause, subject or place in an incident, or is over
 	Ends    Event = "end"
 )
 
@@ -25,7 +25,7 @@ type Change struct {
 	Number int // the same in all events of a finding, from 1 on
 
 	causes []string // the causes that the finding has had
-	origin int      // the ID of its first incident, to which it returns when it leaves another one
+	origin int      // the ID of the finding's first incident, to which it returns when it leaves another incident
 	story  story
 }
 
@@ -34,8 +34,8 @@ type Change struct {
 type story struct {
 	Row
 	severity Severity
-	rounds   int // that have had it
-	run      int // the last rounds that have all had the present one
+	rounds   int // the number of rounds that have had this story
+	run      int // the number of rounds in a row that have had the present explanation
 }
 
 func isSameExplanation(a, b *Finding) bool { return a.Rule == b.Rule && a.Cause == b.Cause }
@@ -96,12 +96,12 @@ func (c *Change) EndText(now time.Time) string {
 // has none.
 type Alerts struct {
 	open               []Change
-	first              time.Time // of the rounds
+	first              time.Time // the time of the first round
 	numbers, incidents int       // so far
 }
 
-// Update gives the incidents of a round their IDs, and returns how their findings differ from the last round. An
-// effect that begins or changes follows an event for the root of its incident, so that it is not taken for another one.
+// Update gives the incidents of a round their IDs, and returns how their findings differ from the last round. An effect that
+// begins or changes follows an event for the root of its incident, so that it is not taken for another incident.
 func (a *Alerts) Update(all Incidents, now time.Time) (changes []Change) {
 	a.first = cmp.Or(a.first, now)
 	earlier := map[int]*Change{}
@@ -152,7 +152,7 @@ func (a *Alerts) Update(all Incidents, now time.Time) (changes []Change) {
 	return changes
 }
 
-// identify gives each incident an ID that one of its findings has had, unless another one has kept it.
+// identify gives each incident an ID that one of its findings has had, unless another incident has kept that ID.
 func (a *Alerts) identify(all Incidents, earlier map[int]*Change) {
 	isTaken := map[int]bool{}
 	for _, in := range all {

@@ -18,13 +18,13 @@ const (
 	Also   = "Also"
 	Fix    = "Fix"
 	Risky  = "Risky"
-	See    = "See"   // its lines are commands, which are never wrapped
-	Write  = "Write" // neither are these lines for a file
+	See    = "See"   // lines with this label are commands, which are never wrapped
+	Write  = "Write" // lines with this label are for a file, and are never wrapped
 	Level  = "Level"
 
 	Plainly = ""     // the evidence of the short form has no label
-	Look    = "Look" // its command that shows more
-	Run     = "Run"  // and one that changes something
+	Look    = "Look" // labels the short form's command that shows more
+	Run     = "Run"  // labels a command that changes something
 )
 
 // Block is a problem as people read it.
@@ -33,10 +33,10 @@ type Block struct {
 	Title    string
 	Rule     string // may be ""
 	Lines    []Line
-	Of       *Finding // whose title it has, or nil
-	IsOver   bool     // so that it needs no colour
+	Of       *Finding // the finding whose title the block has, or nil
+	IsOver   bool     // the incident is over, so the block needs no colour
 
-	cause string // the id of the first one
+	cause string // the id of the first cause
 }
 
 // Heading returns the label of a line, or "" if it continues the line before it.
@@ -50,11 +50,11 @@ func (b Block) Heading(line int) string {
 // Line is a sentence or a command in a Block. Neighbours with the same label belong together.
 type Line struct {
 	Label, Text string
-	Time        string   // of an event, which precedes its text
+	Time        string   // the time of an event, which precedes its text
 	Comment     string   // on a command
-	Of          *Finding // whose first line it is, or nil
+	Of          *Finding // the finding that begins with this line, or nil
 
-	isCommand bool // although its label is not See
+	isCommand bool // the line is a command, although its label is not See
 }
 
 // IsCommand reports whether the text is for a shell or a file, and so has to stay as it is.
@@ -76,7 +76,7 @@ func (b *Block) has(text string) bool {
 	return text == b.Title || slices.ContainsFunc(b.Lines, func(l Line) bool { return l.Text == text })
 }
 
-// kind is what incidents have in common that can share a block.
+// kind is the key of the incidents that can share a block.
 type kind struct {
 	severity, rule, cause string
 	isOver                bool
@@ -94,8 +94,8 @@ func (b Block) fix() string { return fmt.Sprint(lists.Where(b.Lines, Line.isFix)
 
 func (l Line) isRepair() bool { return l.isFix() || l.isCommand || l.Label == Run }
 
-// together returns the blocks of one kind that have the same fix. The last one of them has that for all, followed by the
-// commands that repair each.
+// together returns the blocks of one kind that have the same fix. The last block has the fix for all blocks, followed by the
+// commands that repair each incident.
 func together(all []Block) [][]Block {
 	type key struct {
 		kind

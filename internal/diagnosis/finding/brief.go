@@ -16,13 +16,13 @@ type Brief struct {
 	Subject string   // such as "topic orders, group billing"
 	Quote   string   // the decisive words of the log, which can quote records
 	Meaning []string // sentences, of which the short form has as many as fit
-	When    []string // sentences about its times and its state, beginning with the most important one
-	// Gist replaces When if that has no room beside the quote. If it is "", When matters more than the quote.
+	When    []string // sentences about the problem's times and state, the most important first
+	// Gist replaces When if When has no room beside the quote. If Gist is "", When matters more than the quote.
 	Gist  string
-	Facts []string // what the cluster shows about it
-	Cause string   // what the title does not say about it
+	Facts []string // the cluster's evidence about the problem
+	Cause string   // the part of the cause that the title leaves out
 	Doubt string
-	// IsOpen reports that Cause names none, and that the command of the finding can.
+	// IsOpen reports that Cause names no cause, and that the command of the finding can find the cause.
 	IsOpen bool
 }
 
@@ -78,7 +78,7 @@ func (b *Brief) within(left *room, excerpts bool) (quote, when []string) {
 // room is the number of lines that are left for evidence.
 type room int
 
-// take returns the first sentences that fit, each on lines of its own, and subtracts these.
+// take returns the first sentences that fit, each on lines of its own, and subtracts their lines from the room.
 func (r *room) take(sentences ...string) []string {
 	for len(sentences) > 0 && linesOf(sentences...) > int(*r) {
 		sentences = sentences[:len(sentences)-1]
@@ -95,7 +95,7 @@ func Fitting(lines int, sentences []string) []string {
 	return sentences
 }
 
-// loggedEffects returns a sentence about the effects that a log shows, or "". A reader often knows only these.
+// loggedEffects returns a sentence about the effects that a log shows, or "". A reader often knows only these effects.
 func (in *telling) loggedEffects() string {
 	const most = 2
 	var titles []string

@@ -11,7 +11,7 @@ import (
 // Item is an event of an incident.
 type Item struct {
 	Event    Event
-	Incident *Incident // at the end, in the form that has explained it best
+	Incident *Incident // for an end, the form of the incident that has explained it best
 }
 
 // Bulletin follows the errors and warnings of a watch as incidents, however their findings change. An incident ends
@@ -22,14 +22,14 @@ type Bulletin struct {
 
 // entry is an incident that has begun.
 type entry struct {
-	last   *Incident // in the last round
+	last   *Incident // the incident in the last round
 	story  story
 	told   []explanation
 	course Course
 	isOver bool
 }
 
-// explanation is what makes a change worth a line.
+// explanation has the properties of an incident whose change is worth a line.
 type explanation struct {
 	severity Severity
 	cause    string // or else the rule. The same cause has several, such as a record whose consumers hang or have gone.
@@ -74,7 +74,7 @@ func (e *entry) update(in *Incident) []Item {
 		switch {
 		case wasOver:
 			return nil
-		case !isNew && e.story.Flow.IsState && e.story.Kind != Damage: // what is left of the incident does not explain it
+		case !isNew && e.story.Flow.IsState && e.story.Kind != Damage: // the remaining findings do not explain the incident
 			return []Item{e.end()}
 		case !isNew && e.isMoment():
 			return nil

@@ -17,15 +17,15 @@ type Course struct {
 	IsOlder, IsEstimate bool
 	// End is zero while the incident goes on. Seen is the time up to which kscope has looked.
 	End, Seen  time.Time
-	IsEndRough bool  // End is the time of a poll before or after it
+	IsEndRough bool  // End is the time of a poll before or after the true end
 	IsPeakLow  bool  // the true Peak can be higher
-	Peak       Peak  // of all groups and topics that it has harmed
+	Peak       Peak  // the peak over all groups and topics that the incident has harmed
 	Lost       int64 // the records that were lost, skipped or repeated
 	LostBound  prose.Bound
 	EndedBy    Ending
 	// HasMarkers reports that the lag of Peak includes the markers of transactions, which are no records.
 	HasMarkers bool
-	// History is its time in the history of a cluster, or zero without one.
+	// History is the period of the incident in the history of a cluster, or zero without a history.
 	History Period
 	// Recorded is the end of that history. Later times come from polls.
 	Recorded time.Time
@@ -79,7 +79,7 @@ func (c *Course) EndBound() prose.Bound { return prose.Rough.If(c.IsEndRough) }
 // OnsetText returns the beginning of the incident with its bound.
 func (c *Course) OnsetText() string { return c.OnsetBound().Moment(c.Clock(c.Onset)) }
 
-// LengthText returns its length with its bound.
+// LengthText returns the duration of the incident, marked as a bound if it is not exact.
 func (c *Course) LengthText() string {
 	return prose.Between(c.OnsetBound(), c.EndBound()).Amount(prose.Duration(c.Length()))
 }
@@ -153,11 +153,11 @@ func (all Peaks) Total() (sum Peak) {
 	return sum
 }
 
-// Ending is what has changed at the end of an incident. The zero value is an unknown one.
+// Ending is the change at the end of an incident. The zero value is an unknown ending.
 type Ending struct {
 	Kind         EndingKind
 	At           time.Time
-	IsRough      bool  // At is the time of a poll before or after it
+	IsRough      bool  // At is the time of a poll before or after the ending
 	Skipped      int64 // the records that OffsetMoved has passed
 	SkippedBound prose.Bound
 	// Resumed is the word for what CommitsResumed is about; "commits" if it is empty.
@@ -176,7 +176,7 @@ const (
 	BrokerReturned EndingKind = "broker-returned"
 	// RecordGivenUp is the loss of the record at which a share group has stood.
 	RecordGivenUp EndingKind = "record-given-up"
-	// TransactionEnded is the commit or abort of one that has held consumers back.
+	// TransactionEnded is the commit or abort of a transaction that has held consumers back.
 	TransactionEnded EndingKind = "transaction-ended"
 )
 

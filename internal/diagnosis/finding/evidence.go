@@ -13,7 +13,7 @@ type Rank int
 
 // The ranks.
 const (
-	// Supporting facts are in the short form of a finding only if it has no decisive one.
+	// Supporting facts are in the short form of a finding only if it has no decisive fact.
 	Supporting Rank = iota
 	// Decisive facts show the cause, or the extent.
 	Decisive
@@ -25,11 +25,11 @@ const (
 type Fact struct {
 	Phrase
 	Rank  Rank
-	Short Phrase // replaces the sentence in the short form, unless it is zero
+	Short Phrase // replaces the sentence in the short form, unless Short is zero
 	// IsLead reports that the fact only points to a record that may be at fault; see [Finding.DropLeads].
 	IsLead bool
-	// IsOfHistory reports that the fact tells events from the history of its group. The short form has either the fact or
-	// the history.
+	// IsOfHistory reports that the fact describes events from the history of its group. The short form has either the fact
+	// or the history.
 	IsOfHistory bool
 }
 
@@ -48,7 +48,7 @@ func Sentences(all ...string) Evidence {
 	return lists.Map(all, func(text string) Fact { return Fact{Phrase: Plain(text)} })
 }
 
-// With returns a copy with a further sentence, so that findings can share their evidence.
+// With returns a copy of the evidence with a further sentence, so that findings can share their evidence.
 func (e Evidence) With(rank Rank, sentence string) Evidence {
 	return append(slices.Clip(e), Fact{Phrase: Plain(sentence), Rank: rank})
 }

@@ -8,7 +8,7 @@ type Extent struct {
 	Partitions int      `json:"partitions,omitzero"`
 	Error      string   `json:"error,omitzero"` // the name of the code with which its requests fail
 	Delay      float64  `json:"delaySeconds,omitzero"`
-	Period     float64  `json:"periodSeconds,omitzero"` // in which its exchanges and records were counted
+	Period     float64  `json:"periodSeconds,omitzero"` // the period in which the finding's exchanges and records were counted
 	Backlog    *Backlog `json:"backlog,omitempty"`
 	// Clients are the affected clients besides the one in the subject.
 	Clients []Subject `json:"-"`
@@ -17,7 +17,7 @@ type Extent struct {
 // Backlog is the state of the group of a finding in its topics.
 type Backlog struct {
 	Lag     int64   `json:"lag"`
-	Wait    float64 `json:"waitSeconds"` // of the oldest record
+	Wait    float64 `json:"waitSeconds"` // the time lag of the oldest record
 	Members int     `json:"members"`
 	// Committed is the sum of the offsets. It stays the same as long as the group does not move.
 	Committed int64 `json:"committed"`
@@ -28,7 +28,7 @@ type Backlog struct {
 // Acceptance records that the user has declared a finding as known. The zero value is none.
 type Acceptance struct {
 	By       string `json:"by"`             // ByAllowance or ByBaseline
-	Severity string `json:"severity"`       // that the finding would have otherwise
+	Severity string `json:"severity"`       // the severity that the finding would have otherwise
 	Folds    bool   `json:"folds,omitzero"` // the finding would not be folded otherwise
 }
 

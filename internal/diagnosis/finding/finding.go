@@ -23,7 +23,7 @@ type Severity int
 // The severities.
 const (
 	Notice  Severity = iota // a setting that could be better
-	Warning                 // it costs time, or data in some cases
+	Warning                 // the problem costs time, or data in some cases
 	Error                   // requests fail, or will fail
 )
 
@@ -35,7 +35,7 @@ type Kind int
 
 // The kinds, from the mildest to the worst. [Incident.Lead] prefers the worse kinds.
 const (
-	Advice  Kind = iota - 1 // for any client with such settings; it explains nothing
+	Advice  Kind = iota - 1 // applies to any client with such configs, and explains no other finding
 	Problem                 // a cause, or the party that is responsible
 	Harm                    // records are late or do not arrive
 	Damage                  // records are lost, skipped, duplicated or reordered
@@ -47,16 +47,16 @@ func (k Kind) String() string { return [...]string{"advice", "problem", "harm", 
 // Subject is what a finding is about. Fields that do not apply are empty.
 type Subject struct {
 	Client      string      `json:"client,omitempty"` // the client id, or else its host
-	Host        string      `json:"host,omitempty"`   // of the client
+	Host        string      `json:"host,omitempty"`   // the host of the client
 	User        string      `json:"user,omitempty"`
 	Group       string      `json:"group,omitempty"`
 	Transaction string      `json:"transaction,omitempty"` // the transactional id
 	Topic       string      `json:"topic,omitempty"`
 	Partition   json.Number `json:"partition,omitempty"`
-	Node        string      `json:"node,omitempty"`    // its address, or else its id
-	Cluster     string      `json:"cluster,omitempty"` // its id, if the traffic has several
+	Node        string      `json:"node,omitempty"`    // the node's address, or else its id
+	Cluster     string      `json:"cluster,omitempty"` // the cluster id, if the traffic has several clusters
 	Connector   string      `json:"connector,omitempty"`
-	Tasks       string      `json:"tasks,omitempty"` // of the connector: "0, 2"
+	Tasks       string      `json:"tasks,omitempty"` // the task ids of the connector: "0, 2"
 }
 
 // Range is a range of offsets in a partition, including both ends.
@@ -79,10 +79,10 @@ type Reason struct {
 type Finding struct {
 	// ID is the same in all rounds of a cluster that is asked, from 1 on. It is 0 for a finding in traffic or in a log.
 	ID     int
-	Parent *Finding // its direct cause, or nil
+	Parent *Finding // the finding's direct cause, or nil
 
 	Rule     string
-	Title    string // of the rule; may be ""
+	Title    string // the title of the rule; may be ""
 	Cause    string // the id in package cause, or ""
 	Kind     Kind
 	Severity Severity
@@ -95,7 +95,7 @@ type Finding struct {
 	IsRepair bool
 
 	Subject Subject
-	Offset  *int64 // of the record that the finding is about, in the partition of Subject, or nil
+	Offset  *int64 // the offset of the record that the finding is about, in the partition of Subject, or nil
 	// Blocks are the groups whose next record in the partition of Subject is held back by the problem.
 	Blocks []string
 	// Keys name the parts of what the finding is about. A later finding of the same rule continues this one if they share
@@ -107,13 +107,13 @@ type Finding struct {
 	// Records is the number of records that are damaged, or 0 if that is unknown.
 	Records      int64
 	RecordsBound prose.Bound
-	Offsets      []Range // of the first damaged records, in the topic of the subject
+	Offsets      []Range // the offsets of the first damaged records, in the topic of the subject
 	// Unchecked are the checks that the problem has prevented.
 	Unchecked []Unchecked
 
 	Text     string // what is wrong, in about 80 characters without a full stop
-	PastText string // replaces Text after its end, unless it is ""
-	OwnText  string // replaces a Text about several findings when this one ends; "" otherwise
+	PastText string // replaces Text after the end of the finding, unless PastText is ""
+	OwnText  string // replaces a Text about several findings when this finding ends; "" otherwise
 	Heading
 	Evidence Evidence
 	Excerpt  Excerpt
@@ -131,9 +131,10 @@ type Finding struct {
 	Move   Move
 }
 
-// Heading is what a finding contributes to the first line of its incident.
+// Heading is the text that a finding contributes to the first line of its incident.
 type Heading struct {
-	// Headline is the form of Text for a reader who has to act, or zero if that is Text. It has the name of the subject.
+	// Headline is the form of Text for a reader who has to act, or zero if Text serves as the headline. It has the name of
+	// the subject.
 	Headline Phrase
 	// Because is a clause with the cause, for the case that no other finding names the cause. The clause can be zero.
 	Because Phrase
@@ -144,7 +145,7 @@ type Heading struct {
 	Leads bool
 }
 
-// Flow is what the judge of package flow has found about the group of a finding.
+// Flow describes the state that package flow has found for the group of a finding.
 type Flow struct {
 	// IsState reports that the finding is the state of a flow. Such findings continue each other whatever their rules, so
 	// that one fault is one alert while its explanation changes.
@@ -155,7 +156,7 @@ type Flow struct {
 	IsAftermath bool
 	// IsHalt reports that a whole flow has stopped at the onset of the finding, without a known cause.
 	IsHalt bool
-	Peaks  Peaks // of the flows that it harms
+	Peaks  Peaks // the peaks of the flows that the finding harms
 }
 
 // EffectOf returns the rule of its direct cause, or "".
@@ -166,7 +167,7 @@ func (f *Finding) EffectOf() string {
 	return f.Parent.Rule
 }
 
-// Root returns its first cause, or the finding itself.
+// Root returns the finding's first cause, or the finding itself.
 func (f *Finding) Root() *Finding {
 	for f.Parent != nil {
 		f = f.Parent
@@ -189,7 +190,7 @@ func (f *Finding) Cited() string {
 	return "exchanges " + prose.List(numbers)
 }
 
-// AllCommands returns the commands, followed by the one that moves offsets.
+// AllCommands returns the commands, followed by the command that moves offsets.
 func (f *Finding) AllCommands() []string {
 	all := f.Commands.texts()
 	if f.Move.Command == "" {

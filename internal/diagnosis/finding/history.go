@@ -10,10 +10,10 @@ import (
 
 // This file shows the history of a group as the evidence of its incidents.
 
-// History is the label of these lines in the long form.
+// History is the label of the lines with a group's history in the long form.
 const History = "Past"
 
-// DatedLines returns a line with a label for each one of a history. Their texts begin with their times.
+// DatedLines returns a line with a label for each line of a history. Their texts begin with their times.
 func DatedLines(label string, all []chronicle.Line, now time.Time) []Line {
 	return lists.Map(all, func(l chronicle.Line) Line {
 		return Line{Label: label, Time: l.Clock(now), Text: l.Text + "."}
@@ -26,8 +26,8 @@ func (in *telling) addHistory(b *Block) {
 	b.Lines = append(b.Lines, DatedLines(History, chronicle.Shorten(in.History, head, tail), in.Course.Seen)...)
 }
 
-// shortHistory returns the lines of the short form for damage, and for a state without a known cause or end. They must
-// fit into its room, and tell what its sentences do not.
+// shortHistory returns the lines of the short form for damage, and for a state without a known cause or end. The lines must
+// fit into room, and show events that the incident's sentences lack.
 func (in *telling) shortHistory(room int) []Line {
 	has := func(kinds ...chronicle.Kind) bool {
 		return slices.ContainsFunc(in.History, func(l chronicle.Line) bool { return slices.Contains(kinds, l.Kind) })
@@ -49,5 +49,6 @@ func (in *telling) shortHistory(room int) []Line {
 func (in *telling) isUnexplained() bool {
 	hasCause := in.origin != in.lead || in.lead.NamesCause || in.lead.Because.Now != ""
 	hasEvents := slices.ContainsFunc(in.lead.Evidence, func(f Fact) bool { return f.IsOfHistory && f.Rank == Decisive })
+	// A cause, decisive events or a known ending would each explain the state.
 	return in.lead.Flow.IsState && !hasCause && !hasEvents && in.Course.EndText() == ""
 }

@@ -57,7 +57,7 @@ func (in *Incident) SetTriage(t Triage) {
 	}
 }
 
-// TriageOf returns the judgement of one finding. It is that of the incident, but over if only the finding has ended.
+// TriageOf returns the triage of one finding. It is the triage of the incident, but over if only the finding has ended.
 func (in *Incident) TriageOf(f *Finding) Triage {
 	if f.IsOver && (in.Triage.State == New || in.Triage.State == Ongoing) {
 		return in.Triage.OverAt(f.Last)

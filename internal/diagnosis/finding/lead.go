@@ -49,7 +49,7 @@ func (in *Incident) damageAndHarms() (damage *Finding, harms []*Finding) {
 	}
 	isHarmWithEffect := len(harms) == 2 && harms[0] == root
 	if isHarmWithEffect && root.Subject.Group == "" && harms[1].Flow.IsState {
-		harms = harms[1:] // the group suffers, and the root is only the cause of that
+		harms = harms[1:] // the group suffers, and the root is only the cause of the harm
 	}
 	return damage, harms
 }
@@ -73,11 +73,11 @@ func isWorse(f, other *Finding) bool {
 // Causes returns the way from the direct cause of the lead to the root.
 func (in *Incident) Causes() []*Finding { return in.told().causes }
 
-// telling is an incident as people are told about it: from what they suffer back to its cause.
+// telling is an incident in the order in which it is printed: from the harm back to the cause.
 type telling struct {
 	*Incident
 	lead   *Finding
-	causes []*Finding // from the direct cause of lead to the first one
+	causes []*Finding // the chain from the direct cause of lead to the first cause
 	// origin is the finding that has the cause, which can be lead itself.
 	origin *Finding
 }
@@ -87,7 +87,7 @@ func (in *Incident) told() *telling {
 	t.origin = t.lead
 	for f := t.lead; f != in.Root(); f = f.Parent {
 		if f != t.lead && f.Parent.Rule == f.Rule {
-			break // that is the same problem of another client or topic
+			break // the parent is the same problem of another client or topic
 		}
 		t.causes = append(t.causes, f.Parent)
 	}

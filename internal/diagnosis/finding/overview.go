@@ -17,7 +17,7 @@ const few = 6
 type Overview struct {
 	// Incidents are the problems that are shown in full, beginning with the problems that can explain a complaint.
 	Incidents Incidents
-	Advice    Incidents // that is shown in full
+	Advice    Incidents // the advice that is shown in full
 	Folds     []*Fold   // the folds with advice are last
 
 	folded Incidents
@@ -26,10 +26,10 @@ type Overview struct {
 // Fold is the notices of one kind.
 type Fold struct {
 	Label     string
-	State     State // "" if they differ
+	State     State // "" if the states of the incidents differ
 	Incidents Incidents
 
-	names     []string // of the first subjects
+	names     []string // the names of the first subjects
 	rules     []string
 	hasDamage bool
 }
@@ -56,8 +56,8 @@ func OverviewOf(all Incidents) *Overview {
 	return o
 }
 
-// Explained is like OverviewOf for a reader who has asked for the notices. Apart from the incidents that the triage has marked, it only
-// folds the kinds that have several, and only if the notices are more than a few.
+// Explained is like OverviewOf for a reader who has asked for the notices. Apart from the incidents that the triage has
+// marked, it only folds the kinds that have several notices, and only if the notices are more than a few.
 func Explained(all Incidents) *Overview {
 	o := Unfolded(all)
 	for _, part := range []*Incidents{&o.Incidents, &o.Advice} {
@@ -170,7 +170,7 @@ func (o *Overview) add(in *Incident) {
 // Count returns the number of its incidents.
 func (f *Fold) Count() int { return len(f.Incidents) }
 
-// Line returns the label with the first name, and with further ones as far as they fit in a number of characters.
+// Line returns the label with the first name, and with further names as far as they fit in a number of characters.
 func (f *Fold) Line(room int) string {
 	const more = ", …"
 	line := f.Label

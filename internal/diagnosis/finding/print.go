@@ -34,7 +34,7 @@ func NewPrinter(w io.Writer, o view.Options) *Printer {
 	return &Printer{out: bufio.NewWriter(w), options: o}
 }
 
-// Flush writes what is buffered, and returns the first error of the writer.
+// Flush writes the buffered output, and returns the first error of the writer.
 func (p *Printer) Flush() error { return p.out.Flush() }
 
 // AdviceTitle introduces the findings of the kind Advice.
@@ -75,10 +75,10 @@ func (p *Printer) incidents(all Incidents, most int) {
 // replicated is an incident of a program that runs on several hosts.
 type replicated struct {
 	*telling
-	hosts []string // the other ones
+	hosts []string // the other hosts that have the same incident
 }
 
-// isReplicaOf reports whether an incident repeats another lead on a further host, and has nothing else to tell.
+// isReplicaOf reports whether an incident repeats another lead on a further host, and has nothing else to report.
 func (in *telling) isReplicaOf(lead *Finding) bool {
 	isSame := in.lead.Text == lead.Text && in.lead.Remedy == lead.Remedy
 	return !in.HasEffects() && isSame && in.lead.Subject.Host != lead.Subject.Host
@@ -103,7 +103,7 @@ func (r *replicated) withHosts() Block {
 	return b
 }
 
-// alike writes incidents of one rule, and the number of further ones.
+// alike writes incidents of one rule, and the number of further incidents.
 func (p *Printer) alike(all []replicated, more int) {
 	p.blocks(lists.Map(all, func(r replicated) Block {
 		b := r.withHosts()
@@ -231,7 +231,7 @@ func (p *Printer) command(line string) string {
 	return folded
 }
 
-// Paragraph writes a sentence, and indented ones below it.
+// Paragraph writes a sentence, and indented sentences below it.
 func (p *Printer) Paragraph(first string, details ...string) {
 	p.separate()
 	t := text{words: first}
@@ -247,7 +247,8 @@ func (p *Printer) Paragraph(first string, details ...string) {
 // Command writes a command below a paragraph.
 func (p *Printer) Command(line string) { p.line("    " + p.command(inert(line))) }
 
-// Lines writes sentences without an empty line between them. Unless isJoined, one precedes them, even if there are none.
+// Lines writes sentences without an empty line between them. Unless isJoined, an empty line precedes them, even if there are
+// no sentences.
 func (p *Printer) Lines(isJoined bool, all ...string) {
 	if !isJoined {
 		p.separate()
@@ -279,7 +280,7 @@ func (p *Printer) Next(command string) {
 	p.line(p.options.Paint(view.Aside, "More  ") + inert(command))
 }
 
-// Continue tells the Printer that others have written before it, so that its first paragraph follows an empty line.
+// Continue records that other output precedes the Printer's, so that its first paragraph follows an empty line.
 func (p *Printer) Continue() { p.started = true }
 
 func (p *Printer) separate() {
@@ -289,7 +290,7 @@ func (p *Printer) separate() {
 	p.started = true
 }
 
-// text is a sentence, with the name of a rule after it unless that is empty.
+// text is a sentence, with the name of a rule after it unless the name is empty.
 type text struct {
 	words string
 	tone  view.Tone
@@ -330,7 +331,7 @@ var amount = lazy.Compile(`(\d) ((?:[µm]?s|min|h|[kMG]?B)\b|%)`)
 
 // wrap breaks a text into lines, but not within an amount.
 func wrap(text string, width int) string {
-	const glue = "\x1b" // inert has removed it from all texts
+	const glue = "\x1b" // inert has removed this character from all texts
 	return strings.ReplaceAll(prose.Wrap(amount().ReplaceAllString(text, "${1}"+glue+"${2}"), width), glue, " ")
 }
 

@@ -44,7 +44,8 @@ func (p *Printer) Overview(o *Overview) {
 // screenLines is the number of lines that leaves room for the totals and a note on a screen of 40.
 const screenLines = 37
 
-// folds writes a line for each fold. The smallest ones without damage share the last line, if the text then fits on a screen.
+// folds writes a line for each fold. The smallest folds without damage share the last line, if the text then fits on a
+// screen.
 func (p *Printer) folds(all []*Fold) {
 	line := func(count int, s State, words func(room int) string) {
 		prefix := fmt.Sprintf("%4s  %-7s  ", prose.Number(count), s)
@@ -90,7 +91,7 @@ func (o *Overview) listed() (first Incidents, more int) {
 	return first, more
 }
 
-// list writes a line for each incident, which begins with some columns, and the number of further ones.
+// list writes a line for each incident, which begins with some columns, and the number of further incidents.
 func (p *Printer) list(all Incidents, more int, columns func(*Incident) string) {
 	for _, in := range all {
 		prefix := "  " + columns(in)

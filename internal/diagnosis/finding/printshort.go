@@ -40,7 +40,7 @@ func byOnset(all Incidents) Incidents {
 // mostLines is the room for the incidents of the short form. With a table and the verdict, that is three small screens.
 const mostLines = 50
 
-// Short writes incidents in their short form. If they are many, each gets less evidence.
+// Short writes incidents in their short form. If there are many, each incident gets less evidence.
 func (p *Printer) Short(all Incidents) {
 	room := EvidenceLines
 	for room > 1 && heightOf(func(trial *Printer) { trial.short(all, room) }) > mostLines {

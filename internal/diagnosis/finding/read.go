@@ -23,9 +23,9 @@ type stored struct {
 	Accepted                    Acceptance
 	Event                       Event
 
-	Group      *string         // of the lines that doctor has for groups
-	Partitions json.RawMessage // likewise
-	History    json.RawMessage // of the line that doctor has with --since
+	Group      *string         // set in the lines that doctor prints for groups
+	Partitions json.RawMessage // set in the lines that doctor prints for groups
+	History    json.RawMessage // set in the line that doctor prints with --since
 }
 
 // ReadJSON returns an incident for each finding in the JSON of report or doctor, without their evidence and remedies. The objects

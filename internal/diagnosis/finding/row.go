@@ -32,7 +32,7 @@ func (all Incidents) Rows() (rows []Row) {
 // Triage returns the judgement of the finding.
 func (r Row) Triage() Triage { return r.Of.TriageOf(r.Finding) }
 
-// Alone returns its incident as far as the finding shows it.
+// Alone returns the row's incident, reduced to the row's finding.
 func (r Row) Alone() *Incident { return r.Of.Only(r.Finding) }
 
 // boundOfRecords has the members that follow a number of records.

@@ -56,7 +56,7 @@ func (in *telling) symptom() string {
 	return text + ", for " + c.LengthText()
 }
 
-// withClause appends a clause to a text, unless it is empty.
+// withClause appends a clause to a text, unless the clause is empty.
 func withClause(text, separator, clause string) string {
 	if clause == "" {
 		return text

@@ -9,10 +9,10 @@ import (
 
 // Span is the time of a finding.
 type Span struct {
-	First, Last time.Time // of the evidence
+	First, Last time.Time // the times of the evidence
 	// Onset is the beginning of the problem, which can be before or after First.
 	Onset time.Time
-	Basis Basis // of Onset
+	Basis Basis // the source of Onset
 	// IsOlder reports that the finding can have begun before Onset. IsEstimate reports that Onset is from a poll, or from
 	// the rate of a decline.
 	IsOlder, IsEstimate bool
@@ -22,13 +22,13 @@ type Span struct {
 	End time.Time
 }
 
-// Basis is what dates the onset of a finding.
+// Basis is the source of the onset of a finding.
 type Basis int
 
 // The bases.
 const (
-	ByEvidence Basis = iota // the first one in any round
-	ByJudge                 // of package flow, which dates the stop or the decline of a group
+	ByEvidence Basis = iota // the first evidence in any round
+	ByJudge                 // the judge of package flow, which dates the stop or the decline of a group
 	BySample                // the finding only shows in a sample or a config, so it is dated by the first round that has it
 )
 

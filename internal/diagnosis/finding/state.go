@@ -2,7 +2,7 @@ package finding
 
 import "time"
 
-// State is how an incident relates to the past of its flow. It is "" for findings that were not compared with one.
+// State is how an incident relates to the past of its flow. It is "" for findings that were not compared with that past.
 type State string
 
 // The states.
@@ -17,10 +17,11 @@ const (
 type Triage struct {
 	State  State
 	Reason string // a sentence
-	// Folded reports that nobody needs to act, so that a line for all incidents of its kind is enough. It is a notice then.
+	// Folded reports that nobody needs to act, so that a line for all incidents of its kind is enough. The incident is a
+	// notice then.
 	Folded bool
-	// Label names that kind, such as "Groups that have had no members for a long time". It is the title of the rule
-	// unless the reason suggests a better one.
+	// Label names the kind of the incident, such as "Groups that have had no members for a long time". It is the title of
+	// the rule unless the reason suggests a better label.
 	Label string
 }
 

@@ -7,10 +7,10 @@ import (
 	"github.com/kscope/kscope/internal/diagnosis/cause/risk"
 )
 
-// Steps is what to do about a problem.
+// Steps are the actions that solve a problem.
 type Steps struct {
 	Remedy string // the harmless steps
-	Fix    string // the first of them, for the short form; "" if that has all of Remedy
+	Fix    string // the first harmless step, for the short form; "" if the short form has all of Remedy
 	Risky  []risk.Step
 	// IsForNow reports that the steps repair a present state, so that they are needless after its end.
 	IsForNow bool
@@ -33,9 +33,9 @@ func (in *Incident) timed(cause *Finding, steps string) string {
 // Move is a command that previews a move of committed offsets, which is a risky step. The zero value is none.
 type Move struct {
 	Label   string // Skip or Reset
-	Command string // for a POSIX shell
-	Effect  string // of the write, such as "skips the record"
-	Risk    string // for the short form, such as "the group loses the record"
+	Command string // a command line for a POSIX shell
+	Effect  string // the effect of the write, such as "skips the record"
+	Risk    string // the risk for the short form, such as "the group loses the record"
 }
 
 // String returns the command with a comment about its use and its risk, or "" if there is none.

@@ -12,7 +12,7 @@ const mostDated = 30
 // Dated is an incident in a timeline.
 type Dated struct {
 	*Incident
-	Index int // among Overview.Incidents, or -1 if it is folded
+	Index int // the index in Overview.Incidents, or -1 if the incident is folded
 }
 
 // Timeline returns the errors, the warnings and the notices about events in the order of their starts. If there are

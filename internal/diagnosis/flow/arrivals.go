@@ -57,7 +57,7 @@ func (t *Track) date(p Point) {
 // Dated returns the timestamps that the track has.
 func (t *Track) Dated() Curve { return t.dated }
 
-// DateAll replaces the timestamps with those of a history. The track does not change them.
+// DateAll replaces the track's timestamps with the timestamps of a history. The track does not modify the curve.
 func (t *Track) DateAll(c Curve) { t.dated.steps = slices.Clip(c.steps) }
 
 // dropRead limits the timestamps to a few of the unread records.
@@ -93,7 +93,7 @@ func (t *Track) arrival(offset int64) arrival {
 		return s.arrival(from, offset)
 	}
 	if a.likely > seen.latest {
-		return seen // the clock of its producer is ahead
+		return seen // the clock of the record's producer is ahead
 	}
 	a.latest = min(a.latest, seen.latest)
 	return a

@@ -26,7 +26,7 @@ func (t *Track) advance(p Point) {
 	pause := t.endPause(p)
 	stood := pause
 	if t.unseen > Default+slack && pause > f.pauses.rhythm().usual {
-		stood += t.unseen // it has presumably stopped during the missed rounds
+		stood += t.unseen // the reader has presumably stopped during the missed rounds
 	}
 	f.next.waited = max(f.next.waited, t.waitedBefore(pause))
 	if before > t.seated.offset && endsSilence(t.log.arrival, before) {
@@ -57,7 +57,7 @@ func (t *Track) endPause(p Point) time.Duration {
 	t.noteResumption(first, p.At.UnixNano())
 	if isKnown {
 		if t.excused > 0 {
-			weight = 0 // the partitions that wait for their turn must not outweigh the one that shows the rhythm
+			weight = 0 // the partitions that wait for their turn must not outweigh the partition that shows the rhythm
 		}
 		if t.isUndated(first) && first < p.Offset {
 			f.pauses.addGuess(t.lasted(pause), weight)
@@ -75,7 +75,7 @@ func (t *Track) endPause(p Point) time.Duration {
 // noteResumption keeps a commit that passes a record after the reader had missed a commit, or was stopped for a tool.
 func (t *Track) noteResumption(first, at int64) {
 	f, waited := t.flow, t.leastWait(first, t.confirmed)
-	if t.hasMoved { // otherwise it can have stood there before it was first seen
+	if t.hasMoved { // otherwise the reader can have stood there before it was first seen
 		waited = min(waited, span{cmp.Or(t.beforeSet, t.moved), t.confirmed}.length())
 	}
 	if t.beforeSet == 0 && (waited < leastOverdue || waited < f.Habits().Overdue()) {
@@ -137,7 +137,8 @@ func (t *Track) isLull(pause span) bool {
 	return lullShare*max(t.log.longestSilence(pause), t.dated.longestSilence(dated)) > pause.length()
 }
 
-// measure sets the delay after a commit, and whether that has left a backlog. It fails if the curves do not show that.
+// measure sets the delay after a commit, and whether the commit has left a backlog. It fails if the curves do not show the
+// delay.
 func (t *Track) measure(before int64, p Point, pause time.Duration) bool {
 	f, at := t.flow, p.At.UnixNano()
 	end, blur, hasEnd := t.end(at)
@@ -151,8 +152,8 @@ func (t *Track) measure(before int64, p Point, pause time.Duration) bool {
 	}
 	t.blur, t.unseen = t.earlier(at), span{cmp.Or(t.confirmed, at), at}.length()
 	left := end + blur - max(p.Offset, p.Unread)
-	isLarge := !a.isKnown && left > max(p.Offset-before, Markers) // no delay shows it, but it is more than a commit takes
-	// After missed rounds, any delay seems usual. Only a lower one shows that a backlog has ended.
+	isLarge := !a.isKnown && left > max(p.Offset-before, Markers) // no delay shows the backlog, but it is larger than one commit
+	// After missed rounds, any delay seems usual. Only a lower delay shows that a backlog has ended.
 	isLate := l.delay > slack+t.blur+pause/checkpointShare || t.isBehind && l.delay >= t.delay
 	t.lateness, t.isBehind = l, left > 0 && isLate || isLarge
 	t.wasLate = isLate || isLarge || f.isUnusual(pause)
@@ -173,7 +174,7 @@ func (t *Track) latenessOf(a arrival, at int64, passesPoint, isAtEnd bool) (l la
 	case !a.isKnown:
 		l.delay, l.isMeasured = shortest, false
 	case a.blur() <= max(slack, likely/blurShare), passesPoint, t.isBehind && t.isMeasured:
-		l.delay = likely // between sparse points, only the commit that passes one shows that a delay has begun
+		l.delay = likely // between sparse points, only the commit that passes a point shows that a delay has begun
 	case isAtEnd:
 		l.delay = shortest
 	case !t.isMeasured && shortest <= slack:

@@ -12,9 +12,9 @@ type Curve struct{ steps []Step }
 
 // Step is a rise of a Curve. The log is flat from one step to the next. Times are in nanoseconds since 1970.
 type Step struct {
-	First, Last int64         // the arrivals of its first and its last offset
-	End         int64         // the offset after these
-	Blur        time.Duration // by which an arrival can differ from an even pace
+	First, Last int64         // the arrival times of the step's first and last offset
+	End         int64         // the offset after the step
+	Blur        time.Duration // the time by which an arrival can differ from an even pace
 }
 
 // Steps returns the rises in their order. The first one has all offsets from before the curve.
@@ -47,7 +47,7 @@ func (c *Curve) AddSample(until, at time.Time, end int64) {
 	}
 }
 
-// Extend adds that the log has reached an end at unknown times between two others. It ignores a point that would let
+// Extend adds that the log has reached an end at unknown times between two given times. It ignores a point that would let
 // the curve go back, and does not thin it.
 func (c *Curve) Extend(from, to time.Time, end int64) {
 	s := Step{First: from.UnixNano(), Last: to.UnixNano(), End: end}
@@ -61,8 +61,8 @@ func (c *Curve) Extend(from, to time.Time, end int64) {
 	c.steps = append(c.steps, s)
 }
 
-// Thin keeps some steps, at least two. It merges those whose loss changes the ages of their records least, in proportion to
-// these ages. So silences and bursts outlast an even pace.
+// Thin keeps some steps, at least two. It merges the steps whose loss changes the ages of their records least, in proportion
+// to these ages. So silences and bursts outlast an even pace.
 func (c *Curve) Thin(kept int) {
 	for len(c.steps) > kept {
 		now, best, least := c.steps[len(c.steps)-1].Last, 1, math.Inf(1)
@@ -87,7 +87,7 @@ func (c *Curve) bend(i int) time.Duration {
 	return max(time.Duration(joint.likely(from, a.End-1)-a.Last).Abs(), time.Duration(joint.likely(from, a.End)-b.First).Abs())
 }
 
-// likely returns the arrival of an offset at an even pace, if the step begins at another one.
+// likely returns the arrival of an offset at an even pace, if the step begins at the offset from.
 func (s *Step) likely(from, offset int64) int64 {
 	if s.End-from <= 1 {
 		return s.Last
@@ -100,7 +100,7 @@ func scale(n, part, whole int64) int64 { return int64(float64(n) * float64(part)
 // arrival is when a record was written.
 type arrival struct {
 	earliest, likely, latest int64
-	from                     int64 // the first offset of its step
+	from                     int64 // the first offset of the record's step
 	// isKnown is false for a record from before the first point, which only has a latest time.
 	isKnown bool
 }
@@ -183,7 +183,7 @@ func (s *Step) estimate(from, at int64) (end, blur int64) {
 	}
 	n, length := s.End-from, s.Last-s.First
 	got := scale(n, at-s.First, length)
-	// Near its ends, a blurred step is mostly as good as these are.
+	// Near its ends, a blurred step is mostly as precise as the ends are.
 	return from + got, min(got, n-got, scale(n, int64(s.Blur), length))
 }
 

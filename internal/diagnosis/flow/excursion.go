@@ -11,13 +11,13 @@ import (
 type sample struct {
 	at           int64
 	lag, lagBlur int64
-	read         int64         // the offsets that it has consumed since the sample before
-	unsampled    int64         // those of further commits in that time, whose delay was unknown
-	done         int64         // both since its first sample
-	lateness                   // the highest of its partitions
+	read         int64         // the offsets that the reader has consumed since the sample before
+	unsampled    int64         // the offsets of further commits since the sample before, whose delay was unknown
+	done         int64         // the sum of read and unsampled since the first sample
+	lateness                   // the highest lateness of the flow's partitions
 	pause        time.Duration // the longest since the sample before
-	waited       time.Duration // the longest wait of a record that these commits have passed
-	blur         time.Duration // by which the commit can have been earlier
+	waited       time.Duration // the longest wait of a record that the sample's commits have passed
+	blur         time.Duration // the time by which the commit can have been earlier
 	isRest       bool
 }
 
@@ -27,13 +27,13 @@ type excursion struct {
 	// opening is from before the first commit, a recent rest, or zero. Its figures can be at any height of the sawtooth, so it only
 	// shows a rise.
 	opening sample
-	// base is the last sample with about the lowest delay, which is least. It is zero without a measured one.
+	// base is the last sample with about the lowest delay, which is least. It is zero without a measured sample.
 	base       sample
 	least      time.Duration
 	peak       span          // the longest delay
-	certain    time.Duration // the longest one that the points prove
+	certain    time.Duration // the longest delay that the points prove
 	worst      Peak          // after the rest
-	usualPause time.Duration // at the rest; 0 if it was unknown
+	usualPause time.Duration // the usual pause at the last rest; 0 if it was unknown
 	isLossy    bool          // retention has deleted unread records
 	// recovered is the lowest lag of the present recovery. It becomes relapse if the lag then reaches a new height.
 	recovered, relapse int64
@@ -76,8 +76,8 @@ func (c *excursion) include(backlog int64) {
 	}
 }
 
-// begin starts a new excursion at a rest. The first seconds of a decline still pass for rests, so one with a lower lag
-// stays its opening for a while.
+// begin starts a new excursion at a rest. The first seconds of a decline still pass for rests, so a rest with a lower lag
+// stays the excursion's opening for a while.
 func (c *excursion) begin(rest sample) {
 	opening := c.opening
 	isRising := opening.isRest && rest.lag > opening.lag && time.Duration(rest.at-opening.at) < Strict
@@ -95,7 +95,7 @@ func (c *excursion) noteRecovery(lag int64) {
 	}
 }
 
-// constantDelay returns the delay of a flow that has had no other one, or 0 if it has none.
+// constantDelay returns the delay of a flow whose delay has always been the same, or else 0.
 func (c *excursion) constantDelay() time.Duration {
 	last := c.whole().to
 	if c.beganAtRest() || last.delay > percent(c.least, floorPercent)+last.blur || !c.isLevel(Default) {
@@ -138,8 +138,8 @@ func (c *excursion) whole() stretch { return stretch{c.samples[0], c.samples[len
 
 func (c *excursion) onset() time.Time { return time.Unix(0, c.samples[0].at) }
 
-// returnsWith reports whether a sample ends a stop, because it has about the delay of the rest before that. Points that are
-// sparse show a short constant delay as a rest only now and then.
+// returnsWith reports whether a sample ends a stop, because it has about the delay of the rest before the stop. Points that
+// are sparse show a short constant delay as a rest only now and then.
 func (c *excursion) returnsWith(s sample) bool {
 	if !c.beganAtRest() || !isAtFloor(c.samples[0].delay, s.delay) {
 		return false

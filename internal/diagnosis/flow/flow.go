@@ -10,12 +10,12 @@ import (
 // Flow is a reader on a topic. The zero value has no partitions.
 type Flow struct {
 	tracks      []*Track
-	first, last int64 // its first point, and its last progress
+	first, last int64 // the times of the flow's first point and of its last progress
 	pauses      pauses
 	backlogs    tally // the highest waits of the excursions that no pause explains
-	lulls       tally // the pauses during which its topic was mostly silent
+	lulls       tally // the pauses during which the topic was mostly silent
 	excursion   excursion
-	// floor is the constant delay that it has had from the first point on, or 0. It is at rest at that delay.
+	// floor is the constant delay that the flow has had from the first point on, or 0. The flow is at rest at that delay.
 	floor      time.Duration
 	stop       *Stop
 	resumed    span // the pause that Resumed has ended
@@ -24,10 +24,10 @@ type Flow struct {
 	// passesMarkers reports that a commit has left no lag during a silence. So the reader leaves no markers, if there are any.
 	passesMarkers bool
 
-	next      sample // what the commits since the last sample add to the next one
+	next      sample // the next sample, as far as the commits since the last sample have filled it
 	isPending bool   // there are such commits
 	sampled   int64
-	gap       standstill // of all partitions, before these commits
+	gap       standstill // the standstill of all partitions before the pending commits
 }
 
 // NewTrack adds a partition, whose ends are added to a curve.
@@ -86,8 +86,8 @@ func (f *Flow) Resumed() (none time.Time) {
 	return time.Unix(0, f.resumed.to)
 }
 
-// Recall replaces what the flow has seen by a replay of its history, unless that begins later. The function returns the
-// track of the replay for a partition, or nil.
+// Recall replaces the flow's past with a replay of its history, unless the replay begins later. pastOf returns the replay's
+// track for a partition, or nil.
 func (f *Flow) Recall(replay *Flow, pastOf func(*Track) *Track) bool {
 	if replay.first == 0 || replay.first > f.first {
 		return false

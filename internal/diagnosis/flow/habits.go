@@ -7,20 +7,20 @@ import (
 	"github.com/kscope/kscope/internal/base/bounded"
 )
 
-// Habits is what a flow has shown to be usual.
+// Habits are the pauses, backlogs and delays that are usual for a flow.
 type Habits struct {
 	pauses  rhythm
-	backlog time.Duration // the highest wait that it has worked off at least twice
+	backlog time.Duration // the highest wait that the flow has worked off at least twice
 	// lull is the longest pause that has ended at least twice during a silence of the topic. A reader that waits for a
 	// number of records has such pauses, however rare they are.
 	lull  time.Duration
 	floor time.Duration // see Flow
 }
 
-// pauses are those of a flow that have ended. If only commits are known, the time between them is a guess of a pause,
+// pauses holds the finished pauses of a flow. If only commits are known, the time between them is a guess of a pause,
 // because it can also have been a silence of the topic.
 type pauses struct {
-	tally          // the measured ones and the guesses
+	tally          // the measured pauses and the guesses
 	measured tally // empty unless there are guesses
 	guessed  int64 // the end of the last guess, or 0
 	gaps     tally // a guess for each commit, in case the timestamps turn out to be wrong
@@ -69,7 +69,7 @@ func (h Habits) Overdue() time.Duration {
 	return max(overdue(h.pauses.usual), leastOverdue)
 }
 
-// Habits returns those that the flow has so far.
+// Habits returns the habits that the flow has shown so far.
 func (f *Flow) Habits() Habits {
 	return Habits{f.pauses.rhythm(), f.backlogs.recurring(), f.lulls.recurring(), f.floor}
 }
@@ -83,7 +83,7 @@ func (f *Flow) isUnusual(pause time.Duration) bool {
 	return r.isKnown && pause > overdue(r.usual)
 }
 
-// isAtFloor reports whether a delay is no more than a constant one, which is 0 if there is none.
+// isAtFloor reports whether a delay is no more than the constant delay floor, which is 0 if there is none.
 func isAtFloor(floor, delay time.Duration) bool {
 	return floor > 0 && delay <= percent(floor, floorPercent)+slack
 }

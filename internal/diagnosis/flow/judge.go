@@ -19,7 +19,7 @@ func Judge(f *Flow, p *Present, tolerance Tolerance) Standing {
 		return j.withoutCommit()
 	}
 	if tolerance.Basis == ByUser && !s.IsGone() {
-		s.IsOverdue = max(s.Wait, j.habits.pauses.usual) > tolerance.Wait // otherwise it would depend on the moment
+		s.IsOverdue = max(s.Wait, j.habits.pauses.usual) > tolerance.Wait // the usual pause counts, or the result would depend on the moment
 	}
 	if stop := j.pastStop(); stop != nil && (s.State != Stopped || stop.To.Before(s.Since)) {
 		s.Stop = stop
@@ -93,7 +93,7 @@ func (j *judge) state() Standing {
 	return j.withoutTrend()
 }
 
-// in returns the figures with a state and its onset.
+// in returns a copy of the judge's Standing with a state and its onset.
 func (j *judge) in(state State, since time.Time) Standing {
 	s := j.Standing
 	s.State, s.Since = state, since
@@ -107,14 +107,14 @@ func (j *judge) lacking(lack Lack) Standing {
 	return s
 }
 
-// mayOweOlder reports whether a partition without an offset can have records that have waited longer than is known.
-// A reader that works off records from before its own beginning will read those too.
+// mayOweOlder reports whether a partition without an offset can have records that have waited longer than is known. A reader
+// that works off records from before its own beginning will read the older records too.
 func (j *judge) mayOweOlder() bool {
 	readsOlder := j.HasReader && j.Now.Add(-j.Wait).Before(j.First().Add(-Default))
 	return slices.ContainsFunc(j.Heads, func(h Head) bool { return h.MayOweOlder || readsOlder && h.Oldest > j.Wait+Strict })
 }
 
-// lacksCommit reports whether only a commit could show what the reader does with a partition that has none.
+// lacksCommit reports whether only a commit could show what the reader does with a partition that has no commit.
 func (j *judge) lacksCommit(s *Standing) bool {
 	switch {
 	case s.IsGone(), j.IsNamed && s.State == Stopped:

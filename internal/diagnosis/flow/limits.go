@@ -13,7 +13,7 @@ const (
 	Dormant = 3 * time.Hour
 )
 
-// What is usual for a flow.
+// These limits define the usual behaviour of a flow.
 const (
 	// shortShare is the part of a short observation that is its tolerance.
 	shortShare = 8
@@ -49,7 +49,7 @@ const (
 	leastBacklog = 10 * time.Second
 )
 
-// What makes a trend.
+// These limits define a trend.
 const (
 	// leastRise of the delay, or leastRecords of the lag, in leastDecline and leastSamples are a trend.
 	leastRise    = 5 * time.Second
@@ -71,7 +71,7 @@ const (
 	longestOutlook = 365 * 24 * time.Hour
 )
 
-// What the points cannot resolve.
+// These limits allow for the imprecision of the points.
 const (
 	// Markers is the lag that a reader at the end can have, because transactions end with a control record.
 	Markers = 2
@@ -92,7 +92,7 @@ const (
 	sampleStep = 500 * time.Millisecond
 )
 
-// What bounds the memory.
+// These limits bound the memory.
 const (
 	// A curve or an excursion that has reached mostPoints is thinned to keptPoints, so that this is not done for each point.
 	mostPoints, keptPoints = 32, 24
@@ -114,15 +114,15 @@ type Basis string
 // The origins.
 const (
 	ByDefault Basis = "default"
-	// ByUser is a limit for all waits, also for those that are usual.
+	// ByUser is a limit for all waits, including usual waits.
 	ByUser Basis = "max-lag"
-	// ByName is that of a subject about which the user has asked.
+	// ByName is the basis for a subject about which the user has asked.
 	ByName Basis = "named"
-	// ByBrevity is that of an observation in which the default could hardly be exceeded.
+	// ByBrevity is the basis for an observation in which the default could hardly be exceeded.
 	ByBrevity Basis = "short-observation"
 )
 
-// ToleranceFor returns the tolerance for an observation of some length. The stated one is 0 if there is none.
+// ToleranceFor returns the tolerance for an observation of some length. The stated tolerance is 0 if there is none.
 func ToleranceFor(stated time.Duration, isNamed bool, observed time.Duration) Tolerance {
 	switch {
 	case stated > 0:
@@ -141,7 +141,7 @@ func (t Tolerance) within(observed time.Duration) Tolerance {
 	return t
 }
 
-// overdue returns the time after which a pause is beyond a usual one.
+// overdue returns the time after which a pause is beyond a usual pause.
 func overdue(usual time.Duration) time.Duration { return percent(usual, overduePercent) }
 
 func percent(d time.Duration, n int64) time.Duration { return time.Duration(scale(int64(d), n, 100)) }

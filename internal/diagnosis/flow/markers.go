@@ -24,7 +24,7 @@ func endsSilence(arrivalOf func(int64) arrival, offset int64) bool {
 	return a.isKnown && a.latest != never && time.Duration(a.earliest-arrivalOf(offset-1).latest) > longestTransaction
 }
 
-// firstRecord returns an offset before that of a commit, by whose arrival a record has certainly waited.
+// firstRecord returns an offset before a committed offset, by whose arrival a record has certainly waited.
 func (t *Track) firstRecord(committed int64) int64 {
 	first := t.unread
 	if t.leftover > first && time.Duration(t.arrival(t.leftover).latest-t.moved) > slack {

@@ -16,7 +16,8 @@ func (j *judge) limit(r rhythm, isVisit bool) time.Duration {
 	return max(limit, j.patience, j.longestInterval())
 }
 
-// showsRhythm reports whether a usual pause is the rhythm of a reader. Short ones in a visit do not show when it returns.
+// showsRhythm reports whether a usual pause is the rhythm of a reader. Short pauses in a visit do not show when the reader
+// returns.
 func showsRhythm(isKnown, isVisit bool, usual time.Duration) bool {
 	return isKnown && (!isVisit || usual >= Strict)
 }
@@ -52,7 +53,7 @@ func (j *judge) measure() {
 	}
 	j.date(longest, since)
 	if last := time.Unix(0, j.last); longest.isQueued && !hadStopped && j.standsAsWhole() && last.After(j.Since) {
-		j.Since, j.IsOlder, j.IsCut = last, false, false // until then, it has only waited for its turn
+		j.Since, j.IsOlder, j.IsCut = last, false, false // until the flow's last progress, the partition has only waited for its turn
 	}
 }
 
@@ -71,7 +72,7 @@ func (j *judge) date(t *Track, certain int64) {
 	}
 	onset := t.onset(certain, floor)
 	blur := span{t.earliestOnset(), onset}.length()
-	// A consumer fails between two commits, so no onset is more exact than its pauses. Lookups overstate these.
+	// A consumer fails between two commits, so no onset is more exact than its pauses. Lookups overstate the pauses.
 	if t.log.arrival(t.unread).isKnown && floor == 0 {
 		blur -= min(j.Usual, j.longestInterval())
 	}
@@ -108,7 +109,7 @@ func (j *judge) standsAsWhole() bool { return (span{j.last, j.Now.UnixNano()}).l
 func (h *Head) pause(from int64) time.Duration {
 	t := h.Track
 	if t.isQueued && !t.hasMoved {
-		from = max(from, t.moved) // it can have waited for its turn before it was first seen, too
+		from = max(from, t.moved) // the partition can have waited for its turn before it was first seen, too
 	}
 	return h.stoodSince(from)
 }
@@ -118,7 +119,7 @@ func (t *Track) onset(certain int64, floor time.Duration) int64 {
 	if certain != t.moved {
 		return certain
 	}
-	// The record shows it better than the round after the commit.
+	// The arrival of the first unread record dates the onset better than the round after the commit.
 	due := t.arrival(t.unread).likely + int64(floor)
 	return max(t.moved-int64(t.blur), min(due, t.moved))
 }
@@ -156,7 +157,7 @@ func (j *judge) hasStoodBeforeFirstSight(h *Head) bool {
 		return false
 	}
 	watched := h.stoodSince(h.Track.moved)
-	return watched >= j.longestInterval() || j.isAway() && watched > 0 // otherwise its commits are only too rare
+	return watched >= j.longestInterval() || j.isAway() && watched > 0 // otherwise the reader's commits are only too rare
 }
 
 // stoodSince returns how much of the time from a moment on the head has stood still without an excuse.

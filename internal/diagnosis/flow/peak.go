@@ -5,7 +5,7 @@ import "time"
 // Peak is the worst that a flow has been in some time. Both figures are lower limits, as far as its points are sparse.
 type Peak struct {
 	Lag  int64         // in offsets
-	Wait time.Duration // of a record
+	Wait time.Duration // the longest wait of a record
 }
 
 // Max returns the higher figures of two peaks.
@@ -22,7 +22,7 @@ func (s *sample) peak() Peak {
 
 // waitedBefore returns how long the oldest record that a commit passes has waited. The commit has ended a pause.
 func (t *Track) waitedBefore(pause time.Duration) time.Duration {
-	// The offset can be that of a marker, which has not waited. The pause and the delay leave these out.
+	// The offset can belong to a marker, which has not waited. The pause and the delay leave markers out.
 	most := pause + t.arrival(t.unread).blur()
 	if t.isBehind {
 		most += t.delay

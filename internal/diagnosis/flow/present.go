@@ -8,10 +8,10 @@ import (
 // Head is the present of a partition.
 type Head struct {
 	Track *Track
-	// Offset is that of the first unread record, and Waiting the number of records from there on. It is 0 if
-	// they can all be markers.
+	// Offset is the offset of the first unread record, and Waiting the number of records from there on. Waiting is 0 if they
+	// can all be markers.
 	Offset, Waiting int64
-	// Lag is the number of offsets from the committed one to the end, whatever they are.
+	// Lag is the number of offsets from the committed offset to the end, whatever they are.
 	Lag int64
 	// Seen is the last time at which the offset is known to have been there.
 	Seen time.Time
@@ -21,9 +21,11 @@ type Head struct {
 	HasOlder bool
 	// Oldest is the age of the first record in the log if the reader has no offset; 0 if it has one, or if that is unknown.
 	Oldest time.Duration
-	// MayOweOlder reports that nothing shows whether it was meant to read these, so that its wait is a lower limit.
+	// MayOweOlder reports that nothing shows whether the reader was meant to read the older records, so that its wait is a
+	// lower limit.
 	MayOweOlder bool
-	// IsOvertaken reports that its next records are deleted, so that the oldest one that is left understates the pause.
+	// IsOvertaken reports that the reader's next records are deleted, so that the oldest record that is left understates the
+	// pause.
 	IsOvertaken bool
 	// Refused is since when the reader keeps going back to the record at the offset; zero if it does not.
 	Refused time.Time
@@ -31,7 +33,7 @@ type Head struct {
 	Retried time.Time
 }
 
-// Present is what a source knows about a flow now, apart from its points.
+// Present is the current state of a flow according to a source, apart from the flow's points.
 type Present struct {
 	Heads []Head
 	// Now is the time of the judgement, and Start the beginning of the time that the user has asked about.
@@ -52,13 +54,13 @@ type Present struct {
 	IsNamed bool
 	// NeedsReader reports that the offsets only move while a consumer is known to be there.
 	NeedsReader bool
-	// NeverCommits reports that the reader has no offset at all, so that it may keep them elsewhere.
+	// NeverCommits reports that the reader has no offset at all, so that it may keep its offsets elsewhere.
 	NeverCommits bool
 	// IsUnrecalled reports that the source has left the past of the reader unread.
 	IsUnrecalled bool
 	// IsUnused reports that the reader is known to have given up the topic, or never to have read it.
 	IsUnused bool
-	// Successor is the name of a reader that has its work, or "".
+	// Successor is the name of a reader that has taken over the flow's work, or "".
 	Successor string
 
 	// Interval is the time between the commits of such a reader by default.

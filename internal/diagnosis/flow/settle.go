@@ -38,7 +38,7 @@ func (f *Flow) opening(at int64) sample {
 	return s
 }
 
-// sample returns the state of the flow after the commits since the last one.
+// sample returns the state of the flow after the commits since the last sample.
 func (f *Flow) sample(at int64) sample {
 	s, restDelay := f.next, time.Duration(0)
 	s.at, s.isMeasured, s.isRest = at, true, true
@@ -63,11 +63,11 @@ func (f *Flow) sample(at int64) sample {
 
 // add adds a sample to the excursion and the habits.
 func (f *Flow) add(s sample) {
-	if f.stop != nil && f.stop.To.UnixNano() > f.sampled { // these commits have ended it
+	if f.stop != nil && f.stop.To.UnixNano() > f.sampled { // the commits of this sample have ended the stop
 		f.stop.Peak = f.stop.Peak.Max(s.peak())
 	}
 	if s.isRest && s.delay < f.floor/2 {
-		f.floor = 0 // it was a backlog
+		f.floor = 0 // the delay that seemed constant was a backlog
 	}
 	if s.isMeasured && (isAtFloor(f.floor, s.delay-s.blur) || f.excursion.returnsWith(s)) {
 		s.isRest = true

@@ -7,7 +7,7 @@ import (
 	"time"
 )
 
-// before returns the last sample of some that is at least a time older than their last one, or else the first.
+// before returns the last sample that is at least length older than the newest sample, or else the first sample.
 func before(all []sample, length time.Duration) sample {
 	last := all[len(all)-1]
 	for _, s := range slices.Backward(all[:len(all)-1]) {
@@ -80,7 +80,7 @@ func (c *excursion) fall() (s stretch, ok bool) {
 		return s, false
 	}
 	s = stretch{before(all, whole.length()/2), whole.to}
-	// Otherwise it has come down to a level, or rises again.
+	// The later half must fall too. Otherwise the lag has levelled off, or rises again.
 	return s, s.rise() < 0 && -fallShare*s.rise() >= -whole.rise()
 }
 
@@ -105,7 +105,7 @@ func (c *excursion) decline() (s stretch, ok bool) {
 	return s, c.rises(s)
 }
 
-// riseOfLag returns the time from the lowest lag on, which can be that of the opening.
+// riseOfLag returns the stretch that begins at the lowest lag, which can be the lag of the opening sample.
 func (c *excursion) riseOfLag(behind stretch) stretch {
 	s, whole := stretch{c.samples[c.lowest()], behind.to}, stretch{c.opening, behind.to}
 	if c.opening.at == 0 || c.opening.isRest && behind.length() < leastDecline/2 {

@@ -2,13 +2,13 @@ package flow
 
 import "time"
 
-// State is the answer to whether a flow keeps up. Later ones are worse.
+// State is the answer to whether a flow keeps up. Later states are worse.
 type State int
 
 // The states.
 const (
-	Retired  State = iota // it has long had no reader
-	Replaced              // another reader has its work
+	Retired  State = iota // the flow has long had no reader
+	Replaced              // another reader has taken over the flow's work
 	KeepsUp
 	NotKnown
 	CatchesUp
@@ -21,20 +21,20 @@ func (s State) String() string {
 	return [...]string{"retired", "replaced", "keeps up", "not known yet", "catches up", "falls behind", "stopped"}[s]
 }
 
-// Lack is what is missing for a state.
+// Lack is the evidence that is missing to determine the state of a flow.
 type Lack int
 
 // The reasons for NotKnown.
 const (
 	LacksNothing  Lack = iota
-	LacksOffsets       // the present ones
+	LacksOffsets       // the present offsets are unknown
 	LacksActivity      // no point shows the reader, so it can have stopped, or be abandoned
-	LacksRhythm        // it stands still, and has not yet paused twice
-	LacksTime          // it pauses for longer than usual, but is within the tolerance
-	LacksTrend         // it moves, and is behind
-	LacksCommit        // in a partition with records
-	LacksAges          // of its unread records
-	LacksHistory       // it has no reader, and only its past could show whether it is a job
+	LacksRhythm        // the flow stands still, and has not yet paused twice
+	LacksTime          // the flow pauses for longer than usual, but is within the tolerance
+	LacksTrend         // the flow moves, and is behind
+	LacksCommit        // no offset is committed in a partition with records
+	LacksAges          // the ages of the unread records are unknown
+	LacksHistory       // the flow has no reader, and only its past could show whether it is a job
 )
 
 // Standing is the state of a flow with its figures. Times that do not apply are zero.
@@ -49,7 +49,7 @@ type Standing struct {
 	// Until is the expected end of catching up, or the time at which the state will be known.
 	Until time.Time
 
-	// Wait is the age of the oldest unread record. If AtLeast is set, the true one is unknown, and can be far higher.
+	// Wait is the age of the oldest unread record. If AtLeast is set, the true age is unknown, and can be far higher.
 	Wait    time.Duration
 	AtLeast bool
 	Lag     int64 // the records that wait
@@ -57,20 +57,21 @@ type Standing struct {
 	Peak Peak
 	// Pause is for how long a partition has stood still although a record waited, and Limit the pause that is a stop.
 	Pause, Limit time.Duration
-	Pauses       []time.Duration // of each head
+	Pauses       []time.Duration // the pause of each head
 	// Usual is the usual wait. It is only known if HasHabit is set.
 	Usual    time.Duration
 	HasHabit bool
 	// IsDelayed reports that the flow keeps up at a constant distance.
 	IsDelayed bool
-	// IsSlipping reports that it still keeps up, but that its lag is unusual and at its highest. A decline begins like that.
+	// IsSlipping reports that the flow still keeps up, but that its lag is unusual and at its highest. A decline begins like
+	// that.
 	IsSlipping bool
 
 	Tolerance Tolerance
 	// IsOverdue reports that the wait is beyond the tolerance, and that nothing shows that it will end.
 	IsOverdue bool
 
-	// Parts are the indexes of the heads that stand still, or are behind. IsWhole reports that no other one moves.
+	// Parts are the indexes of the heads that stand still, or are behind. IsWhole reports that no other head moves.
 	Parts   []int
 	IsWhole bool
 	// AwaitsTurn reports that the reader of the partitions that have stopped is working off a backlog in others.
@@ -85,7 +86,7 @@ type Standing struct {
 // Trend is the direction of a flow that catches up or falls behind.
 type Trend struct {
 	From, To      time.Time
-	Before, After int64   // the lag at these times
+	Before, After int64   // the lag at From and To
 	Read, Written float64 // records per second
 	// ReadBefore is the rate up to the last rest; 0 if that is unknown.
 	ReadBefore float64

@@ -32,7 +32,7 @@ func (j *judge) isReplaced() bool {
 		return false
 	}
 	hasLeftWork := j.Lag > 0 || !j.HasMoved()
-	return hasLeftWork && j.Pause >= j.Wait/2 // otherwise it still moves
+	return hasLeftWork && j.Pause >= j.Wait/2 // otherwise the old reader still moves
 }
 
 // isDormant reports whether the reader had long been away when the time in question began.
@@ -82,13 +82,15 @@ func (j *judge) stopped() (s Standing, ok bool) {
 	return s, true
 }
 
-// mayBeJob reports whether an unread past can have pauses like the present one, because the known one is short.
+// mayBeJob reports whether an unread past can have pauses like the present pause, because the known past is short.
 func (j *judge) mayBeJob() bool {
 	isExpected := j.IsNamed || j.Tolerance.Basis == ByUser
+	// Without its history, a reader that was only seen briefly can be a job between runs, unless the user expects it to run.
 	return j.IsUnrecalled && !j.HasReader && !isExpected && (span{j.first, j.last}).length() < longestRun
 }
 
-// refused returns the state of a reader that keeps going back to a record. That is a stop before its pause is one.
+// refused returns the state of a reader that keeps going back to a record. Such a reader has stopped even before its pause
+// reaches the limit.
 func (j *judge) refused() (s Standing, ok bool) {
 	parts := j.parts(func(_ int, h *Head) bool { return !h.Refused.IsZero() })
 	if parts == nil {
@@ -100,7 +102,7 @@ func (j *judge) refused() (s Standing, ok bool) {
 	return s, true
 }
 
-// standingParts returns the heads that have stood still for a time, and whether no other one moves.
+// standingParts returns the heads that have stood still for a time, and whether no other head moves.
 func (j *judge) standingParts(least time.Duration) (parts []int, isWhole bool) {
 	if j.standsAsWhole() {
 		return j.parts(isWaiting), true // partitions with rare records have only begun to wait later
@@ -122,7 +124,8 @@ func (j *judge) unusualPause() (s Standing, ok bool) {
 	return s, true
 }
 
-// doubt returns what is missing to tell the present pause from a stop, and the time after which that will show.
+// doubt returns the evidence that is missing to distinguish the present pause from a stop, and the time until it is
+// available.
 func (j *judge) doubt() (lack Lack, left time.Duration) {
 	left = j.Limit - j.Pause
 	if !j.showsReader() {
@@ -138,11 +141,11 @@ func (j *judge) doubt() (lack Lack, left time.Duration) {
 	hasMissedCommit := j.Pause >= max(overdue(j.Usual), leastOverdue)
 	switch {
 	case hasMissedCommit && j.habits.pauses.once > j.Usual:
-		return LacksRhythm, left // it has paused for longer once before
+		return LacksRhythm, left // the reader has paused for longer once before
 	case hasMissedCommit:
 		return LacksTime, left
 	case j.AtLeast && j.Wait >= j.Limit && !j.isBehind():
-		return LacksTime, j.habits.Overdue() - j.Pause // its records can be a burst after a silence, until it misses a commit
+		return LacksTime, j.habits.Overdue() - j.Pause // the records can be a burst after a silence, until the reader misses a commit
 	}
 	return LacksNothing, 0
 }
@@ -153,8 +156,8 @@ type standstill struct {
 	before rhythm
 }
 
-// noteStandstill keeps the longest one during the present pause of a track that can have been a stop.
-// A pause during which others move is no proof, because later commits can show that they had a backlog.
+// noteStandstill keeps the longest standstill during the present pause of a track that can have been a stop. A pause during
+// which other tracks move is no proof, because later commits can show that they had a backlog.
 func (t *Track) noteStandstill(s standstill) {
 	if t.isFresh || !t.isSeated {
 		return
@@ -211,9 +214,9 @@ func (j *judge) pastStop() *Stop {
 	}
 	least := max(j.limit(s.before, false), overdue(j.habits.pauses.usual))
 	if j.Tolerance.Basis != ByUser {
-		least = max(least, Default) // its length is known, so no observation is too short for the default
+		least = max(least, Default) // the stop's length is known, so no observation is too short for the default
 		if !s.before.isKnown && j.pauses.count() <= leastRecurrences {
-			least = max(least, Patience*Default) // it can be the only whole interval that was seen
+			least = max(least, Patience*Default) // the stop can be the only whole interval that was seen
 		}
 	}
 	if s.span().length() < least {

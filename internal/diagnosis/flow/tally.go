@@ -22,9 +22,9 @@ type tally struct{ classes []class } // the longest first
 
 type class struct {
 	index   int
-	count   int           // of separate events
-	longest time.Duration // of these
-	weight  float64       // the seconds of the life of the flow that they stand for
+	count   int           // the number of separate events
+	longest time.Duration // the longest wait in the class
+	weight  float64       // the seconds of the life of the flow that the waits of the class stand for
 	last    span
 }
 
@@ -95,18 +95,18 @@ func (t *tally) recurring() time.Duration {
 	return 0
 }
 
-// rhythm is what the pauses of a flow show.
+// rhythm summarizes the pauses of a flow.
 type rhythm struct {
 	// usual is the longest pause that recurs, and is typical.
 	usual   time.Duration
 	isKnown bool
 	// once is a longer pause that has taken most of the time, so that it may be the first of a job. It is 0 without one.
 	once time.Duration
-	// isTwice reports that there was a second one, and that the two are still no habit.
+	// isTwice reports that there was a second long pause, and that the two are still no habit.
 	isTwice bool
 }
 
-// rhythm returns the habit among pauses. Two outages in a night are none: the rarer a pause is, the more of the time
+// rhythm returns the habit among pauses. Two outages in a night are not a habit: the rarer a pause is, the more of the time
 // it must take.
 func (t *tally) rhythm() (r rhythm) {
 	total, count := t.weightFrom(0), 0
@@ -117,7 +117,7 @@ func (t *tally) rhythm() (r rhythm) {
 		count += c.count
 		others := 1.0
 		if weight := t.weightFrom(c.longest / 2); weight < total {
-			one := weight / float64(count) // it can be an outage, so the others must be typical without it
+			one := weight / float64(count) // one pause can be an outage, so the other pauses must be typical without it
 			others = (weight - one) / (total - one)
 		}
 		if count >= leastRecurrences && float64(count-1)*others >= typicalShare {
@@ -131,8 +131,9 @@ func (t *tally) rhythm() (r rhythm) {
 	return r
 }
 
-// takesMostTime reports whether the waits of about a length, and longer ones, take most of the time. Those of half the length do
-// not count: one missed commit doubles a pause, so the precision of the points would decide whether all others are like it.
+// takesMostTime reports whether the waits of about a length, and longer waits, take most of the time. Waits of half the
+// length do not count: one missed commit doubles a pause, so the precision of the points would decide whether all other
+// pauses are like it.
 func (t *tally) takesMostTime(length time.Duration) bool {
 	weight, total := t.weightFrom(length*2/3), t.weightFrom(0)
 	return weight == total || weight > typicalShare*total

@@ -14,18 +14,18 @@ type Track struct {
 
 	flow  *Flow
 	log   *Curve // the ends that were seen
-	dated Curve  // by timestamps; it only counts for the offsets from before log
+	dated Curve  // the arrivals according to timestamps; only used for offsets from before log
 
 	offset    int64
-	isSeated  bool          // it has an offset
+	isSeated  bool          // the track has an offset
 	hasMoved  bool          // so moved is the time of a commit, and not of the first sight
-	moved     int64         // when it got the offset
-	blur      time.Duration // by which that can have been earlier
-	unseen    time.Duration // the time without points before that
-	unread    int64         // the offsets before it are no records, or were read
+	moved     int64         // when the track got the offset
+	blur      time.Duration // the time by which the last move can have been earlier than moved
+	unseen    time.Duration // the time without points before the last move
+	unread    int64         // the offsets before unread are not records, or were read
 	seated    mark          // the first offset
 	confirmed int64         // when the offset was last seen
-	spacing   time.Duration // between its last two points
+	spacing   time.Duration // the time between the track's last two points
 	next      nextRecord
 	// leftover is the end at the last prompt commit. The few offsets up to it are probably markers, which do not wait.
 	leftover int64
@@ -34,17 +34,17 @@ type Track struct {
 	// excused is the time since the last move in which the reader could not make progress, and excusedUntil its end.
 	excused      time.Duration
 	excusedUntil int64
-	missedTurns  float64 // how often its reader has gone through its partitions since the last move
+	missedTurns  float64 // how often the track's reader has gone through its partitions since the last move
 	standstill   standstill
 	// beforeSet is since when the reader had stood still when a tool set the offset. It is 0 if the reader has moved since.
 	beforeSet int64
 
-	lateness          // at the last commit that shows it
+	lateness          // the lateness at the last commit for which it is known
 	isBehind     bool // the last commit has left a backlog
-	wasLate      bool // it has passed records that had waited unusually long
-	isQueued     bool // its reader is working off other partitions first
-	isPassedOver bool // its reader has had the time for it, and has read other partitions
-	isFresh      bool // it has moved since the last sample
+	wasLate      bool // the last commit has passed records that had waited unusually long
+	isQueued     bool // the track's reader is working off other partitions first
+	isPassedOver bool // the reader has had time for this partition, but has read other partitions
+	isFresh      bool // the track has moved since the last sample
 	isGone       bool
 }
 
@@ -61,7 +61,7 @@ type nextRecord struct {
 type Point struct {
 	At     time.Time
 	Offset int64
-	// IsExact reports that At is the time of the commit. Otherwise that is any time since the last point.
+	// IsExact reports that At is the time of the commit. Otherwise the commit was at any time since the last point.
 	IsExact bool
 	// IsSet reports that a tool has set the offset, so that it shows no work of the reader.
 	IsSet bool
@@ -69,7 +69,7 @@ type Point struct {
 	Unread int64
 	// Written is the timestamp of the first unread record, or zero.
 	Written time.Time
-	// IsRecord reports that this timestamp is known not to be that of a marker.
+	// IsRecord reports that Written is known to be the timestamp of a record, and not of a marker.
 	IsRecord bool
 	// IsPresumed reports that Written is only the time from which the reader is taken to owe that record.
 	IsPresumed bool
@@ -133,7 +133,7 @@ func (t *Track) seat(p Point) {
 	end, _, ok := t.end(t.moved)
 	counted := end // the offset from which the samples have its lag
 	if i := slices.IndexFunc(t.flow.tracks, func(o *Track) bool { return o != t && o.log == t.log }); i >= 0 {
-		before := t.flow.tracks[i] // that was the partition before its first commit
+		before := t.flow.tracks[i] // the track of the partition before its first commit
 		before.Remove()
 		counted, ok = before.offset, before.isSeated
 	}
@@ -161,7 +161,7 @@ func (t *Track) set(p Point) {
 		pause := t.stoodWith(t.unread)
 		t.moveTo(p)
 		if t.measure(before, p, pause) {
-			f.next.pause = max(f.next.pause, pause) // it explains the backlog that is left
+			f.next.pause = max(f.next.pause, pause) // the pause explains the backlog that is left
 		}
 	}
 	t.beforeSet = since

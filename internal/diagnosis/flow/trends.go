@@ -2,7 +2,7 @@ package flow
 
 import "time"
 
-// isBehind reports whether the last commits have left a backlog that is larger than the usual ones.
+// isBehind reports whether the last commits have left a backlog that is larger than the usual backlogs.
 func (j *judge) isBehind() bool {
 	if len(j.excursion.moving()) == 0 || j.parts(isBehind) == nil {
 		return false
@@ -19,13 +19,13 @@ func (j *judge) isBehind() bool {
 
 func (j *judge) isAtFloor() bool { return isAtFloor(j.habits.floor, j.Wait-j.Limit) }
 
-// trend returns the state of a flow that is behind, if its excursion shows where that leads.
+// trend returns the state of a flow that is behind, if its excursion shows where the backlog leads.
 func (j *judge) trend() (s Standing, ok bool) {
 	if !j.isBehind() {
 		return s, false
 	}
 	c, limit := &j.excursion, j.Limit
-	if stop := j.pastStop(); stop != nil { // it can have raised the limit, but does not excuse itself
+	if stop := j.pastStop(); stop != nil { // the stop can have raised the limit, but does not excuse itself
 		limit = min(limit, j.limit(stop.before, false))
 	}
 	isLevel, wasStopped := c.isLevel(j.Tolerance.Wait), c.beganAtRest() && c.longestPause() >= limit
@@ -71,25 +71,25 @@ func (j *judge) fallsBehind(part stretch, isLevel bool) Standing {
 	t.ReadBefore = j.pace.perSecond()
 	s := j.in(FallsBehind, time.Unix(0, j.onsetOf(part, &t)))
 	s.Trend, s.Parts = t, j.parts(isBehind)
-	s.IsOlder, s.IsCut = !j.excursion.opening.isRest, false // otherwise it was behind at its first point
+	s.IsOlder, s.IsCut = !j.excursion.opening.isRest, false // without a rest, the flow was already behind at its first point
 	s.IsOverdue = j.Wait+j.outlook(&t) > j.Tolerance.Wait
 	return s
 }
 
-// onsetOf returns the beginning of a decline. That of a steady one is earlier, if the points only show its later part.
+// onsetOf returns the beginning of a decline. A steady decline is dated earlier, if the points only show its later part.
 func (j *judge) onsetOf(part stretch, t *Trend) int64 {
 	if t.Growth <= 0 || t.IsLevel {
 		return part.from.at
 	}
 	earliest := j.first
-	if opening := j.excursion.opening; opening.isRest { // it has kept up until then
+	if opening := j.excursion.opening; opening.isRest { // the flow has kept up until then
 		earliest = opening.at
 	}
 	length := min(float64(part.to.delay-j.habits.floor)/t.Growth, float64(part.to.at-earliest))
 	return min(part.to.at-int64(length), part.from.at)
 }
 
-// outlook returns what a decline will add to the wait within a minute, if the user may not look for that long.
+// outlook returns the time that a decline will add to the wait within a minute, if the user may not look for that long.
 func (j *judge) outlook(t *Trend) time.Duration {
 	isStrict := j.Tolerance.Wait <= Strict && j.Tolerance.Basis != ByUser
 	if !isStrict || j.Hindsight != nil || t.Read >= t.Written {
@@ -98,7 +98,7 @@ func (j *judge) outlook(t *Trend) time.Duration {
 	return time.Duration((1 - t.Read/t.Written) * float64(Default))
 }
 
-// awaitsTrend returns the state of a flow that is behind, if a stretch does not show where that leads.
+// awaitsTrend returns the state of a flow that is behind, if a stretch does not show where the backlog leads.
 func (j *judge) awaitsTrend(part stretch, since time.Time) Standing {
 	s := j.lacking(LacksTrend)
 	s.Since, s.Trend, s.Parts = since, part.trend(), j.parts(isBehind)
@@ -113,7 +113,7 @@ func (j *judge) withoutTrend() Standing {
 		if j.isAtFloor() {
 			return j.delayed(j.habits.floor)
 		}
-		if j.Wait > overdue(j.Usual) { // its pauses do not explain that wait
+		if j.Wait > overdue(j.Usual) { // the usual pauses do not explain the wait
 			s.Usual = max(j.Usual, j.habits.backlog)
 		}
 		return s

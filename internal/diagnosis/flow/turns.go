@@ -16,7 +16,7 @@ func (t *Track) IsPassedOver() bool { return t.isPassedOver || t.hasLostTurn() }
 // hasLostTurn reports whether the reader has worked off another partition twice while a record of the track waited.
 func (t *Track) hasLostTurn() bool { return t.missedTurns >= 1 }
 
-// busyReaders returns the readers that have spent the time since the last sample on a backlog, and whether one of these
+// busyReaders returns the readers that have spent the time since the last sample on a backlog, and whether any of their
 // backlogs goes on. Otherwise the turn of the other partitions has come.
 func (f *Flow) busyReaders(at int64) (busy map[any]bool, goesOn bool) {
 	isRush := f.pace.isExceeded(f.next.read, time.Duration(at-f.sampled))
@@ -31,7 +31,7 @@ func (f *Flow) busyReaders(at int64) (busy map[any]bool, goesOn bool) {
 	return busy, goesOn
 }
 
-// passTurns stops the clocks of the partitions whose reader was busy with another one.
+// passTurns stops the clocks of the partitions whose reader was busy with another partition.
 func (f *Flow) passTurns(at int64) {
 	busy, goesOn := f.busyReaders(at)
 	from := f.sampled
@@ -57,8 +57,8 @@ func (f *Flow) passTurns(at int64) {
 	}
 }
 
-// missTurns counts the partitions that the reader of a waiting track has just worked off. If these are too many, the
-// track has not waited for its turn at all.
+// missTurns counts the partitions that the reader of a waiting track has just worked off. If there are too many, the track
+// has not waited for its turn at all.
 func (t *Track) missTurns() {
 	var own, done float64
 	for _, o := range t.flow.tracks {

@@ -51,8 +51,8 @@ func accept(in *finding.Incident, allowed []Allowance, b *Baseline) {
 
 func (a Allowance) reason() string { return "It is accepted by --allow " + a.String() + "." }
 
-// lowerAllowed lowers the allowed findings of an incident that stays. The root has the severity of the incident, so it
-// keeps that of the others.
+// lowerAllowed lowers the allowed findings of an incident that stays. The root has the severity of the incident, so it keeps
+// the highest severity of the findings that are not allowed.
 func lowerAllowed(in *finding.Incident, allowed []Allowance) {
 	rest := finding.Notice
 	for f := range in.All() {

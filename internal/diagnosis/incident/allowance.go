@@ -15,7 +15,7 @@ const AnyRule = "*"
 // Allowance accepts the findings of a rule.
 type Allowance struct {
 	Rule    string
-	Subject string // a pattern for one of their names, or OnlyGroup and one for their group; "" for all
+	Subject string // a pattern for any name in a finding, or OnlyGroup and a pattern for its group; "" for all findings
 }
 
 // OnlyGroup begins a subject that no topic or client of the same name matches.

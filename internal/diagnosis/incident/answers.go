@@ -28,7 +28,7 @@ func testCause(q *check.Pass, logged *finding.Incident) (blocks bool) {
 	c, _ := q.Causes.ByID(f.Cause)
 	isOpen := needsAction(f)
 	for _, k := range c.Checks() {
-		// The line itself knows better than a config which situation it is.
+		// The log line identifies the situation more reliably than a config does.
 		isSettled := in.IsExact && (k.Result == cause.Selected || k.Result == cause.Replaced)
 		facts, holds := in.holds(k)
 		switch {
@@ -99,7 +99,7 @@ func refute(in *finding.Incident, reason string) {
 	}
 }
 
-// confirm replaces the possible explanations of an incident with the one that the cluster shows.
+// confirm replaces the possible explanations of an incident with the explanation that the cluster shows.
 func (in *inquiry) confirm(f *finding.Finding, c cause.Cause, k cause.Check, facts []string) {
 	if other, ok := in.Causes.ByID(k.Other); ok {
 		c = other

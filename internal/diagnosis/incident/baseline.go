@@ -14,7 +14,7 @@ import (
 type Baseline struct {
 	all     finding.Incidents
 	byOwner map[identity]finding.Incidents
-	groups  map[string]bool // all that it names, also the healthy ones
+	groups  map[string]bool // all groups that the baseline names, including healthy groups
 	isGone  func(group string) bool
 }
 
@@ -39,8 +39,8 @@ func (b *Baseline) Given(isGone func(group string) bool) *Baseline {
 	return &now
 }
 
-// continues reports whether a group is one of the baseline, or has taken its place under another generated name.
-// Names alone cannot tell that from the groups of two tenants.
+// continues reports whether a group is the baseline's group old, or has replaced old under another generated name. The old
+// group must be gone, because similar names can also belong to two tenants.
 func (b *Baseline) continues(old, group string) bool {
 	if old == "" || old == group {
 		return true
@@ -93,7 +93,7 @@ func describes(old, f *finding.Finding) bool {
 	return slices.Contains(all, party) || strings.EqualFold(withoutNumbers(old.Text), withoutNumbers(f.Text))
 }
 
-// Earlier returns the findings of the baseline that describe the same problem of the same flow as a current one.
+// Earlier returns the findings of the baseline that describe the same problem of the same flow as a current finding.
 func (b *Baseline) Earlier(f *finding.Finding) finding.Incidents {
 	if b == nil {
 		return nil
@@ -130,7 +130,7 @@ func isSameProblem(old, f *finding.Finding) bool {
 	return hasSameCause && agree(old.Extent.Error, f.Extent.Error)
 }
 
-// covers reports whether a finding is known. If it has become worse, the change describes the earlier one.
+// covers reports whether a finding is known. If it has become worse, the change describes the earlier finding.
 func (b *Baseline) covers(f *finding.Finding) (isKnown bool, change string) {
 	var bounds []*finding.Finding
 	for _, old := range b.Earlier(f) {

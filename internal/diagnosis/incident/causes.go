@@ -25,7 +25,7 @@ func links(rule string, s *finding.Subject) []link {
 	return slices.DeleteFunc(all, func(l link) bool { return l.value == "" })
 }
 
-// fits reports whether a finding can be the effect of another one, with which it has a link.
+// fits reports whether a finding can be the effect of another finding, with which it has a link.
 func fits(effect, cause *item) bool {
 	a, b := &effect.Subject, &cause.Subject
 	differ := func(x, y string) bool { return x != "" && y != "" && x != y }
@@ -101,7 +101,7 @@ func (c *causes) addAs(rule string, f *item) {
 		all = append(all, link{rule, "client", other.Name() + " " + other.Host})
 	}
 	for _, l := range all {
-		if len(c.linked[l]) <= mostCauses { // one more shows that the limit was reached
+		if len(c.linked[l]) <= mostCauses { // one extra cause shows that the limit was reached
 			c.linked[l] = append(c.linked[l], f)
 		}
 	}
@@ -119,7 +119,7 @@ func (c *causes) isCovered(f *item) bool {
 	return f.Severity == finding.Notice && c.ofParty(f, c.meetsProvisos, anyHint) != nil
 }
 
-// ofParty returns a finding about the client or the group of another one, or nil. The same topic is not enough.
+// ofParty returns a finding about the client or the group of f, or nil. The same topic is not enough.
 func (c *causes) ofParty(f *item, admits func(effect, cause *item) bool, rules ...string) *item {
 	party := *f
 	party.Subject.Topic, party.Subject.Partition = "", ""

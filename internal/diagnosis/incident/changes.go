@@ -97,7 +97,7 @@ func concerns(c signs.Change, f *item) bool {
 		return c.Outage.IsAt(f.Subject.Node)
 	}
 	if c.Client != nil && c.Client == f.Client {
-		return c.Topic == "" || c.At.Sub(f.First).Abs() > signs.SameMoment // otherwise it is the finding itself
+		return c.Topic == "" || c.At.Sub(f.First).Abs() > signs.SameMoment // otherwise the change is the finding itself
 	}
 	same := func(a, b string) bool { return a != "" && a == b }
 	return same(c.Topic, f.Subject.Topic) || same(c.Group, f.Subject.Group) || signs.IsRelayed(&f.Draft, c.Topic)

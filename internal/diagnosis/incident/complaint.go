@@ -22,7 +22,7 @@ func weighComplaint(q *check.Pass, found []*item) {
 		return
 	}
 	for _, f := range found {
-		isOrdinary := imbalances.selects(f) // healthy applications have them too
+		isOrdinary := imbalances.selects(f) // healthy applications have imbalances too
 		if f.Severity < f.IfHarmful && !isOrdinary && isOfNamed(q, f) {
 			f.weigh(explainsComplaint)
 		}

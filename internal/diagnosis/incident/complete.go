@@ -13,7 +13,7 @@ import (
 	"github.com/kscope/kscope/internal/traffic"
 )
 
-// complete adds what all findings have, unless the rule has done so: the client, the remedy and a command.
+// complete adds the parts that all findings have, unless the rule has done so: the client, the remedy and a command.
 func complete(q *check.Pass, f *item) {
 	known, ok := q.Causes.ByID(f.Cause)
 	f.IsForNow = known.Passing // also with a remedy of the rule
@@ -78,8 +78,8 @@ func platformsOf(q *check.Pass, f *item) []cause.Platform {
 	return append(all, f.Traits...)
 }
 
-// isUnusual reports whether a finding stays, given what is normal for its framework. One that is
-// expected becomes a notice with the reason.
+// isUnusual reports whether a finding stays, given what is normal for its framework. A finding that is expected becomes a
+// notice with the reason.
 func isUnusual(q *check.Pass, f *item) bool {
 	h := cmp.Or(signs.RoleOf(q, &f.Draft).Habit(f.Rule.Name), signs.RoleOf(q, &f.Draft).Habit(f.Rule.Name+"/"+f.Cause))
 	if h != nil {
@@ -90,7 +90,7 @@ func isUnusual(q *check.Pass, f *item) bool {
 	return h == nil || h.Noted
 }
 
-// addDoubt adds what else a finding without a cause can mean in its framework.
+// addDoubt adds another possible meaning that a finding without a cause has in its framework.
 func addDoubt(q *check.Pass, f *item) {
 	if text := signs.RoleOf(q, &f.Draft).Doubt(f.Rule.Name); text != "" {
 		f.Evidence = f.Evidence.With(finding.Supporting, text)

@@ -11,7 +11,7 @@ import (
 	"github.com/kscope/kscope/internal/diagnosis/words"
 )
 
-// contrastBatch adds what is different in the first batch that the group of a finding has not passed.
+// contrastBatch adds evidence about the unusual traits of the first batch that the group of a finding has not passed.
 func contrastBatch(q *check.Pass, f *item) {
 	if f.Kind != finding.Harm || movingReaders.selects(f) {
 		return
@@ -36,7 +36,7 @@ func contrastBatch(q *check.Pass, f *item) {
 	}
 }
 
-// contrastAt adds what is different in the batch with an offset, and reports whether anything is.
+// contrastAt adds evidence on how the batch at an offset differs from earlier batches, and reports whether it differs.
 func (f *item) contrastAt(r *audit.Reading, offset int64, name string) bool {
 	before, b := r.Log.Around(offset)
 	if b == nil || len(before) < signs.LeastPassed {

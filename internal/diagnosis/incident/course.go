@@ -123,11 +123,11 @@ func hasMarkers(q *check.Pass, in *finding.Incident) bool {
 	return in.Has(func(f *finding.Finding) bool { return slices.ContainsFunc(f.Flow.Peaks, getsTransactions) })
 }
 
-// endingOf returns what has changed at the end of an incident, as far as the model shows that.
+// endingOf returns the change at the end of an incident, as far as the model shows that.
 func endingOf(q *check.Pass, in *finding.Incident) (none finding.Ending) {
 	root, c := in.Root(), &in.Course
 	if root.Subject.Cluster != "" {
-		return none // the model is that of the first cluster
+		return none // the model only describes the first cluster
 	}
 	if repair := in.Find(func(f *finding.Finding) bool { return f.IsRepair && f != root }); repair != nil {
 		return finding.Ending{Kind: finding.OffsetMoved, At: repair.Last, Skipped: repair.Records, SkippedBound: repair.RecordsBound}

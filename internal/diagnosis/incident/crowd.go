@@ -18,7 +18,7 @@ import (
 // neighbourhood counts the consumers in a cluster.
 type neighbourhood struct {
 	all     int
-	working int // that have lately got records or committed
+	working int // the neighbours that have lately got records or committed
 	behind  int // groups that have stopped or fall behind
 }
 
@@ -66,7 +66,7 @@ func isUnasked(q *check.Pass, f *item) bool {
 		return !isNamed && len(q.Summary.Topics) == 0
 	}
 	n := neighbours.Of(q)
-	isEarly := q.Now.Sub(q.Start) < signs.Lasting // for the first commits
+	isEarly := q.Now.Sub(q.Start) < signs.Lasting // too early for the first commits
 	return n.isCrowd() && (n.isWorking() || isEarly)
 }
 
@@ -96,7 +96,7 @@ func excuseOf(q *check.Pass, f *item) (none finding.Triage) {
 	case imbalances.selects(f):
 		return excuseImbalance(q, f, state)
 	case interruptions.selects(f) && q.IsReplay && length <= restartTime:
-		// That is what a deployment or a rolling restart of the brokers leaves in a history.
+		// A deployment or a rolling restart of the brokers leaves such brief interruptions in a history.
 		return folded(state, "Interruptions as brief as a restart",
 			"It has lasted %s. A restart of brokers or clients can take %s", words.Duration(length), words.Duration(restartTime))
 	}

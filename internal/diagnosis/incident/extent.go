@@ -55,7 +55,7 @@ func flowsOf(q *check.Pass, f *finding.Finding) []*signs.Standing {
 	return lists.Where(signs.StandingsOf(q, g), func(s *signs.Standing) bool { return len(topics) == 0 || slices.Contains(topics, s.Topic) })
 }
 
-// peakOf returns the peak of a flow in the time of a finding, if the judge has one for that time.
+// peakOf returns the peak of a flow in the time of a finding, if the judge has a peak for that time.
 func peakOf(f *finding.Finding, s *signs.Standing) (p flow.Peak, ok bool) {
 	switch {
 	case f.Kind == finding.Damage:

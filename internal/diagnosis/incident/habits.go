@@ -12,7 +12,7 @@ import (
 	"github.com/kscope/kscope/internal/diagnosis/words"
 )
 
-// This file applies the states of flows to the findings about them, so that no two of these disagree.
+// This file applies the states of flows to the findings about them, so that no two findings disagree.
 
 func folded(state finding.State, label, format string, args ...any) finding.Triage {
 	return finding.Triage{State: state, Folded: true, Label: label, Reason: fmt.Sprintf(format, args...) + "."}
@@ -55,7 +55,7 @@ func habitOf(q *check.Pass, f *item) (none finding.Triage) {
 	case s.State == flow.Replaced:
 		return folded(finding.Usual, "Groups that a newer one has replaced", "Group %s has taken over its work", words.Quoted(s.Successor))
 	case expiries.selects(f) && s.Wait < flow.Dormant && hadMembers(q, f):
-		return none // however temporary it looks, it was just in use
+		return none // however temporary the group looks, it was just in use
 	case s.State == flow.Retired:
 		return folded(finding.Usual, "Groups that are no longer used", "It has no members, and nothing shows that it has lately read")
 	case expiries.selects(f):

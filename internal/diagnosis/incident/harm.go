@@ -13,7 +13,8 @@ import (
 	"github.com/kscope/kscope/internal/diagnosis/words"
 )
 
-// weighHarm makes the findings that need harm harmless, if the account of records shows that there was none in their time.
+// weighHarm makes the findings that need harm harmless, if the account of records shows that there was no harm in their
+// time.
 func weighHarm(q *check.Pass, found []*item) {
 	if !signs.FlowsPromptly(q) {
 		return // the traffic would not show the harm
@@ -41,7 +42,7 @@ func weighHarm(q *check.Pass, found []*item) {
 }
 
 // weighHarmless makes a harmless finding a warning if the records of one of its clients were long delayed for just its time.
-// Alone, the one can be chance, and the other a deployment.
+// Alone, the finding can be chance, and the delay a deployment.
 func weighHarmless(found []*item) {
 	delays := lists.Where(found, func(f *item) bool { return lateRecords.selects(f) && f.Silence >= signs.LastingDelay })
 	for _, f := range lists.Where(found, func(f *item) bool { return f.Plays(check.RoleAside) && f.Outage != nil }) {
@@ -69,8 +70,8 @@ func union(periods []model.Period) (all []model.Period) {
 	return all
 }
 
-// isTrouble reports whether a finding is harm, or a fault that needs none. A delay only damages records through a timeout or a
-// rebalance, which is a finding too.
+// isTrouble reports whether a finding is harm, or a fault that matters without harm. A delay only damages records through a
+// timeout or a rebalance, which is a finding too.
 func isTrouble(f *item) bool {
 	if f.Kind == finding.Damage {
 		return f.Plays(check.RoleDelays)

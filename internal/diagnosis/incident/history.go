@@ -14,7 +14,8 @@ import (
 	"github.com/kscope/kscope/internal/traffic"
 )
 
-// Recall takes over the incidents of a replay, and reports whether it has any. Of minor ones that recur, it keeps the longest.
+// Recall takes over the incidents of a replay, and reports whether it has any. Of minor incidents that recur, it keeps the
+// longest.
 func (s *Store) Recall(replay *Store, history model.Period) bool {
 	var kept [][]*episode
 	replayed := replay.episodesIn(replay.incidents...)
@@ -106,7 +107,7 @@ func longerOf(a, b []*episode) []*episode {
 }
 
 // Link gives the incidents of the history the causes that their own replays lack: a finding of the present, or the
-// transactions of a producer. What has accompanied a stop joins that.
+// transactions of a producer. Findings that have accompanied a stop join the stop's incident.
 func (s *Store) Link(ended []traffic.Abort) {
 	all := s.episodesIn(s.incidents...)
 	separateOutages(all)
@@ -155,8 +156,8 @@ func (e *episode) accompanies(stop *episode) bool {
 	return p.From.Sub(e.First) <= recoveryTime && e.Last.Sub(model.Later(p.To, stop.seen)) <= recoveryTime
 }
 
-// goesOnBecause reports whether a finding whose history has no end is about the group of a present one, or stands at the
-// offset that this holds back.
+// goesOnBecause reports whether a finding whose history has no end is about the group of a present cause, or stands at the
+// offset that the cause holds back.
 func (e *episode) goesOnBecause(cause *episode) bool {
 	isOfGroup := cause.Subject.Group != "" && e.Subject.Group == cause.Subject.Group
 	isAtOffset := e.Subject.Topic == cause.Subject.Topic && slices.Contains(cause.Blocks, e.Subject.Group)
@@ -165,7 +166,7 @@ func (e *episode) goesOnBecause(cause *episode) bool {
 }
 
 // wasHeldBy reports whether a finding has begun during the transactions of a cause, and has ended with the first commit
-// after the end of one in its topic.
+// after the end of such a transaction in its topic.
 func (e *episode) wasHeldBy(cause *episode, ended []traffic.Abort) bool {
 	if !e.isOver() || cause.First.Sub(e.First) > recoveryTime {
 		return false
@@ -229,7 +230,7 @@ func (s *Store) addHistory(in *finding.Incident) {
 	isMinor := root.Severity == finding.Notice
 	t.Folded = t.Folded && isMinor
 	isUsual := t.State == finding.Usual && isMinor
-	isDoubt := t.Folded && !root.isReplayed // its reason says when kscope will know
+	isDoubt := t.Folded && !root.isReplayed // the reason of the triage says when kscope will know
 	isOlder := beginsEarlier(all, p.From) || p.From.Equal(all[i].history.From)
 	if !isUsual && !isDoubt {
 		t.State, t.Reason = courseIn(p, all[i].history, goesOn, isOlder)
@@ -255,7 +256,7 @@ func (s *Store) addHistory(in *finding.Incident) {
 }
 
 // followsOtherState reports whether an incident has begun with another state of the flow, and not only with another
-// explanation of the same one. The beginning and the duration are then not those of the present state.
+// explanation of the same state. The beginning and the duration then do not belong to the present state.
 func (e *episode) followsOtherState(began time.Time) bool {
 	if e.opening.rule == "" || e.opening.rule == e.Rule || e.Basis != finding.ByJudge {
 		return false

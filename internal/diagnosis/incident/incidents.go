@@ -87,7 +87,7 @@ func linkFindings(q *check.Pass, found []*item) (heads []*item) {
 }
 
 // adopt makes f the direct cause of an effect, and adds the effect to the incident of f. The order of the steps matters,
-// because each one sees the severities and remedies that the earlier ones have left.
+// because each step sees the severities and remedies that the earlier steps have left.
 func (f *item) adopt(effect *item) {
 	effect.parent = f
 	effect.dropBlameOfRecord(f)
@@ -130,7 +130,8 @@ func (f *item) weighByCause(cause *item) {
 	}
 }
 
-// borrowSteps gives f the steps of its cause if the clients of f only wait for that cause. Changing them would not help.
+// borrowSteps gives f the steps of its cause if the clients of f only wait for that cause. Changing the clients would not
+// help.
 func (f *item) borrowSteps(cause *item) {
 	holdsBack := cause.Input != nil || holdUps.selects(cause) || cause.Plays(check.RoleExpected)
 	isHeldBack := holdsBack && f.Kind == finding.Harm

@@ -22,7 +22,7 @@ type item struct {
 	ofPeer    bool  // see blamePeer
 	isRaised  bool  // the finding was a notice when it got an effect
 	explains  bool  // see finding.Finding
-	parent    *item // its cause
+	parent    *item // the direct cause of the finding
 	effects   []*item
 	refinedBy []string       // the cause ids of the effects whose remedies refineRemedy has appended
 	changes   []signs.Change // the changes that the evidence already mentions
@@ -100,7 +100,7 @@ func (f *item) span(q *check.Pass) finding.Span {
 func (f *item) beginsWithLook(q *check.Pass) bool {
 	switch {
 	case !q.Asked, f.First.Before(q.Start):
-		return false // something that Kafka has stored dates it
+		return false // something that Kafka has stored dates the finding
 	case q.IsReplay:
 		return f.First.Equal(q.Start)
 	}

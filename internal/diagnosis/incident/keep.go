@@ -15,7 +15,7 @@ func (s *Store) Keep(accepts func(model.Period) bool) {
 	})
 }
 
-// Forget removes the incidents that were over before a time. The present can recall such ones from beyond a history.
+// Forget removes the incidents that were over before a time. The present can recall such incidents from beyond a history.
 func (s *Store) Forget(before time.Time) {
 	matters := func(e *episode) bool {
 		last := model.Later(e.Last, e.seen)

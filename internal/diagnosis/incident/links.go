@@ -44,7 +44,7 @@ var linksTable = lazy.Value(func() *linkTable {
 	return t
 })
 
-// CausesOf returns the names of the rules that can explain the findings of another one. The caller must not change them.
+// CausesOf returns the names of the rules that can explain the findings of a rule. The caller must not change the result.
 func CausesOf(rule string) []string { return linksTable().follows[rule] }
 
 func rankOf(r *check.Rule) int {

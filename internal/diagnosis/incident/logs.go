@@ -41,9 +41,9 @@ func WithLogs(q *check.Pass, all, logged finding.Incidents) finding.Incidents {
 	return all.Sorted()
 }
 
-// takeLoggedEffects moves the incidents of a log that follow from a blocking record into the one about that, and returns
-// the others. The log alone had left open whether they do. The exception is often only in the line with which the consumer
-// gives up.
+// takeLoggedEffects moves the incidents of a log that follow from a blocking record into the incident about that record, and
+// returns the others. The log alone had left open whether they follow from the record. The exception is often only in the
+// line with which the consumer gives up.
 func takeLoggedEffects(q *check.Pass, all finding.Incidents, own *finding.Incident) (rest finding.Incidents) {
 	root := own.Root()
 	for _, in := range all {
@@ -99,7 +99,7 @@ func clearsRecords(q *check.Pass, logged *finding.Finding) bool {
 	return rules != nil && !slices.ContainsFunc(rules, func(name string) bool { return slices.Contains(recordEffects, name) })
 }
 
-// giveToCause adds an incident of a log to the first one that explains it, or else to the list.
+// giveToCause adds an incident of a log to the first incident that explains it, or else to the list.
 func giveToCause(q *check.Pass, all finding.Incidents, own *finding.Incident) finding.Incidents {
 	causeIn := func(in *finding.Incident) *finding.Finding {
 		return in.Find(func(f *finding.Finding) bool {
@@ -115,7 +115,7 @@ func giveToCause(q *check.Pass, all finding.Incidents, own *finding.Incident) fi
 	return all
 }
 
-// addLogged adds an incident of a log to another one, as evidence for one of its findings.
+// addLogged adds an incident of a log to another incident, as evidence for one of its findings.
 func addLogged(in *finding.Incident, cause *finding.Finding, own *finding.Incident) {
 	logged := own.Root()
 	cause.Evidence = cause.Evidence.With(finding.Supporting, "In a log: "+logged.Title+". "+logged.Evidence[0].Now)
@@ -125,8 +125,8 @@ func addLogged(in *finding.Incident, cause *finding.Finding, own *finding.Incide
 	join(in, cause, own)
 }
 
-// wasStuckAt reports whether an incident that is over is the stop at the record which a log names. The log alone cannot
-// show that its consumer has got past it.
+// wasStuckAt reports whether an incident that is over is the stop at the record which a log names. The log alone cannot show
+// that its consumer has got past the record.
 func wasStuckAt(q *check.Pass, stop *finding.Incident, logged *finding.Finding) bool {
 	r := logged.Log.Values.Record
 	found := stop.Root()
@@ -142,7 +142,7 @@ func wasStuckAt(q *check.Pass, stop *finding.Incident, logged *finding.Finding) 
 	return isSameStop && hasPassed && !isBlocking
 }
 
-// join makes another incident the effect of a finding in one.
+// join merges the incident other into the incident in, as an effect of the finding cause.
 func join(in *finding.Incident, cause *finding.Finding, other *finding.Incident) {
 	t := in.Triage
 	if t.Folded || t.State == "" && !other.Triage.Folded {
@@ -153,7 +153,7 @@ func join(in *finding.Incident, cause *finding.Finding, other *finding.Incident)
 	in.SetTriage(t)
 }
 
-// explainsFound reports whether a problem in a log can be the cause of a finding that has none yet.
+// explainsFound reports whether a problem in a log can be the cause of a finding that has no cause yet.
 func explainsFound(q *check.Pass, logged, found *finding.Finding) bool {
 	if !canPrecede(logged, found) {
 		return false
@@ -166,7 +166,7 @@ func explainsFound(q *check.Pass, logged, found *finding.Finding) bool {
 	case isDetailOf(q, logged, found):
 		return false
 	case isSymptom && logged.Subject.Group != "" && logged.Severity == finding.Error:
-		return true // as in traffic, any fault of its group explains it
+		return true // as in traffic, any fault of the group explains the logged symptom
 	case isSame(found, logged):
 		return isSymptom // the log has the details
 	}
@@ -219,7 +219,8 @@ func isSameRecord(found, logged *finding.Finding) bool {
 	return found.Subject.Topic == r.Topic && string(found.Subject.Partition) == strconv.Itoa(int(r.Partition))
 }
 
-// isDetailOf reports whether a log only confirms the cause that a rule has found in the records, whose remedy fits them.
+// isDetailOf reports whether a log only confirms the cause that a rule has found in the records, whose remedy fits the
+// records.
 func isDetailOf(q *check.Pass, logged, found *finding.Finding) bool {
 	c, _ := q.Causes.ByID(found.Cause)
 	return found.Offset != nil && slices.Contains(c.Follows, logged.Cause)
@@ -237,7 +238,7 @@ func isListed(q *check.Pass, effect, of *finding.Finding) bool {
 	})
 }
 
-// follows reports whether the catalog or links.txt has a finding among the causes of another one.
+// follows reports whether the catalog or links.txt has a finding among the causes of another finding.
 func follows(q *check.Pass, effect, of *finding.Finding) bool {
 	causes := rulesOf(q, of)
 	return isListed(q, effect, of) || slices.ContainsFunc(rulesOf(q, effect), func(rule string) bool {

@@ -13,12 +13,12 @@ import (
 
 // This file lets the offset of a group set the time of its stops, whatever its members do before, between and after them.
 
-// standstill is what the rounds have shown about the offsets of a finding.
+// standstill records when the offsets of a finding stood still and when they resumed.
 type standstill struct {
-	stood        time.Time // when they were last seen to stand still; zero if they were not
-	standsNow    bool      // the round that is being added has seen that
+	stood        time.Time // when the offsets were last seen to stand still; zero if they were not
+	standsNow    bool      // the round that is being added has seen the offsets stand still
 	isAwaited    bool      // the next round can have the commit
-	resumed      time.Time // the commit after that, or zero
+	resumed      time.Time // the commit after the standstill, or zero
 	hasRecovered bool      // a round after that commit has had only a notice
 }
 
@@ -36,7 +36,7 @@ func (e *episode) followOffsets(r *Round) {
 	if !e.isReplayed || !e.Flow.IsStanding || !e.repairedAt.IsZero() {
 		return
 	}
-	// Any later round could take the end of the next outage for that of this one.
+	// Any later round could take the end of the next outage for the end of this outage.
 	if e.isAwaited && !e.standsNow {
 		at := resumedAt(r.Pass, e.Finding)
 		if at.After(e.stood) {
@@ -64,7 +64,7 @@ func (e *episode) wasMereDoubt(r *Round) bool {
 }
 
 // endWithStop ends the rejoining that has led to a stop in a watch, once the group has committed after its last turn. Its
-// rule waits for another turn, and would make the next outage a part of this one.
+// rule waits for another turn, and would make the next outage a part of this incident.
 func (e *episode) endWithStop(all []*episode, r *Round) {
 	if e.isReplayed || !e.isRejoining() || e.Parent != nil {
 		return
@@ -108,7 +108,7 @@ func (e *episode) isBesideStop(in []*episode) bool {
 	return e.isRejoining() && slices.ContainsFunc(in, isItsStop)
 }
 
-// separateOutages removes the links between the stops of a history and the rejoining that is more than a part of one.
+// separateOutages removes the links between the stops of a history and the rejoining that is more than a part of a stop.
 // Link then adds the rejoining to the stop in which it lies, if there is one.
 func separateOutages(all []*episode) {
 	stops := lists.Where(all, func(e *episode) bool { return e.isOutage() && e.isReplayed })

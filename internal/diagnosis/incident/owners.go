@@ -15,8 +15,8 @@ import (
 
 // This file decides to which group, and to which of its stops, an error in a log belongs.
 
-// assignGroups gives the problems of a log their group if several are in trouble. Most libraries do not name it in an error, but
-// in other lines, and a log is often named after its service.
+// assignGroups gives the problems of a log their group if several groups are in trouble. Most libraries do not name the
+// group in an error, but in other lines, and a log is often named after its service.
 func assignGroups(all, logged finding.Incidents) {
 	groups := troubledGroups(all)
 	if len(groups) < 2 {
@@ -76,19 +76,20 @@ func quoteInStop(q *check.Pass, all finding.Incidents, own *finding.Incident) bo
 	stops := lists.Where(all, func(in *finding.Incident) bool {
 		f := in.Lead()
 		if named != nil && !slices.Contains(named, f.Subject.Group) {
-			return false // the log is that of another group, which may work well
+			return false // the log belongs to another group, which may work well
 		}
 		isOfGroup := slices.Contains(bareStops, f.Rule) && agree(f.Subject.Group, logged.Subject.Group)
 		isUnexplained := in.Severity() > finding.Notice && (lacksCause(in) || f.Offset != nil)
 		hasBegunWithIt := v.IsFatal || v.Age <= q.Now.Sub(cmp.Or(in.Course.History.Start, f.Onset))+recoveryTime
 		hasEndedWithIt := !in.IsOver() || (v.IsFatal || hasLasted(f, v.Span)) && !isSuperseded(in, all)
 		isOwnError := logged.Cause == "" || !isDeserted(f) || f.Offset != nil
+		// A logged error only explains a stop of the same group that lacks a cause and matches the error in time.
 		return isOfGroup && isUnexplained && hasBegunWithIt && hasEndedWithIt && isOwnError
 	})
 	if present := lists.Where(stops, func(in *finding.Incident) bool { return !in.IsOver() }); present != nil {
 		stops = present
 	}
-	if v.Error == "" || own.Triage.Folded || len(stops) != 1 { // with several stops, the error could belong to any
+	if v.Error == "" || own.Triage.Folded || len(stops) != 1 { // with several stops, the error could belong to any stop
 		return false
 	}
 	hasLogAlready := stops[0].Has((*finding.Finding).IsLogged)

@@ -24,8 +24,9 @@ func isSameGroup(_ *check.Pass, effect, cause *item) bool {
 	return cause.Subject.Group == effect.Subject.Group
 }
 
-// standsAtHold reports whether a group stands at the first offset of a transaction. One that has stopped before or after it has
-// another reason. In traffic, the position of a consumer can be ahead of its commit, so the partition is enough.
+// standsAtHold reports whether a group stands at the first offset of a transaction. A group that has stopped before or after
+// that offset has another reason. In traffic, the position of a consumer can be ahead of its commit, so the partition is
+// enough.
 func standsAtHold(q *check.Pass, effect, cause *item) bool {
 	return !q.Asked || slices.Contains(cause.Blocks, effect.Subject.Group)
 }
@@ -113,8 +114,8 @@ func wasInDirectory(q *check.Pass, effect, cause *item) bool {
 	return effect.Places == nil && cause.Outage.IsAt(effect.Subject.Node)
 }
 
-// mayBeGroupOfUser reports whether the group of an effect can belong to the user of its cause, because no ACL gives it
-// to another one by its name.
+// mayBeGroupOfUser reports whether the group of an effect can belong to the user of its cause, because no ACL gives the
+// group to another user by its name.
 func mayBeGroupOfUser(q *check.Pass, effect, cause *item) bool {
 	if effect.Subject.Group == "" || q.ACLs.V == nil {
 		return true

@@ -21,8 +21,8 @@ type inquiry struct {
 	*check.Pass
 	finding.Values
 	group  string
-	topics []string // that the lines name
-	topic  string   // the only one of these, or else the only one that the user has named; or ""
+	topics []string // the topics that the log lines name
+	topic  string   // the only entry of topics, or else the only topic that the user has named; or ""
 
 	hasDoubt bool // the log allows another cause
 }
@@ -184,8 +184,8 @@ func (in *inquiry) isAtRecord(u *model.Cursor) bool {
 	return r != nil && u.Partition.Place == model.Place{Topic: r.Topic, Index: r.Partition} && u.Committed.Known()
 }
 
-// isBlocked reports whether a cursor cannot get past the record. A consumer that fails within the records of one poll
-// need not have committed the records before the bad one.
+// isBlocked reports whether a cursor cannot get past the record. A consumer that fails within the records of one poll need
+// not have committed the records before the poison pill.
 func (in *inquiry) isBlocked(u *model.Cursor) bool {
 	if !in.isAtRecord(u) {
 		return false

@@ -13,8 +13,8 @@ func isStop(f *finding.Finding) bool {
 	return slices.Contains(standstills, f.Rule) && f.Severity > finding.Notice && !f.Flow.IsAftermath
 }
 
-// linkRepairs gives each move of offsets to the stop at which its group had stood. Unless the round still has that stop,
-// the move has ended it. It then stays in that form, and what is left of it is no new finding.
+// linkRepairs gives each move of offsets to the stop at which its group had stood. Unless the round still has that stop, the
+// move has ended the stop. The stop then stays in that form, and what is left of it is no new finding.
 func linkRepairs(before, shown []*episode, r *Round) {
 	isLinked := func(e *episode) bool { return e.hasRepaired } // a replay has a move in only one round
 	for _, move := range slices.Concat(shown, lists.Where(before, isLinked)) {
@@ -55,7 +55,8 @@ func (e *episode) repairs(o *episode) bool {
 	return isThere && isThen
 }
 
-// linkDeliveries makes one incident of a stop of a share group that is over, and the deliveries that have failed in it.
+// linkDeliveries makes one incident of a stop of a share group that is over, and the deliveries that have failed during the
+// stop.
 func linkDeliveries(all []*episode) {
 	for _, stop := range all {
 		if stop.Parent != nil || !slices.Contains(standstills, stop.Rule) || !stop.isOver() {

@@ -22,7 +22,7 @@ func (c *causes) sibling(f *item) *item {
 		return first
 	}
 	if f.Kind == finding.Damage || f.Kind == finding.Advice {
-		return nil // each has its own count or remedy
+		return nil // each such finding has its own count or remedy
 	}
 	keys := []kinship{{rule: f.Rule, cause: f.Cause, client: f.Client, group: f.Subject.Group}}
 	if s := &f.Subject; f.Client == nil {
@@ -61,7 +61,7 @@ func (c *causes) sibling(f *item) *item {
 	return nil
 }
 
-// widerKinships returns what a finding can have in common with findings about other parties.
+// widerKinships returns the keys that a finding can have in common with findings about other parties.
 func widerKinships(f *item) (keys []kinship) {
 	for _, row := range widerKin {
 		if !row.of.selects(f) {
@@ -138,7 +138,7 @@ func machinesOf(f *item) (keys []kinship) {
 	return keys
 }
 
-// kinship is what sibling findings have in common. Each kind of kinship sets only some of the fields.
+// kinship is the key that sibling findings have in common. Each kind of kinship sets only some of the fields.
 type kinship struct {
 	rule         *check.Rule
 	cause, error string

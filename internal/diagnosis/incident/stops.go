@@ -31,7 +31,7 @@ func (f *item) halt() (none time.Time) {
 type coincidence struct {
 	verb   string
 	within time.Duration
-	of     func(*finding.Finding) time.Time // zero if the halt lacks it
+	of     func(*finding.Finding) time.Time // zero if the halt lacks that time
 }
 
 var coincidences = []coincidence{
@@ -53,13 +53,13 @@ func Together(all finding.Incidents, causes *cause.Catalog) finding.Incidents {
 	}
 	shared, _ := causes.ByID("shared-outage")
 	for _, c := range coincidences {
-		// A group whose consumers have left waits for nothing, so it has little in common with one that hangs.
+		// A group whose consumers have left waits for nothing, so it has little in common with a group that hangs.
 		all = c.join(c.join(all, false, &shared), true, &shared)
 	}
 	return all
 }
 
-// join replaces the first of the incidents that coincide with their common one, and removes the others.
+// join replaces the first of the incidents that coincide with their common incident, and removes the others.
 func (c coincidence) join(all finding.Incidents, areDeserted bool, shared *cause.Cause) finding.Incidents {
 	at := func(in *finding.Incident) time.Time { return c.of(in.Root()) }
 	stops := lists.Where(all, func(in *finding.Incident) bool {
@@ -114,13 +114,13 @@ func commonStop(stops finding.Incidents, groups []string, evidence finding.Fact,
 	head := stops[0].Root()
 	head.Evidence = slices.Concat(finding.Evidence{evidence}, finding.Sentences(head.Text+"."), head.Evidence)
 	for i := 1; i < len(head.Evidence); i++ {
-		head.Evidence[i].Rank = finding.Method // these are about one of the groups
+		head.Evidence[i].Rank = finding.Method // the older sentences are about one of the groups
 	}
 	if !common.IsOver() {
 		sayRecovered(head, lists.Where(stops, (*finding.Incident).IsOver))
 	}
 	symptom := " lost their consumers at the same time"
-	if !isDeserted(head) { // otherwise they have to be started in any case
+	if !isDeserted(head) { // otherwise the consumers have to be started in any case
 		symptom = " stopped at the same time"
 		head.Steps = stepsOf(shared, cause.Unknown)
 	}

@@ -23,14 +23,14 @@ const (
 
 // Round is a look at a cluster, in the present or in its history.
 type Round struct {
-	At        time.Time // its end
+	At        time.Time // the end of the round
 	Incidents finding.Incidents
 	SightOf   func(*finding.Finding) Sight // nil if everything was checked
 	// IsReplay reports that the round is a moment of the history. Its findings stay after their end, in their worst forms.
 	IsReplay bool
 	// Window is how long damage outside of a replay stays after its last evidence; 0 is for ever.
 	Window time.Duration
-	// Pass has the flows at that time. Without it, only the findings show whether a stop goes on.
+	// Pass has the flows at the time of the round. Without Pass, only the findings show whether a stop goes on.
 	Pass *check.Pass
 }
 
@@ -51,39 +51,40 @@ type Store struct {
 	memories    map[int]*memory   // by the IDs of their findings
 	ids         int
 	held        int
-	first, last time.Time // of the rounds
+	first, last time.Time // the times of the first and the last round
 }
 
 // memory is what the rounds have shown about a finding besides its form. A form is the finding as one round reports it:
 // its rule, severity and texts can change from round to round.
 type memory struct {
 	since    time.Time // the end of the first round that had the finding
-	start    time.Time // its first evidence in any form
-	seen     time.Time // its last evidence
+	start    time.Time // the time of the finding's first evidence in any form
+	seen     time.Time // the time of the finding's last evidence
 	isOpen   bool      // the last round has the finding, or could not check it
-	hasEnded bool      // according to its last round
+	hasEnded bool      // the finding was over in its last round
 
 	// isStartExact reports that the finding began at start, and isStartBound that it can have begun earlier. Both are false
 	// while start is only the time of a round.
 	isStartExact, isStartBound bool
 
-	// stop is the last form in which the finding was a serious stop, if any. isStopped reports that it was one in its last round.
+	// stop is the last form in which the finding was a serious stop, if any. isStopped reports that the finding was such a
+	// stop in its last round.
 	stop struct {
 		*finding.Finding
 		triage finding.Triage
 	}
 	isStopped bool
 	standstill
-	repairedAt  time.Time // when a move of offsets has ended that stop, or zero
+	repairedAt  time.Time // when a move of offsets has ended the finding's stop, or zero
 	hadStop     bool      // the finding is a rejoining that has caused a stop of its group
 	hasRepaired bool      // the finding is a move of offsets, and its cause is the stop that it has ended
 
 	// isReplayed reports that the form of the finding is from the history. The fields below are for such findings.
 	isReplayed bool
-	history    model.Period // of its replay
-	began      time.Time    // the beginning of its incident in the replay
+	history    model.Period // the period that the finding's replay covers
+	began      time.Time    // the beginning of the finding's incident in the replay
 	recurs     bool         // the finding stands for several minor episodes
-	other      time.Time    // since when rounds have explained it by another rule; zero if the last round has not
+	other      time.Time    // since when rounds have explained the finding by another rule; zero if the last round has not
 	// opening is the form with which a state has begun, if the rule has changed since then.
 	opening struct{ rule, headline string }
 }
@@ -92,7 +93,7 @@ type memory struct {
 type episode struct {
 	*finding.Finding
 	*memory
-	triage finding.Triage // of the incident in which it has got its form
+	triage finding.Triage // the triage of the incident in which the finding got its form
 }
 
 // episodesIn returns the findings of some incidents of the store.
@@ -331,7 +332,7 @@ func (s *Store) keeps(e *episode, r *Round) bool {
 	case e.wasMereDoubt(r):
 		return false
 	case e.isReplayed:
-		// The present lacks what only a history shows, so it only ends a replayed finding that it has seen itself.
+		// A live round lacks the evidence of a history, so it only ends a replayed finding that live rounds have seen too.
 		e.isOpen = e.isOpen && !r.IsReplay && !e.seen.After(e.history.To)
 		return true
 	case !e.repairedAt.IsZero():
@@ -353,7 +354,7 @@ func (s *Store) keeps(e *episode, r *Round) bool {
 	return r.Window == 0 || r.At.Sub(e.Last) <= r.Window
 }
 
-// With returns a copy that also has a round.
+// With returns a copy of the store with a round added.
 func (s *Store) With(r Round) *Store {
 	c := s.Clone()
 	c.Add(r)

@@ -4,7 +4,7 @@ import "slices"
 
 // This file, baselinetable.go and links.txt are the only places in the package that name rules.
 
-// subjectProvisos has what two findings need in addition to a common subject and time.
+// subjectProvisos has the conditions for linking two findings, in addition to a common subject and time.
 var subjectProvisos = []proviso{
 	{selector{"connection-resets/connection-resets", "connection-resets/connection-lifetime"}, selector{"slow-broker"}, noLink},
 	{selector{"zero-window/broker-busy"}, selector{"client-pauses"}, noLink},
@@ -23,7 +23,7 @@ var subjectProvisos = []proviso{
 	{selector{"stalled"}, pastHolds, standsAtHold},
 	{selector{"stalled/receiving"}, selector{"rebalance-loop"}, noLink},
 	{selector{"*"}, selector{"acl-group-missing"}, mayBeGroupOfUser},
-	// Of all ACLs, only that of the group lets heartbeats fail.
+	// Of all ACLs, only the ACL of the group lets heartbeats fail.
 	{selector{"session-expired", "member-died"}, selector{"not-authorized"}, causeIs("*/group-acl")},
 
 	{selector{"resent-batches"}, selector{"failing-requests"}, leavesDoubt},
@@ -35,7 +35,7 @@ var subjectProvisos = []proviso{
 	{selector{"records-reread/imposed", "records-skipped/imposed"}, selector{"$reading"}, noLink},
 }
 
-// outageProvisos has what a finding needs in addition to the same time in order to follow from any outage.
+// outageProvisos has the conditions that a finding needs in addition to the same time in order to follow from any outage.
 var outageProvisos = []proviso{
 	{selector{"unknown-topic"}, selector{"slow-broker"}, causeIs("*/slow-controller", "*/no-controller")},
 	{slices.Concat(standstills, backlogs, steadyDelays,
@@ -65,7 +65,7 @@ var (
 	failedDeliveries = selector{"*/share-lock-expired", "*/share-redelivery"}
 	// inRequests are waits that the requests of a consumer show, and not its commits.
 	inRequests = selector{"records-waiting", "records-late/lag-growing"}
-	// byFlow are no states of a flow, but are usual if that is.
+	// byFlow are not states of a flow, but are usual if the flow's state is usual.
 	byFlow = slices.Concat(inRequests, expiries, turnovers)
 	// steadyDelays are consumers that get their records late up to the end.
 	steadyDelays = selector{"records-late/lag-growing", "lag-remains"}
@@ -80,11 +80,12 @@ var (
 	rejoinings = slices.Concat(turnovers, selector{"long-rebalance"})
 	// imbalances only matter if a consumer suffers from them.
 	imbalances = selector{"idle-members", "hot-key", "uneven-partitions", "uneven-members", "dead-letters"}
-	// nodeOutages stay incidents after their end, and are the titles of theirs until then.
+	// nodeOutages stay incidents after their end, and are the titles of their incidents until then.
 	nodeOutages = selector{"node-down"}
 )
 
-// routeProvisos has what a finding needs in addition to the same time in order to follow from a fault of the network.
+// routeProvisos has the conditions that a finding needs in addition to the same time in order to follow from a fault of the
+// network.
 var routeProvisos = []proviso{
 	{selector{"node-down"}, selector{"*"}, leadsToNode},
 	{selector{"slow-broker"}, selector{"*"}, leadsToFollower},
@@ -92,7 +93,7 @@ var routeProvisos = []proviso{
 	{selector{"leaders-moved"}, selector{"*"}, beginsAtLeader},
 }
 
-// widerKin has what findings about different parties must share in order to be one incident.
+// widerKin has the keys that findings about different parties must share in order to be one incident.
 var widerKin = []struct {
 	of     selector
 	shares func(*item) (kinship, bool)
@@ -106,7 +107,7 @@ var widerKin = []struct {
 	{selector{"node-down"}, byBlip},
 	{selector{"*"}, byLifetime},
 	{selector{"*"}, byError},
-	{selector{"unknown-topic"}, byTopicName}, // by its name or its id, in any request
+	{selector{"unknown-topic"}, byTopicName}, // by the topic's name or id, in any request
 }
 
 // Findings with a particular part in incidents.
@@ -125,10 +126,11 @@ var (
 	unlinkedOutages = []string{"node-down"}
 	// missingSpares have remedies for the next outage. While a broker is down, the first step is to start it.
 	missingSpares = selector{"*/only-replica-down", "*/no-spare-replica"}
-	// recordBlames have advice that skips a record. Of their causes, only oddRecords support that.
+	// recordBlames have advice that skips a record. Of their causes, only oddRecords support the advice.
 	recordBlames = selector{"stuck"}
 	oddRecords   = selector{"mixed-formats"}
-	// recordEffects can be what a record does to its consumer. Any other cause of a stop shows that no record is at fault.
+	// recordEffects can be the effects of a record on its consumer. Any other cause of a stop shows that no record is at
+	// fault.
 	recordEffects = selector{
 		"mixed-formats", "records-corrupt", "message-too-large", "stuck", "slow-poll", "session-expired", "rebalance-loop", "rebalances",
 		"long-rebalance", "member-died", "task-failed", "streams-died", "no-members", "stalled", "lag-growing", "no-commits",
@@ -136,7 +138,7 @@ var (
 	}
 	// holdUps keep records from consumers that work.
 	holdUps = selector{"streams-restoring"}
-	// plannedStops are restarts, or can still be ones. They are expected to cause warnings.
+	// plannedStops are restarts, or can still turn out to be restarts. They are expected to cause warnings.
 	plannedStops = selector{"*/broker-restart", "node-down/brief"}
 	// brokerStandstills are one incident for each broker, whichever rule has found them.
 	brokerStandstills = selector{"*/broker-paused"}

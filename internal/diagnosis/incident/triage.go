@@ -130,7 +130,7 @@ func meanGap(f *item) time.Duration {
 func beginningOf(q *check.Pass, f *item) time.Time {
 	first := f.First
 	if !f.Since.IsZero() && f.Since.Before(first) {
-		first = f.Since // the evidence of a state is only that of the last round
+		first = f.Since // the evidence of a state only covers the last round
 	}
 	s := f.Standing
 	if own := standingOf(q, f); own != nil && expiries.selects(f) {
@@ -175,7 +175,7 @@ func onsetOf(q *check.Pass, f *item) finding.State {
 func hasEnded(q *check.Pass, f *item) bool {
 	quiet := max(lately, quietGaps*meanGap(f))
 	if meanGap(f) == 0 {
-		quiet = 2 * max(lately, f.Interval) // no exchanges show how often it recurs
+		quiet = 2 * max(lately, f.Interval) // no exchanges show how often the finding recurs
 	}
 	switch {
 	case f.IsRepair, q.Asked && moves.selects(f):
@@ -185,11 +185,11 @@ func hasEnded(q *check.Pass, f *item) bool {
 	case f.Restored && slices.Concat(standstills, expiries, pastHolds, turnovers).selects(f):
 		return true
 	case f.Restored && q.IsReplay:
-		return true // the history has its end
+		return true // the history has the end of the finding
 	case f.parent != nil && f.Rule.State == check.OfNodes:
 		return hasEnded(q, f.parent) && (f.Restored || q.Now.Sub(f.Last) >= signs.Lasting)
 	case f.Restored && q.Asked && f.Rule.State == check.OfNodes:
-		return true // the brokers have reported its end
+		return true // the brokers have reported the end of the state
 	case f.Standing != nil, f.Rule.State != 0 && (q.Asked || f.Client == nil), f.Plays(check.RoleTimeless), standstills.selects(f):
 		return false // the finding is a state, of which the traffic shows only samples
 	case q.Now.Sub(f.Last) < quiet:

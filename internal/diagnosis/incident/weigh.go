@@ -42,7 +42,7 @@ var confirmedByCluster = circumstance{finding.Error, finding.Error, "The cluster
 
 func duringFault(rule string) circumstance { return harmful("It began during the fault " + rule + ".") }
 
-// including is the circumstance of the first finding of an incident, which has the severity of the worst one.
+// including is the circumstance of the first finding of an incident, which has the severity of the worst finding.
 func including(rule string, s finding.Severity) circumstance {
 	return circumstance{s, finding.Error, "Its incident includes " + rule + "."}
 }

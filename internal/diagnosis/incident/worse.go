@@ -25,14 +25,14 @@ func waitsLess(old, f *finding.Finding) bool {
 	return now != nil && now.Wait > 0 && max(now.Wait, f.Extent.Delay) < old.Extent.Delay
 }
 
-// worsening returns a clause about a finding of the baseline if the current one is clearly worse, or else "".
+// worsening returns a clause about a finding of the baseline if the current finding is clearly worse, or else "".
 func worsening(earlier *finding.Incident, f *finding.Finding) string {
 	old := earlier.Root()
 	isSameBacklog := hasNotMoved(old, f) && old.Extent.Backlog.Lag > 0 && !old.IsOver
 	isAbandoned := isSameBacklog && old.Extent.Backlog.Members+f.Extent.Backlog.Members == 0
 	limit := old.Severity
 	if earlier.Triage.Folded || isAbandoned || waitsLess(old, f) {
-		limit = max(limit, finding.Warning) // a shorter look can lack the past that made it a notice
+		limit = max(limit, finding.Warning) // a shorter look can lack the past that made the finding a notice
 	}
 	lasted := old.Last.Sub(old.First)
 	hasReturned := old.IsOver && !f.IsOver

@@ -15,7 +15,8 @@ import (
 	"github.com/kscope/kscope/tape"
 )
 
-// Cluster is the state. It is not safe for concurrent use, and only its methods may change it.
+// Cluster is the state of a Kafka cluster as its traffic shows it. It is not safe for concurrent use, and only its methods
+// may change it.
 type Cluster struct {
 	// Start and Now are the times of the first and the latest traffic.
 	Start, Now time.Time
@@ -23,8 +24,8 @@ type Cluster struct {
 	// tell their nodes and partitions apart.
 	IDs    bounded.Set[string]
 	Quorum Quorum
-	// Asked reports that the traffic is that of kscope itself, which asks the cluster at intervals. It must be set
-	// before the first exchange. All cursors then have a group.
+	// Asked reports that the traffic comes from kscope itself, which asks the cluster at intervals. Asked must be set before
+	// the first exchange. All cursors then have a group.
 	Asked bool
 	// Memory is the limit of the state in bytes. An Asked cluster can have four times as much.
 	Memory int
@@ -36,7 +37,7 @@ type Cluster struct {
 	ReassignmentsListed Seen
 	// Fenced are the brokers that are registered with the controllers, and do not run.
 	Fenced Value[[]int32]
-	// PastLetters are those of the history that the user has asked for.
+	// PastLetters are the dead letters in the history that the user has asked for.
 	PastLetters []traffic.LetterHistory
 	// PastInflows is how topics have got their records according to the history.
 	PastInflows []TopicHistory
@@ -45,11 +46,11 @@ type Cluster struct {
 	Inflows    []TopicHistory
 	Aborts     []traffic.Abort
 	Holds      []traffic.Abort
-	// Quotas are those for consumers in an Asked cluster, and WriteQuotas those for producers.
+	// Quotas are the quotas for consumers in an Asked cluster, and WriteQuotas the quotas for producers.
 	Quotas, WriteQuotas []Quota
 	// Running are the groups that an Asked cluster has lately listed as stable, before any description of them.
 	Running map[string]time.Time
-	// ACLs are all those of an Asked cluster.
+	// ACLs are all the ACLs of an Asked cluster.
 	ACLs Value[*acl.List]
 
 	budget       *bounded.Budget
@@ -70,8 +71,8 @@ type Cluster struct {
 	learned      bounded.Set[string] // the last Client.Learned, which other clients can share
 	flows        map[flowKey]*Consumption
 	wholeLogs    map[Place]*traffic.Backlog
-	uncommitted  map[cursorKey]*Cursor // with their tracks
-	withdrawn    map[cursorKey]int64   // the last offsets of those that have had one
+	uncommitted  map[cursorKey]*Cursor // the cursors without a committed offset, with their tracks
+	withdrawn    map[cursorKey]int64   // the last offsets of the cursors whose committed offset was deleted
 	sight        sight
 	tailed       time.Time // the last round with samples of topics
 	twins        twins
@@ -84,11 +85,11 @@ type Cluster struct {
 	addrs      uint32    // increases with each new address of a node
 	listings   map[listingKey]*listing
 	walker     *record.Walker
-	batch      record.Batch   // of the walker
-	tape       tape.Tape      // for the bytes inside of group requests
+	batch      record.Batch   // the walker's current batch
+	tape       tape.Tape      // the tape for the bytes inside of group requests
 	nester     *nested.Nester // see nesting
 	current    exchange
-	results    results // of that
+	results    results // the results of the current exchange
 }
 
 // New returns a Cluster about which nothing is known.
@@ -143,7 +144,7 @@ func (c *Cluster) read(x *exchange, a *api) {
 	}
 	c.findHoles(x)
 	if !a.bulky {
-		c.budget.Charge(2 * (x.Sent + x.Received)) // for the texts that the state takes from them
+		c.budget.Charge(2 * (x.Sent + x.Received)) // for the texts that the state takes from the messages
 	}
 	switch {
 	case a.read == nil, x.Sent == 0:
@@ -178,8 +179,8 @@ func (c *Cluster) Forget(before time.Time) {
 	}
 }
 
-// Evicted returns how many things were dropped because of a limit, by their kind in the plural. If it
-// is empty, all counts, sets and histories are complete.
+// Evicted returns how many things were dropped because of a limit, by their kind in the plural. If the result is empty, all
+// counts, sets and histories are complete.
 func (c *Cluster) Evicted() map[string]int {
 	all := c.budget.Dropped()
 	if open := c.commits.open; open != nil && open.Evicted > 0 {
@@ -188,7 +189,7 @@ func (c *Cluster) Evicted() map[string]int {
 	return all
 }
 
-// Clients returns all clients, also those that are nodes.
+// Clients returns all clients, including the clients that are nodes.
 func (c *Cluster) Clients() []*Client { return c.clients.Values() }
 
 // Topics returns all topics.

@@ -15,20 +15,21 @@ type Cursor struct {
 	entry
 	Group     *Group // nil for a single connection
 	Partition *Partition
-	Client    *Client // that fetched or committed last; nil if there is none
+	Client    *Client // the client that fetched or committed last; nil if there is none
 	Owner     *Member // nil if unknown
 
-	Committed Value[int64] // negative if the group has none; see Offset, and for share groups queue
+	Committed Value[int64] // negative if the group has no offset; see Offset, and for share groups queue
 	// Moved is when Committed got its value, as far as the traffic shows it.
 	Moved   time.Time
-	Commits Evidence // that changed the offset
-	Singles int64    // how many of them added a single record
-	// Flow and Track have its progress through time. They are nil while it has neither an offset nor a position.
+	Commits Evidence // the commits that changed the offset
+	Singles int64    // how many of the commits added a single record
+	// Flow and Track have the cursor's progress through time. They are nil while the cursor has neither an offset nor a
+	// position.
 	Flow  *Consumption
 	Track *flow.Track
 
 	Position  Value[int64] // the offset of the last Fetch
-	Delivered Value[int64] // the offset after the last records that it got
+	Delivered Value[int64] // the offset after the last records that the consumer got
 	// InTransaction reports that the last commit was part of a transaction.
 	InTransaction bool
 	*Jumps
@@ -38,20 +39,20 @@ type Cursor struct {
 	missed   int64 // the time of a sample up to which an outage has distorted the history
 	filler   filler
 	backlog  *traffic.Backlog
-	began    Sample // its first Fetch, which stands in for a commit if the first one comes late
+	began    Sample // the cursor's first Fetch, which stands in for a commit if the first commit comes late
 	// Finish has the last commits in the history of a group that has read everything.
 	Finish Finish
 	// FromStart reports that the group has no offset, and Committed is the start of the log; see Cluster.Uncommitted.
 	FromStart    bool
-	NeverCommits bool   // its group has none in any partition
+	NeverCommits bool   // the group has no committed offset in any partition
 	WasOwned     bool   // a round has shown a member with that partition
-	origin       int64  // the offset of its track then
-	hasOldEnd    bool   // at its last commit; see isBuffering
+	origin       int64  // the offset at which the track begins if FromStart is set
+	hasOldEnd    bool   // the known log end was out of date at the last commit; see isBuffering
 	resumes      bool   // a consumer has asked for the committed offset, and has not fetched since
-	wasOwned     bool   // by a member that the coordinator has described
+	wasOwned     bool   // the partition was owned by a member that the coordinator has described
 	listsOffsets bool   // see MayListOffsets
-	metadata     uint32 // the checksum of that of the last commit; 0 if it is empty or unknown
-	queue        *queue // nil unless its group is a share group
+	metadata     uint32 // the checksum of the metadata of the last commit; 0 if the metadata is empty or unknown
+	queue        *queue // nil unless the cursor's group is a share group
 }
 
 // Jumps is the part of a Cursor that most do not need.
@@ -60,13 +61,13 @@ type Jumps struct {
 	// Forfeited is the number of offsets that were left to read when the topic got another id.
 	Forfeited int64
 	Repeat    Repeat
-	// Passed is the longest Repeat that the consumer has gone on from, and Passes the number of those that are as long.
+	// Passed is the longest Repeat that the consumer has gone on from, and Passes the number of Repeats that are as long.
 	Passed  Repeat
 	Passes  int
 	Rewound Value[int64] // the offset that the consumer last went back to
 	Reset   Reset
 	Leaps   bounded.History[Leap]
-	// StartedAtEnd is the offset at which it began, if that was the end and it had no offset.
+	// StartedAtEnd is the offset at which the consumer began, if that was the end and the group had no offset.
 	StartedAtEnd Value[int64]
 	// Bypassed is the last time that a new process went on where the former one had ended, beyond the committed offset.
 	Bypassed time.Time
@@ -82,8 +83,8 @@ type Repeat struct {
 	Offset   int64
 	Evidence               // the responses that began there
 	Conns    int           // on how many connections in a row
-	Longest  time.Duration // for which it got later records before it went back
-	Format   format.Format // of the value at the offset
+	Longest  time.Duration // the longest time for which the consumer got later records before it went back
+	Format   format.Format // the format of the value at the offset
 	HasValue bool
 	conn     int
 }
@@ -93,7 +94,7 @@ type Reset struct {
 	Evidence
 	From int64
 	To   Value[int64] // where the consumer continued
-	// Checked reports that the consumer detected it without an error of the broker.
+	// Checked reports that the consumer detected the invalid position without an error of the broker.
 	Checked bool
 }
 
@@ -109,7 +110,7 @@ type sample struct{ at, committed, end int64 }
 func (s sample) time() int64             { return s.at }
 func (s sample) replacing(sample) sample { return s }
 
-// Lag returns the number of offsets from the committed one to the end.
+// Lag returns the number of offsets from the committed offset to the end.
 func (s Sample) Lag() int64 { return max(s.End-s.Committed, 0) }
 
 // History returns the progress at the times at which the committed offset was seen. Long
@@ -130,8 +131,8 @@ func (u *Cursor) Offset() (offset int64, ok bool) {
 	return u.Committed.V, true
 }
 
-// Excess returns the number of offsets by which the committed one is beyond the end of the log. It is 0 unless the
-// end was seen after the commit, because the log can have grown since.
+// Excess returns the number of offsets by which the committed offset is beyond the end of the log. It is 0 unless the end
+// was seen after the commit, because the log can have grown since.
 func (u *Cursor) Excess() int64 {
 	offset, ok := u.Offset()
 	if !ok || !u.Partition.End.At.After(u.Moved) {
@@ -188,8 +189,8 @@ func (c *Cluster) inherit(u, old *Cursor) {
 	old.Repeat, old.Passed = Repeat{}, Repeat{}
 }
 
-// groupCursor returns the cursor of a partition in the groups of a client, or nil if there is none or several.
-// Groups that it has left count only if it is in no other one.
+// groupCursor returns the cursor of a partition in the groups of a client, or nil if there is none or several. Groups that
+// the client has left count only if it is in no other group.
 func (c *Cluster) groupCursor(client *Client, p *Partition) *Cursor {
 	var present, former struct {
 		last *Cursor
@@ -268,8 +269,8 @@ func (j *Jumps) pass() {
 // Began returns the first position of a consumer, as Committed, with the end of the log at that time.
 func (u *Cursor) Began() Sample { return u.began }
 
-// Unread returns the first offset from one on that can be a record for the consumer. It has got the offsets
-// between, which are markers and aborted records.
+// Unread returns the first offset at or after the given offset that can be a record for the consumer. The consumer has got
+// the offsets between, which are markers and aborted records.
 func (u *Cursor) Unread(offset int64) int64 {
 	if offset >= u.filler.from {
 		return max(offset, u.Delivered.V)

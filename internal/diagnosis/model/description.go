@@ -18,19 +18,19 @@ import (
 // Status is what the coordinator reports about a group.
 type Status struct {
 	Seen
-	First time.Time // of the first description
+	First time.Time // the time of the first description
 	State string    // such as Stable or Empty
-	// Epoch and AssignmentEpoch are those of group.Group.
+	// Epoch and AssignmentEpoch are the same fields as in group.Group.
 	Epoch, AssignmentEpoch int64
 	// Empty and Rebalancing are the last times without members, and without a stable assignment.
 	Empty, Rebalancing Period
-	// Emptied is when the last member left, according to the records of the coordinator. It is zero without these.
+	// Emptied is when the last member left, according to the records of the coordinator. It is zero without such records.
 	Emptied time.Time
-	// Former is what else these records show, or nil.
+	// Former is the earlier work of the group according to the coordinator's records, or nil.
 	Former *FormerWork
 
 	heard    Seen // the last value of Group.Heard that came from the coordinator
-	lineages int  // that were given to members
+	lineages int  // the number of lineages that were given to members
 
 	takeovers []Takeover // only in a replay
 }
@@ -105,7 +105,7 @@ func (c *Cluster) hasOffsets(name string) bool {
 	return c.Asked && g != nil && g.Polled.Known()
 }
 
-// describeMembers replaces the members of a group with those in its description.
+// describeMembers replaces the members of a group with the members in its description.
 func (c *Cluster) describeMembers(g *Group, described *group.Group, seen Seen) {
 	c.describeTopology(g, described.Sources)
 	if c.Asked { // the tools in other traffic ask too rarely
@@ -138,7 +138,7 @@ func (c *Cluster) describeMembers(g *Group, described *group.Group, seen Seen) {
 	maps.DeleteFunc(g.members, func(_ string, m *Member) bool { return m.Heard != seen })
 	topics := slices.Clone(bounded.SetOf(read))
 	for _, m := range g.members {
-		if len(m.Topics) == 0 { // it subscribes with a pattern
+		if len(m.Topics) == 0 { // the member subscribes with a pattern
 			m.Topics = topics
 		}
 		if !stable {
@@ -178,7 +178,7 @@ func (c *Cluster) describeTopology(g *Group, sources map[string][]string) {
 	}
 }
 
-// describedMember returns the member in a description, which counts as a request of it.
+// describedMember returns the member in a description, and counts the description as a request of that member.
 func (c *Cluster) describedMember(g *Group, v *group.Member, seen Seen) *Member {
 	m, _ := g.member(v.ID)
 	if m.Client == nil {
@@ -213,7 +213,7 @@ func placesOf(all []group.Place) []Place {
 	return lists.Map(all, func(p group.Place) Place { return Place(p) })
 }
 
-// release takes the partitions from a member. In a stable group, no other one is about to get them.
+// release takes the partitions from a member. In a stable group, no other member is about to get them.
 func (c *Cluster) release(g *Group, m *Member, stable bool) {
 	for _, place := range m.Assigned.V {
 		if u := c.cursors.Peek(cursorKey{group: g, partition: c.partitions.Peek(place)}); u != nil {
@@ -230,7 +230,7 @@ func (c *Cluster) owns(g *Group, m *Member, places []Place, s Seen) {
 	c.assign(g, m, places, s, nil)
 	for _, place := range places {
 		u := c.cursor(cursorKey{group: g, partition: c.partition(place.Topic, place.Index)})
-		if !u.wasOwned { // it could not make progress before
+		if !u.wasOwned { // the cursor could not make progress without an owner
 			u.Moved = s.At
 		}
 		u.Owner, u.Client, u.wasOwned = m, m.Client, true

@@ -9,7 +9,7 @@ import (
 
 // Cut is a range of offsets that the log of an Asked cluster has lost.
 type Cut struct {
-	Evidence // the rounds in which it ended before To
+	Evidence // the rounds in which the log ended before To
 	From, To int64
 }
 
@@ -48,8 +48,8 @@ func (p *Partition) forgetEnds() {
 	p.End, p.Stable, p.arrivals = Value[int64]{}, Value[int64]{}, flow.Curve{}
 }
 
-// replaceLog notes what groups with members had left to read in a partition of an Asked cluster whose topic has got
-// another id. Coordinators delete the offsets of a topic with it.
+// replaceLog notes the offsets that groups with members had left to read in a partition of an Asked cluster whose topic has
+// got another id. Coordinators delete the offsets of a topic with the topic.
 func (c *Cluster) replaceLog(p *Partition) {
 	t, end := own(c, &p.Trouble), p.End.V
 	if t.Truncated.Count == 1 { // the last round has found the new log already

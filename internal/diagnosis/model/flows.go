@@ -13,16 +13,16 @@ import (
 // Consumption is the progress of a reader on a topic. Commits, rounds and histories only add points to it.
 type Consumption struct {
 	flow.Flow
-	// IsPositions reports that it has the positions of Fetch requests, because the commits of the reader are unknown.
+	// IsPositions reports that the flow has the positions of Fetch requests, because the commits of the reader are unknown.
 	IsPositions bool
-	// Recalled is the beginning of the history that it includes, or zero.
+	// Recalled is the beginning of the history that the flow includes, or zero.
 	Recalled time.Time
 	// Hindsight has the habits from all of a history that is being replayed, or nil.
 	Hindsight *flow.Habits
-	// Successor is the group that had replaced it when a watch last looked.
+	// Successor is the group that had replaced the reader when a watch last looked.
 	Successor Value[string]
 
-	dropped time.Time // since when its group has only had members with other topics, or zero
+	dropped time.Time // since when the flow's group has only had members with other topics, or zero
 }
 
 // IsDropped reports whether the last members of a group had other topics, and the flow has not moved since.
@@ -30,8 +30,8 @@ func (f *Consumption) IsDropped() bool {
 	return !f.dropped.IsZero() && f.LastMove().Before(f.dropped.Add(flow.Strict))
 }
 
-// followSubscription notes whether the members of a group, which may be nil, subscribe to the topic of its flow. That
-// outlasts them, so that a restart does not revive a topic which they have given up.
+// followSubscription notes whether the members of a group, which may be nil, subscribe to the topic of its flow. The note
+// outlasts the members, so that a restart does not revive a topic which they have given up.
 func (f *Consumption) followSubscription(g *Group, topic string, at time.Time) {
 	if g == nil {
 		return
@@ -77,7 +77,7 @@ func (u *Cursor) leaveFlow() {
 	}
 }
 
-// follow adds the committed offset of a cursor to its flow. If the time is exact, it is that of the commit.
+// follow adds the committed offset of a cursor to its flow. If isExact is set, at is the time of the commit.
 func (c *Cluster) follow(u *Cursor, at time.Time, isExact bool) {
 	_, ok := u.Offset()
 	hasPositions := u.Flow != nil && u.Flow.IsPositions
@@ -138,7 +138,7 @@ func (c *Cluster) followPosition(x *exchange, u *Cursor) {
 		}
 		c.join(u, key, u.Partition)
 	}
-	// The position is that of the request. Its response can wait for records.
+	// The position dates from the request, because the response can wait for records.
 	at := x.began().At
 	u.Track.Add(flow.Point{At: at, Offset: u.Position.V, IsExact: true})
 	u.Flow.Settle(at)

@@ -26,7 +26,7 @@ func (c *Cluster) committed(x *exchange, all group.Offsets) {
 	g := c.group(all.Group)
 	g.Polled = x.Seen
 	g.lacksOffsets = all.IsCut
-	if !asksForAllTopics(x.request()) { // only tools do, and they do not read for the group
+	if !asksForAllTopics(x.request()) { // only tools request all topics, and tools do not read for the group
 		x.client.joins(g)
 	}
 	for o := range all.All() {

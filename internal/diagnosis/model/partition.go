@@ -38,9 +38,9 @@ type Partition struct {
 	Place
 	Recorded         *traffic.LogHistory // nil unless this is the partition of a replay
 	Leader           Value[int32]
-	Epoch            int32     // of the leader; 0 if unknown
+	Epoch            int32     // the leader epoch; 0 if unknown
 	lastRun          int32     // the newest index in runs
-	EpochSince       time.Time // when that was first seen; zero if unknown
+	EpochSince       time.Time // when Epoch was first seen; zero if unknown
 	Replicas, InSync Value[[]int32]
 	// Start is the first offset of the log, End the high watermark, and Stable the last stable offset.
 	Start, End, Stable Value[int64]
@@ -50,18 +50,18 @@ type Partition struct {
 
 	topic        *Topic
 	former       *Partition // see TakeFormer
-	cursors      []*Cursor  // of groups
+	cursors      []*Cursor  // the cursors of groups
 	stamps       stamps
 	arrivals     flow.Curve
 	listed       int64 // the last end that ListOffsets returned
 	sampled      int64 // offset up to which records were considered for the sample of the topic
-	fetched      int64 // offset up to which fetched records were added to it
-	replyTo      int64 // the serial of the last exchange with a reply for it
-	reply        int32 // its index in the partitions of that response
-	isJoined     bool  // its writers and readers are known to mean the same partition; see twins
+	fetched      int64 // offset up to which fetched records were added to the topic's sample
+	replyTo      int64 // the serial of the last exchange with a response for the partition
+	reply        int32 // the partition's index in the response of replyTo
+	isJoined     bool  // the writers and readers are known to mean the same partition; see twins
 	matches      uint8 // see leastMatches
-	isLeaderSeen bool  // a consumer has fetched it from its leader
-	obsolete     bool  // another Partition has taken its place
+	isLeaderSeen bool  // a consumer has fetched the partition from its leader
+	obsolete     bool  // another Partition has replaced this Partition
 }
 
 // TakeFormer returns the partition that has turned out to be this one under its name or its id, once, and otherwise nil.
@@ -96,19 +96,19 @@ type Trouble struct {
 	// sync. Dropped are these replicas.
 	Leaderless, Shrunk Period
 	Dropped            []int32
-	StillShrunk        time.Time // the last response that showed them missing
-	// Held is the current time in which Stable stays below End, and Longest the longest earlier one.
+	StillShrunk        time.Time // the last response that showed the Dropped replicas missing
+	// Held is the current time in which Stable stays below End, and Longest the longest earlier hold.
 	Held, Longest Hold
 	Brief         int64        // holds of less than briefHold, before the first longer one
-	Open          []OpenWrite  // beginning with the oldest one
+	Open          []OpenWrite  // the open writes, oldest first
 	Released      Value[int64] // the offset of the last hold, and its end
-	HasMarkers    bool         // its leader has reported a producer with transactions
-	// Delayed are the requests with acks=all that took a second or more, and Delay is the longest.
-	// AckDelay is the longest of those that got a response.
+	HasMarkers    bool         // the partition's leader has reported a producer with transactions
+	// Delayed are the requests with acks=all that took a second or more, and Delay is the longest. AckDelay is the longest
+	// delay of the requests that got a response.
 	Delayed         Evidence
 	Delay, AckDelay time.Duration
-	DelayedAt       *Endpoint    // the leader of the longest one
-	Reassignment    Reassignment // the last one
+	DelayedAt       *Endpoint    // the leader of the longest delayed request
+	Reassignment    Reassignment // the last reassignment
 	// Truncated is the last end that has gone back between rounds. Replaced is what groups had not committed when
 	// the topic got another id, which can be nothing.
 	Truncated, Replaced Cut
@@ -120,8 +120,8 @@ type Trouble struct {
 type Hold struct {
 	Evidence
 	Offset, End int64
-	FromStart   bool  // it was there when the partition was first seen
-	Reader      *Conn // the last one that reads only committed records; nil if there is none
+	FromStart   bool  // the hold existed when the partition was first seen
+	Reader      *Conn // the last connection that reads only committed records; nil if there is none
 }
 
 // Until returns the last time at which the offset is known to have been held.
@@ -136,7 +136,7 @@ func (h *Hold) Until() time.Time {
 type Run struct {
 	From, To int64 // To is excluded
 	Client   *Client
-	Seen           // of the first batch
+	Seen           // the exchange of the first batch
 	FirstEnd int64 // offset after that batch
 }
 
@@ -170,8 +170,8 @@ func (c *Cluster) mention(p *Partition) *Partition {
 	return p
 }
 
-// partitionIn returns a partition of a message. Most exchanges have one, which the model and the
-// accounts ask for in both messages.
+// partitionIn returns a partition of a message. Most exchanges have a single partition, which the model and the accounts ask
+// for in both messages.
 func (c *Cluster) partitionIn(x *exchange, m *subject.Message, p *subject.Partition) *Partition {
 	last := x.partition
 	if (p == x.mentions[0] || p == x.mentions[1]) && last.Kept() {
@@ -259,7 +259,7 @@ func (p *Partition) EndAt(t time.Time) int64 { return p.arrivals.EndAt(t) }
 // maxRuns is the number of ranges of a partition whose writers are known. They only add to an explanation.
 const maxRuns = 8
 
-// WriterOf returns the range with an offset, if it is one of the last ones that the traffic has shown.
+// WriterOf returns the range with an offset, if it is one of the last ranges that the traffic has shown.
 func (p *Partition) WriterOf(offset int64) (Run, bool) {
 	for i := range p.runs {
 		if r := &p.runs[(int(p.lastRun)+1+i)%len(p.runs)]; r.From <= offset && offset < r.To {

@@ -38,8 +38,8 @@ func (u *Cursor) Lag() (records int64, ok bool) {
 	return p.Lag, p.Kind != group.None
 }
 
-// Reached returns the position that the reader of a cursor has reached. That is the stored one, unless its requests show
-// more: it reads without commits, or has got the markers after its offset.
+// Reached returns the position that the reader of a cursor has reached. That is the stored position, unless the reader's
+// requests show more: it reads without commits, or has got the markers after its offset.
 func (u *Cursor) Reached() group.Position {
 	p := u.Stored()
 	if u.HasOnlyPosition() {
@@ -95,7 +95,7 @@ func (u *Cursor) Owed() int64 {
 	if u.queue != nil && u.Stored().Waiting.Least > 0 {
 		return n
 	}
-	// A single one is no proof either, because some programs commit the offset of their last record.
+	// A single waiting record is no proof either, because some programs commit the offset of their last record.
 	isFetched := u.Backlog() != nil && u.Backlog().Method == traffic.Fetched
 	isProof := n > 1 || u.FromStart
 	if n > flow.Markers || isFetched && isProof {
@@ -104,7 +104,7 @@ func (u *Cursor) Owed() int64 {
 	return 0
 }
 
-// HasRecords reports whether the lag of a cursor is known to have records. Only a Fetch tells them from markers.
+// HasRecords reports whether the lag of a cursor is known to have records. Only a Fetch distinguishes records from markers.
 func (u *Cursor) HasRecords() bool {
 	if u.Stored().Waiting.Least > 0 {
 		return true

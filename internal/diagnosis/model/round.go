@@ -8,7 +8,7 @@ import (
 	"github.com/kscope/kscope/internal/traffic"
 )
 
-// EndRound adds the backlogs of a round of an Asked cluster, and what it has not seen.
+// EndRound adds the backlogs of a round of an Asked cluster, and notes the parts of the cluster that the round has not seen.
 func (c *Cluster) EndRound(r *traffic.Round) {
 	c.followSight(r)
 	c.keepTails(r)
@@ -18,7 +18,7 @@ func (c *Cluster) EndRound(r *traffic.Round) {
 	c.findEventTimes(r)
 	c.placeQueues(r)
 	for _, u := range c.cursors.Values() {
-		if u.queue != nil { // placeQueues can have moved its offset
+		if u.queue != nil { // placeQueues can have moved the cursor's offset
 			u.takeBacklog(r)
 		}
 		if u.backlog != nil && u.IsBound() { // the record there can be finished, so it is no suspect
@@ -58,7 +58,7 @@ func (u *Cursor) resample(began time.Time) {
 	}
 }
 
-// Backlog returns what follows the committed offset, or nil if that is unknown.
+// Backlog returns the backlog after the committed offset, or nil if that is unknown.
 func (u *Cursor) Backlog() *traffic.Backlog {
 	hasPlace := u.Committed.Known() || u.FromStart
 	if b := u.backlog; hasPlace && b != nil && b.Offset == u.Committed.V {
@@ -128,8 +128,8 @@ func (u *Cursor) Expiry(now time.Time) (left time.Duration, expires bool) {
 	return max(left, 0), expires
 }
 
-// Retain removes what a round shows to be gone, and what was last seen before a time. Otherwise the state of a cluster
-// that is asked without end would grow, and its findings would stay.
+// Retain removes the entries that a round shows to be gone, and the entries that were last seen before a time. Otherwise the
+// state of a cluster that is asked without end would grow, and its findings would stay.
 func (c *Cluster) Retain(r *traffic.Round, since time.Time) {
 	if r.Tails != nil { // in a check, all records since its first round stay fresh
 		c.tailed = r.Ended

@@ -9,10 +9,10 @@ import (
 	"github.com/kscope/kscope/internal/traffic"
 )
 
-// Uncommitted returns cursors for the partitions that the groups of an Asked cluster should read, but have no offset
-// for: those of the topics that members subscribe to or have partitions of, and of the topics with other offsets. Their
-// lag counts from the start of the log, but their tracks begin at the first record that the group was meant to read.
-// Share groups have none, because brokers give them offsets. Those that are new since the last round have no track.
+// Uncommitted returns cursors for the partitions that the groups of an Asked cluster should read, but have no offset for:
+// the partitions of the topics that members subscribe to or have partitions of, and of the topics with other offsets. Their
+// lag counts from the start of the log, but their tracks begin at the first record that the group was meant to read. Share
+// groups have no such cursors, because brokers give them offsets. Cursors that are new since the last round have no track.
 func (c *Cluster) Uncommitted() []*Cursor {
 	all := c.findUncommitted()
 	for _, u := range all {
@@ -26,7 +26,8 @@ func (c *Cluster) Uncommitted() []*Cursor {
 
 func (u *Cursor) key() cursorKey { return cursorKey{group: u.Group, partition: u.Partition} }
 
-// FollowUncommitted adds a round to the tracks of these cursors, after its history has dated the groups.
+// FollowUncommitted adds a round to the tracks of the cursors from Uncommitted, after the round's history has dated the
+// groups.
 func (c *Cluster) FollowUncommitted(r *traffic.Round) {
 	all, former, began := c.Uncommitted(), c.uncommitted, c.beginnings()
 	c.uncommitted = map[cursorKey]*Cursor{}
@@ -43,7 +44,7 @@ func (c *Cluster) FollowUncommitted(r *traffic.Round) {
 	maps.DeleteFunc(c.withdrawn, func(key cursorKey, _ int64) bool { return c.uncommitted[key] == nil })
 }
 
-// noteWithdrawal keeps the offset that a cursor is about to lose, because its group has read the records before that.
+// noteWithdrawal keeps the offset that a cursor is about to lose, because its group has read the records before that offset.
 func (c *Cluster) noteWithdrawal(u *Cursor) {
 	offset, ok := u.Offset()
 	if !ok {
@@ -67,7 +68,8 @@ func (c *Cluster) beginnings() map[*Group]time.Time {
 	return all
 }
 
-// followOrigin adds a point to the track of a cursor without an offset. Its group has had none since a time, which can be zero.
+// followOrigin adds a point to the track of a cursor without an offset. Its group has had no offset since a time, which can
+// be zero.
 func (c *Cluster) followOrigin(u *Cursor, began time.Time) {
 	g, p := u.Group, u.Partition
 	now := Later(g.Polled.At, p.End.At)
@@ -110,7 +112,7 @@ func (c *Cluster) followOrigin(u *Cursor, began time.Time) {
 }
 
 // keepsGrowing reports whether the log of a cursor without a commit has grown from the first round on, and for so long that
-// its group would have committed. Then it has presumably done so all the time.
+// its group would have committed. Then the log has presumably grown all the time.
 func (u *Cursor) keepsGrowing(now time.Time) bool {
 	steps := u.Partition.arrivals.Steps()
 	if u.Flow == nil || len(steps) < 2 || u.Partition.End.V-steps[0].End <= flow.Markers {

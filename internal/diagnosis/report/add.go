@@ -11,8 +11,8 @@ import (
 // Add implements traffic.Sink.
 func (r *Report) Add(x *traffic.Event) error { return r.AddAll([]*traffic.Event{x}) }
 
-// AddAll implements traffic.BulkSink. The model, the account of records, and that of time with the counters each get several
-// exchanges in a row, because the code of all does not fit into the cache for instructions.
+// AddAll implements traffic.BulkSink. The model, the account of records, and the account of time with the counters each get
+// several exchanges in a row, because the code of all three does not fit into the cache for instructions.
 func (r *Report) AddAll(all []*traffic.Event) error {
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -35,12 +35,13 @@ func (r *Report) AddAll(all []*traffic.Event) error {
 // pending is an exchange that the model has, but not yet all accounts.
 type pending struct {
 	check.Observation
-	part    *Report          // of its cluster
+	part    *Report          // the Report for the exchange's cluster
 	written *model.Partition // see audit.Book.AddWrite
 	from    timing.Sender
 }
 
-// begin adds an exchange to the model of a part, and to its account of records unless that can wait. The result is the last of behind.
+// begin adds an exchange to the model of a part, and to its account of records unless the account can wait. The result is
+// the last entry of r.behind.
 func (r *Report) begin(part *Report, x *traffic.Event) *pending {
 	canWait := part.book.CanWait(x)
 	if !canWait {
@@ -118,7 +119,7 @@ type batchTest struct {
 	tally *check.Tally
 }
 
-// watchBatches returns one watcher for all such counters.
+// watchBatches returns a single watcher that runs all the tests on the batches of Produce requests.
 func watchBatches(all []batchTest) check.Watcher {
 	return check.Watcher{API: "Produce", Exchange: func(e *check.Observation) {
 		m := e.Message(false)

@@ -24,7 +24,7 @@ func (r *Report) Visited(v traffic.Visit) {
 	r.cluster.Visited(v)
 }
 
-// memory is how long a cluster that is asked without end has what no round shows any more.
+// memory is how long a watch keeps state that the rounds no longer show.
 const memory = traffic.Recent
 
 // Round implements traffic.RoundSink.
@@ -163,7 +163,7 @@ func (r *Report) askedPart(q *check.Pass, all []check.Draft) []check.Draft {
 	for _, g := range r.coveredGroups() {
 		covered[g.Name] = true
 	}
-	for _, w := range signs.ConnectClusters.Of(q) { // they read no topic that a filter could select
+	for _, w := range signs.ConnectClusters.Of(q) { // Connect workers read no topic that a filter could select
 		covered[w.Name] = covered[w.Name] || len(r.summary.Groups) == 0 && r.summary.Related == nil
 	}
 	all = lists.Where(all, func(f check.Draft) bool {
@@ -172,9 +172,9 @@ func (r *Report) askedPart(q *check.Pass, all []check.Draft) []check.Draft {
 		case f.Unchecked != nil:
 			return true
 		case isFurther && (r.summary.Related != nil || r.isReplay):
-			return true // these rules have checked whose they are
+			return true // these rules have already checked that their findings concern the selection
 		case f.Subject.Group == "" && slices.Contains(r.summary.Related, f.Subject.Topic):
-			return false // it was only examined for dead letters
+			return false // the topic was only examined for dead letters
 		}
 		return covered[f.Subject.Group]
 	})

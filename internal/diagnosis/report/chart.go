@@ -29,8 +29,8 @@ func (r *Report) Chart() *chart.Data {
 	return r.recorder.Data(r.router.IDs)
 }
 
-// PastChart returns the partitions in the last history in the background, which has the onsets of incidents that are
-// older than Chart. It is nil without one.
+// PastChart returns the partitions in the last history in the background, which has the onsets of incidents that are older
+// than Chart. It is nil without such a history.
 func (r *Report) PastChart() *chart.Data {
 	r.mu.Lock()
 	defer r.mu.Unlock()

@@ -24,7 +24,7 @@ func (r *Report) route(x *traffic.Event) *Report {
 	if len(r.parts) == 1 {
 		return r
 	}
-	if x.API == "Metadata" { // the exchanges before it went to the cluster that seemed likeliest
+	if x.API == "Metadata" { // earlier exchanges went to the cluster that seemed likeliest
 		for _, other := range lists.Where(r.parts, func(p *Report) bool { return p != r.parts[i] }) {
 			other.cluster.Cede(x, r.parts[i].cluster)
 		}
@@ -38,7 +38,7 @@ func (r *Report) route(x *traffic.Event) *Report {
 	return r.parts[i]
 }
 
-// split adds the Report of a further cluster. All share the memory of one.
+// split adds the Report of a further cluster. All clusters share one memory limit.
 func (r *Report) split() {
 	p := Of(r.rules, r.causes, r.codec, r.release)
 	p.Window = r.Window
@@ -99,8 +99,8 @@ func (r *Report) coverageOfAll() Coverage {
 	return all
 }
 
-// Groups returns the selected groups in the order of their names. If a cluster has the name of a group in an earlier
-// one, its id follows that name.
+// Groups returns the selected groups in the order of their names. If an earlier cluster has a group of the same name, the
+// cluster id follows the name.
 func (r *Report) Groups() []Group { return r.groupsWith(true) }
 
 // groupsWith is Groups with or without their partitions, which take most of the memory.

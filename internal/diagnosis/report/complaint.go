@@ -24,7 +24,7 @@ import (
 type Inquest struct {
 	Title   string
 	Silence string   // a sentence about topics without new records, or ""; Lines has it too
-	Lines   []string // what was ruled out, and what Command adds
+	Lines   []string // the causes that were ruled out, and the evidence that Command adds
 	Command string   // gets the missing evidence
 	// IsSymptom reports that warnings show the problem, but not why it has happened.
 	IsSymptom bool
@@ -68,8 +68,8 @@ func (r *Report) missingComplaints() (gaps []string) {
 // suspicion is a kind of fault that a check can rule out.
 type suspicion struct {
 	phrase string
-	rules  []string // that report it
-	checks []string // the ids of the checks that these rules need
+	rules  []string // the rules that report the suspected cause
+	checks []string // the ids of the checks that the suspicion's rules need
 	// isSeen reports whether the check has the evidence, without which no finding means nothing.
 	isSeen func(*accused) bool
 }
@@ -121,7 +121,7 @@ func (a *accused) isSampled() bool {
 	return a.hasTopics() && !slices.ContainsFunc(a.topics, lacksSample)
 }
 
-// has reports whether a subject can be one of the complaint.
+// has reports whether a subject can belong to the complaint.
 func (a *accused) has(group string, topics ...string) bool {
 	if group != "" {
 		return slices.ContainsFunc(a.groups, func(g Group) bool { return g.Name == group })
@@ -181,7 +181,7 @@ func (r *Report) inquest(all finding.Incidents, groups []Group) *Inquest {
 	}
 	a := accusedIn(q, groups)
 	if len(a.groups)+len(a.topics) == 0 {
-		return nil // nothing was named, or the verdict says that it is missing
+		return nil // nothing was named, or the verdict says that the named subject is missing
 	}
 	in := &Inquest{Title: "No error or warning explains a problem of " + r.complaintText()}
 	if slices.ContainsFunc(all, isAnswer) {
@@ -225,7 +225,7 @@ func (a *accused) silences() []string {
 	isSilent := map[string]bool{}
 	for _, p := range a.q.Partitions() {
 		silent, isKnown := isSilent[p.Topic]
-		isSlow := a.q.Start.Sub(signs.TailOf(a.q, p.Topic).Pace.Last) < trendTime-a.q.Watched() // for so short a check
+		isSlow := a.q.Start.Sub(signs.TailOf(a.q, p.Topic).Pace.Last) < trendTime-a.q.Watched() // the topic is written too rarely for so short a check
 		stands := p.End.Known() && p.WriteRate() == 0 && !isSlow
 		isSilent[p.Topic] = (silent || !isKnown) && stands
 	}
@@ -240,7 +240,7 @@ func (a *accused) silences() []string {
 func (r *Report) nextStep(a *accused) (sentence, command string) {
 	var lacking, args []string
 	for _, name := range a.q.Named {
-		args = lists.AppendNew(args, "--group="+name) // a saved check and its replay can both name it
+		args = lists.AppendNew(args, "--group="+name) // a saved check and its replay can both name the group
 	}
 	for _, name := range a.q.NamedTopics {
 		args = lists.AppendNew(args, "--topic="+name)

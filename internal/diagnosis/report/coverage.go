@@ -19,7 +19,7 @@ import (
 	"github.com/kscope/kscope/internal/traffic"
 )
 
-// Coverage describes what the findings are based on.
+// Coverage describes the evidence that the findings are based on.
 type Coverage struct {
 	// Checked is a phrase such as "2 clients, 1 group and 3 partitions in 30 s".
 	Checked string
@@ -64,7 +64,7 @@ func (r *Report) toleranceText() string {
 	slices.SortFunc(all, func(a, b flow.Tolerance) int {
 		return cmp.Or(cmp.Compare(a.Basis, b.Basis), cmp.Compare(b.Wait, a.Wait))
 	})
-	// Each consumer has been observed for another time. The longest one stands for the others.
+	// Each consumer has been observed for another time. The longest time stands for the others.
 	all = slices.CompactFunc(all, func(a, b flow.Tolerance) bool {
 		return a == b || a.Basis == flow.ByBrevity && b.Basis == a.Basis
 	})
@@ -161,7 +161,7 @@ func (r *Report) errorsProof() []string {
 	}))}
 }
 
-// unaudited returns what the account of records could not judge.
+// unaudited returns phrases for the things that the account of records could not check.
 func (r *Report) unaudited() (all []string) {
 	const absences = "skipped and unstored records"
 	if n := r.book.Incomplete(); r.book.Partial {
@@ -196,7 +196,7 @@ func countClients(c *model.Cluster) int {
 	return len(lists.Where(c.Clients(), func(x *model.Client) bool { return !x.IsNode && isDistinct(x) }))
 }
 
-// unseen returns what the traffic of a cluster cannot show.
+// unseen returns phrases for the things that the traffic of a cluster cannot show.
 func unseen(c *model.Cluster) (all []string) {
 	has := func(apis ...string) bool {
 		return slices.ContainsFunc(apis, func(name string) bool { return c.APIs[name] != nil })
@@ -262,7 +262,7 @@ func (r *Report) Period() string {
 	return periodText(from, to)
 }
 
-// IsAsked reports whether the source is a cluster that is asked, whose clients it does not see.
+// IsAsked reports whether the source polls a cluster, and so does not see the traffic of clients.
 func (r *Report) IsAsked() bool {
 	r.mu.Lock()
 	defer r.mu.Unlock()

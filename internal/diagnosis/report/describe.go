@@ -18,11 +18,11 @@ type Description struct {
 	Kind     finding.Kind
 	Cause    string // id in package cause; "" if it depends on the error
 	Evidence string
-	Cases    []CaseDescription // later ones take precedence
+	Cases    []CaseDescription // later cases take precedence
 	Needs    check.Facts
 	OrNeeds  check.Facts
 	Follows  []string
-	Limits   []string // of the triage, in sentences
+	Limits   []string // the limits of the triage, in sentences
 }
 
 // CaseDescription describes a case of a rule. Empty fields are inherited from the rule, or from an earlier case that holds.

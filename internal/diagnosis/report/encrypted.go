@@ -49,7 +49,7 @@ type Encrypted struct {
 	Notes []string // sentences
 }
 
-// Encrypted returns such connections that have ended, or nil if there are none.
+// Encrypted returns a summary of the ended connections that can hide requests, or nil if there are none.
 func (r *Report) Encrypted() *Encrypted {
 	r.mu.Lock()
 	defer r.mu.Unlock()

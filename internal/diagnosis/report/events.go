@@ -18,8 +18,8 @@ import (
 // mostEvents is the number of events that a watch keeps for each group.
 const mostEvents = 200
 
-// histories has the events of each group in a cluster that is asked. Polls continue what the coordinators have stored,
-// until the next reading of that replaces their events with exact ones. The zero value is empty.
+// histories has the events of each group in a cluster that is asked. Polls continue the history that the coordinators have
+// stored, until the next reading of the history replaces the polled events with exact events. The zero value is empty.
 type histories struct {
 	events map[string][]chronicle.Event
 	// complete has the time from which no event of a group is missing, which is zero for a whole history. The groups that
@@ -28,7 +28,7 @@ type histories struct {
 	until    time.Time // the end of the last round
 }
 
-// of returns the events of a group, with the one that marks the beginning of what is known.
+// of returns the events of a group, with an event that marks the beginning of the known history.
 func (h *histories) of(group string, c *model.Cluster) []chronicle.Event {
 	complete, isRecalled := h.complete[group]
 	if !isRecalled {
@@ -74,7 +74,7 @@ func (h *histories) recall(g *history.Replay, c *model.Cluster) {
 	h.set(group, append(older, stored...))
 }
 
-// follow adds what the polls have shown since the last round. Open are the incidents of that round.
+// follow adds the events that the polls have shown since the last round. Open are the incidents of that round.
 func (h *histories) follow(c *model.Cluster, open finding.Incidents) {
 	since := h.until
 	h.until = c.Now
@@ -99,7 +99,7 @@ func (h *histories) follow(c *model.Cluster, open finding.Incidents) {
 	}
 }
 
-// add inserts an event in the order of the times. Only a stop is older than the last one.
+// add inserts an event in the order of the times. Only a stop is older than the last event.
 func (h *histories) add(group string, e chronicle.Event) {
 	all := h.events[group]
 	i := len(all)
@@ -191,7 +191,7 @@ func isStanding(u *model.Cursor, now time.Time) bool {
 	return len(u.Group.Members()) > 0 && now.Sub(u.Moved) >= flow.Strict && u.Wait(now).Duration >= flow.Strict
 }
 
-// retain limits the events to the newest ones of the groups in a cluster.
+// retain keeps only the newest events of the groups that the cluster still has.
 func (h *histories) retain(c *model.Cluster) {
 	for group, all := range h.events {
 		if c.Group(group) == nil {
@@ -204,8 +204,8 @@ func (h *histories) retain(c *model.Cluster) {
 	maps.DeleteFunc(h.complete, func(group string, _ time.Time) bool { return c.Group(group) == nil })
 }
 
-// addTo gives each incident of one group the events from its time. The ones just before and after it are the changes
-// with which it has begun and ended.
+// addTo gives each incident of one group the events from its time. The events just before and after the incident are the
+// changes with which it has begun and ended.
 func (h *histories) addTo(all finding.Incidents) {
 	for _, in := range all {
 		lead := in.Lead()
@@ -214,7 +214,7 @@ func (h *histories) addTo(all finding.Incidents) {
 			continue
 		}
 		from, to := c.Onset.Add(-flow.Strict), c.Until().Add(flow.Strict)
-		if lead.Kind == finding.Damage { // its times are those of commits
+		if lead.Kind == finding.Damage { // the times of damage are the times of commits
 			from, to = c.Onset, c.Until()
 		}
 		in.History = chronicle.Summarize(chronicle.Between(h.events[lead.Subject.Group], from, to, lead.Topics()))

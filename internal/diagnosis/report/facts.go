@@ -74,7 +74,7 @@ func (s Sheet) AllFacts() []dossier.Fact {
 	return slices.Concat(s.Facts, dossier.AsFacts(s.History, s.Now))
 }
 
-// addSettings adds the configs of the application to the findings about it that they can cause.
+// addSettings adds the configs of the application to the findings about the application that the configs can cause.
 func (r *Report) addSettings(all finding.Incidents) {
 	for f := range all.Findings() {
 		bearing := dossier.Bearing(r.settings, f.Rule)

@@ -12,11 +12,12 @@ import (
 	"github.com/kscope/kscope/internal/traffic"
 )
 
-// Focus is what the user asks about, and already knows. It applies after the rules have seen all traffic.
+// Focus is the user's selection, with the problems that the user already knows. It applies after the rules have seen all
+// traffic.
 type Focus struct {
-	// Groups, Topics and Clients are patterns. A finding must fit one in each list that is not empty.
+	// Groups, Topics and Clients are patterns. A finding must match a pattern in each list that is not empty.
 	Groups, Topics, Clients []string
-	// Filter is a copy of the filter of the run if that is about names, and otherwise nil.
+	// Filter is a copy of the filter of the run if the filter is about names, and otherwise nil.
 	Filter *row.Filter
 	// Omits, unless it is nil, reports whether the source leaves out a subject.
 	Omits func(finding.Subject) bool
@@ -33,12 +34,12 @@ func (o *Focus) Selects() bool {
 // focus is a Focus with what it has met so far.
 type focus struct {
 	Focus
-	// members has a selected client for each group that has had one, because the group matters most when that is gone.
+	// members has a selected client for each group that has had one, because the group matters most when the client is gone.
 	members map[string]party
 	// matched are the clients with an exchange that the filter has selected for more than its names.
 	matched map[party]bool
-	// These are only kept from one result to the next for a cluster that is asked without end.
-	recurred map[*finding.Incident]bool // of the baseline
+	// The maps below are only kept from one result to the next for a cluster that is asked without end.
+	recurred map[*finding.Incident]bool // the incidents of the baseline that have occurred again
 	used     map[incident.Allowance]bool
 }
 

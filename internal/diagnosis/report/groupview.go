@@ -19,24 +19,24 @@ import (
 // Group is the state of a group, for pages and metrics.
 type Group struct {
 	Name, Protocol string
-	Lag            int64        // of all partitions
-	Partitions     []Lag        // in their order; only those whose lag is known
+	Lag            int64        // the sum over all partitions
+	Partitions     []Lag        // the partitions whose lag is known, in order
 	Flows          []TopicState // by their topics
-	Status         Status       // the worst one of Flows
-	Topic          string       // that has that status
+	Status         Status       // the worst status in Flows
+	Topic          string       // the topic that has the worst status
 	Rebalances     []Moment
-	// Unknown are the partitions with a member or an offset whose lag is unknown. The offsets that
-	// are missing for it are negative.
+	// Unknown are the partitions with a member or an offset whose lag is unknown. The offsets that are missing for the lag
+	// are negative.
 	Unknown []Lag
-	State   string // that the coordinator reports; "" if unknown
+	State   string // the group state that the coordinator reports; "" if unknown
 	Members int
-	// IsWorkers reports that its members are workers of Connect, which have no partitions.
+	// IsWorkers reports that the group's members are workers of Connect, which have no partitions.
 	IsWorkers bool
 	// OldSince is the time of the oldest lag that the last round of doctor has not renewed; it is zero if there is none.
 	OldSince time.Time
-	// Recent is its lag before now, if the last round has read its history. These are estimates.
+	// Recent is the group's lag before now, if the last round has read its history. The points are estimates.
 	Recent []LagPoint
-	Events []chronicle.Event // in a cluster that is asked
+	Events []chronicle.Event // the group's events, if the cluster is polled
 }
 
 // TopicState is the state of a group in a topic.
@@ -46,7 +46,7 @@ type TopicState struct {
 	Status Status
 }
 
-// Status is a state for display. The zero value is that of a group or a partition without one.
+// Status is a state for display. The zero value stands for a group or a partition without a state.
 type Status struct {
 	State  flow.State
 	Lacks  flow.Lack
@@ -56,7 +56,7 @@ type Status struct {
 	HasCaveat bool
 }
 
-// IsBad reports whether the state is that of a group that falls behind or has stopped.
+// IsBad reports whether the group falls behind or has stopped.
 func (s Status) IsBad() bool { return s.State >= flow.FallsBehind }
 
 // String returns the text with its detail.
@@ -94,7 +94,8 @@ type Lag struct {
 	Position                group.Position
 	// FromStart reports that the group has no offset, so that the lag counts from the start of the log.
 	FromStart bool
-	// HasOlder reports that such a lag has records which the group may have skipped on purpose. Wait leaves them out.
+	// HasOlder reports that a lag from the start of the log has records which the group may have skipped on purpose. Wait
+	// leaves them out.
 	HasOlder bool
 }
 
@@ -108,7 +109,7 @@ func (l Lag) WholeWait() model.TimeLag {
 // WaitText returns the time lag with its certainty, or "" if no record is known to wait.
 func (l Lag) WaitText() string { return signs.WaitText(l.WholeWait()) }
 
-// Backlog is what doctor has found out about the records in a lag; see the methods of model.Cursor.
+// Backlog describes the records in a lag; see the methods of model.Cursor.
 type Backlog struct {
 	Expiry              time.Duration
 	Expires             bool
@@ -155,7 +156,7 @@ func (r *Report) flowsOf(q *check.Pass, g *model.Group) (all []TopicState) {
 				status.Detail, status.HasCaveat = "but up to "+words.RecordsWere(lost)+" deleted unread", true
 			}
 			all = append(all, TopicState{s.Topic, s.Standing, status})
-			all[len(all)-1].Stop = nil // it points into the model
+			all[len(all)-1].Stop = nil // Stop points into the model
 		}
 	}
 	slices.SortStableFunc(all, func(a, b TopicState) int { return cmp.Compare(a.Topic, b.Topic) })
@@ -174,7 +175,7 @@ func (r *Report) States(visit func(group, topic string, state flow.State)) {
 	}
 }
 
-// standings returns the states of the selected groups and topics, and those of consumers without a group.
+// standings returns the states of the selected groups and topics, and the states of consumers without a group.
 func (r *Report) standings() []*signs.Standing {
 	covered := lists.Set(r.coveredGroups())
 	return lists.Where(signs.Standings.Of(r.lastPass()), func(s *signs.Standing) bool {
@@ -191,7 +192,7 @@ func worstOf(all []TopicState) (s Status, topic string) {
 	s = worst.Status
 	left := lists.Where(all, func(f TopicState) bool { return f.State == flow.Retired && f.Lag > 0 })
 	switch {
-	case s.State == flow.KeepsUp && left != nil: // that can be a mistake
+	case s.State == flow.KeepsUp && left != nil: // the group can have left a topic by mistake
 		s.HasCaveat = true
 		s.Detail = "but no longer reads " + words.Some(lists.Map(left, func(f TopicState) string { return f.Topic }))
 	case s.Detail != "" && slices.ContainsFunc(all, func(f TopicState) bool { return f.State != s.State }):
@@ -200,7 +201,7 @@ func worstOf(all []TopicState) (s Status, topic string) {
 	return s, worst.Topic
 }
 
-// detailUnit is the shortest time in a detail. Shorter ones would change with each refresh.
+// detailUnit is the shortest time in a detail. Shorter times would change with each refresh.
 const detailUnit = time.Second
 
 // detailOf returns the figure that goes with a state, or "" if it has none.
@@ -239,7 +240,7 @@ func habitText(s *signs.Standing) string {
 	case s.IsOverdue:
 		return "but above --max-lag"
 	case s.AtLeast:
-		return "time lag unknown" // the usual one would be taken for the present one
+		return "time lag unknown" // the usual time lag would be taken for the present time lag
 	case !s.HasHabit || s.Usual < detailUnit:
 		return ""
 	case s.IsDelayed:
@@ -248,7 +249,7 @@ func habitText(s *signs.Standing) string {
 	return "usual time lag " + words.Duration(s.Usual)
 }
 
-// lackText returns what is missing for a state, or in how much time it will be known.
+// lackText names the evidence that is missing for a state, or the time until the state will be known.
 func lackText(lack flow.Lack, left string) string {
 	switch lack {
 	case flow.LacksOffsets:
@@ -265,7 +266,8 @@ func lackText(lack flow.Lack, left string) string {
 	return "needs up to " + left + " more"
 }
 
-// statusAt returns the status of a flow, unless that is only about other partitions than that of a cursor.
+// statusAt returns the status of a cursor's flow, or the zero Status if that status does not apply to the cursor's
+// partition.
 func statusAt(q *check.Pass, u *model.Cursor) Status {
 	s := signs.StandingOf(q, u)
 	if s == nil {
@@ -276,7 +278,7 @@ func statusAt(q *check.Pass, u *model.Cursor) Status {
 		return Status{}
 	}
 	if s.State == flow.KeepsUp && u.Lost() > 0 {
-		return Status{} // it only lacks a backlog because its records are gone
+		return Status{} // the cursor only lacks a backlog because its records are gone
 	}
 	return Status{State: s.State, Text: s.State.String()}
 }
@@ -317,7 +319,7 @@ func lagView(q *check.Pass, u *model.Cursor) Lag {
 	return l
 }
 
-// trendOf returns the released word for the state of a flow, if that is about a cursor.
+// trendOf returns the released word for the state of a flow, if the state is about a cursor.
 func trendOf(q *check.Pass, u *model.Cursor) string {
 	switch {
 	case signs.IsStuck(u), signs.IsIn(q, u, flow.Stopped) && u.HasRecords():

@@ -15,7 +15,7 @@ import (
 type Logs struct {
 	Files     []string
 	Lines     int
-	Last      []string // of these
+	Last      []string // the last lines of the logs
 	Incidents finding.Incidents
 }
 

@@ -7,10 +7,10 @@ import (
 )
 
 // Naming is a Report that infers the names of topics from a whole file before it judges their ids. Otherwise, a topic that
-// some clients use by its id has two accounts at first. The names reach all sinks, so none of these should store them.
+// some clients use by its id has two accounts at first. The names reach all sinks, so no sink should store them.
 type Naming struct {
 	*Report
-	Filter *row.Filter // of the run; may be nil
+	Filter *row.Filter // the filter of the run; may be nil
 }
 
 // Names implements traffic.Namer.

@@ -79,7 +79,7 @@ func newDirectory(all map[party]bool) directory {
 	return d
 }
 
-// flowsIn returns what a finding names itself.
+// flowsIn returns the groups, clients and topics that a finding names itself.
 func flowsIn(f *finding.Finding) []party {
 	all := []party{{group: f.Subject.Group, client: f.Subject.Client, host: f.Subject.Host}}
 	for _, c := range f.Extent.Clients {

@@ -81,7 +81,7 @@ func recordTimes(t *timing.Totals) string {
 	return "; records were " + prose.List(stages)
 }
 
-// untimed returns what the account of time could not judge.
+// untimed returns phrases for the things that the account of time could not check.
 func (r *Report) untimed() []string {
 	switch all := r.times.Paths(); {
 	case r.times.Segments == 0:

@@ -27,9 +27,9 @@ type History struct {
 	Complete time.Time          `json:"completeSince"`
 	Gaps     []string           `json:"gaps,omitzero"`
 	Unseen   []string           `json:"notJudged,omitzero"`
-	Groups   []history.LagCurve `json:"groups"` // that were active, beginning with the highest lag
+	Groups   []history.LagCurve `json:"groups"` // the groups that were active, beginning with the highest lag
 
-	read  time.Time       // when the cluster was asked for it
+	read  time.Time       // when the history was read from the cluster
 	ended []traffic.Abort // the transactions that can have held a group back
 	lines *chart.Data     // nil without KeepChart
 }
@@ -44,7 +44,7 @@ const recentTime = 30 * time.Minute
 type LagPoint = history.Point
 
 // continued returns the points before a present lag. A history lacks the partitions whose records it could not date. If
-// these have most of the lag, it returns nil, because a chart would show a sudden rise.
+// these partitions have most of the lag, continued returns nil, because a chart would show a sudden rise.
 func continued(all []LagPoint, present int64) []LagPoint {
 	if len(all) == 0 || all[len(all)-1].Records < present/2 {
 		return nil
@@ -102,7 +102,7 @@ func (r *Report) addHistory(h *traffic.History) {
 		v.Complete = model.Later(v.Complete, g.Begin().UTC())
 		peak, hasIncidents := r.replay(p, g)
 		r.histories.recall(g, r.cluster)
-		if r.Window > 0 { // only a watch continues them
+		if r.Window > 0 { // only a watch continues the lag curves
 			r.recentLags[g.Name] = g.Lags(h.To.Add(-recentTime))
 		}
 		if !h.Background && g.IsActive() {
@@ -164,7 +164,7 @@ func (r *Report) isNamed(group string) bool {
 func (r *Report) addUnknownLags(v *History) {
 	var named, others []string
 	for _, g := range lists.Where(v.Groups, func(g history.LagCurve) bool { return g.Deleted != nil }) {
-		// Kafka Streams deletes the records of these topics when it has read them.
+		// Kafka Streams deletes the records of repartition topics when it has read them.
 		isKept := func(topic string) bool { return !strings.HasSuffix(topic, "-repartition") }
 		if r.isNamed(g.Group) && slices.ContainsFunc(g.Deleted, isKept) {
 			named = append(named, g.Group)
@@ -206,7 +206,7 @@ func (r *Report) replay(p *history.History, g *history.Replay) (peak int64, hasI
 	o.Window = max(leastWindow, 2*p.Step)
 	o.isOneGroup = true
 	var found finding.Incidents
-	peaks := map[string]int64{} // of each topic, since the last round without a finding
+	peaks := map[string]int64{} // the highest lag of each topic, since the last round without a finding
 	for at, isCalm := range g.Rounds(o.cluster) {
 		if isJudged && (!isCalm || len(found) > 0) {
 			if len(found) == 0 {

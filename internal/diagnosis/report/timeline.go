@@ -23,8 +23,8 @@ type Moment struct {
 	Kind     string           `json:"kind"` // node, election, leader, rebalance, member, transaction, change or finding
 	Text     string           `json:"text"` // a sentence without a full stop
 	Exchange int              `json:"exchange,omitzero"`
-	Group    string           `json:"-"` // of a rebalance or a change
-	Severity finding.Severity `json:"-"` // of a finding
+	Group    string           `json:"-"` // the group of a rebalance or a change
+	Severity finding.Severity `json:"-"` // the severity of a finding
 }
 
 // timeline collects moments.

@@ -23,7 +23,8 @@ type Verdict struct {
 	Text string
 	// Gaps are the parts of the question that were not checked. They fail a build.
 	Gaps []string
-	// Pending is what was checked, but is not decided. It fails no build, because a healthy cluster can have it too.
+	// Pending are the questions that were checked, but are not decided. They fail no build, because a healthy cluster can
+	// have them too.
 	Pending []string
 	// Notes say what was checked, and what was not.
 	Notes []string
@@ -39,7 +40,8 @@ type limit struct {
 	gaps    []string
 }
 
-// Verdict returns the result. It is only fine if all of the traffic was used, and all of the question was decided.
+// Verdict returns the result of the diagnosis. The result is only fine if all of the traffic was used, and all of the
+// question was decided.
 func (r *Report) Verdict() Verdict {
 	c := r.Coverage()
 	all := r.Incidents()
@@ -108,14 +110,14 @@ func (r *Report) limitsOf(v *Verdict, c *Coverage) []string {
 	return append(all, c.Remarks...)
 }
 
-// ExcuseTLS tells the Report that some encrypted connections are known to be no Kafka traffic.
+// ExcuseTLS records that some encrypted connections are known to be no Kafka traffic.
 func (r *Report) ExcuseTLS(connections int64) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	r.otherTLS = connections
 }
 
-// limits returns the reasons for which the findings can be incomplete, beginning with the one that leaves out the most.
+// limits returns the reasons for which the findings can be incomplete, beginning with the reason that leaves out the most.
 func (r *Report) limits(c *Coverage) (all []limit) {
 	const noTraffic = "no Kafka traffic was seen"
 	add := func(holds bool, verdict string, gaps ...string) {

@@ -14,8 +14,8 @@ import (
 	"github.com/kscope/kscope/internal/traffic"
 )
 
-// Waits returns what further rounds of a check can decide in the time that is left of its longest one. It changes no
-// finding, so a saved check needs only its rounds.
+// Waits returns the questions that further rounds can decide in the time left. Longest is the time limit of the whole check.
+// Waits changes no finding, so a saved check needs only its rounds.
 func (r *Report) Waits(left, longest time.Duration) []traffic.Wait {
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -27,7 +27,7 @@ func (r *Report) Waits(left, longest time.Duration) []traffic.Wait {
 	}
 	hasHistory := slices.ContainsFunc(q.Groups(), func(g *model.Group) bool { return g.Status.Former != nil })
 	for _, g := range r.coveredGroups() {
-		_, isPrompt := slices.BinarySearch(r.summary.Prompt, g.Name) // it needs neither a history nor commits
+		_, isPrompt := slices.BinarySearch(r.summary.Prompt, g.Name) // a prompt group needs neither a history nor commits
 		lacksPast := !isPrompt && !hasHistory && signs.HasMembers(g)
 		isOpen := func(s *signs.Standing) bool {
 			matters := q.Covers(s.Topic) && !s.IsGone()
@@ -69,7 +69,7 @@ func needsCommits(q *check.Pass, s *signs.Standing, hasHistory bool) bool {
 	case !s.Cursors[0].Flow.Recalled.IsZero():
 		return false
 	case hasHistory && !s.HasReader:
-		return false // it has not committed in all of the history
+		return false // the group has not committed in all of the history
 	}
 	return s.Lag > 0 || signs.InflowOf(q, s.Topic).Records > 0
 }

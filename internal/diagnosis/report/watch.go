@@ -21,21 +21,21 @@ import (
 	"github.com/kscope/kscope/internal/traffic"
 )
 
-// watch follows the findings of a cluster that is asked without end, so that all outputs have the same ones.
+// watch follows the findings of a cluster that is asked without end, so that all outputs have the same findings.
 type watch struct {
 	alerts   finding.Alerts
 	changes  []finding.Change
 	bulletin finding.Bulletin
 	items    []finding.Item
-	open     finding.Incidents // those of the last round
+	open     finding.Incidents // the incidents of the last round
 	ended    finding.Incidents // the last incidents that no round has any more
 	first    time.Time         // the end of the first round
 	// workers has the group that has last run the jobs in each status topic.
 	workers map[string]string
 }
 
-// Changes returns the events of the last round of a cluster that is asked without end, and the number of findings
-// that only stay because it could not check them.
+// Changes returns the events of the last round of a cluster that is asked without end, and the number of findings that only
+// stay because the round could not check them.
 func (r *Report) Changes() (all []finding.Change, held int) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -45,7 +45,7 @@ func (r *Report) Changes() (all []finding.Change, held int) {
 	return r.watch.changes, r.store.Held()
 }
 
-// follow compares the findings of a round with the earlier ones.
+// follow compares the findings of a round with the earlier findings.
 func (r *Report) follow(x *traffic.Round) {
 	r.watch = cmp.Or(r.watch, &watch{first: x.Ended})
 	workers := map[string]string{}
@@ -96,7 +96,7 @@ func (r *Report) News() []finding.Item {
 	return r.watch.items
 }
 
-// WithEnded returns Incidents, followed by the last incidents of a watch that are over and no longer among these.
+// WithEnded returns Incidents, followed by the last incidents of a watch that are over and no longer in Incidents.
 func (r *Report) WithEnded() finding.Incidents {
 	all := r.Incidents()
 	r.mu.Lock()
@@ -116,7 +116,7 @@ func (r *Report) WithEnded() finding.Incidents {
 	return all
 }
 
-// date sets Since of findings. Those of the first round of a watch count from its beginning, however long it took.
+// date sets Since of findings. The findings of the first round of a watch count from its beginning, however long it took.
 func (r *Report) date(q *check.Pass, all []check.Draft) {
 	w := r.watch
 	if w == nil && !r.isReplay {
@@ -138,9 +138,10 @@ func (r *Report) sightOf(q *check.Pass, f *finding.Finding, x *traffic.Round) in
 	lacksControllers := func(g traffic.Gap) bool { return g.Check == "controllers" }
 	switch {
 	case f.Unchecked != nil:
-		return incident.Checked // it is about the lack of sight
+		return incident.Checked // the finding itself reports that a check was impossible
 	case i >= 0 && r.rules[i].IsAboutClients() && r.hasMissed(&f.Subject):
 		return incident.Unseen
+	// The absence of a finding does not show a recovery while its fault is uncorrected or its group may still decline.
 	case i >= 0 && r.rules[i].IsCorrected != nil && r.watch.warnsOf(f) && !r.rules[i].IsCorrected(q, f),
 		r.watch.mayStillDecline(q, f):
 		if f.Severity == finding.Notice {
@@ -148,12 +149,12 @@ func (r *Report) sightOf(q *check.Pass, f *finding.Finding, x *traffic.Round) in
 		}
 		return incident.Partly
 	case i >= 0 && r.rules[i].Needs&(check.Settings|check.Directories) != 0 && r.isAway(f.Subject.Node):
-		return incident.Partly // only the broker itself reports these
+		return incident.Partly // only the broker itself reports its configs and log directories
 	case f.Rule == apps.TasksUnassigned.Name && r.isEmpty(f.Keys[0]):
 		return incident.Partly // only workers show their assignments
 	case f.Rule == groups.RebalanceLoop.Name && x.Ended.Sub(f.Last) < signs.LoopInterval:
 		if f.IsOver {
-			return incident.Unseen // its next turn can still come, and rounds miss short memberships
+			return incident.Unseen // the loop's next turn can still come, and rounds miss short memberships
 		}
 		return incident.Partly
 	case f.Rule == lag.LagGrowing.Name && r.lacksTrend(f.Subject.Group):
@@ -164,7 +165,7 @@ func (r *Report) sightOf(q *check.Pass, f *finding.Finding, x *traffic.Round) in
 	return incident.Checked
 }
 
-// incidents returns those of the last round of a watch, which may be nil.
+// incidents returns the incidents of the last round. The watch may be nil.
 func (w *watch) incidents() finding.Incidents {
 	if w == nil {
 		return nil
@@ -202,14 +203,14 @@ func (r *Report) isEmpty(group string) bool {
 	return g != nil && len(g.Members()) == 0
 }
 
-// lacksTrend reports whether a group has had too little time since an outage to show one.
+// lacksTrend reports whether a group has had too little time since an outage to show a trend.
 func (r *Report) lacksTrend(group string) bool {
 	g := r.cluster.Group(group)
 	return g != nil && g.IsReturning(r.round.Add(-r.Window-signs.GrowthTime))
 }
 
-// hasMissed reports whether the last round lacks the offsets of a partition, or one in the window lacks a group. Its
-// members need that time to return to their coordinator.
+// hasMissed reports whether the last round lacks the offsets of a partition, or a round in the window lacks a group. The
+// group's members need that time to return to their coordinator.
 func (r *Report) hasMissed(s *finding.Subject) bool {
 	if g := r.cluster.Group(s.Group); g != nil && s.Group != "" {
 		return r.round.Sub(g.Missed.To) <= r.Window
@@ -232,7 +233,7 @@ func keys(f *check.Draft) []string {
 	case group == "":
 		return lists.Map(f.Places, model.Place.String)
 	case f.Places == nil:
-		return []string{group} // whichever member it names
+		return []string{group} // the key is the same whichever member the finding names
 	}
 	topics := slices.Compact(lists.Map(f.Places, func(p model.Place) string { return p.Topic }))
 	return lists.Map(topics, func(topic string) string { return topic + "/" + group })

@@ -20,14 +20,14 @@ type Stop struct {
 	Safe    bool    `json:"safe"`
 	// Down are the brokers in Without that have already stopped.
 	Down []int32 `json:"down,omitempty"`
-	// Reasons say what would stop or has stopped, and Unchecked what could not be seen. Both are empty if it is safe.
+	// Reasons say what would stop or has stopped, and Unchecked what could not be seen. Both are empty if the stop is safe.
 	Reasons    []string        `json:"reasons"`
 	Unchecked  []string        `json:"unchecked"`
 	Checked    int             `json:"checked"` // the partitions with a replica on the nodes
 	Partitions []Stopped       `json:"partitions"`
-	Groups     []string        `json:"groups"` // that would lose their coordinator
+	Groups     []string        `json:"groups"` // the groups that would lose their coordinator
 	Voters     *signs.Majority `json:"voters,omitempty"`
-	Time       time.Time       `json:"time"` // for which the answer holds
+	Time       time.Time       `json:"time"` // the time for which the answer holds
 	// Notes say how the cluster differs from Apache Kafka, and what that means for the answer.
 	Notes []string `json:"notes,omitempty"`
 }
@@ -106,7 +106,7 @@ func knownNodes(q *check.Pass) []int32 {
 	return lists.Distinct(slices.Concat(nodes, voters, q.Replicas()))
 }
 
-// doubts returns what a Stop needs and the survey has not seen.
+// doubts returns the facts that a Stop needs and the survey has not seen.
 func doubts(q *check.Pass, held []*model.Partition, nodes []int32) (all []string) {
 	for _, g := range q.Summary.Gaps {
 		if slices.Contains([]string{"brokers", "leaders", "hidden-topics", "controllers"}, g.Check) {
@@ -122,7 +122,7 @@ func doubts(q *check.Pass, held []*model.Partition, nodes []int32) (all []string
 		all = append(all, "the controllers: the check has seen no voters")
 	}
 	for _, n := range signs.Brokers.Of(q) {
-		if n.Visit.Fails() && !slices.Contains(nodes, n.ID) { // after a crash, it stays in sync for some seconds
+		if n.Visit.Fails() && !slices.Contains(nodes, n.ID) { // after a crash, a broker stays in the ISR for some seconds
 			all = append(all, fmt.Sprintf("whether broker %d still runs: %v", n.ID, n.Visit.Err))
 		}
 	}

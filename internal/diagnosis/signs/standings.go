@@ -16,7 +16,7 @@ type Standing struct {
 	flow.Standing
 	Group     *model.Group // nil for a single connection
 	Topic     string
-	Cursors   []*model.Cursor // in the order of its heads
+	Cursors   []*model.Cursor // in the order of the flow's heads
 	HasReader bool
 }
 
@@ -58,7 +58,7 @@ var Standings = check.NewSign(func(q *check.Pass) (all []*Standing) {
 		s := &Standing{Group: u.Group, Topic: u.Partition.Topic, Cursors: same, HasReader: p.HasReader}
 		s.Standing = flow.Judge(&u.Flow.Flow, p, toleranceOf(q, same))
 		if s.IsGone() && u.Flow.IsDropped() {
-			s.Parts = nil // its records do not wait for the group, whatever happens to that
+			s.Parts = nil // the group has dropped the topic, so the records do not wait for the group
 		}
 		all = append(all, s)
 	}
@@ -112,10 +112,10 @@ func StalledFor(q *check.Pass, u *model.Cursor) time.Duration {
 		return 0
 	}
 	if u.Flow.IsPositions && !u.HasOnlyPosition() {
-		return 0 // the traffic lacks its commits
+		return 0 // the traffic lacks the consumer's commits
 	}
 	if s.Lacks == flow.LacksRhythm && !u.Group.OnlyDescribed() {
-		return 0 // its requests show that it still reads
+		return 0 // the consumer's requests show that it still reads
 	}
 	// A check can spend much of its time on other requests before it sees the first offsets.
 	if s.Pause < min(s.Limit, AtMost(q, StallTime), mostOf(q, u.Group.Polled.At.Sub(u.Flow.First()), StallTime)) {
@@ -141,6 +141,7 @@ func isRead(u *model.Cursor) bool {
 // partitions. A poll often meets a consumer that keeps starting like that.
 func awaitsAssignment(u *model.Cursor) bool {
 	g := u.Group
+	// Descriptions can lack assignments during a rebalance, so a partition with an offset may only seem to have no owner.
 	return g != nil && g.OnlyDescribed() && !u.FromStart && HasMembers(g) && g.Status.Rebalancing.IsOngoing()
 }
 
@@ -185,7 +186,7 @@ func toleranceOf(q *check.Pass, all []*model.Cursor) flow.Tolerance {
 	return tolerance(q, name, IsNamed(q, name), cmp.Or(u.Flow.Recalled, q.Start))
 }
 
-// presentOf returns what the model knows about the reader of some cursors.
+// presentOf returns the present state of the reader of some cursors.
 func presentOf(q *check.Pass, all []*model.Cursor) *flow.Present {
 	u, g := all[0], all[0].Group
 	p := &flow.Present{Now: q.Now, Start: cmp.Or(q.Asks, q.Start), Hindsight: u.Flow.Hindsight, HasReader: true}
@@ -213,7 +214,7 @@ func presentOf(q *check.Pass, all []*model.Cursor) *flow.Present {
 	case !q.Asked:
 		p.Patience = patienceInTraffic(q, all, p.Interval)
 	case slices.ContainsFunc(all, func(u *model.Cursor) bool { return u.Owed() > 0 && MovesOthers(q, u) }):
-		p.Patience = StallTime // commits have left its records out
+		p.Patience = StallTime // commits of other partitions have left the waiting records out
 	}
 	return p
 }
@@ -249,11 +250,11 @@ func headOf(q *check.Pass, u *model.Cursor) flow.Head {
 		h.Lag = max(u.Partition.End.V-offset, 0)
 	}
 	if r := u.Partition.Released; r.Known() && r.V <= offset+flow.Markers {
-		h.Excused = model.Later(h.Excused, r.At) // an open transaction has kept the records from it until then
+		h.Excused = model.Later(h.Excused, r.At) // an open transaction has kept the records from the reader until then
 	}
 	h.IsOvertaken = u.Lost() > 0
 	if isNewGroup(q, u) {
-		h.Excused = model.Later(h.Excused, u.Flow.First()) // however old its records are
+		h.Excused = model.Later(h.Excused, u.Flow.First()) // a new group could not read earlier, however old the records are
 	}
 	if u.FromStart {
 		h.HasOlder = u.Stored().Waiting.Most-u.Meant() > flow.Markers
@@ -330,8 +331,8 @@ func isOld(q *check.Pass, u *model.Cursor, h *flow.Head) bool {
 // firstCommitTime applies to a consumer that still gets records, and may commit once a minute.
 const firstCommitTime = 150 * time.Second
 
-// patienceInTraffic returns the pause that is a stop for members whose rhythm is unknown. Their requests show
-// whether they still read. It is 0 if the traffic lacks these.
+// patienceInTraffic returns the pause that is a stop for members whose rhythm is unknown. Their requests show whether they
+// still read. The result is 0 if the traffic lacks their requests.
 func patienceInTraffic(q *check.Pass, all []*model.Cursor, interval time.Duration) time.Duration {
 	if all[0].Group.OnlyDescribed() {
 		return 0

@@ -41,7 +41,7 @@ func (s *survey) tryOwnGroup() {
 	s.hidesOwnGroup = isDenied(s.refusalOf(s.OwnGroup)) // other errors show in the rounds
 }
 
-// refusals returns what brokers have refused the user.
+// refusals returns the topics that the user may not read, and whether brokers hide the user's own group.
 func (s *survey) refusals() *traffic.Refusals {
 	return &traffic.Refusals{OwnGroup: s.OwnGroup, HidesOwnGroup: s.hidesOwnGroup, Topics: slices.Sorted(maps.Keys(s.unreadable))}
 }

@@ -26,28 +26,28 @@ type extent struct {
 	start, stable, end int64
 }
 
-// backlog is what is known about the records from a position on. It is kept while a group can be there.
+// backlog describes the records from a position on. The survey keeps a backlog while a group can be at its position.
 type backlog struct {
 	traffic.Backlog
 	log       extent
-	group     string // one of those at the position
-	pass      int    // of the survey, when one was last seen there
-	active    bool   // one with members was
-	named     bool   // one that the user has named was
+	group     string // one of the groups at the position
+	pass      int    // the last pass of the survey that saw a group at the position
+	active    bool   // a group with members was at the position in that pass
+	named     bool   // a group that the user has named was at the position in that pass
 	topicID   string
 	first     int64 // the offset of the first record; negative until it is found
-	open      bool  // that record is beyond the last stable offset, so it can still be aborted
-	bytes     int64 // of the batches that were read
-	spanned   int64 // the offsets in them
-	uneven    bool  // some of these are no records
+	open      bool  // the first record is beyond the last stable offset, so it can still be aborted
+	bytes     int64 // the size of the batches that were read
+	spanned   int64 // the number of offsets in the batches that were read
+	uneven    bool  // some of the spanned offsets are not records
 	counted   bool  // no more batches are read only to count their records
 	hasStayed bool  // an earlier round has found the first record
 	sampled   bool
 	sampledTo int64 // the end of the log at the time of the Sample
 	search    search
-	estimate  estimate // it counts until the first record is found
+	estimate  estimate // stands in until the first record is found
 	segment   segment
-	unread    unread // it outlasts the deletion of the first record
+	unread    unread // the first unread offset, which is kept even if its record is deleted
 }
 
 // unread is the first offset from a position on that is not known to be a marker or aborted.
@@ -64,7 +64,7 @@ func (b *backlog) lost() int64 {
 	return 0
 }
 
-// firstUnread returns unread with what has been read since, unless records were lost before that.
+// firstUnread returns b.unread, updated with the batches read since. After a loss of records, it returns b.unread unchanged.
 func (b *backlog) firstUnread() unread {
 	switch {
 	case b.lost() > 0:
@@ -84,7 +84,7 @@ func (b *backlog) isOutdated(log extent) bool {
 	return isDeleted || isDecided || log.end < b.log.end
 }
 
-// advance moves Read forward to an offset. A search is only valid for the earlier one.
+// advance moves Read forward to an offset. A search is only valid for the earlier offset.
 func (b *backlog) advance(offset int64) {
 	if offset <= b.Read {
 		return
@@ -101,7 +101,8 @@ func (b *backlog) lacksRecord() bool {
 	return b.Read < b.log.end && (b.first < 0 || b.Method == traffic.Searched)
 }
 
-// wantsRecords reports whether the first record is missing, or further ones must be counted because of transactions or compaction.
+// wantsRecords reports whether the first record is missing, or further records must be counted because of transactions or
+// compaction.
 func (b *backlog) wantsRecords() bool {
 	return b.lacksRecord() || b.uneven && !b.counted && b.Read < b.log.stable && b.bytes < countBytes
 }
@@ -121,7 +122,7 @@ func (b *backlog) found(method traffic.Method, offset, timestamp int64) {
 func (s *survey) noteCommit(group string, at position) {
 	if s.TimeLag && at.offset >= 0 {
 		c := s.recall.groups[group]
-		s.notePosition(at, group, s.active[group] || c != nil && c.isUnsteady) // its members can have crashed there
+		s.notePosition(at, group, s.active[group] || c != nil && c.isUnsteady) // the members of an unsteady group can have crashed there
 		s.recall.notePosition(group, at)
 		r := reading{group, at.topic}
 		s.commits[r] = append(s.commits[r], at.index)
@@ -145,6 +146,7 @@ func (s *survey) notePosition(at position, group string, hasMembers bool) {
 	if b.pass != s.pass {
 		b.active, b.named, b.pass = false, false, s.pass
 	}
+	// Groups can share a position. A named group or a group with members takes precedence.
 	if hasMembers || isNamed || !b.active && !b.named {
 		b.group = group
 	}
@@ -165,6 +167,7 @@ func (b *backlog) isNew() bool { return b.log.leader == nil }
 // noteUncommitted adds a position before the start of each partition in which a group lacks an offset.
 func (s *survey) noteUncommitted() {
 	for r, committed := range s.commits {
+		// Only a polled consumer group with fewer offsets than partitions is known to lack a commit.
 		if !s.TimeLag || !s.polled[r.group] || s.isShareGroup(r.group) || len(committed) >= len(s.topics[r.topic]) {
 			continue
 		}
@@ -203,6 +206,7 @@ func (s *survey) backlogAt(topic string, index int32, offset int64) *traffic.Bac
 		return nil
 	}
 	v, limits := b.Backlog, s.retention[topic]
+	// If no Fetch has supplied the record, its time can only come from a search with ListOffsets.
 	if v.Method == "" && (s.unreadable[topic] || s.FetchLimit == 0 || b.lacksRecord()) {
 		v.Method = traffic.Searched
 	}
@@ -238,7 +242,7 @@ func (b *backlog) renew(offset int64, log extent, topicID string) {
 	b.advance(log.start)
 }
 
-// renewBacklogs renews the backlogs of this round, and returns those that need requests.
+// renewBacklogs renews the backlogs of this round, and returns errands for the backlogs that need requests.
 func (s *survey) renewBacklogs() (all []*errand) {
 	now := s.now()
 	for at, b := range s.backlogs {
@@ -247,7 +251,7 @@ func (s *survey) renewBacklogs() (all []*errand) {
 			continue
 		}
 		b.renew(at.offset, log, s.topicIDs[at.topic])
-		if b.Sample != nil && b.sampledTo < min(b.first+sampleLeast, log.end) { // it lacks the records after the first one
+		if b.Sample != nil && b.sampledTo < min(b.first+sampleLeast, log.end) { // the sample lacks the records after the first record
 			b.sampled = false
 		}
 		b.hasStayed, b.estimate = b.first >= 0, estimate{}

@@ -5,12 +5,12 @@ package survey
 const (
 	usualLimit = 256 << 20
 
-	furtherBytes     = 8 << 20   // of the backlogs of groups with members, and the further ones of suspects
+	furtherBytes     = 8 << 20   // for the backlogs of groups with members, and the further backlogs of suspects
 	remainderBytes   = 512 << 10 // of other backlogs, and of large batches
-	firstTailBytes   = 8 << 20   // of the newest records in topics that are selected or have a lag, and in one partition of each other
+	firstTailBytes   = 8 << 20   // for the newest records in topics that are selected or have a lag, and in one partition of each other topic
 	furtherTailBytes = 1 << 20   // of the newest records in further partitions
-	suspectBytes     = 16 << 20  // of the logs that have suspicious groups
-	otherBytes       = 2 << 20   // of the other logs, unless they have many groups with members
+	suspectBytes     = 16 << 20  // for the coordinator logs that have suspicious groups
+	otherBytes       = 2 << 20   // for the other coordinator logs, unless they have many groups with members
 	memberBytes      = 64 << 10  // for each group with members
 	mostOtherBytes   = 32 << 20
 
@@ -32,7 +32,7 @@ type budget struct {
 	of    *budget
 }
 
-// left returns what can still be spent.
+// left returns the bytes that can still be spent.
 func (b *budget) left() int64 {
 	if b.of == nil {
 		return b.bytes

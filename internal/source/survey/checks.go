@@ -6,8 +6,8 @@ import "github.com/kscope/kscope/internal/diagnosis/finding"
 type check struct {
 	id, words string
 	about     resource
-	operation string // the permission that it needs, if that is not Describe
-	optional  bool   // a diagnosis without it is still useful
+	operation string // the permission that the check needs, if that is not Describe
+	optional  bool   // a diagnosis without the check is still useful
 	// sample is the check whose success shows that the user may see anything of this kind.
 	sample *check
 }

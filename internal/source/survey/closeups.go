@@ -10,19 +10,19 @@ import (
 	"github.com/kscope/kscope/internal/traffic"
 )
 
-// The even probes of a long history are minutes apart. This file probes again where they show that records have waited.
-// Its times follow multiples of fixed steps, so that histories of any length have the same ones.
+// The even probes of a long history are minutes apart. This file probes again where they show that records have waited. Its
+// times follow multiples of fixed steps, so that histories of any length have the same probe times.
 
 const (
-	closePasses = 2  // the first one finds the ends of a backlog, from which the second one has its step
-	closeSteps  = 48 // of a backlog, and of its beginning
-	mostCloseUp = 3  // backlogs of a group, since a job has one before each run
+	closePasses = 2  // the first pass finds the ends of a backlog, which determine the step of the second pass
+	closeSteps  = 48 // the most steps across a backlog, and across its beginning
+	mostCloseUp = 3  // the most backlogs of a group to probe closely, since a job has a backlog before each run
 )
 
-// backlogSpan is a time in which records have waited for a group, from the probe before it to the one after it.
+// backlogSpan is a time in which records have waited for a group, from the probe before it to the probe after it.
 type backlogSpan struct {
 	pause
-	known int64 // the first probe within it
+	known int64 // the time of the first probe within the span
 }
 
 // probeClosely adds probes inside the longest backlogs of the groups.
@@ -102,7 +102,7 @@ func (q *inquiry) backlogSpans(g *traffic.GroupHistory) (merged []backlogSpan) {
 	for _, u := range g.Cursors {
 		x := q.probers[partition{u.Topic, u.Partition}]
 		if x == nil || u.Last < q.result.From.UnixMilli() {
-			continue // its backlog has no beginning in the history
+			continue // the cursor's backlog has no beginning in the history
 		}
 		for i, v := range x.Probes {
 			if v.Offset >= x.End || !q.hasWaitedFor(u, v) {

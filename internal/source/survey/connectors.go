@@ -42,7 +42,7 @@ func (s *survey) hasWorkers() bool {
 	return false
 }
 
-// selectsTasks reports whether the selection has everything, a group of workers, or one of a sink.
+// selectsTasks reports whether the selection has everything, a group of workers, or the group of a sink.
 func (s *survey) selectsTasks() bool {
 	for _, list := range s.listed {
 		for _, g := range list {
@@ -69,8 +69,8 @@ func (s *survey) missTasks(ctx context.Context, why obstacle) {
 	}
 }
 
-// tasks reads the new records in the status topics of Connect. No request has the names of these, so it tries the
-// topics that are named like them.
+// tasks reads the new records in the status topics of Connect. No request returns the names of the status topics, so tasks
+// tries the topics that are named with "status".
 func (s *survey) tasks(ctx context.Context) {
 	if !s.wantsTasks() {
 		return

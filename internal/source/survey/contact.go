@@ -20,7 +20,7 @@ import (
 
 const noContact = "kscope has no contact with any broker; the cause can be the network of this machine"
 
-// contact is what is known about the link to the cluster.
+// contact is the state of the link to the cluster.
 type contact struct {
 	mu     sync.Mutex
 	silent time.Time // when an attempt to reach any broker has last failed
@@ -66,8 +66,8 @@ func (s *survey) silence(err error) *obstacle {
 	return cmp.Or(answered(s.bootstrap, err), why)
 }
 
-// hadContact reports whether the other brokers could be reached during the last attempt for one. Without others, nothing
-// distinguishes the broker from the link, so the broker does not get the blame.
+// hadContact reports whether the other brokers could be reached during the last attempt to reach a broker. Without other
+// brokers, nothing distinguishes the broker from the link, so the broker does not get the blame.
 func (s *survey) hadContact(ctx context.Context, n *node) bool {
 	others := lists.Where(slices.Collect(maps.Values(s.nodes)), func(other *node) bool { return other != n && other.hasWorked.Load() })
 	if len(others) == 0 {

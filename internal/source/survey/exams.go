@@ -17,15 +17,15 @@ const examInterval = time.Minute
 
 // exams are the examinations of the controllers, which run beside the rounds.
 type exams struct {
-	running <-chan traffic.Survey // nil if none runs
+	running <-chan traffic.Survey // the result of the running exam; nil if no exam runs
 	last    traffic.Survey
-	ended   time.Time // the last one; zero before the first
+	ended   time.Time // when the last exam ended; zero before the first exam
 	isDue   bool
 	// missed has the first exam that has shown each loss of a controller. The time is zero if no earlier exam had it.
 	missed map[loss]time.Time
 }
 
-// loss is the trouble that a controller has or causes while it is gone or starts. The rule can change during that.
+// loss is the trouble that a controller has or causes while it is gone or starts. The rule can change meanwhile.
 type loss struct {
 	node     string
 	severity finding.Severity
@@ -54,7 +54,8 @@ func (s *survey) followControllers(ctx context.Context) {
 	}
 }
 
-// take dates the losses in the result of an exam. A controller that was gone in the first one can be so for any time.
+// take dates the losses in the result of an exam. A controller that was gone in the first exam can have been gone for any
+// length of time.
 func (e *exams) take(result traffic.Survey, now time.Time) {
 	before := e.missed
 	e.missed = map[loss]time.Time{}
@@ -79,8 +80,8 @@ func (e *exams) take(result traffic.Survey, now time.Time) {
 	e.isDue = e.isDue || finding.Apart(result.Findings...).HasWarnings()
 }
 
-// noteReturn drops the findings that a broker has ended by joining the cluster, if it is a controller too. An exam that
-// runs can have begun without it.
+// noteReturn drops the findings that a broker has ended by joining the cluster, if it is a controller too. An exam that runs
+// can have begun without that broker.
 func (e *exams) noteReturn(id int32) {
 	isVoter := slices.ContainsFunc(e.last.Voters, func(v traffic.Voter) bool { return v.ID == id })
 	if !isVoter {

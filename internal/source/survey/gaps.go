@@ -29,7 +29,7 @@ type gap struct {
 // span is the time in which a gap has occurred.
 type span struct {
 	first, last time.Time
-	once        bool // its request is not repeated
+	once        bool // the request that had the gap is not repeated
 }
 
 // gaps follows the checks through the rounds.
@@ -39,11 +39,11 @@ type gaps struct {
 	// during the first.
 	now, before map[target]traffic.Obstacle
 	current     map[gap]bool    // the gaps of this round
-	succeeded   map[*check]bool // for any name, in this round
-	mu          sync.Mutex      // for skip, which attempts to connect call side by side
+	succeeded   map[*check]bool // the checks that have succeeded for any name in this round
+	mu          sync.Mutex      // guards skip, because connection attempts call skip concurrently
 }
 
-// beginRound forgets what was only true for the last round.
+// beginRound forgets the gaps and successes that only applied to the last round.
 func (g *gaps) beginRound() {
 	maps.DeleteFunc(g.all, func(x gap, s span) bool { return x.isRoutine() && !s.once })
 	g.before, g.now = g.now, map[target]traffic.Obstacle{}
@@ -67,7 +67,7 @@ func (g *gaps) keepCurrent() {
 	}
 }
 
-// has reports whether a check has a gap in this round, for a name, or for any if that is empty.
+// has reports whether a check has a gap in this round, for a name, or for any name if name is empty.
 func (g *gaps) has(c *check, name string) bool {
 	for t := range g.now {
 		if t.check == c && (name == "" || t.name == name) {
@@ -133,7 +133,7 @@ func (s *survey) unchecked() (list []traffic.Gap) {
 	for _, x := range keys {
 		span := g.all[x]
 		kind, hadGap := g.before[x.target]
-		hasReturned := kind == traffic.Unreachable && x.kind == traffic.Failed // so it can still be loading
+		hasReturned := kind == traffic.Unreachable && x.kind == traffic.Failed // a broker that has just returned can still be loading
 		repeated := g.before == nil || hadGap && !hasReturned
 		lasting := span.once || g.current[x] && repeated
 		if !lasting && x.isRoutine() || !s.matters(x) {

@@ -19,9 +19,9 @@ const batch = 100
 type knownGroup struct {
 	name      string
 	kind      group.Kind // "" while no broker has shown a group that the user has named
-	isConnect bool       // its members are workers
-	topics    []string   // with its offsets, if only these have shown the group
-	missed    time.Time  // since when all brokers respond, but none as its coordinator
+	isConnect bool       // the members of the group are Kafka Connect workers
+	topics    []string   // the topics of the group's offsets, if only the offsets have shown the group
+	missed    time.Time  // since when all brokers respond, but none as the group's coordinator
 }
 
 func know(g group.Group) knownGroup {
@@ -102,7 +102,7 @@ func (s *survey) refusalOf(name string) string {
 	return s.errorName(all[0].Code)
 }
 
-// followsGroups reports whether the topics of the groups are the selected ones.
+// followsGroups reports whether the topics of the groups are the selected topics.
 func (s *survey) followsGroups() bool { return len(s.Groups) > 0 && len(s.Topics) == 0 }
 
 // noteTopic notes that a group should read a topic.

@@ -32,7 +32,7 @@ func noting(cfg client.Config, h *traffic.Handshake) client.Config {
 }
 
 func ownCertificate(c *tls.Certificate) *traffic.Certificate {
-	chain, _ := x509.ParseCertificates(slices.Concat(c.Certificate...)) // the broker refuses an invalid one
+	chain, _ := x509.ParseCertificates(slices.Concat(c.Certificate...)) // the broker refuses an invalid certificate
 	return firstToEnd(chain)
 }
 

@@ -26,14 +26,14 @@ type inquiry struct {
 	probers map[partition]*prober
 	hash    partitioner.GroupHash
 	tried   []partition // the logs of coordinators
-	parts   []*part     // of the logs that could be read
+	parts   []*part     // the parts that were read of the coordinators' logs
 	budget  *budget
 	// incomplete has the logs of which a failure, or a budget with NotSent, has left records unread.
 	incomplete map[partition]traffic.Obstacle
 }
 
-// isHistoryDue reports whether a round reads the history. The first one does, so that its states are right at once. A check
-// reads the history that the user has asked for at its end, so that this reaches up to the present.
+// isHistoryDue reports whether a round reads the history. The first round does, so that its states are right at once. A
+// check reads the history that the user has asked for at its end, so that the history reaches up to the present.
 func (s *survey) isHistoryDue(isFirst bool) bool {
 	switch {
 	case !s.TimeLag || s.Brief:
@@ -86,7 +86,7 @@ func (s *survey) readSince(ctx context.Context) {
 }
 
 func (s *survey) newInquiry(isBackground bool, b *budget) *inquiry {
-	// It ends with the offsets that the sinks have, however long the evidence has taken since.
+	// The history ends with the offsets that the sinks have, however long the evidence has taken since.
 	h := &traffic.History{From: s.Since.Truncate(time.Millisecond), To: s.out.at(s.polledAt).Truncate(time.Millisecond), Background: isBackground}
 	q := &inquiry{survey: s, result: h, budget: b, probers: map[partition]*prober{}, incomplete: map[partition]traffic.Obstacle{}}
 	q.options = journal.Options{Codec: s.codec, WantsGroup: s.isSelectedGroup, WantsTopic: s.isSelected, TopicNames: map[string]string{}}
@@ -105,7 +105,7 @@ func (s *survey) newInquiry(isBackground bool, b *budget) *inquiry {
 	return q
 }
 
-// finish keeps the history for the end of this round, and notes for which of its groups that is incomplete.
+// finish keeps the history for the end of this round, and notes for which of the groups the history is incomplete.
 func (q *inquiry) finish(groups []string) {
 	slices.SortStableFunc(q.result.Groups, func(a, b *traffic.GroupHistory) int { return cmp.Compare(a.Name, b.Name) })
 	q.recall.history = q.result
@@ -115,7 +115,7 @@ func (q *inquiry) finish(groups []string) {
 			index, ok := q.hash.Of(name, max(len(q.topics[journal.Offsets]), 1))
 			kind, isIncomplete := q.incomplete[partition{journal.Offsets, index}]
 			c.isIncomplete = isIncomplete || !ok && len(q.incomplete) > 0
-			c.wasSuspect = c.wasSuspect && (!isIncomplete || kind == traffic.NotSent) // after a failure, it is due again
+			c.wasSuspect = c.wasSuspect && (!isIncomplete || kind == traffic.NotSent) // after a failure, the group is due again
 		}
 	}
 }
@@ -162,7 +162,7 @@ func (q *inquiry) readAll(ctx context.Context, logs []partition, b *budget) {
 	q.readJournals(ctx, q.stretches(ctx, lists.Map(logs, func(p partition) claim { return claim{partition: p, budget: b} })))
 }
 
-// read reads the history of some groups, or of everything if there are none.
+// read reads the history of some groups, or of everything if groups is empty.
 func (q *inquiry) read(ctx context.Context, groups []string) {
 	h := q.result
 	logs := q.journals(ctx, journal.Offsets, groups)
@@ -188,8 +188,8 @@ func (q *inquiry) read(ctx context.Context, groups []string) {
 	q.waves.Together(func() { q.readStops(ctx) }, q.readLetters)
 }
 
-// journals returns the partitions of an internal topic that should have some groups, or all if there are none. It leaves
-// out the partitions that were tried before.
+// journals returns the partitions of an internal topic that should have some groups, or all partitions if groups is empty.
+// It leaves out the partitions that were tried before.
 func (q *inquiry) journals(ctx context.Context, topic string, groups []string) (all []partition) {
 	list := q.topics[topic]
 	if len(list) == 0 {

@@ -15,13 +15,13 @@ import (
 // fewBacklogs are all read, because they fit into one wave. Their time lags are then exact.
 const fewBacklogs = 500
 
-// horizonsAtOnce are looked up in one wave. Its requests and responses take about 2 kB of memory for each.
+// horizonsAtOnce is the number of horizons that one wave looks up. Each lookup takes about 2 kB of memory.
 const horizonsAtOnce = 15_000
 
 // mark is an offset that a log has reached at a time, in milliseconds. All later records are newer.
 type mark struct{ offset, at int64 }
 
-// horizon is what the ends of a log in the rounds show about the ages of its records.
+// horizon holds the end offsets of a log in earlier rounds, which bound the ages of its records.
 type horizon struct {
 	first mark // the end in the first round that had the log
 	// recent is the offset from which records are too new to be suspicious. Next replaces it when it is old enough.
@@ -33,7 +33,7 @@ type horizon struct {
 // advanceHorizons lets the records of earlier rounds cease to be recent.
 func (s *survey) advanceHorizons() {
 	period := longPause
-	if s.Watch { // it still has the evidence before a wait exceeds the tolerance
+	if s.Watch { // a watch needs the evidence before a time lag exceeds the tolerance
 		period = flow.Default / 2
 	}
 	due := s.began.Add(-period).UnixMilli()
@@ -59,7 +59,7 @@ func (s *survey) markHorizons() {
 	for p, log := range s.extents.all() {
 		h, end := s.horizons.find(p), mark{log.end, now}
 		switch {
-		case h == nil, log.end < h.next.offset: // it is another log then
+		case h == nil, log.end < h.next.offset: // a lower end offset means that the log was replaced
 			s.horizons.set(p, horizon{first: end, recent: end, next: end})
 		case h.isScreened && h.next == h.recent:
 			h.next = end
@@ -67,8 +67,9 @@ func (s *survey) markHorizons() {
 	}
 }
 
-// screen returns the errands that a look must have, and leaves the others to estimates. If there are many, each log whose rounds
-// are too few gets one lookup by time, near its end. Without that, a partition could be stuck beside one with a higher lag.
+// screen returns the errands that a look must have, and leaves the others to estimates. If there are many, each log whose
+// rounds are too few gets one lookup by time, near its end. Without the lookup, a partition could be stuck beside a
+// partition with a higher lag.
 func (s *survey) screen(all []*errand) []*errand {
 	undated, kept := lists.Split(all, func(e *errand) bool { return e.first < 0 && !e.named && e.Offset != traffic.NoOffset })
 	s.isLarge = s.isLarge || len(undated) > fewBacklogs || len(s.backlogs) > spareLookups
@@ -104,7 +105,8 @@ func (s *survey) isRecent(at position) bool {
 	return h != nil && at.offset >= h.recent.offset && at.offset >= s.starts.at(at.partition)
 }
 
-// recentBacklog implements traffic.Round.Backlog for a position that has none. It returns nil unless that is recent.
+// recentBacklog implements traffic.Round.Backlog for a position without a backlog. It returns nil unless the position is
+// recent.
 func (s *survey) recentBacklog(at position) *traffic.Backlog {
 	log, isCurrent := s.extents.get(at.partition)
 	if !isCurrent || !s.isRecent(at) {
@@ -144,8 +146,8 @@ const clockError = longPause
 // estimate is what a horizon shows about the first record of a backlog. Its times are in milliseconds, by the cluster's clock.
 type estimate struct {
 	isKnown bool
-	written int64 // its likely timestamp; 0 if the rounds have seen it arrive, so that the sinks know better
-	seen    int64 // a time at which it was there, if that is long ago; otherwise 0
+	written int64 // the record's likely timestamp; 0 if the rounds saw it arrive, so that the sinks have a better time
+	seen    int64 // a time at which the record existed, if that is long ago; otherwise 0
 }
 
 // applyTo sets the method of a backlog, and its timestamp if there is one.

@@ -51,8 +51,8 @@ func (s *survey) takeInventory() {
 	})
 }
 
-// needsDirectories reports whether the directories of a broker are due, or can have changed. A replica that drops
-// out can be the sign of one that has failed.
+// needsDirectories reports whether the directories of a broker are due, or can have changed. A replica that drops out can be
+// the sign of a directory that has failed.
 func (s *survey) needsDirectories(n *node) bool {
 	v, shrunk := &n.inventory, len(s.moves.shrunk)
 	switch {
@@ -154,7 +154,7 @@ func (s *survey) isBlank(n *node, directories tape.Value) bool {
 
 // registrations asks for the brokers that are registered but do not run. Without a response, rules infer them.
 func (s *survey) registrations() {
-	const since = 2 // the version that lists them
+	const since = 2 // the version that lists fenced brokers
 	n := s.any()
 	if s.OnlyPlacement || s.version(n.link, "DescribeCluster") < since {
 		return
@@ -201,8 +201,8 @@ func (s *survey) missingInventory() (all []string) {
 	return all
 }
 
-// describeConfigs is try for all settings of some resources. If a value in the response can be a secret, it asks
-// again for the others, because the exchange can be saved.
+// describeConfigs is try for all settings of some resources. If a value in the response can be a secret, it asks again for
+// the other configs, because the exchange can be saved.
 func (s *survey) describeConfigs(n *node, kind int, names ...string) (tape.Value, *capture.Exchange, *obstacle) {
 	request := func(keys any) object {
 		var all []any

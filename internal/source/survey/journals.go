@@ -16,31 +16,32 @@ const (
 	// earlierRecords are read before the beginning of a history that the user has asked for, in all partitions together. They have
 	// the members and offsets that groups had then.
 	earlierRecords = 100_000
-	// leastEarlier of them are read in each partition of any history.
+	// leastEarlier records before the beginning are read in each partition of any history.
 	leastEarlier = 2000
-	// namedRecords are the newest ones that are read for a named group whatever their age, because it can be a daily job.
+	// namedRecords are the newest records that are read for a named group whatever their age, because the group can be a
+	// daily job.
 	namedRecords = 20_000
 	// easyRecords take a few megabytes. If the logs of the suspects have more, only their essential parts are read.
 	easyRecords = 100_000
 
 	usualOffsetBytes = 128     // more than a commit takes
-	trialBytes       = 4 << 10 // show what an offset costs in a log that may be too long
+	trialBytes       = 4 << 10 // the size of a trial read, which measures the bytes per offset of a log that may be too long
 )
 
 // stretch is the part of the log of a coordinator that is read.
 type stretch struct {
 	partition
-	from, end int64 // of what is left
-	start     int64 // of the log
+	from, end int64 // the range of offsets that is left to read
+	start     int64 // the log start offset
 	budget    *budget
 	reader    *journal.Reader
 	why       *obstacle
 
 	perOffset float64 // the bytes in the last piece; 0 before the first one
-	bytes     int64   // that the reader has got
+	bytes     int64   // the bytes that the reader has got
 	isCut     bool    // the budget was too small for the older records
 	isPartial bool    // the older records were not wanted
-	needsRoom bool    // its next batch can be larger than a piece
+	needsRoom bool    // the log's next batch can be larger than a piece
 	// pieces are the bytes that the reader has got, if a check will need them again. It is nil otherwise.
 	pieces [][]byte
 }
@@ -66,7 +67,7 @@ func (x *stretch) add(data []byte) {
 	}
 }
 
-// claim is what a history wants of a log.
+// claim is a request to read a coordinator's log for a history.
 type claim struct {
 	partition
 	budget *budget
@@ -116,7 +117,8 @@ func (q *inquiry) stretches(ctx context.Context, claims []claim) (all []*stretch
 	return all
 }
 
-// beginning returns the offset from which one of some logs is read, for the first one in the time of the history.
+// beginning returns the offset from which a log is read. first is the log's first offset in the time of the history, and
+// logs is the number of logs to read.
 func (q *inquiry) beginning(first, end int64, logs int) int64 {
 	switch {
 	case !q.result.Background:
@@ -147,7 +149,7 @@ func (q *inquiry) resume(x *stretch) {
 func (q *inquiry) readJournals(ctx context.Context, all []*stretch) {
 	q.readStretches(ctx, all)
 	for _, x := range all {
-		if x.why != nil { // without its end, all groups would seem to have stopped
+		if x.why != nil { // without the end of the log, all groups would seem to have stopped
 			q.miss(ctx, x.partition, *x.why)
 		} else {
 			q.keep(x)
@@ -185,7 +187,8 @@ func (q *inquiry) keep(x *stretch) {
 	}
 }
 
-// readStretches reads some stretches up to their ends, with a piece of each in one wave. The budgets of the first ones go first.
+// readStretches reads some stretches up to their ends, with a piece of each in one wave. The budgets of the first stretches
+// go first.
 func (q *inquiry) readStretches(ctx context.Context, all []*stretch) {
 	total := lists.Total(all, (*stretch).length)
 	for open := lists.Where(all, (*stretch).isOpen); len(open) > 0; open = lists.Where(open, (*stretch).isOpen) {
@@ -209,7 +212,8 @@ func (q *inquiry) readStretches(ctx context.Context, all []*stretch) {
 	}
 }
 
-// planPieces returns the next pieces with their stretches. Each gets an equal share of what the shorter ones leave of its budget.
+// planPieces returns the next pieces with their stretches. Each stretch gets an equal share of what the shorter stretches
+// leave of its budget.
 func (q *inquiry) planPieces(open []*stretch) (pl *plan, planned []*stretch) {
 	shares := map[*stretch]int64{}
 	for _, same := range lists.GroupBy(open, func(x *stretch) *budget { return x.budget }) {
@@ -234,7 +238,7 @@ func (q *inquiry) planPieces(open []*stretch) (pl *plan, planned []*stretch) {
 	return pl, planned
 }
 
-// allot returns the bytes for a stretch out of a share. If that is too small, the stretch leaves out its older records.
+// allot returns the bytes for a stretch out of a share. If the share is too small, the stretch leaves out its older records.
 func (q *inquiry) allot(x *stretch, share int64) int64 {
 	if isMostlyRead := x.bytes > x.need(); isMostlyRead && x.budget.of != nil && share < 2*x.need() {
 		x.budget = x.budget.of // to begin again would lose more than the rest costs

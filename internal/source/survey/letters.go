@@ -13,10 +13,11 @@ import (
 	"github.com/kscope/kscope/internal/traffic"
 )
 
-// No request returns the dead-letter topics of a consumer. This file guesses them by their names, and the headers of
-// their records show whose they are. The names also show the topics that can have the records of a selected one after a typo.
+// No request returns the dead-letter topics of a consumer. This file guesses them by their names, and the headers of their
+// records show which consumer they belong to. The names also show the topics that can have the records of a selected topic
+// after a typo.
 
-// mostRelated is the number of topics that a survey examines beyond the selected ones.
+// mostRelated is the number of topics that a survey examines beyond the selected topics.
 const mostRelated = 50
 
 var rejectingName = lazy.Compile(`(?i)dl[tq]|dead|retr(y|ies)|reject|fail|error|invalid|poison|parking|quarantine`)
@@ -36,7 +37,7 @@ func (r *related) unseen() []string {
 	return []string{"dead letters in " + prose.CountOf(r.omitted, "further topic", "further topics") + " (there are too many)"}
 }
 
-// looksFurther reports whether the survey leaves out topics, and should explain the problems of the named ones.
+// looksFurther reports whether the survey leaves out topics, and should explain the problems of the named topics.
 func (s *survey) looksFurther() bool { return s.selected != nil && s.TimeLag && !s.Brief }
 
 // isExamined reports whether the rounds follow the logs of a topic.
@@ -85,7 +86,7 @@ func (q *inquiry) readLetters() {
 	}
 }
 
-// pastSamples returns an empty sample for each such topic that has grown.
+// pastSamples returns an empty sample for each likely dead letter topic that has grown.
 func (q *inquiry) pastSamples() map[string]*tail.Sample {
 	all := map[string]*tail.Sample{}
 	hasLetters := lists.Where(q.tails.found, func(t traffic.Tail) bool { return t.Letters != nil })

@@ -17,16 +17,18 @@ import (
 type rank int
 
 const (
-	suspicious rank = iota // its records have waited, or the user has named its group
-	attended               // its group has members
+	suspicious rank = iota // the backlog's records have waited, or the user has named its group
+	attended               // the backlog's group has members
 	deserted
 	dormant // the group has no members, and records have waited for so long that it is presumably abandoned
 )
 
-// mostPasses are made for the backlogs that do not lead. Each would only use what the one before has left over.
+// mostPasses limits the passes for backlogs that do not lead. A further pass would only use the bytes that the previous pass
+// has left.
 const mostPasses = 3
 
-// look is the examination of some backlogs. Each of its passes is one wave, which reads some and searches the others.
+// look is the examination of some backlogs. Each of its passes is one wave, which reads some backlogs and searches the
+// others.
 type look struct {
 	*survey
 	errands                   []*errand // the most suspicious first
@@ -44,16 +46,16 @@ type errand struct {
 	// leads reports that the backlog has the highest lag of a suspicious group in its topic. It gets all the bytes that it needs.
 	leads         bool
 	samplesAtOnce bool  // the backlog leads, and gets a sample with its first record
-	size          int64 // of its next records
-	before        int64 // the offsets by which its sample begins earlier
-	// records and values are what the responses for its sample have had so far, or nil.
+	size          int64 // the bytes to request in the errand's next Fetch
+	before        int64 // the number of offsets by which the sample begins before the backlog
+	// records and values collect the errand's sample from the responses so far. Both can be nil.
 	records *contrast.Records
 	values  *examples
 
-	needsRoom  bool // its next piece must be the first of a request
-	isDeferred bool // its job waits for what another one shows
-	lacksBytes bool // for its last piece
-	isDated    bool // in this look
+	needsRoom  bool // the errand's next piece must be the first of a request
+	isDeferred bool // the errand's job waits for the result of another job
+	lacksBytes bool // the budget was too small for the errand's last piece
+	isDated    bool // this look has already tried to date the backlog
 	cannotRead bool // no further Fetch helps
 	isUnknown  bool // no further ListOffsets does
 }
@@ -106,6 +108,7 @@ func (s *survey) leadingBacklogs() map[reading]*backlog {
 	all := map[reading]*backlog{}
 	indexes := map[reading]int32{}
 	for at, b := range s.backlogs {
+		// Only a current backlog at a committed offset of a suspicious group can lead.
 		if b.isNew() || b.pass != s.pass || at.offset == traffic.NoOffset || s.rankOf(b) != suspicious {
 			continue
 		}
@@ -199,6 +202,7 @@ func (l *look) unsampled() []string {
 	names := map[string]bool{}
 	for _, e := range l.errands {
 		missesSample := e.lacksBytes && e.Sample == nil
+		// A missing sample only matters for the leading backlog of a group with members, and only if fetching is on.
 		if e.leads && e.active && missesSample && l.FetchLimit > 0 {
 			names[e.group] = true
 		}

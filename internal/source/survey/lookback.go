@@ -14,12 +14,12 @@ import (
 // This file reads further where the first reading of the logs of coordinators lacks something about a group.
 
 const (
-	lookBackRecords = 2000     // of the first stretch
-	lookBackBytes   = 16 << 20 // of a partition
-	lookBackFactor  = 4        // by which each stretch is longer than the one before
+	lookBackRecords = 2000     // the length of the first stretch
+	lookBackBytes   = 16 << 20 // the limit for each partition
+	lookBackFactor  = 4        // each stretch is this many times as long as the previous stretch
 )
 
-// part is what was read of the log of a coordinator.
+// part is the range of a coordinator's log that was read.
 type part struct {
 	partition
 	start, first int64 // the offsets of the log, and of the part
@@ -34,10 +34,12 @@ func (q *inquiry) historyOf(group string) *traffic.GroupHistory {
 	return nil
 }
 
-// search reads the other partitions if one of some groups has offsets but no records, because its hash can be another.
+// search reads the other partitions if one of some groups has offsets but no records, because the cluster can hash group
+// names differently.
 func (q *inquiry) search(ctx context.Context, groups []string, b *budget) {
 	isMissing := func(name string) bool {
 		c := q.recall.groups[name]
+		// Only a consumer group with offsets must have left commits in the log.
 		return c != nil && len(c.positions) > 0 && !q.isShareGroup(name) && q.historyOf(name) == nil
 	}
 	isCompleteSoFar := len(q.topics[journal.Offsets]) > 0 && q.mayReadJournals() && len(q.incomplete) == 0

@@ -51,7 +51,7 @@ func (s *survey) lookUpOr(times map[partition][]int64, failed func(partition, ob
 	const mostPartitions = 500
 	type turn struct {
 		node  *node
-		index int // of the time
+		index int // the index into each partition's times
 		named []partition
 	}
 	var turns []turn

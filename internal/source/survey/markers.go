@@ -14,14 +14,14 @@ import (
 // them. Their locks then expire until the delivery limit, so that a healthy group seems to fail on records and to lose them.
 
 const (
-	checkedLosses = 4   // the newest ones of each queue
+	checkedLosses = 4   // the number of newest losses that are checked in each queue
 	markerBytes   = 256 // are more than a marker has
 )
 
-// failures is what is known about the offsets at which the deliveries of a queue have failed.
+// failures describes the offsets at which the deliveries of a queue have failed.
 type failures struct {
 	isRecord   map[int64]bool
-	hasMarkers bool // one of them has been no record
+	hasMarkers bool // one of the offsets was not a record
 }
 
 // failedOffsets returns a sample of the offsets at which the deliveries of a queue have failed.
@@ -94,7 +94,7 @@ func (s *survey) checkFailures(ctx context.Context) {
 			q.ignoreFailures(f)
 			reason := "the consumers of a share group do not acknowledge the markers of transactions, which then look like records that fail"
 			s.skip(ctx, deliveries, obstacle{kind: traffic.NotSent, node: -1, reason: reason})
-		} else if f.isMarker(q.state.Oldest) { // none has failed yet, so the losses are records
+		} else if f.isMarker(q.state.Oldest) { // no marker has failed yet, so the losses are records
 			q.passMarkers()
 		}
 	}

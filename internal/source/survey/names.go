@@ -181,7 +181,7 @@ func (s *survey) missingGroups(ctx context.Context) {
 	names, complete := s.groupNames()
 	for _, name := range s.Groups {
 		why, isDenied := s.denied[name]
-		if slices.Contains(names, name) || complete && !isDenied { // then it has just been deleted
+		if slices.Contains(names, name) || complete && !isDenied { // then the group has just been deleted
 			continue
 		}
 		if !isDenied {

@@ -12,12 +12,13 @@ import (
 
 // The limits of the sample of the newest records.
 const (
-	tailBytes    = 64 << 10 // of a partition
+	tailBytes    = 64 << 10 // the size of the sample of a partition
 	tailsOfTopic = 32       // partitions
 	allTails     = 256      // partitions
 )
 
-// newest are the batches that a check has read at the end of a log. If it goes on, it only reads what has arrived since.
+// newest are the batches that a check has read at the end of a log. If the check goes on, it only reads what has arrived
+// since.
 type newest struct {
 	data       []byte
 	from, next int64 // offsets
@@ -66,14 +67,14 @@ func (s *survey) tailOf(p partition) *piece {
 	return x
 }
 
-// readTails reads the partitions of chooseTails, as far as the budgets allow. If the records of one are too large to reach its end, it tries
-// once more with fewer.
+// readTails reads the partitions of chooseTails, as far as the budgets allow. If the records of a partition are too large to
+// reach its end, readTails tries once more with fewer records.
 func (s *survey) readTails(samples map[string]*tail.Sample, wanted map[string]interest, whole *budget) {
-	const waves = 3 // the later ones get what the estimates have left
+	const waves = 3 // later waves get the bytes that the estimates have left over
 	first := s.partOf(whole, firstTailBytes)
 	further := s.partOf(whole, furtherTailBytes)
 	hasFirst := map[string]bool{}
-	if s.Watch { // nobody waits for a renewal
+	if s.Watch { // no user waits for a renewal
 		further = s.partOf(whole, firstTailBytes)
 	}
 	var continued, open []*piece

@@ -33,20 +33,20 @@ type link struct {
 type node struct {
 	id     int32 // negative for a bootstrap address
 	addr   string
-	link   *link // nil if it is not connected
+	link   *link // nil if the broker is not connected
 	remote netip.AddrPort
 	// detour reports that the link goes to a given address, because addr does not work.
 	detour  bool
-	failure traffic.Visit // the last one that has failed at addr
+	failure traffic.Visit // the last connection attempt that has failed at addr
 	dialing chan attempt  // nil if no attempt is running
 	abandon func()        // ends that attempt
 	retry   reach.Backoff
-	began   time.Time // the last attempt; zero before the first one
+	began   time.Time // the start of the last connection attempt; zero before the first attempt
 	// stalled is the timeout after which the node gets no more requests in this round.
 	stalled   *obstacle
 	forbidden *obstacle   // why addr must not be used
-	isDown    bool        // its last attempt has failed, and nothing excuses that
-	hasWorked atomic.Bool // at addr; other goroutines read it
+	isDown    bool        // the last connection attempt has failed, and nothing excuses that
+	hasWorked atomic.Bool // a connection to addr has worked; other goroutines read this field
 	inventory inventory
 	// tapes are overwritten by the first responses of each wave, which saves memory.
 	tapes [2]tape.Tape
@@ -124,7 +124,7 @@ func (s *survey) open(ctx context.Context, addr string) (*link, error) {
 	return l, nil
 }
 
-// dial is open with a check that the address belongs to the cluster. The first Metadata shows which one that is.
+// dial is open with a check that the address belongs to the cluster. The first Metadata shows which cluster that is.
 func (s *survey) dial(ctx context.Context, addr string) (*link, error) {
 	l, err := s.open(ctx, addr)
 	expected := s.clusterID.Load()

@@ -17,8 +17,8 @@ import (
 // obstacle is the reason why a check was not possible. It is also the error of a request.
 type obstacle struct {
 	kind   traffic.Obstacle
-	node   int32  // negative if it does not matter
-	code   string // of an error
+	node   int32  // negative if the broker does not matter
+	code   string // the name of the error code, if any
 	reason string
 }
 

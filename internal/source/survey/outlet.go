@@ -8,14 +8,14 @@ import (
 	"github.com/kscope/kscope/internal/traffic"
 )
 
-// outlet passes exchanges and visits to the feed, with the times of the cluster's clock. It holds them back until that is known.
-// It is safe for concurrent use.
+// outlet passes exchanges and visits to the feed, with the times of the cluster's clock. It holds them back until the clock
+// skew is known. It is safe for concurrent use.
 type outlet struct {
-	feed *traffic.Feed // if it is nil, the outlet never opens
+	feed *traffic.Feed // if feed is nil, the outlet never opens
 
 	mu     sync.Mutex
 	isOpen bool
-	skew   time.Duration // by which the local clock is behind
+	skew   time.Duration // the time by which the local clock is behind
 	held   []func()
 	closed []*capture.Conn
 }
@@ -45,7 +45,7 @@ func (o *outlet) whenOpen(pass func()) {
 	}
 }
 
-// at returns the time of the cluster for a local one. Only the goroutine that opens the outlet may call it.
+// at returns the time of the cluster for a local time. Only the goroutine that opens the outlet may call this method.
 func (o *outlet) at(local time.Time) time.Time { return local.Add(o.skew) }
 
 func (o *outlet) exchange(x *capture.Exchange) {

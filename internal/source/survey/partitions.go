@@ -129,7 +129,7 @@ func (s *survey) listOffsets(ctx context.Context, n *node, list []partition, tim
 	return found
 }
 
-// transactions asks who holds some partitions.
+// transactions requests the producers and open transactions that hold back the last stable offsets of some partitions.
 func (s *survey) transactions(ctx context.Context, held map[*node]byTopic) {
 	if len(held) == 0 {
 		return
@@ -187,7 +187,7 @@ type retention struct {
 
 	tiering      tiering
 	onlyCompacts bool
-	isCurrent    bool // otherwise it only stands in until a broker responds again
+	isCurrent    bool // otherwise the old configs only stand in until a broker responds again
 }
 
 func retentionIn(configs tape.Value) retention {

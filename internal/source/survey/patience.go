@@ -20,13 +20,13 @@ const (
 // Patience paces a check that only lasts for as long as its rounds can decide something.
 type Patience struct {
 	Longest time.Duration
-	// Waits returns what further rounds can decide in the time that is left.
+	// Waits returns the open questions that further rounds can decide in the time that is left.
 	Waits func(left, longest time.Duration) []traffic.Wait
 	// Show is called before each further round with the reasons for it, and without any at the end.
 	Show func([]traffic.Wait)
 
 	first   time.Time       // the end of the first round
-	awaited map[string]bool // the subjects of the last waits; nil before the first ones
+	awaited map[string]bool // the subjects of the last waits; nil before the first waits
 }
 
 // Apply makes a source end after the time Shortest from now, unless there are waits.
@@ -57,7 +57,7 @@ func (p *Patience) prolong(ctx context.Context) bool {
 }
 
 // Remaining returns the longest wait for each subject that all calls so far have had. A large cluster always has some new
-// one, for which a later check is as good. A subject that the user has named counts whenever it appears.
+// subject, for which a later check is as good. A subject that the user has named counts whenever it appears.
 func (p *Patience) Remaining(left time.Duration) (all []traffic.Wait) {
 	if left <= 0 {
 		return nil

@@ -16,8 +16,8 @@ import (
 const readUncommitted, readCommitted = 0, 1
 
 const (
-	firstBytes    = 20 << 10 // of a partition at first: a batch of the default size
-	responseBytes = 2 << 20  // of a response; a larger piece is sent alone
+	firstBytes    = 20 << 10 // the size of the first Fetch of a partition: a batch of the default size
+	responseBytes = 2 << 20  // the size limit of a response; a larger piece is sent alone
 )
 
 // piece is a part of a log that one Fetch reads.
@@ -79,7 +79,8 @@ func pack(all []*piece) (parcels []*parcel) {
 	return parcels
 }
 
-// fetch reads the pieces of a plan in one wave. What has arrived then counts in place of their sizes.
+// fetch reads the pieces of a plan in one wave. The budgets are then charged for the bytes received, in place of the planned
+// sizes.
 func (s *survey) fetch(pl *plan) {
 	var requests []*request
 	var parcels []*parcel
@@ -121,7 +122,8 @@ func (s *survey) receive(p *piece, r *request, entry tape.Value) {
 	}
 }
 
-// grain is what the last records that were read of a topic show about the cost of others. It is zero if none were.
+// grain has the sizes of the last records read from a topic, to estimate the cost of further reads. It is zero before any
+// read.
 type grain struct {
 	batch     int64 // the bytes of the largest
 	perOffset float64

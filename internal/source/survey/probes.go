@@ -16,19 +16,19 @@ import (
 
 // A broker reads from its disk for each probe, so their number is limited.
 const (
-	evenProbes            = 50_000 // at even steps, in all partitions together
+	evenProbes            = 50_000 // the probes at even steps, in all partitions together
 	leastSteps, mostSteps = 12, 240
-	leastProbes           = 4 // of a partition in the background
+	leastProbes           = 4 // the fewest probes of a partition in the background
 	leastStep             = 5 * time.Second
-	backgroundSteps       = 24 // in a history that the user has not asked for
-	backgroundPauses      = 4  // that are probed in each of its partitions
+	backgroundSteps       = 24 // the steps in a history that the user has not asked for
+	backgroundPauses      = 4  // the pauses that are probed in each partition of a background history
 	// leastDistance is the age of the newest probe in such a history. The age doubles from each probe to the next.
 	leastDistance = 10 * time.Second
 
 	longPause       = 10 * time.Second // between two commits or records, whose ends are probed
-	exactSilences   = 3                // of a partition, whose beginnings are searched
-	precision       = time.Second / 4  // of that search
-	mostNarrowings  = 8                // waves for that, each with narrowingProbes in a silence
+	exactSilences   = 3                // the silences of a partition, whose beginnings are searched
+	precision       = time.Second / 4  // the precision of the search for the beginning of a silence
+	mostNarrowings  = 8                // the most waves of the search for a silence's beginning, each with narrowingProbes in the silence
 	narrowingProbes = 7
 	afterCommit     = time.Second // a probe then shows whether the commit was beyond the end
 )
@@ -36,12 +36,12 @@ const (
 // prober chooses the times for which a partition is asked.
 type prober struct {
 	*traffic.LogHistory
-	// reached is the end of the log at the end of the history, or 0 if only a later one is known.
+	// reached is the end of the log at the end of the history, or 0 if only a later end is known.
 	reached    int64
 	hasEnd     bool
 	hasFailed  bool
 	planned    []int64
-	narrowings int // that are left
+	narrowings int // the waves that are left to narrow down silences
 }
 
 // pause is the time between two commits or records.
@@ -164,7 +164,7 @@ func (q *inquiry) remotelyRead(suspects []string) map[partition]bool {
 }
 
 // spansOfCommits returns for each partition the earliest time from which a group has all its commits, and the highest offset
-// that one has at the end of the history.
+// that a group has at the end of the history.
 func (q *inquiry) spansOfCommits() (begins, offsets map[partition]int64) {
 	begins, offsets = map[partition]int64{}, map[partition]int64{}
 	var unpacker traffic.Unpacker
@@ -208,17 +208,17 @@ func (x *prober) planAll(pauses []pause, mostPauses int, h *traffic.History) {
 	x.narrowings = mostNarrowings
 }
 
-// planRecent plans the probes from a time on, for a history in the background. The most useful ones are first, because
-// a partition may get only the first few probes.
+// planRecent plans the probes from a time on, for a history in the background. The most useful probes are first, because a
+// partition may get only the first few probes.
 func (x *prober) planRecent(pauses []pause, from int64, h *traffic.History) {
 	to := h.To.UnixMilli()
 	chosen := longest(pauses, backgroundPauses, h)
 	x.planned = nil
-	// These show whether records have waited in the pauses, and so the rhythm.
+	// These probes show whether records have waited in the pauses, and so the rhythm.
 	for _, v := range chosen {
 		x.planned = append(x.planned, v.from)
 	}
-	// These show a decline and its onset, each with a precision that suits its age.
+	// These probes show a decline and its onset, each with a precision that suits its age.
 	for distance := leastDistance.Milliseconds(); to-distance > from; distance *= 2 {
 		x.planned = append(x.planned, to-distance)
 	}
@@ -244,8 +244,8 @@ func (q *inquiry) probeLogs(ctx context.Context, suspects []string) {
 	}
 }
 
-// probe makes the planned probes in a few waves, and empties its argument. The first asks for the end of a log before them. Each
-// asks for its start after them, because retention goes on.
+// probe makes the planned probes in a few waves, and empties its argument. The first wave asks for the end of a log before
+// the probes. Each wave asks for the log's start after the probes, because retention goes on.
 func (q *inquiry) probe(ctx context.Context, all map[partition]*prober) {
 	for ctx.Err() == nil {
 		times := map[partition][]int64{}

@@ -11,10 +11,10 @@ const (
 	progressEvery = 250 * time.Millisecond
 )
 
-// progress tells the user what a survey waits for.
+// progress shows the user the stage that a survey is waiting for.
 type progress struct {
 	show         func(string) // may be nil
-	stage        string       // "" while there is nothing to tell
+	stage        string       // "" while there is nothing to show
 	began, shown time.Time
 }
 

@@ -64,7 +64,7 @@ func shareGroups(names []string) string {
 	return "share " + words.Groups(names)
 }
 
-// addPast adds the queues of a group to its history, and returns the time from which these are complete.
+// addPast adds the queues of a group to its history, and returns the time from which the queues are complete.
 func (q *inquiry) addPast(g *traffic.GroupHistory, all []*queue) (complete int64) {
 	emptied := q.emptiedAt(g)
 	for _, x := range all {

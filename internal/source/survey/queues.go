@@ -18,11 +18,11 @@ import (
 // This file follows the log of the share coordinator. Only that log shows the oldest record of a share group, and the
 // records that the group loses.
 
-// queues is what a survey keeps about share groups.
+// queues is the survey's state for share groups.
 type queues struct {
-	polled    []*queue           // in this round
-	reading   *inquiry           // has the options of the readers; nil before the first one
-	logs      map[int32]*stretch // each round reads their new records
+	polled    []*queue           // the queues that this round has polled
+	reading   *inquiry           // has the options of the readers; nil before the first reading
+	logs      map[int32]*stretch // the logs of the share coordinators; each round reads their new records
 	denied    *obstacle          // until the next renewal
 	failures  map[journal.QueueKey]*failures
 	absent    *obstacle // why Metadata lacks the log, or nil
@@ -37,7 +37,7 @@ type queue struct {
 	state    *traffic.Queue // nil if the log could not be read
 	why      obstacle       // why the log could not be read
 	past     []traffic.QueueState
-	complete int64 // the time from which that has all states
+	complete int64 // the time from which past has all states
 }
 
 // noteQueue notes the start offset of a share group.
@@ -145,7 +145,7 @@ func (s *survey) isSuspectQueue(q *queue) bool {
 	return !s.Brief && (q.offset.Lag > 0 || slices.Contains(s.namedGroups(), q.Group))
 }
 
-// findState gives a queue the state in its log, or notes why that has none.
+// findState gives a queue the state in its log, or notes why the log has no state.
 func (s *survey) findState(ctx context.Context, q *queue, x *stretch) {
 	why := obstacle{kind: traffic.NotSent, node: -1, reason: "the cluster does not keep their state in " + x.topic}
 	state, past, complete := x.reader.Queue(q.QueueKey)

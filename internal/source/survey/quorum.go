@@ -14,8 +14,8 @@ import (
 	"github.com/kscope/kscope/quorum"
 )
 
-// controllerTimeout is the longest time for all requests to one controller. Firewalls often keep
-// clients from them.
+// controllerTimeout is the longest time for all requests to one controller. Firewalls often keep clients from the
+// controllers.
 const controllerTimeout = 3 * time.Second
 
 // examine begins to examine the controllers, if the cluster has any. The result is nil otherwise.
@@ -51,7 +51,7 @@ func (s *survey) examine(ctx context.Context) <-chan traffic.Survey {
 			return
 		}
 		r := conclusions(exam, addr)
-		if isSingle { // its user knows that it has no reserve
+		if isSingle { // the operator of a single node knows that there is no spare voter
 			r.Findings = slices.DeleteFunc(r.Findings, func(f finding.Finding) bool { return f.Rule == "quorum-single-voter" })
 		}
 		result <- r
@@ -59,7 +59,7 @@ func (s *survey) examine(ctx context.Context) <-chan traffic.Survey {
 	return result
 }
 
-// isUnsettled reports whether an exam has seen an election or a problem, which a longer one can decide.
+// isUnsettled reports whether an exam has seen an election or a problem, which a longer exam can decide.
 func isUnsettled(exam *doctor.Exam, broker string) bool {
 	return exam.HasElection() || finding.Apart(conclusions(exam, broker).Findings...).HasWarnings()
 }
@@ -82,7 +82,7 @@ func withoutControllers(why obstacle) traffic.Survey {
 	return traffic.Survey{Gaps: []traffic.Gap{lastingGap(controllers, why, time.Now())}}
 }
 
-// conclusions returns what an exam that began at a broker shows.
+// conclusions returns the results of an exam of the quorum that began at a broker.
 func conclusions(exam *doctor.Exam, broker string) (r traffic.Survey) {
 	after := exam.After
 	failure := after.Err()
@@ -114,8 +114,8 @@ func conclusions(exam *doctor.Exam, broker string) (r traffic.Survey) {
 	return r
 }
 
-// voters returns the voters. One has caught up if it has fetched during the exam, and has all that was committed
-// before. Old leaders report no times.
+// voters returns the voters. A voter has caught up if it has fetched during the exam, and has all that was committed before.
+// Old leaders report no times.
 func voters(exam *doctor.Exam) (all []traffic.Voter) {
 	before, after := exam.Before.Quorum, exam.After.Quorum
 	if before == nil || after == nil {

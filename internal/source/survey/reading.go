@@ -11,26 +11,26 @@ import (
 )
 
 const (
-	furtherFirstBytes = 4 << 10 // of a backlog that does not lead, if its batches are as small
+	furtherFirstBytes = 4 << 10 // the first Fetch of a backlog that does not lead, if its batches are as small
 	// fewDormant backlogs are read like others. More would use up the remainder without a gain, unless they can be mere markers.
 	fewDormant = remainderBytes / firstBytes
 
-	countBytes  = 1 << 20   // of a backlog, to count its records
-	sampleBytes = 128 << 10 // of a partition, for a Sample; a batch above that is large
+	countBytes  = 1 << 20   // the most bytes that are read of a backlog to count its records
+	sampleBytes = 128 << 10 // the bytes of a partition, for a Sample; a batch above that is large
 	sampleLeast = 20        // values that the group has read, with which a Sample begins
-	sampleRead  = 100       // the same, if they are small
+	sampleRead  = 100       // replaces sampleLeast if the values are small
 	sampleMost  = 500       // unread values: as many as a consumer gets from one poll by default
-	growth      = 8         // of the size of a piece that was not enough
+	growth      = 8         // the factor by which a piece grows if it was too small
 )
 
-// job is a piece that an errand needs, with what takes it.
+// job is a piece that an errand needs, with the function that processes the response.
 type job struct {
 	*piece
 	errand *errand
 	take   func(*look, job, []*errand)
 }
 
-// nextJob returns the most urgent one of an errand, or false if it needs none.
+// nextJob returns the most urgent job of an errand, or false if it needs none.
 func (l *look) nextJob(e *errand) (j job, ok bool) {
 	g := l.grains[e.topic]
 	p := &piece{partition: e.partition, isolation: readCommitted, isFirst: e.needsRoom}
@@ -72,8 +72,8 @@ func (l *look) nextJob(e *errand) (j job, ok bool) {
 }
 
 // needsSample reports whether a group stands at the first record of an errand, whatever its members do. The first round
-// cannot wait for a second one to show that, so there it is enough that the record has waited. Unless members are seen
-// to stay there, the sample gets the bytes that the first records of all backlogs have left.
+// cannot wait for a second round to show that, so there it is enough that the record has waited. Unless members are seen to
+// stay there, the sample gets the bytes that the first records of all backlogs have left.
 func (l *look) needsSample(e *errand) bool {
 	hasWaited := e.rank == suspicious && e.first >= 0 && l.leastAge(e.backlog) >= longPause
 	stands := e.hasStayed && e.active || l.hasRecords && hasWaited && (e.hasStayed || !l.hasRound)
@@ -92,10 +92,10 @@ func (l *look) choose() (pl *plan, jobs []job) {
 		if !ok || pl.isFull() {
 			continue
 		}
-		// Until a topic has shown the size of its batches, each request for it can bring a large one.
+		// Until a topic has shown the size of its batches, each request for it can bring a large batch.
 		g := l.grains[e.topic]
 		isUnranked := e.rank == deserted && e.first < 0 && e.search.stage == 0
-		isUnranked = isUnranked && !l.sparesTier(e.partition, e.Read) // a Fetch ranks it without remote storage
+		isUnranked = isUnranked && !l.sparesTier(e.partition, e.Read) // a Fetch ranks the backlog without remote storage
 		covers := func(p *piece) bool {
 			distance := float64(j.from-p.from) * g.perOffset
 			return -float64(g.batch) < distance && distance < float64(p.size)
@@ -126,7 +126,7 @@ func (l *look) choose() (pl *plan, jobs []job) {
 	return pl, jobs
 }
 
-// read does some jobs. Their errors are no gaps, because ListOffsets stands in.
+// read fetches the records for some jobs. A failed Fetch is not a gap, because ListOffsets stands in.
 func (l *look) read(pl *plan, jobs []job) {
 	l.fetch(pl)
 	neighbours := map[partition][]*errand{}
@@ -187,7 +187,7 @@ func (l *look) takeSample(j job, _ []*errand) {
 		e.sampledTo = e.log.end
 		l.nameSample(e.topic, e.backlog, e.values, e.records)
 		e.records, e.values = nil, nil
-	case e.before > 0: // the earlier batches have filled the response, or their segment has ended; the next one adds to them
+	case e.before > 0: // the earlier batches have filled the response, or their segment has ended; the next response adds to them
 		e.before = 0
 	default:
 		e.sampled = j.isFirst
@@ -223,7 +223,7 @@ func (l *look) add(b *backlog, entry tape.Value) {
 	}
 }
 
-// recordsOf returns the number of records that a batch adds to a backlog, or -1 if it is invalid. It notes the first one.
+// recordsOf returns the number of records that a batch adds to a backlog, or -1 if it is invalid. It notes the first record.
 func (l *look) recordsOf(b *backlog, x *record.Batch) (n int64) {
 	if b.Method == traffic.Fetched && x.Count >= 0 && x.BaseOffset >= b.Read {
 		return int64(x.Count)
@@ -245,7 +245,7 @@ func (l *look) recordsOf(b *backlog, x *record.Batch) (n int64) {
 	return n
 }
 
-// collect adds the records in a response that are near the first one of an errand.
+// collect adds the records in a response that are near the first record of an errand.
 func (l *look) collect(e *errand, entry tape.Value) {
 	for x, hasRecords := range batches(entry) {
 		if !hasRecords {
@@ -261,7 +261,7 @@ func (l *look) collect(e *errand, entry tape.Value) {
 }
 
 // readBefore returns the number of offsets by which the sample of an errand begins earlier. The more read records it has,
-// the fewer optional fields seem new, but they must leave room for the unread ones.
+// the fewer optional fields seem new, but they must leave room for the unread records.
 func (e *errand) readBefore(g grain) int64 {
 	const share = 4
 	if e.before == 0 || g.perOffset == 0 {

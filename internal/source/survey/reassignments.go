@@ -12,9 +12,9 @@ import (
 // requests until the timeout if the quorum has no leader, and that must not delay each round.
 const controllerRest = time.Minute
 
-// moves is what the search for reassignments needs.
+// moves is the state that the search for reassignments needs.
 type moves struct {
-	controller int32    // with ZooKeeper, no other broker lists them
+	controller int32    // with ZooKeeper, no other broker lists reassignments
 	shrunk     []string // the topic of each partition with a replica that is not in sync
 	timeout    obstacle
 	timedOut   time.Time

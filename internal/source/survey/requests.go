@@ -42,11 +42,11 @@ type request struct {
 // usable returns the versions of an API that the requests are written for.
 func usable(api string) schema.Versions {
 	switch api {
-	case "ApiVersions": // later ones name the expected node
+	case "ApiVersions": // later versions name the expected node
 		return schema.Versions{Lo: 0, Hi: 4}
-	case "OffsetFetch": // earlier ones cannot return all topics, and later ones lack their names
+	case "OffsetFetch": // earlier versions cannot return all topics, and later versions lack their names
 		return schema.Versions{Lo: 2, Hi: 9}
-	case "Fetch": // earlier ones convert batches, and later ones lack the names of topics
+	case "Fetch": // earlier versions convert batches, and later versions lack the names of topics
 		return schema.Versions{Lo: 4, Hi: 12}
 	case "Metadata", "ListOffsets":
 		return reach.From(1)
@@ -145,7 +145,7 @@ func fail(all []*request, why *obstacle) {
 	}
 }
 
-// send gives each of some requests a result. It connects again if one breaks the connection.
+// send gives each of some requests a result. It connects again if a request breaks the connection.
 func (s *survey) send(ctx context.Context, n *node, all []*request) {
 	for len(all) > 0 {
 		if !n.isReady() { // if the broker is down, other rules report that
@@ -154,7 +154,7 @@ func (s *survey) send(ctx context.Context, n *node, all []*request) {
 			return
 		}
 		some := all
-		if all[0].isRepeated { // alone, it shows whether it was the cause
+		if all[0].isRepeated { // sent alone, a repeated request shows whether it caused the failure
 			some = all[:1]
 		}
 		answered, err := s.exchange(ctx, n.link, some)
@@ -168,7 +168,7 @@ func (s *survey) send(ctx context.Context, n *node, all []*request) {
 	}
 }
 
-// exchange is the only place that sends requests. It returns the number of those that have got their responses.
+// exchange is the only place that sends requests. It returns the number of requests that have got their responses.
 func (s *survey) exchange(ctx context.Context, l *link, all []*request) (answered int, _ error) {
 	responses, err := l.AskAll(ctx, lists.Map(all, func(r *request) readonly.Request {
 		return readonly.Request{API: r.api, Versions: usable(r.api), Fields: r.fields, Tape: r.tape, Digest: r.digest, Scratch: &s.scratch}

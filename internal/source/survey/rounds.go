@@ -12,7 +12,7 @@ import (
 	"github.com/kscope/kscope/internal/traffic"
 )
 
-// firstRound passes the present with its evidence to the feed. After an interrupt, that is as much as has been read.
+// firstRound passes the present with its evidence to the feed. After an interrupt, the feed gets as much as has been read.
 func (s *survey) firstRound(ctx context.Context) {
 	var clock clockCheck
 	s.progress.enter("asking for offsets and members")
@@ -62,7 +62,7 @@ func (s *survey) gather(ctx context.Context, withTails, withHistory bool) {
 		if withTails {
 			s.sampleTails(whole)
 		}
-		if withHistory && isAskedFor { // it needs the samples
+		if withHistory && isAskedFor { // the history needs the samples
 			s.readSince(once(ctx))
 		}
 	})
@@ -111,7 +111,7 @@ func (s *survey) lookClosely(ctx context.Context) {
 	s.endRound(ctx)
 }
 
-// poll sends the requests that all rounds have. Some further tasks run beside its first ones.
+// poll sends the requests that all rounds have. Some further tasks run beside the first requests.
 func (s *survey) poll(ctx context.Context, further ...func()) {
 	s.relate()
 	s.advanceHorizons()
@@ -180,7 +180,7 @@ func (s *survey) summarize() {
 		v.Unseen = append(v.Unseen, "the unread records of "+words.Groups(s.unsampled)+" (they exceed --max-fetch)")
 	}
 	v.Prompt = s.promptGroups()
-	if n := len(v.Prompt); n > 0 && !s.Watch { // a watch sees enough of them itself
+	if n := len(v.Prompt); n > 0 && !s.Watch { // a watch sees enough of these groups itself
 		v.Unseen = append(v.Unseen, "the recent past of "+words.Count(n, "group")+" without a time lag (--group reads it)")
 	}
 	v.Unrecalled, v.MayBeTunnel = s.unrecalled(), s.mayBeTunnels()
@@ -212,7 +212,7 @@ func (s *survey) beginRound(ctx context.Context) {
 			why = s.silence(err)
 		}
 	}
-	if why != nil && s.Watch && s.any().isReady() { // one has just returned
+	if why != nil && s.Watch && s.any().isReady() { // a broker has just returned
 		why = s.metadata(ctx)
 	}
 	tasks := []func(){func() { s.listGroups(ctx) }}

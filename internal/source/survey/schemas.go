@@ -23,7 +23,7 @@ const (
 	latePatience   = 20 * time.Millisecond
 )
 
-// Limits of the examples of one sample. The first one of each format is kept whatever its size.
+// Limits of the examples of one sample. The first example of each format is kept whatever its size.
 const (
 	mostExamples = 64
 	exampleBytes = 64 << 10
@@ -67,8 +67,8 @@ func (x *examples) add(r *record.Record) {
 	x.bytes = x.bytes + len(r.Value)
 }
 
-// schemaOf returns what the schemas of some values have in common. A value that does not fit its schema has none,
-// because its id can be from another registry.
+// schemaOf returns the type and name that the schemas of some values share. A value that does not fit its schema counts as
+// having no schema, because its id can be from another registry.
 func schemaOf(d *value.Decoder, topic string, all []example) (common format.Schema) {
 	for i, e := range all {
 		r := d.Value(topic, e.data, e.headers)

@@ -11,21 +11,23 @@ import (
 // search finds the timestamp at an offset with ListOffsets, which returns the first record from a time on. That costs a few
 // bytes where a Fetch costs a batch. Each stage asks for several times at once.
 type search struct {
-	// The result is between low and high, in milliseconds. These are 0 while they are unknown.
+	// The result is between low and high, in milliseconds. Each bound is 0 while it is unknown.
 	low, high int64
-	// below is an offset that has the timestamp low, and above the first one that is later than high.
+	// below is an offset that has the timestamp low, and above the first offset that is later than high.
 	below, above int64
 	stage        int
-	// staysNear reports that the search must not ask for far earlier times than its result, because these are in remote storage.
+	// staysNear reports that the search must not ask for far earlier times than its result, because older records are in
+	// remote storage.
 	staysNear bool
 }
 
 const (
 	// clockSkew is the time by which brokers let timestamps be ahead by default.
 	clockSkew = time.Hour
-	// dormantShare of its age is the precision for the record of a dormant group.
+	// dormantShare sets the precision of the search for a dormant group: the age of the record divided by dormantShare.
 	dormantShare = 200
-	// mostPoints are asked in one stage. Their number doubles up to that, because most searches end early.
+	// mostPoints limits the timestamps that one stage looks up. Their number doubles up to the limit, because most searches
+	// end early.
 	mostPoints = 15
 )
 
@@ -97,7 +99,7 @@ func (x *search) narrow(target, end int64, v traffic.Probe) {
 
 // isDone reports whether low is the result, with a precision. The oldest format has no timestamps.
 func (x *search) isDone(precision int64) bool {
-	const mostStages = 24 // only a broker that contradicts itself needs them
+	const mostStages = 24 // only a broker that contradicts itself needs all stages
 	if x.isSteppingBack() {
 		return x.stage >= mostStages
 	}

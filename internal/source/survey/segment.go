@@ -7,12 +7,12 @@ import (
 	"github.com/kscope/kscope/tape"
 )
 
-// segment is the known part of the segment with the first record of a backlog. No API lists segments, but a broker
-// reads the batches of a response from only one.
+// segment is the known part of the segment with the first record of a backlog. No API lists segments, but a broker reads the
+// batches of a response from only one segment.
 type segment struct {
 	last   int64 // the highest offset that is known to be in the segment
-	bytes  int64 // that were read of the segment
-	isDone bool  // no further response can add to it
+	bytes  int64 // the bytes that were read of the segment
+	isDone bool  // no further response can add to the known part
 }
 
 // extendSegment adds a response that begins in the segment of the first record.
@@ -26,7 +26,7 @@ func (b *backlog) extendSegment(entry tape.Value) {
 	}
 }
 
-// needsDate reports whether the first record seems close to its deletion, while newer ones can share its segment.
+// needsDate reports whether the first record seems close to its deletion, while newer records can share its segment.
 func (b *backlog) needsDate(limits retention, now time.Time) bool {
 	isOld := b.Method == traffic.Fetched && limits.age > 0 && now.Sub(b.Newest) > limits.age/2
 	return isOld && !b.segment.isDone && b.segment.last+1 < b.log.end

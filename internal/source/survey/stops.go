@@ -10,10 +10,10 @@ import (
 	"github.com/kscope/kscope/internal/traffic"
 )
 
-// Limits of the stops whose records are read. The longest ones are chosen.
+// Limits of the stops whose records are read. The longest stops are chosen.
 const (
 	mostStops          = 100
-	mostRecentStops    = 12 // of a check that has not asked for the past
+	mostRecentStops    = 12 // the limit for a check that has not asked for the past
 	mostPartitionStops = 3  // a job stops between all of its runs
 )
 
@@ -23,7 +23,7 @@ type stop struct {
 	pause
 }
 
-// stops returns the longest ones in the history.
+// stops returns the longest stops in the history.
 func (q *inquiry) stops() (chosen []stop) {
 	var all []stop
 	for _, g := range q.result.Groups {
@@ -56,7 +56,8 @@ func (q *inquiry) stops() (chosen []stop) {
 	return chosen
 }
 
-// hasWaitedIn reports whether the probes allow that a record has waited in a stop. The longest pauses on a quiet topic are none.
+// hasWaitedIn reports whether the probes allow that a record has waited in a stop. The longest pauses on a quiet topic are
+// not stops.
 func (q *inquiry) hasWaitedIn(s stop) bool {
 	x := q.probers[s.partition]
 	return x != nil && !slices.ContainsFunc(x.Probes, func(v traffic.Probe) bool {

@@ -25,10 +25,10 @@ import (
 	"github.com/kscope/kscope/tape"
 )
 
-// Source asks a cluster. It is a traffic.Source.
+// Source is a traffic.Source that polls a cluster.
 type Source struct {
 	Codec  *message.Codec
-	Addrs  []string // of which one must respond
+	Addrs  []string // the bootstrap addresses, of which one must respond
 	Config client.Config
 	// MayConnect returns an error for advertised addresses that must not be used.
 	MayConnect func(addr string) error
@@ -72,7 +72,8 @@ type Source struct {
 	Since time.Time
 	// Until is the end of that history, or zero for the present.
 	Until time.Time
-	// Progress is called with what takes long in the first and the last round, and with "" after that. It may be nil.
+	// Progress is called with the name of each slow stage in the first and the last round, and with "" after that. It may be
+	// nil.
 	Progress func(string)
 	// Responded is called whenever brokers have responded, which shows that a long round goes on. It may be nil.
 	Responded func()
@@ -112,7 +113,7 @@ type survey struct {
 	// Topics hides Source.Topics. In place of each pattern, it has the topics that matched in the first round.
 	Topics []string
 
-	codec     *message.Codec // with the newest names of fields
+	codec     *message.Codec // a codec with the newest names of fields
 	session   *reach.Session
 	waves     lockstep.Group[*request]
 	scratch   sync.Pool // see readonly.Request
@@ -133,7 +134,7 @@ type survey struct {
 	denied    map[string]obstacle // the named groups that the user may not see
 	absent    []string            // the named groups that do not exist; the verdict treats them like a missing OwnGroup
 	topicIDs  map[string]string
-	retention map[string]retention // of the topics whose settings were asked for
+	retention map[string]retention // the retention of the topics whose configs were requested
 	backlogs  map[position]*backlog
 	horizons  byPartition[horizon]
 	known     map[string]knownGroup // the selected groups that are not known to be gone
@@ -147,10 +148,10 @@ type survey struct {
 	queues    queues
 	tracing   *tracing // nil unless the survey is for trails
 
-	began    time.Time // of this round
+	began    time.Time // the start of this round
 	polledAt time.Time // when this round has got the ends of the logs
 	hasRound bool      // the feed has got a round
-	rounds   int       // since the last renewal
+	rounds   int       // the number of rounds since the last renewal
 	exams    exams
 
 	unseenQuotas, unseenACLs []string // for traffic.Survey.Unseen
@@ -162,7 +163,7 @@ type survey struct {
 	listed   map[*node][]knownGroup
 	stable   map[partition]int64 // the last stable offsets that were below the end
 	gaps     gaps
-	lookups  []*lookup // of this round
+	lookups  []*lookup // the lookups of this round
 
 	logCount   int // the partitions that this round asks for
 	starts     byPartition[int64]
@@ -177,7 +178,7 @@ type survey struct {
 
 	// isLarge reports that a round has had too many backlogs to read all. Recent positions then get no backlog; see horizon.go.
 	isLarge     bool
-	localStarts map[partition]int64 // of tiered logs, when they were last asked for
+	localStarts map[partition]int64 // the local start offsets of tiered logs, as last requested
 }
 
 // leader is a partition of a topic with its leader.
@@ -284,7 +285,7 @@ func (s *survey) begin(ctx context.Context) (err error) {
 	return cmp.Or(errors.Join(err, unknownGroup), context.Cause(ctx))
 }
 
-// describeCluster asks for what concerns the whole cluster, and rarely changes.
+// describeCluster requests the permissions, broker registrations, quotas and ACLs, which rarely change.
 func (s *survey) describeCluster(ctx context.Context) {
 	s.waves.Together(func() { s.permissions(once(ctx)) }, s.registrations, s.quotas, s.acls)
 }

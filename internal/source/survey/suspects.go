@@ -13,9 +13,9 @@ import (
 	"github.com/kscope/kscope/internal/traffic"
 )
 
-// recall is what a survey keeps between two readings of the history.
+// recall is the state that a survey keeps between two readings of the history.
 type recall struct {
-	history *traffic.History // for the end of this round, or nil
+	history *traffic.History // the history for the end of this round, or nil
 	isRead  bool
 	denied  []string               // internal topics
 	kept    map[partition]*stretch // the logs of the suspects of a check, which it reads several times
@@ -24,16 +24,16 @@ type recall struct {
 	repeatsSuspects bool
 }
 
-// conduct is what the rounds have shown of a group.
+// conduct is the behaviour of a group in the rounds so far.
 type conduct struct {
 	members    uint32 // the sum of the checksums of the ids of the members
 	isUnsteady bool   // the group was rebalancing, or its members have changed
 	isEmpty    bool
-	wasDue     bool // a reading of the history has included it
-	wasSuspect bool // in one of these
+	wasDue     bool // a reading of the history has included the group
+	wasSuspect bool // the group was a suspect in a reading of the history
 	// isIncomplete reports that a budget or a failure has left some of its recent history unread.
 	isIncomplete bool
-	isPrompt     bool // its history was left out, because it kept up
+	isPrompt     bool // the group's history was left out, because it kept up
 	positions    []position
 	blocked      []position // the positions of the last round at which members have stood for long
 }
@@ -85,7 +85,7 @@ func (s *survey) isBehind(c *conduct) bool {
 
 // essentialPast returns how much of the history a verdict about a suspect needs.
 func (s *survey) essentialPast(name string) time.Duration {
-	const threeRuns = 95 * time.Minute // of a job that runs twice an hour
+	const threeRuns = 95 * time.Minute // three runs of a job that runs twice an hour
 	switch c := s.recall.groups[name]; {
 	case c == nil, c.isEmpty && slices.Contains(s.namedGroups(), name):
 		return backgroundTime
@@ -96,10 +96,11 @@ func (s *survey) essentialPast(name string) time.Duration {
 	}
 }
 
-// hasUnreadSuspects reports whether a group has fallen behind whose history has only got the bytes of a healthy one.
+// hasUnreadSuspects reports whether a group has fallen behind whose history has only got the bytes of a healthy group.
 func (s *survey) hasUnreadSuspects() bool {
 	for _, c := range s.recall.groups {
 		wasReadAsHealthy := c.isIncomplete && !c.wasSuspect
+		// A group whose history was cut short while it seemed healthy needs another reading once it is behind.
 		if wasReadAsHealthy && (c.isEmpty || c.isPrompt) && s.isBehind(c) {
 			return true
 		}
@@ -147,8 +148,8 @@ func (s *survey) noteRepairs() (found bool) {
 	return found
 }
 
-// dueGroups returns the groups whose history must be read, in two sorted lists. Each is due once, because the rounds
-// then continue its curves, and again if it was unsteady, because they can miss members. The suspects are unsteady or
+// dueGroups returns the groups whose history must be read, in two sorted lists. Each group is due once, because the rounds
+// then continue its curves, and again if it was unsteady, because the rounds can miss members. The suspects are unsteady or
 // behind, or were named by the user.
 func (s *survey) dueGroups() (suspects, others []string) {
 	maps.DeleteFunc(s.recall.groups, func(name string, _ *conduct) bool { return !s.polled[name] })
@@ -179,8 +180,8 @@ func (s *survey) dueGroups() (suspects, others []string) {
 	return suspects, others
 }
 
-// withoutPrompt takes groups that are no suspects, and removes the groups with members if these have many partitions. The
-// history of a removed group is read when it falls behind.
+// withoutPrompt takes groups that are no suspects, and removes the groups with members if these groups have many partitions.
+// The history of a removed group is read when it falls behind.
 func (s *survey) withoutPrompt(names []string) []string {
 	attended, others := lists.Split(names, func(name string) bool { return s.active[name] })
 	if lists.Total(attended, func(name string) int { return len(s.recall.groups[name].positions) }) <= spareLookups {

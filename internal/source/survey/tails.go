@@ -15,9 +15,9 @@ import (
 
 // tails is the state of the samples.
 type tails struct {
-	ends   byPartition[extent]      // of the first round, or of the last sample of a watch
-	found  []traffic.Tail           // in this round
-	paces  map[string]traffic.Pace  // of the last sample that had each topic
+	ends   byPartition[extent]      // the log ends of the first round, or of the last sample of a watch
+	found  []traffic.Tail           // the samples taken in this round
+	paces  map[string]traffic.Pace  // each topic's pace in the last sample that had the topic
 	shapes map[string]traffic.Shape // the same
 	absent []string                 // for Survey.Absent
 	unread []string                 // for Survey.Unread
@@ -126,7 +126,7 @@ func growthOf(sample *tail.Sample) (n int64) {
 	return n
 }
 
-// interest orders the topics for the sample. Those without any are left out.
+// interest orders the topics for the sample. Topics without any interest are left out.
 type interest struct {
 	lag, growth int64
 	isBehind    bool // a group with members
@@ -148,7 +148,7 @@ func (s *survey) interests(samples map[string]*tail.Sample, lately map[string]in
 			all[at.topic] = x
 		}
 	}
-	if s.Watch { // it would read the same records again and again
+	if s.Watch { // a watch would read the same records again and again
 		maps.DeleteFunc(all, func(_ string, x interest) bool { return x.growth == 0 })
 	}
 	return all
@@ -163,7 +163,7 @@ func (s *survey) findPeaks(samples map[string]*tail.Sample) (omitted int) {
 			all = append(all, p)
 		}
 	}
-	// Each topic gets one before any gets a second.
+	// Each topic gets one lookup before any topic gets a second.
 	slices.SortFunc(all, func(a, b partition) int {
 		if a.index != b.index {
 			return cmp.Compare(a.index, b.index)

@@ -19,14 +19,14 @@ import (
 // tracing is the state of a survey for the trails of some records.
 type tracing struct {
 	targets map[group.Place]*traced
-	members map[string][]string // their ids, by the group
+	members map[string][]string // the member ids of each group
 	offsets map[string]map[group.Place]group.Offset
 }
 
 // traced is a partition with records whose trails are wanted.
 type traced struct {
-	oldest  trail.Record // has their lowest offset and their lowest timestamp
-	last    int64        // their highest offset
+	oldest  trail.Record // has the lowest offset and the lowest timestamp of the traced records
+	last    int64        // the highest offset of the traced records
 	readers []*trail.Reader
 }
 
@@ -101,12 +101,12 @@ func (s *survey) aim(records []trail.Record) {
 	}
 }
 
-// findReaders gives each partition the groups that have an offset in its topic, or subscribe to that.
+// findReaders gives each partition the groups that have an offset in its topic, or subscribe to the topic.
 func (s *survey) findReaders() {
 	byTopic := lists.IndexBy(slices.Collect(maps.Keys(s.commits)), func(r reading) string { return r.topic })
 	for place, t := range s.tracing.targets {
 		for _, x := range byTopic[place.Topic] {
-			if !s.polled[x.group] || s.gaps.has(lag, x.group) { // missingReaders names it
+			if !s.polled[x.group] || s.gaps.has(lag, x.group) { // missingReaders names the group
 				continue
 			}
 			r := &trail.Reader{Group: x.group, Offset: traffic.NoOffset}

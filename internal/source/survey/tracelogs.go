@@ -15,9 +15,9 @@ import (
 	stored "github.com/kscope/kscope/internal/traffic/batch"
 )
 
-// This file reads what trails need: the logs of the coordinators, and the records that wait before the traced ones.
+// This file reads what trails need: the logs of the coordinators, and the records that wait before the traced records.
 
-// tracedBacklogBytes are read to count the records between groups and the traced ones. Beyond that, the count is a bound.
+// tracedBacklogBytes are read to count the records between groups and the traced records. Beyond that, the count is a bound.
 const tracedBacklogBytes = 2 << 20
 
 // traceCommits gives the readers their commits. It reads from the time of the oldest record on, and the whole log if that
@@ -173,7 +173,7 @@ func giveEvents(r *trail.Reader, q *queue, x *stretch) {
 	}
 }
 
-// traceBacklogs finds out in one wave which offsets between the readers and the traced records are records.
+// traceBacklogs detects in one wave which offsets between the readers and the traced records are records.
 func (s *survey) traceBacklogs() {
 	readers := map[position][]*trail.Reader{}
 	var positions []position

@@ -10,7 +10,8 @@ import (
 	"github.com/kscope/kscope/tape"
 )
 
-// resemblesSelection reports whether a topic and a selected one differ by a typo, so that one can get the records of the other.
+// resemblesSelection reports whether a topic and a selected topic differ by a typo, so that either topic can get the records
+// of the other.
 func (s *survey) resemblesSelection(topic string) bool {
 	l := &s.likeness
 	if l.selected != len(s.selected) { // the selection only grows
@@ -39,8 +40,8 @@ func isMisspelling(topic string, names map[string]bool) bool {
 	return false
 }
 
-// findUnread asks all groups whether they read the topics that resemble the selected ones and are of interest. The feed does
-// not get these exchanges, because it would take the groups for selected ones.
+// findUnread asks all groups whether they read the topics that resemble the selected topics and are of interest. The feed
+// does not get these exchanges, because it would take the groups for selected groups.
 func (s *survey) findUnread(wanted map[string]interest) {
 	isWanted := func(topic string) bool { return wanted[topic].growth > 0 }
 	unread := lists.Where(s.related.alike, isWanted)

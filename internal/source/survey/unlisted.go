@@ -12,7 +12,8 @@ import (
 	"github.com/kscope/kscope/tape"
 )
 
-// longestLoad is the time after which a group without a coordinator counts as gone. Other programs than Kafka may never deny one.
+// longestLoad is the time after which a group without a coordinator counts as gone. Other programs than Kafka may never
+// report that a group does not exist.
 const longestLoad = 15 * time.Minute
 
 // findUnlisted adds the groups that exist although no broker has listed them: old brokers list groups only for

@@ -9,7 +9,7 @@ import (
 	"github.com/kscope/kscope/internal/traffic"
 )
 
-// renewal is the number of rounds after which a survey without end repeats what a short one asks once.
+// renewal is the number of rounds after which a watch repeats the requests that a short check sends once.
 const renewal = 20
 
 // Every returns a Pause for rounds that begin at an interval. They end after a time, unless that is 0.
@@ -17,7 +17,7 @@ func Every(interval, d time.Duration) func(context.Context) bool {
 	began := time.Now()
 	last := began
 	return func(ctx context.Context) bool {
-		wait := max(time.Until(last.Add(interval)), interval/10) // a cluster that is too slow for it still gets a rest
+		wait := max(time.Until(last.Add(interval)), interval/10) // a cluster that is too slow for the interval still gets a rest
 		if d > 0 && time.Since(began)+wait > d {
 			return false
 		}
