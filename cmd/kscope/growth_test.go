@@ -131,8 +131,8 @@ func checkGrowth(t *testing.T) {
 				return after.TotalAlloc - before.TotalAlloc
 			}
 			most, n := 5<<10, testsize.Of(1000, 5000)
-			if args[0] == "conform" { // it reads Metadata in every version, and compares the brokers of each
-				most = 8 << 10
+			if args[0] == "conform" { // these checks and their prerequisites each read Metadata in every version
+				most = 12 << 10
 			}
 			if name == "call --all" { // it connects to each node, and all refuse
 				n = 500
