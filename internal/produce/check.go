@@ -157,7 +157,8 @@ func (c *checker) checkUpdate(r *Record) error {
 	}
 	switch {
 	case len(others) == 0:
-	// It is only a note if the topic may not be compacted, or if the record does replace one of the key's values.
+	// A key that is also stored elsewhere gets a note instead of an error if the topic is not known to be compacted, or if the
+	// record replaces at least one of the key's values.
 	case !t.isCompacted, slices.ContainsFunc(all, func(h home) bool { return h.is(own) && !h.isDeleted }):
 		c.notes.once(r.Line, "the topic also has this key in %s, where this record does not replace it", describe(others, own))
 	default:

@@ -50,7 +50,7 @@ func (l *link) newClient() (*kgo.Client, error) {
 		kgo.DisableClientMetrics(), kgo.MetadataMinAge(reach.LeastPause), kgo.RetryBackoffFn(reach.Pause),
 		kgo.RequiredAcks(kgo.AllISRAcks()), kgo.StopProducerOnDataLossDetected(), kgo.UnknownTopicRetries(-1),
 		kgo.ProducerBatchCompression(Compressions()[l.compression]),
-		// The rounds determine the batches.
+		// The Writer decides which records form a batch.
 		kgo.RecordPartitioner(kgo.ManualPartitioner()), kgo.ManualFlushing(),
 		kgo.ProducerBatchMaxBytes(mostText), kgo.MaxBufferedRecords(2 * roundRecords),
 	}

@@ -217,7 +217,7 @@ func (c *encoder) resolve(f *field, decode decoder) error {
 }
 
 // resolveNewBytes resolves a field that was decoded with a schema, and whose bytes were edited. Its JSON stays unknown, because
-// this command may not have the schema of the new bytes.
+// this command might lack the schema of the new bytes.
 func (c *encoder) resolveNewBytes(f *field, decode decoder) error {
 	isSame, isRounded := f.sum.IsOfDecoded(f.shown)
 	isEdited := !isSame || isRounded && c.ExactNumbers

@@ -77,7 +77,7 @@ func (c *checker) compareShape(p *part, r *Record, s shape) string {
 	switch usual := p.usual[0]; {
 	case slices.Contains(p.usual, s), usual.isQuoted && isValid(data):
 	case usual == shape{kind: format.Text} && !s.hasSchemaID(): // JSON is text too
-	case usual == shape{kind: format.Binary} && (isCopy || e != nil && e.ID.Kind == value.NoID): // bytes can resemble anything
+	case usual == shape{kind: format.Binary} && (isCopy || e != nil && e.ID.Kind == value.NoID): // binary data can resemble any format
 	// Some of the newest records have this kind of id, or this very schema.
 	case e != nil && s.hasSchemaID() && (p.counts[s] > 0 || p.hasNewest(e.ID)):
 	case isCopy && c.Schemas.HasScalar(p.isKey, c.Target.Topic) && c.fitsFile(p, r):

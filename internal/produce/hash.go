@@ -148,7 +148,7 @@ func (c *checker) placeByKey(r *Record) error {
 	case c.hash.library != Java && c.hash.library != t.Partitioner:
 		c.hashName = c.hash.name
 	case c.hash.misfit == "", t.Partitioner != Automatic:
-	case r.Value == nil && t.mayCompact: // a tombstone only gets here if the topic lacks its key, so it cannot miss it
+	case r.Value == nil && t.mayCompact: // a tombstone only gets here if the topic lacks its key, so no partition is wrong for it
 	case c.hash.kept != nil:
 		c.notes.once(r.Line, fewKeysNote, c.hash.misfit)
 	case t.isCompacted:

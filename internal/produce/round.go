@@ -83,7 +83,7 @@ func (w *Writer) deliver(ctx context.Context) map[*kgo.Record]error {
 	defer context.AfterFunc(ctx, func() { time.AfterFunc(grace, cancel) })()
 	w.noteWait(ctx)
 	if w.client.Flush(limit) != nil {
-		w.client.Close() // only this ends the wait, because an idempotent producer retries a sent record forever
+		w.client.Close() // only Close ends the wait, because an idempotent producer retries a sent record forever
 	}
 	<-finished
 	w.checksLogins.Store(true)

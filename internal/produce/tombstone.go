@@ -78,7 +78,7 @@ func (c *checker) aim(r *Record, x *keyIndex) error {
 	return cmp.Or(c.checkNull(r, []home{h}), c.checkFound(r, x))
 }
 
-// checkNull returns an error if a null value may not mean a tombstone, because kscope records also prints the stored value of
+// checkNull returns an error if a null value might not mean a tombstone, because kscope records also prints the stored value of
 // that key as null.
 func (c *checker) checkNull(r *Record, homes []home) error {
 	if r.wanted.isBareNull && slices.ContainsFunc(homes, func(h home) bool { return h.isUnshown }) {

@@ -22,7 +22,7 @@ type Options struct {
 	Note func(text string)
 }
 
-// Limits on a round.
+// Limits on a round: the records that a Writer sends together, before it waits for their acknowledgements.
 const (
 	roundRecords = 16 << 10
 	roundBytes   = 4 << 20 // with 2 MiB, waking the threads after each round takes a tenth of the processor time

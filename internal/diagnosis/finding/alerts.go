@@ -69,7 +69,7 @@ func (c *Change) ending(now time.Time) Row {
 	f := new(*form.Finding)
 	f.Parent = c.Parent
 	f.End = cmp.Or(c.End, now)
-	if f.OwnText != "" { // the others can go on
+	if f.OwnText != "" { // the other findings that Text describes can go on
 		f.SetText(Plain(f.OwnText), Phrase{})
 	}
 	in := form.Of.Only(f)

@@ -153,7 +153,7 @@ func (all Peaks) Total() (sum Peak) {
 	return sum
 }
 
-// Ending is the change at the end of an incident. The zero value is an unknown ending.
+// Ending is the event that has ended an incident, such as the return of a broker. The zero value is an unknown ending.
 type Ending struct {
 	Kind         EndingKind
 	At           time.Time

@@ -195,7 +195,7 @@ func (c *causes) during(rule string, effect *item, t time.Time) (found *item) {
 			continue
 		}
 		if o.Longest > 0 && o.Longest*leastDelays < effect.Silence-effect.Queued {
-			continue // such delays neither end a session, nor make a record that late
+			continue // the delays of this outage are too short to explain the silence of the effect
 		}
 		// The best outage is the latest one that had begun by t.
 		if found == nil || o.From.After(found.Outage.From) && !o.From.After(t.Add(margin)) {

@@ -70,7 +70,7 @@ func platformsOf(q *check.Pass, f *item) []cause.Platform {
 		all = append(all, cause.Platform(role.ID()))
 	}
 	if role.Name == "worker" {
-		all = append(all, "connect-worker") // MirrorMaker has such workers too
+		all = append(all, "connect-worker") // MirrorMaker also runs in workers of Connect
 	}
 	if g := q.Group(f.Subject.Group); g != nil {
 		all = append(all, cause.Platform(g.Protocol+"-protocol"))

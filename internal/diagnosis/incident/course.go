@@ -123,7 +123,7 @@ func hasMarkers(q *check.Pass, in *finding.Incident) bool {
 	return in.Has(func(f *finding.Finding) bool { return slices.ContainsFunc(f.Flow.Peaks, getsTransactions) })
 }
 
-// endingOf returns the change at the end of an incident, as far as the model shows that.
+// endingOf returns the event that has ended an incident, such as the return of a broker, or the zero value if that is unknown.
 func endingOf(q *check.Pass, in *finding.Incident) (none finding.Ending) {
 	root, c := in.Root(), &in.Course
 	if root.Subject.Cluster != "" {
@@ -145,7 +145,9 @@ func endingOf(q *check.Pass, in *finding.Incident) (none finding.Ending) {
 	if lead := in.Lead(); isOfFlow || lead.NamesCause && lead.Flow.IsState {
 		return recoveryOf(q, lead, c)
 	}
-	return none // an ending would hide the remedy of the cause, which may still be needed
+	// For other incidents, what has ended them stays unknown. The output would print "Ended by" instead of the fix of the cause,
+	// which the user may still need.
+	return none
 }
 
 // returnOf returns the end of the outage of a node that a finding is about.

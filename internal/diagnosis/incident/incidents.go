@@ -157,7 +157,8 @@ func (f *item) refineRemedy(effect *item) {
 	f.Remedy += " " + effect.Remedy
 }
 
-// excusePassingEffect makes an effect a notice if the planned event f usually has that effect.
+// excusePassingEffect makes an effect of the planned event f a notice, if the effect is a warning that is no damage and does not
+// outlast f. It does the same for a check that was not possible during a planned stop.
 func (f *item) excusePassingEffect(effect *item) {
 	isPassing := effect.Severity == finding.Warning && effect.Kind != finding.Damage && !effect.outlasts(f)
 	isGapOfRestart := effect.Unchecked != nil && plannedStops.selects(f) // whether a poll meets the restart is chance

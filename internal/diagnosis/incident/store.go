@@ -265,7 +265,7 @@ func (e *episode) update(f *finding.Finding, r *Round, t finding.Triage, cause *
 		e.isReplayed = r.IsReplay
 		e.ID = old.ID
 		e.Parent = nil
-		if hasPastCause { // otherwise the round knows better
+		if hasPastCause { // any other cause is taken from the new round
 			e.Parent = old.Parent
 		}
 		if cause != nil && cause.Root() != e.Root() {
@@ -304,14 +304,14 @@ func (e *episode) prefers(f *finding.Finding, r *Round, t finding.Triage) bool {
 	case !e.isReplayed:
 		return true
 	case !r.IsReplay && isExcused:
-		return true // the present knows more, such as the age of the records
+		return true // a live round has more facts than a replay, such as the age of the records
 	case f.Severity != e.Severity:
 		return f.Severity > e.Severity
 	case f.NamesCause != e.NamesCause && (f.NamesCause || r.IsReplay):
 		return f.NamesCause
 	case !r.IsReplay:
 		return f.Last.After(e.Last) || e.isOpen && !e.hasEnded
-	case f.Rule != e.Rule: // the explanation stays that has held for longer
+	case f.Rule != e.Rule: // keep the rule that has explained the finding for longer
 		return !f.Flow.IsAftermath && f.Last.Sub(e.other) > e.other.Sub(e.First)
 	}
 	return isAsLarge(f, e.Finding)

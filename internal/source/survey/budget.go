@@ -29,7 +29,7 @@ func bytesForOthers(attended int) int64 {
 // budget is a number of bytes, which can be a part of another budget.
 type budget struct {
 	bytes int64
-	of    *budget
+	of    *budget // the parent budget, which pays for the same bytes; nil if there is none
 }
 
 // left returns the bytes that can still be spent.

@@ -206,7 +206,7 @@ func (s *survey) requires(x gap) bool {
 		return false
 	case x.kind != traffic.Denied && x.node >= 0: // an outage, or a whole broker that must not be asked
 		return true
-	case x.about == ofGroups && len(s.Groups) == 0 && len(s.Topics) > 0: // a producer may not see groups
+	case x.about == ofGroups && len(s.Groups) == 0 && len(s.Topics) > 0: // the user of a producer can lack the permission to see groups
 		return false
 	case x.about == ofGroups && len(s.Groups) > 0: // the user has asked about groups
 		return true

@@ -55,7 +55,7 @@ func (s *survey) readRecent(ctx context.Context, b *budget) {
 	others = s.withoutPrompt(others)
 	if !s.recall.isRead && s.FetchLimit == 0 {
 		for _, c := range s.recall.groups {
-			c.isIncomplete = c.isEmpty // the rounds show the others
+			c.isIncomplete = c.isEmpty // for a group with members, the polls show its progress without a history
 		}
 	}
 	s.recall.isRead = true

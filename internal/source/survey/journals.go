@@ -241,12 +241,14 @@ func (q *inquiry) planPieces(open []*stretch) (pl *plan, planned []*stretch) {
 // allot returns the bytes for a stretch out of a share. If the share is too small, the stretch leaves out its older records.
 func (q *inquiry) allot(x *stretch, share int64) int64 {
 	if isMostlyRead := x.bytes > x.need(); isMostlyRead && x.budget.of != nil && share < 2*x.need() {
-		x.budget = x.budget.of // to begin again would lose more than the rest costs
+		// Finish the stretch with bytes of the parent budget. Starting again at a later offset would discard more bytes than
+		// are left to read.
+		x.budget = x.budget.of
 		share = min(2*x.need()+trialBytes, x.budget.left())
 	}
 	switch need := x.need(); {
 	case share <= 0:
-		return 0 // the others can leave some
+		return 0 // wait, because the other stretches can leave some of the budget
 	case need <= share:
 		return min(need+need/8+trialBytes, share)
 	case x.perOffset == 0:

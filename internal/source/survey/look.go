@@ -57,7 +57,7 @@ type errand struct {
 	lacksBytes bool // the budget was too small for the errand's last piece
 	isDated    bool // this look has already tried to date the backlog
 	cannotRead bool // no further Fetch helps
-	isUnknown  bool // no further ListOffsets does
+	isUnknown  bool // no further ListOffsets helps
 }
 
 func newErrand(p partition, b *backlog) *errand {

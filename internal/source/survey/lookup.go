@@ -131,7 +131,7 @@ func offsetsIn(response tape.Value, asked []partition) []offsetEntry {
 		for v := range t.Get("Partitions").Elements() {
 			p := partition{name, int32(v.Get("PartitionIndex").Int())}
 			isAsked := next < len(asked) && asked[next] == p
-			if !isAsked { // a broker can choose any order
+			if !isAsked { // a broker can list the partitions in any order
 				next, isAsked = slices.BinarySearchFunc(asked, p, partition.compare)
 			}
 			if isAsked {

@@ -29,7 +29,7 @@ type piece struct {
 	// isFirst reports that the piece is the first of its request. Only the first piece can get a batch that exceeds its size.
 	isFirst bool
 
-	entry tape.Value // valid until the next wave; it does not exist with an obstacle
+	entry tape.Value // valid until the next wave; absent if why is set
 	why   *obstacle
 }
 

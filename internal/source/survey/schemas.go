@@ -56,7 +56,7 @@ func (x *examples) add(r *record.Record) {
 	}
 	f := format.Of(r.Value)
 	head := r.Value[:min(f.Start+selector, len(r.Value))]
-	isFull := len(x.all) >= mostExamples/2 || x.bytes+len(r.Value) > exampleBytes // the rest is for further formats
+	isFull := len(x.all) >= mostExamples/2 || x.bytes+len(r.Value) > exampleBytes // the remaining room is for examples of further formats
 	if slices.ContainsFunc(x.all, func(e example) bool { return e.format == f && (isFull || bytes.HasPrefix(e.data, head)) }) {
 		return
 	}

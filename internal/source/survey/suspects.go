@@ -17,7 +17,7 @@ import (
 type recall struct {
 	history *traffic.History // the history for the end of this round, or nil
 	isRead  bool
-	denied  []string               // internal topics
+	denied  []string               // the internal topics that the user is not allowed to read
 	kept    map[partition]*stretch // the logs of the suspects of a check, which it reads several times
 	groups  map[string]*conduct
 	// repeatsSuspects makes the groups due again that have old records waiting.

@@ -18,7 +18,7 @@ type tails struct {
 	ends   byPartition[extent]      // the log ends of the first round, or of the last sample of a watch
 	found  []traffic.Tail           // the samples taken in this round
 	paces  map[string]traffic.Pace  // each topic's pace in the last sample that had the topic
-	shapes map[string]traffic.Shape // the same
+	shapes map[string]traffic.Shape // each topic's shape in the last sample that had the topic
 	absent []string                 // for Survey.Absent
 	unread []string                 // for Survey.Unread
 	isDue  bool

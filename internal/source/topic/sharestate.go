@@ -14,7 +14,7 @@ import (
 	"github.com/kscope/kscope/internal/traffic/batch"
 )
 
-// Limits on the reading of the log of the share coordinator. That writes the whole state of a queue after 500 updates, so the
+// Limits on the reading of the log of the share coordinator. Kafka writes the whole state of a queue after 500 updates, so the
 // newest offsets suffice unless a busy group shares the partition with an idle one.
 const (
 	stateOffsets = 100_000 // the newest offsets that are read in each partition

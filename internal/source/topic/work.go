@@ -212,7 +212,7 @@ func (c *Cluster) trouble(p *partition, err error) {
 	}
 }
 
-// ErrDenied reports a topic that may not be read.
+// ErrDenied reports a topic that the user is not allowed to read.
 var ErrDenied = errors.New("the user lacks the permission Read on the topic")
 
 // refused reports whether a partition's error code is an error. It then gives the partition up, or schedules a retry.
