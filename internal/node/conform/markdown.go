@@ -29,7 +29,7 @@ func (o *Overview) writeMarkdown(w io.Writer, s Summary) {
 	versions := verdictCells(s.APIs)
 	writeMarkdownTable(w, verdictColumns, versions)
 	if len(versions) > 0 {
-		fmt.Fprintln(w, legend)
+		fmt.Fprintf(w, "%s\n", legend)
 	}
 	rows := lists.Map(o.entries, func(e entry) []string { return []string{e.result(), e.id, e.title, e.words} })
 	writeMarkdownTable(w, []string{"RESULT", "CHECK", "REQUIREMENT", "FOUND"}, rows)
