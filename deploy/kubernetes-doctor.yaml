@@ -31,14 +31,14 @@ spec:
             - --metrics=:9308
             # - --no-partition-metrics # for a large cluster; the alerts and the dashboard work without these series
           env:
-            - {name: GOMEMLIMIT, value: 420MiB} # the pages of the program count for the limit too
+            - {name: GOMEMLIMIT, value: 450MiB} # the pages of the program count for the limit too
           ports:
             - {name: metrics, containerPort: 9308}
           readinessProbe: # it stays ready while the cluster is down, so that Prometheus sees that
             httpGet: {path: /healthz, port: metrics}
           resources:
             requests: {cpu: 20m, memory: 64Mi}
-            limits: {memory: 512Mi} # for 100,000 partitions, double this and GOMEMLIMIT
+            limits: {memory: 512Mi} # just enough for 100,000 partitions with --no-partition-metrics; raise GOMEMLIMIT with it
           securityContext:
             runAsNonRoot: true
             runAsUser: 65532
