@@ -216,6 +216,9 @@ func detailOf(s *signs.Standing, now time.Time) string {
 	case flow.FallsBehind:
 		return "since " + since
 	case flow.Stopped:
+		if s.IsCut { // the stop is older than the commits that were read
+			since += " or earlier"
+		}
 		if !s.IsWhole && len(s.Parts) < len(s.Cursors) {
 			return fmt.Sprintf("since %s in %d of %d partitions", since, len(s.Parts), len(s.Cursors))
 		}
