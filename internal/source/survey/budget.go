@@ -49,5 +49,6 @@ func (b *budget) spend(bytes int64) {
 
 // partOf returns a part of a budget, with some bytes at the usual FetchLimit.
 func (s *survey) partOf(whole *budget, bytes int64) *budget {
-	return &budget{bytes * max(s.FetchLimit/usualLimit, 1), whole}
+	factor := max(float64(s.FetchLimit)/usualLimit, 1)
+	return &budget{int64(float64(bytes) * factor), whole}
 }
