@@ -39,9 +39,9 @@ any other cluster.`
 const defaultFetch = 256
 
 // surveyFlags returns the flags of doctor --watch, for a command that has only some of them.
-func surveyFlags(cmd *cobra.Command, connect *env.ConnectFlags) *doctorFlags {
+func surveyFlags(cmd *cobra.Command, connection *env.ConnectFlags) *doctorFlags {
 	return &doctorFlags{
-		ConnectFlags: connect, period: pageInterval, maxFetch: defaultFetch,
+		ConnectFlags: connection, period: pageInterval, maxFetch: defaultFetch,
 		watch: watchFlags{on: true, interval: pageInterval, changed: cmd.Flags().Changed, scrapes: scrapeFlags{showAll: true}},
 	}
 }

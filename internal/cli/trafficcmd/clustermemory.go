@@ -3,9 +3,7 @@ package trafficcmd
 import (
 	"math"
 	"os"
-	"runtime"
 	"runtime/debug"
-	"runtime/metrics"
 )
 
 // Heap says how a command that asks a cluster trades memory for the time of garbage collections.
@@ -34,17 +32,13 @@ const (
 
 // Manage adapts the garbage collector to the size of the state, now and after each collection.
 func (h Heap) Manage() {
-	if os.Getenv("GOGC") != "" {
-		return
-	}
-	live := []metrics.Sample{{Name: "/gc/heap/live:bytes"}}
-	metrics.Read(live)
-	growth, limit := h.plan(int64(live[0].Value.Uint64()))
-	debug.SetGCPercent(growth)
-	if os.Getenv("GOMEMLIMIT") == "" {
-		debug.SetMemoryLimit(limit)
-	}
-	runtime.AddCleanup(new(*int), Heap.Manage, h)
+	tuneCollector(func(live int64) {
+		growth, limit := h.plan(live)
+		debug.SetGCPercent(growth)
+		if os.Getenv("GOMEMLIMIT") == "" {
+			debug.SetMemoryLimit(limit)
+		}
+	})
 }
 
 // plan returns the percentage by which a heap of some live bytes may grow, and the limit of the memory in bytes.

@@ -46,13 +46,18 @@ const (
 // CollectEarly keeps a process with a large state near the size of that, and lets a small one collect
 // rarely.
 func CollectEarly(leastGrowth int64) {
+	tuneCollector(func(live int64) { debug.SetGCPercent(growthOf(live, leastGrowth)) })
+}
+
+// tuneCollector calls tune with the live bytes of the heap, now and after each collection, unless the user has set GOGC.
+func tuneCollector(tune func(live int64)) {
 	if os.Getenv("GOGC") != "" {
 		return
 	}
 	live := []metrics.Sample{{Name: "/gc/heap/live:bytes"}}
 	metrics.Read(live)
-	debug.SetGCPercent(growthOf(int64(live[0].Value.Uint64()), leastGrowth))
-	runtime.AddCleanup(new(*int), CollectEarly, leastGrowth) // after the next collection
+	tune(int64(live[0].Value.Uint64()))
+	runtime.AddCleanup(new(*int), tuneCollector, tune) // the next collection frees this pointer
 }
 
 // PrepareHeap gives the beginning of the heap huge pages, if files of a size take long enough to read. Traffic goes through
@@ -66,7 +71,7 @@ func PrepareHeap(files int64) {
 }
 
 // thrift is a sink that pauses the reading of a file for the collections of a large heap. A collection that runs beside it
-// keeps all that is allocated meanwhile, so that the heap grows by twice as much as collectEarly allows.
+// keeps all that is allocated meanwhile, so that the heap grows by twice as much as CollectEarly allows.
 type thrift struct{ exchanges int }
 
 // Needs implements traffic.Sink.
