@@ -10,6 +10,7 @@ import (
 	"github.com/kscope/kscope/internal/diagnosis/check"
 	"github.com/kscope/kscope/internal/diagnosis/finding"
 	"github.com/kscope/kscope/internal/diagnosis/model"
+	"github.com/kscope/kscope/internal/diagnosis/words"
 )
 
 // BrokerAddress is the address of a broker that has served clients. It is "" if there is none, or if
@@ -75,18 +76,40 @@ func SeeStored(q *check.Pass, f *check.Draft, r Record) {
 	f.Run(append(command, r.Address())...)
 }
 
-// SkipRecord adds the command that moves a group past a record. The caller must be certain of the cause.
-func SkipRecord(q *check.Pass, f *check.Draft, u *model.Cursor, offset int64) {
-	skip := finding.Move{Label: "Skip", Effect: "skips the record, which the group then loses", Risk: "the group loses the record"}
-	next := offset + 1
-	// A share group gets all records from its new start offset on, also those that it has finished.
-	if queue := u.Queue(); queue != nil && queue.Oldest == offset {
-		next += queue.Following
-		if queue.Ahead > queue.Following {
-			skip.Risk += ", and gets finished ones again"
+// Pill is the offset of a record that blocks a cursor.
+type Pill struct {
+	Cursor *model.Cursor
+	Offset int64
+}
+
+// mostSkips is the number of partitions in one command, so that a user can still read it before running it.
+const mostSkips = 24
+
+// SkipPills adds the command that moves one group past some records. The caller must be certain of the cause.
+func SkipPills(q *check.Pass, f *check.Draft, all ...Pill) {
+	pills := all[:min(len(all), mostSkips)]
+	var places []string
+	repeatsFinished := false
+	for _, p := range pills {
+		next := p.Offset + 1
+		// A share group gets all records from its new start offset on, also those that it has finished.
+		if queue := p.Cursor.Queue(); queue != nil && queue.Oldest == p.Offset {
+			next += queue.Following
+			repeatsFinished = repeatsFinished || queue.Ahead > queue.Following
 		}
+		places = append(places, fmt.Sprintf("%s@%d", p.Cursor.Partition.Place, next))
 	}
-	moveOffsets(q, f, u.Group, nil, []string{fmt.Sprintf("%s@%d", u.Partition.Place, next)}, skip)
+	records := "the record"
+	if len(all) > len(pills) {
+		records = fmt.Sprintf("%d of the %s", len(pills), words.Count(len(all), "record"))
+	} else if len(all) > 1 {
+		records = words.Count(len(all), "record")
+	}
+	skip := finding.Move{Label: "Skip", Effect: "skips " + records + ", which the group then loses", Risk: "the group loses " + records}
+	if repeatsFinished {
+		skip.Risk += ", and gets finished ones again"
+	}
+	moveOffsets(q, f, all[0].Cursor.Group, nil, places, skip)
 }
 
 // MoveToStart adds the command that moves a group to the start of some partitions, as far as they are of the first

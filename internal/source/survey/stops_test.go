@@ -114,6 +114,42 @@ func TestStopOutlastsCommitsOfOtherPartitions(t *testing.T) {
 	}
 }
 
+func TestSkipPassesThePillOfEachPartition(t *testing.T) {
+	for pills, want := range map[int]struct {
+		headline, risk string
+		places         int
+	}{
+		1:  {"at a poison pill", "loses the record", 1},
+		3:  {"at a poison pill in 3 partitions", "loses 3 records", 3},
+		30: {"at a poison pill in 30 partitions", "loses 24 of the 30 records", 24},
+	} {
+		c, _, s := withLog(t, 50)
+		g := c.groups["billing"]
+		c.topics["orders"], g.offsets, g.members = nil, nil, [][]any{{}}
+		for i := range pills + 1 { // the last partition stands at a usual record
+			p := replicated(1)
+			p.write(plain, values(50, `{"id":1}`)...)
+			g.offsets = append(g.offsets, p.end)
+			if i < pills {
+				p.write(plain, "POISON")
+			}
+			p.write(plain, values(20, `{"id":1}`)...)
+			c.topics["orders"] = append(c.topics["orders"], p)
+			g.members[0] = append(g.members[0], i)
+		}
+		f := &finding.Finding{}
+		c.events(s, 46, func(v service, _ int) {
+			if all := v.Incidents(); len(all) > 0 {
+				f = all[0].Root()
+			}
+		})
+		places := strings.Count(f.Move.Command, fmt.Sprintf("@%d", g.offsets[0]+1))
+		if !strings.HasSuffix(f.Headline.Now, want.headline) || !strings.HasSuffix(f.Move.Risk, want.risk) || places != want.places {
+			t.Errorf("%d pills: got %q with %+v", pills, f.Headline.Now, f.Move)
+		}
+	}
+}
+
 func TestNewFormatIsNotSkipped(t *testing.T) {
 	for name, life := range lives {
 		_, f := stopAt(t, life, false, values(50, "a,1")...)

@@ -158,7 +158,7 @@ func stuckAt(q *check.Pass, u *model.Cursor) *check.Draft {
 	// A consumer also repeats a good record while its database is down, or if the record does not arrive.
 	if isOdd && !mayBeNetwork {
 		f.Blame("%s {is|was} stuck at a poison pill", name)
-		signs.SkipRecord(q, f, u, r.Offset)
+		signs.SkipPills(q, f, signs.Pill{Cursor: u, Offset: r.Offset})
 	}
 	return f
 }

@@ -12,6 +12,8 @@ import (
 	"github.com/kscope/kscope/internal/diagnosis/flow"
 	"github.com/kscope/kscope/internal/diagnosis/model"
 	"github.com/kscope/kscope/internal/diagnosis/signs"
+	"github.com/kscope/kscope/internal/diagnosis/words"
+	"github.com/kscope/kscope/internal/text/prose"
 )
 
 // This file explains an offset that does not move, in the same way whether the members hang, restart or have gone.
@@ -91,10 +93,17 @@ func compareRecord(q *check.Pass, f *check.Draft, s *signs.Standing, all []*mode
 	for i := before; i < len(f.Commands); i++ {
 		f.Commands[i].IsLead = true
 	}
-	isExact := hasTried && signs.IsAtSuspect(u) && signs.IsIn(q, u, flow.Stopped)
+	blocked := lists.Where(sampled, func(u *model.Cursor) bool {
+		return hasTried && signs.IsAtSuspect(u) && signs.IsIn(q, u, flow.Stopped)
+	})
+	isExact := slices.Contains(blocked, u)
 	isInPoll := keepsTrying && !slices.ContainsFunc(all, func(u *model.Cursor) bool { return signs.Suspect(u) < 0 })
 	if f.Result().Severity > finding.Notice && (isExact || isInPoll || keepsTrying && precedesRestart(q, s, u)) {
-		blameRecord(q, f, u, isExact)
+		blameRecord(f, u)
+		if isExact {
+			countPills(f, blocked, prose.Lower.If(len(sampled) < len(all)))
+			skipPills(q, f, blocked)
+		}
 	}
 }
 
@@ -109,17 +118,47 @@ func precedesRestart(q *check.Pass, s *signs.Standing, u *model.Cursor) bool {
 }
 
 // blameRecord makes the suspect of a cursor the cause of a stop.
-func blameRecord(q *check.Pass, f *check.Draft, u *model.Cursor, isExact bool) {
+func blameRecord(f *check.Draft, u *model.Cursor) {
 	odd, places := signs.OddityOf(u), f.Places
 	f.Is(caseOddRecord).At(u.Partition.Place).Blame("%s {is|was} stuck at a poison pill", signs.HeadName(u))
-	f.Places, f.Offset, f.IsTimed, f.Remedy = places, new(odd.Offset), true, ""
+	f.Places = places
+	f.Offset = new(odd.Offset)
+	f.IsTimed = true
+	f.Remedy = ""
 	if odd.IsTombstone() {
 		f.Has("tombstone")
 	}
-	switch {
-	case odd.Recurs():
+	if odd.Recurs() {
 		f.Has("later-alike")
-	case isExact && odd.IsException() && !q.IsReplay: // after a stop of the history, the command would move the group back
-		signs.SkipRecord(q, f, u, *f.Offset)
+	}
+}
+
+// countPills adds how many cursors stand at a poison pill, if there are several. The bound is that of their number.
+func countPills(f *check.Draft, blocked []*model.Cursor, bound prose.Bound) {
+	if len(blocked) < 2 {
+		return
+	}
+	f.Blame("%s {is|was} stuck at a poison pill in %s", signs.HeadName(blocked[0]), bound.Amount(words.Count(len(blocked), "partition")))
+	addresses := lists.Map(blocked, func(u *model.Cursor) string { return signs.OddityOf(u).Address() })
+	f.Note("The poison pills are %s", prose.Some(addresses))
+}
+
+// skipPills adds the command that moves some cursors past their poison pills, if usual records follow these.
+func skipPills(q *check.Pass, f *check.Draft, blocked []*model.Cursor) {
+	if q.IsReplay {
+		return // after a stop of the history, the command would move the group back
+	}
+	var pills []signs.Pill
+	for _, u := range blocked {
+		odd := signs.OddityOf(u)
+		if odd.Recurs() {
+			return // the producer has changed, so more such records will follow in every partition
+		}
+		if odd.IsException() {
+			pills = append(pills, signs.Pill{Cursor: u, Offset: odd.Offset})
+		}
+	}
+	if len(pills) > 0 {
+		signs.SkipPills(q, f, pills...)
 	}
 }
