@@ -97,32 +97,66 @@ func (l *Log) count(c *clue, p party, now event) {
 	other := l.strangerOf(c, &p)
 	l.revise(c, p, now)
 	k := l.keyOf(c, other)
+	t := l.tallyFor(k)
+	t.keepBestClue(c, e)
+	t.noteRecord(e.record)
+	if t.ended.order != now.order { // an entry with several clues counts once
+		l.addOccurrence(t, c, p, now)
+	}
+	l.applyCause(k, c, p, now)
+	t.isRunning = t.isRunning || !l.history.isStopping(now.moment)
+	t.addTraits(c, e)
+	if t.count-t.echoes <= MaxNamed {
+		t.addNames(c.context + "\n" + string(e.first))
+		if l.isWait(k.cause) {
+			l.history.watch(p.container, t.topics)
+		}
+	}
+}
+
+// tallyFor returns the tally of a problem. A new tally begins at the present entry.
+func (l *Log) tallyFor(k key) *tally {
 	t := l.tallies[k]
 	if t == nil {
-		t = &tally{key: k, first: e.at, time: timeOf(string(e.head)), history: l.history}
+		t = &tally{key: k, first: l.entry.at, time: timeOf(string(l.entry.head)), history: l.history}
 		l.tallies[k] = t
 		if k.detail != "" || k.stranger.addr != "" {
 			l.details++
 		}
 	}
-	if t.count == 0 || c.symptom.Rank > t.clue.symptom.Rank {
-		t.clue, t.deepest, t.exception = *c, string(masked(e.reason)), ""
-		if c.symptom.Rank <= cause.Broad && e.reasonLine > c.inEntry {
-			t.exception = summary(string(e.reason))
-		}
+	return t
+}
+
+// keepBestClue stores the clue of an entry, unless the tally already has a clue of that rank or a higher one.
+func (t *tally) keepBestClue(c *clue, e *entry) {
+	if t.count > 0 && c.symptom.Rank <= t.clue.symptom.Rank {
+		return
 	}
-	t.noteRecord(e.record)
-	if t.ended.order != now.order {
-		t.count++
-		t.add(now.moment)
-		s := l.addToSpell(t, c, p, now)
-		if next := (occurrence{now.moment, p, c.phrase, e.shows&isFatal != 0}); t.latest.isEchoedBy(next) {
-			t.echoes++
-			s.echoes++
-		} else {
-			t.latest = next
-		}
+	t.clue = *c
+	t.deepest = string(masked(e.reason))
+	t.exception = ""
+	if c.symptom.Rank <= cause.Broad && e.reasonLine > c.inEntry {
+		t.exception = summary(string(e.reason))
 	}
+}
+
+// addOccurrence counts the present entry, either as a new event or as an echo of the last event.
+func (l *Log) addOccurrence(t *tally, c *clue, p party, now event) {
+	t.count++
+	t.add(now.moment)
+	s := l.addToSpell(t, c, p, now)
+	next := occurrence{now.moment, p, c.phrase, l.entry.shows&isFatal != 0}
+	if t.latest.isEchoedBy(next) {
+		t.echoes++
+		s.echoes++
+	} else {
+		t.latest = next
+	}
+}
+
+// applyCause corrects the signs of a working client, in the present entry and in the history, for the cause of a problem.
+func (l *Log) applyCause(k key, c *clue, p party, now event) {
+	e := &l.entry
 	l.history.hasError = l.history.hasError || !k.routine
 	known, _ := l.causes.ByID(k.cause)
 	if known.Instead[cause.Worked] != "" && !known.Outage {
@@ -138,10 +172,15 @@ func (l *Log) count(c *clue, p party, now event) {
 	if isLasting && (known.Outage || p.addr != "") {
 		l.history.retract(p, now.moment)
 	}
+}
+
+// addTraits adds the level, the library, the platforms and the error codes of an entry to its tally.
+func (t *tally) addTraits(c *clue, e *entry) {
 	if !c.symptom.Transient {
-		t.isUnusual, t.isFinal = true, t.isFinal || e.isFinal()
+		t.isUnusual = true
+		t.isFinal = t.isFinal || e.isFinal()
 	}
-	t.isRunning, t.level = t.isRunning || !l.history.isStopping(now.moment), max(t.level, e.level)
+	t.level = max(t.level, e.level)
 	if e.from != nil && (t.library == cause.Unknown || e.from.symptom.From == cause.Spring) {
 		t.library = e.from.symptom.From
 	}
@@ -149,12 +188,6 @@ func (l *Log) count(c *clue, p party, now event) {
 	for _, name := range append(e.codes, c.symptom.Error) {
 		if name != "" && !slices.Contains(t.codes, name) {
 			t.codes = append(t.codes, name)
-		}
-	}
-	if t.count-t.echoes <= MaxNamed {
-		t.addNames(c.context + "\n" + string(e.first))
-		if l.isWait(k.cause) {
-			l.history.watch(p.container, t.topics)
 		}
 	}
 }
