@@ -16,7 +16,7 @@ type Transit struct {
 	Unacknowledged bool
 	// Forwarded reports that a proxy has passed the exchange on, and that the capture has just had that copy.
 	Forwarded bool
-	// Retransmissions are those on the connection since its last exchange.
+	// Retransmissions are the repeated segments on the connection since its last exchange.
 	Retransmissions int32
 	// RoundTrip is the shortest one of the connection so far. ToClient is its part between the place
 	// of the capture and the client, which looks like a pause of the client.
@@ -51,7 +51,7 @@ type Sending struct {
 	// Recovery is the time for which they have held up the connection.
 	Lost     int
 	Recovery time.Duration
-	// LostFirst are those of them that were sent before any data of the connection had arrived.
+	// LostFirst are the Lost segments that were sent before any data of the connection had arrived.
 	LostFirst int
 
 	Delivered int64         // bytes that were acknowledged
@@ -89,7 +89,7 @@ type Stall struct {
 	Span
 	Repeats int // retransmissions and keepalives without a response
 	Bytes   int // that waited
-	// Size is that of the first segment that waited, or of the smallest retransmission. It is 0 if only
+	// Size is the size of the first segment that waited, or of the smallest retransmission. It is 0 if only
 	// keepalives or FIN were sent.
 	Size int
 	// Missing reports that the segments were lost before the place of the capture: later ones arrived,

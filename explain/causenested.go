@@ -16,7 +16,7 @@ import (
 // Mistakes in the subscription or assignment of a consumer, inside a field of bytes. The message around
 // it is intact, so that no other cause is tried.
 
-// versionSize is that of the int16 before a nested message.
+// versionSize is the size in bytes of the int16 before a nested message.
 const versionSize = 2
 
 // diagnoseNested marks an intact reading as damaged if one of its fields has a message that cannot be read.

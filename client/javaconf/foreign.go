@@ -7,7 +7,7 @@ import (
 	"github.com/kscope/kscope/internal/base/lazy"
 )
 
-// foreignFormats are those of other programs, with an expression for one of their names.
+// foreignFormats are the config formats of other programs, with an expression for one of their names.
 var foreignFormats = []struct {
 	name string
 	key  lazy.Regexp

@@ -167,7 +167,7 @@ func (d document) unconditional() []leaf {
 	return d.values
 }
 
-// defaultProfile returns that of Spring Boot, or that of a packaged application of Quarkus.
+// defaultProfile returns the default profile of Spring Boot, or of a packaged application of Quarkus.
 func defaultProfile(keys []string) string {
 	isOfQuarkus := func(key string) bool { _, _, ok := quarkusName(strings.TrimPrefix(key, "%prod.")); return ok }
 	if slices.ContainsFunc(keys, isOfQuarkus) && !slices.ContainsFunc(keys, isOfSpring) {

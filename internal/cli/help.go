@@ -30,7 +30,7 @@ const rootExample = `  kscope show BeginQuorumEpoch               # every byte o
   kscope records localhost:9092 '*' id-1010  # find a record in all topics
   kscope demo                                # try it without a cluster`
 
-// mainCommands are those that the first help explains.
+// mainCommands are the commands that the first help explains.
 const mainCommands = "show decode serve ui doctor describe records produce seek run demo"
 
 const connectionsHelp = `Examples:

@@ -79,7 +79,7 @@ func (f *flow) recurs() bool { return f.calm.To.Sub(f.calm.From) >= warmUp/2 }
 // patience returns the time within which the flow usually advances.
 func (f *flow) patience() time.Duration { return max(lasting, 2*f.pause) }
 
-// flows are those of one run of the application.
+// flows are the flows of one run of the application.
 type flows struct {
 	since time.Time // its start
 	all   []*flow   // in the order in which they were found

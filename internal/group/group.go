@@ -101,7 +101,7 @@ type Member struct {
 	Epoch        int64 // 0 in a classic group
 	// Classic reports that it uses the classic protocol in a group of another kind, as during a migration.
 	Classic bool
-	// Topics are those of its subscription. A pattern has none.
+	// Topics are the topics of its subscription. A pattern has none.
 	Topics []string
 	// Assigned are the partitions that it has, and Target those that it is meant to have. Only consumer groups and
 	// streams groups have a Target. Classic coordinators report no partitions during a rebalance.

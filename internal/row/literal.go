@@ -26,7 +26,7 @@ type literal struct {
 	ends [2]string
 	// result is the value of arithmetic such as 2026-12-30, or nil. Only numbers are compared with it.
 	result any
-	// bytes are those that the text is the hex of, or nil.
+	// bytes are the text decoded as hex, or nil.
 	bytes []byte
 }
 

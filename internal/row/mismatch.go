@@ -21,7 +21,7 @@ type coveredComparison struct {
 	kinds [2][]string // of the operands in the records that did not allow it; Coverage.mu guards them
 }
 
-// coveredComparisons returns those of the filter and of its terms that not all types allow.
+// coveredComparisons returns the comparisons of the filter and of its terms that not all types allow.
 func (f *Filter) coveredComparisons() (all []*coveredComparison) {
 	add := func(c fieldComparison, constant any) {
 		if c.op == "!=" {

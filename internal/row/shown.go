@@ -83,7 +83,7 @@ func (f *Filter) soughtIn(index int) (texts []string) {
 // textComparison is an operator with a literal.
 type textComparison struct{ operator, text string }
 
-// comparisonsOf returns those of the field with an index.
+// comparisonsOf returns the comparisons of the field with an index.
 func (f *Filter) comparisonsOf(index int) (all []textComparison) {
 	ast.Find(f.program.Node(), func(n ast.Node) bool {
 		arguments := argumentsOf(n, "compareField")

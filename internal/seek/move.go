@@ -55,7 +55,7 @@ func (m *Move) Changes() bool {
 	return m.Old != m.New || m.finishedAhead(m.New) > 0 || m.metadata() != "" && m.metadata() != m.oldMetadata
 }
 
-// metadata returns that of the new commit. It describes the offset that it was committed with, and no other.
+// metadata returns the metadata of the new commit. It describes the offset that it was committed with, and no other.
 func (m *Move) metadata() string {
 	if m.New != m.target.Offset || m.New == None {
 		return ""

@@ -13,7 +13,7 @@ type CommitHistory struct {
 	// Commits has NoOffset for a deletion. It is nil after Pack, so readers use Marks or an Unpacker.
 	Commits []Mark `json:"commits"`
 	Last    int64  `json:"last"` // the time of the last commit, which can have repeated the offset
-	// States are those of a share group, and nil for other groups. Commits then has their offsets.
+	// States are the stored states of a share group, and nil for other groups. Commits then has their offsets.
 	States []QueueState `json:"states,omitzero"`
 
 	// packed has varints: the number of commits, and then the difference of each from the one before it.

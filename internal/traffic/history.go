@@ -42,7 +42,7 @@ func (h *History) End() time.Time { return cmp.Or(h.Until, h.To) }
 // IsJudged reports whether the past is searched for incidents. Otherwise it only explains the present.
 func (h *History) IsJudged() bool { return !h.Background || h.Named }
 
-// Times returns those from From on at a positive step, which keeps doubling after End.
+// Times returns the times from From on at a positive step, which keeps doubling after End.
 func (h *History) Times(step time.Duration) (all []int64) {
 	for at := h.From; at.Before(h.To); at = at.Add(step) {
 		if all = append(all, at.UnixMilli()); at.After(h.End()) {
@@ -85,7 +85,7 @@ type RecordedMember struct {
 	Session  time.Duration      `json:"session,omitzero"`
 	Topics   []string           `json:"topics,omitzero"`
 	Assigned map[string][]int32 `json:"assigned,omitzero"`
-	// Epoch is that of its assignment. It is 0 if that is unknown, and in the classic protocol.
+	// Epoch is the epoch of its assignment. It is 0 if that is unknown, and in the classic protocol.
 	Epoch int64 `json:"epoch,omitzero"`
 	// IsReconciling reports that it has yet to give up partitions, or waits for those of another member.
 	IsReconciling bool `json:"reconciling,omitzero"`

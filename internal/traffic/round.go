@@ -25,7 +25,7 @@ type Round struct {
 	// Requests and Fetched, the bytes of records, count from the first round on.
 	Requests int64 `json:"requests,omitzero"`
 	Fetched  int64 `json:"fetched,omitzero"`
-	// Positions are those for which Backlog can have a result. It may be nil.
+	// Positions are the positions for which Backlog can have a result. It may be nil.
 	Positions iter.Seq[Position] `json:"-"`
 	// Tails replace all earlier samples of topics, unless they are nil.
 	Tails []Tail `json:"tails,omitzero"`

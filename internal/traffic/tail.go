@@ -123,7 +123,7 @@ type TailLetter struct {
 // Restarts counts the recent new epochs of a transactional producer that are no part of its transactions.
 type Restarts struct {
 	Producer int64 `json:"producer"`
-	// Between are those after a commit, and Within those that have aborted a transaction.
+	// Between counts the epochs after a commit, and Within the epochs that have aborted a transaction.
 	Between int64         `json:"between"`
 	Within  int64         `json:"within"`
 	Open    time.Duration `json:"open"` // the shortest time after which one was aborted

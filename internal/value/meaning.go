@@ -103,7 +103,7 @@ func isReadAlike(former string, l walk.Leaf) bool {
 
 func isBase64(typ string) bool { return strings.HasPrefix(typ, "bytes") || typ == "fixed" }
 
-// timeDigits are those of a time in the next thousands of years. A plain number with more has a finer unit.
+// timeDigits are the numbers of digits of a time in the next thousands of years. A plain number with more has a finer unit.
 var timeDigits = lazy.Value(func() map[string]int { return map[string]int{"timestamp-millis": 15, "timestamp-micros": 18} })
 
 // connectUnits has Avro's names for the times of Kafka Connect and Debezium, by the last parts of their names.

@@ -17,11 +17,11 @@ import (
 type Names struct {
 	// Type is as in Result, or "".
 	Type string
-	// Branches are those of unions by their paths. If it is nil, those of Original apply as long as the JSON fits them.
+	// Branches are the chosen branches of unions by their paths. If it is nil, those of Original apply as long as the JSON fits them.
 	Branches map[string]string
 	// Original is the value of which the JSON is a copy or an edit. It may be nil.
 	Original *Editor
-	// Bytes are those of that value if it is in Avro or Protobuf. They only matter without Original.
+	// Bytes are the bytes of that value if it is in Avro or Protobuf. They only matter without Original.
 	Bytes []byte
 	// AreOlder is set if the JSON was edited after Branches were written.
 	AreOlder bool
@@ -209,7 +209,7 @@ func isWithin(path, outer string) bool {
 	return ok && (outer == "" || rest == "" || rest[0] == '.' || rest[0] == '[')
 }
 
-// containers are those around the choices of a value and of its edit. Equal JSON has the same number.
+// containers are the objects and arrays around the choices of a value and of its edit. Equal JSON has the same number.
 type containers struct {
 	old, now map[string]int // by their paths
 	held     map[content]bool
@@ -263,7 +263,7 @@ func (all *containers) isCopy(c avro.Choice, typ string) bool {
 	return false
 }
 
-// OtherMessages returns those messages of Protobuf besides its own that some JSON fits: of the outermost ones, and of some
+// OtherMessages returns the messages of Protobuf besides its own that some JSON fits: of the outermost ones, and of some
 // more. It returns nil if the user has selected the message in a file.
 func (e *Editor) OtherMessages(text []byte, more []string) (names []string) {
 	if ok, _ := walk.Valid(text); !ok || e.Format != Protobuf || e.isNamed || walk.Count(text) > walk.MaxTree {

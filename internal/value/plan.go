@@ -16,7 +16,7 @@ import (
 	"github.com/kscope/kscope/tape"
 )
 
-// layouts are those that do not depend on a schema.
+// layouts are the layouts that do not depend on a schema.
 type layouts struct {
 	parts   func() *layout.Layout
 	numbers proto.Numbers

@@ -52,7 +52,7 @@ type Definition struct {
 	// Rules returns the rules for writing. It is nil if they are unknown, as those of a file are.
 	// It is called for each value that is written, from any goroutine.
 	Rules func() ([]Rule, error)
-	// LaterRules returns those of the newest versions of its subjects, and of the subject of its use. It may be nil.
+	// LaterRules returns the rules of the newest versions of its subjects, and of the subject of its use. It may be nil.
 	LaterRules func() ([]Rule, error)
 }
 

@@ -42,7 +42,7 @@ type diary struct {
 
 type memberKey struct{ group, id string }
 
-// stay is that of a member, which was last known to be in its group at a time.
+// stay is the stay of a member, which was last known to be in its group at a time.
 type stay struct {
 	truth.Stay
 	seen     time.Time

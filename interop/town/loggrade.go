@@ -19,7 +19,7 @@ type reading struct {
 
 func (r reading) output() string { return "error-" + r.name + ".json" }
 
-// readings returns those of the healthy time, and one for each fault that logs show.
+// readings returns the readings of the healthy time, and one for each fault that logs show.
 func (t *Truth) readings() []reading {
 	const ofNodes = "node-*.log"
 	all := []reading{

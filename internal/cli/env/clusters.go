@@ -24,7 +24,7 @@ type NamedCluster struct {
 	others     []string // further files with this name
 }
 
-// clusterEndings are those of the files of clusters.
+// clusterEndings are the extensions of the files of clusters.
 func clusterEndings() []string { return []string{".properties", ".yml", ".yaml", ".env"} }
 
 // clusterName matches no path, flag, list or address with a port.

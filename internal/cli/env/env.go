@@ -124,7 +124,7 @@ func (a *Env) Note(format string, args ...any) {
 	}
 }
 
-// withheldNotes are those of NoteOnFailure.
+// withheldNotes are the notes of NoteOnFailure.
 type withheldNotes struct {
 	mu    sync.Mutex
 	texts []string

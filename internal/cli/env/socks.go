@@ -11,7 +11,7 @@ import (
 // redirect the connections.
 const proxyKey = "kscope.proxy"
 
-// proxy returns that of the flag or of the named cluster, or nil.
+// proxy returns the proxy of the flag or of the named cluster, or nil.
 func (f *ConnectFlags) proxy() (*reach.Proxy, error) {
 	if f.socks != "" {
 		p, err := reach.ParseProxy(f.socks)

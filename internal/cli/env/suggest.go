@@ -47,7 +47,7 @@ func (a *Env) RepeatsGroup() bool {
 	return p != nil && groupIn(p) != ""
 }
 
-// arguments returns those with which another command connects to an address in the same way.
+// arguments returns the arguments with which another command connects to an address in the same way.
 func (f *ConnectFlags) arguments(addr string) []string {
 	words, name := []string{addr}, f.ClusterName()
 	isNamed := addr == f.named && !isInput(name)

@@ -88,7 +88,7 @@ func (a *App) drillCommand() *cobra.Command {
 	return cmd
 }
 
-// drillWidth is that of the column with the names of drills.
+// drillWidth is the width of the column with the names of drills.
 const drillWidth = 19
 
 // drills is one run of the command.

@@ -9,19 +9,19 @@ import (
 
 // Repeats are records that a group has received more than once, without going back behind its commit.
 type Repeats struct {
-	// Shared are those that a consumer got while its Rival was reading the partition too.
+	// Shared are the records that a consumer got while its Rival was reading the partition too.
 	Shared Damage
 	Rival  *model.Client
-	// Uncommitted are those that a consumer got after Restarts, or changes of the member, because the last one had not committed them.
+	// Uncommitted are the records that a consumer got after Restarts, or changes of the member, because the last one had not committed them.
 	Uncommitted Damage
 	Restarts    int
 	// Revoked reports that the same member got some of them again after a rebalance, before which it could have committed.
 	Revoked bool
-	// Retraced are those that a consumer got again before it had committed them. Retreats is the number of
+	// Retraced are the records that a consumer got again before it had committed them. Retreats is the number of
 	// commits to which it has gone back by itself.
 	Retraced Damage
 	Retreats int
-	// Echoed are those with the key and value of a record that it has got from the topic EchoOf.
+	// Echoed are the records with the key and value of a record that it has got from the topic EchoOf.
 	Echoed Damage
 	EchoOf *Topic
 
@@ -29,7 +29,7 @@ type Repeats struct {
 	isRestarted bool  // and no record has been repeated since
 	retraced    int64 // the end of the last range in Retraced
 	retreated   int64 // the commit of the last one of Retreats
-	// doubled are those that were repeated since a consumer began beside another one, until it is clear that they share the partition.
+	// doubled are the offsets that were repeated since a consumer began beside another one, until it is clear that they share the partition.
 	doubled Ranges
 }
 

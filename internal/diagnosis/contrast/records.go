@@ -115,7 +115,7 @@ func countFormat(s *traffic.Sample, e *entry, later int) {
 	}
 }
 
-// medianSize returns that of the values that are not empty, or 0.
+// medianSize returns the median size of the values that are not empty, or 0.
 func medianSize(all []*entry) int {
 	sizes := lists.Map(lists.Where(all, func(e *entry) bool { return e.size > 0 }), func(e *entry) int { return e.size })
 	if sizes == nil {
@@ -207,7 +207,7 @@ type tally struct {
 	last   *entry
 }
 
-// differences returns those of some records from a pattern.
+// differences returns the differences of some records from a pattern.
 func (p part) differences(usual *pattern, records []*entry) []traffic.Difference {
 	var all []*tally
 	known, compared := map[deviation]*tally{}, 0

@@ -62,7 +62,7 @@ func (s Setting) isChosen() bool {
 // String returns the name and the value, without the prefix of Spring.
 func (s Setting) String() string { return strings.TrimPrefix(s.Name, "spring.kafka.") + "=" + s.Value }
 
-// Bearing returns those of some settings that differ from their defaults, and can cause the findings of a rule.
+// Bearing returns the settings that differ from their defaults, and can cause the findings of a rule.
 func Bearing(all []Setting, rule string) []Setting {
 	return lists.Where(all, func(s Setting) bool { return s.isChosen() && slices.Contains(s.lookUp().rules, rule) })
 }

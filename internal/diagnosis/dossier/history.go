@@ -50,7 +50,7 @@ func AsFacts(all []chronicle.Line, now time.Time) []Fact {
 	})
 }
 
-// changes returns those of the topics and the cluster that are nearest to the onset, or else the last ones.
+// changes returns the changes of the topics and the cluster that are nearest to the onset, or else the last ones.
 func changes(q *check.Pass, s *Subject) []chronicle.Line {
 	all := lists.Where(signs.Changes.Of(q), func(c signs.Change) bool {
 		return c.Group == "" && (c.Topic == "" || slices.Contains(s.Topics, c.Topic))

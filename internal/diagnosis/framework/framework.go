@@ -40,7 +40,7 @@ type Role struct {
 // Known reports whether there is a framework.
 func (r Role) Known() bool { return r.Framework != nil }
 
-// ID returns that of the framework, or "".
+// ID returns the id of the framework, or "".
 func (r Role) ID() string {
 	if !r.Known() {
 		return ""

@@ -16,7 +16,7 @@ import (
 
 // This file lists what the records of a group show, as the events of package chronicle.
 
-// Events returns those of the group in the order of their times. It is empty until Rounds has begun.
+// Events returns the events of the group in the order of their times. It is empty until Rounds has begun.
 func (r *Replay) Events() []chronicle.Event { return r.events }
 
 // findEvents needs the members from before the first change, and the sets of all tracks.

@@ -22,7 +22,7 @@ const (
 	shutdownTime = 200 * time.Millisecond
 )
 
-// Sets returns those commits of a group in a partition that a tool has made. The history of the group ends at a time, and
+// Sets returns the commits of a group in a partition that a tool has made. The history of the group ends at a time, and
 // the members are the ids of those that it has then.
 func Sets(g *traffic.GroupHistory, u *traffic.CommitHistory, members []string, end int64) map[traffic.Mark]bool {
 	r := &Replay{GroupHistory: g, history: &History{to: end}}

@@ -25,7 +25,7 @@ type Job struct {
 	Task      int // negative for the connector itself
 }
 
-// Name returns that of the connector, with the number of the task.
+// Name returns the name of the connector, with the number of the task.
 func (j Job) Name() string {
 	if j.Task < 0 {
 		return j.Connector

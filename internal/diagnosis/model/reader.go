@@ -82,7 +82,7 @@ type Position struct {
 	Offset int64
 }
 
-// Positions returns those of the exchange that was added last, if a consumer has sent it. The subjects
+// Positions returns the positions of the exchange that was added last, if a consumer has sent it. The subjects
 // of the request have the partitions of its whole session instead.
 func (c *Cluster) Positions() []Position { return c.current.positions }
 

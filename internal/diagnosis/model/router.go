@@ -24,7 +24,7 @@ const (
 // first cluster, and as long as that is a guess, so do all others: its model then has several ids. An address that is only
 // used for bootstrapping can move to another cluster.
 type Router struct {
-	// IDs are those of the clusters. The first is "" until a response has one.
+	// IDs are the ids of the clusters. The first is "" until a response has one.
 	IDs []string
 	// Guessed reports that an address could not be assigned although there are several clusters.
 	Guessed bool

@@ -39,7 +39,7 @@ func (s SettingSource) String() string {
 	return [...]string{"unknown", "topic", "broker", "cluster", "file", "default", FromGroup: "group"}[s]
 }
 
-// Settings are those of a topic, broker or group in the last DescribeConfigs, without the secret ones. Topics share
+// Settings are the configs of a topic, broker or group in the last DescribeConfigs, without the secret ones. Topics share
 // equal settings, so that each takes one word.
 type Settings struct {
 	all []unique.Handle[Setting] // sorted by name

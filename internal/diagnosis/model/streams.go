@@ -15,7 +15,7 @@ import (
 // streamsAssignor is the assignor of Kafka Streams in the classic protocol.
 const streamsAssignor = "stream"
 
-// Tasks are those of a thread of Kafka Streams. Each is a subtopology, in place of a topic, with the index of its partitions.
+// Tasks are the tasks of a thread of Kafka Streams. Each is a subtopology, in place of a topic, with the index of its partitions.
 type Tasks struct {
 	Active  []Place
 	Standby []Place // including those that warm up

@@ -17,7 +17,7 @@ func (u *Cursor) noteTakeover(at time.Time) {
 	}
 }
 
-// TakeoversAt returns those of a group that can have been at a time. Rounds only show the last commit of each cursor, so
+// TakeoversAt returns the takeovers of a group that can have been at a time. Rounds only show the last commit of each cursor, so
 // some cursors stand in for them unless the history reaches that far.
 func (g *Group) TakeoversAt(at time.Time, cursors []*Cursor) (all []Takeover) {
 	if w := g.Status.Former; w != nil && !at.After(w.until) {

@@ -30,7 +30,7 @@ type Key struct {
 	Name           string
 }
 
-// Lookups are those of one Key.
+// Lookups are the DNS lookups of one Key.
 type Lookups struct {
 	Key
 	Addrs []netip.Addr // the first ones in the responses

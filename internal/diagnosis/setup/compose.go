@@ -76,7 +76,7 @@ func (s *service) lineFor(name, text string) string {
 // compose reads a Compose file.
 type compose struct{ *variables }
 
-// services returns those of a file and its override file.
+// services returns the services of a file and its override file.
 func (c *compose) services(text, override []byte) (all []*service, err error) {
 	top, err := c.roots(text, override)
 	if err != nil {

@@ -21,7 +21,7 @@ func OverrideNames(name string) []string {
 	return []string{"compose.override.yml", "compose.override.yaml", "docker-compose.override.yml", "docker-compose.override.yaml"}
 }
 
-// lineNumber is that of a line in the file, or overrideLines more than that of one in the override file.
+// lineNumber is the number of a line in the file. A line in the override file has overrideLines added.
 type lineNumber int
 
 const overrideLines lineNumber = 2 * MaxSize
@@ -111,7 +111,7 @@ func (l layers) get(key string) *yaml.Node {
 	return nil
 }
 
-// elements returns those of the merged sequences of a key.
+// elements returns the elements of the merged sequences of a key.
 func (c *compose) elements(l layers, key string) []*yaml.Node {
 	return lists.Flat(l.all(key), c.sequence)
 }

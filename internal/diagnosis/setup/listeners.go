@@ -193,7 +193,7 @@ func (n *node) protocolMap() (all map[string]string, invalid string) {
 // controllers returns the names in controller.listener.names.
 func (n *node) controllers() []string { return n.get(controllerNames).list() }
 
-// usedNames returns those of all listeners that need a protocol.
+// usedNames returns the names of all listeners that need a protocol.
 func (n *node) usedNames() []string {
 	all := slices.Concat(namesOf(n.listening), namesOf(n.advertising))
 	if n.isKRaft() && !n.hasRole("controller") {

@@ -55,7 +55,7 @@ var (
 // hole stands for the text of a variable without a value.
 const hole = "\x00"
 
-// value is that of a config or a variable.
+// value is the value of a config or a variable.
 type value struct {
 	text    string     // can have holes
 	name    string     // as it is written

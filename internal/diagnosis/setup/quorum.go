@@ -61,7 +61,7 @@ func (n *node) votersIn(key string) []voter {
 	return all
 }
 
-// noID is that of a voter of which only the address is known.
+// noID is the id of a voter of which only the address is known.
 const noID = -1
 
 // quorum returns the known controllers of a node.
@@ -83,7 +83,7 @@ func (n *node) isOwnContainer(host string) bool {
 	return n.service.hasName(host) || isLoopback(host) && n.service.mode == ""
 }
 
-// otherControllers returns those in the file of a node.
+// otherControllers returns the other controllers in the file of a node.
 func (n *node) otherControllers() []*node {
 	if n.network == nil {
 		return nil
@@ -122,7 +122,7 @@ func (n *node) isMeantToVote() bool {
 	})
 }
 
-// likelyVoters returns those for a node without any, or nil if the file does not show them.
+// likelyVoters returns the likely voters for a node without any, or nil if the file does not show them.
 func (n *node) likelyVoters() (all []voter) {
 	candidates := []*node{n}
 	if n.network != nil {

@@ -216,7 +216,7 @@ func usesOf(s *service) (all []use) {
 	return all
 }
 
-// addressesIn returns those in a text without spaces, unless they are for HTTP. What precedes an @ can be a user and a
+// addressesIn returns the addresses in a text without spaces, unless they are for HTTP. What precedes an @ can be a user and a
 // password, which look the same.
 func addressesIn(text string) (all []listener) {
 	if !strings.Contains(text, ":") {

@@ -197,7 +197,7 @@ func (d *draft) continueWith(later *draft) {
 	}
 }
 
-// findings returns those of the plan with their final lines, and then some that it has not applied.
+// findings returns the findings of the plan with their final lines, and then some that it has not applied.
 func (p *plan) findings(unapplied []*draft) (all []finding.Finding) {
 	final := map[target]edit{}
 	for _, e := range p.edits {

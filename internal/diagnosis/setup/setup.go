@@ -38,7 +38,7 @@ type Node struct {
 
 // Options are what a file does not show.
 type Options struct {
-	// Release is that of Kafka for a properties file, as 100 times its major plus its minor number. 0 is unknown.
+	// Release is the release of Kafka for a properties file, as 100 times its major plus its minor number. 0 is unknown.
 	Release int
 	// IsFirstPatch reports that the release ends in .0.
 	IsFirstPatch bool

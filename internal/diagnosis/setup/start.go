@@ -148,7 +148,7 @@ func (n *node) forbidsControllerNames() bool {
 	return n.knows(migration) && n.get(migration).text != "true" && n.release/100 != 2
 }
 
-// likelyRoles returns those that fit the listeners and voters of a node.
+// likelyRoles returns the roles that fit the listeners and voters of a node.
 func (n *node) likelyRoles() string {
 	own := n.controllerListeners()
 	switch {

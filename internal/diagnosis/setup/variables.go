@@ -27,7 +27,7 @@ var (
 	escapes = strings.NewReplacer(`\\`, `\`, `\"`, `"`, `\$`, "$$", `\n`, "\n", `\r`, "\r", `\t`, "\t")
 )
 
-// newVariables returns those of a file .env for a Compose file.
+// newVariables returns the variables of a file .env for a Compose file.
 func newVariables(env, file []byte) *variables {
 	all := &variables{mask: mask{file: file, values: map[string]string{}, indexes: map[string]int{}}, concealed: map[string]string{}}
 	for _, m := range assignment().FindAllStringSubmatch(strings.TrimPrefix(string(env), "\ufeff"), -1) {

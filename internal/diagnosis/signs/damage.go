@@ -75,7 +75,7 @@ func DamagedLogs(q *check.Pass, of func(*audit.Log) audit.Damage) [][]Damaged {
 	return lists.GroupBy(all, func(d Damaged) string { return d.Log.Partition.Topic })
 }
 
-// DamagedReadings returns those of some readings that have one kind of damage.
+// DamagedReadings returns the readings that have one kind of damage.
 func DamagedReadings(all []*audit.Reading, of func(*audit.Reading) audit.Damage) (found []Damaged) {
 	for _, r := range all {
 		if d := of(r); d.Records > 0 {

@@ -30,7 +30,7 @@ func Failures(q *check.Pass) []*model.Failure {
 	})
 }
 
-// UnexpectedFailures are those of clients, with the names that ids of topics have got since. The failures of kscope's own
+// UnexpectedFailures are the unexpected failures of clients, with the names that ids of topics have got since. The failures of kscope's own
 // requests are gaps of its check.
 var UnexpectedFailures = check.NewSign(func(q *check.Pass) []*model.Failure {
 	if q.Asked {

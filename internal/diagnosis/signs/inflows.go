@@ -45,7 +45,7 @@ var Inflows = check.NewSign(func(q *check.Pass) []*Inflow {
 	return inflowsIn(q, Partitions(q, func(p *model.Partition) bool { return !strings.HasPrefix(p.Topic, "_") }))
 })
 
-// RelatedInflows has those of the topics that can have the dead letters of the selected ones, or their records after a typo.
+// RelatedInflows has the inflows of the topics that can have the dead letters of the selected ones, or their records after a typo.
 var RelatedInflows = check.NewSign(func(q *check.Pass) []*Inflow {
 	return inflowsIn(q, lists.Where(q.Partitions(), func(p *model.Partition) bool { return slices.Contains(q.Summary.Related, p.Topic) }))
 })

@@ -19,7 +19,7 @@ const (
 	TransactionsTopic = "__transaction_state"
 )
 
-// Brokers are those in the last Metadata, in the order of their ids.
+// Brokers are the brokers in the last Metadata, in the order of their ids.
 var Brokers = check.NewSign(func(q *check.Pass) []*model.Node {
 	all := lists.Where(q.Nodes(), (*model.Node).Present)
 	slices.SortStableFunc(all, func(a, b *model.Node) int { return cmp.Compare(a.ID, b.ID) })

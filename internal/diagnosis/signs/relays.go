@@ -17,7 +17,7 @@ var ApparentRelays = check.NewSign(func(q *check.Pass) []*audit.Relay {
 	return q.Book.Relays()
 })
 
-// Relays are those of them whose own programs do so.
+// Relays are the ApparentRelays without the doubtful ones.
 var Relays = check.NewSign(func(q *check.Pass) []*audit.Relay {
 	return lists.Where(ApparentRelays.Of(q), func(r *audit.Relay) bool { return !r.IsDoubtful })
 })

@@ -15,5 +15,5 @@ var GroupCursors = check.NewSign(func(q *check.Pass) map[*model.Group][]*model.C
 
 const InternalTopicsTime = 30 * time.Second // in which brokers create them, or a deployment replaces a topology
 
-// NotReadyState is that of a group with the streams protocol whose topics are missing or do not fit.
+// NotReadyState is the state of a group with the streams protocol whose topics are missing or do not fit.
 const NotReadyState = "NotReady"

@@ -11,7 +11,7 @@ var GeneratedName = lazy.Compile(`[0-9a-f]{8}`)
 
 var versionSuffix = lazy.Compile(`(?i)[._-](v\d+|new|blue|green)$`)
 
-// FormerReading returns that of the group for which the client of a new group has last followed the partition, or nil.
+// FormerReading returns the reading of the group for which the client of a new group has last followed the partition, or nil.
 func FormerReading(r *audit.Reading) (last *audit.Reading) {
 	if !r.IsNew || r.Group == nil {
 		return nil

@@ -79,7 +79,7 @@ func (w Workers) API(connector string) string {
 	return ""
 }
 
-// URL returns that of the REST API of a worker, or "".
+// URL returns the URL of the REST API of a worker, or "".
 func (w Workers) URL() string {
 	if w.Group == nil {
 		return ""

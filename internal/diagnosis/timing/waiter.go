@@ -14,7 +14,7 @@ type Waiter struct {
 	// Work are its writes and commits.
 	Work Load
 	*Strain
-	// Ages are those of the oldest record in each write. Youngest and Age are the least and the last one.
+	// Ages are the ages of the oldest record in each write. Youngest and Age are the least and the last one.
 	Ages          Sum
 	Youngest, Age time.Duration
 	// Lingered are the writes whose records had waited for a timer, while the client had nothing in flight.

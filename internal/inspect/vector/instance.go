@@ -25,7 +25,7 @@ func instanceOf(k sample.Kind) Instance {
 	return Instance{Name: k.String(), Reveals: k.Reveals(), Source: func() layout.Source { return sample.Source(k) }}
 }
 
-// Instances returns those of some kinds and, if the coder is Complete, the further ones of a message.
+// Instances returns the instances of some kinds and, if the coder is Complete, the further ones of a message.
 func (c *Coder) Instances(s *message.Spec, kinds []sample.Kind) (all []Instance, err error) {
 	if c.Complete {
 		kinds = slices.Concat(kinds, []sample.Kind{sample.Typical}, sample.Further(s.Body))

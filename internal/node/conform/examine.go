@@ -69,7 +69,7 @@ func (p *play) marked(r *response, d conversation.Difference) *Exchange {
 	return &x
 }
 
-// differences returns those of a response, the most important first.
+// differences returns the differences of a response, the most important first.
 func (p *play) differences(s conversation.Step, r *response, useless []conversation.Difference) (all []conversation.Difference) {
 	awaited := p.values.Awaited(s, r.fields)
 	refusal, isRefused := conversation.FirstError(r.fields)

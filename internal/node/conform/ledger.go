@@ -64,7 +64,7 @@ func (l *ledger) pass(at apiVersion) {
 	}
 }
 
-// judged returns those versions of an API, or of all APIs for "".
+// judged returns the judged versions of an API, or of all APIs for "".
 func (l *ledger) judged(api string) []apiVersion {
 	l.mu.Lock()
 	defer l.mu.Unlock()

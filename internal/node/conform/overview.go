@@ -21,7 +21,7 @@ type Overview struct {
 	View view.Options
 	// Markdown selects that format instead of text.
 	Markdown bool
-	// Version is that of kscope, which Markdown names.
+	// Version is the version of kscope, which Markdown names.
 	Version string
 	// Command returns the command that shows the check with an id.
 	Command func(id string) string

@@ -15,15 +15,15 @@ type APIVerdict struct {
 	API string `json:"api"`
 	// Right has the versions that work: they have served a request that Kafka accepts, and no response deviates.
 	Right []string `json:"right,omitempty"`
-	// Wrong has those of Differs and Broken.
+	// Wrong has the versions of Differs and Broken.
 	Wrong []string `json:"wrong,omitempty"`
 	// Differs has the versions that deviate from Kafka, but not in their plain use.
 	Differs []string `json:"differs,omitempty"`
 	// Broken has the versions whose plain use fails.
 	Broken []string `json:"broken,omitempty"`
-	// NotExercised has the others. The checks of the group answers may have seen the form of their responses.
+	// NotExercised has the other versions. The checks of the group answers may have seen the form of their responses.
 	NotExercised []string `json:"notExercised,omitempty"`
-	// Unknown has those of NotExercised whose checks have ended at a time limit of the run.
+	// Unknown has the versions of NotExercised whose checks have ended at a time limit of the run.
 	Unknown []string `json:"unknown,omitempty"`
 }
 

@@ -23,7 +23,7 @@ func (s *Session) Open(ctx context.Context, addr string) (net.Conn, error) {
 	return conn, nil
 }
 
-// Mechanism returns that of SASL with the newest credentials, or nil if the session has none.
+// Mechanism returns the SASL mechanism with the newest credentials, or nil if the session has none.
 func (s *Session) Mechanism() *client.Mechanism { return cmp.Or(s.Current().SASL, s.Config.SASL) }
 
 // CheckLogin tries the credentials at an address, and reads them again if they are refused. Without SASL and TLS, it does nothing.

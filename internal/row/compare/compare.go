@@ -10,7 +10,7 @@ import (
 	"github.com/kscope/kscope/internal/base/lazy"
 )
 
-// Result is that of a comparison.
+// Result is the outcome of a comparison.
 type Result struct {
 	Holds bool
 	// IsSound reports that the types of the values fit each other. Otherwise the filter is probably not meant that way.

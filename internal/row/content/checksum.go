@@ -22,7 +22,7 @@ const (
 	WasBytes Checksum = "bytes"
 )
 
-// Checksums are those of the key and the value of a record, and of the other members that describe it.
+// Checksums are the checksums of the key and the value of a record, and of the other members that describe it.
 type Checksums struct {
 	key, value sums
 	members    [mostMembers]uint32

@@ -38,7 +38,7 @@ type Record struct {
 // Field is a decoded key, value or header.
 type Field struct {
 	value.Result
-	// Bytes are those of the record. They are nil if they contain a secret.
+	// Bytes are the stored bytes of the record. They are nil if they contain a secret.
 	Bytes []byte
 }
 

@@ -13,7 +13,7 @@ import (
 	"github.com/kscope/kscope/internal/traffic"
 )
 
-// Version is that of the format.
+// Version is the version of the format.
 const Version = 1
 
 // header is the first line.

@@ -30,7 +30,7 @@ type Column struct {
 	// Value points to the variable. For Text, that is a string, or row.Names, of which the column has the
 	// first. Otherwise, it is an int, int64, bool, time.Time or time.Duration, with times in microseconds.
 	Value any
-	// Fields are those of row.Fields, and traffic.PartsField, whose values depend on the column.
+	// Fields are the names of row.Fields, and traffic.PartsField, whose values depend on the column.
 	Fields []string
 	About  string // for users
 	// Since is the version from which all files have the column, or 0 if files of any version can lack it.

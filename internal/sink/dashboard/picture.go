@@ -207,7 +207,7 @@ type gap struct {
 	until  time.Time // its last evidence
 }
 
-// gaps returns those in a partition. They are from the findings, so that a picture never claims more than the report.
+// gaps returns the gaps in a partition. They are from the findings, so that a picture never claims more than the report.
 func (a artist) gaps(p *chart.Partition) (all []gap) {
 	for f := range a.incidents.Findings() {
 		if !concerns(f, p) {

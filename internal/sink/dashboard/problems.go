@@ -78,7 +78,7 @@ func problemsOf(r *report.Report, o *finding.Overview) (p Problems) {
 // All returns the incidents, followed by the advice, without the folded ones.
 func (p Problems) All() finding.Incidents { return slices.Concat(p.Incidents, p.Advice) }
 
-// Counted returns those of All that a number beside a tab counts. A cluster keeps the incidents that are over, but
+// Counted returns the incidents of All that a number beside a tab counts. A cluster keeps the incidents that are over, but
 // they need no attention.
 func (p Problems) Counted() finding.Incidents {
 	return slices.DeleteFunc(p.All(), p.isPast)
@@ -122,7 +122,7 @@ func (p Problems) Entry(in *finding.Incident) Entry {
 	return Entry{Block: in.Short(p.Excerpts), Long: in.Block(p.Excerpts), Key: KeyOf(in), Incident: in}
 }
 
-// Entries returns those of the incidents.
+// Entries returns the entries of the incidents.
 func (p Problems) Entries() (all []Entry) {
 	for i, in := range p.Incidents {
 		e := p.Entry(in)

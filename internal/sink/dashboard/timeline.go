@@ -173,7 +173,7 @@ func period(from, to time.Time) string {
 	return from.Format(date) + " to " + to.Format(date+" MST")
 }
 
-// partitions returns those in a focus: first those that findings are about, and then those with far more lag than
+// partitions returns the partitions in a focus: first those that findings are about, and then those with far more lag than
 // others. Those of folded findings are last, because the lag of an abandoned group grows forever.
 func (a artist) partitions(focus Focus) []*chart.Partition {
 	const usualLag = 1000
@@ -208,7 +208,7 @@ func concerns(f *finding.Finding, p *chart.Partition) bool {
 	return Focus{Topic: s.Topic, Partition: s.Partition.String(), Group: s.Group}.has(p)
 }
 
-// clients returns those in a focus, or else those of its partitions. The slowest one is first.
+// clients returns the clients in a focus, or else the clients of its partitions. The slowest one is first.
 func (a artist) clients(focus Focus, of []*chart.Partition) []*chart.Client {
 	all := slices.DeleteFunc(slices.Clone(a.Clients), func(c *chart.Client) bool {
 		if focus.Client != "" || focus == (Focus{}) {

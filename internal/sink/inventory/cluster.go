@@ -192,7 +192,7 @@ type Progress struct {
 // Owner has the names of a Member.
 type Owner struct{ ID, Client, Host string }
 
-// Offsets are those between which a record lies, including both.
+// Offsets are the two offsets between which a record lies, including both.
 type Offsets struct {
 	Least int64 `json:"least"`
 	Most  int64 `json:"most"`

@@ -57,7 +57,7 @@ func (g *Group) urgency() int {
 	return int(finding.Notice)
 }
 
-// Severity returns that of the worst problem of a group. A group that falls behind or has stopped has at least a warning.
+// Severity returns the severity of the worst problem of a group. A group that falls behind or has stopped has at least a warning.
 func (g *Group) Severity() finding.Severity {
 	worst := finding.Notice
 	if g.Status.IsBad() {

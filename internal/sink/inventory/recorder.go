@@ -144,7 +144,7 @@ func (c *Cluster) addProblems(incidents finding.Incidents) {
 	}
 }
 
-// histories are those of groups or topics, by their names. Points are only appended, so that clusters can share them.
+// histories are the series of points of groups or topics, by their names. Points are only appended, so that clusters can share them.
 type histories map[string][]Point
 
 // mostPoints are the rounds of half an hour at the default interval.

@@ -50,7 +50,7 @@ func ClusterTabs() []string {
 	return []string{"overview", "groups", "topics", "brokers", "records", "timeline"}
 }
 
-// TrafficTabs returns those of other stores. A tab that both have has the same position, and so the same key.
+// TrafficTabs returns the tabs of other stores. A tab that both have has the same position, and so the same key.
 func TrafficTabs() []string {
 	return []string{"overview", "groups", "topics", "connections", "records", "timeline", "exchanges", "statistics"}
 }

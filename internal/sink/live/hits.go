@@ -92,7 +92,7 @@ type typeChoice struct {
 	All              []format.Scalar
 }
 
-// TypeChoices returns those for the keys and the values.
+// TypeChoices returns the choices of a type for the keys and the values.
 func (p hitsPage) TypeChoices() []typeChoice {
 	return []typeChoice{{"keys", "Keys", p.KeyType, format.Scalars()}, {"values", "Values", p.ValueType, format.Scalars()}}
 }

@@ -96,7 +96,7 @@ func (t *recordTable) shortenPlaces(isBesideRecord bool) {
 	}
 }
 
-// columns returns those of a list of traffic. The filter may be nil.
+// columns returns the columns of a list of traffic. The filter may be nil.
 func (s *Store) columns(f *row.Filter) *column.Set {
 	set, _ := column.New(column.Options{ // the command has checked the names
 		Form: column.View, Names: s.Columns, Filter: f, Decoder: s.Decoder, Anonymous: !s.has("exchanges"),

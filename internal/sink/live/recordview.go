@@ -82,7 +82,7 @@ func (v *RecordView) Title(width int) string {
 	return v.lines.Titles(width, len(v.ids), v.cells)
 }
 
-// cells returns those for an index in ids, or nil for a record that was removed.
+// cells returns the cells for an index in ids, or nil for a record that was removed.
 func (v *RecordView) cells(index int) []column.Cell {
 	r := v.Record(v.gone + index)
 	if r == nil {

@@ -87,7 +87,7 @@ func (m *Searches) DecoderFor(r Request) *content.Decoder {
 	return m.Decoder.WithTypes(r.KeyType, r.ValueType)
 }
 
-// Columns returns those of a list for a request. The names may be "". The filter is nil if the request has no valid one.
+// Columns returns the columns of a list for a request. The names may be "". The filter is nil if the request has no valid one.
 func (m *Searches) Columns(r Request, names string) (_ *column.Set, filter *row.Filter, err error) {
 	if r.Filter != "" {
 		filter, _ = row.NewFilter(m.Codec, r.Filter) // the search reports a mistake

@@ -34,7 +34,7 @@ func (t *Tracing) Trail() *trail.Trail {
 	}
 }
 
-// Tracing returns that of the record, and starts it unless it is one of the last ones. It is nil if there is no cluster to ask.
+// Tracing returns the tracing of the record, and starts it unless it is one of the last ones. It is nil if there is no cluster to ask.
 func (h *Hit) Tracing() *Tracing {
 	m := h.owner
 	if m.Trace == nil {

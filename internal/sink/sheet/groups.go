@@ -47,7 +47,7 @@ func OfGroups(all []*inventory.Group) *Sheet {
 }
 
 // OfPartitions returns the sheet of a group with only the table of its partitions. If they are more than a number,
-// it has those with the most lag.
+// it has the partitions with the most lag.
 func OfPartitions(g *inventory.Group, most int) *Sheet {
 	s := about(g)
 	s.Tables = []*Table{s.partitionsByTopic(g).without("Topic")}

@@ -12,7 +12,7 @@ import (
 	"github.com/kscope/kscope/internal/text/term"
 )
 
-// settings returns those that were changed. A filter also finds the others.
+// settings returns the table of the configs that were changed. A filter also finds the others.
 func settings(all []inventory.Setting) *Table {
 	t := &Table{Title: "Configs", Empty: "No changed config is visible.", Columns: []Column{
 		keyColumn("Config"), {Title: "Value", Readable: term.NameWidth, Wraps: true}, left("Source", 3),

@@ -17,7 +17,7 @@ type variables struct {
 	numbers   []*vector // of the other types
 }
 
-// variable is that of a column.
+// variable holds the value of a column.
 type variable[T any] struct {
 	value *T
 	last  T

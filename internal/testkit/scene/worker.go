@@ -22,7 +22,7 @@ func (s *statement) readWorker(w *worker) {
 	w.agreed = s.number("agreed", w.read)
 }
 
-// workerVersion is that of the protocol with sessions.
+// workerVersion is the version of the protocol with sessions.
 const workerVersion = 2
 
 func (w *worker) subscription() []byte {

@@ -8,7 +8,7 @@ import (
 	"time"
 )
 
-// course is that of an incident in the JSON.
+// course is the course of an incident in the JSON.
 type course struct {
 	Onset                                 time.Time
 	OnsetIsUpperBound, OnsetIsApproximate bool

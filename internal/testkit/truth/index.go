@@ -64,7 +64,7 @@ type pause struct {
 	resumed time.Time
 }
 
-// pauses returns those of the track. An offset that a tool has set does not begin a new one, as far as records still wait.
+// pauses returns the pauses of the track. An offset that a tool has set does not begin a new one, as far as records still wait.
 func (k *track) pauses() (all []pause) {
 	var moved time.Time
 	for i, c := range k.commits {
@@ -124,7 +124,7 @@ func (r reader) began() (t time.Time) {
 	return t
 }
 
-// track returns that of a partition, or nil.
+// track returns the track of a partition, or nil.
 func (r reader) track(p Place) *track {
 	if i := slices.IndexFunc(r.tracks, func(k *track) bool { return k.Place == p }); i >= 0 {
 		return r.tracks[i]

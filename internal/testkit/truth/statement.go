@@ -71,10 +71,10 @@ func (s Statement) String() string {
 	return fmt.Sprintf("%s [%s]: %s is %s%s; the journals have %s", s.Subject, cmp.Or(s.Rule, "group"), s.Field, s.Bound, s.Said, s.Truth)
 }
 
-// Statements are those of some outputs.
+// Statements are the statements of some outputs.
 type Statements []Statement
 
-// With returns those that have a verdict.
+// With returns the statements that have a verdict.
 func (all Statements) With(v Verdict) (some Statements) {
 	for _, s := range all {
 		if s.Verdict == v {

@@ -8,7 +8,7 @@ import (
 	"github.com/kscope/kscope/internal/value/walk"
 )
 
-// Types are those of all parts of a value, by their paths as in Branch.
+// Types are the types of all parts of a value, by their paths as in Branch.
 type Types map[string]Branch
 
 // TypesOf returns the types in some JSON, which must be valid for Append with these names.

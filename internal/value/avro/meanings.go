@@ -52,7 +52,7 @@ func (f *meaningFinder) find(s *slot, steps []string) {
 	}
 }
 
-// meanings returns that of a scalar, or none.
+// meanings returns the meaning of a scalar, or none.
 func (s *slot) meanings() []walk.Meaning {
 	unit, _ := s.node.Props[unitProperty].(string)
 	switch s.typ {

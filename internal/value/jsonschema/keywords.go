@@ -137,7 +137,7 @@ func (c *compiler) skip(r *rule, name string) { r.isPartial, c.unchecked[name] =
 // limits are the inclusive ones of a count.
 type limits struct{ least, most int }
 
-// limitsOf returns those of the keywords min and max with a suffix.
+// limitsOf returns the limits of the keywords min and max with a suffix.
 func (r *rule) limitsOf(suffix string, least int) limits {
 	get := func(name string, otherwise int) int {
 		text, ok := r.keywords[name].(json.Number)

@@ -10,7 +10,7 @@ import (
 	"google.golang.org/protobuf/types/descriptorpb"
 )
 
-// options are those of a file, a message, an enum or a field. A descriptor has their values, but the
+// options are the options of a file, a message, an enum or a field. A descriptor has their values, but the
 // parser of texts leaves them uninterpreted.
 type options interface {
 	GetFeatures() *descriptorpb.FeatureSet

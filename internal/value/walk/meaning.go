@@ -33,7 +33,7 @@ type Symbol struct {
 
 // Meanings is a schema.
 type Meanings interface {
-	// MeaningsAt returns those of the scalars at a path, of which a union has several. The steps are names, indexes and *.
+	// MeaningsAt returns the meanings of the scalars at a path, of which a union has several. The steps are names, indexes and *.
 	// An array stands for its elements, so the steps into it are optional.
 	MeaningsAt(steps []string) []Meaning
 }

@@ -55,7 +55,7 @@ func (c *cluster) topicName(topic int) string {
 	return fmt.Sprintf("events-%05d", topic)
 }
 
-// number returns that of a topic or group, or false if none has the name.
+// number returns the number of a topic or group, or false if none has the name.
 func (c *cluster) number(name string) (int, bool) {
 	if name == offsetsTopic {
 		return c.topics, true
@@ -71,7 +71,7 @@ func (c *cluster) partitionsOf(topic int) int32 {
 	return partitions
 }
 
-// replicas returns those of a partition, beginning with its leader.
+// replicas returns the replicas of a partition, beginning with its leader.
 func (c *cluster) replicas(topic int, index int32) []int32 {
 	all := make([]int32, replication)
 	for i := range all {

@@ -76,7 +76,7 @@ var learners = check.NewSign(func(q *check.Pass) map[*model.Endpoint][]learner {
 	return all
 })
 
-// advertisedTo returns those of the endpoints whose address a client has learned, each with the first such address.
+// advertisedTo returns the endpoints whose address a client has learned, each with the first such address.
 func advertisedTo(c *model.Client, byKey map[string][]*model.Endpoint) map[*model.Endpoint]string {
 	found := map[*model.Endpoint]string{}
 	for _, addr := range c.Learned {

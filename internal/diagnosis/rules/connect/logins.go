@@ -17,7 +17,7 @@ var caseLoginDiffers = &check.Case{
 // sameLogin is the time in which a client that starts logs in at all of its brokers.
 const sameLogin = 2 * time.Second
 
-// logins are those of a client with one mechanism.
+// logins are the logins of a client with one mechanism.
 type logins struct {
 	accepted, rejected login    // the last ones
 	meanwhile          []string // the brokers that have accepted one between or next to rejected ones

@@ -101,7 +101,7 @@ func addUnreachable(q *check.Pass, e *model.Endpoint, addr string, likely []*mod
 	return f
 }
 
-// likelyCallers returns those of the clients that can have made the attempts to reach an endpoint. They
+// likelyCallers returns the clients that can have made the attempts to reach an endpoint. They
 // use topics or groups, and ask for addresses again when a connection fails.
 func likelyCallers(clients []*model.Client, e *model.Endpoint) []*model.Client {
 	isAsking := func(c *model.Client) bool {

@@ -76,7 +76,7 @@ func findPartitionerMismatch(q *check.Pass) {
 	}
 }
 
-// pinning returns that of two clients which has written many split keys to one partition, with its index, or nil.
+// pinning returns the one of two clients which has written many split keys to one partition, with its index, or nil.
 func pinning(t *model.Topic, clients [2]*model.Client) (*model.Client, int32) {
 	all := lists.Where(t.Split, func(s model.SplitKey) bool { return s.Clients == clients })
 	indexes := func(side int) int {

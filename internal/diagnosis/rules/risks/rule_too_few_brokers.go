@@ -104,7 +104,7 @@ func sayCordoned(f *check.Draft, all []*model.Node) {
 	f.Say("All log directories of %s are cordoned (cordoned.log.dirs), and take no new replicas", brokerNames(all))
 }
 
-// demands returns those that the settings of a broker have for topics that do not exist yet.
+// demands returns the demands that the settings of a broker have for topics that do not exist yet.
 func demands(q *check.Pass, settings *model.Settings) (all []demand) {
 	if !signs.SeesAllTopics(q) {
 		return nil // the topics can exist
@@ -122,7 +122,7 @@ func demands(q *check.Pass, settings *model.Settings) (all []demand) {
 	return all
 }
 
-// usualDemand returns that of a topic with as many replicas as most others have.
+// usualDemand returns the demand of a topic with as many replicas as most others have.
 func usualDemand(q *check.Pass) demand {
 	d := demand{origin: "the usual replication factor", effect: "topics like the existing ones cannot be created"}
 	own := lists.Where(topics.Of(q), func(t topic) bool { return !strings.HasPrefix(t.Name, "__") })

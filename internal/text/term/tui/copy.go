@@ -22,7 +22,7 @@ type copyKey struct {
 	text       func(number int) string
 }
 
-// copyKeys returns those of the items.
+// copyKeys returns the copy keys of the items.
 func (l *List) copyKeys() []copyKey {
 	switch items := l.Items.(type) {
 	case Copier:

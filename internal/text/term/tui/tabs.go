@@ -22,7 +22,7 @@ type Link struct {
 
 // Linker is Items with links.
 type Linker interface {
-	// Links returns those of an item.
+	// Links returns the links of an item.
 	Links(number int) []Link
 }
 
