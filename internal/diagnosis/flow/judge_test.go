@@ -343,3 +343,35 @@ func TestDeclineIsSlippingBeforeItHasATrend(t *testing.T) {
 		}
 	})
 }
+
+// Each commit of the second partition leaves the records of the last 3 seconds.
+func TestHealthyPartitionDoesNotFallBehind(t *testing.T) {
+	readers := []func(int, int, int64, []int64) int64{paced(100, 200, 20), delayed(0, 200, 3)}
+	c := story{seconds: 401, partitions: 2, writes: steady(10)}
+	c.commits = func(s, p int, last int64, ends []int64) int64 { return readers[p](s, p, last, ends) }
+	var last *Standing
+	c.play(func(_ int, s *Standing) { last = s })
+	if last.State != FallsBehind || !slices.Equal(last.Parts, []int{0}) {
+		t.Errorf("got %v in the partitions %v", last.State, last.Parts)
+	}
+}
+
+// So few records arrive that the lag alone could have risen by chance.
+func TestSlowReaderFallsBehindAfterAStop(t *testing.T) {
+	c := story{seconds: 400, tolerance: Tolerance{Strict, ByDefault}}
+	c.writes = func(s, _ int) int64 { return int64(max(1-s%5, 0)) }
+	c.commits = func(s, _ int, last int64, ends []int64) int64 {
+		if s < 200 {
+			return ends[s]
+		}
+		if s >= 230 && s%8 == 0 {
+			return last + 1
+		}
+		return last
+	}
+	var last *Standing
+	c.play(func(_ int, s *Standing) { last = s })
+	if last.State != FallsBehind {
+		t.Errorf("got %v with a wait of %v", last.State, last.Wait)
+	}
+}

@@ -1,6 +1,9 @@
 package flow
 
-import "time"
+import (
+	"slices"
+	"time"
+)
 
 // limit returns the pause that is a stop.
 func (j *judge) limit(r rhythm, isVisit bool) time.Duration {
@@ -77,11 +80,21 @@ func (j *judge) date(t *Track, certain int64) {
 		blur -= min(j.Usual, j.longestInterval())
 	}
 	j.IsCut = t.isCutAt(certain, floor)
-	j.IsOlder = j.IsCut || blur > slack
+	j.IsOlder = j.IsCut || blur > slack || j.mayHaveWaitedBefore(onset-int64(j.Usual+floor))
 	if j.IsOlder {
 		onset = certain
 	}
 	j.Since = time.Unix(0, onset)
+}
+
+// mayHaveWaitedBefore reports whether a few offsets, which can be markers or records, have been unread since before a time.
+// Only offsets that have arrived after the last commit of the flow count, because a prompt commit leaves markers too.
+func (j *judge) mayHaveWaitedBefore(at int64) bool {
+	return slices.ContainsFunc(j.Heads, func(h Head) bool {
+		a := h.Track.arrival(max(h.Offset, h.Track.unread))
+		isDoubtful := h.Lag > 0 && h.Waiting <= 0
+		return isDoubtful && a.isKnown && j.last+int64(slack) < a.earliest && a.latest < at
+	})
 }
 
 // isCutAt reports whether a pause begins at a time only because no earlier point is known. The first commit in a history

@@ -125,8 +125,10 @@ func (c *excursion) rises(s stretch) bool {
 }
 
 // keepsRising is like rises for the last part of the excursion, but needs a sample within it. A single rise can be a restart.
-func (c *excursion) keepsRising(s stretch) bool {
-	return c.rises(s) && s.from.at < c.samples[len(c.samples)-2].at
+// With few records, chance hides the rise of the lag, so a delay that has grown by the limit of a stop counts too.
+func (c *excursion) keepsRising(s stretch, limit time.Duration) bool {
+	waitsLonger := s.hasDelays() && s.rise() > 0 && s.to.delay-s.from.delay > limit+s.from.blur+s.to.blur
+	return (c.rises(s) || waitsLonger) && s.from.at < c.samples[len(c.samples)-2].at
 }
 
 // sinceStop returns the time after the last pause that has reached a limit, if the flow was at rest before its backlog.

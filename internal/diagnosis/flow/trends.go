@@ -10,11 +10,32 @@ func (j *judge) isBehind() bool {
 	if j.Hindsight != nil && j.isAtFloor() {
 		return false // the replay has only not seen that delay for long enough
 	}
+	return j.AtLeast || j.Wait > max(percent(j.habits.backlog, backlogPercent), overdue(j.pauseAtRest()))
+}
+
+// pauseAtRest returns the usual time between two commits.
+func (j *judge) pauseAtRest() time.Duration {
 	pause := j.habits.pauses.usual
 	if before := j.excursion.usualPause; before > 0 && j.Hindsight == nil {
 		pause = min(pause, before) // pauses that began with the excursion are a part of it
 	}
-	return j.AtLeast || j.Wait > max(percent(j.habits.backlog, backlogPercent), overdue(pause))
+	return pause
+}
+
+// lateParts returns the heads that make a flow be behind. A commit can also leave a few new records in a healthy partition,
+// but these only wait for the next commit.
+func (j *judge) lateParts() []int {
+	late := j.parts(func(i int, h *Head) bool {
+		if !isBehind(i, h) {
+			return false
+		}
+		wait, atLeast := h.Track.Wait(h.Offset, h.Seen)
+		return atLeast || wait > overdue(j.pauseAtRest())
+	})
+	if late == nil {
+		return j.parts(isBehind)
+	}
+	return late
 }
 
 func (j *judge) isAtFloor() bool { return isAtFloor(j.habits.floor, j.Wait-j.Limit) }
@@ -33,7 +54,7 @@ func (j *judge) trend() (s Standing, ok bool) {
 	if part, ok := c.recovery(); ok && (!isLevel || wasStopped) {
 		return j.catchesUp(part), true
 	}
-	if part, ok := c.sinceStop(limit); ok && !isLevel && !c.keepsRising(part) {
+	if part, ok := c.sinceStop(limit); ok && !isLevel && !c.keepsRising(part, limit) {
 		s = j.awaitsTrend(part, c.onset()) // the stop explains the backlog, and nothing shows that the reader is too slow
 		s.IsOverdue = j.Wait > j.Tolerance.Wait
 		return s, true
@@ -61,7 +82,9 @@ func (j *judge) hasSlipped() bool {
 func (j *judge) catchesUp(part stretch) Standing {
 	s := j.in(CatchesUp, j.excursion.onset())
 	left := min(float64(j.Lag)/part.perSecond(-part.rise()), longestOutlook.Seconds())
-	s.Trend, s.Until, s.Parts = part.trend(), j.Now.Add(time.Duration(left*float64(time.Second))), j.parts(isBehind)
+	s.Trend = part.trend()
+	s.Until = j.Now.Add(time.Duration(left * float64(time.Second)))
+	s.Parts = j.lateParts()
 	return s
 }
 
@@ -70,7 +93,8 @@ func (j *judge) fallsBehind(part stretch, isLevel bool) Standing {
 	t.IsLevel = isLevel && j.excursion.isLevel(part.length()*2/3) // for most of the time, and not only lately
 	t.ReadBefore = j.pace.perSecond()
 	s := j.in(FallsBehind, time.Unix(0, j.onsetOf(part, &t)))
-	s.Trend, s.Parts = t, j.parts(isBehind)
+	s.Trend = t
+	s.Parts = j.lateParts()
 	s.IsOlder, s.IsCut = !j.excursion.opening.isRest, false // without a rest, the flow was already behind at its first point
 	s.IsOverdue = j.Wait+j.outlook(&t) > j.Tolerance.Wait
 	return s
@@ -101,7 +125,9 @@ func (j *judge) outlook(t *Trend) time.Duration {
 // awaitsTrend returns the state of a flow that is behind, if a stretch does not show where the backlog leads.
 func (j *judge) awaitsTrend(part stretch, since time.Time) Standing {
 	s := j.lacking(LacksTrend)
-	s.Since, s.Trend, s.Parts = since, part.trend(), j.parts(isBehind)
+	s.Since = since
+	s.Trend = part.trend()
+	s.Parts = j.lateParts()
 	s.Until = j.Now.Add(max(max(j.Wait, j.Tolerance.Wait)-part.length(), leastDecline))
 	return s
 }
