@@ -89,6 +89,16 @@ TIME      OFFSET  eventType    country  minutes
 	}
 }
 
+func TestLongTopicStaysBelowItsTitleInAFile(t *testing.T) {
+	columns := []column.Column{{Title: "TOPIC", Role: column.Topic}, {Title: "KEY"}}
+	rows := [][]column.Cell{{{Text: strings.Repeat("t", 90)}, {Text: "KEY"}}, {{Text: "orders"}, {Text: "KEY"}}}
+	for line := range strings.Lines(string(column.AppendTable(nil, columns, rows, 0))) {
+		if strings.Index(line, "KEY") != 92 {
+			t.Errorf("got %q", line)
+		}
+	}
+}
+
 func TestEscapesTakeRoom(t *testing.T) {
 	titles, line := linesOf(setOf(t, column.Table, "key,value", ""), 40, recordOf("a\rb", "BSM\r\n.V/1LFRA\r\n.F/LH404\r\n"))
 	const want = `

@@ -65,7 +65,7 @@ func (l *Layout) Measure(cells []Cell) (grows bool) {
 		n := widthOf(c.Text)
 		w := &l.widest[i]
 		if !isLast {
-			n = min(n, CellWidth)
+			n = min(n, l.mostWidth(i))
 		} else if c.Mark != "" {
 			c.Text = c.label() + c.Text
 			n = widthOf(c.Text)
@@ -79,6 +79,15 @@ func (l *Layout) Measure(cells []Cell) (grows bool) {
 		}
 	}
 	return grows
+}
+
+// mostWidth returns the width up to which a column grows. Only a terminal shortens the names of topics.
+func (l *Layout) mostWidth(column int) int {
+	const longestPlace = 249 + len("/2147483647") // Kafka's longest name of a topic, and a partition
+	if l.width == 0 && l.hasTopics(column) {
+		return longestPlace
+	}
+	return CellWidth
 }
 
 func (l *Layout) hasTopics(column int) bool {
@@ -199,7 +208,6 @@ func (l *Layout) AppendRow(dst []byte, cells []Cell) []byte {
 // AppendPlainRow is a faster AppendRow for a line of Set.AppendLine. It only works if the output is no terminal, the record
 // needs no mark, and its cells are ASCII and fit their columns. Otherwise it reports false.
 func (l *Layout) AppendPlainRow(dst []byte, line []byte, c *Census) (_ []byte, ok bool) {
-	const spaces = "                                          " // for the widest column and the gap
 	if l.width > 0 || l.Paint != nil {
 		return dst, false
 	}
@@ -209,7 +217,8 @@ func (l *Layout) AppendPlainRow(dst []byte, line []byte, c *Census) (_ []byte, o
 		if n > l.widest[i][0] {
 			return dst, false
 		}
-		dst = append(append(dst, line[:n]...), spaces[:width-n+len(gap)]...)
+		dst = append(dst, line[:n]...)
+		dst = appendSpaces(dst, width-n+len(gap))
 		line = line[n+1:]
 	}
 	text, shape, lacksNear := cutShape(line)
@@ -250,15 +259,21 @@ func (l *Layout) appendLine(dst []byte, cells []Cell, isTitle bool) []byte {
 		}
 		dst = l.appendText(dst, c.Text, !isTitle && l.set.Columns[i].HasContents())
 		if !isLast {
-			for range max(l.widths[i]-widthOf(c.Text), 0) + len(gap) {
-				dst = append(dst, ' ')
-			}
+			dst = appendSpaces(dst, max(l.widths[i]-widthOf(c.Text), 0)+len(gap))
 		}
 	}
 	if l.width > 0 && l.room() < 1 { // the terminal is too narrow even for the shortened columns
 		return append(dst[:start], ansi.Truncate(string(dst[start:]), l.width, cutMark)...)
 	}
 	return dst
+}
+
+func appendSpaces(dst []byte, n int) []byte {
+	const spaces = "                                "
+	for ; n > len(spaces); n -= len(spaces) {
+		dst = append(dst, spaces...)
+	}
+	return append(dst, spaces[:n]...)
 }
 
 func (l *Layout) paint(text string, isMatch bool) string {

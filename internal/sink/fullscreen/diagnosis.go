@@ -39,7 +39,8 @@ type Diagnosis struct {
 	problems   dashboard.Problems
 	incidents  finding.Incidents // with the advice
 	folds      []*finding.Fold
-	filter     string // of incidents and folds
+	names      term.Names // in the headlines of the incidents
+	filter     string     // of incidents and folds
 	groups     []*inventory.Group
 	groupLines []string // see groupItems.linesIn
 }
@@ -83,6 +84,10 @@ const wordsHelp = "show only the rows with some words"
 // selectProblems applies the filter, which also finds the incidents in folds.
 func (d *Diagnosis) selectProblems() {
 	d.incidents, d.folds = d.problems.All(), d.problems.Folds
+	d.names = term.Names{}
+	for _, in := range d.incidents {
+		d.names.AddSentence(term.OneLine(in.Summary()))
+	}
 	for word := range strings.FieldsSeq(strings.ToLower(d.filter)) {
 		for _, f := range d.folds {
 			d.incidents = append(d.incidents, f.Incidents...)
@@ -190,7 +195,9 @@ func (s problemItems) Line(number, width int) string {
 	if in.Triage.State == finding.Over {
 		tone = ""
 	}
-	return s.painter()(columns+prose.Cut(term.OneLine(in.Summary()), width-len(columns)), tone)
+	room := width - len(columns)
+	headline := s.names.ShortenSentence(term.OneLine(in.Summary()), room)
+	return s.painter()(columns+prose.Cut(headline, room), tone)
 }
 
 // Preview implements tui.Previewer. It is the short form, which fits below the list on a small terminal.

@@ -66,6 +66,21 @@ func TestFixNeedsNoScrolling(t *testing.T) {
 	}
 }
 
+func TestLongNamesLeaveRoomForTheProblem(t *testing.T) {
+	d := &Diagnosis{render: render}
+	names := []string{"manifest-builder", "weight-balancer"}
+	for _, name := range names {
+		f := finding.Finding{Severity: finding.Warning, Text: "ferries-production-north-sea-deck-loading-" + name + " is stuck at a poison pill"}
+		d.problems.Incidents = append(d.problems.Incidents, finding.Apart(f)...)
+	}
+	d.selectProblems()
+	for i, name := range names {
+		if got := (problemItems{d}).Line(i, 80); !strings.HasSuffix(got, name+" is stuck at a poison pill") {
+			t.Errorf("got %q", got)
+		}
+	}
+}
+
 func TestOpenIncidentFollowsItsEnd(t *testing.T) {
 	f := finding.Finding{Severity: finding.Warning, Move: finding.Move{Label: "Skip", Command: "kscope seek prod billing payments/1@1569"}}
 	f.Headline = finding.Plain("billing is stuck")

@@ -35,11 +35,15 @@ type State struct {
 // IsRunning reports whether the state can still change.
 func (s State) IsRunning() bool { return s.Phase <= Following }
 
+// IsCut reports whether the request can have more records than Hits.
+func (s State) IsCut() bool {
+	return s.Matches > len(s.Hits) || s.Filter == "" && len(s.Hits) == s.Limit()
+}
+
 // HasMore reports whether a higher Count can show more records.
 func (s State) HasMore() bool {
-	isCut := s.Matches > len(s.Hits) || s.Filter == "" && len(s.Hits) == s.Limit()
 	isLimited := s.IsFull || s.Follow // the records that have followed cannot be requested again
-	return isCut && !isLimited && !s.IsRunning()
+	return s.IsCut() && !isLimited && !s.IsRunning()
 }
 
 // Summary returns what was found, and how much was read.

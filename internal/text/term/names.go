@@ -93,3 +93,32 @@ func (n *Names) ShortenPlace(place string, width int) string {
 	}
 	return n.Shorten(topic, width-len(rest)) + rest
 }
+
+// nameInSentence is the width to which a name in a sentence can shrink. Ordinary words are shorter.
+const nameInSentence = 24
+
+// namesIn returns the long names in a sentence.
+func namesIn(sentence string) []string {
+	all := strings.FieldsFunc(sentence, func(r rune) bool { return strings.ContainsRune(` ",`, r) })
+	return lists.Where(all, func(word string) bool { return utf8.RuneCountInString(word) > nameInSentence })
+}
+
+// AddSentence adds the long names in a sentence.
+func (n *Names) AddSentence(sentence string) {
+	for _, name := range namesIn(sentence) {
+		n.Add(name)
+	}
+}
+
+// ShortenSentence shortens the long names in a sentence, as far as that exceeds a width. The result can still be wider.
+func (n *Names) ShortenSentence(sentence string, width int) string {
+	for _, name := range namesIn(sentence) {
+		excess := utf8.RuneCountInString(sentence) - width
+		if width <= 0 || excess <= 0 {
+			break
+		}
+		room := max(utf8.RuneCountInString(name)-excess, nameInSentence)
+		sentence = strings.Replace(sentence, name, n.Shorten(name, room), 1)
+	}
+	return sentence
+}
