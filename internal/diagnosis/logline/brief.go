@@ -119,14 +119,18 @@ func (p *Problem) times() (all []string, gist string) {
 		}
 		return all, ""
 	}
-	all = []string{p.withOutcome(seenAt(p.Count, p.Time, p.First))}
+	scope := ""
+	if len(p.Groups) > 1 && p.Count > 1 { // the sentence can stand in the incident of only one of the groups
+		scope = "In several groups, "
+	}
+	all = []string{scope + p.withOutcome(seenAt(p.Count, p.Time, p.First))}
 	switch {
 	case p.State == finding.Over && !p.IsFatal:
 		return all, p.StateReason
 	case p.Time == "":
 		return all, all[0]
 	}
-	return all, p.withOutcome(seenSince(p.Count, p.Time))
+	return all, scope + p.withOutcome(seenSince(p.Count, p.Time))
 }
 
 // withOutcome completes the beginning of a sentence about the entries of a problem.

@@ -430,6 +430,7 @@ func (l *Log) endEntry() {
 		l.history.note(e, p, now)
 	}
 	l.history.noteActivity(e, now)
+	l.noteSharer()
 	l.history.noteUse(e, now)
 	l.history.noteProgress(e)
 	l.noteUnknown(now)

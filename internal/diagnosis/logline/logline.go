@@ -38,6 +38,7 @@ type Log struct {
 	versions  map[string]detail
 	unknown   map[uint64]*unknown // by the shape of their lines
 	platforms []cause.Platform    // that any line suggests
+	sharers   []string            // the clients whose entries suggest a share group; "" stands for any client
 	report    Report
 	recent    recent
 

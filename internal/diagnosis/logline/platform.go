@@ -3,6 +3,7 @@ package logline
 import (
 	"slices"
 
+	"github.com/kscope/kscope/internal/base/lists"
 	"github.com/kscope/kscope/internal/diagnosis/cause"
 )
 
@@ -18,6 +19,8 @@ func (l *Log) platformsOf(t *tally) []cause.Platform {
 			return false
 		case p == betweenNodes:
 			return true
+		case p == shareProtocol && !l.mayShare(t.latest.client):
+			return true
 		case l.causes.IsFramework(p):
 			return isOfOther || hasFramework
 		}
@@ -27,4 +30,25 @@ func (l *Log) platformsOf(t *tally) []cause.Platform {
 		all = append(all, hasWorked)
 	}
 	return all
+}
+
+// shareProtocol belongs to single clients, because a share consumer is another class than the consumers beside it.
+const shareProtocol cause.Platform = "share-protocol"
+
+// noteSharer keeps the client of the present entry, if that entry is of a share consumer.
+func (l *Log) noteSharer() {
+	const most = 100
+	if !slices.Contains(l.entry.platforms, shareProtocol) {
+		return
+	}
+	client := ""
+	if len(l.sharers) < most {
+		client = string(clientOf(l.entry.first))
+	}
+	l.sharers = lists.AppendNew(l.sharers, client)
+}
+
+// mayShare reports whether a client, which is "" if it is unknown, can be a share consumer.
+func (l *Log) mayShare(client string) bool {
+	return client == "" || slices.Contains(l.sharers, "") || slices.Contains(l.sharers, client)
 }

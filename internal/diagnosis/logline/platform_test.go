@@ -39,6 +39,8 @@ func TestSettingsOfTheClientWithTheProblem(t *testing.T) {
 		limit   = "ERROR [Producer clientId=producer-bets-0-1] The transaction timeout is larger than the maximum value allowed by the broker\n"
 		slow    = "WARN [Consumer clientId=%s, groupId=g] consumer poll timeout has expired.\n"
 		classic = "INFO [GroupCoordinator 1]: Member billing-1 in group billing has failed, removing it from the group\n"
+		preview = "%4|1798943733.611|SHARECONSUMER|jobs#consumer-1| [thrd:app]: started\n"
+		reset   = "%%4|1798944706.849|OFFSET|%s| [thrd:main]: orders [0]: offset reset: Broker: Offset out of range\n"
 		kip848  = "INFO [GroupCoordinator id=1] [GroupId orders] Member AQz fenced from the group because the member session expired.\n"
 	)
 	explain := explainer()
@@ -47,6 +49,8 @@ func TestSettingsOfTheClientWithTheProblem(t *testing.T) {
 		{fmt.Sprintf(slow, "clicks-1-StreamThread-1-consumer"), "raise consumer.max.poll.interval.ms"},
 		{streams + fmt.Sprintf(slow, "connector-consumer-audit-0"), "raise consumer.override.max.poll.interval.ms"},
 		{streams + classic, "raise session.timeout.ms"},
+		{preview + fmt.Sprintf(reset, "billing#consumer-2"), "With auto.offset.reset=earliest"},
+		{preview + fmt.Sprintf(reset, "jobs#consumer-1"), "With share.auto.offset.reset=earliest"},
 		{kip848, "raise consumer.session.timeout.ms of the group"},
 	} {
 		if got := texts(explain(c.log)); !strings.Contains(got, c.want) {
