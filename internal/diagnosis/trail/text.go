@@ -72,9 +72,12 @@ func (v Verdict) stepText(i int, hasPassed bool, now time.Time) string {
 		}
 		return fmt.Sprintf("accepted it%s at %s", again, at)
 	case Dropped:
+		if s.Deliveries == 1 { // Kafka allows no delivery limit below 2
+			return fmt.Sprintf("dropped it at %s, after %s: it was rejected", at, deliveries(s))
+		}
 		return fmt.Sprintf("dropped it at %s, after %s: it was rejected, or has reached the delivery limit", at, deliveries(s))
 	case Released:
-		return fmt.Sprintf("got it in vain in %s, the last of which ended at %s", deliveries(s), at)
+		return fmt.Sprintf("failed at it in %s, last at %s", deliveries(s), at)
 	}
 	return v.unknownText(i, at)
 }

@@ -148,10 +148,10 @@ func TestTrailsOfShareGroups(t *testing.T) {
 	for second, want := range map[int]string{
 		50:   "began: began after it, at offset 100",
 		200:  "accepted: accepted it at 201 s",
-		499:  "dropped: dropped it at 500 s, after 1 delivery: it was rejected, or has reached the delivery limit",
+		499:  "dropped: dropped it at 500 s, after 1 delivery: it was rejected",
 		1020: "skipped: skipped it: its offset was moved from 1000 to 1040 at 1050 s",
 		1995: "again: accepted it at 1996 s; its offset was moved back from 1999 to 1990 at 2000 s; accepted it again at 2001 s",
-		3000: "waiting: got it in vain in 2 deliveries, the last of which ended at 3010 s; has not finished it; it is the first record that waits",
+		3000: "waiting: failed at it in 2 deliveries, last at 3010 s; has not finished it; it is the first record that waits",
 		3020: "accepted: accepted it at 3021 s",
 		3060: "waiting: has not finished it; …12 records are before it",
 	} {
