@@ -35,7 +35,7 @@ type QueueState struct {
 	IsSet bool `json:"set,omitzero"`
 	// Finished is when the group has last finished a record, or 0 if that is unknown.
 	Finished int64 `json:"finished,omitzero"`
-	// GaveUp is when it has last got past its oldest record by losing that, or 0.
+	// GaveUp is when the group has last lost an oldest record at which it had stood for a while, or 0.
 	GaveUp int64 `json:"gaveUp,omitzero"`
 	// Deliveries is how often the oldest record was delivered in vain: it was released, or its lock expired. The first of
 	// these ends that is known was at the time Failed. AsOften is the number of open records with as many deliveries.

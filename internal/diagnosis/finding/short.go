@@ -172,9 +172,9 @@ func (in *telling) times() []string {
 }
 
 // further returns sentences about the serious findings of an incident that its headline lacks: each kind of data loss,
-// and the other groups and connectors that suffer.
+// the other groups and connectors that suffer, and the other partitions that have the same fault.
 func (in *telling) further() (sentences []string) {
-	var losses, subjects []string
+	var losses, subjects, places []string
 	for _, f := range slices.Concat(in.causes, in.effects()) {
 		isEnding := f.IsRepair && in.Course.EndedBy.Kind == OffsetMoved
 		isNewKindOfLoss := f.Kind == Damage && f.Rule != in.lead.Rule && !slices.Contains(losses, f.Rule)
@@ -187,14 +187,24 @@ func (in *telling) further() (sentences []string) {
 			sentences = append(sentences, "Also: "+f.headline()+".")
 		case isOfGroupOrConnector && f.name() != in.lead.name() && f.name() != in.origin.name():
 			subjects = lists.AppendNew(subjects, f.name())
+		case f.Rule == in.origin.Rule && in.origin.isInOtherPartition(f):
+			places = append(places, f.Subject.Topic+"/"+f.Subject.Partition.String())
 		}
 	}
 	named := strings.FieldsFunc(in.lead.headline(), func(r rune) bool { return strings.ContainsRune(` ,"`, r) })
 	subjects = slices.DeleteFunc(subjects, func(name string) bool { return slices.Contains(named, name) })
+	subjects = append(subjects, places...)
 	if len(subjects) > 0 {
 		sentences = append(sentences, "It also "+Phrase{"affects", "affected"}.in(in.Triage.State)+" "+prose.Some(subjects)+".")
 	}
 	return sentences
+}
+
+// isInOtherPartition reports whether two findings are about one partition each, and these differ.
+func (f *Finding) isInOtherPartition(other *Finding) bool {
+	a, b := &f.Subject, &other.Subject
+	isSame := a.Topic == b.Topic && a.Partition == b.Partition
+	return a.Partition != "" && b.Partition != "" && !isSame
 }
 
 func (p Phrase) in(s State) string {

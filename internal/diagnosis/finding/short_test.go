@@ -70,6 +70,16 @@ func TestShortFormHasOnlyWhatDecides(t *testing.T) {
 	}
 }
 
+func TestShortFormNamesAllPartitionsOfItsCause(t *testing.T) {
+	first := finding.Finding{Rule: "held", Severity: finding.Warning, Text: "pay blocks orders/0"}
+	first.Subject = finding.Subject{Transaction: "pay", Topic: "orders", Partition: "0"}
+	second := first
+	second.Text, second.Subject.Partition, second.Parent = "pay blocks orders/1", "1", forest.After("held")
+	if got := short(t, first, second); !strings.Contains(got, "It also affects orders/1.") {
+		t.Errorf("got\n%s", got)
+	}
+}
+
 func TestShortFormLeavesOutWholeSentences(t *testing.T) {
 	long := strings.Repeat("word ", 20) + "end."
 	f := down()

@@ -3,6 +3,7 @@ package incident
 import (
 	"cmp"
 	"slices"
+	"strconv"
 	"time"
 
 	"github.com/kscope/kscope/internal/base/lists"
@@ -37,10 +38,24 @@ func Close(q *check.Pass, in *finding.Incident, end time.Time) {
 			end = at
 		}
 	}
+	isOnlyDamage := !slices.ContainsFunc(matters(in), func(f *finding.Finding) bool { return f.Kind != finding.Damage })
+	isOfFlow := in.Has(func(f *finding.Finding) bool { return f.Flow.IsState })
+	hasCeased := !isOfFlow && !slices.ContainsFunc(matters(in), func(f *finding.Finding) bool { return f.End.IsZero() })
+	if isOnlyDamage || hasCeased && isEvents(q, in) { // a watch goes on reporting events for a while after the last one
+		end = model.Earlier(end, lastSign(in))
+	}
 	in.Triage = in.Triage.OverAt(end)
 	in.Course.Seen = q.Now
 	conclude(q, in, end)
+	if q.Asked && !isOnlyDamage && !isOfFlow { // only polls have shown the end
+		in.Course.IsEndRough = true
+	}
 	in.Course.IsPeakLow = missesPeak(q, in)
+}
+
+// isEvents reports whether the cause of an incident consists of events, and is no state that polls sample.
+func isEvents(q *check.Pass, in *finding.Incident) bool {
+	return slices.ContainsFunc(q.Rules, func(r *check.Rule) bool { return r.Name == in.Root().Rule && isEvent(r) })
 }
 
 // missesPeak reports whether the lag of an incident can have been higher between the points of its flows. Only in a stop
@@ -185,11 +200,12 @@ func moveOf(all []*signs.Standing, c *finding.Course) finding.Ending {
 	return e
 }
 
-// lossOf returns when a share group has given up its oldest record at the end of an incident, or zero.
-func lossOf(all []*signs.Standing, c *finding.Course) (last time.Time) {
-	for _, s := range all {
+// lossOf returns when a share group has given up the record at which a finding stood, at the end of its incident, or zero.
+func lossOf(q *check.Pass, f *finding.Finding, c *finding.Course) (last time.Time) {
+	for _, s := range flowsOf(q, f) {
 		for _, u := range s.Cursors {
-			if u.Queue() == nil {
+			isOwnPartition := agree(f.Subject.Partition.String(), strconv.Itoa(int(u.Partition.Index)))
+			if u.Queue() == nil || !isOwnPartition {
 				continue
 			}
 			at := time.UnixMilli(u.Queue().GaveUp).In(c.End.Location())
@@ -213,7 +229,7 @@ func recoveryOf(q *check.Pass, f *finding.Finding, c *finding.Course) (none find
 	if moved := moveOf(flowsOf(q, f), c); moved.Skipped > 0 {
 		return moved
 	}
-	lost := lossOf(flowsOf(q, f), c)
+	lost := lossOf(q, f, c)
 	if !lost.IsZero() && !slices.Contains(backlogs, f.Rule) {
 		return finding.Ending{Kind: finding.RecordGivenUp, At: lost}
 	}

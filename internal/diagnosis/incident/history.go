@@ -268,7 +268,13 @@ func (e *episode) followsOtherState(began time.Time) bool {
 
 // beginsEarlier reports whether one of the findings with which an incident begins at a time can be older.
 func beginsEarlier(in []*episode, from time.Time) bool {
-	return slices.ContainsFunc(in, func(e *episode) bool { return e.IsOlder && !model.Earlier(e.Onset, e.First).After(from) })
+	return slices.ContainsFunc(in, func(e *episode) bool {
+		first := model.Earlier(e.Onset, e.First)
+		if !e.isStartExact { // an earlier form has begun the episode, and has not known its beginning either
+			first = model.Earlier(first, e.start)
+		}
+		return e.IsOlder && !first.After(from)
+	})
 }
 
 // courseIn returns the state of an incident in a history, with its reason.

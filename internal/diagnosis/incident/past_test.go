@@ -65,6 +65,20 @@ func TestEndThatOnlyPollsShowIsRough(t *testing.T) {
 	}
 }
 
+func TestLossEndsWithItsLastRecord(t *testing.T) {
+	for kind, want := range map[finding.Kind]time.Time{finding.Damage: state.At(60), finding.Harm: state.At(75)} {
+		f := during("records-dropped", 0, 60)
+		f.Kind = kind
+		in := forest.Of(f)[0]
+		q := &check.Pass{Cluster: &model.Cluster{}}
+		q.Asked, q.Now = true, state.At(75)
+		Close(q, in, q.Now)
+		if c := in.Course; !c.End.Equal(want) || c.IsEndRough != (kind == finding.Harm) {
+			t.Errorf("%v: got the end %v, rough: %v", kind, c.End, c.IsEndRough)
+		}
+	}
+}
+
 func TestReturnIsThatOfTheSameOutage(t *testing.T) {
 	outage := []string{"app@2 close by=broker", "app@2 connect refused", "wait 10s", "app@2 connect refused", "wait 10s"}
 	back := []string{"app@2 heartbeat", "wait 100s", "app@2 heartbeat"}

@@ -200,9 +200,21 @@ func hasEnded(q *check.Pass, f *item) bool {
 		return true // the client has gone on working without the problem
 	}
 	if g := q.Group(f.Subject.Group); g != nil {
-		return g.Heard.At.Sub(f.Last) >= quiet/2
+		return lastSignOfLife(q, g).Sub(f.Last) >= quiet/2
 	}
 	return f.Outage != nil && f.Outage.Only == nil && !f.Outage.To.IsZero()
+}
+
+// lastSignOfLife returns when a member of a group was last heard. If polls have seen none, the stored commits show that.
+func lastSignOfLife(q *check.Pass, g *model.Group) time.Time {
+	last := g.Heard.At
+	if !q.Asked {
+		return last
+	}
+	for _, u := range signs.GroupCursors.Of(q)[g] {
+		last = model.Later(last, g.LastCommit(u.Partition.Place))
+	}
+	return last
 }
 
 // byHarm orders incidents by severity. Within a severity, advice comes last, before it the folded incidents, and before

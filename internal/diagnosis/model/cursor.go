@@ -34,6 +34,9 @@ type Cursor struct {
 	InTransaction bool
 	*Jumps
 
+	lastOwner *Member   // the last owner that the coordinator has described; nil if there was none
+	Handover  *Handover // the last change of that owner; nil if there was none
+
 	presumed *presumption // nil unless Committed is from a transaction whose end the traffic lacks
 	history  series[sample]
 	missed   int64 // the time of a sample up to which an outage has distorted the history
@@ -49,7 +52,6 @@ type Cursor struct {
 	origin       int64  // the offset at which the track begins if FromStart is set
 	hasOldEnd    bool   // the known log end was out of date at the last commit; see isBuffering
 	resumes      bool   // a consumer has asked for the committed offset, and has not fetched since
-	wasOwned     bool   // the partition was owned by a member that the coordinator has described
 	listsOffsets bool   // see MayListOffsets
 	metadata     uint32 // the checksum of the metadata of the last commit; 0 if the metadata is empty or unknown
 	queue        *queue // nil unless the cursor's group is a share group

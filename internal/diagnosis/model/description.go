@@ -230,9 +230,10 @@ func (c *Cluster) owns(g *Group, m *Member, places []Place, s Seen) {
 	c.assign(g, m, places, s, nil)
 	for _, place := range places {
 		u := c.cursor(cursorKey{group: g, partition: c.partition(place.Topic, place.Index)})
-		if !u.wasOwned { // the cursor could not make progress without an owner
+		if u.lastOwner == nil { // the cursor could not make progress without an owner
 			u.Moved = s.At
 		}
-		u.Owner, u.Client, u.wasOwned = m, m.Client, true
+		c.handOver(u, m, s.At)
+		u.Client = m.Client
 	}
 }

@@ -59,7 +59,7 @@ func (c *Cluster) replaceLog(p *Partition) {
 	t.Replaced.Add(Seen{At: cmp.Or(p.End.At, c.Now)}, 0)
 	t.Replaced.Add(Seen{At: c.Now}, 1)
 	for _, u := range p.cursors {
-		if offset, ok := u.Offset(); ok && u.wasOwned {
+		if offset, ok := u.Offset(); ok && u.lastOwner != nil {
 			t.Replaced.From = min(t.Replaced.From, max(offset, p.Start.V))
 		} else if ok {
 			own(c, &u.Jumps).Forfeited = end - max(offset, p.Start.V)

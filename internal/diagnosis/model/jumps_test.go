@@ -122,7 +122,7 @@ func TestNewTopicTakesTheUnreadRecords(t *testing.T) {
 	var s parts
 	variant.Check(t, func() {
 		s = newParts()
-		s.u.wasOwned = true
+		s.u.lastOwner = &Member{}
 	}, func() any {
 		s.c.replaceLog(s.p)
 		return s.p.Replaced.To - s.p.Replaced.From

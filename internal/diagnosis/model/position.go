@@ -104,12 +104,15 @@ func (u *Cursor) Owed() int64 {
 	return 0
 }
 
-// HasRecords reports whether the lag of a cursor is known to have records. Only a Fetch distinguishes records from markers.
+// HasRecords reports whether the lag of a cursor is known to have records. Offsets alone do not distinguish records from markers.
 func (u *Cursor) HasRecords() bool {
 	if u.Stored().Waiting.Least > 0 {
 		return true
 	}
 	p := u.Partition
+	if p.Held.Count > 0 && u.Committed.V <= p.Held.Offset {
+		return true // an open transaction begins with a record
+	}
 	_, isNew := p.Age(p.End.V-1, p.End.At)
 	return !u.Group.OnlyDescribed() || !p.HasMarkers || isNew
 }

@@ -265,7 +265,11 @@ func (s *sizes) cursor(u *Cursor) {
 		bounded.Slice(s.Meter, state.Delays)
 	}
 	s.clients(u.Client)
-	s.members(u.Owner)
+	s.members(u.Owner, u.lastOwner)
+	if u.Handover != nil {
+		bounded.Struct(s.Meter, u.Handover)
+		s.members(u.Handover.From)
+	}
 	if u.isOwn {
 		bounded.Slice(s.Meter, u.Leaps)
 		if u.outside != nil {

@@ -129,7 +129,7 @@ func (r *Report) askedCoverage() Coverage {
 	}
 	all.Proof = r.inapplicable()
 	if names := signs.MayReject(r.inquire()); names != nil {
-		all.Remarks = append(all.Remarks, "Not checked: the rejections of share "+words.Groups(names)+
+		all.Remarks = append(all.Remarks, "Not checked: the rejections of "+words.Named("share group", lists.Map(names, words.Quoted))+
 			", which look like the gaps that transactions and compaction leave")
 	}
 	if r.history != nil {

@@ -79,6 +79,8 @@ type accused struct {
 	q      *check.Pass
 	groups []Group
 	topics []string
+	// wasHeld reports that the history has a long or aborted transaction in one of the topics. That need not be a finding.
+	wasHeld bool
 }
 
 var suspicions = []suspicion{
@@ -90,7 +92,8 @@ var suspicions = []suspicion{
 		[]string{"members"}, (*accused).hasMembers},
 	{"offsets outside of the log", []string{"records-deleted", "records-expiring", "offset-reset", "commit-ahead"},
 		[]string{"lag", "offsets"}, (*accused).isJudged},
-	{"open transactions", []string{"open-transaction"}, []string{"offsets", "producers"}, (*accused).hasTopics},
+	{"open transactions", []string{"open-transaction"}, []string{"offsets", "producers"},
+		func(a *accused) bool { return a.hasTopics() && !a.wasHeld }},
 	{"partitions without a leader or enough in-sync replicas", []string{"no-leader", "under-replicated", "below-min-isr"},
 		[]string{"leaders", "min-isr"}, (*accused).hasTopics},
 	{"missing ACLs", []string{"acl-read-missing", "acl-group-missing", "acl-write-missing", "user-not-authorized"},
@@ -107,7 +110,8 @@ func (a *accused) isJudged() bool {
 func (a *accused) isJudgedWhole() bool {
 	isSlipping := func(f TopicState) bool { return f.IsSlipping }
 	isOpen := func(g Group) bool { return g.lacksCommits() || slices.ContainsFunc(g.Flows, isSlipping) }
-	return a.isJudged() && !slices.ContainsFunc(a.groups, isOpen)
+	// In a history, the few records of a transaction that a group has waited for look like markers.
+	return a.isJudged() && !slices.ContainsFunc(a.groups, isOpen) && !a.wasHeld
 }
 
 func (a *accused) hasMembers() bool {
@@ -182,6 +186,9 @@ func (r *Report) inquest(all finding.Incidents, groups []Group) *Inquest {
 	a := accusedIn(q, groups)
 	if len(a.groups)+len(a.topics) == 0 {
 		return nil // nothing was named, or the verdict says that the named subject is missing
+	}
+	if r.history != nil {
+		a.wasHeld = slices.ContainsFunc(r.history.ended, func(t traffic.Abort) bool { return a.has("", t.Topics...) })
 	}
 	in := &Inquest{Title: "No error or warning explains a problem of " + r.complaintText()}
 	if slices.ContainsFunc(all, isAnswer) {

@@ -152,8 +152,9 @@ func (r *Report) flowsOf(q *check.Pass, g *model.Group) (all []TopicState) {
 	for _, s := range signs.StandingsOf(q, g) {
 		if r.summary.Covers(s.Topic) {
 			status := Status{s.State, s.Lacks, s.State.String(), detailOf(s, q.Now), s.State == flow.KeepsUp && (s.IsOverdue || s.AtLeast)}
-			if lost := lists.Total(s.Cursors, (*model.Cursor).Lost); lost > 0 && s.State == flow.KeepsUp {
-				status.Detail, status.HasCaveat = "but up to "+words.RecordsWere(lost)+" deleted unread", true
+			if caveat := lossCaveat(q, s); caveat != "" && s.State == flow.KeepsUp {
+				status.Detail = caveat
+				status.HasCaveat = true
 			}
 			all = append(all, TopicState{s.Topic, s.Standing, status})
 			all[len(all)-1].Stop = nil // Stop points into the model
@@ -161,6 +162,23 @@ func (r *Report) flowsOf(q *check.Pass, g *model.Group) (all []TopicState) {
 	}
 	slices.SortStableFunc(all, func(a, b TopicState) int { return cmp.Compare(a.Topic, b.Topic) })
 	return all
+}
+
+// lossCaveat returns a clause about the records that are no lag of a flow because it has lost them, or "".
+func lossCaveat(q *check.Pass, s *signs.Standing) string {
+	if deleted := lists.Total(s.Cursors, (*model.Cursor).Lost); deleted > 0 {
+		return "but up to " + words.RecordsWere(deleted) + " deleted unread"
+	}
+	var last int64
+	for _, u := range s.Cursors {
+		for _, l := range signs.SeriousLosses(q, u) {
+			last = max(last, l.Last)
+		}
+	}
+	if last == 0 {
+		return ""
+	}
+	return "but dropped records, last at " + words.ClockBefore(time.UnixMilli(last), q.Now.Local())
 }
 
 // States calls a function with the state of each group in each topic. It is cheaper than Groups. The function must
@@ -191,7 +209,11 @@ func worstOf(all []TopicState) (s Status, topic string) {
 	worst := slices.MaxFunc(all, func(a, b TopicState) int { return cmp.Or(cmp.Compare(a.State, b.State), cmp.Compare(a.Wait, b.Wait)) })
 	s = worst.Status
 	left := lists.Where(all, func(f TopicState) bool { return f.State == flow.Retired && f.Lag > 0 })
+	limited := lists.Where(all, func(f TopicState) bool { return f.Status.HasCaveat })
 	switch {
+	case s.State == flow.KeepsUp && !s.HasCaveat && limited != nil: // a topic that loses its records has the lowest time lag
+		s.HasCaveat = true
+		s.Detail = limited[0].Topic + ": " + limited[0].Status.Detail
 	case s.State == flow.KeepsUp && left != nil: // the group can have left a topic by mistake
 		s.HasCaveat = true
 		s.Detail = "but no longer reads " + words.Some(lists.Map(left, func(f TopicState) string { return f.Topic }))

@@ -45,7 +45,11 @@ func OddityOf(u *model.Cursor) *Oddity {
 	if s == nil {
 		return nil
 	}
-	return compare(s, u.Partition.IsCompacted()).oddity(u.Partition.Place)
+	odd := compare(s, u.Partition.IsCompacted()).oddity(u.Partition.Place)
+	if odd != nil && u.Backlog() == nil && odd.Offset > max(s.Offset, u.Partition.End.V) {
+		return nil // the sample of a past stop is read now, so it has records that were written after the stop
+	}
+	return odd
 }
 
 // Suspect returns the offset of an unread record on which the consumer of a cursor probably fails, or -1.

@@ -15,6 +15,9 @@ import (
 // UsualDeliveryLimit is the default of group.share.delivery.count.limit.
 const UsualDeliveryLimit = 5
 
+// ManyRejected records in a row point to a fault of the consumer, and not of the records.
+const ManyRejected = 20
+
 // Queues returns the cursors of share groups for which the log of their coordinator was read.
 func Queues(q *check.Pass) []*model.Cursor {
 	return Cursors(q, func(u *model.Cursor) bool { return u.Queue() != nil })
@@ -39,6 +42,16 @@ func IsAtLimit(u *model.Cursor, l traffic.Loss) bool {
 // are none in the same way.
 func IsRejection(q *check.Pass, u *model.Cursor, l traffic.Loss) bool {
 	return !IsAtLimit(u, l) && (l.IsForwarded || !mayHaveGaps(q, u.Partition.Topic))
+}
+
+// SeriousLosses returns the recent losses of a cursor, without the occasional rejections that are normal for a queue.
+func SeriousLosses(q *check.Pass, u *model.Cursor) []traffic.Loss {
+	if u.Queue() == nil {
+		return nil
+	}
+	return lists.Where(RecentLosses(q, u), func(l traffic.Loss) bool {
+		return IsAtLimit(u, l) || l.InARow >= ManyRejected && IsRejection(q, u, l)
+	})
 }
 
 // MayReject returns the share groups that have given up offsets of which it is unknown whether they were records.

@@ -38,6 +38,7 @@ type queue struct {
 
 	keepsEvents bool
 	events      []traffic.QueueEvent
+	advanced    int64 // when the group has last got past its oldest record; 0 if that is unknown
 }
 
 // Queue returns a share group in a partition without the name of its topic, or nil if the records have no offset for it. Its
@@ -197,13 +198,20 @@ func (q *queue) state(v tape.Value, now int64) traffic.QueueState {
 	return s
 }
 
+// leastStand distinguishes a record that has held up its group from one that a consumer has rejected in passing.
+const leastStand = 10 * time.Second
+
 // enter makes a state the present one, and dates what has changed.
 func (q *queue) enter(s traffic.QueueState, isFirst bool) {
 	before := q.QueueState
 	isSameRecord := !isFirst && s.Oldest == before.Oldest
 	s.Finished, s.GaveUp = before.Finished, before.GaveUp
-	if !isFirst && s.Oldest > before.Oldest && q.runs.at(before.Oldest).state >= archiving {
-		s.GaveUp = s.At
+	if !isFirst && s.Oldest > before.Oldest {
+		hadStood := s.At-q.advanced >= leastStand.Milliseconds()
+		if hadStood && q.runs.at(before.Oldest).state >= archiving {
+			s.GaveUp = s.At
+		}
+		q.advanced = s.At
 	}
 	if !isFirst && !s.IsSet && s.Oldest+s.Ahead > before.Oldest+before.Ahead {
 		s.Finished = s.At

@@ -1,6 +1,7 @@
 package survey_test
 
 import (
+	"cmp"
 	"encoding/binary"
 	"fmt"
 	"testing"
@@ -17,6 +18,7 @@ const lastSecond = 3600
 
 // story is a cluster with the last hour of the group billing. Its topic has got a record in each second.
 type story struct {
+	owner string // the client that gets the partition; "" for a
 	*cluster
 	began         time.Time
 	now           int // seconds since then
@@ -138,7 +140,7 @@ func (s *story) serve(does bool) {
 	s.work(does)
 }
 
-// member lets a client join or leave. Only the one called a gets the partition.
+// member lets a client join or leave. Only the owner gets the partition.
 func (s *story) member(client string, is bool) {
 	id := s.members[client]
 	if is == (id != "") {
@@ -163,7 +165,7 @@ func (s *story) member(client string, is bool) {
 	}
 	all := []any{}
 	for client, id := range s.members {
-		assigned := []any{object{"topic": "orders", "partitions": map[bool][]any{true: s.assigned, false: {}}[client == "a"]}}
+		assigned := []any{object{"topic": "orders", "partitions": map[bool][]any{true: s.assigned, false: {}}[client == cmp.Or(s.owner, "a")]}}
 		all = append(all, object{
 			"memberId": id, "clientId": client, "clientHost": "/10.0.0.7", "rebalanceTimeout": 60_000,
 			"subscription": s.nested("ConsumerProtocolSubscription", object{"topics": []any{"orders"}}),

@@ -61,7 +61,7 @@ func (q *inquiry) explainQueues(unread, pruned []string) {
 
 func shareGroups(names []string) string {
 	slices.Sort(names)
-	return "share " + words.Groups(names)
+	return words.Named("share group", lists.Map(names, words.Quoted))
 }
 
 // addPast adds the queues of a group to its history, and returns the time from which the queues are complete.

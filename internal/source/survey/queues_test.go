@@ -161,11 +161,24 @@ func TestShareGroups(t *testing.T) {
 		{"drops", [2]int{}, losing(archived, 6), "error records-dropped", "at least 100 records at its delivery limit of 6"},
 		{"dead letters", [2]int{}, losing(forwarded, 6), "warning records-dropped", "at least 100 records"},
 		{"rejections", [2]int{}, losing(archived, 1), "warning records-dropped", "rejected at least 100 records"},
+		{"a burst among occasional rejections", [2]int{}, func(s *queueStory) {
+			if s.now%100 == 70 || s.in(3300, 3351) {
+				s.work(archived, 1, -1)
+			}
+			accepting(s)
+		}, "warning records-dropped", "rejected at least 50 records"},
 		{"hangs", [2]int{}, until(3400), "warning stalled", "offset 3400"},
 		{"no members", [2]int{3400, 9999}, until(3400), "warning no-members", "a lag of 200 records"},
 		{"pill", [2]int{}, failing(3550, 20), "warning stalled", "delivered twice"},
 		{"pill before its end", [2]int{}, failing(3510, 20), "warning share-redelivery, warning stalled of share-redelivery", "offset 3510, 4 times"},
 		{"pill that was dropped", [2]int{}, failing(3300, 20), "error stalled, error records-dropped of stalled", "record-given-up"},
+		{"a rejection after a stop", [2]int{}, func(s *queueStory) {
+			if s.now == 3403 {
+				s.work(archived, 1, -1)
+			} else if !s.in(3300, 3400) {
+				accepting(s)
+			}
+		}, "warning stalled, notice records-dropped", "commits-resumed"},
 		{"locks", [2]int{}, failing(3520, 31), "warning share-lock-expired, warning stalled of share-lock-expired", "31 s after the one before"},
 		{"skipped by a tool", [2]int{3400, 9999}, func(s *queueStory) {
 			if s.now == 3590 {
@@ -182,6 +195,26 @@ func TestShareGroups(t *testing.T) {
 				t.Errorf("got %q, want %q with %q in\n%s", got, c.want, c.text, text)
 			}
 		})
+	}
+}
+
+func TestStatusHasDroppedRecords(t *testing.T) {
+	rejectsOne := func(s *queueStory) {
+		if s.now == 3500 {
+			s.work(archived, 1, -1)
+		}
+		accepting(s)
+	}
+	for name, c := range map[string]struct {
+		step      func(*queueStory)
+		hasCaveat bool
+	}{"delivery limit": {losing(archived, 6), true}, "many rejections": {losing(archived, 1), true}, "one rejection": {rejectsOne, false}} {
+		s := newQueueStory(t)
+		s.play(0, 0, c.step)
+		status := s.check().Groups()[0].Status
+		if status.HasCaveat != c.hasCaveat || strings.HasPrefix(status.String(), "keeps up (but dropped records, last at ") != c.hasCaveat {
+			t.Errorf("%s: got %s", name, status)
+		}
 	}
 }
 

@@ -7,6 +7,7 @@ import (
 	"github.com/kscope/kscope/internal/base/lists"
 	"github.com/kscope/kscope/internal/diagnosis/finding"
 	"github.com/kscope/kscope/internal/diagnosis/report"
+	"github.com/kscope/kscope/internal/source/survey"
 )
 
 // told returns the headline and the ending of each incident that the short form has.
@@ -56,6 +57,65 @@ func TestCommittedTransactionExplainsAPastStall(t *testing.T) {
 				t.Errorf("got %d findings about a transaction that has stopped nobody", n)
 			}
 		})
+	}
+}
+
+func TestPastStallIsNotOfTheMemberThatEndedIt(t *testing.T) {
+	s := newStory(t)
+	s.play(func(s *story) {
+		if s.now == 1200 {
+			s.owner = "b"
+		}
+		s.member("a", s.now < 1200)
+		s.member("b", true)
+		s.work(!s.in(1000, 1240))
+	})
+	_, text := findingsOf(s.ask())
+	if !strings.Contains(text, `Consumer "a" stood at orders/0@1000`) || strings.Contains(text, `Consumer "b" stood`) {
+		t.Errorf("got %s", text)
+	}
+}
+
+func TestPastStallIsNotOfALaterRecord(t *testing.T) {
+	s := newStory(t)
+	s.playPill(1300, func(s *story) {
+		s.member("a", true)
+		s.work(!s.in(1000, 1100))
+	})
+	r := s.ask()
+	expect(t, told(r), "billing was stuck, for 100 s | commits-resumed")
+	if _, text := findingsOf(r); strings.Contains(text, "@1300") {
+		t.Errorf("got %s", text)
+	}
+}
+
+func TestProducerThatHangsInItsTransaction(t *testing.T) {
+	const ongoing, prepareCommit, completeCommit = 1, 2, 4
+	const transactional = 0x10
+	s := newStory(t)
+	p := s.topics["orders"][0]
+	for s.now = 0; s.now < lastSecond; s.now++ {
+		s.member("a", true)
+		switch s.now {
+		case 2000:
+			s.transaction(2000, 1, ongoing)
+		case 2240:
+			s.transaction(2000, 1, prepareCommit, completeCommit)
+		}
+		if s.now%5 == 1 {
+			s.commit(int(p.end))
+		}
+		if !s.in(2000, 2240) {
+			s.appendTo(p, transactional, nil, []byte("x"))
+		}
+	}
+	r := s.ask(func(source *survey.Source) { source.Groups = []string{"billing"} })
+	if text := r.Incidents()[0].Root().Evidence.String(); !strings.Contains(text, `Transaction "pay" was open there`) {
+		t.Errorf("got %s", text)
+	}
+	lines := strings.Join(r.Verdict().Inquest.Lines, "\n")
+	if !strings.Contains(lines, "Ruled out: rebalances") || strings.Contains(lines, "open transactions") {
+		t.Errorf("got %s", lines)
 	}
 }
 

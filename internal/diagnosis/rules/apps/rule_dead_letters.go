@@ -3,6 +3,7 @@ package apps
 import (
 	"fmt"
 	"slices"
+	"time"
 
 	"github.com/kscope/kscope/internal/base/lists"
 	"github.com/kscope/kscope/internal/diagnosis/audit"
@@ -153,12 +154,16 @@ func inflowsByName(q *check.Pass) {
 			continue
 		}
 		source := signs.InflowOf(q, originByName(in.Topic))
-		if !lettersShare.Reached(in.Records, source.Records) {
+		if !lettersShare.Reached(in.Records, source.Records) || hasEbbed(q, in, source) {
 			continue // a trickle is a part of ordinary life
 		}
 		f := q.Report(in.Evidence(), nil, "%s went to the dead-letter topic %s",
 			words.Count(in.Records, "record"), words.Quoted(in.Topic))
 		f.Subject.Topic, f.Count, f.Keys = in.Topic, in.Records, []string{in.Topic}
+		if in.Offsets > in.Records {
+			f.Head("at least %s went to the dead-letter topic %s", words.Count(in.Records, "record"), words.Quoted(in.Topic))
+			f.Say("That count is only from the polls since %s", words.Clock(in.First))
+		}
 		f.Say("Only the name of the topic suggests that a consumer could not process them")
 		if source.Records > 0 {
 			f.Say("In the same time, %s got %s", words.Quoted(source.Topic), words.Count(source.Records, "record"))
@@ -167,6 +172,16 @@ func inflowsByName(q *check.Pass) {
 			f.Is(signs.CaseSampled)
 		}
 	}
+}
+
+// hasEbbed reports whether a watch has lately seen only a trickle of dead letters, which must not renew the warning of a burst.
+func hasEbbed(q *check.Pass, letters, source *signs.Inflow) bool {
+	since := q.Now.Add(-max(q.Window, time.Minute))
+	if q.Window == 0 || since.Before(q.Start) {
+		return false
+	}
+	lately := func(p *model.Partition) int64 { return p.End.V - p.EndAt(since) }
+	return !lettersShare.Reached(lists.Total(letters.Partitions, lately), lists.Total(source.Partitions, lately))
 }
 
 // awaitLetters keeps a check going until the possible dead-letter topics have got enough records for a warning.

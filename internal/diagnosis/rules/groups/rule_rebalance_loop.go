@@ -166,8 +166,9 @@ func sayTurnover(f *check.Draft, all []*model.Member) {
 	f.Has("unknown-departure")
 	f.Say("The coordinator listed %s one after the other, and one lasted about %s",
 		words.Count(len(all), "membership"), words.Duration(usualStay(whole)))
+	joins := lists.Where(all, func(m *model.Member) bool { return !m.Joined.At.Before(f.First) }) // without the stay before the loop
 	f.Shorten("%s joined %s, for about %s each",
-		words.Capital(words.ConsumerNames(all)), words.Times(len(all)), words.Duration(usualStay(whole)))
+		words.Capital(words.ConsumerNames(all)), words.Times(len(joins)), words.Duration(usualStay(whole)))
 	if m := whole[0]; m.Poll > 0 {
 		f.Say("The consumer is at %s, and its poll interval is %s", m.Client.Host, words.Duration(m.Poll))
 	}

@@ -7,6 +7,7 @@ import (
 	"github.com/kscope/kscope/internal/base/lists"
 	"github.com/kscope/kscope/internal/diagnosis/audit"
 	"github.com/kscope/kscope/internal/diagnosis/check"
+	"github.com/kscope/kscope/internal/diagnosis/finding"
 	"github.com/kscope/kscope/internal/diagnosis/flow"
 	"github.com/kscope/kscope/internal/diagnosis/model"
 	"github.com/kscope/kscope/internal/diagnosis/signs"
@@ -77,4 +78,34 @@ func lastDeparture(g *model.Group) time.Time {
 		return model.Later(g.Status.Emptied, last.Left.At)
 	}
 	return g.Status.Emptied
+}
+
+// showOnlyMember names the one member of several that has all the partitions of some cursors, if no other member shares them.
+func showOnlyMember(f *check.Draft, all []*model.Cursor) {
+	members := all[0].Group.Members()
+	places := lists.Set(lists.Map(all, func(u *model.Cursor) model.Place { return u.Partition.Place }))
+	ownPlaces := func(m *model.Member) int {
+		return len(lists.Where(m.Assigned.V, func(p model.Place) bool { return places[p] }))
+	}
+	owners := lists.Where(members, func(m *model.Member) bool { return !m.Assigned.Known() || ownPlaces(m) > 0 })
+	haveOwnNames := len(members) > 1 && len(lists.GroupBy(members, words.MemberName)) == len(members)
+	if haveOwnNames && len(owners) == 1 && ownPlaces(owners[0]) == len(places) && f.HasUsualCause() {
+		// The past tense is empty, because the partitions can have had other owners before.
+		f.Show("%s", finding.Phrase{Now: "Only " + words.MemberName(owners[0]) + " has that backlog"})
+	}
+}
+
+// formerHolder returns the consumer that had the partition of a stalled cursor until late in the stall, if the present owner
+// is another one and has not stood still for long itself. Otherwise it returns nil.
+func formerHolder(q *check.Pass, u *model.Cursor) *model.Member {
+	h := u.Handover
+	if h == nil || u.Owner == nil || signs.IsShared(u.Group) || words.MemberName(h.From) == words.MemberName(u.Owner) {
+		return nil
+	}
+	isRecent := q.Now.Sub(h.At) < signs.StandingOf(q, u).Limit
+	wasLate := 2*q.Now.Sub(h.Until()) < signs.StalledFor(q, u)
+	if isRecent && wasLate {
+		return h.From
+	}
+	return nil
 }

@@ -79,6 +79,7 @@ func findLagGrowing(q *check.Pass) {
 		sayRefetching(q, f, all)
 		if u.Group != nil {
 			saySpares(q, f, u.Group)
+			showOnlyMember(f, all)
 			showMembers(f, s)
 			signs.SeeLag(q, f, u.Group)
 		}

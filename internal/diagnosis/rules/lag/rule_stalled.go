@@ -88,7 +88,7 @@ func addStall(q *check.Pass, all []*model.Cursor) {
 	attach(f, s)
 	if isCertain := sayCertainty(q, f, all); !isCertain {
 		f.Retitle("%s {has |}stayed at %s for %s%s", signs.Reader(u), at, stoodText(q, u, length), withLag(lag))
-		f.Head("%s {has|had} not %s for %s", signs.HeadName(u), words.ProgressOf(u.Group).Next, stoodText(q, u, length))
+		f.Head("%s {has|had} not %s%s for %s", signs.HeadName(u), words.ProgressOf(u.Group).Next, partText(s, all), stoodText(q, u, length))
 		f.IsTimed = false
 	}
 	sayAge(q, f, all)
@@ -99,13 +99,24 @@ func addStall(q *check.Pass, all []*model.Cursor) {
 	deleted(f, all)
 	explainStop(q, f, s, all)
 	sayTurn(f, s, all)
-	showPlace(f, all)
+	showPlace(q, f, all)
 	showDeliveries(f, u)
+	if signs.IsShared(u.Group) { // showPlace has named the consumer of any other group
+		showOnlyMember(f, all)
+	}
 	showLag(q, f, lag)
 	if at.Offset >= 0 && u.Delivered.V > at.Offset { // so the traffic can have the record
 		signs.SeeRecord(f, at)
 	}
 	signs.SeeLag(q, f, u.Group)
+}
+
+// partText returns the words that limit a statement to some cursors of a flow, or "" if no other cursor moves.
+func partText(s *signs.Standing, all []*model.Cursor) string {
+	if s.IsWhole || len(all) == len(s.Cursors) {
+		return ""
+	}
+	return " in " + words.Number(len(all)) + " of " + words.Count(len(s.Cursors), "partition")
 }
 
 // sayCertainty adds for how long some cursors have stood still, or else why that need not be a stall. It reports
@@ -142,6 +153,11 @@ func sayReader(q *check.Pass, f *check.Draft, u *model.Cursor) {
 	if signs.IsShared(u.Group) {
 		return // any member can have the record
 	}
+	if former := formerHolder(q, u); former != nil {
+		f.Client = former.Client
+		f.Say("That partition only went to %s near the end of that time", words.MemberName(u.Owner))
+		return
+	}
 	r, offset := q.Book.ReadingOf(u), signs.NextRecord(u).Offset
 	if r != nil && isDropped(r) {
 		sayDropped(f, r.Group)
@@ -160,13 +176,20 @@ func sayReader(q *check.Pass, f *check.Draft, u *model.Cursor) {
 }
 
 // showPlace adds where some cursors stand, and which consumer has the first one.
-func showPlace(f *check.Draft, all []*model.Cursor) {
+func showPlace(q *check.Pass, f *check.Draft, all []*model.Cursor) {
 	u, who := all[0], "the group"
 	if u.Owner != nil && !signs.IsShared(u.Group) {
 		who = "consumer " + words.MemberName(u.Owner)
 	}
 	b := u.Backlog()
-	switch isDated := b != nil && !b.Written.IsZero() && !u.Partition.HasEventTimes(); {
+	isDated := b != nil && !b.Written.IsZero() && !u.Partition.HasEventTimes()
+	former := formerHolder(q, u)
+	switch {
+	case former != nil:
+		f.Show("Consumer %s stood at %s until it lost that partition", words.MemberName(former), signs.NextRecord(u).Address())
+		if len(all) > 1 {
+			f.Show("In all, %s {stand|stood} still", words.Count(len(all), "partition"))
+		}
 	case !f.Holds(caseOddRecord) && len(all) > 1:
 		f.Show("%s {stands|stood} at %s, and %s {stand|stood} still", words.Capital(who), signs.NextRecord(u).Address(),
 			words.Count(len(all), "partition"))
@@ -249,7 +272,7 @@ func doubtCommits(q *check.Pass, f *check.Draft, u *model.Cursor) {
 	case !u.Group.OnlyDescribed(), signs.IsShared(u.Group):
 	case u.MayListOffsets():
 		f.Has("annotated-commit")
-	case signs.StillMovesOthers(q, u):
+	case signs.StillMovesOthers(q, u) && formerHolder(q, u) == nil:
 		f.Has("others-move")
 		f.Say("Its member {goes|went} on committing other partitions")
 	case u.Flow.HasMoved(): // it has committed before

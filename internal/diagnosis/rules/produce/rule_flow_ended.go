@@ -227,5 +227,19 @@ func addLulls(q *check.Pass, flow *model.TopicHistory) {
 			f.Is(caseInterrupted)
 			f.Say("Its consumers waited, and are not at fault")
 		}
+		showHolder(q, f, flow.Topic)
+	}
+}
+
+// showHolder names a transaction that was open in a topic for most of a pause, because its id leads to the producer.
+func showHolder(q *check.Pass, f *check.Draft, topic string) {
+	for _, t := range slices.Concat(q.Holds, q.Aborts) {
+		from, to := time.UnixMilli(t.Began), time.UnixMilli(t.At)
+		overlap := model.Earlier(to, f.Last).Sub(model.Later(from, f.First))
+		if slices.Contains(t.Topics, topic) && 2*overlap > f.Last.Sub(f.First) {
+			f.Show("Transaction %s was open there from %s to %s, and kept its records from consumers with read_committed",
+				words.Quoted(words.Short(t.ID)), words.Clock(from), words.Clock(to))
+			return
+		}
 	}
 }

@@ -25,7 +25,7 @@ var RecordsDropped = &check.Rule{
 		"and are missing after %v and twice their longest delay. On the host of the source of its input, consumer "+
 		"and producer must have the same client id. Or a share group gives up records, because it rejects them or they "+
 		"reach its delivery limit. Rejections are a notice below %v in a row.",
-		audit.LeastPassed, audit.LeastDropped, audit.OutputDue, manyRejected),
+		audit.LeastPassed, audit.LeastDropped, audit.OutputDue, signs.ManyRejected),
 	Cases: []*check.Case{caseFewRejected, caseDeliveryLimit, caseForwarded, caseAtAnEnd, caseOutputAborted, caseByContent, caseLately},
 	Find:  findRecordsDropped,
 }
@@ -59,7 +59,7 @@ func rejected(q *check.Pass) {
 		f.Records = l.Rejected
 		f.Say("It rejected up to %s in a row. Only requests without any error are counted", words.Number(l.InARow))
 		f.Remedy = rejectRemedy
-		if l.InARow < manyRejected {
+		if l.InARow < signs.ManyRejected {
 			f.Is(caseFewRejected)
 		}
 	}
