@@ -173,7 +173,7 @@ func printEncrypted(to *term.Screen, out *finding.Printer, e *report.Encrypted) 
 // mostEvents is the number of lines of a history in the long form. JSON has all of them.
 const mostEvents = 40
 
-// printFacts writes those about the named groups or topics with their history, and reports whether there are any. The
+// printFacts writes the facts about the named groups or topics with their history, and reports whether there are any. The
 // short form only has them if no cause is known.
 func (p *Pipeline) printFacts(out *finding.Printer) bool {
 	s := p.Report.Sheet()

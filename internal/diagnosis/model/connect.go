@@ -159,7 +159,7 @@ func jobOf(key []byte) (j Job, ok bool) {
 	return Job{strings.ToValidUTF8(string(name[:at]), "\ufffd"), task}, err == nil
 }
 
-// maxJobs bounds those of a status topic, and maxName the bytes of the names in its records.
+// maxJobs bounds the jobs of a status topic, and maxName the bytes of the names in its records.
 const (
 	maxJobs = 20_000
 	maxName = 500

@@ -14,7 +14,7 @@ func (n *Node) Feature(name string) Feature {
 	return lists.Find(n.Features, func(f Feature) bool { return f.Name == name })
 }
 
-// features reads those in a response to ApiVersions.
+// features reads the features in a response to ApiVersions.
 func (c *Cluster) features(x *exchange) {
 	n := c.responder(x)
 	if n == nil {

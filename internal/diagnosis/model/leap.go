@@ -119,7 +119,7 @@ func (c *Cluster) polledLeap(u *Cursor, offset int64, s Seen) {
 	c.leap(u, Leap{Seen: s, From: before, To: offset, IsPolled: true}, wasBeyond || wasDeleted)
 }
 
-// retainLeaps removes those from before a time.
+// retainLeaps removes the leaps from before a time.
 func (u *Cursor) retainLeaps(since time.Time) {
 	if len(u.Leaps) > 0 {
 		u.Leaps = slices.DeleteFunc(u.Leaps, func(x Leap) bool { return x.At.Before(since) })

@@ -78,6 +78,12 @@ func (w *watch) update(q *check.Pass, all finding.Incidents, now time.Time) {
 		}
 	}
 	w.items = w.bulletin.Update(all)
+	for _, item := range w.items {
+		// An incident that returns with its old onset includes its earlier part, which a list must not show again.
+		w.ended = lists.Where(w.ended, func(old *finding.Incident) bool {
+			return !old.Course.Onset.Equal(item.Incident.Course.Onset) || !old.Root().IsLike(item.Incident.Root())
+		})
+	}
 	for _, item := range lists.Where(w.items, func(item finding.Item) bool { return item.Event == finding.Ends }) {
 		if !item.Incident.IsOver() {
 			incident.Close(q, item.Incident, now)

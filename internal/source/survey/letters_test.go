@@ -2,9 +2,12 @@ package survey_test
 
 import (
 	"fmt"
+	"regexp"
 	"strings"
 	"testing"
 
+	"github.com/kscope/kscope/internal/base/lists"
+	"github.com/kscope/kscope/internal/diagnosis/finding"
 	"github.com/kscope/kscope/internal/diagnosis/report"
 	"github.com/kscope/kscope/internal/source/survey"
 	"github.com/kscope/kscope/internal/testkit/testsize"
@@ -72,6 +75,33 @@ func TestDeadLettersOfTheSelection(t *testing.T) {
 		})
 		if got := ofRule(r, "dead-letters"); got != c.want || err != nil {
 			t.Errorf("%s: got %q and %v, want %q", c.name, got, err, c.want)
+		}
+	}
+}
+
+func TestWatchListsABurstOfDeadLettersOnce(t *testing.T) {
+	for name, c := range map[string]struct {
+		rejects  func(round int) bool
+		warnings int
+	}{
+		"a trickle follows": {func(round int) bool { return round < 16 || round == 32 }, 1},
+		"it pauses":         {func(round int) bool { return round < 16 || 20 < round && round < 24 }, 2},
+	} {
+		cluster, orders, source := withLog(t, 5000)
+		orders.write(plain, values(5000, "x")...)
+		letters := replicated(1)
+		cluster.poll, cluster.topics["orders.DLT"] = 5, []*partition{letters}
+		listed := 0
+		events := cluster.events(source, 40, func(v service, round int) {
+			orders.write(plain, values(30, "x")...)
+			cluster.groups["billing"].offsets[0] = orders.end
+			if c.rejects(round) {
+				letters.write(plain, values(30, "x")...)
+			}
+			listed = len(lists.Where(v.WithEnded(), func(in *finding.Incident) bool { return in.Root().Rule == "dead-letters" }))
+		})
+		if n := len(regexp.MustCompile(`begin \d+ warning dead-letters`).FindAllString(events, -1)); n != c.warnings || listed != 1 {
+			t.Errorf("%s: got %d incidents after\n%s", name, listed, events)
 		}
 	}
 }

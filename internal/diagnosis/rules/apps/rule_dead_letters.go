@@ -177,11 +177,12 @@ func inflowsByName(q *check.Pass) {
 // hasEbbed reports whether a watch has lately seen only a trickle of dead letters, which must not renew the warning of a burst.
 func hasEbbed(q *check.Pass, letters, source *signs.Inflow) bool {
 	since := q.Now.Add(-max(q.Window, time.Minute))
-	if q.Window == 0 || since.Before(q.Start) {
-		return false
+	lately := func(in *signs.Inflow) int64 {
+		return lists.Total(in.Partitions, func(p *model.Partition) int64 {
+			return min(p.End.V-p.EndAt(since), in.Got[p]) // EndAt is 0 for a time before the first poll
+		})
 	}
-	lately := func(p *model.Partition) int64 { return p.End.V - p.EndAt(since) }
-	return !lettersShare.Reached(lists.Total(letters.Partitions, lately), lists.Total(source.Partitions, lately))
+	return q.Window > 0 && !lettersShare.Reached(lately(letters), lately(source))
 }
 
 // awaitLetters keeps a check going until the possible dead-letter topics have got enough records for a warning.
