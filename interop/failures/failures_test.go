@@ -102,7 +102,16 @@ func firstCause() func(string) string {
 func isFirstUse(id string) bool { return id == "no-coordinator" || id == "coordinator-moved" }
 
 // problem is a line of kscope error -o json.
-type problem struct{ ID, Library string }
+type problem struct{ ID, Library, Next string }
+
+// causeFor returns the cause that a problem has for a library. Two libraries pass on Go's bare network errors, which any
+// service can cause. Then kscope must not blame a broker, but lead to the cause that the error would have there.
+func (p problem) causeFor(library string) string {
+	if p.ID == "other-service" && (library == "kafka-go" || library == "sarama") {
+		return strings.TrimPrefix(p.Next, "kscope error ")
+	}
+	return p.ID
+}
 
 // kscopeError runs kscope error on a log.
 func kscopeError(kscope string, log []byte) (problems []problem) {
@@ -168,7 +177,7 @@ func (w *watcher) check(t *testing.T, kscope, library string) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	got := kscopeError(kscope, w.text)
-	if len(got) == 0 || !slices.Contains(w.want, got[0].ID) || got[0].Library != "" && got[0].Library != library {
+	if len(got) == 0 || !slices.Contains(w.want, got[0].causeFor(library)) || got[0].Library != "" && got[0].Library != library {
 		t.Fatalf("got %v, want %q, in a log that ends with\n%s", got, w.want, w.text[max(0, len(w.text)-2500):])
 	}
 	t.Log(got)
