@@ -95,10 +95,4 @@ func (p *Present) parts(holds func(i int, h *Head) bool) (all []int) {
 
 func isWaiting(_ int, h *Head) bool { return h.Waiting > 0 }
 
-func isBehind(_ int, h *Head) bool {
-	t := h.Track
-	// Polls do not show when a commit was. If the next record can have come after it, that commit has left nothing.
-	next := t.arrival(max(h.Offset, t.unread))
-	isNewer := next.isKnown && next.earliest > t.moved-int64(t.blur)
-	return h.Waiting > 0 && (t.isBehind && !isNewer || t.isQueued)
-}
+func isBehind(_ int, h *Head) bool { return h.Waiting > 0 && (h.Track.isBehind || h.Track.isQueued) }

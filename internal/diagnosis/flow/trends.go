@@ -10,7 +10,16 @@ func (j *judge) isBehind() bool {
 	if j.Hindsight != nil && j.isAtFloor() {
 		return false // the replay has only not seen that delay for long enough
 	}
-	return j.AtLeast || j.Wait > max(percent(j.habits.backlog, backlogPercent), overdue(j.pauseAtRest()))
+	return j.AtLeast || j.Wait > max(percent(j.habits.backlog, backlogPercent), overdue(j.pauseAtRest()), j.commitBlur())
+}
+
+// commitBlur returns by how much the commits that seem to have left a backlog can have been before their polls. A record
+// that has waited for less can have arrived after them.
+func (j *judge) commitBlur() (blur time.Duration) {
+	for _, i := range j.parts(isBehind) {
+		blur = max(blur, j.Heads[i].Track.blur)
+	}
+	return blur
 }
 
 // pauseAtRest returns the usual time between two commits.
