@@ -115,9 +115,7 @@ func (s *script) newClient(settings Settings) Client {
 	return func(ctx context.Context, m Method, records []Record) ([]Record, error) {
 		number, mine := s.last.Add(1), make(chan reply, 1)
 		s.replies.Store(number, mine)
-		s.writing.Lock()
-		err := json.NewEncoder(s.in).Encode(call{number, id, m, settings, records})
-		s.writing.Unlock()
+		err := s.send(call{number, id, m, settings, records})
 		if err != nil {
 			return nil, err
 		}
@@ -130,7 +128,27 @@ func (s *script) newClient(settings Settings) Client {
 		case <-s.process.Done():
 			return nil, errors.New("the script has ended: " + s.stderr.String())
 		case <-ctx.Done():
+			if m == Open {
+				go s.stopOnceOpen(id, settings, mine)
+			}
 			return nil, ctx.Err()
 		}
+	}
+}
+
+func (s *script) send(c call) error {
+	s.writing.Lock()
+	defer s.writing.Unlock()
+	return json.NewEncoder(s.in).Encode(c)
+}
+
+// stopOnceOpen stops a client whose caller has given up while it opened. Otherwise it would stay in its group for ever.
+func (s *script) stopOnceOpen(id int64, settings Settings, opened <-chan reply) {
+	select {
+	case r := <-opened:
+		if r.Error == "" {
+			_ = s.send(call{s.last.Add(1), id, Close, settings, nil}) // it only fails if the script has ended
+		}
+	case <-s.process.Done():
 	}
 }
