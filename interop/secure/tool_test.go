@@ -42,7 +42,8 @@ func (s *secured) sameFile(t *testing.T) {
 	for name, f := range files {
 		wg.Go(func() {
 			file := filepath.Join(dir, strings.ReplaceAll(name, ", ", "-")+".properties")
-			if err := os.WriteFile(file, []byte(f.text), 0o600); err != nil {
+			const patience = "\nrequest.timeout.ms=60000\n" // the tool's own default is too short for a busy machine
+			if err := os.WriteFile(file, []byte(f.text+patience), 0o600); err != nil {
 				t.Error(err)
 				return
 			}
@@ -61,15 +62,12 @@ func (s *secured) sameFile(t *testing.T) {
 }
 
 func (s *secured) theirOffer(t *testing.T, set lab.Jars, listener, file string) (map[int16]schema.Versions, error) {
-	cmd := exec.Command("java", "-Xmx128m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-cp", set.Classpath,
-		"org.apache.kafka.tools.BrokerApiVersionsCommand", "--bootstrap-server", s.addr(listener), "--command-config", file)
-	var out strings.Builder
-	p := cmdOutput{cmd, &out}
-	if err := p.run(t); err != nil {
-		return nil, fmt.Errorf("%w\n%s", err, out.String())
+	out, err := set.Tool(t.Context(), "BrokerApiVersionsCommand", toolLine.MatchString, "--bootstrap-server", s.addr(listener), "--command-config", file)
+	if err != nil {
+		return nil, err
 	}
 	offer := map[int16]schema.Versions{}
-	for _, m := range toolLine.FindAllStringSubmatch(out.String(), -1) {
+	for _, m := range toolLine.FindAllStringSubmatch(out, -1) {
 		key, _ := strconv.Atoi(m[1])
 		lo, _ := strconv.Atoi(m[2])
 		hi, err := strconv.Atoi(m[3])
