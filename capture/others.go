@@ -8,7 +8,7 @@ import (
 // Others is a kind of connections in which no request was found.
 type Others struct {
 	Port   uint16 // of the server; 0 for all further ports if there are very many
-	Broker bool   // the port is that of a broker in the capture, or a usual one
+	Broker bool   // a broker in the capture has this port, or it is a usual port of Kafka
 	Cause  Cause
 }
 

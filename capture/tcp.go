@@ -61,7 +61,7 @@ type Sending struct {
 	Window    int           // the largest that the receiver has announced, without its scale
 
 	// Acks are the acknowledgements that show the time from the place of the capture to the receiver and
-	// back. Delay is the sum of these times. Late ones took much longer than Fastest, which is that of
+	// back. Delay is the sum of these times. Late ones took much longer than Fastest, which is the shortest time in
 	// the whole connection, and negative if it is unknown.
 	Acks, Late              int
 	Delay, Longest, Fastest time.Duration

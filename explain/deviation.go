@@ -32,7 +32,7 @@ const (
 	tagsAfter     // a byte 00 after each number in an array
 	countAsN      // a compact length is n instead of n+1
 	countOff      // the true length is the written one plus n
-	countWrong    // the true count is n, or the length is that of the name after it
+	countWrong    // the true count is n, or the length belongs to the name after it
 	countAbsent   // n elements follow without a count, or a name without its length
 	otherLength   // a length has size bytes, and is too high by n
 	otherNull     // null is ff instead of 00 or the reverse, or is not allowed

@@ -6,7 +6,7 @@ import (
 )
 
 // Nearly all records of a file are little-endian packets without options that are in the buffer
-// already. This file reads those from a window on the buffer, and leaves the others to Reader.next.
+// already. This file reads such packets from a window on the buffer, and leaves other records to Reader.next.
 
 // quick reads the next packet if it is such a record.
 func (r *Reader) quick(p *Packet) bool {

@@ -1,4 +1,4 @@
-// Command mutate disables random clauses of the model and the rules, and prints those that no test misses.
+// Command mutate disables random clauses of the model and the rules, and prints the clauses that no test misses.
 // It runs in the root of the repository:
 //
 //	go run ./cmd/mutate [-n COUNT] [-seed NUMBER] [-files REGEXP] [-run REGEXP] [-quick] [-goal PERCENT] [FOLDER...]

@@ -102,7 +102,7 @@ func (r *Result) Details() (all []finding.Block) {
 		b := r.explain(d.kind.why)
 		if d.finding != nil {
 			b = finding.Apart(*d.finding)[0].Block(false)
-			// The state is that of the whole traffic, in which the drills are unknown.
+			// The state describes the whole traffic, in which the drills are unknown.
 			b.Lines = slices.DeleteFunc(b.Lines, func(l finding.Line) bool { return l.Label == finding.Status })
 		}
 		b.Severity, b.Title = finding.Error.String(), fmt.Sprintf("%s: %s of %s %s", r.Name, d.amount(), d.Topic, d.Fate)

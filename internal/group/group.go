@@ -107,7 +107,7 @@ type Member struct {
 	// streams groups have a Target. Classic coordinators report no partitions during a rebalance.
 	Assigned, Target []Place
 	// Tasks are the active tasks in a streams group, and Standbys the others, including those that warm up. Each has its
-	// subtopology in place of a topic. TargetTasks and TargetStandbys are those that it is meant to have.
+	// subtopology in place of a topic. TargetTasks and TargetStandbys are the tasks that the member is meant to have.
 	Tasks, Standbys             []Place
 	TargetTasks, TargetStandbys []Place
 	// IsReconciling reports that it has a target, and that its partitions or tasks differ from that.

@@ -1,6 +1,6 @@
 // Package produce writes lines, or the JSON of kscope records, to a topic.
 //
-// The producer is that of franz-go, with acks=all, and with idempotence unless the cluster refuses it. It creates no topic
+// The package uses franz-go's producer, with acks=all, and with idempotence unless the cluster refuses it. It creates no topic
 // and registers no schema. It gets its connections and credentials from a session of package reach.
 //
 // # The way of a line

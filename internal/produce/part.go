@@ -74,7 +74,8 @@ func newPart(o InputOptions, notes *notes, isKey bool) *part {
 	for _, r := range p.newest {
 		p.counts[p.shapeOf(&r)]++
 	}
-	// A rare shape is that of poison pills. Of the frequent shapes, only the strictest count, because their consumers reject the rest.
+	// Records with a rare shape are poison pills. Of the frequent shapes, only the strictest count,
+	// because their consumers reject the rest.
 	const rare = 5
 	strictest := 0
 	for _, r := range p.newest {

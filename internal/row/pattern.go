@@ -22,7 +22,7 @@ var (
 )
 
 // regexpFor returns the regular expression that a text is probably meant as, or "" if it looks like no pattern. The
-// operator tells which ends of the text are those of the field.
+// operator tells which ends of the text must match the ends of the field.
 func regexpFor(text, operator string) string {
 	if jsonLen(text) > 0 { // it is pasted
 		return ""

@@ -71,7 +71,7 @@ func (p *Plan) call(ctx context.Context, api string, moves []*Move) (r tape.Valu
 	if err != nil {
 		return r, false, err
 	}
-	// The defaults are those of a tool: no member, no generation and no leader epoch.
+	// The defaults make this the commit of a tool: no member, no generation and no leader epoch.
 	partition := func(m *Move) object {
 		if api == alterShares {
 			return object{"partitionIndex": m.Partition, "startOffset": m.New}

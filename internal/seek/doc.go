@@ -6,13 +6,13 @@
 //
 // # Share groups
 //
-// The old offset of a share group is that of its oldest unfinished record, and not the start offset that Kafka reports, which
+// The old offset of a share group is the offset of its oldest unfinished record, and not the start offset that Kafka reports, which
 // is late. The group can have finished later records too. A write replaces the states of all records with a start offset, so
 // it can both skip and repeat some, and its undo cannot restore these states. An undo repeats records rather than lose any.
 //
 // # Races
 //
-// Write checks again that the group has no members, and that its offsets are those of the plan, so that the undo
+// Write checks again that the group has no members, and that its offsets equal the plan's, so that the undo
 // restores them. It then commits without a member id, which the coordinator only accepts while the group is empty.
 // So a member that joins in between makes the commit fail.
 //

@@ -102,7 +102,7 @@ type unknowns struct {
 	brokers map[netip.AddrPort]bool
 }
 
-// add adds those of an event. Any beyond the limit cause a second reading.
+// add adds the unknown topics and brokers of an event. Any beyond the limit cause a second reading.
 func (u *unknowns) add(e *Event) {
 	const most = 1 << 16
 	for id := range e.decoded.UnknownTopics {
@@ -115,7 +115,7 @@ func (u *unknowns) add(e *Event) {
 	}
 }
 
-// areKnown reports whether all elements of a set are known. It removes those that it finds to be.
+// areKnown reports whether all elements of a set are known. It removes the elements that it finds to be known.
 func areKnown[T comparable](set map[T]bool, knows func(T) bool) bool {
 	for element := range set {
 		if !knows(element) {

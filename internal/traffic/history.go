@@ -69,7 +69,7 @@ type GroupChange struct {
 	Protocol   string `json:"protocol"`            // classic, consumer, streams or share
 	Type       string `json:"type,omitzero"`       // of a classic group
 	Generation int64  `json:"generation,omitzero"` // 0 if it stays
-	// Whole reports that Members are all members. Otherwise they are those that are new or have changed.
+	// Whole reports that Members are all members. Otherwise Members has only the members that are new or have changed.
 	Whole   bool             `json:"whole,omitzero"`
 	Members []RecordedMember `json:"members,omitzero"`
 	Left    []string         `json:"left,omitzero"` // ids

@@ -71,7 +71,7 @@ func some(words []string) string {
 	return prose.List(words)
 }
 
-// captureName matches the names of files that their owner takes for captures. macOS adds those with "._".
+// captureName matches the names of files that their owner takes for captures. macOS adds the files whose names begin with "._".
 var captureName = lazy.Compile(`(?i)^(?:[^.]|\.[^_]).*\.(?:p?cap|etl|dmp)`)
 
 func (s *Summary) countFiles(a *omitted.Input) {

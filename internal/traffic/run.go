@@ -55,7 +55,7 @@ func Check(from Source, need Need) error {
 	return nil
 }
 
-// Run passes the traffic of a source to sinks, and closes them. The error has those of the
+// Run passes the traffic of a source to sinks, and closes them. The result joins the errors of the
 // source, the filter and the sinks.
 func Run(ctx context.Context, from Source, o Options, to ...Sink) (*Summary, error) {
 	ctx, cancel := context.WithCancel(ctx)
@@ -130,7 +130,7 @@ func (c *clock) reached(s *Summary, now time.Time) time.Time {
 	return before.ticked // nothing has waited then, or it would have arrived by now
 }
 
-// close ends all connections and closes the sinks. The error is that of the source.
+// close ends all connections and closes the sinks. The argument is the error of the source.
 func (f *Feed) close(err error) (*Summary, error) {
 	f.mu.Lock()
 	defer f.mu.Unlock()

@@ -11,7 +11,7 @@ type Queue struct {
 	QueueState
 	// Following is the number of finished records that directly follow the oldest one.
 	Following int64 `json:"following,omitzero"`
-	// Complete is the time from which the log has all its records, or 0 if it has those from its beginning.
+	// Complete is the time from which the log has all its records, or 0 if it has all records from its beginning.
 	Complete int64 `json:"complete,omitzero"`
 	// Losses and Delays are the newest ones that the log still had, in the order of their times.
 	Losses []Loss  `json:"losses,omitzero"`

@@ -100,7 +100,7 @@ func (e *Editor) formerTypes(n *Names) avro.Types {
 	return nil
 }
 
-// HasType reports whether a name is that of the outermost type. The package or namespace is optional.
+// HasType reports whether name refers to the outermost type. The package or namespace is optional.
 func (e *Editor) HasType(name string) bool {
 	if e.Format == Protobuf && e.Type != name && !slices.Contains(e.plan.schema.proto.Names(), e.Type) {
 		return false // nested messages often share their names

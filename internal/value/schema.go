@@ -124,7 +124,7 @@ func isJSONSchema(s map[string]any) bool {
 		typ == "object" || typ == "integer" || typ == "number"
 }
 
-// Parse parses a schema. For Protobuf, name is that of its file in errors.
+// Parse parses a schema. For Protobuf, errors use name as the name of the file.
 func Parse(name string, d Definition) (*Schema, error) {
 	return parse(name, d, func(path string) ([]byte, error) {
 		if i := slices.IndexFunc(d.References, func(r Reference) bool { return r.Name == path }); i >= 0 {

@@ -93,7 +93,7 @@ func (s *Sheet) isPending(e Entry) bool {
 	return !slices.ContainsFunc(slices.Concat(e.Acknowledged, e.Received), s.End.After)
 }
 
-// shown returns how many events of a record are in the capture, which are those of the clients with a role.
+// shown returns how many events of a record are in the capture. The events belong to the clients with a role.
 func (s *Sheet) shown(f fault, role string, e Entry, events []time.Time) (n int) {
 	elsewhere := s.Place == AtOneBroker && int(e.Partition) != s.Watched
 	otherClient := s.Place == AtClient && f.role != "" && f.role != role

@@ -77,7 +77,7 @@ func (p *plan) addHealthy() {
 	}
 }
 
-// addQuietTopics fills the town with topics that get a batch a day or less, and returns those that once had readers.
+// addQuietTopics fills the town with topics that get a batch a day or less, and returns the topics that once had readers.
 func (p *plan) addQuietTopics() []*topic {
 	p.addTopic(topic{name: "scratch", partitions: 6, from: -10 * day, period: day + time.Minute, batchRecords: 50, padding: 100})
 	first := len(p.topics)

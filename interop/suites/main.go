@@ -81,7 +81,7 @@ type suite struct {
 	tests           []string
 }
 
-// compile compiles the tests of a client into dir, and lists those that match a pattern.
+// compile compiles the tests of a client into dir, and lists the tests that match a pattern.
 func compile(ctx context.Context, client, dir, pattern string) (s suite, err error) {
 	output := func(name string, args ...string) (text []byte) {
 		if err == nil {

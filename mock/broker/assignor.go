@@ -2,7 +2,7 @@ package broker
 
 import "slices"
 
-// Names of Kafka's assignors. The last one is that of share groups.
+// Names of Kafka's assignors. The last one is for share groups.
 const (
 	uniformAssignor = "uniform"
 	rangeAssignor   = "range"

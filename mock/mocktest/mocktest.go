@@ -26,7 +26,7 @@ type T interface {
 	Cleanup(func())
 }
 
-// Options configure a broker. The zero value is that of [Start].
+// Options configure a broker. [Start] uses the zero value.
 type Options struct {
 	// Topics has the number of partitions of each topic that exists from the start. Others are
 	// created with one partition when they are first used.

@@ -92,7 +92,7 @@ func (b *Budget) Size() int {
 	return b.size
 }
 
-// measure sets the size, and returns that of each part.
+// measure sets the size of the budget, and returns the size of each part.
 func (b *Budget) measure() (sizes []int) {
 	if b.Tidy != nil {
 		b.Tidy()

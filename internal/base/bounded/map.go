@@ -21,7 +21,7 @@ type Map[K comparable, V any] struct {
 	// does not count as a use while the map is at most half full.
 	Near func(hint int, key K) (v *V, added bool)
 	// Offer is like At, but returns nil instead of evicting an entry that was offered within Patience. Otherwise
-	// keys that take turns would evict each other, and none would stay. Times are those of the traffic.
+	// keys that take turns would evict each other, and none would stay. The caller takes now from the clock of the traffic.
 	Offer func(key K, now time.Time) *V
 	// Put sets the value of a key. Other keys can have the same one.
 	Put func(K, *V)

@@ -46,7 +46,7 @@ func New(value any) *Error {
 	var callers [32]uintptr
 	frames := runtime.CallersFrames(callers[:runtime.Callers(2, callers[:])])
 	var found []string
-	inside := false // the frames before runtime.gopanic are those of the deferred function
+	inside := false // the frames before runtime.gopanic belong to the deferred function
 	for more := true; more && len(found) < places; {
 		var f runtime.Frame
 		f, more = frames.Next()

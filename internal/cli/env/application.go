@@ -18,7 +18,7 @@ type pipedConfig struct {
 	*javaconf.Properties
 }
 
-// loadConfig reads a file of --command-config. The connection and the registry both need it, so it keeps that of a pipe.
+// loadConfig reads a file of --command-config. The connection and the registry both need it, so it keeps the contents of a pipe.
 func (a *Env) loadConfig(name string) (*javaconf.Properties, error) {
 	if name == a.piped.name {
 		return a.piped.Properties, nil

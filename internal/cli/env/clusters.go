@@ -30,7 +30,7 @@ func clusterEndings() []string { return []string{".properties", ".yml", ".yaml",
 // clusterName matches no path, flag, list or address with a port.
 var clusterName = lazy.Compile(`^[\pL\pN_][\pL\pM\pN_.@+ -]*$`)
 
-// ClusterFolders returns the folders with the files of clusters, which need not exist. The last one is that of Linux,
+// ClusterFolders returns the folders with the files of clusters, which need not exist. The last one is the folder on Linux,
 // which works on all systems. macOS and Windows have a folder of their own before it.
 func ClusterFolders() ([]string, error) {
 	own, err := os.UserConfigDir()

@@ -44,7 +44,7 @@ func (f *ConnectFlags) addCompletions() {
 		}
 		all = append(near.Beginning(prefix, ClusterNames()), all...)
 		if f.ReadsFiles && len(all) > 0 { // shells offer files only if there is nothing else
-			files, _ := filepath.Glob(prefix + "*") // the prefix is that of a name
+			files, _ := filepath.Glob(prefix + "*") // the prefix also begins a name, so it is no pattern
 			all = append(all, plainNames(prefix, files)...)
 		}
 		return all, d

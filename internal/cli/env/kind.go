@@ -129,7 +129,7 @@ func HeadOf(name string) []byte {
 	return head
 }
 
-// hasSegments reports whether a folder is that of a partition.
+// hasSegments reports whether a folder holds the log of a partition.
 func hasSegments(dir string) bool {
 	entries, _ := os.ReadDir(dir) // the command reports the error
 	return slices.ContainsFunc(entries, func(e os.DirEntry) bool { return segmentName().MatchString(e.Name()) })

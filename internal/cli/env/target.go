@@ -161,7 +161,7 @@ func NamesFile(arg string) bool {
 	return !addressSyntax().MatchString(arg) && isInput(arg)
 }
 
-// isInput reports whether a name is that of a file, or of a folder with captures or segments. Other folders
+// isInput reports whether a name refers to a file, or to a folder with captures or segments. Other folders
 // often have names such as prod.
 func isInput(name string) bool {
 	info, err := os.Stat(name)
@@ -208,7 +208,7 @@ func (f *ConnectFlags) Recognize(addrs string) {
 		return err == nil && s.Addresses == addrs
 	})
 	if len(same) == 1 {
-		_, _ = f.use(same[0]) // its error is that of Summary
+		_, _ = f.use(same[0]) // use can only fail if Summary has failed
 	}
 }
 

@@ -29,8 +29,8 @@ var (
 		`[\w.-]*["']?\s*[=:]|PRIVATE KEY-----|^(CLIENT_RANDOM|\w+_SECRET\w*) `)
 )
 
-// isSettings reports whether a file has the name of one with settings, is that of --command-config, or is named in
-// that, such as a key or a token.
+// isSettings reports whether a file is named like a config file, is the file of --command-config, or is named in
+// that file, such as a key or a token.
 func (s *server) isSettings(path string) bool {
 	file, err := os.Stat(path)
 	if err != nil || file.IsDir() {

@@ -19,7 +19,7 @@ const (
 )
 
 // limitMemory makes the garbage collector work harder near presentHeap. Otherwise the process
-// grows to twice the size of its state. The argument is that of --max-memory in bytes.
+// grows to twice the size of its state. The argument is the value of --max-memory in bytes.
 func limitMemory(messages int) {
 	if os.Getenv("GOMEMLIMIT") == "" {
 		debug.SetMemoryLimit(presentHeap + int64(max(messages-traffic.DefaultMemory, 0)))

@@ -65,7 +65,7 @@ or could harm the program, it is not used, and a note says what is missing.`,
 		RunE: func(cmd *cobra.Command, args []string) error { return a.run(cmd.Context(), args, &f) },
 	}
 	flags := cmd.Flags()
-	flags.SetInterspersed(false) // later flags are those of the program
+	flags.SetInterspersed(false) // later flags belong to the program
 	flags.StringVar(&f.filter, "filter", "", "show only exchanges for which this `expression` is true")
 	f.OutputFlags.Add(cmd)
 	env.Must(flags.MarkHidden("tui"))
@@ -187,7 +187,7 @@ func (a *App) concludeRun(p *Pipeline, s *program.Source, all *traffic.Summary) 
 	}
 }
 
-// exitLike ends the command as the program has ended. The error is that of the outputs or the gate.
+// exitLike ends the command as the program has ended. The error comes from the outputs or the gate.
 func exitLike(exit supervisor.Exit, err error) error {
 	if exit.Interrupt {
 		supervisor.Interrupt()

@@ -78,7 +78,7 @@ func (l *Log) own() *Losses {
 // Loss is records that were in a log, and are not any more.
 type Loss struct {
 	Damage
-	// Acknowledged and Delivered are those among them that the traffic shows in these stages.
+	// Acknowledged and Delivered count the lost records that the traffic shows in these stages.
 	Acknowledged, Delivered int64
 	Acks                    int16      // with which the last ones were written, if they were acknowledged
 	Written                 model.Seen // the last of those writes

@@ -12,7 +12,7 @@ import (
 // Relay is the account of a Reader whose program writes a record for those that it receives from a topic.
 type Relay struct {
 	Reader
-	Input, Output *Topic          // Output is that of its first record
+	Input, Output *Topic          // Output is the topic of the first record that the program wrote
 	Writers       []*model.Client // of the output
 	// Only has the number of deliveries with their only output in each topic.
 	Only map[*Topic]int64

@@ -43,7 +43,7 @@ func (l *Log) Unverified() (n int64) {
 	return n
 }
 
-// UnstoredIn returns the sum of the records with some fates in some logs. Error is that of the first log with such records.
+// UnstoredIn returns the sum of the records with some fates in some logs. Error comes from the first log with such records.
 func UnstoredIn(logs []*Log, fates ...Fate) (sum Unstored) {
 	for _, l := range logs {
 		all := l.Unstored()

@@ -14,7 +14,7 @@ import (
 type Variety struct {
 	// Equal is the number of the last records with one value, and Different that of those before them without two equal ones in a row.
 	Equal, Different int64
-	// Since and Client are those of the first of the equal ones. The client is nil if it is unknown.
+	// Since and Client are the time and the producer of the first equal record. The client is nil if it is unknown.
 	Since  model.Seen
 	Client *model.Client
 	// HasKeys reports that the equal ones have different keys.
@@ -77,7 +77,8 @@ func (k *Keying) add(e summary, b *Batch, x *exchange) {
 	}
 }
 
-// ids is whether the random ids in the values of a topic are those of events. One of a device or a customer comes again with other values.
+// ids tracks whether the random ids in the values of a topic identify events. The id of a device or a customer
+// comes again with other values.
 type ids struct {
 	recent    []summary // the last nearby ones that differ
 	areShared bool

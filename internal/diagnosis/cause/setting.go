@@ -22,7 +22,7 @@ func (c *Catalog) Translate(text string, l Library, on ...Platform) string {
 	return c.data().settings.names(l, on).replace(text, true)
 }
 
-// IsSetting reports whether a name is that of a setting of the Java client that the texts can mark.
+// IsSetting reports whether a name refers to a setting of the Java client that the texts can mark.
 func (c *Catalog) IsSetting(name string) bool { return c.data().settings.rows[name] != nil }
 
 // RenamesSettings reports whether a platform has other names for settings of clients.

@@ -257,7 +257,7 @@ func (r *Recorder) Spend(client *model.Client, end time.Time, before, after *tim
 	c.Divided = c.Divided || after.Divided > before.Divided
 }
 
-// Data returns a copy of the samples up to now. The ids are those of the clusters if there are several.
+// Data returns a copy of the samples up to now. The ids name the clusters if there are several.
 func (r *Recorder) Data(ids []string) *Data {
 	h := &Data{}
 	for _, c := range r.Clusters {

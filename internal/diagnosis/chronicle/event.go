@@ -70,7 +70,7 @@ type Event struct {
 
 	Topic     string
 	Partition int32
-	// Offset is the one after the event, and From the one before it. For Left, Offset is that of the only partition.
+	// Offset is the offset after the event, and From the offset before it. For Left, Offset is the offset of the only partition.
 	Offset, From int64
 	IsShared     bool // the group is a share group, which commits nothing
 

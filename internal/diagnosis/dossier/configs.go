@@ -74,7 +74,7 @@ func (t *sheet) addSettings() {
 	}
 }
 
-// addTopicConfigs adds those that differ from the defaults of Kafka.
+// addTopicConfigs adds the configs of the topic that differ from the defaults of Kafka.
 func (t *sheet) addTopicConfigs() {
 	text := func(all []model.Setting) string {
 		return strings.Join(lists.Map(all, func(s model.Setting) string { return s.Name + "=" + s.Value }), ", ")

@@ -16,7 +16,7 @@ import (
 // Kind is what a fact is about.
 type Kind string
 
-// The kinds. The first two are those of the lines of a history; see [AsFacts].
+// The kinds. The first two are for the lines of a history; see [AsFacts].
 const (
 	Change Kind = "change"
 	Member Kind = "member"
@@ -67,7 +67,7 @@ func Of(q *check.Pass, s *Subject) []Fact {
 	return t.all
 }
 
-// Short returns the facts of the short form. A subject without a problem only has those that are not ordinary.
+// Short returns the facts of the short form. A subject without a problem only has the facts that are not ordinary.
 func Short(all []Fact, hasProblem bool) []Fact {
 	const most = 10
 	all = lists.Where(all, func(f Fact) bool { return f.Weight > Ordinary || hasProblem && f.Weight > Shared })

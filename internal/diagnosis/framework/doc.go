@@ -22,6 +22,6 @@
 //
 // Patterns and other values are separated by " | ". In a pattern, * stands for any text, # for digits, and {app}
 // for the name of the application. A pattern of "maybe" only matches if another name has shown the framework,
-// and also the application if the pattern has one. The name of a group that shows a framework is that of an
+// and also the application if the pattern has one. The name of a group that shows a framework is also the name of an
 // application.
 package framework

@@ -59,7 +59,7 @@ func (r *Replay) Lags(from time.Time) (all []Point) {
 			all = append(all, Point{time.UnixMilli(at), lag})
 		}
 	}
-	return slices.Clone(all) // a watch keeps those of all groups, so spare capacity counts
+	return slices.Clone(all) // a watch keeps the points of all groups, so spare capacity counts
 }
 
 // LagCurve returns the lags of the whole history with the peak that the judge has measured in its rounds. Incidents have

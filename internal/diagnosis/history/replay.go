@@ -89,7 +89,7 @@ func (r *Replay) load() {
 	}
 }
 
-// Release frees the commits and the curves of the group, so that a history has those of one group in memory at a time.
+// Release frees the commits and the curves of the group, so that a history has the data of one group in memory at a time.
 // The methods that need them later load them again. It must not follow [History.Lines], whose result still reads the curves.
 func (r *Replay) Release() {
 	for _, t := range r.tracks {

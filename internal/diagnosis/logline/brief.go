@@ -15,7 +15,7 @@ type digest struct {
 	fix       string // the harmless steps of the short form; "" if that is the remedy
 	quote     string
 	values    finding.Values
-	isOwn     bool   // the meaning is that of the line, and says more than the title
+	isOwn     bool   // the meaning is specific to the line, and says more than the title
 	last      event  // entry
 	end       moment // of the file with that entry
 }

@@ -77,7 +77,7 @@ const (
 
 // signOf returns the sign for the subject of a mark, or 0.
 func signOf(subject string) sign {
-	// The order is that of the constants.
+	// The subjects are in the order of the constants.
 	subjects := []string{
 		"retry", "working", "authenticated", "producer-start", "stop", "bootstrapped", "connected", "node", "node-up", "version",
 		"admin", "launch", "start", "ready", "fatal",

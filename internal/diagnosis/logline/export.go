@@ -98,7 +98,7 @@ type table struct {
 	time, level, message int // level can be -1
 }
 
-// tableOf returns the columns that the first line of a text names, if it has those of a log.
+// tableOf returns the columns that the first line of a text names, if these are the columns of a log.
 func tableOf(text []byte) (t table, ok bool) {
 	header, _, _ := bytes.Cut(text, []byte("\n"))
 	for _, t.comma = range ",;\t" {

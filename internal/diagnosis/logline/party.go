@@ -150,7 +150,7 @@ func hostBefore(text []byte) []byte {
 
 func isHostPart(c byte) bool { return isWord(c) || c == '.' || c == '-' }
 
-// isCode reports whether a name is that of a source file or a class.
+// isCode reports whether a name refers to a source file or a class.
 func isCode(name []byte) bool {
 	last := name[bytes.LastIndexByte(name, '.')+1:]
 	isClass := len(last) > 1 && isUpper(last[0]) && !isUpper(last[1])

@@ -64,7 +64,7 @@ type Problem struct {
 	First   Position
 	Time    string // of the first entry, or ""
 	Library cause.Library
-	// Topics and Groups are those in the first MaxNamed entries.
+	// Topics and Groups are the names in the first MaxNamed entries.
 	Topics, Groups []string
 	Codes          []catalog.ErrorCode
 	Local          []catalog.ClientError

@@ -29,7 +29,7 @@
 // processes can share. A Fetch does not name its group either: it counts for the group in which
 // its client has used the partition, and for its connection alone if there is none or several.
 //
-// The fetches of kscope itself are those of no consumer; see [Client.IsOwn].
+// The fetches of kscope itself count for no consumer; see [Client.IsOwn].
 //
 // # Timestamps
 //

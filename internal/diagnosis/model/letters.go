@@ -100,7 +100,7 @@ func numberIn(value []byte) (n int64) {
 	return n
 }
 
-// LetterIn returns the headers of a record, and reports whether they are those of a dead letter.
+// LetterIn returns the headers of a record, and reports whether they mark a dead letter.
 func LetterIn(r *record.Record) (l Letter, ok bool) {
 	l.Offset = -1
 	headers := r.Headers
@@ -127,7 +127,7 @@ func isOfFramework(r *record.Record, client *Client) bool {
 	return ok || writesLetters(client)
 }
 
-// readAll adds the statuses and letters in some batches. The other arguments are those of sample.
+// readAll adds the statuses and letters in some batches. See sample for the other arguments.
 func (c *Cluster) readAll(x *exchange, t *Topic, data []byte, base int64, client *Client) {
 	for b, ok := record.ReadBatch(data); ok; b, ok = record.ReadBatch(data) {
 		data = data[b.Size:]

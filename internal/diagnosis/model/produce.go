@@ -189,7 +189,7 @@ func (c *Cluster) store(x *exchange, w *Writer, sent *subject.Partition, records
 		}
 	}
 	end := base + int64(records)
-	if end >= p.End.V { // a lower one is that of a retry, or of a truncated log, and confirms nothing
+	if end >= p.End.V { // a lower offset comes from a retry or a truncated log, and confirms nothing
 		p.ends(end, x.Seen)
 	}
 	c.ownWrites(p)

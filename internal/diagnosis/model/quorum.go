@@ -31,7 +31,7 @@ type Election struct {
 	Winner Value[int32]
 	Epoch  int32
 	Stayed bool
-	Steps  []Step // Cluster.Evicted counts those after the first maxSteps
+	Steps  []Step // Cluster.Evicted counts the steps after the first maxSteps
 }
 
 const (

@@ -151,7 +151,7 @@ type RecordedCommit struct {
 	IsLate         bool // see Leap
 	// Waited is for how long a record had been at the offset before it when the last member left, if IsSet holds.
 	Waited time.Duration
-	// Spared and IsBound are those of its Leap.
+	// Spared and IsBound have the same meaning as in [Leap].
 	Spared  int64
 	IsBound bool
 }

@@ -106,7 +106,7 @@ func (c *Cluster) classicTasks(g *Group, m *Member, assignment []byte, s Seen) {
 	}
 	m.Tasks = Tasks{read("activeTasks"), read("standbyTasks")}
 	var now []Condition
-	// The codes are those of AssignorError. The code 2 only asks for an older version of the protocol.
+	// The codes come from Kafka's AssignorError. The code 2 only asks for an older version of the protocol.
 	kinds := map[int64]ConditionKind{1: MissingSourceTopics, 3: AssignorFailed, 4: ShutdownRequested}
 	if kind, ok := kinds[info.Get("errCode").Int()]; ok {
 		now = []Condition{{Kind: kind}}

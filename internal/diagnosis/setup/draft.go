@@ -20,7 +20,7 @@ type draft struct {
 
 	edits  []edit
 	others []*node // that need the same edits
-	// stop is a clause with the reason why the node does not start, or "". next has those of later rounds.
+	// stop is a clause with the reason why the node does not start, or "". next has the reasons of later rounds.
 	stop string
 	next []string
 }

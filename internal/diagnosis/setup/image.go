@@ -187,7 +187,7 @@ func (n *node) addOwnFile() {
 	}
 }
 
-// sayPrefix adds that the variables of a service are those of another image.
+// sayPrefix adds that the variables of a service are meant for another image.
 func (s *service) sayPrefix(d *draft) {
 	for _, key := range checkedConfigs() {
 		if v := s.variables[variableOf(bitnamiPrefix, key)]; v.line > 0 && s.image.prefix != bitnamiPrefix {

@@ -113,7 +113,7 @@ func SkipPills(q *check.Pass, f *check.Draft, all ...Pill) {
 }
 
 // MoveToStart adds the command that moves a group to the start of some partitions, as far as they are of the first
-// topic. The effect is that of the write. The caller must be certain of the cause.
+// topic. The effect describes the write. The caller must be certain of the cause.
 func MoveToStart(q *check.Pass, f *check.Draft, all []*model.Cursor, effect string) {
 	var places []string
 	for _, u := range all {

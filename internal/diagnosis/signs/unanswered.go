@@ -96,7 +96,7 @@ const (
 	LeastClosed = 3
 )
 
-// IsUnexplained reports whether a request without a response is that of a client, and no other rule is about it.
+// IsUnexplained reports whether a request without a response comes from a client, and no other rule is about it.
 func IsUnexplained(q *check.Pass, u model.Unanswered) bool {
 	isUnauthenticated := lacksSASL(u) && Unauthenticated.Of(q)[u.Client] != nil
 	if u.ClosedBy == "" && q.Book.WasLossy(u.At) {

@@ -110,7 +110,7 @@ type Loss struct {
 	model.Evidence // counts the lost segments
 	Segments       int64
 	AtStart        int64 // the lost ones with the first request of a connection
-	// Recovery adds up the times for which they have held up their connections. Held counts those at the same time once.
+	// Recovery adds up the times for which the segments have held up their connections. Held counts overlapping times once.
 	Recovery, Held time.Duration
 }
 

@@ -82,7 +82,7 @@ type Load struct {
 	Gated int64
 	// Latency is the sum of their times, and Busy the time in which any was in flight.
 	Latency, Busy time.Duration
-	// The parts of the time. RoundTrips is that of Network which the path always takes.
+	// The parts of the time. RoundTrips is the part of InNetwork that the path always takes.
 	InClient, InNetwork, RoundTrips, InBroker, Throttled time.Duration
 	// InCommits is the time for which a consumer has waited for a commit before its next Fetch.
 	InCommits time.Duration

@@ -59,7 +59,7 @@ type Queue struct {
 // Backlog is what is known about the offsets from that of a group on.
 type Backlog struct {
 	Start int64 // of the log
-	// The offsets from From up to Read were fetched. Records has those of them that are neither markers, aborted, nor removed
+	// The offsets from From up to Read were fetched. Records has the fetched offsets that are neither markers, aborted, nor removed
 	// by compaction.
 	From, Read int64
 	Records    batch.Ranges

@@ -53,7 +53,7 @@ func (s Step) json() stepJSON {
 	return v
 }
 
-// AppendJSON appends the verdict as an object. Its text is that of Text.
+// AppendJSON appends the verdict as an object. The object includes the result of Text.
 func (v Verdict) AppendJSON(dst []byte, now time.Time) []byte {
 	object := verdictJSON{stepJSON: v.Last().json(), Group: v.Group, Text: v.Text(now), Offset: offsetJSON(v.Offset), Hidden: v.Hidden}
 	object.Step = v.Outcome

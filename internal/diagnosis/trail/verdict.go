@@ -11,7 +11,7 @@ import (
 	"github.com/kscope/kscope/internal/traffic/batch"
 )
 
-// Kind names a step or the outcome of all steps. The names are those of the JSON.
+// Kind names a step or the outcome of all steps. The JSON has the same names.
 type Kind string
 
 // The kinds of both steps and outcomes.
@@ -146,7 +146,7 @@ func (r *Reader) commitSteps(x Record) (all []Step) {
 	return all
 }
 
-// firstCommit returns the index of the commit from which on all are known, and are those of the log of a record.
+// firstCommit returns the index of the commit from which on all commits are known, and belong to the log of a record.
 func (r *Reader) firstCommit(x Record) int {
 	first := max(sort.Search(len(r.commits), func(i int) bool { return r.commits[i].At > r.Complete })-1, 0)
 	for _, i := range r.turns {

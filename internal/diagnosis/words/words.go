@@ -124,7 +124,7 @@ func RecordsPerSecond(rate float64) string {
 // Clock returns the time of day.
 func Clock(t time.Time) string { return t.Format(time.TimeOnly) }
 
-// ClockBefore is like Clock, with the date unless it is that of a later time.
+// ClockBefore is like Clock, but adds the date if t is on another day than now.
 func ClockBefore(t, now time.Time) string { return prose.ClockBefore(t, now) }
 
 // Moment returns "at 12:00:03 (exchange 41)".

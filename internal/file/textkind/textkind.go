@@ -121,7 +121,7 @@ func kindOfForm(start []byte, lines []string) Kind {
 	return Document
 }
 
-// kindOfText returns the kind of some lines, of which few are those of a log.
+// kindOfText returns the kind of a text in which few lines look like a log.
 func kindOfText(lines []string) Kind {
 	mostly := func(holds func(string) bool) bool { return 3*count(lines, holds) >= 2*len(lines) }
 	switch {

@@ -12,7 +12,7 @@ import (
 // headStart is the time after which a node that does not respond no longer holds up the next one.
 const headStart = 2 * time.Second
 
-// DialAny is Dial for the first of some addresses that responds. If none does, the error is that of the last one.
+// DialAny is Dial for the first of some addresses that responds. If none does, it returns the error of the last address.
 func DialAny(ctx context.Context, c *message.Codec, addrs []string, cfg client.Config) (*Conn, error) {
 	return dialAny(ctx, addrs, headStart, func(ctx context.Context, addr string) (*Conn, error) { return Dial(ctx, c, addr, cfg) })
 }

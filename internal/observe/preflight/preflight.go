@@ -69,7 +69,7 @@ func Inspect(command, env []string) Result {
 	return in.Result
 }
 
-// IsJava reports whether a path is that of the java command.
+// IsJava reports whether a path names the java command.
 func IsJava(path string) bool {
 	return slices.Contains([]string{"java", "javaw"}, strings.TrimSuffix(filepath.Base(path), ".exe"))
 }

@@ -2,7 +2,7 @@
 // hardware breakpoints of x86-64 and ptrace.
 //
 // A [Tracer] attaches to a child process when it opens a connection, and detaches soon after the
-// handshake. Processes without a known TLS library are never attached, and neither are those with
+// handshake. Processes without a known TLS library are never attached, and neither are processes with
 // LeakSanitizer, which attaches to its own process when that ends. The code of a process is not changed.
 //
 //   - Go calls crypto/tls.(*Config).writeKeyLog with each secret, also if there is no key log. The

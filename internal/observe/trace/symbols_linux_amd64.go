@@ -22,7 +22,7 @@ const (
 	leakFunction = "__lsan_do_leak_check"
 )
 
-// library is a TLS library. Its addresses are those in its file, or in a process.
+// library is a TLS library. Its addresses refer to its file, or to the memory of a process.
 type library struct {
 	entry uint64 // of goFunction or SSL_do_handshake
 

@@ -1,6 +1,6 @@
 // Package compare compares the values of records and filters by their types.
 //
-// Values are those of package json, with numbers as json.Number, and those of the language of filters. JSON has no times
+// Values come from package json, with numbers as json.Number, or from the language of filters. JSON has no times
 // and no decimals, so each value has several readings, and two values are compared in the first one that both have:
 //
 //	numbers     numbers, Debezium's VariableScaleDecimal, and texts with a number

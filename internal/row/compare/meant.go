@@ -87,7 +87,7 @@ type connectTime struct {
 
 const (
 	clockLayout = "15:04:05.999999999"
-	localLayout = time.DateOnly + "T" + clockLayout // Debezium's timestamps are those of columns without a zone
+	localLayout = time.DateOnly + "T" + clockLayout // Debezium's timestamps come from columns without a zone
 )
 
 var connectTimes = map[string]connectTime{

@@ -108,7 +108,7 @@ func (m MemberSums) Has(name string, json []byte) bool {
 }
 
 // HasOriginal reports whether the "key" or the "value" was printed with some bytes. It is false for text and plain JSON,
-// whose Checksum is that of their bytes.
+// whose Checksum already covers their bytes.
 func (m MemberSums) HasOriginal(name string, data []byte) bool {
 	return m.has(sumOfOriginal(name, data))
 }

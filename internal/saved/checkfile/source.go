@@ -37,7 +37,7 @@ type Source struct {
 	ended   bool
 }
 
-// IsCheck reports whether a name is that of a regular file that begins like a saved check of any version.
+// IsCheck reports whether a name refers to a regular file that begins like a saved check of any version.
 func IsCheck(name string) bool {
 	if info, err := os.Stat(name); err != nil || !info.Mode().IsRegular() {
 		return false
@@ -81,7 +81,7 @@ func NewSource(name string, in io.Reader) (*Source, error) {
 	return s, nil
 }
 
-// Info implements traffic.Source. The name is that of the cluster, for the commands that findings suggest.
+// Info implements traffic.Source. It names the cluster instead of the file, for the commands that findings suggest.
 func (s *Source) Info() traffic.Info {
 	return traffic.Info{Name: s.header.Cluster, Provides: traffic.Everything | traffic.Visits}
 }

@@ -24,7 +24,7 @@ var (
 	_ traffic.VisitSink = (*Writer)(nil)
 )
 
-// NewWriter returns a Writer for a source. Its errors are those of Close, so that they do not end the check.
+// NewWriter returns a Writer for a source. Only Close returns the errors of writing, so that they do not end the check.
 // See Source.Without for the nodes.
 func NewWriter(out io.Writer, c *message.Codec, source traffic.Info, without ...int32) *Writer {
 	w := &Writer{codec: c.Newest(), redactor: exchange.NewRedactor(c), out: json.NewEncoder(out)}

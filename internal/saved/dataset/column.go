@@ -85,7 +85,7 @@ func (c *Column) Number() int64 {
 	return *c.Value.(*int64)
 }
 
-// Schema returns the schema of a table with some columns. The name is that of its root.
+// Schema returns the schema of a table with some columns. The root of the schema gets the name.
 func Schema(name string, columns []Column) *parquet.Schema {
 	root := ordered{Group: parquet.Group{}, place: map[string]int{}}
 	for i, c := range columns {

@@ -25,7 +25,7 @@
 //
 // # Types
 //
-// The types and encodings are those that all engines support. Numbers that queries add up
+// The tables use only types and encodings that all engines support. Numbers that queries add up
 // have 64 bits, since some engines add in the type of the column. Missing text is empty
 // instead of null. No column has a name that is reserved in SQL.
 //

@@ -22,7 +22,7 @@ import (
 // mostIllustrated is the number of incidents that get a picture on a live page.
 const mostIllustrated = 25
 
-// Album draws the pictures of a live page. It keeps those of incidents that are over, because the report drops its
+// Album draws the pictures of a live page. It keeps the pictures of incidents that are over, because the report drops its
 // samples after some time. The zero value is empty, and it is safe for concurrent use.
 type Album struct {
 	mu   sync.Mutex

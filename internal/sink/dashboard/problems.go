@@ -23,7 +23,7 @@ type Problems struct {
 	Notes             []string // what was checked, and what was left out
 	Excerpts          bool     // whether the page may quote records
 
-	isAsked  bool       // they are those of a cluster
+	isAsked  bool       // the problems come from a check of a cluster
 	pictures []*Picture // see Album
 }
 

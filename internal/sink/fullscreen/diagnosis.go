@@ -121,8 +121,8 @@ func (d *Diagnosis) Status() string {
 	return cmp.Or(counts.String(), "no findings")
 }
 
-// linksOf returns the links of a finding. If it names no records, they are those of its causes, or those at
-// which its group has stalled.
+// linksOf returns the links of a finding. If the finding names no records, they lead to the records of its causes,
+// or to the records at which its group has stalled.
 func (d *Diagnosis) linksOf(f *finding.Finding, causes ...*finding.Finding) []tui.Link {
 	if d.store.Cluster != nil {
 		return d.clusterLinks(f)

@@ -78,7 +78,7 @@ type Topic struct {
 	Settings   []Setting   `json:"settings"`
 	Readers    []Reader    `json:"groups"`
 	ACLs       []*acl.ACL  `json:"acls"` // that apply to it
-	// Newest, Formats and Versions are those of a Sample, which only the sheets of topics have.
+	// Newest, Formats and Versions come from a Sample, which only the sheets of topics have.
 	Newest   *time.Time `json:"newest,omitempty"`
 	Formats  []Format   `json:"formats,omitempty"`
 	Versions []Version  `json:"schemaVersions,omitempty"`
@@ -129,7 +129,7 @@ type Group struct {
 	Protocol string `json:"protocol,omitempty"`
 	State    string `json:"state,omitempty"`
 	Assignor string `json:"assignor,omitempty"`
-	// Epoch and AssignmentEpoch are those of group.Group.
+	// Epoch and AssignmentEpoch have the same meaning as in group.Group.
 	Epoch           int64     `json:"groupEpoch,omitempty"`
 	AssignmentEpoch int64     `json:"assignmentEpoch,omitempty"`
 	Settings        []Setting `json:"settings,omitempty"` // nil if they are unknown, and for a classic group

@@ -29,7 +29,7 @@ func (g *Group) HasConfigs() bool {
 // IsShared reports whether a group is a share group.
 func (g *Group) IsShared() bool { return group.Kind(g.Protocol) == group.Share }
 
-// groupSettingsOf returns the configs that apply to a group, and any other that was set for it. Kafka returns those of
+// groupSettingsOf returns the configs that apply to a group, and any other that was set for it. Kafka returns the configs of
 // all protocols.
 func groupSettingsOf(g *model.Group) []Setting {
 	prefixes := []string{g.Protocol + "."}

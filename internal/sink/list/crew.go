@@ -97,7 +97,7 @@ func (w *crew) flush() error {
 	return w.out.err
 }
 
-// guarded writes all exchanges, and removes them. The error is that of a panic.
+// guarded writes all exchanges, and removes them. It returns an error if the writing panics.
 func (j *job) guarded() error {
 	err := new(contain.Guard).Do(j.run)
 	if err != nil {

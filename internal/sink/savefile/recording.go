@@ -55,7 +55,7 @@ type Recording struct {
 	options  Options
 	redactor *exchange.Redactor
 	brokers  *bounded.Map[netip.AddrPort, struct{}]
-	// handshakes counts those of TLS that have failed. They have no exchanges, so the file lacks them.
+	// handshakes counts the failed TLS handshakes. They have no exchanges, so the file lacks them.
 	handshakes int
 
 	// A timer writes the buffer, because other sinks can block the pipeline.

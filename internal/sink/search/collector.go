@@ -117,7 +117,7 @@ func (c *collector) take(b *batch.Batch, wanted map[partition][]position) (size 
 	return size
 }
 
-// trim sorts the records, and removes those beyond the limits.
+// trim sorts the records, and removes the records beyond the limits.
 func (c *collector) trim() {
 	slices.SortFunc(c.hits, func(a, b *Hit) int { return c.compare(a.position, b.position) })
 	kept, size := 0, 0

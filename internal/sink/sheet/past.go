@@ -12,7 +12,7 @@ import (
 )
 
 // OfHistory returns the highest lag of each group in a history, with its curve. Now are the groups at its end,
-// clock formats a time, and width is that of the terminal, or 0.
+// clock formats a time, and width is the width of the terminal, or 0.
 func OfHistory(h *report.History, now []*inventory.Group, clock func(time.Time) string, width int) *Sheet {
 	const wide = 100 // a narrower terminal would leave out the longer curve
 	pointsInCharacter := 3

@@ -15,7 +15,7 @@ import (
 // builder completes an event with the fields that follow from its columns.
 type builder struct {
 	event    traffic.Event
-	exchange dataset.Exchange // its Row is that of event
+	exchange dataset.Exchange // its Row points to the row of event
 	share    row.Share
 
 	catalog                        *catalog.Catalog

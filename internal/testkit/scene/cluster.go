@@ -132,7 +132,7 @@ func (s *statement) placesOf(w *word) (all []place) {
 }
 
 // byTopic returns a list of topics with the fields that a function returns for their partitions. It leaves
-// out those for which it returns nil. The names are those of the fields with the name and the partitions.
+// out the partitions for which the function returns nil. The arguments name and partitions are the names of a topic's fields.
 func byTopic(all []place, name, partitions string, fields func(place) object) []object {
 	topics, lists := []object{}, map[*topic]object{}
 	for _, p := range all {

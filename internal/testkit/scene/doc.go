@@ -46,7 +46,7 @@
 //
 // # Control
 //
-// {{EXPRESSION}} is replaced by its value in statements and findings. The language is that of expr-lang.org,
+// {{EXPRESSION}} is replaced by its value in statements and findings. Expressions use the language of expr-lang.org,
 // and seq("t%d/0", 1, 3) is t1/0 t2/0 t3/0. Parameters are numbers, true, false or text.
 //
 //	default NAME=VALUE ...               parameters that cases need not set

@@ -157,7 +157,7 @@ func (s *stage) hide(condition bool) (end func()) {
 type statement struct {
 	*stage
 	words
-	// These are empty unless the statement is that of a client.
+	// These fields are empty unless a client makes the statement.
 	process *process
 	target  string // the id or the address of a broker, or ""
 	label   string // of the connection

@@ -28,7 +28,7 @@
 //
 // # Limits
 //
-// One broker leads and coordinates everything, and never fails. A [Downtime] is that of a follower. Nothing is deleted,
+// One broker leads and coordinates everything, and never fails. A [Downtime] only affects a follower. Nothing is deleted,
 // event times keep their order, and no group replaces another one. Captures have the commits of the groups and the
 // requests of a monitor, but no Produce and no Fetch.
 package sim

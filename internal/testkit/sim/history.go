@@ -10,7 +10,7 @@ import (
 	"github.com/kscope/kscope/internal/traffic"
 )
 
-// The lookups by time are those that package survey plans, without its search for the beginnings of silences.
+// The lookups by time follow the plan of package survey, without its search for the beginnings of silences.
 const (
 	backgroundSteps, backgroundPauses = 24, 4
 	askedSteps, askedPauses           = 240, 120

@@ -65,7 +65,7 @@ func (l *Lab) newReport() *report.Report {
 	return r
 }
 
-// observe runs a script, whose exchanges are those of kscope if isAsked is set.
+// observe runs a script, whose exchanges count as kscope's own if isAsked is set.
 func (l *Lab) observe(r *report.Report, flows []*Flow, isAsked bool, script func(*observer)) error {
 	o := &observer{flows: flows, byTopic: map[string]*Flow{}, script: script, isAsked: isAsked, client: "monitor", codec: l.codec}
 	o.conn = &capture.Conn{Number: 1, Broker: addressOf(brokerID)}

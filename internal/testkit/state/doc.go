@@ -15,7 +15,7 @@
 //	? EXPRESSION, ... => TEXT   the values after the traffic so far; the test of the package gives the names
 //	either, or                  each or returns to the traffic before the last either
 //	cut request|response N      the capture lacks the last N bytes of the last such message
-//	asked                       the traffic is that of doctor
+//	asked                       the traffic comes from doctor
 //	given JSON                  settings for the test of the package
 //	partial                     a filter leaves out exchanges
 //	oneway                      the capture lacks the packets of brokers

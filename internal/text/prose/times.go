@@ -21,7 +21,7 @@ func Duration(d time.Duration) string {
 	return fmt.Sprintf("%.1f s", d.Seconds())
 }
 
-// ClockBefore returns the time of day, with the date unless it is that of a later time.
+// ClockBefore returns the time of day of t, with the date if t is on another day than now.
 func ClockBefore(t, now time.Time) string {
 	if t.Format(time.DateOnly) != now.Format(time.DateOnly) {
 		return t.Format(time.DateTime)

@@ -25,7 +25,7 @@ type fittedColumn struct {
 	index, width int
 }
 
-// fit returns the columns that have room in a line, in their order. Widths are those of their longest cells.
+// fit returns the columns that have room in a line, in their order. Widths has the width of each column's longest cell.
 func fit(columns []GridColumn, widths []int, line int) []fittedColumn {
 	all := make([]fittedColumn, len(columns))
 	for i, c := range columns {

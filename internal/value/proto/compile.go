@@ -45,7 +45,7 @@ type compiler struct {
 	order    []*definition
 	outside  []extension
 	flaws    []string
-	known    bool     // types has those of known.proto
+	known    bool     // types includes the types of known.proto
 	missing  []string // imports
 	searches int
 	err      error

@@ -206,7 +206,7 @@ func (c *Client) inContext(ctx context.Context, id int, name string) (candidate,
 	return found, nil
 }
 
-// global uses Apicurio's own API, because the ids of its compatible one are those of contents.
+// global uses Apicurio's own API, because the ids of its compatible API identify contents.
 func (c *Client) global(ctx context.Context, root string, id int64) (s sr.Schema, err error) {
 	var address string
 	var text []byte

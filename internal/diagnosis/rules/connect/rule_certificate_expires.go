@@ -60,7 +60,7 @@ func watchCertificateExpires(_ *check.Pass, t *check.Tally) check.Watcher {
 
 func isDue(expires, now time.Time) bool { return !expires.After(now.AddDate(0, 0, renewalDays)) }
 
-// findVisitedCertificates adds those in the handshakes of kscope itself.
+// findVisitedCertificates adds the expiring certificates in the handshakes of kscope itself.
 func findVisitedCertificates(q *check.Pass) {
 	reached := lists.Where(signs.Brokers.Of(q), func(n *model.Node) bool { return n.Visit.Err == nil })
 	var own *traffic.Certificate

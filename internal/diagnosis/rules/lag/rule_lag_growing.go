@@ -119,11 +119,11 @@ func saySkew(q *check.Pass, f *check.Draft, all []*model.Cursor) {
 	}
 }
 
-// sayRefetching adds that most records which the consumers of some cursors get are those that they had got before.
+// sayRefetching adds that the consumers of some cursors mostly get records that they have got before.
 func sayRefetching(q *check.Pass, f *check.Draft, all []*model.Cursor) {
 	var once, again int64
 	for _, r := range lists.Map(all, q.Book.ReadingOf) {
-		if r != nil && r.Reread.Records+r.Uncommitted.Records == 0 { // records-reread has those
+		if r != nil && r.Reread.Records+r.Uncommitted.Records == 0 { // records-reread reports the other readings
 			once, again = once+r.Delivered, again+r.Again
 		}
 	}

@@ -133,7 +133,7 @@ func blameRecord(f *check.Draft, u *model.Cursor) {
 	}
 }
 
-// countPills adds how many cursors stand at a poison pill, if there are several. The bound is that of their number.
+// countPills adds how many cursors stand at a poison pill, if there are several. The bound applies to their number.
 func countPills(f *check.Draft, blocked []*model.Cursor, bound prose.Bound) {
 	if len(blocked) < 2 {
 		return

@@ -144,7 +144,7 @@ func uniformValues(q *check.Pass, t *model.Topic) {
 	}
 }
 
-// foreignValues adds a topic whose values contained their keys, and now are those of other records.
+// foreignValues adds a topic whose values contained their keys, and now belong to other records.
 func foreignValues(q *check.Pass, t *model.Topic) {
 	all := signs.TopicLogs.Of(q)[t.Name]
 	if len(all) == 0 {

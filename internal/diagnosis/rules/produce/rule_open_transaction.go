@@ -123,7 +123,7 @@ func suggestTransactionTool(q *check.Pass, f *check.Draft, p *model.Partition, t
 	addr := signs.BrokerAddress.Of(q)
 	switch {
 	case addr == "" || !canFindHanging.Of(q):
-	case t != nil && (isInTime || !t.Status.At.IsZero()): // find-hanging only lists those that no coordinator has
+	case t != nil && (isInTime || !t.Status.At.IsZero()): // find-hanging only lists the transactions that no coordinator has
 		f.Run(signs.KafkaTool(q, "kafka-transactions.sh", addr, "describe", "--transactional-id="+t.ID)...)
 	default:
 		f.Run(signs.KafkaTool(q, "kafka-transactions.sh", addr, "find-hanging", "--topic="+p.Topic, fmt.Sprint("--partition=", p.Index))...)

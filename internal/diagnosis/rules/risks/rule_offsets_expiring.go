@@ -78,7 +78,7 @@ func findOffsetsExpiring(q *check.Pass) {
 	}
 }
 
-// isResting reports whether the cursors are those of a group that has stopped, and would miss its offsets.
+// isResting reports whether the cursors belong to a group that has stopped, and would miss its offsets.
 func isResting(all []*model.Cursor) bool {
 	g := all[0].Group
 	if g.Status.State != "Empty" || g.Protocol == model.ShareProtocol || strings.HasPrefix(g.Name, "console-consumer-") {

@@ -36,7 +36,7 @@ func topicNames(all []topic) string {
 	return "topics " + words.Quoted(all[0].Name) + " and " + words.Number(len(all)-1) + " more"
 }
 
-// about sets the subject of a finding to topics, and lists those that topicNames leaves out.
+// about sets the subject of a finding to topics, and lists the topics that topicNames leaves out.
 func about(f *check.Draft, all []topic) {
 	f.Keys = lists.Map(all, func(t topic) string { return t.Name })
 	if len(all) == 1 {

@@ -17,7 +17,7 @@
 // A step that is sent prepares something, in one version that works. A step that is judged is played in every
 // version, and each field of its response is compared. [Step] and [Conversation] describe the other members.
 //
-// The body of a request is that of data/requests.yaml, which has the fields of all versions. A member of "with"
+// The body of a request comes from data/requests.yaml, which has the fields of all versions. A member of "with"
 // replaces the outermost fields with its name, at any depth. In a list of objects, each one changes the first
 // element of the default in the same way. A member whose name begins with $ replaces a variable.
 //

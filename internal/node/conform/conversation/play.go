@@ -85,7 +85,7 @@ func (p *Play) Request(s Step) (body map[string]any, err error) {
 // noID is the zero uuid.
 const noID = "AAAAAAAAAAAAAAAAAAAAAA"
 
-// Keep sets the variables of a step from the first fields with their names. It returns those whose value is of no use, or is
+// Keep sets the variables of a step from the first fields with their names. It returns each field whose value is of no use, or is
 // an id that another variable has.
 func (p *Play) Keep(s Step, response map[string]any) (all []Difference) {
 	for _, name := range slices.Sorted(maps.Keys(s.Keep)) {

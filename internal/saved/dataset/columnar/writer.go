@@ -62,8 +62,8 @@ func NewWriter(out io.Writer, schema *parquet.Schema) (*Writer, error) {
 	return w, nil
 }
 
-// Rows has the columns of new rows that still lack their values. Each method sets those of the first
-// one, and returns the others. For each row, it takes the index of its value, so that many rows can
+// Rows has the columns of new rows that still lack their values. Each method sets the values of the first
+// column, and returns the other columns. For each row, it takes the index of its value, so that many rows can
 // have one.
 type Rows []column
 
