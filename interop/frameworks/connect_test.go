@@ -19,7 +19,7 @@ import (
 	"github.com/kscope/kscope/interop/tool"
 )
 
-var connect = &program{
+var connectWorker = &program{
 	jars: []string{
 		"org.slf4j:slf4j-reload4j:1.7.36", "org.apache.kafka:connect-runtime:3.9.1", "org.apache.kafka:connect-file:3.9.1",
 		"org.apache.kafka:connect-mirror:3.9.1",
@@ -41,21 +41,21 @@ func connectScenarios() []scenario {
 	shared := expectation{`error: The workers of group "connect-shared" seem to read different config topics`, `own group\.id`, `!(?m)^warning`}
 	return []scenario{
 		{
-			name: "connect-healthy", program: connect, play: twoWorkers, logged: healthy(),
+			name: "connect-healthy", program: connectWorker, play: twoWorkers, logged: healthy(),
 			report: healthy(`!idempotence`), doctor: healthy(`connect-healthy +connect +Stable +2 `, `!not checked|thread dump`),
 		},
 		{
-			name: "connect-failed", program: connect, play: badRecord(nil), doctor: failed,
+			name: "connect-failed", program: connectWorker, play: badRecord(nil), doctor: failed,
 			report: append(expectation{`did not commit, are in connect-failed-in/0 at offset`}, failed...),
 		},
 		{
-			name: "connect-letters", program: connect, play: badRecord(deadLetterQueue("connect-letters-dlq")), doctor: healthy(),
+			name: "connect-letters", program: connectWorker, play: badRecord(deadLetterQueue("connect-letters-dlq")), doctor: healthy(),
 			logged: expectation{`^error: .*\[prefix-unexpected\]`, `!error: .*unknown-topic`},
 			report: expectation{`warning: 1 record could not be processed, .* "connect-letters-dlq"`, `offset 12 of connect-letters-in/0`, `serialization error`,
 				`!duplicates`},
 		},
-		{name: "connect-left", program: connect, play: workerLeaves, report: waiting, doctor: waiting},
-		{name: "connect-shared", program: connect, play: sharedGroup, report: shared},
+		{name: "connect-left", program: connectWorker, play: workerLeaves, report: waiting, doctor: waiting},
+		{name: "connect-shared", program: connectWorker, play: sharedGroup, report: shared},
 	}
 }
 

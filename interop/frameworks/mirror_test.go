@@ -8,7 +8,7 @@ import (
 	"github.com/kscope/kscope/interop/tool"
 )
 
-var mirrorMaker = &program{jars: connect.jars, main: "org.apache.kafka.connect.mirror.MirrorMaker", flags: connect.flags}
+var mirrorMaker = &program{jars: connectWorker.jars, main: "org.apache.kafka.connect.mirror.MirrorMaker", flags: connectWorker.flags}
 
 func mirrorScenarios() []scenario {
 	return []scenario{

@@ -44,12 +44,12 @@ func dialects() map[cause.Platform]dialect {
 			{`the Stream(Partitioner) of the sink`, "org.apache.kafka.streams.kstream.Produced"},
 			{`(.+)`, "org.apache.kafka.streams.StreamsConfig " + clients},
 		}},
-		"connect": {connect.jars, [][2]string{
+		"connect": {connectWorker.jars, [][2]string{
 			{`producer\.override\.(.+)`, producer}, {`consumer\.override\.(.+)`, consumer}, {`(.+) of the workers`, worker},
 			{`(.+)`, connector + " " + worker},
 		}},
-		"connect-worker": {connect.jars, [][2]string{{`(.+) of the workers`, worker + " " + clients}, {`(.+)`, worker}}},
-		"mirrormaker":    {connect.jars, [][2]string{{`TARGET\.producer\.(.+)`, producer}, {`SOURCE\.consumer\.(.+)`, consumer}, {`(.+)`, worker}}},
+		"connect-worker": {connectWorker.jars, [][2]string{{`(.+) of the workers`, worker + " " + clients}, {`(.+)`, worker}}},
+		"mirrormaker":    {connectWorker.jars, [][2]string{{`TARGET\.producer\.(.+)`, producer}, {`SOURCE\.consumer\.(.+)`, consumer}, {`(.+)`, worker}}},
 		"flink": {flink.jars, [][2]string{
 			{`(.+) of the sink`, "org.apache.flink.connector.kafka.sink.KafkaSinkBuilder"},
 			{`(.+) of the source`, "org.apache.flink.connector.kafka.source.KafkaSourceBuilder"},
