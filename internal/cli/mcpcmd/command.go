@@ -39,8 +39,8 @@ decode and encode messages, explain errors and logs, report on captures, find
 records, and check a cluster.
 
 It only reads. It opens only files below the folders of --root, and connects only
-to the cluster and the registry that are given here. Secrets stay hidden, and config
-files are not read.`,
+to the cluster and the registry that are given here, and to the servers that their
+configs name. Secrets stay hidden, and the tools refuse to open config files.`,
 		Example: `  kscope mcp
   kscope mcp --root /var/captures --no-values
   kscope mcp --cluster localhost:9092 --registry http://localhost:8081`,

@@ -39,7 +39,8 @@ type produceFlags struct {
 const produceHelp = `Produce writes each line of stdin as a record. With --input json, it reads the
 output of kscope records -o json or kcat -J, and writes the same bytes unless
 they were edited. Without --write, it only shows what it would write.
-It checks up to 100,000 lines before it writes any, unless the input pauses.
+It checks the whole input before it writes, unless the input pauses, or exceeds
+100,000 lines or 64 MiB.
 
 With a registry or --value-schema, JSON is encoded as Avro, Protobuf or JSON
 Schema: with the schema that its line names, or else the newest one of the topic.

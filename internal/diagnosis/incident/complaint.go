@@ -8,7 +8,8 @@ import (
 	"github.com/kscope/kscope/internal/diagnosis/signs"
 )
 
-// A user who names a group or a topic says that something is wrong there. In a watch, a name only selects.
+// A user who names a group or a topic says that something is wrong there. A watch takes a name for no such complaint,
+// because it also runs while all is well.
 
 func hasComplaint(q *check.Pass) bool {
 	return len(q.Named)+len(q.NamedTopics) > 0 && (q.Window == 0 || q.IsReplay)
