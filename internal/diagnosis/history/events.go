@@ -138,6 +138,9 @@ func (r *Replay) workEvents() (all []chronicle.Event) {
 			all = append(all, chronicle.Event{Kind: chronicle.Subscribed, At: at, Topics: subscribed, FormerTopics: topics})
 		}
 		topics = subscribed
+		if !haveOneEpoch(members) {
+			continue // members take up a new assignment one by one, so some partitions have no owner yet
+		}
 		for _, topic := range topics {
 			if most[topic] > 0 && assigned[topic] > most[topic] {
 				all = append(all, chronicle.Event{Kind: chronicle.Grew, At: at, Topic: topic, From: most[topic], Offset: assigned[topic]})
@@ -146,6 +149,15 @@ func (r *Replay) workEvents() (all []chronicle.Event) {
 		}
 	}
 	return all
+}
+
+// haveOneEpoch reports whether all members have their partitions from the same assignment.
+func haveOneEpoch(members map[string]traffic.RecordedMember) bool {
+	epochs := map[int64]bool{}
+	for _, m := range members {
+		epochs[m.Epoch] = true
+	}
+	return len(epochs) <= 1
 }
 
 // workOf returns the sorted topics of some members, and for each the number of partitions up to the highest assigned one.
