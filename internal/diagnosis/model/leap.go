@@ -23,6 +23,8 @@ type Leap struct {
 	IsLate bool
 	// Stood is for how long members had stayed at From although a record waited there. Only a history shows that.
 	Stood time.Duration
+	// Vacated is when the last member had left, if IsSet holds. The leaps with the same time are one move of a group.
+	Vacated time.Time
 	// WasAway reports that the group had no members for most of the time before an Outrun or Recreated.
 	WasAway bool
 	// Absence is the longest time without members before an Outrun, if that has exceeded the Retention of its topic.

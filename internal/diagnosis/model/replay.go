@@ -162,7 +162,8 @@ func (c *Cluster) ReplayCommit(u *Cursor, k RecordedCommit) {
 	if before, ok := u.Offset(); ok && !k.IsFirst && k.Offset >= 0 {
 		x := Leap{Seen: s, From: before, To: k.Offset, IsSet: k.IsSet, IsLate: k.IsLate, Spared: k.Spared, IsBound: k.IsBound}
 		if k.IsSet {
-			x.Stood = max(min(u.Group.Status.Empty.From.Sub(u.Moved), k.Waited), 0)
+			x.Vacated = u.Group.Status.Empty.From
+			x.Stood = max(min(x.Vacated.Sub(u.Moved), k.Waited), 0)
 		}
 		c.leap(u, x, k.WasBeyondEnd && k.Offset < before)
 		if !k.IsSet {

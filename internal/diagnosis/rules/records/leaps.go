@@ -30,27 +30,40 @@ type leaps struct {
 	isPolled bool
 }
 
-// leapsOf returns the leaps of a kind for which a condition holds.
+// leapsOf returns the leaps of a kind for which a condition holds. If a group has had members between two moves by tools,
+// the moves stay apart, because each can have ended another stop.
 func leapsOf(q *check.Pass, kind model.LeapKind, holds func(*model.Cursor, model.Leap) bool) (all []*leaps) {
 	of := func(u *model.Cursor) []model.Leap {
 		return lists.Where(u.Leaps, func(x model.Leap) bool { return x.Kind == kind && holds(u, x) })
 	}
+	vacancyOf := func(x model.Leap) int64 { return x.Vacated.UnixMilli() }
 	for _, same := range signs.ByReader(q, func(u *model.Cursor) bool { return len(of(u)) > 0 }) {
-		l := &leaps{cursors: same, first: of(same[0])[0], areSet: true, areLate: true}
-		l.stood = l.first.Stood
+		byVacancy := map[int64]*leaps{}
 		for _, u := range same {
-			some := of(u)
-			l.most = max(l.most, len(some))
-			for _, x := range some {
-				l.add(u.Partition.Place, x)
+			for _, some := range lists.GroupBy(of(u), vacancyOf) {
+				first := some[0]
+				l := byVacancy[vacancyOf(first)]
+				if l == nil {
+					l = &leaps{first: first, stood: first.Stood, areSet: true, areLate: true}
+					byVacancy[vacancyOf(first)] = l
+					all = append(all, l)
+				}
+				l.addCursor(u, some)
 			}
 		}
-		all = append(all, l)
 	}
 	return all
 }
 
 func isForward(_ *model.Cursor, x model.Leap) bool { return x.To > x.From }
+
+func (l *leaps) addCursor(u *model.Cursor, some []model.Leap) {
+	l.cursors = append(l.cursors, u)
+	l.most = max(l.most, len(some))
+	for _, x := range some {
+		l.add(u.Partition.Place, x)
+	}
+}
 
 func (l *leaps) add(p model.Place, x model.Leap) {
 	first, end := min(x.From, x.To), max(x.From, x.To)
@@ -60,11 +73,13 @@ func (l *leaps) add(p model.Place, x model.Leap) {
 	}
 	l.offsets = append(l.offsets, finding.Range{Partition: p.Index, First: first, Last: end - 1})
 	l.texts = append(l.texts, fmt.Sprintf("from %d to %d in %s", x.From, x.To, p))
-	l.size, l.areSet = l.size+end-first, l.areSet && x.IsSet
+	l.size += end - first
+	l.areSet = l.areSet && x.IsSet
 	l.spared += x.Spared
 	l.isBound = l.isBound || x.IsBound
 	l.isPolled = l.isPolled || x.IsPolled
-	l.areLate, l.stood = l.areLate && x.IsLate, min(l.stood, x.Stood)
+	l.areLate = l.areLate && x.IsLate
+	l.stood = min(l.stood, x.Stood)
 }
 
 // report adds a finding with the offsets that the leaps have passed.

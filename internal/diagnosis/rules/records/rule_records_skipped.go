@@ -133,7 +133,7 @@ func setForward(q *check.Pass) {
 			f.Is(caseRepair).IsRepair = true
 			f.Blame("%s skipped %s, at which it was stuck", signs.HeadName(u), bound.Amount(words.Count(skipped, "record")))
 			f.Show("Its offset was moved past %s after %s", signs.Record{Place: u.Partition.Place, Offset: l.first.From}.Address(),
-				words.Duration(l.stood))
+				words.Duration(l.first.Stood))
 		}
 	}
 }
