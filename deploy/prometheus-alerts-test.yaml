@@ -80,6 +80,34 @@ tests:
         exp_alerts:
           - exp_labels: {severity: warning, consumergroup: g, topic: t}
             exp_annotations: {summary: Group g is 15m 0s behind in t}
+  - name: a time lag that swings around the limit of KafkaGroupBehind does not silence a warning
+    interval: 1m
+    input_series:
+      - {series: 'kscope_finding{rule="lag-remains",severity="warning",consumergroup="g"}', values: 1x20}
+      - series: 'kscope_consumergroup_lag_seconds{consumergroup="g",topic="t",partition="0",method="fetch"}'
+        values: 150+60x4 150+60x4 150+60x4 150+60x4
+    alert_rule_test:
+      - {eval_time: 19m, alertname: KafkaGroupBehind}
+      - eval_time: 19m
+        alertname: KafkaWarning
+        exp_alerts:
+          - exp_labels: {severity: warning, rule: lag-remains, consumergroup: g}
+            exp_annotations: {summary: kscope doctor finds lag-remains; its log has the evidence and the remedy}
+  - name: one of two instances stays down for days, and then returns
+    interval: 5m
+    input_series:
+      - {series: 'kscope_round_success{job="k",instance="a"}', values: 1x620}
+      - {series: 'up{job="k",instance="a"}', values: 1x620}
+      - {series: 'kscope_round_success{job="k",instance="b"}', values: 1 1 stale _x598 1x19}
+      - {series: 'up{job="k",instance="b"}', values: 1 1 0x598 1x19}
+      - {series: 'up{job="k",instance="another program"}', values: 0x620}
+    alert_rule_test:
+      - eval_time: 50h
+        alertname: KscopeDown
+        exp_alerts:
+          - exp_labels: {severity: warning, job: k, instance: b}
+            exp_annotations: {summary: "kscope doctor does not respond, so other alerts are missing"}
+      - {eval_time: 51h, alertname: KscopeDown}
   - name: kscope itself
     interval: 1m
     input_series:

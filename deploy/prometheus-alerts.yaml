@@ -43,12 +43,13 @@ groups:
         annotations:
           summary: "kscope doctor finds {{ $labels.rule }}; its log has the evidence and the remedy"
       - alert: KafkaWarning
-        # A group that has stopped or falls behind fires once, as KafkaGroupBehind if that applies.
+        # A group that has stopped or falls behind fires once, as KafkaGroupBehind if that applies. A pending alert
+        # does not count, because it can start again and again without firing.
         expr: |
           kscope_finding{severity="warning", effect_of=""}
           unless (
             kscope_finding{rule=~"no-members|stalled|lag-growing|lag-remains"}
-            and on (job, consumergroup) ALERTS{alertname="KafkaGroupBehind"}
+            and on (job, consumergroup) ALERTS{alertname="KafkaGroupBehind", alertstate="firing"}
           )
         for: 10m
         labels: {severity: warning}
@@ -61,7 +62,11 @@ groups:
         annotations:
           summary: "kscope doctor cannot check the whole cluster, so other alerts can be missing"
       - alert: KscopeDown
-        expr: up == 0 and max_over_time(kscope_round_success[1d]) >= 0
+        # A target is kscope if it has had its metrics. After a day without them, the alert itself shows that.
+        expr: |
+          up == 0 and ignoring (alertname, alertstate, severity) (
+            max_over_time(kscope_round_success[1d]) or max_over_time(ALERTS{alertname="KscopeDown", alertstate="firing"}[1d])
+          )
         for: 5m
         labels: {severity: warning}
         annotations:
@@ -73,7 +78,7 @@ groups:
             count by (job, namespace) (max_over_time(kscope_round_success[1d])) unless on (job, namespace) kscope_round_success
             or on () absent(kscope_round_success)
           )
-          unless on (job, namespace) ALERTS{alertname="KscopeDown"}
+          unless on (job, namespace) ALERTS{alertname="KscopeDown", alertstate="firing"}
         for: 5m
         labels: {severity: warning}
         annotations:
