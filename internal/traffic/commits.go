@@ -17,6 +17,7 @@ type CommitHistory struct {
 	States []QueueState `json:"states,omitzero"`
 
 	// packed has varints: the number of commits, and then the difference of each from the one before it.
+	// The commits form runs with one kind of epoch, and each run begins with its length and that kind.
 	packed []byte `json:"-"`
 }
 
@@ -24,7 +25,18 @@ type CommitHistory struct {
 type Mark struct {
 	At     int64 `json:"at"`
 	Offset int64 `json:"offset"`
+	Epoch  Epoch `json:"epoch,omitzero"`
 }
+
+// Epoch is whether a commit has a leader epoch, which is evidence of its origin. Saved checks have these numbers.
+type Epoch uint8
+
+// The kinds of epochs.
+const (
+	EpochUnknown Epoch = iota // a deletion, the offset of a share group, or a commit in a check that was saved without epochs
+	EpochAbsent               // the leader epoch is -1
+	EpochPresent
+)
 
 // Pack stores the commits in about a fifth of their bytes. They are most of a history, and are needed for one group at a time.
 func (u *CommitHistory) Pack() {
@@ -33,12 +45,25 @@ func (u *CommitHistory) Pack() {
 	}
 	var before Mark
 	data := binary.AppendVarint(make([]byte, 0, 1<<12), int64(len(u.Commits)))
-	for _, c := range u.Commits {
+	for i, c := range u.Commits {
+		if i == 0 || c.Epoch != before.Epoch {
+			data = binary.AppendVarint(data, runLength(u.Commits[i:]))
+			data = binary.AppendVarint(data, int64(c.Epoch))
+		}
 		data = binary.AppendVarint(data, c.At-before.At)
 		data = binary.AppendVarint(data, c.Offset-before.Offset)
 		before = c
 	}
 	u.Commits, u.packed = nil, slices.Clone(data)
+}
+
+// runLength returns the number of commits at the start of a list that have the same kind of epoch.
+func runLength(commits []Mark) int64 {
+	n := 1
+	for n < len(commits) && commits[n].Epoch == commits[0].Epoch {
+		n++
+	}
+	return int64(n)
 }
 
 // Marks returns the commits, packed or not.
@@ -69,10 +94,14 @@ func (x *Unpacker) Marks(u *CommitHistory) []Mark {
 	var c Mark
 	n := int(next())
 	x.buffer = slices.Grow(x.buffer[:0], n)
-	for range n {
-		c.At += next()
-		c.Offset += next()
-		x.buffer = append(x.buffer, c)
+	for len(x.buffer) < n {
+		length := next()
+		c.Epoch = Epoch(next())
+		for range length {
+			c.At += next()
+			c.Offset += next()
+			x.buffer = append(x.buffer, c)
+		}
 	}
 	return x.buffer
 }

@@ -14,6 +14,7 @@ func TestPackKeepsCommits(t *testing.T) {
 	for _, want := range [][]traffic.Mark{
 		{{At: 1767268800000, Offset: 5}, {At: 1767268805000, Offset: 9}, {At: 1767268805000, Offset: traffic.NoOffset}, {At: 1767268900000, Offset: 0}},
 		{{At: math.MinInt64, Offset: math.MaxInt64}, {At: math.MaxInt64, Offset: traffic.NoOffset}, {At: 0, Offset: math.MaxInt64}},
+		{{At: 1, Epoch: traffic.EpochPresent}, {At: 2, Epoch: traffic.EpochPresent}, {At: 3, Epoch: traffic.EpochAbsent}, {At: 4}},
 		{{}},
 		nil,
 	} {

@@ -73,6 +73,8 @@ type Event struct {
 	// Offset is the offset after the event, and From the offset before it. For Left, Offset is the offset of the only partition.
 	Offset, From int64
 	IsShared     bool // the group is a share group, which commits nothing
+	// IsOriginUnknown reports that Moved can also be the commit of a consumer without membership.
+	IsOriginUnknown bool
 
 	// More is the number of further partitions of the topic with such an event, the last of them at the time Until.
 	More  int
@@ -109,6 +111,9 @@ func Append(all []Event, e Event) []Event {
 // and each of these moves has figures of its own.
 func (e *Event) isContinuedBy(next *Event) bool {
 	if !e.Kind.IsOfOffset() || next.Kind != e.Kind || next.Topic != e.Topic || next.Partition == e.Partition {
+		return false
+	}
+	if next.IsOriginUnknown != e.IsOriginUnknown {
 		return false
 	}
 	return e.Kind == Stopped || e.Kind == Resumed || next.At.Unix() == e.At.Unix()

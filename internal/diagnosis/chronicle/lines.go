@@ -40,9 +40,10 @@ func (l Line) MarshalJSON() ([]byte, error) {
 		From      *int64    `json:"fromOffset,omitempty"`
 		Offset    *int64    `json:"offset,omitempty"`
 		More      int       `json:"morePartitions,omitzero"`
+		IsOpen    bool      `json:"originUnknown,omitzero"`
 	}{
 		Time: l.At.UTC(), IsLatest: l.Bound == prose.Upper, IsRough: l.Bound == prose.Rough, Until: l.Until.UTC(),
-		Kind: l.Kind, Text: l.Text, Topic: l.Topic, More: l.More,
+		Kind: l.Kind, Text: l.Text, Topic: l.Topic, More: l.More, IsOpen: l.IsOriginUnknown,
 	}
 	if l.Kind.IsOfMembers() {
 		v.Members = &l.Size

@@ -9,6 +9,9 @@ import (
 	"github.com/kscope/kscope/internal/text/prose"
 )
 
+// UnknownOrigin is the phrase for what has made a commit without members if the evidence fits both.
+const UnknownOrigin = "a move or a consumer without membership"
+
 // text returns a sentence about an event without a full stop.
 func (e *Event) text() string {
 	switch e.Kind {
@@ -101,7 +104,12 @@ func (e *Event) commitText() string {
 	case Deleted:
 		return "Its offset was deleted in " + e.place()
 	}
-	if e.From == Unknown {
+	switch {
+	case e.IsOriginUnknown && e.From == Unknown:
+		return fmt.Sprintf("Its offset became %d in %s, by %s", e.Offset, e.place(), UnknownOrigin)
+	case e.IsOriginUnknown:
+		return fmt.Sprintf("Its offset went from %d to %d in %s, by %s", e.From, e.Offset, e.place(), UnknownOrigin)
+	case e.From == Unknown:
 		return fmt.Sprintf("Its offset was set to %d in %s", e.Offset, e.place())
 	}
 	return fmt.Sprintf("Its offset was moved from %d to %d in %s", e.From, e.Offset, e.place())

@@ -8,6 +8,7 @@ import (
 
 	"github.com/kscope/kscope/internal/base/lists"
 	"github.com/kscope/kscope/internal/diagnosis/chronicle"
+	"github.com/kscope/kscope/internal/diagnosis/episode"
 	"github.com/kscope/kscope/internal/diagnosis/flow"
 	"github.com/kscope/kscope/internal/diagnosis/words"
 	"github.com/kscope/kscope/internal/text/prose"
@@ -217,7 +218,9 @@ func (r *Replay) offsetEvents(t *track, vacancies []span) (all []chronicle.Event
 		switch {
 		case c.At <= r.Complete:
 		case t.isSet[c] && c.Offset >= 0:
-			all = append(all, t.event(chronicle.Moved, c, before.Offset))
+			e := t.event(chronicle.Moved, c, before.Offset)
+			e.IsOriginUnknown = t.originOf(c) == episode.ByUnknown
+			all = append(all, e)
 		case before.Offset < 0:
 		case c.Offset < 0:
 			all = append(all, t.event(chronicle.Deleted, c, before.Offset))

@@ -42,7 +42,8 @@ type track struct {
 	// While the replay runs, commits and states lack the offsets that a tool has taken back; see findSets.
 	recorded marks // all commits
 	states   []traffic.QueueState
-	isSet    map[traffic.Mark]bool
+	origins  Origins
+	isSet    map[traffic.Mark]bool // the commits that are not by a consumer
 
 	cursor            *model.Cursor
 	played, playedLog int // commits and steps

@@ -70,8 +70,9 @@ func (r *Replay) start(c *model.Cluster) {
 	first := r.seed()
 	r.findAbsences()
 	vacancies := r.vacancies()
+	authors := r.authors(vacancies)
 	for _, t := range r.tracks {
-		t.findSets(vacancies)
+		t.findSets(authors)
 		t.cursor = c.ReplayCursor(r.group, t.Place)
 		t.cursor.Partition.Recorded, t.readable = t.log.LogHistory, r.withoutFillers(t)
 	}
@@ -102,7 +103,7 @@ func (r *Replay) Release() {
 func (r *Replay) dropModel() {
 	r.cluster, r.group, r.flows = nil, nil, player{}
 	for _, t := range r.tracks {
-		t.cursor, t.readable = nil, nil
+		t.cursor, t.readable, t.origins = nil, nil, nil
 		t.restoreSets()
 	}
 }

@@ -4,42 +4,12 @@ import (
 	"cmp"
 	"maps"
 	"slices"
-	"time"
 
 	"github.com/kscope/kscope/internal/base/lists"
 	"github.com/kscope/kscope/internal/traffic"
 )
 
-// This file tells the offsets that tools have set from the commits of consumers.
-
-const (
-	// mostSets is the number of commits without members that a tool explains. Programs that assign partitions
-	// themselves make more.
-	mostSets = 2
-	// mostRevisions is that number if one of them takes another one back, as a user does and a program does not.
-	mostRevisions = 10
-	// shutdownTime after leaving can still have the last commit of a member.
-	shutdownTime = 200 * time.Millisecond
-)
-
-// Sets returns the commits of a group in a partition that a tool has made. The history of the group ends at a time, and
-// the members are the ids of those that it has then.
-func Sets(g *traffic.GroupHistory, u *traffic.CommitHistory, members []string, end int64) map[traffic.Mark]bool {
-	r := &Replay{GroupHistory: g, history: &History{to: end}}
-	r.seed()
-	for _, id := range members {
-		isMember := func(m traffic.RecordedMember) bool { return m.ID == id }
-		// The newer protocols only write the members that change, so the others have been there all the time.
-		if !slices.ContainsFunc(g.Changes, func(c traffic.GroupChange) bool { return slices.ContainsFunc(c.Members, isMember) }) {
-			r.members[id] = traffic.RecordedMember{ID: id}
-		}
-	}
-	t := &track{commits: u.Marks(), isSet: map[traffic.Mark]bool{}}
-	for _, v := range r.vacancies() {
-		t.noteSets(v)
-	}
-	return t.isSet
-}
+// This file has the offsets that tools can have set; see origins.go.
 
 // vacancies returns the times in which the group is known to have had no members. The last one can go on.
 func (r *Replay) vacancies() (all []span) {
@@ -63,37 +33,24 @@ func (r *Replay) vacancies() (all []span) {
 }
 
 // findSets notes the offsets that tools have set, and leaves out those that were taken back before a consumer could use them.
-func (t *track) findSets(vacancies []span) {
+func (t *track) findSets(a *authors) {
 	t.recorded, t.states = t.commits, t.past.States
-	t.isSet = map[traffic.Mark]bool{}
-	for _, s := range t.states { // the log of a share group shows it
-		if s.IsSet {
-			t.isSet[traffic.Mark{At: s.At, Offset: s.Offset()}] = true
+	t.origins, t.isSet = a.origins(t.commits, t.states), map[traffic.Mark]bool{}
+	for c := range t.origins {
+		t.isSet[c] = true
+	}
+	for _, v := range a.vacancies {
+		first, end := t.commits.upTo(v.from), t.commits.upTo(v.to)
+		for i := end; i >= first; i-- { // backwards, because dropRevised moves the later commits
+			if i > first && t.isSet[t.commits[i-1]] {
+				continue
+			}
+			if i < end {
+				t.dropRevised(i, end)
+			}
+			end = i - 1
 		}
 	}
-	for _, v := range vacancies {
-		first, end := t.noteSets(v)
-		if first < end && t.isSet[t.commits[first]] {
-			t.dropRevised(first, end)
-		}
-	}
-}
-
-// noteSets notes the commits in a vacancy if a tool explains them. It returns the indexes of the first one and of their end.
-func (t *track) noteSets(v span) (first, end int) {
-	first = t.commits.upTo(v.from + shutdownTime.Milliseconds())
-	end = max(t.commits.upTo(v.to), first)
-	if t.states == nil && isOfTool(t.commits[t.commits.upTo(v.from):end]) {
-		for _, c := range t.commits[first:end] {
-			t.isSet[c] = true
-		}
-	}
-	return first, end
-}
-
-// isOfTool reports whether a tool explains the commits during an absence of the members.
-func isOfTool(all marks) bool {
-	return len(all) <= mostSets || len(all) <= mostRevisions && isRevised(all)
 }
 
 // isRevised reports whether one of some commits goes back behind the one before it.

@@ -7,9 +7,8 @@
 //
 // A commit never proves that a record was processed, so a verdict only says that an offset has passed the record.
 //
-// The log has the same record for the commit of a consumer and for an offset that a tool has set. A commit only counts as a
-// move if the group had lost all its members; see history.Sets. A group that assigns its partitions itself never has members,
-// so its moves are commits.
+// The commit of a consumer and an offset that a tool has set differ only in their leader epochs, and not always; see
+// history.OriginsOf. Where the evidence fits both, a verdict has both offsets and names both origins.
 //
 // No log has the offset at which a group began to read. A first commit after the record therefore leaves open whether the
 // group has read it. A share group stores its start offset and the end of each delivery, so it has no such doubt.

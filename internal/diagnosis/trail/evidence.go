@@ -37,7 +37,7 @@ type Reader struct {
 
 	commits  []traffic.Mark
 	turns    []int // the indexes of the commits that go back
-	isSet    map[traffic.Mark]bool
+	origins  history.Origins
 	assigned int64 // when a member has first got the partition, or 0
 	isAlone  bool  // the group has never had a member in its history
 }
@@ -71,7 +71,7 @@ func (r *Reader) SetHistory(g *traffic.GroupHistory, at group.Place, members []s
 	for _, u := range g.Cursors {
 		if u.Topic == at.Topic && u.Partition == at.Index {
 			r.commits = u.Marks()
-			r.isSet = history.Sets(g, u, members, end)
+			r.origins = history.OriginsOf(g, u, members, end)
 		}
 	}
 	for i := 1; i < len(r.commits); i++ {

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/kscope/kscope/internal/base/lists"
+	"github.com/kscope/kscope/internal/diagnosis/episode"
 	"github.com/kscope/kscope/internal/text/prose"
 )
 
@@ -16,6 +17,7 @@ type stepJSON struct {
 	From       *int64     `json:"from,omitzero"`
 	To         *int64     `json:"to,omitzero"`
 	Moved      bool       `json:"moved,omitzero"`
+	MayBeMove  bool       `json:"originUnknown,omitzero"`
 	Deliveries int        `json:"deliveries,omitzero"`
 }
 
@@ -45,7 +47,8 @@ func offsetJSON(offset int64) *int64 {
 }
 
 func (s Step) json() stepJSON {
-	v := stepJSON{Step: s.Kind, From: offsetJSON(s.From), To: offsetJSON(s.To), Moved: s.IsMove, Deliveries: s.Deliveries}
+	v := stepJSON{Step: s.Kind, From: offsetJSON(s.From), To: offsetJSON(s.To), Deliveries: s.Deliveries}
+	v.Moved, v.MayBeMove = s.Origin == episode.ByTool, s.Origin == episode.ByUnknown
 	if s.At != 0 {
 		v.Time = new(time.UnixMilli(s.At).UTC())
 		v.OrEarlier = s.Bound == prose.Upper

@@ -5,6 +5,8 @@ import (
 	"strings"
 	"time"
 
+	"github.com/kscope/kscope/internal/diagnosis/chronicle"
+	"github.com/kscope/kscope/internal/diagnosis/episode"
 	"github.com/kscope/kscope/internal/text/prose"
 )
 
@@ -48,6 +50,9 @@ func (v Verdict) stepText(i int, hasPassed bool, now time.Time) string {
 	}
 	switch s.Kind {
 	case Committed:
+		if s.Origin == episode.ByUnknown {
+			return unknownOriginText(s, at)
+		}
 		if v.IsAlone && s.From >= 0 { // the size of the step lets the user recognize a move
 			return fmt.Sprintf("committed past it%s at %s, from offset %d to %d without members", again, at, s.From, s.To)
 		}
@@ -58,7 +63,7 @@ func (v Verdict) stepText(i int, hasPassed bool, now time.Time) string {
 		}
 		return fmt.Sprintf("skipped it: its offset was moved from %d to %d at %s", s.From, s.To, at)
 	case Back:
-		if s.IsMove {
+		if s.Origin == episode.ByTool {
 			return fmt.Sprintf("its offset was moved back from %d to %d at %s", s.From, s.To, at)
 		}
 		return fmt.Sprintf("its offset went back from %d to %d at %s", s.From, s.To, at)
@@ -80,6 +85,13 @@ func (v Verdict) stepText(i int, hasPassed bool, now time.Time) string {
 		return fmt.Sprintf("failed at it in %s, last at %s", deliveries(s), at)
 	}
 	return v.unknownText(i, at)
+}
+
+func unknownOriginText(s Step, at string) string {
+	if s.From < 0 {
+		return fmt.Sprintf("its offset became %d at %s, by %s", s.To, at, chronicle.UnknownOrigin)
+	}
+	return fmt.Sprintf("its offset went from %d to %d at %s, by %s", s.From, s.To, at, chronicle.UnknownOrigin)
 }
 
 func deliveries(s Step) string { return prose.CountOf(s.Deliveries, "delivery", "deliveries") }

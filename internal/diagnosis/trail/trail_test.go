@@ -94,3 +94,19 @@ func TestStepsAreTheCrossings(t *testing.T) {
 		}
 	}
 }
+
+func TestUnknownOrigin(t *testing.T) {
+	u := &traffic.CommitHistory{Topic: orders.Topic, Commits: []traffic.Mark{
+		{At: 1000, Offset: 40, Epoch: traffic.EpochAbsent}, {At: 3000, Offset: 90, Epoch: traffic.EpochAbsent},
+	}}
+	left := traffic.GroupChange{At: 2000, Type: "consumer", Whole: true}
+	r := &trail.Reader{Group: "billing", Offset: 90}
+	r.SetHistory(&traffic.GroupHistory{Changes: []traffic.GroupChange{left}, Cursors: []*traffic.CommitHistory{u}}, orders, nil, 1<<40)
+	const step = `"time":"1970-01-01T00:00:03Z","step":"committed","from":40,"to":90,"originUnknown":true`
+	const want = `{` + step + `,"client":null,"group":"billing","exchange":null,` +
+		`"text":"its offset went from 40 to 90 at 00:00:03, by a move or a consumer without membership","offset":90,"steps":[{` + step + `}]}`
+	v := r.Decide(trail.Record{Place: orders, Offset: 50, Timestamp: 500})
+	if got := string(v.AppendJSON(nil, time.Unix(0, 0).UTC())); got != want {
+		t.Errorf("got  %s\nwant %s", got, want)
+	}
+}

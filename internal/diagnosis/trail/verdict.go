@@ -5,6 +5,7 @@ import (
 	"sort"
 
 	"github.com/kscope/kscope/internal/base/lists"
+	"github.com/kscope/kscope/internal/diagnosis/episode"
 	"github.com/kscope/kscope/internal/group"
 	"github.com/kscope/kscope/internal/text/prose"
 	"github.com/kscope/kscope/internal/traffic"
@@ -45,8 +46,8 @@ type Step struct {
 	Bound prose.Bound
 	// From and To are the offsets of the group before and after it, or traffic.NoOffset.
 	From, To   int64
-	IsMove     bool // a tool has set the offset
-	Deliveries int  // by a share group
+	Origin     episode.Origin // of a commit
+	Deliveries int            // by a share group
 }
 
 func (s Step) isPass() bool { return s.Kind == Committed || s.Kind == Accepted || s.Kind == Dropped }
@@ -62,7 +63,7 @@ type Verdict struct {
 	Before group.Range
 	// Hidden is why steps can be missing, or "".
 	Hidden string
-	// IsAlone reports that the group has no members, so that the move of a tool looks like a commit.
+	// IsAlone reports that the group has no members, so that the move of a tool can look like a commit.
 	IsAlone bool
 }
 
@@ -125,20 +126,20 @@ func (r *Reader) commitSteps(x Record) (all []Step) {
 	}
 	for _, i := range r.crossings(first, x.Offset) {
 		c := r.commits[i]
-		s := Step{Kind: Committed, At: c.At, From: traffic.NoOffset, To: c.Offset, IsMove: r.isSet[c]}
+		s := Step{Kind: Committed, At: c.At, From: traffic.NoOffset, To: c.Offset, Origin: r.origins.Of(c)}
 		if i > first {
 			s.From = r.commits[i-1].Offset
 		}
 		switch {
 		case c.Offset == traffic.NoOffset:
-			s.Kind, s.IsMove = Deleted, false
+			s.Kind, s.Origin = Deleted, episode.ByConsumer
 		case c.Offset <= x.Offset:
 			s.Kind = Back
 		case i == first && r.Hidden != "":
-			s.Kind, s.Bound, s.IsMove = Unknown, prose.Upper, false
+			s.Kind, s.Bound, s.Origin = Unknown, prose.Upper, episode.ByConsumer
 		case s.From == traffic.NoOffset && (all != nil || !r.wasAssigned(x)):
 			s.Kind = Began
-		case s.IsMove:
+		case s.Origin == episode.ByTool:
 			s.Kind = Skipped
 		}
 		all = append(all, s)
@@ -218,7 +219,7 @@ func queueStep(e traffic.QueueEvent, offset int64, isFinished bool) (s Step, ok 
 		s.Kind, s.To = Began, e.To
 		return s, e.To > offset
 	case traffic.QueueSet:
-		s.Kind, s.From, s.To, s.IsMove = Skipped, e.From, e.To, true
+		s.Kind, s.From, s.To, s.Origin = Skipped, e.From, e.To, episode.ByTool
 		if e.To <= offset { // that also forgets the records that were finished out of order
 			s.Kind = Back
 			return s, isFinished || e.From > offset

@@ -15,6 +15,7 @@ type cursor struct {
 type commit struct {
 	cursor         *cursor
 	offset, number int64
+	epoch          traffic.Epoch
 }
 
 func (r *Reader) commitHandler(name string, key tape.Value) handler {
@@ -26,9 +27,10 @@ func (r *Reader) commitHandler(name string, key tape.Value) handler {
 	g.Cursors = append(g.Cursors, u.CommitHistory)
 	return func(v tape.Value) {
 		u.written++
-		c := commit{u, traffic.NoOffset, u.written}
+		c := commit{u, traffic.NoOffset, u.written, traffic.EpochUnknown}
 		if v.Exists() {
 			c.offset = max(v.Get("offset").Int(), traffic.NoOffset)
+			c.epoch = epochIn(v)
 		}
 		if b := r.batch; b.Transactional {
 			r.pending[b.ProducerID] = append(r.pending[b.ProducerID], c)
@@ -38,6 +40,13 @@ func (r *Reader) commitHandler(name string, key tape.Value) handler {
 	}
 }
 
+func epochIn(commit tape.Value) traffic.Epoch {
+	if epoch := commit.Get("leaderEpoch"); epoch.Exists() && epoch.Int() >= 0 {
+		return traffic.EpochPresent
+	}
+	return traffic.EpochAbsent
+}
+
 func (r *Reader) store(c commit) {
 	u := c.cursor
 	if c.number < u.stored {
@@ -45,7 +54,7 @@ func (r *Reader) store(c commit) {
 	}
 	u.Last, u.stored = r.now, c.number
 	if n := len(u.Commits); n == 0 || u.Commits[n-1].Offset != c.offset {
-		u.Commits = append(u.Commits, traffic.Mark{At: r.now, Offset: c.offset})
+		u.Commits = append(u.Commits, traffic.Mark{At: r.now, Offset: c.offset, Epoch: c.epoch})
 	}
 }
 

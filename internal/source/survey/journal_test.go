@@ -116,13 +116,22 @@ func (s *story) commitKey(index int) []byte {
 	return s.encode("OffsetCommitKey", 0, object{"group": "billing", "topic": "orders", "partition": index})
 }
 
+// commit stores an offset. It is that of a tool, which has no leader epoch, if the members have left.
 func (s *story) commit(offset int) {
-	s.appendTo(s.offsets, 0, s.commitKey(0), s.encode("OffsetCommitValue", 3, object{"offset": offset}))
+	if s.generation > 0 && len(s.members) == 0 {
+		s.commitWith(offset, -1)
+	} else {
+		s.commitWith(offset, 0)
+	}
+}
+
+func (s *story) commitWith(offset, leaderEpoch int) {
+	s.appendTo(s.offsets, 0, s.commitKey(0), s.encode("OffsetCommitValue", 3, object{"offset": offset, "leaderEpoch": leaderEpoch}))
 	s.groups["billing"].offsets = []int64{int64(offset)}
 }
 
 func (s *story) commitInTransaction(offset int, commits bool) {
-	s.appendTo(s.offsets, record.TransactionalFlag, s.commitKey(0), s.encode("OffsetCommitValue", 4, object{"offset": offset}))
+	s.appendTo(s.offsets, record.TransactionalFlag, s.commitKey(0), s.encode("OffsetCommitValue", 4, object{"offset": offset, "leaderEpoch": 0}))
 	s.appendTo(s.offsets, record.TransactionalFlag|record.ControlFlag, []byte{0, 0, 0, map[bool]byte{true: 1}[commits]}, make([]byte, 6))
 	s.groups["billing"].offsets = []int64{int64(offset)}
 }
@@ -130,7 +139,7 @@ func (s *story) commitInTransaction(offset int, commits bool) {
 // work commits all records every 5 s.
 func (s *story) work(does bool) {
 	if does && s.now%5 == 0 {
-		s.commit(s.now)
+		s.commitWith(s.now, 0)
 	}
 }
 
