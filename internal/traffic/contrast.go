@@ -43,7 +43,19 @@ type Difference struct {
 	// Size is the number of bytes of a large value, and Usual the median.
 	Size  int `json:"size,omitzero"`
 	Usual int `json:"usual,omitzero"`
+	// Streaks has the first records with the trait. It is nil if many later records all have it, and in older saved checks.
+	Streaks []Streak `json:"streaks,omitzero"`
 }
+
+// Streak is some records of a partition that follow each other. Markers and compaction can leave gaps between their offsets.
+type Streak struct {
+	First int64 `json:"first"`
+	Last  int64 `json:"last"`
+	Count int64 `json:"count"`
+}
+
+// StreakOf returns the streak of one record.
+func StreakOf(offset int64) Streak { return Streak{First: offset, Last: offset, Count: 1} }
 
 // IsLasting reports whether later records were compared, and all have the trait.
 func (d Difference) IsLasting() bool { return d.Alike > 0 && d.Alike == d.Later }

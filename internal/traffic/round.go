@@ -113,6 +113,8 @@ type Sampled struct {
 	Read   int64         `json:"read,omitzero"`  // those before the record; older saved checks lack it
 	Next   int64         `json:"next,omitzero"`  // the offset of the first one that the group has not read; negative if there is none
 	Later  int64         `json:"later,omitzero"` // the records of any format after that one; older saved checks lack it
+	// Streaks has the first unread values, if the Sample has several formats. Older saved checks lack it.
+	Streaks []Streak `json:"streaks,omitzero"`
 }
 
 // Wait is something that further rounds can decide.

@@ -25,6 +25,7 @@ const (
 	mostFormats     = 16
 	mostTracked     = 1024 // differences in one part of the records
 	mostDifferences = 48
+	mostStreaks     = 16 // of one format or difference
 )
 
 // Records collects the records around the first one that a group has not read.
@@ -43,6 +44,7 @@ type side struct {
 // entry is a copy of the parts of a record that are compared.
 type entry struct {
 	offset  int64
+	before  *entry // the record before it on its side, or nil
 	size    int
 	format  format.Format
 	value   []byte // nil if it has no fields, or there is no room
@@ -60,6 +62,9 @@ func (c *Records) Add(r *record.Record) {
 		return
 	}
 	e := &entry{offset: r.Offset, size: len(r.Value), format: format.Of(r.Value), key: keyFormat(r.Key), headers: headersOf(r)}
+	if n := len(to.all); n > 0 {
+		e.before = to.all[n-1]
+	}
 	canHaveFields := e.format.Kind == format.JSON || e.format.HasSchemaID()
 	if canHaveFields && to.bytes+e.size <= keptBytes {
 		e.value = bytes.Clone(r.Value)
@@ -93,6 +98,9 @@ func (c *Records) Sample() *traffic.Sample {
 	for i, e := range all {
 		countFormat(s, e, len(all)-1-i)
 	}
+	if len(s.Formats) == 1 {
+		s.Formats[0].Streaks = nil
+	}
 	s.Contrast = c.Compare(nil)
 	return s
 }
@@ -110,9 +118,25 @@ func countFormat(s *traffic.Sample, e *entry, later int) {
 	known.Count++
 	if e.offset < s.Offset {
 		known.Read++
-	} else if known.Next < 0 {
+		return
+	}
+	if known.Next < 0 {
 		known.Next, known.Later = e.offset, int64(later)
 	}
+	known.Streaks = extendStreaks(known.Streaks, e)
+}
+
+// extendStreaks adds a record to the last streak if it directly follows that, and else as a new streak if there is room.
+func extendStreaks(streaks []traffic.Streak, e *entry) []traffic.Streak {
+	n := len(streaks)
+	switch {
+	case n > 0 && e.before.offset == streaks[n-1].Last:
+		streaks[n-1].Last = e.offset
+		streaks[n-1].Count++
+	case n < mostStreaks:
+		streaks = append(streaks, traffic.StreakOf(e.offset))
+	}
+	return streaks
 }
 
 // medianSize returns the median size of the values that are not empty, or 0.
@@ -226,11 +250,15 @@ func (p part) differences(usual *pattern, records []*entry) []traffic.Difference
 			if t := known[d]; t != nil && t.last != e { // the elements of an array can repeat a deviation
 				t.Alike++
 				t.last = e
+				t.Streaks = extendStreaks(t.Streaks, e)
 			}
 		})
 	}
 	for _, t := range all {
 		t.Later = int64(compared - t.first)
+		if t.IsLasting() && t.Alike >= Least { // no skip passes them, and a new schema can have many differences
+			t.Streaks = nil
+		}
 	}
 	return lists.Map(withoutData(all), func(t *tally) traffic.Difference { return t.Difference })
 }

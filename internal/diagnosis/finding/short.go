@@ -86,6 +86,7 @@ func (in *telling) shortIn(room int, excerpts bool) Block {
 	if text := in.Course.EndText(); text != "" && !in.lead.isBlamedLoss() {
 		b.Add(Plainly, "Ended by: "+text+".")
 	} else if !isLogged || !b.IsOver {
+		in.addCaveat(&b)
 		in.addFix(&b)
 	}
 	in.addCommands(&b)
@@ -231,6 +232,13 @@ func (in *telling) addFix(b *Block) {
 }
 
 func (in *telling) move() Move { return cmp.Or(in.origin.Move, in.lead.Move) }
+
+// addCaveat adds what the move of an open incident leaves unsolved.
+func (in *telling) addCaveat(b *Block) {
+	if !in.IsOver() {
+		b.Add(Plainly, in.move().Caveat)
+	}
+}
 
 // addCommands adds a command that shows more, and one that repairs. A repair that needs two commands has the room of both.
 func (in *telling) addCommands(b *Block) {

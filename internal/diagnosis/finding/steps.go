@@ -36,6 +36,7 @@ type Move struct {
 	Command string // a command line for a POSIX shell
 	Effect  string // the effect of the write, such as "skips the record"
 	Risk    string // the risk for the short form, such as "the group loses the record"
+	Caveat  string // a sentence about what the move leaves unsolved, or ""; the short form always has room for it
 }
 
 // String returns the command with a comment about its use and its risk, or "" if there is none.

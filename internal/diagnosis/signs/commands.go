@@ -11,6 +11,7 @@ import (
 	"github.com/kscope/kscope/internal/diagnosis/finding"
 	"github.com/kscope/kscope/internal/diagnosis/model"
 	"github.com/kscope/kscope/internal/diagnosis/words"
+	"github.com/kscope/kscope/internal/traffic"
 )
 
 // BrokerAddress is the address of a broker that has served clients. It is "" if there is none, or if
@@ -76,34 +77,28 @@ func SeeStored(q *check.Pass, f *check.Draft, r Record) {
 	f.Run(append(command, r.Address())...)
 }
 
-// Pill is the offset of a record that blocks a cursor.
+// Pill is a record that blocks a cursor, with those that directly follow it and would block it too.
 type Pill struct {
 	Cursor *model.Cursor
-	Offset int64
+	traffic.Streak
 }
-
-// mostSkips is the number of partitions in one command, so that a user can still read it before running it.
-const mostSkips = 24
 
 // SkipPills adds the command that moves one group past some records. The caller must be certain of the cause.
 func SkipPills(q *check.Pass, f *check.Draft, all ...Pill) {
-	pills := all[:min(len(all), mostSkips)]
 	var places []string
 	repeatsFinished := false
-	for _, p := range pills {
-		next := p.Offset + 1
+	for _, p := range all {
+		next := p.Last + 1
 		// A share group gets all records from its new start offset on, also those that it has finished.
-		if queue := p.Cursor.Queue(); queue != nil && queue.Oldest == p.Offset {
-			next += queue.Following
+		if queue := p.Cursor.Queue(); queue != nil && queue.Oldest == p.First {
+			next = max(next, p.First+1+queue.Following)
 			repeatsFinished = repeatsFinished || queue.Ahead > queue.Following
 		}
 		places = append(places, fmt.Sprintf("%s@%d", p.Cursor.Partition.Place, next))
 	}
 	records := "the record"
-	if len(all) > len(pills) {
-		records = fmt.Sprintf("%d of the %s", len(pills), words.Count(len(all), "record"))
-	} else if len(all) > 1 {
-		records = words.Count(len(all), "record")
+	if n := lists.Total(all, func(p Pill) int64 { return p.Count }); n > 1 {
+		records = words.Count(n, "record")
 	}
 	skip := finding.Move{Label: "Skip", Effect: "skips " + records + ", which the group then loses", Risk: "the group loses " + records}
 	if repeatsFinished {

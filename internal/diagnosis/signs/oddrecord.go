@@ -142,7 +142,7 @@ func (c *comparison) differences() (all []traffic.Difference) {
 	}
 	// A trait that only comes and goes among the later records is optional, although the read ones happen not to show it.
 	all = append(all, lists.Where(c.Differences, func(d traffic.Difference) bool {
-		return d.Offset == c.Offset || d.Alike == 0 || c.recurs(d)
+		return d.Offset == c.Offset || afterBurst(d).Alike == 0 || c.recurs(d)
 	})...)
 	slices.SortStableFunc(all, func(a, b traffic.Difference) int { return cmp.Compare(a.Offset, b.Offset) })
 	return all
@@ -150,6 +150,7 @@ func (c *comparison) differences() (all []traffic.Difference) {
 
 func (c *comparison) differenceOf(v traffic.Sampled) traffic.Difference {
 	d := traffic.Difference{Trait: traffic.Trait{Part: traffic.FormatPart}, Offset: v.Next, Later: v.Later, Alike: v.Count - v.Read - 1}
+	d.Streaks = v.Streaks
 	if c.Compared != nil {
 		return d
 	}
@@ -191,6 +192,7 @@ func (c *comparison) formatAt(offset int64) (traffic.Sampled, bool) {
 
 // recurs reports whether all later records have a trait, or many of them, as when only some producers have changed.
 func (c *comparison) recurs(d traffic.Difference) bool {
+	d = afterBurst(d)
 	isCommon := d.Alike+1 >= LeastValues && rareShare.Reached(d.Alike+1, d.Later+1)
 	return d.IsLasting() || isCommon
 }

@@ -225,6 +225,37 @@ func TestManyNewFieldsAreBounded(t *testing.T) {
 	}
 }
 
+func TestPillsOfSavedSamples(t *testing.T) {
+	const usual = `{"kind":8,"count":50,"read":20,"next":11}`
+	for text, want := range map[string]string{
+		`{"kind":9,"count":2,"next":7}`: "{{7 7 1} [] 1}", // an earlier release has saved no streaks
+		`{"kind":9,"count":4,"next":7,"streaks":[{"first":7,"last":9,"count":2},{"first":15,"last":15,"count":1}]}`: "{{7 9 2} [{15 15 1}] 1}",
+	} {
+		var s traffic.Sample
+		if err := json.Unmarshal([]byte(`{"offset":7,"formats":[`+usual+","+text+`]}`), &s); err != nil {
+			t.Fatal(err)
+		}
+		if got := fmt.Sprint(compare(&s, false).oddity(model.Place{}).Pills()); got != want {
+			t.Errorf("%s: got %s, want %s", text, got, want)
+		}
+	}
+}
+
+func TestStreakOfPillsSpansMarkers(t *testing.T) {
+	all := &contrast.Records{Offset: 40}
+	for offset := int64(0); offset < 100; offset += 2 {
+		r := &record.Record{Offset: offset, Value: []byte(`{"id":1}`)}
+		if offset == 40 || offset == 42 {
+			r.Value = []byte("text")
+		}
+		all.Add(r)
+	}
+	got := compare(all.Sample(), false).oddity(model.Place{}).Pills()
+	if want := (traffic.Streak{First: 40, Last: 42, Count: 2}); got.First != want || got.Later != nil {
+		t.Errorf("got %+v, want only %+v", got, want)
+	}
+}
+
 // The kind 8 is JSON, and 9 is text.
 func TestSamplesOfEarlierReleases(t *testing.T) {
 	for formats, want := range map[string]string{

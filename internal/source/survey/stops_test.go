@@ -121,7 +121,7 @@ func TestSkipPassesThePillOfEachPartition(t *testing.T) {
 	}{
 		1:  {"at a poison pill", "loses the record", 1},
 		3:  {"at a poison pill in 3 partitions", "loses 3 records", 3},
-		30: {"at a poison pill in 30 partitions", "loses 24 of the 30 records", 24},
+		30: {"at a poison pill in 30 partitions", "loses 30 records", 30},
 	} {
 		c, _, s := withLog(t, 50)
 		g := c.groups["billing"]
@@ -146,6 +146,52 @@ func TestSkipPassesThePillOfEachPartition(t *testing.T) {
 		places := strings.Count(f.Move.Command, fmt.Sprintf("@%d", g.offsets[0]+1))
 		if !strings.HasSuffix(f.Headline.Now, want.headline) || !strings.HasSuffix(f.Move.Risk, want.risk) || places != want.places {
 			t.Errorf("%d pills: got %q with %+v", pills, f.Headline.Now, f.Move)
+		}
+	}
+}
+
+// The patterns are the unread records of each partition: x is text, b is binary, f lacks a field, and a dot is usual.
+func TestSkipPassesAdjacentPillsAndNamesLaterOnes(t *testing.T) {
+	const usual = "...................."
+	values := map[rune]string{'.': `{"id":1}`, 'x': "POISON", 'b': "\xff\xfe\x01", 'f': "{}"}
+	for patterns, want := range map[string]struct{ places, risk, later string }{
+		"x" + usual:                      {"orders/0@51", "the record", ""},
+		"xx" + usual:                     {"orders/0@52", "2 records", ""},
+		"xxxxxxxx" + usual:               {"orders/0@58", "8 records", ""},
+		"ff" + usual:                     {"orders/0@52", "2 records", ""},
+		"xbf" + usual:                    {"orders/0@53", "3 records", ""},
+		"x...x" + usual:                  {"orders/0@51", "the record", "orders/0@54"},
+		"x.f..bbb" + usual:               {"orders/0@51", "the record", "orders/0@52 and orders/0@55 to orders/0@57"},
+		"x" + usual + " .....x" + usual:  {"orders/0@51", "the record", "orders/1@55"},
+		"x" + usual + " ...ff" + usual:   {"orders/0@51", "the record", "orders/1@53 and orders/1@54"},
+		"x" + usual + " x xx":            {"orders/0@51 orders/1@51 orders/2@52", "4 records", ""},
+		"x" + usual + " xxxxxxxxxxxxxxx": {},
+	} {
+		c, _, s := withLog(t, 50)
+		g := c.groups["billing"]
+		c.topics["orders"], g.offsets, g.members = nil, nil, [][]any{{}}
+		for i, pattern := range strings.Fields(patterns) {
+			p := replicated(1)
+			p.end = 0
+			for _, kind := range strings.Repeat(".", 50) + pattern {
+				p.write(plain, values[kind])
+			}
+			g.offsets = append(g.offsets, 50)
+			c.topics["orders"] = append(c.topics["orders"], p)
+			g.members[0] = append(g.members[0], i)
+		}
+		var all finding.Incidents
+		c.events(s, 46, func(v service, _ int) { all = v.Incidents() })
+		f := all[0].Root()
+		_, places, _ := strings.Cut(f.Move.Command, " billing ")
+		if f.Cause != "poison-record" || places != want.places || strings.TrimPrefix(f.Move.Risk, "the group loses ") != want.risk {
+			t.Errorf("%s: got %s with %+v", patterns, f.Cause, f.Move)
+		}
+		for _, text := range []string{f.Evidence.String(), fmt.Sprint(all[0].Short(true).Lines)} {
+			_, later, _ := strings.Cut(text, "can stop again at ")
+			if later, _, _ = strings.Cut(later, "."); later != want.later {
+				t.Errorf("%s: want the later pills %q, got %s", patterns, want.later, text)
+			}
 		}
 	}
 }

@@ -10,6 +10,7 @@ import (
 	"github.com/kscope/kscope/internal/diagnosis/model"
 	"github.com/kscope/kscope/internal/diagnosis/signs"
 	"github.com/kscope/kscope/internal/diagnosis/words"
+	"github.com/kscope/kscope/internal/traffic"
 )
 
 const manyStarts = 10
@@ -158,7 +159,7 @@ func stuckAt(q *check.Pass, u *model.Cursor) *check.Draft {
 	// A consumer also repeats a good record while its database is down, or if the record does not arrive.
 	if isOdd && !mayBeNetwork {
 		f.Blame("%s {is|was} stuck at a poison pill", name)
-		signs.SkipPills(q, f, signs.Pill{Cursor: u, Offset: r.Offset})
+		signs.SkipPills(q, f, signs.Pill{Cursor: u, Streak: traffic.StreakOf(r.Offset)})
 	}
 	return f
 }
