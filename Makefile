@@ -23,7 +23,7 @@
 # make exam         grade kscope report on new faults of a real cluster; EXAM="-seed 7 -keep /a/folder" has the flags
 # make town         grade report, doctor and --watch on a shared cluster, in 15 minutes; TOWN="-seed 7 -keep /a/folder" has the flags
 #                   TOWN=-day instead grades the shipped alerts on a quiet day and three faults, in 16 minutes; needs Prometheus
-# make simulate     grade the diagnosis of lag on simulated groups; SIMULATE="-seed 7 -flows 1000 -mistakes" has the flags
+# make simulate     grade the diagnosis on simulated groups and their stories; SIMULATE="-seed 7 -flows 1000 -mistakes" has the flags
 # make frameworks   run Kafka Streams, Flink and others, healthy and broken; FRAMEWORKS="-run Live/flink -record" has the flags
 # make drills       run each drill with a careless and a careful program of four libraries, and compare whole series with journals
 # make conversations  record the responses of Kafka to the conversations of conform, in 5 minutes

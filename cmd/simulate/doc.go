@@ -1,10 +1,14 @@
 // Command simulate grades the diagnosis of consumer lag on simulated consumer groups:
 //
-//	go run ./cmd/simulate [-seed N] [-flows N] [-sources LIST] [-mistakes] [-ungraded] [-story FLOW] [-audited N]
+//	go run ./cmd/simulate [-seed N] [-flows N] [-sources LIST] [-stories N] [-mistakes] [-ungraded]
+//	go run ./cmd/simulate [-seed N] -flow N
+//	go run ./cmd/simulate [-seed N] -story N [-json]
 //
-// It prints the share of the faults that were reported, and that of the healthy groups with a warning. With -mistakes,
-// it also lists the wrong verdicts, and with -ungraded the faults that do not count. With -story and the same other
-// flags, it shows the course of one of these flows.
-// It then prints the false statements about further flows with outages, and their number among all.
-// Package internal/testkit/sim describes the flows and their truth.
+// For the flows, it prints the share of the faults that were reported, and that of the healthy groups with a warning.
+// For the stories, it prints the share that is told right, by number of steps, by step, by kind of group and by view.
+// With -flows 0 or -stories 0, it leaves out that part.
+//
+// With -mistakes, it also lists the wrong verdicts, and with -ungraded the faults that do not count. With -flow and the
+// same other flags, it shows the course of one flow. With -story, it shows the steps and the real episodes of one story,
+// and the text of each view. Package internal/testkit/sim describes the flows and the stories.
 package main

@@ -1,9 +1,11 @@
 package main
 
 import (
+	"errors"
 	"flag"
 	"fmt"
 	"os"
+	"runtime/debug"
 	"slices"
 	"strings"
 	"time"
@@ -13,7 +15,7 @@ import (
 
 func main() {
 	t := sim.Trial{Sources: sim.Sources()}
-	flag.Uint64Var(&t.Seed, "seed", 1, "`number` that determines the flows")
+	flag.Uint64Var(&t.Seed, "seed", 1, "`number` that determines the flows and the stories")
 	flag.IntVar(&t.Flows, "flows", 200, "`number` of flows")
 	flag.DurationVar(&t.Length, "for", 24*time.Hour, "`time` for which each flow is observed")
 	flag.DurationVar(&t.Interval, "interval", time.Minute, "`time` between the rounds of a watch")
@@ -21,14 +23,24 @@ func main() {
 		t.Sources, err = parseSources(list)
 		return err
 	})
-	mistakes := flag.Bool("mistakes", false, "list the missed faults and the needless warnings")
+	stories := flag.Int("stories", 100, "`number` of stories")
+	mistakes := flag.Bool("mistakes", false, "list the missed faults, the needless warnings and the mistakes in stories")
 	exempt := flag.Bool("ungraded", false, "list the faults that are not graded")
-	story := flag.Int("story", -1, "show the course of the flow with this `number` instead")
-	audited := flag.Int("audited", 100, "`number` of further flows with outages, whose statements are compared with their journals")
+	flow := flag.Int("flow", -1, "show the course of the flow with this `number` instead")
+	story := flag.Int("story", -1, "show the story with this `number` instead, with the text of each view")
+	asJSON := flag.Bool("json", false, "with -story, show the JSON of each view instead of its text")
 	flag.Parse()
-	err := run(t, *story, *mistakes, *exempt)
-	if err == nil && *story < 0 {
-		err = audit(t.Seed, *audited)
+	debug.SetGCPercent(400) // the heap is small, and collecting it would take a fifth of the time
+	var err error
+	switch {
+	case t.Interval < time.Second || t.Length < t.Interval || t.Length > sim.MaxLength:
+		err = fmt.Errorf("-interval must be at least 1s, and -for between that and %v", sim.MaxLength)
+	case *story >= 0:
+		err = showStory(sim.DrawStory(t.Seed, uint64(*story)), *asJSON)
+	case *flow >= 0:
+		err = t.Course(os.Stdout, sim.NewLab(), *flow)
+	default:
+		err = errors.Join(gradeFlows(t, *mistakes, *exempt), gradeStories(t.Seed, *stories, *mistakes))
 	}
 	if err != nil {
 		fmt.Fprintln(os.Stderr, "simulate:", err)
@@ -46,12 +58,9 @@ func parseSources(list string) (all []sim.Source, err error) {
 	return all, nil
 }
 
-func run(t sim.Trial, story int, mistakes, exempt bool) error {
-	if t.Interval < time.Second || t.Length < t.Interval || t.Length > sim.MaxLength {
-		return fmt.Errorf("-interval must be at least 1s, and -for between that and %v", sim.MaxLength)
-	}
-	if story >= 0 {
-		return t.Story(os.Stdout, sim.NewLab(), story)
+func gradeFlows(t sim.Trial, mistakes, exempt bool) error {
+	if t.Flows <= 0 {
+		return nil
 	}
 	score, err := t.Run(sim.NewLab())
 	if err == nil && mistakes {
@@ -66,11 +75,22 @@ func run(t sim.Trial, story int, mistakes, exempt bool) error {
 	return score.Write(os.Stdout, t.Sources)
 }
 
-func audit(seed uint64, flows int) error {
-	a, err := sim.NewLab().Audit(seed, flows)
+func gradeStories(seed uint64, n int, mistakes bool) error {
+	if n <= 0 {
+		return nil
+	}
+	all, err := sim.TellStories(seed, n)
+	if err == nil && mistakes {
+		err = all.WriteMistakes(os.Stdout)
+	}
 	if err != nil {
 		return err
 	}
 	fmt.Println()
-	return a.Write(os.Stdout)
+	return all.Write(os.Stdout)
+}
+
+func showStory(p sim.Plan, asJSON bool) error {
+	s, err := sim.NewLab().Tell(p)
+	return errors.Join(err, s.Write(os.Stdout, asJSON))
 }

@@ -1,6 +1,7 @@
 package town
 
 import (
+	"fmt"
 	"maps"
 	"path/filepath"
 	"slices"
@@ -13,7 +14,8 @@ import (
 // longestPoll is twice the interval of --watch, because a poll is late while a broker is dead.
 const longestPoll = 30 * time.Second
 
-// gradeStatements compares each statement in the JSON of doctor with the journals. The goal is no false one.
+// gradeStatements compares the rows of groups, the events of histories, the lines of trails and the downtimes of brokers
+// with the journals. The goal is no false one.
 func gradeStatements(dir string) Row {
 	row := Row{Name: "statements"}
 	m, err := readMinutes(dir)
@@ -37,7 +39,7 @@ func gradeStatements(dir string) Row {
 		row.Details = append(row.Details, lists.Map(found.With(truth.False), func(s truth.Statement) string { return output + ": " + s.String() })...)
 	}
 	row.Passed = failures == 0 && len(all.With(truth.False)) == 0 && len(all.With(truth.True)) > 0
-	row.Result = all.Summary()
+	row.Result = fmt.Sprintf("%d false", len(all.With(truth.False)))
 	return row
 }
 
@@ -46,5 +48,5 @@ func gradeOutput(g *truth.Grader, dir, output string, run truth.Span) (truth.Sta
 	if err != nil {
 		return nil, err
 	}
-	return g.Grade(data, truth.Look{Seen: run, Poll: min(run.Length(), longestPoll)})
+	return g.Statements(data, truth.Look{Seen: run, Poll: min(run.Length(), longestPoll)})
 }

@@ -28,7 +28,10 @@ func hanging() []*sim.Flow {
 		Length:   sim.Lead + time.Hour,
 		Producer: sim.Producer{Rate: 2, Partitions: 1, Skew: 1},
 		Consumer: sim.Consumer{Life: sim.Service, Members: 1, Capacity: 200, Chunk: 100, Commit: sim.ByTime, Interval: 4 * time.Second},
-		Trouble:  sim.Trouble{Fault: sim.Hangs, Onset: onset, Repair: sim.Span{From: repair, To: repair + 20*time.Second}},
+		Steps: []sim.Step{
+			{Action: sim.Hang, At: onset}, {Action: sim.Stop, At: repair}, {Action: sim.SkipOne, At: repair + 6*time.Second},
+			{Action: sim.Start, At: repair + 16*time.Second},
+		},
 	}.Run()}
 }
 

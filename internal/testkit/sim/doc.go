@@ -8,6 +8,11 @@
 // Some flows mislead: a partition has no offset until its first record is read, timestamps are the times of events, or
 // the members give up a second topic, whose offsets then stand still.
 //
+// # Steps
+//
+// Everything that goes wrong is a [Step]. Its action is a letter of the alphabet in steps.go, such as a crash, a poison
+// pill or a rewind. A flow from Draw has at most one step, its fault, which lasts to the end.
+//
 // # Truth
 //
 // The peak of a flow is the longest wait of a record if the flow has no fault, apart from a replay. A fault is due when
@@ -19,16 +24,20 @@
 // # Sources
 //
 // Each Source encodes Kafka's messages, and passes them through package traffic to a real report. The simulator
-// takes the place of package survey: it computes the backlogs and the history that a cluster would return.
+// takes the place of package survey: it computes the backlogs, samples and histories that a cluster would return.
 //
-// # Statements
+// # Stories
 //
-// [Lab.Audit] has flows of all four kinds with two outages and a deployment. It checks them during and after each outage,
-// with whole and cut histories, and watches them. Package truth compares the JSON of each report with the flow's journal.
+// A story is a service of any kind of group with up to four steps. DrawStory chooses their times, and Run draws each
+// action from those that fit the state of the flow, so a step can come before the last one is repaired.
+//
+// [Lab.Tell] runs doctor at several moments, with --since, --group and --watch, with a history that is cut, and for a
+// trail. Package truth grades each answer. A story that ends at a pill goes on with its printed Skip commands, and the
+// group must then read on. A story is told right if no answer has a mistake, and all answers agree.
 //
 // # Limits
 //
-// One broker leads and coordinates everything, and never fails. A [Downtime] only affects a follower. Nothing is deleted,
-// event times keep their order, and no group replaces another one. Captures have the commits of the groups and the
-// requests of a monitor, but no Produce and no Fetch.
+// One broker leads and coordinates everything, and never fails. A [Downtime] only affects a follower. Event times keep
+// their order, no group replaces another one, and the members of a group start and stop together. Share groups get no
+// pills and no retention. Captures have the commits of the groups and the requests of a monitor, but no Produce and no Fetch.
 package sim

@@ -2,6 +2,7 @@ package sim
 
 import (
 	"math"
+	"slices"
 	"sort"
 	"time"
 )
@@ -24,7 +25,11 @@ func (c counts) row(t int) []int32 { return c.all[t*c.partitions:][:c.partitions
 func (c counts) at(t, partition int) int32 { return c.all[t*c.partitions+partition] }
 
 // roster is a change of the members.
-type roster struct{ tick, members int }
+type roster struct {
+	tick, members int
+	joined        int // the generation in which the members have joined
+	died          int // the tick at which they have crashed, or 0
+}
 
 // Flow is the course of a Plan.
 type Flow struct {
@@ -39,23 +44,32 @@ type Flow struct {
 	rosters            []roster
 	waits              []int32 // in ticks, of the oldest record that is not committed
 	lastCommit         int     // the tick after which the offsets in its topic stay as they are
+
+	// What the steps have done.
+	moves, pills, failures, deletions []event
+	slow, silences                    []Span
 }
 
 // Run simulates the flow.
 func (p Plan) Run() *Flow {
 	f := &Flow{Plan: p, group: p.Group(), topic: p.Group() + ".in", step: tick, ticks: int(p.Length/tick) + 1}
-	f.lastCommit = f.ticks
+	f.lastCommit, f.Steps = f.ticks, slices.Clone(p.Steps)
+	if p.HasSpare {
+		f.Widened = math.MaxInt64
+	}
 	if p.Rewind == 0 {
 		f.born = int(p.Replay / tick)
 	}
 	f.written, f.committed = newCounts(f.ticks, p.Partitions), newCounts(f.ticks, p.Partitions)
 	f.waits = make([]int32, f.ticks)
 	f.write()
-	replay := f.consume(Trouble{})
+	replay := f.consume(nil)
 	f.findRhythm(replay)
-	if p.Fault != Healthy {
-		f.Onset = max(f.Onset, replay.To+time.Minute) // the waits of the replay would make the fault due at once
-		f.consume(f.Trouble)
+	if len(f.Steps) > 0 {
+		if f.Replay > 0 {
+			f.Steps[0].At = max(f.Steps[0].At, replay.To+time.Minute) // the waits of the replay would make the fault due at once
+		}
+		f.consume(f.Steps)
 		f.findDeadline()
 	}
 	return f
@@ -82,10 +96,13 @@ func (f *Flow) subscription(generation int) []string {
 	return []string{f.topic}
 }
 
-// Slower returns the same course with all times multiplied by a factor. Of the Plan, only Length, Onset, Dropped and EventAge are adapted.
+// Slower returns the same course with all times multiplied by a factor. Of the Plan, only Length, the times of Steps, Dropped and EventAge are adapted.
 func (f *Flow) Slower(factor time.Duration) *Flow {
 	g := *f
-	g.step, g.Length, g.Onset = f.step*factor, f.Length*factor, f.Onset*factor
+	g.step, g.Length, g.Steps = f.step*factor, f.Length*factor, slices.Clone(f.Steps)
+	for i := range g.Steps {
+		g.Steps[i].At *= factor
+	}
 	g.Dropped = Span{f.Dropped.From * factor, f.Dropped.To * factor}
 	g.EventAge = f.EventAge * factor
 	g.Peak, g.Due, g.longWaits = f.Peak*factor, f.Due*factor, nil
@@ -133,6 +150,9 @@ func (f *Flow) write() {
 			daily = 1 + f.Swing*math.Cos(2*math.Pi*float64(at-f.Noon)/float64(day))
 		}
 		expected, before, row := f.rateAt(at, daily)*tick.Seconds(), f.written.row(t-1), f.written.row(t)
+		if slices.ContainsFunc(f.silences, func(s Span) bool { return s.From < at && at <= s.To }) {
+			expected = 0
+		}
 		for i, share := range shares {
 			if at <= f.Widened {
 				share = narrow[i]
@@ -169,6 +189,29 @@ func (f *Flow) timeOf(t int) time.Duration { return time.Duration(t) * f.step }
 
 func (f *Flow) exists(at time.Duration) bool { return f.tickAt(at) >= f.born }
 
+// partitionsAt returns the number of partitions at a time.
+func (f *Flow) partitionsAt(at time.Duration) int {
+	if f.HasSpare && at < f.Widened {
+		return f.Partitions - 1
+	}
+	return f.Partitions
+}
+
+// startAt returns the first record of a partition that is not deleted at a time.
+func (f *Flow) startAt(partition int, at time.Duration) (record int32) {
+	for _, e := range f.deletions {
+		if e.partition == partition && f.timeOf(e.tick) <= at {
+			record = e.record
+		}
+	}
+	return record
+}
+
+// isMove reports whether a tool has set the offset of a partition at a tick.
+func (f *Flow) isMove(t, partition int) bool {
+	return slices.ContainsFunc(f.moves, func(e event) bool { return e.tick == t && e.partition == partition })
+}
+
 // recordsAt returns the number of records of a partition at a time. Those of a tick are spread evenly over it.
 func (f *Flow) recordsAt(partition int, at time.Duration) int32 {
 	t := f.tickAt(at)
@@ -203,7 +246,7 @@ func (f *Flow) commitAt(t, partition int) int64 {
 	switch records := f.committed.at(min(t, f.lastCommit), partition); {
 	case records > 0:
 		return f.offsetOf(records-1) + 1
-	case f.OmitsUnread:
+	case f.OmitsUnread, partition >= f.partitionsAt(f.timeOf(t)):
 		return null
 	}
 	return 0

@@ -20,19 +20,20 @@ func TestTruth(t *testing.T) {
 	const margin = 10 * time.Second
 	for _, c := range []struct {
 		interval time.Duration
-		trouble  sim.Trouble
+		fault    sim.Step
 		due      time.Duration // after the onset
 	}{
-		{2 * time.Second, sim.Trouble{Fault: sim.Killed}, 4 * time.Minute},
-		{2 * time.Second, sim.Trouble{Fault: sim.Paused}, 4 * time.Minute},
-		{2 * time.Second, sim.Trouble{Fault: sim.TooSlow, Deficit: 0.5}, 8 * time.Minute},
-		{2 * time.Second, sim.Trouble{Fault: sim.HigherDelay, Deficit: 0.25, Factor: 2}, 16 * time.Minute},
-		{time.Minute, sim.Trouble{Fault: sim.Hangs}, 3 * time.Minute}, // it misses the commit at the onset
+		{2 * time.Second, sim.Step{Action: sim.Crash}, 4 * time.Minute},
+		{2 * time.Second, sim.Step{Action: sim.Pause}, 4 * time.Minute},
+		{2 * time.Second, sim.Step{Action: sim.Slow, Deficit: 0.5}, 8 * time.Minute},
+		{2 * time.Second, sim.Step{Action: sim.HigherDelay, Deficit: 0.25, Factor: 2}, 16 * time.Minute},
+		{time.Minute, sim.Step{Action: sim.Hang}, 3 * time.Minute}, // it misses the commit at the onset
 	} {
 		p := steady(c.interval)
-		p.Trouble, p.Onset = c.trouble, sim.Lead
-		if f := p.Run(); (f.Due-f.Onset-c.due).Abs() > margin || (f.Peak-c.interval).Abs() > margin {
-			t.Errorf("%s: got a peak of %v, due after %v; want %v and %v", p.Fault, f.Peak, f.Due-f.Onset, c.interval, c.due)
+		c.fault.At = sim.Lead
+		p.Steps = []sim.Step{c.fault}
+		if f := p.Run(); (f.Due-sim.Lead-c.due).Abs() > margin || (f.Peak-c.interval).Abs() > margin {
+			t.Errorf("%s: got a peak of %v, due after %v; want %v and %v", c.fault.Action, f.Peak, f.Due-sim.Lead, c.interval, c.due)
 		}
 	}
 }
@@ -48,7 +49,7 @@ func TestFaultChangesNothingBeforeItsOnset(t *testing.T) {
 	for number := range uint64(20) {
 		p := sim.Draw(1, number, time.Hour)
 		f := p.Run()
-		p.Trouble = sim.Trouble{}
+		p.Steps = nil
 		healthy := p.Run()
 		for at := time.Duration(0); at < f.HealthyUntil(); at += time.Minute {
 			if f.Lag(at) != healthy.Lag(at) || f.Lag(at) < 0 {

@@ -1,7 +1,6 @@
 package sim
 
 import (
-	"cmp"
 	"slices"
 	"time"
 
@@ -10,35 +9,38 @@ import (
 	"github.com/kscope/kscope/internal/traffic"
 )
 
-// The lookups by time follow the plan of package survey, without its search for the beginnings of silences.
-const (
-	backgroundSteps, backgroundPauses = 24, 4
-	askedSteps, askedPauses           = 240, 120
-	longPause                         = 10 * time.Second
-)
-
 // Cut is the time before which the log of the coordinator was not read, or was compacted. The zero value cuts nothing.
 type Cut struct {
 	At           time.Duration
 	IsCompaction bool // so the last record of each key remains
 }
 
-// history returns what the cluster has stored about some flows in a span.
-func history(flows []*Flow, s Span, isBackground bool, cut Cut) *traffic.History {
-	h := &traffic.History{From: Clock(s.From), To: Clock(s.To), Background: isBackground, Step: s.To - s.From}
-	if !isBackground {
-		h.Step, h.HasTransactions = (h.Step / askedSteps).Round(time.Second), true
+// inquiry describes a reading of the history.
+type inquiry struct {
+	Span
+	Cut
+	isAsked bool // the user has asked for it
+	isNamed bool // it is in the background, for groups that the user has named
+}
+
+// history returns what the cluster has stored about some flows.
+func history(flows []*Flow, q inquiry) *traffic.History {
+	h := &traffic.History{From: Clock(q.From), To: Clock(q.To), Background: !q.isAsked, Named: q.isNamed, Step: q.To - q.From}
+	if q.isNamed {
+		h.Step = leastStep
+	} else if q.isAsked {
+		h.Step, h.HasTransactions = max(h.Step/askedSteps, leastStep).Round(time.Second), true
 	}
 	for _, f := range flows {
-		if !f.exists(s.To) {
+		if !f.exists(q.To) {
 			continue
 		}
-		g := &traffic.GroupHistory{Name: f.group, Changes: f.pastMembers(s, cut)}
-		if cut.At > 0 {
-			g.Complete = millis(cut.At)
+		g := &traffic.GroupHistory{Name: f.group, Changes: f.pastMembers(q.Span, q.Cut)}
+		if q.Cut.At > 0 {
+			g.Complete = millis(q.Cut.At)
 		}
 		for _, view := range f.byTopic() {
-			view.addOffsets(h, g, s, cut)
+			view.addOffsets(h, g, q)
 		}
 		h.Groups = append(h.Groups, g)
 	}
@@ -46,15 +48,25 @@ func history(flows []*Flow, s Span, isBackground bool, cut Cut) *traffic.History
 }
 
 // addOffsets adds the commits of a flow to the history of its group, and the lookups that these lead to.
-func (f *Flow) addOffsets(h *traffic.History, g *traffic.GroupHistory, s Span, cut Cut) {
-	for _, i := range f.commitsAt(f.tickAt(s.To)) {
-		commits, pauses := f.pastCommits(i, s, cut)
+func (f *Flow) addOffsets(h *traffic.History, g *traffic.GroupHistory, q inquiry) {
+	var closer []time.Duration
+	if h.IsJudged() {
+		closer = f.closeTimes(q)
+		g.Probed = lists.Map(closer, millis)
+	}
+	for _, i := range f.commitsAt(f.tickAt(q.To)) {
+		commits, pauses := f.pastCommits(i, q)
 		if len(commits.Commits) > 0 {
 			g.Cursors = append(g.Cursors, commits)
 		}
-		if times := planProbes(pauses, s, h); len(times) > 0 && (len(commits.Commits) > 1 || !h.Background) {
-			h.Logs = append(h.Logs, f.logHistory(i, times, s.To))
+		if len(commits.Commits) < 2 && h.Background {
+			continue // the commits show no rhythm
 		}
+		log := f.logHistory(i, slices.Concat(planProbes(pauses, q, h.Step), closer), q)
+		if h.IsJudged() && f.HasValues {
+			log.Stops = f.pastStops(i, pauses, q)
+		}
+		h.Logs = append(h.Logs, log)
 	}
 }
 
@@ -71,7 +83,7 @@ func (f *Flow) pastMembers(s Span, cut Cut) (all []traffic.GroupChange) {
 		}
 		if f.isClassic() {
 			c.Protocol, c.Type, c.Whole = string(group.Classic), f.protocolType(), true
-		} else if i > 0 && at >= cut.At {
+		} else if i > 0 && at >= cut.At && f.rosters[i].joined == i {
 			c.Left = lists.Map(f.recordedMembers(i-1), func(m traffic.RecordedMember) string { return m.ID })
 		}
 		all = append(all, c)
@@ -83,7 +95,7 @@ func (f *Flow) recordedMembers(generation int) (all []traffic.RecordedMember) {
 	for m := range f.rosters[generation].members {
 		assigned := map[string][]int32{}
 		for _, topic := range f.subscription(generation) {
-			assigned[topic] = f.assigned(m)
+			assigned[topic] = f.assigned(generation, m)
 		}
 		all = append(all, traffic.RecordedMember{
 			ID: f.memberID(generation, m), Client: f.group, Host: memberHost, Poll: 5 * time.Minute, Session: 45 * time.Second,
@@ -120,65 +132,40 @@ func (f *Flow) firstCommit(partition int, from time.Duration, cut Cut) int {
 	return first
 }
 
-// pastCommits is like pastMembers for the offsets of a partition. It also returns the long pauses between them.
-func (f *Flow) pastCommits(partition int, s Span, cut Cut) (u *traffic.CommitHistory, pauses []Span) {
-	first := f.firstCommit(partition, s.From, cut)
+// epochAt returns whether the commit of a tick has a leader epoch. Consumers store one, and tools do not.
+func (f *Flow) epochAt(t, partition int) traffic.Epoch {
+	switch {
+	case f.Protocol == group.Share:
+		return traffic.EpochUnknown
+	case f.isMove(t, partition):
+		return traffic.EpochAbsent
+	}
+	return traffic.EpochPresent
+}
+
+// pastCommits is like pastMembers for the offsets of a partition. It also returns the pauses between them that are probed.
+func (f *Flow) pastCommits(partition int, q inquiry) (u *traffic.CommitHistory, pauses []Span) {
+	first := f.firstCommit(partition, q.From, q.Cut)
 	u = &traffic.CommitHistory{Topic: f.topic, Partition: int32(partition)}
 	last := f.timeOf(first)
 	pauseUntil := func(at time.Duration) {
-		if at-last >= longPause {
+		isLastOrHandover := q.isAsked && at > last && (at == q.To || f.rosterAt(last) != f.rosterAt(at))
+		if at-last >= longPause || isLastOrHandover {
 			pauses = append(pauses, Span{last, at})
 		}
 		last = at
 	}
-	for t, end := first, f.tickAt(s.To); t <= end; t++ {
+	for t, end := first, f.tickAt(q.To); t <= end; t++ {
 		if t != first && !f.isChange(t, partition) {
 			continue
 		}
 		pauseUntil(f.timeOf(t))
 		u.Last = millis(last)
-		u.Commits = append(u.Commits, traffic.Mark{At: u.Last, Offset: f.commitAt(t, partition)})
+		u.Commits = append(u.Commits, traffic.Mark{At: u.Last, Offset: f.commitAt(t, partition), Epoch: f.epochAt(t, partition)})
 		if f.Protocol == group.Share {
 			u.States = append(u.States, f.queueState(t, partition))
 		}
 	}
-	pauseUntil(s.To)
+	pauseUntil(q.To)
 	return u, pauses
-}
-
-// planProbes returns the sorted times for which a partition is asked.
-func planProbes(pauses []Span, s Span, h *traffic.History) (times []time.Duration) {
-	from, step, most := s.From, h.Step, askedPauses
-	if h.Background {
-		if len(pauses) == 0 {
-			return nil
-		}
-		from = max(pauses[0].From, s.From)
-		times, step, most = append(times, s.From), max((s.To-from)/backgroundSteps, longPause), backgroundPauses
-	}
-	for at := from; at < s.To; at += step {
-		times = append(times, at)
-	}
-	slices.SortStableFunc(pauses, func(a, b Span) int { return cmp.Compare(b.To-b.From, a.To-a.From) })
-	for i, p := range pauses {
-		if i < most || p.To == s.To && i < 2*most {
-			times = append(times, p.From, p.To-time.Millisecond)
-		}
-	}
-	slices.Sort(times)
-	return times
-}
-
-func (f *Flow) logHistory(partition int, times []time.Duration, now time.Duration) *traffic.LogHistory {
-	end := f.recordsAt(partition, now)
-	log := &traffic.LogHistory{Topic: f.topic, Partition: int32(partition), End: f.offsetOf(end)}
-	for _, at := range times {
-		record, written := min(f.recordsAt(partition, at+f.EventAge), end), millis(now)
-		if record < end {
-			written = f.stampOf(partition, record)
-		}
-		log.Probes = append(log.Probes, traffic.Probe{Asked: millis(at), Offset: f.offsetOf(record), Written: written})
-	}
-	log.Probes = slices.CompactFunc(log.Probes, func(a, b traffic.Probe) bool { return a.Offset == b.Offset })
-	return log
 }

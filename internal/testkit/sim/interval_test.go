@@ -77,7 +77,9 @@ func TestLawInterval(t *testing.T) {
 				check()
 			})
 		}
-		isDueEarly := func(f *sim.Flow) bool { return goesOn(f) && f.Due < f.Onset+time.Hour/3 && f.Due+2*fewPolls < f.Length }
+		isDueEarly := func(f *sim.Flow) bool {
+			return goesOn(f) && f.Due < f.Fault().At+time.Hour/3 && f.Due+2*fewPolls < f.Length
+		}
 		for _, f := range w.draw(testsize.Of(1, 4), isDueEarly) {
 			run(fmt.Sprint("fault/", f.Number), func() { w.intervalsOfAFault(f) })
 		}
@@ -90,36 +92,34 @@ func TestLawInterval(t *testing.T) {
 
 // intervalsOfAFault compares the watches of a group whose fault goes on.
 func (w *world) intervalsOfAFault(f *sim.Flow) {
-	watch := sim.Watch{Span: sim.Span{From: f.Onset - fewPolls, To: f.Due + 2*fewPolls}}
+	watch := sim.Watch{Span: sim.Span{From: f.Fault().At - fewPolls, To: f.Due + 2*fewPolls}}
 	if w.compareIntervals(f, watch) == nil {
-		w.Errorf("the fault %q has no incident", f.Fault)
+		w.Errorf("the fault %q has no incident", f.Fault().Action)
 	}
 }
 
 // intervalsOfOutages compares the watches of a group with two outages that end, and a deployment. The group has a healthy past,
 // because a pause that takes half of its life can be the first one of a job.
-func (w *world) intervalsOfOutages(kind uint64) {
-	const past = time.Hour
-	const kinds = 8 // a multiple of the kinds of groups, so that the kind stays
-	isBrief := func(o sim.Outage) bool { return o.To-o.From < fewPolls }
-	plan := sim.DrawInterrupted(w.seed, kind)
-	for slices.ContainsFunc(plan.Outages, isBrief) {
-		plan = sim.DrawInterrupted(w.seed, plan.Number+kinds)
+func (w *world) intervalsOfOutages(number uint64) {
+	const past, outage, calm = time.Hour, fewPolls + time.Minute, 3 * time.Minute
+	const second = past + outage + 2*calm
+	plan := sim.DrawStory(w.seed, number)
+	plan.Length, plan.Steps = second+outage+fewPolls, []sim.Step{
+		{Action: sim.Crash, At: past, Length: 30 * time.Second}, {Action: sim.Start, At: past + outage},
+		{Action: sim.Deploy, At: second - calm, Length: 20 * time.Second},
+		{Action: sim.Hang, At: second}, {Action: sim.Deploy, At: second + outage, Length: 10 * time.Second},
 	}
-	plan.Postpone(past)
-	plan.Length += fewPolls
-	watch := sim.Watch{Span: sim.Span{From: plan.Outages[0].From - 2*time.Minute, To: plan.Outages[1].To + fewPolls}}
-	got := w.compareIntervals(plan.Run(), watch)
-	if len(got) != len(plan.Outages) {
-		w.Errorf("the outages %+v have the incidents %v", plan.Outages, got)
+	got := w.compareIntervals(plan.Run(), sim.Watch{Span: sim.Span{From: past - 2*time.Minute, To: plan.Length}})
+	if len(got) != 2 {
+		w.Errorf("the steps %+v have the incidents %v", plan.Steps, got)
 	}
 }
 
 // intervalsOfABroker compares the watches of a broker with a short and a long downtime. Only the long one is an incident.
 func (w *world) intervalsOfABroker(isOrderly bool) {
 	downtimes := sim.DrawDowntimes(w.seed, 0, isOrderly)
-	healthy := sim.DrawInterrupted(w.seed, 0)
-	healthy.Outages, healthy.Deployments, healthy.Length = nil, nil, downtimes[1].To+fewPolls
+	healthy := sim.DrawStory(w.seed, 0)
+	healthy.Steps, healthy.Length = nil, downtimes[1].To+fewPolls
 	got := w.compareIntervals(healthy.Run(), sim.Watch{Span: sim.Span{From: time.Minute, To: healthy.Length}, Downtimes: downtimes})
 	long := slices.MaxFunc(downtimes, func(a, b sim.Downtime) int { return cmp.Compare(a.To-a.From, b.To-b.From) })
 	if len(got) != 1 || got[0].severity != finding.Error || !got[0].hasEnded || got[0].began < long.From || got[0].began > long.To {

@@ -65,7 +65,7 @@ func (o *observer) describeNewer(f *Flow) {
 func (o *observer) shareOffsets(f *Flow) (queues []*traffic.Queue) {
 	t := f.tickAt(o.now)
 	var partitions []object
-	for i := range f.Partitions {
+	for i := range f.partitionsAt(o.now) {
 		start := f.commitAt(t, i)
 		partitions = append(partitions, object{"partitionIndex": i, "startOffset": start, "lag": int64(f.recordsAt(i, o.now)) - start})
 		changed := f.firstCommit(i, o.now, Cut{})
@@ -81,7 +81,7 @@ func (o *observer) shareOffsets(f *Flow) (queues []*traffic.Queue) {
 func (f *Flow) queueState(t, partition int) traffic.QueueState {
 	offset := f.commitAt(t, partition)
 	s := traffic.QueueState{At: millis(f.timeOf(t)), Oldest: offset, Reached: offset}
-	s.IsSet = f.isMove(t)
+	s.IsSet = f.isMove(t, partition)
 	if f.isChange(t, partition) && !s.IsSet {
 		s.Finished = s.At
 	}

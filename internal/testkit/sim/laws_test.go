@@ -22,7 +22,9 @@ func isStop(f *sim.Flow) bool {
 	return isVisible && isStopPlanned(&f.Plan)
 }
 
-func isStopPlanned(p *sim.Plan) bool { return p.Fault == sim.Killed || p.Fault == sim.Hangs }
+func isStopPlanned(p *sim.Plan) bool {
+	return p.Fault().Action == sim.Crash || p.Fault().Action == sim.Hang
+}
 
 // isBusy reports whether a flow gets a record each second, so that its lag cannot be taken for markers.
 func isBusy(f *sim.Flow) bool { return f.Rate >= 1 }
@@ -31,7 +33,7 @@ func isBusy(f *sim.Flow) bool { return f.Rate >= 1 }
 // its producer writes less, so it must have steady traffic.
 func goesOn(f *sim.Flow) bool {
 	isSteady := isBusy(f) && f.Silence.Period+f.Burst.Period == 0 && f.Swing == 0
-	return f.Due > 0 && !f.IsSparse() && (f.Deficit == 0 || isSteady) && f.ShowsRhythm(sim.Span{To: f.Length})
+	return f.Due > 0 && !f.IsSparse() && (f.Fault().Deficit == 0 || isSteady) && f.ShowsRhythm(sim.Span{To: f.Length})
 }
 
 func stateOf(f *sim.Flow, r *report.Report) flow.State {
@@ -88,7 +90,7 @@ func lawAgreementOnStops(t *world) {
 func lawIndependence(t *world) {
 	const subjects = 8
 	flows := t.draw(subjects, func(*sim.Flow) bool { return true })
-	others := t.draw(20, func(f *sim.Flow) bool { return f.Number >= subjects && f.Fault == sim.Healthy })
+	others := t.draw(20, func(f *sim.Flow) bool { return f.Number >= subjects && f.Steps == nil })
 	const end = sim.Lead + lawLength
 	for _, c := range []sim.Check{{At: end}, {At: end, History: flows}, {At: end, History: flows, Since: true}} {
 		all := t.check(slices.Concat(flows, others), c)
@@ -127,14 +129,14 @@ func lawPersistence(t *world) {
 			}
 			ended[f] = severity < worst[f] || isNewAlert
 			if ended[f] {
-				t.Errorf("flow %d (%s) at %v: %v after %v; new alert: %t", f.Number, f.Fault, at, severity, worst[f], isNewAlert)
+				t.Errorf("flow %d (%s) at %v: %v after %v; new alert: %t", f.Number, f.Fault().Action, at, severity, worst[f], isNewAlert)
 			}
 			worst[f] = severity
 		}
 	})
 	for _, f := range flows {
 		if f.Due < f.Length-time.Hour/2 && worst[f] == finding.Notice && !ended[f] {
-			t.Errorf("flow %d (%s) has no warning, although it was due at %v", f.Number, f.Fault, f.Due)
+			t.Errorf("flow %d (%s) has no warning, although it was due at %v", f.Number, f.Fault().Action, f.Due)
 		}
 	}
 }
@@ -142,7 +144,7 @@ func lawPersistence(t *world) {
 func lawIndependenceOfAWatch(t *world) {
 	const subjects = 6
 	flows := t.draw(subjects, func(f *sim.Flow) bool { return f.Due > 0 })
-	others := t.draw(15, func(f *sim.Flow) bool { return f.Fault == sim.Healthy })
+	others := t.draw(15, func(f *sim.Flow) bool { return f.Steps == nil })
 	verdicts := func(watched []*sim.Flow) (all []string) {
 		w := sim.Watch{Span: sim.Span{From: sim.Lead, To: sim.Lead + lawLength}, Interval: 2 * time.Minute}
 		t.watch(watched, w, func(at time.Duration, r *report.Report) {
@@ -167,7 +169,7 @@ func lawWatchKnowsWhatACheckKnows(t *world) {
 	t.watch(flows, sim.Watch{Span: sim.Span{From: sim.Lead, To: end}, Interval: time.Minute}, func(at time.Duration, r *report.Report) {
 		for _, f := range flows {
 			if at == end && len(f.Warnings(checked)) > 0 && len(f.Warnings(r.Incidents().Rows())) == 0 {
-				t.Errorf("flow %d (%s): only the check warns; the watch has %s", f.Number, f.Fault, verdictOf(f, r))
+				t.Errorf("flow %d (%s): only the check warns; the watch has %s", f.Number, f.Fault().Action, verdictOf(f, r))
 			}
 		}
 	})
@@ -178,7 +180,7 @@ func lawScale(t *world) {
 	// A stop depends on the pauses between commits, so these must exceed the tolerance at both speeds. The error
 	// of clocks, which event times have to exceed, does not scale.
 	isSlow := func(p *sim.Plan) bool {
-		awaitsTurn := p.Life == sim.Job && p.Fault == sim.Paused // within a run, that is a matter of seconds
+		awaitsTurn := p.Life == sim.Job && p.Fault().Action == sim.Pause // within a run, that is a matter of seconds
 		return max(p.Interval, p.Period) > 5*flow.Default && p.Replay == 0 && !awaitsTurn && p.EventAge == 0
 	}
 	for _, f := range t.drawOf(6, isSlow, isBusy) {
@@ -253,16 +255,19 @@ func lawWholeLife(t *world) {
 	isRepairable := func(f *sim.Flow) bool { return isStop(f) && f.Peak <= flow.Default && f.Due < f.Length-time.Hour }
 	for _, broken := range t.drawOf(10, isSteady, isRepairable) {
 		plan := broken.Plan
-		plan.Repair = sim.Span{From: broken.Due, To: broken.Due + flow.Default/2}
+		plan.Steps = []sim.Step{
+			plan.Fault(), {Action: sim.Stop, At: broken.Due}, {Action: sim.SkipOne, At: broken.Due + flow.Default/6},
+			{Action: sim.Start, At: broken.Due + flow.Default/2},
+		}
 		f := plan.Run()
 		var before []string // after missed rounds, a stop first looks like a decline
 		var events []finding.Item
-		w := sim.Watch{Span: sim.Span{From: f.Onset - 2*flow.Default, To: f.Due + time.Hour}, Interval: flow.Strict, Seed: t.seed}
+		w := sim.Watch{Span: sim.Span{From: f.Fault().At - 2*flow.Default, To: f.Due + time.Hour}, Interval: flow.Strict, Seed: t.seed}
 		t.watch([]*sim.Flow{f}, w, func(at time.Duration, r *report.Report) {
-			if found := f.Warnings(r.Incidents().Rows()); at < plan.Repair.From && found != nil {
+			if found := f.Warnings(r.Incidents().Rows()); at < broken.Due && found != nil {
 				before = lists.AppendNew(before, fmt.Sprint(finding.Ends, " ", found[0].Rule))
 			}
-			if stateOf(f, r) == flow.FallsBehind && at > plan.Repair.From && !t.Failed() {
+			if stateOf(f, r) == flow.FallsBehind && at > broken.Due && !t.Failed() {
 				t.Errorf("flow %d falls behind at %v, after its repair", f.Number, at)
 			}
 			events = append(events, lists.Where(r.News(), func(e finding.Item) bool { return f.Warnings(finding.Incidents{e.Incident}.Rows()) != nil })...)
@@ -270,7 +275,7 @@ func lawWholeLife(t *world) {
 		story := lists.Map(events, func(e finding.Item) string { return fmt.Sprint(e.Event, " ", e.Incident.Root().Rule) })
 		story = slices.DeleteFunc(story, func(text string) bool { return strings.HasPrefix(text, string(finding.Changes)) })
 		if len(story) != 2 || !slices.Contains(before, story[1]) {
-			t.Errorf("flow %d (%s) has the events %q, want a beginning and one of %q", f.Number, f.Fault, story, before)
+			t.Errorf("flow %d (%s) has the events %q, want a beginning and one of %q", f.Number, f.Fault().Action, story, before)
 		}
 	}
 }

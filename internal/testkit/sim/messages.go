@@ -14,12 +14,13 @@ import (
 // api is a key with a version.
 type api struct{ key, version int }
 
-func listOffsets() api    { return api{2, 1} }
-func metadata() api       { return api{3, 1} }
-func offsetCommit() api   { return api{8, 2} }
-func offsetFetch() api    { return api{9, 2} }
-func describeGroups() api { return api{15, 0} }
-func listGroups() api     { return api{16, 0} }
+func listOffsets() api     { return api{2, 1} }
+func metadata() api        { return api{3, 1} }
+func offsetCommit() api    { return api{8, 2} }
+func offsetFetch() api     { return api{9, 2} }
+func describeGroups() api  { return api{15, 0} }
+func describeConfigs() api { return api{32, 1} }
+func listGroups() api      { return api{16, 0} }
 
 // Values in messages.
 const (
@@ -31,6 +32,11 @@ const (
 
 // buffer is a message that is being written.
 type buffer struct{ data []byte }
+
+func (b *buffer) int8(v byte) *buffer {
+	b.data = append(b.data, v)
+	return b
+}
 
 func (b *buffer) int16(v int) *buffer {
 	b.data = binary.BigEndian.AppendUint16(b.data, uint16(v))
@@ -78,13 +84,30 @@ func (o *observer) metadata() {
 		}
 		response.int32(brokerID).int32(len(o.topics))
 		for _, f := range o.topics {
-			response.int16(0).text(f.topic)
-			response.data = append(response.data, 0) // it is not internal
-			response.int32(f.Partitions)
-			for i := range f.Partitions {
+			response.int16(0).text(f.topic).int8(0) // it is not internal
+			response.int32(f.partitionsAt(o.now))
+			for i := range f.partitionsAt(o.now) {
 				response.int16(0).int32(i).int32(brokerID).ids(replicas).ids(inSync)
 			}
 		}
+	})
+}
+
+// describeConfigs passes on the defaults of Kafka for the retention of some topics.
+func (o *observer) describeConfigs(flows []*Flow) {
+	const topicResource, fromDefault = 2, 5
+	configs := [][2]string{{"cleanup.policy", "delete"}, {"retention.bytes", "-1"}, {"retention.ms", "604800000"}}
+	o.exchange(describeConfigs(), o.client, func(request, response *buffer) {
+		request.int32(len(flows))
+		response.int32(0).int32(len(flows))
+		for _, f := range flows {
+			request.int8(topicResource).text(f.topic).int32(null)
+			response.int16(0).int16(null).int8(topicResource).text(f.topic).int32(len(configs))
+			for _, c := range configs {
+				response.text(c[0]).text(c[1]).int8(0).int8(fromDefault).int8(0).int32(0)
+			}
+		}
+		request.int8(0)
 	})
 }
 
@@ -105,12 +128,12 @@ func (f *Flow) protocolType() string {
 }
 
 func (f *Flow) memberID(generation, member int) string {
-	return fmt.Sprintf("%s-%d-%d", f.group, generation, member)
+	return fmt.Sprintf("%s-%d-%d", f.group, f.rosters[generation].joined, member)
 }
 
-// assigned returns the partitions of a member.
-func (f *Flow) assigned(member int) (all []int32) {
-	for i := member; i < f.Partitions; i += f.Members {
+// assigned returns the partitions of a member in a generation.
+func (f *Flow) assigned(generation, member int) (all []int32) {
+	for i := member; i < f.partitionsAt(f.timeOf(f.rosters[generation].tick)); i += f.Members {
 		all = append(all, int32(i))
 	}
 	return all
@@ -144,7 +167,7 @@ func (f *Flow) describe(b *buffer, generation int) {
 			b.int32(null)
 		})
 		b.sized(func() {
-			partitions := f.assigned(m)
+			partitions := f.assigned(generation, m)
 			b.int16(0).int32(len(topics))
 			for _, topic := range topics {
 				b.text(topic).int32(len(partitions))
@@ -192,10 +215,11 @@ func (o *observer) listOffsets(timestamp int64) {
 		request.int32(null).int32(len(o.topics))
 		response.int32(len(o.topics))
 		for _, f := range o.topics {
-			request.text(f.topic).int32(f.Partitions)
-			response.text(f.topic).int32(f.Partitions)
-			for i := range f.Partitions {
-				offset := int64(0)
+			partitions := f.partitionsAt(o.now)
+			request.text(f.topic).int32(partitions)
+			response.text(f.topic).int32(partitions)
+			for i := range partitions {
+				offset := f.offsetOf(f.startAt(i, o.now))
 				if timestamp == latest {
 					offset = f.offsetOf(f.recordsAt(i, o.now))
 				}

@@ -49,8 +49,11 @@ type observer struct {
 	downtimes []Downtime
 	err       error // the first message that could not be encoded
 
+	visits map[traffic.Position]*visit
+
 	feed              *traffic.Feed
-	now               time.Duration
+	now, previous     time.Duration // the latter is the time of the round before
+	began             time.Duration // the time of this round
 	conn              *capture.Conn
 	followers         [failingBroker + 1]*capture.Conn // by their ids
 	request, response buffer
@@ -68,6 +71,7 @@ func (l *Lab) newReport() *report.Report {
 // observe runs a script, whose exchanges count as kscope's own if isAsked is set.
 func (l *Lab) observe(r *report.Report, flows []*Flow, isAsked bool, script func(*observer)) error {
 	o := &observer{flows: flows, byTopic: map[string]*Flow{}, script: script, isAsked: isAsked, client: "monitor", codec: l.codec}
+	o.visits = map[traffic.Position]*visit{}
 	o.conn = &capture.Conn{Number: 1, Broker: addressOf(brokerID)}
 	if isAsked {
 		o.client = "kscope"
@@ -129,13 +133,18 @@ func (o *observer) groups() []*Flow {
 
 // round asks the cluster at a time. The history may be nil.
 func (o *observer) round(at time.Duration, hasBacklogs bool, h *traffic.History) {
-	o.now = at
+	o.now, o.began, o.previous = at, at, cmp.Or(o.began, at)
 	o.rounds++
-	if o.rounds == 1 || o.downtimes != nil { // nothing else changes the brokers
+	hasGrown := slices.ContainsFunc(o.flows, func(f *Flow) bool { return f.partitionsAt(at) != f.partitionsAt(o.previous) })
+	if o.rounds == 1 || o.downtimes != nil || hasGrown { // nothing else changes the response
 		o.metadata()
 		o.visit()
 	}
-	if o.rounds == 1 { // no record is deleted
+	shrinking := lists.Where(o.flows, func(f *Flow) bool { return f.deletions != nil })
+	if o.rounds == 1 && shrinking != nil {
+		o.describeConfigs(shrinking)
+	}
+	if o.rounds == 1 || hasGrown || shrinking != nil {
 		o.listOffsets(earliest)
 	}
 	groups := o.groups()
@@ -173,15 +182,22 @@ func (o *observer) backlog(topic string, partition int32, offset int64) *traffic
 	if f.HasMarkers {
 		first = (first + 1) / 2
 	}
-	end := f.recordsAt(int(partition), o.now)
-	b := &traffic.Backlog{Offset: offset, Method: traffic.Fetched, Records: int64(end - first), Read: f.offsetOf(end)}
-	if first < end {
-		b.Written = time.UnixMilli(f.stampOf(int(partition), first))
+	i := int(partition)
+	start, end := f.startAt(i, o.now), f.recordsAt(i, o.now)
+	b := &traffic.Backlog{Offset: offset, Method: traffic.Fetched, Lost: int64(max(start-first, 0)), Read: f.offsetOf(end)}
+	first = max(first, start)
+	b.Records = int64(end - first)
+	if first >= end {
+		return b
+	}
+	b.First, b.Written = f.offsetOf(first), time.UnixMilli(f.stampOf(i, first))
+	if f.HasValues {
+		b.Sample = o.sampleAt(f, i, first)
 	}
 	return b
 }
 
-// Watch describes doctor --watch. Its first round reads the history of the Lead before it.
+// Watch describes doctor --watch. A round that reads the history gets that of the Lead before it.
 type Watch struct {
 	Span
 	Interval time.Duration
@@ -201,11 +217,12 @@ func (l *Lab) Watch(flows []*Flow, w Watch, look func(at time.Duration, r *repor
 	r.Window = 3*w.Interval + w.Interval/2
 	return l.observe(r, flows, true, func(o *observer) {
 		o.downtimes = w.Downtimes
-		var h *traffic.History
-		if !w.NoHistory {
-			h = history(flows, Span{max(w.From-Lead, 0), w.From}, true, w.Cut)
-		}
-		for at := w.From; at <= w.To; at, h = at+w.Interval, nil {
+		past := recall{flows: flows, cut: w.Cut}
+		for at := w.From; at <= w.To; at += w.Interval {
+			var h *traffic.History
+			if !w.NoHistory {
+				h = past.next(at)
+			}
 			o.round(at, !w.NoBacklogs, h)
 			look(at, r)
 			switch {
@@ -226,10 +243,14 @@ type Check struct {
 	History []*Flow
 	// Since reports that the user has asked for that history.
 	Since bool
+	// IsNamed reports that the user has named these groups.
+	IsNamed bool
 	// NoBacklogs is as in a Watch.
 	NoBacklogs bool
 	// IsBrief reports that it has a single round.
 	IsBrief bool
+	// Poll is the time between its rounds, or 0 for a second.
+	Poll time.Duration
 	// From is the beginning of the history, if that is later than the Lead before its end.
 	From time.Duration
 	Cut  Cut
@@ -242,18 +263,47 @@ const checkTime = 10 * time.Second
 func (l *Lab) Check(flows []*Flow, c Check) (*report.Report, error) {
 	r := l.newReport()
 	return r, l.observe(r, flows, true, func(o *observer) {
+		if c.IsNamed {
+			o.name(c.History)
+		}
 		first := c.At - checkTime
 		if c.IsBrief {
 			first = c.At
 		}
-		for at := first; at <= c.At; at += time.Second {
-			var h *traffic.History
-			if isDue := at == first && !c.Since || at == c.At && c.Since; isDue && len(c.History) > 0 {
-				h = history(c.History, Span{max(c.At-Lead, c.From), at}, !c.Since, c.Cut)
-			}
-			o.round(at, !c.NoBacklogs && (at == first || at == c.At), h)
+		for at := first; at <= c.At; at += cmp.Or(c.Poll, time.Second) {
+			o.round(at, !c.NoBacklogs, c.historyAt(at, first))
+		}
+		if c.IsNamed && !c.Since {
+			q := c.inquiry(c.At)
+			q.isNamed = true
+			o.round(c.At, !c.NoBacklogs, history(c.History, q))
 		}
 	})
+}
+
+func (c *Check) inquiry(at time.Duration) inquiry {
+	return inquiry{Span: Span{max(c.At-Lead, c.From), at}, Cut: c.Cut, isAsked: c.Since}
+}
+
+// historyAt returns the history that a round reads, or nil. The last round reads it again for the groups that are unsteady
+// or behind.
+func (c *Check) historyAt(at, first time.Duration) *traffic.History {
+	var due []*Flow
+	switch {
+	case c.Since && at == c.At, !c.Since && at == first:
+		due = c.History
+	case at == c.At:
+		due = lists.Where(c.History, func(f *Flow) bool { return f.rosterAt(first) != f.rosterAt(at) || f.Wait(at) >= longPause })
+	}
+	if len(due) == 0 {
+		return nil
+	}
+	return history(due, c.inquiry(at))
+}
+
+// name tells the sinks that the user has asked about some groups.
+func (o *observer) name(flows []*Flow) {
+	o.feed.Update(func(s *traffic.Summary) { s.Groups = lists.Map(flows, (*Flow).Group) })
 }
 
 // Capture returns the report about the traffic of a span. It has each commit and each new end of a log at its tick.

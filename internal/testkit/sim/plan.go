@@ -32,20 +32,6 @@ const (
 	ByTransaction Commit = "transaction"
 )
 
-// Fault is what goes wrong in a flow. It lasts from its onset to its repair, or to the end.
-type Fault string
-
-// The faults.
-const (
-	Healthy     Fault = ""
-	Killed      Fault = "killed" // also a job that is no longer started, and a reader with checkpoints that dies
-	Hangs       Fault = "hangs"  // its members stay in the group
-	Paused      Fault = "paused" // one partition
-	TooSlow     Fault = "slow"
-	CrashLoop   Fault = "crash loop"
-	HigherDelay Fault = "higher delay"
-)
-
 // Cycle is a state that holds for a Length in each Period. It never holds if it is zero.
 type Cycle struct{ Period, Length, Phase time.Duration }
 
@@ -70,6 +56,10 @@ type Producer struct {
 	BurstRate  float64 // in addition to Rate
 	// Widened is the time before which the last partition gets no records, or 0.
 	Widened time.Duration
+	// HasSpare reports that the last partition does not exist until a step adds it.
+	HasSpare bool
+	// HasValues reports that the records have values, which checks compare.
+	HasValues bool
 	// EventAge is the time by which the timestamps are older than their records. It is negative if they are ahead.
 	EventAge time.Duration
 }
@@ -100,6 +90,8 @@ type Consumer struct {
 	Count    int           // of records between commits
 	// OmitsUnread reports that a partition has no offset until the group has read one of its records, as with librdkafka.
 	OmitsUnread bool
+	// PillBlocksMember reports that a pill stops all partitions of its member, and not only its own.
+	PillBlocksMember bool
 
 	Deployments []Span
 	// Dropped is the deployment from which the members no longer subscribe to a second topic, or zero. That topic gets the
@@ -109,26 +101,21 @@ type Consumer struct {
 	Replay, Rewind time.Duration
 }
 
-// Trouble describes a fault.
-type Trouble struct {
-	Fault   Fault
-	Onset   time.Duration
-	Deficit float64       // the share of the records that the group fails to read, or 0
-	Session time.Duration // for which the members stay after they are killed
-	Crash   Cycle         // holds while the process runs
-	Factor  float64       // the ratio of the higher delay and the wait at which the fault is due
-	// Repair is the time in which the group is stopped to end the fault, or zero. In its middle, a tool skips a record.
-	Repair Span
-}
-
 // Plan has everything that determines a flow.
 type Plan struct {
 	Seed, Number uint64
 	Length       time.Duration
 	Producer
 	Consumer
-	Trouble
-	Outages []Outage // in their order
+	Steps []Step // in their order
+}
+
+// Fault returns the first step, which is the only one in a plan from Draw. It is zero for a healthy flow.
+func (p *Plan) Fault() Step {
+	if len(p.Steps) == 0 {
+		return Step{}
+	}
+	return p.Steps[0]
 }
 
 // Lead is the time before the first observation, which only the history of the cluster shows.
@@ -183,7 +170,7 @@ func Draw(seed, number uint64, length time.Duration) Plan {
 		d.events(&p)
 	}
 	if d.chance(0.5) {
-		p.Trouble = d.trouble(&p)
+		p.Steps = []Step{d.fault(&p)}
 	}
 	d.oddities(&p)
 	return p
@@ -194,8 +181,8 @@ func (d dice) oddities(p *Plan) {
 	p.OmitsUnread = d.chance(0.4)
 	switch {
 	case !p.OmitsUnread || p.Partitions == 1:
-	case p.Fault == Paused:
-		p.Widened = p.Onset
+	case p.Fault().Action == Pause:
+		p.Widened = p.Fault().At
 	case d.chance(0.3):
 		p.Widened = d.instant(0, p.Length)
 	}
@@ -206,7 +193,7 @@ func (d dice) oddities(p *Plan) {
 		p.EventAge = -d.duration(5*time.Minute, 2*time.Hour)
 	}
 	isSubscriber := p.Life == Service && p.Members > 0 && p.Replay == 0
-	if at := d.instant(Lead/2, cmp.Or(p.Onset, p.Length)-time.Minute); isSubscriber && d.chance(0.1) {
+	if at := d.instant(Lead/2, cmp.Or(p.Fault().At, p.Length)-time.Minute); isSubscriber && d.chance(0.1) {
 		p.Dropped = Span{at, at + d.duration(4*time.Second, 35*time.Second)}
 		p.Deployments = append(p.Deployments, p.Dropped)
 	}
@@ -278,27 +265,27 @@ func (d dice) events(p *Plan) {
 	}
 }
 
-func (d dice) trouble(p *Plan) Trouble {
-	faults := []Fault{Killed, Killed, Hangs, TooSlow, TooSlow}
+func (d dice) fault(p *Plan) Step {
+	faults := []string{Crash, Crash, Hang, Slow, Slow}
 	if p.Partitions > 1 {
-		faults = append(faults, Paused)
+		faults = append(faults, Pause)
 	}
 	if p.Life == Service {
 		faults = append(faults, CrashLoop, HigherDelay)
 	}
-	t := Trouble{Fault: faults[d.IntN(len(faults))], Onset: d.instant(Lead, p.Length-(p.Length-Lead)/4)}
-	switch t.Fault {
-	case Killed:
-		t.Session = d.instant(0, 45*time.Second)
-	case TooSlow:
-		t.Deficit = d.scale(0.05, 0.7)
+	s := Step{Action: faults[d.IntN(len(faults))], At: d.instant(Lead, p.Length-(p.Length-Lead)/4)}
+	switch s.Action {
+	case Crash:
+		s.Length = d.instant(0, 45*time.Second)
+	case Slow:
+		s.Deficit = d.scale(0.05, 0.7)
 	case CrashLoop:
 		period := d.duration(40*time.Second, 5*time.Minute)
-		t.Crash, t.Deficit = d.cycle(period, d.duration(5*time.Second, period*3/4)), d.scale(0.2, 0.9)
+		s.Runs, s.Deficit = d.cycle(period, d.duration(5*time.Second, period*3/4)), d.scale(0.2, 0.9)
 	case HigherDelay:
-		t.Deficit, t.Factor = d.scale(0.1, 1), d.scale(1.1, 4)
+		s.Deficit, s.Factor = d.scale(0.1, 1), d.scale(1.1, 4)
 	}
-	return t
+	return s
 }
 
 // Group returns the name of the group. Names differ in letters, because rules take numbered groups for those of one program.
@@ -335,13 +322,14 @@ func (p *Plan) Kind() string {
 
 // FaultKind returns the fault in the terms of the flow.
 func (p *Plan) FaultKind() string {
+	action := p.Fault().Action
 	switch {
-	case p.Fault == Killed && p.Life != Service:
+	case action == Crash && p.Life != Service:
 		return "no longer started"
-	case p.Fault == Killed && p.Commit == ByCheckpoint:
+	case action == Crash && p.Commit == ByCheckpoint:
 		return "checkpointer dies"
-	case p.Fault == Paused && p.Widened > 0:
+	case action == Pause && p.Widened > 0:
 		return "new partition unread"
 	}
-	return string(p.Fault)
+	return action
 }

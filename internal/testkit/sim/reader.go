@@ -8,10 +8,10 @@ import (
 // reader is the state of the consumers of a flow while it is simulated.
 type reader struct {
 	*Flow
-	trouble Trouble
-	t       int
-	now     time.Duration
-	fault   Fault // Healthy before the onset
+	trouble
+	steps []Step // that are still to come
+	t     int
+	now   time.Duration
 
 	isUp             bool
 	started, busy    time.Duration // the last start, and the last time at which a scaler had a backlog
@@ -32,22 +32,18 @@ type reader struct {
 type turn struct{ partition, left int }
 
 // consume fills the commits, the members and the waits of a flow. It returns the time of its replay.
-func (f *Flow) consume(trouble Trouble) Span {
+func (f *Flow) consume(steps []Step) Span {
 	n := f.Partitions
-	r := &reader{Flow: f, trouble: trouble, read: make([]int32, n), stored: make([]int32, n), oldest: make([]int, n)}
+	r := &reader{Flow: f, steps: steps, read: make([]int32, n), stored: make([]int32, n), oldest: make([]int, n)}
 	r.turns = make([]turn, max(f.Members, 1))
 	r.nextRun = time.Duration(f.Number) * 37 * time.Second % max(f.Period, 1) // so that jobs do not run together
-	f.rosters = []roster{{tick: f.born}}
+	f.rosters, f.moves = []roster{{tick: f.born}}, nil
 	for r.t = f.born; r.t < f.ticks; r.t++ {
 		r.now = f.timeOf(r.t)
-		if r.now >= trouble.Onset {
-			r.fault = trouble.Fault
-		}
 		r.followReplay()
-		if !r.followRepair() && !r.followOutages() {
-			r.live()
-			r.work()
-		}
+		r.followSteps()
+		r.live()
+		r.work()
 		copy(f.committed.row(r.t), r.stored)
 		f.waits[r.t] = r.longestWait()
 	}
@@ -63,9 +59,8 @@ func (r *reader) followReplay() {
 		if r.Rewind > 0 {
 			r.stop(true)
 			for i, records := range r.written.row(r.tickAt(r.now - r.Rewind)) {
-				r.stored[i] = min(r.stored[i], max(records, r.leastStored()))
+				r.set(i, min(r.stored[i], max(records, r.leastStored())))
 			}
-			clear(r.oldest)
 		}
 	case r.replay.To == r.Length && r.isDrained && r.uncommitted == 0:
 		r.replay.To = r.now
@@ -80,58 +75,15 @@ func (r *reader) leastStored() int32 {
 	return 0
 }
 
-// followRepair ends the fault, and reports whether the group is stopped for that.
-func (r *reader) followRepair() bool {
-	repair := r.trouble.Repair
-	if repair.From == 0 || r.now < repair.From {
-		return false
-	}
-	r.fault = Healthy
-	if r.now >= repair.To {
-		return false
-	}
-	r.stop(false)
-	if r.t == r.tickAt((repair.From+repair.To)/2) {
-		r.stored[0] = min(r.stored[0]+1, r.written.at(r.t, 0))
-	}
-	return true
-}
-
-// followOutages reports whether an outage keeps the whole group from working.
-func (r *reader) followOutages() bool {
-	i := slices.IndexFunc(r.Outages, func(o Outage) bool { return o.From <= r.now && r.now < o.To })
-	if i < 0 {
-		return false
-	}
-	o := &r.Outages[i]
-	if o.IsPartial {
-		r.fault = Paused
-		return false
-	}
-	r.nextDue = r.now // a consumer that resumes does not make up for its commits
-	if o.Crashes.holds(r.now) && r.now < o.To-tick {
-		r.start()
-	} else if r.now >= o.Left {
-		r.stop(false)
-	}
-	if r.isMove(r.t) {
-		for i, end := range r.written.row(r.t) {
-			r.stored[i] = min(r.stored[i]+o.Skips, end)
-		}
-	}
-	return true
-}
-
 // live starts and stops the consumers.
 func (r *reader) live() {
 	switch {
-	case r.fault == Killed:
-		r.isUp = false
-		if r.now >= r.trouble.Onset+r.trouble.Session {
+	case r.isOff || r.now < r.back:
+		if r.now >= r.expiry {
 			r.setMembers(0)
 		}
-	case r.fault == Hangs && r.isUp:
-	case r.fault == CrashLoop && !r.trouble.Crash.holds(r.now):
+	case r.hangs && r.isUp:
+	case r.loop.Action != "" && !r.loop.Runs.holds(r.now):
 		r.stop(false)
 	case r.Life == Job:
 		r.liveAsJob()
@@ -178,7 +130,10 @@ func (r *reader) liveAsScaler() {
 func (r *reader) start() {
 	if !r.isUp {
 		r.isUp, r.isDrained, r.started, r.nextDue, r.uncommitted = true, false, r.now, r.now+r.Startup+r.Interval, 0
-		copy(r.read, r.stored)
+		r.failed = nil
+		for i, record := range r.stored {
+			r.read[i] = max(record, r.startAt(i, r.now))
+		}
 		r.setMembers(r.Members)
 	}
 }
@@ -195,7 +150,7 @@ func (r *reader) setMembers(n int) {
 	if last := &r.rosters[len(r.rosters)-1]; last.tick == r.t {
 		last.members = n
 	} else if last.members != n {
-		r.rosters = append(r.rosters, roster{r.t, n})
+		r.rosters = append(r.rosters, roster{tick: r.t, members: n, joined: len(r.rosters)})
 	}
 }
 
@@ -206,13 +161,14 @@ func (r *reader) commit() {
 
 // work reads and commits for a tick.
 func (r *reader) work() {
-	isRationed := r.fault == TooSlow || r.fault == CrashLoop
+	deficit := max(r.deficit, r.loop.Deficit)
+	isRationed := deficit > 0
 	if isRationed {
 		// A group can save its ration from one run to the next, but not while it has nothing to do.
-		rate := (1 - r.trouble.Deficit) * r.meanRate()
-		r.ration = min(r.ration+rate*tick.Seconds(), 1+rate*(r.Period+r.trouble.Crash.Period+tick).Seconds())
+		rate := (1 - deficit) * r.meanRate()
+		r.ration = min(r.ration+rate*tick.Seconds(), 1+rate*(r.Period+r.loop.Runs.Period+tick).Seconds())
 	}
-	if !r.isUp || r.fault == Hangs || r.now < r.started+r.Startup {
+	if !r.isUp || r.hangs || r.now < r.started+r.Startup {
 		return
 	}
 	r.credit += r.Capacity * tick.Seconds()
@@ -234,19 +190,16 @@ func (r *reader) work() {
 
 // delay returns the age below which the group reads no record.
 func (r *reader) delay() time.Duration {
-	if r.fault != HigherDelay {
+	if r.growth.Action == "" {
 		return r.Delay
 	}
-	grown := r.Delay + time.Duration(r.trouble.Deficit*float64(r.now-r.trouble.Onset))
-	return min(grown, time.Duration(r.trouble.Factor*float64(r.Limit())))
+	grown := r.Delay + time.Duration(r.growth.Deficit*float64(r.now-r.growth.At))
+	return min(grown, time.Duration(r.growth.Factor*float64(r.Limit())))
 }
 
 // take reads at most some records, and returns their number.
 func (r *reader) take(most int) int {
-	ends, backlog := r.written.row(r.tickAt(r.now-r.delay())), 0
-	if r.fault == Paused {
-		ends = ends[:len(ends)-1]
-	}
+	ends, backlog := r.reachable(r.written.row(r.tickAt(r.now-r.delay()))), 0
 	for i, end := range ends {
 		backlog += int(max(end-r.read[i], 0))
 	}

@@ -2,71 +2,130 @@ package sim
 
 import (
 	"fmt"
-	"io"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/kscope/kscope/internal/base/lists"
-	"github.com/kscope/kscope/internal/diagnosis/report"
+	"github.com/kscope/kscope/internal/group"
+	"github.com/kscope/kscope/internal/testkit/truth"
 )
 
-// Story writes the plan and the truth of the flow with a number, what each source reports about it, and its wrong grades.
-// Of a watch, it writes the rounds that differ from the one before. The flow is alone in its cluster, which is faster.
-func (t Trial) Story(w io.Writer, l *Lab, number int) error {
-	if number < 0 || number >= t.Flows {
-		return fmt.Errorf("flow %d is not among the %d flows", number, t.Flows)
+// MostSteps is the length of the longest story.
+const MostSteps = 4
+
+// DrawStory returns the plan of a service whose steps have times and parameters, but no actions yet. Its number selects the
+// number of its steps and the kind of its group.
+func DrawStory(seed, number uint64) Plan {
+	d, p := newDice(seed, number, planStream), Plan{Seed: seed, Number: number}
+	partitions := 1 + d.IntN(3)
+	p.Producer = Producer{
+		Rate: float64(partitions+1) * d.scale(1, 3), Partitions: partitions + 1, Skew: d.scale(1, 1.5), IsRandom: d.chance(0.5),
+		HasSpare: true, HasValues: true,
 	}
-	f, last := Draw(t.Seed, uint64(number), t.Length).Run(), ""
-	fmt.Fprintf(w, "group %s: %s\n%+v\n%+v\n%+v\n", f.group, f.Kind(), f.Producer, f.Consumer, f.Trouble)
-	rhythm, isVisible := f.RhythmAt(0)
-	fmt.Fprintf(w, "peak %v, rhythm visible %t at %v, fault due at %v\n\n", f.Peak, isVisible, rhythm, f.Due)
-	t.look = func(s Source, at time.Duration, r *report.Report, graded []*Flow) {
-		if !slices.Contains(graded, f) {
-			return
+	p.Consumer = Consumer{
+		Life: Service, Protocol: group.Kinds()[number%uint64(len(group.Kinds()))], Members: 1 + d.IntN(partitions), Chunk: 1,
+		Startup: d.duration(2*time.Second, 6*time.Second), Capacity: p.Rate * d.scale(30, 500), Commit: ByRecord,
+		PillBlocksMember: d.chance(0.35),
+	}
+	if p.Protocol != group.Share && d.chance(0.7) {
+		p.Commit, p.Interval, p.OmitsUnread = ByTime, d.duration(tick, 6*time.Second).Round(tick), d.chance(0.4)
+	}
+	at := d.duration(2*time.Minute, 10*time.Minute)
+	for range number % (MostSteps + 1) {
+		p.Steps = append(p.Steps, d.step(at))
+		if d.chance(0.2) { // the next step comes before a check can have noticed this one
+			at += d.duration(15*time.Second, time.Minute)
+		} else {
+			at += d.duration(85*time.Second, 4*time.Minute)
 		}
-		key, text := f.verdict(r)
-		isDue := f.Due > 0 && at >= f.Due && at < f.Due+t.Interval
-		if s != Watched || key != last || isDue {
-			fmt.Fprintf(w, "%s at %v: wait %v, lag %d%s\n", s, at.Round(time.Second), f.Wait(at), f.Lag(at), text)
-		}
-		last = key
 	}
-	e := &exam{Trial: t, lab: l, flows: []*Flow{f}}
-	if err := e.run(); err != nil {
-		return err
+	if len(p.Steps) > 0 {
+		at = p.Steps[len(p.Steps)-1].At + d.duration(100*time.Second, 4*time.Minute)
 	}
-	return Score(lists.Where(e.grades, func(g Grade) bool { return g.Number == f.Number })).WriteMistakes(w)
+	p.Length = at.Truncate(tick)
+	return p
 }
 
-// StandingIn returns the state of the flow among the groups of a report, or false if they lack it.
-func (f *Flow) StandingIn(groups []report.Group) (report.TopicState, bool) {
-	return f.StandingOn(f.topic, groups)
+// step returns a step with the parameters of any action.
+func (d dice) step(at time.Duration) Step {
+	s := Step{At: at, Length: d.instant(4*time.Second, 45*time.Second), Deficit: d.scale(0.6, 0.8), Partition: d.IntN(12)}
+	s.Records, s.IsFutile = int32(d.scale(10, 200)), true
+	period := d.duration(20*time.Second, time.Minute)
+	s.Runs = d.cycle(period, d.instant(2*tick, period-2*tick))
+	return s
 }
 
-// StandingOn is like StandingIn for any topic of the group.
-func (f *Flow) StandingOn(topic string, groups []report.Group) (report.TopicState, bool) {
-	for i := range groups {
-		for _, s := range groups[i].Flows {
-			if groups[i].Name == f.group && s.Topic == topic {
-				return s, true
+// Story is a flow with the graded answers of all views.
+type Story struct {
+	*Flow
+	Truth   *truth.Story
+	Answers []*Answer
+	// Revisions violate the law Final, and Disagreements the law One story.
+	Revisions, Disagreements []truth.Mistake
+	// Repair has the mistakes that show when the printed Skip commands are run.
+	Repair []truth.Mistake
+}
+
+// Answer is the output of a view with its grade.
+type Answer struct {
+	truth.Answer
+	*truth.Grade
+	Name string // the view with its time
+}
+
+// Mistake is one of a story.
+type Mistake struct {
+	truth.Mistake
+	Part, Name string // the row of the table that it counts for, and the answer
+}
+
+// The parts of a story besides its views.
+const (
+	finalPart    = "law: Final"
+	oneStoryPart = "law: One story"
+	repairPart   = "Skip commands"
+)
+
+// Mistakes returns all mistakes. The story is told right if there are none.
+func (s *Story) Mistakes() (all []Mistake) {
+	add := func(part, name string, found []truth.Mistake) {
+		for _, m := range found {
+			all = append(all, Mistake{m, part, name})
+		}
+	}
+	for _, a := range s.Answers {
+		add(string(a.View), a.Name, a.Grade.Mistakes)
+	}
+	add(repairPart, repairPart, s.Repair)
+	add(finalPart, finalPart, s.Revisions)
+	add(oneStoryPart, oneStoryPart, s.Disagreements)
+	return all
+}
+
+// Misleads reports whether a user would act wrongly because of a mistake.
+func (s *Story) Misleads() bool {
+	return slices.ContainsFunc(s.Mistakes(), func(m Mistake) bool { return m.Misleads })
+}
+
+func (s *Story) actions() []string {
+	return lists.Map(s.Steps, func(step Step) string { return step.Action })
+}
+
+// String returns the number of the story with its steps.
+func (s *Story) String() string {
+	return fmt.Sprintf("story %d (%s: %s)", s.Number, s.Protocol, strings.Join(lists.Or(s.actions(), []string{"no step"}), ", "))
+}
+
+// compare checks the laws between the answers.
+func (s *Story) compare() {
+	for i, a := range s.Answers {
+		for _, b := range s.Answers[i+1:] {
+			if a.View == truth.Since && b.View == truth.Since {
+				s.Revisions = append(s.Revisions, truth.Revisions(a.Grade, b.Grade)...)
+			} else if a.View != b.View {
+				s.Disagreements = lists.AppendNew(s.Disagreements, truth.Disagreements(a.Grade, b.Grade)...)
 			}
 		}
 	}
-	return report.TopicState{}, false
-}
-
-// verdict returns the lines that a report has about the flow, and a key that only changes with their meaning.
-func (f *Flow) verdict(r *report.Report) (key, text string) {
-	if s, ok := f.StandingIn(r.Groups()); ok {
-		key = s.State.String()
-		text = fmt.Sprintf("\n    %v: wait %v, usual %v, pause %v of %v", s.State,
-			s.Wait.Round(time.Second), s.Usual.Round(time.Second), s.Pause.Round(time.Second), s.Limit.Round(time.Second))
-	}
-	for _, x := range r.Incidents().Rows() {
-		if x.Subject.Group == f.group {
-			key += fmt.Sprint(x.Severity, x.Rule)
-			text += fmt.Sprintf("\n    %v %s: %s. %s", x.Severity, x.Rule, x.Text, x.Evidence)
-		}
-	}
-	return key, text
 }

@@ -114,7 +114,7 @@ type exam struct {
 func (e *exam) run() (err error) {
 	for _, s := range e.Sources {
 		for _, f := range e.flows {
-			if f.Fault != Healthy && f.Due == 0 {
+			if len(f.Steps) > 0 && f.Due == 0 {
 				e.exempt(s, f, NeverDue)
 			}
 		}
@@ -141,7 +141,7 @@ func newGrade(s Source, f *Flow, isFault bool) Grade {
 // exempt adds a fault that a source does not look at.
 func (e *exam) exempt(s Source, f *Flow, reason Exemption) {
 	g := newGrade(s, f, true)
-	g.Exemption, g.At = reason, f.Onset
+	g.Exemption, g.At = reason, f.Fault().At
 	e.grades = append(e.grades, g)
 }
 
@@ -152,7 +152,7 @@ func (g *Grade) note(f *Flow, at time.Duration, found []finding.Row) {
 	}
 	g.At = at
 	for _, x := range f.Warnings(found) {
-		isEarlier := !x.Of.Course.History.End.IsZero() && x.Of.Course.History.End.Before(Clock(f.Onset))
+		isEarlier := !x.Of.Course.History.End.IsZero() && x.Of.Course.History.End.Before(Clock(f.Fault().At))
 		if g.Rule == "" && !(g.IsFault && isEarlier) {
 			g.Rule = x.Rule
 		}
@@ -269,7 +269,7 @@ func (e *exam) capture() (err error) {
 		end := d.instant(max(Lead, f.timeOf(f.born)), f.HealthyUntil()-tick)
 		spans := []Span{{end - length, end}}
 		if f.Due > 0 {
-			spans = append(spans, Span{f.Onset - length, f.lookAt()})
+			spans = append(spans, Span{f.Fault().At - length, f.lookAt()})
 		}
 		for _, s := range spans {
 			if s.To-s.From > longest {

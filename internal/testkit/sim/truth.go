@@ -44,7 +44,7 @@ func (f *Flow) findRhythm(replay Span) {
 }
 
 func (f *Flow) findDeadline() {
-	for at := f.Onset.Truncate(tick) + tick; at < f.Length && f.Due == 0; at += tick {
+	for at := f.Fault().At.Truncate(tick) + tick; at < f.Length && f.Due == 0; at += tick {
 		if f.Wait(at) >= f.Limit() {
 			f.Due = at
 		}
@@ -53,10 +53,10 @@ func (f *Flow) findDeadline() {
 
 // HealthyUntil returns the onset of the fault, or the end of the simulation.
 func (f *Flow) HealthyUntil() time.Duration {
-	if f.Fault == Healthy {
+	if len(f.Steps) == 0 {
 		return f.Length
 	}
-	return min(f.Onset, f.Length)
+	return min(f.Fault().At, f.Length)
 }
 
 // RhythmAt returns when evidence that begins at a time shows the rhythm. It returns false if the fault or the end comes first.

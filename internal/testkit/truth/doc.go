@@ -1,25 +1,35 @@
-// Package truth compares the JSON of doctor with the journals of the clients, one statement at a time. It imports
-// nothing of kscope, so that it shares no mistake with it.
+// Package truth compares the answers of doctor with the journals of the clients. It reads only the JSON and the short
+// text, and imports nothing of kscope, so that it shares no mistake with it.
 //
-// # Terms
+// # Stories
 //
-// A pause is the time from which a record waits at a committed offset up to the commit that passes it. A stop consists of
-// the pauses that the partitions of a group have together. It begins with the first of them, and ends between the first
-// and the last of their commits. An excursion is a time in which records have always waited for more than two commit
-// intervals.
+// An [Episode] is a stop, a skip, a rewind or a loss in one partition. A stop is the time from which a record waits at a
+// committed offset up to the next offset. The moves of one absence of the members count as one. A backlog is a
+// [Slowdown] of the journal.
 //
-// # Verdicts
+// [Story.Grade] asks whether an answer tells each episode once, with its own offsets, times, pill and ending, and nothing
+// else. It accepts any grouping of partitions and of successive stops into findings, as long as each statement is true.
+// A [Mistake] misleads if a user would act wrongly because of it, as when a watch says "over" of a group that stands.
 //
-// A time, a duration or a count is exact, unless the JSON states a bound:
+// A stop or a wait is due after 70 s in a check, 45 s with --group, and 100 s in a watch. A plain check owes only what
+// still goes on, and --group the last 14 minutes. A stop is not due if it looks like the pause of a batch job, because
+// earlier stops of at least half its length fill a third of the past.
 //
-//	exact         it is the truth
+// [Revisions] and [Disagreements] compare two answers about the episodes that are over.
+//
+// # Statements
+//
+// The rows of groups, the events of histories, the lines of trails and the downtimes of brokers are facts, which
+// [Grader.Statements] checks one by one. A statement is not covered if the journals have nothing about its kind.
+//
+// # Bounds
+//
+// A time or a count is exact, unless the JSON states a bound:
+//
 //	upper bound   the truth is that or earlier
 //	lower bound   the truth is that or more
-//	approximate   an end is within one poll of the truth, and the beginning of a decline is within its excursion,
-//	              or after the commit before that
+//	approximate   the truth is within one poll
 //
 // The truth has a resolution. That is a second, which the text prints, and the slack of the journal. A consumer fails at
-// some time between two commits, so a beginning and the figures that depend on it also get one commit interval.
-//
-// A statement is not covered if the journals have nothing about its kind, such as a rebalance or a transaction.
+// some time between two commits, so the times of an episode also get one commit interval and four seconds for the next record.
 package truth

@@ -10,24 +10,25 @@ import (
 
 // line is one of the output: a finding, an event of a watch, a group, or a record.
 type line struct {
-	Rule, Cause, EffectOf, State string
-	Subject                      struct {
-		Group, Topic, Node string
-		Partition          *int32
-	}
-	First, Last         time.Time
-	Offset              *int64
-	Records             int64
-	RecordsIsUpperBound bool
-	Offsets             []struct {
+	Rule, Cause, EffectOf, State             string
+	Severity, Text, Evidence                 string
+	Commands                                 []string
+	Episodes                                 []toldEpisode
+	Subject                                  struct{ Group, Node string }
+	First, Last                              time.Time
+	Offset                                   *int64
+	Records                                  int64
+	RecordsIsUpperBound, RecordsIsLowerBound bool
+	Offsets                                  []struct {
 		Partition   int32
 		First, Last int64
 	}
-	Extent  struct{ Topics []string }
+	Extent  struct{ Partitions int }
 	Course  course
 	History json.RawMessage // a list of events in a finding; the last line of --since has an object
 
 	Event string
+	ID    int
 	Time  time.Time
 
 	groupLine
@@ -35,13 +36,19 @@ type line struct {
 	events []event
 }
 
-func parseLine(text []byte) (*line, error) {
-	l := &line{}
-	err := json.Unmarshal(text, l)
-	if err == nil && l.Rule != "" && l.History != nil {
-		err = json.Unmarshal(l.History, &l.events)
+func parseLines(output []byte) (all []*line, err error) {
+	for text := range bytes.Lines(output) {
+		l := &line{}
+		err := json.Unmarshal(text, l)
+		if err == nil && l.Rule != "" && l.History != nil {
+			err = json.Unmarshal(l.History, &l.events)
+		}
+		if err != nil {
+			return nil, fmt.Errorf("line %d: %w", len(all)+1, err)
+		}
+		all = append(all, l)
 	}
-	return l, err
+	return all, nil
 }
 
 // Look is how an output has come about.
@@ -52,39 +59,49 @@ type Look struct {
 	Poll time.Duration
 }
 
-// Grade returns the statements in the output of doctor or records --trail, with -o json.
-func (g *Grader) Grade(output []byte, look Look) (all Statements, err error) {
-	var incidents [][]*line
-	number := 0
-	for text := range bytes.Lines(output) {
-		number++
-		l, err := parseLine(text)
-		if err != nil {
-			return nil, fmt.Errorf("line %d: %w", number, err)
+// Statements returns the facts in the output of doctor or records --trail, with -o json. These are the rows of groups, the
+// events of histories, the lines of trails and the downtimes of brokers. [Story.Grade] also grades the findings about a group.
+func (g *Grader) Statements(output []byte, look Look) (Statements, error) {
+	lines, err := parseLines(output)
+	return g.statements(lines, look), err
+}
+
+func (g *Grader) statements(lines []*line, look Look) (all Statements) {
+	for i, l := range lines {
+		if !l.Time.IsZero() {
+			look.Seen = Span{l.Time.Add(-look.Poll), l.Time}
 		}
-		last := len(incidents) - 1
 		switch {
 		case l.Trail != nil && l.Offset != nil:
 			all = append(all, g.gradeTrail(&l.recordLine, *l.Offset, look.Seen)...)
 		case l.Rule == "":
 			all = append(all, g.gradeGroup(&l.groupLine, look.Seen)...)
-		case l.EffectOf != "" && last >= 0 && incidents[last][0].Course == l.Course:
-			incidents[last] = append(incidents[last], l)
-		default: // the event of an effect can come alone
-			incidents = append(incidents, []*line{l})
+		case l.Rule == "node-down" && l.EffectOf == "":
+			all = append(all, g.gradeOutage(l, look)...)
+		}
+		all = append(all, g.gradeHistory(l, groupOf(lines[i:]), look.Poll)...)
+	}
+	return all
+}
+
+// groupOf returns the first group in the incident with which some lines begin, or "".
+func groupOf(lines []*line) string {
+	for i, l := range lines {
+		if i > 0 && (l.EffectOf == "" || l.Course != lines[0].Course) {
+			break
+		}
+		if l.Subject.Group != "" {
+			return l.Subject.Group
 		}
 	}
-	for _, findings := range incidents {
-		all = append(all, g.newIncident(findings, look).grade()...)
-	}
-	return all, nil
+	return ""
 }
 
 // groupLine has the present state of a group.
 type groupLine struct {
 	Group string
 	Flows []struct {
-		Topic            string
+		Topic, State     string
 		WaitSeconds      *float64
 		WaitIsLowerBound bool
 	}
@@ -108,8 +125,8 @@ func (g *Grader) gradeGroup(l *groupLine, seen Span) (all Statements) {
 		least, _ := k.log.endAt(seen.From)
 		_, most := k.log.endAt(seen.To)
 		all = append(all,
-			figure(Record, "committed", *p.Committed, Exact, [2]int64{min(first, last), max(first, last)}),
-			figure(Count, "end", *p.End, Exact, [2]int64{least, most}))
+			figure("committed", *p.Committed, Exact, [2]int64{min(first, last), max(first, last)}),
+			figure("end", *p.End, Exact, [2]int64{least, most}))
 	}
 	for _, f := range l.Flows {
 		flow := r.on(f.Topic)
@@ -117,7 +134,7 @@ func (g *Grader) gradeGroup(l *groupLine, seen Span) (all Statements) {
 			continue
 		}
 		waits := [2]time.Duration{flow.shortestWait(seen) - r.interval - g.resolution, late.on(f.Topic).longestWait(seen) + g.resolution}
-		all = append(all, figure(Duration, "waitSeconds", inSeconds(*f.WaitSeconds), AtLeast.when(f.WaitIsLowerBound), waits))
+		all = append(all, figure("waitSeconds", inSeconds(*f.WaitSeconds), AtLeast.when(f.WaitIsLowerBound), waits))
 	}
 	return all.about(l.Group, "")
 }

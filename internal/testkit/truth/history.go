@@ -17,21 +17,16 @@ type event struct {
 	FromOffset, Offset *int64
 }
 
-// history returns a statement for each event of the incident.
-func (in *incident) history() (all Statements) {
-	i := slices.IndexFunc(in.findings, func(f *line) bool { return f.Subject.Group != "" })
-	if i < 0 {
-		return nil
-	}
-	group := in.findings[i].Subject.Group
-	r, isKnown := in.readers[group]
-	for _, e := range in.findings[0].events {
-		s := Statement{Kind: Event, Subject: group, Field: e.Kind, At: e.Time, Said: fmt.Sprintf("%s %q", clock(e.Time), e.Text), Verdict: NotCovered}
+// gradeHistory returns a statement for each event in the history of a finding, which is about a group.
+func (g *Grader) gradeHistory(l *line, group string, poll time.Duration) (all Statements) {
+	r, isKnown := g.readers[group]
+	for _, e := range l.events {
+		s := Statement{Kind: Event, Subject: group, Field: e.Kind, Rule: l.Rule, Said: fmt.Sprintf("%s %q", clock(e.Time), e.Text), Verdict: NotCovered}
 		s.Bound = cmp.Or(AtMost.when(e.TimeIsUpperBound), Approximate.when(e.TimeIsApproximate))
-		at := At(e.Time).widened(in.resolution)
+		at := At(e.Time).widened(g.resolution)
 		switch s.Bound {
 		case Approximate:
-			at = at.widened(in.Poll)
+			at = at.widened(poll)
 		case AtMost:
 			at.From = time.Time{}
 		}

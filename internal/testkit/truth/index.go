@@ -55,34 +55,6 @@ func (k *track) until(i int) time.Time {
 	return k.commits[i+1].At
 }
 
-// pause is the time for which a record has waited at an offset.
-type pause struct {
-	Span
-	Place
-	offset int64
-	// resumed is the next commit of a consumer. It is after the end if a tool has moved the offset.
-	resumed time.Time
-}
-
-// pauses returns the pauses of the track. An offset that a tool has set does not begin a new one, as far as records still wait.
-func (k *track) pauses() (all []pause) {
-	var moved time.Time
-	for i, c := range k.commits {
-		if !c.IsMove {
-			moved = c.At
-		}
-		last := i
-		for last+1 < len(k.commits) && k.commits[last+1].IsMove {
-			last++
-		}
-		p := pause{Span{later(moved, k.log.writtenAt(c.Offset)), k.until(i)}, k.Place, c.Offset, k.until(last)}
-		if p.Length() > 0 {
-			all = append(all, p)
-		}
-	}
-	return all
-}
-
 // reader is a group with some of its partitions.
 type reader struct {
 	name     string
@@ -113,31 +85,12 @@ func (r reader) asReturned() reader {
 	return r
 }
 
-// began returns the time from which all offsets of the group are known. Before its first commit in a partition, nothing
-// shows where it has started.
-func (r reader) began() (t time.Time) {
-	for _, k := range r.tracks {
-		if len(k.commits) > 1 && k.commits[1].Offset > 0 {
-			t = later(t, k.commits[1].At)
-		}
-	}
-	return t
-}
-
 // track returns the track of a partition, or nil.
 func (r reader) track(p Place) *track {
 	if i := slices.IndexFunc(r.tracks, func(k *track) bool { return k.Place == p }); i >= 0 {
 		return r.tracks[i]
 	}
 	return nil
-}
-
-// commitBefore returns the last commit up to a time, or that time if there is none.
-func (r reader) commitBefore(t time.Time) (last time.Time) {
-	for _, k := range r.tracks {
-		last = later(last, k.commits[k.indexAt(t)].At)
-	}
-	return cmp.Or(last, t)
 }
 
 // moves returns the offsets that tools have set in a span, each with the one before it.
@@ -168,16 +121,6 @@ func (r reader) moments(s Span) []time.Time {
 	return all
 }
 
-// lagAt returns the offsets that wait at a time, if the logs are seen at another one.
-func (r reader) lagAt(t, logs time.Time) (least, most int64) {
-	for _, k := range r.tracks {
-		low, high := k.log.endAt(logs)
-		least += max(low-k.offsetAt(t), 0)
-		most += max(high-k.offsetAt(t), 0)
-	}
-	return least, most
-}
-
 // waitAt returns the age of the oldest record that the group has not committed.
 func (r reader) waitAt(t time.Time) (longest time.Duration) {
 	for _, k := range r.tracks {
@@ -206,12 +149,13 @@ type Grader struct {
 	resolution time.Duration
 	logs       map[Place]log
 	readers    map[string]reader
-	outages    []Outage
+	journal    *Journal
+	forms
 }
 
 // NewGrader returns the grader of a journal, which it does not change.
 func NewGrader(j *Journal) *Grader {
-	g := &Grader{resolution: time.Second + j.Slack, logs: map[Place]log{}, readers: map[string]reader{}, outages: j.Outages}
+	g := &Grader{resolution: time.Second + j.Slack, logs: map[Place]log{}, readers: map[string]reader{}, journal: j, forms: newForms()}
 	places := map[string][]Place{}
 	for _, w := range j.Writes {
 		if g.logs[w.Place] == nil {

@@ -1,6 +1,9 @@
 package truth
 
-import "time"
+import (
+	"fmt"
+	"time"
+)
 
 // Journal is what the clients of a cluster have noted. Its lists can be in any order.
 type Journal struct {
@@ -12,6 +15,10 @@ type Journal struct {
 	Commits   []Commit
 	Stays     []Stay
 	Outages   []Outage
+
+	Failures  []Failure  `json:",omitzero"`
+	Deletions []Deletion `json:",omitzero"`
+	Slowdowns []Slowdown `json:",omitzero"`
 }
 
 // Span is a time with both its ends. For an event, it is the time within which that has happened.
@@ -51,11 +58,40 @@ type Place struct {
 	Partition int32
 }
 
+// Record is the address of a record.
+type Record struct {
+	Place
+	Offset int64
+}
+
+// String returns the form that commands take.
+func (r Record) String() string { return fmt.Sprintf("%s/%d@%d", r.Topic, r.Partition, r.Offset) }
+
+// Failure is the attempt of a consumer to process a poison pill.
+type Failure struct {
+	Record
+	Group string
+	At    time.Time
+}
+
+// Deletion is a new start of a log.
+type Deletion struct {
+	Start Record
+	At    time.Time
+}
+
+// Slowdown is a time in which a group reads fewer records than arrive.
+type Slowdown struct {
+	Span
+	Group string
+}
+
 // Write is a batch of records. The offsets that no Write has are markers.
 type Write struct {
 	Place
 	At              time.Time
 	Offset, Records int64
+	IsPill          bool `json:",omitzero"` // its first record has another format than the others
 }
 
 // Commit is an offset that a group has got. For a share group, it is the one after the newest accepted record.
@@ -73,6 +109,8 @@ type Commit struct {
 type Stay struct {
 	Group, Member string
 	Joined, Left  Span
+	// Died is when its process has crashed, or zero. The coordinator lists it until its session ends.
+	Died time.Time `json:",omitzero"`
 }
 
 // Outage is a time in which a broker was down. Returned is zero if it still is.

@@ -11,18 +11,11 @@ type Kind string
 
 // The kinds.
 const (
-	Beginning Kind = "beginning"
-	End       Kind = "end" // also that there is none yet
-	Duration  Kind = "duration"
-	Count     Kind = "count"
-	Record    Kind = "record"
-	EndedBy   Kind = "ended by"
-	Trail     Kind = "line of a trail"
-	Event     Kind = "event of a history"
+	Row      Kind = "row of a group"
+	Trail    Kind = "line of a trail"
+	Event    Kind = "event of a history"
+	Downtime Kind = "downtime of a broker"
 )
-
-// Kinds returns all kinds.
-func Kinds() []Kind { return []Kind{Beginning, End, Duration, Count, Record, EndedBy, Trail, Event} }
 
 // Verdict is the result of a comparison with the journals.
 type Verdict string
@@ -61,7 +54,6 @@ type Statement struct {
 	Rule    string // of its incident; "" in the line of a group
 	Field   string
 	Bound   Bound
-	At      time.Time // that it states, if it is a time
 	// Said is its value, and Truth what the journals have instead.
 	Said, Truth string
 }
@@ -82,12 +74,6 @@ func (all Statements) With(v Verdict) (some Statements) {
 		}
 	}
 	return some
-}
-
-// Summary returns the number of false statements among those that the journals cover.
-func (all Statements) Summary() string {
-	uncovered := len(all.With(NotCovered))
-	return fmt.Sprintf("%d false among %d statements; %d more are not covered", len(all.With(False)), len(all)-uncovered, uncovered)
 }
 
 func verdictOf(holds bool) Verdict {
@@ -123,10 +109,10 @@ func (s Span) String() string {
 
 func inSeconds(seconds float64) time.Duration { return time.Duration(seconds * float64(time.Second)) }
 
-// figure returns the statement of a count or a duration.
-func figure[T int64 | time.Duration](kind Kind, field string, said T, b Bound, truth [2]T) Statement {
+// figure returns the statement of a count or a duration in the row of a group.
+func figure[T int64 | time.Duration](field string, said T, b Bound, truth [2]T) Statement {
 	return Statement{
-		Kind: kind, Field: field, Bound: b, Verdict: verdictOf(agrees(said, b, truth[0], truth[1])),
+		Kind: Row, Field: field, Bound: b, Verdict: verdictOf(agrees(said, b, truth[0], truth[1])),
 		Said: fmt.Sprint(said), Truth: fmt.Sprint(truth[0], " to ", truth[1]),
 	}
 }

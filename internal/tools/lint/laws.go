@@ -23,6 +23,8 @@ func laws() []law {
 		{"Naming", "internal/source/survey"},
 		{"Interval", "internal/testkit/sim"},
 		{"Truth", "internal/testkit/sim"},
+		{"Final", "internal/testkit/sim"},
+		{"OneStory", "internal/testkit/sim"},
 	}
 }
 

@@ -1,0 +1,124 @@
+package sim
+
+import (
+	"errors"
+	"fmt"
+	"io"
+	"maps"
+	"runtime"
+	"slices"
+	"sync"
+	"sync/atomic"
+	"text/tabwriter"
+
+	"github.com/kscope/kscope/internal/base/lists"
+	"github.com/kscope/kscope/internal/testkit/truth"
+)
+
+// Stories are graded stories.
+type Stories []*Story
+
+// TellStories tells the first stories of a seed, on all processors.
+func TellStories(seed uint64, n int) (Stories, error) {
+	all, failures := make(Stories, n), make([]error, n)
+	var next atomic.Int64
+	var workers sync.WaitGroup
+	for range runtime.GOMAXPROCS(0) {
+		workers.Go(func() {
+			lab := NewLab()
+			for i := next.Add(1) - 1; i < int64(n); i = next.Add(1) - 1 {
+				all[i], failures[i] = lab.Tell(DrawStory(seed, uint64(i)))
+			}
+		})
+	}
+	workers.Wait()
+	return all, errors.Join(failures...)
+}
+
+// Write writes tables with the stories that are told right, by their number of steps, by step, by kind of group and by view.
+func (all Stories) Write(w io.Writer) error {
+	table := tabwriter.NewWriter(w, 0, 0, 3, ' ', 0)
+	row := func(title string, some Stories, counts func(Mistake) bool) {
+		var right, misleading int
+		for _, s := range some {
+			own := lists.Where(s.Mistakes(), counts)
+			right += 1 - min(len(own), 1)
+			misleading += min(len(lists.Where(own, func(m Mistake) bool { return m.Misleads })), 1)
+		}
+		fmt.Fprintf(table, "%s\t%s\t%d\n", title, ratio(right, float64(len(some))), misleading)
+	}
+	isAny := func(Mistake) bool { return true }
+	by := func(heading string, keys func(*Story) []string) {
+		fmt.Fprintf(table, "%s\t\t\n", heading)
+		groups := map[string]Stories{}
+		for _, s := range all {
+			for _, key := range keys(s) {
+				groups[key] = lists.AppendNew(groups[key], s)
+			}
+		}
+		for _, key := range slices.Sorted(maps.Keys(groups)) {
+			row("  "+key, groups[key], isAny)
+		}
+	}
+	fmt.Fprintln(table, "\ttold right\tmisleading")
+	row("stories", all, isAny)
+	by("by number of steps", func(s *Story) []string { return []string{fmt.Sprint(len(s.Steps))} })
+	by("by step", (*Story).actions)
+	by("by kind of group", func(s *Story) []string { return []string{string(s.Protocol)} })
+	fmt.Fprintln(table, "by view\t\t")
+	for _, part := range []truth.View{truth.Now, truth.Named, truth.Since, truth.Watch, truth.Partial, repairPart, finalPart, oneStoryPart} {
+		row("  "+string(part), all, func(m Mistake) bool { return m.Part == string(part) })
+	}
+	return table.Flush()
+}
+
+// String returns the mistake on one line.
+func (m Mistake) String() string {
+	weight := "wrong"
+	if m.Misleads {
+		weight = "MISLEADS"
+	}
+	return fmt.Sprintf("%s: %s (%s): %s", m.Name, weight, m.Kind, m.Text)
+}
+
+// WriteMistakes writes each story that has mistakes, with a line for each.
+func (all Stories) WriteMistakes(w io.Writer) error {
+	var text []byte
+	for _, s := range all {
+		for i, m := range s.Mistakes() {
+			if i == 0 {
+				text = fmt.Appendln(text, s)
+			}
+			text = fmt.Appendln(text, "   ", m)
+		}
+	}
+	_, err := w.Write(text)
+	return err
+}
+
+// Write writes the steps and the real episodes of the story, the text or the JSON of each answer, and the mistakes.
+func (s *Story) Write(w io.Writer, asJSON bool) error {
+	text := fmt.Appendf(nil, "%s\n%+v\n%+v\n\n", s, s.Producer, s.Consumer)
+	for _, step := range s.Steps {
+		text = fmt.Appendf(text, "%s  %s\n", timeOfDay(step.At), step.Action)
+	}
+	text = append(text, '\n')
+	for _, r := range s.rosters {
+		text = fmt.Appendf(text, "%s  members: %d\n", timeOfDay(s.timeOf(r.tick)), r.members)
+	}
+	text = append(text, '\n')
+	for _, e := range s.Truth.Episodes() {
+		text = fmt.Appendln(text, e)
+	}
+	for _, a := range s.Answers {
+		output := a.Text
+		if asJSON {
+			output = a.JSON
+		}
+		text = fmt.Appendf(text, "\n== %s\n%s", a.Name, output)
+	}
+	if _, err := w.Write(append(text, '\n')); err != nil {
+		return err
+	}
+	return Stories{s}.WriteMistakes(w)
+}

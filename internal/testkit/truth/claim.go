@@ -1,0 +1,181 @@
+package truth
+
+import (
+	"cmp"
+	"fmt"
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+)
+
+// course is the course of an incident in the JSON.
+type course struct {
+	Onset                                 time.Time
+	OnsetIsUpperBound, OnsetIsApproximate bool
+	End                                   time.Time
+	EndIsApproximate                      bool
+	LongestWaitSeconds                    float64
+	EndedBy                               string
+	EndedAt                               time.Time
+	Skipped                               int64
+	SkippedIsUpperBound                   bool
+}
+
+func (c *course) onsetBound() Bound {
+	return cmp.Or(AtMost.when(c.OnsetIsUpperBound), Approximate.when(c.OnsetIsApproximate))
+}
+
+// toldEpisode is an element of the list "episodes" of a finding.
+type toldEpisode struct {
+	Kind string
+	Record
+	To         int64
+	Start, End time.Time
+	EndedBy    string
+}
+
+// claim is a finding about the group of a story. In a watch, each event is one.
+type claim struct {
+	*line
+	kind string // of its episodes, or ""
+	id   int
+	seen Span // it was said of some moment in this span
+	// Span is the time that it states, which ends never while it goes on. It stands until a later event replaces it.
+	Span
+	until  time.Time
+	places []Place
+}
+
+func kindOf(rule string) string {
+	switch rule {
+	case "stalled", "no-members", "unread-partitions":
+		return stop
+	case "lag-growing":
+		return backlog
+	case "records-skipped":
+		return skip
+	case "commit-back":
+		return rewind
+	case "records-deleted":
+		return loss
+	}
+	return ""
+}
+
+// claims returns the findings about the group in the lines of an answer.
+func (x *grading) claims(lines []*line) (all []*claim) {
+	newest := map[int]*claim{}
+	for i, l := range lines {
+		if l.Rule == "" || l.Subject.Group != x.name {
+			continue
+		}
+		c := &claim{line: l, kind: kindOf(l.Rule), id: i, seen: x.Seen, until: never(), places: x.placesOf(l)}
+		c.Span = Span{cmp.Or(l.Course.Onset, l.First), cmp.Or(l.Course.End, never())}
+		if c.lasts() && (l.Event == "end" || l.State == "over") { // its incident goes on
+			c.To, l.Course.EndIsApproximate = l.Last, true
+		}
+		if x.View == Watch {
+			c.id, c.seen = l.ID, Span{l.Time.Add(-x.Poll), l.Time}
+		}
+		if old := newest[c.id]; old != nil {
+			old.until = l.Time
+		}
+		newest[c.id] = c
+		all = append(all, c)
+	}
+	return all
+}
+
+func (c *claim) lasts() bool { return c.To.Equal(never()) }
+
+func (c *claim) isWarning() bool { return c.Severity != "notice" }
+
+func (c *claim) isFinal() bool { return c.until.Equal(never()) }
+
+// inForce returns the stated time, up to the event that has replaced the claim.
+func (c *claim) inForce() Span { return Span{c.From, earlier(c.To, c.until)} }
+
+func (c *claim) label() string {
+	if c.Event == "" {
+		return fmt.Sprintf("[%s] %s", c.Rule, c.Text)
+	}
+	return fmt.Sprintf("%s at %s [%s] %s", c.Event, clock(c.Time), c.Rule, c.Text)
+}
+
+// The forms of sentences, which are compiled once because a grading reads many findings.
+type forms struct{ address, partitions, more, pill, item *regexp.Regexp }
+
+func newForms() forms {
+	return forms{
+		address:    regexp.MustCompile(`([\w.-]+)/(\d+)(?:@(\d+))?`),
+		partitions: regexp.MustCompile(`The partitions (?:are|were) .*?/\d+\.(?: |$)`),
+		more:       regexp.MustCompile(`and (\d+) more partitions`),
+		pill:       regexp.MustCompile(` (is|are) JSON|pills? (is|are) `),
+		item:       regexp.MustCompile(`(?m)^(\S+ \S+)  (\w+) +(.*)  \[(\S+)\]$`),
+	}
+}
+
+// addresses returns the records in a text. The offset is negative where it only has a partition.
+func (f forms) addresses(text string) (all []Record) {
+	for _, m := range f.address.FindAllStringSubmatch(text, -1) {
+		partition, _ := strconv.ParseInt(m[2], 10, 32)
+		offset, _ := strconv.ParseInt(cmp.Or(m[3], "-1"), 10, 64)
+		all = append(all, Record{Place{m[1], int32(partition)}, offset})
+	}
+	return all
+}
+
+func (f forms) records(text string) []Record {
+	return where(f.addresses(text), func(r Record) bool { return r.Offset >= 0 })
+}
+
+// placesOf returns the partitions of a finding. Without a list of episodes, only its sentences have them.
+func (x *grading) placesOf(l *line) (all []Place) {
+	for _, e := range l.Episodes {
+		if e.Kind == kindOf(l.Rule) {
+			all = append(all, e.Place)
+		}
+	}
+	if all != nil {
+		return all
+	}
+	for _, r := range x.addresses(l.Text + " " + x.partitions.FindString(l.Evidence)) {
+		all = append(all, r.Place)
+	}
+	if all == nil || x.more.MatchString(l.Text) {
+		for _, k := range x.tracks[:min(len(x.tracks), l.Extent.Partitions)] {
+			all = append(all, k.Place)
+		}
+	}
+	return all
+}
+
+// pillsOf returns the records that a finding calls poison pills.
+func (x *grading) pillsOf(c *claim) (all []Record) {
+	if c.Cause != "poison-record" {
+		return nil
+	}
+	for sentence := range strings.SplitSeq(c.Evidence, ". ") {
+		if x.pill.MatchString(sentence) {
+			all = append(all, x.records(sentence)...)
+		}
+	}
+	return all
+}
+
+// names reports whether a finding blames a pill, and has the address of a record.
+func (x *grading) names(c *claim, r Record) bool {
+	return c.Cause == "poison-record" && slices.Contains(x.records(c.Evidence), r)
+}
+
+// seeksOf returns the offsets to which the commands of a finding move the group.
+func (x *grading) seeksOf(c *claim) (all []Record) {
+	for _, command := range c.Commands {
+		if strings.Contains(command, " seek ") {
+			all = append(all, x.records(command)...)
+		}
+	}
+	return all
+}

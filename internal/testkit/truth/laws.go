@@ -1,0 +1,90 @@
+package truth
+
+import (
+	"cmp"
+	"fmt"
+	"maps"
+	"slices"
+	"time"
+)
+
+// account is what an answer says about an episode that is over.
+type account struct {
+	Span
+	endedBy string
+	// early and late are by how much the start can be before and after the stated one, and margin is the same for the end.
+	early, late, margin time.Duration
+}
+
+func (a account) String() string {
+	return fmt.Sprintf("%s (%s)", a.Span, cmp.Or(a.endedBy, "no ending"))
+}
+
+// noteAccounts notes the last word of the answer on each episode that is over.
+func (x *grading) noteAccounts() {
+	for _, c := range where(x.all, (*claim).isWarning) {
+		a := account{Span: c.Span, endedBy: c.Course.EndedBy}
+		a.late = x.margin(c.Course.onsetBound()) - x.exact
+		a.margin = x.margin(Approximate.when(c.Course.EndIsApproximate)) - x.exact
+		if x.View == Watch {
+			a.late, a.margin = x.rough-x.exact, x.rough-x.exact
+		}
+		a.early = a.late
+		if c.Course.OnsetIsUpperBound {
+			a.early = c.From.Sub(time.Unix(0, 0))
+		}
+		for _, told := range c.Episodes {
+			if e, ok := x.find(told, x.rough); ok && e.Kind != loss && (e.Kind != stop || !told.End.IsZero()) {
+				a.Span, a.endedBy = Span{told.Start, cmp.Or(told.End, told.Start)}, told.EndedBy
+				x.grade.accounts[e] = a
+			}
+		}
+		if c.Episodes == nil && c.kind == stop && !c.lasts() {
+			for _, e := range where(x.covered(c), func(e Episode) bool { return e.Length() >= dueIfNamed }) {
+				x.grade.accounts[e] = a
+			}
+		}
+	}
+}
+
+// episodes returns the episodes of the accounts in their order.
+func (g *Grade) episodes() []Episode {
+	return slices.SortedFunc(maps.Keys(g.accounts), func(a, b Episode) int {
+		return cmp.Or(a.From.Compare(b.From), cmp.Compare(a.Partition, b.Partition), cmp.Compare(a.Kind, b.Kind))
+	})
+}
+
+// agrees reports whether two accounts can both be true. A start comes from the timestamps of a few records, so it gets a margin.
+func (a account) agrees(b account, ofStart, ofEnd time.Duration) bool {
+	starts := func(x account) Span { return Span{x.From.Add(-x.early), x.From.Add(x.late)} }
+	hasOneEnding := a.endedBy == b.endedBy || a.endedBy == "" || b.endedBy == ""
+	return hasOneEnding && starts(a).overlap(starts(b)) >= -ofStart && isNear(a.To, b.To, a.margin+b.margin+ofEnd)
+}
+
+// Revisions returns the episodes that are over in a check, and that a later check with --since lacks or tells otherwise.
+func Revisions(first, later *Grade) (all []Mistake) {
+	for _, e := range first.episodes() {
+		a := first.accounts[e]
+		b, ok := later.accounts[e]
+		text := fmt.Sprintf("%s is %s at %s, and ", e, a, clock(first.answer.Seen.To))
+		switch {
+		case !ok && (e.Kind != stop || e.Length() >= dueInCheck):
+			all = append(all, Mistake{Kind: "revised", Text: text + "not over or missing later"})
+		case ok && (!a.agrees(b, first.exact, time.Second) || a.endedBy != "" && b.endedBy == ""):
+			all = append(all, Mistake{Kind: "revised", Text: text + b.String() + " later"})
+		}
+	}
+	return all
+}
+
+// Disagreements returns the episodes that are over in two answers, and that these tell otherwise.
+func Disagreements(one, other *Grade) (all []Mistake) {
+	for _, e := range one.episodes() {
+		a := one.accounts[e]
+		if b, ok := other.accounts[e]; ok && !a.agrees(b, one.exact, one.exact) {
+			text := fmt.Sprintf("%s is %s for %s, and %s for %s", e, a, one.answer.View, b, other.answer.View)
+			all = append(all, Mistake{Kind: "views differ", Text: text})
+		}
+	}
+	return all
+}

@@ -1,0 +1,251 @@
+package truth
+
+import (
+	"cmp"
+	"slices"
+	"time"
+)
+
+// covered returns the stops that a claim speaks of.
+func (x *grading) covered(c *claim) []Episode {
+	stated := Span{c.From, earlier(c.To, c.seen.To)}
+	return where(x.stops, func(e Episode) bool {
+		return slices.Contains(c.places, e.Place) && e.overlap(stated.widened(time.Second)) >= min(x.exact, stated.Length()/2)
+	})
+}
+
+// current returns the stops that a claim speaks of in the present tense if it goes on, and otherwise all of them.
+func (x *grading) current(c *claim) []Episode {
+	if !c.lasts() {
+		return x.covered(c)
+	}
+	lately := Span{c.seen.From.Add(-x.rough), c.seen.To.Add(x.exact)}
+	return where(x.stops, func(e Episode) bool { return slices.Contains(c.places, e.Place) && e.overlap(lately) >= x.exact })
+}
+
+// hasStop reports whether a partition of a claim has a stop that is longer than a tick, and meets a condition.
+func (x *grading) hasStop(c *claim, holds func(Episode) bool) bool {
+	return slices.ContainsFunc(x.stops, func(e Episode) bool {
+		return slices.Contains(c.places, e.Place) && e.Length() > x.interval && holds(e)
+	})
+}
+
+// checkStop accepts any grouping of partitions and of successive stops, as long as each statement is true.
+func (x *grading) checkStop(c *claim) {
+	stood := x.covered(c)
+	if len(stood) == 0 {
+		x.refute(c, c.lasts(), "invented", "no offset stood still then")
+		return
+	}
+	isItsLastLine := x.View == Watch && c.isFinal()
+	stoodLately := func(e Episode) bool { return e.overlap(Span{x.Seen.To.Add(-lastLine), x.Seen.To}) > bridge }
+	if c.lasts() && (len(x.current(c)) == 0 || isItsLastLine && !slices.ContainsFunc(x.stops, stoodLately)) {
+		x.refute(c, true, "not over", "the group reads again")
+	}
+	for _, p := range c.places {
+		// A list of episodes also has those that are over, and each has its own times.
+		if c.Episodes == nil && !slices.ContainsFunc(x.current(c), func(e Episode) bool { return e.Place == p }) && len(x.current(c)) > 0 {
+			x.refute(c, false, "partitions", "partition %d does not stand", p.Partition)
+		}
+	}
+	x.checkStart(c, stood)
+	x.checkMembers(c)
+	if !c.lasts() {
+		x.checkEnd(c, stood)
+	}
+	longest := x.longestWait(Span{c.From, later(c.From, earlier(c.To.Add(x.rough), c.seen.To))})
+	if said := inSeconds(c.Course.LongestWaitSeconds); said > longest+x.rough {
+		x.refute(c, false, "count", "no record waited %v, but at most %v", said, longest)
+	}
+}
+
+func (x *grading) checkStart(c *claim, stood []Episode) {
+	bound := c.Course.onsetBound()
+	margin := x.margin(bound)
+	first := slices.MinFunc(stood, func(a, b Episode) int { return a.From.Compare(b.From) }).From
+	begins := x.hasStop(c, func(e Episode) bool { return isNear(c.From, e.From, margin) })
+	isDeparture := c.Rule == "no-members" && slices.ContainsFunc(x.stays, func(m Stay) bool { return isNear(c.From, m.Left.To, x.rough) })
+	if begins || isDeparture {
+		margin = max(margin, bridge)
+	}
+	offsets := map[int64]bool{}
+	for _, e := range stood {
+		offsets[e.Offset] = true
+	}
+	reading := Span{later(c.From, first), earlier(c.To, c.seen.From)}.without(spansOf(stood))
+	switch {
+	case first.Sub(c.From) > margin && !isDeparture, bound != AtMost && !begins && !isDeparture:
+		x.refute(c, false, "start", "it says %s%s, and the stop began at %s", bound, clock(c.From), clock(first))
+	case reading > time.Duration(len(offsets))*bridge+x.margin(Approximate.when(c.Course.EndIsApproximate)):
+		x.refute(c, false, "start", "the group was reading for %v of that time", reading)
+	}
+}
+
+func (x *grading) checkMembers(c *claim) {
+	stated := Span{c.From, earlier(c.To, c.seen.To)}
+	lately := c.seen.widened(x.exact)
+	absence := stated.Length() - x.attended(stated, working)
+	if c.lasts() {
+		stated.From = c.seen.From.Add(-x.rough)
+	}
+	switch {
+	case c.Rule != "no-members":
+		if x.attended(stated, listed) == 0 {
+			x.refute(c, c.lasts(), "members", "the group had no members")
+		}
+	case c.lasts():
+		if x.attended(lately, working) == lately.Length() {
+			x.refute(c, true, "members", "the group has members")
+		}
+	case absence < min(30*time.Second, stated.Length()/3):
+		x.refute(c, false, "members", "the group had members for all but %v of these %v", absence, stated.Length())
+	}
+}
+
+func (x *grading) checkEnd(c *claim, stood []Episode) {
+	margin := x.margin(Approximate.when(c.Course.EndIsApproximate))
+	if !x.hasStop(c, func(e Episode) bool { return isNear(c.To, e.To, margin) }) {
+		last := slices.MaxFunc(stood, func(a, b Episode) int { return a.To.Compare(b.To) })
+		x.refute(c, false, "end", "it says %s, and the stop ended at %s", clock(c.To), clock(last.To))
+	}
+	at := cmp.Or(c.Course.EndedAt, c.To)
+	endsThen := where(stood, func(e Episode) bool { return isNear(e.To, at, margin+bridge) })
+	isSkipped := slices.ContainsFunc(endsThen, func(e Episode) bool { return e.isMoved && e.isPill })
+	isFreed := slices.ContainsFunc(endsThen, func(e Episode) bool { return !e.isMoved })
+	switch by := c.Course.EndedBy; {
+	case by == "offset-moved":
+		x.checkMove(c, stood, At(at).widened(margin))
+	case by == "consumer-joined" && !x.hasJoin(Span{at.Add(-margin - 2*bridge), at.Add(margin)}):
+		x.refute(c, false, "ending", "no consumer joined then")
+	case by != "" && isSkipped && !isFreed:
+		x.refute(c, false, "ending", "it says %s, and a skip ended the stop", by)
+	}
+}
+
+func (x *grading) hasJoin(during Span) bool {
+	return slices.ContainsFunc(x.stays, func(m Stay) bool { return during.overlap(m.Joined) >= 0 })
+}
+
+// checkMove checks a claim that a move within a span has ended some stops.
+func (x *grading) checkMove(c *claim, stood []Episode, then Span) {
+	if len(x.moves(then)) == 0 {
+		x.refute(c, true, "ending", "nobody moved an offset then")
+		return
+	}
+	stays := func(e Episode) bool {
+		return e.isPill && e.From.Before(then.From.Add(-bridge)) && e.To.Sub(then.To) > 2*x.rough && e.To.Sub(c.To) <= x.rough
+	}
+	if slices.ContainsFunc(stood, stays) {
+		x.refute(c, false, "ending", "the move that it names left a pill in place")
+	}
+	// The count can be that of its partitions or of all, and of the last move or of all moves in the stop.
+	var counts []int64
+	for _, all := range [][]Episode{x.steps, x.damage} {
+		for _, during := range []Span{then, {c.From, then.To}} {
+			skips := where(all, func(e Episode) bool { return e.Kind == skip && during.Has(e.From) })
+			counts = append(counts, total(skips), total(where(skips, func(e Episode) bool { return slices.Contains(c.places, e.Place) })))
+		}
+	}
+	isBound := c.Course.SkippedIsUpperBound && c.Course.Skipped >= slices.Min(counts)
+	if !isBound && !slices.Contains(counts, c.Course.Skipped) {
+		x.refute(c, false, "count", "it says that %d were skipped, and %d were", c.Course.Skipped, counts[0])
+	}
+}
+
+func total(all []Episode) (records int64) {
+	for _, e := range all {
+		records += e.Next - e.Offset
+	}
+	return records
+}
+
+// checkPills checks that each record which a claim calls a pill is one, and that the group has stood at one of them.
+func (x *grading) checkPills(c *claim) {
+	pills := x.pillsOf(c)
+	for _, r := range pills {
+		if !x.isPill(r) {
+			x.refute(c, c.lasts(), "pill", "%s is no pill", r)
+		}
+	}
+	// A group that has not committed its last records stands shortly before its pill.
+	isBefore := func(e Episode) bool {
+		return slices.ContainsFunc(pills, func(r Record) bool {
+			return r.Place == e.Place && r.Offset >= e.Offset && x.logs[r.Place].writtenAt(r.Offset).Sub(e.From) <= x.exact
+		})
+	}
+	if pills != nil && !slices.ContainsFunc(x.current(c), isBefore) {
+		x.refute(c, c.lasts(), "pill", "the group does not stand at %v", pills)
+	}
+}
+
+// checkCommands checks that a Skip command moves forward, and only past pills.
+func (x *grading) checkCommands(c *claim) {
+	seeks := x.seeksOf(c)
+	if !c.lasts() || seeks == nil {
+		return
+	}
+	x.grade.Seeks = append(x.grade.Seeks, seeks...)
+	x.grade.Pills = append(x.grade.Pills, where(x.records(c.Evidence), x.isPill)...)
+	for _, to := range seeks {
+		k := x.track(to.Place)
+		if k == nil || to.Offset <= k.offsetAt(c.seen.From.Add(-x.exact)) {
+			x.refute(c, true, "command", "the command does not move forward to %s", to)
+			continue
+		}
+		for r := (Record{to.Place, min(k.offsetAt(c.seen.To), to.Offset-1)}); r.Offset < to.Offset; r.Offset++ {
+			if !x.isPill(r) {
+				x.refute(c, true, "command", "the command passes %s, which is no pill", r)
+				break
+			}
+		}
+	}
+}
+
+// checkEpisode checks an element of the list of episodes, which has no bounds besides those of its finding.
+func (x *grading) checkEpisode(c *claim, told toldEpisode) {
+	margin := x.exact
+	if x.View == Watch || x.View == Partial || c.Course.OnsetIsApproximate || c.Course.EndIsApproximate {
+		margin = x.rough
+	}
+	if told.Kind == backlog {
+		if !x.isSlowIn(Span{told.Start, cmp.Or(told.End, c.seen.To)}) {
+			x.refute(c, false, "episode", "partition %d had no backlog from %s on", told.Partition, clock(told.Start))
+		}
+		return
+	}
+	e, ok := x.find(told, margin)
+	isBound := c.Course.OnsetIsUpperBound && told.Start.After(e.From)
+	switch {
+	case !ok:
+		x.refute(c, false, "episode", "there was no %s at %s from %s on", told.Kind, told.Record, clock(told.Start))
+	case e.Kind != stop:
+		if !isNear(told.Start, e.From, margin) && e.Kind != loss { // nothing stores when records were deleted
+			x.refute(c, false, "episode", "it has %s for %s", clock(told.Start), e)
+		}
+	case !isNear(told.Start, e.From, margin) && !isBound:
+		x.refute(c, false, "episode", "it has the start %s for %s", clock(told.Start), e)
+	case told.End.IsZero() && c.lasts() && c.seen.From.Sub(e.To) > x.rough, !told.End.IsZero() && !isNear(told.End, e.To, margin):
+		x.refute(c, false, "episode", "it has the end %s for %s", clock(cmp.Or(told.End, never())), e)
+	case told.EndedBy != "" && (told.EndedBy == "offset-moved") != e.isMoved:
+		x.refute(c, false, "episode", "it has the ending %s for %s", told.EndedBy, e)
+	}
+}
+
+// find returns the real episode with the kind and the offsets of one in the JSON. Of several visits, it returns the nearest.
+func (x *grading) find(told toldEpisode, margin time.Duration) (Episode, bool) {
+	all := where(slices.Concat(x.damage, x.steps), func(e Episode) bool {
+		from, to := min(told.Offset, told.To), max(told.Offset, told.To)
+		return e.Kind == told.Kind && e.Place == told.Place && e.Offset <= from && to <= e.Next
+	})
+	if told.Kind == stop {
+		all = where(x.stops, func(e Episode) bool {
+			isAtRecord := e.Offset == told.Offset || e.isUnseen && told.Offset < 0
+			return e.Place == told.Place && isAtRecord && e.widened(margin).overlap(Span{told.Start, cmp.Or(told.End, never())}) >= 0
+		})
+	}
+	if len(all) == 0 {
+		return Episode{}, false
+	}
+	distance := func(e Episode) time.Duration { return e.From.Sub(told.Start).Abs() }
+	return slices.MinFunc(all, func(a, b Episode) int { return cmp.Compare(distance(a), distance(b)) }), true
+}
