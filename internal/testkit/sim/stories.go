@@ -107,7 +107,7 @@ func (s *Story) Write(w io.Writer, asJSON bool) error {
 		text = fmt.Appendf(text, "%s  members: %d\n", timeOfDay(s.timeOf(r.tick)), r.members)
 	}
 	text = append(text, '\n')
-	for _, e := range s.Truth.Episodes() {
+	for _, e := range s.Truth.Episodes(Clock(s.Length)) {
 		text = fmt.Appendln(text, e)
 	}
 	for _, a := range s.Answers {

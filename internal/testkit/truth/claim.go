@@ -31,9 +31,24 @@ func (c *course) onsetBound() Bound {
 type toldEpisode struct {
 	Kind string
 	Record
-	To         int64
-	Start, End time.Time
-	EndedBy    string
+	To                                                      *int64 // the offset that follows, unless the episode is open
+	Start, End                                              time.Time
+	StartIsUpperBound, StartIsApproximate, EndIsApproximate bool
+	EndedBy                                                 string
+}
+
+func (e *toldEpisode) span() Span { return Span{e.Start, cmp.Or(e.End, never())} }
+
+func (e *toldEpisode) startBound() Bound {
+	return cmp.Or(AtMost.when(e.StartIsUpperBound), Approximate.when(e.StartIsApproximate))
+}
+
+func (e *toldEpisode) endBound() Bound { return Approximate.when(e.EndIsApproximate) }
+
+// offsets returns the first offset of some damage, and the one after its last.
+func (e *toldEpisode) offsets() (from, to int64) {
+	next := *cmp.Or(e.To, &e.Offset)
+	return min(e.Offset, next), max(e.Offset, next)
 }
 
 // claim is a finding about the group of a story. In a watch, each event is one.

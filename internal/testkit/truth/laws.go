@@ -20,29 +20,29 @@ func (a account) String() string {
 	return fmt.Sprintf("%s (%s)", a.Span, cmp.Or(a.endedBy, "no ending"))
 }
 
-// noteAccounts notes the last word of the answer on each episode that is over.
+// newAccount returns the account of a span whose ends have bounds.
+func (x *grading) newAccount(s Span, start, end Bound, endedBy string) account {
+	a := account{Span: s, endedBy: endedBy, late: x.margin(start) - x.exact, margin: x.margin(end) - x.exact}
+	a.early = a.late
+	if start == AtMost {
+		a.early = s.From.Sub(time.Unix(0, 0))
+	}
+	return a
+}
+
+// noteAccounts notes the last word of the answer on each episode that is over. Without a list of episodes, that is the course.
 func (x *grading) noteAccounts() {
 	for _, c := range where(x.all, (*claim).isWarning) {
-		a := account{Span: c.Span, endedBy: c.Course.EndedBy}
-		a.late = x.margin(c.Course.onsetBound()) - x.exact
-		a.margin = x.margin(Approximate.when(c.Course.EndIsApproximate)) - x.exact
-		if x.View == Watch {
-			a.late, a.margin = x.rough-x.exact, x.rough-x.exact
-		}
-		a.early = a.late
-		if c.Course.OnsetIsUpperBound {
-			a.early = c.From.Sub(time.Unix(0, 0))
-		}
 		for _, told := range c.Episodes {
-			if e, ok := x.find(told, x.rough); ok && e.Kind != loss && (e.Kind != stop || !told.End.IsZero()) {
-				a.Span, a.endedBy = Span{told.Start, cmp.Or(told.End, told.Start)}, told.EndedBy
-				x.grade.accounts[e] = a
+			if e, ok := x.find(told); ok && e.Kind != loss && !told.End.IsZero() {
+				x.grade.accounts[e] = x.newAccount(told.span(), told.startBound(), told.endBound(), told.EndedBy)
 			}
 		}
-		if c.Episodes == nil && c.kind == stop && !c.lasts() {
-			for _, e := range where(x.covered(c), func(e Episode) bool { return e.Length() >= dueIfNamed }) {
-				x.grade.accounts[e] = a
-			}
+		if c.Episodes != nil || c.kind != stop || c.lasts() {
+			continue
+		}
+		for _, e := range where(x.covered(c), func(e Episode) bool { return e.Length() >= dueIfNamed }) {
+			x.grade.accounts[e] = x.newAccount(c.Span, c.Course.onsetBound(), Approximate.when(c.Course.EndIsApproximate), c.Course.EndedBy)
 		}
 	}
 }

@@ -1,6 +1,7 @@
 package truth
 
 import (
+	"cmp"
 	"slices"
 	"time"
 )
@@ -58,7 +59,7 @@ func (x *grading) warnings(kind string) []*claim {
 func (x *grading) tellers(e Episode) []*claim {
 	return where(x.warnings(stop), func(c *claim) bool {
 		staysOpen := c.lasts() && slices.Contains(c.places, e.Place) && e.overlap(c.inForce()) > x.exact
-		return staysOpen || slices.Contains(x.covered(c), e)
+		return staysOpen || len(x.entries(c, e)) > 0 || slices.Contains(x.covered(c), e)
 	})
 }
 
@@ -83,6 +84,9 @@ func (x *grading) checkTold(e Episode) {
 		told = append(told, c.inForce())
 		if c.Course.OnsetIsUpperBound {
 			told = append(told, Span{e.From, c.From})
+		}
+		for _, entry := range x.entries(c, e) {
+			told = append(told, Span{entry.Start, cmp.Or(entry.End, c.until)})
 		}
 	}
 	silence := x.past(e).without(told)
@@ -208,8 +212,9 @@ func (c *claim) ranges(e Episode) (all []Episode) {
 	for _, r := range c.Offsets {
 		all = append(all, Episode{Record: Record{Place{e.Topic, r.Partition}, r.First}, Next: r.Last + 1})
 	}
-	for _, told := range where(c.Episodes, func(told toldEpisode) bool { return told.Kind == c.kind }) {
-		all = append(all, Episode{Record: Record{told.Place, min(told.Offset, told.To)}, Next: max(told.Offset, told.To)})
+	for _, told := range where(c.Episodes, func(told toldEpisode) bool { return told.Kind == c.kind && told.To != nil }) {
+		from, to := told.offsets()
+		all = append(all, Episode{Record: Record{told.Place, from}, Next: to})
 	}
 	if all == nil && !c.Last.Before(e.From.Add(-bridge)) {
 		return []Episode{e}

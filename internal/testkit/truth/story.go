@@ -121,9 +121,9 @@ func (s *Story) addLosses(k *track) {
 	}
 }
 
-// Episodes returns the damage and the stops of some length, in the order of their beginnings.
-func (s *Story) Episodes() []Episode {
-	all := slices.Concat(s.damage, where(s.stops, func(e Episode) bool { return e.Length() > bridge }))
+// Episodes returns the damage and the stops that have some length by a time, in the order of their beginnings.
+func (s *Story) Episodes(until time.Time) []Episode {
+	all := slices.Concat(s.damage, where(s.stops, func(e Episode) bool { return earlier(e.To, until).Sub(e.From) > bridge }))
 	slices.SortStableFunc(all, func(a, b Episode) int { return a.From.Compare(b.From) })
 	return all
 }

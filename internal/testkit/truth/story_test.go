@@ -23,7 +23,7 @@ const (
 		`"longestWaitSeconds":100,"endedBy":"consumer-joined","endedAt":@195}}` + "\n"
 	absence = `{"rule":"no-members","subject":{"group":"billing"},` +
 		`"course":{"onset":@300,"end":@390,"endedBy":"offset-moved","endedAt":@390,"skipped":90},"episodes":[` +
-		`{"kind":"stop","topic":"orders","offset":300,"start":@301,"end":@391,"endedBy":"offset-moved"}]}` + "\n"
+		`{"kind":"stop","topic":"orders","offset":300,"to":390,"start":@301,"end":@391,"endedBy":"offset-moved"}]}` + "\n"
 	skipped = `{"rule":"records-skipped","subject":{"group":"billing"},"last":@390,"records":90,"offsets":[{"first":300,"last":389}]}` + "\n"
 	pill    = `{"rule":"stalled","cause":"poison-record","text":"at orders/0","evidence":"orders/0@900 is JSON.","subject":{"group":"billing"},` +
 		`"commands":["kscope seek prod billing orders/0@901"],"course":{"onset":@900}}` + "\n"
@@ -82,6 +82,7 @@ func TestWrongAnswers(t *testing.T) {
 		{`"last":389`, `"last":390`, "offsets", true},
 		{`"records-skipped"`, `"commit-back"`, "invented", true},
 		{`"offset":300`, `"offset":301`, "episode", false},
+		{`"to":390`, `"to":391`, "episode", false},
 		{`"start":@301`, `"start":@320`, "episode", false},
 		{`"end":@391`, `"end":@400`, "episode", false},
 		{`"offset-moved"}`, `"commits-resumed"}`, "episode", false},
