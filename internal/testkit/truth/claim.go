@@ -86,9 +86,15 @@ func (x *grading) claims(lines []*line) (all []*claim) {
 		if l.Rule == "" || l.Subject.Group != x.name {
 			continue
 		}
+		l = new(*l) // the statements need the course of the incident
 		c := &claim{line: l, kind: kindOf(l.Rule), id: i, seen: x.Seen, until: never(), places: x.placesOf(l)}
+		incidentEnd := l.Course.End
+		if l.EffectOf != "" {
+			c.Course = l.ownCourse()
+		}
 		c.Span = Span{cmp.Or(l.Course.Onset, l.First), cmp.Or(l.Course.End, never())}
-		if c.lasts() && (l.Event == "end" || l.State == "over") { // its incident goes on
+		hasEnded := l.Event == "end" || l.State == "over" || l.EffectOf != "" && !incidentEnd.IsZero()
+		if c.lasts() && hasEnded {
 			c.To, l.Course.EndIsApproximate = l.Last, true
 		}
 		if x.View == Watch {
@@ -101,6 +107,24 @@ func (x *grading) claims(lines []*line) (all []*claim) {
 		all = append(all, c)
 	}
 	return all
+}
+
+// ownCourse returns the times of an effect, whose course in the JSON is that of its whole incident.
+func (l *line) ownCourse() course {
+	if len(l.Episodes) == 0 {
+		return course{Onset: l.First, OnsetIsUpperBound: true}
+	}
+	first := slices.MinFunc(l.Episodes, func(a, b toldEpisode) int { return a.Start.Compare(b.Start) })
+	last := slices.MaxFunc(l.Episodes, func(a, b toldEpisode) int { return a.span().To.Compare(b.span().To) })
+	return course{
+		Onset: first.Start, OnsetIsUpperBound: first.StartIsUpperBound, OnsetIsApproximate: first.StartIsApproximate,
+		End: last.End, EndIsApproximate: last.EndIsApproximate,
+	}
+}
+
+// lacksMembers reports whether a claim says that the group has none, as one about a crash loop can.
+func (c *claim) lacksMembers() bool {
+	return c.Rule == "no-members" || strings.Contains(c.Text, " no members")
 }
 
 func (c *claim) lasts() bool { return c.To.Equal(never()) }

@@ -64,7 +64,7 @@ func (x *grading) checkStart(c *claim, stood []Episode) {
 	margin := x.margin(bound)
 	first := slices.MinFunc(stood, func(a, b Episode) int { return a.From.Compare(b.From) }).From
 	begins := x.hasStop(c, func(e Episode) bool { return isNear(c.From, e.From, margin) })
-	isDeparture := c.Rule == "no-members" && slices.ContainsFunc(x.stays, func(m Stay) bool { return isNear(c.From, m.Left.To, x.rough) })
+	isDeparture := c.lacksMembers() && slices.ContainsFunc(x.stays, func(m Stay) bool { return isNear(c.From, m.Left.To, x.rough) })
 	if begins || isDeparture {
 		margin = max(margin, bridge)
 	}
@@ -89,7 +89,7 @@ func (x *grading) checkMembers(c *claim) {
 		stated.From = c.seen.From.Add(-x.rough)
 	}
 	switch {
-	case c.Rule != "no-members":
+	case !c.lacksMembers():
 		if x.attended(stated, listed) == 0 {
 			x.refute(c, c.lasts(), "members", "the group had no members")
 		}

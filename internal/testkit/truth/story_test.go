@@ -59,6 +59,13 @@ func TestRightAnswers(t *testing.T) {
 	}
 }
 
+func TestEffectHasItsOwnTimes(t *testing.T) {
+	const course = `"course":{"onset":@300,"end":@390,`
+	if g := since(t, course, `"effectOf":"stalled","course":{"onset":@100,"end":@390,`); g.Mistakes != nil {
+		t.Errorf("got %v", g.Mistakes)
+	}
+}
+
 func TestWrongAnswers(t *testing.T) {
 	const slow = `{"rule":"lag-growing","subject":{"group":"billing"},"course":{"onset":@900}}` + "\n"
 	for _, c := range []struct {
