@@ -4,6 +4,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/kscope/kscope/internal/base/lists"
 	"github.com/kscope/kscope/tape"
 )
 
@@ -76,6 +77,29 @@ type Group struct {
 // IsDead reports whether the coordinator has no such group. Old brokers report that as a state, and not as an error.
 func (g *Group) IsDead() bool { return g.State == "Dead" }
 
+// AtWork returns the group without the members that are away, and these members.
+func (g *Group) AtWork() (rest *Group, away []Member) {
+	if !slices.ContainsFunc(g.Members, func(m Member) bool { return m.IsAway() }) {
+		return g, nil
+	}
+	rest = new(*g)
+	away, rest.Members = lists.Split(g.Members, func(m Member) bool { return m.IsAway() })
+	return rest, away
+}
+
+// IsRebalancing reports whether a member that is at work waits for its assignment. A coordinator also reports a group as
+// Reconciling while a member is away, because that member lacks the epoch of the assignment.
+func (g *Group) IsRebalancing() bool {
+	rest, away := g.AtWork()
+	switch {
+	case len(rest.Members) == 0:
+		return false
+	case len(away) == 0 || g.State != "Reconciling":
+		return g.State != "Stable"
+	}
+	return slices.ContainsFunc(rest.Members, func(m Member) bool { return m.IsReconciling || m.Epoch < g.AssignmentEpoch })
+}
+
 // Topics returns the sorted topics that the members subscribe to or have partitions of, and those of the topology.
 func (g *Group) Topics() (all []string) {
 	for i := range g.Members {
@@ -118,6 +142,12 @@ type Member struct {
 	// response ends within them.
 	RawMetadata, RawAssignment []byte
 }
+
+// AwayEpoch is the epoch of a static member that has shut down. Source: ConsumerGroupHeartbeatRequest.
+const AwayEpoch = -2
+
+// IsAway reports whether the member has shut down, and its partitions are reserved until it returns or its session ends.
+func (m *Member) IsAway() bool { return m.Epoch == AwayEpoch }
 
 // MaxPlaces bounds the partitions of a member. With Kafka Streams, they are the product of two lists.
 const MaxPlaces = 1 << 18

@@ -144,3 +144,24 @@ func TestPosition(t *testing.T) {
 		})
 	}
 }
+
+func TestMemberThatIsAwayIsNoRebalance(t *testing.T) {
+	away, settled := group.Member{Epoch: group.AwayEpoch}, group.Member{Epoch: 5}
+	for name, c := range map[string]struct {
+		state   string
+		members []group.Member
+		want    bool
+	}{
+		"alone":                    {"Reconciling", []group.Member{away}, false},
+		"beside a settled member":  {"Reconciling", []group.Member{away, settled}, false},
+		"beside an old epoch":      {"Reconciling", []group.Member{away, {Epoch: 4}}, true},
+		"beside one that waits":    {"Reconciling", []group.Member{away, {Epoch: 5, IsReconciling: true}}, true},
+		"before an assignment":     {"Assigning", []group.Member{away, settled}, true},
+		"only the state shows one": {"Reconciling", []group.Member{settled}, true},
+	} {
+		g := group.Group{State: c.state, AssignmentEpoch: 5, Members: c.members}
+		if got := g.IsRebalancing(); got != c.want {
+			t.Errorf("%s: got %v", name, got)
+		}
+	}
+}

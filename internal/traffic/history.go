@@ -2,6 +2,7 @@ package traffic
 
 import (
 	"cmp"
+	"slices"
 	"time"
 )
 
@@ -63,7 +64,17 @@ type GroupHistory struct {
 	Probed []int64 `json:"probed,omitzero"`
 }
 
-// GroupChange is a change of the members of a group.
+// LastTurnover returns the time of the last change that can have concerned members at work, or 0.
+func (g *GroupHistory) LastTurnover() int64 {
+	for _, c := range slices.Backward(g.Changes) {
+		if onlyReleases := len(c.Released) > 0 && len(c.Members)+len(c.Left) == 0; !onlyReleases {
+			return c.At
+		}
+	}
+	return 0
+}
+
+// GroupChange is a change of the members that are at work in a group.
 type GroupChange struct {
 	At         int64  `json:"at"`
 	Protocol   string `json:"protocol"`            // classic, consumer, streams or share
@@ -73,6 +84,25 @@ type GroupChange struct {
 	Whole   bool             `json:"whole,omitzero"`
 	Members []RecordedMember `json:"members,omitzero"`
 	Left    []string         `json:"left,omitzero"` // ids
+	// Away are the static members among Left whose partitions stay reserved. Released are those whose reservations end,
+	// because their instances return or their sessions expire.
+	Away     []string `json:"away,omitzero"`
+	Released []string `json:"released,omitzero"`
+	// Continues reports that Generation belongs to the rebalance before it, which has waited for the topics of a pattern.
+	Continues bool `json:"continues,omitzero"`
+}
+
+// Apply changes some members, which are indexed by their ids.
+func (c *GroupChange) Apply(members map[string]RecordedMember) {
+	if c.Whole {
+		clear(members)
+	}
+	for _, id := range c.Left {
+		delete(members, id)
+	}
+	for _, m := range c.Members {
+		members[m.ID] = m
+	}
 }
 
 // RecordedMember is a member of a group. It has no Host if it has joined before the records that were read.
@@ -89,6 +119,10 @@ type RecordedMember struct {
 	Epoch int64 `json:"epoch,omitzero"`
 	// IsReconciling reports that it has yet to give up partitions, or waits for those of another member.
 	IsReconciling bool `json:"reconciling,omitzero"`
+	// IsConverted reports that it was a member before this change, which has converted its group to another protocol.
+	IsConverted bool `json:"converted,omitzero"`
+	// LacksTopics reports that it subscribes by a pattern whose topics are unknown. Otherwise Topics includes these.
+	LacksTopics bool `json:"lacksTopics,omitzero"`
 }
 
 // LogHistory has the timestamps of some records of a partition.

@@ -31,13 +31,15 @@ const (
 
 // The other kinds.
 const (
-	Grew       Kind = "partitions-added" // From and Offset are the numbers of assigned partitions
-	Subscribed Kind = "subscribed"       // to other topics
-	Changed    Kind = "change"           // something beside the group, such as a topic or a broker
-	Present    Kind = "members"          // the members at the time of the check
-	Cut        Kind = "cut"              // the events before it can be missing
-	Repeated   Kind = "repeated"         // only of a Line that stands for several events
-	Omitted    Kind = "omitted"          // the same
+	Grew         Kind = "partitions-added" // From and Offset are the numbers of assigned partitions
+	Subscribed   Kind = "subscribed"       // to other topics
+	Converted    Kind = "converted"        // to another protocol
+	Reconfigured Kind = "timeouts-changed" // in all members
+	Changed      Kind = "change"           // something beside the group, such as a topic or a broker
+	Present      Kind = "members"          // the members at the time of the check
+	Cut          Kind = "cut"              // the events before it can be missing
+	Repeated     Kind = "repeated"         // only of a Line that stands for several events
+	Omitted      Kind = "omitted"          // the same
 )
 
 // IsOfMembers reports whether the kind is about members.
@@ -66,7 +68,8 @@ type Event struct {
 	Lasted time.Time
 
 	Joined, Left []Member
-	Size         int // the number of members after the event
+	Size         int  // the number of members after the event
+	IsReserved   bool // the members of Left are static, and keep their partitions until their sessions end
 
 	Topic     string
 	Partition int32
@@ -80,8 +83,13 @@ type Event struct {
 	More  int
 	Until time.Time
 
-	Topics, FormerTopics []string // of Subscribed
+	Topics, FormerTopics     []string // of Subscribed
+	Protocol, FormerProtocol string   // of Converted
+	Timeouts, FormerTimeouts Timeouts // of Reconfigured
 }
+
+// Timeouts are those of the members of a group. Each is 0 if it is unknown.
+type Timeouts struct{ Poll, Session time.Duration }
 
 // Member is a member of a group.
 type Member struct {

@@ -41,9 +41,10 @@ func (l Line) MarshalJSON() ([]byte, error) {
 		Offset    *int64    `json:"offset,omitempty"`
 		More      int       `json:"morePartitions,omitzero"`
 		IsOpen    bool      `json:"originUnknown,omitzero"`
+		IsAway    bool      `json:"reserved,omitzero"`
 	}{
 		Time: l.At.UTC(), IsLatest: l.Bound == prose.Upper, IsRough: l.Bound == prose.Rough, Until: l.Until.UTC(),
-		Kind: l.Kind, Text: l.Text, Topic: l.Topic, More: l.More, IsOpen: l.IsOriginUnknown,
+		Kind: l.Kind, Text: l.Text, Topic: l.Topic, More: l.More, IsOpen: l.IsOriginUnknown, IsAway: l.IsReserved && l.Kind == Left,
 	}
 	if l.Kind.IsOfMembers() {
 		v.Members = &l.Size
@@ -103,7 +104,7 @@ func cycleAt(all []Event) (length, times int) {
 
 // repeats reports whether an event is like an earlier one. Events that an operator has caused each keep their line.
 func (e *Event) repeats(earlier *Event) bool {
-	if slices.Contains([]Kind{Moved, Deleted, Grew}, e.Kind) {
+	if slices.Contains([]Kind{Moved, Deleted, Grew, Converted, Reconfigured}, e.Kind) {
 		return false
 	}
 	isAsEmpty := (e.Size == 0) == (earlier.Size == 0)

@@ -3,6 +3,7 @@ package chronicle
 import (
 	"fmt"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/kscope/kscope/internal/base/lists"
@@ -18,7 +19,7 @@ func (e *Event) text() string {
 	case Joined:
 		return e.joinText()
 	case Left:
-		return e.leaveText()
+		return e.leaveText() + e.reservedText()
 	case Replaced:
 		return fmt.Sprintf("%s left and %d joined%s, so it had %d", membersText(e.Left), len(e.Joined), namesText(e.Joined), e.Size)
 	case Rebalanced:
@@ -29,6 +30,10 @@ func (e *Event) text() string {
 		return "Events before this time can be missing: Kafka has compacted them, or kscope has not read them"
 	case Subscribed:
 		return e.subscriptionText()
+	case Converted:
+		return fmt.Sprintf("Its protocol changed from %s to %s", e.FormerProtocol, e.Protocol)
+	case Reconfigured:
+		return e.timeoutsText()
 	}
 	if e.IsShared {
 		return e.shareText() + e.moreText()
@@ -57,6 +62,28 @@ func (e *Event) leaveText() string {
 		text += fmt.Sprintf(", at offset %d", e.Offset)
 	}
 	return text
+}
+
+func (e *Event) reservedText() string {
+	switch {
+	case !e.IsReserved:
+		return ""
+	case len(e.Left) > 1:
+		return "; their places were reserved"
+	}
+	return "; its place was reserved"
+}
+
+func (e *Event) timeoutsText() string {
+	var parts []string
+	add := func(name string, from, to time.Duration) {
+		if from != to {
+			parts = append(parts, fmt.Sprintf("%s from %s to %s", name, prose.Duration(from), prose.Duration(to)))
+		}
+	}
+	add("poll interval", e.FormerTimeouts.Poll, e.Timeouts.Poll)
+	add("session timeout", e.FormerTimeouts.Session, e.Timeouts.Session)
+	return "Its members changed their " + strings.Join(parts, ", and their ")
 }
 
 func membersText(all []Member) string {

@@ -17,6 +17,8 @@
 // old ones arrive during the check, because they are then the times of events. Between two probes, a short silence of a
 // topic without consumers can be missed.
 //
+// No record has the origin of a commit; see origins.go. The events about members come from transitions.go.
+//
 // Probes do not distinguish records from markers and aborted records; see fillers.go. No log shows when records were
 // deleted; see deletions.go. Compaction also removes the older failures of a task of Connect.
 package history

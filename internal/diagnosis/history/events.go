@@ -2,7 +2,6 @@ package history
 
 import (
 	"cmp"
-	"maps"
 	"slices"
 	"time"
 
@@ -10,7 +9,6 @@ import (
 	"github.com/kscope/kscope/internal/diagnosis/chronicle"
 	"github.com/kscope/kscope/internal/diagnosis/episode"
 	"github.com/kscope/kscope/internal/diagnosis/flow"
-	"github.com/kscope/kscope/internal/diagnosis/words"
 	"github.com/kscope/kscope/internal/text/prose"
 	"github.com/kscope/kscope/internal/traffic"
 )
@@ -22,7 +20,7 @@ func (r *Replay) Events() []chronicle.Event { return r.events }
 
 // findEvents needs the members from before the first change, and the sets of all tracks.
 func (r *Replay) findEvents(vacancies []span) (all []chronicle.Event) {
-	found := slices.Concat(r.memberEvents(), r.workEvents(), r.firstCommits())
+	found := slices.Concat(r.memberEvents(), r.firstCommits())
 	for _, t := range r.tracks {
 		found = append(found, r.offsetEvents(t, vacancies)...)
 	}
@@ -43,71 +41,6 @@ func turnOf(e chronicle.Event) int {
 	return 0
 }
 
-// memberEvents returns the joins and departures.
-func (r *Replay) memberEvents() (all []chronicle.Event) {
-	members := maps.Clone(r.members)
-	for i := range r.Changes {
-		c := &r.Changes[i]
-		e := chronicle.Event{At: time.UnixMilli(c.At), Offset: r.onlyOffset(c.At)}
-		e.Joined, e.Left = turnover(c, members)
-		apply(c, members)
-		e.Size = len(members)
-		switch {
-		case c.Whole && c.Type == "": // a group without a type only stores offsets
-		case c.At <= r.Complete || i == 0 && r.Complete > 0 && c.Whole:
-			all = r.stateAt(e, c)
-		case len(e.Joined) > 0 && len(e.Left) > 0:
-			e.Kind = chronicle.Replaced
-		case len(e.Joined) > 0:
-			e.Kind = chronicle.Joined
-		case len(e.Left) > 0:
-			e.Kind = chronicle.Left
-		}
-		if e.Kind != "" {
-			all = append(all, e)
-		}
-	}
-	return all
-}
-
-// stateAt returns what a change still shows if records before it are missing. The earlier ones show no more than it does.
-func (r *Replay) stateAt(e chronicle.Event, c *traffic.GroupChange) []chronicle.Event {
-	switch {
-	case e.Size == 0 && (c.Whole || len(c.Left) > 0):
-		e.Kind, e.Left, e.Offset = chronicle.Left, nil, chronicle.Unknown
-	case c.Whole:
-		e.Kind, e.Joined, e.Left = chronicle.Rebalanced, lists.Map(c.Members, memberOf), nil
-	default:
-		return nil
-	}
-	return []chronicle.Event{e}
-}
-
-// turnover returns the members that a change adds to some, and those that it removes.
-func turnover(c *traffic.GroupChange, members map[string]traffic.RecordedMember) (joined, left []chronicle.Member) {
-	isListed := map[string]bool{}
-	for _, m := range c.Members {
-		isListed[m.ID] = true
-		if _, isKnown := members[m.ID]; !isKnown {
-			joined = append(joined, memberOf(m))
-		}
-	}
-	gone := c.Left
-	if c.Whole {
-		gone = slices.Sorted(maps.Keys(members))
-	}
-	for _, id := range gone {
-		if m, isKnown := members[id]; isKnown && !isListed[id] {
-			left = append(left, memberOf(m))
-		}
-	}
-	return joined, left
-}
-
-func memberOf(m traffic.RecordedMember) chronicle.Member {
-	return chronicle.Member{Name: words.Quoted(words.Short(cmp.Or(m.Client, m.ID))), Host: m.Host}
-}
-
 // onlyOffset returns the offset with which a member leaves a group of one partition at a time, or chronicle.Unknown.
 func (r *Replay) onlyOffset(at int64) int64 {
 	if len(r.tracks) != 1 || r.tracks[0].isShared() || r.tracks[0].isUndated {
@@ -117,68 +50,6 @@ func (r *Replay) onlyOffset(at int64) int64 {
 }
 
 func (t *track) isShared() bool { return t.past.States != nil }
-
-// workEvents returns the changes of the topics to which the members subscribe, and of the partitions that these have.
-func (r *Replay) workEvents() (all []chronicle.Event) {
-	var topics []string
-	most := map[string]int64{}
-	members := maps.Clone(r.members)
-	isRecorded := map[string]bool{} // the others have their present subscriptions, or none
-	for i := range r.Changes {
-		c := &r.Changes[i]
-		apply(c, members)
-		for _, m := range c.Members {
-			isRecorded[m.ID] = m.Host != "" && m.Assigned != nil && !m.IsReconciling
-		}
-		subscribed, assigned := workOf(members, isRecorded)
-		if c.At <= r.Complete || subscribed == nil {
-			continue
-		}
-		at := time.UnixMilli(c.At)
-		if topics != nil && !slices.Equal(topics, subscribed) {
-			all = append(all, chronicle.Event{Kind: chronicle.Subscribed, At: at, Topics: subscribed, FormerTopics: topics})
-		}
-		topics = subscribed
-		if !haveOneEpoch(members) {
-			continue // members take up a new assignment one by one, so some partitions have no owner yet
-		}
-		for _, topic := range topics {
-			if most[topic] > 0 && assigned[topic] > most[topic] {
-				all = append(all, chronicle.Event{Kind: chronicle.Grew, At: at, Topic: topic, From: most[topic], Offset: assigned[topic]})
-			}
-			most[topic] = max(most[topic], assigned[topic])
-		}
-	}
-	return all
-}
-
-// haveOneEpoch reports whether all members have their partitions from the same assignment.
-func haveOneEpoch(members map[string]traffic.RecordedMember) bool {
-	epochs := map[int64]bool{}
-	for _, m := range members {
-		epochs[m.Epoch] = true
-	}
-	return len(epochs) <= 1
-}
-
-// workOf returns the sorted topics of some members, and for each the number of partitions up to the highest assigned one.
-// It returns nil unless the records show that for all members.
-func workOf(members map[string]traffic.RecordedMember, isRecorded map[string]bool) (topics []string, partitions map[string]int64) {
-	partitions = map[string]int64{}
-	for id, m := range members {
-		if !isRecorded[id] {
-			return nil, nil
-		}
-		topics = append(topics, m.Topics...)
-		for topic, indexes := range m.Assigned {
-			for _, index := range indexes {
-				partitions[topic] = max(partitions[topic], int64(index)+1)
-			}
-		}
-	}
-	slices.Sort(topics)
-	return slices.Compact(topics), partitions
-}
 
 // firstCommits returns the first one in each topic, if the history has all records of the group.
 func (r *Replay) firstCommits() (all []chronicle.Event) {

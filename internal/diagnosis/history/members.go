@@ -25,6 +25,7 @@ func (r *Replay) seed() traffic.GroupChange {
 	}
 	for _, c := range slices.Backward(r.Changes) {
 		first.At, first.Protocol = min(c.At-1, r.begin), c.Protocol
+		first.Type = cmp.Or(c.Type, first.Type) // a conversion can leave members in a classic group
 		if c.Whole {
 			clear(r.members)
 		}
@@ -32,7 +33,7 @@ func (r *Replay) seed() traffic.GroupChange {
 			r.members[id] = traffic.RecordedMember{ID: id}
 		}
 		for _, m := range c.Members {
-			if m.Host != "" {
+			if m.Host != "" && !m.IsConverted {
 				delete(r.members, m.ID)
 			} else if r.members[m.ID].ID == "" {
 				r.members[m.ID] = m
@@ -76,17 +77,7 @@ func pastMember(m *model.Member) traffic.RecordedMember {
 	return v
 }
 
-func apply(c *traffic.GroupChange, members map[string]traffic.RecordedMember) {
-	if c.Whole {
-		clear(members)
-	}
-	for _, id := range c.Left {
-		delete(members, id)
-	}
-	for _, m := range c.Members {
-		members[m.ID] = m
-	}
-}
+func apply(c *traffic.GroupChange, members map[string]traffic.RecordedMember) { c.Apply(members) }
 
 // change plays a change of members.
 func (r *Replay) change(c *traffic.GroupChange) {

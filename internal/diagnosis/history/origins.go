@@ -97,7 +97,8 @@ func (a *authors) origins(commits marks, states []traffic.QueueState) Origins {
 // usualEpoch returns the kind of epoch that the group's own commits have in a partition, or else in all partitions.
 func (a *authors) usualEpoch(commits marks) traffic.Epoch {
 	var count epochCount
-	if count.add(commits, a.vacancies); count != (epochCount{}) {
+	count.add(commits, a.vacancies)
+	if count != (epochCount{}) {
 		return count.usual()
 	}
 	if a.usual == traffic.EpochUnknown {

@@ -26,6 +26,9 @@ type Status struct {
 	Empty, Rebalancing Period
 	// Emptied is when the last member left, according to the records of the coordinator. It is zero without such records.
 	Emptied time.Time
+	// Away are the static members that have shut down, and whose partitions are reserved for them. They are not among the
+	// members of the group. Only an Asked cluster has them.
+	Away []*Member
 	// Former is the earlier work of the group according to the coordinator's records, or nil.
 	Former *FormerWork
 
@@ -79,20 +82,22 @@ func (c *Cluster) describeGroup(g *Group, v *group.Group, seen Seen) {
 	if v.Assignor != "" {
 		g.Assignor = Value[string]{v.Assignor, seen}
 	}
+	isRebalancing := v.IsRebalancing()
+	v, away := v.AtWork()
 	s, empty := &g.Status, len(v.Members) == 0
 	s.First = cmp.Or(s.First, seen.At)
 	s.Empty.set(empty, seen.At)
 	if !empty {
 		s.Emptied = time.Time{}
 	}
-	s.Rebalancing.set(!empty && v.State != "Stable", seen.At)
+	s.Rebalancing.set(isRebalancing, seen.At)
 	s.State = v.State
 	s.Epoch, s.AssignmentEpoch = v.Epoch, v.AssignmentEpoch
 	if c.Asked {
 		g.describeRights(v.Operations)
 	}
 	if g.Heard == s.heard { // otherwise the requests of members show more
-		c.describeMembers(g, v, seen)
+		c.describeMembers(g, v, away, seen)
 	} else if v.State == "Stable" {
 		c.describeOwners(g, v)
 	}
@@ -106,10 +111,10 @@ func (c *Cluster) hasOffsets(name string) bool {
 }
 
 // describeMembers replaces the members of a group with the members in its description.
-func (c *Cluster) describeMembers(g *Group, described *group.Group, seen Seen) {
+func (c *Cluster) describeMembers(g *Group, described *group.Group, away []group.Member, seen Seen) {
 	c.describeTopology(g, described.Sources)
 	if c.Asked { // the tools in other traffic ask too rarely
-		c.turnover(g, described, seen)
+		c.turnover(g, described, lists.Map(away, c.reservation), seen)
 	}
 	stable := g.Status.State == "Stable"
 	// Classic coordinators report no assignments during a rebalance.
@@ -147,6 +152,20 @@ func (c *Cluster) describeMembers(g *Group, described *group.Group, seen Seen) {
 			m.Idle, m.Among = Period{m.empty, seen.At}, len(g.members)
 		}
 	}
+}
+
+// reservation returns a described member that is away.
+func (c *Cluster) reservation(v group.Member) *Member {
+	m := &Member{ID: v.ID, Instance: v.Instance, Epoch: v.Epoch, Topics: bounded.SetOf(v.Topics)}
+	m.Client = &Client{ID: v.Client, Host: v.Host, Errands: &c.none.errands, naming: &c.none.naming}
+	m.Assigned = Value[[]Place]{placesOf(v.Assigned), Seen{At: c.Now}}
+	c.budget.Charge(bounded.SizeOf[Member]() + bounded.SizeOf[Client]() + len(v.Assigned)*bounded.SizeOf[Place]())
+	return m
+}
+
+// ReservedFor returns the member that is away and keeps a partition, or nil.
+func (g *Group) ReservedFor(p Place) *Member {
+	return lists.Find(g.Status.Away, func(m *Member) bool { return slices.Contains(m.Assigned.V, p) })
 }
 
 // describeOwners sets the owners of the partitions that members have got before the traffic.

@@ -132,6 +132,8 @@ type Departure struct {
 	Ousted bool
 	// Overdue reports that a history shows its client leaving twice in a row, one poll interval after its last progress.
 	Overdue bool
+	// IsReserved reports that it is a static member whose partitions were kept for its return.
+	IsReserved bool
 }
 
 // NamesPoll reports whether the Reason is that the application did not poll in time.
@@ -275,7 +277,7 @@ func (g *Group) depart(m *Member, d Departure) {
 	m.Left, m.empty = d, time.Time{}
 	delete(g.members, m.ID)
 	bounded.Append(&g.Former, g.budget, kindFormer, m)
-	if d.How != Replaced {
+	if d.How != Replaced && !d.IsReserved { // otherwise no rebalance follows
 		g.change(Change{d.How, m, d.Reason})
 	}
 }

@@ -170,3 +170,18 @@ func TestReplayHasTheStoredState(t *testing.T) {
 		"Reconciling: it waits for a release": func() { m.Epoch, m.IsReconciling = 3, true },
 	})
 }
+
+func TestEndOfAReservationIsNoRebalance(t *testing.T) {
+	s, place := newParts(), Place{Topic: "orders"}
+	m := instance("a")
+	m.Instance, m.Assigned = "app-0", map[string][]int32{"orders": {0}}
+	s.has(10, m)
+	s.c.ReplayMembers(s.g, &traffic.GroupChange{At: atSecond(20).UnixMilli(), Left: []string{"a"}, Away: []string{"a"}}, false)
+	if owner := s.g.ReservedFor(place); owner == nil || owner.Instance != "app-0" || len(s.g.Members()) > 0 {
+		t.Errorf("got the reservation %v and the members %v", owner, s.g.Members())
+	}
+	s.c.ReplayMembers(s.g, &traffic.GroupChange{At: atSecond(65).UnixMilli(), Generation: 2, Released: []string{"a"}}, false)
+	if s.g.ReservedFor(place) != nil || s.g.RebalanceCount > 0 || !s.g.Status.Emptied.Equal(atSecond(20)) {
+		t.Errorf("got %d rebalances and the status %+v", s.g.RebalanceCount, s.g.Status)
+	}
+}

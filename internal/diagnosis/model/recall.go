@@ -20,7 +20,7 @@ func (c *Cluster) Recall(replay *Cluster, past *traffic.GroupHistory) {
 		return
 	}
 	if g.Status.Empty.IsOngoing() && old.Status.Empty.IsOngoing() {
-		at := past.Changes[len(past.Changes)-1].At // the replay has no times from before a gap
+		at := past.LastTurnover() // the replay has no times from before a gap
 		isUsed := func(u *traffic.CommitHistory) bool { return u.Last-at > shutdownRace.Milliseconds() }
 		if !slices.ContainsFunc(past.Cursors, isUsed) {
 			g.Status.Emptied = time.UnixMilli(at)

@@ -48,7 +48,10 @@ func (c *Cluster) ReplayMembers(g *Group, change *traffic.GroupChange, isFirst b
 		listed = append(listed, c.pastMember(g, &change.Members[i], seen))
 	}
 	markAwaited(g, listed, change.Members, epoch)
-	c.compareMembers(g, listed, epoch, seen)
+	if change.Continues {
+		g.generation = epoch
+	}
+	c.compareMembers(g, listed, g.awayAfter(change), epoch, seen)
 	s.Seen = seen
 	g.markOverdue(seen)
 	for i, m := range listed {
@@ -62,6 +65,20 @@ func (c *Cluster) ReplayMembers(g *Group, change *traffic.GroupChange, isFirst b
 			u.Moved = seen.At // it could not make progress before
 		}
 	}
+}
+
+// awayAfter returns the members that are away after a change.
+func (g *Group) awayAfter(change *traffic.GroupChange) []*Member {
+	all := lists.Where(g.Status.Away, func(m *Member) bool {
+		hasReturned := slices.ContainsFunc(change.Members, func(v traffic.RecordedMember) bool { return v.ID == m.ID })
+		return !hasReturned && !slices.Contains(change.Released, m.ID)
+	})
+	for _, id := range change.Away {
+		if m := g.members[id]; m != nil {
+			all = append(all, m)
+		}
+	}
+	return all
 }
 
 // storedState returns the state that the records of the members of a group amount to, as its coordinator derives it.

@@ -193,7 +193,7 @@ func (s *sizes) group(g *Group) {
 	for _, m := range g.members {
 		s.members(m)
 	}
-	for _, list := range [...][]*Member{g.Former, g.Rejected} {
+	for _, list := range [...][]*Member{g.Former, g.Rejected, g.Status.Away} {
 		bounded.Slice(s.Meter, list)
 		s.members(list...)
 	}

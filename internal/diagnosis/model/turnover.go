@@ -22,16 +22,21 @@ var serial = lazy.Compile(`[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}|\d+`)
 func (m *Member) Program() string { return serial().ReplaceAllString(m.Name(), "") }
 
 // turnover compares a description with the one before.
-func (c *Cluster) turnover(g *Group, described *group.Group, seen Seen) {
+func (c *Cluster) turnover(g *Group, described *group.Group, away []*Member, seen Seen) {
 	var all []*Member
 	for i := range described.Members {
 		all = append(all, c.describedMember(g, &described.Members[i], seen))
 	}
-	c.compareMembers(g, all, described.Epoch, seen)
+	c.compareMembers(g, all, away, described.Epoch, seen)
 }
 
-// compareMembers adds the changes that lead to a list of all members.
-func (c *Cluster) compareMembers(g *Group, all []*Member, epoch int64, s Seen) {
+// compareMembers adds the changes that lead to a list of all members, and to a list of those that are away.
+func (c *Cluster) compareMembers(g *Group, all, away []*Member, epoch int64, s Seen) {
+	reserved := g.Status.Away
+	g.Status.Away = away
+	if len(all) == 0 && len(away) < len(reserved) {
+		g.generation = epoch // the end of a reservation raises it, although no member is there to rebalance
+	}
 	var added []*Member
 	listed := map[*Member]bool{}
 	for _, m := range all {
@@ -44,6 +49,7 @@ func (c *Cluster) compareMembers(g *Group, all []*Member, epoch int64, s Seen) {
 	for _, m := range g.membersWhere(func(m *Member) bool { return !listed[m] }) {
 		c.release(g, m, g.Status.State == "Stable")
 		d := Departure{Seen: s, How: Unlisted}
+		d.IsReserved = slices.ContainsFunc(away, func(o *Member) bool { return o.ID == m.ID })
 		if m.Instance != "" && slices.ContainsFunc(added, func(o *Member) bool { return o.Instance == m.Instance }) {
 			d.How = Replaced
 		}
@@ -57,7 +63,8 @@ func (c *Cluster) compareMembers(g *Group, all []*Member, epoch int64, s Seen) {
 	}
 	for _, m := range added {
 		m.Joined = s
-		if !g.replaces(m) {
+		hasReturned := slices.ContainsFunc(reserved, func(o *Member) bool { return o.Instance == m.Instance })
+		if !hasReturned && !g.replaces(m) {
 			g.change(Change{Kind: Joined, Member: m})
 		}
 	}

@@ -122,6 +122,7 @@ func polledTurnover(g *model.Group, since time.Time) (e chronicle.Event, ok bool
 	for _, m := range g.Former {
 		if m.Left.At.After(since) {
 			e.At = m.Left.At
+			e.IsReserved = m.Left.IsReserved && (e.Left == nil || e.IsReserved)
 			e.Left = append(e.Left, polledMember(m))
 		}
 	}

@@ -160,6 +160,7 @@ type Member struct {
 	Target    *Work `json:"target,omitempty"` // nil if it has what it is meant to have
 	Epoch     int64 `json:"memberEpoch,omitempty"`
 	IsClassic bool  `json:"classic,omitempty"` // it uses the classic protocol in a group with another one
+	IsAway    bool  `json:"away,omitempty"`    // it is static and has shut down, and its partitions are reserved
 	LagSum
 }
 

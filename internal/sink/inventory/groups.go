@@ -99,7 +99,7 @@ func (c *Cluster) addGroup(m *model.Cluster, view *report.Group, onlySums bool) 
 	}
 	byTopic := map[string][]report.Lag{}
 	members := of.Members()
-	for _, member := range members {
+	for _, member := range slices.Concat(members, of.Status.Away) { // as the coordinator lists them
 		g.Members = append(g.Members, memberOf(member))
 		for _, subscribed := range member.Topics {
 			byTopic[subscribed] = nil
@@ -156,7 +156,7 @@ func (g *Group) addPartitions(lags []report.Lag, members []*model.Member) {
 }
 
 func memberOf(of *model.Member) Member {
-	m := Member{ID: of.ID, Instance: of.Instance, Epoch: of.Epoch, IsClassic: of.IsClassic}
+	m := Member{ID: of.ID, Instance: of.Instance, Epoch: of.Epoch, IsClassic: of.IsClassic, IsAway: of.Epoch == group.AwayEpoch}
 	if of.Client != nil {
 		m.Client, m.Host = of.Client.ID, of.Client.Host
 	}

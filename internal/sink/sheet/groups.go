@@ -155,7 +155,7 @@ func memberCount(g *inventory.Group) Cell {
 	if g.Members == nil {
 		return unknown()
 	}
-	return count(len(g.Members))
+	return count(len(lists.Where(g.Members, func(m inventory.Member) bool { return !m.IsAway })))
 }
 
 // partitionsByTopic returns the partitions of one group, with the lag of each topic.

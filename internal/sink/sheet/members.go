@@ -45,6 +45,9 @@ func (s *Sheet) members(g *inventory.Group) *Table {
 			protocol = classic
 		}
 		own := lists.Where(g.Partitions, func(p inventory.Progress) bool { return slices.Contains(p.Members, m.ID) })
+		if m.IsAway {
+			label[m.ID] += " (away)"
+		}
 		t.add(m.ID, nextRecord(own), text(label[m.ID]), text(m.Host), text(protocol), number(&m.Epoch), s.lag(m.LagSum), assignment(m.Assigned),
 			taskList(m.Tasks), taskList(m.Standbys), target(m), Cell{Text: m.ID, Tone: Faint})
 	}

@@ -4,6 +4,10 @@
 // An offset in a transaction counts at the time of the marker that commits it, unless a later record has set the offset
 // by then. Of transactions, only those are kept that have timed out, or whose abort a new producer has followed at once.
 //
+// The records about members become changes that mean the same under all protocols. A static member leaves when it shuts
+// down, and not when its session ends. A conversion between protocols is one change, in which the other members stay. The
+// topics of a member include those of its pattern or topology, and resolving a new pattern is no further rebalance.
+//
 // The share coordinator writes an update for each acknowledgement, release and expired lock, and a snapshot after 500 updates
 // or 5 minutes. An update has the start offset from before its batches, so the oldest open record is found by applying them.
 // Every 5 minutes, the coordinator deletes what precedes the last snapshots, so that log has between 0 and 10 minutes.

@@ -9,17 +9,20 @@ import (
 	"github.com/kscope/kscope/tape"
 )
 
-// group has the state that the records of the newer protocols change in parts.
-type group struct {
+// roster has the state of a group that the records of the newer protocols change in parts.
+type roster struct {
 	*traffic.GroupHistory
-	members map[string]traffic.RecordedMember
-	sources map[string][]string // the topics of each subtopology
+	members   map[string]member
+	sources   map[string][]string // the topics of each subtopology
+	patterns  map[string][]string // the topics of each pattern that the coordinator has resolved
+	converted int64               // the time of the last tombstone of the classic group
 }
 
-func (r *Reader) group(name string) *group {
+func (r *Reader) group(name string) *roster {
 	g := r.groups[name]
 	if g == nil {
-		g = &group{&traffic.GroupHistory{Name: name}, map[string]traffic.RecordedMember{}, map[string][]string{}}
+		g = &roster{GroupHistory: &traffic.GroupHistory{Name: name}, members: map[string]member{}}
+		g.sources, g.patterns = map[string][]string{}, map[string][]string{}
 		r.groups[name], r.Groups = g, append(r.Groups, g.GroupHistory)
 	}
 	return g
@@ -47,14 +50,18 @@ func (r *Reader) groupHandler(kind string, key tape.Value) handler {
 	case part == "CurrentMemberAssignment":
 		return func(v tape.Value) { g.assign(g.change(r.now, protocol), id, v, r.options.TopicNames) }
 	case part == "Topology":
-		return g.setTopology
+		return func(v tape.Value) { g.setTopology(r.now, v) }
+	case part == "RegularExpression":
+		pattern := key.Get("RegularExpression").Text()
+		return func(v tape.Value) { g.resolve(r.now, pattern, v) }
 	}
 	return nil
 }
 
 // addGeneration adds the record of a classic group. Its tombstone follows the last member, or a change of the protocol.
-func (r *Reader) addGeneration(g *group, v tape.Value) {
+func (r *Reader) addGeneration(g *roster, v tape.Value) {
 	if !v.Exists() {
+		g.converted = r.now
 		return
 	}
 	c := traffic.GroupChange{
@@ -74,7 +81,24 @@ func (r *Reader) addGeneration(g *group, v tape.Value) {
 		}
 		c.Members = append(c.Members, m)
 	}
-	g.Changes = append(g.Changes, c)
+	g.addWhole(c)
+}
+
+// addWhole adds a change with all members. If the coordinator converts a group back to the classic protocol, the same batch
+// has tombstones for all members before it, and only those have left that it lacks.
+func (g *roster) addWhole(c traffic.GroupChange) {
+	n := len(g.Changes)
+	if n == 0 || g.Changes[n-1].At != c.At || g.Changes[n-1].Whole {
+		g.Changes = append(g.Changes, c)
+		return
+	}
+	c.Left, c.Released = g.Changes[n-1].Left, g.Changes[n-1].Released
+	for i := range c.Members {
+		m := &c.Members[i]
+		m.IsConverted = slices.Contains(c.Left, m.ID)
+		c.Left = slices.DeleteFunc(c.Left, func(id string) bool { return id == m.ID })
+	}
+	g.Changes[n-1] = c
 }
 
 func hostIn(member tape.Value) string { return strings.TrimPrefix(text(member.Get("ClientHost")), "/") }
@@ -84,83 +108,5 @@ func addPartitions(m *traffic.RecordedMember, list tape.Value, topics ...string)
 		for index := range list.Get("Partitions").Elements() {
 			m.Assigned[topic] = append(m.Assigned[topic], int32(index.Int()))
 		}
-	}
-}
-
-// change returns the change at a time, which consists of several records.
-func (g *group) change(at int64, protocol string) *traffic.GroupChange {
-	if n := len(g.Changes); n == 0 || g.Changes[n-1].At != at || g.Changes[n-1].Whole {
-		g.Changes = append(g.Changes, traffic.GroupChange{At: at, Protocol: protocol})
-	}
-	return &g.Changes[len(g.Changes)-1]
-}
-
-func (g *group) describe(c *traffic.GroupChange, id string, v tape.Value) {
-	if !v.Exists() {
-		g.remove(c, id)
-		c.Left = append(c.Left, id)
-		return
-	}
-	old := g.members[id]
-	m := traffic.RecordedMember{
-		ID: id, Instance: text(v.Get("InstanceId")), Client: text(v.Get("ClientId")), Host: hostIn(v),
-		Poll:     milliseconds(v.Get("RebalanceTimeoutMs")),
-		Assigned: old.Assigned, Epoch: old.Epoch, IsReconciling: old.IsReconciling,
-	}
-	for topic := range v.Get("SubscribedTopicNames").Elements() {
-		m.Topics = append(m.Topics, text(topic))
-	}
-	g.put(c, m)
-}
-
-func (g *group) assign(c *traffic.GroupChange, id string, v tape.Value, names map[string]string) {
-	if !v.Exists() {
-		return // the tombstone of the member follows
-	}
-	m := g.members[id]
-	m.ID, m.Assigned = id, map[string][]int32{}
-	m.Epoch = v.Get("MemberEpoch").Int()
-	m.IsReconciling = v.Get("State").Int() != stableState(c.Protocol)
-	for _, field := range []string{"AssignedPartitions", "PartitionsPendingRevocation"} {
-		for t := range v.Get(field).Elements() {
-			if name, exists := names[string(t.Get("TopicId").Bytes())]; exists {
-				addPartitions(&m, t, name)
-			}
-		}
-	}
-	for t := range v.Get("ActiveTasks").Elements() {
-		addPartitions(&m, t, g.sources[t.Get("SubtopologyId").Text()]...)
-	}
-	g.put(c, m)
-}
-
-// stableState returns the number of MemberState.STABLE, which the coordinator defines apart for Kafka Streams.
-func stableState(protocol string) int64 {
-	if protocol == "streams" {
-		return 1
-	}
-	return 0
-}
-
-func (g *group) put(c *traffic.GroupChange, m traffic.RecordedMember) {
-	g.remove(c, m.ID)
-	g.members[m.ID], c.Members = m, append(c.Members, m)
-}
-
-func (g *group) remove(c *traffic.GroupChange, id string) {
-	delete(g.members, id)
-	c.Members = slices.DeleteFunc(c.Members, func(m traffic.RecordedMember) bool { return m.ID == id })
-}
-
-func (g *group) setTopology(v tape.Value) {
-	for part := range v.Get("Subtopologies").Elements() {
-		var topics []string
-		for t := range part.Get("SourceTopics").Elements() {
-			topics = append(topics, text(t))
-		}
-		for t := range part.Get("RepartitionSourceTopics").Elements() {
-			topics = append(topics, text(t.Get("Name")))
-		}
-		g.sources[part.Get("SubtopologyId").Text()] = topics
 	}
 }

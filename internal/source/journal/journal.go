@@ -54,7 +54,7 @@ type Reader struct {
 	now        int64 // never goes back, although the next coordinator can have another clock
 	handlers   map[string]handler
 	specs      map[[4]byte]*message.Spec // by the type of the key and the version of the value
-	groups     map[string]*group
+	groups     map[string]*roster
 	queues     map[QueueKey]*queue
 	batch      *record.Batch
 	pending    map[int64][]commit // by the producer
@@ -71,7 +71,7 @@ func (o *Options) Reader(topic string) *Reader {
 	}
 	r := &Reader{
 		options: o, walker: record.NewWalker(&o.Codec.Records.Codecs), handlers: map[string]handler{},
-		specs: map[[4]byte]*message.Spec{}, groups: map[string]*group{}, pending: map[int64][]commit{},
+		specs: map[[4]byte]*message.Spec{}, groups: map[string]*roster{}, pending: map[int64][]commit{},
 		queues: map[QueueKey]*queue{},
 	}
 	r.topic, _ = o.nester.Topic(topic)

@@ -25,6 +25,7 @@ func laws() []law {
 		{"Truth", "internal/testkit/sim"},
 		{"Final", "internal/testkit/sim"},
 		{"OneStory", "internal/testkit/sim"},
+		{"OneHistory", "internal/source/journal"},
 	}
 }
 

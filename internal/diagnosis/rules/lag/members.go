@@ -72,6 +72,17 @@ func sayOwner(f *check.Draft, m *model.Member) {
 	}
 }
 
+// sayReservation adds the static member that has shut down, and for which a stalled partition is reserved.
+func sayReservation(f *check.Draft, u *model.Cursor) {
+	if u.Group == nil {
+		return
+	}
+	if m := u.Group.ReservedFor(u.Partition.Place); m != nil {
+		f.Is(caseStaticOwner)
+		f.Show("That partition {is|was} reserved for the static member %s, which has shut down", words.Quoted(m.Instance))
+	}
+}
+
 // lastDeparture returns when the last member left a group, or zero if that is unknown.
 func lastDeparture(g *model.Group) time.Time {
 	if last := g.Former.Last(); last != nil {

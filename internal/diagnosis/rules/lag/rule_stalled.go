@@ -168,6 +168,7 @@ func sayReader(q *check.Pass, f *check.Draft, u *model.Cursor) {
 			words.Capital(words.ClientName(r.Client)), words.Clock(r.Fetched()))
 	} else if r == nil || !explainCommits(q, f, r) {
 		sayOwner(f, u.Owner)
+		sayReservation(f, u)
 		sayUnfetched(q, f, u, r)
 	} else if 2*(u.Delivered.V-offset) > signs.LagOf(u) {
 		f.Say("It has received %s beyond that offset, which the group reads again after a restart",
