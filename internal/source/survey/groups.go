@@ -80,7 +80,8 @@ func (s *survey) describe(ctx context.Context, n *node, kind group.Kind, names [
 	request := object{"groups": list, "groupIds": list, "includeAuthorizedOperations": true}
 	response := s.ask(ctx, n, members, kind.DescribeAPI(), request, names...)
 	for _, g := range s.groupReader().Described(kind, response) {
-		s.active[g.Name] = len(g.Members) > 0
+		atWork, _ := g.AtWork()
+		s.active[g.Name] = len(atWork.Members) > 0
 		s.recall.noteConduct(&g)
 		s.tracing.noteMembers(&g)
 		if s.errorName(g.Code) == "GROUP_ID_NOT_FOUND" || s.failedWith(ctx, n, members, g.Code, g.Name) {

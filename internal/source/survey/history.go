@@ -34,12 +34,12 @@ type inquiry struct {
 
 // isHistoryDue reports whether a round reads the history. The first round does, so that its states are right at once. A
 // check reads the history that the user has asked for at its end, so that the history reaches up to the present.
-func (s *survey) isHistoryDue(isFirst bool) bool {
+func (s *survey) isHistoryDue(ctx context.Context, isFirst bool) bool {
 	switch {
 	case !s.TimeLag || s.Brief:
 		return false
 	case s.Watch:
-		return s.noteRepairs() || s.rounds == 0 || s.hasUnreadSuspects()
+		return s.findMoves(once(ctx)) || s.rounds == 0 || s.hasUnreadSuspects()
 	}
 	return isFirst && s.Since.IsZero()
 }
@@ -108,6 +108,11 @@ func (s *survey) newInquiry(isBackground bool, b *budget) *inquiry {
 // finish keeps the history for the end of this round, and notes for which of the groups the history is incomplete.
 func (q *inquiry) finish(groups []string) {
 	slices.SortStableFunc(q.result.Groups, func(a, b *traffic.GroupHistory) int { return cmp.Compare(a.Name, b.Name) })
+	for _, g := range q.result.Groups {
+		if c := q.recall.groups[g.Name]; c != nil && q.Watch {
+			c.moves.learn(g, q.result.To.UnixMilli())
+		}
+	}
 	q.recall.history = q.result
 	q.recall.isRead = true
 	for _, name := range groups {

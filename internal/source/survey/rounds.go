@@ -23,7 +23,7 @@ func (s *survey) firstRound(ctx context.Context) {
 	s.setClock(ctx, clock)
 	s.tails.ends = s.extents
 	s.progress.enter(readingEvidence)
-	s.gather(ctx, false, s.isHistoryDue(true))
+	s.gather(ctx, false, s.isHistoryDue(ctx, true))
 	s.passRound(ctx)
 }
 
@@ -34,7 +34,7 @@ func (s *survey) round(ctx context.Context) {
 	s.beginRound(ctx)
 	s.tails.found = nil
 	if s.Watch {
-		s.gather(ctx, s.TimeLag && s.tails.isDue, s.isHistoryDue(false))
+		s.gather(ctx, s.TimeLag && s.tails.isDue, s.isHistoryDue(ctx, false))
 	}
 	s.endRound(ctx)
 }

@@ -35,11 +35,13 @@ type conduct struct {
 	isIncomplete bool
 	isPrompt     bool // the group's history was left out, because it kept up
 	positions    []position
-	blocked      []position // the positions of the last round at which members have stood for long
+	moves        moveWatch // only in a watch
 }
 
 // noteConduct notes the description of a group, which its offsets follow.
 func (p *recall) noteConduct(g *group.Group) {
+	isRebalancing := g.IsRebalancing()
+	g, _ = g.AtWork()
 	var sum uint32
 	for i := range g.Members {
 		sum += crc32.ChecksumIEEE([]byte(g.Members[i].ID))
@@ -49,9 +51,10 @@ func (p *recall) noteConduct(g *group.Group) {
 		c = &conduct{members: sum}
 		p.groups[g.Name] = c
 	}
-	c.isEmpty = g.State == "Empty"
-	c.isUnsteady = c.isUnsteady || sum != c.members || g.State != "Stable" && !c.isEmpty
+	c.isEmpty = g.State == "Empty" || g.State == "Reconciling" && len(g.Members) == 0
+	c.isUnsteady = c.isUnsteady || sum != c.members || isRebalancing
 	c.members = sum
+	c.moves.describe(g)
 	c.positions = c.positions[:0]
 }
 
@@ -122,30 +125,6 @@ func (s *survey) unrecalled() (names []string) {
 	}
 	slices.Sort(names)
 	return names
-}
-
-// noteRepairs reports whether a group has left a record at which it was stuck, and has been restarted for that. Only
-// the history shows whether a tool has moved its offset.
-func (s *survey) noteRepairs() (found bool) {
-	for _, c := range s.recall.groups {
-		isBlocked := func(at position) bool {
-			b := s.backlogs[at]
-			isOld := s.waitAt(at) >= flow.Strict
-			if !isOld || b.Sample == nil {
-				return false
-			}
-			// A job also leaves old records, so a group without members only counts as blocked at an odd record.
-			hasOddRecord := len(b.Sample.Formats) > 1 || b.Sample.Differences != nil
-			return !c.isEmpty || hasOddRecord
-		}
-		isLeft := func(at position) bool { return !slices.Contains(c.positions, at) }
-		if (c.isUnsteady || c.isEmpty) && slices.ContainsFunc(c.blocked, isLeft) {
-			found = true
-			c.isUnsteady = true
-		}
-		c.blocked = lists.Where(c.positions, isBlocked)
-	}
-	return found
 }
 
 // dueGroups returns the groups whose history must be read, in two sorted lists. Each group is due once, because the rounds
