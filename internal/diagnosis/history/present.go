@@ -51,6 +51,9 @@ func (p *History) differs(u *model.Cursor, past *traffic.CommitHistory, begin in
 	if past != nil {
 		commits = p.unpacker.Marks(past)
 	}
+	if u.Commits.Count > 0 && isBeside(u, commits, begin) {
+		return false
+	}
 	if len(commits) == 0 {
 		// The commit can be older than the history, unless the group has read records that are not.
 		return hasMoved || offset <= log.End && offset > log.atMost(begin+model.ClockError.Milliseconds())+flow.Markers
@@ -61,4 +64,18 @@ func (p *History) differs(u *model.Cursor, past *traffic.CommitHistory, begin in
 	}
 	// The log was read after the last round, so it can have later commits.
 	return i+1 < len(commits) && !hasMoved && u.Committed.At.Sub(time.UnixMilli(commits[i+1].At)) > brokerClock
+}
+
+// isBeside reports whether the present offset of a group that keeps committing is just outside the commits that were read.
+// The polls and the log are read at different moments, and a budget can leave only the newest seconds of a busy log.
+func isBeside(u *model.Cursor, commits marks, begin int64) bool {
+	if len(commits) == 0 {
+		return false
+	}
+	first, last := commits[0], commits[len(commits)-1]
+	polled, slack := u.Committed.At.UnixMilli(), brokerClock.Milliseconds()
+	if u.Committed.V > last.Offset {
+		return polled <= last.At+slack
+	}
+	return u.Committed.V < first.Offset && polled <= begin+slack
 }
