@@ -124,9 +124,15 @@ func (p *Problem) times() (all []string, gist string) {
 		scope = "In several groups, "
 	}
 	all = []string{scope + p.withOutcome(seenAt(p.Count, p.Time, p.First))}
+	shares := p.byGroup()
+	if shares != "" {
+		all = append(all, shares)
+	}
 	switch {
 	case p.State == finding.Over && !p.IsFatal:
 		return all, p.StateReason
+	case shares != "":
+		return all, shares
 	case p.Time == "":
 		return all, all[0]
 	}

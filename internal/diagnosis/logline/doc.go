@@ -35,7 +35,8 @@
 //
 // The rest of an entry can change the meaning of a phrase. A second phrase can select a more exact cause, a question
 // or a word such as "might" adds a doubt, and a setting after the name of an ambiguous error becomes the cause.
-// Entries of a problem that a writer prints at once in different words count as one event. A problem is a part of another
+// Entries of a problem that a writer prints at once in different words count as one event. So do the different
+// messages of a Java consumer within a minute, unless they are about connections. A problem is a part of another
 // one if its entries are always beside those, and name the same file, address or partition. The error of a tool directly
 // before a failed start is the cause of that failure.
 //

@@ -96,6 +96,9 @@ func (p *Problem) finding() *finding.Finding {
 	if len(p.Topics) == 1 {
 		f.Subject.Topic = p.Topics[0]
 	}
+	if text := p.byGroup(); text != "" {
+		f.Evidence[0] = finding.Sentences(f.Evidence[0].Now + " " + text)[0] // an incident of one group quotes this fact
+	}
 	if p.Record != "" {
 		f.Evidence = f.Evidence.With(finding.Supporting, "The record is "+p.Record+".")
 	}

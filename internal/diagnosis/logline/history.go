@@ -24,8 +24,9 @@ type history struct {
 	successes int
 	firstWork moment
 	latest    map[spellKey]*spell
-	brokers   map[string]bool   // their ids
-	ids       map[string]string // of brokers, by their addresses
+	accounts  map[spellKey]*account // of writers
+	brokers   map[string]bool       // their ids
+	ids       map[string]string     // of brokers, by their addresses
 
 	brokerAddrs brokerSet
 
@@ -62,7 +63,7 @@ const maxPeers = 10000
 
 func newHistory(file string) *history {
 	return &history{file: file, tracks: map[track][]success{}, latest: map[spellKey]*spell{}, brokers: map[string]bool{},
-		ids: map[string]string{}, started: map[string]event{}, missing: map[writer]event{},
+		accounts: map[spellKey]*account{}, ids: map[string]string{}, started: map[string]event{}, missing: map[writer]event{},
 		brokerAddrs: brokerSet{}, active: map[writer]activity{}, processes: map[string]*process{}, libraries: map[cause.Library]int{}}
 }
 

@@ -66,8 +66,10 @@ type Problem struct {
 	Library cause.Library
 	// Topics and Groups are the names in the first MaxNamed entries.
 	Topics, Groups []string
-	Codes          []catalog.ErrorCode
-	Local          []catalog.ClientError
+	// GroupCounts divides Count among several groups. It is nil unless the group of each event is known.
+	GroupCounts map[string]int
+	Codes       []catalog.ErrorCode
+	Local       []catalog.ClientError
 
 	digest
 }
@@ -340,6 +342,7 @@ func (l *Log) problem(t *tally, addr string) Problem {
 		Count:    t.count - t.echoes, First: t.first, Time: t.time, Library: t.likelyLibrary(), Topics: t.topics, Groups: t.groups,
 		Record: t.record, Before: t.clue.before, Interval: t.interval(), IsFatal: t.fatal != nil,
 		isCertain: t.isCertain || t.isPersistent() || t.fatal != nil && t.doubt == onlyFailed}
+	p.GroupCounts = t.groupCounts()
 	p.addStory(t)
 	p.digest = digest{pastTitle: c.Past, quote: t.clue.quote(), last: t.lastSpell().ended, end: t.lastSpell().history.end}
 	for _, name := range t.codes {

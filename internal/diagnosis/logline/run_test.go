@@ -2,6 +2,7 @@ package logline
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 	"testing"
 
@@ -99,6 +100,30 @@ func TestLinesAboutOneEventCountOnce(t *testing.T) {
 	}
 	if r := explainer()(logOf(lines...)); len(r.Problems) != 1 || r.Problems[0].Count != 3 {
 		t.Errorf("%+v", r.Problems)
+	}
+}
+
+// The messages are those of Java 4.4.0, in the classic and the consumer protocol.
+func TestLatePollsCountOnceForEachGroup(t *testing.T) {
+	const (
+		longer  = "between subsequent calls to poll() was longer than the configured max.poll.interval.ms"
+		expired = "onsumer poll timeout has expired. This means the time " + longer
+		classic = "[Consumer clientId=a, groupId=billing] "
+		modern  = "[Consumer clientId=b, groupId=shipping] "
+	)
+	var lines []string
+	for i := range 3 {
+		lines = append(lines, fmt.Sprint(10*i, " WARN ", modern, "C", expired))
+		if i < 2 {
+			lines = append(lines, fmt.Sprint(10*i+1, " WARN ", classic, "c", expired), fmt.Sprint(10*i+1, " INFO ", classic,
+				"Member a-1 sending LeaveGroup request to coordinator b:9092 (id: 2147483646 rack: null) due to consumer poll timeout has expired."))
+		}
+		lines = append(lines, fmt.Sprint(10*i+5, " WARN ", modern, "Time ", longer, ", exceeded approximately by 5318 ms."))
+	}
+	p := explainer()(logOf(lines...)).Problems[0]
+	when, _ := p.times()
+	if p.Count != 5 || !slices.Contains(when, "By group: 3 in shipping and 2 in billing.") {
+		t.Errorf("got %d events, and %q", p.Count, when)
 	}
 }
 

@@ -17,9 +17,10 @@ type spell struct {
 	time, text   string  // of the first entry
 	passage      passage // of that entry
 	count        int
-	dropped      int // entries of earlier spells whose place it has taken
-	echoes       int // see tally
-	relapses     int // spells in quick succession before it
+	dropped      int            // entries of earlier spells whose place it has taken
+	echoes       int            // see tally
+	groups       map[string]int // the events of each group
+	relapses     int            // spells in quick succession before it
 	level        level
 	rank         cause.Rank // the highest
 	isOpen       bool       // its first entry has several possible causes

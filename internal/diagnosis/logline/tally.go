@@ -146,12 +146,20 @@ func (l *Log) addOccurrence(t *tally, c *clue, p party, now event) {
 	t.add(now.moment)
 	s := l.addToSpell(t, c, p, now)
 	next := occurrence{now.moment, p, c.phrase, l.entry.shows&isFatal != 0}
-	if t.latest.isEchoedBy(next) {
+	group, firstWord := javaConsumer(l.entry.first)
+	known, _ := l.causes.ByID(t.cause)
+	// Each failed connection is an event of its own, also if its words differ.
+	isRestated := group != "" && !known.Outage && !c.symptom.Network && l.history.restates(t, next, firstWord)
+	if isRestated || t.latest.isEchoedBy(next) {
 		t.echoes++
 		s.echoes++
-	} else {
-		t.latest = next
+		return
 	}
+	t.latest = next
+	if group == "" && t.count-t.echoes <= MaxNamed {
+		group = submatch(groupName, c.context+"\n"+string(l.entry.first))
+	}
+	s.countGroup(group)
 }
 
 // applyCause corrects the signs of a working client, in the present entry and in the history, for the cause of a problem.
