@@ -97,9 +97,10 @@ func (u *Cursor) SegmentAge(now time.Time) time.Duration {
 	return age
 }
 
-// Lost returns the number of offsets that were deleted before the group has committed them; see traffic.Backlog.
+// Lost returns the number of offsets that were deleted before the group has committed them; see traffic.Backlog. It is 0
+// without a committed offset, because nothing shows where the group would have begun.
 func (u *Cursor) Lost() int64 {
-	if b := u.Backlog(); b != nil {
+	if b := u.Backlog(); b != nil && !u.FromStart {
 		return b.Lost
 	}
 	return 0

@@ -196,6 +196,23 @@ func TestLargeBatches(t *testing.T) {
 	})
 }
 
+func TestPartitionWithoutACommitLosesNoRecords(t *testing.T) {
+	c, p, s := withLog(t, 10)
+	c.change(func() {
+		c.groups["billing"].state, c.groups["billing"].members = "Empty", nil
+		c.groups["billing"].offsets = []int64{10, -1}
+		p.write(plain, values(100, "a")...)
+		p.start = p.end
+		other := replicated(1)
+		other.start = other.end
+		c.topics["orders"] = []*partition{p, other}
+	})
+	got := c.watch(s, 2, func(service, int) {}).Groups()[0].Flows[0].Status.Detail
+	if want := "but up to 90 records were deleted unread"; got != want {
+		t.Errorf("got %q, want %q", got, want)
+	}
+}
+
 // TestLostRecords moves the start of the log to its end, before the first round or after it.
 func TestLostRecords(t *testing.T) {
 	hundred := func(p *partition) { p.write(plain, values(100, "a")...) }
