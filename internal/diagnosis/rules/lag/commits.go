@@ -13,7 +13,7 @@ import (
 
 var caseSpareMembers = &check.Case{
 	Cause: "idle-beside-lag", Because: "some members {have|had} no partitions",
-	When: check.Doc("Other members have had no partitions for %v.", signs.IdleWarningTime),
+	When: check.Doc("Other members have had no partitions for %v, and the lag does not lie in one of several partitions.", signs.IdleWarningTime),
 }
 
 // deleted adds a sentence if the log starts after offsets that a group has committed.
@@ -67,7 +67,7 @@ func saySpares(q *check.Pass, f *check.Draft, g *model.Group) {
 		return len(m.Assigned.V) == 0 && c.Work.Span() >= signs.IdleWarningTime
 	})
 	if len(all) > 0 {
-		f.Is(caseSpareMembers)
+		blameSpares(q, f, g)
 		f.Show("Meanwhile, %s sent only heartbeats", words.ConsumerNames(all))
 	}
 }
@@ -82,7 +82,19 @@ func sayWorkless(q *check.Pass, f *check.Draft, g *model.Group) {
 	f.Has("quiet-members")
 	f.Show("Meanwhile, %s of its %s had no records to read", words.Number(len(all)), words.Count(len(g.Members()), "member"))
 	if f.HasUsualCause() && slices.ContainsFunc(all, func(m *model.Member) bool { return len(m.Assigned.V) == 0 }) {
+		blameSpares(q, f, g)
+	}
+}
+
+// blameSpares makes the members without partitions the cause of a lag, unless that lies in one of several partitions.
+// Neither another assignment nor more partitions would divide the records of that one, so the finding names it instead.
+func blameSpares(q *check.Pass, f *check.Draft, g *model.Group) {
+	read := lists.Where(signs.GroupCursors.Of(q)[g], func(u *model.Cursor) bool { return u.Partition.Topic == f.Subject.Topic })
+	if len(f.Places) != 1 || len(read) < 2 {
 		f.Is(caseSpareMembers)
+	} else if f.HasUsualCause() {
+		f.Has("one-partition")
+		f.ShowFirst("Only %s {is|was} behind, out of %s", f.Places[0], words.Count(len(read), "partition"))
 	}
 }
 
