@@ -158,9 +158,9 @@ func (r *Report) sightOf(q *check.Pass, f *finding.Finding, x *traffic.Round) in
 		return incident.Partly // only the broker itself reports its configs and log directories
 	case f.Rule == apps.TasksUnassigned.Name && r.isEmpty(f.Keys[0]):
 		return incident.Partly // only workers show their assignments
-	case f.Rule == groups.RebalanceLoop.Name && x.Ended.Sub(f.Last) < signs.LoopInterval:
+	case f.Rule == groups.RebalanceLoop.Name && groups.LoopCanGoOn(q, f):
 		if f.IsOver {
-			return incident.Unseen // the loop's next turn can still come, and rounds miss short memberships
+			return incident.Unseen // the loop's next turn can still come
 		}
 		return incident.Partly
 	case f.Rule == lag.LagGrowing.Name && r.lacksTrend(f.Subject.Group):

@@ -30,7 +30,7 @@ var RebalanceLoop = &check.Rule{
 		"each stay for less than %v. If doctor watches for less than %v, two memberships are enough, of which one "+
 		"begins and ends in that time.",
 		loopJoins, signs.LoopInterval, briefMembers, signs.BriefStay, shortWatch),
-	Cases: []*check.Case{caseNoOffset, caseAlone, caseOnlyEvidence},
+	Cases: []*check.Case{caseNoOffset, caseAlone, caseOnlyEvidence, caseRestarted},
 	Find:  findRebalanceLoop,
 }
 
@@ -86,6 +86,10 @@ func findRebalanceLoop(q *check.Pass) {
 				f.Is(caseOnlyEvidence)
 			}
 			continue // no other member suffers
+		}
+		if areRestarts(q, g, all) {
+			f.Is(caseRestarted)
+			f.Say("The other members were restarted too, and the group has committed in between, as with deployments or moves of offsets")
 		}
 		if g.OnlyDescribed() {
 			f.Say("The rebalances affected %s", words.MemberNames(others))
