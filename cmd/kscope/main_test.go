@@ -33,6 +33,7 @@ func TestMain(m *testing.M) { testscript.Main(m, map[string]func(){"kscope": mai
 //	                             and writes its stdout to list.log
 //	proxy -stop                  interrupts it
 //	until FILE TEXT              waits until a file contains a text
+//	linetypes TYPES FILES...     checks the types of the lines of JSON, and of their fields
 //
 // $REAL is a directory with log files of real brokers, $CAPTURES one with captures of
 // real connections, and $CHECKS one with saved checks of real groups. The condition
@@ -73,7 +74,7 @@ func scriptParams(t *testing.T) testscript.Params {
 		UpdateScripts:       golden.Update(),
 		RequireExplicitExec: true,
 		RequireUniqueNames:  true,
-		Cmds:                map[string]func(*testscript.TestScript, bool, []string){"exits": exits, "patch": patch, "cut": cut, "mock": startMock, "proxy": startProxy, "demo": startDemo, "until": until, "saveas": saveAs, "upto": upTo, "scene": playScene, "swap": swapText, "registry": startRegistry, "secure": secureMock(t)},
+		Cmds:                map[string]func(*testscript.TestScript, bool, []string){"exits": exits, "patch": patch, "cut": cut, "mock": startMock, "proxy": startProxy, "demo": startDemo, "until": until, "saveas": saveAs, "upto": upTo, "scene": playScene, "swap": swapText, "registry": startRegistry, "secure": secureMock(t), "linetypes": lineTypes},
 	}
 }
 

@@ -36,7 +36,8 @@ func (a *app) writeFactsJSON(r *report.Report) error {
 	line := struct {
 		Facts   []dossier.Fact   `json:"facts"`
 		History []chronicle.Line `json:"history,omitempty"`
-	}{s.AllFacts(), s.History}
+		Type    string           `json:"type"`
+	}{s.AllFacts(), s.History, "facts"}
 	if len(line.Facts) == 0 {
 		return nil
 	}

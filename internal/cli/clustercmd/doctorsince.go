@@ -78,7 +78,7 @@ func (f *doctorFlags) setPeriod(source *survey.Source, now time.Time) error {
 // writeHistoryJSON writes an object with the history, if a report has one.
 func (a *app) writeHistoryJSON(r *report.Report) error {
 	if p := r.History(); p != nil {
-		return env.WriteJSON(a.Out, map[string]any{"history": p})
+		return env.WriteJSON(a.Out, map[string]any{"history": p, "type": "history"})
 	}
 	return nil
 }

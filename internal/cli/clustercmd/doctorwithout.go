@@ -82,7 +82,10 @@ func (a *app) judgeStop(ctx context.Context, p *trafficcmd.Pipeline, nodes []int
 		return fmt.Errorf("--without: %w", err)
 	}
 	if flags.output == "json" {
-		err = json.NewEncoder(a.Out).Encode(stop)
+		err = json.NewEncoder(a.Out).Encode(struct {
+			*report.Stop
+			Type string `json:"type"`
+		}{stop, "without"})
 	} else {
 		_, err = io.WriteString(a.Out, stopText(stop, flags.input != "", a.IsLong()))
 	}

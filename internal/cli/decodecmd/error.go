@@ -190,7 +190,7 @@ func (a *app) writeCodes(all errorCodes, causes *cause.Catalog, output string) e
 
 func (a *app) writeCodesJSON(all errorCodes) error {
 	for _, l := range all.local {
-		if err := env.WriteJSON(a.Out, map[string]any{"code": l.Code, "name": l.Name, "meaning": l.Meaning, "local": true}); err != nil {
+		if err := env.WriteJSON(a.Out, map[string]any{"code": l.Code, "name": l.Name, "meaning": l.Meaning, "local": true, "type": "error-code"}); err != nil {
 			return err
 		}
 	}
@@ -253,6 +253,6 @@ func errorJSON(e catalog.ErrorCode) any {
 	}
 	return map[string]any{
 		"code": e.Code, "name": e.Name, "meaning": e.Meaning, "retriable": e.Retriable, "since": e.Since,
-		"exception": e.Exception, "former": former, "returnedBy": append([]string{}, e.ReturnedBy...),
+		"exception": e.Exception, "former": former, "returnedBy": append([]string{}, e.ReturnedBy...), "type": "error-code",
 	}
 }

@@ -151,7 +151,7 @@ func (a *app) writeReportJSON(r *logline.Report) error {
 		object := map[string]any{
 			"found": p.Found, "cause": p.Meaning, "next": p.Next.Command, "id": p.ID, "title": p.Title, "remedy": risk.After(p.Remedy, p.Risky), "text": p.Line,
 			"count": p.Count, "line": p.First.Line, "harmless": p.Harmless, "guess": p.IsGuess, "errors": errs,
-			"topics": append([]string{}, p.Topics...), "groups": append([]string{}, p.Groups...),
+			"topics": append([]string{}, p.Topics...), "groups": append([]string{}, p.Groups...), "type": "problem",
 		}
 		for name, value := range map[string]string{
 			"file": p.First.File, "time": p.Time, "doubt": p.Doubt, "deepestException": p.Exception, "library": string(p.Library),
@@ -164,6 +164,9 @@ func (a *app) writeReportJSON(r *logline.Report) error {
 		}
 		if p.Episodes != nil {
 			object["episodes"], object["also"] = p.Episodes, append([]string{}, p.Also...)
+		}
+		if p.GroupCounts != nil {
+			object["groupCounts"] = p.GroupCounts
 		}
 		if p.Risky != nil {
 			object["risky"] = p.Risky

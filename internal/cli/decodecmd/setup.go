@@ -88,6 +88,7 @@ func (a *app) writeSetupJSON(r *setup.Result) error {
 	}
 	return env.WriteJSON(a.Out, map[string]any{
 		"nodes": r.Nodes, "routes": append([]setup.Route{}, r.Routes...), "notKnown": append([]string{}, r.Unknown...),
+		"type": "setup",
 	})
 }
 

@@ -118,7 +118,7 @@ func TestTerminal(t *testing.T) {
 
 func TestJSON(t *testing.T) {
 	const line = `{"count":3,"exchanges":[],"evidence":"It refused 3 connections.","remedy":"Start it.","rule":"down","severity":"error","text":"Broker 2 is down",` +
-		`"subject":{"topic":"orders","partition":0},"first":"2026-01-02T12:00:00Z","last":"2026-01-02T12:00:00Z","kind":"problem"}` + "\n"
+		`"subject":{"topic":"orders","partition":0},"first":"2026-01-02T12:00:00Z","last":"2026-01-02T12:00:00Z","kind":"problem","type":"finding"}` + "\n"
 	var lines strings.Builder
 	if err := finding.WriteJSON(&lines, forest.Of(down())); err != nil || lines.String() != line {
 		t.Errorf("JSON: %v, %s", err, &lines)

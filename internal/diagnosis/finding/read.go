@@ -23,6 +23,7 @@ type stored struct {
 	Accepted                    Acceptance
 	Event                       Event
 
+	Type       string          // absent up to release 0.9
 	Group      *string         // set in the lines that doctor prints for groups
 	Partitions json.RawMessage // set in the lines that doctor prints for groups
 	History    json.RawMessage // set in the line that doctor prints with --since
@@ -57,7 +58,7 @@ func ReadJSON(text []byte) (all Incidents, groups []string, err error) {
 	}
 }
 
-// appendTo reads the next value of a decoder, and appends it unless it describes a group or the history.
+// appendTo reads the next value of a decoder, and appends it if it is a finding.
 func (s *stored) appendTo(all Incidents, d *json.Decoder) (Incidents, error) {
 	const expected = "expected a finding from -o json of report or doctor"
 	err := d.Decode(s)
@@ -69,7 +70,7 @@ func (s *stored) appendTo(all Incidents, d *json.Decoder) (Incidents, error) {
 		return nil, fmt.Errorf("%s, but %s has the type %s", expected, cmp.Or(mismatch.Field, "the value"), mismatch.Value)
 	case err != nil:
 		return nil, fmt.Errorf("%s: %w", expected, err)
-	case s.Rule == "" && s.isGroupOrHistory():
+	case s.Rule == "" && s.isOtherLine():
 		return all, nil
 	case s.Rule == "":
 		return nil, errors.New(expected + `, found an object without "rule"`)
@@ -91,6 +92,7 @@ func (s *stored) appendTo(all Incidents, d *json.Decoder) (Incidents, error) {
 	return nil, fmt.Errorf("expected the severity notice, warning or error, found %q", name)
 }
 
-func (s *stored) isGroupOrHistory() bool {
-	return s.Group != nil && s.Partitions != nil || s.History != nil
+// isOtherLine reports whether a line is one that doctor prints beside its findings.
+func (s *stored) isOtherLine() bool {
+	return s.Type == "facts" || s.Group != nil && s.Partitions != nil || s.History != nil
 }

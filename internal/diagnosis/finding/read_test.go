@@ -14,6 +14,7 @@ func TestReadJSON(t *testing.T) {
 		{"", "0 <nil>"},
 		{"[]", "0 <nil>"},
 		{one + "\n\n" + `{"group":"g","state":"Empty","partitions":[]}` + "\n" + one, "2 <nil>"},
+		{one + "\n" + `{"facts":[],"type":"facts"}`, "1 <nil>"},
 		{one + "\n" + `{"history":{"from":"2026-01-01T12:00:00Z","groups":[]}}`, "1 <nil>"},
 		{"[\n" + one + ",\n" + one + "\n]\n", "2 <nil>"},
 		{one + "\n" + one[:20], "line 2: the JSON is truncated"},

@@ -45,6 +45,9 @@ func newBoundOfRecords(b prose.Bound) boundOfRecords {
 	return boundOfRecords{b == prose.Upper, b == prose.Lower}
 }
 
+// lineType tells the line of a finding from the other lines of JSON in an output.
+const lineType = "finding"
+
 // JSON returns the value that represents a finding in JSON.
 func (r Row) JSON() any {
 	f := r.Finding
@@ -95,11 +98,13 @@ func (r Row) JSON() any {
 		Course    Course           `json:"course,omitzero"`
 		History   []chronicle.Line `json:"history,omitempty"`
 		boundOfRecords
+		Type string `json:"type"`
 	}{
 		f.Count, exchanges, strings.TrimSpace(f.Evidence.String() + " " + f.Excerpt.Text), f.WholeRemedy(), f.Rule, f.Severity.String(), f.Text,
 		f.Subject, f.Cause, f.EffectOf(), f.First.UTC(), f.Last.UTC(), f.Kind.String(), f.Records, f.Offsets, f.AllCommands(),
 		f.Unchecked, f.Risky, f.Offset, f.Excerpt.Text, t.State, t.Reason, t.Folded && !f.Explains,
 		f.Extent, f.Accepted, period, f.Explains, f.Log.Place(), f.Writes, f.Line, r.Of.Course, history, newBoundOfRecords(f.RecordsBound),
+		lineType,
 	}
 }
 

@@ -35,6 +35,7 @@ func WriteLagJSON(w io.Writer, groups []report.Group) error {
 		LagSeconds  *float64    `json:"lagSeconds"`
 		Uncommitted int64       `json:"lagUncommitted,omitempty"`
 		Flows       []StateJSON `json:"flows"`
+		Type        string      `json:"type"`
 	}
 	known := func(n int64) *int64 {
 		if n < 0 {
@@ -45,7 +46,7 @@ func WriteLagJSON(w io.Writer, groups []report.Group) error {
 	out := json.NewEncoder(w)
 	out.SetEscapeHTML(false)
 	for _, g := range groups {
-		line := group{Group: g.Name, Protocol: g.Protocol, State: g.State, Workers: g.IsWorkers, Partitions: []partition{}}
+		line := group{Group: g.Name, Protocol: g.Protocol, State: g.State, Workers: g.IsWorkers, Partitions: []partition{}, Type: "group"}
 		line.Flows, line.LagSeconds = FlowsOf(&g), secondsOf(waitOf(g))
 		if g.State != "" {
 			line.Members = new(g.Members)
