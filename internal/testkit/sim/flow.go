@@ -5,6 +5,8 @@ import (
 	"slices"
 	"sort"
 	"time"
+
+	"github.com/kscope/kscope/internal/group"
 )
 
 // tick is the step of the simulation. Records are counted for each tick, and commits happen at its end.
@@ -247,6 +249,8 @@ func (f *Flow) commitAt(t, partition int) int64 {
 	case records > 0:
 		return f.offsetOf(records-1) + 1
 	case f.OmitsUnread, partition >= f.partitionsAt(f.timeOf(t)):
+		return null
+	case partition >= f.partitionsAt(0) && f.Protocol != group.Share: // nobody commits the start of an added partition
 		return null
 	}
 	return 0

@@ -208,7 +208,7 @@ func (r *reader) resettingToEnd() action {
 func (r *reader) rewinding() action {
 	return action{"rewind", 1.5, r.atPills() == nil, func(s Step) {
 		r.move(func(i int) int32 {
-			lowest := max(r.startAt(i, r.now), r.leastStored())
+			lowest := max(r.startAt(i, r.now), 1) // a partition can lack an offset before its first record
 			return min(r.stored[i], max(r.stored[i]-s.Records, lowest))
 		})
 	}}

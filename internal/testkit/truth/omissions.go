@@ -107,9 +107,16 @@ func (x *grading) checkTold(e Episode) {
 		x.note(lasts || !warns, "missed", "%v of %s are not told", silence.Round(time.Second), e)
 	case late > 0:
 		x.note(true, "missed", "no warning is open for %v of %s", late, e)
-	case e.isPill && !slices.ContainsFunc(tellers, func(c *claim) bool { return x.names(c, e.Record) }):
+	case e.isPill && !x.isDeleted(e.Record) && !slices.ContainsFunc(tellers, func(c *claim) bool { return x.names(c, e.Record) }):
 		x.note(lasts, "pill untold", "it does not name the pill of %s", e)
 	}
+}
+
+// isDeleted reports whether a record is gone by the end of the answer, so that its contents are unknown.
+func (x *grading) isDeleted(r Record) bool {
+	return slices.ContainsFunc(x.journal.Deletions, func(d Deletion) bool {
+		return d.Start.Place == r.Place && d.Start.Offset > r.Offset && !d.At.After(x.Seen.To)
+	})
 }
 
 // unwarned returns for how long a watch has had no open warning about a stop that is due, or 0 if that is excusable.
@@ -176,7 +183,7 @@ func (x *grading) checkDamageTold(e Episode) {
 	if e.Kind == loss && !isAhead && slices.ContainsFunc(x.steps, isPassed) {
 		return
 	}
-	if !isInScope || x.scope().To.Sub(e.From) < x.exact {
+	if e.isUnseen || !isInScope || x.scope().To.Sub(e.From) < x.exact {
 		return
 	}
 	if e.Kind == skip { // a move that passes deleted records has not skipped these

@@ -26,7 +26,7 @@ type Episode struct {
 
 	isMoved  bool // a tool has ended the stop
 	isPill   bool // a consumer has failed at its record
-	isUnseen bool // the group has no offset in the partition yet
+	isUnseen bool // no consumer has committed in the partition yet, so nothing shows where the group was
 }
 
 // String returns a phrase with the offsets and times.
@@ -88,6 +88,7 @@ func (s *Story) addStops(k *track) {
 func (s *Story) addMoves(k *track) {
 	moved := func(from int64, c Commit) (all []Episode) {
 		e := Episode{Kind: skip, Record: Record{k.Place, min(from, c.Offset)}, Span: At(c.At), Next: max(from, c.Offset)}
+		e.isUnseen = !slices.ContainsFunc(k.commits[1:], func(o Commit) bool { return !o.IsMove && o.At.Before(c.At) })
 		if c.Offset < from {
 			e.Kind = rewind
 		}
@@ -115,6 +116,7 @@ func (s *Story) addLosses(k *track) {
 	for _, d := range s.journal.Deletions {
 		if offset := k.offsetAt(d.At); d.Start.Place == k.Place && offset < d.Start.Offset {
 			e := Episode{Kind: loss, Record: Record{k.Place, offset}, Span: At(d.At), Next: d.Start.Offset}
+			e.isUnseen = k.indexAt(d.At) == 0
 			s.damage = append(s.damage, e)
 			s.steps = append(s.steps, e)
 		}
