@@ -103,3 +103,22 @@ func (s *story) watchSource() *survey.Source {
 	source.TimeLag, source.Watch, source.FetchLimit = true, true, 256<<20
 	return source
 }
+
+func TestWatchFindsTheMoveOfAShareGroup(t *testing.T) {
+	s := movedGroup(t, "share", 3400, 9999, nil)
+	sink := &readings{}
+	step := func(round int) {
+		if round == 2 {
+			s.change(func() {
+				s.began, s.now = time.Now().Truncate(time.Millisecond), 0
+				s.set(3500)
+			})
+		}
+	}
+	if err := s.runWith(s.watchSource(), 5, step, sink); err != nil {
+		t.Fatal(err)
+	}
+	if want := []int{2}; !slices.Equal(sink.found, want) {
+		t.Errorf("got a history in the polls %v, want %v", sink.found, want)
+	}
+}
