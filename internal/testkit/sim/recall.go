@@ -24,7 +24,7 @@ type recall struct {
 func (p *recall) next(at time.Duration) *traffic.History {
 	isDue := p.rounds%renewal == 0
 	for _, f := range p.flows {
-		isSuspect := p.rounds == 0 || f.mayBeMoved(p.previous, at)
+		isSuspect := p.rounds == 0 || f.wasMoved(p.previous, at)
 		if isSuspect || f.rosterAt(p.previous) != f.rosterAt(at) {
 			p.unsteady = lists.AppendNew(p.unsteady, f)
 		}
@@ -40,21 +40,8 @@ func (p *recall) next(at time.Duration) *traffic.History {
 	return h
 }
 
-// mayBeMoved reports whether two polls suggest that a tool has set offsets between them: all members are new, or an offset
-// has changed in an empty group, or one has gone back.
-func (f *Flow) mayBeMoved(from, to time.Duration) bool {
-	before, now := f.rosters[f.rosterAt(from)], f.rosters[f.rosterAt(to)]
-	if now.members > 0 && now.joined != before.joined {
-		return true
-	}
-	old, offsets := f.committed.row(f.tickAt(from)), f.committed.row(f.tickAt(to))
-	if f.Members > 0 && now.members == 0 && !slices.Equal(old, offsets) {
-		return true
-	}
-	for i, offset := range offsets {
-		if offset < old[i] {
-			return true
-		}
-	}
-	return false
+// wasMoved reports whether a tool has set an offset between two polls. A watch finds that in the newest records of the
+// coordinator, which it fetches whenever a group can have been without members.
+func (f *Flow) wasMoved(from, to time.Duration) bool {
+	return slices.ContainsFunc(f.moves, func(e event) bool { return f.tickAt(from) < e.tick && e.tick <= f.tickAt(to) })
 }
