@@ -252,6 +252,7 @@ func headOf(q *check.Pass, u *model.Cursor) flow.Head {
 	if r := u.Partition.Released; r.Known() && r.V <= offset+flow.Markers {
 		h.Excused = model.Later(h.Excused, r.At) // an open transaction has kept the records from the reader until then
 	}
+	h.Excused = model.Later(h.Excused, u.Track.RestedUntil())
 	h.IsOvertaken = u.Lost() > 0
 	if isNewGroup(q, u) {
 		h.Excused = model.Later(h.Excused, u.Flow.First()) // a new group could not read earlier, however old the records are
