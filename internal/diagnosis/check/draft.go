@@ -23,14 +23,15 @@ import (
 // Draft is a finding as a rule writes it. It has no severity and no cause, because both follow from its cases. The first
 // fields match the fields of finding.Finding.
 type Draft struct {
-	Subject       finding.Subject
-	Offset        *int64
-	Text          finding.Phrase // begins with a lower-case letter, unless the first word is a name
-	Headline      finding.Phrase // see Head
-	Clause        finding.Phrase // see Explain
-	NamesCause    bool
-	IsTimed       bool
-	IsRepair      bool
+	Subject    finding.Subject
+	Offset     *int64
+	Text       finding.Phrase // begins with a lower-case letter, unless the first word is a name
+	Headline   finding.Phrase // see Head
+	Clause     finding.Phrase // see Explain
+	NamesCause bool
+	IsTimed    bool
+	IsWhole    bool // a stop that is over has had all partitions of its flow in which records waited
+
 	IsAftermath   bool // see finding.Flow
 	Evidence      finding.Evidence
 	Excerpt       string
@@ -45,6 +46,7 @@ type Draft struct {
 	Exchanges     []int
 	First, Last   time.Time
 	Keys          []string
+	Story         finding.Story
 	// Since is when a watch first showed the finding, or zero.
 	Since time.Time
 	// Restored reports that a state of nodes was seen to end at Last.

@@ -55,7 +55,8 @@ type Pass struct {
 	MaxLag      func(group string) time.Duration // returns the time lag that the user allows, or 0; MaxLag may be nil
 	Present     *model.Cluster                   // the whole cluster, if this is the replay of a group
 	Asks        time.Time                        // the beginning of the history that the user has asked for, or zero
-	IsReplay    bool                             // the pass is a replay of a history, which does not show the restarts of brokers
+	View        View
+	IsReplay    bool // the pass is a replay of a history, which does not show the restarts of brokers
 
 	Patience
 

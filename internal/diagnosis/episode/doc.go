@@ -1,2 +1,24 @@
 // Package episode derives what has happened to a consumer group in a partition. It imports no source and no rule.
+//
+// The facts are the committed offsets ([Mark]), the stays of the members ([Stay]), and the times at which the records were
+// written. Stored commits and traffic have exact times. Polls give the same facts with bounds; see [Moment].
+//
+// [Derive] is the only function that decides when an [Episode] begins and ends. An episode is about one offset, and the one
+// commit that follows gives its end, its ending and its count:
+//
+//	offset │                ╭──────
+//	       │          ┌─────╯          a stop at 35, which a move has ended
+//	    36 │          │ skip           a skip from 35 to 36
+//	    35 │   ╭──────┘                a stop at 36, until a member has joined
+//	       │╭──╯ stop
+//	       └──────────────────── time
+//
+// A backlog is a run of commits that advance, and leave older and older records. It begins at the last commit with the lowest wait,
+// and ends at the commit with the highest lag, which is known when the group has made up half of the rise. A stop or a move ends it too.
+//
+// No episode depends on a later commit than the one that ends it. So one that has ended is the same in every longer history, and a source
+// can derive its episodes as the marks arrive.
+//
+// Views select episodes, and put them into sets with [Bundle], [Declines] and [Net]. None of these changes a time or an offset.
+// Whether an episode deserves attention depends on the habits of its group, which package flow knows.
 package episode

@@ -2,9 +2,11 @@ package finding
 
 import (
 	"cmp"
+	"fmt"
 	"slices"
 	"time"
 
+	"github.com/kscope/kscope/internal/diagnosis/episode"
 	"github.com/kscope/kscope/internal/text/prose"
 )
 
@@ -18,53 +20,23 @@ const (
 	Ends    Event = "end"
 )
 
-// Change is an Event with the last form of its finding. The end of a state has the form that explains it best.
+// Change is an Event with the last form of its finding. The end of a state has its last serious form.
 type Change struct {
 	Row
 	Event  Event
 	Number int // the same in all events of a finding, from 1 on
 
-	causes []string // the causes that the finding has had
-	origin int      // the ID of the finding's first incident, to which it returns when it leaves another incident
-	story  story
+	causes   []string // the causes that the finding has had
+	origin   int      // the ID of the finding's first incident, to which it returns when it leaves another incident
+	serious  Row      // the last form in which the finding was a warning or an error; zero if there is none
+	hasEnded bool     // the finding has had its end, and only stays as the cause of a move
 }
 
-// story is the explanation that has held for longest while it was serious. A repair passes through other states, even
-// worse ones, and the end should name the fault.
-type story struct {
-	Row
-	severity Severity
-	rounds   int // the number of rounds that have had this story
-	run      int // the number of rounds in a row that have had the present explanation
-}
-
-func isSameExplanation(a, b *Finding) bool { return a.Rule == b.Rule && a.Cause == b.Cause }
-
-// continued returns the story after a round that has changed a finding from one form to another, which has a severity.
-func (s story) continued(old *Finding, f Row, severity Severity) story {
-	s.run++
-	if !isSameExplanation(old, f.Finding) {
-		s.run = 1
-	}
-	switch {
-	case severity < s.severity, f.Flow.IsAftermath && s.severity > Notice:
-	case isSameExplanation(s.Finding, f.Finding):
-		s.Row = f
-		s.severity = severity
-		s.rounds = s.rounds + 1
-	case s.severity == Notice && severity > Notice, f.Rule == s.Rule, s.run > s.rounds:
-		s.Row = f
-		s.severity = severity
-		s.rounds = s.run
-	}
-	return s
-}
-
-// ending returns a copy of the last form of a finding, alone. A state gets the explanation of its story.
+// ending returns a copy of the last form of a finding, alone. A state that has faded into a notice gets its last serious form.
 func (c *Change) ending(now time.Time) Row {
 	form := c.Row
-	if c.Flow.IsState && c.story.severity > Notice {
-		form = c.story.Row
+	if c.Flow.IsState && c.serious.Finding != nil {
+		form = c.serious
 	}
 	f := new(*form.Finding)
 	f.Parent = c.Parent
@@ -120,17 +92,28 @@ func (a *Alerts) Update(all Incidents, now time.Time) (changes []Change) {
 			c.Event = Begins
 			c.Number = a.numbers
 			c.origin = f.Of.ID
-			c.story = story{f, f.Severity, 1, 1}
+
 		} else {
 			c.Number = old.Number
 			c.causes = old.causes
 			c.origin = old.origin
-			c.story = old.story.continued(old.Finding, f, f.Severity)
+			c.serious = old.serious
+			c.hasEnded = old.hasEnded
+		}
+		if f.Severity > Notice {
+			c.serious = f
 		}
 		if f.Parent == nil {
 			silent = nil
 		}
-		if hasNewCause := c.noteCause(); hasNewCause || differs(old.Finding, f.Finding) {
+		if c.hasEnded {
+			open = append(open, c)
+			continue
+		}
+		if old != nil && f.Flow.IsState && f.Story.HasEnded() {
+			c.Event, c.hasEnded = Ends, true
+		}
+		if hasNewCause := c.noteCause(); hasNewCause || c.hasEnded || differs(old.Finding, f.Finding) {
 			changes = append(append(changes, silent...), c)
 			silent = nil
 		} else if f.Parent == nil {
@@ -139,7 +122,7 @@ func (a *Alerts) Update(all Incidents, now time.Time) (changes []Change) {
 		open = append(open, c)
 	}
 	for _, c := range a.open {
-		if earlier[c.ID] != nil {
+		if earlier[c.ID] != nil && !c.hasEnded {
 			c.Row = c.ending(now)
 			c.Event = Ends
 			if c.Basis != ByJudge { // otherwise it does not matter when the watch began
@@ -198,7 +181,7 @@ func differs(old, f *Finding) bool {
 	s := f.Subject
 	s.Client, s.Host, s.User = old.Subject.Client, old.Subject.Host, old.Subject.User
 	hasJoined := old.Parent == nil && f.Parent != nil
-	isOther := old.Severity != f.Severity || old.Subject != s
+	isOther := old.Severity != f.Severity || old.Subject != s || old.pills() != f.pills()
 	isRegrouped := hasJoined || outlastsCause(old, f)
 	return isOther || isRegrouped || hasRecovered(old, f)
 }
@@ -213,4 +196,12 @@ func outlastsCause(old, f *Finding) bool {
 func hasRecovered(old, f *Finding) bool {
 	matters := f.Parent == nil && f.Severity > Notice
 	return matters && !old.IsOver && f.IsOver
+}
+
+// pills returns a text that changes with the poison pills at which a stop stands, or "" for any other finding.
+func (f *Finding) pills() string {
+	if !f.Story.Is(episode.Stop) || f.Offset == nil {
+		return ""
+	}
+	return fmt.Sprint(f.Subject.Partition, "@", *f.Offset, " ", f.Story.Pills)
 }

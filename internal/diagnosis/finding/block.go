@@ -24,6 +24,7 @@ const (
 
 	Plainly = ""     // the evidence of the short form has no label
 	Look    = "Look" // labels the short form's command that shows more
+	Read    = "Read" // labels a command that reads lost records
 	Run     = "Run"  // labels a command that changes something
 )
 
@@ -59,7 +60,7 @@ type Line struct {
 
 // IsCommand reports whether the text is for a shell or a file, and so has to stay as it is.
 func (l Line) IsCommand() bool {
-	return slices.Contains([]string{See, Look, Run, Write}, l.Label) || l.isCommand
+	return slices.Contains([]string{See, Look, Read, Run, Write}, l.Label) || l.isCommand
 }
 
 // Add adds a line for each text that is not empty, and that the block does not have yet.

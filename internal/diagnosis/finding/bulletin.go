@@ -23,7 +23,7 @@ type Bulletin struct {
 // entry is an incident that has begun.
 type entry struct {
 	last   *Incident // the incident in the last round
-	story  story
+	worst  *Incident // the last form with the highest severity
 	told   []explanation
 	course Course
 	isOver bool
@@ -33,6 +33,7 @@ type entry struct {
 type explanation struct {
 	severity Severity
 	cause    string // or else the rule. The same cause has several, such as a record whose consumers hang or have gone.
+	pills    string
 }
 
 // Update returns the events after a round, whose incidents must have their IDs.
@@ -60,7 +61,20 @@ func (b *Bulletin) Update(all Incidents) (items []Item) {
 			items = append(items, e.end())
 		}
 	}
+	// The last line about a group must not be an end while another incident of the group goes on.
+	slices.SortStableFunc(items, func(a, b Item) int { return cmp.Compare(a.turn(), b.turn()) })
 	return items
+}
+
+// turn returns the place of an item among those of a round.
+func (item Item) turn() int {
+	switch {
+	case item.Event == Ends:
+		return 0
+	case item.Incident.IsOver():
+		return 1
+	}
+	return 2
 }
 
 // update returns the event that the form of a round is for an incident, or nothing.
@@ -74,7 +88,7 @@ func (e *entry) update(in *Incident) []Item {
 		switch {
 		case wasOver:
 			return nil
-		case !isNew && e.story.Flow.IsState && e.story.Kind != Damage: // the remaining findings do not explain the incident
+		case !isNew && e.worst.Lead().Flow.IsState && !now.lead.Flow.IsState && !in.Has(isEndedState): // the remaining findings do not explain the incident
 			return []Item{e.end()}
 		case !isNew && e.isMoment():
 			return nil
@@ -83,16 +97,17 @@ func (e *entry) update(in *Incident) []Item {
 		}
 		return []Item{{Ends, in}}
 	}
-	form := Row{now.lead, in}
 	if isNew || wasOver {
-		*e = entry{last: in, story: story{Row: form, severity: in.Severity()}, course: in.Course}
+		*e = entry{worst: in, course: in.Course}
 	}
-	e.story = e.story.continued(e.last.Lead(), form, in.Severity())
+	if in.Severity() >= e.worst.Severity() {
+		e.worst = in
+	}
 	e.last = in
 	e.course.Seen = in.Course.Seen
 	e.course.Peak = Peak{max(e.course.Peak.Lag, in.Course.Peak.Lag), max(e.course.Peak.Wait, in.Course.Peak.Wait)}
 	e.course.HasMarkers = e.course.HasMarkers || in.Course.HasMarkers
-	why := explanation{in.Severity(), cmp.Or(now.origin.Cause, now.origin.Rule)}
+	why := explanation{in.Severity(), cmp.Or(now.origin.Cause, now.origin.Rule), now.lead.pills()}
 	if slices.Contains(e.told, why) || now.lead.Flow.IsAftermath && e.told != nil {
 		return nil
 	}
@@ -106,12 +121,14 @@ func (e *entry) update(in *Incident) []Item {
 // isMoment reports whether an incident is a single loss of data, which has no end that is worth a line.
 func (e *entry) isMoment() bool {
 	f := e.last.Lead()
-	return f.Kind == Damage && f.First.Equal(f.Last)
+	return f.Story.IsMove() || f.Kind == Damage && f.First.Equal(f.Last)
 }
 
 // end returns the event for an incident that the last round lacks.
 func (e *entry) end() Item {
-	in := e.story.Of.Clone()
+	in := e.worst.Clone()
 	in.Course = e.course
 	return Item{Ends, in}
 }
+
+func isEndedState(f *Finding) bool { return f.Flow.IsState && f.Story.HasEnded() }

@@ -29,8 +29,6 @@ type Course struct {
 	History Period
 	// Recorded is the end of that history. Later times come from polls.
 	Recorded time.Time
-	// Prelude is the past headline of another state with which the incident has begun in the history, or "".
-	Prelude string
 }
 
 // Period is the time of an incident that the history of a cluster shows. It has no End while it goes on.
@@ -160,6 +158,10 @@ type Ending struct {
 	IsRough      bool  // At is the time of a poll before or after the ending
 	Skipped      int64 // the records that OffsetMoved has passed
 	SkippedBound prose.Bound
+	Repeated     int64 // the records by which OffsetMoved has gone back
+	Partitions   int   // the number of offsets that were moved
+	HasMarkers   bool  // the counts include the markers of transactions
+	IsInDoubt    bool  // a consumer without membership can have made the move
 	// Resumed is the word for what CommitsResumed is about; "commits" if it is empty.
 	Resumed string
 }
@@ -187,7 +189,7 @@ func (c *Course) EndText() string {
 	case ConsumerJoined:
 		return "a consumer joined at " + at
 	case OffsetMoved:
-		return "its offset was moved at " + at + ", which skipped " + c.EndedBy.SkippedBound.Amount(prose.Count(int(c.EndedBy.Skipped), "record"))
+		return c.EndedBy.moveText(at)
 	case RecordGivenUp:
 		return "the record was given up at " + at
 	case CommitsResumed:
@@ -200,4 +202,26 @@ func (c *Course) EndText() string {
 		return "the transaction ended at " + at
 	}
 	return ""
+}
+
+// moveText returns a clause about a move at a time.
+func (e *Ending) moveText(at string) string {
+	unit := "record"
+	if e.HasMarkers {
+		unit = "offset"
+	}
+	skipped := e.SkippedBound.Amount(prose.Count(int(e.Skipped), unit))
+	subject := "its offset was"
+	if e.Partitions > 1 {
+		subject = "its offsets were"
+	}
+	switch {
+	case e.IsInDoubt && e.Skipped > 0:
+		return "a commit without members at " + at + ", which passed " + skipped + ": a move, or a consumer without membership"
+	case e.Skipped > 0:
+		return subject + " moved at " + at + ", which skipped " + skipped
+	case e.Repeated > 0:
+		return subject + " moved back by " + prose.Count(int(e.Repeated), unit) + " at " + at
+	}
+	return subject + " moved at " + at
 }

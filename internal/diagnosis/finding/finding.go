@@ -102,6 +102,7 @@ type Finding struct {
 	// a key. Without keys, the two need the same subject.
 	Keys []string
 	Span
+	Story  Story
 	Flow   Flow
 	Extent Extent
 	// Records is the number of records that are damaged, or 0 if that is unknown.

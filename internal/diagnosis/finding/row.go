@@ -97,14 +97,15 @@ func (r Row) JSON() any {
 		Line      int              `json:"line,omitzero"`
 		Course    Course           `json:"course,omitzero"`
 		History   []chronicle.Line `json:"history,omitempty"`
+		Episodes  []episodeJSON    `json:"episodes,omitempty"`
 		boundOfRecords
 		Type string `json:"type"`
 	}{
 		f.Count, exchanges, strings.TrimSpace(f.Evidence.String() + " " + f.Excerpt.Text), f.WholeRemedy(), f.Rule, f.Severity.String(), f.Text,
 		f.Subject, f.Cause, f.EffectOf(), f.First.UTC(), f.Last.UTC(), f.Kind.String(), f.Records, f.Offsets, f.AllCommands(),
 		f.Unchecked, f.Risky, f.Offset, f.Excerpt.Text, t.State, t.Reason, t.Folded && !f.Explains,
-		f.Extent, f.Accepted, period, f.Explains, f.Log.Place(), f.Writes, f.Line, r.Of.Course, history, newBoundOfRecords(f.RecordsBound),
-		lineType,
+		f.Extent, f.Accepted, period, f.Explains, f.Log.Place(), f.Writes, f.Line, r.Of.Course, history, f.Story.json(),
+		newBoundOfRecords(f.RecordsBound), lineType,
 	}
 }
 

@@ -159,8 +159,7 @@ func (in *telling) times() []string {
 		return nil
 	case c.End.IsZero() && (in.lead.IsTimed || !c.HasHistory()): // the headline has the duration, or no history has the onset
 		return nil
-	case c.End.IsZero() && c.Prelude != "":
-		return []string{"It began at " + from + ", when " + c.Prelude + "."}
+
 	case c.End.IsZero():
 		return []string{"It began at " + from + "."}
 	case c.Peak.Lag > 0:
@@ -244,9 +243,13 @@ func (in *telling) addCaveat(b *Block) {
 func (in *telling) addCommands(b *Block) {
 	const room = 2
 	all := slices.Concat(in.origin.Commands, in.lead.Commands)
-	looks := slices.DeleteFunc(all, Command.isRepair).texts()
+	looks := slices.DeleteFunc(all, func(c Command) bool { return c.isRepair() || c.ReadsLoss }).texts()
 	looks = looks[:min(len(looks), 1)]
-	b.Add(Look, looks...)
+	if reads := in.reads(); reads != nil {
+		b.Add(Read, reads...) // the lost records include the one that has stopped the group
+	} else {
+		b.Add(Look, looks...)
+	}
 	switch m := in.move(); {
 	case in.IsOver(): // nothing is left to repair
 	case m.Command != "":
@@ -257,4 +260,10 @@ func (in *telling) addCommands(b *Block) {
 			b.Lines = append(b.Lines, Line{Label: Run, Text: c.Text, Comment: c.Risk})
 		}
 	}
+}
+
+// reads returns the commands that read the records which the incident has lost.
+func (in *telling) reads() []string {
+	all := lists.Flat(in.findings, func(f *Finding) []Command { return f.Commands })
+	return Commands(lists.Where(all, func(c Command) bool { return c.ReadsLoss })).texts()
 }

@@ -220,7 +220,7 @@ func TestBulletinHasALineForEachTurn(t *testing.T) {
 			got = append(got, string(item.Event)+" "+item.Incident.Root().Rule+" "+strings.Repeat("+", int(item.Incident.Course.Peak.Lag)))
 		}
 	}
-	if got, want := strings.Join(got, ", "), "begin stalled ++, change no-members +++++, end stalled +++++"; got != want {
+	if got, want := strings.Join(got, ", "), "begin stalled ++, change no-members +++++, end no-members +++++"; got != want {
 		t.Errorf("got %s, want %s", got, want)
 	}
 }
@@ -366,15 +366,5 @@ func TestLineOfALogDoesNotDisplaceWhatDecides(t *testing.T) {
 	f.Excerpt = finding.Excerpt{Text: "Found: " + strings.Repeat("word ", 40), IsOfLog: true}
 	if b := forest.Of(f)[0].Short(true); b.Lines[0].Text != "It stands at 7." {
 		t.Errorf("got %+v", b.Lines)
-	}
-}
-
-func TestBeginningInAnotherStateIsNamed(t *testing.T) {
-	f := stall("billing")
-	f.IsTimed = false
-	all := afterFiveMinutes(f)
-	all[0].Course.History.Start, all[0].Course.Prelude = noon, "billing was too slow"
-	if got := shortOf(t, all); !strings.Contains(got, "It began at 12:00:00, when billing was too slow.") {
-		t.Errorf("got\n%s", got)
 	}
 }

@@ -44,8 +44,11 @@ func (f *Finding) Parts() []Part {
 		return []Part{{family: f.Rule, subject: f.Subject}}
 	}
 	family := f.Rule
-	if f.Flow.IsState {
-		family = "flow"
+	switch {
+	case f.Flow.IsStanding:
+		family = "stop"
+	case f.Flow.IsState:
+		family = "backlog"
 	}
 	return lists.Map(f.Keys, func(key string) Part { return Part{family: family, key: key} })
 }

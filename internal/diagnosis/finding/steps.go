@@ -53,6 +53,8 @@ type Command struct {
 	Risk string // a clause about what the command changes, or "" if it only shows something
 	// IsLead reports that the command shows a record which may be at fault; see [Finding.DropLeads].
 	IsLead bool
+	// ReadsLoss reports that the command reads the records that a group has skipped.
+	ReadsLoss bool
 }
 
 // Commands begin with the most useful one.
@@ -60,7 +62,10 @@ type Commands []Command
 
 // Map returns a copy with a function applied to each text.
 func (all Commands) Map(change func(string) string) Commands {
-	return lists.Map(all, func(c Command) Command { return Command{change(c.Text), c.Risk, c.IsLead} })
+	return lists.Map(all, func(c Command) Command {
+		c.Text = change(c.Text)
+		return c
+	})
 }
 
 func (all Commands) texts() []string {

@@ -51,10 +51,7 @@ func (t *Track) advance(p Point) {
 func (t *Track) endPause(p Point) time.Duration {
 	f, first, weight := t.flow, t.firstRecord(p.Offset), span{t.moved, p.At.UnixNano()}.length()
 	pause, isKnown := t.pause(first, p)
-	if first < p.Offset && t.stoodWith(first) >= Strict {
-		f.noteStop(t, t.lasted(t.stoodWith(first+Markers)))
-	}
-	t.noteResumption(first, p.At.UnixNano())
+
 	if isKnown {
 		if t.excused > 0 {
 			weight = 0 // the partitions that wait for their turn must not outweigh the partition that shows the rhythm
@@ -67,25 +64,11 @@ func (t *Track) endPause(p Point) time.Duration {
 		if t.isLull(t.lasted(pause)) {
 			f.lulls.add(t.lasted(pause), 0)
 		}
+	} else if weight < Default { // the pause is unknown, but it was no outage
+		f.pauses.addWeight(weight)
 	}
 	f.pauses.gaps.add(t.lasted(t.pauseAtPace(p.Offset-t.offset)), weight)
 	return pause
-}
-
-// noteResumption keeps a commit that passes a record after the reader had missed a commit, or was stopped for a tool.
-func (t *Track) noteResumption(first, at int64) {
-	f, waited := t.flow, t.leastWait(first, t.confirmed)
-	if t.hasMoved { // otherwise the reader can have stood there before it was first seen
-		waited = min(waited, span{cmp.Or(t.beforeSet, t.moved), t.confirmed}.length())
-	}
-	if t.beforeSet == 0 && (waited < leastOverdue || waited < f.Habits().Overdue()) {
-		return
-	}
-	// While the rhythm is unknown, each pause in the backlog of a stop would pass for another stop.
-	isAftermath := len(f.excursion.moving()) > 0 && 2*waited < f.resumed.length()
-	if !isAftermath || t.beforeSet != 0 {
-		f.resumed = span{at - int64(waited), at}
-	}
 }
 
 // lasted returns the time of a pause that has lasted until the offset was last seen.

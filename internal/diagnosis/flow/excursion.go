@@ -19,6 +19,7 @@ type sample struct {
 	waited       time.Duration // the longest wait of a record that the sample's commits have passed
 	blur         time.Duration // the time by which the commit can have been earlier
 	isRest       bool
+	isCut        bool // an offset was moved since the sample before
 }
 
 // excursion has the samples of a flow from its last rest on.
@@ -117,6 +118,7 @@ func (c *excursion) thin() {
 		}
 		next := &all[best+1]
 		next.pause, next.read = max(next.pause, all[best].pause), max(next.read, all[best].read)
+		next.isCut = next.isCut || all[best].isCut
 		c.samples = slices.Delete(all, best, best+1)
 	}
 }

@@ -16,9 +16,11 @@ type Flow struct {
 	lulls       tally // the pauses during which the topic was mostly silent
 	excursion   excursion
 	// floor is the constant delay that the flow has had from the first point on, or 0. The flow is at rest at that delay.
-	floor      time.Duration
-	stop       *Stop
-	resumed    span // the pause that Resumed has ended
+	floor time.Duration
+	ended []Ended
+	// unconfirmed has the pauses from before the last long one that only polls have seen to end, or is nil. A tool can have ended that.
+	unconfirmed *pauses
+
 	pace       pace
 	reachesEnd bool // a commit has left no lag
 	// passesMarkers reports that a commit has left no lag during a silence. So the reader leaves no markers, if there are any.
@@ -54,37 +56,37 @@ func (f *Flow) IsEmpty() bool {
 // Measure adds the memory of the flow and its tracks.
 func (f *Flow) Measure(m *bounded.Meter) {
 	f.pauses.measure(m)
+	if f.unconfirmed != nil {
+		f.unconfirmed.measure(m)
+	}
 	bounded.Slice(m, f.backlogs.classes)
 	bounded.Slice(m, f.lulls.classes)
 	bounded.Slice(m, f.excursion.samples)
+	bounded.Slice(m, f.ended)
 	bounded.Slice(m, f.tracks)
 	for _, t := range f.tracks {
 		bounded.Struct(m, t)
+		if t.climb != nil {
+			bounded.Struct(m, t.climb)
+		}
 		bounded.Slice(m, t.dated.steps)
 	}
 }
 
 // ForgetTimestamps drops all that the timestamps of the records have shown.
 func (f *Flow) ForgetTimestamps() {
-	f.backlogs, f.lulls, f.excursion, f.floor, f.stop = tally{}, tally{}, excursion{}, 0, nil
+	f.backlogs, f.lulls, f.excursion, f.floor = tally{}, tally{}, excursion{}, 0
+	f.ended = slices.DeleteFunc(f.ended, func(e Ended) bool { return !e.IsMove() })
 	f.pauses.forgetTimestamps(f.last)
 	f.next, f.isPending, f.sampled = sample{}, false, 0
 	for _, t := range f.tracks {
-		t.dated, t.next, t.standstill = Curve{}, nextRecord{}, standstill{}
+		t.dated, t.next, t.standstill, t.climb = Curve{}, nextRecord{}, standstill{}, nil
 		t.lateness, t.isBehind, t.wasLate, t.isQueued = lateness{}, false, false, false
 	}
 }
 
 // LastMove returns the time of the last point that shows progress.
 func (f *Flow) LastMove() time.Time { return time.Unix(0, f.last) }
-
-// Resumed returns the time of the last point that has ended a pause in which the reader had missed a commit, or zero.
-func (f *Flow) Resumed() (none time.Time) {
-	if f.resumed.to == 0 {
-		return none
-	}
-	return time.Unix(0, f.resumed.to)
-}
 
 // Recall replaces the flow's past with a replay of its history, unless the replay begins later. pastOf returns the replay's
 // track for a partition, or nil.
@@ -94,10 +96,8 @@ func (f *Flow) Recall(replay *Flow, pastOf func(*Track) *Track) bool {
 	}
 	f.first, f.last = replay.first, max(f.last, replay.last)
 	f.reachesEnd = f.reachesEnd || replay.reachesEnd
-	if replay.resumed.to > f.resumed.to {
-		f.resumed = replay.resumed
-	}
-	f.pauses, f.backlogs, f.lulls, f.stop = replay.pauses, replay.backlogs, replay.lulls, nil
+
+	f.pauses, f.backlogs, f.lulls = replay.pauses, replay.backlogs, replay.lulls
 	hasExcursion := len(replay.excursion.samples) > 0
 	if hasExcursion {
 		f.excursion, f.floor, f.sampled, f.pace = replay.excursion, replay.floor, replay.sampled, replay.pace

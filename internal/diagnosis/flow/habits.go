@@ -55,6 +55,10 @@ func (p *pauses) forgetTimestamps(last int64) {
 	p.tally, p.measured, p.guessed = p.gaps.clone(), tally{}, last
 }
 
+func (p *pauses) copy() *pauses {
+	return &pauses{p.clone(), p.measured.clone(), p.guessed, p.gaps.clone()}
+}
+
 func (p *pauses) measure(m *bounded.Meter) {
 	bounded.Slice(m, p.classes)
 	bounded.Slice(m, p.measured.classes)
@@ -72,6 +76,15 @@ func (h Habits) Overdue() time.Duration {
 // Habits returns the habits that the flow has shown so far.
 func (f *Flow) Habits() Habits {
 	return Habits{f.pauses.rhythm(), f.backlogs.recurring(), f.lulls.recurring(), f.floor}
+}
+
+// BacklogLimit returns the wait from which a backlog that has ended deserves attention.
+func (f *Flow) BacklogLimit(tolerance Tolerance) time.Duration {
+	h := f.Habits()
+	if tolerance.Basis == ByUser {
+		return tolerance.Wait
+	}
+	return max(tolerance.Wait, percent(h.backlog, backlogPercent), overdue(h.pauses.usual), percent(h.floor, floorPercent))
 }
 
 // isUnusual reports whether a long pause is known to be beyond the rhythm.

@@ -21,9 +21,7 @@ func Judge(f *Flow, p *Present, tolerance Tolerance) Standing {
 	if tolerance.Basis == ByUser && !s.IsGone() {
 		s.IsOverdue = max(s.Wait, j.habits.pauses.usual) > tolerance.Wait // the usual pause counts, or the result would depend on the moment
 	}
-	if stop := j.pastStop(); stop != nil && (s.State != Stopped || stop.To.Before(s.Since)) {
-		s.Stop = stop
-	}
+
 	return s
 }
 
@@ -38,14 +36,12 @@ type judge struct {
 }
 
 func newJudge(f *Flow, p *Present, tolerance Tolerance) *judge {
-	j := &judge{Flow: f, Present: p, habits: f.Habits(), patience: tolerance.Wait}
+	j := &judge{Flow: f, Present: p, habits: f.Habits(), patience: patienceOf(tolerance)}
 	j.Tolerance = tolerance
 	if !p.GoesOn {
 		j.Tolerance = tolerance.within(span{min(f.first, p.Start.UnixNano()), p.Now.UnixNano()}.length())
 	}
-	if tolerance.Basis != ByUser {
-		j.patience *= Patience
-	}
+
 	if p.Hindsight != nil {
 		// A single long pause is no habit in hindsight either. The rest of the history can show that it was not the first of a job.
 		once := min(j.habits.pauses.once, p.Hindsight.pauses.once)
@@ -59,7 +55,8 @@ func newJudge(f *Flow, p *Present, tolerance Tolerance) *judge {
 	j.Limit = j.limit(j.habits.pauses, p.IsVisit)
 	j.measure()
 	for i, h := range p.Heads {
-		if p.Now.Add(-j.Pauses[i]).Before(h.Retried) { // each start is a try, so no rhythm excuses that pause
+		// Each start is a try, and a poison pill is no habit, so no rhythm excuses these pauses.
+		if p.Now.Add(-j.Pauses[i]).Before(h.Retried) || h.IsAtPill && j.Usual < j.Tolerance.Wait && j.HasHabit {
 			j.Limit = min(j.Limit, j.Tolerance.Wait)
 		}
 	}
@@ -133,4 +130,12 @@ func (j *judge) withoutCommit() Standing {
 	s.Since, s.Usual, s.HasHabit = time.Time{}, 0, false
 	s.AtLeast = s.AtLeast || j.hasOlder()
 	return s
+}
+
+// patienceOf returns the pause that is a stop while the rhythm of a flow is unknown.
+func patienceOf(t Tolerance) time.Duration {
+	if t.Basis == ByUser {
+		return t.Wait
+	}
+	return Patience * t.Wait
 }

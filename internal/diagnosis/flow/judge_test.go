@@ -1,10 +1,14 @@
 package flow
 
 import (
+	"cmp"
 	"math/rand/v2"
 	"slices"
 	"testing"
 	"time"
+
+	"github.com/kscope/kscope/internal/base/lists"
+	"github.com/kscope/kscope/internal/diagnosis/episode"
 )
 
 func at(second float64) time.Time {
@@ -18,6 +22,14 @@ type story struct {
 	// commits returns the offset at a second. ends has those of the log up to that second.
 	commits   func(second, partition int, last int64, ends []int64) int64
 	tolerance Tolerance
+	flow      *Flow // nil unless the test needs it
+}
+
+// stopsOf returns the stops that have ended, and that are beyond their limits.
+func stopsOf(f *Flow) []Ended {
+	return lists.Where(f.Episodes(), func(e Ended) bool {
+		return e.Kind == episode.Stop && e.Pause >= f.StopLimit(&e, &Present{}, Tolerance{Default, ByDefault})
+	})
 }
 
 func steady(n int64) func(int, int) int64 { return func(int, int) int64 { return n } }
@@ -61,7 +73,7 @@ func delayed(before, from, after int) func(int, int, int64, []int64) int64 {
 
 // play calls a function with the state after each second.
 func (c story) play(each func(second int, s *Standing)) {
-	var f Flow
+	f := cmp.Or(c.flow, &Flow{})
 	n := max(c.partitions, 1)
 	logs, ends, offsets, tracks := make([]Curve, n), make([][]int64, n), make([]int64, n), make([]*Track, n)
 	for i := range n {
@@ -87,7 +99,7 @@ func (c story) play(each func(second int, s *Standing)) {
 			p.Heads = append(p.Heads, Head{Track: t, Offset: offsets[i], Waiting: end - offsets[i], Lag: end - offsets[i], Seen: p.Now})
 		}
 		f.Settle(p.Now)
-		each(s, new(Judge(&f, p, c.tolerance)))
+		each(s, new(Judge(f, p, c.tolerance)))
 	}
 }
 
@@ -174,12 +186,14 @@ func TestStates(t *testing.T) {
 }
 
 func TestSingleOutageIsNoHabit(t *testing.T) {
-	story{seconds: 700, partitions: 6, writes: steady(10), commits: every(5, 300, 560)}.play(func(second int, s *Standing) {
+	f := &Flow{}
+	story{flow: f, seconds: 700, partitions: 6, writes: steady(10), commits: every(5, 300, 560)}.play(func(second int, s *Standing) {
 		if second < 699 {
 			return
 		}
-		if s.Usual > 5*time.Second || s.Stop == nil || len(s.Stop.Tracks) != 6 || !s.Stop.To.Equal(at(560)) {
-			t.Errorf("got the usual wait %v and the stop %+v, want at most 5s, and 6 partitions up to second 560", s.Usual, s.Stop)
+		stops := stopsOf(f)
+		if s.Usual > 5*time.Second || len(stops) != 6 || !stops[0].End.Time().Equal(at(560)) {
+			t.Errorf("got the usual wait %v and the stops %+v, want at most 5s, and 6 partitions up to second 560", s.Usual, stops)
 		}
 	})
 }
@@ -281,9 +295,10 @@ func TestFirstWholeIntervalIsNoStop(t *testing.T) {
 		}
 		return last
 	}
-	story{seconds: 200, writes: steady(10), commits: sink}.play(func(second int, s *Standing) {
-		if s.Stop != nil {
-			t.Fatalf("at second %d, got the stop %+v", second, s.Stop)
+	f := &Flow{}
+	story{flow: f, seconds: 200, writes: steady(10), commits: sink}.play(func(second int, _ *Standing) {
+		if stops := stopsOf(f); stops != nil {
+			t.Fatalf("at second %d, got the stops %+v", second, stops)
 		}
 	})
 }

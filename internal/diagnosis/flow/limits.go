@@ -1,6 +1,10 @@
 package flow
 
-import "time"
+import (
+	"time"
+
+	"github.com/kscope/kscope/internal/diagnosis/episode"
+)
 
 // How long a record may wait.
 const (
@@ -8,7 +12,7 @@ const (
 	Default = time.Minute
 	// Strict is the tolerance for a subject that the user has named, and for the shortest observation. It is three of
 	// the default commit intervals.
-	Strict = 15 * time.Second
+	Strict = episode.Least
 	// Dormant is the time without activity after which a reader is retired, unless kscope has seen it stop.
 	Dormant = 3 * time.Hour
 )
@@ -29,6 +33,8 @@ const (
 	floorPercent = 125
 	// leastRecurrences make a wait a habit. A single one can be an outage.
 	leastRecurrences = 2
+	// routineRecurrences make a usual pause so certain that it needs no episode.
+	routineRecurrences = 5
 	// typicalShare of the time is what the pauses of a rhythm take, divided by the number of its repetitions.
 	typicalShare = 0.5
 	// longestRun is the time of work after which a reader is no periodic job, if its earlier past is unknown.
@@ -84,6 +90,7 @@ const (
 	checkpointShare = 3
 	// blurShare is the part of a delay by which an arrival can be uncertain, and still measure it.
 	blurShare = 4
+
 	// briefPause is shorter than any limit, so that a wrong guess of it changes no state.
 	briefPause = 5 * time.Second
 	// resolution is the time within which points are merged.
@@ -96,6 +103,8 @@ const (
 const (
 	// A curve or an excursion that has reached mostPoints is thinned to keptPoints, so that this is not done for each point.
 	mostPoints, keptPoints = 32, 24
+	// mostEpisodes is the number of ended episodes that a flow keeps for each partition.
+	mostEpisodes = 256
 	// lengthShare is the part of its length that a step costs when it is merged, because the pace within it is lost.
 	lengthShare = 4
 	// agePower is below 1, so that old samples are thinned less than in proportion to their age.

@@ -14,3 +14,9 @@ func (c *Curve) Arrival(offset int64) (earliest, likely, latest time.Time, ok bo
 	a := c.arrival(offset)
 	return time.Unix(0, a.earliest), time.Unix(0, a.likely), time.Unix(0, a.latest), a.isKnown && a.likely != never
 }
+
+// Arrival returns the likely time at which the record at an offset was written, or else an upper bound.
+func (t *Track) Arrival(offset int64) time.Time { return time.Unix(0, t.arrival(offset).likely) }
+
+// Offset returns the present offset.
+func (t *Track) Offset() int64 { return t.offset }

@@ -36,3 +36,11 @@ func (t *Track) firstRecord(committed int64) int64 {
 	}
 	return first + 1 // sparse points do not show whether the commit before has left a marker
 }
+
+// afterMarkers returns the first unread offset, or the one after the few offsets that a prompt commit has left before a likely silence.
+func (t *Track) afterMarkers() int64 {
+	if t.leftover > t.unread && time.Duration(t.arrival(t.leftover).likely-t.moved) > slack {
+		return t.leftover
+	}
+	return t.unread
+}

@@ -1,8 +1,9 @@
 package flow
 
 import (
-	"slices"
 	"time"
+
+	"github.com/kscope/kscope/internal/diagnosis/episode"
 )
 
 // limit returns the pause that is a stop.
@@ -30,7 +31,7 @@ func (j *judge) measure() {
 	j.Pauses = make([]time.Duration, len(j.Heads))
 	var longest *Track
 	var since int64
-	var hadStopped bool
+
 	for i := range j.Heads {
 		h := &j.Heads[i]
 		if h.Waiting <= 0 {
@@ -45,7 +46,7 @@ func (j *judge) measure() {
 			j.Pauses[i], j.Limit = max(j.Pauses[i], limit), min(j.Limit, limit)
 		}
 		if j.Pauses[i] > j.Pause {
-			j.Pause, longest, since, hadStopped = j.Pauses[i], h.Track, from, isStop
+			j.Pause, longest, since = j.Pauses[i], h.Track, from
 		}
 	}
 	if longest == nil {
@@ -54,65 +55,22 @@ func (j *judge) measure() {
 	if j.habits.lull > j.Usual && longest.isLull(span{since, j.Now.UnixNano()}) {
 		j.Usual, j.Limit = j.habits.lull, max(j.Limit, overdue(j.habits.lull))
 	}
-	j.date(longest, since)
-	if last := time.Unix(0, j.last); longest.isQueued && !hadStopped && j.standsAsWhole() && last.After(j.Since) {
-		j.Since, j.IsOlder, j.IsCut = last, false, false // until the flow's last progress, the partition has only waited for its turn
-	}
+	j.date()
 }
 
-// date sets the onset of the pause of a track that is certain from a time on, with its bound.
-func (j *judge) date(t *Track, certain int64) {
-	floor := j.habits.floor
-	// A partition whose last commit only a later poll has seen can have been the first to stop.
+// date copies the start of the first stop among the heads that stand still for longest.
+func (j *judge) date() {
+	var first episode.Moment
 	for i := range j.Heads {
 		h := &j.Heads[i]
 		if h.Waiting <= 0 || 2*j.Pauses[i] < j.Pause {
 			continue
 		}
-		if from := j.standsSince(h); h.Track.onset(from, floor) < t.onset(certain, floor) {
-			t, certain = h.Track, from
+		if start := h.start(); first.IsZero() || start.Compare(first) < 0 {
+			first = start
 		}
 	}
-	onset := t.onset(certain, floor)
-	blur := span{t.earliestOnset(), onset}.length()
-	// A consumer fails between two commits, so no onset is more exact than its pauses. Lookups overstate the pauses.
-	if t.log.arrival(t.unread).isKnown && floor == 0 {
-		blur -= min(j.Usual, j.longestInterval())
-	}
-	j.IsCut = t.isCutAt(certain, floor)
-	j.IsOlder = j.IsCut || blur > slack || j.mayHaveWaitedBefore(onset-int64(j.Usual+floor))
-	if j.IsOlder {
-		onset = certain
-	}
-	j.Since = time.Unix(0, onset)
-}
-
-// mayHaveWaitedBefore reports whether a few offsets, which can be markers or records, have been unread since before a time.
-// Only offsets that have arrived after the last commit of the flow count, because a prompt commit leaves markers too.
-func (j *judge) mayHaveWaitedBefore(at int64) bool {
-	return slices.ContainsFunc(j.Heads, func(h Head) bool {
-		a := h.Track.arrival(max(h.Offset, h.Track.unread))
-		isDoubtful := h.Lag > 0 && h.Waiting <= 0
-		return isDoubtful && a.isKnown && j.last+int64(slack) < a.earliest && a.latest < at
-	})
-}
-
-// isCutAt reports whether a pause begins at a time only because no earlier point is known. The first commit in a history
-// can repeat an offset that is far older.
-func (t *Track) isCutAt(since int64, floor time.Duration) bool {
-	isFirstPoint := t.moved == t.seated.at && since == t.moved
-	return isFirstPoint && t.arrival(t.unread).latest+int64(floor+slack) < since
-}
-
-// earliestOnset returns the earliest time from which a record can have waited at the offset, or 0 if no point limits that.
-func (t *Track) earliestOnset() (at int64) {
-	if a := t.arrival(t.unread); a.isKnown {
-		at = a.earliest
-	}
-	if t.moved > t.seated.at && t.beforeSet == 0 { // the first point can repeat an older offset
-		at = max(at, t.moved-int64(max(t.blur, t.unseen)))
-	}
-	return at
+	j.Since, j.SinceBound = first.Time(), first.Bound()
 }
 
 // standsAsWhole reports whether no partition has moved for much of the present pause.
@@ -127,16 +85,6 @@ func (h *Head) pause(from int64) time.Duration {
 	return h.stoodSince(from)
 }
 
-// onset returns the likely beginning of a pause that is certain from a time on.
-func (t *Track) onset(certain int64, floor time.Duration) int64 {
-	if certain != t.moved {
-		return certain
-	}
-	// The arrival of the first unread record dates the onset better than the round after the commit.
-	due := t.arrival(t.unread).likely + int64(floor)
-	return max(t.moved-int64(t.blur), min(due, t.moved))
-}
-
 // standsSince returns the time from which a head has stood still although a record waited.
 func (j *judge) standsSince(h *Head) int64 {
 	t, floor := h.Track, int64(j.habits.floor)
@@ -148,6 +96,9 @@ func (j *judge) standsSince(h *Head) int64 {
 	}
 	if t.beforeSet != 0 && !j.HasReader { // only a reader that is there gets the time to try the new offset
 		from = max(t.beforeSet, due)
+		if time.Duration(due-t.moved) <= Strict {
+			from = t.beforeSet // records have waited all the time, although not the same ones
+		}
 	}
 	if j.excludesBurst(h, a) {
 		from = min(from, max(t.moved, t.arrivalAtPace(a)+floor))

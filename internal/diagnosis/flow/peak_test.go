@@ -15,7 +15,8 @@ func TestPeakOutlastsTheStop(t *testing.T) {
 	}
 	want := Peak{Lag: 2050, Wait: 204 * time.Second}
 	isWanted := func(p Peak) bool { return p.Lag == want.Lag && (p.Wait-want.Wait).Abs() < time.Second }
-	story{seconds: 500, writes: steady(10), commits: commits}.play(func(second int, s *Standing) {
+	f := &Flow{}
+	story{flow: f, seconds: 500, writes: steady(10), commits: commits}.play(func(second int, s *Standing) {
 		switch second {
 		case 200:
 			if s.Peak != (Peak{s.Lag, s.Wait}) {
@@ -26,8 +27,9 @@ func TestPeakOutlastsTheStop(t *testing.T) {
 				t.Errorf("while it catches up: got %+v at a lag of %d, want %+v", s.Peak, s.Lag, want)
 			}
 		case 499:
-			if s.Peak.Wait > Strict || s.Stop == nil || !isWanted(s.Stop.Peak) {
-				t.Errorf("afterwards: got %+v and the stop %+v, want %+v only in the stop", s.Peak, s.Stop, want)
+			stops := stopsOf(f)
+			if s.Peak.Wait > Strict || len(stops) != 1 || !isWanted(Peak{stops[0].Lag, stops[0].Wait}) {
+				t.Errorf("afterwards: got %+v and the stop %+v, want %+v only in the stop", s.Peak, stops, want)
 			}
 		}
 	})

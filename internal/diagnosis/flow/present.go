@@ -29,6 +29,8 @@ type Head struct {
 	IsOvertaken bool
 	// Refused is since when the reader keeps going back to the record at the offset; zero if it does not.
 	Refused time.Time
+	// IsAtPill reports that the next record looks like a poison pill, and that a consumer is there.
+	IsAtPill bool
 	// Retried is since when the reader has restarted so often that it would have passed any record of that time; or zero.
 	Retried time.Time
 }

@@ -63,9 +63,7 @@ func (f *Flow) sample(at int64) sample {
 
 // add adds a sample to the excursion and the habits.
 func (f *Flow) add(s sample) {
-	if f.stop != nil && f.stop.To.UnixNano() > f.sampled { // the commits of this sample have ended the stop
-		f.stop.Peak = f.stop.Peak.Max(s.peak())
-	}
+
 	if s.isRest && s.delay < f.floor/2 {
 		f.floor = 0 // the delay that seemed constant was a backlog
 	}

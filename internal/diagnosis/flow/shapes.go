@@ -131,12 +131,13 @@ func (c *excursion) keepsRising(s stretch, limit time.Duration) bool {
 	return (c.rises(s) || waitsLonger) && s.from.at < c.samples[len(c.samples)-2].at
 }
 
-// sinceStop returns the time after the last pause that has reached a limit, if the flow was at rest before its backlog.
-func (c *excursion) sinceStop(limit time.Duration) (s stretch, ok bool) {
+// sinceCut returns the time after the last move, or after the last pause that has reached a limit. A decline consists of commits that
+// advance, so none reaches back beyond that time.
+func (c *excursion) sinceCut(limit time.Duration) (s stretch, ok bool) {
 	all := c.moving()
 	for _, end := range slices.Backward(all) {
-		if end.pause >= limit {
-			return stretch{end, all[len(all)-1]}, c.beganAtRest() && !c.isLossy
+		if end.pause >= limit || end.isCut {
+			return stretch{end, all[len(all)-1]}, true
 		}
 	}
 	return s, false

@@ -1,6 +1,10 @@
 package flow
 
-import "time"
+import (
+	"time"
+
+	"github.com/kscope/kscope/internal/text/prose"
+)
 
 // State is the answer to whether a flow keeps up. Later states are worse.
 type State int
@@ -42,10 +46,8 @@ type Standing struct {
 	State State
 	Lacks Lack
 	// Since is the onset of a stop or a decline, or the last activity of a reader that is gone.
-	Since time.Time
-	// IsOlder reports that the points do not show the onset, so that it can be well before Since. IsCut reports that the
-	// reason is a pause that reaches back to the first point of its track.
-	IsOlder, IsCut bool
+	Since      time.Time
+	SinceBound prose.Bound
 	// Until is the expected end of catching up, or the time at which the state will be known.
 	Until time.Time
 
@@ -78,8 +80,7 @@ type Standing struct {
 	AwaitsTurn bool
 
 	Trend Trend
-	// Stop is an earlier stop that has ended, or nil.
-	Stop      *Stop
+
 	Successor string
 }
 

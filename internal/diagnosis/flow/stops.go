@@ -3,6 +3,8 @@ package flow
 import (
 	"slices"
 	"time"
+
+	"github.com/kscope/kscope/internal/diagnosis/episode"
 )
 
 // gone returns the state of a reader that is not expected to come back.
@@ -179,48 +181,38 @@ func (j *judge) earlierStop(h *Head, from int64) (limit time.Duration, ok bool) 
 	return limit, span{max(s.from, from), s.to}.length() >= limit
 }
 
-// Stop is the longest pause of a flow that has ended.
-type Stop struct {
-	From, To time.Time
-	Tracks   []*Track
-	Peak     Peak
-
-	before rhythm
+// StopLimit returns the pause from which a stop that has ended deserves attention. The habits of all times count, because the first
+// pause of a job is as usual as its last one. A single long pause only excuses later ones.
+func (f *Flow) StopLimit(e *Ended, p *Present, tolerance Tolerance) time.Duration {
+	j := &judge{Flow: f, Present: p, patience: patienceOf(tolerance)}
+	j.Tolerance = tolerance
+	r := f.pauses.rhythm()
+	r.once = min(r.once, e.before.once)
+	if r.isTwice {
+		r.once = 0
+	}
+	limit := j.limit(r, false)
+	if !e.before.isKnown && f.pauses.count() <= leastRecurrences {
+		limit = max(limit, j.patience) // the stop can be the only whole interval that was seen
+	}
+	if f.lulls.recurring() > r.usual && e.isLull {
+		limit = max(limit, overdue(f.lulls.recurring()))
+	}
+	return limit
 }
 
-func (s *Stop) span() span { return span{s.From.UnixNano(), s.To.UnixNano()} }
-
-// noteStop notes a long pause of a track, with the rhythm before it.
-func (f *Flow) noteStop(t *Track, s span) {
-	switch old := f.stop; {
-	case s.length() < Strict:
-	case old != nil && s.isSame(old.span()):
-		if !slices.Contains(old.Tracks, t) {
-			old.Tracks = append(old.Tracks, t)
+// limitBeforeStop returns the limit that applied before the last stop of a flow, or else the present limit. A stop can have raised the
+// limit, but does not excuse itself.
+func (j *judge) limitBeforeStop() time.Duration {
+	limit := j.Limit
+	for _, e := range slices.Backward(j.ended) {
+		if e.End.Time().Before(j.excursion.onset()) {
+			break
 		}
-		old.From, old.To = time.Unix(0, min(s.from, old.span().from)), time.Unix(0, max(s.to, old.span().to))
-	case old == nil || s.length() > old.span().length():
-		f.stop = &Stop{
-			From: time.Unix(0, s.from), To: time.Unix(0, s.to), Tracks: []*Track{t}, before: f.pauses.rhythm(),
+		before := j.limit(e.before, false)
+		if e.Kind == episode.Stop && e.Pause >= max(before, overdue(j.habits.pauses.usual)) {
+			limit = min(limit, before)
 		}
 	}
-}
-
-// pastStop returns the longest pause that has ended, if it was a stop by the rhythm before it, and is one in hindsight.
-func (j *judge) pastStop() *Stop {
-	s := j.stop
-	if s == nil {
-		return nil
-	}
-	least := max(j.limit(s.before, false), overdue(j.habits.pauses.usual))
-	if j.Tolerance.Basis != ByUser {
-		least = max(least, Default) // the stop's length is known, so no observation is too short for the default
-		if !s.before.isKnown && j.pauses.count() <= leastRecurrences {
-			least = max(least, Patience*Default) // the stop can be the only whole interval that was seen
-		}
-	}
-	if s.span().length() < least {
-		return nil
-	}
-	return s
+	return limit
 }

@@ -51,7 +51,7 @@ func (t *tally) add(s span, weight time.Duration) {
 		}
 		break
 	}
-	i, found := slices.BinarySearchFunc(t.classes, index, func(c class, index int) int { return index - c.index })
+	i, found := t.find(index)
 	if !found {
 		t.classes = slices.Insert(t.classes, i, class{index: index, last: span{s.to, s.to}})
 	}
@@ -63,6 +63,20 @@ func (t *tally) add(s span, weight time.Duration) {
 	if first := &t.classes[0]; time.Duration(s.to-first.last.to) > max(memory, rememberedWaits*first.longest) {
 		t.classes = slices.Delete(t.classes, 0, 1)
 	}
+}
+
+// addWeight adds some time in which a reader has waited for no longer than that time. It counts as no wait.
+func (t *tally) addWeight(length time.Duration) {
+	index := classOf(length)
+	i, found := t.find(index)
+	if !found {
+		t.classes = slices.Insert(t.classes, i, class{index: index, longest: length})
+	}
+	t.classes[i].weight += length.Seconds()
+}
+
+func (t *tally) find(index int) (i int, found bool) {
+	return slices.BinarySearchFunc(t.classes, index, func(c class, index int) int { return index - c.index })
 }
 
 func (t *tally) clone() tally { return tally{slices.Clone(t.classes)} }
@@ -147,4 +161,15 @@ func (t *tally) weightFrom(length time.Duration) (sum float64) {
 		}
 	}
 	return sum
+}
+
+// isRoutine reports whether a pause is usual, and has recurred too often for a series of outages.
+func (t *tally) isRoutine(pause time.Duration) bool {
+	count := 0
+	for _, c := range t.classes {
+		if c.longest >= pause/2 {
+			count += c.count
+		}
+	}
+	return count >= routineRecurrences && pause <= overdue(t.rhythm().usual)
 }

@@ -4,6 +4,8 @@ import (
 	"cmp"
 	"slices"
 	"time"
+
+	"github.com/kscope/kscope/internal/diagnosis/episode"
 )
 
 // Track is the progress of a flow in one partition.
@@ -11,15 +13,20 @@ type Track struct {
 	// Reader identifies the consumer of the partition. One consumer works off its partitions in turn. Nil stands for
 	// an unknown one, which can be any.
 	Reader any
+	// Members has the stays of the members, for the episodes. It may be nil.
+	Members episode.Members
 
 	flow  *Flow
 	log   *Curve // the ends that were seen
 	dated Curve  // the arrivals according to timestamps; only used for offsets from before log
 
 	offset    int64
-	isSeated  bool          // the track has an offset
-	hasMoved  bool          // so moved is the time of a commit, and not of the first sight
-	moved     int64         // when the track got the offset
+	isSeated  bool           // the track has an offset
+	hasMoved  bool           // so moved is the time of a commit, and not of the first sight
+	moved     int64          // when the track got the offset
+	since     episode.Moment // the same with its bounds; zero if the offset is older than all points
+	origin    episode.Origin // of the offset
+	climb     *episode.Climb
 	blur      time.Duration // the time by which the last move can have been earlier than moved
 	unseen    time.Duration // the time without points before the last move
 	unread    int64         // the offsets before unread are not records, or were read
@@ -63,8 +70,13 @@ type Point struct {
 	Offset int64
 	// IsExact reports that At is the time of the commit. Otherwise the commit was at any time since the last point.
 	IsExact bool
-	// IsSet reports that a tool has set the offset, so that it shows no work of the reader.
-	IsSet bool
+	// Origin is the program that has committed the offset. Only the commit of a consumer shows work of the reader.
+	Origin episode.Origin
+	// IsLate, GaveUp and Finished have the same meaning as in episode.Commit.
+	IsLate   bool
+	GaveUp   time.Time
+	Finished episode.Count
+
 	// Unread is an offset before which no record waits, or 0. Markers and aborted records do not wait.
 	Unread int64
 	// Written is the timestamp of the first unread record, or zero.
@@ -73,6 +85,8 @@ type Point struct {
 	IsRecord bool
 	// IsPresumed reports that Written is only the time from which the reader is taken to owe that record.
 	IsPresumed bool
+	// IsRepeat reports that the first point of a history can repeat an older offset.
+	IsRepeat bool
 	// Since is a time from which the reader is known to have been at its first offset, or zero.
 	Since time.Time
 	// Start is the first offset of the log.
@@ -89,12 +103,8 @@ func (t *Track) Add(p Point) {
 	switch {
 	case !t.isSeated:
 		t.seat(p)
-	case p.IsSet && p.Offset != t.offset:
-		t.set(p)
-	case p.Offset > t.offset:
-		t.advance(p)
-	case p.Offset < t.offset:
-		t.rewind(p)
+	case p.Offset != t.offset:
+		t.change(p)
 	}
 	if lastSeen != 0 && at > lastSeen {
 		t.spacing = time.Duration(at - lastSeen)
@@ -102,6 +112,29 @@ func (t *Track) Add(p Point) {
 	t.confirmed, t.unread = max(t.confirmed, at), max(t.unread, t.offset, p.Unread)
 	t.hasRecord = p.IsRecord
 	t.keepNext(p, lastSeen)
+}
+
+// change adds a point with another offset.
+func (t *Track) change(p Point) {
+	t.noteEpisodes(p)
+	t.since, t.origin = t.momentOf(p), p.Origin
+	switch {
+	case p.Origin != episode.ByConsumer:
+		t.set(p)
+	case p.Offset > t.offset:
+		t.advance(p)
+	default:
+		t.rewind(p)
+	}
+}
+
+// Withdraw ends the present offset at a time, because it was deleted.
+func (t *Track) Withdraw(at time.Time) {
+	if t.isSeated {
+		t.confirmed = at.UnixNano()
+		t.noteEpisodes(Point{At: at, Offset: episode.NoOffset, IsExact: true})
+	}
+	t.Reseat()
 }
 
 // keepNext keeps the arrival of the first unread record.
@@ -146,8 +179,13 @@ func (t *Track) seat(p Point) {
 	if p.IsExact && hasRecords {
 		t.measure(t.offset, p, 0)
 	}
-	if !p.Since.IsZero() {
-		t.moved = p.Since.UnixNano()
+	switch {
+	case !p.Since.IsZero():
+		t.moved, t.since = p.Since.UnixNano(), episode.At(p.Since)
+	case p.IsRepeat:
+		t.since = episode.NotAfter(p.At)
+	case p.IsExact:
+		t.since = episode.At(p.At)
 	}
 }
 
@@ -164,6 +202,7 @@ func (t *Track) set(p Point) {
 			f.next.pause = max(f.next.pause, pause) // the pause explains the backlog that is left
 		}
 	}
+	f.next.isCut = true
 	t.beforeSet = since
 }
 
@@ -172,8 +211,10 @@ func (t *Track) rewind(p Point) {
 	former := t.delay
 	t.moveTo(p)
 	t.unread = 0
-	if t.measure(t.offset, p, 0) && t.delay > former+Default {
+	isMove := p.Origin != episode.ByConsumer
+	if t.measure(t.offset, p, 0) && (isMove || t.delay > former+Strict) {
 		t.flow.excursion = excursion{}
+		t.flow.next.isCut = true
 	}
 }
 
@@ -184,7 +225,7 @@ func (t *Track) moveTo(p Point) {
 }
 
 // Reseat forgets the offset, so that the next point is no progress.
-func (t *Track) Reseat() { *t = Track{Reader: t.Reader, flow: t.flow, log: t.log} }
+func (t *Track) Reseat() { *t = Track{Reader: t.Reader, Members: t.Members, flow: t.flow, log: t.log} }
 
 // Remove takes the track out of its flow.
 func (t *Track) Remove() { t.isGone = true }
@@ -195,7 +236,8 @@ func (t *Track) recall(old *Track) {
 	// The history is read after the offsets of its round, so it can have later commits.
 	if old.offset >= t.offset {
 		*t = *old
-		t.Reader, t.flow, t.log, t.confirmed = own.Reader, own.flow, own.log, max(own.confirmed, old.confirmed)
+		t.Reader, t.Members = own.Reader, own.Members
+		t.flow, t.log, t.confirmed = own.flow, own.log, max(own.confirmed, old.confirmed)
 		t.unread, t.hasRecord = max(t.unread, own.unread), own.hasRecord && own.offset == old.offset
 		t.excuse(span{own.excusedUntil - int64(own.excused), own.excusedUntil})
 	}

@@ -1,10 +1,14 @@
 package flow
 
-import "time"
+import (
+	"time"
+
+	"github.com/kscope/kscope/internal/text/prose"
+)
 
 // isBehind reports whether the last commits have left a backlog that is larger than the usual backlogs.
 func (j *judge) isBehind() bool {
-	if len(j.excursion.moving()) == 0 || j.parts(isBehind) == nil {
+	if len(j.excursion.moving()) == 0 || j.parts(j.readsBehind) == nil {
 		return false
 	}
 	if j.Hindsight != nil && j.isAtFloor() {
@@ -54,18 +58,15 @@ func (j *judge) trend() (s Standing, ok bool) {
 	if !j.isBehind() {
 		return s, false
 	}
-	c, limit := &j.excursion, j.Limit
-	if stop := j.pastStop(); stop != nil { // the stop can have raised the limit, but does not excuse itself
-		limit = min(limit, j.limit(stop.before, false))
-	}
+	c, limit := &j.excursion, j.limitBeforeStop()
 	isLevel, wasStopped := c.isLevel(j.Tolerance.Wait), c.beganAtRest() && c.longestPause() >= limit
 	// The lag of a constant delay only falls with the traffic. After a stop, the delay can stay while the lag is worked off.
 	if part, ok := c.recovery(); ok && (!isLevel || wasStopped) {
 		return j.catchesUp(part), true
 	}
-	if part, ok := c.sinceStop(limit); ok && !isLevel && !c.keepsRising(part, limit) {
+	if part, ok := c.sinceCut(limit); ok && c.beganAtRest() && !c.isLossy && !isLevel && !c.keepsRising(part, limit) {
 		s = j.awaitsTrend(part, c.onset()) // the stop explains the backlog, and nothing shows that the reader is too slow
-		s.IsOverdue = j.Wait > j.Tolerance.Wait
+		s.IsOverdue = j.Wait > j.Tolerance.Wait && c.longestPause() >= limit
 		return s, true
 	}
 	if part, ok := c.decline(); ok {
@@ -82,7 +83,7 @@ func (j *judge) trend() (s Standing, ok bool) {
 // That needs no trend, for which sparse points or rare records can be too few.
 func (j *judge) hasSlipped() bool {
 	whole := j.excursion.whole()
-	if !j.excursion.beganAtRest() || j.Wait-j.habits.floor < j.Limit {
+	if !j.excursion.beganAtRest() || j.waitAtWork()-j.habits.floor < j.Limit {
 		return false
 	}
 	return whole.rise() > 0 && !j.pace.isExceeded(whole.read(), whole.length())
@@ -104,8 +105,14 @@ func (j *judge) fallsBehind(part stretch, isLevel bool) Standing {
 	s := j.in(FallsBehind, time.Unix(0, j.onsetOf(part, &t)))
 	s.Trend = t
 	s.Parts = j.lateParts()
-	s.IsOlder, s.IsCut = !j.excursion.opening.isRest, false // without a rest, the flow was already behind at its first point
-	s.IsOverdue = j.Wait+j.outlook(&t) > j.Tolerance.Wait
+	s.SinceBound = prose.Rough
+	if !j.excursion.opening.isRest {
+		s.SinceBound = prose.Upper // without a rest, the flow was already behind at its first point
+	}
+	if cut, ok := j.excursion.sinceCut(j.limitBeforeStop()); ok && s.Since.UnixNano() <= cut.from.at {
+		s.Since, s.SinceBound = time.Unix(0, cut.from.at), prose.Rough
+	}
+	s.IsOverdue = j.waitAtWork()+j.outlook(&t) > j.Tolerance.Wait
 	return s
 }
 
@@ -168,4 +175,29 @@ func (j *judge) delayed(delay time.Duration) Standing {
 	s := j.in(KeepsUp, time.Time{})
 	s.Usual, s.HasHabit, s.IsDelayed, s.Parts = delay+j.Usual, true, true, j.parts(isBehind)
 	return s
+}
+
+// readsBehind reports whether a head is behind, and not merely at the beginning of a stop. A head that has missed a commit only counts
+// if the commits before have fallen behind.
+func (j *judge) readsBehind(i int, h *Head) bool {
+	t := h.Track
+	isAtWork := t.beforeSet == 0 && j.Pauses[i] <= j.pauseAtWork()
+	return isBehind(i, h) && (isAtWork || t.isQueued || !t.isMeasured || t.climb.Rise() >= leastRise)
+}
+
+// pauseAtWork returns the longest pause that the commits of a flow which is behind explain.
+func (j *judge) pauseAtWork() time.Duration {
+	return max(j.habits.Overdue(), overdue(j.excursion.recurringPause()))
+}
+
+// waitAtWork returns the wait without the time for which a commit is missing. That time belongs to a stop, if to anything.
+func (j *judge) waitAtWork() (longest time.Duration) {
+	usual := j.pauseAtWork()
+	for i := range j.Heads {
+		if h := &j.Heads[i]; h.Waiting > 0 {
+			wait, _ := h.Track.Wait(h.Offset, h.Seen)
+			longest = max(longest, wait-max(j.Pauses[i]-usual, 0))
+		}
+	}
+	return longest
 }

@@ -147,19 +147,6 @@ func TestRetentionOvertakesGroupAgainAndAgain(t *testing.T) {
 	})
 }
 
-func TestOnlyTheLastOfRevisedOffsetsIsSet(t *testing.T) {
-	var h hour
-	variant.Check(t, func() {
-		h = newHour()
-		h.away(1000, 1100)
-		h.commit(1010, 1001)
-		h.commit(1020, 1000)
-		h.commit(1030, 1002)
-	}, func() any { return h.leaps(model.Recommitted) }, "[1000 1002]", variant.Changes{
-		"[]: a program reads on": func() { h.commit(1020, 1001) },
-	})
-}
-
 func TestCompactionHidesTheLagOfAPause(t *testing.T) {
 	var h hour
 	compactUpTo := func(second int) { h.log.Compacted, h.log.Probes = true, h.log.Probes[second/5:] }

@@ -46,7 +46,7 @@ func (r *Replay) onlyOffset(at int64) int64 {
 	if len(r.tracks) != 1 || r.tracks[0].isShared() || r.tracks[0].isUndated {
 		return chronicle.Unknown
 	}
-	return max(r.tracks[0].recorded.at(at+shutdownTime.Milliseconds()), chronicle.Unknown)
+	return max(r.tracks[0].commits.at(at+shutdownTime.Milliseconds()), chronicle.Unknown)
 }
 
 func (t *track) isShared() bool { return t.past.States != nil }
@@ -54,10 +54,10 @@ func (t *track) isShared() bool { return t.past.States != nil }
 // firstCommits returns the first one in each topic, if the history has all records of the group.
 func (r *Replay) firstCommits() (all []chronicle.Event) {
 	for _, same := range lists.GroupBy(r.tracks, func(t *track) string { return t.Topic }) {
-		t := slices.MinFunc(same, func(a, b *track) int { return cmp.Compare(a.recorded[0].At, b.recorded[0].At) })
-		first := t.recorded[0]
+		t := slices.MinFunc(same, func(a, b *track) int { return cmp.Compare(a.commits[0].At, b.commits[0].At) })
+		first := t.commits[0]
 		isUndated := slices.ContainsFunc(same, func(t *track) bool { return t.isUndated })
-		if r.Complete == 0 && !isUndated && !t.isShared() && first.Offset >= 0 && !t.isSet[first] {
+		if r.Complete == 0 && !isUndated && !t.isShared() && first.Offset >= 0 && !t.isSet(first) {
 			all = append(all, t.event(chronicle.Began, first, traffic.NoOffset))
 		}
 	}
@@ -82,13 +82,13 @@ func (t *track) event(kind chronicle.Kind, c traffic.Mark, before int64) chronic
 func (r *Replay) offsetEvents(t *track, vacancies []span) (all []chronicle.Event) {
 	before := traffic.Mark{Offset: traffic.NoOffset}
 	var wasOlder bool
-	for i, c := range t.recorded {
+	for i, c := range t.commits {
 		// Without the commit before it, this one can have repeated the offset.
 		isOlder := t.isUndated || c.At <= r.Complete || i == 0 && r.Complete > 0
 		pause := span{before.At, c.At}
 		switch {
 		case c.At <= r.Complete:
-		case t.isSet[c] && c.Offset >= 0:
+		case t.isSet(c) && c.Offset >= 0:
 			e := t.event(chronicle.Moved, c, before.Offset)
 			e.IsOriginUnknown = t.originOf(c) == episode.ByUnknown
 			all = append(all, e)
@@ -99,17 +99,17 @@ func (r *Replay) offsetEvents(t *track, vacancies []span) (all []chronicle.Event
 			all = append(all, t.event(chronicle.WentBack, c, before.Offset))
 		case t.isStop(before, c.At) || isInterrupted(pause, vacancies):
 			e := t.event(chronicle.Resumed, c, before.Offset)
-			if !t.isSet[before] { // otherwise the pause is older than that move
+			if !t.isSet(before) { // otherwise the pause is older than that move
 				e.Pause, e.PauseBound = duration(c.At-before.At), prose.Lower.If(wasOlder)
 			}
 			all = append(all, e)
 		}
 		end := r.history.to
-		if i+1 < len(t.recorded) {
-			end = t.recorded[i+1].At
+		if i+1 < len(t.commits) {
+			end = t.commits[i+1].At
 		}
 		// The departure of the last member is the event for a stop that it begins.
-		if end > r.Complete && !t.isSet[c] && t.isStop(c, end) && !isVacated(c.At, vacancies) {
+		if end > r.Complete && !t.isSet(c) && t.isStop(c, end) && !isVacated(c.At, vacancies) {
 			e := t.event(chronicle.Stopped, c, traffic.NoOffset)
 			e.Bound, e.Lasted = prose.Upper.If(isOlder), time.UnixMilli(end)
 			all = append(all, e)

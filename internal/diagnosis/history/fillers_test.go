@@ -3,6 +3,7 @@ package history
 import (
 	"testing"
 
+	"github.com/kscope/kscope/internal/diagnosis/episode"
 	"github.com/kscope/kscope/internal/diagnosis/model"
 	"github.com/kscope/kscope/internal/testkit/state"
 	"github.com/kscope/kscope/internal/testkit/variant"
@@ -82,8 +83,7 @@ func TestLateCommitIsRecentAndSoonReplaced(t *testing.T) {
 		h = newHour()
 		h.commit(102, 85)
 	}, func() any {
-		u, _, _ := h.play()
-		return u.Leaps[0].IsLate
+		return h.moves(episode.Rewind)[0].Next.IsLate
 	}, "true", variant.Changes{
 		"false: an old offset":   func() { h.commit(102, 20) },
 		"false: it reads again":  func() { h.commit(105, 90) },

@@ -6,13 +6,17 @@ import (
 	"time"
 
 	"github.com/kscope/kscope/internal/base/lists"
+	"github.com/kscope/kscope/internal/diagnosis/episode"
 	"github.com/kscope/kscope/internal/diagnosis/flow"
+	"github.com/kscope/kscope/internal/diagnosis/model"
 )
 
 // player adds the commits of a group to its flows in the order of their times.
 type player struct {
-	tracks  []*track
-	commits []commit // that are left
+	*Replay
+	commits     []commit     // that are left
+	assignments []assignment // the same
+	byPlace     map[model.Place]*track
 }
 
 // commit is one of a track.
@@ -24,9 +28,10 @@ type commit struct {
 // startFlows gives the cursors of the replay their flows. If the history is judged, these know their
 // habits from all of its time: the first pause of a periodic job is as usual as the last one.
 func (r *Replay) startFlows() {
-	r.flows = player{r.tracks, r.commitsInOrder()}
-	r.joinFlows()
-	all := r.flows.commits
+	members := r.newRoster()
+	all := player{r, r.commitsInOrder(), members.assignments, lists.ByKey(r.tracks, func(t *track) model.Place { return t.Place })}
+	r.flows = all
+	r.joinFlows(members)
 	r.flows.playUpTo(r.history.to)
 	habits := map[string]*flow.Habits{}
 	for _, t := range r.tracks {
@@ -36,19 +41,20 @@ func (r *Replay) startFlows() {
 	if !r.history.IsJudged() {
 		return // its only round is at the end
 	}
-	r.flows.commits = all
-	r.joinFlows()
+	r.flows = all
+	r.joinFlows(members)
 	for _, t := range r.tracks {
 		t.cursor.Flow.Hindsight = habits[t.Topic]
 	}
 }
 
 // joinFlows gives the cursors new flows.
-func (r *Replay) joinFlows() {
+func (r *Replay) joinFlows(members *roster) {
 	r.cluster.ForgetFlows()
 	for _, t := range r.tracks {
 		r.cluster.ReplayTrack(t.cursor, r.history.present.Partition(t.Place), t.written())
 		t.cursor.Flow.Recalled = r.Begin()
+		t.cursor.Track.Members = partitionRoster{members, t.Place}
 	}
 }
 
@@ -83,8 +89,9 @@ func (p *player) playUpTo(now int64) {
 	const sameCommit = 50 // milliseconds, in which the records of a request are written
 	for len(p.commits) > 0 && p.commits[0].at <= now {
 		first, n := p.commits[0].at, 0
+		p.assignUpTo(first)
 		for ; n < len(p.commits) && p.commits[n].at <= min(first+sameCommit, now); n++ {
-			p.tracks[p.commits[n].track].play(int(p.commits[n].index))
+			p.play(p.tracks[p.commits[n].track], int(p.commits[n].index))
 		}
 		for _, c := range p.commits[:n] {
 			p.tracks[c.track].cursor.Flow.Settle(time.UnixMilli(p.commits[n-1].at))
@@ -93,13 +100,32 @@ func (p *player) playUpTo(now int64) {
 	}
 }
 
-// play adds a commit to the flow.
-func (t *track) play(i int) {
+// assignUpTo gives the tracks their consumers. A consumer only keeps its own partitions waiting.
+func (p *player) assignUpTo(now int64) {
+	for ; len(p.assignments) > 0 && p.assignments[0].at <= now; p.assignments = p.assignments[1:] {
+		a := p.assignments[0]
+		if t := p.byPlace[a.place]; t != nil && !t.isShared() {
+			t.cursor.Track.Reader = a.member
+		}
+	}
+}
+
+// play adds the commit with an index to the flow of its track.
+func (p *player) play(t *track, i int) {
 	c := t.commits[i]
+	at := time.UnixMilli(c.At)
 	if c.Offset < 0 {
-		t.cursor.Track.Reseat()
+		t.cursor.Track.Withdraw(at)
 		return
 	}
-	isState := t.isUndated || i == 0 && t.past.States != nil // the first one of a queue can be from a snapshot
-	t.cursor.Track.Add(flow.Point{At: time.UnixMilli(c.At), Offset: c.Offset, IsExact: !isState, IsSet: t.isSet[c]})
+	isState := t.isUndated || i == 0 && t.isShared() // the first one of a queue can be from a snapshot
+	point := flow.Point{At: at, Offset: c.Offset, IsExact: !isState, Origin: t.originOf(c), GaveUp: t.gaveUpBy(c.At)}
+	point.IsRepeat = c.At <= p.Complete || i == 0 && (isState || p.Complete > 0)
+	if i > 0 && c.Offset < t.commits[i-1].Offset {
+		point.IsLate = p.isLate(t, i)
+	}
+	if i > 0 && point.Origin != episode.ByConsumer {
+		point.Finished = t.finishedBefore(c.At, span{t.commits[i-1].Offset, c.Offset})
+	}
+	t.cursor.Track.Add(point)
 }

@@ -39,11 +39,7 @@ type track struct {
 	behind    marks            // the commits with a backlog; nil until they are needed
 	chased    []int            // see chasedCommits; nil until they are needed
 
-	// While the replay runs, commits and states lack the offsets that a tool has taken back; see findSets.
-	recorded marks // all commits
-	states   []traffic.QueueState
-	origins  Origins
-	isSet    map[traffic.Mark]bool // the commits that are not by a consumer
+	origins Origins
 
 	cursor            *model.Cursor
 	played, playedLog int // commits and steps

@@ -5,6 +5,9 @@ import (
 	"time"
 
 	"github.com/kscope/kscope/catalog"
+	"github.com/kscope/kscope/internal/base/lists"
+	"github.com/kscope/kscope/internal/diagnosis/episode"
+	"github.com/kscope/kscope/internal/diagnosis/flow"
 	"github.com/kscope/kscope/internal/diagnosis/model"
 	"github.com/kscope/kscope/internal/testkit/state"
 	"github.com/kscope/kscope/internal/traffic"
@@ -103,4 +106,10 @@ func (h hour) leaps(kind model.LeapKind) (all []int64) {
 		}
 	}
 	return all
+}
+
+// moves returns the episodes of a kind.
+func (h *hour) moves(kind episode.Kind) []flow.Ended {
+	u, _, _ := h.play()
+	return lists.Where(u.Flow.Episodes(), func(e flow.Ended) bool { return e.Kind == kind })
 }

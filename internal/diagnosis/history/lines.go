@@ -62,9 +62,8 @@ func (r *Replay) Lags(from time.Time) (all []Point) {
 	return slices.Clone(all) // a watch keeps the points of all groups, so spare capacity counts
 }
 
-// LagCurve returns the lags of the whole history with the peak that the judge has measured in its rounds. Incidents have
-// that figure, so an estimate only exceeds it while the group is prompt. It is negative for a group without incidents.
-func (r *Replay) LagCurve(judged int64) LagCurve {
+// LagCurve returns the lags of the whole history.
+func (r *Replay) LagCurve() LagCurve {
 	p, lags := r.history, r.Lags(r.history.From)
 	c := LagCurve{Group: r.Name, Complete: r.Begin().UTC(), Curve: slices.Repeat([]int64{chart.Unknown}, lagSteps)}
 	c.Deleted, c.AtLeast = r.unknownLags()
@@ -72,17 +71,13 @@ func (r *Replay) LagCurve(judged int64) LagCurve {
 		c.Peak = chart.Unknown
 		return c
 	}
-	c.Peak = judged
-	isEstimated := judged < 0 || slices.ContainsFunc(r.tracks, r.commitsLate) // the replay has no flow before a commit
+
 	for _, v := range lags {
-		isLate := func(t *track) bool { return !t.isPrompt(v.At.UnixMilli()) }
-		if isEstimated || !slices.ContainsFunc(r.tracks, isLate) {
-			c.Peak = max(c.Peak, v.Records)
-		}
+		c.Peak = max(c.Peak, v.Records)
 		part := min(lagSteps*(v.At.UnixMilli()-p.from)/max(p.end-p.from, 1), lagSteps-1)
 		c.Curve[part] = max(c.Curve[part], v.Records)
 	}
-	// The judge returns a peak in the rounds after it, so the estimates have the better time.
+
 	c.PeakAt = slices.MaxFunc(lags, func(a, b Point) int { return cmp.Compare(a.Records, b.Records) }).At.UTC()
 	return c
 }
@@ -98,6 +93,22 @@ func (r *Replay) unknownLags() (deleted []string, atLeast bool) {
 	return deleted, atLeast || deleted != nil || r.begin > r.history.from
 }
 
+// WithPeak returns the curve with the peak of an incident that has lasted for a period. That figure replaces the estimates of its time.
+func (c LagCurve) WithPeak(lag int64, p model.Period) LagCurve {
+	isThen := !c.PeakAt.Before(p.From) && c.PeakAt.Sub(p.To) <= longPause
+	if isThen && !c.AtLeast {
+		c.Peak = lag
+	}
+	return c.reaching(lag, p.To)
+}
+
+func (c LagCurve) reaching(lag int64, at time.Time) LagCurve {
+	if lag > c.Peak {
+		c.Peak, c.PeakAt = lag, at.UTC()
+	}
+	return c
+}
+
 // EndingWith returns the curve with the lag that a later round has measured. If that has partitions without a commit,
 // the earlier lag was higher than the history shows.
 func (c LagCurve) EndingWith(lag int64, at time.Time, lacksCommits bool) LagCurve {
@@ -105,10 +116,7 @@ func (c LagCurve) EndingWith(lag int64, at time.Time, lacksCommits bool) LagCurv
 	if last := &c.Curve[len(c.Curve)-1]; lag > *last {
 		*last = lag
 	}
-	if lag > c.Peak {
-		c.Peak, c.PeakAt = lag, at.UTC()
-	}
-	return c
+	return c.reaching(lag, at)
 }
 
 // hasLostTimes reports whether the group has been at deleted records since a time. Nothing shows when these had arrived.

@@ -3,10 +3,12 @@ package history
 import (
 	"slices"
 	"testing"
+	"time"
 
 	"github.com/kscope/kscope/internal/base/lists"
 	"github.com/kscope/kscope/internal/diagnosis/chart"
 	"github.com/kscope/kscope/internal/diagnosis/flow"
+	"github.com/kscope/kscope/internal/diagnosis/model"
 	"github.com/kscope/kscope/internal/testkit/state"
 	"github.com/kscope/kscope/internal/testkit/variant"
 	"github.com/kscope/kscope/internal/traffic"
@@ -72,15 +74,18 @@ func TestPresentHasTheOffsetsThatHaveNotChanged(t *testing.T) {
 	})
 }
 
-func TestLagCurveHasThePeakOfTheJudge(t *testing.T) {
+func TestLagCurveHasThePeakOfItsIncident(t *testing.T) {
 	var h hour
-	var judged int64
+	var peak int64
+	var from, to int
 	variant.Check(t, func() {
-		h, judged = newHour(), 101
+		h, peak, from, to = newHour(), 99, 100, 200
 		h.pause(100, 200)
-	}, func() any { return h.history().Replays[0].LagCurve(judged).Peak }, "101", variant.Changes{
-		"90: the estimate is above the peak of the judge": func() { judged = 90 },
-		"5: before a gap": func() { h.group.Complete, judged = millis(300), 0 },
+	}, func() any {
+		p := model.Period{From: time.UnixMilli(millis(from)), To: time.UnixMilli(millis(to))}
+		return h.history().Replays[0].LagCurve().WithPeak(peak, p).Peak
+	}, "99", variant.Changes{
+		"500: the estimates have missed it": func() { peak, from, to = 500, 1000, 1100 },
 	})
 }
 

@@ -52,6 +52,9 @@ func OriginsOf(g *traffic.GroupHistory, u *traffic.CommitHistory, members []stri
 // originOf returns the origin of a commit while the replay runs.
 func (t *track) originOf(c traffic.Mark) episode.Origin { return t.origins.Of(c) }
 
+// isSet reports whether a commit can be from a tool.
+func (t *track) isSet(c traffic.Mark) bool { return t.originOf(c) != episode.ByConsumer }
+
 // authors has the evidence of a group about the origins of its commits.
 type authors struct {
 	vacancies []span
@@ -189,4 +192,14 @@ func (o Origins) add(commits marks, origin episode.Origin) {
 	for _, c := range commits {
 		o[c] = origin
 	}
+}
+
+// isRevised reports whether one of some commits goes back behind the one before it.
+func isRevised(all marks) bool {
+	for i := 1; i < len(all); i++ {
+		if 0 <= all[i].Offset && all[i].Offset < all[i-1].Offset {
+			return true
+		}
+	}
+	return false
 }

@@ -30,7 +30,7 @@ func TestPackAndReleaseChangeNoResult(t *testing.T) {
 	for name, result := range map[string]func(*History) any{
 		"IsActive": func(p *History) any { return p.Replays[0].IsActive() },
 		"Lags":     func(p *History) any { return p.Replays[0].Lags(p.From) },
-		"LagCurve": func(p *History) any { return p.Replays[0].LagCurve(-1) },
+		"LagCurve": func(p *History) any { return p.Replays[0].LagCurve() },
 		"Inflows":  func(p *History) any { return p.Inflows() },
 		"Lines":    func(p *History) any { return p.Lines(all).Partitions[0].Lines },
 	} {

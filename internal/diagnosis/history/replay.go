@@ -21,11 +21,12 @@ const (
 // Replay is the history of a group. It can be played once.
 type Replay struct {
 	*traffic.GroupHistory
-	history *History
-	present *model.Group // nil if it no longer exists
-	begin   int64
-	tracks  []*track
-	events  []chronicle.Event
+	history     *History
+	present     *model.Group // nil if it no longer exists
+	begin       int64
+	tracks      []*track
+	events      []chronicle.Event
+	hasEpisodes bool
 
 	cluster  *model.Cluster
 	group    *model.Group
@@ -46,6 +47,9 @@ func (r *Replay) IsActive() bool {
 	hasChanged := len(r.Changes) > 0 && r.Changes[len(r.Changes)-1].At > r.begin
 	return hasChanged || slices.ContainsFunc(r.tracks, func(t *track) bool { return max(t.commits.upTo(r.begin), 1) < len(t.commits) })
 }
+
+// HasEpisodes reports whether the rounds have shown any episode, whatever its severity.
+func (r *Replay) HasEpisodes() bool { return r.hasEpisodes }
 
 // Rounds fills an empty model. It yields the time of each round, and whether that is calm: nothing has happened but
 // prompt commits. The last one is at the end of the history.
@@ -72,7 +76,7 @@ func (r *Replay) start(c *model.Cluster) {
 	vacancies := r.vacancies()
 	authors := r.authors(vacancies)
 	for _, t := range r.tracks {
-		t.findSets(authors)
+		t.origins = authors.origins(t.commits, t.past.States)
 		t.cursor = c.ReplayCursor(r.group, t.Place)
 		t.cursor.Partition.Recorded, t.readable = t.log.LogHistory, r.withoutFillers(t)
 	}
@@ -103,8 +107,10 @@ func (r *Replay) Release() {
 func (r *Replay) dropModel() {
 	r.cluster, r.group, r.flows = nil, nil, player{}
 	for _, t := range r.tracks {
+		_, hasBacklog := t.cursor.Track.Backlog()
+		r.hasEpisodes = r.hasEpisodes || hasBacklog || len(t.cursor.Flow.Episodes()) > 0 || !t.isPrompt(r.history.to)
 		t.cursor, t.readable, t.origins = nil, nil, nil
-		t.restoreSets()
+
 	}
 }
 
@@ -161,7 +167,7 @@ func (r *Replay) advance(now int64, isStep bool) (isCalm bool) {
 	r.flows.playUpTo(now)
 	isCalm = isStep && before == r.played
 	for _, t := range r.tracks {
-		r.cluster.ReplayQueue(t.cursor, t.states, now)
+		r.cluster.ReplayQueue(t.cursor, t.past.States, now)
 		t.poll(now, isStep)
 		isCalm = isCalm && t.isPrompt(now) && len(t.cursor.Leaps) == 0
 	}
@@ -181,12 +187,10 @@ func (r *Replay) commitUpTo(now int64) {
 			if x, ok := r.leapBefore(t, t.played); ok {
 				r.cluster.AddLeap(t.cursor, x)
 			}
-			spared, isBound := t.spared(t.played)
-			waited, _ := t.readable.ends.LeastAge(t.cursor.Committed.V, time.UnixMilli(r.emptied))
+
 			r.cluster.ReplayCommit(t.cursor, model.RecordedCommit{
-				At: time.UnixMilli(max(c.At, r.Complete)), Offset: c.Offset, IsFirst: c.At <= r.Complete, IsSet: t.isSet[c],
+				At: time.UnixMilli(max(c.At, r.Complete)), Offset: c.Offset, IsFirst: c.At <= r.Complete, IsSet: t.isSet(c),
 				WasBeyondEnd: len(t.log.Probes) > 0 && t.cursor.Committed.V > t.log.End,
-				IsLate:       r.isLate(t, t.played), Waited: waited, Spared: spared, IsBound: isBound,
 			})
 		}
 	}

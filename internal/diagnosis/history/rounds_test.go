@@ -4,6 +4,9 @@ import (
 	"slices"
 	"testing"
 
+	"github.com/kscope/kscope/internal/base/lists"
+	"github.com/kscope/kscope/internal/diagnosis/episode"
+	"github.com/kscope/kscope/internal/diagnosis/flow"
 	"github.com/kscope/kscope/internal/diagnosis/model"
 	"github.com/kscope/kscope/internal/testkit/state"
 	"github.com/kscope/kscope/internal/testkit/variant"
@@ -82,7 +85,9 @@ func TestSingleCommitOfAnEmptyGroupIsFromATool(t *testing.T) {
 		h.has(101)
 		h.commit(200, 150)
 		h.has(299, "b")
-	}, func() any { return h.leaps(model.Recommitted) }, "[100 150]", variant.Changes{
+	}, func() any {
+		return lists.Flat(h.moves(episode.Skip), func(e flow.Ended) []int64 { return []int64{e.Offset, e.Next.Offset} })
+	}, "[100 150]", variant.Changes{
 		"[]: it has a member":         func() { h.group.Changes[1].Members = h.group.Changes[0].Members },
 		"[]: it only stores offsets":  func() { h.group.Changes[1].Type = "" },
 		"[]: part of the shutdown":    func() { h.group.Changes[1].At = millis(200) - 50 },

@@ -3,11 +3,11 @@ package incident
 import (
 	"cmp"
 	"slices"
-	"strconv"
 	"time"
 
 	"github.com/kscope/kscope/internal/base/lists"
 	"github.com/kscope/kscope/internal/diagnosis/check"
+	"github.com/kscope/kscope/internal/diagnosis/episode"
 	"github.com/kscope/kscope/internal/diagnosis/finding"
 	"github.com/kscope/kscope/internal/diagnosis/model"
 	"github.com/kscope/kscope/internal/diagnosis/signs"
@@ -24,20 +24,15 @@ func Conclude(q *check.Pass, all finding.Incidents) {
 		c.Seen = q.Now
 		c.HasMarkers = hasMarkers(q, in)
 		if in.IsOver() {
-			conclude(q, in, cmp.Or(c.History.End, lastSign(in)))
+			conclude(q, in, cmp.Or(endOfStop(in), c.History.End, lastSign(in)))
 		}
-		c.IsPeakLow = missesPeak(q, in)
+		c.IsPeakLow = missesPeak(in)
 	}
 }
 
 // Close concludes an incident that a watch no longer finds. The incident must have its course up to that round.
 func Close(q *check.Pass, in *finding.Incident, end time.Time) {
-	if lead := in.Lead(); lead.Flow.IsStanding {
-		// The backlog of a stop can have kept its incident open.
-		if at := resumedAt(q, lead); at.After(lead.Last) && at.Before(end) {
-			end = at
-		}
-	}
+
 	isOnlyDamage := !slices.ContainsFunc(matters(in), func(f *finding.Finding) bool { return f.Kind != finding.Damage })
 	isOfFlow := in.Has(func(f *finding.Finding) bool { return f.Flow.IsState })
 	hasCeased := !isOfFlow && !slices.ContainsFunc(matters(in), func(f *finding.Finding) bool { return f.End.IsZero() })
@@ -50,7 +45,7 @@ func Close(q *check.Pass, in *finding.Incident, end time.Time) {
 	if q.Asked && !isOnlyDamage && !isOfFlow { // only polls have shown the end
 		in.Course.IsEndRough = true
 	}
-	in.Course.IsPeakLow = missesPeak(q, in)
+	in.Course.IsPeakLow = missesPeak(in)
 }
 
 // isEvents reports whether the cause of an incident consists of events, and is no state that polls sample.
@@ -60,10 +55,10 @@ func isEvents(q *check.Pass, in *finding.Incident) bool {
 
 // missesPeak reports whether the lag of an incident can have been higher between the points of its flows. Only in a stop
 // that goes on is the present lag sure to be the highest.
-func missesPeak(q *check.Pass, in *finding.Incident) bool {
+func missesPeak(in *finding.Incident) bool {
 	c := &in.Course
 	hasMoved := func(f *finding.Finding) bool {
-		return f.Flow.Peaks != nil && (!f.Flow.IsStanding || resumedAt(q, f).After(c.Onset))
+		return f.Flow.Peaks != nil && (!f.Flow.IsStanding || f.Story.HasEnded())
 	}
 	return c.Peak.Lag > 0 && (c.IsOlder || in.IsOver() || in.Has(hasMoved))
 }
@@ -77,10 +72,34 @@ func conclude(q *check.Pass, in *finding.Incident, end time.Time) {
 	isOfFlow := in.Has(func(f *finding.Finding) bool { return f.Flow.IsState })
 	c.IsEndRough = q.Asked && (isOfPoll || isOfFlow && c.End.After(c.Recorded))
 	c.EndedBy.IsRough = q.Asked && (isOfPoll || isOfFlow && c.EndedBy.At.After(c.Recorded))
+	if stop := endedStop(in); stop != nil {
+		c.IsEndRough = stop.Story.End.Bound() != prose.Exact
+		if c.EndedBy.Kind == stop.Story.Ending.Kind {
+			c.EndedBy = stop.Story.Ending
+		}
+	}
 	for f := range in.All() {
 		f.IsOver = true
 		f.PutInPast()
 	}
+}
+
+// endedStop returns the stop with which an incident has ended, or nil. A fault of a broker or a producer has its own end.
+func endedStop(in *finding.Incident) (last *finding.Finding) {
+	for f := range in.All() {
+		isStop := f.Story.IsState() && f.Story.HasEnded() && in.Root().Subject.Group != "" && in.Root().Kind != finding.Damage
+		if isStop && (last == nil || f.Last.After(last.Last)) {
+			last = f
+		}
+	}
+	return last
+}
+
+func endOfStop(in *finding.Incident) (end time.Time) {
+	if stop := endedStop(in); stop != nil {
+		return stop.Story.End.Time()
+	}
+	return end
 }
 
 // matters returns the findings that make the time of an incident. Notices do not prolong a fault.
@@ -144,8 +163,8 @@ func endingOf(q *check.Pass, in *finding.Incident) (none finding.Ending) {
 	if root.Subject.Cluster != "" {
 		return none // the model only describes the first cluster
 	}
-	if repair := in.Find(func(f *finding.Finding) bool { return f.IsRepair && f != root }); repair != nil {
-		return finding.Ending{Kind: finding.OffsetMoved, At: repair.Last, Skipped: repair.Records, SkippedBound: repair.RecordsBound}
+	if stop := endedStop(in); stop != nil {
+		return stop.Story.Ending
 	}
 	if slices.Contains(nodeOutages, root.Rule) {
 		return returnOf(q, root, c.End)
@@ -157,7 +176,7 @@ func endingOf(q *check.Pass, in *finding.Incident) (none finding.Ending) {
 		return finding.Ending{Kind: finding.TransactionEnded, At: root.Last}
 	}
 	isOfFlow := slices.Contains(standstills, root.Rule) || slices.Contains(backlogs, root.Rule)
-	if lead := in.Lead(); isOfFlow || lead.NamesCause && lead.Flow.IsState {
+	if lead := in.Lead(); isOfFlow && !lead.Story.Is(episode.Stop) {
 		return recoveryOf(q, lead, c)
 	}
 	// For other incidents, what has ended them stays unknown. The output would print "Ended by" instead of the fix of the cause,
@@ -182,42 +201,7 @@ func returnOf(q *check.Pass, f *finding.Finding, end time.Time) (none finding.En
 	return none
 }
 
-// moveOf returns the records that tools have let some flows skip during an incident.
-func moveOf(all []*signs.Standing, c *finding.Course) finding.Ending {
-	e := finding.Ending{Kind: finding.OffsetMoved}
-	for _, s := range all {
-		for _, u := range s.Cursors {
-			for _, x := range u.Leaps {
-				isDuring := x.At.After(c.Onset) && !x.At.After(c.End)
-				if isDuring && x.IsSet && x.To > x.From {
-					e.At = model.Later(e.At, x.At)
-					e.Skipped = e.Skipped + x.Skipped()
-					e.SkippedBound = e.SkippedBound.Plus(prose.Upper.If(x.IsBound))
-				}
-			}
-		}
-	}
-	return e
-}
-
-// lossOf returns when a share group has given up the record at which a finding stood, at the end of its incident, or zero.
-func lossOf(q *check.Pass, f *finding.Finding, c *finding.Course) (last time.Time) {
-	for _, s := range flowsOf(q, f) {
-		for _, u := range s.Cursors {
-			isOwnPartition := agree(f.Subject.Partition.String(), strconv.Itoa(int(u.Partition.Index)))
-			if u.Queue() == nil || !isOwnPartition {
-				continue
-			}
-			at := time.UnixMilli(u.Queue().GaveUp).In(c.End.Location())
-			if at.After(c.Onset) && at.Sub(c.End).Abs() <= recoveryTime {
-				last = model.Later(last, at)
-			}
-		}
-	}
-	return last
-}
-
-// recoveryOf returns how the group of a finding has got going again.
+// recoveryOf returns how the group of a finding without episodes has got going again.
 func recoveryOf(q *check.Pass, f *finding.Finding, c *finding.Course) (none finding.Ending) {
 	hasMoved := func(s *signs.Standing) bool {
 		isAfterOnset := func(u *model.Cursor) bool { return u.Flow.HasMoved() && u.Flow.LastMove().After(c.Onset) }
@@ -226,40 +210,9 @@ func recoveryOf(q *check.Pass, f *finding.Finding, c *finding.Course) (none find
 	if !slices.ContainsFunc(flowsOf(q, f), hasMoved) {
 		return none // the group was deleted, replaced or retired
 	}
-	if moved := moveOf(flowsOf(q, f), c); moved.Skipped > 0 {
-		return moved
-	}
-	lost := lossOf(q, f, c)
-	if !lost.IsZero() && !slices.Contains(backlogs, f.Rule) {
-		return finding.Ending{Kind: finding.RecordGivenUp, At: lost}
-	}
-	joined := joinOf(q, f, c)
-	switch {
-	case !joined.IsZero():
-		return finding.Ending{Kind: finding.ConsumerJoined, At: joined}
-	case slices.Contains(backlogs, f.Rule):
+
+	if slices.Contains(backlogs, f.Rule) {
 		return finding.Ending{Kind: finding.BacklogDrained, At: c.End}
 	}
 	return finding.Ending{Kind: finding.CommitsResumed, At: c.End, Resumed: words.ProgressOf(q.Group(f.Subject.Group)).Plural}
-}
-
-// joinOf returns when the member has joined whose first commit has ended an incident, or zero.
-func joinOf(q *check.Pass, f *finding.Finding, c *finding.Course) (joined time.Time) {
-	for _, s := range flowsOf(q, f) {
-		for _, t := range s.Group.TakeoversAt(c.End, s.Cursors) {
-			if c.End.After(c.Recorded) && !t.Joined.After(c.End) {
-				t.Committed = model.Earlier(t.Committed, c.End) // polls only show the last commit
-			}
-			isDuring := t.Topic == s.Topic && t.Joined.After(c.Onset) && t.Joined.Sub(c.End) <= recoveryTime
-			// A member that has stood still itself, or has got a partition that moved anyway, has not helped.
-			isPrompt := t.Committed.Sub(t.Joined) <= recoveryTime && t.Committed.Sub(c.End).Abs() <= recoveryTime
-			hadStood := slices.Contains(backlogs, f.Rule) || t.Before.Sub(c.Onset) <= recoveryTime
-			// Without members, only a new member can have gone on. A poll ends that incident before its commit.
-			wasNeeded := isDeserted(f) && (!c.HasHistory() || !t.Joined.After(c.End))
-			if isDuring && hadStood && (isPrompt || wasNeeded) {
-				joined = model.Later(joined, t.Joined)
-			}
-		}
-	}
-	return joined
 }

@@ -7,6 +7,7 @@ import (
 
 	"github.com/kscope/kscope/internal/base/lists"
 	"github.com/kscope/kscope/internal/diagnosis/check"
+	"github.com/kscope/kscope/internal/diagnosis/episode"
 	"github.com/kscope/kscope/internal/diagnosis/finding"
 	"github.com/kscope/kscope/internal/diagnosis/flow"
 	"github.com/kscope/kscope/internal/diagnosis/model"
@@ -36,6 +37,9 @@ func Measure(q *check.Pass, all finding.Incidents) {
 		if f.Kind < finding.Harm {
 			continue
 		}
+		if hasOwnPeak(f) {
+			f.Flow.Peaks = f.Story.Peaks()
+		}
 		for _, s := range flowsOf(q, f) {
 			f.Extent.Backlog = withFlow(f.Extent.Backlog, s)
 			if p, ok := peakOf(f, s); ok {
@@ -57,11 +61,8 @@ func flowsOf(q *check.Pass, f *finding.Finding) []*signs.Standing {
 
 // peakOf returns the peak of a flow in the time of a finding, if the judge has a peak for that time.
 func peakOf(f *finding.Finding, s *signs.Standing) (p flow.Peak, ok bool) {
-	switch {
-	case f.Kind == finding.Damage:
+	if f.Kind == finding.Damage || hasOwnPeak(f) {
 		return p, false
-	case !f.Flow.IsState && s.Stop != nil && s.Stop.To.Equal(f.Last):
-		return s.Stop.Peak, true
 	}
 	return s.Peak, f.Flow.IsState || !f.IsOver
 }
@@ -78,4 +79,9 @@ func withFlow(b *finding.Backlog, s *signs.Standing) *finding.Backlog {
 		}
 	}
 	return b
+}
+
+// hasOwnPeak reports whether the episodes of a finding have its peak. Those of a backlog that goes on lack the time since the last commit.
+func hasOwnPeak(f *finding.Finding) bool {
+	return f.Story.Is(episode.Stop) || f.Story.Is(episode.Backlog) && f.Story.HasEnded()
 }

@@ -38,7 +38,7 @@ func standingOf(q *check.Pass, f *item) (worst *signs.Standing) {
 
 // habitOf returns why the state of its flow makes a finding usual, or the zero value.
 func habitOf(q *check.Pass, f *item) (none finding.Triage) {
-	if f.Standing == nil && !byFlow.selects(f) {
+	if f.Standing == nil && !byFlow.selects(f) || f.Story.HasEnded() {
 		return none
 	}
 	s := f.Standing

@@ -11,25 +11,44 @@ import (
 	"github.com/kscope/kscope/internal/diagnosis/signs"
 	"github.com/kscope/kscope/internal/diagnosis/words"
 	"github.com/kscope/kscope/internal/text/prose"
-	"github.com/kscope/kscope/internal/traffic"
 )
+
+// recollection is the history of a group, and the time from which the user has asked about it.
+type recollection struct {
+	history model.Period
+	since   time.Time
+}
+
+// Ask notes that the user has asked about the history of a group from a time on.
+func (s *Store) Ask(group string, history model.Period, since time.Time) {
+	if s.recalled == nil {
+		s.recalled = map[string]recollection{}
+	}
+	s.recalled[group] = recollection{history, since}
+}
+
+// AskedSince returns the time that Ask has noted for a group.
+func (s *Store) AskedSince(group string) (since time.Time, ok bool) {
+	past, ok := s.recalled[group]
+	return past.since, ok
+}
 
 // Recall takes over the incidents of a replay, and reports whether it has any. Of minor incidents that recur, it keeps the
 // longest.
 func (s *Store) Recall(replay *Store, history model.Period) bool {
-	var kept [][]*episode
-	replayed := replay.episodesIn(replay.incidents...)
-	slices.SortFunc(replayed, func(a, b *episode) int { return a.ID - b.ID })
-	separateOutages(replayed)
+	var kept [][]*entry
+	replayed := replay.entriesIn(replay.incidents...)
+	slices.SortFunc(replayed, func(a, b *entry) int { return a.ID - b.ID })
+
 	replay.keep(replayed)
 	for _, whole := range replay.incidents {
-		in := replay.episodesIn(whole)
-		in = append(in[:1], slices.DeleteFunc(in[1:], (*episode).isFirstWait)...)
-		in = withoutAftermath(in)
+		in := replay.entriesIn(whole)
+		in = append(in[:1], slices.DeleteFunc(in[1:], (*entry).isFirstWait)...)
+
 		if periodOf(in).To.Before(history.From) || len(in) == 1 && in[0].isFirstWait() {
 			continue
 		}
-		i := slices.IndexFunc(kept, func(other []*episode) bool {
+		i := slices.IndexFunc(kept, func(other []*entry) bool {
 			return in[0].isMinor() && other[0].isMinor() && in[0].IsLike(other[0].Finding)
 		})
 		if i < 0 {
@@ -49,52 +68,35 @@ func (s *Store) Recall(replay *Store, history model.Period) bool {
 		}
 	}
 	recalled := slices.Concat(kept...)
-	all := s.episodesIn(s.incidents...)
-	all = append(lists.Where(all, func(e *episode) bool { return !e.isRetoldIn(recalled) || e.hasEffectsIn(all) }), recalled...)
-	slices.SortStableFunc(all, func(a, b *episode) int { return a.began.Compare(b.began) })
+	all := s.entriesIn(s.incidents...)
+	all = append(lists.Where(all, func(e *entry) bool { return !e.isRetoldIn(recalled) || e.hasEffectsIn(all) }), recalled...)
+	slices.SortStableFunc(all, func(a, b *entry) int { return a.began.Compare(b.began) })
 	s.keep(all)
 	return len(kept) > 0
 }
 
 // isRetoldIn reports whether a history has the same damage as a round before it. No later round would remove the copy.
-func (e *episode) isRetoldIn(recalled []*episode) bool {
-	isSame := func(o *episode) bool { return o.IsLike(e.Finding) && o.First.Equal(e.First) }
+func (e *entry) isRetoldIn(recalled []*entry) bool {
+	isSame := func(o *entry) bool { return o.IsLike(e.Finding) && o.First.Equal(e.First) }
 	return e.Kind == finding.Damage && !e.isReplayed && slices.ContainsFunc(recalled, isSame)
 }
 
-// withoutAftermath returns an incident without the states that only show how its group has got going again. The first
-// finding keeps their peaks.
-func withoutAftermath(in []*episode) []*episode {
-	head := in[0]
-	isAftermath := func(e *episode) bool {
-		isOfGroup := e.Flow.IsState && e.Subject.Group == head.Subject.Group
-		return head.Flow.IsState && isOfGroup && e.isOver()
-	}
-	for _, e := range lists.Where(in[1:], isAftermath) {
-		head.Flow.Peaks = head.Flow.Peaks.With(e.Flow.Peaks)
-		if e.Flow.IsStanding || !head.Flow.IsStanding { // a backlog does not prolong a stop
-			head.Last = model.Later(head.Last, e.Last)
-		}
-	}
-	return append(in[:1], slices.DeleteFunc(in[1:], isAftermath)...)
-}
-
-func (e *episode) isOver() bool { return !e.isOpen || e.hasEnded }
+func (e *entry) isOver() bool { return !e.isOpen || e.hasEnded }
 
 // isFirstWait reports whether a finding is only the time up to the first commit of a group.
-func (e *episode) isFirstWait() bool {
+func (e *entry) isFirstWait() bool {
 	isBrief := e.isOver() && e.Last.Sub(e.First) < signs.RareCommitTime
 	return isBrief && e.Severity == finding.Notice && slices.Contains(missingCommits, e.Rule)
 }
 
-func (e *episode) isMinor() bool {
+func (e *entry) isMinor() bool {
 	isHarmless := e.Kind < finding.Harm && e.Offsets == nil
 	isEndedWait := e.Flow.IsState && e.isOver()
 	needsNobody := e.triage.Folded || isHarmless || isEndedWait
 	return e.Severity == finding.Notice && needsNobody
 }
 
-func longerOf(a, b []*episode) []*episode {
+func longerOf(a, b []*entry) []*entry {
 	if p, q := periodOf(a), periodOf(b); q.To.Sub(q.From) > p.To.Sub(p.From) {
 		a = b
 	}
@@ -106,86 +108,14 @@ func longerOf(a, b []*episode) []*episode {
 	return a
 }
 
-// Link gives the incidents of the history the causes that their own replays lack: a finding of the present, or the
-// transactions of a producer. Findings that have accompanied a stop join the stop's incident.
-func (s *Store) Link(ended []traffic.Abort) {
-	all := s.episodesIn(s.incidents...)
-	separateOutages(all)
-	roots := lists.Where(all, func(e *episode) bool { return e.Parent == nil })
-	// A transaction in several partitions has a finding for each, of which only one is a root.
-	causes := lists.Where(all, func(e *episode) bool { return e.Parent == nil || e.Blocks != nil })
-	for _, e := range lists.Where(roots, func(e *episode) bool { return e.isReplayed }) {
-		rules := CausesOf(e.Rule)
-		cause := lists.Find(causes, func(cause *episode) bool {
-			explains := slices.Contains(rules, cause.Rule) && (e.goesOnBecause(cause) || e.wasHeldBy(cause, ended))
-			return explains && cause.Root() != e.Finding
-		})
-		if cause != nil {
-			e.Parent = cause.Finding
-			e.Steps = cause.Steps
-		}
+// periodOf returns the time of an incident. A story has its own time. Notices do not prolong a fault, and trends have no exact times.
+func periodOf(in []*entry) model.Period {
+	if e := lists.Find(in, func(e *entry) bool { return e.Story.IsState() }); e != nil && e.tellsTime(in[0]) {
+		return model.Period{From: e.Onset, To: e.Last}
 	}
-	for _, e := range roots {
-		if i := slices.IndexFunc(all, e.accompanies); i >= 0 && e.Parent == nil {
-			e.Parent = all[i].Finding
-		}
-	}
-	linkDeliveries(all)
-	s.doubtStops(all)
-	s.keep(lists.Where(all, func(e *episode) bool { return !e.isPastHold() || e.hasEffectsIn(all) }))
-}
-
-func (e *episode) isPastHold() bool {
-	return e.isReplayed && slices.Contains(pastHolds, e.Rule) && e.isOver()
-}
-
-func (e *episode) hasEffectsIn(all []*episode) bool {
-	return slices.ContainsFunc(all, func(o *episode) bool { return o.Parent == e.Finding })
-}
-
-// accompanies reports whether a finding lies within a stop of its group. A replay can have found it in other rounds
-// than the stop. That includes a later stop without a cause, of the partitions that are the last to move again.
-func (e *episode) accompanies(stop *episode) bool {
-	isStop := slices.Contains(standstills, stop.Rule) && stop.Severity > finding.Notice && stop.Root() != e.Finding
-	isRest := slices.Contains(standstills, e.Rule) && e.isOver() && !e.NamesCause && e.ID > stop.ID && e.Subject.Topic == stop.Subject.Topic
-	isOfGroup := (isRest || slices.Contains(companions, e.Rule)) && e.Subject.Group == stop.Subject.Group
-	if !isStop || !isOfGroup {
-		return false
-	}
-	p := periodOf([]*episode{stop})
-	return p.From.Sub(e.First) <= recoveryTime && e.Last.Sub(model.Later(p.To, stop.seen)) <= recoveryTime
-}
-
-// goesOnBecause reports whether a finding whose history has no end is about the group of a present cause, or stands at the
-// offset that the cause holds back.
-func (e *episode) goesOnBecause(cause *episode) bool {
-	isOfGroup := cause.Subject.Group != "" && e.Subject.Group == cause.Subject.Group
-	isAtOffset := e.Subject.Topic == cause.Subject.Topic && slices.Contains(cause.Blocks, e.Subject.Group)
-	mayExplain := !cause.isReplayed && cause.Severity >= e.Severity
-	return (isOfGroup || isAtOffset) && mayExplain && !e.isOver()
-}
-
-// wasHeldBy reports whether a finding has begun during the transactions of a cause, and has ended with the first commit
-// after the end of such a transaction in its topic.
-func (e *episode) wasHeldBy(cause *episode, ended []traffic.Abort) bool {
-	if !e.isOver() || cause.First.Sub(e.First) > recoveryTime {
-		return false
-	}
-	return slices.ContainsFunc(ended, func(a traffic.Abort) bool {
-		at := time.UnixMilli(a.At)
-		isOfCause := a.ID == cause.Subject.Transaction && !at.After(cause.Last)
-		isEnd := e.First.Before(at) && !e.Last.Before(at) && e.Last.Sub(at) <= signs.RareCommitTime
-		return isOfCause && isEnd && slices.Contains(a.Topics, e.Subject.Topic)
-	})
-}
-
-// periodOf returns the time of an incident. Notices do not prolong a fault, nor rejoining a stop, and trends have no exact times.
-func periodOf(in []*episode) model.Period {
 	var v model.Evidence
 	for i, e := range in {
-		if e.isBesideStop(in) {
-			continue
-		}
+
 		if i == 0 || e.Severity > finding.Notice && !slices.Contains(backlogs, e.Rule) {
 			v.Add(model.Seen{At: e.First}, 1)
 			v.Add(model.Seen{At: e.Last}, 1)
@@ -201,7 +131,7 @@ func periodOf(in []*episode) model.Period {
 }
 
 // goesOn reports whether a finding has no end. A finding about an event has an end unless the event still recurs.
-func (e *episode) goesOn() bool {
+func (e *entry) goesOn() bool {
 	isEvent := e.Offsets != nil || e.Kind == finding.Damage || e.Subject.Group == ""
 	recurs := e.history.To.Sub(e.Last) <= min(lately, e.Last.Sub(e.First)/4)
 	isDated := e.isReplayed && isEvent || e.Offsets != nil
@@ -210,8 +140,13 @@ func (e *episode) goesOn() bool {
 
 // addHistory gives a copy of an incident its period, and the state that its end allows, if the history shows a part of it.
 func (s *Store) addHistory(in *finding.Incident) {
-	all := s.episodesIn(in)
-	i := slices.IndexFunc(all, func(e *episode) bool { return !e.history.To.IsZero() })
+	all := s.entriesIn(in)
+	for _, e := range all {
+		if past, ok := s.recalled[e.Subject.Group]; ok && !e.Story.IsZero() && e.Onset.Before(past.history.To) {
+			e.history = past.history
+		}
+	}
+	i := slices.IndexFunc(all, func(e *entry) bool { return !e.history.To.IsZero() })
 	if i < 0 {
 		return
 	}
@@ -220,7 +155,7 @@ func (s *Store) addHistory(in *finding.Incident) {
 	goesOn := false
 	for _, e := range all {
 		counts := e.Severity > finding.Notice || e == root || root.Severity == finding.Notice
-		if counts && e.goesOn() && !e.isBesideStop(all) {
+		if counts && e.goesOn() && !e.isBesideEndedStop(all) {
 			p.To = model.Later(p.To, e.seen)
 			goesOn = true
 		}
@@ -231,7 +166,7 @@ func (s *Store) addHistory(in *finding.Incident) {
 	t.Folded = t.Folded && isMinor
 	isUsual := t.State == finding.Usual && isMinor
 	isDoubt := t.Folded && !root.isReplayed // the reason of the triage says when kscope will know
-	isOlder := beginsEarlier(all, p.From) || p.From.Equal(all[i].history.From)
+	isOlder := beginsEarlier(all, p.From) || p.From.Equal(all[i].history.From) && all[i].Story.IsZero()
 	if !isUsual && !isDoubt {
 		t.State, t.Reason = courseIn(p, all[i].history, goesOn, isOlder)
 	}
@@ -246,32 +181,18 @@ func (s *Store) addHistory(in *finding.Incident) {
 	if !goesOn || isUsual {
 		in.Course.History.End = p.To.UTC()
 	}
-	for _, e := range lists.Where(all, func(e *episode) bool { return goesOn && e.followsOtherState(p.From) }) {
-		e.IsTimed = false
-		e.Evidence = e.Evidence.With(finding.Supporting, "Before that, "+e.opening.headline+".")
-		if e.Finding == in.Lead() {
-			in.Course.Prelude = e.opening.headline
-		}
-	}
-}
 
-// followsOtherState reports whether an incident has begun with another state of the flow, and not only with another
-// explanation of the same state. The beginning and the duration then do not belong to the present state.
-func (e *episode) followsOtherState(began time.Time) bool {
-	if e.opening.rule == "" || e.opening.rule == e.Rule || e.Basis != finding.ByJudge {
-		return false
-	}
-	wasStoppedFirst := isDeserted(e.Finding) && !e.IsTimed
-	wasSlowFirst := slices.Contains(backlogs, e.opening.rule) && e.Onset.Sub(began) > recoveryTime
-	return wasStoppedFirst || wasSlowFirst && slices.Contains(standstills, e.Rule)
 }
 
 // beginsEarlier reports whether one of the findings with which an incident begins at a time can be older.
-func beginsEarlier(in []*episode, from time.Time) bool {
-	return slices.ContainsFunc(in, func(e *episode) bool {
+func beginsEarlier(in []*entry, from time.Time) bool {
+	return slices.ContainsFunc(in, func(e *entry) bool {
 		first := model.Earlier(e.Onset, e.First)
-		if !e.isStartExact { // an earlier form has begun the episode, and has not known its beginning either
+		if !e.isStartExact { // an earlier form has begun the entry, and has not known its beginning either
 			first = model.Earlier(first, e.start)
+		}
+		if !e.Story.IsZero() {
+			first = e.Onset
 		}
 		return e.IsOlder && !first.After(from)
 	})
@@ -289,4 +210,15 @@ func courseIn(p, history model.Period, goesOn, isOlder bool) (finding.State, str
 		return finding.Over, "It happened at " + to + "."
 	}
 	return finding.Over, fmt.Sprintf("It lasted %s, from %s to %s.", prose.Lower.If(isOlder).Amount(words.Duration(p.Length(now))), from, to)
+}
+
+// tellsTime reports whether a stop has the time of its incident. The findings about its own group only show parts of that time.
+func (e *entry) tellsTime(root *entry) bool {
+	return root.Subject.Group == e.Subject.Group && root.Kind != finding.Damage
+}
+
+// isBesideEndedStop reports whether a finding belongs to an incident that has ended with a stop. A rule that waits for a further event
+// would keep the incident open.
+func (e *entry) isBesideEndedStop(in []*entry) bool {
+	return slices.ContainsFunc(in, func(stop *entry) bool { return stop.isEndedState() && stop.tellsTime(in[0]) && e.Story.IsZero() })
 }

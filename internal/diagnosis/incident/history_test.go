@@ -80,33 +80,14 @@ func outline(all []finding.Row) string {
 func TestHistoryKeepsTheWorstFormOfAFault(t *testing.T) {
 	var stall, later finding.Finding
 	vary(t, func() {
-		stall, later = stateDuring("stalled", 100, 400), stateDuring("lag-remains", 100, 500)
+		stall, later = stateDuring("lag-remains", 100, 400), stateDuring("lag-remains", 100, 500)
 		later.Severity = finding.Notice
 	}, func() any {
 		all := replayed(stall, later).Incidents().Rows()
 		return variant.Join(outline(all), all[0].Of.Course.History.End.Sub(all[0].Of.Course.History.Start))
-	}, "stalled 5m0s", variants{
-		"stalled 6m40s: a brief other explanation": func() { later.Severity = finding.Warning },
-		"lag-remains 6m40s: a worse one":           func() { later.Severity = finding.Error },
-		"stalled lag-remains 5m0s: another flow":   func() { later.Keys = []string{"refunds/billing"} },
-	})
-}
-
-func TestRepairEndsAStallBeforeTheConsumersReturn(t *testing.T) {
-	var skip finding.Finding
-	vary(t, func() {
-		skip = during("records-skipped", hour-5, hour-5)
-		skip.Cause, skip.Kind, skip.IsOver = "stall-skipped", finding.Damage, true
-	}, func() any {
-		empty := stateDuring("no-members", hour-20, hour+10)
-		empty.Severity = finding.Notice
-		past := recall(&Store{}, []finding.Finding{stateDuring("stalled", hour-300, hour-10)})
-		past.episodesIn(past.incidents...)[0].isOpen = true
-		all := withPresent(past, empty, skip)
-		return variant.Join(all[0].Rule, all[0].Of.IsOver())
-	}, "stalled true", variants{
-		"stalled true: one of its partitions": func() { skip.Subject.Partition = "1" },
-		"stalled false: another topic":        func() { skip.Subject.Topic = "refunds" },
+	}, "lag-remains 5m0s", variants{
+		"lag-remains 6m40s: as serious":              func() { later.Severity = finding.Warning },
+		"lag-remains lag-remains 5m0s: another flow": func() { later.Keys = []string{"refunds/billing"} },
 	})
 }
 
@@ -289,40 +270,4 @@ func TestWatchEndsOnlyWhatItHasSeen(t *testing.T) {
 	if got := eventsOf(w.round(hour+20, Checked)); got != "end stalled" || outline(w.Incidents().Rows()) != "commit-back" {
 		t.Errorf("got %q, and %q is open", got, outline(w.Incidents().Rows()))
 	}
-}
-
-func TestStopAfterAnotherStateNamesItsBeginning(t *testing.T) {
-	var old, now finding.Finding
-	vary(t, func() {
-		old, now = stateDuring("lag-growing", 100, hour), stateDuring("no-members", hour, hour+10)
-		old.Headline.Past, now.Onset, now.Basis, now.IsTimed = "billing was too slow", state.At(hour-30), finding.ByJudge, true
-	}, func() any {
-		got := withPresent(replayed(old), now)[0]
-		return variant.Join(got.Of.Course.Prelude != "", got.IsTimed)
-	}, "true false", variants{
-		"false true: the same state":         func() { old.Rule = now.Rule },
-		"false true: another explanation":    func() { now.Onset = old.First },
-		"true false: it had stopped already": func() { old.Rule, now.Onset, now.IsTimed = "stalled", old.First, false },
-	})
-}
-
-// A consumer that ends at a record in one partition still gets on in others at each start.
-func TestDeclineWithinAStopBelongsToIt(t *testing.T) {
-	var decline finding.Finding
-	vary(t, func() { decline = during("lag-growing", 95, 402) }, func() any {
-		return outline(withPresent(replayed(stateDuring("stalled", 100, 400), decline)))
-	}, "stalled +lag-growing", variants{
-		"lag-growing stalled: it goes on after the stop": func() { decline.Last = state.At(900) },
-	})
-}
-
-// After a repair, a new member needs a while for the first commit in each partition.
-func TestRestOfAStopBelongsToIt(t *testing.T) {
-	var rest finding.Finding
-	vary(t, func() { rest = during("stalled", 101, 410) }, func() any {
-		return outline(withPresent(replayed(stateDuring("no-members", 100, 400), rest)))
-	}, "no-members +stalled", variants{
-		"no-members stalled: it goes on after the stop": func() { rest.Last = state.At(900) },
-		"no-members stalled: it has a cause of its own": func() { rest.NamesCause = true },
-	})
 }

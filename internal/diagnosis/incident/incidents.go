@@ -49,7 +49,7 @@ func Of(q *check.Pass, drafts []check.Draft) (all finding.Incidents) {
 
 // isCurrent reports whether the last evidence of a finding is within the window.
 func isCurrent(q *check.Pass, f *item) bool {
-	return q.Window == 0 || cmp.Or(q.Round, q.Now).Sub(f.Last) <= q.Window
+	return q.Window == 0 || q.Asked && !f.Story.IsZero() || cmp.Or(q.Round, q.Now).Sub(f.Last) <= q.Window
 }
 
 // linkFindings gives each finding to its cause or to a sibling. It returns the findings that have neither: each is the
@@ -57,6 +57,11 @@ func isCurrent(q *check.Pass, f *item) bool {
 func linkFindings(q *check.Pass, found []*item) (heads []*item) {
 	c := causes{q: q, linked: map[link][]*item{}, outages: map[string][]*item{}, kin: map[kinship]*item{}}
 	for _, f := range lists.Where(found, lists.With(q, isCurrent)) {
+		if q.Asked && f.Story.HasEnded() && !f.Story.IsMove() { // the other findings are about the present; see Store.Link
+			complete(q, f)
+			heads = append(heads, f)
+			continue
+		}
 		cause := c.of(f, CausesOf(f.Rule.Name), c.meetsProvisos)
 		if f.Plays(check.RoleRemainder) && cause == nil {
 			if c.isCovered(f) {

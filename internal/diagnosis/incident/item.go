@@ -6,11 +6,13 @@ import (
 	"time"
 
 	"github.com/kscope/kscope/internal/diagnosis/check"
+	"github.com/kscope/kscope/internal/diagnosis/episode"
 	"github.com/kscope/kscope/internal/diagnosis/finding"
 	"github.com/kscope/kscope/internal/diagnosis/flow"
 	"github.com/kscope/kscope/internal/diagnosis/model"
 	"github.com/kscope/kscope/internal/diagnosis/signs"
 	"github.com/kscope/kscope/internal/diagnosis/words"
+	"github.com/kscope/kscope/internal/text/prose"
 )
 
 // item is a finding on its way into an incident.
@@ -51,7 +53,7 @@ func (f *item) incident(q *check.Pass, controllers []finding.Finding) *finding.I
 func (f *item) finding(q *check.Pass) *finding.Finding {
 	out := &finding.Finding{
 		Rule: f.Rule.Name, Title: f.Title, Cause: f.Cause, Kind: f.Kind, Severity: f.Severity, Why: f.why,
-		Explains: f.explains, IsRepair: f.IsRepair,
+		Explains: f.explains, Story: f.Story,
 		Subject: f.Subject, Offset: f.Offset, Blocks: f.Blocks, Keys: f.Keys, Span: f.span(q), Extent: f.extent(),
 		Records: f.Records, RecordsBound: f.RecordsBound, Offsets: f.Offsets, Unchecked: f.Unchecked,
 		Evidence: f.Evidence, Excerpt: finding.Excerpt{Text: f.Excerpt}, Count: f.Count, Exchanges: f.Exchanges,
@@ -62,9 +64,9 @@ func (f *item) finding(q *check.Pass) *finding.Finding {
 	out.NamesCause = f.NamesCause
 	out.IsTimed = f.IsTimed
 	out.Leads = isDown(f)
-	out.Flow.IsState = f.Standing != nil
+	out.Flow.IsState = f.Standing != nil || f.Story.IsState()
 	out.Flow.IsHalt = !f.halt().IsZero()
-	out.Flow.IsStanding = f.Standing != nil && f.Standing.IsStanding()
+	out.Flow.IsStanding = f.Standing != nil && f.Standing.IsStanding() || f.Story.Is(episode.Stop)
 	followsStop := f.IsAftermath || f.Standing != nil && f.Standing.FollowsStop()
 	out.Flow.IsAftermath = followsStop && !f.NamesCause
 	if f.parent != nil && !recordEffects.selects(f.root()) {
@@ -76,17 +78,23 @@ func (f *item) finding(q *check.Pass) *finding.Finding {
 func (f *item) span(q *check.Pass) finding.Span {
 	span := finding.Span{First: f.First, Last: f.Last, Onset: f.First}
 	switch s := f.Standing; {
+	case f.Story.IsMove():
+	case !f.Story.IsZero():
+		span.Onset = f.Story.Start.Time()
+		span.Basis = finding.ByJudge
+		span.IsOlder = f.Story.Start.Bound() == prose.Upper
+		span.IsEstimate = f.Story.Start.Bound() == prose.Rough
 	case s != nil && s.State >= flow.FallsBehind:
 		span.Onset = s.Since
 		span.Basis = finding.ByJudge
-		span.IsOlder = s.AtLeast || s.IsOlder
-		span.IsEstimate = s.State == flow.FallsBehind
+		span.IsOlder = s.AtLeast || s.SinceBound == prose.Upper
+		span.IsEstimate = s.SinceBound == prose.Rough
 	case s == nil && signs.IsThroughout(q, f.First, f.Last):
 		span.Basis = finding.BySample
 		span.IsOlder = true
 	case s != nil && s.IsStanding():
 		stoodBeforeEvidence := !s.Since.IsZero() && f.First.Sub(s.Since) > max(s.Usual, time.Second)
-		span.IsOlder = s.AtLeast || s.IsOlder || stoodBeforeEvidence
+		span.IsOlder = s.AtLeast || s.SinceBound == prose.Upper || stoodBeforeEvidence
 	case s != nil:
 		span.IsOlder = true // the backlog was there before its first evidence
 	default:

@@ -48,7 +48,7 @@ func (c *causes) sibling(f *item) *item {
 	for _, key := range keys {
 		first := c.kin[key]
 		isCloseInTime := first != nil && !f.First.After(first.Last.Add(apart)) && !first.First.After(f.Last.Add(apart))
-		if isCloseInTime {
+		if isCloseInTime && canShareIncident(first, f) {
 			c.kin[keys[0]] = first
 			return first
 		}
@@ -149,4 +149,13 @@ type kinship struct {
 	transaction  string
 	lifetime     time.Duration
 	isSample     bool
+}
+
+// canShareIncident reports whether the times of one finding can stand for another one. The rules have already put the episodes of a topic
+// together as far as that is true.
+func canShareIncident(a, b *item) bool {
+	if a.Story.IsZero() || b.Story.IsZero() {
+		return true
+	}
+	return a.Subject.Topic != b.Subject.Topic && a.Story.HasEnded() == b.Story.HasEnded() && !a.Story.IsMove()
 }

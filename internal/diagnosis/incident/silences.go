@@ -10,7 +10,7 @@ import (
 
 // doubtStops takes the blame from the consumers of past stops during which their topics were silent. A history lacks the
 // high watermark, so records that the brokers have held back seem to have waited for the consumer.
-func (s *Store) doubtStops(all []*episode) {
+func (s *Store) doubtStops(all []*entry) {
 	const (
 		doubt  = "Its topic got no records then either, as with too few in-sync replicas, so the consumer may not be at fault."
 		remedy = "Look in the logs of the brokers whether the partition lacked in-sync replicas or a leader at that time. " +
@@ -29,7 +29,7 @@ func (s *Store) doubtStops(all []*episode) {
 }
 
 // fallsIntoLull reports whether the topic of a stop has got no records for nearly all of it, and rarely pauses for that long.
-func (e *episode) fallsIntoLull(t model.TopicHistory) bool {
+func (e *entry) fallsIntoLull(t model.TopicHistory) bool {
 	const usualLulls = 3
 	if t.Topic != e.Subject.Topic {
 		return false

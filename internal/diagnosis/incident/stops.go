@@ -8,6 +8,7 @@ import (
 
 	"github.com/kscope/kscope/internal/base/lists"
 	"github.com/kscope/kscope/internal/diagnosis/cause"
+	"github.com/kscope/kscope/internal/diagnosis/episode"
 	"github.com/kscope/kscope/internal/diagnosis/finding"
 	"github.com/kscope/kscope/internal/diagnosis/flow"
 	"github.com/kscope/kscope/internal/diagnosis/words"
@@ -18,9 +19,9 @@ func (f *item) halt() (none time.Time) {
 	s := f.Standing
 	switch {
 	case f.Severity == finding.Notice || !f.HasUsualCause():
-	case s == nil && endedStops.selects(f) && f.Silence > 0:
+	case f.Story.Is(episode.Stop) && f.Story.HasEnded() && f.Story.Ending.Kind != finding.OffsetMoved && f.IsWhole:
 		return f.First
-	case s == nil || s.AtLeast || s.IsCut: // groups whose histories begin together need not have stopped together
+	case s == nil || s.AtLeast || f.Story.Start.Earliest().IsZero(): // groups whose histories begin together need not have stopped together
 	case s.State == flow.Stopped && s.IsWhole:
 		return s.Since
 	}

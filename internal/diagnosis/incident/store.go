@@ -2,6 +2,7 @@ package incident
 
 import (
 	"cmp"
+	"maps"
 	"slices"
 	"time"
 
@@ -47,8 +48,9 @@ type Store struct {
 	// Inflows are the times in which topics have got records, according to a history.
 	Inflows []model.TopicHistory
 
-	incidents   finding.Incidents // the incidents of the last round come first, in the order of that round
-	memories    map[int]*memory   // by the IDs of their findings
+	incidents   finding.Incidents       // the incidents of the last round come first, in the order of that round
+	memories    map[int]*memory         // by the IDs of their findings
+	recalled    map[string]recollection // by the groups whose history the user has asked for
 	ids         int
 	held        int
 	first, last time.Time // the times of the first and the last round
@@ -67,48 +69,34 @@ type memory struct {
 	// while start is only the time of a round.
 	isStartExact, isStartBound bool
 
-	// stop is the last form in which the finding was a serious stop, if any. isStopped reports that the finding was such a
-	// stop in its last round.
-	stop struct {
-		*finding.Finding
-		triage finding.Triage
-	}
-	isStopped bool
-	standstill
-	repairedAt  time.Time // when a move of offsets has ended the finding's stop, or zero
-	hadStop     bool      // the finding is a rejoining that has caused a stop of its group
-	hasRepaired bool      // the finding is a move of offsets, and its cause is the stop that it has ended
-
 	// isReplayed reports that the form of the finding is from the history. The fields below are for such findings.
 	isReplayed bool
 	history    model.Period // the period that the finding's replay covers
 	began      time.Time    // the beginning of the finding's incident in the replay
-	recurs     bool         // the finding stands for several minor episodes
-	other      time.Time    // since when rounds have explained the finding by another rule; zero if the last round has not
-	// opening is the form with which a state has begun, if the rule has changed since then.
-	opening struct{ rule, headline string }
+	recurs     bool         // the finding stands for several minor entries
+
 }
 
-// episode is a finding of a Store from its first to its last evidence.
-type episode struct {
+// entry is a finding of a Store from its first to its last evidence.
+type entry struct {
 	*finding.Finding
 	*memory
 	triage finding.Triage // the triage of the incident in which the finding got its form
 }
 
-// episodesIn returns the findings of some incidents of the store.
-func (s *Store) episodesIn(all ...*finding.Incident) (episodes []*episode) {
+// entriesIn returns the findings of some incidents of the store.
+func (s *Store) entriesIn(all ...*finding.Incident) (entries []*entry) {
 	for _, in := range all {
 		for f := range in.All() {
-			episodes = append(episodes, &episode{f, s.memories[f.ID], in.Triage})
+			entries = append(entries, &entry{f, s.memories[f.ID], in.Triage})
 		}
 	}
-	return episodes
+	return entries
 }
 
-// keep rebuilds the incidents from some episodes and their links. A finding whose cause is not among the episodes gets
+// keep rebuilds the incidents from some entries and their links. A finding whose cause is not among the entries gets
 // the nearest indirect cause that is.
-func (s *Store) keep(all []*episode) {
+func (s *Store) keep(all []*entry) {
 	s.memories = make(map[int]*memory, len(all))
 	triages := make(map[*finding.Finding]finding.Triage, len(all))
 	for _, e := range all {
@@ -120,7 +108,7 @@ func (s *Store) keep(all []*episode) {
 			e.Parent = e.Parent.Parent
 		}
 	}
-	s.incidents = finding.Trees(lists.Map(all, func(e *episode) *finding.Finding { return e.Finding })...)
+	s.incidents = finding.Trees(lists.Map(all, func(e *entry) *finding.Finding { return e.Finding })...)
 	for _, in := range s.incidents {
 		in.Triage = triages[in.Root()]
 		in.Triage = in.TriageOf(in.Root())
@@ -130,25 +118,25 @@ func (s *Store) keep(all []*episode) {
 // Held returns the number of findings that the last round has only kept because it could not check them.
 func (s *Store) Held() int { return s.held }
 
-// Add continues, begins and ends episodes with the incidents of a round, which it does not change.
+// Add continues, begins and ends entries with the incidents of a round, which it does not change.
 func (s *Store) Add(r Round) {
 	s.first = cmp.Or(s.first, r.At)
-	before := s.episodesIn(s.incidents...)
+	before := s.entriesIn(s.incidents...)
 	earlier := match(before, r.Incidents)
-	isShown := map[*episode]bool{}
-	var all []*episode
+	isShown := map[*entry]bool{}
+	var all []*entry
 	for _, in := range r.Incidents {
 		var root *finding.Finding // the first finding that the round has seen
 		stored := map[*finding.Finding]*finding.Finding{}
 		for f := range in.All() {
-			if r.sightOf(f) == Unseen {
+			e := earlier[f]
+			if r.sightOf(f) == Unseen || e == nil && isPartOfOpenStop(f, &r) {
 				continue
 			}
-			e := earlier[f]
 			if e == nil {
 				e = s.begin(f, &r)
 			}
-			e.update(f, &r, in.Triage, cmp.Or(stored[f.Parent], root), e.hasRepaired || s.isReplayed(e.Parent))
+			e.update(f, &r, in.Triage, cmp.Or(stored[f.Parent], root), f.Story.HasEnded() && !f.Story.IsMove() || s.isReplayed(e.Parent))
 			s.date(e, f)
 			all = append(all, e)
 			isShown[e] = true
@@ -156,19 +144,33 @@ func (s *Store) Add(r Round) {
 			root = cmp.Or(root, e.Finding)
 		}
 	}
-	linkRepairs(before, all, &r)
+
 	s.held = 0
 	for _, e := range before {
 		if !isShown[e] && s.keeps(e, &r) {
 			all = append(all, e)
 		}
 	}
-	for _, e := range all {
-		e.followOffsets(&r)
-		e.endWithStop(all, &r)
-	}
+	all = withPastCauses(all, before, isShown)
+	linkMoves(all)
 	s.keep(all)
 	s.last = r.At
+}
+
+// withPastCauses adds the entries that a round lacks, but without which the end of an incident would be told wrongly: the cause of a stop
+// that has just ended, and the stop that a move has ended.
+func withPastCauses(all, before []*entry, isShown map[*entry]bool) []*entry {
+	for _, e := range slices.Backward(before) { // an effect follows its cause
+		needsIt := func(o *entry) bool {
+			return o.Parent == e.Finding && o.isOver() && !o.isReplayed || isShown[o] && o.Story.IsMove() && o.hasEndedStop(e)
+		}
+		if !slices.Contains(all, e) && slices.ContainsFunc(all, needsIt) {
+			e.isOpen, e.IsOver = false, true
+			e.triage = e.triage.OverAt(e.Last)
+			all = append(all, e)
+		}
+	}
+	return all
 }
 
 // isReplayed reports whether a finding, which may be nil, has its form from the history.
@@ -176,19 +178,20 @@ func (s *Store) isReplayed(f *finding.Finding) bool {
 	return f != nil && s.memories[f.ID] != nil && s.memories[f.ID].isReplayed
 }
 
-// match returns the episodes that the findings of a round continue. No two findings get the same episode.
-func match(before []*episode, round finding.Incidents) map[*finding.Finding]*episode {
-	byPart := map[finding.Part][]*episode{}
+// match returns the entries that the findings of a round continue. No two findings get the same entry.
+func match(before []*entry, round finding.Incidents) map[*finding.Finding]*entry {
+	byPart := map[finding.Part][]*entry{}
 	for _, e := range before {
 		for _, p := range e.Parts() {
 			byPart[p] = append(byPart[p], e)
 		}
 	}
-	earlier := map[*finding.Finding]*episode{}
-	isTaken := map[*episode]bool{}
+	earlier := map[*finding.Finding]*entry{}
+	matchStories(before, round, earlier)
+	isTaken := lists.Set(slices.Collect(maps.Values(earlier)))
 	for _, mustBeAsOld := range []bool{true, false} { // a broker can have several outages
 		for f := range round.Findings() {
-			fits := func(e *episode) bool {
+			fits := func(e *entry) bool {
 				hasItsAge := !mustBeAsOld || e.First.Equal(f.First)
 				return !isTaken[e] && hasItsAge && e.isContinuedBy(f)
 			}
@@ -203,29 +206,30 @@ func match(before []*episode, round finding.Incidents) map[*finding.Finding]*epi
 	return earlier
 }
 
-// isContinuedBy reports whether a finding about the same thing is no new episode.
-func (e *episode) isContinuedBy(f *finding.Finding) bool {
-	if !e.repairedAt.IsZero() {
-		isLeftOver := e.isOpen || f.First.Before(e.repairedAt)                    // no record can have waited right after the move
-		return isLeftOver && (f.Severity == finding.Notice || f.Flow.IsAftermath) // anything else is a new fault
-	}
-	if e.isReplayed && e.hasRecovered && f.Flow.IsStanding {
-		return false // f is the next outage
+// isContinuedBy reports whether a finding about the same thing is no new entry.
+func (e *entry) isContinuedBy(f *finding.Finding) bool {
+	// A rule without episodes can explain an open stop for a while.
+	if !e.Story.IsZero() && !f.Story.IsZero() || e.Story.HasEnded() || f.Story.HasEnded() {
+		return false
 	}
 	isNextEvent := e.isReplayed && f.Offsets != nil // a replay reports each event once
 	return !f.First.After(e.seen) || e.isOpen && !isNextEvent
 }
 
-func (s *Store) begin(f *finding.Finding, r *Round) *episode {
+func (s *Store) begin(f *finding.Finding, r *Round) *entry {
 	s.ids++
-	e := &episode{Finding: new(*f), memory: &memory{since: r.At, start: r.At, isReplayed: r.IsReplay}}
+	e := &entry{Finding: new(*f), memory: &memory{since: r.At, start: r.At, isReplayed: r.IsReplay}}
 	e.ID = s.ids
 	e.Parent = nil
 	return e
 }
 
-// date completes the span of an episode with the form that a round has.
-func (s *Store) date(e *episode, f *finding.Finding) {
+// date completes the span of an entry with the form that a round has.
+func (s *Store) date(e *entry, f *finding.Finding) {
+	if f.Story.HasEnded() {
+		e.End = f.Last
+		return
+	}
 	wasAbsent := f.Basis == finding.BySample && e.start.After(s.first) // the rounds before have not had the finding
 	if !f.First.IsZero() && f.First.Before(e.start) && !wasAbsent {
 		e.startWith(f)
@@ -241,26 +245,19 @@ func (s *Store) date(e *episode, f *finding.Finding) {
 	}
 }
 
-func (e *episode) startWith(f *finding.Finding) {
+func (e *entry) startWith(f *finding.Finding) {
 	e.start = f.First
 	e.isStartExact, e.isStartBound = !f.IsOlder, f.IsOlder
 }
 
-// update extends an episode with f, its form in a round. t and cause are the triage and the cause of f in that round;
-// cause may be nil. With hasPastCause, the earlier cause of the episode stays unless the round has another one.
-func (e *episode) update(f *finding.Finding, r *Round, t finding.Triage, cause *finding.Finding, hasPastCause bool) {
+// update extends an entry with f, its form in a round. t and cause are the triage and the cause of f in that round;
+// cause may be nil. With hasPastCause, the earlier cause of the entry stays unless the round has another one.
+func (e *entry) update(f *finding.Finding, r *Round, t finding.Triage, cause *finding.Finding, hasPastCause bool) {
 	old := *e.Finding
-	if e.prefers(f, r, t) {
-		wasFault := old.Flow.IsState && old.Severity > finding.Notice
-		if wasFault && old.Rule != f.Rule && e.opening.rule == "" {
-			e.opening.rule = old.Rule
-			e.opening.headline = cmp.Or(old.Headline.Past, old.Headline.Now, old.PastText, old.Text)
-		}
-		hasStopped := old.Flow.IsState && !old.Flow.IsStanding && f.Flow.IsStanding
-		if hasStopped && !e.isReplayed && !f.First.IsZero() { // a stop does not begin with the backlog before it
-			e.startWith(f)
-		}
+	if e.takes(f, r, t) {
+		story := e.continued(f, r)
 		*e.Finding = *f
+		e.Story = story
 		e.triage = t
 		e.isReplayed = r.IsReplay
 		e.ID = old.ID
@@ -272,37 +269,28 @@ func (e *episode) update(f *finding.Finding, r *Round, t finding.Triage, cause *
 			e.Parent = cause
 		}
 	}
+
+	e.isOpen = true
+	e.hasEnded = f.IsOver
+	e.seen = model.Later(e.seen, f.Last)
+	if !f.Story.IsZero() {
+		return
+	}
 	e.Flow.Peaks = old.Flow.Peaks.With(f.Flow.Peaks)
 	if e.isReplayed {
 		e.First, e.Last = old.First, old.Last // the model blurs old times
 	}
-	isRecovery := f.Severity < e.Severity || e.Flow.IsStanding && !f.Flow.IsStanding
-	if !isRecovery && e.repairedAt.IsZero() {
+	if f.Severity >= e.Severity {
 		e.Last = model.Later(e.Last, f.Last)
-	}
-	e.standstill.update(f)
-	e.isOpen = true
-	e.hasEnded = f.IsOver || !e.repairedAt.IsZero()
-	e.seen = model.Later(e.seen, f.Last)
-	e.isStopped = isStop(f)
-	if e.isStopped {
-		e.stop.Finding, e.stop.triage = f, t
 	}
 }
 
-// prefers reports whether an episode takes the form that a round has. The present shows the last form, and a history the worst.
-func (e *episode) prefers(f *finding.Finding, r *Round, t finding.Triage) bool {
-	if f.Rule == e.Rule {
-		e.other = time.Time{}
-	} else {
-		e.other = cmp.Or(e.other, f.Last)
-	}
+// takes reports whether an entry takes the form that a round has. The present shows the last form, and a replay the worst.
+func (e *entry) takes(f *finding.Finding, r *Round, t finding.Triage) bool {
 	isExcused := e.isOpen && f.Rule == e.Rule && t.State == finding.Usual
 	switch {
-	case !e.repairedAt.IsZero():
-		return false
-	case !e.isReplayed:
-		return true
+	case !e.isReplayed, !f.Story.IsZero():
+		return !e.holdsForm(f, r)
 	case !r.IsReplay && isExcused:
 		return true // a live round has more facts than a replay, such as the age of the records
 	case f.Severity != e.Severity:
@@ -311,8 +299,6 @@ func (e *episode) prefers(f *finding.Finding, r *Round, t finding.Triage) bool {
 		return f.NamesCause
 	case !r.IsReplay:
 		return f.Last.After(e.Last) || e.isOpen && !e.hasEnded
-	case f.Rule != e.Rule: // keep the rule that has explained the finding for longer
-		return !f.Flow.IsAftermath && f.Last.Sub(e.other) > e.other.Sub(e.First)
 	}
 	return isAsLarge(f, e.Finding)
 }
@@ -326,22 +312,20 @@ func isAsLarge(f, old *finding.Finding) bool {
 	return f.Extent.Partitions >= old.Extent.Partitions && f.Records >= old.Records
 }
 
-// keeps reports whether an episode stays although a round lacks it.
-func (s *Store) keeps(e *episode, r *Round) bool {
+// keeps reports whether an entry stays although a round lacks it.
+func (s *Store) keeps(e *entry, r *Round) bool {
 	switch {
-	case e.wasMereDoubt(r):
-		return false
+
 	case e.isReplayed:
 		// A live round lacks the evidence of a history, so it only ends a replayed finding that live rounds have seen too.
 		e.isOpen = e.isOpen && !r.IsReplay && !e.seen.After(e.history.To)
 		return true
-	case !e.repairedAt.IsZero():
-		e.isOpen = false
-		return r.Window == 0 || r.At.Sub(e.repairedAt) <= r.Window
+	case e.Story.HasEnded():
+		return false // each round derives it again
 	case e.isOpen && r.sightOf(e.Finding) != Checked:
 		s.held++
 		return true
-	case e.isOpen && e.Flow.IsStanding && stillStands(r.Pass, e.Finding):
+	case e.Severity > finding.Notice && e.stillStands(r):
 		return true // no rule reports a stop while the members of its group change
 	case e.Kind != finding.Damage || e.Severity == finding.Notice:
 		return false
@@ -365,6 +349,7 @@ func (s *Store) With(r Round) *Store {
 func (s *Store) Clone() *Store {
 	c := *s
 	c.incidents = s.incidents.Clone()
+	c.recalled = maps.Clone(s.recalled)
 	c.memories = make(map[int]*memory, len(s.memories))
 	for id, m := range s.memories {
 		c.memories[id] = new(*m)
@@ -385,7 +370,7 @@ func (s *Store) Incidents() finding.Incidents {
 // a finding that does not go on.
 func (s *Store) Onsets() func(*finding.Finding) time.Time {
 	since := map[finding.Part]time.Time{}
-	for _, e := range s.episodesIn(s.incidents...) {
+	for _, e := range s.entriesIn(s.incidents...) {
 		isOwn := !e.isReplayed || e.history.To.IsZero() // not from another store
 		if e.isOpen && isOwn && !e.hasEnded {
 			for _, p := range e.Parts() {

@@ -86,7 +86,7 @@ func TestEventsOfAWatch(t *testing.T) {
 }
 
 func TestOnsetKeepsItsBoundAndAStopHasItsOwn(t *testing.T) {
-	backlog := finding.Finding{Span: finding.Span{First: state.At(0), IsOlder: true}, Flow: finding.Flow{IsState: true}}
+	backlog := finding.Finding{Keys: []string{"orders/billing"}, Span: finding.Span{First: state.At(0), IsOlder: true}, Flow: finding.Flow{IsState: true}}
 	for isStop, want := range map[bool]finding.Span{
 		false: {Onset: state.At(0), IsOlder: true},
 		true:  {Onset: state.At(20)},
@@ -95,6 +95,7 @@ func TestOnsetKeepsItsBoundAndAStopHasItsOwn(t *testing.T) {
 		w.round(10, Checked, backlog)
 		later := backlog
 		later.Span, later.Flow.IsStanding = finding.Span{First: state.At(20)}, isStop
+
 		w.round(30, Checked, later)
 		if got := w.Incidents()[0].Root().Span; !got.Onset.Equal(want.Onset) || got.IsOlder != want.IsOlder {
 			t.Errorf("as a stop: %t, got %+v, want %+v", isStop, got, want)

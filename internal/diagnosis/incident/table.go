@@ -114,8 +114,7 @@ var widerKin = []struct {
 var (
 	// samples are one notice for each cause, in however many topics.
 	samples = selector{"*/sampled"}
-	// endedStops are also found in traffic after their end, when they are no state any more.
-	endedStops = selector{"stalled"}
+
 	// summaries are one finding for each kind, so that each keeps its line among the notices.
 	summaries = selector{"single-failure"}
 	// lateRecords explain no other harm, because producers and consumers have their own delays.

@@ -58,7 +58,8 @@ func judge(q *check.Pass, all []*item) finding.Triage {
 	t := triageByTime(q, head, serious)
 	isKept := func(f *item) bool {
 		isLoss := f.Kind == finding.Damage || q.Asked && moves.selects(f) // the group then skips or repeats records
-		return isLoss || f.Severity == finding.Error || nodeOutages.selects(f)
+		isFarBack := f.Story.IsMove() && f.Severity > finding.Notice
+		return isLoss || isFarBack || f.Severity == finding.Error || nodeOutages.selects(f)
 	}
 	if slices.ContainsFunc(all, isKept) {
 		return t
@@ -178,7 +179,9 @@ func hasEnded(q *check.Pass, f *item) bool {
 		quiet = 2 * max(lately, f.Interval) // no exchanges show how often the finding recurs
 	}
 	switch {
-	case f.IsRepair, q.Asked && moves.selects(f):
+	case !f.Story.IsZero():
+		return f.Story.HasEnded()
+	case q.Asked && moves.selects(f):
 		return true // a tool has moved the offsets once
 	case nodeOutages.selects(f) && f.Outage != nil:
 		return !f.Outage.To.IsZero()

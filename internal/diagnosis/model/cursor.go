@@ -76,8 +76,9 @@ type Jumps struct {
 	// Annotated are the commits since the offset has moved that changed only its metadata.
 	Annotated Evidence
 
-	outside    *Leap     // see followBounds; nil while the offset is in the log
-	redirected time.Time // when the leader last sent the consumer to a follower
+	samples    []traffic.Stop // see SampleAt
+	outside    *Leap          // see followBounds; nil while the offset is in the log
+	redirected time.Time      // when the leader last sent the consumer to a follower
 }
 
 // Repeat is an offset that a consumer went back to.

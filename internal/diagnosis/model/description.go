@@ -35,7 +35,6 @@ type Status struct {
 	heard    Seen // the last value of Group.Heard that came from the coordinator
 	lineages int  // the number of lineages that were given to members
 
-	takeovers []Takeover // only in a replay
 }
 
 // OnlyDescribed reports whether the members of a group are known from its coordinator alone.

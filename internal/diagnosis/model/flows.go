@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/kscope/kscope/internal/base/bounded"
+	"github.com/kscope/kscope/internal/diagnosis/episode"
 	"github.com/kscope/kscope/internal/diagnosis/flow"
 	"github.com/kscope/kscope/internal/traffic"
 )
@@ -67,6 +68,7 @@ func (c *Cluster) join(u *Cursor, key flowKey, p *Partition) {
 		c.budget.Charge(flowCost)
 	}
 	u.Flow, u.Track = f, f.NewTrack(&p.arrivals)
+	u.Track.Members = u
 	c.budget.Charge(bounded.SizeOf[flow.Track]())
 }
 
@@ -94,7 +96,11 @@ func (c *Cluster) follow(u *Cursor, at time.Time, isExact bool) {
 	if u.Owner != nil {
 		u.Track.Reader = u.Owner
 	}
-	u.Track.Add(u.point(at, isExact))
+	p := u.point(at, isExact)
+	if c.Asked && at.Sub(c.Start) > flow.Strict {
+		p.Since = at // an offset that the first rounds lack is no older than its first sight
+	}
+	u.Track.Add(p)
 }
 
 // point returns the committed offset with what is known about the record there.
@@ -102,7 +108,10 @@ func (u *Cursor) point(at time.Time, isExact bool) flow.Point {
 	offset := u.Committed.V
 	p := flow.Point{At: at, Offset: offset, IsExact: isExact, Unread: u.Unread(offset), Start: u.Partition.Start.V}
 	if q := u.Queue(); q != nil {
-		p.IsSet = q.IsSet
+		p.GaveUp = time.UnixMilli(q.GaveUp)
+		if q.IsSet {
+			p.Origin = episode.ByTool
+		}
 	}
 	b := u.Backlog()
 	if b == nil {
@@ -167,8 +176,12 @@ func (c *Cluster) ReplayTrack(u *Cursor, present *Partition, dated flow.Curve) {
 	u.Track.DateAll(dated)
 }
 
+// recall gives a flow its past. The habits are only replaced by a history that reaches further back than the earlier ones.
 func (f *Consumption) recall(past *Consumption, tracks map[*flow.Track]*flow.Track) {
-	if f.Recall(&past.Flow, func(t *flow.Track) *flow.Track { return tracks[t] }) {
+	pastOf := func(t *flow.Track) *flow.Track { return tracks[t] }
+	f.RecallEpisodes(&past.Flow, pastOf)
+	isLonger := f.Recalled.IsZero() || past.Recalled.Before(f.Recalled)
+	if isLonger && f.Recall(&past.Flow, pastOf) {
 		f.Recalled, f.dropped = past.Recalled, cmp.Or(f.dropped, past.dropped)
 	}
 }

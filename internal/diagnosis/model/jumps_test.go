@@ -8,51 +8,37 @@ import (
 	"github.com/kscope/kscope/internal/traffic"
 )
 
-func TestPastCommitIsALeapOrAReset(t *testing.T) {
+func TestPastCommitIsProgressOrAReset(t *testing.T) {
 	var s parts
 	var k RecordedCommit
 	variant.Check(t, func() {
 		s, k = newParts(), RecordedCommit{At: atSecond(110), Offset: 5}
 	}, func() any {
 		s.c.ReplayCommit(s.u, k)
-		return variant.Join("commits", s.u.Commits.Count, "leaps", len(s.u.Leaps), "resets", s.u.Reset.Count)
-	}, "commits 1 leaps 1 resets 0", variant.Changes{
-		"commits 0 leaps 0 resets 0: after a gap":       func() { k.IsFirst = true },
-		"commits 0 leaps 0 resets 0: no former offset":  func() { s.u.Committed.V = -1 },
-		"commits 1 leaps 1 resets 1: back into the log": func() { k.WasBeyondEnd = true },
-		"commits 1 leaps 0 resets 0: further out":       func() { k.WasBeyondEnd, k.Offset = true, 20 },
-		"commits 0 leaps 1 resets 0: a tool repairs it": func() { k.WasBeyondEnd, k.IsSet = true, true },
-		"commits 0 leaps 1 resets 0: a tool skips":      func() { k.IsSet, k.Offset = true, 20 },
+		return variant.Join("commits", s.u.Commits.Count, "resets", s.u.Reset.Count)
+	}, "commits 1 resets 0", variant.Changes{
+		"commits 0 resets 0: after a gap":       func() { k.IsFirst = true },
+		"commits 0 resets 0: no former offset":  func() { s.u.Committed.V = -1 },
+		"commits 1 resets 1: back into the log": func() { k.WasBeyondEnd = true },
+		"commits 1 resets 0: further out":       func() { k.WasBeyondEnd, k.Offset = true, 20 },
+		"commits 0 resets 0: a tool repairs it": func() { k.WasBeyondEnd, k.IsSet = true, true },
+		"commits 0 resets 0: a tool skips":      func() { k.IsSet, k.Offset = true, 20 },
 	})
 }
 
-func TestOnlyMembersLeapInAHandover(t *testing.T) {
-	var s parts
-	var x Leap
-	variant.Check(t, func() {
-		s, x = newParts(), Leap{Seen: seenAt(105), From: 10, To: 5}
-		s.g.describedRebalance(seenAt(100), true)
-	}, func() any {
-		s.c.leap(s.u, x, false)
-		return s.u.Leaps[0].InHandover
-	}, "true", variant.Changes{
-		"false: a tool":        func() { x.IsSet = true },
-		"false: long after it": func() { x.Seen = seenAt(200) },
-	})
-}
-
-func TestRoundFindsAnOffsetThatHasGoneBack(t *testing.T) {
+func TestRoundFindsAResetFromBeyondTheEnd(t *testing.T) {
 	var s parts
 	var offset int64
 	variant.Check(t, func() {
 		s, offset = newParts(), 5
+		s.u.Committed.V = 500
 	}, func() any {
-		s.c.polledLeap(s.u, offset, seenAt(110))
-		return variant.Join("leaps", len(s.u.Leaps), "resets", s.u.Reset.Count)
-	}, "leaps 1 resets 0", variant.Changes{
-		"leaps 1 resets 1: from beyond the end": func() { s.u.Committed.V = 500 },
-		"leaps 0 resets 0: it has expired":      func() { offset = -1 },
-		"leaps 0 resets 0: a share group":       func() { s.g.Protocol = ShareProtocol },
+		s.c.polledReset(s.u, offset, seenAt(110))
+		return s.u.Reset.Count
+	}, "1", variant.Changes{
+		"0: from within the log": func() { s.u.Committed.V = 10 },
+		"0: it has expired":      func() { offset = -1 },
+		"0: a share group":       func() { s.g.Protocol = ShareProtocol },
 	})
 }
 
@@ -63,7 +49,7 @@ func TestRoundFindsAResetAfterADeletion(t *testing.T) {
 		s.u.backlog, s.p.Start.V = &traffic.Backlog{Offset: 10, Lost: 30}, 40
 		s.g.Status.Empty = Period{atSecond(60), atSecond(105)}
 	}, func() any {
-		s.c.polledLeap(s.u, 50, seenAt(110))
+		s.c.polledReset(s.u, 50, seenAt(110))
 		return s.u.Reset.Count
 	}, "1", variant.Changes{
 		"0: the consumer has kept running": func() { s.g.Status.Empty = Period{} },

@@ -55,9 +55,14 @@ func asksForAllTopics(offsetFetch tape.Value) bool {
 // lag of every group grows, so rounds without a commit are not part of the history.
 func (c *Cluster) polled(u *Cursor, offset int64, s Seen) {
 	changed := u.Committed.Known() && offset != u.Committed.V
+	if c.Asked && changed && 0 <= offset && offset < u.Committed.V && u.Group.Protocol != ShareProtocol {
+		// A round can ask twice, and the flow must have both offsets.
+		c.follow(u, u.Committed.At, false)
+		defer c.follow(u, s.At, false)
+	}
 	if c.Asked && changed {
 		u.Commits.Add(s, 1)
-		c.polledLeap(u, offset, s)
+		c.polledReset(u, offset, s)
 		if offset < 0 {
 			c.noteWithdrawal(u)
 		}

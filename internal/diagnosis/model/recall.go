@@ -40,7 +40,7 @@ func (c *Cluster) Recall(replay *Cluster, past *traffic.GroupHistory) {
 	}
 	for key, past := range replay.flows {
 		key.group = g
-		if f := c.flows[key]; f != nil && (f.Recalled.IsZero() || past.Recalled.Before(f.Recalled)) {
+		if f := c.flows[key]; f != nil {
 			f.recall(past, tracks)
 		}
 	}
@@ -54,12 +54,11 @@ type FormerWork struct {
 	assigned map[string][]Place // to the id of each member, by the last complete rebalance
 	stored   map[Place]int64    // the time of the last commit, in milliseconds
 
-	takeovers []Takeover
-	until     time.Time // the end of the history
+	until time.Time // the end of the history
 }
 
 func formerWork(old *Group, past *traffic.GroupHistory) *FormerWork {
-	w := &FormerWork{assigned: map[string][]Place{}, stored: map[Place]int64{}, takeovers: old.Status.takeovers}
+	w := &FormerWork{assigned: map[string][]Place{}, stored: map[Place]int64{}}
 	if n := len(past.Changes); n > 0 {
 		w.changed = time.UnixMilli(past.Changes[n-1].At)
 	}
@@ -134,10 +133,11 @@ func (c *Cluster) recallCursor(u, old *Cursor) {
 	if isSeen && old.Committed.V == u.Committed.V && old.Moved.Before(u.Moved) {
 		u.Moved = old.Moved
 	}
+	c.recallSamples(u, old)
 	old.retainLeaps(c.Now.Add(-recalledTime))
 	if len(old.Leaps) > 0 {
 		isRecalled := func(x Leap) bool {
-			return x.Kind == Recommitted || slices.ContainsFunc(old.Leaps, func(o Leap) bool { return o.Kind == x.Kind && o.To == x.To })
+			return slices.ContainsFunc(old.Leaps, func(o Leap) bool { return o.Kind == x.Kind && o.To == x.To })
 		}
 		j := own(c, &u.Jumps)
 		j.Leaps = append(old.Leaps, slices.DeleteFunc(j.Leaps, isRecalled)...)

@@ -54,9 +54,8 @@ func TestLeapInRoundsAndHistoryCountsOnce(t *testing.T) {
 		now.c.recallCursor(now.u, old.u)
 		return len(now.u.Leaps)
 	}, "1", variant.Changes{
-		"2: another kind":                func() { now.u.Leaps[0].Kind = Purged },
-		"2: another offset":              func() { now.u.Leaps[0].To++ },
-		"1: the history has all commits": func() { now.u.Leaps[0].Kind = Recommitted },
+		"2: another kind":   func() { now.u.Leaps[0].Kind = Purged },
+		"2: another offset": func() { now.u.Leaps[0].To++ },
 	})
 }
 

@@ -165,28 +165,18 @@ type RecordedCommit struct {
 	// IsFirst reports that commits before it can be missing, and IsSet that it is from a tool.
 	IsFirst, IsSet bool
 	WasBeyondEnd   bool // the offset before it
-	IsLate         bool // see Leap
-	// Waited is for how long a record had been at the offset before it when the last member left, if IsSet holds.
-	Waited time.Duration
-	// Spared and IsBound have the same meaning as in [Leap].
-	Spared  int64
-	IsBound bool
+
 }
 
 // ReplayCommit adds a commit.
 func (c *Cluster) ReplayCommit(u *Cursor, k RecordedCommit) {
 	s := Seen{At: k.At}
-	if before, ok := u.Offset(); ok && !k.IsFirst && k.Offset >= 0 {
-		x := Leap{Seen: s, From: before, To: k.Offset, IsSet: k.IsSet, IsLate: k.IsLate, Spared: k.Spared, IsBound: k.IsBound}
-		if k.IsSet {
-			x.Vacated = u.Group.Status.Empty.From
-			x.Stood = max(min(x.Vacated.Sub(u.Moved), k.Waited), 0)
+	if before, ok := u.Offset(); ok && !k.IsFirst && k.Offset >= 0 && !k.IsSet {
+		if k.WasBeyondEnd && k.Offset < before {
+			c.noteReset(u, before, k.Offset, s)
 		}
-		c.leap(u, x, k.WasBeyondEnd && k.Offset < before)
-		if !k.IsSet {
-			u.noteTakeover(k.At)
-			u.Commits.Add(s, 1)
-		}
+
+		u.Commits.Add(s, 1)
 	}
 	if u.Owner != nil {
 		u.Owner.Progressed = Later(u.Owner.Progressed, k.At)

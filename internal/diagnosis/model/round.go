@@ -13,6 +13,7 @@ func (c *Cluster) EndRound(r *traffic.Round) {
 	c.followSight(r)
 	c.keepTails(r)
 	for _, u := range c.cursors.Values() {
+		c.keepSample(u)
 		u.takeBacklog(r)
 	}
 	c.findEventTimes(r)
@@ -141,6 +142,9 @@ func (c *Cluster) Retain(r *traffic.Round, since time.Time) {
 	remove(c.groups, func(g *Group) bool { return !r.HasGroup(g.key) })
 	for _, g := range c.groups.Values() {
 		g.retainTurnover(since)
+	}
+	for _, f := range c.flows {
+		f.Retain(since)
 	}
 	remove(c.partitions, func(p *Partition) bool {
 		last := Later(p.Leader.At, p.End.At)

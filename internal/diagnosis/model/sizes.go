@@ -272,6 +272,7 @@ func (s *sizes) cursor(u *Cursor) {
 	}
 	if u.isOwn {
 		bounded.Slice(s.Meter, u.Leaps)
+		bounded.Slice(s.Meter, u.samples)
 		if u.outside != nil {
 			bounded.Struct(s.Meter, u.outside)
 		}

@@ -6,12 +6,13 @@ import (
 
 	"github.com/kscope/kscope/internal/diagnosis/flow"
 	"github.com/kscope/kscope/internal/diagnosis/signs"
+	"github.com/kscope/kscope/internal/text/prose"
 )
 
 func TestStopBeyondTheHistoryIsABound(t *testing.T) {
 	since := time.Date(2027, 1, 2, 9, 30, 5, 0, time.Local)
-	for isCut, want := range map[bool]string{false: "since 09:30:05", true: "since 09:30:05 or earlier"} {
-		s := &signs.Standing{Standing: flow.Standing{State: flow.Stopped, Since: since, IsCut: isCut}}
+	for bound, want := range map[prose.Bound]string{prose.Exact: "since 09:30:05", prose.Upper: "since 09:30:05 or earlier"} {
+		s := &signs.Standing{Standing: flow.Standing{State: flow.Stopped, Since: since, SinceBound: bound}}
 		if got := detailOf(s, since.Add(time.Minute)); got != want {
 			t.Errorf("got %q, want %q", got, want)
 		}

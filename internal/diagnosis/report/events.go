@@ -7,6 +7,7 @@ import (
 
 	"github.com/kscope/kscope/internal/base/lists"
 	"github.com/kscope/kscope/internal/diagnosis/chronicle"
+	"github.com/kscope/kscope/internal/diagnosis/episode"
 	"github.com/kscope/kscope/internal/diagnosis/finding"
 	"github.com/kscope/kscope/internal/diagnosis/flow"
 	"github.com/kscope/kscope/internal/diagnosis/history"
@@ -159,15 +160,20 @@ func (h *histories) followOffset(u *model.Cursor, since time.Time, isTroubled bo
 		e.Offset = chronicle.Unknown
 	}
 	last := lists.FindLast(h.events[u.Group.Name], func(o chronicle.Event) bool { return o.Kind.IsOfOffset() && o.Topic == e.Topic })
-	leap := lists.FindLast(u.Leaps, func(x model.Leap) bool { return x.IsPolled && x.At.After(since) })
+	var rewind flow.Ended
+	if u.Flow != nil && !e.IsShared {
+		rewind = lists.FindLast(u.Flow.Episodes(), func(x flow.Ended) bool {
+			return x.Track == u.Track && x.Kind == episode.Rewind && x.End.Time().After(since)
+		})
+	}
 	isStopped := last.Kind == chronicle.Stopped
 	// The events of a share group have no offset, so only its flow shows progress.
 	hasAdvanced := func() bool { return e.Offset > last.Offset || e.IsShared && u.Flow.LastMove().After(since) }
 	wasStoppedHere := isStopped && last.Partition == e.Partition
 	switch {
-	case leap.To < leap.From:
+	case rewind.Track != nil:
 		e.Kind = chronicle.WentBack
-		e.From = leap.From
+		e.From = rewind.Offset
 	case hasMoved && wasStoppedHere && hasAdvanced():
 		e.Kind = chronicle.Resumed
 		e.Pause = e.At.Sub(last.At)

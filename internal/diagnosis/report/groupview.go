@@ -14,6 +14,7 @@ import (
 	"github.com/kscope/kscope/internal/diagnosis/signs"
 	"github.com/kscope/kscope/internal/diagnosis/words"
 	"github.com/kscope/kscope/internal/group"
+	"github.com/kscope/kscope/internal/text/prose"
 )
 
 // Group is the state of a group, for pages and metrics.
@@ -157,7 +158,6 @@ func (r *Report) flowsOf(q *check.Pass, g *model.Group) (all []TopicState) {
 				status.HasCaveat = true
 			}
 			all = append(all, TopicState{s.Topic, s.Standing, status})
-			all[len(all)-1].Stop = nil // Stop points into the model
 		}
 	}
 	slices.SortStableFunc(all, func(a, b TopicState) int { return cmp.Compare(a.Topic, b.Topic) })
@@ -238,7 +238,7 @@ func detailOf(s *signs.Standing, now time.Time) string {
 	case flow.FallsBehind:
 		return "since " + since
 	case flow.Stopped:
-		if s.IsCut { // the stop is older than the commits that were read
+		if s.SinceBound == prose.Upper {
 			since += " or earlier"
 		}
 		if !s.IsWhole && len(s.Parts) < len(s.Cursors) {

@@ -62,7 +62,10 @@ func (r *Report) History() *History {
 	present := lists.ByKey(slices.Collect(r.groups), func(g Group) string { return g.Name })
 	v := *r.history
 	v.Groups = slices.Clone(v.Groups)
+	incidents := lists.IndexBy(r.current().incidents, func(in *finding.Incident) string { return in.Lead().Subject.Group })
 	for i, c := range v.Groups {
+		c = withPeaks(c, incidents[c.Group])
+		v.Groups[i] = c
 		if g := present[c.Group]; g.Partitions != nil && !v.IsCut() {
 			peak := lists.Total(g.Flows, func(f TopicState) int64 { return f.Peak.Lag })
 			v.Groups[i] = c.EndingWith(max(g.Lag, peak), r.cluster.Now, g.lacksCommits())
@@ -70,6 +73,16 @@ func (r *Report) History() *History {
 	}
 	slices.SortStableFunc(v.Groups, func(a, b history.LagCurve) int { return cmp.Compare(b.Peak, a.Peak) })
 	return &v
+}
+
+// withPeaks returns the curve of a group with the highest peak of its incidents, so that both have the same figure.
+func withPeaks(c history.LagCurve, all finding.Incidents) history.LagCurve {
+	all = lists.Where(all, func(in *finding.Incident) bool { return in.Lead().Story.IsState() && !in.Lead().Leads })
+	if len(all) == 0 {
+		return c
+	}
+	worst := slices.MaxFunc(all, func(a, b *finding.Incident) int { return cmp.Compare(a.Course.Peak.Lag, b.Course.Peak.Lag) }).Course
+	return c.WithPeak(worst.Peak.Lag, model.Period{From: worst.Onset, To: worst.Until()})
 }
 
 // Extent returns a sentence without a full stop about the time that the history covers.
@@ -100,16 +113,16 @@ func (r *Report) addHistory(h *traffic.History) {
 	troubled := map[string]bool{}
 	for _, g := range p.Replays {
 		v.Complete = model.Later(v.Complete, g.Begin().UTC())
-		peak, hasIncidents := r.replay(p, g)
+		hasFindings := r.replay(p, g)
 		r.histories.recall(g, r.cluster)
 		if r.Window > 0 { // only a watch continues the lag curves
 			r.recentLags[g.Name] = g.Lags(h.To.Add(-recentTime))
 		}
 		if !h.Background && g.IsActive() {
 			if len(g.Cursors) > 0 || r.summary.Topics == nil {
-				v.Groups = append(v.Groups, g.LagCurve(peak))
+				v.Groups = append(v.Groups, g.LagCurve())
 			}
-			troubled[g.Name] = hasIncidents
+			troubled[g.Name] = hasFindings || g.HasEpisodes()
 		}
 		g.Release()
 	}
@@ -198,51 +211,40 @@ func (r *Report) forReplay() *Report {
 	return o
 }
 
-// replay plays the history of a group. If it has incidents, it returns the highest lag that the judge has measured.
-func (r *Report) replay(p *history.History, g *history.Replay) (peak int64, hasIncidents bool) {
+// replay plays the history of a group, and reports whether it has findings of its own. Stops, backlogs and moves are none of these,
+// because the present tells them from the episodes that it recalls.
+func (r *Report) replay(p *history.History, g *history.Replay) (hasFindings bool) {
 	const leastWindow = time.Minute
 	o := r.forReplay()
 	isJudged := p.IsJudged() && g.IsActive()
 	o.Window = max(leastWindow, 2*p.Step)
 	o.isOneGroup = true
+
 	var found finding.Incidents
-	peaks := map[string]int64{} // the highest lag of each topic, since the last round without a finding
 	for at, isCalm := range g.Rounds(o.cluster) {
-		if isJudged && (!isCalm || len(found) > 0) {
-			if len(found) == 0 {
-				clear(peaks)
-			}
+		o.isLastRound = !at.Before(p.To)
+		if isJudged && (!isCalm || len(found) > 0 || o.isLastRound) {
 			o.round = at
 			q := o.inquire()
 			found = o.examineWith(q).incidents
 			o.store.Add(incident.Round{At: at, Incidents: found, IsReplay: true, Pass: q})
-			if !at.After(p.End()) {
-				peak = max(peak, raise(peaks, signs.Standings.Of(q)))
-			}
 		}
-		if at.Before(p.To) {
+		if !o.isLastRound {
 			o.cluster.ForgetEvents(at)
 		}
 	}
 	r.cluster.Recall(o.cluster, g.GroupHistory)
 	r.err = cmp.Or(r.err, o.err)
+
+	period, since := model.Period{From: g.Begin(), To: p.To.Local()}, p.From
 	if p.Named {
-		since := r.recentSince(g.Name)
+		since = r.recentSince(g.Name)
 		o.store.Keep(func(v model.Period) bool { return !v.To.Before(since) })
 	}
-	if !r.store.Recall(&o.store, model.Period{From: g.Begin(), To: p.To.Local()}) {
-		return chart.Unknown, false
+	if p.IsJudged() {
+		r.store.Ask(g.Name, period, since)
 	}
-	return peak, true
-}
-
-// raise keeps the highest peak of each topic of a group, as an incident does, and returns their sum.
-func raise(peaks map[string]int64, all []*signs.Standing) (sum int64) {
-	for _, s := range all {
-		peaks[s.Topic] = max(peaks[s.Topic], s.Peak.Lag)
-		sum += peaks[s.Topic]
-	}
-	return sum
+	return r.store.Recall(&o.store, period)
 }
 
 // replayProducers stores the incidents of transactions, topics and tasks. They need only one round, as each has its own

@@ -79,6 +79,7 @@ type Report struct {
 	history        *History        // nil unless the user has asked for its history
 	isReplay       bool            // of a history
 	historyRemarks []string        // about the last history in the background
+	isLastRound    bool            // of a replay
 	isOneGroup     bool            // it replays the history of a group, and so has only parts of topics
 	present        *model.Cluster  // see check.Pass
 	asks           time.Time       // the same
@@ -346,7 +347,7 @@ func (r *Report) inquire() *check.Pass {
 		Codec: r.codec, Release: r.release, Causes: r.causes, Rules: lists.Where(r.rules, r.applies), Provided: r.provided,
 		Source: r.Source, Window: r.Window, Round: r.round,
 		Named: r.namedGroups(), NamedTopics: r.namedTopics(), Libraries: r.first.loggedLibraries(),
-		IsReplay: r.isReplay, Present: r.present, Asks: r.asks, MaxLag: r.first.MaxLag,
+		View: r.view(), IsReplay: r.isReplay, Present: r.present, Asks: r.asks, MaxLag: r.first.MaxLag,
 		Clusters: func() []*check.Pass { return lists.Map(r.first.parts, (*Report).inquire) },
 	}
 	if i := slices.Index(r.first.parts, r); i < len(q.Router.IDs) {

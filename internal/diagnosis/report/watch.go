@@ -10,6 +10,7 @@ import (
 
 	"github.com/kscope/kscope/internal/base/lists"
 	"github.com/kscope/kscope/internal/diagnosis/check"
+	"github.com/kscope/kscope/internal/diagnosis/episode"
 	"github.com/kscope/kscope/internal/diagnosis/finding"
 	"github.com/kscope/kscope/internal/diagnosis/flow"
 	"github.com/kscope/kscope/internal/diagnosis/incident"
@@ -32,6 +33,7 @@ type watch struct {
 	first    time.Time         // the end of the first round
 	// workers has the group that has last run the jobs in each status topic.
 	workers map[string]string
+	moves   []episode.Episode // that earlier rounds have had
 }
 
 // Changes returns the events of the last round of a cluster that is asked without end, and the number of findings that only
@@ -59,6 +61,7 @@ func (r *Report) follow(x *traffic.Round) {
 		At: x.Ended, Incidents: v.incidents, Window: r.Window, Pass: q,
 		SightOf: func(f *finding.Finding) incident.Sight { return r.sightOf(q, f, x) },
 	})
+	r.watch.noteMoves(v.incidents, x.Ended)
 	r.result = r.focused(r.fromStore(&r.store, v))
 	r.watch.update(r.inquire(), r.result.incidents, x.Ended)
 	for _, item := range r.watch.items { // an incident that has just ended has the form of an earlier round
@@ -131,7 +134,7 @@ func (r *Report) date(q *check.Pass, all []check.Draft) {
 	onsetOf := r.store.Onsets()
 	for i := range all {
 		f := &all[i]
-		f.Since = onsetOf(&finding.Finding{Rule: f.Rule.Name, Subject: f.Subject, Keys: f.Keys, Flow: finding.Flow{IsState: f.Standing != nil}})
+		f.Since = onsetOf(&finding.Finding{Rule: f.Rule.Name, Subject: f.Subject, Keys: f.Keys, Flow: finding.Flow{IsState: f.Standing != nil, IsStanding: f.Standing != nil && f.Standing.IsStanding()}})
 		if w != nil && (q.Round.Before(w.first) || f.Since.Equal(w.first)) {
 			f.Since = q.Start
 		}
@@ -143,6 +146,8 @@ func (r *Report) sightOf(q *check.Pass, f *finding.Finding, x *traffic.Round) in
 	i := slices.IndexFunc(r.rules, func(other *check.Rule) bool { return other.Name == f.Rule })
 	lacksControllers := func(g traffic.Gap) bool { return g.Check == "controllers" }
 	switch {
+	case f.Story.HasEnded():
+		return incident.Checked
 	case f.Unchecked != nil:
 		return incident.Checked // the finding itself reports that a check was impossible
 	case i >= 0 && r.rules[i].IsAboutClients() && r.hasMissed(&f.Subject):

@@ -21,7 +21,7 @@ func TestCourseOfPastIncidents(t *testing.T) {
 	for want, n := range map[string]night{
 		"billing was stuck, for 5 min; commits-resumed; 0 lost":        {commits: commitsEvery(5, 1000, 1300)},
 		"billing had no consumers, for 5 min; consumer-joined; 0 lost": {members: members(996, 1299)},
-		"billing was stuck, for 5 min; offset-moved; 1 lost":           {members: members(1280, 1298), commits: skip, set: 1290},
+		"billing was stuck, for 295 s; offset-moved; 1 lost":           {members: members(1280, 1298), commits: skip, set: 1290},
 	} {
 		n.present = presentOf(n.history())
 		all := n.findings(t)
@@ -90,6 +90,20 @@ func TestStopAtTheBeginningOfAHistoryIsALowerBound(t *testing.T) {
 		n.present = presentOf(n.history())
 		if all := incidentsOf(n.findings(t)); len(all) != 1 || all[0].Summary() != want {
 			t.Errorf("got %q, want %q", lists.Map(all, (*finding.Incident).Summary), want)
+		}
+	}
+}
+
+func TestPauseWithinTheToleranceIsOnlyANotice(t *testing.T) {
+	const from = nightSeconds - 30
+	for rule, n := range map[string]night{
+		"stalled":    {commits: commitsEvery(5, from, 2*nightSeconds)},
+		"no-members": {members: inSpan(from, 2*nightSeconds, "", "a")},
+	} {
+		all := n.findings(t)
+		noteCases(t, all)
+		if len(all) != 1 || all[0].Rule != rule || all[0].Severity != finding.Notice {
+			t.Errorf("got %+v, want a notice of %s", all, rule)
 		}
 	}
 }

@@ -15,14 +15,15 @@ import (
 var AllCursors = check.NewSign(func(q *check.Pass) []*model.Cursor {
 	// Topics are far fewer than cursors, and their names are slow to compare.
 	topics := lists.GroupBy(q.Cursors(), func(u *model.Cursor) string { return u.Partition.Topic })
-	slices.SortFunc(topics, func(a, b []*model.Cursor) int { return compareCursors(a[0], b[0]) })
+	slices.SortFunc(topics, func(a, b []*model.Cursor) int { return CompareCursors(a[0], b[0]) })
 	for _, same := range topics {
 		slices.SortStableFunc(same, func(a, b *model.Cursor) int { return cmp.Compare(a.Partition.Index, b.Partition.Index) })
 	}
 	return slices.Concat(topics...)
 })
 
-func compareCursors(a, b *model.Cursor) int {
+// CompareCursors orders cursors by their partitions.
+func CompareCursors(a, b *model.Cursor) int {
 	return words.ComparePlaces(a.Partition.Place, b.Partition.Place)
 }
 

@@ -58,6 +58,6 @@ func WithUncommitted(q *check.Pass, g *model.Group, all []*model.Cursor) []*mode
 		return all
 	}
 	all = append(lists.Where(all, HasOffset), uncommitted.Of(q)[g]...)
-	slices.SortStableFunc(all, compareCursors)
+	slices.SortStableFunc(all, CompareCursors)
 	return all
 }

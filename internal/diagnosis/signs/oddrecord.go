@@ -16,17 +16,7 @@ import (
 const rareShare check.Percent = 20
 
 // SampleOf returns the records around the committed offset of a cursor, or nil.
-func SampleOf(u *model.Cursor) *traffic.Sample {
-	if b := u.Backlog(); b != nil {
-		return b.Sample
-	}
-	if log := u.Partition.Recorded; log != nil {
-		if i := slices.IndexFunc(log.Stops, func(s traffic.Stop) bool { return s.Offset == u.Committed.V }); i >= 0 {
-			return &log.Stops[i].Sample
-		}
-	}
-	return nil
-}
+func SampleOf(u *model.Cursor) *traffic.Sample { return u.SampleAt(u.Committed.V) }
 
 // Oddity is an unread record that differs from those that a group has read. A consumer commits after a whole poll, so
 // the record that it fails on need not be the first unread one.
@@ -41,12 +31,8 @@ type Oddity struct {
 
 // OddityOf returns the first suspect of a cursor, or else its first odd record, or nil.
 func OddityOf(u *model.Cursor) *Oddity {
-	s := SampleOf(u)
-	if s == nil {
-		return nil
-	}
-	odd := compare(s, u.Partition.IsCompacted()).oddity(u.Partition.Place)
-	if odd != nil && u.Backlog() == nil && odd.Offset > max(s.Offset, u.Partition.End.V) {
+	odd := OddityAt(u, u.Committed.V)
+	if odd != nil && u.Backlog() == nil && odd.Offset > max(odd.Sample.Offset, u.Partition.End.V) {
 		return nil // the sample of a past stop is read now, so it has records that were written after the stop
 	}
 	return odd
@@ -208,4 +194,13 @@ func (c *comparison) isTelling(d traffic.Difference) bool {
 		return isFirst && c.recurs(d) // most consumers ignore what they do not know
 	}
 	return d.Offset-c.Offset <= c.read // more records than were read have some novelty by chance
+}
+
+// OddityAt is like OddityOf for an offset at which the group stands or has stood.
+func OddityAt(u *model.Cursor, offset int64) *Oddity {
+	s := u.SampleAt(offset)
+	if s == nil {
+		return nil
+	}
+	return compare(s, u.Partition.IsCompacted()).oddity(u.Partition.Place)
 }

@@ -18,6 +18,8 @@ type Standing struct {
 	Topic     string
 	Cursors   []*model.Cursor // in the order of the flow's heads
 	HasReader bool
+
+	heads []flow.Head
 }
 
 // Concerned returns the cursors that the state is about.
@@ -35,7 +37,7 @@ func (s *Standing) Concerns(u *model.Cursor) bool {
 func (s *Standing) PauseOf(u *model.Cursor) time.Duration { return s.Pauses[s.index(u)] }
 
 func (s *Standing) index(u *model.Cursor) int {
-	i, _ := slices.BinarySearchFunc(s.Cursors, u, compareCursors)
+	i, _ := slices.BinarySearchFunc(s.Cursors, u, CompareCursors)
 	return i
 }
 
@@ -51,15 +53,16 @@ var Standings = check.NewSign(func(q *check.Pass) (all []*Standing) {
 	}
 	for _, same := range lists.GroupBy(tracked, func(u *model.Cursor) *model.Consumption { return u.Flow }) {
 		if same[len(same)-1].FromStart {
-			slices.SortFunc(same, compareCursors)
+			slices.SortFunc(same, CompareCursors)
 		}
 		u := same[0]
 		p := presentOf(q, same)
-		s := &Standing{Group: u.Group, Topic: u.Partition.Topic, Cursors: same, HasReader: p.HasReader}
+		s := &Standing{Group: u.Group, Topic: u.Partition.Topic, Cursors: same, HasReader: p.HasReader, heads: p.Heads}
 		s.Standing = flow.Judge(&u.Flow.Flow, p, toleranceOf(q, same))
 		if s.IsGone() && u.Flow.IsDropped() {
 			s.Parts = nil // the group has dropped the topic, so the records do not wait for the group
 		}
+		s.date(q)
 		all = append(all, s)
 	}
 	return all
@@ -165,14 +168,19 @@ func Tolerance(q *check.Pass, group string) flow.Tolerance {
 }
 
 func tolerance(q *check.Pass, group string, isStrict bool, observed time.Time) flow.Tolerance {
-	var stated time.Duration
-	if q.MaxLag != nil {
-		stated = q.MaxLag(group)
-	}
+	stated := statedTolerance(q, group)
 	if isPatient(q) {
 		return flow.ToleranceFor(stated, isStrict, flow.Dormant)
 	}
 	return flow.ToleranceFor(stated, isStrict, q.Now.Sub(observed))
+}
+
+// statedTolerance returns the time lag that the user allows a group, or 0.
+func statedTolerance(q *check.Pass, group string) time.Duration {
+	if q.MaxLag == nil {
+		return 0
+	}
+	return q.MaxLag(group)
 }
 
 // isPatient reports whether kscope will see the end of each wait, so that no observation is too short for the default.
@@ -277,6 +285,7 @@ func headOf(q *check.Pass, u *model.Cursor) flow.Head {
 		h.Refused = u.Repeat.First
 	}
 	h.Retried = retriedSince(u)
+	h.IsAtPill = u.Owner != nil && h.Waiting > 0 && IsAtSuspect(u)
 	h.Excused = model.Later(h.Excused, u.Overtaken())
 	return h
 }

@@ -200,7 +200,7 @@ func TestExpiringRecords(t *testing.T) {
 		"catches up":    {hours: 1, reads: true, want: []string{"1: begin 1 notice lag-remains: …"}},
 		"abandoned":     {hours: 1, isEmpty: true, want: stopped},
 		"stopped":       {hours: 1, isEmpty: true, grows: true, want: stopped},
-		"self-assigned": {hours: 1, isEmpty: true, reads: true, grows: true, want: []string{"0: begin 1 notice no-members: …", "1: change 1 notice lag-remains: …"}},
+		"self-assigned": {hours: 1, isEmpty: true, reads: true, grows: true, want: []string{"0: begin 1 notice no-members: …", "1: begin 2 notice lag-remains: …", "1: end 1 notice no-members: …"}},
 	} {
 		t.Run(name, func(t *testing.T) {
 			c, p, s := withLog(t, 0)
@@ -233,7 +233,7 @@ func TestTrendAfterOutage(t *testing.T) {
 		want          []string
 	}{
 		"rejoins":     {before: 10, after: 10, want: []string{behind, "58: end 1 notice …"}},
-		"slow before": {before: 3, after: 10, want: []string{"…" + begins, "7…: end 1 …"}},
+		"slow before": {before: 3, after: 10, want: []string{"…" + begins, "5…: end 1 …"}},
 		"slow always": {before: 3, after: 3, want: []string{"…" + begins}},
 		"slow since":  {before: 10, after: 3, want: []string{"51" + begins}},
 	} {

@@ -151,7 +151,7 @@ func TestHistory(t *testing.T) {
 			if s.in(900, 1805) && s.now%5 == 0 {
 				s.commit(450 + s.now/2)
 			}
-		}, "warning lag-growing 898-1800", ""},
+		}, "warning lag-growing 900-1800", ""},
 		{"aborted commits", func(s *story) { s.commitInTransaction(s.now, !s.in(1000, 1100)) }, "warning stalled 1000-1100", ""},
 		{"late polls", looping("classic", 60, 1000, 1300), "error slow-poll 1010-1290", "10.0.0.7"},
 		{"late polls in the new protocol", looping("consumer", 60, 1000, 1300), "error slow-poll 1010-1290", "is 60 s"},

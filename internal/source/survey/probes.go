@@ -121,7 +121,8 @@ func (q *inquiry) plan(suspects []string) map[partition]*prober {
 	}
 	begins, committed := q.spansOfCommits()
 	remote := q.remotelyRead(suspects)
-	urgent := q.pauses(lists.Where(h.Groups, func(g *traffic.GroupHistory) bool { return h.Background && isIn(suspects, g.Name) }))
+	suspected := lists.Where(h.Groups, func(g *traffic.GroupHistory) bool { return h.Background && isIn(suspects, g.Name) })
+	urgent := q.pauses(suspected)
 	for _, p := range slices.SortedFunc(maps.Keys(pauses), partition.compare) {
 		x := &prober{LogHistory: &traffic.LogHistory{Topic: p.topic, Partition: p.index, Compacted: q.retention[p.topic].compacts}}
 		h.Logs = append(h.Logs, x.LogHistory)
@@ -143,6 +144,7 @@ func (q *inquiry) plan(suspects []string) map[partition]*prober {
 			x.planned = x.planned[:min(len(x.planned), max(evenProbes/len(pauses), leastProbes))]
 		}
 	}
+	q.planKnees(suspected, all)
 	return all
 }
 

@@ -185,7 +185,7 @@ func TestShareGroups(t *testing.T) {
 				s.set(3590)
 			}
 			until(3400)(s)
-		}, "warning no-members, warning records-skipped of no-members", "190"},
+		}, "warning records-skipped, warning no-members", "190"},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			s := newQueueStory(t)

@@ -59,7 +59,7 @@ func TestSetOffsetIsNoProgress(t *testing.T) {
 	}{
 		{"forward", never, map[int]int{3500: 3402}, skips, "skipped 2 offsets"},
 		{"forward just now", never, map[int]int{3595: 3402}, skips, "skipped 2 offsets"},
-		{"forward twice", never, map[int]int{3480: 3402, 3560: 3404}, skips + " records-skipped", "from 3402 to 3404"},
+		{"forward twice", never, map[int]int{3480: 3402, 3560: 3404}, skips, "from 3400 to 3404"},
 		{"undone", never, map[int]int{3480: 3402, 3560: 3400}, "no-members", "a lag of 200"},
 		{"undone before the return", 3550, map[int]int{3480: 3402, 3500: 3400}, "no-members", "consumer-joined"},
 		{"back, and undone", never, map[int]int{3480: 3395, 3560: 3400}, "no-members", "a lag of 200"},

@@ -16,7 +16,7 @@ import (
 // beginning of its history.
 func stoodText(q *check.Pass, u *model.Cursor, length time.Duration) string {
 	_, isDated := u.Partition.Age(u.Committed.V, q.Now)
-	isOlder := q.Asked && !isDated && u.Commits.Count == 0 || signs.StandingOf(q, u).IsOlder
+	isOlder := q.Asked && !isDated && u.Commits.Count == 0 || signs.StandingOf(q, u).SinceBound == prose.Upper
 	return prose.Lower.If(isOlder).Amount(words.Duration(length))
 }
 

@@ -36,14 +36,24 @@ func findDeserted(q *check.Pass, keepStarting bool) map[*model.Group]bool {
 		s := slices.MaxFunc(same, func(a, b *signs.Standing) int {
 			return cmp.Or(cmp.Compare(a.State, b.State), cmp.Compare(a.Pause, b.Pause))
 		})
-		isLoop := q.Asked && s.State == flow.Stopped && len(signs.RunsSince(s.Group, s.Since)) >= signs.LeastRestarts
+		isLoop := q.Asked && s.State == flow.Stopped && keepsRestarting(q, signs.RunsSince(s.Group, s.Since))
 		all[s.Group] = true
 		isTold := s.IsGone() && signs.InSeries.Of(q)[s.Group] && !signs.IsNamed(q, s.Group.Name) // by changing-group
-		if isLoop == keepStarting && !isTold {
+		if isLoop == keepStarting && !isTold && isTellable(q, s) {
 			addDeserted(q, s, slices.Concat(lists.Map(same, (*signs.Standing).Concerned)...))
 		}
 	}
 	return all
+}
+
+// keepsRestarting reports whether some members have come and gone, and the next one is not overdue. Supervisors double their delays.
+func keepsRestarting(q *check.Pass, runs []*model.Member) bool {
+	n := len(runs)
+	if n < signs.LeastRestarts {
+		return false
+	}
+	lastDelay := runs[n-1].Joined.At.Sub(runs[n-2].Joined.At)
+	return q.Now.Sub(runs[n-1].Left.At) <= max(2*lastDelay, flow.Strict)
 }
 
 // unread adds a finding about the cursors of a group without members.
@@ -112,8 +122,12 @@ func addDeserted(q *check.Pass, s *signs.Standing, all []*model.Cursor) {
 		sayPause(f, s)
 	}
 	attach(f, s)
-	if lastDeparture(g).Sub(s.Since) > flow.Strict {
-		f.IsTimed = false // it had stopped before, so it has not lacked consumers for that long
+	if s.IsStanding() {
+		f.Story = storyOf(signs.OpenStop(q, all))
+	}
+	followsPill := !f.Story.IsZero() && (f.Story.Episodes[0].FollowsMove || f.Story.Start != f.Story.Episodes[0].Start)
+	if followsPill || lastDeparture(g).Sub(s.Since) > flow.Strict {
+		f.IsTimed = false // the stop and the absence of its consumers have different lengths
 	}
 	if s.State == flow.Stopped {
 		sayHeir(q, f, s)
@@ -167,7 +181,7 @@ func sayDeparture(q *check.Pass, f *check.Draft, s *signs.Standing) {
 		return
 	}
 	if s.Pause >= briefestPause {
-		length := prose.Lower.If(s.AtLeast || s.IsOlder).Amount(words.Duration(s.Pause))
+		length := prose.Lower.If(s.AtLeast || s.SinceBound != prose.Exact).Amount(words.Duration(s.Pause))
 		f.Say("%s", finding.Phrase{Now: "Records have waited without " + words.ProgressOf(g).Noun + " for " + length})
 	}
 	if g.OnlyStores() {

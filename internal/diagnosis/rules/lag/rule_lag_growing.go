@@ -52,7 +52,9 @@ var caseTolerable = &check.Case{
 }
 
 func findLagGrowing(q *check.Pass) {
-	for _, s := range inState(q, flow.FallsBehind) {
+	addEndedDeclines(q)
+
+	for _, s := range lists.Where(inState(q, flow.FallsBehind), lists.With(q, isTellable)) {
 		all, t := s.Concerned(), &s.Trend
 		u := all[0]
 		if u.Partition.Held.Count > 0 && u.Flow.IsPositions || slices.ContainsFunc(all, signs.IsStuck) {
@@ -68,6 +70,9 @@ func findLagGrowing(q *check.Pass) {
 		saySlowdown(f, t)
 		sayWait(f, s)
 		attach(f, s)
+		if d := s.OpenDecline(q); d != nil {
+			f.Story = finding.Story{Episodes: d, Start: d.Start()}
+		}
 		if !slices.ContainsFunc(all, func(u *model.Cursor) bool { return 2*(u.Delivered.V-u.Committed.V) < signs.LagOf(u) }) {
 			f.Say("The consumer has already fetched most of them: they wait in its process, or it commits too low an offset")
 		}

@@ -63,7 +63,7 @@ func findLagRemains(q *check.Pass) {
 		if s.Lag > 0 || !s.IsOverdue {
 			f.Show("The oldest unread record {has|had} waited %s", waitText(s))
 		}
-		sayOutlook(f, s)
+		sayOutlook(q, f, s)
 		attach(f, s)
 		if q.Asked {
 			sayWorkless(q, f, u.Group)
@@ -85,7 +85,7 @@ func behindText(s *signs.Standing) finding.Phrase {
 }
 
 // sayOutlook adds what will become of a backlog.
-func sayOutlook(f *check.Draft, s *signs.Standing) {
+func sayOutlook(q *check.Pass, f *check.Draft, s *signs.Standing) {
 	switch t := &s.Trend; {
 	case s.State == flow.CatchesUp:
 		f.Show("The lag fell by %s in %s. At that rate, it ends in %s, at about %s",
@@ -103,7 +103,10 @@ func sayOutlook(f *check.Draft, s *signs.Standing) {
 		}
 	}
 	if s.IsOverdue && s.Tolerance.Basis != flow.ByUser {
-		f.Is(caseAfterStop)
+		// A history and a watch tell the stop itself, and show whether a backlog or another stop follows.
+		if !q.IsReplay && (q.Window == 0 || f.Last.Sub(s.Trend.From) > s.Tolerance.Wait) {
+			f.Is(caseAfterStop)
+		}
 		f.ShowFirst("It had stopped at %s, and its offsets have moved again", words.Clock(s.Since))
 		f.Evidence[0].Short = finding.Plain("It had stopped, and its offsets have moved again.") // its incident can be older
 		f.Remedy = "Make sure that its consumers run, and watch the group for longer."

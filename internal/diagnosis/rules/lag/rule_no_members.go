@@ -24,9 +24,11 @@ var NoMembers = &check.Rule{
 }
 
 func findNoMembers(q *check.Pass) {
+	addEndedAbsences(q)
+
 	isTold := findDeserted(q, false)
 	for _, all := range signs.ByGroup.Of(q) {
-		if g := all[0].Group; !isTold[g] && g.OnlyDescribed() && !signs.HasMembers(g) {
+		if g := all[0].Group; !isTold[g] && !q.IsReplay && g.OnlyDescribed() && !signs.HasMembers(g) {
 			neverCommitted(q, g, signs.WithUncommitted(q, g, all))
 		}
 	}

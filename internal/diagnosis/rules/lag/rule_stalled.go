@@ -57,20 +57,24 @@ func findStalled(q *check.Pass) {
 	stoppedFetching(q)
 	leftOutOfCommits(q)
 	onlyHeartbeats(q)
-	endedStops(q)
+	addEndedStalls(q)
+
 	isExplained := func(u *model.Cursor) bool {
 		return signs.IsStuck(u) || signs.UnseenBy(q, u).Records > 0 || signs.IsWithheld(q.Book.ReadingOf(u))
 	}
 	for _, all := range signs.ByReader(q, func(u *model.Cursor) bool {
-		return signs.StalledFor(q, u) > 0 && !isExplained(u)
+		return signs.StalledFor(q, u) > 0 && !isExplained(u) && isTellable(q, signs.StandingOf(q, u))
 	}) {
-		addStall(q, all)
+		for _, stop := range signs.OpenStops(q, all) {
+			addStall(q, stop)
+		}
 	}
 	findDeserted(q, true)
 }
 
 // addStall adds the stalled cursors of a group in one topic.
-func addStall(q *check.Pass, all []*model.Cursor) {
+func addStall(q *check.Pass, stop *signs.Stop) {
+	all := sorted(stop.Cursors)
 	putClearestFirst(q, all)
 	u, s := all[0], signs.StandingOf(q, all[0])
 	at, length := signs.NextRecord(u), signs.StalledFor(q, u)
@@ -85,6 +89,7 @@ func addStall(q *check.Pass, all []*model.Cursor) {
 	f := signs.Reads(q, v, all, "%s {makes|made} no progress %s%s", signs.Reader(u), scope, withLag(lag))
 	f.Head("%s {is|was} stuck", signs.HeadName(u))
 	f.Silence = length
+	f.Story = storyOf(stop)
 	attach(f, s)
 	if isCertain := sayCertainty(q, f, all); !isCertain {
 		f.Retitle("%s {has |}stayed at %s for %s%s", signs.Reader(u), at, stoodText(q, u, length), withLag(lag))
@@ -236,7 +241,8 @@ func sayReturn(q *check.Pass, f *check.Draft, u *model.Cursor, length time.Durat
 
 // sayTurn adds that the consumer of some stalled cursors is busy with others, if nothing else explains the stall.
 func sayTurn(f *check.Draft, s *signs.Standing, all []*model.Cursor) {
-	if s.AwaitsTurn && f.HasUsualCause() {
+	hasOtherOfOwner := slices.ContainsFunc(s.Cursors, func(u *model.Cursor) bool { return u.Owner == all[0].Owner && !s.Concerns(u) })
+	if s.AwaitsTurn && hasOtherOfOwner && f.HasUsualCause() {
 		f.Head("%s {has|had} not got to %s", signs.HeadName(all[0]), signs.ReadPlaces(all))
 		f.Show("Its consumer {is|was} working off a backlog in other partitions")
 		f.Remedy = "Watch the group for longer."
@@ -314,38 +320,4 @@ func sayUnfetched(q *check.Pass, f *check.Draft, u *model.Cursor, r *audit.Readi
 		f.Show("It still sends heartbeats, but the last Fetch for that partition was at %s, so it is blocked or has paused it",
 			words.Clock(since.From))
 	}
-}
-
-// endedStops adds the longest stop of each flow that the traffic shows with its end. Rounds and replays have found it
-// while it lasted.
-func endedStops(q *check.Pass) {
-	for _, s := range signs.Standings.Of(q) {
-		if q.Asked || s.Stop == nil || !hadSameMembers(s) {
-			continue // the pause of a group without members can be that of a job
-		}
-		all := lists.Where(s.Cursors, func(u *model.Cursor) bool { return slices.Contains(s.Stop.Tracks, u.Track) })
-		if len(all) == 0 || all[0].Partition.Longest.Span() > s.Stop.To.Sub(s.Stop.From)/2 {
-			continue // an open transaction can have kept the records from it
-		}
-		v := check.SeenAt(model.Seen{At: s.Stop.From}, model.Seen{At: s.Stop.To})
-		f := signs.Reads(q, v, all, "%s made no progress on %s for %s", signs.Reader(all[0]), signs.ReadPlaces(all), words.Duration(v.Span()))
-		f.Head("%s was stuck for %s", signs.HeadName(all[0]), words.Duration(v.Span()))
-		f.Silence, f.Count, f.Restored = v.Span(), 1, s.State == flow.KeepsUp || s.State == flow.Stopped
-		f.Say("Its committed offset stood still from %s to %s, although it had members and records waited",
-			words.Clock(v.First), words.Clock(v.Last))
-		if !f.Restored {
-			f.Say("It moves again, and its oldest unread record has waited %s", waitText(s))
-		}
-		signs.SeeLag(q, f, s.Group)
-	}
-}
-
-// hadSameMembers reports whether a group has had members throughout its stop.
-func hadSameMembers(s *signs.Standing) bool {
-	if s.Group == nil || s.Cursors[0].Flow.IsPositions || s.Group.OnlyDescribed() {
-		return false
-	}
-	return slices.ContainsFunc(signs.Members(s.Group), func(m *model.Member) bool {
-		return m.Joined.At.Before(s.Stop.From) && !m.Heard.At.Before(s.Stop.To)
-	})
 }

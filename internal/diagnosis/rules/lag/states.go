@@ -6,6 +6,7 @@ import (
 
 	"github.com/kscope/kscope/internal/base/lists"
 	"github.com/kscope/kscope/internal/diagnosis/check"
+	"github.com/kscope/kscope/internal/diagnosis/episode"
 	"github.com/kscope/kscope/internal/diagnosis/finding"
 	"github.com/kscope/kscope/internal/diagnosis/flow"
 	"github.com/kscope/kscope/internal/diagnosis/model"
@@ -29,6 +30,11 @@ var (
 		When:     check.Doc("Nothing shows yet how long the group usually pauses."),
 	}
 )
+
+// isTellable reports whether a pass tells the open episodes of a flow. A replay leaves them to the present, if that has the flow.
+func isTellable(q *check.Pass, s *signs.Standing) bool {
+	return !q.IsReplay || q.View.Includes(&episode.Episode{ID: episode.ID{Group: s.Group.Name, Topic: s.Topic}})
+}
 
 // attach makes a finding the state of a flow.
 func attach(f *check.Draft, s *signs.Standing) {

@@ -24,6 +24,14 @@ var caseOddRecord = &check.Case{
 		contrast.OddSize),
 }
 
+// storyOf returns the episodes of a stop with its beginning. It is zero if no partition stands still.
+func storyOf(s *signs.Stop) finding.Story {
+	if len(s.Set) == 0 {
+		return finding.Story{}
+	}
+	return finding.Story{Episodes: s.Stops(), Beside: s.LeftOver(), Start: s.Start(), Pills: len(s.Pills())}
+}
+
 // explainStop adds what the first unread records of some cursors are like, and whether the members keep starting.
 func explainStop(q *check.Pass, f *check.Draft, s *signs.Standing, all []*model.Cursor) {
 	runs := signs.RunsSince(s.Group, s.Since)
@@ -98,7 +106,7 @@ func compareRecord(q *check.Pass, f *check.Draft, s *signs.Standing, all []*mode
 	isExact := slices.Contains(blocked, u)
 	isInPoll := keepsTrying && !slices.ContainsFunc(all, func(u *model.Cursor) bool { return signs.Suspect(u) < 0 })
 	if f.Result().Severity > finding.Notice && (isExact || isInPoll || keepsTrying && precedesRestart(q, s, u)) {
-		blameRecord(f, u)
+		blameRecord(f, u, signs.OddityOf(u))
 		if isExact {
 			countPills(f, blocked, prose.Lower.If(len(sampled) < len(all)))
 			skipPills(q, f, blocked)
@@ -117,8 +125,8 @@ func precedesRestart(q *check.Pass, s *signs.Standing, u *model.Cursor) bool {
 }
 
 // blameRecord makes the suspect of a cursor the cause of a stop.
-func blameRecord(f *check.Draft, u *model.Cursor) {
-	odd, places := signs.OddityOf(u), f.Places
+func blameRecord(f *check.Draft, u *model.Cursor, odd *signs.Oddity) {
+	places := f.Places
 	f.Is(caseOddRecord).At(u.Partition.Place).Blame("%s {is|was} stuck at a poison pill", signs.HeadName(u))
 	f.Places = places
 	f.Offset = new(odd.Offset)

@@ -1,12 +1,17 @@
 package records
 
 import (
+	"slices"
+	"time"
+
 	"github.com/kscope/kscope/internal/base/lists"
 	"github.com/kscope/kscope/internal/diagnosis/audit"
 	"github.com/kscope/kscope/internal/diagnosis/check"
+	"github.com/kscope/kscope/internal/diagnosis/episode"
 	"github.com/kscope/kscope/internal/diagnosis/model"
 	"github.com/kscope/kscope/internal/diagnosis/signs"
 	"github.com/kscope/kscope/internal/diagnosis/words"
+	"github.com/kscope/kscope/internal/text/prose"
 )
 
 const (
@@ -69,41 +74,74 @@ func findCommitBack(q *check.Pass) {
 	}
 }
 
+// handoverTime is the time after a rebalance in which the former owner of a partition can still commit.
+const handoverTime = 10 * time.Second
+
 // reportedBack adds the groups of which only the coordinator shows that their offsets have gone back.
 func reportedBack(q *check.Pass) {
-	isBack := func(_ *model.Cursor, x model.Leap) bool {
-		isUsual := x.InHandover && x.From-x.To < signs.ManyReread
-		return x.To < x.From && !isUsual
+	isBack := func(j signs.Jump) bool {
+		e := j.Last()
+		isInHandover := !j.IsSet() && !e.Changed.IsZero() && e.End.Sub(e.Changed) <= handoverTime
+		return j.To < j.From && !(isInHandover && j.From-j.To < signs.ManyReread)
 	}
-	for _, l := range leapsOf(q, model.Recommitted, isBack) {
-		how := "by " + words.Number(l.size)
-		if l.isPolled { // the group can have gone on before the next poll
-			how = "by at least " + words.Number(l.size)
+	for _, m := range signs.Jumps(q, isBack) {
+		addRewind(q, m)
+	}
+}
+
+func addRewind(q *check.Pass, m move) {
+	u := m[0].Cursor
+	most := 0 // jumps in one partition
+	for _, same := range lists.GroupBy(m, func(j signs.Jump) *model.Cursor { return j.Cursor }) {
+		most = max(most, len(same))
+	}
+	bound := prose.Lower.If(m.isPolled()) // the group can have gone on before the next poll
+	how := "by " + bound.Amount(words.Number(m.size()))
+	if most > 1 { // the same offsets can be in each jump
+		how = words.Count(most, "time")
+	}
+	passed := func(j signs.Jump) []episode.Range { return []episode.Range{{From: j.To, To: j.From}} }
+	f := m.report(q, passed, "the %s of %s went back %s in %s", words.ProgressOf(u.Group).Offset, signs.Reader(u), how, signs.ReadPlaces(m.cursors()))
+
+	areLate := !slices.ContainsFunc(m, func(j signs.Jump) bool { return !j.Last().Next.IsLate })
+	switch {
+	case m[0].IsSet():
+		sayRepeated(q, f, m)
+	case most >= rivalCommits && lacksMembers(u.Group):
+		f.Is(caseRivals)
+		f.Say("The group has no members, so several programs that assign partitions themselves can use its id")
+	case areLate:
+		f.Say("The next commit undid that before any rebalance, so it was probably a late commit, which repeated nothing")
+	default:
+		f.Say("A reset or a seek repeats the records between them. A late commit does so after the next rebalance")
+		if m.isPolled() && most < backCommits { // polls miss the moment without members in which a tool resets offsets
+			f.Remedy = "Find out whether someone has reset the offsets, or a consumer has gone back or committed late."
 		}
-		if l.most > 1 { // the same offsets can be in each leap
-			how = words.Count(l.most, "time")
-		}
-		f := l.report(q, "the %s of %s went back %s in %s",
-			words.ProgressOf(l.cursors[0].Group).Offset, signs.Reader(l.cursors[0]), how, signs.ReadPlaces(l.cursors))
-		switch {
-		case l.areSet:
-			f.Say("The group reads the records between them again")
-		case l.most >= rivalCommits && lacksMembers(l.cursors[0].Group):
-			f.Is(caseRivals)
-			f.Say("The group has no members, so several programs that assign partitions themselves can use its id")
-		case l.areLate:
-			f.Say("The next commit undid that before any rebalance, so it was probably a late commit, which repeated nothing")
-		default:
-			f.Say("A reset or a seek repeats the records between them. A late commit does so after the next rebalance")
-			if l.isPolled && l.most < backCommits { // polls miss the moment without members in which a tool resets offsets
-				f.Remedy = "Find out whether someone has reset the offsets, or a consumer has gone back or committed late."
-			}
-		}
-		if l.size >= signs.ManyReread && !l.areLate {
-			f.Is(caseFarBack)
-		} else if l.most < backCommits {
-			f.Is(caseBackOnce)
-		}
+	}
+	if m.size() >= signs.ManyReread && !areLate {
+		f.Is(caseFarBack)
+	} else if most < backCommits {
+		f.Is(caseBackOnce)
+	}
+}
+
+// sayRepeated adds how many records a group has read again after a tool has moved it back, and how many it still has ahead.
+func sayRepeated(q *check.Pass, f *check.Draft, m move) {
+	u := m[0].Cursor
+	unit := "record"
+	if q.HasMarkers(u.Partition.Topic) || u.Partition.IsCompacted() {
+		unit = "offset"
+	}
+	again := lists.Total(m, func(j signs.Jump) int64 { return j.Repeated(j.Cursor.Committed.V) })
+	f.Head("%s went back by %s", signs.HeadName(u), words.Count(m.size(), unit))
+	f.Show("Its offsets were moved back at %s, %s", words.ClockBefore(f.First, q.Now), m.text())
+	switch {
+	case again == 0:
+		f.Show("It has not read any of them again")
+	case again < m.size():
+		f.Show("It has read %s of them again", words.Number(again))
+	default:
+		f.Show("It has read %s again", words.Count(again, unit))
 	}
 }
 

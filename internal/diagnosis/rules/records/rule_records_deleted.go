@@ -147,9 +147,10 @@ func purgedInAbsence(q *check.Pass) {
 
 // outrunGroups adds the groups of which only the history shows that the start of the log has passed them.
 func outrunGroups(q *check.Pass) {
-	isUntold := func(u *model.Cursor, _ model.Leap) bool {
-		isSeen := func(x model.Leap) bool { return x.Kind == model.Purged || x.IsSet }
-		return u.Lost() == 0 && u.Reset.Count == 0 && !slices.ContainsFunc(u.Leaps, isSeen)
+	isUntold := func(u *model.Cursor, leap model.Leap) bool {
+		isSeen := func(x model.Leap) bool { return x.Kind == model.Purged }
+		wasMoved := slices.ContainsFunc(signs.JumpsOf(q, u), func(j signs.Jump) bool { return j.IsSet() && j.From == leap.From })
+		return u.Lost() == 0 && u.Reset.Count == 0 && !wasMoved && !slices.ContainsFunc(u.Leaps, isSeen)
 	}
 	for _, l := range leapsOf(q, model.Outrun, isUntold) {
 		u, x := l.cursors[0], l.first

@@ -6,6 +6,7 @@ import (
 	"github.com/kscope/kscope/internal/base/lists"
 	"github.com/kscope/kscope/internal/diagnosis/audit"
 	"github.com/kscope/kscope/internal/diagnosis/check"
+	"github.com/kscope/kscope/internal/diagnosis/episode"
 	"github.com/kscope/kscope/internal/diagnosis/finding"
 	"github.com/kscope/kscope/internal/diagnosis/model"
 	"github.com/kscope/kscope/internal/diagnosis/signs"
@@ -120,21 +121,50 @@ func sayUndelivered(f *check.Draft, all []signs.Damaged) {
 
 // setForward adds the groups of which only the coordinator shows that a tool has moved their offsets.
 func setForward(q *check.Pass) {
-	for _, l := range leapsOf(q, model.Recommitted, isForward) {
-		skipped, bound := l.size-l.spared, prose.Upper.If(l.isBound)
-		f := l.report(q, "%s skipped %s of %s", signs.Reader(l.cursors[0]), bound.Amount(words.Count(skipped, "offset")), signs.ReadPlaces(l.cursors))
-		f.Records, f.RecordsBound, f.Certain = skipped, bound, !l.isBound
-		if l.spared > 0 {
-			f.Say("That leaves out %s that the group has read at another time, or has still to read", words.Count(l.spared, "offset"))
+	// A poll does not show from which offset a share group was moved.
+	for _, m := range signs.Jumps(q, func(j signs.Jump) bool { return j.Skipped().Most > 0 && !j.IsPolled() }) {
+		addSkip(q, m)
+	}
+}
+
+func addSkip(q *check.Pass, m move) {
+	u := m[0].Cursor
+	skipped := lists.Total(m, func(j signs.Jump) int64 { return j.Skipped().Most })
+	isBound := skipped > lists.Total(m, func(j signs.Jump) int64 { return j.Skipped().Least })
+	bound := prose.Upper.If(isBound)
+	unread := func(j signs.Jump) []episode.Range { return j.Unread }
+	f := m.report(q, unread, "%s skipped %s of %s", signs.Reader(u), bound.Amount(words.Count(skipped, "offset")), signs.ReadPlaces(m.cursors()))
+	f.Records, f.RecordsBound, f.Certain = skipped, bound, !isBound
+	if spared := m.size() - skipped; spared > 0 {
+		f.Say("That leaves out %s that the group has read at another time, or has still to read", words.Count(spared, "offset"))
+	}
+	f.Is(caseImposed)
+	f.Is(caseChosen)
+	readOffsets(q, f)
+
+	if m.isInDoubt() {
+		f.Retitle("%s may have skipped %s of %s", signs.Reader(u), words.Count(skipped, "offset"), signs.ReadPlaces(m.cursors()))
+		f.Certain = false
+		f.RecordsBound = prose.Upper
+		f.Show("The offset went %s while the group had no members: a move, or a consumer without membership", m.text())
+	}
+	sayStall(q, f, m)
+}
+
+// sayStall adds that a move has passed a record at which the members had stood for the tolerance.
+func sayStall(q *check.Pass, f *check.Draft, m move) {
+	for _, j := range m {
+		stop := j.Stop(q)
+		if stop == nil || stop.Pause-stop.Absent < signs.Tolerance(q, j.Cursor.Group.Name).Wait {
+			continue
 		}
-		f.Is(caseImposed)
-		f.Is(caseChosen)
-		if u := l.cursors[0]; l.stood >= signs.Tolerance(q, u.Group.Name).Wait {
-			f.Is(caseRepair).IsRepair = true
-			f.Blame("%s skipped %s, at which it was stuck", signs.HeadName(u), bound.Amount(words.Count(skipped, "record")))
-			f.Show("Its offset was moved past %s after %s", signs.Record{Place: u.Partition.Place, Offset: l.first.From}.Address(),
-				words.Duration(l.first.Stood))
+		f.Is(caseRepair)
+		if !m.isInDoubt() {
+			f.Blame("%s skipped %s, at which it was stuck", signs.HeadName(j.Cursor), f.RecordsBound.Amount(words.Count(f.Records, "record")))
+			f.Show("Its offset was moved past %s after %s", signs.Record{Place: j.Cursor.Partition.Place, Offset: j.From}.Address(),
+				words.Duration(stop.End.Sub(stop.Start)))
 		}
+		return
 	}
 }
 

@@ -1,0 +1,120 @@
+package episode
+
+import (
+	"slices"
+	"time"
+)
+
+// Attendance is what the members of a group have done during an episode. It is zero if they are unknown.
+type Attendance struct {
+	// Absent is the time for which the group had no members.
+	Absent time.Duration
+	// Vacated is when the last member left before the longest absence, or before a move. It is zero if that is unknown.
+	Vacated Moment
+	// WasTried reports that the group had a member after the record had arrived.
+	WasTried bool
+	// Holder is the member that has had the partition for most of the time, or "".
+	Holder string
+	// Restarts counts the members that have joined and left again, the first of them at FirstRestart.
+	Restarts     int
+	FirstRestart Moment
+	// Relief is when the member joined that has the partition at the end. It is zero if that was before the episode.
+	Relief Moment
+	// Changed is the last join or departure up to the end, or zero.
+	Changed Moment
+}
+
+// attendance summarizes the stays from the start of an episode to a time.
+func (f *Facts) attendance(start Moment, end time.Time) (a Attendance) {
+	if f.Members == nil {
+		return a
+	}
+	stays, ok := f.Members.Stays(start.Time(), end)
+	if !ok {
+		return a
+	}
+	stays = slices.DeleteFunc(stays, func(s Stay) bool { return s.Joined.Earliest().After(end) })
+	slices.SortFunc(stays, func(a, b Stay) int { return a.Joined.Compare(b.Joined) })
+
+	a.addAbsences(stays, start.Time(), end)
+	a.addHolder(stays, start.Time(), end)
+	for _, s := range stays {
+		a.addStay(s, start, end)
+	}
+	return a
+}
+
+// until returns the end of a stay within a period that ends at a time.
+func (s *Stay) until(end time.Time) time.Time {
+	if s.hasLeftBy(end) {
+		return s.Left.Time()
+	}
+	return end
+}
+
+func (s *Stay) hasLeftBy(t time.Time) bool { return !s.Left.IsZero() && !s.Left.Time().After(t) }
+
+// addAbsences adds the parts of a period that no stay covers. The stays are in the order of their joins.
+func (a *Attendance) addAbsences(stays []Stay, from, to time.Time) {
+	var left Moment // of the member that has stayed longest so far
+	var longest time.Duration
+	covered := from
+	addUpTo := func(t time.Time) {
+		length := t.Sub(covered)
+		a.Absent += max(length, 0)
+		if length >= longest {
+			longest = length
+			a.Vacated = left
+		}
+	}
+	for _, s := range stays {
+		if s.Joined.Time().After(covered) {
+			addUpTo(s.Joined.Time())
+		}
+		if !s.hasLeftBy(to) {
+			return
+		}
+		left = Later(left, s.Left)
+		if left.Time().After(covered) {
+			covered = left.Time()
+		}
+	}
+	addUpTo(to)
+}
+
+// addHolder adds the owner whose stay covers most of a period.
+func (a *Attendance) addHolder(stays []Stay, from, to time.Time) {
+	for _, s := range stays {
+		held := s.until(to).Sub(Later(s.Joined, At(from)).Time())
+		if s.Owns && 2*held > to.Sub(from) {
+			a.Holder = s.Name
+			return
+		}
+	}
+}
+
+// addStay adds the join and the departure of a member.
+func (a *Attendance) addStay(s Stay, start Moment, end time.Time) {
+	hasLeft := s.hasLeftBy(end)
+	a.Changed = Later(a.Changed, s.Joined)
+	if hasLeft {
+		a.Changed = Later(a.Changed, s.Left)
+	}
+	// A consumer that fails at a record can leave at once.
+	a.WasTried = a.WasTried || start.Time().Sub(s.until(end)) < time.Second
+
+	if s.Joined.Compare(start) <= 0 {
+		return
+	}
+	// The last commit of a member can share its poll with its departure.
+	isThereAtEnd := !hasLeft || s.Left.Latest().Equal(end)
+	switch {
+	case isThereAtEnd && s.Owns:
+		a.Relief = s.Joined
+	case !isThereAtEnd && a.Restarts == 0:
+		a.Restarts = 1
+		a.FirstRestart = s.Joined
+	case !isThereAtEnd:
+		a.Restarts++
+	}
+}

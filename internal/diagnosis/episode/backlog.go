@@ -1,0 +1,228 @@
+package episode
+
+import (
+	"slices"
+	"time"
+
+	"github.com/kscope/kscope/internal/base/lists"
+)
+
+// The limits of a backlog.
+const (
+	// prompt is the wait that a commit can leave without being late.
+	prompt = 2 * time.Second
+	// baseShare is the part by which a wait can exceed the lowest one before a backlog begins, up to another prompt.
+	baseShare = 10
+	// breakFactor times the pause before it makes a stop the end of a backlog. A slow consumer can have long pauses, but even ones.
+	breakFactor = 2.25
+)
+
+// Climb is what a backlog needs of the commits so far. Nil stands for a group whose last commit was prompt.
+type Climb struct {
+	base    level         // the last commit with about the lowest wait
+	peak    level         // the commit with the highest lag since then
+	least   time.Duration // the lowest wait
+	highest time.Duration // the highest wait since base
+	certain time.Duration // the highest wait that the bounds prove
+	pause   time.Duration // the time before the last commit
+	last    level
+}
+
+// level is how far a commit has left the group behind.
+type level struct {
+	Mark
+	lag  int64
+	wait time.Duration // the likely age of the first record that the commit has left
+}
+
+func (f *Facts) levelOf(m Mark) level {
+	at := m.At.middle()
+	l := level{Mark: m, lag: max(f.Log.End(m.At.Latest())-m.Offset, 0)}
+	if written := f.Log.Written(m.Offset); !written.IsZero() {
+		l.wait = max(at.Sub(written.Time()), 0)
+	}
+	return l
+}
+
+func newClimb(base level) *Climb {
+	return &Climb{base: base, peak: base, last: base, least: base.wait, highest: base.wait}
+}
+
+// climb returns the state after a commit, and the backlog that the commit has ended. stop is the stop before the commit, or nil.
+func (f *Facts) climb(c *Climb, last Mark, next Commit, stop *Episode) (after *Climb, ended *Episode) {
+	if c == nil && !last.At.IsZero() {
+		c = newClimb(f.levelOf(last))
+	}
+	l := f.levelOf(next.Mark)
+	isAdvance := next.Origin == ByConsumer && next.Offset > last.Offset && last.Offset != NoOffset
+	switch {
+	case c == nil:
+		l.At = NotAfter(l.At.Latest()) // the group can have been falling behind before
+	case !isAdvance:
+		ended = c.interrupted(next, stop)
+	case stop != nil && float64(stop.End.Sub(stop.Start)) > breakFactor*float64(c.pause):
+		ended = c.interrupted(next, stop)
+	case c.hasRecovered(l):
+		ended = f.drained(c, next)
+	default:
+		return c.with(l, f.Log.Written(l.Offset)).unlessPrompt(), nil
+	}
+
+	after = newClimb(l)
+	if isAdvance && c != nil {
+		after.pause = l.At.Latest().Sub(last.At.Latest())
+	}
+	return after.unlessPrompt(), ended
+}
+
+// Rise returns by how much the wait has risen since the last stop or move.
+func (c *Climb) Rise() time.Duration {
+	if c == nil {
+		return 0
+	}
+	return c.highest - c.base.wait
+}
+
+func (c *Climb) unlessPrompt() *Climb {
+	if c.last.wait <= prompt || c.last.Offset == NoOffset {
+		return nil
+	}
+	return c
+}
+
+// with returns a copy of the state with a commit that advances, and the arrival of the record at its offset.
+func (c Climb) with(l level, written Moment) *Climb {
+	c.pause = l.At.Latest().Sub(c.last.At.Latest())
+	c.last = l
+	c.least = min(c.least, l.wait)
+	if l.wait <= c.least+min(c.least/baseShare, prompt)+prompt {
+		c.base, c.peak, c.highest, c.certain = l, l, l.wait, 0
+		return &c
+	}
+
+	c.highest = max(c.highest, l.wait)
+	if !written.IsZero() {
+		c.certain = max(c.certain, l.At.Earliest().Sub(written.Latest()))
+	}
+	if l.lag >= c.peak.lag {
+		c.peak = l
+	}
+	return &c
+}
+
+// hasRecovered reports whether a commit has taken back half of the rise. A slow group also gains a little while its producer pauses.
+func (c *Climb) hasRecovered(l level) bool {
+	return c.Rise() >= Least && 2*(l.wait-c.base.wait) <= c.Rise()
+}
+
+// backlog returns the open episode, or nil if the wait has not risen enough up to the highest lag. A burst has its highest lag before
+// its records have waited.
+func (c *Climb) backlog() *Episode {
+	if c == nil || c.peak.wait-c.base.wait < Least {
+		return nil
+	}
+	start := c.base.At.asSeen()
+	if !start.Earliest().IsZero() { // the group has slowed down at some time before the next commits show it
+		start = Between(start.Earliest().Add(-together), start.Latest(), start.Latest().Add(together))
+	}
+	return &Episode{
+		ID: ID{Kind: Backlog, Offset: c.base.Offset}, Start: start, Next: Commit{Mark: c.peak.Mark}, Lag: c.peak.lag, Wait: c.peak.wait,
+		Rise: c.peak.lag - c.base.lag, CertainWait: c.certain,
+	}
+}
+
+// AtPeak returns a backlog that ends at the commit with its highest lag.
+func (e Episode) AtPeak(ending Ending) Episode {
+	e.End = e.Next.At.asSeen()
+	e.Ending, e.EndedAt = ending, e.End
+	return e
+}
+
+// interrupted returns the backlog that a stop or a move has ended, or nil. The stop may be nil.
+func (c *Climb) interrupted(next Commit, stop *Episode) *Episode {
+	open := c.backlog()
+	if open == nil {
+		return nil
+	}
+	e := open.AtPeak("")
+	isRestart := stop == nil || stop.End.Sub(stop.Start) < longestRestart
+	switch {
+	case isRestart && next.Origin != ByConsumer:
+		e.Ending, e.EndedAt = OffsetMoved, next.At.asSeen()
+	case isRestart && stop != nil && stop.Ending == ConsumerJoined:
+		e.Ending, e.EndedAt = ConsumerJoined, stop.EndedAt
+	}
+	return &e
+}
+
+// longestRestart is the time up to which a stop is only the restart that ends a backlog.
+const longestRestart = time.Minute
+
+// drained returns the backlog that the group has worked off, or nil.
+func (f *Facts) drained(c *Climb, next Commit) *Episode {
+	open := c.backlog()
+	if open == nil {
+		return nil
+	}
+	e := open.AtPeak(BacklogDrained)
+	until := e.End.Time().Add(together)
+	if next.At.Latest().Before(until) {
+		until = next.At.Latest()
+	}
+	if joined := f.attendance(e.Start, until).Relief; !joined.IsZero() && gap(joined, e.End) <= together {
+		e.Ending, e.EndedAt = ConsumerJoined, joined
+	}
+	return &e
+}
+
+// Decline are the backlogs of a group in a topic that share their sentences, in the order of their starts.
+type Decline []Episode
+
+// Start returns the beginning of the first backlog.
+func (d Decline) Start() Moment { return d[0].Start }
+
+// Closing returns the backlog that has ended last, or one that is open.
+func (d Decline) Closing() *Episode {
+	last := &d[0]
+	for i := range d {
+		if e := &d[i]; !last.IsOpen() && (e.IsOpen() || e.End.Compare(last.End) > 0) {
+			last = e
+		}
+	}
+	return last
+}
+
+// Rates returns the offsets that the group has read and got in a second, in the partitions of a decline that has ended.
+func (d Decline) Rates() (read, written float64) {
+	for _, same := range lists.GroupBy(d, func(e Episode) int32 { return e.Partition }) {
+		seconds := lists.Total(same, func(e Episode) time.Duration { return e.End.Sub(e.Start) }).Seconds()
+		passed := lists.Total(same, func(e Episode) int64 { return e.Next.Offset - e.Offset })
+		rise := lists.Total(same, func(e Episode) int64 { return e.Rise })
+		read += float64(passed) / max(seconds, 1)
+		written += float64(passed+rise) / max(seconds, 1)
+	}
+	return read, written
+}
+
+// Declines puts the backlogs of a flow into sets. They share one if they overlap, or if only a restart lies between them. pause is the
+// time from which a stop is more than a restart.
+func Declines(all []Episode, pause time.Duration) (sets []Decline) {
+	all = slices.Clone(all)
+	slices.SortStableFunc(all, func(a, b Episode) int { return a.Start.Compare(b.Start) })
+	for _, e := range all {
+		if n := len(sets); n == 0 || !sets[n-1].isContinuedBy(&e, pause) {
+			sets = append(sets, nil)
+		}
+		sets[len(sets)-1] = append(sets[len(sets)-1], e)
+	}
+	return sets
+}
+
+func (d Decline) isContinuedBy(e *Episode, pause time.Duration) bool {
+	last := d.Closing()
+	if last.IsOpen() || e.Start.Compare(last.End) <= 0 {
+		return true
+	}
+	wasRestart := last.Ending != OffsetMoved && last.Ending != BacklogDrained
+	return wasRestart && e.Start.Sub(last.End) < pause
+}

@@ -1,0 +1,133 @@
+package episode
+
+import (
+	"time"
+
+	"github.com/kscope/kscope/internal/text/prose"
+)
+
+// Least is the length of the shortest stop. A default commit interval, and the rebalance of a deployment, take less.
+const Least = 15 * time.Second
+
+// together is the time within which events count as simultaneous. Consumers and their commits take that long to react.
+const together = 15 * time.Second
+
+// Derive returns the episodes of a partition in the order of their ends. A stop next to a move counts however short it is, because the
+// move only divides a longer standstill. With the second result, later facts can continue these.
+func Derive(f Facts) (all []Episode, c *Climb) {
+	add := func(e *Episode) {
+		if e != nil {
+			all = append(all, *e)
+		}
+	}
+	last, c := f.First, f.Climb
+	for _, next := range f.Commits {
+		var backlog *Episode
+		stop := f.endedStop(last, next)
+		c, backlog = f.climb(c, last, next, stop)
+		add(backlog)
+		add(stop)
+		add(f.move(last, next))
+		last = next.Mark
+	}
+	if !f.Now.IsZero() {
+		add(c.backlog())
+		add(f.openStop(last))
+	}
+	return all, c
+}
+
+func (f *Facts) openStop(at Mark) *Episode {
+	e, ok := f.stop(at, f.Now)
+	if !ok {
+		return nil
+	}
+	e.Attendance = f.attendance(e.Start, f.Now)
+	return &e
+}
+
+// stop returns the stop at a mark up to a time, without its members. It fails if no record has waited there by then.
+func (f *Facts) stop(at Mark, until time.Time) (e Episode, ok bool) {
+	if at.Offset == NoOffset || until.IsZero() {
+		return e, false
+	}
+	written := f.Log.Written(at.Offset).unlessVague()
+	if written.IsZero() || written.Time().After(until) {
+		return e, false
+	}
+
+	e.Kind = Stop
+	e.Offset = at.Offset
+	e.Start = Later(at.At, written)
+	e.FollowsMove = at.Origin != ByConsumer
+	e.Lag = max(f.Log.End(until.Add(-time.Millisecond))-at.Offset, 0) // a record of the same moment has not waited
+	e.Wait = max(until.Sub(written.Time()), 0)
+	return e, true
+}
+
+// endedStop returns the stop between two marks, or nil.
+func (f *Facts) endedStop(last Mark, next Commit) *Episode {
+	e, ok := f.stop(last, next.At.Earliest())
+	isBesideMove := e.FollowsMove || next.Origin != ByConsumer
+	if !ok || !isBesideMove && next.At.Latest().Sub(e.Start.Time()) < Least {
+		return nil
+	}
+
+	e.End = next.At.asSeen()
+	e.Next = next
+	e.Attendance = f.attendance(e.Start, e.End.Time())
+	isSeenReading := next.Origin == ByConsumer && next.At.Bound() == prose.Exact && next.Offset != NoOffset
+	if isSeenReading && e.Changed.IsZero() && !e.WasTried {
+		e.Attendance = Attendance{} // a consumer has committed, and the facts have no member at all
+	}
+	e.Ending, e.EndedAt = e.ending()
+	return &e
+}
+
+// ending returns what has led to the commit after a stop.
+func (e *Episode) ending() (Ending, Moment) {
+	gaveUp := At(e.Next.GaveUp)
+	switch {
+	case e.Next.Offset == NoOffset:
+		return "", Moment{}
+	case e.Next.Origin != ByConsumer:
+		return OffsetMoved, e.End
+	case e.Next.GaveUp.After(e.Start.Time()) && gap(gaveUp, e.End) <= together:
+		return RecordGivenUp, gaveUp
+	case e.hasHelped():
+		return ConsumerJoined, e.Relief
+	}
+	return CommitsResumed, e.End
+}
+
+// hasHelped reports whether a new member has ended a stop. One that has stood still for a while itself only counts if the group
+// had lacked members.
+func (e *Episode) hasHelped() bool {
+	if e.Relief.IsZero() {
+		return false
+	}
+	wasNeeded := e.Absent >= e.End.Sub(e.Relief)
+	return wasNeeded || gap(e.Relief, e.End) <= together
+}
+
+// move returns the skip or the rewind from one mark to the next, or nil.
+func (f *Facts) move(last Mark, next Commit) *Episode {
+	var e Episode
+	switch {
+	case last.Offset == NoOffset, next.Offset == NoOffset:
+		return nil
+	case next.Offset < last.Offset:
+		e.Kind = Rewind
+	case next.Offset > last.Offset && next.Origin != ByConsumer:
+		e.Kind = Skip
+	default:
+		return nil
+	}
+
+	e.Offset = last.Offset
+	e.End = next.At.asSeen()
+	e.Start = e.End
+	e.Next = next
+	e.Attendance = f.attendance(e.Start, e.End.Time())
+	return &e
+}

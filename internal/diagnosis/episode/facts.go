@@ -1,0 +1,64 @@
+package episode
+
+import "time"
+
+// NoOffset is the offset of a Mark that deletes the offset of a group.
+const NoOffset = -1
+
+// Mark is a new committed offset.
+type Mark struct {
+	// At is zero for an offset that the group has had for as long as anything shows.
+	At     Moment
+	Offset int64
+	Origin Origin
+}
+
+// Commit is a Mark with the facts that only matter for the episodes which it ends.
+type Commit struct {
+	Mark
+	// IsLate reports that the commit has a recent lower offset, and that the same members have undone it with the next one.
+	IsLate bool
+	// GaveUp is when a share group has last given up a record, or zero.
+	GaveUp time.Time
+	// Finished counts the records that a share group had finished out of order among the offsets that a move passes.
+	Finished Count
+}
+
+// Count is a number within two bounds.
+type Count struct{ Least, Most int64 }
+
+// Stay is the time for which a member was at work in a group.
+type Stay struct {
+	Name string // as texts have it
+	// Joined is zero for a member that is older than the facts, and Left for a member that is still there.
+	Joined, Left Moment
+	// Owns reports that the partition was assigned to the member at some time.
+	Owns bool
+}
+
+// Log has the times at which the records of a partition were written.
+type Log interface {
+	// Written returns when the first record at or after an offset arrived. It is zero if none has.
+	Written(offset int64) Moment
+	// End returns an offset that the log had reached at a time.
+	End(at time.Time) int64
+}
+
+// Members has the members of a group, as one partition sees them.
+type Members interface {
+	// Stays returns the stays that reach into a period, in any order. It fails if the group can read without members, or if
+	// these are unknown.
+	Stays(from, to time.Time) (all []Stay, ok bool)
+}
+
+// Facts are what is known about a group in a partition.
+type Facts struct {
+	// Climb is the result of Derive for the marks up to First, if the facts continue earlier ones.
+	Climb   *Climb
+	First   Mark
+	Commits []Commit // the marks after First, in their order
+	Log     Log
+	Members Members // may be nil
+	// Now is the time up to which the last offset is known to have stayed. If it is zero, no episode is open.
+	Now time.Time
+}

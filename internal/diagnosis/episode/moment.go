@@ -1,0 +1,98 @@
+package episode
+
+import (
+	"time"
+
+	"github.com/kscope/kscope/internal/text/prose"
+)
+
+// precision is the uncertainty up to which a time counts as exact. Clocks differ by that much.
+const precision = 2 * time.Second
+
+// Moment is a time with its bounds. The zero value is a time of which nothing is known.
+type Moment struct {
+	earliest, likely, latest int64 // in nanoseconds since 1970; earliest is 0 if there is no such bound
+}
+
+// At returns an exact moment.
+func At(t time.Time) Moment { return Between(t, t, t) }
+
+// NotAfter returns a moment that can be any time before t.
+func NotAfter(t time.Time) Moment { return Between(time.Time{}, t, t) }
+
+// Between returns a moment within two bounds. The earlier bound can be the zero time.
+func Between(earliest, likely, latest time.Time) Moment {
+	m := Moment{likely: likely.UnixNano(), latest: latest.UnixNano()}
+	if !earliest.IsZero() {
+		m.earliest = earliest.UnixNano()
+	}
+	return m
+}
+
+// IsZero reports whether nothing is known about the moment.
+func (m Moment) IsZero() bool { return m.latest == 0 }
+
+// Time returns the most likely time, or the zero time.
+func (m Moment) Time() time.Time { return timeOf(m.likely) }
+
+// Earliest returns the lower bound, or the zero time if there is none.
+func (m Moment) Earliest() time.Time { return timeOf(m.earliest) }
+
+// Latest returns the upper bound, or the zero time.
+func (m Moment) Latest() time.Time { return timeOf(m.latest) }
+
+func timeOf(nanoseconds int64) time.Time {
+	if nanoseconds == 0 {
+		return time.Time{}
+	}
+	return time.Unix(0, nanoseconds)
+}
+
+// Bound returns how Time relates to the true time.
+func (m Moment) Bound() prose.Bound {
+	switch {
+	case time.Duration(m.latest-m.earliest) <= precision:
+		return prose.Exact
+	case m.likely == m.latest:
+		return prose.Upper
+	}
+	return prose.Rough
+}
+
+// Sub returns the likely time from an earlier moment to m.
+func (m Moment) Sub(earlier Moment) time.Duration { return time.Duration(m.likely - earlier.likely) }
+
+// Compare orders moments by their likely times.
+func (m Moment) Compare(other Moment) int { return m.Time().Compare(other.Time()) }
+
+// Later returns the later of two moments, within the bounds that follow from theirs.
+func Later(a, b Moment) Moment {
+	return Moment{max(a.earliest, b.earliest), max(a.likely, b.likely), max(a.latest, b.latest)}
+}
+
+// asSeen returns the moment with its upper bound as the likely time. Nothing counts as ended before it was seen to end.
+func (m Moment) asSeen() Moment { return Moment{m.earliest, m.latest, m.latest} }
+
+// gap returns the time that is certain to lie between two moments, in either order.
+func gap(a, b Moment) time.Duration {
+	return time.Duration(max(a.earliest-b.latest, b.earliest-a.latest, 0))
+}
+
+// middle returns the time between the bounds, or the upper bound if it is the only one.
+func (m Moment) middle() time.Time {
+	if m.earliest == 0 {
+		return m.Latest()
+	}
+	return timeOf(m.earliest + (m.latest-m.earliest)/2)
+}
+
+// widestEstimate is the distance of two bounds up to which an estimate between them is told. Beyond it, only the bound is.
+const widestEstimate = 20 * time.Second
+
+// unlessVague returns the moment as it was seen if its bounds are far apart.
+func (m Moment) unlessVague() Moment {
+	if time.Duration(m.latest-m.earliest) > widestEstimate {
+		return m.asSeen()
+	}
+	return m
+}

@@ -1,0 +1,114 @@
+package history
+
+import (
+	"cmp"
+	"maps"
+	"slices"
+	"time"
+
+	"github.com/kscope/kscope/internal/diagnosis/episode"
+	"github.com/kscope/kscope/internal/diagnosis/model"
+	"github.com/kscope/kscope/internal/traffic"
+)
+
+// stay is the time of a member in its group, with all partitions that it has had.
+type stay struct {
+	episode.Stay
+	places map[model.Place]bool
+}
+
+// assignment is the time from which a partition belongs to a member.
+type assignment struct {
+	at     int64
+	place  model.Place
+	member string // its id
+}
+
+// roster has the members of a group through its history.
+type roster struct {
+	stays       []*stay
+	assignments []assignment // in the order of their times
+	isKnown     bool         // otherwise the group only stores offsets, or nothing shows its members
+	isShared    bool
+
+	present map[string]*stay       // by the ids of the members, while the roster is built
+	owners  map[model.Place]string // the same
+}
+
+// newRoster needs the members from before the first change.
+func (r *Replay) newRoster() *roster {
+	v := &roster{present: map[string]*stay{}, owners: map[model.Place]string{}}
+	members := maps.Clone(r.members)
+	v.update(members, 0, episode.Moment{})
+	for i := range r.Changes {
+		c := &r.Changes[i]
+		apply(c, members)
+		v.update(members, c.At, episode.At(time.UnixMilli(c.At)))
+		v.isKnown = !c.Whole || c.Type != ""
+		v.isShared = c.Protocol == model.ShareProtocol
+	}
+	if len(r.Changes) == 0 && r.present != nil {
+		v.isKnown = !r.present.OnlyStores()
+		v.isShared = r.present.Protocol == model.ShareProtocol
+	}
+	v.present, v.owners = nil, nil
+	return v
+}
+
+// update adds the members that a group has from a time on.
+func (v *roster) update(members map[string]traffic.RecordedMember, millis int64, at episode.Moment) {
+	for id, s := range v.present {
+		if _, stays := members[id]; !stays {
+			s.Left = at
+			delete(v.present, id)
+		}
+	}
+	for _, id := range slices.Sorted(maps.Keys(members)) {
+		m := members[id]
+		s := v.present[id]
+		if s == nil {
+			s = &stay{Stay: episode.Stay{Name: cmp.Or(m.Client, m.ID), Joined: at}, places: map[model.Place]bool{}}
+			v.present[id] = s
+			v.stays = append(v.stays, s)
+		}
+		for topic, indexes := range m.Assigned {
+			for _, index := range indexes {
+				v.assign(model.Place{Topic: topic, Index: index}, id, millis)
+			}
+		}
+	}
+}
+
+func (v *roster) assign(p model.Place, member string, at int64) {
+	v.present[member].places[p] = true
+	if v.owners[p] != member {
+		v.owners[p] = member
+		v.assignments = append(v.assignments, assignment{at, p, member})
+	}
+}
+
+// partitionRoster implements episode.Members for one partition.
+type partitionRoster struct {
+	*roster
+	place model.Place
+}
+
+// Stays implements episode.Members.
+func (v partitionRoster) Stays(from, to time.Time) (all []episode.Stay, ok bool) {
+	var last episode.Stay // the last departure before the period
+	for _, s := range v.stays {
+		own := s.Stay
+		own.Owns = v.isShared || len(s.places) == 0 || s.places[v.place]
+		switch {
+		case s.Joined.Time().After(to):
+		case s.Left.IsZero(), !s.Left.Time().Before(from):
+			all = append(all, own)
+		case s.Left.Compare(last.Left) > 0:
+			last = own
+		}
+	}
+	if !last.Left.IsZero() {
+		all = append(all, last)
+	}
+	return all, v.isKnown
+}

@@ -1,0 +1,84 @@
+package model
+
+import (
+	"slices"
+	"time"
+
+	"github.com/kscope/kscope/internal/diagnosis/episode"
+	"github.com/kscope/kscope/internal/traffic"
+)
+
+// This file has the facts about a cursor that its episodes need besides its offsets.
+
+// Stays implements episode.Members.
+func (u *Cursor) Stays(_, _ time.Time) (all []episode.Stay, ok bool) {
+	g := u.Group
+	if g == nil || g.OnlyStores() || !g.Status.Seen.Known() && len(g.members)+len(g.Former) == 0 {
+		return nil, false
+	}
+	for _, m := range slices.Concat(g.Former, g.Members()) {
+		all = append(all, episode.Stay{Name: m.Name(), Joined: u.momentOf(m.Joined), Left: u.momentOf(m.Left.Seen), Owns: u.wasOwnedBy(m)})
+	}
+	return all, true
+}
+
+// momentOf returns the time of a change of the members. A poll only shows that it has happened.
+func (u *Cursor) momentOf(s Seen) episode.Moment {
+	g := u.Group
+	switch {
+	case !s.Known():
+		return episode.Moment{}
+	case !g.OnlyDescribed(), g.IsRecalledAt(s.At):
+		return episode.At(s.At)
+	}
+	return episode.NotAfter(s.At)
+}
+
+func (u *Cursor) wasOwnedBy(m *Member) bool {
+	if u.Group.Protocol == ShareProtocol {
+		return true // any member can get any record
+	}
+	return m == u.Owner || m == u.lastOwner || u.Handover != nil && m == u.Handover.From
+}
+
+// mostSamples is the number of samples that a cursor keeps from its polls. A watch only needs that of the stop which has just ended.
+const mostSamples = 4
+
+// SampleAt returns the records around an offset at which the group has stood, or nil.
+func (u *Cursor) SampleAt(offset int64) *traffic.Sample {
+	if b := u.Backlog(); b != nil && b.Offset == offset {
+		return b.Sample
+	}
+	all := u.samples
+	if log := u.Partition.Recorded; log != nil {
+		all = log.Stops
+	}
+	if i := slices.IndexFunc(all, func(s traffic.Stop) bool { return s.Offset == offset }); i >= 0 {
+		return &all[i].Sample
+	}
+	return nil
+}
+
+// keepSample keeps the sample of an offset that the group has left, so that a stop still has its cause after its end.
+func (c *Cluster) keepSample(u *Cursor) {
+	b := u.backlog
+	if b == nil || b.Sample == nil || b.Offset == u.Committed.V {
+		return
+	}
+	j := own(c, &u.Jumps)
+	j.samples = append(j.samples[max(len(j.samples)+1-mostSamples, 0):], traffic.Stop{Offset: b.Offset, Sample: *b.Sample})
+}
+
+// recallSamples adds the samples of the stops in a history.
+func (c *Cluster) recallSamples(u, old *Cursor) {
+	if log := old.Partition.Recorded; log != nil && len(log.Stops) > 0 {
+		j := own(c, &u.Jumps)
+		j.samples = slices.Concat(log.Stops, j.samples[max(len(j.samples)-mostSamples, 0):])
+	}
+}
+
+// HasFlow reports whether the cluster follows the offsets of a group in a topic.
+func (c *Cluster) HasFlow(group, topic string) bool {
+	g := c.Group(group)
+	return g != nil && c.flows[flowKey{group: g, topic: topic}] != nil
+}

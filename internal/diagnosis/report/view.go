@@ -1,0 +1,85 @@
+package report
+
+import (
+	"slices"
+	"time"
+
+	"github.com/kscope/kscope/internal/diagnosis/check"
+	"github.com/kscope/kscope/internal/diagnosis/episode"
+	"github.com/kscope/kscope/internal/diagnosis/finding"
+	"github.com/kscope/kscope/internal/diagnosis/flow"
+	"github.com/kscope/kscope/internal/diagnosis/model"
+	"github.com/kscope/kscope/internal/diagnosis/signs"
+)
+
+// This file selects the episodes that have ended, for each way of looking at a cluster:
+//
+//	traffic    all of them
+//	a check    the recent moves
+//	--group    also the recent stops, so that the check knows the stop that a repair has just ended
+//	--since    all in the period
+//	--watch    the end of each warning, and each move once
+
+// view returns the selection of a pass.
+func (r *Report) view() check.View {
+	switch {
+	case !r.cluster.Asked:
+		return check.View{}
+	case r.isReplay:
+		return check.View{Selects: r.lacksInPresent}
+	case r.watch != nil:
+		return check.View{Selects: r.isNews, Warned: r.store.Warned()}
+	}
+	return check.View{Selects: r.isInCheck}
+}
+
+// isInCheck reports whether an episode belongs to a single check.
+func (r *Report) isInCheck(e *episode.Episode) bool {
+	since, isAsked := r.store.AskedSince(e.Group)
+	if e.IsMove() && r.history == nil {
+		since, isAsked = model.Earlier(since, r.cluster.Now.Add(-memory)), true
+	}
+	return isAsked && !e.End.Time().Before(since)
+}
+
+// lacksInPresent reports whether an episode of a replay belongs to a flow that no longer exists. The present has the others.
+func (r *Report) lacksInPresent(e *episode.Episode) bool {
+	return r.isLastRound && !r.present.HasFlow(e.Group, e.Topic)
+}
+
+// isNews reports whether a round of a watch has a move. The history can show it several rounds after it has happened.
+func (r *Report) isNews(e *episode.Episode) bool {
+	end := e.End.Time()
+	if !e.IsMove() || end.Before(r.watch.first.Add(-r.Window)) {
+		return false
+	}
+	isTold := slices.ContainsFunc(r.watch.moves, func(told episode.Episode) bool { return told.IsSame(e) })
+	return !isTold || r.round.Sub(end) <= r.Window
+}
+
+// noteMoves keeps the moves of a round for as long as the model can have them.
+func (w *watch) noteMoves(all finding.Incidents, now time.Time) {
+	w.moves = slices.DeleteFunc(w.moves, func(e episode.Episode) bool {
+		return all.Has(func(f *finding.Finding) bool { return f.Story.Tells(&e) }) || now.Sub(e.End.Time()) > flow.Dormant
+	})
+	for f := range all.Findings() {
+		if f.Story.IsMove() {
+			w.moves = append(w.moves, f.Story.Episodes...)
+		}
+	}
+}
+
+// recentSince returns the time after which an incident of a named group must have ended to matter for its present.
+func (r *Report) recentSince(group string) time.Time {
+	since := r.cluster.Now.Add(-memory)
+	g := r.cluster.Group(group)
+	if g == nil {
+		return since
+	}
+	for _, s := range signs.StandingsOf(r.inquire(), g) {
+		if s.State > flow.KeepsUp {
+			since = model.Earlier(since, s.Since)
+		}
+	}
+	return since
+}

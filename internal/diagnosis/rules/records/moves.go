@@ -1,0 +1,105 @@
+package records
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/kscope/kscope/internal/base/lists"
+	"github.com/kscope/kscope/internal/diagnosis/check"
+	"github.com/kscope/kscope/internal/diagnosis/episode"
+	"github.com/kscope/kscope/internal/diagnosis/finding"
+	"github.com/kscope/kscope/internal/diagnosis/model"
+	"github.com/kscope/kscope/internal/diagnosis/signs"
+	"github.com/kscope/kscope/internal/diagnosis/words"
+)
+
+// move are the jumps of a group in a topic that share their sentences, in the order of their times.
+type move []signs.Jump
+
+// cursors returns those of the jumps, in the order of their partitions.
+func (m move) cursors() []*model.Cursor {
+	all := lists.Map(m, func(j signs.Jump) *model.Cursor { return j.Cursor })
+	slices.SortFunc(all, signs.CompareCursors)
+	return slices.Compact(all)
+}
+
+// size returns the number of offsets between the ends of the jumps.
+func (m move) size() int64 {
+	return lists.Total(m, func(j signs.Jump) int64 { return max(j.To-j.From, j.From-j.To) })
+}
+
+func (m move) isPolled() bool { return slices.ContainsFunc(m, signs.Jump.IsPolled) }
+
+// isInDoubt reports whether a consumer without membership can have made the commits.
+func (m move) isInDoubt() bool { return m[0].Last().Next.Origin == episode.ByUnknown }
+
+// inOrder returns the jumps in the order of their partitions.
+func (m move) inOrder() move {
+	m = slices.Clone(m)
+	slices.SortStableFunc(m, func(a, b signs.Jump) int { return signs.CompareCursors(a.Cursor, b.Cursor) })
+	return m
+}
+
+// text lists both offsets of the first jumps.
+func (m move) text() string {
+	return words.Some(lists.Map(m.inOrder(), func(j signs.Jump) string {
+		return fmt.Sprintf("from %d to %d in %s", j.From, j.To, j.Cursor.Partition.Place)
+	}))
+}
+
+// report adds a finding that tells the moves, with the offsets that a function returns for each jump.
+func (m move) report(q *check.Pass, offsets func(signs.Jump) []episode.Range, format string, args ...any) *check.Draft {
+	story := finding.Story{Start: m[0].First().End}
+	for _, j := range m {
+		story.Episodes = append(story.Episodes, j.Moves...)
+		story.End = episode.Later(story.End, j.Last().End)
+	}
+	v := check.SeenAt(model.Seen{At: story.Start.Time()}, model.Seen{At: story.End.Time()})
+	v.Count = int64(len(m))
+	f := signs.Reads(q, v, m.cursors(), format, args...)
+	f.Story = story
+	for _, j := range m.inOrder() {
+		for _, r := range offsets(j) {
+			f.Offsets = append(f.Offsets, finding.Range{Partition: j.Cursor.Partition.Index, First: r.From, Last: r.To - 1})
+		}
+	}
+
+	if m.isPolled() {
+		f.Say("Between two polls, the offset moved %s", m.text())
+	} else {
+		f.Say("The offset moved %s", m.text())
+	}
+	if m[0].IsSet() {
+		f.Is(caseSetByTool)
+	}
+	if m[0].IsSet() && !m.isInDoubt() {
+		f.Say("The group had no members at %s, so its offsets were set from outside", words.Clock(f.First))
+	}
+	return f
+}
+
+// mostRanges is the number of ranges in one command, so that it fits into the command line of any shell.
+const mostRanges = 200
+
+// readOffsets adds the command that reads the offsets of a finding.
+func readOffsets(q *check.Pass, f *check.Draft) {
+	if len(f.Offsets) > mostRanges || strings.HasPrefix(f.Subject.Topic, "-") {
+		return
+	}
+	// The flag takes one range for each partition, so further ranges get commands of their own.
+	var commands [][]string
+	counts := map[int32]int{}
+	for _, r := range f.Offsets {
+		if counts[r.Partition] == len(commands) {
+			commands = append(commands, nil)
+		}
+		commands[counts[r.Partition]] = append(commands[counts[r.Partition]], fmt.Sprintf("%d@%d-%d", r.Partition, r.First, r.Last))
+		counts[r.Partition]++
+	}
+	for _, ranges := range commands {
+		if text, ok := check.Command("kscope", "records", q.Summary.Name, f.Subject.Topic, "--ranges", strings.Join(ranges, ",")); ok {
+			f.Commands = append(f.Commands, finding.Command{Text: text, ReadsLoss: true})
+		}
+	}
+}

@@ -1,0 +1,265 @@
+package signs
+
+import (
+	"cmp"
+	"slices"
+	"time"
+
+	"github.com/kscope/kscope/internal/base/lists"
+	"github.com/kscope/kscope/internal/diagnosis/check"
+	"github.com/kscope/kscope/internal/diagnosis/episode"
+	"github.com/kscope/kscope/internal/diagnosis/flow"
+	"github.com/kscope/kscope/internal/diagnosis/model"
+)
+
+// This file selects the stops of groups, and puts them into sets. Their times come from package episode.
+
+// Stop is a set of standstills with their cursors.
+type Stop struct {
+	episode.Set
+	Cursors []*model.Cursor // of each standstill
+	// IsWhole reports that a stop which is over has had the whole flow, because no partition has moved for much of its time.
+	IsWhole bool
+}
+
+// PillOf returns the record at which the standstill with an index has failed, or nil.
+func (s *Stop) PillOf(i int) *Oddity {
+	if !s.Set[i].IsPill {
+		return nil
+	}
+	return OddityAt(s.Cursors[i], s.Set[i].First().Offset)
+}
+
+// standstill is an episode.Standstill with the evidence for its severity.
+type standstill struct {
+	episode.Standstill
+	cursor    *model.Cursor
+	pause     time.Duration // the sum of flow.Ended.Pause
+	first     *flow.Ended   // nil if the first stop is open
+	isRestart bool          // the repair of another stop explains it
+}
+
+// identified returns an episode with the names of its cursor.
+func identified(u *model.Cursor, e episode.Episode) episode.Episode {
+	e.Group, e.Topic, e.Partition = u.Group.Name, u.Partition.Topic, u.Partition.Index
+	return e
+}
+
+// endedOf has the episodes of each track that have ended.
+var endedOf = check.NewSign(func(*check.Pass) map[*model.Consumption]map[*flow.Track][]flow.Ended {
+	return map[*model.Consumption]map[*flow.Track][]flow.Ended{}
+})
+
+// ended returns the episodes of a cursor that have ended, in their order.
+func ended(q *check.Pass, u *model.Cursor) []flow.Ended {
+	if u.Group == nil || u.Flow == nil || len(u.Flow.Episodes()) == 0 {
+		return nil
+	}
+	byFlow := endedOf.Of(q)
+	if byFlow[u.Flow] == nil {
+		byFlow[u.Flow] = lists.IndexBy(u.Flow.Episodes(), func(e flow.Ended) *flow.Track { return e.Track })
+	}
+	return byFlow[u.Flow][u.Track]
+}
+
+// standstills returns those of a cursor in their order. With a head, the last one is open.
+func standstills(q *check.Pass, u *model.Cursor, head *flow.Head) (all []*standstill) {
+	add := func(e episode.Episode, v *flow.Ended) {
+		e = identified(u, e)
+		if n := len(all); n == 0 || !all[n-1].IsContinuedBy(&e) {
+			all = append(all, &standstill{cursor: u, first: v})
+			all[len(all)-1].IsPill = isAtPill(u, &e)
+		}
+		s := all[len(all)-1]
+		s.Stops = append(s.Stops, e)
+		if v != nil {
+			s.pause, s.Freed = s.pause+v.Pause, v.Freed
+		}
+	}
+	past := ended(q, u)
+	for i, v := range past {
+		if v.Kind == episode.Stop {
+			add(v.Episode, &past[i])
+		}
+	}
+	if head != nil {
+		add(head.Stop(), nil)
+	}
+	return all
+}
+
+// isAtPill reports whether a stop is at a suspect that a consumer has met. A suspect that only follows in the same poll needs
+// a member that has stayed or has kept trying, because any backlog has some odd record by chance.
+func isAtPill(u *model.Cursor, e *episode.Episode) bool {
+	odd := OddityAt(u, e.Offset)
+	if odd == nil || !odd.IsSuspect {
+		return false
+	}
+	areMembersUnknown := e.Attendance == episode.Attendance{}
+	if odd.Offset == odd.Sample.Offset {
+		return e.WasTried || areMembersUnknown && e.IsOpen()
+	}
+	wasThere := u.Track.Arrival(odd.Offset).Sub(e.Start.Time()) < flow.Strict
+	wasPassed := e.IsOpen() || e.Next.Offset > odd.Offset // otherwise the group has gone on with the same record ahead
+	return wasThere && wasPassed && (e.Holder != "" || e.Restarts > 0)
+}
+
+// flowStandstills has the standstills of each flow that has been asked for.
+var flowStandstills = check.NewSign(func(*check.Pass) map[*Standing][]*standstill { return map[*Standing][]*standstill{} })
+
+// standstills returns those of a flow, open or not.
+func (s *Standing) standstills(q *check.Pass) []*standstill {
+	all, isKnown := flowStandstills.Of(q)[s]
+	if isKnown {
+		return all
+	}
+	for i, u := range s.Cursors {
+		var head *flow.Head
+		if s.heads[i].Waiting > 0 && (s.IsStanding() && s.Concerns(u) || len(ended(q, u)) > 0) {
+			head = &s.heads[i]
+		}
+		all = append(all, standstills(q, u, head)...)
+	}
+	all = s.cutAtMoves(q, all)
+	flowStandstills.Of(q)[s] = all
+	return all
+}
+
+// cutAtMoves divides the standstills that outlast the repair of another partition, so that no two incidents tell the same time.
+func (s *Standing) cutAtMoves(q *check.Pass, all []*standstill) []*standstill {
+	repaired := lists.Where(all, func(v *standstill) bool {
+		return v.Last().Ending == episode.OffsetMoved && !v.IsDeserted() && v.pause > s.limitOf(q, v)
+	})
+	slices.SortStableFunc(repaired, func(a, b *standstill) int { return a.End().Compare(b.End()) })
+	isRepaired := lists.Set(repaired)
+	for i, stop := range repaired {
+		if i > 0 && stop.End() == repaired[i-1].End() {
+			continue // one move has repaired several partitions
+		}
+		for _, v := range all {
+			v.isRestart = v.isRestart || !isRepaired[v] && v.IsRestartFor(stop.End())
+			if v.isRestart || !v.IsHeldBy(&stop.Standstill) {
+				continue
+			}
+			before, after := v.Cut(stop.End())
+			if after != nil {
+				all = append(all, &standstill{Standstill: *after, cursor: v.cursor, pause: max(v.pause-before.Length(), 0), first: v.first})
+			}
+			v.Standstill = *before
+		}
+	}
+	return all
+}
+
+// openStandstills returns those of some cursors that are a reason for the state of their flows.
+func openStandstills(q *check.Pass, all []*model.Cursor) (open []*standstill) {
+	isWanted := lists.Set(all)
+	for _, same := range lists.GroupBy(all, func(u *model.Cursor) *model.Consumption { return u.Flow }) {
+		if s := StandingOf(q, same[0]); s != nil {
+			open = append(open, lists.Where(s.standstills(q), func(v *standstill) bool {
+				return v.IsOpen() && isWanted[v.cursor] && s.Concerns(v.cursor)
+			})...)
+		}
+	}
+	return open
+}
+
+// OpenStops puts some cursors of a flow that stand still into the sets that share their sentences.
+func OpenStops(q *check.Pass, all []*model.Cursor) []*Stop {
+	return bundle(openStandstills(q, all), StandingOf(q, all[0]).Usual)
+}
+
+// OpenStop returns one set for some cursors of a group, of which some stand still.
+func OpenStop(q *check.Pass, all []*model.Cursor) *Stop {
+	open := openStandstills(q, all)
+	slices.SortStableFunc(open, func(a, b *standstill) int { return a.Start().Compare(b.Start()) })
+	return &Stop{
+		Set:     lists.Map(open, func(s *standstill) *episode.Standstill { return &s.Standstill }),
+		Cursors: lists.Map(open, func(s *standstill) *model.Cursor { return s.cursor }),
+	}
+}
+
+func bundle(all []*standstill, usual time.Duration) []*Stop {
+	cursors := map[*episode.Standstill]*model.Cursor{}
+	isWhole := map[*episode.Standstill]bool{}
+	for _, s := range all {
+		cursors[&s.Standstill] = s.cursor
+		isWhole[&s.Standstill] = s.first != nil && s.first.IsWhole
+	}
+	sets := episode.Bundle(lists.Map(all, func(s *standstill) *episode.Standstill { return &s.Standstill }), 2*usual)
+	return lists.Map(sets, func(set episode.Set) *Stop {
+		return &Stop{
+			Set: set, Cursors: lists.Map(set, func(s *episode.Standstill) *model.Cursor { return cursors[s] }),
+			IsWhole: slices.ContainsFunc(set, func(s *episode.Standstill) bool { return isWhole[s] }),
+		}
+	})
+}
+
+// EndedStops has the stops that are over, deserve attention, and belong to the view.
+var EndedStops = check.NewSign(func(q *check.Pass) (all []*Stop) {
+	hasPast := func(s *Standing) bool { return s.Group != nil && len(s.Cursors[0].Flow.Episodes()) > 0 }
+	for _, flows := range lists.GroupBy(lists.Where(Standings.Of(q), hasPast), func(s *Standing) *model.Group { return s.Group }) {
+		all = append(all, endedStops(q, flows)...)
+	}
+	return all
+})
+
+// endedStops returns the stops of the flows of a group. A partition whose records are rare begins to wait late, so half of its limit
+// is enough to be a part of a stop.
+func endedStops(q *check.Pass, flows []*Standing) []*Stop {
+	var all []*standstill
+	var usual time.Duration
+	isTold := map[*episode.Standstill]bool{}
+	for _, s := range flows {
+		usual = max(usual, s.Usual)
+		for _, v := range lists.Where(s.standstills(q), func(v *standstill) bool { return !v.IsOpen() }) {
+			if v.IsHeld() {
+				all = append(all, v) // it is a part of the stop that holds it
+				continue
+			}
+			limit := s.limitOf(q, v)
+			wasWarnedOf := slices.ContainsFunc(v.Stops, func(e episode.Episode) bool { return q.View.HasWarnedOf(&e) })
+			isTold[&v.Standstill] = wasWarnedOf || !v.isRestart && v.pause > limit && q.View.Includes(v.Last())
+			if wasWarnedOf || !v.isRestart && 2*v.pause >= limit {
+				all = append(all, v)
+			}
+		}
+	}
+	return lists.Where(bundle(all, usual), func(s *Stop) bool {
+		return slices.ContainsFunc(s.Set, func(v *episode.Standstill) bool { return isTold[v] })
+	})
+}
+
+// limitOf returns the pause from which a standstill that has ended deserves attention.
+func (s *Standing) limitOf(q *check.Pass, v *standstill) time.Duration {
+	tolerance := pastTolerance(q, s.Group)
+	hasFailed := v.IsPill && s.Usual < flow.Default || v.First().Restarts >= LeastRestarts && v.Last().Restarts >= LeastRestarts
+	if hasFailed {
+		return tolerance.Wait // no habit excuses that
+	}
+	interval, _ := CommitInterval(q, s.Group)
+	return v.cursor.Flow.StopLimit(v.first, &flow.Present{Interval: interval}, tolerance)
+}
+
+// pastTolerance returns the tolerance for episodes that have ended. Their length is known, so no observation is too short for the default.
+func pastTolerance(q *check.Pass, g *model.Group) flow.Tolerance {
+	return flow.ToleranceFor(statedTolerance(q, g.Name), q.Asked && IsNamed(q, g.Name), flow.Dormant)
+}
+
+// continueStop dates a flow that has stopped by its standstills, which can begin before or after a move.
+func (s *Standing) continueStop(q *check.Pass) {
+	if len(s.Cursors[0].Flow.Episodes()) == 0 {
+		return
+	}
+	open := lists.Where(s.standstills(q), func(v *standstill) bool { return v.IsOpen() && s.Concerns(v.cursor) })
+	if open != nil {
+		start := slices.MinFunc(open, func(a, b *standstill) int { return a.Start().Compare(b.Start()) }).Start()
+		s.Since, s.SinceBound = start.Time(), start.Bound()
+	}
+}
+
+// WaitsAt reports whether records still wait at the offset of an episode.
+func (s *Standing) WaitsAt(e episode.Episode) bool {
+	i, found := slices.BinarySearchFunc(s.Cursors, e.Partition, func(u *model.Cursor, index int32) int { return cmp.Compare(u.Partition.Index, index) })
+	return found && s.Topic == e.Topic && s.heads[i].Waiting > 0 && s.heads[i].Track.Offset() == e.Offset
+}

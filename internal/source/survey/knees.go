@@ -1,0 +1,71 @@
+package survey
+
+import (
+	"math"
+	"slices"
+	"sort"
+
+	"github.com/kscope/kscope/internal/diagnosis/flow"
+	"github.com/kscope/kscope/internal/traffic"
+)
+
+// mostKnees is the number of changes of pace that are probed in a partition of a suspect.
+const mostKnees = 8
+
+// planKnees adds probes where the pace of some groups changes. Either their producers have changed then, or a backlog begins or ends.
+func (q *inquiry) planKnees(groups []*traffic.GroupHistory, probers map[partition]*prober) {
+	var unpacker traffic.Unpacker
+	for _, g := range groups {
+		for _, u := range g.Cursors {
+			p := partition{u.Topic, u.Partition}
+			x := probers[p]
+			if x == nil {
+				continue
+			}
+			commits := unpacker.Marks(u)
+			first := sort.Search(len(commits), func(i int) bool { return commits[i].At >= max(g.Complete, q.result.From.UnixMilli()) })
+			for _, at := range knees(commits[first:]) {
+				if q.isLocalAt(p, at) {
+					x.planned = append(x.planned, at-afterCommit.Milliseconds())
+				}
+			}
+		}
+	}
+}
+
+// knees returns the times of the commits that are farthest from an even pace, as the algorithm of Douglas and Peucker finds them.
+func knees(commits []traffic.Mark) (times []int64) {
+	parts := [][]traffic.Mark{commits}
+	for len(times) < mostKnees {
+		best, knee, farthest := -1, 0, float64(flow.Strict.Milliseconds())
+		for i, part := range parts {
+			if j, distance := farthestCommit(part); distance > farthest {
+				best, knee, farthest = i, j, distance
+			}
+		}
+		if best < 0 {
+			break
+		}
+		part := parts[best]
+		times = append(times, part[knee].At)
+		parts = slices.Replace(parts, best, best+1, part[:knee+1], part[knee:])
+	}
+	return times
+}
+
+// farthestCommit returns the index of the commit that is farthest from an even pace between the first and the last one, and that
+// distance in milliseconds.
+func farthestCommit(all []traffic.Mark) (index int, distance float64) {
+	if len(all) < 3 || all[len(all)-1].Offset <= all[0].Offset {
+		return 0, 0
+	}
+	first, last := all[0], all[len(all)-1]
+	perOffset := float64(last.At-first.At) / float64(last.Offset-first.Offset)
+	for i := 1; i+1 < len(all); i++ {
+		d := math.Abs(float64(all[i].At-first.At) - perOffset*float64(all[i].Offset-first.Offset))
+		if d > distance {
+			index, distance = i, d
+		}
+	}
+	return index, distance
+}
