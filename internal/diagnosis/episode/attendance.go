@@ -3,6 +3,8 @@ package episode
 import (
 	"slices"
 	"time"
+
+	"github.com/kscope/kscope/internal/base/lists"
 )
 
 // Attendance is what the members of a group have done during an episode. It is zero if they are unknown.
@@ -15,6 +17,8 @@ type Attendance struct {
 	WasTried bool
 	// Holder is the member that has had the partition for most of the time, or "".
 	Holder string
+	// Heir is the member that has the partition at the end, if that is not the Holder. Otherwise it is "".
+	Heir string
 	// Restarts counts the members that have joined and left again, the first of them at FirstRestart.
 	Restarts     int
 	FirstRestart Moment
@@ -37,7 +41,7 @@ func (f *Facts) attendance(start Moment, end time.Time) (a Attendance) {
 	slices.SortFunc(stays, func(a, b Stay) int { return a.Joined.Compare(b.Joined) })
 
 	a.addAbsences(stays, start.Time(), end)
-	a.addHolder(stays, start.Time(), end)
+	a.addHolder(stays, end.Sub(start.Time()))
 	for _, s := range stays {
 		a.addStay(s, start, end)
 	}
@@ -82,14 +86,12 @@ func (a *Attendance) addAbsences(stays []Stay, from, to time.Time) {
 	addUpTo(to)
 }
 
-// addHolder adds the owner whose stay covers most of a period.
-func (a *Attendance) addHolder(stays []Stay, from, to time.Time) {
-	for _, s := range stays {
-		held := s.until(to).Sub(Later(s.Joined, At(from)).Time())
-		if s.Owns && 2*held > to.Sub(from) {
-			a.Holder = s.Name
-			return
-		}
+// addHolder adds the member that has had the partition for most of some time, and the one that has taken it over.
+func (a *Attendance) addHolder(stays []Stay, length time.Duration) {
+	holder := lists.Find(stays, func(s Stay) bool { return 2*s.Held > length })
+	a.Holder = holder.Name
+	if a.Holder != "" && !holder.Owns {
+		a.Heir = lists.Find(stays, func(s Stay) bool { return s.Owns }).Name
 	}
 }
 

@@ -28,11 +28,13 @@ func Derive(f Facts) (all []Episode, c *Climb) {
 		add(backlog)
 		add(stop)
 		add(f.move(last, next))
+		add(endedLoss(last, next))
 		last = next.Mark
 	}
 	if !f.Now.IsZero() {
 		add(c.backlog())
 		add(f.openStop(last))
+		add(loss(last, f.Deletion))
 	}
 	return all, c
 }
@@ -130,4 +132,27 @@ func (f *Facts) move(last Mark, next Commit) *Episode {
 	e.Next = next
 	e.Attendance = f.attendance(e.Start, e.End.Time())
 	return &e
+}
+
+// loss returns the open loss at a mark, or nil.
+func loss(at Mark, d Deletion) *Episode {
+	if d.To <= at.Offset || at.Offset == NoOffset {
+		return nil
+	}
+	e := &Episode{ID: ID{Kind: Loss, Offset: at.Offset}, Start: at.At.asSeen(), Next: Commit{Deletion: d}}
+	if d.IsSeen {
+		e.Start = NotAfter(d.Since)
+	}
+	return e
+}
+
+// endedLoss returns the loss that a commit has passed, or nil.
+func endedLoss(last Mark, next Commit) *Episode {
+	e := loss(last, next.Deletion)
+	if e == nil || next.Offset < next.Deletion.To {
+		return nil
+	}
+	e.End = next.At.asSeen()
+	e.Next = next
+	return e
 }

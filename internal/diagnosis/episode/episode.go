@@ -61,11 +61,14 @@ func (e *Episode) IsOpen() bool { return e.End.IsZero() }
 // IsMove reports whether the episode is a skip or a rewind.
 func (e *Episode) IsMove() bool { return e.Kind == Skip || e.Kind == Rewind }
 
+// IsState reports whether the episode is a stop or a backlog. The others harm records.
+func (e *Episode) IsState() bool { return e.Kind == Stop || e.Kind == Backlog }
+
 // IsSame reports whether two episodes are one event, as polls and stored commits show it with different precision.
 func (e *Episode) IsSame(other *Episode) bool {
 	id := other.ID
-	if e.Kind != Stop {
-		id.Offset = e.Offset // polls miss the commits between them, so only a stop has a certain offset
+	if e.Kind != Stop && e.Kind != Loss {
+		id.Offset = e.Offset // polls miss the commits between them, so only an offset that stands still is certain
 	}
 	return e.ID == id && !e.endsBefore(other) && !other.endsBefore(e)
 }

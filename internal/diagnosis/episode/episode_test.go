@@ -75,6 +75,8 @@ func outline(all []Episode) string {
 func TestDerive(t *testing.T) {
 	healthy, always := paced(0, 50, 1, 5), stays{stay("a", -10, 0)}
 	restarted := stays{stay("a", -10, 140), stay("b", 146, 0)}
+	lost := commit(150, 151)
+	lost.Deletion.To = 90
 	for name, c := range map[string]struct {
 		Facts
 		want string
@@ -94,6 +96,7 @@ func TestDerive(t *testing.T) {
 			factsOf(restarted[:1], 300, healthy, []Commit{moved(143, 52)}), "stop@51 51-143 offset-moved; skip@51 143-143; stop@52 143-open",
 		},
 		"a consumer goes back": {factsOf(always, 55, healthy, []Commit{commit(55, 50)}), "rewind@51 55-55; stop@50 55-open"},
+		"deleted records":      {factsOf(restarted, 150, healthy, []Commit{lost}), "stop@51 51-150 consumer-joined; loss@51 50-150"},
 		"deleted offset":       {factsOf(always, 200, healthy, []Commit{commit(150, NoOffset)}), "stop@51 51-150"},
 		"slow":                 {factsOf(always, 150, healthy, paced(50, 150, 51, 1)), "backlog@51 50-open; stop@71 150-open"},
 		"slow, then fast": {

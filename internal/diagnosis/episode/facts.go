@@ -22,6 +22,20 @@ type Commit struct {
 	GaveUp time.Time
 	// Finished counts the records that a share group had finished out of order among the offsets that a move passes.
 	Finished Count
+	Deletion Deletion
+}
+
+// Deletion is the evidence that a log has deleted the records at the offset of a group. The zero value is none.
+type Deletion struct {
+	To int64 // the offset after these records
+	// IsSeen reports that a poll has found the offset before the start of the log, at the time Since. Otherwise the commits only
+	// suggest the deletion, because a cluster does not store its time.
+	IsSeen bool
+	Since  time.Time
+	// WasAway reports that the group had no members for most of the time before the commit.
+	WasAway bool
+	// Absence is the longest time without members, if that has exceeded the Retention of the topic.
+	Absence, Retention time.Duration
 }
 
 // Count is a number within two bounds.
@@ -32,7 +46,8 @@ type Stay struct {
 	Name string // as texts have it
 	// Joined is zero for a member that is older than the facts, and Left for a member that is still there.
 	Joined, Left Moment
-	// Owns reports that the partition was assigned to the member at some time.
+	// Held is for how much of the period the member has had the partition, and Owns reports that it has the partition at the end.
+	Held time.Duration
 	Owns bool
 }
 
@@ -54,11 +69,12 @@ type Members interface {
 // Facts are what is known about a group in a partition.
 type Facts struct {
 	// Climb is the result of Derive for the marks up to First, if the facts continue earlier ones.
-	Climb   *Climb
-	First   Mark
-	Commits []Commit // the marks after First, in their order
-	Log     Log
-	Members Members // may be nil
+	Climb    *Climb
+	First    Mark
+	Commits  []Commit // the marks after First, in their order
+	Log      Log
+	Members  Members  // may be nil
+	Deletion Deletion // of the records at the last offset
 	// Now is the time up to which the last offset is known to have stayed. If it is zero, no episode is open.
 	Now time.Time
 }

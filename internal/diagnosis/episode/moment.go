@@ -96,3 +96,15 @@ func (m Moment) unlessVague() Moment {
 	}
 	return m
 }
+
+// Time is a time as outputs have it, with its relation to the true time. The zero value is no time.
+type Time struct {
+	time.Time
+	Bound prose.Bound
+}
+
+// Told returns the likely time with its bound.
+func (m Moment) Told() Time { return Time{m.Time(), m.Bound()} }
+
+// ToldAsEnd is like Told for an event that is either stored, or dated by the poll after it.
+func (m Moment) ToldAsEnd() Time { return Time{m.Time(), prose.Rough.If(m.Bound() != prose.Exact)} }

@@ -44,11 +44,8 @@ func (f *Finding) Parts() []Part {
 		return []Part{{family: f.Rule, subject: f.Subject}}
 	}
 	family := f.Rule
-	switch {
-	case f.Flow.IsStanding:
-		family = "stop"
-	case f.Flow.IsState:
-		family = "backlog"
+	if f.Flow.IsState {
+		family = "flow"
 	}
 	return lists.Map(f.Keys, func(key string) Part { return Part{family: family, key: key} })
 }

@@ -32,7 +32,7 @@ func (s *Story) HasEnded() bool { return !s.End.IsZero() }
 func (s *Story) Is(kind episode.Kind) bool { return !s.IsZero() && s.Episodes[0].Kind == kind }
 
 // IsState reports whether the episodes are stops or backlogs.
-func (s *Story) IsState() bool { return !s.IsZero() && !s.IsMove() }
+func (s *Story) IsState() bool { return !s.IsZero() && s.Episodes[0].IsState() }
 
 // IsMove reports whether the episodes are skips and rewinds.
 func (s *Story) IsMove() bool { return !s.IsZero() && s.Episodes[0].IsMove() }

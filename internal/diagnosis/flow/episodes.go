@@ -4,6 +4,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/kscope/kscope/internal/base/lists"
 	"github.com/kscope/kscope/internal/diagnosis/episode"
 )
 
@@ -52,13 +53,19 @@ func (t *Track) Backlog() (e episode.Episode, ok bool) {
 	if t.climb == nil {
 		return e, false
 	}
+	return t.open(episode.Backlog, episode.Deletion{})
+}
+
+// Loss returns the open loss of a track, if the records at its offset are deleted.
+func (t *Track) Loss(d episode.Deletion) (e episode.Episode, ok bool) { return t.open(episode.Loss, d) }
+
+func (t *Track) open(kind episode.Kind, d episode.Deletion) (e episode.Episode, ok bool) {
 	facts := t.facts(t.unread)
-	facts.Climb, facts.Members, facts.Now = t.climb, nil, time.Unix(0, t.confirmed)
+	facts.Members = nil
+	facts.Climb, facts.Deletion, facts.Now = t.climb, d, time.Unix(0, t.confirmed)
 	all, _ := episode.Derive(facts)
-	if len(all) == 0 || all[0].Kind != episode.Backlog {
-		return e, false
-	}
-	return all[0], true
+	e = lists.Find(all, func(e episode.Episode) bool { return e.Kind == kind })
+	return e, e.Kind == kind
 }
 
 // facts returns the facts about the present offset. No record waits before the offset first.
@@ -125,14 +132,14 @@ func (t *Track) noteEpisodes(p Point) {
 	wasSeenStanding := !t.hasMoved && t.confirmed > t.moved && t.isWaiting(t.confirmed)
 	isBesideMove := isMove || t.origin != episode.ByConsumer
 	mayBeStop := pause >= episode.Least || wasSeenStanding || isBesideMove
-	if !mayBeStop && t.climb == nil && !t.leavesWaiting(p) {
+	if !mayBeStop && t.climb == nil && p.Deletion.To == 0 && !t.leavesWaiting(p) {
 		return // the usual commit
 	}
 
 	f := t.flow
 	facts := t.facts(t.afterMarkers())
 	next := episode.Mark{At: t.momentOf(p), Offset: p.Offset, Origin: p.Origin}
-	facts.Commits = []episode.Commit{{Mark: next, IsLate: p.IsLate, GaveUp: p.GaveUp, Finished: p.Finished}}
+	facts.Commits = []episode.Commit{{Mark: next, IsLate: p.IsLate, GaveUp: p.GaveUp, Finished: p.Finished, Deletion: p.Deletion}}
 	facts.Climb = t.climb
 	var all []episode.Episode
 	all, t.climb = episode.Derive(facts)
@@ -218,7 +225,7 @@ func (f *Flow) RecallEpisodes(replay *Flow, pastOf func(*Track) *Track) {
 	// A history that begins within an episode knows less about it than the polls do.
 	isKnownBetter := func(e Ended) bool {
 		old := pastOf(e.Track)
-		return present[old] == nil || e.Start.Time().UnixNano() < old.seated.at
+		return present[old] == nil || e.Next.Deletion.IsSeen && e.Kind == episode.Loss || e.Start.Time().UnixNano() < old.seated.at
 	}
 	kept := slices.DeleteFunc(f.ended, func(e Ended) bool { return !isKnownBetter(e) })
 	f.ended = mergeEpisodes(kept, recalled)
@@ -233,6 +240,8 @@ func mergeEpisodes(polled, recalled []Ended) []Ended {
 		switch {
 		case i < 0:
 			recalled = append(recalled, e)
+		case e.Kind == episode.Loss:
+			recalled[i] = e // a poll has seen what the history only suggests
 		case e.Kind == episode.Stop && e.Start.Latest().Before(recalled[i].Start.Latest()):
 			recalled[i].Start = e.Start
 			recalled[i].Pause = max(recalled[i].Pause, e.Pause)

@@ -72,10 +72,11 @@ type Point struct {
 	IsExact bool
 	// Origin is the program that has committed the offset. Only the commit of a consumer shows work of the reader.
 	Origin episode.Origin
-	// IsLate, GaveUp and Finished have the same meaning as in episode.Commit.
+	// IsLate, GaveUp, Finished and Deletion have the same meaning as in episode.Commit.
 	IsLate   bool
 	GaveUp   time.Time
 	Finished episode.Count
+	Deletion episode.Deletion
 
 	// Unread is an offset before which no record waits, or 0. Markers and aborted records do not wait.
 	Unread int64

@@ -32,7 +32,7 @@ func TestGroupResumesAtTheStartOfATrimmedLog(t *testing.T) {
 		h.away(100, 1000)
 		h.trim(500)
 		h.present = withSettings(t, "retention.ms=-1")
-	}, func() any { return h.leaps(model.Outrun) }, "[100 500]", variant.Changes{
+	}, func() any { return h.losses() }, "[100 500]", variant.Changes{
 		"[100 500]: a long retention":       func() { h.present = withSettings(t, "retention.ms=86400000") },
 		"[]: retention can have come later": func() { h.present = withSettings(t, "retention.ms=3000000") },
 		"[]: a limit of the size":           func() { h.present = withSettings(t, "retention.bytes=9000") },
@@ -51,7 +51,7 @@ func TestGroupStaysAwayLongerThanRecordsAreKept(t *testing.T) {
 		h.away(1000, 2500)
 		h.trim(3400)
 		h.present = withSettings(t, "retention.ms=120000")
-	}, func() any { return h.leaps(model.Outrun) }, "[1000 2500]", variant.Changes{
+	}, func() any { return h.losses() }, "[1000 2500]", variant.Changes{
 		"[]: no retention":                    func() { h.present = withSettings(t, "retention.ms=-1") },
 		"[]: a longer one":                    func() { h.present = withSettings(t, "retention.ms=3000000") },
 		"[1000 2500]: a slightly shorter one": func() { h.present = withSettings(t, "retention.ms=1490000") },
@@ -67,7 +67,7 @@ func TestGroupStaysAwayWhileALimitedLogTurnsOver(t *testing.T) {
 		h.away(1000, 2500)
 		h.trim(3400)
 		h.present = withSettings(t, "retention.bytes=9000")
-	}, func() any { return h.leaps(model.Outrun) }, "[1000 2500]", variant.Changes{
+	}, func() any { return h.losses() }, "[1000 2500]", variant.Changes{
 		"[]: the log keeps more":         func() { h.log.Start = 2600 },
 		"[]: the flow was faster before": func() { h.commit(1000, 1200) },
 		"[]: it often pauses":            func() { h.pause(100, 1000) },
@@ -87,7 +87,7 @@ func TestSlowGroupLeapsOverDeletedRecords(t *testing.T) {
 		h.trim(1500)
 		reads(3000, 30, 10)
 		reads(3040, 1510, 10)
-	}, func() any { return h.leaps(model.Outrun) }, "[100 1500]", variant.Changes{
+	}, func() any { return h.losses() }, "[100 1500]", variant.Changes{
 		"[]: it can read faster":          func() { reads(3040, 1510, 30) },
 		"[]: it is slower with a backlog": func() { reads(3040, 1510, 2) },
 		"[]: another commit is as large": func() {

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/kscope/kscope/internal/base/lists"
+	"github.com/kscope/kscope/internal/diagnosis/episode"
 	"github.com/kscope/kscope/internal/diagnosis/flow"
 	"github.com/kscope/kscope/internal/traffic"
 )
@@ -40,6 +41,24 @@ func (r *Replay) absenceBeyondRetention(t *track, pause span) (absence, retentio
 		return 0, 0
 	}
 	return absence, retention
+}
+
+// deletionBefore returns the evidence that the records which the commit with an index passes were deleted before.
+func (r *Replay) deletionBefore(t *track, i int) (none episode.Deletion) {
+	if i < 2 || t.commits[i-2].At <= r.Complete || t.commits[i-2].Offset < 0 {
+		return none
+	}
+	last, next := t.commits[i-1], t.commits[i]
+	d := episode.Deletion{To: min(next.Offset, t.log.Start)}
+	if last.Offset < 0 || !t.log.hasDeleted(last.Offset) || d.To <= last.Offset+flow.Markers {
+		return none
+	}
+	d.WasAway = r.wasAway(last.At, next.At)
+	d.Absence, d.Retention = r.absenceBeyondRetention(t, span{last.At, next.At})
+	if d.Absence == 0 && !r.isOutrun(t, i, d.WasAway) {
+		return none
+	}
+	return d
 }
 
 // isOutrun reports whether the deleted records that a commit has passed were probably gone by then.

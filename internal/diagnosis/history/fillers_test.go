@@ -83,7 +83,7 @@ func TestLateCommitIsRecentAndSoonReplaced(t *testing.T) {
 		h = newHour()
 		h.commit(102, 85)
 	}, func() any {
-		return h.moves(episode.Rewind)[0].Next.IsLate
+		return h.episodes(episode.Rewind)[0].Next.IsLate
 	}, "true", variant.Changes{
 		"false: an old offset":   func() { h.commit(102, 20) },
 		"false: it reads again":  func() { h.commit(105, 90) },

@@ -38,7 +38,9 @@ func (r *Replay) startFlows() {
 		habits[t.Topic] = new(t.cursor.Flow.Habits())
 		t.pause = habits[t.Topic].Pause()
 	}
-	if !r.history.IsJudged() {
+	// The evidence for a deletion depends on the usual pause, which the first pass has only found.
+	hasDeletions := slices.ContainsFunc(r.tracks, func(t *track) bool { return t.log.hasDeleted(t.commits[0].Offset) })
+	if !r.history.IsJudged() && !hasDeletions {
 		return // its only round is at the end
 	}
 	r.flows = all
@@ -121,6 +123,7 @@ func (p *player) play(t *track, i int) {
 	isState := t.isUndated || i == 0 && t.isShared() // the first one of a queue can be from a snapshot
 	point := flow.Point{At: at, Offset: c.Offset, IsExact: !isState, Origin: t.originOf(c), GaveUp: t.gaveUpBy(c.At)}
 	point.IsRepeat = c.At <= p.Complete || i == 0 && (isState || p.Complete > 0)
+	point.Deletion = p.deletionBefore(t, i)
 	if i > 0 && c.Offset < t.commits[i-1].Offset {
 		point.IsLate = p.isLate(t, i)
 	}

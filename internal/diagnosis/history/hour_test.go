@@ -108,8 +108,13 @@ func (h hour) leaps(kind model.LeapKind) (all []int64) {
 	return all
 }
 
-// moves returns the episodes of a kind.
-func (h *hour) moves(kind episode.Kind) []flow.Ended {
+// episodes returns those of a kind.
+func (h *hour) episodes(kind episode.Kind) []flow.Ended {
 	u, _, _ := h.play()
 	return lists.Where(u.Flow.Episodes(), func(e flow.Ended) bool { return e.Kind == kind })
+}
+
+// losses returns the first offset of each loss, and the offset after it.
+func (h *hour) losses() []int64 {
+	return lists.Flat(h.episodes(episode.Loss), func(e flow.Ended) []int64 { return []int64{e.Offset, e.Next.Deletion.To} })
 }

@@ -37,12 +37,7 @@ func (r *Replay) leapBefore(t *track, i int) (x model.Leap, ok bool) {
 	case last.Offset < 0:
 		x.Kind, x.From, x.To = model.Erased, before.Offset, t.log.reached(last.At)
 		return x, x.To > x.From+flow.Markers && next.Offset >= x.To
-	case t.log.hasDeleted(last.Offset):
-		x.Kind, x.From, x.To = model.Outrun, last.Offset, min(next.Offset, t.log.Start)
-		x.WasAway = r.wasAway(last.At, next.At)
-		x.Absence, x.Retention = r.absenceBeyondRetention(t, span{last.At, next.At})
-		return x, x.To > x.From+flow.Markers && (x.Absence > 0 || r.isOutrun(t, i, x.WasAway))
-	case !r.beginsAgain(t, last, next):
+	case t.log.hasDeleted(last.Offset), !r.beginsAgain(t, last, next):
 		return x, false
 	}
 	x.Kind, x.From, x.To = model.Overtaken, t.log.atMost(last.At), last.Offset

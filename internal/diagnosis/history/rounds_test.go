@@ -86,7 +86,7 @@ func TestSingleCommitOfAnEmptyGroupIsFromATool(t *testing.T) {
 		h.commit(200, 150)
 		h.has(299, "b")
 	}, func() any {
-		return lists.Flat(h.moves(episode.Skip), func(e flow.Ended) []int64 { return []int64{e.Offset, e.Next.Offset} })
+		return lists.Flat(h.episodes(episode.Skip), func(e flow.Ended) []int64 { return []int64{e.Offset, e.Next.Offset} })
 	}, "[100 150]", variant.Changes{
 		"[]: it has a member":         func() { h.group.Changes[1].Members = h.group.Changes[0].Members },
 		"[]: it only stores offsets":  func() { h.group.Changes[1].Type = "" },

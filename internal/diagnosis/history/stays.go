@@ -11,10 +11,10 @@ import (
 	"github.com/kscope/kscope/internal/traffic"
 )
 
-// stay is the time of a member in its group, with all partitions that it has had.
+// stay is the time of a member in its group.
 type stay struct {
 	episode.Stay
-	places map[model.Place]bool
+	id string
 }
 
 // assignment is the time from which a partition belongs to a member.
@@ -28,7 +28,8 @@ type assignment struct {
 type roster struct {
 	stays       []*stay
 	assignments []assignment // in the order of their times
-	isKnown     bool         // otherwise the group only stores offsets, or nothing shows its members
+	byPlace     map[model.Place][]assignment
+	isKnown     bool // otherwise the group only stores offsets, or nothing shows its members
 	isShared    bool
 
 	present map[string]*stay       // by the ids of the members, while the roster is built
@@ -37,7 +38,7 @@ type roster struct {
 
 // newRoster needs the members from before the first change.
 func (r *Replay) newRoster() *roster {
-	v := &roster{present: map[string]*stay{}, owners: map[model.Place]string{}}
+	v := &roster{present: map[string]*stay{}, owners: map[model.Place]string{}, byPlace: map[model.Place][]assignment{}}
 	members := maps.Clone(r.members)
 	v.update(members, 0, episode.Moment{})
 	for i := range r.Changes {
@@ -67,7 +68,7 @@ func (v *roster) update(members map[string]traffic.RecordedMember, millis int64,
 		m := members[id]
 		s := v.present[id]
 		if s == nil {
-			s = &stay{Stay: episode.Stay{Name: cmp.Or(m.Client, m.ID), Joined: at}, places: map[model.Place]bool{}}
+			s = &stay{Stay: episode.Stay{Name: cmp.Or(m.Client, m.ID), Joined: at}, id: id}
 			v.present[id] = s
 			v.stays = append(v.stays, s)
 		}
@@ -80,10 +81,11 @@ func (v *roster) update(members map[string]traffic.RecordedMember, millis int64,
 }
 
 func (v *roster) assign(p model.Place, member string, at int64) {
-	v.present[member].places[p] = true
+
 	if v.owners[p] != member {
 		v.owners[p] = member
 		v.assignments = append(v.assignments, assignment{at, p, member})
+		v.byPlace[p] = append(v.byPlace[p], assignment{at, p, member})
 	}
 }
 
@@ -95,10 +97,12 @@ type partitionRoster struct {
 
 // Stays implements episode.Members.
 func (v partitionRoster) Stays(from, to time.Time) (all []episode.Stay, ok bool) {
+	held, owner := v.ownersIn(from.UnixMilli(), to.UnixMilli())
 	var last episode.Stay // the last departure before the period
 	for _, s := range v.stays {
 		own := s.Stay
-		own.Owns = v.isShared || len(s.places) == 0 || s.places[v.place]
+		own.Held = min(held[s.id], s.lengthIn(from, to))
+		own.Owns = s.id == owner || owner == "" || v.isShared
 		switch {
 		case s.Joined.Time().After(to):
 		case s.Left.IsZero(), !s.Left.Time().Before(from):
@@ -111,4 +115,27 @@ func (v partitionRoster) Stays(from, to time.Time) (all []episode.Stay, ok bool)
 		all = append(all, last)
 	}
 	return all, v.isKnown
+}
+
+// ownersIn returns for how much of a period the partition was assigned to each member, and the id of the last one.
+func (v partitionRoster) ownersIn(from, to int64) (held map[string]time.Duration, last string) {
+	held = map[string]time.Duration{}
+	since := from
+	for _, a := range v.byPlace[v.place] {
+		if a.at > to {
+			break
+		}
+		if a.at > since {
+			held[last] += duration(a.at - since)
+			since = a.at
+		}
+		last = a.member
+	}
+	held[last] += duration(to - since)
+	return held, last
+}
+
+// lengthIn returns the part of a period that a stay covers.
+func (s *stay) lengthIn(from, to time.Time) time.Duration {
+	return model.Earlier(to, s.Left.Time()).Sub(model.Later(from, s.Joined.Time()))
 }

@@ -57,7 +57,7 @@ func isCurrent(q *check.Pass, f *item) bool {
 func linkFindings(q *check.Pass, found []*item) (heads []*item) {
 	c := causes{q: q, linked: map[link][]*item{}, outages: map[string][]*item{}, kin: map[kinship]*item{}}
 	for _, f := range lists.Where(found, lists.With(q, isCurrent)) {
-		if q.Asked && f.Story.HasEnded() && !f.Story.IsMove() { // the other findings are about the present; see Store.Link
+		if q.Asked && f.Story.HasEnded() && f.Story.IsState() { // the other findings are about the present; see Store.Link
 			complete(q, f)
 			heads = append(heads, f)
 			continue

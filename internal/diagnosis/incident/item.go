@@ -78,8 +78,8 @@ func (f *item) finding(q *check.Pass) *finding.Finding {
 func (f *item) span(q *check.Pass) finding.Span {
 	span := finding.Span{First: f.First, Last: f.Last, Onset: f.First}
 	switch s := f.Standing; {
-	case f.Story.IsMove():
-	case !f.Story.IsZero():
+	case f.Story.HasEnded() && !f.Story.IsState():
+	case f.Story.IsState():
 		span.Onset = f.Story.Start.Time()
 		span.Basis = finding.ByJudge
 		span.IsOlder = f.Story.Start.Bound() == prose.Upper

@@ -89,7 +89,7 @@ func (e *entry) hasStoodBecause(cause *entry) bool {
 // liesWithin reports whether a finding of a replay is a companion of a stop of its group.
 func (e *entry) liesWithin(stop *entry) bool {
 	isStop := stop.Story.IsState() && stop.Severity > finding.Notice && stop.Root() != e.Finding
-	isCompanion := slices.Contains(companions, e.Rule) && e.Story.IsZero() && e.Subject.Group == stop.Subject.Group
+	isCompanion := slices.Contains(companions, e.Rule) && !e.Story.IsState() && e.Subject.Group == stop.Subject.Group
 	if !isStop || !isCompanion {
 		return false
 	}

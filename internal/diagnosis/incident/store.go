@@ -136,7 +136,7 @@ func (s *Store) Add(r Round) {
 			if e == nil {
 				e = s.begin(f, &r)
 			}
-			e.update(f, &r, in.Triage, cmp.Or(stored[f.Parent], root), f.Story.HasEnded() && !f.Story.IsMove() || s.isReplayed(e.Parent))
+			e.update(f, &r, in.Triage, cmp.Or(stored[f.Parent], root), f.Story.HasEnded() && f.Story.IsState() || s.isReplayed(e.Parent))
 			s.date(e, f)
 			all = append(all, e)
 			isShown[e] = true

@@ -85,21 +85,14 @@ func TestEventsOfAWatch(t *testing.T) {
 	}
 }
 
-func TestOnsetKeepsItsBoundAndAStopHasItsOwn(t *testing.T) {
-	backlog := finding.Finding{Keys: []string{"orders/billing"}, Span: finding.Span{First: state.At(0), IsOlder: true}, Flow: finding.Flow{IsState: true}}
-	for isStop, want := range map[bool]finding.Span{
-		false: {Onset: state.At(0), IsOlder: true},
-		true:  {Onset: state.At(20)},
-	} {
-		var w watch
-		w.round(10, Checked, backlog)
-		later := backlog
-		later.Span, later.Flow.IsStanding = finding.Span{First: state.At(20)}, isStop
-
-		w.round(30, Checked, later)
-		if got := w.Incidents()[0].Root().Span; !got.Onset.Equal(want.Onset) || got.IsOlder != want.IsOlder {
-			t.Errorf("as a stop: %t, got %+v, want %+v", isStop, got, want)
-		}
+func TestOnsetKeepsItsBound(t *testing.T) {
+	backlog := finding.Finding{Span: finding.Span{First: state.At(0), IsOlder: true}, Flow: finding.Flow{IsState: true}}
+	var w watch
+	w.round(10, Checked, backlog)
+	backlog.Span = finding.Span{First: state.At(20)}
+	w.round(30, Checked, backlog)
+	if got := w.Incidents()[0].Root().Span; !got.Onset.Equal(state.At(0)) || !got.IsOlder {
+		t.Errorf("got %+v, want the onset of the first round as a bound", got)
 	}
 }
 

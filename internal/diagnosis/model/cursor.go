@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/kscope/kscope/internal/base/bounded"
+	"github.com/kscope/kscope/internal/diagnosis/episode"
 	"github.com/kscope/kscope/internal/diagnosis/flow"
 	"github.com/kscope/kscope/internal/traffic"
 	"github.com/kscope/kscope/internal/value/format"
@@ -76,9 +77,10 @@ type Jumps struct {
 	// Annotated are the commits since the offset has moved that changed only its metadata.
 	Annotated Evidence
 
-	samples    []traffic.Stop // see SampleAt
-	outside    *Leap          // see followBounds; nil while the offset is in the log
-	redirected time.Time      // when the leader last sent the consumer to a follower
+	samples    []traffic.Stop   // see SampleAt
+	purged     episode.Deletion // the records that were deleted during an absence of the group, until it passes them
+	outside    *Leap            // see followBounds; nil while the offset is in the log
+	redirected time.Time        // when the leader last sent the consumer to a follower
 }
 
 // Repeat is an offset that a consumer went back to.

@@ -100,6 +100,12 @@ func (c *Cluster) follow(u *Cursor, at time.Time, isExact bool) {
 	if c.Asked && at.Sub(c.Start) > flow.Strict {
 		p.Since = at // an offset that the first rounds lack is no older than its first sight
 	}
+	if d := u.purged; d.To > 0 && p.Offset >= d.To {
+		u.purged = episode.Deletion{}
+		if u.Partition.Replaced.Last.Before(d.Since) {
+			p.Deletion = d
+		}
+	}
 	u.Track.Add(p)
 }
 

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/kscope/kscope/internal/base/bounded"
+	"github.com/kscope/kscope/internal/diagnosis/episode"
 	"github.com/kscope/kscope/internal/diagnosis/flow"
 )
 
@@ -15,10 +16,8 @@ type Leap struct {
 
 	Kind  LeapKind
 	Since time.Time // when the state began that has led to it
-	// WasAway reports that the group had no members for most of the time before an Outrun or Recreated.
+	// WasAway reports that the group had no members for most of the time before Recreated.
 	WasAway bool
-	// Absence is the longest time without members before an Outrun, if that has exceeded the Retention of its topic.
-	Absence, Retention time.Duration
 }
 
 // LeapKind is what has moved a group.
@@ -27,14 +26,14 @@ type LeapKind uint8
 // The kinds, with the meaning of From and To.
 const (
 	Overtaken LeapKind = iota // the end of the log, and a commit beyond it that the log has reached since
-	Purged                    // a commit, and the start of the log that has passed it during an absence of the group
-	Erased                    // a commit that was deleted, and the end of the log at that time
-	Outrun                    // a commit, and the end of the offsets after it that seem to have been deleted before the next one
-	Recreated                 // both are the last commit in a topic that was deleted
+
+	Erased // a commit that was deleted, and the end of the log at that time
+
+	Recreated // both are the last commit in a topic that was deleted
 )
 
-// followBounds notes an offset that a round has found outside of its log. It becomes a Leap when it is inside again,
-// unless it has gone back, or a Reset shows the same.
+// followBounds notes an offset that a round has found outside of its log. One beyond the end becomes a Leap when it is inside again,
+// unless it has gone back, or a Reset shows the same. One before the start becomes a loss; see follow.
 func (c *Cluster) followBounds(u *Cursor, began time.Time) {
 	p, s := u.Partition, u.Committed.Seen
 	offset, ok := u.Offset()
@@ -49,7 +48,7 @@ func (c *Cluster) followBounds(u *Cursor, began time.Time) {
 		}
 	case p.Start.V > offset+flow.Markers:
 		if u.wasAway() && p.topic.Settings.Text("cleanup.policy") != "compact" {
-			own(c, &u.Jumps).outside = &Leap{Kind: Purged, From: offset, To: p.Start.V, Since: s.At}
+			own(c, &u.Jumps).purged = episode.Deletion{To: p.Start.V, IsSeen: true, Since: s.At}
 		}
 	case x != nil:
 		x.Seen, u.outside = s, nil
@@ -109,4 +108,12 @@ func (u *Cursor) OutsideSince() time.Time {
 		return time.Time{}
 	}
 	return u.outside.Since
+}
+
+// Deletion returns the deleted records at the committed offset.
+func (u *Cursor) Deletion() episode.Deletion {
+	if u.Lost() == 0 {
+		return episode.Deletion{}
+	}
+	return episode.Deletion{To: u.Partition.Start.V, IsSeen: true, Since: u.Partition.Start.At}
 }

@@ -54,7 +54,7 @@ func TestLeapInRoundsAndHistoryCountsOnce(t *testing.T) {
 		now.c.recallCursor(now.u, old.u)
 		return len(now.u.Leaps)
 	}, "1", variant.Changes{
-		"2: another kind":   func() { now.u.Leaps[0].Kind = Purged },
+		"2: another kind":   func() { now.u.Leaps[0].Kind = Erased },
 		"2: another offset": func() { now.u.Leaps[0].To++ },
 	})
 }

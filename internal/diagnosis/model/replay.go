@@ -221,11 +221,7 @@ func (c *Cluster) ForgetEvents(now time.Time) {
 		}
 	}
 	for _, u := range c.cursors.Values() {
-		n, gap := len(u.Leaps), betweenLeaps
-		if n > 0 && u.Leaps[n-1].Kind == Outrun {
-			gap = recalledTime // retention deletes a segment every few minutes
-		}
-		if n > 0 && now.Sub(u.Leaps[n-1].At) > gap {
+		if n := len(u.Leaps); n > 0 && now.Sub(u.Leaps[n-1].At) > betweenLeaps {
 			u.Leaps, u.Reset = nil, Reset{}
 		}
 	}

@@ -1,6 +1,7 @@
 package model
 
 import (
+	"cmp"
 	"slices"
 	"time"
 
@@ -11,13 +12,15 @@ import (
 // This file has the facts about a cursor that its episodes need besides its offsets.
 
 // Stays implements episode.Members.
-func (u *Cursor) Stays(_, _ time.Time) (all []episode.Stay, ok bool) {
+func (u *Cursor) Stays(from, to time.Time) (all []episode.Stay, ok bool) {
 	g := u.Group
 	if g == nil || g.OnlyStores() || !g.Status.Seen.Known() && len(g.members)+len(g.Former) == 0 {
 		return nil, false
 	}
 	for _, m := range slices.Concat(g.Former, g.Members()) {
-		all = append(all, episode.Stay{Name: m.Name(), Joined: u.momentOf(m.Joined), Left: u.momentOf(m.Left.Seen), Owns: u.wasOwnedBy(m)})
+		s := episode.Stay{Name: m.Name(), Joined: u.momentOf(m.Joined), Left: u.momentOf(m.Left.Seen), Held: u.heldBy(m, from, to)}
+		s.Owns = m == cmp.Or(u.Owner, u.lastOwner) || g.Protocol == ShareProtocol // any member of a share group can get any record
+		all = append(all, s)
 	}
 	return all, true
 }
@@ -34,11 +37,19 @@ func (u *Cursor) momentOf(s Seen) episode.Moment {
 	return episode.NotAfter(s.At)
 }
 
-func (u *Cursor) wasOwnedBy(m *Member) bool {
-	if u.Group.Protocol == ShareProtocol {
-		return true // any member can get any record
+// heldBy returns for how much of a period a member has had the partition, as far as its last handover shows that.
+func (u *Cursor) heldBy(m *Member, from, to time.Time) time.Duration {
+	h := u.Handover
+	from, to = Later(from, m.Joined.At), Earlier(to, m.Left.At)
+	switch {
+	case m == cmp.Or(u.Owner, u.lastOwner) && h != nil:
+		from = Later(from, h.At)
+	case h != nil && m == h.From:
+		to = Earlier(to, h.At)
+	case m != cmp.Or(u.Owner, u.lastOwner):
+		return 0
 	}
-	return m == u.Owner || m == u.lastOwner || u.Handover != nil && m == u.Handover.From
+	return max(to.Sub(from), 0)
 }
 
 // mostSamples is the number of samples that a cursor keeps from its polls. A watch only needs that of the stop which has just ended.

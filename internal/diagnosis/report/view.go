@@ -15,10 +15,10 @@ import (
 // This file selects the episodes that have ended, for each way of looking at a cluster:
 //
 //	traffic    all of them
-//	a check    the recent moves
+//	a check    the recent moves and losses
 //	--group    also the recent stops, so that the check knows the stop that a repair has just ended
 //	--since    all in the period
-//	--watch    the end of each warning, and each move once
+//	--watch    the end of each warning, and each move and loss once
 
 // view returns the selection of a pass.
 func (r *Report) view() check.View {
@@ -36,7 +36,7 @@ func (r *Report) view() check.View {
 // isInCheck reports whether an episode belongs to a single check.
 func (r *Report) isInCheck(e *episode.Episode) bool {
 	since, isAsked := r.store.AskedSince(e.Group)
-	if e.IsMove() && r.history == nil {
+	if !e.IsState() && r.history == nil {
 		since, isAsked = model.Earlier(since, r.cluster.Now.Add(-memory)), true
 	}
 	return isAsked && !e.End.Time().Before(since)
@@ -47,23 +47,23 @@ func (r *Report) lacksInPresent(e *episode.Episode) bool {
 	return r.isLastRound && !r.present.HasFlow(e.Group, e.Topic)
 }
 
-// isNews reports whether a round of a watch has a move. The history can show it several rounds after it has happened.
+// isNews reports whether a round of a watch has a move or a loss. The history can show it several rounds after it has happened.
 func (r *Report) isNews(e *episode.Episode) bool {
 	end := e.End.Time()
-	if !e.IsMove() || end.Before(r.watch.first.Add(-r.Window)) {
+	if e.IsState() || end.Before(r.watch.first.Add(-r.Window)) {
 		return false
 	}
 	isTold := slices.ContainsFunc(r.watch.moves, func(told episode.Episode) bool { return told.IsSame(e) })
 	return !isTold || r.round.Sub(end) <= r.Window
 }
 
-// noteMoves keeps the moves of a round for as long as the model can have them.
+// noteMoves keeps the moves and losses of a round for as long as the model can have them.
 func (w *watch) noteMoves(all finding.Incidents, now time.Time) {
 	w.moves = slices.DeleteFunc(w.moves, func(e episode.Episode) bool {
 		return all.Has(func(f *finding.Finding) bool { return f.Story.Tells(&e) }) || now.Sub(e.End.Time()) > flow.Dormant
 	})
 	for f := range all.Findings() {
-		if f.Story.IsMove() {
+		if f.Story.HasEnded() && !f.Story.IsState() {
 			w.moves = append(w.moves, f.Story.Episodes...)
 		}
 	}

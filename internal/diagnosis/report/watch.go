@@ -134,7 +134,7 @@ func (r *Report) date(q *check.Pass, all []check.Draft) {
 	onsetOf := r.store.Onsets()
 	for i := range all {
 		f := &all[i]
-		f.Since = onsetOf(&finding.Finding{Rule: f.Rule.Name, Subject: f.Subject, Keys: f.Keys, Flow: finding.Flow{IsState: f.Standing != nil, IsStanding: f.Standing != nil && f.Standing.IsStanding()}})
+		f.Since = onsetOf(&finding.Finding{Rule: f.Rule.Name, Subject: f.Subject, Keys: f.Keys, Flow: finding.Flow{IsState: f.Standing != nil}})
 		if w != nil && (q.Round.Before(w.first) || f.Since.Equal(w.first)) {
 			f.Since = q.Start
 		}

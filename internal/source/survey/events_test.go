@@ -200,7 +200,7 @@ func TestExpiringRecords(t *testing.T) {
 		"catches up":    {hours: 1, reads: true, want: []string{"1: begin 1 notice lag-remains: …"}},
 		"abandoned":     {hours: 1, isEmpty: true, want: stopped},
 		"stopped":       {hours: 1, isEmpty: true, grows: true, want: stopped},
-		"self-assigned": {hours: 1, isEmpty: true, reads: true, grows: true, want: []string{"0: begin 1 notice no-members: …", "1: begin 2 notice lag-remains: …", "1: end 1 notice no-members: …"}},
+		"self-assigned": {hours: 1, isEmpty: true, reads: true, grows: true, want: []string{"0: begin 1 notice no-members: …", "1: change 1 notice lag-remains: …"}},
 	} {
 		t.Run(name, func(t *testing.T) {
 			c, p, s := withLog(t, 0)

@@ -184,6 +184,9 @@ func showPastPlace(f *check.Draft, s *signs.Stop) {
 		who = "Consumer " + words.Quoted(words.Short(first.Holder))
 	}
 	text := who + " stood at " + signs.Record{Place: u.Partition.Place, Offset: first.Offset}.Address()
+	if first.Heir != "" && first.Heir != first.Holder && !signs.IsShared(u.Group) {
+		text += " until it lost that partition"
+	}
 	if n := len(sorted(s.Cursors)); n > 1 {
 		text += ", and " + words.Count(n, "partition") + " stood still"
 	}

@@ -52,8 +52,7 @@ var (
 func findRecordsDeleted(q *check.Pass) {
 	if q.Asked {
 		commitsBeforeStart(q)
-		purgedInAbsence(q)
-		outrunGroups(q)
+		addLosses(q)
 		return
 	}
 	compactedUnread(q)
@@ -121,6 +120,7 @@ func commitsBeforeStart(q *check.Pass) {
 			"%s {is|was} behind the start of the log on %s: up to %s deleted before it got that far",
 			signs.Reader(u), signs.ReadPlaces(all), words.RecordsWere(lists.Total(all, (*model.Cursor).Lost)))
 		headLoss(f, u, lists.Total(all, (*model.Cursor).Lost))
+		f.Story = openLosses(all)
 		f.Say("The committed offset in %s is %d, but the log starts at offset %d", p.Place, u.Committed.V, p.Start.V)
 		f.Note("Deleted offsets cannot be read, so the count can include markers and aborted records")
 		signs.SeeLag(q, f, u.Group)
@@ -129,51 +129,6 @@ func commitsBeforeStart(q *check.Pass) {
 
 func headLoss(f *check.Draft, u *model.Cursor, n int64) {
 	f.Head("up to %s deleted before %s read them", words.RecordsWere(n), signs.HeadName(u))
-}
-
-// purgedInAbsence adds the groups that were behind the start of the log after a time without members, and have gone on.
-func purgedInAbsence(q *check.Pass) {
-	for _, l := range leapsOf(q, model.Purged, isForward) {
-		u, x := l.cursors[0], l.first
-		f := l.report(q, "%s was behind the start of the log on %s: up to %s deleted before it got that far",
-			signs.Reader(u), signs.ReadPlaces(l.cursors), words.RecordsWere(l.size))
-		headLoss(f, u, l.size)
-		f.Say("At %s, the committed offset in %s was %d, but the log started at offset %d",
-			words.Clock(x.Since), u.Partition.Place, x.From, x.To)
-		f.Say("The group had been without members since that commit, and has now gone on after the deleted offsets")
-		f.Restored = true
-	}
-}
-
-// outrunGroups adds the groups of which only the history shows that the start of the log has passed them.
-func outrunGroups(q *check.Pass) {
-	isUntold := func(u *model.Cursor, leap model.Leap) bool {
-		isSeen := func(x model.Leap) bool { return x.Kind == model.Purged }
-		wasMoved := slices.ContainsFunc(signs.JumpsOf(q, u), func(j signs.Jump) bool { return j.IsSet() && j.From == leap.From })
-		return u.Lost() == 0 && u.Reset.Count == 0 && !wasMoved && !slices.ContainsFunc(u.Leaps, isSeen)
-	}
-	for _, l := range leapsOf(q, model.Outrun, isUntold) {
-		u, x := l.cursors[0], l.first
-		f := l.report(q, "%s seems to have skipped up to %s of %s",
-			signs.Reader(u), words.Count(l.size, "deleted record"), signs.ReadPlaces(l.cursors))
-		f.Head("%s seems to have skipped up to %s", signs.HeadName(u), words.Count(l.size, "deleted record"))
-		f.Say("Its commit at %s passed the offsets from %d to %d of %s, which the log no longer has",
-			words.Clock(x.At), x.From, x.To-1, u.Partition.Place)
-		length := words.Duration(x.At.Sub(x.Since))
-		switch {
-		case x.Absence > 0:
-			lost := words.Count(l.size, "record") + " of " + signs.ReadPlaces(l.cursors)
-			f.Retitle("%s can have lost up to %s to retention", signs.Reader(u), lost)
-			f.Blame("%s can have lost up to %s to retention", signs.HeadName(u), lost)
-			f.Show("The topic keeps records for %s, and the group had no members for %s", words.Duration(x.Retention), words.Duration(x.Absence))
-		case x.WasAway:
-			f.Say("The group had no members for most of the %s before", length)
-		default:
-			f.Say("That took %s, far less than the group needs to read as many. A seek looks the same", length)
-		}
-		f.Note("The cluster does not store when it has deleted them. The log of the consumer shows whether its offset was out of range")
-		f.Restored = true
-	}
 }
 
 // isBehindStart reports whether a group has not reached the records that are left.
