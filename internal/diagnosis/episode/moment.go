@@ -103,6 +103,9 @@ type Time struct {
 	Bound prose.Bound
 }
 
+// IsLate reports whether the true time can be much earlier.
+func (t Time) IsLate() bool { return t.Bound == prose.Upper }
+
 // Told returns the likely time with its bound.
 func (m Moment) Told() Time { return Time{m.Time(), m.Bound()} }
 

@@ -54,14 +54,14 @@ func (c *Change) ending(now time.Time) Row {
 func (c *Change) EndText(now time.Time) string {
 	const instant = time.Second
 	text := "ended"
-	length := c.End.Sub(c.Onset)
+	length := c.End.Sub(c.Onset.Time)
 	if c.End.Before(now) {
 		text += " at " + c.End.Format(time.TimeOnly)
 	}
 	if length < instant {
 		return text // the finding was a single event
 	}
-	return text + " after " + prose.Lower.If(c.IsOlder).Amount(prose.Duration(length))
+	return text + " after " + prose.Lower.If(c.Onset.IsLate()).Amount(prose.Duration(length))
 }
 
 // Alerts turns the incidents of each round into events about their findings, which it knows by their IDs. The zero value
@@ -126,7 +126,7 @@ func (a *Alerts) Update(all Incidents, now time.Time) (changes []Change) {
 			c.Row = c.ending(now)
 			c.Event = Ends
 			if c.Basis != ByJudge { // otherwise it does not matter when the watch began
-				c.IsOlder = !c.Onset.After(a.first)
+				c.Onset.Bound = prose.Upper.If(!c.Onset.After(a.first))
 			}
 			changes = append(changes, c)
 		}

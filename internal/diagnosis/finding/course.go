@@ -6,23 +6,21 @@ import (
 	"slices"
 	"time"
 
+	"github.com/kscope/kscope/internal/diagnosis/episode"
 	"github.com/kscope/kscope/internal/text/prose"
 )
 
 // Course is the life of an incident. Outputs only copy it.
 type Course struct {
-	Onset time.Time // zero if the incident has no time
-	// IsOlder reports that the incident can have begun before Onset. IsEstimate reports that Onset is from a poll, or from
-	// the rate of a decline.
-	IsOlder, IsEstimate bool
+	Onset episode.Time // zero if the incident has no time
 	// End is zero while the incident goes on. Seen is the time up to which kscope has looked.
-	End, Seen  time.Time
-	IsEndRough bool  // End is the time of a poll before or after the true end
-	IsPeakLow  bool  // the true Peak can be higher
-	Peak       Peak  // the peak over all groups and topics that the incident has harmed
-	Lost       int64 // the records that were lost, skipped or repeated
-	LostBound  prose.Bound
-	EndedBy    Ending
+	End       episode.Time
+	Seen      time.Time
+	IsPeakLow bool  // the true Peak can be higher
+	Peak      Peak  // the peak over all groups and topics that the incident has harmed
+	Lost      int64 // the records that were lost, skipped or repeated
+	LostBound prose.Bound
+	EndedBy   Ending
 	// HasMarkers reports that the lag of Peak includes the markers of transactions, which are no records.
 	HasMarkers bool
 	// History is the period of the incident in the history of a cluster, or zero without a history.
@@ -55,7 +53,7 @@ func (c *Course) Until() time.Time {
 	if c.End.IsZero() {
 		return c.Seen
 	}
-	return c.End
+	return c.End.Time
 }
 
 // Length returns for how long the incident has lasted, or 0 if it has no time.
@@ -63,23 +61,15 @@ func (c *Course) Length() time.Duration {
 	if c.Onset.IsZero() {
 		return 0
 	}
-	return max(c.Until().Sub(c.Onset), 0)
+	return max(c.Until().Sub(c.Onset.Time), 0)
 }
-
-// OnsetBound returns how Onset relates to the true beginning.
-func (c *Course) OnsetBound() prose.Bound {
-	return cmp.Or(prose.Upper.If(c.IsOlder), prose.Rough.If(c.IsEstimate))
-}
-
-// EndBound returns how End relates to the true end.
-func (c *Course) EndBound() prose.Bound { return prose.Rough.If(c.IsEndRough) }
 
 // OnsetText returns the beginning of the incident with its bound.
-func (c *Course) OnsetText() string { return c.OnsetBound().Moment(c.Clock(c.Onset)) }
+func (c *Course) OnsetText() string { return c.Onset.Bound.Moment(c.Clock(c.Onset.Time)) }
 
 // LengthText returns the duration of the incident, marked as a bound if it is not exact.
 func (c *Course) LengthText() string {
-	return prose.Between(c.OnsetBound(), c.EndBound()).Amount(prose.Duration(c.Length()))
+	return prose.Between(c.Onset.Bound, c.End.Bound).Amount(prose.Duration(c.Length()))
 }
 
 // Clock formats a time of the incident. The text has the date unless the time is on the day of Seen.
@@ -105,8 +95,8 @@ func (c Course) MarshalJSON() ([]byte, error) {
 		Skipped     int64      `json:"skipped,omitzero"`
 		SkippedMost bool       `json:"skippedIsUpperBound,omitzero"`
 	}{
-		moment(c.Onset), c.IsOlder, c.OnsetBound() == prose.Rough, moment(c.End), c.IsEndRough,
-		c.Peak.Lag, c.Peak.Wait.Round(precision).Seconds(), c.IsPeakLow, c.Lost, newBoundOfRecords(c.LostBound), c.EndedBy.Kind, moment(c.EndedBy.At), c.EndedBy.Skipped,
+		moment(c.Onset.Time), c.Onset.Bound == prose.Upper, c.Onset.Bound == prose.Rough, moment(c.End.Time), c.End.Bound == prose.Rough,
+		c.Peak.Lag, c.Peak.Wait.Round(precision).Seconds(), c.IsPeakLow, c.Lost, newBoundOfRecords(c.LostBound), c.EndedBy.Kind, moment(c.EndedBy.At.Time), c.EndedBy.Skipped,
 		c.EndedBy.SkippedBound == prose.Upper,
 	})
 }
@@ -154,8 +144,7 @@ func (all Peaks) Total() (sum Peak) {
 // Ending is the event that has ended an incident, such as the return of a broker. The zero value is an unknown ending.
 type Ending struct {
 	Kind         EndingKind
-	At           time.Time
-	IsRough      bool  // At is the time of a poll before or after the ending
+	At           episode.Time
 	Skipped      int64 // the records that OffsetMoved has passed
 	SkippedBound prose.Bound
 	Repeated     int64 // the records by which OffsetMoved has gone back
@@ -184,7 +173,7 @@ const (
 
 // EndText returns a clause about the ending, or "" if that is unknown.
 func (c *Course) EndText() string {
-	at := prose.Rough.If(c.EndedBy.IsRough).Moment(c.Clock(c.EndedBy.At))
+	at := c.EndedBy.At.Bound.Moment(c.Clock(c.EndedBy.At.Time))
 	switch c.EndedBy.Kind {
 	case ConsumerJoined:
 		return "a consumer joined at " + at

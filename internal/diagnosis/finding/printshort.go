@@ -34,7 +34,7 @@ func Urgent(all Incidents) (urgent, notices Incidents) {
 }
 
 func byOnset(all Incidents) Incidents {
-	return slices.SortedStableFunc(slices.Values(all), func(a, b *Incident) int { return a.Course.Onset.Compare(b.Course.Onset) })
+	return slices.SortedStableFunc(slices.Values(all), func(a, b *Incident) int { return a.Course.Onset.Compare(b.Course.Onset.Time) })
 }
 
 // mostLines is the room for the incidents of the short form. With a table and the verdict, that is three small screens.

@@ -153,7 +153,7 @@ func linesOf(sentences ...string) int {
 // times returns a sentence about the time of an incident that is over or has a history, or else nothing.
 func (in *telling) times() []string {
 	c := &in.Course
-	from, to := c.OnsetText(), c.EndBound().Moment(c.Clock(c.End))
+	from, to := c.OnsetText(), c.End.Bound.Moment(c.Clock(c.End.Time))
 	switch {
 	case c.IsZero():
 		return nil

@@ -5,17 +5,16 @@ import (
 	"time"
 
 	"github.com/kscope/kscope/internal/base/lists"
+	"github.com/kscope/kscope/internal/diagnosis/episode"
 )
 
 // Span is the time of a finding.
 type Span struct {
 	First, Last time.Time // the times of the evidence
 	// Onset is the beginning of the problem, which can be before or after First.
-	Onset time.Time
+	Onset episode.Time
 	Basis Basis // the source of Onset
-	// IsOlder reports that the finding can have begun before Onset. IsEstimate reports that Onset is from a poll, or from
-	// the rate of a decline.
-	IsOlder, IsEstimate bool
+
 	// IsOver reports that the finding has ended, which it can do before its incident.
 	IsOver bool
 	// End is the last evidence if the last round of a cluster has added none, and otherwise zero.

@@ -35,18 +35,18 @@ func (o *Overview) Timeline() (all []Dated, more int) {
 	for _, in := range o.folded {
 		add(in, -1)
 	}
-	slices.SortStableFunc(all, func(a, b Dated) int { return a.Course.Onset.Compare(b.Course.Onset) })
+	slices.SortStableFunc(all, func(a, b Dated) int { return a.Course.Onset.Compare(b.Course.Onset.Time) })
 	return all, more
 }
 
 // Times returns a text such as "12:00:03 to 12:04:10" or "12:00:03, ongoing".
 func (in *Incident) Times(clock func(time.Time) string) string {
 	c := &in.Course
-	from := c.OnsetBound().Moment(clock(c.Onset))
+	from := c.Onset.Bound.Moment(clock(c.Onset.Time))
 	if c.End.IsZero() {
 		return from + ", ongoing"
 	}
-	return from + " to " + c.EndBound().Moment(clock(c.End))
+	return from + " to " + c.End.Bound.Moment(clock(c.End.Time))
 }
 
 // timeline returns the arguments of list for the incidents with their times.

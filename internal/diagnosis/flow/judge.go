@@ -3,6 +3,8 @@ package flow
 import (
 	"slices"
 	"time"
+
+	"github.com/kscope/kscope/internal/diagnosis/episode"
 )
 
 // Judge returns the state of a flow. It changes neither argument.
@@ -93,13 +95,14 @@ func (j *judge) state() Standing {
 // in returns a copy of the judge's Standing with a state and its onset.
 func (j *judge) in(state State, since time.Time) Standing {
 	s := j.Standing
-	s.State, s.Since = state, since
+	s.State, s.Since = state, episode.Time{Time: since}
 	return s
 }
 
 // lacking returns the figures of a flow whose state is not known.
 func (j *judge) lacking(lack Lack) Standing {
-	s := j.in(NotKnown, j.Since)
+	s := j.Standing
+	s.State = NotKnown
 	s.Lacks = lack
 	return s
 }
@@ -127,7 +130,7 @@ func (j *judge) lacksCommit(s *Standing) bool {
 // withoutCommit returns the figures of a flow that lacks a commit, which is what its habits and its onset would be from.
 func (j *judge) withoutCommit() Standing {
 	s := j.lacking(LacksCommit)
-	s.Since, s.Usual, s.HasHabit = time.Time{}, 0, false
+	s.Since, s.Usual, s.HasHabit = episode.Time{}, 0, false
 	s.AtLeast = s.AtLeast || j.hasOlder()
 	return s
 }

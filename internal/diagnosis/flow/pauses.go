@@ -70,7 +70,7 @@ func (j *judge) date() {
 			first = start
 		}
 	}
-	j.Since, j.SinceBound = first.Time(), first.Bound()
+	j.Since = first.Told()
 }
 
 // standsAsWhole reports whether no partition has moved for much of the present pause.

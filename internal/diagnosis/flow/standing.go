@@ -3,7 +3,7 @@ package flow
 import (
 	"time"
 
-	"github.com/kscope/kscope/internal/text/prose"
+	"github.com/kscope/kscope/internal/diagnosis/episode"
 )
 
 // State is the answer to whether a flow keeps up. Later states are worse.
@@ -46,8 +46,7 @@ type Standing struct {
 	State State
 	Lacks Lack
 	// Since is the onset of a stop or a decline, or the last activity of a reader that is gone.
-	Since      time.Time
-	SinceBound prose.Bound
+	Since episode.Time
 	// Until is the expected end of catching up, or the time at which the state will be known.
 	Until time.Time
 

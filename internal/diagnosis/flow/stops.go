@@ -77,7 +77,8 @@ func (j *judge) stopped() (s Standing, ok bool) {
 		s.Parts, s.IsWhole = j.standingParts(j.Limit / 2)
 		return s, true
 	}
-	s = j.in(Stopped, j.Since)
+	s = j.Standing
+	s.State = Stopped
 	s.IsOverdue = true
 	s.Parts, s.IsWhole = j.standingParts(j.Limit / 2)
 	s.AwaitsTurn = !s.IsWhole && !slices.ContainsFunc(s.Parts, func(i int) bool { return !j.Heads[i].Track.isQueued })

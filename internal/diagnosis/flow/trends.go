@@ -3,6 +3,7 @@ package flow
 import (
 	"time"
 
+	"github.com/kscope/kscope/internal/diagnosis/episode"
 	"github.com/kscope/kscope/internal/text/prose"
 )
 
@@ -105,12 +106,12 @@ func (j *judge) fallsBehind(part stretch, isLevel bool) Standing {
 	s := j.in(FallsBehind, time.Unix(0, j.onsetOf(part, &t)))
 	s.Trend = t
 	s.Parts = j.lateParts()
-	s.SinceBound = prose.Rough
+	s.Since.Bound = prose.Rough
 	if !j.excursion.opening.isRest {
-		s.SinceBound = prose.Upper // without a rest, the flow was already behind at its first point
+		s.Since.Bound = prose.Upper // without a rest, the flow was already behind at its first point
 	}
 	if cut, ok := j.excursion.sinceCut(j.limitBeforeStop()); ok && s.Since.UnixNano() <= cut.from.at {
-		s.Since, s.SinceBound = time.Unix(0, cut.from.at), prose.Rough
+		s.Since = episode.Time{Time: time.Unix(0, cut.from.at), Bound: prose.Rough}
 	}
 	s.IsOverdue = j.waitAtWork()+j.outlook(&t) > j.Tolerance.Wait
 	return s
@@ -141,7 +142,7 @@ func (j *judge) outlook(t *Trend) time.Duration {
 // awaitsTrend returns the state of a flow that is behind, if a stretch does not show where the backlog leads.
 func (j *judge) awaitsTrend(part stretch, since time.Time) Standing {
 	s := j.lacking(LacksTrend)
-	s.Since = since
+	s.Since = episode.Time{Time: since}
 	s.Trend = part.trend()
 	s.Parts = j.lateParts()
 	s.Until = j.Now.Add(max(max(j.Wait, j.Tolerance.Wait)-part.length(), leastDecline))

@@ -24,7 +24,7 @@ func Conclude(q *check.Pass, all finding.Incidents) {
 		c.Seen = q.Now
 		c.HasMarkers = hasMarkers(q, in)
 		if in.IsOver() {
-			conclude(q, in, cmp.Or(endOfStop(in), c.History.End, lastSign(in)))
+			conclude(q, in, cmp.Or(c.History.End, lastSign(in)))
 		}
 		c.IsPeakLow = missesPeak(in)
 	}
@@ -43,7 +43,7 @@ func Close(q *check.Pass, in *finding.Incident, end time.Time) {
 	in.Course.Seen = q.Now
 	conclude(q, in, end)
 	if q.Asked && !isOnlyDamage && !isOfFlow { // only polls have shown the end
-		in.Course.IsEndRough = true
+		in.Course.End.Bound = prose.Rough
 	}
 	in.Course.IsPeakLow = missesPeak(in)
 }
@@ -60,23 +60,20 @@ func missesPeak(in *finding.Incident) bool {
 	hasMoved := func(f *finding.Finding) bool {
 		return f.Flow.Peaks != nil && (!f.Flow.IsStanding || f.Story.HasEnded())
 	}
-	return c.Peak.Lag > 0 && (c.IsOlder || in.IsOver() || in.Has(hasMoved))
+	return c.Peak.Lag > 0 && (c.Onset.IsLate() || in.IsOver() || in.Has(hasMoved))
 }
 
 func conclude(q *check.Pass, in *finding.Incident, end time.Time) {
 	c := &in.Course
-	c.End = end
+	c.End = episode.Time{Time: end}
 	c.EndedBy = endingOf(q, in)
 	// Only a history has the exact time of an end, and even a history lacks the time at which a broker returned.
-	isOfPoll := !c.HasHistory() && c.EndedBy.At.Equal(c.End) || c.EndedBy.Kind == finding.BrokerReturned
+	isOfPoll := !c.HasHistory() && c.EndedBy.At.Equal(c.End.Time) || c.EndedBy.Kind == finding.BrokerReturned
 	isOfFlow := in.Has(func(f *finding.Finding) bool { return f.Flow.IsState })
-	c.IsEndRough = q.Asked && (isOfPoll || isOfFlow && c.End.After(c.Recorded))
-	c.EndedBy.IsRough = q.Asked && (isOfPoll || isOfFlow && c.EndedBy.At.After(c.Recorded))
-	if stop := endedStop(in); stop != nil {
-		c.IsEndRough = stop.Story.End.Bound() != prose.Exact
-		if c.EndedBy.Kind == stop.Story.Ending.Kind {
-			c.EndedBy = stop.Story.Ending
-		}
+	c.End.Bound = prose.Rough.If(q.Asked && (isOfPoll || isOfFlow && c.End.After(c.Recorded)))
+	c.EndedBy.At.Bound = prose.Rough.If(q.Asked && (isOfPoll || isOfFlow && c.EndedBy.At.After(c.Recorded)))
+	if stop := endedState(in); stop != nil {
+		c.End, c.EndedBy = stop.Story.End.ToldAsEnd(), stop.Story.Ending
 	}
 	for f := range in.All() {
 		f.IsOver = true
@@ -84,22 +81,15 @@ func conclude(q *check.Pass, in *finding.Incident, end time.Time) {
 	}
 }
 
-// endedStop returns the stop with which an incident has ended, or nil. A fault of a broker or a producer has its own end.
-func endedStop(in *finding.Incident) (last *finding.Finding) {
+// endedState returns the stop or the backlog with which an incident has ended, or nil. A fault of a broker or a producer has its own end.
+func endedState(in *finding.Incident) (last *finding.Finding) {
 	for f := range in.All() {
-		isStop := f.Story.IsState() && f.Story.HasEnded() && in.Root().Subject.Group != "" && in.Root().Kind != finding.Damage
-		if isStop && (last == nil || f.Last.After(last.Last)) {
+		isState := f.Story.IsState() && f.Story.HasEnded() && in.Root().Subject.Group != "" && in.Root().Kind != finding.Damage
+		if isState && (last == nil || f.Last.After(last.Last)) {
 			last = f
 		}
 	}
 	return last
-}
-
-func endOfStop(in *finding.Incident) (end time.Time) {
-	if stop := endedStop(in); stop != nil {
-		return stop.Story.End.Time()
-	}
-	return end
 }
 
 // matters returns the findings that make the time of an incident. Notices do not prolong a fault.
@@ -123,15 +113,15 @@ func measure(in *finding.Incident) {
 	}
 	c := &in.Course
 	var peaks finding.Peaks
-	wasOlder := c.IsOlder // the incident began earlier than its history shows
+	wasOlder := c.Onset.IsLate() // the incident began earlier than its history shows
 	for _, f := range matters(in) {
 		peaks = peaks.With(f.Flow.Peaks)
 		if f.Kind == finding.Damage {
 			c.Lost = c.Lost + f.Records
 			c.LostBound = c.LostBound.Plus(f.RecordsBound)
 		}
-		if c.Onset.IsZero() || !f.Onset.IsZero() && f.Onset.Before(c.Onset) {
-			c.Onset, c.IsOlder, c.IsEstimate = f.Onset, f.IsOlder, f.IsEstimate
+		if c.Onset.IsZero() || !f.Onset.IsZero() && f.Onset.Before(c.Onset.Time) {
+			c.Onset = f.Onset
 		}
 	}
 	// The table of groups has the onset that the judge gives, and a history knows more.
@@ -141,12 +131,13 @@ func measure(in *finding.Incident) {
 		lead = cmp.Or(in.Find(func(f *finding.Finding) bool { return f.Flow.IsState && f.Subject.Group == group }), lead)
 	}
 	if lead.Basis == finding.ByJudge {
-		c.Onset, c.IsOlder, c.IsEstimate = lead.Onset, lead.IsOlder, lead.IsEstimate
+		c.Onset = lead.Onset
 	}
 	if c.HasHistory() {
-		isOfLead := c.History.Start.Equal(c.Onset)
-		c.Onset = c.History.Start
-		c.IsOlder = wasOlder || isOfLead && c.IsOlder
+		if c.Onset.IsLate() && !c.History.Start.Equal(c.Onset.Time) {
+			c.Onset.Bound = prose.Exact // that was the bound of a later finding
+		}
+		c.Onset = episode.Time{Time: c.History.Start, Bound: cmp.Or(prose.Upper.If(wasOlder), c.Onset.Bound)}
 	}
 	c.Peak = peaks.Total()
 }
@@ -163,17 +154,15 @@ func endingOf(q *check.Pass, in *finding.Incident) (none finding.Ending) {
 	if root.Subject.Cluster != "" {
 		return none // the model only describes the first cluster
 	}
-	if stop := endedStop(in); stop != nil {
-		return stop.Story.Ending
-	}
+
 	if slices.Contains(nodeOutages, root.Rule) {
-		return returnOf(q, root, c.End)
+		return returnOf(q, root, c.End.Time)
 	}
 	if slices.Contains(pastHolds, root.Rule) && in.HasEffects() {
 		if !c.HasHistory() { // rounds only show when the transaction was last open
 			return finding.Ending{Kind: finding.TransactionEnded, At: c.End}
 		}
-		return finding.Ending{Kind: finding.TransactionEnded, At: root.Last}
+		return finding.Ending{Kind: finding.TransactionEnded, At: episode.Time{Time: root.Last}}
 	}
 	isOfFlow := slices.Contains(standstills, root.Rule) || slices.Contains(backlogs, root.Rule)
 	if lead := in.Lead(); isOfFlow && !lead.Story.Is(episode.Stop) {
@@ -191,12 +180,12 @@ func returnOf(q *check.Pass, f *finding.Finding, end time.Time) (none finding.En
 		// An outage that was over while the finding went on is an earlier one.
 		isEarlier := o.To.Before(f.First) || f.Last.Sub(o.To) > recoveryTime
 		if !o.To.IsZero() && !isEarlier && !o.From.After(end) {
-			return finding.Ending{Kind: finding.BrokerReturned, At: o.To}
+			return finding.Ending{Kind: finding.BrokerReturned, At: episode.Time{Time: o.To}}
 		}
 	}
 	isBack := func(o *check.Outage) bool { return o.Node != nil && o.Node.Present() && o.Heir == nil }
 	if q.Asked && slices.ContainsFunc(own, isBack) {
-		return finding.Ending{Kind: finding.BrokerReturned, At: end} // the poll that has ended the incident lists the broker
+		return finding.Ending{Kind: finding.BrokerReturned, At: episode.Time{Time: end}} // the poll that has ended the incident lists the broker
 	}
 	return none
 }
@@ -204,7 +193,7 @@ func returnOf(q *check.Pass, f *finding.Finding, end time.Time) (none finding.En
 // recoveryOf returns how the group of a finding without episodes has got going again.
 func recoveryOf(q *check.Pass, f *finding.Finding, c *finding.Course) (none finding.Ending) {
 	hasMoved := func(s *signs.Standing) bool {
-		isAfterOnset := func(u *model.Cursor) bool { return u.Flow.HasMoved() && u.Flow.LastMove().After(c.Onset) }
+		isAfterOnset := func(u *model.Cursor) bool { return u.Flow.HasMoved() && u.Flow.LastMove().After(c.Onset.Time) }
 		return !s.IsGone() && slices.ContainsFunc(s.Cursors, isAfterOnset) // a poll can see the last commit after the onset
 	}
 	if !slices.ContainsFunc(flowsOf(q, f), hasMoved) {

@@ -111,7 +111,7 @@ func longerOf(a, b []*entry) []*entry {
 // periodOf returns the time of an incident. A story has its own time. Notices do not prolong a fault, and trends have no exact times.
 func periodOf(in []*entry) model.Period {
 	if e := lists.Find(in, func(e *entry) bool { return e.Story.IsState() }); e != nil && e.tellsTime(in[0]) {
-		return model.Period{From: e.Onset, To: e.Last}
+		return model.Period{From: e.Onset.Time, To: e.Last}
 	}
 	var v model.Evidence
 	for i, e := range in {
@@ -121,7 +121,7 @@ func periodOf(in []*entry) model.Period {
 			v.Add(model.Seen{At: e.Last}, 1)
 		}
 		if e.Basis == finding.ByJudge && (i == 0 || e.Severity > finding.Notice) {
-			v.Add(model.Seen{At: e.Onset}, 1)
+			v.Add(model.Seen{At: e.Onset.Time}, 1)
 		}
 		if i == 0 && !e.began.IsZero() {
 			v.Add(model.Seen{At: e.began.Local()}, 1)
@@ -177,7 +177,7 @@ func (s *Store) addHistory(in *finding.Incident) {
 	in.SetTriage(t)
 	in.Course.History.Start = p.From.UTC()
 	in.Course.Recorded = all[i].history.To
-	in.Course.IsOlder = isOlder
+	in.Course.Onset.Bound = prose.Upper.If(isOlder)
 	if !goesOn || isUsual {
 		in.Course.History.End = p.To.UTC()
 	}
@@ -187,14 +187,14 @@ func (s *Store) addHistory(in *finding.Incident) {
 // beginsEarlier reports whether one of the findings with which an incident begins at a time can be older.
 func beginsEarlier(in []*entry, from time.Time) bool {
 	return slices.ContainsFunc(in, func(e *entry) bool {
-		first := model.Earlier(e.Onset, e.First)
-		if !e.isStartExact { // an earlier form has begun the entry, and has not known its beginning either
+		first := model.Earlier(e.Onset.Time, e.First)
+		if !e.hasStart || e.startBound == prose.Upper { // an earlier form has begun the entry, and has not known its beginning either
 			first = model.Earlier(first, e.start)
 		}
 		if !e.Story.IsZero() {
-			first = e.Onset
+			first = e.Onset.Time
 		}
-		return e.IsOlder && !first.After(from)
+		return e.Onset.IsLate() && !first.After(from)
 	})
 }
 

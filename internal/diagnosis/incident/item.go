@@ -76,30 +76,25 @@ func (f *item) finding(q *check.Pass) *finding.Finding {
 }
 
 func (f *item) span(q *check.Pass) finding.Span {
-	span := finding.Span{First: f.First, Last: f.Last, Onset: f.First}
+	span := finding.Span{First: f.First, Last: f.Last, Onset: episode.Time{Time: f.First}}
 	switch s := f.Standing; {
-	case f.Story.HasEnded() && !f.Story.IsState():
 	case f.Story.IsState():
-		span.Onset = f.Story.Start.Time()
-		span.Basis = finding.ByJudge
-		span.IsOlder = f.Story.Start.Bound() == prose.Upper
-		span.IsEstimate = f.Story.Start.Bound() == prose.Rough
+		span.Onset, span.Basis = f.Story.Start.Told(), finding.ByJudge
+	case f.Story.HasEnded():
 	case s != nil && s.State >= flow.FallsBehind:
-		span.Onset = s.Since
-		span.Basis = finding.ByJudge
-		span.IsOlder = s.AtLeast || s.SinceBound == prose.Upper
-		span.IsEstimate = s.SinceBound == prose.Rough
+		span.Onset, span.Basis = s.Since, finding.ByJudge
+		span.Onset.Bound = cmp.Or(prose.Upper.If(s.AtLeast), s.Since.Bound)
 	case s == nil && signs.IsThroughout(q, f.First, f.Last):
-		span.Basis = finding.BySample
-		span.IsOlder = true
+		span.Onset.Bound, span.Basis = prose.Upper, finding.BySample
 	case s != nil && s.IsStanding():
-		stoodBeforeEvidence := !s.Since.IsZero() && f.First.Sub(s.Since) > max(s.Usual, time.Second)
-		span.IsOlder = s.AtLeast || s.SinceBound == prose.Upper || stoodBeforeEvidence
-	case s != nil:
-		span.IsOlder = true // the backlog was there before its first evidence
-	default:
-		span.IsOlder = f.beginsWithLook(q)
-		span.IsEstimate = q.Asked && slices.Contains(nodeOutages, f.Rule.Name) // the node has left between two polls
+		stoodBeforeEvidence := !s.Since.IsZero() && f.First.Sub(s.Since.Time) > max(s.Usual, time.Second)
+		span.Onset.Bound = prose.Upper.If(s.AtLeast || s.Since.IsLate() || stoodBeforeEvidence)
+	case s != nil: // the backlog was there before its first evidence
+		span.Onset.Bound = prose.Upper
+	case f.beginsWithLook(q):
+		span.Onset.Bound = prose.Upper
+	case q.Asked && slices.Contains(nodeOutages, f.Rule.Name): // the node has left between two polls
+		span.Onset.Bound = prose.Rough
 	}
 	return span
 }

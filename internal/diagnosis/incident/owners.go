@@ -80,7 +80,7 @@ func quoteInStop(q *check.Pass, all finding.Incidents, own *finding.Incident) bo
 		}
 		isOfGroup := slices.Contains(bareStops, f.Rule) && agree(f.Subject.Group, logged.Subject.Group)
 		isUnexplained := in.Severity() > finding.Notice && (lacksCause(in) || f.Offset != nil)
-		hasBegunWithIt := v.IsFatal || v.Age <= q.Now.Sub(cmp.Or(in.Course.History.Start, f.Onset))+recoveryTime
+		hasBegunWithIt := v.IsFatal || v.Age <= q.Now.Sub(cmp.Or(in.Course.History.Start, f.Onset.Time))+recoveryTime
 		hasEndedWithIt := !in.IsOver() || (v.IsFatal || hasLasted(f, v.Span)) && !isSuperseded(in, all)
 		isOwnError := logged.Cause == "" || !isDeserted(f) || f.Offset != nil
 		// A logged error only explains a stop of the same group that lacks a cause and matches the error in time.
@@ -111,6 +111,6 @@ func quoteInStop(q *check.Pass, all finding.Incidents, own *finding.Incident) bo
 
 // hasLasted reports whether a stop was about as long as the span of an error. That can be shorter by the pauses between restarts.
 func hasLasted(stop *finding.Finding, span time.Duration) bool {
-	length := stop.Last.Sub(stop.Onset)
+	length := stop.Last.Sub(stop.Onset.Time)
 	return span > length/2 && span <= length+recoveryTime
 }

@@ -11,6 +11,7 @@ import (
 	"github.com/kscope/kscope/internal/diagnosis/model"
 	"github.com/kscope/kscope/internal/testkit/forest"
 	"github.com/kscope/kscope/internal/testkit/state"
+	"github.com/kscope/kscope/internal/text/prose"
 )
 
 func TestForgetsOnlyWhatWasOver(t *testing.T) {
@@ -73,8 +74,8 @@ func TestLossEndsWithItsLastRecord(t *testing.T) {
 		q := &check.Pass{Cluster: &model.Cluster{}}
 		q.Asked, q.Now = true, state.At(75)
 		Close(q, in, q.Now)
-		if c := in.Course; !c.End.Equal(want) || c.IsEndRough != (kind == finding.Harm) {
-			t.Errorf("%v: got the end %v, rough: %v", kind, c.End, c.IsEndRough)
+		if c := in.Course; !c.End.Equal(want) || c.End.Bound != prose.Rough.If(kind == finding.Harm) {
+			t.Errorf("%v: got the end %v, with the bound %v", kind, c.End.Time, c.End.Bound)
 		}
 	}
 }

@@ -23,7 +23,7 @@ func (f *item) halt() (none time.Time) {
 		return f.First
 	case s == nil || s.AtLeast || f.Story.Start.Earliest().IsZero(): // groups whose histories begin together need not have stopped together
 	case s.State == flow.Stopped && s.IsWhole:
-		return s.Since
+		return s.Since.Time
 	}
 	return none
 }
@@ -36,7 +36,7 @@ type coincidence struct {
 }
 
 var coincidences = []coincidence{
-	{"stopped", stopTime, func(f *finding.Finding) time.Time { return f.Onset }},
+	{"stopped", stopTime, func(f *finding.Finding) time.Time { return f.Onset.Time }},
 	// The stop of a quiet topic only shows with its next record, but it ends with the others.
 	{"went on", recoveryTime, func(f *finding.Finding) (none time.Time) {
 		if !f.IsOver {

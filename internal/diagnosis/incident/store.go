@@ -10,6 +10,7 @@ import (
 	"github.com/kscope/kscope/internal/diagnosis/check"
 	"github.com/kscope/kscope/internal/diagnosis/finding"
 	"github.com/kscope/kscope/internal/diagnosis/model"
+	"github.com/kscope/kscope/internal/text/prose"
 )
 
 // Sight is how well a round has checked the subject of a finding.
@@ -65,9 +66,8 @@ type memory struct {
 	isOpen   bool      // the last round has the finding, or could not check it
 	hasEnded bool      // the finding was over in its last round
 
-	// isStartExact reports that the finding began at start, and isStartBound that it can have begun earlier. Both are false
-	// while start is only the time of a round.
-	isStartExact, isStartBound bool
+	hasStart   bool // otherwise start is only the time of a round
+	startBound prose.Bound
 
 	// isReplayed reports that the form of the finding is from the history. The fields below are for such findings.
 	isReplayed bool
@@ -235,9 +235,13 @@ func (s *Store) date(e *entry, f *finding.Finding) {
 		e.startWith(f)
 	}
 	if e.Basis != finding.ByJudge {
-		e.Onset = e.start
-		isOfEarlierForm := e.start.Before(f.First) && e.isStartBound
-		e.IsOlder = isOfEarlierForm || e.IsOlder && !e.isStartExact // a later form does not know the beginning
+		e.Onset.Time = e.start
+		switch {
+		case e.start.Before(f.First) && e.startBound == prose.Upper:
+			e.Onset.Bound = prose.Upper
+		case e.Onset.IsLate() && e.hasStart: // a later form does not know the beginning
+			e.Onset.Bound = e.startBound
+		}
 	}
 	e.End = time.Time{}
 	if !f.Last.After(s.last) {
@@ -247,7 +251,7 @@ func (s *Store) date(e *entry, f *finding.Finding) {
 
 func (e *entry) startWith(f *finding.Finding) {
 	e.start = f.First
-	e.isStartExact, e.isStartBound = !f.IsOlder, f.IsOlder
+	e.hasStart, e.startBound = true, f.Onset.Bound
 }
 
 // update extends an entry with f, its form in a round. t and cause are the triage and the cause of f in that round;

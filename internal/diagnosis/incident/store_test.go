@@ -7,10 +7,12 @@ import (
 	"time"
 
 	"github.com/kscope/kscope/internal/base/lists"
+	"github.com/kscope/kscope/internal/diagnosis/episode"
 	"github.com/kscope/kscope/internal/diagnosis/finding"
 	"github.com/kscope/kscope/internal/diagnosis/signs"
 	"github.com/kscope/kscope/internal/testkit/forest"
 	"github.com/kscope/kscope/internal/testkit/state"
+	"github.com/kscope/kscope/internal/text/prose"
 )
 
 // watch is a store with its alerts.
@@ -86,12 +88,12 @@ func TestEventsOfAWatch(t *testing.T) {
 }
 
 func TestOnsetKeepsItsBound(t *testing.T) {
-	backlog := finding.Finding{Span: finding.Span{First: state.At(0), IsOlder: true}, Flow: finding.Flow{IsState: true}}
+	backlog := finding.Finding{Span: finding.Span{First: state.At(0), Onset: episode.Time{Bound: prose.Upper}}, Flow: finding.Flow{IsState: true}}
 	var w watch
 	w.round(10, Checked, backlog)
 	backlog.Span = finding.Span{First: state.At(20)}
 	w.round(30, Checked, backlog)
-	if got := w.Incidents()[0].Root().Span; !got.Onset.Equal(state.At(0)) || !got.IsOlder {
+	if got := w.Incidents()[0].Root().Span; !got.Onset.Equal(state.At(0)) || !got.Onset.IsLate() {
 		t.Errorf("got %+v, want the onset of the first round as a bound", got)
 	}
 }

@@ -142,9 +142,9 @@ func beginningOf(q *check.Pass, f *item) time.Time {
 	case s.IsStanding() && s.AtLeast:
 		return q.Start
 	case f.Standing != nil && s.State == flow.Stopped && goneReaders.selects(f):
-		return s.Since // a group that only stores offsets has never had members
+		return s.Since.Time // a group that only stores offsets has never had members
 	case !s.Since.IsZero() && s.Since.Before(first):
-		return s.Since
+		return s.Since.Time
 	}
 	return first
 }
@@ -153,7 +153,7 @@ func beginningOf(q *check.Pass, f *item) time.Time {
 func earliestSign(q *check.Pass, f *item) time.Time {
 	first := cmp.Or(beginningOf(q, f), q.Start)
 	if s := f.Standing; s != nil && !s.Since.IsZero() && s.Since.Before(first) {
-		return s.Since
+		return s.Since.Time
 	}
 	return first
 }

@@ -222,7 +222,7 @@ func (h *histories) addTo(all finding.Incidents) {
 		}
 		from, to := c.Onset.Add(-flow.Strict), c.Until().Add(flow.Strict)
 		if lead.Kind == finding.Damage { // the times of damage are the times of commits
-			from, to = c.Onset, c.Until()
+			from, to = c.Onset.Time, c.Until()
 		}
 		in.History = chronicle.Summarize(chronicle.Between(h.events[lead.Subject.Group], from, to, lead.Topics()))
 	}

@@ -50,7 +50,7 @@ func (r *Report) Sheet() (s Sheet) {
 	}
 	for _, f := range lists.Where(all.Rows(), func(f finding.Row) bool { return f.Explains && !f.IsOver }) {
 		s.HasProblem = true
-		subject.Onset = model.Earlier(subject.Onset, f.Of.Course.Onset)
+		subject.Onset = model.Earlier(subject.Onset, f.Of.Course.Onset.Time)
 		told := dossier.Bearing(r.settings, f.Rule) // the finding already names these settings
 		subject.Settings = lists.Where(subject.Settings, func(x dossier.Setting) bool { return !slices.Contains(told, x) })
 	}

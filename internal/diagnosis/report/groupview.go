@@ -238,7 +238,7 @@ func detailOf(s *signs.Standing, now time.Time) string {
 	case flow.FallsBehind:
 		return "since " + since
 	case flow.Stopped:
-		if s.SinceBound == prose.Upper {
+		if s.Since.Bound == prose.Upper {
 			since += " or earlier"
 		}
 		if !s.IsWhole && len(s.Parts) < len(s.Cursors) {

@@ -82,7 +82,7 @@ func withPeaks(c history.LagCurve, all finding.Incidents) history.LagCurve {
 		return c
 	}
 	worst := slices.MaxFunc(all, func(a, b *finding.Incident) int { return cmp.Compare(a.Course.Peak.Lag, b.Course.Peak.Lag) }).Course
-	return c.WithPeak(worst.Peak.Lag, model.Period{From: worst.Onset, To: worst.Until()})
+	return c.WithPeak(worst.Peak.Lag, model.Period{From: worst.Onset.Time, To: worst.Until()})
 }
 
 // Extent returns a sentence without a full stop about the time that the history covers.

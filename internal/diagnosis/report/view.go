@@ -78,7 +78,7 @@ func (r *Report) recentSince(group string) time.Time {
 	}
 	for _, s := range signs.StandingsOf(r.inquire(), g) {
 		if s.State > flow.KeepsUp {
-			since = model.Earlier(since, s.Since)
+			since = model.Earlier(since, s.Since.Time)
 		}
 	}
 	return since

@@ -84,7 +84,7 @@ func (w *watch) update(q *check.Pass, all finding.Incidents, now time.Time) {
 	for _, item := range w.items {
 		// An incident that returns with its old onset includes its earlier part, which a list must not show again.
 		w.ended = lists.Where(w.ended, func(old *finding.Incident) bool {
-			return !old.Course.Onset.Equal(item.Incident.Course.Onset) || !old.Root().IsLike(item.Incident.Root())
+			return !old.Course.Onset.Equal(item.Incident.Course.Onset.Time) || !old.Root().IsLike(item.Incident.Root())
 		})
 	}
 	for _, item := range lists.Where(w.items, func(item finding.Item) bool { return item.Event == finding.Ends }) {

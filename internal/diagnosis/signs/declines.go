@@ -77,7 +77,7 @@ func (s *Standing) date(q *check.Pass) {
 		s.continueStop(q)
 	case s.State == flow.FallsBehind:
 		if d := s.OpenDecline(q); d != nil {
-			s.Since, s.SinceBound = d.Start().Time(), d.Start().Bound()
+			s.Since = d.Start().Told()
 		}
 	}
 }

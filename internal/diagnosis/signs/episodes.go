@@ -254,7 +254,7 @@ func (s *Standing) continueStop(q *check.Pass) {
 	open := lists.Where(s.standstills(q), func(v *standstill) bool { return v.IsOpen() && s.Concerns(v.cursor) })
 	if open != nil {
 		start := slices.MinFunc(open, func(a, b *standstill) int { return a.Start().Compare(b.Start()) }).Start()
-		s.Since, s.SinceBound = start.Time(), start.Bound()
+		s.Since = start.Told()
 	}
 }
 

@@ -26,8 +26,8 @@ func RunsSince(g *model.Group, since time.Time) []*model.Member {
 func KeepsStarting(q *check.Pass, g *model.Group) bool {
 	return g.OnlyDescribed() && slices.ContainsFunc(StandingsOf(q, g), func(s *Standing) bool {
 		// Polls miss a member that ends at once, but not the epoch that it leaves.
-		wasMissed := !HasMembers(g) && RebalancesOf(g).Last.Sub(model.Later(s.Since, g.Status.Empty.From)) > flow.Strict
-		return s.State == flow.Stopped && (RunsSince(g, s.Since) != nil || wasMissed) && !hasMemberFrom(g, s.Since)
+		wasMissed := !HasMembers(g) && RebalancesOf(g).Last.Sub(model.Later(s.Since.Time, g.Status.Empty.From)) > flow.Strict
+		return s.State == flow.Stopped && (RunsSince(g, s.Since.Time) != nil || wasMissed) && !hasMemberFrom(g, s.Since.Time)
 	})
 }
 

@@ -7,6 +7,7 @@ import (
 
 	"github.com/kscope/kscope/internal/base/lists"
 	"github.com/kscope/kscope/internal/diagnosis/chart"
+	"github.com/kscope/kscope/internal/diagnosis/episode"
 	"github.com/kscope/kscope/internal/diagnosis/finding"
 	"github.com/kscope/kscope/internal/diagnosis/model"
 	"github.com/kscope/kscope/internal/diagnosis/words"
@@ -95,9 +96,9 @@ func factsOf(in *finding.Incident) (all []Fact) {
 		return nil
 	}
 	add(true, "From", c.OnsetText())
-	add(!c.End.IsZero(), "To", c.Clock(c.End))
+	add(!c.End.IsZero(), "To", c.Clock(c.End.Time))
 	add(c.End.IsZero(), "Ongoing at", c.Clock(c.Seen))
-	add(c.Length() >= time.Second && !in.Lead().IsTimed && !c.IsOlder, "Duration", words.Duration(c.Length()))
+	add(c.Length() >= time.Second && !in.Lead().IsTimed && !c.Onset.IsLate(), "Duration", words.Duration(c.Length()))
 	add(c.Peak.Lag > 0 && !c.HasMarkers, "Highest lag", words.Count(c.Peak.Lag, "record"))
 	add(c.Peak.Lag > 0 && c.HasMarkers, "Highest lag", words.Count(c.Peak.Lag, "offset"))
 	add(c.Peak.Wait >= time.Second, "Longest time lag", words.Duration(c.Peak.Wait))
@@ -108,6 +109,6 @@ func factsOf(in *finding.Incident) (all []Fact) {
 // linesBesideFacts returns the short form of an incident without the sentence that has the same figures as factsOf.
 func linesBesideFacts(in *finding.Incident) []finding.Line {
 	untimed := *in
-	untimed.Course.Onset = time.Time{}
+	untimed.Course.Onset = episode.Time{}
 	return untimed.Short(false).Lines
 }

@@ -48,7 +48,7 @@ func (b *Album) Illustrate(p *Problems, r *report.Report) {
 		// Shortly after the end, new samples still show the recovery.
 		const recovery = time.Minute
 		p.pictures[i] = b.kept[key]
-		if p.pictures[i] == nil || !c.Onset.Before(a.Start) || a.End.Sub(c.End) < recovery {
+		if p.pictures[i] == nil || !c.Onset.Before(a.Start) || a.End.Sub(c.End.Time) < recovery {
 			p.pictures[i] = a.incident(shown[i], nil)
 		}
 		if p.isAsked && !c.End.IsZero() {
@@ -228,7 +228,7 @@ func (a artist) plotLag(p *Picture, of *chart.Partition) {
 // with a line of the legend for each event.
 func (a artist) marksOf(in *finding.Incident, moments []report.Moment) (marks []mark, legend []string) {
 	from, to := a.spanOf(in)
-	if at := a.at(from); at >= markGap && !in.Course.IsOlder { // otherwise it can have begun before the data
+	if at := a.at(from); at >= markGap && !in.Course.Onset.IsLate() { // otherwise it can have begun before the data
 		marks = append(marks, mark{At: at, Class: "finding", Label: "start", Text: words.Clock(from)})
 	}
 	isFree := func(at float64) bool {

@@ -69,7 +69,7 @@ func TestTicketOfPastIncident(t *testing.T) {
 	visible := regexp.MustCompile(`(?s)<details class="explain".*?</details>|<title>.*?</title>`).ReplaceAllString(card, "")
 	c := &in.Course
 	for _, text := range []string{
-		in.Summary(), c.Clock(c.Onset) + "<", c.Clock(c.End) + "<", prose.Count(int(c.Peak.Lag), "record"), "Ended by: " + c.EndText(),
+		in.Summary(), c.Clock(c.Onset.Time) + "<", c.Clock(c.End.Time) + "<", prose.Count(int(c.Peak.Lag), "record"), "Ended by: " + c.EndText(),
 		">start</text>", ">end</text>", `class="behind">lag<`,
 	} {
 		if n := strings.Count(visible, text); n != 1 {
@@ -121,7 +121,7 @@ func TestLivePageKeepsWhatIsOver(t *testing.T) {
 		t.Errorf("got %+v with the picture %+v", e, e.Picture)
 	}
 	course := &e.Incident.Course
-	want := dashboard.Recap{Times: course.Clock(course.Onset) + " to about " + course.Clock(course.End), Cause: "/0@"}
+	want := dashboard.Recap{Times: course.Clock(course.Onset.Time) + " to about " + course.Clock(course.End.Time), Cause: "/0@"}
 	if r := e.Recap; r.Times != want.Times || !strings.Contains(r.Cause, want.Cause) || strings.Count(r.Cause, course.EndText()) != 1 {
 		t.Errorf("got %+v, want %+v with the end", r, want)
 	}
@@ -131,7 +131,7 @@ func TestLivePageKeepsWhatIsOver(t *testing.T) {
 			times = append(times, event.Time)
 		}
 	}
-	if c := e.Incident.Course; !slices.EqualFunc(times, []time.Time{c.Onset, c.End}, time.Time.Equal) {
+	if c := e.Incident.Course; !slices.EqualFunc(times, []time.Time{c.Onset.Time, c.End.Time}, time.Time.Equal) {
 		t.Errorf("the timeline has %v for %+v", times, c)
 	}
 }

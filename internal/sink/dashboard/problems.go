@@ -45,7 +45,7 @@ func compareLasting(a, b *finding.Incident) int {
 	if order := slices.Compare(rank(a), rank(b)); order != 0 {
 		return order
 	}
-	return cmp.Or(b.Course.End.Compare(a.Course.End), a.Course.Onset.Compare(b.Course.Onset), cmp.Compare(a.Lead().ID, b.Lead().ID))
+	return cmp.Or(b.Course.End.Compare(a.Course.End.Time), a.Course.Onset.Compare(b.Course.Onset.Time), cmp.Compare(a.Lead().ID, b.Lead().ID))
 }
 
 func oneIf(holds bool) int {
@@ -176,7 +176,7 @@ func recapOf(in *finding.Incident) *Recap {
 	if !c.IsZero() {
 		r.Times = c.OnsetText()
 	}
-	to := c.EndBound().Moment(c.Clock(c.Until()))
+	to := c.End.Bound.Moment(c.Clock(c.Until()))
 	if !c.IsZero() && to != r.Times {
 		r.Times += " to " + to
 	}

@@ -134,7 +134,7 @@ func (d *ticketData) addIncidents(r *report.Report) {
 	}
 	if r.History() != nil { // a post-mortem tells them in the order of its timeline
 		slices.SortStableFunc(d.Entries, func(x, y Entry) int {
-			return cmp.Or(cmp.Compare(oneIf(y.IsUrgent), oneIf(x.IsUrgent)), x.Incident.Course.Onset.Compare(y.Incident.Course.Onset))
+			return cmp.Or(cmp.Compare(oneIf(y.IsUrgent), oneIf(x.IsUrgent)), x.Incident.Course.Onset.Compare(y.Incident.Course.Onset.Time))
 		})
 	}
 	d.Gantt = a.ganttChartOf(overview)

@@ -111,7 +111,7 @@ func (a artist) withIncidents(all []report.Moment) []report.Moment {
 			text = "First seen: " + text
 		}
 		all = append(all, report.Moment{Time: from, Kind: "finding", Severity: in.Severity(), Text: text})
-		if c := &in.Course; c.End.After(c.Onset) {
+		if c := &in.Course; c.End.After(c.Onset.Time) {
 			text := strings.TrimSuffix("Over: "+in.Summary()+"; "+c.EndText(), "; ")
 			all = append(all, report.Moment{Time: to, Kind: "end", Text: text})
 		}

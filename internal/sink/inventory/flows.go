@@ -30,7 +30,7 @@ func FlowsOf(g *report.Group) []StateJSON {
 	for i := range g.Flows {
 		f := &g.Flows[i]
 		v := StateJSON{
-			Topic: f.Topic, State: f.State.String(), Since: moment(f.Since), Until: moment(f.Until), IsLowerBound: f.AtLeast,
+			Topic: f.Topic, State: f.State.String(), Since: moment(f.Since.Time), Until: moment(f.Until), IsLowerBound: f.AtLeast,
 			Tolerance: seconds(f.Tolerance.Wait), Basis: f.Tolerance.Basis, Successor: f.Successor,
 		}
 		if f.Lacks != flow.LacksOffsets {

@@ -3,6 +3,7 @@ package forest
 import (
 	"slices"
 
+	"github.com/kscope/kscope/internal/diagnosis/episode"
 	"github.com/kscope/kscope/internal/diagnosis/finding"
 )
 
@@ -23,7 +24,7 @@ func Of(list ...finding.Finding) finding.Incidents {
 			}
 		}
 		if f.Onset.IsZero() {
-			f.Onset = f.First
+			f.Onset = episode.Time{Time: f.First}
 		}
 		all = append(all, &f)
 	}

@@ -16,7 +16,7 @@ import (
 // beginning of its history.
 func stoodText(q *check.Pass, u *model.Cursor, length time.Duration) string {
 	_, isDated := u.Partition.Age(u.Committed.V, q.Now)
-	isOlder := q.Asked && !isDated && u.Commits.Count == 0 || signs.StandingOf(q, u).SinceBound == prose.Upper
+	isOlder := q.Asked && !isDated && u.Commits.Count == 0 || signs.StandingOf(q, u).Since.Bound == prose.Upper
 	return prose.Lower.If(isOlder).Amount(words.Duration(length))
 }
 
@@ -37,7 +37,7 @@ func sayAge(q *check.Pass, f *check.Draft, all []*model.Cursor) {
 	f.Say("The first unread record of %s {is|was} %s old", u.Partition.Place, signs.WaitText(signs.WaitOf(q, u)))
 	since := q.Now.Add(-u.Wait(q.Now).Duration)
 	if s := signs.StandingOf(q, u); s != nil && u.Flow.HasMoved() {
-		since = model.Later(since, s.Since)
+		since = model.Later(since, s.Since.Time)
 	}
 	if ageOf(u) < plausible && since.Before(f.First) {
 		f.First = since

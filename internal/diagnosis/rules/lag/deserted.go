@@ -36,7 +36,7 @@ func findDeserted(q *check.Pass, keepStarting bool) map[*model.Group]bool {
 		s := slices.MaxFunc(same, func(a, b *signs.Standing) int {
 			return cmp.Or(cmp.Compare(a.State, b.State), cmp.Compare(a.Pause, b.Pause))
 		})
-		isLoop := q.Asked && s.State == flow.Stopped && keepsRestarting(q, signs.RunsSince(s.Group, s.Since))
+		isLoop := q.Asked && s.State == flow.Stopped && keepsRestarting(q, signs.RunsSince(s.Group, s.Since.Time))
 		all[s.Group] = true
 		isTold := s.IsGone() && signs.InSeries.Of(q)[s.Group] && !signs.IsNamed(q, s.Group.Name) // by changing-group
 		if isLoop == keepStarting && !isTold && isTellable(q, s) {
@@ -103,7 +103,7 @@ func addDeserted(q *check.Pass, s *signs.Standing, all []*model.Cursor) {
 	f := unread(q, v, client, all)
 	f.Silence = s.Pause
 	if s.IsStanding() && all[0].Flow.HasMoved() && !s.Since.IsZero() && s.Since.Before(f.First) {
-		f.First = s.Since // it is the same stop as before the last member came
+		f.First = s.Since.Time // it is the same stop as before the last member came
 	}
 	sayDeparture(q, f, s)
 	sayAge(q, f, all)
@@ -126,7 +126,7 @@ func addDeserted(q *check.Pass, s *signs.Standing, all []*model.Cursor) {
 		f.Story = storyOf(signs.OpenStop(q, all))
 	}
 	followsPill := !f.Story.IsZero() && (f.Story.Episodes[0].FollowsMove || f.Story.Start != f.Story.Episodes[0].Start)
-	if followsPill || lastDeparture(g).Sub(s.Since) > flow.Strict {
+	if followsPill || lastDeparture(g).Sub(s.Since.Time) > flow.Strict {
 		f.IsTimed = false // the stop and the absence of its consumers have different lengths
 	}
 	if s.State == flow.Stopped {
@@ -181,7 +181,7 @@ func sayDeparture(q *check.Pass, f *check.Draft, s *signs.Standing) {
 		return
 	}
 	if s.Pause >= briefestPause {
-		length := prose.Lower.If(s.AtLeast || s.SinceBound != prose.Exact).Amount(words.Duration(s.Pause))
+		length := prose.Lower.If(s.AtLeast || s.Since.Bound != prose.Exact).Amount(words.Duration(s.Pause))
 		f.Say("%s", finding.Phrase{Now: "Records have waited without " + words.ProgressOf(g).Noun + " for " + length})
 	}
 	if g.OnlyStores() {

@@ -78,7 +78,7 @@ func addEndedAbsences(q *check.Pass) {
 			f.Show("Records waited in %s", topics)
 			continue
 		}
-		f.Show("Its last member left at %s, and records waited in %s", polled(left).Moment(words.ClockBefore(left.Time(), q.Now)), topics)
+		f.Show("Its last member left at %s, and records waited in %s", left.ToldAsEnd().Bound.Moment(words.ClockBefore(left.Time(), q.Now)), topics)
 		f.Recounts()
 		f.IsTimed = left.Sub(s.Start()) <= longestSession // otherwise it had stopped before, so it has not lacked consumers for that long
 	}
@@ -86,9 +86,6 @@ func addEndedAbsences(q *check.Pass) {
 
 // longestSession is the time for which a member that has crashed stays in its group. The default is 45 s.
 const longestSession = time.Minute
-
-// polled returns the bound of a time that is either stored, or the time of the poll after it.
-func polled(m episode.Moment) prose.Bound { return prose.Rough.If(m.Bound() != prose.Exact) }
 
 func periodOf(s *signs.Stop) *model.Evidence {
 	return check.SeenAt(model.Seen{At: s.Start().Time()}, model.Seen{At: s.Closing().End.Time()})
@@ -110,8 +107,7 @@ func tellEnded(q *check.Pass, f *check.Draft, s *signs.Stop) {
 // tellEnding gives a finding the end of the episode that closes its story.
 func tellEnding(q *check.Pass, f *check.Draft, g *model.Group, closing *episode.Episode) {
 	f.Story.End = closing.End
-	f.Story.Ending = finding.Ending{Kind: finding.EndingKind(closing.Ending), At: closing.EndedAt.Time()}
-	f.Story.Ending.IsRough = polled(closing.EndedAt) != prose.Exact
+	f.Story.Ending = finding.Ending{Kind: finding.EndingKind(closing.Ending), At: closing.EndedAt.ToldAsEnd()}
 	f.Story.Ending.Resumed = words.ProgressOf(g).Plural
 	if closing.Ending == episode.OffsetMoved {
 		countMove(q, f, g, closing)

@@ -107,7 +107,7 @@ func sayOutlook(q *check.Pass, f *check.Draft, s *signs.Standing) {
 		if !q.IsReplay && (q.Window == 0 || f.Last.Sub(s.Trend.From) > s.Tolerance.Wait) {
 			f.Is(caseAfterStop)
 		}
-		f.ShowFirst("It had stopped at %s, and its offsets have moved again", words.Clock(s.Since))
+		f.ShowFirst("It had stopped at %s, and its offsets have moved again", words.Clock(s.Since.Time))
 		f.Evidence[0].Short = finding.Plain("It had stopped, and its offsets have moved again.") // its incident can be older
 		f.Remedy = "Make sure that its consumers run, and watch the group for longer."
 	} else if s.IsOverdue {

@@ -119,7 +119,7 @@ func addLeftOut(q *check.Pass, g *model.Group) {
 		if s.State != flow.Stopped || len(left) == 0 || slices.ContainsFunc(s.Concerned(), hasCommit) {
 			continue // stalled explains a stop that includes other partitions
 		}
-		v := check.SeenAt(model.Seen{At: s.Since}, g.Polled)
+		v := check.SeenAt(model.Seen{At: s.Since.Time}, g.Polled)
 		f := signs.Reads(q, v, left, "%s {has|had} not %s %s", words.GroupName(g), words.ProgressOf(g).Any, signs.ReadPlaces(left))
 		f.Head("%s {does|did} not %s %s", words.Name(g.Name), words.ProgressOf(g).Present, signs.ReadPlaces(left))
 		f.Is(caseOnlyOthers)

@@ -160,7 +160,7 @@ func unassigned(q *check.Pass, g *model.Group) {
 			continue
 		}
 		all := s.Concerned()
-		f := signs.Reads(q, check.SeenAt(model.Seen{At: s.Since}, g.Polled), all, "%s {does|did} not read %s (lag %s)",
+		f := signs.Reads(q, check.SeenAt(model.Seen{At: s.Since.Time}, g.Polled), all, "%s {does|did} not read %s (lag %s)",
 			words.GroupName(g), signs.ReadPlaces(all), words.Number(lagOf(all)))
 		f.Is(caseManualAssignment)
 		f.Say("It commits the other partitions without being a member, so it chooses them itself, and has no offset for these")

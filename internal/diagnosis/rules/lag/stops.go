@@ -34,7 +34,7 @@ func storyOf(s *signs.Stop) finding.Story {
 
 // explainStop adds what the first unread records of some cursors are like, and whether the members keep starting.
 func explainStop(q *check.Pass, f *check.Draft, s *signs.Standing, all []*model.Cursor) {
-	runs := signs.RunsSince(s.Group, s.Since)
+	runs := signs.RunsSince(s.Group, s.Since.Time)
 	// A single run only counts if it has committed nothing, because a job leaves some partitions for its next one.
 	hasFailed := len(runs) > 0 && !s.HasReader && !slices.ContainsFunc(s.Cursors, func(u *model.Cursor) bool {
 		return u.Commits.Last.After(runs[len(runs)-1].Joined.At)
@@ -50,7 +50,7 @@ func explainStop(q *check.Pass, f *check.Draft, s *signs.Standing, all []*model.
 	// Nothing is wrong with a record that has arrived after the last member had left.
 	left := lastDeparture(s.Group)
 	wasMet := func(u *model.Cursor) bool {
-		arrived := model.Earlier(s.Since, q.Now.Add(-u.Wait(q.Now).Duration)) // its partition can have stopped first
+		arrived := model.Earlier(s.Since.Time, q.Now.Add(-u.Wait(q.Now).Duration)) // its partition can have stopped first
 		return left.After(arrived.Add(-briefestPause))
 	}
 	if s.HasReader || left.IsZero() || slices.ContainsFunc(all, wasMet) {
