@@ -13,7 +13,7 @@ const (
 	prompt = 2 * time.Second
 	// baseShare is the part by which a wait can exceed the lowest one before a backlog begins, up to another prompt.
 	baseShare = 10
-	// breakFactor times the pause before it makes a stop the end of a backlog. A slow consumer can have long pauses, but even ones.
+	// breakFactor times the pauses before it makes a stop the end of a backlog. A slow consumer can have long pauses, but even ones.
 	breakFactor = 2.25
 )
 
@@ -24,8 +24,20 @@ type Climb struct {
 	least   time.Duration // the lowest wait
 	highest time.Duration // the highest wait since base
 	certain time.Duration // the highest wait that the bounds prove
-	pause   time.Duration // the time before the last commit
+	pauses  pauses
 	last    level
+}
+
+// pauses are the times between the commits since the last prompt one.
+type pauses struct{ last, longest, second time.Duration }
+
+func (p pauses) with(pause time.Duration) pauses {
+	return pauses{pause, max(p.longest, pause), max(p.second, min(p.longest, pause))}
+}
+
+// isBreak reports whether a pause is far beyond the last one, and beyond any that has occurred twice.
+func (p pauses) isBreak(pause time.Duration) bool {
+	return float64(pause) > breakFactor*float64(max(p.last, p.second))
 }
 
 // level is how far a commit has left the group behind.
@@ -60,7 +72,7 @@ func (f *Facts) climb(c *Climb, last Mark, next Commit, stop *Episode) (after *C
 		l.At = NotAfter(l.At.Latest()) // the group can have been falling behind before
 	case !isAdvance:
 		ended = c.interrupted(next, stop)
-	case stop != nil && float64(stop.End.Sub(stop.Start)) > breakFactor*float64(c.pause):
+	case stop != nil && c.pauses.isBreak(stop.End.Sub(stop.Start)):
 		ended = c.interrupted(next, stop)
 	case c.hasRecovered(l):
 		ended = f.drained(c, next)
@@ -70,7 +82,7 @@ func (f *Facts) climb(c *Climb, last Mark, next Commit, stop *Episode) (after *C
 
 	after = newClimb(l)
 	if isAdvance && c != nil {
-		after.pause = l.At.Latest().Sub(last.At.Latest())
+		after.pauses = c.pauses.with(l.At.Latest().Sub(last.At.Latest()))
 	}
 	return after.unlessPrompt(), ended
 }
@@ -92,7 +104,7 @@ func (c *Climb) unlessPrompt() *Climb {
 
 // with returns a copy of the state with a commit that advances, and the arrival of the record at its offset.
 func (c Climb) with(l level, written Moment) *Climb {
-	c.pause = l.At.Latest().Sub(c.last.At.Latest())
+	c.pauses = c.pauses.with(l.At.Latest().Sub(c.last.At.Latest()))
 	c.last = l
 	c.least = min(c.least, l.wait)
 	if l.wait <= c.least+min(c.least/baseShare, prompt)+prompt {

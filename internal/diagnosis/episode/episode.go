@@ -74,6 +74,9 @@ func (e *Episode) IsSame(other *Episode) bool {
 }
 
 func (e *Episode) endsBefore(other *Episode) bool {
+	if e.Kind == Backlog { // the bounds of its start can reach into the backlog before it
+		return !e.IsOpen() && e.End.Compare(other.Start) <= 0
+	}
 	return !e.IsOpen() && e.End.latest < other.Start.earliest
 }
 

@@ -150,7 +150,8 @@ type Ending struct {
 	Repeated     int64 // the records by which OffsetMoved has gone back
 	Partitions   int   // the number of offsets that were moved
 	HasMarkers   bool  // the counts include the markers of transactions
-	IsInDoubt    bool  // a consumer without membership can have made the move
+	// Doubt has both offsets if a consumer without membership can have made the move, and is "" otherwise.
+	Doubt string
 	// Resumed is the word for what CommitsResumed is about; "commits" if it is empty.
 	Resumed string
 }
@@ -205,8 +206,8 @@ func (e *Ending) moveText(at string) string {
 		subject = "its offsets were"
 	}
 	switch {
-	case e.IsInDoubt && e.Skipped > 0:
-		return "a commit without members at " + at + ", which passed " + skipped + ": a move, or a consumer without membership"
+	case e.Doubt != "" && e.Skipped > 0:
+		return "a commit without members at " + at + ", " + e.Doubt + ": a move, or a consumer without membership"
 	case e.Skipped > 0:
 		return subject + " moved at " + at + ", which skipped " + skipped
 	case e.Repeated > 0:

@@ -8,6 +8,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/kscope/kscope/internal/diagnosis/episode"
 	"github.com/kscope/kscope/internal/diagnosis/finding"
 	"github.com/kscope/kscope/internal/testkit/forest"
 	"github.com/kscope/kscope/view"
@@ -171,7 +172,7 @@ func TestHistoryIsInTheOrderOfTime(t *testing.T) {
 	var all finding.Incidents
 	for _, minute := range []int{3, 1, 0, 2} { // two rules take turns
 		in := forest.Of(finding.Finding{Rule: fmt.Sprint("rule-", minute%2), Severity: finding.Warning, Text: fmt.Sprint("Minute ", minute)})[0]
-		in.Course.Onset = time.Date(2026, 1, 1, 12, minute, 0, 0, time.UTC)
+		in.Course.Onset = episode.Time{Time: time.Date(2026, 1, 1, 12, minute, 0, 0, time.UTC)}
 		all = append(all, in)
 	}
 	for form, write := range map[string]func(*finding.Printer){

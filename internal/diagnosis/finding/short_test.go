@@ -5,6 +5,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/kscope/kscope/internal/diagnosis/episode"
 	"github.com/kscope/kscope/internal/diagnosis/finding"
 	"github.com/kscope/kscope/internal/testkit/forest"
 	"github.com/kscope/kscope/view"
@@ -16,7 +17,7 @@ var noon = time.Date(2026, 1, 2, 12, 0, 0, 0, time.UTC)
 func afterFiveMinutes(all ...finding.Finding) finding.Incidents {
 	incidents := forest.Of(all...)
 	for _, in := range incidents {
-		in.Course = finding.Course{Onset: noon, Seen: noon.Add(5 * time.Minute)}
+		in.Course = finding.Course{Onset: episode.Time{Time: noon}, Seen: noon.Add(5 * time.Minute)}
 	}
 	return incidents
 }

@@ -25,8 +25,8 @@
 //
 // # Memory
 //
-// A Flow does not keep its commits. It has a tally of the pauses and the backlogs that have ended, and a thinned
-// series for the present excursion. So nothing that goes on can become a habit, and its size has a bound.
+// A Flow does not keep its commits. It has a tally of the pauses and the backlogs that have ended, a thinned
+// series for the present excursion, and the episodes that have ended. So nothing that goes on can become a habit, and its size has a bound.
 //
 // # Uncertainty
 //
@@ -35,8 +35,10 @@
 // delay a verdict, but do not invent one.
 //
 // The arrival of a record is the time at which a source first saw it. Its timestamp only counts if that is within the
-// time since the point before, or if the record is older than the first point. The onset of a decline is an estimate
-// from its rate. That of a stop is marked as a bound if the points leave more than a commit interval open.
+// time since the point before, or if the record is older than the first point.
+//
+// The onset of a stop or a backlog comes from package episode, to which a track passes each new offset. The habits only decide
+// whether an episode deserves attention. Where nothing dates the records, the onset of a decline is an estimate from its rate.
 //
 // # Stops
 //
@@ -57,7 +59,7 @@
 //
 // A partition that has stopped with its whole flow keeps that state and its onset until it moves, whatever the others do.
 //
-// The backlog that a stop leaves is no decline. The flow only falls behind if its lag then rises further, or stays level.
+// A decline consists of commits that advance, so the backlog that a stop or a move leaves is none. The flow only falls behind if its lag then rises further, or stays level.
 //
 // # Order
 //

@@ -28,7 +28,7 @@ func TestPeakOutlastsTheStop(t *testing.T) {
 			}
 		case 499:
 			stops := stopsOf(f)
-			if s.Peak.Wait > Strict || len(stops) != 1 || !isWanted(Peak{stops[0].Lag, stops[0].Wait}) {
+			if s.Peak.Wait > Strict || len(stops) != 1 || stops[0].Lag != want.Lag-10 || (stops[0].Wait-want.Wait).Abs() > time.Second {
 				t.Errorf("afterwards: got %+v and the stop %+v, want %+v only in the stop", s.Peak, stops, want)
 			}
 		}

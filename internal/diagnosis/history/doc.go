@@ -1,8 +1,8 @@
 // Package history replays the history of a cluster into a model, as rounds would have filled it.
 //
-// Each group has a replay of its own. Its rounds are at the steps at which the logs were probed, and also just before a
-// long pause ends and around each change of members. So a finding ends at its commit, however long the steps are.
-// Within its backlogs, the logs have closer probes, each with a round.
+// Each group has a replay of its own. It passes the commits to package flow, which derives their episodes. Its rounds are for the rules
+// about members and transactions. They are at the steps at which the logs were probed, just before a long pause ends, and around each
+// change of members.
 //
 // The end of a log is only known at its probes. Rounds get the offset that it had certainly reached, so that no lag is
 // invented. The flows of the group get all commits and probes as points; see package flow.

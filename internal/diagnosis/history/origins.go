@@ -59,6 +59,7 @@ func (t *track) isSet(c traffic.Mark) bool { return t.originOf(c) != episode.ByC
 type authors struct {
 	vacancies []span
 	cursors   []*traffic.CommitHistory
+	end       int64 // of the history
 	// isStandalone reports that the group has never had a member, so that its consumers assign their partitions themselves.
 	isStandalone bool
 
@@ -69,7 +70,7 @@ type authors struct {
 func (r *Replay) authors(vacancies []span) *authors {
 	hasMembers := func(c traffic.GroupChange) bool { return len(c.Members)+len(c.Left) > 0 || c.Type != "" }
 	isStandalone := len(r.members) == 0 && len(vacancies) == 0 && !slices.ContainsFunc(r.Changes, hasMembers)
-	return &authors{vacancies: vacancies, cursors: r.Cursors, isStandalone: isStandalone}
+	return &authors{vacancies: vacancies, cursors: r.Cursors, end: r.history.to, isStandalone: isStandalone}
 }
 
 // origins returns those of the commits in a partition. Only a share group has states.
@@ -91,10 +92,19 @@ func (a *authors) origins(commits marks, states []traffic.QueueState) Origins {
 	case len(a.vacancies) > 0:
 		usual := a.usualEpoch(commits)
 		for _, v := range a.vacancies {
-			all.addByEpoch(commits, v, usual)
+			all.addByEpoch(commits, v, usual, a.undecided(v))
 		}
 	}
 	return all
+}
+
+// undecided returns the origin of a few commits in a vacancy whose epochs do not show it. Kafka refuses a move while a group has
+// members, so a brief absence around such a commit is how a user moves offsets, and nothing that a consumer without membership needs.
+func (a *authors) undecided(v span) episode.Origin {
+	if v.to < a.end && duration(v.to-v.from) <= traffic.Recent {
+		return episode.ByTool
+	}
+	return episode.ByUnknown
 }
 
 // usualEpoch returns the kind of epoch that the group's own commits have in a partition, or else in all partitions.
@@ -141,11 +151,11 @@ func (n epochCount) usual() traffic.Epoch {
 }
 
 // addByEpoch adds the commits in a vacancy of a group whose members usually write a kind of epoch.
-func (o Origins) addByEpoch(commits marks, v span, usual traffic.Epoch) {
+func (o Origins) addByEpoch(commits marks, v span, usual traffic.Epoch, undecided episode.Origin) {
 	var series marks // advancing commits that their epochs do not decide
 	endSeries := func() {
 		if len(series) <= mostByHand {
-			o.add(series, episode.ByUnknown)
+			o.add(series, undecided)
 		}
 		series = nil
 	}

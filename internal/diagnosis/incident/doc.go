@@ -39,11 +39,12 @@
 //	replay of a group → Store.Recall ┐
 //	present round     → Store.Add    ┴→ Link → Together → WithLogs → Accept → Conclude → outputs
 //
-// The judge measures the onset and the peak of a flow, [Measure] copies them to its findings, and the Store keeps the
-// highest peak. It also gives a move of offsets to the stop that it has repaired. [Conclude] makes the course of the
-// incident of these, and adds how the incident has ended.
+// A finding about a stop, a backlog, a move or a loss has a finding.Story. Its episodes identify it from round to round, and have its
+// times, its peak and its ending, so the Store changes none of these; see stories.go. Such findings come from the present round, also
+// those about the past. [Store.Link] adds the causes that only a replay has found, and [Conclude] copies the story to the course.
 //
-// The offsets alone end a stop: it is over at the commit that follows it, whatever backlog or rejoining is left.
+// A stop is over at the commit that follows it, whatever backlog or rejoining is left. In a watch, a finding goes on for as long as any
+// of its episodes is open.
 //
 // [Accept] makes the incidents usual that the user has allowed, or that a Baseline has in much the same size.
 //

@@ -9,6 +9,7 @@ import (
 	"github.com/kscope/kscope/internal/base/lists"
 	"github.com/kscope/kscope/internal/diagnosis/cause"
 	"github.com/kscope/kscope/internal/diagnosis/check"
+	"github.com/kscope/kscope/internal/diagnosis/episode"
 	"github.com/kscope/kscope/internal/diagnosis/finding"
 	"github.com/kscope/kscope/internal/diagnosis/model"
 	"github.com/kscope/kscope/internal/testkit/forest"
@@ -126,7 +127,7 @@ func TestStopQuotesAnUnknownErrorThatBeganWithIt(t *testing.T) {
 	q := state.Pass(t, "tool committed orders/0=15 group=billing\ntool committed orders/0=15 group=audit\ntool committed orders/0=15 group=mailer")
 	stopOf := func(group string) finding.Finding {
 		f := stallOf(group, "orders")
-		f.Onset, f.Last = q.Now.Add(-time.Minute), q.Now
+		f.Onset, f.Last = episode.Time{Time: q.Now.Add(-time.Minute)}, q.Now
 		return f
 	}
 	vary(t, func() {

@@ -66,6 +66,8 @@ func (e *entry) isEndedStop() bool { return e.Story.Is(episode.Stop) && e.Story.
 
 func (e *entry) isEndedState() bool { return e.Story.IsState() && e.Story.HasEnded() }
 
+func (e *entry) isSkip() bool { return e.Story.IsMove() && e.Kind == finding.Damage }
+
 func (e *entry) isPastHold() bool {
 	return e.isReplayed && slices.Contains(pastHolds, e.Rule) && e.isOver()
 }
@@ -123,9 +125,11 @@ func (e *entry) wasHeldBy(cause *entry, ended []traffic.Abort) bool {
 	})
 }
 
-// linkMoves makes each move an effect of the stop that it has ended. Both have the same commit.
+// linkMoves makes each skip an effect of the stop or the backlog that it has ended. Both have the same commit. A rewind repairs neither,
+// and stays an incident of its own.
 func linkMoves(all []*entry) {
-	for _, move := range lists.Where(all, func(e *entry) bool { return e.Story.IsMove() && e.Parent == nil }) {
+	isLoneSkip := func(e *entry) bool { return e.isSkip() && e.Parent == nil && !e.hasEffectsIn(all) }
+	for _, move := range lists.Where(all, isLoneSkip) {
 		if stop := lists.Find(all, move.hasEndedStop); stop != nil {
 			move.Parent = stop.Finding
 			move.Steps = finding.Steps{}

@@ -162,7 +162,7 @@ func (s *Store) Add(r Round) {
 func withPastCauses(all, before []*entry, isShown map[*entry]bool) []*entry {
 	for _, e := range slices.Backward(before) { // an effect follows its cause
 		needsIt := func(o *entry) bool {
-			return o.Parent == e.Finding && o.isOver() && !o.isReplayed || isShown[o] && o.Story.IsMove() && o.hasEndedStop(e)
+			return o.Parent == e.Finding && o.isOver() && !o.isReplayed || isShown[o] && o.isSkip() && o.hasEndedStop(e)
 		}
 		if !slices.Contains(all, e) && slices.ContainsFunc(all, needsIt) {
 			e.isOpen, e.IsOver = false, true

@@ -19,6 +19,8 @@ var subjectProvisos = []proviso{
 	{selector{"no-members"}, selector{"group-renamed"}, causeIs("group-renamed/succeeded")},
 	// A share group stands at a record until the broker drops it.
 	{selector{"stalled", "lag-growing"}, selector{"records-dropped"}, causeIs("*/share-redelivery")},
+	// A single move leaves a backlog, but does not make it grow.
+	{selector{"lag-growing"}, selector{"*/offsets-set"}, noLink},
 	{selector{"stalled"}, selector{"unanswered"}, isRepeated},
 	{selector{"stalled"}, pastHolds, standsAtHold},
 	{selector{"stalled/receiving"}, selector{"rebalance-loop"}, noLink},

@@ -233,8 +233,9 @@ func endedStops(q *check.Pass, flows []*Standing) []*Stop {
 // limitOf returns the pause from which a standstill that has ended deserves attention.
 func (s *Standing) limitOf(q *check.Pass, v *standstill) time.Duration {
 	tolerance := pastTolerance(q, s.Group)
-	hasFailed := v.IsPill && s.Usual < flow.Default || v.First().Restarts >= LeastRestarts && v.Last().Restarts >= LeastRestarts
-	if hasFailed {
+	first := v.First()
+	isCrashLoop := first.Restarts >= LeastRestarts && first.Lag > flow.Markers // each run of a job can leave the same markers
+	if isCrashLoop || v.IsPill && s.Usual < flow.Default {
 		return tolerance.Wait // no habit excuses that
 	}
 	interval, _ := CommitInterval(q, s.Group)

@@ -24,13 +24,23 @@ func (q *inquiry) planKnees(groups []*traffic.GroupHistory, probers map[partitio
 			}
 			commits := unpacker.Marks(u)
 			first := sort.Search(len(commits), func(i int) bool { return commits[i].At >= max(g.Complete, q.result.From.UnixMilli()) })
-			for _, at := range knees(commits[first:]) {
+			for _, at := range withMiddles(knees(commits[first:])) {
 				if q.isLocalAt(p, at) {
 					x.planned = append(x.planned, at-afterCommit.Milliseconds())
 				}
 			}
 		}
 	}
+}
+
+// withMiddles adds the times between some knees. Only a probe within a backlog proves that its records have not come in one burst.
+func withMiddles(knees []int64) []int64 {
+	slices.Sort(knees)
+	all := slices.Clone(knees)
+	for i := 1; i < len(knees); i++ {
+		all = append(all, knees[i-1]+(knees[i]-knees[i-1])/2)
+	}
+	return all
 }
 
 // knees returns the times of the commits that are farthest from an even pace, as the algorithm of Douglas and Peucker finds them.

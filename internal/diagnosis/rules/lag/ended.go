@@ -1,6 +1,7 @@
 package lag
 
 import (
+	"fmt"
 	"slices"
 	"time"
 
@@ -131,7 +132,9 @@ func countMove(q *check.Pass, f *check.Draft, g *model.Group, stop *episode.Epis
 			if !isEnding(j) {
 				continue
 			}
-			e.IsInDoubt = j.Last().Next.Origin == episode.ByUnknown
+			if j.Last().Next.Origin == episode.ByUnknown && u.Partition.Index == stop.Partition {
+				e.Doubt = fmt.Sprintf("from %d to %d in %s", j.From, j.To, u.Partition.Place)
+			}
 			skipped := j.Skipped()
 			e.Partitions++
 			e.Skipped += skipped.Most

@@ -81,7 +81,13 @@ func sayPause(f *check.Draft, s *signs.Standing) {
 // restarts returns the members that have come and gone while a flow was behind, or nil if there are few.
 func restarts(f *check.Draft, s *signs.Standing) []*model.Member {
 	// A loop that reads half of the records is twice as old as its oldest one.
-	runs := signs.RunsSince(s.Group, model.Earlier(f.Last.Add(-2*s.Wait), s.Since.Time))
+	since := model.Earlier(f.Last.Add(-2*s.Wait), s.Since.Time)
+	for _, e := range s.Cursors[0].Flow.Episodes() {
+		if e.IsMove() && e.Next.Origin != episode.ByConsumer {
+			since = model.Later(since, e.End.Time()) // a user has stopped the members for that move
+		}
+	}
+	runs := signs.RunsSince(s.Group, since)
 	if len(runs) < signs.LeastRestarts {
 		return nil
 	}

@@ -65,9 +65,12 @@ func (m move) report(q *check.Pass, offsets func(signs.Jump) []episode.Range, fo
 		}
 	}
 
-	if m.isPolled() {
+	switch {
+	case m.isPolled():
 		f.Say("Between two polls, the offset moved %s", m.text())
-	} else {
+	case m.isInDoubt():
+		f.Show("The offset went %s while the group had no members: a move, or a consumer without membership", m.text())
+	default:
 		f.Say("The offset moved %s", m.text())
 	}
 	if m[0].IsSet() {

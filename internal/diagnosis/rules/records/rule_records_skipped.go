@@ -146,7 +146,7 @@ func addSkip(q *check.Pass, m move) {
 		f.Retitle("%s may have skipped %s of %s", signs.Reader(u), words.Count(skipped, "offset"), signs.ReadPlaces(m.cursors()))
 		f.Certain = false
 		f.RecordsBound = prose.Upper
-		f.Show("The offset went %s while the group had no members: a move, or a consumer without membership", m.text())
+
 	}
 	sayStall(q, f, m)
 }
