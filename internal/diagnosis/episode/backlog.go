@@ -62,7 +62,7 @@ func newClimb(base level) *Climb {
 
 // climb returns the state after a commit, and the backlog that the commit has ended. stop is the stop before the commit, or nil.
 func (f *Facts) climb(c *Climb, last Mark, next Commit, stop *Episode) (after *Climb, ended *Episode) {
-	if c == nil && !last.At.IsZero() {
+	if c == nil && !last.At.Time().IsZero() {
 		c = newClimb(f.levelOf(last))
 	}
 	l := f.levelOf(next.Mark)
@@ -86,6 +86,9 @@ func (f *Facts) climb(c *Climb, last Mark, next Commit, stop *Episode) (after *C
 	}
 	return after.unlessPrompt(), ended
 }
+
+// Began returns the time of the last commit with the lowest wait.
+func (c *Climb) Began() Moment { return c.base.At }
 
 // Rise returns by how much the wait has risen since the last stop or move.
 func (c *Climb) Rise() time.Duration {

@@ -51,8 +51,8 @@ func (s *Standstill) IsHeldBy(other *Standstill) bool {
 	return hasBegunBy && (s.IsOpen() || s.End().Sub(move) > precision)
 }
 
-// restart is the time that members take to leave before a move, and to commit again after it.
-const restart = 2 * together
+// Restart is the time that members take to leave before a move, and to commit again after it.
+const Restart = 2 * together
 
 // IsRestartFor reports whether a standstill is only the time for which the members were stopped to move an offset at a moment.
 func (s *Standstill) IsRestartFor(move Moment) bool {
@@ -60,7 +60,7 @@ func (s *Standstill) IsRestartFor(move Moment) bool {
 		return false
 	}
 	before, after := move.Sub(s.Start()), s.End().Sub(move)
-	return -together < before && before < restart && 0 <= after && after < restart
+	return -together < before && before < Restart && 0 <= after && after < Restart
 }
 
 // IsHeld reports whether a standstill is the earlier part of one that Cut has divided.
@@ -69,11 +69,18 @@ func (s *Standstill) IsHeld() bool { return !s.to.IsZero() }
 // Cut divides a standstill at a move in another partition. The later part is nil if it was only the restart.
 func (s *Standstill) Cut(at Moment) (before, after *Standstill) {
 	before, after = new(*s), new(*s)
-	before.to, after.from = at, at
-	if !after.IsOpen() && after.Length() < restart {
+	before.to, after.from = at, NotAfter(at.Time())
+	if !after.IsOpen() && after.Length() < Restart {
 		return before, nil
 	}
-	before.isLeftOver = true
+	// A move in an outage can have changed the offset of this partition too.
+	last := slices.IndexFunc(s.Stops, func(e Episode) bool { return e.IsOpen() || e.End.Sub(at) > precision })
+	after.Stops = s.Stops[last:]
+	before.Stops = s.Stops[:last+1]
+	if before.Last().Start.Sub(at) > -precision {
+		before.Stops = s.Stops[:max(last, 1)]
+	}
+	before.isLeftOver = len(before.Stops) > last
 	return before, after
 }
 
@@ -91,12 +98,12 @@ func (s *Standstill) IsContinuedBy(next *Episode) bool {
 	if last.Ending != OffsetMoved || !next.FollowsMove || gap(last.End, next.Start) > together {
 		return false
 	}
-	return s.IsDeserted() || len(s.Stops) > 1
+	return last.EndsInOutage() && (s.IsDeserted() || len(s.Stops) > 1)
 }
 
 // end returns the moment from which the group could read the partition again. It is zero while the standstill is open.
 func (s *Standstill) end() Moment {
-	if !s.Freed.IsZero() && !s.IsOpen() && !s.IsHeld() {
+	if !s.Freed.IsZero() && !s.IsOpen() && !s.IsHeld() && !s.IsPill {
 		return At(s.Freed)
 	}
 	return s.End()

@@ -80,6 +80,9 @@ func (e *Episode) endsBefore(other *Episode) bool {
 	return !e.IsOpen() && e.End.latest < other.Start.earliest
 }
 
+// EndsInOutage reports whether the move that has ended an episode was made longer after the last member had left than a restart takes.
+func (e *Episode) EndsInOutage() bool { return e.Changed.IsZero() || e.End.Sub(e.Changed) >= Restart }
+
 // SharesAbsence reports whether two episodes have ended without a change of the members between them.
 func (e *Episode) SharesAbsence(other *Episode) bool {
 	return e.Changed.Compare(other.End) <= 0 && other.Changed.Compare(e.End) <= 0
@@ -87,11 +90,5 @@ func (e *Episode) SharesAbsence(other *Episode) bool {
 
 // IsEndingOf reports whether a move was made together with the move that has ended another episode, in any partition.
 func (e *Episode) IsEndingOf(other *Episode) bool {
-	if other.Ending != OffsetMoved {
-		return false
-	}
-	if other.Kind == Stop {
-		return e.SharesAbsence(other)
-	}
-	return gap(e.End, other.EndedAt) <= together
+	return other.Ending == OffsetMoved && gap(e.End, other.EndedAt) <= precision
 }

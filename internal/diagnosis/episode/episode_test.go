@@ -132,11 +132,11 @@ func TestBoundOfALaterMoment(t *testing.T) {
 		a, b Moment
 		want prose.Bound
 	}{
-		"both exact":                       {At(second(1)), At(second(5)), prose.Exact},
-		"a record after the poll":          {polled, At(second(30)), prose.Exact},
-		"a record between two polls":       {polled, At(second(15)), prose.Rough},
-		"the first commit of a history":    {NotAfter(second(50)), At(second(15)), prose.Upper},
-		"an offset that is older than all": {Moment{}, At(second(15)), prose.Exact},
+		"both exact":                         {At(second(1)), At(second(5)), prose.Exact},
+		"a record after the poll":            {polled, At(second(30)), prose.Exact},
+		"a record between two polls":         {polled, At(second(15)), prose.Rough},
+		"the first commit of a history":      {NotAfter(second(50)), At(second(15)), prose.Upper},
+		"an offset that was only seen later": {SeenAt(second(500)), At(second(15)), prose.Lower},
 	} {
 		if got := Later(c.a, c.b).Bound(); got != c.want {
 			t.Errorf("%s: got %v, want %v", name, got, c.want)

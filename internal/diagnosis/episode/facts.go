@@ -7,7 +7,6 @@ const NoOffset = -1
 
 // Mark is a new committed offset.
 type Mark struct {
-	// At is zero for an offset that the group has had for as long as anything shows.
 	At     Moment
 	Offset int64
 	Origin Origin

@@ -20,6 +20,9 @@ func At(t time.Time) Moment { return Between(t, t, t) }
 // NotAfter returns a moment that can be any time before t.
 func NotAfter(t time.Time) Moment { return Between(time.Time{}, t, t) }
 
+// SeenAt returns a moment of which only an upper bound is known, and that can be long before it.
+func SeenAt(t time.Time) Moment { return Moment{latest: t.UnixNano()} }
+
 // Between returns a moment within two bounds. The earlier bound can be the zero time.
 func Between(earliest, likely, latest time.Time) Moment {
 	m := Moment{likely: likely.UnixNano(), latest: latest.UnixNano()}
@@ -50,11 +53,14 @@ func timeOf(nanoseconds int64) time.Time {
 
 // Bound returns how Time relates to the true time.
 func (m Moment) Bound() prose.Bound {
+	isVague := time.Duration(m.latest-m.likely) > widestEstimate
 	switch {
 	case time.Duration(m.latest-m.earliest) <= precision:
 		return prose.Exact
-	case m.likely == m.latest:
+	case m.likely == m.latest, m.earliest == 0 && !isVague:
 		return prose.Upper
+	case isVague && time.Duration(m.likely-m.earliest) <= precision:
+		return prose.Lower
 	}
 	return prose.Rough
 }
@@ -105,6 +111,9 @@ type Time struct {
 
 // IsLate reports whether the true time can be much earlier.
 func (t Time) IsLate() bool { return t.Bound == prose.Upper }
+
+// IsEstimate reports whether the true time can be later.
+func (t Time) IsEstimate() bool { return t.Bound == prose.Rough || t.Bound == prose.Lower }
 
 // Told returns the likely time with its bound.
 func (m Moment) Told() Time { return Time{m.Time(), m.Bound()} }

@@ -36,9 +36,22 @@ func (j *Jump) Skipped() (n Count) {
 		unread += r.Len()
 	}
 	// A move discards what a share group has finished, so only the first move has that count.
-	finished := j.First().Next.Finished
-	passed := max(j.To-j.From, 0)
-	return Count{max(unread-finished.Most, 0), min(unread, max(passed-finished.Least, 0))}
+	return Count{max(unread-j.First().Next.Finished.Most, 0), min(unread, j.Passed().Most)}
+}
+
+// Part returns the effect of one of the moves of a jump, as far as the later moves have left it.
+func (j *Jump) Part(move Episode) *Jump {
+	part := &Jump{Moves: []Episode{move}, From: move.Offset, To: move.Next.Offset}
+	for _, r := range j.Unread {
+		part.Unread = append(part.Unread, Range{max(r.From, part.From), min(r.To, part.To)})
+	}
+	return part
+}
+
+// Passed returns the number of offsets that a jump has skipped at its time, whatever later moves have done.
+func (j *Jump) Passed() Count {
+	passed, finished := max(j.To-j.From, 0), j.First().Next.Finished
+	return Count{max(passed-finished.Most, 0), max(passed-finished.Least, 0)}
 }
 
 // Repeated returns how many of the offsets that a jump back has passed the group has read since, up to its next jump or its present
@@ -50,12 +63,13 @@ func (j *Jump) Repeated(present int64) int64 {
 	return Range{j.To, min(present, j.From)}.Len()
 }
 
-// Net returns the jumps of one partition, given its episodes in their order. Moves that undo each other are left out.
-func Net(all []Episode) (jumps []*Jump) {
+// Net returns the jumps of one partition, given its episodes in their order. Moves that undo each other are left out. A move
+// only joins an earlier one that is in the view, so that it is never told as a part of a move that has been told before.
+func Net(all []Episode, isInView func(*Episode) bool) (jumps []*Jump) {
 	for _, e := range all {
 		switch n := len(jumps); {
 		case !e.IsMove():
-		case n > 0 && jumps[n-1].isContinuedBy(&e):
+		case n > 0 && jumps[n-1].isContinuedBy(&e) && isInView(jumps[n-1].Last()):
 			jumps[n-1].Moves = append(jumps[n-1].Moves, e)
 			jumps[n-1].To = e.Next.Offset
 		default:

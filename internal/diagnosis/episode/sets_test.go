@@ -26,7 +26,7 @@ func TestNet(t *testing.T) {
 		},
 	} {
 		all, _ := Derive(factsOf(members, 500, paced(0, 50, 1, 5), c.commits))
-		got := strings.Join(lists.Map(Net(all), func(j *Jump) string { return fmt.Sprintf("%d>%d %v", j.From, j.To, j.Unread) }), "; ")
+		got := strings.Join(lists.Map(Net(all, func(*Episode) bool { return true }), func(j *Jump) string { return fmt.Sprintf("%d>%d %v", j.From, j.To, j.Unread) }), "; ")
 		if got != c.want {
 			t.Errorf("%s: got %q, want %q", name, got, c.want)
 		}

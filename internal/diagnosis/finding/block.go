@@ -37,7 +37,8 @@ type Block struct {
 	Of       *Finding // the finding whose title the block has, or nil
 	IsOver   bool     // the incident is over, so the block needs no colour
 
-	cause string // the id of the first cause
+	cause      string // the id of the first cause
+	hasSkipped bool   // the ending has skipped records
 }
 
 // Heading returns the label of a line, or "" if it continues the line before it.
@@ -166,7 +167,10 @@ func (in *Incident) Block(excerpts bool) Block {
 
 // block returns the block of the incident, still without lines.
 func (t *telling) block(title string, of *Finding) Block {
-	return Block{Severity: t.Severity().String(), Title: title, Rule: of.Rule, Of: of, IsOver: t.IsOver(), cause: t.origin.Cause}
+	return Block{
+		Severity: t.Severity().String(), Title: title, Rule: of.Rule, Of: of, IsOver: t.IsOver(), cause: t.origin.Cause,
+		hasSkipped: t.Course.EndedBy.Skipped > t.Course.EndedBy.Spared,
+	}
 }
 
 // addMove adds the command that moves offsets, after the risks of doing so.

@@ -83,6 +83,7 @@ func (c Course) MarshalJSON() ([]byte, error) {
 		Onset       time.Time `json:"onset,omitzero"`
 		IsOlder     bool      `json:"onsetIsUpperBound,omitzero"`
 		IsEstimate  bool      `json:"onsetIsApproximate,omitzero"`
+		IsYounger   bool      `json:"onsetIsLowerBound,omitzero"`
 		End         time.Time `json:"end,omitzero"`
 		IsRough     bool      `json:"endIsApproximate,omitzero"`
 		PeakLag     int64     `json:"peakLag,omitzero"`
@@ -95,7 +96,7 @@ func (c Course) MarshalJSON() ([]byte, error) {
 		Skipped     int64      `json:"skipped,omitzero"`
 		SkippedMost bool       `json:"skippedIsUpperBound,omitzero"`
 	}{
-		moment(c.Onset.Time), c.Onset.Bound == prose.Upper, c.Onset.Bound == prose.Rough, moment(c.End.Time), c.End.Bound == prose.Rough,
+		moment(c.Onset.Time), c.Onset.IsLate(), c.Onset.IsEstimate(), c.Onset.Bound == prose.Lower, moment(c.End.Time), c.End.Bound == prose.Rough,
 		c.Peak.Lag, c.Peak.Wait.Round(precision).Seconds(), c.IsPeakLow, c.Lost, newBoundOfRecords(c.LostBound), c.EndedBy.Kind, moment(c.EndedBy.At.Time), c.EndedBy.Skipped,
 		c.EndedBy.SkippedBound == prose.Upper,
 	})
@@ -147,6 +148,7 @@ type Ending struct {
 	At           episode.Time
 	Skipped      int64 // the records that OffsetMoved has passed
 	SkippedBound prose.Bound
+	Spared       int64 // those of them that the group has read at another time, or has ahead again
 	Repeated     int64 // the records by which OffsetMoved has gone back
 	Partitions   int   // the number of offsets that were moved
 	HasMarkers   bool  // the counts include the markers of transactions
@@ -208,6 +210,8 @@ func (e *Ending) moveText(at string) string {
 	switch {
 	case e.Doubt != "" && e.Skipped > 0:
 		return "a commit without members at " + at + ", " + e.Doubt + ": a move, or a consumer without membership"
+	case e.Spared > 0:
+		return subject + " moved at " + at + ", past " + skipped + "; another move has spared " + prose.Number(int(e.Spared)) + " of them"
 	case e.Skipped > 0:
 		return subject + " moved at " + at + ", which skipped " + skipped
 	case e.Repeated > 0:

@@ -157,7 +157,10 @@ type Flow struct {
 	IsAftermath bool
 	// IsHalt reports that a whole flow has stopped at the onset of the finding, without a known cause.
 	IsHalt bool
-	Peaks  Peaks // the peaks of the flows that the finding harms
+	// WasReported reports a stop that has ended after a watch had reported it.
+	WasReported bool
+
+	Peaks Peaks // the peaks of the flows that the finding harms
 }
 
 // EffectOf returns the rule of its direct cause, or "".

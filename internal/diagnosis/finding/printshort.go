@@ -63,20 +63,20 @@ func (p *Printer) short(all Incidents, room int) {
 	blocks := lists.Map(all, func(in *Incident) Block { return in.told().shortIn(room, true) })
 	kept := map[*Finding]Block{}
 	for _, same := range lists.Flat(lists.GroupBy(blocks, Block.kind), bySharedFix) {
-		shown := min(len(same), mostShort)
+		shown, others := abridge(same)
 		var names []string
-		for _, b := range same[shown:] {
+		for _, b := range others {
 			names = lists.AppendNew(names, cmp.Or(b.Of.name(), b.Title))
 		}
 		if len(names) > mostListed {
 			names = append(names[:mostListed], prose.Number(len(names)-mostListed)+" more")
 		}
-		same[shown-1].Add(Also, prose.List(names))
+		shown[len(shown)-1].Add(Also, prose.List(names))
 		if p.Clock == nil {
-			p.blocks(same[:shown])
+			p.blocks(shown)
 			continue
 		}
-		for _, b := range same[:shown] {
+		for _, b := range shown {
 			kept[b.Of] = b
 		}
 	}
@@ -85,6 +85,24 @@ func (p *Printer) short(all Incidents, room int) {
 			p.Block(shown)
 		}
 	}
+}
+
+// abridge divides blocks of one kind into those that are shown and those that are only named. A name does not say that a repair
+// has cost records, so such a block is always shown.
+func abridge(same []Block) (shown, named []Block) {
+	room := mostShort
+	for _, b := range same {
+		switch {
+		case b.hasSkipped:
+			shown = append(shown, b)
+		case room > 0:
+			shown = append(shown, b)
+			room--
+		default:
+			named = append(named, b)
+		}
+	}
+	return shown, named
 }
 
 // bySharedFix divides blocks of one kind if not all of them are shown, so that no name is listed under the fix of others.

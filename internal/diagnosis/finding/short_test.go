@@ -135,7 +135,7 @@ func TestWhatIsOverHasAnEndingAndNoFix(t *testing.T) {
 	}
 	all := afterFiveMinutes(f, skip)
 	c := &all[0].Course
-	c.End, c.Peak = noon.Add(3*time.Minute), finding.Peak{Lag: 370, Wait: 179 * time.Second}
+	c.End.Time, c.Peak = noon.Add(3*time.Minute), finding.Peak{Lag: 370, Wait: 179 * time.Second}
 	c.EndedBy = finding.Ending{Kind: finding.OffsetMoved, At: c.End, Skipped: 1}
 	const want = `warning: billing was stuck, for 180 s  [stalled]
   It stood at 7.
@@ -168,7 +168,7 @@ func TestPeakWithMarkersIsNoNumberOfRecords(t *testing.T) {
 	f.IsOver = true
 	all := afterFiveMinutes(f)
 	c := &all[0].Course
-	c.End, c.Peak, c.HasMarkers = noon.Add(3*time.Minute), finding.Peak{Lag: 3, Wait: 179 * time.Second}, true
+	c.End.Time, c.Peak, c.HasMarkers = noon.Add(3*time.Minute), finding.Peak{Lag: 3, Wait: 179 * time.Second}, true
 	if got := shortOf(t, all); !strings.Contains(got, "the lag reached 3 offsets and") {
 		t.Errorf("got\n%s", got)
 	}

@@ -75,6 +75,7 @@ type episodeJSON struct {
 	Start        time.Time      `json:"start"`
 	IsStartUpper bool           `json:"startIsUpperBound,omitzero"`
 	IsStartRough bool           `json:"startIsApproximate,omitzero"`
+	IsStartLower bool           `json:"startIsLowerBound,omitzero"`
 	End          time.Time      `json:"end,omitzero"`
 	IsEndRough   bool           `json:"endIsApproximate,omitzero"`
 	EndedBy      episode.Ending `json:"endedBy,omitzero"`
@@ -83,14 +84,18 @@ type episodeJSON struct {
 func (s *Story) json() []episodeJSON {
 	all := slices.Concat(s.Beside, s.Episodes)
 	return lists.Map(all[:min(len(all), mostEpisodes)], func(e episode.Episode) episodeJSON {
+		start := e.Start.Told()
 		v := episodeJSON{
 			Kind: e.Kind, Topic: e.Topic, Partition: e.Partition, Offset: e.Offset, Start: inJSON(e.Start.Time()),
-			IsStartUpper: e.Start.Bound() == prose.Upper, IsStartRough: e.Start.Bound() == prose.Rough, EndedBy: e.Ending,
+			IsStartUpper: start.IsLate(), IsStartRough: start.IsEstimate(), IsStartLower: start.Bound == prose.Lower, EndedBy: e.Ending,
 		}
 		if !e.IsOpen() {
 			v.End, v.IsEndRough = inJSON(e.End.Time()), e.End.Bound() != prose.Exact
 		}
-		if !e.IsOpen() && e.Next.Offset != episode.NoOffset {
+		switch {
+		case e.Kind == episode.Loss:
+			v.To = &e.Next.Deletion.To
+		case !e.IsOpen() && e.Next.Offset != episode.NoOffset:
 			v.To = &e.Next.Offset
 		}
 		return v

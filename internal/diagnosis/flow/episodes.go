@@ -72,12 +72,12 @@ func (t *Track) open(kind episode.Kind, d episode.Deletion) (e episode.Episode, 
 func (t *Track) facts(first int64) episode.Facts {
 	mark := episode.Mark{At: t.since, Offset: t.offset, Origin: t.origin}
 	if t.hasOnlyWaitedForTurn() {
-		mark.At = episode.Later(mark.At, episode.At(time.Unix(0, t.excusedUntil)))
+		mark.At = episode.Later(mark.At, episode.NotAfter(time.Unix(0, t.excusedUntil)))
 	}
 	if rested := t.RestedUntil(); !rested.IsZero() {
 		mark.At = episode.Later(mark.At, episode.At(rested))
 	}
-	return episode.Facts{First: mark, Log: trackLog{t, max(first, t.unread)}, Members: t.Members}
+	return episode.Facts{First: mark, Log: trackLog{Track: t, first: max(first, t.unread)}, Members: t.Members}
 }
 
 // hasOnlyWaitedForTurn reports whether the reader has worked off other partitions for most of the pause up to its last excuse.
@@ -89,7 +89,8 @@ func (t *Track) hasOnlyWaitedForTurn() bool {
 // trackLog implements episode.Log for the records of a track from an offset on.
 type trackLog struct {
 	*Track
-	first int64
+	first    int64
+	isAtPace bool // see wasWrittenAtPace
 }
 
 // Written implements episode.Log.
@@ -97,11 +98,14 @@ func (l trackLog) Written(offset int64) episode.Moment {
 	a := l.arrival(max(offset, l.first))
 	latest := time.Unix(0, a.latest)
 	switch {
+	case l.isAtPace && offset == l.offset:
+		return episode.Between(time.Unix(0, l.moved), time.Unix(0, l.moved), time.Unix(0, l.moved).Add(Strict))
 	case a.latest == never:
 		return episode.Moment{}
+	case a.isKnown && l.isDeleted && offset == l.offset && !l.log.arrival(offset).isKnown:
+		return episode.NotAfter(latest) // the timestamp is that of the first record that is left
 	case !a.isKnown:
 		return episode.NotAfter(time.Unix(0, l.arrivalAtPace(a)))
-
 	}
 	return episode.Between(time.Unix(0, a.earliest), time.Unix(0, a.likely), latest)
 }
@@ -127,7 +131,10 @@ func (t *Track) momentOf(p Point) episode.Moment {
 
 // noteEpisodes keeps the episodes that a point with a new offset ends.
 func (t *Track) noteEpisodes(p Point) {
-	pause := t.unexcusedPause()
+	pause, log := t.unexcusedPause(), trackLog{Track: t, first: t.afterMarkers()}
+	if t.wasWrittenAtPace(p) {
+		pause, log.isAtPace = t.pauseAtPace(p.Offset-t.offset), true
+	}
 	isMove := p.Origin != episode.ByConsumer || p.Offset < t.offset
 	wasSeenStanding := !t.hasMoved && t.confirmed > t.moved && t.isWaiting(t.confirmed)
 	isBesideMove := isMove || t.origin != episode.ByConsumer
@@ -137,7 +144,8 @@ func (t *Track) noteEpisodes(p Point) {
 	}
 
 	f := t.flow
-	facts := t.facts(t.afterMarkers())
+	facts := t.facts(log.first)
+	facts.Log = log
 	next := episode.Mark{At: t.momentOf(p), Offset: p.Offset, Origin: p.Origin}
 	facts.Commits = []episode.Commit{{Mark: next, IsLate: p.IsLate, GaveUp: p.GaveUp, Finished: p.Finished, Deletion: p.Deletion}}
 	facts.Climb = t.climb
@@ -167,6 +175,19 @@ func (t *Track) noteEpisodes(p Point) {
 func (f *Flow) hasJustEndedStop() bool {
 	n := len(f.ended)
 	return n > 0 && f.ended[n-1].End.Latest().UnixNano() > f.sampled && f.unconfirmed != nil
+}
+
+// wasWrittenAtPace reports whether a commit after a long pause passes deleted records, and about as many as the earlier pace brings in
+// that time. Their timestamps are gone, but a silence would not end with a burst of just that size.
+func (t *Track) wasWrittenAtPace(p Point) bool {
+	const factor = 2
+	pause, before := span{t.moved, t.confirmed}.length(), span{t.seated.at, t.moved}.length()
+	isDeleted := p.Start > t.offset || p.HasPassedDeleted
+	if !isDeleted || pause < Strict || before < Strict || t.arrival(t.offset).isKnown {
+		return false
+	}
+	expected, passed := scale(t.offset-t.seated.offset, int64(pause), int64(before)), p.Offset-t.offset
+	return expected > leastRecords && passed < factor*expected && expected < factor*passed
 }
 
 // leavesWaiting reports whether a point leaves a record that is not new.
@@ -253,20 +274,39 @@ func mergeEpisodes(polled, recalled []Ended) []Ended {
 
 // recallMark gives a track the time and the origin of its offset, if a replay has that commit.
 func (t *Track) recallMark(old *Track) {
-	isKnownBetter := !old.since.Earliest().IsZero() || !t.hasMoved && t.since.IsZero()
+	isKnownBetter := !old.since.Earliest().IsZero() || !t.hasMoved && t.since.Time().IsZero()
 	if old.offset != t.offset || !isKnownBetter {
 		return
 	}
 
-	t.since, t.origin, t.beforeSet = old.since, old.origin, old.beforeSet
-	if t.climb == nil { // the polls have seen the beginning of any other backlog
+	// The polls only know more about a backlog that is older than the history, and that no move has ended.
+	if t.climb == nil || old.origin != t.origin || old.seated.at <= t.climb.Began().Latest().UnixNano() {
 		t.climb = old.climb
 	}
+	t.since, t.origin, t.beforeSet = old.since, old.origin, old.beforeSet
 }
 
 // Retain drops the episodes that have ended before a time, unless a standstill continues them.
 func (f *Flow) Retain(since time.Time) {
 	f.ended = slices.DeleteFunc(f.ended, func(e Ended) bool {
 		return e.Track.isGone || e.End.Time().Before(since) && e.Track.beforeSet == 0
+	})
+}
+
+// wasMovedInOutage reports whether the last move of a track has only interrupted an absence of the members.
+func (t *Track) wasMovedInOutage() bool {
+	move := lists.FindLast(t.flow.ended, func(e Ended) bool { return e.Track == t && e.IsMove() })
+	return move.Track != nil && move.EndsInOutage()
+}
+
+// lastInterruption returns the end of the last stop or move, or the zero time.
+func (f *Flow) lastInterruption() time.Time {
+	return lists.FindLast(f.ended, func(e Ended) bool { return e.Kind == episode.Stop || e.IsMove() }).End.Time()
+}
+
+// wasAttendedIn reports whether a stop of about some length has had members for most of its time.
+func (f *Flow) wasAttendedIn(pause time.Duration) bool {
+	return pause > 0 && slices.ContainsFunc(f.ended, func(e Ended) bool {
+		return e.Kind == episode.Stop && 4*e.Pause >= 3*pause && e.Holder != ""
 	})
 }

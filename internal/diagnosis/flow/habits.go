@@ -26,6 +26,18 @@ type pauses struct {
 	gaps     tally // a guess for each commit, in case the timestamps turn out to be wrong
 }
 
+// rhythm returns the habit among the pauses. If too few of them could be measured, frequent commits still show that they are short.
+func (p *pauses) rhythm() rhythm {
+	r := p.tally.rhythm()
+	if r.isKnown {
+		return r
+	}
+	if guess := p.gaps.rhythm(); guess.isKnown && guess.usual < Default {
+		return guess
+	}
+	return r
+}
+
 func (p *pauses) addGuess(s span, weight time.Duration) {
 	if p.guessed == 0 {
 		p.measured = p.clone()
@@ -84,7 +96,8 @@ func (f *Flow) BacklogLimit(tolerance Tolerance) time.Duration {
 	if tolerance.Basis == ByUser {
 		return tolerance.Wait
 	}
-	return max(tolerance.Wait, percent(h.backlog, backlogPercent), overdue(h.pauses.usual), percent(h.floor, floorPercent))
+	usual := f.backlogs.longestOf(leastRecurrences + 1) // the backlog in question is among them
+	return max(tolerance.Wait, percent(usual, backlogPercent), overdue(h.pauses.usual), percent(h.floor, floorPercent))
 }
 
 // isUnusual reports whether a long pause is known to be beyond the rhythm.

@@ -53,6 +53,9 @@ func newJudge(f *Flow, p *Present, tolerance Tolerance) *judge {
 		j.habits = *p.Hindsight
 		j.habits.pauses.once = once
 	}
+	if p.isAway() && f.wasAttendedIn(j.habits.pauses.once) {
+		j.habits.pauses.once = 0 // a stop of the members is no first pause of a job
+	}
 	j.Usual, j.HasHabit = j.habits.pauses.usual, j.habits.pauses.isKnown
 	j.Limit = j.limit(j.habits.pauses, p.IsVisit)
 	j.measure()

@@ -39,7 +39,7 @@ func (t *Track) firstRecord(committed int64) int64 {
 
 // afterMarkers returns the first unread offset, or the one after the few offsets that a prompt commit has left before a likely silence.
 func (t *Track) afterMarkers() int64 {
-	if t.leftover > t.unread && time.Duration(t.arrival(t.leftover).likely-t.moved) > slack {
+	if t.leftover > t.unread && time.Duration(t.arrival(t.leftover).likely-t.moved) > Strict {
 		return t.leftover
 	}
 	return t.unread

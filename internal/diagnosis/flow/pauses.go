@@ -94,7 +94,7 @@ func (j *judge) standsSince(h *Head) int64 {
 	if j.hasStoodBeforeFirstSight(h) {
 		from = due
 	}
-	if t.beforeSet != 0 && !j.HasReader { // only a reader that is there gets the time to try the new offset
+	if j.continuesAfterMove(t) {
 		from = max(t.beforeSet, due)
 		if time.Duration(due-t.moved) <= Strict {
 			from = t.beforeSet // records have waited all the time, although not the same ones
@@ -113,6 +113,16 @@ func (j *judge) standsSince(h *Head) int64 {
 		from = max(from, h.Excused.UnixNano())
 	}
 	return from
+}
+
+// continuesAfterMove reports whether a pause goes on although a tool has moved the offset. A reader that was only restarted for the move
+// gets the time to try the new offset.
+func (j *judge) continuesAfterMove(t *Track) bool {
+	if t.beforeSet == 0 {
+		return false
+	}
+	staysAway := !j.HasReader && j.Now.Sub(j.LastSeen) >= episode.Restart
+	return staysAway || t.wasMovedInOutage()
 }
 
 // hasStoodBeforeFirstSight reports whether an offset that has never moved has presumably stood since its record arrived.

@@ -98,11 +98,14 @@ func (t *tally) count() (n int) {
 }
 
 // recurring returns the longest wait that has ended at least twice, or 0.
-func (t *tally) recurring() time.Duration {
+func (t *tally) recurring() time.Duration { return t.longestOf(leastRecurrences) }
+
+// longestOf returns the longest wait that has ended at least a number of times, or 0.
+func (t *tally) longestOf(times int) time.Duration {
 	count := 0
 	for _, c := range t.classes {
 		count += c.count
-		if c.count > 0 && count >= leastRecurrences {
+		if c.count > 0 && count >= times {
 			return c.longest
 		}
 	}

@@ -24,7 +24,7 @@ type Track struct {
 	isSeated  bool           // the track has an offset
 	hasMoved  bool           // so moved is the time of a commit, and not of the first sight
 	moved     int64          // when the track got the offset
-	since     episode.Moment // the same with its bounds; zero if the offset is older than all points
+	since     episode.Moment // the same with its bounds
 	origin    episode.Origin // of the offset
 	climb     *episode.Climb
 	blur      time.Duration // the time by which the last move can have been earlier than moved
@@ -38,6 +38,7 @@ type Track struct {
 	leftover int64
 	// hasRecord reports that a point had the timestamp of a record after the offset.
 	hasRecord bool
+	isDeleted bool // the log starts after the offset
 	// excused is the time since the last move in which the reader could not make progress, and excusedUntil its end.
 	excused      time.Duration
 	excusedUntil int64
@@ -92,6 +93,8 @@ type Point struct {
 	Since time.Time
 	// Start is the first offset of the log.
 	Start int64
+	// HasPassedDeleted reports that a commit of a history has passed records that are deleted by now.
+	HasPassedDeleted bool
 }
 
 // Add adds a point. The next call of Flow.Settle completes it.
@@ -111,7 +114,7 @@ func (t *Track) Add(p Point) {
 		t.spacing = time.Duration(at - lastSeen)
 	}
 	t.confirmed, t.unread = max(t.confirmed, at), max(t.unread, t.offset, p.Unread)
-	t.hasRecord = p.IsRecord
+	t.hasRecord, t.isDeleted = p.IsRecord, p.Start > t.unread
 	t.keepNext(p, lastSeen)
 }
 
@@ -187,6 +190,8 @@ func (t *Track) seat(p Point) {
 		t.since = episode.NotAfter(p.At)
 	case p.IsExact:
 		t.since = episode.At(p.At)
+	default:
+		t.since = episode.SeenAt(p.At)
 	}
 }
 
@@ -240,6 +245,7 @@ func (t *Track) recall(old *Track) {
 		t.Reader, t.Members = own.Reader, own.Members
 		t.flow, t.log, t.confirmed = own.flow, own.log, max(own.confirmed, old.confirmed)
 		t.unread, t.hasRecord = max(t.unread, own.unread), own.hasRecord && own.offset == old.offset
+		t.isDeleted = own.isDeleted && own.offset == old.offset
 		t.excuse(span{own.excusedUntil - int64(own.excused), own.excusedUntil})
 	}
 	t.dated = old.dated

@@ -1,6 +1,7 @@
 package flow
 
 import (
+	"slices"
 	"time"
 
 	"github.com/kscope/kscope/internal/diagnosis/episode"
@@ -70,6 +71,9 @@ func (j *judge) trend() (s Standing, ok bool) {
 		s.IsOverdue = j.Wait > j.Tolerance.Wait && c.longestPause() >= limit
 		return s, true
 	}
+	if j.hasJustResumed() {
+		return j.awaitsTrend(c.whole(), c.onset()), true
+	}
 	if part, ok := c.decline(); ok {
 		return j.fallsBehind(part, isLevel), true
 	}
@@ -78,6 +82,12 @@ func (j *judge) trend() (s Standing, ok bool) {
 		return j.fallsBehind(c.whole(), isLevel), true
 	}
 	return s, false
+}
+
+// hasJustResumed reports whether a flow has lately gone on after a stop or a move, and its commits have not fallen behind since.
+func (j *judge) hasJustResumed() bool {
+	mayHaveRisen := func(h Head) bool { return !h.Track.isMeasured || h.Track.climb.Rise() >= leastRise }
+	return j.Now.Sub(j.lastInterruption()) < j.Tolerance.Wait && !slices.ContainsFunc(j.Heads, mayHaveRisen)
 }
 
 // hasSlipped reports whether a flow that was at rest has let a record wait for as long as a stop takes, without hurrying.
@@ -101,6 +111,10 @@ func (j *judge) catchesUp(part stretch) Standing {
 
 func (j *judge) fallsBehind(part stretch, isLevel bool) Standing {
 	t := part.trend()
+	cut, isCut := j.excursion.sinceCut(j.limitBeforeStop())
+	if isCut && part.from.at < cut.from.at && cut.length() >= leastDecline && cut.rise() > 0 {
+		t = cut.trend() // a stop is no part of the rate at which the reader works
+	}
 	t.IsLevel = isLevel && j.excursion.isLevel(part.length()*2/3) // for most of the time, and not only lately
 	t.ReadBefore = j.pace.perSecond()
 	s := j.in(FallsBehind, time.Unix(0, j.onsetOf(part, &t)))
@@ -110,7 +124,7 @@ func (j *judge) fallsBehind(part stretch, isLevel bool) Standing {
 	if !j.excursion.opening.isRest {
 		s.Since.Bound = prose.Upper // without a rest, the flow was already behind at its first point
 	}
-	if cut, ok := j.excursion.sinceCut(j.limitBeforeStop()); ok && s.Since.UnixNano() <= cut.from.at {
+	if isCut && s.Since.UnixNano() <= cut.from.at {
 		s.Since = episode.Time{Time: time.Unix(0, cut.from.at), Bound: prose.Rough}
 	}
 	s.IsOverdue = j.waitAtWork()+j.outlook(&t) > j.Tolerance.Wait
@@ -182,8 +196,8 @@ func (j *judge) delayed(delay time.Duration) Standing {
 // if the commits before have fallen behind.
 func (j *judge) readsBehind(i int, h *Head) bool {
 	t := h.Track
-	isAtWork := t.beforeSet == 0 && j.Pauses[i] <= j.pauseAtWork()
-	return isBehind(i, h) && (isAtWork || t.isQueued || !t.isMeasured || t.climb.Rise() >= leastRise)
+	isAtWork := j.Pauses[i] <= j.pauseAtWork()
+	return isBehind(i, h) && t.beforeSet == 0 && (isAtWork || t.isQueued || !t.isMeasured || t.climb.Rise() >= leastRise)
 }
 
 // pauseAtWork returns the longest pause that the commits of a flow which is behind explain.

@@ -40,9 +40,13 @@ type roster struct {
 func (r *Replay) newRoster() *roster {
 	v := &roster{present: map[string]*stay{}, owners: map[model.Place]string{}, byPlace: map[model.Place][]assignment{}}
 	members := maps.Clone(r.members)
+	if len(members) == 0 && r.Complete > 0 && len(r.Changes) > 0 && len(r.Changes[0].Members) == 0 {
+		members = map[string]traffic.RecordedMember{"": {}} // the first record is the departure of a member that the history lacks
+	}
 	v.update(members, 0, episode.Moment{})
 	for i := range r.Changes {
 		c := &r.Changes[i]
+		delete(members, "")
 		apply(c, members)
 		v.update(members, c.At, episode.At(time.UnixMilli(c.At)))
 		v.isKnown = !c.Whole || c.Type != ""

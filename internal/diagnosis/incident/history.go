@@ -166,7 +166,11 @@ func (s *Store) addHistory(in *finding.Incident) {
 	t.Folded = t.Folded && isMinor
 	isUsual := t.State == finding.Usual && isMinor
 	isDoubt := t.Folded && !root.isReplayed // the reason of the triage says when kscope will know
-	isOlder := beginsEarlier(all, p.From) || p.From.Equal(all[i].history.From) && all[i].Story.IsZero()
+	dating := all
+	if !root.Story.IsZero() { // only its episodes date such an incident
+		dating = lists.Where(all, func(e *entry) bool { return !e.Story.IsZero() })
+	}
+	isOlder := beginsEarlier(dating, p.From) || p.From.Equal(all[i].history.From) && all[i].Story.IsZero()
 	if !isUsual && !isDoubt {
 		t.State, t.Reason = courseIn(p, all[i].history, goesOn, isOlder)
 	}
@@ -181,7 +185,6 @@ func (s *Store) addHistory(in *finding.Incident) {
 	if !goesOn || isUsual {
 		in.Course.History.End = p.To.UTC()
 	}
-
 }
 
 // beginsEarlier reports whether one of the findings with which an incident begins at a time can be older.

@@ -138,15 +138,14 @@ func linkMoves(all []*entry) {
 	}
 }
 
-// hasEndedStop reports whether a move is the ending of a stop.
+// hasEndedStop reports whether the ending of a stop or a backlog tells all moves of a finding.
 func (e *entry) hasEndedStop(stop *entry) bool {
-	if !stop.isEndedState() || stop.Story.Ending.Kind != finding.OffsetMoved || stop.Subject.Group != e.Subject.Group {
+	ending := &stop.Story.Ending
+	if !stop.isEndedState() || stop.Subject.Group != e.Subject.Group || ending.Skipped-ending.Spared != e.Records {
 		return false
 	}
 	return slices.ContainsFunc(stop.Story.Episodes, func(closing episode.Episode) bool {
-		return closing.End == stop.Story.End && slices.ContainsFunc(e.Story.Episodes, func(move episode.Episode) bool {
-			return move.Topic == closing.Topic && move.IsEndingOf(&closing)
-		})
+		return closing.End == stop.Story.End && closing.Topic == e.Subject.Topic && e.Story.Episodes[0].IsEndingOf(&closing)
 	})
 }
 

@@ -19,6 +19,7 @@ func (f *item) halt() (none time.Time) {
 	s := f.Standing
 	switch {
 	case f.Severity == finding.Notice || !f.HasUsualCause():
+	case f.Story.Is(episode.Stop) && f.Rule.Name == "no-members" && !f.IsTimed: // its members have left long after it had stopped
 	case f.Story.Is(episode.Stop) && f.Story.HasEnded() && f.Story.Ending.Kind != finding.OffsetMoved && f.IsWhole:
 		return f.First
 	case s == nil || s.AtLeast || f.Story.Start.Earliest().IsZero(): // groups whose histories begin together need not have stopped together
@@ -39,7 +40,7 @@ var coincidences = []coincidence{
 	{"stopped", stopTime, func(f *finding.Finding) time.Time { return f.Onset.Time }},
 	// The stop of a quiet topic only shows with its next record, but it ends with the others.
 	{"went on", recoveryTime, func(f *finding.Finding) (none time.Time) {
-		if !f.IsOver {
+		if !f.IsOver || f.Flow.WasReported {
 			return none
 		}
 		return f.Last

@@ -181,6 +181,8 @@ func (h *histories) followOffset(u *model.Cursor, since time.Time, isTroubled bo
 		if last.Bound == prose.Upper {
 			e.PauseBound = prose.Lower
 		}
+	case u.Commits.Count == 0 && u.Group.IsRecalledAt(u.Moved):
+		return // the stored events have the beginning of that stop
 	case !hasMoved && !isStopped && isStanding(u, h.until):
 		e.Kind = chronicle.Stopped
 		e.Lasted = h.until

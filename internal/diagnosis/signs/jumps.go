@@ -45,7 +45,7 @@ func JumpsOf(q *check.Pass, u *model.Cursor) []Jump {
 			moves = append(moves, identified(u, e.Episode))
 		}
 	}
-	return lists.Map(episode.Net(moves), func(j *episode.Jump) Jump { return Jump{j, u} })
+	return lists.Map(episode.Net(moves, q.View.Includes), func(j *episode.Jump) Jump { return Jump{j, u} })
 }
 
 // Jumps returns the jumps of the view for which a condition holds. Each list has those of a group in a topic that share their

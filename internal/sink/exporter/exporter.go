@@ -10,6 +10,8 @@ import (
 	"github.com/prometheus/client_golang/prometheus/collectors"
 	"github.com/prometheus/client_golang/prometheus/promhttp"
 
+	"github.com/kscope/kscope/internal/base/lists"
+	"github.com/kscope/kscope/internal/diagnosis/finding"
 	"github.com/kscope/kscope/internal/diagnosis/model"
 	"github.com/kscope/kscope/internal/diagnosis/report"
 	"github.com/kscope/kscope/internal/traffic"
@@ -64,6 +66,8 @@ func (e *Exporter) Round(r *traffic.Round, sum *traffic.Summary) error {
 	s.add(rounds, "", float64(e.rounds))
 	s.addRound(r)
 	found := e.report.Incidents().Rows()
+	// A watch keeps a stop until it has told its end. An alert must not outlast the stop.
+	found = lists.Where(found, func(f finding.Row) bool { return !f.Story.IsState() || !f.Story.HasEnded() })
 	s.addFindings(found)
 	s.addFlows(e.report, found)
 	_, held := e.report.Changes()

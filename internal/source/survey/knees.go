@@ -24,23 +24,27 @@ func (q *inquiry) planKnees(groups []*traffic.GroupHistory, probers map[partitio
 			}
 			commits := unpacker.Marks(u)
 			first := sort.Search(len(commits), func(i int) bool { return commits[i].At >= max(g.Complete, q.result.From.UnixMilli()) })
-			for _, at := range withMiddles(knees(commits[first:])) {
+			for _, at := range Knees(commits[first:]) {
 				if q.isLocalAt(p, at) {
-					x.planned = append(x.planned, at-afterCommit.Milliseconds())
+					x.planned = append(x.planned, at)
 				}
 			}
 		}
 	}
 }
 
-// withMiddles adds the times between some knees. Only a probe within a backlog proves that its records have not come in one burst.
-func withMiddles(knees []int64) []int64 {
-	slices.Sort(knees)
-	all := slices.Clone(knees)
-	for i := 1; i < len(knees); i++ {
-		all = append(all, knees[i-1]+(knees[i]-knees[i-1])/2)
+// Knees returns the times for which a partition with some commits is probed: just before the commits at which the pace changes, and
+// between these. Only a probe within a backlog proves that its records have not come in one burst.
+func Knees(commits []traffic.Mark) (times []int64) {
+	all := knees(commits)
+	slices.Sort(all)
+	for i, at := range all {
+		times = append(times, at-afterCommit.Milliseconds())
+		if i > 0 {
+			times = append(times, all[i-1]+(at-all[i-1])/2)
+		}
 	}
-	return all
+	return times
 }
 
 // knees returns the times of the commits that are farthest from an even pace, as the algorithm of Douglas and Peucker finds them.

@@ -23,8 +23,8 @@ func TestKneesAreWhereThePaceChanges(t *testing.T) {
 	if got := knees(commitsWith(0, 0)); got != nil {
 		t.Errorf("an even pace has the knees %v", got)
 	}
-	got := withMiddles(knees(commitsWith(200, 300)))
-	for _, want := range []int64{200_000, 250_000, 300_000} {
+	got := Knees(commitsWith(200, 300))
+	for _, want := range []int64{199_000, 250_000, 299_000} {
 		if !slices.Contains(got, want) {
 			t.Errorf("got %v, want %d among them", got, want)
 		}

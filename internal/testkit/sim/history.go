@@ -6,6 +6,7 @@ import (
 
 	"github.com/kscope/kscope/internal/base/lists"
 	"github.com/kscope/kscope/internal/group"
+	"github.com/kscope/kscope/internal/source/survey"
 	"github.com/kscope/kscope/internal/traffic"
 )
 
@@ -62,7 +63,13 @@ func (f *Flow) addOffsets(h *traffic.History, g *traffic.GroupHistory, q inquiry
 		if len(commits.Commits) < 2 && h.Background {
 			continue // the commits show no rhythm
 		}
-		log := f.logHistory(i, slices.Concat(planProbes(pauses, q, h.Step), closer), q)
+		times := slices.Concat(planProbes(pauses, q, h.Step), closer)
+		if h.Named || h.Background && f.Wait(q.To) >= longPause { // the group is a suspect
+			for _, at := range survey.Knees(commits.Commits) {
+				times = append(times, time.Duration(at-millis(0))*time.Millisecond)
+			}
+		}
+		log := f.logHistory(i, times, q)
 		if h.IsJudged() && f.HasValues {
 			log.Stops = f.pastStops(i, pauses, q)
 		}

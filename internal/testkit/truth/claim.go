@@ -12,35 +12,35 @@ import (
 
 // course is the course of an incident in the JSON.
 type course struct {
-	Onset                                 time.Time
-	OnsetIsUpperBound, OnsetIsApproximate bool
-	End                                   time.Time
-	EndIsApproximate                      bool
-	LongestWaitSeconds                    float64
-	EndedBy                               string
-	EndedAt                               time.Time
-	Skipped                               int64
-	SkippedIsUpperBound                   bool
+	Onset                                                    time.Time
+	OnsetIsUpperBound, OnsetIsLowerBound, OnsetIsApproximate bool
+	End                                                      time.Time
+	EndIsApproximate                                         bool
+	LongestWaitSeconds                                       float64
+	EndedBy                                                  string
+	EndedAt                                                  time.Time
+	Skipped                                                  int64
+	SkippedIsUpperBound                                      bool
 }
 
 func (c *course) onsetBound() Bound {
-	return cmp.Or(AtMost.when(c.OnsetIsUpperBound), Approximate.when(c.OnsetIsApproximate))
+	return cmp.Or(AtMost.when(c.OnsetIsUpperBound), AtLeast.when(c.OnsetIsLowerBound), Approximate.when(c.OnsetIsApproximate))
 }
 
 // toldEpisode is an element of the list "episodes" of a finding.
 type toldEpisode struct {
 	Kind string
 	Record
-	To                                                      *int64 // the offset that follows, unless the episode is open
-	Start, End                                              time.Time
-	StartIsUpperBound, StartIsApproximate, EndIsApproximate bool
-	EndedBy                                                 string
+	To                                                                         *int64 // the offset that follows, unless the episode is open
+	Start, End                                                                 time.Time
+	StartIsUpperBound, StartIsLowerBound, StartIsApproximate, EndIsApproximate bool
+	EndedBy                                                                    string
 }
 
 func (e *toldEpisode) span() Span { return Span{e.Start, cmp.Or(e.End, never())} }
 
 func (e *toldEpisode) startBound() Bound {
-	return cmp.Or(AtMost.when(e.StartIsUpperBound), Approximate.when(e.StartIsApproximate))
+	return cmp.Or(AtMost.when(e.StartIsUpperBound), AtLeast.when(e.StartIsLowerBound), Approximate.when(e.StartIsApproximate))
 }
 
 func (e *toldEpisode) endBound() Bound { return Approximate.when(e.EndIsApproximate) }
@@ -117,8 +117,9 @@ func (l *line) ownCourse() course {
 	first := slices.MinFunc(l.Episodes, func(a, b toldEpisode) int { return a.Start.Compare(b.Start) })
 	last := slices.MaxFunc(l.Episodes, func(a, b toldEpisode) int { return a.span().To.Compare(b.span().To) })
 	return course{
-		Onset: first.Start, OnsetIsUpperBound: first.StartIsUpperBound, OnsetIsApproximate: first.StartIsApproximate,
-		End: last.End, EndIsApproximate: last.EndIsApproximate,
+		Onset: first.Start, OnsetIsUpperBound: first.StartIsUpperBound, OnsetIsLowerBound: first.StartIsLowerBound,
+		OnsetIsApproximate: first.StartIsApproximate,
+		End:                last.End, EndIsApproximate: last.EndIsApproximate,
 	}
 }
 

@@ -57,7 +57,7 @@ func (x *grading) find(told toldEpisode) (Episode, bool) {
 	})
 	if told.Kind == stop {
 		all = where(x.stops, func(e Episode) bool {
-			isAtRecord := e.Offset == told.Offset || e.isUnseen && told.Offset < 0
+			isAtRecord := e.Offset == told.Offset || e.isUnseen
 			return e.Place == told.Place && isAtRecord && e.widened(x.rough).overlap(told.span()) >= 0
 		})
 	}

@@ -24,8 +24,11 @@ func (a account) String() string {
 func (x *grading) newAccount(s Span, start, end Bound, endedBy string) account {
 	a := account{Span: s, endedBy: endedBy, late: x.margin(start) - x.exact, margin: x.margin(end) - x.exact}
 	a.early = a.late
-	if start == AtMost {
+	switch start {
+	case AtMost:
 		a.early = s.From.Sub(time.Unix(0, 0))
+	case AtLeast:
+		a.late = s.From.Sub(time.Unix(0, 0))
 	}
 	return a
 }

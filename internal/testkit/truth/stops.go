@@ -74,6 +74,7 @@ func (x *grading) checkStart(c *claim, stood []Episode) {
 	}
 	reading := Span{later(c.From, first), earlier(c.To, c.seen.From)}.without(spansOf(stood))
 	switch {
+	case bound == AtLeast && c.From.Sub(first) <= margin:
 	case first.Sub(c.From) > margin && !isDeparture, bound != AtMost && !begins && !isDeparture:
 		x.refute(c, false, "start", "it says %s%s, and the stop began at %s", bound, clock(c.From), clock(first))
 	case reading > time.Duration(len(offsets))*bridge+x.margin(Approximate.when(c.Course.EndIsApproximate)):

@@ -181,7 +181,7 @@ func sayDeparture(q *check.Pass, f *check.Draft, s *signs.Standing) {
 		return
 	}
 	if s.Pause >= briefestPause {
-		length := prose.Lower.If(s.AtLeast || s.Since.Bound != prose.Exact).Amount(words.Duration(s.Pause))
+		length := prose.Lower.If(s.AtLeast || s.Since.IsLate() || s.Since.Bound == prose.Rough && s.Cursors[0].Flow.HasMoved()).Amount(words.Duration(s.Pause))
 		f.Say("%s", finding.Phrase{Now: "Records have waited without " + words.ProgressOf(g).Noun + " for " + length})
 	}
 	if g.OnlyStores() {

@@ -81,7 +81,11 @@ func addEndedAbsences(q *check.Pass) {
 		}
 		f.Show("Its last member left at %s, and records waited in %s", left.ToldAsEnd().Bound.Moment(words.ClockBefore(left.Time(), q.Now)), topics)
 		f.Recounts()
-		f.IsTimed = left.Sub(s.Start()) <= longestSession // otherwise it had stopped before, so it has not lacked consumers for that long
+		if stuck := left.Sub(s.Start()); stuck > longestSession {
+			f.Show("Before that, it was stuck for %s", words.Duration(stuck))
+			f.IsTimed = false // it has not lacked consumers for all of the time
+		}
+
 	}
 }
 
@@ -121,28 +125,31 @@ func tellEnding(q *check.Pass, f *check.Draft, g *model.Group, closing *episode.
 	signs.SeeLag(q, f, g)
 }
 
-// countMove adds the effect of the move that has ended a stop, in all partitions of its topic.
-func countMove(q *check.Pass, f *check.Draft, g *model.Group, stop *episode.Episode) {
+// countMove adds the effect of the move that has ended an episode, in all partitions of its topic.
+func countMove(q *check.Pass, f *check.Draft, g *model.Group, ended *episode.Episode) {
 	e := &f.Story.Ending
-	isEnding := func(j signs.Jump) bool {
-		return j.IsSet() && j.Cursor.Partition.Topic == stop.Topic && j.First().IsEndingOf(stop)
-	}
+	e.HasMarkers = q.HasMarkers(ended.Topic)
 	for _, u := range signs.GroupCursors.Of(q)[g] {
 		for _, j := range signs.JumpsOf(q, u) {
-			if !isEnding(j) {
-				continue
+			i := slices.IndexFunc(j.Moves, func(move episode.Episode) bool { return move.Topic == ended.Topic && move.IsEndingOf(ended) })
+			if i >= 0 && j.IsSet() {
+				addJump(e, j.Part(j.Moves[i]), u.Partition.Place, u.Partition.Index == ended.Partition)
 			}
-			if j.Last().Next.Origin == episode.ByUnknown && u.Partition.Index == stop.Partition {
-				e.Doubt = fmt.Sprintf("from %d to %d in %s", j.From, j.To, u.Partition.Place)
-			}
-			skipped := j.Skipped()
-			e.Partitions++
-			e.Skipped += skipped.Most
-			e.SkippedBound = e.SkippedBound.Plus(prose.Upper.If(skipped.Least < skipped.Most))
-			e.Repeated += max(j.From-j.To, 0)
 		}
 	}
-	e.HasMarkers = q.HasMarkers(stop.Topic)
+}
+
+// addJump adds a jump in a partition to an ending. isOwn reports that the episode which it has ended is of that partition.
+func addJump(e *finding.Ending, j *episode.Jump, p model.Place, isOwn bool) {
+	skipped := j.Passed()
+	e.Partitions++
+	e.Spared += skipped.Most - j.Skipped().Most
+	e.Skipped += skipped.Most
+	e.SkippedBound = e.SkippedBound.Plus(prose.Upper.If(skipped.Least < skipped.Most))
+	e.Repeated += max(j.From-j.To, 0)
+	if isOwn && j.Last().Next.Origin == episode.ByUnknown {
+		e.Doubt = fmt.Sprintf("from %d to %d in %s", j.From, j.To, p)
+	}
 }
 
 // blamePills makes the records of a stop that is over its cause.
