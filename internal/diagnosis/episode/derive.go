@@ -44,6 +44,7 @@ func (f *Facts) openStop(at Mark) *Episode {
 	if !ok {
 		return nil
 	}
+	e.Lag = max(f.Log.End(f.Now)-at.Offset, 0)
 	e.Attendance = f.attendance(e.Start, f.Now)
 	return &e
 }

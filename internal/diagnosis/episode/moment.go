@@ -57,7 +57,7 @@ func (m Moment) Bound() prose.Bound {
 	switch {
 	case time.Duration(m.latest-m.earliest) <= precision:
 		return prose.Exact
-	case m.likely == m.latest, m.earliest == 0 && !isVague:
+	case m.likely == m.latest && time.Duration(m.latest-m.earliest) > widestEstimate, m.earliest == 0 && !isVague:
 		return prose.Upper
 	case isVague && time.Duration(m.likely-m.earliest) <= precision:
 		return prose.Lower

@@ -304,9 +304,24 @@ func (f *Flow) lastInterruption() time.Time {
 	return lists.FindLast(f.ended, func(e Ended) bool { return e.Kind == episode.Stop || e.IsMove() }).End.Time()
 }
 
-// wasAttendedIn reports whether a stop of about some length has had members for most of its time.
-func (f *Flow) wasAttendedIn(pause time.Duration) bool {
-	return pause > 0 && slices.ContainsFunc(f.ended, func(e Ended) bool {
-		return e.Kind == episode.Stop && 4*e.Pause >= 3*pause && e.Holder != ""
-	})
+// differsFromPause reports whether the present stop is unlike an earlier one of about some length, because the group had members in
+// only one of them. The pauses of a job are alike.
+func (j *judge) differsFromPause(pause time.Duration) bool {
+	if pause == 0 {
+		return false
+	}
+	earlier := lists.Where(j.ended, func(e Ended) bool { return e.Kind == episode.Stop && 4*e.Pause >= 3*pause })
+	if j.isAway() && slices.ContainsFunc(earlier, func(e Ended) bool { return e.Holder != "" }) {
+		return true
+	}
+	isAttended := func(h Head) bool {
+		if h.Waiting <= 0 {
+			return false
+		}
+		e := h.Stop()
+		length := j.Now.Sub(e.Start.Time())
+		return e.WasTried && length >= Strict && 3*e.Absent < length
+	}
+	wasDeserted := func(e Ended) bool { return 3*e.Absent > 2*e.Pause }
+	return slices.ContainsFunc(earlier, wasDeserted) && slices.ContainsFunc(j.Heads, isAttended)
 }

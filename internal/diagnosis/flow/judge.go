@@ -53,8 +53,8 @@ func newJudge(f *Flow, p *Present, tolerance Tolerance) *judge {
 		j.habits = *p.Hindsight
 		j.habits.pauses.once = once
 	}
-	if p.isAway() && f.wasAttendedIn(j.habits.pauses.once) {
-		j.habits.pauses.once = 0 // a stop of the members is no first pause of a job
+	if j.differsFromPause(j.habits.pauses.once) {
+		j.habits.pauses.once = 0
 	}
 	j.Usual, j.HasHabit = j.habits.pauses.usual, j.habits.pauses.isKnown
 	j.Limit = j.limit(j.habits.pauses, p.IsVisit)

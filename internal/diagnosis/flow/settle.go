@@ -71,7 +71,7 @@ func (f *Flow) add(s sample) {
 		s.isRest = true
 	}
 	if s.isRest {
-		if peak, ok := f.excursion.backlogBefore(s); ok {
+		if peak, ok := f.excursion.backlogBefore(s); ok && !f.excursion.isCutBefore(s) {
 			f.backlogs.add(peak, 0)
 		}
 		f.pace.add(s.read, time.Duration(s.at-max(f.sampled, f.first)))

@@ -143,6 +143,11 @@ func (c *excursion) sinceCut(limit time.Duration) (s stretch, ok bool) {
 	return s, false
 }
 
+// isCutBefore reports whether a move lies between the last rest and a sample. A backlog that needed a move is no habit of the reader.
+func (c *excursion) isCutBefore(s sample) bool {
+	return s.isCut || slices.ContainsFunc(c.moving(), func(o sample) bool { return o.isCut })
+}
+
 // lowest returns the index of the last sample with the lowest possible lag.
 func (c *excursion) lowest() (index int) {
 	for i, s := range c.samples {

@@ -185,7 +185,7 @@ func (t *Track) seat(p Point) {
 	}
 	switch {
 	case !p.Since.IsZero():
-		t.moved, t.since = p.Since.UnixNano(), episode.At(p.Since)
+		t.moved, t.since = p.Since.UnixNano(), episode.NotAfter(p.Since)
 	case p.IsRepeat:
 		t.since = episode.NotAfter(p.At)
 	case p.IsExact:

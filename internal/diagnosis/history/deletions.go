@@ -50,6 +50,9 @@ func (r *Replay) deletionBefore(t *track, i int) (none episode.Deletion) {
 	}
 	last, next := t.commits[i-1], t.commits[i]
 	d := episode.Deletion{To: min(next.Offset, t.log.Start)}
+	if t.isSet(next) { // the records can have been deleted after the move, which has skipped them in any case
+		return none
+	}
 	if last.Offset < 0 || !t.log.hasDeleted(last.Offset) || d.To <= last.Offset+flow.Markers {
 		return none
 	}

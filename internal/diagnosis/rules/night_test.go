@@ -170,7 +170,6 @@ func TestOrdinaryNights(t *testing.T) {
 	})
 }
 
-// Each night has a restart of the brokers, during which nothing can be committed.
 func TestCommitsThatAreOneTooLowHideNoStop(t *testing.T) {
 	bursts := func(s int) int { return map[int]int{100: 4, 1500: 4}[s] }
 	short := func(_, end, last int) int { return min(last+1, max(end-1, 0)) }
@@ -181,6 +180,7 @@ func TestCommitsThatAreOneTooLowHideNoStop(t *testing.T) {
 	})
 }
 
+// Each night has a restart of the brokers, during which nothing can be committed.
 func TestRandomOrdinaryNights(t *testing.T) {
 	for seed := range uint64(3) {
 		random := rand.New(rand.NewPCG(seed, 0))

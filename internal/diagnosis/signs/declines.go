@@ -37,6 +37,8 @@ func (s *Standing) settled(u *model.Cursor, e episode.Episode) episode.Episode {
 	switch {
 	case s.State == flow.Stopped && s.Concerns(u), s.IsGone(), s.IsDelayed:
 		return e.AtPeak("")
+	case s.State == flow.KeepsUp && e.Next.Offset == u.Track.Offset():
+		return e // a habit excuses the backlog, but no commit has ended it
 	case s.State == flow.CatchesUp, s.State == flow.KeepsUp:
 		return e.AtPeak(episode.BacklogDrained)
 	}

@@ -121,7 +121,7 @@ func TestLivePageKeepsWhatIsOver(t *testing.T) {
 		t.Errorf("got %+v with the picture %+v", e, e.Picture)
 	}
 	course := &e.Incident.Course
-	want := dashboard.Recap{Times: course.Clock(course.Onset.Time) + " to about " + course.Clock(course.End.Time), Cause: "/0@"}
+	want := dashboard.Recap{Times: "about " + course.Clock(course.Onset.Time) + " to " + course.Clock(course.End.Time), Cause: "/0@"}
 	if r := e.Recap; r.Times != want.Times || !strings.Contains(r.Cause, want.Cause) || strings.Count(r.Cause, course.EndText()) != 1 {
 		t.Errorf("got %+v, want %+v with the end", r, want)
 	}

@@ -107,7 +107,7 @@ func TestStopOutlastsCommitsOfOtherPartitions(t *testing.T) {
 				return
 			}
 			f := all[0].Root()
-			if onset = cmp.Or(onset, f.Onset); f.Cause != "poison-record" || !f.Onset.Equal(onset) {
+			if onset = cmp.Or(onset, f.Onset.Time); f.Cause != "poison-record" || !f.Onset.Equal(onset) {
 				t.Errorf("%s: round %d has %s, with an onset that has moved by %v", name, round, f.Cause, f.Onset.Sub(onset))
 			}
 		})

@@ -3,7 +3,6 @@ package forest
 import (
 	"slices"
 
-	"github.com/kscope/kscope/internal/diagnosis/episode"
 	"github.com/kscope/kscope/internal/diagnosis/finding"
 )
 
@@ -24,7 +23,7 @@ func Of(list ...finding.Finding) finding.Incidents {
 			}
 		}
 		if f.Onset.IsZero() {
-			f.Onset = episode.Time{Time: f.First}
+			f.Onset.Time = f.First
 		}
 		all = append(all, &f)
 	}

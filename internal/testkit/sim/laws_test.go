@@ -240,7 +240,7 @@ func lawOneAnswer(t *world) {
 			if s.State == flow.KeepsUp {
 				t.Errorf("flow %d keeps up, but %s goes on", f.Number, x.Rule)
 			}
-			if s.State >= flow.FallsBehind && x.Of.Course.History.Start.After(s.Since) {
+			if s.State >= flow.FallsBehind && x.Of.Course.History.Start.After(s.Since.Time) {
 				t.Errorf("flow %d has been in its state since %v, but %s began at %v", f.Number, s.Since, x.Rule, x.Of.Course.History.Start)
 			}
 		}

@@ -38,7 +38,7 @@ func (x *grading) noteAccounts() {
 	for _, c := range where(x.all, (*claim).isWarning) {
 		for _, told := range c.Episodes {
 			if e, ok := x.find(told); ok && e.Kind != loss && !told.End.IsZero() {
-				x.grade.accounts[e] = x.newAccount(told.span(), told.startBound(), told.endBound(), told.EndedBy)
+				x.grade.accounts[e] = x.newAccount(told.span(), told.startBound(), told.endBound(), x.knownEnding(told))
 			}
 		}
 		if c.Episodes != nil || c.kind != stop || c.lasts() {
@@ -48,6 +48,18 @@ func (x *grading) noteAccounts() {
 			x.grade.accounts[e] = x.newAccount(c.Span, c.Course.onsetBound(), Approximate.when(c.Course.EndIsApproximate), c.Course.EndedBy)
 		}
 	}
+}
+
+// knownEnding returns the ending of an episode, or "" if polls cannot know it: they miss a member that comes and goes between them.
+func (x *grading) knownEnding(told toldEpisode) string {
+	isMissed := func(m Stay) bool {
+		s := listed(m)
+		return told.End.Sub(s.From) <= x.rough && !s.To.After(told.End)
+	}
+	if told.endBound() != Exact && told.EndedBy == "commits-resumed" && slices.ContainsFunc(x.stays, isMissed) {
+		return ""
+	}
+	return told.EndedBy
 }
 
 // episodes returns the episodes of the accounts in their order.

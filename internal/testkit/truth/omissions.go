@@ -34,7 +34,19 @@ func (x *grading) scope() Span {
 func (x *grading) past(e Episode) Span { return Span{e.From, earlier(e.To, x.scope().To)} }
 
 func (x *grading) isDue(e Episode) bool {
-	return !e.isUnseen && x.past(e).Length() >= x.due() && e.To.After(x.scope().From)
+	return !e.isUnseen && x.past(e).Length() >= x.due() && e.To.After(x.scope().From) && !x.awaitsTurn(e)
+}
+
+// awaitsTurn reports whether a partition only stands still while a slow consumer advances in others, and the answer warns of that.
+func (x *grading) awaitsTurn(e Episode) bool {
+	during := x.past(e)
+	isWithin := func(s Span) bool { return during.without([]Span{s}) <= x.exact }
+	isTold := func(c *claim) bool { return 2*during.overlap(c.inForce()) > during.Length() }
+	advances := func(k *track) bool {
+		return k.Place != e.Place && k.offsetAt(during.To) > k.offsetAt(during.To.Add(-bridge))
+	}
+	return !e.isPill && slices.ContainsFunc(x.slowdowns, isWithin) && slices.ContainsFunc(x.warnings(backlog), isTold) &&
+		slices.ContainsFunc(x.tracks, advances)
 }
 
 // isUsual reports whether a stop looks like the pause of a batch job up to a time, because earlier ones fill much of the past.
@@ -189,6 +201,11 @@ func (x *grading) checkDamageTold(e Episode) {
 	if e.Kind == skip { // a move that passes deleted records has not skipped these
 		for _, lost := range where(x.damage, func(o Episode) bool { return o.Kind == loss && o.Place == e.Place && o.From.Before(e.From) }) {
 			e.Offset = max(e.Offset, lost.Next)
+		}
+	}
+	for _, step := range x.steps { // of the moves in one absence, the view only has those in its scope
+		if e.Kind == skip && step.Kind == skip && step.Place == e.Place && step.Offset == e.Offset && step.From.Before(x.scope().From) {
+			e.Offset = min(step.Next, e.Next)
 		}
 	}
 	var ranges []Episode

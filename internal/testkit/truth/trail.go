@@ -20,10 +20,12 @@ type trailLine struct {
 }
 
 type step struct {
-	Step      string
-	Time      time.Time
-	OrEarlier bool
-	From, To  *int64
+	Step          string
+	Time          time.Time
+	OrEarlier     bool
+	OriginUnknown bool
+
+	From, To *int64
 }
 
 // crossing is a commit that has changed the side of a record.
@@ -94,7 +96,7 @@ func (g *Grader) hasStep(all []crossing, x step, offset int64) bool {
 		isForward := c.Offset > offset
 		switch x.Step {
 		case "committed", "accepted":
-			return isThen && hasOffsets && isForward && !c.IsMove
+			return isThen && hasOffsets && isForward && (!c.IsMove || x.OriginUnknown)
 		case "skipped":
 			return isThen && hasOffsets && isForward && c.IsMove
 		case "began": // a share group has its start offset before its first acknowledgement

@@ -96,3 +96,7 @@ func openLosses(all []*model.Cursor) (story finding.Story) {
 	}
 	return story
 }
+
+func headLoss(f *check.Draft, u *model.Cursor, n int64) {
+	f.Head("up to %s deleted before %s read them", words.RecordsWere(n), signs.HeadName(u))
+}

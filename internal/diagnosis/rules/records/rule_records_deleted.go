@@ -127,10 +127,6 @@ func commitsBeforeStart(q *check.Pass) {
 	}
 }
 
-func headLoss(f *check.Draft, u *model.Cursor, n int64) {
-	f.Head("up to %s deleted before %s read them", words.RecordsWere(n), signs.HeadName(u))
-}
-
 // isBehindStart reports whether a group has not reached the records that are left.
 func isBehindStart(r *audit.Reading) bool {
 	c := r.Commits.Offset
