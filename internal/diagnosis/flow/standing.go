@@ -67,6 +67,8 @@ type Standing struct {
 	// IsSlipping reports that the flow still keeps up, but that its lag is unusual and at its highest. A decline begins like
 	// that.
 	IsSlipping bool
+	// HasRelapsed reports a flow that moves, but has stopped several times without catching up, and is still beyond its tolerance.
+	HasRelapsed bool
 
 	Tolerance Tolerance
 	// IsOverdue reports that the wait is beyond the tolerance, and that nothing shows that it will end.

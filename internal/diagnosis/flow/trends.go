@@ -4,6 +4,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/kscope/kscope/internal/base/lists"
 	"github.com/kscope/kscope/internal/diagnosis/episode"
 	"github.com/kscope/kscope/internal/text/prose"
 )
@@ -90,6 +91,13 @@ func (j *judge) hasJustResumed() bool {
 	return j.Now.Sub(j.lastInterruption()) < j.Tolerance.Wait && !slices.ContainsFunc(j.Heads, mayHaveRisen)
 }
 
+// hasRelapsed reports whether a flow has gone on after several stops since its last rest, and its records still wait for too long.
+func (j *judge) hasRelapsed() bool {
+	limit := j.limitBeforeStop()
+	stops := lists.Where(j.excursion.moving(), func(s sample) bool { return s.pause >= limit && !s.isCut })
+	return len(stops) > 1 && j.Wait > j.Tolerance.Wait
+}
+
 // hasSlipped reports whether a flow that was at rest has let a record wait for as long as a stop takes, without hurrying.
 // That needs no trend, for which sparse points or rare records can be too few.
 func (j *judge) hasSlipped() bool {
@@ -128,6 +136,7 @@ func (j *judge) fallsBehind(part stretch, isLevel bool) Standing {
 		s.Since = episode.Time{Time: time.Unix(0, cut.from.at), Bound: prose.Rough}
 	}
 	s.IsOverdue = j.waitAtWork()+j.outlook(&t) > j.Tolerance.Wait
+	s.HasRelapsed = j.hasRelapsed()
 	return s
 }
 
@@ -159,6 +168,7 @@ func (j *judge) awaitsTrend(part stretch, since time.Time) Standing {
 	s.Since = episode.Time{Time: since}
 	s.Trend = part.trend()
 	s.Parts = j.lateParts()
+	s.HasRelapsed = j.hasRelapsed()
 	s.Until = j.Now.Add(max(max(j.Wait, j.Tolerance.Wait)-part.length(), leastDecline))
 	return s
 }

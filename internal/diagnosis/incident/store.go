@@ -122,7 +122,7 @@ func (s *Store) Held() int { return s.held }
 func (s *Store) Add(r Round) {
 	s.first = cmp.Or(s.first, r.At)
 	before := s.entriesIn(s.incidents...)
-	earlier := match(before, r.Incidents)
+	earlier := match(before, r.Incidents, r.Window > 0)
 	isShown := map[*entry]bool{}
 	var all []*entry
 	for _, in := range r.Incidents {
@@ -179,7 +179,7 @@ func (s *Store) isReplayed(f *finding.Finding) bool {
 }
 
 // match returns the entries that the findings of a round continue. No two findings get the same entry.
-func match(before []*entry, round finding.Incidents) map[*finding.Finding]*entry {
+func match(before []*entry, round finding.Incidents, isWatch bool) map[*finding.Finding]*entry {
 	byPart := map[finding.Part][]*entry{}
 	for _, e := range before {
 		for _, p := range e.Parts() {
@@ -188,6 +188,10 @@ func match(before []*entry, round finding.Incidents) map[*finding.Finding]*entry
 	}
 	earlier := map[*finding.Finding]*entry{}
 	matchStories(before, round, earlier)
+	if isWatch {
+		handOver(before, round, earlier)
+	}
+
 	isTaken := lists.Set(slices.Collect(maps.Values(earlier)))
 	for _, mustBeAsOld := range []bool{true, false} { // a broker can have several outages
 		for f := range round.Findings() {

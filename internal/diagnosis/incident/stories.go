@@ -31,6 +31,38 @@ func matchStories(before []*entry, round finding.Incidents, earlier map[*finding
 	}
 }
 
+// handOver lets a stop continue the warning of a backlog in a watch, and a backlog that of a stop. Nothing is over for a group that
+// goes straight from one to the other, unless a move has ended the first.
+func handOver(before []*entry, round finding.Incidents, earlier map[*finding.Finding]*entry) {
+	forms := map[*entry]*finding.Finding{}
+	for f, e := range earlier {
+		forms[e] = f
+	}
+	for f := range round.Findings() {
+		if earlier[f] != nil || !isOpenState(f) {
+			continue
+		}
+		isFree := func(e *entry) bool {
+			form := forms[e]
+			return form == nil || form.Story.HasEnded() && form.Story.Ending.Kind != finding.OffsetMoved
+		}
+		if e := lists.Find(before, func(e *entry) bool { return e.isOtherStateOf(f) && isFree(e) }); e != nil {
+			delete(earlier, forms[e])
+			earlier[f], forms[e] = e, f
+		}
+	}
+}
+
+func isOpenState(f *finding.Finding) bool {
+	return f.Severity > finding.Notice && f.Story.IsState() && !f.Story.HasEnded()
+}
+
+// isOtherStateOf reports whether an entry is an open stop in the flow of a backlog, or an open backlog in the flow of a stop.
+func (e *entry) isOtherStateOf(f *finding.Finding) bool {
+	isOfFlow := e.Subject.Group == f.Subject.Group && e.Subject.Topic == f.Subject.Topic
+	return isOfFlow && isOpenState(e.Finding) && e.Story.Is(episode.Stop) != f.Story.Is(episode.Stop)
+}
+
 // shares reports whether a finding tells an episode of an entry.
 func (e *entry) shares(f *finding.Finding) bool {
 	own := lists.Or(e.Story.Open(), e.Story.Episodes)

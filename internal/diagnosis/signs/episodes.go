@@ -211,6 +211,9 @@ func endedStops(q *check.Pass, flows []*Standing) []*Stop {
 	var usual time.Duration
 	isTold := map[*episode.Standstill]bool{}
 	for _, s := range flows {
+		if s.HasRelapsed && s.IsOverdue && q.Window > 0 {
+			continue // in a watch, the warning of its backlog continues the incident, which would otherwise end with each restart
+		}
 		usual = max(usual, s.Usual)
 		for _, v := range lists.Where(s.standstills(q), func(v *standstill) bool { return !v.IsOpen() }) {
 			if v.IsHeld() {

@@ -247,7 +247,8 @@ func lawOneAnswer(t *world) {
 	}
 }
 
-// From before a stop until after its repair, there is one incident, and it ends with a rule that has explained it.
+// From before a stop until after its repair, there is one incident, and it ends with a rule that has explained it. A move that does not
+// end the stop, because the members stay away, is an incident of its own.
 func lawWholeLife(t *world) {
 	isSteady := func(p *sim.Plan) bool {
 		return p.Rate >= 1 && p.Silence.Period+p.Burst.Period == 0 && p.Life == sim.Service && p.Members > 0 && isStopPlanned(p)
@@ -264,8 +265,10 @@ func lawWholeLife(t *world) {
 		var events []finding.Item
 		w := sim.Watch{Span: sim.Span{From: f.Fault().At - 2*flow.Default, To: f.Due + time.Hour}, Interval: flow.Strict, Seed: t.seed}
 		t.watch([]*sim.Flow{f}, w, func(at time.Duration, r *report.Report) {
-			if found := f.Warnings(r.Incidents().Rows()); at < broken.Due && found != nil {
-				before = lists.AppendNew(before, fmt.Sprint(finding.Ends, " ", found[0].Rule))
+			for _, x := range f.Warnings(r.Incidents().Rows()) {
+				if !x.IsOver {
+					before = lists.AppendNew(before, fmt.Sprint(finding.Ends, " ", x.Rule))
+				}
 			}
 			if stateOf(f, r) == flow.FallsBehind && at > broken.Due && !t.Failed() {
 				t.Errorf("flow %d falls behind at %v, after its repair", f.Number, at)
@@ -273,7 +276,9 @@ func lawWholeLife(t *world) {
 			events = append(events, lists.Where(r.News(), func(e finding.Item) bool { return f.Warnings(finding.Incidents{e.Incident}.Rows()) != nil })...)
 		})
 		story := lists.Map(events, func(e finding.Item) string { return fmt.Sprint(e.Event, " ", e.Incident.Root().Rule) })
-		story = slices.DeleteFunc(story, func(text string) bool { return strings.HasPrefix(text, string(finding.Changes)) })
+		story = slices.DeleteFunc(story, func(text string) bool {
+			return strings.HasPrefix(text, string(finding.Changes)) || strings.HasSuffix(text, "records-skipped")
+		})
 		if len(story) != 2 || !slices.Contains(before, story[1]) {
 			t.Errorf("flow %d (%s) has the events %q, want a beginning and one of %q", f.Number, f.Fault().Action, story, before)
 		}

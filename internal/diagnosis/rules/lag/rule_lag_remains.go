@@ -104,7 +104,7 @@ func sayOutlook(q *check.Pass, f *check.Draft, s *signs.Standing) {
 	}
 	if s.IsOverdue && s.Tolerance.Basis != flow.ByUser {
 		// A history and a watch tell the stop itself, and show whether a backlog or another stop follows.
-		if !q.IsReplay && (q.Window == 0 || f.Last.Sub(s.Trend.From) > s.Tolerance.Wait) {
+		if !q.IsReplay && (q.Window == 0 || s.HasRelapsed || f.Last.Sub(s.Trend.From) > s.Tolerance.Wait) {
 			f.Is(caseAfterStop)
 		}
 		f.ShowFirst("It had stopped at %s, and its offsets have moved again", words.Clock(s.Since.Time))
