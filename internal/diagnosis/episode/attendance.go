@@ -88,7 +88,11 @@ func (a *Attendance) addAbsences(stays []Stay, from, to time.Time) {
 
 // addHolder adds the member that has had the partition for most of some time, and the one that has taken it over.
 func (a *Attendance) addHolder(stays []Stay, length time.Duration) {
-	holder := lists.Find(stays, func(s Stay) bool { return 2*s.Held > length })
+	held := map[string]time.Duration{} // a consumer can leave and join again
+	for _, s := range stays {
+		held[s.Name] += s.Held
+	}
+	holder := lists.FindLast(stays, func(s Stay) bool { return s.Held > 0 && 2*held[s.Name] > length })
 	a.Holder = holder.Name
 	if a.Holder != "" && !holder.Owns {
 		a.Heir = lists.Find(stays, func(s Stay) bool { return s.Owns }).Name

@@ -44,6 +44,7 @@ func (p pauses) isBreak(pause time.Duration) bool {
 type level struct {
 	Mark
 	lag  int64
+	read int64         // by how much the lag was higher just before the commit, or 0 if its time is not known
 	wait time.Duration // the likely age of the first record that the commit has left
 }
 
@@ -67,6 +68,9 @@ func (f *Facts) climb(c *Climb, last Mark, next Commit, stop *Episode) (after *C
 	}
 	l := f.levelOf(next.Mark)
 	isAdvance := next.Origin == ByConsumer && next.Offset > last.Offset && last.Offset != NoOffset
+	if isAdvance && next.At.Earliest().Equal(next.At.Latest()) {
+		l.read = next.Offset - last.Offset
+	}
 	switch {
 	case c == nil:
 		l.At = NotAfter(l.At.Latest()) // the group can have been falling behind before
@@ -141,7 +145,8 @@ func (c *Climb) backlog() *Episode {
 		start = Between(start.Earliest().Add(-together), start.Latest(), start.Latest().Add(together))
 	}
 	return &Episode{
-		ID: ID{Kind: Backlog, Offset: c.base.Offset}, Start: start, Next: Commit{Mark: c.peak.Mark}, Lag: c.peak.lag, Wait: c.peak.wait,
+		ID: ID{Kind: Backlog, Offset: c.base.Offset}, Start: start, Next: Commit{Mark: c.peak.Mark},
+		Lag: c.peak.lag + c.peak.read, Wait: c.peak.wait,
 		Rise: c.peak.lag - c.base.lag, CertainWait: c.certain,
 	}
 }
