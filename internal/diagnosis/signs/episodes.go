@@ -222,7 +222,8 @@ func endedStops(q *check.Pass, flows []*Standing) []*Stop {
 			}
 			limit := s.limitOf(q, v)
 			wasWarnedOf := slices.ContainsFunc(v.Stops, func(e episode.Episode) bool { return q.View.HasWarnedOf(&e) })
-			isTold[&v.Standstill] = wasWarnedOf || !v.isRestart && v.pause > limit && q.View.Includes(v.Last())
+			isSerious := v.pause > limit && (v.pause > 2*limit || !v.beginsBacklog(q))
+			isTold[&v.Standstill] = wasWarnedOf || !v.isRestart && isSerious && q.View.Includes(v.Last())
 			if wasWarnedOf || !v.isRestart && 2*v.pause >= limit {
 				all = append(all, v)
 			}
@@ -231,6 +232,17 @@ func endedStops(q *check.Pass, flows []*Standing) []*Stop {
 	return lists.Where(bundle(all, usual), func(s *Stop) bool {
 		return slices.ContainsFunc(s.Set, func(v *episode.Standstill) bool { return isTold[v] })
 	})
+}
+
+// beginsBacklog reports whether the same member has gone on after a standstill, but too slowly. The first long pause of a slow consumer
+// looks like a stop.
+func (v *standstill) beginsBacklog(q *check.Pass) bool {
+	follows := func(e episode.Episode) bool {
+		return e.Kind == episode.Backlog && e.Start.Sub(v.End()).Abs() <= flow.Strict
+	}
+	open, _ := v.cursor.Track.Backlog()
+	isFollowed := follows(open) || slices.ContainsFunc(ended(q, v.cursor), func(e flow.Ended) bool { return follows(e.Episode) })
+	return isFollowed && !v.IsPill && v.Last().Ending == episode.CommitsResumed
 }
 
 // limitOf returns the pause from which a standstill that has ended deserves attention.
