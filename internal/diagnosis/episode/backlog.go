@@ -43,6 +43,7 @@ func (p pauses) isBreak(pause time.Duration) bool {
 // level is how far a commit has left the group behind.
 type level struct {
 	Mark
+	next Moment // when the first record that the commit has left was written, or zero
 	lag  int64
 	read int64         // by how much the lag was higher just before the commit, or 0 if its time is not known
 	wait time.Duration // the likely age of the first record that the commit has left
@@ -51,8 +52,9 @@ type level struct {
 func (f *Facts) levelOf(m Mark) level {
 	at := m.At.middle()
 	l := level{Mark: m, lag: max(f.Log.End(m.At.Latest())-m.Offset, 0)}
-	if written := f.Log.Written(m.Offset); !written.IsZero() {
-		l.wait = max(at.Sub(written.Time()), 0)
+	l.next = f.Log.Written(m.Offset)
+	if !l.next.IsZero() {
+		l.wait = max(at.Sub(l.next.Time()), 0)
 	}
 	return l
 }
@@ -81,7 +83,7 @@ func (f *Facts) climb(c *Climb, last Mark, next Commit, stop *Episode) (after *C
 	case c.hasRecovered(l):
 		ended = f.drained(c, next)
 	default:
-		return c.with(l, f.Log.Written(l.Offset)).unlessPrompt(), nil
+		return c.with(l).unlessPrompt(), nil
 	}
 
 	after = newClimb(l)
@@ -109,8 +111,8 @@ func (c *Climb) unlessPrompt() *Climb {
 	return c
 }
 
-// with returns a copy of the state with a commit that advances, and the arrival of the record at its offset.
-func (c Climb) with(l level, written Moment) *Climb {
+// with returns a copy of the state with a commit that advances.
+func (c Climb) with(l level) *Climb {
 	c.pauses = c.pauses.with(l.At.Latest().Sub(c.last.At.Latest()))
 	c.last = l
 	c.least = min(c.least, l.wait)
@@ -120,8 +122,8 @@ func (c Climb) with(l level, written Moment) *Climb {
 	}
 
 	c.highest = max(c.highest, l.wait)
-	if !written.IsZero() {
-		c.certain = max(c.certain, l.At.Earliest().Sub(written.Latest()))
+	if !l.next.IsZero() {
+		c.certain = max(c.certain, l.At.Earliest().Sub(l.next.Latest()))
 	}
 	if l.lag >= c.peak.lag {
 		c.peak = l
@@ -141,6 +143,10 @@ func (c *Climb) backlog() *Episode {
 		return nil
 	}
 	start := c.base.At.asSeen()
+	if c.base.next.Earliest().After(start.Latest()) { // no group falls behind while its producer is silent
+		start = At(c.base.next.Time())
+	}
+
 	if !start.Earliest().IsZero() { // the group has slowed down at some time before the next commits show it
 		start = Between(start.Earliest().Add(-together), start.Latest(), start.Latest().Add(together))
 	}

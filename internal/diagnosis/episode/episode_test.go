@@ -98,13 +98,13 @@ func TestDerive(t *testing.T) {
 		"a consumer goes back": {factsOf(always, 55, healthy, []Commit{commit(55, 50)}), "rewind@51 55-55; stop@50 55-open"},
 		"deleted records":      {factsOf(restarted, 150, healthy, []Commit{lost}), "stop@51 51-150 consumer-joined; loss@51 50-150"},
 		"deleted offset":       {factsOf(always, 200, healthy, []Commit{commit(150, NoOffset)}), "stop@51 51-150"},
-		"slow":                 {factsOf(always, 150, healthy, paced(50, 150, 51, 1)), "backlog@51 50-open; stop@71 150-open"},
+		"slow":                 {factsOf(always, 150, healthy, paced(50, 150, 51, 1)), "backlog@51 51-open; stop@71 150-open"},
 		"slow, then fast": {
-			factsOf(always, 200, healthy, paced(50, 150, 51, 1), paced(150, 200, 71, 20)), "backlog@51 50-150 backlog-drained",
+			factsOf(always, 200, healthy, paced(50, 150, 51, 1), paced(150, 200, 71, 20)), "backlog@51 51-150 backlog-drained",
 		},
 		"slow around an outage": {
 			factsOf(stays{stay("a", -10, 151), stay("b", 248, 0)}, 300, healthy, paced(50, 150, 51, 1), paced(245, 300, 71, 1)),
-			"backlog@51 50-150; stop@71 150-250 consumer-joined; backlog@73 255-open; stop@82 300-open",
+			"backlog@51 51-150; stop@71 150-250 consumer-joined; backlog@73 255-open; stop@82 300-open",
 		},
 		"the backlog of a stop is none": {factsOf(always, 250, healthy, paced(145, 250, 51, 20)), "stop@51 51-150 commits-resumed"},
 	} {

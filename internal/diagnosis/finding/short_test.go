@@ -184,6 +184,22 @@ func TestManyIncidentsOfOneRuleAreNamed(t *testing.T) {
 	}
 }
 
+func TestRepairThatHasSkippedRecordsIsNeverOnlyNamed(t *testing.T) {
+	var all []finding.Finding
+	for _, name := range strings.Fields("a b c d e f g") {
+		f := stall(name)
+		f.IsOver = true
+		all = append(all, f)
+	}
+	incidents := afterFiveMinutes(all...)
+	c := &incidents[6].Course
+	c.End.Time = noon.Add(3 * time.Minute)
+	c.EndedBy = finding.Ending{Kind: finding.OffsetMoved, At: c.End, Skipped: 20}
+	if got := shortOf(t, incidents); !strings.Contains(got, "which skipped 20 records") || !strings.Contains(got, "  Also  f\n") {
+		t.Errorf("got\n%s", got)
+	}
+}
+
 func TestNoGroupIsListedUnderTheFixOfOthers(t *testing.T) {
 	all := []finding.Finding{stall("a"), stall("b"), stall("c"), stall("d"), stall("e"), stall("f"), stall("g")}
 	all[5].Steps = finding.Steps{Remedy: "Skip.", Fix: "Skip."}

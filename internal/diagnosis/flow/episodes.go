@@ -156,7 +156,7 @@ func (t *Track) noteEpisodes(p Point) {
 		if e.Kind == episode.Stop && (!mayBeStop || !isBesideMove && f.pauses.isRoutine(pause)) {
 			continue
 		}
-		v := Ended{Episode: e, Track: t, Pause: pause, before: f.pauses.rhythm(), isLull: t.isLull(t.lasted(pause))}
+		v := Ended{Episode: e, Track: t, Pause: pause, before: f.rhythmBeforeSample(), isLull: t.isLull(t.lasted(pause))}
 		if e.Kind == episode.Stop && !p.IsExact && !f.hasJustEndedStop() {
 			f.unconfirmed = f.pauses.copy()
 		}
@@ -169,6 +169,15 @@ func (t *Track) noteEpisodes(p Point) {
 	if extra := len(f.ended) - mostEpisodes*len(f.tracks); extra > 0 {
 		f.ended = f.ended[extra:]
 	}
+}
+
+// rhythmBeforeSample returns the rhythm without the stops that the points since the last sample have ended. The stop of one
+// partition does not excuse that of the next one.
+func (f *Flow) rhythmBeforeSample() rhythm {
+	if n := len(f.ended); n > 0 && f.ended[n-1].End.Latest().UnixNano() > f.sampled {
+		return f.ended[n-1].before
+	}
+	return f.pauses.rhythm()
 }
 
 // hasJustEndedStop reports whether the points since the last sample have ended a stop in another partition.

@@ -85,7 +85,6 @@ func (v *roster) update(members map[string]traffic.RecordedMember, millis int64,
 }
 
 func (v *roster) assign(p model.Place, member string, at int64) {
-
 	if v.owners[p] != member {
 		v.owners[p] = member
 		v.assignments = append(v.assignments, assignment{at, p, member})

@@ -5,9 +5,11 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/kscope/kscope/internal/base/lists"
 	"github.com/kscope/kscope/internal/diagnosis/cause"
+	"github.com/kscope/kscope/internal/diagnosis/episode"
 	"github.com/kscope/kscope/internal/diagnosis/finding"
 	"github.com/kscope/kscope/internal/testkit/forest"
 	"github.com/kscope/kscope/internal/testkit/state"
@@ -92,6 +94,25 @@ func TestReturnOfOneGroupIsNoAllClear(t *testing.T) {
 	}
 	if text := strings.Join(got, ", "); text != "change b 2, change c 1, end a 1" {
 		t.Error(text)
+	}
+}
+
+func TestWatchEndsNoCommonStopThatItHasNotBegun(t *testing.T) {
+	var w watch
+	for _, end := range []episode.Moment{{}, episode.At(state.At(200))} {
+		var all []finding.Finding
+		for i, group := range []string{"a", "b", "c"} {
+			f := during("no-members", 50*i, 200)
+			start := episode.At(f.First)
+			stop := episode.Episode{ID: episode.ID{Group: group, Kind: episode.Stop}, Start: start, End: end}
+			f.Story = finding.Story{Episodes: []episode.Episode{stop}, Start: start, End: end}
+			f.Subject.Group, f.Flow.IsHalt, f.IsOver = group, true, !end.IsZero()
+			all = append(all, f)
+		}
+		w.Add(Round{At: state.At(200), Incidents: roundOf(all...), Window: time.Minute})
+		if got := Together(w.Incidents(), cause.New()); len(got) != len(all) {
+			t.Errorf("with the end %v: got %d incidents, want one for each group", end.Time(), len(got))
+		}
 	}
 }
 

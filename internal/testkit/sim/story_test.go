@@ -2,9 +2,12 @@ package sim_test
 
 import (
 	"cmp"
+	"maps"
+	"slices"
 	"strings"
 	"sync"
 	"testing"
+	"time"
 
 	"github.com/kscope/kscope/internal/base/lists"
 	"github.com/kscope/kscope/internal/testkit/sim"
@@ -64,4 +67,34 @@ func TestLawFinal(t *testing.T) {
 // All views agree on an episode that has ended, within their bounds.
 func TestLawOneStory(t *testing.T) {
 	checkLaw(t, func(s *sim.Story) []truth.Mistake { return s.Disagreements })
+}
+
+// Each of these sequences is too rare for the drawn stories of a short run.
+func TestRareStories(t *testing.T) {
+	const reset = "reset to the end"
+	type steps map[int]string // by their seconds
+	for name, c := range map[string]struct {
+		steps  steps
+		length int
+	}{
+		"resets are no habit":            {steps{280: sim.Slow, 490: reset, 640: reset}, 860},
+		"a silence is no backlog":        {steps{210: "producer pauses", 300: sim.Slow}, 480},
+		"partitions excuse no other one": {steps{120: sim.Hang, 296: sim.Crash, 453: sim.Start, 572: sim.Crash}, 780},
+		"an absence excuses no hang":     {steps{180: sim.Stop, 480: sim.Start, 540: sim.Hang}, 660},
+	} {
+		for kind := range uint64(4) {
+			p := sim.DrawStory(1, kind)
+			p.Steps, p.Length = nil, time.Duration(c.length)*time.Second
+			for _, at := range slices.Sorted(maps.Keys(c.steps)) {
+				p.Steps = append(p.Steps, sim.Step{Action: c.steps[at], At: time.Duration(at) * time.Second, Length: 20 * time.Second, Deficit: 0.7})
+			}
+			s, err := newLab(t).Tell(p)
+			if err != nil {
+				t.Fatal(err)
+			}
+			for _, m := range s.Mistakes() {
+				t.Errorf("%s (%s): %s", name, s, m)
+			}
+		}
+	}
 }
