@@ -118,6 +118,9 @@ func (t *Track) Add(p Point) {
 	t.keepNext(p, lastSeen)
 }
 
+// Stood returns when the track came to its offset, and when it was last seen there.
+func (t *Track) Stood() (from, to time.Time) { return time.Unix(0, t.moved), time.Unix(0, t.confirmed) }
+
 // change adds a point with another offset.
 func (t *Track) change(p Point) {
 	t.noteEpisodes(p)

@@ -100,6 +100,9 @@ func (c *Cluster) follow(u *Cursor, at time.Time, isExact bool) {
 	if c.Asked && at.Sub(c.Start) > flow.Strict {
 		p.Since = at // an offset that the first rounds lack is no older than its first sight
 	}
+	if c.Asked && !isExact && p.Origin == episode.ByConsumer && u.endsStopWithoutMembers(at) {
+		p.Origin = episode.ByUnknown
+	}
 	if d := u.purged; d.To > 0 && p.Offset >= d.To {
 		u.purged = episode.Deletion{}
 		if u.Partition.Replaced.Last.Before(d.Since) {
@@ -107,6 +110,23 @@ func (c *Cluster) follow(u *Cursor, at time.Time, isExact bool) {
 		}
 	}
 	u.Track.Add(p)
+}
+
+// endsStopWithoutMembers reports whether a poll has a new offset after a stop, although no member can have committed it. The history
+// of a check ends before its polls, so only they show a move during the check.
+func (u *Cursor) endsStopWithoutMembers(at time.Time) bool {
+	const (
+		joinTime  = 5 * time.Second // no member joins, commits and leaves between two polls that are so close
+		sameRound = 500 * time.Millisecond
+	)
+	g := u.Group
+	from, to := u.Track.Stood()
+	if u.Committed.V == u.Track.Offset() || to.Sub(from) < flow.Strict || at.Sub(to) > joinTime {
+		return false
+	}
+	last, empty := g.Former.Last(), g.Status.Empty
+	wasEmpty := empty.IsOngoing() && empty.From.Sub(to) < sameRound && at.Sub(g.Status.At) < sameRound
+	return wasEmpty && last != nil && last.Left.At.After(from.Add(-joinTime))
 }
 
 // point returns the committed offset with what is known about the record there.

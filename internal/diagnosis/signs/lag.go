@@ -59,5 +59,5 @@ func WithUncommitted(q *check.Pass, g *model.Group, all []*model.Cursor) []*mode
 	}
 	all = append(lists.Where(all, HasOffset), uncommitted.Of(q)[g]...)
 	slices.SortStableFunc(all, CompareCursors)
-	return all
+	return slices.CompactFunc(all, func(a, b *model.Cursor) bool { return a.Partition == b.Partition })
 }
