@@ -249,7 +249,9 @@ func (v *standstill) beginsBacklog(q *check.Pass) bool {
 func (s *Standing) limitOf(q *check.Pass, v *standstill) time.Duration {
 	tolerance := pastTolerance(q, s.Group)
 	first := v.First()
-	isCrashLoop := first.Restarts >= LeastRestarts && first.Lag > flow.Markers // each run of a job can leave the same markers
+	// Each run of a job can leave the same markers, and records with event times seem to have waited through several runs.
+	isCrashLoop := first.Restarts >= LeastRestarts && first.Lag > flow.Markers && first.End.Sub(first.Start) > s.Usual
+
 	if isCrashLoop || v.IsPill && s.Usual < flow.Default {
 		return tolerance.Wait // no habit excuses that
 	}
