@@ -92,10 +92,11 @@ func (j *judge) hasJustResumed() bool {
 }
 
 // hasRelapsed reports whether a flow has gone on after several stops since its last rest, and its records still wait for too long.
+// A move in that time shows a repair, whose stops are told one by one.
 func (j *judge) hasRelapsed() bool {
 	limit := j.limitBeforeStop()
 	stops := lists.Where(j.excursion.moving(), func(s sample) bool { return s.pause >= limit && !s.isCut })
-	return len(stops) > 1 && j.Wait > j.Tolerance.Wait
+	return len(stops) > 1 && j.Wait > j.Tolerance.Wait && !j.excursion.isCutBefore(sample{})
 }
 
 // hasSlipped reports whether a flow that was at rest has let a record wait for as long as a stop takes, without hurrying.

@@ -142,7 +142,8 @@ func (e *entry) goesOn() bool {
 func (s *Store) addHistory(in *finding.Incident) {
 	all := s.entriesIn(in)
 	for _, e := range all {
-		if past, ok := s.recalled[e.Subject.Group]; ok && !e.Story.IsZero() && e.Onset.Before(past.history.To) {
+		isOfCommits := !e.Story.IsZero() || isDeserted(e.Finding) && e.Flow.IsState // a retired group has no episodes
+		if past, ok := s.recalled[e.Subject.Group]; ok && isOfCommits && e.Onset.Before(past.history.To) {
 			e.history = past.history
 		}
 	}
