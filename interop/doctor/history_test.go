@@ -45,9 +45,11 @@ func (f *fixture) past() {
 		}
 		return ""
 	})
+	moved := kmsg.NewOffsetCommitRequestTopicPartition() // without a leader epoch, like that of kafka-consumer-groups
+	moved.Offset = 40
 	reset := kmsg.NewPtrOffsetCommitRequest()
 	reset.Group = group
-	reset.Topics = []kmsg.OffsetCommitRequestTopic{{Topic: "night", Partitions: []kmsg.OffsetCommitRequestTopicPartition{{Offset: 40}}}}
+	reset.Topics = []kmsg.OffsetCommitRequestTopic{{Topic: "night", Partitions: []kmsg.OffsetCommitRequestTopicPartition{moved}}}
 	_, err := reset.RequestWith(f.Context(), tool)
 	f.must(err)
 
