@@ -7,7 +7,6 @@ import (
 
 	"github.com/kscope/kscope/internal/base/lists"
 	"github.com/kscope/kscope/internal/traffic/batch"
-	"github.com/kscope/kscope/tape"
 )
 
 // Extent has the start and end offsets of a partition.
@@ -17,7 +16,7 @@ type Extent struct {
 	Log     batch.Range // from the start to the high watermark
 	// At is the offset of the first record at or after a time, or the end if there is none.
 	At int64
-	// Untimed explains why At is unreliable if the broker cannot look up times. It is "" otherwise.
+	// Untimed explains why At is unreliable if the broker has found no offset in spite of a later record. It is "" otherwise.
 	Untimed string
 	Err     error // why the figures are unknown
 }
@@ -54,22 +53,21 @@ func (c *Cluster) Extents(ctx context.Context, parts []Part, time int64) []Logs 
 		all[i].Err = err
 		asked = append(asked, chosen[i]...)
 	}
-	// The time is looked up after the end, so a record that arrives in between cannot be missed below that end.
-	found := map[*partition]int64{}
+	search := newTimeSearch(time)
 	lookups := logLookups()
-	if time >= 0 {
-		lookups = append(lookups, lookup{time, uncommitted, func(p *partition, entry tape.Value) { found[p] = offsetIn(entry) }})
+	if time >= 0 && asked != nil {
+		lookups = append(lookups, c.timeLookups(search)...)
 	}
 	failure = c.listOffsets(ctx, asked, lookups...)
 	var isUntimed map[*partition]bool
 	if time >= 0 && failure == nil {
-		isUntimed, failure = c.untimed(ctx, asked, time, found)
+		isUntimed, failure = c.untimed(ctx, asked, search)
 	}
 	for i, some := range chosen {
 		all[i].Err = cmp.Or(all[i].Err, failure)
 		all[i].Extents = lists.Map(some, func(p *partition) Extent {
 			e := Extent{Part: p.part(), TopicID: p.topic.id, Log: p.log, At: p.log.To, Err: p.err}
-			if offset, ok := found[p]; ok && offset >= 0 {
+			if offset, ok := search.found[p]; ok && offset >= 0 {
 				e.At = min(max(offset, p.log.From), p.log.To)
 			}
 			if isUntimed[p] {

@@ -216,8 +216,8 @@ func (r *reader) read(ctx context.Context) error {
 // readTimely reads some partitions. If mayPostpone is set, it skips the partitions whose leaders are slow to return offsets, and
 // returns them.
 func (r *reader) readTimely(ctx context.Context, some []*partition, mayPostpone bool) (late []*partition, err error) {
-	starts := map[*partition]int64{}
-	j := r.locating(starts)
+	search := newTimeSearch(r.times.From)
+	j := r.locating(search)
 	j.late = func(waiting []*partition) bool {
 		if r.overdue(waiting) {
 			return true
@@ -233,11 +233,11 @@ func (r *reader) readTimely(ctx context.Context, some []*partition, mayPostpone 
 		return nil, err
 	}
 	some = lists.Where(without(some, late), func(p *partition) bool { return p.err == nil })
-	if err := r.startUntimed(ctx, some, starts); err != nil {
+	if err := r.startUntimed(ctx, some, search); err != nil {
 		return nil, err
 	}
 	for _, p := range some {
-		r.locate(p, starts[p])
+		r.locate(p, search.found[p])
 	}
 	r.noteCommits(some)
 	if r.Latest {
@@ -260,12 +260,12 @@ func without(all, some []*partition) []*partition {
 }
 
 // locating returns the job that requests the start, the end and the last stable offset of each partition. If the query begins at
-// a time, the job stores the offset for that time in starts.
-func (r *reader) locating(starts map[*partition]int64) job {
+// a time, the job stores the offset for that time in search.
+func (r *reader) locating(search *timeSearch) job {
 	// The last stable offset is requested after the end. Otherwise a record that arrives in between would look like an open transaction.
 	lookups := append(logLookups(), lookup{latest, committed, func(p *partition, entry tape.Value) { p.stable = min(offsetIn(entry), p.log.To) }})
 	if r.times.From > 0 {
-		lookups = append(lookups, lookup{r.times.From, uncommitted, func(p *partition, entry tape.Value) { starts[p] = offsetIn(entry) }})
+		lookups = append(lookups, r.timeLookups(search)...)
 	}
 	return r.withAhead(r.offsetsJob(lookups))
 }

@@ -5,22 +5,52 @@ import (
 	"fmt"
 	"time"
 
-	"github.com/kscope/kscope/internal/base/lists"
 	"github.com/kscope/kscope/internal/traffic/batch"
+	"github.com/kscope/kscope/tape"
 )
 
-// untimed returns the partitions whose brokers have found no offset for a time, although the last batch of the partition is at
-// or after that time. Some implementations of Kafka never find one. A broker that has found an offset in any partition is
-// trusted, so most lookups need no further request.
-func (c *Cluster) untimed(ctx context.Context, all []*partition, at int64, found map[*partition]int64) (map[*partition]bool, error) {
-	hasIndex := map[int32]bool{}
-	for p, offset := range found {
-		if offset >= 0 && offset < p.log.To {
-			hasIndex[p.leader] = true
+// timeSearch is the search for the first record at or after a time in some partitions.
+//
+// A response without an offset does not prove that all records are older. Kafka sends it if the time is in a segment that
+// DeleteRecords has emptied, and some other implementations always do. So each partition needs evidence of its own.
+type timeSearch struct {
+	at      int64                // milliseconds since 1970
+	found   map[*partition]int64 // the offset in the response, which is negative if it has none
+	highest map[*partition]batch.Place
+}
+
+func newTimeSearch(at int64) *timeSearch {
+	return &timeSearch{at: at, found: map[*partition]int64{}, highest: map[*partition]batch.Place{}}
+}
+
+// timeLookups returns the lookups of a search. They must follow that of the end of the log, so that a record which arrives in
+// between cannot be missed below that end.
+func (c *Cluster) timeLookups(s *timeSearch) []lookup {
+	byTime := lookup{s.at, uncommitted, func(p *partition, entry tape.Value) { s.found[p] = offsetIn(entry) }}
+	if c.session.Version("ListOffsets", from(7)) < 0 {
+		return []lookup{byTime}
+	}
+	highest := lookup{newest, uncommitted, func(p *partition, entry tape.Value) {
+		s.highest[p] = batch.Place{Offset: offsetIn(entry), Timestamp: entry.Get("Timestamp").Int()}
+	}}
+	return []lookup{highest, byTime}
+}
+
+// untimed returns the partitions whose brokers have found no offset for a time, although they have a record at or after that
+// time. The highest timestamp shows that. Without it, the last batch of the partition is read.
+func (c *Cluster) untimed(ctx context.Context, all []*partition, search *timeSearch) (map[*partition]bool, error) {
+	isUntimed := map[*partition]bool{}
+	var doubted []*partition
+	for _, p := range all {
+		offset, highest := search.found[p], search.highest[p]
+		switch {
+		case p.err != nil, p.log.Len() == 0, offset >= 0 && offset < p.log.To:
+		case highest.Timestamp <= 0, highest.Offset >= p.log.To:
+			doubted = append(doubted, p)
+		default:
+			isUntimed[p] = highest.Timestamp >= search.at
 		}
 	}
-	doubted := lists.Where(all, func(p *partition) bool { return p.err == nil && p.log.Len() > 0 && !hasIndex[p.leader] })
-	isUntimed := map[*partition]bool{}
 	if doubted == nil {
 		return isUntimed, nil
 	}
@@ -30,7 +60,7 @@ func (c *Cluster) untimed(ctx context.Context, all []*partition, at int64, found
 	r := &reader{Cluster: c, partitions: doubted}
 	s := &scan{reader: r, until: time.Now().Add(remoteTime), take: func(last []batch.Batch) error {
 		for i := range last {
-			if b := &last[i]; b.MaxTimestamp >= at && b.Count != 0 { // compaction can leave a batch without records
+			if b := &last[i]; b.MaxTimestamp >= search.at && b.Count != 0 { // compaction can leave a batch without records
 				isUntimed[r.partitionAt(b.Topic, b.Partition)] = true
 			}
 		}
@@ -49,16 +79,16 @@ func (p *partition) untimedText() string {
 	return fmt.Sprintf("broker %d finds no offset for that time, although %s has a later record", p.leader, p)
 }
 
-// startUntimed lets a query with a start time read a partition from its start, if the broker cannot look up times. The sink then
-// leaves out the older records.
-func (r *reader) startUntimed(ctx context.Context, some []*partition, starts map[*partition]int64) error {
+// startUntimed lets a query with a start time read a partition from its start, if the broker has missed its records. The sink
+// then leaves out the older records.
+func (r *reader) startUntimed(ctx context.Context, some []*partition, search *timeSearch) error {
 	if r.times.From <= 0 {
 		return nil
 	}
-	isUntimed, err := r.untimed(ctx, some, r.times.From, starts)
+	isUntimed, err := r.untimed(ctx, some, search)
 	for _, p := range some {
 		if isUntimed[p] {
-			starts[p] = p.log.From
+			search.found[p] = p.log.From
 			r.noteOnce("untimed", p.untimedText()+"; such partitions are searched from their start")
 		}
 	}
