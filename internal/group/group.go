@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"github.com/kscope/kscope/internal/base/lists"
+	"github.com/kscope/kscope/internal/base/places"
 	"github.com/kscope/kscope/tape"
 )
 
@@ -153,10 +154,7 @@ func (m *Member) IsAway() bool { return m.Epoch == AwayEpoch }
 const MaxPlaces = 1 << 18
 
 // Place is a partition.
-type Place struct {
-	Topic string
-	Index int32
-}
+type Place = places.Place
 
 // Listed returns the groups in a response to ListGroups, with its error code. They have no members. Brokers that report no
 // kinds only have classic groups.

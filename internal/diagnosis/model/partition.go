@@ -3,31 +3,17 @@ package model
 import (
 	"bytes"
 	"cmp"
-	"strconv"
 	"time"
 
 	"github.com/kscope/kscope/internal/base/bounded"
+	"github.com/kscope/kscope/internal/base/places"
 	"github.com/kscope/kscope/internal/diagnosis/flow"
 	"github.com/kscope/kscope/internal/traffic"
 	"github.com/kscope/kscope/subject"
 )
 
 // Place identifies a partition.
-type Place struct {
-	Topic string
-	Index int32
-}
-
-// String returns the topic and the index: orders/3.
-func (p Place) String() string { return p.Topic + "/" + strconv.Itoa(int(p.Index)) }
-
-// Hint returns a number for the method Near of package bounded.
-func (p Place) Hint() int {
-	if p.Topic == "" {
-		return 0
-	}
-	return int(p.Index) + 67*(len(p.Topic)+int(p.Topic[len(p.Topic)-1]))
-}
+type Place = places.Place
 
 // NoLeader is the leader of a partition without one.
 const NoLeader = -1

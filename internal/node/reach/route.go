@@ -8,6 +8,7 @@ import (
 	"sync"
 
 	"github.com/kscope/kscope/internal/base/lists"
+	"github.com/kscope/kscope/internal/base/places"
 	"github.com/kscope/kscope/internal/node/address"
 	"github.com/kscope/kscope/internal/node/readonly"
 	"github.com/kscope/kscope/tape"
@@ -107,22 +108,17 @@ func tunnelsOf(addrs []string, ids [][]int32, brokers []int32) map[int32]string 
 	return tunnels
 }
 
-type partition struct {
-	topic string
-	index int32
-}
-
 // leaders has the brokers by one of their partitions.
-type leaders map[partition]int32
+type leaders map[places.Place]int32
 
 // probeFor returns a request for one partition of each leader in a response to Metadata.
 func probeFor(cluster tape.Value) (readonly.Request, leaders) {
 	all, asked, seen := leaders{}, map[string][]int32{}, map[int32]bool{}
 	for t := range cluster.Get("Topics").Elements() {
 		for p := range t.Get("Partitions").Elements() {
-			at, id := partition{t.Get("Name").Text(), int32(p.Get("PartitionIndex").Int())}, int32(p.Get("LeaderId").Int())
+			at, id := places.Of(t.Get("Name").Text(), int32(p.Get("PartitionIndex").Int())), int32(p.Get("LeaderId").Int())
 			if id >= 0 && !seen[id] {
-				all[at], asked[at.topic], seen[id] = id, append(asked[at.topic], at.index), true
+				all[at], asked[at.Topic], seen[id] = id, append(asked[at.Topic], at.Index), true
 			}
 		}
 	}
@@ -134,7 +130,7 @@ func (l leaders) thatAnswer(r tape.Value) []int32 {
 	ids := []int32{}
 	for t := range r.Get("Topics").Elements() {
 		for p := range t.Get("Partitions").Elements() {
-			if id, ok := l[partition{t.Get("Name").Text(), int32(p.Get("PartitionIndex").Int())}]; ok && p.Get("ErrorCode").Int() == 0 {
+			if id, ok := l[places.Of(t.Get("Name").Text(), int32(p.Get("PartitionIndex").Int()))]; ok && p.Get("ErrorCode").Int() == 0 {
 				ids = append(ids, id)
 			}
 		}

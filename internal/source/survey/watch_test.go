@@ -106,7 +106,7 @@ func TestRestarts(t *testing.T) {
 			expect(t, v.series(state), "kscope_round_success 0")
 			addrs := map[int]*net.TCPAddr{1: c.listen(1, ""), 2: c.listen(2, "")}
 			c.change(func() { c.addrs = addrs })
-			s.Addrs = []string{addrs[1].String()} // as if its name had another address now
+			s.Addrs[0] = addrs[1].String() // as if its name had another address now
 		}
 	})
 	expect(t, v.series(state), healthy...)

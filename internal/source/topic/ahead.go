@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 
+	"github.com/kscope/kscope/internal/node/fetch"
 	"github.com/kscope/kscope/internal/node/readonly"
 	"github.com/kscope/kscope/internal/traffic/batch"
 	"github.com/kscope/kscope/record"
@@ -27,10 +28,8 @@ func (r *reader) withAhead(j job) job {
 	requests := j.requests
 	read := j.read
 	j.requests = func(b *broker, some []*partition) []readonly.Request {
-		fetch := fetchRequest(some, func(*partition) fetchEntry { return fetchEntry{offset: first, bytes: size, lastEpoch: -1} })
-		fetch.Fields["maxBytes"] = size
-		fetch.Fields["isolationLevel"] = committed
-		return append(requests(b, some), fetch)
+		entry := some[0].entryFor(first, size)
+		return append(requests(b, some), fetchRequest([]fetch.Entry{entry}, fetch.Committed, size))
 	}
 	j.read = func(b *broker, asked []*partition, all []readonly.Response) []*partition {
 		last := len(all) - 1
@@ -47,7 +46,7 @@ func (r *reader) withAhead(j job) job {
 func (s *scan) useAhead(all []*partition) error {
 	s.batches = s.batches[:0]
 	for _, p := range all {
-		if p.ahead != nil && s.isolation == committed && p.ahead.from <= p.rest.From {
+		if p.ahead != nil && s.isolation == fetch.Committed && p.ahead.from <= p.rest.From {
 			s.split(p, p.ahead.entry)
 		}
 	}

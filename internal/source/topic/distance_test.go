@@ -12,6 +12,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/kscope/kscope/internal/node/lookup"
 	"github.com/kscope/kscope/internal/traffic/batch"
 	"github.com/kscope/kscope/mock"
 	"github.com/kscope/kscope/record"
@@ -49,7 +50,7 @@ func (brokers *pair) Respond(ctx context.Context, r *mock.Request) (object, erro
 	index := asked.Get("Partition").Int() + asked.Get("PartitionIndex").Int()
 	entry := brokers.before(ctx, r, index)
 	if r.API != "Fetch" {
-		entry = object{"partitionIndex": index, "offset": map[int64]int{latest: 10}[asked.Get("Timestamp").Int()]}
+		entry = object{"partitionIndex": index, "offset": map[int64]int{lookup.Latest: 10}[asked.Get("Timestamp").Int()]}
 		return object{"topics": []any{object{"name": "orders", "partitions": []any{entry}}}}, nil
 	}
 	brokers.fetches.Add(1)
@@ -67,17 +68,17 @@ func (brokers *pair) Respond(ctx context.Context, r *mock.Request) (object, erro
 	return object{"responses": []any{object{"topic": "orders", "partitions": []any{entry}}}}, nil
 }
 
-// places is a batch.Sink that takes each batch for a record.
-type places struct {
+// placeSink is a batch.Sink that takes each batch for a record.
+type placeSink struct {
 	added []string
 	after func() // each call; may be nil
 }
 
-func (s *places) Add(all []batch.Batch) error {
+func (s *placeSink) Add(all []batch.Batch) error {
 	return s.Find(all, func(p batch.Place) { s.added = append(s.added, fmt.Sprintf("%d@%d", p.Partition, p.Offset)) })
 }
 
-func (s *places) Find(all []batch.Batch, found func(batch.Place)) error {
+func (s *placeSink) Find(all []batch.Batch, found func(batch.Place)) error {
 	for _, b := range all {
 		if b.Window.Offsets.Has(b.LastOffset) {
 			found(batch.Place{Topic: b.Topic, Partition: b.Partition, Offset: b.LastOffset})
@@ -89,7 +90,7 @@ func (s *places) Find(all []batch.Batch, found func(batch.Place)) error {
 	return nil
 }
 
-func (s *places) Flush() error { return nil }
+func (s *placeSink) Flush() error { return nil }
 
 func ordinary(context.Context, *mock.Request, int64) object { return nil }
 
@@ -109,7 +110,7 @@ func everything(count int) Query {
 
 func TestOneFetchHasARecordAndItsNeighbours(t *testing.T) {
 	c, brokers := startPair(t, ordinary)
-	q, sink := everything(All), &places{}
+	q, sink := everything(All), &placeSink{}
 	q.Partition, q.Window.Offsets, q.Margin = 1, batch.Range{From: 5, To: 6}, 2
 	r, err := c.Read(t.Context(), q, sink)
 	if err == nil {
@@ -124,7 +125,7 @@ func TestInterruptDeliversMatchesWithoutARequest(t *testing.T) {
 	c, brokers := startPair(t, holding("Fetch", t.Context()))
 	ctx, interrupt := context.WithCancel(t.Context())
 	defer interrupt()
-	sink := &places{after: interrupt}
+	sink := &placeSink{after: interrupt}
 	_, err := c.Read(ctx, everything(2), sink)
 	if !errors.Is(err, context.Canceled) || fmt.Sprint(sink.added) != "[0@8 0@9]" || brokers.fetches.Load() != 1 {
 		t.Errorf("got %v and %v with %d fetches", sink.added, err, brokers.fetches.Load())
@@ -141,7 +142,7 @@ func TestSilentBrokerDelaysOnlyItsPartitions(t *testing.T) {
 			ctx, interrupt := context.WithCancel(t.Context())
 			defer interrupt()
 			c, _ := startPair(t, holding("ListOffsets", silence))
-			q, sink := everything(All), &places{}
+			q, sink := everything(All), &placeSink{}
 			q.Follow, q.Following = follows, func([]Gap) { end() }
 			sink.after = func() {
 				if !follows {
@@ -162,7 +163,7 @@ func TestHastyClusterLeavesOutASilentBroker(t *testing.T) {
 	t.Parallel()
 	c, _ := startPair(t, holding("ListOffsets", t.Context()))
 	c.IsHasty = true
-	sink := &places{}
+	sink := &placeSink{}
 	r, err := c.Read(t.Context(), everything(1), sink)
 	if got := fmt.Sprint(sink.added, r.Unread, err); got != "[0@9] [{orders 1 {0 0} broker 1 has not returned offsets}] <nil>" {
 		t.Errorf("got %s", got)
@@ -180,7 +181,7 @@ func TestOnlyPassingErrorsAreRepeated(t *testing.T) {
 		})
 		q := everything(All)
 		q.Partition = 0
-		if r, err := c.Read(t.Context(), q, &places{}); err != nil || brokers.fetches.Load() != fetches || (r.Unread == nil) != (fetches == 2) {
+		if r, err := c.Read(t.Context(), q, &placeSink{}); err != nil || brokers.fetches.Load() != fetches || (r.Unread == nil) != (fetches == 2) {
 			t.Errorf("%s: %d fetches, unread are %v: %v", code, brokers.fetches.Load(), r.Unread, err)
 		}
 	}

@@ -10,9 +10,9 @@ import (
 	"time"
 
 	"github.com/kscope/kscope/internal/base/lists"
+	"github.com/kscope/kscope/internal/node/fetch"
 	"github.com/kscope/kscope/internal/node/reach"
 	"github.com/kscope/kscope/internal/node/readonly"
-	"github.com/kscope/kscope/internal/protocol/body"
 	"github.com/kscope/kscope/internal/traffic/batch"
 	"github.com/kscope/kscope/internal/traffic/fetched"
 	"github.com/kscope/kscope/record"
@@ -75,11 +75,11 @@ func (s *scan) isLate() bool {
 
 func (s *scan) request(b *broker, some []*partition) []readonly.Request {
 	var sum int64
-	r := fetchRequest(some, func(p *partition) fetchEntry {
-		entry := fetchEntry{offset: p.rest.From, bytes: s.bytesFor(p), lastEpoch: -1}
-		sum += entry.bytes
+	entries := lists.Map(some, func(p *partition) fetch.Entry {
+		entry := p.entryFor(p.rest.From, s.bytesFor(p))
+		sum += entry.Bytes
 		if s.follows {
-			entry.lastEpoch = p.endEpoch
+			entry.LastEpoch = p.endEpoch
 		}
 		return entry
 	})
@@ -92,38 +92,28 @@ func (s *scan) request(b *broker, some []*partition) []readonly.Request {
 		most = min(most, s.budget-s.fetched)
 	}
 	b.quota.asked = int(most)
+	r := fetchRequest(entries, s.isolation, most)
 	r.Tape = &b.tape
-	r.Fields["maxBytes"] = most
 	r.Fields["maxWaitMs"] = fetchWait.Milliseconds()
-	r.Fields["isolationLevel"] = s.isolation
+
 	return []readonly.Request{r}
 }
 
-// fetchEntry is what a request asks of a partition.
-type fetchEntry struct {
-	offset, bytes int64
-	lastEpoch     int64 // the leader epoch of the batch before the offset, or -1
+// entryFor returns the entry of a request for some bytes from an offset on.
+func (p *partition) entryFor(offset, bytes int64) fetch.Entry {
+	e := fetch.From(p.place(), offset, bytes)
+	e.TopicID, e.Epoch = p.topic.id, p.epoch
+	return e
 }
 
-// fetchRequest returns a Fetch request for some partitions, to which the caller adds maxBytes. entryOf returns the offset and
-// the limit of each partition.
-func fetchRequest(some []*partition, entryOf func(*partition) fetchEntry) readonly.Request {
-	versions := from(2)
-	keys := []string{"partition", "currentLeaderEpoch", "fetchOffset", "lastFetchedEpoch", "partitionMaxBytes"}
-	topics := body.NewPartitions(keys, len(some))
-	for _, p := range inTopics(some) {
-		e := entryOf(p)
-		topics.Add(p.topic.name, p.topic.id, int64(p.index), p.epoch, e.offset, e.lastEpoch, e.bytes)
-		if p.topic.id == "" {
-			versions.Hi = 12 // later versions identify topics only by their ids
-		}
+// fetchRequest returns a request that ends as soon as it has any record.
+func fetchRequest(entries []fetch.Entry, isolation int, mostBytes int64) readonly.Request {
+	r := readonly.Request{API: "Fetch", Versions: from(2), Fields: fetch.Fields(entries, isolation, mostBytes)}
+	r.Fields["minBytes"] = 1
+	if slices.ContainsFunc(entries, func(e fetch.Entry) bool { return e.TopicID == "" }) {
+		r.Versions.Hi = 12 // later versions identify topics only by their ids
 	}
-	return readonly.Request{API: "Fetch", Versions: versions, Fields: object{"replicaId": -1, "minBytes": 1, "topics": topics}}
-}
-
-// inTopics returns some partitions so that the partitions of each topic are in a row. The first partition stays first.
-func inTopics(some []*partition) []*partition {
-	return slices.Concat(lists.GroupBy(some, func(p *partition) *topic { return p.topic })...)
+	return r
 }
 
 // bytesFor returns how many bytes to request from a partition. It requests less if few offsets are left, because the broker
@@ -142,7 +132,7 @@ func (s *scan) read(b *broker, asked []*partition, responses []readonly.Response
 	r := responses[0].Body
 	s.batches = s.batches[:0]
 	entries := entriesOf(asked, r)
-	f := fetched.Of(r, s.isolation == committed)
+	f := fetched.Of(r, s.isolation == fetch.Committed)
 	var unserved, served, empty []*partition
 	for _, p := range asked {
 		result := f.ResultOf(entries[p], p.rest.From)

@@ -10,6 +10,7 @@ import (
 	"testing"
 
 	"github.com/kscope/kscope/catalog"
+	"github.com/kscope/kscope/internal/node/lookup"
 	"github.com/kscope/kscope/internal/traffic/batch"
 	"github.com/kscope/kscope/message"
 	"github.com/kscope/kscope/mock"
@@ -28,7 +29,7 @@ func (fetch offloaded) Respond(_ context.Context, r *mock.Request) (object, erro
 		return fetch(r.Body.Get("MaxBytes").Int()), nil
 	case "ListOffsets":
 		at := r.Body.Get("Topics").Index(0).Get("Partitions").Index(0).Get("Timestamp").Int()
-		p = object{"offset": map[int64]int{earliest: 0, latest: 1, newest: -1}[at], "timestamp": -1}
+		p = object{"offset": map[int64]int{lookup.Earliest: 0, lookup.Latest: 1, lookup.Newest: -1}[at], "timestamp": -1}
 	}
 	response := object{"topics": []any{object{"name": "orders", "partitions": []any{p}}}}
 	if r.API == "Metadata" {

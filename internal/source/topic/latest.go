@@ -7,6 +7,7 @@ import (
 	"math"
 	"slices"
 
+	"github.com/kscope/kscope/internal/node/fetch"
 	"github.com/kscope/kscope/internal/text/prose"
 	"github.com/kscope/kscope/internal/traffic/batch"
 	"github.com/kscope/kscope/record"
@@ -191,7 +192,7 @@ func (r *reader) readKeys(ctx context.Context, some []*partition) (*keyTable, er
 		}
 		return nil
 	}
-	return table, (&scan{reader: r, isolation: committed, take: take}).run(ctx, some)
+	return table, (&scan{reader: r, isolation: fetch.Committed, take: take}).run(ctx, some)
 }
 
 func (r *reader) checkKeys(keys int) error {

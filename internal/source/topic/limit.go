@@ -8,6 +8,7 @@ import (
 	"slices"
 
 	"github.com/kscope/kscope/internal/base/lists"
+	"github.com/kscope/kscope/internal/node/fetch"
 	"github.com/kscope/kscope/internal/traffic/batch"
 )
 
@@ -165,7 +166,7 @@ func (r *reader) fill(ctx context.Context, some []*lane) error {
 		}
 		s := &scan{reader: r, isolation: r.isolation()}
 		if !slices.ContainsFunc(partitions, func(p *partition) bool { return p.rest.To > p.stable }) {
-			s.isolation = committed // below the last stable offset, this returns the same batches, and also lists the aborted transactions
+			s.isolation = fetch.Committed // below the last stable offset, this returns the same batches, and also lists the aborted transactions
 		}
 		s.take = func(all []batch.Batch) error {
 			all = r.visible(all)

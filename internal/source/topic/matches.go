@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/kscope/kscope/internal/base/lists"
+	"github.com/kscope/kscope/internal/node/fetch"
 	"github.com/kscope/kscope/internal/traffic/batch"
 )
 
@@ -36,7 +37,7 @@ func (m *matches) keep(all []batch.Batch, isolation int, placesOf func(*batch.Ba
 			own.Bytes = bytes.Clone(b.Bytes)
 			m.batches = append(m.batches, own)
 			m.size += b.Size
-			m.lacksFates = m.lacksFates || b.Transactional && isolation != committed
+			m.lacksFates = m.lacksFates || b.Transactional && isolation != fetch.Committed
 		}
 	}
 }

@@ -10,64 +10,49 @@ import (
 	"time"
 
 	"github.com/kscope/kscope/internal/base/lists"
+	"github.com/kscope/kscope/internal/base/places"
+	"github.com/kscope/kscope/internal/node/fetch"
+	"github.com/kscope/kscope/internal/node/lookup"
 	"github.com/kscope/kscope/internal/node/reach"
 	"github.com/kscope/kscope/internal/node/readonly"
-	"github.com/kscope/kscope/internal/protocol/body"
 	"github.com/kscope/kscope/internal/traffic/batch"
 	"github.com/kscope/kscope/tape"
 )
 
-// Special timestamps of ListOffsets. Source: ListOffsetsRequest.java.
-const (
-	latest   = -1
-	earliest = -2
-	newest   = -3 // the record with the highest timestamp; from version 7 on
-)
-
-// Levels of isolation.
-const (
-	uncommitted = 0
-	committed   = 1
-)
-
-// lookup is a ListOffsets request for the first record at or after a timestamp. If there is none, the response has -1 as offset
+// question is a ListOffsets request for the first record at or after a timestamp. If there is none, the response has -1 as offset
 // and timestamp.
-type lookup struct {
+type question struct {
 	at        int64
 	isolation int
-	found     func(p *partition, entry tape.Value)
+	found     func(p *partition, entry lookup.Result)
 }
 
-func offsetIn(entry tape.Value) int64 { return entry.Get("Offset").Int() }
-
 // listOffsets sends some lookups for each partition in one round trip. Brokers handle them in their order.
-func (c *Cluster) listOffsets(ctx context.Context, all []*partition, lookups ...lookup) error {
+func (c *Cluster) listOffsets(ctx context.Context, all []*partition, lookups ...question) error {
 	return c.work(ctx, c.offsetsJob(lookups), all)
 }
 
-func (c *Cluster) offsetsJob(lookups []lookup) job {
+func (c *Cluster) offsetsJob(lookups []question) job {
 	requests := func(_ *broker, some []*partition) []readonly.Request {
-		keys := []string{"partitionIndex", "currentLeaderEpoch", "timestamp"}
-		some = inTopics(some)
-		return lists.Map(lookups, func(l lookup) readonly.Request {
-			topics := body.NewPartitions(keys, len(some))
-			for _, p := range some {
-				topics.Add(p.topic.name, "", int64(p.index), p.epoch, l.at)
-			}
-			fields := object{"replicaId": -1, "isolationLevel": l.isolation, "topics": topics, "timeoutMs": c.Config.Timeout.Milliseconds()}
+		some = slices.SortedFunc(slices.Values(some), func(a, b *partition) int { return a.place().Compare(b.place()) })
+		asked := lists.Map(some, (*partition).place)
+		return lists.Map(lookups, func(l question) readonly.Request {
+			fields := lookup.Fields(asked, l.isolation, c.Config.Timeout, func(i int) lookup.Entry { return lookup.Entry{At: l.at, Epoch: some[i].epoch} })
 			return readonly.Request{API: "ListOffsets", Versions: from(1), Fields: fields}
 		})
 	}
 	read := func(_ *broker, asked []*partition, responses []readonly.Response) (again []*partition) {
-		entries := lists.Map(responses, c.offsetEntries)
+		sorted := slices.SortedFunc(slices.Values(lists.Map(asked, (*partition).place)), places.Place.Compare)
+		results := lists.Map(responses, func(r readonly.Response) []lookup.Result { return lookup.ResultsIn(r.Body, sorted) })
 		for _, p := range asked {
-			if slices.ContainsFunc(entries, func(some map[*partition]tape.Value) bool { return c.refused(p, c.errorOf(some[p])) }) {
+			at, _ := slices.BinarySearchFunc(sorted, p.place(), places.Place.Compare)
+			if slices.ContainsFunc(results, func(some []lookup.Result) bool { return c.refused(p, c.errorOfLookup(some[at])) }) {
 				again = append(again, p)
 				continue
 			}
 			p.retry = reach.Backoff{}
 			for i, l := range lookups {
-				l.found(p, entries[i][p])
+				l.found(p, results[i][at])
 			}
 		}
 		return again
@@ -93,15 +78,15 @@ func (p *partition) silence() string {
 	return fmt.Sprintf("broker %d has not returned offsets", p.leader)
 }
 
-func (c *Cluster) offsetEntries(r readonly.Response) map[*partition]tape.Value {
-	entries := map[*partition]tape.Value{}
-	for t := range r.Body.Get("Topics").Elements() {
-		if known := c.topics[t.Get("Name").Text()]; known != nil {
-			known.index(entries, t)
-		}
+// errorOfLookup is like errorOf for a result of ListOffsets.
+func (c *Cluster) errorOfLookup(r lookup.Result) string {
+	if !r.Exists {
+		return lacksPartition
 	}
-	return entries
+	return c.errorName(r.Code)
 }
+
+const lacksPartition = "a response without the partition"
 
 // index adds the entries of the partitions in the struct of a topic in a response.
 func (t *topic) index(entries map[*partition]tape.Value, v tape.Value) {
@@ -113,18 +98,18 @@ func (t *topic) index(entries map[*partition]tape.Value, v tape.Value) {
 // errorOf returns the name of the error in a partition's entry of a response, or "". A missing entry is an error too.
 func (c *Cluster) errorOf(entry tape.Value) string {
 	if !entry.Exists() {
-		return "a response without the partition"
+		return lacksPartition
 	}
 	return c.errorIn(entry)
 }
 
 // logLookups returns the lookups that set the start and the end of a partition's log.
-func logLookups() []lookup {
-	return []lookup{
-		{earliest, uncommitted, func(p *partition, entry tape.Value) { p.log.From = offsetIn(entry) }},
-		{latest, uncommitted, func(p *partition, entry tape.Value) {
-			p.log.To = offsetIn(entry)
-			p.endEpoch = intOr(entry.Get("LeaderEpoch"), -1)
+func logLookups() []question {
+	return []question{
+		{lookup.Earliest, fetch.Uncommitted, func(p *partition, entry lookup.Result) { p.log.From = entry.Offset }},
+		{lookup.Latest, fetch.Uncommitted, func(p *partition, entry lookup.Result) {
+			p.log.To = entry.Offset
+			p.endEpoch = int64(entry.Epoch)
 		}},
 	}
 }
@@ -157,7 +142,7 @@ func (c *Cluster) Summarize(ctx context.Context, only string) ([]Summary, error)
 	for _, name := range names {
 		all = append(all, c.topics[name].partitions...)
 	}
-	hasNewest := c.session.Version("ListOffsets", from(7)) >= 0
+	hasNewest := c.session.Version("ListOffsets", from(lookup.NewestSince)) >= 0
 	if err := c.measure(ctx, all); err != nil {
 		return nil, err
 	}
@@ -181,8 +166,8 @@ const remoteTime = 10 * time.Second
 func (c *Cluster) findNewest(ctx context.Context, all []*partition, times map[*topic]int64) error {
 	// ListOffsets only searches local segments. For a log that has all records in remote storage, its last batch stands in.
 	remote := map[*topic][]*partition{}
-	err := c.listOffsets(ctx, all, lookup{newest, uncommitted, func(p *partition, entry tape.Value) {
-		time := entry.Get("Timestamp").Int()
+	err := c.listOffsets(ctx, all, question{lookup.Newest, fetch.Uncommitted, func(p *partition, entry lookup.Result) {
+		time := entry.Timestamp
 		times[p.topic] = max(times[p.topic], time)
 		if time < 0 {
 			p.rest = batch.Range{From: p.log.To - 1, To: p.log.To}

@@ -7,9 +7,10 @@ import (
 	"slices"
 
 	"github.com/kscope/kscope/internal/base/lists"
+	"github.com/kscope/kscope/internal/node/fetch"
+	"github.com/kscope/kscope/internal/node/lookup"
 	"github.com/kscope/kscope/internal/text/prose"
 	"github.com/kscope/kscope/internal/traffic/batch"
-	"github.com/kscope/kscope/tape"
 )
 
 // All means all partitions in Query.Partition, and all records in Query.Count.
@@ -263,7 +264,7 @@ func without(all, some []*partition) []*partition {
 // a time, the job stores the offset for that time in search.
 func (r *reader) locating(search *timeSearch) job {
 	// The last stable offset is requested after the end. Otherwise a record that arrives in between would look like an open transaction.
-	lookups := append(logLookups(), lookup{latest, committed, func(p *partition, entry tape.Value) { p.stable = min(offsetIn(entry), p.log.To) }})
+	lookups := append(logLookups(), question{lookup.Latest, fetch.Committed, func(p *partition, entry lookup.Result) { p.stable = min(entry.Offset, p.log.To) }})
 	if r.times.From > 0 {
 		lookups = append(lookups, r.timeLookups(search)...)
 	}
@@ -312,9 +313,9 @@ func (r *reader) rangeOf(p *partition) (_ batch.Range, isLimited bool) {
 
 func (r *reader) isolation() int {
 	if r.Committed {
-		return committed
+		return fetch.Committed
 	}
-	return uncommitted
+	return fetch.Uncommitted
 }
 
 // deliver passes the wanted offsets of some partitions to the sink. Below the last stable offset, the broker names the aborted
@@ -323,7 +324,7 @@ func (r *reader) deliver(ctx context.Context, some []*partition) error {
 	for _, p := range some {
 		p.rest = batch.Range{From: p.want.From, To: min(p.want.To, p.stable)}
 	}
-	if err := (&scan{reader: r, isolation: committed, take: r.add}).pass(ctx, some); err != nil {
+	if err := (&scan{reader: r, isolation: fetch.Committed, take: r.add}).pass(ctx, some); err != nil {
 		return err
 	}
 	for _, p := range some {

@@ -13,6 +13,7 @@ import (
 	"github.com/kscope/kscope/client"
 	"github.com/kscope/kscope/internal/base/lists"
 	"github.com/kscope/kscope/internal/base/pace"
+	"github.com/kscope/kscope/internal/node/lookup"
 	"github.com/kscope/kscope/message"
 	"github.com/kscope/kscope/mock"
 	"github.com/kscope/kscope/record"
@@ -39,7 +40,7 @@ func (l *twoLeaders) Respond(ctx context.Context, r *mock.Request) (object, erro
 			"topics":  orders(object{"partitionIndex": 0, "leaderId": 0}, object{"partitionIndex": 1, "leaderId": 1}),
 		}, nil
 	case "ListOffsets":
-		offset := map[int64]int{latest: 2}[asked.Get("Timestamp").Int()]
+		offset := map[int64]int{lookup.Latest: 2}[asked.Get("Timestamp").Int()]
 		return object{"topics": orders(object{"partitionIndex": asked.Get("PartitionIndex").Int(), "offset": offset})}, nil
 	}
 	index := asked.Get("Partition").Int()

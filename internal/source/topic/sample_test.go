@@ -5,6 +5,7 @@ import (
 	"encoding/binary"
 	"testing"
 
+	"github.com/kscope/kscope/internal/node/lookup"
 	"github.com/kscope/kscope/internal/traffic/batch"
 	"github.com/kscope/kscope/mock"
 	"github.com/kscope/kscope/record"
@@ -16,7 +17,7 @@ type trickle struct{}
 func (trickle) Respond(_ context.Context, r *mock.Request) (object, error) {
 	asked := r.Body.Get("Topics").Index(0).Get("Partitions").Index(0)
 	if r.API != "Fetch" {
-		p := object{"leaderId": 1, "offset": map[int64]int{latest: 3}[asked.Get("Timestamp").Int()]}
+		p := object{"leaderId": 1, "offset": map[int64]int{lookup.Latest: 3}[asked.Get("Timestamp").Int()]}
 		return object{"brokers": []any{object{"nodeId": 1}}, "topics": []any{object{"name": "orders", "partitions": []any{p}}}}, nil
 	}
 	b := record.AppendEmpty(nil)

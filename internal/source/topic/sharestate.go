@@ -6,12 +6,11 @@ import (
 	"encoding/base64"
 	"errors"
 	"fmt"
-	"maps"
-	"slices"
 
 	"github.com/kscope/kscope/internal/base/lists"
+	"github.com/kscope/kscope/internal/base/places"
+	"github.com/kscope/kscope/internal/node/fetch"
 	"github.com/kscope/kscope/internal/source/journal"
-	"github.com/kscope/kscope/internal/traffic/batch"
 )
 
 // Limits on the reading of the log of the share coordinator. Kafka writes the whole state of a queue after 500 updates, so the
@@ -35,23 +34,21 @@ func (c *Cluster) readStates(ctx context.Context, g *Group, all []*queue) (unkno
 		return all, errors.New(journal.Shares + " is not visible to the user")
 	}
 	keys := map[*queue]journal.QueueKey{}
-	logs := map[*queue]*stateLog{}
-	options := &journal.Options{Codec: c.Codec, WantsGroup: func(name string) bool { return name == g.Name }}
-	byIndex := stateLogs{}
+	var indexes []int32
 	for _, q := range all {
 		id, _ := base64.RawURLEncoding.DecodeString(cmp.Or(c.topics[q.Topic], &topic{}).id) // readTopic has encoded the id, so it is valid
 		keys[q] = journal.QueueKey{Group: g.Name, TopicID: string(id), Partition: q.Index}
-		index := keys[q].Log(len(log.partitions))
-		if byIndex[index] == nil {
-			byIndex[index] = &stateLog{Reader: options.Reader(journal.Shares)}
-		}
-		logs[q] = byIndex[index]
+		indexes = append(indexes, keys[q].Log(len(log.partitions)))
 	}
-	if err := c.readStateLogs(ctx, byIndex); err != nil {
-		return all, fmt.Errorf("%s cannot be read: %w", journal.Shares, err)
-	}
-	for _, q := range all {
-		open, err := logs[q].open(keys[q])
+	claims := lists.Map(lists.Distinct(indexes), func(index int32) journal.Claim {
+		return journal.Claim{Place: places.Of(journal.Shares, index), Newest: stateOffsets}
+	})
+	d := &journal.Driver{Cluster: journals{c, ctx}, Budget: fetch.NewBudget(stateBytes)}
+	stretches := d.Locate(&journal.Options{Codec: c.Codec, WantsGroup: func(name string) bool { return name == g.Name }}, claims)
+	d.Read(ctx, stretches, nil)
+	byIndex := lists.ByKey(stretches, func(x *journal.Stretch) int32 { return x.Index })
+	for i, q := range all {
+		open, err := openIn(byIndex[indexes[i]], keys[q])
 		if err != nil {
 			unknown = append(unknown, q)
 			why = cmp.Or(why, err)
@@ -62,56 +59,17 @@ func (c *Cluster) readStates(ctx context.Context, g *Group, all []*queue) (unkno
 	return unknown, why
 }
 
-// readStateLogs passes the newest records of some partitions to their readers.
-func (c *Cluster) readStateLogs(ctx context.Context, all stateLogs) error {
-	q := Query{Topic: journal.Shares, Partition: All, Window: batch.Everything(), Parts: map[Part]batch.Range{}, Count: All, MaxBytes: stateBytes}
-	parts := lists.Map(slices.Sorted(maps.Keys(all)), func(index int32) Part { return Part{journal.Shares, index} })
-	for _, logs := range c.Extents(ctx, parts, -1) {
-		if logs.Err != nil {
-			return logs.Err
-		}
-		e := logs.Extents[0]
-		all[e.Partition].failure = e.Err
-		if e.Err == nil {
-			q.Parts[e.Part] = batch.Range{From: max(e.Log.From, e.Log.To-stateOffsets), To: e.Log.To}
-		}
+// openIn returns the records of a queue from its oldest unfinished one on.
+func openIn(x *journal.Stretch, key journal.QueueKey) (journal.Open, error) {
+	if x.Why != nil {
+		return journal.Open{}, fmt.Errorf("%s cannot be read: %w", journal.Shares, x.Why)
 	}
-	r, err := c.Read(ctx, q, all)
-	for _, gap := range r.Unread {
-		all[gap.Partition].failure = cmp.Or(gap.Err, errors.New("it has too many records"))
+	if x.Reader.Err != nil {
+		return journal.Open{}, fmt.Errorf("%s cannot be read: %w", journal.Shares, x.Reader.Err)
 	}
-	return err
-}
-
-// stateLog is a partition of the log of the share coordinator.
-type stateLog struct {
-	*journal.Reader
-	failure error // why its newest records are missing
-}
-
-// open returns the records of a queue from its oldest unfinished one on.
-func (l *stateLog) open(key journal.QueueKey) (journal.Open, error) {
-	if err := cmp.Or(l.failure, l.Err); err != nil {
-		return journal.Open{}, fmt.Errorf("%s cannot be read: %w", journal.Shares, err)
-	}
-	open, ok := l.Open(key)
+	open, ok := x.Reader.Open(key)
 	if !ok {
 		return open, errors.New("the newest records of " + journal.Shares + " lack the state of the group")
 	}
 	return open, nil
 }
-
-// stateLogs is a batch.Sink that passes the batches of __share_group_state to the readers of their partitions.
-type stateLogs map[int32]*stateLog
-
-func (all stateLogs) Add(batches []batch.Batch) error {
-	for i := range batches {
-		all[batches[i].Partition].Add(&batches[i].Batch)
-	}
-	return nil
-}
-
-// Find is only called for a query with a Count.
-func (stateLogs) Find([]batch.Batch, func(batch.Place)) error { return errors.ErrUnsupported }
-
-func (stateLogs) Flush() error { return nil }

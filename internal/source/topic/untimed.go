@@ -5,8 +5,9 @@ import (
 	"fmt"
 	"time"
 
+	"github.com/kscope/kscope/internal/node/fetch"
+	"github.com/kscope/kscope/internal/node/lookup"
 	"github.com/kscope/kscope/internal/traffic/batch"
-	"github.com/kscope/kscope/tape"
 )
 
 // timeSearch is the search for the first record at or after a time in some partitions.
@@ -25,15 +26,15 @@ func newTimeSearch(at int64) *timeSearch {
 
 // timeLookups returns the lookups of a search. They must follow that of the end of the log, so that a record which arrives in
 // between cannot be missed below that end.
-func (c *Cluster) timeLookups(s *timeSearch) []lookup {
-	byTime := lookup{s.at, uncommitted, func(p *partition, entry tape.Value) { s.found[p] = offsetIn(entry) }}
-	if c.session.Version("ListOffsets", from(7)) < 0 {
-		return []lookup{byTime}
+func (c *Cluster) timeLookups(s *timeSearch) []question {
+	byTime := question{s.at, fetch.Uncommitted, func(p *partition, entry lookup.Result) { s.found[p] = entry.Offset }}
+	if c.session.Version("ListOffsets", from(lookup.NewestSince)) < 0 {
+		return []question{byTime}
 	}
-	highest := lookup{newest, uncommitted, func(p *partition, entry tape.Value) {
-		s.highest[p] = batch.Place{Offset: offsetIn(entry), Timestamp: entry.Get("Timestamp").Int()}
+	highest := question{lookup.Newest, fetch.Uncommitted, func(p *partition, entry lookup.Result) {
+		s.highest[p] = batch.Place{Offset: entry.Offset, Timestamp: entry.Timestamp}
 	}}
-	return []lookup{highest, byTime}
+	return []question{highest, byTime}
 }
 
 // untimed returns the partitions whose brokers have found no offset for a time, although they have a record at or after that

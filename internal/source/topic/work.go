@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/kscope/kscope/internal/base/lists"
+	"github.com/kscope/kscope/internal/base/places"
 	"github.com/kscope/kscope/internal/node/reach"
 	"github.com/kscope/kscope/internal/node/readonly"
 	"github.com/kscope/kscope/internal/traffic/batch"
@@ -42,7 +43,9 @@ type partition struct {
 	err     error         // why the partition was given up, or nil
 }
 
-func (p *partition) String() string { return fmt.Sprintf("%s/%d", p.topic.name, p.index) }
+func (p *partition) String() string { return p.place().String() }
+
+func (p *partition) place() places.Place { return places.Of(p.topic.name, p.index) }
 
 func (p *partition) part() Part { return Part{p.topic.name, p.index} }
 

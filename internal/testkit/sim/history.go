@@ -6,7 +6,7 @@ import (
 
 	"github.com/kscope/kscope/internal/base/lists"
 	"github.com/kscope/kscope/internal/group"
-	"github.com/kscope/kscope/internal/source/survey"
+	"github.com/kscope/kscope/internal/source/survey/past"
 	"github.com/kscope/kscope/internal/traffic"
 )
 
@@ -65,7 +65,7 @@ func (f *Flow) addOffsets(h *traffic.History, g *traffic.GroupHistory, q inquiry
 		}
 		times := slices.Concat(planProbes(pauses, q, h.Step), closer)
 		if h.Named || h.Background && f.Wait(q.To) >= longPause { // the group is a suspect
-			for _, at := range survey.Knees(commits.Commits) {
+			for _, at := range past.Knees(commits.Commits) {
 				times = append(times, time.Duration(at-millis(0))*time.Millisecond)
 			}
 		}

@@ -1,0 +1,134 @@
+package inventory
+
+import (
+	"cmp"
+	"context"
+	"maps"
+	"slices"
+	"time"
+
+	"github.com/kscope/kscope/internal/group"
+	"github.com/kscope/kscope/internal/node/obstacle"
+	"github.com/kscope/kscope/internal/source/survey/brokers"
+	"github.com/kscope/kscope/internal/source/survey/gaps"
+	"github.com/kscope/kscope/internal/traffic"
+	"github.com/kscope/kscope/tape"
+)
+
+// longestLoad is the time after which a group without a coordinator counts as gone. Other programs than Kafka may never
+// report that a group does not exist.
+const longestLoad = 15 * time.Minute
+
+// findUnlisted adds the groups that exist although no broker has listed them: old brokers list groups only for
+// administrators, Event Hubs omits groups without members, and a new coordinator omits groups that it has yet to load. It looks
+// for the groups that the user has named, and for the groups of the last round, which stay known until their coordinator
+// denies them. It asks each broker, because FindCoordinator can create a topic.
+func (s *lister) findUnlisted(ctx context.Context, known map[string]Group) {
+	missing := map[string]Group{}
+	for _, name := range s.NamedGroups() {
+		missing[name] = Group{Name: name}
+	}
+	maps.Copy(missing, known)
+	for _, list := range s.ByBroker {
+		for _, g := range list {
+			s.found(g, missing)
+		}
+	}
+	gone := map[string]bool{}
+	s.pool.Each(func(n *brokers.Broker) {
+		absent := s.findDescribed(ctx, n, missing)
+		s.findCommitted(ctx, n, missing)
+		for _, name := range absent {
+			gone[name] = gone[name] || n.IsReady()
+		}
+	})
+	maps.DeleteFunc(missing, func(name string, g Group) bool { return gone[name] || g.Kind == "" })
+	s.keepMissing(ctx, missing)
+}
+
+// keepMissing keeps the groups for which no coordinator has responded, and notes that they were not checked.
+func (s *lister) keepMissing(ctx context.Context, missing map[string]Group) {
+	why := obstacle.Unreachable("no broker responds as the coordinator")
+	isExplained := s.pool.Gaps.Has(gaps.Groups, "")
+	for name, g := range missing {
+		if !isExplained {
+			g.missed = cmp.Or(g.missed, time.Now())
+			s.pool.Gaps.Skip(ctx, gaps.Members, why, name)
+			s.pool.Gaps.Skip(ctx, gaps.Lag, why, name)
+		}
+		if g.missed.IsZero() || time.Since(g.missed) < longestLoad {
+			s.known[name] = g
+		}
+	}
+}
+
+func (s *lister) found(g Group, missing map[string]Group) {
+	delete(missing, g.Name)
+	if s.IsSelectedGroup(g.Name) || g.IsConnect {
+		s.known[g.Name] = g
+	}
+}
+
+// foundAt adds a group to the list of a node, if it was missing.
+func (s *lister) foundAt(n *brokers.Broker, g Group, missing map[string]Group) {
+	if _, ok := missing[g.Name]; ok {
+		s.ByBroker[n] = append(s.ByBroker[n], g)
+		s.found(g, missing)
+	}
+}
+
+// search is Call for a request that is not part of the diagnosis. Without a response, a group can be missing.
+func (s *lister) search(ctx context.Context, n *brokers.Broker, api string, fields map[string]any) tape.Value {
+	r, _, why := s.pool.Call(n, api, fields)
+	if why != nil && why.Kind != traffic.NotSent {
+		s.pool.Gaps.Skip(ctx, gaps.Groups, why)
+	}
+	return r
+}
+
+// findDescribed adds the missing groups that a node describes. It returns the groups that the node has denied to have or to show.
+func (s *lister) findDescribed(ctx context.Context, n *brokers.Broker, missing map[string]Group) (absent []string) {
+	denied := map[string]bool{}
+	for _, kind := range group.Kinds() {
+		names := slices.DeleteFunc(slices.Sorted(maps.Keys(missing)), func(name string) bool {
+			return denied[name] || cmp.Or(missing[name].Kind, kind) != kind
+		})
+		brokers.InBatches(s.pool, brokers.List(names), func(some []any) {
+			response := s.search(ctx, n, kind.DescribeAPI(), map[string]any{"groups": some, "groupIds": some})
+			for _, g := range s.pool.GroupReader().Described(kind, response) {
+				code := s.pool.ErrorName(g.Code)
+				if code == "" && !g.IsDead() {
+					s.foundAt(n, know(g), missing)
+				} else if code == "" || code == "GROUP_ID_NOT_FOUND" || obstacle.IsDenied(code) {
+					absent = append(absent, g.Name)
+					denied[g.Name] = obstacle.IsDenied(code)
+				}
+			}
+		})
+	}
+	return absent
+}
+
+// findCommitted adds the missing groups for which a node has offsets.
+func (s *lister) findCommitted(ctx context.Context, n *brokers.Broker, missing map[string]Group) {
+	send := func(request map[string]any, _ ...string) tape.Value { return s.search(ctx, n, "OffsetFetch", request) }
+	anyTopic := func(string) []string { return slices.Sorted(maps.Keys(s.Leaders)) }
+	brokers.InBatches(s.pool, slices.Sorted(maps.Keys(missing)), func(names []string) {
+		q := brokers.OffsetsQuestion{Broker: n, API: "OffsetFetch", Groups: names, TopicsOf: anyTopic, Send: send}
+		s.pool.EachOffsets(q, func(o group.Offsets) {
+			topics := topicsWithOffsets(o)
+			if o.Code == 0 && topics != nil {
+				s.foundAt(n, Group{Name: o.Group, Kind: cmp.Or(missing[o.Group].Kind, group.Classic), Topics: topics}, missing)
+			}
+		})
+	})
+}
+
+func topicsWithOffsets(all group.Offsets) (names []string) {
+	for o := range all.All() {
+		if o.Value >= 0 {
+			names = append(names, o.Topic)
+		}
+	}
+	return slices.Compact(names)
+}

@@ -1,0 +1,79 @@
+package past
+
+import (
+	"cmp"
+	"context"
+	"slices"
+
+	"github.com/kscope/kscope/internal/base/lists"
+	"github.com/kscope/kscope/internal/base/places"
+	"github.com/kscope/kscope/internal/diagnosis/flow"
+	"github.com/kscope/kscope/internal/source/survey/offsets"
+	"github.com/kscope/kscope/internal/traffic"
+)
+
+// Limits of the stops whose records are read. The longest stops are chosen.
+const (
+	mostStops          = 100
+	mostRecentStops    = 12 // the limit for a check that has not asked for the past
+	mostPartitionStops = 3  // a job stops between all of its runs
+)
+
+// stop is a long time for which a group has stayed at an offset that it has left since.
+type stop struct {
+	offsets.Position
+	pause
+}
+
+// stops returns the longest stops in the history.
+func (q *inquiry) stops() (chosen []stop) {
+	var all []stop
+	for _, g := range q.result.Groups {
+		for _, u := range g.Cursors {
+			commits := u.Marks()
+			for i := 1; i < len(commits); i++ {
+				before, after := commits[i-1], commits[i]
+				if after.At > q.result.From.UnixMilli() && after.At-before.At >= flow.Strict.Milliseconds() {
+					all = append(all, stop{offsets.Position{Place: places.Of(u.Topic, u.Partition), Offset: before.Offset}, pause{before.At, after.At}})
+				}
+			}
+		}
+	}
+	slices.SortStableFunc(all, func(a, b stop) int { return q.byInterest(a.pause, b.pause) })
+	chosenIn := map[places.Place][]int64{}
+	most := mostStops
+	if q.result.Background {
+		most = mostRecentStops
+	}
+	for _, s := range all {
+		log := q.Logs.At(s.Place)
+		known := chosenIn[s.Place]
+		hasRecord := q.hasWaitedIn(s) && log.Start <= s.Offset && s.Offset < log.Stable
+		hasRoom := len(chosen) < most && len(known) < mostPartitionStops
+		if hasRecord && hasRoom && !slices.Contains(known, s.Offset) {
+			chosen = append(chosen, s)
+			chosenIn[s.Place] = append(known, s.Offset)
+		}
+	}
+	return chosen
+}
+
+// hasWaitedIn reports whether the probes allow that a record has waited in a stop. The longest pauses on a quiet topic are
+// not stops.
+func (q *inquiry) hasWaitedIn(s stop) bool {
+	x := q.probers[s.Place]
+	return x != nil && !slices.ContainsFunc(x.Probes, func(v traffic.Probe) bool {
+		return v.Offset == s.Offset && v.Asked <= s.to && s.to-v.Written < flow.Strict.Milliseconds()
+	})
+}
+
+// readStops describes the records at which groups have stopped, so that a stall keeps its cause after its end.
+func (q *inquiry) readStops(ctx context.Context) {
+	positions := lists.Map(q.stops(), func(s stop) offsets.Position { return s.Position })
+	for i, sample := range q.backlogs.SampleAt(ctx, q.Present, q.driver.Budget, positions) {
+		if log := q.probers[positions[i].Place]; sample != nil {
+			log.Stops = append(log.Stops, traffic.Stop{Offset: positions[i].Offset, Sample: *sample})
+			slices.SortFunc(log.Stops, func(a, b traffic.Stop) int { return cmp.Compare(a.Offset, b.Offset) })
+		}
+	}
+}
