@@ -3,15 +3,14 @@ package clustercmd
 import (
 	"cmp"
 	"context"
-	"runtime"
 	"slices"
 
 	"github.com/spf13/cobra"
 
+	"github.com/kscope/kscope/internal/base/heap"
 	"github.com/kscope/kscope/internal/base/lists"
 	"github.com/kscope/kscope/internal/cli/env"
 	"github.com/kscope/kscope/internal/cli/recordcmd"
-	"github.com/kscope/kscope/internal/cli/trafficcmd"
 	"github.com/kscope/kscope/internal/diagnosis/flow"
 	"github.com/kscope/kscope/internal/sink/inventory"
 	"github.com/kscope/kscope/internal/sink/sheet"
@@ -153,14 +152,13 @@ func (a *app) surveyOnce(ctx context.Context, addrs []string, ref sheet.Ref, f *
 	}
 	a.accompany(source, f)
 	p.Source, p.Silent = source, true
-	trafficcmd.Heap{Ceiling: trafficcmd.SheetCeiling}.Manage()
+	heap.ForCluster(false)
 	recorder := &inventory.Recorder{Report: p.Diagnosis(), IsOnce: true}
 	recorder.OnlySums = isList && f.output != "json"
 	p.Add(recorder)
 	if _, err = p.Run(ctx); err != nil || !recorder.HasRound() {
 		return nil, cmp.Or(err, context.Canceled)
 	}
-	runtime.GC() // the copy takes the place of the survey
 	c := recorder.Current()
 	if ref.Kind != sheet.Topic || ref.Name != "" && c.Topic(ref.Name) == nil {
 		return c, nil

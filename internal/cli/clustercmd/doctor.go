@@ -12,6 +12,7 @@ import (
 	"github.com/spf13/pflag"
 
 	"github.com/kscope/kscope/client"
+	"github.com/kscope/kscope/internal/base/heap"
 	"github.com/kscope/kscope/internal/cli/env"
 	"github.com/kscope/kscope/internal/cli/recordcmd"
 	"github.com/kscope/kscope/internal/cli/trafficcmd"
@@ -166,7 +167,7 @@ func (a *app) doctor(ctx context.Context, args []string, flags *doctorFlags) err
 	p.Name = flags.ClusterName()
 	source.Schemas = flags.values.Optional()
 	// Frequent collections would delay the first screen of a page, and its searches.
-	trafficcmd.Heap{Ceiling: trafficcmd.WatchCeiling, IsTight: !flags.ui.Given()}.Manage()
+	heap.ForCluster(!flags.ui.Given())
 	if flags.watch.isOn() {
 		return a.watch(ctx, p, source, flags)
 	}

@@ -120,7 +120,7 @@ func (a *app) watch(ctx context.Context, p *trafficcmd.Pipeline, source *survey.
 		period = flags.period
 	}
 	source.Watch = true
-	source.Pause = trafficcmd.Resting(survey.Every(w.interval, period))
+	source.Pause = survey.Every(w.interval, period)
 	source.Reload = func(ctx context.Context) (client.Config, error) {
 		cfg, err := flags.Reload(ctx, source.Config)
 		return flags.impatient(cfg), err

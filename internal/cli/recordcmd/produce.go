@@ -16,8 +16,8 @@ import (
 	"github.com/spf13/cobra"
 	xterm "golang.org/x/term"
 
+	"github.com/kscope/kscope/internal/base/heap"
 	"github.com/kscope/kscope/internal/cli/env"
-	"github.com/kscope/kscope/internal/cli/trafficcmd"
 	"github.com/kscope/kscope/internal/produce"
 	"github.com/kscope/kscope/internal/row/content"
 	"github.com/kscope/kscope/internal/value"
@@ -158,7 +158,7 @@ func (a *app) produce(ctx context.Context, args []string, f *produceFlags) error
 		a.Note("type a record on each line; Ctrl-D ends the input")
 	}
 	if info, err := a.In.Stat(); err == nil && f.write {
-		trafficcmd.PrepareHeap(info.Size())
+		heap.ExpectInput(info.Size())
 	}
 	if f.write && takesTurns(options) && os.Getenv("GOMAXPROCS") == "" {
 		defer runtime.GOMAXPROCS(runtime.GOMAXPROCS(1))

@@ -13,6 +13,7 @@ import (
 	"strings"
 	"sync"
 
+	"github.com/kscope/kscope/internal/base/heap"
 	"github.com/kscope/kscope/internal/cli/env"
 	"github.com/kscope/kscope/internal/cli/trafficcmd"
 	"github.com/kscope/kscope/internal/row"
@@ -157,7 +158,7 @@ func (a *app) storedFilter(c *message.Codec, text string, isLog, isDump bool) (s
 // ownProcess tunes the garbage collector and the output pipe for a scan, unless the process also serves a page.
 func (s *storedScan) ownProcess(f *recordsFlags) {
 	if !f.ui.Given() {
-		trafficcmd.CollectEarly(trafficcmd.ReportGrowth)
+		heap.ForReport()
 		s.app.Out.WidenPipe()
 	}
 }

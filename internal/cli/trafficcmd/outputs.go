@@ -10,6 +10,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/kscope/kscope/internal/base/heap"
 	"github.com/kscope/kscope/internal/cli/env"
 	"github.com/kscope/kscope/internal/sink/list"
 	"github.com/kscope/kscope/internal/sink/metrics"
@@ -103,7 +104,7 @@ func (f *OutputFlags) Apply(p *Pipeline) error {
 	if p.Source.Info().Present {
 		limitMemory(p.Options.Memory)
 	} else if tables && !f.UI.Given() {
-		CollectEarly(ReportGrowth)
+		heap.ForReport()
 	}
 	return f.UI.apply(p, f.reveal)
 }

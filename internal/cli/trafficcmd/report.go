@@ -9,6 +9,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/kscope/kscope/internal/base/heap"
 	"github.com/kscope/kscope/internal/cli/env"
 	"github.com/kscope/kscope/internal/diagnosis/finding"
 	"github.com/kscope/kscope/internal/diagnosis/report"
@@ -94,7 +95,7 @@ func (a *App) Report(ctx context.Context, args []string, f *ReportFlags) error {
 		}
 		return f.UI.Browse(ctx, p, false)
 	}
-	CollectEarly(ReportGrowth)
+	heap.ForReport()
 	p.Report = report.New(p.Options.Codec, p.release)
 	p.Plan(traffic.Bodies, func() (traffic.Sink, error) { return report.Naming{Report: p.Report, Filter: p.Options.Filter}, nil })
 	if f.Output == "html" {

@@ -13,6 +13,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/kscope/kscope/capture/pcap"
+	"github.com/kscope/kscope/internal/base/heap"
 	"github.com/kscope/kscope/internal/base/lazy"
 	"github.com/kscope/kscope/internal/cli/env"
 	"github.com/kscope/kscope/internal/source/packet"
@@ -117,7 +118,7 @@ func (a *App) PipelineOf(args []string, f *SourceFlags) (*Pipeline, error) {
 // files returns a source of capture files, with a progress bar.
 func (a *App) files(p *Pipeline, names []string) traffic.Source {
 	size := SizeOf(names)
-	PrepareHeap(size)
+	heap.ExpectInput(size)
 	bar := a.Bar(size, !a.OnTerminal())
 	p.After = append(p.After, bar.Clear)
 	return &packet.Files{Names: names, Open: a.Open, Progress: bar.At}

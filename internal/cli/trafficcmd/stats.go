@@ -9,6 +9,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/kscope/kscope/internal/base/heap"
 	"github.com/kscope/kscope/internal/cli/env"
 	"github.com/kscope/kscope/internal/sink/dashboard"
 	"github.com/kscope/kscope/internal/sink/ledger"
@@ -97,7 +98,7 @@ func (a *App) statsTable(ctx context.Context, p *Pipeline, view *totals.View, ou
 	if p.Source.Info().Live && a.OnTerminal() && output == "table" {
 		view.Screen = a.Out
 	}
-	CollectEarly(ReportGrowth)
+	heap.ForReport()
 	p.Add(view)
 	if folder, ok := p.Source.(*stored.Folder); ok && p.Options.Filter == nil && slices.Contains(view.Table().By, "broker") {
 		p.compareAddresses(folder.Dir)

@@ -19,6 +19,7 @@ import (
 
 	"github.com/kscope/kscope/client"
 	"github.com/kscope/kscope/fault"
+	"github.com/kscope/kscope/internal/base/heap"
 	"github.com/kscope/kscope/internal/base/lazy"
 	"github.com/kscope/kscope/internal/cli/env"
 	"github.com/kscope/kscope/internal/cli/sitecmd"
@@ -147,8 +148,7 @@ func (f *UIFlags) apply(p *Pipeline, reveal bool) error {
 		store.MaxBytes, store.MaxRowBytes = presentPageBytes, presentPageBytes
 		f.KeepRecords = cmp.Or(f.KeepRecords, presentRecordBytes)
 	} else {
-		CollectEarly(pageGrowth)
-		p.Add(&thrift{})
+		p.Add(&interlude{do: heap.ForPage()})
 	}
 	if !f.Terminal {
 		p.Report.KeepChart(historyOf(p.Source.Info()))

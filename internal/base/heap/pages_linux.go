@@ -1,4 +1,4 @@
-package trafficcmd
+package heap
 
 import (
 	"runtime"

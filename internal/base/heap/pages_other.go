@@ -1,5 +1,5 @@
 //go:build !linux
 
-package trafficcmd
+package heap
 
 func useHugePages(int) {}
