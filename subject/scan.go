@@ -1,5 +1,7 @@
 package subject
 
+import "slices"
+
 // scan adds the fields of a message to its subjects, in the order of the wire.
 type scan struct {
 	*Message
@@ -28,6 +30,9 @@ func (s *scan) close(k *mark) {
 }
 
 func (s *scan) addPartition(index int32) {
+	if len(s.Partitions) == cap(s.Partitions) { // append would take five times the memory of a long list in all
+		s.Partitions = slices.Grow(s.Partitions, len(s.Partitions))
+	}
 	s.Partitions = append(s.Partitions, Partition{})
 	p := s.partition()
 	p.Topic, p.Index, p.Offset, p.End, p.Stable, p.Start = len(s.Topics)-1, index, NoOffset, -1, -1, -1

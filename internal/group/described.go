@@ -165,6 +165,7 @@ func (m *Member) appendPlaces(dst []Place, v tape.Value, topics ...string) []Pla
 		m.Omitted += n
 		return dst
 	}
+	dst = slices.Grow(dst, n)
 	for index := range indexes.Elements() {
 		for _, topic := range topics {
 			dst = append(dst, Place{topic, int32(index.Int())})

@@ -31,11 +31,11 @@ type task struct {
 
 func tasks() []task {
 	return []task{
-		{"describe", (*site).describe, 3, 400},
-		{"doctor", (*site).doctor, 8, 512},
+		{"describe", (*site).describe, 2.5, 400},
+		{"doctor", (*site).doctor, 5, 400},
 		{"metrics", func(s *site) cost { return s.poll() }, 1.5, 512},
-		{"metrics-without-partitions", func(s *site) cost { return s.poll("--no-partition-metrics") }, 1.5, 512},
-		{"ui", (*site).ui, 0, 512},
+		{"metrics-without-partitions", func(s *site) cost { return s.poll("--no-partition-metrics") }, 1.2, 400},
+		{"ui", (*site).ui, 0, 400},
 		{"records", (*site).records, 4, 0},
 	}
 }

@@ -36,13 +36,19 @@ func GroupBy[T any, K comparable](items []T, key func(T) K) (groups [][]T) {
 
 // Where returns the items for which a condition holds.
 func Where[T any](items []T, holds func(T) bool) (kept []T) {
-	for _, item := range items {
-		if holds(item) {
-			kept = append(kept, item)
+	for i, item := range items {
+		if !holds(item) {
+			continue
 		}
+		if len(kept) == manyKept && 2*len(kept) > i { // most are kept, and a long slice would grow in many small steps
+			kept = slices.Grow(kept, len(items)-i)
+		}
+		kept = append(kept, item)
 	}
 	return kept
 }
+
+const manyKept = 256
 
 // Map returns a value for each item.
 func Map[T, V any](items []T, of func(T) V) (values []V) {

@@ -59,14 +59,15 @@ func (f *Facts) levelOf(m Mark) level {
 	return l
 }
 
-func newClimb(base level) *Climb {
-	return &Climb{base: base, peak: base, last: base, least: base.wait, highest: base.wait}
+func newClimb(base level) Climb {
+	return Climb{base: base, peak: base, last: base, least: base.wait, highest: base.wait}
 }
 
 // climb returns the state after a commit, and the backlog that the commit has ended. stop is the stop before the commit, or nil.
-func (f *Facts) climb(c *Climb, last Mark, next Commit, stop *Episode) (after *Climb, ended *Episode) {
+func (f *Facts) climb(c *Climb, last Mark, next Commit, stop *Episode) (_ *Climb, ended *Episode) {
 	if c == nil && !last.At.Time().IsZero() {
-		c = newClimb(f.levelOf(last))
+		first := newClimb(f.levelOf(last))
+		c = &first
 	}
 	l := f.levelOf(next.Mark)
 	isAdvance := next.Origin == ByConsumer && next.Offset > last.Offset && last.Offset != NoOffset
@@ -86,7 +87,7 @@ func (f *Facts) climb(c *Climb, last Mark, next Commit, stop *Episode) (after *C
 		return c.with(l).unlessPrompt(), nil
 	}
 
-	after = newClimb(l)
+	after := newClimb(l)
 	if isAdvance && c != nil {
 		after.pauses = c.pauses.with(l.At.Latest().Sub(last.At.Latest()))
 	}
@@ -104,21 +105,22 @@ func (c *Climb) Rise() time.Duration {
 	return c.highest - c.base.wait
 }
 
-func (c *Climb) unlessPrompt() *Climb {
+// unlessPrompt returns a copy of the state, or nil. Most commits are prompt, and then take no memory.
+func (c Climb) unlessPrompt() *Climb {
 	if c.last.wait <= prompt || c.last.Offset == NoOffset {
 		return nil
 	}
-	return c
+	return new(c)
 }
 
 // with returns a copy of the state with a commit that advances.
-func (c Climb) with(l level) *Climb {
+func (c Climb) with(l level) Climb {
 	c.pauses = c.pauses.with(l.At.Latest().Sub(c.last.At.Latest()))
 	c.last = l
 	c.least = min(c.least, l.wait)
 	if l.wait <= c.least+min(c.least/baseShare, prompt)+prompt {
 		c.base, c.peak, c.highest, c.certain = l, l, l.wait, 0
-		return &c
+		return c
 	}
 
 	c.highest = max(c.highest, l.wait)
@@ -128,7 +130,7 @@ func (c Climb) with(l level) *Climb {
 	if l.lag >= c.peak.lag {
 		c.peak = l
 	}
-	return &c
+	return c
 }
 
 // hasRecovered reports whether a commit has taken back half of the rise. A slow group also gains a little while its producer pauses.

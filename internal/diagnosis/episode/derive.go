@@ -15,38 +15,49 @@ const together = 15 * time.Second
 // Derive returns the episodes of a partition in the order of their ends. A stop next to a move counts however short it is, because the
 // move only divides a longer standstill. With the second result, later facts can continue these.
 func Derive(f Facts) (all []Episode, c *Climb) {
-	add := func(e *Episode) {
-		if e != nil {
-			all = append(all, *e)
+	add := func(e Episode, ok bool) {
+		if ok {
+			all = append(all, e)
 		}
 	}
 	last, c := f.First, f.Climb
 	for _, next := range f.Commits {
-		var backlog *Episode
-		stop := f.endedStop(last, next)
+		var stop, backlog *Episode
+		if e, ok := f.endedStop(last, next); ok {
+			stop = &e
+		}
 		c, backlog = f.climb(c, last, next, stop)
-		add(backlog)
-		add(stop)
+		all = appendAny(all, backlog, stop)
 		add(f.move(last, next))
-		add(endedLoss(last, next))
+		all = appendAny(all, endedLoss(last, next))
 		last = next.Mark
 	}
 	if !f.Now.IsZero() {
-		add(c.backlog())
+		all = appendAny(all, c.backlog())
 		add(f.openStop(last))
-		add(loss(last, f.Deletion))
+		all = appendAny(all, loss(last, f.Deletion))
 	}
 	return all, c
 }
 
-func (f *Facts) openStop(at Mark) *Episode {
-	e, ok := f.stop(at, f.Now)
+// appendAny appends the episodes that are not nil.
+func appendAny(all []Episode, some ...*Episode) []Episode {
+	for _, e := range some {
+		if e != nil {
+			all = append(all, *e)
+		}
+	}
+	return all
+}
+
+func (f *Facts) openStop(at Mark) (e Episode, ok bool) {
+	e, ok = f.stop(at, f.Now)
 	if !ok {
-		return nil
+		return e, false
 	}
 	e.Lag = max(f.Log.End(f.Now)-at.Offset, 0)
 	e.Attendance = f.attendance(e.Start, f.Now)
-	return &e
+	return e, true
 }
 
 // stop returns the stop at a mark up to a time, without its members. It fails if no record has waited there by then.
@@ -68,12 +79,12 @@ func (f *Facts) stop(at Mark, until time.Time) (e Episode, ok bool) {
 	return e, true
 }
 
-// endedStop returns the stop between two marks, or nil.
-func (f *Facts) endedStop(last Mark, next Commit) *Episode {
-	e, ok := f.stop(last, next.At.Earliest())
+// endedStop returns the stop between two marks, if there is one.
+func (f *Facts) endedStop(last Mark, next Commit) (e Episode, ok bool) {
+	e, ok = f.stop(last, next.At.Earliest())
 	isBesideMove := e.FollowsMove || next.Origin != ByConsumer
 	if !ok || !isBesideMove && next.At.Latest().Sub(e.Start.Time()) < Least {
-		return nil
+		return e, false
 	}
 
 	e.End = next.At.asSeen()
@@ -84,7 +95,7 @@ func (f *Facts) endedStop(last Mark, next Commit) *Episode {
 		e.Attendance = Attendance{} // a consumer has committed, and the facts have no member at all
 	}
 	e.Ending, e.EndedAt = e.ending()
-	return &e
+	return e, true
 }
 
 // ending returns what has led to the commit after a stop.
@@ -113,18 +124,17 @@ func (e *Episode) hasHelped() bool {
 	return wasNeeded || gap(e.Relief, e.End) <= together
 }
 
-// move returns the skip or the rewind from one mark to the next, or nil.
-func (f *Facts) move(last Mark, next Commit) *Episode {
-	var e Episode
+// move returns the skip or the rewind from one mark to the next, if there is one.
+func (f *Facts) move(last Mark, next Commit) (e Episode, ok bool) {
 	switch {
 	case last.Offset == NoOffset, next.Offset == NoOffset:
-		return nil
+		return e, false
 	case next.Offset < last.Offset:
 		e.Kind = Rewind
 	case next.Offset > last.Offset && next.Origin != ByConsumer:
 		e.Kind = Skip
 	default:
-		return nil
+		return e, false
 	}
 
 	e.Offset = last.Offset
@@ -132,7 +142,7 @@ func (f *Facts) move(last Mark, next Commit) *Episode {
 	e.Start = e.End
 	e.Next = next
 	e.Attendance = f.attendance(e.Start, e.End.Time())
-	return &e
+	return e, true
 }
 
 // loss returns the open loss at a mark, or nil.

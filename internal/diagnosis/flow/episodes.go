@@ -50,7 +50,7 @@ func (h *Head) stopWith(members episode.Members) episode.Episode {
 
 // Backlog returns the open backlog of a track, if it has one.
 func (t *Track) Backlog() (e episode.Episode, ok bool) {
-	if t.climb == nil {
+	if t.climb.Rise() < episode.Least {
 		return e, false
 	}
 	return t.open(episode.Backlog, episode.Deletion{})
@@ -149,6 +149,9 @@ func (t *Track) noteEpisodes(p Point) {
 	next := episode.Mark{At: t.momentOf(p), Offset: p.Offset, Origin: p.Origin}
 	facts.Commits = []episode.Commit{{Mark: next, IsLate: p.IsLate, GaveUp: p.GaveUp, Finished: p.Finished, Deletion: p.Deletion}}
 	facts.Climb = t.climb
+	if !mayBeStop && t.climb.Rise() < episode.Least {
+		facts.Members = nil // no episode that is kept needs them
+	}
 	var all []episode.Episode
 	all, t.climb = episode.Derive(facts)
 	for _, e := range all {

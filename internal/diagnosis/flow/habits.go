@@ -135,3 +135,20 @@ func (p *pace) perSecond() float64 {
 	}
 	return p.records / p.seconds
 }
+
+// IsPrompt reports whether no habit excuses a wait, so that a flow without a past is judged in the same way.
+func (h Habits) IsPrompt() bool { return max(h.pauses.usual, h.backlog, h.lull, h.floor) < Default }
+
+// AddPromptPast gives a flow without a rhythm the commits that its reader has made at an even pace between two times, while it had no
+// tracks. No record has waited longer than a time then.
+func (f *Flow) AddPromptPast(first, last time.Time, commits int64, longestWait time.Duration) {
+	if commits < 2 || f.pauses.rhythm().isKnown {
+		return
+	}
+	gap := last.Sub(first) / time.Duration(commits-1)
+	told := min(commits, routineRecurrences)
+	for i := range told {
+		end := last.Add(-gap * time.Duration(told-1-i)).UnixNano()
+		f.pauses.addMeasured(span{end - int64(min(gap, longestWait)), end}, gap*time.Duration(commits)/time.Duration(told))
+	}
+}

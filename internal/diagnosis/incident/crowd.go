@@ -28,7 +28,7 @@ var neighbours = check.NewSign(func(q *check.Pass) (n neighbourhood) {
 		var moved time.Time
 		isBehind := false
 		for _, u := range all {
-			if u.Flow != nil && u.Flow.HasMoved() {
+			if u.HasMoved() {
 				moved = model.Later(moved, u.Moved)
 				isBehind = isBehind || signs.IsIn(q, u, flow.Stopped) || signs.Declines(q, u)
 			}

@@ -175,7 +175,7 @@ func (in *inquiry) cursors() []*model.Cursor {
 }
 
 func (in *inquiry) hasMoved(u *model.Cursor) bool {
-	return u.Flow != nil && u.Flow.HasMoved() && u.Moved.After(in.Start)
+	return u.HasMoved() && u.Moved.After(in.Start)
 }
 
 // isAtRecord reports whether a cursor has an offset in the partition of the record.

@@ -27,6 +27,8 @@ type Cluster struct {
 	// Asked reports that the traffic comes from kscope itself, which asks the cluster at intervals. Asked must be set before
 	// the first exchange. All cursors then have a group.
 	Asked bool
+	// IsWatched reports whether the user wants more of a group than that it keeps up, so that it never rests. It may be nil.
+	IsWatched func(group string) bool
 	// Memory is the limit of the state in bytes. An Asked cluster can have four times as much.
 	Memory int
 	// APIs are the numbers of requests of clients, by the name of the API.

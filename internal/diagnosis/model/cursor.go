@@ -25,7 +25,7 @@ type Cursor struct {
 	Commits Evidence // the commits that changed the offset
 	Singles int64    // how many of the commits added a single record
 	// Flow and Track have the cursor's progress through time. They are nil while the cursor has neither an offset nor a
-	// position.
+	// position, and while it is at rest.
 	Flow  *Consumption
 	Track *flow.Track
 
@@ -54,6 +54,7 @@ type Cursor struct {
 	hasOldEnd    bool   // the known log end was out of date at the last commit; see isBuffering
 	resumes      bool   // a consumer has asked for the committed offset, and has not fetched since
 	listsOffsets bool   // see MayListOffsets
+	isAtRest     bool   // see IsAtRest
 	metadata     uint32 // the checksum of the metadata of the last commit; 0 if the metadata is empty or unknown
 	queue        *queue // nil unless the cursor's group is a share group
 }

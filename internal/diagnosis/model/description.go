@@ -136,7 +136,9 @@ func (c *Cluster) describeMembers(g *Group, described *group.Group, away []group
 			c.describeAssignment(g, m, v, seen)
 		}
 		for _, p := range m.Assigned.V {
-			read = append(read, p.Topic)
+			if len(read) == 0 || read[len(read)-1] != p.Topic {
+				read = append(read, p.Topic)
+			}
 		}
 	}
 	maps.DeleteFunc(g.members, func(_ string, m *Member) bool { return m.Heard != seen })

@@ -54,6 +54,8 @@
 // The state has a limit in bytes, [Cluster.Memory]. Above it, the kinds that take most lose the older
 // half of their long histories, and the entries that were unused for longest.
 //
+// In a large Asked cluster, a flow that keeps up has no curves of its own; see [Cursor.IsAtRest].
+//
 // Counts and sums are exact, and sets and histories are complete, unless [Cluster.Evicted] has their
 // kind. Only lists that are called examples or samples are limited without that.
 //

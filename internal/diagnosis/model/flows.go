@@ -23,6 +23,7 @@ type Consumption struct {
 	// Successor is the group that had replaced the reader when a watch last looked.
 	Successor Value[string]
 
+	newsAt  time.Time // the last poll with a reason to be awake; see rest.go
 	dropped time.Time // since when the flow's group has only had members with other topics, or zero
 }
 
@@ -63,12 +64,12 @@ func (c *Cluster) join(u *Cursor, key flowKey, p *Partition) {
 	u.leaveFlow()
 	f := c.flows[key]
 	if f == nil {
-		f = &Consumption{IsPositions: key.isPositions}
+		f = &Consumption{IsPositions: key.isPositions, newsAt: c.Now}
 		c.flows[key] = f
 		c.budget.Charge(flowCost)
 	}
 	u.Flow, u.Track = f, f.NewTrack(&p.arrivals)
-	u.Track.Members = u
+	u.Track.Members, u.isAtRest = u, false
 	c.budget.Charge(bounded.SizeOf[flow.Track]())
 }
 

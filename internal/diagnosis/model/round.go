@@ -12,13 +12,16 @@ import (
 func (c *Cluster) EndRound(r *traffic.Round) {
 	c.followSight(r)
 	c.keepTails(r)
-	for _, u := range c.cursors.Values() {
+	cursors := c.cursors.Values()
+	for _, u := range cursors {
 		c.keepSample(u)
 		u.takeBacklog(r)
 	}
 	c.findEventTimes(r)
 	c.placeQueues(r)
-	for _, u := range c.cursors.Values() {
+	cursors = c.cursors.Values()
+	c.rest(r, cursors)
+	for _, u := range cursors {
 		if u.queue != nil { // placeQueues can have moved the cursor's offset
 			u.takeBacklog(r)
 		}
@@ -28,7 +31,7 @@ func (c *Cluster) EndRound(r *traffic.Round) {
 		}
 		u.resample(r.Began)
 		c.followBounds(u, r.Began)
-		if !u.Committed.IsOld(r.Began) {
+		if !u.Committed.IsOld(r.Began) && !u.isAtRest {
 			c.follow(u, Later(u.Committed.At, u.Partition.End.At), false)
 		}
 	}

@@ -90,7 +90,11 @@ func (s *Settings) Lists(name, item string) bool {
 // Limit returns a numeric setting. It is false if that is unknown, or is a number that users write for "no limit".
 func (s *Settings) Limit(name string) (int64, bool) {
 	const endless = 1 << 60
-	n, err := strconv.ParseInt(s.Text(name), 10, 64)
+	text := s.Text(name)
+	if text == "" {
+		return 0, false
+	}
+	n, err := strconv.ParseInt(text, 10, 64)
 	if err != nil || n < 0 || n >= endless {
 		return 0, false
 	}

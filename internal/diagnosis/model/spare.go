@@ -1,6 +1,8 @@
 package model
 
-import "slices"
+import (
+	"slices"
+)
 
 // In a large cluster, the points of curves would take most of the memory. Where no reader needs them, few are kept.
 const (

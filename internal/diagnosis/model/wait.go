@@ -26,9 +26,13 @@ func (u *Cursor) Wait(at time.Time) (w TimeLag) {
 	if stored.Kind == group.None {
 		return TimeLag{AtLeast: true}
 	}
-	_, w.Method = u.TimestampAge(at)
+	age, method := u.TimestampAge(at)
+	w.Method = method
 	if stored.Waiting.Most == 0 {
 		return w
+	}
+	if u.isAtRest {
+		return TimeLag{Duration: age, Method: method}
 	}
 	t := u.Track
 	if t == nil || u.NeverCommits { // it has only its present point, and no commit shows where its group has begun

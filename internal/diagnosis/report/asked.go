@@ -7,6 +7,7 @@ import (
 	"github.com/kscope/kscope/internal/base/lists"
 	"github.com/kscope/kscope/internal/diagnosis/check"
 	"github.com/kscope/kscope/internal/diagnosis/finding"
+	"github.com/kscope/kscope/internal/diagnosis/flow"
 	"github.com/kscope/kscope/internal/diagnosis/incident"
 	"github.com/kscope/kscope/internal/diagnosis/model"
 	"github.com/kscope/kscope/internal/diagnosis/rules/apps"
@@ -51,6 +52,12 @@ func (r *Report) Round(x *traffic.Round, s *traffic.Summary) error {
 		r.keepDamage(x)
 	}
 	return nil
+}
+
+// isWatched implements model.Cluster.IsWatched.
+func (r *Report) isWatched(group string) bool {
+	hasLowLimit := r.MaxLag != nil && 0 < r.MaxLag(group) && r.MaxLag(group) < flow.Default
+	return hasLowLimit || slices.ContainsFunc(r.namedGroups(), func(pattern string) bool { return signs.Matches(pattern, []string{group}) })
 }
 
 // keepDamage stores the damage that a round of a check shows. It can leave no trace once its group has gone on.

@@ -186,7 +186,7 @@ func (h *histories) followOffset(u *model.Cursor, since time.Time, isTroubled bo
 	case !hasMoved && !isStopped && isStanding(u, h.until):
 		e.Kind = chronicle.Stopped
 		e.Lasted = h.until
-		if !u.Flow.HasMoved() { // the group can have stood there before the first poll
+		if !u.HasMoved() { // the group can have stood there before the first poll
 			e.Bound = prose.Upper
 		}
 	default:

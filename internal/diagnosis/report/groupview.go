@@ -150,7 +150,7 @@ func (r *Report) groups(yield func(Group) bool) {
 }
 
 func (r *Report) flowsOf(q *check.Pass, g *model.Group) (all []TopicState) {
-	for _, s := range signs.StandingsOf(q, g) {
+	for _, s := range slices.Concat(signs.StandingsOf(q, g), signs.AtRest(q, g)) {
 		if r.summary.Covers(s.Topic) {
 			status := Status{s.State, s.Lacks, s.State.String(), detailOf(s, q.Now), s.State == flow.KeepsUp && (s.IsOverdue || s.AtLeast)}
 			if caveat := lossCaveat(q, s); caveat != "" && s.State == flow.KeepsUp {
@@ -195,8 +195,10 @@ func (r *Report) States(visit func(group, topic string, state flow.State)) {
 
 // standings returns the states of the selected groups and topics, and the states of consumers without a group.
 func (r *Report) standings() []*signs.Standing {
-	covered := lists.Set(r.coveredGroups())
-	return lists.Where(signs.Standings.Of(r.lastPass()), func(s *signs.Standing) bool {
+	q, groups := r.lastPass(), r.coveredGroups()
+	covered := lists.Set(groups)
+	all := slices.Concat(signs.Standings.Of(q), lists.Flat(groups, lists.With(q, signs.AtRest)))
+	return lists.Where(all, func(s *signs.Standing) bool {
 		return (s.Group == nil || covered[s.Group]) && r.summary.Covers(s.Topic)
 	})
 }
@@ -294,6 +296,9 @@ func lackText(lack flow.Lack, left string) string {
 // statusAt returns the status of a cursor's flow, or the zero Status if that status does not apply to the cursor's
 // partition.
 func statusAt(q *check.Pass, u *model.Cursor) Status {
+	if u.IsAtRest() {
+		return Status{State: flow.KeepsUp, Text: flow.KeepsUp.String()}
+	}
 	s := signs.StandingOf(q, u)
 	if s == nil {
 		return Status{}

@@ -138,6 +138,7 @@ func (r *Report) Adapt(provided traffic.Need) {
 	r.provided, r.result = provided, nil
 	if provided&traffic.Visits != 0 {
 		r.cluster.Asked, r.watchers = true, nil
+		r.cluster.IsWatched = r.isWatched
 	}
 }
 

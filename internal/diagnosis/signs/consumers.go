@@ -12,15 +12,17 @@ import (
 )
 
 // AllCursors are in the order of their partitions.
-var AllCursors = check.NewSign(func(q *check.Pass) []*model.Cursor {
+var AllCursors = check.NewSign(func(q *check.Pass) []*model.Cursor { return inOrder(q.Cursors()) })
+
+func inOrder(all []*model.Cursor) []*model.Cursor {
 	// Topics are far fewer than cursors, and their names are slow to compare.
-	topics := lists.GroupBy(q.Cursors(), func(u *model.Cursor) string { return u.Partition.Topic })
+	topics := lists.GroupBy(all, func(u *model.Cursor) string { return u.Partition.Topic })
 	slices.SortFunc(topics, func(a, b []*model.Cursor) int { return CompareCursors(a[0], b[0]) })
 	for _, same := range topics {
 		slices.SortStableFunc(same, func(a, b *model.Cursor) int { return cmp.Compare(a.Partition.Index, b.Partition.Index) })
 	}
 	return slices.Concat(topics...)
-})
+}
 
 // CompareCursors orders cursors by their partitions.
 func CompareCursors(a, b *model.Cursor) int {
@@ -32,14 +34,28 @@ func Cursors(q *check.Pass, holds func(*model.Cursor) bool) []*model.Cursor {
 	return lists.Where(AllCursors.Of(q), holds)
 }
 
-// ByReader returns the cursors for which a condition holds, together for each reader and topic.
+// Suspects are the cursors that are not at rest, in the order of their partitions. The others have no episode and no change.
+var Suspects = check.NewSign(func(q *check.Pass) []*model.Cursor {
+	return inOrder(slices.DeleteFunc(q.Cursors(), (*model.Cursor).IsAtRest))
+})
+
+var suspectGroups = check.NewSign(func(q *check.Pass) map[*model.Group]bool {
+	return lists.SetOf(Suspects.Of(q), func(u *model.Cursor) *model.Group { return u.Group })
+})
+
+// IsSuspect reports whether a group has one of the Suspects.
+func IsSuspect(q *check.Pass, g *model.Group) bool {
+	return suspectGroups.Of(q)[g]
+}
+
+// ByReader returns the Suspects for which a condition holds, together for each reader and topic.
 func ByReader(q *check.Pass, holds func(*model.Cursor) bool) [][]*model.Cursor {
 	type key struct {
 		group  *model.Group
 		client *model.Client
 		topic  string
 	}
-	return lists.GroupBy(Cursors(q, holds), func(u *model.Cursor) key {
+	return lists.GroupBy(lists.Where(Suspects.Of(q), holds), func(u *model.Cursor) key {
 		if u.Group != nil {
 			return key{group: u.Group, topic: u.Partition.Topic}
 		}

@@ -215,6 +215,9 @@ func endedStops(q *check.Pass, flows []*Standing) []*Stop {
 			continue // in a watch, the warning of its backlog continues the incident, which would otherwise end with each restart
 		}
 		usual = max(usual, s.Usual)
+		if len(s.Cursors[0].Flow.Episodes()) == 0 {
+			continue
+		}
 		for _, v := range lists.Where(s.standstills(q), func(v *standstill) bool { return !v.IsOpen() }) {
 			if v.IsHeld() {
 				all = append(all, v) // it is a part of the stop that holds it

@@ -20,7 +20,7 @@ const ManyRejected = 20
 
 // Queues returns the cursors of share groups for which the log of their coordinator was read.
 func Queues(q *check.Pass) []*model.Cursor {
-	return Cursors(q, func(u *model.Cursor) bool { return u.Queue() != nil })
+	return lists.Where(Suspects.Of(q), func(u *model.Cursor) bool { return u.Queue() != nil })
 }
 
 // IsRecent reports whether an event of a share group is a part of the present, or of the time that the user has asked about.

@@ -41,13 +41,13 @@ func (s *Standing) index(u *model.Cursor) int {
 	return i
 }
 
-// Standings has the state of each flow, in the order of their partitions.
+// Standings has the state of each flow that is not at rest, in the order of their partitions.
 var Standings = check.NewSign(func(q *check.Pass) (all []*Standing) {
 	if HasSeveralClusters(q) {
 		return nil // the offsets of several clusters cannot be told apart
 	}
 	isTracked := func(u *model.Cursor) bool { return u.Flow != nil }
-	tracked := Cursors(q, isTracked)
+	tracked := lists.Where(Suspects.Of(q), isTracked)
 	for _, g := range q.Groups() {
 		tracked = append(tracked, lists.Where(uncommitted.Of(q)[g], isTracked)...)
 	}
@@ -78,6 +78,21 @@ var standingsByGroup = check.NewSign(func(q *check.Pass) map[*model.Group][]*Sta
 
 // StandingsOf returns the states of the flows of a group.
 func StandingsOf(q *check.Pass, g *model.Group) []*Standing { return standingsByGroup.Of(q)[g] }
+
+// AtRest returns the states of the flows of a group that are at rest. Views show them, and rules do not need them.
+func AtRest(q *check.Pass, g *model.Group) []*Standing {
+	resting := lists.Where(GroupCursors.Of(q)[g], (*model.Cursor).IsAtRest)
+	return lists.Map(lists.GroupBy(resting, func(u *model.Cursor) string { return u.Partition.Topic }), func(same []*model.Cursor) *Standing {
+		s := &Standing{Group: g, Topic: same[0].Partition.Topic, Cursors: same, HasReader: true}
+		s.State, s.Tolerance = flow.KeepsUp, Tolerance(q, g.Name)
+		for _, u := range same {
+			lag, _ := u.Lag()
+			s.Lag += lag
+			s.Wait = max(s.Wait, WaitOf(q, u).Duration)
+		}
+		return s
+	})
+}
 
 // SkipsPartitions reports whether a flow goes on, but has stopped in partitions for which it has no offset.
 func (s *Standing) SkipsPartitions() bool {
@@ -305,7 +320,7 @@ type turn struct {
 // in another flow or not in the history, so the judge does not see that it waits for its turn.
 var busyUntil = check.NewSign(func(q *check.Pass) map[turn]time.Time {
 	all := map[turn]time.Time{}
-	for _, u := range AllCursors.Of(q) {
+	for _, u := range Suspects.Of(q) {
 		hasCommits := u.Flow != nil && !u.Flow.IsPositions
 		if u.Owner != nil && hasCommits && u.Track.IsBusy() {
 			key := turn{u.Owner, u.Partition.Topic}

@@ -12,6 +12,9 @@ import (
 // WaitOf returns the wait of a cursor as the judge of its flow has it: at the last sight of its offset. If that is not
 // current, the wait goes on until now, because the record can still be unread.
 func WaitOf(q *check.Pass, u *model.Cursor) model.TimeLag {
+	if u.IsAtRest() {
+		return u.Wait(u.Committed.At)
+	}
 	if u.Flow == nil {
 		return u.Wait(q.Now)
 	}

@@ -110,7 +110,7 @@ func (s *snapshot) addPartition(p *model.Partition) {
 	if s.has(p.End.Seen) {
 		s.addAt(endOffset, l, float64(p.End.V))
 	}
-	if s.has(p.Start.Seen) {
+	if s.has(p.End.Seen) && p.Start.Known() { // where it cannot matter, it can be from an earlier round
 		s.addAt(startOffset, l, float64(p.Start.V))
 	}
 	if !s.has(p.Leader.Seen) {

@@ -27,6 +27,9 @@ var UnevenMembers = &check.Rule{
 
 func findUnevenMembers(q *check.Pass) {
 	for _, g := range q.Groups() {
+		if g.OnlyDescribed() && q.Asked && !signs.IsSuspect(q, g) {
+			continue // no member needs relief
+		}
 		delivered := workOf(q, g)
 		load := func(m *model.Member) int64 {
 			return lists.Total(m.Assigned.V, func(p model.Place) int64 { return delivered[p] })

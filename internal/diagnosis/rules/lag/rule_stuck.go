@@ -96,7 +96,7 @@ func stuckReaders(q *check.Pass) [][]*model.Cursor {
 		partition *model.Partition
 		offset    int64
 	}
-	ofGroups := signs.Cursors(q, func(u *model.Cursor) bool { return u.Group != nil && signs.IsStuck(u) })
+	ofGroups := lists.Where(signs.Suspects.Of(q), func(u *model.Cursor) bool { return u.Group != nil && signs.IsStuck(u) })
 	inGroup := lists.SetOf(ofGroups, func(u *model.Cursor) key { return key{u.Client, u.Partition, u.Repeat.Offset} })
 	return signs.ByReader(q, func(u *model.Cursor) bool {
 		return signs.IsStuck(u) && (u.Group != nil || !inGroup[key{u.Client, u.Partition, u.Repeat.Offset}])
@@ -185,7 +185,7 @@ func suspectTurns(q *check.Pass, f *check.Draft, u *model.Cursor) {
 // mostPassed has the cursor in which each client has gone on after the most repeats, if it seemed to be stuck.
 var mostPassed = check.NewSign(func(q *check.Pass) map[*model.Client]*model.Cursor {
 	all := map[*model.Client]*model.Cursor{}
-	for _, u := range signs.Cursors(q, func(u *model.Cursor) bool { return u.Passed.Count >= signs.StuckFetches }) {
+	for _, u := range lists.Where(signs.Suspects.Of(q), func(u *model.Cursor) bool { return u.Passed.Count >= signs.StuckFetches }) {
 		if most := all[u.Client]; most == nil || u.Passed.Count > most.Passed.Count {
 			all[u.Client] = u
 		}

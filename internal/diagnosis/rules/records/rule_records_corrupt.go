@@ -57,7 +57,7 @@ func findRecordsCorrupt(q *check.Pass) {
 // corruptBacklogs returns the corrupt batches that groups get next.
 func corruptBacklogs(q *check.Pass) [][]signs.Damaged {
 	found := map[*model.Partition]model.Cut{}
-	for _, u := range signs.AllCursors.Of(q) {
+	for _, u := range signs.Suspects.Of(q) {
 		if b := u.Backlog(); b != nil && b.Corrupt[1] > 0 {
 			found[u.Partition] = model.Cut{Evidence: *signs.Throughout(q), From: b.Corrupt[0], To: b.Corrupt[1]}
 		}

@@ -24,7 +24,7 @@ type backlog struct {
 	spanned    int64 // the number of offsets in the batches that were read
 	uneven     bool  // some of the spanned offsets are not records
 	counted    bool  // no more batches are read only to count their records
-	hasStayed  bool  // an earlier round has found the first record
+	hasStayed  bool  // an earlier poll has found the first record
 	sampled    bool
 	sampledTo  int64 // the end of the log at the time of the Sample
 	search     search

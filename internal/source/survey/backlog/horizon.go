@@ -20,9 +20,9 @@ const fewBacklogs = 500
 // mark is an offset that a log has reached at a time, in milliseconds. All later records are newer.
 type mark struct{ offset, at int64 }
 
-// horizon holds the end offsets of a log in earlier rounds, which bound the ages of its records.
+// horizon holds the end offsets of a log in earlier polls, which bound the ages of its records.
 type horizon struct {
-	first mark // the end in the first round that had the log
+	first mark // the end in the first poll that had the log
 	// recent is the offset from which records are too new to be suspicious. Next replaces it when it is old enough.
 	recent, next mark
 	// isScreened reports that the records before recent are known to be older.
@@ -171,7 +171,7 @@ const clockError = offsets.LongPause
 // estimate is what a horizon shows about the first record of a backlog. Its times are in milliseconds, by the cluster's clock.
 type estimate struct {
 	isKnown bool
-	written int64 // the record's likely timestamp; 0 if the rounds saw it arrive, so that the sinks have a better time
+	written int64 // the record's likely timestamp; 0 if the polls saw it arrive, so that the sinks have a better time
 	seen    int64 // a time at which the record existed, if that is long ago; otherwise 0
 }
 

@@ -75,8 +75,8 @@ func (l *Look) nextJob(e *errand) (j job, ok bool) {
 	return j, false
 }
 
-// needsSample reports whether a group stands at the first record of an errand, whatever its members do. The first round
-// cannot wait for a second round to show that, so there it is enough that the record has waited. Unless members are seen to
+// needsSample reports whether a group stands at the first record of an errand, whatever its members do. The first poll
+// cannot wait for a second poll to show that, so there it is enough that the record has waited. Unless members are seen to
 // stay there, the sample gets the bytes that the first records of all backlogs have left.
 func (l *Look) needsSample(e *errand) bool {
 	hasWaited := e.rank == suspicious && e.first >= 0 && e.leastAge(l.pool.Now()) >= offsets.LongPause

@@ -39,7 +39,7 @@ type Broker struct {
 	abandon func()        // ends that attempt
 	retry   reach.Backoff
 	began   time.Time // the start of the last connection attempt; zero before the first attempt
-	// stalled is the timeout after which the node gets no more requests in this round.
+	// stalled is the timeout after which the node gets no more requests in this poll.
 	stalled   *obstacle.Obstacle
 	forbidden *obstacle.Obstacle // why addr must not be used
 	isDown    bool               // the last connection attempt has failed, and nothing excuses that

@@ -74,7 +74,7 @@ func (s *Pool) dial(ctx context.Context, addr string) (*link, error) {
 	return l, nil
 }
 
-// glance is how long a round waits for an attempt, except for the first one.
+// glance is how long a poll waits for an attempt, except for the first one.
 const glance = 200 * time.Millisecond
 
 // visit connects to a broker if necessary, and passes the result to the feed.

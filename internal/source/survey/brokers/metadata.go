@@ -9,6 +9,7 @@ import (
 	"strconv"
 	"time"
 
+	"github.com/kscope/kscope/capture"
 	"github.com/kscope/kscope/client"
 	"github.com/kscope/kscope/internal/base/places"
 	"github.com/kscope/kscope/internal/node/obstacle"
@@ -23,6 +24,8 @@ type Metadata struct {
 	Controller int32
 	Shrunk     []string // the topic of each partition with a replica that is not in sync
 	Joined     []int32  // the brokers that the last Metadata did not have
+
+	partitions int
 }
 
 // Leader is a partition of a topic with the id of its leader.
@@ -42,7 +45,7 @@ func (s *Pool) Connect(ctx context.Context) (*Metadata, error) {
 	return s.metadata, nil
 }
 
-// BeginRound returns the topics for a further round, or else notes a gap and returns those of the last round. If no broker
+// BeginRound returns the topics for a further poll, or else notes a gap and returns those of the last poll. If no broker
 // responds, a survey without end tries the given addresses again.
 func (s *Pool) BeginRound(ctx context.Context, isEndless bool) (_ *Metadata, isCurrent bool) {
 	s.Began = time.Now()
@@ -90,11 +93,24 @@ func (s *Pool) askMetadata(ctx context.Context) *obstacle.Obstacle {
 		return obstacle.Unreachable("the cluster names no broker")
 	}
 	s.clusterID.CompareAndSwap(nil, new(r.Get("ClusterId").Text()))
-	s.Pass(x)
 	joined := s.replaceBrokers(ctx, r.Get("Brokers"))
 	s.metadata = s.topicsIn(ctx, n, r)
 	s.metadata.Joined = joined
+	s.passMetadata(n, x)
 	return nil
+}
+
+// passMetadata passes on the Metadata of a broker. In a large cluster, the memory for that response is far more than any other
+// needs, so it is released before and after the feed reads it.
+func (s *Pool) passMetadata(n *Broker, x *capture.Exchange) {
+	const manyPartitions = 5000
+	if s.metadata.partitions <= manyPartitions {
+		s.Pass(x)
+		return
+	}
+	clear(n.tapes[:])
+	s.Pass(x)
+	s.out.whenOpen(func() { s.out.feed.ReleaseBuffers() })
 }
 
 // topicsIn returns the topics in the response of a broker, and notes those with errors.
@@ -113,6 +129,7 @@ func (s *Pool) topicsIn(ctx context.Context, n *Broker, response tape.Value) *Me
 		}
 		slices.SortFunc(list, func(a, b Leader) int { return cmp.Compare(a.Index, b.Index) })
 		if !s.Failed(ctx, n, gaps.Leaders, t, name) {
+			m.partitions += len(list)
 			m.Leaders[name] = list
 			m.TopicIDs[name] = string(t.Get("TopicId").Bytes())
 		}

@@ -62,7 +62,7 @@ func (o *outlet) visit(v traffic.Visit) {
 	})
 }
 
-// retire notes a closed connection. Its last exchanges can still follow in this round.
+// retire notes a closed connection. Its last exchanges can still follow in this poll.
 func (o *outlet) retire(c *capture.Conn) {
 	o.mu.Lock()
 	defer o.mu.Unlock()

@@ -34,7 +34,7 @@ type Pool struct {
 	Codec    *message.Codec
 	Gaps     *gaps.Ledger
 	Progress Progress
-	Began    time.Time // the start of this round, by the local clock
+	Began    time.Time // the start of this poll, by the local clock
 
 	options   Options
 	session   *reach.Session
@@ -162,13 +162,5 @@ func (s *Pool) At(local time.Time) time.Time { return local.Add(s.out.skew) }
 // Now returns the time of the cluster.
 func (s *Pool) Now() time.Time { return s.At(time.Now()) }
 
-// EndRound lets the feed release the connections that were closed in a round which it has got.
+// EndRound lets the feed release the connections that were closed in a poll which it has got.
 func (s *Pool) EndRound() { s.out.forgetRetired() }
-
-// ReleaseTapes frees the memory for responses, which has room for the largest one so far.
-func (s *Pool) ReleaseTapes() {
-	for _, n := range append(s.All(), s.bootstrap) {
-		clear(n.tapes[:])
-	}
-	s.out.whenOpen(func() { s.out.feed.ReleaseBuffers() })
-}

@@ -25,7 +25,7 @@ type Request struct {
 	Broker *Broker
 	API    string
 	Fields map[string]any // as package body takes them
-	// IsDispensable reports that a timeout must not cost the other checks of the round.
+	// IsDispensable reports that a timeout must not cost the other checks of the poll.
 	IsDispensable bool
 	ReadsDisk     bool
 	// Digest, unless it is nil, gets the response in place of Body. It runs beside the digests of other brokers.
@@ -183,7 +183,7 @@ func (s *Pool) exchange(ctx context.Context, l *link, all []*Request) (answered 
 	return len(responses), err
 }
 
-// reopen connects again after a request has failed. It reports whether the request is still open. Between two rounds, a broker
+// reopen connects again after a request has failed. It reports whether the request is still open. Between two polls, a broker
 // can restart, a session expire, and a VPN forget the connection.
 func (s *Pool) reopen(ctx context.Context, r *Request, err error) (isOpen bool) {
 	n, why := r.Broker, s.failure(r.Broker, r.API, err)

@@ -27,7 +27,7 @@ const (
 	statusCandidates = 50       // topics
 	statusProbe      = 4 << 10  // bytes of a partition whose contents are unknown; a larger batch is sent whole
 	statusFetch      = 1 << 20  // bytes of a response
-	statusRound      = 64 << 20 // bytes of a partition in a round
+	statusRound      = 64 << 20 // bytes of a partition in a poll
 )
 
 // Statuses is how far the status topics have been read.

@@ -31,18 +31,18 @@ type span struct {
 	once        bool // the request that had the gap is not repeated
 }
 
-// Ledger follows the checks through the rounds.
+// Ledger follows the checks through the polls.
 type Ledger struct {
 	all map[gap]span
-	// now and before have the obstacle of each target in this round and in the one before, which is nil
+	// now and before have the obstacle of each target in this poll and in the one before, which is nil
 	// during the first.
 	now, before map[target]traffic.Obstacle
-	current     map[gap]bool    // the gaps of this round
-	succeeded   map[*Check]bool // the checks that have succeeded for any name in this round
+	current     map[gap]bool    // the gaps of this poll
+	succeeded   map[*Check]bool // the checks that have succeeded for any name in this poll
 	mu          sync.Mutex      // guards skip, because connection attempts call skip concurrently
 }
 
-// BeginRound forgets the gaps and successes that only applied to the last round.
+// BeginRound forgets the gaps and successes that only applied to the last poll.
 func (g *Ledger) BeginRound() {
 	maps.DeleteFunc(g.all, func(x gap, s span) bool { return x.IsRoutine() && !s.once })
 	g.before, g.now = g.now, map[target]traffic.Obstacle{}
@@ -52,10 +52,10 @@ func (g *Ledger) BeginRound() {
 
 type onceKey struct{}
 
-// Once returns the context for requests that later rounds do not repeat.
+// Once returns the context for requests that later polls do not repeat.
 func Once(ctx context.Context) context.Context { return context.WithValue(ctx, onceKey{}, true) }
 
-// KeepCurrent forgets the gaps of earlier rounds, except the gaps whose request is not repeated: they still hold.
+// KeepCurrent forgets the gaps of earlier polls, except the gaps whose request is not repeated: they still hold.
 func (g *Ledger) KeepCurrent() {
 	for x, s := range g.all {
 		if s.once {
@@ -66,7 +66,7 @@ func (g *Ledger) KeepCurrent() {
 	}
 }
 
-// Has reports whether a check has a gap in this round, for a name, or for any name if name is empty.
+// Has reports whether a check has a gap in this poll, for a name, or for any name if name is empty.
 func (g *Ledger) Has(c *Check, name string) bool {
 	for t := range g.now {
 		if t.check == c && (name == "" || t.name == name) {
@@ -100,7 +100,7 @@ func (g *Ledger) Skip(ctx context.Context, c *Check, why *obstacle.Obstacle, nam
 	}
 }
 
-// New returns a Ledger in its first round.
+// New returns a Ledger in its first poll.
 func New() *Ledger {
 	g := &Ledger{all: map[gap]span{}}
 	g.BeginRound()
@@ -131,7 +131,7 @@ func (g *Ledger) Of(c *Check) iter.Seq2[string, string] {
 	}
 }
 
-// HasHad reports whether a check has a gap from this round or an earlier one.
+// HasHad reports whether a check has a gap from this poll or an earlier one.
 func (g *Ledger) HasHad(c *Check) bool {
 	for range g.Of(c) {
 		return true

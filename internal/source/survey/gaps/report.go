@@ -19,10 +19,10 @@ type Scope struct {
 	Skew              time.Duration // the time by which the local clock is behind
 }
 
-// Report has the gaps at the end of a round.
+// Report has the gaps at the end of a poll.
 type Report struct {
 	Gaps     []traffic.Gap // in a fixed order
-	Vanished []string      // the topics that were deleted or created during the round
+	Vanished []string      // the topics that were deleted or created during the poll
 	// Unchecked and Incomplete are for traffic.Round.
 	Unchecked  map[string]int
 	Incomplete bool
@@ -47,7 +47,7 @@ func (g *Ledger) Report(scope Scope) Report {
 	return r
 }
 
-// unchecked returns the gaps at the end of a round, in a fixed order.
+// unchecked returns the gaps at the end of a poll, in a fixed order.
 func (s *judge) unchecked() (list []traffic.Gap) {
 
 	keys := slices.SortedStableFunc(maps.Keys(s.all), func(a, b gap) int {
@@ -80,7 +80,7 @@ func (x gap) value() traffic.Gap {
 	return traffic.Gap{Unchecked: v, What: x.check.Words, Obstacle: x.Kind}
 }
 
-// Lasting returns a gap that is found outside of the rounds.
+// Lasting returns a gap that is found outside of the polls.
 func Lasting(c *Check, why *obstacle.Obstacle, at time.Time) traffic.Gap {
 	g := gap{target{check: c}, *why}.value()
 	g.Lasting = true
@@ -101,7 +101,7 @@ func (s *judge) matters(x gap) bool {
 }
 
 // isRace reports whether a gap is about a topic which was deleted or created after Metadata. If the topic is still listed
-// and unknown in the next round, or if the user has named it, something is wrons.
+// and unknown in the next poll, or if the user has named it, something is wrong.
 func (s *judge) isRace(x gap) bool {
 	isUnknown := x.Code == "UNKNOWN_TOPIC_OR_PARTITION" || x.Code == "UNKNOWN_TOPIC_ID"
 	if !isUnknown || x.check.about != ofTopics || slices.Contains(s.Topics, x.name) {
@@ -111,7 +111,7 @@ func (s *judge) isRace(x gap) bool {
 	return !failedBefore || !s.current[x] || s.Lacks(x.name)
 }
 
-// vanished returns the topics of the races in this round.
+// vanished returns the topics of the races in this poll.
 func (s *judge) vanished() (names []string) {
 	for x := range s.all {
 		if s.isRace(x) {

@@ -28,7 +28,7 @@ func (s *access) describe(ctx context.Context) {
 // permissions notes the kinds of resources that the user may not see completely.
 func (s *access) permissions(ctx context.Context) {
 	hides := func(c *gaps.Check, code string) {
-		if obstacle.IsDenied(code) { // other errors show in the rounds
+		if obstacle.IsDenied(code) { // other errors show in the polls
 			s.pool.Gaps.Skip(ctx, c, c.Denial(code))
 		}
 	}
@@ -111,5 +111,5 @@ func (s *access) tryOwnGroup() {
 	if s.OwnGroup == "" {
 		return
 	}
-	s.hidesOwnGroup = obstacle.IsDenied(s.pool.RefusalOf(s.OwnGroup)) // other errors show in the rounds
+	s.hidesOwnGroup = obstacle.IsDenied(s.pool.RefusalOf(s.OwnGroup)) // other errors show in the polls
 }

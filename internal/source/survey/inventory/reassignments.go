@@ -12,7 +12,7 @@ import (
 )
 
 // controllerRest is the time without requests for a controller that has not responded. Brokers hold such
-// requests until the timeout if the quorum has no leader, and that must not delay each round.
+// requests until the timeout if the quorum has no leader, and that must not delay each poll.
 const controllerRest = time.Minute
 
 // moves is the state that the search for reassignments needs.

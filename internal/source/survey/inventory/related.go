@@ -41,7 +41,7 @@ func (r *Related) Unseen() []string {
 // looksFurther reports whether the survey leaves out topics, and should explain the problems of the named topics.
 func (s *Selection) looksFurther() bool { return s.selected != nil && s.TimeLag && !s.Brief }
 
-// IsExamined reports whether the rounds follow the logs of a topic.
+// IsExamined reports whether the polls follow the logs of a topic.
 func (s *Selection) IsExamined(topic string) bool {
 	_, isRelated := slices.BinarySearch(s.Related.Topics, topic)
 	return isRelated || s.IsSelected(topic)
@@ -89,7 +89,7 @@ func (s *Selection) resemblesSelection(topic string) bool {
 	return resembles
 }
 
-// likeness keeps the results of resemblesSelection, because each round would compare all names again.
+// likeness keeps the results of resemblesSelection, because each poll would compare all names again.
 type likeness struct {
 	selected  int // the number of topics
 	resembles map[string]bool

@@ -21,7 +21,7 @@ const longestLoad = 15 * time.Minute
 
 // findUnlisted adds the groups that exist although no broker has listed them: old brokers list groups only for
 // administrators, Event Hubs omits groups without members, and a new coordinator omits groups that it has yet to load. It looks
-// for the groups that the user has named, and for the groups of the last round, which stay known until their coordinator
+// for the groups that the user has named, and for the groups of the last poll, which stay known until their coordinator
 // denies them. It asks each broker, because FindCoordinator can create a topic.
 func (s *lister) findUnlisted(ctx context.Context, known map[string]Group) {
 	missing := map[string]Group{}

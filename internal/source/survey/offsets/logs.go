@@ -58,8 +58,18 @@ func (s *Stage) topicsOf(scope inventory.Scope) []string {
 
 // eachLeader runs a task for each leader of followed partitions. The partitions are sorted.
 func (s *Stage) eachLeader(scope inventory.Scope, do func(*brokers.Broker, []places.Place)) {
+	topics := s.topicsOf(scope)
+	counts := map[int32]int{}
+	for _, topic := range topics {
+		for _, l := range scope.Leaders[topic] {
+			counts[l.ID]++
+		}
+	}
 	led := map[int32][]places.Place{}
-	for _, topic := range s.topicsOf(scope) {
+	for id, n := range counts {
+		led[id] = make([]places.Place, 0, n)
+	}
+	for _, topic := range topics {
 		for _, l := range scope.Leaders[topic] {
 			led[l.ID] = append(led[l.ID], places.Of(topic, l.Index))
 		}

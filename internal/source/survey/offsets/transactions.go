@@ -31,7 +31,7 @@ func (s *Stage) AskTransactions(ctx context.Context, p *Present) {
 	})
 }
 
-// HasAllTransactions reports whether no transaction can be missing in this round.
+// HasAllTransactions reports whether no transaction can be missing in this poll.
 func (s *Stage) HasAllTransactions() bool {
 	return !s.pool.Gaps.HasHad(gaps.HiddenTransactions) && !s.pool.Gaps.Has(gaps.Transactions, "") && !s.pool.HasOffline(journal.Transactions)
 }

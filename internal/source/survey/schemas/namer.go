@@ -14,7 +14,7 @@ import (
 	"github.com/kscope/kscope/internal/value/format"
 )
 
-// How long the end of a round waits for a lookup of schemas, from the start of that lookup. A schema only adds to a finding, so
+// How long the end of a poll waits for a lookup of schemas, from the start of that lookup. A schema only adds to a finding, so
 // a registry that has been late once gets little more than the time to read its cache.
 const (
 	schemaPatience = time.Second
@@ -133,7 +133,7 @@ func (s *Namer) findSchemas(topic string, l *lookup) {
 	s.lookups = append(s.lookups, l)
 }
 
-// Await adds the schemas to the samples of a round. It drops the schemas that are late, because the sinks own the
+// Await adds the schemas to the samples of a poll. It drops the schemas that are late, because the sinks own the
 // samples by the time that they arrive.
 func (s *Namer) Await(ctx context.Context) {
 	patience := max(schemaPatience, s.Distance)

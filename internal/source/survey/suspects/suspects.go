@@ -28,7 +28,7 @@ func New(waitAt func(offsets.Position) time.Duration) *Tracker {
 	return &Tracker{groups: map[string]*conduct{}, waitAt: waitAt}
 }
 
-// conduct is the behaviour of a group in the rounds so far.
+// conduct is the behaviour of a group in the polls so far.
 type conduct struct {
 	members    []string // the sorted ids of those at work
 	isUnsteady bool     // the group was rebalancing, or its members have changed
@@ -38,8 +38,17 @@ type conduct struct {
 	// isIncomplete reports that a budget or a failure has left some of its recent history unread.
 	isIncomplete bool
 	isPrompt     bool // the group's history was left out, because it kept up
-	positions    []offsets.Position
-	moves        moveWatch // only in a watch
+	// isSpared reports that it was left out once. The sinks forget the past of such a group when it has kept up for a while.
+	isSpared  bool
+	readAt    time.Time // the last poll in which the group was a suspect
+	positions []offsets.Position
+	moves     moveWatch // only in a watch
+}
+
+// spare leaves out the history of a group until it falls behind.
+func (c *conduct) spare() {
+	c.isIncomplete, c.isPrompt, c.isSpared = true, true, true
+	c.wasSuspect = false
 }
 
 // Choice has the groups whose history must be read, in two sorted lists.
@@ -64,6 +73,9 @@ func (s *Tracker) Note(p *offsets.Present) {
 			continue
 		}
 		c.positions = g.Positions
+		if c.isSpared && c.wasSuspect && p.At.Sub(c.readAt) > traffic.Recent && !s.isBehind(c) {
+			c.spare()
+		}
 		if g.IsDescribed {
 			c.isEmpty = g.IsEmpty
 			c.isUnsteady = c.isUnsteady || g.IsRebalancing || !slices.Equal(c.members, g.AtWork)
@@ -156,7 +168,7 @@ func (s *Tracker) Due(p *offsets.Present, again bool) *Choice {
 		isNewSuspect := isNew && (isBehind || isNamed)
 		if c.isUnsteady || isNewSuspect || isBehind && again {
 			suspects = append(suspects, name)
-			c.wasSuspect = true
+			c.wasSuspect, c.readAt = true, p.At
 			c.isPrompt = false
 		} else if !c.wasDue {
 			others = append(others, name)
@@ -187,8 +199,7 @@ func (s *Tracker) Recent(p *offsets.Present, again bool) *Choice {
 	if lists.Total(attended, func(name string) int { return len(s.groups[name].positions) }) > offsets.Spare {
 		due.Others = others
 		for _, name := range attended {
-			s.groups[name].isIncomplete = true
-			s.groups[name].isPrompt = true
+			s.groups[name].spare()
 		}
 	}
 	if !s.HasRead && p.FetchLimit == 0 {

@@ -139,7 +139,7 @@ func (s *sampling) latelyWritten(samples map[string]*tail.Sample) map[string]int
 	now := s.pool.Now()
 	since := now.Add(-s.Lately).UnixMilli()
 	logs := lists.Where(s.Logs.Places(), func(p places.Place) bool { return samples[p.Topic] != nil && s.IsLocalAt(p, since, now) })
-	if len(logs) > offsets.Spare { // the rounds stand in where they have seen records arrive
+	if len(logs) > offsets.Spare { // the polls stand in where they have seen records arrive
 		isQuiet := map[string]bool{}
 		for name, sample := range samples {
 			isQuiet[name] = growthOf(sample) == 0
@@ -155,7 +155,7 @@ func (s *sampling) latelyWritten(samples map[string]*tail.Sample) map[string]int
 	return all
 }
 
-// growthOf returns the number of offsets that the rounds have seen a topic get.
+// growthOf returns the number of offsets that the polls have seen a topic get.
 func growthOf(sample *tail.Sample) (n int64) {
 	for _, grown := range sample.Grown {
 		n += grown.Len()

@@ -1,0 +1,110 @@
+package model
+
+import (
+	"slices"
+	"time"
+
+	"github.com/kscope/kscope/internal/base/lists"
+	"github.com/kscope/kscope/internal/traffic"
+)
+
+// In a large cluster, a flow that keeps up is at rest: its cursors have their offsets, but no tracks, no judge and no rules. It
+// wakes in the poll in which one of its records has waited, or its group or its topic has any other news.
+
+// restlessWait is the age from which a record that waits wakes its flow.
+const restlessWait = 10 * time.Second
+
+// IsAtRest reports whether the flow of a cursor keeps up, and therefore has no Flow and no Track.
+func (u *Cursor) IsAtRest() bool { return u.isAtRest }
+
+// HasMoved reports whether the flow of a cursor has shown progress.
+func (u *Cursor) HasMoved() bool {
+	return u.Flow != nil && u.Flow.HasMoved() || u.isAtRest && u.Commits.Count > 0
+}
+
+// isQuiet reports whether a poll shows nothing about a cursor but that its member keeps up.
+func (u *Cursor) isQuiet(began time.Time) bool {
+	b := u.Backlog()
+	isCurrent := b != nil && !u.Committed.IsOld(began) && !u.Partition.End.IsOld(began)
+	isOrdinary := u.Owner != nil && u.queue == nil && len(u.Leaps) == 0 && u.outside == nil
+	if !isCurrent || !isOrdinary || b.Lost > 0 {
+		return false
+	}
+	if b.Method != traffic.Estimated {
+		return u.Committed.V == u.Partition.End.V
+	}
+	age, method := u.TimestampAge(u.Committed.At)
+	return method != "" && age < restlessWait
+}
+
+// news are the groups and topics whose flows must be awake.
+type news struct {
+	groups map[*Group]bool
+	topics map[*Topic]bool
+}
+
+func (n news) add(u *Cursor) { n.groups[u.Group], n.topics[u.Partition.topic] = true, true }
+
+func (n news) has(u *Cursor) bool { return n.groups[u.Group] || n.topics[u.Partition.topic] }
+
+// findNews returns the news of a poll. The flows of a topic wake together, because one can be the successor of another.
+func (c *Cluster) findNews(r *traffic.Round, cursors []*Cursor) news {
+	n := news{map[*Group]bool{}, map[*Topic]bool{}}
+	if r.History != nil { // it needs the tracks
+		for _, g := range r.History.Groups {
+			n.groups[c.Group(g.Name)] = true
+		}
+	}
+	for key := range c.uncommitted {
+		n.groups[key.group] = true
+	}
+	type reading struct {
+		group *Group
+		topic *Topic
+	}
+	for _, same := range lists.GroupBy(cursors, func(u *Cursor) reading { return reading{u.Group, u.Partition.topic} }) {
+		u := same[0]
+		isQuiet := !slices.ContainsFunc(same, func(u *Cursor) bool { return !u.isQuiet(r.Began) })
+		lacksCommits := len(same) < u.Partition.topic.Partitions.V
+		if !isQuiet || lacksCommits || u.Group == nil || c.IsWatched != nil && c.IsWatched(u.Group.Name) {
+			n.add(u)
+		}
+	}
+	return n
+}
+
+// mayRest reports whether a flow that is awake has nothing left that its judge or the rules need.
+func (f *Consumption) mayRest(now time.Time) bool {
+	return now.Sub(f.newsAt) >= traffic.Recent && len(f.Episodes()) == 0 && f.Habits().IsPrompt()
+}
+
+// rest lets the flows rest that have no news, and wakes the others.
+func (c *Cluster) rest(r *traffic.Round, cursors []*Cursor) {
+	isLarge := c.partitions.Len() > manyPartitions
+	var n news
+	if isLarge {
+		n = c.findNews(r, cursors)
+	}
+	for _, u := range cursors {
+		hasNews := !isLarge || n.has(u)
+		if hasNews && u.isAtRest {
+			c.wake(u)
+		}
+		switch {
+		case hasNews && u.Flow != nil:
+			u.Flow.newsAt = r.Ended
+		case !hasNews && (u.Flow == nil || u.Flow.mayRest(r.Ended)):
+			u.leaveFlow()
+			u.isAtRest = true
+		}
+	}
+}
+
+// wake gives a cursor a track, which begins with the poll that first had its offset. Its commits so far are the rhythm of its flow.
+func (c *Cluster) wake(u *Cursor) {
+	u.isAtRest = false
+	c.follow(u, u.Moved, false)
+	if u.Flow != nil {
+		u.Flow.AddPromptPast(u.Commits.First, u.Commits.Last, u.Commits.Count, restlessWait)
+	}
+}
