@@ -44,7 +44,8 @@ func exists(name string) bool {
 }
 
 // Load reads a schema that is given as FILE[#MESSAGE]. The files that it imports are searched
-// from its directory, and from those above it. If there is no such file, the name can be a format.Scalar.
+// from its directory, and from those above it. An Avro schema can use the types of the files beside it. If there
+// is no such file, the name can be a format.Scalar.
 func Load(name string) (*Schema, error) {
 	if s := scalarNamed(name); s != nil && !exists(name) {
 		return s, nil
@@ -63,6 +64,12 @@ func Load(name string) (*Schema, error) {
 	d := Definition{Text: text, Format: map[string]Format{".avsc": Avro, ".proto": Protobuf}[strings.ToLower(filepath.Ext(name))]}
 	if d.Format == "" {
 		d.Format = FormatOf(text)
+	}
+	if d.Format == Avro {
+		d.References, err = siblingsOf(name, text)
+		if err != nil {
+			return nil, err
+		}
 	}
 	size := len(text)
 	s, err := parse(name, d, func(path string) ([]byte, error) {
