@@ -13,7 +13,7 @@ import (
 	"github.com/kscope/kscope/internal/text/prose"
 )
 
-const compactedNote = "records are counted by their offsets, so this compacted topic can have far fewer"
+const compactedNote = "this compacted topic can have far fewer records than offsets"
 
 func ofTopics(c *inventory.Cluster, name string) *Sheet {
 	s := &Sheet{Title: "Topics"}
@@ -27,7 +27,7 @@ func ofTopics(c *inventory.Cluster, name string) *Sheet {
 	}
 	s.Title, s.Problems, s.Records = "Topic "+name, t.Problems, Ref{Record, name}
 	s.Facts = []Fact{
-		{"Partitions", count(len(t.Partitions))}, {"Replicas", count(t.Replicas)}, {"Records", number(t.Records).to(s.Records)},
+		{"Partitions", count(len(t.Partitions))}, {"Replicas", count(t.Replicas)}, {"Offsets", number(t.Records).to(s.Records)},
 		{sizeLabel(t), size(t.Bytes)}, {"Records/s", rate(t)}, {"Newest record", newest(t)},
 		{"Retention", retention(t.Settings)}, {"Problem", health(t.Partitions)},
 	}
@@ -44,7 +44,7 @@ func ofTopics(c *inventory.Cluster, name string) *Sheet {
 // topics returns all topics, with the internal ones last.
 func topics(c *inventory.Cluster) *Table {
 	table := &Table{Title: "Topics", Empty: "No topic is visible.", Columns: []Column{
-		keyColumn("Topic"), right("Partitions", 1), right("Replicas", 5), right("Records", 0), right("Size", 0),
+		keyColumn("Topic"), right("Partitions", 1), right("Replicas", 5), right("Offsets", 0), right("Size", 0),
 		right("Records/s", 3), left("History", 6), right("Newest", 2), right("Retention", 4), left("Problem", 0), nameColumn("Groups", 2),
 	}}
 	for _, isInternal := range []bool{false, true} {
@@ -133,7 +133,7 @@ func health(all []inventory.Partition) Cell {
 func partitions(of *inventory.Topic) *Table {
 	t := &Table{Title: "Partitions", Columns: []Column{
 		keyColumn("Partition"), right("Leader", 0), left("Replicas", 0), left("ISR", 0),
-		right("Start", 3), right("End", 2), right("Records", 0), right("Size", 1),
+		right("Start", 3), right("End", 2), right("Offsets", 0), right("Size", 1),
 	}}
 	for i, p := range of.Partitions {
 		name, leader := link(Record, place(of.Name, p.Index)).at(i), Cell{Text: "none", Tone: Error}
@@ -145,7 +145,7 @@ func partitions(of *inventory.Topic) *Table {
 		t.add(name.Text, name.Ref, name, leader, text(ids(p.Replicas)), inSync,
 			number(p.Start), number(p.End), number(p.Records).to(name.Ref), size(p.Bytes))
 	}
-	return t.withBars("Records")
+	return t.withBars("Offsets")
 }
 
 // readers returns the groups of a topic, with their lag and their problems in that topic.
