@@ -9,6 +9,7 @@ import (
 	"github.com/kscope/kscope/internal/base/lists"
 	"github.com/kscope/kscope/internal/row/content"
 	"github.com/kscope/kscope/internal/value"
+	"github.com/kscope/kscope/internal/value/connect"
 	"github.com/kscope/kscope/internal/value/format"
 )
 
@@ -23,7 +24,7 @@ func (c *checker) checkFormat(p *part, r *Record) error {
 	}
 	s := shape{kind: format.JSON}
 	e := info.encoder
-	if !info.isJSON || len(r.Headers) > 0 {
+	if !info.isJSON || len(r.Headers) > 0 || connect.MayBeWrapped(data) {
 		s = p.shapeOf(&r.Record)
 	}
 	if e != nil && e.HasPrefix() { // the encoder has written a prefix, even if the bytes resemble a number
@@ -35,7 +36,8 @@ func (c *checker) checkFormat(p *part, r *Record) error {
 		isText := s.kind == format.Text || s.kind == format.Empty
 		lacksID := p.hasIDs() && !s.hasSchemaID()
 		topicHasJSON := p.usual[0].kind == format.JSON || p.usual[0].isQuoted
-		isCertain = lacksID || isText && topicHasJSON
+		lacksEnvelope := len(p.usual) == 1 && p.usual[0].isWrapped && !s.isWrapped
+		isCertain = lacksID || lacksEnvelope || isText && topicHasJSON
 	}
 	if !isCertain {
 		proof := c.compareSchema(p, r, s)
@@ -76,6 +78,7 @@ func (c *checker) compareShape(p *part, r *Record, s shape) string {
 	}
 	switch usual := p.usual[0]; {
 	case slices.Contains(p.usual, s), usual.isQuoted && isValid(data):
+	case s.isWrapped && slices.Contains(p.usual, shape{kind: format.JSON, inHeader: s.inHeader}): // an envelope is JSON too
 	case usual == shape{kind: format.Text} && !s.hasSchemaID(): // JSON is text too
 	case usual == shape{kind: format.Binary} && (isCopy || e != nil && e.ID.Kind == value.NoID): // binary data can resemble any format
 	// Some of the newest records have this kind of id, or this very schema.

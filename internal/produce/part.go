@@ -9,6 +9,7 @@ import (
 	"github.com/kscope/kscope/internal/row/content"
 	"github.com/kscope/kscope/internal/text/prose"
 	"github.com/kscope/kscope/internal/value"
+	"github.com/kscope/kscope/internal/value/connect"
 	"github.com/kscope/kscope/internal/value/format"
 	"github.com/kscope/kscope/internal/value/walk"
 )
@@ -132,9 +133,10 @@ func (p *part) infoOf(r *Record) *partInfo {
 
 // shape is the coarse format of a key or value. A consumer that expects one shape usually fails on another.
 type shape struct {
-	kind     format.Kind
-	inHeader bool // a header has the id of the schema
-	isQuoted bool // the text is a string of JSON, with quotes
+	kind      format.Kind
+	inHeader  bool // a header has the id of the schema
+	isQuoted  bool // the text is a string of JSON, with quotes
+	isWrapped bool // the JSON has the envelope of Kafka Connect
 }
 
 // shapeOf returns the shape of a record's key or value, which must not be null.
@@ -144,7 +146,8 @@ func (p *part) shapeOf(r *content.Record) shape {
 	inHeader := slices.ContainsFunc(r.Headers, func(h value.Header) bool { return h.IsAboutSchemaOf(p.isKey) })
 	switch {
 	case isJSON(bytes.TrimPrefix(data, []byte("\ufeff"))):
-		return shape{kind: format.JSON, inHeader: inHeader}
+		_, _, isWrapped := connect.Split(data)
+		return shape{kind: format.JSON, inHeader: inHeader, isWrapped: isWrapped}
 	case inHeader, format.IsShortDouble(data), len(data) == p.numberSize && len(data) > 0 && !wire.IsPrintable(data):
 		return shape{kind: format.Binary, inHeader: inHeader}
 	}
@@ -201,6 +204,8 @@ func (s shape) String() string {
 	switch {
 	case s.inHeader:
 		return s.kind.String() + " with a schema id in the headers"
+	case s.isWrapped:
+		return "JSON with the envelope of Kafka Connect (schema and payload)"
 	case s.isQuoted:
 		return "text in the quotes of JSON"
 	case s.hasSchemaID(), s.kind == format.AvroSingle:

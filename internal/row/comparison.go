@@ -25,6 +25,7 @@ type side struct {
 
 	schema   walk.Meanings // that of the last record
 	meanings []walk.Meaning
+	pattern  *regexp.Regexp // the last one that the operand was for the operator matches
 }
 
 // isOrder reports whether an operator is <, <=, > or >=.
@@ -37,18 +38,27 @@ func (f *Filter) compareField(p ...any) (any, error) {
 	switch op {
 	case "!=":
 		none, isSeveral := a.(several)
-		return !(isSeveral && len(none) == 0) && !f.judgeRecord(c, "==", a, b).Holds, nil
+		return !(isSeveral && len(none) == 0) && !f.holdsFor(c, "==", a, b), nil
 	case "matches":
-		if text := compare.Text(b); f.pattern == nil || f.pattern.String() != text {
+		if text := compare.Text(b); c.right.pattern == nil || c.right.pattern.String() != text {
 			var err error
-			f.pattern, err = regexp.Compile(text)
+			c.right.pattern, err = regexp.Compile(text)
 			if err != nil {
 				return false, err
 			}
 		}
-		b = f.pattern
+		b = c.right.pattern
 	}
-	return f.judgeRecord(c, op, a, b).Holds, nil
+	return f.holdsFor(c, op, a, b), nil
+}
+
+// holdsFor is judgeRecord for the filter itself, which notes operands whose types do not fit.
+func (f *Filter) holdsFor(c *fieldComparison, op string, a, b any) bool {
+	result := f.judgeRecord(c, op, a, b)
+	if !result.IsSound && a != nil && b != nil {
+		f.doubtComparison(c, op, a, b)
+	}
+	return result.Holds
 }
 
 // judgeRecord applies an operator to the values of a comparison in the current record, in all of their forms.
@@ -73,7 +83,7 @@ func (f *Filter) withMeanings(s *side, v any) any {
 	if part == nil {
 		return v
 	}
-	schema, steps := part.SchemaAt(s.field.steps)
+	schema, steps := f.Decoder.SchemaAt(part, s.field.steps)
 	if schema == nil {
 		return v
 	}
@@ -207,6 +217,9 @@ func kindsOf(kinds []string, v any) []string {
 	case meantList:
 		return kindsOf(kinds, v.list)
 	case *literal:
+		if slices.Contains(v.values, nil) {
+			return kinds
+		}
 		if number, ok := v.values[0].(json.Number); ok {
 			return kindsOf(kinds, number)
 		}

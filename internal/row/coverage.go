@@ -26,6 +26,9 @@ type Coverage struct {
 	mu    sync.Mutex
 	paths pathSet  // of the first records
 	told  []string // by NewNotes
+
+	unjudged Unjudged
+	total    int // the records that unjudged is about
 }
 
 type coveredPart struct {
@@ -41,9 +44,9 @@ func (f *Filter) NewCoverage() *Coverage {
 		return nil
 	}
 	paths, _ := f.Shown()
-	paths = lists.Where(paths, func(p Path) bool { return p.field.steps != nil && p.field.hasParts() })
+	paths = lists.Where(paths, func(p Path) bool { return p.field.steps != nil && p.field.hasParts() || p.field.name == "op" })
 	compared := f.coveredComparisons()
-	if paths == nil && compared == nil {
+	if paths == nil && compared == nil && f.calculations == nil {
 		return nil
 	}
 	c := &Coverage{decoder: f.Decoder, parts: make([]coveredPart, len(paths)), compared: compared}
@@ -99,8 +102,26 @@ func (c *Coverage) Add(r *content.Record) {
 		c.sampled.Add(1)
 		c.mu.Lock()
 		defer c.mu.Unlock()
-		c.paths.addRecord(picker, r)
+		c.paths.addRecord(picker, r, slices.ContainsFunc(c.rootsOfParts(), isOfRow))
 	}
+}
+
+func (c *Coverage) rootsOfParts() (names []string) {
+	for i := range c.parts {
+		names = append(names, c.parts[i].field.name)
+	}
+	return names
+}
+
+// SetUnjudged sets the records that the filter could not read or compare, among a total of records.
+func (c *Coverage) SetUnjudged(u Unjudged, total int) {
+	if c == nil || u == nil {
+		return
+	}
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	c.unjudged = append(c.unjudged[:0], u...)
+	c.total = total
 }
 
 // lacksName reports whether a value is plain JSON without the last name of a path. A search for a rare field thus
@@ -122,13 +143,26 @@ func (c *Coverage) Missing() (names []string) {
 }
 
 // Notes returns a sentence for each part that is missing, with the similar ones that records have, and for each
-// comparison that their types never allow.
-func (c *Coverage) Notes() (all []string) {
-	if !c.IsOpen() || c.sampled.Load() == 0 {
+// comparison that their types never allow. Further sentences count the other records that the filter could not judge.
+func (c *Coverage) Notes() []string {
+	if c == nil {
 		return nil
 	}
 	c.mu.Lock()
 	defer c.mu.Unlock()
+	isUntold := func(count obstacleCount) bool {
+		return !slices.ContainsFunc(c.compared, func(covered *coveredComparison) bool {
+			return covered.field().typed == count.field && covered.note() != ""
+		})
+	}
+	return append(c.notesAboutAll(), Unjudged(lists.Where(c.unjudged, isUntold)).Notes(c.total, "the filter")...)
+}
+
+// notesAboutAll returns the Notes that hold for all records.
+func (c *Coverage) notesAboutAll() (all []string) {
+	if !c.IsOpen() || c.sampled.Load() == 0 {
+		return nil
+	}
 	for i := range c.parts {
 		p := &c.parts[i]
 		if p.isFound.Load() {

@@ -32,7 +32,7 @@ func TestReasons(t *testing.T) {
 		`key:/a.*/`:                 `'key matches "a.*"'`,
 		`value.late contains "a*b"`: `'value.late matches "a.*b"'`,
 		`ord*7`:                     `'key matches "ord.*7" || value matches "ord.*7"'`,
-		`key like "ab%"`:            `'key matches "^ab"'`,
+		`key like "ab%"`:            `the filter was read as key startsWith "ab"`,
 		`key ~ "a"`:                 `'key matches "a"'`,
 		`key:/shop?id=1`:            "the filter was read as (key",
 		`20% off`:                   "the filter was read as (the text",

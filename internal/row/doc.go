@@ -28,4 +28,9 @@
 // package compare has the rules for types. A comparison that they do not allow is false, and a [Coverage] names it:
 //
 //	value.customer.id == 7 || value.items[*].price > 100
+//
+// A record that a filter could not read or compare has an [Obstacle], and [Unjudged] counts such records. The fields row, old and op
+// read a value as Kafka Connect and Debezium mean it; see content.Row. Package dialect translates the words of SQL and jq first:
+//
+//	op = 'update' AND row.balance - old.balance BETWEEN 100 AND 200
 package row

@@ -4,20 +4,17 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
-	"regexp"
 	"slices"
 	"strconv"
 	"strings"
 	"time"
 
 	"github.com/expr-lang/expr"
-	"github.com/expr-lang/expr/builtin"
-	"github.com/expr-lang/expr/file"
 	"github.com/expr-lang/expr/vm"
 
 	"github.com/kscope/kscope/internal/base/lazy"
 	"github.com/kscope/kscope/internal/row/content"
-	"github.com/kscope/kscope/internal/text/prose"
+	"github.com/kscope/kscope/internal/row/dialect"
 	"github.com/kscope/kscope/message"
 	"github.com/kscope/kscope/record"
 	"github.com/kscope/kscope/tape"
@@ -49,14 +46,17 @@ type Filter struct {
 	searches []search
 	literals []*literal
 	fields   []recordField
-	pattern  *regexp.Regexp // the last one that a field of a record was compared with
 
-	comparisons []fieldComparison
-	now         time.Time // from which times such as -2h count
+	comparisons  []fieldComparison
+	calculations []fieldComparison
+	now          time.Time // from which times such as -2h count
 
 	hasRecords      bool // names such as key are fields of records
 	hasRecordLabels bool // a term such as key:order-7 has one
 	isPhrase        bool // the whole text is searched for
+
+	unjudged Unjudged // among the records that MatchesExchange has tried
+	tried    int
 
 	row    *Row
 	named  []byte // the names of row that a search reads; empty until one does
@@ -68,7 +68,7 @@ type Filter struct {
 // fields of messages.
 type Bodies func(response bool) tape.Value
 
-// NewFilter compiles an expression. The error has the place in the text and suggests
+// NewFilter compiles an expression, which can have the words of SQL and jq. The error has the place in the text and suggests
 // names for misspelled fields.
 func NewFilter(c *message.Codec, text string) (*Filter, error) {
 	// A valid expression about the row has no words or fields of records, although its variables
@@ -77,6 +77,30 @@ func NewFilter(c *message.Codec, text string) (*Filter, error) {
 	if f.compile(text) == nil {
 		return f, nil
 	}
+	translated := dialect.Translate(text, isFieldName)
+	f, err := newRecordFilter(c, translated.Text)
+	if err != nil && translated.Text != text && !translated.HasComparison {
+		if pasted, err := newRecordFilter(c, text); err == nil && pasted.Doubt != "" {
+			return pasted, nil
+		}
+	}
+	if placed, ok := errors.AsType[*placedError](err); ok {
+		placed.character = translated.Origin(placed.character-1) + 1
+	}
+	if err == nil && translated.Column != "" {
+		f.Doubt = cmp.Or(f.Doubt, "it is read as words") + "; for a field of the value, write value." + translated.Column
+	}
+	return f, err
+}
+
+// isFieldName reports whether a word is the name or the path of a field.
+func isFieldName(word string) bool {
+	return token{text: word}.isField() || rowPath().MatchString(word) || word == "op" || word == "size"
+}
+
+// newRecordFilter is NewFilter for a text that can have words and the fields of records.
+func newRecordFilter(c *message.Codec, text string) (*Filter, error) {
+	f := &Filter{}
 	empty := Filter{
 		Decoder: content.NewDecoder(c, nil, false), codec: c, walker: record.NewWalker(&c.Records.Codecs),
 		hasRecords: true, text: text,
@@ -86,7 +110,7 @@ func NewFilter(c *message.Codec, text string) (*Filter, error) {
 	f.parse(tokens, 0)
 	err := f.compile(text)
 	if quoted := withQuotedValue(text); err != nil && quoted != "" {
-		if f, err := NewFilter(c, quoted); err == nil {
+		if f, err := newRecordFilter(c, quoted); err == nil {
 			f.Doubt = "it is no valid expression, so it is read as " + quoted
 			return f, nil
 		}
@@ -129,6 +153,8 @@ func (f *Filter) compile(text string) error {
 		expr.Function("compareField", f.compareField, new(func(string, any, any, int) bool)),
 		expr.Function("literal", indexed(f.literals, func(l **literal) *literal { return *l }), new(func(int) any)),
 		expr.Function("either", func(p ...any) (any, error) { return several{p[0], p[1]}, nil }, new(func(any, any) any)),
+		expr.Function("calculate", f.calculate, new(func(any, any, int) any)),
+		expr.Function("listOf", listOf, new(func(any) any)),
 		expr.Function("fieldLength", fieldLength, new(func(any) int)),
 	}
 	for _, o := range slices.Concat(overloads, f.timeOverloads()) {
@@ -193,7 +219,11 @@ func (f *Filter) MatchesExchange(r *Row, bodies Bodies, messages func() Messages
 		if f.Decoder.LacksSchema(record) {
 			f.Undecoded++
 		}
-		if matches, err = f.run(); matches || err != nil {
+		matches, err = f.run()
+		f.tried++
+		f.unjudged.Add(f.Obstacle(), record, matches)
+		f.Coverage.SetUnjudged(f.unjudged, f.tried)
+		if matches || err != nil {
 			return matches, err
 		}
 		none = false
@@ -299,72 +329,6 @@ func (f *Filter) expansion(text string, m []int) (string, error) {
 		return strconv.FormatFloat(n*size, 'f', -1, 64), nil
 	}
 	return fmt.Sprintf("duration(%q)", group(0)), nil
-}
-
-// describe returns an error of the compiler with its place in the original text.
-func describe(err error, text string, places []place) error {
-	var e *file.Error
-	if !errors.As(err, &e) {
-		return errors.New("filter: " + withoutGo(err.Error()))
-	}
-	at := e.From
-	for _, p := range slices.Backward(places) {
-		if e.From >= p.from {
-			at += p.shift
-			break
-		}
-	}
-	message := withoutGo(e.Message)
-	if hint := withOwnOperator(text); hint != "" {
-		message = "unknown operator" + hint
-	} else if strings.HasSuffix(message, `Operator("=")`) {
-		message = "expected ==, found =" + cmp.Or(asFilter(strings.ReplaceAll(text, " = ", "=")), quotesHint(text))
-	} else if strings.HasPrefix(message, "unexpected token") || strings.HasPrefix(message, "unrecognized character") {
-		message += quotesHint(text)
-	}
-	name, isUnknown := strings.CutPrefix(e.Message, "unknown name ")
-	if strings.Contains(e.Message, "func(") { // the language has functions such as duration and count
-		for _, m := range uncalled().FindAllStringSubmatchIndex(text, -1) {
-			if m[2] >= 0 && slices.Contains(builtin.Names, text[m[2]:m[3]]) && find(text[m[2]:m[3]]) == nil {
-				at, name, isUnknown = m[2], text[m[2]:m[3]], true
-			}
-		}
-	}
-	reason := errors.New(message)
-	if isUnknown {
-		reason = &unknownFieldError{name: name}
-	}
-	return &placedError{min(max(at, 0), len(text)) + 1, reason}
-}
-
-// quotesHint returns a hint for a filter with invalid syntax, or "" if it has quotes already.
-func quotesHint(text string) string {
-	if strings.Contains(text, `"`) {
-		return ""
-	}
-	return "; a text with spaces or operators needs double quotes"
-}
-
-// uncalled matches a text in quotes and, outside of those, a name without arguments.
-var uncalled = lazy.Compile(quoted + `|\b([a-zA-Z]+)\s*(?:[=!<>&|)]|$)`)
-
-// condition matches a comparison as kscope decode --where has it.
-var condition = lazy.Compile(`^([a-zA-Z]+)=([\w.-]+)$`)
-
-// asFilter returns a hint with the filter for conditions such as api=Produce, or "".
-func asFilter(text string) string {
-	var terms []string
-	for word := range strings.FieldsSeq(text) {
-		m := condition().FindStringSubmatch(word)
-		if m == nil || find(m[1]) == nil && !isRecordField(m[1]) {
-			return ""
-		}
-		if d := find(m[1]); d == nil && m[1] != "offset" || d != nil && strings.HasPrefix(d.Type, "text") {
-			m[2] = strconv.Quote(m[2])
-		}
-		terms = append(terms, m[1]+" == "+m[2])
-	}
-	return "; write " + prose.Command(strings.Join(terms, " && "))
 }
 
 // overload lets an operator compare a field of several values with a single one, or a time with

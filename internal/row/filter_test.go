@@ -69,7 +69,6 @@ func TestFilterErrors(t *testing.T) {
 		`topic > 3`:                    "mismatched types texts and number",
 		`partition == "a"`:             "mismatched types numbers and text",
 		`durationMs > "x"`:             "mismatched types duration and text",
-		`api = Fetch`:                  `write 'api == "Fetch"'`,
 		`len(api)`:                     "expected true or false",
 		`topik contains "x"`:           "unknown field topik; did you mean topic?",
 		`vaule == "x"`:                 "unknown field vaule; did you mean value?",
@@ -78,9 +77,8 @@ func TestFilterErrors(t *testing.T) {
 		`key == a offset > 5`:          "character 10: unexpected token",
 		`key:a|b && paid`:              "needs double quotes",
 		`Order(id=5, client=bob)`:      "needs double quotes",
-		`key=a`:                        `write 'key == "a"'`,
-		`api = "Fetch"`:                "character 5: expected ==, found =",
-		`api == `:                      "unexpected token EOF",
+		`api=Fetch version=4`:          `write 'api == Fetch && version=4'`,
+		`api == `:                      "the filter ends too early",
 	} {
 		_, err := row.NewFilter(message.New(catalog.Builtin(), ""), text)
 		if err == nil || !strings.Contains(err.Error(), want) {

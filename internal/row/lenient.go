@@ -25,21 +25,32 @@ func (l lenient) Visit(node *ast.Node) {
 	case *ast.UnaryNode:
 		if n.Operator == "!" || n.Operator == "not" {
 			l.condition(&n.Node)
+		} else {
+			l.calculation(node, n.Operator, &ast.IntegerNode{}, n.Node)
+		}
+	case *ast.CallNode:
+		if arguments := argumentsOf(n, "length"); arguments != nil {
+			l.function(node, "length", arguments)
 		}
 	case *ast.BuiltinNode:
 		l.builtin(node, n)
+		l.function(node, n.Name, n.Arguments)
 	case *ast.BinaryNode:
 		switch n.Operator {
 		case "&&", "||", "and", "or":
 			l.condition(&n.Left)
 			l.condition(&n.Right)
 		case "==", "!=", "<", "<=", ">", ">=":
-			if l.fieldOf(n.Left) == nil && l.fieldOf(n.Right) != nil {
+			if !l.isOfRecord(n.Left) && l.isOfRecord(n.Right) {
 				n.Operator, n.Left, n.Right = compare.Mirrored(n.Operator), n.Right, n.Left
 			}
 			l.comparison(node, n.Operator, n.Left, n.Right)
 		case "in", "contains", "startsWith", "endsWith", "matches":
 			l.comparison(node, n.Operator, n.Left, n.Right)
+		default:
+			if slices.Contains(arithmetic, n.Operator) {
+				l.calculation(node, n.Operator, n.Left, n.Right)
+			}
 		}
 	}
 }
@@ -70,12 +81,18 @@ func (l lenient) builtin(node *ast.Node, n *ast.BuiltinNode) {
 	if ok && ast.Find(predicate.Node, isPredicate) == nil { // an inner one has elements of its own
 		l.list = l.fieldOf(n.Arguments[0])
 		ast.Walk(&predicate.Node, l)
+		if slices.Contains([]string{"any", "all", "none", "one", "count", "filter"}, n.Name) {
+			l.condition(&predicate.Node)
+		}
+	}
+	if ok {
+		n.Arguments[0] = callOf("listOf", n.Arguments[0])
 	}
 }
 
 // comparison replaces an operator if one of its operands is a part of a record.
 func (l lenient) comparison(node *ast.Node, op string, left, right ast.Node) {
-	if l.fieldOf(left) == nil && l.fieldOf(right) == nil {
+	if !l.isOfRecord(left) && !l.isOfRecord(right) {
 		return
 	}
 	l.keepDigits(&right)

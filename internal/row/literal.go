@@ -64,8 +64,11 @@ func newLiteral(typed string) *literal {
 			l.equals = append(l.equals, compare.Text(content.Field{Result: value.Result{JSON: []byte(text)}}.Any()))
 		}
 	}
-	if typed == "null" {
+	switch lower := strings.ToLower(typed); {
+	case lower == "null":
 		l.values = append(l.values, nil)
+	case lower != typed && (lower == "true" || lower == "false"):
+		l.add(lower == "true")
 	}
 	return l
 }
@@ -124,12 +127,19 @@ func (l *literal) matchesOtherwise(op string, v any) bool {
 func (f *Filter) judgeForms(op string, field *recordField, operand any) compare.Result {
 	part := f.partOf(field)
 	if part != nil && field.steps == nil {
-		if result := judgeScalars(op, part, operand); result.Holds || isOrder(op) {
+		if result := judgeScalars(op, part, operand); result.Holds || isOrder(op) && part.JSON == nil {
 			return result
 		}
 	}
-	if f.record.Record == nil || isOrder(op) || !f.holdsForForm(op, field, operand) {
+	if f.record.Record == nil {
 		return compare.Result{}
+	}
+	var meant compare.Result
+	if field.steps == nil {
+		meant = f.judgeMeant(op, field, operand)
+	}
+	if meant.Holds || isOrder(op) || !f.holdsForForm(op, field, operand) {
+		return meant
 	}
 	return compare.Sound(true)
 }

@@ -8,6 +8,7 @@ import (
 
 	"github.com/expr-lang/expr"
 
+	"github.com/kscope/kscope/internal/row/compare"
 	"github.com/kscope/kscope/internal/row/content"
 )
 
@@ -27,7 +28,7 @@ func (f *Filter) coveredComparisons() (all []*coveredComparison) {
 		if c.op == "!=" {
 			c.op = "=="
 		}
-		if c.isTyped() {
+		if c.field() != nil && c.isTyped() {
 			all = append(all, &coveredComparison{fieldComparison: c, constant: constant, name: lastName(c.field())})
 		}
 	}
@@ -41,7 +42,9 @@ func (f *Filter) coveredComparisons() (all []*coveredComparison) {
 	}
 	for _, t := range slices.Concat(f.searches...) {
 		for i := range t.equals {
-			add(t.equals[i].comparison, t.equals[i].value)
+			if !t.equals[i].isPlace {
+				add(t.equals[i].comparison, t.equals[i].value)
+			}
 		}
 	}
 	return all
@@ -61,7 +64,7 @@ func (f *Filter) constantOf(source string) any {
 	return v
 }
 
-// field returns the first operand that is a part of a record.
+// field returns the first operand that is a part of a record, or nil.
 func (c *fieldComparison) field() *recordField {
 	if c.left.field != nil {
 		return c.left.field
@@ -72,7 +75,7 @@ func (c *fieldComparison) field() *recordField {
 // isTyped reports whether the comparison needs certain types. Whole keys, values and headers can equal anything, by their bytes.
 func (c *fieldComparison) isTyped() bool {
 	field := c.field()
-	isInner := field.steps != nil && (field.name == "key" || field.name == "value")
+	isInner := field.steps != nil && field.isInPart()
 	return field.hasParts() && isOrder(c.op) || isInner && (c.op == "==" || c.op == "in")
 }
 
@@ -89,7 +92,7 @@ func (c *Coverage) try(covered *coveredComparison, picker *Picker, r *content.Re
 		return f.valueOf(s.field)
 	}
 	a, b := operand(&own.left), operand(&own.right)
-	if a == nil || b == nil {
+	if a == nil || b == nil || compare.IsNaN(a) {
 		return
 	}
 	if f.judgeRecord(&own, own.op, a, b).IsSound {

@@ -50,13 +50,17 @@ func (f *Filter) parseOperands(from, to int) {
 // operand returns the clause for what a field is compared with, or "" if the language has the same meaning
 // for it. Unless the comparison is a whole condition, both can be parts of a calculation.
 func (f *Filter) operand(field, typed string, isWhole bool) (source, reading string) {
-	text, isLiteral := strconv.Quote(typed), isWhole && isRecordField(field)
+	text, isLiteral := strconv.Quote(typed), isWhole && takesLiterals(field)
 	name := find(strings.TrimPrefix(typed, "-"))
 	switch {
 	case isQuoted(typed) && isLiteral:
 		return f.addLiteral(newLiteral(typed), "nil"), typed
 	case isQuoted(typed), typed == "nil", strings.Contains(f.text, "let "+strings.TrimPrefix(typed, "-")):
 		return "", ""
+	case rowPath().MatchString(typed) && (isOfRow(field) || !isWhole && takesLiterals(field)):
+		return "", ""
+	case rowPath().MatchString(typed) && isLiteral: // it can also be a text, such as old.example.com
+		return f.addLiteral(newLiteral(typed), typed+" ?? "+text), typed
 	case isLiteral && name != nil && strings.HasSuffix(name.Type, "s"): // no part of a record equals a list of names
 		return f.addLiteral(newLiteral(typed), "nil"), text
 	case name != nil || isRecordField(typed) || computed().MatchString(typed):
@@ -98,5 +102,8 @@ func isText(field string) bool {
 	if d := find(field); d != nil {
 		return strings.HasPrefix(d.Type, "text")
 	}
-	return isRecordField(field) && field != "offset"
+	return takesLiterals(field) && field != "offset"
 }
+
+// takesLiterals reports whether a field is one of records, whose operands can be typed or pasted in any form.
+func takesLiterals(field string) bool { return isRecordField(field) || isOfRow(field) }

@@ -121,7 +121,7 @@ func isNamedOperator(word string) bool {
 // arePlain reports whether tokens are words to search for, and not an expression.
 func arePlain(tokens []token) bool {
 	first, last := tokens[0], tokens[len(tokens)-1]
-	hasOperand := first.isField() || first.isValue() || last.isField() || last.isValue()
+	hasOperand := first.isField() || rowPath().MatchString(first.text) || first.isValue() || last.isField() || last.isValue()
 	for i, t := range tokens {
 		switch {
 		case t.label != "" || t.isValue():

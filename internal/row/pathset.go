@@ -42,8 +42,11 @@ func (p knownPath) child(name string) knownPath {
 	return knownPath{p.text + step, append(slices.Clip(p.names), name)}
 }
 
-func (s *pathSet) addRecord(p *Picker, r *content.Record) {
+func (s *pathSet) addRecord(p *Picker, r *content.Record, withRows bool) {
 	root := func(name string) knownPath { return knownPath{name, []string{name}} }
+	if withRows {
+		s.addInner(root("row"), p.Row().New.Any(), 0)
+	}
 	s.addInner(root("value"), p.Value().Any(), 0)
 	s.addInner(root("key"), p.Key().Any(), 0)
 	for _, h := range r.Headers[:min(len(r.Headers), mostPaths)] {

@@ -20,6 +20,9 @@ func RecordFields() []Field {
 		{"key", "text", "key of a record, or a part of it, such as key.id"},
 		{"value", "text", "value of a record, or a part of it, such as value.customer.id or value.items[*].sku"},
 		{"headers", "texts", `names and values of the headers of a record; headers.NAME or headers["NAME"] is one value`},
+		{"row", "text", "column of the row in a record, such as row.total, with the types of Kafka Connect and Debezium"},
+		{"old", "text", "column of the row before a change of Debezium, such as old.total"},
+		{"op", "text", "kind of a change of Debezium: insert, update, delete, snapshot, truncate or message"},
 		{"offset", "number", "offset of a record in its partition"},
 		{"producer", "text", "client that produced a record"},
 		{"size", "number", "bytes of the key, value and headers of a record, without compression"},
@@ -29,7 +32,7 @@ func RecordFields() []Field {
 }
 
 // recordPattern matches a field of a record with its path.
-const recordPattern = `\b(key|value|headers|header|offset|producer|size|valueFormat|valueSchemaId)\b((?:` + stepPattern + `)*)`
+const recordPattern = `\b(key|value|headers|header|offset|producer|size|valueFormat|valueSchemaId|row|old|op)\b((?:` + stepPattern + `)*)`
 
 // stepPattern matches a step of a path.
 const stepPattern = `\.[\pL\pN_-]+|\[(?:\*|\d+|` + quoted + `)\]`
@@ -38,12 +41,12 @@ var stepSyntax = lazy.Compile(stepPattern)
 
 // isMeasure reports whether a field of a record describes its contents.
 func isMeasure(name string) bool {
-	return name == "size" || name == "valueFormat" || name == "valueSchemaId"
+	return name == "size" || name == "valueFormat" || name == "valueSchemaId" || name == "op"
 }
 
-// isRecordField leaves out size, because that word is common in pasted texts and in the values that fields are compared with.
+// isRecordField leaves out size and the fields of rows, because these words are common in pasted texts and in the values that fields are compared with.
 func isRecordField(name string) bool {
-	return name != "size" && slices.ContainsFunc(RecordFields(), func(f Field) bool { return f.Name == name })
+	return name != "size" && !isOfRow(name) && slices.ContainsFunc(RecordFields(), func(f Field) bool { return f.Name == name })
 }
 
 // recordField is a field of a record with the steps of a path: names, indexes, or * for all elements.
@@ -70,9 +73,25 @@ type current struct {
 	text            []byte
 	decoded         [2]content.Field // the key and the value
 	isDecoded       [2]bool
+
+	meant  []byte // see Filter.meantText
+	row    content.Row
+	hasRow bool
+
+	repaired     content.Field // see Filter.readable
+	repairedFrom *content.Field
+	isRepaired   bool
+
+	obstacle Obstacle
 }
 
-func (c *current) set(r *content.Record) { c.Record, c.text, c.isDecoded = r, c.text[:0], [2]bool{} }
+func (c *current) set(r *content.Record) {
+	c.Record, c.text, c.isDecoded = r, c.text[:0], [2]bool{}
+	c.meant = c.meant[:0]
+	c.hasRow = false
+	c.repairedFrom = nil
+	c.obstacle = Obstacle{}
+}
 
 func (c *current) searched(d *content.Decoder) []byte {
 	if len(c.text) == 0 {
@@ -106,8 +125,13 @@ func (f *Filter) valueOf(field *recordField) any {
 		return several{}
 	}
 	switch field.name {
-	case "key", "value":
-		return f.inside(f.partOf(field), field.steps)
+	case "key", "value", "row", "old":
+		return f.inside(f.partOf(field), field)
+	case "op":
+		if name := f.tableRow().Op.Name; name != "" {
+			return name
+		}
+		return nil
 	case "producer":
 		return c.Producer
 	case "size":
@@ -139,7 +163,7 @@ func (f *Filter) valueOf(field *recordField) any {
 	return all
 }
 
-// partOf returns the key or the value of the current record for a field in it, or else nil.
+// partOf returns the key, the value or a row of the current record for a field in it, or else nil.
 func (f *Filter) partOf(field *recordField) *content.Field {
 	c := &f.record
 	switch {
@@ -148,21 +172,42 @@ func (f *Filter) partOf(field *recordField) *content.Field {
 		return c.field(0, f.Decoder.Key)
 	case field.name == "value":
 		return c.field(1, f.Decoder.Value)
+	case field.name == "row":
+		return &f.tableRow().New
+	case field.name == "old":
+		return &f.tableRow().Old
 	}
 	return nil
 }
 
 // inside returns the part of a key or value that a path leads to, or nil. The paths that lead to one without a schema still do:
 // the numbers of Protobuf's fields, and those in JSON that does not fit the schema.
-func (f *Filter) inside(part *content.Field, steps []string) any {
-	v := descend(part.At(steps))
-	if v != nil || len(steps) == 0 || part.JSON != nil && namesIn(steps[:1]) != nil {
+func (f *Filter) inside(part *content.Field, field *recordField) any {
+	steps := field.steps
+	if len(steps) == 0 {
+		return part.Any()
+	}
+	part = f.readable(part)
+	outer, rest := part.At(steps)
+	v := descend(outer, rest)
+	if v != nil {
 		return v
 	}
-	if bare, ok := f.Decoder.Bare(*part); ok {
-		return descend(bare.At(steps))
+	hasNames := namesIn(steps[:1]) != nil
+	if part.IsStructured() && hasNames {
+		if text, _ := outer.(string); !strings.HasPrefix(text, "{") && !strings.HasPrefix(text, "[") {
+			f.doubtPath(field, outer)
+		}
+		return nil
 	}
-	return nil
+	bare, ok := f.Decoder.Bare(*part)
+	if ok && (part.JSON == nil || !hasNames) {
+		v = descend(bare.At(steps))
+	}
+	if hasNumbers := part.Fields != nil && !hasNames; v == nil && !part.IsStructured() && !bare.IsStructured() && !hasNumbers {
+		f.doubtPart(part, field.name == "key")
+	}
+	return v
 }
 
 // insideHeaders returns the parts of headers that a path leads to, or nil. Names can have dots, so it begins with
@@ -193,6 +238,10 @@ func descend(v any, steps []string) any {
 	switch v := v.(type) {
 	case content.Large:
 		return descendLarge(v, steps)
+	case string: // such as a column with the type JSON
+		if inner, ok := (&content.Field{Bytes: []byte(v)}).Repaired(); ok {
+			return descend(inner.At(steps))
+		}
 	case map[string]any:
 		return descend(v[steps[0]], steps[1:])
 	case []any:

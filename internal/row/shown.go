@@ -32,9 +32,12 @@ func ParsePath(name string) (Path, bool) {
 	return Path{Name: name, field: field}, field.steps == nil || field.hasParts()
 }
 
-// hasParts reports whether the field is the key, the value or the headers.
+// HasParts reports whether the path can lead to an object.
+func (p *Path) HasParts() bool { return p.field.hasParts() }
+
+// hasParts reports whether the field is the key, the value, a row or the headers.
 func (f *recordField) hasParts() bool {
-	return slices.Contains([]string{"key", "value", "headers", "header"}, f.name)
+	return slices.Contains([]string{"key", "value", "headers", "header", "row", "old"}, f.name)
 }
 
 // Shown returns what a list needs to show why a filter, which may be nil, has selected a record: the parts that it
@@ -59,7 +62,7 @@ func (f *Filter) Shown() (parts []Path, words []string) {
 	}
 	for _, t := range slices.Concat(f.searches...) {
 		switch {
-		case t.equals == nil:
+		case t.equals == nil, t.equals[0].isPlace && t.equals[0].field.hasParts():
 			for _, form := range t.word.forms {
 				words = append(words, string(form))
 			}
@@ -117,18 +120,14 @@ func (p *Picker) Key() *content.Field { return p.filter.record.field(0, p.filter
 func (p *Picker) Value() *content.Field { return p.filter.record.field(1, p.filter.Decoder.Value) }
 
 // Pick returns a part as content.Field.Any does, or nil if the record lacks it. Several values are one text with commas.
-func (p *Picker) Pick(part *Path) any {
-	var all []any
-	var collect func(any) bool
-	collect = func(v any) bool {
-		if some, ok := v.(alternatives); ok {
-			some.has(collect)
-		} else if v != nil {
-			all = append(all, v)
-		}
-		return false
+func (p *Picker) Pick(part *Path) any { return joined(p.filter.valueOf(&part.field)) }
+
+// joined returns several values as one text with commas, and another value as it is.
+func joined(v any) any {
+	if _, isSeveral := v.(alternatives); !isSeveral {
+		return v
 	}
-	collect(p.filter.valueOf(&part.field))
+	all := slices.DeleteFunc(valuesIn(v), func(v any) bool { return v == nil })
 	switch len(all) {
 	case 0:
 		return nil

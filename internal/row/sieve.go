@@ -41,6 +41,8 @@ func (f *Filter) requiredByTerm(t *term) string {
 	switch {
 	case len(t.word.forms) > 1 || f.names(t.word.forms[0]):
 		return ""
+	case t.equals != nil && t.equals[0].isPlace:
+		return ""
 	case t.equals != nil: // the word has the value too
 		return t.equals[0].value.requiredIn(&t.equals[0].field)
 	}
@@ -52,10 +54,21 @@ func (l *literal) requiredIn(field *recordField) string {
 	isOneText := len(l.values) == 1 && l.values[0] == l.text && l.result == nil && l.equals == nil
 	isNumber := len(field.steps) > 0 && compare.IsDecimal(l.text) // which has many forms
 	_, isTime := timetext.Parse(l.text, time.Local)               // likewise
-	if field.name != "key" && field.name != "value" || !isOneText || isNumber || isTime {
+	if !field.isInPart() || !isOneText || isNumber || isTime {
 		return ""
 	}
 	return content.Searchable(l.text)
+}
+
+// isInPart reports whether a field is the key or the value, or is inside of one.
+func (f *recordField) isInPart() bool {
+	return f.name == "key" || f.name == "value" || f.name == "row" || f.name == "old"
+}
+
+// HasPaths reports whether the filter names a field inside of the value.
+func (f *Filter) HasPaths() bool {
+	paths, _ := f.Shown()
+	return slices.ContainsFunc(paths, func(p Path) bool { return p.field.isInPart() && p.field.name != "key" })
 }
 
 // argumentsOf returns nil unless a node calls a function.
@@ -107,6 +120,6 @@ func (f *Filter) lacking(has func(field string) bool) (name string) {
 
 // isStored reports whether the records of a topic have a field.
 func isStored(field string) bool {
-	all := []string{"key", "value", "headers", "offset", "topics", "partitions", "time", "compression"}
+	all := []string{"key", "value", "headers", "row", "old", "op", "offset", "topics", "partitions", "time", "compression"}
 	return slices.Contains(all, canonical(field))
 }

@@ -1,6 +1,7 @@
 package row
 
 import (
+	"cmp"
 	"slices"
 	"strconv"
 	"strings"
@@ -23,7 +24,7 @@ type equality struct {
 	label string
 	field recordField
 	value *literal
-	// isPlace is set for the parts of orders/2@41, which have to hold for the same record.
+	// isPlace is set for the parts of orders/2@41, which have to hold for the same record, and for a lone path such as row.paid.
 	isPlace    bool
 	comparison fieldComparison
 }
@@ -42,7 +43,9 @@ func (f *Filter) parseSearchTerm(from token) term {
 	}
 	if from.label != "" {
 		require(from.label, from.text[len(from.label)+len(":"):])
-		f.hasRecordLabels = f.hasRecordLabels || isRecordField(t.equals[0].field.name)
+		f.hasRecordLabels = f.hasRecordLabels || takesLiterals(t.equals[0].field.name)
+	} else if m := lonePath().FindStringSubmatch(from.text); m != nil {
+		require(cmp.Or(m[1], "value")+m[2], "true")
 	} else if m := placeSyntax().FindStringSubmatch(from.text); m != nil && m[1] != m[0] {
 		require("topic", m[1])
 		require("partition", m[2])
@@ -92,7 +95,10 @@ func (f *Filter) differs(e *equality) bool {
 	case "api":
 		return r.API != text
 	}
-	return !f.judgeRecord(&e.comparison, "==", f.valueOf(&e.field), e.value).Holds
+	if e.isPlace && e.field.hasParts() { // the word is probably no path, so the records are not at fault
+		defer func(before Obstacle) { f.record.obstacle = before }(f.record.obstacle)
+	}
+	return !f.holdsFor(&e.comparison, "==", f.valueOf(&e.field), e.value)
 }
 
 // readingOf describes a search.

@@ -25,8 +25,8 @@ var (
 	// tokenSyntax matches a text in quotes, a bracket, an operator or a word. A word can have an apostrophe.
 	tokenSyntax = lazy.Compile(`^(?:` + quoted + `|&&|\|\||[=!<>]=|[()\[\]{}!=<>&|"'` + "`" + `]|[^\s()\[\]{}!=<>&|"]+)`)
 	// labelSyntax matches a field, a colon and a value.
-	labelSyntax = lazy.Compile(`^((?:key|value|headers)(?:` + stepPattern + `)*|` +
-		`topic|partition|offset|producer|group|client|api):(?:` + quoted + `|[^\s"()&|]+)`)
+	labelSyntax = lazy.Compile(`^((?:key|value|headers)(?:` + stepPattern + `)*|(?:row|old)(?:` + stepPattern + `)+|` +
+		`op|topic|partition|offset|producer|group|client|api):(?:` + quoted + `|[^\s"()&|]+)`)
 	// path matches a field of a message or a record.
 	path = lazy.Compile(`^(request|response|key|value|headers)\.`)
 )

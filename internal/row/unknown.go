@@ -44,6 +44,15 @@ func (e *unknownFieldError) Error() string {
 	return "unknown field " + e.name + hint
 }
 
+// AsColumn returns a suffix for an error about a field of traffic, which can be meant as a field of the value.
+func AsColumn(name string) string {
+	d := find(name)
+	if d == nil {
+		return ""
+	}
+	return "; for a field of the value, write value." + cmp.Or(d.Singular(), name)
+}
+
 // AboutRecords gives an error of NewFilter the hints for stored records, and returns it.
 func AboutRecords(err error) error {
 	if e, ok := errors.AsType[*unknownFieldError](err); ok {

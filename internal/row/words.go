@@ -17,6 +17,7 @@ type word struct {
 	ends    [][]byte // around the mark, if a narrow column has left out the middle; both have to occur
 	decoded []byte   // the bytes that the text is the base64 of, or nil
 	bytes   []byte   // those that it is the hex of, or nil
+	isMeant bool     // see content.MayBeMeant
 }
 
 func newWord(spellings ...string) word {
@@ -30,6 +31,7 @@ func newWord(spellings ...string) word {
 			w.ends = [][]byte{before, after}
 		}
 		w.forms = append(w.forms, form)
+		w.isMeant = w.isMeant || content.MayBeMeant(string(form))
 		if content.MayBePrinted(string(form)) {
 			w.printed = append(w.printed, form)
 		}
@@ -47,7 +49,7 @@ func (f *Filter) hasWord(w *word) bool {
 	if isNamed := slices.ContainsFunc(w.forms, f.names); isNamed || c.Record == nil {
 		return isNamed
 	}
-	if containsAny(c.searched(f.Decoder), w.forms) {
+	if containsAny(c.searched(f.Decoder), w.forms) || w.isMeant && containsAny(f.meantText(), w.forms) {
 		return true
 	}
 	if w.ends != nil && bytes.Contains(c.searched(f.Decoder), w.ends[0]) && bytes.Contains(c.searched(f.Decoder), w.ends[1]) {

@@ -1,6 +1,7 @@
 package recordcmd
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -68,6 +69,19 @@ kscope capture --fields lists them. Texts have no wildcards. The operators for
 their parts are contains, startsWith, endsWith, and matches for a regular
 expression, as in 'key matches "^order-1[0-9]+$"'.
 
+A FILTER takes the words of SQL, such as =, <>, AND, OR, NOT, IS NULL, IN (…),
+BETWEEN and LIKE, as well as arithmetic, and the paths of jq, such as .total. A
+note counts the records that it could not read or compare.
+
+Tables and searches show the records of Kafka Connect and Debezium without their
+envelope, and with readable decimals and times. row.NAME is a column, old.NAME
+its value before a change, and op the kind of the change. --columns 'row.*' is
+all columns. -o json and -o value print what is stored.
+
+--by counts the selected records by some fields, the most frequent first.
+--missing-in prints those whose key has no committed record in another topic.
+Both cover the whole topic, and fail if they need more memory than --keep.
+
 A table shows the text that a search has found, and a column for each part that
 a filter compares. A mark such as [JSON] is on records whose format differs from
 most others. --columns takes the same fields, and also exception and
@@ -98,6 +112,9 @@ func (a *app) recordsCommand() *cobra.Command {
   kscope records prod orders --columns time,key,value.status,size -o csv
   kscope records prod --group billing
   kscope records prod customers --latest 'value.country == "DE"'
+  kscope records prod shop.public.customers --latest --columns 'row.*' -o csv
+  kscope records prod orders --by value.country --from -1d
+  kscope records prod uploads --missing-in reports
   kscope records prod '*' order-1042 --trail
   kscope records prod readings key:1003 --key-schema long --value-schema double
   kscope records trace.pcap 'key == "order-1010"' --trail
@@ -112,11 +129,13 @@ func (a *app) recordsCommand() *cobra.Command {
 	flags := cmd.Flags()
 	flags.StringVar(&f.columns, "columns", "", "`fields` of a table or of CSV, such as time,key,value.total,size; +FIELD adds to the usual ones")
 	env.Complete(cmd, "columns", column.Names())
+	flags.StringVar(&f.by, "by", "", "count the records by these `fields`, such as key or value.country,value.status")
+	env.Complete(cmd, "by", column.Names())
 	flags.BoolVar(&f.trail, "trail", false, "show what happened to each record; in a cluster, what each group has done with it")
 	flags.Uint32Var(&f.maxFetch, "max-fetch", defaultTrailFetch, "`MiB` of stored commits that --trail may read from a cluster")
 	flags.BoolVar(&f.full, "full", false, "do not shorten long keys and values")
 	flags.BoolVar(&f.reveal, "reveal", false, env.RevealUsage)
-	flags.IntVar(&f.keep, "keep", ledger.DefaultMemory>>20, "`MiB` for records that wait for their fetches and commits, or for the keys of --latest")
+	flags.IntVar(&f.keep, "keep", ledger.DefaultMemory>>20, "`MiB` for records that wait for their fetches and commits, or for --latest, --by and --missing-in")
 	flags.DurationVar(&f.wait, "wait", time.Second,
 		"with live traffic, how long to wait for a record's fetch and commit before printing it; 1m with --trail")
 	f.SourceFlags.Add(cmd)
@@ -201,6 +220,9 @@ func (a *app) records(cmd *cobra.Command, args []string, f *recordsFlags) error 
 	if err := f.checkColumns(); err != nil {
 		return err
 	}
+	if err := f.checkBy(cmd); err != nil {
+		return err
+	}
 	f.whole = a.OnTerminal() && env.FirstChanged(cmd, "output", "columns") == ""
 	f.ui.Columns = f.columns
 	if isCluster, hasAddress := f.namesCluster(args); hasAddress {
@@ -273,6 +295,7 @@ func (a *app) listRecords(ctx context.Context, p *trafficcmd.Pipeline, logs []st
 	if err := o.Choose(f.columns, filter); err != nil {
 		return err
 	}
+	counts := f.countIn(&o.Format)
 	list := ledger.NewList(f.writer(a), p.Options.Codec, o)
 	if logs != nil {
 		err = a.readLogs(ctx, logs, list)
@@ -284,6 +307,9 @@ func (a *app) listRecords(ctx context.Context, p *trafficcmd.Pipeline, logs []st
 	if err != nil && list.Count == 0 {
 		return err
 	}
+	if counts != nil && (err == nil || errors.Is(err, env.ErrDamage)) {
+		err = cmp.Or(a.writeCounts(f.writer(a), counts, o.Output), err)
+	}
 	a.NoteRecords(list.Count, list.Selected, filter, list.Coverage)
 	for _, text := range list.Notes() {
 		a.Note("%s", text)
@@ -292,6 +318,6 @@ func (a *app) listRecords(ctx context.Context, p *trafficcmd.Pipeline, logs []st
 		a.Note("%s printed before the end, so later exchanges are missing; use a filter, or raise --keep", prose.CountOf(list.Early, "record was", "records were"))
 	}
 	a.NoteUndecoded(list.Undecoded)
-	a.noteUnfilled(o.Columns, list.Coverage, list.Selected)
+	a.noteUnfilled(list.Columns(), list.Coverage, list.Selected)
 	return err
 }

@@ -114,13 +114,13 @@ func (a *app) scanDumps(ctx context.Context, p *trafficcmd.Pipeline, dumps []dum
 	if err != nil && s.Added.Count == 0 {
 		return err
 	}
-	err = cmp.Or(err, s.Finish())
+	err = s.finish(err)
 	if more := s.damagedLines - mostDamaged; more > 0 {
 		a.Tell("kscope: " + prose.CountOf(more, "more line is no record", "more lines are no records"))
 	}
 	a.NoteRecords(s.Added.Count, s.Added.Selected, s.filter, s.Coverage)
 	s.noteUndecoded()
-	if s.Added.Selected == 1 {
+	if s.Added.Selected == 1 && s.counts == nil {
 		s.single.note(a, "elsewhere in its topic")
 	}
 	return cmp.Or(err, s.damage)

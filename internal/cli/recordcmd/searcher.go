@@ -52,10 +52,14 @@ func (s *Searcher) prepare(q search.Request, now time.Time, note noteWriter) (r 
 	f.follow = q.Follow
 	f.committed = q.Committed
 	f.group = q.Group
+	f.by = q.By
+	if _, err := f.newCounts(nil); err != nil && q.By != "" {
+		return nil, err
+	}
 	if q.Ranges != "" {
 		f.ranges = strings.Split(q.Ranges, ",")
 	}
-	hasCount := q.Filter == "" && !q.IsSingle() // a search counts all matches
+	hasCount := q.Filter == "" && q.By == "" && !q.IsSingle() // a search counts all matches
 	r = &topicReading{app: newApp(&inner), filter: q.Filter}
 	r.Query, err = f.query(cmp.Or(q.Topics, "*"), q.Filter != "", hasCount, now)
 	if err != nil {
@@ -133,7 +137,10 @@ func (s *Searcher) Plan(to *search.Search) (func(context.Context) error, error) 
 		to.Follows()
 	}
 	return func(ctx context.Context) (err error) {
-		sink := to.Sink(r.scan, r.Oldest)
+		var sink batch.Sink = r.scan
+		if r.scan.counts == nil {
+			sink = to.Sink(r.scan, r.Oldest)
+		}
 		err = s.read(ctx, r, sink)
 		if to.Ends == nil {
 			to.Ends = r.LogEnds()
@@ -147,11 +154,14 @@ func (s *Searcher) Plan(to *search.Search) (func(context.Context) error, error) 
 		}
 		if err == nil {
 			r.noteTable()
-			err = r.missingKeys(r.scan.Searched.Count)
+			err = r.missingKeys(r.scan.Searched.Count + r.scan.Added.Count)
+		}
+		if err == nil && r.scan.counts != nil {
+			to.SetCounts(r.scan.counts)
 		}
 		r.scan.noteUndecoded()
 		if err == nil {
-			r.NoteFilter(r.scan.filter, r.scan.Coverage, r.scan.Searched.Selected)
+			r.NoteFilter(r.scan.filter, r.scan.Coverage, r.scan.Searched.Selected+r.scan.Added.Selected)
 		}
 		if cmp.Or(r.tellGaps(), r.scan.damage) != nil && err == nil {
 			return errors.New("some records could not be read")

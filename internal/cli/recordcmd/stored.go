@@ -17,8 +17,8 @@ import (
 	"github.com/kscope/kscope/internal/cli/trafficcmd"
 	"github.com/kscope/kscope/internal/row"
 	"github.com/kscope/kscope/internal/row/content"
-	"github.com/kscope/kscope/internal/sink/column"
 	"github.com/kscope/kscope/internal/sink/ledger"
+	"github.com/kscope/kscope/internal/sink/sets"
 	"github.com/kscope/kscope/internal/source/logdir"
 	"github.com/kscope/kscope/internal/traffic/batch"
 	"github.com/kscope/kscope/internal/value"
@@ -37,11 +37,13 @@ type storedScan struct {
 	isWatched bool                      // the output is a terminal
 	isKept    bool                      // the records go to a page, which has columns of its own
 	filter    *row.Filter               // for notes; may be nil
-	columns   *column.Set
 	decoder   *content.Decoder
 	values    *value.Decoder
 	codecs    *record.Codecs
-	isTable   bool // the output is a table for people, and not for programs
+	isTable   bool         // the output is a table for people, and not for programs
+	counts    *sets.Counts // nil without --by
+	options   ledger.ScanOptions
+	codec     *message.Codec
 	damage    error
 }
 
@@ -67,9 +69,7 @@ func (a *app) newScan(o ledger.ScanOptions, filter string, f *recordsFlags, logs
 	o.Anonymous = given.Anonymous
 	o.OneTopic = given.OneTopic
 	o.NewFilter = func() *row.Filter { return nil }
-	o.Damaged = func(b *batch.Batch, reason error) {
-		s.damaged(fmt.Errorf("%s: the batch at offset %d cannot be read: %w", s.where(b), b.FirstOffset(), reason))
-	}
+	o.Damaged = s.damagedBatch
 	if filter != "" {
 		if filter, err = a.storedFilter(c, filter, logs != nil, f.isDump); err != nil {
 			return nil, err
@@ -85,6 +85,12 @@ func (a *app) newScan(o ledger.ScanOptions, filter string, f *recordsFlags, logs
 	if err := o.Choose(f.columns, o.NewFilter()); err != nil {
 		return nil, err
 	}
+	s.counts = f.countIn(&o.Format)
+	o.Memory = f.keep << 20
+	o.IsEndless = f.follow
+	if f.latest {
+		o.Conditions = slices.Insert(o.Conditions, 0, isNoDeletion(decoder))
+	}
 	s.decoder = decoder
 	s.isTable = o.Output == ledger.Table && !s.isKept
 	if f.tracer != nil {
@@ -92,10 +98,34 @@ func (a *app) newScan(o ledger.ScanOptions, filter string, f *recordsFlags, logs
 		o.Output = ledger.Kept
 	}
 	s.Scan = ledger.NewScan(s, c, o)
-	s.columns = o.Columns
+	s.options = o
+	s.codec = c
 	s.values = values
 	s.codecs = &c.Records.Codecs
 	return s, nil
+}
+
+// collecting returns a scan with the same decoder that passes all records to a collector, and their places to a function.
+func (s *storedScan) collecting(to ledger.Collector, onWrite func(batch.Place)) *storedScan {
+	other := *s
+	other.Scan = ledger.NewScan(io.Discard, s.codec, ledger.ScanOptions{
+		Format: ledger.Format{Decoder: s.decoder, Collector: to}, NewFilter: func() *row.Filter { return nil }, OnWrite: onWrite,
+		Damaged: other.damagedBatch,
+	})
+	return &other
+}
+
+// finish writes all remaining output, after reading has ended with an error or nil. Counts are only written if they are exact, or
+// if notes say what they lack.
+func (s *storedScan) finish(err error) error {
+	if s.counts == nil {
+		return cmp.Or(err, s.Finish())
+	}
+	if err != nil {
+		return err
+	}
+	s.bar.Clear()
+	return s.app.writeCounts(s, s.counts, s.options.Output)
 }
 
 // Add implements batch.Sink.
@@ -151,7 +181,7 @@ func (a *app) storedFilter(c *message.Codec, text string, isLog, isDump bool) (s
 	case trafficcmd.PlainWords().MatchString(text) && !strings.Contains(text, " "): // a single word that is also a field of traffic, such as rebalance, is a search
 		return strconv.Quote(text), nil
 	}
-	return "", fmt.Errorf("filter: "+has, name)
+	return "", fmt.Errorf("filter: "+has+"%s", name, row.AsColumn(name))
 }
 
 // ownProcess tunes the garbage collector and the output pipe for a scan, unless the process also serves a page.
@@ -170,6 +200,10 @@ func (s *storedScan) Write(text []byte) (int, error) {
 	return s.out.Write(text)
 }
 
+func (s *storedScan) damagedBatch(b *batch.Batch, reason error) {
+	s.damaged(fmt.Errorf("%s: the batch at offset %d cannot be read: %w", s.where(b), b.FirstOffset(), reason))
+}
+
 func (s *storedScan) damaged(err error) {
 	s.bar.Clear()
 	s.app.Tell("kscope: " + err.Error())
@@ -183,7 +217,7 @@ func (s *storedScan) noteUndecoded() {
 	suggest := func(flag string, g ledger.Guess) {
 		switch {
 		case g.Type == "":
-		case s.columns.OneTopic || g.Topic == "":
+		case s.options.OneTopic || g.Topic == "":
 			flags = append(flags, flag+" "+string(g.Type))
 		default:
 			flags = append(flags, flag+" "+g.Topic+"="+string(g.Type))
@@ -195,7 +229,7 @@ func (s *storedScan) noteUndecoded() {
 		s.app.Note("some bytes look like numbers or UUIDs; if they are, %s decodes all of them, also for filters", strings.Join(flags, " "))
 	}
 	if !s.isKept {
-		s.app.noteUnfilled(s.columns, s.Coverage, s.Added.Selected)
+		s.app.noteUnfilled(s.Columns(), s.Coverage, s.Added.Selected)
 	}
 }
 
@@ -212,7 +246,7 @@ func (a *app) scanLogs(ctx context.Context, p *trafficcmd.Pipeline, logs []strin
 		Progress: func(done int64) { s.bar.Show(done>>20, size>>20, "MB") },
 	}
 	s.where = func(*batch.Batch) string { return source.Current }
-	err = cmp.Or(source.Read(ctx, s), s.Finish())
+	err = s.finish(source.Read(ctx, s))
 	s.bar.Clear()
 	if err == nil || s.Added.Count > 0 {
 		a.NoteRecords(s.Added.Count, s.Added.Selected, p.Options.Filter, s.Coverage)

@@ -37,8 +37,12 @@ func (a *app) clusterRecords(cmd *cobra.Command, addrs, args []string, f *record
 	if f.group != "" && len(args) == 0 {
 		args = []string{"*"}
 	}
-	if name := env.FirstChanged(cmd, append(forTopics, "columns", "trail")...); name != "" && len(args) == 0 {
+	if name := env.FirstChanged(cmd, append(forTopics, "columns", "trail", "by")...); name != "" && len(args) == 0 {
 		return fmt.Errorf("--%s needs a topic after the address", name)
+	}
+	counterparts, err := f.newCounterparts(cmd)
+	if err != nil {
+		return err
 	}
 	if f.ui.Given() {
 		return a.browseTopic(cmd, addrs, args, f)
@@ -66,7 +70,7 @@ func (a *app) clusterRecords(cmd *cobra.Command, addrs, args []string, f *record
 	if err != nil {
 		return err
 	}
-	r := topicReading{app: a, filter: filter}
+	r := topicReading{app: a, filter: filter, counterparts: counterparts}
 	r.Query, err = f.query(args[0], filter != "", cmd.Flags().Changed("count"), time.Now())
 	if err != nil {
 		return err
@@ -83,7 +87,7 @@ func (a *app) clusterRecords(cmd *cobra.Command, addrs, args []string, f *record
 }
 
 // forTopics are the flags that only apply to a topic in a cluster.
-var forTopics = []string{"count", "from", "to", "ranges", "follow", "read-committed", "latest", "group", "max-fetch"}
+var forTopics = []string{"count", "from", "to", "ranges", "follow", "read-committed", "latest", "group", "max-fetch", "missing-in", "on"}
 
 // ConnectTo returns the cluster of some arguments and flags, for reading or writing records.
 func ConnectTo(ctx context.Context, a *env.Env, args []string, f *env.ConnectFlags) (*topic.Cluster, error) {
@@ -117,7 +121,7 @@ func (a *app) listTopics(ctx context.Context, cluster *topic.Cluster, isJSON boo
 		return err
 	}
 	grid := &term.Grid{Columns: []term.GridColumn{
-		{Title: "TOPIC", Readable: term.KeyWidth}, {Title: "PARTITIONS", Right: true}, {Title: "RECORDS", Right: true}, {Title: "NEWEST"},
+		{Title: "TOPIC", Readable: term.KeyWidth}, {Title: "PARTITIONS", Right: true}, {Title: "OFFSETS", Right: true}, {Title: "NEWEST"},
 	}}
 	for _, t := range all {
 		line := map[string]any{"topic": t.Name, "partitions": t.Partitions, "records": t.Offsets, "newest": nil}
@@ -150,9 +154,10 @@ type topicReading struct {
 	*app
 	topic.Query
 	topic.Result
-	filter   string // "" selects all records
-	hasCount bool   // the user has given -n
-	scan     *storedScan
+	filter       string // "" selects all records
+	hasCount     bool   // the user has given -n
+	scan         *storedScan
+	counterparts *counterparts // nil without --missing-in
 }
 
 func (r *topicReading) read(ctx context.Context, cluster *topic.Cluster, f *recordsFlags) (err error) {
@@ -160,12 +165,21 @@ func (r *topicReading) read(ctx context.Context, cluster *topic.Cluster, f *reco
 	if r.Oldest && r.Follow && r.Count > 0 { // the scan has to count, because some of the first N records may not have arrived yet
 		o.Limit = r.Count
 	}
+	if c := r.counterparts; c != nil {
+		o.Conditions = []ledger.Condition{c.lacks}
+		o.OnWrite = c.add
+	}
 	r.scan, err = r.newScan(o, r.filter, f, nil)
 	if err != nil {
 		return err
 	}
 	r.scan.ownProcess(f)
 	r.scan.where = func(b *batch.Batch) string { return partitionName(b.Topic, b.Partition) }
+	if r.counterparts != nil {
+		if err := r.readCounterparts(ctx, cluster, f); err != nil {
+			return err
+		}
+	}
 	q := r.Query
 	shown := time.Now()
 	q.Progress = func(done, total int64) {
@@ -188,7 +202,10 @@ func (r *topicReading) read(ctx context.Context, cluster *topic.Cluster, f *reco
 	if r.Logs == nil && r.Unread == nil {
 		return err
 	}
-	err = cmp.Or(r.scan.Finish(), err)
+	err = r.scan.finish(err)
+	if err != nil && r.scan.counts != nil {
+		return err
+	}
 	if f.tracer != nil {
 		err = f.tracer.finish(ctx, r.app, err)
 	}
@@ -253,7 +270,7 @@ func (r *topicReading) noteUnstable(gaps []topic.Gap) {
 // tellGaps says which offsets are missing. The error is not nil if a partition has failed.
 func (r *topicReading) tellGaps() (err error) {
 	if text, n := r.places(r.Removed); n > 0 {
-		r.Note("%s removed while kscope was reading, by retention or a deletion: %s", prose.CountOf(n, "record was", "records were"), text)
+		r.Note("%s removed while kscope was reading, by retention or a deletion: %s", prose.CountOf(n, "offset was", "offsets were"), text)
 	}
 	if !r.Follow {
 		r.noteUnstable(r.Unstable)
@@ -308,8 +325,10 @@ func (r *topicReading) noteExtent(isPartial bool) {
 	isLimited := printed == r.Count && (r.HasMore || r.Unsearched > 0)
 	hasRange := r.Window.Offsets != batch.Unbounded() || r.Window.Times != batch.Unbounded() || len(r.Ranges) > 0
 	isRangeEmpty := hasRange && seen.Count == 0 && offsets > 0
-	isShortList := printed > 0 && printed <= defaultCount
+	isShortList := printed > 0 && printed <= defaultCount && r.scan.counts == nil
 	switch {
+	case r.counterparts != nil && !isRangeEmpty:
+		r.noteCounterparts(seen, prose.Count(seen.Count, "record")+" in "+scope)
 	case r.isOne() || isPartial && seen.Count == 0:
 	case isLimited && !r.Follow && !isPartial:
 		if !r.hasCount {
@@ -327,9 +346,11 @@ func (r *topicReading) noteExtent(isPartial bool) {
 		r.Note("%s of %s", prose.Number(printed), all)
 	}
 	if seen.Count > 0 && !r.isOne() {
-		r.NoteFilter(r.scan.filter, r.scan.Coverage, printed)
+		r.NoteFilter(r.scan.filter, r.scan.Coverage, printed+seen.Rejected)
 	}
-	if n := r.scan.Added.Uncommitted; n > 0 && !r.scan.isTable { // a program that reads the output can overlook the remark
+	if n := r.scan.Added.Uncommitted; n > 0 && r.scan.counts != nil {
+		r.Note("%s from aborted or open transactions; --read-committed leaves such records out", prose.CountOf(n, "counted record is", "counted records are"))
+	} else if n > 0 && !r.scan.isTable { // a program that reads the output can overlook the remark
 		r.Note("%s from aborted or open transactions; --read-committed leaves such records out", prose.CountOf(n, "printed record is", "printed records are"))
 	}
 	if r.Latest { // --latest always ignores aborted records, so that needs no note

@@ -31,6 +31,7 @@ type topicFlags struct {
 	ranges            []string
 	follow, committed bool
 	latest            bool
+	by, missingIn, on string
 	keep              int // the value of --keep, in MiB
 }
 
@@ -47,6 +48,8 @@ func (f *topicFlags) add(a *app, cmd *cobra.Command) {
 	flags.BoolVarP(&f.follow, "follow", "f", false, "wait for new records of a topic")
 	flags.BoolVar(&f.committed, "read-committed", false, "leave out the records of a topic that are aborted, or behind an open transaction")
 	flags.BoolVar(&f.latest, "latest", false, "print only the newest record of each key of a topic, without deleted keys")
+	flags.StringVar(&f.missingIn, "missing-in", "", "print only the records whose key has no committed record in this other `topic`")
+	flags.StringVar(&f.on, "on", "key", "`fields` that --missing-in compares, such as key=value.source; the second is that of the other topic")
 	f.ConnectFlags = a.AddConnect(cmd, message.MaxFrame)
 	f.Observes = true
 	f.AddTrust(cmd)
@@ -146,7 +149,7 @@ func (f *topicFlags) query(place string, hasFilter, hasCount bool, now time.Time
 		return q, fmt.Errorf("--to %s is before the start", f.to)
 	}
 	hasRange := q.Oldest || f.latest || f.to != "" || f.ranges != nil
-	if !hasCount && (hasFilter || hasRange) {
+	if !hasCount && (hasFilter || hasRange || f.by != "" || f.missingIn != "") {
 		q.Count = topic.All
 	}
 	return q, nil

@@ -4,9 +4,12 @@ import (
 	"errors"
 	"fmt"
 
+	"github.com/kscope/kscope/internal/row/content"
+	"github.com/kscope/kscope/internal/sink/ledger"
 	"github.com/kscope/kscope/internal/source/topic"
 	"github.com/kscope/kscope/internal/text/prose"
 	"github.com/kscope/kscope/internal/traffic/batch"
+	"github.com/kscope/kscope/internal/value/connect"
 )
 
 // checkLatest returns an error if other flags contradict --latest.
@@ -20,6 +23,16 @@ func (f *topicFlags) checkLatest() error {
 		return errors.New("expected either --latest or --group")
 	}
 	return nil
+}
+
+// isNoDeletion returns the condition that leaves out the changes which delete a row. Debezium can write them without a tombstone.
+func isNoDeletion(d *content.Decoder) ledger.Condition {
+	return func(r *content.Record) ledger.Verdict {
+		if d.MayHaveMeaning(r, false) && d.RowOf(d.Value(r)).Op.Name == connect.Delete {
+			return ledger.Rejected
+		}
+		return ledger.Selected
+	}
 }
 
 // noteTable prints notes for --latest about records without a key, and about keys that are in several partitions.

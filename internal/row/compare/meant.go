@@ -6,12 +6,11 @@ import (
 	"slices"
 	"strconv"
 	"strings"
-	"time"
 
 	"github.com/kscope/kscope/internal/base/lists"
 	"github.com/kscope/kscope/internal/row/content"
 	"github.com/kscope/kscope/internal/text/prose"
-	"github.com/kscope/kscope/internal/text/timetext"
+	"github.com/kscope/kscope/internal/value/connect"
 	"github.com/kscope/kscope/internal/value/walk"
 )
 
@@ -52,7 +51,7 @@ func read(v any, m *walk.Meaning) any {
 	case walk.Decimal:
 		digits = numberOf(text)
 	case walk.Unscaled:
-		digits = scaled(text, m.Scale)
+		digits = connect.Decimal(text, m.Scale)
 	}
 	if digits == "" {
 		return nil
@@ -65,7 +64,9 @@ func readNumber(number json.Number, m *walk.Meaning) any {
 	case walk.Enum: // the schema has no name for it
 		return number
 	case walk.Counted:
-		return timeOfConnect(number, m.Name)
+		if text := connect.Time(string(number), m.Name); text != "" {
+			return text
+		}
 	}
 	return nil
 }
@@ -77,43 +78,6 @@ func numberOfSymbol(all []walk.Symbol, name string) any {
 		return nil
 	}
 	return all[at].Number
-}
-
-// connectTime is a type of Kafka Connect or Debezium that counts a time.
-type connectTime struct {
-	unit   time.Duration
-	layout string
-}
-
-const (
-	clockLayout = "15:04:05.999999999"
-	localLayout = time.DateOnly + "T" + clockLayout // Debezium's timestamps come from columns without a zone
-)
-
-var connectTimes = map[string]connectTime{
-	"org.apache.kafka.connect.data.Date":      {timetext.Day, time.DateOnly},
-	"org.apache.kafka.connect.data.Time":      {time.Millisecond, clockLayout},
-	"org.apache.kafka.connect.data.Timestamp": {time.Millisecond, time.RFC3339Nano},
-	"io.debezium.time.Date":                   {timetext.Day, time.DateOnly},
-	"io.debezium.time.Time":                   {time.Millisecond, clockLayout},
-	"io.debezium.time.MicroTime":              {time.Microsecond, clockLayout},
-	"io.debezium.time.NanoTime":               {time.Nanosecond, clockLayout},
-	"io.debezium.time.Timestamp":              {time.Millisecond, localLayout},
-	"io.debezium.time.MicroTimestamp":         {time.Microsecond, localLayout},
-	"io.debezium.time.NanoTimestamp":          {time.Nanosecond, localLayout},
-}
-
-// timeOfConnect returns the text of the time that a number of a type stands for, or nil.
-func timeOfConnect(number json.Number, name string) any {
-	typ, isTime := connectTimes[name]
-	if !isTime {
-		return nil
-	}
-	count, err := number.Int64()
-	if err != nil {
-		return nil
-	}
-	return afterEpoch(count, typ.unit).UTC().Format(typ.layout)
 }
 
 // compare prefers the reading, and otherwise compares what outputs show, because users paste that.
@@ -164,13 +128,16 @@ func (m meant) compareBytes(op string, data []byte, operand any) Result {
 	return operator(op).of(strings.Compare(string(data), text))
 }
 
-// HasText reports whether a function such as strings.Contains holds for a value and a text. Bytes are also tried as they are,
-// and against the bytes that the text is the hex of.
+// HasText reports whether a function such as strings.Contains holds for a value and a text. A time or a decimal is also tried
+// as lists show it, and bytes as they are and against the bytes that the text is the hex of.
 func HasText(v any, text string, holds func(value, text string) bool) bool {
 	if holds(Text(v), text) {
 		return true
 	}
 	m, _ := v.(meant)
+	if m.meaning != nil && (m.meaning.Kind == walk.Counted || m.meaning.Kind == walk.Unscaled) {
+		return holds(Text(m.reading), text)
+	}
 	data, isBytes := m.reading.([]byte)
 	if !isBytes {
 		return false

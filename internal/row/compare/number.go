@@ -2,15 +2,13 @@ package compare
 
 import (
 	"cmp"
-	"encoding/base64"
 	"encoding/json"
 	"math"
 	"math/big"
 	"strconv"
-	"strings"
 
 	"github.com/kscope/kscope/internal/base/lazy"
-	"github.com/kscope/kscope/internal/value/walk"
+	"github.com/kscope/kscope/internal/value/connect"
 )
 
 // decimal matches the numbers that are compared. Longer ones would take much time.
@@ -44,16 +42,7 @@ func variableScaleDecimal(object map[string]any) string {
 	if len(object) != 2 || !isText || err != nil {
 		return ""
 	}
-	return scaled(unscaled, int(scale))
-}
-
-// scaled returns the digits of a decimal whose unscaled value is in base64, or "" if that is invalid.
-func scaled(encoded string, scale int) string {
-	unscaled, err := base64.StdEncoding.DecodeString(encoded)
-	if err != nil || len(unscaled) == 0 || len(unscaled) > walk.MaxDecimal {
-		return ""
-	}
-	return strings.Trim(string(walk.AppendDecimal(nil, unscaled, scale)), `"`)
+	return connect.Decimal(unscaled, int(scale))
 }
 
 // floatOf returns the nearest float to a number, or NaN for other values.

@@ -87,17 +87,8 @@ func sinceEpoch(digits string) (_ instant, ok bool) {
 		count = int64(x)
 		fraction = time.Duration((x - float64(count)) * float64(unit)).Round(time.Microsecond)
 	}
-	at := afterEpoch(count, unit).Add(fraction)
+	at := timetext.AfterEpoch(count, unit).Add(fraction)
 	return instant{Time: timetext.Time{At: at}, isNumber: true, isUnlikely: size < leastSeconds}, true
-}
-
-// afterEpoch returns the time that is a number of units after 1970. A unit is a part of a second, or whole ones.
-func afterEpoch(count int64, unit time.Duration) time.Time {
-	if unit >= time.Second {
-		return time.Unix(count*int64(unit/time.Second), 0)
-	}
-	perSecond := int64(time.Second / unit)
-	return time.Unix(count/perSecond, count%perSecond*int64(unit))
 }
 
 // times compares two values as times. It reports false unless both can be one.

@@ -1,12 +1,10 @@
 package content
 
 import (
-	"bytes"
 	"encoding/hex"
 	"strings"
 
 	"github.com/kscope/kscope/internal/value"
-	"github.com/kscope/kscope/internal/value/walk"
 )
 
 // leastHex is the number of digits from which a word without 0x is taken for hex.
@@ -33,19 +31,10 @@ func (f Field) IsBinary() bool { return f.Format != value.Text && f.Format != va
 func (d *Decoder) Bare(f Field) (_ Field, ok bool) {
 	switch {
 	case f.Bytes == nil:
-	case f.Format == value.Avro && f.JSON != nil: // a guess of another format would only add numbers that match by chance
+	case f.Format == value.Avro && f.JSON != nil, f.Format == MessagePack: // a guess of another format would only add numbers that match by chance
 		return Field{value.Result{Format: value.Binary}, f.Bytes}, true
 	case f.Type != "" && f.Format != Message, f.Format == value.JSONSchema, f.Err != nil:
 		return Field{d.bare.Value("", f.Bytes, nil), f.Bytes}, true
 	}
 	return Field{}, false
-}
-
-// SchemaAt returns the schema of a field for a path, or nil, and the steps of the path within the schema. For the JSON of
-// Kafka Connect, that is the schema beside the payload.
-func (f Field) SchemaAt(steps []string) (walk.Meanings, []string) {
-	if f.Schema != nil || len(steps) == 0 || steps[0] != "payload" || !bytes.HasPrefix(f.JSON, []byte("{")) {
-		return f.Schema, steps
-	}
-	return walk.ConnectSchema(walk.MemberOf(f.JSON, "schema")), steps[1:]
 }

@@ -8,7 +8,9 @@ import (
 	"github.com/kscope/kscope/internal/secret/connectconfig"
 	"github.com/kscope/kscope/internal/text/needle"
 	"github.com/kscope/kscope/internal/value"
+	"github.com/kscope/kscope/internal/value/connect"
 	"github.com/kscope/kscope/internal/value/format"
+	"github.com/kscope/kscope/internal/value/msgpack"
 	"github.com/kscope/kscope/internal/value/walk"
 	"github.com/kscope/kscope/jsonform"
 	"github.com/kscope/kscope/message"
@@ -51,7 +53,8 @@ type Decoder struct {
 	reveal   bool
 	isSecret func(name string, value []byte) bool // for the settings of connectors
 
-	needle *atomic.Pointer[needle.Needle] // of the last Sieve; copies of the Decoder share it
+	schemas *connect.Schemas
+	needle  *atomic.Pointer[needle.Needle] // of the last Sieve; copies of the Decoder share it
 }
 
 // NewDecoder returns a Decoder that hides secrets unless reveal is set. Without values, it has no schemas.
@@ -61,6 +64,7 @@ func NewDecoder(c *message.Codec, values *value.Decoder, reveal bool) *Decoder {
 		values = bare
 	}
 	d := &Decoder{values: values, bare: bare, nester: nested.New(c, nested.Options{}), reveal: reveal, isSecret: c.Catalog.IsSecretOfConnector}
+	d.schemas = &connect.Schemas{}
 	d.needle = new(atomic.Pointer[needle.Needle])
 	d.metadata, _ = d.nester.Topic(catalog.MetadataTopic)
 	return d
@@ -91,7 +95,7 @@ func (d *Decoder) key(r *Record) Field {
 			return f
 		}
 	}
-	return Field{whole, r.Key}
+	return Field{whole, r.Key}.orMessagePack()
 }
 
 // Value returns the value of a record.
@@ -112,7 +116,7 @@ func (d *Decoder) value(r *Record) Field {
 	if safe := d.withoutSecrets(r); safe != nil {
 		return Field{Result: d.values.Value(r.Topic, safe, nil)}
 	}
-	return Field{d.values.Value(r.Topic, r.Value, r.Headers), r.Value}
+	return Field{d.values.Value(r.Topic, r.Value, r.Headers), r.Value}.orMessagePack()
 }
 
 // withoutSecrets returns the value of a record of Connect's config topic if it has secrets to hide, or else nil.
@@ -198,7 +202,7 @@ func (d *Decoder) AppendText(dst []byte, r *Record) []byte {
 
 // isLiteral reports whether decoding would add no text to some bytes, which is much faster to check.
 func (d *Decoder) isLiteral(b []byte) bool {
-	if len(b) > 0 && b[0] != '{' && d.values.HasSchemas() || format.ScalarsOf(b) != nil {
+	if len(b) > 0 && b[0] != '{' && d.values.HasSchemas() || format.ScalarsOf(b) != nil || msgpack.MayBe(b) {
 		return false
 	}
 	for _, c := range b {

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/kscope/kscope/internal/value"
+	"github.com/kscope/kscope/internal/value/format"
 	"github.com/kscope/kscope/internal/value/walk"
 	"github.com/kscope/kscope/jsonform"
 )
@@ -60,6 +61,9 @@ func (f Field) Cell() string {
 	if key, w, ok := f.withoutWindow(); ok {
 		return windowCell(key, w)
 	}
+	if text := f.NearlyText(); text != "" {
+		return text
+	}
 	text := f.Label() + f.Text()
 	if f.JSON == nil && (f.ID.Kind != value.NoID || f.Fields != nil) {
 		text = f.Summary(f.Bytes)
@@ -70,11 +74,22 @@ func (f Field) Cell() string {
 	return text
 }
 
+// NearlyText returns a field that is text apart from a few bytes, with escapes for these. It returns "" for all other fields.
+func (f Field) NearlyText() string {
+	if !f.isUnknown() || f.Guess() != "" {
+		return ""
+	}
+	return format.NearlyText(f.Bytes)
+}
+
 // Kind describes the format, such as "Avro shop.Order, schema 7".
 func (f Field) Kind() string {
 	kind := strings.TrimSpace(string(f.Format) + " " + f.Type)
 	if s := f.Guess(); s != "" {
 		return "binary, perhaps the " + string(s) + " " + f.As(s).Text()
+	}
+	if f.NearlyText() != "" {
+		return "text with bytes that are no UTF-8"
 	}
 	if id := f.ID.String(); id != "" {
 		kind += ", schema " + id
@@ -98,7 +113,7 @@ func (f Field) AppendMembers(dst []byte, name string) []byte {
 
 // keepsBase64 reports whether JSON has the bytes beside the decoded field, because programs for earlier releases read them.
 func (f Field) keepsBase64() bool {
-	return f.Format == value.Mirror || f.Format == value.Integer || f.Format == Windowed
+	return f.Format == value.Mirror || f.Format == value.Integer || f.Format == Windowed || f.Format == MessagePack
 }
 
 // appendMembers also adds the members of Naming to some checksums.

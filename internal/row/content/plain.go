@@ -6,6 +6,7 @@ import (
 	"github.com/kscope/kscope/internal/base/lazy"
 	"github.com/kscope/kscope/internal/protocol/wire"
 	"github.com/kscope/kscope/internal/value"
+	"github.com/kscope/kscope/internal/value/connect"
 	"github.com/kscope/kscope/internal/value/walk"
 	"github.com/kscope/kscope/jsonform"
 )
@@ -30,7 +31,7 @@ func (d *Decoder) Raw(r *Record) []byte {
 		return r.Value
 	}
 	f := d.Value(r)
-	if f.Format == value.Null || f.Bytes != nil && (f.JSON == nil || f.Format == value.Text) {
+	if f.Format == value.Null || f.Bytes != nil && (f.JSON == nil || f.Format == value.Text || f.Format == MessagePack) {
 		return r.Value
 	}
 	return f.JSON
@@ -73,7 +74,7 @@ func (d *Decoder) AppendPlain(dst []byte, r *Record, isKey bool) ([]byte, value.
 		data = r.Key
 	}
 	switch {
-	case len(data) == 0 || len(data) >= walk.MaxJSON/2 || !d.isBare(r, isKey, data):
+	case len(data) == 0 || len(data) >= walk.MaxJSON/2 || !d.isBare(r, isKey, data) || connect.MayBeWrapped(data):
 	case isText(data):
 		return append(dst, data...), value.Text
 	case data[0] == '{':

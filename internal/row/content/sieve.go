@@ -8,6 +8,7 @@ import (
 	"github.com/kscope/kscope/internal/protocol/wire"
 	"github.com/kscope/kscope/internal/text/needle"
 	"github.com/kscope/kscope/internal/value"
+	"github.com/kscope/kscope/internal/value/connect"
 	"github.com/kscope/kscope/internal/value/format"
 	"github.com/kscope/kscope/record"
 )
@@ -29,11 +30,15 @@ func Searchable(text string) (longest string) {
 // Sieve finds the records of a topic that cannot have a text in any case, which is much faster than a filter.
 // It is not safe for concurrent use.
 type Sieve struct {
+	// NeedsObjects is set for a filter with paths. Values that are no objects then pass, so that it can count them.
+	NeedsObjects bool
+
 	decoder                *Decoder
 	topic                  string
 	needle                 *needle.Needle
 	plainKeys, plainValues bool // text is shown as such
 	isHex                  bool // the text can be a part of the hex of bytes
+	isMeant                bool // it can be a part of a decimal or a time of Kafka Connect
 	base64Size             int  // of the bytes that it can be the base64 of
 
 	// A batch is searched as a whole, because records are too short for that to be fast.
@@ -50,7 +55,8 @@ func (d *Decoder) NewSieve(topic, text string) *Sieve {
 	return &Sieve{
 		decoder: d, topic: topic, needle: d.needleFor(text),
 		plainKeys: !d.values.HasFile(true, topic), plainValues: !d.values.HasFile(false, topic),
-		isHex: MayBePrinted(strings.ToLower(text)), base64Size: base64.RawStdEncoding.DecodedLen(len(text)),
+		isHex: MayBePrinted(strings.ToLower(text)), isMeant: MayBeMeant(strings.ToLower(text)),
+		base64Size: base64.RawStdEncoding.DecodedLen(len(text)),
 	}
 }
 
@@ -94,8 +100,17 @@ func (s *Sieve) Lacks(w *record.Walker) bool {
 	if r.Headers.Count > 0 && !arePlain(r.Headers, mayEscape) {
 		return false
 	}
+	if s.isMeant && (connect.MayBeWrapped(r.Value) || connect.MayBeWrapped(r.Key)) || s.NeedsObjects && isBrokenObject(r.Value) {
+		return false
+	}
 	valueLacks := s.plainValues && isPlain(r.Value, mayEscape) || s.avroLacks(r, false, r.Value)
 	return valueLacks && (s.plainKeys && isPlain(r.Key, mayEscape) || s.avroLacks(r, true, r.Key))
+}
+
+// isBrokenObject reports whether some bytes begin as text, and do not begin and end like an object of JSON.
+func isBrokenObject(b []byte) bool {
+	n := len(b)
+	return format.BeginsAsText(b) && (n < len("{}") || b[0] != '{' || b[n-1] != '}' || b[1] != '"')
 }
 
 // isPlain reports whether some bytes are printable ASCII without a backslash.
@@ -124,8 +139,8 @@ func (s *Sieve) avroLacks(r *record.Record, isKey bool, data []byte) bool {
 	if !d.values.HasSchemas() || d.isLiteral(data) || d.isOwn(&Record{Topic: s.topic, Key: r.Key, Value: r.Value}) {
 		return false
 	}
-	json, ok := d.values.AppendAvro(s.json[:0], isKey, s.topic, data)
-	if !ok {
+	json, isOfConnect, ok := d.values.AppendAvro(s.json[:0], isKey, s.topic, data)
+	if !ok || s.isMeant && (isOfConnect || connect.MayBeWrapped(json)) {
 		return false
 	}
 	s.json = json

@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"cmp"
 	"encoding/json"
+	"slices"
 	"strings"
 	"time"
 
@@ -102,7 +103,11 @@ func cutShape(line []byte) (before, shape []byte, lacksNear bool) {
 func (s *Set) cell(r *reader, column, width int) (cell Cell) {
 	c := &s.Columns[column]
 	isLast := column == len(s.Columns)-1
-	text := s.text(s.valueOf(r, column))
+	v := s.shownOf(r, column)
+	if v == nil && c.isOptional {
+		return Cell{}
+	}
+	text := s.text(v)
 	keepsEnd := (c.isPath || c.Name == "exception") && c.sought == nil // ids and names of classes differ at their ends
 	switch {
 	case c.Role == Summary:
@@ -162,6 +167,17 @@ func (o *Options) Text(f content.Field, width int) string {
 	return o.cut(term.OneLine(f.Cell()), width)
 }
 
+// KeyText is Text for a key, with the meanings of Kafka Connect.
+func (o *Options) KeyText(key content.Field, width int) string {
+	return o.cut(term.OneLine(o.Decoder.KeyCell(key)), width)
+}
+
+// ValueText is like KeyText for a value. A change begins with its kind.
+func (o *Options) ValueText(value content.Field, width int) string {
+	row := o.Decoder.RowOf(value)
+	return o.cut(term.OneLine(strings.TrimPrefix(row.Op.Name+" ", " ")+row.Cell()), width)
+}
+
 // Headers returns the headers of a record as NAME=VALUE, with at most width characters of each value.
 func (o *Options) Headers(r *content.Record, width int) (all []string) {
 	for i, h := range r.Headers {
@@ -173,12 +189,21 @@ func (o *Options) Headers(r *content.Record, width int) (all []string) {
 	return all
 }
 
+// notableHeaders leaves out the four headers with which Debezium names its task in each record, unless Full is set.
+func (s *Set) notableHeaders(all []value.Header) []value.Header {
+	isRoutine := func(h value.Header) bool { return strings.HasPrefix(h.Name, "__debezium.context.") }
+	if s.Full || !slices.ContainsFunc(all, isRoutine) {
+		return all
+	}
+	return slices.DeleteFunc(slices.Clone(all), isRoutine)
+}
+
 // summary returns the exception of a dead letter, the text of the value, and the headers.
 func (s *Set) summary(r *reader, value string, width int) (c Cell) {
 	c.Text = s.cut(value, width)
 	var failure Failure
-	if len(r.Headers) > 0 {
-		c.Text = c.Text + gap + strings.Join(s.Headers(r.Record.Record, headerWidth), gap)
+	if headers := s.notableHeaders(r.Headers); len(headers) > 0 {
+		c.Text = c.Text + gap + strings.Join(s.Headers(&content.Record{Headers: headers}, headerWidth), gap)
 		failure = FailureOf(r.Headers)
 	}
 	shown := ""
@@ -190,12 +215,15 @@ func (s *Set) summary(r *reader, value string, width int) (c Cell) {
 		return c
 	}
 	class := term.OneLine(failure.shortClass())
-	key := s.Text(*r.Picker.Key(), CellWidth)
+	key := s.cut(s.text(shownKey(r)), CellWidth)
 	var missing []word
 	for _, w := range s.words {
 		if !w.isIn(key) && !w.isIn(class) {
 			missing = append(missing, w)
 		}
+	}
+	if missing != nil && r.decoder.MayHaveMeaning(r.Record.Record, false) && r.Row().Differences() != "" { // a word can be in another column
+		value += gap + string(r.Row().New.JSON)
 	}
 	if headers, ok := headersOf(r).(string); ok && missing != nil {
 		value += gap + term.OneLine(headers)

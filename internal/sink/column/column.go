@@ -28,10 +28,13 @@ type Column struct {
 	short      string // replaces Title if there is little room, unless it is ""
 	otherTitle string // replaces Title and short if another column has the same Title
 	isPath     bool   // the title is the user's own text, whose case matters
+	isOptional bool   // the column is left out unless a record has a value for it
 	sought     []word // the words that the filter looks for in this field only
 	// of returns the column's value for a record: nil if it is missing, a json.Number, a bool, a *content.Field, or any other value
 	// that row.Text accepts.
 	of func(*reader) any
+	// shown replaces of for the eye, with the meanings of Kafka Connect. It may be nil.
+	shown func(*reader) any
 	// plain appends the cell without allocations, if it can; see plain.go. It may be nil.
 	plain func(dst []byte, s *Set, r *reader, width int) (_ []byte, ok bool)
 }
@@ -77,21 +80,45 @@ func builtin() []Column {
 		{Name: "remark", Title: "Remark", Role: Name, of: func(r *reader) any { return orNil(r.Remark) }},
 		{Name: "producer", Title: "Producer", Role: Minor, of: func(r *reader) any { return orNil(r.Producer) }},
 		{Name: "size", Title: "Size", Role: Number, of: func(r *reader) any { return natural(int64(r.Size())) }},
-		{Name: "key", Title: "Key", Role: Contents, plain: plainKey, of: func(r *reader) any { return r.Picker.Key() }},
-		{Name: "value", Title: "Value", Role: Contents, of: func(r *reader) any { return r.Picker.Value() }},
+		{Name: "key", Title: "Key", Role: Contents, plain: plainKey, shown: shownKey, of: func(r *reader) any { return r.Picker.Key() }},
+		{Name: "value", Title: "Value", Role: Contents, shown: shownValue, of: func(r *reader) any { return r.Picker.Value() }},
 		{Name: "headers", Title: "Headers", Role: Contents, of: headersOf},
 		{Name: "valueFormat", Title: "Format", Role: Minor, of: func(r *reader) any { return string(r.Picker.Value().Format) }},
 		{Name: "valueSchemaId", Title: "Schema", Role: Name, of: func(r *reader) any { return orNil(r.Picker.Value().ID.String()) }},
 		{Name: "exception", Title: "Exception", Role: Contents, of: func(r *reader) any { return orNil(FailureOf(r.Headers).reason()) }},
 		{Name: "exceptionMessage", Title: "Message", Role: Contents, of: func(r *reader) any { return orNil(FailureOf(r.Headers).Message) }},
-		{Name: "summary", Title: "Value", otherTitle: "Summary", Role: Summary, plain: plainSummary, of: func(r *reader) any { return r.Picker.Value() }},
+		{Name: "op", Title: "Op", Role: Name, plain: plainOp, of: func(r *reader) any { return orNil(r.Row().Op.Name) }},
+		{
+			Name: "summary", Title: "Value", otherTitle: "Summary", Role: Summary, plain: plainSummary, shown: shownValue,
+			of: func(r *reader) any { return r.Picker.Value() },
+		},
 	}
 }
 
 // ofPath returns the column for a part of the key, the value or the headers.
 func ofPath(p row.Path) Column {
-	return Column{Name: p.Name, Title: p.Name, isPath: true, Role: Contents, of: func(r *reader) any { return r.Pick(&p) }}
+	return Column{
+		Name: p.Name, Title: p.Name, isPath: true, Role: Contents,
+		of: func(r *reader) any { return r.Pick(&p) }, shown: func(r *reader) any { return r.PickMeant(&p) },
+	}
 }
+
+func shownKey(r *reader) any {
+	if !r.decoder.MayHaveMeaning(r.Record.Record, true) {
+		return r.Picker.Key()
+	}
+	return r.decoder.KeyCell(*r.Picker.Key())
+}
+
+func shownValue(r *reader) any {
+	if !r.decoder.MayHaveMeaning(r.Record.Record, false) || !r.Row().HasMeaning {
+		return r.Picker.Value()
+	}
+	return r.Row().Cell()
+}
+
+// IsOptional reports whether a list leaves the column out if all its cells are empty.
+func (c Column) IsOptional() bool { return c.isOptional }
 
 // IsRight reports whether pages align the cells to the right.
 func (c Column) IsRight() bool { return c.Role == Number || c.Role == Offset }

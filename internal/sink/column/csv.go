@@ -12,6 +12,8 @@ import (
 	"github.com/kscope/kscope/internal/value"
 )
 
+const utcLayout = "2006-01-02T15:04:05.000Z"
+
 // AppendCSVTitles appends the first line of CSV, which has the names of the columns.
 func (s *Set) AppendCSVTitles(dst []byte) []byte {
 	for i := range s.Columns {
@@ -32,7 +34,7 @@ func (s *Set) AppendCSV(dst []byte, of Record) []byte {
 		case json.Number:
 			dst = append(dst, v...)
 		case time.Time:
-			dst = v.UTC().AppendFormat(dst, "2006-01-02T15:04:05.000Z")
+			dst = v.UTC().AppendFormat(dst, utcLayout)
 		case *content.Field:
 			dst = appendCSVField(dst, *v)
 		default:

@@ -26,6 +26,7 @@ type Layout struct {
 	topics  term.Names
 	compact bool
 	isFixed bool // the titles are written
+	lacksOp bool // the titles are written without the optional column
 }
 
 // NewLayout returns a layout for the width of a terminal. A width of 0 is unlimited.
@@ -158,7 +159,10 @@ func (l *Layout) setWidths() {
 			width = max(l.widest[i][1], min(widthOf(l.title(i)), CellWidth))
 		}
 		isKnown := c.Role == Topic && l.set.OneTopic && !l.set.isNamed(i)
-		if l.compact && (c.Role == Minor || isKnown) {
+		if c.isOptional && !l.isFixed {
+			l.lacksOp = l.widest[i][0] == 0
+		}
+		if l.compact && (c.Role == Minor || isKnown) || c.isOptional && l.lacksOp {
 			width = 0
 		}
 		l.widths = append(l.widths, width)
@@ -214,8 +218,12 @@ func (l *Layout) AppendPlainRow(dst []byte, line []byte, c *Census) (_ []byte, o
 	start := len(dst)
 	for i, width := range l.widths[:len(l.widths)-1] {
 		n := bytes.IndexByte(line, '\t')
-		if n > l.widest[i][0] {
+		if n > l.widest[i][0] || n > width {
 			return dst, false
+		}
+		if width == 0 {
+			line = line[1:]
+			continue
 		}
 		dst = append(dst, line[:n]...)
 		dst = appendSpaces(dst, width-n+len(gap))
@@ -233,6 +241,9 @@ func (l *Layout) appendLine(dst []byte, cells []Cell, isTitle bool) []byte {
 		room = max(l.room(), 1)
 	}
 	for i, c := range cells {
+		if i == len(cells)-1 && i > 0 && !isTitle && l.lacksOp && cells[i-1].Text != "" { // the first records were no changes
+			c.Text = cells[i-1].Text + gap + c.Text
+		}
 		c = c.escaped()
 		if l.compact && !isTitle {
 			c.Text = l.brief(i, c.Text)

@@ -53,6 +53,10 @@ func plainKey(dst []byte, s *Set, r *reader, width int) ([]byte, bool) {
 	return s.cutAfter(dst, start, width), kind != ""
 }
 
+func plainOp(dst []byte, s *Set, r *reader, _ int) ([]byte, bool) {
+	return dst, s.hasOptionalOp && !s.Decoder.MayHaveMeaning(r.Record.Record, false)
+}
+
 func plainSummary(dst []byte, s *Set, r *reader, width int) ([]byte, bool) {
 	if len(r.Headers) > 0 {
 		return dst, false

@@ -19,8 +19,8 @@ type Form string
 
 // The forms.
 const (
-	Table Form = "time,topic,partition,offset,producer,key,summary"
-	View  Form = "time,topicPartition,offset,producer,key,valueFormat,summary" // the page and the terminal view
+	Table Form = "time,topic,partition,offset,producer,key,op,summary"
+	View  Form = "time,topicPartition,offset,producer,key,valueFormat,op,summary" // the page and the terminal view
 	CSV   Form = "time,topic,partition,offset,remark,producer,key,value,headers"
 )
 
@@ -50,6 +50,9 @@ type Set struct {
 	named         []int  // the indexes of the columns that the user has named
 	filled        []atomic.Bool
 	endsWithValue bool
+	hasOptionalOp bool
+	objects       []row.Path      // those with a wildcard
+	known         map[string]bool // the names of the columns, in a result of Expanded
 	readers       sync.Pool
 }
 
@@ -63,8 +66,7 @@ func New(o Options) (*Set, error) {
 	paths, words := o.Filter.Shown()
 	s.words = newWords(words)
 	s.sought = slices.Clone(s.words)
-	list, adds := strings.CutPrefix(strings.TrimSpace(o.Names), "+")
-	own := lists.Map(nameSyntax().FindAllString(list, -1), strings.TrimSpace)
+	own, adds := o.ownNames()
 	names := own
 	if adds || o.Names == "" {
 		names = o.usual(append(lists.Map(paths, func(p row.Path) string { return p.Name }), own...))
@@ -88,12 +90,25 @@ func New(o Options) (*Set, error) {
 		if c.Role == Minor && (at >= 0 || slices.Contains(own, name)) {
 			c.Role = Name // a column that the user has named or filters by is never left out
 		}
+		if name == "op" && at < 0 && !slices.Contains(own, name) {
+			c.isOptional = true
+			s.hasOptionalOp = true
+		}
+		if object, ok := objectOf(name); ok {
+			s.objects = append(s.objects, object)
+		}
 		s.Columns = append(s.Columns, c)
 	}
 	entitle(s.Columns)
 	s.endsWithValue = slices.Contains([]string{"summary", "value"}, names[len(names)-1])
 	s.filled = make([]atomic.Bool, len(s.Columns))
 	return s, nil
+}
+
+// ownNames returns the names in Names, and whether they are in addition to the usual ones.
+func (o *Options) ownNames() (names []string, adds bool) {
+	list, adds := strings.CutPrefix(strings.TrimSpace(o.Names), "+")
+	return lists.Map(nameSyntax().FindAllString(list, -1), strings.TrimSpace), adds
 }
 
 // usual returns the names of the form's usual columns, with the further columns inserted after the key.
@@ -123,11 +138,15 @@ func find(name string) (Column, error) {
 	if p, ok := row.ParsePath(name); ok {
 		return ofPath(p), nil
 	}
+	if object, ok := objectOf(name); ok {
+		object.Name = name
+		return ofPath(object), nil
+	}
 	hint := near.Hint(near.Some(name, Names(), 1)...)
 	if _, ok := row.ParsePath("value." + name); ok && hint == "" {
 		hint = "; for a field of the value, write value." + name
 	}
-	return Column{}, fmt.Errorf("unknown column %q%s; the columns are %s, and parts such as value.customer.id, key.id and headers.NAME",
+	return Column{}, fmt.Errorf("unknown column %q%s; the columns are %s, and parts such as value.customer.id, key.id, row.NAME, row.* and headers.NAME",
 		name, hint, strings.Join(Names(), ", "))
 }
 
@@ -152,7 +171,18 @@ func (s *Set) reader(of Record) *reader {
 
 // valueOf returns the value of a column for a record, and notes for Unfilled that the column has had one.
 func (s *Set) valueOf(r *reader, column int) any {
-	v := s.Columns[column].of(r)
+	return s.noteFilled(column, s.Columns[column].of(r))
+}
+
+// shownOf is like valueOf for the eye.
+func (s *Set) shownOf(r *reader, column int) any {
+	if shown := s.Columns[column].shown; shown != nil {
+		return s.noteFilled(column, shown(r))
+	}
+	return s.valueOf(r, column)
+}
+
+func (s *Set) noteFilled(column int, v any) any {
 	if v != nil && !s.filled[column].Load() {
 		s.filled[column].Store(true)
 	}

@@ -3,6 +3,7 @@ package ledger
 import (
 	"bytes"
 	"io"
+	"iter"
 	"time"
 
 	"github.com/kscope/kscope/internal/row"
@@ -41,6 +42,16 @@ type Format struct {
 	OneTopic     bool // see column.Options
 	// OnBytes is called, from any goroutine, if JSON has null for a key or value with bytes. It may be nil.
 	OnBytes func()
+	// Collector receives the records instead of the output, unless it is nil.
+	Collector Collector
+}
+
+// Collector sums up records. It takes them in two steps, so that the first can use all processors.
+type Collector interface {
+	// Append appends what Add needs of a record. It is safe for concurrent use.
+	Append(dst []byte, r column.Record) []byte
+	// Add adds a record, whose timestamp is negative if it has none.
+	Add(appended []byte, timestamp int64) error
 }
 
 // Choose sets the columns for some names, which may be "", and for a filter, which may be nil.
@@ -73,9 +84,29 @@ func StoredRecord(r content.Record, timestamp int64, fate batch.Fate) *Record {
 	return &Record{Record: r, Timestamp: timestamp, Twin: content.NoOffset, fate: fate}
 }
 
+// ContentsOf returns the contents of some records, for column.Set.Expanded.
+func ContentsOf(all []*Record) iter.Seq[*content.Record] {
+	return func(yield func(*content.Record) bool) {
+		for _, r := range all {
+			if !yield(&r.Record) {
+				return
+			}
+		}
+	}
+}
+
+// Millis returns the time of the record in milliseconds since 1970, or -1 if it has none.
+func (r *Record) Millis() int64 {
+	if at := r.Time(); !at.IsZero() {
+		return at.UnixMilli()
+	}
+	return -1
+}
+
 // WriteAll writes some records as CSV, JSON or values.
 func (f *Format) WriteAll(w io.Writer, all []*Record) error {
 	f.prepare(nil)
+	f.Columns = f.Columns.Expanded(ContentsOf(all))
 	text := f.appendHead(nil)
 	for _, r := range all {
 		if _, err := w.Write(f.appendRecord(text, r)); err != nil {
@@ -89,7 +120,7 @@ func (f *Format) WriteAll(w io.Writer, all []*Record) error {
 
 // appendHead appends the titles of CSV, which are written even without records. Other outputs have no head.
 func (f *Format) appendHead(dst []byte) []byte {
-	if f.Output == CSV {
+	if f.Output == CSV && f.Collector == nil {
 		return f.Columns.AppendCSVTitles(dst)
 	}
 	return dst
@@ -97,6 +128,9 @@ func (f *Format) appendHead(dst []byte) []byte {
 
 // appendRecord appends the line of a record. For a table, table.appendRows still has to align that line.
 func (f *Format) appendRecord(dst []byte, r *Record) []byte {
+	if f.Collector != nil {
+		return f.Collector.Append(dst, r.Listed())
+	}
 	switch f.Output {
 	case JSON:
 		if r.line != nil {

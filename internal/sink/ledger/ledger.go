@@ -73,6 +73,7 @@ type Ledger struct {
 	late           int // sightings of records that were released
 	cut            int // exchanges whose records were not captured completely
 	inferred       int // the number of topics whose names were inferred; see Names
+	unjudged       row.Unjudged
 	filterErr      error
 }
 
@@ -378,6 +379,11 @@ func (l *Ledger) touch(r *Record, v *visit) {
 		f.SetRecord(&r.Record)
 		ok, err := f.MatchesRecord(v.row, v.bodies)
 		l.filterErr = cmp.Or(l.filterErr, err)
+		if obstacle := f.Obstacle(); !r.isUnjudged && obstacle != (row.Obstacle{}) { // each step applies the filter again
+			r.isUnjudged = true
+			l.unjudged.Add(obstacle, &r.Record, ok)
+		}
+		l.Coverage.SetUnjudged(l.unjudged, l.Count)
 		if !ok {
 			return
 		}

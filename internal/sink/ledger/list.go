@@ -30,23 +30,28 @@ type List struct {
 	// Undecoded is the number of values that need a schema, if the Decoder has none.
 	Undecoded int
 
-	o       ListOptions
-	out     io.Writer
-	err     error
-	waiting []*Record
-	isAlone bool // the only record is written whole
-	written int
-	ahead   int // the number of records that were measured for the table before the first was written
-	table   *table
-	buf     []byte
-	seen    int64 // exchanges at the last tick
-	quiet   time.Duration
+	o          ListOptions
+	out        io.Writer
+	err        error
+	waiting    []*Record
+	isAlone    bool // the only record is written whole
+	isExpanded bool
+	written    int
+	omitted    []string // the fields that came too late for a wildcard
+	ahead      int      // the number of records that were measured for the table before the first was written
+	table      *table
+	buf        []byte
+	seen       int64 // exchanges at the last tick
+	quiet      time.Duration
 }
 
 // NewList returns a List that writes to out.
 func NewList(out io.Writer, c *message.Codec, o ListOptions) *List {
 	o.prepare(o.Filter)
-	l := &List{Ledger: NewLedger(c, o.Options), o: o, out: out, table: newTable(&o.Format), buf: o.appendHead(nil)}
+	l := &List{Ledger: NewLedger(c, o.Options), o: o, out: out, table: newTable(&o.Format)}
+	if !o.Columns.HasWildcard() {
+		l.buf = o.appendHead(nil)
+	}
 	l.onCreate = func(r *Record) {
 		if o.Decoder.LacksSchema(&r.Record) {
 			l.Undecoded++
@@ -94,8 +99,23 @@ func (l *List) Close(s *traffic.Summary) error {
 	if l.written == 0 && l.o.showsWhole() {
 		l.isAlone = len(slices.DeleteFunc(slices.Clone(l.waiting), func(r *Record) bool { return r.gone })) == 1
 	}
+	l.expand()
 	l.writeWhile(func(*Record) bool { return true })
-	return l.flush()
+	return cmp.Or(l.flush(), omission(l.omitted))
+}
+
+// Columns returns the columns that were written.
+func (l *List) Columns() *column.Set { return l.o.Columns }
+
+// expand replaces the wildcards in the columns with the fields of the waiting records, unless it has done so.
+func (l *List) expand() {
+	if l.isExpanded || !l.o.Columns.HasWildcard() {
+		return
+	}
+	l.isExpanded = true
+	l.o.Columns = l.o.Columns.Expanded(ContentsOf(l.waiting))
+	l.table = newTable(&l.o.Format)
+	l.buf = l.o.appendHead(l.buf)
 }
 
 func (l *List) writeWhile(due func(*Record) bool) {
@@ -116,7 +136,11 @@ func (l *List) flush() error {
 }
 
 func (l *List) write(r *Record) {
+	l.expand()
+	l.omitted = l.o.Columns.AppendOmitted(l.omitted, &r.Record)
 	switch {
+	case l.o.Collector != nil:
+		l.err = l.o.Collector.Add(l.o.appendRecord(nil, r), r.Millis())
 	case l.o.Output == JSON, l.o.Output == Values, l.o.Output == CSV:
 		l.buf = l.o.appendRecord(l.buf, r)
 	case l.isAlone:
@@ -179,13 +203,13 @@ func (f *Format) keyText(r *Record) string {
 	if r.Key == nil {
 		return "no key"
 	}
-	return "key " + f.Columns.Text(f.Decoder.Key(&r.Record), column.ValueWidth)
+	return "key " + f.Columns.KeyText(f.Decoder.Key(&r.Record), column.ValueWidth)
 }
 
 // appendSummary appends the lines of a trail with the value and the headers of its record.
 func (f *Format) appendSummary(dst []byte, r *Record) []byte {
 	value := f.Decoder.Value(&r.Record)
-	text := f.Columns.Text(value, column.ValueWidth)
+	text := f.Columns.ValueText(value, column.ValueWidth)
 	if r.Value == nil && r.Key != nil && text == "null" {
 		text += " (a tombstone: it deletes its key in a compacted topic)"
 	}

@@ -44,6 +44,7 @@ type Record struct {
 	identity      uint64 // hash of contents, partition and the producer's timestamp
 	size          int
 	placedAt      time.Time // the end of the exchange that first showed its offset
+	isUnjudged    bool      // it is counted as one that the filter could not read
 }
 
 // Kind is what an exchange did with a record.

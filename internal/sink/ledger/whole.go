@@ -2,6 +2,7 @@ package ledger
 
 import (
 	"bytes"
+	"cmp"
 	"encoding/hex"
 	"encoding/json"
 	"fmt"
@@ -16,7 +17,9 @@ import (
 )
 
 // showsWhole reports whether the only record of an output is written with appendWhole.
-func (f *Format) showsWhole() bool { return f.WholeIfAlone && f.Output == Table && !f.Trail }
+func (f *Format) showsWhole() bool {
+	return f.WholeIfAlone && f.Output == Table && !f.Trail && f.Collector == nil
+}
 
 // appendWhole appends all parts of a record on lines of their own.
 func (f *Format) appendWhole(dst []byte, r *Record) []byte {
@@ -42,7 +45,11 @@ func appendPart(dst []byte, label, text string) []byte {
 func AppendContents(dst []byte, d *content.Decoder, r *content.Record) []byte {
 	part := func(label, text string) { dst = appendPart(dst, label, text) }
 	key := d.Key(r)
-	part("key", key.Text())
+	if _, hasMeaning := d.Meant(key); hasMeaning {
+		part("key", d.KeyCell(key))
+	} else {
+		part("key", cmp.Or(key.NearlyText(), key.Text()))
+	}
 	if key.Guess() != "" {
 		part("", key.Cell())
 	}
@@ -55,6 +62,13 @@ func AppendContents(dst []byte, d *content.Decoder, r *content.Record) []byte {
 	}
 	part("problem", v.Problem())
 	part("fields", string(v.Fields))
+	row := d.RowOf(v)
+	part("op", row.Op.Name)
+	part("changed", row.Differences())
+	if meant, ok := d.Meant(v); ok {
+		part("stored", "with the types of Kafka Connect; -o value prints that form")
+		v = meant
+	}
 	part("value", wholeText(v))
 	return dst
 }
@@ -64,6 +78,9 @@ const mostBrackets = 2000
 
 // wholeText returns text as it is, JSON with indentation, and other bytes as a dump.
 func wholeText(f content.Field) string {
+	if text := f.NearlyText(); text != "" {
+		return text
+	}
 	if f.JSON == nil {
 		return hex.Dump(f.Bytes)
 	}

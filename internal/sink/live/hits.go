@@ -44,11 +44,19 @@ func requestIn(r *http.Request) search.Request {
 	typeIn := func(parameter string) format.Scalar {
 		return lists.Find(format.Scalars(), func(s format.Scalar) bool { return string(s) == r.FormValue(parameter) })
 	}
-	return search.Request{
+	q := search.Request{
 		Topics: r.FormValue("topic"), Filter: r.FormValue("filter"), From: r.FormValue("start"), To: r.FormValue("end"),
 		Ranges: r.FormValue("ranges"), Count: number(r, "count"), Follow: r.FormValue("follow") != "", Committed: r.FormValue("committed") != "",
 		Group: r.FormValue("unread"), Latest: r.FormValue("latest") != "", KeyType: typeIn("keys"), ValueType: typeIn("values"),
+		By: r.FormValue("by"),
 	}
+	if q.By != "" && q.From == "end" { // it was set to follow a search
+		q.From = ""
+	}
+	if q.By != "" {
+		q.Count, q.Follow = 0, false
+	}
+	return q
 }
 
 // searchOf returns the search in the parameters, or nil if they are blank. The page names a run, and asks again while that
@@ -79,8 +87,9 @@ func (v *Server) searchOf(r *http.Request) (*search.Search, error) {
 type hitsPage struct {
 	search.State
 	Table                 recordTable
-	Download              string // see downloadAddress
-	First, Previous, Next int    // positions of pages
+	Counted               *countTable // nil unless the search has counts
+	Download              string      // see downloadAddress
+	First, Previous, Next int         // positions of pages
 	Open                  *hitDetail
 	Missing               string // the name of a record that is wanted, but not listed
 }
@@ -135,8 +144,9 @@ func (d *hitDetail) trace(ctx context.Context, asksAgain bool) {
 func (v *Server) hits(w http.ResponseWriter, r *http.Request) {
 	s, err := v.searchOf(r)
 	var columns *column.Set
+	var filter *row.Filter
 	if s != nil {
-		if columns, _, err = v.store.Cluster.Searches.Columns(s.Request, v.store.namesIn(r)); err != nil {
+		if columns, filter, err = v.store.Cluster.Searches.Columns(s.Request, v.store.namesIn(r)); err != nil {
 			s = nil
 		}
 	}
@@ -149,7 +159,18 @@ func (v *Server) hits(w http.ResponseWriter, r *http.Request) {
 		v.execute(w, "nohits", map[string]any{"Err": err, "Topics": topics[:min(len(topics), sheetRows)]})
 		return
 	}
-	p := hitsPage{State: s.State(), Table: recordTable{Set: columns}, Download: downloadAddress(r)}
+	p := hitsPage{State: s.State(), Download: downloadAddress(r)}
+	if columns.HasWildcard() {
+		columns = columns.Expanded(ledger.ContentsOf(lists.Map(p.Hits, (*search.Hit).Stored)))
+	}
+	p.Table = recordTable{Set: columns, CanCount: !p.IsSingle()}
+	if p.Counts != nil {
+		p.Counted = newCountTable(p.Counts, func(condition string) string {
+			q := p.Request
+			q.Filter = withCondition(filter, condition)
+			return requestAddress(q)
+		})
+	}
 	p.First = max(min(number(r, "from"), len(p.Hits)-1), 0)
 	p.Previous = max(p.First-pageRecords, 0)
 	if p.First+pageRecords < len(p.Hits) {
@@ -165,7 +186,7 @@ func (v *Server) hits(w http.ResponseWriter, r *http.Request) {
 	for _, h := range p.Hits[p.First:min(p.First+pageRecords, len(p.Hits))] {
 		p.Table.add(recordRow{Name: h.Name, IsOpen: p.Open != nil && p.Open.Hit == h, Mark: string(h.Fate)}, h.Cells(columns))
 	}
-	p.Table.shortenPlaces(p.Open != nil)
+	p.Table.arrange(p.Open != nil)
 	v.execute(w, "hits.html", p)
 }
 

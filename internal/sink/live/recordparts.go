@@ -2,6 +2,7 @@ package live
 
 import (
 	"bytes"
+	"cmp"
 	"encoding/json"
 	"fmt"
 	"html/template"
@@ -27,14 +28,16 @@ type recordParts struct {
 // recordPart is the key, the value or a header.
 type recordPart struct {
 	Name, Kind, Text, Problem string
-	IsShort                   bool // it fits beside its name
-	isJSON                    bool // Text is whole, and indented
+	Change                    string      // the kind of a change of Debezium, with the columns that differ; it can be ""
+	Stored                    *recordPart // nil unless Text has the meanings of Kafka Connect
+	IsShort                   bool        // it fits beside its name
+	isJSON                    bool        // Text is whole, and indented
 }
 
 func partsOf(d *content.Decoder, r *content.Record) recordParts {
 	all := recordParts{
 		Exception: prose.Cut(column.FailureOf(r.Headers).String(), detailText),
-		Key:       partOf("Key", d.Key(r)), Value: partOf("Value", d.Value(r)),
+		Key:       meantPartOf(d, "Key", d.Key(r)), Value: meantPartOf(d, "Value", d.Value(r)),
 	}
 	all.Value.IsShort = false
 	for _, h := range r.Headers {
@@ -43,8 +46,26 @@ func partsOf(d *content.Decoder, r *content.Record) recordParts {
 	return all
 }
 
+// meantPartOf is like partOf, with the meanings of Kafka Connect.
+func meantPartOf(d *content.Decoder, name string, f content.Field) recordPart {
+	stored := partOf(name, f)
+	meant, ok := d.Meant(f)
+	if !ok {
+		return stored
+	}
+	p := partOf(name, meant)
+	p.Kind, p.Stored = stored.Kind+", as Kafka Connect means it", &stored
+	if row := d.RowOf(f); row.Op.Name != "" {
+		p.Change = prose.Cut(strings.TrimSuffix(row.Op.Name+": "+row.Differences(), ": "), detailText)
+	}
+	if name == "Key" {
+		p.Text, p.isJSON = prose.Cut(d.KeyCell(f), detailText), false
+	}
+	return p
+}
+
 func partOf(name string, f content.Field) recordPart {
-	text := f.Text()
+	text := cmp.Or(f.NearlyText(), f.Text())
 	var indented bytes.Buffer
 	isJSON := f.Format != value.Text && len(text) < detailText && json.Indent(&indented, []byte(text), "", "  ") == nil
 	if isJSON {
@@ -78,7 +99,12 @@ func (all recordParts) text() string {
 			fmt.Fprintf(&b, "%s (%s): %s\n", term.OneLine(p.Name), p.Kind, p.Text)
 			continue
 		}
-		fmt.Fprintf(&b, "\n%s (%s) %s\n%s\n", term.OneLine(p.Name), p.Kind, term.OneLine(p.Problem), p.Text)
+		fmt.Fprintf(&b, "\n%s (%s) %s\n%s\n", term.OneLine(p.Name), p.Kind, term.OneLine(cmp.Or(p.Problem, p.Change)), p.Text)
+	}
+	for _, p := range []*recordPart{all.Key.Stored, all.Value.Stored} {
+		if p != nil {
+			fmt.Fprintf(&b, "\n%s as it is stored\n%s\n", p.Name, p.Text)
+		}
 	}
 	return b.String()
 }

@@ -7,6 +7,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/kscope/kscope/internal/base/lists"
 	"github.com/kscope/kscope/internal/diagnosis/finding"
 	"github.com/kscope/kscope/internal/row"
 	"github.com/kscope/kscope/internal/sink/column"
@@ -27,7 +28,8 @@ const (
 type recordPage struct {
 	Filter     string
 	Table      recordTable
-	Download   string // see downloadAddress
+	Download   string      // see downloadAddress
+	Counted    *countTable // replaces Table, unless it is nil
 	Count      string
 	From, Next int // positions of this page, and of the next one if there is one
 	Previous   int
@@ -62,6 +64,11 @@ func (s *Store) record(id int) *ledger.Record {
 
 // search returns the IDs of the records that a filter selects, and the number of all records. A nil filter selects all.
 func (s *Store) search(f *row.Filter) (ids []int, all int, err error) {
+	return s.searchCounting(f, &row.Unjudged{})
+}
+
+// searchCounting is like search, and also counts the records that the filter could not judge.
+func (s *Store) searchCounting(f *row.Filter, unjudged *row.Unjudged) (ids []int, all int, err error) {
 	for some := s.copyRecords(nil, 0, copiedAtOnce); len(some) > 0; some = s.copyRecords(some, some[len(some)-1].ID, copiedAtOnce) {
 		for i := range some {
 			matches := f == nil
@@ -69,6 +76,7 @@ func (s *Store) search(f *row.Filter) (ids []int, all int, err error) {
 				if matches, err = some[i].Matches(f); err != nil {
 					return nil, 0, err
 				}
+				unjudged.Add(f.Obstacle(), &some[i].Record, matches)
 			}
 			all++
 			if matches {
@@ -85,8 +93,9 @@ func (v *Server) records(w http.ResponseWriter, r *http.Request) {
 	f, err := s.newFilter(r.FormValue("filter"))
 	var ids []int
 	var all int
+	var unjudged row.Unjudged
 	if err == nil {
-		ids, all, err = s.search(f)
+		ids, all, err = s.searchCounting(f, &unjudged)
 	}
 	if err != nil {
 		http.Error(w, reason(err), http.StatusBadRequest)
@@ -94,7 +103,16 @@ func (v *Server) records(w http.ResponseWriter, r *http.Request) {
 	}
 	p := recordPage{Filter: r.FormValue("filter"), Count: prose.Count(all, "record"), Notes: s.recordNotes(), Newest: number(r, "until")}
 	if f != nil {
-		p.Count = prose.Number(len(ids)) + " of " + p.Count + s.recordHint(f, len(ids))
+		p.Count = prose.Number(len(ids)) + " of " + p.Count + s.recordHint(f, len(ids), unjudged, all)
+	}
+	if by := r.FormValue("by"); by != "" {
+		p.Counted, err = s.countRecords(ids, by, f)
+		if err != nil {
+			http.Error(w, reason(err), http.StatusBadRequest)
+			return
+		}
+		v.execute(w, "records.html", p)
+		return
 	}
 	p.IsPaused = p.Newest > 0
 	if p.IsPaused {
@@ -119,7 +137,11 @@ func (v *Server) records(w http.ResponseWriter, r *http.Request) {
 	if open != nil {
 		p.Open = s.recordDetail(open, about)
 	}
-	p.Table.Set = s.columns(f)
+	p.Table = recordTable{Set: s.columns(f), CanCount: true}
+	if p.Table.HasWildcard() {
+		found := lists.Where(lists.Map(listed, s.record), func(r *ledger.Record) bool { return r != nil })
+		p.Table.Set = p.Table.Expanded(ledger.ContentsOf(found))
+	}
 	p.Download = downloadAddress(r)
 	p.Table.census = s.census(p.Table.Set, ids, p.From)
 	for _, id := range listed {
@@ -131,7 +153,7 @@ func (v *Server) records(w http.ResponseWriter, r *http.Request) {
 			p.Table.add(line, p.Table.Cells(nil, found.Listed()))
 		}
 	}
-	p.Table.shortenPlaces(p.Open != nil)
+	p.Table.arrange(p.Open != nil)
 	v.execute(w, "records.html", p)
 }
 
@@ -206,12 +228,13 @@ func (s *Store) recordDetail(r *ledger.Record, about recordFindings) *recordDeta
 
 // recordHint returns a suffix for the count of matches. Like hint, it explains an empty result. It also says if the records lack
 // a field of the filter, or have that field with another type.
-func (s *Store) recordHint(f *row.Filter, selected int) string {
+func (s *Store) recordHint(f *row.Filter, selected int, unjudged row.Unjudged, total int) string {
 	// If the filter itself explains the empty result, the records need not be read again.
 	if selected == 0 && (f.Misspelling != "" || f.Hint() != "" || !f.ReadsRecords()) {
 		return hint(f)
 	}
 	c := f.NewCoverage()
+	c.SetUnjudged(unjudged, total)
 	for some := s.copyRecords(nil, 0, copiedAtOnce); len(some) > 0 && c.IsOpen(); some = s.copyRecords(some, some[len(some)-1].ID, copiedAtOnce) {
 		for i := range some {
 			c.Add(&some[i].Record)

@@ -23,8 +23,16 @@ import (
 // recordTable is the data for the template recordtable.
 type recordTable struct {
 	*column.Set
-	Rows   []recordRow
-	census *column.Census // of the rows and those around them
+	CanCount bool // the titles have buttons that count the records
+	Titles   []recordTitle
+	Rows     []recordRow
+	census   *column.Census // of the rows and those around them
+}
+
+// recordTitle is the title of a column.
+type recordTitle struct {
+	*column.Column
+	CountedBy string // the name for its button, or ""
 }
 
 // recordRow is a record in a recordTable.
@@ -69,6 +77,25 @@ func (t *recordTable) add(r recordRow, cells []column.Cell) {
 		r.Cells = append(r.Cells, recordCell{Column: of, Date: date, Format: t.census.Mark(c.Shape), Pieces: pieces})
 	}
 	t.Rows = append(t.Rows, r)
+}
+
+// arrange sets the titles after the last row, and leaves out an optional column whose cells are all empty.
+func (t *recordTable) arrange(isBesideRecord bool) {
+	for i := range t.Columns {
+		title, at := recordTitle{Column: &t.Columns[i]}, len(t.Titles)
+		isFilled := func(r recordRow) bool { return r.Cells[at].Pieces[0].Text != "" }
+		if title.IsOptional() && !slices.ContainsFunc(t.Rows, isFilled) {
+			for i := range t.Rows {
+				t.Rows[i].Cells = slices.Delete(t.Rows[i].Cells, at, at+1)
+			}
+			continue
+		}
+		if t.CanCount {
+			title.CountedBy = countedBy(title.Column)
+		}
+		t.Titles = append(t.Titles, title)
+	}
+	t.shortenPlaces(isBesideRecord)
 }
 
 // shortenPlaces shortens the topics of the rows. The browser would cut off their ends and the partition.

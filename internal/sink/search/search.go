@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/kscope/kscope/internal/base/contain"
+	"github.com/kscope/kscope/internal/sink/sets"
 )
 
 // Search is the reading of a Request. It is safe for concurrent use.
@@ -96,6 +97,11 @@ func (s *Search) change(do func(*State)) {
 // Progress sets the number of offsets that were read, and of all.
 func (s *Search) Progress(done, total int64) {
 	s.change(func(state *State) { state.Done, state.Total = done, total })
+}
+
+// SetCounts sets the result for Request.By, which must not change any more.
+func (s *Search) SetCounts(counts *sets.Counts) {
+	s.change(func(state *State) { state.Counts, state.Matches = counts, counts.Total })
 }
 
 // Follows reports that the search has begun to wait for new records.

@@ -24,7 +24,8 @@ type Request struct {
 	Group             string // whose committed offsets the records follow
 	Count             int    // of the records to keep; 0 for the default
 	Follow, Committed bool
-	Latest            bool // only the newest record of each key
+	Latest            bool   // only the newest record of each key
+	By                string // the columns by which all records are counted, instead of listed; it excludes Count and Follow
 	// KeyType and ValueType replace the formats of keys and values, unless they are "".
 	KeyType, ValueType format.Scalar
 }

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/kscope/kscope/internal/sink/sets"
 	"github.com/kscope/kscope/internal/text/prose"
 )
 
@@ -23,7 +24,8 @@ const (
 type State struct {
 	Request
 	Phase       Phase
-	Hits        []*Hit // with the newest first, unless Ascends
+	Hits        []*Hit       // with the newest first, unless Ascends
+	Counts      *sets.Counts // instead of Hits, when a search with By has ended
 	Ascends     bool
 	Matches     int   // including those that Hits has no room for
 	IsFull      bool  // the bytes of the records have limited Hits
@@ -37,7 +39,7 @@ func (s State) IsRunning() bool { return s.Phase <= Following }
 
 // IsCut reports whether the request can have more records than Hits.
 func (s State) IsCut() bool {
-	return s.Matches > len(s.Hits) || s.Filter == "" && len(s.Hits) == s.Limit()
+	return s.By == "" && (s.Matches > len(s.Hits) || s.Filter == "" && len(s.Hits) == s.Limit())
 }
 
 // HasMore reports whether a higher Count can show more records.
@@ -61,7 +63,7 @@ func (s State) Summary() string {
 	if s.Ascends {
 		end = "oldest"
 	}
-	if s.Matches > len(s.Hits) {
+	if s.Matches > len(s.Hits) && s.By == "" {
 		text += fmt.Sprintf(", of which the %s %s are listed", end, prose.Number(len(s.Hits)))
 	}
 	all := prose.Count(int(s.Total), "offset")
@@ -69,6 +71,10 @@ func (s State) Summary() string {
 	switch {
 	case s.Phase == Following:
 		return text + " · waiting for new ones"
+	case s.Phase == Reading && s.By != "":
+		return "counting, " + part
+	case s.Phase == Finished && s.By != "":
+		return text
 	case s.Phase == Reading && (s.Filter == "" && !s.Latest || s.Total == 0):
 		return "reading…"
 	case s.Phase == Reading:
@@ -110,5 +116,6 @@ func (s State) FrequentKey() string {
 	if most < leastRecords || 3*most < len(s.Hits) || s.Filter != "" {
 		return ""
 	}
-	return prose.Percent(int64(most), int64(len(s.Hits))) + " of them have the key " + prose.Cut(top.owner.DecoderFor(s.Request).Key(&top.Record).Cell(), keyWidth)
+	d := top.owner.DecoderFor(s.Request)
+	return prose.Percent(int64(most), int64(len(s.Hits))) + " of them have the key " + prose.Cut(d.KeyCell(d.Key(&top.Record)), keyWidth)
 }

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"strings"
+	"time"
 
 	"github.com/kscope/kscope/internal/base/lists"
 	"github.com/kscope/kscope/internal/traffic/batch"
@@ -86,4 +87,16 @@ func (c *Cluster) KeepStarts(ctx context.Context, names []string) []string {
 		s := all[name]
 		return s["cleanup.policy"] == "compact" || s["retention.ms"] == "-1" && s["retention.bytes"] == "-1"
 	})
+}
+
+// Retention returns the shortest time after which one of some topics deletes records, according to their configs. It returns 0 if
+// there is none, or if the configs cannot be read.
+func (c *Cluster) Retention(ctx context.Context, names []string) (shortest time.Duration) {
+	for _, s := range c.settings(ctx, names...) {
+		own, _ := time.ParseDuration(s["retention.ms"] + "ms") // it is 0 for a config that is missing, or longer than centuries
+		if own > 0 && strings.Contains(s["cleanup.policy"], "delete") && (shortest == 0 || own < shortest) {
+			shortest = own
+		}
+	}
+	return shortest
 }

@@ -38,6 +38,15 @@ func (t Time) End() time.Time {
 	return t.At.Add(t.Unit)
 }
 
+// AfterEpoch returns the time that is a number of units after 1970. A unit is a part of a second, or whole ones.
+func AfterEpoch(count int64, unit time.Duration) time.Time {
+	if unit >= time.Second {
+		return time.Unix(count*int64(unit/time.Second), 0)
+	}
+	perSecond := int64(time.Second / unit)
+	return time.Unix(count/perSecond, count%perSecond*int64(unit))
+}
+
 // Ago parses a time before now, such as -90m or 2d.
 func Ago(text string) (time.Duration, bool) {
 	if text == "now" {

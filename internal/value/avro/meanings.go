@@ -71,3 +71,41 @@ func (s *slot) meanings() []walk.Meaning {
 	}
 	return nil
 }
+
+// Root returns the outermost type.
+func (s *Schema) Root() walk.Type { return &s.root }
+
+// Inner implements walk.Type. For a union, the first branch that has such a part counts.
+func (s *slot) Inner(name string) walk.Type {
+	if s.inner == nil {
+		return nil
+	}
+	for i := range *s.inner {
+		inner := &(*s.inner)[i]
+		if s.kind != union && (s.kind != record || inner.name == name) {
+			return inner
+		}
+		if s.kind == union {
+			if found := inner.Inner(name); found != nil {
+				return found
+			}
+		}
+	}
+	return nil
+}
+
+// Meanings implements walk.Type.
+func (s *slot) Meanings() (all []walk.Meaning) {
+	if s.inner == nil {
+		return s.meanings()
+	}
+	for i := 0; s.kind == union && i < len(*s.inner); i++ {
+		all = append(all, (*s.inner)[i].Meanings()...)
+	}
+	return all
+}
+
+// isOfConnect reports whether the text of a schema has the properties that the converters of Kafka Connect write.
+func isOfConnect(text string) bool {
+	return strings.Contains(text, `"connect.`) || strings.Contains(text, "VariableScaleDecimal")
+}

@@ -18,6 +18,7 @@ import (
 type Schema struct {
 	Name        string // full name of the outermost type
 	Fingerprint int64  // as in the single-object encoding; only valid without references
+	IsOfConnect bool   // it can have the types of Kafka Connect or Debezium
 
 	// Unsized is set if the outermost type is bytes. It reads them without a length, as
 	// Confluent's serializers write them.
@@ -81,6 +82,7 @@ func Parse(text string, references ...string) (*Schema, error) {
 	}
 	s := &Schema{Name: c.typeName(c.resolve(root, ""), ""), kinds: map[int]kind{}, choices: map[int]Branch{}}
 	s.Fingerprint = int64(fingerprint(parsed))
+	s.IsOfConnect = isOfConnect(text) || slices.ContainsFunc(references, isOfConnect)
 	c.Schema, s.layout = s, walk.NewLayout(s.Name, "avro", root.Doc)
 	s.count = walk.AddLeaf(s.layout, walk.Place{Name: "count", About: "number of items in this block; 0 ends the list, and a size follows a negative one"}, announcement())
 	s.size = walk.AddLeaf(s.layout, walk.Place{Name: "size", About: "bytes in this block"}, announcement())

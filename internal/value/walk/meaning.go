@@ -1,9 +1,6 @@
 package walk
 
-import (
-	"strconv"
-	"strings"
-)
+import "strconv"
 
 // Meaning is what a schema says about a scalar, and its JSON does not show.
 type Meaning struct {
@@ -38,6 +35,14 @@ type Meanings interface {
 	MeaningsAt(steps []string) []Meaning
 }
 
+// Type is a part of a schema, for a walk through a whole value.
+type Type interface {
+	// Inner returns the type of a field, or of the elements of an array or a map. It returns nil if there is none.
+	Inner(name string) Type
+	// Meanings returns the meanings of a scalar, of which a union has several.
+	Meanings() []Meaning
+}
+
 // AfterIndex returns the steps of a path within an element of an array.
 func AfterIndex(steps []string) []string {
 	if len(steps) == 0 {
@@ -47,65 +52,6 @@ func AfterIndex(steps []string) []string {
 		return steps[1:]
 	}
 	return steps
-}
-
-// ConnectSchema is the JSON of a schema that Kafka Connect's JsonConverter writes beside the payload.
-type ConnectSchema string
-
-// MeaningsAt implements Meanings.
-func (s ConnectSchema) MeaningsAt(steps []string) []Meaning {
-	schema := []byte(s)
-	for range MaxDepth {
-		switch typ := textAt(schema, "type"); {
-		case typ == "array":
-			schema, steps = MemberOf(schema, "items"), AfterIndex(steps)
-		case len(steps) == 0:
-			return connectMeanings(schema, typ)
-		case typ == "map":
-			schema, steps = MemberOf(schema, "values"), steps[1:]
-		case typ == "struct":
-			schema, steps = connectField(schema, steps[0]), steps[1:]
-		default:
-			return nil
-		}
-	}
-	return nil
-}
-
-// textAt returns the string in a member of valid JSON, or "" if that is no object with one.
-func textAt(object []byte, name string) string {
-	if len(object) == 0 || object[0] != '{' {
-		return ""
-	}
-	member := Node{Text: MemberOf(object, name)}
-	if len(member.Text) == 0 || member.Kind() != "string" {
-		return ""
-	}
-	return member.Unquote()
-}
-
-func connectField(schema []byte, name string) []byte {
-	fields := Node{Text: MemberOf(schema, "fields")}
-	if len(fields.Text) == 0 || fields.Kind() != "array" {
-		return nil
-	}
-	for _, field := range fields.Items() {
-		if textAt(field.Text, "field") == name {
-			return field.Text
-		}
-	}
-	return nil
-}
-
-func connectMeanings(schema []byte, typ string) []Meaning {
-	scale := textAt(MemberOf(schema, "parameters"), "scale")
-	switch {
-	case typ == "bytes" && scale != "": // other bytes stay text, so that a search need not decode each record
-		return []Meaning{BytesWithScale(scale)}
-	case strings.HasPrefix(typ, "int"):
-		return []Meaning{{Kind: Counted, Name: textAt(schema, "name")}}
-	}
-	return nil
 }
 
 // BytesWithScale returns the meaning of bytes that can have the parameter scale of Kafka Connect.

@@ -7,7 +7,7 @@
   const examples = {records: 'key == "order-1010" || offset > 500', groups: 'client == "billing-1"', exchanges: 'api == "Fetch" && time > 100ms'};
 
   let name = 'exchanges', timer = 0, drawn = '', asked = 0;
-  let records = {}; // from, record, until
+  let records = {}; // from, record, until, by
   let focus = {}; // subjects that reduce a tab
   let linked = null; // the filter, if a link has set it
 
@@ -75,11 +75,12 @@
   // An open record holds the list still.
   const select = record => arrange({record, ...+record && !+records.until && {until: $('hold')?.dataset.until ?? 0}});
   panel.addEventListener('click', e => {
-    const data = e.target.closest('a, [data-record], [data-from], [data-until], [data-edit]')?.dataset ?? {};
+    const data = e.target.closest('a, [data-record], [data-from], [data-until], [data-by], [data-edit]')?.dataset ?? {};
     if (data.edit) live.editRecord(data.edit);
     if (data.record) select(data.record);
     if (data.from) arrange({from: data.from});
     if (data.until) arrange({until: data.until});
+    if (data.by !== undefined) arrange({by: data.by});
   });
 
   // The keys of the list do the same for records.

@@ -1,0 +1,79 @@
+package recordcmd
+
+import (
+	"errors"
+	"fmt"
+	"io"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"github.com/kscope/kscope/internal/cli/env"
+	"github.com/kscope/kscope/internal/row/content"
+	"github.com/kscope/kscope/internal/sink/column"
+	"github.com/kscope/kscope/internal/sink/ledger"
+	"github.com/kscope/kscope/internal/sink/sets"
+	"github.com/kscope/kscope/internal/text/prose"
+)
+
+// checkBy returns an error if --by has an invalid name, or if other flags contradict it.
+func (f *recordsFlags) checkBy(cmd *cobra.Command) error {
+	if !cmd.Flags().Changed("by") {
+		return nil
+	}
+	switch name := env.FirstChanged(cmd, "columns", "trail", "follow"); {
+	case name != "":
+		return fmt.Errorf("expected either --by or --%s", name)
+	case f.ui.Given():
+		return errors.New("--by prints its counts; on the page, the title of each column has a button for them")
+	case f.output == string(ledger.Values):
+		return errors.New("--by prints a table, -o csv or -o json, but not -o value")
+	}
+	if _, err := f.newCounts(nil); err != nil {
+		return fmt.Errorf("--by: %w", err)
+	}
+	return f.checkKeep()
+}
+
+// newCounts returns the collector for --by.
+func (f *recordsFlags) newCounts(d *content.Decoder) (*sets.Counts, error) {
+	o := column.Options{Form: column.Table, Names: f.by, Decoder: d, Full: f.full}
+	if f.output == string(ledger.CSV) {
+		o.Form = column.CSV
+	}
+	return sets.NewCounts(o, f.keep<<20)
+}
+
+// countIn makes a format count its records if there is --by, and otherwise returns nil.
+func (f *recordsFlags) countIn(format *ledger.Format) *sets.Counts {
+	if f.by == "" {
+		return nil
+	}
+	counts, _ := f.newCounts(format.Decoder) // checkBy has checked the names
+	format.Columns = counts.Columns
+	format.Collector = counts
+	return counts
+}
+
+// mostCountLines limits the table of counts on a terminal, where the most frequent values would scroll out of sight.
+const mostCountLines = 40
+
+// writeCounts prints the result of --by.
+func (a *app) writeCounts(out io.Writer, counts *sets.Counts, output ledger.Output) error {
+	switch {
+	case output == ledger.CSV:
+		return counts.WriteCSV(out)
+	case output == ledger.JSON:
+		return counts.WriteJSON(out)
+	case counts.Len() == 0:
+		return nil
+	}
+	groups, width := counts.Groups(), a.Out.Width()
+	if counts.Columns.Full {
+		width = 0
+	} else if a.OnTerminal() && len(groups) > mostCountLines {
+		defer a.Note("the %d most frequent of %s; --full prints all", mostCountLines, prose.Count(len(groups), "different value"))
+		groups = groups[:mostCountLines]
+	}
+	return counts.Table(groups, time.Now()).Write(out, width)
+}

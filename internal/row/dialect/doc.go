@@ -1,0 +1,13 @@
+// Package dialect translates the words of SQL and jq in a filter into the language of package row.
+//
+//	a = 1, a <> 1, a IS [NOT] NULL, a IS [NOT] DISTINCT FROM b, a IS [NOT] TRUE
+//	a [NOT] IN (1, 2), a [NOT] BETWEEN 1 AND 2, a in 1..2, a [NOT] LIKE 'x%' [ESCAPE '!'], ILIKE
+//	AND, OR, NOT, WHERE, 'it''s', DATE '2026-03-01', INTERVAL '2 hours', LOWER(a), COALESCE(a, 0)
+//	.a.b, .a[].b, ."a b", select(…), .a | length, .a | test("x"), .a | any(. > 1), … | not
+//
+// A comparison of SQL is unknown for a missing value, and so is its negation. Filters have only true and false, so NOT is
+// moved inwards to each comparison, which then also requires that its fields are there.
+//
+// A filter can also be words to search for, or a pasted text. So AND, OR and NOT count only in capitals, and other keywords in
+// lower case need a field or a quoted operand beside them. All other text stays as it is, to the byte.
+package dialect

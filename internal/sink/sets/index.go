@@ -1,0 +1,200 @@
+package sets
+
+import (
+	"encoding/binary"
+	"encoding/json"
+	"fmt"
+	"hash/maphash"
+	"strings"
+	"sync"
+
+	"github.com/kscope/kscope/internal/base/lazy"
+	"github.com/kscope/kscope/internal/base/lists"
+	"github.com/kscope/kscope/internal/row"
+	"github.com/kscope/kscope/internal/row/content"
+	"github.com/kscope/kscope/internal/sink/column"
+	"github.com/kscope/kscope/internal/text/prose"
+	"github.com/kscope/kscope/internal/value"
+)
+
+// Fields are the fields by which records are matched.
+type Fields []row.Path
+
+// String returns the names of the fields, for a sentence such as "it has no key".
+func (f Fields) String() string {
+	return strings.Join(lists.Map(f, func(p row.Path) string { return p.Name }), " or ")
+}
+
+// The parts of a text such as key=value.source,value.day, in which a path can have any character between quotes.
+var (
+	pairSyntax = lazy.Compile(`(?:"(?:[^"\\]|\\.)*"|[^,])+`)
+	sideSyntax = lazy.Compile(`(?:"(?:[^"\\]|\\.)*"|[^=])+`)
+)
+
+// ParsePairs returns the fields of the records that are looked up, and those of the other records. The text has pairs such as
+// key=value.source, with commas between them. A single field is the same on both sides.
+func ParsePairs(text string) (own, other Fields, err error) {
+	for _, pair := range pairSyntax().FindAllString(text, -1) {
+		names := sideSyntax().FindAllString(pair, -1)
+		if len(names) > 2 || len(names) < 2 && pair != strings.Join(names, "") {
+			return nil, nil, fmt.Errorf("expected FIELD=FIELD, such as key=value.source, found %q", pair)
+		}
+		var paths Fields
+		for _, name := range names {
+			p, ok := row.ParsePath(strings.TrimSpace(name))
+			if !ok {
+				return nil, nil, fmt.Errorf("unknown field %q; the fields are key, value, and parts such as value.order.id, row.id and headers.NAME", name)
+			}
+			paths = append(paths, p)
+		}
+		own, other = append(own, paths[0]), append(other, paths[len(paths)-1])
+	}
+	if own == nil {
+		return nil, nil, fmt.Errorf("expected FIELD=FIELD, such as key=value.source, found %q", text)
+	}
+	return own, other, nil
+}
+
+// digest is a hash that stands for the values of a record. With 128 bits and random seeds, collisions can be ignored.
+type digest [digestBytes]byte
+
+const digestBytes = 16
+
+// KeyBytes is the memory that an Index needs for the values of one record, whatever their size is.
+const KeyBytes = 40
+
+// Index has the values of some fields in the records that were added.
+type Index struct {
+	Records, Lacking int // all records, and those without the fields
+
+	fields  Fields
+	decoder *content.Decoder
+	memory  int
+	seeds   [2]maphash.Seed
+	digests map[digest]struct{}
+	pickers sync.Pool
+}
+
+// NewIndex returns an empty Index with a limit of memory in bytes.
+func NewIndex(fields Fields, d *content.Decoder, memory int) *Index {
+	x := &Index{fields: fields, decoder: d, memory: memory, digests: map[digest]struct{}{}}
+	x.seeds = [2]maphash.Seed{maphash.MakeSeed(), maphash.MakeSeed()}
+	x.pickers.New = func() any { return &picker{} }
+	return x
+}
+
+// picker is a row.Picker with buffers.
+type picker struct {
+	row.Picker
+	text, digests []byte
+}
+
+// Append implements ledger.Collector.
+func (x *Index) Append(dst []byte, r column.Record) []byte {
+	p := x.pickers.Get().(*picker)
+	defer x.pickers.Put(p)
+	return x.appendDigests(dst, p, x.fields, r.Record)
+}
+
+// Add implements ledger.Collector.
+func (x *Index) Add(digests []byte, _ int64) error {
+	x.Records++
+	if len(digests) == 0 {
+		x.Lacking++
+	}
+	for ; len(digests) > 0; digests = digests[digestBytes:] {
+		x.digests[digest(digests)] = struct{}{}
+	}
+	if most := x.memory / KeyBytes; len(x.digests) > most {
+		return fmt.Errorf("more than %s do not fit into %d MiB; raise --keep", prose.Count(most, "key"), x.memory>>20)
+	}
+	return nil
+}
+
+// Lacks reports whether no added record has the values that some fields have in a record. If a field is in a list, one missing
+// element suffices. hasFields is false for a record without these fields. After the last Add, Lacks is safe for concurrent use.
+func (x *Index) Lacks(fields Fields, r *content.Record) (lacks, hasFields bool) {
+	p := x.pickers.Get().(*picker)
+	defer x.pickers.Put(p)
+	p.digests = x.appendDigests(p.digests[:0], p, fields, r)
+	for rest := p.digests; len(rest) > 0; rest = rest[digestBytes:] {
+		if _, ok := x.digests[digest(rest)]; !ok {
+			return true, true
+		}
+	}
+	return false, len(p.digests) > 0
+}
+
+// appendDigests appends the digest for the fields of a record, or none if one is missing. Fields in lists give one for each element.
+func (x *Index) appendDigests(dst []byte, p *picker, fields Fields, r *content.Record) []byte {
+	if len(fields) == 1 && fields[0].Name == "key" { // the usual case needs no allocation
+		if text, format := x.decoder.AppendPlain(p.text[:0], r, true); format == value.Text {
+			p.text = binary.LittleEndian.AppendUint32(text, uint32(len(text)))
+			return x.appendDigest(dst, p.text)
+		}
+	}
+	p.Set(x.decoder, r)
+	values := make([][]any, len(fields))
+	count := 0
+	for i := range fields {
+		values[i] = x.valuesOf(p, &fields[i])
+		if len(values[i]) == 0 {
+			return dst
+		}
+		count = max(count, len(values[i]))
+	}
+	for element := range count {
+		p.text = p.text[:0]
+		for _, all := range values {
+			p.text = appendText(p.text, all[min(element, len(all)-1)])
+		}
+		dst = x.appendDigest(dst, p.text)
+	}
+	return dst
+}
+
+func (x *Index) appendDigest(dst, text []byte) []byte {
+	dst = binary.LittleEndian.AppendUint64(dst, maphash.Bytes(x.seeds[0], text))
+	return binary.LittleEndian.AppendUint64(dst, maphash.Bytes(x.seeds[1], text))
+}
+
+// valuesOf returns the values of a field that are not nil, so that they are the same in each format.
+func (x *Index) valuesOf(p *picker, field *row.Path) []any {
+	var v any
+	switch field.Name {
+	case "key":
+		key, _ := x.decoder.SoleKey(*p.Key())
+		v = wholeOf(key)
+	case "value":
+		meant, _ := x.decoder.Meant(*p.Value())
+		v = wholeOf(meant)
+	default:
+		if all := p.Values(field); len(all) != 1 {
+			return all
+		}
+		v = p.PickMeant(field)
+	}
+	if v == nil {
+		return nil
+	}
+	return []any{v}
+}
+
+func wholeOf(f content.Field) any {
+	if scalar := f.Guess(); scalar != "" {
+		return f.As(scalar).Any()
+	}
+	if f.JSON == nil {
+		f.Fields = nil // guessed fields of Protobuf can leave bytes out
+	}
+	return f.Any()
+}
+
+// appendText appends a value and then its length, so that the values of several fields cannot run together.
+func appendText(dst []byte, v any) []byte {
+	text := []byte(row.Text(v))
+	if _, isNumber := v.(json.Number); isNumber {
+		text = withoutLastZeros(text)
+	}
+	return binary.LittleEndian.AppendUint32(append(dst, text...), uint32(len(text)))
+}

@@ -1,0 +1,31 @@
+package format
+
+import (
+	"fmt"
+	"unicode/utf8"
+)
+
+// NearlyText returns some bytes as text with escapes such as \xfc, if they are text apart from a few bytes that are no UTF-8. That
+// is how text in Latin-1 or Windows-1252 looks. For all other bytes, it returns "".
+func NearlyText(data []byte) string {
+	const bytesForEachOdd = 4
+	var text []byte
+	odd := 0
+	for rest := data; len(rest) > 0; {
+		r, size := utf8.DecodeRune(rest)
+		switch {
+		case r == utf8.RuneError && size == 1:
+			odd++
+			text = fmt.Appendf(text, `\x%02x`, rest[0])
+		case r < ' ' && r != '\t' && r != '\n' && r != '\r', r == 0x7f:
+			return ""
+		default:
+			text = append(text, rest[:size]...)
+		}
+		rest = rest[size:]
+	}
+	if odd == 0 || odd*bytesForEachOdd >= len(data) {
+		return ""
+	}
+	return string(text)
+}
