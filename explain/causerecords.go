@@ -155,28 +155,3 @@ func tryBatchInside(p *problem) []explanation {
 	return single(conclusive, "a batch with a valid CRC begins at offset 0x%04x: these bytes are from the middle of a Produce request, a Fetch response or a log; decode them without the first %s",
 		at, prose.Count(at, "byte"))
 }
-
-// tryCodec recognizes compressed records in a batch whose attributes name no codec, or
-// another one.
-func tryCodec(p *problem) []explanation {
-	const codecBits = 7
-	t := p.r.Tape
-	for i := range t.Nodes {
-		n := t.Nodes[i]
-		if _, info := t.Lookup(n.Op); info.Name != "RecordBatch" || n.End-n.Off <= record.HeaderLen {
-			continue
-		}
-		b := t.DataOf(i)[n.Off:n.End]
-		stated, real := record.Codec(b[record.AttributesAt+1]&codecBits), codecOf(b[record.HeaderLen:])
-		if real == record.None || stated == real {
-			continue
-		}
-		say := "no compression"
-		if stated != record.None {
-			say = stated.String()
-		}
-		return single(factual, "the records are compressed with %s, but the attributes at offset 0x%04x say %s: they should end in the bits %03b",
-			real, int(n.Off)+record.AttributesAt, say, real)
-	}
-	return nil
-}

@@ -129,7 +129,9 @@ var layoutCauses = []cause{
 
 // lastCauses are damage in records, bytes that end early, and weak hints.
 var lastCauses = []cause{
+	{"batch-length", damaged, tryBatchExtent, 0},   // a length that counts other bytes of its batch
 	{"codec", damaged, tryCodec, 0},                // records in another compression than the attributes say
+	{"batch-records", damaged, tryBatchRecords, 0}, // records that are compressed or encoded in another way
 	{"crc", damaged, tryCRC, 0},                    // a CRC computed in another way
 	{"batch-cut", records, tryBatchCut, 0},         // a truncated batch
 	{"batch-length", records, tryBatchLength, 0},   // an impossible batch length

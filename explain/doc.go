@@ -49,6 +49,7 @@
 //	verdict.go                   the choice, and how it is described
 //	problem.go, causes.go        the table of causes; cause*.go has their functions
 //	deviation.go, align*.go      the search for several mistakes; causeseveral.go has their texts
+//	causebatch.go, dialect.go    mistakes inside a batch: its length, its compression and its records
 //	causenested.go               mistakes in a message inside a field of bytes
 //	values.go                    keys and values of records, which are no messages
 //	stream.go, pieces.go         inputs with several messages
@@ -64,8 +65,8 @@
 // Read returns an error only for invalid arguments. Damaged bytes are reported in
 // the Reading.
 //
-// Compressed and nested data is read with the codec's Nester, but causes are only
-// searched for in the input itself.
+// Compressed and nested data is read with the codec's Nester. The records of the first
+// few damaged batches are read again, with each known mistake in their compression and their encoding.
 //
 // # Design
 //

@@ -180,6 +180,7 @@ var hintCases = []hintCase{
 	{"crc", "records", brokenSum(func(b []byte) uint32 { return crc32.Checksum(append([]byte{2}, b[21:]...), castagnoli) }), "covers the magic"},
 	{"batch-cut", "batch", func(*testing.T, *Explainer) []byte { return record.AppendSample(nil, 1)[:30] }, "30 of the 61"},
 	{"batch-cut", "", func(*testing.T, *Explainer) []byte { return record.AppendSample(nil, 1)[:70] }, "only 70 are present"},
+	{"batch-records", "batch", func(*testing.T, *Explainer) []byte { return batchWith(record.Gzip, "\x00\x00\x00\x02"+twoRecords) }, "not compressed"},
 	{"batch-length", "records", given("0000000000000005 fffffff9 00000001 02 00000000"), "-7"},
 	{"record-cut", "record", given("3400f0e7f7dd5b060e746573744b6579127465737456616c7565"), "count of headers"},
 	{"ends-early", "body:ApiVersionsResponse@1", given("0000 00000001 001200000004"), "before ThrottleTimeMs (it exists in versions 1+), the last field"},

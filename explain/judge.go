@@ -132,7 +132,7 @@ func (r *Reading) isLayoutDamage(f tape.Finding) bool {
 	if inBatch := r.Tape.SpaceOf(f.Node) != 0 || info.Layer == layout.Record || f.Err != nil && strings.Contains(f.Err.Path, "].records["); inBatch && r.Spec != nil {
 		return false
 	}
-	return f.Damage && op.Kind != layout.Tagged && info.Name != "crc"
+	return f.Damage && op.Kind != layout.Tagged && info.Name != "crc" && info.Name != "batchLength"
 }
 
 func isDamage(f tape.Finding) bool { return f.Damage }

@@ -41,6 +41,8 @@ type Info struct {
 	// Show converts the bytes of a Raw leaf to text. If it is nil, views show the
 	// bytes.
 	Show func(b []byte) string
+	// Pieces divides the bytes of a Raw leaf that has been unpacked, if they have a framing. It may be nil.
+	Pieces func(b []byte) []Piece
 	// JSON appends the value of a Raw leaf as JSON. If it is nil, the value is the bytes.
 	JSON   func(dst, b []byte) []byte
 	Secret *Secret // nil if outputs can show the value
@@ -52,6 +54,14 @@ type Info struct {
 	// Element means that the value can repeat, so that views add an index to its
 	// name.
 	Element bool
+}
+
+// Piece is a field in the framing of packed bytes, such as the size of a block. Views show pieces, but they are no nodes
+// of a tape, because a packed leaf is read and written as a whole.
+type Piece struct {
+	Kind Kind // Raw, or an integer of a fixed size
+	Info *Info
+	Size int // in bytes
 }
 
 // Secret describes a value that outputs hide.

@@ -34,7 +34,7 @@
 // On a tape, compressed records are a leaf, and below it the uncompressed records in a
 // byte space of their own. Offsets of messages in a wrapper of magic 1 begin with 0;
 // the wrapper has the absolute offset of the last one (see [Batch.Absolute]).
-// [Codecs] compresses and expands.
+// Views also show the fields of Java's framing of snappy. [Codecs] compresses and expands.
 //
 // In JSON, a compressed batch has compressedRecords and records, and a wrapper has
 // value and messages. One of the two is enough to encode it; see

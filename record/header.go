@@ -71,6 +71,16 @@ func ClaimedSize(entry []byte) int64 {
 	return int64(int32(binary.BigEndian.Uint32(entry[LengthAt:]))) + LogOverhead
 }
 
+// HasWrongLength reports whether data is exactly one batch, as its CRC shows, although batchLength says otherwise.
+func HasWrongLength(data []byte) bool {
+	if len(data) < HeaderLen || data[MagicAt] != 2 {
+		return false
+	}
+	size := ClaimedSize(data)
+	mayHaveNext := size >= HeaderLen && int64(len(data))-size >= HeaderLen // testing each of many batches would take quadratic time
+	return size != int64(len(data)) && !mayHaveNext && Checksum(data) == binary.BigEndian.Uint32(data[CRCAt:])
+}
+
 // CRCOver returns the offset from which on the CRC covers an entry of a magic, and its
 // polynomial.
 func CRCOver(magic int8) (from int, table *crc32.Table) {

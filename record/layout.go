@@ -130,6 +130,9 @@ func NewLayouts() *Layouts {
 	l.field = layout.Literal("Field", "Field", "", layout.Batch, layout.Part{Name: "records", Type: "records", Kind: layout.Records})
 	l.crc, _ = l.Batch.Find(0, "crc")
 	l.leaf, _ = l.Compressed.Find(0, packed.Name)
+	xerial := newXerialFields()
+	l.Compressed.Info[l.leaf].Pieces = xerial.pieces
+	l.set.Info[0].Pieces = xerial.pieces
 	for magic := range l.messages {
 		l.messages[magic] = newMessageLayouts(magic)
 	}

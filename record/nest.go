@@ -68,6 +68,12 @@ func (l *Layouts) next(t tape.Builder, b []byte, magic byte, outer *Batch) {
 		return
 	}
 	size := int(int32(binary.BigEndian.Uint32(b[LengthAt:]))) + LogOverhead
+	if HasWrongLength(b) && outer == nil {
+		at, node := t.Pos()+LengthAt, t.Next()+lengthNode
+		l.batch(t, b)
+		t.DamageAt(node, at, fmt.Sprintf("offset 0x%04x: batchLength: expected %d, found %d", t.Place(at), len(b)-LogOverhead, size-LogOverhead))
+		return
+	}
 	if size < least {
 		at, node := t.Pos()+LengthAt, t.Next()
 		t.Run(l.Opaque)
@@ -83,6 +89,9 @@ func (l *Layouts) next(t tape.Builder, b []byte, magic byte, outer *Batch) {
 		l.batch(t, b[:size])
 	}
 }
+
+// lengthNode is the node of batchLength, counted from that of its batch.
+const lengthNode = 2
 
 // crowded reports whether uncompressed data has reached the maximum number of nodes.
 func crowded(t tape.Builder) bool { return t.Next() > mostNodes+len(t.Data) }

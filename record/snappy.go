@@ -8,6 +8,8 @@ import (
 	"slices"
 
 	"github.com/klauspost/compress/snappy"
+
+	"github.com/kscope/kscope/layout"
 )
 
 // Java clients write snappy in the stream format of the xerial library, other clients a
@@ -19,6 +21,46 @@ const (
 	xerialHead  = 16       // bytes of magic and versions
 	xerialBlock = 32 << 10 // uncompressed bytes in a block
 )
+
+// xerialFields describes the fields of that format.
+type xerialFields struct{ magic, version, compatible, blockSize, block layout.Info }
+
+func newXerialFields() *xerialFields {
+	return &xerialFields{
+		magic:      layout.Info{Name: "snappyMagic", Type: "bytes", About: "0x82, SNAPPY and 0x00 begin Java's framing; without them, all bytes are one block"},
+		version:    layout.Info{Name: "snappyVersion", Type: "int32", About: "version of the framing, 1"},
+		compatible: layout.Info{Name: "compatibleVersion", Type: "int32", About: "oldest version that can read it, 1"},
+		blockSize: layout.Info{Name: "blockSize", Type: "int32", Measure: layout.Extent,
+			About: "compressed bytes of the block that follows; sizes and blocks repeat until the end"},
+		block: layout.Info{Name: "block", Type: "bytes",
+			About: "raw snappy block, which begins with its uncompressed size as a uvarint; Java puts up to 32 KiB into one"},
+	}
+}
+
+// pieces returns the fields of data in that format, or nil for other data.
+func (f *xerialFields) pieces(data []byte) (all []layout.Piece) {
+	const numberSize = 4
+	number := func(info *layout.Info) layout.Piece {
+		return layout.Piece{Kind: layout.Int32, Info: info, Size: numberSize}
+	}
+	for len(data) > 0 {
+		if len(data) >= xerialHead && bytes.HasPrefix(data, []byte(xerialMagic)) {
+			all = append(all, layout.Piece{Kind: layout.Raw, Info: &f.magic, Size: len(xerialMagic)}, number(&f.version), number(&f.compatible))
+			data = data[xerialHead:]
+			continue
+		}
+		if all == nil || len(data) < numberSize {
+			return nil
+		}
+		size := int(int32(binary.BigEndian.Uint32(data)))
+		if size < 0 || size > len(data)-numberSize {
+			return nil
+		}
+		all = append(all, number(&f.blockSize), layout.Piece{Kind: layout.Raw, Info: &f.block, Size: size})
+		data = data[numberSize+size:]
+	}
+	return all
+}
 
 func expandSnappy(dst, src []byte, limit int) ([]byte, error) {
 	if !bytes.HasPrefix(src, []byte(xerialMagic)) {
