@@ -43,10 +43,14 @@ version and the header: {"message":"MetadataRequest","version":12,"unit":"frame"
 "correlationId":7,"clientId":"app","body":{"topics":null}}. It can have any number
 of messages. Lines of Kafka's request log are accepted too.
 
+MESSAGE can be RecordBatch, with one batch or an array of batches. The length and
+the CRC are computed if they are missing.
+
 With --stream, encode reads JSON Lines with "message", "version" and "json", and
 adds "hex" to each of them.`,
 		Example: `  kscope encode MetadataRequest@12 '{"topics":null}'
   kscope encode HeartbeatRequest @heartbeat.json --unit frame --correlation-id 7
+  kscope encode RecordBatch '{"attributes":2,"records":[{"valueText":"tea"}]}'
   kscope decode request.bin -o json | jq '.clientId = "other"' | kscope encode
   kscope encode --stream < lines.jsonl`,
 		Args: env.ArgCount(0, 2),
@@ -134,7 +138,14 @@ func (a *app) encodeObjects(coder *vector.Coder, arg, output string) error {
 }
 
 func (a *app) encode(c *message.Codec, args []string, u message.Unit, h message.Header) ([]byte, error) {
-	specs, err := resolve(c, args[0])
+	magics, err := batchMagics(c, args[0])
+	if err != nil {
+		return nil, err
+	}
+	if magics != nil {
+		return a.encodeBatch(c, append(args[1:], "-")[0], magics[len(magics)-1], u)
+	}
+	specs, err := c.Resolve(args[0])
 	if err != nil {
 		return nil, err
 	}

@@ -1,12 +1,15 @@
 package messagecmd
 
 import (
+	"encoding/json"
 	"fmt"
+	"strings"
 
 	"github.com/spf13/cobra"
 
 	"github.com/kscope/kscope/internal/cli/env"
 	"github.com/kscope/kscope/internal/inspect/batchpage"
+	"github.com/kscope/kscope/internal/protocol/batchvector"
 	"github.com/kscope/kscope/internal/text/prose"
 	"github.com/kscope/kscope/internal/text/prose/near"
 	"github.com/kscope/kscope/message"
@@ -37,6 +40,44 @@ func resolve(c *message.Codec, name string) ([]*message.Spec, error) {
 			name, prose.Command(name))
 	}
 	return specs, err
+}
+
+// batchMagics returns the formats of batches that a name selects, or nil if it is that of a message.
+func batchMagics(c *message.Codec, name string) ([]int, error) {
+	if _, err := c.ResolveAll(name); err == nil {
+		return nil, nil
+	}
+	magic, isBatch, err := batchpage.Magic(name)
+	switch {
+	case !isBatch || err != nil:
+		return nil, err
+	case magic == 1 && !strings.Contains(name, "@"):
+		return []int{0, 1}, nil
+	}
+	return []int{magic}, nil
+}
+
+// encodeBatch returns the bytes of the batches in an argument with JSON.
+func (a *app) encodeBatch(c *message.Codec, arg string, magic int, u message.Unit) ([]byte, error) {
+	if u != message.Body {
+		return nil, fmt.Errorf("%s has no %s, because it is the contents of a field; omit --unit", batchpage.Name, u)
+	}
+	text, err := a.JsonArg(arg)
+	if err != nil {
+		return nil, err
+	}
+	var decoded struct{ Body json.RawMessage } // by decode -o json
+	if json.Unmarshal(text, &decoded) == nil && decoded.Body != nil {
+		text = decoded.Body
+	}
+	data, err := batchvector.EncodeJSON(c.Records, text)
+	if err == nil && magic < batchpage.Newest && len(data) > record.MagicAt && int(data[record.MagicAt]) != magic {
+		return nil, fmt.Errorf(`the JSON describes magic %d; add "magic":%d to each message`, data[record.MagicAt], magic)
+	}
+	if err != nil && magic < batchpage.Newest {
+		return nil, fmt.Errorf(`%w; each message needs "magic":%d`, err, magic)
+	}
+	return data, err
 }
 
 // completePages completes the names that show accepts.

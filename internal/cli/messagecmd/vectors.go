@@ -3,6 +3,7 @@ package messagecmd
 import (
 	"bufio"
 	"context"
+	"errors"
 	"io"
 
 	"github.com/spf13/cobra"
@@ -22,8 +23,9 @@ messages. Each line contains a sample as bytes and as JSON:
 There are samples with typical, extreme and random values, with each nullable
 field null, with unknown tags, and with subscriptions and assignments. Fetch and
 Produce also have batches of every codec and format, which kscope mock --vectors
-serves to any client. Each line says which mistake it reveals. The same arguments
-produce the same output. decode --stream, encode --stream and verify read it.
+serves to any client; RecordBatch and MessageSet have them without a message. Each
+line says which mistake it reveals. The same arguments produce the same output.
+decode --stream, encode --stream and verify read it.
 
 --archive writes a zip file with one file of test vectors for each message,
 samples in which each byte is explained, keys with their partitions, a manifest,
@@ -54,7 +56,7 @@ func (a *app) vectorsCommand() *cobra.Command {
 			if coder.Unit, err = message.ParseUnit(unit); err != nil {
 				return err
 			}
-			specs, err := resolveAll(c, args)
+			specs, magics, err := resolveAll(c, args)
 			if err != nil {
 				return err
 			}
@@ -62,11 +64,17 @@ func (a *app) vectorsCommand() *cobra.Command {
 			for i := range random {
 				kinds = append(kinds, sample.Random(seed+uint64(i)))
 			}
+			if archive != "" && magics != nil {
+				return errors.New("an archive has the batches inside of messages; name Produce or Fetch instead")
+			}
 			if archive != "" {
 				return a.archive(cmd.Context(), archive, coder, specs, kinds)
 			}
 			w := bufio.NewWriter(a.Out)
 			if err := coder.Write(w, specs, kinds); err != nil {
+				return err
+			}
+			if err := coder.WriteBatches(w, magics); err != nil {
 				return err
 			}
 			return w.Flush()
@@ -99,20 +107,28 @@ func (a *app) archive(ctx context.Context, name string, c *vector.Coder, specs [
 }
 
 // resolveAll returns all versions of the messages in args, or of all messages if args is
-// empty.
-func resolveAll(c *message.Codec, args []string) ([]*message.Spec, error) {
+// empty, and the formats of batches in args.
+func resolveAll(c *message.Codec, args []string) (all []*message.Spec, magics []int, err error) {
 	if len(args) == 0 {
-		return c.ResolveAll("")
+		all, err = c.ResolveAll("")
+		return all, nil, err
 	}
-	var all []*message.Spec
 	for _, arg := range args {
+		formats, err := batchMagics(c, arg)
+		if err != nil {
+			return nil, nil, err
+		}
+		if formats != nil {
+			magics = append(magics, formats...)
+			continue
+		}
 		specs, err := c.ResolveAll(arg)
 		if err != nil {
-			return nil, err
+			return nil, nil, err
 		}
 		all = append(all, specs...)
 	}
-	return all, nil
+	return all, magics, nil
 }
 
 // interruptedWriter is a writer that fails when its context ends.

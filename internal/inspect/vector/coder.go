@@ -79,6 +79,9 @@ func (c *Coder) convert(dst, text []byte, f func(*line) *Error) ([]byte, bool) {
 
 func (c *Coder) decode(l *line) *Error {
 	l.clear("json")
+	if c.isOfBatches(l) {
+		return c.decodeBatches(l)
+	}
 	unit, fault := c.unit(l)
 	if fault != nil {
 		return fault
@@ -168,6 +171,9 @@ func (c *Coder) encode(l *line) *Error {
 	}
 	if json == nil {
 		return &Error{Expected: "json", Found: "a line without it"}
+	}
+	if c.isOfBatches(l) {
+		return c.encodeBatches(l, json)
 	}
 	s, fault := c.spec(l)
 	if fault != nil {

@@ -2,7 +2,6 @@ package vector
 
 import (
 	"bytes"
-	"encoding/hex"
 	"io"
 	"strconv"
 
@@ -34,7 +33,7 @@ func (c *Coder) appendInstance(dst []byte, s *message.Spec, in Instance, unit me
 	l.set("unit", jsonform.AppendString(nil, []byte(unit)))
 	l.set("sample", jsonform.AppendString(nil, []byte(in.Name)))
 	r.setHeader(l)
-	l.set("hex", append(hex.AppendEncode([]byte{'"'}, data), '"'))
+	l.set("hex", quotedHex(data))
 	fault := r.check()
 	if fault = c.setJSON(l, &r, fault); fault != nil {
 		return dst, fault

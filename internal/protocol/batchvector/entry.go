@@ -1,8 +1,10 @@
 package batchvector
 
 import (
+	"bytes"
 	"encoding/binary"
 	"encoding/json"
+	"fmt"
 
 	"github.com/kscope/kscope/jsonform"
 	"github.com/kscope/kscope/layout"
@@ -144,11 +146,23 @@ func wrap(inner []message, codec record.Codec, name string) message {
 
 // Encode returns the bytes of entries.
 func Encode(layouts *record.Layouts, entries ...Entry) ([]byte, error) {
-	text, err := json.Marshal(map[string]any{"records": append([]Entry{}, entries...)})
+	list, err := json.Marshal(append([]Entry{}, entries...))
 	if err != nil {
 		return nil, err
 	}
-	field := layout.Literal("Field", "struct", "", layout.Batch, layout.Part{Name: "records", Type: "records", Kind: layout.Records})
+	return EncodeJSON(layouts, list)
+}
+
+// EncodeJSON returns the bytes of one entry in the form of package jsonform, or of an array of entries.
+func EncodeJSON(layouts *record.Layouts, text []byte) ([]byte, error) {
+	if err := json.Unmarshal(text, new(json.RawMessage)); err != nil {
+		return nil, fmt.Errorf("invalid JSON: %w", err)
+	}
+	if !bytes.HasPrefix(bytes.TrimSpace(text), []byte("[")) {
+		text = fmt.Appendf(nil, "[%s]", text)
+	}
+	text = fmt.Appendf(nil, `{"batches":%s}`, text)
+	field := layout.Literal("Field", "struct", "", layout.Batch, layout.Part{Name: "batches", Type: "records", Kind: layout.Records})
 	data, err := jsonform.Encode(nil, field, text, layouts)
 	if err != nil {
 		return nil, err
