@@ -17,7 +17,7 @@ type bitNames interface {
 // is MASK|LABEL|TEXT with the mask in hex, and semicolons separate the groups.
 func (v *values) bits(it *item) string {
 	names, ok := v.names.(bitNames)
-	if !ok || it.ref.IsPart() || !it.op.Kind.Fixed() || !isInteger(it.op.Kind) || v.t.IsHidden(it.ref) {
+	if !ok || it.ref.IsPart() || it.isPiece || !it.op.Kind.Fixed() || !isInteger(it.op.Kind) || v.t.IsHidden(it.ref) {
 		return ""
 	}
 	l, op := v.t.Layout(it.ref)

@@ -8,6 +8,8 @@ func (v *values) covered(it *item) (end int, ok bool) {
 	switch {
 	case it.outer == nil:
 		return 0, false
+	case it.isPiece && it.info.Measure == layout.Extent:
+		end = it.end + int(v.pieceInt(it))
 	case it.info.Measure == layout.Extent:
 		// The value decides, so that a wrong size marks the wrong bytes.
 		end = min(it.end+int(v.t.Int(it.ref)), len(v.t.SpaceData(it.space)))

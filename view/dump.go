@@ -52,7 +52,7 @@ func (d *dumpPrinter) item(it *item) {
 	off, end := it.off, it.end
 	rows := dumpRows
 	switch {
-	case it.opens != 0:
+	case it.opens != 0 && !isFramed(d.line.values.t, it):
 		rows = packedRows
 	case it.children:
 		end = off

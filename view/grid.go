@@ -162,15 +162,25 @@ func grid(p *pen, d *Doc, rows int) {
 		off, end := d.Tape.Span(d.Tape.At(node))
 		p.newline()
 		size := len(d.Tape.SpaceData(number))
-		p.text(fmt.Sprintf("%d: %s unpacked from %s (%s)", number, prose.Count(size, "byte"), paths[number], prose.Count(end-off, "byte")))
+		caption(p, fmt.Sprintf("%d: %s unpacked from %s (%s)", number, prose.Count(size, "byte"), paths[number], prose.Count(end-off, "byte")))
 		p.newline()
 		space(p, d, number, node, rows)
 	}
 }
 
+// caption writes a line between grids. In HTML it can wrap, unlike the rows.
+func caption(p *pen, text string) {
+	p.raw(pick(p.mark == htmlText, "<small>", ""))
+	p.text(text)
+	p.raw(pick(p.mark == htmlText, "</small>", ""))
+}
+
 // space writes the grid of a byte space, which was unpacked from the node opener.
 func space(p *pen, d *Doc, number, opener, rows int) {
 	g := newGridPrinter(p, d.Tape, number)
+	if p.mark == htmlText {
+		g.marks = marksOf(d, number)
+	}
 	last := len(g.data)
 	if rows > 0 {
 		g.first = firstRow(d, number, rows) * rowLen
@@ -189,6 +199,7 @@ func space(p *pen, d *Doc, number, opener, rows int) {
 		g.ascii(last)
 		p.newline()
 	}
+	g.skip(len(g.data))
 	if last < len(g.data) {
 		p.styled(styleFaint, "… "+prose.Count(len(g.data)-last, "more byte"))
 		p.newline()
@@ -215,6 +226,9 @@ type gridPrinter struct {
 	digits int
 	first  int   // offset of the first row that is written
 	style  style // that has begun
+
+	marks      marks
+	isSkipping bool // rows without marks are being written
 }
 
 func newGridPrinter(p *pen, t *tape.Tape, number int) *gridPrinter {
@@ -244,9 +258,9 @@ func (g *gridPrinter) leaf(from, to, last int, l layout.Layer) {
 	s := leafStyle(l)
 	off, end := max(from, g.first), min(to, last)
 	for off < end {
-		upto := min(end, off&^(rowLen-1)+rowLen)
+		upto := g.marks.boundary(off, min(end, off&^(rowLen-1)+rowLen))
 		g.lead(off, s)
-		g.pen.rangeTag(runClass(s, off > from, upto < to), g.space, off, upto)
+		g.pen.rangeTag(runClass(s, off > from && off%rowLen == 0, upto < to && upto%rowLen == 0, g.marks.overlap(off, upto)), g.space, off, upto)
 		g.pen.buf = appendSpaced(g.pen.buf, g.tape, g.space, off, upto)
 		g.pen.rangeEnd()
 		off = upto
@@ -254,17 +268,12 @@ func (g *gridPrinter) leaf(from, to, last int, l layout.Layer) {
 }
 
 // runClass returns the class attribute of a part of a run. The sides on which the run continues are not rounded.
-func runClass(s style, hasBefore, hasAfter bool) string {
-	switch class := looks[s].class; {
-	case hasBefore && hasAfter:
-		return `"` + class + ` k-from k-on"`
-	case hasBefore:
-		return `"` + class + ` k-from"`
-	case hasAfter:
-		return `"` + class + ` k-on"`
-	default:
-		return class
+func runClass(s style, hasBefore, hasAfter, isMarked bool) string {
+	more := pick(hasBefore, " k-from", "") + pick(hasAfter, " k-on", "") + pick(isMarked, " k-marked", "")
+	if more == "" {
+		return looks[s].class
 	}
+	return `"` + looks[s].class + more + `"`
 }
 
 // lead writes what precedes the byte at off: a blank, or the beginning of a row.
@@ -280,6 +289,7 @@ func (g *gridPrinter) lead(off int, s style) {
 		g.ascii(off)
 		p.newline()
 	}
+	g.skip(off)
 	p.begin(styleFaint)
 	p.buf = appendHexDigits(p.buf, off, g.digits)
 	p.end(styleFaint)

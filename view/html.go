@@ -49,6 +49,10 @@ func panes(p *pen, d *Doc, o Options, headings bool) error {
 	}
 	p.raw(`<pre class="k-tree">`)
 	err := htmlRows(p, d, o)
-	p.raw("</pre>\n</div></div></div>\n")
+	p.raw("</pre>\n")
+	if d.Roles != nil {
+		allRows(p, d)
+	}
+	p.raw("</div></div></div>\n")
 	return err
 }

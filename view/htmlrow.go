@@ -23,7 +23,15 @@ type rowPrinter struct {
 	// field shares that of its value and tags may be repeated. Only the first one gets the id.
 	hasID map[string]bool
 	path  []byte
+	value []byte // of the current item
 }
+
+// Widths of the type, the value and the notes of a row, in characters.
+const (
+	leastType   = 9
+	shortValue  = 16 // leaves the next column to the description
+	mediumValue = 26 // a longer one is above the description
+)
 
 func newRowPrinter(p *pen, d *Doc, o Options) *rowPrinter {
 	return &rowPrinter{line: line{pen: p, values: newValues(d, o.Full)}, doc: d, anchor: o.Anchor, hasID: map[string]bool{}}
@@ -35,22 +43,34 @@ func htmlRows(p *pen, d *Doc, o Options) error {
 	if err := walk(d, o, rows); err != nil {
 		return err
 	}
-	for _, text := range failureLines(d.Tape.Err) {
+	for _, text := range failureRows(d.Tape.Err, o) {
 		rows.remark(nil, styleError, text)
 	}
 	return nil
+}
+
+// failureRows returns the rows about the error of a tape, which may be nil.
+func failureRows(err *tape.Error, o Options) []string {
+	lines := failureLines(err)
+	if o.NoHint {
+		return lines[:min(1, len(lines))]
+	}
+	return lines
 }
 
 func (r *rowPrinter) item(it *item) {
 	p := r.line.pen
 	r.path = it.path.AppendText(r.path[:0])
 	isFirst := r.anchor != "" && !r.hasID[string(r.path)]
+	value, note := r.line.values.append(r.value[:0], it)
+	notes := notesOf(r.line.values.word(it), string(note))
+	r.value = value
 	r.begin(it.lead)
-	r.startTag(it, isFirst)
+	r.startTag(it, isFirst, max(len(it.info.Type), leastType)+len(value)+len(notes))
 	p.raw("<b>")
 	r.line.nameText(it)
 	p.raw("</b>")
-	r.value(it)
+	r.typedValue(it, notes)
 	p.raw(" ")
 	r.line.span(it)
 	r.description(it, isFirst)
@@ -91,7 +111,7 @@ func (r *rowPrinter) end() {
 }
 
 // startTag writes the start tag of an item's row, with all that scripts need to explain it.
-func (r *rowPrinter) startTag(it *item, hasID bool) {
+func (r *rowPrinter) startTag(it *item, hasID bool, width int) {
 	p, v := r.line.pen, &r.line.values
 	p.raw("<span")
 	if hasID {
@@ -99,6 +119,9 @@ func (r *rowPrinter) startTag(it *item, hasID bool) {
 		p.attribute("id", r.anchor+":"+string(r.path))
 	}
 	r.classes(it)
+	if width > shortValue {
+		p.raw(pick(width > mediumValue, " data-wide=2", " data-wide=1"))
+	}
 	p.rangeOf(it.space, it.off, it.end)
 	p.raw(" data-depth=")
 	p.num(int64(len(it.lead) / len(branch)))
@@ -163,17 +186,16 @@ func fieldPath(path match.Path) string {
 	return slices.DeleteFunc(slices.Clone(path), isIndex).String()
 }
 
-// value writes the columns of the type and the value. They share an element, so that the
+// typedValue writes the columns of the type and the value. They share an element, so that the
 // long name of a struct can take the room of its short value.
-func (r *rowPrinter) value(it *item) {
-	p, v := r.line.pen, &r.line.values
+func (r *rowPrinter) typedValue(it *item, notes string) {
+	p, value := r.line.pen, r.value
 	p.raw("<span>")
 	if it.info.Type != "" {
 		p.raw(" <i>")
 		p.text(it.info.Type)
 		p.raw("</i>")
 	}
-	value, note := v.append(p.held[:0], it)
 	switch {
 	case len(value) == 0:
 	case it.children:
@@ -184,24 +206,23 @@ func (r *rowPrinter) value(it *item) {
 		p.text(string(value))
 		p.raw("</b>")
 	}
-	if notes := notesOf(v.word(it), string(note)); notes != "" {
+	if notes != "" {
 		p.raw(" <small>")
 		p.text(notes)
 		p.raw("</small>")
 	}
 	p.raw("</span>")
-	p.held = value
 }
 
-// description writes the last column. The first row with a path also has the mark and the link of the field.
+// description writes the last column. The first row with a path also has the mark, the role and the link of the field.
 func (r *rowPrinter) description(it *item, isFirst bool) {
 	p := r.line.pen
 	p.held = r.line.values.about(p.held[:0], it)
-	mark, link := "", Link{}
+	mark, role, link := "", "", Link{}
 	if isFirst {
-		mark, link = r.mark(it), r.doc.Links[string(r.path)]
+		mark, role, link = r.mark(it), r.doc.Roles[string(r.path)], r.doc.Links[string(r.path)]
 	}
-	if len(p.held) == 0 && mark == "" && link.Href == "" && !r.beginsLayer(it) {
+	if len(p.held) == 0 && mark+role == "" && link.Href == "" && !r.beginsLayer(it) {
 		return
 	}
 	p.raw("<em")
@@ -209,9 +230,17 @@ func (r *rowPrinter) description(it *item, isFirst bool) {
 		p.attribute("data-mark", mark)
 	}
 	p.raw(">")
+	if role != "" {
+		p.raw(" <mark>")
+		p.text(role)
+		p.raw("</mark><span>")
+	}
 	if len(p.held) > 0 {
 		p.raw(" ")
 		p.text(string(p.held))
+	}
+	if role != "" {
+		p.raw("</span>")
 	}
 	if link.Href != "" {
 		p.raw(" <a")

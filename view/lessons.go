@@ -42,6 +42,7 @@ var containerLessons = map[string]string{
 	"rs":    "Record batches without a count: only the size in front of them shows where they end. Consumers can receive the last one incomplete.",
 	"rs0":   "Null instead of record batches.",
 	"nest":  "A bytes field with structured contents. The message itself defines only its length; the contents have a format of their own.",
+	"piece": "A part of the compressed bytes. The unpacked data are below.",
 	"pack":  "Compressed bytes. The unpacked data below have offsets of their own, because they are not on the wire.",
 }
 

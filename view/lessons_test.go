@@ -52,6 +52,7 @@ func TestLessons(t *testing.T) {
 		count(zooDoc(t, g.version, g.hex))
 	}
 	count(oddDoc(t))
+	count(snappyDoc(t))
 	produced := sampleDoc(t, "ProduceRequest", 13, sample.Typical)
 	produced.Response = sampleDoc(t, "ProduceResponse", 13, sample.Typical).Tape
 	count(produced)

@@ -35,7 +35,7 @@ import (
 //	leaf         true if the item has no contents in its space; the leaves of a
 //	             space cover its data
 //	opens        number of the space that was unpacked from a leaf; the objects of
-//	             its contents follow
+//	             its framing, which are no leaves, and of its contents follow
 //	description
 //
 // The path of a length, count, tag or size is that of its container and one more
@@ -88,7 +88,7 @@ func (n *nodePrinter) item(it *item) {
 	p.raw(`,"layer":"`)
 	p.raw(n.values.t.Layer(it.ref).String())
 	p.raw(`"`)
-	if !it.children || it.opens != 0 {
+	if !it.children && !it.isPiece || it.opens != 0 {
 		p.raw(`,"leaf":true`)
 	}
 	if it.opens != 0 {

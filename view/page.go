@@ -22,6 +22,19 @@ type Page struct {
 	Rules []Fact
 	// FoldSchemas hides the schemas in HTML until the reader opens them, so that the response follows the request.
 	FoldSchemas bool
+	// BytesFirst puts the introduction and the facts below the sections in HTML. Scripts then fold frames and headers.
+	BytesFirst bool
+	// Refusals are the reasons for which Kafka refuses the request, and AboutRefusals is the paragraph before them.
+	Refusals      []Refusal
+	AboutRefusals string
+}
+
+// Refusal is a reason for which Kafka refuses a request.
+type Refusal struct {
+	Field     string // its path without indexes; "" for the whole request
+	Condition string // follows the field
+	Outcome   string // such as the name of an error code
+	Example   Link   // to such a request; may be empty. Only HTML has it
 }
 
 // Fact is a line of a page's facts.
@@ -51,9 +64,10 @@ func apiLegend() []layout.Layer {
 
 // Headings of the parts of a section.
 const (
-	treeHeading   = "object tree"
-	schemaHeading = "kafka message schema (.json)"
-	rulesHeading  = "Rules that no schema has"
+	treeHeading     = "object tree"
+	schemaHeading   = "kafka message schema (.json)"
+	refusalsHeading = "Kafka refuses"
+	rulesHeading    = "Rules that no schema has"
 )
 
 func gridHeading(n int) string {
@@ -90,7 +104,20 @@ func (g *Page) Text(w io.Writer, o Options) error {
 	for _, r := range g.Rules {
 		p.lines(hang(r.Label+": "+r.Value, min(o.Width, maxParagraph)))
 	}
+	g.refusalsText(p, min(o.Width, maxParagraph))
 	return p.close(nil)
+}
+
+func (g *Page) refusalsText(p *pen, width int) {
+	if g.AboutRefusals == "" {
+		return
+	}
+	p.newline()
+	p.heading(refusalsHeading)
+	p.paragraph(g.AboutRefusals, width)
+	for _, r := range g.Refusals {
+		p.lines(hang(strings.TrimSpace(r.Field+" "+r.Condition)+": "+r.Outcome, width))
+	}
 }
 
 func (s *Section) text(p *pen, o Options) error {

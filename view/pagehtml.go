@@ -15,10 +15,32 @@ import (
 // the grid also have their bytes as text, in samp elements.
 func (g *Page) HTML(w io.Writer, o Options) error {
 	p := newPen(w, htmlText)
-	p.raw("<article class=\"kscope\">\n")
+	p.raw("<article class=\"kscope\"" + pick(g.BytesFirst, " data-bytes-first", "") + ">\n")
 	if g.Title != "" {
 		p.element("h1", g.Title)
 	}
+	if !g.BytesFirst {
+		g.introHTML(p)
+	}
+	p.raw("<p class=\"k-legend\">")
+	legend(p, g.Legend, 0)
+	p.raw("</p>\n")
+	for _, s := range g.Sections {
+		if err := s.html(p, o, g.FoldSchemas); err != nil {
+			return p.close(err)
+		}
+	}
+	if g.BytesFirst {
+		g.introHTML(p)
+	}
+	rulesHTML(p, g.Rules)
+	g.refusalsHTML(p)
+	p.raw("</article>\n")
+	return p.close(nil)
+}
+
+// introHTML writes the introduction and the facts.
+func (g *Page) introHTML(p *pen) {
 	if g.Intro != "" {
 		p.raw("<p class=\"k-intro\">")
 		p.text(g.Intro)
@@ -33,17 +55,39 @@ func (g *Page) HTML(w io.Writer, o Options) error {
 			p.raw("</div>\n")
 		}
 	}
-	p.raw("</dl>\n<p class=\"k-legend\">")
-	legend(p, g.Legend, 0)
-	p.raw("</p>\n")
-	for _, s := range g.Sections {
-		if err := s.html(p, o, g.FoldSchemas); err != nil {
-			return p.close(err)
-		}
+	p.raw("</dl>\n")
+}
+
+// refusalsHTML writes a list whose items have the field in code, and the outcome in b, where scripts find them.
+func (g *Page) refusalsHTML(p *pen) {
+	if g.AboutRefusals == "" {
+		return
 	}
-	rulesHTML(p, g.Rules)
-	p.raw("</article>\n")
-	return p.close(nil)
+	p.raw("<div class=\"k-rules\" id=\"refuses\">\n")
+	p.element("h2", refusalsHeading)
+	p.element("p", g.AboutRefusals)
+	p.raw("<ul>\n")
+	for _, r := range g.Refusals {
+		p.raw("<li><span>")
+		if r.Field != "" {
+			p.raw("<code>")
+			p.text(r.Field)
+			p.raw("</code> ")
+		}
+		p.text(r.Condition + ":")
+		p.raw("</span> <b>")
+		p.text(r.Outcome)
+		p.raw("</b>")
+		if r.Example.Href != "" {
+			p.raw(" <a")
+			p.attribute("href", r.Example.Href)
+			p.raw(">")
+			p.text(r.Example.Text)
+			p.raw("</a>")
+		}
+		p.raw("</li>\n")
+	}
+	p.raw("</ul>\n</div>\n")
 }
 
 func rulesHTML(p *pen, rules []Fact) {

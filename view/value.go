@@ -32,6 +32,8 @@ func (v *values) append(dst []byte, it *item) (value, note []byte) {
 	k := it.op.Kind
 	switch {
 	case it.root:
+	case it.isPiece:
+		return v.piece(dst, it), nil
 	case k.Fixed() && v.t.IsHidden(it.ref):
 		return appendHidden(dst, k.Width()), nil
 	case it.ref.IsPart():

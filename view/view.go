@@ -24,6 +24,9 @@ type Doc struct {
 	Marks map[string]string
 	// Links are links that HTML shows after the descriptions of fields, by their paths.
 	Links map[string]Link
+	// Roles have a few words about what some fields mean at this moment, by their paths. Unless it is nil, HTML with an
+	// Options.Anchor marks the bytes of these fields, and has the other rows after a click.
+	Roles map[string]string
 	// Response is the response to the request on the tape, from which produced records have
 	// their offsets. It is an empty tape if there was none, and nil for a request alone.
 	Response *tape.Tape
@@ -64,6 +67,8 @@ type Options struct {
 	Path string
 	// Color colours layers with ANSI escape sequences.
 	Color bool
+	// NoHint leaves the hint for an error out of the rows of HTML, for a page that has it elsewhere.
+	NoHint bool
 	// Anchor adds attributes to the lines of HTML trees: an id, Anchor:PATH, on
 	// the first line with that path, and the document's marks and links. A Page
 	// uses the ids of its sections.

@@ -25,6 +25,7 @@ type item struct {
 	root     bool // outermost struct of its layout, but not an element
 	tagged   bool // value of a known tagged field
 	children bool
+	isPiece  bool // of the framing of its container, whose ref it has
 	chosen   bool // selected by Options.Path
 	last     bool // in its container
 	odd      tape.TagRemark
@@ -165,7 +166,7 @@ func (w *walker) inner(it *item) {
 // lines returns the number of lines of a node's contents: one for each item and
 // each finding.
 func (w *walker) lines(node int) int {
-	return w.t.Within(w.t.At(node)) + len(w.findingsAt(node+1, int(w.t.Nodes[node].Next)))
+	return w.t.Within(w.t.At(node)) + w.countPieces(node) + len(w.findingsAt(node+1, int(w.t.Nodes[node].Next)))
 }
 
 // judge returns where an item is, relative to the selection.
@@ -195,7 +196,7 @@ func (w *walker) show(it *item, root bool) {
 	default:
 		w.lead = append(w.lead[:outer], bar...)
 	}
-	if it.ref.IsPart() {
+	if it.ref.IsPart() || it.isPiece {
 		return
 	}
 	for _, f := range w.findingsAt(it.ref.Node(), it.ref.Node()+1) {
@@ -228,6 +229,7 @@ func (w *walker) contents(it *item) {
 	if !it.children {
 		return
 	}
+	w.pieces(it)
 	first, after := w.cut(it)
 	tagged := it.op.Kind == layout.Tagged && it.info.Field != nil
 	var held item

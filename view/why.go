@@ -12,6 +12,8 @@ func (v *values) why(it *item) string {
 	switch {
 	case it.ref.IsPart() && !it.info.Element:
 		return v.whyPart(it)
+	case it.isPiece:
+		return pick(k == layout.Raw, "piece", "i32")
 	case it.opens != 0:
 		return "pack"
 	case k == layout.Tags:

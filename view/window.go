@@ -57,7 +57,7 @@ func (x *Outline) Write(w io.Writer, from, to int) (total int, err error) {
 	if err := walk(x.doc, x.opt, out); err != nil {
 		return 0, p.close(err)
 	}
-	for _, text := range failureLines(x.doc.Tape.Err) {
+	for _, text := range failureRows(x.doc.Tape.Err, x.opt) {
 		if out.next() {
 			rows.remark(nil, styleError, text)
 		}
@@ -141,12 +141,13 @@ type Line struct {
 // Lines yields the lines of a tree that show items, in order.
 func Lines(d *Doc, o Options) iter.Seq[Line] {
 	return func(yield func(Line) bool) {
-		_ = walk(d, o, &lister{yield: yield}) // a path that selects nothing has no lines
+		_ = walk(d, o, &lister{tape: d.Tape, yield: yield}) // a path that selects nothing has no lines
 	}
 }
 
 // lister is a printer that yields lines.
 type lister struct {
+	tape  *tape.Tape
 	yield func(Line) bool
 	at    int // the next line
 	path  []byte
@@ -156,7 +157,8 @@ type lister struct {
 func (l *lister) item(it *item) {
 	l.path = it.path.AppendText(l.path[:0])
 	if !l.ended {
-		l.ended = !l.yield(Line{l.at, it.ref, it.space, it.off, it.end, !it.children || it.opens != 0, l.path})
+		isLeaf := !it.children || it.opens != 0 && !isFramed(l.tape, it)
+		l.ended = !l.yield(Line{l.at, it.ref, it.space, it.off, it.end, isLeaf, l.path})
 	}
 	l.at++
 }

@@ -11,6 +11,9 @@ import (
 // relations between values from their layouts.
 func (v *values) word(it *item) string {
 	k := it.op.Kind
+	if it.isPiece {
+		return ""
+	}
 	if word := v.offsetWord(it); word != "" {
 		return word
 	}

@@ -37,7 +37,7 @@ func TestCourseHints(t *testing.T) {
 	testsize.Further(t)
 	withEngine(t)
 	p := page(t, "learn/types/index.html")
-	p.Eval(`(e => e.value = e.value.replace("6f 72 64 65 72 73", "70 61 79 6d 65 6e 74 73"))(document.querySelector(".exercise textarea"))`, nil)
+	p.Eval(`(e => e.value = e.value.replace(/6f\s72\s64\s65\s72\s73/, "70 61 79 6d 65 6e 74 73"))(document.querySelector(".exercise textarea"))`, nil)
 	p.Click(".exercise button")
 	p.WaitText(".exercise output.wrong", "The size is 31, but 33 bytes follow it. Topics[0]")
 }

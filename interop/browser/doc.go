@@ -1,4 +1,4 @@
-// Package browser tests the pages of the web reference in a headless Chromium.
+// Package browser tests the pages of the web reference in a headless Chromium, and their geometry also in Firefox.
 //
 //	b, err := browser.Start(ctx)                 starts Chromium; tool.ErrMissing if it is missing
 //	p := b.Page(t, base)                         opens a tab for the duration of the test

@@ -2,6 +2,7 @@ package browser_test
 
 import (
 	"fmt"
+	"strings"
 	"testing"
 
 	"github.com/kscope/kscope/internal/testkit/testsize"
@@ -42,9 +43,10 @@ const measure = `async isFirst => {
 
 	if (document.documentElement.scrollWidth > innerWidth) faults.add('the page scrolls sideways');
 	const firstRows = [...document.querySelector('.k-grid').querySelectorAll('[data-off]')].filter(e => e.dataset.off < 48 && !e.dataset.space);
-	if (isFirst && !firstRows.every(e => inWindow(box(e)))) faults.add('the bytes are not on the first screen');
+	if (isFirst && !isBrief && !firstRows.every(e => inWindow(box(e)))) faults.add('the bytes are not on the first screen');
 
-	const views = [...document.querySelectorAll('.k-view')];
+	const views = [...document.querySelectorAll('.k-view')].filter(e => e.checkVisibility());
+	const isBrief = !!views[0].querySelector('.k-all');
 	for (const view of views) {
 		const [bytes, fields, grid] = ['.k-bytes', '.k-fields', '.k-grid'].map(s => view.querySelector(s));
 		if (overlap(box(bytes), box(fields))) faults.add('the bytes overlap the tree');
@@ -55,22 +57,28 @@ const measure = `async isFirst => {
 			if (run.getClientRects().length > 1) faults.add('a row of bytes wraps');
 			if (fontStyle !== 'normal' || fontWeight !== '400') faults.add('bytes are not upright, in one weight');
 		}
-		const columns = [];
+		const byWidth = {};
 		let above = null;
-		for (const row of fields.querySelectorAll('[data-why]')) {
+		for (const row of [...fields.querySelectorAll('[data-why]')].filter(e => e.checkVisibility())) {
+			const columns = byWidth[row.dataset.wide] ??= []; // the description follows a short value earlier
+			const isBelowName = box(row.children[1]).top >= box(row.firstChild).bottom - 1;
+			const lines = e => new Set(textOf(e).map(r => Math.round(r.bottom))).size;
+			if (innerWidth > 1000 && !row.closest('.k-long, .k-terse') && lines(row.firstChild) > 1) faults.add(row.id + ' has a broken name');
 			if (above && overlap(box(above), box(row))) faults.add(row.id + ' overlaps the row above');
 			above = row;
 			for (const [i, cell] of [...row.children].entries()) {
 				if (!cell.checkVisibility()) continue;
 				const {left, right} = box(cell);
-				if (Math.abs((columns[i] ??= left) - left) > 1) faults.add(row.id + ' is not aligned in column ' + i);
+				const isIndented = isBelowName || cell.matches('.k-terse em');
+				if (!isIndented && Math.abs((columns[i] ??= left) - left) > 1) faults.add(row.id + ' is not aligned in column ' + i);
 				if (textOf(cell).some(r => r.left < left - 1 || r.right > right + 8)) faults.add(row.id + ' leaves column ' + i);
 			}
 		}
 	}
 
 	for (const view of new Set([views[0], views.at(-1)])) {
-		const rows = () => [...view.querySelectorAll('[data-why]')];
+		const rows = () => [...view.querySelectorAll('[data-why]')].filter(e => e.checkVisibility());
+		if (!rows().length) kscope.fold.showAll(view.firstChild);
 		const leaves = () => rows().filter(row => !row.matches('.k-box') && row.dataset.end !== row.dataset.off);
 		const choices = {
 			first: () => leaves()[0],
@@ -94,6 +102,53 @@ const measure = `async isFirst => {
 	}
 	return [...faults].slice(0, 8);
 }`
+
+// measureSubject is a script that returns what the first screen lacks. On a page of a message, that has the first field of
+// the body with its bytes, and on one of a step all fields with roles. A phone only has to show bytes.
+const measureSubject = `isPhone => {
+	const isOnScreen = e => e.checkVisibility() && e.getBoundingClientRect().bottom <= innerHeight;
+	const [request] = kscope.bytes.sections();
+	const withRoles = kscope.bytes.sections().flatMap(s => s.nodes.filter(n => n.el.querySelector('mark')));
+	const field = request.leaves.find(n => n.el.matches('.k-request'));
+	const rows = withRoles.length ? withRoles.map(n => n.el) : [field.el];
+	const bytes = withRoles.length ? [...document.querySelectorAll('.k-marked')] : [field.first];
+	const wanted = isPhone ? bytes.slice(0, 1) : [...rows, ...bytes];
+	return bytes.length ? wanted.filter(e => !isOnScreen(e)).map(e => (e.id || 'byte ' + e.dataset.off) + ' is not on the first screen') : ['no bytes'];
+}`
+
+// subjectPages returns the pages whose subject has to be on the first screen: three APIs, and all steps of sessions.
+func subjectPages(t *testing.T) []string {
+	t.Helper()
+	pages := []string{"Produce/index.html", "Fetch/index.html", "Metadata/index.html"}
+	for path := range open(t).site.Paths() {
+		if strings.HasPrefix(path, "sessions/") && !strings.HasSuffix(path, "/index.html") {
+			pages = append(pages, path)
+		}
+	}
+	return pages
+}
+
+// TestSubjectComesFirst measures the first screen of a laptop and of a phone.
+func TestSubjectComesFirst(t *testing.T) {
+	l := open(t)
+	p := l.Page(t, l.server.URL)
+	for _, path := range subjectPages(t) {
+		p.Open(path)
+		p.Wait("document.querySelector('.k-live')")
+		for _, isPhone := range []bool{false, true} {
+			if isPhone {
+				p.Phone()
+			} else {
+				p.Size(1280, 720)
+			}
+			var faults []string
+			p.Eval(fmt.Sprintf("(%s)(%t)", measureSubject, isPhone), &faults)
+			if len(faults) > 0 {
+				t.Errorf("%s, phone %t: %q", path, isPhone, faults)
+			}
+		}
+	}
+}
 
 // inEachWindow runs a test for a desktop, a laptop and a phone. The test calls resize for its page.
 func inEachWindow(t *testing.T, test func(t *testing.T, resize func(*browser.Page), isPhone bool)) {

@@ -15,11 +15,13 @@ import (
 	"time"
 
 	"github.com/kscope/kscope/catalog"
+	"github.com/kscope/kscope/internal/testkit/described"
 	"github.com/kscope/kscope/internal/testkit/testsize"
 	"github.com/kscope/kscope/interop/lab"
 	"github.com/kscope/kscope/message"
 	"github.com/kscope/kscope/mock"
 	"github.com/kscope/kscope/mock/broker"
+	"github.com/kscope/kscope/tape"
 )
 
 var (
@@ -40,12 +42,15 @@ func TestChangedRequests(t *testing.T) {
 	c := &comparison{t: t, codec: message.New(catalog.Builtin(), ""), states: states, prefix: strconv.FormatInt(time.Now().UnixMicro(), 36)}
 	kafka, fake := c.prepare(startKafka(t)), c.prepare(startMock(t, c.codec))
 	total, agreed, refused, needless := cmp.Or(*count, testsize.Of(200, 1000)), 0, 0, 0
-	var verdicts []string
+	var verdicts, contradictions []string
 	for i, done := uint64(0), 0; done < total; i++ {
 		r := valid[rand.New(rand.NewPCG(*seed, 2*i)).IntN(len(valid))]
 		want := c.try(kafka, r, i)
 		if want.frame == nil {
 			continue
+		}
+		if want.response != nil {
+			contradictions = append(contradictions, described.Contradictions(want.response)...)
 		}
 		got := c.try(fake, r, i)
 		done++
@@ -66,6 +71,10 @@ func TestChangedRequests(t *testing.T) {
 	t.Logf("seed %d: equal outcomes for %d of %d requests; Kafka refuses %d; only mock refuses %d", *seed, agreed, total, refused, needless)
 	if 100*agreed < leastAgreement*total {
 		t.Errorf("the outcomes are equal for less than %d %%", leastAgreement)
+	}
+	slices.Sort(contradictions)
+	for _, text := range slices.Compact(contradictions) {
+		t.Error(text)
 	}
 	if *update {
 		recordVerdicts(t, verdicts)
@@ -112,7 +121,8 @@ func (c *comparison) prepare(addr string) node {
 // result is what a node did with a changed request.
 type result struct {
 	change, outcome string
-	frame           []byte // nil if the change cannot be encoded
+	frame           []byte     // nil if the change cannot be encoded
+	response        *tape.Tape // nil without one
 }
 
 // try creates the state of a case on a node, and sends the changed request.
@@ -136,7 +146,7 @@ func (c *comparison) try(n node, r request, number uint64) result {
 	l, text := changeOne(rng, spec.Body, fields, name)
 	out := result{change: fmt.Sprintf("%s@%d %s", r.api, spec.Version, text), frame: s.encode(spec, l, fields)}
 	if out.frame != nil {
-		_, out.outcome = s.send(spec, out.frame)
+		out.response, out.outcome = s.send(spec, out.frame)
 	}
 	return out
 }

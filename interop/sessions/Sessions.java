@@ -1,5 +1,6 @@
 import java.time.Duration;
 import java.util.*;
+import java.util.concurrent.*;
 import org.apache.kafka.clients.admin.*;
 import org.apache.kafka.clients.consumer.*;
 import org.apache.kafka.clients.producer.*;
@@ -11,6 +12,7 @@ import org.apache.kafka.common.serialization.*;
 public class Sessions {
     static final TopicPartition ORDERS = new TopicPartition("orders", 0);
     static final TopicPartition PAYMENTS = new TopicPartition("payments", 0);
+    static final String PARCELS = "parcels"; // has two partitions
     static final Duration POLL = Duration.ofMillis(100);
     static String bootstrap;
 
@@ -22,6 +24,8 @@ public class Sessions {
             case "produce" -> produce();
             case "classic" -> consume("classic", "billing");
             case "consumer" -> consume("consumer", "shipping");
+            case "classic-rebalance" -> rebalance("classic", "sorting");
+            case "consumer-rebalance" -> rebalance("consumer", "routing");
             case "transaction" -> transaction();
             case "share" -> share("packing");
             default -> throw new IllegalArgumentException("unknown session " + args[1]);
@@ -51,7 +55,8 @@ public class Sessions {
 
     static void create() throws Exception {
         try (Admin admin = Admin.create(config("admin"))) {
-            admin.createTopics(List.of(new NewTopic(ORDERS.topic(), 1, (short) 1), new NewTopic(PAYMENTS.topic(), 1, (short) 1))).all().get();
+            admin.createTopics(List.of(new NewTopic(ORDERS.topic(), 1, (short) 1), new NewTopic(PAYMENTS.topic(), 1, (short) 1),
+                new NewTopic(PARCELS, 2, (short) 1))).all().get();
             AlterConfigOp earliest = new AlterConfigOp(new ConfigEntry("share.auto.offset.reset", "earliest"), AlterConfigOp.OpType.SET);
             for (String group : List.of("first", "packing")) {
                 admin.incrementalAlterConfigs(Map.of(new ConfigResource(ConfigResource.Type.GROUP, group), List.of(earliest))).all().get();
@@ -66,6 +71,7 @@ public class Sessions {
                 producer.send(record(ORDERS, null, "old"));
                 producer.send(record(PAYMENTS, null, "old"));
             }
+            for (int i = 0; i < 5; i++) producer.send(new ProducerRecord<>(PARCELS, i % 2, null, "box"));
         }
         try (Producer<String, String> producer = producer("transactional.id", "first")) {
             producer.initTransactions();
@@ -97,6 +103,26 @@ public class Sessions {
             // The default intervals of heartbeats are 3 and 5 seconds.
             long end = System.nanoTime() + Duration.ofSeconds(classic ? 4 : 6).toNanos();
             while (System.nanoTime() < end) consumer.poll(POLL);
+        }
+    }
+
+    /** The first member reads both partitions. Then it commits, and gives up one of them for the second member. */
+    static void rebalance(String protocol, String group) throws Exception {
+        try (Consumer<String, String> first = consumer("group.protocol", protocol, "group.id", group, "client.id", "first");
+             Consumer<String, String> second = consumer("group.protocol", protocol, "group.id", group, "client.id", "second")) {
+            first.subscribe(List.of(PARCELS), new ConsumerRebalanceListener() {
+                public void onPartitionsAssigned(Collection<TopicPartition> partitions) {}
+
+                public void onPartitionsRevoked(Collection<TopicPartition> partitions) { first.commitSync(); }
+            });
+            for (int n = 0; n < 5; ) n += first.poll(POLL).count();
+            second.subscribe(List.of(PARCELS));
+            CompletableFuture<Void> joined = CompletableFuture.runAsync(() -> {
+                while (second.assignment().isEmpty()) second.poll(POLL);
+                second.poll(Duration.ofSeconds(2));
+            });
+            while (!joined.isDone()) first.poll(POLL);
+            joined.get();
         }
     }
 

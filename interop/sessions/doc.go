@@ -1,9 +1,9 @@
 // Command sessions records the sessions of the web reference: Java's client with one real node.
 //
-//	go -C interop run ./sessions FOLDER
+//	go -C interop run ./sessions FOLDER [NAME...]
 //
-// It writes a file NAME.jsonl for each session of Sessions.java, with a line for each exchange in the order of the
-// requests. The node advertises a relay, which passes all bytes on unchanged.
+// It writes a file NAME.jsonl for each session of Sessions.java, or for the named ones, with a line for each exchange in the
+// order of the requests. The node advertises a relay, which passes all bytes on unchanged.
 //
 // Package site matches the sentences of the steps to these files, so make sessions runs its tests afterwards.
 package main

@@ -29,8 +29,13 @@ func main() {
 }
 
 func run(args []string) error {
-	if len(args) != 1 {
-		return errors.New("usage: sessions FOLDER")
+	if len(args) == 0 {
+		return errors.New("usage: sessions FOLDER [NAME...]")
+	}
+	names := args[1:]
+	if len(names) == 0 {
+		// The consumers of orders read the records of the first session.
+		names = []string{"produce", "classic", "consumer", "classic-rebalance", "consumer-rebalance", "transaction", "share"}
 	}
 	ctx, cancel := context.WithTimeout(context.Background(), 10*time.Minute)
 	defer cancel()
@@ -51,8 +56,7 @@ func run(args []string) error {
 		return err
 	}
 	r.take()
-	// The consumers read the records of the first session.
-	for _, name := range []string{"produce", "classic", "consumer", "transaction", "share"} {
+	for _, name := range names {
 		if err := runJava(ctx, addr, name); err != nil {
 			return err
 		}

@@ -99,18 +99,6 @@ func IsLines(output string) bool {
 	return output == "json" || output == "body" || output == "nodes" || output == "html"
 }
 
-// writeSection writes the byte view of a document. Only its rows have ids, so that all sections begin with the same line.
-func writeSection(w io.Writer, doc *view.Doc, o view.Options) error {
-	if _, err := io.WriteString(w, "<section class=\"kscope\">\n"); err != nil {
-		return err
-	}
-	if err := view.Panes(w, doc, o); err != nil {
-		return err
-	}
-	_, err := io.WriteString(w, "</section>\n")
-	return err
-}
-
 // writeReading writes one reading, after the given number of others.
 func (a *app) writeReading(w io.Writer, r *decoded, doc *view.Doc, f *Flags, before int) error {
 	o := f.View.Options(a.Env)
@@ -132,7 +120,7 @@ func (a *app) writeReading(w io.Writer, r *decoded, doc *view.Doc, f *Flags, bef
 		return view.Nodes(w, doc, o)
 	case "html":
 		o.Anchor = "message-" + strconv.Itoa(before+1)
-		return writeSection(w, doc, o)
+		return writeSection(w, r, doc, o)
 	case "page":
 		return view.NewBytesPage(doc, r.Spec, r.Unit).Text(w, o)
 	case "short":

@@ -9,6 +9,7 @@ import (
 
 	"github.com/kscope/kscope/catalog"
 	"github.com/kscope/kscope/internal/inspect/batchpage"
+	"github.com/kscope/kscope/internal/inspect/refused"
 	"github.com/kscope/kscope/internal/text/prose/near"
 	"github.com/kscope/kscope/message"
 	"github.com/kscope/kscope/sample"
@@ -32,6 +33,9 @@ func Of(c *message.Codec, args []string, kind string) (*view.Page, []*message.Sp
 		return nil, nil, err
 	}
 	page, err := view.PageOf(c, specs, k)
+	if err == nil {
+		refused.AddTo(page, c, nil)
+	}
 	return page, specs, err
 }
 

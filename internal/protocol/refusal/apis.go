@@ -55,6 +55,9 @@ var checks = map[string]func(*request){
 	"DescribeProducers":    describeProducers,
 }
 
+// Checks reports whether [Of] checks more than the schema of an API.
+func Checks(api string) bool { return checks[api] != nil }
+
 // software matches valid names and versions of clients (KIP-511).
 var software = lazy.Compile(`^[a-zA-Z0-9](?:[a-zA-Z0-9.-]*[a-zA-Z0-9])?$`)
 

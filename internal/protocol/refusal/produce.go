@@ -93,6 +93,9 @@ func (p produced) onlyBatch() (b record.Batch, ok bool) {
 	switch {
 	case len(data) == 0:
 		p.refuse(invalidRecord, "", "is empty, but must be one batch")
+	case size == 0 && record.HasWrongLength(data):
+		p.refuse(invalidRecord, "batchLength", "is %d, but %s it", record.ClaimedSize(data)-record.LogOverhead,
+			prose.CountOf(len(data)-record.LogOverhead, "byte follows", "bytes follow"))
 	case size == 0:
 		p.refuse(invalidRecord, "", "ends after %s, inside its first batch", prose.Count(len(data), "byte"))
 	case data[record.MagicAt] < 2:

@@ -61,8 +61,12 @@ func (r *request) checkShareTopics() {
 		t, previous := r.only(p, invalidRequest), int64(-1)
 		for b := range p.each("acknowledgementBatches") {
 			first, last, types := b.get("firstOffset"), b.get("lastOffset"), b.get("acknowledgeTypes")
-			t.ifBelow(last, first.Int())
-			t.ifBelow(first, previous)
+			if last.Int() < first.Int() {
+				t.refuse(last, "is %d, but must be at least firstOffset, which is %d", last.Int(), first.Int())
+			}
+			if first.Int() < previous {
+				t.refuse(first, "is %d, but must be at least %d, because the ranges have to ascend", first.Int(), previous)
+			}
 			t.ifEmpty(types)
 			if n := int64(types.Len()); n > 1 && n-1 != last.Int()-first.Int() {
 				t.refuse(types, "has %d elements, but must have one, or one for each offset", n)

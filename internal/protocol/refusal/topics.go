@@ -124,7 +124,9 @@ func createTopics(r *request) {
 		}
 		last := int64(t.get("assignments").Len() - 1)
 		for a := range t.each("assignments") {
-			r.only(t, invalidAssignment).ifOutside(a.get("partitionIndex"), 0, last, "")
+			if f := a.get("partitionIndex"); f.Int() < 0 || f.Int() > last {
+				r.only(t, invalidAssignment).refuse(f, "is %d, but the partitions must be numbered from 0 to %d, without a gap", f.Int(), last)
+			}
 		}
 		r.checkReplicas(t)
 	}

@@ -268,6 +268,7 @@ func (o *opened) outline(full bool) *view.Outline {
 	if o.outlines[full] == nil {
 		options := o.options()
 		options.Full = full
+		options.NoHint = true // the verdict has it
 		o.outlines[full] = view.NewOutline(o.doc, options)
 	}
 	return o.outlines[full]

@@ -9,6 +9,7 @@ import (
 	"github.com/kscope/kscope/explain"
 	"github.com/kscope/kscope/internal/protocol/refusal"
 	"github.com/kscope/kscope/internal/text/prose"
+	"github.com/kscope/kscope/tape"
 	"github.com/kscope/kscope/view"
 )
 
@@ -27,6 +28,7 @@ type reading struct {
 	Errors     []finding   `json:"errors"`
 	Hints      []string    `json:"hints"`
 	Refusals   []string    `json:"refusals,omitempty"`
+	Refused    []finding   `json:"refused,omitempty"` // the fields of Refusals
 	Candidates []candidate `json:"candidates"`
 	Damaged    bool        `json:"damaged"`
 	State      state       `json:"state"`
@@ -84,7 +86,9 @@ func (o *opened) result(w *window) (*reading, error) {
 		Notes: o.notes(), Fault: o.fault(), Findings: o.findings(), Errors: o.errorCodes(), Hints: []string{}, Candidates: []candidate{},
 		Damaged: o.Damaged, State: stateOf(o.Reading), Messages: len(o.contents.ends), Number: o.index, Explained: o.explained, Spaces: o.spaces(), View: shown,
 	}
-	a.Refusals = o.refusals()
+	refusals := o.refusals()
+	a.Refusals = refusal.Notes(refusals, "")
+	a.Refused = o.refused(refusals)
 	if o.Spec != nil {
 		a.Message = o.Spec.String()
 	}
@@ -98,11 +102,24 @@ func (o *opened) result(w *window) (*reading, error) {
 }
 
 // refusals returns why Kafka refuses a request whose bytes are valid.
-func (o *opened) refusals() []string {
+func (o *opened) refusals() []refusal.Refusal {
 	if o.Spec == nil || !o.Spec.IsRequest() || len(o.Candidates) > 0 || o.Damaged {
 		return nil
 	}
-	return refusal.Notes(refusal.Of(o.codec.Catalog, o.Tape, refusal.Options{Codecs: &o.codec.Records.Codecs}), "")
+	return refusal.Of(o.codec.Catalog, o.Tape, refusal.Options{Codecs: &o.codec.Records.Codecs})
+}
+
+// refused returns the places of refusals. A field that is not in the bytes has that of its part.
+func (o *opened) refused(refusals []refusal.Refusal) (all []finding) {
+	for _, r := range refusals[:min(len(refusals), mostFindings)] {
+		at, ok := o.Tape.Find(r.Field)
+		if !ok {
+			at = r.At
+		}
+		offset, _ := o.Tape.Span(at)
+		all = append(all, finding{Offset: offset, Path: r.Field, Text: r.String()})
+	}
+	return all
 }
 
 // what returns the name of the message or the unit.
@@ -122,13 +139,14 @@ func sameVersions(c *explain.Candidate) string {
 	return fmt.Sprintf("; versions %d to %d read the same", slices.Min(all), slices.Max(all))
 }
 
-// notes returns the notes that are neither hints nor about the choice of the message,
+// notes returns the notes that are neither hints, findings nor about the choice of the message,
 // because the result has these too.
 func (o *opened) notes() []string {
 	notes := slices.DeleteFunc(slices.Clone(o.Notes), func(n string) bool {
 		return strings.HasPrefix(n, "detected: "+o.what()+" (") ||
 			len(o.Candidates) > 0 && strings.HasPrefix(n, "read as "+o.Candidates[0].String()+" (") ||
-			slices.ContainsFunc(o.Hints, func(h explain.Hint) bool { return h.Text == n })
+			slices.ContainsFunc(o.Hints, func(h explain.Hint) bool { return h.Text == n }) ||
+			slices.ContainsFunc(o.Findings, func(f tape.Finding) bool { return strings.HasSuffix(n, f.Text) })
 	})
 	return append([]string{}, notes...)
 }

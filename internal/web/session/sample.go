@@ -3,6 +3,7 @@ package session
 import (
 	"bytes"
 
+	"github.com/kscope/kscope/internal/inspect/refused"
 	"github.com/kscope/kscope/sample"
 	"github.com/kscope/kscope/view"
 )
@@ -37,6 +38,8 @@ func (e *Engine) sample(r *sampleRequest) (*sampled, error) {
 		return nil, in("message", err)
 	}
 	page.FoldSchemas = true
+	page.BytesFirst = true
+	refused.AddTo(page, read.codec, nil)
 	var b bytes.Buffer
 	if err := page.HTML(&b, view.Options{}); err != nil {
 		return nil, err

@@ -1,6 +1,7 @@
 package site
 
 import (
+	"bytes"
 	"encoding/hex"
 	"fmt"
 	"html/template"
@@ -10,6 +11,7 @@ import (
 	"strings"
 
 	"github.com/kscope/kscope/internal/protocol/facts"
+	"github.com/kscope/kscope/internal/text/prose"
 	"github.com/kscope/kscope/message"
 	"github.com/kscope/kscope/nested"
 	"github.com/kscope/kscope/tape"
@@ -162,67 +164,68 @@ func panes(d *view.Doc, anchor string) (template.HTML, error) {
 // exercise asks the reader to change some bytes.
 type exercise struct {
 	As, Given, Goal string // Given and Goal are frames in hex
-	Answer          []piece
+	Before, After   *shown // the same as byte views
 	Why             string // explains the answer
 	Engine          bool
-}
-
-// piece is a part of the answer to an exercise.
-type piece struct {
-	Hex, Field string
-	New        bool // it differs from the given bytes
 }
 
 // Exercise returns an exercise: to change one frame to another, both in hex. The reader
 // sees why after the answer.
 func (l *lesson) Exercise(name, given, goal, why string) (*exercise, error) {
-	before, err := l.pieces(name, given)
+	before, beforeSpec, err := l.read(name, given)
 	if err != nil {
 		return nil, err
 	}
-	after, err := l.pieces(name, goal)
+	after, spec, err := l.read(name, goal)
 	if err != nil {
 		return nil, err
 	}
-	for i := range after {
-		after[i].New = !slices.ContainsFunc(before, func(p piece) bool { return p.Field == after[i].Field && p.Hex == after[i].Hex })
+	if after.Err != nil {
+		return nil, fmt.Errorf("%s: %w", spec, after.Err)
 	}
-	return &exercise{As: "frame:" + name, Given: spaced(given), Goal: goal, Answer: after, Why: why, Engine: l.Engine()}, nil
+	x := &exercise{As: "frame:" + name, Given: inRows(before.Data), Goal: goal, Why: why, Engine: l.Engine()}
+	names := message.NewNames(l.site.builtin.Catalog, before, after)
+	x.Before, err = l.showDoc("given", beforeSpec, &view.Doc{Tape: before, Names: names, Roles: map[string]string{}})
+	if err != nil {
+		return nil, err
+	}
+	x.After, err = l.showDoc("answer", spec, &view.Doc{Tape: after, Names: names, Roles: changedFields(before, after)})
+	return x, err
 }
 
-// pieces splits a frame into its fields.
-func (l *lesson) pieces(name, frame string) (all []piece, err error) {
-	t, spec, err := l.read(name, frame)
-	if err != nil {
-		return nil, err
+// changedFields returns a role for each field whose bytes an earlier frame does not have.
+func changedFields(before, after *tape.Tape) map[string]string {
+	old, changed := map[string][]byte{}, map[string]string{}
+	for l := range view.Lines(&view.Doc{Tape: before}, view.Options{}) {
+		old[string(l.Path)] = before.SpaceData(l.Space)[l.Off:l.End]
 	}
-	for off := range t.Data {
-		path, digits := t.PathAt(off), hex.EncodeToString(t.Data[off:off+1])
-		if last := len(all) - 1; last >= 0 && all[last].Field == path {
-			all[last].Hex += " " + digits
-			continue
+	for l := range view.Lines(&view.Doc{Tape: after}, view.Options{}) {
+		data, existed := old[string(l.Path)]
+		switch {
+		case !l.Leaf || bytes.Equal(data, after.SpaceData(l.Space)[l.Off:l.End]):
+		case existed:
+			changed[string(l.Path)] = "was " + prose.Cut(fmt.Sprintf("% x", data), longestOldValue)
+		case before.Err == nil: // otherwise the field was only unread
+			changed[string(l.Path)] = "new"
 		}
-		all = append(all, piece{Hex: digits, Field: path})
 	}
-	if t.Err != nil && t.Err.Offset > 4 {
-		return nil, fmt.Errorf("%s: %w", spec, t.Err)
-	}
-	return all, nil
+	return changed
 }
+
+// longestOldValue is the number of characters in which an answer has the bytes that a field had.
+const longestOldValue = 36
 
 // NoSize replaces the size of a frame with zeros.
 func (l *lesson) NoSize(frame string) string { return "00000000" + frame[8:] }
 
-// spaced separates the bytes of a frame in hex.
-func spaced(digits string) string {
-	var b strings.Builder
-	for i := 0; i < len(digits); i += 2 {
-		if i > 0 {
-			b.WriteByte(' ')
-		}
-		b.WriteString(digits[i : i+2])
+// inRows returns bytes in hex, in the rows of the byte view.
+func inRows(data []byte) string {
+	const rowLen = 16
+	var rows []string
+	for row := range slices.Chunk(data, rowLen) {
+		rows = append(rows, fmt.Sprintf("% x", row))
 	}
-	return b.String()
+	return strings.Join(rows, "\n")
 }
 
 // Source returns a file of the client that the course ends with.

@@ -44,10 +44,10 @@ func TestCourse(t *testing.T) {
 			if r, err := x.Read(data, as, nil); err != nil || r.Damaged {
 				t.Errorf("%s: the solution is damaged: %v, %v", path, err, r.Tape.Err)
 			}
-			if strings.ReplaceAll(m[3], " ", "") == m[2] {
+			if strings.Join(strings.Fields(m[3]), "") == m[2] {
 				t.Errorf("%s: the exercise is solved already", path)
 			}
-			if !strings.Contains(text, "<mark") {
+			if !strings.Contains(text, "<mark") || !strings.Contains(text, "k-marked") {
 				t.Errorf("%s: the answer marks no bytes", path)
 			}
 		}

@@ -22,6 +22,7 @@ func (l *lesson) Recorded(name string) (*quoted, error) {
 	if err != nil {
 		return nil, err
 	}
+	x.roles = roles{} // the text of the course is about other fields too
 	figures, err := l.site.figures(l.page, &session.recording, x)
 	if err != nil {
 		return nil, err

@@ -101,11 +101,15 @@
 //	  text: One sentence, with `code` in backquotes.
 //	  request: FetchOffset=40  conditions of package match, whose paths can begin at any depth
 //	  response: SessionId!=0
+//	  sends: FetchOffset: the next record   the role of the first such field of the request
+//	  gets: SessionId: a new session        the same for the response; each side has at least one
 //	also commit OffsetCommit   a step that can also be before the previous one, because the two race
 //	omit Fetch                 counts the remaining exchanges that fit; has the key why, and conditions
 //
 // The conditions repeat the values that the sentence states. New returns an error if a step has no exchange,
 // or an exchange has no entry, so a new recording cannot silently contradict the text.
+//
+// The page of a step marks the bytes of the fields with roles, and has their rows first.
 //
 // data/sessions/origins.txt lists the fields of requests that repeat fields of responses. A link needs
 // such a pair, the same client, a response before the request, and equal values. Equal values alone

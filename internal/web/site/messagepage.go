@@ -1,6 +1,7 @@
 package site
 
 import (
+	"encoding/hex"
 	"fmt"
 	"html/template"
 	"io"
@@ -10,6 +11,7 @@ import (
 	"github.com/kscope/kscope/catalog"
 	"github.com/kscope/kscope/internal/inspect/diff"
 	"github.com/kscope/kscope/internal/inspect/fieldtable"
+	"github.com/kscope/kscope/internal/inspect/refused"
 	"github.com/kscope/kscope/message"
 	"github.com/kscope/kscope/sample"
 	"github.com/kscope/kscope/schema"
@@ -76,11 +78,23 @@ func (m *messagePage) write(w io.Writer, p *page) error {
 	g.Title = "" // the sticky bar has it
 	// The smallest sample is the page of kscope show, and has all its words without a click.
 	g.FoldSchemas = m.kind != sample.Smallest
+	g.BytesFirst = g.FoldSchemas
+	refused.AddTo(g, m.codec, m.exampleLink(p))
 	article, err := markup(func(w io.Writer) error { return g.HTML(w, view.Options{}) })
 	if err != nil {
 		return err
 	}
 	return m.site.templates.ExecuteTemplate(w, "message.html", &messageData{m, p, article, g.Sections, changes, len(g.Rules) > 0})
+}
+
+// exampleLink returns the function for the links to refused requests, or nil. Only the main page has them, because they are long.
+func (m *messagePage) exampleLink(p *page) func(refused.Example) view.Link {
+	if !m.Main() || m.Play(p) == "" {
+		return nil
+	}
+	return func(x refused.Example) view.Link {
+		return view.Link{Text: "example", Href: m.Play(p) + "#in=" + hex.EncodeToString(x.Frame)}
+	}
 }
 
 // page returns the contents of the article.

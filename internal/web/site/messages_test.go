@@ -11,20 +11,23 @@ import (
 	"testing"
 
 	"github.com/kscope/kscope/catalog"
+	"github.com/kscope/kscope/internal/inspect/refused"
 	"github.com/kscope/kscope/internal/testkit/testsize"
 	"github.com/kscope/kscope/message"
+	"github.com/kscope/kscope/sample"
 	"github.com/kscope/kscope/view"
 )
 
 // articleText returns the text of a page's article.
 func articleText(t testing.TB, page string) string {
 	t.Helper()
-	_, rest, ok := strings.Cut(page, `<article class="kscope">`)
+	_, rest, ok := strings.Cut(page, `<article class="kscope"`)
+	_, rest, _ = strings.Cut(rest, ">")
 	article, _, end := strings.Cut(rest, "</article>")
 	if !ok || !end {
 		t.Fatalf("no article in %.300s", page)
 	}
-	article = regexp.MustCompile(`<samp>.*?</samp>`).ReplaceAllString(article, "") // only HTML has this column
+	article = regexp.MustCompile(`<samp>.*?</samp>|<a [^>]*>example</a>`).ReplaceAllString(article, "") // only HTML has these
 	return html.UnescapeString(regexp.MustCompile(`<[^>]*>`).ReplaceAllString(article, ""))
 }
 
@@ -43,12 +46,17 @@ func TestSameText(t *testing.T) {
 			t.Fatalf("%s: %v", m.dir, err)
 		}
 		g.Title = ""
+		refused.AddTo(g, m.codec, nil)
 		var text bytes.Buffer
 		if err := g.Text(&text, view.Options{}); err != nil {
 			t.Fatal(err)
 		}
 		page := s.get(t, addressFile(m.dir))
 		got, want := strings.Fields(articleText(t, page)), strings.Fields(text.String())
+		if m.kind != sample.Smallest { // the introduction is below the bytes
+			slices.Sort(got)
+			slices.Sort(want)
+		}
 		if len(got) != len(want) {
 			t.Errorf("%s: %d words, kscope show has %d", m.dir, len(got), len(want))
 			continue

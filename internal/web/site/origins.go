@@ -163,7 +163,7 @@ func (f formula) values(t *tape.Tape) []fieldValue {
 func (f formula) isSum() bool { return len(f.paths) > 1 || f.plus != 0 }
 
 // trace adds the origins to the steps of a session.
-func (kinds valueKinds) trace(steps []step, exchanges []*recorded) error {
+func (kinds valueKinds) trace(steps []step, exchanges []*recorded) {
 	answered := slices.DeleteFunc(slices.Clone(exchanges), func(x *recorded) bool { return x.Response == "" })
 	slices.SortStableFunc(answered, func(a, b *recorded) int { return a.Responded.Compare(b.Responded) })
 	for _, x := range exchanges {
@@ -172,58 +172,46 @@ func (kinds valueKinds) trace(steps []step, exchanges []*recorded) error {
 		}
 		var all []origin
 		for _, k := range kinds {
-			found, err := k.origins(x, answered)
-			if err != nil {
-				return err
-			}
-			all = append(all, found...)
+			all = append(all, k.origins(x, answered)...)
 		}
 		steps[x.step.Number-1].Origins = named(all)
 	}
-	return nil
 }
 
 // origins returns the fields of a request that have the value which its client has received last.
-func (k valueKind) origins(x *recorded, answered []*recorded) (all []origin, err error) {
+func (k valueKind) origins(x *recorded, answered []*recorded) (all []origin) {
 	used := k.in[x.api].values(x.frames.request.tape)
 	if len(used) == 0 {
-		return nil, nil
+		return nil
 	}
-	source, value, err := k.current(x, answered)
-	if source == nil || err != nil {
-		return nil, err
-	}
+	source, given := k.current(x, answered)
 	for _, u := range used {
-		if u.text != value.text {
+		same := slices.DeleteFunc(slices.Clone(given), func(v fieldValue) bool { return v.text != u.text })
+		if len(same) != 1 || source.step == nil { // equal values of different partitions would be linked by coincidence
 			continue
 		}
-		if source.step == nil {
-			return nil, source.line.Errorf("this %s is omitted, but step %d has its %s", source.api, x.step.Number, value.path)
-		}
 		all = append(all, origin{Step: source.step.Number, API: source.api, path: u.path,
-			dir: source.step.Dir, source: value.path, computed: k.from[source.api].isSum()})
+			dir: source.step.Dir, source: same[0].path, computed: k.from[source.api].isSum()})
 	}
-	return all, nil
+	return all
 }
 
-// current returns the value that the client of x has received last before it sent x, and the response
-// that has changed it to that. The responses are in the order of their arrival.
-func (k valueKind) current(x *recorded, answered []*recorded) (source *recorded, value fieldValue, err error) {
+// current returns the values that the client of x has received last before it sent x, and the response
+// that has changed them to these. The responses are in the order of their arrival.
+func (k valueKind) current(x *recorded, answered []*recorded) (source *recorded, values []fieldValue) {
 	for _, earlier := range answered {
 		if !earlier.Responded.Before(x.Time) || earlier.client() != x.client() {
 			continue
 		}
-		given := k.from[earlier.api].values(earlier.frames.response.tape)
-		if len(given) > 1 {
-			// Equal values of different partitions would be linked by coincidence.
-			return nil, value, earlier.line.Errorf("expected one partition of one topic, found both %s and %s", given[0].path, given[1].path)
-		}
-		if len(given) == 1 && given[0].text != value.text && !slices.Contains(k.none, given[0].text) {
-			source = earlier
-			value = given[0]
+		given := slices.DeleteFunc(k.from[earlier.api].values(earlier.frames.response.tape), func(v fieldValue) bool {
+			return slices.Contains(k.none, v.text)
+		})
+		isRepeated := slices.EqualFunc(given, values, func(a, b fieldValue) bool { return a.text == b.text })
+		if len(given) > 0 && !isRepeated {
+			source, values = earlier, given
 		}
 	}
-	return source, value, nil
+	return source, values
 }
 
 // client returns the client id of the request.

@@ -39,7 +39,11 @@ type step struct {
 	Origins  []origin `json:"-"`
 
 	version int16 // of the API
+	roles   roles
 }
+
+// roles have the words about the fields that a sentence is about, by their paths. Both are nil for all rows.
+type roles struct{ request, response map[string]string }
 
 // Text returns the sentence of the step.
 func (x step) Text() template.HTML { return withCode(x.Sentence) }
@@ -189,10 +193,11 @@ func (s *Site) figures(p *page, r *recording, x step) ([]*shown, error) {
 		}
 	}
 	l := s.lesson(p, -1)
-	request, err := l.showDoc("request", f.request.spec, &view.Doc{Tape: f.request.tape, Names: names, Response: f.response.tape, Links: originLinks(p, x.Origins)})
+	request, err := l.showDoc("request", f.request.spec, &view.Doc{Tape: f.request.tape, Names: names, Response: f.response.tape,
+		Links: originLinks(p, x.Origins), Roles: x.roles.request})
 	if err != nil || f.response.tape == nil {
 		return []*shown{request}, err
 	}
-	response, err := l.showDoc("response", f.response.spec, &view.Doc{Tape: f.response.tape, Names: names})
+	response, err := l.showDoc("response", f.response.spec, &view.Doc{Tape: f.response.tape, Names: names, Roles: x.roles.response})
 	return []*shown{request, response}, err
 }

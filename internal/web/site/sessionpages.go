@@ -5,7 +5,7 @@ import "slices"
 // sessionPages returns the list of the sessions, the diagram of each, and the pages of their steps.
 func (s *Site) sessionPages() []*page {
 	pages := []*page{{dir: sessionsDir, nav: sessionsDir, title: "Real Kafka sessions, step by step",
-		about: "Recorded sessions of a real client and broker, byte by byte: connect and produce, consumer groups, a transaction and a share group.",
+		about: "Recorded sessions of a real client and broker, byte by byte: connect and produce, consumer groups, rebalances, a transaction and a share group.",
 		body:  s.templated("sessions.html", func(*page) (any, error) { return s.sessions, nil })}}
 	for i, x := range s.sessions {
 		pages = append(pages, &page{dir: x.Dir, nav: sessionsDir, title: x.Title,

@@ -41,7 +41,7 @@ type recorded struct {
 
 // sessionNames returns the names of the sessions in the order of the site.
 func sessionNames() []string {
-	return []string{"produce", "classic", "consumer", "transaction", "share"}
+	return []string{"produce", "classic", "classic-rebalance", "consumer", "consumer-rebalance", "transaction", "share"}
 }
 
 func (s *Site) readSessions() (all []*clientSession, err error) {
@@ -62,9 +62,7 @@ func (s *Site) readSessions() (all []*clientSession, err error) {
 		if err != nil {
 			return nil, err
 		}
-		if err := values.trace(x.Steps, exchanges); err != nil {
-			return nil, err
-		}
+		values.trace(x.Steps, exchanges)
 		all = append(all, x)
 	}
 	return all, nil

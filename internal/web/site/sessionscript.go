@@ -57,11 +57,11 @@ func (m *matcher) entry(e facts.Entry) error {
 	return e.Errorf(`expected "session", "step NAME API", "also NAME API" or "omit API", found %q`, e.Text)
 }
 
-// entryTexts returns the texts of the fields of an entry, which must have these keys and can have conditions.
+// entryTexts returns the texts of the fields of an entry, which must have these keys and can have conditions and roles.
 func entryTexts(e facts.Entry, keys ...string) (map[string]string, error) {
 	all := map[string]string{}
 	for _, f := range e.Fields {
-		if !slices.Contains(keys, f.Key) && f.Key != "request" && f.Key != "response" {
+		if !slices.Contains(keys, f.Key) && !slices.Contains([]string{"request", "response", "sends", "gets"}, f.Key) {
 			return nil, f.Errorf("unknown key %q", f.Key)
 		}
 		all[f.Key] = f.Text
@@ -112,7 +112,42 @@ func (m *matcher) step(e facts.Entry, name, api string) error {
 		Name: api, API: api, version: x.frames.request.spec.Version,
 		Dir: m.session.Dir + "/" + name + ".html", Title: api + " " + text["does"], About: text["does"], Sentence: text["text"],
 	}
-	return nil
+	x.step.roles.request, err = rolesIn(x.frames.request.tape, e, "sends")
+	if err != nil {
+		return err
+	}
+	x.step.roles.response, err = rolesIn(x.frames.response.tape, e, "gets")
+	return err
+}
+
+// rolesIn returns the roles that the fields of an entry with a key give to a message, by their whole paths.
+func rolesIn(t *tape.Tape, e facts.Entry, key string) (map[string]string, error) {
+	if t == nil {
+		return nil, e.Errorf("the exchange has no response")
+	}
+	all := map[string]string{}
+	for _, f := range e.Fields {
+		if f.Key != key {
+			continue
+		}
+		place, words, _ := strings.Cut(f.Text, ": ")
+		path, err := match.ParsePath(place)
+		if err != nil || words == "" {
+			return nil, f.Errorf("expected a path, a colon and a few words, found %q", f.Text)
+		}
+		before := len(all)
+		for field := range view.Fields(&view.Doc{Tape: t}, path) {
+			all[field.Path.String()] = words
+			break
+		}
+		if len(all) == before {
+			return nil, f.Errorf("the message has no %s without a role", place)
+		}
+	}
+	if len(all) == 0 {
+		return nil, e.Errorf("missing key %q", key)
+	}
+	return all, nil
 }
 
 // omit counts the exchanges that an entry selects.

@@ -157,8 +157,12 @@
       if (fold.isBox(n)) n.el.setAttribute('aria-expanded', 'true');
       if (layerOf(n.el)) n.el.setAttribute('aria-description', layerOf(n.el));
     }
-    s.tabStop('grid', s.leaves[0]?.first);
-    s.tabStop('tree', s.nodes[0]?.el);
+    if (element.closest('[data-bytes-first]')) {
+      for (const n of s.nodes) if (n.depth === 1 && ['frame', 'head'].includes(n.el.dataset.why)) s.setFolded(n, true);
+    }
+    // A brief view begins with its first field with a role.
+    s.tabStop('grid', (s.leaves.find(n => n.first.matches('.k-marked')) ?? s.leaves[0])?.first);
+    s.tabStop('tree', (s.nodes.find(n => n.el.querySelector('mark')) ?? s.nodes[0])?.el);
     kscope.copy.offer(s);
     kscope.card.watch(element);
     return s;
@@ -239,7 +243,7 @@
     return s.leaves[i + steps[key]];
   };
   const walkTree = (s, node, key) => {
-    const nodes = s.nodes.filter(n => !fold.isHidden(n)), i = nodes.indexOf(node);
+    const nodes = s.nodes.filter(n => !fold.isHidden(n) && !fold.isOmitted(n)), i = nodes.indexOf(node);
     switch (key) {
       case 'Home': return nodes[0];
       case 'End': return nodes.at(-1);
@@ -270,6 +274,7 @@
     resting = true;
     from.section.rove(to);
     const element = inGrid ? node.first : node.el;
+    if (!element.offsetParent) fold.showAll(element);
     element.focus({preventScroll: true});
     if (inGrid && extend) return pin(spanning(start ??= from, to) || to, element);
     start = null;

@@ -64,6 +64,17 @@
     return all;
   };
 
+  // refusals returns the reasons on the page for which Kafka refuses a field of the request.
+  const refusals = t => {
+    if (t.section.id !== 'request') return [];
+    const field = t.node.path.replace(/\[\d+\]/g, '').toLowerCase();
+    const items = [...document.querySelectorAll('#refuses li')].filter(li => li.querySelector('code')?.textContent.toLowerCase() === field);
+    return items.map(li => {
+      const [condition, ...rest] = li.cloneNode(true).childNodes;
+      return el('p', {class: 'k-card-refusal'}, `Kafka refuses: ${t.node.el.firstElementChild.textContent}`, condition.lastChild, ...rest);
+    });
+  };
+
   const list = rows => el('dl', {}, ...rows.filter(Boolean).flatMap(([label, value]) => [el('dt', {}, label), el('dd', {}, value)]));
   const bitTable = lines => lines.length > 0 && el('div', {class: 'k-card-bits'},
     ...lines.flatMap(({pattern, label, text}) => [el('code', {}, pattern), el('span', {}, label), el('span', {}, text)]));
@@ -77,6 +88,7 @@
       el('p', {class: 'k-card-value'}, el('b', {}, w.name), ' ', el('i', {}, w.type), w.value && ' = ', w.value && el('span', {}, w.value),
         w.note && ' ', w.note && el('i', {}, `(${w.note})`)),
       (w.about?.textContent || mark) && el('p', {}, ...w.about?.cloneNode(true).childNodes ?? [], mark && ' ', mark && el('span', {class: 'k-card-mark'}, mark)),
+      ...refusals(t),
       bitTable(kscope.bitsOf(row, w.type, bytes)),
       list([bytes.length > 0 && ['bytes', hexRow(bytes, t.end - t.off)], ['at', place(t)],
         covers && ['covers', el('span', {class: 'k-card-covers'}, range(t.end, +covers))], ...forms(w, bytes)]),
@@ -164,6 +176,8 @@
     const wasDocked = docked;
     if (dock(home) !== wasDocked) show(kscope.bytes.pinned(), true);
   };
+
+  document.addEventListener('toggle', refresh, true); // so does a brief view that opens
 
   kscope.card = {show, element: card, watch: section => resized.observe(section)};
   document.addEventListener('DOMContentLoaded', () => {

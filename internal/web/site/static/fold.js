@@ -51,5 +51,17 @@
     return event.clientX < name.getBoundingClientRect().left + parseFloat(getComputedStyle(name).paddingLeft);
   };
 
-  kscope.fold = {isBox, isFolded, isHidden, unfoldTo, isAtArrow};
+  /**
+   * isOmitted reports whether a brief view leaves out the row of a node.
+   * @param {TreeNode} node
+   */
+  const isOmitted = node => !!node.el.closest('.k-fields')?.querySelector('.k-all:not([open])') && !node.el.offsetParent;
+
+  /**
+   * showAll opens all rows of the brief view around an element, if there is one.
+   * @param {Element} element
+   */
+  const showAll = element => element.closest('.k-view')?.querySelector('.k-all')?.setAttribute('open', '');
+
+  kscope.fold = {isBox, isFolded, isHidden, isOmitted, showAll, unfoldTo, isAtArrow};
 }

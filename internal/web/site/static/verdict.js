@@ -15,7 +15,7 @@
   ];
 
   const findings = (all, go) => all.length > 0 && el('ul', {class: 'p-findings'},
-    ...all.slice(0, mostFindings).map(f => el('li', {class: f.damage ? 'damage' : null}, placed(f, go), ' ', f.text)),
+    ...all.slice(0, mostFindings).map(f => el('li', {class: f.damage ? 'damage' : null}, placed(f, go), ' ', f.text.replace(/^offset 0x\w+: /, ''))),
     all.length > mostFindings && el('li', {}, `${all.length - mostFindings} more in the tree`));
 
   // errors returns the error codes that the message reports.
@@ -39,6 +39,7 @@
     let [mark, word] = states[a.state];
     if (a.state === 'damaged' && !a.as) word = 'not recognised';
     if (a.state === 'guessed') word = a.candidates[0].sure;
+    if (a.refused) [mark, word] = ['!', 'readable'];
     const form = a.format && a.format !== 'raw' ? `, from ${a.format}` : '';
     return el('p', {class: 'p-state'}, el('span', {class: 'p-mark', 'aria-hidden': 'true'}, mark), ' ', el('b', {}, what(a)), `, ${count(a.size)}${form}: ${word}`,
       a.refusals && ', but Kafka refuses it', a.errors.length > 0 && `, and reports ${a.errors.length > 1 ? 'errors' : 'an error'}`);
@@ -49,12 +50,12 @@
   };
 
   const show = (box, a, {go, take}) => {
-    box.className = `p-verdict ${a.state}`;
+    box.className = `p-verdict ${a.refused ? 'guessed' : a.state}`;
     box.replaceChildren(...[
       head(a),
       ...(a.fault ? fault(a.fault, go) : []),
       errors(a.errors, go),
-      a.refusals && el('ul', {class: 'p-codes'}, ...a.refusals.map(text => el('li', {}, text))),
+      a.refused && errors(a.refused, go),
       ...a.hints.map(text => el('p', {class: 'p-cause'}, el('b', {}, 'hint: '), text)),
       !a.explained && el('p', {class: 'p-cause p-wait'}, 'looking for the cause…'),
       candidates(a.candidates, take),
