@@ -1,6 +1,11 @@
 package broker
 
-import "slices"
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+)
 
 // Names of Kafka's assignors. The last one is for share groups.
 const (
@@ -30,7 +35,7 @@ type subscription struct {
 	members []*member
 }
 
-// assign updates the target assignment of a consumer group.
+// assign updates the target assignment of a consumer group. A change of what it depends on begins a new epoch.
 func (b *Broker) assign(g *group) {
 	var all []subscription
 	for _, t := range b.order {
@@ -39,12 +44,30 @@ func (b *Broker) assign(g *group) {
 			all = append(all, subscription{t, members})
 		}
 	}
+	if inputs := g.describeInputs(all); inputs != g.inputs {
+		g.inputs = inputs
+		g.generation++
+	}
 	switch g.assignor() {
 	case rangeAssignor:
 		g.owners = assignRanges(all)
 	case uniformAssignor:
 		g.owners = assignUniformly(all, g.owners)
 	}
+}
+
+// describeInputs returns a text that changes with the members, their subscriptions, and the topics of these.
+func (g *group) describeInputs(all []subscription) string {
+	var text strings.Builder
+	text.WriteString(g.assignor())
+	for _, m := range g.members {
+		name := cmp.Or(m.instance, any(m.id)) // a static member returns with another id
+		fmt.Fprintf(&text, "%q %q %q", name, slices.Sorted(slices.Values(m.topics)), m.expression)
+	}
+	for _, s := range all {
+		fmt.Fprintln(&text, s.topic.id, len(s.topic.partitions))
+	}
+	return text.String()
 }
 
 // assignRanges gives a member the same partitions of all topics that have the same size and subscribers.

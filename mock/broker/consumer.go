@@ -2,7 +2,6 @@ package broker
 
 import (
 	"cmp"
-	"maps"
 	"regexp"
 	"slices"
 	"time"
@@ -29,10 +28,10 @@ type subscriber struct {
 	assignor        string // that it has asked for, or ""
 	rack            any    // or nil
 	epoch, previous int64
-	oldest          int64        // epoch from which it has lost no partitions, and so may commit
-	assigned        partitionSet // what it was told
-	revoked         partitionSet // what it was told before, and has not given up yet
-	outdated        bool         // a topic of assigned was deleted; a new one with its name has another id
+	assigned        partitionSet             // what it was told
+	revoked         partitionSet             // what it was told before, and has not given up yet
+	outdated        bool                     // a topic of assigned was deleted; a new one with its name has another id
+	since           map[topicPartition]int64 // the epoch in which it got each partition of assigned and revoked
 	revokedAt       time.Time
 }
 
@@ -85,13 +84,21 @@ func (b *Broker) groupHeartbeat(kind string) func(*request) object {
 		response := object{"memberId": m.id, "heartbeatIntervalMs": interval, "assignment": nil}
 		b.assign(g)
 		changed := b.reconcile(g, m, r.Body.Get("topicPartitions"))
-		// Members repeat their subscription if they may have missed a response.
-		if changed || epoch != m.epoch || !r.Body.Get("subscribedTopicNames").IsNull() {
+		if changed || epoch == joinEpoch || isFullHeartbeat(kind, r.Body) {
 			response["assignment"] = b.assignment(m.assigned)
 		}
 		response["memberEpoch"] = m.epoch
 		return response
 	}
+}
+
+// isFullHeartbeat reports whether a heartbeat repeats all its fields, as members do if they may have missed a response.
+func isFullHeartbeat(kind string, heartbeat tape.Value) bool {
+	subscribes := nullable(heartbeat.Get("subscribedTopicRegex")) != nil || !heartbeat.Get("subscribedTopicNames").IsNull()
+	if kind == shareGroup {
+		return subscribes
+	}
+	return subscribes && heartbeat.Get("rebalanceTimeoutMs").Int() != -1 && !heartbeat.Get("topicPartitions").IsNull()
 }
 
 // identify returns the sender of a heartbeat with its subscription, or the name of an error code.
@@ -109,7 +116,7 @@ func (b *Broker) identify(g *group, r *request, epoch int64) (m *member, code st
 		}
 	case m == nil, instance != nil && m.instance != instance:
 		return nil, "UNKNOWN_MEMBER_ID"
-	case epoch > joinEpoch && epoch != m.epoch && epoch != m.previous:
+	case epoch > joinEpoch && epoch != m.epoch && !b.hasMissedEpoch(g, m, r):
 		return nil, "FENCED_MEMBER_EPOCH"
 	}
 	m.seen = time.Now()
@@ -156,59 +163,6 @@ func (b *Broker) subscribe(g *group, r *request) *member {
 	return m
 }
 
-// reconcile moves a member towards its target, and reports whether its assignment has changed. A
-// consumer first gives up what it loses, and gets a partition once no other has it. owned is
-// what it reports to have, or null.
-func (b *Broker) reconcile(g *group, m *member, owned tape.Value) (changed bool) {
-	next, lost := b.target(g, m), len(m.revoked) > 0
-	if lost && (owned.IsNull() || b.ownsAny(owned, m.revoked)) {
-		return false
-	}
-	m.revoked = nil
-	if g.kind == consumerGroup {
-		revoked := maps.Clone(m.assigned)
-		maps.DeleteFunc(revoked, func(p topicPartition, _ bool) bool { return next[p] })
-		if len(revoked) > 0 {
-			maps.DeleteFunc(m.assigned, func(p topicPartition, _ bool) bool { return revoked[p] })
-			m.revoked, m.revokedAt = revoked, time.Now()
-			return true
-		}
-		maps.DeleteFunc(next, func(p topicPartition, _ bool) bool { return !m.assigned[p] && g.holds(p) })
-	}
-	isCurrent := !lost && !m.outdated && maps.Equal(next, m.assigned)
-	if m.epoch != joinEpoch && isCurrent {
-		if epoch := int64(g.generation); m.epoch != epoch { // other members have changed the group
-			m.previous, m.epoch = m.epoch, epoch
-		}
-		return false
-	}
-	g.generation++
-	m.outdated = false
-	if lost || m.epoch == joinEpoch {
-		m.oldest = int64(g.generation)
-	}
-	m.assigned, m.previous, m.epoch = next, m.epoch, int64(g.generation)
-	return true
-}
-
-// holds reports whether a member may be reading a partition.
-func (g *group) holds(p topicPartition) bool {
-	return slices.ContainsFunc(g.members, func(m *member) bool { return m.assigned[p] || m.revoked[p] })
-}
-
-// ownsAny reports whether the partitions in a heartbeat contain one of a set.
-func (b *Broker) ownsAny(owned tape.Value, set partitionSet) bool {
-	for topic := range owned.Elements() {
-		t, _ := b.find(topic)
-		for index := range topic.Get("partitions").Elements() {
-			if t != nil && set[topicPartition{t.name, index.Int()}] {
-				return true
-			}
-		}
-	}
-	return false
-}
-
 // byTopic returns the topics of a response for the existing partitions of a set, in order.
 func (b *Broker) byTopic(set partitionSet, result func(topicPartition, *partition) any) []any {
 	all := []any{}
@@ -228,14 +182,6 @@ func (b *Broker) byTopic(set partitionSet, result func(topicPartition, *partitio
 
 func (b *Broker) assignment(set partitionSet) object {
 	return object{"topicPartitions": b.byTopic(set, func(p topicPartition, _ *partition) any { return p.partition })}
-}
-
-// checkEpoch is check for a consumer that commits offsets.
-func (m *member) checkEpoch(epoch int64) (code string) {
-	if epoch < m.oldest || epoch > m.epoch {
-		return "STALE_MEMBER_EPOCH"
-	}
-	return ""
 }
 
 // describeGroupsOf returns the handler that describes a type of groups. Clients send

@@ -31,9 +31,9 @@ func TestConsumerProtocol(t *testing.T) {
 	expect(t, beat("a", 1, owns("0,1")), `"memberEpoch":1`, `"assignment":null`)
 	expect(t, beat("b", 2, ""), `"assignment":null`)
 	expect(t, commit(1), `"errorCode":0`)
-	expect(t, beat("a", 1, owns("0")), `"memberEpoch":3`)
+	expect(t, beat("a", 1, owns("0")), `"memberEpoch":2`, `"assignment":null`)
 	expect(t, commit(1), `"errorCode":113`)
-	expect(t, beat("b", 2, ""), `"memberEpoch":4`, `"partitions":[1]`)
+	expect(t, beat("b", 2, ""), `"memberEpoch":2`, `"partitions":[1]`)
 
 	expect(t, beat("b", 9, ""), `"errorCode":110`)
 	expect(t, beat("c", 1, ""), `"errorCode":25`)
@@ -42,8 +42,47 @@ func TestConsumerProtocol(t *testing.T) {
 	expect(t, n.call("ListGroups@5", `{"typesFilter":["Consumer"]}`), `"groupState":"Stable","groupType":"consumer"`)
 	expect(t, n.call("ListGroups@5", `{"typesFilter":["classic"]}`), `"groups":[]`)
 	beat("a", -1, "")
-	expect(t, beat("b", 4, ""), `"partitions":[0,1]`)
+	expect(t, beat("b", 2, ""), `"partitions":[0,1]`)
 	expect(t, n.call("ConsumerGroupDescribe@1", `{"groupIds":["g"]}`), `"memberId":"b"`, `"topicName":"t","partitions":[0,1]`)
+}
+
+// TestOlderEpoch has the errors of Kafka 4.4 for a member that has given up partition 1 between the epochs 1 and 2.
+func TestOlderEpoch(t *testing.T) {
+	const commit = `{"groupId":"g","memberId":"a","generationIdOrMemberEpoch":%d,"topics":[{"name":"t","partitions":[%s]}]}`
+	const fetch = `{"groups":[{"groupId":"g","memberId":%s,"memberEpoch":%d,"topics":null}]}`
+	const kept, lost = `{"partitionIndex":0}`, `{"partitionIndex":1}`
+	n := withTopic(t)
+	id := topicID(n.call("Metadata@13", `{"topics":null}`))
+	owning := func(partitions string) string {
+		return `{"groupId":"g","memberId":"a","memberEpoch":1,"topicPartitions":[{"topicId":"` + id + `","partitions":[` + partitions + `]}]}`
+	}
+	for _, member := range []string{"a", "b"} {
+		n.call("ConsumerGroupHeartbeat@1", `{"groupId":"g","memberId":"`+member+`","subscribedTopicNames":["t"]`+joining+`}`)
+	}
+	n.call("ConsumerGroupHeartbeat@1", owning("0,1"))
+	expect(t, n.call("ConsumerGroupHeartbeat@1", owning("0")), `"memberEpoch":2`)
+	for _, c := range []struct {
+		api, body string
+		code      int
+	}{
+		{"OffsetCommit@9", fmt.Sprintf(commit, 1, kept), 0},
+		{"OffsetCommit@9", fmt.Sprintf(commit, 1, lost), 113},
+		{"OffsetCommit@9", fmt.Sprintf(commit, 1, kept+","+lost), 113},
+		{"OffsetCommit@9", fmt.Sprintf(commit, 0, kept), 113},
+		{"OffsetCommit@9", fmt.Sprintf(commit, 2, lost), 0},
+		{"OffsetCommit@9", fmt.Sprintf(commit, 3, kept), 113},
+		{"OffsetCommit@8", fmt.Sprintf(commit, 2, kept), 35},
+		{"OffsetFetch@9", fmt.Sprintf(fetch, `"a"`, 1), 113},
+		{"OffsetFetch@9", fmt.Sprintf(fetch, `"a"`, -1), 113},
+		{"OffsetFetch@9", fmt.Sprintf(fetch, `"a"`, 2), 0},
+		{"OffsetFetch@9", fmt.Sprintf(fetch, `"c"`, 2), 25},
+		{"OffsetFetch@9", fmt.Sprintf(fetch, "null", -1), 0},
+		{"ConsumerGroupHeartbeat@1", owning("0,1"), 110},
+		{"ConsumerGroupHeartbeat@1", `{"groupId":"g","memberId":"a","memberEpoch":1}`, 110},
+		{"ConsumerGroupHeartbeat@1", owning("0"), 0},
+	} {
+		expect(t, n.call(c.api, c.body), fmt.Sprintf(`"errorCode":%d`, c.code))
+	}
 }
 
 // TestShareGroup delivers four records to two members.

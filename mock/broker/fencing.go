@@ -34,7 +34,7 @@ var missingGroupSince = map[string]int16{"OffsetCommit": 9, "TxnOffsetCommit": 6
 
 // checkCommit returns the name of an error code if the sender of an OffsetCommit or TxnOffsetCommit may not
 // change the offsets of the group.
-func (g *group) checkCommit(r *request) (code string) {
+func (b *Broker) checkCommit(g *group, r *request) (code string) {
 	if g.kind == shareGroup {
 		return "GROUP_ID_NOT_FOUND"
 	}
@@ -47,14 +47,19 @@ func (g *group) checkCommit(r *request) (code string) {
 	if generation < 0 && (len(g.members) == 0 || transactional && !named) {
 		return ""
 	}
-	switch code = g.checkSender(r, generation); {
+	if g.kind == consumerGroup {
+		code = b.checkConsumerCommit(g, r, generation)
+	} else {
+		code = g.checkSender(r, generation)
+	}
+	switch {
 	case g.isUnused() && r.Version >= missingGroupSince[r.API]:
 		return "GROUP_ID_NOT_FOUND"
 	case g.isUnused():
 		return "ILLEGAL_GENERATION"
 	case code == rebalancing:
 		return "" // members commit before they join again
-	case code == "STALE_MEMBER_EPOCH" && transactional && r.Version < staleEpochs:
+	case code == staleEpoch && transactional && r.Version < staleEpochs:
 		return "ILLEGAL_GENERATION"
 	case code == "" && !transactional && g.state() == "CompletingRebalance":
 		return rebalancing

@@ -94,12 +94,16 @@ func TestCommitForMissingGroup(t *testing.T) {
 func TestEpochFollowsOtherMembers(t *testing.T) {
 	n := withTopic(t)
 	beat := func(member string, epoch int, topics string) string {
+		more := ""
+		if epoch == 0 {
+			more = joining
+		}
 		return n.call("ConsumerGroupHeartbeat@1",
-			fmt.Sprintf(`{"groupId":"g","memberId":%q,"memberEpoch":%d,"subscribedTopicNames":%s%s}`, member, epoch, topics, joining))
+			fmt.Sprintf(`{"groupId":"g","memberId":%q,"memberEpoch":%d,"subscribedTopicNames":%s%s}`, member, epoch, topics, more))
 	}
 	expect(t, beat("a", 0, `["t"]`), `"memberEpoch":1`)
 	beat("b", 0, `["other"]`)
-	expect(t, beat("a", 1, "null"), `"memberEpoch":2`, `"partitions":[0,1]`)
+	expect(t, beat("a", 1, "null"), `"memberEpoch":2`, `"assignment":null`)
 	expect(t, beat("a", 2, "null"), `"memberEpoch":2`, `"assignment":null`)
 	beat("b", -1, "null")
 	expect(t, beat("a", 2, "null"), `"memberEpoch":3`)

@@ -24,6 +24,7 @@ type group struct {
 	assigned     bool      // the leader has sent the assignments of this generation
 	offsets      map[topicPartition]commit
 	owners       map[topicPartition]*member // the target assignment of a consumer group
+	inputs       string                     // what the target assignment was computed from; "" after a member has left
 	queues       map[topicPartition]*queue  // of a share group
 	sessions     map[string]*shareSession   // by member id
 }
@@ -89,13 +90,11 @@ const rebalancing = "REBALANCE_IN_PROGRESS"
 // generation, otherwise "". It counts as a sign of life of the member.
 func (g *group) check(id string, generation int64) string {
 	m := g.member(id)
-	if m == nil {
+	if m == nil || g.kind != classicGroup {
 		return "UNKNOWN_MEMBER_ID"
 	}
 	m.seen = time.Now()
 	switch {
-	case g.kind != classicGroup:
-		return m.checkEpoch(generation)
 	case generation != int64(g.generation):
 		return "ILLEGAL_GENERATION"
 	case g.joining:
@@ -119,9 +118,7 @@ func (g *group) remove(gone func(*member) bool) {
 	g.members = slices.DeleteFunc(g.members, gone)
 	if len(g.members) < before {
 		g.joining = len(g.members) > 0
-		if g.kind != classicGroup {
-			g.generation++
-		}
+		g.inputs = ""
 	}
 }
 

@@ -35,7 +35,7 @@ func (b *Broker) findCoordinator(r *request) object {
 // a negative generation.
 func (b *Broker) offsetCommit(r *request) object {
 	g := b.group(r.Body.Get("groupId").Text())
-	refused := g.checkCommit(r)
+	refused := b.checkCommit(g, r)
 	if refused == "" {
 		b.groups[g.id] = g
 	}
@@ -65,7 +65,12 @@ func (b *Broker) offsetFetch(r *request) object {
 	}
 	groups := []any{}
 	for asked := range r.Body.Get("groups").Elements() {
-		groups = append(groups, object{"groupId": asked.Get("groupId").Text(), "topics": b.committed(r, asked)})
+		g := b.group(asked.Get("groupId").Text())
+		if code := g.checkFetcher(asked); code != "" {
+			groups = append(groups, object{"groupId": g.id, "topics": []any{}, "errorCode": code})
+			continue
+		}
+		groups = append(groups, object{"groupId": g.id, "topics": b.committed(r, asked)})
 	}
 	return object{"groups": groups}
 }

@@ -194,7 +194,7 @@ func (b *Broker) txnOffsetCommit(r *request) object {
 		refused = "INVALID_TXN_STATE"
 	}
 	if refused == "" {
-		refused = g.checkCommit(r)
+		refused = b.checkCommit(g, r)
 	}
 	topics, _ := b.each(r, r.Body.Get("topics").Elements(), commitFields, func(t *topic, _ *partition, asked tape.Value, result object) {
 		if refused != "" {
