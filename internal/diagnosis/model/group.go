@@ -92,6 +92,8 @@ type Member struct {
 	// Idle is the longest time in which it had no partitions and no standby tasks, while the group had Among members.
 	Idle  Period
 	Among int
+	// Revocation is the longest time in which its heartbeats did not confirm that it has given up partitions.
+	Revocation Revocation
 	// Twin reports that another member with the same name was in the group at the same time.
 	Twin bool
 	// HasOldEpoch reports that its coordinator describes it with an epoch before that of the assignment.
@@ -107,10 +109,17 @@ type Member struct {
 
 	isHeir, hasHeir bool // in its lineage
 
-	conn    int
-	empty   time.Time // since when it has no partitions
-	noticed time.Time // when it learned of a rebalance that it has not joined yet
+	conn     int
+	empty    time.Time // since when it has no partitions
+	noticed  time.Time // when it learned of a rebalance that it has not joined yet
+	revoking Seen      // when it was told to give up partitions, until it gets the next epoch
 }
+
+// Revocation is the time from the response that takes partitions from a member to a later heartbeat.
+type Revocation struct{ Told, Until Seen }
+
+// Length returns its duration.
+func (r Revocation) Length() time.Duration { return r.Until.At.Sub(r.Told.At) }
 
 // Target is the assignment that a member is meant to have.
 type Target struct {

@@ -2,6 +2,7 @@ package model
 
 import (
 	"cmp"
+	"slices"
 	"strings"
 	"time"
 
@@ -51,11 +52,31 @@ func (c *Cluster) groupHeartbeat(x *exchange) {
 	if g.Protocol == StreamsProtocol {
 		c.streamsStatus(x, m)
 	}
+	m.prolongRevocation(x.Seen)
+	if now != epoch {
+		m.revoking = Seen{}
+	}
 	if places, ok := c.tasks(x, g, response); ok {
 		if epoch > 0 && now == epoch { // it keeps its epoch until it has given up some partitions
 			m.noticed = x.Seen.At
+			m.revoke(places, x.Seen)
 		}
 		c.assign(g, m, places, x.Seen, g.latest(now))
+	}
+}
+
+// revoke notes that a member has to give up partitions, if a new assignment lacks some of its own.
+func (m *Member) revoke(assigned []Place, s Seen) {
+	isLost := func(p Place) bool { return !slices.Contains(assigned, p) }
+	if !m.revoking.Known() && slices.ContainsFunc(m.Assigned.V, isLost) {
+		m.revoking = s
+	}
+}
+
+// prolongRevocation notes a heartbeat up to which a member may have kept partitions that it has to give up.
+func (m *Member) prolongRevocation(s Seen) {
+	if m.revoking.Known() && s.At.Sub(m.revoking.At) > m.Revocation.Length() {
+		m.Revocation = Revocation{Told: m.revoking, Until: s}
 	}
 }
 

@@ -68,6 +68,14 @@ func Idle(m *model.Member) time.Duration {
 	return m.Idle.To.Sub(m.Idle.From)
 }
 
+// LateRevokers returns the members of a group that have kept partitions for LateJoinTime after they were told to give them up.
+func LateRevokers(g *model.Group) []*model.Member {
+	if g.Protocol != model.ConsumerProtocol {
+		return nil
+	}
+	return lists.Where(Members(g), func(m *model.Member) bool { return m.Revocation.Length() >= LateJoinTime })
+}
+
 // Died reports whether a member was gone without leaving. Static members stop in this way on purpose.
 // The silence of a member whose requests the traffic lacks is 0.
 func Died(m *model.Member) bool {

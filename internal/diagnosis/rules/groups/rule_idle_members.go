@@ -72,6 +72,9 @@ func findIdleMembers(q *check.Pass) {
 		if partitions == 0 || partitions >= among && signs.Idle(m) < uneven {
 			continue // its topics are missing, or it waits for the next rebalance
 		}
+		if partitions >= among && awaitsRevocation(g, m) {
+			continue // long-rebalance names the member that keeps its partitions
+		}
 		v := check.SeenAt(m.Assigned.Seen, model.Seen{At: m.Idle.From}, model.Seen{At: m.Idle.To})
 		v.Count = 1
 		f := q.Report(v, m.Client, "%s of %s got no partition", words.ConsumerNames(all), words.GroupName(g)).In(g)
@@ -90,6 +93,13 @@ func findIdleMembers(q *check.Pass) {
 			f.Is(caseFewSpares)
 		}
 	}
+}
+
+// awaitsRevocation reports whether another member was late to give up partitions while a member was idle.
+func awaitsRevocation(g *model.Group, idle *model.Member) bool {
+	return slices.ContainsFunc(signs.LateRevokers(g), func(m *model.Member) bool {
+		return m.Revocation.Told.At.Before(idle.Idle.To) && m.Revocation.Until.At.After(idle.Idle.From)
+	})
 }
 
 func fallsBehind(q *check.Pass, g *model.Group) bool {

@@ -26,7 +26,7 @@ var LongRebalance = &check.Rule{
 	Doc: check.Doc("The coordinator reports a group with members as not stable for %v. In traffic, members wait for %v "+
 		"until the last one joins; that is a notice if they keep their partitions meanwhile.",
 		signs.LongRebalanceTime, signs.LateJoinTime),
-	Cases: []*check.Case{caseShortWatch, caseLateJoin, caseCooperative},
+	Cases: []*check.Case{caseShortWatch, caseLateJoin, caseCooperative, caseLateRevocation},
 	Find:  findLongRebalance,
 }
 
@@ -39,6 +39,10 @@ var (
 		Kind: new(finding.Harm), Cause: "late-join",
 		When: check.Doc("Members wait for %v until the last one joins.", signs.LateJoinTime),
 	}
+	caseLateRevocation = &check.Case{
+		Kind: new(finding.Harm), Cause: "late-revocation",
+		When: check.Doc("A member of the consumer protocol does not give up partitions for %v.", signs.LateJoinTime),
+	}
 	caseCooperative = &check.Case{
 		Severity: check.Notice,
 		When:     check.Doc("These members keep their partitions meanwhile."),
@@ -49,6 +53,7 @@ func findLongRebalance(q *check.Pass) {
 	least := max(signs.AtMost(q, signs.LongRebalanceTime), leastRebalanceTime)
 	for _, g := range q.Groups() {
 		waitsForMember(q, g)
+		waitsForRevocation(q, g)
 		s := &g.Status
 		length := s.Rebalancing.Length(s.At)
 		if !s.Rebalancing.IsOngoing() || length < least {
@@ -141,4 +146,21 @@ func waitsForMember(q *check.Pass, g *model.Group) {
 	} else {
 		f.Say("With the assignor %s, the others read nothing in that time", g.Assignor.V)
 	}
+}
+
+// waitsForRevocation adds the member of a group that has kept partitions longest after it was told to give them up.
+func waitsForRevocation(q *check.Pass, g *model.Group) {
+	all := signs.LateRevokers(g)
+	if len(all) == 0 {
+		return
+	}
+	m := slices.MaxFunc(all, func(a, b *model.Member) int { return cmp.Compare(a.Revocation.Length(), b.Revocation.Length()) })
+	r := m.Revocation
+	f := q.Report(check.SeenAt(r.Told, r.Until), m.Client, "a rebalance of %s waited %s for consumer %s",
+		words.GroupName(g), words.Duration(r.Length()), words.MemberName(m)).In(g)
+	f.Is(caseLateRevocation)
+	f.Show("Consumer %s was told to give up partitions at %s, and {has|had} not confirmed its new assignment for %s",
+		words.MemberName(m), words.Clock(r.Told.At), words.Duration(r.Length()))
+	f.Say("No other member gets these partitions meanwhile")
+	signs.SeeMembers(f, g)
 }
