@@ -12,6 +12,7 @@ import (
 
 	"github.com/kscope/kscope/fault"
 	"github.com/kscope/kscope/internal/cli/env"
+	"github.com/kscope/kscope/internal/inspect/mistake"
 	"github.com/kscope/kscope/internal/text/prose"
 	"github.com/kscope/kscope/message"
 	"github.com/kscope/kscope/mock"
@@ -20,21 +21,22 @@ import (
 
 // ExchangeLog reports the exchanges of a mock node on stderr and in a file.
 type ExchangeLog struct {
-	app     *app
-	codec   *message.Codec
-	reveal  bool
-	quiet   bool
-	file    *os.File
-	lines   *bufio.Writer
-	err     error           // of the file
-	used    map[string]bool // places of rules that matched
-	refused refusalCounts
+	app      *app
+	codec    *message.Codec
+	reveal   bool
+	quiet    bool
+	file     *os.File
+	lines    *bufio.Writer
+	err      error           // of the file
+	used     map[string]bool // places of rules that matched
+	refused  refusalCounts
+	mistakes *mistake.Finder
 }
 
 // NewExchangeLog returns a log that also appends to a file, unless its name is empty.
 func NewExchangeLog(e *env.Env, c *message.Codec, file string, quiet, reveal bool) (*ExchangeLog, error) {
 	a := &app{e}
-	l := &ExchangeLog{app: a, codec: c, reveal: reveal, quiet: quiet, used: map[string]bool{}}
+	l := &ExchangeLog{app: a, codec: c, reveal: reveal, quiet: quiet, used: map[string]bool{}, mistakes: mistake.NewFinder(c)}
 	if file == "" {
 		return l, nil
 	}
@@ -66,6 +68,9 @@ func (l *ExchangeLog) Add(x *mock.Exchange) {
 	l.refused.add(x)
 	if !l.quiet {
 		fmt.Fprintln(l.app.Err, exchangeLine(x))
+		if hint := l.mistakes.InRequest(x.Request.Frame, len(x.Refusals) > 0); hint != "" {
+			l.app.Tell("hint: " + hint)
+		}
 	}
 	if l.lines == nil || l.err != nil {
 		return

@@ -14,6 +14,7 @@ import (
 	"github.com/kscope/kscope/client"
 	"github.com/kscope/kscope/internal/base/contain"
 	"github.com/kscope/kscope/internal/cli/env"
+	"github.com/kscope/kscope/internal/inspect/mistake"
 	"github.com/kscope/kscope/internal/node/address"
 	"github.com/kscope/kscope/internal/node/authority"
 	"github.com/kscope/kscope/internal/node/probe"
@@ -122,6 +123,7 @@ func (a *App) proxy(ctx context.Context, args []string, f *proxyFlags, anyPort b
 	}
 	if f.Lists() {
 		p.List(f.ListOptions(a.Out.Width()))
+		p.Add(&hintSink{a, mistake.NewFinder(s.codec)})
 	}
 	if err := f.Apply(p); err != nil {
 		return err
