@@ -17,6 +17,7 @@ import (
 // conformFlags are the flags of conform.
 type conformFlags struct {
 	version  string // of kscope
+	name     string // of the broker
 	connect  *env.ConnectFlags
 	options  conform.Options
 	level    string
@@ -46,7 +47,7 @@ check, its source, and both messages. ADDR is as in kscope call.
 The level of a failure is must if clients fail or lose data, should if clients or
 their users notice, and may otherwise. A response without the harm that its check
 is about is a difference, which fails only with --level may. A version is broken
-if its plain use fails. The other checks then use a version that works.
+if its most common use fails. The other checks then use a version that works.
 --list shows them. JSON output has one object a line: the results and a summary.
 
 conform waits for a response as long as the request allows, and then for --timeout.
@@ -117,6 +118,7 @@ func (f *conformFlags) add(a *app, cmd *cobra.Command) {
 	flags.BoolVar(&f.list, "list", false, "list the checks and exit")
 	flags.BoolVar(&f.explain, "explain", false, "show each check, and the reason and the messages of each failure")
 	flags.BoolVar(&f.each, "each", false, "show the result of each API and version")
+	flags.StringVar(&f.name, "name", "", "`name` and version of the broker, for the heading of -o markdown (default: its address)")
 	flags.BoolVar(&f.brief, "brief", false, "with --only or --explain, omit the messages of failed checks")
 	flags.BoolVar(&f.full, "full", false, "do not truncate long bytes, text and arrays")
 	flags.BoolVar(&f.reveal, "reveal", false, env.RevealUsage)

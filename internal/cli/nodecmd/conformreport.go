@@ -1,6 +1,7 @@
 package nodecmd
 
 import (
+	"cmp"
 	"io"
 	"strings"
 
@@ -38,7 +39,7 @@ func (a *app) conformReport(c *message.Codec, addr string, f *conformFlags) conf
 		return &conform.Text{W: a.Out, Codec: c, View: o, Each: f.each, Brief: f.brief}
 	}
 	command := func(id string) string { return a.KeepConnection(f.commandFor(addr, id)) }
-	return &conform.Overview{W: a.Out, View: o, Markdown: f.output == "markdown", Version: f.version, Command: command}
+	return &conform.Overview{W: a.Out, View: o, Markdown: f.output == "markdown", Broker: cmp.Or(f.name, addr), Version: f.version, Command: command}
 }
 
 // commandFor returns the command that repeats one check of the run.

@@ -74,7 +74,9 @@ func (c Check) Group() string {
 func (c Check) takesPartition() bool { return c.Needs != Nothing && !c.apart }
 
 // isPlain reports whether the check runs before the others, which avoid the versions that it finds broken.
-func (c Check) isPlain() bool { return c.talk != nil && (len(c.talk.Plain) > 0 || c.talk.First) }
+func (c Check) isPlain() bool {
+	return c.talk != nil && (len(c.talk.Plain)+len(c.talk.Without) > 0 || c.talk.First)
+}
 
 // Verdict is the outcome of a check.
 type Verdict string

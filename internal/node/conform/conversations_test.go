@@ -49,9 +49,10 @@ func TestOneDefect(t *testing.T) {
 		{`{"api":"Fetch","versions":"12","set":{"responses[*].partitions[*].highWatermark":7777}}`, "values.fetch", "fetch.watermark", "Fetch 12: ", ""},
 		{`{"api":"Fetch","versions":"5-7","set":{"responses[*].partitions[*].logStartOffset":7777}}`, "fetch values.fetch", "values.fetch", "Fetch 5-7: ", ""},
 		{`{"api":"ListOffsets","versions":"8+","error":"UNKNOWN_SERVER_ERROR"}`, "offsets fetch", "offsets.latest", "ListOffsets 8-11: ", ""},
-		{`{"api":"OffsetCommit","versions":"2","error":"UNKNOWN_SERVER_ERROR"}`, "groups", "groups.offsets", "OffsetCommit 2: ", ""},
-		{`{"api":"OffsetCommit","versions":"5","answer":"mirror"}`, "groups", "groups.offsets", "1 of 19 versions: OffsetCommit 5: OffsetFetch after it: ", ""},
-		{`{"api":"OffsetCommit","answer":"mirror"}`, "groups", "groups.offsets", "9 of 9 versions: OffsetCommit 2-7: OffsetFetch after it: ", "groups.describe"},
+		{`{"api":"OffsetCommit","versions":"2","error":"UNKNOWN_SERVER_ERROR"}`, "groups", "groups.commit", "OffsetCommit 2: ", ""},
+		{`{"api":"OffsetCommit","versions":"5","answer":"mirror"}`, "groups", "groups.commit", "1 of 19 versions: OffsetCommit 5: OffsetFetch after it: ", ""},
+		{`{"api":"OffsetCommit","answer":"mirror"}`, "groups", "groups.commit", "9 of 9 versions: OffsetCommit 2-7: OffsetFetch after it: ", "groups.describe"},
+		{`{"api":"OffsetCommit","request":{"generationIdOrMemberEpoch":-1},"error":"UNKNOWN_MEMBER_ID"}`, "groups", "groups.offsets", "OffsetCommit 2-10: ", "groups.metadata"},
 		{`{"api":"InitProducerId","set":{"producerId":1000}}`, "produce", "produce.producer-id", "expected a new id, found 1000", "produce.duplicate"},
 		{`{"api":"ListOffsets","versions":"9+","set":{"topics[*].partitions[*].leaderEpoch":7}}`, "offsets", "offsets.epoch", "ListOffsets 9-11", ""},
 		{`{"api":"Metadata","versions":"0-8","set":{"topics[*].partitions[*].isrNodes":[]}}`, "values.metadata", "values.metadata", "Metadata 0-8", ""},
@@ -87,7 +88,7 @@ func TestAloneWithBrokenVersion(t *testing.T) {
 // TestFailedPreparation has a defect that only a step sees which prepares another check.
 func TestFailedPreparation(t *testing.T) {
 	rule := rules(t, `{"api":"AddOffsetsToTxn","error":"INVALID_REQUEST"}`)
-	all := against(t, Options{Only: []string{"transactions.stable-offsets", "values.addoffsetstotxn"}, Skip: []string{"*.offsets", "*.fenced"}, Write: true}, rule...)
+	all := against(t, Options{Only: []string{"transactions.stable-offsets", "values.addoffsetstotxn"}, Skip: []string{"*.offsets", "*.member-offsets", "*.fenced"}, Write: true}, rule...)
 	if r := all["transactions.stable-offsets"]; r.Verdict != Skipped || !strings.HasPrefix(r.Words, "the check needs AddOffsetsToTxn 4: ErrorCode") {
 		t.Error(r.Verdict, r.Words)
 	}

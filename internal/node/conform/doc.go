@@ -33,7 +33,8 @@
 // the node are code. A play is one run of a conversation, with new names. There are as many
 // as it takes to judge each version of the APIs that it is about.
 //
-// A defect in the plain use of an API fails one check. The plain conversations run first, and all other checks avoid
+// The plain use of an API is its most common one, such as the commit of a member. A defect there fails one check.
+// The plain conversations run first, and all other checks avoid
 // the versions that have failed there in a field that they need. If none is left, they are
 // skipped. So is a check whose preparation fails; the group values then has the reason.
 // With Options.Prerequisites, the plain conversations that a check depends on run even if Options.Only omits them.

@@ -33,7 +33,8 @@ func (p *play) examine(s conversation.Step, r *response, useless []conversation.
 	decisive, others := lists.Split(all, func(d conversation.Difference) bool { return d.IsDecisive })
 	harmful := lists.Where(decisive, func(d conversation.Difference) bool { return s.Harm.Has(p.deviation(s, at.version, d)) })
 	if len(harmful) > 0 {
-		p.fault = &finding{apiVersion: at, x: r.x, fields: fieldsOf(harmful), isJudged: s.IsJudged(), isSlight: harmful[0].InRefusal}
+		p.fault = &finding{apiVersion: at, x: r.x, fields: fieldsOf(harmful), isJudged: s.IsJudged(),
+			isSlight: harmful[0].InRefusal || s.Uncommon}
 		fault := p.faultOf(r, harmful[0])
 		if p.isLate {
 			fault.Found += ", also after waiting (--timeout)"

@@ -88,6 +88,9 @@ func (l *ledger) fail(c *conversation.Conversation, f finding) {
 	for _, field := range f.fields {
 		l.failed[f.apiVersion][field] = cmp.Or(l.failed[f.apiVersion][field], id)
 	}
+	if use := c.UseOf(f.api); use != "" && !f.isSlight {
+		l.failed[f.apiVersion][use] = c.ID
+	}
 }
 
 // cut notes a request that has ended at a time limit of the run. After a plain use, other checks avoid its version,

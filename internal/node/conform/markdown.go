@@ -12,14 +12,14 @@ import (
 )
 
 // legend explains the table of versions to readers who do not have the manual.
-const legend = `- WORKS: these versions of the API serve ordinary requests, and respond as Kafka does in all checks.
-- DIFFERS: some response is not Kafka's, but no plain use has failed.
-- BROKEN: a plain use fails, such as a first join or a commit.
+const legend = `- WORKS: these versions of the API serve their most common use.
+- DIFFERENCES: the number of checks in which some versions do not respond as Kafka does.
+- BROKEN: the most common use fails, such as a first join or the commit of a member.
 - NOT EXERCISED: the run does not show whether these versions work.
 `
 
 func (o *Overview) writeMarkdown(w io.Writer, s Summary) {
-	fmt.Fprintf(w, "## Conformance to Apache Kafka\n\n**%s**\n\n", counts(s, o.failed, view.Options{}))
+	fmt.Fprintf(w, "## Conformance of %s to Apache Kafka\n\n**%s**\n\n", escapeMarkdown(printable(o.Broker)), counts(s, o.failed, view.Options{}))
 	caveats := slices.Concat(incidents(s, view.Options{}), lists.Map(s.Unchecked, func(g Gap) string { return printable(g.String()) }), baselineChanges(s))
 	writeMarkdownList(w, caveats)
 	if len(caveats) > 0 {

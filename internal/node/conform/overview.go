@@ -21,8 +21,8 @@ type Overview struct {
 	View view.Options
 	// Markdown selects that format instead of text.
 	Markdown bool
-	// Version is the version of kscope, which Markdown names.
-	Version string
+	// Broker is the name of the node, and Version that of kscope. Markdown has both.
+	Broker, Version string
 	// Command returns the command that shows the check with an id.
 	Command func(id string) string
 

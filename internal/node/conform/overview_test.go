@@ -13,8 +13,9 @@ func TestOverview(t *testing.T) {
 		Result{Check: Check{ID: "a.slow", Title: "a response comes"}, Verdict: Skipped, IsUnknown: true, Words: "no response within 5s" + unknownSuffix})
 	for name, isMarkdown := range map[string]bool{"overview.txt": false, "markdown.txt": true} {
 		var b strings.Builder
-		o := &Overview{W: &b, Markdown: isMarkdown, Version: "1.2.3", Command: func(id string) string { return "kscope conform node:9092 --only " + id }}
-		s := Summary{APIs: []APIVerdict{{API: "Heartbeat", Right: []string{"0-2"}, Differs: []string{"3"}, Broken: []string{"4"}}, {API: "Vote"}}}
+		o := &Overview{W: &b, Markdown: isMarkdown, Broker: "Tiny 0.3", Version: "1.2.3", Command: func(id string) string { return "kscope conform node:9092 --only " + id }}
+		s := Summary{APIs: []APIVerdict{{API: "Heartbeat", Right: []string{"0-2"}, Differs: []string{"3"}, Broken: []string{"4"},
+			Working: []string{"0-3"}, Differences: 2}, {API: "Vote"}}}
 		for _, r := range all {
 			s.count(r)
 			_ = o.Result(r) // it writes nothing
@@ -37,7 +38,7 @@ func TestCauseBeforeSkips(t *testing.T) {
 		_ = o.Result(Result{Check: Check{ID: id}, Verdict: Skipped, Change: New, Words: "EndTxn is slow"}) // it writes nothing
 	}
 	_ = o.Result(cause) // it writes nothing
-	err := o.Summary(Summary{APIs: []APIVerdict{{API: "EndTxn", NotExercised: []string{"0-1"}, Unknown: []string{"0-1"}}}})
+	err := o.Summary(Summary{APIs: []APIVerdict{{API: "EndTxn", unproven: []string{"0-1"}, Unknown: []string{"0-1"}}}})
 	if err != nil {
 		t.Fatal(err)
 	}

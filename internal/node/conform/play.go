@@ -169,7 +169,7 @@ func (p *play) version(s conversation.Step) int16 {
 		p.used = lists.AppendNew(p.used, s.API)
 		return v
 	}
-	all := p.working(s.API, s.Versions, s.Decisive()...)
+	all := p.working(s.API, s.Versions, s.Needs()...)
 	others := lists.Where(all, func(v int16) bool { return p.series.avoided[apiVersion{s.API, v}] == nil })
 	if len(others) == 0 && len(all) > 0 {
 		last := p.series.avoided[apiVersion{s.API, all[len(all)-1]}]
@@ -247,7 +247,7 @@ func (p *play) send(api string, version int16, fields object) *response {
 		p.members[id] = p.connection
 		p.undoOnce("leave "+id, "LeaveGroup", object{"memberId": id, "members": list{object{"memberId": id}}})
 	case api == consumerHeartbeat:
-		p.undoOnce("leave", api, object{"memberId": fields["memberId"], "memberEpoch": -1})
+		p.undoOnce(fmt.Sprint("leave ", fields["memberId"]), api, object{"memberId": fields["memberId"], "memberEpoch": -1})
 	case api == "InitProducerId" && fields["transactionalId"] == p.names[transactionKey] && p.codeOf(r) == "":
 		// A new producer aborts the transaction, and gets its response when the markers are written.
 		p.undoOnce("abort", api, object{"transactionalId": fields["transactionalId"], "transactionTimeoutMs": 30_000})

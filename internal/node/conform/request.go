@@ -112,7 +112,7 @@ func (p *play) noteLoss(s conversation.Step, version int16, first int) {
 	}
 	refuses := conversation.Kafka().Refuses(s, version)
 	f := finding{apiVersion: apiVersion{s.API, version}, x: p.wire[len(p.wire)-1], fields: []string{conversation.Outcome},
-		isJudged: s.IsJudged(), isSlight: refuses}
+		isJudged: s.IsJudged(), isSlight: refuses || s.Uncommon}
 	if f.x.Fault == nil && f.x.Note == "" {
 		f.x.Note = p.words
 	}

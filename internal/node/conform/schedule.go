@@ -166,6 +166,7 @@ func (s *schedule) blame(caught []*Result, alone bool) *Crash {
 	}
 	for _, r := range caught {
 		if slices.Equal(c.After, []string{r.ID}) { // a crash harms all clients
+			r.Level = Must
 			r.Differs = false
 			r.IsUnknown = false
 		}

@@ -51,7 +51,7 @@ func TestCrash(t *testing.T) {
 		ok       int
 	}{
 		{"produce.cut-batch", []string{"frames.http", "produce.bad-crc", "produce.cut-batch", "produce.no-batch", "metadata.brokers"}, 8, fault.Rule{API: "Produce", Nth: 12}, 2},
-		{"groups.life", []string{"metadata.brokers", "groups.life", "groups.offsets"}, 1, fault.Rule{API: "Heartbeat"}, 1},
+		{"groups.life", []string{"metadata.brokers", "groups.life", "groups.no-offset"}, 1, fault.Rule{API: "Heartbeat"}, 1},
 		{"answers.come", []string{"answers"}, 8, fault.Rule{API: "ListGroups"}, 0},
 	} {
 		s, all := crashing(t, Options{Only: c.only, Write: true, Parallel: c.parallel}, c.at)
@@ -61,7 +61,7 @@ func TestCrash(t *testing.T) {
 		for id, r := range all {
 			isRight := r.Verdict == OK || r.Verdict == Skipped && r.Words == "the node was gone after "+c.cause
 			if id == c.cause {
-				isRight = strings.HasPrefix(r.Words, "the node was gone after this check")
+				isRight = strings.HasPrefix(r.Words, "the node was gone after this check") && r.Level == Must
 			}
 			if !isRight {
 				t.Errorf("%s: %s %s", id, r.Verdict, r.Words)

@@ -90,7 +90,7 @@ func (s *series) judgeable(api string) []int16 {
 	span, fields := allVersions, []string{}
 	steps := lists.Where(s.c.Steps, func(step conversation.Step) bool { return step.API == api && step.IsJudged() })
 	for _, step := range steps {
-		span, fields = span.Intersect(step.Versions), append(fields, step.Decisive()...)
+		span, fields = span.Intersect(step.Versions), append(fields, step.Needs()...)
 	}
 	all := lists.Where(s.working(api, span, fields...), func(v int16) bool {
 		return s.recording != nil || len(conversation.Kafka().Responses(steps[0], v)) > 0

@@ -83,18 +83,22 @@ func counts(s Summary, failures []Level, o view.Options) string {
 
 const summaryWidth = 80
 
-var verdictColumns = []string{"API", "WORKS", "DIFFERS", "BROKEN", "NOT EXERCISED"}
+var verdictColumns = []string{"API", "WORKS", "DIFFERENCES", "BROKEN", "NOT EXERCISED"}
 
 // verdictCells returns the rows of the table of APIs and versions. APIs of which no version was exercised are only counted.
 func verdictCells(all []APIVerdict) (rows [][]string) {
 	exercised, others := lists.Split(all, func(a APIVerdict) bool { return len(a.Right)+len(a.Wrong)+len(a.Unknown) > 0 })
 	cell := func(spans []string) string { return cmp.Or(strings.Join(spans, ","), "-") }
 	for _, a := range exercised {
-		rest := cell(a.NotExercised)
+		rest := cell(a.unproven)
 		if len(a.Unknown) > 0 {
 			rest += " (timed out: " + cell(a.Unknown) + ")"
 		}
-		rows = append(rows, []string{a.API, cell(a.Right), cell(a.Differs), cell(a.Broken), rest})
+		differences := "-"
+		if a.Differences > 0 {
+			differences = fmt.Sprintf("%d in v%s", a.Differences, cell(a.Differs))
+		}
+		rows = append(rows, []string{a.API, cell(a.Working), differences, cell(a.Broken), rest})
 	}
 	if len(exercised) > 0 && len(others) > 0 {
 		rows = append(rows, []string{prose.Count(len(others), "other API"), "-", "-", "-", "all"})

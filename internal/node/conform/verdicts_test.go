@@ -55,3 +55,21 @@ func textOf(r Result, s Summary) string {
 	_ = text.Summary(s) // a builder does not fail
 	return b.String()
 }
+
+// TestUncommonUse has brokers that refuse only a rarer use of an API. Its versions work, with a difference.
+func TestUncommonUse(t *testing.T) {
+	for _, c := range []struct{ api, request, only, row string }{
+		{"OffsetCommit", `{"generationIdOrMemberEpoch":-1}`, "groups.offsets", "OffsetCommit 2-10 1 in v2-10 - -"},
+		{"Produce", `{"acks":1}`, "produce.offsets", "Produce 3-13 1 in v3-13 - 0-2"},
+	} {
+		t.Run(c.api, func(t *testing.T) {
+			t.Parallel()
+			rule := rules(t, fmt.Sprintf(`{"api":%q,"request":%s,"error":"INVALID_REQUEST"}`, c.api, c.request))
+			s, all := summaryAgainst(t, Options{Only: []string{c.only}, Prerequisites: true, Write: true, Timeout: time.Minute}, rule...)
+			text := strings.Join(strings.Fields(textOf(all[c.only], s)), " ")
+			if all[c.only].Verdict != Failed || !strings.Contains(text, c.row) {
+				t.Error(text)
+			}
+		})
+	}
+}

@@ -12,6 +12,7 @@ import (
 	"go.yaml.in/yaml/v3"
 
 	"github.com/kscope/kscope/internal/base/lazy"
+	"github.com/kscope/kscope/internal/base/lists"
 	"github.com/kscope/kscope/schema"
 )
 
@@ -22,8 +23,11 @@ type Conversation struct {
 	Rule string
 	// Reads is set if it changes nothing on the node.
 	Reads bool
-	// Plain has the APIs of which it is the plainest use. Other checks avoid the versions that fail here.
+	// Plain has the APIs of which it is the most common use. Other checks avoid the versions that fail here.
 	Plain []string
+	// Without has the APIs of which it is the plainest use that leaves a field as in the default request, with that field. A
+	// failure breaks no version. Only other steps that leave the field avoid the versions.
+	Without map[string]string
 	// First is set if it runs among the plain ones, although its failure skips no other check.
 	First bool
 	// Topic is set if each play needs a new topic.
@@ -73,6 +77,8 @@ type Step struct {
 	Until map[string]any
 	// Ours names lists that depend on the cluster. Only those of their elements count that the play has named.
 	Ours []string
+	// Uncommon marks a step of a plain conversation whose failure breaks no version.
+	Uncommon bool
 	// Once makes MEMBER_ID_REQUIRED the response. Otherwise the request is repeated with the id, as clients do.
 	Once bool
 	// Meanwhile sends the request on its own connection. Its response counts at the next step with Await, when
@@ -85,6 +91,7 @@ type Step struct {
 	Name string `yaml:"-"`
 
 	body map[string]any // with variables
+	use  string         // the name of the use in Conversation.Without that it is like, or ""
 }
 
 // IsJudged reports whether the response is compared with Kafka's.
@@ -93,6 +100,31 @@ func (s Step) IsJudged() bool { return s.Judge != "" }
 // Decisive returns the fields that the step depends on.
 func (s Step) Decisive() []string {
 	return slices.Concat([]string{Outcome}, s.named(), slices.Sorted(maps.Keys(s.Until)))
+}
+
+// Needs returns what has to work for the step: its decisive fields, and its use of the API.
+func (s Step) Needs() []string {
+	if s.use == "" {
+		return s.Decisive()
+	}
+	return append(s.Decisive(), s.use)
+}
+
+// UseOf returns the name that [Step.Needs] has for the use of an API in Without, or "".
+func (c *Conversation) UseOf(api string) string {
+	if c.Without[api] == "" {
+		return ""
+	}
+	return "(without " + c.Without[api] + ")"
+}
+
+// nameUse sets the use of the steps that are like those of a conversation with Without.
+func (c *Conversation) nameUse(plainest *Conversation) {
+	for i, s := range c.Steps {
+		if field := plainest.Without[s.API]; field != "" && s.With[field] == nil {
+			c.Steps[i].use = plainest.UseOf(s.API)
+		}
+	}
 }
 
 // named returns the fields in which any difference is decisive.
@@ -168,6 +200,11 @@ func parse(text []byte) (all []*Conversation, err error) {
 				name, _, _ := splitVariable(leaf)
 				c.variables[name] = true
 			}
+		}
+	}
+	for _, plainest := range lists.Where(all, func(c *Conversation) bool { return c.Without != nil }) {
+		for _, c := range all {
+			c.nameUse(plainest)
 		}
 	}
 	return all, nil

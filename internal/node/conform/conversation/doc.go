@@ -34,6 +34,12 @@
 // "keep" adds variables from a response. Text after a variable is appended to a string ($name-b), or added to a
 // number ($start+2). The recording has variables too, and $broker and $time for any broker and any time.
 //
+// # Plain uses
+//
+// "plain" names the APIs of which a conversation is the most common use. A version that fails there is broken, unless
+// the step is "uncommon". "without" is for a rarer use that other conversations build on, such as a commit without a
+// member id: these avoid a version that fails there, and the version still works.
+//
 // # Differences
 //
 // A difference is decisive if it concerns an error code, the key of something that has an error code, or a field

@@ -40,8 +40,8 @@ response headers have tagged fields in flexible versions only
           |   +-- tagged_fields uvarint = 0 [0x000e, 1B] number of tagged fields in the header
           +-- HeartbeatRequest struct [0x000f, 10B] message body, version 4
               +-- GroupId string = "g" (compact, len+1=2) [0x000f, 2B] Name of the group, as in the group.id config.
-              +-- GenerationId int32 = 7 [0x0011, 4B] Number of the classic group's last rebalance; -1 for none.
-              +-- MemberId string = "m" (compact, len+1=2) [0x0015, 2B] Id of the member; empty when it has none yet.
+              +-- GenerationId int32 = 7 [0x0011, 4B] Generation of the member, from JoinGroup.
+              +-- MemberId string = "m" (compact, len+1=2) [0x0015, 2B] Id of the member, from JoinGroup.
               +-- GroupInstanceId string = null (compact, len+1=0) [0x0017, 1B] Configured name of a static member, which stays the same across restarts; null for a dynamic one.
               +-- tagged_fields uvarint = 0 [0x0018, 1B] number of tagged fields in this struct
         received HeartbeatResponse@4, 15 bytes
@@ -82,8 +82,8 @@ a heartbeat with an unknown member id gets UNKNOWN_MEMBER_ID
           |   +-- tagged_fields uvarint = 0 [0x000e, 1B] number of tagged fields in the header
           +-- HeartbeatRequest struct [0x000f, 10B] message body, version 4
               +-- GroupId string = "g" (compact, len+1=2) [0x000f, 2B] Name of the group, as in the group.id config.
-              +-- GenerationId int32 = 7 [0x0011, 4B] Number of the classic group's last rebalance; -1 for none.
-              +-- MemberId string = "m" (compact, len+1=2) [0x0015, 2B] Id of the member; empty when it has none yet.
+              +-- GenerationId int32 = 7 [0x0011, 4B] Generation of the member, from JoinGroup.
+              +-- MemberId string = "m" (compact, len+1=2) [0x0015, 2B] Id of the member, from JoinGroup.
               +-- GroupInstanceId string = null (compact, len+1=0) [0x0017, 1B] Configured name of a static member, which stays the same across restarts; null for a dynamic one.
               +-- tagged_fields uvarint = 0 [0x0018, 1B] number of tagged fields in this struct
         received HeartbeatResponse@4, 16 bytes

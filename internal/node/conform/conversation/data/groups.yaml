@@ -15,6 +15,24 @@ groups:
     steps:
       - {judge: FindCoordinator@4+, with: {$group: $name, keyType: 77}}
 
+  - id: groups.describe
+    level: should
+    title: a group with only offsets is described as empty
+    reason: tools reset offsets only in that state
+    source: protocol guide, DescribeGroups
+    steps:
+      - *commit
+      - {judge: DescribeGroups, fields: [groupState]}
+
+  - id: groups.list
+    level: should
+    title: a group with offsets is listed
+    reason: tools for lag find groups this way
+    source: protocol guide, ListGroups
+    steps:
+      - *commit
+      - {judge: ListGroups, ours: [groups], fields: [groupId, groupState]}
+
   - id: groups.metadata
     level: should
     title: an offset is returned with its metadata

@@ -9,18 +9,6 @@ members:
     steps:
       - {judge: JoinGroup@4+, once: true, keep: {member: memberId}}
 
-  - id: groups.commit
-    level: must
-    title: a member can commit offsets
-    reason: every consumer does this
-    source: protocol guide, OffsetCommit
-    waits: 3s
-    steps:
-      - *join
-      - *sync
-      - {judge: OffsetCommit, with: *asMember}
-      - {judge: OffsetFetch, fields: [committedOffset]}
-
   - id: groups.generation
     level: must
     title: a heartbeat or commit with another generation gets ILLEGAL_GENERATION
@@ -43,19 +31,6 @@ members:
       - *join
       - *sync
       - {judge: OffsetCommit, or: [any], harm: *accepted}
-
-  - id: groups.members
-    level: should
-    title: a stable group is described with its members, and cannot be deleted
-    reason: tools show which consumer has which partition
-    source: protocol guide, DescribeGroups
-    waits: 3s
-    steps:
-      - *join
-      - *sync
-      - {judge: DescribeGroups, fields: [groupState, members]}
-      - {judge: ListGroups, ours: [groups], fields: [groupId, groupState]}
-      - {judge: DeleteGroups}
 
   - id: groups.other-protocol
     level: should
@@ -142,6 +117,22 @@ members:
       - {judge: SyncGroup, with: {$generation: $next, assignments: []}, fields: [assignment]}
       - {judge: SyncGroup, with: {$generation: $next, $member: $second, assignments: []}, fields: [assignment]}
 
+  - id: groups.commit-rebalance
+    level: must
+    title: a member can commit during a rebalance, until the next generation begins
+    reason: members commit before they give up their partitions, and the next owners would read the records again
+    source: *groups
+    waits: 3s
+    steps:
+      - *join
+      - *sync
+      - {send: JoinGroup, meanwhile: true, keep: {second: memberId}}
+      - {send: Heartbeat, until: {errorCode: 27}}
+      - {judge: OffsetCommit@2+, with: *asMember}
+      - {send: JoinGroup, with: {memberId: $member}}
+      - {await: true}
+      - {judge: OffsetCommit@2+, with: *asMember, or: [REBALANCE_IN_PROGRESS], harm: *accepted}
+
   - id: groups.leader
     level: should
     title: the leader stays in a rebalance, and gets the subscriptions of all members
@@ -222,7 +213,7 @@ members:
 
   - id: consumers.commit
     level: must
-    title: a member can commit with its epoch, and with no other
+    title: a member can commit with its epoch, and not with a later one
     reason: otherwise a member commits for partitions that it has lost
     source: KIP-848
     topic: {partitions: 2}
@@ -233,6 +224,51 @@ members:
       - {judge: OffsetCommit@9+, with: {memberId: $member, generationIdOrMemberEpoch: $epoch}}
       - {judge: OffsetCommit@9+, with: {memberId: $member, generationIdOrMemberEpoch: $epoch+5, committedOffset: 7}, or: [FENCED_MEMBER_EPOCH], harm: *accepted}
       - {judge: OffsetFetch@9+, with: {memberId: $member, memberEpoch: $epoch}, fields: [committedOffset]}
+
+  # The member changes its subscription, so that the partitions that it loses do not depend on the assignor.
+  - id: consumers.old-epoch
+    level: must
+    title: a member cannot commit or claim a partition with the epoch in which it has lost it
+    reason: otherwise it overwrites the offsets of the next owner, or goes on reading
+    source: KIP-848
+    topic: {partitions: 2}
+    waits: 10s
+    unless: [UNSUPPORTED_VERSION]
+    steps:
+      - *subscribe
+      - &revoke {send: ConsumerGroupHeartbeat, with: {<<: *beat, subscribedTopicNames: [$name-other]}, until: {topicPartitions: []}}
+      - &release {send: ConsumerGroupHeartbeat, with: {<<: *beat, topicPartitions: []}, until: {memberEpoch: $epoch+1}}
+      - {judge: OffsetCommit@9+, with: &oldEpoch {memberId: $member, generationIdOrMemberEpoch: $epoch}, or: [FENCED_MEMBER_EPOCH], harm: *accepted}
+      - {judge: ConsumerGroupHeartbeat, with: {<<: *beat, topicPartitions: [{topicId: $topicId, partitions: [0, 1]}]}, harm: *unrecovered}
+
+  - id: consumers.fetch-epoch
+    level: should
+    title: a request for offsets with an old epoch gets STALE_MEMBER_EPOCH
+    reason: otherwise a member starts at an offset that the previous owner of the partition still changes
+    source: KIP-848
+    topic: {partitions: 2}
+    waits: 10s
+    unless: [UNSUPPORTED_VERSION]
+    steps:
+      - *subscribe
+      - *revoke
+      - *release
+      - {judge: OffsetFetch@9+, with: {memberId: $member, memberEpoch: $epoch}}
+
+  - id: consumers.kept-epoch
+    level: should
+    title: a member can commit with an older epoch for a partition that it has kept
+    reason: otherwise a commit fails whenever another member joins or leaves
+    source: KIP-1251
+    since: TxnOffsetCommit@6
+    topic: {partitions: 2}
+    waits: 10s
+    unless: [UNSUPPORTED_VERSION]
+    steps:
+      - *subscribe
+      - {send: ConsumerGroupHeartbeat, with: {memberId: a3Njb3BlLWNvbmZvcm0tMg, subscribedTopicNames: [$name-other]}}
+      - {send: ConsumerGroupHeartbeat, with: *beat, until: {memberEpoch: $epoch+1}}
+      - {judge: OffsetCommit@9+, with: *oldEpoch}
 
   - id: consumers.describe
     level: should

@@ -1,4 +1,4 @@
-# The plainest use of each API. These run first, one after the other, so each needs only the APIs before it.
+# The most common use of each API. These run first, one after the other, so each needs only the APIs before it.
 # 3s is the default of group.initial.rebalance.delay.ms.
 plain:
   - id: admin.create
@@ -61,7 +61,7 @@ plain:
     steps:
       - {judge: Produce, keep: {start: baseOffset}}
       - {judge: Produce, with: {records: [{lastOffsetDelta: 0, maxTimestamp: $now, records: [{}]}]}, fields: [baseOffset]}
-      - {judge: Produce, with: {acks: 1}, fields: [baseOffset]}
+      - {judge: Produce, with: {acks: 1}, fields: [baseOffset], uncommon: true}
 
   - id: offsets.ends
     level: must
@@ -134,47 +134,6 @@ plain:
     steps:
       - {judge: OffsetFetch, fields: [committedOffset]}
 
-  - id: groups.offsets
-    level: must
-    title: an offset committed without a member id is returned
-    reason: consumers that assign partitions themselves commit this way
-    source: protocol guide, OffsetCommit
-    plain: [OffsetCommit, OffsetFetch]
-    steps:
-      - {judge: OffsetCommit}
-      - {judge: OffsetFetch, fields: [committedOffset]}
-
-  - id: groups.describe
-    level: should
-    title: a group with only offsets is described as empty
-    reason: tools reset offsets only in that state
-    source: protocol guide, DescribeGroups
-    plain: [DescribeGroups]
-    steps:
-      - *commit
-      - {judge: DescribeGroups, fields: [groupState]}
-
-  - id: groups.list
-    level: should
-    title: a group with offsets is listed
-    reason: tools for lag find groups this way
-    source: protocol guide, ListGroups
-    plain: [ListGroups]
-    steps:
-      - *commit
-      - {judge: ListGroups, ours: [groups], fields: [groupId, groupState]}
-
-  - id: groups.delete
-    level: should
-    title: a deleted group has no offsets
-    reason: otherwise a new group with its name does not start afresh
-    source: KIP-229
-    plain: [DeleteGroups]
-    steps:
-      - *commit
-      - {judge: DeleteGroups}
-      - {judge: OffsetFetch, until: {committedOffset: -1}, harm: [value]}
-
   - id: groups.join
     level: must
     title: the first member leads its group, and gets its own subscription
@@ -199,6 +158,54 @@ plain:
       - {judge: LeaveGroup}
       - {judge: Heartbeat, harm: []}
 
+  - id: groups.commit
+    level: must
+    title: a member can commit offsets
+    reason: every consumer does this
+    source: protocol guide, OffsetCommit
+    plain: [OffsetCommit, OffsetFetch]
+    waits: 3s
+    steps:
+      - *join
+      - *sync
+      - {judge: OffsetCommit, with: *asMember}
+      - {judge: OffsetFetch, fields: [committedOffset]}
+
+  - id: groups.offsets
+    level: must
+    title: an offset committed without a member id is returned
+    reason: consumers that assign partitions themselves commit this way
+    source: protocol guide, OffsetCommit
+    without: {OffsetCommit: memberId}
+    steps:
+      - {judge: OffsetCommit}
+      - {judge: OffsetFetch, fields: [committedOffset]}
+
+  - id: groups.delete
+    level: should
+    title: a deleted group has no offsets
+    reason: otherwise a new group with its name does not start afresh
+    source: KIP-229
+    plain: [DeleteGroups]
+    steps:
+      - *commit
+      - {judge: DeleteGroups}
+      - {judge: OffsetFetch, until: {committedOffset: -1}, harm: [value]}
+
+  - id: groups.members
+    level: should
+    title: a stable group is described with its members, and cannot be deleted
+    reason: tools show which consumer has which partition
+    source: protocol guide, DescribeGroups
+    plain: [DescribeGroups, ListGroups]
+    waits: 3s
+    steps:
+      - *join
+      - *sync
+      - {judge: DescribeGroups, fields: [groupState, members]}
+      - {judge: ListGroups, ours: [groups], fields: [groupId, groupState]}
+      - {judge: DeleteGroups}
+
   - id: consumers.assignment
     level: must
     title: the only member gets all partitions of its topic, and can leave
@@ -212,7 +219,7 @@ plain:
       # The assignment may come later than the first response. A member that joins again gets it too.
       - {judge: ConsumerGroupHeartbeat, until: {partitions: [0, 1]}, keep: {member: memberId, epoch: memberEpoch}, fields: [topicId]}
       - {judge: ConsumerGroupHeartbeat, with: &beat {memberEpoch: $epoch, rebalanceTimeoutMs: -1, subscribedTopicNames: null, topicPartitions: null}, fields: [memberEpoch]}
-      - {judge: ConsumerGroupHeartbeat, with: {<<: *beat, memberEpoch: -1}}
+      - {judge: ConsumerGroupHeartbeat, with: {<<: *beat, memberEpoch: -1}, uncommon: true}
       - {judge: ConsumerGroupHeartbeat, with: *beat, or: [GROUP_ID_NOT_FOUND, UNKNOWN_MEMBER_ID], harm: []}
 
   - id: transactions.end
@@ -226,12 +233,28 @@ plain:
       - {judge: AddPartitionsToTxn}
       - {judge: EndTxn@0+}
 
+  - id: transactions.member-offsets
+    level: must
+    title: a member of a group can commit offsets in a transaction
+    reason: every application that consumes and produces exactly once does this
+    source: KIP-447
+    plain: [AddOffsetsToTxn, TxnOffsetCommit]
+    waits: 3s
+    steps:
+      - *join
+      - *sync
+      - *init
+      - {judge: AddOffsetsToTxn}
+      - {judge: TxnOffsetCommit, with: *asMember}
+      - {send: EndTxn}
+      - {judge: OffsetFetch, until: {committedOffset: 77}}
+
   - id: transactions.offsets
     level: must
     title: offsets in a transaction take effect when it is committed
     reason: consumed offsets and produced records must be committed together
     source: KIP-98, KIP-447
-    plain: [AddOffsetsToTxn, TxnOffsetCommit]
+    without: {TxnOffsetCommit: memberId}
     steps:
       - *commit
       - *init
@@ -250,7 +273,7 @@ plain:
     topic: {partitions: 1, configs: {retention.ms: "1234567"}}
     steps:
       - {judge: DescribeConfigs, until: {value: "1234567"}, ours: [configs]}
-      - {judge: DescribeConfigs, with: {includeSynonyms: true}, ours: [configs, synonyms]}
+      - {judge: DescribeConfigs, with: {includeSynonyms: true}, ours: [configs, synonyms], uncommon: true}
 
   - id: admin.configs
     level: should
