@@ -89,6 +89,9 @@ func (c *Cluster) describeGroup(g *Group, v *group.Group, seen Seen) {
 	if !empty {
 		s.Emptied = time.Time{}
 	}
+	if v.Epoch != s.Epoch && !g.awaitsSameMember(v) { // two polls have met two rebalances, such as those of a deployment
+		s.Rebalancing.set(false, s.At)
+	}
 	s.Rebalancing.set(isRebalancing, seen.At)
 	s.State = v.State
 	s.Epoch, s.AssignmentEpoch = v.Epoch, v.AssignmentEpoch
@@ -256,4 +259,12 @@ func (c *Cluster) owns(g *Group, m *Member, places []Place, s Seen) {
 		c.handOver(u, m, s.At)
 		u.Client = m.Client
 	}
+}
+
+// awaitsSameMember reports whether a member has an old epoch in a description, and had one in the last description.
+func (g *Group) awaitsSameMember(described *group.Group) bool {
+	return slices.ContainsFunc(described.Members, func(v group.Member) bool {
+		m := g.members[v.ID]
+		return m != nil && m.HasOldEpoch && v.Epoch < described.AssignmentEpoch
+	})
 }
