@@ -124,6 +124,16 @@ func (c *Coverage) SetUnjudged(u Unjudged, total int) {
 	c.total = total
 }
 
+// HasUnjudged reports whether the filter could not judge some records.
+func (c *Coverage) HasUnjudged() bool {
+	if c == nil {
+		return false
+	}
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	return c.unjudged != nil
+}
+
 // lacksName reports whether a value is plain JSON without the last name of a path. A search for a rare field thus
 // need not decode each record.
 func (c *Coverage) lacksName(r *content.Record, field *recordField, name []byte) bool {

@@ -41,8 +41,8 @@ func (f *Filter) requiredByTerm(t *term) string {
 	switch {
 	case len(t.word.forms) > 1 || f.names(t.word.forms[0]):
 		return ""
-	case t.equals != nil && t.equals[0].isPlace:
-		return ""
+	case t.equals != nil && t.equals[0].isPlace && t.equals[0].field.hasParts(): // both the word and the field have the last name
+		return content.Searchable(string(lastName(&t.equals[0].field)))
 	case t.equals != nil: // the word has the value too
 		return t.equals[0].value.requiredIn(&t.equals[0].field)
 	}

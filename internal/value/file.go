@@ -65,8 +65,9 @@ func Load(name string) (*Schema, error) {
 	if d.Format == "" {
 		d.Format = FormatOf(text)
 	}
+	hint := ""
 	if d.Format == Avro {
-		d.References, err = siblingsOf(name, text)
+		d.References, hint, err = siblingsOf(name, text)
 		if err != nil {
 			return nil, err
 		}
@@ -79,6 +80,9 @@ func Load(name string) (*Schema, error) {
 		}
 		return text, err
 	})
+	if err != nil && strings.Contains(err.Error(), "unknown type") {
+		err = fmt.Errorf("%w%s", err, hint)
+	}
 	if err == nil && message != "" {
 		s, err = s.Select(message)
 	}

@@ -14,6 +14,7 @@ import (
 // avroFile is a file of an Avro schema with the full names of its types.
 type avroFile struct {
 	Reference
+	isValid bool // it is JSON
 	defined []string
 	used    [][]string // for each name that it uses, the full names that this can stand for
 }
@@ -21,9 +22,8 @@ type avroFile struct {
 func newAvroFile(name string, text []byte) *avroFile {
 	f := &avroFile{Reference: Reference{name, withoutComments(text)}}
 	var root any
-	if walk.Count(text) <= walk.MaxParts && json.Unmarshal(f.Text, &root) == nil { // the parser reports the mistakes of a file that is needed
-		f.addType(root, "")
-	}
+	f.isValid = walk.Count(text) <= walk.MaxParts && json.Unmarshal(f.Text, &root) == nil
+	f.addType(root, "")
 	return f
 }
 
@@ -81,13 +81,14 @@ func (f *avroFile) foreign() [][]string {
 }
 
 // siblingsOf returns the files in the directory of an Avro schema that define the types which it lacks, each after those that it
-// uses. Avro has no imports, so build tools read all files of a directory too.
-func siblingsOf(name string, text []byte) (needed []Reference, err error) {
+// uses. Avro has no imports, so build tools read all files of a directory too. If a type is still missing, hint is
+// a suffix for the error of the parser.
+func siblingsOf(name string, text []byte) (needed []Reference, hint string, err error) {
 	root := newAvroFile(name, text)
 	if len(root.foreign()) == 0 {
-		return nil, nil
+		return nil, "", nil
 	}
-	definers := definersBeside(name)
+	definers, invalid := definersBeside(name)
 	isAdded := map[*avroFile]bool{}
 	size := len(text)
 	var add func(*avroFile)
@@ -99,7 +100,11 @@ func siblingsOf(name string, text []byte) (needed []Reference, err error) {
 				files = definers[names[1]]
 			}
 			switch {
-			case files == nil, slices.ContainsFunc(files, func(f *avroFile) bool { return isAdded[f] }):
+			case files == nil && invalid != "":
+				hint = "; no .avsc file beside it defines " + Printable(names[0]) + ", but " + invalid + " is no valid JSON"
+			case files == nil:
+				hint = "; no .avsc file beside it defines " + Printable(names[0])
+			case slices.ContainsFunc(files, func(f *avroFile) bool { return isAdded[f] }):
 			case len(files) > 1:
 				err = fmt.Errorf("%s: both %s and %s define the type %s; remove one from the directory", name, files[0].Name, files[1].Name, Printable(names[0]))
 			default:
@@ -111,14 +116,14 @@ func siblingsOf(name string, text []byte) (needed []Reference, err error) {
 	}
 	add(root)
 	if size > MaxSchema {
-		return nil, fmt.Errorf("%s: it has more than %d MiB with the files that it uses", name, MaxSchema>>20)
+		return nil, "", fmt.Errorf("%s: it has more than %d MiB with the files that it uses", name, MaxSchema>>20)
 	}
-	return needed, err
+	return needed, hint, err
 }
 
 // definersBeside returns the other .avsc files in the directory of a file, by the types that they define. A file that is only about
-// a type displaces those that repeat it within another type.
-func definersBeside(name string) map[string][]*avroFile {
+// a type displaces those that repeat it within another type. It also returns the name of a file that is no JSON, or "".
+func definersBeside(name string) (_ map[string][]*avroFile, invalid string) {
 	const mostBytes = 8 * MaxSchema
 	outer, inner := map[string][]*avroFile{}, map[string][]*avroFile{}
 	entries, _ := os.ReadDir(filepath.Dir(name)) // the parser then reports the unknown type
@@ -134,6 +139,9 @@ func definersBeside(name string) map[string][]*avroFile {
 		text, _ := readFile(path) // a file that cannot be read defines nothing
 		size += len(text)
 		f := newAvroFile(path, text)
+		if !f.isValid {
+			invalid = path
+		}
 		for i, typ := range f.defined {
 			if i == 0 {
 				outer[typ] = append(outer[typ], f)
@@ -145,5 +153,5 @@ func definersBeside(name string) map[string][]*avroFile {
 	for typ, files := range outer {
 		inner[typ] = files
 	}
-	return inner
+	return inner, invalid
 }

@@ -68,12 +68,13 @@ func (a *app) writeCounts(out io.Writer, counts *sets.Counts, output ledger.Outp
 	case counts.Len() == 0:
 		return nil
 	}
-	groups, width := counts.Groups(), a.Out.Width()
-	if counts.Columns.Full {
-		width = 0
-	} else if a.OnTerminal() && len(groups) > mostCountLines {
+	if counts.Columns.Full || !a.OnTerminal() {
+		return counts.WriteTable(out, time.Now())
+	}
+	groups := counts.Groups()
+	if len(groups) > mostCountLines {
 		defer a.Note("the %d most frequent of %s; --full prints all", mostCountLines, prose.Count(len(groups), "different value"))
 		groups = groups[:mostCountLines]
 	}
-	return counts.Table(groups, time.Now()).Write(out, width)
+	return counts.Table(groups, time.Now()).Write(out, a.Out.Width())
 }

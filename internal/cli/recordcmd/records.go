@@ -191,11 +191,17 @@ func (f *recordsFlags) checkKeep() error {
 	return nil
 }
 
-// noteUnfilled prints a note about the columns that were empty in all printed records, because their names may be misspelled.
+// noteUnfilled prints a note about the columns that were empty in all printed records, because their names may be misspelled. It also
+// counts the records whose fields could not be read, unless the filter has done so.
 func (a *app) noteUnfilled(columns *column.Set, c *row.Coverage, printed int) {
 	isUntold := func(name string) bool { return !slices.Contains(c.Missing(), name) }
 	if names := lists.Where(columns.Unfilled(), isUntold); names != nil && printed > 0 {
 		a.Note("none of these records has %s", strings.Join(names, " or "))
+	}
+	if !c.HasUnjudged() {
+		for _, text := range columns.Notes(printed) {
+			a.Note("%s", text)
+		}
 	}
 }
 

@@ -208,7 +208,7 @@ func (d *Decoder) AppendMeantText(dst []byte, key, val *Field) []byte {
 // MayBeMeant reports whether a text in lower case can occur in the lines of AppendMeantText although the stored record lacks it.
 // Other texts need no conversion of the records.
 func MayBeMeant(text string) bool {
-	const ofNumbersAndTimes = "0123456789+-.:tzehmsµ"
+	const ofNumbersAndTimes = "0123456789+-.:tzehmsu"
 	if connect.IsOp(text) || strings.HasSuffix(text, "infinity") || strings.ContainsAny(text, "=→") {
 		return true
 	}

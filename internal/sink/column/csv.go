@@ -27,7 +27,7 @@ func (s *Set) AppendCSVTitles(dst []byte) []byte {
 func (s *Set) AppendCSV(dst []byte, of Record) []byte {
 	start := len(dst)
 	r := s.reader(of)
-	defer s.readers.Put(r)
+	defer s.release(r)
 	for i := range s.Columns {
 		switch v := s.valueOf(r, i).(type) {
 		case nil:

@@ -54,6 +54,9 @@ type Set struct {
 	objects       []row.Path      // those with a wildcard
 	known         map[string]bool // the names of the columns, in a result of Expanded
 	readers       sync.Pool
+
+	mu       sync.Mutex
+	unjudged row.Unjudged
 }
 
 // nameSyntax matches a name in a list. A path can have commas between quotes.
@@ -187,6 +190,23 @@ func (s *Set) noteFilled(column int, v any) any {
 		s.filled[column].Store(true)
 	}
 	return v
+}
+
+// release ends the use of a reader for CSV or for counts, where an empty field would hide that its record could not be read.
+func (s *Set) release(r *reader) {
+	if obstacle := r.Obstacle(); obstacle != (row.Obstacle{}) {
+		s.mu.Lock()
+		s.unjudged.Add(obstacle, r.Record.Record, false)
+		s.mu.Unlock()
+	}
+	s.readers.Put(r)
+}
+
+// Notes returns sentences about the records whose fields could not be read for CSV or for counts, among a total of records.
+func (s *Set) Notes(total int) []string {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return s.unjudged.Notes(total, "kscope")
 }
 
 func (s *Set) isNamed(column int) bool { return slices.Contains(s.named, column) }

@@ -6,6 +6,7 @@ import (
 	"strconv"
 	"time"
 
+	"github.com/kscope/kscope/internal/protocol/wire"
 	"github.com/kscope/kscope/internal/row"
 	"github.com/kscope/kscope/internal/row/content"
 	"github.com/kscope/kscope/internal/text/term"
@@ -33,7 +34,7 @@ const (
 // AppendValues appends the values of all columns for a record, in a form for CutValue.
 func (s *Set) AppendValues(dst []byte, of Record) []byte {
 	r := s.reader(of)
-	defer s.readers.Put(r)
+	defer s.release(r)
 	for i := range s.Columns {
 		start := len(dst)
 		dst = append(dst, make([]byte, valueHead)...)
@@ -61,10 +62,11 @@ func (s *Set) appendValue(dst []byte, r *reader, column int) ([]byte, Kind) {
 			return longer, IsText
 		}
 	}
-	v := s.valueOf(r, column)
+	read := s.valueOf
 	if s.Columns[column].isPath && s.Form != CSV {
-		v = s.shownOf(r, column)
+		read = s.shownOf
 	}
+	v := read(r, column)
 	if f, ok := v.(*content.Field); ok {
 		v = s.wholeOf(f, isKey)
 	}
@@ -108,9 +110,14 @@ func (v Value) String() string {
 		return "-"
 	case len(v.Text) == 0:
 		return `""`
+	case wire.IsPrintable(v.Text):
+		return string(v.Text)
 	}
 	return value.Printable(term.OneLine(string(v.Text)))
 }
+
+// WidthOf returns the columns of a terminal that a text takes.
+func WidthOf(text string) int { return widthOf(text) }
 
 // AppendCSV appends the value as a field of CSV, like Set.AppendCSV.
 func (v Value) AppendCSV(dst []byte) []byte {

@@ -7,8 +7,10 @@ import (
 	"fmt"
 	"strings"
 
+	"github.com/kscope/kscope/internal/base/lists"
 	"github.com/kscope/kscope/internal/diagnosis/finding"
 	"github.com/kscope/kscope/internal/sink/column"
+	"github.com/kscope/kscope/internal/sink/ledger"
 	"github.com/kscope/kscope/internal/sink/search"
 	"github.com/kscope/kscope/internal/sink/sheet"
 	"github.com/kscope/kscope/internal/text/prose"
@@ -20,10 +22,11 @@ import (
 // hitItems are the records of a search as items of a list.
 type hitItems struct {
 	*Diagnosis
-	search *search.Search // nil for a blank request
-	run    string
-	state  search.State
-	lines  column.Lines
+	search  *search.Search // nil for a blank request
+	run     string
+	state   search.State
+	lines   column.Lines
+	columns *column.Set // as the user has named them, with wildcards
 }
 
 // The views of a record.
@@ -111,7 +114,7 @@ func (s *hitItems) restartIn(run string, change func(*search.Request)) (err erro
 	}
 	s.stop()
 	s.search, s.run, s.state = next, run, search.State{Request: r}
-	return s.setColumns(s.lines.Names)
+	return s.setColumns(s.columns.Names)
 }
 
 // setColumns replaces the columns, unless their names are invalid.
@@ -120,6 +123,17 @@ func (s *hitItems) setColumns(names string) error {
 	if err != nil {
 		return errors.New(s.render.Plain(err.Error()))
 	}
+	s.columns = set
+	s.expandColumns()
+	return nil
+}
+
+// expandColumns sets the columns of the lines for the records that are listed.
+func (s *hitItems) expandColumns() {
+	set := s.columns
+	if set.HasWildcard() {
+		set = set.Expanded(ledger.ContentsOf(lists.Map(s.state.Hits, (*search.Hit).Stored)))
+	}
 	paint := s.painter()
 	s.lines = column.Lines{Set: set, Paint: func(text string, isMatch bool) string {
 		if isMatch {
@@ -127,7 +141,6 @@ func (s *hitItems) setColumns(names string) error {
 		}
 		return paint(text, "")
 	}}
-	return nil
 }
 
 func (s *hitItems) stop() {
@@ -138,8 +151,12 @@ func (s *hitItems) stop() {
 
 // Range implements tui.Items.
 func (s *hitItems) Range() (first, end int) {
+	matches := s.state.Matches
 	if s.search != nil {
 		s.state = s.search.State()
+	}
+	if s.state.Matches != matches && s.columns.HasWildcard() {
+		s.expandColumns()
 	}
 	return 0, len(s.state.Hits)
 }

@@ -8,6 +8,8 @@
 //	Keys     counts records by their keys
 //	Delays   measures the time from produce to fetch and commit, without reading records
 //
+// A Scan or a List can pass its records to a [Collector] instead of writing them; see package sets.
+//
 // # Identity
 //
 // A record is its cluster, partition and offset. Until a response shows the offset, as after a refusal or

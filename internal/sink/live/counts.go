@@ -43,7 +43,7 @@ func newCountTable(counts *sets.Counts, addressOf func(condition string) string)
 	}
 	for i, g := range groups {
 		r := countRow{Cells: grid.Rows[i], Share: float64(g.Records) / float64(groups[0].Records)}
-		if condition := conditionFor(counts.Columns.Columns, g.Values()); condition != "" {
+		if condition := conditionFor(counts, g); condition != "" {
 			r.Href = addressOf(condition)
 		}
 		t.Rows = append(t.Rows, r)
@@ -51,11 +51,11 @@ func newCountTable(counts *sets.Counts, addressOf func(condition string) string)
 	return t
 }
 
-// conditionFor returns the filter that selects the records with some values, or "" if filters lack one of the columns.
-func conditionFor(columns []column.Column, values []column.Value) string {
+// conditionFor returns the filter that selects the records of a group, or "" if filters lack one of the columns.
+func conditionFor(counts *sets.Counts, g sets.Group) string {
 	var all []string
-	for i, v := range values {
-		name := columns[i].Name
+	for i, v := range counts.Values(g) {
+		name := counts.Columns.Columns[i].Name
 		_, isPath := row.ParsePath(name)
 		isField := isPath && name != "headers" && !strings.Contains(name, "*") || name == "topic" || name == "partition"
 		operand := strconv.Quote(string(v.Text))

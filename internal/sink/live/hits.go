@@ -179,7 +179,7 @@ func (v *Server) hits(w http.ResponseWriter, r *http.Request) {
 	if h := p.Hit(r.FormValue("record")); h != nil {
 		p.Open = v.store.hitDetail(h, columns.Decoder)
 		p.Open.trace(r.Context(), r.FormValue("run") != "")
-	} else if !p.IsRunning() {
+	} else if !p.IsRunning() && p.By == "" {
 		p.Missing = r.FormValue("record")
 	}
 	p.Table.census = column.CensusAround(p.First, p.First+pageRecords, len(p.Hits), func(i int) []column.Cell { return p.Hits[i].Cells(columns) })

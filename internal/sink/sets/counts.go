@@ -5,6 +5,7 @@ import (
 	"cmp"
 	"encoding/binary"
 	"fmt"
+	"iter"
 	"slices"
 	"strings"
 
@@ -17,9 +18,12 @@ type Counts struct {
 	Columns *column.Set
 	Total   int // records
 
-	memory, used int
-	groups       map[string]*Group // by their identities
-	identity     []byte
+	memory   int
+	hasher   hasher
+	indexes  map[digest]int // of the groups, by the digests of their identities
+	groups   []Group
+	values   []byte // those of the first record of each group; see column.Set.AppendValues
+	identity []byte
 }
 
 // Group is the records with the same values.
@@ -27,7 +31,7 @@ type Group struct {
 	Records     int
 	First, Last int64 // the lowest and the highest timestamp; negative if the records have none
 
-	values string // those of the first record; see column.Set.AppendValues
+	from, to int // its part of Counts.values
 }
 
 // NewCounts returns a Counts for the columns in Names, with a limit of memory in bytes.
@@ -42,7 +46,7 @@ func NewCounts(o column.Options, memory int) (*Counts, error) {
 	if columns.HasWildcard() {
 		return nil, fmt.Errorf("expected single fields such as row.country, found %q", o.Names)
 	}
-	return &Counts{Columns: columns, memory: memory, groups: map[string]*Group{}}, nil
+	return &Counts{Columns: columns, memory: memory, hasher: newHasher(), indexes: map[digest]int{}}, nil
 }
 
 // Append implements ledger.Collector.
@@ -54,16 +58,18 @@ const groupBytes = 100
 // Add implements ledger.Collector.
 func (c *Counts) Add(values []byte, timestamp int64) error {
 	c.identity = appendIdentity(c.identity[:0], values)
-	g := c.groups[string(c.identity)]
-	if g == nil {
-		c.used += groupBytes + len(values) + len(c.identity)
-		if c.used > c.memory {
-			return fmt.Errorf("more than %s do not fit into %d MiB; raise --keep, or select fewer records",
-				prose.Count(len(c.groups), "different value"), c.memory>>20)
+	d := c.hasher.digestOf(c.identity)
+	at, ok := c.indexes[d]
+	if !ok {
+		at = len(c.groups)
+		if (at+1)*groupBytes+len(c.values)+len(values) > c.memory {
+			return fmt.Errorf("more than %s do not fit into %d MiB; raise --keep, or select fewer records", prose.Count(at, "different value"), c.memory>>20)
 		}
-		g = &Group{First: timestamp, Last: timestamp, values: string(values)}
-		c.groups[string(c.identity)] = g
+		c.indexes[d] = at
+		c.groups = append(c.groups, Group{First: timestamp, Last: timestamp, from: len(c.values), to: len(c.values) + len(values)})
+		c.values = append(c.values, values...)
 	}
+	g := &c.groups[at]
 	c.Total++
 	g.Records++
 	g.Last = max(g.Last, timestamp)
@@ -102,35 +108,29 @@ func withoutLastZeros(number []byte) []byte {
 func (c *Counts) Len() int { return len(c.groups) }
 
 // Groups returns the groups, the most frequent first. Equally frequent ones are in the order of their first records.
-func (c *Counts) Groups() []*Group {
-	type ranked struct { // sorting is much faster without following pointers
-		records int
-		first   int64
-		*Group
-	}
-	ranks := make([]ranked, 0, len(c.groups))
-	for _, g := range c.groups {
-		ranks = append(ranks, ranked{g.Records, g.First, g})
-	}
-	slices.SortFunc(ranks, func(a, b ranked) int {
-		if order := cmp.Or(cmp.Compare(b.records, a.records), cmp.Compare(a.first, b.first)); order != 0 {
-			return order
+func (c *Counts) Groups() []Group {
+	all := slices.Clone(c.groups)
+	slices.SortFunc(all, func(a, b Group) int {
+		switch {
+		case a.Records != b.Records:
+			return cmp.Compare(b.Records, a.Records)
+		case a.First != b.First:
+			return cmp.Compare(a.First, b.First)
 		}
-		return cmp.Compare(a.values, b.values)
+		return bytes.Compare(c.values[a.from:a.to], c.values[b.from:b.to])
 	})
-	all := make([]*Group, len(ranks))
-	for i, r := range ranks {
-		all[i] = r.Group
-	}
 	return all
 }
 
-// Values returns the value of each column.
-func (g *Group) Values() (all []column.Value) {
-	for rest := []byte(g.values); len(rest) > 0; {
+// Values returns the index and the value of each column in a group.
+func (c *Counts) Values(g Group) iter.Seq2[int, column.Value] {
+	return func(yield func(int, column.Value) bool) {
 		var v column.Value
-		v, rest = column.CutValue(rest)
-		all = append(all, v)
+		for i, rest := 0, c.values[g.from:g.to]; len(rest) > 0; i++ {
+			v, rest = column.CutValue(rest)
+			if !yield(i, v) {
+				return
+			}
+		}
 	}
-	return all
 }

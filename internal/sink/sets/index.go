@@ -4,7 +4,6 @@ import (
 	"encoding/binary"
 	"encoding/json"
 	"fmt"
-	"hash/maphash"
 	"strings"
 	"sync"
 
@@ -55,11 +54,6 @@ func ParsePairs(text string) (own, other Fields, err error) {
 	return own, other, nil
 }
 
-// digest is a hash that stands for the values of a record. With 128 bits and random seeds, collisions can be ignored.
-type digest [digestBytes]byte
-
-const digestBytes = 16
-
 // KeyBytes is the memory that an Index needs for the values of one record, whatever their size is.
 const KeyBytes = 40
 
@@ -70,15 +64,14 @@ type Index struct {
 	fields  Fields
 	decoder *content.Decoder
 	memory  int
-	seeds   [2]maphash.Seed
+	hasher  hasher
 	digests map[digest]struct{}
 	pickers sync.Pool
 }
 
 // NewIndex returns an empty Index with a limit of memory in bytes.
 func NewIndex(fields Fields, d *content.Decoder, memory int) *Index {
-	x := &Index{fields: fields, decoder: d, memory: memory, digests: map[digest]struct{}{}}
-	x.seeds = [2]maphash.Seed{maphash.MakeSeed(), maphash.MakeSeed()}
+	x := &Index{fields: fields, decoder: d, memory: memory, hasher: newHasher(), digests: map[digest]struct{}{}}
 	x.pickers.New = func() any { return &picker{} }
 	return x
 }
@@ -154,8 +147,8 @@ func (x *Index) appendDigests(dst []byte, p *picker, fields Fields, r *content.R
 }
 
 func (x *Index) appendDigest(dst, text []byte) []byte {
-	dst = binary.LittleEndian.AppendUint64(dst, maphash.Bytes(x.seeds[0], text))
-	return binary.LittleEndian.AppendUint64(dst, maphash.Bytes(x.seeds[1], text))
+	d := x.hasher.digestOf(text)
+	return append(dst, d[:]...)
 }
 
 // valuesOf returns the values of a field that are not nil, so that they are the same in each format.

@@ -7,42 +7,98 @@ import (
 	"strings"
 	"time"
 
+	"github.com/kscope/kscope/internal/base/lists"
 	"github.com/kscope/kscope/internal/sink/column"
 	"github.com/kscope/kscope/internal/text/prose"
 	"github.com/kscope/kscope/internal/text/term"
 	"github.com/kscope/kscope/jsonform"
 )
 
-// Table returns a table with a row for each of some groups. Unless Full is set for the columns, long values are shortened.
-func (c *Counts) Table(groups []*Group, now time.Time) *term.Grid {
-	grid := &term.Grid{}
+// Table returns a table with a row for each of a few groups. Unless Full is set for the columns, long values are shortened.
+func (c *Counts) Table(groups []Group, now time.Time) *term.Grid {
+	t := c.newTable(groups, now)
+	grid := &term.Grid{Columns: t.columns}
+	for _, g := range groups {
+		grid.Rows = append(grid.Rows, t.appendCells(nil, g))
+	}
+	return grid
+}
+
+// WriteTable writes the Table of all groups, for an unlimited width. It keeps no rows, because there can be millions.
+func (c *Counts) WriteTable(out io.Writer, now time.Time) error {
+	groups := c.Groups()
+	t := c.newTable(groups, now)
+	titles := lists.Map(t.columns, func(c term.GridColumn) string { return c.Title })
+	t.widths = lists.Map(titles, column.WidthOf)
+	var cells []string
+	for _, g := range groups {
+		cells = t.appendCells(cells[:0], g)
+		for i, text := range cells {
+			t.widths[i] = max(t.widths[i], min(column.WidthOf(text), column.ValueWidth))
+		}
+	}
+	return write(out, append(t.appendLine(nil, titles), '\n'), groups, func(line []byte, g Group) []byte {
+		cells = t.appendCells(cells[:0], g)
+		return t.appendLine(line, cells)
+	})
+}
+
+// table makes the cells of groups.
+type table struct {
+	*Counts
+	columns     []term.GridColumn
+	widths      []int
+	first, last timeTexts
+
+	records      int // of the last group, whose texts most further groups share
+	count, share string
+}
+
+func (c *Counts) newTable(groups []Group, now time.Time) *table {
+	times := timeTexts{layout: layoutFor(groups, now), unit: time.Second, zone: now.Location(), none: "-"}
+	t := &table{Counts: c, first: times, last: times}
 	for _, of := range c.Columns.Columns {
 		title := of.Name
 		if !strings.ContainsAny(title, ".[") {
 			title = strings.ToUpper(title)
 		}
-		grid.Columns = append(grid.Columns, term.GridColumn{Title: term.OneLine(title), Readable: term.KeyWidth})
+		t.columns = append(t.columns, term.GridColumn{Title: term.OneLine(title), Readable: term.KeyWidth})
 	}
-	grid.Columns = append(grid.Columns, term.GridColumn{Title: "RECORDS", Right: true}, term.GridColumn{Title: "SHARE", Right: true},
+	t.columns = append(t.columns, term.GridColumn{Title: "RECORDS", Right: true}, term.GridColumn{Title: "SHARE", Right: true},
 		term.GridColumn{Title: "FIRST", Rank: 1}, term.GridColumn{Title: "LAST", Rank: 1})
-	times := timeTexts{layout: layoutFor(groups, now), unit: time.Second, zone: now.Location(), none: "-"}
-	for _, g := range groups {
-		cells := make([]string, 0, len(grid.Columns))
-		for _, v := range g.Values() {
-			text := v.String()
-			if !c.Columns.Full {
-				text = prose.Cut(text, column.ValueWidth)
-			}
-			cells = append(cells, text)
+	return t
+}
+
+func (t *table) appendCells(cells []string, g Group) []string {
+	for _, v := range t.Values(g) {
+		text := v.String()
+		if !t.Columns.Full {
+			text = prose.Cut(text, column.ValueWidth)
 		}
-		share := prose.Percent(int64(g.Records), int64(c.Total))
-		grid.Rows = append(grid.Rows, append(cells, prose.Number(g.Records), share, times.of(g.First), times.of(g.Last)))
+		cells = append(cells, text)
 	}
-	return grid
+	if g.Records != t.records {
+		t.records = g.Records
+		t.count = prose.Number(g.Records)
+		t.share = prose.Percent(int64(g.Records), int64(t.Total))
+	}
+	return append(cells, t.count, t.share, t.first.of(g.First), t.last.of(g.Last))
+}
+
+func (t *table) appendLine(line []byte, cells []string) []byte {
+	last := len(cells) - 1
+	for i, text := range cells[:last] {
+		spaces := strings.Repeat(" ", max(t.widths[i]-column.WidthOf(text), 0))
+		if t.columns[i].Right {
+			text, spaces = spaces, text
+		}
+		line = append(append(append(line, text...), spaces...), "  "...)
+	}
+	return append(line, cells[last]...)
 }
 
 // layoutFor returns the layout for the times of some groups, which has no date if all are of today.
-func layoutFor(groups []*Group, now time.Time) string {
+func layoutFor(groups []Group, now time.Time) string {
 	year, month, day := now.Date()
 	today := time.Date(year, month, day, 0, 0, 0, 0, now.Location())
 	from, to := today.UnixMilli(), today.AddDate(0, 0, 1).UnixMilli()
@@ -82,8 +138,8 @@ func (c *Counts) WriteCSV(out io.Writer) error {
 	titles := c.Columns.AppendCSVTitles(nil)
 	titles = append(titles[:len(titles)-1], ",records,first,last\n"...)
 	times := timeTexts{layout: utcLayout, unit: time.Millisecond, zone: time.UTC}
-	return c.write(out, titles, func(line []byte, g *Group) []byte {
-		for _, v := range g.Values() {
+	return write(out, titles, c.Groups(), func(line []byte, g Group) []byte {
+		for _, v := range c.Values(g) {
 			line = append(v.AppendCSV(line), ',')
 		}
 		line = append(strconv.AppendInt(line, int64(g.Records), 10), ',')
@@ -95,9 +151,9 @@ func (c *Counts) WriteCSV(out io.Writer) error {
 // WriteJSON is like WriteCSV for JSON Lines. The name of each column is that of its field.
 func (c *Counts) WriteJSON(out io.Writer) error {
 	times := timeTexts{layout: `"` + utcLayout + `"`, unit: time.Millisecond, zone: time.UTC, none: "null"}
-	return c.write(out, nil, func(line []byte, g *Group) []byte {
+	return write(out, nil, c.Groups(), func(line []byte, g Group) []byte {
 		line = append(line, '{')
-		for i, v := range g.Values() {
+		for i, v := range c.Values(g) {
 			line = append(jsonform.AppendString(line, []byte(c.Columns.Columns[i].Name)), ':')
 			line = append(v.AppendJSON(line), ',')
 		}
@@ -107,10 +163,10 @@ func (c *Counts) WriteJSON(out io.Writer) error {
 	})
 }
 
-func (c *Counts) write(out io.Writer, head []byte, appendGroup func([]byte, *Group) []byte) error {
+func write(out io.Writer, head []byte, groups []Group, appendGroup func([]byte, Group) []byte) error {
 	w := bufio.NewWriterSize(out, 64<<10)
 	_, _ = w.Write(head) // Flush returns the first error
-	for _, g := range c.Groups() {
+	for _, g := range groups {
 		_, _ = w.Write(append(appendGroup(w.AvailableBuffer(), g), '\n'))
 	}
 	return w.Flush()

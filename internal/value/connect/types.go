@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"encoding/base64"
 	"fmt"
+	"math"
 	"strconv"
 	"strings"
 	"time"
@@ -38,7 +39,7 @@ var countedTypes = map[string]counted{
 	"io.debezium.time.MicroDuration":          {time.Microsecond, ""},
 }
 
-// The numbers that Debezium writes for the infinite timestamps of PostgreSQL. Source: PGStatement.java of its JDBC driver.
+// The numbers that Debezium writes for the infinite timestamps of PostgreSQL, besides the limits of an int64.
 const (
 	infinity      = 9223372036825200000
 	minusInfinity = -9223372036832400000
@@ -58,12 +59,12 @@ func Time(number, name string) string {
 	case err != nil, !isLength && (typ.layout == "" || typ.layout == clockLayout):
 		return ""
 	case typ.layout == "":
-		return length.String()
+		return strings.Replace(length.String(), "µs", "us", 1) // users can type that
 	case typ.layout == clockLayout:
 		return clock(length)
-	case count == infinity:
+	case count == infinity, count == math.MaxInt64:
 		return "infinity"
-	case count == minusInfinity:
+	case count == minusInfinity, count == math.MinInt64:
 		return "-infinity"
 	}
 	return timetext.AfterEpoch(count, typ.unit).UTC().Format(typ.layout)
