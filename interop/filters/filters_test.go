@@ -31,6 +31,8 @@ var (
 //go:embed judge.py
 var script string
 
+var packages = []string{"duckdb==2.0.1", "fastavro==1.14.0", "protobuf==7.37.1"}
+
 // zone is the local one. Its clocks change within the times of the records.
 const zone = "Europe/Berlin"
 
@@ -53,7 +55,6 @@ type verdicts struct {
 }
 
 func askDuckDB(t *testing.T) (v verdicts) {
-	packages := []string{"duckdb==2.0.1", "fastavro==1.14.0", "protobuf==7.37.1"}
 	cmd, err := tool.Python(t.Context(), packages, script, fmt.Sprint(*seed), fmt.Sprint(*count), zone)
 	tool.Require(t, err)
 	var stderr strings.Builder
@@ -120,7 +121,11 @@ func TestFiltersAgreeWithDuckDB(t *testing.T) {
 			if !slices.Contains(f.Formats, p.Name) {
 				continue
 			}
-			text := strings.ReplaceAll(f.Text, "$", p.Root)
+			root := p.Root
+			if searches%2 == 1 && p.Format != value.Protobuf {
+				root = "row"
+			}
+			text := strings.ReplaceAll(f.Text, "$", root)
 			got, notes, err := search(text)
 			if !slices.Equal(got, f.Want) || notes != nil || err != nil {
 				t.Errorf("%s: %s\n%s\nselects %v\n DuckDB %v\n%q, %v", p.Name, text, f.SQL, got, f.Want, notes, err)

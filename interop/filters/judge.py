@@ -325,6 +325,45 @@ def draw_condition(depth: int) -> Condition:
     return Condition(f"({a.text}) {ours} ({b.text})", f"({a.sql}) {theirs} ({b.sql})", a.formats & b.formats)
 
 
+SHARED = [c for c in COLUMNS if c.name in ("count", "name", "paid", "amount", "day", "state")]
+
+
+def draw_literal(c: Column) -> str:
+    value = c.value()
+    if c.name == "day":
+        return f"DATE '{value}'"
+    return f"'{value}'" if isinstance(value, str) else draw.choice([str.upper, str.lower])(f"{value:f}" if c.name == "amount" else str(value))
+
+
+def draw_shared_comparison() -> str:
+    """Returns a comparison in SQL that is also a filter."""
+    c = draw.choice(SHARED)
+    field, negation = f"$.{c.name}", draw.choice(["", "NOT "])
+    match draw.randrange(8):
+        case 0:
+            return f"{field} IS {negation}NULL"
+        case 1:
+            return f"{field} {negation}IN ({draw_literal(c)}, {draw_literal(c)})"
+        case 2 if c.name != "paid":
+            return f"{field} {negation}BETWEEN {draw_literal(c)} AND {draw_literal(c)}"
+        case 3:
+            return f"$.name {negation}{draw.choice(['LIKE', 'ILIKE'])} '{draw.choice(['A%', '%n', '%r-%', '_nn%', 'zo_', '%', 'order-__'])}'"
+        case 4:
+            term = draw.choice(["$.amount * 2", "$.amount - $.count", "abs($.amount) + 0.5", "$.count % 7", "round($.amount)", "length($.name)"])
+            return f"{term} {draw.choice(['=', '<>', '<', '>='])} {draw.choice([0, 1, 3, 10, 20])}"
+        case 5:
+            return f"{field} IS {negation}DISTINCT FROM {draw_literal(c)}"
+    return f"{field} {draw.choice(['=', '<>'] if c.name == 'paid' else ['=', '<>', '<', '>='])} {draw_literal(c)}"
+
+
+def draw_shared(depth: int) -> str:
+    """Returns a condition of which DuckDB and the filter get the same text."""
+    if depth == 0 or draw.random() < 0.3:
+        return draw.choice(["", "", "NOT "]) + draw_shared_comparison()
+    text = f"{draw_shared(depth - 1)} {draw.choice(['AND', 'OR'])} {draw_shared(depth - 1)}"
+    return draw.choice(["{}", "({})", "NOT ({})"]).format(text)
+
+
 def main() -> None:
     rows: list[dict[str, Any]] = [draw_fields() | {"items": [draw_fields() | {"items": []} for _ in range(draw.randrange(3))]} for _ in range(ROWS)]
     db = duckdb.connect(config={"threads": 1})
@@ -334,8 +373,8 @@ def main() -> None:
     listed = ", ".join(f"({i}, {{{sql_fields(item)}}})" for i, row in enumerate(rows) for item in row["items"])
     db.execute(f"CREATE TABLE items AS FROM (VALUES {listed}) AS t(id, item)")
     filters = []
-    for _ in range(COUNT):
-        c = draw_condition(2)
+    shared = [draw_shared(2) for _ in range(COUNT)]
+    for c in [draw_condition(2) for _ in range(COUNT)] + [Condition(text, text.replace("$", "r"), FORMATS) for text in shared]:
         found = db.execute(f"SELECT id FROM records WHERE {c.sql} ORDER BY id").fetchall()
         filters.append({"text": c.text, "sql": c.sql, "formats": sorted(c.formats), "want": [row[0] for row in found]})
     message = protobuf_class()

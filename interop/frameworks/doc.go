@@ -4,7 +4,8 @@
 // TestRecordings checks report with the captures in testdata, and needs only Go. TestLive runs the applications,
 // which takes about a minute for each, and so only with the flag -live (make frameworks). With -record it replaces the
 // captures, and with -keep it leaves captures, logs and outputs in a folder. TestSettings also needs -live,
-// because it reads the jars of the frameworks.
+// because it reads the jars of the frameworks. So does TestDebezium, which compares the rows that kscope
+// reads in the topic of a real Debezium with those in its PostgreSQL, and needs Debian's package postgresql.
 //
 // A framework has a program, which is its jars and perhaps a source in the folder java, and a file with its
 // scenarios. The name of a scenario is also that of its group, and the prefix of its topics.

@@ -179,6 +179,7 @@ func BenchmarkRecords(b *testing.B) {
 	node := f.cluster.Nodes[0]
 	env := []string{"K=" + f.kscope, "A=" + f.addr, "TLS=" + node.Listeners["TLS"], "D=" + dir, "LOGS=" + node.DataDir, "SELF=" + os.Args[0]}
 	const kcat, word = "kcat -C -e -q -b $A -t ", "order-999999"
+	keysOf := func(topic string) string { return kcat + topic + ` -f '%k\n' | sort > $D/` + topic }
 	tasks := [][3]string{
 		{"word/tls", "$K records $TLS --ca $D/ca.pem plain " + word, "kcat -C -e -q -b $TLS -X security.protocol=ssl -X ssl.ca.location=$D/ca.pem -t plain | grep " + word},
 		{"word/avro", "$K records $A avro --value-schema $D/order.avsc " + word, kcat + "avro | grep -a " + word},
@@ -186,6 +187,9 @@ func BenchmarkRecords(b *testing.B) {
 		{"json/spaced", "$K records $A spaced --from start -o json", kcat + "spaced -J"},
 		{"latest/updates", "$K records $A updates --latest", kcat + "updates"},
 		{"latest/unique", "$K records $A plain --latest -o value", kcat + "plain"},
+		{"by/field", "$K records $A plain --by value.customer.id", kcat + "plain | jq .customer.id | sort | uniq -c | sort -rn"},
+		{"by/key", "$K records $A updates --by key", kcat + "updates -J | jq -r .key | sort | uniq -c | sort -rn"},
+		{"missing", "$K records $A plain --missing-in spaced", keysOf("plain") + " && " + keysOf("spaced") + " && comm -23 $D/plain $D/spaced"},
 		{"word/disk", "$K records $LOGS/plain-* " + word, kcat + "plain | grep " + word},
 		{"table/disk", "$K records $LOGS/plain-*", kcat + "plain"},
 	}
