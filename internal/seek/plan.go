@@ -8,6 +8,7 @@ import (
 	"slices"
 
 	"github.com/kscope/kscope/internal/base/lists"
+	"github.com/kscope/kscope/internal/base/places"
 	"github.com/kscope/kscope/internal/group"
 	"github.com/kscope/kscope/internal/source/topic"
 )
@@ -153,13 +154,13 @@ func (p *Plan) addMoves(ctx context.Context, targets []Target, time int64) error
 	if !slices.ContainsFunc(targets, func(t Target) bool { return t.Offset == AtTime }) {
 		time = -1
 	}
-	parts := lists.Map(targets, func(t Target) topic.Part { return topic.Part{Topic: t.Topic, Partition: t.Partition} })
+	parts := lists.Map(targets, func(t Target) places.Place { return places.Of(t.Topic, t.Partition) })
 	for i, logs := range p.cluster.Extents(ctx, parts, time) {
 		if logs.Err != nil {
 			return logs.Err
 		}
 		for _, e := range logs.Extents {
-			m := &Move{Topic: e.Topic, Partition: e.Partition, Log: e.Log, target: targets[i], topicID: e.TopicID}
+			m := &Move{Topic: e.Topic, Partition: e.Index, Log: e.Log, target: targets[i], topicID: e.TopicID}
 			if e.Err != nil {
 				return fmt.Errorf("the log of %s is unknown, so nothing is changed: %w", m.Name(), e.Err)
 			}

@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/kscope/kscope/internal/base/lists"
+	"github.com/kscope/kscope/internal/base/places"
 	"github.com/kscope/kscope/internal/source/topic"
 	"github.com/kscope/kscope/internal/traffic/batch"
 	"github.com/kscope/kscope/record"
@@ -24,18 +25,18 @@ func (p *Plan) Passing(d Direction) []*Move {
 	return lists.Where(p.Moves, func(m *Move) bool { return m.Tally(d).Records > 0 && m.passed(d) != nil })
 }
 
-func (m *Move) part() topic.Part { return topic.Part{Topic: m.Topic, Partition: m.Partition} }
+func (m *Move) place() places.Place { return places.Of(m.Topic, m.Partition) }
 
 // Query returns the query for the records that some moves skip or repeat, the oldest first. The count is for each topic.
 func Query(moves []*Move, d Direction, count int) topic.Query {
 	q := topic.Query{
-		Topic: strings.Join(topicsOf(moves), ","), Partition: topic.All, Window: batch.Everything(), Parts: map[topic.Part]batch.Range{},
-		Omitted: map[topic.Part]batch.Ranges{}, Count: count, CountsIn: topic.EachTopic, Oldest: true,
+		Topic: strings.Join(topicsOf(moves), ","), Partition: topic.All, Window: batch.Everything(), Parts: map[places.Place]batch.Range{},
+		Omitted: map[places.Place]batch.Ranges{}, Count: count, CountsIn: topic.EachTopic, Oldest: true,
 	}
 	for _, m := range moves {
 		passed := m.passed(d)
-		q.Parts[m.part()] = passed.Span()
-		q.Omitted[m.part()] = passed.Gaps(passed.Span())
+		q.Parts[m.place()] = passed.Span()
+		q.Omitted[m.place()] = passed.Gaps(passed.Span())
 	}
 	return q
 }
@@ -58,7 +59,7 @@ func (p *Plan) count(ctx context.Context, d Direction) {
 	q.MaxBytes = countBytes
 	found, err := p.read(ctx, q)
 	for _, m := range moves {
-		if passed := found[m.part()]; err == nil && passed.err == nil {
+		if passed := found[m.place()]; err == nil && passed.err == nil {
 			*m.Tally(d) = Tally{passed.records + m.unlisted(d), m.share.Hidden == 0}
 		}
 	}
@@ -78,20 +79,20 @@ func (p *Plan) shift(ctx context.Context, moves []*Move) error {
 			return fmt.Errorf("the oldest unfinished record of %s is between the offsets %d and %d, so name an offset instead; it is not certain, because %w",
 				m.Name(), m.Old, m.Old+m.share.Hidden, p.Group.Unread)
 		}
-		q.Omitted[m.part()] = m.share.Finished
-		q.Parts[m.part()] = (batch.Range{From: m.Old, To: m.Log.To})
+		q.Omitted[m.place()] = m.share.Finished
+		q.Parts[m.place()] = (batch.Range{From: m.Old, To: m.Log.To})
 		if by < 0 {
-			q.Parts[m.part()] = batch.Range{From: m.Log.From, To: m.Old}
+			q.Parts[m.place()] = batch.Range{From: m.Log.From, To: m.Old}
 		}
 	}
 	found, err := p.read(ctx, q)
-	if failed := lists.Where(moves, func(m *Move) bool { return err != nil || found[m.part()].err != nil }); failed != nil {
+	if failed := lists.Where(moves, func(m *Move) bool { return err != nil || found[m.place()].err != nil }); failed != nil {
 		m := failed[0]
 		return fmt.Errorf("the records of %s cannot be counted; name an offset instead, as in %s@%d: %w",
-			names(failed), m.Name(), max(m.Old+int64(by), 0), cmp.Or(err, found[m.part()].err))
+			names(failed), m.Name(), max(m.Old+int64(by), 0), cmp.Or(err, found[m.place()].err))
 	}
 	for _, m := range moves {
-		passed := found[m.part()]
+		passed := found[m.place()]
 		switch {
 		case passed.records == 0:
 		case by > 0:
@@ -110,8 +111,8 @@ func (p *Plan) shift(ctx context.Context, moves []*Move) error {
 }
 
 // read returns what each partition has of a query.
-func (p *Plan) read(ctx context.Context, q topic.Query) (map[topic.Part]span, error) {
-	c := &counter{record.NewWalker(&p.cluster.Codec.Records.Codecs), map[topic.Part]span{}}
+func (p *Plan) read(ctx context.Context, q topic.Query) (map[places.Place]span, error) {
+	c := &counter{record.NewWalker(&p.cluster.Codec.Records.Codecs), map[places.Place]span{}}
 	r, err := p.cluster.Read(ctx, q, c)
 	for _, g := range r.Unread {
 		c.fail(g.Topic, g.Partition, cmp.Or(g.Err, errors.New("the reading has not ended")))
@@ -132,11 +133,11 @@ type span struct {
 // counter is a batch.Sink that counts the records of each partition.
 type counter struct {
 	walker *record.Walker
-	spans  map[topic.Part]span
+	spans  map[places.Place]span
 }
 
 func (c *counter) fail(name string, partition int32, err error) {
-	at := topic.Part{Topic: name, Partition: partition}
+	at := places.Of(name, partition)
 	s := c.spans[at]
 	s.err = cmp.Or(s.err, err)
 	c.spans[at] = s
@@ -144,7 +145,7 @@ func (c *counter) fail(name string, partition int32, err error) {
 
 func (c *counter) Add(all []batch.Batch) error {
 	return c.Find(all, func(p batch.Place) {
-		at := topic.Part{Topic: p.Topic, Partition: p.Partition}
+		at := places.Of(p.Topic, p.Partition)
 		s := c.spans[at]
 		s.records++
 		if s.records == 1 {

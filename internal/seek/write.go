@@ -128,7 +128,7 @@ func (p *Plan) measure(ctx context.Context, moves []*Move) map[*Move]error {
 	failures := map[*Move]error{}
 	moves = lists.Where(moves, func(m *Move) bool { return m.New != None })
 	p.cluster.Forget() // a topic can have been created again
-	for i, logs := range p.cluster.Extents(ctx, lists.Map(moves, (*Move).part), -1) {
+	for i, logs := range p.cluster.Extents(ctx, lists.Map(moves, (*Move).place), -1) {
 		m, err := moves[i], logs.Err
 		if err == nil {
 			err = m.update(logs.Extents[0])

@@ -11,6 +11,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/kscope/kscope/internal/base/places"
 	"github.com/kscope/kscope/internal/cli/env"
 	"github.com/kscope/kscope/internal/row/content"
 	"github.com/kscope/kscope/internal/sink/ledger"
@@ -91,9 +92,9 @@ func (r *topicReading) readCounterparts(ctx context.Context, cluster *topic.Clus
 	r.Ends = own.LogEnds()
 
 	c.index = sets.NewIndex(c.other, r.scan.decoder, f.keep<<20)
-	oldest := map[topic.Part]int64{}
+	oldest := map[places.Place]int64{}
 	other := &topicReading{app: r.app, scan: r.scan.collecting(c.index, func(p batch.Place) {
-		part := topic.Part{Topic: p.Topic, Partition: p.Partition}
+		part := places.Of(p.Topic, p.Partition)
 		if _, ok := oldest[part]; !ok {
 			oldest[part] = p.Timestamp
 		}
@@ -144,14 +145,14 @@ func verbFor(count int, one, many string) string {
 
 // findExpired sets the time before which counterparts can be deleted. It gets the logs of the other topic, the timestamps of their
 // first records, and the retention, which is 0 if it is unlimited or unknown.
-func (c *counterparts) findExpired(logs []topic.Gap, oldest map[topic.Part]int64, retention time.Duration) {
+func (c *counterparts) findExpired(logs []topic.Gap, oldest map[places.Place]int64, retention time.Duration) {
 	c.expired = math.MinInt64
 	if retention > 0 {
 		c.expired = time.Now().Add(-retention).UnixMilli()
 		c.limit = fmt.Sprintf("the retention of %s (%s)", c.topic, prose.Duration(retention))
 	}
 	for _, log := range slices.DeleteFunc(slices.Clone(logs), func(g topic.Gap) bool { return g.Offsets.From == 0 }) {
-		first, ok := oldest[topic.Part{Topic: log.Topic, Partition: log.Partition}]
+		first, ok := oldest[places.Of(log.Topic, log.Partition)]
 		if !ok { // all records are deleted, and the time of the last one is unknown
 			first = c.recent
 		}

@@ -4,6 +4,8 @@ import (
 	"cmp"
 	"io"
 	"slices"
+
+	"github.com/kscope/kscope/internal/base/places"
 )
 
 // output writes the texts of records.
@@ -15,18 +17,12 @@ type output struct {
 	table     *table
 	count     int
 	held      []line
-	text      []byte         // the text of the held lines
-	latest    map[lane]int64 // the highest timestamp so far, by partition
-	isLarge   bool           // the records have exceeded heldBytes, so further ones are written unsorted
+	text      []byte                 // the text of the held lines
+	latest    map[places.Place]int64 // the highest timestamp so far, by partition
+	isLarge   bool                   // the records have exceeded heldBytes, so further ones are written unsorted
 	isOver    bool
 	head      []byte // is written before anything else
 	buf       []byte
-}
-
-// lane is a partition of a topic.
-type lane struct {
-	topic     string
-	partition int32
 }
 
 // line is a record that waits to be sorted.
@@ -40,7 +36,7 @@ type line struct {
 const heldBytes = 1 << 20
 
 func newOutput(out io.Writer, o *ScanOptions) *output {
-	p := &output{out: out, o: o, format: o.Format, latest: map[lane]int64{}}
+	p := &output{out: out, o: o, format: o.Format, latest: map[places.Place]int64{}}
 	if o.expands() {
 		p.expansion = &expansion{}
 	}
@@ -94,7 +90,7 @@ func (p *output) addLines(hits []hit, text []byte) error {
 	}
 	start := len(p.text)
 	for _, h := range hits {
-		at := lane{h.Topic, h.Partition}
+		at := places.Of(h.Topic, h.Partition)
 		p.latest[at] = max(p.latest[at], h.Timestamp)
 		p.held = append(p.held, line{p.latest[at], h.Partition, start, len(p.text) + h.end})
 		start = len(p.text) + h.end

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"slices"
 
+	"github.com/kscope/kscope/internal/base/places"
 	"github.com/kscope/kscope/internal/traffic/batch"
 	"github.com/kscope/kscope/record"
 )
@@ -18,34 +19,29 @@ type collector struct {
 	walker  *record.Walker
 	ascends bool
 	limit   int
-	latest  map[partition]int64 // the highest timestamp so far
+	latest  map[places.Place]int64 // the highest timestamp so far
 	hits    []*Hit
 	isFull  bool
 }
 
-type partition struct {
-	topic string
-	index int32
-}
-
 type place struct {
-	partition
-	offset int64
+	partition places.Place
+	offset    int64
 }
 
 // position is the place of a record in the list.
 type position struct {
-	partition
-	time   int64 // ascends in a partition, so that its order stays
-	offset int64
-	rank   int // negative if an earlier search has listed the record, since time depends on where a search begins
+	partition places.Place
+	time      int64 // ascends in a partition, so that its order stays
+	offset    int64
+	rank      int // negative if an earlier search has listed the record, since time depends on where a search begins
 }
 
 // Sink returns the sink for the batches of the search. It keeps the newest or the oldest records that a finder selects.
 func (s *Search) Sink(finder batch.Sink, oldest bool) batch.Sink {
 	c := &collector{
 		Sink: finder, search: s, walker: record.NewWalker(&s.owner.Codec.Records.Codecs),
-		ascends: oldest && !s.Follow, limit: s.Limit(), latest: map[partition]int64{},
+		ascends: oldest && !s.Follow, limit: s.Limit(), latest: map[places.Place]int64{},
 	}
 	if s.Follow {
 		c.limit = max(c.limit, matched)
@@ -61,16 +57,14 @@ func (c *collector) compare(a, b position) int {
 	if !c.ascends {
 		a, b = b, a
 	}
-	return cmp.Or(
-		cmp.Compare(a.time, b.time), cmp.Compare(a.topic, b.topic), cmp.Compare(a.index, b.index), cmp.Compare(a.offset, b.offset),
-	)
+	return cmp.Or(cmp.Compare(a.time, b.time), a.partition.Compare(b.partition), cmp.Compare(a.offset, b.offset))
 }
 
 // Add implements batch.Sink. It only copies the matches that can get into the list.
 func (c *collector) Add(all []batch.Batch) error {
 	var found []position
 	err := c.Find(all, func(p batch.Place) {
-		in := partition{p.Topic, p.Partition}
+		in := places.Of(p.Topic, p.Partition)
 		c.latest[in] = max(c.latest[in], p.Timestamp)
 		found = append(found, position{in, c.latest[in], p.Offset, c.search.ranks[place{in, p.Offset}]})
 	})
@@ -80,7 +74,7 @@ func (c *collector) Add(all []batch.Batch) error {
 	slices.SortFunc(found, c.compare)
 	best := found[:min(len(found), c.limit)]
 	slices.SortFunc(best, func(a, b position) int { return cmp.Compare(a.offset, b.offset) })
-	wanted := map[partition][]position{}
+	wanted := map[places.Place][]position{}
 	for _, p := range best {
 		wanted[p.partition] = append(wanted[p.partition], p)
 	}
@@ -98,8 +92,8 @@ func (c *collector) Add(all []batch.Batch) error {
 }
 
 // take copies the wanted records of a batch, removes them from the list of its partition, and returns their size.
-func (c *collector) take(b *batch.Batch, wanted map[partition][]position) (size int) {
-	in := partition{b.Topic, b.Partition}
+func (c *collector) take(b *batch.Batch, wanted map[places.Place][]position) (size int) {
+	in := places.Of(b.Topic, b.Partition)
 	next := wanted[in]
 	if len(next) == 0 || next[0].offset > b.LastOffset {
 		return 0

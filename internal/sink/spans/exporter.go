@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/kscope/kscope/internal/base/contain"
+	"github.com/kscope/kscope/internal/base/places"
 	"github.com/kscope/kscope/internal/row"
 	"github.com/kscope/kscope/internal/text/prose"
 	"github.com/kscope/kscope/internal/traffic"
@@ -63,18 +64,12 @@ const Needs = traffic.Bodies | traffic.Messages | traffic.Records
 // Needs implements traffic.Sink.
 func (e *Exporter) Needs() traffic.Need { return Needs }
 
-// place is a partition of a topic.
-type place struct {
-	topic     string
-	partition int
-}
-
 // Add sends the spans of an exchange.
 func (e *Exporter) Add(x *traffic.Event) error {
 	if x.Batches == 0 || e.settings.disabled {
 		return nil
 	}
-	var parts map[place]row.Part // only for exchanges with a context
+	var parts map[places.Place]row.Part // only for exchanges with a context
 	for _, response := range []bool{false, true} {
 		m := x.Message(response)
 		for i := range m.Partitions {
@@ -86,7 +81,7 @@ func (e *Exporter) Add(x *traffic.Event) error {
 			if parts == nil {
 				parts = partsOf(x)
 			}
-			common := partitionSpan(x, parts[place{x.TopicName(&m.Topics[p.Topic]), int(p.Index)}])
+			common := partitionSpan(x, parts[places.Of(x.TopicName(&m.Topics[p.Topic]), p.Index)])
 			for _, c := range contexts {
 				e.enqueue(common.under(c))
 			}
@@ -96,10 +91,10 @@ func (e *Exporter) Add(x *traffic.Event) error {
 }
 
 // partsOf returns for each partition the part with its records and the error of the response.
-func partsOf(x *traffic.Event) map[place]row.Part {
-	parts := map[place]row.Part{}
+func partsOf(x *traffic.Event) map[places.Place]row.Part {
+	parts := map[places.Place]row.Part{}
 	for _, p := range x.AllParts() {
-		at := place{p.Topic, p.Partition}
+		at := places.Of(p.Topic, int32(p.Partition))
 		if request := parts[at]; request.Records > 0 && p.Records == 0 {
 			request.Error = p.Error
 			p = request

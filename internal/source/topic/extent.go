@@ -7,12 +7,13 @@ import (
 	"time"
 
 	"github.com/kscope/kscope/internal/base/lists"
+	"github.com/kscope/kscope/internal/base/places"
 	"github.com/kscope/kscope/internal/traffic/batch"
 )
 
 // Extent has the start and end offsets of a partition.
 type Extent struct {
-	Part
+	places.Place
 	TopicID string      // "" for brokers before 2.8
 	Log     batch.Range // from the start to the high watermark
 	// At is the offset of the first record at or after a time, or the end if there is none.
@@ -22,22 +23,22 @@ type Extent struct {
 	Err     error // why the figures are unknown
 }
 
-// Logs are the extents for a Part.
+// Logs are the extents for a place.
 type Logs struct {
 	Extents []Extent
 	Err     error // why there are no extents
 }
 
-// Extents returns the start and end offsets for each Part, whose Partition can be All. It also looks up the offset for a time in
+// Extents returns the start and end offsets for each place, whose index can be All. It also looks up the offset for a time in
 // milliseconds since 1970, unless the time is negative. It reuses earlier Metadata; see Forget.
-func (c *Cluster) Extents(ctx context.Context, parts []Part, time int64) []Logs {
+func (c *Cluster) Extents(ctx context.Context, parts []places.Place, time int64) []Logs {
 	all := make([]Logs, len(parts))
 	chosen := make([][]*partition, len(parts))
 	if len(parts) == 0 {
 		return all
 	}
-	byTopic := lists.GroupBy(parts, func(p Part) string { return p.Topic })
-	names := lists.Map(byTopic, func(same []Part) string { return same[0].Topic })
+	byTopic := lists.GroupBy(parts, func(p places.Place) string { return p.Topic })
+	names := lists.Map(byTopic, func(same []places.Place) string { return same[0].Topic })
 	failure := c.resume(ctx, requested(strings.Join(names, ",")))
 	missing := map[string]error{}
 	var asked []*partition
@@ -49,7 +50,7 @@ func (c *Cluster) Extents(ctx context.Context, parts []Part, time int64) []Logs 
 		t, err := c.find(ctx, part.Topic, "Read")
 		missing[part.Topic] = err
 		if err == nil {
-			chosen[i], err = t.some(part.Partition)
+			chosen[i], err = t.some(part.Index)
 		}
 		all[i].Err = err
 		asked = append(asked, chosen[i]...)
@@ -67,7 +68,7 @@ func (c *Cluster) Extents(ctx context.Context, parts []Part, time int64) []Logs 
 	for i, some := range chosen {
 		all[i].Err = cmp.Or(all[i].Err, failure)
 		all[i].Extents = lists.Map(some, func(p *partition) Extent {
-			e := Extent{Part: p.part(), TopicID: p.topic.id, Log: p.log, At: p.log.To, Err: p.err}
+			e := Extent{Place: p.place(), TopicID: p.topic.id, Log: p.log, At: p.log.To, Err: p.err}
 			if offset, ok := search.found[p]; ok && offset >= 0 {
 				e.At = min(max(offset, p.log.From), p.log.To)
 			}

@@ -7,6 +7,7 @@ import (
 	"math"
 	"slices"
 
+	"github.com/kscope/kscope/internal/base/places"
 	"github.com/kscope/kscope/internal/node/fetch"
 	"github.com/kscope/kscope/internal/text/prose"
 	"github.com/kscope/kscope/internal/traffic/batch"
@@ -139,7 +140,7 @@ func (r *reader) omitOutdated(ctx context.Context, some []*partition) error {
 	r.Table.Keyless += table.keyless
 	r.Table.Spread += table.spread()
 	if r.Omitted == nil {
-		r.Omitted = map[Part]batch.Ranges{}
+		r.Omitted = map[places.Place]batch.Ranges{}
 	}
 	for i, offsets := range table.offsets() {
 		p := some[i]
@@ -154,7 +155,7 @@ func (r *reader) omitOutdated(ctx context.Context, some []*partition) error {
 		r.Table.Keys += kept.Len()
 		r.Total -= p.want.Len() - kept.Span().Len()
 		p.want = kept.Span()
-		r.Omitted[p.part()] = kept.Gaps(p.want)
+		r.Omitted[p.place()] = kept.Gaps(p.want)
 	}
 	return nil
 }

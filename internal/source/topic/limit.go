@@ -8,6 +8,7 @@ import (
 	"slices"
 
 	"github.com/kscope/kscope/internal/base/lists"
+	"github.com/kscope/kscope/internal/base/places"
 	"github.com/kscope/kscope/internal/node/fetch"
 	"github.com/kscope/kscope/internal/traffic/batch"
 )
@@ -115,14 +116,14 @@ func (r *reader) limit(ctx context.Context, some []*partition) (err error) {
 }
 
 // of returns a value that is the same for the lanes of a scope.
-func (s Scope) of(l *lane) Part {
+func (s Scope) of(l *lane) places.Place {
 	switch s {
 	case EachPartition:
-		return l.part()
+		return l.place()
 	case EachTopic:
-		return Part{Topic: l.topic.name}
+		return places.Place{Topic: l.topic.name}
 	}
-	return Part{}
+	return places.Place{}
 }
 
 // merge chooses the records of one scope.

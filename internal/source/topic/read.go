@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"github.com/kscope/kscope/internal/base/lists"
+	"github.com/kscope/kscope/internal/base/places"
 	"github.com/kscope/kscope/internal/node/fetch"
 	"github.com/kscope/kscope/internal/node/lookup"
 	"github.com/kscope/kscope/internal/text/prose"
@@ -15,12 +16,6 @@ import (
 
 // All means all partitions in Query.Partition, and all records in Query.Count.
 const All = -1
-
-// Part is a partition of a topic.
-type Part struct {
-	Topic     string
-	Partition int32
-}
 
 // Scope is the partitions that share the Count of a Query.
 type Scope int
@@ -41,9 +36,9 @@ type Query struct {
 	Ranges map[int32]batch.Range
 	// Parts is like Ranges for partitions of different topics, unless it is nil. Other partitions get no requests, and are missing
 	// from Result.Logs.
-	Parts map[Part]batch.Range
+	Parts map[places.Place]batch.Range
 	// Omitted leaves out some offsets of some partitions. It may be nil.
-	Omitted map[Part]batch.Ranges
+	Omitted map[places.Place]batch.Ranges
 	// Margin applies to a query for a single offset. It is the number of offsets before and after that offset that Result.EachAround
 	// reads.
 	Margin int64
@@ -173,7 +168,7 @@ func (r *reader) include(t *topic) error {
 	}
 	if r.Parts != nil {
 		some = lists.Where(some, func(p *partition) bool {
-			_, ok := r.Parts[p.part()]
+			_, ok := r.Parts[p.place()]
 			return ok
 		})
 	}
@@ -306,7 +301,7 @@ func (r *reader) locate(p *partition, start int64) {
 // rangeOf returns the offsets to which Parts or Ranges limit a partition.
 func (r *reader) rangeOf(p *partition) (_ batch.Range, isLimited bool) {
 	if r.Parts != nil {
-		return r.Parts[p.part()], true
+		return r.Parts[p.place()], true
 	}
 	return r.Ranges[p.index], len(r.Ranges) > 0
 }
@@ -375,7 +370,7 @@ func (r *reader) visible(all []batch.Batch) []batch.Batch {
 		case b.Fate == batch.Aborted && r.Committed:
 			r.Aborted += offsets
 		default:
-			if b.Omit(r.Omitted[Part{b.Topic, b.Partition}]) {
+			if b.Omit(r.Omitted[places.Of(b.Topic, b.Partition)]) {
 				kept = append(kept, b)
 			}
 		}

@@ -6,6 +6,7 @@ import (
 	"fmt"
 
 	"github.com/kscope/kscope/internal/base/lists"
+	"github.com/kscope/kscope/internal/base/places"
 	"github.com/kscope/kscope/internal/group"
 	"github.com/kscope/kscope/internal/traffic/batch"
 )
@@ -29,7 +30,7 @@ type queue struct {
 	estimate group.Estimate
 }
 
-func (q *queue) part() Part { return Part{q.Topic, q.Index} }
+func (q *queue) place() places.Place { return places.Of(q.Topic, q.Index) }
 
 // readShares sets the offsets of a share group: exactly from the log of the share coordinator, or else as bounds.
 func (k *Coordinator) readShares(ctx context.Context, g *Group) error {
@@ -111,7 +112,7 @@ func (k *Coordinator) estimate(ctx context.Context, c *Cluster, g *Group, all []
 // addEnds adds the offsets of some queues to their estimates, with the present ends of their logs.
 func (c *Cluster) addEnds(ctx context.Context, all []*queue) {
 	const anyEnd = 1 << 40 // the assumed length of a log whose end is unknown
-	for i, logs := range c.Extents(ctx, lists.Map(all, (*queue).part), -1) {
+	for i, logs := range c.Extents(ctx, lists.Map(all, (*queue).place), -1) {
 		q := all[i]
 		if logs.Err == nil && logs.Extents[0].Err == nil {
 			q.estimate = q.estimate.After(q.Offset, logs.Extents[0].Log.To)

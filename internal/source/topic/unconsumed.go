@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"github.com/kscope/kscope/internal/base/lists"
+	"github.com/kscope/kscope/internal/base/places"
 	"github.com/kscope/kscope/internal/group"
 	"github.com/kscope/kscope/internal/text/prose"
 	"github.com/kscope/kscope/internal/traffic/batch"
@@ -35,7 +36,7 @@ func (r *reader) selectGroup(ctx context.Context) error {
 	}
 	r.consumer = g
 	r.IsShared = g.Kind == group.Share
-	r.Omitted = map[Part]batch.Ranges{}
+	r.Omitted = map[places.Place]batch.Ranges{}
 	named := strings.Split(strings.ReplaceAll(r.Topic, " ", ""), ",")
 	isUnread := func(t *topic) bool { return !slices.Contains(topics, t.name) }
 	missing := r.Topic
@@ -70,7 +71,7 @@ func (r *reader) offsetNoun() string {
 func (r *reader) skipConsumed(p *partition) {
 	commit := r.consumer.Offsets[p.topic.name][p.index]
 	p.want.From = max(p.want.From, commit.Offset)
-	r.Omitted[p.part()] = commit.Finished
+	r.Omitted[p.place()] = commit.Finished
 }
 
 // noteCommits prints notes about the partitions in which the group's offset is missing, inexact, or outside of the log.

@@ -47,8 +47,6 @@ func (p *partition) String() string { return p.place().String() }
 
 func (p *partition) place() places.Place { return places.Of(p.topic.name, p.index) }
 
-func (p *partition) part() Part { return Part{p.topic.name, p.index} }
-
 func (p *partition) gap(offsets batch.Range) Gap {
 	return Gap{Topic: p.topic.name, Partition: p.index, Offsets: offsets}
 }
