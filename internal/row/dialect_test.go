@@ -77,6 +77,17 @@ func TestWordsOfSQL(t *testing.T) {
 	})
 }
 
+func TestPastedTextsStayTexts(t *testing.T) {
+	for _, text := range []string{
+		"op=c table=users", "size=5 color=red", `I like "it"`, "row[3]", "404 NOT FOUND", "name='bob'",
+		"time between calls", "file .env not found", "op in progress", "old.value", "version is null",
+	} {
+		if got, _, err := selected(text, []string{"other", text}); got != "1" || err != nil {
+			t.Errorf("%s selects %q; %v", text, got, err)
+		}
+	}
+}
+
 func TestPathsOfJQ(t *testing.T) {
 	checkSelections(t, orders, map[string]string{
 		"0": `.status == "PAID" and .total > 100 ¦ select(.id == 0) ¦ .paid ¦ .paid and .id < 5 ¦ .items[].price > 7 ¦ .items[0].price == 5 ¦ ."a b" == 1 ¦ ` +

@@ -316,6 +316,8 @@ func (f *Filter) expansion(text string, m []int) (string, error) {
 		return fmt.Sprintf("bodyTerm(%d)", len(f.terms)-1), err
 	case m[recordAt] >= 0 && strings.HasSuffix(text[:m[0]], ".") && !strings.HasSuffix(text[:m[0]], ".."):
 		return "", nil // it is a field of an element, as in any(value.items, .size > 3)
+	case m[recordAt] >= 0 && isOfRow(group(recordAt)) && indexFirst().MatchString(group(pathAt)):
+		return "", nil // a row is no list, so this is a pasted text
 	case m[recordAt] >= 0 && f.hasRecords:
 		f.fields = append(f.fields, parseRecordField(group(recordAt), group(pathAt)))
 		return fmt.Sprintf("recordField(%d)", len(f.fields)-1), nil

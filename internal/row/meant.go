@@ -17,6 +17,9 @@ func isOfRow(name string) bool { return name == "row" || name == "old" || name =
 // rowPath matches the beginning of a column of a row.
 var rowPath = lazy.Compile(`^(row|old)\.`)
 
+// indexFirst matches a path that begins with an index.
+var indexFirst = lazy.Compile(`^\[\d`)
+
 // lonePath matches a word that can also be a column which is true, as row.paid and jq's .paid are.
 var lonePath = lazy.Compile(`^(row|old|)((?:\.[\pL_][\pL\pN_-]*)+)$`)
 

@@ -143,14 +143,14 @@ func (t *translator) isMeant(left tokens, keyword, last token) bool {
 	isSpaced := keyword.from > left[len(left)-1].to
 	isWord := len(left) == 1 && !first.isQuoted() && !strings.Contains(first.text, ":")
 	switch {
-	case isWord && !isSpaced && (first.text == "size" || first.text == "op" && len(last.text) == 1): // such as the header op=c
+	case isWord && !isSpaced && (first.text == "size" || first.text == "op" && (len(last.text) == 1 || last.from > keyword.to)): // such as the header op=c
 		return false
 	case isWord && keyword.text == "is" && !recordPath().MatchString(first.text) && first.text[0] != '.': // such as "user is null" in a log
 	case t.hasField(left), first.isQuoted() && t.hasField(tokens{last}), recordPath().MatchString(last.text) && !last.is("key", "value", "op"):
 		return true
 	case !isWord:
 		return false
-	case isSpaced && (keyword.text == strings.ToUpper(keyword.text) || last.isQuoted()):
+	case isSpaced && (keyword.text == strings.ToUpper(keyword.text) || last.isQuoted() && strings.Contains(last.text, "%")):
 		return true
 	}
 	if t.Column == "" && (last.isQuoted() || keyword.is("IS") || last.isParenthesized()) {

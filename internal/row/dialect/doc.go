@@ -9,5 +9,5 @@
 // moved inwards to each comparison, which then also requires that its fields are there.
 //
 // A filter can also be words to search for, or a pasted text. So AND, OR and NOT count only in capitals, and other keywords in
-// lower case need a field or a quoted operand beside them. All other text stays as it is, to the byte.
+// lower case need a field or a pattern beside them. All other text stays as it is, to the byte.
 package dialect
