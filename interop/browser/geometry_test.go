@@ -41,12 +41,12 @@ const measure = `async isFirst => {
 	const textOf = e => { const range = new Range(); range.selectNodeContents(e); return [...range.getClientRects()].filter(r => r.width) };
 	const settled = () => new Promise(done => requestAnimationFrame(() => setTimeout(done)));
 
+	const views = [...document.querySelectorAll('.k-view')].filter(e => e.checkVisibility());
+	const isBrief = !!views[0].querySelector('.k-all');
 	if (document.documentElement.scrollWidth > innerWidth) faults.add('the page scrolls sideways');
 	const firstRows = [...document.querySelector('.k-grid').querySelectorAll('[data-off]')].filter(e => e.dataset.off < 48 && !e.dataset.space);
 	if (isFirst && !isBrief && !firstRows.every(e => inWindow(box(e)))) faults.add('the bytes are not on the first screen');
 
-	const views = [...document.querySelectorAll('.k-view')].filter(e => e.checkVisibility());
-	const isBrief = !!views[0].querySelector('.k-all');
 	for (const view of views) {
 		const [bytes, fields, grid] = ['.k-bytes', '.k-fields', '.k-grid'].map(s => view.querySelector(s));
 		if (overlap(box(bytes), box(fields))) faults.add('the bytes overlap the tree');
@@ -78,8 +78,8 @@ const measure = `async isFirst => {
 
 	for (const view of new Set([views[0], views.at(-1)])) {
 		const rows = () => [...view.querySelectorAll('[data-why]')].filter(e => e.checkVisibility());
-		if (!rows().length) kscope.fold.showAll(view.firstChild);
 		const leaves = () => rows().filter(row => !row.matches('.k-box') && row.dataset.end !== row.dataset.off);
+		if (!leaves().length) kscope.fold.showAll(view.firstChild);
 		const choices = {
 			first: () => leaves()[0],
 			deepest: () => leaves().reduce((a, b) => +b.dataset.depth > +a.dataset.depth ? b : a),

@@ -157,7 +157,8 @@
       if (fold.isBox(n)) n.el.setAttribute('aria-expanded', 'true');
       if (layerOf(n.el)) n.el.setAttribute('aria-description', layerOf(n.el));
     }
-    if (element.closest('[data-bytes-first]')) {
+    // Without fields in a body, the header is the subject.
+    if (element.closest('[data-bytes-first]') && s.leaves.some(n => n.el.matches('.k-request, .k-response'))) {
       for (const n of s.nodes) if (n.depth === 1 && ['frame', 'head'].includes(n.el.dataset.why)) s.setFolded(n, true);
     }
     // A brief view begins with its first field with a role.
