@@ -176,3 +176,17 @@ func TestUnjudgedRecordsAreCounted(t *testing.T) {
 		t.Errorf("words need no fields, but: %s", notes)
 	}
 }
+
+func TestPipesOfJQ(t *testing.T) {
+	checkSelections(t, orders, map[string]string{
+		"0":  `.items | map(.price) | add > 12 ¦ value.items | map(.price) | max > 7 ¦ .items[] | .n > 3 ¦ .coupon | not`,
+		"12": `.paid | not`,
+	})
+}
+
+func TestMembersOfAWholeValue(t *testing.T) {
+	got, notes, err := selected(`. | has("coupon")`, []string{`{"total":NaN,"coupon":null}`, `{"total":1}`, `{"coupon":`})
+	if got != "0" || !strings.Contains(notes, "1 of 3 records is not valid JSON") || err != nil {
+		t.Errorf("got %q with %q and %v, want the record with NaN, and a note about the broken one", got, notes, err)
+	}
+}

@@ -96,6 +96,9 @@ func (l lenient) comparison(node *ast.Node, op string, left, right ast.Node) {
 		return
 	}
 	l.keepDigits(&right)
+	if field := l.fieldOf(right); op == "in" && field != nil {
+		field.isContainer = true
+	}
 	f := l.filter
 	f.comparisons = append(f.comparisons, fieldComparison{op, l.sideOf(left), l.sideOf(right)})
 	ast.Patch(node, callOf("compareField", &ast.StringNode{Value: op}, left, right, &ast.IntegerNode{Value: len(f.comparisons) - 1}))

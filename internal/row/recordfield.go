@@ -54,6 +54,8 @@ type recordField struct {
 	name  string
 	steps []string
 	typed string // both, as the user has written them
+	// isContainer reports that the filter looks for a member in it, so that a whole key or value is no text.
+	isContainer bool
 }
 
 func parseRecordField(name, path string) recordField {
@@ -184,10 +186,17 @@ func (f *Filter) partOf(field *recordField) *content.Field {
 // the numbers of Protobuf's fields, and those in JSON that does not fit the schema.
 func (f *Filter) inside(part *content.Field, field *recordField) any {
 	steps := field.steps
-	if len(steps) == 0 {
+	if len(steps) == 0 && !field.isContainer {
 		return part.Any()
 	}
 	part = f.readable(part)
+	if len(steps) == 0 {
+		if !part.IsStructured() {
+			f.doubtPart(part, field.name == "key")
+		}
+		return part.Any()
+	}
+
 	outer, rest := part.At(steps)
 	v := descend(outer, rest)
 	if v != nil {

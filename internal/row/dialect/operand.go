@@ -32,7 +32,16 @@ var pipes = map[string]string{
 	"length": "(length($) ?? 0)", "ascii_downcase": "lower($)", "ascii_upcase": "upper($)", "tonumber": "float($)",
 	"add": "sum($)", "min": "min($)", "max": "max($)", "floor": "floor($)", "abs": "abs($)",
 	"test": "$ matches @", "startswith": "$ startsWith @", "endswith": "$ endsWith @", "contains": "$ contains @",
-	"has": "@ in $", "index": "@ in $", "any": "any($, @)", "all": "all($, @)",
+	"has": "@ in $", "index": "@ in $",
+}
+
+// formOf returns the translation of a function after a pipe, and whether it has one.
+func formOf(function token, hasArgument bool) (form string, ok bool) {
+	if hasArgument && slices.Contains(predicates, function.text) && function.text != "reduce" {
+		return function.text + "($, @)", true
+	}
+	form, ok = pipes[function.text]
+	return form, ok && hasArgument == strings.Contains(form, "@")
 }
 
 // predicates are the functions of filters whose last argument is about an element.
@@ -45,6 +54,12 @@ func (t *translator) operand(all tokens) {
 		return
 	}
 	for i := 0; i < len(all); i++ {
+		if all[i].text == "|" && i > 0 && i+1 < len(all) && isPath(all[i+1]) { // the path continues the one before the pipe
+			i++
+			t.isChanged = true
+			t.copy(all[i].from, all[i].to)
+			continue
+		}
 		if i > 0 {
 			t.copy(all[i-1].to, all[i].from)
 		}
@@ -57,12 +72,17 @@ func (t *translator) operand(all tokens) {
 	}
 }
 
+// isPath reports whether a token is a path of jq.
+func isPath(word token) bool {
+	return word.text[0] == '.' && word.text != "." && pathStart().MatchString(word.text)
+}
+
 // lastPipe returns the position of the last pipe into a function of jq, or -1.
 func lastPipe(all tokens) int {
 	for i := len(all) - 2; i > 0; i-- {
-		form, isKnown := pipes[all[i+1].text]
 		hasArgument := i+2 < len(all) && all[i+2].isParenthesized()
-		if isKnown && all[i].text == "|" && hasArgument == strings.Contains(form, "@") && (!hasArgument || all[i+2].inner != nil) {
+		_, isKnown := formOf(all[i+1], hasArgument)
+		if isKnown && all[i].text == "|" && (!hasArgument || all[i+2].inner != nil) {
 			return i
 		}
 	}
@@ -70,7 +90,7 @@ func lastPipe(all tokens) int {
 }
 
 func (t *translator) pipe(input tokens, function token, rest tokens) {
-	form := pipes[function.text]
+	form, _ := formOf(function, len(rest) > 0 && rest[0].isParenthesized())
 	var argument tokens
 	if strings.Contains(form, "@") {
 		argument, rest = rest[0].inner, rest[1:]

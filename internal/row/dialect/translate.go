@@ -81,6 +81,15 @@ func (t *translator) whole(all tokens) {
 
 // condition translates conditions with their logical operators, or their negation.
 func (t *translator) condition(all tokens, isNegated bool) {
+	if len(all) == 3 && isPath(all[0]) && all[1].text == "|" && all[2].text == "not" { // for jq, only null and false are false
+		t.write("(")
+		t.operand(all[:1])
+		t.write(" == null || ")
+		t.operand(all[:1])
+		t.write(" == false)")
+		return
+	}
+
 	if n := len(all); n > 2 && all[n-2].text == "|" && all[n-1].text == "not" {
 		t.write("!(")
 		t.condition(all[:n-2], false)
