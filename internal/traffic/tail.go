@@ -1,6 +1,7 @@
 package traffic
 
 import (
+	"strings"
 	"time"
 
 	"github.com/kscope/kscope/internal/value/format"
@@ -45,17 +46,28 @@ type Tail struct {
 	Aborts   int64      `json:"aborts,omitzero"`
 	Aborted  []Marked   `json:"aborted,omitempty"`
 	Restarts []Restarts `json:"restarts,omitempty"`
+	// Transactions counts those that have ended in the partition with most of them. Older saved checks lack it.
+	Transactions Outcomes `json:"transactions,omitzero"`
 	// Producers is the number of recent producer ids without transactions. Brief has a write for each one that has
 	// begun and ended at once.
 	Producers int64 `json:"producers,omitzero"`
 	Brief     Pace  `json:"brief,omitzero"`
 }
 
+// IsHeartbeat reports whether the name of a topic says that its records only show that their writer is alive.
+func IsHeartbeat(topic string) bool { return strings.Contains(topic, "heartbeat") }
+
 // Remains counts what compaction has left in the sample of a Tail.
 type Remains struct {
 	Offsets int64 `json:"offsets,omitzero"` // that the sample covers, with those of markers and aborted records
 	Records int64 `json:"records,omitzero"` // at these offsets
 	Keys    int64 `json:"keys,omitzero"`    // different ones among them
+}
+
+// Outcomes counts transactions by their ends.
+type Outcomes struct {
+	Committed int64 `json:"committed,omitzero"`
+	Aborted   int64 `json:"aborted,omitzero"`
 }
 
 // Shape describes the batches of a Tail as a broker checks them. Sizes are after compression.

@@ -49,7 +49,7 @@ func (p *Pipeline) printShort(to *term.Screen) (err error) {
 	urgent, notices := finding.Urgent(all)
 	own, others := p.Report.SetAside(urgent)
 	out.Short(own)
-	out.Lines(hasTable && own == nil && !hasFacts, report.Sentences(v.Limits)...)
+	out.Lines(hasTable && own == nil && !hasFacts, report.Sentences(append(report.Silences(notices), v.Limits...))...)
 	if others != "" {
 		if p.app.RepeatsGroup() {
 			others += " --explain" // its short form would be this one again
@@ -182,10 +182,10 @@ func (p *Pipeline) printFacts(out *finding.Printer) bool {
 			return false
 		}
 		s.Facts = dossier.Short(s.Facts, s.HasProblem)
-		s.History = dossier.ShortHistory(s.History, s.HasProblem)
+		s.History = dossier.ShortHistory(s.History)
 	}
 	lines := lists.Map(s.Facts, func(f dossier.Fact) finding.Line {
-		if f.Kind != dossier.Log {
+		if f.Kind != dossier.Log && f.Kind != dossier.Read {
 			f.Text += "."
 		}
 		return finding.Line{Label: words.Capital(string(f.Kind)), Text: f.Text}

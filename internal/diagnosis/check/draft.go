@@ -30,6 +30,7 @@ type Draft struct {
 	Clause     finding.Phrase // see Explain
 	NamesCause bool
 	IsTimed    bool
+	IsSilence  bool
 	IsWhole    bool // a stop that is over has had all partitions of its flow in which records waited
 
 	IsAftermath   bool // see finding.Flow

@@ -14,8 +14,6 @@ import (
 type Line struct {
 	Event        // of a summary, only Kind, At and Until are set
 	Text  string // a sentence without a full stop
-	// IsUnusual reports that a healthy group which has only started has no such line.
-	IsUnusual bool
 
 	steps int // of the sequence whose repeats it summarizes
 }
@@ -73,8 +71,7 @@ func Summarize(all []Event) (lines []Line) {
 	for len(all) > 0 {
 		length, times := cycleAt(all)
 		for _, e := range all[:length] {
-			isStart := e.Kind == Joined || e.Kind == Rebalanced || e.Kind == Began || e.Kind == Cut
-			lines = append(lines, Line{Event: e, Text: e.text(), IsUnusual: !isStart})
+			lines = append(lines, Line{Event: e, Text: e.text()})
 		}
 		if times > 1 {
 			lines = append(lines, repeatsLine(all[length:length*times], length))
@@ -126,9 +123,8 @@ func repeatsLine(all []Event, length int) Line {
 	if last.Kind.IsOfMembers() && last.Size > 0 {
 		text += "; it then had " + prose.Count(last.Size, "member")
 	}
-	isStart := length == 1 && last.Kind == Joined
 	e := Event{Kind: Repeated, At: first.At, Bound: first.Bound, Until: last.At}
-	return Line{Event: e, Text: text, IsUnusual: !isStart, steps: length}
+	return Line{Event: e, Text: text, steps: length}
 }
 
 // Shorten keeps some of the first and of the last lines, and puts one line in the place of the others.

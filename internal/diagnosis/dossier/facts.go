@@ -23,7 +23,8 @@ const (
 	Config Kind = "config"
 	Access Kind = "access"
 	Record Kind = "record"
-	Log    Kind = "log" // it quotes a line, which can have the contents of records
+	Read   Kind = "read" // it is a command that reads the records of the fact before it
+	Log    Kind = "log"  // it quotes a line, which can have the contents of records
 )
 
 // Weight is how unusual a fact is.
@@ -60,6 +61,8 @@ func Of(q *check.Pass, s *Subject) []Fact {
 	t := &sheet{q: q, Subject: s}
 	t.addAccess()
 	t.addSettings()
+	t.addGroups()
+
 	t.addTopicConfigs()
 	t.addRecords()
 	t.addLog()

@@ -39,15 +39,12 @@ func TestMissingTransactionalIDComesFirst(t *testing.T) {
 	}
 }
 
-func TestHistoryIsShortUnlessSomethingIsUnusual(t *testing.T) {
+func TestHistoryEndsWithThePresentMembers(t *testing.T) {
 	q := state.Pass(t, "asked", "tool metadata orders", "tool members app=orders/0")
 	joined := chronicle.Event{Kind: chronicle.Joined, At: state.At(-60), Joined: []chronicle.Member{{Name: `"app"`}}, Size: 1}
 	s := &Subject{Groups: q.Groups(), Events: map[string][]chronicle.Event{"billing": {joined}}}
-	if got := ShortHistory(History(q, s), false); got != nil {
-		t.Errorf("a group that has only started has %+v", got)
-	}
 	s.Events["billing"] = append(s.Events["billing"], chronicle.Event{Kind: chronicle.Deleted, At: state.At(-30), Topic: "orders"})
-	got := strings.Join(lists.Map(ShortHistory(History(q, s), false), func(l chronicle.Line) string { return l.Text }), "\n")
+	got := strings.Join(lists.Map(ShortHistory(History(q, s)), func(l chronicle.Line) string { return l.Text }), "\n")
 	if want := "A member joined (\"app\")\nIts offset was deleted in orders/0\nIt has \"app\" at "; !strings.HasPrefix(got, want) {
 		t.Errorf("got\n%s\nwant it to begin with\n%s", got, want)
 	}

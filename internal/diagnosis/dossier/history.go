@@ -30,12 +30,9 @@ func History(q *check.Pass, s *Subject) []chronicle.Line {
 	return all
 }
 
-// ShortHistory returns the lines of the short form. A subject without a problem only has them if one is unusual.
-func ShortHistory(all []chronicle.Line, hasProblem bool) []chronicle.Line {
+// ShortHistory returns the lines of the short form.
+func ShortHistory(all []chronicle.Line) []chronicle.Line {
 	const most = 7
-	if !hasProblem && !slices.ContainsFunc(all, func(l chronicle.Line) bool { return l.IsUnusual }) {
-		return nil
-	}
 	return chronicle.Shorten(all, 0, most)
 }
 
@@ -78,7 +75,7 @@ func presentMembers(q *check.Pass, g *model.Group) []chronicle.Line {
 			text += " (" + library.Name() + ")"
 		}
 		e := chronicle.Event{Kind: chronicle.Present, At: q.Now, Size: len(members)}
-		return chronicle.Line{Event: e, Text: text, IsUnusual: len(kinds) > 1}
+		return chronicle.Line{Event: e, Text: text}
 	})
 }
 

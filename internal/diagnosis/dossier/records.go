@@ -23,6 +23,8 @@ func (t *sheet) addRecords() {
 	for _, name := range t.Topics {
 		t.addNewest(signs.TailOf(t.q, name))
 		t.addRemains(signs.TailOf(t.q, name))
+		t.addAborts(signs.TailOf(t.q, name))
+		t.addFewKeys(signs.TailOf(t.q, name))
 	}
 }
 
@@ -103,6 +105,24 @@ func (t *sheet) addRemains(tail *traffic.Tail) {
 	isNamed := slices.ContainsFunc(t.q.NamedTopics, func(pattern string) bool { return signs.Matches(pattern, []string{tail.Topic}) })
 	t.add(Record, weightIf(isNamed, Chosen), "%s is compacted: a sample of %s still has %s with %s",
 		words.Name(tail.Topic), words.Count(r.Offsets, "offset"), words.Count(r.Records, "record"), words.Count(r.Keys, "key"))
+}
+
+// addAborts adds how many of the sampled transactions were aborted.
+func (t *sheet) addAborts(tail *traffic.Tail) {
+	if x := tail.Transactions; x.Aborted > 0 {
+		t.add(Record, Odd, "In %s, producers aborted %s of the newest %s; only isolation.level=read_committed hides their records",
+			words.Name(tail.Topic), words.Number(x.Aborted), words.Count(x.Aborted+x.Committed, "transaction"))
+	}
+}
+
+// addFewKeys adds that the same few keys recur in a sample, as when records go round.
+func (t *sheet) addFewKeys(tail *traffic.Tail) {
+	const recordsPerKey = 20
+	k := tail.Keys
+	if k.Distinct > 0 && !tail.Shape.Keyless && !tail.Compacts && k.Keyed >= recordsPerKey*k.Distinct {
+		t.add(Record, Chosen, "The newest records in %s have only %s; the most frequent one has %s of %s in partition %d",
+			words.Name(tail.Topic), words.Count(k.Distinct, "key"), words.Number(k.Top), words.Number(k.Keyed), k.Busiest)
+	}
 }
 
 // addLog adds the last lines that name a group or a topic, or else the very last one.

@@ -144,6 +144,8 @@ type Heading struct {
 	// Leads reports that the finding, if it is the root of an incident, is a better title than its effects, as a broker
 	// that is down is. [Incident.Lead] has the exception for damage.
 	Leads bool
+	// IsSilence reports a topic that has got no record since First, after a steady rhythm. The short form names it.
+	IsSilence bool
 }
 
 // Flow describes the state that package flow has found for the group of a finding.

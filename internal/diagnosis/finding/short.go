@@ -185,7 +185,10 @@ func (in *telling) further() (sentences []string) {
 		case isNewKindOfLoss:
 			losses = append(losses, f.Rule)
 			sentences = append(sentences, "Also: "+f.headline()+".")
+		case slices.Contains(in.causes, f) && f.Subject.Connector != "" && in.lead.NamesCause:
+			sentences = append(sentences, strings.TrimSpace("Its "+f.headline()+". "+f.Excerpt.Text))
 		case isOfGroupOrConnector && f.name() != in.lead.name() && f.name() != in.origin.name():
+
 			subjects = lists.AppendNew(subjects, f.name())
 		case f.Rule == in.origin.Rule && in.origin.isInOtherPartition(f):
 			places = append(places, f.Subject.Topic+"/"+f.Subject.Partition.String())
@@ -254,11 +257,24 @@ func (in *telling) addCommands(b *Block) {
 	case in.IsOver(): // nothing is left to repair
 	case m.Command != "":
 		b.Lines = append(b.Lines, Line{Label: m.Label, Text: m.Command, Comment: "a preview; " + m.Risk, isCommand: true})
+		addRepairs(b, in.restarts(), 1)
 	default:
-		repairs := lists.Where(in.origin.Commands, Command.isRepair)
-		for _, c := range repairs[:min(len(repairs), room-len(looks))] {
-			b.Lines = append(b.Lines, Line{Label: Run, Text: c.Text, Comment: c.Risk})
-		}
+		addRepairs(b, slices.Concat(in.origin.Commands, in.restarts()), room-len(looks))
+	}
+}
+
+// restarts returns the commands of the connectors among the causes that the headline leaves out. A task that has failed stays
+// failed after any other repair.
+func (in *telling) restarts() []Command {
+	failed := lists.Where(in.causes, func(f *Finding) bool { return f != in.origin && f.Subject.Connector != "" })
+	return lists.Flat(failed, func(f *Finding) []Command { return f.Commands })
+}
+
+// addRepairs adds up to a number of the commands that change something.
+func addRepairs(b *Block, all []Command, most int) {
+	repairs := lists.Where(all, Command.isRepair)
+	for _, c := range repairs[:min(len(repairs), most)] {
+		b.Lines = append(b.Lines, Line{Label: Run, Text: c.Text, Comment: c.Risk})
 	}
 }
 

@@ -2,6 +2,7 @@ package finding
 
 import (
 	"fmt"
+	"hash/maphash"
 	"time"
 )
 
@@ -11,6 +12,9 @@ type Logged struct {
 	Line int // the first line that shows the problem
 	// Groups are the words that the last lines of the file, whatever they are about, have in the place of a group.
 	Groups []string
+	// Words are all words of those lines, among which can be the name of a client or a topic.
+	Words Words
+
 	// Brief replaces the evidence in the short form. It is nil for an error without a known cause.
 	Brief  *Brief
 	Values Values
@@ -52,6 +56,17 @@ type Values struct {
 	HasWorked    bool // the client had worked for a while before the problem
 	HasCeased    bool // the log goes on without the problem for longer than it took to recur
 }
+
+// Words is a set of words. It only keeps their hashes, because any word of a log can be a secret.
+type Words map[uint64]bool
+
+var wordSeed = maphash.MakeSeed()
+
+// Add adds a word.
+func (w Words) Add(word []byte) { w[maphash.Bytes(wordSeed, word)] = true }
+
+// Has reports whether a word was added.
+func (w Words) Has(word string) bool { return w[maphash.String(wordSeed, word)] }
 
 // Record is the place of a record.
 type Record struct {

@@ -68,6 +68,7 @@ func (f *item) finding(q *check.Pass) *finding.Finding {
 	out.Flow.IsHalt = !f.halt().IsZero()
 	out.Flow.IsStanding = f.Standing != nil && f.Standing.IsStanding() || f.Story.Is(episode.Stop)
 	followsStop := f.IsAftermath || f.Standing != nil && f.Standing.FollowsStop()
+	out.IsSilence = f.IsSilence
 	out.Flow.IsAftermath = followsStop && !f.NamesCause
 	if f.parent != nil && !recordEffects.selects(f.root()) {
 		out.DropLeads()

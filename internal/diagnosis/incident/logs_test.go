@@ -133,10 +133,13 @@ func TestStopQuotesAnUnknownErrorThatBeganWithIt(t *testing.T) {
 	vary(t, func() {
 		stops = []finding.Finding{stopOf("billing")}
 		logged = finding.Finding{Rule: finding.UnexplainedError, Severity: finding.Notice, Log: finding.Logged{File: "app.log", Line: 1}}
+		logged.Log.Words = finding.Words{}
+		logged.Log.Words.Add([]byte("orders"))
 		logged.Log.Values = finding.Values{Error: "KeyError: 'total'", Seen: "app.log has it once.", Age: time.Minute}
 	}, func() any {
 		return WithLogs(q, forest.Of(stops...), forest.Of(logged))[0].Root().Excerpt.Text == "> KeyError: 'total'"
 	}, "true", variants{
+		"false: it names nothing of it": func() { logged.Log.Words = nil },
 		"false: it is far older":        func() { logged.Log.Values.Age = time.Hour },
 		"true: it has ended the run":    func() { logged.Log.Values.Age, logged.Log.Values.IsFatal = time.Hour, true },
 		"false: two groups stand":       func() { stops = append(stops, stopOf("audit")) },

@@ -11,6 +11,8 @@ import (
 	"github.com/kscope/kscope/internal/base/lists"
 	"github.com/kscope/kscope/internal/diagnosis/check"
 	"github.com/kscope/kscope/internal/diagnosis/finding"
+	"github.com/kscope/kscope/internal/diagnosis/model"
+	"github.com/kscope/kscope/internal/diagnosis/signs"
 )
 
 // This file decides to which group, and to which of its stops, an error in a log belongs.
@@ -78,7 +80,8 @@ func quoteInStop(q *check.Pass, all finding.Incidents, own *finding.Incident) bo
 		if named != nil && !slices.Contains(named, f.Subject.Group) {
 			return false // the log belongs to another group, which may work well
 		}
-		isOfGroup := slices.Contains(bareStops, f.Rule) && agree(f.Subject.Group, logged.Subject.Group)
+		isOfGroup := slices.Contains(bareStops, f.Rule) && agree(f.Subject.Group, logged.Subject.Group) && isLogOf(q, logged, f)
+
 		isUnexplained := in.Severity() > finding.Notice && (lacksCause(in) || f.Offset != nil)
 		hasBegunWithIt := v.IsFatal || v.Age <= q.Now.Sub(cmp.Or(in.Course.History.Start, f.Onset.Time))+recoveryTime
 		hasEndedWithIt := !in.IsOver() || (v.IsFatal || hasLasted(f, v.Span)) && !isSuperseded(in, all)
@@ -107,6 +110,21 @@ func quoteInStop(q *check.Pass, all finding.Incidents, own *finding.Incident) bo
 	}
 	join(stops[0], f, own)
 	return true
+}
+
+// isLogOf reports whether a log belongs to the group of a stop: the user has named that group, or the log names the group, one of
+// its clients or its topic.
+func isLogOf(q *check.Pass, logged, stop *finding.Finding) bool {
+	group := stop.Subject.Group
+	isNamed := slices.ContainsFunc(q.Named, func(pattern string) bool { return signs.Matches(pattern, []string{group}) })
+	if isNamed || logged.Subject.Group == group || isNamedAfter(logged.Log.File, group) {
+		return true
+	}
+	names := append(stop.Topics(), group)
+	if g := q.Group(group); g != nil {
+		names = append(names, lists.Map(signs.Members(g), (*model.Member).Name)...)
+	}
+	return slices.ContainsFunc(names, logged.Log.Words.Has)
 }
 
 // hasLasted reports whether a stop was about as long as the span of an error. That can be shorter by the pauses between restarts.

@@ -39,6 +39,7 @@ type entry struct {
 	record    []byte // the first line that names one, or else the last that may
 
 	reason      []byte   // the deepest exception, or else the first line
+	wrapper     []byte   // the reason before that
 	reasonLine  int      // its number in the entry
 	reasonKnown bool     // it has a phrase
 	activity    *pattern // the code that is nearest to it
@@ -54,7 +55,7 @@ type entry struct {
 }
 
 // sign is a set of events that the marks of an entry show.
-type sign uint16
+type sign uint32
 
 const (
 	isRetried sign = 1 << iota // the client repeats the entry as long as its problem lasts
@@ -67,11 +68,13 @@ const (
 	isNode
 	isNodeUp
 	isVersion
-	isAdmin    // an admin client has written the entry, and returns the error to its caller
-	isLaunch   // of a process that need not log when it is ready
-	isStart    // of one that does
-	isReady    // its start has succeeded
-	isFatal    // it ends with an error
+	isAdmin  // an admin client has written the entry, and returns the error to its caller
+	isLaunch // of a process that need not log when it is ready
+	isStart  // of one that does
+	isReady  // its start has succeeded
+	isFatal  // it ends with an error
+	isExit   // it has ended with an error, which is in the entry before
+
 	isResponse // it has an error code of normal operation; no mark shows this
 )
 
@@ -80,7 +83,7 @@ func signOf(subject string) sign {
 	// The subjects are in the order of the constants.
 	subjects := []string{
 		"retry", "working", "authenticated", "producer-start", "stop", "bootstrapped", "connected", "node", "node-up", "version",
-		"admin", "launch", "start", "ready", "fatal",
+		"admin", "launch", "start", "ready", "fatal", "exit",
 	}
 	if i := slices.Index(subjects, subject); i >= 0 {
 		return 1 << i
@@ -148,6 +151,9 @@ func (e *entry) add(text []byte, lvl level, at Position) {
 	e.announces = bytes.HasSuffix(text, []byte(":"))
 	switch {
 	case e.lines == 1, hasPrefix(text, "Caused by"), hasPrefix(text, "---> "), isException(text):
+		if e.lines > 1 {
+			e.wrapper = append(e.wrapper[:0], e.reason...)
+		}
 		e.setReason(text)
 	case e.awaitsMessage() && !e.traceback && !isFrame(text):
 		e.setReason(slices.Concat(e.reason, []byte(" "), text))
@@ -436,6 +442,6 @@ func (l *Log) endEntry() {
 	l.noteUnknown(now)
 	*e = entry{
 		platforms: e.platforms[:0], record: e.record[:0], clues: e.clues[:0], codes: e.codes[:0],
-		raw: e.raw, head: e.head, first: e.first, reason: e.reason,
+		raw: e.raw, head: e.head, first: e.first, reason: e.reason, wrapper: e.wrapper[:0],
 	}
 }

@@ -51,7 +51,7 @@ func (r *Report) Incidents() finding.Incidents {
 		all = append(all, f)
 	}
 	for _, f := range all {
-		f.Log.Groups = r.groups[f.Log.File]
+		f.Log.Groups, f.Log.Words = r.groups[f.Log.File], r.words[f.Log.File]
 	}
 	incidents := finding.Trees(all...)
 	for _, in := range incidents {

@@ -14,6 +14,8 @@ import (
 
 // history has the events of a file that change the meaning of its other lines.
 type history struct {
+	lastFailure *spell // of the last entry with an error
+
 	file       string
 	start, end moment // the first and the latest entry with a time
 
@@ -82,6 +84,7 @@ func (h *history) pass(e *entry, now moment) {
 func (h *history) note(e *entry, p party, now event) {
 	h.noteSuccess(e, p, now)
 	h.noteRun(e, p, now)
+	h.noteExit(e, now)
 	if p.hasID() && len(h.brokers)+len(h.ids) < maxPeers {
 		h.brokers[p.node] = true
 		if p.addr != "" {

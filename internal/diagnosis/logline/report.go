@@ -18,11 +18,12 @@ import (
 type Report struct {
 	Problems []Problem // what ended a process first, causes before their effects, and those that last before those that are over
 	Lines    int
-	Last     []string            // the result of Log.Last, if the caller has added it
-	groups   map[string][]string // by files; see finding.Logged
-	Entries  int                 // lines with their stack traces
-	Notable  int                 // entries with an exception, or without a level below WARN
-	Routine  int                 // entries that were left out because they are part of normal operation
+	Last     []string                 // the result of Log.Last, if the caller has added it
+	groups   map[string][]string      // by files; see finding.Logged
+	words    map[string]finding.Words // of the last lines of each file
+	Entries  int                      // lines with their stack traces
+	Notable  int                      // entries with an exception, or without a level below WARN
+	Routine  int                      // entries that were left out because they are part of normal operation
 	// Unexplained counts the errors and exceptions that are not among the problems.
 	Unexplained int
 	Unknown     []Unknown // the different ones among them, up to MaxUnknown
@@ -338,7 +339,7 @@ func (l *Log) problem(t *tally, addr string) Problem {
 	c, hasCause := l.causes.ByID(t.cause)
 	p := Problem{ID: c.ID, Title: c.Title, Found: withoutLengths(cmp.Or(t.clue.detail.found, t.clue.found)),
 		Line: withoutLengths(t.clue.line), Doubt: t.doubt, IsGuess: t.isGuess, Exception: t.exception,
-		Harmless: !t.isGuess && (c.Harmless || t.isHarmlessLine()),
+		Harmless: !t.isGuess && t.fatal == nil && (c.Harmless || t.isHarmlessLine()),
 		Count:    t.count - t.echoes, First: t.first, Time: t.time, Library: t.likelyLibrary(), Topics: t.topics, Groups: t.groups,
 		Record: t.record, Before: t.clue.before, Interval: t.interval(), IsFatal: t.fatal != nil,
 		isCertain: t.isCertain || t.isPersistent() || t.fatal != nil && t.doubt == onlyFailed}
@@ -359,7 +360,12 @@ func (l *Log) problem(t *tally, addr string) Problem {
 	if hasCause {
 		l.addCause(&p, t, c, addr)
 	}
+	if p.IsFatal && l.isMinor(t) {
+		p.Remedy = "The application has ended at an error that passes by itself. Let it retry after that error."
+		p.fix = p.Remedy
+	}
 	p.Reason = l.reasonOf(t, &p)
+
 	if p.Reason != "" && hasCause {
 		p.Doubt, p.Exception = strings.TrimSpace(p.Doubt+" "+otherReason), ""
 	}

@@ -54,6 +54,13 @@ func (h *history) noteRun(e *entry, p party, now event) {
 	}
 }
 
+// noteExit makes the last failure fatal if an entry says that its process has ended right after it.
+func (h *history) noteExit(e *entry, now event) {
+	if s := h.lastFailure; e.shows&isExit != 0 && s != nil && now.isNear(s.ended.moment, burstGap, fewEntries) {
+		s.isFatal = true
+	}
+}
+
 // beside returns the last of some events before an entry, and the first from it on. Either can be missing.
 func beside(all []event, m moment) (before, after event) {
 	i := sort.Search(len(all), func(i int) bool { return all[i].order >= m.order })
@@ -146,7 +153,7 @@ func (t *tally) lacksReason() bool {
 func (l *Log) noteFatal(all []*tally, r *Report) {
 	for _, t := range all {
 		end := t.fatalEnd()
-		if end == nil || t.episodes != nil || !l.canBeFatal(t) {
+		if end == nil || t.episodes != nil || t.state == finding.Over {
 			continue
 		}
 		culprit := t

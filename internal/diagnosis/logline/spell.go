@@ -83,6 +83,10 @@ func (l *Log) addToSpell(t *tally, c *clue, p party, now event) *spell {
 	s.level, s.rank = max(s.level, l.entry.level), max(s.rank, c.symptom.Rank)
 	s.isAside = s.isAside && (c.inEntry > 1 || c.symptom.Error != "")
 	s.isFatal = s.isFatal || l.entry.shows&isFatal != 0
+	if l.entry.level >= failure || l.entry.exception {
+		l.history.lastFailure = s
+	}
+
 	return s
 }
 

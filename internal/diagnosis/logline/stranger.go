@@ -115,7 +115,7 @@ func (l *Log) strangerOf(c *clue, p *party) stranger {
 	}
 	addr := failedAddress(c.context, c.found)
 	if addr == "" && c.inEntry > 1 {
-		addr = failedAddress(string(masked(e.first)), "")
+		addr = cmp.Or(failedAddress(string(masked(e.first)), ""), failedAddress(string(masked(e.wrapper)), ""))
 	}
 	isBroker := e.isOfConnection(*p) || l.history.brokerAddrs.has(addr) || addr == "" && e.broker
 	if !isBroker {

@@ -65,6 +65,7 @@ type JobStatus struct {
 	// cluster has them.
 	Outages []JobOutage
 	Topics  []string
+	Pauses  []JobPause // the last ones
 
 	offset int64
 }
@@ -201,6 +202,7 @@ func (c *Cluster) status(x *exchange, t *Topic, r *record.Record, offset int64) 
 	default:
 		s.Failure = Value[time.Time]{}
 	}
+	s.followPauses()
 	if c.Asked {
 		s.followOutages()
 	}
@@ -276,6 +278,7 @@ func (s *sizes) jobs(all map[Job]*JobStatus) {
 		s.evidence(&j.Failures)
 		bounded.Slice(s.Meter, j.Topics)
 		s.Text(j.Topics...)
+		bounded.Slice(s.Meter, j.Pauses)
 		bounded.Slice(s.Meter, j.Outages)
 		for _, o := range j.Outages {
 			s.Text(o.Worker, o.Trace)

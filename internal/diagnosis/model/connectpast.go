@@ -8,7 +8,7 @@ import (
 	"github.com/kscope/kscope/record"
 )
 
-// The bounds of JobStatus.Outages and JobStatus.Topics.
+// The bounds of JobStatus.Outages, JobStatus.Pauses and JobStatus.Topics.
 const maxJobOutages, maxJobTopics = 32, 1000
 
 // JobOutage is the time from the failure of a job until it runs again or is deleted. It has no end before that.
@@ -28,6 +28,35 @@ func (s *JobStatus) followOutages() {
 	case !isOpen && s.Failure.Known():
 		o := JobOutage{Job: s.Job, Period: Period{From: s.Since}, Worker: s.Worker, Trace: s.Trace}
 		s.Outages = append(slices.Delete(s.Outages, 0, max(len(s.Outages)+1-maxJobOutages, 0)), o)
+	}
+}
+
+// JobPause is a time in which a job was PAUSED or STOPPED. It has no end while that lasts.
+type JobPause struct {
+	Period
+	IsStopped bool // its tasks were shut down
+}
+
+// Word returns "paused" or "stopped".
+func (p JobPause) Word() string {
+	if p.IsStopped {
+		return "stopped"
+	}
+	return "paused"
+}
+
+// followPauses begins or ends a pause after a new status. A job stays paused while it moves to another worker.
+func (s *JobStatus) followPauses() {
+	last := len(s.Pauses) - 1
+	isOpen := last >= 0 && s.Pauses[last].To.IsZero()
+	isHeld, isStopped := s.State == "PAUSED" || s.State == "STOPPED", s.State == "STOPPED"
+	switch {
+	case isHeld && isOpen:
+		s.Pauses[last].IsStopped = isStopped
+	case isHeld:
+		s.Pauses = append(slices.Delete(s.Pauses, 0, max(len(s.Pauses)+1-maxJobOutages, 0)), JobPause{Period{From: s.Since}, isStopped})
+	case isOpen && s.State != "UNASSIGNED":
+		s.Pauses[last].To = Later(s.Pauses[last].From, s.Since)
 	}
 }
 

@@ -51,14 +51,15 @@ type FormerWork struct {
 	changed  time.Time // the members, for the last time
 	joins    []time.Time
 	topics   []string
-	assigned map[string][]Place // to the id of each member, by the last complete rebalance
-	stored   map[Place]int64    // the time of the last commit, in milliseconds
+	assigned map[string][]Place     // to the id of each member, by the last complete rebalance
+	stored   map[Place]int64        // the time of the last commit, in milliseconds
+	first    map[Place]traffic.Mark // the first commit; only if the history is complete
 
 	until time.Time // the end of the history
 }
 
 func formerWork(old *Group, past *traffic.GroupHistory) *FormerWork {
-	w := &FormerWork{assigned: map[string][]Place{}, stored: map[Place]int64{}}
+	w := &FormerWork{assigned: map[string][]Place{}, stored: map[Place]int64{}, first: map[Place]traffic.Mark{}}
 	if n := len(past.Changes); n > 0 {
 		w.changed = time.UnixMilli(past.Changes[n-1].At)
 	}
@@ -74,7 +75,13 @@ func formerWork(old *Group, past *traffic.GroupHistory) *FormerWork {
 	for id, m := range old.members {
 		w.assigned[id] = m.Assigned.V
 	}
+	var unpacker traffic.Unpacker
 	for _, u := range past.Cursors {
+		if past.Complete == 0 {
+			if commits := unpacker.Marks(u); len(commits) > 0 && commits[0].Offset >= 0 {
+				w.first[Place{u.Topic, u.Partition}] = commits[0]
+			}
+		}
 		w.stored[Place{u.Topic, u.Partition}] = u.Last
 		w.topics = lists.AppendNew(w.topics, u.Topic)
 	}
@@ -118,6 +125,15 @@ func (g *Group) LastCommit(p Place) time.Time {
 		return time.UnixMilli(w.stored[p])
 	}
 	return time.Time{}
+}
+
+// FirstCommit returns the first commit of a group for a partition, if its history is complete and has one.
+func (g *Group) FirstCommit(p Place) (first traffic.Mark, ok bool) {
+	if g.Status.Former == nil {
+		return first, false
+	}
+	first, ok = g.Status.Former.first[p]
+	return first, ok
 }
 
 // LastAssigned returns the partitions of a member, which a classic coordinator does not describe during a rebalance.

@@ -128,7 +128,7 @@ func (r *Report) groups(yield func(Group) bool) {
 			if _, ok := u.Lag(); ok {
 				view.Partitions = append(slices.Grow(view.Partitions, len(cursors)-i), lagView(q, u))
 				view.OldSince = cmp.Or(u.OldSince(cmp.Or(view.OldSince, r.round)), view.OldSince)
-			} else if u.Owner != nil || signs.HasOffset(u) || u.FromStart {
+			} else if u.Owner != nil && !u.IsChangelog() || signs.HasOffset(u) || u.FromStart {
 				view.Unknown = append(view.Unknown, unknownLag(q, u))
 			}
 		}

@@ -108,7 +108,14 @@ func transacted(epoch, marker, end string) string {
 		"marker orders/0 producer=7 epoch={{" + marker + "}} " + end + " | "
 }
 
+// writtenBy returns statements for a source connector with a topic and a state.
+func writtenBy(topic, state string) string {
+	return "write states/0 key=status-topic-" + topic + ":connector-cdc | " +
+		`write states/0 key=status-connector-cdc value={"state":"` + state + `","worker_id":"w1:8083"} | tool fetch states/0=0 n=2 | `
+}
+
 const (
+	beats      = `let other = "heartbeat" | repeat 15 every 1s | write heartbeat/0 | end | `
 	slowGroup  = "let slow = true | "
 	steadyFlow = "repeat 15 every 1s | write orders/0 | end | "
 	registered = `write orders/0 n=30 value="\x00\x00\x00\x00\x07a%d" | `
@@ -256,6 +263,11 @@ var tailCases = map[string][]tailCase{
 		{"burst", "", "repeat 15 every 100ms | write orders/0 | end", "", "none"},
 		{"few", "", "repeat 9 every 2s | write orders/0 | end", "", "none"},
 		{"out of use", "", steadyFlow + "wait 25h", "", "none"},
+		{"source", "", steadyFlow + writtenBy("orders", "RUNNING") + "let member = false", "", `notice Connector "cdc" stopped writing`},
+		{"paused source", "", steadyFlow + writtenBy("orders", "PAUSED"), "", "notice It was paused"},
+		{"heartbeat", "", beats + writtenBy("heartbeat", "RUNNING"), "", "warning every 1.0 s"},
+		{"paused heartbeat", "", beats + writtenBy("heartbeat", "PAUSED"), "", "notice It was paused"},
+		{"uneven heartbeat", "", beats + "wait 3s | write heartbeat/0 | " + writtenBy("heartbeat", "RUNNING") + "wait 1m", "", "notice"},
 	},
 	"unread-topic": {
 		{"empty", "", `let other = "order"`, "write order/0", "warning typo"},
@@ -264,6 +276,8 @@ var tailCases = map[string][]tailCase{
 		{"both grow", "", `let other = "order"`, "write order/0 orders/0", "none"},
 		{"both quiet", "", `let other = "order"`, "", "none"},
 		{"read", "", `let other = "order"`, "write order/0 | tool committed order/0={{t}} group=b", "none"},
+		{"never written", "", `let other = "order"`, "write order/0 n=5 | tool committed order/0={{5 * t}} group=b", "warning never got a record"},
+		{"once written", "", `write orders/0 | let other = "order"`, "write order/0 n=5 | tool committed order/0={{5 * t}} group=b", "none"},
 		{"unrelated", "", "", "write refunds/0", "none"},
 	},
 	"producer-fenced": {

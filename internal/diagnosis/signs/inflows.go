@@ -45,6 +45,14 @@ var Inflows = check.NewSign(func(q *check.Pass) []*Inflow {
 	return inflowsIn(q, Partitions(q, func(p *model.Partition) bool { return !strings.HasPrefix(p.Topic, "_") }))
 })
 
+// Heartbeats has the inflows of the topics with heartbeats that Inflows leaves out, because their names make them look internal.
+var Heartbeats = check.NewSign(func(q *check.Pass) []*Inflow {
+	if !q.Asked {
+		return nil
+	}
+	return inflowsIn(q, Partitions(q, func(p *model.Partition) bool { return strings.HasPrefix(p.Topic, "_") && traffic.IsHeartbeat(p.Topic) }))
+})
+
 // RelatedInflows has the inflows of the topics that can have the dead letters of the selected ones, or their records after a typo.
 var RelatedInflows = check.NewSign(func(q *check.Pass) []*Inflow {
 	return inflowsIn(q, lists.Where(q.Partitions(), func(p *model.Partition) bool { return slices.Contains(q.Summary.Related, p.Topic) }))

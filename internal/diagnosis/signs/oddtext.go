@@ -85,7 +85,8 @@ func (o *Oddity) others(d traffic.Difference) string {
 // clauses returns the predicates for all differences except that of the format: `have "postcode", and lack "zip"`.
 func (o *Oddity) clauses(all []traffic.Difference, v verbs) string {
 	var added, changed, missing []string
-	for _, d := range all {
+	headers, others := lists.Split(all, func(d traffic.Difference) bool { return d.Part == traffic.HeaderPart })
+	for _, d := range slices.Concat(others, headers) { // most consumers ignore headers
 		switch {
 		case d.IsMissing:
 			missing = append(missing, nameOf(d.Trait))

@@ -33,6 +33,26 @@ func addProducers(t *traffic.Tail, batches []*write, all []*entry, now time.Time
 		}
 	}
 	addAborts(t, all, now)
+	t.Transactions = outcomes(all)
+}
+
+// outcomes counts the transactions in one partition, because each has a marker in all of its partitions.
+func outcomes(all []*entry) (most traffic.Outcomes) {
+	ended := lists.Where(all, func(e *entry) bool { return e.batch.marker != nil })
+	for _, same := range lists.GroupBy(ended, partitionOf) {
+		var o traffic.Outcomes
+		for _, records := range lists.GroupBy(same, func(e *entry) *write { return e.batch.marker }) {
+			if records[0].isAborted() {
+				o.Aborted++
+			} else {
+				o.Committed++
+			}
+		}
+		if o.Aborted+o.Committed > most.Aborted+most.Committed {
+			most = o
+		}
+	}
+	return most
 }
 
 // addAborts adds the recent transactions after the last commit.

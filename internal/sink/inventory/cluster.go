@@ -19,6 +19,8 @@ type Cluster struct {
 	Brokers  []*Broker `json:"brokers"`
 	Topics   []*Topic  `json:"topics"`
 	Groups   []*Group  `json:"groups"`
+	// Connectors are those of Kafka Connect.
+	Connectors []Connector `json:"connectors,omitempty"`
 	// Incomplete reports that a request has failed, so that values are missing or from an earlier round.
 	Incomplete bool `json:"incomplete"`
 	// LacksGroups reports that some broker has not listed its groups.
@@ -77,7 +79,8 @@ type Topic struct {
 	Partitions []Partition `json:"partitions"`
 	Settings   []Setting   `json:"settings"`
 	Readers    []Reader    `json:"groups"`
-	ACLs       []*acl.ACL  `json:"acls"` // that apply to it
+	ACLs       []*acl.ACL  `json:"acls"`                       // that apply to it
+	Writers    []string    `json:"sourceConnectors,omitempty"` // the connectors that have written to it
 	// Newest, Formats and Versions come from a Sample, which only the sheets of topics have.
 	Newest   *time.Time `json:"newest,omitempty"`
 	Formats  []Format   `json:"formats,omitempty"`

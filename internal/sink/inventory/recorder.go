@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/kscope/kscope/internal/base/lists"
+	"github.com/kscope/kscope/internal/diagnosis/check"
 	"github.com/kscope/kscope/internal/diagnosis/finding"
 	"github.com/kscope/kscope/internal/diagnosis/model"
 	"github.com/kscope/kscope/internal/diagnosis/report"
@@ -103,7 +104,7 @@ func (r *Recorder) clusterAfter(x *round) *Cluster {
 	c.Time, c.Incomplete = x.ended, x.isIncomplete
 	for _, g := range x.survey.Gaps {
 		c.Unchecked = lists.AppendNew(c.Unchecked, g.What+" ("+g.Reason+")")
-		c.LacksGroups = c.LacksGroups || g.Check == "groups"
+
 	}
 	c.Unchecked = append(c.Unchecked, x.survey.Unseen...)
 	if r.Judges {
@@ -115,6 +116,7 @@ func (r *Recorder) clusterAfter(x *round) *Cluster {
 // describe copies the model. Offsets from before the beginning of the round count as unknown.
 func (r *Recorder) describe(s *traffic.Survey, began time.Time) *Cluster {
 	c := &Cluster{Groups: []*Group{}}
+	c.LacksGroups = slices.ContainsFunc(s.Gaps, func(g traffic.Gap) bool { return g.Check == "groups" })
 	r.Report.Inspect(func(m *model.Cluster) {
 		if len(m.IDs) == 1 {
 			c.ID = m.IDs[0]
@@ -124,7 +126,9 @@ func (r *Recorder) describe(s *traffic.Survey, began time.Time) *Cluster {
 	c.addGroups(r.Report, r.OnlySums)
 	r.Report.Inspect(func(m *model.Cluster) {
 		c.addACLs(m.ACLs.V)
-		c.addTasks(m)
+		q := &check.Pass{Cluster: m}
+		c.addTasks(q)
+		c.addConnectors(q)
 	})
 	return c
 }

@@ -11,8 +11,8 @@ import (
 )
 
 // addTasks adds the connectors and tasks of each group of Connect workers.
-func (c *Cluster) addTasks(m *model.Cluster) {
-	for _, w := range signs.ConnectClusters.Of(&check.Pass{Cluster: m}) {
+func (c *Cluster) addTasks(q *check.Pass) {
+	for _, w := range signs.ConnectClusters.Of(q) {
 		if g := c.Group(w.Name); g != nil {
 			g.Tasks = tasksOf(w)
 		}

@@ -1,6 +1,7 @@
 package sheet
 
 import (
+	"slices"
 	"strings"
 
 	"github.com/kscope/kscope/internal/base/lists"
@@ -38,6 +39,6 @@ func ofCluster(c *inventory.Cluster) *Sheet {
 		{"Fullest disk", fullest(volumes...)},
 		{"Records/s", rate(c.Topics...)},
 	}
-	s.Tables = []*Table{s.groups(inventory.WorstFirst(c.Groups)), busiestFirst(topics(c), c), brokers(c)}
+	s.Tables = slices.Concat([]*Table{s.groups(inventory.WorstFirst(c.Groups))}, connectors(c), []*Table{busiestFirst(topics(c), c), brokers(c)})
 	return s
 }

@@ -4,8 +4,35 @@ import (
 	"cmp"
 	"fmt"
 
+	"github.com/kscope/kscope/internal/base/lists"
 	"github.com/kscope/kscope/internal/sink/inventory"
+	"github.com/kscope/kscope/internal/text/prose"
 )
+
+// connectors returns the table of the connectors of a cluster, or none if it has none.
+func connectors(c *inventory.Cluster) []*Table {
+	if c.Connectors == nil {
+		return nil
+	}
+	t := &Table{Title: "Connectors", Columns: []Column{keyColumn("Connector"), left("State", 0), nameColumn("Group", 1), nameColumn("Topics", 0)}}
+	for _, x := range c.Connectors {
+		state := text(x.State).toned(Warning, x.State != "RUNNING").toned(Error, x.State == "FAILED")
+		if x.Failed > 0 {
+			state = Cell{Text: prose.Count(x.Failed, "task") + " FAILED", Tone: Error}
+		}
+		group := Cell{}
+		if x.Group != "" {
+			group = link(Group, x.Group)
+		}
+		t.add(x.Workers+"/"+x.Name, Ref{}, text(x.Name), state, group, names(Topic, x.Topics))
+	}
+	return []*Table{t}
+}
+
+// writers returns the source connectors of a topic.
+func writers(t *inventory.Topic) Cell {
+	return text(prose.List(lists.Map(t.Writers, func(name string) string { return "connector " + name })))
+}
 
 // tasks returns the table of a group of Connect workers, or none for other groups.
 func tasks(g *inventory.Group) []*Table {

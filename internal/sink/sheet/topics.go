@@ -29,7 +29,7 @@ func ofTopics(c *inventory.Cluster, name string) *Sheet {
 	s.Facts = []Fact{
 		{"Partitions", count(len(t.Partitions))}, {"Replicas", count(t.Replicas)}, {"Offsets", number(t.Records).to(s.Records)},
 		{sizeLabel(t), size(t.Bytes)}, {"Records/s", rate(t)}, {"Newest record", newest(t)},
-		{"Retention", retention(t.Settings)}, {"Problem", health(t.Partitions)},
+		{"Retention", retention(t.Settings)}, {"Written by", writers(t)}, {"Problem", health(t.Partitions)},
 	}
 	if strings.Contains(retention(t.Settings).Text, "compact") {
 		s.Notes = []string{compactedNote}

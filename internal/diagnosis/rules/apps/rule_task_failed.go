@@ -64,7 +64,7 @@ func findTaskFailed(q *check.Pass) {
 		})
 		sameFailure := func(s *model.JobStatus) string { return fmt.Sprint(s.Connector, s.Task < 0, s.Failure.Known()) }
 		for _, same := range lists.GroupBy(failed, sameFailure) {
-			if q.Asked && w.Name == "" && sinkGroup(q, same[0].Job) == nil {
+			if q.Asked && w.Name == "" && signs.SinkGroup(q, same[0].Connector) == nil {
 				continue // its workers are gone
 			}
 			if !q.Asked || w.ConcernsSelection(q, same[0].Connector) {
@@ -135,7 +135,7 @@ func addFailedJobs(q *check.Pass, w signs.Workers, same []*model.JobStatus) {
 		}
 	}
 	f.Subject.Group, f.Subject.Connector = w.Name, s.Connector
-	f.In(sinkGroup(q, s.Job))
+	f.In(signs.SinkGroup(q, s.Connector))
 	if s.Task >= 0 {
 		f.Subject.Tasks = strings.Join(lists.Map(same, func(s *model.JobStatus) string {
 			return strconv.Itoa(s.Task)
@@ -150,11 +150,29 @@ func addFailedJobs(q *check.Pass, w signs.Workers, same []*model.JobStatus) {
 		sayLastRecords(q, f, client)
 	}
 	explainTrace(q, f, s.Connector, s.Trace)
+	if s.Failure.Known() {
+		limitToOddRecord(q, f, s.Connector)
+	}
+
 	if api := w.API(s.Connector); api != "" {
 		f.Run("curl", api+"/status")
-		f.Repair("restarts what has failed; uncommitted records can be duplicated",
+		f.Repair("restarts the tasks that have failed; uncommitted records can be duplicated",
 			"curl", "-X", "POST", api+"/restart?includeTasks=true&onlyFailed=true")
 	}
+}
+
+// limitToOddRecord replaces the remedy if a sink stands at one odd record among good ones. The remedy for its exception would change
+// how all records are read.
+func limitToOddRecord(q *check.Pass, f *check.Draft, connector string) {
+	u := lists.Find(signs.GroupCursors.Of(q)[signs.SinkGroup(q, connector)], func(u *model.Cursor) bool {
+		return signs.Suspect(u) >= 0 && signs.OddityOf(u).IsException()
+	})
+	if u == nil || u.Group == nil {
+		return
+	}
+	f.Fix = "Only " + signs.OddityOf(u).Address() + " differs from the records around it, so keep the converters. Let the connector send such " +
+		"records to a dead letter queue (DLQ), or move its group past that one."
+	f.Remedy = f.Fix + " The task stays failed until you restart it."
 }
 
 // sayLastRecords names the records that the consumer of a failed task, which may be nil, has not committed. Connect

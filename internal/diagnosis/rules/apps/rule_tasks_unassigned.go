@@ -136,7 +136,7 @@ func addLost(q *check.Pass, w signs.Workers, v *model.Evidence, what string, los
 	f := q.Report(v, nil, "no worker of %s {runs|ran} %s", words.GroupName(w.Group), what).In(w.Group)
 	f.Keys = []string{w.Group.Name}
 	for _, j := range lost {
-		f.In(sinkGroup(q, j)) // so that it explains the lag there
+		f.In(signs.SinkGroup(q, j.Connector)) // so that it explains the lag there
 	}
 	if len(lost) > 0 && w.API("") != "" {
 		f.Run("curl", w.API(lost[0].Connector)+"/status")

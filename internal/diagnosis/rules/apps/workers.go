@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"strings"
 
-	"github.com/kscope/kscope/internal/diagnosis/check"
 	"github.com/kscope/kscope/internal/diagnosis/logline"
 	"github.com/kscope/kscope/internal/diagnosis/model"
 	"github.com/kscope/kscope/internal/diagnosis/words"
@@ -16,9 +15,6 @@ func jobName(j model.Job) string {
 	}
 	return "task " + words.Quoted(j.Name())
 }
-
-// sinkGroup returns the group in which the tasks of a connector consume by default, or nil.
-func sinkGroup(q *check.Pass, j model.Job) *model.Group { return q.Group("connect-" + j.Connector) }
 
 // excerpt returns the text of an exception as the end of a sentence, without secrets.
 func excerpt(text string) string {

@@ -126,7 +126,7 @@ func addDeserted(q *check.Pass, s *signs.Standing, all []*model.Cursor) {
 		f.Story = storyOf(signs.OpenStop(q, all))
 	}
 	followsPill := !f.Story.IsZero() && (f.Story.Episodes[0].FollowsMove || f.Story.Start != f.Story.Episodes[0].Start)
-	if followsPill || lastDeparture(g).Sub(s.Since.Time) > flow.Strict {
+	if followsPill || signs.LastDeparture(g).Sub(s.Since.Time) > flow.Strict {
 		f.IsTimed = false // the stop and the absence of its consumers have different lengths
 	}
 	if s.State == flow.Stopped {
@@ -137,7 +137,14 @@ func addDeserted(q *check.Pass, s *signs.Standing, all []*model.Cursor) {
 
 // sayHeir adds a group that may have replaced a stopped one, which must not be started then.
 func sayHeir(q *check.Pass, f *check.Draft, s *signs.Standing) {
-	if name := signs.NewReader(q, s); name != "" {
+	isOwn := func(x *signs.Succession) bool { return x.Old == s.Group && x.Topic == s.Topic }
+	if x := lists.Find(signs.Successions.Of(q), isOwn); x != nil {
+		f.ShowFirst("%s", x.GapText())
+		f.ShowFirst("Group %s has begun to read the topic since then", words.Quoted(x.New.Name))
+		if command, ok := x.ReadCommand(q); ok {
+			f.Commands = append(f.Commands, finding.Command{Text: command, ReadsLoss: true})
+		}
+	} else if name := signs.NewReader(q, s); name != "" {
 		f.ShowFirst("Group %s has begun to read the topic since then", words.Quoted(name))
 	} else if name := signs.OtherVersion(q, s.Group); name != "" {
 		f.ShowFirst("Group %s has members, but was not checked", words.Quoted(name))
@@ -150,7 +157,7 @@ func sayHeir(q *check.Pass, f *check.Draft, s *signs.Standing) {
 // showTopics adds what waits for a group, and since when it has had no members if that is known.
 func showTopics(q *check.Pass, f *check.Draft, g *model.Group, all []*model.Cursor) {
 	topics := words.Some(lists.Map(all, func(u *model.Cursor) string { return words.Name(u.Partition.Topic) }))
-	left := lastDeparture(g)
+	left := signs.LastDeparture(g)
 	if left.IsZero() {
 		f.Show("Records {wait|waited} in %s", topics)
 		return

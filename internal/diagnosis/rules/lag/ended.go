@@ -36,7 +36,9 @@ func addEndedStalls(q *check.Pass) {
 		f := signs.Reads(q, periodOf(s), sorted(s.Cursors), "%s made no progress %s", signs.Reader(u), scope)
 		f.Head("%s was stuck", signs.HeadName(u))
 		tellEnded(q, f, s)
-
+		if blamePause(q, f, s.Cursors, model.Period{From: f.First, To: f.Last}) {
+			continue
+		}
 		if first.Restarts >= signs.LeastRestarts {
 			f.Show("Its consumers joined and left %s since %s, as in a crash loop", words.Times(first.Restarts), words.Clock(first.FirstRestart.Time()))
 			f.Recounts()
@@ -72,7 +74,9 @@ func addEndedAbsences(q *check.Pass) {
 		all := sorted(s.Cursors)
 		f := unread(q, periodOf(s), nil, all)
 		tellEnded(q, f, s)
-
+		if blamePause(q, f, all, model.Period{From: f.First, To: f.Last}) {
+			continue
+		}
 		topics := words.Some(lists.Map(all, func(u *model.Cursor) string { return words.Name(u.Partition.Topic) }))
 		left := s.Set[0].First().Vacated
 		if left.IsZero() {

@@ -2,7 +2,6 @@ package lag
 
 import (
 	"slices"
-	"time"
 
 	"github.com/kscope/kscope/internal/base/lists"
 	"github.com/kscope/kscope/internal/diagnosis/audit"
@@ -81,14 +80,6 @@ func sayReservation(f *check.Draft, u *model.Cursor) {
 		f.Is(caseStaticOwner)
 		f.Show("That partition {is|was} reserved for the static member %s, which has shut down", words.Quoted(m.Instance))
 	}
-}
-
-// lastDeparture returns when the last member left a group, or zero if that is unknown.
-func lastDeparture(g *model.Group) time.Time {
-	if last := g.Former.Last(); last != nil {
-		return model.Later(g.Status.Emptied, last.Left.At)
-	}
-	return g.Status.Emptied
 }
 
 // showOnlyMember names the one member of several that has all the partitions of some cursors, if no other member shares them.

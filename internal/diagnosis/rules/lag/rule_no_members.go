@@ -19,7 +19,7 @@ var NoMembers = &check.Rule{
 	Needs:    check.Members | check.Commits | check.Offsets,
 	State:    check.OfClients,
 	Doc:      check.Doc("A group has no members, and its offsets have stopped although records wait."),
-	Cases:    []*check.Case{caseTooEarly, caseUnknownRhythm, caseReplaced, caseRetired, caseOddRecord},
+	Cases:    []*check.Case{caseTooEarly, caseUnknownRhythm, caseReplaced, caseRetired, caseOddRecord, casePaused},
 	Find:     findNoMembers,
 }
 

@@ -29,7 +29,7 @@ var Stalled = &check.Rule{
 		"no longer fetches or commits a partition, and a stop that has ended."),
 	Cases: []*check.Case{
 		caseTooEarly, caseUnknownRhythm, caseAnnotated, caseOnlyMarkers, caseUnsubscribed, caseReaderGone, caseCommitsFail, caseOtherGroup,
-		caseOwnerClosed, caseStaticOwner, caseReceiving, caseUnknownTopics, caseOddRecord,
+		caseOwnerClosed, caseStaticOwner, caseReceiving, caseUnknownTopics, caseOddRecord, casePaused,
 	},
 	Find: findStalled,
 }
@@ -104,7 +104,9 @@ func addStall(q *check.Pass, stop *signs.Stop) {
 	deleted(f, all)
 	explainStop(q, f, s, all)
 	sayTurn(f, s, all)
-	showPlace(q, f, all)
+	if !f.Holds(casePaused) {
+		showPlace(q, f, all)
+	}
 	showDeliveries(f, u)
 	if signs.IsShared(u.Group) { // showPlace has named the consumer of any other group
 		showOnlyMember(f, all)

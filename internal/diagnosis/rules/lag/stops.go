@@ -34,6 +34,9 @@ func storyOf(s *signs.Stop) finding.Story {
 
 // explainStop adds what the first unread records of some cursors are like, and whether the members keep starting.
 func explainStop(q *check.Pass, f *check.Draft, s *signs.Standing, all []*model.Cursor) {
+	if (s.State == flow.Stopped || !s.HasReader) && blamePause(q, f, all, model.Period{From: s.Since.Time, To: q.Now}) {
+		return
+	}
 	runs := signs.RunsSince(s.Group, s.Since.Time)
 	// A single run only counts if it has committed nothing, because a job leaves some partitions for its next one.
 	hasFailed := len(runs) > 0 && !s.HasReader && !slices.ContainsFunc(s.Cursors, func(u *model.Cursor) bool {
@@ -48,7 +51,7 @@ func explainStop(q *check.Pass, f *check.Draft, s *signs.Standing, all []*model.
 		f.ShowFirst("It {has |}rebalanced while it was empty, so consumers {have come and gone|came and went} between polls")
 	}
 	// Nothing is wrong with a record that has arrived after the last member had left.
-	left := lastDeparture(s.Group)
+	left := signs.LastDeparture(s.Group)
 	wasMet := func(u *model.Cursor) bool {
 		arrived := model.Earlier(s.Since.Time, q.Now.Add(-u.Wait(q.Now).Duration)) // its partition can have stopped first
 		return left.After(arrived.Add(-briefestPause))

@@ -8,7 +8,6 @@ import (
 	"github.com/kscope/kscope/internal/diagnosis/audit"
 	"github.com/kscope/kscope/internal/diagnosis/check"
 	"github.com/kscope/kscope/internal/diagnosis/finding"
-	"github.com/kscope/kscope/internal/diagnosis/flow"
 	"github.com/kscope/kscope/internal/diagnosis/model"
 	"github.com/kscope/kscope/internal/diagnosis/signs"
 	"github.com/kscope/kscope/internal/diagnosis/words"
@@ -37,11 +36,11 @@ var FlowEnded = &check.Rule{
 		"now been silent for %v and for %v times its longest pause. Consumers still wait, or its client has gone on "+
 		"receiving records for %v. One of several counts after %v on an open connection. So does one partition, if "+
 		"the only producer goes on with keys for others, and would have sent it %v batches. Doctor takes the growth "+
-		"of the logs, or the timestamps of the newest records, if a group subscribes.",
+		"of the logs, or the timestamps of the newest records, if a group subscribes or a connector writes.",
 		signs.SteadyBatches, signs.SteadyTime, signs.SilentTime, signs.SilentPauses, consumedSince, signs.WaitingWarningTime,
 		missedBatches),
 	Role:  check.RoleBorrows,
-	Cases: []*check.Case{caseInterrupted, caseLeftOut, signs.CaseSampled},
+	Cases: []*check.Case{caseInterrupted, caseLeftOut, caseNoHeartbeat, caseWriterPaused, signs.CaseSampled},
 	Find:  findFlowEnded,
 }
 
@@ -170,24 +169,6 @@ func getsRecords(q *check.Pass, u signs.TopicUse, after time.Time) bool {
 		age, _ := p.Age(p.End.V-1, q.Now)
 		return q.Now.Add(-age).Sub(after) >= consumedSince
 	})
-}
-
-// endedInflows adds the topics with subscribers whose logs no longer grow.
-func endedInflows(q *check.Pass) {
-	for _, in := range signs.Inflows.Of(q) {
-		pace, hasEnded := endedPace(q, in)
-		g := signs.FirstSubscribers.Of(q)[in.Topic]
-		isBehind := func(u *model.Cursor) bool { return u.Group == g && signs.LagOf(u) > flow.Markers }
-		if !hasEnded || g == nil || slices.ContainsFunc(signs.CursorsByTopic.Of(q)[in.Topic], isBehind) {
-			continue // nobody waits for more
-		}
-		v := check.SeenAt(model.Seen{At: pace.Last}, model.Seen{At: q.Now})
-		f := q.Report(v, nil, "producers stopped writing to %s at %s", words.Quoted(in.Topic), words.Clock(pace.Last))
-		f.Is(signs.CaseSampled).Subject.Topic = in.Topic
-		f.Say("It had got about %s records/s, and then nothing for %s",
-			words.PerSecond(float64(pace.Records)/pace.Span().Seconds()), words.Duration(v.Span()))
-		f.Say("%s waits, and is not at fault", words.Capital(words.GroupName(g)))
-	}
 }
 
 // addLulls adds the times without records that do not fit the rhythm of a topic.

@@ -38,7 +38,7 @@ var UnreadTopic = &check.Rule{
 		"the other topic is empty or no longer gets records.",
 		unreadBatches, unreadTime, signs.WaitingWarningTime),
 	Cases: []*check.Case{
-		caseDiverted, caseWrongCluster, caseMigration, caseStalePattern, caseOlderFlow, caseUnrelated,
+		caseDiverted, caseWrongCluster, caseMigration, caseStalePattern, caseOlderFlow, caseUnrelated, caseNeverWritten,
 		signs.CaseSampled,
 	},
 	Find: findUnreadTopic,
@@ -65,6 +65,10 @@ var (
 		Severity: check.Notice,
 		When:     check.Doc("The writes did not begin after that group, or the capture can lack other hosts."),
 	}
+	caseNeverWritten = &check.Case{
+		Title: "A consumer may use the wrong topic",
+		When:  check.Doc("The only topic of a group has never got a record, and another group reads the busy topic with a similar name."),
+	}
 	caseUnrelated = &check.Case{
 		Severity: check.Notice,
 		When:     check.Doc("No other topic gets records, and a consumer waits on one with an unrelated name."),
@@ -73,6 +77,7 @@ var (
 
 func findUnreadTopic(q *check.Pass) {
 	unreadInflows(q)
+	emptySubscriptions(q)
 	waiting := waitingReaders(q)
 	for _, f := range signs.Productions.Of(q) {
 		if len(signs.Uses.Of(q)[f.Topic.Name].Readings) > 0 || !isBusy(f) {
@@ -299,6 +304,34 @@ func unreadInflows(q *check.Pass) {
 		if _, hasEnded := endedPace(q, other); other.Offsets > 0 && !hasEnded {
 			f.Is(signs.CaseSampled)
 		}
+	}
+}
+
+// emptySubscriptions adds the groups whose only topic has never got a record, beside a busy topic with nearly its name.
+// If no group reads the busy topic, unreadInflows has both.
+func emptySubscriptions(q *check.Pass) {
+	for _, g := range q.Groups() {
+		topics := signs.SubscribedBy(g)
+		if len(topics) != 1 || !q.Covers(topics[0]) {
+			continue
+		}
+		own := signs.InflowOf(q, topics[0])
+		if own.Partitions == nil || own.Offsets > 0 {
+			continue
+		}
+		busy := lists.Find(slices.Concat(signs.Inflows.Of(q), signs.RelatedInflows.Of(q)), func(in *signs.Inflow) bool {
+			tail := signs.TailOf(q, in.Topic)
+			isBusy := in.Offsets >= leastInflow && (in.Records+tail.Lately > 0 || q.Now.Sub(tail.Pace.Last) < signs.WaitingWarningTime)
+			return isBusy && mayHaveGroup(q, in.Topic) && near.IsMisspelling(in.Topic, own.Topic)
+		})
+		if busy == nil {
+			continue
+		}
+		f := q.Report(check.SeenAt(model.Seen{At: q.Start}, model.Seen{At: q.Now}), nil, "%s {waits|waited} on %s, which has never got a record",
+			words.GroupName(g), words.Quoted(own.Topic))
+		f.In(g).Is(caseNeverWritten).Subject.Topic = own.Topic
+		f.Show("The name %s is nearly that of %s, which gets records", words.Name(own.Topic), words.Name(busy.Topic))
+		f.Remedy = "If the group is meant to read " + words.Name(busy.Topic) + ", correct the topic in its consumers."
 	}
 }
 

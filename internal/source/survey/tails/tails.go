@@ -116,7 +116,8 @@ func unseen(missed, unpeaked int) (all []string) {
 func (s *sampling) newSamples() map[string]*tail.Sample {
 	all := map[string]*tail.Sample{}
 	for p, log := range s.Logs.Each() {
-		if log.Start >= log.End || strings.HasPrefix(p.Topic, "_") || !s.IsExamined(p.Topic) {
+		isInternal := strings.HasPrefix(p.Topic, "_") && !traffic.IsHeartbeat(p.Topic)
+		if log.Start >= log.End || isInternal || !s.IsExamined(p.Topic) {
 			continue
 		}
 		if limits := s.Retention[p.Topic]; all[p.Topic] == nil {
@@ -173,7 +174,7 @@ func (s *sampling) interests(samples map[string]*tail.Sample, lately map[string]
 	all := map[string]interest{}
 	for name, sample := range samples {
 		growth := max(growthOf(sample), lately[name])
-		if growth > 0 || s.IsNamed(name) {
+		if growth > 0 || s.IsNamed(name) || traffic.IsHeartbeat(name) {
 			all[name] = interest{growth: growth}
 		}
 	}
