@@ -59,7 +59,7 @@ func TestClassic(t *testing.T) {
 	for version := range int16(7) {
 		g := described(t, group.Classic, version, `"groupState":"Stable","protocolType":"consumer","protocolData":"range",`+member)
 		m := g.Members[0]
-		expect(t, "Stable range 0 m c 10.0.0.1 [a] [{a 0} {a 2}] false", g.State, g.Assignor, g.Operations, m.ID, m.Client, m.Host, m.Topics, m.Assigned, m.IsReconciling)
+		expect(t, "Stable range 0 m c 10.0.0.1 [a] [a/0 a/2] false", g.State, g.Assignor, g.Operations, m.ID, m.Client, m.Host, m.Topics, m.Assigned, m.IsReconciling)
 	}
 	g := described(t, group.Classic, 5, `"protocolType":"connect",`+member)
 	expect(t, "[] 25", g.Topics(), len(g.Members[0].RawAssignment))
@@ -74,7 +74,7 @@ func TestConsumer(t *testing.T) {
 	g := described(t, group.Consumer, 1, fields)
 	a, b := g.Members[0], g.Members[1]
 	expect(t, "7 6 [a b]", g.Epoch, g.AssignmentEpoch, g.Topics())
-	expect(t, "5 true [{a 0} {a 1}] [{a 1}] true", a.Epoch, a.Classic, a.Assigned, a.Target, a.IsReconciling)
+	expect(t, "5 true [a/0 a/1] [a/1] true", a.Epoch, a.Classic, a.Assigned, a.Target, a.IsReconciling)
 	expect(t, "false false", b.Classic, b.IsReconciling)
 	expect(t, "false", described(t, group.Consumer, 0, fields).Members[0].Classic)
 }
@@ -84,12 +84,12 @@ func TestStreams(t *testing.T) {
 		"members":[{"assignment":{"activeTasks":[{"subtopologyId":"0","partitions":[1]}],"standbyTasks":[{"subtopologyId":"0","partitions":[2]}],
 			"warmupTasks":[{"subtopologyId":"0","partitions":[3]}]},"targetAssignment":{"activeTasks":[{"subtopologyId":"0","partitions":[1]}]}}]`)
 	m := g.Members[0]
-	expect(t, "[{a 1} {b 1}] [{0 1}] [{0 2} {0 3}] [{0 1}] [] true", m.Assigned, m.Tasks, m.Standbys, m.TargetTasks, m.TargetStandbys, m.IsReconciling)
+	expect(t, "[a/1 b/1] [0/1] [0/2 0/3] [0/1] [] true", m.Assigned, m.Tasks, m.Standbys, m.TargetTasks, m.TargetStandbys, m.IsReconciling)
 }
 
 func TestShareHasNoTarget(t *testing.T) {
 	m := described(t, group.Share, 1, `"members":[{"assignment":{"topicPartitions":[{"topicName":"a","partitions":[0]}]}}]`).Members[0]
-	expect(t, "[{a 0}] false", m.Assigned, m.IsReconciling)
+	expect(t, "[a/0] false", m.Assigned, m.IsReconciling)
 }
 
 func TestListed(t *testing.T) {
@@ -107,7 +107,7 @@ func TestOffsets(t *testing.T) {
 	for version := range int16(10) {
 		g := reader.Offsets(response(t, "OffsetFetch", version, text, 0))[0]
 		all := slices.Collect(g.All())
-		expect(t, fmt.Sprint(version >= 8, " false {a 1} 5 false 3"), g.HasGroup, g.IsCut, all[0].Place, all[0].Value, all[0].IsStart, all[1].Code)
+		expect(t, fmt.Sprint(version >= 8, " false a/1 5 false 3"), g.HasGroup, g.IsCut, all[0].Place, all[0].Value, all[0].IsStart, all[1].Code)
 	}
 	for version, want := range []string{"4 true 0 false false", "4 true 2 true false"} {
 		all := slices.Collect(reader.Offsets(response(t, group.Share.OffsetsAPI(), int16(version), text, 0))[0].All())
