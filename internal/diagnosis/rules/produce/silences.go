@@ -70,7 +70,8 @@ func explainWriter(q *check.Pass, f *check.Draft, c *signs.Connector, pace traff
 		return
 	}
 	interval := pace.Span() / time.Duration(pace.Writes-1)
-	if !traffic.IsHeartbeat(f.Subject.Topic) || pace.LongestPause > 2*interval {
+	isRegular := traffic.IsHeartbeat(f.Subject.Topic) && pace.LongestPause <= 2*interval
+	if !isRegular || q.Now.Sub(pace.Last) < flow.Default { // a worker that restarts takes less
 		return
 	}
 	f.Is(caseNoHeartbeat)
