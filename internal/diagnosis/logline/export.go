@@ -7,7 +7,9 @@ import (
 	"errors"
 	"io"
 	"slices"
+	"strconv"
 	"strings"
+	"time"
 )
 
 // maxExport is the size in bytes of the pieces of an export that are put into the order of time.
@@ -126,6 +128,18 @@ func (t table) reader(r io.Reader) *csv.Reader {
 	return in
 }
 
+// timeIn returns the time in a field, if that has a date, or counts seconds or a smaller unit since 1970.
+func timeIn(field string) (at time.Time, ok bool) {
+	n, err := strconv.ParseInt(field, 10, 64)
+	if unit := map[int]time.Duration{10: time.Second, 13: time.Millisecond, 16: time.Microsecond, 19: 1}[len(field)]; err == nil && unit > 0 {
+		return time.Unix(0, n*int64(unit)).UTC(), true
+	}
+	if m := momentOf([]byte(field+" "), 1); m.isDated() {
+		return m.time(), true
+	}
+	return at, false
+}
+
 // text returns the fields of a row as the lines of a log. The time has the form of a prefix of kubectl, so that
 // a stack trace with a row for each line is joined again.
 func (t table) text(fields []string) []byte {
@@ -133,8 +147,8 @@ func (t table) text(fields []string) []byte {
 		return []byte(strings.Join(fields, " "))
 	}
 	text := []byte(fields[t.time] + " ")
-	if m := momentOf(text, 1); m.isDated() {
-		text = m.time().AppendFormat(text[:0], "2006-01-02T15:04:05.000 ")
+	if at, ok := timeIn(fields[t.time]); ok {
+		text = at.AppendFormat(text[:0], "2006-01-02T15:04:05.000 ")
 	}
 	first, trace, _ := strings.Cut(fields[t.message], "\n")
 	if start := bytes.TrimSpace([]byte(first)); isFrame(start) || isLink(start) {

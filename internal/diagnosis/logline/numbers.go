@@ -8,6 +8,7 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/kscope/kscope/internal/base/lazy"
 	"github.com/kscope/kscope/internal/protocol/foreign/misread"
 )
 
@@ -110,11 +111,16 @@ func standsAlone(text []byte, start, end int) bool {
 	return !continues && !endsTime
 }
 
+// timeAndLevel matches the beginning of a line that has only a time and the level ERROR.
+var timeAndLevel = lazy.Compile(`^\W*\d[\dtz\W]+error\W*$`)
+
 // roleOf returns the role of the number between two positions. A number alone in its line is
 // what users have copied from a message about a size or an error.
 func roleOf(lower []byte, start, end int) role {
 	switch {
 	case hasPrefix(lower[end:], " ---"): // Spring Boot prints the id of the process after the level
+		return noRole
+	case timeAndLevel().Match(lower[:start]): // the number begins the message
 		return noRole
 	case start > 0 || end < len(lower):
 		return roleAfter(lower[:start])
