@@ -37,7 +37,7 @@ func (s *scene) terminal(t *testing.T) {
 		{"5 / order-0000 Enter", `2 matches · searched`},
 		{"Enter", `Header reason.*no stock`},
 		{"3 Escape", `Topics \(5\)`},
-		{"Home s s s", `by records *\nTOPIC[^\n]*\norders `},
+		{"Home s s s", `by offsets *\nTOPIC[^\n]*\norders `},
 		{"r", `Records of orders`}, // the selection has moved to the top
 		{"3 / clicks Enter r", `Records of clicks.*have the key tenant-0`},
 		{"2 Enter", `Lag since.*billing-1 +127.0.0.1 +40 +payments/0.*payments: lag 40 *\n +0 +20 +60 +40`},
