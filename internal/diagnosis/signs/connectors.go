@@ -63,8 +63,13 @@ func SinkOf(q *check.Pass, g *model.Group) *Connector {
 	return lists.Find(Connectors.Of(q), func(c *Connector) bool { return g != nil && c.Sink == g })
 }
 
-// WriterOf returns a source connector that has written to a topic, or nil.
+// WriterOf returns a source connector that has written to a topic, or nil. A check of named groups lacks the other groups, and so
+// cannot tell a source from a sink.
 func WriterOf(q *check.Pass, topic string) *Connector {
+	if len(q.Summary.Groups) > 0 {
+		return nil
+	}
+
 	return lists.Find(Connectors.Of(q), func(c *Connector) bool { return c.Sink == nil && slices.Contains(c.Topics, topic) })
 }
 

@@ -98,7 +98,7 @@ func (s *reading) read(ctx context.Context) {
 			why = failure
 		}
 	})
-	if !slices.ContainsFunc(names, func(name string) bool { return s.isStatus[name] }) {
+	if s.HasWorkers() && !slices.ContainsFunc(names, func(name string) bool { return s.isStatus[name] }) {
 		s.missTasks(ctx, why)
 	}
 }

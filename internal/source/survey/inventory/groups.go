@@ -84,8 +84,8 @@ func (l *Listing) InBatches(pool *brokers.Pool, isWanted func(Group) bool, task 
 	})
 }
 
-// hasWorkers reports whether the cluster has a group of workers.
-func (s *Inventory) hasWorkers() bool {
+// HasWorkers reports whether the cluster has a group of workers.
+func (s *Inventory) HasWorkers() bool {
 	for _, list := range s.ByBroker {
 		if slices.ContainsFunc(list, func(g Group) bool { return g.IsConnect }) {
 			return true
@@ -109,5 +109,15 @@ func (s *Inventory) SelectsTasks() bool {
 
 // WantsTasks reports whether the states of tasks are read. A connector can also write or read a selected topic.
 func (s *Inventory) WantsTasks() bool {
-	return s.hasWorkers() && (s.SelectsTasks() || s.looksFurther() && s.FetchLimit > 0)
+	return (s.HasWorkers() || s.hasStatusTopic()) && (s.SelectsTasks() || s.selected != nil && s.TimeLag && s.FetchLimit > 0)
+}
+
+// hasStatusTopic reports whether a topic has the usual name for the states of Connect. The user need not see the group of its workers.
+func (s *Inventory) hasStatusTopic() bool {
+	for name := range s.Leaders {
+		if strings.Contains(name, "connect") && strings.Contains(name, "status") {
+			return true
+		}
+	}
+	return false
 }
