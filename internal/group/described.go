@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/kscope/kscope/internal/base/places"
 	"github.com/kscope/kscope/internal/protocol/membership"
 	"github.com/kscope/kscope/message"
 	"github.com/kscope/kscope/tape"
@@ -168,7 +169,7 @@ func (m *Member) appendPlaces(dst []Place, v tape.Value, topics ...string) []Pla
 	dst = slices.Grow(dst, n)
 	for index := range indexes.Elements() {
 		for _, topic := range topics {
-			dst = append(dst, Place{topic, int32(index.Int())})
+			dst = append(dst, places.Of(topic, int32(index.Int())))
 		}
 	}
 	return dst

@@ -3,6 +3,7 @@ package group
 import (
 	"iter"
 
+	"github.com/kscope/kscope/internal/base/places"
 	"github.com/kscope/kscope/tape"
 )
 
@@ -67,7 +68,7 @@ func (o Offsets) All() iter.Seq[Offset] {
 }
 
 func offsetIn(topic string, v tape.Value) Offset {
-	o := Offset{Place: Place{topic, int32(v.Get("PartitionIndex").Int())}, Code: codeIn(v)}
+	o := Offset{Place: places.Of(topic, int32(v.Get("PartitionIndex").Int())), Code: codeIn(v)}
 	if committed := v.Get("CommittedOffset"); committed.Exists() {
 		o.Value = committed.Int()
 		o.Metadata = v.Get("Metadata").Bytes()

@@ -3,6 +3,8 @@ package model
 import (
 	"encoding/base64"
 	"hash/crc32"
+
+	"github.com/kscope/kscope/internal/base/places"
 )
 
 // annotate adds the metadata of the committed offset. Libraries that process records out of order list there which of
@@ -22,7 +24,7 @@ func (c *Cluster) annotateAll(x *exchange, g *Group) {
 	for t := range x.request().Get("Topics").Elements() {
 		topic := x.topicName(t)
 		for v := range t.Get("Partitions").Elements() {
-			p := c.partitions.Peek(Place{topic, int32(v.Get("PartitionIndex").Int())})
+			p := c.partitions.Peek(places.Of(topic, int32(v.Get("PartitionIndex").Int())))
 			u := c.cursors.Peek(cursorKey{group: g, partition: p})
 			if u == nil {
 				continue

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/kscope/kscope/internal/base/bounded"
+	"github.com/kscope/kscope/internal/base/places"
 	"github.com/kscope/kscope/internal/group"
 	"github.com/kscope/kscope/internal/protocol/membership"
 	"github.com/kscope/kscope/internal/text/prose"
@@ -181,7 +182,7 @@ func (c *Cluster) appendPlaces(dst []Place, v tape.Value, topics ...string) []Pl
 	}
 	for index := range indexes.Elements() {
 		for _, topic := range topics {
-			dst = append(dst, Place{topic, int32(index.Int())})
+			dst = append(dst, places.Of(topic, int32(index.Int())))
 		}
 	}
 	return dst

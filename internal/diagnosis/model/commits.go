@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/kscope/kscope/internal/base/bounded"
+	"github.com/kscope/kscope/internal/base/places"
 	"github.com/kscope/kscope/internal/traffic"
 	"github.com/kscope/kscope/subject"
 )
@@ -124,7 +125,7 @@ func (k *Commits) accept(e *traffic.Event, state CommitState) {
 
 // PlaceOf returns the place of a partition in a message of an exchange.
 func PlaceOf(e *traffic.Event, m *subject.Message, p *subject.Partition) Place {
-	return Place{e.TopicName(&m.Topics[p.Topic]), p.Index}
+	return places.Of(e.TopicName(&m.Topics[p.Topic]), p.Index)
 }
 
 // hold adds the offsets of a TxnOffsetCommit to their transaction.

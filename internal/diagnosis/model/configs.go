@@ -4,6 +4,8 @@ import (
 	"encoding/json"
 	"slices"
 	"strconv"
+
+	"github.com/kscope/kscope/internal/base/places"
 )
 
 func (c *Cluster) describeConfigs(x *exchange) {
@@ -54,7 +56,7 @@ func (c *Cluster) setObservers(t *Topic, n int) {
 	}
 	t.Observers = n
 	for i := range t.Partitions.V {
-		if p := c.partitions.Peek(Place{t.Name, int32(i)}); p != nil {
+		if p := c.partitions.Peek(places.Of(t.Name, int32(i))); p != nil {
 			p.excuse(p.Observers())
 		}
 	}

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/kscope/kscope/internal/base/lists"
+	"github.com/kscope/kscope/internal/base/places"
 	"github.com/kscope/kscope/tape"
 )
 
@@ -92,7 +93,7 @@ func (c *Cluster) directory(x *exchange, v tape.Value) *Directory {
 		topic := x.topicName(t)
 		for p := range t.Get("Partitions").Elements() {
 			r := Replica{max(p.Get("PartitionSize").Int(), 0), p.Get("IsFutureKey").Bool()}
-			d.Replicas[Place{topic, int32(p.Get("PartitionIndex").Int())}] = r
+			d.Replicas[places.Of(topic, int32(p.Get("PartitionIndex").Int()))] = r
 			d.Size += r.Size
 		}
 	}

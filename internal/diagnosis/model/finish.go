@@ -3,6 +3,7 @@ package model
 import (
 	"time"
 
+	"github.com/kscope/kscope/internal/base/places"
 	"github.com/kscope/kscope/internal/traffic"
 )
 
@@ -15,7 +16,7 @@ type Finish struct {
 func (c *Cluster) recallFinishes(g *Group, past *traffic.GroupHistory) {
 	var unpacker traffic.Unpacker
 	for _, x := range past.Cursors {
-		u := c.cursors.Peek(cursorKey{group: g, partition: c.partitions.Peek(Place{x.Topic, x.Partition})})
+		u := c.cursors.Peek(cursorKey{group: g, partition: c.partitions.Peek(places.Of(x.Topic, x.Partition))})
 		commits := unpacker.Marks(x)
 		if u == nil || len(commits) == 0 {
 			continue

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/kscope/kscope/internal/base/bounded"
+	"github.com/kscope/kscope/internal/base/places"
 	"github.com/kscope/kscope/internal/text/prose"
 	"github.com/kscope/kscope/tape"
 )
@@ -125,7 +126,7 @@ func (c *Cluster) identifyTopic(t *Topic, given []byte, partitions int) {
 // Nobody has records to read in the partitions that the new one lacks.
 func (c *Cluster) renew(t *Topic, partitions int32) {
 	for i := range int32(t.mostPartitions) {
-		p := c.Partition(Place{t.Name, i})
+		p := c.Partition(places.Of(t.Name, i))
 		if p == nil {
 			continue
 		}

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"encoding/base64"
 
+	"github.com/kscope/kscope/internal/base/places"
 	"github.com/kscope/kscope/internal/protocol/wire"
 	"github.com/kscope/kscope/internal/row"
 	"github.com/kscope/kscope/internal/traffic"
@@ -54,12 +55,12 @@ func (c *Cluster) reveal(id []byte, name string, partitions int) {
 	}
 	old.revealed, old.Named, c.topic(name).Inferred = true, name, false
 	for i := range int32(partitions) {
-		p := c.partitions.Peek(Place{old.Name, i})
+		p := c.partitions.Peek(places.Of(old.Name, i))
 		switch {
 		case p == nil, p.Topic == name:
 		case p.Topic != old.Name: // the inferred name was wrong
 			c.replace(p)
-		case c.hasEnd(Place{name, i}): // the partition whose end is known remains
+		case c.hasEnd(places.Of(name, i)): // the partition whose end is known remains
 			c.replace(p)
 		default:
 			c.rename(p, name)
@@ -84,7 +85,7 @@ func (c *Cluster) replace(p *Partition) {
 
 // rename makes a partition that of a topic with a name. It stays known by its id, too.
 func (c *Cluster) rename(p *Partition, name string) {
-	place := Place{name, p.Index}
+	place := places.Of(name, p.Index)
 	if named := c.partitions.Peek(place); named != nil {
 		c.replace(named)
 		p.former, named.former = named, nil
@@ -119,11 +120,11 @@ func (c *Cluster) inferName(x *exchange, commit *subject.Message) {
 	var found []*Partition
 	for i := range commit.Partitions {
 		sent := &commit.Partitions[i]
-		p := c.partitions.Peek(Place{id, sent.Index})
+		p := c.partitions.Peek(places.Of(id, sent.Index))
 		switch {
 		case p == nil || !p.End.Known(): // there is nothing to compare with
 		case p.Topic != id || p.topic.revealed: // it has a name
-		case c.hasEnd(Place{name, sent.Index}): // the name belongs to another one
+		case c.hasEnd(places.Of(name, sent.Index)): // the name belongs to another one
 		case sent.Offset > p.End.V || sent.Offset < p.Start.V:
 			return
 		default:

@@ -134,7 +134,7 @@ type LeaderChange struct {
 }
 
 func (c *Cluster) partition(topic string, index int32) *Partition {
-	place := Place{topic, index}
+	place := places.Of(topic, index)
 	p, added := c.partitions.Near(place.Hint(), place, len(topic))
 	if added {
 		p.Place, p.Trouble, p.listed = place, &c.none.trouble, -1

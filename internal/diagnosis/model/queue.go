@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/kscope/kscope/internal/base/bounded"
+	"github.com/kscope/kscope/internal/base/places"
 	"github.com/kscope/kscope/internal/group"
 	"github.com/kscope/kscope/internal/traffic"
 )
@@ -61,7 +62,7 @@ func (c *Cluster) shareOffsets(x *exchange) {
 func (c *Cluster) placeQueues(r *traffic.Round) {
 	states := map[cursorKey]*traffic.Queue{}
 	for _, s := range r.Queues {
-		states[cursorKey{group: c.groups.Peek(s.Group), partition: c.partitions.Peek(Place{s.Topic, s.Partition})}] = s
+		states[cursorKey{group: c.groups.Peek(s.Group), partition: c.partitions.Peek(places.Of(s.Topic, s.Partition))}] = s
 	}
 	for _, u := range c.cursors.Values() {
 		if u.queue != nil && !u.queue.stored.IsOld(r.Began) {

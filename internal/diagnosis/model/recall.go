@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/kscope/kscope/internal/base/lists"
+	"github.com/kscope/kscope/internal/base/places"
 	"github.com/kscope/kscope/internal/diagnosis/flow"
 	"github.com/kscope/kscope/internal/traffic"
 )
@@ -79,10 +80,10 @@ func formerWork(old *Group, past *traffic.GroupHistory) *FormerWork {
 	for _, u := range past.Cursors {
 		if past.Complete == 0 {
 			if commits := unpacker.Marks(u); len(commits) > 0 && commits[0].Offset >= 0 {
-				w.first[Place{u.Topic, u.Partition}] = commits[0]
+				w.first[places.Of(u.Topic, u.Partition)] = commits[0]
 			}
 		}
-		w.stored[Place{u.Topic, u.Partition}] = u.Last
+		w.stored[places.Of(u.Topic, u.Partition)] = u.Last
 		w.topics = lists.AppendNew(w.topics, u.Topic)
 	}
 	return w

@@ -3,6 +3,7 @@ package model
 import (
 	"slices"
 
+	"github.com/kscope/kscope/internal/base/places"
 	"github.com/kscope/kscope/internal/row"
 	"github.com/kscope/kscope/record"
 )
@@ -76,7 +77,7 @@ func (r *results) of(topic string, partition int) result {
 			r.add(&all[i])
 		}
 	}
-	return r.parts[Place{topic, int32(partition)}]
+	return r.parts[places.Of(topic, int32(partition))]
 }
 
 // records returns the batches that the request has for a partition. Rows have none.
@@ -85,14 +86,14 @@ func (r *results) records(topic string, partition int) []byte {
 		m := r.x.Message(false)
 		for i := range m.Partitions {
 			p := &m.Partitions[i]
-			r.sent[Place{r.x.TopicName(&m.Topics[p.Topic]), p.Index}] = p.Records
+			r.sent[places.Of(r.x.TopicName(&m.Topics[p.Topic]), p.Index)] = p.Records
 		}
 	}
-	return r.sent[Place{topic, int32(partition)}]
+	return r.sent[places.Of(topic, int32(partition))]
 }
 
 func (r *results) add(p *row.Part) {
-	place := Place{p.Topic, int32(p.Partition)}
+	place := places.Of(p.Topic, int32(p.Partition))
 	sum := r.parts[place]
 	sum.tried = true
 	if r.x.IsFailure(p.Error) {

@@ -8,6 +8,7 @@ import (
 
 	"github.com/kscope/kscope/internal/base/bounded"
 	"github.com/kscope/kscope/internal/base/lists"
+	"github.com/kscope/kscope/internal/base/places"
 	"github.com/kscope/kscope/internal/traffic"
 )
 
@@ -125,7 +126,7 @@ func (c *Cluster) pastMember(g *Group, v *traffic.RecordedMember, s Seen) *Membe
 func placesIn(assigned map[string][]int32) (all []Place) {
 	for _, topic := range slices.Sorted(maps.Keys(assigned)) {
 		for _, index := range assigned[topic] {
-			all = append(all, Place{topic, index})
+			all = append(all, places.Of(topic, index))
 		}
 	}
 	return all
@@ -269,7 +270,7 @@ func (c *Cluster) HasMarkers(topic string) bool {
 		return false
 	}
 	for i := range t.Partitions.V {
-		if p := c.Partition(Place{topic, int32(i)}); p != nil && p.HasMarkers {
+		if p := c.Partition(places.Of(topic, int32(i))); p != nil && p.HasMarkers {
 			return true
 		}
 	}

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/kscope/kscope/internal/base/places"
 	"github.com/kscope/kscope/tape"
 )
 
@@ -49,7 +50,7 @@ func (c *Cluster) share(x *exchange) {
 		for v := range t.Get("Partitions").Elements() {
 			for r := range v.Get("AcquiredRecords").Elements() {
 				x.conn.acquired = x.Seen.At
-				l.acquire(x, Place{x.topicName(t), int32(v.Get("PartitionIndex").Int())}, r)
+				l.acquire(x, places.Of(x.topicName(t), int32(v.Get("PartitionIndex").Int())), r)
 			}
 		}
 	}

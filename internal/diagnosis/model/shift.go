@@ -7,6 +7,7 @@ import (
 
 	"github.com/kscope/kscope/internal/base/bounded"
 	"github.com/kscope/kscope/internal/base/lists"
+	"github.com/kscope/kscope/internal/base/places"
 	"github.com/kscope/kscope/internal/secret/urlsecret"
 	"github.com/kscope/kscope/internal/text/prose"
 	"github.com/kscope/kscope/tape"
@@ -48,7 +49,7 @@ func (c *Cluster) shift(s Shift) {
 func (c *Cluster) grows(t *Topic, partitions int, s Seen) {
 	if t.mostPartitions > 0 && partitions > t.mostPartitions {
 		from, to := strconv.Itoa(t.mostPartitions), strconv.Itoa(partitions)
-		c.shift(Shift{Seen: s, Kind: MorePartitions, Place: Place{t.Name, wholeTopic}, From: from, To: to})
+		c.shift(Shift{Seen: s, Kind: MorePartitions, Place: places.Of(t.Name, wholeTopic), From: from, To: to})
 		own(c, &t.Scatter).Grown = s
 	}
 	t.Partitions, t.mostPartitions = Value[int]{partitions, s}, max(t.mostPartitions, partitions)

@@ -3,6 +3,8 @@ package model
 import (
 	"testing"
 	"time"
+
+	"github.com/kscope/kscope/internal/base/places"
 )
 
 // TestSparePointsKeepsAges checks that the thinning in a large cluster does not change the age of an unread record.
@@ -16,7 +18,7 @@ func TestSparePointsKeepsAges(t *testing.T) {
 		}
 		var cursors [3]*Cursor
 		for i := range cursors {
-			cursors[i] = c.ReplayCursor(c.ReplayGroup("billing"), Place{"orders", int32(i)})
+			cursors[i] = c.ReplayCursor(c.ReplayGroup("billing"), places.Of("orders", int32(i)))
 		}
 		for poll := range polls {
 			end := func(poll int) int64 { return int64(batch * (poll + 1) * (poll + 1)) } // the rate changes

@@ -8,6 +8,7 @@ import (
 
 	"github.com/kscope/kscope/internal/base/bounded"
 	"github.com/kscope/kscope/internal/base/lists"
+	"github.com/kscope/kscope/internal/base/places"
 	"github.com/kscope/kscope/internal/text/prose"
 	"github.com/kscope/kscope/tape"
 )
@@ -99,7 +100,7 @@ func (c *Cluster) classicTasks(g *Group, m *Member, assignment []byte, s Seen) {
 	info := c.assigned(assignment, c.nesting()).Get("UserData").Get("AssignmentInfo")
 	read := func(field string) (all []Place) {
 		for t := range info.Get(field).Elements() {
-			all = append(all, Place{strconv.FormatInt(t.Get("topicGroupId").Int(), 10), int32(t.Get("partition").Int())})
+			all = append(all, places.Of(strconv.FormatInt(t.Get("topicGroupId").Int(), 10), int32(t.Get("partition").Int())))
 		}
 		c.budget.Charge(len(all) * bounded.SizeOf[Place]())
 		return all

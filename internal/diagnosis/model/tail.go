@@ -2,6 +2,7 @@ package model
 
 import (
 	"github.com/kscope/kscope/internal/base/bounded"
+	"github.com/kscope/kscope/internal/base/places"
 	"github.com/kscope/kscope/internal/traffic"
 )
 
@@ -31,7 +32,7 @@ func (t *Topic) forgetTail() {
 func (t *Topic) readTail(sample *traffic.Tail, fresh Period) {
 	for _, f := range sample.Formats {
 		t.Formats = append(t.Formats, &Format{
-			Format: f.Format, Place: Place{t.Name, f.Partition}, Offset: f.Offset, Braced: f.Braced, Earlier: f.Earlier,
+			Format: f.Format, Place: places.Of(t.Name, f.Partition), Offset: f.Offset, Braced: f.Braced, Earlier: f.Earlier,
 			Evidence: Evidence{Count: f.Pace.Records, First: f.Pace.First, Last: f.Pace.Last}, Schema: f.Schema,
 		})
 	}
@@ -49,7 +50,7 @@ func LettersIn(sample []traffic.TailLetter, p Period) *Letters {
 	for i, l := range sample {
 		all.Count, all.Delayed = all.Count+l.Count, all.Delayed || i == 0 && l.Delayed
 		all.Reasons = append(all.Reasons, Letter{
-			From: Place{l.Topic, l.Partition}, Offset: l.Offset, Group: l.Group,
+			From: places.Of(l.Topic, l.Partition), Offset: l.Offset, Group: l.Group,
 			Exception: l.Exception, Message: l.Message, Count: l.Count,
 		})
 	}

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/kscope/kscope/internal/base/bounded"
+	"github.com/kscope/kscope/internal/base/places"
 	"github.com/kscope/kscope/internal/traffic"
 	"github.com/kscope/kscope/internal/value/format"
 	"github.com/kscope/kscope/record"
@@ -371,7 +372,7 @@ func (c *Cluster) isAdded(x *exchange, p *Partition, offset int64, key *keyPlace
 	if key.client != x.client {
 		return false // it can have another partitioner
 	}
-	old := c.Partition(Place{p.Topic, key.partition})
+	old := c.Partition(places.Of(p.Topic, key.partition))
 	if key.of > 0 || old == nil || old.Index > p.Index {
 		return false
 	}

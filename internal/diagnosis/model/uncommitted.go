@@ -6,6 +6,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/kscope/kscope/internal/base/places"
 	"github.com/kscope/kscope/internal/diagnosis/flow"
 	"github.com/kscope/kscope/internal/traffic"
 )
@@ -132,7 +133,7 @@ func (c *Cluster) IsLeftToOther(u *Cursor) bool {
 			return false
 		}
 		for i := range t.Partitions.V {
-			left := c.uncommitted[cursorKey{group: o.Group, partition: c.partitions.Peek(Place{t.Name, int32(i)})}]
+			left := c.uncommitted[cursorKey{group: o.Group, partition: c.partitions.Peek(places.Of(t.Name, int32(i)))}]
 			if left != nil && left.Owner == nil {
 				return true
 			}
@@ -157,7 +158,7 @@ func (c *Cluster) findUncommitted() (all []*Cursor) {
 			continue
 		}
 		for i := range t.Partitions.V {
-			p := c.partitions.Peek(Place{r.topic, int32(i)})
+			p := c.partitions.Peek(places.Of(r.topic, int32(i)))
 			if p == nil {
 				continue
 			}
