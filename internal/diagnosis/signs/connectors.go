@@ -66,7 +66,7 @@ func SinkOf(q *check.Pass, g *model.Group) *Connector {
 // WriterOf returns a source connector that has written to a topic, or nil. A check of named groups lacks the other groups, and so
 // cannot tell a source from a sink.
 func WriterOf(q *check.Pass, topic string) *Connector {
-	if len(q.Summary.Groups) > 0 {
+	if len(q.Summary.Groups) > 0 && q.Summary.Topics != nil {
 		return nil
 	}
 
