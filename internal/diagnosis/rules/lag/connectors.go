@@ -29,11 +29,11 @@ func blamePause(q *check.Pass, f *check.Draft, all []*model.Cursor, stop model.P
 	f.Blame("connector %s {is|was} %s", words.Name(c.Connector), pause.Word())
 	f.IsTimed = true
 	f.Remedy = ""
-	f.Evidence = lists.Where(f.Evidence, func(s finding.Fact) bool { return s.Rank != finding.Decisive }) // the pause explains these
+	f.Evidence = lists.Where(f.Evidence, func(s finding.Fact) bool { return s.Rank != finding.Decisive }) // the pause explains these facts
 	from := words.ClockBefore(pause.From, q.Now)
 	if !pause.To.IsZero() {
 		f.ShowFirst("It was %s from %s to %s", pause.Word(), from, words.ClockBefore(pause.To, q.Now))
-		f.Remedy = "Nothing: the connector was resumed."
+		f.Remedy = "Check that the connector runs again."
 		return true
 	}
 	waiting := words.Count(lists.Total(all, signs.LagOf), "record")
