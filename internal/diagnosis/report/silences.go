@@ -24,7 +24,9 @@ func Silences(notices finding.Incidents) (sentences []string) {
 	for _, all := range silences[:min(len(silences), most)] {
 		topics := slices.Sorted(slices.Values(lists.Map(all, func(f *finding.Finding) string { return words.Name(f.Subject.Topic) })))
 		text := "Silent since " + words.ClockBefore(all[0].First, all[0].Last) + ": " + prose.Some(topics)
-		if writer := all[0].Subject.Connector; writer != "" {
+		writer := all[0].Subject.Connector
+		hasOtherWriter := slices.ContainsFunc(all, func(f *finding.Finding) bool { return f.Subject.Connector != writer })
+		if writer != "" && !hasOtherWriter {
 			text += ", which connector " + words.Name(writer) + " writes"
 		}
 		sentences = append(sentences, text)
