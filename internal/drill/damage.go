@@ -7,8 +7,8 @@ import (
 	"strings"
 	"time"
 
-	"github.com/kscope/kscope/internal/diagnosis/audit"
 	"github.com/kscope/kscope/internal/diagnosis/finding"
+	"github.com/kscope/kscope/internal/diagnosis/guarantees"
 	"github.com/kscope/kscope/internal/text/prose"
 )
 
@@ -51,22 +51,22 @@ type kind struct {
 // item is damage in the account.
 type item struct {
 	kind
-	log *audit.Log
-	audit.Damage
+	log *guarantees.Log
+	guarantees.Damage
 }
 
 // items collects the damage of an account.
 type items []item
 
-func (all *items) add(l *audit.Log, d audit.Damage, k kind) {
+func (all *items) add(l *guarantees.Log, d guarantees.Damage, k kind) {
 	if d.Records > 0 {
 		*all = append(*all, item{k, l, d})
 	}
 }
 
 // itemsOf returns the damage in an account. Records that are delivered again before their commit are none.
-func itemsOf(book *audit.Book, relays []*audit.Relay) (all items) {
-	relays = slices.DeleteFunc(slices.Clone(relays), func(r *audit.Relay) bool { return r.IsDoubtful })
+func itemsOf(book *guarantees.Book, relays []*guarantees.Relay) (all items) {
+	relays = slices.DeleteFunc(slices.Clone(relays), func(r *guarantees.Relay) bool { return r.IsDoubtful })
 	for _, r := range relays {
 		all.addRelay(r, book.RelaysSampled)
 	}
@@ -89,8 +89,8 @@ func itemsOf(book *audit.Book, relays []*audit.Relay) (all items) {
 	return all
 }
 
-func (all *items) addWrites(l *audit.Log, relays []*audit.Relay) {
-	unstored := audit.UnstoredIn([]*audit.Log{l}, audit.Refused, audit.Unanswered, audit.Unconfirmed)
+func (all *items) addWrites(l *guarantees.Log, relays []*guarantees.Relay) {
+	unstored := guarantees.UnstoredIn([]*guarantees.Log{l}, guarantees.Refused, guarantees.Unanswered, guarantees.Unconfirmed)
 	all.add(l, unstored.Damage, kind{
 		rule: "records-not-stored", fate: lost, why: "Their writes failed, and were not repeated.",
 		atLeast: true, // a producer that gives up can also drop records that it has not sent
@@ -105,17 +105,17 @@ func (all *items) addWrites(l *audit.Log, relays []*audit.Relay) {
 	all.add(l, l.Reordered, kind{
 		rule: "records-reordered", fate: reordered, why: "Newer records were stored before their retries.",
 	})
-	if !slices.ContainsFunc(relays, func(r *audit.Relay) bool { return r.Repeated[l] != nil }) {
+	if !slices.ContainsFunc(relays, func(r *guarantees.Relay) bool { return r.Repeated[l] != nil }) {
 		all.add(l, l.Rewritten.Damage, kind{rule: "records-rewritten", fate: duplicated, isOfOneRun: true})
 	}
 }
 
 // addAborts adds the aborted records of a log, unless a relay shows better what has become of their input.
-func (all *items) addAborts(l *audit.Log, relays []*audit.Relay) {
+func (all *items) addAborts(l *guarantees.Log, relays []*guarantees.Relay) {
 	const rule = "records-aborted"
 	all.add(l, l.Forced, kind{rule: rule, fate: lost})
-	i := slices.IndexFunc(relays, func(r *audit.Relay) bool { return r.Only[l.Topic] > 0 })
-	if i < 0 || relays[i].Drop != audit.Aborted {
+	i := slices.IndexFunc(relays, func(r *guarantees.Relay) bool { return r.Only[l.Topic] > 0 })
+	if i < 0 || relays[i].Drop != guarantees.Aborted {
 		all.add(l, l.Dropped, kind{rule: rule, fate: lost, atLeast: true})
 	}
 	if i < 0 {
@@ -125,7 +125,7 @@ func (all *items) addAborts(l *audit.Log, relays []*audit.Relay) {
 }
 
 // addUncommitted adds the records of the transactions that a program has left open at its end, given its start.
-func (all *items) addUncommitted(book *audit.Book, since time.Time) {
+func (all *items) addUncommitted(book *guarantees.Book, since time.Time) {
 	open := book.Uncommitted()
 	for _, l := range book.Logs() {
 		if d := open[l]; d.First.After(since) {
@@ -134,9 +134,9 @@ func (all *items) addUncommitted(book *audit.Book, since time.Time) {
 	}
 }
 
-func (all *items) addRelay(r *audit.Relay, isSampled bool) {
+func (all *items) addRelay(r *guarantees.Relay, isSampled bool) {
 	dropped := kind{rule: "records-dropped", fate: lost, atLeast: isSampled || r.Open+r.Filtered > 0}
-	if r.Drop == audit.Aborted {
+	if r.Drop == guarantees.Aborted {
 		dropped.why = "The program aborted their transaction, and committed later offsets without going back."
 	}
 	for l, d := range r.Dropped {
@@ -154,7 +154,7 @@ func (all *items) addRelay(r *audit.Relay, isSampled bool) {
 }
 
 // unjudged returns notes on the input of some relays that can be lost without counting as damage.
-func unjudged(relays []*audit.Relay) (all []string) {
+func unjudged(relays []*guarantees.Relay) (all []string) {
 	for _, r := range relays {
 		if r.IsDoubtful {
 			all = append(all, fmt.Sprintf("not checked for dropped records: %q, which the program also writes", r.Input.Name))
@@ -169,7 +169,7 @@ func unjudged(relays []*audit.Relay) (all []string) {
 // findingIn returns the finding about the records of an item, or nil.
 func (it *item) findingIn(all finding.Incidents) *finding.Finding {
 	isAmong := func(r finding.Range) bool {
-		offsets := audit.Range{From: r.First, To: r.Last + 1}
+		offsets := guarantees.Range{From: r.First, To: r.Last + 1}
 		return r.Partition == it.log.Partition.Index && len(it.Offsets.Within(offsets)) > 0
 	}
 	for f := range all.Findings() {

@@ -32,7 +32,7 @@
 // # The verdict
 //
 // [Series.Verdict] reads the account once, after the program has stopped. Damage belongs to the last drill that had
-// injected a fault when its trouble began; see [audit.Spell]. The counts come from the account, so the thresholds of
+// injected a fault when its trouble began; see [guarantees.Spell]. The counts come from the account, so the thresholds of
 // the rules do not apply. Findings only explain them, and decide where the account alone cannot.
 //
 // The result is unknown if the account cannot count the damage, or if the writes show that records can have expired

@@ -6,7 +6,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/kscope/kscope/internal/diagnosis/audit"
+	"github.com/kscope/kscope/internal/diagnosis/guarantees"
 	"github.com/kscope/kscope/internal/diagnosis/model"
 )
 
@@ -84,14 +84,14 @@ type flows struct {
 	since time.Time // its start
 	all   []*flow   // in the order in which they were found
 	index map[flowKey]*flow
-	marks map[*audit.Reading]mark
+	marks map[*guarantees.Reading]mark
 }
 
 // mark is how far a reading has got.
 type mark struct{ delivered, committed int64 }
 
 func newFlows(since time.Time) *flows {
-	return &flows{since: since, index: map[flowKey]*flow{}, marks: map[*audit.Reading]mark{}}
+	return &flows{since: since, index: map[flowKey]*flow{}, marks: map[*guarantees.Reading]mark{}}
 }
 
 // at returns a flow, which it adds if necessary.
@@ -104,7 +104,7 @@ func (s *flows) at(key flowKey, now time.Time) *flow {
 }
 
 // update adds the progress of the writers and readers in an account.
-func (s *flows) update(book *audit.Book, hit strike, now time.Time) {
+func (s *flows) update(book *guarantees.Book, hit strike, now time.Time) {
 	for _, written := range book.Productions() {
 		if t := written.Topic; t.Advanced.After(s.since) {
 			f := s.at(flowKey{role: writes, topic: t.Name}, now)
@@ -112,12 +112,12 @@ func (s *flows) update(book *audit.Book, hit strike, now time.Time) {
 			f.advance(t.Advanced, hit)
 		}
 	}
-	readers := map[*flow][]*audit.Reading{}
+	readers := map[*flow][]*guarantees.Reading{}
 	for _, r := range book.Readings() {
 		key := flowKey{role: reads, topic: r.Log.Topic.Name}
 		if r.Group != nil {
 			key.id = r.Group.Name
-		} else if slices.ContainsFunc(namesakes(r), func(o *audit.Reading) bool { return o.OwnCommit().Known() }) {
+		} else if slices.ContainsFunc(namesakes(r), func(o *guarantees.Reading) bool { return o.OwnCommit().Known() }) {
 			continue // the commits of its groups show more
 		}
 		if r.Fetched().After(s.since) || r.OwnCommit().At.After(s.since) {
@@ -134,7 +134,7 @@ func (s *flows) update(book *audit.Book, hit strike, now time.Time) {
 }
 
 // read updates a reader from the accounts of its partitions.
-func (s *flows) read(f *flow, all []*audit.Reading, hit strike) {
+func (s *flows) read(f *flow, all []*guarantees.Reading, hit strike) {
 	if all == nil { // the account has learned its group
 		for _, heir := range s.all {
 			heir.isDue = heir.isDue || f.isDue && heir.role == reads && heir.topic == f.topic
@@ -158,7 +158,7 @@ func (s *flows) read(f *flow, all []*audit.Reading, hit strike) {
 
 // namesakes returns the other readings of a partition that can have the fetches of a reading's consumer. A Fetch does
 // not name its group, so the account cannot tell two groups with one client id apart.
-func namesakes(r *audit.Reading) (all []*audit.Reading) {
+func namesakes(r *guarantees.Reading) (all []*guarantees.Reading) {
 	for _, other := range r.Log.Readings() {
 		isSame := r.Client == nil || other.Client == r.Client || other.Client == nil && other.OwnCommit().Known()
 		if other != r && isSame {
@@ -169,11 +169,11 @@ func namesakes(r *audit.Reading) (all []*audit.Reading) {
 }
 
 // isShared reports whether the fetches of a reading can be those of another group.
-func isShared(r *audit.Reading) bool {
-	return slices.ContainsFunc(namesakes(r), func(other *audit.Reading) bool { return other.Group != nil })
+func isShared(r *guarantees.Reading) bool {
+	return slices.ContainsFunc(namesakes(r), func(other *guarantees.Reading) bool { return other.Group != nil })
 }
 
-func waitedAtEnd(r *audit.Reading) time.Time {
+func waitedAtEnd(r *guarantees.Reading) time.Time {
 	last := r.WaitedAtEnd()
 	for _, other := range namesakes(r) {
 		last = model.Later(last, other.WaitedAtEnd())

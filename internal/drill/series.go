@@ -10,8 +10,8 @@ import (
 
 	"github.com/kscope/kscope/exchange"
 	"github.com/kscope/kscope/fault"
-	"github.com/kscope/kscope/internal/diagnosis/audit"
 	"github.com/kscope/kscope/internal/diagnosis/finding"
+	"github.com/kscope/kscope/internal/diagnosis/guarantees"
 	"github.com/kscope/kscope/internal/diagnosis/model"
 	"github.com/kscope/kscope/internal/traffic"
 	"github.com/kscope/kscope/message"
@@ -31,7 +31,7 @@ type Application interface {
 type Account interface {
 	finding.Source
 	// Lend returns its state, which may be read with the lock.
-	Lend() (*model.Cluster, *audit.Book, sync.Locker)
+	Lend() (*model.Cluster, *guarantees.Book, sync.Locker)
 	// ClientsEnded adds that no client sends a record again after a time.
 	ClientsEnded(time.Time)
 }
@@ -59,7 +59,7 @@ const (
 	noticed  = 6 * time.Second  // of traffic after which an API that has not occurred is not expected
 	armedFor = 15 * time.Second // is several heartbeats and automatic commits
 	lasting  = 3 * time.Second  // is more than a library needs for the work that its application has left
-	settling = audit.Patience + time.Second
+	settling = guarantees.Patience + time.Second
 	drained  = 500 * time.Millisecond // after which the last requests of a program have arrived
 	grace    = 10 * time.Second       // that a program has to leave its group and end, after its last write
 	// lookEvery limits the cost of reading the account, and the precision of the time to recover.

@@ -4,9 +4,9 @@ import (
 	"slices"
 	"time"
 
-	"github.com/kscope/kscope/internal/diagnosis/audit"
 	"github.com/kscope/kscope/internal/diagnosis/finding"
 	"github.com/kscope/kscope/internal/diagnosis/gate"
+	"github.com/kscope/kscope/internal/diagnosis/guarantees"
 	"github.com/kscope/kscope/internal/file/junit"
 )
 
@@ -87,7 +87,7 @@ func (s *Series) settle(v *Verdict) {
 	lock.Lock()
 	relays := book.RelaysOfProgram()
 	v.Notes = append(v.Notes, unjudged(relays)...)
-	if slices.ContainsFunc(book.Readings(), func(r *audit.Reading) bool { return r.OwnCommit().Known() && isShared(r) }) {
+	if slices.ContainsFunc(book.Readings(), func(r *guarantees.Reading) bool { return r.OwnCommit().Known() && isShared(r) }) {
 		v.Notes = append(v.Notes, "not checked for skipped records: groups that read one topic with the same client id")
 	}
 	all, after, until := itemsOf(book, relays), totalsOf(book), s.o.Now()
@@ -162,7 +162,7 @@ func (r *Result) damageOf(it *item, f *finding.Finding) *Damage {
 // totals are sums of the account that only grow.
 type totals struct{ again, indistinct int64 }
 
-func totalsOf(book *audit.Book) totals {
+func totalsOf(book *guarantees.Book) totals {
 	t := totals{indistinct: book.Indistinct}
 	for _, r := range book.Readings() {
 		if r.Group != nil && !isShared(r) { // the others can be several consumers with one client id

@@ -15,7 +15,7 @@
 //
 // A commit is the offset of the oldest record that waits. The start offset of a share group is not: the leader of
 // a partition stores it before it applies an acknowledgement, so it is one acknowledgement late, and any record after it
-// can be finished. Only the lag in the same response is current. [Offset.InQueue] narrows the position by the log of
+// can be finished. Only the lag in the same response is current. [Offset.InSharePartition] narrows the position by the log of
 // the share coordinator, or by an [Estimate] from several responses.
 //
 // # Texts

@@ -14,7 +14,7 @@ type CommitHistory struct {
 	Commits []Mark `json:"commits"`
 	Last    int64  `json:"last"` // the time of the last commit, which can have repeated the offset
 	// States are the stored states of a share group, and nil for other groups. Commits then has their offsets.
-	States []QueueState `json:"states,omitzero"`
+	States []ShareState `json:"states,omitzero"`
 
 	// packed has varints: the number of commits, and then the difference of each from the one before it.
 	// The commits form runs with one kind of epoch, and each run begins with its length and that kind.

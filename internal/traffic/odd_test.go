@@ -21,10 +21,10 @@ import (
 	"github.com/kscope/kscope/internal/row/content"
 	"github.com/kscope/kscope/internal/sink/compare"
 	"github.com/kscope/kscope/internal/sink/dashboard"
-	"github.com/kscope/kscope/internal/sink/ledger"
 	"github.com/kscope/kscope/internal/sink/list"
 	"github.com/kscope/kscope/internal/sink/live"
 	"github.com/kscope/kscope/internal/sink/metrics"
+	"github.com/kscope/kscope/internal/sink/recordlist"
 	"github.com/kscope/kscope/internal/sink/savefile"
 	"github.com/kscope/kscope/internal/sink/spans"
 	"github.com/kscope/kscope/internal/sink/table"
@@ -166,13 +166,13 @@ func messageSinks(t *testing.T, report *report.Report) (all []traffic.Sink, show
 	collector := httptest.NewServer(http.HandlerFunc(func(http.ResponseWriter, *http.Request) {}))
 	t.Cleanup(collector.Close)
 	decoder, compared := content.NewDecoder(codec, nil, false), &compare.Recording{}
-	keys := must(ledger.NewKeys(codec, decoder, nil, []string{"key"}))(t)
+	keys := must(recordlist.NewKeys(codec, decoder, nil, []string{"key"}))(t)
 	store := must(live.NewStore(codec, "odd", "4.4", report))(t)
 	all = []traffic.Sink{
 		keys, store, compared,
 		list.New(io.Discard, codec, list.Options{Format: "json", Full: true}), list.New(io.Discard, codec, list.Options{Format: "nodes"}),
-		ledger.NewList(io.Discard, codec, ledger.ListOptions{Format: ledger.Format{Decoder: decoder, Trail: true}, Options: ledger.Options{Memory: 8 << 10}}),
-		ledger.NewList(io.Discard, codec, ledger.ListOptions{Format: ledger.Format{Decoder: decoder, Trail: true, Output: ledger.JSON}}),
+		recordlist.NewList(io.Discard, codec, recordlist.ListOptions{Format: recordlist.Format{Decoder: decoder, Trail: true}, Options: recordlist.Options{Memory: 8 << 10}}),
+		recordlist.NewList(io.Discard, codec, recordlist.ListOptions{Format: recordlist.Format{Decoder: decoder, Trail: true, Output: recordlist.JSON}}),
 		must(spans.New(spans.Options{Collector: collector.URL, Codecs: &codec.Records.Codecs, Wait: true, Warn: func(string) {}}))(t),
 	}
 	return all, func() {

@@ -31,8 +31,8 @@ type Round struct {
 	Tails []Tail `json:"tails,omitzero"`
 	// Backlog returns what follows an offset that a group has committed, or NoOffset. It is nil if that is unknown.
 	Backlog func(topic string, partition int32, offset int64) *Backlog `json:"-"`
-	// Queues are the share groups whose states this round has read.
-	Queues []*Queue `json:"queues,omitzero"`
+	// SharePartitions are the share groups whose states this round has read.
+	SharePartitions []*SharePartition `json:"queues,omitzero"`
 	// History is nil unless this round has read one.
 	History *History `json:"history,omitzero"`
 }

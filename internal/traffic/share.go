@@ -2,13 +2,13 @@ package traffic
 
 import "time"
 
-// Queue is what the log of the share coordinator shows about a share group in a partition. Times that are numbers are
+// SharePartition is what the log of the share coordinator shows about a share group in a partition. Times that are numbers are
 // milliseconds since 1970.
-type Queue struct {
+type SharePartition struct {
 	Group     string `json:"group"`
 	Topic     string `json:"topic"`
 	Partition int32  `json:"partition"`
-	QueueState
+	ShareState
 	// Following is the number of finished records that directly follow the oldest one.
 	Following int64 `json:"following,omitzero"`
 	// Complete is the time from which the log has all its records, or 0 if it has all records from its beginning.
@@ -21,8 +21,8 @@ type Queue struct {
 	Lock  time.Duration `json:"lock,omitzero"`
 }
 
-// QueueState is how far a share group has got in a partition. A record is finished once it is accepted or lost.
-type QueueState struct {
+// ShareState is how far a share group has got in a partition. A record is finished once it is accepted or lost.
+type ShareState struct {
 	At int64 `json:"at"`
 	// Oldest is the offset of the oldest record that is not finished, and Ahead the number of later ones that are.
 	Oldest int64 `json:"oldest"`
@@ -31,8 +31,8 @@ type QueueState struct {
 	Reached int64 `json:"reached"`
 	// IsBound reports that it is unknown which of the records are finished, so that the oldest one can be a later one.
 	IsBound bool `json:"bound,omitzero"`
-	// IsSet reports that a tool has set the start offset.
-	IsSet bool `json:"set,omitzero"`
+	// IsMoved reports that a tool has set the start offset.
+	IsMoved bool `json:"set,omitzero"`
 	// Finished is when the group has last finished a record, or 0 if that is unknown.
 	Finished int64 `json:"finished,omitzero"`
 	// GaveUp is when the group has last lost an oldest record at which it had stood for a while, or 0.
@@ -45,16 +45,16 @@ type QueueState struct {
 }
 
 // Offset returns the offset that stands in for a commit: that of the oldest record, or the highest one that this can have.
-func (s QueueState) Offset() int64 {
+func (s ShareState) Offset() int64 {
 	if s.IsBound {
 		return s.Oldest + s.Ahead
 	}
 	return s.Oldest
 }
 
-// QueueEvent is a change that the log of the share coordinator has for some records.
-type QueueEvent struct {
-	Kind QueueEventKind
+// ShareEvent is a change that the log of the share coordinator has for some records.
+type ShareEvent struct {
+	Kind ShareEventKind
 	At   int64
 	// IsEarlier reports that it is from the first snapshot that the log still has, so that it can be older than At.
 	IsEarlier bool
@@ -63,16 +63,16 @@ type QueueEvent struct {
 	Deliveries int
 }
 
-// QueueEventKind is what a QueueEvent has done.
-type QueueEventKind int
+// ShareEventKind is what a ShareEvent has done.
+type ShareEventKind int
 
 // The kinds.
 const (
-	QueueBegan    QueueEventKind = iota // the group has got its first start offset
-	QueueSet                            // a tool has set the start offset
-	QueueAccepted                       // a member has acknowledged the records
-	QueueDropped                        // see Loss
-	QueueReleased                       // a delivery of the records has failed
+	ShareBegan    ShareEventKind = iota // the group has got its first start offset
+	ShareMoved                          // a tool has set the start offset
+	ShareAccepted                       // a member has acknowledged the records
+	ShareDropped                        // see Loss
+	ShareReleased                       // a delivery of the records has failed
 )
 
 // Loss are records that a share group has given up within a few seconds, each after the same number of deliveries.

@@ -5,8 +5,8 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/kscope/kscope/internal/sink/ledger"
 	"github.com/kscope/kscope/internal/sink/live"
+	"github.com/kscope/kscope/internal/sink/recordlist"
 	"github.com/kscope/kscope/internal/source/packet"
 	"github.com/kscope/kscope/internal/testkit/state"
 	"github.com/kscope/kscope/internal/testkit/synth"
@@ -59,8 +59,8 @@ func committedIn(t *testing.T, statements string) map[string]int64 {
 		t.Fatal(err)
 	}
 	var trails, statistics strings.Builder
-	format := ledger.Format{Decoder: store.Decoder, Trail: true}
-	list := ledger.NewList(&trails, codec, ledger.ListOptions{Format: format})
+	format := recordlist.Format{Decoder: store.Decoder, Trail: true}
+	list := recordlist.NewList(&trails, codec, recordlist.ListOptions{Format: format})
 	o.run(t, packet.Stream{Source: synth.Source(state.Play(t, codec, statements))}, store, list)
 	if err := o.view.Write(&statistics, 0, 0); err != nil {
 		t.Fatal(err)

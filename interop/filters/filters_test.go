@@ -15,7 +15,7 @@ import (
 	"github.com/kscope/kscope/catalog"
 	"github.com/kscope/kscope/internal/row"
 	"github.com/kscope/kscope/internal/row/content"
-	"github.com/kscope/kscope/internal/sink/ledger"
+	"github.com/kscope/kscope/internal/sink/recordlist"
 	"github.com/kscope/kscope/internal/traffic/batch"
 	"github.com/kscope/kscope/internal/value"
 	"github.com/kscope/kscope/interop/tool"
@@ -101,7 +101,7 @@ func (p topic) searcher(t *testing.T) func(filter string) ([]int64, []string, er
 		}
 		filter.Decoder, filter.InRecords = decoder, true
 		// One batch takes one processor, so the filter is not used concurrently.
-		scan := ledger.NewScan(nil, codec, ledger.ScanOptions{Format: ledger.Format{Decoder: decoder}, NewFilter: func() *row.Filter { return filter }})
+		scan := recordlist.NewScan(nil, codec, recordlist.ScanOptions{Format: recordlist.Format{Decoder: decoder}, NewFilter: func() *row.Filter { return filter }})
 		err = scan.Find(batches, func(p batch.Place) { found = append(found, p.Offset) })
 		return found, scan.Coverage.Notes(), err
 	}

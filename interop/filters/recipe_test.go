@@ -9,7 +9,7 @@ import (
 
 	"github.com/kscope/kscope/catalog"
 	"github.com/kscope/kscope/internal/row/content"
-	"github.com/kscope/kscope/internal/sink/ledger"
+	"github.com/kscope/kscope/internal/sink/recordlist"
 	"github.com/kscope/kscope/interop/tool"
 	"github.com/kscope/kscope/message"
 )
@@ -27,13 +27,13 @@ func TestRecipeForSumsAndJoins(t *testing.T) {
 		"orders":   `a {"country":"DE"}|b {"country":"FR"}|c {"country":"DE"}|unpaid {"country":"NL"}`,
 		"payments": `a {"cents":150}|b {"cents":20}|c {"cents":3}|a {"cents":-50}`,
 	} {
-		var all []*ledger.Record
+		var all []*recordlist.Record
 		for i, line := range strings.Split(lines, "|") {
 			key, value, _ := strings.Cut(line, " ")
-			all = append(all, ledger.StoredRecord(content.Record{Topic: name, Offset: int64(i), Key: []byte(key), Value: []byte(value)}, 1, ""))
+			all = append(all, recordlist.StoredRecord(content.Record{Topic: name, Offset: int64(i), Key: []byte(key), Value: []byte(value)}, 1, ""))
 		}
 		var text strings.Builder
-		format := ledger.Format{Decoder: content.NewDecoder(message.New(catalog.Builtin(), ""), nil, false), Output: ledger.JSON}
+		format := recordlist.Format{Decoder: content.NewDecoder(message.New(catalog.Builtin(), ""), nil, false), Output: recordlist.JSON}
 		tool.Require(t, format.WriteAll(&text, all))
 		tool.Require(t, os.WriteFile(filepath.Join(dir, name+".jsonl"), []byte(text.String()), 0o644))
 	}

@@ -11,7 +11,7 @@ import (
 	"github.com/kscope/kscope/internal/cli/env"
 	"github.com/kscope/kscope/internal/row/content"
 	"github.com/kscope/kscope/internal/sink/column"
-	"github.com/kscope/kscope/internal/sink/ledger"
+	"github.com/kscope/kscope/internal/sink/recordlist"
 	"github.com/kscope/kscope/internal/sink/sets"
 	"github.com/kscope/kscope/internal/text/prose"
 )
@@ -26,7 +26,7 @@ func (f *recordsFlags) checkBy(cmd *cobra.Command) error {
 		return fmt.Errorf("expected either --by or --%s", name)
 	case f.ui.Given():
 		return errors.New("--by prints its counts; on the page, the title of each column has a button for them")
-	case f.output == string(ledger.Values):
+	case f.output == string(recordlist.Values):
 		return errors.New("--by prints a table, -o csv or -o json, but not -o value")
 	}
 	if _, err := f.newCounts(nil); err != nil {
@@ -38,14 +38,14 @@ func (f *recordsFlags) checkBy(cmd *cobra.Command) error {
 // newCounts returns the collector for --by.
 func (f *recordsFlags) newCounts(d *content.Decoder) (*sets.Counts, error) {
 	o := column.Options{Form: column.Table, Names: f.by, Decoder: d, Full: f.full}
-	if f.output == string(ledger.CSV) {
+	if f.output == string(recordlist.CSV) {
 		o.Form = column.CSV
 	}
 	return sets.NewCounts(o, f.keep<<20)
 }
 
 // countIn makes a format count its records if there is --by, and otherwise returns nil.
-func (f *recordsFlags) countIn(format *ledger.Format) *sets.Counts {
+func (f *recordsFlags) countIn(format *recordlist.Format) *sets.Counts {
 	if f.by == "" {
 		return nil
 	}
@@ -59,11 +59,11 @@ func (f *recordsFlags) countIn(format *ledger.Format) *sets.Counts {
 const mostCountLines = 40
 
 // writeCounts prints the result of --by.
-func (a *app) writeCounts(out io.Writer, counts *sets.Counts, output ledger.Output) error {
+func (a *app) writeCounts(out io.Writer, counts *sets.Counts, output recordlist.Output) error {
 	switch {
-	case output == ledger.CSV:
+	case output == recordlist.CSV:
 		return counts.WriteCSV(out)
-	case output == ledger.JSON:
+	case output == recordlist.JSON:
 		return counts.WriteJSON(out)
 	case counts.Len() == 0:
 		return nil

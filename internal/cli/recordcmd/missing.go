@@ -14,7 +14,7 @@ import (
 	"github.com/kscope/kscope/internal/base/places"
 	"github.com/kscope/kscope/internal/cli/env"
 	"github.com/kscope/kscope/internal/row/content"
-	"github.com/kscope/kscope/internal/sink/ledger"
+	"github.com/kscope/kscope/internal/sink/recordlist"
 	"github.com/kscope/kscope/internal/sink/sets"
 	"github.com/kscope/kscope/internal/source/topic"
 	"github.com/kscope/kscope/internal/text/prose"
@@ -163,15 +163,15 @@ func (c *counterparts) findExpired(logs []topic.Gap, oldest map[places.Place]int
 	}
 }
 
-// lacks is a ledger.Condition that selects the records without a counterpart.
-func (c *counterparts) lacks(r *content.Record) ledger.Verdict {
+// lacks is a recordlist.Condition that selects the records without a counterpart.
+func (c *counterparts) lacks(r *content.Record) recordlist.Verdict {
 	switch lacks, hasFields := c.index.Lacks(c.own, r); {
 	case !hasFields:
-		return ledger.Undecided
+		return recordlist.Undecided
 	case lacks:
-		return ledger.Selected
+		return recordlist.Selected
 	}
-	return ledger.Rejected
+	return recordlist.Rejected
 }
 
 // add notes a record that was printed.
@@ -185,7 +185,7 @@ func (c *counterparts) add(p batch.Place) {
 }
 
 // noteCounterparts prints how many of the records that were seen have no counterpart, and which of these are doubtful.
-func (r *topicReading) noteCounterparts(seen ledger.Tally, scope string) {
+func (r *topicReading) noteCounterparts(seen recordlist.Tally, scope string) {
 	c, printed := r.counterparts, r.scan.Added.Selected
 	switch {
 	case printed == r.Count && r.HasMore:

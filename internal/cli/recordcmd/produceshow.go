@@ -12,7 +12,7 @@ import (
 	"github.com/kscope/kscope/internal/produce"
 	"github.com/kscope/kscope/internal/row/content"
 	"github.com/kscope/kscope/internal/sink/column"
-	"github.com/kscope/kscope/internal/sink/ledger"
+	"github.com/kscope/kscope/internal/sink/recordlist"
 	"github.com/kscope/kscope/internal/text/prose"
 	"github.com/kscope/kscope/internal/text/term"
 )
@@ -115,7 +115,7 @@ func previewWhole(d *content.Decoder, r *produce.Record) []byte {
 	if r.Value == nil {
 		title += " (tombstone)"
 	}
-	return ledger.AppendContents([]byte(title+"\n"), d, &r.Record)
+	return recordlist.AppendContents([]byte(title+"\n"), d, &r.Record)
 }
 
 func partitionOf(r *produce.Record) string {

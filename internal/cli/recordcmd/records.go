@@ -20,7 +20,7 @@ import (
 	"github.com/kscope/kscope/internal/row"
 	"github.com/kscope/kscope/internal/row/content"
 	"github.com/kscope/kscope/internal/sink/column"
-	"github.com/kscope/kscope/internal/sink/ledger"
+	"github.com/kscope/kscope/internal/sink/recordlist"
 	"github.com/kscope/kscope/internal/source/logdir"
 	"github.com/kscope/kscope/internal/text/prose"
 	"github.com/kscope/kscope/internal/value/format"
@@ -35,7 +35,7 @@ type recordsFlags struct {
 	values              *env.ValueFlags
 	output, columns     string
 	trail, full, reveal bool
-	whole               bool          // see ledger.Format.WholeIfAlone
+	whole               bool          // see recordlist.Format.WholeIfAlone
 	isDump              bool          // the input is a dump: a file with the output of records -o json
 	keyType, valueType  format.Scalar // the types that the user has chosen on the web page, or ""
 	maxFetch            uint32
@@ -135,7 +135,7 @@ func (a *app) recordsCommand() *cobra.Command {
 	flags.Uint32Var(&f.maxFetch, "max-fetch", defaultTrailFetch, "`MiB` of stored commits that --trail may read from a cluster")
 	flags.BoolVar(&f.full, "full", false, "do not shorten long keys and values")
 	flags.BoolVar(&f.reveal, "reveal", false, env.RevealUsage)
-	flags.IntVar(&f.keep, "keep", ledger.DefaultMemory>>20, "`MiB` for records that wait for their fetches and commits, or for --latest, --by and --missing-in")
+	flags.IntVar(&f.keep, "keep", recordlist.DefaultMemory>>20, "`MiB` for records that wait for their fetches and commits, or for --latest, --by and --missing-in")
 	flags.DurationVar(&f.wait, "wait", time.Second,
 		"with live traffic, how long to wait for a record's fetch and commit before printing it; 1m with --trail")
 	f.SourceFlags.Add(cmd)
@@ -146,9 +146,9 @@ func (a *app) recordsCommand() *cobra.Command {
 	return cmd
 }
 
-func (f *recordsFlags) format(a *app, d *content.Decoder) ledger.Format {
-	format := ledger.Format{
-		Decoder: d, Output: ledger.Output(f.output), Trail: f.trail, Full: f.full, Width: a.Out.Width(),
+func (f *recordsFlags) format(a *app, d *content.Decoder) recordlist.Format {
+	format := recordlist.Format{
+		Decoder: d, Output: recordlist.Output(f.output), Trail: f.trail, Full: f.full, Width: a.Out.Width(),
 		WholeIfAlone: f.whole,
 		OnBytes: sync.OnceFunc(func() {
 			a.Note("a key or value that is not decoded is null in JSON; a copy needs its bytes in keyBase64 or valueBase64")
@@ -167,14 +167,14 @@ func (f *recordsFlags) format(a *app, d *content.Decoder) ledger.Format {
 
 // checkColumns returns an error if --columns has an invalid name, or if the chosen output has no columns.
 func (f *recordsFlags) checkColumns() error {
-	switch output := ledger.Output(f.output); {
-	case f.trail && output == ledger.CSV:
+	switch output := recordlist.Output(f.output); {
+	case f.trail && output == recordlist.CSV:
 		return errors.New("expected either --trail or -o csv")
 	case f.columns == "":
 		return nil
 	case f.trail && !f.ui.Given():
 		return errors.New("expected either --trail or --columns")
-	case output != ledger.Table && output != ledger.CSV:
+	case output != recordlist.Table && output != recordlist.CSV:
 		return fmt.Errorf("--columns applies to a table and to -o csv, but not to -o %s", output)
 	}
 	if _, err := column.New(column.Options{Form: column.Table, Names: f.columns}); err != nil {
@@ -213,7 +213,7 @@ func (f *recordsFlags) writer(a *app) io.Writer {
 	if f.ui.Store != nil {
 		return f.ui.Store
 	}
-	if (f.output == string(ledger.Values) || f.output == string(ledger.CSV)) && !a.OnTerminal() {
+	if (f.output == string(recordlist.Values) || f.output == string(recordlist.CSV)) && !a.OnTerminal() {
 		return a.Out.Text
 	}
 	return a.Out
@@ -296,13 +296,13 @@ func (a *app) listRecords(ctx context.Context, p *trafficcmd.Pipeline, logs []st
 		return err
 	}
 	filter, decoder := p.TakeFilter(f.reveal)
-	o := ledger.ListOptions{Options: ledger.Options{Memory: f.keep << 20, Filter: filter}, Format: f.format(a, decoder), Wait: f.wait}
+	o := recordlist.ListOptions{Options: recordlist.Options{Memory: f.keep << 20, Filter: filter}, Format: f.format(a, decoder), Wait: f.wait}
 	o.Dates = logs != nil
 	if err := o.Choose(f.columns, filter); err != nil {
 		return err
 	}
 	counts := f.countIn(&o.Format)
-	list := ledger.NewList(f.writer(a), p.Options.Codec, o)
+	list := recordlist.NewList(f.writer(a), p.Options.Codec, o)
 	if logs != nil {
 		err = a.readLogs(ctx, logs, list)
 	} else {

@@ -13,7 +13,7 @@ import (
 	"github.com/kscope/kscope/internal/cli/trafficcmd"
 	"github.com/kscope/kscope/internal/row/content"
 	"github.com/kscope/kscope/internal/sink/column"
-	"github.com/kscope/kscope/internal/sink/ledger"
+	"github.com/kscope/kscope/internal/sink/recordlist"
 	"github.com/kscope/kscope/internal/source/dump"
 	"github.com/kscope/kscope/internal/source/packet"
 	"github.com/kscope/kscope/internal/text/prose"
@@ -89,7 +89,7 @@ const mostDamaged = 5
 func (a *app) scanDumps(ctx context.Context, p *trafficcmd.Pipeline, dumps []dumpFile, f *recordsFlags) (err error) {
 	s := &dumpScan{}
 	begin := func(isAnonymous bool) (err error) {
-		s.storedScan, err = a.newScan(ledger.ScanOptions{Format: ledger.Format{Anonymous: isAnonymous}}, p.Filter, f, nil)
+		s.storedScan, err = a.newScan(recordlist.ScanOptions{Format: recordlist.Format{Anonymous: isAnonymous}}, p.Filter, f, nil)
 		return err
 	}
 	if err := begin(true); err != nil {

@@ -9,8 +9,8 @@ import (
 
 	"github.com/kscope/kscope/internal/cli/env"
 	"github.com/kscope/kscope/internal/cli/trafficcmd"
-	"github.com/kscope/kscope/internal/sink/ledger"
 	"github.com/kscope/kscope/internal/sink/live"
+	"github.com/kscope/kscope/internal/sink/recordlist"
 	"github.com/kscope/kscope/internal/sink/search"
 	"github.com/kscope/kscope/internal/traffic"
 )
@@ -46,7 +46,7 @@ func (a *app) browseStored(ctx context.Context, name string, logs []string, f *r
 	}
 	p.Source = scanSource{name, scan}
 	p.Silent = true
-	f.output = string(ledger.Kept)
+	f.output = string(recordlist.Kept)
 	f.ui.Tabs = []string{"records"}
 	return f.ui.Browse(ctx, p, f.reveal)
 }

@@ -10,8 +10,8 @@ import (
 
 	"github.com/kscope/kscope/internal/cli/env"
 	"github.com/kscope/kscope/internal/cli/trafficcmd"
-	"github.com/kscope/kscope/internal/sink/ledger"
 	"github.com/kscope/kscope/internal/sink/live"
+	"github.com/kscope/kscope/internal/sink/recordlist"
 	"github.com/kscope/kscope/internal/sink/search"
 	"github.com/kscope/kscope/internal/source/topic"
 	"github.com/kscope/kscope/internal/text/term"
@@ -45,7 +45,7 @@ func (s *Searcher) prepare(q search.Request, now time.Time, note noteWriter) (r 
 	inner.Quiet = false
 	f := &recordsFlags{values: s.values, keyType: q.KeyType, valueType: q.ValueType}
 	f.latest = q.Latest
-	f.keep = ledger.DefaultMemory >> 20
+	f.keep = recordlist.DefaultMemory >> 20
 	f.count = cmp.Or(q.Count, q.Limit())
 	f.from = q.From
 	f.to = q.To
@@ -68,7 +68,7 @@ func (s *Searcher) prepare(q search.Request, now time.Time, note noteWriter) (r 
 	if r.Oldest && r.Follow { // a limit would leave a gap between the oldest records and the new ones
 		r.Count = topic.All
 	}
-	r.scan, err = r.newScan(ledger.ScanOptions{}, q.Filter, f, nil)
+	r.scan, err = r.newScan(recordlist.ScanOptions{}, q.Filter, f, nil)
 	if err != nil {
 		return nil, err
 	}
@@ -105,7 +105,7 @@ func (s *Searcher) reading(ctx context.Context, first search.Request, view *traf
 		r := topicReading{app: s.app, Query: q, filter: filter}
 		cluster := s.connect(s.app.Env)
 		defer cluster.Close()
-		f.output = string(ledger.Kept)
+		f.output = string(recordlist.Kept)
 		f.whole = false
 		f.ui.Store = view.Store
 		return r.read(ctx, cluster, f)

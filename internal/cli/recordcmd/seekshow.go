@@ -13,7 +13,7 @@ import (
 	"github.com/kscope/kscope/internal/cli/env"
 	"github.com/kscope/kscope/internal/group"
 	"github.com/kscope/kscope/internal/seek"
-	"github.com/kscope/kscope/internal/sink/ledger"
+	"github.com/kscope/kscope/internal/sink/recordlist"
 	"github.com/kscope/kscope/internal/source/topic"
 	"github.com/kscope/kscope/internal/text/prose"
 	"github.com/kscope/kscope/internal/text/term"
@@ -141,7 +141,7 @@ func (e excerpts) Flush() error { return nil }
 func (s *seeking) showRecords(ctx context.Context, d seek.Direction, moves []*seek.Move) (err error) {
 	all := excerpts{}
 	byTopic := seek.ByTopic(moves)
-	o := ledger.ScanOptions{Format: ledger.Format{Anonymous: true, OneTopic: true}, Sort: true}
+	o := recordlist.ScanOptions{Format: recordlist.Format{Anonymous: true, OneTopic: true}, Sort: true}
 	f := &recordsFlags{values: s.flags.values, output: s.flags.output}
 	for _, same := range byTopic {
 		e := &excerpt{}

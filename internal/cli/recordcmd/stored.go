@@ -18,7 +18,7 @@ import (
 	"github.com/kscope/kscope/internal/cli/trafficcmd"
 	"github.com/kscope/kscope/internal/row"
 	"github.com/kscope/kscope/internal/row/content"
-	"github.com/kscope/kscope/internal/sink/ledger"
+	"github.com/kscope/kscope/internal/sink/recordlist"
 	"github.com/kscope/kscope/internal/sink/sets"
 	"github.com/kscope/kscope/internal/source/logdir"
 	"github.com/kscope/kscope/internal/traffic/batch"
@@ -30,7 +30,7 @@ import (
 
 // storedScan writes the records of a topic or of log directories.
 type storedScan struct {
-	*ledger.Scan
+	*recordlist.Scan
 	app       *app
 	bar       *env.Bar
 	out       io.Writer
@@ -43,13 +43,13 @@ type storedScan struct {
 	codecs    *record.Codecs
 	isTable   bool         // the output is a table for people, and not for programs
 	counts    *sets.Counts // nil without --by
-	options   ledger.ScanOptions
+	options   recordlist.ScanOptions
 	codec     *message.Codec
 	damage    error
 }
 
 // newScan returns a scan that the flags configure. The logs are the segments to read, or nil for a topic or a dump.
-func (a *app) newScan(o ledger.ScanOptions, filter string, f *recordsFlags, logs []string) (*storedScan, error) {
+func (a *app) newScan(o recordlist.ScanOptions, filter string, f *recordsFlags, logs []string) (*storedScan, error) {
 	c, err := a.Codec()
 	if err != nil {
 		return nil, err
@@ -93,12 +93,12 @@ func (a *app) newScan(o ledger.ScanOptions, filter string, f *recordsFlags, logs
 		o.Conditions = slices.Insert(o.Conditions, 0, isNoDeletion(decoder))
 	}
 	s.decoder = decoder
-	s.isTable = o.Output == ledger.Table && !s.isKept
+	s.isTable = o.Output == recordlist.Table && !s.isKept
 	if f.tracer != nil {
 		f.tracer.format = o.Format
-		o.Output = ledger.Kept
+		o.Output = recordlist.Kept
 	}
-	s.Scan = ledger.NewScan(s, c, o)
+	s.Scan = recordlist.NewScan(s, c, o)
 	s.options = o
 	s.codec = c
 	s.values = values
@@ -107,10 +107,10 @@ func (a *app) newScan(o ledger.ScanOptions, filter string, f *recordsFlags, logs
 }
 
 // collecting returns a scan with the same decoder that passes all records to a collector, and their places to a function.
-func (s *storedScan) collecting(to ledger.Collector, onWrite func(batch.Place)) *storedScan {
+func (s *storedScan) collecting(to recordlist.Collector, onWrite func(batch.Place)) *storedScan {
 	other := *s
-	other.Scan = ledger.NewScan(io.Discard, s.codec, ledger.ScanOptions{
-		Format: ledger.Format{Decoder: s.decoder, Collector: to}, NewFilter: func() *row.Filter { return nil }, OnWrite: onWrite,
+	other.Scan = recordlist.NewScan(io.Discard, s.codec, recordlist.ScanOptions{
+		Format: recordlist.Format{Decoder: s.decoder, Collector: to}, NewFilter: func() *row.Filter { return nil }, OnWrite: onWrite,
 		Damaged: other.damagedBatch,
 	})
 	return &other
@@ -215,7 +215,7 @@ func (s *storedScan) damaged(err error) {
 func (s *storedScan) noteUndecoded() {
 	s.app.NoteUndecoded(max(s.Added.Undecoded, s.Searched.Undecoded))
 	var flags []string
-	suggest := func(flag string, g ledger.Guess) {
+	suggest := func(flag string, g recordlist.Guess) {
 		switch {
 		case g.Type == "":
 		case s.options.OneTopic || g.Topic == "":
@@ -236,7 +236,7 @@ func (s *storedScan) noteUndecoded() {
 
 // scanLogs prints the records in some segments without their trails.
 func (a *app) scanLogs(ctx context.Context, p *trafficcmd.Pipeline, logs []string, f *recordsFlags) error {
-	s, err := a.newScan(ledger.ScanOptions{}, p.Filter, f, logs)
+	s, err := a.newScan(recordlist.ScanOptions{}, p.Filter, f, logs)
 	if err != nil {
 		return err
 	}
@@ -286,7 +286,7 @@ func segmentsIn(paths []string) (logs []string, err error) {
 }
 
 // readLogs passes the batches of some segments to a list, and then closes the list.
-func (a *app) readLogs(ctx context.Context, logs []string, list *ledger.List) (err error) {
+func (a *app) readLogs(ctx context.Context, logs []string, list *recordlist.List) (err error) {
 	var damage error
 	for i := 0; i < len(logs) && err == nil; i++ {
 		var f *segment.File

@@ -15,7 +15,7 @@ import (
 	"github.com/kscope/kscope/client"
 	"github.com/kscope/kscope/internal/cli/env"
 	"github.com/kscope/kscope/internal/cli/trafficcmd"
-	"github.com/kscope/kscope/internal/sink/ledger"
+	"github.com/kscope/kscope/internal/sink/recordlist"
 	"github.com/kscope/kscope/internal/source/topic"
 	"github.com/kscope/kscope/internal/text/prose"
 	"github.com/kscope/kscope/internal/text/term"
@@ -161,12 +161,12 @@ type topicReading struct {
 }
 
 func (r *topicReading) read(ctx context.Context, cluster *topic.Cluster, f *recordsFlags) (err error) {
-	o := ledger.ScanOptions{Format: ledger.Format{Anonymous: true, OneTopic: !topic.IsSelection(r.Topic)}, Sort: true}
+	o := recordlist.ScanOptions{Format: recordlist.Format{Anonymous: true, OneTopic: !topic.IsSelection(r.Topic)}, Sort: true}
 	if r.Oldest && r.Follow && r.Count > 0 { // the scan has to count, because some of the first N records may not have arrived yet
 		o.Limit = r.Count
 	}
 	if c := r.counterparts; c != nil {
-		o.Conditions = []ledger.Condition{c.lacks}
+		o.Conditions = []recordlist.Condition{c.lacks}
 		o.OnWrite = c.add
 	}
 	r.scan, err = r.newScan(o, r.filter, f, nil)
@@ -195,7 +195,7 @@ func (r *topicReading) read(ctx context.Context, cluster *topic.Cluster, f *reco
 	}
 	r.Result, err = cluster.Read(ctx, q, r.scan)
 	r.scan.bar.Clear()
-	if errors.Is(err, ledger.ErrEnough) || r.Follow && errors.Is(err, context.Canceled) {
+	if errors.Is(err, recordlist.ErrEnough) || r.Follow && errors.Is(err, context.Canceled) {
 		err = nil
 		r.Unread = nil
 	}

@@ -5,7 +5,7 @@ import (
 	"fmt"
 
 	"github.com/kscope/kscope/internal/row/content"
-	"github.com/kscope/kscope/internal/sink/ledger"
+	"github.com/kscope/kscope/internal/sink/recordlist"
 	"github.com/kscope/kscope/internal/source/topic"
 	"github.com/kscope/kscope/internal/text/prose"
 	"github.com/kscope/kscope/internal/traffic/batch"
@@ -26,12 +26,12 @@ func (f *topicFlags) checkLatest() error {
 }
 
 // isNoDeletion returns the condition that leaves out the changes which delete a row. Debezium can write them without a tombstone.
-func isNoDeletion(d *content.Decoder) ledger.Condition {
-	return func(r *content.Record) ledger.Verdict {
+func isNoDeletion(d *content.Decoder) recordlist.Condition {
+	return func(r *content.Record) recordlist.Verdict {
 		if d.MayHaveMeaning(r, false) && d.RowOf(d.Value(r)).Op.Name == connect.Delete {
-			return ledger.Rejected
+			return recordlist.Rejected
 		}
-		return ledger.Selected
+		return recordlist.Selected
 	}
 }
 

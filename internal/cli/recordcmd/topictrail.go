@@ -9,8 +9,8 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/kscope/kscope/internal/diagnosis/trail"
-	"github.com/kscope/kscope/internal/sink/ledger"
+	"github.com/kscope/kscope/internal/diagnosis/consumedby"
+	"github.com/kscope/kscope/internal/sink/recordlist"
 	"github.com/kscope/kscope/internal/sink/search"
 	"github.com/kscope/kscope/internal/source/survey"
 	"github.com/kscope/kscope/internal/source/topic"
@@ -29,7 +29,7 @@ func (f *recordsFlags) checkTrail(cmd *cobra.Command) error {
 		return nil
 	case f.follow:
 		return errors.New("expected either --trail or -f, because no group has had the time to commit a new record")
-	case f.output == string(ledger.Values):
+	case f.output == string(recordlist.Values):
 		return errors.New("expected either --trail or -o value")
 	}
 	return f.checkKeep()
@@ -42,21 +42,21 @@ func tracerFor(c *topic.Cluster, maxFetch uint32) *survey.Source {
 
 // tracer reads the trails of the records that a scan writes to it. It connects during the scan.
 type tracer struct {
-	ledger.Traced
-	format   ledger.Format
+	recordlist.Traced
+	format   recordlist.Format
 	scanned  chan struct{}
 	done     chan struct{}
-	evidence *trail.Evidence
+	evidence *consumedby.Evidence
 	err      error
 }
 
 // startTracer returns a tracer that ends with a context.
 func startTracer(ctx context.Context, c *topic.Cluster, f *recordsFlags) *tracer {
-	t := &tracer{Traced: ledger.Traced{Memory: f.keep << 20}, scanned: make(chan struct{}), done: make(chan struct{})}
+	t := &tracer{Traced: recordlist.Traced{Memory: f.keep << 20}, scanned: make(chan struct{}), done: make(chan struct{})}
 	source := tracerFor(c, f.maxFetch)
 	go func() {
 		defer close(t.done)
-		t.evidence, t.err = source.Trace(ctx, func() []trail.Record {
+		t.evidence, t.err = source.Trace(ctx, func() []consumedby.Record {
 			select {
 			case <-t.scanned:
 				return t.Records()
@@ -73,7 +73,7 @@ func startTracer(ctx context.Context, c *topic.Cluster, f *recordsFlags) *tracer
 func (t *tracer) finish(ctx context.Context, a *app, failure error) error {
 	close(t.scanned)
 	<-t.done
-	if errors.Is(failure, ledger.ErrEnough) {
+	if errors.Is(failure, recordlist.ErrEnough) {
 		failure = nil
 	}
 	if err := cmp.Or(context.Cause(ctx), t.err); err != nil && t.Records() != nil {
@@ -87,18 +87,18 @@ func (t *tracer) finish(ctx context.Context, a *app, failure error) error {
 }
 
 // unknownTrails returns evidence that only says why the groups of a record could not be read.
-func unknownTrails(err error) *trail.Evidence {
+func unknownTrails(err error) *consumedby.Evidence {
 	if errors.Is(err, context.Canceled) {
 		err = errors.New("kscope was interrupted")
 	}
-	return &trail.Evidence{Notes: []string{fmt.Sprintf("its groups are not known: %v", err)}}
+	return &consumedby.Evidence{Notes: []string{fmt.Sprintf("its groups are not known: %v", err)}}
 }
 
 // Tracer returns the function that reads the trail of a record for a view, with up to some MiB of commits.
 func (s *Searcher) Tracer(maxFetch uint32) search.Trace {
-	return func(ctx context.Context, x trail.Record) *trail.Evidence {
+	return func(ctx context.Context, x consumedby.Record) *consumedby.Evidence {
 		source := tracerFor(s.connect(s.app.Env), min(maxFetch, defaultTrailFetch))
-		e, err := source.Trace(ctx, func() []trail.Record { return []trail.Record{x} })
+		e, err := source.Trace(ctx, func() []consumedby.Record { return []consumedby.Record{x} })
 		if err != nil {
 			return unknownTrails(err)
 		}

@@ -16,7 +16,7 @@ import (
 	"github.com/kscope/kscope/client"
 	"github.com/kscope/kscope/internal/cli/env"
 	"github.com/kscope/kscope/internal/drill"
-	"github.com/kscope/kscope/internal/sink/ledger"
+	"github.com/kscope/kscope/internal/sink/recordlist"
 	"github.com/kscope/kscope/internal/text/term"
 	"github.com/kscope/kscope/proxy"
 )
@@ -114,7 +114,7 @@ func (a *App) drill(ctx context.Context, addrs, command []string, f *drillFlags)
 	ctx, finish := context.WithCancel(ctx)
 	defer finish()
 	d := &drills{App: a, flags: f}
-	records := ledger.NewLedger(p.Options.Codec, ledger.Options{Memory: presentRecordBytes, Diagnosis: p.Diagnosis()})
+	records := recordlist.NewTracker(p.Options.Codec, recordlist.Options{Memory: presentRecordBytes, Diagnosis: p.Diagnosis()})
 	o := drill.Options{
 		Drills: selected, Seed: f.seed, Wait: f.wait, Now: time.Now, Account: p.Report, Trail: records.TrailOfDamage,
 		Progress: func(text string) { a.Note("%s", text) }, Finished: finish,

@@ -8,10 +8,10 @@ import (
 
 	"github.com/kscope/kscope/internal/base/lists"
 	"github.com/kscope/kscope/internal/cli/env"
-	"github.com/kscope/kscope/internal/diagnosis/chronicle"
-	"github.com/kscope/kscope/internal/diagnosis/dossier"
 	"github.com/kscope/kscope/internal/diagnosis/finding"
+	"github.com/kscope/kscope/internal/diagnosis/groupevents"
 	"github.com/kscope/kscope/internal/diagnosis/report"
+	"github.com/kscope/kscope/internal/diagnosis/subjectfacts"
 	"github.com/kscope/kscope/internal/diagnosis/words"
 	"github.com/kscope/kscope/internal/sink/lagtable"
 	"github.com/kscope/kscope/internal/text/term"
@@ -181,11 +181,11 @@ func (p *Pipeline) printFacts(out *finding.Printer) bool {
 		if s.HasCause {
 			return false
 		}
-		s.Facts = dossier.Short(s.Facts, s.HasProblem)
-		s.History = dossier.ShortHistory(s.History)
+		s.Facts = subjectfacts.Short(s.Facts, s.HasProblem)
+		s.History = subjectfacts.ShortHistory(s.History)
 	}
-	lines := lists.Map(s.Facts, func(f dossier.Fact) finding.Line {
-		if f.Kind != dossier.Log && f.Kind != dossier.Read {
+	lines := lists.Map(s.Facts, func(f subjectfacts.Fact) finding.Line {
+		if f.Kind != subjectfacts.Log && f.Kind != subjectfacts.Read {
 			f.Text += "."
 		}
 		return finding.Line{Label: words.Capital(string(f.Kind)), Text: f.Text}
@@ -194,7 +194,7 @@ func (p *Pipeline) printFacts(out *finding.Printer) bool {
 		out.List("Facts about "+s.Subject+":", lines)
 	}
 	if len(s.History) > 0 {
-		out.List("History of "+s.Subject+":", finding.DatedLines(finding.Plainly, chronicle.Shorten(s.History, 0, mostEvents), s.Now))
+		out.List("History of "+s.Subject+":", finding.DatedLines(finding.Plainly, groupevents.Shorten(s.History, 0, mostEvents), s.Now))
 	}
 	return len(lines)+len(s.History) > 0
 }

@@ -12,7 +12,7 @@ import (
 	"github.com/kscope/kscope/internal/base/heap"
 	"github.com/kscope/kscope/internal/cli/env"
 	"github.com/kscope/kscope/internal/sink/dashboard"
-	"github.com/kscope/kscope/internal/sink/ledger"
+	"github.com/kscope/kscope/internal/sink/recordlist"
 	"github.com/kscope/kscope/internal/sink/totals"
 	"github.com/kscope/kscope/internal/source/stored"
 	"github.com/kscope/kscope/internal/text/prose"
@@ -157,7 +157,7 @@ func (p *Pipeline) compareAddresses(dir string) {
 // statsByKey counts records instead of exchanges.
 func (a *App) statsByKey(ctx context.Context, p *Pipeline, by []string, output string) error {
 	filter, decoder := p.TakeFilter(false)
-	keys, err := ledger.NewKeys(p.Options.Codec, decoder, filter, by)
+	keys, err := recordlist.NewKeys(p.Options.Codec, decoder, filter, by)
 	if err != nil {
 		return fmt.Errorf("--by: %w", err)
 	}

@@ -8,8 +8,8 @@ import (
 
 	"github.com/kscope/kscope/catalog"
 	"github.com/kscope/kscope/internal/base/lists"
-	"github.com/kscope/kscope/internal/diagnosis/audit"
 	"github.com/kscope/kscope/internal/diagnosis/cause"
+	"github.com/kscope/kscope/internal/diagnosis/guarantees"
 	"github.com/kscope/kscope/internal/diagnosis/model"
 	"github.com/kscope/kscope/internal/diagnosis/resolution"
 	"github.com/kscope/kscope/internal/diagnosis/timing"
@@ -29,7 +29,7 @@ func (q *Pass) TopicNamed(name string) *model.Topic {
 // while the Pass is in use.
 type Pass struct {
 	*model.Cluster
-	Book     *audit.Book
+	Book     *guarantees.Book
 	Times    *timing.Account
 	Lookups  *resolution.Account
 	Tallies  map[*Counter]*Tally

@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"github.com/kscope/kscope/internal/base/lists"
-	"github.com/kscope/kscope/internal/diagnosis/chronicle"
+	"github.com/kscope/kscope/internal/diagnosis/groupevents"
 )
 
 // This file shows the history of a group as the evidence of its incidents.
@@ -14,8 +14,8 @@ import (
 const History = "Past"
 
 // DatedLines returns a line with a label for each line of a history. Their texts begin with their times.
-func DatedLines(label string, all []chronicle.Line, now time.Time) []Line {
-	return lists.Map(all, func(l chronicle.Line) Line {
+func DatedLines(label string, all []groupevents.Line, now time.Time) []Line {
+	return lists.Map(all, func(l groupevents.Line) Line {
 		return Line{Label: label, Time: l.Clock(now), Text: l.Text + "."}
 	})
 }
@@ -23,20 +23,20 @@ func DatedLines(label string, all []chronicle.Line, now time.Time) []Line {
 // addHistory adds the lines of the long form. JSON has all of them.
 func (in *telling) addHistory(b *Block) {
 	const head, tail = 5, 5
-	b.Lines = append(b.Lines, DatedLines(History, chronicle.Shorten(in.History, head, tail), in.Course.Seen)...)
+	b.Lines = append(b.Lines, DatedLines(History, groupevents.Shorten(in.History, head, tail), in.Course.Seen)...)
 }
 
 // shortHistory returns the lines of the short form for damage, and for a state without a known cause or end. The lines must
 // fit into room, and show events that the incident's sentences lack.
 func (in *telling) shortHistory(room int) []Line {
-	has := func(kinds ...chronicle.Kind) bool {
-		return slices.ContainsFunc(in.History, func(l chronicle.Line) bool { return slices.Contains(kinds, l.Kind) })
+	has := func(kinds ...groupevents.Kind) bool {
+		return slices.ContainsFunc(in.History, func(l groupevents.Line) bool { return slices.Contains(kinds, l.Kind) })
 	}
-	hasJump := has(chronicle.Moved, chronicle.WentBack, chronicle.Deleted)
+	hasJump := has(groupevents.Moved, groupevents.WentBack, groupevents.Deleted)
 	// Only a commit shows damage. The sentences about a state have its pauses, but not what has changed in the group.
-	isNews := hasJump || has(chronicle.Resumed)
+	isNews := hasJump || has(groupevents.Resumed)
 	if in.lead.Kind != Damage {
-		hasChange := has(chronicle.Left, chronicle.Replaced, chronicle.Grew, chronicle.Subscribed)
+		hasChange := has(groupevents.Left, groupevents.Replaced, groupevents.Grew, groupevents.Subscribed)
 		isNews = in.isUnexplained() && (hasJump || hasChange)
 	}
 	if !isNews || len(in.History) > room {

@@ -4,8 +4,8 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/kscope/kscope/internal/diagnosis/chronicle"
 	"github.com/kscope/kscope/internal/diagnosis/finding"
+	"github.com/kscope/kscope/internal/diagnosis/groupevents"
 )
 
 func TestShortFormOnlyHasEventsThatTellMore(t *testing.T) {
@@ -14,19 +14,19 @@ func TestShortFormOnlyHasEventsThatTellMore(t *testing.T) {
 	loss.Kind, loss.Flow = finding.Damage, finding.Flow{}
 	for name, c := range map[string]struct {
 		finding.Finding
-		events []chronicle.Kind
+		events []groupevents.Kind
 		want   bool
 	}{
-		"a member leaves before a stop": {stall("billing"), []chronicle.Kind{chronicle.Left}, true},
-		"only the pauses of a state":    {stall("billing"), []chronicle.Kind{chronicle.Stopped, chronicle.Resumed}, false},
-		"the cause is known":            {pill, []chronicle.Kind{chronicle.Left}, false},
-		"a loss with its commit":        {loss, []chronicle.Kind{chronicle.Left, chronicle.Joined, chronicle.Resumed}, true},
-		"a loss without one":            {loss, []chronicle.Kind{chronicle.Left}, false},
-		"more than the room":            {loss, []chronicle.Kind{chronicle.Left, chronicle.Moved, chronicle.Joined, chronicle.Resumed}, false},
+		"a member leaves before a stop": {stall("billing"), []groupevents.Kind{groupevents.Left}, true},
+		"only the pauses of a state":    {stall("billing"), []groupevents.Kind{groupevents.Stopped, groupevents.Resumed}, false},
+		"the cause is known":            {pill, []groupevents.Kind{groupevents.Left}, false},
+		"a loss with its commit":        {loss, []groupevents.Kind{groupevents.Left, groupevents.Joined, groupevents.Resumed}, true},
+		"a loss without one":            {loss, []groupevents.Kind{groupevents.Left}, false},
+		"more than the room":            {loss, []groupevents.Kind{groupevents.Left, groupevents.Moved, groupevents.Joined, groupevents.Resumed}, false},
 	} {
 		all := afterFiveMinutes(c.Finding)
 		for _, kind := range c.events {
-			all[0].History = append(all[0].History, chronicle.Line{Event: chronicle.Event{Kind: kind, At: noon}, Text: "It happened"})
+			all[0].History = append(all[0].History, groupevents.Line{Event: groupevents.Event{Kind: kind, At: noon}, Text: "It happened"})
 		}
 		text := shortOf(t, all)
 		if strings.Contains(text, "\n  12:00:00  It happened.\n") != c.want || !strings.Contains(text, "It stands at 7.") {

@@ -7,7 +7,7 @@ import (
 	"strings"
 
 	"github.com/kscope/kscope/internal/base/lists"
-	"github.com/kscope/kscope/internal/diagnosis/chronicle"
+	"github.com/kscope/kscope/internal/diagnosis/groupevents"
 	"github.com/kscope/kscope/internal/text/prose"
 )
 
@@ -18,7 +18,7 @@ type Incident struct {
 	Course Course
 	Triage Triage
 	// History is what has happened in the group of the incident while it lasted, if the cluster is asked.
-	History []chronicle.Line
+	History []groupevents.Line
 
 	findings []*Finding // the root, and then the others in the order in which they were linked
 }

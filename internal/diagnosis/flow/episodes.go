@@ -122,7 +122,7 @@ func (t *Track) momentOf(p Point) episode.Moment {
 	switch {
 	case p.IsExact:
 		return episode.At(p.At)
-	case t.isBehind, t.beforeSet != 0, p.Origin != episode.ByConsumer:
+	case t.isBehind, t.beforeMove != 0, p.Origin != episode.ByConsumer:
 		return episode.Between(before, p.At, p.At)
 	}
 	// A reader that keeps up makes its last commit when the next record arrives, which dates a stop better than the poll does.
@@ -295,13 +295,13 @@ func (t *Track) recallMark(old *Track) {
 	if t.climb == nil || old.origin != t.origin || old.seated.at <= t.climb.Began().Latest().UnixNano() {
 		t.climb = old.climb
 	}
-	t.since, t.origin, t.beforeSet = old.since, old.origin, old.beforeSet
+	t.since, t.origin, t.beforeMove = old.since, old.origin, old.beforeMove
 }
 
 // Retain drops the episodes that have ended before a time, unless a standstill continues them.
 func (f *Flow) Retain(since time.Time) {
 	f.ended = slices.DeleteFunc(f.ended, func(e Ended) bool {
-		return e.Track.isGone || e.End.Time().Before(since) && e.Track.beforeSet == 0
+		return e.Track.isGone || e.End.Time().Before(since) && e.Track.beforeMove == 0
 	})
 }
 

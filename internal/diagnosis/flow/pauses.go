@@ -95,9 +95,9 @@ func (j *judge) standsSince(h *Head) int64 {
 		from = due
 	}
 	if j.continuesAfterMove(t) {
-		from = max(t.beforeSet, due)
+		from = max(t.beforeMove, due)
 		if time.Duration(due-t.moved) <= Strict {
-			from = t.beforeSet // records have waited all the time, although not the same ones
+			from = t.beforeMove // records have waited all the time, although not the same ones
 		}
 	}
 	if j.excludesBurst(h, a) {
@@ -118,7 +118,7 @@ func (j *judge) standsSince(h *Head) int64 {
 // continuesAfterMove reports whether a pause goes on although a tool has moved the offset. A reader that was only restarted for the move
 // gets the time to try the new offset.
 func (j *judge) continuesAfterMove(t *Track) bool {
-	if t.beforeSet == 0 {
+	if t.beforeMove == 0 {
 		return false
 	}
 	staysAway := !j.HasReader && j.Now.Sub(j.LastSeen) >= episode.Restart

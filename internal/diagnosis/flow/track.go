@@ -44,8 +44,8 @@ type Track struct {
 	excusedUntil int64
 	missedTurns  float64 // how often the track's reader has gone through its partitions since the last move
 	standstill   standstill
-	// beforeSet is since when the reader had stood still when a tool set the offset. It is 0 if the reader has moved since.
-	beforeSet int64
+	// beforeMove is since when the reader had stood still when a tool set the offset. It is 0 if the reader has moved since.
+	beforeMove int64
 
 	lateness          // the lateness at the last commit for which it is known
 	isBehind     bool // the last commit has left a backlog
@@ -201,7 +201,7 @@ func (t *Track) seat(p Point) {
 // set adds an offset from a tool. It ends no pause that could become a habit, and nothing was read.
 func (t *Track) set(p Point) {
 	f, before := t.flow, t.offset
-	since := min(max(cmp.Or(t.beforeSet, t.moved), t.arrival(t.unread).latest), p.At.UnixNano())
+	since := min(max(cmp.Or(t.beforeMove, t.moved), t.arrival(t.unread).latest), p.At.UnixNano())
 	if p.Offset < before {
 		t.rewind(p)
 	} else {
@@ -212,7 +212,7 @@ func (t *Track) set(p Point) {
 		}
 	}
 	f.next.isCut = true
-	t.beforeSet = since
+	t.beforeMove = since
 }
 
 // rewind adds a commit that has moved the offset back. The backlog of a replay is no decline, so it begins a new excursion.
@@ -230,7 +230,7 @@ func (t *Track) rewind(p Point) {
 func (t *Track) moveTo(p Point) {
 	t.offset, t.moved, t.hasMoved, t.excused = p.Offset, p.At.UnixNano(), true, 0
 	t.leftover, t.hasRecord, t.isPassedOver, t.missedTurns, t.standstill = 0, false, false, 0, standstill{}
-	t.beforeSet = 0
+	t.beforeMove = 0
 }
 
 // Reseat forgets the offset, so that the next point is no progress.

@@ -208,7 +208,7 @@ func (j *judge) delayed(delay time.Duration) Standing {
 func (j *judge) readsBehind(i int, h *Head) bool {
 	t := h.Track
 	isAtWork := j.Pauses[i] <= j.pauseAtWork()
-	return isBehind(i, h) && t.beforeSet == 0 && (isAtWork || t.isQueued || !t.isMeasured || t.climb.Rise() >= leastRise)
+	return isBehind(i, h) && t.beforeMove == 0 && (isAtWork || t.isQueued || !t.isMeasured || t.climb.Rise() >= leastRise)
 }
 
 // pauseAtWork returns the longest pause that the commits of a flow which is behind explain.

@@ -21,7 +21,7 @@ func (t *Track) hasLostTurn() bool { return t.missedTurns >= 1 }
 func (f *Flow) busyReaders(at int64) (busy map[any]bool, goesOn bool) {
 	isRush := f.pace.isExceeded(f.next.read, time.Duration(at-f.sampled))
 	for _, t := range f.tracks {
-		if t.isFresh && t.beforeSet == 0 && (isRush || t.IsBusy()) {
+		if t.isFresh && t.beforeMove == 0 && (isRush || t.IsBusy()) {
 			if busy == nil {
 				busy = map[any]bool{}
 			}

@@ -4,9 +4,9 @@ import (
 	"slices"
 
 	"github.com/kscope/kscope/internal/base/lists"
-	"github.com/kscope/kscope/internal/diagnosis/audit"
 	"github.com/kscope/kscope/internal/diagnosis/check"
 	"github.com/kscope/kscope/internal/diagnosis/finding"
+	"github.com/kscope/kscope/internal/diagnosis/guarantees"
 	"github.com/kscope/kscope/internal/diagnosis/signs"
 	"github.com/kscope/kscope/internal/diagnosis/words"
 )
@@ -16,10 +16,10 @@ func contrastBatch(q *check.Pass, f *item) {
 	if f.Kind != finding.Harm || movingReaders.selects(f) {
 		return
 	}
-	all := lists.Where(signs.GroupReadings.Of(q)[q.Group(f.Subject.Group)], func(r *audit.Reading) bool {
+	all := lists.Where(signs.GroupReadings.Of(q)[q.Group(f.Subject.Group)], func(r *guarantees.Reading) bool {
 		return signs.ReadingPlace(r).Topic == f.Subject.Topic
 	})
-	isUnread := func(r *audit.Reading) bool { return r.Reached() <= r.Commits.Offset.V }
+	isUnread := func(r *guarantees.Reading) bool { return r.Reached() <= r.Commits.Offset.V }
 	unread, got := lists.Split(all, isUnread)
 	for _, r := range slices.Concat(got, unread) {
 		isUnusual := f.contrastAt(r, max(r.Commits.Offset.V, 0), "The group's next batch")
@@ -28,7 +28,7 @@ func contrastBatch(q *check.Pass, f *item) {
 		}
 	}
 	// A consumer that crashes has not committed the batches before the fatal one.
-	for _, r := range lists.Where(got, func(r *audit.Reading) bool { return !r.IsConnected() }) {
+	for _, r := range lists.Where(got, func(r *guarantees.Reading) bool { return !r.IsConnected() }) {
 		isUnusual := f.contrastAt(r, r.Reached()-1, "The last batch that the group has received")
 		if isUnusual {
 			return
@@ -37,7 +37,7 @@ func contrastBatch(q *check.Pass, f *item) {
 }
 
 // contrastAt adds evidence on how the batch at an offset differs from earlier batches, and reports whether it differs.
-func (f *item) contrastAt(r *audit.Reading, offset int64, name string) bool {
+func (f *item) contrastAt(r *guarantees.Reading, offset int64, name string) bool {
 	before, b := r.Log.Around(offset)
 	if b == nil || len(before) < signs.LeastPassed {
 		return false
@@ -56,8 +56,8 @@ func (f *item) contrastAt(r *audit.Reading, offset int64, name string) bool {
 }
 
 // blameCodec replaces the cause of a consumer that fails, if it does so at the first batch with a codec.
-func (f *item) blameCodec(before []audit.Batch, b *audit.Batch) {
-	isKnown := slices.ContainsFunc(before, func(o audit.Batch) bool { return o.Codec == b.Codec })
+func (f *item) blameCodec(before []guarantees.Batch, b *guarantees.Batch) {
+	isKnown := slices.ContainsFunc(before, func(o guarantees.Batch) bool { return o.Codec == b.Codec })
 	if isKnown || b.Codec == 0 || !failingReaders.selects(f) {
 		return
 	}

@@ -4,10 +4,10 @@ import (
 	"slices"
 	"time"
 
-	"github.com/kscope/kscope/internal/diagnosis/audit"
 	"github.com/kscope/kscope/internal/diagnosis/check"
 	"github.com/kscope/kscope/internal/diagnosis/finding"
 	"github.com/kscope/kscope/internal/diagnosis/flow"
+	"github.com/kscope/kscope/internal/diagnosis/guarantees"
 	"github.com/kscope/kscope/internal/diagnosis/model"
 	"github.com/kscope/kscope/internal/diagnosis/signs"
 	"github.com/kscope/kscope/internal/diagnosis/words"
@@ -23,7 +23,7 @@ type neighbourhood struct {
 }
 
 var neighbours = check.NewSign(func(q *check.Pass) (n neighbourhood) {
-	last := map[audit.Reader]time.Time{}
+	last := map[guarantees.Reader]time.Time{}
 	for g, all := range signs.GroupCursors.Of(q) {
 		var moved time.Time
 		isBehind := false
@@ -33,7 +33,7 @@ var neighbours = check.NewSign(func(q *check.Pass) (n neighbourhood) {
 				isBehind = isBehind || signs.IsIn(q, u, flow.Stopped) || signs.Declines(q, u)
 			}
 		}
-		last[audit.Reader{Group: g}] = moved
+		last[guarantees.Reader{Group: g}] = moved
 		n.behind += rank(isBehind)
 	}
 	for _, r := range slices.Concat(signs.Readings.Of(q)...) {

@@ -5,9 +5,9 @@ import (
 	"sort"
 
 	"github.com/kscope/kscope/internal/base/lists"
-	"github.com/kscope/kscope/internal/diagnosis/audit"
 	"github.com/kscope/kscope/internal/diagnosis/check"
 	"github.com/kscope/kscope/internal/diagnosis/finding"
+	"github.com/kscope/kscope/internal/diagnosis/guarantees"
 	"github.com/kscope/kscope/internal/diagnosis/model"
 	"github.com/kscope/kscope/internal/diagnosis/signs"
 	"github.com/kscope/kscope/internal/diagnosis/words"
@@ -25,7 +25,7 @@ func weighHarm(q *check.Pass, found []*item) {
 	for _, f := range lists.Where(found, func(f *item) bool {
 		return f.Plays(check.RoleNeedsHarm) && f.Severity > finding.Notice
 	}) {
-		during := model.Period{From: f.First.Add(-audit.LateAfter), To: f.Last.Add(audit.LateAfter)}
+		during := model.Period{From: f.First.Add(-guarantees.LateAfter), To: f.Last.Add(guarantees.LateAfter)}
 		i := sort.Search(len(troubles), func(i int) bool { return !troubles[i].To.Before(during.From) })
 		if i == len(troubles) || troubles[i].From.After(during.To) {
 			f.weigh(costsOnlyTime)
@@ -36,7 +36,7 @@ func weighHarm(q *check.Pass, found []*item) {
 				f.Steps = finding.Steps{Remedy: f.Excuse.Remedy}
 			}
 			f.Say("The traffic shows no delay from that: no request timed out, and no record was left waiting or %s late",
-				words.Duration(audit.LateAfter))
+				words.Duration(guarantees.LateAfter))
 		}
 	}
 }

@@ -5,9 +5,9 @@ import (
 	"testing"
 	"time"
 
-	"github.com/kscope/kscope/internal/diagnosis/audit"
 	"github.com/kscope/kscope/internal/diagnosis/check"
 	"github.com/kscope/kscope/internal/diagnosis/finding"
+	"github.com/kscope/kscope/internal/diagnosis/guarantees"
 	"github.com/kscope/kscope/internal/diagnosis/model"
 	"github.com/kscope/kscope/internal/diagnosis/signs"
 	"github.com/kscope/kscope/internal/testkit/state"
@@ -45,7 +45,7 @@ func TestRemediesPassBetweenCauseAndEffect(t *testing.T) {
 func TestCauseInAnotherTopicNeedsARelay(t *testing.T) {
 	f, cause := warning("records-dropped", 0, 9), warning("message-too-large", 0, 9)
 	f.Subject.Topic = "orders"
-	f.Relay = &audit.Relay{Input: &audit.Topic{Name: "orders"}, Output: &audit.Topic{Name: "invoices"}}
+	f.Relay = &guarantees.Relay{Input: &guarantees.Topic{Name: "orders"}, Output: &guarantees.Topic{Name: "invoices"}}
 	for topic, want := range map[string]bool{"invoices": true, "refunds": false} {
 		cause.Subject.Topic = topic
 		if fits(f, cause) != want || concerns(signs.Change{Topic: topic}, f) != want {
@@ -97,11 +97,11 @@ func TestControllerThatIsDownExplainsWarningsOfTheQuorum(t *testing.T) {
 }
 
 func TestOnlyANewCodecIsBlamed(t *testing.T) {
-	var before, next audit.Batch
+	var before, next guarantees.Batch
 	vary(t, func() { before.Codec, next.Codec = record.Gzip, record.Zstd }, func() string {
 		f := warning("stuck", 0, 9)
 		f.Cause = "poison-record"
-		f.blameCodec([]audit.Batch{before}, &next)
+		f.blameCodec([]guarantees.Batch{before}, &next)
 		return f.Cause
 	}, "missing-codec", variants{
 		"poison-record: same codec":     func() { next.Codec = record.Gzip },

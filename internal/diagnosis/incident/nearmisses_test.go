@@ -5,9 +5,9 @@ import (
 	"testing"
 	"time"
 
-	"github.com/kscope/kscope/internal/diagnosis/audit"
 	"github.com/kscope/kscope/internal/diagnosis/check"
 	"github.com/kscope/kscope/internal/diagnosis/finding"
+	"github.com/kscope/kscope/internal/diagnosis/guarantees"
 	"github.com/kscope/kscope/internal/diagnosis/model"
 	"github.com/kscope/kscope/internal/diagnosis/signs"
 	"github.com/kscope/kscope/internal/testkit/state"
@@ -73,7 +73,7 @@ func TestNewCodecOnlyExplainsAConsumerThatFails(t *testing.T) {
 		f = warning("stalled", 0, 9)
 		f.Cause = "consumer-stalled"
 	}, func() any {
-		f.blameCodec([]audit.Batch{{}}, &audit.Batch{Codec: record.Zstd})
+		f.blameCodec([]guarantees.Batch{{}}, &guarantees.Batch{Codec: record.Zstd})
 		return f.Cause
 	}, "missing-codec", variants{
 		"fetch-limited: it is only slow": func() { f.Cause = "fetch-limited" },

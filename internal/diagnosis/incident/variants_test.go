@@ -5,9 +5,9 @@ import (
 	"testing"
 
 	"github.com/kscope/kscope/catalog"
-	"github.com/kscope/kscope/internal/diagnosis/audit"
 	"github.com/kscope/kscope/internal/diagnosis/check"
 	"github.com/kscope/kscope/internal/diagnosis/finding"
+	"github.com/kscope/kscope/internal/diagnosis/guarantees"
 	"github.com/kscope/kscope/internal/diagnosis/model"
 	"github.com/kscope/kscope/internal/diagnosis/timing"
 	"github.com/kscope/kscope/internal/testkit/state"
@@ -30,7 +30,7 @@ func vary[R any](t *testing.T, reset func(), result func() R, unchanged string, 
 func passAfter(t *testing.T, statements ...string) *check.Pass {
 	t.Helper()
 	c := model.New(codec)
-	q := &check.Pass{Cluster: c, Book: audit.New(codec, c), Times: timing.New(c), Codec: codec, Router: model.NewRouter()}
+	q := &check.Pass{Cluster: c, Book: guarantees.New(codec, c), Times: timing.New(c), Codec: codec, Router: model.NewRouter()}
 	r := synth.Recorder{Packets: state.Play(t, codec, strings.Join(statements, "\n"))}
 	q.Summary = r.Run(t, codec, traffic.Func{
 		Need: traffic.Bodies | traffic.Messages, Do: func(e *traffic.Event) { q.Book.Add(e, c.Add(e)) },

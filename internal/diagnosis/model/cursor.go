@@ -19,7 +19,7 @@ type Cursor struct {
 	Client    *Client // the client that fetched or committed last; nil if there is none
 	Owner     *Member // nil if unknown
 
-	Committed Value[int64] // negative if the group has no offset; see Offset, and for share groups queue
+	Committed Value[int64] // negative if the group has no offset; see Offset, and for share groups share partition
 	// Moved is when Committed got its value, as far as the traffic shows it.
 	Moved   time.Time
 	Commits Evidence // the commits that changed the offset
@@ -56,7 +56,7 @@ type Cursor struct {
 	listsOffsets bool   // see MayListOffsets
 	isAtRest     bool   // see IsAtRest
 	metadata     uint32 // the checksum of the metadata of the last commit; 0 if the metadata is empty or unknown
-	queue        *queue // nil unless the cursor's group is a share group
+	share        *share // nil unless the cursor's group is a share group
 }
 
 // Jumps is the part of a Cursor that most do not need.

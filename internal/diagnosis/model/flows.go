@@ -134,9 +134,9 @@ func (u *Cursor) endsStopWithoutMembers(at time.Time) bool {
 func (u *Cursor) point(at time.Time, isExact bool) flow.Point {
 	offset := u.Committed.V
 	p := flow.Point{At: at, Offset: offset, IsExact: isExact, Unread: u.Unread(offset), Start: u.Partition.Start.V}
-	if q := u.Queue(); q != nil {
+	if q := u.SharePartition(); q != nil {
 		p.GaveUp = time.UnixMilli(q.GaveUp)
-		if q.IsSet {
+		if q.IsMoved {
 			p.Origin = episode.ByTool
 		}
 	}

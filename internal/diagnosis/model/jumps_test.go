@@ -21,8 +21,8 @@ func TestPastCommitIsProgressOrAReset(t *testing.T) {
 		"commits 0 resets 0: no former offset":  func() { s.u.Committed.V = -1 },
 		"commits 1 resets 1: back into the log": func() { k.WasBeyondEnd = true },
 		"commits 1 resets 0: further out":       func() { k.WasBeyondEnd, k.Offset = true, 20 },
-		"commits 0 resets 0: a tool repairs it": func() { k.WasBeyondEnd, k.IsSet = true, true },
-		"commits 0 resets 0: a tool skips":      func() { k.IsSet, k.Offset = true, 20 },
+		"commits 0 resets 0: a tool repairs it": func() { k.WasBeyondEnd, k.IsMoved = true, true },
+		"commits 0 resets 0: a tool skips":      func() { k.IsMoved, k.Offset = true, 20 },
 	})
 }
 

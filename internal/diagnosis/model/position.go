@@ -18,12 +18,12 @@ func (u *Cursor) Stored() group.Position {
 	if !u.Committed.Known() {
 		return group.Position{}
 	}
-	if q := u.queue; q != nil && u.Committed.V >= 0 {
+	if q := u.share; q != nil && u.Committed.V >= 0 {
 		o := group.Offset{Value: u.Committed.V, IsStart: true}
 		if q.stored.Known() {
 			o = q.stored.V
 		}
-		return o.InQueue(q.known(), log)
+		return o.InSharePartition(q.known(), log)
 	}
 	return group.Offset{Value: u.Committed.V}.In(log)
 }
@@ -45,7 +45,7 @@ func (u *Cursor) Reached() group.Position {
 	if u.HasOnlyPosition() {
 		p = u.fetched()
 	}
-	if u.Backlog() != nil || u.queue != nil { // requests show nothing more
+	if u.Backlog() != nil || u.share != nil { // requests show nothing more
 		return p
 	}
 	if u.mayBeDone() {
@@ -92,7 +92,7 @@ func (u *Cursor) Owed() int64 {
 	if u.Flow.IsPositions && !u.MayReadElsewhere() {
 		n = u.fetched().Waiting.Most
 	}
-	if u.queue != nil && u.Stored().Waiting.Least > 0 {
+	if u.share != nil && u.Stored().Waiting.Least > 0 {
 		return n
 	}
 	// A single waiting record is no proof either, because some programs commit the offset of their last record.
@@ -119,8 +119,8 @@ func (u *Cursor) HasRecords() bool {
 
 // StoredOffset returns the offset of a cursor as its coordinator reports it. It is negative if the group has none.
 func (u *Cursor) StoredOffset() int64 {
-	if u.queue != nil && u.queue.stored.Known() {
-		return u.queue.stored.V.Value
+	if u.share != nil && u.share.stored.Known() {
+		return u.share.stored.V.Value
 	}
 	return u.Committed.V
 }

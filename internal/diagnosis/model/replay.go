@@ -12,7 +12,7 @@ import (
 	"github.com/kscope/kscope/internal/traffic"
 )
 
-// This file fills an Asked cluster from a history instead of from responses; see package history.
+// This file fills an Asked cluster from a history instead of from responses; see package groupreplay.
 
 // ReplayGroup adds a group whose members are unknown.
 func (c *Cluster) ReplayGroup(name string) *Group { return c.group(name) }
@@ -163,16 +163,16 @@ func lastRun(former []*Member, m *Member) *Member {
 type RecordedCommit struct {
 	At     time.Time
 	Offset int64 // negative for a deletion
-	// IsFirst reports that commits before it can be missing, and IsSet that it is from a tool.
-	IsFirst, IsSet bool
-	WasBeyondEnd   bool // the offset before it
+	// IsFirst reports that commits before it can be missing, and IsMoved that it is from a tool.
+	IsFirst, IsMoved bool
+	WasBeyondEnd     bool // the offset before it
 
 }
 
 // ReplayCommit adds a commit.
 func (c *Cluster) ReplayCommit(u *Cursor, k RecordedCommit) {
 	s := Seen{At: k.At}
-	if before, ok := u.Offset(); ok && !k.IsFirst && k.Offset >= 0 && !k.IsSet {
+	if before, ok := u.Offset(); ok && !k.IsFirst && k.Offset >= 0 && !k.IsMoved {
 		if k.WasBeyondEnd && k.Offset < before {
 			c.noteReset(u, before, k.Offset, s)
 		}

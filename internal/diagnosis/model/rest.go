@@ -26,7 +26,7 @@ func (u *Cursor) HasMoved() bool {
 func (u *Cursor) isQuiet(began time.Time) bool {
 	b := u.Backlog()
 	isCurrent := b != nil && !u.Committed.IsOld(began) && !u.Partition.End.IsOld(began)
-	isOrdinary := u.Owner != nil && u.queue == nil && len(u.Leaps) == 0 && u.outside == nil
+	isOrdinary := u.Owner != nil && u.share == nil && len(u.Leaps) == 0 && u.outside == nil
 	if !isCurrent || !isOrdinary || b.Lost > 0 {
 		return false
 	}

@@ -18,11 +18,11 @@ func (c *Cluster) EndRound(r *traffic.Round) {
 		u.takeBacklog(r)
 	}
 	c.findEventTimes(r)
-	c.placeQueues(r)
+	c.placeShares(r)
 	cursors = c.cursors.Values()
 	c.rest(r, cursors)
 	for _, u := range cursors {
-		if u.queue != nil { // placeQueues can have moved the cursor's offset
+		if u.share != nil { // placeShares can have moved the cursor's offset
 			u.takeBacklog(r)
 		}
 		if u.backlog != nil && u.IsBound() { // the record there can be finished, so it is no suspect

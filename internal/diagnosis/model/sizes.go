@@ -256,10 +256,10 @@ func (s *sizes) cursor(u *Cursor) {
 	if u.backlog != nil {
 		bounded.Struct(s.Meter, u.backlog)
 	}
-	if u.queue != nil {
-		bounded.Struct(s.Meter, u.queue)
+	if u.share != nil {
+		bounded.Struct(s.Meter, u.share)
 	}
-	if state := u.Queue(); state != nil {
+	if state := u.SharePartition(); state != nil {
 		bounded.Struct(s.Meter, state)
 		bounded.Slice(s.Meter, state.Losses)
 		bounded.Slice(s.Meter, state.Delays)

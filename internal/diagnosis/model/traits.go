@@ -23,8 +23,8 @@ const (
 	MinInSync
 	// Administration means that a permission is enough to describe the controllers and the log directories.
 	Administration
-	// DenseJournals means that only compaction leaves gaps between the offsets in the logs of coordinators.
-	DenseJournals
+	// DenseCoordinatorLogs means that only compaction leaves gaps between the offsets in the logs of coordinators.
+	DenseCoordinatorLogs
 )
 
 // Traits are the ways in which a cluster differs from Apache Kafka. The zero value describes Apache Kafka.
@@ -53,7 +53,7 @@ func (m Marks) Traits() (t Traits) {
 	const stateless = Copies | ManualPlacement | Elections | MinInSync
 	switch {
 	case strings.HasPrefix(m.ClusterID, "redpanda."): // each partition is a Raft group, and balancers move them
-		return Traits{ManualPlacement | MinInSync | DenseJournals, partitioner.JumpHash}
+		return Traits{ManualPlacement | MinInSync | DenseCoordinatorLogs, partitioner.JumpHash}
 	case strings.HasPrefix(m.ClusterID, "lkc-"): // Confluent Cloud
 		t.Lacks = ManualPlacement | Administration
 	case strings.HasPrefix(m.ClusterID, "vci_"), // WarpStream

@@ -36,7 +36,7 @@ func (r *Report) AddAll(all []*traffic.Event) error {
 type pending struct {
 	check.Observation
 	part    *Report          // the Report for the exchange's cluster
-	written *model.Partition // see audit.Book.AddWrite
+	written *model.Partition // see guarantees.Book.AddWrite
 	from    timing.Sender
 }
 

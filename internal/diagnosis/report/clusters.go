@@ -7,8 +7,8 @@ import (
 	"slices"
 
 	"github.com/kscope/kscope/internal/base/lists"
-	"github.com/kscope/kscope/internal/diagnosis/audit"
 	"github.com/kscope/kscope/internal/diagnosis/finding"
+	"github.com/kscope/kscope/internal/diagnosis/guarantees"
 	"github.com/kscope/kscope/internal/diagnosis/model"
 	"github.com/kscope/kscope/internal/diagnosis/signs"
 	"github.com/kscope/kscope/internal/diagnosis/words"
@@ -53,7 +53,7 @@ func (r *Report) split() {
 	r.parts = append(r.parts, p)
 	for _, p := range r.parts {
 		p.cluster.Memory = min(p.cluster.Memory, model.DefaultMemory/len(r.parts))
-		p.book.Memory = min(p.book.Memory, audit.DefaultMemory/len(r.parts))
+		p.book.Memory = min(p.book.Memory, guarantees.DefaultMemory/len(r.parts))
 	}
 }
 

@@ -9,9 +9,9 @@ import (
 	"time"
 
 	"github.com/kscope/kscope/internal/base/lists"
-	"github.com/kscope/kscope/internal/diagnosis/audit"
 	"github.com/kscope/kscope/internal/diagnosis/check"
 	"github.com/kscope/kscope/internal/diagnosis/flow"
+	"github.com/kscope/kscope/internal/diagnosis/guarantees"
 	"github.com/kscope/kscope/internal/diagnosis/model"
 	"github.com/kscope/kscope/internal/diagnosis/signs"
 	"github.com/kscope/kscope/internal/diagnosis/words"
@@ -125,7 +125,7 @@ func shortForTrends() string { return check.Doc("slow trends (less than %v)", tr
 func (r *Report) recordsProof() []string {
 	t := &r.book.Totals
 	shared := lists.Total(r.cluster.Groups(), func(g *model.Group) int64 { return g.Locks.Acquired })
-	if *t == (audit.Totals{}) && shared == 0 {
+	if *t == (guarantees.Totals{}) && shared == 0 {
 		return nil
 	}
 	text := "Records: " + words.Number(t.Acknowledged) + " acknowledged"
@@ -175,7 +175,7 @@ func (r *Report) unaudited() (all []string) {
 	if n := r.book.Uncompared(); n > 0 {
 		all = append(all, "duplicates among "+words.Count(n, "record")+" (their contents were not compared)")
 	}
-	if n := lists.Total(r.book.Logs(), (*audit.Log).Unverified); n > 0 {
+	if n := lists.Total(r.book.Logs(), (*guarantees.Log).Unverified); n > 0 {
 		all = append(all, "whether at least "+words.Count(n, "record")+" with acks=0 reached the log (no Fetch shows that)")
 	}
 	if r.book.RelaysSampled {

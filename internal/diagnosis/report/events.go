@@ -6,11 +6,11 @@ import (
 	"time"
 
 	"github.com/kscope/kscope/internal/base/lists"
-	"github.com/kscope/kscope/internal/diagnosis/chronicle"
 	"github.com/kscope/kscope/internal/diagnosis/episode"
 	"github.com/kscope/kscope/internal/diagnosis/finding"
 	"github.com/kscope/kscope/internal/diagnosis/flow"
-	"github.com/kscope/kscope/internal/diagnosis/history"
+	"github.com/kscope/kscope/internal/diagnosis/groupevents"
+	"github.com/kscope/kscope/internal/diagnosis/groupreplay"
 	"github.com/kscope/kscope/internal/diagnosis/model"
 	"github.com/kscope/kscope/internal/diagnosis/words"
 	"github.com/kscope/kscope/internal/text/prose"
@@ -22,7 +22,7 @@ const mostEvents = 200
 // histories has the events of each group in a cluster that is asked. Polls continue the history that the coordinators have
 // stored, until the next reading of the history replaces the polled events with exact events. The zero value is empty.
 type histories struct {
-	events map[string][]chronicle.Event
+	events map[string][]groupevents.Event
 	// complete has the time from which no event of a group is missing, which is zero for a whole history. The groups that
 	// it lacks are only known from the polls.
 	complete map[string]time.Time
@@ -30,12 +30,12 @@ type histories struct {
 }
 
 // of returns the events of a group, with an event that marks the beginning of the known history.
-func (h *histories) of(group string, c *model.Cluster) []chronicle.Event {
+func (h *histories) of(group string, c *model.Cluster) []groupevents.Event {
 	complete, isRecalled := h.complete[group]
 	if !isRecalled {
 		complete = c.Start
 	}
-	return chronicle.WithCut(h.events[group], complete)
+	return groupevents.WithCut(h.events[group], complete)
 }
 
 // setComplete notes the time from which no event of a group is missing.
@@ -47,15 +47,15 @@ func (h *histories) setComplete(group string, from time.Time) {
 }
 
 // set replaces the events of a group.
-func (h *histories) set(group string, all []chronicle.Event) {
+func (h *histories) set(group string, all []groupevents.Event) {
 	if h.events == nil {
-		h.events = map[string][]chronicle.Event{}
+		h.events = map[string][]groupevents.Event{}
 	}
 	h.events[group] = all
 }
 
 // recall replaces the events of a group with the events that its coordinator has stored.
-func (h *histories) recall(g *history.Replay, c *model.Cluster) {
+func (h *histories) recall(g *groupreplay.Replay, c *model.Cluster) {
 	group := g.Name
 	stored := g.Events()
 	from := g.Begin()
@@ -71,7 +71,7 @@ func (h *histories) recall(g *history.Replay, c *model.Cluster) {
 	if len(stored) > 0 {
 		from = model.Earlier(from, stored[0].At)
 	}
-	older := lists.Where(h.events[group], func(e chronicle.Event) bool { return e.At.Before(from) })
+	older := lists.Where(h.events[group], func(e groupevents.Event) bool { return e.At.Before(from) })
 	h.set(group, append(older, stored...))
 }
 
@@ -101,18 +101,18 @@ func (h *histories) follow(c *model.Cluster, open finding.Incidents) {
 }
 
 // add inserts an event in the order of the times. Only a stop is older than the last event.
-func (h *histories) add(group string, e chronicle.Event) {
+func (h *histories) add(group string, e groupevents.Event) {
 	all := h.events[group]
 	i := len(all)
 	for i > 0 && all[i-1].At.After(e.At) {
 		i--
 	}
-	h.set(group, append(chronicle.Append(slices.Clone(all[:i]), e), all[i:]...))
+	h.set(group, append(groupevents.Append(slices.Clone(all[:i]), e), all[i:]...))
 }
 
 // polledTurnover returns the event for the members that have joined or left a group after a time.
-func polledTurnover(g *model.Group, since time.Time) (e chronicle.Event, ok bool) {
-	e = chronicle.Event{Bound: prose.Rough, Offset: chronicle.Unknown}
+func polledTurnover(g *model.Group, since time.Time) (e groupevents.Event, ok bool) {
+	e = groupevents.Event{Bound: prose.Rough, Offset: groupevents.Unknown}
 	for _, m := range g.Members() {
 		e.Size++
 		if m.Joined.At.After(since) {
@@ -129,17 +129,17 @@ func polledTurnover(g *model.Group, since time.Time) (e chronicle.Event, ok bool
 	}
 	switch {
 	case e.Left == nil:
-		e.Kind = chronicle.Joined
+		e.Kind = groupevents.Joined
 	case e.Joined == nil:
-		e.Kind = chronicle.Left
+		e.Kind = groupevents.Left
 	default:
-		e.Kind = chronicle.Replaced
+		e.Kind = groupevents.Replaced
 	}
 	return e, !e.At.IsZero()
 }
 
-func polledMember(m *model.Member) chronicle.Member {
-	v := chronicle.Member{Name: words.MemberName(m)}
+func polledMember(m *model.Member) groupevents.Member {
+	v := groupevents.Member{Name: words.MemberName(m)}
 	if m.Client != nil {
 		v.Host = m.Client.Host
 	}
@@ -152,30 +152,30 @@ func (h *histories) followOffset(u *model.Cursor, since time.Time, isTroubled bo
 	if !hasMoved && !isTroubled {
 		return
 	}
-	e := chronicle.Event{At: u.Moved, Bound: prose.Rough, Topic: u.Partition.Topic, Partition: u.Partition.Index}
+	e := groupevents.Event{At: u.Moved, Bound: prose.Rough, Topic: u.Partition.Topic, Partition: u.Partition.Index}
 	e.Offset = u.Committed.V
-	e.From = chronicle.Unknown
+	e.From = groupevents.Unknown
 	if u.Group.Protocol == model.ShareProtocol {
 		e.IsShared = true
-		e.Offset = chronicle.Unknown
+		e.Offset = groupevents.Unknown
 	}
-	last := lists.FindLast(h.events[u.Group.Name], func(o chronicle.Event) bool { return o.Kind.IsOfOffset() && o.Topic == e.Topic })
+	last := lists.FindLast(h.events[u.Group.Name], func(o groupevents.Event) bool { return o.Kind.IsOfOffset() && o.Topic == e.Topic })
 	var rewind flow.Ended
 	if u.Flow != nil && !e.IsShared {
 		rewind = lists.FindLast(u.Flow.Episodes(), func(x flow.Ended) bool {
 			return x.Track == u.Track && x.Kind == episode.Rewind && x.End.Time().After(since)
 		})
 	}
-	isStopped := last.Kind == chronicle.Stopped
+	isStopped := last.Kind == groupevents.Stopped
 	// The events of a share group have no offset, so only its flow shows progress.
 	hasAdvanced := func() bool { return e.Offset > last.Offset || e.IsShared && u.Flow.LastMove().After(since) }
 	wasStoppedHere := isStopped && last.Partition == e.Partition
 	switch {
 	case rewind.Track != nil:
-		e.Kind = chronicle.WentBack
+		e.Kind = groupevents.WentBack
 		e.From = rewind.Offset
 	case hasMoved && wasStoppedHere && hasAdvanced():
-		e.Kind = chronicle.Resumed
+		e.Kind = groupevents.Resumed
 		e.Pause = e.At.Sub(last.At)
 		e.PauseBound = prose.Rough
 		if last.Bound == prose.Upper {
@@ -184,7 +184,7 @@ func (h *histories) followOffset(u *model.Cursor, since time.Time, isTroubled bo
 	case u.Commits.Count == 0 && u.Group.IsRecalledAt(u.Moved):
 		return // the stored events have the beginning of that stop
 	case !hasMoved && !isStopped && isStanding(u, h.until):
-		e.Kind = chronicle.Stopped
+		e.Kind = groupevents.Stopped
 		e.Lasted = h.until
 		if !u.HasMoved() { // the group can have stood there before the first poll
 			e.Bound = prose.Upper
@@ -226,6 +226,6 @@ func (h *histories) addTo(all finding.Incidents) {
 		if lead.Kind == finding.Damage { // the times of damage are the times of commits
 			from, to = c.Onset.Time, c.Until()
 		}
-		in.History = chronicle.Summarize(chronicle.Between(h.events[lead.Subject.Group], from, to, lead.Topics()))
+		in.History = groupevents.Summarize(groupevents.Between(h.events[lead.Subject.Group], from, to, lead.Topics()))
 	}
 }

@@ -5,25 +5,25 @@ import (
 	"time"
 
 	"github.com/kscope/kscope/internal/base/lists"
-	"github.com/kscope/kscope/internal/diagnosis/chronicle"
-	"github.com/kscope/kscope/internal/diagnosis/dossier"
 	"github.com/kscope/kscope/internal/diagnosis/finding"
+	"github.com/kscope/kscope/internal/diagnosis/groupevents"
 	"github.com/kscope/kscope/internal/diagnosis/model"
+	"github.com/kscope/kscope/internal/diagnosis/subjectfacts"
 	"github.com/kscope/kscope/internal/text/prose"
 )
 
 // Sheet has the facts about the groups and topics that the user has named.
 type Sheet struct {
 	Subject    string // such as `group "billing"`
-	Facts      []dossier.Fact
-	History    []chronicle.Line
+	Facts      []subjectfacts.Fact
+	History    []groupevents.Line
 	Now        time.Time
 	HasProblem bool // a finding can explain the complaint
 	HasCause   bool // an error or a warning says why
 }
 
 // SetSettings gives the Report the configs of the application. It must be called before the first event.
-func (r *Report) SetSettings(all []dossier.Setting) { r.settings = all }
+func (r *Report) SetSettings(all []subjectfacts.Setting) { r.settings = all }
 
 // Sheet returns the facts of a check with named groups or topics. Any other report has none.
 func (r *Report) Sheet() (s Sheet) {
@@ -40,7 +40,7 @@ func (r *Report) Sheet() (s Sheet) {
 	if !q.Asked || r.watch != nil || len(a.groups)+len(a.topics)+len(r.namedGroups()) == 0 {
 		return s
 	}
-	subject := &dossier.Subject{Topics: a.topics, Settings: r.settings, Events: map[string][]chronicle.Event{}}
+	subject := &subjectfacts.Subject{Topics: a.topics, Settings: r.settings, Events: map[string][]groupevents.Event{}}
 	for _, g := range a.groups {
 		subject.Events[g.Name] = r.histories.of(g.Name, r.cluster)
 	}
@@ -51,13 +51,13 @@ func (r *Report) Sheet() (s Sheet) {
 	for _, f := range lists.Where(all.Rows(), func(f finding.Row) bool { return f.Explains && !f.IsOver }) {
 		s.HasProblem = true
 		subject.Onset = model.Earlier(subject.Onset, f.Of.Course.Onset.Time)
-		told := dossier.Bearing(r.settings, f.Rule) // the finding already names these settings
-		subject.Settings = lists.Where(subject.Settings, func(x dossier.Setting) bool { return !slices.Contains(told, x) })
+		told := subjectfacts.Bearing(r.settings, f.Rule) // the finding already names these settings
+		subject.Settings = lists.Where(subject.Settings, func(x subjectfacts.Setting) bool { return !slices.Contains(told, x) })
 	}
 	s.Subject = r.complaintText()
-	s.Facts = dossier.Of(q, subject)
+	s.Facts = subjectfacts.Of(q, subject)
 	s.HasCause = slices.ContainsFunc(all, hasCause)
-	s.History = dossier.History(q, subject)
+	s.History = subjectfacts.History(q, subject)
 	s.Now = q.Now.Local()
 	return s
 }
@@ -70,18 +70,18 @@ func (r *Report) namesAny() bool {
 }
 
 // AllFacts returns the facts, followed by the lines of the history.
-func (s Sheet) AllFacts() []dossier.Fact {
-	return slices.Concat(s.Facts, dossier.AsFacts(s.History, s.Now))
+func (s Sheet) AllFacts() []subjectfacts.Fact {
+	return slices.Concat(s.Facts, subjectfacts.AsFacts(s.History, s.Now))
 }
 
 // addSettings adds the configs of the application to the findings about the application that the configs can cause.
 func (r *Report) addSettings(all finding.Incidents) {
 	for f := range all.Findings() {
-		bearing := dossier.Bearing(r.settings, f.Rule)
+		bearing := subjectfacts.Bearing(r.settings, f.Rule)
 		if bearing == nil || !f.Explains {
 			continue
 		}
-		text := "The application sets " + prose.List(lists.Map(bearing, dossier.Setting.String)) + "."
+		text := "The application sets " + prose.List(lists.Map(bearing, subjectfacts.Setting.String)) + "."
 		f.Evidence = f.Evidence.WithFirst(text)
 		if f.Log.Brief != nil {
 			brief := *f.Log.Brief // the next round begins with the same findings of the log

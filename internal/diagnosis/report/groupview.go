@@ -8,8 +8,8 @@ import (
 
 	"github.com/kscope/kscope/internal/base/lists"
 	"github.com/kscope/kscope/internal/diagnosis/check"
-	"github.com/kscope/kscope/internal/diagnosis/chronicle"
 	"github.com/kscope/kscope/internal/diagnosis/flow"
+	"github.com/kscope/kscope/internal/diagnosis/groupevents"
 	"github.com/kscope/kscope/internal/diagnosis/model"
 	"github.com/kscope/kscope/internal/diagnosis/signs"
 	"github.com/kscope/kscope/internal/diagnosis/words"
@@ -37,7 +37,7 @@ type Group struct {
 	OldSince time.Time
 	// Recent is the group's lag before now, if the last round has read its history. The points are estimates.
 	Recent []LagPoint
-	Events []chronicle.Event // the group's events, if the cluster is polled
+	Events []groupevents.Event // the group's events, if the cluster is polled
 }
 
 // TopicState is the state of a group in a topic.

@@ -11,7 +11,7 @@ import (
 	"github.com/kscope/kscope/internal/diagnosis/chart"
 	"github.com/kscope/kscope/internal/diagnosis/check"
 	"github.com/kscope/kscope/internal/diagnosis/finding"
-	"github.com/kscope/kscope/internal/diagnosis/history"
+	"github.com/kscope/kscope/internal/diagnosis/groupreplay"
 	"github.com/kscope/kscope/internal/diagnosis/incident"
 	"github.com/kscope/kscope/internal/diagnosis/model"
 	"github.com/kscope/kscope/internal/diagnosis/signs"
@@ -24,10 +24,10 @@ type History struct {
 	From time.Time `json:"from"`
 	To   time.Time `json:"to"`
 	// Complete is the time from which all groups that were read have all their records.
-	Complete time.Time          `json:"completeSince"`
-	Gaps     []string           `json:"gaps,omitzero"`
-	Unseen   []string           `json:"notJudged,omitzero"`
-	Groups   []history.LagCurve `json:"groups"` // the groups that were active, beginning with the highest lag
+	Complete time.Time              `json:"completeSince"`
+	Gaps     []string               `json:"gaps,omitzero"`
+	Unseen   []string               `json:"notJudged,omitzero"`
+	Groups   []groupreplay.LagCurve `json:"groups"` // the groups that were active, beginning with the highest lag
 
 	read  time.Time       // when the history was read from the cluster
 	ended []traffic.Abort // the transactions that can have held a group back
@@ -41,7 +41,7 @@ func (p *History) IsCut() bool { return p.To.Before(p.read) }
 const recentTime = 30 * time.Minute
 
 // LagPoint is the lag of a group at a time.
-type LagPoint = history.Point
+type LagPoint = groupreplay.Point
 
 // continued returns the points before a present lag. A history lacks the partitions whose records it could not date. If
 // these partitions have most of the lag, continued returns nil, because a chart would show a sudden rise.
@@ -71,12 +71,12 @@ func (r *Report) History() *History {
 			v.Groups[i] = c.EndingWith(max(g.Lag, peak), r.cluster.Now, g.lacksCommits())
 		}
 	}
-	slices.SortStableFunc(v.Groups, func(a, b history.LagCurve) int { return cmp.Compare(b.Peak, a.Peak) })
+	slices.SortStableFunc(v.Groups, func(a, b groupreplay.LagCurve) int { return cmp.Compare(b.Peak, a.Peak) })
 	return &v
 }
 
 // withPeaks returns the curve of a group with the highest peak of its incidents, so that both have the same figure.
-func withPeaks(c history.LagCurve, all finding.Incidents) history.LagCurve {
+func withPeaks(c groupreplay.LagCurve, all finding.Incidents) groupreplay.LagCurve {
 	all = lists.Where(all, func(in *finding.Incident) bool { return in.Lead().Story.IsState() && !in.Lead().Leads })
 	if len(all) == 0 {
 		return c
@@ -94,7 +94,7 @@ func (p *History) Extent() string {
 		return text + ", and is only complete for all of them since " + clock(p.Complete)
 	case len(p.Gaps) > 0:
 		return text + ", and is not complete"
-	case slices.ContainsFunc(p.Groups, func(g history.LagCurve) bool { return g.Deleted != nil }):
+	case slices.ContainsFunc(p.Groups, func(g groupreplay.LagCurve) bool { return g.Deleted != nil }):
 		return text + " with all commits, but not all of the lag is known"
 	}
 	return text + ", and is complete"
@@ -102,10 +102,10 @@ func (p *History) Extent() string {
 
 // addHistory gives the groups of the model their past. If the history is judged, it also finds its incidents.
 func (r *Report) addHistory(h *traffic.History) {
-	p := history.New(h, r.cluster)
+	p := groupreplay.New(h, r.cluster)
 	v := &History{
 		From: h.From.UTC(), To: h.End().UTC(), Complete: h.From.UTC(), Gaps: slices.Clone(h.Gaps),
-		Groups: []history.LagCurve{}, read: h.To,
+		Groups: []groupreplay.LagCurve{}, read: h.To,
 	}
 	if h.Named {
 		r.unrecalled = r.store.Clone()
@@ -160,7 +160,7 @@ func differingText(groups []string) string {
 }
 
 // differingRemarks returns a sentence about the named groups whose history in the background could not be used.
-func (r *Report) differingRemarks(p *history.History) []string {
+func (r *Report) differingRemarks(p *groupreplay.History) []string {
 	if named := lists.Where(p.Differing, r.isNamed); len(named) > 0 {
 		return []string{words.Capital(differingText(named))}
 	}
@@ -176,7 +176,7 @@ func (r *Report) isNamed(group string) bool {
 // if the user has asked about the group.
 func (r *Report) addUnknownLags(v *History) {
 	var named, others []string
-	for _, g := range lists.Where(v.Groups, func(g history.LagCurve) bool { return g.Deleted != nil }) {
+	for _, g := range lists.Where(v.Groups, func(g groupreplay.LagCurve) bool { return g.Deleted != nil }) {
 		// Kafka Streams deletes the records of repartition topics when it has read them.
 		isKept := func(topic string) bool { return !strings.HasSuffix(topic, "-repartition") }
 		if r.isNamed(g.Group) && slices.ContainsFunc(g.Deleted, isKept) {
@@ -213,7 +213,7 @@ func (r *Report) forReplay() *Report {
 
 // replay plays the history of a group, and reports whether it has findings of its own. Stops, backlogs and moves are none of these,
 // because the present tells them from the episodes that it recalls.
-func (r *Report) replay(p *history.History, g *history.Replay) (hasFindings bool) {
+func (r *Report) replay(p *groupreplay.History, g *groupreplay.Replay) (hasFindings bool) {
 	const leastWindow = time.Minute
 	o := r.forReplay()
 	isJudged := p.IsJudged() && g.IsActive()
@@ -249,7 +249,7 @@ func (r *Report) replay(p *history.History, g *history.Replay) (hasFindings bool
 
 // replayProducers stores the incidents of transactions, topics and tasks. They need only one round, as each has its own
 // times.
-func (r *Report) replayProducers(p *history.History, v *History) {
+func (r *Report) replayProducers(p *groupreplay.History, v *History) {
 	o := r.forReplay()
 	o.cluster.ReplayProducers(p.History, p.Inflows())
 	r.store.Inflows = o.cluster.Inflows
@@ -263,7 +263,7 @@ func (r *Report) replayProducers(p *history.History, v *History) {
 }
 
 // datedLetters returns the possible dead-letter topics whose times of writing are known. It notes what is not.
-func datedLetters(p *history.History, inflows []model.TopicHistory, v *History) (dated []traffic.LetterHistory) {
+func datedLetters(p *groupreplay.History, inflows []model.TopicHistory, v *History) (dated []traffic.LetterHistory) {
 	var unknown []string
 	for _, l := range p.Letters {
 		isDated := slices.ContainsFunc(inflows, func(t model.TopicHistory) bool { return t.Topic == l.Topic })
@@ -281,7 +281,7 @@ func datedLetters(p *history.History, inflows []model.TopicHistory, v *History) 
 }
 
 // pastOutages returns the failures of the selected connectors that have ended in a history. The present has the others.
-func (r *Report) pastOutages(p *history.History) (all []model.JobOutage) {
+func (r *Report) pastOutages(p *groupreplay.History) (all []model.JobOutage) {
 	q := r.inquire()
 	for _, w := range signs.ConnectClusters.Of(q) {
 		for _, s := range w.Jobs {

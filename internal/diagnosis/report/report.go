@@ -11,17 +11,17 @@ import (
 	"github.com/kscope/kscope/capture/pcap"
 	"github.com/kscope/kscope/catalog"
 	"github.com/kscope/kscope/internal/base/lists"
-	"github.com/kscope/kscope/internal/diagnosis/audit"
 	"github.com/kscope/kscope/internal/diagnosis/cause"
 	"github.com/kscope/kscope/internal/diagnosis/chart"
 	"github.com/kscope/kscope/internal/diagnosis/check"
-	"github.com/kscope/kscope/internal/diagnosis/dossier"
 	"github.com/kscope/kscope/internal/diagnosis/finding"
+	"github.com/kscope/kscope/internal/diagnosis/guarantees"
 	"github.com/kscope/kscope/internal/diagnosis/incident"
 	"github.com/kscope/kscope/internal/diagnosis/model"
 	"github.com/kscope/kscope/internal/diagnosis/resolution"
 	"github.com/kscope/kscope/internal/diagnosis/rules"
 	"github.com/kscope/kscope/internal/diagnosis/signs"
+	"github.com/kscope/kscope/internal/diagnosis/subjectfacts"
 	"github.com/kscope/kscope/internal/diagnosis/timing"
 	"github.com/kscope/kscope/internal/traffic"
 	"github.com/kscope/kscope/message"
@@ -54,20 +54,20 @@ type Report struct {
 	first          *Report       // that has all parts
 	cluster        *model.Cluster
 	recentLags     map[string][]LagPoint // of each group, from the history of the last round
-	book           *audit.Book
+	book           *guarantees.Book
 	times          *timing.Account
 	lookups        *resolution.Account // the same in all parts
 	inferred       map[string]bool     // names of topics; the same
 	recorder       *chart.Recorder     // nil without KeepChart, and in the other parts
 	tallies        map[*check.Counter]*check.Tally
 	watchers       []check.Watcher
-	selections     [256][2]selection // by the key of the API, and whether the exchange is ordinary
-	behind         []pending         // see AddAll; empty in the other parts
-	unbooked       int               // the last ones of them, which the account of records lacks
-	encrypted      encrypted         // empty in the other parts
-	otherTLS       int64             // see ExcuseTLS
-	logs           *Logs             // nil unless the user has given some
-	settings       []dossier.Setting // of the application, if the user has given them
+	selections     [256][2]selection      // by the key of the API, and whether the exchange is ordinary
+	behind         []pending              // see AddAll; empty in the other parts
+	unbooked       int                    // the last ones of them, which the account of records lacks
+	encrypted      encrypted              // empty in the other parts
+	otherTLS       int64                  // see ExcuseTLS
+	logs           *Logs                  // nil unless the user has given some
+	settings       []subjectfacts.Setting // of the application, if the user has given them
 	summary        traffic.Summary
 	focus          focus // empty in the other parts
 	forgot         time.Time
@@ -114,7 +114,7 @@ func Of(all []*check.Rule, causes *cause.Catalog, c *message.Codec, release cata
 		inferred: map[string]bool{},
 	}
 	r.router, r.parts, r.first, r.lookups = model.NewRouter(), []*Report{r}, r, resolution.New()
-	r.book, r.times = audit.New(c, r.cluster), timing.New(r.cluster)
+	r.book, r.times = guarantees.New(c, r.cluster), timing.New(r.cluster)
 	var tests []batchTest
 	q := r.inquire()
 	for _, x := range lists.Where(r.rules, func(x *check.Rule) bool { return x.Count != nil }) {
@@ -376,7 +376,9 @@ func (r *Report) ClientsEnded(at time.Time) {
 
 // Lend returns the model and the account of records of the first cluster. They must not be changed, and only be
 // read with the lock.
-func (r *Report) Lend() (*model.Cluster, *audit.Book, sync.Locker) { return r.cluster, r.book, &r.mu }
+func (r *Report) Lend() (*model.Cluster, *guarantees.Book, sync.Locker) {
+	return r.cluster, r.book, &r.mu
+}
 
 // Inspect calls a function with the model, which it must not change or keep.
 func (r *Report) Inspect(look func(*model.Cluster)) {

@@ -34,7 +34,7 @@ type given struct {
 	Reached   []int32  // brokers to which it has connected
 	Forwarded []int32  // the brokers that only respond at forwarded ports
 	Tails     []traffic.Tail
-	Queues    []*traffic.Queue // the times of their losses and delays are seconds since the start
+	SharePartitions    []*traffic.SharePartition // the times of their losses and delays are seconds since the start
 	// Backlog follows each committed offset. Its first record was written at the start.
 	Backlog *struct {
 		traffic.Backlog
@@ -50,7 +50,7 @@ func asking(r *report.Report, settings ...string) *doctor {
 		d.err = errors.Join(d.err, json.Unmarshal([]byte(text), &d.given))
 	}
 	at := func(seconds int64) int64 { return state.At(0).UnixMilli() + 1000*seconds }
-	for _, q := range d.Queues {
+	for _, q := range d.SharePartitions {
 		q.Group, q.Topic, q.Failed = "billing", "orders", at(0)
 		for i, l := range q.Losses {
 			q.Losses[i].First, q.Losses[i].Last = at(l.First), at(l.Last)
@@ -98,7 +98,7 @@ func (d *doctor) endRound() {
 	}
 	round := &traffic.Round{Began: d.began, Ended: d.now, Incomplete: true, Backlog: d.backlog}
 	round.HasGroup = func(name string) bool { return d.rounds == 0 || !slices.Contains(d.Gone, name) }
-	round.Tails, round.Queues = d.Tails, d.Queues
+	round.Tails, round.SharePartitions = d.Tails, d.SharePartitions
 	s := traffic.Summary{Survey: d.Survey}
 	if d.rounds > 0 {
 		s.Findings = nil // only the first round has them

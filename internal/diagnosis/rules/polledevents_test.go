@@ -5,7 +5,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/kscope/kscope/internal/diagnosis/chronicle"
+	"github.com/kscope/kscope/internal/diagnosis/groupevents"
 	"github.com/kscope/kscope/internal/testkit/state"
 	"github.com/kscope/kscope/internal/testkit/synth"
 )
@@ -26,7 +26,7 @@ func watchOf(t *testing.T, phases ...string) (lines, history string) {
 	d := asking(newReport(), `{"Watch":60,"Backlog":{"Method":"fetch","Every":1}}`)
 	(&synth.Recorder{Packets: state.Play(t, codec, "partition orders/0\n"+strings.Join(phases, "wait 5s\n"))}).Run(t, codec, d)
 	var texts []string
-	for _, l := range chronicle.Summarize(d.Report.Groups()[0].Events) {
+	for _, l := range groupevents.Summarize(d.Report.Groups()[0].Events) {
 		texts = append(texts, l.Bound.Moment(string(l.Kind)))
 	}
 	return strings.Join(d.events, ", "), strings.Join(texts, ", ")

@@ -8,7 +8,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/kscope/kscope/internal/diagnosis/audit"
+	"github.com/kscope/kscope/internal/diagnosis/guarantees"
 	"github.com/kscope/kscope/internal/diagnosis/report"
 	"github.com/kscope/kscope/internal/diagnosis/tail"
 	"github.com/kscope/kscope/internal/protocol/partitioner"
@@ -32,7 +32,7 @@ func (s *sampler) Add(e *traffic.Event) error {
 		name := e.TopicName(&m.Topics[p.Topic])
 		if s.samples[name] == nil {
 			sample := s.like
-			sample.Topic, sample.Grown, s.samples[name] = name, map[int32]audit.Range{}, &sample
+			sample.Topic, sample.Grown, s.samples[name] = name, map[int32]guarantees.Range{}, &sample
 		}
 		sample := s.samples[name]
 		grown, isKnown := sample.Grown[p.Index]
@@ -41,9 +41,9 @@ func (s *sampler) Add(e *traffic.Event) error {
 			sample.Read(record.NewWalker(&codec.Records.Codecs), p.Index, 0, p.Records)
 		case e.API != "ListOffsets" || p.Offset == 0:
 		case isKnown:
-			sample.Grown[p.Index] = audit.Range{From: grown.From, To: p.Offset}
+			sample.Grown[p.Index] = guarantees.Range{From: grown.From, To: p.Offset}
 		default:
-			sample.Grown[p.Index] = audit.Range{From: p.Offset, To: p.Offset}
+			sample.Grown[p.Index] = guarantees.Range{From: p.Offset, To: p.Offset}
 		}
 	}
 	return s.doctor.Add(e)

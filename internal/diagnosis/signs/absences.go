@@ -25,7 +25,7 @@ func describeAbsence(q *check.Pass, p *flow.Present, all []*model.Cursor) {
 	p.NeedsReader = !g.OnlyStores()
 	p.LastSeen = model.Later(g.Heard.At, g.Status.Emptied)
 	p.Successor = successorOf(q, u)
-	p.IsUnused = !p.IsNamed && (isLeftOver(q, all, p.LastSeen) || wasOnlySet(q, all, p.LastSeen) || isOneOfSeries(q, u))
+	p.IsUnused = !p.IsNamed && (isLeftOver(q, all, p.LastSeen) || wasOnlyMoved(q, all, p.LastSeen) || isOneOfSeries(q, u))
 	if q.Asked {
 		return
 	}
@@ -52,9 +52,9 @@ func isLeftOver(q *check.Pass, all []*model.Cursor, left time.Time) bool {
 	return isTemporary && !slices.ContainsFunc(all, isWritten)
 }
 
-// wasOnlySet reports whether retention has passed the offsets of a group that has neither had a member nor moved them.
+// wasOnlyMoved reports whether retention has passed the offsets of a group that has neither had a member nor moved them.
 // The age of its records does not show then for how long it has been away.
-func wasOnlySet(q *check.Pass, all []*model.Cursor, left time.Time) bool {
+func wasOnlyMoved(q *check.Pass, all []*model.Cursor, left time.Time) bool {
 	f := all[0].Flow
 	isPassed := func(u *model.Cursor) bool { return u.Committed.V+flow.Markers < u.Partition.Start.V }
 	hasPast := !q.Asked || !f.Recalled.IsZero()

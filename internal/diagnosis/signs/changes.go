@@ -8,8 +8,8 @@ import (
 	"time"
 
 	"github.com/kscope/kscope/internal/base/lists"
-	"github.com/kscope/kscope/internal/diagnosis/audit"
 	"github.com/kscope/kscope/internal/diagnosis/check"
+	"github.com/kscope/kscope/internal/diagnosis/guarantees"
 	"github.com/kscope/kscope/internal/diagnosis/model"
 	"github.com/kscope/kscope/internal/diagnosis/words"
 	"github.com/kscope/kscope/internal/row"
@@ -122,9 +122,9 @@ func flowChanges(q *check.Pass) (all []Change) {
 }
 
 // formerHost returns the host from which the client id of a flow has written until just before it, or "".
-func formerHost(q *check.Pass, f *audit.Production) string {
+func formerHost(q *check.Pass, f *guarantees.Production) string {
 	all := Uses.Of(q)[f.Topic.Name].Productions
-	i := slices.IndexFunc(all[:min(len(all), NearChanges)], func(o *audit.Production) bool {
+	i := slices.IndexFunc(all[:min(len(all), NearChanges)], func(o *guarantees.Production) bool {
 		return o.Client.ID == f.Client.ID && o.Last.Before(f.First) && f.First.Sub(o.Last) < ChangeBefore
 	})
 	if i < 0 || HasDefaultID(q, f.Client) {
@@ -162,7 +162,7 @@ func memberChanges(q *check.Pass) (all []Change) {
 func recordChanges(q *check.Pass) (all []Change) {
 	for _, same := range Readings.Of(q) {
 		all = append(all, backfill(q, same)...)
-		set := lists.Where(same, (*audit.Reading).WasSet)
+		set := lists.Where(same, (*guarantees.Reading).WasMoved)
 		if len(set) > 0 {
 			c, g := &set[0].Commits, set[0].Group
 			who := "a client elsewhere"
@@ -174,7 +174,7 @@ func recordChanges(q *check.Pass) (all []Change) {
 			all = append(all, Change{Seen: c.Set.Seen, Text: text, Group: g.Name})
 		}
 	}
-	for _, r := range lists.Where(Relays.Of(q), func(r *audit.Relay) bool { return r.Altered.Known() }) {
+	for _, r := range lists.Where(Relays.Of(q), func(r *guarantees.Relay) bool { return r.Altered.Known() }) {
 		text := fmt.Sprintf("%s began to change the values that it copies to %s",
 			ReaderName(r.Reader), words.Quoted(r.Output.Name))
 		all = append(all, Change{Seen: r.Altered, Text: text, Topic: r.Output.Name})
@@ -221,7 +221,7 @@ func isNewInSample(f *model.Format, records int64) bool {
 // A consumer reads a backlog if it begins LeastBacklog records before the end, on a connection that was opened in the traffic.
 const LeastBacklog = 500
 
-func backfill(q *check.Pass, same []*audit.Reading) []Change {
+func backfill(q *check.Pass, same []*guarantees.Reading) []Change {
 	for _, r := range same {
 		backlog := r.Log.Partition.EndAt(r.FirstReceived.At.Add(SameMoment)) - r.Began.V
 		hasBegun := r.Began.Known() && !r.Returned

@@ -4,8 +4,8 @@ import (
 	"fmt"
 
 	"github.com/kscope/kscope/internal/base/lists"
-	"github.com/kscope/kscope/internal/diagnosis/audit"
 	"github.com/kscope/kscope/internal/diagnosis/check"
+	"github.com/kscope/kscope/internal/diagnosis/guarantees"
 	"github.com/kscope/kscope/internal/diagnosis/words"
 )
 
@@ -16,7 +16,7 @@ var Mixture = check.NewSign(func(q *check.Pass) string {
 	}
 	for _, l := range q.Book.Logs() {
 		if l.MayBeTwo(q.Router) {
-			addrs := lists.Map(l.Conflict(), func(s audit.Site) string { return s.Addr.String() })
+			addrs := lists.Map(l.Conflict(), func(s guarantees.Site) string { return s.Addr.String() })
 			return fmt.Sprintf("%s have different logs for %s, and can be two clusters, since no Metadata shows that they are one",
 				words.Some(lists.Distinct(addrs)), l.Partition.Place)
 		}

@@ -90,9 +90,9 @@ func SkipPills(q *check.Pass, f *check.Draft, all ...Pill) {
 	for _, p := range all {
 		next := p.Last + 1
 		// A share group gets all records from its new start offset on, also those that it has finished.
-		if queue := p.Cursor.Queue(); queue != nil && queue.Oldest == p.First {
-			next = max(next, p.First+1+queue.Following)
-			repeatsFinished = repeatsFinished || queue.Ahead > queue.Following
+		if share := p.Cursor.SharePartition(); share != nil && share.Oldest == p.First {
+			next = max(next, p.First+1+share.Following)
+			repeatsFinished = repeatsFinished || share.Ahead > share.Following
 		}
 		places = append(places, fmt.Sprintf("%s@%d", p.Cursor.Partition.Place, next))
 	}

@@ -4,8 +4,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/kscope/kscope/internal/diagnosis/audit"
 	"github.com/kscope/kscope/internal/diagnosis/check"
+	"github.com/kscope/kscope/internal/diagnosis/guarantees"
 	"github.com/kscope/kscope/internal/diagnosis/model"
 	"github.com/kscope/kscope/internal/diagnosis/timing"
 	"github.com/kscope/kscope/internal/testkit/state"
@@ -78,7 +78,7 @@ func TestOnlyAKnownLackOfOffsetsShowsThatAGroupNeverCommits(t *testing.T) {
 }
 
 func TestNewGroupFollowsOneThatHasCommitted(t *testing.T) {
-	var old, next *audit.Reading
+	var old, next *guarantees.Reading
 	variant.Check(t, func() {
 		all := state.Pass(t, reading, "app leave", "app exit", "wait 5s", "app join v2 assigned=orders/0",
 			"app fetch orders/0=0").Book.Readings()[0].Log.Readings()
@@ -125,7 +125,7 @@ func TestProducerMovesToAnotherHostAtOnce(t *testing.T) {
 	}, func() any {
 		q := state.Pass(t, "client b id=shop host=10.0.0.6", "shop produce orders/0", pause, "b produce orders/0")
 		return formerHost(q, state.Last(q.Book.Productions(),
-			func(f *audit.Production) bool { return f.Client.Host == "10.0.0.6" })) != ""
+			func(f *guarantees.Production) bool { return f.Client.Host == "10.0.0.6" })) != ""
 	}, "true", variant.Changes{
 		"false: minutes later": func() { pause = "wait 5m" },
 	})
@@ -163,7 +163,7 @@ func TestDescribedTransactionIsOpenSinceItsStart(t *testing.T) {
 }
 
 func TestRelayHasTwoTopics(t *testing.T) {
-	f := &check.Draft{Relay: &audit.Relay{Input: &audit.Topic{Name: "orders"}, Output: &audit.Topic{Name: "bills"}}}
+	f := &check.Draft{Relay: &guarantees.Relay{Input: &guarantees.Topic{Name: "orders"}, Output: &guarantees.Topic{Name: "bills"}}}
 	for topic, want := range map[string]bool{"orders": true, "bills": true, "refunds": false} {
 		if got := IsRelayed(f, topic); got != want {
 			t.Errorf("%s: got %t", topic, got)

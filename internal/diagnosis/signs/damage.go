@@ -6,45 +6,45 @@ import (
 	"strconv"
 
 	"github.com/kscope/kscope/internal/base/lists"
-	"github.com/kscope/kscope/internal/diagnosis/audit"
 	"github.com/kscope/kscope/internal/diagnosis/check"
 	"github.com/kscope/kscope/internal/diagnosis/finding"
+	"github.com/kscope/kscope/internal/diagnosis/guarantees"
 	"github.com/kscope/kscope/internal/diagnosis/model"
 	"github.com/kscope/kscope/internal/diagnosis/words"
 )
 
 // Logs are the accounts of the partitions, in their order. There are none if the traffic has several clusters.
-var Logs = check.NewSign(func(q *check.Pass) []*audit.Log {
+var Logs = check.NewSign(func(q *check.Pass) []*guarantees.Log {
 	if HasSeveralClusters(q) {
 		return nil
 	}
 	all := q.Book.Logs()
-	slices.SortStableFunc(all, func(a, b *audit.Log) int {
+	slices.SortStableFunc(all, func(a, b *guarantees.Log) int {
 		return words.ComparePlaces(a.Partition.Place, b.Partition.Place)
 	})
 	return all
 })
 
 // Readings are the accounts of the consumers, together for each of them and each topic.
-var Readings = check.NewSign(func(q *check.Pass) [][]*audit.Reading {
+var Readings = check.NewSign(func(q *check.Pass) [][]*guarantees.Reading {
 	if HasSeveralClusters(q) {
 		return nil
 	}
 	all := q.Book.Readings()
-	slices.SortStableFunc(all, func(a, b *audit.Reading) int {
+	slices.SortStableFunc(all, func(a, b *guarantees.Reading) int {
 		return words.ComparePlaces(ReadingPlace(a), ReadingPlace(b))
 	})
-	return lists.GroupBy(all, func(r *audit.Reading) [2]any { return [2]any{r.Reader(), r.Log.Partition.Topic} })
+	return lists.GroupBy(all, func(r *guarantees.Reading) [2]any { return [2]any{r.Reader(), r.Log.Partition.Topic} })
 })
 
 // ReadingPlace returns the partition of a reading.
-func ReadingPlace(r *audit.Reading) model.Place { return r.Log.Partition.Place }
+func ReadingPlace(r *guarantees.Reading) model.Place { return r.Log.Partition.Place }
 
 // ReaderOf returns the group of a reading, or else its client.
-func ReaderOf(r *audit.Reading) string { return ReaderName(r.Reader()) }
+func ReaderOf(r *guarantees.Reading) string { return ReaderName(r.Reader()) }
 
 // ReaderName returns the group of a reader, or else its client, for a sentence.
-func ReaderName(r audit.Reader) string {
+func ReaderName(r guarantees.Reader) string {
 	if r.Group != nil {
 		return words.GroupName(r.Group)
 	}
@@ -53,9 +53,9 @@ func ReaderName(r audit.Reader) string {
 
 // Damaged is the damage of one kind in a partition.
 type Damaged struct {
-	audit.Damage
-	Log     *audit.Log
-	Reading *audit.Reading // nil for damage of the log itself
+	guarantees.Damage
+	Log     *guarantees.Log
+	Reading *guarantees.Reading // nil for damage of the log itself
 }
 
 // Place returns the partition.
@@ -65,7 +65,7 @@ func (d Damaged) Place() model.Place { return d.Log.Partition.Place }
 func (d Damaged) Size() int64 { return d.Records }
 
 // DamagedLogs returns the logs with one kind of damage, together for each topic.
-func DamagedLogs(q *check.Pass, of func(*audit.Log) audit.Damage) [][]Damaged {
+func DamagedLogs(q *check.Pass, of func(*guarantees.Log) guarantees.Damage) [][]Damaged {
 	var all []Damaged
 	for _, l := range Logs.Of(q) {
 		if d := of(l); d.Records > 0 {
@@ -76,7 +76,7 @@ func DamagedLogs(q *check.Pass, of func(*audit.Log) audit.Damage) [][]Damaged {
 }
 
 // DamagedReadings returns the readings that have one kind of damage.
-func DamagedReadings(all []*audit.Reading, of func(*audit.Reading) audit.Damage) (found []Damaged) {
+func DamagedReadings(all []*guarantees.Reading, of func(*guarantees.Reading) guarantees.Damage) (found []Damaged) {
 	for _, r := range all {
 		if d := of(r); d.Records > 0 {
 			found = append(found, Damaged{d, r.Log, r})
@@ -136,19 +136,19 @@ func PlaceFilter(p model.Place) string {
 }
 
 // OffsetsText returns " at offsets 5 to 9 and 12", or "" if there are none.
-func OffsetsText(all audit.Ranges) string {
+func OffsetsText(all guarantees.Ranges) string {
 	if len(all) == 0 {
 		return ""
 	}
 	return " at " + offsetsNamed(all)
 }
 
-func offsetsNamed(all audit.Ranges) string {
+func offsetsNamed(all guarantees.Ranges) string {
 	unit := "offsets "
 	if all.Len() == 1 {
 		unit = "offset "
 	}
-	return unit + words.Some(lists.Map(all, func(r audit.Range) string {
+	return unit + words.Some(lists.Map(all, func(r guarantees.Range) string {
 		if r.Len() == 1 {
 			return strconv.FormatInt(r.From, 10)
 		}

@@ -7,9 +7,9 @@ import (
 	"time"
 
 	"github.com/kscope/kscope/internal/base/lists"
-	"github.com/kscope/kscope/internal/diagnosis/audit"
 	"github.com/kscope/kscope/internal/diagnosis/check"
 	"github.com/kscope/kscope/internal/diagnosis/contrast"
+	"github.com/kscope/kscope/internal/diagnosis/guarantees"
 	"github.com/kscope/kscope/internal/diagnosis/model"
 	"github.com/kscope/kscope/internal/diagnosis/words"
 	"github.com/kscope/kscope/internal/traffic"
@@ -134,6 +134,6 @@ const (
 )
 
 // IsUniform reports whether the values of a topic were different, and have all become equal.
-func IsUniform(v *audit.Variety) bool {
+func IsUniform(v *guarantees.Variety) bool {
 	return v.Equal >= LeastSwitched && v.Different >= LeastVaried && v.HasKeys
 }

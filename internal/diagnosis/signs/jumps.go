@@ -17,8 +17,8 @@ type Jump struct {
 	Cursor *model.Cursor
 }
 
-// IsSet reports whether the offset was committed while the group had no members, and not by a program that is known to read.
-func (j Jump) IsSet() bool { return j.Last().Next.Origin != episode.ByConsumer }
+// IsMove reports whether the offset was committed while the group had no members, and not by a program that is known to read.
+func (j Jump) IsMove() bool { return j.Last().Next.Origin != episode.ByConsumer }
 
 // IsPolled reports whether the jump is only the difference between two polls.
 func (j Jump) IsPolled() bool { return !j.Last().End.Earliest().Equal(j.Last().End.Latest()) }
@@ -68,7 +68,7 @@ func (j Jump) continues(before Jump) bool {
 	if j.Last().Next.Origin != before.Last().Next.Origin {
 		return false
 	}
-	if j.IsSet() {
+	if j.IsMove() {
 		return j.First().SharesAbsence(before.First())
 	}
 	return j.First().End.Sub(before.Last().End) <= traffic.Recent

@@ -6,8 +6,8 @@ import (
 	"time"
 
 	"github.com/kscope/kscope/internal/base/lists"
-	"github.com/kscope/kscope/internal/diagnosis/audit"
 	"github.com/kscope/kscope/internal/diagnosis/check"
+	"github.com/kscope/kscope/internal/diagnosis/guarantees"
 	"github.com/kscope/kscope/internal/diagnosis/model"
 	"github.com/kscope/kscope/internal/diagnosis/timing"
 )
@@ -16,7 +16,7 @@ const InvisibleTime = 5 * time.Second // for which the high watermark stands sti
 
 // InvisibleRecords has the acknowledged records that stay above the high watermark, together for each topic.
 var InvisibleRecords = check.NewSign(func(q *check.Pass) [][]Damaged {
-	return DamagedLogs(q, func(l *audit.Log) audit.Damage { return l.Invisible(InvisibleTime) })
+	return DamagedLogs(q, func(l *guarantees.Log) guarantees.Damage { return l.Invisible(InvisibleTime) })
 })
 
 // UnseenBy returns the records of a stalled cursor that its consumer may be asking for in vain.
@@ -33,7 +33,7 @@ func UnseenBy(q *check.Pass, u *model.Cursor) Damaged {
 
 // ReadsFromFollower reports whether consumers and producers use different brokers for a log with invisible records.
 // Two addresses can be listeners of one broker, but not if they have the same port.
-func ReadsFromFollower(q *check.Pass, l *audit.Log) bool {
+func ReadsFromFollower(q *check.Pass, l *guarantees.Log) bool {
 	read, written := l.ReadAt(), l.WrittenAt()
 	reader, writer := q.NodeAt(EndpointAt(q, read)), q.NodeAt(EndpointAt(q, written))
 	if reader != nil && writer != nil {
@@ -55,23 +55,23 @@ func WroteLate(q *check.Pass, r check.Route, v *model.Evidence) bool {
 // IsLateAgain reports whether repeated delays of a client have made its records late, beyond the longest one. One pause
 // that catches up is no harm.
 func IsLateAgain(q *check.Pass, c *model.Client, delays *timing.Spell) bool {
-	if min(delays.Max, delays.Total-delays.Max) < audit.LateAfter {
+	if min(delays.Max, delays.Total-delays.Max) < guarantees.LateAfter {
 		return false // they are too short for that
 	}
 	return slices.ContainsFunc(slices.Concat(LateWrites.Of(q)[c], LateReads.Of(q)[c]), func(p model.Period) bool {
 		from := model.Later(p.From, delays.First)
-		return min(p.To.Sub(from), delays.Last.Sub(from)) >= delays.Max+audit.LateAfter
+		return min(p.To.Sub(from), delays.Last.Sub(from)) >= delays.Max+guarantees.LateAfter
 	})
 }
 
 // LateWrites and LateReads are the times in which the records of each client were late.
 var LateWrites = check.NewSign(func(q *check.Pass) map[*model.Client][]model.Period {
-	return periodsByClient(slices.Concat(DamagedLogs(q, (*audit.Log).LateRecords)...))
+	return periodsByClient(slices.Concat(DamagedLogs(q, (*guarantees.Log).LateRecords)...))
 })
 
 // LateReads has the periods in which each consumer got records late.
 var LateReads = check.NewSign(func(q *check.Pass) map[*model.Client][]model.Period {
-	return periodsByClient(DamagedReadings(slices.Concat(Readings.Of(q)...), (*audit.Reading).LateRecords))
+	return periodsByClient(DamagedReadings(slices.Concat(Readings.Of(q)...), (*guarantees.Reading).LateRecords))
 })
 
 func periodsByClient(all []Damaged) map[*model.Client][]model.Period {

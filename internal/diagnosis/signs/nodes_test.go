@@ -4,8 +4,8 @@ import (
 	"net/netip"
 	"testing"
 
-	"github.com/kscope/kscope/internal/diagnosis/audit"
 	"github.com/kscope/kscope/internal/diagnosis/check"
+	"github.com/kscope/kscope/internal/diagnosis/guarantees"
 	"github.com/kscope/kscope/internal/diagnosis/model"
 	"github.com/kscope/kscope/internal/testkit/state"
 	"github.com/kscope/kscope/internal/testkit/variant"
@@ -59,10 +59,10 @@ func TestBrokerLeadsMostOfTheKnownPartitions(t *testing.T) {
 
 func TestFaultOfAPathSparesTheTopicsOfOtherClients(t *testing.T) {
 	o := &check.Outage{Route: check.Route{{}}, Only: []*model.Client{{}}}
-	var r audit.Reading
+	var r guarantees.Reading
 	variant.Check(t, func() {
 		r.Client = &model.Client{}
-	}, func() any { return Spares(o, TopicUse{Readings: []*audit.Reading{&r}}) }, "true", variant.Changes{
+	}, func() any { return Spares(o, TopicUse{Readings: []*guarantees.Reading{&r}}) }, "true", variant.Changes{
 		"false: its client reads the topic": func() { r.Client = o.Only[0] },
 	})
 }

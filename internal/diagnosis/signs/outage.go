@@ -6,8 +6,8 @@ import (
 	"time"
 
 	"github.com/kscope/kscope/internal/base/lists"
-	"github.com/kscope/kscope/internal/diagnosis/audit"
 	"github.com/kscope/kscope/internal/diagnosis/check"
+	"github.com/kscope/kscope/internal/diagnosis/guarantees"
 	"github.com/kscope/kscope/internal/diagnosis/model"
 	"github.com/kscope/kscope/internal/diagnosis/words"
 )
@@ -41,8 +41,8 @@ func Spares(o *check.Outage, u TopicUse) bool {
 	if o.Route == nil || len(u.Productions)+len(u.Readings) == 0 {
 		return false
 	}
-	writes := slices.ContainsFunc(u.Productions, func(f *audit.Production) bool { return o.Affects(f.Client) })
-	return !writes && !slices.ContainsFunc(u.Readings, func(r *audit.Reading) bool { return o.Affects(r.Client) })
+	writes := slices.ContainsFunc(u.Productions, func(f *guarantees.Production) bool { return o.Affects(f.Client) })
+	return !writes && !slices.ContainsFunc(u.Readings, func(r *guarantees.Reading) bool { return o.Affects(r.Client) })
 }
 
 // IsOn reports whether a node, which may be nil, has an address on a machine.

@@ -5,13 +5,13 @@ import (
 	"time"
 
 	"github.com/kscope/kscope/internal/base/lists"
-	"github.com/kscope/kscope/internal/diagnosis/audit"
 	"github.com/kscope/kscope/internal/diagnosis/check"
+	"github.com/kscope/kscope/internal/diagnosis/guarantees"
 	"github.com/kscope/kscope/internal/diagnosis/model"
 )
 
 // Productions are the clients with each topic that they write to.
-var Productions = check.NewSign(func(q *check.Pass) []*audit.Production {
+var Productions = check.NewSign(func(q *check.Pass) []*guarantees.Production {
 	if HasSeveralClusters(q) {
 		return nil
 	}
@@ -27,7 +27,7 @@ const (
 )
 
 // HasEnded reports whether a steady producer has been silent for much longer than usual.
-func HasEnded(q *check.Pass, f *audit.Production) bool {
+func HasEnded(q *check.Pass, f *guarantees.Production) bool {
 	if f.Count < SteadyBatches || f.Span() < SteadyTime {
 		return false // jobs write a few batches and end
 	}
@@ -36,8 +36,8 @@ func HasEnded(q *check.Pass, f *audit.Production) bool {
 
 // TopicUse is who writes and reads a topic.
 type TopicUse struct {
-	Productions []*audit.Production
-	Readings    []*audit.Reading // that have fetched it
+	Productions []*guarantees.Production
+	Readings    []*guarantees.Reading // that have fetched it
 }
 
 // LastWrite returns the time of the last batch of any client.
@@ -59,7 +59,7 @@ var Uses = check.NewSign(func(q *check.Pass) map[string]TopicUse {
 	for _, same := range Readings.Of(q) {
 		name := ReadingPlace(same[0]).Topic
 		u := all[name]
-		u.Readings = append(u.Readings, lists.Where(same, func(r *audit.Reading) bool {
+		u.Readings = append(u.Readings, lists.Where(same, func(r *guarantees.Reading) bool {
 			return r.Position.Known() && !r.Log.Partition.IsReplaced()
 		})...)
 		all[name] = u
@@ -68,20 +68,20 @@ var Uses = check.NewSign(func(q *check.Pass) map[string]TopicUse {
 })
 
 // GroupReadings has the readings of each group.
-var GroupReadings = check.NewSign(func(q *check.Pass) map[*model.Group][]*audit.Reading {
-	all := lists.Where(slices.Concat(Readings.Of(q)...), func(r *audit.Reading) bool { return r.Group != nil })
-	return lists.IndexBy(all, func(r *audit.Reading) *model.Group { return r.Group })
+var GroupReadings = check.NewSign(func(q *check.Pass) map[*model.Group][]*guarantees.Reading {
+	all := lists.Where(slices.Concat(Readings.Of(q)...), func(r *guarantees.Reading) bool { return r.Group != nil })
+	return lists.IndexBy(all, func(r *guarantees.Reading) *model.Group { return r.Group })
 })
 
 // ClientFlows has the flows of each client.
-var ClientFlows = check.NewSign(func(q *check.Pass) map[*model.Client][]*audit.Production {
-	return lists.IndexBy(Productions.Of(q), func(f *audit.Production) *model.Client { return f.Client })
+var ClientFlows = check.NewSign(func(q *check.Pass) map[*model.Client][]*guarantees.Production {
+	return lists.IndexBy(Productions.Of(q), func(f *guarantees.Production) *model.Client { return f.Client })
 })
 
 // TopicLogs has the logs of each topic.
-var TopicLogs = check.NewSign(func(q *check.Pass) map[string][]*audit.Log {
-	current := lists.Where(Logs.Of(q), func(l *audit.Log) bool { return !l.Partition.IsReplaced() })
-	return lists.IndexBy(current, func(l *audit.Log) string { return l.Partition.Topic })
+var TopicLogs = check.NewSign(func(q *check.Pass) map[string][]*guarantees.Log {
+	current := lists.Where(Logs.Of(q), func(l *guarantees.Log) bool { return !l.Partition.IsReplaced() })
+	return lists.IndexBy(current, func(l *guarantees.Log) string { return l.Partition.Topic })
 })
 
 // FlowsPromptly reports whether the traffic has records whose delay would be a finding.
@@ -89,6 +89,6 @@ func FlowsPromptly(q *check.Pass) bool {
 	if q.Book.Partial {
 		return false
 	}
-	isRead := slices.ContainsFunc(slices.Concat(Readings.Of(q)...), func(r *audit.Reading) bool { return r.WasPrompt })
-	return isRead || slices.ContainsFunc(Productions.Of(q), func(f *audit.Production) bool { return f.WasPrompt })
+	isRead := slices.ContainsFunc(slices.Concat(Readings.Of(q)...), func(r *guarantees.Reading) bool { return r.WasPrompt })
+	return isRead || slices.ContainsFunc(Productions.Of(q), func(f *guarantees.Production) bool { return f.WasPrompt })
 }

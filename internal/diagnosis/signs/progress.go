@@ -4,9 +4,9 @@ import (
 	"slices"
 	"time"
 
-	"github.com/kscope/kscope/internal/diagnosis/audit"
 	"github.com/kscope/kscope/internal/diagnosis/check"
 	"github.com/kscope/kscope/internal/diagnosis/flow"
+	"github.com/kscope/kscope/internal/diagnosis/guarantees"
 	"github.com/kscope/kscope/internal/diagnosis/model"
 )
 
@@ -27,7 +27,7 @@ const (
 )
 
 // IsWithheld reports whether the broker keeps responding without the records that wait for a reading, which may be nil.
-func IsWithheld(r *audit.Reading) bool {
+func IsWithheld(r *guarantees.Reading) bool {
 	if r == nil {
 		return false
 	}

@@ -4,13 +4,13 @@ import (
 	"slices"
 
 	"github.com/kscope/kscope/internal/base/lists"
-	"github.com/kscope/kscope/internal/diagnosis/audit"
 	"github.com/kscope/kscope/internal/diagnosis/check"
+	"github.com/kscope/kscope/internal/diagnosis/guarantees"
 	"github.com/kscope/kscope/internal/diagnosis/model"
 )
 
 // ApparentRelays are the groups and single consumers whose hosts write a record for each that they receive.
-var ApparentRelays = check.NewSign(func(q *check.Pass) []*audit.Relay {
+var ApparentRelays = check.NewSign(func(q *check.Pass) []*guarantees.Relay {
 	if HasSeveralClusters(q) {
 		return nil
 	}
@@ -18,8 +18,8 @@ var ApparentRelays = check.NewSign(func(q *check.Pass) []*audit.Relay {
 })
 
 // Relays are the ApparentRelays without the doubtful ones.
-var Relays = check.NewSign(func(q *check.Pass) []*audit.Relay {
-	return lists.Where(ApparentRelays.Of(q), func(r *audit.Relay) bool { return !r.IsDoubtful })
+var Relays = check.NewSign(func(q *check.Pass) []*guarantees.Relay {
+	return lists.Where(ApparentRelays.Of(q), func(r *guarantees.Relay) bool { return !r.IsDoubtful })
 })
 
 // IsRelayed reports whether a finding is about a relay that reads or writes a topic.
@@ -38,7 +38,7 @@ var brokersOf = check.NewSign(func(q *check.Pass) map[string]int {
 
 // SeesAllOutput reports whether the capture would show each record that a relay writes. One at a broker lacks those
 // that go to the others.
-func SeesAllOutput(q *check.Pass, r *audit.Relay) bool {
+func SeesAllOutput(q *check.Pass, r *guarantees.Relay) bool {
 	hasOneBroker := func(c *model.Client) bool { return brokersOf.Of(q)[c.Host] < 2 }
 	return len(q.Nodes()) == 1 || !slices.ContainsFunc(r.Writers, hasOneBroker) && !partlySeen.Of(q)[r.Output.Name]
 }
@@ -58,6 +58,6 @@ var partlySeen = check.NewSign(func(q *check.Pass) map[string]bool {
 })
 
 // Dropping are the relays that certainly have no output for some records.
-var Dropping = check.NewSign(func(q *check.Pass) []*audit.Relay {
-	return lists.Where(Relays.Of(q), func(r *audit.Relay) bool { return r.Drop != 0 && SeesAllOutput(q, r) })
+var Dropping = check.NewSign(func(q *check.Pass) []*guarantees.Relay {
+	return lists.Where(Relays.Of(q), func(r *guarantees.Relay) bool { return r.Drop != 0 && SeesAllOutput(q, r) })
 })

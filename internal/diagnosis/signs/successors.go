@@ -2,7 +2,7 @@ package signs
 
 import (
 	"github.com/kscope/kscope/internal/base/lazy"
-	"github.com/kscope/kscope/internal/diagnosis/audit"
+	"github.com/kscope/kscope/internal/diagnosis/guarantees"
 	"github.com/kscope/kscope/internal/diagnosis/model"
 )
 
@@ -12,7 +12,7 @@ var GeneratedName = lazy.Compile(`[0-9a-f]{8}`)
 var versionSuffix = lazy.Compile(`(?i)[._-](v\d+|new|blue|green)$`)
 
 // FormerReading returns the reading of the group for which the client of a new group has last followed the partition, or nil.
-func FormerReading(r *audit.Reading) (last *audit.Reading) {
+func FormerReading(r *guarantees.Reading) (last *guarantees.Reading) {
 	if !r.IsNew || r.Group == nil {
 		return nil
 	}
@@ -29,12 +29,12 @@ func FormerReading(r *audit.Reading) (last *audit.Reading) {
 }
 
 // HasOwnGroup reports whether a consumer seems to make up the id of its group.
-func HasOwnGroup(r *audit.Reading) bool {
+func HasOwnGroup(r *guarantees.Reading) bool {
 	return r.Group != nil && GeneratedName().MatchString(r.Group.Name)
 }
 
 // succeeds reports whether a group is another version of one whose members have just left, by its name.
-func succeeds(r, old *audit.Reading) bool {
+func succeeds(r, old *guarantees.Reading) bool {
 	if old.Group == nil || len(old.Group.Members()) > 0 || r.Began.At.Sub(old.Fetched()) > ChangeBefore {
 		return false
 	}

@@ -4,8 +4,8 @@ import (
 	"time"
 
 	"github.com/kscope/kscope/internal/base/lists"
-	"github.com/kscope/kscope/internal/diagnosis/audit"
 	"github.com/kscope/kscope/internal/diagnosis/check"
+	"github.com/kscope/kscope/internal/diagnosis/guarantees"
 	"github.com/kscope/kscope/internal/diagnosis/model"
 	"github.com/kscope/kscope/internal/diagnosis/words"
 	"github.com/kscope/kscope/internal/traffic"
@@ -57,9 +57,9 @@ func MarkedRecords(all []traffic.Marked) int64 {
 // TailDamage returns some records of a sample as damage. Its logs have only their places.
 func TailDamage(q *check.Pass, t *traffic.Tail, marked []traffic.Marked) []Damaged {
 	return lists.Map(marked, func(m traffic.Marked) Damaged {
-		d := audit.Damage{Evidence: *Throughout(q), Records: int64(len(m.Offsets)), Offsets: audit.RangesOf(m.Offsets)}
+		d := guarantees.Damage{Evidence: *Throughout(q), Records: int64(len(m.Offsets)), Offsets: guarantees.RangesOf(m.Offsets)}
 		p := &model.Partition{Place: model.Place{Topic: t.Topic, Index: m.Partition}}
-		return Damaged{Damage: d, Log: &audit.Log{Partition: p}}
+		return Damaged{Damage: d, Log: &guarantees.Log{Partition: p}}
 	})
 }
 
@@ -73,8 +73,8 @@ func CutLogs(q *check.Pass, of func(*model.Partition) model.Cut) [][]Damaged {
 	var all []Damaged
 	for _, p := range Partitions(q, func(p *model.Partition) bool { return of(p).Count > 0 }) {
 		c := of(p)
-		d := audit.Damage{Evidence: c.Evidence, Records: c.To - c.From, Offsets: audit.Ranges{{From: c.From, To: c.To}}}
-		all = append(all, Damaged{Damage: d, Log: &audit.Log{Partition: p}})
+		d := guarantees.Damage{Evidence: c.Evidence, Records: c.To - c.From, Offsets: guarantees.Ranges{{From: c.From, To: c.To}}}
+		all = append(all, Damaged{Damage: d, Log: &guarantees.Log{Partition: p}})
 	}
 	return lists.GroupBy(all, func(d Damaged) string { return d.Place().Topic })
 }

@@ -4,7 +4,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/kscope/kscope/internal/diagnosis/audit"
+	"github.com/kscope/kscope/internal/diagnosis/guarantees"
 	"github.com/kscope/kscope/internal/diagnosis/model"
 	"github.com/kscope/kscope/internal/testkit/variant"
 	"github.com/kscope/kscope/internal/traffic"
@@ -92,7 +92,7 @@ func TestSampleEndsAtACorruptBatch(t *testing.T) {
 	variant.Check(t, func() {
 		data = logWith(1, 2, 3)
 	}, func() any {
-		s := &Sample{Partitions: 1, Grown: map[int32]audit.Range{0: {To: 3}}}
+		s := &Sample{Partitions: 1, Grown: map[int32]guarantees.Range{0: {To: 3}}}
 		next := s.Read(record.NewWalker(&record.Codecs{}), 0, 0, data)
 		return variant.Join(next, s.Tail(time.Unix(9, 0)).Pace != traffic.Pace{})
 	}, "3 true", variant.Changes{

@@ -2,7 +2,7 @@ package tail
 
 import (
 	"github.com/kscope/kscope/internal/base/lists"
-	"github.com/kscope/kscope/internal/diagnosis/audit"
+	"github.com/kscope/kscope/internal/diagnosis/guarantees"
 )
 
 // echoes returns Tail.Echoes. Heartbeats and frequent values recur from the beginning of a sample, and states stop
@@ -17,7 +17,7 @@ func echoes(all []*entry) int64 {
 			switch {
 			case len(same) == 1:
 				unique++
-			case len(same) < audit.LeastHops:
+			case len(same) < guarantees.LeastHops:
 			case log[len(log)-1].millis-same[len(same)-1].millis >= absence:
 				ended++
 			case same[0].millis-log[0].millis > absence:

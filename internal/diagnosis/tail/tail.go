@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"github.com/kscope/kscope/internal/base/lists"
-	"github.com/kscope/kscope/internal/diagnosis/audit"
+	"github.com/kscope/kscope/internal/diagnosis/guarantees"
 	"github.com/kscope/kscope/internal/diagnosis/model"
 	"github.com/kscope/kscope/internal/traffic"
 	"github.com/kscope/kscope/internal/traffic/batch"
@@ -35,7 +35,7 @@ type Sample struct {
 	Retention  time.Duration // 0 for none
 	Compacts   bool
 	// Grown has the offsets that each partition with records has got while it was watched. They can be empty.
-	Grown map[int32]audit.Range
+	Grown map[int32]guarantees.Range
 	// Visit receives each record that is read, which is valid until it returns. It may be nil.
 	Visit func(*record.Record)
 
@@ -142,7 +142,7 @@ func (s *Sample) entryOf(b *write, partition int32, r *record.Record) *entry {
 	e := &entry{
 		batch: b, partition: partition, offset: r.Offset, millis: r.Timestamp,
 		content: pair(r.Key, r.Value), size: len(r.Key) + len(r.Value), format: format.Of(r.Value),
-		isBraced: bytes.HasPrefix(r.Value, []byte("{")), isDated: audit.IsDated(r),
+		isBraced: bytes.HasPrefix(r.Value, []byte("{")), isDated: guarantees.IsDated(r),
 		keyHash: maphash.Bytes(s.seed, r.Key),
 		isFresh: r.Offset >= s.Grown[partition].From, isKeyless: r.Key == nil,
 	}
@@ -202,7 +202,7 @@ func (s *Sample) ancient(all []*entry, now time.Time) []*entry {
 	isKept := func(e *entry) bool { return s.Retention == 0 || e.millis >= now.Add(-s.Retention-recent).UnixMilli() }
 	areExpired := !slices.ContainsFunc(all, isKept) // a newer record protects its whole segment
 	return lists.Where(all, func(e *entry) bool {
-		isInSeconds := e.millis < audit.SecondsEndAt && (e.isFresh || s.Retention > 0)
+		isInSeconds := e.millis < guarantees.SecondsEndAt && (e.isFresh || s.Retention > 0)
 		isExpired := e.isFresh && areExpired
 		return e.millis > 0 && (isInSeconds || isExpired)
 	})

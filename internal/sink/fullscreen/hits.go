@@ -10,7 +10,7 @@ import (
 	"github.com/kscope/kscope/internal/base/lists"
 	"github.com/kscope/kscope/internal/diagnosis/finding"
 	"github.com/kscope/kscope/internal/sink/column"
-	"github.com/kscope/kscope/internal/sink/ledger"
+	"github.com/kscope/kscope/internal/sink/recordlist"
 	"github.com/kscope/kscope/internal/sink/search"
 	"github.com/kscope/kscope/internal/sink/sheet"
 	"github.com/kscope/kscope/internal/text/prose"
@@ -132,7 +132,7 @@ func (s *hitItems) setColumns(names string) error {
 func (s *hitItems) expandColumns() {
 	set := s.columns
 	if set.HasWildcard() {
-		set = set.Expanded(ledger.ContentsOf(lists.Map(s.state.Hits, (*search.Hit).Stored)))
+		set = set.Expanded(recordlist.ContentsOf(lists.Map(s.state.Hits, (*search.Hit).Stored)))
 	}
 	paint := s.painter()
 	s.lines = column.Lines{Set: set, Paint: func(text string, isMatch bool) string {

@@ -6,8 +6,8 @@ import (
 	"time"
 
 	"github.com/kscope/kscope/internal/diagnosis/acl"
-	"github.com/kscope/kscope/internal/diagnosis/chronicle"
 	"github.com/kscope/kscope/internal/diagnosis/finding"
+	"github.com/kscope/kscope/internal/diagnosis/groupevents"
 	"github.com/kscope/kscope/internal/diagnosis/report"
 )
 
@@ -137,18 +137,18 @@ type Group struct {
 	AssignmentEpoch int64     `json:"assignmentEpoch,omitempty"`
 	Settings        []Setting `json:"settings,omitempty"` // nil if they are unknown, and for a classic group
 	LagSum
-	Topics     []string          `json:"topics"`
-	Members    []Member          `json:"members"`
-	Partitions []Progress        `json:"partitions"`
-	Flows      []StateJSON       `json:"flows"`
-	ACLs       []*acl.ACL        `json:"acls"`            // that apply to it
-	Tasks      []Task            `json:"tasks,omitempty"` // of a group of Connect workers
-	OldSince   time.Time         `json:"-"`               // see report.Group
-	History    []Point           `json:"-"`               // of the lag
-	Events     []chronicle.Event `json:"-"`
-	TopicLags  map[string]LagSum `json:"-"`
-	Rebalances []report.Moment   `json:"-"`
-	Problems   Problems          `json:"-"`
+	Topics     []string            `json:"topics"`
+	Members    []Member            `json:"members"`
+	Partitions []Progress          `json:"partitions"`
+	Flows      []StateJSON         `json:"flows"`
+	ACLs       []*acl.ACL          `json:"acls"`            // that apply to it
+	Tasks      []Task              `json:"tasks,omitempty"` // of a group of Connect workers
+	OldSince   time.Time           `json:"-"`               // see report.Group
+	History    []Point             `json:"-"`               // of the lag
+	Events     []groupevents.Event `json:"-"`
+	TopicLags  map[string]LagSum   `json:"-"`
+	Rebalances []report.Moment     `json:"-"`
+	Problems   Problems            `json:"-"`
 	// HasPartitions reports that the group has an offset or an assignment, also if Partitions are left out.
 	HasPartitions bool `json:"-"`
 }

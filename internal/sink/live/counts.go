@@ -8,7 +8,7 @@ import (
 
 	"github.com/kscope/kscope/internal/row"
 	"github.com/kscope/kscope/internal/sink/column"
-	"github.com/kscope/kscope/internal/sink/ledger"
+	"github.com/kscope/kscope/internal/sink/recordlist"
 	"github.com/kscope/kscope/internal/sink/sets"
 	"github.com/kscope/kscope/internal/text/prose"
 )
@@ -82,7 +82,7 @@ func withCondition(f *row.Filter, condition string) string {
 
 // countRecords counts the records with some IDs by the columns with some names.
 func (s *Store) countRecords(ids []int, names string, f *row.Filter) (*countTable, error) {
-	counts, err := sets.NewCounts(column.Options{Form: column.View, Names: names, Decoder: s.Decoder}, ledger.DefaultMemory)
+	counts, err := sets.NewCounts(column.Options{Form: column.View, Names: names, Decoder: s.Decoder}, recordlist.DefaultMemory)
 	if err != nil {
 		return nil, err
 	}

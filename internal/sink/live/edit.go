@@ -15,7 +15,7 @@ import (
 
 	"github.com/kscope/kscope/internal/base/lazy"
 	"github.com/kscope/kscope/internal/row"
-	"github.com/kscope/kscope/internal/sink/ledger"
+	"github.com/kscope/kscope/internal/sink/recordlist"
 	"github.com/kscope/kscope/internal/value"
 	"github.com/kscope/kscope/internal/value/format"
 	"github.com/kscope/kscope/record"
@@ -120,7 +120,7 @@ func (v *Server) draft(w http.ResponseWriter, r *http.Request) {
 		}
 	}
 	for _, s := range found.Steps {
-		if s.Row != nil && (d.Broker == "" || s.Kind == ledger.Produced) {
+		if s.Row != nil && (d.Broker == "" || s.Kind == recordlist.Produced) {
 			d.Broker = cmp.Or(s.Row.Broker, d.Broker)
 		}
 	}

@@ -10,7 +10,7 @@ import (
 	"github.com/kscope/kscope/exchange"
 	"github.com/kscope/kscope/explain"
 	"github.com/kscope/kscope/internal/row"
-	"github.com/kscope/kscope/internal/sink/ledger"
+	"github.com/kscope/kscope/internal/sink/recordlist"
 	"github.com/kscope/kscope/internal/text/prose"
 	"github.com/kscope/kscope/internal/value"
 	"github.com/kscope/kscope/message"
@@ -81,7 +81,7 @@ type detail struct {
 	Similar   string // filter for a fault; empty if the source cannot inject one
 	Pin       string // see placeOf
 
-	record *ledger.Record // whose bytes are wanted, or nil
+	record *recordlist.Record // whose bytes are wanted, or nil
 }
 
 // Topics returns the topics of the exchange, unless they are too many for a line.

@@ -11,12 +11,12 @@ import (
 	"time"
 
 	"github.com/kscope/kscope/internal/base/lists"
+	"github.com/kscope/kscope/internal/diagnosis/consumedby"
 	"github.com/kscope/kscope/internal/diagnosis/finding"
-	"github.com/kscope/kscope/internal/diagnosis/trail"
 	"github.com/kscope/kscope/internal/row"
 	"github.com/kscope/kscope/internal/row/content"
 	"github.com/kscope/kscope/internal/sink/column"
-	"github.com/kscope/kscope/internal/sink/ledger"
+	"github.com/kscope/kscope/internal/sink/recordlist"
 	"github.com/kscope/kscope/internal/sink/search"
 	"github.com/kscope/kscope/internal/sink/sheet"
 	"github.com/kscope/kscope/internal/value/format"
@@ -114,12 +114,12 @@ type hitDetail struct {
 	Article  template.HTML
 	Err      error // why it has no article
 	// Trail is nil while IsTracing holds, and if there is no cluster to ask.
-	Trail     *trail.Trail
+	Trail     *consumedby.Trail
 	IsTracing bool
 }
 
 // Line returns the sentence of a verdict in the trail.
-func (*hitDetail) Line(v trail.Verdict) string { return v.Text(time.Now()) }
+func (*hitDetail) Line(v consumedby.Verdict) string { return v.Text(time.Now()) }
 
 // trace sets the trail of the record. Unless the caller asks again, it waits for that.
 func (d *hitDetail) trace(ctx context.Context, asksAgain bool) {
@@ -161,7 +161,7 @@ func (v *Server) hits(w http.ResponseWriter, r *http.Request) {
 	}
 	p := hitsPage{State: s.State(), Download: downloadAddress(r)}
 	if columns.HasWildcard() {
-		columns = columns.Expanded(ledger.ContentsOf(lists.Map(p.Hits, (*search.Hit).Stored)))
+		columns = columns.Expanded(recordlist.ContentsOf(lists.Map(p.Hits, (*search.Hit).Stored)))
 	}
 	p.Table = recordTable{Set: columns, CanCount: !p.IsSingle()}
 	if p.Counts != nil {
@@ -191,7 +191,7 @@ func (v *Server) hits(w http.ResponseWriter, r *http.Request) {
 }
 
 // listedHits is like listedRecords for a search.
-func (v *Server) listedHits(r *http.Request) ([]*ledger.Record, *row.Filter, error) {
+func (v *Server) listedHits(r *http.Request) ([]*recordlist.Record, *row.Filter, error) {
 	s, err := v.searchOf(r)
 	if s == nil {
 		return nil, nil, cmp.Or(err, errors.New("expected a topic or a filter"))

@@ -11,7 +11,7 @@ import (
 	"github.com/kscope/kscope/internal/base/lazy"
 	"github.com/kscope/kscope/internal/diagnosis/finding"
 	"github.com/kscope/kscope/internal/diagnosis/model"
-	"github.com/kscope/kscope/internal/sink/ledger"
+	"github.com/kscope/kscope/internal/sink/recordlist"
 	"github.com/kscope/kscope/internal/sink/search"
 	"github.com/kscope/kscope/internal/sink/sheet"
 )
@@ -220,7 +220,7 @@ func (s *Store) kindOf(name, word string) string {
 }
 
 // linkedStep returns a line of a trail, in which its client and its group are links.
-func (s *Store) linkedStep(l ledger.Line) (out template.HTML) {
+func (s *Store) linkedStep(l recordlist.Line) (out template.HTML) {
 	rest := l.Text
 	for _, name := range [...]struct{ before, kind, text string }{{" by ", "client", l.Client}, {" group ", "group", l.Group}} {
 		if head, tail, ok := strings.Cut(rest, name.before+name.text); ok && name.text != "" {

@@ -6,14 +6,14 @@ import (
 	"strings"
 
 	"github.com/kscope/kscope/exchange"
-	"github.com/kscope/kscope/internal/sink/ledger"
+	"github.com/kscope/kscope/internal/sink/recordlist"
 	"github.com/kscope/kscope/record"
 	"github.com/kscope/kscope/tape"
 )
 
 // equalsBefore returns how many records before a record have the same key and value, in the request or
 // the response of an entry.
-func (s *Store) equalsBefore(r *ledger.Record, number int, isSent bool) (n int) {
+func (s *Store) equalsBefore(r *recordlist.Record, number int, isSent bool) (n int) {
 	all, walker := s.scan(exchange.NewScanner(s.codec), number), record.NewWalker(&s.codec.Records.Codecs)
 	m := all.Response
 	if isSent {
@@ -43,7 +43,7 @@ func (s *Store) equalsBefore(r *ledger.Record, number int, isSent bool) (n int) 
 
 // placeOf returns the node of a record in a message with a title, after a number of equal ones. The text says where
 // its value is, for the script: the id of the section, the byte space and the offset. It is "" if the message lacks the record.
-func placeOf(t *tape.Tape, r *ledger.Record, equals int, title string) (node int, text string) {
+func placeOf(t *tape.Tape, r *recordlist.Record, equals int, title string) (node int, text string) {
 	for i := range t.Nodes {
 		if info := t.Info(t.At(i)); info.Field != nil || info.Name != "Record" && info.Name != "Message" {
 			continue

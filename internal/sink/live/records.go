@@ -12,7 +12,7 @@ import (
 	"github.com/kscope/kscope/internal/row"
 	"github.com/kscope/kscope/internal/sink/column"
 	"github.com/kscope/kscope/internal/sink/dashboard"
-	"github.com/kscope/kscope/internal/sink/ledger"
+	"github.com/kscope/kscope/internal/sink/recordlist"
 	"github.com/kscope/kscope/internal/text/prose"
 )
 
@@ -41,25 +41,25 @@ type recordPage struct {
 
 // recordDetail is the record that is open.
 type recordDetail struct {
-	*ledger.Record
+	*recordlist.Record
 	Problems []*finding.Finding
 	Parts    recordParts
-	Story    ledger.Trail
+	Story    recordlist.Trail
 	Exchange int // the number of the first exchange that contains the record, or 0
 }
 
 // copyRecords returns the next records after an ID.
-func (s *Store) copyRecords(dst []ledger.Record, after, n int) []ledger.Record {
+func (s *Store) copyRecords(dst []recordlist.Record, after, n int) []recordlist.Record {
 	s.mu.RLock()
 	defer s.mu.RUnlock()
-	return s.ledger.Copy(dst[:0], after, n)
+	return s.tracker.Copy(dst[:0], after, n)
 }
 
 // record returns the record with an ID, or nil.
-func (s *Store) record(id int) *ledger.Record {
+func (s *Store) record(id int) *recordlist.Record {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	return s.ledger.Record(id)
+	return s.tracker.Record(id)
 }
 
 // search returns the IDs of the records that a filter selects, and the number of all records. A nil filter selects all.
@@ -139,8 +139,8 @@ func (v *Server) records(w http.ResponseWriter, r *http.Request) {
 	}
 	p.Table = recordTable{Set: s.columns(f), CanCount: true}
 	if p.Table.HasWildcard() {
-		found := lists.Where(lists.Map(listed, s.record), func(r *ledger.Record) bool { return r != nil })
-		p.Table.Set = p.Table.Expanded(ledger.ContentsOf(found))
+		found := lists.Where(lists.Map(listed, s.record), func(r *recordlist.Record) bool { return r != nil })
+		p.Table.Set = p.Table.Expanded(recordlist.ContentsOf(found))
 	}
 	p.Download = downloadAddress(r)
 	p.Table.census = s.census(p.Table.Set, ids, p.From)
@@ -170,8 +170,8 @@ func (s *Store) census(columns *column.Set, ids []int, from int) *column.Census 
 func (s *Store) recordNotes() []string {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	notes := s.ledger.Notes()
-	if n := s.ledger.Released; n > 0 {
+	notes := s.tracker.Notes()
+	if n := s.tracker.Released; n > 0 {
 		notes = append(notes, "the first "+prose.CountOf(n, "record was", "records were")+" removed")
 	}
 	if !s.has("exchanges") {
@@ -192,9 +192,9 @@ func (s *Store) recordFindings() (all recordFindings) {
 	return all
 }
 
-// of returns the findings that name the offset of a record. A finding about lost or duplicated records only counts if the ledger
+// of returns the findings that name the offset of a record. A finding about lost or duplicated records only counts if the tracker
 // has marked this record too, because after a truncation several records can have had the same offset.
-func (all recordFindings) of(r *ledger.Record) (found []*finding.Finding) {
+func (all recordFindings) of(r *recordlist.Record) (found []*finding.Finding) {
 	has := func(in finding.Range) bool { return in.First <= r.Offset && r.Offset <= in.Last }
 	for _, f := range all {
 		isSpared := f.Kind == finding.Damage && r.Damage == nil
@@ -207,19 +207,19 @@ func (all recordFindings) of(r *ledger.Record) (found []*finding.Finding) {
 }
 
 // mark returns a word for what is wrong with a record, or "".
-func (all recordFindings) mark(r *ledger.Record) string {
+func (all recordFindings) mark(r *recordlist.Record) string {
 	if found := all.of(r); r.Remark() == "" && found != nil {
 		return dashboard.Fate(found[0])
 	}
 	return r.Remark()
 }
 
-func (s *Store) recordDetail(r *ledger.Record, about recordFindings) *recordDetail {
+func (s *Store) recordDetail(r *recordlist.Record, about recordFindings) *recordDetail {
 	d := &recordDetail{Record: r, Problems: about.of(r), Story: r.Trail().Condensed()}
 	if !s.has("exchanges") { // the record is from a topic or a file, so it has no trail
-		d.Story = ledger.Trail{Notes: []string{strings.TrimSpace("timestamp " + r.Time().Format(time.DateTime+".000 MST ") + r.Remark())}}
+		d.Story = recordlist.Trail{Notes: []string{strings.TrimSpace("timestamp " + r.Time().Format(time.DateTime+".000 MST ") + r.Remark())}}
 	}
-	if i := slices.IndexFunc(d.Story.Lines, func(l ledger.Line) bool { return l.Row != nil }); i >= 0 {
+	if i := slices.IndexFunc(d.Story.Lines, func(l recordlist.Line) bool { return l.Row != nil }); i >= 0 {
 		d.Exchange = d.Story.Lines[i].Exchange
 	}
 	d.Parts = partsOf(s.Decoder, &r.Record)

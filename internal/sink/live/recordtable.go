@@ -14,7 +14,7 @@ import (
 	"github.com/kscope/kscope/internal/row"
 	"github.com/kscope/kscope/internal/row/content"
 	"github.com/kscope/kscope/internal/sink/column"
-	"github.com/kscope/kscope/internal/sink/ledger"
+	"github.com/kscope/kscope/internal/sink/recordlist"
 	"github.com/kscope/kscope/internal/sink/sheet"
 	"github.com/kscope/kscope/internal/text/prose"
 	"github.com/kscope/kscope/internal/text/term"
@@ -153,11 +153,11 @@ func downloadAddress(r *http.Request) string {
 }
 
 // RecordText returns a record for the clipboard: as the line of records -o json, or its key or value alone.
-func (s *Store) RecordText(r *ledger.Record, form string) string {
+func (s *Store) RecordText(r *recordlist.Record, form string) string {
 	return recordText(s.Decoder, r, form)
 }
 
-func recordText(d *content.Decoder, r *ledger.Record, form string) string {
+func recordText(d *content.Decoder, r *recordlist.Record, form string) string {
 	switch form {
 	case "key":
 		return d.Key(&r.Record).Text()
@@ -165,12 +165,12 @@ func recordText(d *content.Decoder, r *ledger.Record, form string) string {
 		return d.Value(&r.Record).Text()
 	}
 	var b bytes.Buffer
-	_ = (&ledger.Format{Decoder: d, Output: ledger.JSON}).WriteAll(&b, []*ledger.Record{r}) // a Buffer has no errors
+	_ = (&recordlist.Format{Decoder: d, Output: recordlist.JSON}).WriteAll(&b, []*recordlist.Record{r}) // a Buffer has no errors
 	return b.String()
 }
 
 // recordCommand returns the command that prints a record. Unlike a link to the page, it works on other machines.
-func (v *Server) recordCommand(r *ledger.Record) string {
+func (v *Server) recordCommand(r *recordlist.Record) string {
 	addr := "ADDR"
 	if c := v.store.Cluster; c != nil {
 		addr = cmp.Or(c.Addr, addr)
@@ -206,7 +206,7 @@ func (v *Server) download(w http.ResponseWriter, r *http.Request) {
 	if kind[0] == "" {
 		err = cmp.Or(err, fmt.Errorf("format: expected csv or json, found %q", form))
 	}
-	format := ledger.Format{Decoder: decoder, Output: ledger.Output(form), Anonymous: !s.has("exchanges")}
+	format := recordlist.Format{Decoder: decoder, Output: recordlist.Output(form), Anonymous: !s.has("exchanges")}
 	if err = cmp.Or(err, format.Choose(s.namesIn(r), f)); err != nil {
 		http.Error(w, reason(err), http.StatusBadRequest)
 		return
@@ -217,7 +217,7 @@ func (v *Server) download(w http.ResponseWriter, r *http.Request) {
 }
 
 // listedRecords returns the records of traffic that a request names, with its filter, which may be nil.
-func (v *Server) listedRecords(r *http.Request) (all []*ledger.Record, f *row.Filter, err error) {
+func (v *Server) listedRecords(r *http.Request) (all []*recordlist.Record, f *row.Filter, err error) {
 	ids := []int{number(r, "record")}
 	if r.FormValue("record") == "" {
 		if f, err = v.store.newFilter(r.FormValue("filter")); err == nil {
@@ -227,5 +227,5 @@ func (v *Server) listedRecords(r *http.Request) (all []*ledger.Record, f *row.Fi
 	if until := number(r, "until"); until > 0 {
 		ids = lists.Where(ids, func(id int) bool { return id <= until })
 	}
-	return lists.Where(lists.Map(ids, v.store.record), func(r *ledger.Record) bool { return r != nil }), f, err
+	return lists.Where(lists.Map(ids, v.store.record), func(r *recordlist.Record) bool { return r != nil }), f, err
 }

@@ -9,7 +9,7 @@ import (
 	"github.com/kscope/kscope/internal/diagnosis/finding"
 	"github.com/kscope/kscope/internal/row"
 	"github.com/kscope/kscope/internal/sink/column"
-	"github.com/kscope/kscope/internal/sink/ledger"
+	"github.com/kscope/kscope/internal/sink/recordlist"
 	"github.com/kscope/kscope/internal/text/term"
 )
 
@@ -70,7 +70,7 @@ func (v *RecordView) Range() (first, end int) {
 }
 
 // Record returns the record at a position, or nil if it was removed.
-func (v *RecordView) Record(position int) *ledger.Record {
+func (v *RecordView) Record(position int) *recordlist.Record {
 	if i := position - v.gone; i >= 0 && i < len(v.ids) {
 		return v.store.record(v.ids[i])
 	}
@@ -137,10 +137,10 @@ func problemLines(all []*finding.Finding) (text string) {
 // HasRecords reports whether the store has a record.
 func (s *Store) HasRecords() bool { return len(s.copyRecords(nil, 0, 1)) > 0 }
 
-// Write adds the records that a ledger.Scan writes with the output Kept.
+// Write adds the records that a recordlist.Scan writes with the output Kept.
 func (s *Store) Write(lines []byte) (int, error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.changes++
-	return len(lines), s.ledger.Keep(lines)
+	return len(lines), s.tracker.Keep(lines)
 }

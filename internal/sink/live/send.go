@@ -104,6 +104,6 @@ func (s *Store) addSent(x *capture.Exchange) int {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.append(e)
-	_ = s.ledger.Add(event) // only a filter has errors
+	_ = s.tracker.Add(event) // only a filter has errors
 	return s.gone + len(s.entries) - 1
 }

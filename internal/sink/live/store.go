@@ -19,7 +19,7 @@ import (
 	"github.com/kscope/kscope/internal/row"
 	"github.com/kscope/kscope/internal/row/content"
 	"github.com/kscope/kscope/internal/sink/dashboard"
-	"github.com/kscope/kscope/internal/sink/ledger"
+	"github.com/kscope/kscope/internal/sink/recordlist"
 	"github.com/kscope/kscope/internal/traffic"
 	"github.com/kscope/kscope/message"
 	"github.com/kscope/kscope/stats"
@@ -76,7 +76,7 @@ type Store struct {
 	recent          map[subject]*entry // the last entry of each connection and API
 	usual           map[string]*stats.Histogram
 	conns           connections
-	ledger          *ledger.Ledger
+	tracker         *recordlist.Tracker
 	topicNames      map[[16]byte]string // by their ids
 	clients         map[string]bool     // the first maxClients
 	listens         []string            // see Listens
@@ -147,7 +147,7 @@ func NewStore(c *message.Codec, source string, release catalog.Release, report *
 	return &Store{
 		MaxExchanges: defaultExchanges, MaxBytes: defaultBytes, MaxRowBytes: defaultBytes,
 		codec: c, source: source, page: page, report: report, problems: problems,
-		Decoder: content.NewDecoder(c, nil, false), ledger: ledger.NewLedger(c, ledger.Options{KeepRows: true, Diagnosis: report}),
+		Decoder: content.NewDecoder(c, nil, false), tracker: recordlist.NewTracker(c, recordlist.Options{KeepRows: true, Diagnosis: report}),
 		topicNames: map[[16]byte]string{}, clients: map[string]bool{},
 		Tabs:   TrafficTabs(),
 		recent: map[subject]*entry{}, usual: map[string]*stats.Histogram{}, conns: connections{all: map[int]*connection{}},
@@ -188,7 +188,7 @@ func (s *Store) Add(x *traffic.Event) error {
 	s.share(e)
 	s.append(e)
 	s.learnTopics(x)
-	return errors.Join(s.page.Add(x), s.ledger.Add(x))
+	return errors.Join(s.page.Add(x), s.tracker.Add(x))
 }
 
 // maxTopics bounds Store.topicNames.
@@ -226,7 +226,7 @@ func (s *Store) topicsOf(x *exchange.Exchange) map[[16]byte]string {
 // KeepRecords sets the bytes for records and their trails, or the default for 0. It must be called
 // before Add.
 func (s *Store) KeepRecords(bytes int) {
-	s.ledger = ledger.NewLedger(s.codec, ledger.Options{Memory: bytes, KeepRows: true, Diagnosis: s.report})
+	s.tracker = recordlist.NewTracker(s.codec, recordlist.Options{Memory: bytes, KeepRows: true, Diagnosis: s.report})
 }
 
 // Listens adds an address that clients can connect to. The page shows it until there is traffic.
@@ -255,7 +255,7 @@ func (s *Store) Ended(c *capture.Conn) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.conns.end(c)
-	s.ledger.Ended(c)
+	s.tracker.Ended(c)
 	s.changes++
 	if r, about := row.Encrypted(c); r != nil {
 		s.encrypted++
@@ -270,7 +270,7 @@ func (s *Store) Tick(all *traffic.Summary) error {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.seen = *all
-	s.ledger.Advance(all)
+	s.tracker.Advance(all)
 	return nil
 }
 
@@ -290,7 +290,7 @@ func (s *Store) Close(all *traffic.Summary) error {
 	defer s.mu.Unlock()
 	s.seen, s.ended, s.err = *all, true, all.Err
 	s.problems.Expire()
-	s.ledger.Advance(all)
+	s.tracker.Advance(all)
 	s.changes++
 	return nil
 }

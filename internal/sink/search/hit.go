@@ -11,7 +11,7 @@ import (
 	"github.com/kscope/kscope/explain"
 	"github.com/kscope/kscope/internal/row/content"
 	"github.com/kscope/kscope/internal/sink/column"
-	"github.com/kscope/kscope/internal/sink/ledger"
+	"github.com/kscope/kscope/internal/sink/recordlist"
 	"github.com/kscope/kscope/internal/text/prose"
 	"github.com/kscope/kscope/internal/traffic/batch"
 	"github.com/kscope/kscope/internal/value"
@@ -77,7 +77,9 @@ func (h *Hit) Cells(columns *column.Set) []column.Cell {
 }
 
 // Stored returns the record as the outputs of the command records take it.
-func (h *Hit) Stored() *ledger.Record { return ledger.StoredRecord(h.Record, h.Timestamp, h.Fate) }
+func (h *Hit) Stored() *recordlist.Record {
+	return recordlist.StoredRecord(h.Record, h.Timestamp, h.Fate)
+}
 
 // Around returns the request for the record with those before and after it.
 func (h *Hit) Around() Request {

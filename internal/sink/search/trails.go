@@ -5,11 +5,11 @@ import (
 	"slices"
 
 	"github.com/kscope/kscope/internal/base/contain"
-	"github.com/kscope/kscope/internal/diagnosis/trail"
+	"github.com/kscope/kscope/internal/diagnosis/consumedby"
 )
 
 // Trace reads the evidence for the trail of a record. Its notes have the errors.
-type Trace func(context.Context, trail.Record) *trail.Evidence
+type Trace func(context.Context, consumedby.Record) *consumedby.Evidence
 
 // mostTracings are kept. Each has connections while it runs, and a user can step through a list faster than they end.
 const mostTracings = 3
@@ -20,12 +20,12 @@ type Tracing struct {
 	Done <-chan struct{}
 
 	hit    *Hit
-	trail  trail.Trail
+	trail  consumedby.Trail
 	cancel func()
 }
 
 // Trail returns the trail, or nil while it is being read.
-func (t *Tracing) Trail() *trail.Trail {
+func (t *Tracing) Trail() *consumedby.Trail {
 	select {
 	case <-t.Done:
 		return &t.trail

@@ -49,13 +49,13 @@ func NewCounts(o column.Options, memory int) (*Counts, error) {
 	return &Counts{Columns: columns, memory: memory, hasher: newHasher(), indexes: map[digest]int{}}, nil
 }
 
-// Append implements ledger.Collector.
+// Append implements recordlist.Collector.
 func (c *Counts) Append(dst []byte, r column.Record) []byte { return c.Columns.AppendValues(dst, r) }
 
 // groupBytes is the memory of a group without its values.
 const groupBytes = 100
 
-// Add implements ledger.Collector.
+// Add implements recordlist.Collector.
 func (c *Counts) Add(values []byte, timestamp int64) error {
 	c.identity = appendIdentity(c.identity[:0], values)
 	d := c.hasher.digestOf(c.identity)

@@ -82,14 +82,14 @@ type picker struct {
 	text, digests []byte
 }
 
-// Append implements ledger.Collector.
+// Append implements recordlist.Collector.
 func (x *Index) Append(dst []byte, r column.Record) []byte {
 	p := x.pickers.Get().(*picker)
 	defer x.pickers.Put(p)
 	return x.appendDigests(dst, p, x.fields, r.Record)
 }
 
-// Add implements ledger.Collector.
+// Add implements recordlist.Collector.
 func (x *Index) Add(digests []byte, _ int64) error {
 	x.Records++
 	if len(digests) == 0 {

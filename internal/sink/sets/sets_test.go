@@ -8,7 +8,7 @@ import (
 	"github.com/kscope/kscope/catalog"
 	"github.com/kscope/kscope/internal/row/content"
 	"github.com/kscope/kscope/internal/sink/column"
-	"github.com/kscope/kscope/internal/sink/ledger"
+	"github.com/kscope/kscope/internal/sink/recordlist"
 	"github.com/kscope/kscope/internal/sink/sets"
 	"github.com/kscope/kscope/message"
 )
@@ -17,7 +17,7 @@ func newDecoder() *content.Decoder {
 	return content.NewDecoder(message.New(catalog.Builtin(), ""), nil, false)
 }
 
-func add(to ledger.Collector, key string) error {
+func add(to recordlist.Collector, key string) error {
 	return to.Add(to.Append(nil, column.Record{Record: &content.Record{Key: []byte(key)}}), 0)
 }
 
@@ -28,7 +28,7 @@ func TestMemoryIsLimited(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	for _, collector := range []ledger.Collector{counts, sets.NewIndex(fields, newDecoder(), memory)} {
+	for _, collector := range []recordlist.Collector{counts, sets.NewIndex(fields, newDecoder(), memory)} {
 		var err error
 		for i := 0; i < memory/sets.KeyBytes+1 && err == nil; i++ {
 			err = add(collector, "same")

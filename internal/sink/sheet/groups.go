@@ -7,8 +7,8 @@ import (
 	"time"
 
 	"github.com/kscope/kscope/internal/base/lists"
-	"github.com/kscope/kscope/internal/diagnosis/chronicle"
 	"github.com/kscope/kscope/internal/diagnosis/flow"
+	"github.com/kscope/kscope/internal/diagnosis/groupevents"
 	"github.com/kscope/kscope/internal/sink/inventory"
 )
 
@@ -34,7 +34,7 @@ func ofGroups(c *inventory.Cluster, name string) *Sheet {
 // events returns the last lines of the history of a group.
 func events(g *inventory.Group, now time.Time) []Fact {
 	const most = 7
-	return lists.Map(chronicle.Shorten(chronicle.Summarize(g.Events), 0, most), func(l chronicle.Line) Fact {
+	return lists.Map(groupevents.Shorten(groupevents.Summarize(g.Events), 0, most), func(l groupevents.Line) Fact {
 		return Fact{l.Clock(now), text(l.Text)}
 	})
 }

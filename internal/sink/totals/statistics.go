@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"github.com/kscope/kscope/internal/row"
-	"github.com/kscope/kscope/internal/sink/ledger"
+	"github.com/kscope/kscope/internal/sink/recordlist"
 	"github.com/kscope/kscope/internal/text/prose"
 	"github.com/kscope/kscope/internal/text/term"
 	"github.com/kscope/kscope/internal/traffic"
@@ -23,7 +23,7 @@ type View struct {
 	Network bool
 
 	table  *stats.Table
-	delays ledger.Delays
+	delays recordlist.Delays
 	seen   traffic.Summary
 	drawn  int64 // exchanges on the screen
 	lines  int   // of the table on the screen

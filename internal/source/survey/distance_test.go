@@ -15,7 +15,7 @@ import (
 	"github.com/kscope/kscope/internal/diagnosis/finding"
 	"github.com/kscope/kscope/internal/diagnosis/report"
 	"github.com/kscope/kscope/internal/protocol/partitioner"
-	"github.com/kscope/kscope/internal/source/journal"
+	"github.com/kscope/kscope/internal/source/coordinatorlog"
 	"github.com/kscope/kscope/internal/source/survey"
 	"github.com/kscope/kscope/internal/testkit/farlink"
 	"github.com/kscope/kscope/internal/traffic"
@@ -67,14 +67,14 @@ func newVillage(t *testing.T, abandoned int, skew time.Duration) *story {
 		for _, v := range villagers {
 			if offset := v.commits(s.now); s.now%5 == 4 && offset >= 0 {
 				binary.BigEndian.PutUint64(value[2:], uint64(offset))
-				s.appendTo(s.topics[journal.Offsets][partitioner.OfGroup(v.name, 3)], 0, keys[v.name], value)
+				s.appendTo(s.topics[coordinatorlog.Offsets][partitioner.OfGroup(v.name, 3)], 0, keys[v.name], value)
 				s.groups[v.name].offsets = []int64{int64(offset)}
 			}
 		}
 		s.appendTo(s.topics["payments"][0], 0, nil, []byte(map[bool]string{true: "oops", false: `{"id":1}`}[s.now == pillSecond]))
 	})
 	s.groups["shipping"].offsets = []int64{lastSecond}
-	s.appendTo(s.topics[journal.Offsets][partitioner.OfGroup("shipping", 3)], 0, keys["shipping"], s.encode("OffsetCommitValue", 3, object{"offset": lastSecond}))
+	s.appendTo(s.topics[coordinatorlog.Offsets][partitioner.OfGroup("shipping", 3)], 0, keys["shipping"], s.encode("OffsetCommitValue", 3, object{"offset": lastSecond}))
 	return s
 }
 

@@ -12,10 +12,10 @@
 //	backlog, tails, past         the evidence for these: first records, newest records, and the history
 //
 // All requests go through package brokers, and package gaps has what could not be asked. Packages clock, controllers and schemas
-// work beside the stages. [Source.Trace] has one poll without a feed; see package trails.
+// work beside the stages. [Source.Trace] has one poll without a feed; see package recordcommits.
 //
 // The budgets for evidence are in bytes, and are spent in the order of suspicion. The records of topics have one, and the logs of
-// coordinators have another, that of their driver in package journal.
+// coordinators have another, that of their driver in package coordinatorlog.
 //
 // # Checks and watches
 //

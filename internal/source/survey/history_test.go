@@ -11,11 +11,11 @@ import (
 
 	"github.com/kscope/kscope/internal/base/lists"
 	"github.com/kscope/kscope/internal/diagnosis/chart"
-	"github.com/kscope/kscope/internal/diagnosis/chronicle"
 	"github.com/kscope/kscope/internal/diagnosis/finding"
+	"github.com/kscope/kscope/internal/diagnosis/groupevents"
 	"github.com/kscope/kscope/internal/diagnosis/report"
 	"github.com/kscope/kscope/internal/protocol/partitioner"
-	"github.com/kscope/kscope/internal/source/journal"
+	"github.com/kscope/kscope/internal/source/coordinatorlog"
 	"github.com/kscope/kscope/internal/source/survey"
 	"github.com/kscope/kscope/internal/testkit/testsize"
 	"github.com/kscope/kscope/internal/traffic"
@@ -247,7 +247,7 @@ func TestHistoryOfAGroupSaysWhereItIsCut(t *testing.T) {
 		got := "whole"
 		for _, l := range s.ask(plainCheck, func(src *survey.Source) { src.Groups = []string{"billing"} }).Sheet().History {
 			switch {
-			case l.Kind != chronicle.Cut:
+			case l.Kind != groupevents.Cut:
 			case l.At.UnixMilli() < s.at(lastSecond-100):
 				got = "cut by compaction"
 			default:
@@ -263,7 +263,7 @@ func TestHistoryOfAGroupSaysWhereItIsCut(t *testing.T) {
 func TestHistoryOfOneGroup(t *testing.T) {
 	s := newStory(t)
 	s.play(stalling)
-	for _, p := range append(s.topics[journal.Offsets], s.txns) {
+	for _, p := range append(s.topics[coordinatorlog.Offsets], s.txns) {
 		if p != s.offsets {
 			p.end = 10 // a Fetch would return nothing
 		}
@@ -282,7 +282,7 @@ func TestPastTransactionsAreOnlyUnseenIfTheyCanExist(t *testing.T) {
 		s := newStory(t)
 		s.play(stalling)
 		if !hasTopic {
-			delete(s.topics, journal.Transactions)
+			delete(s.topics, coordinatorlog.Transactions)
 		}
 		unseen := s.ask(func(src *survey.Source) { src.Groups = []string{"billing"} }).History().Unseen
 		if strings.Contains(strings.Join(unseen, "\n"), "past transactions") != hasTopic {
@@ -409,7 +409,7 @@ func TestPlainCheckFindsSlowDecline(t *testing.T) {
 func TestSuspectsAreFirst(t *testing.T) {
 	const name = "archive"
 	s := newStory(t)
-	log := s.topics[journal.Offsets][partitioner.OfGroup(name, 3)]
+	log := s.topics[coordinatorlog.Offsets][partitioner.OfGroup(name, 3)]
 	if log == s.offsets {
 		t.Fatal("the groups have the same log")
 	}

@@ -9,7 +9,7 @@ import (
 
 	"github.com/kscope/kscope/internal/protocol/body"
 	"github.com/kscope/kscope/internal/protocol/partitioner"
-	"github.com/kscope/kscope/internal/source/journal"
+	"github.com/kscope/kscope/internal/source/coordinatorlog"
 	"github.com/kscope/kscope/message"
 	"github.com/kscope/kscope/record"
 )
@@ -32,14 +32,14 @@ type story struct {
 func newStory(t testing.TB) *story {
 	s := &story{cluster: newCluster(t, "4.4"), began: time.Now().Add(-time.Hour).Truncate(time.Millisecond), protocol: "classic"}
 	s.members, s.assigned = map[string]string{}, []any{0}
-	for topic, n := range map[string]int{"orders": 1, journal.Offsets: 3, journal.Transactions: 1} {
+	for topic, n := range map[string]int{"orders": 1, coordinatorlog.Offsets: 3, coordinatorlog.Transactions: 1} {
 		s.topics[topic] = nil
 		for range n {
 			p := replicated(1)
 			p.end, s.topics[topic] = 0, append(s.topics[topic], p)
 		}
 	}
-	s.offsets, s.txns = s.topics[journal.Offsets][partitioner.OfGroup("billing", 3)], s.topics[journal.Transactions][0]
+	s.offsets, s.txns = s.topics[coordinatorlog.Offsets][partitioner.OfGroup("billing", 3)], s.topics[coordinatorlog.Transactions][0]
 	s.groups["billing"] = &group{kind: "classic", state: "Empty", topic: "orders"}
 	return s
 }

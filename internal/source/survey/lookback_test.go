@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"github.com/kscope/kscope/internal/protocol/partitioner"
-	"github.com/kscope/kscope/internal/source/journal"
+	"github.com/kscope/kscope/internal/source/coordinatorlog"
 	"github.com/kscope/kscope/internal/source/survey"
 	"github.com/kscope/kscope/record"
 )
@@ -17,7 +17,7 @@ func ofBilling(src *survey.Source) { src.Groups = []string{"billing"} }
 
 func TestGroupInAnotherPartition(t *testing.T) {
 	s := newStory(t)
-	s.offsets = s.topics[journal.Offsets][(partitioner.OfGroup("billing", 3)+1)%3]
+	s.offsets = s.topics[coordinatorlog.Offsets][(partitioner.OfGroup("billing", 3)+1)%3]
 	s.play(func(s *story) { s.member("a", true); s.work(!s.in(1000, 1070) && s.now <= 3000) })
 	r := s.ask(ofBilling)
 	if got := s.ended(r); got != "warning stalled 1000-1070" || r.Coverage().Gaps != nil {

@@ -11,7 +11,7 @@ import (
 	"github.com/kscope/kscope/internal/base/lists"
 	"github.com/kscope/kscope/internal/diagnosis/report"
 	"github.com/kscope/kscope/internal/saved/checkfile"
-	"github.com/kscope/kscope/internal/source/journal"
+	"github.com/kscope/kscope/internal/source/coordinatorlog"
 	"github.com/kscope/kscope/internal/source/survey"
 	"github.com/kscope/kscope/internal/testkit/testsize"
 	"github.com/kscope/kscope/internal/traffic"
@@ -68,7 +68,7 @@ func TestCheckOnlyWaitsForWhatIsUndecided(t *testing.T) {
 		{"decline", slowing(3000), nil, ""},
 		{"stall that will be one", func(s *story) { s.member("a", true); s.work(s.now <= lastSecond-50) }, nil, billing},
 		{"decline that will be one", slowing(lastSecond - 90), nil, billing},
-		{"no history", healthy, func(s *story) { delete(s.topics, journal.Offsets) }, billing},
+		{"no history", healthy, func(s *story) { delete(s.topics, coordinatorlog.Offsets) }, billing},
 		{"rebalance", healthy, func(s *story) { s.groups["billing"].state = "PreparingRebalance" }, billing},
 		{"shrunken ISR", healthy, func(s *story) { s.log("orders").inSync = []any{1} }, "the leaders and replicas"},
 		{"open transaction", healthy, func(s *story) { s.log("audit").end, s.log("audit").holds, s.txn = 9, 2, "pay" },

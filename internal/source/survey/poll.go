@@ -6,7 +6,7 @@ import (
 
 	"github.com/kscope/kscope/internal/node/fetch"
 	"github.com/kscope/kscope/internal/node/obstacle"
-	"github.com/kscope/kscope/internal/source/journal"
+	"github.com/kscope/kscope/internal/source/coordinatorlog"
 	"github.com/kscope/kscope/internal/source/survey/backlog"
 	"github.com/kscope/kscope/internal/source/survey/brokers"
 	"github.com/kscope/kscope/internal/source/survey/clock"
@@ -68,7 +68,7 @@ func (s *survey) poll(ctx context.Context) {
 
 // observe has the first two stages, the inventory and the offsets. Some further tasks run beside their first requests.
 func (s *survey) observe(ctx context.Context, scope inventory.Scope, further ...func()) *offsets.Present {
-	s.journals.Budget = fetch.NewBudget(s.FetchLimit)
+	s.coordinatorLogs.Budget = fetch.NewBudget(s.FetchLimit)
 	s.backlogs.Age(scope)
 	var inv *inventory.Inventory
 	var starts offsets.Starts
@@ -106,8 +106,8 @@ func (s *survey) examine(ctx context.Context, p *offsets.Present, w wants) {
 	isAskedFor := w.history && !s.Since.IsZero() && !s.suspects.HasRead
 	isRecent := w.history && !isAskedFor
 	records := fetch.NewBudget(s.FetchLimit)
-	if isRecent && s.hasJournals(p) { // a few large batches could take all
-		s.journals.Budget.Cap(s.FetchLimit / 2)
+	if isRecent && s.hasOffsetsLogs(p) { // a few large batches could take all
+		s.coordinatorLogs.Budget.Cap(s.FetchLimit / 2)
 		records.Cap(s.FetchLimit - s.FetchLimit/2)
 	}
 	look := s.rank(ctx, p, records, w)
@@ -139,8 +139,8 @@ func (s *survey) rank(ctx context.Context, p *offsets.Present, records *fetch.Bu
 	return s.backlogs.Rank(ctx, p, records, isFirst)
 }
 
-func (s *survey) hasJournals(p *offsets.Present) bool {
-	return s.past.MayRead(p) && !p.Lacks(journal.Offsets)
+func (s *survey) hasOffsetsLogs(p *offsets.Present) bool {
+	return s.past.MayRead(p) && !p.Lacks(coordinatorlog.Offsets)
 }
 
 // isHistoryDue reports whether the first poll or that of a watch reads the history. The first poll does, so that its states are
@@ -157,7 +157,7 @@ func (s *survey) isHistoryDue(ctx context.Context, p *offsets.Present) bool {
 
 // findMoves makes the groups due whose offsets were moved since the last poll, and reports whether there are any.
 func (s *survey) findMoves(ctx context.Context, p *offsets.Present) bool {
-	if !s.hasJournals(p) {
+	if !s.hasOffsetsLogs(p) {
 		return false
 	}
 	names, since := s.suspects.MayBeMoved(p)
@@ -223,7 +223,7 @@ func (s *survey) conclude(ctx context.Context) {
 	p := s.last
 	if s.TimeLag && s.Since.IsZero() && len(s.Groups) > 0 && ctx.Err() == nil && s.past.MayRead(p) {
 		s.pool.Progress.Enter(readingEvidence)
-		s.journals.Budget = fetch.NewBudget(s.FetchLimit)
+		s.coordinatorLogs.Budget = fetch.NewBudget(s.FetchLimit)
 		s.learn(p, s.past.Named(ctx, p, s.suspects.Suspect(p, s.Groups)))
 		s.passUnlessCut(ctx, p)
 	}
@@ -241,7 +241,7 @@ func (s *survey) lookClosely(ctx context.Context) {
 		return
 	}
 	s.pool.Progress.Enter(readingEvidence)
-	s.journals.Budget = fetch.NewBudget(s.FetchLimit)
+	s.coordinatorLogs.Budget = fetch.NewBudget(s.FetchLimit)
 	w := wants{tails: true, history: s.Since.IsZero() || !s.suspects.HasRead, again: true}
 	s.pool.Together(measureDisks, func() { s.examine(ctx, p, w) })
 	s.passUnlessCut(ctx, p)

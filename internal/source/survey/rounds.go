@@ -7,7 +7,7 @@ import (
 	"github.com/kscope/kscope/internal/base/lists"
 	"github.com/kscope/kscope/internal/base/places"
 	"github.com/kscope/kscope/internal/diagnosis/words"
-	"github.com/kscope/kscope/internal/source/journal"
+	"github.com/kscope/kscope/internal/source/coordinatorlog"
 	"github.com/kscope/kscope/internal/source/survey/gaps"
 	"github.com/kscope/kscope/internal/source/survey/offsets"
 	"github.com/kscope/kscope/internal/source/survey/shares"
@@ -43,7 +43,7 @@ func (s *survey) pass(ctx context.Context, p *offsets.Present) {
 func (s *survey) round(p *offsets.Present, missing gaps.Report) *traffic.Round {
 	r := &traffic.Round{Began: s.pool.At(p.Began), Ended: s.pool.Now(), Requests: s.pool.Requests(), Fetched: s.logs.Fetched}
 	r.Blind, r.Unchecked, r.Incomplete = s.pool.Gaps.Has(gaps.Brokers, ""), missing.Unchecked, missing.Incomplete
-	r.HasGroup, r.Positions, r.Queues = p.HasGroup, s.backlogs.Positions(p), shares.Values(p.Queues)
+	r.HasGroup, r.Positions, r.SharePartitions = p.HasGroup, s.backlogs.Positions(p), shares.Values(p.SharePartitions)
 	r.Backlog = func(topic string, index int32, offset int64) *traffic.Backlog {
 		return s.backlogs.At(p, offsets.Position{Place: places.Of(topic, index), Offset: offset})
 	}
@@ -69,7 +69,7 @@ func (s *survey) summary(p *offsets.Present, missing gaps.Report) traffic.Survey
 	if n := len(v.Prompt); n > 0 && !s.Watch { // a watch sees enough of these groups itself
 		v.Unseen = append(v.Unseen, "the recent past of "+words.Count(n, "group")+" without a time lag (--group reads it)")
 	}
-	if s.TimeLag && !s.Brief && !s.past.IsDenied() && !p.Lacks(journal.Offsets) {
+	if s.TimeLag && !s.Brief && !s.past.IsDenied() && !p.Lacks(coordinatorlog.Offsets) {
 		v.Unrecalled = s.suspects.Unrecalled()
 	}
 	v.Absent, v.Unread = lists.Where(sample.Absent, p.Lacks), sample.Unread

@@ -18,7 +18,7 @@ import (
 	"github.com/kscope/kscope/internal/sink/exporter"
 	"github.com/kscope/kscope/internal/sink/inventory"
 	"github.com/kscope/kscope/internal/sink/lagtable"
-	"github.com/kscope/kscope/internal/source/journal"
+	"github.com/kscope/kscope/internal/source/coordinatorlog"
 	"github.com/kscope/kscope/internal/source/survey"
 	"github.com/kscope/kscope/internal/testkit/testsize"
 	"github.com/kscope/kscope/internal/text/term"
@@ -27,11 +27,11 @@ import (
 
 // The shape of a crowd.
 const (
-	crowdPartitions = 10 // of each topic
-	crowdJournals   = 50
-	commitSeconds   = 5
-	stoppedEvery    = 10                 // such a group has stopped
-	stopSecond      = lastSecond - 10*60 // when it has
+	crowdPartitions  = 10 // of each topic
+	crowdOffsetsLogs = 50
+	commitSeconds    = 5
+	stoppedEvery     = 10                 // such a group has stopped
+	stopSecond       = lastSecond - 10*60 // when it has
 )
 
 // crowd is a story with many groups, each with its own topic. Each partition gets a record in each second.
@@ -47,9 +47,9 @@ func newCrowd(t testing.TB, groups, from int) *crowd {
 	c := &crowd{story: newStory(t), logs: []*partition{replicated(1), replicated(2)}, keys: map[string][][]byte{}}
 	c.logs[0].end, c.logs[1].end = 0, 0
 	c.topics, c.groups = map[string][]*partition{}, map[string]*group{}
-	for i := range crowdJournals {
+	for i := range crowdOffsetsLogs {
 		p := replicated(1 + i%2)
-		p.end, c.topics[journal.Offsets] = 0, append(c.topics[journal.Offsets], p)
+		p.end, c.topics[coordinatorlog.Offsets] = 0, append(c.topics[coordinatorlog.Offsets], p)
 	}
 	for i := range groups {
 		name, topic := fmt.Sprint("group-", i), fmt.Sprint("topic-", i)
@@ -82,7 +82,7 @@ func (c *crowd) commitAll(offset int64) {
 		if i%stoppedEvery == 0 && c.now > stopSecond {
 			continue
 		}
-		log := c.topics[journal.Offsets][partitioner.OfGroup(name, crowdJournals)]
+		log := c.topics[coordinatorlog.Offsets][partitioner.OfGroup(name, crowdOffsetsLogs)]
 		c.appendBatch(log, 0, c.keys[name], value)
 		c.groups[name].offsets = slices.Repeat([]int64{offset}, crowdPartitions)
 	}

@@ -7,10 +7,10 @@ import (
 	"time"
 
 	"github.com/kscope/kscope/client"
-	"github.com/kscope/kscope/internal/diagnosis/trail"
+	"github.com/kscope/kscope/internal/diagnosis/consumedby"
 	"github.com/kscope/kscope/internal/node/fetch"
 	"github.com/kscope/kscope/internal/node/reach"
-	"github.com/kscope/kscope/internal/source/journal"
+	"github.com/kscope/kscope/internal/source/coordinatorlog"
 	"github.com/kscope/kscope/internal/source/survey/backlog"
 	"github.com/kscope/kscope/internal/source/survey/brokers"
 	"github.com/kscope/kscope/internal/source/survey/connect"
@@ -18,11 +18,11 @@ import (
 	"github.com/kscope/kscope/internal/source/survey/inventory"
 	"github.com/kscope/kscope/internal/source/survey/offsets"
 	"github.com/kscope/kscope/internal/source/survey/past"
+	"github.com/kscope/kscope/internal/source/survey/recordcommits"
 	"github.com/kscope/kscope/internal/source/survey/schemas"
 	"github.com/kscope/kscope/internal/source/survey/shares"
 	"github.com/kscope/kscope/internal/source/survey/suspects"
 	"github.com/kscope/kscope/internal/source/survey/tails"
-	"github.com/kscope/kscope/internal/source/survey/trails"
 	"github.com/kscope/kscope/internal/traffic"
 	"github.com/kscope/kscope/internal/value"
 	"github.com/kscope/kscope/message"
@@ -122,7 +122,7 @@ func (src *Source) Read(ctx context.Context, feed *traffic.Feed) error {
 
 // Trace reads what the groups have done with some records, with up to FetchLimit bytes of commits. It calls a function for
 // these records once it has connected, so the caller can search for them meanwhile.
-func (src *Source) Trace(ctx context.Context, records func() []trail.Record) (*trail.Evidence, error) {
+func (src *Source) Trace(ctx context.Context, records func() []consumedby.Record) (*consumedby.Evidence, error) {
 	ctx, cancel := context.WithCancel(ctx)
 	s := src.newSurvey(ctx, nil)
 	defer s.pool.Close()
@@ -131,17 +131,17 @@ func (src *Source) Trace(ctx context.Context, records func() []trail.Record) (*t
 	if err != nil {
 		return nil, err
 	}
-	t := trails.Tracer{Pool: s.pool, Logs: s.logs, Driver: s.journals, Inventory: s.inventory, Offsets: s.offsets, Shares: s.shares}
+	t := recordcommits.Tracer{Pool: s.pool, Logs: s.logs, Driver: s.coordinatorLogs, Inventory: s.inventory, Offsets: s.offsets, Shares: s.shares}
 	return t.Trace(ctx, m, records()), context.Cause(ctx)
 }
 
 // survey has the stages of one Read.
 type survey struct {
 	*Source
-	feed     *traffic.Feed
-	pool     *brokers.Pool
-	logs     *brokers.Logs
-	journals *journal.Driver
+	feed            *traffic.Feed
+	pool            *brokers.Pool
+	logs            *brokers.Logs
+	coordinatorLogs *coordinatorlog.Driver
 
 	inventory   *inventory.Stage
 	offsets     *offsets.Stage
@@ -166,18 +166,18 @@ func (src *Source) newSurvey(ctx context.Context, feed *traffic.Feed) *survey {
 	s.pool = brokers.New(ctx, brokers.Options{Options: o, Feed: feed, Progress: src.Progress, Responded: src.Responded})
 	s.pool.Progress.Enter("asking for brokers, topics and groups")
 	s.logs = brokers.NewLogs(s.pool)
-	s.journals = &journal.Driver{Cluster: s.logs, Budget: fetch.NewBudget(src.FetchLimit)}
+	s.coordinatorLogs = &coordinatorlog.Driver{Cluster: s.logs, Budget: fetch.NewBudget(src.FetchLimit)}
 	s.schemas = &schemas.Namer{Decoder: src.Schemas, Distance: src.Config.ConnectTimeout}
 
 	s.inventory = inventory.New(s.pool, s.logs, src.question())
-	s.shares = shares.New(s.pool, s.logs, s.journals)
+	s.shares = shares.New(s.pool, s.logs, s.coordinatorLogs)
 	s.connect = connect.New(s.pool, s.logs)
 	s.backlogs = backlog.New(s.pool, s.logs, s.schemas)
 	s.offsets = offsets.New(s.pool, s.logs, s.shares, offsets.Wishes{Follows: s.connect.IsStatus, HasWaited: s.backlogs.HasWaited})
 	s.suspects = suspects.New(s.backlogs.WaitAt)
 	s.tails = tails.New(s.pool, s.logs, s.schemas, s.backlogs)
 	s.tails.Lately, s.tails.KeepsBatches = src.Lately, src.Prolong != nil
-	s.past = past.New(s.pool, s.logs, s.journals, s.backlogs, s.tails)
+	s.past = past.New(s.pool, s.logs, s.coordinatorLogs, s.backlogs, s.tails)
 
 	exam := controllers.Options{Period: src.Quorum, AsksOnlyBrokers: src.OnlyPlacement, MayConnect: src.MayConnect}
 	exam.Protocol = s.inventory.ControllerProtocol

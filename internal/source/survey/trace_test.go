@@ -9,9 +9,9 @@ import (
 	"time"
 
 	"github.com/kscope/kscope/internal/base/lists"
-	"github.com/kscope/kscope/internal/diagnosis/trail"
+	"github.com/kscope/kscope/internal/diagnosis/consumedby"
 	groups "github.com/kscope/kscope/internal/group"
-	"github.com/kscope/kscope/internal/source/journal"
+	"github.com/kscope/kscope/internal/source/coordinatorlog"
 	"github.com/kscope/kscope/internal/source/survey"
 	"github.com/kscope/kscope/internal/source/topic"
 	"github.com/kscope/kscope/internal/testkit/farlink"
@@ -20,23 +20,23 @@ import (
 )
 
 // recordAt returns the record of a second.
-func (s *story) recordAt(second int) trail.Record {
-	return trail.Record{Place: groups.Place{Topic: "orders"}, Offset: int64(second), Timestamp: s.at(second)}
+func (s *story) recordAt(second int) consumedby.Record {
+	return consumedby.Record{Place: groups.Place{Topic: "orders"}, Offset: int64(second), Timestamp: s.at(second)}
 }
 
 // trace returns the outcomes and the sentences in the trail of a record, with seconds of the story in place of times.
-func (s *story) trace(x trail.Record, changes ...func(*survey.Source)) string {
+func (s *story) trace(x consumedby.Record, changes ...func(*survey.Source)) string {
 	source := s.source()
 	source.FetchLimit = 32 << 20
 	for _, change := range changes {
 		change(source)
 	}
-	e, err := source.Trace(s.t.Context(), func() []trail.Record { return []trail.Record{x} })
+	e, err := source.Trace(s.t.Context(), func() []consumedby.Record { return []consumedby.Record{x} })
 	if err != nil {
 		s.t.Fatal(err)
 	}
 	t := e.Trail(x, "")
-	lines := lists.Map(t.Verdicts, func(v trail.Verdict) string { return fmt.Sprintf("%s: %s", v.Outcome, v.Text(time.Time{})) })
+	lines := lists.Map(t.Verdicts, func(v consumedby.Verdict) string { return fmt.Sprintf("%s: %s", v.Outcome, v.Text(time.Time{})) })
 	return regexp.MustCompile(`\d+-\d+-\d+ \d+:\d+:\d+`).ReplaceAllStringFunc(strings.Join(append(lines, t.Notes...), "\n"), func(text string) string {
 		at, _ := time.Parse(time.DateTime, text)
 		return fmt.Sprint(at.Unix()-s.began.Unix(), " s")
@@ -128,9 +128,9 @@ func TestTrailCountsRecords(t *testing.T) {
 }
 
 func TestTrailsOfShareGroups(t *testing.T) {
-	s := newQueueStory(t)
+	s := newShareStory(t)
 	s.oldest, s.next = 100, 100
-	s.play(1000, 1100, func(s *queueStory) {
+	s.play(1000, 1100, func(s *shareStory) {
 		switch {
 		case s.now == 500:
 			s.end(499, archived, 1)
@@ -159,7 +159,7 @@ func TestTrailsOfShareGroups(t *testing.T) {
 	}
 	s.change(func() { s.prune(1500) })
 	expect(t, s.trace(s.recordAt(200)), "unknown: is past it; how it got there is not known, because Kafka keeps …")
-	s.change(func() { delete(s.topics, journal.Shares) })
+	s.change(func() { delete(s.topics, coordinatorlog.Shares) })
 	expect(t, s.trace(s.recordAt(3020)), "unknown: has its start offset at 3000; whether it has finished this record is not known, because …")
 }
 
@@ -167,7 +167,7 @@ func TestTrailsOfShareGroups(t *testing.T) {
 type offsetList struct {
 	batch.Sink
 	story   *story
-	records []trail.Record
+	records []consumedby.Record
 }
 
 func (l *offsetList) Add(all []batch.Batch) error {
@@ -192,11 +192,11 @@ func TestDistanceOfTrails(t *testing.T) {
 		if _, err := cluster.Read(t.Context(), q, found); err != nil {
 			t.Fatal(err)
 		}
-		e, err := source.Trace(t.Context(), func() []trail.Record { return found.records })
+		e, err := source.Trace(t.Context(), func() []consumedby.Record { return found.records })
 		if err != nil {
 			t.Fatal(err)
 		}
-		got := lists.Map(e.Trail(found.records[0], "").Verdicts, func(v trail.Verdict) string { return fmt.Sprint(v.Group, " ", v.Outcome) })
+		got := lists.Map(e.Trail(found.records[0], "").Verdicts, func(v consumedby.Verdict) string { return fmt.Sprint(v.Group, " ", v.Outcome) })
 		expect(t, strings.Join(got, ", "), "analytics committed, job committed, mailer committed, shipping committed")
 		if counts := link.Counts(); counts.RoundTrips > mostTrips || len(found.records) != int(n) {
 			t.Errorf("%d records: %v", len(found.records), counts)

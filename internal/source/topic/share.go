@@ -24,13 +24,13 @@ type Share struct {
 	Hidden int64
 }
 
-// queue is a share group in a partition.
-type queue struct {
+// sharePartition is a sharePartition group in a partition.
+type sharePartition struct {
 	group.Offset
 	estimate group.Estimate
 }
 
-func (q *queue) place() places.Place { return places.Of(q.Topic, q.Index) }
+func (q *sharePartition) place() places.Place { return places.Of(q.Topic, q.Index) }
 
 // readShares sets the offsets of a share group: exactly from the log of the share coordinator, or else as bounds.
 func (k *Coordinator) readShares(ctx context.Context, g *Group) error {
@@ -38,13 +38,13 @@ func (k *Coordinator) readShares(ctx context.Context, g *Group) error {
 	if err != nil {
 		return err
 	}
-	var all []*queue
+	var all []*sharePartition
 	for _, o := range offsets {
 		if g.Offsets[o.Topic] == nil {
 			g.Offsets[o.Topic] = map[int32]Commit{}
 		}
 		if o.Value >= 0 { // otherwise share.auto.offset.reset applies, or the first acknowledgement is still to come
-			all = append(all, &queue{Offset: o})
+			all = append(all, &sharePartition{Offset: o})
 		}
 	}
 	c := k.cluster.fork() // the caller can be in the middle of a Read
@@ -85,9 +85,9 @@ func (k *Coordinator) startOffsets(ctx context.Context) (all []group.Offset, err
 	return all, nil
 }
 
-// estimate sets bounds for the oldest unfinished records of some queues, from their start offsets and lags. Records can arrive
+// estimate sets bounds for the oldest unfinished records of some share partitions, from their start offsets and lags. Records can arrive
 // at any time, so it reads the end of each log both before and after the lag.
-func (k *Coordinator) estimate(ctx context.Context, c *Cluster, g *Group, all []*queue) error {
+func (k *Coordinator) estimate(ctx context.Context, c *Cluster, g *Group, all []*sharePartition) error {
 	c.addEnds(ctx, all)
 	offsets, err := k.startOffsets(ctx)
 	if err != nil {
@@ -109,16 +109,16 @@ func (k *Coordinator) estimate(ctx context.Context, c *Cluster, g *Group, all []
 	return nil
 }
 
-// addEnds adds the offsets of some queues to their estimates, with the present ends of their logs.
-func (c *Cluster) addEnds(ctx context.Context, all []*queue) {
+// addEnds adds the offsets of some share partitions to their estimates, with the present ends of their logs.
+func (c *Cluster) addEnds(ctx context.Context, all []*sharePartition) {
 	const anyEnd = 1 << 40 // the assumed length of a log whose end is unknown
-	for i, logs := range c.Extents(ctx, lists.Map(all, (*queue).place), -1) {
+	for i, logs := range c.Extents(ctx, lists.Map(all, (*sharePartition).place), -1) {
 		q := all[i]
 		if logs.Err == nil && logs.Extents[0].Err == nil {
 			q.estimate = q.estimate.After(q.Offset, logs.Extents[0].Log.To)
 			continue
 		}
 		// The caller reports the failure if it needs that partition.
-		q.estimate = group.Estimate{Queue: group.Queue{Oldest: group.Range{Least: q.Value, Most: q.Value + anyEnd}}}
+		q.estimate = group.Estimate{SharePartition: group.SharePartition{Oldest: group.Range{Least: q.Value, Most: q.Value + anyEnd}}}
 	}
 }

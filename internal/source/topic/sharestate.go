@@ -10,43 +10,43 @@ import (
 	"github.com/kscope/kscope/internal/base/lists"
 	"github.com/kscope/kscope/internal/base/places"
 	"github.com/kscope/kscope/internal/node/fetch"
-	"github.com/kscope/kscope/internal/source/journal"
+	"github.com/kscope/kscope/internal/source/coordinatorlog"
 )
 
-// Limits on the reading of the log of the share coordinator. Kafka writes the whole state of a queue after 500 updates, so the
+// Limits on the reading of the log of the share coordinator. Kafka writes the whole state of a share partition after 500 updates, so the
 // newest offsets suffice unless a busy group shares the partition with an idle one.
 const (
 	stateOffsets = 100_000 // the newest offsets that are read in each partition
 	stateBytes   = 32 << 20
 )
 
-// readStates sets the offsets of the queues whose state it finds in __share_group_state. It returns the remaining queues, and
+// readStates sets the offsets of the share partitions whose state it finds in __share_group_state. It returns the remaining share partitions, and
 // why the first of them was not found.
-func (c *Cluster) readStates(ctx context.Context, g *Group, all []*queue) (unknown []*queue, why error) {
+func (c *Cluster) readStates(ctx context.Context, g *Group, all []*sharePartition) (unknown []*sharePartition, why error) {
 	if all == nil {
 		return nil, nil
 	}
 	if err := c.resume(ctx, ""); err != nil {
 		return all, err
 	}
-	log := c.topics[journal.Shares]
+	log := c.topics[coordinatorlog.Shares]
 	if log == nil || len(log.partitions) == 0 {
-		return all, errors.New(journal.Shares + " is not visible to the user")
+		return all, errors.New(coordinatorlog.Shares + " is not visible to the user")
 	}
-	keys := map[*queue]journal.QueueKey{}
+	keys := map[*sharePartition]coordinatorlog.ShareKey{}
 	var indexes []int32
 	for _, q := range all {
 		id, _ := base64.RawURLEncoding.DecodeString(cmp.Or(c.topics[q.Topic], &topic{}).id) // readTopic has encoded the id, so it is valid
-		keys[q] = journal.QueueKey{Group: g.Name, TopicID: string(id), Partition: q.Index}
+		keys[q] = coordinatorlog.ShareKey{Group: g.Name, TopicID: string(id), Partition: q.Index}
 		indexes = append(indexes, keys[q].Log(len(log.partitions)))
 	}
-	claims := lists.Map(lists.Distinct(indexes), func(index int32) journal.Claim {
-		return journal.Claim{Place: places.Of(journal.Shares, index), Newest: stateOffsets}
+	claims := lists.Map(lists.Distinct(indexes), func(index int32) coordinatorlog.Claim {
+		return coordinatorlog.Claim{Place: places.Of(coordinatorlog.Shares, index), Newest: stateOffsets}
 	})
-	d := &journal.Driver{Cluster: journals{c, ctx}, Budget: fetch.NewBudget(stateBytes)}
-	stretches := d.Locate(&journal.Options{Codec: c.Codec, WantsGroup: func(name string) bool { return name == g.Name }}, claims)
+	d := &coordinatorlog.Driver{Cluster: coordinatorLogs{c, ctx}, Budget: fetch.NewBudget(stateBytes)}
+	stretches := d.Locate(&coordinatorlog.Options{Codec: c.Codec, WantsGroup: func(name string) bool { return name == g.Name }}, claims)
 	d.Read(ctx, stretches, nil)
-	byIndex := lists.ByKey(stretches, func(x *journal.Stretch) int32 { return x.Index })
+	byIndex := lists.ByKey(stretches, func(x *coordinatorlog.Stretch) int32 { return x.Index })
 	for i, q := range all {
 		open, err := openIn(byIndex[indexes[i]], keys[q])
 		if err != nil {
@@ -59,17 +59,17 @@ func (c *Cluster) readStates(ctx context.Context, g *Group, all []*queue) (unkno
 	return unknown, why
 }
 
-// openIn returns the records of a queue from its oldest unfinished one on.
-func openIn(x *journal.Stretch, key journal.QueueKey) (journal.Open, error) {
+// openIn returns the records of a share partition from its oldest unfinished one on.
+func openIn(x *coordinatorlog.Stretch, key coordinatorlog.ShareKey) (coordinatorlog.Open, error) {
 	if x.Why != nil {
-		return journal.Open{}, fmt.Errorf("%s cannot be read: %w", journal.Shares, x.Why)
+		return coordinatorlog.Open{}, fmt.Errorf("%s cannot be read: %w", coordinatorlog.Shares, x.Why)
 	}
 	if x.Reader.Err != nil {
-		return journal.Open{}, fmt.Errorf("%s cannot be read: %w", journal.Shares, x.Reader.Err)
+		return coordinatorlog.Open{}, fmt.Errorf("%s cannot be read: %w", coordinatorlog.Shares, x.Reader.Err)
 	}
 	open, ok := x.Reader.Open(key)
 	if !ok {
-		return open, errors.New("the newest records of " + journal.Shares + " lack the state of the group")
+		return open, errors.New("the newest records of " + coordinatorlog.Shares + " lack the state of the group")
 	}
 	return open, nil
 }

@@ -170,7 +170,7 @@ func (f *Flow) pastCommits(partition int, q inquiry) (u *traffic.CommitHistory, 
 		u.Last = millis(last)
 		u.Commits = append(u.Commits, traffic.Mark{At: u.Last, Offset: f.commitAt(t, partition), Epoch: f.epochAt(t, partition)})
 		if f.Protocol == group.Share {
-			u.States = append(u.States, f.queueState(t, partition))
+			u.States = append(u.States, f.shareState(t, partition))
 		}
 	}
 	pauseUntil(q.To)

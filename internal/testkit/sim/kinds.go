@@ -62,27 +62,27 @@ func (o *observer) describeNewer(f *Flow) {
 }
 
 // shareOffsets returns what the log of the share coordinator has at the time of the response.
-func (o *observer) shareOffsets(f *Flow) (queues []*traffic.Queue) {
+func (o *observer) shareOffsets(f *Flow) (shares []*traffic.SharePartition) {
 	t := f.tickAt(o.now)
 	var partitions []object
 	for i := range f.partitionsAt(o.now) {
 		start := f.commitAt(t, i)
 		partitions = append(partitions, object{"partitionIndex": i, "startOffset": start, "lag": int64(f.recordsAt(i, o.now)) - start})
 		changed := f.firstCommit(i, o.now, Cut{})
-		queues = append(queues, &traffic.Queue{Group: f.group, Topic: f.topic, Partition: int32(i), QueueState: f.queueState(changed, i)})
+		shares = append(shares, &traffic.SharePartition{Group: f.group, Topic: f.topic, Partition: int32(i), ShareState: f.shareState(changed, i)})
 	}
 	topics := []object{{"topicName": f.topic, "partitions": partitions}}
 	o.encode(f.Protocol.OffsetsAPI(), 1,
 		object{"groups": []object{{"groupId": f.group}}}, object{"groups": []object{{"groupId": f.group, "topics": topics}}})
-	return queues
+	return shares
 }
 
-// queueState returns the state of a share group, which accepts its records in their order.
-func (f *Flow) queueState(t, partition int) traffic.QueueState {
+// shareState returns the state of a share group, which accepts its records in their order.
+func (f *Flow) shareState(t, partition int) traffic.ShareState {
 	offset := f.commitAt(t, partition)
-	s := traffic.QueueState{At: millis(f.timeOf(t)), Oldest: offset, Reached: offset}
-	s.IsSet = f.isMove(t, partition)
-	if f.isChange(t, partition) && !s.IsSet {
+	s := traffic.ShareState{At: millis(f.timeOf(t)), Oldest: offset, Reached: offset}
+	s.IsMoved = f.isMove(t, partition)
+	if f.isChange(t, partition) && !s.IsMoved {
 		s.Finished = s.At
 	}
 	return s

@@ -10,7 +10,7 @@ import (
 	"github.com/kscope/kscope/internal/base/lists"
 	"github.com/kscope/kscope/internal/diagnosis/finding"
 	"github.com/kscope/kscope/internal/diagnosis/flow"
-	"github.com/kscope/kscope/internal/diagnosis/history"
+	"github.com/kscope/kscope/internal/diagnosis/groupreplay"
 	"github.com/kscope/kscope/internal/diagnosis/report"
 	"github.com/kscope/kscope/internal/sink/inventory"
 	"github.com/kscope/kscope/internal/testkit/sim"
@@ -232,7 +232,7 @@ func lawOneAnswer(t *world) {
 		if row.Status.State != s.State || row.Records != nil && row.Wait != s.Wait {
 			t.Errorf("flow %d: its row has %q and %v, and the judge %q and %v", f.Number, row.Status.State, row.Wait, s.State, s.Wait)
 		}
-		i := slices.IndexFunc(courses, func(c history.LagCurve) bool { return c.Group == f.Group() })
+		i := slices.IndexFunc(courses, func(c groupreplay.LagCurve) bool { return c.Group == f.Group() })
 		if i >= 0 && row.Records != nil && courses[i].Peak < *row.Records {
 			t.Errorf("flow %d: its highest lag is %d, and its lag %d", f.Number, courses[i].Peak, *row.Records)
 		}

@@ -150,20 +150,20 @@ func (o *observer) round(at time.Duration, hasBacklogs bool, h *traffic.History)
 	groups := o.groups()
 	o.listGroups(groups)
 	o.describeGroups(lists.Where(groups, (*Flow).isClassic))
-	var queues []*traffic.Queue
+	var shares []*traffic.SharePartition
 	for _, f := range groups {
 		if !f.isClassic() {
 			o.describeNewer(f)
 		}
 		if f.Protocol == group.Share {
-			queues = append(queues, o.shareOffsets(f)...)
+			shares = append(shares, o.shareOffsets(f)...)
 		} else {
 			o.offsetFetch(f)
 		}
 	}
 	o.now = max(o.now, at+time.Millisecond) // so that the times of a flow do not depend on the number of groups
 	o.listOffsets(latest)
-	r := &traffic.Round{Began: Clock(at), Ended: Clock(o.now), History: h, Backlog: o.backlog, Queues: queues}
+	r := &traffic.Round{Began: Clock(at), Ended: Clock(o.now), History: h, Backlog: o.backlog, SharePartitions: shares}
 	r.HasGroup = func(string) bool { return true }
 	if h != nil {
 		r.Tails = lists.Map(o.topics, func(f *Flow) traffic.Tail {

@@ -8,9 +8,9 @@ import (
 	"time"
 
 	"github.com/kscope/kscope/internal/base/lists"
+	"github.com/kscope/kscope/internal/diagnosis/consumedby"
 	"github.com/kscope/kscope/internal/diagnosis/finding"
 	"github.com/kscope/kscope/internal/diagnosis/report"
-	"github.com/kscope/kscope/internal/diagnosis/trail"
 	"github.com/kscope/kscope/internal/group"
 	"github.com/kscope/kscope/internal/sink/inventory"
 	"github.com/kscope/kscope/internal/testkit/truth"
@@ -129,16 +129,16 @@ func (u *user) trace(at time.Duration, cut Cut) {
 	r := u.tracedReader(at, cut)
 	for _, written := range append(lists.Map(u.Steps, func(s Step) time.Duration { return s.At + 2*tick }), u.instant(time.Minute, at), at) {
 		record := u.recordsAt(0, min(written, at)) - 1
-		v := r.Decide(trail.Record{Place: group.Place{Topic: u.topic}, Offset: u.offsetOf(record), Timestamp: u.stampOf(0, record)})
+		v := r.Decide(consumedby.Record{Place: group.Place{Topic: u.topic}, Offset: u.offsetOf(record), Timestamp: u.stampOf(0, record)})
 		lines = fmt.Appendf(lines, `{"topic":%q,"partition":0,"offset":%d,"trail":[%s]}`+"\n", u.topic, u.offsetOf(record), v.AppendJSON(nil, Clock(at)))
 	}
 	u.add(fmt.Sprintf("--trail at %s%s", timeOfDay(at), cut), truth.Answer{View: truth.Partial, Look: truth.Look{Seen: truth.At(Clock(at))}, JSON: lines})
 }
 
 // tracedReader returns what a cluster has stored about the group in its first partition.
-func (f *Flow) tracedReader(at time.Duration, cut Cut) *trail.Reader {
+func (f *Flow) tracedReader(at time.Duration, cut Cut) *consumedby.Reader {
 	g := history([]*Flow{f}, inquiry{Span: Span{0, at}, Cut: cut, isAsked: true}).Groups[0]
-	r := &trail.Reader{Group: f.group, Offset: f.commitAt(f.tickAt(at), 0), Complete: g.Complete}
+	r := &consumedby.Reader{Group: f.group, Offset: f.commitAt(f.tickAt(at), 0), Complete: g.Complete}
 	if cut.At > 0 {
 		r.Hidden = "its history is cut"
 	}

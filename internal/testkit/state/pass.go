@@ -6,9 +6,9 @@ import (
 
 	"github.com/kscope/kscope/catalog"
 	"github.com/kscope/kscope/internal/base/lazy"
-	"github.com/kscope/kscope/internal/diagnosis/audit"
 	"github.com/kscope/kscope/internal/diagnosis/cause"
 	"github.com/kscope/kscope/internal/diagnosis/check"
+	"github.com/kscope/kscope/internal/diagnosis/guarantees"
 	"github.com/kscope/kscope/internal/diagnosis/model"
 	"github.com/kscope/kscope/internal/diagnosis/resolution"
 	"github.com/kscope/kscope/internal/traffic"
@@ -24,7 +24,7 @@ var (
 func Pass(t *testing.T, statements ...string) *check.Pass {
 	t.Helper()
 	text, isAsked := strings.CutPrefix(strings.Join(statements, "\n"), "asked\n")
-	options := map[string]int{"model": model.DefaultMemory, "book": audit.DefaultMemory, "weight": 1}
+	options := map[string]int{"model": model.DefaultMemory, "book": guarantees.DefaultMemory, "weight": 1}
 	if isAsked {
 		options["asked"] = 1
 	}

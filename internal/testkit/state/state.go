@@ -16,7 +16,7 @@ import (
 
 	"github.com/kscope/kscope/capture"
 	"github.com/kscope/kscope/capture/pcap"
-	"github.com/kscope/kscope/internal/diagnosis/audit"
+	"github.com/kscope/kscope/internal/diagnosis/guarantees"
 	"github.com/kscope/kscope/internal/diagnosis/model"
 	"github.com/kscope/kscope/internal/diagnosis/timing"
 	"github.com/kscope/kscope/internal/testkit/scene"
@@ -28,7 +28,7 @@ import (
 // State is what rules ask.
 type State struct {
 	Cluster *model.Cluster
-	Book    *audit.Book
+	Book    *guarantees.Book
 	Times   *timing.Account
 	Packets []pcap.Packet
 	Given   []string
@@ -120,7 +120,7 @@ var questionLine = regexp.MustCompile(`(?m)^\s*\? `)
 
 // run runs the statements after a line of a file.
 func run(t *testing.T, codec *message.Codec, names Names, body, file string, number int) {
-	s := script{cuts: map[int]int{}, options: map[string]int{"model": model.DefaultMemory, "book": audit.DefaultMemory, "weight": 1}}
+	s := script{cuts: map[int]int{}, options: map[string]int{"model": model.DefaultMemory, "book": guarantees.DefaultMemory, "weight": 1}}
 	fork := s.clone()
 	var known map[string]any // nil after a statement
 	for line := range strings.Lines(body) {
@@ -166,7 +166,7 @@ func (s script) state(t *testing.T, codec *message.Codec) State {
 		packets = slices.DeleteFunc(packets, func(p pcap.Packet) bool { return segment(&p).Src.Port() == brokerPort })
 	}
 	c := model.New(codec)
-	all := State{c, audit.New(codec, c), timing.New(c), packets, s.given}
+	all := State{c, guarantees.New(codec, c), timing.New(c), packets, s.given}
 	c.Asked, c.Memory = s.options["asked"] != 0, s.options["model"]
 	all.Book.Partial, all.Book.Memory = s.options["partial"] != 0, s.options["book"]
 	(&synth.Recorder{Packets: packets}).Run(t, codec, sink{all, int64(s.options["weight"])})

@@ -25,7 +25,7 @@ func laws() []law {
 		{"Truth", "internal/testkit/sim"},
 		{"Final", "internal/testkit/sim"},
 		{"OneStory", "internal/testkit/sim"},
-		{"OneHistory", "internal/source/journal"},
+		{"OneHistory", "internal/source/coordinatorlog"},
 	}
 }
 

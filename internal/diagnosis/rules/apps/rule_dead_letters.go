@@ -6,9 +6,9 @@ import (
 	"time"
 
 	"github.com/kscope/kscope/internal/base/lists"
-	"github.com/kscope/kscope/internal/diagnosis/audit"
 	"github.com/kscope/kscope/internal/diagnosis/check"
 	"github.com/kscope/kscope/internal/diagnosis/finding"
+	"github.com/kscope/kscope/internal/diagnosis/guarantees"
 	"github.com/kscope/kscope/internal/diagnosis/model"
 	"github.com/kscope/kscope/internal/diagnosis/signs"
 	"github.com/kscope/kscope/internal/diagnosis/words"
@@ -80,17 +80,17 @@ func findDeadLetters(q *check.Pass) {
 
 // lettersByName adds the consumers that write to a topic with the name of one for dead letters, but without the headers of a framework.
 func lettersByName(q *check.Pass) {
-	delivered := lists.Where(slices.Concat(signs.Readings.Of(q)...), func(r *audit.Reading) bool { return r.Delivered > 0 })
-	inputsOf := lists.IndexBy(delivered, func(r *audit.Reading) *model.Client { return r.Client })
+	delivered := lists.Where(slices.Concat(signs.Readings.Of(q)...), func(r *guarantees.Reading) bool { return r.Delivered > 0 })
+	inputsOf := lists.IndexBy(delivered, func(r *guarantees.Reading) *model.Client { return r.Client })
 	for _, flow := range signs.Productions.Of(q) {
 		name, c, inputs := flow.Topic.Name, flow.Client, inputsOf[flow.Client]
 		if len(inputs) == 0 || !buryingName().MatchString(name) || q.TopicNamed(name).Letters != nil {
 			continue // it is no consumer, or headers show more
 		}
-		if slices.ContainsFunc(inputs, func(r *audit.Reading) bool { return buryingName().MatchString(r.Log.Topic.Name) }) {
+		if slices.ContainsFunc(inputs, func(r *guarantees.Reading) bool { return buryingName().MatchString(r.Log.Topic.Name) }) {
 			continue // it can be a mirror
 		}
-		received := lists.Total(inputs, func(r *audit.Reading) int64 { return r.Delivered })
+		received := lists.Total(inputs, func(r *guarantees.Reading) int64 { return r.Delivered })
 		f := q.Report(&flow.Evidence, c, "%s sent %s to the dead-letter topic %s",
 			words.ClientName(c), words.Count(flow.Records, "record"), words.Quoted(name))
 		f.Subject.Topic = name

@@ -8,11 +8,11 @@ import (
 	"time"
 
 	"github.com/kscope/kscope/internal/base/lists"
-	"github.com/kscope/kscope/internal/diagnosis/audit"
 	"github.com/kscope/kscope/internal/diagnosis/cause"
 	"github.com/kscope/kscope/internal/diagnosis/check"
 	"github.com/kscope/kscope/internal/diagnosis/finding"
 	"github.com/kscope/kscope/internal/diagnosis/flow"
+	"github.com/kscope/kscope/internal/diagnosis/guarantees"
 	"github.com/kscope/kscope/internal/diagnosis/logline"
 	"github.com/kscope/kscope/internal/diagnosis/model"
 	"github.com/kscope/kscope/internal/diagnosis/signs"
@@ -184,8 +184,8 @@ func sayLastRecords(q *check.Pass, f *check.Draft, c *model.Client) {
 	if len(all) == 0 {
 		return // it is a source, or has failed without records
 	}
-	held := func(u *model.Cursor) audit.Ranges {
-		return audit.Ranges{{From: firstUncommitted(u), To: u.Delivered.V}}
+	held := func(u *model.Cursor) guarantees.Ranges {
+		return guarantees.Ranges{{From: firstUncommitted(u), To: u.Delivered.V}}
 	}
 	f.Say("The last records of the task, which it did not commit, are in %s",
 		words.Some(lists.Map(all, func(u *model.Cursor) string {

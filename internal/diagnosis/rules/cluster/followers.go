@@ -6,8 +6,8 @@ import (
 	"time"
 
 	"github.com/kscope/kscope/internal/base/lists"
-	"github.com/kscope/kscope/internal/diagnosis/audit"
 	"github.com/kscope/kscope/internal/diagnosis/check"
+	"github.com/kscope/kscope/internal/diagnosis/guarantees"
 	"github.com/kscope/kscope/internal/diagnosis/model"
 	"github.com/kscope/kscope/internal/diagnosis/signs"
 	"github.com/kscope/kscope/internal/diagnosis/words"
@@ -20,8 +20,8 @@ const (
 
 // trailing is a follower that falls behind in a log.
 type trailing struct {
-	audit.Follower
-	log *audit.Log
+	guarantees.Follower
+	log *guarantees.Log
 }
 
 var trailingFollowers = check.NewSign(func(q *check.Pass) (all []trailing) {

@@ -5,8 +5,8 @@ import (
 	"slices"
 	"testing"
 
-	"github.com/kscope/kscope/internal/diagnosis/audit"
 	"github.com/kscope/kscope/internal/diagnosis/check"
+	"github.com/kscope/kscope/internal/diagnosis/guarantees"
 	"github.com/kscope/kscope/internal/diagnosis/model"
 	"github.com/kscope/kscope/internal/diagnosis/signs"
 	"github.com/kscope/kscope/internal/testkit/state"
@@ -15,9 +15,9 @@ import (
 
 func TestGuestWithAnotherNameIsForeign(t *testing.T) {
 	q := state.Pass(t, "repeat 9 every 5s", "billing-1 heartbeat", "end")
-	var v audit.Visit
+	var v guarantees.Visit
 	variant.Check(t, func() {
-		v = audit.Visit{Period: state.Period(10, 20), Host: q.Clients()[0], Guest: &model.Client{ID: "report"}}
+		v = guarantees.Visit{Period: state.Period(10, 20), Host: q.Clients()[0], Guest: &model.Client{ID: "report"}}
 	}, func() any { return isForeign(v) }, "true", variant.Changes{
 		"false: another instance":        func() { v.Guest.ID = "billing-2" },
 		"false: the group had no offset": func() { v.Range.From = -1 },

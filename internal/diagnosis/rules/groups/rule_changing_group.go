@@ -4,8 +4,8 @@ import (
 	"slices"
 
 	"github.com/kscope/kscope/internal/base/lists"
-	"github.com/kscope/kscope/internal/diagnosis/audit"
 	"github.com/kscope/kscope/internal/diagnosis/check"
+	"github.com/kscope/kscope/internal/diagnosis/guarantees"
 	"github.com/kscope/kscope/internal/diagnosis/model"
 	"github.com/kscope/kscope/internal/diagnosis/signs"
 	"github.com/kscope/kscope/internal/diagnosis/words"
@@ -34,26 +34,26 @@ var caseLeaps = &check.Case{
 func findChangingGroup(q *check.Pass) {
 	leftBehind(q)
 	for topic, use := range signs.Uses.Of(q) {
-		fresh := lists.Where(use.Readings, func(r *audit.Reading) bool { return r.IsNew && r.Commits.All > 0 })
-		first := lists.Where(lists.Map(fresh, signs.FormerReading), func(r *audit.Reading) bool {
+		fresh := lists.Where(use.Readings, func(r *guarantees.Reading) bool { return r.IsNew && r.Commits.All > 0 })
+		first := lists.Where(lists.Map(fresh, signs.FormerReading), func(r *guarantees.Reading) bool {
 			return r != nil && !r.IsNew
 		})
 		fresh = append(fresh, first...) // the capture can begin after its start
-		slices.SortStableFunc(fresh, func(a, b *audit.Reading) int { return a.Position.At.Compare(b.Position.At) })
-		for _, onHost := range lists.GroupBy(fresh, func(r *audit.Reading) string { return r.Client.Host }) {
+		slices.SortStableFunc(fresh, func(a, b *guarantees.Reading) int { return a.Position.At.Compare(b.Position.At) })
+		for _, onHost := range lists.GroupBy(fresh, func(r *guarantees.Reading) string { return r.Client.Host }) {
 			series := lists.GroupBy(onHost, signs.ReadingPlace)
-			all := slices.MaxFunc(series, func(a, b []*audit.Reading) int { return len(a) - len(b) })
+			all := slices.MaxFunc(series, func(a, b []*guarantees.Reading) int { return len(a) - len(b) })
 			if len(all) < signs.LeastSeries || !followEachOther(all) {
 				continue // several programs read the topic
 			}
 			last := all[len(all)-1]
-			v := check.SeenAt(lists.Map(all, func(r *audit.Reading) model.Seen { return r.Position.Seen })...)
+			v := check.SeenAt(lists.Map(all, func(r *guarantees.Reading) model.Seen { return r.Position.Seen })...)
 			f := q.Report(v, last.Client, "a consumer of %s {has|had} a new group id at each start: %s in %s",
 				words.Quoted(topic), words.Count(len(all), "group"), words.Duration(v.Span()))
 			f.Head("a consumer of %s {has|had} a new group id at each start", words.Quoted(topic))
 			f.Subject.Topic = topic
 			f.Say("The groups are %s",
-				words.Some(lists.Map(all, func(r *audit.Reading) string { return words.Quoted(r.Group.Name) })))
+				words.Some(lists.Map(all, func(r *guarantees.Reading) string { return words.Quoted(r.Group.Name) })))
 			f.Say("None finds the offsets of the last one, so each reads the records again (duplicates), " +
 				"or skips those since the restart")
 			if lists.Total(series, lastLeap) >= signs.ManyReread {
@@ -64,7 +64,7 @@ func findChangingGroup(q *check.Pass) {
 }
 
 // lastLeap returns the offsets between the last two readings of a partition, if they have the same client.
-func lastLeap(all []*audit.Reading) int64 {
+func lastLeap(all []*guarantees.Reading) int64 {
 	if len(all) < 2 || all[len(all)-1].Client != all[len(all)-2].Client {
 		return 0
 	}
@@ -73,7 +73,7 @@ func lastLeap(all []*audit.Reading) int64 {
 }
 
 // followEachOther reports whether each consumer got its first record after the last Fetch of the one before.
-func followEachOther(all []*audit.Reading) bool {
+func followEachOther(all []*guarantees.Reading) bool {
 	for i, r := range all[1:] {
 		if r.FirstReceived.At.Before(all[i].Position.At) {
 			return false

@@ -6,9 +6,9 @@ import (
 	"time"
 
 	"github.com/kscope/kscope/internal/base/lists"
-	"github.com/kscope/kscope/internal/diagnosis/audit"
 	"github.com/kscope/kscope/internal/diagnosis/check"
 	"github.com/kscope/kscope/internal/diagnosis/finding"
+	"github.com/kscope/kscope/internal/diagnosis/guarantees"
 	"github.com/kscope/kscope/internal/diagnosis/model"
 	"github.com/kscope/kscope/internal/diagnosis/signs"
 	"github.com/kscope/kscope/internal/diagnosis/words"
@@ -47,12 +47,12 @@ var caseOnlyListed = &check.Case{
 func findForeignMember(q *check.Pass) {
 	isCounted := map[*model.Group]bool{}
 	for _, same := range signs.Readings.Of(q) {
-		var last audit.Visit
-		all := signs.DamagedReadings(same, func(r *audit.Reading) (d audit.Damage) {
+		var last guarantees.Visit
+		all := signs.DamagedReadings(same, func(r *guarantees.Reading) (d guarantees.Damage) {
 			if i := slices.IndexFunc(r.Visits(), isForeign); i >= 0 {
 				last = r.Visits()[i]
 				d.Evidence, d.Client = *check.SeenAt(model.Seen{At: last.Period.From}, model.Seen{At: last.Period.To}), last.Guest
-				d.Records, d.Offsets = last.Len(), audit.Ranges{last.Range}
+				d.Records, d.Offsets = last.Len(), guarantees.Ranges{last.Range}
 			}
 			return d
 		})
@@ -76,7 +76,7 @@ func findForeignMember(q *check.Pass) {
 }
 
 // isForeign reports whether another program than its host has made a visit, while the host stayed in its group.
-func isForeign(v audit.Visit) bool {
+func isForeign(v guarantees.Visit) bool {
 	if v.Host == nil || v.Range.From < 0 || !v.Host.Outlives(v.Period) {
 		return false
 	}

@@ -4,9 +4,9 @@ import (
 	"slices"
 
 	"github.com/kscope/kscope/internal/base/lists"
-	"github.com/kscope/kscope/internal/diagnosis/audit"
 	"github.com/kscope/kscope/internal/diagnosis/check"
 	"github.com/kscope/kscope/internal/diagnosis/finding"
+	"github.com/kscope/kscope/internal/diagnosis/guarantees"
 	"github.com/kscope/kscope/internal/diagnosis/model"
 	"github.com/kscope/kscope/internal/diagnosis/signs"
 	"github.com/kscope/kscope/internal/diagnosis/words"
@@ -60,8 +60,8 @@ func findGroupRenamed(q *check.Pass) {
 		for _, r := range same {
 			if old := signs.FormerReading(r); old != nil {
 				again = appendRange(again, r,
-					audit.Range{From: r.Began.V, To: min(old.Commits.Offset.V, old.Reached(), r.Position.V)})
-				skipped = appendRange(skipped, r, audit.Range{From: old.Frontier(), To: r.Began.V})
+					guarantees.Range{From: r.Began.V, To: min(old.Commits.Offset.V, old.Reached(), r.Position.V)})
+				skipped = appendRange(skipped, r, guarantees.Range{From: old.Frontier(), To: r.Began.V})
 			}
 		}
 		renamed(q, again, "read %s of %s again (duplicates)")
@@ -70,12 +70,12 @@ func findGroupRenamed(q *check.Pass) {
 }
 
 // appendRange adds the offsets between two readings, unless there are none.
-func appendRange(all []signs.Damaged, r *audit.Reading, offsets audit.Range) []signs.Damaged {
+func appendRange(all []signs.Damaged, r *guarantees.Reading, offsets guarantees.Range) []signs.Damaged {
 	if offsets.From >= offsets.To {
 		return all
 	}
-	d := audit.Damage{
-		Evidence: *check.SeenAt(r.Began.Seen), Records: offsets.Len(), Offsets: audit.Ranges{offsets}, Client: r.Client,
+	d := guarantees.Damage{
+		Evidence: *check.SeenAt(r.Began.Seen), Records: offsets.Len(), Offsets: guarantees.Ranges{offsets}, Client: r.Client,
 	}
 	return append(all, signs.Damaged{Damage: d, Log: r.Log, Reading: r})
 }

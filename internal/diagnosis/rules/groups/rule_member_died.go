@@ -4,8 +4,8 @@ import (
 	"slices"
 
 	"github.com/kscope/kscope/internal/base/lists"
-	"github.com/kscope/kscope/internal/diagnosis/audit"
 	"github.com/kscope/kscope/internal/diagnosis/check"
+	"github.com/kscope/kscope/internal/diagnosis/guarantees"
 	"github.com/kscope/kscope/internal/diagnosis/model"
 	"github.com/kscope/kscope/internal/diagnosis/signs"
 	"github.com/kscope/kscope/internal/diagnosis/words"
@@ -61,8 +61,8 @@ func mayLackLeave(q *check.Pass, m *model.Member) bool {
 
 // readsOn reports whether a former member has gone on reading beside the one that got its partition.
 func readsOn(q *check.Pass, g *model.Group, m *model.Member) bool {
-	return slices.ContainsFunc(q.Book.Readings(), func(r *audit.Reading) bool {
+	return slices.ContainsFunc(q.Book.Readings(), func(r *guarantees.Reading) bool {
 		isParty := r.Group == g && (r.Rival == m.Client || r.Shared.Client == m.Client)
-		return isParty && r.Shared.Last.Sub(m.Left.At) >= audit.SharedFor
+		return isParty && r.Shared.Last.Sub(m.Left.At) >= guarantees.SharedFor
 	})
 }

@@ -5,9 +5,9 @@ import (
 	"time"
 
 	"github.com/kscope/kscope/internal/base/lists"
-	"github.com/kscope/kscope/internal/diagnosis/audit"
 	"github.com/kscope/kscope/internal/diagnosis/check"
 	"github.com/kscope/kscope/internal/diagnosis/finding"
+	"github.com/kscope/kscope/internal/diagnosis/guarantees"
 	"github.com/kscope/kscope/internal/diagnosis/model"
 	"github.com/kscope/kscope/internal/diagnosis/signs"
 	"github.com/kscope/kscope/internal/diagnosis/words"
@@ -73,7 +73,7 @@ func unwanted(m *model.Member) []model.Place {
 // readsUnwanted reports whether the only member of a group fetches such a partition, so that the capture lacks its last subscription.
 func readsUnwanted(q *check.Pass, g *model.Group, m *model.Member) bool {
 	list := unwanted(m)
-	return len(signs.Members(g)) == 1 && slices.ContainsFunc(signs.GroupReadings.Of(q)[g], func(r *audit.Reading) bool {
+	return len(signs.Members(g)) == 1 && slices.ContainsFunc(signs.GroupReadings.Of(q)[g], func(r *guarantees.Reading) bool {
 		return r.Position.At.After(m.Assigned.At) && slices.Contains(list, signs.ReadingPlace(r))
 	})
 }

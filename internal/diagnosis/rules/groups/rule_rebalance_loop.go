@@ -5,9 +5,9 @@ import (
 	"time"
 
 	"github.com/kscope/kscope/internal/base/lists"
-	"github.com/kscope/kscope/internal/diagnosis/audit"
 	"github.com/kscope/kscope/internal/diagnosis/check"
 	"github.com/kscope/kscope/internal/diagnosis/flow"
+	"github.com/kscope/kscope/internal/diagnosis/guarantees"
 	"github.com/kscope/kscope/internal/diagnosis/model"
 	"github.com/kscope/kscope/internal/diagnosis/signs"
 	"github.com/kscope/kscope/internal/diagnosis/words"
@@ -153,7 +153,7 @@ func hasSeenTurn(m *model.Member, loop []*model.Member) bool {
 
 // blameMissingOffsets adds the partitions for which a member has asked at each start, but has found neither an offset nor a position.
 func blameMissingOffsets(q *check.Pass, f *check.Draft, g *model.Group) {
-	unplaced := lists.Where(signs.GroupReadings.Of(q)[g], func(r *audit.Reading) bool {
+	unplaced := lists.Where(signs.GroupReadings.Of(q)[g], func(r *guarantees.Reading) bool {
 		isMissing := r.Commits.Offset.V < 0 && r.Commits.Asks >= loopJoins
 		return isMissing && !r.IsPlaced() && signs.SeesLeader(q, signs.ReadingPlace(r))
 	})

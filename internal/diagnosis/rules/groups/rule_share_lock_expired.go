@@ -33,7 +33,7 @@ var caseLateFailures = &check.Case{
 }
 
 func findShareLockExpired(q *check.Pass) {
-	expiredInQueues(q)
+	expiredInShares(q)
 	for _, x := range signs.Failures(q) {
 		g := groupNamed(q, x.Group)
 		f := signs.Failed(q, x, "%s {acknowledges|acknowledged} after its acquisition lock {has|had} expired", words.ClientName(x.Client))
@@ -48,12 +48,12 @@ func findShareLockExpired(q *check.Pass) {
 	}
 }
 
-// expiredInQueues adds the groups whose deliveries have failed too slowly for a release.
-func expiredInQueues(q *check.Pass) {
+// expiredInShares adds the groups whose deliveries have failed too slowly for a release.
+func expiredInShares(q *check.Pass) {
 	delaysOf := func(u *model.Cursor) []traffic.Delay {
-		return lists.Where(u.Queue().Delays, func(d traffic.Delay) bool { return signs.IsRecent(q, d.At) && outlastsLock(u, d) })
+		return lists.Where(u.SharePartition().Delays, func(d traffic.Delay) bool { return signs.IsRecent(q, d.At) && outlastsLock(u, d) })
 	}
-	late := lists.Where(signs.Queues(q), func(u *model.Cursor) bool { return delaysOf(u) != nil })
+	late := lists.Where(signs.SharePartitions(q), func(u *model.Cursor) bool { return delaysOf(u) != nil })
 	for _, same := range lists.GroupBy(late, func(u *model.Cursor) *model.Group { return u.Group }) {
 		var v model.Evidence
 		var newest traffic.Delay
@@ -68,7 +68,7 @@ func expiredInQueues(q *check.Pass) {
 				}
 			}
 		}
-		g, lock := same[0].Group, words.Duration(same[0].Queue().Lock)
+		g, lock := same[0].Group, words.Duration(same[0].SharePartition().Lock)
 		f := q.Report(&v, nil, "share %s {seems|seemed} to hold records for longer than their lock of %s", words.GroupName(g), lock)
 		f.Head("%s {seems|seemed} to hold records for longer than their lock of %s", words.Name(g.Name), lock)
 		f.Is(caseLateFailures).In(g).Among(lists.Map(same, signs.CursorPlace))
@@ -84,5 +84,5 @@ func outlastsLock(u *model.Cursor, d traffic.Delay) bool {
 	hasLeft := func(m *model.Member) bool {
 		return m.Left.At.After(end.Add(-d.Length-flow.Strict)) && m.Left.At.Before(end.Add(flow.Default))
 	}
-	return u.Queue().Lock > 0 && d.Length >= u.Queue().Lock-slack && !slices.ContainsFunc(u.Group.Former, hasLeft)
+	return u.SharePartition().Lock > 0 && d.Length >= u.SharePartition().Lock-slack && !slices.ContainsFunc(u.Group.Former, hasLeft)
 }

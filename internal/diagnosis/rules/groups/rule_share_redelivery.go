@@ -26,7 +26,7 @@ var ShareRedelivery = &check.Rule{
 }
 
 func findShareRedelivery(q *check.Pass) {
-	retriedInQueues(q)
+	retriedInShares(q)
 	for _, g := range q.Groups() {
 		if l := &g.Locks; l.Deliveries >= manyDeliveries {
 			at := signs.Record{Place: l.Place, Offset: l.Offset}
@@ -45,12 +45,12 @@ func findShareRedelivery(q *check.Pass) {
 	}
 }
 
-// retriedInQueues adds the groups whose oldest record keeps failing, according to the log of their coordinator.
-func retriedInQueues(q *check.Pass) {
-	retried := lists.Where(signs.Queues(q), func(u *model.Cursor) bool { return u.Queue().Deliveries >= manyDeliveries })
+// retriedInShares adds the groups whose oldest record keeps failing, according to the log of their coordinator.
+func retriedInShares(q *check.Pass) {
+	retried := lists.Where(signs.SharePartitions(q), func(u *model.Cursor) bool { return u.SharePartition().Deliveries >= manyDeliveries })
 	for _, same := range lists.GroupBy(retried, func(u *model.Cursor) *model.Group { return u.Group }) {
-		u := slices.MaxFunc(same, func(a, b *model.Cursor) int { return a.Queue().Deliveries - b.Queue().Deliveries })
-		s, at := u.Queue(), signs.NextRecord(u)
+		u := slices.MaxFunc(same, func(a, b *model.Cursor) int { return a.SharePartition().Deliveries - b.SharePartition().Deliveries })
+		s, at := u.SharePartition(), signs.NextRecord(u)
 		if slices.ContainsFunc(signs.RecentLosses(q, u), func(l traffic.Loss) bool { return signs.IsAtLimit(u, l) }) {
 			continue // records-dropped has what follows, and whether a poll meets such a record is chance
 		}

@@ -5,9 +5,9 @@ import (
 	"strings"
 
 	"github.com/kscope/kscope/internal/base/lists"
-	"github.com/kscope/kscope/internal/diagnosis/audit"
 	"github.com/kscope/kscope/internal/diagnosis/check"
 	"github.com/kscope/kscope/internal/diagnosis/finding"
+	"github.com/kscope/kscope/internal/diagnosis/guarantees"
 	"github.com/kscope/kscope/internal/diagnosis/model"
 	"github.com/kscope/kscope/internal/diagnosis/signs"
 	"github.com/kscope/kscope/internal/diagnosis/words"
@@ -67,7 +67,7 @@ func hasReadBefore(q *check.Pass, u *model.Cursor) bool {
 		return false
 	}
 	return r.FirstReceived.Known() && r.FirstReceived.At.Before(u.StartedAtEnd.At) ||
-		r.Skipped()[audit.CommitLost].Records > 0
+		r.Skipped()[guarantees.CommitLost].Records > 0
 }
 
 // wasAdded reports whether a group had received records of a topic before that got the partition of a cursor.
@@ -76,10 +76,10 @@ func wasAdded(q *check.Pass, u *model.Cursor, t *model.Topic) bool {
 	if !t.Grown.Known() { // a capture that begins late lacks the former number
 		grown = u.StartedAtEnd.At.Add(-signs.Settled)
 	}
-	old := lists.Where(signs.GroupReadings.Of(q)[u.Group], func(r *audit.Reading) bool {
+	old := lists.Where(signs.GroupReadings.Of(q)[u.Group], func(r *guarantees.Reading) bool {
 		return signs.ReadingPlace(r).Topic == t.Name && r.FirstReceived.Known() && r.FirstReceived.At.Before(grown)
 	})
-	isUnlike := func(r *audit.Reading) bool {
+	isUnlike := func(r *guarantees.Reading) bool {
 		return r.Commits.All == 0 || signs.ReadingPlace(r).Index > u.Partition.Index
 	}
 	return len(old) > 0 && (t.Grown.Known() || !slices.ContainsFunc(old, isUnlike))
@@ -92,7 +92,9 @@ func beganLater(q *check.Pass, u *model.Cursor) bool {
 		return false
 	}
 	age, _ := u.Partition.Age(0, q.Now)
-	isEarlier := func(r *audit.Reading) bool { return r.FirstReceived.Known() && q.Now.Sub(r.FirstReceived.At) > age }
+	isEarlier := func(r *guarantees.Reading) bool {
+		return r.FirstReceived.Known() && q.Now.Sub(r.FirstReceived.At) > age
+	}
 	return slices.ContainsFunc(signs.GroupReadings.Of(q)[u.Group], isEarlier)
 }
 

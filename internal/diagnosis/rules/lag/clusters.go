@@ -4,8 +4,8 @@ import (
 	"time"
 
 	"github.com/kscope/kscope/internal/base/lists"
-	"github.com/kscope/kscope/internal/diagnosis/audit"
 	"github.com/kscope/kscope/internal/diagnosis/check"
+	"github.com/kscope/kscope/internal/diagnosis/guarantees"
 	"github.com/kscope/kscope/internal/diagnosis/model"
 	"github.com/kscope/kscope/internal/diagnosis/signs"
 )
@@ -28,7 +28,7 @@ func movedTo(q *check.Pass, g *model.Group) string {
 var groupStarts = check.NewSign(func(q *check.Pass) map[*model.Group]time.Time {
 	all := map[*model.Group]time.Time{}
 	for _, p := range signs.AllClusters.Of(q) {
-		for _, r := range lists.Where(p.Book.Readings(), func(r *audit.Reading) bool {
+		for _, r := range lists.Where(p.Book.Readings(), func(r *guarantees.Reading) bool {
 			return r.Group != nil && r.Began.Known()
 		}) {
 			if first, ok := all[r.Group]; !ok || r.Began.At.Before(first) {

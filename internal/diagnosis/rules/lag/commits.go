@@ -4,8 +4,8 @@ import (
 	"slices"
 
 	"github.com/kscope/kscope/internal/base/lists"
-	"github.com/kscope/kscope/internal/diagnosis/audit"
 	"github.com/kscope/kscope/internal/diagnosis/check"
+	"github.com/kscope/kscope/internal/diagnosis/guarantees"
 	"github.com/kscope/kscope/internal/diagnosis/model"
 	"github.com/kscope/kscope/internal/diagnosis/signs"
 	"github.com/kscope/kscope/internal/diagnosis/words"
@@ -119,7 +119,7 @@ var (
 )
 
 // explainCommits adds why the offsets of a consumer do not reach its group, and reports whether the traffic shows that.
-func explainCommits(q *check.Pass, f *check.Draft, r *audit.Reading) bool {
+func explainCommits(q *check.Pass, f *check.Draft, r *guarantees.Reading) bool {
 	if x := failedCommits.Of(q)[r.Client]; x != nil {
 		f.IsWith(caseCommitsFail, signs.CauseOf(q, x))
 		f.Show("The consumer does commit, but OffsetCommit failed %s with %s", words.HowOften(&x.Evidence), x.Error)

@@ -136,7 +136,7 @@ func countMove(q *check.Pass, f *check.Draft, g *model.Group, ended *episode.Epi
 	for _, u := range signs.GroupCursors.Of(q)[g] {
 		for _, j := range signs.JumpsOf(q, u) {
 			i := slices.IndexFunc(j.Moves, func(move episode.Episode) bool { return move.Topic == ended.Topic && move.IsEndingOf(ended) })
-			if i >= 0 && j.IsSet() {
+			if i >= 0 && j.IsMove() {
 				addJump(e, j.Part(j.Moves[i]), u.Partition.Place, u.Partition.Index == ended.Partition)
 			}
 		}

@@ -6,8 +6,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/kscope/kscope/internal/diagnosis/audit"
 	"github.com/kscope/kscope/internal/diagnosis/check"
+	"github.com/kscope/kscope/internal/diagnosis/guarantees"
 	"github.com/kscope/kscope/internal/diagnosis/model"
 	"github.com/kscope/kscope/internal/testkit/state"
 	"github.com/kscope/kscope/internal/testkit/variant"
@@ -28,7 +28,7 @@ end`
 type consumer struct {
 	q *check.Pass
 	u *model.Cursor
-	r *audit.Reading
+	r *guarantees.Reading
 	m *model.Member
 	f *check.Draft
 }
@@ -111,7 +111,7 @@ func TestAssignorOnlyOmitsIfItIsKnown(t *testing.T) {
 	variant.Check(t, func() {
 		c = consumerAfter(t, UnreadPartitions)
 	}, func() any {
-		blameAssignor(c.f, c.u.Group, []*audit.Log{c.r.Log})
+		blameAssignor(c.f, c.u.Group, []*guarantees.Log{c.r.Log})
 		return c.f.Holds(caseAssignorOmits)
 	}, "true", variant.Changes{
 		"false: the coordinator assigns": func() { c.f.Client.Assignor = "" },
@@ -135,7 +135,7 @@ func TestCaptureShowsAllReadersOfAPartitionWithoutCommits(t *testing.T) {
 	variant.Check(t, func() {
 		c = consumerAfter(t, UnreadPartitions)
 		c.r.Commits.Offset = model.Value[int64]{}
-	}, func() any { return seesAllReaders(c.q, c.r, []*audit.Log{c.r.Log}) }, "true", variant.Changes{
+	}, func() any { return seesAllReaders(c.q, c.r, []*guarantees.Log{c.r.Log}) }, "true", variant.Changes{
 		"false: a filter": func() { c.q.Book.Partial = true },
 	})
 }
@@ -145,14 +145,14 @@ func TestClassicGroupMissesNewPartitions(t *testing.T) {
 	variant.Check(t, func() {
 		c = consumerAfter(t, UnreadPartitions)
 		c.q.Shifts = []model.Shift{{Seen: state.Seen(1), Place: c.u.Partition.Place, From: "CreatePartitions"}}
-	}, func() any { return hasMissedGrowth(c.q, c.u.Group, []*audit.Log{c.r.Log}) }, "true", variant.Changes{
+	}, func() any { return hasMissedGrowth(c.q, c.u.Group, []*guarantees.Log{c.r.Log}) }, "true", variant.Changes{
 		"false: the new protocol": func() { c.u.Group.Protocol = model.ConsumerProtocol },
 	})
 }
 
 func TestOtherGroupTakesOverAtTheCommit(t *testing.T) {
 	c := consumerAfter(t, RecordsWaiting)
-	later := &audit.Reading{Group: &model.Group{}}
+	later := &guarantees.Reading{Group: &model.Group{}}
 	variant.Check(t, func() {
 		later.Began = model.Value[int64]{V: 12, Seen: state.Seen(70)}
 	}, func() any { return mayReplace(later, c.r) }, "true", variant.Changes{

@@ -6,9 +6,9 @@ import (
 	"time"
 
 	"github.com/kscope/kscope/internal/base/lists"
-	"github.com/kscope/kscope/internal/diagnosis/audit"
 	"github.com/kscope/kscope/internal/diagnosis/check"
 	"github.com/kscope/kscope/internal/diagnosis/flow"
+	"github.com/kscope/kscope/internal/diagnosis/guarantees"
 	"github.com/kscope/kscope/internal/diagnosis/model"
 	"github.com/kscope/kscope/internal/diagnosis/signs"
 	"github.com/kscope/kscope/internal/diagnosis/words"
@@ -83,9 +83,9 @@ func hasStopped(q *check.Pass, m *model.Member, u *model.Cursor) bool {
 // libraries commit only what has changed, so a capture that begins late does not show the group of a stuck partition.
 func leftOutOfCommits(q *check.Pass) {
 	for topic, use := range signs.Uses.Of(q) {
-		for _, same := range lists.GroupBy(use.Readings, func(r *audit.Reading) *model.Client { return r.Client }) {
-			best := slices.MaxFunc(same, func(a, b *audit.Reading) int { return cmp.Compare(a.Commits.All, b.Commits.All) })
-			all := lists.Where(same, func(r *audit.Reading) bool { return isLeftOut(q, r, best) })
+		for _, same := range lists.GroupBy(use.Readings, func(r *guarantees.Reading) *model.Client { return r.Client }) {
+			best := slices.MaxFunc(same, func(a, b *guarantees.Reading) int { return cmp.Compare(a.Commits.All, b.Commits.All) })
+			all := lists.Where(same, func(r *guarantees.Reading) bool { return isLeftOut(q, r, best) })
 			if len(all) == 0 {
 				continue
 			}
@@ -94,7 +94,7 @@ func leftOutOfCommits(q *check.Pass) {
 				"%s {makes|made} no progress on %s: it {commits|committed} only other partitions of %s",
 				signs.ReaderOf(best), words.FewPlaces(list), words.Quoted(topic))
 			f.In(best.Group).Among(list).Say("It has received %s of them in %s, but committed none, so it seems to be stuck there",
-				words.Count(lists.Total(all, func(r *audit.Reading) int64 { return r.Delivered }), "record"),
+				words.Count(lists.Total(all, func(r *guarantees.Reading) int64 { return r.Delivered }), "record"),
 				words.Duration(best.Commits.Offset.At.Sub(first.At)))
 			signs.SeeLag(q, f, best.Group)
 		}
@@ -102,11 +102,11 @@ func leftOutOfCommits(q *check.Pass) {
 }
 
 // isLeftOut reports whether a consumer has long had records of a partition without a commit, unlike those of another one.
-func isLeftOut(q *check.Pass, r, other *audit.Reading) bool {
+func isLeftOut(q *check.Pass, r, other *guarantees.Reading) bool {
 	if r.Group != nil || r.Delivered <= flow.Markers || other.Commits.All < signs.StallGaps {
 		return false // its offset is known, or nothing shows that a commit is due
 	}
-	if slices.ContainsFunc(r.Log.Readings(), func(o *audit.Reading) bool { return o.Group == other.Group }) {
+	if slices.ContainsFunc(r.Log.Readings(), func(o *guarantees.Reading) bool { return o.Group == other.Group }) {
 		return false // the group has the partition through another consumer
 	}
 	waited := model.Period{From: r.FirstReceived.At, To: other.Commits.Offset.At}

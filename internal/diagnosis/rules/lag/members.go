@@ -4,10 +4,10 @@ import (
 	"slices"
 
 	"github.com/kscope/kscope/internal/base/lists"
-	"github.com/kscope/kscope/internal/diagnosis/audit"
 	"github.com/kscope/kscope/internal/diagnosis/check"
 	"github.com/kscope/kscope/internal/diagnosis/finding"
 	"github.com/kscope/kscope/internal/diagnosis/flow"
+	"github.com/kscope/kscope/internal/diagnosis/guarantees"
 	"github.com/kscope/kscope/internal/diagnosis/model"
 	"github.com/kscope/kscope/internal/diagnosis/signs"
 	"github.com/kscope/kscope/internal/diagnosis/words"
@@ -21,7 +21,7 @@ var caseUnsubscribed = &check.Case{
 }
 
 // isDropped reports whether the traffic shows all members of the group of a reading, and none subscribes to its topic.
-func isDropped(r *audit.Reading) bool {
+func isDropped(r *guarantees.Reading) bool {
 	if r.Group == nil || !r.Group.HasAllMembers() {
 		return false
 	}

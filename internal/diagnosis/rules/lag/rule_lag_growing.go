@@ -5,10 +5,10 @@ import (
 	"time"
 
 	"github.com/kscope/kscope/internal/base/lists"
-	"github.com/kscope/kscope/internal/diagnosis/audit"
 	"github.com/kscope/kscope/internal/diagnosis/check"
 	"github.com/kscope/kscope/internal/diagnosis/finding"
 	"github.com/kscope/kscope/internal/diagnosis/flow"
+	"github.com/kscope/kscope/internal/diagnosis/guarantees"
 	"github.com/kscope/kscope/internal/diagnosis/model"
 	"github.com/kscope/kscope/internal/diagnosis/signs"
 	"github.com/kscope/kscope/internal/diagnosis/words"
@@ -113,10 +113,10 @@ func saySkew(q *check.Pass, f *check.Draft, all []*model.Cursor) {
 	p := all[0].Partition
 	logs := signs.TopicLogs.Of(q)[p.Topic]
 	since := func(p *model.Partition) int64 { return p.End.V - p.EndAt(f.First) }
-	if len(all) > 1 || slices.ContainsFunc(logs, func(l *audit.Log) bool { return l.Partition.EndAt(f.First) == 0 }) {
+	if len(all) > 1 || slices.ContainsFunc(logs, func(l *guarantees.Log) bool { return l.Partition.EndAt(f.First) == 0 }) {
 		return // the traffic lacks the time before
 	}
-	sum := lists.Total(logs, func(l *audit.Log) int64 { return since(l.Partition) })
+	sum := lists.Total(logs, func(l *guarantees.Log) int64 { return since(l.Partition) })
 	if len(logs) > 1 && sum >= signs.UnevenRecords && signs.UnevenShare.Reached(since(p), sum) {
 		f.Is(caseSkewed)
 		f.Show("In that time, %s got %s of the records in the %s of its topic that the traffic has",

@@ -6,9 +6,9 @@ import (
 	"time"
 
 	"github.com/kscope/kscope/internal/base/lists"
-	"github.com/kscope/kscope/internal/diagnosis/audit"
 	"github.com/kscope/kscope/internal/diagnosis/check"
 	"github.com/kscope/kscope/internal/diagnosis/flow"
+	"github.com/kscope/kscope/internal/diagnosis/guarantees"
 	"github.com/kscope/kscope/internal/diagnosis/model"
 	"github.com/kscope/kscope/internal/diagnosis/signs"
 	"github.com/kscope/kscope/internal/diagnosis/words"
@@ -169,12 +169,12 @@ func addRestarts(q *check.Pass, all []*model.Cursor, runs []*model.Member) {
 // readsWithoutCommits adds the groups whose members are in the traffic, and get records, but commit none.
 func readsWithoutCommits(q *check.Pass) {
 	for g, all := range signs.GroupReadings.Of(q) {
-		hasCommit := func(r *audit.Reading) bool { return r.Commits.Offset.Known() && r.Commits.Offset.V >= 0 }
+		hasCommit := func(r *guarantees.Reading) bool { return r.Commits.Offset.Known() && r.Commits.Offset.V >= 0 }
 		if slices.ContainsFunc(all, hasCommit) {
 			continue // if it stands still, the group is stalled
 		}
 		usual, _ := signs.CommitInterval(q, g)
-		all = lists.Where(all, func(r *audit.Reading) bool {
+		all = lists.Where(all, func(r *guarantees.Reading) bool {
 			waited := model.Period{From: r.FirstReceived.At, To: g.Heard.At}
 			return r.Delivered > 0 && waited.To.Sub(waited.From) >= signs.StallGaps*usual && r.IsComplete(waited)
 		})
@@ -187,7 +187,7 @@ func readsWithoutCommits(q *check.Pass) {
 		f.Head("%s {does|did} not commit %s", words.Name(g.Name), words.FewPlaces(list))
 		f.Is(caseReadsOn)
 		f.Say("It has received %s in %s. Unless it stores its offsets elsewhere, a restart reads them again, or skips to the end",
-			words.Count(lists.Total(all, func(r *audit.Reading) int64 { return r.Delivered }), "record"),
+			words.Count(lists.Total(all, func(r *guarantees.Reading) int64 { return r.Delivered }), "record"),
 			words.Duration(v.Span()))
 		if explainCommits(q, f, all[0]) {
 			f.Is(caseTriesToCommit)

@@ -6,9 +6,9 @@ import (
 
 	"github.com/kscope/kscope/catalog"
 	"github.com/kscope/kscope/internal/base/lists"
-	"github.com/kscope/kscope/internal/diagnosis/audit"
 	"github.com/kscope/kscope/internal/diagnosis/check"
 	"github.com/kscope/kscope/internal/diagnosis/finding"
+	"github.com/kscope/kscope/internal/diagnosis/guarantees"
 	"github.com/kscope/kscope/internal/diagnosis/model"
 	"github.com/kscope/kscope/internal/diagnosis/signs"
 	"github.com/kscope/kscope/internal/diagnosis/words"
@@ -254,7 +254,9 @@ func neverFetches(q *check.Pass, c *model.Client, g *model.Group) {
 		f := q.Report(check.SeenAt(m.Assigned.Seen, m.Heard), c, "%s {has |}had %s for %s, but {fetches|fetched} nothing",
 			words.ClientName(c), words.FewPlaces(list), words.Duration(waited))
 		f.In(g).Among(list)
-		asksOn := func(r *audit.Reading) bool { return r.Commits.Offset.V < 0 && r.Commits.Asks >= signs.LeastFailures }
+		asksOn := func(r *guarantees.Reading) bool {
+			return r.Commits.Offset.V < 0 && r.Commits.Asks >= signs.LeastFailures
+		}
 		if slices.ContainsFunc(signs.GroupReadings.Of(q)[g], asksOn) {
 			f.Is(caseAsksForOffsets)
 			f.Say("It {asks|asked} again and again for the offsets of %s, which {has|had} none, and {does|did} not look up where to begin",

@@ -6,9 +6,9 @@ import (
 	"time"
 
 	"github.com/kscope/kscope/internal/base/lists"
-	"github.com/kscope/kscope/internal/diagnosis/audit"
 	"github.com/kscope/kscope/internal/diagnosis/check"
 	"github.com/kscope/kscope/internal/diagnosis/finding"
+	"github.com/kscope/kscope/internal/diagnosis/guarantees"
 	"github.com/kscope/kscope/internal/diagnosis/model"
 	"github.com/kscope/kscope/internal/diagnosis/signs"
 	"github.com/kscope/kscope/internal/diagnosis/words"
@@ -27,7 +27,7 @@ var RecordsLate = &check.Rule{
 	Role:     check.RoleRemainder,
 	Doc: check.Doc("Records used to be acknowledged or delivered within %v of their timestamps, and now take %v or "+
 		"more. Timestamps that keep going back are event times; then only the time in the log counts.",
-		audit.Prompt, audit.LateAfter),
+		guarantees.Prompt, guarantees.LateAfter),
 	Cases: []*check.Case{
 		caseWrittenLate, caseStillWrittenLate, caseStillReadLate, caseAfterCrash, caseRebalanced, caseSlowHandover,
 		caseBehindBurst, caseAfterBlip, caseInTransaction, caseLongerTransactions, caseWatermark, caseLongWatermark,
@@ -97,7 +97,7 @@ var (
 )
 
 func findRecordsLate(q *check.Pass) {
-	for _, inTopic := range signs.DamagedLogs(q, (*audit.Log).LateRecords) {
+	for _, inTopic := range signs.DamagedLogs(q, (*guarantees.Log).LateRecords) {
 		for _, all := range lists.GroupBy(inTopic, func(d signs.Damaged) *model.Client { return d.Client }) {
 			worst := latest(all)
 			f := late(q, all, "%s acknowledged in %s up to %s late",
@@ -112,7 +112,7 @@ func findRecordsLate(q *check.Pass) {
 		}
 	}
 	for _, same := range signs.Readings.Of(q) {
-		all := signs.DamagedReadings(same, (*audit.Reading).LateRecords)
+		all := signs.DamagedReadings(same, (*guarantees.Reading).LateRecords)
 		if len(all) == 0 {
 			continue
 		}
@@ -196,7 +196,7 @@ func blameRecovery(q *check.Pass, f *check.Draft) {
 }
 
 // blameBurst adds a backlog in another topic that the consumer of a reading was working off while its records were late.
-func blameBurst(q *check.Pass, f *check.Draft, r *audit.Reading) {
+func blameBurst(q *check.Pass, f *check.Draft, r *guarantees.Reading) {
 	for _, o := range signs.GroupReadings.Of(q)[r.Group] {
 		if o.Client != r.Client || o.Log.Topic == r.Log.Topic || f.Holds(caseRebalanced) {
 			continue
@@ -251,8 +251,8 @@ func isStillLate(q *check.Pass, d signs.Damaged) bool {
 	if d.Reading != nil {
 		return late.Last.Equal(d.Reading.Received.At) && 2*held(d) < late.Longest // transactions can be long by design
 	}
-	return slices.ContainsFunc(signs.Uses.Of(q)[d.Log.Topic.Name].Productions, func(f *audit.Production) bool {
-		return f.Client == d.Client && late.First.Sub(f.First) >= signs.SteadyTime && f.Last.Sub(late.Last) < audit.LateAfter
+	return slices.ContainsFunc(signs.Uses.Of(q)[d.Log.Topic.Name].Productions, func(f *guarantees.Production) bool {
+		return f.Client == d.Client && late.First.Sub(f.First) >= signs.SteadyTime && f.Last.Sub(late.Last) < guarantees.LateAfter
 	})
 }
 
@@ -266,18 +266,18 @@ func late(q *check.Pass, all []signs.Damaged, format string, args ...any) *check
 	}
 	f.Note("These are the batches that took %s or more from their %s. The first one is from %s; before it, "+
 		"some took less than %s",
-		words.Duration(audit.LateAfter), since, words.Clock(f.First), words.Duration(audit.Prompt))
+		words.Duration(guarantees.LateAfter), since, words.Clock(f.First), words.Duration(guarantees.Prompt))
 	return f
 }
 
 // latest returns the late records of the partition with the longest delay.
-func latest(all []signs.Damaged) *audit.Late {
-	return slices.MaxFunc(lists.Map(all, latenessOf), func(a, b *audit.Late) int {
+func latest(all []signs.Damaged) *guarantees.Late {
+	return slices.MaxFunc(lists.Map(all, latenessOf), func(a, b *guarantees.Late) int {
 		return cmp.Compare(a.Longest, b.Longest)
 	})
 }
 
-func latenessOf(d signs.Damaged) *audit.Late {
+func latenessOf(d signs.Damaged) *guarantees.Late {
 	if d.Reading != nil {
 		return &d.Reading.Late
 	}

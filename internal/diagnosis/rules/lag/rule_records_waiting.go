@@ -6,9 +6,9 @@ import (
 	"time"
 
 	"github.com/kscope/kscope/internal/base/lists"
-	"github.com/kscope/kscope/internal/diagnosis/audit"
 	"github.com/kscope/kscope/internal/diagnosis/check"
 	"github.com/kscope/kscope/internal/diagnosis/finding"
+	"github.com/kscope/kscope/internal/diagnosis/guarantees"
 	"github.com/kscope/kscope/internal/diagnosis/model"
 	"github.com/kscope/kscope/internal/diagnosis/signs"
 	"github.com/kscope/kscope/internal/diagnosis/words"
@@ -87,7 +87,7 @@ func findRecordsWaiting(q *check.Pass) {
 }
 
 // backlogOf returns the records that wait because their consumer does not ask for them. Its age is 0 if there are none.
-func backlogOf(q *check.Pass, r *audit.Reading) backlog {
+func backlogOf(q *check.Pass, r *guarantees.Reading) backlog {
 	offsets, owner := r.Waiting(), owners.Of(q)[groupPlace{r.Group, signs.ReadingPlace(r)}]
 	isSteady := r.WasPrompt && r.Fetched().Sub(r.FirstReceived.At) >= signs.SteadyTime
 	if len(offsets) == 0 || owner == nil && !isSteady {
@@ -105,7 +105,7 @@ func backlogOf(q *check.Pass, r *audit.Reading) backlog {
 	if r.IsRedirected() || r.Log.Partition.IsReplaced() || !r.IsComplete(model.Period{From: since, To: q.Now}) {
 		return backlog{} // the capture can lack its requests
 	}
-	if slices.ContainsFunc(r.Log.Readings(), func(o *audit.Reading) bool { return mayReplace(o, r) }) {
+	if slices.ContainsFunc(r.Log.Readings(), func(o *guarantees.Reading) bool { return mayReplace(o, r) }) {
 		return backlog{} // it has handed the partition over
 	}
 	age, _ := r.Log.Partition.Age(offsets[0].From, q.Now)
@@ -116,14 +116,14 @@ func backlogOf(q *check.Pass, r *audit.Reading) backlog {
 	v := check.SeenAt(model.Seen{At: q.Now.Add(-age), Exchange: r.Position.Exchange}, r.Log.Partition.End.Seen)
 	return backlog{
 		signs.Damaged{
-			Damage: audit.Damage{Evidence: *v, Records: offsets.Len(), Offsets: offsets, Client: client}, Log: r.Log, Reading: r,
+			Damage: guarantees.Damage{Evidence: *v, Records: offsets.Len(), Offsets: offsets, Client: client}, Log: r.Log, Reading: r,
 		}, age, owner,
 	}
 }
 
 // mayReplace reports whether a reading began after another one, and is of the same client, or can be of the same group
 // because one is unknown, or has taken over its committed offset.
-func mayReplace(later, r *audit.Reading) bool {
+func mayReplace(later, r *guarantees.Reading) bool {
 	isUnknown := later.Group == nil || r.Group == nil
 	goesOn := later.Began.At.After(r.Fetched()) && later.Began.V == r.Commits.Offset.V &&
 		later.Began.V > r.Log.Partition.Start.V
@@ -156,7 +156,7 @@ func sayAbsence(q *check.Pass, f *check.Draft, b backlog) (isCertain bool) {
 		f.Show("The connection of %s {is|was} still open", words.ClientName(r.Client))
 	default:
 		f.Show("The connection of %s has ended, and no other consumer has taken its place", words.ClientName(r.Client))
-		readsOn := func(o *audit.Reading) bool { return signs.HasOwnGroup(o) && o.IsConnected() }
+		readsOn := func(o *guarantees.Reading) bool { return signs.HasOwnGroup(o) && o.IsConnected() }
 		if signs.HasOwnGroup(r) && slices.ContainsFunc(r.Log.Readings(), readsOn) {
 			f.Show("Its group id seems to be generated, and other such groups go on, as when each instance of a service gets all records")
 			return false

@@ -5,10 +5,10 @@ import (
 	"time"
 
 	"github.com/kscope/kscope/internal/base/lists"
-	"github.com/kscope/kscope/internal/diagnosis/audit"
 	"github.com/kscope/kscope/internal/diagnosis/check"
 	"github.com/kscope/kscope/internal/diagnosis/finding"
 	"github.com/kscope/kscope/internal/diagnosis/flow"
+	"github.com/kscope/kscope/internal/diagnosis/guarantees"
 	"github.com/kscope/kscope/internal/diagnosis/model"
 	"github.com/kscope/kscope/internal/diagnosis/signs"
 	"github.com/kscope/kscope/internal/diagnosis/words"
@@ -210,7 +210,7 @@ func showPlace(q *check.Pass, f *check.Draft, all []*model.Cursor) {
 
 // showDeliveries adds how often a share group has got the record at which a cursor stands.
 func showDeliveries(f *check.Draft, u *model.Cursor) {
-	s := u.Queue()
+	s := u.SharePartition()
 	if s == nil || s.Deliveries == 0 {
 		return
 	}
@@ -292,9 +292,9 @@ func doubtCommits(q *check.Pass, f *check.Draft, u *model.Cursor) {
 }
 
 // blameCommits adds that a stalled consumer still gets the newest records. The reading may be nil.
-func blameCommits(f *check.Draft, u *model.Cursor, r *audit.Reading) {
-	keepsUp := r != nil && r.Received.At.After(f.Last.Add(-audit.LateAfter)) &&
-		r.Reached() >= u.Partition.EndAt(f.Last.Add(-audit.LateAfter))
+func blameCommits(f *check.Draft, u *model.Cursor, r *guarantees.Reading) {
+	keepsUp := r != nil && r.Received.At.After(f.Last.Add(-guarantees.LateAfter)) &&
+		r.Reached() >= u.Partition.EndAt(f.Last.Add(-guarantees.LateAfter))
 	if !keepsUp || !r.IsConnected() || !f.HasUsualCause() {
 		return
 	}
@@ -305,12 +305,12 @@ func blameCommits(f *check.Draft, u *model.Cursor, r *audit.Reading) {
 }
 
 // hasGone reports whether the consumer of a reading, which may be nil, has closed its connection and long been silent.
-func hasGone(q *check.Pass, r *audit.Reading) bool {
+func hasGone(q *check.Pass, r *guarantees.Reading) bool {
 	return r != nil && !r.IsConnected() && q.Now.Sub(r.Client.Work.Last) >= signs.StallTime
 }
 
 // sayUnfetched adds that the member of a cursor no longer asks for its partition. The reading may be nil.
-func sayUnfetched(q *check.Pass, f *check.Draft, u *model.Cursor, r *audit.Reading) {
+func sayUnfetched(q *check.Pass, f *check.Draft, u *model.Cursor, r *guarantees.Reading) {
 	if m := u.Owner; m != nil && sendsOnlyHeartbeats(q, m) && signs.SeesLeader(q, u.Partition.Place) {
 		f.Show("It sends heartbeats, but the traffic has no Fetch of it, so it is blocked or paused")
 	}

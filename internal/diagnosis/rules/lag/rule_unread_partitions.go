@@ -5,9 +5,9 @@ import (
 	"time"
 
 	"github.com/kscope/kscope/internal/base/lists"
-	"github.com/kscope/kscope/internal/diagnosis/audit"
 	"github.com/kscope/kscope/internal/diagnosis/check"
 	"github.com/kscope/kscope/internal/diagnosis/finding"
+	"github.com/kscope/kscope/internal/diagnosis/guarantees"
 	"github.com/kscope/kscope/internal/diagnosis/model"
 	"github.com/kscope/kscope/internal/diagnosis/signs"
 	"github.com/kscope/kscope/internal/diagnosis/words"
@@ -68,7 +68,7 @@ func findUnreadPartitions(q *check.Pass) {
 			continue
 		}
 		for _, topic := range signs.SubscribedBy(g) {
-			all := lists.Where(signs.TopicLogs.Of(q)[topic], func(l *audit.Log) bool {
+			all := lists.Where(signs.TopicLogs.Of(q)[topic], func(l *guarantees.Log) bool {
 				return !assigned[l.Partition.Place] && waitsFor(l, g, g.Heard.At) >= unassignedTime
 			})
 			if len(all) > 0 {
@@ -84,9 +84,9 @@ func findUnreadPartitions(q *check.Pass) {
 		if len(u.Readings) == 0 || proven[topic] {
 			continue
 		}
-		until := slices.MaxFunc(lists.Map(u.Readings, (*audit.Reading).Fetched), time.Time.Compare)
-		isFetched := func(r *audit.Reading) bool { return r.Position.Known() }
-		all := lists.Where(signs.TopicLogs.Of(q)[topic], func(l *audit.Log) bool {
+		until := slices.MaxFunc(lists.Map(u.Readings, (*guarantees.Reading).Fetched), time.Time.Compare)
+		isFetched := func(r *guarantees.Reading) bool { return r.Position.Known() }
+		all := lists.Where(signs.TopicLogs.Of(q)[topic], func(l *guarantees.Log) bool {
 			isRead := slices.ContainsFunc(l.Readings(), isFetched) || unnamedIndexes.Of(q)[l.Partition.Index]
 			return !isRead && waitsFor(l, nil, until) >= unfetchedTime
 		})
@@ -170,8 +170,8 @@ func unassigned(q *check.Pass, g *model.Group) {
 }
 
 // blameAssignor adds that a group has read the first of some logs before, so that it is not waiting to learn of it.
-func blameAssignor(f *check.Draft, g *model.Group, all []*audit.Log) {
-	hasRead := func(r *audit.Reading) bool { return r.Group == g && r.Delivered > 0 }
+func blameAssignor(f *check.Draft, g *model.Group, all []*guarantees.Log) {
+	hasRead := func(r *guarantees.Reading) bool { return r.Group == g && r.Delivered > 0 }
 	if f.Client.Assignor == "" || !slices.ContainsFunc(all[0].Readings(), hasRead) {
 		return
 	}
@@ -180,10 +180,10 @@ func blameAssignor(f *check.Draft, g *model.Group, all []*audit.Log) {
 		all[0].Partition.Place, words.Quoted(f.Client.Assignor))
 }
 
-func isConfirmed(l *audit.Log) bool { return l.IsAcknowledged() || l.Unverified() == 0 }
+func isConfirmed(l *guarantees.Log) bool { return l.IsAcknowledged() || l.Unverified() == 0 }
 
 // suspectUnconfirmed adds that unread partitions can be empty. A fetch session from before the capture does not show those.
-func suspectUnconfirmed(q *check.Pass, f *check.Draft, r *audit.Reading) {
+func suspectUnconfirmed(q *check.Pass, f *check.Draft, r *guarantees.Reading) {
 	f.Retitle("%s {gets|got} none of the records that {are|were} sent with acks=0 to %s",
 		signs.ReaderOf(r), words.FewPlaces(f.Places))
 	f.Is(caseUnconfirmed)
@@ -194,21 +194,21 @@ func suspectUnconfirmed(q *check.Pass, f *check.Draft, r *audit.Reading) {
 }
 
 // seesAllReaders reports whether the capture would show another instance of a consumer that reads one of some logs.
-func seesAllReaders(q *check.Pass, consumer *audit.Reading, all []*audit.Log) bool {
+func seesAllReaders(q *check.Pass, consumer *guarantees.Reading, all []*guarantees.Log) bool {
 	g := consumer.Group
 	if g == nil &&
 		(signs.HasDefaultID(q, consumer.Client) || consumer.Fetched().Sub(consumer.Began.At) < signs.WaitingWarningTime) {
 		return false // tools look at single partitions
 	}
-	isSeen := func(l *audit.Log) bool {
-		hasGroup := func(r *audit.Reading) bool { return r.Group == g && r.Commits.Offset.Known() }
+	isSeen := func(l *guarantees.Log) bool {
+		hasGroup := func(r *guarantees.Reading) bool { return r.Group == g && r.Commits.Offset.Known() }
 		return l.IsAcknowledged() && signs.SeesAllHosts.Of(q) && !slices.ContainsFunc(l.Readings(), hasGroup)
 	}
-	return !q.Book.Partial && !slices.ContainsFunc(all, func(l *audit.Log) bool { return !isSeen(l) })
+	return !q.Book.Partial && !slices.ContainsFunc(all, func(l *guarantees.Log) bool { return !isSeen(l) })
 }
 
 // hasMissedGrowth reports whether a group, which may be nil, has gone on in its generation since some partitions were added.
-func hasMissedGrowth(q *check.Pass, g *model.Group, all []*audit.Log) bool {
+func hasMissedGrowth(q *check.Pass, g *model.Group, all []*guarantees.Log) bool {
 	if g == nil || g.Protocol != model.ClassicProtocol {
 		return false // only in that protocol does each member see each rebalance
 	}
@@ -219,7 +219,7 @@ func hasMissedGrowth(q *check.Pass, g *model.Group, all []*audit.Log) bool {
 		if s.Topic != all[0].Partition.Topic {
 			return false
 		}
-		if slices.ContainsFunc(all, func(l *audit.Log) bool { return l.Writes.First.Before(s.At) }) {
+		if slices.ContainsFunc(all, func(l *guarantees.Log) bool { return l.Writes.First.Before(s.At) }) {
 			return false // members elsewhere can have the old ones
 		}
 		return isGrowth && isCalm && g.Heard.At.Sub(s.At) >= unfetchedTime
@@ -230,7 +230,7 @@ func hasMissedGrowth(q *check.Pass, g *model.Group, all []*audit.Log) bool {
 var unnamedIndexes = check.NewSign(func(q *check.Pass) map[int32]bool {
 	all := map[int32]bool{}
 	for name, u := range signs.Uses.Of(q) {
-		for _, r := range lists.Where(u.Readings, func(*audit.Reading) bool { return model.MayBeID(name) }) {
+		for _, r := range lists.Where(u.Readings, func(*guarantees.Reading) bool { return model.MayBeID(name) }) {
 			all[r.Log.Partition.Index] = true
 		}
 	}
@@ -238,12 +238,12 @@ var unnamedIndexes = check.NewSign(func(q *check.Pass) map[int32]bool {
 })
 
 // addUnread adds a finding about logs. The format has the reader and the partitions.
-func addUnread(q *check.Pass, all []*audit.Log, c *model.Client, format, who string) *check.Draft {
-	list := lists.Map(all, func(l *audit.Log) model.Place { return l.Partition.Place })
-	v := check.Merged(all, func(l *audit.Log) *model.Evidence { return &l.Writes })
+func addUnread(q *check.Pass, all []*guarantees.Log, c *model.Client, format, who string) *check.Draft {
+	list := lists.Map(all, func(l *guarantees.Log) model.Place { return l.Partition.Place })
+	v := check.Merged(all, func(l *guarantees.Log) *model.Evidence { return &l.Writes })
 	f := q.Report(v, c, format, who, words.FewPlaces(list)).Among(list)
 	f.Say("%s written to them in %s",
-		words.RecordsWere(lists.Total(all, func(l *audit.Log) int64 { return l.Partition.Written })),
+		words.RecordsWere(lists.Total(all, func(l *guarantees.Log) int64 { return l.Partition.Written })),
 		words.Duration(v.Span()))
 	return f
 }
@@ -264,8 +264,8 @@ func assignedIn(g *model.Group) (assigned map[model.Place]bool, ok bool) {
 }
 
 // waitsFor returns how long before a time the traffic shows the first write to a log, unless a group has fetched it since.
-func waitsFor(l *audit.Log, g *model.Group, until time.Time) time.Duration {
-	isRecent := func(r *audit.Reading) bool { return r.Group == g && until.Sub(r.Fetched()) < unassignedTime }
+func waitsFor(l *guarantees.Log, g *model.Group, until time.Time) time.Duration {
+	isRecent := func(r *guarantees.Reading) bool { return r.Group == g && until.Sub(r.Fetched()) < unassignedTime }
 	if l.Partition.Written == 0 || l.Writes.Count == 0 || slices.ContainsFunc(l.Readings(), isRecent) {
 		return 0
 	}

@@ -7,8 +7,8 @@ import (
 	"time"
 
 	"github.com/kscope/kscope/internal/base/lists"
-	"github.com/kscope/kscope/internal/diagnosis/audit"
 	"github.com/kscope/kscope/internal/diagnosis/check"
+	"github.com/kscope/kscope/internal/diagnosis/guarantees"
 	"github.com/kscope/kscope/internal/diagnosis/model"
 	"github.com/kscope/kscope/internal/diagnosis/signs"
 	"github.com/kscope/kscope/internal/diagnosis/timing"
@@ -250,7 +250,7 @@ func addLoad(q *check.Pass, f *check.Draft, p *timing.Path, way int) {
 
 // keptReplicas reports whether Metadata after a reassignment of a topic shows the same brokers, so that only their order has changed.
 func keptReplicas(q *check.Pass, s model.Shift) bool {
-	isShown := slices.ContainsFunc(signs.TopicLogs.Of(q)[s.Topic], func(l *audit.Log) bool {
+	isShown := slices.ContainsFunc(signs.TopicLogs.Of(q)[s.Topic], func(l *guarantees.Log) bool {
 		return l.Partition.Replicas.At.Sub(s.At) > signs.SameMoment
 	})
 	return isShown && !slices.ContainsFunc(q.Shifts, func(o model.Shift) bool {

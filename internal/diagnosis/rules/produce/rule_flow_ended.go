@@ -5,9 +5,9 @@ import (
 	"time"
 
 	"github.com/kscope/kscope/internal/base/lists"
-	"github.com/kscope/kscope/internal/diagnosis/audit"
 	"github.com/kscope/kscope/internal/diagnosis/check"
 	"github.com/kscope/kscope/internal/diagnosis/finding"
+	"github.com/kscope/kscope/internal/diagnosis/guarantees"
 	"github.com/kscope/kscope/internal/diagnosis/model"
 	"github.com/kscope/kscope/internal/diagnosis/signs"
 	"github.com/kscope/kscope/internal/diagnosis/words"
@@ -63,7 +63,7 @@ func findFlowEnded(q *check.Pass) {
 			addLulls(q, &q.Inflows[i])
 		}
 	}
-	input := map[*model.Client]*audit.Reading{} // the one that got records last
+	input := map[*model.Client]*guarantees.Reading{} // the one that got records last
 	for _, same := range signs.Readings.Of(q) {
 		for _, r := range same {
 			if last := input[r.Client]; last == nil || r.Received.At.After(last.Received.At) {
@@ -81,12 +81,12 @@ func findFlowEnded(q *check.Pass) {
 		if isOneOfSeveral && !hasDroppedOut(q, flow, u) {
 			continue // another producer has its work
 		}
-		if slices.ContainsFunc(signs.Dropping.Of(q), func(r *audit.Relay) bool {
-			return r.Output == flow.Topic && r.Drop == audit.Onward
+		if slices.ContainsFunc(signs.Dropping.Of(q), func(r *guarantees.Relay) bool {
+			return r.Output == flow.Topic && r.Drop == guarantees.Onward
 		}) {
 			continue // records-dropped has the count
 		}
-		waits := slices.ContainsFunc(u.Readings, func(r *audit.Reading) bool {
+		waits := slices.ContainsFunc(u.Readings, func(r *guarantees.Reading) bool {
 			return r.Fetched().Sub(flow.Last) >= signs.SilentTime
 		})
 		hasInput := r != nil && r.Log.Topic != flow.Topic && !r.DropsLast()
@@ -118,17 +118,17 @@ func findFlowEnded(q *check.Pass) {
 }
 
 // addLeftOut adds the partitions that the only producer of a topic no longer writes to, although its keys used to go there.
-func addLeftOut(q *check.Pass, flow *audit.Production, u signs.TopicUse) {
+func addLeftOut(q *check.Pass, flow *guarantees.Production, u signs.TopicUse) {
 	t := q.TopicNamed(flow.Topic.Name)
 	isByKey := t.Keyed >= missedBatches && t.KeyForm.Text != model.NoKeys && t.Scattered.Count == 0
 	if len(u.Productions) > 1 || !isByKey {
 		return // without keys, producers stay at one partition for a while
 	}
-	all := lists.Where(signs.TopicLogs.Of(q)[t.Name], func(l *audit.Log) bool { return isLeftOut(q, l, flow) })
+	all := lists.Where(signs.TopicLogs.Of(q)[t.Name], func(l *guarantees.Log) bool { return isLeftOut(q, l, flow) })
 	if all == nil {
 		return
 	}
-	list, last := lists.Map(all, func(l *audit.Log) model.Place { return l.Partition.Place }), all[0].Writes.Last
+	list, last := lists.Map(all, func(l *guarantees.Log) model.Place { return l.Partition.Place }), all[0].Writes.Last
 	v := check.SeenAt(model.Seen{At: last}, flow.Latest)
 	f := q.Report(v, flow.Client, "%s stopped writing to %s at %s, but not to the other partitions",
 		words.ClientName(flow.Client), words.FewPlaces(list), words.Clock(last))
@@ -140,7 +140,7 @@ func addLeftOut(q *check.Pass, flow *audit.Production, u signs.TopicUse) {
 }
 
 // isLeftOut reports whether a log has long got nothing from a flow that goes on, and a consumer shows that.
-func isLeftOut(q *check.Pass, l *audit.Log, flow *audit.Production) bool {
+func isLeftOut(q *check.Pass, l *guarantees.Log, flow *guarantees.Production) bool {
 	w, silence := &l.Writes, flow.Last.Sub(l.Writes.Last)
 	if w.Count < signs.SteadyBatches || w.Span() < signs.SteadyTime ||
 		silence < max(signs.SilentTime, signs.SilentPauses*flow.LongestPause) {
@@ -150,13 +150,13 @@ func isLeftOut(q *check.Pass, l *audit.Log, flow *audit.Production) bool {
 		q.Book.HasHoles(flow.Client, model.Period{From: w.Last, To: flow.Last}) {
 		return false
 	}
-	waits := func(r *audit.Reading) bool { return r.Fetched().Sub(w.Last) >= signs.SilentTime }
+	waits := func(r *guarantees.Reading) bool { return r.Fetched().Sub(w.Last) >= signs.SilentTime }
 	return slices.ContainsFunc(l.Readings(), waits) && !getsRecords(q, signs.TopicUse{Readings: l.Readings()}, w.Last)
 }
 
 // hasDroppedOut reports whether a producer has long been silent on an open connection, and no other one has begun in its place.
-func hasDroppedOut(q *check.Pass, flow *audit.Production, u signs.TopicUse) bool {
-	isNewer := func(o *audit.Production) bool { return flow.Last.Sub(o.First) < signs.SteadyTime }
+func hasDroppedOut(q *check.Pass, flow *guarantees.Production, u signs.TopicUse) bool {
+	isNewer := func(o *guarantees.Production) bool { return flow.Last.Sub(o.First) < signs.SteadyTime }
 	isOver := q.Now.Sub(u.LastWrite()) >= signs.SilentTime
 	isSilent := flow.IsConnected() && q.Now.Sub(flow.Last) >= signs.WaitingWarningTime
 	return isSilent && !isOver && !slices.ContainsFunc(u.Productions, isNewer)
@@ -164,7 +164,7 @@ func hasDroppedOut(q *check.Pass, flow *audit.Production, u signs.TopicUse) bool
 
 // getsRecords reports whether the log of a topic that consumers read has grown long after a time.
 func getsRecords(q *check.Pass, u signs.TopicUse, after time.Time) bool {
-	return slices.ContainsFunc(u.Readings, func(r *audit.Reading) bool {
+	return slices.ContainsFunc(u.Readings, func(r *guarantees.Reading) bool {
 		p := r.Log.Partition
 		age, _ := p.Age(p.End.V-1, q.Now)
 		return q.Now.Add(-age).Sub(after) >= consumedSince

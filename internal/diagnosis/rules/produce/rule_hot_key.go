@@ -6,8 +6,8 @@ import (
 	"slices"
 
 	"github.com/kscope/kscope/internal/base/lists"
-	"github.com/kscope/kscope/internal/diagnosis/audit"
 	"github.com/kscope/kscope/internal/diagnosis/check"
+	"github.com/kscope/kscope/internal/diagnosis/guarantees"
 	"github.com/kscope/kscope/internal/diagnosis/model"
 	"github.com/kscope/kscope/internal/diagnosis/signs"
 	"github.com/kscope/kscope/internal/diagnosis/words"
@@ -100,8 +100,8 @@ func isReadPromptly(q *check.Pass, p *model.Partition) bool {
 	if l == nil {
 		return false
 	}
-	groups := lists.Where(l.Readings(), func(r *audit.Reading) bool { return r.Group != nil })
-	return len(groups) > 0 && !slices.ContainsFunc(groups, func(r *audit.Reading) bool {
+	groups := lists.Where(l.Readings(), func(r *guarantees.Reading) bool { return r.Group != nil })
+	return len(groups) > 0 && !slices.ContainsFunc(groups, func(r *guarantees.Reading) bool {
 		return !r.WasPrompt || r.LateRecords().Records > 0 || !nearlyAll.Reached(r.Committed(), p.Written)
 	})
 }
@@ -109,11 +109,11 @@ func isReadPromptly(q *check.Pass, p *model.Partition) bool {
 // addFetchedKey adds the most frequent key of a topic whose producers the traffic lacks, if consumers get few other ones.
 func addFetchedKey(q *check.Pass, t *model.Topic, top model.Key) {
 	all := signs.Uses.Of(q)[t.Name]
-	isElsewhere := func(r *audit.Reading) bool { return r.Log.Partition.Index != top.Partition && r.Delivered > 0 }
+	isElsewhere := func(r *guarantees.Reading) bool { return r.Log.Partition.Index != top.Partition && r.Delivered > 0 }
 	if !hotKeyShare.Reached(top.Count, t.Keyed) || !slices.ContainsFunc(all.Readings, isElsewhere) {
 		return // the keys are diverse, or there is nothing to compare
 	}
-	v := check.Merged(all.Readings, func(r *audit.Reading) *model.Evidence {
+	v := check.Merged(all.Readings, func(r *guarantees.Reading) *model.Evidence {
 		return check.SeenAt(r.FirstReceived, r.Received)
 	})
 	place := model.Place{Topic: t.Name, Index: top.Partition}

@@ -4,9 +4,9 @@ import (
 	"slices"
 
 	"github.com/kscope/kscope/internal/base/lists"
-	"github.com/kscope/kscope/internal/diagnosis/audit"
 	"github.com/kscope/kscope/internal/diagnosis/check"
 	"github.com/kscope/kscope/internal/diagnosis/finding"
+	"github.com/kscope/kscope/internal/diagnosis/guarantees"
 	"github.com/kscope/kscope/internal/diagnosis/model"
 	"github.com/kscope/kscope/internal/diagnosis/signs"
 	"github.com/kscope/kscope/internal/diagnosis/words"
@@ -71,7 +71,7 @@ func findKeysMoved(q *check.Pass) {
 func keysParted(q *check.Pass) {
 	tried := map[[2]*model.Topic]bool{}
 	for _, g := range q.Groups() {
-		all := slices.Compact(lists.Map(signs.GroupReadings.Of(q)[g], func(r *audit.Reading) *model.Topic {
+		all := slices.Compact(lists.Map(signs.GroupReadings.Of(q)[g], func(r *guarantees.Reading) *model.Topic {
 			return q.TopicNamed(r.Log.Topic.Name)
 		}))
 		for _, t := range lists.Where(all, func(t *model.Topic) bool { return t.Grown.Known() && t.Keyed > 0 }) {

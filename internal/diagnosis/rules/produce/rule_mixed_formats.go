@@ -5,8 +5,8 @@ import (
 	"time"
 
 	"github.com/kscope/kscope/internal/base/lists"
-	"github.com/kscope/kscope/internal/diagnosis/audit"
 	"github.com/kscope/kscope/internal/diagnosis/check"
+	"github.com/kscope/kscope/internal/diagnosis/guarantees"
 	"github.com/kscope/kscope/internal/diagnosis/model"
 	"github.com/kscope/kscope/internal/diagnosis/signs"
 	"github.com/kscope/kscope/internal/diagnosis/words"
@@ -61,7 +61,7 @@ var (
 	caseForeignValues = &check.Case{
 		Cause: "reused-buffer",
 		When: check.Doc("%v records have the value of another key, after %v values that contained their own.",
-			leastBroken, audit.LeastKeyed),
+			leastBroken, guarantees.LeastKeyed),
 	}
 	caseBrokenJSON = &check.Case{
 		Cause: "format-switched",

@@ -7,9 +7,9 @@ import (
 	"time"
 
 	"github.com/kscope/kscope/internal/base/lists"
-	"github.com/kscope/kscope/internal/diagnosis/audit"
 	"github.com/kscope/kscope/internal/diagnosis/check"
 	"github.com/kscope/kscope/internal/diagnosis/finding"
+	"github.com/kscope/kscope/internal/diagnosis/guarantees"
 	"github.com/kscope/kscope/internal/diagnosis/model"
 	"github.com/kscope/kscope/internal/diagnosis/signs"
 	"github.com/kscope/kscope/internal/diagnosis/words"
@@ -259,7 +259,7 @@ func describeOldest(f *check.Draft, open []*model.Transaction) *model.Transactio
 // sayHanging adds that no timeout ends a transaction, with the timestamp of its last record.
 func sayHanging(f *check.Draft, wrote time.Time) {
 	f.Is(caseHanging)
-	if wrote.UnixMilli() >= audit.SecondsEndAt && wrote.Before(f.First) {
+	if wrote.UnixMilli() >= guarantees.SecondsEndAt && wrote.Before(f.First) {
 		f.First = wrote.In(f.Last.Location())
 		f.Say("By its timestamp, its last record is %s old", words.Duration(f.Last.Sub(wrote)))
 	}

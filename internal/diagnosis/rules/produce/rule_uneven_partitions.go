@@ -5,8 +5,8 @@ import (
 	"slices"
 
 	"github.com/kscope/kscope/internal/base/lists"
-	"github.com/kscope/kscope/internal/diagnosis/audit"
 	"github.com/kscope/kscope/internal/diagnosis/check"
+	"github.com/kscope/kscope/internal/diagnosis/guarantees"
 	"github.com/kscope/kscope/internal/diagnosis/model"
 	"github.com/kscope/kscope/internal/diagnosis/signs"
 	"github.com/kscope/kscope/internal/diagnosis/words"
@@ -45,8 +45,8 @@ func findUnevenPartitions(q *check.Pass) {
 		led[p.Topic]++
 	}
 	for topic, all := range signs.TopicLogs.Of(q) {
-		written := func(l *audit.Log) int64 { return l.Partition.Written }
-		top := slices.MaxFunc(all, func(a, b *audit.Log) int { return cmp.Compare(written(a), written(b)) })
+		written := func(l *guarantees.Log) int64 { return l.Partition.Written }
+		top := slices.MaxFunc(all, func(a, b *guarantees.Log) int { return cmp.Compare(written(a), written(b)) })
 		sum := lists.Total(all, written)
 		if led[topic] < 2 || sum < signs.UnevenRecords || top.Writes.Count < unevenBatches {
 			continue // producers fill one batch after the other

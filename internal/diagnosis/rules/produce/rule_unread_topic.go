@@ -8,9 +8,9 @@ import (
 	"time"
 
 	"github.com/kscope/kscope/internal/base/lists"
-	"github.com/kscope/kscope/internal/diagnosis/audit"
 	"github.com/kscope/kscope/internal/diagnosis/check"
 	"github.com/kscope/kscope/internal/diagnosis/finding"
+	"github.com/kscope/kscope/internal/diagnosis/guarantees"
 	"github.com/kscope/kscope/internal/diagnosis/model"
 	"github.com/kscope/kscope/internal/diagnosis/signs"
 	"github.com/kscope/kscope/internal/diagnosis/words"
@@ -83,7 +83,7 @@ func findUnreadTopic(q *check.Pass) {
 		if len(signs.Uses.Of(q)[f.Topic.Name].Readings) > 0 || !isBusy(f) {
 			continue
 		}
-		idle := lists.Where(waiting, func(r *audit.Reading) bool { return isIdleDuring(q, r, f) || hasLeft(q, f, r) })
+		idle := lists.Where(waiting, func(r *guarantees.Reading) bool { return isIdleDuring(q, r, f) || hasLeft(q, f, r) })
 		if r := divertedFrom(q, f); r != nil {
 			diverted(q, f, r)
 		} else if r, cluster := readerElsewhere(q, f); r != nil {
@@ -97,14 +97,14 @@ func findUnreadTopic(q *check.Pass) {
 }
 
 // divertedFrom returns a relay whose writer has a flow in place of the first output, which consumers still wait for, or nil.
-func divertedFrom(q *check.Pass, flow *audit.Production) *audit.Relay {
+func divertedFrom(q *check.Pass, flow *guarantees.Production) *guarantees.Relay {
 	for _, r := range signs.Relays.Of(q) {
 		use := signs.Uses.Of(q)[r.Output.Name]
-		goesOn := func(f *audit.Production) bool {
+		goesOn := func(f *guarantees.Production) bool {
 			return f.Client == flow.Client && f.Last.Sub(flow.First) > signs.AtOnce
 		}
-		waits := func(o *audit.Reading) bool { return o.Fetched().Sub(flow.First) >= signs.WaitingNoticeTime }
-		isInstead := r.Only[flow.Topic] >= audit.LeastPassed && !slices.ContainsFunc(use.Productions, goesOn)
+		waits := func(o *guarantees.Reading) bool { return o.Fetched().Sub(flow.First) >= signs.WaitingNoticeTime }
+		isInstead := r.Only[flow.Topic] >= guarantees.LeastPassed && !slices.ContainsFunc(use.Productions, goesOn)
 		if isInstead && slices.Contains(r.Writers, flow.Client) && slices.ContainsFunc(use.Readings, waits) {
 			return r
 		}
@@ -112,7 +112,7 @@ func divertedFrom(q *check.Pass, flow *audit.Production) *audit.Relay {
 	return nil
 }
 
-func diverted(q *check.Pass, flow *audit.Production, r *audit.Relay) {
+func diverted(q *check.Pass, flow *guarantees.Production, r *guarantees.Relay) {
 	f := q.Report(&flow.Evidence, flow.Client, "%s of %s are missing in %s: %s writes them to %s, which nobody reads",
 		words.Count(r.Only[flow.Topic], "record"), words.Quoted(r.Input.Name), words.Quoted(r.Output.Name),
 		words.ClientName(flow.Client), words.Quoted(flow.Topic.Name))
@@ -126,7 +126,7 @@ func diverted(q *check.Pass, flow *audit.Production, r *audit.Relay) {
 }
 
 // readerElsewhere returns a consumer that waits for the topic of a flow in another cluster, with the name of that, or nil.
-func readerElsewhere(q *check.Pass, flow *audit.Production) (*audit.Reading, string) {
+func readerElsewhere(q *check.Pass, flow *guarantees.Production) (*guarantees.Reading, string) {
 	for _, other := range signs.AllClusters.Of(q) {
 		all := signs.Uses.Of(other)[flow.Topic.Name].Readings
 		if len(all) == 0 {
@@ -139,9 +139,9 @@ func readerElsewhere(q *check.Pass, flow *audit.Production) (*audit.Reading, str
 	return nil, ""
 }
 
-func compareReceived(a, b *audit.Reading) int { return a.Received.At.Compare(b.Received.At) }
+func compareReceived(a, b *guarantees.Reading) int { return a.Received.At.Compare(b.Received.At) }
 
-func inWrongCluster(q *check.Pass, flow *audit.Production, r *audit.Reading, cluster string) {
+func inWrongCluster(q *check.Pass, flow *guarantees.Production, r *guarantees.Reading, cluster string) {
 	f := q.Report(&flow.Evidence, flow.Client, "%s {writes|wrote} to %s in another cluster than %s reads",
 		words.ClientName(flow.Client), words.Quoted(flow.Topic.Name), signs.ReaderOf(r))
 	f.Subject.Topic = flow.Topic.Name
@@ -154,12 +154,12 @@ func inWrongCluster(q *check.Pass, flow *audit.Production, r *audit.Reading, clu
 }
 
 // families has a reading for each prefix that all topics of a group have, if these are several.
-var families = check.NewSign(func(q *check.Pass) map[string]*audit.Reading {
-	all := map[string]*audit.Reading{}
+var families = check.NewSign(func(q *check.Pass) map[string]*guarantees.Reading {
+	all := map[string]*guarantees.Reading{}
 	for _, g := range q.Groups() {
-		own := lists.Where(signs.GroupReadings.Of(q)[g], func(r *audit.Reading) bool { return r.Position.Known() })
-		topics := lists.GroupBy(own, func(r *audit.Reading) string { return r.Log.Topic.Name })
-		prefixes := lists.GroupBy(own, func(r *audit.Reading) string { return prefixOf(r.Log.Topic.Name) })
+		own := lists.Where(signs.GroupReadings.Of(q)[g], func(r *guarantees.Reading) bool { return r.Position.Known() })
+		topics := lists.GroupBy(own, func(r *guarantees.Reading) string { return r.Log.Topic.Name })
+		prefixes := lists.GroupBy(own, func(r *guarantees.Reading) string { return prefixOf(r.Log.Topic.Name) })
 		if len(topics) > 1 && len(prefixes) == 1 {
 			all[prefixOf(own[0].Log.Topic.Name)] = own[0]
 		}
@@ -172,7 +172,7 @@ var families = check.NewSign(func(q *check.Pass) map[string]*audit.Reading {
 func prefixOf(name string) string { return name[:strings.LastIndexAny(name, "._-")+1] }
 
 // leftOutOfFamily adds a topic that nobody reads, although a group reads the others with its prefix.
-func leftOutOfFamily(q *check.Pass, flow *audit.Production) {
+func leftOutOfFamily(q *check.Pass, flow *guarantees.Production) {
 	name := flow.Topic.Name
 	r := families.Of(q)[prefixOf(name)]
 	if r == nil || r.Client.Host == flow.Client.Host && signs.SeesAllHosts.Of(q) {
@@ -194,7 +194,7 @@ func leftOutOfFamily(q *check.Pass, flow *audit.Production) {
 }
 
 // waitingReaders returns a reading of each topic with consumers, those that have waited longest first.
-func waitingReaders(q *check.Pass) (all []*audit.Reading) {
+func waitingReaders(q *check.Pass) (all []*guarantees.Reading) {
 	hasIDs := slices.ContainsFunc(slices.Collect(maps.Keys(signs.Uses.Of(q))), model.MayBeID)
 	for name, u := range signs.Uses.Of(q) {
 		// Without Metadata, an id can stand for any name.
@@ -205,14 +205,14 @@ func waitingReaders(q *check.Pass) (all []*audit.Reading) {
 			return nil
 		}
 	}
-	slices.SortStableFunc(all, func(a, b *audit.Reading) int {
+	slices.SortStableFunc(all, func(a, b *guarantees.Reading) int {
 		return cmp.Or(a.Received.At.Compare(b.Received.At), words.ComparePlaces(signs.ReadingPlace(a), signs.ReadingPlace(b)))
 	})
 	return all[:min(len(all), mostWaiting)]
 }
 
 // isIdleDuring reports whether a consumer has fetched without getting a record while a flow went on.
-func isIdleDuring(q *check.Pass, r *audit.Reading, f *audit.Production) bool {
+func isIdleDuring(q *check.Pass, r *guarantees.Reading, f *guarantees.Production) bool {
 	since := slices.MaxFunc([]time.Time{r.Received.At, f.First, signs.Uses.Of(q)[signs.ReadingPlace(r).Topic].LastWrite()},
 		time.Time.Compare)
 	return r.Fetched().Sub(since) >= unreadTime && f.Last.Sub(since) >= unreadTime
@@ -220,8 +220,8 @@ func isIdleDuring(q *check.Pass, r *audit.Reading, f *audit.Production) bool {
 
 // hasLeft reports whether the client of a flow has moved to it from the topic of a consumer that goes on. Other
 // instances of the client can have stayed.
-func hasLeft(q *check.Pass, flow *audit.Production, r *audit.Reading) bool {
-	isFormer := func(f *audit.Production) bool {
+func hasLeft(q *check.Pass, flow *guarantees.Production, r *guarantees.Reading) bool {
+	isFormer := func(f *guarantees.Production) bool {
 		isSame := f.Client.ID == flow.Client.ID && f.Client.Host == flow.Client.Host // each cluster has its own clients
 		return isSame && signs.HasEnded(q, f) && !f.Last.After(flow.First)
 	}
@@ -229,7 +229,7 @@ func hasLeft(q *check.Pass, flow *audit.Production, r *audit.Reading) bool {
 		slices.ContainsFunc(signs.Uses.Of(q)[signs.ReadingPlace(r).Topic].Productions, isFormer)
 }
 
-func misdirected(q *check.Pass, flow *audit.Production, idle []*audit.Reading) {
+func misdirected(q *check.Pass, flow *guarantees.Production, idle []*guarantees.Reading) {
 	name, r, isRelated, why := flow.Topic.Name, idle[0], false, "A consumer elsewhere may read the records"
 	for _, other := range idle {
 		topic := signs.ReadingPlace(other).Topic
@@ -260,10 +260,10 @@ func misdirected(q *check.Pass, flow *audit.Production, idle []*audit.Reading) {
 
 // busyTopics is the number of topics that a client keeps writing to.
 var busyTopics = check.NewSign(func(q *check.Pass) int {
-	return len(lists.GroupBy(lists.Where(signs.Productions.Of(q), isBusy), func(f *audit.Production) string { return f.Topic.Name }))
+	return len(lists.GroupBy(lists.Where(signs.Productions.Of(q), isBusy), func(f *guarantees.Production) string { return f.Topic.Name }))
 })
 
-func isBusy(f *audit.Production) bool {
+func isBusy(f *guarantees.Production) bool {
 	return f.Count >= unreadBatches && f.Span() >= unreadTime && !strings.HasPrefix(f.Topic.Name, "__")
 }
 

@@ -4,8 +4,8 @@ import (
 	"slices"
 
 	"github.com/kscope/kscope/internal/base/lists"
-	"github.com/kscope/kscope/internal/diagnosis/audit"
 	"github.com/kscope/kscope/internal/diagnosis/check"
+	"github.com/kscope/kscope/internal/diagnosis/guarantees"
 	"github.com/kscope/kscope/internal/diagnosis/signs"
 	"github.com/kscope/kscope/internal/diagnosis/words"
 	"github.com/kscope/kscope/internal/text/prose"
@@ -16,7 +16,7 @@ func acknowledgedWere(n int64) string {
 }
 
 // ByTopic returns the damage of a relay, together for each topic.
-func byTopic(damages audit.Damages) [][]signs.Damaged {
+func byTopic(damages guarantees.Damages) [][]signs.Damaged {
 	var all []signs.Damaged
 	for l, d := range damages {
 		all = append(all, signs.Damaged{Damage: *d, Log: l, Reading: nil})
@@ -26,7 +26,7 @@ func byTopic(damages audit.Damages) [][]signs.Damaged {
 }
 
 // ofRelay adds a finding about damage in the input or the output of a relay.
-func ofRelay(q *check.Pass, r *audit.Relay, all []signs.Damaged, format string, args ...any) *check.Draft {
+func ofRelay(q *check.Pass, r *guarantees.Relay, all []signs.Damaged, format string, args ...any) *check.Draft {
 	f := signs.Damage(q, all, format, args...).In(r.Group)
 	f.Relay = r
 	if q.Book.RelaysSampled {

@@ -3,8 +3,8 @@ package records
 import (
 	"slices"
 
-	"github.com/kscope/kscope/internal/diagnosis/audit"
 	"github.com/kscope/kscope/internal/diagnosis/check"
+	"github.com/kscope/kscope/internal/diagnosis/guarantees"
 	"github.com/kscope/kscope/internal/diagnosis/model"
 	"github.com/kscope/kscope/internal/diagnosis/signs"
 	"github.com/kscope/kscope/internal/diagnosis/words"
@@ -60,7 +60,7 @@ var (
 
 // jump explains a reason for skipping or repeating records.
 type jump struct {
-	reason  audit.Reason
+	reason  guarantees.Reason
 	variant *check.Case
 	chosen  bool // a program or a user has asked for it
 	explain string
@@ -68,25 +68,25 @@ type jump struct {
 
 func jumps() []jump {
 	return []jump{
-		{audit.Deleted, caseOutOfRange, false, "Retention or DeleteRecords had deleted them before the consumer asked for them"},
-		{audit.Truncated, caseTruncated, false, "The log was truncated, and other records got offsets that the consumer had passed"},
-		{audit.Replaced, caseRecreated, false, "The topic was created again, and the consumer kept its position in the old one"},
-		{audit.OutOfRange, caseOutOfRange, false, "The consumer reset its position after OFFSET_OUT_OF_RANGE (auto.offset.reset)"},
-		{audit.CommitLost, caseNoCommit, false, "The group had no committed offset, " +
+		{guarantees.Deleted, caseOutOfRange, false, "Retention or DeleteRecords had deleted them before the consumer asked for them"},
+		{guarantees.Truncated, caseTruncated, false, "The log was truncated, and other records got offsets that the consumer had passed"},
+		{guarantees.Replaced, caseRecreated, false, "The topic was created again, and the consumer kept its position in the old one"},
+		{guarantees.OutOfRange, caseOutOfRange, false, "The consumer reset its position after OFFSET_OUT_OF_RANGE (auto.offset.reset)"},
+		{guarantees.CommitLost, caseNoCommit, false, "The group had no committed offset, " +
 			"so the consumer reset its position (auto.offset.reset)"},
-		{audit.OwnCommit, caseOwnCommit, false, "A member had committed that offset, and the consumer resumed there"},
-		{audit.SetByTool, caseSetByTool, true, "The offsets of the group were reset from outside"},
-		{audit.ToEnd, caseSeek, true, "The consumer looked up the latest offset, and sought to the end"},
-		{audit.ToStart, caseSeek, true, "The consumer looked up the earliest offset, and sought to the beginning"},
-		{audit.Sought, caseSeek, true, "The consumer changed its position with a seek"},
+		{guarantees.OwnCommit, caseOwnCommit, false, "A member had committed that offset, and the consumer resumed there"},
+		{guarantees.SetByTool, caseSetByTool, true, "The offsets of the group were reset from outside"},
+		{guarantees.ToEnd, caseSeek, true, "The consumer looked up the latest offset, and sought to the end"},
+		{guarantees.ToStart, caseSeek, true, "The consumer looked up the earliest offset, and sought to the beginning"},
+		{guarantees.Sought, caseSeek, true, "The consumer changed its position with a seek"},
 	}
 }
 
 // explainJumps adds the reasons of a reading's jumps, and takes the cause from the first one.
-func explainJumps(f *check.Draft, why []jump, r *audit.Reading, records func(jump) int64) {
+func explainJumps(f *check.Draft, why []jump, r *guarantees.Reading, records func(jump) int64) {
 	f.Is(why[0].variant)
 	f.Certain = len(why) == 1 && !f.Holds(caseOutOfRange) // offset-reset has that step
-	if reason := why[0].reason; reason == audit.SetByTool || reason == audit.CommitLost && r.Commits.All > 0 {
+	if reason := why[0].reason; reason == guarantees.SetByTool || reason == guarantees.CommitLost && r.Commits.All > 0 {
 		f.Is(caseImposed)
 	}
 	for _, j := range why {
@@ -95,7 +95,7 @@ func explainJumps(f *check.Draft, why []jump, r *audit.Reading, records func(jum
 		} else {
 			f.Say("%s", j.explain)
 		}
-		if c := &r.Commits; j.reason == audit.SetByTool && c.Setter != nil {
+		if c := &r.Commits; j.reason == guarantees.SetByTool && c.Setter != nil {
 			f.Say("%s committed offset %d of %s %s, without being a member",
 				words.Capital(words.ClientName(c.Setter)), c.Set.V, signs.ReadingPlace(r), words.Moment(c.Set.Seen))
 		}

@@ -73,10 +73,10 @@ func (m move) report(q *check.Pass, offsets func(signs.Jump) []episode.Range, fo
 	default:
 		f.Say("The offset moved %s", m.text())
 	}
-	if m[0].IsSet() {
+	if m[0].IsMove() {
 		f.Is(caseSetByTool)
 	}
-	if m[0].IsSet() && !m.isInDoubt() {
+	if m[0].IsMove() && !m.isInDoubt() {
 		f.Say("The group had no members at %s, so its offsets were set from outside", words.Clock(f.First))
 	}
 	return f

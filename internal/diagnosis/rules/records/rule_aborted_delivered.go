@@ -4,9 +4,9 @@ import (
 	"strings"
 
 	"github.com/kscope/kscope/internal/base/lists"
-	"github.com/kscope/kscope/internal/diagnosis/audit"
 	"github.com/kscope/kscope/internal/diagnosis/check"
 	"github.com/kscope/kscope/internal/diagnosis/finding"
+	"github.com/kscope/kscope/internal/diagnosis/guarantees"
 	"github.com/kscope/kscope/internal/diagnosis/signs"
 	"github.com/kscope/kscope/internal/diagnosis/words"
 )
@@ -30,7 +30,7 @@ var caseNoGroup = &check.Case{
 
 func findAbortedDelivered(q *check.Pass) {
 	for _, same := range signs.Readings.Of(q) {
-		all := signs.DamagedReadings(same, func(r *audit.Reading) audit.Damage { return r.Aborted })
+		all := signs.DamagedReadings(same, func(r *guarantees.Reading) guarantees.Damage { return r.Aborted })
 		if len(all) == 0 || strings.HasPrefix(all[0].Place().Topic, "__") {
 			continue // readers of internal topics apply the markers themselves
 		}

@@ -5,8 +5,8 @@ import (
 	"time"
 
 	"github.com/kscope/kscope/internal/base/lists"
-	"github.com/kscope/kscope/internal/diagnosis/audit"
 	"github.com/kscope/kscope/internal/diagnosis/check"
+	"github.com/kscope/kscope/internal/diagnosis/guarantees"
 	"github.com/kscope/kscope/internal/diagnosis/model"
 	"github.com/kscope/kscope/internal/diagnosis/signs"
 	"github.com/kscope/kscope/internal/diagnosis/words"
@@ -49,7 +49,7 @@ func findCommitAhead(q *check.Pass) {
 		overtakenCommits(q)
 		return
 	}
-	isAhead := func(r *audit.Reading) bool {
+	isAhead := func(r *guarantees.Reading) bool {
 		v := &r.Commits.Ahead
 		during := model.Period{From: r.Commits.Fetched, To: v.Last}
 		isSeen := r.IsComplete(during) && !q.Book.HasHoles(r.Commits.AheadBy, during)
@@ -60,22 +60,22 @@ func findCommitAhead(q *check.Pass) {
 		if len(all) == 0 {
 			continue
 		}
-		v := check.Merged(all, func(r *audit.Reading) *model.Evidence { return &r.Commits.Ahead })
+		v := check.Merged(all, func(r *guarantees.Reading) *model.Evidence { return &r.Commits.Ahead })
 		list := lists.Map(all, signs.ReadingPlace)
-		excess := slices.Max(lists.Map(all, func(r *audit.Reading) int64 { return r.Commits.Excess }))
+		excess := slices.Max(lists.Map(all, func(r *guarantees.Reading) int64 { return r.Commits.Excess }))
 		f := q.Report(v, all[0].Commits.AheadBy, "%s {commits|committed} offsets of %s that it {has|had} not received",
 			signs.ReaderOf(all[0]), words.FewPlaces(list))
 		f.In(all[0].Group).Among(list)
 		f.Say("Its commit was ahead %s, by up to %s. After a restart or a rebalance, the group resumes there",
 			words.HowOften(v), words.Count(excess, "offset"))
-		lacksCommit := func(r *audit.Reading) bool {
+		lacksCommit := func(r *guarantees.Reading) bool {
 			return r.Delivered > 0 && r.Commits.All == 0 && r.Client == f.Client
 		}
 		if others := lists.Where(same, lacksCommit); others != nil {
 			f.Say("It did not commit %s, so it seems to commit offsets for the wrong partition",
 				words.FewPlaces(lists.Map(others, signs.ReadingPlace)))
 		}
-		isBeyond := func(r *audit.Reading) bool { return r.Commits.Offset.V > r.Log.Partition.End.V }
+		isBeyond := func(r *guarantees.Reading) bool { return r.Commits.Offset.V > r.Log.Partition.End.V }
 		if slices.ContainsFunc(all, isBeyond) {
 			f.Say("The committed offset is beyond the end of the log")
 		} else if v.Count < aheadCommits {

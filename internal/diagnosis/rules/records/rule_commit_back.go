@@ -5,9 +5,9 @@ import (
 	"time"
 
 	"github.com/kscope/kscope/internal/base/lists"
-	"github.com/kscope/kscope/internal/diagnosis/audit"
 	"github.com/kscope/kscope/internal/diagnosis/check"
 	"github.com/kscope/kscope/internal/diagnosis/episode"
+	"github.com/kscope/kscope/internal/diagnosis/guarantees"
 	"github.com/kscope/kscope/internal/diagnosis/model"
 	"github.com/kscope/kscope/internal/diagnosis/signs"
 	"github.com/kscope/kscope/internal/diagnosis/words"
@@ -54,11 +54,11 @@ var (
 func findCommitBack(q *check.Pass) {
 	reportedBack(q)
 	for _, same := range signs.Readings.Of(q) {
-		all := lists.Where(same, func(r *audit.Reading) bool { return r.Commits.Back.Count > 0 })
+		all := lists.Where(same, func(r *guarantees.Reading) bool { return r.Commits.Back.Count > 0 })
 		if len(all) == 0 {
 			continue
 		}
-		v := check.Merged(all, func(r *audit.Reading) *model.Evidence { return &r.Commits.Back })
+		v := check.Merged(all, func(r *guarantees.Reading) *model.Evidence { return &r.Commits.Back })
 		list := lists.Map(all, signs.ReadingPlace)
 		f := q.Report(v, all[0].Client, "the committed offset of %s {goes|went} back in %s",
 			signs.ReaderOf(all[0]), words.FewPlaces(list)).In(all[0].Group).Among(list)
@@ -81,7 +81,7 @@ const handoverTime = 10 * time.Second
 func reportedBack(q *check.Pass) {
 	isBack := func(j signs.Jump) bool {
 		e := j.Last()
-		isInHandover := !j.IsSet() && !e.Changed.IsZero() && e.End.Sub(e.Changed) <= handoverTime
+		isInHandover := !j.IsMove() && !e.Changed.IsZero() && e.End.Sub(e.Changed) <= handoverTime
 		return j.To < j.From && !(isInHandover && j.From-j.To < signs.ManyReread)
 	}
 	for _, m := range signs.Jumps(q, isBack) {
@@ -105,7 +105,7 @@ func addRewind(q *check.Pass, m move) {
 
 	areLate := !slices.ContainsFunc(m, func(j signs.Jump) bool { return !j.Last().Next.IsLate })
 	switch {
-	case m[0].IsSet():
+	case m[0].IsMove():
 		sayRepeated(q, f, m)
 	case most >= rivalCommits && lacksMembers(u.Group):
 		f.Is(caseRivals)

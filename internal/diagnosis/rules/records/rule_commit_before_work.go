@@ -4,8 +4,8 @@ import (
 	"slices"
 
 	"github.com/kscope/kscope/internal/base/lists"
-	"github.com/kscope/kscope/internal/diagnosis/audit"
 	"github.com/kscope/kscope/internal/diagnosis/check"
+	"github.com/kscope/kscope/internal/diagnosis/guarantees"
 	"github.com/kscope/kscope/internal/diagnosis/signs"
 	"github.com/kscope/kscope/internal/diagnosis/words"
 )
@@ -24,13 +24,13 @@ var CommitBeforeWork = &check.Rule{
 func findCommitBeforeWork(q *check.Pass) {
 	for g, all := range signs.GroupReadings.Of(q) {
 		dead := lists.Where(g.Former, signs.Died)
-		if len(dead) == 0 || slices.ContainsFunc(signs.Dropping.Of(q), func(r *audit.Relay) bool { return r.Group == g }) {
+		if len(dead) == 0 || slices.ContainsFunc(signs.Dropping.Of(q), func(r *guarantees.Relay) bool { return r.Group == g }) {
 			continue // records-dropped needs no guess
 		}
 		m := dead[len(dead)-1]
 		output := signs.ClientFlows.Of(q)[m.Client]
-		committed := lists.Total(all, (*audit.Reading).Committed)
-		written := lists.Total(output, func(f *audit.Production) int64 { return f.Records })
+		committed := lists.Total(all, (*guarantees.Reading).Committed)
+		written := lists.Total(output, func(f *guarantees.Production) int64 { return f.Records })
 		if len(output) == 0 || committed <= written {
 			continue
 		}

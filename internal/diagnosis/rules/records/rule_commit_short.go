@@ -5,9 +5,9 @@ import (
 	"time"
 
 	"github.com/kscope/kscope/internal/base/lists"
-	"github.com/kscope/kscope/internal/diagnosis/audit"
 	"github.com/kscope/kscope/internal/diagnosis/check"
 	"github.com/kscope/kscope/internal/diagnosis/finding"
+	"github.com/kscope/kscope/internal/diagnosis/guarantees"
 	"github.com/kscope/kscope/internal/diagnosis/model"
 	"github.com/kscope/kscope/internal/diagnosis/signs"
 	"github.com/kscope/kscope/internal/diagnosis/words"
@@ -50,27 +50,27 @@ const shortEffect = "After each restart or rebalance, it reads the last record o
 func findCommitShort(q *check.Pass) {
 	restsBeforeEnds(q)
 	for _, all := range signs.Readings.Of(q) {
-		v := check.Merged(all, func(r *audit.Reading) *model.Evidence { return &r.Commits.Short })
-		commits := lists.Total(all, func(r *audit.Reading) int64 { return r.Commits.All })
+		v := check.Merged(all, func(r *guarantees.Reading) *model.Evidence { return &r.Commits.Short })
+		commits := lists.Total(all, func(r *guarantees.Reading) int64 { return r.Commits.All })
 		if commits < shortCommits || !shortShare.Reached(v.Count, commits) {
 			continue
 		}
-		if slices.ContainsFunc(all, func(r *audit.Reading) bool { return r.Commits.Level > 0 }) {
+		if slices.ContainsFunc(all, func(r *guarantees.Reading) bool { return r.Commits.Level > 0 }) {
 			continue // it can commit everything
 		}
-		if !slices.ContainsFunc(all, func(r *audit.Reading) bool {
+		if !slices.ContainsFunc(all, func(r *guarantees.Reading) bool {
 			return r.RestedUntil(q.Now) >= shortRest || r.Commits.Resumed
 		}) {
 			continue // it may always be processing the last record
 		}
-		isOneByOne := lists.Total(all, func(r *audit.Reading) int64 { return r.Delivered }) < 2*commits
+		isOneByOne := lists.Total(all, func(r *guarantees.Reading) int64 { return r.Delivered }) < 2*commits
 		if isOneByOne && commits-v.Count > int64(len(all)) {
 			continue // it falls further behind at times, so it can be working on the record at its commit
 		}
-		if slices.ContainsFunc(all, func(r *audit.Reading) bool { return !r.IsComplete(signs.PeriodOf(v)) }) {
+		if slices.ContainsFunc(all, func(r *guarantees.Reading) bool { return !r.IsComplete(signs.PeriodOf(v)) }) {
 			continue // the capture can lack the records or the commits that would show that
 		}
-		all = lists.Where(all, func(r *audit.Reading) bool { return r.Commits.Short.Count > 0 })
+		all = lists.Where(all, func(r *guarantees.Reading) bool { return r.Commits.Short.Count > 0 })
 		list := lists.Map(all, signs.ReadingPlace)
 		f := q.Report(v, all[0].Client, "%s {commits|committed} offsets of %s that {are|were} one too low",
 			signs.ReaderOf(all[0]), words.FewPlaces(list)).In(all[0].Group).Among(list)

@@ -5,9 +5,9 @@ import (
 	"time"
 
 	"github.com/kscope/kscope/internal/base/lists"
-	"github.com/kscope/kscope/internal/diagnosis/audit"
 	"github.com/kscope/kscope/internal/diagnosis/check"
 	"github.com/kscope/kscope/internal/diagnosis/finding"
+	"github.com/kscope/kscope/internal/diagnosis/guarantees"
 	"github.com/kscope/kscope/internal/diagnosis/model"
 	"github.com/kscope/kscope/internal/diagnosis/signs"
 	"github.com/kscope/kscope/internal/diagnosis/words"
@@ -75,16 +75,16 @@ func findRecordsAborted(q *check.Pass) {
 	skipsInput(q)
 	endsWithoutCommit(q)
 	leavesOpen(q)
-	for _, all := range signs.DamagedLogs(q, func(l *audit.Log) audit.Damage { return l.Forced }) {
+	for _, all := range signs.DamagedLogs(q, func(l *guarantees.Log) guarantees.Damage { return l.Forced }) {
 		f := signs.Damage(q, all, "%s lost in %s: aborted by %s",
 			words.RecordsWere(lists.Total(all, signs.Damaged.Size)), signs.DamagedPlaces(all), words.ClientName(all[0].Client))
 		f.Say("It sent WriteTxnMarkers while their transaction was in use. The producer then committed it without an error")
 		f.Is(caseForced)
-		if d := all[0]; d.Offsets[0].From > 0 && !d.Log.HasSeen(audit.Range{To: d.Offsets[0].From}) {
+		if d := all[0]; d.Offsets[0].From > 0 && !d.Log.HasSeen(guarantees.Range{To: d.Offsets[0].From}) {
 			f.Say("These are the first records of that partition in the traffic, so earlier ones of the transaction can be lost too")
 		}
 	}
-	for _, all := range signs.DamagedLogs(q, func(l *audit.Log) audit.Damage { return l.Failed }) {
+	for _, all := range signs.DamagedLogs(q, func(l *guarantees.Log) guarantees.Damage { return l.Failed }) {
 		f := signs.Damage(q, all, "%s aborted in %s",
 			acknowledgedWere(lists.Total(all, signs.Damaged.Size)), signs.DamagedPlaces(all))
 		f.Say("%s could not commit their transaction", words.Capital(words.ClientName(all[0].Client)))
@@ -104,7 +104,7 @@ func findRecordsAborted(q *check.Pass) {
 
 // skipsInput adds the aborted records of the processors that go on with their next input.
 func skipsInput(q *check.Pass) {
-	for _, all := range signs.DamagedLogs(q, func(l *audit.Log) audit.Damage { return l.Dropped }) {
+	for _, all := range signs.DamagedLogs(q, func(l *guarantees.Log) guarantees.Damage { return l.Dropped }) {
 		f := signs.Damage(q, all, "%s lost in %s: aborted, and their input was not read again",
 			words.RecordsWere(lists.Total(all, signs.Damaged.Size)), signs.DamagedPlaces(all))
 		f.Say("%s aborted their transaction, and then committed later offsets of its input",
@@ -115,7 +115,7 @@ func skipsInput(q *check.Pass) {
 
 // endsWithoutCommit adds the records that the next start of their producer has aborted.
 func endsWithoutCommit(q *check.Pass) {
-	for _, all := range signs.DamagedLogs(q, (*audit.Log).Orphaned) {
+	for _, all := range signs.DamagedLogs(q, (*guarantees.Log).Orphaned) {
 		c := all[0].Client
 		if signs.Roles.Of(q).Client(c).Known() {
 			continue // frameworks read their input again
@@ -133,7 +133,7 @@ func endsWithoutCommit(q *check.Pass) {
 // leavesOpen adds the records of the transactions that are still open after the end of their producers.
 func leavesOpen(q *check.Pass) {
 	open, roles := q.Book.Uncommitted(), signs.Roles.Of(q)
-	for _, all := range signs.DamagedLogs(q, func(l *audit.Log) audit.Damage { return open[l] }) {
+	for _, all := range signs.DamagedLogs(q, func(l *guarantees.Log) guarantees.Damage { return open[l] }) {
 		c := all[0].Client
 		f := signs.Damage(q, all, "%s never committed in %s: %s ended inside its transaction",
 			acknowledgedWere(lists.Total(all, signs.Damaged.Size)), signs.DamagedPlaces(all), words.ClientName(c))

@@ -2,9 +2,9 @@ package records
 
 import (
 	"github.com/kscope/kscope/internal/base/lists"
-	"github.com/kscope/kscope/internal/diagnosis/audit"
 	"github.com/kscope/kscope/internal/diagnosis/check"
 	"github.com/kscope/kscope/internal/diagnosis/finding"
+	"github.com/kscope/kscope/internal/diagnosis/guarantees"
 	"github.com/kscope/kscope/internal/diagnosis/model"
 	"github.com/kscope/kscope/internal/diagnosis/signs"
 	"github.com/kscope/kscope/internal/diagnosis/words"
@@ -34,7 +34,7 @@ var (
 )
 
 func findRecordsCorrupt(q *check.Pass) {
-	delivered := signs.DamagedLogs(q, func(l *audit.Log) audit.Damage { return l.Corrupt })
+	delivered := signs.DamagedLogs(q, func(l *guarantees.Log) guarantees.Damage { return l.Corrupt })
 	for _, all := range append(delivered, corruptBacklogs(q)...) {
 		f := signs.Damage(q, all, "%s corrupt in %s",
 			words.RecordsWere(lists.Total(all, signs.Damaged.Size)), signs.DamagedPlaces(all))
@@ -46,7 +46,7 @@ func findRecordsCorrupt(q *check.Pass) {
 		f.Is(caseChecksum)
 		f.Commands = nil // kscope records leaves out such a batch
 	}
-	for _, all := range signs.DamagedLogs(q, func(l *audit.Log) audit.Damage { return l.Misplaced }) {
+	for _, all := range signs.DamagedLogs(q, func(l *guarantees.Log) guarantees.Damage { return l.Misplaced }) {
 		f := signs.Damage(q, all, "a batch with a wrong offset makes %s skip %s of %s", words.ClientName(all[0].Client),
 			words.Count(lists.Total(all, signs.Damaged.Size), "record"), signs.DamagedPlaces(all))
 		f.Is(caseMisplaced)

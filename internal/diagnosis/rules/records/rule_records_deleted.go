@@ -5,10 +5,10 @@ import (
 	"strings"
 
 	"github.com/kscope/kscope/internal/base/lists"
-	"github.com/kscope/kscope/internal/diagnosis/audit"
 	"github.com/kscope/kscope/internal/diagnosis/check"
 	"github.com/kscope/kscope/internal/diagnosis/finding"
 	"github.com/kscope/kscope/internal/diagnosis/flow"
+	"github.com/kscope/kscope/internal/diagnosis/guarantees"
 	"github.com/kscope/kscope/internal/diagnosis/model"
 	"github.com/kscope/kscope/internal/diagnosis/signs"
 	"github.com/kscope/kscope/internal/diagnosis/words"
@@ -29,7 +29,7 @@ var RecordsDeleted = &check.Rule{
 		"or past a record that doctor has seen. If the group was away, the finding stays after its return. A "+
 		"history shows a commit that passes deleted offsets after an absence, such as one that exceeds the retention, or "+
 		"far faster than the group reads.",
-		audit.Fresh, flow.Markers),
+		guarantees.Fresh, flow.Markers),
 	Cases: []*check.Case{caseUnwanted, caseCompaction, caseUsualCompaction},
 	Find:  findRecordsDeleted,
 }
@@ -56,11 +56,11 @@ func findRecordsDeleted(q *check.Pass) {
 		return
 	}
 	compactedUnread(q)
-	deleted := func(l *audit.Log) audit.Damage {
+	deleted := func(l *guarantees.Log) guarantees.Damage {
 		// Kafka Streams deletes what it has processed, and records-skipped counts what a group has passed.
-		hasSkipped := func(r *audit.Reading) bool { return r.Skipped()[audit.Deleted].Records > 0 }
+		hasSkipped := func(r *guarantees.Reading) bool { return r.Skipped()[guarantees.Deleted].Records > 0 }
 		if strings.HasSuffix(l.Partition.Topic, "-repartition") || slices.ContainsFunc(l.Readings(), hasSkipped) {
-			return audit.Damage{}
+			return guarantees.Damage{}
 		}
 		return l.Deleted
 	}
@@ -80,7 +80,7 @@ func findRecordsDeleted(q *check.Pass) {
 // compactedUnread adds the records that compaction has removed before a group got to them.
 func compactedUnread(q *check.Pass) {
 	for _, same := range signs.Readings.Of(q) {
-		all := signs.DamagedReadings(same, func(r *audit.Reading) audit.Damage { return r.Compacted })
+		all := signs.DamagedReadings(same, func(r *guarantees.Reading) guarantees.Damage { return r.Compacted })
 		all = lists.Where(all, func(d signs.Damaged) bool {
 			isFollowing := d.Reading.Group != nil || d.Reading.WasPrompt // a capture at one broker can lack the group
 			return isFollowing && !loadsTable(d.Reading)
@@ -96,7 +96,7 @@ func compactedUnread(q *check.Pass) {
 		i := slices.IndexFunc(q.Shifts, func(s model.Shift) bool {
 			return strings.HasPrefix(s.To, f.Subject.Topic+", ") && strings.Contains(s.To, "cleanup.policy=")
 		})
-		if n := lists.Total(same, (*audit.Reading).MissedDeletions); n > 0 {
+		if n := lists.Total(same, (*guarantees.Reading).MissedDeletions); n > 0 {
 			f.Say("Among them, the traffic shows %s with no later record for the key, so the consumer keeps data that was deleted",
 				words.Count(n, "tombstone"))
 		} else if i < 0 {
@@ -110,7 +110,7 @@ func compactedUnread(q *check.Pass) {
 }
 
 // loadsTable reports whether a new group reads what another group of its client has got before.
-func loadsTable(r *audit.Reading) bool { return signs.FormerReading(r) != nil }
+func loadsTable(r *guarantees.Reading) bool { return signs.FormerReading(r) != nil }
 
 // commitsBeforeStart adds the groups whose committed offsets the start of the log has passed.
 func commitsBeforeStart(q *check.Pass) {
@@ -128,7 +128,7 @@ func commitsBeforeStart(q *check.Pass) {
 }
 
 // isBehindStart reports whether a group has not reached the records that are left.
-func isBehindStart(r *audit.Reading) bool {
+func isBehindStart(r *guarantees.Reading) bool {
 	c := r.Commits.Offset
 	return c.Known() && c.V >= 0 && c.V < r.Log.Partition.Start.V
 }

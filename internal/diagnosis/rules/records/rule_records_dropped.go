@@ -4,9 +4,9 @@ import (
 	"slices"
 
 	"github.com/kscope/kscope/internal/base/lists"
-	"github.com/kscope/kscope/internal/diagnosis/audit"
 	"github.com/kscope/kscope/internal/diagnosis/check"
 	"github.com/kscope/kscope/internal/diagnosis/finding"
+	"github.com/kscope/kscope/internal/diagnosis/guarantees"
 	"github.com/kscope/kscope/internal/diagnosis/model"
 	"github.com/kscope/kscope/internal/diagnosis/signs"
 	"github.com/kscope/kscope/internal/diagnosis/words"
@@ -25,7 +25,7 @@ var RecordsDropped = &check.Rule{
 		"and are missing after %v and twice their longest delay. On the host of the source of its input, consumer "+
 		"and producer must have the same client id. Or a share group gives up records, because it rejects them or they "+
 		"reach its delivery limit. Rejections are a notice below %v in a row.",
-		audit.LeastPassed, audit.LeastDropped, audit.OutputDue, signs.ManyRejected),
+		guarantees.LeastPassed, guarantees.LeastDropped, guarantees.OutputDue, signs.ManyRejected),
 	Cases: []*check.Case{caseFewRejected, caseDeliveryLimit, caseForwarded, caseAtAnEnd, caseOutputAborted, caseByContent, caseLately},
 	Find:  findRecordsDropped,
 }
@@ -67,10 +67,10 @@ func rejected(q *check.Pass) {
 
 func findRecordsDropped(q *check.Pass) {
 	rejected(q)
-	lostInQueues(q)
+	lostInShares(q)
 	for _, r := range signs.Dropping.Of(q) {
-		isCounted := func(l *audit.Log) bool { return l.Dropped.Records+l.Failed.Records > 0 }
-		if r.Drop == audit.Aborted && slices.ContainsFunc(signs.TopicLogs.Of(q)[r.Output.Name], isCounted) {
+		isCounted := func(l *guarantees.Log) bool { return l.Dropped.Records+l.Failed.Records > 0 }
+		if r.Drop == guarantees.Aborted && slices.ContainsFunc(signs.TopicLogs.Of(q)[r.Output.Name], isCounted) {
 			continue // by records-aborted
 		}
 		all := slices.Concat(byTopic(r.Dropped)...)
@@ -84,25 +84,25 @@ func findRecordsDropped(q *check.Pass) {
 			f.Note("The traffic does not show whether it will pass on %s", words.Count(r.Open, "more committed record"))
 		}
 		switch r.Drop {
-		case audit.Onward:
+		case guarantees.Onward:
 			f.Say("Their output stopped at %s, while it went on reading", words.Clock(f.First))
-		case audit.ForAWhile:
+		case guarantees.ForAWhile:
 			f.Say("It received them from %s to %s, and later ones have an output again",
 				words.Clock(f.First), words.Clock(f.Last))
-		case audit.Wholly:
+		case guarantees.Wholly:
 			f.Say("Whole partitions have no output, so look at the member that has them, " +
 				"and at how it chooses the partition to write to")
-		case audit.AtAnEnd:
+		case guarantees.AtAnEnd:
 			f.Is(caseAtAnEnd)
 			f.Say("They are the last ones that a consumer got before it ended, jumped or lost the partition, " +
 				"so it commits before its work")
-		case audit.Aborted:
+		case guarantees.Aborted:
 			f.Is(caseOutputAborted)
 			f.Say("Their outputs were in aborted transactions, and were not written again")
-		case audit.ByContent:
+		case guarantees.ByContent:
 			f.Is(caseByContent)
 			f.Say("A word in their keys or values distinguishes them from all others, so this can be a filter")
-		case audit.Lately:
+		case guarantees.Lately:
 			f.Is(caseLately)
 			f.Say("Up to %s, each record had an output. A filter can have met other records since", words.Clock(f.First))
 		}

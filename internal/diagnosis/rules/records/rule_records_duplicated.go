@@ -2,9 +2,9 @@ package records
 
 import (
 	"github.com/kscope/kscope/internal/base/lists"
-	"github.com/kscope/kscope/internal/diagnosis/audit"
 	"github.com/kscope/kscope/internal/diagnosis/check"
 	"github.com/kscope/kscope/internal/diagnosis/finding"
+	"github.com/kscope/kscope/internal/diagnosis/guarantees"
 	"github.com/kscope/kscope/internal/diagnosis/signs"
 	"github.com/kscope/kscope/internal/diagnosis/words"
 	"github.com/kscope/kscope/internal/traffic"
@@ -46,10 +46,10 @@ var (
 
 func findRecordsDuplicated(q *check.Pass) {
 	copiesInTails(q)
-	rivals := lists.Where(signs.Relays.Of(q), func(r *audit.Relay) bool {
+	rivals := lists.Where(signs.Relays.Of(q), func(r *guarantees.Relay) bool {
 		return len(r.Repeated) > 0 && r.Former != r.Reader
 	})
-	for _, all := range signs.DamagedLogs(q, func(l *audit.Log) audit.Damage { return l.DuplicatedOutside(rivals) }) {
+	for _, all := range signs.DamagedLogs(q, func(l *guarantees.Log) guarantees.Damage { return l.DuplicatedOutside(rivals) }) {
 		if len(q.TopicNamed(all[0].Place().Topic).Jobs) > 0 {
 			continue // workers of Connect can write the same status twice, and only the last one counts
 		}
@@ -62,7 +62,7 @@ func findRecordsDuplicated(q *check.Pass) {
 }
 
 // explainCopy adds what the batches of the first duplicate in a log and of its original show.
-func explainCopy(f *check.Draft, l *audit.Log) {
+func explainCopy(f *check.Draft, l *guarantees.Log) {
 	if len(l.Copies) == 0 {
 		return
 	}

@@ -5,9 +5,9 @@ import (
 	"slices"
 
 	"github.com/kscope/kscope/internal/base/lists"
-	"github.com/kscope/kscope/internal/diagnosis/audit"
 	"github.com/kscope/kscope/internal/diagnosis/check"
 	"github.com/kscope/kscope/internal/diagnosis/finding"
+	"github.com/kscope/kscope/internal/diagnosis/guarantees"
 	"github.com/kscope/kscope/internal/diagnosis/model"
 	"github.com/kscope/kscope/internal/diagnosis/signs"
 	"github.com/kscope/kscope/internal/diagnosis/words"
@@ -34,7 +34,7 @@ var RecordsLoop = &check.Rule{
 		"comes back to it, directly or through one other client, and its records get larger in %v of at least %v "+
 		"parts of its time, and by half in all. In a topic with a group, doctor sees that growth, or %v records "+
 		"that begin to recur among unique ones.",
-		loopContents, audit.LeastHops, foreignContents, swellingShare, swellingParts, echoContents),
+		loopContents, guarantees.LeastHops, foreignContents, swellingShare, swellingParts, echoContents),
 	Cases: []*check.Case{signs.CaseSampled},
 	Find:  findRecordsLoop,
 }
@@ -74,19 +74,19 @@ func keepRising(sizes []float64) bool {
 }
 
 // comesBack reports whether the client of a flow receives its topic, or one that a reader of that writes.
-func comesBack(q *check.Pass, flow *audit.Production) bool {
-	readers := func(f *audit.Production) []*audit.Reading {
-		return lists.Where(signs.Uses.Of(q)[f.Topic.Name].Readings, func(r *audit.Reading) bool {
+func comesBack(q *check.Pass, flow *guarantees.Production) bool {
+	readers := func(f *guarantees.Production) []*guarantees.Reading {
+		return lists.Where(signs.Uses.Of(q)[f.Topic.Name].Readings, func(r *guarantees.Reading) bool {
 			return r.Received.At.After(flow.First)
 		})
 	}
-	isWriter := func(r *audit.Reading) bool { return r.Client == flow.Client }
-	feeds := func(f *audit.Production) bool { return slices.ContainsFunc(readers(f), isWriter) }
-	passesOn := func(r *audit.Reading) bool { return slices.ContainsFunc(signs.ClientFlows.Of(q)[r.Client], feeds) }
+	isWriter := func(r *guarantees.Reading) bool { return r.Client == flow.Client }
+	feeds := func(f *guarantees.Production) bool { return slices.ContainsFunc(readers(f), isWriter) }
+	passesOn := func(r *guarantees.Reading) bool { return slices.ContainsFunc(signs.ClientFlows.Of(q)[r.Client], feeds) }
 	return feeds(flow) || slices.ContainsFunc(readers(flow), passesOn)
 }
 
-func addLoop(q *check.Pass, v *model.Evidence, c *model.Client, t *audit.Topic) *check.Draft {
+func addLoop(q *check.Pass, v *model.Evidence, c *model.Client, t *guarantees.Topic) *check.Draft {
 	f := q.Report(v, c, "topic %s {feeds|fed} itself: %s {writes|wrote} its records back in a loop",
 		words.Quoted(t.Name), words.ClientName(c))
 	f.Subject.Topic = t.Name

@@ -4,9 +4,9 @@ import (
 	"slices"
 
 	"github.com/kscope/kscope/internal/base/lists"
-	"github.com/kscope/kscope/internal/diagnosis/audit"
 	"github.com/kscope/kscope/internal/diagnosis/check"
 	"github.com/kscope/kscope/internal/diagnosis/finding"
+	"github.com/kscope/kscope/internal/diagnosis/guarantees"
 	"github.com/kscope/kscope/internal/diagnosis/model"
 	"github.com/kscope/kscope/internal/diagnosis/signs"
 	"github.com/kscope/kscope/internal/diagnosis/words"
@@ -54,7 +54,7 @@ var (
 
 func findRecordsLost(q *check.Pass) {
 	fallenEnds(q)
-	for _, all := range signs.DamagedLogs(q, func(l *audit.Log) audit.Damage { return l.Unplaced.Damage }) {
+	for _, all := range signs.DamagedLogs(q, func(l *guarantees.Log) guarantees.Damage { return l.Unplaced.Damage }) {
 		f := signs.Damage(q, all, "%s lost in %s: two batches got the same offset",
 			acknowledgedWere(lists.Total(all, signs.Damaged.Size)), signs.DamagedPlaces(all))
 		if all[0].Log.Unplaced.AsRetries {
@@ -66,7 +66,7 @@ func findRecordsLost(q *check.Pass) {
 			f.Say("The response repeated the offset of the last one on its connection, and a log has room for only one of both")
 		}
 	}
-	for _, all := range signs.DamagedLogs(q, func(l *audit.Log) audit.Damage { return l.AllLost().Damage }) {
+	for _, all := range signs.DamagedLogs(q, func(l *guarantees.Log) guarantees.Damage { return l.AllLost().Damage }) {
 		n := lists.Total(all, signs.Damaged.Size)
 		acknowledged := lists.Total(all, func(d signs.Damaged) int64 { return d.Log.AllLost().Acknowledged })
 		delivered := lists.Total(all, func(d signs.Damaged) int64 { return d.Log.AllLost().Delivered })
@@ -93,7 +93,7 @@ func findRecordsLost(q *check.Pass) {
 }
 
 // explainLoss adds what has allowed the loss in a log.
-func explainLoss(f *check.Draft, l *audit.Log) {
+func explainLoss(f *check.Draft, l *guarantees.Log) {
 	const leaderOnly = 1
 	loss := l.AllLost()
 	if loss.Written.Known() {

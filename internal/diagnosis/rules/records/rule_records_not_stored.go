@@ -7,9 +7,9 @@ import (
 
 	"github.com/kscope/kscope/catalog"
 	"github.com/kscope/kscope/internal/base/lists"
-	"github.com/kscope/kscope/internal/diagnosis/audit"
 	"github.com/kscope/kscope/internal/diagnosis/check"
 	"github.com/kscope/kscope/internal/diagnosis/finding"
+	"github.com/kscope/kscope/internal/diagnosis/guarantees"
 	"github.com/kscope/kscope/internal/diagnosis/model"
 	"github.com/kscope/kscope/internal/diagnosis/signs"
 	"github.com/kscope/kscope/internal/diagnosis/words"
@@ -25,7 +25,7 @@ var RecordsNotStored = &check.Rule{
 	Needs:    check.Requests,
 	Doc: check.Doc("Records are refused or get no response, and their producer has not stored them %v later, or when it ends. "+
 		"With acks=0, the log lacks them, or the broker closes the connection after them. "+
-		"That is an error, because the application cannot know it.", audit.Patience),
+		"That is an error, because the application cannot know it.", guarantees.Patience),
 	Cases: []*check.Case{caseFatalRefusal, caseWithoutAcks},
 	Find:  findRecordsNotStored,
 }
@@ -42,9 +42,9 @@ var (
 )
 
 func findRecordsNotStored(q *check.Pass) {
-	unstored(q, audit.Refused, audit.Unanswered)
-	unstored(q, audit.Unconfirmed)
-	for _, all := range signs.DamagedLogs(q, (*audit.Log).InDoubt) {
+	unstored(q, guarantees.Refused, guarantees.Unanswered)
+	unstored(q, guarantees.Unconfirmed)
+	for _, all := range signs.DamagedLogs(q, (*guarantees.Log).InDoubt) {
 		f := signs.Damage(q, all, "%s of %s may be missing in %s",
 			words.Count(lists.Total(all, signs.Damaged.Size), "record"), words.ClientName(all[0].Client),
 			signs.DamagedPlaces(all))
@@ -54,12 +54,12 @@ func findRecordsNotStored(q *check.Pass) {
 }
 
 // unstored adds the records with some fates, with one count for each topic.
-func unstored(q *check.Pass, fates ...audit.Fate) {
-	for _, all := range signs.DamagedLogs(q, func(l *audit.Log) audit.Damage {
-		return audit.UnstoredIn([]*audit.Log{l}, fates...).Damage
+func unstored(q *check.Pass, fates ...guarantees.Fate) {
+	for _, all := range signs.DamagedLogs(q, func(l *guarantees.Log) guarantees.Damage {
+		return guarantees.UnstoredIn([]*guarantees.Log{l}, fates...).Damage
 	}) {
-		logs := lists.Map(all, func(d signs.Damaged) *audit.Log { return d.Log })
-		u := audit.UnstoredIn(logs, fates...)
+		logs := lists.Map(all, func(d signs.Damaged) *guarantees.Log { return d.Log })
+		u := guarantees.UnstoredIn(logs, fates...)
 		if u.AtLeast && slices.ContainsFunc(signs.Downtimes.Of(q), func(o *check.Outage) bool {
 			return signs.Explains(o, all[0].Last, q.Now)
 		}) {
@@ -70,7 +70,7 @@ func unstored(q *check.Pass, fates ...audit.Fate) {
 		}
 		amount, format := words.RecordsWere(u.Records), "%s sent by %s, but never stored in %s"
 		bound := prose.Lower.If(u.AtLeast || u.Open > 0)
-		if fates[0] == audit.Unconfirmed {
+		if fates[0] == guarantees.Unconfirmed {
 			format = "%s lost on the way from %s to %s"
 		}
 		senders := words.ClientName(all[0].Client)
@@ -79,10 +79,10 @@ func unstored(q *check.Pass, fates ...audit.Fate) {
 		}
 		f := signs.Damage(q, all, format, bound.Amount(amount), senders, signs.DamagedPlaces(all))
 		f.RecordsBound = bound
-		if fates[0] == audit.Unconfirmed {
+		if fates[0] == guarantees.Unconfirmed {
 			explainUnconfirmed(f, u.Closed)
 		} else {
-			explainUnacknowledged(q, f, audit.UnstoredIn(logs, audit.Refused))
+			explainUnacknowledged(q, f, guarantees.UnstoredIn(logs, guarantees.Refused))
 			contrastRefused(f, all[0])
 		}
 		if u.Open > 0 {
@@ -91,7 +91,7 @@ func unstored(q *check.Pass, fates ...audit.Fate) {
 	}
 }
 
-func explainUnacknowledged(q *check.Pass, f *check.Draft, refused audit.Unstored) {
+func explainUnacknowledged(q *check.Pass, f *check.Draft, refused guarantees.Unstored) {
 	const lost = "They are lost, unless the application has kept them"
 	switch refused.Records {
 	case 0:
@@ -125,7 +125,7 @@ func contrastRefused(f *check.Draft, d signs.Damaged) {
 	if len(accepted) < signs.LeastPassed {
 		return
 	}
-	smallest := slices.MinFunc(refused, func(a, b audit.Batch) int { return cmp.Compare(a.Size, b.Size) })
+	smallest := slices.MinFunc(refused, func(a, b guarantees.Batch) int { return cmp.Compare(a.Size, b.Size) })
 	common := signs.Differences(accepted, &smallest)
 	for _, b := range refused {
 		b.Size = smallest.Size

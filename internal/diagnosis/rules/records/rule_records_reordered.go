@@ -2,9 +2,9 @@ package records
 
 import (
 	"github.com/kscope/kscope/internal/base/lists"
-	"github.com/kscope/kscope/internal/diagnosis/audit"
 	"github.com/kscope/kscope/internal/diagnosis/check"
 	"github.com/kscope/kscope/internal/diagnosis/finding"
+	"github.com/kscope/kscope/internal/diagnosis/guarantees"
 	"github.com/kscope/kscope/internal/diagnosis/model"
 	"github.com/kscope/kscope/internal/diagnosis/signs"
 	"github.com/kscope/kscope/internal/diagnosis/words"
@@ -52,7 +52,7 @@ var (
 
 func findRecordsReordered(q *check.Pass) {
 	explained := map[string]bool{}
-	for _, all := range signs.DamagedLogs(q, func(l *audit.Log) audit.Damage { return l.Reordered }) {
+	for _, all := range signs.DamagedLogs(q, func(l *guarantees.Log) guarantees.Damage { return l.Reordered }) {
 		f := signs.Damage(q, all, "%s stored out of order in %s",
 			words.RecordsWere(lists.Total(all, signs.Damaged.Size)), signs.DamagedPlaces(all))
 		f.Say("Their first attempts failed, and newer records were stored before their retries")

@@ -6,9 +6,9 @@ import (
 	"strings"
 
 	"github.com/kscope/kscope/internal/base/lists"
-	"github.com/kscope/kscope/internal/diagnosis/audit"
 	"github.com/kscope/kscope/internal/diagnosis/check"
 	"github.com/kscope/kscope/internal/diagnosis/finding"
+	"github.com/kscope/kscope/internal/diagnosis/guarantees"
 	"github.com/kscope/kscope/internal/diagnosis/model"
 	"github.com/kscope/kscope/internal/diagnosis/signs"
 	"github.com/kscope/kscope/internal/diagnosis/words"
@@ -33,7 +33,7 @@ var RecordsReread = &check.Rule{
 		"twice, before any commit, or was keeping up until a rebalance. Or it keeps going back to its commit "+
 		"by itself; that is a notice below as many commits, or %v of its records. Or a group reads a topic "+
 		"and its copy; that is a notice unless the name of the copy contains the other one.",
-		audit.SharedFor, manyRestarts, retracedShare),
+		guarantees.SharedFor, manyRestarts, retracedShare),
 	Cases: []*check.Case{
 		caseReadsCopy, caseOtherName, caseWentBack, caseFewReread, caseOutOfRange, caseTruncated, caseRecreated,
 		caseNoCommit, caseOwnCommit, caseSetByTool, caseSeek, caseImposed, signs.CaseSeconds, caseCommitBeyondEnd,
@@ -104,7 +104,7 @@ func findRecordsReread(q *check.Pass) {
 		endedUncommitted(q, same)
 		retraced(q, same)
 	}
-	echoed := signs.DamagedReadings(slices.Concat(signs.Readings.Of(q)...), func(r *audit.Reading) audit.Damage {
+	echoed := signs.DamagedReadings(slices.Concat(signs.Readings.Of(q)...), func(r *guarantees.Reading) guarantees.Damage {
 		return r.Echoed
 	})
 	for _, all := range lists.GroupBy(echoed, echoOf) {
@@ -134,18 +134,18 @@ func readWithCopy(q *check.Pass, all []signs.Damaged) {
 	e := echoOf(all[0])
 	n := lists.Total(all, signs.Damaged.Size)
 	v := check.Merged(all, func(d signs.Damaged) *model.Evidence { return &d.Evidence })
-	isCopier := func(r *audit.Relay) bool {
+	isCopier := func(r *guarantees.Relay) bool {
 		return e == newEcho(e.group, r.Input.Name, r.Output.Name)
 	}
 	copiers := lists.Where(signs.ApparentRelays.Of(q), isCopier)
-	isOwn := strings.HasSuffix(e.long, "-repartition") || slices.ContainsFunc(copiers, func(r *audit.Relay) bool {
+	isOwn := strings.HasSuffix(e.long, "-repartition") || slices.ContainsFunc(copiers, func(r *guarantees.Relay) bool {
 		return r.Group == e.group
 	})
-	if n < audit.LeastPassed || v.Span() < audit.SharedFor || isOwn {
+	if n < guarantees.LeastPassed || v.Span() < guarantees.SharedFor || isOwn {
 		return
 	}
-	originals := lists.Where(signs.Uses.Of(q)[e.short].Readings, func(r *audit.Reading) bool { return r.Group == e.group })
-	isWhole := signs.BoundShare.Reached(n, lists.Total(originals, func(r *audit.Reading) int64 { return r.Distinct }))
+	originals := lists.Where(signs.Uses.Of(q)[e.short].Readings, func(r *guarantees.Reading) bool { return r.Group == e.group })
+	isWhole := signs.BoundShare.Reached(n, lists.Total(originals, func(r *guarantees.Reading) int64 { return r.Distinct }))
 	isNamesake := strings.Contains(e.long, e.short) // otherwise, no pattern matches both by mistake
 	if copiers == nil && (!isWhole || !isNamesake) {
 		return // a topic for retries has some of the records
@@ -165,8 +165,8 @@ func readWithCopy(q *check.Pass, all []signs.Damaged) {
 }
 
 // wentBack adds the records that a group has got again after committing them.
-func wentBack(q *check.Pass, same []*audit.Reading) {
-	all := signs.DamagedReadings(same, func(r *audit.Reading) audit.Damage { return r.Reread })
+func wentBack(q *check.Pass, same []*guarantees.Reading) {
+	all := signs.DamagedReadings(same, func(r *guarantees.Reading) guarantees.Damage { return r.Reread })
 	if len(all) == 0 {
 		return
 	}
@@ -186,26 +186,26 @@ func wentBack(q *check.Pass, same []*audit.Reading) {
 		return
 	}
 	f.Say("The group had committed these offsets already, so it processes the records twice")
-	if more := lists.Total(same, (*audit.Reading).RereadUncommitted); more > 0 {
+	if more := lists.Total(same, (*guarantees.Reading).RereadUncommitted); more > 0 {
 		f.Say("It also got %s again that it had not committed. Those that it had processed are duplicates too",
 			words.Count(more, "record"))
 	}
 	explainJumps(f, lists.Where(jumps(), func(j jump) bool { return j.reason == r.Rewound }), r, nil)
-	if r.Rewound == audit.Sought {
+	if r.Rewound == guarantees.Sought {
 		signs.BlameSeconds(f, r.Lookups.Time)
 	}
-	if r.Rewound == audit.OutOfRange {
+	if r.Rewound == guarantees.OutOfRange {
 		f.Is(caseCommitBeyondEnd) // retention only moves a group forward
 	}
-	if r.Rewound == audit.CommitLost {
+	if r.Rewound == guarantees.CommitLost {
 		f.Is(caseCommitsGone) // the traffic has its commits
 	}
 }
 
 // readSideBySide adds the records that two consumers of a group have both got, and reports whether there are any.
-func readSideBySide(q *check.Pass, same []*audit.Reading) bool {
-	all := signs.DamagedReadings(same, func(r *audit.Reading) audit.Damage { return r.Shared })
-	all = lists.Where(all, func(d signs.Damaged) bool { return d.Span() >= audit.SharedFor })
+func readSideBySide(q *check.Pass, same []*guarantees.Reading) bool {
+	all := signs.DamagedReadings(same, func(r *guarantees.Reading) guarantees.Damage { return r.Shared })
+	all = lists.Where(all, func(d signs.Damaged) bool { return d.Span() >= guarantees.SharedFor })
 	if len(all) == 0 {
 		return false
 	}
@@ -221,11 +221,11 @@ func readSideBySide(q *check.Pass, same []*audit.Reading) bool {
 }
 
 // retraced adds the records that a consumer has got again, because it keeps going back to its commit.
-func retraced(q *check.Pass, same []*audit.Reading) {
-	retreating := lists.Where(same, func(r *audit.Reading) bool { return r.Retreats > 0 })
-	all := signs.DamagedReadings(retreating, func(r *audit.Reading) audit.Damage { return r.Retraced })
+func retraced(q *check.Pass, same []*guarantees.Reading) {
+	retreating := lists.Where(same, func(r *guarantees.Reading) bool { return r.Retreats > 0 })
+	all := signs.DamagedReadings(retreating, func(r *guarantees.Reading) guarantees.Damage { return r.Retraced })
 	n := lists.Total(all, signs.Damaged.Size)
-	retreats := slices.Max(lists.Map(same, func(r *audit.Reading) int { return r.Retreats }))
+	retreats := slices.Max(lists.Map(same, func(r *guarantees.Reading) int { return r.Retreats }))
 	if n < signs.ManyReread {
 		return
 	}
@@ -250,8 +250,8 @@ func forgetsCommit(d signs.Damaged) bool {
 }
 
 // endedUncommitted adds the records that a group has got again, because a consumer ended before it committed them.
-func endedUncommitted(q *check.Pass, same []*audit.Reading) {
-	all := signs.DamagedReadings(same, func(r *audit.Reading) audit.Damage { return r.Uncommitted })
+func endedUncommitted(q *check.Pass, same []*guarantees.Reading) {
+	all := signs.DamagedReadings(same, func(r *guarantees.Reading) guarantees.Damage { return r.Uncommitted })
 	if len(all) == 0 {
 		return
 	}
@@ -275,7 +275,7 @@ func endedUncommitted(q *check.Pass, same []*audit.Reading) {
 		f.Say("It was keeping up, and gave up its partitions in a rebalance without a commit")
 		return
 	}
-	hasCommitted := slices.ContainsFunc(same, func(r *audit.Reading) bool { return r.Commits.Offset.V >= 0 })
+	hasCommitted := slices.ContainsFunc(same, func(r *guarantees.Reading) bool { return r.Commits.Offset.V >= 0 })
 	// A cache is loaded at each start by design, but it neither crashes nor starts again and again.
 	hasLostAll := !hasCommitted && (restarts > 1 || slices.ContainsFunc(all[0].Reading.Group.Former, signs.Died))
 	if n < signs.ManyReread || restarts < manyRestarts && !hasLostAll {

@@ -4,9 +4,9 @@ import (
 	"slices"
 
 	"github.com/kscope/kscope/internal/base/lists"
-	"github.com/kscope/kscope/internal/diagnosis/audit"
 	"github.com/kscope/kscope/internal/diagnosis/check"
 	"github.com/kscope/kscope/internal/diagnosis/finding"
+	"github.com/kscope/kscope/internal/diagnosis/guarantees"
 	"github.com/kscope/kscope/internal/diagnosis/signs"
 	"github.com/kscope/kscope/internal/diagnosis/words"
 )
@@ -82,7 +82,7 @@ func findRecordsRewritten(q *check.Pass) {
 			traced[f.Subject.Topic] = traced[f.Subject.Topic] || !f.Holds(caseFewOutputs)
 		}
 	}
-	for _, all := range signs.DamagedLogs(q, func(l *audit.Log) audit.Damage { return l.Rewritten.Damage }) {
+	for _, all := range signs.DamagedLogs(q, func(l *guarantees.Log) guarantees.Damage { return l.Rewritten.Damage }) {
 		var f *check.Draft
 		switch copies, replays := lists.Where(all, isCopied), lists.Where(all, isReplay); {
 		case traced[all[0].Place().Topic]:
@@ -121,7 +121,7 @@ func findRecordsRewritten(q *check.Pass) {
 }
 
 // processedTwice adds the outputs of a relay for records that had one already.
-func processedTwice(q *check.Pass, r *audit.Relay, all []signs.Damaged) *check.Draft {
+func processedTwice(q *check.Pass, r *guarantees.Relay, all []signs.Damaged) *check.Draft {
 	f := ofRelay(q, r, all, "%s wrote %s to %s again (duplicates)",
 		signs.ReaderName(r.Reader), words.Count(lists.Total(all, signs.Damaged.Size), "record"),
 		words.Quoted(all[0].Place().Topic))
@@ -143,7 +143,7 @@ func processedTwice(q *check.Pass, r *audit.Relay, all []signs.Damaged) *check.D
 var inputsAt = check.NewSign(func(q *check.Pass) map[string]int {
 	all := map[string]int{}
 	for _, u := range signs.Uses.Of(q) {
-		for _, same := range lists.GroupBy(u.Readings, func(r *audit.Reading) string { return r.Client.Host }) {
+		for _, same := range lists.GroupBy(u.Readings, func(r *guarantees.Reading) string { return r.Client.Host }) {
 			all[same[0].Client.Host]++
 		}
 	}
@@ -156,7 +156,7 @@ func writtenAgain(q *check.Pass, all []signs.Damaged) *check.Draft {
 }
 
 // replayed adds the copies in a topic, of which those in one log are in the order of their originals.
-func replayed(q *check.Pass, all []signs.Damaged, l *audit.Log) *check.Draft {
+func replayed(q *check.Pass, all []signs.Damaged, l *guarantees.Log) *check.Draft {
 	f := writtenAgain(q, all)
 	f.Say("They repeat the keys and values of earlier records in the same order, between new ones")
 	f.Say("The application has sent them again, or a library that renews the timestamps of retries; consumers get all copies")
@@ -185,14 +185,14 @@ func writtenByTwo(q *check.Pass, all []signs.Damaged, d signs.Damaged) *check.Dr
 }
 
 // isFrozen reports whether one record of a log has taken the place of the different ones in a topic with several keys.
-func isFrozen(q *check.Pass, l *audit.Log) bool {
+func isFrozen(q *check.Pass, l *guarantees.Log) bool {
 	w, all := &l.Rewritten, signs.TopicLogs.Of(q)[l.Partition.Topic]
 	since, _ := l.Novel()
-	goesOn := func(o *audit.Log) bool { return o != l && o.Writes.Last.Sub(w.First) > signs.SameMoment }
+	goesOn := func(o *guarantees.Log) bool { return o != l && o.Writes.Last.Sub(w.First) > signs.SameMoment }
 	if since > 0 || len(q.TopicNamed(l.Partition.Topic).Keys) < 2 || slices.ContainsFunc(all, goesOn) {
 		return false // it can be a heartbeat between other records, or a measurement that has become steady
 	}
-	contents := lists.Total(all, func(o *audit.Log) int64 { _, n := o.Novel(); return n })
+	contents := lists.Total(all, func(o *guarantees.Log) int64 { _, n := o.Novel(); return n })
 	return w.Same == w.Records-1 && min(contents, w.Same) >= leastDistinct
 }
 

@@ -4,10 +4,10 @@ import (
 	"cmp"
 
 	"github.com/kscope/kscope/internal/base/lists"
-	"github.com/kscope/kscope/internal/diagnosis/audit"
 	"github.com/kscope/kscope/internal/diagnosis/check"
 	"github.com/kscope/kscope/internal/diagnosis/episode"
 	"github.com/kscope/kscope/internal/diagnosis/finding"
+	"github.com/kscope/kscope/internal/diagnosis/guarantees"
 	"github.com/kscope/kscope/internal/diagnosis/model"
 	"github.com/kscope/kscope/internal/diagnosis/signs"
 	"github.com/kscope/kscope/internal/diagnosis/words"
@@ -57,7 +57,7 @@ var (
 	caseChosen = &check.Case{
 		Severity: check.Warning,
 		When: check.Doc("A member or a tool has chosen the position. That includes a jump over %v records that the last "+
-			"consumer had fetched but not committed.", audit.LeastDiscarded),
+			"consumer had fetched but not committed.", guarantees.LeastDiscarded),
 	}
 )
 
@@ -65,12 +65,12 @@ func findRecordsSkipped(q *check.Pass) {
 	setForward(q)
 	erasedOffsets(q)
 	for _, same := range signs.Readings.Of(q) {
-		sums := map[audit.Reason]int64{}
-		all := signs.DamagedReadings(same, func(r *audit.Reading) (sum audit.Damage) {
+		sums := map[guarantees.Reason]int64{}
+		all := signs.DamagedReadings(same, func(r *guarantees.Reading) (sum guarantees.Damage) {
 			skips, fetched := r.Skipped(), r.Discarded()
-			skips[audit.ToEnd].Join(&fetched)
+			skips[guarantees.ToEnd].Join(&fetched)
 			for reason, d := range skips {
-				sums[audit.Reason(reason)] += d.Records
+				sums[guarantees.Reason(reason)] += d.Records
 				sum.Join(&d)
 			}
 			return sum
@@ -86,7 +86,7 @@ func findRecordsSkipped(q *check.Pass) {
 		sayUndelivered(f, all)
 		explainJumps(f, why, r, func(j jump) int64 { return sums[j.reason] })
 		blamePurge(q, f, r.Log.Partition.Topic)
-		if why[0].reason == audit.CommitLost && signs.WasSentFor(q, r.Group, q.Start, "DeleteGroups", "OffsetDelete") {
+		if why[0].reason == guarantees.CommitLost && signs.WasSentFor(q, r.Group, q.Start, "DeleteGroups", "OffsetDelete") {
 			f.Is(caseOffsetsDeleted)
 		}
 		if r.Log.Transactional {

@@ -2,9 +2,9 @@ package records
 
 import (
 	"github.com/kscope/kscope/internal/base/lists"
-	"github.com/kscope/kscope/internal/diagnosis/audit"
 	"github.com/kscope/kscope/internal/diagnosis/check"
 	"github.com/kscope/kscope/internal/diagnosis/finding"
+	"github.com/kscope/kscope/internal/diagnosis/guarantees"
 	"github.com/kscope/kscope/internal/diagnosis/signs"
 	"github.com/kscope/kscope/internal/diagnosis/words"
 	"github.com/kscope/kscope/internal/row"
@@ -22,7 +22,7 @@ var RecordsUndelivered = &check.Rule{
 	Doc: check.Doc("A consumer keeps fetching, but never gets the whole batch at its position. Either %v responses "+
 		"in %v lack the batch or have only its beginning, or the connection ends %v times in a row while a response "+
 		"arrives. If the consumer mostly hangs up within %v on %v or more, it has a limit for the size.",
-		signs.StarvedFetches, signs.StarvedTime, interruptedFetches, audit.AtOnce, signs.LargeRequest),
+		signs.StarvedFetches, signs.StarvedTime, interruptedFetches, guarantees.AtOnce, signs.LargeRequest),
 	Cases: []*check.Case{caseWithheld, caseResponsesCut, caseGivesUp, caseSizeLimit},
 	Find:  findRecordsUndelivered,
 }
@@ -42,14 +42,14 @@ var (
 	}
 	caseSizeLimit = &check.Case{
 		Cause: "response-too-large", Role: check.RoleApart,
-		When: check.Doc("It mostly does so within %v, on %v or more.", audit.AtOnce, signs.LargeRequest),
+		When: check.Doc("It mostly does so within %v, on %v or more.", guarantees.AtOnce, signs.LargeRequest),
 	}
 )
 
 func findRecordsUndelivered(q *check.Pass) {
 	givesUpFetches(q)
 	getsEmptyResponses(q)
-	isStarved := func(r *audit.Reading) bool {
+	isStarved := func(r *guarantees.Reading) bool {
 		return r.Starved.Count >= signs.StarvedFetches && r.Starved.Span() >= signs.StarvedTime
 	}
 	for _, same := range signs.Readings.Of(q) {
@@ -85,7 +85,7 @@ func getsEmptyResponses(q *check.Pass) {
 // givesUpFetches adds the consumers whose responses take longer than they wait, are larger than they accept, or are cut off.
 func givesUpFetches(q *check.Pass) {
 	for _, same := range signs.Readings.Of(q) {
-		all := lists.Where(same, func(r *audit.Reading) bool { return r.Interrupted.Count >= interruptedFetches })
+		all := lists.Where(same, func(r *guarantees.Reading) bool { return r.Interrupted.Count >= interruptedFetches })
 		if len(all) == 0 {
 			continue
 		}
@@ -112,7 +112,7 @@ func givesUpFetches(q *check.Pass) {
 		if isLimit {
 			f.Is(caseSizeLimit)
 			f.Say("It did so %s within %s of the request, which is too soon for a timeout",
-				words.Times(r.Rejected), words.Duration(audit.AtOnce))
+				words.Times(r.Rejected), words.Duration(guarantees.AtOnce))
 		}
 	}
 }

@@ -4,9 +4,9 @@ import (
 	"slices"
 
 	"github.com/kscope/kscope/internal/base/lists"
-	"github.com/kscope/kscope/internal/diagnosis/audit"
 	"github.com/kscope/kscope/internal/diagnosis/check"
 	"github.com/kscope/kscope/internal/diagnosis/finding"
+	"github.com/kscope/kscope/internal/diagnosis/guarantees"
 	"github.com/kscope/kscope/internal/diagnosis/model"
 	"github.com/kscope/kscope/internal/diagnosis/signs"
 	"github.com/kscope/kscope/internal/diagnosis/words"
@@ -48,8 +48,8 @@ var (
 func findTopicRecreated(q *check.Pass) {
 	replacedLogs(q)
 	formerLogs(q)
-	reported := map[*audit.Topic]bool{}
-	for _, all := range signs.DamagedLogs(q, (*audit.Log).UnreadAtDeletion) {
+	reported := map[*guarantees.Topic]bool{}
+	for _, all := range signs.DamagedLogs(q, (*guarantees.Log).UnreadAtDeletion) {
 		t := all[0].Log.Topic
 		reported[t] = true
 		fate := "was deleted"
@@ -78,7 +78,7 @@ func findTopicRecreated(q *check.Pass) {
 }
 
 // hasLostStorage reports whether all brokers were down when a topic got its new id. While one runs, the cluster keeps its topics.
-func hasLostStorage(q *check.Pass, t *audit.Topic) bool {
+func hasLostStorage(q *check.Pass, t *guarantees.Topic) bool {
 	isSpared := func(n *model.Node) bool {
 		return !slices.ContainsFunc(signs.Downtimes.Of(q), func(o *check.Outage) bool {
 			isThen := o.Node == n && signs.Overlap(o.Period, t.Replacement(), q.Now, 0)
@@ -88,7 +88,7 @@ func hasLostStorage(q *check.Pass, t *audit.Topic) bool {
 	return len(q.Nodes()) > 0 && !slices.ContainsFunc(q.Nodes(), isSpared)
 }
 
-func blameStorage(q *check.Pass, f *check.Draft, t *audit.Topic) {
+func blameStorage(q *check.Pass, f *check.Draft, t *guarantees.Topic) {
 	if !hasLostStorage(q, t) {
 		f.Is(caseBrokersRan)
 		return
@@ -146,7 +146,7 @@ func addRecreated(q *check.Pass, v *model.Evidence, topic, fate string) *check.D
 }
 
 // sayStranded adds a running group that keeps its offset from the former log, and so gets nothing from the new one.
-func sayStranded(q *check.Pass, f *check.Draft, t *audit.Topic) {
+func sayStranded(q *check.Pass, f *check.Draft, t *guarantees.Topic) {
 	for _, u := range signs.CursorsByTopic.Of(q)[t.Name] {
 		p := u.Partition
 		waited, _ := p.Age(0, u.Group.Heard.At)

@@ -4,8 +4,8 @@ import (
 	"time"
 
 	"github.com/kscope/kscope/internal/base/lists"
-	"github.com/kscope/kscope/internal/diagnosis/audit"
 	"github.com/kscope/kscope/internal/diagnosis/check"
+	"github.com/kscope/kscope/internal/diagnosis/guarantees"
 	"github.com/kscope/kscope/internal/diagnosis/model"
 	"github.com/kscope/kscope/internal/diagnosis/signs"
 	"github.com/kscope/kscope/internal/diagnosis/words"
@@ -39,11 +39,11 @@ var (
 	}
 	caseNearFuture = &check.Case{
 		Severity: check.Notice,
-		When:     check.Doc("The timestamps are between %v and %v ahead.", audit.Ahead, farAhead),
+		When:     check.Doc("The timestamps are between %v and %v ahead.", guarantees.Ahead, farAhead),
 	}
 	caseOld = &check.Case{
 		Severity: check.Notice,
-		When:     check.Doc("They are more than %v old, but not in 1970, like those of copies.", audit.Behind),
+		When:     check.Doc("They are more than %v old, but not in 1970, like those of copies.", guarantees.Behind),
 	}
 )
 
@@ -56,7 +56,7 @@ func findWrongTimestamps(q *check.Pass) {
 		f.Say("It gives records its own time (LogAppendTime). The capture has the time of the producer, " +
 			"but can be from the same machine")
 	}
-	for _, all := range signs.DamagedLogs(q, func(l *audit.Log) audit.Damage { return l.Future.Damage }) {
+	for _, all := range signs.DamagedLogs(q, func(l *guarantees.Log) guarantees.Damage { return l.Future.Damage }) {
 		m := all[0].Log.Future
 		ahead := m.Timestamp.Sub(m.Seen)
 		f := misdated(q, all, m, "in the future")
@@ -67,9 +67,9 @@ func findWrongTimestamps(q *check.Pass) {
 			f.Is(caseNearFuture)
 		}
 	}
-	for _, all := range signs.DamagedLogs(q, func(l *audit.Log) audit.Damage { return l.Ancient.Damage }) {
+	for _, all := range signs.DamagedLogs(q, func(l *guarantees.Log) guarantees.Damage { return l.Ancient.Damage }) {
 		m := all[0].Log.Ancient
-		if m.Timestamp.UnixMilli() < audit.SecondsEndAt {
+		if m.Timestamp.UnixMilli() < guarantees.SecondsEndAt {
 			misdated(q, all, m, "in 1970").Say("They look like seconds, but Kafka expects milliseconds. " +
 				"Retention by time deletes such records at once")
 			continue // no copy of a record is that old
@@ -80,7 +80,7 @@ func findWrongTimestamps(q *check.Pass) {
 	}
 }
 
-func misdated(q *check.Pass, all []signs.Damaged, m audit.Misdated, when string) *check.Draft {
+func misdated(q *check.Pass, all []signs.Damaged, m guarantees.Misdated, when string) *check.Draft {
 	const layout = "2006-01-02 15:04:05"
 	f := addMisdated(q, all, when)
 	f.Say("A batch that was captured at %s has the timestamp %s", m.Seen.Format(layout), m.Timestamp.Format(layout))
@@ -107,7 +107,7 @@ func misdatedTails(q *check.Pass) {
 			continue
 		}
 		when, why := "older than retention.ms", "They have just arrived"
-		if t.Ancient[0].Millis < audit.SecondsEndAt {
+		if t.Ancient[0].Millis < guarantees.SecondsEndAt {
 			when, why = "in 1970", "They look like seconds, but Kafka expects milliseconds"
 		}
 		f := misdatedTail(q, t, t.Ancient, when)

@@ -5,8 +5,8 @@ import (
 	"strings"
 	"time"
 
-	"github.com/kscope/kscope/internal/diagnosis/audit"
 	"github.com/kscope/kscope/internal/diagnosis/check"
+	"github.com/kscope/kscope/internal/diagnosis/guarantees"
 	"github.com/kscope/kscope/internal/diagnosis/model"
 	"github.com/kscope/kscope/internal/diagnosis/signs"
 	"github.com/kscope/kscope/internal/diagnosis/words"
@@ -82,7 +82,7 @@ var (
 	}
 	caseRefusedTime = &check.Case{
 		Cause: "broker-clock",
-		When:  check.Doc("The broker refuses timestamps that are within %v of the capture.", audit.Ahead),
+		When:  check.Doc("The broker refuses timestamps that are within %v of the capture.", guarantees.Ahead),
 	}
 	caseIntactBatches = &check.Case{
 		Cause: "damaged-in-transit",
@@ -129,7 +129,7 @@ func explainWrite(f *check.Draft, x *model.Failure) {
 		skew := time.UnixMilli(x.Timestamp).Sub(x.Last)
 		f.Say("The timestamps in the last of these batches reach %s the time of the capture", signs.SkewText(skew))
 		signs.BlameUnit(f, x.Timestamp, x.Last)
-		if skew.Abs() < audit.Ahead {
+		if skew.Abs() < guarantees.Ahead {
 			f.Is(caseRefusedTime)
 			f.Say("So the broker at %s has another time than the producer, unless the topic allows nearly no difference",
 				words.Some(x.Brokers))

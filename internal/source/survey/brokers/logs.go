@@ -31,7 +31,7 @@ func NewLogs(pool *Pool) *Logs {
 	return &Logs{Walker: walker, pool: pool, grains: map[string]fetch.Grain{}, unreadable: map[string]bool{}}
 }
 
-// Fetch implements journal.Cluster. It takes one wave.
+// Fetch implements coordinatorlog.Cluster. It takes one wave.
 func (s *Logs) Fetch(pl *fetch.Plan) {
 	var requests []*Request
 	var parcels []*fetch.Parcel

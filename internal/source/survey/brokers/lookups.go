@@ -106,7 +106,7 @@ func (s *Logs) deliver(q Lookups, l *lookups, turn int) {
 	}
 }
 
-// LookUp implements journal.Cluster.
+// LookUp implements coordinatorlog.Cluster.
 func (s *Logs) LookUp(times map[places.Place][]int64) map[places.Place][]traffic.Probe {
 	return s.LookUpOr(times, nil)
 }

@@ -32,7 +32,7 @@ type Options struct {
 // Pool has the connections of a survey. Only one goroutine and its tasks may use it.
 type Pool struct {
 	Codec    *message.Codec
-	Gaps     *gaps.Ledger
+	Gaps     *gaps.Notes
 	Progress Progress
 	Began    time.Time // the start of this poll, by the local clock
 

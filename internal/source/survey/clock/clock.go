@@ -10,7 +10,7 @@ import (
 	"github.com/kscope/kscope/internal/base/places"
 	"github.com/kscope/kscope/internal/node/fetch"
 	"github.com/kscope/kscope/internal/node/lookup"
-	"github.com/kscope/kscope/internal/source/journal"
+	"github.com/kscope/kscope/internal/source/coordinatorlog"
 	"github.com/kscope/kscope/internal/source/survey/brokers"
 	"github.com/kscope/kscope/internal/source/survey/controllers"
 	"github.com/kscope/kscope/internal/source/survey/inventory"
@@ -41,7 +41,7 @@ func Begin(pool *brokers.Pool, logs *brokers.Logs, scope inventory.Scope) *Check
 	}
 	now := time.Now()
 	times := map[places.Place][]int64{}
-	for _, p := range scope.PlacesOf(journal.Offsets) {
+	for _, p := range scope.PlacesOf(coordinatorlog.Offsets) {
 		times[p] = []int64{lookup.Latest, now.Add(-LeastSkew).UnixMilli(), now.Add(LeastSkew).UnixMilli()}
 	}
 	s := &Check{pool: pool, ends: map[places.Place]int64{}}

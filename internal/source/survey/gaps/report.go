@@ -30,12 +30,12 @@ type Report struct {
 
 // judge compares the gaps with the scope.
 type judge struct {
-	*Ledger
+	*Notes
 	Scope
 }
 
 // Report returns the gaps that matter within a scope.
-func (g *Ledger) Report(scope Scope) Report {
+func (g *Notes) Report(scope Scope) Report {
 	s := &judge{g, scope}
 	r := Report{Gaps: s.unchecked(), Vanished: s.vanished(), Unchecked: map[string]int{}}
 	for x, span := range g.all {

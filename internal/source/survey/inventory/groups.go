@@ -9,7 +9,7 @@ import (
 	"github.com/kscope/kscope/internal/base/lists"
 	"github.com/kscope/kscope/internal/group"
 	"github.com/kscope/kscope/internal/node/obstacle"
-	"github.com/kscope/kscope/internal/source/journal"
+	"github.com/kscope/kscope/internal/source/coordinatorlog"
 	"github.com/kscope/kscope/internal/source/survey/brokers"
 	"github.com/kscope/kscope/internal/source/survey/gaps"
 )
@@ -47,7 +47,7 @@ func (s *lister) list(ctx context.Context, last *Listing) *Listing {
 		list, _ := group.Listed(s.pool.Ask(ctx, n, gaps.Groups, "ListGroups", nil)) // Ask has noted the error
 		s.ByBroker[n] = lists.Map(list, know)
 	})
-	if s.pool.HasOffline(journal.Offsets) {
+	if s.pool.HasOffline(coordinatorlog.Offsets) {
 		s.pool.Gaps.Skip(ctx, gaps.Groups, obstacle.Unreachable("some groups have no coordinator"))
 	}
 	s.findUnlisted(ctx, last.known)

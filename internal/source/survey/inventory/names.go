@@ -8,7 +8,7 @@ import (
 	"slices"
 
 	"github.com/kscope/kscope/internal/node/obstacle"
-	"github.com/kscope/kscope/internal/source/journal"
+	"github.com/kscope/kscope/internal/source/coordinatorlog"
 	"github.com/kscope/kscope/internal/source/survey/brokers"
 	"github.com/kscope/kscope/internal/source/survey/gaps"
 	"github.com/kscope/kscope/internal/text/prose/near"
@@ -64,7 +64,7 @@ func (s *Stage) selectGroups(inv *Inventory, follow func(*Inventory)) error {
 		case isComplete && inv.Missing != nil && inv.HasLog:
 			inv.Missing(unknown("group", name, names))
 			inv.Absent = append(inv.Absent, name)
-		case isComplete && inv.Missing != nil && names == nil && inv.Lacks(journal.Offsets): // no group has ever worked
+		case isComplete && inv.Missing != nil && names == nil && inv.Lacks(coordinatorlog.Offsets): // no group has ever worked
 			inv.Missing(unknownGroup(name, names))
 			inv.Absent = append(inv.Absent, name)
 		case isComplete:

@@ -79,12 +79,12 @@ type census struct {
 	*inventory.Inventory
 	pool   *brokers.Pool
 	all    Groups
-	queues []*shares.Queue
+	shares []*shares.SharePartition
 }
 
 // AskGroups returns the members and offsets of the selected groups. If their topics are the selected ones, it adds them to
 // the selection.
-func (s *Stage) AskGroups(ctx context.Context, inv *inventory.Inventory) (Groups, []*shares.Queue) {
+func (s *Stage) AskGroups(ctx context.Context, inv *inventory.Inventory) (Groups, []*shares.SharePartition) {
 	c := &census{Inventory: inv, pool: s.pool, all: Groups{}}
 	withWorkers := inv.WantsTasks()
 	isWanted := func(g inventory.Group) bool { return inv.IsSelectedGroup(g.Name) || withWorkers && g.IsConnect }
@@ -95,7 +95,7 @@ func (s *Stage) AskGroups(ctx context.Context, inv *inventory.Inventory) (Groups
 		g.Topics = lists.Distinct(g.Topics)
 	}
 	inv.Follow(c.all.topics, func(name string) bool { return c.all.Of(name).IsPolled })
-	return c.all, c.queues
+	return c.all, c.shares
 }
 
 func (c *census) askMembers(ctx context.Context, n *brokers.Broker, kind group.Kind, names []string) {
@@ -140,7 +140,7 @@ func (c *census) addOffsets(ctx context.Context, n *brokers.Broker, all group.Of
 		case !o.IsStart:
 			g.commit(Position{o.Place, o.Value})
 		case o.Value >= 0:
-			c.queues = append(c.queues, shares.NewQueue(g.Name, c.TopicIDs[o.Topic], o))
+			c.shares = append(c.shares, shares.NewSharePartition(g.Name, c.TopicIDs[o.Topic], o))
 		}
 	}
 }

@@ -142,7 +142,7 @@ func (s *Stage) interests(p *Present) places.Map[interest] {
 			note(Position{at.Place, s.last.At(at.Place).Start}, isNamed)
 		}
 	}
-	for _, q := range p.Queues {
+	for _, q := range p.SharePartitions {
 		note(Position{q.Offset.Place, q.Offset.Value}, slices.Contains(named, q.Group))
 	}
 	return all

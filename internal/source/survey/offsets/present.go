@@ -27,9 +27,9 @@ type Position struct {
 // Present is the result of the stage.
 type Present struct {
 	*inventory.Inventory
-	Polled Groups
-	Queues []*shares.Queue
-	Logs   places.Map[Log]
+	Polled          Groups
+	SharePartitions []*shares.SharePartition
+	Logs            places.Map[Log]
 	// Began is the start of the poll, and At the time at which it has got the ends of the logs. Both are of the local clock.
 	Began, At time.Time
 
@@ -68,12 +68,12 @@ func New(pool *brokers.Pool, logs *brokers.Logs, follower *shares.Follower, w Wi
 // Take returns the present of a poll. The starts must be older than the call.
 func (s *Stage) Take(ctx context.Context, inv *inventory.Inventory, starts Starts) *Present {
 	p := &Present{Inventory: inv, Began: s.pool.Began, localStarts: s.localStarts}
-	p.Polled, p.Queues = s.AskGroups(ctx, inv)
-	s.shares.Read(ctx, inv, p.Queues)
+	p.Polled, p.SharePartitions = s.AskGroups(ctx, inv)
+	s.shares.Read(ctx, inv, p.SharePartitions)
 	s.askEnds(ctx, p, starts)
 	p.At = time.Now()
-	for i, offset := range s.shares.Oldest(p.Queues, p.EndOf) {
-		q := p.Queues[i]
+	for i, offset := range s.shares.Oldest(p.SharePartitions, p.EndOf) {
+		q := p.SharePartitions[i]
 		p.Polled.add(q.Group).commit(Position{q.Offset.Place, offset})
 	}
 	return p

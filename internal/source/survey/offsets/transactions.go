@@ -5,7 +5,7 @@ import (
 
 	"github.com/kscope/kscope/internal/base/lists"
 	"github.com/kscope/kscope/internal/base/places"
-	"github.com/kscope/kscope/internal/source/journal"
+	"github.com/kscope/kscope/internal/source/coordinatorlog"
 	"github.com/kscope/kscope/internal/source/survey/brokers"
 	"github.com/kscope/kscope/internal/source/survey/gaps"
 )
@@ -33,7 +33,7 @@ func (s *Stage) AskTransactions(ctx context.Context, p *Present) {
 
 // HasAllTransactions reports whether no transaction can be missing in this poll.
 func (s *Stage) HasAllTransactions() bool {
-	return !s.pool.Gaps.HasHad(gaps.HiddenTransactions) && !s.pool.Gaps.Has(gaps.Transactions, "") && !s.pool.HasOffline(journal.Transactions)
+	return !s.pool.Gaps.HasHad(gaps.HiddenTransactions) && !s.pool.Gaps.Has(gaps.Transactions, "") && !s.pool.HasOffline(coordinatorlog.Transactions)
 }
 
 func (s *Stage) describeProducers(ctx context.Context, n *brokers.Broker, held []places.Place) {

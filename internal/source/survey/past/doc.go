@@ -1,4 +1,4 @@
-// Package past reads the history of the chosen groups. It fetches the logs of the coordinators with the driver of package journal,
+// Package past reads the history of the chosen groups. It fetches the logs of the coordinators with the driver of package coordinatorlog,
 // and probes the other logs with ListOffsets by time. The check history is never an error.
 //
 // If a group is not in the partition of its hash, the other partitions are read. For a history since a time, up to 16 MiB of earlier

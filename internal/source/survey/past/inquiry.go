@@ -11,7 +11,7 @@ import (
 	"github.com/kscope/kscope/internal/base/places"
 	"github.com/kscope/kscope/internal/node/fetch"
 	"github.com/kscope/kscope/internal/node/obstacle"
-	"github.com/kscope/kscope/internal/source/journal"
+	"github.com/kscope/kscope/internal/source/coordinatorlog"
 	"github.com/kscope/kscope/internal/source/survey/gaps"
 	"github.com/kscope/kscope/internal/source/survey/offsets"
 	"github.com/kscope/kscope/internal/source/survey/suspects"
@@ -32,7 +32,7 @@ type inquiry struct {
 	*Reader
 	*offsets.Present
 	result  *traffic.History
-	options *journal.Options
+	options *coordinatorlog.Options
 	probers map[places.Place]*prober
 	tried   []places.Place // the logs of coordinators
 	parts   []*part        // the parts that were read of these logs
@@ -41,7 +41,7 @@ type inquiry struct {
 }
 
 func (r *Reader) newInquiry(p *offsets.Present) *inquiry {
-	q := &inquiry{Reader: r, Present: p, options: p.JournalOptions(r.pool.Codec)}
+	q := &inquiry{Reader: r, Present: p, options: p.LogOptions(r.pool.Codec)}
 	q.probers, q.incomplete = map[places.Place]*prober{}, map[places.Place]traffic.Obstacle{}
 	// The history ends with the offsets that the sinks have, however long the evidence has taken since.
 	q.result = &traffic.History{To: r.pool.At(p.At).Truncate(time.Millisecond)}
@@ -62,7 +62,7 @@ func (q *inquiry) finish(c *suspects.Choice) Result {
 	slices.SortStableFunc(q.result.Groups, func(a, b *traffic.GroupHistory) int { return cmp.Compare(a.Name, b.Name) })
 	r := Result{History: q.result, Lacks: map[string]suspects.Lack{}}
 	for _, name := range c.All() {
-		log, isHashed := q.JournalOf(name)
+		log, isHashed := q.OffsetsLogOf(name)
 		kind, isIncomplete := q.incomplete[log]
 		switch {
 		case isIncomplete && kind != traffic.NotSent:
@@ -81,18 +81,18 @@ func (q *inquiry) readGroups(ctx context.Context, c *suspects.Choice) {
 	q.options.WantsGroup = func(name string) bool { return isIn(c.Suspects, name) || isIn(c.Others, name) }
 	attended := lists.Where(c.All(), func(name string) bool { return q.Polled.Of(name).IsActive() })
 	first := q.driver.ForSuspects()
-	claims := q.claims(q.JournalsOf(c.All()), q.driver.ForOthers(len(attended)))
+	claims := q.claims(q.OffsetsLogsOf(c.All()), q.driver.ForOthers(len(attended)))
 	essential := map[places.Place]time.Duration{}
 	for i := range claims {
 		x := &claims[i]
 		for _, name := range c.Suspects {
-			if log, isHashed := q.JournalOf(name); !isHashed || log == x.Place {
+			if log, isHashed := q.OffsetsLogOf(name); !isHashed || log == x.Place {
 				essential[x.Place] = max(essential[x.Place], c.Essential[name])
 				x.Budget, x.Essential = first, q.result.To.Add(-essential[x.Place])
 			}
 		}
 	}
-	slices.SortStableFunc(claims, func(a, b journal.Claim) int { return cmp.Compare(essential[b.Place], essential[a.Place]) })
+	slices.SortStableFunc(claims, func(a, b coordinatorlog.Claim) int { return cmp.Compare(essential[b.Place], essential[a.Place]) })
 	all := q.driver.Locate(q.options, claims)
 	for _, x := range all {
 		if essential[x.Place] > 0 && x.IsLocated && !q.Watch {
@@ -104,15 +104,17 @@ func (q *inquiry) readGroups(ctx context.Context, c *suspects.Choice) {
 	if len(q.result.Groups) == 0 { // otherwise the hash is right, and the missing groups are idle
 		q.search(ctx, attended, first)
 	}
-	q.addQueues()
+	q.addShares()
 	q.probeLogs(ctx, c.Suspects)
 }
 
 // read reads the history of the named groups, or else of everything.
 func (q *inquiry) read(ctx context.Context, hasTransactions bool) {
 	h := q.result
-	logs := q.untried(ctx, journal.Offsets, q.JournalsOf(q.Groups))
-	transactions := func() []places.Place { return q.untried(ctx, journal.Transactions, q.PlacesOf(journal.Transactions)) }
+	logs := q.untried(ctx, coordinatorlog.Offsets, q.OffsetsLogsOf(q.Groups))
+	transactions := func() []places.Place {
+		return q.untried(ctx, coordinatorlog.Transactions, q.PlacesOf(coordinatorlog.Transactions))
+	}
 	h.HasTransactions = len(q.Groups) == 0
 	if h.HasTransactions {
 		logs = append(logs, transactions()...)
@@ -121,14 +123,14 @@ func (q *inquiry) read(ctx context.Context, hasTransactions bool) {
 	if !h.HasTransactions && hasTransactions {
 		h.HasTransactions = true
 		q.readAll(ctx, transactions(), nil) // with the bytes that the groups have left
-	} else if !h.HasTransactions && q.Lacks(journal.Transactions) {
+	} else if !h.HasTransactions && q.Lacks(coordinatorlog.Transactions) {
 		// The first transaction creates the topic. Metadata also lacks it if the user may not see it.
-		h.HasTransactions = q.logs.TopicErrors(journal.Transactions)[journal.Transactions] == "UNKNOWN_TOPIC_OR_PARTITION"
+		h.HasTransactions = q.logs.TopicErrors(coordinatorlog.Transactions)[coordinatorlog.Transactions] == "UNKNOWN_TOPIC_OR_PARTITION"
 	}
 	q.search(ctx, q.Groups, nil)
 	q.lookBack(ctx)
 	q.explainEmptiness(ctx)
-	q.addQueues()
+	q.addShares()
 	q.pool.Progress.Refine("looking up when records were written")
 	q.probeLogs(ctx, nil)
 	q.pool.Together(func() { q.readStops(ctx) }, func() { h.Letters = q.tails.Letters(q.Present, h.Logs, q.driver.Budget) })
@@ -143,9 +145,9 @@ func (q *inquiry) untried(ctx context.Context, topic string, logs []places.Place
 }
 
 // claims returns the claims for the time of the history in some logs, which are paid from a budget or else from the whole one.
-func (q *inquiry) claims(logs []places.Place, b *fetch.Budget) []journal.Claim {
+func (q *inquiry) claims(logs []places.Place, b *fetch.Budget) []coordinatorlog.Claim {
 	q.tried = append(q.tried, logs...)
-	c := journal.Claim{Budget: b, Since: q.result.From, Earlier: journal.LeastEarlier}
+	c := coordinatorlog.Claim{Budget: b, Since: q.result.From, Earlier: coordinatorlog.LeastEarlier}
 	switch {
 	case !q.result.Background:
 		c.Earlier = max(earlierRecords/int64(max(len(logs), 1)), c.Earlier)
@@ -161,7 +163,7 @@ func (q *inquiry) readAll(ctx context.Context, logs []places.Place, b *fetch.Bud
 }
 
 // readStretches adds some stretches to the history.
-func (q *inquiry) readStretches(ctx context.Context, all []*journal.Stretch) {
+func (q *inquiry) readStretches(ctx context.Context, all []*coordinatorlog.Stretch) {
 	q.driver.Read(ctx, all, q.showProgress)
 	for _, x := range all {
 		if x.Why != nil { // without the end of the log, all groups would seem to have stopped
@@ -181,7 +183,7 @@ func (q *inquiry) showProgress(percent int64) {
 }
 
 // keep adds the contents of a log to the history.
-func (q *inquiry) keep(x *journal.Stretch) {
+func (q *inquiry) keep(x *coordinatorlog.Stretch) {
 	h := q.result
 	r := x.Reader
 	for _, g := range r.Groups {
@@ -202,7 +204,7 @@ func (q *inquiry) keep(x *journal.Stretch) {
 	case x.IsCut:
 		q.addGap("the older records of %s exceed --max-fetch; raise it, or select a group", x.Topic)
 		q.incomplete[x.Place] = traffic.NotSent
-	case x.Topic == journal.Offsets && len(r.Groups) == 0: // compaction would have left a record of each group
+	case x.Topic == coordinatorlog.Offsets && len(r.Groups) == 0: // compaction would have left a record of each group
 	default:
 		q.addGap("compaction has removed older records of %s", x.Topic)
 	}
@@ -221,7 +223,7 @@ func (q *inquiry) explainAbsence(ctx context.Context, topic string) {
 
 	if code := q.logs.TopicErrors(topic)[topic]; obstacle.IsDenied(code) {
 		q.miss(ctx, places.Of(topic, -1), gaps.History.Denial(code))
-	} else if topic == journal.Offsets && len(q.GroupNames()) > 0 {
+	} else if topic == coordinatorlog.Offsets && len(q.GroupNames()) > 0 {
 		q.miss(ctx, places.Of(topic, -1), obstacle.NotSent("the cluster does not offer that topic"))
 	}
 }

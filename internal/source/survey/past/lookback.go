@@ -9,7 +9,7 @@ import (
 	"github.com/kscope/kscope/internal/diagnosis/words"
 	"github.com/kscope/kscope/internal/node/fetch"
 	"github.com/kscope/kscope/internal/node/obstacle"
-	"github.com/kscope/kscope/internal/source/journal"
+	"github.com/kscope/kscope/internal/source/coordinatorlog"
 	"github.com/kscope/kscope/internal/source/survey/brokers"
 	"github.com/kscope/kscope/internal/traffic"
 )
@@ -24,7 +24,7 @@ const (
 
 // part is the range of a coordinator's log that was read.
 type part struct {
-	*journal.Stretch
+	*coordinatorlog.Stretch
 	first  int64 // the offset at which the part begins
 	groups []*traffic.GroupHistory
 }
@@ -45,22 +45,22 @@ func (q *inquiry) search(ctx context.Context, groups []string, b *fetch.Budget) 
 		// Only a consumer group with offsets must have left commits in the log.
 		return len(q.Polled.Of(name).Positions) > 0 && !q.IsShareGroup(name) && q.historyOf(name) == nil
 	}
-	isCompleteSoFar := len(q.Leaders[journal.Offsets]) > 0 && q.MayRead(q.Present) && len(q.incomplete) == 0
+	isCompleteSoFar := len(q.Leaders[coordinatorlog.Offsets]) > 0 && q.MayRead(q.Present) && len(q.incomplete) == 0
 	if isCompleteSoFar && slices.ContainsFunc(groups, isMissing) {
-		q.readAll(ctx, q.untried(ctx, journal.Offsets, q.PlacesOf(journal.Offsets)), b)
+		q.readAll(ctx, q.untried(ctx, coordinatorlog.Offsets, q.PlacesOf(coordinatorlog.Offsets)), b)
 	}
 }
 
 // explainEmptiness adds the gap for a cluster that has offsets, and a topic for them without any record.
 func (q *inquiry) explainEmptiness(ctx context.Context) {
-	hasRecords := slices.ContainsFunc(q.parts, func(p *part) bool { return p.Topic == journal.Offsets })
+	hasRecords := slices.ContainsFunc(q.parts, func(p *part) bool { return p.Topic == coordinatorlog.Offsets })
 	if hasRecords || len(q.result.Gaps) > 0 {
 		return
 	}
 	for _, g := range q.Polled {
 		if len(g.Positions) > 0 {
-			reason := "the cluster does not keep its commits in " + journal.Offsets
-			q.miss(ctx, places.Of(journal.Offsets, -1), obstacle.NotSent(reason))
+			reason := "the cluster does not keep its commits in " + coordinatorlog.Offsets
+			q.miss(ctx, places.Of(coordinatorlog.Offsets, -1), obstacle.NotSent(reason))
 			return
 		}
 	}
@@ -108,7 +108,7 @@ func (q *inquiry) lookBackIn(ctx context.Context, p *part, b *fetch.Budget) []*t
 		if x == nil {
 			break
 		}
-		q.driver.Read(ctx, []*journal.Stretch{x}, q.showProgress)
+		q.driver.Read(ctx, []*coordinatorlog.Stretch{x}, q.showProgress)
 		if x.Why != nil {
 			return open
 		}

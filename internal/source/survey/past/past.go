@@ -8,7 +8,7 @@ import (
 
 	"github.com/kscope/kscope/internal/base/lists"
 	"github.com/kscope/kscope/internal/base/places"
-	"github.com/kscope/kscope/internal/source/journal"
+	"github.com/kscope/kscope/internal/source/coordinatorlog"
 	"github.com/kscope/kscope/internal/source/survey/backlog"
 	"github.com/kscope/kscope/internal/source/survey/brokers"
 	"github.com/kscope/kscope/internal/source/survey/clock"
@@ -23,17 +23,17 @@ import (
 type Reader struct {
 	pool     *brokers.Pool
 	logs     *brokers.Logs
-	driver   *journal.Driver
+	driver   *coordinatorlog.Driver
 	backlogs *backlog.Store
 	tails    *tails.Sampler
 
-	denied []string                          // the internal topics that the user is not allowed to read
-	kept   map[places.Place]*journal.Stretch // the logs of the suspects of a check, which it reads several times
+	denied []string                                 // the internal topics that the user is not allowed to read
+	kept   map[places.Place]*coordinatorlog.Stretch // the logs of the suspects of a check, which it reads several times
 }
 
 // New returns a Reader that has read nothing.
-func New(pool *brokers.Pool, logs *brokers.Logs, driver *journal.Driver, backlogs *backlog.Store, sampler *tails.Sampler) *Reader {
-	return &Reader{pool: pool, logs: logs, driver: driver, backlogs: backlogs, tails: sampler, kept: map[places.Place]*journal.Stretch{}}
+func New(pool *brokers.Pool, logs *brokers.Logs, driver *coordinatorlog.Driver, backlogs *backlog.Store, sampler *tails.Sampler) *Reader {
+	return &Reader{pool: pool, logs: logs, driver: driver, backlogs: backlogs, tails: sampler, kept: map[places.Place]*coordinatorlog.Stretch{}}
 }
 
 // Result is a history, with what it lacks of each chosen group.
@@ -43,7 +43,7 @@ type Result struct {
 }
 
 // IsDenied reports whether the user is known to lack the permission for the records of groups.
-func (r *Reader) IsDenied() bool { return slices.Contains(r.denied, journal.Offsets) }
+func (r *Reader) IsDenied() bool { return slices.Contains(r.denied, coordinatorlog.Offsets) }
 
 // MayRead reports whether the user and the permissions allow records of groups.
 func (r *Reader) MayRead(p *offsets.Present) bool { return p.FetchLimit > 0 && !r.IsDenied() }
@@ -86,13 +86,13 @@ func (r *Reader) News(ctx context.Context, p *offsets.Present, names []string, s
 	}
 	q := r.inBackground(p)
 	q.options.WantsGroup = func(name string) bool { return isIn(names, name) }
-	claim := journal.Claim{Budget: r.driver.ForSuspects(), Since: r.pool.At(since).Add(-clock.LeastSkew)}
-	all := r.driver.Locate(q.options, claimsLike(claim, p.JournalsOf(names)))
+	claim := coordinatorlog.Claim{Budget: r.driver.ForSuspects(), Since: r.pool.At(since).Add(-clock.LeastSkew)}
+	all := r.driver.Locate(q.options, claimsLike(claim, p.OffsetsLogsOf(names)))
 	r.driver.Read(ctx, all, nil)
 	news := map[string]suspects.News{}
 	for _, name := range names {
-		log, isHashed := p.JournalOf(name)
-		own := lists.Where(all, func(x *journal.Stretch) bool { return !isHashed || x.Place == log })
+		log, isHashed := p.OffsetsLogOf(name)
+		own := lists.Where(all, func(x *coordinatorlog.Stretch) bool { return !isHashed || x.Place == log })
 		v := suspects.News{GroupHistory: &traffic.GroupHistory{}}
 		isRead := len(own) > 0
 		for _, x := range own {
@@ -111,8 +111,8 @@ func (r *Reader) News(ctx context.Context, p *offsets.Present, names []string, s
 }
 
 // claimsLike returns a claim for each of some logs.
-func claimsLike(c journal.Claim, logs []places.Place) []journal.Claim {
-	return lists.Map(logs, func(p places.Place) journal.Claim {
+func claimsLike(c coordinatorlog.Claim, logs []places.Place) []coordinatorlog.Claim {
+	return lists.Map(logs, func(p places.Place) coordinatorlog.Claim {
 		c.Place = p
 		return c
 	})

@@ -16,7 +16,7 @@ type shareConfig struct {
 }
 
 // readShareConfigs asks once for the configs of the groups that have failed on a record.
-func (s *Follower) readShareConfigs(all []*Queue) {
+func (s *Follower) readShareConfigs(all []*SharePartition) {
 	var names []string
 	for _, q := range all {
 		_, isKnown := s.configs[q.Group]

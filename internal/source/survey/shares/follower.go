@@ -10,7 +10,7 @@ import (
 	"github.com/kscope/kscope/internal/base/places"
 	"github.com/kscope/kscope/internal/group"
 	"github.com/kscope/kscope/internal/node/obstacle"
-	"github.com/kscope/kscope/internal/source/journal"
+	"github.com/kscope/kscope/internal/source/coordinatorlog"
 	"github.com/kscope/kscope/internal/source/survey/brokers"
 	"github.com/kscope/kscope/internal/source/survey/gaps"
 	"github.com/kscope/kscope/internal/source/survey/inventory"
@@ -24,18 +24,18 @@ type Follower struct {
 
 	pool      *brokers.Pool
 	logs      *brokers.Logs
-	driver    *journal.Driver
-	options   *journal.Options           // nil before the first reading
-	stretches map[int32]*journal.Stretch // each poll reads their new records
-	denied    *obstacle.Obstacle         // until the next renewal
-	absent    *obstacle.Obstacle         // why Metadata lacks the log, or nil
-	failures  map[journal.QueueKey]*failures
+	driver    *coordinatorlog.Driver
+	options   *coordinatorlog.Options           // nil before the first reading
+	stretches map[int32]*coordinatorlog.Stretch // each poll reads their new records
+	denied    *obstacle.Obstacle                // until the next renewal
+	absent    *obstacle.Obstacle                // why Metadata lacks the log, or nil
+	failures  map[coordinatorlog.ShareKey]*failures
 	configs   map[string]shareConfig
-	estimates map[journal.QueueKey]group.Estimate
+	estimates map[coordinatorlog.ShareKey]group.Estimate
 }
 
 // New returns a Follower that has read nothing.
-func New(pool *brokers.Pool, logs *brokers.Logs, driver *journal.Driver) *Follower {
+func New(pool *brokers.Pool, logs *brokers.Logs, driver *coordinatorlog.Driver) *Follower {
 	return &Follower{pool: pool, logs: logs, driver: driver, configs: map[string]shareConfig{}}
 }
 
@@ -45,26 +45,26 @@ func (s *Follower) Renew() {
 	clear(s.configs)
 }
 
-// Queue is a share group in a partition.
-type Queue struct {
-	journal.QueueKey
+// SharePartition is a share group in a partition.
+type SharePartition struct {
+	coordinatorlog.ShareKey
 	Offset   group.Offset
-	State    *traffic.Queue     // nil if the log could not be read
-	Why      *obstacle.Obstacle // why the log could not be read
-	Log      *journal.Stretch   // nil if none was tried
-	Past     []traffic.QueueState
+	State    *traffic.SharePartition // nil if the log could not be read
+	Why      *obstacle.Obstacle      // why the log could not be read
+	Log      *coordinatorlog.Stretch // nil if none was tried
+	Past     []traffic.ShareState
 	Complete int64 // the time from which Past has all states
 	config   shareConfig
 }
 
-// NewQueue returns the queue for the start offset of a share group.
-func NewQueue(name, topicID string, o group.Offset) *Queue {
-	return &Queue{QueueKey: journal.QueueKey{Group: name, TopicID: topicID, Partition: o.Index}, Offset: o}
+// NewSharePartition returns the share partition for the start offset of a share group.
+func NewSharePartition(name, topicID string, o group.Offset) *SharePartition {
+	return &SharePartition{ShareKey: coordinatorlog.ShareKey{Group: name, TopicID: topicID, Partition: o.Index}, Offset: o}
 }
 
-// Values returns copies of the known states of some queues.
-func Values(all []*Queue) []*traffic.Queue {
-	return lists.Map(known(all), func(q *Queue) *traffic.Queue {
+// Values returns copies of the known states of some share partitions.
+func Values(all []*SharePartition) []*traffic.SharePartition {
+	return lists.Map(known(all), func(q *SharePartition) *traffic.SharePartition {
 		v := *q.State
 		v.Topic = q.Offset.Topic
 		v.Complete = q.Complete
@@ -74,13 +74,13 @@ func Values(all []*Queue) []*traffic.Queue {
 	})
 }
 
-func known(all []*Queue) []*Queue {
-	return lists.Where(all, func(q *Queue) bool { return q.State != nil })
+func known(all []*SharePartition) []*SharePartition {
+	return lists.Where(all, func(q *SharePartition) bool { return q.State != nil })
 }
 
-// Read gives the queues of the selected topics their states, with the configs that explain their failures.
-func (s *Follower) Read(ctx context.Context, inv *inventory.Inventory, polled []*Queue) {
-	all := lists.Where(polled, func(q *Queue) bool { return inv.IsSelected(q.Offset.Topic) })
+// Read gives the share partitions of the selected topics their states, with the configs that explain their failures.
+func (s *Follower) Read(ctx context.Context, inv *inventory.Inventory, polled []*SharePartition) {
+	all := lists.Where(polled, func(q *SharePartition) bool { return inv.IsSelected(q.Offset.Topic) })
 	if len(all) == 0 || !inv.TimeLag {
 		return
 	}
@@ -90,12 +90,12 @@ func (s *Follower) Read(ctx context.Context, inv *inventory.Inventory, polled []
 	}
 }
 
-// FindStates gives some of a number of queues their states, and reports whether their log can be read at all.
-func (s *Follower) FindStates(ctx context.Context, inv *inventory.Inventory, all []*Queue, polled int) bool {
-	if !inv.Lacks(journal.Shares) {
+// FindStates gives some of a number of share partitions their states, and reports whether their log can be read at all.
+func (s *Follower) FindStates(ctx context.Context, inv *inventory.Inventory, all []*SharePartition, polled int) bool {
+	if !inv.Lacks(coordinatorlog.Shares) {
 		s.absent = nil
 	} else if s.absent == nil {
-		s.absent = s.logs.WhyAbsent(journal.Shares, gaps.Deliveries)
+		s.absent = s.logs.WhyAbsent(coordinatorlog.Shares, gaps.Deliveries)
 	}
 	why := cmp.Or(s.absent, s.denied)
 	if inv.FetchLimit == 0 {
@@ -108,7 +108,7 @@ func (s *Follower) FindStates(ctx context.Context, inv *inventory.Inventory, all
 		}
 		return false
 	}
-	byLog := lists.IndexBy(all, func(q *Queue) int32 { return q.QueueKey.Log(len(inv.Leaders[journal.Shares])) })
+	byLog := lists.IndexBy(all, func(q *SharePartition) int32 { return q.ShareKey.Log(len(inv.Leaders[coordinatorlog.Shares])) })
 	s.follow(ctx, inv, byLog, polled)
 	for index, same := range byLog {
 		for _, q := range same {
@@ -119,33 +119,33 @@ func (s *Follower) FindStates(ctx context.Context, inv *inventory.Inventory, all
 	return true
 }
 
-// follow reads the records that the logs of some queues have got since the last poll.
-func (s *Follower) follow(ctx context.Context, inv *inventory.Inventory, byLog map[int32][]*Queue, polled int) {
+// follow reads the records that the logs of some share partitions have got since the last poll.
+func (s *Follower) follow(ctx context.Context, inv *inventory.Inventory, byLog map[int32][]*SharePartition, polled int) {
 	if s.options == nil {
-		s.options = inv.JournalOptions(s.pool.Codec)
+		s.options = inv.LogOptions(s.pool.Codec)
 		s.options.KeepsEvents = s.KeepsEvents
 	}
-	isSuspect := func(q *Queue) bool { // the age of its records is not known yet
+	isSuspect := func(q *SharePartition) bool { // the age of its records is not known yet
 		return !inv.Brief && (q.Offset.Lag > 0 || slices.Contains(inv.NamedGroups(), q.Group))
 	}
 	first, second := s.driver.ForSuspects(), s.driver.ForOthers(polled)
-	var claims []journal.Claim
+	var claims []coordinatorlog.Claim
 	for _, index := range slices.Sorted(maps.Keys(byLog)) {
-		c := journal.Claim{Place: places.Of(journal.Shares, index), Budget: second, Follows: s.stretches[index]}
+		c := coordinatorlog.Claim{Place: places.Of(coordinatorlog.Shares, index), Budget: second, Follows: s.stretches[index]}
 		if slices.ContainsFunc(byLog[index], isSuspect) {
 			c.Budget = first
 		}
 		claims = append(claims, c)
 	}
 	all := s.driver.Locate(s.options, claims)
-	s.stretches = lists.ByKey(all, func(x *journal.Stretch) int32 { return x.Index })
+	s.stretches = lists.ByKey(all, func(x *coordinatorlog.Stretch) int32 { return x.Index })
 	s.driver.Read(ctx, all, nil)
 }
 
-// findState gives a queue the state in its log, or notes why the log has no state.
-func (s *Follower) findState(ctx context.Context, q *Queue) {
+// findState gives a share partition the state in its log, or notes why the log has no state.
+func (s *Follower) findState(ctx context.Context, q *SharePartition) {
 	x := q.Log
-	state, past, complete := x.Reader.Queue(q.QueueKey)
+	state, past, complete := x.Reader.SharePartition(q.ShareKey)
 	switch {
 	case x.Why != nil:
 		q.Why = x.Why.About(x.Topic)
@@ -166,16 +166,16 @@ func (s *Follower) findState(ctx context.Context, q *Queue) {
 	s.pool.Gaps.Skip(ctx, gaps.Deliveries, q.Why)
 }
 
-// Oldest returns the offset of the oldest unfinished record of each queue. Without a state, the ends of its log in the polls
+// Oldest returns the offset of the oldest unfinished record of each share partition. Without a state, the ends of its log in the polls
 // estimate that.
-func (s *Follower) Oldest(all []*Queue, endOf func(places.Place) (int64, bool)) []int64 {
+func (s *Follower) Oldest(all []*SharePartition, endOf func(places.Place) (int64, bool)) []int64 {
 	before := s.estimates
-	s.estimates = map[journal.QueueKey]group.Estimate{}
-	return lists.Map(all, func(q *Queue) int64 {
+	s.estimates = map[coordinatorlog.ShareKey]group.Estimate{}
+	return lists.Map(all, func(q *SharePartition) int64 {
 		offset := q.Offset.Value
 		if end, ok := endOf(q.Offset.Place); ok {
-			s.estimates[q.QueueKey] = before[q.QueueKey].After(q.Offset, end)
-			offset = s.estimates[q.QueueKey].Next
+			s.estimates[q.ShareKey] = before[q.ShareKey].After(q.Offset, end)
+			offset = s.estimates[q.ShareKey].Next
 		}
 		if q.State != nil {
 			return q.State.Offset()

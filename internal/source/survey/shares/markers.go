@@ -7,7 +7,7 @@ import (
 	"github.com/kscope/kscope/internal/base/lists"
 	"github.com/kscope/kscope/internal/node/fetch"
 	"github.com/kscope/kscope/internal/node/obstacle"
-	"github.com/kscope/kscope/internal/source/journal"
+	"github.com/kscope/kscope/internal/source/coordinatorlog"
 	"github.com/kscope/kscope/internal/source/survey/gaps"
 	"github.com/kscope/kscope/internal/traffic"
 	"github.com/kscope/kscope/record"
@@ -17,19 +17,19 @@ import (
 // them. Their locks then expire until the delivery limit, so that a healthy group seems to fail on records and to lose them.
 
 const (
-	checkedLosses  = 4   // the number of newest losses that are checked in each queue
+	checkedLosses  = 4   // the number of newest losses that are checked in each share partition
 	markerBytes    = 256 // are more than a marker has
 	allMarkerBytes = 8 << 20
 )
 
-// failures describes the offsets at which the deliveries of a queue have failed.
+// failures describes the offsets at which the deliveries of a share partition have failed.
 type failures struct {
 	isRecord   map[int64]bool
 	hasMarkers bool // one of the offsets was not a record
 }
 
-// failedOffsets returns a sample of the offsets at which the deliveries of a queue have failed.
-func failedOffsets(q *traffic.Queue) (all []int64) {
+// failedOffsets returns a sample of the offsets at which the deliveries of a share partition have failed.
+func failedOffsets(q *traffic.SharePartition) (all []int64) {
 	if q.Deliveries > 0 {
 		all = append(all, q.Oldest)
 	}
@@ -44,9 +44,9 @@ func failedOffsets(q *traffic.Queue) (all []int64) {
 	return all
 }
 
-// isOvertaken reports whether the last two states of a queue have finished records after the same oldest offset. A marker
+// isOvertaken reports whether the last two states of a share partition have finished records after the same oldest offset. A marker
 // looks like that until its first lock expires.
-func (q *Queue) isOvertaken() bool {
+func (q *SharePartition) isOvertaken() bool {
 	n := len(q.Past)
 	return n >= 2 && q.Past[n-2].Ahead > 0 && q.Past[n-2].Oldest == q.State.Oldest
 }
@@ -57,21 +57,21 @@ func (f *failures) isMarker(offset int64) bool {
 	return ok && !isRecord
 }
 
-// checkFailures finds the queues that fail on markers, and removes what their logs would wrongly show.
-func (s *Follower) checkFailures(ctx context.Context, all []*Queue, limit int64) {
+// checkFailures finds the share partitions that fail on markers, and removes what their logs would wrongly show.
+func (s *Follower) checkFailures(ctx context.Context, all []*SharePartition, limit int64) {
 	before := s.failures
-	s.failures = map[journal.QueueKey]*failures{}
+	s.failures = map[coordinatorlog.ShareKey]*failures{}
 	pl := &fetch.Plan{}
 	room := fetch.NewBudget(limit).Part(allMarkerBytes)
 	owners := map[*fetch.Piece]*failures{}
 	for _, q := range all {
-		old := before[q.QueueKey]
+		old := before[q.ShareKey]
 		now := &failures{isRecord: map[int64]bool{}}
 		if old == nil {
 			old = &failures{}
 		}
 		now.hasMarkers = old.hasMarkers
-		s.failures[q.QueueKey] = now
+		s.failures[q.ShareKey] = now
 		offsets := failedOffsets(q.State)
 		if q.isOvertaken() {
 			offsets = lists.AppendNew(offsets, q.State.Oldest)
@@ -92,7 +92,7 @@ func (s *Follower) checkFailures(ctx context.Context, all []*Queue, limit int64)
 		f.isRecord[p.From] = !lacksRecord(p)
 	}
 	for _, q := range all {
-		f := s.failures[q.QueueKey]
+		f := s.failures[q.ShareKey]
 		f.hasMarkers = f.hasMarkers || slices.ContainsFunc(failedOffsets(q.State), f.isMarker)
 		if f.hasMarkers {
 			q.ignoreFailures(f)
@@ -111,7 +111,7 @@ func lacksRecord(p *fetch.Piece) bool {
 }
 
 // ignoreFailures is like passMarkers, but keeps only the losses that are known to be records.
-func (q *Queue) ignoreFailures(f *failures) {
+func (q *SharePartition) ignoreFailures(f *failures) {
 	losses := q.State.Losses
 	q.passMarkers()
 	q.State.Losses, q.State.Delays = nil, nil
@@ -123,14 +123,14 @@ func (q *Queue) ignoreFailures(f *failures) {
 	}
 }
 
-// passMarkers lets a queue stand after the newest record that it has finished.
-func (q *Queue) passMarkers() {
-	reached := func(s traffic.QueueState) traffic.QueueState {
-		return traffic.QueueState{At: s.At, Oldest: s.Reached, Reached: s.Reached, IsSet: s.IsSet}
+// passMarkers lets a share partition stand after the newest record that it has finished.
+func (q *SharePartition) passMarkers() {
+	reached := func(s traffic.ShareState) traffic.ShareState {
+		return traffic.ShareState{At: s.At, Oldest: s.Reached, Reached: s.Reached, IsMoved: s.IsMoved}
 	}
 	state := *q.State // the reader has the original
-	state.QueueState = reached(state.QueueState)
+	state.ShareState = reached(state.ShareState)
 	state.Following = 0
 	q.State = &state
-	q.Past = slices.CompactFunc(lists.Map(q.Past, reached), func(a, b traffic.QueueState) bool { return a.Oldest == b.Oldest })
+	q.Past = slices.CompactFunc(lists.Map(q.Past, reached), func(a, b traffic.ShareState) bool { return a.Oldest == b.Oldest })
 }

@@ -8,7 +8,7 @@ import (
 	"github.com/kscope/kscope/internal/base/lists"
 	"github.com/kscope/kscope/internal/base/places"
 	"github.com/kscope/kscope/internal/diagnosis/episode"
-	"github.com/kscope/kscope/internal/diagnosis/history"
+	"github.com/kscope/kscope/internal/diagnosis/groupreplay"
 	"github.com/kscope/kscope/internal/source/survey/offsets"
 	"github.com/kscope/kscope/internal/source/survey/shares"
 	"github.com/kscope/kscope/internal/traffic"
@@ -171,11 +171,11 @@ func (s *Tracker) FindMoves(p *offsets.Present, news map[string]News, polled tim
 			w.before = w.now
 		}
 	}
-	return s.findMovedQueues(p.Queues, to) || found
+	return s.findMovedShares(p.SharePartitions, to) || found
 }
 
-// findMovedQueues is FindMoves for share groups, whose log each poll reads anyway.
-func (s *Tracker) findMovedQueues(all []*shares.Queue, to int64) (found bool) {
+// findMovedShares is FindMoves for share groups, whose log each poll reads anyway.
+func (s *Tracker) findMovedShares(all []*shares.SharePartition, to int64) (found bool) {
 	moved := map[*conduct]int64{}
 	for _, q := range all {
 		c := s.groups[q.Group]
@@ -186,7 +186,7 @@ func (s *Tracker) findMovedQueues(all []*shares.Queue, to int64) (found bool) {
 			if state.At <= c.moves.checked {
 				break
 			}
-			if state.IsSet && state.At <= to {
+			if state.IsMoved && state.At <= to {
 				moved[c] = max(moved[c], state.At)
 			}
 		}
@@ -209,7 +209,7 @@ func (w *moveWatch) learn(g *traffic.GroupHistory, to int64) {
 	if len(commits) == 0 || last <= g.LastTurnover()+time.Second.Milliseconds() { // that is the last commit of a member
 		return
 	}
-	if c := commits[len(commits)-1]; c.At > g.LastTurnover() && history.OriginsOf(g, u, nil, last).Of(c) == episode.ByConsumer {
+	if c := commits[len(commits)-1]; c.At > g.LastTurnover() && groupreplay.OriginsOf(g, u, nil, last).Of(c) == episode.ByConsumer {
 		w.standalone = c.Epoch
 	}
 }

@@ -5,7 +5,7 @@ import (
 	"slices"
 
 	"github.com/kscope/kscope/internal/base/places"
-	"github.com/kscope/kscope/internal/diagnosis/audit"
+	"github.com/kscope/kscope/internal/diagnosis/guarantees"
 	"github.com/kscope/kscope/internal/diagnosis/tail"
 	"github.com/kscope/kscope/internal/node/fetch"
 	"github.com/kscope/kscope/internal/source/survey/inventory"
@@ -43,9 +43,9 @@ func (s *sampling) pastSamples(logs []*traffic.LogHistory) map[string]*tail.Samp
 			continue
 		}
 		if all[log.Topic] == nil {
-			all[log.Topic] = &tail.Sample{Topic: log.Topic, Partitions: int32(len(s.Leaders[log.Topic])), Grown: map[int32]audit.Range{}}
+			all[log.Topic] = &tail.Sample{Topic: log.Topic, Partitions: int32(len(s.Leaders[log.Topic])), Grown: map[int32]guarantees.Range{}}
 		}
-		all[log.Topic].Grown[log.Partition] = audit.Range{From: log.Probes[0].Offset, To: now.End}
+		all[log.Topic].Grown[log.Partition] = guarantees.Range{From: log.Probes[0].Offset, To: now.End}
 	}
 	return all
 }

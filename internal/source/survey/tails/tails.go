@@ -9,7 +9,7 @@ import (
 
 	"github.com/kscope/kscope/internal/base/lists"
 	"github.com/kscope/kscope/internal/base/places"
-	"github.com/kscope/kscope/internal/diagnosis/audit"
+	"github.com/kscope/kscope/internal/diagnosis/guarantees"
 	"github.com/kscope/kscope/internal/diagnosis/tail"
 	"github.com/kscope/kscope/internal/node/fetch"
 	"github.com/kscope/kscope/internal/node/lookup"
@@ -123,11 +123,11 @@ func (s *sampling) newSamples() map[string]*tail.Sample {
 		if limits := s.Retention[p.Topic]; all[p.Topic] == nil {
 			all[p.Topic] = &tail.Sample{
 				Topic: p.Topic, Partitions: int32(max(len(s.Leaders[p.Topic]), 1)),
-				Retention: limits.Age, Compacts: limits.Compacts, Grown: map[int32]audit.Range{},
+				Retention: limits.Age, Compacts: limits.Compacts, Grown: map[int32]guarantees.Range{},
 			}
 		}
 		before := cmp.Or(s.ends.Find(p), log)
-		all[p.Topic].Grown[p.Index] = audit.Range{From: min(before.End, log.End), To: log.End}
+		all[p.Topic].Grown[p.Index] = guarantees.Range{From: min(before.End, log.End), To: log.End}
 	}
 	return all
 }

@@ -1,0 +1,24 @@
+// Package groupreplay replays the history of a cluster into a model, as rounds would have filled it.
+//
+// Each group has a replay of its own. It passes the commits to package flow, which derives their episodes. Its rounds are for the rules
+// about members and transactions. They are at the steps at which the logs were probed, just before a long pause ends, and around each
+// change of members.
+//
+// The end of a log is only known at its probes. Rounds get the offset that it had certainly reached, so that no lag is
+// invented. The flows of the group get all commits and probes as points; see package flow.
+// Nothing is judged before the time from which the records of a group are complete. A group has no replay if its
+// commits do not lead to the offsets that its coordinator returns now.
+//
+// The commits and the curves of a group are only in memory from their first use until [Replay.Release].
+//
+// # What is inferred
+//
+// A log has no times but the timestamps of its records. The lag of a topic is not judged if these keep going back, or if
+// old ones arrive during the check, because they are then the times of events. Between two probes, a short silence of a
+// topic without consumers can be missed.
+//
+// No record has the origin of a commit; see origins.go. The events about members come from transitions.go.
+//
+// Probes do not distinguish records from markers and aborted records; see fillers.go. No log shows when records were
+// deleted; see deletions.go. Compaction also removes the older failures of a task of Connect.
+package groupreplay

@@ -1,0 +1,139 @@
+package subjectfacts
+
+import (
+	"cmp"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/kscope/kscope/internal/base/lists"
+	"github.com/kscope/kscope/internal/diagnosis/model"
+	"github.com/kscope/kscope/internal/diagnosis/signs"
+	"github.com/kscope/kscope/internal/diagnosis/words"
+	"github.com/kscope/kscope/internal/row"
+	"github.com/kscope/kscope/internal/text/prose"
+	"github.com/kscope/kscope/internal/traffic"
+)
+
+// addRecords adds the oldest unread record of each group, and what the newest records of each topic are like.
+func (t *sheet) addRecords() {
+	for _, g := range t.Groups {
+		t.addUnread(g)
+	}
+	for _, name := range t.Topics {
+		t.addNewest(signs.TailOf(t.q, name))
+		t.addRemains(signs.TailOf(t.q, name))
+		t.addAborts(signs.TailOf(t.q, name))
+		t.addFewKeys(signs.TailOf(t.q, name))
+	}
+}
+
+func (t *sheet) addUnread(g *model.Group) {
+	isDated := func(u *model.Cursor) bool { return u.Backlog() != nil && !u.Backlog().Written.IsZero() }
+	all := lists.Where(lists.Flat(signs.StandingsOf(t.q, g), (*signs.Standing).Concerned), isDated)
+	if all == nil {
+		return
+	}
+	u := slices.MinFunc(all, func(a, b *model.Cursor) int { return a.Backlog().Written.Compare(b.Backlog().Written) })
+	text := "The first unread one is " + firstUnread(u)
+	if len(t.Groups) > 1 {
+		text = words.Name(g.Name) + ": " + text
+	}
+	text += ", from " + t.clock(u.Backlog().Written)
+	if u.IsBound() {
+		text += " or earlier"
+	}
+	if s := signs.SampleOf(u); s != nil {
+		text += ", with " + row.SizeText(int64(s.Size))
+	}
+	t.add(Record, Ordinary, "%s", text)
+}
+
+// firstUnread returns the place of the first record of a backlog. The offset of a group need not have one: it can be
+// that of a marker, or of a record that was aborted, compacted or deleted.
+func firstUnread(u *model.Cursor) string {
+	b, at := u.Backlog(), signs.Record{Place: u.Partition.Place, Offset: u.NextOffset()}
+	switch {
+	case u.IsBound():
+		oldest := u.Stored().Oldest
+		at.Offset = oldest.Least
+		return "between " + at.Address() + " and offset " + strconv.FormatInt(oldest.Most, 10)
+	case b.First > 0:
+		at.Offset = b.First
+	case b.Sample != nil:
+		at.Offset = b.Sample.Offset
+	case b.Method != traffic.Fetched, b.Records < b.Read-b.Offset, u.Partition.HasMarkers:
+		return "at or after " + at.Address()
+	}
+	return at.Address()
+}
+
+func (t *sheet) addNewest(tail *traffic.Tail) {
+	if len(tail.Formats) == 0 {
+		return
+	}
+	formats := slices.SortedStableFunc(slices.Values(tail.Formats), func(a, b traffic.TailFormat) int {
+		return cmp.Compare(b.Pace.Records, a.Pace.Records)
+	})
+	traits := []string{prose.List(lists.Map(formats, func(f traffic.TailFormat) string { return signs.FormatText(cmp.Or(f.Newest, f.Format)) }))}
+	for _, x := range []struct {
+		holds bool
+		text  string
+	}{
+		{tail.Shape.Keyless, "without keys"},
+		{tail.Shape.Codec != "", "compressed with " + tail.Shape.Codec},
+		{tail.Shape.Transactional, "in transactions"},
+		{tail.EventTimes, "with the times of events"},
+	} {
+		if x.holds {
+			traits = append(traits, x.text)
+		}
+	}
+	text := "The newest in " + words.Name(tail.Topic) + " are " + strings.Join(traits, ", ")
+	if last := tail.Pace.Last; !last.IsZero() && !tail.EventTimes {
+		text += "; the last is from " + t.clock(last)
+	}
+	t.add(Record, weightIf(len(formats) > 1, Odd), "%s", text)
+}
+
+// addRemains adds what compaction has left of a named topic, whose offsets would otherwise pass for its records.
+func (t *sheet) addRemains(tail *traffic.Tail) {
+	r := tail.Remains
+	if r.Offsets == 0 {
+		return
+	}
+	isNamed := slices.ContainsFunc(t.q.NamedTopics, func(pattern string) bool { return signs.Matches(pattern, []string{tail.Topic}) })
+	t.add(Record, weightIf(isNamed, Chosen), "%s is compacted: a sample of %s still has %s with %s",
+		words.Name(tail.Topic), words.Count(r.Offsets, "offset"), words.Count(r.Records, "record"), words.Count(r.Keys, "key"))
+}
+
+// addAborts adds how many of the sampled transactions were aborted.
+func (t *sheet) addAborts(tail *traffic.Tail) {
+	if x := tail.Transactions; x.Aborted > 0 {
+		t.add(Record, Odd, "In %s, producers aborted %s of the newest %s; only isolation.level=read_committed hides their records",
+			words.Name(tail.Topic), words.Number(x.Aborted), words.Count(x.Aborted+x.Committed, "transaction"))
+	}
+}
+
+// addFewKeys adds that the same few keys recur in a sample, as when records go round.
+func (t *sheet) addFewKeys(tail *traffic.Tail) {
+	const recordsPerKey = 20
+	k := tail.Keys
+	if k.Distinct > 0 && !tail.Shape.Keyless && !tail.Compacts && k.Keyed >= recordsPerKey*k.Distinct {
+		t.add(Record, Chosen, "The newest records in %s have only %s; the most frequent one has %s of %s in partition %d",
+			words.Name(tail.Topic), words.Count(k.Distinct, "key"), words.Number(k.Top), words.Number(k.Keyed), k.Busiest)
+	}
+}
+
+// addLog adds the last lines that name a group or a topic, or else the very last one.
+func (t *sheet) addLog() {
+	const most = 2
+	names := append(lists.Map(t.Groups, func(g *model.Group) string { return g.Name }), t.Topics...)
+	lines := lists.Where(t.Log, func(line string) bool {
+		return slices.ContainsFunc(names, func(name string) bool { return strings.Contains(line, name) })
+	})
+	lines = lists.Or(lines, t.Log[max(len(t.Log)-1, 0):])
+	for _, line := range lines[max(len(lines)-most, 0):] {
+		t.add(Log, Ordinary, "%s", line)
+	}
+}

@@ -1,0 +1,480 @@
+package recordlist
+
+import (
+	"cmp"
+	"fmt"
+	"hash/maphash"
+	"slices"
+	"sync"
+	"time"
+
+	"github.com/kscope/kscope/capture"
+	"github.com/kscope/kscope/internal/diagnosis/model"
+	"github.com/kscope/kscope/internal/row"
+	"github.com/kscope/kscope/internal/row/content"
+	"github.com/kscope/kscope/internal/text/prose"
+	"github.com/kscope/kscope/internal/traffic"
+	"github.com/kscope/kscope/internal/value"
+	"github.com/kscope/kscope/message"
+	"github.com/kscope/kscope/record"
+)
+
+// DefaultMemory is the Memory of Options if that is 0. It is enough for 400,000 small records.
+const DefaultMemory = 256 << 20
+
+// Limits on the entries of each kind.
+const (
+	maxPartitions = 100_000
+	maxProducers  = 20_000 // producers with open transactions
+
+	maxPartitionBytes = 48 << 20 // the memory for the state of partitions, without their records
+)
+
+// Options configure a Tracker.
+type Options struct {
+	Memory   int         // for records and their steps, in bytes
+	Filter   *row.Filter // nil selects all records
+	KeepRows bool        // see Step.Row
+	// Diagnosis gets each exchange before the Tracker, which then needs no model of its own. It may be nil.
+	Diagnosis Diagnosis
+}
+
+// Tracker keeps the last records with their steps. It is a traffic.Sink, and not safe for concurrent use.
+type Tracker struct {
+	// Count is the number of records so far, Selected of those that the filter selects, and
+	// Released of those that the Tracker does not have any more.
+	Count, Selected, Released int
+	// Unread is the number of batches that are corrupt, too large, or truncated in a request.
+	Unread   int
+	Coverage *row.Coverage // which fields of the filter the records have had
+
+	options       Options
+	onCreate      func(*Record) // may be nil
+	onSelect      func(*Record) // may be nil
+	onRelease     func(*Record) // may be nil
+	codec         *message.Codec
+	*clusterState // the state for the cluster of the last exchange
+	clusters      []*clusterState
+	router        *model.Router
+	lock          sync.Locker // guards the models and accounts of the clusters
+	numbered      int         // the number of partitions so far, which gives each its number
+	added         int         // counts the changes of the account, to invalidate each logDamage
+	now           time.Time   // the end of the last exchange
+	walker        *record.Walker
+	seed          maphash.Seed
+	unplaced      map[uint64][]*Record // the records whose offset is unknown, by their identity
+	placed        map[uint64]*Record   // the last record of each identity that has got an offset
+	repeats       map[uint64]uint64    // see digest
+	headers       []value.Header
+
+	queue, held    []*Record // the records by ID; held has the selected records that were too old for queue
+	size, heldSize int
+	ids            int
+	late           int // sightings of records that were released
+	cut            int // exchanges whose records were not captured completely
+	inferred       int // the number of topics whose names were inferred; see Names
+	unjudged       row.Unjudged
+	filterErr      error
+}
+
+// NewTracker returns an empty Tracker.
+func NewTracker(c *message.Codec, o Options) *Tracker {
+	o.Memory = cmp.Or(o.Memory, DefaultMemory)
+	l := &Tracker{
+		options: o, codec: c, router: model.NewRouter(), lock: &sync.Mutex{}, walker: record.NewWalker(&c.Records.Codecs), seed: maphash.MakeSeed(),
+		unplaced: map[uint64][]*Record{}, placed: map[uint64]*Record{}, repeats: map[uint64]uint64{},
+	}
+	l.Coverage = o.Filter.NewCoverage()
+	l.addCluster()
+	return l
+}
+
+// Needs implements traffic.Sink.
+func (l *Tracker) Needs() traffic.Need { return traffic.Bodies | traffic.Messages | traffic.Records }
+
+// Add implements traffic.Sink. Only the filter can cause an error.
+func (l *Tracker) Add(e *traffic.Event) error {
+	l.lock.Lock()
+	defer l.lock.Unlock()
+	l.added++
+	l.now = e.End()
+	l.route(e)
+	isEntered := l.enter(e)
+	switch e.API {
+	case "Produce":
+		l.produce(e)
+	case "Fetch":
+		l.fetch(e)
+	case "ShareFetch", "ShareAcknowledge":
+		l.acknowledge(e)
+		l.acquire(e)
+	case "EndTxn":
+		l.endTransaction(e)
+	}
+	if isEntered {
+		l.commit()
+	}
+	hasRecords := e.API == "Produce" || e.API == "Fetch" || e.API == "ShareFetch"
+	if e.Missing > 0 && hasRecords {
+		l.cut++
+	}
+	l.trim()
+	if l.filterErr != nil {
+		return fmt.Errorf("filter: exchange %d: %w", e.Number, l.filterErr)
+	}
+	return nil
+}
+
+// Ended implements traffic.ConnSink. It releases the state of the connection.
+func (l *Tracker) Ended(c *capture.Conn) {
+	for _, b := range l.clusters {
+		if b.shared {
+			continue
+		}
+		b.cluster.Ended(c)
+		if b.book != nil {
+			b.book.Ended(c)
+		}
+	}
+}
+
+// Advance tells the account whether the traffic has ended, and whether it is filtered. In filtered traffic, a missing request
+// proves nothing.
+func (l *Tracker) Advance(s *traffic.Summary) {
+	l.added++
+	for _, b := range l.clusters {
+		if !b.shared {
+			b.book.Partial = b.book.Partial || s.Filtered || l.router.Guessed
+			b.book.IsFinal = s.Ended
+		}
+	}
+}
+
+// Refused implements traffic.ConnSink.
+func (l *Tracker) Refused(capture.Attempt) {}
+
+// Close implements traffic.Sink.
+func (l *Tracker) Close(*traffic.Summary) error { return nil }
+
+// Notes returns sentences about the records that are missing or incomplete.
+func (l *Tracker) Notes() (all []string) {
+	l.lock.Lock()
+	defer l.lock.Unlock()
+	note := func(n int, one, many string) {
+		if n > 0 {
+			all = append(all, prose.CountOf(n, one, many))
+		}
+	}
+	note(l.cut, "exchange was not captured completely, so records can be missing", "exchanges were not captured completely, so records can be missing")
+	note(l.Unread, "batch is corrupt, truncated or too large, and was not read completely", "batches are corrupt, truncated or too large, and were not read completely")
+	note(l.late, "later copy of a record that had left the memory is not in its trail", "later copies of records that had left the memory are not in their trails")
+	note(l.inferred, "topic has only its id in some messages; its name follows from the commits or the records in others",
+		"topics have only their ids in some messages; their names follow from the commits or the records in others")
+	for _, b := range l.clusters {
+		note(b.partitions.Evicted, "partition was forgotten, so its records can appear twice", "partitions were forgotten, so their records can appear twice")
+		note(b.cluster.Evicted()["positions of consumers"], "position of a consumer was forgotten, so a fetch can lack its group",
+			"positions of consumers were forgotten, so fetches can lack their group")
+		if b.book != nil {
+			note(int(b.book.Uncompared()), "record was not checked for duplicates", "records were not checked for duplicates")
+			records, logs := b.unmarked()
+			note(records, "record with a fault, such as a loss or duplicate, is not marked; kscope report counts it",
+				"records with faults, such as losses or duplicates, are not marked; kscope report counts them")
+			note(logs, "partition was not checked for data loss or duplicates, because its offsets can be those of two clusters",
+				"partitions were not checked for data loss or duplicates, because their offsets can be those of two clusters")
+		}
+	}
+	if len(l.clusters) > 1 {
+		note(len(l.clusters), "", "clusters are in the traffic; --trail and JSON have that of each record")
+	}
+	return all
+}
+
+// Copy appends copies of at most n records whose IDs are greater than after, in the order of their IDs.
+func (l *Tracker) Copy(dst []Record, after, n int) []Record {
+	for _, list := range [...][]*Record{l.held, l.queue} {
+		i, _ := slices.BinarySearchFunc(list, after+1, func(r *Record, id int) int { return cmp.Compare(r.ID, id) })
+		for ; i < len(list) && n > 0; i++ {
+			if !list[i].gone {
+				dst = append(dst, *list[i])
+				n--
+			}
+		}
+	}
+	return dst
+}
+
+// Record returns a copy of the record with an ID and its damage, or nil. Unlike Copy, it updates a cache, so it must not run
+// beside other readers.
+func (l *Tracker) Record(id int) *Record {
+	if found := l.Copy(nil, id-1, 1); len(found) == 1 && found[0].ID == id {
+		l.lock.Lock()
+		defer l.lock.Unlock()
+		return l.judged(found[0])
+	}
+	return nil
+}
+
+func (l *Tracker) partition(place model.Place) *partition {
+	p, added := l.partitions.At(place)
+	if added {
+		l.numbered++
+		*p = partition{Place: place, number: l.numbered}
+	}
+	if size := p.size(); size != p.weight {
+		p.weight = size
+		l.partitions.Weigh(place, size)
+	}
+	return p
+}
+
+// visit is a step together with the fields of its exchange, for the filter. It is only valid while that exchange is added.
+type visit struct {
+	*Step
+	row    *row.Row // nil if neither the filter nor the step needs it
+	bodies row.Bodies
+	size   int // the memory of the step, until the first record that keeps the step is charged for it
+}
+
+// step returns a step for an exchange.
+func step(e *traffic.Event, kind Kind) *Step {
+	return &Step{Kind: kind, At: e.End(), Exchange: e.Number, Client: cmp.Or(e.ClientID, e.Host), conn: e.Conn, host: e.Host}
+}
+
+// visit returns the visit of a step whose messages contain records of a partition.
+func (l *Tracker) visit(e *traffic.Event, s *Step, p *partition, code int16) *visit {
+	v := &visit{Step: s, size: s.size()}
+	if l.options.Filter == nil && !l.options.KeepRows {
+		return v
+	}
+	r := e.Row
+	r.Topic = row.Names{p.Topic}
+	r.Partition = row.Ints{int(p.Index)}
+	r.Group = nil
+	r.Error = nil
+	r.Detail = nil
+	r.Inferred = nil
+	r.Clients = slices.Clone(r.Clients)
+	r.Brokers = slices.Clone(r.Brokers)
+	r.Transaction = slices.Clone(r.Transaction)
+	if s.Group != "" {
+		r.Group = row.Names{s.Group}
+	}
+	if code != 0 {
+		r.Error = row.Names{l.codec.Catalog.ErrorName(code)}
+	}
+	r.Failure = r.Error
+	v.row = &r
+	v.bodies = e.Body
+	if l.options.KeepRows {
+		s.Row = v.row
+		v.size += rowSize
+	}
+	return v
+}
+
+// read calls do for each record in the complete batches of data, and control for each control record. It returns the bytes after
+// the last complete batch.
+func (l *Tracker) read(p *partition, data []byte, do, control func(*sighting)) (rest []byte) {
+	for b, ok := record.ReadBatch(data); ok; b, ok = record.ReadBatch(data) {
+		data = data[b.Size:]
+		if !b.Valid() {
+			l.Unread++
+			continue
+		}
+		// With LogAppendTime, a batch still has the producer's timestamps. Read those, because they identify the records.
+		appended := b.LogAppendTime
+		b.LogAppendTime = appended && b.Legacy()
+		if len(l.repeats) > 0 {
+			l.repeats = make(map[uint64]uint64, min(max(b.Count, 0), 1024))
+		}
+		s := sighting{Record: &l.walker.Record, batch: &b}
+		isCut := false
+		for l.walker.Start(&b); l.walker.Next(); {
+			if b.Control {
+				control(&s)
+				continue
+			}
+			s.timestamp = s.Timestamp
+			if appended {
+				s.timestamp = b.MaxTimestamp
+			}
+			l.headers = value.AppendHeaders(l.headers[:0], s.Headers)
+			s.headers = l.headers
+			isCut = isCut || len(l.headers) == value.MaxHeaders
+			l.digest(&s, p)
+			do(&s)
+			l.trim()
+		}
+		if l.walker.Err() != nil || isCut {
+			l.Unread++
+		}
+	}
+	return data
+}
+
+// create adds a record without an offset.
+func (l *Tracker) create(s *sighting, p *partition) *Record {
+	r := newRecord(s, p.Place)
+	l.ids++
+	l.Count++
+	l.size += r.size
+	r.ID = l.ids
+	r.clusterState = l.clusterState
+	l.queue = append(l.queue, r)
+	l.Coverage.Add(&r.Record)
+	if l.onCreate != nil {
+		l.onCreate(r)
+	}
+	if r.transactional {
+		t, _ := l.producers.At(s.batch.ProducerID)
+		t.add(r)
+		l.producers.Weigh(s.batch.ProducerID, t.size())
+	}
+	return r
+}
+
+// place sets the offset of a record.
+func (l *Tracker) place(r *Record, p *partition, offset int64) {
+	l.forgetUnplaced(r)
+	r.Offset = offset
+	r.placedAt = l.now
+	l.placed[r.identity] = r
+	p.set(offset, r)
+}
+
+func (l *Tracker) forgetUnplaced(r *Record) {
+	list := l.unplaced[r.identity]
+	switch i := slices.Index(list, r); {
+	case i < 0:
+	case len(list) == 1:
+		delete(l.unplaced, r.identity)
+	case i == 0:
+		list[0] = nil
+		l.unplaced[r.identity] = list[1:]
+	default:
+		l.unplaced[r.identity] = slices.Delete(list, i, i+1)
+	}
+}
+
+// attach adds a step to a record. Many records share a step, so only the first one is charged for its memory.
+func (l *Tracker) attach(r *Record, v *visit) {
+	r.add(v.Step)
+	if r.More == 0 && len(l.queue) > 0 && r.ID >= l.queue[0].ID {
+		r.size += v.size
+		l.size += v.size
+		v.size = 0
+	}
+}
+
+// touch adds a step to a record, and applies the filter.
+func (l *Tracker) touch(r *Record, v *visit) {
+	l.attach(r, v)
+	if r.selected {
+		return
+	}
+	if f := l.options.Filter; f != nil {
+		if v.row == nil {
+			return
+		}
+		f.SetRecord(&r.Record)
+		ok, err := f.MatchesRecord(v.row, v.bodies)
+		l.filterErr = cmp.Or(l.filterErr, err)
+		if obstacle := f.Obstacle(); !r.isUnjudged && obstacle != (row.Obstacle{}) { // each step applies the filter again
+			r.isUnjudged = true
+			l.unjudged.Add(obstacle, &r.Record, ok)
+		}
+		l.Coverage.SetUnjudged(l.unjudged, l.Count)
+		if !ok {
+			return
+		}
+	}
+	l.choose(r)
+}
+
+func (l *Tracker) choose(r *Record) {
+	r.selected = true
+	l.Selected++
+	if l.onSelect != nil {
+		l.onSelect(r)
+	}
+}
+
+// merge moves the steps of r, which has no offset, to the record into, after both have turned out to be the same record.
+func (l *Tracker) merge(into, r *Record) {
+	for _, s := range r.Steps {
+		into.add(s)
+	}
+	l.forgetUnplaced(r)
+	r.gone = true
+	l.Count--
+	if r.selected {
+		l.Selected--
+		if !into.selected {
+			l.choose(into)
+		}
+	}
+}
+
+// trim releases the oldest records until the rest fits into the memory. Records that a filter has selected are kept longer, in
+// up to half of the memory.
+func (l *Tracker) trim() {
+	for l.size > l.options.Memory && len(l.queue) > 1 {
+		r := pop(&l.queue)
+		if !r.selected || r.gone || l.options.Filter == nil {
+			l.release(r)
+			continue
+		}
+		l.held = append(l.held, r)
+		l.heldSize += r.size
+		for l.heldSize > l.options.Memory/2 {
+			r := pop(&l.held)
+			l.heldSize -= r.size
+			l.release(r)
+		}
+	}
+}
+
+func pop(list *[]*Record) (first *Record) {
+	first = (*list)[0]
+	(*list)[0] = nil
+	*list = (*list)[1:]
+	return first
+}
+
+func (l *Tracker) release(r *Record) {
+	l.size -= r.size
+	if r.gone {
+		return
+	}
+	l.Released++
+	if l.onRelease != nil {
+		l.onRelease(r)
+	}
+	if l.placed[r.identity] == r {
+		delete(l.placed, r.identity)
+	}
+	if r.Offset == content.NoOffset {
+		l.forgetUnplaced(r)
+	} else if p := r.clusterState.partitions.Peek(r.Place()); p != nil && p.at(r.Offset) == r {
+		p.release(r.Offset)
+	}
+	*r = Record{ID: r.ID, gone: true} // free its contents, because other lists can still point to the record
+}
+
+// addStored adds a batch from a file of a log directory. Only the filter can cause an error.
+func (l *Tracker) addStored(place model.Place, batch []byte, file string) error {
+	p := l.partition(place)
+	s := &Step{Kind: Stored, Detail: file}
+	v := &visit{Step: s, row: &row.Row{Topic: row.Names{p.Topic}, Partition: row.Ints{int(p.Index)}, Key: row.NoKey}, size: stepSize}
+	l.read(p, batch, func(seen *sighting) {
+		if r := l.identify(seen, p); r != nil {
+			v.row.At = time.UnixMilli(seen.timestamp)
+			v.row.Codec = seen.batch.Codec.String()
+			l.touch(r, v)
+		}
+	}, func(marker *sighting) { l.mark(marker, p, &Step{At: time.UnixMilli(marker.Timestamp)}) })
+	if l.filterErr != nil {
+		return fmt.Errorf("filter: %w", l.filterErr)
+	}
+	return nil
+}
