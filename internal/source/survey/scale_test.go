@@ -237,3 +237,27 @@ func liveBytes() int64 {
 	runtime.ReadMemStats(&m)
 	return int64(m.HeapAlloc)
 }
+
+// TestMemoryInOutage compares the bytes that a poll allocates while all brokers are down with those of a usual poll.
+func TestMemoryInOutage(t *testing.T) {
+	testsize.Computes(t)
+	c := newCrowd(t, 200, lastSecond-commitSeconds)
+	s := watching(c.addrs[1].String())
+	s.FetchLimit = 0
+	var allocated []uint64
+	err := c.runWith(s, 4, func(round int) {
+		var m runtime.MemStats
+		runtime.ReadMemStats(&m)
+		allocated = append(allocated, m.TotalAlloc)
+		if round == 2 {
+			c.servers[1].Close()
+			c.servers[2].Close()
+		}
+	}, report.New(codec, "4.4"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	if usual, down := allocated[1]-allocated[0], allocated[2]-allocated[1]; down > usual {
+		t.Errorf("a poll takes %d bytes in an outage, and %d before it", down, usual)
+	}
+}

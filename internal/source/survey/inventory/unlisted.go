@@ -38,6 +38,7 @@ func (s *lister) findUnlisted(ctx context.Context, known map[string]Group) {
 	s.pool.Each(func(n *brokers.Broker) {
 		absent := s.findDescribed(ctx, n, missing)
 		s.findCommitted(ctx, n, missing)
+
 		for _, name := range absent {
 			gone[name] = gone[name] || n.IsReady()
 		}
@@ -111,6 +112,9 @@ func (s *lister) findDescribed(ctx context.Context, n *brokers.Broker, missing m
 
 // findCommitted adds the missing groups for which a node has offsets.
 func (s *lister) findCommitted(ctx context.Context, n *brokers.Broker, missing map[string]Group) {
+	if !n.IsReady() { // without its versions, each group would get a request that names all partitions
+		return
+	}
 	send := func(request map[string]any, _ ...string) tape.Value { return s.search(ctx, n, "OffsetFetch", request) }
 	anyTopic := func(string) []string { return slices.Sorted(maps.Keys(s.Leaders)) }
 	brokers.InBatches(s.pool, slices.Sorted(maps.Keys(missing)), func(names []string) {
