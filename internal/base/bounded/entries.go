@@ -28,6 +28,7 @@ type entries struct {
 	order   []stored // can have values that are no longer kept
 	kept    int
 	reindex func() // removes their keys
+	list    any    // the last result of Table.List, until a value comes or goes
 }
 
 // admit adds a new value of some bytes, and reports whether it is kept.
@@ -40,7 +41,7 @@ func (t *entries) admit(v stored, size int) bool {
 		return false
 	}
 	*v.state() = Entry{used: b.clock, kept: true}
-	t.order = append(t.order, v)
+	t.order, t.list = append(t.order, v), nil
 	t.kept++
 	return true
 }
@@ -76,7 +77,7 @@ func (t *entries) release(v stored) {
 	if !v.state().kept {
 		return
 	}
-	v.state().kept = false
+	v.state().kept, t.list = false, nil
 	t.kept--
 	if t.kind.Release != nil {
 		t.kind.Release(v)
@@ -100,6 +101,7 @@ func (t *entries) measure(m *Meter) {
 		t.compact()
 	}
 	Slice(m, t.order)
+	t.list = nil // so that it takes no memory
 	for _, v := range t.order {
 		t.kind.Measure(m, v)
 	}

@@ -41,6 +41,8 @@ type Table[K comparable, P any] struct {
 	Len func() int
 	// Values returns a new slice with all values, in the order of their addition.
 	Values func() []P
+	// List is like Values for a slice that callers share, and must not change.
+	List func() []P
 }
 
 // hints is the number of results that Near keeps. They are in a slice, since Go checks a pointer to an
@@ -68,6 +70,12 @@ func NewTable[K comparable, V any, P Stored[V]](b *Budget, kind Kind[P]) *Table[
 		Shrink: all.shrink,
 		Len:    all.len,
 		Values: func() []P { return typed[P](all.values()) },
+	}
+	t.List = func() []P {
+		if all.list == nil {
+			all.list = t.Values()
+		}
+		return as[[]P](all.list)
 	}
 	index(t, all)
 	return t

@@ -48,6 +48,16 @@ func Where[T any](items []T, holds func(T) bool) (kept []T) {
 	return kept
 }
 
+// Without returns the items for which a condition does not hold. If it holds for none, that is the list itself.
+func Without[T any](items []T, holds func(T) bool) []T {
+	first := slices.IndexFunc(items, holds)
+	if first < 0 {
+		return items
+	}
+	rest := Where(items[first+1:], func(item T) bool { return !holds(item) })
+	return slices.Concat(items[:first], rest)
+}
+
 const manyKept = 256
 
 // Map returns a value for each item.
@@ -139,8 +149,8 @@ func ByKey[T any, K comparable](items []T, key func(T) K) map[K]T {
 // IndexBy returns a map with all items for each key, in their order. It is never nil.
 func IndexBy[T any, K comparable](items []T, key func(T) K) map[K][]T {
 	all := map[K][]T{}
-	for _, item := range items {
-		all[key(item)] = append(all[key(item)], item)
+	for _, same := range GroupBy(items, key) {
+		all[key(same[0])] = same
 	}
 	return all
 }

@@ -2,7 +2,9 @@ package lists_test
 
 import (
 	"fmt"
+	"slices"
 	"strings"
+	"testing"
 
 	"github.com/kscope/kscope/internal/base/lists"
 )
@@ -25,4 +27,14 @@ func Example() {
 	// [audit orders orders.dlq] [orders audit orders.dlq]
 	// map[audit:true orders:true orders.dlq:true] map[a:true o:true] map[a:audit o:orders.dlq]
 	// [orders] [orders audit orders.dlq audit]
+}
+
+func TestWithout(t *testing.T) {
+	all := []int{1, 2, 3, 4}
+	if got := lists.Without(all, func(n int) bool { return n%2 == 0 }); !slices.Equal(got, []int{1, 3}) || all[1] != 2 {
+		t.Errorf("got %v, and the list is %v", got, all)
+	}
+	if got := lists.Without(all, func(int) bool { return false }); &got[0] != &all[0] || len(got) != len(all) {
+		t.Errorf("got a copy, %v", got)
+	}
 }

@@ -1,7 +1,6 @@
 package model
 
 import (
-	"slices"
 	"time"
 
 	"github.com/kscope/kscope/internal/base/bounded"
@@ -197,8 +196,8 @@ func (c *Cluster) Clients() []*Client { return c.clients.Values() }
 // Topics returns all topics.
 func (c *Cluster) Topics() []*Topic { return c.topics.Values() }
 
-// Partitions returns all partitions.
-func (c *Cluster) Partitions() []*Partition { return c.partitions.Values() }
+// Partitions returns all partitions, in a slice that must not be changed.
+func (c *Cluster) Partitions() []*Partition { return c.partitions.List() }
 
 // Replicas returns the broker of each replica of all partitions.
 func (c *Cluster) Replicas() []int32 {
@@ -208,9 +207,9 @@ func (c *Cluster) Replicas() []int32 {
 // Groups returns all groups.
 func (c *Cluster) Groups() []*Group { return c.groups.Values() }
 
-// Cursors returns the cursors of all groups and single consumers.
+// Cursors returns the cursors of all groups and single consumers, in a slice that must not be changed.
 func (c *Cluster) Cursors() []*Cursor {
-	return slices.DeleteFunc(c.cursors.Values(), func(u *Cursor) bool { return !u.Partition.Kept() })
+	return lists.Without(c.cursors.List(), func(u *Cursor) bool { return !u.Partition.Kept() })
 }
 
 // Transactions returns all transactional ids.

@@ -46,7 +46,9 @@ func (c *Cluster) decide(x *exchange) {
 }
 
 func (c *Cluster) cursorOf(k *Commit) *Cursor {
-	return c.cursor(cursorKey{group: c.group(k.Group), partition: c.partition(k.Place.Topic, k.Place.Index)})
+	u := c.cursor(cursorKey{group: c.group(k.Group), partition: c.partition(k.Place.Topic, k.Place.Index)})
+	own(c, &u.Requests)
+	return u
 }
 
 // stores adds a commit that has taken effect.
@@ -131,7 +133,7 @@ func (c *Cluster) reported(x *exchange, u *Cursor, offset int64) {
 		if offset == k.Before {
 			u.retract()
 		}
-		u.presumed = nil
+		own(c, &u.Requests).presumed = nil
 	}
 	c.polled(u, offset, x.Seen)
 	if !c.Asked { // a round asks for the ends of the logs afterwards

@@ -19,44 +19,51 @@ type Cursor struct {
 	Client    *Client // the client that fetched or committed last; nil if there is none
 	Owner     *Member // nil if unknown
 
-	Committed Value[int64] // negative if the group has no offset; see Offset, and for share groups share partition
+	Committed Value[int64] // negative if the group has no offset; see Offset, and for share groups share
 	// Moved is when Committed got its value, as far as the traffic shows it.
 	Moved   time.Time
 	Commits Evidence // the commits that changed the offset
-	Singles int64    // how many of the commits added a single record
+
 	// Flow and Track have the cursor's progress through time. They are nil while the cursor has neither an offset nor a
 	// position, and while it is at rest.
 	Flow  *Consumption
 	Track *flow.Track
 
-	Position  Value[int64] // the offset of the last Fetch
-	Delivered Value[int64] // the offset after the last records that the consumer got
-	// InTransaction reports that the last commit was part of a transaction.
-	InTransaction bool
+	*Requests
 	*Jumps
 
 	lastOwner *Member   // the last owner that the coordinator has described; nil if there was none
 	Handover  *Handover // the last change of that owner; nil if there was none
 
-	presumed *presumption // nil unless Committed is from a transaction whose end the traffic lacks
 	history  series[sample]
 	missed   int64 // the time of a sample up to which an outage has distorted the history
-	filler   filler
 	backlog  *traffic.Backlog
-	began    Sample // the cursor's first Fetch, which stands in for a commit if the first commit comes late
-	// Finish has the last commits in the history of a group that has read everything.
-	Finish Finish
+	share    *share // nil unless the cursor's group is a share group
+	origin   int64  // the offset at which the track begins if FromStart is set
+	metadata uint32 // the checksum of the metadata of the last commit; 0 if the metadata is empty or unknown
+	// InTransaction reports that the last commit was part of a transaction.
+	InTransaction bool
+
 	// FromStart reports that the group has no offset, and Committed is the start of the log; see Cluster.Uncommitted.
 	FromStart    bool
-	NeverCommits bool   // the group has no committed offset in any partition
-	WasOwned     bool   // a round has shown a member with that partition
-	origin       int64  // the offset at which the track begins if FromStart is set
-	hasOldEnd    bool   // the known log end was out of date at the last commit; see isBuffering
-	resumes      bool   // a consumer has asked for the committed offset, and has not fetched since
-	listsOffsets bool   // see MayListOffsets
-	isAtRest     bool   // see IsAtRest
-	metadata     uint32 // the checksum of the metadata of the last commit; 0 if the metadata is empty or unknown
-	share        *share // nil unless the cursor's group is a share group
+	NeverCommits bool // the group has no committed offset in any partition
+	WasOwned     bool // a round has shown a member with that partition
+	hasOldEnd    bool // the known log end was out of date at the last commit; see isBuffering
+	resumes      bool // a consumer has asked for the committed offset, and has not fetched since
+	listsOffsets bool // see MayListOffsets
+	isAtRest     bool // see IsAtRest
+}
+
+// Requests is the part of a Cursor that only the requests of its consumer fill, so that polls never do.
+type Requests struct {
+	rare
+	Position  Value[int64] // the offset of the last Fetch
+	Delivered Value[int64] // the offset after the last records that the consumer got
+	Singles   int64        // how many of the commits added a single record
+
+	presumed *presumption // nil unless Committed is from a transaction whose end the traffic lacks
+	filler   filler
+	began    Sample // the first Fetch, which stands in for a commit if the first commit comes late
 }
 
 // Jumps is the part of a Cursor that most do not need.
@@ -77,6 +84,8 @@ type Jumps struct {
 	Bypassed time.Time
 	// Annotated are the commits since the offset has moved that changed only its metadata.
 	Annotated Evidence
+	// Finish has the last commits in the history of a group that has read everything.
+	Finish Finish
 
 	samples    []traffic.Stop   // see SampleAt
 	purged     episode.Deletion // the records that were deleted during an absence of the group, until it passes them
@@ -159,7 +168,8 @@ func (c *Cluster) cursor(key cursorKey) *Cursor {
 	if !added {
 		return u
 	}
-	u.Group, u.Partition, u.Jumps = key.group, key.partition, &c.none.jumps
+	u.Group, u.Partition = key.group, key.partition
+	u.Requests, u.Jumps = &c.none.requests, &c.none.jumps
 	if u.Group != nil && u.Kept() {
 		u.Partition.cursors = append(u.Partition.cursors, u)
 	}
@@ -188,6 +198,7 @@ func (c *Cluster) inherit(u, old *Cursor) {
 	}
 	j := own(c, &u.Jumps)
 	j.Repeat, j.Passed, j.Passes, j.Rewound = old.Repeat, old.Passed, old.Passes, old.Rewound
+	own(c, &u.Requests)
 	u.Client, u.Delivered, u.filler = old.Client, old.Delivered, old.filler
 	if u.Committed.V > j.Repeat.Offset {
 		j.pass()

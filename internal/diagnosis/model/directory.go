@@ -18,8 +18,8 @@ type Directory struct {
 	Error string // the name of its error code; "" if it works
 	// Total and Usable are the bytes of its volume, which others can share. They are 0 before Kafka 3.3.
 	Total, Usable int64
-	Size          int64 // of all Replicas
-	Replicas      map[Place]Replica
+	Size          int64     // of all Replicas
+	Replicas      []Replica // in the order of Place.Compare
 	// IsCordoned reports that it takes no new replicas.
 	IsCordoned bool
 	// Before is an earlier state in which it worked, for trends. It is nil if there is none.
@@ -28,15 +28,35 @@ type Directory struct {
 
 // Replica is the copy of a partition in a Directory.
 type Replica struct {
-	Size     int64 // in bytes
+	Topic    string
+	Index    int32
 	IsFuture bool  // it will replace the copy in another directory of the broker
+	Size     int64 // in bytes
+}
+
+// Place returns the partition of a replica.
+func (r Replica) Place() Place { return places.Of(r.Topic, r.Index) }
+
+// Replica returns the copy of a partition, and whether the directory has one.
+func (d *Directory) Replica(p Place) (Replica, bool) {
+	i, ok := slices.BinarySearchFunc(d.Replicas, p, func(r Replica, p Place) int { return r.Place().Compare(p) })
+	if !ok {
+		return Replica{}, false
+	}
+	return d.Replicas[i], true
+}
+
+// SizeOf returns the bytes of a partition in the directory, or 0.
+func (d *Directory) SizeOf(p Place) int64 {
+	r, _ := d.Replica(p)
+	return r.Size
 }
 
 // Added returns the bytes by which replicas have grown since Before, which must not be nil. Replicas that have shrunk do not
 // count, because the files of deleted segments stay for a while.
 func (d *Directory) Added() (bytes int64) {
-	for p, r := range d.Replicas {
-		bytes += max(r.Size-d.Before.Replicas[p].Size, 0)
+	for _, r := range d.Replicas {
+		bytes += max(r.Size-d.Before.SizeOf(r.Place()), 0)
 	}
 	return bytes
 }
@@ -46,22 +66,26 @@ func (d *Directory) IsOffline() bool { return d.Error == "KAFKA_STORAGE_ERROR" }
 
 // DirectoryOf returns the directory with the current copy of a partition, or nil. The node may be nil.
 func (n *Node) DirectoryOf(p Place) *Directory {
+	d, _ := n.currentCopy(p)
+	return d
+}
+
+func (n *Node) currentCopy(p Place) (*Directory, Replica) {
 	if n == nil {
-		return nil
+		return nil, Replica{}
 	}
-	return lists.Find(n.Directories, func(d *Directory) bool {
-		r, ok := d.Replicas[p]
-		return ok && !r.IsFuture
-	})
+	for _, d := range n.Directories {
+		if r, ok := d.Replica(p); ok && !r.IsFuture {
+			return d, r
+		}
+	}
+	return nil, Replica{}
 }
 
 // SizeOf returns the bytes of a partition on its leader, and whether they are known.
 func (c *Cluster) SizeOf(p *Partition) (int64, bool) {
-	d := c.Node(p.Leader.V).DirectoryOf(p.Place)
-	if d == nil {
-		return 0, false
-	}
-	return d.Replicas[p.Place].Size, true
+	d, r := c.Node(p.Leader.V).currentCopy(p.Place)
+	return r.Size, d != nil
 }
 
 func (c *Cluster) describeLogDirs(x *exchange) {
@@ -86,17 +110,25 @@ func (c *Cluster) directory(x *exchange, v tape.Value) *Directory {
 	d := &Directory{
 		Seen: x.Seen, Path: validText(v.Get("LogDir")), Error: c.codec.Catalog.ErrorName(int16(v.Get("ErrorCode").Int())),
 		Total: max(v.Get("TotalBytes").Int(), 0), Usable: max(v.Get("UsableBytes").Int(), 0),
-		Replicas:   make(map[Place]Replica, v.Get("Topics").Len()),
+
 		IsCordoned: v.Get("IsCordoned").Bool(),
 	}
+	count := 0
+	for t := range v.Get("Topics").Elements() {
+		count += t.Get("Partitions").Len()
+	}
+	d.Replicas = make([]Replica, 0, count)
 	for t := range v.Get("Topics").Elements() {
 		topic := x.topicName(t)
 		for p := range t.Get("Partitions").Elements() {
-			r := Replica{max(p.Get("PartitionSize").Int(), 0), p.Get("IsFutureKey").Bool()}
-			d.Replicas[places.Of(topic, int32(p.Get("PartitionIndex").Int()))] = r
+			r := Replica{Topic: topic, Index: int32(p.Get("PartitionIndex").Int()), IsFuture: p.Get("IsFutureKey").Bool()}
+			r.Size = max(p.Get("PartitionSize").Int(), 0)
+			d.Replicas = append(d.Replicas, r)
 			d.Size += r.Size
 		}
 	}
+
+	slices.SortFunc(d.Replicas, func(a, b Replica) int { return a.Place().Compare(b.Place()) })
 	return d
 }
 

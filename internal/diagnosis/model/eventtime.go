@@ -67,7 +67,7 @@ func (c *Cluster) findEventTimes(r *traffic.Round) {
 			c.SetEventTimes(sample.Topic)
 		}
 	}
-	for _, u := range c.cursors.Values() {
+	for _, u := range c.cursors.List() {
 		p := u.Partition
 		b := u.backlog
 		if b == nil || b.Written.IsZero() {

@@ -156,6 +156,7 @@ func (c *Cluster) positions(x *exchange) {
 
 // moves sets the position of a consumer.
 func (c *Cluster) moves(x *exchange, u *Cursor, offset int64) {
+	own(c, &u.Requests)
 	if !u.Position.Known() && (u.Committed.Known() || u.Group == nil) {
 		u.began = Sample{x.Seen.At, offset, max(u.Partition.End.V, offset)}
 		if u.Committed.V < 0 && offset == u.Partition.listed {
@@ -232,6 +233,7 @@ func (c *Cluster) deliver(x *exchange, p *Partition, r *subject.Partition) {
 	if !known || b.Next <= from { // it has no use for them
 		return
 	}
+	own(c, &u.Requests)
 	if !u.Delivered.Known() {
 		u.began.End = max(u.began.End, r.End) // the end may have been unknown
 	} else if max(from, b.First.BaseOffset) < u.Delivered.V { // the capture can lack the request with a later position

@@ -24,7 +24,7 @@ func (c *Cluster) recallFinishes(g *Group, past *traffic.GroupHistory) {
 		first, last := riseOf(commits), commits[len(commits)-1]
 		if at := time.UnixMilli(last.At); last.Offset >= u.Partition.End.V && first.At < last.At {
 			rate := float64(last.Offset-first.Offset) / at.Sub(time.UnixMilli(first.At)).Seconds()
-			u.Finish = Finish{at, rate}
+			own(c, &u.Jumps).Finish = Finish{at, rate}
 		}
 	}
 }

@@ -62,6 +62,7 @@ type nothing struct {
 	trouble   Trouble
 	writes    Writes
 	jumps     Jumps
+	requests  Requests
 	irregular Irregular
 	errands   Errands
 	scatter   Scatter
@@ -136,7 +137,7 @@ func (c *Cluster) Size() int { return c.budget.Size() }
 // would seem to be stuck for ever.
 func (c *Cluster) tidy() {
 	c.learned, c.listings = nil, nil
-	for _, u := range c.cursors.Values() {
+	for _, u := range c.cursors.List() {
 		if u.Partition.obsolete { // nothing is lost
 			c.cursors.Remove(u)
 		}
@@ -149,7 +150,7 @@ func (c *Cluster) tidy() {
 		return isOrphan && !w.isOwn // what was irregular remains a finding
 	})
 	c.keys.Evict(func(k *keyPlace) bool { return !k.topic.Kept() || !k.client.Kept() })
-	for _, p := range c.partitions.Values() {
+	for _, p := range c.partitions.List() {
 		p.cursors = slices.DeleteFunc(p.cursors, func(u *Cursor) bool { return !u.Kept() })
 		if slices.ContainsFunc(p.runs, func(r Run) bool { return !r.Client.Kept() }) { // it would stay alive
 			p.runs = nil

@@ -81,7 +81,7 @@ func TestFutureCopyIsNotTheReplica(t *testing.T) {
 	variant.Check(t, func() {
 		r = Replica{}
 	}, func() any {
-		n := &Node{Directories: []*Directory{{Replicas: map[Place]Replica{{}: r}}}}
+		n := &Node{Directories: []*Directory{{Replicas: []Replica{r}}}}
 		return n.DirectoryOf(Place{}) != nil
 	}, "true", variant.Changes{
 		"false: it is being moved there": func() { r.IsFuture = true },

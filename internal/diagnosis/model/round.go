@@ -12,14 +12,14 @@ import (
 func (c *Cluster) EndRound(r *traffic.Round) {
 	c.followSight(r)
 	c.keepTails(r)
-	cursors := c.cursors.Values()
+	cursors := c.cursors.List()
 	for _, u := range cursors {
 		c.keepSample(u)
 		u.takeBacklog(r)
 	}
 	c.findEventTimes(r)
 	c.placeShares(r)
-	cursors = c.cursors.Values()
+	cursors = c.cursors.List()
 	c.rest(r, cursors)
 	for _, u := range cursors {
 		if u.share != nil { // placeShares can have moved the cursor's offset
@@ -165,7 +165,7 @@ func (c *Cluster) Retain(r *traffic.Round, since time.Time) {
 		return isDeleted && (u.Committed.Known() || u.Owner == nil)
 	})
 	topics, replicas := map[*Topic]bool{}, map[int32]bool{}
-	for _, p := range c.partitions.Values() {
+	for _, p := range c.partitions.List() {
 		topics[p.topic] = true
 		for _, id := range p.Replicas.V {
 			replicas[id] = true
@@ -191,7 +191,7 @@ func (c *Cluster) retainConnections(since time.Time) {
 		}
 		return e.Responses.Last.Before(since)
 	})
-	for _, n := range c.nodes.Values() {
+	for _, n := range c.nodes.List() {
 		n.Absences = slices.DeleteFunc(n.Absences, func(a *Absence) bool { return isOver(a.Period) })
 		n.Addrs = slices.DeleteFunc(n.Addrs, func(addr string) bool { return n.Visit.Addr != "" && addr != n.Visit.Addr })
 		n.waits = slices.DeleteFunc(n.waits, func(w LateResponse) bool { return isOver(w.Period) })
@@ -203,7 +203,7 @@ func (c *Cluster) retainConnections(since time.Time) {
 }
 
 func remove[K comparable, P any](t *bounded.Table[K, P], holds func(P) bool) {
-	for _, v := range t.Values() {
+	for _, v := range t.List() {
 		if holds(v) {
 			t.Remove(v)
 		}

@@ -64,7 +64,7 @@ func (c *Cluster) placeShares(r *traffic.Round) {
 	for _, s := range r.SharePartitions {
 		states[cursorKey{group: c.groups.Peek(s.Group), partition: c.partitions.Peek(places.Of(s.Topic, s.Partition))}] = s
 	}
-	for _, u := range c.cursors.Values() {
+	for _, u := range c.cursors.List() {
 		if u.share != nil && !u.share.stored.IsOld(r.Began) {
 			u.share.state = states[u.key()]
 			c.placeShare(u)

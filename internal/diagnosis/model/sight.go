@@ -38,7 +38,7 @@ func (c *Cluster) followSight(r *traffic.Round) {
 			g.Missed.To = r.Began
 		}
 	}
-	for _, u := range c.cursors.Values() {
+	for _, u := range c.cursors.List() {
 		length, wasMissed := last.stood[u]
 		isMissed := u.Group.IsReturning(r.Began) || u.Partition.End.IsOld(r.Began)
 		if !isMissed && !wasMissed {

@@ -250,6 +250,9 @@ func (s *sizes) cursor(u *Cursor) {
 	bounded.Struct(s.Meter, u)
 	bounded.Slice(s.Meter, u.history.points)
 	s.evidence(&u.Commits)
+	if u.Requests.isOwn {
+		bounded.Struct(s.Meter, u.Requests)
+	}
 	if u.presumed != nil {
 		bounded.Struct(s.Meter, u.presumed)
 	}
@@ -270,7 +273,7 @@ func (s *sizes) cursor(u *Cursor) {
 		bounded.Struct(s.Meter, u.Handover)
 		s.members(u.Handover.From)
 	}
-	if u.isOwn {
+	if u.Jumps.isOwn {
 		bounded.Slice(s.Meter, u.Leaps)
 		bounded.Slice(s.Meter, u.samples)
 		if u.outside != nil {
@@ -359,7 +362,7 @@ func (s *sizes) node(n *Node) {
 		for ; d != nil; d = d.Before {
 			bounded.Struct(s.Meter, d)
 			s.Text(d.Path)
-			bounded.Slots(s.Meter, d.Replicas)
+			bounded.Slice(s.Meter, d.Replicas)
 		}
 	}
 }

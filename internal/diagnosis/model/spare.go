@@ -16,7 +16,7 @@ func (c *Cluster) sparePoints() {
 	if c.partitions.Len() <= manyPartitions {
 		return
 	}
-	for _, p := range c.partitions.Values() {
+	for _, p := range c.partitions.List() {
 		if slices.ContainsFunc(p.cursors, (*Cursor).needsCurve) {
 			continue
 		}

@@ -87,12 +87,12 @@ func (c *Cluster) Traits() Traits {
 	if len(c.IDs) == 1 {
 		m.ClusterID = c.IDs[0]
 	}
-	for _, p := range c.partitions.Values() {
+	for _, p := range c.partitions.List() {
 		if p.Replicas.Known() && p.Leader.V != NoLeader {
 			m.Placed, m.MostReplicas = true, max(m.MostReplicas, len(p.Replicas.V))
 		}
 	}
-	nodes, endpoints := c.nodes.Values(), c.endpoints.Values()
+	nodes, endpoints := c.nodes.List(), c.endpoints.Values()
 	if i := slices.IndexFunc(nodes, func(n *Node) bool { return n.Settings != nil }); i >= 0 {
 		m.Broker = nodes[i].Settings
 	}

@@ -238,7 +238,8 @@ func (c *Cluster) readings() (all []reading, offsets map[reading]int) {
 
 // atStart returns a cursor at the start of a log.
 func (c *Cluster) atStart(g *Group, p *Partition, owner *Member) *Cursor {
-	u := &Cursor{Group: g, Partition: p, Owner: owner, Committed: p.Start, FromStart: true, Jumps: &c.none.jumps}
+	u := &Cursor{Group: g, Partition: p, Owner: owner, Committed: p.Start, FromStart: true}
+	u.Requests, u.Jumps = &c.none.requests, &c.none.jumps
 	if ends := p.arrivals.Steps(); len(ends) > 0 && p.Start.Known() {
 		addPoint(&u.history, sample{ends[0].Last, p.Start.V, ends[0].End})
 	}
@@ -252,7 +253,7 @@ func (c *Cluster) atStart(g *Group, p *Partition, owner *Member) *Cursor {
 // keepWholeLogs keeps the backlogs of a round for groups without an offset.
 func (c *Cluster) keepWholeLogs(r *traffic.Round) {
 	c.wholeLogs = map[Place]*traffic.Backlog{}
-	for _, p := range c.partitions.Values() {
+	for _, p := range c.partitions.List() {
 		if b := r.Backlog(p.Topic, p.Index, traffic.NoOffset); b != nil {
 			c.wholeLogs[p.Place] = b
 		}

@@ -1,8 +1,6 @@
 package signs
 
 import (
-	"cmp"
-	"slices"
 	"strings"
 
 	"github.com/kscope/kscope/internal/base/lists"
@@ -14,15 +12,7 @@ import (
 // AllCursors are in the order of their partitions.
 var AllCursors = check.NewSign(func(q *check.Pass) []*model.Cursor { return inOrder(q.Cursors()) })
 
-func inOrder(all []*model.Cursor) []*model.Cursor {
-	// Topics are far fewer than cursors, and their names are slow to compare.
-	topics := lists.GroupBy(all, func(u *model.Cursor) string { return u.Partition.Topic })
-	slices.SortFunc(topics, func(a, b []*model.Cursor) int { return CompareCursors(a[0], b[0]) })
-	for _, same := range topics {
-		slices.SortStableFunc(same, func(a, b *model.Cursor) int { return cmp.Compare(a.Partition.Index, b.Partition.Index) })
-	}
-	return slices.Concat(topics...)
-}
+func inOrder(all []*model.Cursor) []*model.Cursor { return sortedByPlace(all, CursorPlace) }
 
 // CompareCursors orders cursors by their partitions.
 func CompareCursors(a, b *model.Cursor) int {
@@ -36,7 +26,7 @@ func Cursors(q *check.Pass, holds func(*model.Cursor) bool) []*model.Cursor {
 
 // Suspects are the cursors that are not at rest, in the order of their partitions. The others have no episode and no change.
 var Suspects = check.NewSign(func(q *check.Pass) []*model.Cursor {
-	return inOrder(slices.DeleteFunc(q.Cursors(), (*model.Cursor).IsAtRest))
+	return inOrder(lists.Without(q.Cursors(), (*model.Cursor).IsAtRest))
 })
 
 var suspectGroups = check.NewSign(func(q *check.Pass) map[*model.Group]bool {

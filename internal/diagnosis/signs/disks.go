@@ -19,7 +19,7 @@ func WriteRate(d *model.Directory, p model.Place) (float64, bool) {
 	if d == nil || d.Before == nil || d.At.Sub(d.Before.At) < GrowthSpan {
 		return 0, false
 	}
-	added := d.Replicas[p].Size - d.Before.Replicas[p].Size
+	added := d.SizeOf(p) - d.Before.SizeOf(p)
 	return float64(max(added, 0)) / d.At.Sub(d.Before.At).Seconds(), added >= 0
 }
 

@@ -1,6 +1,7 @@
 package signs
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strconv"
@@ -26,10 +27,19 @@ var coveredPartitions = check.NewSign(func(q *check.Pass) []*model.Partition {
 	if HasSeveralClusters(q) {
 		return nil
 	}
-	all := slices.DeleteFunc(q.Partitions(), func(p *model.Partition) bool { return !q.Covers(p.Topic) })
-	slices.SortStableFunc(all, func(a, b *model.Partition) int { return words.ComparePlaces(a.Place, b.Place) })
-	return all
+	all := lists.Without(q.Partitions(), func(p *model.Partition) bool { return !q.Covers(p.Topic) })
+	return sortedByPlace(all, func(p *model.Partition) model.Place { return p.Place })
 })
+
+// sortedByPlace returns a sorted copy of a list. It sorts the topics first, which are few, because their names are slow to compare.
+func sortedByPlace[T any](all []T, placeOf func(T) model.Place) []T {
+	topics := lists.GroupBy(all, func(v T) string { return placeOf(v).Topic })
+	slices.SortFunc(topics, func(a, b []T) int { return words.ComparePlaces(placeOf(a[0]), placeOf(b[0])) })
+	for _, same := range topics {
+		slices.SortStableFunc(same, func(a, b T) int { return cmp.Compare(placeOf(a).Index, placeOf(b).Index) })
+	}
+	return slices.Concat(topics...)
+}
 
 // PartitionsWith is like Partitions for the topics that have some traits.
 func PartitionsWith(q *check.Pass, traits model.Trait, holds func(*model.Partition) bool) []*model.Partition {

@@ -28,7 +28,7 @@ func copyingOf(q *check.Pass, all []*model.Partition, followers []int32) (c copy
 			to := q.Node(id).DirectoryOf(p.Place)
 			copied, ok := signs.WriteRate(to, p.Place)
 			if ok && isKnown && wasBehind(from, to, p.Place) {
-				c.lacking += max(from.Replicas[p.Place].Size-to.Replicas[p.Place].Size, 0)
+				c.lacking += max(from.SizeOf(p.Place)-to.SizeOf(p.Place), 0)
 				c.copied, c.written = c.copied+copied, c.written+written
 			}
 		}
@@ -38,8 +38,8 @@ func copyingOf(q *check.Pass, all []*model.Partition, followers []int32) (c copy
 
 // wasBehind reports whether a follower has had the whole time between two sizes to catch up.
 func wasBehind(leader, follower *model.Directory, p model.Place) bool {
-	own, existed := follower.Before.Replicas[p]
-	return existed && own.Size < leader.Before.Replicas[p].Size
+	own, existed := follower.Before.Replica(p)
+	return existed && own.Size < leader.Before.SizeOf(p)
 }
 
 // isFutile reports whether the replicas never catch up at these rates.

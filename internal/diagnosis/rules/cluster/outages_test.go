@@ -84,13 +84,13 @@ func TestOutagesOfUnknownNodesAreUnrelated(t *testing.T) {
 
 func TestFollowerWasBehindIfItHadASmallerCopy(t *testing.T) {
 	sized := func(n int64) *model.Directory {
-		return &model.Directory{Before: &model.Directory{Replicas: map[model.Place]model.Replica{{}: {Size: n}}}}
+		return &model.Directory{Before: &model.Directory{Replicas: []model.Replica{{Size: n}}}}
 	}
 	var follower *model.Directory
 	variant.Check(t, func() {
 		follower = sized(10)
 	}, func() any { return wasBehind(sized(100), follower, model.Place{}) }, "true", variant.Changes{
-		"false: its copy is newer": func() { clear(follower.Before.Replicas) },
+		"false: its copy is newer": func() { follower.Before.Replicas = nil },
 	})
 }
 

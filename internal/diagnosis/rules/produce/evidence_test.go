@@ -161,7 +161,7 @@ func TestTopicsOfAGroupAreAFamily(t *testing.T) {
 func TestFirstGroupAtTheEndShowsTheLastArrival(t *testing.T) {
 	q := state.Pass(t, "asked", "repeat 3", "tool committed orders/0=9 group=g{{i}}", "end")
 	for i, u := range q.Cursors() {
-		u.Finish = model.Finish{At: state.At([]int{30, 10, 20}[i]), Rate: 1}
+		u.Jumps = &model.Jumps{Finish: model.Finish{At: state.At([]int{30, 10, 20}[i]), Rate: 1}}
 	}
 	pace := traffic.Pace{Writes: 10, Records: 10, First: state.At(0), Last: state.At(9)}
 	if got := lastArrival(q, &signs.Inflow{Topic: "orders"}, pace); !got.Equal(state.At(10)) {

@@ -91,7 +91,7 @@ func bloatedIn(q *check.Pass, t topic) (all []bloated) {
 		clean := keys
 		for _, id := range p.InSync.V { // others can lack records
 			if d := q.Node(id).DirectoryOf(p.Place); d != nil {
-				clean = min(clean, d.Replicas[p.Place].Size)
+				clean = min(clean, d.SizeOf(p.Place))
 			}
 		}
 		for _, id := range p.Replicas.V {
@@ -100,7 +100,7 @@ func bloatedIn(q *check.Pass, t topic) (all []bloated) {
 				continue
 			}
 			rate, _ := signs.WriteRate(d, p.Place)
-			size, waiting := d.Replicas[p.Place].Size, uncleaned*segment+int64(rate*cleanerDelay.Seconds())
+			size, waiting := d.SizeOf(p.Place), uncleaned*segment+int64(rate*cleanerDelay.Seconds())
 			if segment > 0 && (size-waiting)/dirtyFactor > clean {
 				all = append(all, bloated{p.Place, id, size, clean})
 			}

@@ -2,7 +2,6 @@ package risks
 
 import (
 	"cmp"
-	"maps"
 	"math"
 	"slices"
 	"sort"
@@ -116,8 +115,8 @@ type log struct {
 }
 
 func logsIn(q *check.Pass, d *model.Directory) (all []log) {
-	for _, p := range slices.SortedStableFunc(maps.Keys(d.Replicas), words.ComparePlaces) {
-		l := log{topic: p.Topic, size: d.Replicas[p].Size}
+	for _, r := range d.Replicas {
+		p, l := r.Place(), log{topic: r.Topic, size: r.Size}
 		l.rate, _ = signs.WriteRate(d, p)
 		if l.rate > 0 {
 			l.room = max(finalSize(q, p, l)-float64(l.size), 0)
