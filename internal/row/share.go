@@ -1,5 +1,7 @@
 package row
 
+import "github.com/kscope/kscope/internal/base/places"
+
 // Share is a partition with everything that both messages of an exchange say about it.
 type Share struct {
 	Part
@@ -15,13 +17,7 @@ const manyParts = 64
 // Sharer divides exchanges among their partitions. The zero value is ready to use.
 type Sharer struct {
 	shares []Share
-	at     map[shareKey]int // index in shares
-}
-
-// shareKey is a partition of a topic.
-type shareKey struct {
-	topic     string
-	partition int
+	at     map[places.Place]int // index in shares
 }
 
 // Shares returns the shares of a row with its parts. They are valid until the next call.
@@ -49,18 +45,18 @@ func (s *Sharer) Shares(r *Row, parts []Part) []Share {
 // merge combines the parts of the same partition.
 func (s *Sharer) merge(parts []Part) {
 	if len(parts) == 1 {
-		s.begin(shareKey{parts[0].Topic, parts[0].Partition}).add(&parts[0])
+		s.begin(places.Of(parts[0].Topic, int32(parts[0].Partition))).add(&parts[0])
 		return
 	}
 	if s.at == nil {
-		s.at = map[shareKey]int{}
+		s.at = map[places.Place]int{}
 	}
 	clear(s.at)
 	for i := range parts {
 		p := &parts[i]
-		key := shareKey{p.Topic, p.Partition}
+		key := places.Of(p.Topic, int32(p.Partition))
 		if len(parts) > manyParts && p.Count == 0 && p.Error == "" {
-			key.partition = NoPartition
+			key.Index = NoPartition
 		}
 		at, ok := s.at[key]
 		if !ok {
@@ -72,10 +68,10 @@ func (s *Sharer) merge(parts []Part) {
 }
 
 // begin adds an empty share. It is filled in place, because copying it takes several times as long.
-func (s *Sharer) begin(key shareKey) *Share {
+func (s *Sharer) begin(key places.Place) *Share {
 	s.shares = append(s.shares, Share{})
 	added := &s.shares[len(s.shares)-1]
-	added.Topic, added.Partition = key.topic, key.partition
+	added.Topic, added.Partition = key.Topic, int(key.Index)
 	return added
 }
 
