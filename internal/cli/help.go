@@ -131,7 +131,7 @@ func helpOfConnections() string {
 	return connectionsHelp + "\n" + env.ConnectionFlags + ":\n" + flags.FlagUsagesWrapped(helpWidth)
 }
 
-const rareFlagsHelp = `These flags work, but the help of their commands leaves them out.
+const rareFlagsHelp = `Few users need these flags, so the help of their commands only names them.
 
 kscope ui replaces --ui and --tui of doctor and records. Unlike its page, theirs
 have the routes send and produce, with which a program that has the token of the

@@ -1,7 +1,6 @@
 package cli
 
 import (
-	"fmt"
 	"slices"
 	"strings"
 	"unicode/utf8"
@@ -35,15 +34,14 @@ func setUsage(root *cobra.Command) {
 	).Replace(root.UsageTemplate()))
 }
 
-// flagUsages only names the flags for connections, unless one has another meaning or default than elsewhere.
+// flagUsages only names the rare flags, and those for connections unless one has another meaning or default than elsewhere.
 func flagUsages(all *pflag.FlagSet) string {
 	own, forServices, common := &pflag.FlagSet{SortFlags: true}, &pflag.FlagSet{SortFlags: true}, env.CommonConnectionFlags()
-	var names []string
-	var rare int
+	var names, rare []string
 	all.VisitAll(func(f *pflag.Flag) {
 		switch usual := common.Lookup(f.Name); {
 		case env.IsRare(f):
-			rare++
+			rare = append(rare, "--"+f.Name)
 		case env.HeadingOf(f) == env.ServiceFlags:
 			forServices.AddFlag(forHelp(*f))
 		case env.HeadingOf(f) == env.ConnectionFlags && usual != nil && usual.Usage == f.Usage && usual.DefValue == f.DefValue:
@@ -53,8 +51,8 @@ func flagUsages(all *pflag.FlagSet) string {
 		}
 	})
 	text := own.FlagUsagesWrapped(helpWidth)
-	if rare > 0 {
-		text += fmt.Sprintf("\n  kscope help flags has %d more, which few need.\n", rare)
+	if rare != nil {
+		text += "\nRare Flags (see kscope help flags):\n" + indented(strings.Join(rare, ", "))
 	}
 	if forServices.HasAvailableFlags() {
 		text += "\n" + env.ServiceFlags + ":\n" + forServices.FlagUsagesWrapped(helpWidth)
