@@ -288,7 +288,7 @@ func (a *app) fileRecords(cmd *cobra.Command, args []string, f *recordsFlags) er
 	return a.listRecords(cmd.Context(), p, logs, f)
 }
 
-// listRecords prints the records in some segments, or in the traffic of the pipeline if logs is nil. It uses a ledger, which
+// listRecords prints the records in some segments, or in the traffic of the pipeline if logs is nil. It uses package recordlist, which
 // merges all sightings of a record.
 func (a *app) listRecords(ctx context.Context, p *trafficcmd.Pipeline, logs []string, f *recordsFlags) (err error) {
 	p.Values, err = f.values.Decoder(logs[:min(len(logs), 1)]...)
