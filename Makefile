@@ -1,40 +1,49 @@
-# make test         go test ./...; with Java and Maven also the agreement with Kafka's classes, and the main commands on a real node
-# make ci           the steps form, checks, released, archive, race and interop; STEPS="form race" selects some
-# make test-all     make test and make ci with KSCOPE_ALL=1, which has all seeds, releases and libraries, and the step growth
-# make tools        install the programs that the interop tests need; for root on Debian
-# make unit         go test ./..., with a list of the skipped tests
-# make form         check the format, and run go vet
-# make released     read the stored files of all releases with all commands
-# make archive      build the playground and an archive without the profile, and use their contents
-# make growth       check that the executed statements grow linearly with the size of files
-# make interop      run the further tests with real Kafka clusters, clients and browsers
-# make registry     decode records with Apicurio's schema registry; downloads 100 MB once
-# make remedies     try the remedies of all causes with real clients
-# make engines      ask ClickHouse and a Spark cluster about tables of exchanges; downloads 850 MB once
-# make lint         check the format and the house rules
-# make checks       compare the Go API with the releases, vet for macOS and Windows, and lint new files; CHECKS=tsc selects some
-# make build        build ./kscope with the playground
-# make dist         build the archives of a release in dist; VERSION=0.7 names it
-# make bench        run the benchmarks and compare the speed with other programs
-# make profile      renew cmd/kscope/traffic.pgo, with which the compiler optimizes the program
-# make race         run the tests of the code for connections under the race detector; needs a C compiler
-# make fuzz         run each fuzz test for FUZZTIME
-# make mutate       disable N random clauses of the diagnosis, and list those that no test misses; SEED and FILES select them
-# make exam         grade kscope report on new faults of a real cluster; EXAM="-seed 7 -keep /a/folder" has the flags
-# make town         grade report, doctor and --watch on a shared cluster, in 15 minutes; TOWN="-seed 7 -keep /a/folder" has the flags
-#                   TOWN=-day instead grades the shipped alerts on a quiet day and three faults, in 16 minutes; needs Prometheus
-# make simulate     grade the diagnosis on simulated groups and their stories; SIMULATE="-seed 7 -flows 1000 -mistakes" has the flags
-# make frameworks   run Kafka Streams, Flink and others, healthy and broken; FRAMEWORKS="-run Live/flink -record" has the flags
-# make drills       run each drill with a careless and a careful program of four libraries, and compare whole series with journals
-# make conversations  record the responses of Kafka to the conversations of conform, in 5 minutes
-# make defaults     record the configs and features that mock reports from a node of each release, or only of KAFKA=X.Y
-# make sessions     record the sessions of the web reference from Java's client and a real node, and check their sentences
-# make suites       run the tests of kafka-go and franz-go against mock and kfake; SUITES="-v -run Share" has the flags
-# make codecs       run the test vectors through eleven libraries, and through releases with known defects; CODECS="-run /kio" has the flags
-# make soak         run kscope doctor --watch through churn and restarts, and measure it; SOAK="-soak 5m" or "-size 10" replaces both
-# make vuln         check the dependencies for known vulnerabilities
-# make screenshots  make the pictures in docs/pictures, and save pages of the web reference in SCREENSHOTS
-# make import       add the release KAFKA=4.4.0 to the catalog; JARS=folder keeps its jars
+# Daily work:
+#   make test         go test ./...; with Java and Maven also the agreement with Kafka's classes, and the main commands on a real node
+#   make lint         check the format, go vet and the house rules
+#   make docs         renew the lists, figures and outputs in the manual that come from the code
+#   make build        build ./kscope with the playground
+#   make ci           the steps form, checks, released, archive, race and interop; STEPS="form race" selects some
+#
+# Before a release:
+#   make test-all     make test and make ci with KSCOPE_ALL=1, which has all seeds, releases and libraries, and the step growth
+#   make bench        print the table of docs/project/performance.md; BENCH=all runs all other benchmarks instead
+#   make screenshots  make the pictures in docs/pictures, and save pages of the web reference in SCREENSHOTS
+#   make vuln         check the dependencies for known vulnerabilities
+#   make profile      renew cmd/kscope/traffic.pgo, with which the compiler optimizes the program
+#   make dist         build the archives of a release in dist; VERSION=0.10 names it
+#   make import       add the release KAFKA=4.4.0 to the catalog; JARS=folder keeps its jars
+#
+# Long runs:
+#   make simulate     grade the diagnosis on simulated groups and their stories; SIMULATE="-seed 7 -flows 1000 -mistakes" has the flags
+#   make mutate       disable N random clauses of the diagnosis, and list those that no test misses; SEED and FILES select them
+#   make fuzz         run each fuzz test for FUZZTIME
+#   make lab          run the long form of one package of interop, as in: make lab RUN=exam FLAGS="-seed 7 -keep /a/folder"
+#     exam            grade kscope report on new faults of a real cluster
+#     town            grade report, doctor and --watch on a shared cluster, in 15 minutes; with -day, the shipped alerts
+#     frameworks      run Kafka Streams, Flink, Debezium and others, healthy and broken; -run Live/flink -record records one
+#     remedies        try the remedies of all causes with real clients
+#     drills          run each drill with a careless and a careful program of four libraries, and compare whole series with journals
+#     soak            run doctor --watch through churn and restarts, and measure it; -soak 5m or -size 10 replaces both defaults
+#     codecs          run the test vectors through eleven libraries, and through releases with known defects
+#     suites          run the tests of kafka-go and franz-go against mock and kfake
+#     engines         ask ClickHouse and a Spark cluster about tables of exchanges; downloads 850 MB once
+#     registry        decode records with Apicurio's schema registry; downloads 100 MB once
+#     conversations   record the responses of Kafka to the conversations of conform, in 5 minutes
+#     defaults        record the configs and features that mock reports from a node of each release, or only of KAFKA=X.Y
+#     sessions        record the sessions of the web reference from Java's client and a real node, and check their sentences
+#                     Each of these is also a target, such as: make exam FLAGS="-seed 7"
+#
+# Single steps:
+#   make tools        install the programs that the interop tests need; for root on Debian
+#   make unit         go test ./..., with a list of the skipped tests
+#   make form         check the format, and run go vet
+#   make checks       compare the Go API with the releases, vet for macOS and Windows, and lint new files; CHECKS=tsc selects some
+#   make released     read the stored files of all releases with all commands
+#   make archive      build the playground and an archive without the profile, and use their contents
+#   make race         run the tests of the code for connections under the race detector; needs a C compiler
+#   make interop      run the further tests with real Kafka clusters, clients and browsers
+#   make growth       check that the executed statements grow linearly with the size of files
 
 SHELL := bash
 .DEFAULT_GOAL := test
@@ -56,7 +65,7 @@ GCFLAGS := -gcflags=all=-dwarf=false $(foreach prefix,$(LARGE),'-gcflags=$(prefi
 
 # These targets have the same flags, so that they share their packages. With -trimpath, the two modules could not.
 # Only the target form runs vet.
-QUICK := test unit form released archive growth checks interop lint race engines registry remedies drills frameworks conversations defaults sessions suites codecs screenshots
+QUICK := test unit form released archive growth checks interop lint docs race engines registry remedies drills frameworks conversations defaults sessions suites codecs screenshots
 $(QUICK): export GOFLAGS := $(shell go env GOFLAGS) -trimpath=false -vet=off $(GCFLAGS)
 $(QUICK): export CGO_ENABLED := 0
 # The compiler and the tests are faster with fewer garbage collections.
@@ -69,6 +78,11 @@ REPORT := go run ./cmd/testreport
 # Many tests wait for a node or a timeout, so a small machine tests more packages at once than it has cores.
 PARALLEL ?= $(shell n=$$(getconf _NPROCESSORS_ONLN 2>/dev/null || nproc); echo $$((n > 4 ? n : 4)))
 TEST := test -json -p $(PARALLEL) -timeout 60m
+
+# The head of this file is the help.
+.PHONY: help
+help:
+	@sed -n '/^$$/q; s/^# \{0,1\}//p' Makefile
 
 # The second command also runs if the first one fails. Without Java or Maven, its tests skip themselves.
 .PHONY: test
@@ -122,20 +136,11 @@ interop:
 	@$(STRICT) packages=$$(go -C interop list ./... | grep -Ev '/(agreement|smoke)$$'); \
 	go -C interop $(TEST) -count 1 ./quorum $$packages | $(REPORT) -logs
 
-# The packages of these engines are too large for every run of the tests.
-.PHONY: engines
-engines: tools
-	cd interop && KSCOPE_REQUIRE=1 go test -v -timeout 60m ./tables -run '^Test(Questions|Folders)$$' -engines
-
-# So is Apicurio's schema registry.
-.PHONY: registry
-registry: tools
-	cd interop && KSCOPE_REQUIRE=1 go test -v -timeout 20m ./values -apicurio
-
-# make interop only tries the remedies of the rules.
-.PHONY: remedies
-remedies: tools
-	cd interop && KSCOPE_REQUIRE=1 go test -v -timeout 20m ./remedies -every-cause
+.PHONY: docs
+docs:
+	go generate ./internal/diagnosis/rules
+	go test ./internal/tools/manual -update
+	go test ./cmd/kscope -run '^TestManual' -update
 
 .PHONY: lint
 lint: form
@@ -184,6 +189,9 @@ dist:
 
 .PHONY: bench
 bench:
+ifneq ($(BENCH),all)
+	go -C interop run ./bench summary
+else
 	$(STRICT) go test -run '^$$' -bench . -benchtime $(BENCHTIME) -benchmem $$(go list ./... | grep -v /cmd/kscope$$) | awk '!/no test files|^(PASS|ok|goos|goarch|cpu)/'
 	go test -run '^$$' -bench . -benchtime $(BENCHTIME) -benchmem -trimpath -pgo=cmd/kscope/traffic.pgo ./cmd/kscope
 	cd interop && go run ./bench
@@ -192,6 +200,7 @@ bench:
 	cd interop && go test -run '^$$' -bench . -benchtime 1x -timeout 30m ./topics
 	cd interop && go test -run '^$$' -bench . -benchtime 1x -timeout 60m ./oldtown
 	cd interop && go test -run '^$$' -bench . -benchtime 1x -timeout 30m ./large
+endif
 
 # The profile finds calls by their lines in a function, so it gains less as these change.
 # It leaves out the making of the input, and the care of a heap that all runs share.
@@ -229,58 +238,41 @@ SEED ?= 1
 mutate:
 	go run ./cmd/mutate -n $(N) -seed $(SEED) -files '$(FILES)'
 
-# The folders in EXAM are relative to interop. EXAM=-h lists the flags.
-.PHONY: exam
-exam: tools
-	go -C interop run ./exam/run $(EXAM)
-
-# The folders in TOWN are relative to interop. TOWN=-h lists the flags.
-.PHONY: town
-town: tools
-	go -C interop run ./town/run $(TOWN)
-
 # SIMULATE=-h lists the flags.
 .PHONY: simulate
 simulate:
 	go run ./cmd/simulate $(SIMULATE)
 
-.PHONY: frameworks
-frameworks: tools
-	KSCOPE_REQUIRE=1 go -C interop test -v -count 1 -timeout 90m ./frameworks -live $(FRAMEWORKS)
-
-.PHONY: drills
-drills: tools
-	cd interop && KSCOPE_REQUIRE=1 go test -v -timeout 20m ./drills -libraries franz-go,librdkafka,aiokafka,kafka-python
-	cd interop && KSCOPE_REQUIRE=1 go test -v -timeout 30m ./drills -run Journals -journals -parallel 8
-
-.PHONY: conversations
-conversations:
-	KSCOPE_REQUIRE=1 go -C interop test -v -count 1 -timeout 30m ./conform -run '^TestConversations$$' -conversations
-
-.PHONY: defaults
-defaults:
-	go -C interop run ./mockclients/record ../internal/protocol/defaults/recorded.jsonl $(KAFKA)
-
-# The tests fail if the sentences in data/sessions no longer fit the recordings.
-.PHONY: sessions
-sessions:
-	go -C interop run ./sessions ../internal/web/site/data/sessions
-	go test ./internal/web/site -run 'Session|Origins|Course'
-
-# These tests wait for several minutes, and need network namespaces.
-.PHONY: suites
-suites:
-	go -C interop run ./suites $(SUITES)
-
+# lab.NAME is the command for RUN=NAME. Folders in FLAGS are relative to interop, and FLAGS=-h lists the flags.
+# The variables EXAM, TOWN, FRAMEWORKS, SUITES, CODECS and SOAK are other names for FLAGS.
+LABS := exam town frameworks remedies drills soak codecs suites engines registry conversations defaults sessions
+LAB_TEST := KSCOPE_REQUIRE=1 go -C interop test -v -count 1 -timeout 90m
+lab.exam = go -C interop run ./exam/run $(EXAM) $(FLAGS)
+lab.town = go -C interop run ./town/run $(TOWN) $(FLAGS)
+lab.frameworks = $(LAB_TEST) ./frameworks -live $(FRAMEWORKS) $(FLAGS)
+lab.remedies = $(LAB_TEST) ./remedies -every-cause $(FLAGS)
+lab.drills = $(LAB_TEST) ./drills -libraries franz-go,librdkafka,aiokafka,kafka-python $(FLAGS) && $(LAB_TEST) ./drills -run Journals -journals -parallel 8
+lab.soak = $(LAB_TEST) ./doctor -run '^Test(Soak|Size)$$' $(or $(strip $(SOAK) $(FLAGS)),-soak 30m -size 1)
 # Some consumers hang until their time is up, so several libraries run at once. It also needs cargo, and Node.js 24 or micromamba.
-.PHONY: codecs
-codecs: tools
-	KSCOPE_REQUIRE=1 go -C interop test -v -count 1 -timeout 30m -parallel $(PARALLEL) ./codecs -libraries $(CODECS)
+lab.codecs = $(LAB_TEST) -parallel $(PARALLEL) ./codecs -libraries $(CODECS) $(FLAGS)
+# These tests need network namespaces.
+lab.suites = go -C interop run ./suites $(SUITES) $(FLAGS)
+lab.engines = $(LAB_TEST) ./tables -run '^Test(Questions|Folders)$$' -engines $(FLAGS)
+lab.registry = $(LAB_TEST) ./values -apicurio $(FLAGS)
+lab.conversations = $(LAB_TEST) ./conform -run '^TestConversations$$' -conversations $(FLAGS)
+lab.defaults = go -C interop run ./mockclients/record ../internal/protocol/defaults/recorded.jsonl $(KAFKA)
+lab.sessions = go -C interop run ./sessions ../internal/web/site/data/sessions && go test ./internal/web/site -run 'Session|Origins|Course'
 
-SOAK ?= -soak 30m -size 1
-.PHONY: soak
-soak: tools
-	KSCOPE_REQUIRE=1 go -C interop test -v -count 1 -timeout 90m ./doctor -run '^Test(Soak|Size)$$' $(SOAK)
+.PHONY: lab $(LABS)
+lab: $(filter $(LABS),$(RUN))
+	@$(if $(filter $(LABS),$(RUN)),:,echo "usage: make lab RUN=NAME [FLAGS=...], with one of: $(LABS)" >&2; exit 2)
+$(LABS): tools
+	$(lab.$@)
+
+# Only the test of Debezium needs a database. Debian keeps its server outside of the PATH, so a wrapper shows that it is installed.
+ifneq ($(filter frameworks,$(MAKECMDGOALS) $(RUN)),)
+TOOLS += pg_ctlcluster:postgresql
+endif
 
 # govulncheck downloads its database. VULNDB can be the address of a copy.
 VULNDB ?= https://vuln.go.dev

@@ -2,51 +2,11 @@ package main
 
 import (
 	"os"
-	"os/exec"
 	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
 )
-
-// TestDocumentation runs the commands in README.md and docs that begin with $, and compares
-// their output with the indented text that follows them.
-func TestDocumentation(t *testing.T) {
-	files := slices.Concat(pages(t, ""), pages(t, "*"))
-	files = slices.DeleteFunc(files, func(file string) bool { return filepath.Base(file) == "guide.md" }) // interop/guide has its cluster
-	tested := 0
-	for _, file := range append(files, "../../README.md") {
-		text, err := os.ReadFile(file)
-		if err != nil {
-			t.Fatal(err)
-		}
-		for _, example := range strings.Split(string(text), "\n    $ kscope ")[1:] {
-			command, rest, _ := strings.Cut(example, "\n")
-			tested++
-			cmd := exec.Command("kscope", strings.Fields(strings.ReplaceAll(command, "'", ""))...)
-			cmd.Dir = "../.."
-			got, _ := cmd.Output() // fails if the input is damaged
-			if want := unindent(rest); string(got) != want {
-				t.Errorf("%s: kscope %s prints\n%s\nnot\n%s", file, command, got, want)
-			}
-		}
-	}
-	if tested < 2 {
-		t.Errorf("%d examples", tested)
-	}
-}
-
-// unindent returns the text at the beginning of s that Markdown shows as code.
-func unindent(s string) string {
-	var code strings.Builder
-	for line := range strings.Lines(s) {
-		if line != "\n" && !strings.HasPrefix(line, "    ") {
-			break
-		}
-		code.WriteString(strings.TrimPrefix(line, "    "))
-	}
-	return strings.TrimRight(code.String(), "\n") + "\n"
-}
 
 // TestDocumentedLibrary checks that the examples in docs/project/library.md are parts of tested ones.
 func TestDocumentedLibrary(t *testing.T) {

@@ -85,10 +85,16 @@ type batchLimit struct {
 	patience       time.Duration // the total time for which a batch waits for input after its first line
 }
 
+const (
+	wholeRecords  = 100_000
+	wholeBytes    = 64 << 20
+	wholePatience = 3 * time.Second
+)
+
 var (
 	// wholeInput limits the first batch. It is large, so that most inputs are checked before anything is written. It also limits a
 	// batch whose keys are looked up, because each such batch reads the topic.
-	wholeInput = batchLimit{100_000, 64 << 20, 3 * time.Second}
+	wholeInput = batchLimit{wholeRecords, wholeBytes, wholePatience}
 	// stream limits all other batches, so that each fits into one round of the Writer.
 	stream = batchLimit{roundRecords, roundBytes * 7 / 8, 5 * time.Millisecond}
 )

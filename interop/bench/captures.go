@@ -69,8 +69,8 @@ func captures(ctx context.Context, out io.Writer, codec *message.Codec, binary s
 		if err != nil {
 			return fmt.Errorf("%s: %w", r.name, err)
 		}
-		u, err := alternate(ctx, 3, program{args: append([]string{binary, "capture", path}, strings.Fields(r.ours)...)},
-			program{args: append([]string{tshark, "-r", path, "-d", "tcp.port==9092,kafka", "-Y", "kafka"}, strings.Fields(r.theirs)...)})
+		ours, theirs := r.programs(binary, tshark, path)
+		u, err := alternate(ctx, 3, ours, theirs)
 		if err != nil {
 			return err
 		}
@@ -79,6 +79,13 @@ func captures(ctx context.Context, out io.Writer, codec *message.Codec, binary s
 			r.name, packets, nanos(u[0].ns), u[0].memory/1e6, nanos(u[1].ns), u[1].memory/1e6, times, r.target, reached(times >= r.target))
 	}
 	return table.Flush()
+}
+
+// programs returns the commands of both programs for a file.
+func (r *captureRow) programs(binary, tshark, path string) (ours, theirs program) {
+	ours.args = append([]string{binary, "capture", path}, strings.Fields(r.ours)...)
+	theirs.args = append([]string{tshark, "-r", path, "-d", "tcp.port==9092,kafka", "-Y", "kafka"}, strings.Fields(r.theirs)...)
+	return ours, theirs
 }
 
 // frames returns the request and the response.

@@ -1,6 +1,9 @@
 // Command bench compares the speed of kscope with that of other libraries.
 //
-//	go run ./bench            in interop; takes about twenty minutes
+//	go run ./bench summary    in interop; the table of docs/project/performance.md, as make bench prints it
+//	go run ./bench -tasks capture summary
+//	                          only some of its rows
+//	go run ./bench            all other comparisons; takes about twenty minutes
 //	go run ./bench proxy tail only these comparisons
 //	go run ./bench -rounds 3  faster, but less precise
 //	go run ./bench -town FILE town

@@ -28,6 +28,7 @@ func main() {
 	slice := flag.Duration("time", 100*time.Millisecond, "duration of a turn")
 	procs := flag.Int("procs", 1, "processors for the Go programs; with more than one, garbage collection runs in parallel")
 	capture := flag.String("town", recordedTown, "capture `file` for the comparison town")
+	tasks := flag.String("tasks", "", "limit the summary to the tasks that contain this `text`")
 	flag.Parse()
 	if flag.Arg(0) == hopArgument { // see proxies
 		if err := hop(flag.Arg(1)); err != nil {
@@ -37,14 +38,14 @@ func main() {
 		return
 	}
 	runtime.GOMAXPROCS(*procs)
-	if err := run(ctx, os.Stdout, &meter{rounds: *rounds, slice: *slice}, *capture, flag.Args()); err != nil {
+	if err := run(ctx, os.Stdout, &meter{rounds: *rounds, slice: *slice}, *capture, *tasks, flag.Args()); err != nil {
 		fmt.Fprintln(os.Stderr, "bench:", err)
 		os.Exit(1)
 	}
 }
 
-// run prints the comparisons with the given names, or all of them.
-func run(ctx context.Context, out io.Writer, m *meter, capture string, names []string) error {
+// run prints the comparisons with the given names, or all that have details.
+func run(ctx context.Context, out io.Writer, m *meter, capture, tasks string, names []string) error {
 	codec := message.New(catalog.Builtin(), "")
 	dir, binary, err := build(ctx)
 	defer os.RemoveAll(dir)
@@ -66,10 +67,11 @@ func run(ctx context.Context, out io.Writer, m *meter, capture string, names []s
 		"tables":  func() error { return tables(ctx, out, binary) },
 		"log":     func() error { return segments(ctx, out, binary) },
 	}
-	known := slices.Sorted(maps.Keys(all))
 	if len(names) == 0 {
-		names = known
+		names = slices.Sorted(maps.Keys(all))
 	}
+	all["summary"] = func() error { return (&summary{m, codec, binary, newSuites()}).print(ctx, out, tasks) }
+	known := slices.Sorted(maps.Keys(all))
 	for _, name := range names {
 		if all[name] == nil {
 			return fmt.Errorf("expected one of %v, found %q", known, name)

@@ -64,20 +64,12 @@ func proxies(ctx context.Context, out io.Writer, c *message.Codec, m *meter, bin
 		return err
 	}
 	go respond(l, tasks)
-	self, err := os.Executable()
-	if err != nil {
-		return err
-	}
-	plain, err := startServer(exec.CommandContext(ctx, self, hopArgument, l.Addr().String()))
-	if err != nil {
-		return err
-	}
-	defer plain.stop()
-	ours, err := startServer(exec.CommandContext(ctx, binary, "proxy", l.Addr().String(), "--listen", "127.0.0.1:0"))
+	ours, plain, err := startForwarders(ctx, binary, l.Addr().String())
 	if err != nil {
 		return err
 	}
 	defer ours.stop()
+	defer plain.stop()
 	cmd := exec.CommandContext(ctx, binary, ours.cmd.Args[1:]...)
 	if _, err := cmd.StdoutPipe(); err != nil { // is never read
 		return err
@@ -94,6 +86,22 @@ func proxies(ctx context.Context, out io.Writer, c *message.Codec, m *meter, bin
 		}
 	}
 	return idle(out, ours, tasks[0])
+}
+
+// startForwarders starts kscope proxy and a hop for a broker.
+func startForwarders(ctx context.Context, binary, broker string) (ours, plain *server, err error) {
+	self, err := os.Executable()
+	if err != nil {
+		return nil, nil, err
+	}
+	if plain, err = startServer(exec.CommandContext(ctx, self, hopArgument, broker)); err != nil {
+		return nil, nil, err
+	}
+	if ours, err = startServer(exec.CommandContext(ctx, binary, "proxy", broker, "--listen", "127.0.0.1:0")); err != nil {
+		plain.stop()
+		return nil, nil, err
+	}
+	return ours, plain, nil
 }
 
 // proxyTask is a request that the fake broker always responds to in the same way.
@@ -200,18 +208,23 @@ func (t *proxyTask) call(addr string) (work, func() error, error) {
 	}, c.Close, nil
 }
 
-// forward lets two forwarders take turns with a task. The target is the ratio of their times.
-func (m *meter) forward(out io.Writer, t *proxyTask, ours, other *server, target float64) error {
+// forwardInTurns lets two forwarders take turns with a task. It returns the medians of their times and of their ratios.
+func (m *meter) forwardInTurns(t *proxyTask, ours, other *server) (us, them, ratio float64, err error) {
 	works := make([]work, 2)
 	for i, addr := range []string{ours.addr, other.addr} {
 		w, closeConn, err := t.call(addr)
 		if err != nil {
-			return err
+			return 0, 0, 0, err
 		}
 		defer closeConn()
 		works[i] = w
 	}
-	us, them, ratio, err := inTurns(3*m.rounds, m.middle, works[0], works[1])
+	return inTurns(3*m.rounds, m.middle, works[0], works[1])
+}
+
+// forward prints the times of two forwarders. The target is their ratio.
+func (m *meter) forward(out io.Writer, t *proxyTask, ours, other *server, target float64) error {
+	us, them, ratio, err := m.forwardInTurns(t, ours, other)
 	if err != nil {
 		return err
 	}

@@ -51,38 +51,47 @@ func segments(ctx context.Context, out io.Writer, binary string) error {
 	return table.Flush()
 }
 
-// print runs both commands in turns and prints the medians.
-func (r segmentRow) print(ctx context.Context, out io.Writer, binary string, dumper *logs.Dumper) error {
-	path, err := logs.Large(ctx, r.codec, r.size)
-	if err != nil {
-		return err
-	}
-	var ours, theirs []float64
+// measure runs both commands in turns, and returns the medians in nanoseconds.
+func (r segmentRow) measure(ctx context.Context, binary, path string, dumper *logs.Dumper) (ours, theirs float64, err error) {
+	var us, them []float64
 	for range 5 {
 		begin := time.Now()
 		if err := exec.CommandContext(ctx, binary, append(r.ours, path)...).Run(); err != nil {
-			return err
+			return 0, 0, err
 		}
-		ours = append(ours, float64(time.Since(begin).Nanoseconds()))
+		us = append(us, float64(time.Since(begin).Nanoseconds()))
 		if r.theirs == nil {
 			continue
 		}
 		took, err := dumper.Dump(ctx, io.Discard, path, r.theirs...)
 		if err != nil {
-			return err
+			return 0, 0, err
 		}
-		theirs = append(theirs, float64(took.Nanoseconds()))
+		them = append(them, float64(took.Nanoseconds()))
 	}
-	line := fmt.Sprintf("%s\t%s\t%s", r.name, r.sizeIs, nanos(median(ours)))
+	return median(us), median(them), nil
+}
+
+// print measures the row, and prints its line.
+func (r segmentRow) print(ctx context.Context, out io.Writer, binary string, dumper *logs.Dumper) error {
+	path, err := logs.Large(ctx, r.codec, r.size)
+	if err != nil {
+		return err
+	}
+	ours, theirs, err := r.measure(ctx, binary, path, dumper)
+	if err != nil {
+		return err
+	}
+	line := fmt.Sprintf("%s\t%s\t%s", r.name, r.sizeIs, nanos(ours))
 	if r.theirs == nil {
 		info, err := os.Stat(path)
 		if err != nil {
 			return err
 		}
-		_, err = fmt.Fprintf(out, "%s\t\t%.1f GB/s\t\t\n", line, float64(info.Size())/median(ours))
+		_, err = fmt.Fprintf(out, "%s\t\t%.1f GB/s\t\t\n", line, float64(info.Size())/ours)
 		return err
 	}
-	times := median(theirs) / median(ours)
-	_, err = fmt.Fprintf(out, "%s\t%s\t%.0f\t>= %.0f  %s\t\n", line, nanos(median(theirs)), times, r.target, reached(times >= r.target))
+	times := theirs / ours
+	_, err = fmt.Fprintf(out, "%s\t%s\t%.0f\t>= %.0f  %s\t\n", line, nanos(theirs), times, r.target, reached(times >= r.target))
 	return err
 }

@@ -60,17 +60,22 @@ var tableRows = []tableRow{
 	{[]string{"--by", "client,topic", `api == "Produce"`}, "traffic.sql"},
 }
 
-// tables compares kscope stats on a folder with DuckDB.
-func tables(ctx context.Context, out io.Writer, binary string) error {
-	queries, err := filepath.Abs("../queries")
-	if err != nil {
-		return err
+// prepareTables returns a new folder with tables beside the program, and the folder of the questions.
+func prepareTables(ctx context.Context, binary string) (dir, queries string, err error) {
+	if queries, err = filepath.Abs("../queries"); err != nil {
+		return "", "", err
 	}
 	if _, err := duckDB(ctx, queries, "SELECT 1"); err != nil { // before the work of making the folder
-		return err
+		return "", "", err
 	}
-	dir := binary + "-tables"
-	if err := invent(ctx, dir); err != nil {
+	dir = binary + "-tables"
+	return dir, queries, invent(ctx, dir)
+}
+
+// tables compares kscope stats on a folder with DuckDB.
+func tables(ctx context.Context, out io.Writer, binary string) error {
+	dir, queries, err := prepareTables(ctx, binary)
+	if err != nil {
 		return err
 	}
 	table := tabwriter.NewWriter(out, 0, 0, 2, ' ', 0)

@@ -36,6 +36,15 @@ func TestPictures(t *testing.T) {
 		p.Eval("document.getElementById('request:Topics.length').click() || scrollTo(0, 0)", nil)
 		store(t, "begin-quorum-epoch.png", p.Screenshot(960))
 	})
+	t.Run("session", func(t *testing.T) {
+		p := open(t).Page(t, served(t))
+		p.Size(1440, 900)
+		p.Scheme("light")
+		p.ReduceMotion()
+		p.Open("sessions/consumer/join.html")
+		p.Wait("document.querySelector('.k-copy')")
+		store(t, "session.png", p.Screenshot(900))
+	})
 	t.Run("terminal", pictureOfPoisonPill)
 	t.Run("demo", picturesOfDemo)
 }

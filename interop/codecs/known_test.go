@@ -85,9 +85,9 @@ func (e *expectation) explain(passed int, failures []failure) (defective int, pr
 	return defective, append(problems, unknown...)
 }
 
-// TestManual checks that the table in the manual has a row for each known defect, and no other.
-func TestManual(t *testing.T) {
-	text, err := os.ReadFile("../../docs/reference/testing.md")
+// TestListOfDefects checks that the table in the archive has a row for each known defect, and no other.
+func TestListOfDefects(t *testing.T) {
+	text, err := os.ReadFile("../../internal/inspect/vector/DEFECTS.md")
 	check(t, err)
 	var want, got []string
 	for _, m := range regexp.MustCompile("(?m)^\\| (\\S+) \\| (\\S+) \\| .+ \\| `(.+)` \\|$").FindAllStringSubmatch(string(text), -1) {

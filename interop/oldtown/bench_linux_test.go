@@ -139,6 +139,7 @@ func (p programs) measure(b *testing.B, town *Town, t task) cost {
 	}
 	if t.peer != "" {
 		theirs := p.run(b, town, t, t.peer)
+		b.ReportMetric(theirs.wall.Seconds(), "peer-s")
 		b.ReportMetric(float64(ours.RoundTrips)/float64(theirs.RoundTrips), "trips/peer")
 		b.ReportMetric(ours.downMB()/theirs.downMB(), "MB/peer")
 		b.ReportMetric(ours.wall.Seconds()/theirs.wall.Seconds(), "wall/peer")

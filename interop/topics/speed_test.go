@@ -128,6 +128,13 @@ func (f *fixture) measure(runs int, env []string, lines ...string) (medians []co
 	return medians
 }
 
+func report(b *testing.B, ours, peer cost) {
+	b.ReportMetric(ours.processor.Seconds(), "cpu-s")
+	b.ReportMetric(peer.processor.Seconds(), "peer-cpu-s")
+	b.ReportMetric(ours.processor.Seconds()/peer.processor.Seconds(), "processor/peer")
+	b.ReportMetric(float64(ours.peakMB), "MiB")
+}
+
 // BenchmarkProduce prints the processor time of kscope produce for a million lines, divided by that of kcat, and how its
 // memory grows with ten times as many lines.
 func BenchmarkProduce(b *testing.B) {
@@ -150,7 +157,7 @@ func BenchmarkProduce(b *testing.B) {
 		env := []string{"K=" + f.kscope, "A=" + f.addr, "D=" + dir, "T=" + task[0]}
 		b.Run(task[0], func(b *testing.B) {
 			c := (&fixture{TB: b}).measure(3, env, task[1]+"all", task[2]+"all", task[1]+"tenth")
-			b.ReportMetric(c[0].processor.Seconds()/c[1].processor.Seconds(), "processor/peer")
+			report(b, c[0], c[1])
 			b.ReportMetric(float64(c[0].peakMB)/float64(c[2].peakMB), "memory/tenth")
 			b.Logf("kscope %+v, peer %+v, kscope with a tenth %+v", c[0], c[1], c[2])
 		})
@@ -209,7 +216,7 @@ func BenchmarkRecords(b *testing.B) {
 	for _, task := range tasks {
 		b.Run(task[0], func(b *testing.B) {
 			c := (&fixture{TB: b}).measure(3, env, task[1], task[2])
-			b.ReportMetric(c[0].processor.Seconds()/c[1].processor.Seconds(), "processor/peer")
+			report(b, c[0], c[1])
 			b.ReportMetric(c[0].wall.Seconds()/c[1].wall.Seconds(), "wall/peer")
 			b.Logf("kscope %+v, peer %+v", c[0], c[1])
 		})

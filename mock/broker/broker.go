@@ -76,7 +76,7 @@ type object = map[string]any
 // New returns a broker.
 func New(o Options) *Broker {
 	o.Partitions, o.MinSession = cmp.Or(o.Partitions, 1), cmp.Or(o.MinSession, 6*time.Second)
-	o.MaxLog, o.MaxLogs = cmp.Or(o.MaxLog, 64<<20), cmp.Or(o.MaxLogs, 512<<20)
+	o.MaxLog, o.MaxLogs = cmp.Or(o.MaxLog, defaultLog), cmp.Or(o.MaxLogs, defaultLogs)
 	b := &Broker{opts: o, records: record.NewLayouts(), changed: make(chan struct{}), topics: map[string]*topic{}, groups: map[string]*group{}, transactions: map[string]*transaction{}}
 	b.codec = message.New(catalog.Builtin(), "")
 	b.definitions = map[catalog.Release]definitions{}

@@ -89,3 +89,9 @@ func (b *Broker) limitGroups() {
 		b.notify()
 	}
 }
+
+// The defaults of Options.MaxLog and Options.MaxLogs.
+const (
+	defaultLog  = 64 << 20
+	defaultLogs = 512 << 20
+)

@@ -12,6 +12,7 @@ import (
 	"github.com/kscope/kscope/internal/cli/env"
 	"github.com/kscope/kscope/internal/file/textfile"
 	"github.com/kscope/kscope/internal/node/conform"
+	"github.com/kscope/kscope/internal/node/conform/conversation"
 )
 
 // conformFlags are the flags of conform.
@@ -115,7 +116,7 @@ func (f *conformFlags) add(a *app, cmd *cobra.Command) {
 	flags.StringVar(&f.level, "level", string(conform.Should), "least important `level` to run: must, should or may")
 	flags.IntVar(&f.options.Parallel, "parallel", conform.DefaultParallel, "number of concurrent checks")
 	flags.StringVar(&f.baseline, "baseline", "", "accept the failures in `FILE`, from an earlier -o json; fail for new failures and skips")
-	flags.BoolVar(&f.list, "list", false, "list the checks and exit")
+	flags.BoolVar(&f.list, "list", false, "list the checks and exit; with --explain, also the fields that may differ from Kafka's")
 	flags.BoolVar(&f.explain, "explain", false, "show each check, and the reason and the messages of each failure")
 	flags.BoolVar(&f.each, "each", false, "show the result of each API and version")
 	flags.StringVar(&f.name, "name", "", "`name` and version of the broker, for the heading of -o markdown (default: its address)")
@@ -181,7 +182,10 @@ func (a *app) conformList(f *conformFlags) error {
 	if f.output == "json" {
 		return r.JSON(a.Out)
 	}
-	return a.Table(r.Cells())
+	if err := a.Table(r.Cells()); err != nil || !f.explain {
+		return err
+	}
+	return conversation.WriteTolerances(a.Out)
 }
 
 func (a *app) conform(ctx context.Context, args []string, f *conformFlags) error {

@@ -107,7 +107,8 @@ func ConnectTo(ctx context.Context, a *env.Env, args []string, f *env.ConnectFla
 func ClusterAt(a *env.Env, c *message.Codec, addrs []string, cfg client.Config, f *env.ConnectFlags) *topic.Cluster {
 	// The default timeout outlasts the 9 s that a cluster takes to notice that a leader has died.
 	cfg.ConnectTimeout = cmp.Or(f.Timeout, 3*time.Second)
-	cfg.Timeout = cmp.Or(f.Timeout, 20*time.Second)
+	const defaultTimeout = 20 * time.Second
+	cfg.Timeout = cmp.Or(f.Timeout, defaultTimeout)
 	return &topic.Cluster{
 		Codec: c.Newest(), Addrs: addrs, Config: cfg, Patience: cfg.Timeout, Suggest: a.KeepConnection,
 		MayConnect: func(addr string) error { return f.MayConnect(cfg, addrs, addr) }, Note: func(text string) { a.Note("%s", text) },

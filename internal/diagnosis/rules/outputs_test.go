@@ -203,6 +203,6 @@ func TestDocumentation(t *testing.T) {
 			t.Fatal(err)
 		}
 	} else if string(text) != want {
-		t.Error("docs/reference/rules.md is not current: run go generate ./internal/diagnosis/rules")
+		t.Error("docs/reference/rules.md is not current: run make docs")
 	}
 }

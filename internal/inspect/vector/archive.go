@@ -23,6 +23,7 @@ import (
 // An archive is a zip file with test vectors for implementers of clients.
 //
 //	README.md            documentation
+//	DEFECTS.md           the defects of other libraries
 //	manifest.json        a Manifest
 //	vectors/NAME.jsonl   vectors of one message in all its versions
 //	text/NAME.txt        object trees of its smallest and full samples
@@ -33,6 +34,9 @@ import (
 
 //go:embed README.md
 var readme []byte
+
+//go:embed DEFECTS.md
+var defects []byte
 
 const manifestName = "manifest.json"
 
@@ -97,7 +101,7 @@ func (c *Coder) releases() string {
 }
 
 func (a *archiver) write(specs []*message.Spec) error {
-	if err := a.file("README.md", readme); err != nil {
+	if err := errors.Join(a.file("README.md", readme), a.file("DEFECTS.md", defects)); err != nil {
 		return err
 	}
 	for _, versions := range byName(specs) {

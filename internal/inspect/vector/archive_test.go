@@ -60,6 +60,7 @@ func TestArchive(t *testing.T) {
 	}
 	for name, want := range map[string]string{
 		"README.md":                     "# Test vectors",
+		"DEFECTS.md":                    "# Defects",
 		"vectors/VoteRequest.jsonl":     `"confirmed":"` + string(catalog.Builtin().Latest()) + ".",
 		"adapters/go/lines.go":          "package main",
 		"text/PartitionRecord.txt":      "# PartitionRecord@2 full\nPartitionRecord message v2",

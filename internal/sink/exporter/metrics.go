@@ -50,9 +50,9 @@ func (m metric) describe() (name, help string) {
 		success:   {"kscope_round_success", "1 if the last poll is recent, and had responses for all topics and groups that the user may see."},
 		unchecked: {"kscope_round_unchecked", "Topics, groups or brokers for which a check was not possible in the last poll."},
 		findings:  {"kscope_findings", "Problems that the rules of kscope doctor currently find."},
-		subjects:  {"kscope_finding", "The same by their subject."},
+		subjects:  {"kscope_finding", "Problems that the rules currently find, by their subject."},
 
-		heldFindings: {"kscope_findings_unchecked", "Those that are from earlier polls, because their subjects could not be checked since."},
+		heldFindings: {"kscope_findings_unchecked", "Problems that are from earlier polls, because their subjects could not be checked since."},
 
 		brokers:         {"kafka_brokers", "Brokers in the cluster."},
 		brokerInfo:      {"kafka_broker_info", "Id and advertised address of a broker."},

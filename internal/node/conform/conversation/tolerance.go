@@ -2,6 +2,7 @@ package conversation
 
 import (
 	"fmt"
+	"io"
 	"slices"
 	"strings"
 )
@@ -160,4 +161,14 @@ func (p *Play) generalText(s string) string {
 		return "$name" + rest
 	}
 	return s
+}
+
+// WriteTolerances writes a paragraph for each tolerance, after an empty line and a heading.
+func WriteTolerances(w io.Writer) error {
+	text := "\nThese fields of responses may differ from Kafka's:\n"
+	for _, t := range Tolerances {
+		text += fmt.Sprintf("\n%s\n  How  %s\n  Why  %s\n", strings.Join(t.Fields, ", "), t.How, t.Why)
+	}
+	_, err := io.WriteString(w, text)
+	return err
 }
