@@ -167,7 +167,14 @@ func (a *api) follow(t types.Type) {
 		a.follow(t.Elem())
 	case interface{ Elem() types.Type }:
 		a.follow(t.Elem())
+	case *types.Union:
+		for term := range t.Terms() {
+			a.follow(term.Type())
+		}
 	case *types.Signature:
+		for p := range t.TypeParams().TypeParams() {
+			a.follow(p.Constraint())
+		}
 		for _, v := range slices.AppendSeq(slices.Collect(t.Params().Variables()), t.Results().Variables()) {
 			a.follow(v.Type())
 		}

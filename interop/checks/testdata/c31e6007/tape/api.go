@@ -187,3 +187,7 @@ func (_ Value) Bool() bool                                   { panic(0) }
 func (_ Value) Bytes() []byte                                { panic(0) }
 func (_ Value) Text() string                                 { panic(0) }
 func (_ Value) Values(path match.Path) iter.Seq[match.Value] { panic(0) }
+
+type fieldType interface {
+	bool | float64 | string | []byte | []string | []Value | Value | int | int8 | int16 | uint16 | int32 | uint32 | int64 | []int | []int8 | []int16 | []uint16 | []int32 | []uint32 | []int64
+}
