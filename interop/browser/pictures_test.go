@@ -43,7 +43,7 @@ func TestPictures(t *testing.T) {
 		p.ReduceMotion()
 		p.Open("sessions/consumer/join.html")
 		p.Wait("document.querySelector('.k-copy')")
-		store(t, "session.png", p.Screenshot(900))
+		store(t, "session.png", p.Screenshot(690))
 	})
 	t.Run("terminal", pictureOfPoisonPill)
 	t.Run("demo", picturesOfDemo)

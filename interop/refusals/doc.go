@@ -5,6 +5,6 @@
 // agree if both close the connection, or if their responses have the same set of error codes. Kafka's responses
 // are also compared with the descriptions of their fields.
 //
-//	go test ./refusals -v -seed 7 -n 1000    lists the differences
-//	go test ./refusals -update               records Kafka's verdicts for internal/protocol/refusal
+//	go test ./refusals -v -args -seed 7 -n 1000    lists the differences
+//	go test ./refusals -update                     records Kafka's verdicts for internal/protocol/refusal
 package refusals
