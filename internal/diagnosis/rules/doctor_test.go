@@ -27,14 +27,14 @@ type doctor struct {
 // given is what doctor knows apart from the traffic. Times are in seconds.
 type given struct {
 	traffic.Survey
-	Findings  []finding.Finding // of the Survey, whose JSON lacks them
-	MaxLag    int
-	Watch     int      // the window
-	Gone      []string // groups that no longer exist after the first round
-	Reached   []int32  // brokers to which it has connected
-	Forwarded []int32  // the brokers that only respond at forwarded ports
-	Tails     []traffic.Tail
-	SharePartitions    []*traffic.SharePartition // the times of their losses and delays are seconds since the start
+	Findings        []finding.Finding // of the Survey, whose JSON lacks them
+	MaxLag          int
+	Watch           int      // the window
+	Gone            []string // groups that no longer exist after the first round
+	Reached         []int32  // brokers to which it has connected
+	Forwarded       []int32  // the brokers that only respond at forwarded ports
+	Tails           []traffic.Tail
+	SharePartitions []*traffic.SharePartition // the times of their losses and delays are seconds since the start
 	// Backlog follows each committed offset. Its first record was written at the start.
 	Backlog *struct {
 		traffic.Backlog
