@@ -1,6 +1,7 @@
 package row
 
 import (
+	"maps"
 	"slices"
 
 	"github.com/expr-lang/expr/ast"
@@ -53,7 +54,7 @@ func (l lenient) dependsOnRecord(n ast.Node) bool {
 
 // isOfRecord reports whether a node is a part of a record, or is calculated from one.
 func (l lenient) isOfRecord(n ast.Node) bool {
-	return l.fieldOf(n) != nil || argumentsOf(n, "calculate") != nil
+	return l.fieldOf(n) != nil || argumentsOf(n, "calculate") != nil || argumentsOf(n, "member") != nil || l.isSelection(n)
 }
 
 // calculate applies the calculation with an index, which is the last argument, to two values. The result is nil if one is missing.
@@ -165,15 +166,20 @@ func (f *Filter) aggregate(c *fieldComparison, all []any) (result any) {
 	return result
 }
 
-// listOf returns a field as the list that functions such as any expect. A missing one is empty.
+// listOf returns a field as the list that functions such as any expect. That of an object has its values, and a missing one is empty.
 func listOf(p ...any) (any, error) {
+	all := []any{}
 	switch v := p[0].(type) {
-	case []any, several:
+	case []any:
 		return v, nil
 	case content.Large:
-		return slices.Collect(v.Elements()), nil
-	case each:
-		return valuesIn(v), nil
+		return slices.AppendSeq(all, v.Elements()), nil
+	case alternatives:
+		return append(all, valuesIn(v)...), nil
+	case map[string]any:
+		for _, name := range slices.Sorted(maps.Keys(v)) {
+			all = append(all, v[name])
+		}
 	}
-	return []any{}, nil
+	return all, nil
 }

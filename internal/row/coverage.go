@@ -69,7 +69,7 @@ func lastName(field *recordField) []byte {
 
 // namesIn returns the steps of a path that are no indexes.
 func namesIn(steps []string) []string {
-	return lists.Where(steps, func(step string) bool { return strings.Trim(step, "*0123456789") != "" })
+	return lists.Where(steps, func(step string) bool { return strings.Trim(step, "*-0123456789") != "" })
 }
 
 // IsOpen reports whether Add needs further records. Mostly, the first one has all parts.

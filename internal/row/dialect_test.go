@@ -113,17 +113,18 @@ func TestArithmetic(t *testing.T) {
 
 func TestRefusalsHaveTheFilterToWrite(t *testing.T) {
 	for text, want := range map[string]string{
-		`country IS NULL`:                          "write value.country",
-		`value.id = 1 AND status IN ('A')`:         "character 18: unknown field status",
-		`value.id = 1 value.total > 2`:             `write 'value.id == 1 && value.total > 2'`,
-		`SELECT * FROM orders WHERE value.id > 1`:  `write 'value.id > 1'`,
-		`CAST(value.total AS INT) > 1`:             "needs no cast",
-		`value.id > 1 LIMIT 5`:                     `write 'value.id > 1'`,
-		`(value.id = 1`:                            "the parentheses do not match",
-		`.name | ltrimstr("a") == "b"`:             "unknown function ltrimstr",
-		`value.total::int > 1`:                     "needs no cast",
-		`substring(value.name, 1) = 'a'`:           "unknown function substring",
-		`value.name SIMILAR TO 'a' AND value.paid`: "the operators are",
+		`country IS NULL`:                           "write value.country",
+		`value.id = 1 AND status IN ('A')`:          "character 18: unknown field status",
+		`value.id = 1 value.total > 2`:              `write 'value.id == 1 && value.total > 2'`,
+		`SELECT * FROM orders WHERE value.id > 1`:   `write 'value.id > 1'`,
+		`CAST(value.total AS INT) > 1`:              "needs no cast",
+		`value.id > 1 LIMIT 5`:                      `write 'value.id > 1'`,
+		`(value.id = 1`:                             "the parentheses do not match",
+		`.name | ltrimstr("a") == "b"`:              "unknown function ltrimstr",
+		`.name | split("a") | reverse | .[0] as $x`: `pipe -o value into jq 'select(.name | split`,
+		`value.total::int > 1`:                      "needs no cast",
+		`substring(value.name, 1) = 'a'`:            "unknown function substring",
+		`value.name SIMILAR TO 'a' AND value.paid`:  "the operators are",
 	} {
 		if _, _, err := selected(text, orders); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%s: %v\nwant %s", text, err, want)
@@ -134,8 +135,8 @@ func TestRefusalsHaveTheFilterToWrite(t *testing.T) {
 // TestNoFilterShowsAnInternalName joins random tokens, which must not cause a panic either.
 func TestNoFilterShowsAnInternalName(t *testing.T) {
 	tokens := strings.Fields(`value.id .name row.x key op a 1 'x' "y" '' ( ) [ ] [] , . = <> == > + - * | ! AND OR NOT not IS NULL IN BETWEEN LIKE ESCAPE ` +
-		`INTERVAL DATE length any( sum( COALESCE( select( WHERE 1..2 ; ::`)
-	internal := regexp.MustCompile(`recordField|wordTerm|compareField|calculate|listOf|literal\(|Identifier\(|Operator\(|Bracket\(|interface|reflect|runtime`)
+		`INTERVAL DATE length map( has( first any( sum( COALESCE( select( WHERE 1..2 ; ::`)
+	internal := regexp.MustCompile(`recordField|wordTerm|compareField|calculate|listOf|member\(|literal\(|Identifier\(|Operator\(|Bracket\(|interface|reflect|runtime`)
 	random := rand.New(rand.NewPCG(1, 2))
 	for range 3000 {
 		text := ""
@@ -179,8 +180,32 @@ func TestUnjudgedRecordsAreCounted(t *testing.T) {
 
 func TestPipesOfJQ(t *testing.T) {
 	checkSelections(t, orders, map[string]string{
-		"0":  `.items | map(.price) | add > 12 ¦ value.items | map(.price) | max > 7 ¦ .items[] | .n > 3 ¦ .coupon | not`,
-		"12": `.paid | not`,
+		"0": `.items | map(.price) | add > 12 ¦ value.items | map(.price) | max > 7 ¦ .items[] | .n > 3 ¦ .coupon | not ¦ .items[-1].n == 4 ¦ ` +
+			`.items[] | select(.n > 3) ¦ .items[]? | select(.n > 3) | .price == 7.5 ¦ [.items[].price] | add == 12.5 ¦ .items[].price | add > 12 ¦ ` +
+			`.items | map(select(.n > 2)) | length == 1 ¦ [.items[] | select(.price < 6) | .n] | add == 2 ¦ .items | map(.price * .n) | add == 40 ¦ ` +
+			`.items[] | .n == 4 and .price > 7 ¦ any(.items[]; .n == 4) ¦ .items | last | .n == 4 ¦ .items | first | .n == 2 ¦ .items[0] ¦ ."a b" ¦ ` +
+			`.tags | index("b") != null ¦ .tags[] | select(. == "b") ¦ .items | map(.n) | any(. == 4) ¦ .items | map(.n > 3) | any ¦ has("tags") ¦ ` +
+			`(.items[] | select(.n == 4) | .price) > 7 ¦ .items | length > 1 and .paid ¦ .items[] | select(.n > 1) | select(.price == 5) ¦ ` +
+			`.items | map(.n) | contains([4]) ¦ .items[] | .gone | not ¦ .name | test("^O") and .id == 0 ¦ value.name | lower() == "o'brien" ¦ ` +
+			`select(.status == "PAID") | .total > 1 ¦ .tags[] | startswith("b") ¦ .items | map(select(.n > 2))[0].price == 7.5 ¦ .tags[-2] == "a"`,
+		"1":   `select(.coupon and .items) ¦ [.total, .discount] | max == 150 ¦ select(.items | length == 0) | select(.id < 2)`,
+		"2":   `has("items") | not ¦ select(has("items") | not) ¦ .items | not`,
+		"12":  `.paid | not ¦ .coupon ¦ select(.coupon) ¦ .items[-1] == null ¦ NOT (.items[] | select(.n > 3)) ¦ .items | length = 0`,
+		"012": `has("coupon") ¦ .items | all(.n > 1) ¦ .discount`,
+		"":    `.items[] | .n == 2 and .price > 7 ¦ .items[-3].n == 2 ¦ .items | any(.a.b > 1) ¦ .tags | index("c") != null ¦ .gone`,
+	})
+}
+
+func TestListsInLists(t *testing.T) {
+	values := []string{
+		`{"orders":[{"paid":true,"items":[{"n":1},{"n":2}]},{"items":[{"n":5}]}],"prices":{"a":1,"b":9},"buyer":{"a":1,"b":2}}`,
+		`{"orders":[{"paid":true},{"paid":true,"items":[{"n":5}]}],"buyer":{"a":1},"b":2}`,
+	}
+	checkSelections(t, values, map[string]string{
+		"0": `any(value.orders, any(.items, .n == 2)) ¦ .orders[].items[] | select(.n == 1) ¦ [.orders[].items[].n] | add == 8 ¦ ` +
+			`.prices[] | select(. > 5) ¦ .buyer | .a == 1 and .b == 2 ¦ .orders[] | select(.items | length == 2) ¦ any(value.orders, .items[*].n == 2)`,
+		"1": `.orders[] | select(.paid) | .items[] | select(.n == 5) ¦ .orders[] | select(.paid and (.items[] | .n > 4)) ¦ ` +
+			`[.orders[] | select(.paid) | .items[].n] | add == 5`,
 	})
 }
 

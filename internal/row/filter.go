@@ -15,6 +15,7 @@ import (
 	"github.com/kscope/kscope/internal/base/lazy"
 	"github.com/kscope/kscope/internal/row/content"
 	"github.com/kscope/kscope/internal/row/dialect"
+	"github.com/kscope/kscope/internal/text/prose"
 	"github.com/kscope/kscope/message"
 	"github.com/kscope/kscope/record"
 	"github.com/kscope/kscope/tape"
@@ -87,11 +88,17 @@ func NewFilter(c *message.Codec, text string) (*Filter, error) {
 	if placed, ok := errors.AsType[*placedError](err); ok {
 		placed.character = translated.Origin(placed.character-1) + 1
 	}
+	if err != nil && translated.HasPipe && jqStart().MatchString(text) {
+		return nil, fmt.Errorf("%w; for all of jq, pipe -o value into jq %s", err, prose.Command("select("+text+")"))
+	}
 	if err == nil && translated.Column != "" {
 		f.Doubt = cmp.Or(f.Doubt, "it is read as words") + "; for a field of the value, write value." + translated.Column
 	}
 	return f, err
 }
+
+// jqStart matches the beginning of a filter that jq can read.
+var jqStart = lazy.Compile(`^[\s(\[]*(?:\.|select\()`)
 
 // isFieldName reports whether a word is the name or the path of a field.
 func isFieldName(word string) bool {
@@ -154,6 +161,7 @@ func (f *Filter) compile(text string) error {
 		expr.Function("literal", indexed(f.literals, func(l **literal) *literal { return *l }), new(func(int) any)),
 		expr.Function("either", func(p ...any) (any, error) { return several{p[0], p[1]}, nil }, new(func(any, any) any)),
 		expr.Function("calculate", f.calculate, new(func(any, any, int) any)),
+		expr.Function("member", memberOf, new(func(any, any) any)),
 		expr.Function("listOf", listOf, new(func(any) any)),
 		expr.Function("fieldLength", fieldLength, new(func(any) int)),
 	}
@@ -253,9 +261,9 @@ func (f *Filter) run() (bool, error) {
 }
 
 // special matches a text in quotes and, outside of those, a number with a unit, a field of a
-// message, a field of a record, or a constant that the language would misread.
+// message, a field of a record, a constant that the language would misread, or [*] after another value.
 var special = lazy.Compile(quoted + `|\b([0-9]+(?:\.[0-9]+)?)(us|µs|ms|s|m|h|B|kB|MB|GB|KiB|MiB|GiB)\b|` + bodyPattern + "|" + recordPattern +
-	"|(" + constantPattern + ")")
+	"|(" + constantPattern + `)|\[\*\]`)
 
 // The indexes of the groups of special in a match.
 const (
@@ -323,6 +331,8 @@ func (f *Filter) expansion(text string, m []int) (string, error) {
 		return fmt.Sprintf("recordField(%d)", len(f.fields)-1), nil
 	case m[constantAt] >= 0:
 		return expandConstant(group(constantAt)), nil
+	case group(0) == "[*]":
+		return `["*"]`, nil
 	case m[numberAt] < 0:
 		return "", nil
 	}

@@ -28,6 +28,8 @@ func (l lenient) Visit(node *ast.Node) {
 		} else {
 			l.calculation(node, n.Operator, &ast.IntegerNode{}, n.Node)
 		}
+	case *ast.MemberNode:
+		l.member(node, n)
 	case *ast.CallNode:
 		if arguments := argumentsOf(n, "length"); arguments != nil {
 			l.function(node, "length", arguments)
@@ -66,28 +68,28 @@ func (l lenient) condition(node *ast.Node) {
 
 // builtin handles len(value.items), and the condition in any(value.items, .price > 5).
 func (l lenient) builtin(node *ast.Node, n *ast.BuiltinNode) {
-	if l.list != nil || len(n.Arguments) == 0 || l.fieldOf(n.Arguments[0]) == nil {
+	if len(n.Arguments) == 0 {
+		return
+	}
+	list := l.listField(n.Arguments[0])
+	if list == nil {
 		return
 	}
 	if n.Name == "len" && len(n.Arguments) == 1 {
 		ast.Patch(node, callOf("fieldLength", n.Arguments[0]))
 		return
 	}
-	isPredicate := func(n ast.Node) bool {
-		_, ok := n.(*ast.PredicateNode)
-		return ok
-	}
 	predicate, ok := n.Arguments[len(n.Arguments)-1].(*ast.PredicateNode)
-	if ok && ast.Find(predicate.Node, isPredicate) == nil { // an inner one has elements of its own
-		l.list = l.fieldOf(n.Arguments[0])
-		ast.Walk(&predicate.Node, l)
-		if slices.Contains([]string{"any", "all", "none", "one", "count", "filter"}, n.Name) {
-			l.condition(&predicate.Node)
-		}
+	if !ok {
+		return
 	}
-	if ok {
-		n.Arguments[0] = callOf("listOf", n.Arguments[0])
+	l.list = list
+	ast.Walk(&predicate.Node, innerLists{l})
+	ast.Walk(&predicate.Node, l)
+	if slices.Contains([]string{"any", "all", "none", "one", "count", "filter"}, n.Name) {
+		l.condition(&predicate.Node)
 	}
+	n.Arguments[0] = callOf("listOf", n.Arguments[0])
 }
 
 // comparison replaces an operator if one of its operands is a part of a record.
@@ -119,10 +121,10 @@ func (l lenient) fieldOf(node ast.Node) *recordField {
 			return l.list.child("*", "[*]")
 		}
 	case *ast.MemberNode:
-		name, isName := n.Property.(*ast.StringNode)
-		if outer := l.fieldOf(n.Node); l.list != nil && outer != nil && isName {
-			return outer.child(name.Value, "."+name.Value)
-		}
+		return l.childOf(n.Node, n.Property)
+	}
+	if arguments := argumentsOf(node, "member"); len(arguments) == 2 {
+		return l.childOf(arguments[0], arguments[1])
 	}
 	arguments := argumentsOf(node, "recordField")
 	if len(arguments) != 1 {
@@ -133,6 +135,18 @@ func (l lenient) fieldOf(node ast.Node) *recordField {
 		return nil
 	}
 	return &l.filter.fields[index.Value]
+}
+
+// childOf returns the part of a record that a step from a node leads to, or nil.
+func (l lenient) childOf(node, step ast.Node) *recordField {
+	outer := l.fieldOf(node)
+	if outer == nil {
+		return nil
+	}
+	if name, ok := step.(*ast.StringNode); ok && name.Value != "*" {
+		return outer.child(name.Value, "."+name.Value)
+	}
+	return outer.child("*", "[*]")
 }
 
 func (f *recordField) child(step, typed string) *recordField {

@@ -20,7 +20,7 @@ var rowPath = lazy.Compile(`^(row|old)\.`)
 // indexFirst matches a path that begins with an index.
 var indexFirst = lazy.Compile(`^\[\d`)
 
-// lonePath matches a word that can also be a column which is true, as row.paid and jq's .paid are.
+// lonePath matches a word that can also be a column which is true, as row.paid is, or which is set, as jq's .coupon is.
 var lonePath = lazy.Compile(`^(row|old|)((?:\.[\pL_][\pL\pN_-]*)+)$`)
 
 // tableRow returns the value of the current record as a row.

@@ -35,7 +35,7 @@ func RecordFields() []Field {
 const recordPattern = `\b(key|value|headers|header|offset|producer|size|valueFormat|valueSchemaId|row|old|op)\b((?:` + stepPattern + `)*)`
 
 // stepPattern matches a step of a path.
-const stepPattern = `\.[\pL\pN_-]+|\[(?:\*|\d+|` + quoted + `)\]`
+const stepPattern = `\.[\pL\pN_-]+|\[(?:\*|-?\d+|` + quoted + `)\]`
 
 var stepSyntax = lazy.Compile(stepPattern)
 
@@ -255,6 +255,9 @@ func descend(v any, steps []string) any {
 		return descend(v[steps[0]], steps[1:])
 	case []any:
 		if i, err := strconv.Atoi(steps[0]); err == nil {
+			if i < 0 { // it counts from the end
+				i += len(v)
+			}
 			if i < 0 || i >= len(v) {
 				return nil
 			}

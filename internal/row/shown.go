@@ -9,6 +9,7 @@ import (
 	"github.com/kscope/kscope/internal/base/lazy"
 	"github.com/kscope/kscope/internal/row/compare"
 	"github.com/kscope/kscope/internal/row/content"
+	"github.com/kscope/kscope/internal/row/dialect"
 )
 
 // Path is a field of a record, or a part of one, as a filter names it.
@@ -21,6 +22,9 @@ type Path struct {
 }
 
 var pathSyntax = lazy.Compile(`^` + recordPattern + `$`)
+
+// PathName returns the name of a field for the way in which a user has written it, which can be a path of jq such as .items[].sku.
+func PathName(typed string) string { return dialect.Path(strings.TrimSpace(typed)) }
 
 // ParsePath returns the Path with a name. It reports false if records have no such field.
 func ParsePath(name string) (Path, bool) {

@@ -25,7 +25,9 @@ type equality struct {
 	field recordField
 	value *literal
 	// isPlace is set for the parts of orders/2@41, which have to hold for the same record, and for a lone path such as row.paid.
-	isPlace    bool
+	isPlace bool
+	// isSet replaces the value for a lone path of jq, which holds for all values except null and false.
+	isSet      bool
 	comparison fieldComparison
 }
 
@@ -38,7 +40,7 @@ func (f *Filter) parseSearchTerm(from token) term {
 		name := label[:strings.IndexAny(label+".", ".[")]
 		if text != "" {
 			field := parseRecordField(name, label[len(name):])
-			t.equals = append(t.equals, equality{label, field, newLiteral(text), from.label == "", fieldComparison{op: "==", left: side{field: &field}}})
+			t.equals = append(t.equals, equality{label, field, newLiteral(text), from.label == "", false, fieldComparison{op: "==", left: side{field: &field}}})
 		}
 	}
 	if from.label != "" {
@@ -46,6 +48,7 @@ func (f *Filter) parseSearchTerm(from token) term {
 		f.hasRecordLabels = f.hasRecordLabels || takesLiterals(t.equals[0].field.name)
 	} else if m := lonePath().FindStringSubmatch(from.text); m != nil {
 		require(cmp.Or(m[1], "value")+m[2], "true")
+		t.equals[0].isSet = m[1] == ""
 	} else if m := placeSyntax().FindStringSubmatch(from.text); m != nil && m[1] != m[0] {
 		require("topic", m[1])
 		require("partition", m[2])
@@ -98,6 +101,9 @@ func (f *Filter) differs(e *equality) bool {
 	if e.isPlace && e.field.hasParts() { // the word is probably no path, so the records are not at fault
 		defer func(before Obstacle) { f.record.obstacle = before }(f.record.obstacle)
 	}
+	if e.isSet {
+		return !slices.ContainsFunc(valuesIn(f.valueOf(&e.field)), func(v any) bool { return v != nil && v != false })
+	}
 	return !f.holdsFor(&e.comparison, "==", f.valueOf(&e.field), e.value)
 }
 
@@ -107,7 +113,9 @@ func (f *Filter) readingOf(s search) string {
 	for _, t := range s {
 		var fields []string
 		for _, e := range t.equals {
-			if !f.InRecords || isStored(e.field.name) {
+			if e.isSet {
+				fields = append(fields, e.label+" is neither null nor false")
+			} else if !f.InRecords || isStored(e.field.name) {
 				fields = append(fields, e.label+" == "+strconv.Quote(e.value.text))
 			}
 		}

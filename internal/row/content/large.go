@@ -57,10 +57,13 @@ func (l Large) Len() (n int) {
 	return n
 }
 
-// At returns the member with a name or the element with an index, as Field.Any does, or nil.
+// At returns the member with a name or the element with an index, as Field.Any does, or nil. A negative index counts from the end.
 func (l Large) At(step string) any {
 	var text []byte
 	index, _ := strconv.Atoi(step)
+	if index < 0 {
+		index += l.Len()
+	}
 	isArray := l.IsArray()
 	for i, item := range l.node.Items() {
 		if isArray && i == index {

@@ -53,6 +53,9 @@ func (t *translator) comparison(all tokens, isNegated bool) {
 
 // isSearch reports whether a condition is words or a pasted text, and no expression.
 func (t *translator) isSearch(all tokens) bool {
+	if t.dot != "" || t.input != "" || slices.ContainsFunc(all, token.isList) {
+		return false
+	}
 	if !t.hasField(all) {
 		return true
 	}

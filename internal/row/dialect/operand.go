@@ -1,6 +1,7 @@
 package dialect
 
 import (
+	"cmp"
 	"slices"
 	"strconv"
 	"strings"
@@ -27,101 +28,30 @@ var functions = map[string]string{
 	"least": "min", "greatest": "max", "now": "now",
 }
 
-// pipes has the translations of the functions of jq, in which $ is the input, and @ the argument.
-var pipes = map[string]string{
-	"length": "(length($) ?? 0)", "ascii_downcase": "lower($)", "ascii_upcase": "upper($)", "tonumber": "float($)",
-	"add": "sum($)", "min": "min($)", "max": "max($)", "floor": "floor($)", "abs": "abs($)",
-	"test": "$ matches @", "startswith": "$ startsWith @", "endswith": "$ endsWith @", "contains": "$ contains @",
-	"has": "@ in $", "index": "@ in $",
-}
-
-// formOf returns the translation of a function after a pipe, and whether it has one.
-func formOf(function token, hasArgument bool) (form string, ok bool) {
-	if hasArgument && slices.Contains(predicates, function.text) && function.text != "reduce" {
-		return function.text + "($, @)", true
-	}
-	form, ok = pipes[function.text]
-	return form, ok && hasArgument == strings.Contains(form, "@")
-}
-
-// predicates are the functions of filters whose last argument is about an element.
-var predicates = []string{"any", "all", "none", "one", "count", "filter", "map", "sum", "find", "findIndex", "findLast", "groupBy", "sortBy", "reduce"}
-
 // operand translates the paths, constants and functions in some tokens.
 func (t *translator) operand(all tokens) {
-	if at := lastPipe(all); at > 0 {
-		t.pipe(all[:at], all[at+1], all[at+2:])
+	t.HasPipe = t.HasPipe || len(all.stages()) > 1
+	if t.isPipe(all) {
+		t.write(t.pipe(t.currentInput(), all.stages()).asOperand())
 		return
 	}
 	for i := 0; i < len(all); i++ {
-		if all[i].text == "|" && i > 0 && i+1 < len(all) && isPath(all[i+1]) { // the path continues the one before the pipe
-			i++
-			t.isChanged = true
-			t.copy(all[i].from, all[i].to)
-			continue
-		}
 		if i > 0 {
 			t.copy(all[i-1].to, all[i].from)
 		}
 		isAttached := i > 0 && all[i-1].to == all[i].from && !all[i-1].isOperator()
-		if used := t.phrase(all[i:], isAttached); used > 0 {
-			i += used - 1
-		} else {
+		used := 0
+		if i == 0 || all[i-1].isOperator() {
+			used = t.function(all[i:])
+		}
+		if used == 0 {
+			used = t.phrase(all[i:], isAttached)
+		}
+		if used == 0 {
 			t.token(all[i], isAttached)
 		}
+		i += max(used-1, 0)
 	}
-}
-
-// isPath reports whether a token is a path of jq.
-func isPath(word token) bool {
-	return word.text[0] == '.' && word.text != "." && pathStart().MatchString(word.text)
-}
-
-// lastPipe returns the position of the last pipe into a function of jq, or -1.
-func lastPipe(all tokens) int {
-	for i := len(all) - 2; i > 0; i-- {
-		hasArgument := i+2 < len(all) && all[i+2].isParenthesized()
-		_, isKnown := formOf(all[i+1], hasArgument)
-		if isKnown && all[i].text == "|" && (!hasArgument || all[i+2].inner != nil) {
-			return i
-		}
-	}
-	return -1
-}
-
-func (t *translator) pipe(input tokens, function token, rest tokens) {
-	form, _ := formOf(function, len(rest) > 0 && rest[0].isParenthesized())
-	var argument tokens
-	if strings.Contains(form, "@") {
-		argument, rest = rest[0].inner, rest[1:]
-	}
-	if function.text == "contains" && argument[0].text[0] == '[' {
-		form = "all(@, # in $)"
-	}
-	for _, char := range form {
-		switch {
-		case char == '$':
-			t.operand(input)
-		case char == '@' && slices.Contains(predicates, function.text):
-			t.predicate(argument)
-		case char == '@':
-			t.operand(argument)
-		default:
-			t.write(string(char))
-		}
-	}
-	if len(rest) > 0 {
-		t.write(" ")
-		t.operand(rest)
-	}
-}
-
-// predicate translates a condition or a term about the elements of a list.
-func (t *translator) predicate(all tokens) {
-	wasInPredicate := t.inPredicate
-	t.inPredicate = true
-	t.condition(all, false)
-	t.inPredicate = wasInPredicate
 }
 
 // phrase translates a construct of several tokens at the beginning, and returns their number. It returns 0 if there is none.
@@ -139,8 +69,8 @@ func (t *translator) phrase(all tokens, isAttached bool) (used int) {
 	case strings.HasSuffix(first.text, ".") && next.from == first.to && next.isQuoted() && (isAttached || t.hasField(all[:2])):
 		t.word(first.from, first.to-1, isAttached, first.text == "." && !isAttached)
 		t.write("[" + next.text + "]")
-	case first.text == "." && !isAttached && next.from == first.to && next.text[0] == '[' && !t.inPredicate:
-		t.write("value")
+	case first.text == "." && !isAttached && next.from == first.to && next.text[0] == '[':
+		t.write(cmp.Or(t.dot, root))
 		return 1
 	case isCall && first.is("COALESCE", "IFNULL", "NVL"):
 		for i, argument := range next.inner.list() {
@@ -191,7 +121,10 @@ func (t *translator) call(name, arguments token) {
 	t.copy(arguments.from, parts[0][0].from)
 	t.operand(parts[0])
 	t.copy(parts[0][len(parts[0])-1].to, parts[1][0].from)
-	t.predicate(parts[1])
+	outer := t.scope
+	t.scope = scope{dot: element}
+	t.condition(parts[1], false)
+	t.scope = outer
 	t.copy(parts[1][len(parts[1])-1].to, arguments.to)
 }
 
@@ -208,19 +141,21 @@ func (t *translator) group(g token) {
 func (t *translator) token(one token, isAttached bool) {
 	switch {
 	case one.text == "[]" && isAttached:
-		t.write("[*]")
-	case one.isParenthesized():
+		t.write(eachElement)
+	case one.isList() && !isAttached && len(one.inner.list()) == 1:
+		t.write(t.pipe(t.currentInput(), one.inner.stages()).asList())
+	case one.isParenthesized(), one.isList():
 		t.group(one)
 	case one.text[0] == '\'' && one.isQuoted() && strings.Contains(one.text[1:len(one.text)-1], "''"):
 		t.write(strconv.Quote(contentsOf(one)))
 	case one.is("CURRENT_TIMESTAMP"):
 		t.write("now()")
-	case one.text == "." && !isAttached && t.inPredicate:
-		t.write("#")
 	case one.text == "." && !isAttached:
-		t.write("value")
+		t.write(cmp.Or(t.dot, root))
 	case one.text == "IN" && !isAttached: // before a list in brackets, or a field
 		t.write("in")
+	case one.text == "null" && (t.HasPipe || t.dot != ""):
+		t.write("nil")
 	case one.text == "//":
 		t.write("??")
 	case one.isQuoted(), one.text[0] == '[', one.text[0] == '{':
@@ -234,16 +169,15 @@ func (t *translator) token(one token, isAttached bool) {
 // the dot before a name in quotes.
 func (t *translator) word(from, to int, isAttached, isRoot bool) {
 	text := t.filter[from:to]
-	if isRoot && !t.inPredicate {
-		t.write("value")
-	} else if isRoot {
-		t.write("#")
+	dot := cmp.Or(t.dot, root)
+	if isRoot {
+		t.write(dot)
 	}
 	last := 0
 	for _, m := range wordPart().FindAllStringIndex(text, -1) {
 		part := text[m[0]:m[1]]
 		isOwn := m[0] == 0 && !isAttached || m[0] > 0 && isArithmetic(text)
-		if part[0] != '.' || part == "." || !pathStart().MatchString(part) || t.inPredicate || !isOwn {
+		if part[0] != '.' || part == "." || !pathStart().MatchString(part) || dot == element && !t.isJQ || !isOwn {
 			continue
 		}
 		if sign := m[0] - 1; sign >= 0 { // without a space, a hyphen would be a part of the name before it
@@ -251,11 +185,11 @@ func (t *translator) word(from, to int, isAttached, isRoot bool) {
 			t.write(" " + text[sign:m[0]] + " ")
 		}
 		last = m[0]
-		if ofRecord().MatchString(part) {
+		if dot == root && ofRecord().MatchString(part) {
 			last++
 			t.isChanged = true
 		} else {
-			t.write("value")
+			t.write(dot)
 		}
 	}
 	t.copy(from+last, to)
@@ -267,13 +201,13 @@ func isArithmetic(word string) bool { return strings.IndexByte(".0123456789-+*/%
 // hasField reports whether some tokens name a field.
 func (t *translator) hasField(all tokens) bool {
 	for i, one := range all {
-		if t.hasField(one.inner) && one.isParenthesized() {
+		if one.isParenthesized() && t.hasField(one.inner) || one.isList() || isOnlyJQ(all[i:]) {
 			return true
 		}
 		if one.isQuoted() || one.inner != nil || i > 0 && all[i-1].to == one.from && !all[i-1].isOperator() {
 			continue
 		}
-		if one.is("#", ".") && t.inPredicate || one.text == "." && i+1 < len(all) && (all[i+1].from == one.to || all[i+1].text == "|") {
+		if one.is(element, ".") && t.dot != "" || t.input != "" && pipes[one.text] != "" || one.text == "." && i+1 < len(all) && (all[i+1].from == one.to || all[i+1].text == "|") {
 			return true
 		}
 		for _, part := range wordPart().FindAllString(one.text, -1) {

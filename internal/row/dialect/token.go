@@ -23,7 +23,7 @@ const quoted = `"(?:[^"\\]|\\.)*"|'(?:[^'\\]|\\.|'')*'|` + "`[^`]*`"
 var (
 	// tokenSyntax matches a term such as key:a=b, a text in quotes, an operator or a word. A word can have an apostrophe.
 	tokenSyntax = lazy.Compile(`^(?:[\w.]+:(?:` + quoted + `|[^\s"()&|]+)|` + quoted +
-		`|&&|\|\||[=!]==?|[<>]=|<>|=~|[()\[\]{},!=<>&|"'` + "`" + `]|[^\s()\[\]{},!=<>&|"]+)`)
+		`|&&|\|\||[=!]==?|[<>]=|<>|=~|[()\[\]{},;!=<>&|"'` + "`" + `]|[^\s()\[\]{},;!=<>&|"]+)`)
 	// loneBackslash matches the operand of ESCAPE, in which a backslash escapes nothing.
 	loneBackslash = lazy.Compile(`^'\\'(?:[\s)]|$)`)
 )
@@ -56,6 +56,10 @@ func tokenize(text string) (_ tokens, ok bool) {
 				return nil, false
 			}
 			group := token{text[top.from:t.to], top.from, t.to, top.inner}
+			if group.text == "[]" && strings.HasPrefix(text[at:], "?") && !strings.HasPrefix(text[at:], "??") { // no path fails in a filter
+				at++
+				group.to = at
+			}
 			open = open[:len(open)-1]
 			open[len(open)-1].inner = append(open[len(open)-1].inner, group)
 		default:
@@ -77,6 +81,11 @@ func (t token) isQuoted() bool {
 }
 
 func (t token) isParenthesized() bool { return t.text[0] == '(' }
+
+// isList reports whether the token is a list that begins with a path of jq, such as [.items[].price].
+func (t token) isList() bool {
+	return t.text[0] == '[' && len(t.inner) > 0 && t.inner[0].text[0] == '.' && pathStart().MatchString(t.inner[0].text)
+}
 
 // isOperator reports whether the token needs an operand after it.
 func (t token) isOperator() bool {

@@ -10,6 +10,8 @@ type Translation struct {
 	Text string
 	// HasComparison reports that a comparison was translated, so that the filter is no pasted text.
 	HasComparison bool
+	// HasPipe reports that the filter has a pipe or a list of jq.
+	HasPipe bool
 	// Column is a word that was left as it is, although it can be the name of a column, as in "country is null". It can be "".
 	Column string
 
@@ -46,11 +48,32 @@ func Translate(filter string, isField func(word string) bool) Translation {
 // translator is the state of Translate.
 type translator struct {
 	Translation
-	filter      string
-	isField     func(string) bool
-	out         []byte
-	isChanged   bool
-	inPredicate bool // a leading dot is the element of a list, as in any(value.items, .price > 5)
+	scope
+	filter    string
+	isField   func(string) bool
+	out       []byte
+	isChanged bool
+}
+
+// scope has the meanings that depend on the place in a filter.
+type scope struct {
+	dot   string // what a leading dot stands for, such as the element in any(value.items, .price > 5); "" at the top, for root
+	input string // what a function of jq applies to; "" outside of a pipe
+	isJQ  bool   // a path alone is a condition as in jq
+}
+
+// root is the field that the paths of jq begin at.
+const root = "value"
+
+// Path returns the name of a field for a path of jq, such as value.items[*].sku for .items[].sku. Other names stay as they are.
+func Path(name string) string {
+	all, ok := tokenize(name)
+	if !ok || !strings.HasPrefix(name, ".") {
+		return name
+	}
+	t := &translator{filter: name, isField: func(string) bool { return false }}
+	t.operand(all)
+	return string(t.out)
 }
 
 // write appends text that means something else than the filter would without it.
@@ -70,9 +93,6 @@ func (t *translator) whole(all tokens) {
 	case n > 1 && all[0].is("WHERE") && t.hasField(all[1:]) && !all[1].isOperator():
 		t.isChanged = true
 		t.condition(all[1:], false)
-	case n == 2 && all[0].text == "select" && all[1].isParenthesized() && t.hasField(all[1].inner):
-		t.isChanged = true
-		t.condition(all[1].inner, false)
 	case n > 1 && all[0].text == "NOT" && t.filter == strings.ToUpper(t.filter) && all.index("AND", "OR") < 0: // such as NOT FOUND
 	default:
 		t.condition(all, false)
@@ -81,18 +101,9 @@ func (t *translator) whole(all tokens) {
 
 // condition translates conditions with their logical operators, or their negation.
 func (t *translator) condition(all tokens, isNegated bool) {
-	if len(all) == 3 && isPath(all[0]) && all[1].text == "|" && all[2].text == "not" { // for jq, only null and false are false
-		t.write("(")
-		t.operand(all[:1])
-		t.write(" == null || ")
-		t.operand(all[:1])
-		t.write(" == false)")
-		return
-	}
-
-	if n := len(all); n > 2 && all[n-2].text == "|" && all[n-1].text == "not" {
+	if n := len(all); n > 2 && all[n-2].text == "|" && all[n-1].text == "not" && scopeStart(all) == n && !all[:n-2].isPath() {
 		t.write("!(")
-		t.condition(all[:n-2], false)
+		t.condition(all[:n-2], isNegated)
 		t.write(")")
 		return
 	}
@@ -103,9 +114,10 @@ func (t *translator) condition(all tokens, isNegated bool) {
 
 // junction translates the operands of a logical operator with a function. The last spelling of the operator is that of filters.
 func (t *translator) junction(all tokens, isNegated bool, spellings []string, operand func(tokens)) {
+	end := scopeStart(all)
 	parts, separators := all.split(func(i int) bool {
 		isOperand := all[i-1].isOperator() && all[i].text == spellings[0] // as in value.state == OR
-		return slices.Contains(spellings, all[i].text) && !isOperand && !endsWithBetween(all[:i], all[i])
+		return i < end && slices.Contains(spellings, all[i].text) && !isOperand && !endsWithBetween(all[:i], all[i])
 	})
 	own := spellings[len(spellings)-1]
 	if isNegated && len(parts) > 1 {
@@ -151,6 +163,10 @@ func (t *translator) negation(all tokens, isNegated bool) {
 	switch first := all[0]; {
 	case len(all) > 1 && (first.text == "!" || first.text == "not"):
 		t.ownNegation(all, isNegated)
+	case t.isPipe(all):
+		t.pipeCondition(all, isNegated)
+	case all.isPath() && first.text[0] == '.' && (t.isJQ || t.dot == "" && len(all) > 1): // a single word can be a text too, such as .env
+		t.pipeCondition(all, isNegated)
 	case len(all) == 1 && first.isParenthesized() && len(first.inner) > 0:
 		t.copy(first.from, first.inner[0].from)
 		t.condition(first.inner, isNegated)
@@ -186,7 +202,7 @@ func (t *translator) ownNegation(all tokens, isNegated bool) {
 		t.write("!")
 	}
 	t.copy(all[0].from, rest[0].from)
-	if c, ok := t.parseComparison(rest); ok {
+	if c, ok := t.parseComparison(rest); ok && !t.isPipe(rest) {
 		t.write("(")
 		t.writeComparison(c, false)
 		t.write(")")

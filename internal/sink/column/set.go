@@ -111,7 +111,7 @@ func New(o Options) (*Set, error) {
 // ownNames returns the names in Names, and whether they are in addition to the usual ones.
 func (o *Options) ownNames() (names []string, adds bool) {
 	list, adds := strings.CutPrefix(strings.TrimSpace(o.Names), "+")
-	return lists.Map(nameSyntax().FindAllString(list, -1), strings.TrimSpace), adds
+	return lists.Map(nameSyntax().FindAllString(list, -1), row.PathName), adds
 }
 
 // usual returns the names of the form's usual columns, with the further columns inserted after the key.
