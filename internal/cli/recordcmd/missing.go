@@ -165,11 +165,13 @@ func (c *counterparts) findExpired(logs []topic.Gap, oldest map[places.Place]int
 
 // lacks is a recordlist.Condition that selects the records without a counterpart.
 func (c *counterparts) lacks(r *content.Record) recordlist.Verdict {
-	switch lacks, hasFields := c.index.Lacks(c.own, r); {
-	case !hasFields:
+	switch c.index.Find(c.own, r) {
+	case sets.NoFields:
 		return recordlist.Undecided
-	case lacks:
+	case sets.Missing:
 		return recordlist.Selected
+	case sets.Deleted:
+		return recordlist.Doubted
 	}
 	return recordlist.Rejected
 }
@@ -202,6 +204,10 @@ func (r *topicReading) noteCounterparts(seen recordlist.Tally, scope string) {
 	if n := c.old.count; n > 0 {
 		r.Note("%s of them %s older than %s, so a counterpart can be deleted; the newest is %s", prose.Number(n), verbFor(n, "is", "are"),
 			c.limit, placeName(c.old.newest))
+	}
+	if n := seen.Doubted; n > 0 {
+		r.Note("%s not counted as missing, although %s counterpart in %s ends with a tombstone or a delete",
+			prose.CountOf(n, "record is", "records are"), verbFor(n, "its", "their"), c.topic)
 	}
 	if n := seen.Undecided; n > 0 {
 		r.Note("%s no %s that can be read, and %s left out", prose.CountOf(n, "record has", "records have"), c.own, verbFor(n, "was", "were"))

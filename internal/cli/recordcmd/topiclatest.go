@@ -9,7 +9,6 @@ import (
 	"github.com/kscope/kscope/internal/source/topic"
 	"github.com/kscope/kscope/internal/text/prose"
 	"github.com/kscope/kscope/internal/traffic/batch"
-	"github.com/kscope/kscope/internal/value/connect"
 )
 
 // checkLatest returns an error if other flags contradict --latest.
@@ -28,7 +27,7 @@ func (f *topicFlags) checkLatest() error {
 // isNoDeletion returns the condition that leaves out the changes which delete a row. Debezium can write them without a tombstone.
 func isNoDeletion(d *content.Decoder) recordlist.Condition {
 	return func(r *content.Record) recordlist.Verdict {
-		if d.MayHaveMeaning(r, false) && d.RowOf(d.Value(r)).Op.Name == connect.Delete {
+		if d.DeletesRow(r) {
 			return recordlist.Rejected
 		}
 		return recordlist.Selected

@@ -114,6 +114,17 @@ func (d *Decoder) RowOf(f Field) Row {
 	return r
 }
 
+// DeletesRow reports whether a record is a change of Debezium that deletes a row.
+func (d *Decoder) DeletesRow(r *Record) bool {
+	if !d.MayHaveMeaning(r, false) {
+		return false
+	}
+	if bytes.HasPrefix(r.Value, []byte(`{"`)) && !bytes.Contains(r.Value, []byte(`"d"`)) { // this is much faster than to decode it
+		return false
+	}
+	return d.RowOf(d.Value(r)).Op.Name == connect.Delete
+}
+
 // SetKey gives a row that was deleted the columns of its key, so that these select all changes of a row. Its other columns stay
 // null, because Old can have placeholders for them.
 func (r *Row) SetKey(d *Decoder, key Field) {

@@ -50,11 +50,12 @@ type Condition func(*content.Record) Verdict
 // Verdict is the result of a Condition.
 type Verdict int
 
-// The verdicts. A record is left out if it is Undecided, and counted in the Tally.
+// The verdicts. A record is left out unless it is Selected, and counted in the Tally.
 const (
 	Selected Verdict = iota
 	Rejected
 	Undecided
+	Doubted // it is Rejected, although a user can have meant it
 )
 
 // ErrEnough reports that a Scan has reached its Limit.
@@ -65,6 +66,7 @@ type Tally struct {
 	Count, Selected      int
 	Undecoded            int          // records that need a schema, if the Decoder has none
 	Rejected, Undecided  int          // among the records that the filter selects; see Verdict
+	Doubted              int          // among those that were rejected
 	Unjudged             row.Unjudged // the records that the filter could not read or compare
 	Uncommitted          int          // selected records of aborted and open transactions
 	Oldest, Newest       int64        // timestamps; 0 without records
@@ -102,6 +104,7 @@ func (t *Tally) add(o *Tally) {
 	t.Undecoded += o.Undecoded
 	t.Uncommitted += o.Uncommitted
 	t.Rejected += o.Rejected
+	t.Doubted += o.Doubted
 	t.Undecided += o.Undecided
 	t.Unjudged.Merge(o.Unjudged)
 }

@@ -159,6 +159,9 @@ func (w *scanner) take(b *batch.Batch) {
 func (w *scanner) meetsConditions(r *Record) bool {
 	for _, condition := range w.scan.o.Conditions {
 		switch condition(&r.Record) {
+		case Doubted:
+			w.Doubted++
+			fallthrough
 		case Rejected:
 			w.Rejected++
 			return false

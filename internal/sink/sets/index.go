@@ -40,7 +40,7 @@ func ParsePairs(text string) (own, other Fields, err error) {
 		}
 		var paths Fields
 		for _, name := range names {
-			p, ok := row.ParsePath(strings.TrimSpace(name))
+			p, ok := row.ParsePath(row.PathName(name))
 			if !ok {
 				return nil, nil, fmt.Errorf("unknown field %q; the fields are key, value, and parts such as value.order.id, row.id and headers.NAME", name)
 			}
@@ -65,13 +65,24 @@ type Index struct {
 	decoder *content.Decoder
 	memory  int
 	hasher  hasher
-	digests map[digest]struct{}
+	digests map[digest]Match
 	pickers sync.Pool
 }
 
+// Match is the result of a lookup in an Index.
+type Match byte
+
+// The results. Of those for the elements of a list, the lowest one counts.
+const (
+	Missing Match = iota
+	Deleted       // the last record with the values is a tombstone, or a delete of Debezium
+	Present
+	NoFields // the record that is looked up lacks a field
+)
+
 // NewIndex returns an empty Index with a limit of memory in bytes.
 func NewIndex(fields Fields, d *content.Decoder, memory int) *Index {
-	x := &Index{fields: fields, decoder: d, memory: memory, hasher: newHasher(), digests: map[digest]struct{}{}}
+	x := &Index{fields: fields, decoder: d, memory: memory, hasher: newHasher(), digests: map[digest]Match{}}
 	x.pickers.New = func() any { return &picker{} }
 	return x
 }
@@ -86,17 +97,22 @@ type picker struct {
 func (x *Index) Append(dst []byte, r column.Record) []byte {
 	p := x.pickers.Get().(*picker)
 	defer x.pickers.Put(p)
-	return x.appendDigests(dst, p, x.fields, r.Record)
+	match := Present
+	if r.Value == nil || x.decoder.DeletesRow(r.Record) {
+		match = Deleted
+	}
+	return x.appendDigests(append(dst, byte(match)), p, x.fields, r.Record)
 }
 
 // Add implements recordlist.Collector.
-func (x *Index) Add(digests []byte, _ int64) error {
+func (x *Index) Add(appended []byte, _ int64) error {
+	match, digests := Match(appended[0]), appended[1:]
 	x.Records++
 	if len(digests) == 0 {
 		x.Lacking++
 	}
 	for ; len(digests) > 0; digests = digests[digestBytes:] {
-		x.digests[digest(digests)] = struct{}{}
+		x.digests[digest(digests)] = match
 	}
 	if most := x.memory / KeyBytes; len(x.digests) > most {
 		return fmt.Errorf("more than %s do not fit into %d MiB; raise --keep", prose.Count(most, "key"), x.memory>>20)
@@ -104,18 +120,16 @@ func (x *Index) Add(digests []byte, _ int64) error {
 	return nil
 }
 
-// Lacks reports whether no added record has the values that some fields have in a record. If a field is in a list, one missing
-// element suffices. hasFields is false for a record without these fields. After the last Add, Lacks is safe for concurrent use.
-func (x *Index) Lacks(fields Fields, r *content.Record) (lacks, hasFields bool) {
+// Find looks for the values that some fields have in a record. After the last Add, it is safe for concurrent use.
+func (x *Index) Find(fields Fields, r *content.Record) Match {
 	p := x.pickers.Get().(*picker)
 	defer x.pickers.Put(p)
 	p.digests = x.appendDigests(p.digests[:0], p, fields, r)
+	match := NoFields
 	for rest := p.digests; len(rest) > 0; rest = rest[digestBytes:] {
-		if _, ok := x.digests[digest(rest)]; !ok {
-			return true, true
-		}
+		match = min(match, x.digests[digest(rest)])
 	}
-	return false, len(p.digests) > 0
+	return match
 }
 
 // appendDigests appends the digest for the fields of a record, or none if one is missing. Fields in lists give one for each element.

@@ -57,8 +57,26 @@ func TestKeysAreEqualInEachFormat(t *testing.T) {
 		`{"id":1003}`: false, `{"schema":{},"payload":{"id":1003.0}}`: false, "\x00\x00\x00\x00\x00\x00\x03\xeb": false, `{"b": "x", "a": 1}`: false,
 		"\x01\xff\x00": false, "01003": true, "1003 ": true, `{"a":1,"b":"y"}`: true, "\x01\xff": true, "": true,
 	} {
-		if lacks, hasKey := index.Lacks(fields, &content.Record{Key: []byte(key)}); lacks != want || !hasKey {
-			t.Errorf("%q: lacks %t, has a key %t", key, lacks, hasKey)
+		if got := index.Find(fields, &content.Record{Key: []byte(key)}); (got == sets.Missing) != want || got == sets.NoFields {
+			t.Errorf("%q: got %d", key, got)
+		}
+	}
+}
+
+func TestTheLastRecordOfAKeyCanDeleteIt(t *testing.T) {
+	fields, _, _ := sets.ParsePairs("key")
+	deletion, insertion := []byte(`{"before":{"id":1},"after":null,"op":"d"}`), []byte(`{"before":null,"after":{"id":1,"grade":"d"},"op":"c"}`)
+	index := sets.NewIndex(fields, newDecoder(), 1<<20)
+	for i, step := range []struct {
+		value []byte
+		want  sets.Match
+	}{{insertion, sets.Present}, {deletion, sets.Deleted}, {[]byte{}, sets.Present}, {nil, sets.Deleted}, {insertion, sets.Present}} {
+		r := &content.Record{Key: []byte("1"), Value: step.value}
+		if err := index.Add(index.Append(nil, column.Record{Record: r}), 0); err != nil {
+			t.Fatal(err)
+		}
+		if got := index.Find(fields, r); got != step.want {
+			t.Errorf("after record %d: got %d, want %d", i, got, step.want)
 		}
 	}
 }
