@@ -60,36 +60,7 @@ adds "hex" to each of them.`,
 			}
 			return a.CompleteMessages(nil, toComplete)
 		},
-		RunE: func(cmd *cobra.Command, args []string) error {
-			c, err := a.Codec()
-			if err != nil {
-				return err
-			}
-			unit, err := message.ParseUnit(f.unit)
-			if err != nil {
-				return err
-			}
-			if len(f.clientID) > math.MaxInt16 {
-				return fmt.Errorf("--client-id has %d bytes, more than the maximum of %d", len(f.clientID), math.MaxInt16)
-			}
-			header := message.Header{CorrelationID: f.correlationID, ClientID: &f.clientID}
-			coder := vector.New(c)
-			coder.Unit, coder.Header = unit, header
-			if f.stream {
-				if err := env.StreamAlone(cmd, "output"); err != nil {
-					return err
-				}
-				return a.Stream(args, coder.Encode)
-			}
-			if len(args) == 0 || len(args) == 1 && strings.ContainsAny(args[0][:min(1, len(args[0]))], "{@-") {
-				return a.encodeObjects(coder, append(args, "-")[0], f.output)
-			}
-			out, err := a.encode(c, args, unit, header)
-			if err != nil {
-				return err
-			}
-			return a.writeBytes(out, f.output)
-		},
+		RunE: func(cmd *cobra.Command, args []string) error { return a.runEncode(cmd, args, &f) },
 	}
 	flags := cmd.Flags()
 	flags.StringVar(&f.unit, "unit", "body", "`unit` to write: frame (size, header, body), payload (header, body) or body")
@@ -99,6 +70,37 @@ adds "hex" to each of them.`,
 	env.AddOutput(cmd, &f.output, []string{"hex", "raw", "base64"})
 	env.Complete(cmd, "unit", message.Units())
 	return cmd
+}
+
+func (a *app) runEncode(cmd *cobra.Command, args []string, f *encodeFlags) error {
+	c, err := a.Codec()
+	if err != nil {
+		return err
+	}
+	unit, err := message.ParseUnit(f.unit)
+	if err != nil {
+		return err
+	}
+	if len(f.clientID) > math.MaxInt16 {
+		return fmt.Errorf("--client-id has %d bytes, more than the maximum of %d", len(f.clientID), math.MaxInt16)
+	}
+	header := message.Header{CorrelationID: f.correlationID, ClientID: &f.clientID}
+	coder := vector.New(c)
+	coder.Unit, coder.Header = unit, header
+	if f.stream {
+		if err := env.StreamAlone(cmd, "output"); err != nil {
+			return err
+		}
+		return a.Stream(args, coder.Encode)
+	}
+	if len(args) == 0 || len(args) == 1 && strings.ContainsAny(args[0][:min(1, len(args[0]))], "{@-") {
+		return a.encodeObjects(coder, append(args, "-")[0], f.output)
+	}
+	out, err := a.encode(c, args, unit, header)
+	if err != nil {
+		return err
+	}
+	return a.writeBytes(out, f.output)
 }
 
 // encodeObjects writes the bytes of messages that are given as objects with their headers.

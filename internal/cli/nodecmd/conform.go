@@ -31,12 +31,7 @@ type conformFlags struct {
 	reveal   bool
 }
 
-func (a *app) conformCommand() *cobra.Command {
-	var f conformFlags
-	cmd := &cobra.Command{
-		Use:   "conform [ADDR]",
-		Short: "check that a node behaves as Apache Kafka does",
-		Long: `conform checks whether a node behaves as Apache Kafka does. It is for authors of
+const conformHelp = `conform checks whether a node behaves as Apache Kafka does. It is for authors of
 brokers and proxies. It sends ordinary requests in every version that the node
 supports, and compares each field of the responses with Kafka's. Records, groups,
 transactions and administration need --write. It also checks frames and timers.
@@ -69,7 +64,14 @@ the report names the check after which it was gone.
 
 Exit codes: 0 all checks passed, 1 a check failed or the node crashed, 2 wrong
 usage, no connection, a result is not known, or no check has run for --write, for
---topic or for a name in --only, 130 interrupted.`,
+--topic or for a name in --only, 130 interrupted.`
+
+func (a *app) conformCommand() *cobra.Command {
+	var f conformFlags
+	cmd := &cobra.Command{
+		Use:   "conform [ADDR]",
+		Short: "check that a node behaves as Apache Kafka does",
+		Long:  conformHelp,
 		Example: `  kscope conform localhost:9092
   kscope conform localhost:9092 --write --level may
   kscope conform localhost:9092 --write -o markdown
@@ -79,28 +81,30 @@ usage, no connection, a result is not known, or no check has run for --write, fo
   kscope conform localhost:9092 -o junit > conform.xml
   kscope conform --list`,
 		Args: env.ArgCount(0, 1),
-		RunE: func(cmd *cobra.Command, args []string) error {
-			if err := f.check(); err != nil {
-				return err
-			}
-			if f.list {
-				if !cmd.Flags().Changed("level") {
-					f.options.Level = conform.May
-				}
-				return a.conformList(&f)
-			}
-			f.version, _, _ = strings.Cut(cmd.Root().Version, " ")
-			until := a.Interruptible
-			if f.options.Write {
-				until = a.WithCleanup
-			}
-			ctx, stop := until(cmd.Context())
-			defer stop()
-			return a.conform(ctx, args, &f)
-		},
+		RunE: func(cmd *cobra.Command, args []string) error { return a.runConform(cmd, args, &f) },
 	}
 	f.add(a, cmd)
 	return cmd
+}
+
+func (a *app) runConform(cmd *cobra.Command, args []string, f *conformFlags) error {
+	if err := f.check(); err != nil {
+		return err
+	}
+	if f.list {
+		if !cmd.Flags().Changed("level") {
+			f.options.Level = conform.May
+		}
+		return a.conformList(f)
+	}
+	f.version, _, _ = strings.Cut(cmd.Root().Version, " ")
+	until := a.Interruptible
+	if f.options.Write {
+		until = a.WithCleanup
+	}
+	ctx, stop := until(cmd.Context())
+	defer stop()
+	return a.conform(ctx, args, f)
 }
 
 func (f *conformFlags) add(a *app, cmd *cobra.Command) {
