@@ -80,7 +80,7 @@ func TestWordsOfSQL(t *testing.T) {
 func TestPastedTextsStayTexts(t *testing.T) {
 	for _, text := range []string{
 		"op=c table=users", "size=5 color=red", `I like "it"`, "row[3]", "404 NOT FOUND", "name='bob'",
-		"time between calls", "file .env not found", "op in progress", "old.value", "version is null",
+		"time between calls", "file .env not found", "op in progress", "old.value", "version is null", ".env | grep x",
 	} {
 		if got, _, err := selected(text, []string{"other", text}); got != "1" || err != nil {
 			t.Errorf("%s selects %q; %v", text, got, err)
@@ -122,6 +122,8 @@ func TestRefusalsHaveTheFilterToWrite(t *testing.T) {
 		`(value.id = 1`:                             "the parentheses do not match",
 		`.name | ltrimstr("a") == "b"`:              "unknown function ltrimstr",
 		`.name | split("a") | reverse | .[0] as $x`: `pipe -o value into jq 'select(.name | split`,
+		`.items[1:] | length > 0`:                   "into jq",
+		".id" + strings.Repeat(" | . + .", 100):     "into jq",
 		`value.total::int > 1`:                      "needs no cast",
 		`substring(value.name, 1) = 'a'`:            "unknown function substring",
 		`value.name SIMILAR TO 'a' AND value.paid`:  "the operators are",
@@ -135,7 +137,7 @@ func TestRefusalsHaveTheFilterToWrite(t *testing.T) {
 // TestNoFilterShowsAnInternalName joins random tokens, which must not cause a panic either.
 func TestNoFilterShowsAnInternalName(t *testing.T) {
 	tokens := strings.Fields(`value.id .name row.x key op a 1 'x' "y" '' ( ) [ ] [] , . = <> == > + - * | ! AND OR NOT not IS NULL IN BETWEEN LIKE ESCAPE ` +
-		`INTERVAL DATE length map( has( first any( sum( COALESCE( select( WHERE 1..2 ; ::`)
+		`// . INTERVAL DATE length map( has( first any( sum( COALESCE( select( WHERE 1..2 ; ::`)
 	internal := regexp.MustCompile(`recordField|wordTerm|compareField|calculate|listOf|member\(|literal\(|Identifier\(|Operator\(|Bracket\(|interface|reflect|runtime`)
 	random := rand.New(rand.NewPCG(1, 2))
 	for range 3000 {
@@ -187,10 +189,11 @@ func TestPipesOfJQ(t *testing.T) {
 			`.tags | index("b") != null ¦ .tags[] | select(. == "b") ¦ .items | map(.n) | any(. == 4) ¦ .items | map(.n > 3) | any ¦ has("tags") ¦ ` +
 			`(.items[] | select(.n == 4) | .price) > 7 ¦ .items | length > 1 and .paid ¦ .items[] | select(.n > 1) | select(.price == 5) ¦ ` +
 			`.items | map(.n) | contains([4]) ¦ .items[] | .gone | not ¦ .name | test("^O") and .id == 0 ¦ value.name | lower() == "o'brien" ¦ ` +
-			`select(.status == "PAID") | .total > 1 ¦ .tags[] | startswith("b") ¦ .items | map(select(.n > 2))[0].price == 7.5 ¦ .tags[-2] == "a"`,
+			`select(.status == "PAID") | .total > 1 ¦ .tags[] | startswith("b") ¦ .items | map(select(.n > 2))[0].price == 7.5 ¦ .tags[-2] == "a" ¦ ` +
+			`.items | length > 0 and .[0].n == 2 ¦ .name | test("^O") and endswith("n") ¦ .items[0] | has("n") and .n == 2`,
 		"1":   `select(.coupon and .items) ¦ [.total, .discount] | max == 150 ¦ select(.items | length == 0) | select(.id < 2)`,
 		"2":   `has("items") | not ¦ select(has("items") | not) ¦ .items | not`,
-		"12":  `.paid | not ¦ .coupon ¦ select(.coupon) ¦ .items[-1] == null ¦ NOT (.items[] | select(.n > 3)) ¦ .items | length = 0`,
+		"12":  `.paid | not ¦ .coupon ¦ select(.coupon) ¦ .coupon // false ¦ .items[-1] == null ¦ NOT (.items[] | select(.n > 3)) ¦ .items | length = 0`,
 		"012": `has("coupon") ¦ .items | all(.n > 1) ¦ .discount`,
 		"":    `.items[] | .n == 2 and .price > 7 ¦ .items[-3].n == 2 ¦ .items | any(.a.b > 1) ¦ .tags | index("c") != null ¦ .gone`,
 	})

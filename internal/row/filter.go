@@ -79,6 +79,9 @@ func NewFilter(c *message.Codec, text string) (*Filter, error) {
 		return f, nil
 	}
 	translated := dialect.Translate(text, isFieldName)
+	if translated.IsTooLong {
+		return nil, errors.New("filter: too many stages of the pipe repeat their input")
+	}
 	f, err := newRecordFilter(c, translated.Text)
 	if err != nil && translated.Text != text && !translated.HasComparison {
 		if pasted, err := newRecordFilter(c, text); err == nil && pasted.Doubt != "" {
@@ -88,7 +91,7 @@ func NewFilter(c *message.Codec, text string) (*Filter, error) {
 	if placed, ok := errors.AsType[*placedError](err); ok {
 		placed.character = translated.Origin(placed.character-1) + 1
 	}
-	if err != nil && translated.HasPipe && jqStart().MatchString(text) {
+	if err != nil && jqStart().MatchString(text) && strings.ContainsAny(text, "|[?") {
 		return nil, fmt.Errorf("%w; for all of jq, pipe -o value into jq %s", err, prose.Command("select("+text+")"))
 	}
 	if err == nil && translated.Column != "" {

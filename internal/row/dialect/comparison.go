@@ -32,7 +32,7 @@ func (t *translator) comparison(all tokens, isNegated bool) {
 		return
 	}
 	isSearch := t.isSearch(all)
-	t.HasComparison = t.HasComparison || !isSearch && all[0].text[0] == '.' // a mistake in jq gets an error
+	t.HasComparison = t.HasComparison || !isSearch && all[0].text[0] == '.' && !endsWithCommand(all) // a mistake in jq gets an error
 	if isNegated {
 		t.write("(!(")
 	}
@@ -49,6 +49,13 @@ func (t *translator) comparison(all tokens, isNegated bool) {
 		t.requireFields(all)
 	}
 	t.write(")")
+}
+
+// endsWithCommand reports whether the last stage of a pipe has several plain words, as that of a shell does.
+func endsWithCommand(all tokens) bool {
+	stages := all.stages()
+	last := stages[len(stages)-1]
+	return len(last) > 1 && isPlain(last)
 }
 
 // isSearch reports whether a condition is words or a pasted text, and no expression.

@@ -30,7 +30,7 @@ var functions = map[string]string{
 
 // operand translates the paths, constants and functions in some tokens.
 func (t *translator) operand(all tokens) {
-	t.HasPipe = t.HasPipe || len(all.stages()) > 1
+	t.hasPipe = t.hasPipe || len(all.stages()) > 1
 	if t.isPipe(all) {
 		t.write(t.pipe(t.currentInput(), all.stages()).asOperand())
 		return
@@ -154,7 +154,7 @@ func (t *translator) token(one token, isAttached bool) {
 		t.write(cmp.Or(t.dot, root))
 	case one.text == "IN" && !isAttached: // before a list in brackets, or a field
 		t.write("in")
-	case one.text == "null" && (t.HasPipe || t.dot != ""):
+	case one.text == "null" && (t.hasPipe || t.dot != ""):
 		t.write("nil")
 	case one.text == "//":
 		t.write("??")

@@ -112,27 +112,48 @@ func (t *translator) isPipe(all tokens) bool {
 	if first := stages[0]; first.isCall("select") {
 		return t.dot != "" || t.hasField(first[1].inner)
 	}
-	if len(stages) == 1 || slices.ContainsFunc(stages[1:], isPlainWord) {
+	if len(stages) == 1 || slices.ContainsFunc(stages[1:], isPlain) {
 		return false
 	}
 	return t.dot != "" || t.hasField(all[:len(stages[0])+1])
 }
 
-// isPlainWord reports whether a stage is rather a part of a pasted text, as in key == eu|42.
-func isPlainWord(stage tokens) bool {
+// isPlain reports whether a stage is rather a part of a pasted text, as in key == eu|42 and in "cat .env | grep x".
+func isPlain(stage tokens) bool {
 	_, isKnown := formOf(stage)
-	return len(stage) == 1 && stage[0].inner == nil && !isKnown && !stage.isPath() && stage[0].text != "not"
+	isSyntax := func(t token) bool {
+		return t.isOperator() || strings.IndexByte(".([{", t.text[0]) >= 0 || recordPath().MatchString(t.text)
+	}
+	return !isKnown && stage[0].text != "not" && !slices.ContainsFunc(stage, isSyntax)
 }
 
-// scopeStart returns the position of the first pipe after which the dot stands for the input of that pipe, or len(all). As in jq, such
-// a stage includes all further conditions. After a function, as in ".items | length > 1 and .paid", the dot keeps its meaning.
+// scopeStart returns the position of the first pipe whose stage has its own dot, or len(all). As in jq, such a stage includes all
+// further conditions.
 func scopeStart(all tokens) int {
-	for i := 1; i < len(all)-1; i++ {
-		if all[i].text == "|" && !beginsWithFunction(all[i+1:]) {
-			return i
+	at := -1
+	for i, stage := range all.stages() {
+		if i > 0 && hasOwnDot(stage) {
+			return at
 		}
+		at += len(stage) + 1
 	}
 	return len(all)
+}
+
+// hasOwnDot reports whether the dot in a stage stands for its input. It does not after a function for lists or texts, if only
+// names follow, as in ".items | length > 1 and .paid". That would be an error in jq, and is meant as two conditions.
+func hasOwnDot(stage tokens) bool {
+	if !beginsWithFunction(stage) || stage[0].text == "has" {
+		return true
+	}
+	for i := 1; i < len(stage); i++ {
+		_, isFunction := formOf(stage[i:])
+		isInput := stage[i].text == "." && (i+1 == len(stage) || !stage[i+1].isQuoted())
+		if isInput || isFunction && stage[i-1].is("and", "or") && !isOnlyJQ(stage[i:]) {
+			return true
+		}
+	}
+	return false
 }
 
 func beginsWithFunction(stage tokens) bool {
@@ -170,7 +191,7 @@ func (t *translator) currentInput() stream {
 
 // pipe applies some stages to a stream.
 func (t *translator) pipe(s stream, stages []tokens) stream {
-	t.HasPipe = true
+	t.hasPipe = true
 	for i, stage := range stages {
 		s = t.stage(s, stage, i == 0)
 	}
@@ -178,12 +199,11 @@ func (t *translator) pipe(s stream, stages []tokens) stream {
 }
 
 func (t *translator) stage(s stream, all tokens, isFirst bool) stream {
-	hasOwnDot := isFirst || !beginsWithFunction(all)
 	if !all.isPath() && !isAggregate(all[0]) {
 		s = s.iterated()
 	}
 	in := scope{dot: t.dot, input: s.item, isJQ: true}
-	if hasOwnDot {
+	if isFirst || hasOwnDot(all) {
 		in.dot = s.item
 	}
 	_, isKnown := formOf(all)
@@ -194,7 +214,7 @@ func (t *translator) stage(s stream, all tokens, isFirst bool) stream {
 		s.item, s.isPath, s.isTest = t.text(in, func() { t.operand(all) }), true, false
 	case len(all) == 1 && all[0].text == "not":
 		s.item, s.isPath, s.isTest = "!("+s.test()+")", false, true
-	case !hasOwnDot && !isKnown: // the language has pipes into its own functions too
+	case !isFirst && beginsWithFunction(all) && !isKnown: // the language has pipes into its own functions too
 		s.item, s.isPath, s.isTest = "("+s.item+" | "+t.text(scope{dot: t.dot}, func() { t.operand(all) })+")", false, true
 	default:
 		s.item, s.isPath, s.isTest = "("+t.text(in, func() { t.condition(all, false) })+")", false, isTest(all)

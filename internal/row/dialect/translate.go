@@ -10,8 +10,8 @@ type Translation struct {
 	Text string
 	// HasComparison reports that a comparison was translated, so that the filter is no pasted text.
 	HasComparison bool
-	// HasPipe reports that the filter has a pipe or a list of jq.
-	HasPipe bool
+	// IsTooLong reports that Text is incomplete, because stages that repeat their input grow exponentially.
+	IsTooLong bool
 	// Column is a word that was left as it is, although it can be the name of a column, as in "country is null". It can be "".
 	Column string
 
@@ -53,6 +53,7 @@ type translator struct {
 	isField   func(string) bool
 	out       []byte
 	isChanged bool
+	hasPipe   bool // so far
 }
 
 // scope has the meanings that depend on the place in a filter.
@@ -78,8 +79,12 @@ func Path(name string) string {
 
 // write appends text that means something else than the filter would without it.
 func (t *translator) write(text string) {
-	t.out = append(t.out, text...)
+	const mostGrowth = 1000
 	t.isChanged = true
+	t.IsTooLong = t.IsTooLong || len(t.out)+len(text) > mostGrowth*len(t.filter)
+	if !t.IsTooLong {
+		t.out = append(t.out, text...)
+	}
 }
 
 // copy appends a part of the filter.
@@ -163,6 +168,8 @@ func (t *translator) negation(all tokens, isNegated bool) {
 	switch first := all[0]; {
 	case len(all) > 1 && (first.text == "!" || first.text == "not"):
 		t.ownNegation(all, isNegated)
+	case len(all) == 3 && all[:1].isPath() && all[1].text == "//" && !isNegated:
+		t.write(stream{item: t.text(t.scope, func() { t.operand(all) })}.test())
 	case t.isPipe(all):
 		t.pipeCondition(all, isNegated)
 	case all.isPath() && first.text[0] == '.' && (t.isJQ || t.dot == "" && len(all) > 1): // a single word can be a text too, such as .env
