@@ -246,12 +246,10 @@ func (f Field) appendSearched(dst []byte) []byte {
 	return appendUnescaped(append(dst, f.JSON...), f.JSON)
 }
 
-// appendUnescaped appends a line for each string in valid JSON, if that has any escapes.
+// appendUnescaped appends a line for each string with escapes in valid JSON.
 func appendUnescaped(dst, json []byte) []byte {
-	if indexBackslash(json) >= 0 {
-		for text := range walk.Strings(json) {
-			dst = append(append(dst, '\n'), text...)
-		}
+	for text := range walk.EscapedStrings(json) {
+		dst = append(append(dst, '\n'), text...)
 	}
 	return dst
 }

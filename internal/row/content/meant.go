@@ -212,8 +212,8 @@ func (d *Decoder) AppendMeantText(dst []byte, key, val *Field) []byte {
 	}
 	row := d.RowOf(*val)
 	dst = append(append(dst, row.whole.JSON...), '\n')
-	dst = append(append(dst, row.Op.Name...), '\n')
-	return Lower(append(dst, row.change.Differences()...), start)
+	dst = Lower(append(append(dst, row.Op.Name...), '\n'), start)
+	return Lower(append(dst, row.change.Differences()...), len(dst)) // apart, because its arrows need the slow way for Unicode
 }
 
 // MayBeMeant reports whether a text in lower case can occur in the lines of AppendMeantText although the stored record lacks it.

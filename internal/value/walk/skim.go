@@ -102,6 +102,23 @@ func Strings(text []byte) iter.Seq[string] {
 	}
 }
 
+// EscapedStrings is like Strings for those with escapes. It does not read the others.
+func EscapedStrings(text []byte) iter.Seq[string] {
+	return func(yield func(string) bool) {
+		for rest := text; ; {
+			escape := bytes.IndexByte(rest, '\\')
+			if escape < 0 {
+				return
+			}
+			n := Scan(rest, bytes.LastIndexByte(rest[:escape], '"'))
+			rest = rest[n.Offset+len(n.Text):]
+			if !yield(n.Unquote()) {
+				return
+			}
+		}
+	}
+}
+
 // Count returns the number of values in a text, with empty containers twice. The text can be invalid.
 func Count(text []byte) int {
 	n := 1

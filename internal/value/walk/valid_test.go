@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"math"
 	"math/rand/v2"
+	"slices"
 	"strings"
 	"testing"
 	"unicode/utf8"
@@ -88,5 +89,12 @@ func TestNaNHasTheBitsOfJava(t *testing.T) {
 	n := walk.Scan([]byte(`"NaN"`), 0)
 	if x, ok := n.Float(64); !ok || math.Float64bits(x) != 0x7ff8000000000000 || math.Float32bits(float32(x)) != 0x7fc00000 {
 		t.Errorf("got %x, %v", math.Float64bits(x), ok)
+	}
+}
+
+func TestEscapedStrings(t *testing.T) {
+	got := slices.Collect(walk.EscapedStrings([]byte(`{"a":"plain","b\\":["\"q\"","x","\u00fc\\"],"c":1}`)))
+	if want := []string{`b\`, `"q"`, `ü\`}; !slices.Equal(got, want) {
+		t.Errorf("got %q, want %q", got, want)
 	}
 }
