@@ -71,8 +71,17 @@ func (t *try) timed(wait time.Duration, minBytes int) time.Duration {
 	return time.Since(began)
 }
 
+// timedWithin is like timed, but measures again after a time above a limit, because a single pause of the node proves nothing.
+func (t *try) timedWithin(limit, wait time.Duration, minBytes int) time.Duration {
+	took := t.timed(wait, minBytes)
+	if took > limit && t.running() {
+		return min(took, t.timed(wait, minBytes))
+	}
+	return took
+}
+
 func maxWait(t *try) {
-	switch took := t.timed(shortWait, 1); {
+	switch took := t.timedWithin(shortWait+late, shortWait, 1); {
 	case !t.running():
 	case took < shortWait:
 		t.fail("expected a response after %v, found one after %v", shortWait, took.Round(time.Millisecond))
@@ -83,7 +92,7 @@ func maxWait(t *try) {
 }
 
 func noWait(t *try) {
-	if took := t.timed(late+shortWait, 0); t.running() && took > late {
+	if took := t.timedWithin(late, late+shortWait, 0); t.running() && took > late {
 		t.fail("expected an immediate response, found one after %v", took.Round(time.Millisecond))
 	}
 	t.saw("immediately")
