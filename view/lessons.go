@@ -111,7 +111,7 @@ var tagLessons = map[string]string{
 var specialLessons = map[string]string{
 	"size": "The size prefix: the number of bytes that follow. It is known only when the rest is written, so writers fill it in last.",
 	"ext":  "The number of bytes from here to the end, without this field and those in front of it.",
-	"crc":  "CRC-32C (Castagnoli) of everything after this field. Brokers check it and store the batch as received; fields in front of it can change without a new checksum.",
+	"crc":  "CRC-32C (Castagnoli; reflected polynomial 0x82F63B78, initial value and final XOR 0xFFFFFFFF) of everything after this field. Brokers check it and store the batch as received; fields in front of it can change without a new checksum.",
 	"crcz": "CRC-32 (IEEE 802.3) of everything after this field. Only the old formats have it.",
 	"dl":   "The difference from a base value that the batch contains once, so that each record needs only a small number.",
 	"asg":  "The producer numbers the records of a batch from 0. The note has the offset that the broker assigned, which only the response shows.",

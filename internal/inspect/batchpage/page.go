@@ -60,7 +60,7 @@ func New(c *message.Codec, magic int, sample string) (*view.Page, error) {
 	if magic < Newest {
 		title = OldName
 	}
-	g := &view.Page{Title: title, Intro: x.intro + " " + encoding(magic), Legend: view.Layers(doc)}
+	g := &view.Page{Title: title, Intro: x.intro + " " + encoding(magic) + algorithms(x.data), Legend: view.Layers(doc)}
 	g.Facts = []view.Fact{{Label: "Encoded at", Value: "magic " + strconv.Itoa(magic)}, {Label: "Size", Value: size}}
 	if magic == Newest {
 		g.Facts = append(g.Facts, view.Fact{Label: "Before the records", Value: prose.Count(record.HeaderLen, "byte")})
@@ -92,6 +92,29 @@ func encoding(magic int) string {
 	}
 	return "The batch has numbers of a fixed size, and its records have zigzag varints. The encoding is the same in all " +
 		"versions of Produce from 3 on, and of Fetch from 4 on."
+}
+
+// crc32C has the parameters of the checksum, for a client without a library.
+const crc32C = " CRC-32C has the polynomial 0x1EDC6F41, which is 0x82F63B78 in the usual form with the lowest bit first. It begins at " +
+	"0xFFFFFFFF and is inverted at the end, so that of the text 123456789 is 0xE3069283."
+
+// SnappyBlock has the sentences that follow the introduction of a page with a block of Snappy.
+const SnappyBlock = " A block of Snappy is its uncompressed size as a uvarint, and then elements that each begin with a tag byte. " +
+	"If the lowest two bits of the tag are 0, literal bytes follow: the other six bits are their number minus 1, or 60 to 63 " +
+	"if that is in the next 1 to 4 bytes. A block of only literals is valid. The other tags repeat earlier output. " +
+	"With 1, bits 2-4 are the length minus 4, and the distance is bits 5-7 times 256 plus the next byte. " +
+	"With 2 and 3, the six bits are the length minus 1, and the distance is in the next 2 or 4 bytes. These numbers are little-endian."
+
+// algorithms describes the checksum of a batch and, if it has that codec, Snappy.
+func algorithms(batch []byte) (text string) {
+	b, ok := record.ReadBatch(batch)
+	if ok && !b.Legacy() {
+		text = crc32C
+	}
+	if ok && b.Codec == record.Snappy {
+		text += SnappyBlock
+	}
+	return text
 }
 
 // Fields returns the fields of the format with a magic.

@@ -4,10 +4,12 @@ import (
 	"fmt"
 	"io"
 	"path"
+	"strings"
 
 	"github.com/kscope/kscope/internal/inspect/batchpage"
 	"github.com/kscope/kscope/internal/protocol/batchvector"
 	"github.com/kscope/kscope/internal/text/prose"
+	"github.com/kscope/kscope/record"
 	"github.com/kscope/kscope/view"
 )
 
@@ -58,6 +60,9 @@ func (s *Site) batchPages() (pages []*page) {
 	for _, b := range s.batchTable() {
 		p := &page{dir: b.Dir(), title: b.Title, about: b.Intro, nav: "records", body: func(w io.Writer, p *page) error {
 			g := &view.Page{Title: b.Title, Intro: b.Intro}
+			if strings.HasPrefix(b.Name, record.Snappy.String()) {
+				g.Intro += batchpage.SnappyBlock
+			}
 			var docs []*view.Doc
 			for _, part := range b.parts() {
 				section, err := s.section(part)
