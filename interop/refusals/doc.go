@@ -3,7 +3,8 @@
 // testdata/requests.txt has valid requests for the APIs of the fake broker, each with the requests that create
 // its state. A seed chooses one of them, a version, a field and a new value. Both nodes get the result, and
 // agree if both close the connection, or if their responses have the same set of error codes. Kafka's responses
-// are also compared with the descriptions of their fields.
+// are also compared with the descriptions of their fields. TestSpecialValues sends the values that descriptions name in the
+// requests of other APIs.
 //
 //	go test ./refusals -v -seed 7 -n 1000    lists the differences
 //	go test ./refusals -update               records Kafka's verdicts for internal/protocol/refusal

@@ -28,7 +28,7 @@ var (
 	seed   = flag.Uint64("seed", 1, "chooses the requests and their changes")
 	count  = flag.Int("n", 0, "number of changed requests; default: 200, or 1000 with KSCOPE_ALL=1")
 	only   = flag.String("api", "", "change only the requests of APIs whose names begin with this text")
-	update = flag.Bool("update", false, "record Kafka's verdicts in "+verdictsFile)
+	update = flag.Bool("update", false, "record Kafka's verdicts in "+verdictsFile+" and "+specialFile)
 )
 
 const verdictsFile = "../../internal/protocol/refusal/testdata/verdicts.txt"

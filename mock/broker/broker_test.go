@@ -246,7 +246,7 @@ func TestSASL(t *testing.T) {
 // TestNewerGroups covers groups with a protocol that the broker lacks.
 func TestNewerGroups(t *testing.T) {
 	n := withTopic(t)
-	expect(t, n.call("StreamsGroupHeartbeat@0", `{"groupId":"g"}`), `"errorCode":35`)
+	expect(t, n.call("StreamsGroupHeartbeat@0", `{"groupId":"g","memberId":"m","memberEpoch":1}`), `"errorCode":35`)
 	expect(t, n.call("ConsumerGroupDescribe@1", `{"groupIds":["g"]}`), `"errorCode":69,"errorMessage":null,"groupId":"g"`)
 }
 

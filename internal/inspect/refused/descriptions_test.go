@@ -1,28 +1,15 @@
 package refused
 
 import (
+	"os"
 	"regexp"
 	"slices"
 	"strings"
 	"testing"
+
+	"github.com/kscope/kscope/internal/protocol/refusal"
+	"github.com/kscope/kscope/internal/testkit/described"
 )
-
-// specialValue matches a value that a description names, and the words about it.
-var specialValue = regexp.MustCompile(`(?:^|[;:,] |\bor |\band )(null|empty|all zeros|-?[0-9]\b)([^;,]*)`)
-
-// restriction matches the words with which a description says that a value is not always valid.
-var restriction = regexp.MustCompile(`\b(only|unless|not valid|never|must|except)\b`)
-
-// jsonOf returns the values that a word of a description can mean.
-func jsonOf(word string) []string {
-	switch word {
-	case "empty":
-		return []string{`""`, "[]"}
-	case "all zeros":
-		return []string{`"AAAAAAAAAAAAAAAAAAAAAA"`}
-	}
-	return []string{word}
-}
 
 // TestDescriptions gives each special value that a description names to each request with that description: to its
 // typical sample, and to each example. If Kafka then refuses this field, the description has to restrict the value.
@@ -35,10 +22,10 @@ func TestDescriptions(t *testing.T) {
 		for _, path := range r.paths {
 			field, _ := schemaPath(r.spec.Body, path)
 			description := r.codec.Catalog.Describe(r.spec.Name, field)
-			for _, m := range specialValue.FindAllStringSubmatch(description, -1) {
+			for _, special := range described.SpecialValues(description) {
 				tried++
-				x, isRefused := r.refusalOfValue(field, path, m[1])
-				if isRefused && !restriction.MatchString(m[2]) {
+				x, isRefused := r.refusalOfValue(field, path, special)
+				if isRefused && !special.IsRestricted {
 					t.Errorf("%s.%s: %q, but it %s", r.spec.Name, field, description, x.Condition)
 				}
 			}
@@ -49,9 +36,35 @@ func TestDescriptions(t *testing.T) {
 	}
 }
 
+// TestDescriptionsWithoutChecks requires the outcome on a real node for the special values of all other requests to brokers.
+func TestDescriptionsWithoutChecks(t *testing.T) {
+	recorded, err := os.ReadFile("testdata/special.txt")
+	if err != nil {
+		t.Fatal(err)
+	}
+	isInvalid := regexp.MustCompile(`closed|INVALID_REQUEST|UNKNOWN_SERVER_ERROR`).MatchString
+	for _, r := range allRequests(t) {
+		if !r.isNewest() || !described.IsForBrokers(r.spec) || refusal.Checks(r.spec.Schema.APIName()) {
+			continue
+		}
+		for _, path := range r.paths {
+			field, op := schemaPath(r.spec.Body, path)
+			description := r.codec.Catalog.Describe(r.spec.Name, field)
+			for _, special := range described.SpecialValues(description) {
+				_, rest, ok := strings.Cut("\n"+string(recorded), "\n"+r.spec.Name+" "+r.spec.Body.Info[op].Name+" "+special.Word+": ")
+				if outcome, _, _ := strings.Cut(rest, "\n"); !ok {
+					t.Errorf("%s.%s: %s has no proof; run TestSpecialValues of interop/refusals with -update", r.spec.Name, field, special.Word)
+				} else if isInvalid(outcome) && !special.IsRestricted {
+					t.Errorf("%s.%s: %q, but the outcome of %s is %s", r.spec.Name, field, description, special.Word, outcome)
+				}
+			}
+		}
+	}
+}
+
 // refusalOfValue returns a refusal of a field that has a value.
-func (t *typical) refusalOfValue(field, path, word string) (x Example, ok bool) {
-	for _, value := range jsonOf(word) {
+func (t *typical) refusalOfValue(field, path string, special described.Special) (x Example, ok bool) {
+	for _, value := range special.JSON() {
 		if x, ok := t.refusalOf(t.changed([]change{{path, value}})); ok && x.Field == field {
 			return x, true
 		}

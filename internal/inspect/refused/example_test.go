@@ -12,7 +12,12 @@ import (
 )
 
 // checkedRequests returns all versions of the requests for which package refusal has checks.
-func checkedRequests(t *testing.T) (all []*typical) {
+func checkedRequests(t *testing.T) []*typical {
+	t.Helper()
+	return slices.DeleteFunc(allRequests(t), func(r *typical) bool { return !refusal.Checks(r.spec.Schema.APIName()) })
+}
+
+func allRequests(t *testing.T) (all []*typical) {
 	t.Helper()
 	c := message.New(catalog.Builtin(), "")
 	specs, err := c.ResolveAll("")
@@ -20,7 +25,7 @@ func checkedRequests(t *testing.T) (all []*typical) {
 		t.Fatal(err)
 	}
 	for _, s := range specs {
-		if !s.IsRequest() || !refusal.Checks(s.Schema.APIName()) {
+		if !s.IsRequest() {
 			continue
 		}
 		x, ok := newTypical(c, s)

@@ -11,8 +11,8 @@ import (
 
 // The paragraphs before the list.
 const (
-	checked = "Kafka 4.4 checks this in the request itself; the values are examples. The state of the cluster can cause further errors."
-	unknown = "Kafka 4.4 has to be able to read the request. Its further checks for this API are not listed."
+	checked = "Kafka 4.4 makes at least these checks of the request itself; the values are examples. The state of the cluster can cause further errors."
+	unknown = "The checks of Kafka for this API are not listed, so it can refuse other requests too. This one applies to all APIs."
 )
 
 // AddTo adds the reasons for which Kafka refuses the request of a page, if that has one. link returns the link to an

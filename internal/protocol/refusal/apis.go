@@ -37,6 +37,8 @@ var checks = map[string]func(*request){
 	"OffsetDelete":              groupID,
 	"ConsumerGroupHeartbeat":    consumerGroupHeartbeat,
 	"ConsumerGroupDescribe":     groupIDs,
+	"StreamsGroupHeartbeat":     streamsGroupHeartbeat,
+	"StreamsGroupDescribe":      groupIDs,
 	"ShareGroupHeartbeat":       shareGroupHeartbeat,
 	"ShareGroupDescribe":        groupIDs,
 	"ShareFetch":                shareFetch,

@@ -6,7 +6,7 @@
 // # Checks
 //
 // Every request is checked against its schema: it must be readable, without null where the version forbids it, and without a
-// tag that only other versions define. The APIs of the fake broker also have the checks of Kafka 4.4, each in a
+// tag that only other versions define. The APIs of the fake broker and of streams groups also have the checks of Kafka 4.4, each in a
 // small function. Kafka's reaction to an unknown value differs between fields, so these functions name the error code,
 // and the catalog supplies the known values.
 //

@@ -87,26 +87,35 @@ func (r *request) checkPattern(f field) {
 	}
 }
 
+// checkHeartbeat has the checks that consumer and streams groups share. owned are the arrays with the assignment of the member.
+func (r *request) checkHeartbeat(owned ...field) {
+	t, epoch := r.whole(invalidRequest), r.get("memberEpoch")
+	t.ifEmpty(r.get("groupId"), r.get("instanceId"), r.get("rackId"))
+	t.ifBelow(epoch, pauseEpoch)
+	if epoch.is(pauseEpoch) {
+		t.ifNull(r.get("instanceId"), "with memberEpoch -2")
+	}
+	if !epoch.is(joinEpoch) {
+		return
+	}
+	if f := r.get("rebalanceTimeoutMs"); f.is(-1) {
+		t.refuse(f, "is -1, but must be set with memberEpoch 0")
+	}
+	for _, f := range owned {
+		if f.IsNull() || f.Len() > 0 {
+			t.refuse(f, "must be an empty array with memberEpoch 0, and not null")
+		}
+	}
+}
+
 func consumerGroupHeartbeat(r *request) {
 	t, epoch := r.whole(invalidRequest), r.get("memberEpoch")
 	if r.version >= 1 || epoch.Int() > joinEpoch || epoch.is(leaveEpoch) { // in version 0, the broker creates the id
 		t.ifEmpty(r.get("memberId"))
 	}
-	t.ifEmpty(r.get("groupId"), r.get("instanceId"), r.get("rackId"))
-	t.ifBelow(epoch, pauseEpoch)
-	switch {
-	case epoch.is(pauseEpoch):
-		t.ifNull(r.get("instanceId"), "with memberEpoch -2")
-	case epoch.is(joinEpoch):
-		if f := r.get("rebalanceTimeoutMs"); f.is(-1) {
-			t.refuse(f, "is -1, but must be set with memberEpoch 0")
-		}
-		if f := r.get("topicPartitions"); f.IsNull() || f.Len() > 0 {
-			t.refuse(f, "must be an empty array with memberEpoch 0, and not null")
-		}
-		if !r.get("subscribedTopicRegex").isSet() {
-			t.ifNull(r.get("subscribedTopicNames"), "with memberEpoch 0, unless subscribedTopicRegex is")
-		}
+	r.checkHeartbeat(r.get("topicPartitions"))
+	if epoch.is(joinEpoch) && !r.get("subscribedTopicRegex").isSet() {
+		t.ifNull(r.get("subscribedTopicNames"), "with memberEpoch 0, unless subscribedTopicRegex is")
 	}
 	if f := r.get("serverAssignor"); f.isSet() && f.Text() != "uniform" && f.Text() != "range" {
 		r.whole("UNSUPPORTED_ASSIGNOR").refuse(f, "is %s, but must be uniform or range%s", f.quoted(), seeConfig("group.consumer.assignors"))
