@@ -123,7 +123,7 @@ func TestRefusalsHaveTheFilterToWrite(t *testing.T) {
 		`.name | ltrimstr("a") == "b"`:              "unknown function ltrimstr",
 		`.name | split("a") | reverse | .[0] as $x`: `pipe -o value into jq 'select(.name | split`,
 		`.items[1:] | length > 0`:                   "into jq",
-		".id" + strings.Repeat(" | . + .", 100):     "into jq",
+		".id" + strings.Repeat(" | . + .", 100):     "too many stages",
 		`value.total::int > 1`:                      "needs no cast",
 		`substring(value.name, 1) = 'a'`:            "unknown function substring",
 		`value.name SIMILAR TO 'a' AND value.paid`:  "the operators are",
