@@ -1,6 +1,7 @@
 package dialect
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 )
@@ -68,8 +69,11 @@ const root = "value"
 
 // Path returns the name of a field for a path of jq, such as value.items[*].sku for .items[].sku. Other names stay as they are.
 func Path(name string) string {
+	if object, ok := strings.CutSuffix(name, ".*"); ok { // the wildcard of columns
+		return cmp.Or(Path(object), root) + ".*"
+	}
 	all, ok := tokenize(name)
-	if !ok || !strings.HasPrefix(name, ".") {
+	if !ok || !strings.HasPrefix(name, ".") || !all.isPath() {
 		return name
 	}
 	t := &translator{filter: name, isField: func(string) bool { return false }}

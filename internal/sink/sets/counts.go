@@ -89,19 +89,11 @@ func appendIdentity(dst, values []byte) []byte {
 			continue
 		}
 		if v.Kind == column.IsNumber {
-			v.Text = withoutLastZeros(v.Text)
+			v.Text = shortestDecimal(v.Text)
 		}
 		dst = append(binary.AppendUvarint(dst, uint64(len(v.Text))+1), v.Text...)
 	}
 	return dst
-}
-
-// withoutLastZeros returns 12.5 for 12.50, and 7 for 7.0.
-func withoutLastZeros(number []byte) []byte {
-	if bytes.IndexByte(number, '.') < 0 || bytes.ContainsAny(number, "eE") {
-		return number
-	}
-	return bytes.TrimSuffix(bytes.TrimRight(number, "0"), []byte("."))
 }
 
 // Len returns the number of groups.

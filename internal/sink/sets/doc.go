@@ -5,5 +5,5 @@
 //	Index    has the values of some fields in the records of a topic, so that other records can be looked up
 //
 // Both are collectors of package recordlist. Both are exact within a limit of memory, and return an error beyond it. Numbers are equal
-// whatever zeros they end with, and equal the text with their digits.
+// whatever zeros or exponent they end with, and equal the text with their digits.
 package sets

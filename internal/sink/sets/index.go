@@ -201,7 +201,7 @@ func wholeOf(f content.Field) any {
 func appendText(dst []byte, v any) []byte {
 	text := []byte(row.Text(v))
 	if _, isNumber := v.(json.Number); isNumber {
-		text = withoutLastZeros(text)
+		text = shortestDecimal(text)
 	}
 	return binary.LittleEndian.AppendUint32(append(dst, text...), uint32(len(text)))
 }

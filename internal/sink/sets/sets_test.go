@@ -48,14 +48,15 @@ func TestMemoryIsLimited(t *testing.T) {
 func TestKeysAreEqualInEachFormat(t *testing.T) {
 	fields, _, _ := sets.ParsePairs("key")
 	index := sets.NewIndex(fields, newDecoder(), 1<<20)
-	for _, key := range []string{"1003", `{"a":1,"b":"x"}`, "\x01\xff\x00"} {
+	for _, key := range []string{"1003", "0", `{"a":1,"b":"x"}`, "\x01\xff\x00"} {
 		if err := add(index, key); err != nil {
 			t.Fatal(err)
 		}
 	}
 	for key, want := range map[string]bool{
 		`{"id":1003}`: false, `{"schema":{},"payload":{"id":1003.0}}`: false, "\x00\x00\x00\x00\x00\x00\x03\xeb": false, `{"b": "x", "a": 1}`: false,
-		"\x01\xff\x00": false, "01003": true, "1003 ": true, `{"a":1,"b":"y"}`: true, "\x01\xff": true, "": true,
+		"\x01\xff\x00": false, `{"id":1.003E3}`: false, `{"id":-0.0}`: false, `{"id":1e999999999}`: true,
+		"01003": true, "1003 ": true, `{"a":1,"b":"y"}`: true, "\x01\xff": true, "": true,
 	} {
 		if got := index.Find(fields, &content.Record{Key: []byte(key)}); (got == sets.Missing) != want || got == sets.NoFields {
 			t.Errorf("%q: got %d", key, got)
