@@ -119,7 +119,7 @@ func (d *Decoder) DeletesRow(r *Record) bool {
 	if !d.MayHaveMeaning(r, false) {
 		return false
 	}
-	if bytes.HasPrefix(r.Value, []byte(`{"`)) && !bytes.Contains(r.Value, []byte(`"d"`)) { // this is much faster than to decode it
+	if bytes.HasPrefix(r.Value, []byte(`{"`)) && !bytes.Contains(r.Value, connect.CodeOf(connect.Delete)) { // this is much faster than to decode it
 		return false
 	}
 	return d.RowOf(d.Value(r)).Op.Name == connect.Delete
@@ -220,7 +220,7 @@ func (d *Decoder) AppendMeantText(dst []byte, key, val *Field) []byte {
 // Other texts need no conversion of the records.
 func MayBeMeant(text string) bool {
 	const ofNumbersAndTimes = "0123456789+-.:tzehmsu"
-	if connect.IsOp(text) || strings.HasSuffix(text, "infinity") || strings.ContainsAny(text, "=→") {
+	if connect.CodeOf(text) != nil || strings.HasSuffix(text, "infinity") || strings.ContainsAny(text, "=→") {
 		return true
 	}
 	return strings.ContainsAny(text, "0123456789") && (strings.Trim(text, ofNumbersAndTimes) == "" || strings.ContainsAny(text, ` ",`))

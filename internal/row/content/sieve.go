@@ -36,10 +36,11 @@ type Sieve struct {
 	decoder                *Decoder
 	topic                  string
 	needle                 *needle.Needle
-	plainKeys, plainValues bool // text is shown as such
-	isHex                  bool // the text can be a part of the hex of bytes
-	isMeant                bool // it can be a part of a decimal or a time of Kafka Connect
-	base64Size             int  // of the bytes that it can be the base64 of
+	plainKeys, plainValues bool   // text is shown as such
+	isHex                  bool   // the text can be a part of the hex of bytes
+	isMeant                bool   // it can be a part of a decimal or a time of Kafka Connect
+	opCode                 []byte // what a change stores if the text is the name of its kind, or nil
+	base64Size             int    // of the bytes that it can be the base64 of
 
 	// A batch is searched as a whole, because records are too short for that to be fast.
 	records         []byte
@@ -56,7 +57,7 @@ func (d *Decoder) NewSieve(topic, text string) *Sieve {
 		decoder: d, topic: topic, needle: d.needleFor(text),
 		plainKeys: !d.values.HasFile(true, topic), plainValues: !d.values.HasFile(false, topic),
 		isHex: MayBePrinted(strings.ToLower(text)), isMeant: MayBeMeant(strings.ToLower(text)),
-		base64Size: base64.RawStdEncoding.DecodedLen(len(text)),
+		opCode: connect.CodeOf(strings.ToLower(text)), base64Size: base64.RawStdEncoding.DecodedLen(len(text)),
 	}
 }
 
@@ -100,7 +101,8 @@ func (s *Sieve) Lacks(w *record.Walker) bool {
 	if r.Headers.Count > 0 && !arePlain(r.Headers, mayEscape) {
 		return false
 	}
-	if s.isMeant && (connect.MayBeWrapped(r.Value) || connect.MayBeWrapped(r.Key)) || s.NeedsObjects && isBrokenObject(r.Value) {
+	isWrapped := s.isMeant && (connect.MayBeWrapped(r.Value) || connect.MayBeWrapped(r.Key))
+	if isWrapped && (s.opCode == nil || bytes.Contains(r.Value, s.opCode)) || s.NeedsObjects && isBrokenObject(r.Value) {
 		return false
 	}
 	valueLacks := s.plainValues && isPlain(r.Value, mayEscape) || s.avroLacks(r, false, r.Value)

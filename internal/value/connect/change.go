@@ -29,14 +29,14 @@ var ops = []Op{
 	{"message", []string{"m"}},
 }
 
-// IsOp reports whether a word is the name of a kind of change.
-func IsOp(word string) bool {
+// CodeOf returns the JSON that is stored for a kind of change with a name, or nil if there is none.
+func CodeOf(name string) []byte {
 	for _, op := range ops {
-		if op.Name == word {
-			return true
+		if op.Name == name {
+			return []byte(`"` + op.Aliases[0] + `"`)
 		}
 	}
-	return false
+	return nil
 }
 
 // Change is an event of Debezium.
