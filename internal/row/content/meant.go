@@ -114,6 +114,17 @@ func (d *Decoder) RowOf(f Field) Row {
 	return r
 }
 
+// DeletesRow reports whether a record is a change of Debezium that deletes a row.
+func (d *Decoder) DeletesRow(r *Record) bool {
+	if !d.MayHaveMeaning(r, false) {
+		return false
+	}
+	if bytes.HasPrefix(r.Value, []byte(`{"`)) && !bytes.Contains(r.Value, connect.CodeOf(connect.Delete)) { // this is much faster than to decode it
+		return false
+	}
+	return d.RowOf(d.Value(r)).Op.Name == connect.Delete
+}
+
 // SetKey gives a row that was deleted the columns of its key, so that these select all changes of a row. Its other columns stay
 // null, because Old can have placeholders for them.
 func (r *Row) SetKey(d *Decoder, key Field) {
@@ -201,15 +212,15 @@ func (d *Decoder) AppendMeantText(dst []byte, key, val *Field) []byte {
 	}
 	row := d.RowOf(*val)
 	dst = append(append(dst, row.whole.JSON...), '\n')
-	dst = append(append(dst, row.Op.Name...), '\n')
-	return Lower(append(dst, row.change.Differences()...), start)
+	dst = Lower(append(append(dst, row.Op.Name...), '\n'), start)
+	return Lower(append(dst, row.change.Differences()...), len(dst)) // apart, because its arrows need the slow way for Unicode
 }
 
 // MayBeMeant reports whether a text in lower case can occur in the lines of AppendMeantText although the stored record lacks it.
 // Other texts need no conversion of the records.
 func MayBeMeant(text string) bool {
 	const ofNumbersAndTimes = "0123456789+-.:tzehmsu"
-	if connect.IsOp(text) || strings.HasSuffix(text, "infinity") || strings.ContainsAny(text, "=→") {
+	if connect.CodeOf(text) != nil || strings.HasSuffix(text, "infinity") || strings.ContainsAny(text, "=→") {
 		return true
 	}
 	return strings.ContainsAny(text, "0123456789") && (strings.Trim(text, ofNumbersAndTimes) == "" || strings.ContainsAny(text, ` ",`))
