@@ -28,6 +28,8 @@ type History struct {
 	Holds []Abort `json:"holds,omitzero"`
 	// Letters are the topics that can have got dead letters in that time.
 	Letters []LetterHistory `json:"letters,omitzero"`
+	// OtherTenures are those of the groups that the user has not named, in the topics in which a named group has begun or ended.
+	OtherTenures []Tenure `json:"otherTenures,omitzero"`
 	// HasTransactions reports that the log of transactions was among the sources, or does not exist.
 	HasTransactions bool `json:"hasTransactions,omitzero"`
 	// Step is the time between the probes that all logs have, from From on.

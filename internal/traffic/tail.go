@@ -57,6 +57,9 @@ type Tail struct {
 // IsHeartbeat reports whether the name of a topic says that its records only show that their writer is alive.
 func IsHeartbeat(topic string) bool { return strings.Contains(topic, "heartbeat") }
 
+// Beats is the number of writes in the Pace of a topic with heartbeats. More would let an earlier outage hide the rhythm.
+const Beats = 12
+
 // Remains counts what compaction has left in the sample of a Tail.
 type Remains struct {
 	Offsets int64 `json:"offsets,omitzero"` // that the sample covers, with those of markers and aborted records
@@ -113,6 +116,10 @@ type TailKeys struct {
 	// Distinct is the number of keys in all partitions, and Split that of the keys in several.
 	Distinct int64 `json:"distinct"`
 	Split    int64 `json:"split,omitzero"`
+	// Records is the number of records with a key in all partitions. Older saved checks lack it.
+	Records int64 `json:"records,omitzero"`
+	// ReturnTo is the topic from which most of these have come again as dead letters, each time from another offset.
+	ReturnTo string `json:"returnTo,omitzero"`
 	// Hashes are the two partitioners that explain the split keys, or the one that does so with Former partitions.
 	Hashes []string `json:"hashes,omitempty"`
 	Former int32    `json:"former,omitzero"`

@@ -2,6 +2,7 @@ package traffic
 
 import (
 	"net/netip"
+	"slices"
 	"time"
 
 	"github.com/kscope/kscope/capture"
@@ -40,12 +41,14 @@ type Survey struct {
 	Absent []string `json:"absent,omitempty"`
 	// Vanished are topics that Metadata has named, but that a broker did not have just afterwards.
 	Vanished []string `json:"vanished,omitempty"`
-	// Related are the other topics that can have the dead letters of the named groups and topics, or whose names differ from
-	// theirs by a typo. It is nil unless the survey looks for the causes of their problems.
+	// Related are the other topics that can have the dead letters of the named groups and topics or the heartbeats of their writers,
+	// or whose names differ from theirs by a typo. It is nil unless the survey looks for the causes of their problems.
 	Related []string `json:"related,omitzero"`
 	// Unread are topics that have such names and get records, and that no group reads. It is only set with Groups, because
 	// the exchanges then lack the other groups.
 	Unread []string `json:"unread,omitzero"`
+	// Groupless are the connectors of the selected topics that have no consumer group. It is only set with Groups too.
+	Groupless []string `json:"groupless,omitzero"`
 	// MayBeTunnel reports that the given addresses are on this machine, and that no broker advertises one of them.
 	MayBeTunnel bool `json:"mayBeTunnel,omitzero"`
 	// Unrecalled are the sorted groups without members whose recent history could have been read, but was not.
@@ -58,6 +61,11 @@ type Survey struct {
 	AllTransactions bool `json:"allTransactions,omitzero"`
 	// Refusals is nil in the saved checks of releases that did not record them.
 	Refusals *Refusals `json:"refusals,omitzero"`
+}
+
+// CanLackGroups reports whether a broker has not listed its groups, or hides some from the user.
+func (s *Survey) CanLackGroups() bool {
+	return slices.ContainsFunc(s.Gaps, func(g Gap) bool { return g.Check == "groups" || g.Check == "hidden-groups" })
 }
 
 // Refusals are the permissions of a consumer that the user of a survey has turned out to lack.

@@ -61,7 +61,7 @@ func newJudge(f *Flow, p *Present, tolerance Tolerance) *judge {
 	j.measure()
 	for i, h := range p.Heads {
 		// Each start is a try, and a poison pill is no habit, so no rhythm excuses these pauses.
-		if p.Now.Add(-j.Pauses[i]).Before(h.Retried) || h.IsAtPill && j.Usual < j.Tolerance.Wait && j.HasHabit {
+		if h.IsHalted || p.Now.Add(-j.Pauses[i]).Before(h.Retried) || h.IsAtPill && j.Usual < j.Tolerance.Wait && j.HasHabit {
 			j.Limit = min(j.Limit, j.Tolerance.Wait)
 		}
 	}

@@ -33,6 +33,8 @@ type Head struct {
 	IsAtPill bool
 	// Retried is since when the reader has restarted so often that it would have passed any record of that time; or zero.
 	Retried time.Time
+	// IsHalted reports that the reader is known to have been told to pause, which no rhythm excuses.
+	IsHalted bool
 }
 
 // Present is the current state of a flow according to a source, apart from the flow's points.

@@ -29,8 +29,15 @@ const (
 	Deleted  Kind = "deleted"
 )
 
+// The kinds of events about a connector of Kafka Connect or its tasks.
+const (
+	Halted   Kind = "connector-halted"   // it has entered the state PAUSED, STOPPED or FAILED
+	Released Kind = "connector-released" // it has left that state
+)
+
 // The other kinds.
 const (
+	Recreated    Kind = "topic-recreated"  // At is the deletion, and From the number of partitions with commits
 	Grew         Kind = "partitions-added" // From and Offset are the numbers of assigned partitions
 	Subscribed   Kind = "subscribed"       // to other topics
 	Converted    Kind = "converted"        // to another protocol
@@ -61,7 +68,8 @@ type Event struct {
 	At    time.Time
 	Bound prose.Bound // of At
 
-	// Pause is the time without members before Joined, or without progress before Resumed. It is 0 if that is unknown.
+	// Pause is the time without members before Joined, without progress before Resumed, or in the state before Released.
+	// It is 0 if that is unknown.
 	Pause      time.Duration
 	PauseBound prose.Bound
 	// Lasted is the time up to which a stop is known to have gone on.
@@ -86,6 +94,7 @@ type Event struct {
 	Topics, FormerTopics     []string // of Subscribed
 	Protocol, FormerProtocol string   // of Converted
 	Timeouts, FormerTimeouts Timeouts // of Reconfigured
+	Job, State               string   // of Halted and Released, such as "Task archive-0" and "FAILED"
 }
 
 // Timeouts are those of the members of a group. Each is 0 if it is unknown.
@@ -134,6 +143,16 @@ func absenceBefore(all []Event, e *Event) (time.Duration, prose.Bound) {
 		return 0, prose.Exact
 	}
 	return e.At.Sub(last.At), prose.Rough.If(e.Bound != prose.Exact || last.Bound != prose.Exact)
+}
+
+// Merge returns the events of two lists in the order of their times.
+func Merge(all, others []Event) []Event {
+	if len(others) == 0 {
+		return all
+	}
+	all = slices.Concat(all, others)
+	slices.SortStableFunc(all, func(a, b Event) int { return a.At.Compare(b.At) })
+	return all
 }
 
 // WithCut returns some events with one that marks the time from which none is missing. That is zero if none is at all.

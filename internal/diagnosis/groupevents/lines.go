@@ -101,11 +101,12 @@ func cycleAt(all []Event) (length, times int) {
 
 // repeats reports whether an event is like an earlier one. Events that an operator has caused each keep their line.
 func (e *Event) repeats(earlier *Event) bool {
-	if slices.Contains([]Kind{Moved, Deleted, Grew, Converted, Reconfigured}, e.Kind) {
+	if slices.Contains([]Kind{Moved, Deleted, Recreated, Grew, Converted, Reconfigured}, e.Kind) {
 		return false
 	}
 	isAsEmpty := (e.Size == 0) == (earlier.Size == 0)
-	return e.Kind == earlier.Kind && e.Topic == earlier.Topic && isAsEmpty
+	isOfSameJob := e.Job == earlier.Job && e.State == earlier.State
+	return e.Kind == earlier.Kind && e.Topic == earlier.Topic && isAsEmpty && isOfSameJob
 }
 
 // repeatsLine returns the line for the repeats of a sequence with a length.

@@ -26,6 +26,12 @@ func (e *Event) text() string {
 		return "It rebalanced with " + prose.Count(e.Size, "member") + namesText(e.Joined)
 	case Grew:
 		return fmt.Sprintf("Its partitions of %s grew from %d to %d", e.Topic, e.From, e.Offset)
+	case Recreated:
+		return "Its topic " + e.Topic + " was deleted, and later created again"
+	case Halted:
+		return e.Job + " became " + e.State
+	case Released:
+		return e.Job + " was no longer " + e.State + e.pauseText()
 	case Cut:
 		return "Events before this time can be missing: Kafka has compacted them, or kscope has not read them"
 	case Subscribed:

@@ -9,6 +9,7 @@ import (
 	"github.com/kscope/kscope/internal/diagnosis/episode"
 	"github.com/kscope/kscope/internal/diagnosis/flow"
 	"github.com/kscope/kscope/internal/diagnosis/groupevents"
+	"github.com/kscope/kscope/internal/diagnosis/model"
 	"github.com/kscope/kscope/internal/text/prose"
 	"github.com/kscope/kscope/internal/traffic"
 )
@@ -20,7 +21,7 @@ func (r *Replay) Events() []groupevents.Event { return r.events }
 
 // findEvents needs the members from before the first change, and the moves of all tracks.
 func (r *Replay) findEvents(vacancies []span) (all []groupevents.Event) {
-	found := slices.Concat(r.memberEvents(), r.firstCommits())
+	found := slices.Concat(r.memberEvents(), r.firstCommits(), r.recreations())
 	for _, t := range r.tracks {
 		found = append(found, r.offsetEvents(t, vacancies)...)
 	}
@@ -64,6 +65,43 @@ func (r *Replay) firstCommits() (all []groupevents.Event) {
 	return all
 }
 
+// recreations returns an event for each topic whose offsets were deleted, and whose log has begun again since.
+func (r *Replay) recreations() (all []groupevents.Event) {
+	for _, same := range lists.GroupBy(r.tracks, func(t *track) string { return t.Topic }) {
+		e := groupevents.Event{Kind: groupevents.Recreated, Topic: same[0].Topic, Offset: groupevents.Unknown}
+		var isNewLog bool
+		for _, t := range same {
+			i := t.lastDeletion()
+			if i < 0 {
+				continue
+			}
+			e.From++
+			e.At = model.Later(e.At, time.UnixMilli(t.commits[i].At))
+			isNewLog = isNewLog || t.log.beginsAfter(t.commits[i-1]) || r.history.lacksPartition(t.Place)
+		}
+		if isNewLog {
+			all = append(all, e)
+		}
+	}
+	return all
+}
+
+// lastDeletion returns the index of the last commit that has deleted an offset, or -1.
+func (t *track) lastDeletion() int {
+	for i := len(t.commits) - 1; i > 0; i-- {
+		if t.commits[i].Offset < 0 && t.commits[i-1].Offset >= 0 {
+			return i
+		}
+	}
+	return -1
+}
+
+// lacksPartition reports whether a topic exists without a partition. A topic never loses partitions in another way.
+func (p *History) lacksPartition(place model.Place) bool {
+	t := p.present.Topic(place.Topic)
+	return t != nil && t.Partitions.V > 0 && int(place.Index) >= t.Partitions.V
+}
+
 // event returns one about a commit that follows an offset.
 func (t *track) event(kind groupevents.Kind, c traffic.Mark, before int64) groupevents.Event {
 	e := groupevents.Event{Kind: kind, At: time.UnixMilli(c.At), Topic: t.Topic, Partition: t.Index, IsShared: t.isShared()}
@@ -82,6 +120,7 @@ func (t *track) event(kind groupevents.Kind, c traffic.Mark, before int64) group
 func (r *Replay) offsetEvents(t *track, vacancies []span) (all []groupevents.Event) {
 	before := traffic.Mark{Offset: traffic.NoOffset}
 	var wasOlder bool
+	least := t.leastStop()
 	for i, c := range t.commits {
 		// Without the commit before it, this one can have repeated the offset.
 		isOlder := t.isUndated || c.At <= r.Complete || i == 0 && r.Complete > 0
@@ -97,7 +136,7 @@ func (r *Replay) offsetEvents(t *track, vacancies []span) (all []groupevents.Eve
 			all = append(all, t.event(groupevents.Deleted, c, before.Offset))
 		case c.Offset < before.Offset && !t.isShared():
 			all = append(all, t.event(groupevents.WentBack, c, before.Offset))
-		case t.isStop(before, c.At) || isInterrupted(pause, vacancies):
+		case t.isStop(before, c.At, least) || isInterrupted(pause, vacancies):
 			e := t.event(groupevents.Resumed, c, before.Offset)
 			if !t.isMove(before) { // otherwise the pause is older than that move
 				e.Pause, e.PauseBound = duration(c.At-before.At), prose.Lower.If(wasOlder)
@@ -109,7 +148,7 @@ func (r *Replay) offsetEvents(t *track, vacancies []span) (all []groupevents.Eve
 			end = t.commits[i+1].At
 		}
 		// The departure of the last member is the event for a stop that it begins.
-		if end > r.Complete && !t.isMove(c) && t.isStop(c, end) && !isVacated(c.At, vacancies) {
+		if end > r.Complete && !t.isMove(c) && t.isStop(c, end, least) && !isVacated(c.At, vacancies) {
 			e := t.event(groupevents.Stopped, c, traffic.NoOffset)
 			e.Bound, e.Lasted = prose.Upper.If(isOlder), time.UnixMilli(end)
 			all = append(all, e)
@@ -119,9 +158,22 @@ func (r *Replay) offsetEvents(t *track, vacancies []span) (all []groupevents.Eve
 	return all
 }
 
+// leastStop returns the shortest pause that can be a stop. A young group has no usual pause yet, and can commit once a
+// minute, as a sink of Connect does.
+func (t *track) leastStop() time.Duration {
+	if t.pause > 0 {
+		return flow.Strict
+	}
+	shortest := flow.Default
+	for i := 1; i < len(t.commits); i++ {
+		shortest = min(shortest, duration(t.commits[i].At-t.commits[i-1].At))
+	}
+	return max(flow.Strict, shortest*3/2)
+}
+
 // isStop reports whether the group has stayed at a commit up to a time for unusually long, although a record has waited.
-func (t *track) isStop(c traffic.Mark, until int64) bool {
-	return c.Offset >= 0 && duration(until-c.At) >= flow.Strict && t.isUnusualPause(t.readable, c, until)
+func (t *track) isStop(c traffic.Mark, until int64, least time.Duration) bool {
+	return c.Offset >= 0 && duration(until-c.At) >= least && t.isUnusualPause(t.readable, c, until)
 }
 
 // isInterrupted reports whether the group had no members at some time in a long pause.

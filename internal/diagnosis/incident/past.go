@@ -21,7 +21,7 @@ func (s *Store) Link(ended []traffic.Abort) {
 	for _, e := range all {
 		if cause := e.pastCause(all, ended); cause != nil && e.Parent == nil {
 			e.Parent = cause.Finding
-			e.Steps = cause.Steps
+			e.shareSteps(cause)
 			e.dropLeadsAfter(cause)
 		}
 	}
@@ -33,6 +33,16 @@ func (s *Store) Link(ended []traffic.Abort) {
 	linkDeliveries(all)
 	s.doubtStops(all)
 	s.keep(lists.Where(all, func(e *entry) bool { return !e.isPastHold() || e.hasEffectsIn(all) }))
+}
+
+// shareSteps gives an effect the steps of its cause. If a task has failed at a poison pill, the task gets those for the pill instead,
+// because the remedy for its exception would change how all records are read.
+func (e *entry) shareSteps(cause *entry) {
+	if e.NamesCause && cause.Subject.Connector != "" {
+		cause.Steps = e.Steps
+	} else {
+		e.Steps = cause.Steps
+	}
 }
 
 // pastCause returns the finding that explains one of the history, or nil.
@@ -80,7 +90,8 @@ func (e *entry) hasEffectsIn(all []*entry) bool {
 // the stop has outlasted it. A record at the offset explains the fault, and not the other way round.
 func (e *entry) hasStoodBecause(cause *entry) bool {
 	isOfGroup := cause.Subject.Group == e.Subject.Group && cause.Story.IsZero() && cause.Kind != finding.Damage
-	if !e.isEndedState() || e.NamesCause || !isOfGroup || cause.Severity == finding.Notice {
+	isExplained := e.NamesCause && cause.Subject.Connector == "" // a task that fails at a record belongs to the stop there
+	if !e.isEndedState() || isExplained || !isOfGroup || cause.Severity == finding.Notice {
 		return false
 	}
 	length := e.Last.Sub(e.First)

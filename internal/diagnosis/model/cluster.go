@@ -41,6 +41,8 @@ type Cluster struct {
 	Fenced Value[[]int32]
 	// PastLetters are the dead letters in the history that the user has asked for.
 	PastLetters []traffic.LetterHistory
+	// OtherTenures are those of the groups that a check of named groups has left out.
+	OtherTenures []traffic.Tenure
 	// PastInflows is how topics have got their records according to the history.
 	PastInflows []TopicHistory
 	// JobOutages, Inflows, Aborts and Holds are only known in a replay of the history.

@@ -37,6 +37,9 @@ type JobPause struct {
 	IsStopped bool // its tasks were shut down
 }
 
+// State returns "PAUSED" or "STOPPED".
+func (p JobPause) State() string { return strings.ToUpper(p.Word()) }
+
 // Word returns "paused" or "stopped".
 func (p JobPause) Word() string {
 	if p.IsStopped {
@@ -62,12 +65,8 @@ func (s *JobStatus) followPauses() {
 
 // topicStatus adds a record of a status topic, if it shows that a connector uses a topic or has forgotten it (KIP-558).
 func (c *Cluster) topicStatus(t *Topic, r *record.Record) {
-	key, ok := bytes.CutPrefix(r.Key[:min(len(r.Key), maxName)], []byte("status-topic-"))
+	topic, connector, ok := TopicUseIn(r.Key)
 	if !ok || !c.Asked {
-		return
-	}
-	topic, connector, ok := strings.Cut(strings.ToValidUTF8(string(key), "\ufffd"), ":connector-")
-	if !ok {
 		return
 	}
 	s := c.jobStatus(t, Job{connector, -1})
@@ -77,6 +76,25 @@ func (c *Cluster) topicStatus(t *Topic, r *record.Record) {
 	s.Topics = slices.DeleteFunc(s.Topics, func(known string) bool { return known == topic })
 	if r.Value != nil && len(s.Topics) < maxJobTopics {
 		s.Topics = append(s.Topics, topic)
-		c.budget.Charge(len(key) + textCost)
+		c.budget.Charge(len(topic) + textCost)
 	}
+}
+
+// TopicUseIn returns the names in the key of a status record about the use of a topic.
+func TopicUseIn(key []byte) (topic, connector string, ok bool) {
+	names, ok := bytes.CutPrefix(key[:min(len(key), maxName)], []byte("status-topic-"))
+	if !ok {
+		return "", "", false
+	}
+	return strings.Cut(strings.ToValidUTF8(string(names), "\ufffd"), ":connector-")
+}
+
+// ConnectorOfConsumer returns the connector in the client id that Connect gives the consumer of a task.
+func ConnectorOfConsumer(client string) (connector string, ok bool) {
+	task, ok := strings.CutPrefix(client, "connector-consumer-")
+	end := strings.LastIndexByte(task, '-')
+	if !ok || end < 0 {
+		return "", false
+	}
+	return task[:end], true
 }

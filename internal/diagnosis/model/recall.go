@@ -29,6 +29,7 @@ func (c *Cluster) Recall(replay *Cluster, past *traffic.GroupHistory) {
 	}
 	g.Status.Former = formerWork(old, past)
 	g.Status.Former.until = replay.Now
+	recallTimeouts(g, old)
 	c.recallMembers(g, old)
 	c.recallFinishes(g, past)
 	tracks := map[*flow.Track]*flow.Track{}
@@ -52,15 +53,15 @@ type FormerWork struct {
 	changed  time.Time // the members, for the last time
 	joins    []time.Time
 	topics   []string
-	assigned map[string][]Place     // to the id of each member, by the last complete rebalance
-	stored   map[Place]int64        // the time of the last commit, in milliseconds
-	first    map[Place]traffic.Mark // the first commit; only if the history is complete
+	assigned map[string][]Place // to the id of each member, by the last complete rebalance
+	stored   map[Place]int64    // the time of the last commit, in milliseconds
+	tenures  []traffic.Tenure
 
 	until time.Time // the end of the history
 }
 
 func formerWork(old *Group, past *traffic.GroupHistory) *FormerWork {
-	w := &FormerWork{assigned: map[string][]Place{}, stored: map[Place]int64{}, first: map[Place]traffic.Mark{}}
+	w := &FormerWork{assigned: map[string][]Place{}, stored: map[Place]int64{}, tenures: past.Tenures()}
 	if n := len(past.Changes); n > 0 {
 		w.changed = time.UnixMilli(past.Changes[n-1].At)
 	}
@@ -76,13 +77,7 @@ func formerWork(old *Group, past *traffic.GroupHistory) *FormerWork {
 	for id, m := range old.members {
 		w.assigned[id] = m.Assigned.V
 	}
-	var unpacker traffic.Unpacker
 	for _, u := range past.Cursors {
-		if past.Complete == 0 {
-			if commits := unpacker.Marks(u); len(commits) > 0 && commits[0].Offset >= 0 {
-				w.first[places.Of(u.Topic, u.Partition)] = commits[0]
-			}
-		}
 		w.stored[places.Of(u.Topic, u.Partition)] = u.Last
 		w.topics = lists.AppendNew(w.topics, u.Topic)
 	}
@@ -128,13 +123,12 @@ func (g *Group) LastCommit(p Place) time.Time {
 	return time.Time{}
 }
 
-// FirstCommit returns the first commit of a group for a partition, if its history is complete and has one.
-func (g *Group) FirstCommit(p Place) (first traffic.Mark, ok bool) {
+// Tenures returns where a group has begun or ended, according to its history.
+func (g *Group) Tenures() []traffic.Tenure {
 	if g.Status.Former == nil {
-		return first, false
+		return nil
 	}
-	first, ok = g.Status.Former.first[p]
-	return first, ok
+	return g.Status.Former.tenures
 }
 
 // LastAssigned returns the partitions of a member, which a classic coordinator does not describe during a rebalance.
@@ -161,6 +155,15 @@ func (c *Cluster) recallCursor(u, old *Cursor) {
 	}
 }
 
+// recallTimeouts gives the members of a group their timeouts, which no description has.
+func recallTimeouts(g, old *Group) {
+	for _, m := range slices.Concat(g.Former, g.Members()) {
+		if o := old.members[m.ID]; o != nil {
+			m.Poll, m.Session = o.Poll, o.Session
+		}
+	}
+}
+
 // recallMembers replaces the former members and the rebalances of a group, if its history has at least as many.
 func (c *Cluster) recallMembers(g, old *Group) {
 	old.retainTurnover(c.Now.Add(-recalledTime))
@@ -175,7 +178,6 @@ func (c *Cluster) recallMembers(g, old *Group) {
 	for _, m := range append(gone, g.Members()...) {
 		if o := old.members[m.ID]; o != nil {
 			m.Joined, m.Lineage, m.isHeir, m.hasHeir = o.Joined, o.Lineage, o.isHeir, false
-			m.Poll, m.Session = o.Poll, o.Session
 			continue
 		}
 		g.Status.lineages++

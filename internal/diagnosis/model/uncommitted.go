@@ -3,7 +3,7 @@ package model
 import (
 	"maps"
 	"slices"
-	"strings"
+	"sync"
 	"time"
 
 	"github.com/kscope/kscope/internal/base/places"
@@ -152,9 +152,14 @@ func (c *Cluster) findUncommitted() (all []*Cursor) {
 	for r, n := range offsets {
 		commits[r.group] = commits[r.group] || n > 0
 	}
+	inputs := sync.OnceValue(c.lastInputs)
 	for _, r := range readings {
 		t := c.topics.Peek(r.topic)
-		if t == nil || offsets[r] == t.Partitions.V || offsets[r] == 0 && commits[r.group] && t.isChangelogOf(r.group) {
+		if t == nil || offsets[r] == t.Partitions.V {
+			continue
+		}
+		mayBeChangelog := offsets[r] == 0 && commits[r.group] && t.MayBeChangelogOf(r.group)
+		if mayBeChangelog && !c.growsAfter(t, inputs()[r.group]) {
 			continue
 		}
 		for i := range t.Partitions.V {
@@ -173,18 +178,6 @@ func (c *Cluster) findUncommitted() (all []*Cursor) {
 		u.NeverCommits = !commits[u.Group]
 	}
 	return all
-}
-
-// isChangelogOf reports whether a topic can have the state of a group. Frameworks subscribe to such a topic to restore their
-// state, and never commit it.
-func (t *Topic) isChangelogOf(g *Group) bool {
-	return t.Settings.Lists("cleanup.policy", "compact") && strings.Contains(t.Name, g.Name)
-}
-
-// IsChangelog reports whether a cursor without an offset is in a changelog of its group, so that it has no lag.
-func (u *Cursor) IsChangelog() bool {
-	_, hasOffset := u.Offset()
-	return !hasOffset && !u.FromStart && u.Group != nil && u.Partition.topic.isChangelogOf(u.Group)
 }
 
 // reading is a group with a topic that it should read.

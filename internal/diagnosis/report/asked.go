@@ -181,7 +181,8 @@ func (r *Report) askedPart(q *check.Pass, all []check.Draft) []check.Draft {
 		case isFurther && (r.summary.Related != nil || r.isReplay):
 			return true // these rules have already checked that their findings concern the selection
 		case f.Subject.Group == "" && slices.Contains(r.summary.Related, f.Subject.Topic):
-			return false // the topic was only examined for dead letters
+			// The topic was only examined for what it shows about the selected ones.
+			return slices.ContainsFunc(f.Places, func(p model.Place) bool { return r.summary.Covers(p.Topic) })
 		}
 		return covered[f.Subject.Group]
 	})

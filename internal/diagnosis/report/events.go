@@ -6,12 +6,14 @@ import (
 	"time"
 
 	"github.com/kscope/kscope/internal/base/lists"
+	"github.com/kscope/kscope/internal/diagnosis/check"
 	"github.com/kscope/kscope/internal/diagnosis/episode"
 	"github.com/kscope/kscope/internal/diagnosis/finding"
 	"github.com/kscope/kscope/internal/diagnosis/flow"
 	"github.com/kscope/kscope/internal/diagnosis/groupevents"
 	"github.com/kscope/kscope/internal/diagnosis/groupreplay"
 	"github.com/kscope/kscope/internal/diagnosis/model"
+	"github.com/kscope/kscope/internal/diagnosis/signs"
 	"github.com/kscope/kscope/internal/diagnosis/words"
 	"github.com/kscope/kscope/internal/text/prose"
 )
@@ -30,12 +32,17 @@ type histories struct {
 }
 
 // of returns the events of a group, with an event that marks the beginning of the known history.
-func (h *histories) of(group string, c *model.Cluster) []groupevents.Event {
+func (h *histories) of(q *check.Pass, group string) []groupevents.Event {
 	complete, isRecalled := h.complete[group]
 	if !isRecalled {
-		complete = c.Start
+		complete = q.Start
 	}
-	return groupevents.WithCut(h.events[group], complete)
+	return groupevents.WithCut(h.withConnectors(q, group), complete)
+}
+
+// withConnectors returns the events of a group, with those of the connectors that run in it.
+func (h *histories) withConnectors(q *check.Pass, group string) []groupevents.Event {
+	return groupevents.Merge(h.events[group], signs.ConnectorEvents.Of(q)[group])
 }
 
 // setComplete notes the time from which no event of a group is missing.
@@ -215,7 +222,7 @@ func (h *histories) retain(c *model.Cluster) {
 
 // addTo gives each incident of one group the events from its time. The events just before and after the incident are the
 // changes with which it has begun and ended.
-func (h *histories) addTo(all finding.Incidents) {
+func (h *histories) addTo(q *check.Pass, all finding.Incidents) {
 	for _, in := range all {
 		lead := in.Lead()
 		c := &in.Course
@@ -226,6 +233,6 @@ func (h *histories) addTo(all finding.Incidents) {
 		if lead.Kind == finding.Damage { // the times of damage are the times of commits
 			from, to = c.Onset.Time, c.Until()
 		}
-		in.History = groupevents.Summarize(groupevents.Between(h.events[lead.Subject.Group], from, to, lead.Topics()))
+		in.History = groupevents.Summarize(groupevents.Between(h.withConnectors(q, lead.Subject.Group), from, to, lead.Topics()))
 	}
 }

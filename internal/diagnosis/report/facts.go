@@ -8,6 +8,7 @@ import (
 	"github.com/kscope/kscope/internal/diagnosis/finding"
 	"github.com/kscope/kscope/internal/diagnosis/groupevents"
 	"github.com/kscope/kscope/internal/diagnosis/model"
+	"github.com/kscope/kscope/internal/diagnosis/signs"
 	"github.com/kscope/kscope/internal/diagnosis/subjectfacts"
 	"github.com/kscope/kscope/internal/text/prose"
 )
@@ -42,9 +43,14 @@ func (r *Report) Sheet() (s Sheet) {
 	}
 	subject := &subjectfacts.Subject{Topics: a.topics, Settings: r.settings, Events: map[string][]groupevents.Event{}}
 	for _, g := range a.groups {
-		subject.Events[g.Name] = r.histories.of(g.Name, r.cluster)
+		subject.Events[g.Name] = r.histories.of(q, g.Name)
 	}
 	subject.Groups = lists.Map(a.groups, func(g Group) *model.Group { return q.Group(g.Name) })
+	if len(q.NamedTopics) == 0 { // the formats and configs of a changelog are those of its framework
+		subject.Topics = lists.Where(subject.Topics, func(topic string) bool {
+			return !slices.ContainsFunc(subject.Groups, func(g *model.Group) bool { return signs.IsChangelog(q, g, topic) })
+		})
+	}
 	if r.logs != nil {
 		subject.Log = r.logs.Last
 	}

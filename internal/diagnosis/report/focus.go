@@ -148,8 +148,9 @@ func (r *Report) focused(v *result) *result {
 		v.gaps = append(v.gaps, v.unmatched...)
 		v.incidents, v.outside = narrow(v.incidents, isWanted)
 	}
-	incident.Conclude(r.inquire(), v.incidents)
-	r.histories.addTo(v.incidents)
+	q := r.inquire()
+	incident.Conclude(q, v.incidents)
+	r.histories.addTo(q, v.incidents)
 	v.gone = lists.Where(o.Baseline.Without(o.recurred), func(in *finding.Incident) bool {
 		return isWanted(in.Root()) && (o.Omits == nil || !o.Omits(in.Root().Subject))
 	})

@@ -137,8 +137,8 @@ func (r *Report) groups(yield func(Group) bool) {
 		view.IsWorkers = g.Type == model.ConnectType
 		view.Lag = lists.Total(view.Partitions, func(l Lag) int64 { return l.Records })
 		view.Recent = continued(r.recentLags[g.Name], view.Lag)
-		if len(r.histories.events[g.Name]) > 0 {
-			view.Events = r.histories.of(g.Name, r.cluster)
+		if len(r.histories.withConnectors(q, g.Name)) > 0 {
+			view.Events = r.histories.of(q, g.Name)
 		}
 		for _, x := range g.Rebalances {
 			view.Rebalances = append(view.Rebalances, Moment{Time: x.At, Kind: "rebalance", Text: RebalanceText(g, x), Exchange: x.Exchange, Group: g.Name})

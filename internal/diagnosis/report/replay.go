@@ -110,6 +110,9 @@ func (r *Report) addHistory(h *traffic.History) {
 	if h.Named {
 		r.unrecalled = r.store.Clone()
 	}
+	if h.IsJudged() {
+		r.cluster.OtherTenures = h.OtherTenures
+	}
 	troubled := map[string]bool{}
 	for _, g := range p.Replays {
 		v.Complete = model.Later(v.Complete, g.Begin().UTC())

@@ -63,9 +63,10 @@ func (r *Report) follow(x *traffic.Round) {
 	})
 	r.watch.noteMoves(v.incidents, x.Ended)
 	r.result = r.focused(r.fromStore(&r.store, v))
-	r.watch.update(r.inquire(), r.result.incidents, x.Ended)
+	updated := r.inquire()
+	r.watch.update(updated, r.result.incidents, x.Ended)
 	for _, item := range r.watch.items { // an incident that has just ended has the form of an earlier round
-		r.histories.addTo(finding.Incidents{item.Incident})
+		r.histories.addTo(updated, finding.Incidents{item.Incident})
 	}
 }
 

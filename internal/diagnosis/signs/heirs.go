@@ -1,15 +1,17 @@
 package signs
 
 import (
-	"fmt"
+	"maps"
 	"slices"
 	"strings"
 	"time"
 
 	"github.com/kscope/kscope/internal/base/lists"
 	"github.com/kscope/kscope/internal/diagnosis/check"
+	"github.com/kscope/kscope/internal/diagnosis/finding"
 	"github.com/kscope/kscope/internal/diagnosis/model"
 	"github.com/kscope/kscope/internal/diagnosis/words"
+	"github.com/kscope/kscope/internal/traffic"
 )
 
 // heirTime is the longest time from the last member of a group to the first commit of a group that can be its new name.
@@ -17,62 +19,72 @@ const heirTime = 5 * time.Minute
 
 // Succession is a young group that has begun to read a topic shortly after another group had ended there.
 type Succession struct {
-	Old, New *model.Group
-	Topic    string
-	Between  []Stretch // the offsets from the last commit of Old to the first commit of New
-}
-
-// Stretch is the offsets of a partition from From up to To, which it excludes.
-type Stretch struct {
-	Partition int32
-	From, To  int64
+	Old, New traffic.Tenure
+	Between  []finding.Range // the offsets from the last commits of Old to the first commits of New
+	// IsSameApp reports that the clients of both have the same name, and no default one. Otherwise the times can be chance.
+	IsSameApp bool
 }
 
 // Successions are those that the histories of the groups show.
 var Successions = check.NewSign(func(q *check.Pass) (all []*Succession) {
-	for _, t := range q.Topics() {
-		readers := lists.GroupBy(CursorsByTopic.Of(q)[t.Name], func(u *model.Cursor) *model.Group { return u.Group })
-		running, ended := lists.Split(readers, func(same []*model.Cursor) bool { return HasMembers(same[0].Group) })
+	for _, same := range lists.GroupBy(tenures(q), func(t traffic.Tenure) string { return t.Topic }) {
+		ended, running := lists.Split(same, func(t traffic.Tenure) bool { return t.HasEnded })
 		for _, old := range ended {
-			if heir := lists.Find(running, func(young []*model.Cursor) bool { return follows(young, old[0].Group) }); heir != nil {
-				all = append(all, &Succession{old[0].Group, heir[0].Group, t.Name, between(old, heir)})
+			if s := successionOf(q, old, running); s != nil {
+				all = append(all, s)
 			}
 		}
 	}
 	return all
 })
 
-// follows reports whether the first commit of some cursors came shortly after the last member of another group had left.
-func follows(young []*model.Cursor, old *model.Group) bool {
-	var began time.Time
-	for _, u := range young {
-		if first, ok := u.Group.FirstCommit(u.Partition.Place); ok {
-			began = model.Earlier(began, time.UnixMilli(first.At))
-		}
+// tenures returns those that the present has not outdated, with those of the groups that the check has left out.
+func tenures(q *check.Pass) []traffic.Tenure {
+	all := lists.Where(q.OtherTenures, func(t traffic.Tenure) bool { return q.Group(t.Group) == nil })
+	for _, g := range q.Groups() {
+		all = append(all, lists.Where(g.Tenures(), func(t traffic.Tenure) bool { return t.HasEnded != HasMembers(g) })...)
 	}
-	left := LastDeparture(old)
-	return !began.IsZero() && !left.IsZero() && began.After(left) && began.Sub(left) <= heirTime
-}
-
-func between(old, young []*model.Cursor) (all []Stretch) {
-	for _, u := range old {
-		last, hasOffset := u.Offset()
-		first, hasBegun := young[0].Group.FirstCommit(u.Partition.Place)
-		if hasOffset && hasBegun && first.Offset > last {
-			all = append(all, Stretch{u.Partition.Index, last, first.Offset})
-		}
-	}
-	slices.SortFunc(all, func(a, b Stretch) int { return int(a.Partition - b.Partition) })
 	return all
 }
 
-// ReadCommand returns the command that reads the offsets between the groups, and whether there is one.
-func (s *Succession) ReadCommand(q *check.Pass) (string, bool) {
-	if s.Between == nil || strings.HasPrefix(s.Topic, "-") {
-		return "", false
+// successionOf returns the likeliest heir of a group among some running ones, or nil.
+func successionOf(q *check.Pass, old traffic.Tenure, running []traffic.Tenure) (first *Succession) {
+	for _, young := range running {
+		if pause := young.At - old.At; pause <= 0 || pause > heirTime.Milliseconds() {
+			continue
+		}
+		s := &Succession{Old: old, New: young, Between: between(old, young), IsSameApp: shareApp(q, old.Clients, young.Clients)}
+		if s.IsSameApp {
+			return s
+		}
+		if first == nil {
+			first = s
+		}
 	}
-	ranges := lists.Map(s.Between, func(x Stretch) string { return fmt.Sprintf("%d@%d-%d", x.Partition, x.From, x.To-1) })
-	return check.Command("kscope", "records", q.Summary.Name, s.Topic, "--ranges", strings.Join(ranges, ","))
+	return first
+}
+
+// shareApp reports whether two lists of client ids have an application in common.
+func shareApp(q *check.Pass, old, young []string) bool {
+	apps := lists.SetOf(old, appOf)
+	return slices.ContainsFunc(young, func(id string) bool {
+		return appOf(id) != "" && apps[appOf(id)] && !HasDefaultID(q, &model.Client{ID: id})
+	})
+}
+
+// appOf returns a client id without the parts with digits, which differ between releases and instances.
+func appOf(client string) string {
+	parts := strings.FieldsFunc(client, func(r rune) bool { return strings.ContainsRune("-_.", r) })
+	return strings.Join(lists.Where(parts, func(part string) bool { return !strings.ContainsAny(part, "0123456789") }), "-")
+}
+
+func between(old, young traffic.Tenure) (all []finding.Range) {
+	for _, index := range slices.Sorted(maps.Keys(old.Offsets)) {
+		if last, first := old.Offsets[index], young.Offsets[index]; first > last {
+			all = append(all, finding.Range{Partition: index, First: last, Last: first - 1})
+		}
+	}
+	return all
 }
 
 // GapText returns a sentence about the offsets between the groups. A first commit does not show where its group has begun.
@@ -80,7 +92,7 @@ func (s *Succession) GapText() string {
 	if s.Between == nil {
 		return "No offset lies between the last commits of the old group and the first ones of the new group"
 	}
-	n := lists.Total(s.Between, func(x Stretch) int64 { return x.To - x.From })
+	n := lists.Total(s.Between, func(r finding.Range) int64 { return r.Last + 1 - r.First })
 	return "Between the last commits of the old group and the first ones of the new group, up to " + words.Count(n, "record") + " can be unread"
 }
 

@@ -45,12 +45,27 @@ var Inflows = check.NewSign(func(q *check.Pass) []*Inflow {
 	return inflowsIn(q, Partitions(q, func(p *model.Partition) bool { return !strings.HasPrefix(p.Topic, "_") }))
 })
 
-// Heartbeats has the inflows of the topics with heartbeats that Inflows leaves out, because their names make them look internal.
+// Heartbeats has the inflows of the topics with heartbeats that Inflows leaves out: their names make them look internal, or only
+// the other topics of their connector are selected.
 var Heartbeats = check.NewSign(func(q *check.Pass) []*Inflow {
 	if !q.Asked {
 		return nil
 	}
-	return inflowsIn(q, Partitions(q, func(p *model.Partition) bool { return strings.HasPrefix(p.Topic, "_") && traffic.IsHeartbeat(p.Topic) }))
+	isWanted := map[string]bool{}
+	for _, t := range lists.Where(q.Topics(), func(t *model.Topic) bool { return traffic.IsHeartbeat(t.Name) }) {
+		writesSelection := func(c *Connector) bool {
+			return c.IsSource && slices.Contains(c.Topics, t.Name) && slices.ContainsFunc(c.Topics, q.Covers)
+		}
+		if q.Covers(t.Name) {
+			isWanted[t.Name] = strings.HasPrefix(t.Name, "_")
+		} else {
+			isWanted[t.Name] = slices.ContainsFunc(Connectors.Of(q), writesSelection)
+		}
+	}
+	if len(isWanted) == 0 {
+		return nil
+	}
+	return inflowsIn(q, lists.Where(q.Partitions(), func(p *model.Partition) bool { return isWanted[p.Topic] }))
 })
 
 // RelatedInflows has the inflows of the topics that can have the dead letters of the selected ones, or their records after a typo.
@@ -113,4 +128,27 @@ var FirstSubscribers = check.NewSign(func(q *check.Pass) map[string]*model.Group
 func (in *Inflow) Lately(q *check.Pass) *Inflow {
 	since := model.Earlier(in.Last.Add(-in.Span()/2), q.Round)
 	return inflowOf(slices.Clone(in.Partitions), since)
+}
+
+// Latest returns the last rises of the logs, up to a number and whatever their age.
+func (in *Inflow) Latest(n int) (pace traffic.Pace) {
+	var rises []model.Rise
+	for _, p := range in.Partitions {
+		rises = p.AppendRises(rises, time.Time{})
+	}
+	slices.SortFunc(rises, func(a, b model.Rise) int { return cmp.Compare(a.At, b.At) })
+	for _, r := range rises[max(len(rises)-n, 0):] {
+		pace.Add(time.Unix(0, r.At).In(in.Partitions[0].End.At.Location()), r.Offsets)
+	}
+	return pace
+}
+
+// IsChangelog reports whether a group keeps its state in a topic, so that it does not wait for the records there.
+func IsChangelog(q *check.Pass, g *model.Group, topic string) bool {
+	if !q.TopicNamed(topic).MayBeChangelogOf(g) {
+		return false
+	}
+	isRead := slices.ContainsFunc(CursorsByTopic.Of(q)[topic], func(u *model.Cursor) bool { return u.Group == g && HasOffset(u) })
+	isOwed := slices.ContainsFunc(StandingsOf(q, g), func(s *Standing) bool { return s.Topic == topic })
+	return !isRead && !isOwed
 }

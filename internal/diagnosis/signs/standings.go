@@ -277,6 +277,10 @@ func headOf(q *check.Pass, u *model.Cursor) flow.Head {
 	}
 	h.Excused = model.Later(h.Excused, u.Track.RestedUntil())
 	h.IsOvertaken = u.Lost() > 0
+	if c := SinkOf(q, u.Group); c != nil {
+		h.IsHalted = c.halts(q, u)
+		h.Excused = model.Later(h.Excused, c.lastRestart()) // its first commit takes a minute
+	}
 	if isNewGroup(q, u) {
 		h.Excused = model.Later(h.Excused, u.Flow.First()) // a new group could not read earlier, however old the records are
 	}

@@ -62,7 +62,7 @@ func Of(q *check.Pass, s *Subject) []Fact {
 	t.addAccess()
 	t.addSettings()
 	t.addGroups()
-
+	t.addRecreations()
 	t.addTopicConfigs()
 	t.addRecords()
 	t.addLog()

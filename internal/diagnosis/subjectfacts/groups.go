@@ -1,10 +1,12 @@
 package subjectfacts
 
 import (
+	"fmt"
 	"slices"
 	"time"
 
 	"github.com/kscope/kscope/internal/base/lists"
+	"github.com/kscope/kscope/internal/diagnosis/groupevents"
 	"github.com/kscope/kscope/internal/diagnosis/model"
 	"github.com/kscope/kscope/internal/diagnosis/signs"
 	"github.com/kscope/kscope/internal/diagnosis/words"
@@ -18,7 +20,7 @@ func (t *sheet) addGroups() {
 	for _, g := range t.Groups {
 		t.addTimeouts(g)
 		for _, s := range signs.Successions.Of(t.q) {
-			if s.New == g {
+			if s.New.Group == g.Name {
 				t.addPredecessor(s)
 			}
 		}
@@ -41,9 +43,32 @@ func (t *sheet) addTimeouts(g *model.Group) {
 
 func (t *sheet) addPredecessor(s *signs.Succession) {
 	t.add(Change, Odd, "Group %s read %s until %s, shortly before %s began there",
-		words.Name(s.Old.Name), words.Name(s.Topic), t.clock(signs.LastDeparture(s.Old)), words.Name(s.New.Name))
+		words.Name(s.Old.Group), words.Name(s.Old.Topic), t.clock(time.UnixMilli(s.Old.At)), words.Name(s.New.Group))
 	t.add(Change, Odd, "%s", s.GapText())
-	if command, ok := s.ReadCommand(t.q); ok {
-		t.add(Read, Odd, "%s", command)
+	for _, command := range signs.ReadCommands(t.q, s.Old.Topic, s.Between) {
+		t.add(Read, Odd, "%s", command.Text)
+	}
+}
+
+// addRecreations adds the topics that were deleted and created again, which loses their partitions and configs.
+func (t *sheet) addRecreations() {
+	for _, name := range t.Topics {
+		var last groupevents.Event
+		for _, g := range t.Groups {
+			e := lists.FindLast(t.Events[g.Name], func(e groupevents.Event) bool { return e.Kind == groupevents.Recreated && e.Topic == name })
+			if e.At.After(last.At) {
+				last = e
+			}
+		}
+		if last.At.IsZero() {
+			continue
+		}
+		topic := t.q.TopicNamed(name)
+		text := fmt.Sprintf("%s was deleted at %s, and created again. It had commits in %s, and now has %s",
+			words.Name(name), t.clock(last.At), words.Count(last.From, "partition"), words.Count(topic.Partitions.V, "partition"))
+		if policy := topic.Settings.Text("cleanup.policy"); policy != "" {
+			text += " and cleanup.policy=" + policy
+		}
+		t.add(Change, Odd, "%s", text)
 	}
 }

@@ -16,7 +16,7 @@ import (
 // History returns the events of the groups of a subject, with the changes in their topics and in the cluster, in the
 // order of their times. It ends with the present members.
 func History(q *check.Pass, s *Subject) []groupevents.Line {
-	all := changes(q, s)
+	all := append(changes(q, s), writerLines(q, s)...)
 	for _, g := range s.Groups {
 		lines := append(groupevents.Summarize(s.Events[g.Name]), presentMembers(q, g)...)
 		for _, l := range lines {
@@ -45,6 +45,18 @@ func AsFacts(all []groupevents.Line, now time.Time) []Fact {
 		}
 		return f
 	})
+}
+
+// writerLines returns the events of the connectors that can write the topics of a subject. Its groups have those of their own.
+func writerLines(q *check.Pass, s *Subject) (all []groupevents.Line) {
+	isOwn := func(topic string) bool { return slices.Contains(s.Topics, topic) }
+	for _, c := range signs.Connectors.Of(q) {
+		isOfWorkers := slices.Contains(s.Groups, c.Workers.Group)
+		if c.Sink == nil && !isOfWorkers && slices.ContainsFunc(c.Topics, isOwn) {
+			all = append(all, groupevents.Summarize(c.Events())...)
+		}
+	}
+	return all
 }
 
 // changes returns the changes of the topics and the cluster that are nearest to the onset, or else the last ones.

@@ -24,7 +24,9 @@ func (t *sheet) addRecords() {
 		t.addNewest(signs.TailOf(t.q, name))
 		t.addRemains(signs.TailOf(t.q, name))
 		t.addAborts(signs.TailOf(t.q, name))
-		t.addFewKeys(signs.TailOf(t.q, name))
+	}
+	for _, tail := range lists.Where(signs.Tails.Of(t.q), signs.HasFewKeys) {
+		t.addFewKeys(tail)
 	}
 }
 
@@ -115,11 +117,14 @@ func (t *sheet) addAborts(tail *traffic.Tail) {
 	}
 }
 
-// addFewKeys adds that the same few keys recur in a sample, as when records go round.
+// addFewKeys adds a sample with few keys, if it is that of a topic of the subject, or of its dead letters.
 func (t *sheet) addFewKeys(tail *traffic.Tail) {
-	const recordsPerKey = 20
-	k := tail.Keys
-	if k.Distinct > 0 && !tail.Shape.Keyless && !tail.Compacts && k.Keyed >= recordsPerKey*k.Distinct {
+	k, origin := tail.Keys, signs.LetterOrigin(tail)
+	isOwn := slices.Contains(t.Topics, tail.Topic)
+	switch {
+	case origin != "" && (isOwn || slices.Contains(t.Topics, origin)):
+		t.add(Record, Odd, "%s", signs.LetterKeysText(tail))
+	case isOwn:
 		t.add(Record, Chosen, "The newest records in %s have only %s; the most frequent one has %s of %s in partition %d",
 			words.Name(tail.Topic), words.Count(k.Distinct, "key"), words.Number(k.Top), words.Number(k.Keyed), k.Busiest)
 	}

@@ -30,6 +30,8 @@ func (s *Sample) keys(all []*entry) (k traffic.TailKeys) {
 	keyed := lists.Where(all, func(e *entry) bool {
 		return e.key != "" && all[len(all)-1].millis-e.millis <= keysWithin.Milliseconds()
 	})
+	k.Records = int64(len(keyed))
+	k.ReturnTo = s.returnTo(keyed)
 	var places, left []*entry
 	for _, same := range lists.GroupBy(keyed, keyOf) {
 		n := int64(len(lists.Where(same, func(e *entry) bool { return e.partition == k.Busiest })))
@@ -49,6 +51,21 @@ func (s *Sample) keys(all []*entry) (k traffic.TailKeys) {
 		k.Hashes, k.Former = explain(places, s.Partitions)
 	}
 	return k
+}
+
+// returnTo returns the origin of some records if most of them are dead letters that repeat an earlier one from another offset, or "".
+func (s *Sample) returnTo(all []*entry) string {
+	origins := lists.GroupBy(lists.Where(all, s.isLetter), func(e *entry) string { return e.letter.From.Topic })
+	for _, letters := range origins {
+		repeats := 0
+		for _, same := range lists.GroupBy(letters, func(e *entry) uint64 { return e.content }) {
+			repeats += len(lists.SetOf(same, func(e *entry) int64 { return e.letter.Offset })) - 1
+		}
+		if 2*repeats > len(all) {
+			return letters[0].letter.From.Topic
+		}
+	}
+	return ""
 }
 
 // remains counts the records that compaction has left, in the offsets of which the sample has all.

@@ -214,7 +214,11 @@ func (s *Sample) pace(batches []*write, now time.Time) (p traffic.Pace) {
 			return p
 		}
 	}
-	for _, b := range lists.Where(batches, func(b *write) bool { return !b.Control }) {
+	writes := lists.Where(batches, func(b *write) bool { return !b.Control })
+	if traffic.IsHeartbeat(s.Topic) {
+		writes = writes[max(len(writes)-traffic.Beats, 0):]
+	}
+	for _, b := range writes {
 		p.Add(timeOf(b.MaxTimestamp, now), int64(max(b.Count, 1)))
 	}
 	return p

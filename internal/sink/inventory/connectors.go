@@ -12,6 +12,7 @@ import (
 // Connector is a connector of Kafka Connect, as its status topic has it.
 type Connector struct {
 	Name    string   `json:"connector"`
+	Type    string   `json:"type,omitempty"` // source or sink, if it is known
 	State   string   `json:"state"`
 	Failed  int      `json:"failedTasks"`
 	Workers string   `json:"workers,omitempty"` // their group
@@ -22,16 +23,17 @@ type Connector struct {
 // addConnectors adds the connectors, and names the sources in the topics that they have written.
 func (c *Cluster) addConnectors(q *check.Pass) {
 	for _, x := range signs.Connectors.Of(q) {
-		isFailedTask := func(s *model.JobStatus) bool { return s.Connector == x.Connector && s.Task >= 0 && s.Failure.Known() }
 		connector := Connector{Name: x.Connector, State: x.State, Workers: x.Workers.Name, Topics: append([]string{}, x.Topics...)}
-		connector.Failed = len(lists.Where(x.Workers.Jobs, isFailedTask))
+		connector.Failed = len(lists.Where(x.Tasks, func(s *model.JobStatus) bool { return s.Failure.Known() }))
 		slices.Sort(connector.Topics)
 		if x.Sink != nil {
-			connector.Group = x.Sink.Name
+			connector.Type, connector.Group = "sink", x.Sink.Name
+		} else if x.IsSource {
+			connector.Type = "source"
 		}
 		c.Connectors = append(c.Connectors, connector)
 		for _, name := range x.Topics {
-			if t := c.Topic(name); t != nil && x.Sink == nil && !c.LacksGroups {
+			if t := c.Topic(name); t != nil && x.IsSource {
 				t.Writers = append(t.Writers, x.Connector)
 			}
 		}

@@ -126,7 +126,7 @@ func (r *Recorder) describe(s *traffic.Survey, began time.Time) *Cluster {
 	c.addGroups(r.Report, r.OnlySums)
 	r.Report.Inspect(func(m *model.Cluster) {
 		c.addACLs(m.ACLs.V)
-		q := &check.Pass{Cluster: m}
+		q := &check.Pass{Cluster: m, Summary: &traffic.Summary{Survey: *s}}
 		c.addTasks(q)
 		c.addConnectors(q)
 	})

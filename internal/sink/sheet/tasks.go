@@ -14,7 +14,9 @@ func connectors(c *inventory.Cluster) []*Table {
 	if c.Connectors == nil {
 		return nil
 	}
-	t := &Table{Title: "Connectors", Columns: []Column{keyColumn("Connector"), left("State", 0), nameColumn("Group", 1), nameColumn("Topics", 0)}}
+	t := &Table{Title: "Connectors", Columns: []Column{
+		keyColumn("Connector"), left("Type", 1), left("State", 0), nameColumn("Group", 1), nameColumn("Topics", 0),
+	}}
 	for _, x := range c.Connectors {
 		state := text(x.State).toned(Warning, x.State != "RUNNING").toned(Error, x.State == "FAILED")
 		if x.Failed > 0 {
@@ -24,7 +26,7 @@ func connectors(c *inventory.Cluster) []*Table {
 		if x.Group != "" {
 			group = link(Group, x.Group)
 		}
-		t.add(x.Workers+"/"+x.Name, Ref{}, text(x.Name), state, group, names(Topic, x.Topics))
+		t.add(x.Workers+"/"+x.Name, Ref{}, text(x.Name), text(x.Type), state, group, names(Topic, x.Topics))
 	}
 	return []*Table{t}
 }

@@ -65,6 +65,7 @@ type cluster struct {
 	txn      string            // the id of the transaction that holds partitions
 	denied   map[string]string // errors by API
 	sent     map[string]int    // requests by API
+	further  []any             // topics that all classic members subscribe to, without an assignment
 	// hidesEmpty makes brokers omit the groups without members, as Event Hubs does.
 	hidesEmpty bool
 	// loading makes the coordinator list no group, and refuse requests about them.
@@ -331,7 +332,7 @@ func (c *cluster) describe(r *mock.Request, name string, code any) object {
 	for i, indexes := range g.members {
 		members = append(members, object{
 			"memberId": fmt.Sprint("id-", i+c.starts), "clientId": fmt.Sprint(name, "-", i), "clientHost": "/10.0.0.5", "subscribedTopicNames": []any{g.topic},
-			"memberMetadata":   c.nested("ConsumerProtocolSubscription", object{"topics": []any{g.topic}}),
+			"memberMetadata":   c.nested("ConsumerProtocolSubscription", object{"topics": append([]any{g.topic}, c.further...)}),
 			"memberAssignment": c.nested("ConsumerProtocolAssignment", object{"assignedPartitions": []any{object{"topic": g.topic, "partitions": indexes}}}),
 			"assignment": object{
 				"topicPartitions": []any{object{"topicName": g.topic, "partitions": indexes}},

@@ -72,6 +72,7 @@ func (s *survey) summary(p *offsets.Present, missing gaps.Report) traffic.Survey
 	if s.TimeLag && !s.Brief && !s.past.IsDenied() && !p.Lacks(coordinatorlog.Offsets) {
 		v.Unrecalled = s.suspects.Unrecalled()
 	}
+	v.Groupless = s.connect.Groupless
 	v.Absent, v.Unread = lists.Where(sample.Absent, p.Lacks), sample.Unread
 	v.MayBeTunnel, v.AllTransactions, v.Refusals = s.pool.MayBeTunnels(), s.offsets.HasAllTransactions(), s.inventory.Refusals()
 	v.Withhold(s.pool.IsHosted)

@@ -9,7 +9,6 @@ import (
 	"github.com/kscope/kscope/internal/diagnosis/model"
 	"github.com/kscope/kscope/internal/diagnosis/signs"
 	"github.com/kscope/kscope/internal/diagnosis/words"
-	"github.com/kscope/kscope/internal/traffic"
 )
 
 var GroupMissing = &check.Rule{
@@ -61,8 +60,7 @@ func findGroupMissing(q *check.Pass) {
 // isUnread reports whether it is certain that no group has offsets for a topic, or subscribes to it.
 func isUnread(q *check.Pass, in *signs.Inflow) bool {
 	_, hasGroup := readers.Of(q)[in.Topic]
-	hidesGroups := func(g traffic.Gap) bool { return g.Check == "groups" || g.Check == "hidden-groups" }
-	return !hasGroup && q.Summary.Groups == nil && !slices.ContainsFunc(q.Summary.Gaps, hidesGroups)
+	return !hasGroup && q.Summary.Groups == nil && !q.Summary.CanLackGroups()
 }
 
 // consumersOf returns the users that were given Read on a topic. The operation All can be meant for a producer.

@@ -7,7 +7,6 @@ import (
 	"strings"
 	"time"
 
-	"github.com/kscope/kscope/internal/base/lazy"
 	"github.com/kscope/kscope/internal/base/lists"
 	"github.com/kscope/kscope/internal/diagnosis/check"
 	"github.com/kscope/kscope/internal/diagnosis/finding"
@@ -25,9 +24,6 @@ const (
 	lettersShare check.Percent = 25
 )
 
-// buryingName matches the usual names of dead-letter topics.
-var buryingName = lazy.Compile(`(?i)(dl[tq]|dead[._-]?letters?)($|[._-])`)
-
 var caseRetryTopic = &check.Case{
 	Severity: check.Notice, Kind: new(finding.Problem),
 	When: check.Doc("The records only go to a retry topic."),
@@ -40,7 +36,7 @@ const burstGap = 2 * time.Minute
 func getsRetries(topic string, all *model.Letters) bool {
 	name := strings.ToLower(topic)
 	last := name[max(strings.LastIndex(name, "retry"), 0):] // orders-retry-dlt is the end, and orders-dlq-retry is not
-	return !buryingName().MatchString(last) && (all.Delayed || strings.Contains(name, "retry"))
+	return !signs.BuryingName().MatchString(last) && (all.Delayed || strings.Contains(name, "retry"))
 }
 
 // byFrequency returns the reasons of some letters, beginning with the most frequent one.
@@ -89,9 +85,11 @@ func describeLetters(f *check.Draft, topic string, all *model.Letters, isSample 
 	return l
 }
 
-// originByName returns the topic after which a dead-letter topic seems to be named.
-func originByName(topic string) string {
-	return strings.Trim(buryingName().ReplaceAllString(topic, ""), "._-")
+// showFewKeys adds that the newest dead letters in a topic have few keys.
+func showFewKeys(q *check.Pass, f *check.Draft, topic string) {
+	if t := cmp.Or(q.Present, q.Cluster).Topic(topic); t != nil && t.Tail != nil && signs.HasFewKeys(&t.Tail.V) {
+		f.Show("%s", signs.LetterKeysText(&t.Tail.V))
+	}
 }
 
 // concernsSelection reports whether the letters in a topic belong to the groups and topics that the user has named.
@@ -103,7 +101,7 @@ func concernsSelection(q *check.Pass, topic string, reasons []model.Letter) bool
 	named := q.Summary.Groups
 	if len(reasons) == 0 {
 		isInName := func(group string) bool { return strings.Contains(topic, strings.TrimPrefix(group, "connect-")) }
-		return q.Covers(originByName(topic)) || slices.ContainsFunc(named, isInName)
+		return q.Covers(signs.OriginByName(topic)) || slices.ContainsFunc(named, isInName)
 	}
 	return slices.ContainsFunc(reasons, func(l model.Letter) bool {
 		if l.Group != "" && len(named) > 0 {
@@ -128,11 +126,11 @@ func pastLetters(q *check.Pass) {
 	for _, past := range q.PastLetters {
 		all := model.LettersIn(past.Letters, model.Period{})
 		hasHeaders := all.Count > 0 && 2*all.Count >= past.Records // otherwise the offsets would count other records
-		mayHaveLetters := hasHeaders || buryingName().MatchString(past.Topic)
+		mayHaveLetters := hasHeaders || signs.BuryingName().MatchString(past.Topic)
 		if !mayHaveLetters || !concernsSelection(q, past.Topic, all.Reasons) {
 			continue
 		}
-		origin, share := originByName(past.Topic), lettersShare
+		origin, share := signs.OriginByName(past.Topic), lettersShare
 		if all.Count > 0 {
 			origin, share = byFrequency(all)[0].From.Topic, trickleShare
 		}
@@ -197,6 +195,9 @@ func addPastLetters(q *check.Pass, topic string, a model.Arrival, sample *model.
 	f.Subject.Topic, f.Keys, f.Restored = topic, []string{topic + "@" + a.From.String()}, q.Now.Sub(a.To) >= flow.Strict
 	f.Note("That is the number of its offsets with timestamps from %s to %s",
 		words.ClockBefore(a.From, q.Now), words.ClockBefore(a.To, q.Now))
+	if !f.Restored { // otherwise the newest ones can be of another burst
+		showFewKeys(q, f, topic)
+	}
 	if sample.Count == 0 {
 		f.Say("Only the name of the topic suggests that a consumer could not process them")
 		return f

@@ -84,10 +84,10 @@ func lettersByName(q *check.Pass) {
 	inputsOf := lists.IndexBy(delivered, func(r *guarantees.Reading) *model.Client { return r.Client })
 	for _, flow := range signs.Productions.Of(q) {
 		name, c, inputs := flow.Topic.Name, flow.Client, inputsOf[flow.Client]
-		if len(inputs) == 0 || !buryingName().MatchString(name) || q.TopicNamed(name).Letters != nil {
+		if len(inputs) == 0 || !signs.BuryingName().MatchString(name) || q.TopicNamed(name).Letters != nil {
 			continue // it is no consumer, or headers show more
 		}
-		if slices.ContainsFunc(inputs, func(r *guarantees.Reading) bool { return buryingName().MatchString(r.Log.Topic.Name) }) {
+		if slices.ContainsFunc(inputs, func(r *guarantees.Reading) bool { return signs.BuryingName().MatchString(r.Log.Topic.Name) }) {
 			continue // it can be a mirror
 		}
 		received := lists.Total(inputs, func(r *guarantees.Reading) int64 { return r.Delivered })
@@ -135,6 +135,7 @@ func addLetters(q *check.Pass, t *model.Topic, format string) *check.Draft {
 	if in.Offsets > all.Count {
 		f.Note("The topic has got %s since it was created", words.Count(in.Offsets, "record"))
 	}
+	showFewKeys(q, f, t.Name)
 	l := describeLetters(f, t.Name, all, t.Tail != nil)
 	isTrickle := all.Count < fewLetters || !trickleShare.Reached(in.Records, signs.InflowOf(q, l.From.Topic).Records)
 	if t.Tail != nil && isTrickle {
@@ -147,13 +148,13 @@ func addLetters(q *check.Pass, t *model.Topic, format string) *check.Draft {
 func inflowsByName(q *check.Pass) {
 	all := slices.Concat(signs.Inflows.Of(q), signs.RelatedInflows.Of(q))
 	for _, in := range lists.Where(all, func(in *signs.Inflow) bool { return in.Records >= fewLetters }) {
-		if !buryingName().MatchString(in.Topic) || q.TopicNamed(in.Topic).Letters != nil {
+		if !signs.BuryingName().MatchString(in.Topic) || q.TopicNamed(in.Topic).Letters != nil {
 			continue
 		}
 		if isInHistory(q, in.Topic) || !concernsSelection(q, in.Topic, nil) {
 			continue
 		}
-		source := signs.InflowOf(q, originByName(in.Topic))
+		source := signs.InflowOf(q, signs.OriginByName(in.Topic))
 		if !lettersShare.Reached(in.Records, source.Records) || hasEbbed(q, in, source) {
 			continue // a trickle is a part of ordinary life
 		}
@@ -165,6 +166,7 @@ func inflowsByName(q *check.Pass) {
 			f.Say("That count is only from the polls since %s", words.Clock(in.First))
 		}
 		f.Say("Only the name of the topic suggests that a consumer could not process them")
+		showFewKeys(q, f, in.Topic)
 		if source.Records > 0 {
 			f.Say("In the same time, %s got %s", words.Quoted(source.Topic), words.Count(source.Records, "record"))
 		}
@@ -190,7 +192,7 @@ func awaitLetters(q *check.Pass) {
 	for _, t := range signs.Tails.Of(q) {
 		if t.HasLetters {
 			signs.AwaitRecords(q, t.Topic, fewLetters)
-		} else if buryingName().MatchString(t.Topic) && concernsSelection(q, t.Topic, nil) {
+		} else if signs.BuryingName().MatchString(t.Topic) && concernsSelection(q, t.Topic, nil) {
 			signs.AwaitRecords(q, t.Topic, leastLetters)
 		}
 	}

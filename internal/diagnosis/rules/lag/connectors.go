@@ -34,6 +34,11 @@ func blamePause(q *check.Pass, f *check.Draft, all []*model.Cursor, stop model.P
 	if !pause.To.IsZero() {
 		f.ShowFirst("It was %s from %s to %s", pause.Word(), from, words.ClockBefore(pause.To, q.Now))
 		f.Remedy = "Check that the connector runs again."
+		if stop.To.Equal(q.Now) && c.State == "RUNNING" {
+			f.Blame("connector %s was %s", words.Name(c.Connector), pause.Word())
+			f.IsTimed = false
+			f.Remedy = "Wait for its next commit, because it runs again."
+		}
 		return true
 	}
 	waiting := words.Count(lists.Total(all, signs.LagOf), "record")

@@ -137,12 +137,14 @@ func addDeserted(q *check.Pass, s *signs.Standing, all []*model.Cursor) {
 
 // sayHeir adds a group that may have replaced a stopped one, which must not be started then.
 func sayHeir(q *check.Pass, f *check.Draft, s *signs.Standing) {
-	isOwn := func(x *signs.Succession) bool { return x.Old == s.Group && x.Topic == s.Topic }
+	remedy := "If that group has replaced this one, check that it has begun where this one has stopped."
+	isOwn := func(x *signs.Succession) bool { return x.Old.Group == s.Group.Name && x.Old.Topic == s.Topic }
 	if x := lists.Find(signs.Successions.Of(q), isOwn); x != nil {
 		f.ShowFirst("%s", x.GapText())
-		f.ShowFirst("Group %s has begun to read the topic since then", words.Quoted(x.New.Name))
-		if command, ok := x.ReadCommand(q); ok {
-			f.Commands = append(f.Commands, finding.Command{Text: command, ReadsLoss: true})
+		f.ShowFirst("Group %s has begun to read the topic since then", words.Quoted(x.New.Group))
+		f.Commands = append(f.Commands, signs.ReadCommands(q, s.Topic, x.Between)...)
+		if !x.IsSameApp {
+			remedy = "If that group has not replaced this one, start the consumers. Otherwise check that it has begun where this one has stopped."
 		}
 	} else if name := signs.NewReader(q, s); name != "" {
 		f.ShowFirst("Group %s has begun to read the topic since then", words.Quoted(name))
@@ -151,7 +153,7 @@ func sayHeir(q *check.Pass, f *check.Draft, s *signs.Standing) {
 	} else {
 		return
 	}
-	f.Remedy = "If that group has replaced this one, check that it has begun where this one has stopped."
+	f.Remedy = remedy
 }
 
 // showTopics adds what waits for a group, and since when it has had no members if that is known.

@@ -2,7 +2,6 @@ package produce
 
 import (
 	"slices"
-	"time"
 
 	"github.com/kscope/kscope/internal/diagnosis/check"
 	"github.com/kscope/kscope/internal/diagnosis/flow"
@@ -14,27 +13,23 @@ import (
 
 // This file finds the topics of a running cluster that have fallen silent.
 
-var (
-	caseNoHeartbeat = &check.Case{
-		Severity: check.Warning, Cause: "connector-silent",
-		When: check.Doc("The topic has the regular heartbeat of a connector that is not paused."),
-	}
-	caseWriterPaused = &check.Case{
-		Cause: "connector-paused",
-		When:  check.Doc("The connector that writes the topic is PAUSED or STOPPED."),
-	}
-)
+var caseWriterPaused = &check.Case{
+	Cause: "connector-paused",
+	When:  check.Doc("The connector that writes the topic is PAUSED or STOPPED."),
+}
 
 // endedInflows adds the topics whose logs no longer grow, if they have subscribers or a connector writes them.
 func endedInflows(q *check.Pass) {
-	for _, in := range slices.Concat(signs.Inflows.Of(q), signs.Heartbeats.Of(q)) {
+	all := slices.Concat(signs.Inflows.Of(q), signs.Heartbeats.Of(q))
+	isExplained := addLostHeartbeats(q, all)
+	for _, in := range all {
 		pace, hasEnded := endedPace(q, in)
-		if !hasEnded {
+		if !hasEnded || isExplained[in.Topic] || !q.Covers(in.Topic) {
 			continue
 		}
-		g, writer := signs.FirstSubscribers.Of(q)[in.Topic], signs.WriterOf(q, in.Topic)
+		g, writer := signs.FirstSubscribers.Of(q)[in.Topic], signs.WriterOf(q, in.Topic, pace.Last)
 		isBehind := func(u *model.Cursor) bool { return u.Group == g && signs.LagOf(u) > flow.Markers }
-		isAwaited := g != nil && !slices.ContainsFunc(signs.CursorsByTopic.Of(q)[in.Topic], isBehind)
+		isAwaited := g != nil && !signs.IsChangelog(q, g, in.Topic) && !slices.ContainsFunc(signs.CursorsByTopic.Of(q)[in.Topic], isBehind)
 		if !isAwaited && writer == nil {
 			continue
 		}
@@ -54,9 +49,7 @@ func endedInflows(q *check.Pass) {
 		if writer != nil {
 			explainWriter(q, f, writer, pace)
 		}
-		if !f.Holds(caseNoHeartbeat) {
-			f.Is(signs.CaseSampled)
-		}
+		f.Is(signs.CaseSampled)
 	}
 }
 
@@ -67,19 +60,5 @@ func explainWriter(q *check.Pass, f *check.Draft, c *signs.Connector, pace traff
 		f.Is(caseWriterPaused)
 		f.ShowFirst("It was %s at %s", pause.Word(), words.ClockBefore(pause.From, q.Now))
 		c.OfferResume(f)
-		return
-	}
-	interval := pace.Span() / time.Duration(pace.Writes-1)
-	isRegular := traffic.IsHeartbeat(f.Subject.Topic) && pace.LongestPause <= 2*interval
-	if !isRegular || q.Now.Sub(pace.Last) < flow.Default { // a worker that restarts takes less
-		return
-	}
-	f.Is(caseNoHeartbeat)
-	f.Head("connector %s {has|had} stopped its heartbeat", words.Name(c.Connector))
-	f.IsTimed = true
-	f.ShowFirst("It wrote to %s every %s until %s, and its state is %s",
-		words.Name(f.Subject.Topic), words.Duration(interval), words.ClockBefore(pace.Last, q.Now), words.Name(c.State))
-	if api := c.Workers.API(c.Connector); api != "" {
-		f.Run("curl", api+"/status")
 	}
 }

@@ -3,7 +3,6 @@ package records
 import (
 	"fmt"
 	"slices"
-	"strings"
 
 	"github.com/kscope/kscope/internal/base/lists"
 	"github.com/kscope/kscope/internal/diagnosis/check"
@@ -80,29 +79,4 @@ func (m move) report(q *check.Pass, offsets func(signs.Jump) []episode.Range, fo
 		f.Say("The group had no members at %s, so its offsets were set from outside", words.Clock(f.First))
 	}
 	return f
-}
-
-// mostRanges is the number of ranges in one command, so that it fits into the command line of any shell.
-const mostRanges = 200
-
-// readOffsets adds the command that reads the offsets of a finding.
-func readOffsets(q *check.Pass, f *check.Draft) {
-	if len(f.Offsets) > mostRanges || strings.HasPrefix(f.Subject.Topic, "-") {
-		return
-	}
-	// The flag takes one range for each partition, so further ranges get commands of their own.
-	var commands [][]string
-	counts := map[int32]int{}
-	for _, r := range f.Offsets {
-		if counts[r.Partition] == len(commands) {
-			commands = append(commands, nil)
-		}
-		commands[counts[r.Partition]] = append(commands[counts[r.Partition]], fmt.Sprintf("%d@%d-%d", r.Partition, r.First, r.Last))
-		counts[r.Partition]++
-	}
-	for _, ranges := range commands {
-		if text, ok := check.Command("kscope", "records", q.Summary.Name, f.Subject.Topic, "--ranges", strings.Join(ranges, ",")); ok {
-			f.Commands = append(f.Commands, finding.Command{Text: text, ReadsLoss: true})
-		}
-	}
 }

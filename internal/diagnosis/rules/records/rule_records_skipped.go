@@ -140,7 +140,7 @@ func addSkip(q *check.Pass, m move) {
 	}
 	f.Is(caseImposed)
 	f.Is(caseChosen)
-	readOffsets(q, f)
+	f.Commands = append(f.Commands, signs.ReadCommands(q, f.Subject.Topic, f.Offsets)...)
 
 	if m.isInDoubt() {
 		f.Retitle("%s may have skipped %s of %s", signs.Reader(u), words.Count(skipped, "offset"), signs.ReadPlaces(m.cursors()))

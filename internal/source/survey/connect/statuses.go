@@ -32,18 +32,27 @@ const (
 
 // Statuses is how far the status topics have been read.
 type Statuses struct {
-	// Unseen is for traffic.Survey.Unseen.
-	Unseen []string
+	// Unseen and Groupless are for traffic.Survey.
+	Unseen, Groupless []string
 
 	pool     *brokers.Pool
 	logs     *brokers.Logs
 	next     map[places.Place]int64
 	isStatus map[string]bool // for the topics whose first record was seen
+
+	uses      map[use]bool
+	isDecided map[string]bool // the connectors whose groups were searched
 }
+
+// use is a topic that a connector reads or writes.
+type use struct{ topic, connector string }
 
 // New returns Statuses that have read nothing.
 func New(pool *brokers.Pool, logs *brokers.Logs) *Statuses {
-	return &Statuses{pool: pool, logs: logs, next: map[places.Place]int64{}, isStatus: map[string]bool{}}
+	return &Statuses{
+		pool: pool, logs: logs, next: map[places.Place]int64{}, isStatus: map[string]bool{},
+		uses: map[use]bool{}, isDecided: map[string]bool{},
+	}
 }
 
 // IsStatus reports whether a topic is known to have statuses. Its end shows whether it needs a Fetch.
@@ -101,6 +110,7 @@ func (s *reading) read(ctx context.Context) {
 	if s.HasWorkers() && !slices.ContainsFunc(names, func(name string) bool { return s.isStatus[name] }) {
 		s.missTasks(ctx, why)
 	}
+	s.findGroupless()
 }
 
 // readStatuses reads a topic to its end, unless it turns out to have other records.
@@ -168,12 +178,22 @@ func (s *reading) advance(p places.Place, data []byte) {
 	for b, ok := record.ReadBatch(data); ok; b, ok = record.ReadBatch(data) {
 		data = data[b.Size:]
 		s.next[p] = max(s.next[p], b.LastOffset+1)
-		if _, known := s.isStatus[p.Topic]; known || b.Control {
-			continue
+		if !b.Control {
+			w.Start(&b)
+			s.readKeys(p.Topic, w)
 		}
-		w.Start(&b)
-		if w.Next() {
-			s.isStatus[p.Topic] = bytes.HasPrefix(w.Record.Key, []byte("status-"))
+	}
+}
+
+// readKeys notes what the keys in a batch show.
+func (s *reading) readKeys(topic string, w *record.Walker) {
+	for w.Next() {
+		if _, known := s.isStatus[topic]; !known {
+			s.isStatus[topic] = bytes.HasPrefix(w.Record.Key, []byte("status-"))
 		}
+		if !s.isStatus[topic] || len(s.Groups) == 0 {
+			return
+		}
+		s.noteUse(w.Record.Key)
 	}
 }

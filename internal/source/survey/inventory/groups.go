@@ -18,13 +18,14 @@ import (
 type Group struct {
 	Name      string
 	Kind      group.Kind // "" while no broker has shown a group that the user has named
+	State     string     // in the listing, which old brokers omit
 	IsConnect bool       // the members of the group are Kafka Connect workers
 	Topics    []string   // the topics of the group's offsets, if only the offsets have shown the group
 	missed    time.Time  // since when all brokers respond, but none as the group's coordinator
 }
 
 func know(g group.Group) Group {
-	return Group{Name: g.Name, Kind: g.Kind, IsConnect: g.Protocol == "connect"}
+	return Group{Name: g.Name, Kind: g.Kind, State: g.State, IsConnect: g.Protocol == "connect"}
 }
 
 // Listing has the groups of a poll.

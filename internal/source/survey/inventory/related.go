@@ -9,6 +9,7 @@ import (
 	"github.com/kscope/kscope/internal/source/survey/brokers"
 	"github.com/kscope/kscope/internal/text/prose"
 	"github.com/kscope/kscope/internal/text/prose/near"
+	"github.com/kscope/kscope/internal/traffic"
 )
 
 // No request returns the dead-letter topics of a consumer. This file guesses them by their names, and the headers of their
@@ -23,7 +24,8 @@ var rejectingName = lazy.Compile(`(?i)dl[tq]|dead|retr(y|ies)|reject|fail|error|
 // MayHaveLetters reports whether the name of a topic suggests dead letters or retries.
 func MayHaveLetters(topic string) bool { return rejectingName().MatchString(topic) }
 
-// Related are the topics outside of the selection that can have its dead letters, or its records after a typo.
+// Related are the topics outside of the selection that can have its dead letters, its records after a typo, or the
+// heartbeats of its writers.
 type Related struct {
 	Topics  []string // in order; nil unless the survey looks further
 	Alike   []string // the topics whose names differ from a selected one by a typo
@@ -62,6 +64,8 @@ func (s *Selection) relate(m *brokers.Metadata) {
 		case s.selected[topic], s.WantsTopic != nil && !s.WantsTopic(topic):
 		case len(alike) < mostRelated && s.resemblesSelection(topic):
 			alike = append(alike, topic)
+		case traffic.IsHeartbeat(topic):
+			far = append(far, topic)
 		case !MayHaveLetters(topic):
 		case slices.ContainsFunc(names, func(name string) bool { return strings.Contains(topic, name) }):
 			near = append(near, topic)

@@ -9,4 +9,5 @@
 // pauses between commits, and at 10 s, 20 s, 40 s and so on before the present.
 //
 // The history of named groups and the history since a time also have the records of stops, and further probes inside backlogs.
+// If a named group has begun or ended in that time, the other groups of its topics are read too, because it can have been renamed.
 package past

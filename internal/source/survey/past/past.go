@@ -62,6 +62,7 @@ func (r *Reader) Named(ctx context.Context, p *offsets.Present, c *suspects.Choi
 	q.result.Step = leastStep
 	q.readGroups(gaps.Once(ctx), c)
 	q.readStops(gaps.Once(ctx))
+	q.readOtherTenures(ctx)
 	return q.finish(c)
 }
 
@@ -76,6 +77,7 @@ func (r *Reader) Since(ctx context.Context, p *offsets.Present, c *suspects.Choi
 		q.result.Until = period.Until.Truncate(time.Millisecond)
 	}
 	q.read(gaps.Once(ctx), slices.ContainsFunc(sample, func(t traffic.Tail) bool { return t.Shape.Transactional }))
+	q.readOtherTenures(ctx)
 	return q.finish(c)
 }
 

@@ -187,7 +187,7 @@ func (s *sampling) interests(samples map[string]*tail.Sample, lately map[string]
 		}
 	}
 	if s.Watch { // a watch would read the same records again and again
-		maps.DeleteFunc(all, func(_ string, x interest) bool { return x.growth == 0 })
+		maps.DeleteFunc(all, func(name string, x interest) bool { return x.growth == 0 && !traffic.IsHeartbeat(name) })
 	}
 	return all
 }

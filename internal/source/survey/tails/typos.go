@@ -5,43 +5,23 @@ import (
 
 	"github.com/kscope/kscope/internal/base/lists"
 	"github.com/kscope/kscope/internal/group"
-	"github.com/kscope/kscope/internal/source/survey/brokers"
 	"github.com/kscope/kscope/internal/source/survey/gaps"
-	"github.com/kscope/kscope/internal/source/survey/inventory"
-	"github.com/kscope/kscope/tape"
+	"github.com/kscope/kscope/internal/source/survey/unselected"
 )
 
-// unreadTopics returns the topics that resemble the selected topics and grow, if no group reads them. The feed does not get these
-// exchanges, because it would take the groups for selected groups.
+// unreadTopics returns the topics that resemble the selected topics and grow, if no group reads them.
 func (s *sampling) unreadTopics(wanted map[string]interest) []string {
 	unread := lists.Where(s.Related.Alike, func(topic string) bool { return wanted[topic].growth > 0 })
 	if len(s.Groups) == 0 || unread == nil || s.pool.Gaps.Has(gaps.Groups, "") {
 		return nil
 	}
 	isRead := map[string]bool{}
-	isKnown := true
-	s.InBatches(s.pool, func(inventory.Group) bool { return true }, func(n *brokers.Broker, kind group.Kind, names []string) {
-		ask := func(api string, request map[string]any) tape.Value {
-			response, _, why := s.pool.Call(n, api, request)
-			isKnown = isKnown && why == nil
-			return response
-		}
-		q := brokers.OffsetsQuestion{Broker: n, API: kind.OffsetsAPI(), Groups: names, TopicsOf: s.TopicsOf}
-		q.Send = func(request map[string]any, _ ...string) tape.Value { return ask(q.API, request) }
-		s.pool.Together(func() {
-			response := ask(kind.DescribeAPI(), map[string]any{"groups": brokers.List(names), "groupIds": brokers.List(names)})
-			for _, g := range s.pool.GroupReader().Described(kind, response) {
-				maps.Copy(isRead, lists.Set(g.Topics()))
-			}
-		}, func() {
-			s.pool.EachOffsets(q, func(all group.Offsets) {
-				for o := range all.All() {
-					isRead[o.Topic] = true
-				}
-			})
-		})
-	})
-	if !isKnown {
+	others := unselected.Question{Pool: s.pool, Listing: s.Listing}
+	s.pool.Together(
+		func() { others.Describe(func(g *group.Group) { maps.Copy(isRead, lists.Set(g.Topics())) }) },
+		func() { others.EachOffset(func(_ string, o group.Offset) { isRead[o.Topic] = true }) },
+	)
+	if !others.IsComplete() {
 		return nil
 	}
 	return lists.Where(unread, func(topic string) bool { return !isRead[topic] })

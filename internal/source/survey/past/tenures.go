@@ -1,0 +1,59 @@
+package past
+
+import (
+	"context"
+	"slices"
+
+	"github.com/kscope/kscope/internal/base/lists"
+	"github.com/kscope/kscope/internal/group"
+	"github.com/kscope/kscope/internal/source/coordinatorlog"
+	"github.com/kscope/kscope/internal/source/survey/inventory"
+	"github.com/kscope/kscope/internal/source/survey/unselected"
+	"github.com/kscope/kscope/internal/traffic"
+)
+
+// readOtherTenures adds the groups that can be the former or the new name of a named group. It sends no request unless
+// that group has begun or ended during the history.
+func (q *inquiry) readOtherTenures(ctx context.Context) {
+	if len(q.Groups) == 0 {
+		return // the history has all groups
+	}
+	h := q.result
+	own := lists.Where(lists.Flat(h.Groups, (*traffic.GroupHistory).Tenures), func(t traffic.Tenure) bool { return t.At > h.From.UnixMilli() })
+	names := q.counterparts(own)
+	if names == nil {
+		return
+	}
+	options := q.LogOptions(q.pool.Codec)
+	options.WantsGroup = func(name string) bool { return isIn(names, name) }
+	claim := coordinatorlog.Claim{Budget: q.driver.ForSuspects(), Since: h.From, Earlier: coordinatorlog.LeastEarlier}
+	all := q.driver.Locate(options, claimsLike(claim, q.OffsetsLogsOf(names)))
+	q.driver.Read(ctx, all, nil)
+	for _, x := range all {
+		if x.Why != nil || x.IsEmpty() {
+			continue
+		}
+		for _, g := range x.Reader.Groups {
+			g.Complete = x.Reader.Complete
+			h.OtherTenures = append(h.OtherTenures, g.Tenures()...)
+		}
+	}
+}
+
+// counterparts returns the sorted other groups with offsets in the topic of a tenure: those without members for a young
+// group, and those with members for a group that has ended.
+func (q *inquiry) counterparts(own []traffic.Tenure) (names []string) {
+	isWanted := func(g inventory.Group) bool {
+		fits := func(t traffic.Tenure) bool { return g.State == "" || t.HasEnded != (g.State == "Empty") }
+		return !g.IsConnect && !q.IsSelectedGroup(g.Name) && slices.ContainsFunc(own, fits)
+	}
+	topics := lists.SetOf(own, func(t traffic.Tenure) string { return t.Topic })
+	others := unselected.Question{Pool: q.pool, Listing: q.Listing, IsWanted: isWanted}
+	others.EachOffset(func(name string, o group.Offset) {
+		if topics[o.Topic] && o.Value >= 0 {
+			names = append(names, name)
+		}
+	})
+	slices.Sort(names)
+	return slices.Compact(names)
+}
