@@ -107,6 +107,18 @@ func (c *Connector) halts(q *check.Pass, u *model.Cursor) bool {
 	return wasStop && q.Now.Sub(pause.To) < resumeTime
 }
 
+// haltedFor returns the longest part of a period in which a connector was paused, or one of its tasks had failed.
+func (c *Connector) haltedFor(p model.Period) (longest time.Duration) {
+	halts := lists.Map(c.Pauses, func(pause model.JobPause) model.Period { return pause.Period })
+	for _, task := range c.Tasks {
+		halts = append(halts, lists.Map(task.Outages, func(o model.JobOutage) model.Period { return o.Period })...)
+	}
+	for _, halt := range halts {
+		longest = max(longest, model.Earlier(halt.To, p.To).Sub(model.Later(halt.From, p.From)))
+	}
+	return longest
+}
+
 // lastRestart returns when a task of a connector has last begun to run after a failure, or zero.
 func (c *Connector) lastRestart() (last time.Time) {
 	for _, task := range c.Tasks {

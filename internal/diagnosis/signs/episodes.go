@@ -254,8 +254,9 @@ func (s *Standing) limitOf(q *check.Pass, v *standstill) time.Duration {
 	first := v.First()
 	// Each run of a job can leave the same markers, and records with event times seem to have waited through several runs.
 	isCrashLoop := first.Restarts >= LeastRestarts && first.Lag > flow.Markers && first.End.Sub(first.Start) > s.Usual
-
-	if isCrashLoop || v.IsPill && s.Usual < flow.Default {
+	sink := SinkOf(q, s.Group)
+	wasHalted := sink != nil && sink.haltedFor(model.Period{From: v.Start().Time(), To: v.End().Time()}) >= tolerance.Wait
+	if isCrashLoop || wasHalted || v.IsPill && s.Usual < flow.Default {
 		return tolerance.Wait // no habit excuses that
 	}
 	interval, _ := CommitInterval(q, s.Group)

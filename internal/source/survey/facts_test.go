@@ -363,3 +363,35 @@ func TestCompactedTopicWithTheNameOfItsGroup(t *testing.T) {
 		}
 	}
 }
+
+// A sink commits once a minute, so only its state shows a pause early, and that a repair has worked.
+func TestStatesOfSinkThatRarelyCommits(t *testing.T) {
+	const task, connector = "task-archive-0", "connector-archive"
+	for name, c := range map[string]struct {
+		job, state string
+		from, to   int // the seconds of that state
+		want       []string
+	}{
+		"paused":    {connector, "PAUSED", 3530, lastSecond, []string{"It was paused at", "!thread dump"}},
+		"resumed":   {connector, "PAUSED", 3300, 3580, []string{"Wait for its next commit", "!thread dump"}},
+		"restarted": {task, "FAILED", 3300, 3580, []string{"!thread dump"}},
+		"hangs":     {connector, "PAUSED", 2000, 3300, []string{"thread dump"}},
+	} {
+		t.Run(name, func(t *testing.T) {
+			s := newStory(t)
+			delete(s.groups, "billing")
+			sink := s.addGroup("connect-archive")
+			s.addConnector("archive", "orders")
+			sink.setMember("connector-consumer-archive-0")
+			s.play(func(s *story) {
+				if s.now%60 == 0 && s.now < c.from || s.now == c.from {
+					sink.commit(0, s.now)
+				}
+				if state := map[int]string{c.from: c.state, c.to: "RUNNING"}[s.now]; state != "" {
+					s.setState(c.job, state)
+				}
+			})
+			expectPhrases(t, inFull(s.checkNow(ofAll)), c.want...)
+		})
+	}
+}
