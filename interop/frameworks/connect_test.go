@@ -5,6 +5,7 @@ import (
 	"context"
 	"encoding/json"
 	"fmt"
+	"maps"
 	"net/http"
 	"os"
 	"path/filepath"
@@ -86,14 +87,17 @@ func (s *stage) addSink(url, suffix string, settings map[string]string) {
 	config := map[string]string{
 		"connector.class": "FileStreamSink", "topics": s.name + "-in", "file": os.DevNull, "connection.password": "example-s3cret",
 	}
-	for name, value := range settings {
-		config[name] = value
-	}
+	maps.Copy(config, settings)
+	s.putConnector(url, s.name+"-"+suffix, config)
+}
+
+// putConnector creates a connector, or replaces its config.
+func (s *stage) putConnector(url, name string, config map[string]string) {
 	body, _ := json.Marshal(config) // texts cannot fail
 	ctx, cancel := context.WithTimeout(s.Context(), patience)
 	defer cancel()
 	for ; ; pace.Wait(ctx, time.Second) { // the worker refuses requests while it starts or rebalances
-		request, err := http.NewRequestWithContext(ctx, http.MethodPut, url+"/connectors/"+s.name+"-"+suffix+"/config", bytes.NewReader(body))
+		request, err := http.NewRequestWithContext(ctx, http.MethodPut, url+"/connectors/"+name+"/config", bytes.NewReader(body))
 		tool.Require(s, err)
 		request.Header.Set("Content-Type", "application/json")
 		response, err := http.DefaultClient.Do(request)

@@ -2,19 +2,15 @@ package frameworks_test
 
 import (
 	"fmt"
-	"net"
-	"os"
 	"os/exec"
 	"path/filepath"
 	"strings"
-	"syscall"
 	"testing"
 	"time"
 
 	"github.com/kscope/kscope/internal/base/lists"
 	"github.com/kscope/kscope/internal/base/pace"
 	"github.com/kscope/kscope/interop/lab"
-	"github.com/kscope/kscope/interop/tool"
 )
 
 var debeziumWorker = &program{
@@ -61,51 +57,6 @@ var sqlColumns = []sqlColumn{
 	{name: "sizes", typ: "integer[]", values: [3]string{"{1,2,3}", "{}", "{NULL,-1}"}, parse: "translate(%s, '[]', '{}')"},
 	{name: "rates", typ: "numeric(5,2)[]", values: [3]string{"{1.50,-2}", "{}", "{999.99}"}, parse: "translate(%s, '[]', '{}')"},
 	{name: "days", typ: "date[]", values: [3]string{"{2026-01-01,1960-02-29}", "{}", "{2000-01-01}"}, parse: "translate(%s, '[]', '{}')"},
-}
-
-// postgres is a running server.
-type postgres struct {
-	*testing.T
-	dir, port string // the directory has its programs
-}
-
-func startPostgres(t *testing.T) *postgres {
-	found, _ := filepath.Glob("/usr/lib/postgresql/*/bin/initdb") // the pattern is valid
-	if found == nil {
-		tool.Require(t, fmt.Errorf("PostgreSQL: %w", tool.ErrMissing))
-	}
-	_, port, _ := net.SplitHostPort(lab.FreeAddress(t))
-	p := &postgres{t, filepath.Dir(found[0]), port}
-	data, err := os.MkdirTemp("", "postgres") // another user cannot enter the directories of the test
-	tool.Require(t, err)
-	t.Cleanup(func() { os.RemoveAll(data) })
-	server := func(name string, args ...string) *exec.Cmd {
-		cmd := exec.Command(filepath.Join(p.dir, name), append(args, "-D", data)...)
-		cmd.Dir = data
-		if os.Getuid() == 0 { // PostgreSQL refuses to run as root
-			const nobody = 65534
-			tool.Require(t, os.Chown(data, nobody, nobody))
-			cmd.SysProcAttr = &syscall.SysProcAttr{Credential: &syscall.Credential{Uid: nobody, Gid: nobody}}
-		}
-		return cmd
-	}
-	tool.Require(t, server("initdb", "-A", "trust", "-U", "shop", "-E", "UTF8", "--locale", "C", "--no-sync").Run())
-	tool.Require(t, server("pg_ctl", "start", "-w", "-l", "log", "-o", "-c wal_level=logical -c fsync=off -h 127.0.0.1 -k '' -p "+port).Run())
-	t.Cleanup(func() { tool.Require(t, server("pg_ctl", "stop", "-m", "immediate").Run()) })
-	return p
-}
-
-// run returns the rows that some statements print.
-func (p *postgres) run(sql string) string {
-	p.Helper()
-	cmd := exec.CommandContext(p.Context(), filepath.Join(p.dir, "psql"), "-XAtq", "-v", "ON_ERROR_STOP=1", "-h", "127.0.0.1", "-p", p.port, "-U", "shop", "postgres")
-	cmd.Stdin = strings.NewReader(sql)
-	cmd.Env = append(os.Environ(), "PGCLIENTENCODING=UTF8")
-	output, err := cmd.CombinedOutput()
-	if err != nil {
-		p.Fatalf("%v: %s\n%s", err, output, sql)
-	}
-	return strings.TrimSpace(string(output))
 }
 
 func eachColumn(text func(sqlColumn) string) string {

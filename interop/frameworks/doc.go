@@ -7,6 +7,9 @@
 // because it reads the jars of the frameworks. So does TestDebezium, which compares the rows that kscope
 // reads in the topic of a real Debezium with those in its PostgreSQL, and needs Debian's package postgresql.
 //
+// TestPipeline needs the same, and Python. It runs PostgreSQL, Debezium, a file sink and Quix Streams for the time of -healthy,
+// then causes faults, and applies the fixes that doctor prints. With -record, it saves the checks that the scripts of cmd/kscope read.
+//
 // A framework has a program, which is its jars and perhaps a source in the folder java, and a file with its
 // scenarios. The name of a scenario is also that of its group, and the prefix of its topics.
 package frameworks

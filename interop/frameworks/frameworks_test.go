@@ -15,7 +15,7 @@ import (
 
 var (
 	live   = flag.Bool("live", false, "run the frameworks")
-	record = flag.Bool("record", false, "with -live, replace the captures in testdata")
+	record = flag.Bool("record", false, "with -live, replace the captures and saved checks in testdata")
 	keep   = flag.String("keep", "", "with -live, leave captures, logs and outputs in this `folder`")
 )
 

@@ -2,6 +2,7 @@ package frameworks_test
 
 import (
 	"bytes"
+	"cmp"
 	"compress/gzip"
 	"context"
 	"fmt"
@@ -38,6 +39,7 @@ type program struct {
 	jars  []string // Maven coordinates
 	main  string   // a class; if the folder java has a source with this name, it is compiled
 	flags []string // of the JVM
+	shim  string   // a class that the jars lack, whose source is in the folder java
 }
 
 // stage is the place of a scenario. All its processes and producers end with it.
@@ -81,7 +83,7 @@ func (s *stage) compile() {
 	tool.Require(s, err)
 	classes := s.TempDir()
 	s.classpath = classes + string(filepath.ListSeparator) + jars.Classpath
-	source := filepath.Join("java", s.program.main+".java")
+	source := filepath.Join("java", cmp.Or(s.program.shim, s.program.main)+".java")
 	if _, err := os.Stat(source); err == nil {
 		javac := exec.Command("javac", "-J-XX:TieredStopAtLevel=1", "-proc:none", "-parameters", "-cp", jars.Classpath, "-d", classes, source)
 		tool.Require(s, process.Run(s.Context(), javac))
@@ -118,14 +120,18 @@ func (s *stage) feed(topic string, odd map[int]string) {
 
 // start starts a process of the program.
 func (s *stage) start(args ...string) *process.Process {
-	log, err := os.OpenFile(s.log, os.O_APPEND|os.O_WRONLY, 0)
-	tool.Require(s, err)
-	defer log.Close()
 	flags := []string{
 		"-Xmx300m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-Djava.io.tmpdir=" + s.TempDir(), "-cp", s.classpath,
 		"-Dorg.slf4j.simpleLogger.showDateTime=true", "-Dorg.slf4j.simpleLogger.dateTimeFormat=yyyy-MM-dd HH:mm:ss,SSS",
 	}
-	cmd := exec.Command("java", slices.Concat(flags, s.program.flags, []string{s.program.main}, args)...)
+	return s.launch(exec.Command("java", slices.Concat(flags, s.program.flags, []string{s.program.main}, args)...), s.log)
+}
+
+// launch starts a process that appends its output to a file, and ends with the scenario.
+func (s *stage) launch(cmd *exec.Cmd, output string) *process.Process {
+	log, err := os.OpenFile(output, os.O_APPEND|os.O_CREATE|os.O_WRONLY, 0o644)
+	tool.Require(s, err)
+	defer log.Close()
 	cmd.Stdout, cmd.Stderr = log, log
 	p, err := process.Start(cmd)
 	tool.Require(s, err)
