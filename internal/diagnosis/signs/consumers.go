@@ -16,7 +16,7 @@ func inOrder(all []*model.Cursor) []*model.Cursor { return sortedByPlace(all, Cu
 
 // CompareCursors orders cursors by their partitions.
 func CompareCursors(a, b *model.Cursor) int {
-	return words.ComparePlaces(a.Partition.Place, b.Partition.Place)
+	return a.Partition.Place.Compare(b.Partition.Place)
 }
 
 // Cursors returns the cursors for which a condition holds, in the order of their partitions.

@@ -20,7 +20,7 @@ var Logs = check.NewSign(func(q *check.Pass) []*guarantees.Log {
 	}
 	all := q.Book.Logs()
 	slices.SortStableFunc(all, func(a, b *guarantees.Log) int {
-		return words.ComparePlaces(a.Partition.Place, b.Partition.Place)
+		return a.Partition.Place.Compare(b.Partition.Place)
 	})
 	return all
 })
@@ -32,7 +32,7 @@ var Readings = check.NewSign(func(q *check.Pass) [][]*guarantees.Reading {
 	}
 	all := q.Book.Readings()
 	slices.SortStableFunc(all, func(a, b *guarantees.Reading) int {
-		return words.ComparePlaces(ReadingPlace(a), ReadingPlace(b))
+		return ReadingPlace(a).Compare(ReadingPlace(b))
 	})
 	return lists.GroupBy(all, func(r *guarantees.Reading) [2]any { return [2]any{r.Reader(), r.Log.Partition.Topic} })
 })

@@ -9,7 +9,6 @@ import (
 	"github.com/kscope/kscope/internal/diagnosis/check"
 	"github.com/kscope/kscope/internal/diagnosis/guarantees"
 	"github.com/kscope/kscope/internal/diagnosis/model"
-	"github.com/kscope/kscope/internal/diagnosis/words"
 )
 
 const (
@@ -72,7 +71,7 @@ func LedThrough(q *check.Pass, o *check.Outage) *model.Partition {
 	if len(all) == 0 {
 		return nil
 	}
-	return slices.MinFunc(all, func(a, b *model.Partition) int { return words.ComparePlaces(a.Place, b.Place) })
+	return slices.MinFunc(all, func(a, b *model.Partition) int { return a.Place.Compare(b.Place) })
 }
 
 // IsBlip reports whether an address has refused connections for less time than a restart usually takes.

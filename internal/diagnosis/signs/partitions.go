@@ -34,7 +34,7 @@ var coveredPartitions = check.NewSign(func(q *check.Pass) []*model.Partition {
 // sortedByPlace returns a sorted copy of a list. It sorts the topics first, which are few, because their names are slow to compare.
 func sortedByPlace[T any](all []T, placeOf func(T) model.Place) []T {
 	topics := lists.GroupBy(all, func(v T) string { return placeOf(v).Topic })
-	slices.SortFunc(topics, func(a, b []T) int { return words.ComparePlaces(placeOf(a[0]), placeOf(b[0])) })
+	slices.SortFunc(topics, func(a, b []T) int { return placeOf(a[0]).Compare(placeOf(b[0])) })
 	for _, same := range topics {
 		slices.SortStableFunc(same, func(a, b T) int { return cmp.Compare(placeOf(a).Index, placeOf(b).Index) })
 	}
@@ -72,7 +72,7 @@ func Moves(c *model.Cluster) [][]model.LeaderChange {
 // MovedPlaces returns the different partitions of some changes.
 func MovedPlaces(same []model.LeaderChange) []model.Place {
 	all := lists.Map(same, func(x model.LeaderChange) model.Place { return x.Place })
-	slices.SortStableFunc(all, words.ComparePlaces)
+	slices.SortStableFunc(all, model.Place.Compare)
 	return slices.Compact(all)
 }
 

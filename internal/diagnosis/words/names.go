@@ -16,7 +16,7 @@ func FewPlaces(all []model.Place) string {
 	if len(all) <= MostNamed {
 		return Places(all)
 	}
-	return slices.MinFunc(all, ComparePlaces).String() + " and " + Count(len(all)-1, "more partition")
+	return slices.MinFunc(all, model.Place.Compare).String() + " and " + Count(len(all)-1, "more partition")
 }
 
 // MemberName returns the name of a member in quotes.

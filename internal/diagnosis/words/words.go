@@ -53,13 +53,8 @@ func Named(kind string, names []string) string {
 
 // Places lists partitions.
 func Places(all []model.Place) string {
-	slices.SortStableFunc(all, ComparePlaces)
+	slices.SortStableFunc(all, model.Place.Compare)
 	return Some(lists.Map(all, model.Place.String))
-}
-
-// ComparePlaces orders partitions by their topics, and then by their indexes.
-func ComparePlaces(a, b model.Place) int {
-	return cmp.Or(strings.Compare(a.Topic, b.Topic), cmp.Compare(a.Index, b.Index))
 }
 
 // Ids lists the ids of nodes.

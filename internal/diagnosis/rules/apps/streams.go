@@ -20,7 +20,7 @@ func applicationName(g *model.Group) string { return "Streams application " + wo
 
 // taskNames returns "task 0_0" or "tasks 0_0 and 1_0".
 func taskNames(all []model.Place) string {
-	return words.Named("task", lists.Map(slices.SortedStableFunc(slices.Values(all), words.ComparePlaces), model.TaskName))
+	return words.Named("task", lists.Map(slices.SortedStableFunc(slices.Values(all), model.Place.Compare), model.TaskName))
 }
 
 // inputsOf returns the names of the topics that an application reads, apart from those that it has made.

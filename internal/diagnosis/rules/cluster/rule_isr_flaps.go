@@ -57,7 +57,7 @@ func findISRFlaps(q *check.Pass) {
 	if places == nil {
 		return // all are steady
 	}
-	slices.SortStableFunc(places, words.ComparePlaces)
+	slices.SortStableFunc(places, model.Place.Compare)
 	places = slices.Compact(places)
 	f := q.Report(times(worst), nil, "the in-sync replicas (ISR) of %s {keep|kept} shrinking and expanding", words.FewPlaces(places))
 	f.Among(places).Show("Those of %s went from %s to %s %s", worst[0].Place, worst[0].From, worst[0].To, words.HowOften(times(worst)))

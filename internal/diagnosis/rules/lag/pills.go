@@ -37,7 +37,7 @@ func skipPills(q *check.Pass, f *check.Draft, blocked []*model.Cursor) {
 	})
 	arrived, approaching := lists.Split(suspects, signs.IsAtSuspect)
 	standing := slices.Concat(blocked, arrived)
-	slices.SortFunc(standing, func(a, b *model.Cursor) int { return words.ComparePlaces(a.Partition.Place, b.Partition.Place) })
+	slices.SortFunc(standing, func(a, b *model.Cursor) int { return a.Partition.Place.Compare(b.Partition.Place) })
 	oddities := lists.Map(standing, signs.OddityOf)
 	if slices.ContainsFunc(oddities, (*signs.Oddity).Persists) {
 		return // the producer has changed, so more such records will follow in every partition

@@ -206,7 +206,7 @@ func waitingReaders(q *check.Pass) (all []*guarantees.Reading) {
 		}
 	}
 	slices.SortStableFunc(all, func(a, b *guarantees.Reading) int {
-		return cmp.Or(a.Received.At.Compare(b.Received.At), words.ComparePlaces(signs.ReadingPlace(a), signs.ReadingPlace(b)))
+		return cmp.Or(a.Received.At.Compare(b.Received.At), signs.ReadingPlace(a).Compare(signs.ReadingPlace(b)))
 	})
 	return all[:min(len(all), mostWaiting)]
 }

@@ -7,7 +7,6 @@ import (
 	"github.com/kscope/kscope/internal/diagnosis/check"
 	"github.com/kscope/kscope/internal/diagnosis/guarantees"
 	"github.com/kscope/kscope/internal/diagnosis/signs"
-	"github.com/kscope/kscope/internal/diagnosis/words"
 	"github.com/kscope/kscope/internal/text/prose"
 )
 
@@ -21,7 +20,7 @@ func byTopic(damages guarantees.Damages) [][]signs.Damaged {
 	for l, d := range damages {
 		all = append(all, signs.Damaged{Damage: *d, Log: l, Reading: nil})
 	}
-	slices.SortStableFunc(all, func(a, b signs.Damaged) int { return words.ComparePlaces(a.Place(), b.Place()) })
+	slices.SortStableFunc(all, func(a, b signs.Damaged) int { return a.Place().Compare(b.Place()) })
 	return lists.GroupBy(all, func(d signs.Damaged) string { return d.Place().Topic })
 }
 

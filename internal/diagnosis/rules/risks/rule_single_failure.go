@@ -114,7 +114,7 @@ func addFailures(q *check.Pass, kind string, all []failure) *check.Draft {
 	if all == nil {
 		return nil
 	}
-	places := slices.SortedStableFunc(maps.Keys(stoppedBy(all)), words.ComparePlaces)
+	places := slices.SortedStableFunc(maps.Keys(stoppedBy(all)), model.Place.Compare)
 	f := q.Report(signs.Present(q), nil, "the loss of one %s can stop %s", kind, cmp.Or(words.FewPlaces(places), "the quorum"))
 	f.About(places).Keys = []string{kind}
 	if !q.Traits().Has(model.ManualPlacement) {
