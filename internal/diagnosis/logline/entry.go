@@ -23,6 +23,7 @@ type entry struct {
 	exception  bool // it has one
 	suppressed bool // its last line belongs to a suppressed exception
 	announces  bool // its last line ends with a colon, as in "due to:"
+	hasGap     bool // an empty line has followed its last line
 	traceback  bool // Python's last line, which names the exception, has not come yet
 
 	from, about *pattern // the marks that come first in the data files
@@ -114,7 +115,8 @@ func (e *entry) continuesWith(text []byte, indented bool) bool {
 		return true
 	case hasPrefix(text, "Traceback ("):
 		// Python prints an uncaught exception after any line, which must not hide it.
-		isOther := e.isChatter() || e.level == warning && len(e.clues) > 0
+		isOther := e.isChatter() || e.level == warning && len(e.clues) > 0 || e.level == noLevel && e.hasGap
+
 		isOwn := e.lines == 1 && (!isOther || e.announces)
 		return isOwn || e.traceback
 	case e.announces && isException(text), isLink(text):
@@ -148,6 +150,8 @@ func (e *entry) add(text []byte, lvl level, at Position) {
 		}
 	}
 	e.lines++
+	e.hasGap = false
+
 	e.announces = bytes.HasSuffix(text, []byte(":"))
 	switch {
 	case e.lines == 1, hasPrefix(text, "Caused by"), hasPrefix(text, "---> "), isException(text):

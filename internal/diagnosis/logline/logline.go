@@ -160,6 +160,7 @@ func (l *Log) addShort(line []byte) bool {
 		hasDigit = hasDigit || isDigit(c)
 	}
 	if len(text) == 0 {
+		l.entry.hasGap = true
 		return true
 	}
 	if len(text) >= len("ERR") && hasStructure(text) {
@@ -229,6 +230,7 @@ func (l *Log) addPart(line []byte, lvl level, continues bool) {
 	isDumped := len(text) > 0 && line[0] == '\t' && isAssignment(text)
 	if len(text) == 0 || isSetting(text) || isDumped {
 		l.history.noteSetting(text)
+		l.entry.hasGap = len(text) == 0
 		return
 	}
 	e, indented := &l.entry, line[0] == ' ' || line[0] == '\t'

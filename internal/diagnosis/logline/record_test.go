@@ -74,3 +74,17 @@ func TestTracebackTakesItsSpanAndGroupFromOtherLines(t *testing.T) {
 		t.Errorf("got %+v", all.Rows())
 	}
 }
+
+func TestTracebackAfterEmptyLineEndsTheProcess(t *testing.T) {
+	const traceback = "Traceback (most recent call last):\n  File \"app.py\", line 8, in <module>\nRuntimeError: KafkaError{code=NOT_COORDINATOR}\n"
+	frames := strings.Repeat("   7: timely::worker::step\n", 80)
+	for before, isFatal := range map[string]bool{
+		"note: Some details are omitted.\n\n":          true,
+		frames + "note: Some details are omitted.\n\n": true,
+		"ERROR The handler has failed\n\n":             false,
+	} {
+		if all := explainer()("starting\n" + before + traceback).Problems; len(all) == 0 || all[0].IsFatal != isFatal {
+			t.Errorf("after %q: got %+v", before, all)
+		}
+	}
+}
