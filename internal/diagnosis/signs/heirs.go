@@ -93,7 +93,8 @@ func (s *Succession) GapText() string {
 		return "No offset lies between the last commits of the old group and the first ones of the new group"
 	}
 	n := lists.Total(s.Between, func(r finding.Range) int64 { return r.Last + 1 - r.First })
-	return "Between the last commits of the old group and the first ones of the new group, up to " + words.Count(n, "record") + " can be unread"
+	return "Between the last commits of the old group and the first ones of the new group, up to " + words.Count(n, "record") +
+		" can be unread, or older ones repeated"
 }
 
 // LastDeparture returns when the last member left a group, or zero if that is unknown.

@@ -67,7 +67,7 @@ var (
 	}
 	caseNeverWritten = &check.Case{
 		Title: "A consumer may use the wrong topic",
-		When:  check.Doc("The only topic of a group has never got a record, and another group reads the busy topic with a similar name."),
+		When:  check.Doc("No topic of a group has ever got a record, and another group reads a busy topic with a similar name."),
 	}
 	caseUnrelated = &check.Case{
 		Severity: check.Notice,
@@ -307,32 +307,36 @@ func unreadInflows(q *check.Pass) {
 	}
 }
 
-// emptySubscriptions adds the groups whose only topic has never got a record, beside a busy topic with nearly its name.
+// emptySubscriptions adds the groups whose topics have never got a record, beside a busy topic with nearly the name of one.
 // If no group reads the busy topic, unreadInflows has both.
 func emptySubscriptions(q *check.Pass) {
 	for _, g := range q.Groups() {
-		topics := signs.SubscribedBy(g)
-		if len(topics) != 1 || !q.Covers(topics[0]) {
+		topics := lists.Map(signs.SubscribedBy(g), lists.With(q, signs.InflowOf))
+		if slices.ContainsFunc(topics, func(in *signs.Inflow) bool { return in.Offsets > 0 }) {
 			continue
 		}
-		own := signs.InflowOf(q, topics[0])
-		if own.Partitions == nil || own.Offsets > 0 {
-			continue
+		for _, own := range topics {
+			if own.Partitions != nil && q.Covers(own.Topic) {
+				addEmptySubscription(q, g, own.Topic)
+			}
 		}
-		busy := lists.Find(slices.Concat(signs.Inflows.Of(q), signs.RelatedInflows.Of(q)), func(in *signs.Inflow) bool {
-			tail := signs.TailOf(q, in.Topic)
-			isBusy := in.Offsets >= leastInflow && (in.Records+tail.Lately > 0 || q.Now.Sub(tail.Pace.Last) < signs.WaitingWarningTime)
-			return isBusy && mayHaveGroup(q, in.Topic) && near.IsMisspelling(in.Topic, own.Topic)
-		})
-		if busy == nil {
-			continue
-		}
-		f := q.Report(check.SeenAt(model.Seen{At: q.Start}, model.Seen{At: q.Now}), nil, "%s {waits|waited} on %s, which has never got a record",
-			words.GroupName(g), words.Quoted(own.Topic))
-		f.In(g).Is(caseNeverWritten).Subject.Topic = own.Topic
-		f.Show("The name %s is nearly that of %s, which gets records", words.Name(own.Topic), words.Name(busy.Topic))
-		f.Remedy = "If the group is meant to read " + words.Name(busy.Topic) + ", correct the topic in its consumers."
 	}
+}
+
+func addEmptySubscription(q *check.Pass, g *model.Group, topic string) {
+	busy := lists.Find(slices.Concat(signs.Inflows.Of(q), signs.RelatedInflows.Of(q)), func(in *signs.Inflow) bool {
+		tail := signs.TailOf(q, in.Topic)
+		isBusy := in.Offsets >= leastInflow && (in.Records+tail.Lately > 0 || q.Now.Sub(tail.Pace.Last) < signs.WaitingWarningTime)
+		return isBusy && mayHaveGroup(q, in.Topic) && near.IsMisspelling(in.Topic, topic)
+	})
+	if busy == nil {
+		return
+	}
+	f := q.Report(check.SeenAt(model.Seen{At: q.Start}, model.Seen{At: q.Now}), nil, "%s {waits|waited} on %s, which has never got a record",
+		words.GroupName(g), words.Quoted(topic))
+	f.In(g).Is(caseNeverWritten).Subject.Topic = topic
+	f.Show("The name %s is nearly that of %s, which gets records", words.Name(topic), words.Name(busy.Topic))
+	f.Remedy = "If the group is meant to read " + words.Name(busy.Topic) + ", correct the topic in its consumers."
 }
 
 // mayHaveGroup reports whether a group can read a topic. A check of named groups lacks the others, and only asks them about some topics.

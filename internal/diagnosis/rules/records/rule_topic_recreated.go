@@ -106,6 +106,7 @@ func replacedLogs(q *check.Pass) {
 		} else {
 			f.Is(caseNothingUnread)
 		}
+		sayOutlived(q, f)
 	}
 }
 
@@ -122,7 +123,24 @@ func formerLogs(q *check.Pass) {
 		} else {
 			f.Is(caseNothingUnread)
 		}
+		sayOutlived(q, f)
 	}
+}
+
+// sayOutlived adds the first group that has committed an offset of the former log again, with the command that replaces it.
+func sayOutlived(q *check.Pass, f *check.Draft) {
+	beyond := lists.Where(signs.CursorsByTopic.Of(q)[f.Subject.Topic], func(u *model.Cursor) bool {
+		return u.Excess() > 0 && (f.Subject.Group == "" || u.Group.Name == f.Subject.Group)
+	})
+	if beyond == nil {
+		return
+	}
+	u := beyond[0]
+	f.ShowFirst("%s still has offset %d of %s, but the new log ends at %d, so its next start can skip records",
+		words.Capital(signs.Reader(u)), u.Committed.V, u.Partition.Place, u.Partition.End.V)
+	f.Remedy = "Stop its consumers, and move that offset into the new log before they start again."
+	ofGroup := lists.Where(beyond, func(o *model.Cursor) bool { return o.Group == u.Group })
+	signs.MoveToStart(q, f, ofGroup, "lets the group read the new log from its start")
 }
 
 // uncommittedIn returns what was left to read in a former log. A group without members counts once it has returned.
