@@ -46,8 +46,9 @@ type Values struct {
 	// The next fields are only for an error without a known cause, or an error that need not be about Kafka.
 	Error, Seen string        // the error's text, and a sentence with its count and its place
 	Age         time.Duration // from the error's first entry to the end of the log; 0 if that is unknown
-	Span        time.Duration // from the error's first entry to its last entry; 0 if that is unknown
-	IsFatal     bool          // the problem has ended the process
+
+	Span    time.Duration // from the problem's first entry to its last entry; 0 if that is unknown
+	IsFatal bool          // the problem has ended the process
 
 	IsSpecific   bool // a line shows the cause, and not only a failure that can have it
 	IsExact      bool // a line selects one of the situations of the cause

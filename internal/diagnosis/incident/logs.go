@@ -21,7 +21,8 @@ func WithLogs(q *check.Pass, all, logged finding.Incidents) finding.Incidents {
 		weigh(own.Root(), confirmedByCluster)
 		others = takeLoggedEffects(q, others, own)
 	}
-	for _, own := range slices.Concat(blocking, others) {
+	ended, others := lists.Split(others, func(own *finding.Incident) bool { return endWithStop(q, all, own) })
+	for _, own := range slices.Concat(blocking, ended, others) {
 		if !slices.Contains(blocking, own) && quoteInStop(q, all, own) {
 			continue
 		}
@@ -69,8 +70,9 @@ func takeEffects(q *check.Pass, all finding.Incidents, own *finding.Incident) (r
 	causes := map[*finding.Incident]*finding.Finding{}
 	_, blocks := newInquiry(q, own.Root()).groupStands()
 	for _, in := range all {
-		hasGoneOnSince := blocks && in.IsOver() // the group stands at the record now, so an ended incident is another one
-		if in.Root().IsLogged() || hasGoneOnSince || isSuperseded(in, all) {
+		hasGoneOnSince := blocks && in.IsOver()        // the group stands at the record now, so an ended incident is another one
+		outlastsIt := isEndedStop(in) && !own.IsOver() // endWithStop has found that it does not fit
+		if in.Root().IsLogged() || hasGoneOnSince || outlastsIt || isSuperseded(in, all) {
 			continue
 		}
 		if cause := own.Find(func(f *finding.Finding) bool { return explainsFound(q, f, in.Root()) }); cause != nil {
@@ -80,17 +82,47 @@ func takeEffects(q *check.Pass, all finding.Incidents, own *finding.Incident) (r
 	if isAnonymous(own.Root()) && len(causes) > 1 {
 		return all
 	}
+
 	for _, in := range all {
 		if causes[in] == nil {
 			rest = append(rest, in)
 			continue
 		}
+
 		if clearsRecords(q, own.Root()) {
 			in.Root().DropLeads()
 		}
 		join(own, causes[in], in)
 	}
 	return rest
+}
+
+func isEndedStop(in *finding.Incident) bool {
+	return in.IsOver() && slices.Contains(standstills, in.Lead().Rule)
+}
+
+// endWithStop ends an open incident of a log that explains the last stop of its group and fits into it, and reports whether it
+// has done so. A log rarely shows that its client works again.
+func endWithStop(q *check.Pass, all finding.Incidents, own *finding.Incident) bool {
+	v := &own.Root().Log.Values
+	stop := lists.Find(all, func(in *finding.Incident) bool {
+		if !isEndedStop(in) || isSuperseded(in, all) || !explainsFound(q, own.Root(), in.Root()) {
+			return false
+		}
+		lead := in.Lead()
+		g := q.Group(lead.Subject.Group)
+		isBack := g != nil && (!v.IsFatal || len(g.Members()) > 0)
+		return isBack && v.Span <= lead.Last.Sub(lead.Onset.Time)+recoveryTime
+	})
+	if stop == nil || own.IsOver() || own.Triage.Folded {
+		return false
+	}
+	own.SetTriage(stop.Triage)
+	for f := range own.All() {
+		weigh(f, endedWithStop)
+	}
+
+	return true
 }
 
 // clearsRecords reports whether a problem in a log is known not to come from a record. An error of the application can.

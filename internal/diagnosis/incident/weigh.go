@@ -40,6 +40,9 @@ var (
 // confirmedByCluster is the circumstance of a problem in a log that was in doubt.
 var confirmedByCluster = circumstance{finding.Error, finding.Error, "The cluster confirms it."}
 
+// endedWithStop is the circumstance of a problem in a log whose group has gone on.
+var endedWithStop = circumstance{finding.Notice, finding.Warning, "It is over, because its group has gone on."}
+
 func duringFault(rule string) circumstance { return harmful("It began during the fault " + rule + ".") }
 
 // including is the circumstance of the first finding of an incident, which has the severity of the worst finding.

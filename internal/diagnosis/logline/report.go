@@ -372,8 +372,8 @@ func (l *Log) problem(t *tally, addr string) Problem {
 	p.values = l.valuesOf(t, &p)
 	if t.doubt == notKafka || t.doubt == notBroker { // it can be an error of the application like any unknown one
 		v, first := &p.values, t.spells[0]
-		v.Error, v.Seen, v.IsFatal = p.quote, seenAt(p.Count, p.Time, p.First)+".", p.IsFatal
-		v.Age, v.Span = first.history.ageOf(first.began.moment), spanOf(t.began, t.ended)
+		v.Error, v.Seen = p.quote, seenAt(p.Count, p.Time, p.First)+"."
+		v.Age = first.history.ageOf(first.began.moment)
 	}
 	return p
 }

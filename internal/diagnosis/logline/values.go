@@ -65,6 +65,7 @@ func (l *Log) valuesOf(t *tally, p *Problem) finding.Values {
 		HasOwnRemedy: t.clue.symptom.Remedy(p.Library) != "", QuotesReason: p.Exception != "" || p.Reason != "",
 		HasWorked: !t.always(func(s *spell) bool { return !s.worked(works).exists() }),
 		Connector: submatch(connectorName, t.clue.context), HasCeased: t.hasCeased(),
+		Span: spanOf(t.began, t.ended), IsFatal: p.IsFatal,
 	}
 }
 

@@ -18,7 +18,15 @@ func (r *Report) Decisive() finding.Incidents {
 	store, result := r.store, r.result
 	defer func() { r.store, r.result = store, result }()
 	r.store, r.result = *r.unrecalled, nil
-	return slices.Clone(r.current().incidents)
+	return slices.DeleteFunc(slices.Clone(r.current().incidents), func(in *finding.Incident) bool { return isEndedIn(all, in) })
+}
+
+// isEndedIn reports whether an incident of a log is open, but over among some incidents that include the recent past.
+func isEndedIn(all finding.Incidents, in *finding.Incident) bool {
+	root := in.Root()
+	return root.IsLogged() && !in.IsOver() && all.Has(func(f *finding.Finding) bool {
+		return f.IsOver && f.Rule == root.Rule && f.Log.File == root.Log.File && f.Log.Line == root.Log.Line
+	})
 }
 
 // isAskedFor reports whether an incident has begun by the end of a history. One without a time is about the present.
