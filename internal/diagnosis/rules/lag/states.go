@@ -82,12 +82,16 @@ func sayPause(f *check.Draft, s *signs.Standing) {
 func restarts(f *check.Draft, s *signs.Standing) []*model.Member {
 	// A loop that reads half of the records is twice as old as its oldest one.
 	since := model.Earlier(f.Last.Add(-2*s.Wait), s.Since.Time)
+	var rewound time.Time // the first time at which the group has made its oldest record older
 	for _, e := range s.Cursors[0].Flow.Episodes() {
 		if e.IsMove() && e.Next.Origin != episode.ByConsumer {
 			since = model.Later(since, e.End.Time()) // a user has stopped the members for that move
 		}
+		if e.Kind == episode.Rewind && e.End.Time().After(f.Last.Add(-s.Wait)) {
+			rewound = model.Earlier(rewound, e.End.Time())
+		}
 	}
-	runs := signs.RunsSince(s.Group, since)
+	runs := signs.RunsSince(s.Group, model.Later(since, rewound))
 	if len(runs) < signs.LeastRestarts {
 		return nil
 	}
