@@ -19,10 +19,11 @@ const fewPolls = 5 * time.Minute
 
 // alarm is an incident for which a watch has printed a line.
 type alarm struct {
-	id       int
-	subject  string
-	severity finding.Severity // the highest one
-	began    time.Duration
+	id          int
+	subject     string
+	severity    finding.Severity // the highest one
+	began, last time.Duration    // its first and its last line
+
 	hasEnded bool
 }
 
@@ -40,7 +41,7 @@ func (w *world) alarmsOf(f *sim.Flow, watch sim.Watch) (all []*alarm) {
 				a = &alarm{id: in.ID, subject: cmp.Or(in.Root().Subject.Group, "the cluster"), began: at}
 				all = append(all, a)
 			}
-			a.severity, a.hasEnded = max(a.severity, in.Severity()), item.Event == finding.Ends
+			a.severity, a.hasEnded, a.last = max(a.severity, in.Severity()), item.Event == finding.Ends, at
 			if testing.Verbose() {
 				w.Logf("each %v, at %v: %v %v: %s [%s]", watch.Interval, at.Round(time.Second), item.Event, in.Severity(), in.Summary(), in.Root().Rule)
 			}
@@ -59,7 +60,9 @@ func (w *world) compareIntervals(f *sim.Flow, watch sim.Watch) []*alarm {
 			isOnlyLater := delay > -watch.Interval && delay <= fewPolls
 			return isOnlyLater && slow.subject == fast.subject && slow.severity == fast.severity && slow.hasEnded == fast.hasEnded
 		}
-		if got := w.alarmsOf(f, watch); !slices.EqualFunc(got, want, isSame) {
+		// An incident that is shorter than the interval can lie between two polls.
+		lasting := lists.Without(want, func(a *alarm) bool { return a.hasEnded && a.last-a.began < watch.Interval })
+		if got := w.alarmsOf(f, watch); !slices.EqualFunc(got, want, isSame) && !slices.EqualFunc(got, lasting, isSame) {
 			w.Errorf("a poll each %v has %v, but one each 2s has %v", watch.Interval, got, want)
 		}
 	}
@@ -78,7 +81,9 @@ func TestLawInterval(t *testing.T) {
 			})
 		}
 		isDueEarly := func(f *sim.Flow) bool {
-			return goesOn(f) && f.Due < f.Fault().At+time.Hour/3 && f.Due+2*fewPolls < f.Length
+			// A slow watch also tells the rewinds of its last few intervals before it began.
+			isAfterReplay := f.Plan.Replay > f.Fault().At-3*fewPolls && f.Plan.Replay <= f.Fault().At-fewPolls
+			return !isAfterReplay && goesOn(f) && f.Due < f.Fault().At+time.Hour/3 && f.Due+2*fewPolls < f.Length
 		}
 		for _, f := range w.draw(testsize.Of(1, 4), isDueEarly) {
 			run(fmt.Sprint("fault/", f.Number), func() { w.intervalsOfAFault(f) })

@@ -248,7 +248,7 @@ func lawOneAnswer(t *world) {
 }
 
 // From before a stop until after its repair, there is one incident, and it ends with a rule that has explained it. A move that does not
-// end the stop, because the members stay away, is an incident of its own.
+// end the stop, because the members stay away, is an incident of its own. So is their absence after a move that frees the only partition.
 func lawWholeLife(t *world) {
 	isSteady := func(p *sim.Plan) bool {
 		return p.Rate >= 1 && p.Silence.Period+p.Burst.Period == 0 && p.Life == sim.Service && p.Members > 0 && isStopPlanned(p)
@@ -279,6 +279,9 @@ func lawWholeLife(t *world) {
 		story = slices.DeleteFunc(story, func(text string) bool {
 			return strings.HasPrefix(text, string(finding.Changes)) || strings.HasSuffix(text, "records-skipped")
 		})
+		if absence := []string{"begin no-members", "end no-members"}; plan.Partitions == 1 && len(story) == 4 && slices.Equal(story[2:], absence) {
+			story = story[:2]
+		}
 		if len(story) != 2 || !slices.Contains(before, story[1]) {
 			t.Errorf("flow %d (%s) has the events %q, want a beginning and one of %q", f.Number, f.Fault().Action, story, before)
 		}
