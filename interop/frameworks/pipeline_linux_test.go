@@ -285,11 +285,14 @@ func (p *pipeline) watched() (all, open int) {
 	incidents, findings := map[string]bool{}, map[string]string{}
 	for line := range strings.Lines(p.read(p.watchLog)) {
 		var f struct {
-			Event, Severity string
-			ID, Incident    json.RawMessage
+			Event, Severity, Rule string
+			ID, Incident          json.RawMessage
 		}
 		if json.Unmarshal([]byte(line), &f) != nil {
 			continue // it is a note, or is not complete yet
+		}
+		if f.Rule == "records-skipped" { // a fix has caused it, and the time of the poll decides whether it joins the incident
+			continue
 		}
 		if f.Event == "end" {
 			delete(findings, string(f.ID))
