@@ -253,7 +253,8 @@ func (p *pipeline) awaitFault(f fault) string {
 		outputs = append(outputs, p.runDoctor(flags...))
 	}
 	for _, text := range outputs {
-		if count(incidentTitle, text) != 1 || count(incidentTitle+f.doctor[0], text) != 1 {
+		// A named group also has the earlier faults, which are over.
+		if count(`(?m)^1 \w+ needs attention`, text) != 1 || count(incidentTitle+f.doctor[0], text) != 1 {
 			p.Errorf("%s is not the only incident:\n%s", f.name, text)
 		}
 	}
