@@ -195,7 +195,7 @@ func sayDeparture(q *check.Pass, f *check.Draft, s *signs.Standing) {
 	}
 	if g.OnlyStores() {
 		f.Show("The group is only used to store offsets, as by Flink, which can commit minutes apart")
-		f.Remedy = "If its program still runs, look in the log for why it does not commit. Otherwise start the program."
+		f.Remedy = "Start the consumers only if they have ended. If they still run, look in their log for why they do not commit."
 		if s.State == flow.NotKnown {
 			f.Remedy = "Watch the group for longer than the interval of its checkpoints."
 		}
