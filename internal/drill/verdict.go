@@ -4,8 +4,8 @@ import (
 	"slices"
 	"time"
 
+	"github.com/kscope/kscope/internal/diagnosis/failon"
 	"github.com/kscope/kscope/internal/diagnosis/finding"
-	"github.com/kscope/kscope/internal/diagnosis/gate"
 	"github.com/kscope/kscope/internal/diagnosis/guarantees"
 	"github.com/kscope/kscope/internal/file/junit"
 )
@@ -29,7 +29,7 @@ func (v *Verdict) Cases() (all []junit.Case) {
 		if r.Failed() {
 			c.Failure = &junit.Failure{Message: c.Out, Type: "error"}
 			for _, b := range r.Details() {
-				c.Failure.Text += gate.Text(b)
+				c.Failure.Text += failon.Text(b)
 			}
 		} else if r.Answer() == finding.Unknown {
 			c.Failure = &junit.Failure{Message: c.Out, Type: finding.Unknown.String()}
@@ -38,7 +38,7 @@ func (v *Verdict) Cases() (all []junit.Case) {
 		}
 		all = append(all, c)
 	}
-	return append(all, (&gate.Verdict{Blind: v.Blind}).Cases()...)
+	return append(all, (&failon.Verdict{Blind: v.Blind}).Cases()...)
 }
 
 // Verdict judges the drills. It must be called once, after the end of the traffic, with the gaps in that.

@@ -11,7 +11,7 @@ import (
 	"github.com/kscope/kscope/internal/base/lists"
 	"github.com/kscope/kscope/internal/cli/env"
 	"github.com/kscope/kscope/internal/cli/recordcmd"
-	"github.com/kscope/kscope/internal/diagnosis/flow"
+	"github.com/kscope/kscope/internal/diagnosis/consumerlag"
 	"github.com/kscope/kscope/internal/sink/inventory"
 	"github.com/kscope/kscope/internal/sink/sheet"
 	"github.com/kscope/kscope/internal/source/topic"
@@ -117,7 +117,7 @@ func showsGroupConfigs(ref sheet.Ref, output string) bool {
 }
 
 func isUndecided(g *inventory.Group) bool {
-	return slices.ContainsFunc(g.Flows, func(f inventory.StateJSON) bool { return f.State == flow.NotKnown.String() && !f.Until.IsZero() })
+	return slices.ContainsFunc(g.Flows, func(f inventory.StateJSON) bool { return f.State == consumerlag.NotKnown.String() && !f.Until.IsZero() })
 }
 
 // surveyOnce returns the cluster after one round that asks for what a sheet needs.

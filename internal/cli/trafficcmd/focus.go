@@ -10,8 +10,8 @@ import (
 
 	"github.com/kscope/kscope/internal/base/lists"
 	"github.com/kscope/kscope/internal/diagnosis/cause"
+	"github.com/kscope/kscope/internal/diagnosis/failon"
 	"github.com/kscope/kscope/internal/diagnosis/finding"
-	"github.com/kscope/kscope/internal/diagnosis/gate"
 	"github.com/kscope/kscope/internal/diagnosis/incident"
 	"github.com/kscope/kscope/internal/diagnosis/report"
 	"github.com/kscope/kscope/internal/file/textfile"
@@ -103,7 +103,7 @@ func (f *FocusFlags) allowances() (all []incident.Allowance, err error) {
 		}
 	}
 	for _, text := range f.allow {
-		a, err := gate.ParseAllowance(text, rules)
+		a, err := failon.ParseAllowance(text, rules)
 		if err != nil {
 			return nil, err
 		}

@@ -11,8 +11,8 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/kscope/kscope/internal/cli/env"
+	"github.com/kscope/kscope/internal/diagnosis/failon"
 	"github.com/kscope/kscope/internal/diagnosis/finding"
-	"github.com/kscope/kscope/internal/diagnosis/gate"
 	"github.com/kscope/kscope/internal/diagnosis/incident"
 	"github.com/kscope/kscope/internal/file/junit"
 	"github.com/kscope/kscope/internal/text/prose"
@@ -25,7 +25,7 @@ type GateFlags struct {
 	failOn string
 	junit  string
 
-	gate gate.Gate
+	gate failon.Gate
 	name string // of the command
 }
 
@@ -70,7 +70,7 @@ func reserveJUnit(p *Pipeline, name, command string, others ...string) error {
 	if name != "" && (p.reads(name, others) || slices.Contains(others, name)) {
 		return fmt.Errorf("--junit %s: the file has another use here; choose another name", name)
 	}
-	return writeJUnit(name, command, (&gate.Verdict{Blind: []string{"kscope has not finished"}}).Cases())
+	return writeJUnit(name, command, (&failon.Verdict{Blind: []string{"kscope has not finished"}}).Cases())
 }
 
 // writeJUnit writes the cases of a command to a file, unless its name is "".
@@ -124,7 +124,7 @@ func (f *GateFlags) Judge(p *Pipeline, usual error) error {
 }
 
 // tell says why the build fails.
-func (f *GateFlags) tell(a *App, v gate.Verdict) {
+func (f *GateFlags) tell(a *App, v failon.Verdict) {
 	const most = 5
 	for _, reason := range v.Blind {
 		a.Tell(fmt.Sprintf("kscope: failed (--fail-on %s): %s", f.failOn, reason))

@@ -12,8 +12,8 @@ import (
 
 	"github.com/kscope/kscope/internal/base/lists"
 	"github.com/kscope/kscope/internal/diagnosis/cause"
+	"github.com/kscope/kscope/internal/diagnosis/consumerlag"
 	"github.com/kscope/kscope/internal/diagnosis/finding"
-	"github.com/kscope/kscope/internal/diagnosis/flow"
 	"github.com/kscope/kscope/internal/diagnosis/guarantees"
 	"github.com/kscope/kscope/internal/diagnosis/model"
 	"github.com/kscope/kscope/internal/diagnosis/words"
@@ -60,10 +60,10 @@ type Draft struct {
 	Blocks   []string // the groups whose next record the problem holds back
 	Places   []model.Place
 	Outage   *Outage
-	Node     *model.Node       // the node that has lost its partitions
-	Input    *model.Group      // the group whose records the client processes, if the finding is about the output
-	Relay    *guarantees.Relay // the relay whose input or output the finding is about
-	Standing *flow.Standing    // the standing of the flow, if the finding is its state
+	Node     *model.Node           // the node that has lost its partitions
+	Input    *model.Group          // the group whose records the client processes, if the finding is about the output
+	Relay    *guarantees.Relay     // the relay whose input or output the finding is about
+	Standing *consumerlag.Standing // the standing of the flow, if the finding is its state
 	Failure  *model.Failure
 	Refusal  string        // the error with which all of its records were refused
 	Silence  time.Duration // the silence of the finding's member, or the delay of its records

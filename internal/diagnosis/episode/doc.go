@@ -20,5 +20,5 @@
 // can derive its episodes as the marks arrive.
 //
 // Views select episodes, and put them into sets with [Bundle], [Declines] and [Net]. None of these changes a time or an offset.
-// Whether an episode deserves attention depends on the habits of its group, which package flow knows.
+// Whether an episode deserves attention depends on the habits of its group, which package consumerlag knows.
 package episode

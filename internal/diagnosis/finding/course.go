@@ -105,7 +105,7 @@ func (c Course) MarshalJSON() ([]byte, error) {
 // IsZero reports whether the incident has no time, as advice and the problems in logs do.
 func (c Course) IsZero() bool { return c.Onset.IsZero() }
 
-// Peak is the highest lag and the longest wait, as the judge of package flow has measured them.
+// Peak is the highest lag and the longest wait, as the judge of package consumerlag has measured them.
 type Peak struct {
 	Lag  int64
 	Wait time.Duration

@@ -148,7 +148,7 @@ type Heading struct {
 	IsSilence bool
 }
 
-// Flow describes the state that package flow has found for the group of a finding.
+// Flow describes the state that package consumerlag has found for the group of a finding.
 type Flow struct {
 	// IsState reports that the finding is the state of a flow. Such findings continue each other whatever their rules, so
 	// that one fault is one alert while its explanation changes.

@@ -27,7 +27,7 @@ type Basis int
 // The bases.
 const (
 	ByEvidence Basis = iota // the first evidence in any round
-	ByJudge                 // the judge of package flow, which dates the stop or the decline of a group
+	ByJudge                 // the judge of package consumerlag, which dates the stop or the decline of a group
 	BySample                // the finding only shows in a sample or a config, so it is dated by the first round that has it
 )
 

@@ -5,8 +5,8 @@ import (
 	"time"
 
 	"github.com/kscope/kscope/internal/base/lists"
+	"github.com/kscope/kscope/internal/diagnosis/consumerlag"
 	"github.com/kscope/kscope/internal/diagnosis/episode"
-	"github.com/kscope/kscope/internal/diagnosis/flow"
 	"github.com/kscope/kscope/internal/traffic"
 )
 
@@ -53,7 +53,7 @@ func (r *Replay) deletionBefore(t *track, i int) (none episode.Deletion) {
 	if t.isMove(next) { // the records can have been deleted after the move, which has skipped them in any case
 		return none
 	}
-	if last.Offset < 0 || !t.log.hasDeleted(last.Offset) || d.To <= last.Offset+flow.Markers {
+	if last.Offset < 0 || !t.log.hasDeleted(last.Offset) || d.To <= last.Offset+consumerlag.Markers {
 		return none
 	}
 	d.WasAway = r.wasAway(last.At, next.At)
@@ -174,7 +174,7 @@ func (t *track) findChases() (leaps []int) {
 
 // isBehind reports whether a commit leaves records that have waited for long.
 func (t *track) isBehind(c traffic.Mark) bool {
-	return t.log.reached(c.At-longPause.Milliseconds()) > c.Offset+flow.Markers
+	return t.log.reached(c.At-longPause.Milliseconds()) > c.Offset+consumerlag.Markers
 }
 
 // pace returns the offsets per millisecond between two commits.

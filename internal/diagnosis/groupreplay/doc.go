@@ -1,11 +1,11 @@
 // Package groupreplay replays the history of a cluster into a model, as rounds would have filled it.
 //
-// Each group has a replay of its own. It passes the commits to package flow, which derives their episodes. Its rounds are for the rules
+// Each group has a replay of its own. It passes the commits to package consumerlag, which derives their episodes. Its rounds are for the rules
 // about members and transactions. They are at the steps at which the logs were probed, just before a long pause ends, and around each
 // change of members.
 //
 // The end of a log is only known at its probes. Rounds get the offset that it had certainly reached, so that no lag is
-// invented. The flows of the group get all commits and probes as points; see package flow.
+// invented. The flows of the group get all commits and probes as points; see package consumerlag.
 // Nothing is judged before the time from which the records of a group are complete. A group has no replay if its
 // commits do not lead to the offsets that its coordinator returns now.
 //

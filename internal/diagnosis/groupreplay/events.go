@@ -6,8 +6,8 @@ import (
 	"time"
 
 	"github.com/kscope/kscope/internal/base/lists"
+	"github.com/kscope/kscope/internal/diagnosis/consumerlag"
 	"github.com/kscope/kscope/internal/diagnosis/episode"
-	"github.com/kscope/kscope/internal/diagnosis/flow"
 	"github.com/kscope/kscope/internal/diagnosis/groupevents"
 	"github.com/kscope/kscope/internal/diagnosis/model"
 	"github.com/kscope/kscope/internal/text/prose"
@@ -162,13 +162,13 @@ func (r *Replay) offsetEvents(t *track, vacancies []span) (all []groupevents.Eve
 // minute, as a sink of Connect does.
 func (t *track) leastStop() time.Duration {
 	if t.pause > 0 {
-		return flow.Strict
+		return consumerlag.Strict
 	}
-	shortest := flow.Default
+	shortest := consumerlag.Default
 	for i := 1; i < len(t.commits); i++ {
 		shortest = min(shortest, duration(t.commits[i].At-t.commits[i-1].At))
 	}
-	return max(flow.Strict, shortest*3/2)
+	return max(consumerlag.Strict, shortest*3/2)
 }
 
 // isStop reports whether the group has stayed at a commit up to a time for unusually long, although a record has waited.

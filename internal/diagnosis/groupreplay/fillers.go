@@ -5,7 +5,7 @@ import (
 	"sort"
 	"time"
 
-	"github.com/kscope/kscope/internal/diagnosis/flow"
+	"github.com/kscope/kscope/internal/diagnosis/consumerlag"
 	"github.com/kscope/kscope/internal/diagnosis/model"
 	"github.com/kscope/kscope/internal/traffic"
 )
@@ -46,7 +46,7 @@ func (r *Replay) withoutFillers(t *track) *partitionLog {
 		return t.log // the groups of a topic share it
 	}
 	readable := *t.log
-	readable.ends = flow.Curve{}
+	readable.ends = consumerlag.Curve{}
 	for _, s := range steps {
 		readable.ends.Extend(time.Unix(0, s.First), time.Unix(0, s.Last), s.End)
 	}
@@ -59,12 +59,12 @@ func (r *Replay) firstRecord(t *track, last, next traffic.Mark) int64 {
 		return b.Read
 	}
 	if offset, ok := r.wakingRecord(t.log, last, next); ok {
-		if t.log.isTransactional || offset <= last.Offset+flow.Markers {
+		if t.log.isTransactional || offset <= last.Offset+consumerlag.Markers {
 			return offset
 		}
 	}
 	if t.log.isTransactional {
-		return min(t.log.reached(last.At), last.Offset+flow.Markers)
+		return min(t.log.reached(last.At), last.Offset+consumerlag.Markers)
 	}
 	return last.Offset
 }

@@ -6,8 +6,8 @@ import (
 	"time"
 
 	"github.com/kscope/kscope/internal/base/lists"
+	"github.com/kscope/kscope/internal/diagnosis/consumerlag"
 	"github.com/kscope/kscope/internal/diagnosis/episode"
-	"github.com/kscope/kscope/internal/diagnosis/flow"
 	"github.com/kscope/kscope/internal/diagnosis/model"
 )
 
@@ -33,7 +33,7 @@ func (r *Replay) startFlows() {
 	r.flows = all
 	r.joinFlows(members)
 	r.flows.playUpTo(r.history.to)
-	habits := map[string]*flow.Habits{}
+	habits := map[string]*consumerlag.Habits{}
 	for _, t := range r.tracks {
 		habits[t.Topic] = new(t.cursor.Flow.Habits())
 		t.pause = habits[t.Topic].Pause()
@@ -61,7 +61,7 @@ func (r *Replay) joinFlows(members *roster) {
 }
 
 // written returns the timestamps of the records of a track. Without probes, only the rounds have found some.
-func (t *track) written() flow.Curve {
+func (t *track) written() consumerlag.Curve {
 	if !t.log.isDated() && t.present != nil && t.present.Track != nil {
 		return t.present.Track.Dated()
 	}
@@ -121,7 +121,7 @@ func (p *player) play(t *track, i int) {
 		return
 	}
 	isState := t.isUndated || i == 0 && t.isShared() // the first one of a share partition can be from a snapshot
-	point := flow.Point{At: at, Offset: c.Offset, IsExact: !isState, Origin: t.originOf(c), GaveUp: t.gaveUpBy(c.At)}
+	point := consumerlag.Point{At: at, Offset: c.Offset, IsExact: !isState, Origin: t.originOf(c), GaveUp: t.gaveUpBy(c.At)}
 	point.IsRepeat = c.At <= p.Complete || i == 0 && (isState || p.Complete > 0)
 	point.Deletion = p.deletionBefore(t, i)
 	point.HasPassedDeleted = i > 0 && t.log.hasDeleted(t.commits[i-1].Offset)

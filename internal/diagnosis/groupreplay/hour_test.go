@@ -6,8 +6,8 @@ import (
 
 	"github.com/kscope/kscope/catalog"
 	"github.com/kscope/kscope/internal/base/lists"
+	"github.com/kscope/kscope/internal/diagnosis/consumerlag"
 	"github.com/kscope/kscope/internal/diagnosis/episode"
-	"github.com/kscope/kscope/internal/diagnosis/flow"
 	"github.com/kscope/kscope/internal/diagnosis/model"
 	"github.com/kscope/kscope/internal/testkit/state"
 	"github.com/kscope/kscope/internal/traffic"
@@ -109,12 +109,12 @@ func (h hour) leaps(kind model.LeapKind) (all []int64) {
 }
 
 // episodes returns those of a kind.
-func (h *hour) episodes(kind episode.Kind) []flow.Ended {
+func (h *hour) episodes(kind episode.Kind) []consumerlag.Ended {
 	u, _, _ := h.play()
-	return lists.Where(u.Flow.Episodes(), func(e flow.Ended) bool { return e.Kind == kind })
+	return lists.Where(u.Flow.Episodes(), func(e consumerlag.Ended) bool { return e.Kind == kind })
 }
 
 // losses returns the first offset of each loss, and the offset after it.
 func (h *hour) losses() []int64 {
-	return lists.Flat(h.episodes(episode.Loss), func(e flow.Ended) []int64 { return []int64{e.Offset, e.Next.Deletion.To} })
+	return lists.Flat(h.episodes(episode.Loss), func(e consumerlag.Ended) []int64 { return []int64{e.Offset, e.Next.Deletion.To} })
 }

@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"github.com/kscope/kscope/internal/base/lists"
-	"github.com/kscope/kscope/internal/diagnosis/flow"
+	"github.com/kscope/kscope/internal/diagnosis/consumerlag"
 	"github.com/kscope/kscope/internal/diagnosis/model"
 	"github.com/kscope/kscope/internal/traffic"
 )
@@ -36,7 +36,7 @@ func (r *Replay) leapBefore(t *track, i int) (x model.Leap, ok bool) {
 		return x, true
 	case last.Offset < 0:
 		x.Kind, x.From, x.To = model.Erased, before.Offset, t.log.reached(last.At)
-		return x, x.To > x.From+flow.Markers && next.Offset >= x.To
+		return x, x.To > x.From+consumerlag.Markers && next.Offset >= x.To
 	case t.log.hasDeleted(last.Offset), !r.beginsAgain(t, last, next):
 		return x, false
 	}

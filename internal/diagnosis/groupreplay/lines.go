@@ -7,7 +7,7 @@ import (
 
 	"github.com/kscope/kscope/internal/base/lists"
 	"github.com/kscope/kscope/internal/diagnosis/chart"
-	"github.com/kscope/kscope/internal/diagnosis/flow"
+	"github.com/kscope/kscope/internal/diagnosis/consumerlag"
 	"github.com/kscope/kscope/internal/diagnosis/model"
 	"github.com/kscope/kscope/internal/traffic"
 )
@@ -123,7 +123,7 @@ func (c LagCurve) EndingWith(lag int64, at time.Time, lacksCommits bool) LagCurv
 func (t *track) hasLostTimes(begin int64) bool {
 	since := t.commits[max(t.commits.upTo(begin)-1, 0):]
 	isAtDeleted := func(c traffic.Mark) bool {
-		return c.Offset >= 0 && t.log.hasDeleted(c.Offset+flow.Markers) && t.log.likelyEnd(max(c.At, begin)) < 0
+		return c.Offset >= 0 && t.log.hasDeleted(c.Offset+consumerlag.Markers) && t.log.likelyEnd(max(c.At, begin)) < 0
 	}
 	return slices.ContainsFunc(since, isAtDeleted) || t.hasCompactedPause(since)
 }
@@ -136,7 +136,7 @@ func (t *track) hasCompactedPause(commits marks) bool {
 	}
 	for i := 1; i < len(commits); i++ {
 		last, next := commits[i-1], commits[i]
-		isPause := duration(next.At-last.At) >= flow.Default && last.Offset >= 0 && next.Offset > last.Offset
+		isPause := duration(next.At-last.At) >= consumerlag.Default && last.Offset >= 0 && next.Offset > last.Offset
 		if isPause && t.log.reached(next.At+brokerClock.Milliseconds()) <= last.Offset {
 			return true
 		}
@@ -147,7 +147,7 @@ func (t *track) hasCompactedPause(commits marks) bool {
 // commitsLate reports whether records have waited for long before the first commit of a track, while the group had members.
 func (r *Replay) commitsLate(t *track) bool {
 	first := t.commits[0]
-	before := first.At - flow.Default.Milliseconds()
+	before := first.At - consumerlag.Default.Milliseconds()
 	i := slices.IndexFunc(r.Changes, func(c traffic.GroupChange) bool { return len(c.Members) > 0 })
 	return i >= 0 && max(r.Changes[i].At, r.begin) < before && t.log.reached(before) > t.log.Start
 }

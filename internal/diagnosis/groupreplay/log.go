@@ -4,7 +4,7 @@ import (
 	"sort"
 	"time"
 
-	"github.com/kscope/kscope/internal/diagnosis/flow"
+	"github.com/kscope/kscope/internal/diagnosis/consumerlag"
 	"github.com/kscope/kscope/internal/diagnosis/model"
 	"github.com/kscope/kscope/internal/traffic"
 )
@@ -37,9 +37,9 @@ func (m marks) at(at int64) int64 {
 // partitionLog is a log with the curve that its probes give.
 type partitionLog struct {
 	*traffic.LogHistory
-	ends     flow.Curve      // empty if the log is untimed, or not loaded
-	to       int64           // the end of the history
-	settings *model.Settings // of its topic; nil if they are unknown
+	ends     consumerlag.Curve // empty if the log is untimed, or not loaded
+	to       int64             // the end of the history
+	settings *model.Settings   // of its topic; nil if they are unknown
 
 	isUntimed       bool // the timestamps do not show when the records were written
 	isTransactional bool
@@ -83,14 +83,14 @@ func (c *partitionLog) load() {
 	}
 }
 
-func (c *partitionLog) release() { c.ends = flow.Curve{} }
+func (c *partitionLog) release() { c.ends = consumerlag.Curve{} }
 
 func (c *partitionLog) isDated() bool { return len(c.ends.Steps()) > 0 }
 
 // first returns the first point of a log that is dated.
 func (c *partitionLog) first() traffic.Mark { return markOf(c.ends.Steps()[0]) }
 
-func markOf(s flow.Step) traffic.Mark {
+func markOf(s consumerlag.Step) traffic.Mark {
 	return traffic.Mark{At: time.Unix(0, s.Last).UnixMilli(), Offset: s.End}
 }
 

@@ -7,7 +7,7 @@ import (
 
 	"github.com/kscope/kscope/internal/base/lists"
 	"github.com/kscope/kscope/internal/diagnosis/chart"
-	"github.com/kscope/kscope/internal/diagnosis/flow"
+	"github.com/kscope/kscope/internal/diagnosis/consumerlag"
 	"github.com/kscope/kscope/internal/diagnosis/model"
 	"github.com/kscope/kscope/internal/testkit/state"
 	"github.com/kscope/kscope/internal/testkit/variant"
@@ -20,7 +20,7 @@ func TestEndOfALogNeverGoesBack(t *testing.T) {
 		log = traffic.LogHistory{End: 90}
 		log.Probes = []traffic.Probe{{Asked: 10, Written: 12}, {Asked: 20, Offset: 40, Written: 22}}
 	}, func() any {
-		return lists.Map(newLog(&log, 99).ends.Steps(), func(s flow.Step) int64 { return s.End })
+		return lists.Map(newLog(&log, 99).ends.Steps(), func(s consumerlag.Step) int64 { return s.End })
 	}, "[0 1 40 41 90]", variant.Changes{
 		"[0 1 90]: a timestamp out of order": func() { log.Probes[0].Written = 50 },
 		"[60 61 90]: an offset out of order": func() { log.Probes[0].Offset = 60 },

@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"github.com/kscope/kscope/internal/base/lists"
-	"github.com/kscope/kscope/internal/diagnosis/flow"
+	"github.com/kscope/kscope/internal/diagnosis/consumerlag"
 	"github.com/kscope/kscope/internal/diagnosis/model"
 	"github.com/kscope/kscope/internal/traffic"
 )
@@ -56,7 +56,7 @@ func (p *History) differs(u *model.Cursor, past *traffic.CommitHistory, begin in
 	}
 	if len(commits) == 0 {
 		// The commit can be older than the history, unless the group has read records that are not.
-		return hasMoved || offset <= log.End && offset > log.atMost(begin+model.ClockError.Milliseconds())+flow.Markers
+		return hasMoved || offset <= log.End && offset > log.atMost(begin+model.ClockError.Milliseconds())+consumerlag.Markers
 	}
 	i := commits.lastIndex(offset)
 	if i < 0 {

@@ -5,8 +5,8 @@ import (
 	"testing"
 
 	"github.com/kscope/kscope/internal/base/lists"
+	"github.com/kscope/kscope/internal/diagnosis/consumerlag"
 	"github.com/kscope/kscope/internal/diagnosis/episode"
-	"github.com/kscope/kscope/internal/diagnosis/flow"
 	"github.com/kscope/kscope/internal/diagnosis/model"
 	"github.com/kscope/kscope/internal/testkit/state"
 	"github.com/kscope/kscope/internal/testkit/variant"
@@ -86,7 +86,7 @@ func TestSingleCommitOfAnEmptyGroupIsFromATool(t *testing.T) {
 		h.commit(200, 150)
 		h.has(299, "b")
 	}, func() any {
-		return lists.Flat(h.episodes(episode.Skip), func(e flow.Ended) []int64 { return []int64{e.Offset, e.Next.Offset} })
+		return lists.Flat(h.episodes(episode.Skip), func(e consumerlag.Ended) []int64 { return []int64{e.Offset, e.Next.Offset} })
 	}, "[100 150]", variant.Changes{
 		"[]: it has a member":         func() { h.group.Changes[1].Members = h.group.Changes[0].Members },
 		"[]: it only stores offsets":  func() { h.group.Changes[1].Type = "" },

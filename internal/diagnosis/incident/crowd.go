@@ -5,8 +5,8 @@ import (
 	"time"
 
 	"github.com/kscope/kscope/internal/diagnosis/check"
+	"github.com/kscope/kscope/internal/diagnosis/consumerlag"
 	"github.com/kscope/kscope/internal/diagnosis/finding"
-	"github.com/kscope/kscope/internal/diagnosis/flow"
 	"github.com/kscope/kscope/internal/diagnosis/guarantees"
 	"github.com/kscope/kscope/internal/diagnosis/model"
 	"github.com/kscope/kscope/internal/diagnosis/signs"
@@ -30,7 +30,7 @@ var neighbours = check.NewSign(func(q *check.Pass) (n neighbourhood) {
 		for _, u := range all {
 			if u.HasMoved() {
 				moved = model.Later(moved, u.Moved)
-				isBehind = isBehind || signs.IsIn(q, u, flow.Stopped) || signs.Declines(q, u)
+				isBehind = isBehind || signs.IsIn(q, u, consumerlag.Stopped) || signs.Declines(q, u)
 			}
 		}
 		last[guarantees.Reader{Group: g}] = moved

@@ -18,7 +18,7 @@
 // Each incident gets a state with a reason, and becomes a folded notice if nobody needs to act. That has two steps.
 // Before the linking, findings that the state of their flow makes usual are set aside, so that a periodic job is no
 // effect of an outage. After it, an incident is folded if its flows are not known yet to have a problem. These states
-// come from package flow, and do not depend on other consumers.
+// come from package consumerlag, and do not depend on other consumers.
 //
 // Unless the user has singled out its consumer, an incident is also folded if it is over and did no harm, or if it is an
 // imbalance from which nobody suffers. Errors, outages of nodes and damage in an active flow are never folded. limits.go

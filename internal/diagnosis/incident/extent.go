@@ -7,9 +7,9 @@ import (
 
 	"github.com/kscope/kscope/internal/base/lists"
 	"github.com/kscope/kscope/internal/diagnosis/check"
+	"github.com/kscope/kscope/internal/diagnosis/consumerlag"
 	"github.com/kscope/kscope/internal/diagnosis/episode"
 	"github.com/kscope/kscope/internal/diagnosis/finding"
-	"github.com/kscope/kscope/internal/diagnosis/flow"
 	"github.com/kscope/kscope/internal/diagnosis/model"
 	"github.com/kscope/kscope/internal/diagnosis/signs"
 )
@@ -60,7 +60,7 @@ func flowsOf(q *check.Pass, f *finding.Finding) []*signs.Standing {
 }
 
 // peakOf returns the peak of a flow in the time of a finding, if the judge has a peak for that time.
-func peakOf(f *finding.Finding, s *signs.Standing) (p flow.Peak, ok bool) {
+func peakOf(f *finding.Finding, s *signs.Standing) (p consumerlag.Peak, ok bool) {
 	if f.Kind == finding.Damage || hasOwnPeak(f) {
 		return p, false
 	}

@@ -5,8 +5,8 @@ import (
 	"slices"
 
 	"github.com/kscope/kscope/internal/diagnosis/check"
+	"github.com/kscope/kscope/internal/diagnosis/consumerlag"
 	"github.com/kscope/kscope/internal/diagnosis/finding"
-	"github.com/kscope/kscope/internal/diagnosis/flow"
 	"github.com/kscope/kscope/internal/diagnosis/model"
 	"github.com/kscope/kscope/internal/diagnosis/signs"
 	"github.com/kscope/kscope/internal/diagnosis/words"
@@ -52,11 +52,11 @@ func habitOf(q *check.Pass, f *item) (none finding.Triage) {
 		return folded(finding.Usual, "Consumers that came and went, like jobs or tools", "It was only there for a moment, like a job or a tool")
 	case s == nil:
 		return none
-	case s.State == flow.Replaced:
+	case s.State == consumerlag.Replaced:
 		return folded(finding.Usual, "Groups that a newer one has replaced", "Group %s has taken over its work", words.Quoted(s.Successor))
-	case expiries.selects(f) && s.Wait < flow.Dormant && hadMembers(q, f):
+	case expiries.selects(f) && s.Wait < consumerlag.Dormant && hadMembers(q, f):
 		return none // however temporary the group looks, it was just in use
-	case s.State == flow.Retired:
+	case s.State == consumerlag.Retired:
 		return folded(finding.Usual, "Groups that are no longer used", "It has no members, and nothing shows that it has lately read")
 	case expiries.selects(f):
 		return none // a flow that is in use loses records
@@ -70,12 +70,12 @@ func habitOf(q *check.Pass, f *item) (none finding.Triage) {
 }
 
 // hasRhythm reports whether a flow, which may be nil, usually pauses for longer than a prompt consumer does.
-func hasRhythm(s *flow.Standing) bool { return s != nil && s.Usual >= signs.WaitingNoticeTime }
+func hasRhythm(s *consumerlag.Standing) bool { return s != nil && s.Usual >= signs.WaitingNoticeTime }
 
 // hadMembers reports whether the group of a finding is known to have had members lately.
 func hadMembers(q *check.Pass, f *item) bool {
 	g := q.Group(f.Subject.Group)
-	return q.Now.Sub(model.Later(g.Heard.At, g.Status.Emptied)) < flow.Dormant
+	return q.Now.Sub(model.Later(g.Heard.At, g.Status.Emptied)) < consumerlag.Dormant
 }
 
 func isVisit(q *check.Pass, f *item) bool {
@@ -84,8 +84,8 @@ func isVisit(q *check.Pass, f *item) bool {
 }
 
 // fitsRhythm reports whether the usual pauses of a flow explain a wait, or members that come and go as in a periodic job.
-func fitsRhythm(q *check.Pass, f *item, s *flow.Standing) bool {
-	if s.State != flow.KeepsUp && s.Lacks != flow.LacksOffsets {
+func fitsRhythm(q *check.Pass, f *item, s *consumerlag.Standing) bool {
+	if s.State != consumerlag.KeepsUp && s.Lacks != consumerlag.LacksOffsets {
 		return false
 	}
 	if goneReaders.selects(f) {
@@ -111,11 +111,11 @@ func doubtOf(q *check.Pass, f *item) (none finding.Triage) {
 	}
 	if s := f.Standing; s != nil {
 		switch {
-		case s.State != flow.NotKnown || f.Severity > finding.Notice && !f.isRaised:
+		case s.State != consumerlag.NotKnown || f.Severity > finding.Notice && !f.isRaised:
 			return none
-		case s.Lacks == flow.LacksHistory:
+		case s.Lacks == consumerlag.LacksHistory:
 			return folded(finding.Ongoing, label, "The history that would tell a stop from a periodic job was not read")
-		case s.Lacks == flow.LacksActivity:
+		case s.Lacks == consumerlag.LacksActivity:
 			return folded(finding.Ongoing, "Groups that had no members in all of the time",
 				"The group can be abandoned, or have stopped before kscope saw it")
 		}
@@ -127,10 +127,10 @@ func doubtOf(q *check.Pass, f *item) (none finding.Triage) {
 	waited := max(f.Silence, f.Last.Sub(f.First))
 	tolerance := signs.Tolerance(q, f.Subject.Group)
 	switch s := standingOf(q, f); {
-	case s != nil && s.State == flow.CatchesUp:
+	case s != nil && s.State == consumerlag.CatchesUp:
 		return folded(stateOf(q, f), "Consumers that catch up", "Its backlog will end at about %s", words.Clock(s.Until))
-	case tolerance.Wait <= flow.Strict:
-	case s != nil && s.Lacks == flow.LacksRhythm:
+	case tolerance.Wait <= consumerlag.Strict:
+	case s != nil && s.Lacks == consumerlag.LacksRhythm:
 		return folded(stateOf(q, f), label, "It has lasted %s. kscope will know at %s", words.Duration(waited), words.Clock(s.Until))
 	case waited < tolerance.Wait:
 		return folded(stateOf(q, f), label, "It has lasted %s; %s", words.Duration(waited), words.Tolerance(tolerance))

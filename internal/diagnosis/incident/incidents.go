@@ -6,8 +6,8 @@ import (
 
 	"github.com/kscope/kscope/internal/base/lists"
 	"github.com/kscope/kscope/internal/diagnosis/check"
+	"github.com/kscope/kscope/internal/diagnosis/consumerlag"
 	"github.com/kscope/kscope/internal/diagnosis/finding"
-	"github.com/kscope/kscope/internal/diagnosis/flow"
 	"github.com/kscope/kscope/internal/diagnosis/signs"
 	"github.com/kscope/kscope/internal/diagnosis/words"
 )
@@ -129,7 +129,7 @@ func (f *item) weighByCause(cause *item) {
 	if f.Tentative && beganDuringFault {
 		f.weigh(duringFault(cause.Rule.Name))
 	}
-	isDraining := cause.Standing != nil && cause.Standing.State == flow.CatchesUp && cause.Severity == finding.Notice
+	isDraining := cause.Standing != nil && cause.Standing.State == consumerlag.CatchesUp && cause.Severity == finding.Notice
 	if isDraining && lateRecords.selects(f) {
 		f.weigh(drainsBacklog)
 	}

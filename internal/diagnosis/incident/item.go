@@ -6,9 +6,9 @@ import (
 	"time"
 
 	"github.com/kscope/kscope/internal/diagnosis/check"
+	"github.com/kscope/kscope/internal/diagnosis/consumerlag"
 	"github.com/kscope/kscope/internal/diagnosis/episode"
 	"github.com/kscope/kscope/internal/diagnosis/finding"
-	"github.com/kscope/kscope/internal/diagnosis/flow"
 	"github.com/kscope/kscope/internal/diagnosis/model"
 	"github.com/kscope/kscope/internal/diagnosis/signs"
 	"github.com/kscope/kscope/internal/diagnosis/words"
@@ -82,7 +82,7 @@ func (f *item) span(q *check.Pass) finding.Span {
 	case f.Story.IsState():
 		span.Onset, span.Basis = f.Story.Start.Told(), finding.ByJudge
 	case f.Story.HasEnded():
-	case s != nil && s.State >= flow.FallsBehind:
+	case s != nil && s.State >= consumerlag.FallsBehind:
 		span.Onset, span.Basis = s.Since, finding.ByJudge
 		span.Onset.Bound = cmp.Or(prose.Upper.If(s.AtLeast), s.Since.Bound)
 	case s == nil && signs.IsThroughout(q, f.First, f.Last):

@@ -7,8 +7,8 @@ import (
 
 	"github.com/kscope/kscope/internal/base/lists"
 	"github.com/kscope/kscope/internal/diagnosis/check"
+	"github.com/kscope/kscope/internal/diagnosis/consumerlag"
 	"github.com/kscope/kscope/internal/diagnosis/finding"
-	"github.com/kscope/kscope/internal/diagnosis/flow"
 	"github.com/kscope/kscope/internal/diagnosis/signs"
 )
 
@@ -49,10 +49,10 @@ type limit struct {
 var limits = []limit{
 	{among(standstills, backlogs, inRequests), check.Doc(
 		"A record may wait %v, because deployments and rebalances take less. That tolerance is %v for a group that is "+
-			"named, or that a single check or capture has only seen briefly. --max-lag sets it.", flow.Default, flow.Strict)},
+			"named, or that a single check or capture has only seen briefly. --max-lag sets it.", consumerlag.Default, consumerlag.Strict)},
 	{among(standstills), check.Doc(
 		"A stop is a pause of more than twice the usual one, because one missed commit or run takes that long. While "+
-			"the usual pause is unknown, a stop takes %v times the tolerance.", flow.Patience)},
+			"the usual pause is unknown, a stop takes %v times the tolerance.", consumerlag.Patience)},
 	{among(standstills), check.Doc(
 		"%v groups share an incident if they stop within %v, or go on within %v, because chance rarely does that.",
 		leastTogether, stopTime, recoveryTime)},

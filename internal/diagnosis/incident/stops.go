@@ -8,9 +8,9 @@ import (
 
 	"github.com/kscope/kscope/internal/base/lists"
 	"github.com/kscope/kscope/internal/diagnosis/cause"
+	"github.com/kscope/kscope/internal/diagnosis/consumerlag"
 	"github.com/kscope/kscope/internal/diagnosis/episode"
 	"github.com/kscope/kscope/internal/diagnosis/finding"
-	"github.com/kscope/kscope/internal/diagnosis/flow"
 	"github.com/kscope/kscope/internal/diagnosis/words"
 )
 
@@ -23,7 +23,7 @@ func (f *item) halt() (none time.Time) {
 	case f.Story.Is(episode.Stop) && f.Story.HasEnded() && f.Story.Ending.Kind != finding.OffsetMoved && f.IsWhole:
 		return f.First
 	case s == nil || s.AtLeast || f.Story.Start.Earliest().IsZero(): // groups whose histories begin together need not have stopped together
-	case s.State == flow.Stopped && s.IsWhole:
+	case s.State == consumerlag.Stopped && s.IsWhole:
 		return s.Since.Time
 	}
 	return none

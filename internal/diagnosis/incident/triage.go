@@ -7,8 +7,8 @@ import (
 
 	"github.com/kscope/kscope/internal/base/lists"
 	"github.com/kscope/kscope/internal/diagnosis/check"
+	"github.com/kscope/kscope/internal/diagnosis/consumerlag"
 	"github.com/kscope/kscope/internal/diagnosis/finding"
-	"github.com/kscope/kscope/internal/diagnosis/flow"
 	"github.com/kscope/kscope/internal/diagnosis/model"
 	"github.com/kscope/kscope/internal/diagnosis/signs"
 	"github.com/kscope/kscope/internal/diagnosis/words"
@@ -141,7 +141,7 @@ func beginningOf(q *check.Pass, f *item) time.Time {
 	case s == nil:
 	case s.IsStanding() && s.AtLeast:
 		return q.Start
-	case f.Standing != nil && s.State == flow.Stopped && goneReaders.selects(f):
+	case f.Standing != nil && s.State == consumerlag.Stopped && goneReaders.selects(f):
 		return s.Since.Time // a group that only stores offsets has never had members
 	case !s.Since.IsZero() && s.Since.Before(first):
 		return s.Since.Time

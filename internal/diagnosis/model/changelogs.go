@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"github.com/kscope/kscope/internal/base/places"
-	"github.com/kscope/kscope/internal/diagnosis/flow"
+	"github.com/kscope/kscope/internal/diagnosis/consumerlag"
 )
 
 // MayBeChangelogOf reports whether a topic can have the state of a group. Frameworks subscribe to such a topic to restore their
@@ -28,7 +28,7 @@ func (c *Cluster) lastInputs() map[*Group]time.Time {
 			continue
 		}
 		last := u.Moved
-		if lag, _ := u.Lag(); lag > flow.Markers {
+		if lag, _ := u.Lag(); lag > consumerlag.Markers {
 			last = Later(last, c.Now.Add(-u.Wait(c.Now).Duration))
 		}
 		all[u.Group] = Later(all[u.Group], last)
@@ -52,5 +52,5 @@ func (c *Cluster) growsAfter(t *Topic, input time.Time) bool {
 			written = Later(written, c.Now.Add(-age))
 		}
 	}
-	return written.Sub(input) > flow.Default
+	return written.Sub(input) > consumerlag.Default
 }

@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"github.com/kscope/kscope/internal/base/bounded"
-	"github.com/kscope/kscope/internal/diagnosis/flow"
+	"github.com/kscope/kscope/internal/diagnosis/consumerlag"
 )
 
 // Commits returns the offsets that have got a new state in the exchange that was added last.
@@ -105,7 +105,7 @@ func (u *Cursor) retract() {
 		u.Track.Reseat()
 	}
 	if offset, ok := u.Offset(); ok && u.Track != nil {
-		u.Track.Add(flow.Point{At: u.Moved, Offset: offset})
+		u.Track.Add(consumerlag.Point{At: u.Moved, Offset: offset})
 	}
 }
 

@@ -5,8 +5,8 @@ import (
 	"time"
 
 	"github.com/kscope/kscope/internal/base/bounded"
+	"github.com/kscope/kscope/internal/diagnosis/consumerlag"
 	"github.com/kscope/kscope/internal/diagnosis/episode"
-	"github.com/kscope/kscope/internal/diagnosis/flow"
 	"github.com/kscope/kscope/internal/traffic"
 	"github.com/kscope/kscope/internal/value/format"
 )
@@ -27,7 +27,7 @@ type Cursor struct {
 	// Flow and Track have the cursor's progress through time. They are nil while the cursor has neither an offset nor a
 	// position, and while it is at rest.
 	Flow  *Consumption
-	Track *flow.Track
+	Track *consumerlag.Track
 
 	*Requests
 	*Jumps
@@ -302,7 +302,7 @@ func (u *Cursor) isBuffering(committed int64) bool {
 	if len(all) == 0 || end.At.UnixNano() > all[len(all)-1].at {
 		return false
 	}
-	return u.Position.V < end.V && committed < u.Delivered.V-flow.Markers
+	return u.Position.V < end.V && committed < u.Delivered.V-consumerlag.Markers
 }
 
 func (c *Cluster) offsetCommit(x *exchange) {

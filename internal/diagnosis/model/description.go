@@ -9,7 +9,7 @@ import (
 
 	"github.com/kscope/kscope/internal/base/bounded"
 	"github.com/kscope/kscope/internal/base/lists"
-	"github.com/kscope/kscope/internal/diagnosis/flow"
+	"github.com/kscope/kscope/internal/diagnosis/consumerlag"
 	"github.com/kscope/kscope/internal/group"
 )
 
@@ -47,7 +47,7 @@ func (c *Cluster) listGroups(x *exchange) {
 	if c.Running == nil {
 		c.Running = map[string]time.Time{}
 	}
-	maps.DeleteFunc(c.Running, func(_ string, at time.Time) bool { return x.Seen.At.Sub(at) > flow.Default })
+	maps.DeleteFunc(c.Running, func(_ string, at time.Time) bool { return x.Seen.At.Sub(at) > consumerlag.Default })
 	all, _ := group.Listed(x.response()) // an error leaves the list empty
 	for _, v := range all {
 		name := strings.ToValidUTF8(v.Name, "\ufffd")

@@ -4,7 +4,7 @@
 //	Topic        its partitions, and a sample of its keys and values
 //	Group        members of all protocols, their assignments, and each rebalance
 //	Cursor       how far a group or a single consumer has read a partition, and its lag
-//	Consumption  the progress of a reader on a topic through time, as points for package flow
+//	Consumption  the progress of a reader on a topic through time, as points for package consumerlag
 //	Transaction  who holds a transactional id, and since when a transaction is open
 //	Client       what a program has sent, and which errors it got
 //	Node         where a broker or controller is, and when it was absent

@@ -4,7 +4,7 @@ import (
 	"cmp"
 	"time"
 
-	"github.com/kscope/kscope/internal/diagnosis/flow"
+	"github.com/kscope/kscope/internal/diagnosis/consumerlag"
 )
 
 // Cut is a range of offsets that the log of an Asked cluster has lost.
@@ -45,7 +45,7 @@ func (c *Cluster) compareEnds(p *Partition, end int64, s Seen) {
 }
 
 func (p *Partition) forgetEnds() {
-	p.End, p.Stable, p.arrivals = Value[int64]{}, Value[int64]{}, flow.Curve{}
+	p.End, p.Stable, p.arrivals = Value[int64]{}, Value[int64]{}, consumerlag.Curve{}
 }
 
 // replaceLog notes the offsets that groups with members had left to read in a partition of an Asked cluster whose topic has

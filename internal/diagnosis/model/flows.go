@@ -6,20 +6,20 @@ import (
 	"time"
 
 	"github.com/kscope/kscope/internal/base/bounded"
+	"github.com/kscope/kscope/internal/diagnosis/consumerlag"
 	"github.com/kscope/kscope/internal/diagnosis/episode"
-	"github.com/kscope/kscope/internal/diagnosis/flow"
 	"github.com/kscope/kscope/internal/traffic"
 )
 
 // Consumption is the progress of a reader on a topic. Commits, rounds and histories only add points to it.
 type Consumption struct {
-	flow.Flow
+	consumerlag.Flow
 	// IsPositions reports that the flow has the positions of Fetch requests, because the commits of the reader are unknown.
 	IsPositions bool
 	// Recalled is the beginning of the history that the flow includes, or zero.
 	Recalled time.Time
 	// Hindsight has the habits from all of a history that is being replayed, or nil.
-	Hindsight *flow.Habits
+	Hindsight *consumerlag.Habits
 	// Successor is the group that had replaced the reader when a watch last looked.
 	Successor Value[string]
 
@@ -29,7 +29,7 @@ type Consumption struct {
 
 // IsDropped reports whether the last members of a group had other topics, and the flow has not moved since.
 func (f *Consumption) IsDropped() bool {
-	return !f.dropped.IsZero() && f.LastMove().Before(f.dropped.Add(flow.Strict))
+	return !f.dropped.IsZero() && f.LastMove().Before(f.dropped.Add(consumerlag.Strict))
 }
 
 // followSubscription notes whether the members of a group, which may be nil, subscribe to the topic of its flow. The note
@@ -70,7 +70,7 @@ func (c *Cluster) join(u *Cursor, key flowKey, p *Partition) {
 	}
 	u.Flow, u.Track = f, f.NewTrack(&p.arrivals)
 	u.Track.Members, u.isAtRest = u, false
-	c.budget.Charge(bounded.SizeOf[flow.Track]())
+	c.budget.Charge(bounded.SizeOf[consumerlag.Track]())
 }
 
 func (u *Cursor) leaveFlow() {
@@ -98,7 +98,7 @@ func (c *Cluster) follow(u *Cursor, at time.Time, isExact bool) {
 		u.Track.Reader = u.Owner
 	}
 	p := u.point(at, isExact)
-	if c.Asked && at.Sub(c.Start) > flow.Strict {
+	if c.Asked && at.Sub(c.Start) > consumerlag.Strict {
 		p.Since = at // an offset that the first rounds lack is no older than its first sight
 	}
 	if c.Asked && !isExact && p.Origin == episode.ByConsumer && u.endsStopWithoutMembers(at) {
@@ -122,7 +122,7 @@ func (u *Cursor) endsStopWithoutMembers(at time.Time) bool {
 	)
 	g := u.Group
 	from, to := u.Track.Stood()
-	if u.Committed.V == u.Track.Offset() || to.Sub(from) < flow.Strict || at.Sub(to) > joinTime {
+	if u.Committed.V == u.Track.Offset() || to.Sub(from) < consumerlag.Strict || at.Sub(to) > joinTime {
 		return false
 	}
 	last, empty := g.Former.Last(), g.Status.Empty
@@ -131,9 +131,9 @@ func (u *Cursor) endsStopWithoutMembers(at time.Time) bool {
 }
 
 // point returns the committed offset with what is known about the record there.
-func (u *Cursor) point(at time.Time, isExact bool) flow.Point {
+func (u *Cursor) point(at time.Time, isExact bool) consumerlag.Point {
 	offset := u.Committed.V
-	p := flow.Point{At: at, Offset: offset, IsExact: isExact, Unread: u.Unread(offset), Start: u.Partition.Start.V}
+	p := consumerlag.Point{At: at, Offset: offset, IsExact: isExact, Unread: u.Unread(offset), Start: u.Partition.Start.V}
 	if q := u.SharePartition(); q != nil {
 		p.GaveUp = time.UnixMilli(q.GaveUp)
 		if q.IsMoved {
@@ -176,7 +176,7 @@ func (c *Cluster) followPosition(x *exchange, u *Cursor) {
 	}
 	// The position dates from the request, because the response can wait for records.
 	at := x.began().At
-	u.Track.Add(flow.Point{At: at, Offset: u.Position.V, IsExact: true})
+	u.Track.Add(consumerlag.Point{At: at, Offset: u.Position.V, IsExact: true})
 	u.Flow.Settle(at)
 }
 
@@ -195,7 +195,7 @@ func (c *Cluster) ForgetFlows() { clear(c.flows) }
 
 // ReplayTrack gives the cursor of a replay its track. The present partition, which may be nil, has the ends that the
 // rounds have seen, and the curve has the timestamps of the history.
-func (c *Cluster) ReplayTrack(u *Cursor, present *Partition, dated flow.Curve) {
+func (c *Cluster) ReplayTrack(u *Cursor, present *Partition, dated consumerlag.Curve) {
 	if present == nil {
 		present = &Partition{}
 	}
@@ -204,8 +204,8 @@ func (c *Cluster) ReplayTrack(u *Cursor, present *Partition, dated flow.Curve) {
 }
 
 // recall gives a flow its past. The habits are only replaced by a history that reaches further back than the earlier ones.
-func (f *Consumption) recall(past *Consumption, tracks map[*flow.Track]*flow.Track) {
-	pastOf := func(t *flow.Track) *flow.Track { return tracks[t] }
+func (f *Consumption) recall(past *Consumption, tracks map[*consumerlag.Track]*consumerlag.Track) {
+	pastOf := func(t *consumerlag.Track) *consumerlag.Track { return tracks[t] }
 	f.RecallEpisodes(&past.Flow, pastOf)
 	isLonger := f.Recalled.IsZero() || past.Recalled.Before(f.Recalled)
 	if isLonger && f.Recall(&past.Flow, pastOf) {

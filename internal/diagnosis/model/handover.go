@@ -4,7 +4,7 @@ import (
 	"time"
 
 	"github.com/kscope/kscope/internal/base/bounded"
-	"github.com/kscope/kscope/internal/diagnosis/flow"
+	"github.com/kscope/kscope/internal/diagnosis/consumerlag"
 )
 
 // Handover is the move of a partition from one member to another.
@@ -29,7 +29,7 @@ func (c *Cluster) handOver(u *Cursor, m *Member, at time.Time) {
 	if former == nil || former == m {
 		return
 	}
-	if h := u.Handover; h != nil && !u.Moved.After(h.At) && at.Sub(h.At) < flow.Strict {
+	if h := u.Handover; h != nil && !u.Moved.After(h.At) && at.Sub(h.At) < consumerlag.Strict {
 		return // the partition has only passed through the former member, which had no time to commit
 	}
 	u.Handover = &Handover{From: former, At: at}

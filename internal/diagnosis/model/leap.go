@@ -5,8 +5,8 @@ import (
 	"time"
 
 	"github.com/kscope/kscope/internal/base/bounded"
+	"github.com/kscope/kscope/internal/diagnosis/consumerlag"
 	"github.com/kscope/kscope/internal/diagnosis/episode"
-	"github.com/kscope/kscope/internal/diagnosis/flow"
 )
 
 // Leap is a committed offset in an Asked cluster that was outside of its log, and is inside again.
@@ -46,7 +46,7 @@ func (c *Cluster) followBounds(u *Cursor, began time.Time) {
 		if x == nil || x.To != offset {
 			own(c, &u.Jumps).outside = &Leap{Kind: Overtaken, From: p.End.V, To: offset, Since: s.At}
 		}
-	case p.Start.V > offset+flow.Markers:
+	case p.Start.V > offset+consumerlag.Markers:
 		if u.wasAway() && p.topic.Settings.Text("cleanup.policy") != "compact" {
 			own(c, &u.Jumps).purged = episode.Deletion{To: p.Start.V, IsSeen: true, Since: s.At}
 		}

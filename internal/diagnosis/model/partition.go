@@ -7,7 +7,7 @@ import (
 
 	"github.com/kscope/kscope/internal/base/bounded"
 	"github.com/kscope/kscope/internal/base/places"
-	"github.com/kscope/kscope/internal/diagnosis/flow"
+	"github.com/kscope/kscope/internal/diagnosis/consumerlag"
 	"github.com/kscope/kscope/internal/traffic"
 	"github.com/kscope/kscope/subject"
 )
@@ -38,7 +38,7 @@ type Partition struct {
 	former       *Partition // see TakeFormer
 	cursors      []*Cursor  // the cursors of groups
 	stamps       stamps
-	arrivals     flow.Curve
+	arrivals     consumerlag.Curve
 	listed       int64 // the last end that ListOffsets returned
 	sampled      int64 // offset up to which records were considered for the sample of the topic
 	fetched      int64 // offset up to which fetched records were added to the topic's sample
@@ -193,7 +193,7 @@ func (p *Partition) setEnd(end int64, s Seen, since time.Time) {
 		return
 	}
 	if end < p.End.V {
-		p.arrivals, p.fetched = flow.Curve{}, 0
+		p.arrivals, p.fetched = consumerlag.Curve{}, 0
 	}
 	if end != p.End.V || !p.End.Known() {
 		p.arrivals.AddSample(since, s.At, end)

@@ -1,7 +1,7 @@
 package model
 
 import (
-	"github.com/kscope/kscope/internal/diagnosis/flow"
+	"github.com/kscope/kscope/internal/diagnosis/consumerlag"
 	"github.com/kscope/kscope/internal/group"
 	"github.com/kscope/kscope/internal/traffic"
 )
@@ -75,7 +75,7 @@ func (u *Cursor) mayBeDone() bool {
 	if age, _ := u.Partition.Age(end-1, at); age == 0 {
 		return false // records have arrived since
 	}
-	return !u.Position.Known() || max(u.Position.V, u.Delivered.V)+flow.Markers >= end
+	return !u.Position.Known() || max(u.Position.V, u.Delivered.V)+consumerlag.Markers >= end
 }
 
 // Meant returns the number of offsets that wait for a cursor without a commit, because its group was meant to read them.
@@ -98,7 +98,7 @@ func (u *Cursor) Owed() int64 {
 	// A single waiting record is no proof either, because some programs commit the offset of their last record.
 	isFetched := u.Backlog() != nil && u.Backlog().Method == traffic.Fetched
 	isProof := n > 1 || u.FromStart
-	if n > flow.Markers || isFetched && isProof {
+	if n > consumerlag.Markers || isFetched && isProof {
 		return n
 	}
 	return 0

@@ -7,7 +7,7 @@ import (
 
 	"github.com/kscope/kscope/internal/base/lists"
 	"github.com/kscope/kscope/internal/base/places"
-	"github.com/kscope/kscope/internal/diagnosis/flow"
+	"github.com/kscope/kscope/internal/diagnosis/consumerlag"
 	"github.com/kscope/kscope/internal/traffic"
 )
 
@@ -32,7 +32,7 @@ func (c *Cluster) Recall(replay *Cluster, past *traffic.GroupHistory) {
 	recallTimeouts(g, old)
 	c.recallMembers(g, old)
 	c.recallFinishes(g, past)
-	tracks := map[*flow.Track]*flow.Track{}
+	tracks := map[*consumerlag.Track]*consumerlag.Track{}
 	for _, o := range replay.cursors.Values() {
 		u := c.cursors.Peek(cursorKey{group: g, partition: c.partitions.Peek(o.Partition.Place)})
 		if u != nil && o.Committed.Known() {

@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"github.com/kscope/kscope/internal/base/places"
-	"github.com/kscope/kscope/internal/diagnosis/flow"
+	"github.com/kscope/kscope/internal/diagnosis/consumerlag"
 	"github.com/kscope/kscope/internal/traffic"
 )
 
@@ -91,13 +91,13 @@ func (c *Cluster) followOrigin(u *Cursor, began time.Time) {
 	last, wasRead := c.withdrawn[u.key()]
 	switch steps := p.arrivals.Steps(); {
 	case wasRead && last <= p.End.V:
-		point, isNewer = flow.Point{At: now, Offset: max(last, p.Start.V)}, false
+		point, isNewer = consumerlag.Point{At: now, Offset: max(last, p.Start.V)}, false
 	case isNewer, isLeftOut, len(steps) == 0:
 		point.Offset = p.Start.V
 	case u.Track != nil:
-		point = flow.Point{At: now, Offset: u.origin}
+		point = consumerlag.Point{At: now, Offset: u.origin}
 	default: // a consumer with auto.offset.reset=latest has skipped the older records on purpose
-		point = flow.Point{At: now, Offset: max(steps[0].End, p.EndAt(g.Status.First), p.Start.V)}
+		point = consumerlag.Point{At: now, Offset: max(steps[0].End, p.EndAt(g.Status.First), p.Start.V)}
 	}
 	if u.Track == nil || point.Offset < u.origin {
 		c.join(u, flowKey{group: g, topic: p.Topic}, p)
@@ -117,11 +117,11 @@ func (c *Cluster) followOrigin(u *Cursor, began time.Time) {
 // its group would have committed. Then the log has presumably grown all the time.
 func (u *Cursor) keepsGrowing(now time.Time) bool {
 	steps := u.Partition.arrivals.Steps()
-	if u.Flow == nil || len(steps) < 2 || u.Partition.End.V-steps[0].End <= flow.Markers {
+	if u.Flow == nil || len(steps) < 2 || u.Partition.End.V-steps[0].End <= consumerlag.Markers {
 		return false
 	}
 	first, second := time.Unix(0, steps[0].Last), time.Unix(0, steps[1].First)
-	return second.Sub(first) < flow.Strict && now.Sub(second) >= u.Flow.Habits().Overdue()
+	return second.Sub(first) < consumerlag.Strict && now.Sub(second) >= u.Flow.Habits().Overdue()
 }
 
 // IsLeftToOther reports whether no member has the partition of a cursor without a commit, and another group reads it as one

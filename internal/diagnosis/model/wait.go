@@ -3,7 +3,7 @@ package model
 import (
 	"time"
 
-	"github.com/kscope/kscope/internal/diagnosis/flow"
+	"github.com/kscope/kscope/internal/diagnosis/consumerlag"
 	"github.com/kscope/kscope/internal/group"
 	"github.com/kscope/kscope/internal/traffic"
 )
@@ -36,7 +36,7 @@ func (u *Cursor) Wait(at time.Time) (w TimeLag) {
 	}
 	t := u.Track
 	if t == nil || u.NeverCommits { // it has only its present point, and no commit shows where its group has begun
-		t = new(flow.Flow).NewTrack(&u.Partition.arrivals)
+		t = new(consumerlag.Flow).NewTrack(&u.Partition.arrivals)
 		t.Add(u.point(at, false))
 	}
 	w.Duration, w.AtLeast = t.Wait(u.NextOffset(), at)

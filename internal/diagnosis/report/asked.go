@@ -6,8 +6,8 @@ import (
 
 	"github.com/kscope/kscope/internal/base/lists"
 	"github.com/kscope/kscope/internal/diagnosis/check"
+	"github.com/kscope/kscope/internal/diagnosis/consumerlag"
 	"github.com/kscope/kscope/internal/diagnosis/finding"
-	"github.com/kscope/kscope/internal/diagnosis/flow"
 	"github.com/kscope/kscope/internal/diagnosis/incident"
 	"github.com/kscope/kscope/internal/diagnosis/model"
 	"github.com/kscope/kscope/internal/diagnosis/rules/apps"
@@ -56,7 +56,7 @@ func (r *Report) Round(x *traffic.Round, s *traffic.Summary) error {
 
 // isWatched implements model.Cluster.IsWatched.
 func (r *Report) isWatched(group string) bool {
-	hasLowLimit := r.MaxLag != nil && 0 < r.MaxLag(group) && r.MaxLag(group) < flow.Default
+	hasLowLimit := r.MaxLag != nil && 0 < r.MaxLag(group) && r.MaxLag(group) < consumerlag.Default
 	return hasLowLimit || slices.ContainsFunc(r.namedGroups(), func(pattern string) bool { return signs.Matches(pattern, []string{group}) })
 }
 

@@ -8,8 +8,8 @@ import (
 
 	"github.com/kscope/kscope/internal/base/lists"
 	"github.com/kscope/kscope/internal/diagnosis/check"
+	"github.com/kscope/kscope/internal/diagnosis/consumerlag"
 	"github.com/kscope/kscope/internal/diagnosis/finding"
-	"github.com/kscope/kscope/internal/diagnosis/flow"
 	"github.com/kscope/kscope/internal/diagnosis/incident"
 	"github.com/kscope/kscope/internal/diagnosis/model"
 	"github.com/kscope/kscope/internal/diagnosis/signs"
@@ -103,7 +103,7 @@ var suspicions = []suspicion{
 }
 
 func (a *accused) isJudged() bool {
-	lacksState := func(g Group) bool { return len(g.Flows) == 0 || g.Status.State == flow.NotKnown }
+	lacksState := func(g Group) bool { return len(g.Flows) == 0 || g.Status.State == consumerlag.NotKnown }
 	return len(a.groups) > 0 && !slices.ContainsFunc(a.groups, lacksState)
 }
 
@@ -252,7 +252,7 @@ func (r *Report) nextStep(a *accused) (sentence, command string) {
 	for _, name := range a.q.NamedTopics {
 		args = lists.AppendNew(args, "--topic="+name)
 	}
-	if slices.ContainsFunc(a.groups, func(g Group) bool { return g.Status.State == flow.NotKnown && len(g.Flows) > 0 }) {
+	if slices.ContainsFunc(a.groups, func(g Group) bool { return g.Status.State == consumerlag.NotKnown && len(g.Flows) > 0 }) {
 		lacking = append(lacking, "a longer check")
 		args = append(args, "--for=3m")
 	}

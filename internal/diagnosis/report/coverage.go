@@ -10,7 +10,7 @@ import (
 
 	"github.com/kscope/kscope/internal/base/lists"
 	"github.com/kscope/kscope/internal/diagnosis/check"
-	"github.com/kscope/kscope/internal/diagnosis/flow"
+	"github.com/kscope/kscope/internal/diagnosis/consumerlag"
 	"github.com/kscope/kscope/internal/diagnosis/guarantees"
 	"github.com/kscope/kscope/internal/diagnosis/model"
 	"github.com/kscope/kscope/internal/diagnosis/signs"
@@ -57,16 +57,16 @@ func (r *Report) Coverage() (c Coverage) {
 
 // toleranceText returns a sentence with the tolerances that apply to consumers, or "" if there are none.
 func (r *Report) toleranceText() string {
-	all := lists.Map(lists.Flat(r.parts, (*Report).standings), func(s *signs.Standing) flow.Tolerance { return s.Tolerance })
+	all := lists.Map(lists.Flat(r.parts, (*Report).standings), func(s *signs.Standing) consumerlag.Tolerance { return s.Tolerance })
 	if len(all) == 0 {
 		return ""
 	}
-	slices.SortFunc(all, func(a, b flow.Tolerance) int {
+	slices.SortFunc(all, func(a, b consumerlag.Tolerance) int {
 		return cmp.Or(cmp.Compare(a.Basis, b.Basis), cmp.Compare(b.Wait, a.Wait))
 	})
 	// Each consumer has been observed for another time. The longest time stands for the others.
-	all = slices.CompactFunc(all, func(a, b flow.Tolerance) bool {
-		return a == b || a.Basis == flow.ByBrevity && b.Basis == a.Basis
+	all = slices.CompactFunc(all, func(a, b consumerlag.Tolerance) bool {
+		return a == b || a.Basis == consumerlag.ByBrevity && b.Basis == a.Basis
 	})
 	return "Time lag: " + strings.Join(lists.Map(all, words.Tolerance), "; ")
 }

@@ -7,9 +7,9 @@ import (
 
 	"github.com/kscope/kscope/internal/base/lists"
 	"github.com/kscope/kscope/internal/diagnosis/check"
+	"github.com/kscope/kscope/internal/diagnosis/consumerlag"
 	"github.com/kscope/kscope/internal/diagnosis/episode"
 	"github.com/kscope/kscope/internal/diagnosis/finding"
-	"github.com/kscope/kscope/internal/diagnosis/flow"
 	"github.com/kscope/kscope/internal/diagnosis/groupevents"
 	"github.com/kscope/kscope/internal/diagnosis/groupreplay"
 	"github.com/kscope/kscope/internal/diagnosis/model"
@@ -167,9 +167,9 @@ func (h *histories) followOffset(u *model.Cursor, since time.Time, isTroubled bo
 		e.Offset = groupevents.Unknown
 	}
 	last := lists.FindLast(h.events[u.Group.Name], func(o groupevents.Event) bool { return o.Kind.IsOfOffset() && o.Topic == e.Topic })
-	var rewind flow.Ended
+	var rewind consumerlag.Ended
 	if u.Flow != nil && !e.IsShared {
-		rewind = lists.FindLast(u.Flow.Episodes(), func(x flow.Ended) bool {
+		rewind = lists.FindLast(u.Flow.Episodes(), func(x consumerlag.Ended) bool {
 			return x.Track == u.Track && x.Kind == episode.Rewind && x.End.Time().After(since)
 		})
 	}
@@ -204,7 +204,7 @@ func (h *histories) followOffset(u *model.Cursor, since time.Time, isTroubled bo
 
 // isStanding reports whether a group has members, and has stayed at a record for longer than any tolerance allows.
 func isStanding(u *model.Cursor, now time.Time) bool {
-	return len(u.Group.Members()) > 0 && now.Sub(u.Moved) >= flow.Strict && u.Wait(now).Duration >= flow.Strict
+	return len(u.Group.Members()) > 0 && now.Sub(u.Moved) >= consumerlag.Strict && u.Wait(now).Duration >= consumerlag.Strict
 }
 
 // retain keeps only the newest events of the groups that the cluster still has.
@@ -229,7 +229,7 @@ func (h *histories) addTo(q *check.Pass, all finding.Incidents) {
 		if c.IsZero() || lead.Subject.Group == "" || lead.Leads {
 			continue
 		}
-		from, to := c.Onset.Add(-flow.Strict), c.Until().Add(flow.Strict)
+		from, to := c.Onset.Add(-consumerlag.Strict), c.Until().Add(consumerlag.Strict)
 		if lead.Kind == finding.Damage { // the times of damage are the times of commits
 			from, to = c.Onset.Time, c.Until()
 		}

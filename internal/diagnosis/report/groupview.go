@@ -8,7 +8,7 @@ import (
 
 	"github.com/kscope/kscope/internal/base/lists"
 	"github.com/kscope/kscope/internal/diagnosis/check"
-	"github.com/kscope/kscope/internal/diagnosis/flow"
+	"github.com/kscope/kscope/internal/diagnosis/consumerlag"
 	"github.com/kscope/kscope/internal/diagnosis/groupevents"
 	"github.com/kscope/kscope/internal/diagnosis/model"
 	"github.com/kscope/kscope/internal/diagnosis/signs"
@@ -43,14 +43,14 @@ type Group struct {
 // TopicState is the state of a group in a topic.
 type TopicState struct {
 	Topic string
-	flow.Standing
+	consumerlag.Standing
 	Status Status
 }
 
 // Status is a state for display. The zero value stands for a group or a partition without a state.
 type Status struct {
-	State  flow.State
-	Lacks  flow.Lack
+	State  consumerlag.State
+	Lacks  consumerlag.Lack
 	Text   string // such as "catches up"
 	Detail string // such as "done in about 5 min"; it can be ""
 	// HasCaveat reports that the group keeps up, but that the detail limits this.
@@ -58,7 +58,7 @@ type Status struct {
 }
 
 // IsBad reports whether the group falls behind or has stopped.
-func (s Status) IsBad() bool { return s.State >= flow.FallsBehind }
+func (s Status) IsBad() bool { return s.State >= consumerlag.FallsBehind }
 
 // String returns the text with its detail.
 func (s Status) String() string {
@@ -152,8 +152,8 @@ func (r *Report) groups(yield func(Group) bool) {
 func (r *Report) flowsOf(q *check.Pass, g *model.Group) (all []TopicState) {
 	for _, s := range slices.Concat(signs.StandingsOf(q, g), signs.AtRest(q, g)) {
 		if r.summary.Covers(s.Topic) {
-			status := Status{s.State, s.Lacks, s.State.String(), detailOf(s, q.Now), s.State == flow.KeepsUp && (s.IsOverdue || s.AtLeast)}
-			if caveat := lossCaveat(q, s); caveat != "" && s.State == flow.KeepsUp {
+			status := Status{s.State, s.Lacks, s.State.String(), detailOf(s, q.Now), s.State == consumerlag.KeepsUp && (s.IsOverdue || s.AtLeast)}
+			if caveat := lossCaveat(q, s); caveat != "" && s.State == consumerlag.KeepsUp {
 				status.Detail = caveat
 				status.HasCaveat = true
 			}
@@ -183,7 +183,7 @@ func lossCaveat(q *check.Pass, s *signs.Standing) string {
 
 // States calls a function with the state of each group in each topic. It is cheaper than Groups. The function must
 // not use the Report.
-func (r *Report) States(visit func(group, topic string, state flow.State)) {
+func (r *Report) States(visit func(group, topic string, state consumerlag.State)) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	for _, s := range r.standings() {
@@ -210,13 +210,13 @@ func worstOf(all []TopicState) (s Status, topic string) {
 	}
 	worst := slices.MaxFunc(all, func(a, b TopicState) int { return cmp.Or(cmp.Compare(a.State, b.State), cmp.Compare(a.Wait, b.Wait)) })
 	s = worst.Status
-	left := lists.Where(all, func(f TopicState) bool { return f.State == flow.Retired && f.Lag > 0 })
+	left := lists.Where(all, func(f TopicState) bool { return f.State == consumerlag.Retired && f.Lag > 0 })
 	limited := lists.Where(all, func(f TopicState) bool { return f.Status.HasCaveat })
 	switch {
-	case s.State == flow.KeepsUp && !s.HasCaveat && limited != nil: // a topic that loses its records has the lowest time lag
+	case s.State == consumerlag.KeepsUp && !s.HasCaveat && limited != nil: // a topic that loses its records has the lowest time lag
 		s.HasCaveat = true
 		s.Detail = limited[0].Topic + ": " + limited[0].Status.Detail
-	case s.State == flow.KeepsUp && left != nil: // the group can have left a topic by mistake
+	case s.State == consumerlag.KeepsUp && left != nil: // the group can have left a topic by mistake
 		s.HasCaveat = true
 		s.Detail = "but no longer reads " + words.Some(lists.Map(left, func(f TopicState) string { return f.Topic }))
 	case s.Detail != "" && slices.ContainsFunc(all, func(f TopicState) bool { return f.State != s.State }):
@@ -233,13 +233,13 @@ func detailOf(s *signs.Standing, now time.Time) string {
 	since := words.ClockBefore(s.Since.Local(), now.Local())
 	left := words.Duration(max(s.Until.Sub(now).Round(detailUnit), detailUnit))
 	switch s.State {
-	case flow.KeepsUp:
+	case consumerlag.KeepsUp:
 		return habitText(s)
-	case flow.CatchesUp:
+	case consumerlag.CatchesUp:
 		return "done in about " + left
-	case flow.FallsBehind:
+	case consumerlag.FallsBehind:
 		return "since " + since
-	case flow.Stopped:
+	case consumerlag.Stopped:
 		if s.Since.Bound == prose.Upper {
 			since += " or earlier"
 		}
@@ -247,14 +247,14 @@ func detailOf(s *signs.Standing, now time.Time) string {
 			return fmt.Sprintf("since %s in %d of %d partitions", since, len(s.Parts), len(s.Cursors))
 		}
 		return "since " + since
-	case flow.Replaced:
+	case consumerlag.Replaced:
 		return "by " + words.Quoted(s.Successor)
-	case flow.Retired:
+	case consumerlag.Retired:
 		if !s.Since.IsZero() {
 			return "last active " + since
 		}
-	case flow.NotKnown:
-		if s.Lacks == flow.LacksTrend && s.IsOverdue {
+	case consumerlag.NotKnown:
+		if s.Lacks == consumerlag.LacksTrend && s.IsOverdue {
 			return "behind; trend in " + left
 		}
 		return lackText(s.Lacks, left)
@@ -277,17 +277,17 @@ func habitText(s *signs.Standing) string {
 }
 
 // lackText names the evidence that is missing for a state, or the time until the state will be known.
-func lackText(lack flow.Lack, left string) string {
+func lackText(lack consumerlag.Lack, left string) string {
 	switch lack {
-	case flow.LacksOffsets:
+	case consumerlag.LacksOffsets:
 		return "no current offsets"
-	case flow.LacksActivity:
+	case consumerlag.LacksActivity:
 		return "no consumer was seen"
-	case flow.LacksAges:
+	case consumerlag.LacksAges:
 		return "time lag not read"
-	case flow.LacksHistory:
+	case consumerlag.LacksHistory:
 		return "history not read; try --group"
-	case flow.LacksCommit:
+	case consumerlag.LacksCommit:
 		return "no committed offset"
 	}
 	return "needs up to " + left + " more"
@@ -297,17 +297,17 @@ func lackText(lack flow.Lack, left string) string {
 // partition.
 func statusAt(q *check.Pass, u *model.Cursor) Status {
 	if u.IsAtRest() {
-		return Status{State: flow.KeepsUp, Text: flow.KeepsUp.String()}
+		return Status{State: consumerlag.KeepsUp, Text: consumerlag.KeepsUp.String()}
 	}
 	s := signs.StandingOf(q, u)
 	if s == nil {
 		return Status{}
 	}
 	isElsewhere := len(s.Parts) > 0 && !s.Concerns(u) && !signs.IsStuck(u)
-	if s.State > flow.KeepsUp && isElsewhere {
+	if s.State > consumerlag.KeepsUp && isElsewhere {
 		return Status{}
 	}
-	if s.State == flow.KeepsUp && u.Lost() > 0 {
+	if s.State == consumerlag.KeepsUp && u.Lost() > 0 {
 		return Status{} // the cursor only lacks a backlog because its records are gone
 	}
 	return Status{State: s.State, Text: s.State.String()}
@@ -352,11 +352,11 @@ func lagView(q *check.Pass, u *model.Cursor) Lag {
 // trendOf returns the released word for the state of a flow, if the state is about a cursor.
 func trendOf(q *check.Pass, u *model.Cursor) string {
 	switch {
-	case signs.IsStuck(u), signs.IsIn(q, u, flow.Stopped) && u.HasRecords():
+	case signs.IsStuck(u), signs.IsIn(q, u, consumerlag.Stopped) && u.HasRecords():
 		return "stalled"
-	case signs.IsIn(q, u, flow.FallsBehind):
+	case signs.IsIn(q, u, consumerlag.FallsBehind):
 		return "growing"
-	case signs.IsIn(q, u, flow.CatchesUp):
+	case signs.IsIn(q, u, consumerlag.CatchesUp):
 		return "shrinking"
 	}
 	return ""

@@ -7,8 +7,8 @@ import (
 	"strings"
 
 	"github.com/kscope/kscope/internal/base/lists"
+	"github.com/kscope/kscope/internal/diagnosis/consumerlag"
 	"github.com/kscope/kscope/internal/diagnosis/finding"
-	"github.com/kscope/kscope/internal/diagnosis/flow"
 	"github.com/kscope/kscope/internal/diagnosis/signs"
 	"github.com/kscope/kscope/internal/diagnosis/words"
 	"github.com/kscope/kscope/internal/text/prose"
@@ -167,13 +167,13 @@ func (r *Report) undecided(groups []Group, all finding.Incidents) (names, late [
 	}
 	for _, g := range groups {
 		isOpen := func(f TopicState) bool {
-			return f.State == flow.NotKnown && (f.Lacks != flow.LacksActivity || signs.IsNamed(q, g.Name))
+			return f.State == consumerlag.NotKnown && (f.Lacks != consumerlag.LacksActivity || signs.IsNamed(q, g.Name))
 		}
 		if isKnown[g.Name] || !slices.ContainsFunc(g.Flows, isOpen) {
 			continue
 		}
 		names = append(names, g.Name)
-		isLate := func(f TopicState) bool { return isOpen(f) && f.Wait > f.Limit && f.Lacks != flow.LacksCommit }
+		isLate := func(f TopicState) bool { return isOpen(f) && f.Wait > f.Limit && f.Lacks != consumerlag.LacksCommit }
 		if i := slices.IndexFunc(g.Flows, isLate); i >= 0 && signs.IsNamed(q, g.Name) {
 			late = append(late, fmt.Sprintf("group %s has a time lag of %s, and the check was too short to show that it catches up",
 				words.Quoted(g.Name), words.Duration(g.Flows[i].Wait)))

@@ -5,9 +5,9 @@ import (
 	"time"
 
 	"github.com/kscope/kscope/internal/diagnosis/check"
+	"github.com/kscope/kscope/internal/diagnosis/consumerlag"
 	"github.com/kscope/kscope/internal/diagnosis/episode"
 	"github.com/kscope/kscope/internal/diagnosis/finding"
-	"github.com/kscope/kscope/internal/diagnosis/flow"
 	"github.com/kscope/kscope/internal/diagnosis/model"
 	"github.com/kscope/kscope/internal/diagnosis/signs"
 )
@@ -60,7 +60,7 @@ func (r *Report) isNews(e *episode.Episode) bool {
 // noteMoves keeps the moves and losses of a round for as long as the model can have them.
 func (w *watch) noteMoves(all finding.Incidents, now time.Time) {
 	w.moves = slices.DeleteFunc(w.moves, func(e episode.Episode) bool {
-		return all.Has(func(f *finding.Finding) bool { return f.Story.Tells(&e) }) || now.Sub(e.End.Time()) > flow.Dormant
+		return all.Has(func(f *finding.Finding) bool { return f.Story.Tells(&e) }) || now.Sub(e.End.Time()) > consumerlag.Dormant
 	})
 	for f := range all.Findings() {
 		if f.Story.HasEnded() && !f.Story.IsState() {
@@ -77,7 +77,7 @@ func (r *Report) recentSince(group string) time.Time {
 		return since
 	}
 	for _, s := range signs.StandingsOf(r.inquire(), g) {
-		if s.State > flow.KeepsUp {
+		if s.State > consumerlag.KeepsUp {
 			since = model.Earlier(since, s.Since.Time)
 		}
 	}

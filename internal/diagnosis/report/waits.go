@@ -6,8 +6,8 @@ import (
 
 	"github.com/kscope/kscope/internal/base/lists"
 	"github.com/kscope/kscope/internal/diagnosis/check"
+	"github.com/kscope/kscope/internal/diagnosis/consumerlag"
 	"github.com/kscope/kscope/internal/diagnosis/finding"
-	"github.com/kscope/kscope/internal/diagnosis/flow"
 	"github.com/kscope/kscope/internal/diagnosis/model"
 	"github.com/kscope/kscope/internal/diagnosis/signs"
 	"github.com/kscope/kscope/internal/diagnosis/words"
@@ -77,16 +77,16 @@ func needsCommits(q *check.Pass, s *signs.Standing, hasHistory bool) bool {
 // canChange reports whether a flow can get a trend or become overdue within a time.
 func canChange(s *signs.Standing, left time.Duration) bool {
 	switch {
-	case s.Lacks == flow.LacksTrend, s.IsSlipping:
+	case s.Lacks == consumerlag.LacksTrend, s.IsSlipping:
 		return true
 	case s.IsOverdue:
 		return false
-	case s.State == flow.FallsBehind:
+	case s.State == consumerlag.FallsBehind:
 		return s.Wait+left >= s.Tolerance.Wait
-	case s.State == flow.NotKnown:
+	case s.State == consumerlag.NotKnown:
 		// A partition that has never moved gets the whole wait as its pause, once it has been watched for a commit.
 		return !s.Until.IsZero() && s.Wait+left >= s.Limit
-	case s.State == flow.KeepsUp && !s.IsDelayed:
+	case s.State == consumerlag.KeepsUp && !s.IsDelayed:
 		hasMissedCommit := s.Pause > s.Usual && s.Pause+left >= s.Limit
 		return hasMissedCommit || s.Wait >= s.Limit
 	}

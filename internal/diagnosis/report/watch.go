@@ -10,9 +10,9 @@ import (
 
 	"github.com/kscope/kscope/internal/base/lists"
 	"github.com/kscope/kscope/internal/diagnosis/check"
+	"github.com/kscope/kscope/internal/diagnosis/consumerlag"
 	"github.com/kscope/kscope/internal/diagnosis/episode"
 	"github.com/kscope/kscope/internal/diagnosis/finding"
-	"github.com/kscope/kscope/internal/diagnosis/flow"
 	"github.com/kscope/kscope/internal/diagnosis/incident"
 	"github.com/kscope/kscope/internal/diagnosis/model"
 	"github.com/kscope/kscope/internal/diagnosis/rules/apps"
@@ -200,7 +200,7 @@ func (w *watch) mayStillDecline(q *check.Pass, f *finding.Finding) bool {
 		return false
 	}
 	return slices.ContainsFunc(signs.StandingsOf(q, g), func(s *signs.Standing) bool {
-		return s.Topic == f.Subject.Topic && s.Lacks == flow.LacksTrend
+		return s.Topic == f.Subject.Topic && s.Lacks == consumerlag.LacksTrend
 	})
 }
 

@@ -10,12 +10,12 @@ import (
 	"github.com/kscope/kscope/internal/base/lazy"
 	"github.com/kscope/kscope/internal/base/lists"
 	"github.com/kscope/kscope/internal/diagnosis/check"
-	"github.com/kscope/kscope/internal/diagnosis/flow"
+	"github.com/kscope/kscope/internal/diagnosis/consumerlag"
 	"github.com/kscope/kscope/internal/diagnosis/model"
 )
 
 // describeAbsence adds what is known about a group that has no member for some cursors.
-func describeAbsence(q *check.Pass, p *flow.Present, all []*model.Cursor) {
+func describeAbsence(q *check.Pass, p *consumerlag.Present, all []*model.Cursor) {
 	u, g := all[0], all[0].Group
 	if HasMembers(g) {
 		topics := SubscribedBy(g)
@@ -30,9 +30,9 @@ func describeAbsence(q *check.Pass, p *flow.Present, all []*model.Cursor) {
 		return
 	}
 	// Traffic can begin in the last moments of a job.
-	p.IsVisit = p.LastSeen.Sub(u.Flow.First()) < flow.Default
+	p.IsVisit = p.LastSeen.Sub(u.Flow.First()) < consumerlag.Default
 	if IsVisit(q, g, nil) {
-		p.IsVisit, p.Patience = true, flow.Dormant
+		p.IsVisit, p.Patience = true, consumerlag.Dormant
 	}
 }
 
@@ -41,7 +41,7 @@ func describeAbsence(q *check.Pass, p *flow.Present, all []*model.Cursor) {
 func isLeftOver(q *check.Pass, all []*model.Cursor, left time.Time) bool {
 	isWritten := func(u *model.Cursor) bool {
 		age, isSeen := u.Partition.Age(u.Partition.End.V-1, q.Now)
-		return isSeen && q.Now.Add(-age).Sub(cmp.Or(left, u.Moved)) > flow.Strict
+		return isSeen && q.Now.Add(-age).Sub(cmp.Or(left, u.Moved)) > consumerlag.Strict
 	}
 	name := all[0].Group.Name
 	if strings.HasPrefix(name, ConsoleConsumer+"-") {
@@ -56,7 +56,7 @@ func isLeftOver(q *check.Pass, all []*model.Cursor, left time.Time) bool {
 // The age of its records does not show then for how long it has been away.
 func wasOnlyMoved(q *check.Pass, all []*model.Cursor, left time.Time) bool {
 	f := all[0].Flow
-	isPassed := func(u *model.Cursor) bool { return u.Committed.V+flow.Markers < u.Partition.Start.V }
+	isPassed := func(u *model.Cursor) bool { return u.Committed.V+consumerlag.Markers < u.Partition.Start.V }
 	hasPast := !q.Asked || !f.Recalled.IsZero()
 	isIdle := hasPast && left.IsZero() && !f.HasMoved()
 	return isIdle && slices.ContainsFunc(all, isPassed)
@@ -109,7 +109,7 @@ func IsVisit(q *check.Pass, g *model.Group, c *model.Client) bool {
 		return false
 	}
 	// A service that is started together with the capture has no backlog, and no time in which it was away.
-	hadBacklog := func(u *model.Cursor) bool { return u.Began().Lag() > flow.Markers }
+	hadBacklog := func(u *model.Cursor) bool { return u.Began().Lag() > consumerlag.Markers }
 	return stay.From.Sub(q.Start) >= StallTime || g != nil && slices.ContainsFunc(GroupCursors.Of(q)[g], hadBacklog)
 }
 

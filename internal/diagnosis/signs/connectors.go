@@ -6,7 +6,7 @@ import (
 
 	"github.com/kscope/kscope/internal/base/lists"
 	"github.com/kscope/kscope/internal/diagnosis/check"
-	"github.com/kscope/kscope/internal/diagnosis/flow"
+	"github.com/kscope/kscope/internal/diagnosis/consumerlag"
 	"github.com/kscope/kscope/internal/diagnosis/model"
 	"github.com/kscope/kscope/internal/traffic"
 )
@@ -103,7 +103,7 @@ func (c *Connector) halts(q *check.Pass, u *model.Cursor) bool {
 	if pause.To.IsZero() {
 		return true
 	}
-	wasStop := pause.To.Sub(u.Moved) >= flow.Default
+	wasStop := pause.To.Sub(u.Moved) >= consumerlag.Default
 	return wasStop && q.Now.Sub(pause.To) < resumeTime
 }
 

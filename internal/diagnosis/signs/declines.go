@@ -5,8 +5,8 @@ import (
 
 	"github.com/kscope/kscope/internal/base/lists"
 	"github.com/kscope/kscope/internal/diagnosis/check"
+	"github.com/kscope/kscope/internal/diagnosis/consumerlag"
 	"github.com/kscope/kscope/internal/diagnosis/episode"
-	"github.com/kscope/kscope/internal/diagnosis/flow"
 	"github.com/kscope/kscope/internal/diagnosis/model"
 )
 
@@ -35,11 +35,11 @@ func (s *Standing) declines(q *check.Pass) []episode.Decline {
 // settled returns an open backlog with the end that the state of its flow shows.
 func (s *Standing) settled(u *model.Cursor, e episode.Episode) episode.Episode {
 	switch {
-	case s.State == flow.Stopped && s.Concerns(u), s.IsGone(), s.IsDelayed:
+	case s.State == consumerlag.Stopped && s.Concerns(u), s.IsGone(), s.IsDelayed:
 		return e.AtPeak("")
-	case s.State == flow.KeepsUp && e.Next.Offset == u.Track.Offset():
+	case s.State == consumerlag.KeepsUp && e.Next.Offset == u.Track.Offset():
 		return e // a habit excuses the backlog, but no commit has ended it
-	case s.State == flow.CatchesUp, s.State == flow.KeepsUp:
+	case s.State == consumerlag.CatchesUp, s.State == consumerlag.KeepsUp:
 		return e.AtPeak(episode.BacklogDrained)
 	}
 	return e
@@ -64,9 +64,9 @@ func (s *Standing) EndedDeclines(q *check.Pass) []episode.Decline {
 		return q.View.HasWarnedOf(&e) || isSerious && q.View.Includes(&e)
 	}
 	return lists.Where(all, func(d episode.Decline) bool {
-		goesOn := d.Closing().IsOpen() || s.State == flow.FallsBehind && s.Since.Before(d.Closing().End.Time())
+		goesOn := d.Closing().IsOpen() || s.State == consumerlag.FallsBehind && s.Since.Before(d.Closing().End.Time())
 		// After a restart, a watch waits for the next commits to show whether the group is still too slow.
-		isAwaited := s.State == flow.NotKnown && q.View.HasWarnedOf(d.Closing()) && d.Closing().Ending != episode.OffsetMoved
+		isAwaited := s.State == consumerlag.NotKnown && q.View.HasWarnedOf(d.Closing()) && d.Closing().Ending != episode.OffsetMoved
 		return !goesOn && !isAwaited && slices.ContainsFunc(d, isTold)
 	})
 }
@@ -77,7 +77,7 @@ func (s *Standing) date(q *check.Pass) {
 	case s.Group == nil:
 	case s.IsStanding():
 		s.continueStop(q)
-	case s.State == flow.FallsBehind:
+	case s.State == consumerlag.FallsBehind:
 		if d := s.OpenDecline(q); d != nil {
 			s.Since = d.Start().Told()
 		}

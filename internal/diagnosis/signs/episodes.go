@@ -7,8 +7,8 @@ import (
 
 	"github.com/kscope/kscope/internal/base/lists"
 	"github.com/kscope/kscope/internal/diagnosis/check"
+	"github.com/kscope/kscope/internal/diagnosis/consumerlag"
 	"github.com/kscope/kscope/internal/diagnosis/episode"
-	"github.com/kscope/kscope/internal/diagnosis/flow"
 	"github.com/kscope/kscope/internal/diagnosis/model"
 )
 
@@ -34,9 +34,9 @@ func (s *Stop) PillOf(i int) *Oddity {
 type standstill struct {
 	episode.Standstill
 	cursor    *model.Cursor
-	pause     time.Duration // the sum of flow.Ended.Pause
-	first     *flow.Ended   // nil if the first stop is open
-	isRestart bool          // the repair of another stop explains it
+	pause     time.Duration      // the sum of consumerlag.Ended.Pause
+	first     *consumerlag.Ended // nil if the first stop is open
+	isRestart bool               // the repair of another stop explains it
 }
 
 // identified returns an episode with the names of its cursor.
@@ -46,25 +46,25 @@ func identified(u *model.Cursor, e episode.Episode) episode.Episode {
 }
 
 // endedOf has the episodes of each track that have ended.
-var endedOf = check.NewSign(func(*check.Pass) map[*model.Consumption]map[*flow.Track][]flow.Ended {
-	return map[*model.Consumption]map[*flow.Track][]flow.Ended{}
+var endedOf = check.NewSign(func(*check.Pass) map[*model.Consumption]map[*consumerlag.Track][]consumerlag.Ended {
+	return map[*model.Consumption]map[*consumerlag.Track][]consumerlag.Ended{}
 })
 
 // ended returns the episodes of a cursor that have ended, in their order.
-func ended(q *check.Pass, u *model.Cursor) []flow.Ended {
+func ended(q *check.Pass, u *model.Cursor) []consumerlag.Ended {
 	if u.Group == nil || u.Flow == nil || len(u.Flow.Episodes()) == 0 {
 		return nil
 	}
 	byFlow := endedOf.Of(q)
 	if byFlow[u.Flow] == nil {
-		byFlow[u.Flow] = lists.IndexBy(u.Flow.Episodes(), func(e flow.Ended) *flow.Track { return e.Track })
+		byFlow[u.Flow] = lists.IndexBy(u.Flow.Episodes(), func(e consumerlag.Ended) *consumerlag.Track { return e.Track })
 	}
 	return byFlow[u.Flow][u.Track]
 }
 
 // standstills returns those of a cursor in their order. With a head, the last one is open.
-func standstills(q *check.Pass, u *model.Cursor, head *flow.Head) (all []*standstill) {
-	add := func(e episode.Episode, v *flow.Ended) {
+func standstills(q *check.Pass, u *model.Cursor, head *consumerlag.Head) (all []*standstill) {
+	add := func(e episode.Episode, v *consumerlag.Ended) {
 		e = identified(u, e)
 		if n := len(all); n == 0 || !all[n-1].IsContinuedBy(&e) {
 			all = append(all, &standstill{cursor: u, first: v})
@@ -99,7 +99,7 @@ func isAtPill(u *model.Cursor, e *episode.Episode) bool {
 	if odd.Offset == odd.Sample.Offset {
 		return e.WasTried || areMembersUnknown && e.IsOpen()
 	}
-	wasThere := u.Track.Arrival(odd.Offset).Sub(e.Start.Time()) < flow.Strict
+	wasThere := u.Track.Arrival(odd.Offset).Sub(e.Start.Time()) < consumerlag.Strict
 	wasPassed := e.IsOpen() || e.Next.Offset > odd.Offset // otherwise the group has gone on with the same record ahead
 	return wasThere && wasPassed && (e.Holder != "" || e.Restarts > 0)
 }
@@ -114,7 +114,7 @@ func (s *Standing) standstills(q *check.Pass) []*standstill {
 		return all
 	}
 	for i, u := range s.Cursors {
-		var head *flow.Head
+		var head *consumerlag.Head
 		if s.heads[i].Waiting > 0 && (s.IsStanding() && s.Concerns(u) || len(ended(q, u)) > 0) {
 			head = &s.heads[i]
 		}
@@ -241,10 +241,10 @@ func endedStops(q *check.Pass, flows []*Standing) []*Stop {
 // looks like a stop.
 func (v *standstill) beginsBacklog(q *check.Pass) bool {
 	follows := func(e episode.Episode) bool {
-		return e.Kind == episode.Backlog && e.Start.Sub(v.End()).Abs() <= flow.Strict
+		return e.Kind == episode.Backlog && e.Start.Sub(v.End()).Abs() <= consumerlag.Strict
 	}
 	open, _ := v.cursor.Track.Backlog()
-	isFollowed := follows(open) || slices.ContainsFunc(ended(q, v.cursor), func(e flow.Ended) bool { return follows(e.Episode) })
+	isFollowed := follows(open) || slices.ContainsFunc(ended(q, v.cursor), func(e consumerlag.Ended) bool { return follows(e.Episode) })
 	return isFollowed && !v.IsPill && v.Last().Ending == episode.CommitsResumed
 }
 
@@ -253,19 +253,19 @@ func (s *Standing) limitOf(q *check.Pass, v *standstill) time.Duration {
 	tolerance := pastTolerance(q, s.Group)
 	first := v.First()
 	// Each run of a job can leave the same markers, and records with event times seem to have waited through several runs.
-	isCrashLoop := first.Restarts >= LeastRestarts && first.Lag > flow.Markers && first.End.Sub(first.Start) > s.Usual
+	isCrashLoop := first.Restarts >= LeastRestarts && first.Lag > consumerlag.Markers && first.End.Sub(first.Start) > s.Usual
 	sink := SinkOf(q, s.Group)
 	wasHalted := sink != nil && sink.haltedFor(model.Period{From: v.Start().Time(), To: v.End().Time()}) >= tolerance.Wait
-	if isCrashLoop || wasHalted || v.IsPill && s.Usual < flow.Default {
+	if isCrashLoop || wasHalted || v.IsPill && s.Usual < consumerlag.Default {
 		return tolerance.Wait // no habit excuses that
 	}
 	interval, _ := CommitInterval(q, s.Group)
-	return v.cursor.Flow.StopLimit(v.first, &flow.Present{Interval: interval}, tolerance)
+	return v.cursor.Flow.StopLimit(v.first, &consumerlag.Present{Interval: interval}, tolerance)
 }
 
 // pastTolerance returns the tolerance for episodes that have ended. Their length is known, so no observation is too short for the default.
-func pastTolerance(q *check.Pass, g *model.Group) flow.Tolerance {
-	return flow.ToleranceFor(statedTolerance(q, g.Name), q.Asked && IsNamed(q, g.Name), flow.Dormant)
+func pastTolerance(q *check.Pass, g *model.Group) consumerlag.Tolerance {
+	return consumerlag.ToleranceFor(statedTolerance(q, g.Name), q.Asked && IsNamed(q, g.Name), consumerlag.Dormant)
 }
 
 // continueStop dates a flow that has stopped by its standstills, which can begin before or after a move.

@@ -8,7 +8,7 @@ import (
 
 	"github.com/kscope/kscope/internal/base/lists"
 	"github.com/kscope/kscope/internal/diagnosis/check"
-	"github.com/kscope/kscope/internal/diagnosis/flow"
+	"github.com/kscope/kscope/internal/diagnosis/consumerlag"
 	"github.com/kscope/kscope/internal/diagnosis/model"
 )
 
@@ -17,7 +17,7 @@ import (
 
 const (
 	// longestOverlap is for how long a deployment can run both groups.
-	longestOverlap = flow.Patience * flow.Default
+	longestOverlap = consumerlag.Patience * consumerlag.Default
 	// overlapShare is the part of its whole time in which a group can read beside its successor.
 	overlapShare = 4
 	// longestUse is the time for which a test or a job has its group.
@@ -139,7 +139,7 @@ func (f family) successor(s stay) string {
 			continue
 		}
 		// A new tenant does not have the work of one that has failed.
-		isLate := !s.to.IsZero() && next.from.Sub(s.to) > flow.Default
+		isLate := !s.to.IsZero() && next.from.Sub(s.to) > consumerlag.Default
 		if isLate && mayBeTenant && f.hasSibling(s) {
 			return ""
 		}
@@ -167,7 +167,7 @@ func successorOf(q *check.Pass, u *model.Cursor) string {
 // KeepSuccessors notes the replaced groups in the model, so that they stay replaced after their successors are deleted.
 func KeepSuccessors(q *check.Pass) {
 	for _, s := range Standings.Of(q) {
-		if s.State == flow.Replaced {
+		if s.State == consumerlag.Replaced {
 			s.Cursors[0].Flow.Successor = model.Value[string]{V: s.Successor, Seen: model.Seen{At: q.Now}}
 		}
 	}

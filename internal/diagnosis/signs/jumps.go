@@ -5,8 +5,8 @@ import (
 
 	"github.com/kscope/kscope/internal/base/lists"
 	"github.com/kscope/kscope/internal/diagnosis/check"
+	"github.com/kscope/kscope/internal/diagnosis/consumerlag"
 	"github.com/kscope/kscope/internal/diagnosis/episode"
-	"github.com/kscope/kscope/internal/diagnosis/flow"
 	"github.com/kscope/kscope/internal/diagnosis/model"
 	"github.com/kscope/kscope/internal/traffic"
 )
@@ -24,9 +24,9 @@ func (j Jump) IsMove() bool { return j.Last().Next.Origin != episode.ByConsumer 
 func (j Jump) IsPolled() bool { return !j.Last().End.Earliest().Equal(j.Last().End.Latest()) }
 
 // Stop returns the stop that the jump has ended, or nil.
-func (j Jump) Stop(q *check.Pass) *flow.Ended {
+func (j Jump) Stop(q *check.Pass) *consumerlag.Ended {
 	all := ended(q, j.Cursor)
-	i := slices.IndexFunc(all, func(e flow.Ended) bool { return e.Kind == episode.Stop && e.End == j.First().End })
+	i := slices.IndexFunc(all, func(e consumerlag.Ended) bool { return e.Kind == episode.Stop && e.End == j.First().End })
 	if i < 0 {
 		return nil
 	}

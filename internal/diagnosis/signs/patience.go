@@ -4,14 +4,14 @@ import (
 	"time"
 
 	"github.com/kscope/kscope/internal/diagnosis/check"
-	"github.com/kscope/kscope/internal/diagnosis/flow"
+	"github.com/kscope/kscope/internal/diagnosis/consumerlag"
 	"github.com/kscope/kscope/internal/diagnosis/model"
 	"github.com/kscope/kscope/internal/diagnosis/words"
 	"github.com/kscope/kscope/internal/text/prose"
 )
 
 // RareCommitTime is how long records can wait for a healthy group whose rhythm is unknown. Many commit once a minute.
-const RareCommitTime = flow.Patience * flow.Strict
+const RareCommitTime = consumerlag.Patience * consumerlag.Strict
 
 // MovesOthers reports whether the member of a cursor has committed other partitions well after its next record was there.
 func MovesOthers(q *check.Pass, u *model.Cursor) bool {
@@ -47,7 +47,7 @@ func IsSettled(q *check.Pass, g *model.Group, least time.Duration) bool {
 }
 
 // DormantTime without progress shows that a group has given up a topic, or belongs to a rare job.
-const DormantTime = flow.Dormant
+const DormantTime = consumerlag.Dormant
 
 // WasJustLeft reports whether a cursor stands still behind a growing log, and its next record is younger than DormantTime.
 func WasJustLeft(q *check.Pass, u *model.Cursor) bool {

@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"github.com/kscope/kscope/internal/diagnosis/check"
-	"github.com/kscope/kscope/internal/diagnosis/flow"
+	"github.com/kscope/kscope/internal/diagnosis/consumerlag"
 	"github.com/kscope/kscope/internal/diagnosis/guarantees"
 	"github.com/kscope/kscope/internal/diagnosis/model"
 )
@@ -36,8 +36,8 @@ func IsWithheld(r *guarantees.Reading) bool {
 }
 
 const (
-	StallTime = flow.Strict // without a request that is due
-	StallGaps = 4           // times between two commits
+	StallTime = consumerlag.Strict // without a request that is due
+	StallGaps = 4                  // times between two commits
 	// GrowthTime is the least time in which rates are compared.
 	GrowthTime = 8 * time.Second
 )

@@ -7,19 +7,19 @@ import (
 
 	"github.com/kscope/kscope/internal/base/lists"
 	"github.com/kscope/kscope/internal/diagnosis/check"
-	"github.com/kscope/kscope/internal/diagnosis/flow"
+	"github.com/kscope/kscope/internal/diagnosis/consumerlag"
 	"github.com/kscope/kscope/internal/diagnosis/model"
 )
 
 // Standing is the state of a flow of the model. No other code decides whether a consumer keeps up.
 type Standing struct {
-	flow.Standing
+	consumerlag.Standing
 	Group     *model.Group // nil for a single connection
 	Topic     string
 	Cursors   []*model.Cursor // in the order of the flow's heads
 	HasReader bool
 
-	heads []flow.Head
+	heads []consumerlag.Head
 }
 
 // Concerned returns the cursors that the state is about.
@@ -58,7 +58,7 @@ var Standings = check.NewSign(func(q *check.Pass) (all []*Standing) {
 		u := same[0]
 		p := presentOf(q, same)
 		s := &Standing{Group: u.Group, Topic: u.Partition.Topic, Cursors: same, HasReader: p.HasReader, heads: p.Heads}
-		s.Standing = flow.Judge(&u.Flow.Flow, p, toleranceOf(q, same))
+		s.Standing = consumerlag.Judge(&u.Flow.Flow, p, toleranceOf(q, same))
 		if s.IsGone() && u.Flow.IsDropped() {
 			s.Parts = nil // the group has dropped the topic, so the records do not wait for the group
 		}
@@ -84,7 +84,7 @@ func AtRest(q *check.Pass, g *model.Group) []*Standing {
 	resting := lists.Where(GroupCursors.Of(q)[g], (*model.Cursor).IsAtRest)
 	return lists.Map(lists.GroupBy(resting, func(u *model.Cursor) string { return u.Partition.Topic }), func(same []*model.Cursor) *Standing {
 		s := &Standing{Group: g, Topic: same[0].Partition.Topic, Cursors: same, HasReader: true}
-		s.State, s.Tolerance = flow.KeepsUp, Tolerance(q, g.Name)
+		s.State, s.Tolerance = consumerlag.KeepsUp, Tolerance(q, g.Name)
 		for _, u := range same {
 			lag, _ := u.Lag()
 			s.Lag += lag
@@ -97,26 +97,26 @@ func AtRest(q *check.Pass, g *model.Group) []*Standing {
 // SkipsPartitions reports whether a flow goes on, but has stopped in partitions for which it has no offset.
 func (s *Standing) SkipsPartitions() bool {
 	hasOffset := func(u *model.Cursor) bool { return !u.FromStart }
-	return s.State == flow.Stopped && !s.IsWhole && !slices.ContainsFunc(s.Concerned(), hasOffset)
+	return s.State == consumerlag.Stopped && !s.IsWhole && !slices.ContainsFunc(s.Concerned(), hasOffset)
 }
 
 // StandingOf returns the state of the flow of a cursor, or nil if it has none.
 func StandingOf(q *check.Pass, u *model.Cursor) *Standing { return standingsByFlow.Of(q)[u.Flow] }
 
 // IsIn reports whether a cursor is a reason for a state of its flow.
-func IsIn(q *check.Pass, u *model.Cursor, state flow.State) bool {
+func IsIn(q *check.Pass, u *model.Cursor, state consumerlag.State) bool {
 	s := StandingOf(q, u)
 	return s != nil && s.State == state && s.Concerns(u)
 }
 
 // IsStalled reports whether a group is certain to make no progress with a cursor, although it has a member.
 func IsStalled(q *check.Pass, u *model.Cursor) bool {
-	return IsIn(q, u, flow.Stopped) && StandingOf(q, u).HasReader && u.HasRecords()
+	return IsIn(q, u, consumerlag.Stopped) && StandingOf(q, u).HasReader && u.HasRecords()
 }
 
 // Declines reports whether a cursor falls behind beyond the tolerance.
 func Declines(q *check.Pass, u *model.Cursor) bool {
-	return IsIn(q, u, flow.FallsBehind) && StandingOf(q, u).IsOverdue
+	return IsIn(q, u, consumerlag.FallsBehind) && StandingOf(q, u).IsOverdue
 }
 
 // StalledFor returns for how long a group has had a member without moving its offset, while records
@@ -132,7 +132,7 @@ func StalledFor(q *check.Pass, u *model.Cursor) time.Duration {
 	if u.Flow.IsPositions && !u.HasOnlyPosition() {
 		return 0 // the traffic lacks the consumer's commits
 	}
-	if s.Lacks == flow.LacksRhythm && !u.Group.OnlyDescribed() {
+	if s.Lacks == consumerlag.LacksRhythm && !u.Group.OnlyDescribed() {
 		return 0 // the consumer's requests show that it still reads
 	}
 	// A check can spend much of its time on other requests before it sees the first offsets.
@@ -169,7 +169,7 @@ func isOfFormerMembers(u *model.Cursor) bool {
 	if g == nil || g.Status.State != "Stable" || !g.StableSince().After(g.Status.First) {
 		return false
 	}
-	return u.Commits.Last.Sub(g.StableSince()) < flow.Strict && !slices.Contains(SubscribedBy(g), u.Partition.Topic)
+	return u.Commits.Last.Sub(g.StableSince()) < consumerlag.Strict && !slices.Contains(SubscribedBy(g), u.Partition.Topic)
 }
 
 // IsNamed reports whether the user has asked about a group.
@@ -178,16 +178,16 @@ func IsNamed(q *check.Pass, group string) bool {
 }
 
 // Tolerance returns how long the records of a group may wait. The name is empty for other readers.
-func Tolerance(q *check.Pass, group string) flow.Tolerance {
+func Tolerance(q *check.Pass, group string) consumerlag.Tolerance {
 	return tolerance(q, group, IsNamed(q, group), q.Start)
 }
 
-func tolerance(q *check.Pass, group string, isStrict bool, observed time.Time) flow.Tolerance {
+func tolerance(q *check.Pass, group string, isStrict bool, observed time.Time) consumerlag.Tolerance {
 	stated := statedTolerance(q, group)
 	if isPatient(q) {
-		return flow.ToleranceFor(stated, isStrict, flow.Dormant)
+		return consumerlag.ToleranceFor(stated, isStrict, consumerlag.Dormant)
 	}
-	return flow.ToleranceFor(stated, isStrict, q.Now.Sub(observed))
+	return consumerlag.ToleranceFor(stated, isStrict, q.Now.Sub(observed))
 }
 
 // statedTolerance returns the time lag that the user allows a group, or 0.
@@ -201,7 +201,7 @@ func statedTolerance(q *check.Pass, group string) time.Duration {
 // isPatient reports whether kscope will see the end of each wait, so that no observation is too short for the default.
 func isPatient(q *check.Pass) bool { return q.IsReplay || q.Asked && q.Window > 0 }
 
-func toleranceOf(q *check.Pass, all []*model.Cursor) flow.Tolerance {
+func toleranceOf(q *check.Pass, all []*model.Cursor) consumerlag.Tolerance {
 	u, name := all[0], ""
 	if u.Group != nil {
 		name = u.Group.Name
@@ -210,10 +210,10 @@ func toleranceOf(q *check.Pass, all []*model.Cursor) flow.Tolerance {
 }
 
 // presentOf returns the present state of the reader of some cursors.
-func presentOf(q *check.Pass, all []*model.Cursor) *flow.Present {
+func presentOf(q *check.Pass, all []*model.Cursor) *consumerlag.Present {
 	u, g := all[0], all[0].Group
-	p := &flow.Present{Now: q.Now, Start: cmp.Or(q.Asks, q.Start), Hindsight: u.Flow.Hindsight, HasReader: true}
-	p.GoesOn, p.Heads = isPatient(q), make([]flow.Head, 0, len(all))
+	p := &consumerlag.Present{Now: q.Now, Start: cmp.Or(q.Asks, q.Start), Hindsight: u.Flow.Hindsight, HasReader: true}
+	p.GoesOn, p.Heads = isPatient(q), make([]consumerlag.Head, 0, len(all))
 	for _, u := range all {
 		h := headOf(q, u)
 		p.Heads, p.IsOld = append(p.Heads, h), p.IsOld || isOld(q, u, &h)
@@ -259,12 +259,12 @@ func HasMembers(g *model.Group) bool {
 	return len(g.Members()) > 0 || g.Heard.Known() && len(g.Former) == 0
 }
 
-func headOf(q *check.Pass, u *model.Cursor) flow.Head {
+func headOf(q *check.Pass, u *model.Cursor) consumerlag.Head {
 	offset := Progress(u)
 	if u.Flow.IsPositions {
 		offset = u.Position.V
 	}
-	h := flow.Head{Track: u.Track, Offset: u.NextOffset(), Waiting: u.Owed(), Seen: lastSight(q, u), Excused: u.Doubted()}
+	h := consumerlag.Head{Track: u.Track, Offset: u.NextOffset(), Waiting: u.Owed(), Seen: lastSight(q, u), Excused: u.Doubted()}
 	if h.Waiting == 0 && !u.IsDone() && u.Track.HasRecord(q.Now) {
 		h.Waiting = 1
 	}
@@ -272,7 +272,7 @@ func headOf(q *check.Pass, u *model.Cursor) flow.Head {
 	if u.Flow.IsPositions {
 		h.Lag = max(u.Partition.End.V-offset, 0)
 	}
-	if r := u.Partition.Released; r.Known() && r.V <= offset+flow.Markers {
+	if r := u.Partition.Released; r.Known() && r.V <= offset+consumerlag.Markers {
 		h.Excused = model.Later(h.Excused, r.At) // an open transaction has kept the records from the reader until then
 	}
 	h.Excused = model.Later(h.Excused, u.Track.RestedUntil())
@@ -285,14 +285,14 @@ func headOf(q *check.Pass, u *model.Cursor) flow.Head {
 		h.Excused = model.Later(h.Excused, u.Flow.First()) // a new group could not read earlier, however old the records are
 	}
 	if u.FromStart {
-		h.HasOlder = u.Stored().Waiting.Most-u.Meant() > flow.Markers
+		h.HasOlder = u.Stored().Waiting.Most-u.Meant() > consumerlag.Markers
 		h.Oldest, _ = u.TimestampAge(q.Now)
 		if q.IsLeftToOther(u) {
 			h.HasOlder, h.Oldest, h.Waiting = false, 0, 0
 		}
 		isDated := u.Backlog() != nil && !u.Partition.HasEventTimes() && !u.Flow.Recalled.IsZero()
 		h.MayOweOlder = h.HasOlder && !isDated
-		if !HasMembers(u.Group) && Waiting(u) <= flow.Markers && !u.WasOwned {
+		if !HasMembers(u.Group) && Waiting(u) <= consumerlag.Markers && !u.WasOwned {
 			h.Waiting = 0 // neither a commit nor a member shows that the group reads that partition
 		}
 	}
@@ -311,7 +311,7 @@ func headOf(q *check.Pass, u *model.Cursor) flow.Head {
 
 // isNewGroup reports whether the first rounds lack the flow of a cursor.
 func isNewGroup(q *check.Pass, u *model.Cursor) bool {
-	return q.Asked && !q.IsReplay && u.Flow.First().Sub(q.Start) > flow.Strict
+	return q.Asked && !q.IsReplay && u.Flow.First().Sub(q.Start) > consumerlag.Strict
 }
 
 // turn is a member with a topic, whose partitions it works off one after the other.
@@ -350,11 +350,11 @@ func lastSight(q *check.Pass, u *model.Cursor) time.Time {
 }
 
 // isOld reports whether the offset of a cursor can have moved unseen.
-func isOld(q *check.Pass, u *model.Cursor, h *flow.Head) bool {
+func isOld(q *check.Pass, u *model.Cursor, h *consumerlag.Head) bool {
 	if q.Asked {
 		return !u.OldSince(q.Round).IsZero()
 	}
-	return h.Waiting > 0 && q.Now.Sub(h.Seen) > flow.Default
+	return h.Waiting > 0 && q.Now.Sub(h.Seen) > consumerlag.Default
 }
 
 // firstCommitTime applies to a consumer that still gets records, and may commit once a minute.

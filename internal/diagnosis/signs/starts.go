@@ -6,7 +6,7 @@ import (
 
 	"github.com/kscope/kscope/internal/base/lists"
 	"github.com/kscope/kscope/internal/diagnosis/check"
-	"github.com/kscope/kscope/internal/diagnosis/flow"
+	"github.com/kscope/kscope/internal/diagnosis/consumerlag"
 	"github.com/kscope/kscope/internal/diagnosis/model"
 )
 
@@ -26,8 +26,8 @@ func RunsSince(g *model.Group, since time.Time) []*model.Member {
 func KeepsStarting(q *check.Pass, g *model.Group) bool {
 	return g.OnlyDescribed() && slices.ContainsFunc(StandingsOf(q, g), func(s *Standing) bool {
 		// Polls miss a member that ends at once, but not the epoch that it leaves.
-		wasMissed := !HasMembers(g) && RebalancesOf(g).Last.Sub(model.Later(s.Since.Time, g.Status.Empty.From)) > flow.Strict
-		return s.State == flow.Stopped && (RunsSince(g, s.Since.Time) != nil || wasMissed) && !hasMemberFrom(g, s.Since.Time)
+		wasMissed := !HasMembers(g) && RebalancesOf(g).Last.Sub(model.Later(s.Since.Time, g.Status.Empty.From)) > consumerlag.Strict
+		return s.State == consumerlag.Stopped && (RunsSince(g, s.Since.Time) != nil || wasMissed) && !hasMemberFrom(g, s.Since.Time)
 	})
 }
 
@@ -36,7 +36,7 @@ func hasMemberFrom(g *model.Group, at time.Time) bool {
 	return slices.ContainsFunc(g.Members(), func(m *model.Member) bool { return m.Joined.At.Before(at) })
 }
 
-// retriedSince returns flow.Head.Retried. One start is enough at an odd record, and none is while a member stays.
+// retriedSince returns consumerlag.Head.Retried. One start is enough at an odd record, and none is while a member stays.
 func retriedSince(u *model.Cursor) (at time.Time) {
 	tries := LeastRestarts
 	if IsAtSuspect(u) {

@@ -1,16 +1,16 @@
 package words
 
-import "github.com/kscope/kscope/internal/diagnosis/flow"
+import "github.com/kscope/kscope/internal/diagnosis/consumerlag"
 
 // Tolerance returns a clause that states how long a record may wait, and why.
-func Tolerance(t flow.Tolerance) string {
+func Tolerance(t consumerlag.Tolerance) string {
 	wait := Duration(t.Wait)
 	switch t.Basis {
-	case flow.ByUser:
+	case consumerlag.ByUser:
 		return "--max-lag allows " + wait
-	case flow.ByName:
+	case consumerlag.ByName:
 		return "the tolerance for a named group is " + wait
-	case flow.ByBrevity:
+	case consumerlag.ByBrevity:
 		return "the tolerance after so short a time is " + wait
 	}
 	return "the tolerance is " + wait + " by default"

@@ -4,7 +4,7 @@ import (
 	"time"
 
 	"github.com/kscope/kscope/internal/base/lists"
-	"github.com/kscope/kscope/internal/diagnosis/flow"
+	"github.com/kscope/kscope/internal/diagnosis/consumerlag"
 	"github.com/kscope/kscope/internal/diagnosis/model"
 	"github.com/kscope/kscope/internal/traffic"
 )
@@ -32,7 +32,7 @@ func (b *backlog) include(part backlog) {
 	b.records += part.records
 	b.unexamined += part.unexamined
 	// An alert could not tell the markers of many partitions from records.
-	mayBeMarkers := part.wait.Method.IsRough() && part.records <= flow.Markers
+	mayBeMarkers := part.wait.Method.IsRough() && part.records <= consumerlag.Markers
 	if mayBeMarkers {
 		part.wait.Duration, part.expires = 0, false
 	}

@@ -8,8 +8,8 @@ import (
 	"time"
 
 	"github.com/kscope/kscope/internal/base/lists"
+	"github.com/kscope/kscope/internal/diagnosis/consumerlag"
 	"github.com/kscope/kscope/internal/diagnosis/finding"
-	"github.com/kscope/kscope/internal/diagnosis/flow"
 	"github.com/kscope/kscope/internal/diagnosis/model"
 	"github.com/kscope/kscope/internal/diagnosis/report"
 	"github.com/kscope/kscope/internal/traffic"
@@ -83,9 +83,9 @@ func (s *snapshot) addFlows(r *report.Report, all []finding.Row) {
 			excuse(f.Subject.Group, topic)
 		}
 	}
-	r.States(func(group, topic string, state flow.State) {
+	r.States(func(group, topic string, state consumerlag.State) {
 		s.add(lagState, labels("consumergroup", group, "topic", topic, "lag_state", state.String()), 1)
-		if state == flow.Replaced || state == flow.Retired { // the groups of a series have no findings of their own
+		if state == consumerlag.Replaced || state == consumerlag.Retired { // the groups of a series have no findings of their own
 			excuse(group, topic)
 		}
 	})

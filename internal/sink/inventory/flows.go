@@ -3,7 +3,7 @@ package inventory
 import (
 	"time"
 
-	"github.com/kscope/kscope/internal/diagnosis/flow"
+	"github.com/kscope/kscope/internal/diagnosis/consumerlag"
 	"github.com/kscope/kscope/internal/diagnosis/report"
 )
 
@@ -14,12 +14,12 @@ type StateJSON struct {
 	Since time.Time `json:"since,omitzero"`
 	Until time.Time `json:"until,omitzero"`
 	// Wait is nil without current offsets, and UsualWait until the group has shown a habit.
-	Wait         *float64   `json:"waitSeconds"`
-	IsLowerBound bool       `json:"waitIsLowerBound"`
-	UsualWait    *float64   `json:"usualWaitSeconds"`
-	Tolerance    float64    `json:"toleranceSeconds"`
-	Basis        flow.Basis `json:"toleranceBasis"`
-	Successor    string     `json:"successor,omitempty"`
+	Wait         *float64          `json:"waitSeconds"`
+	IsLowerBound bool              `json:"waitIsLowerBound"`
+	UsualWait    *float64          `json:"usualWaitSeconds"`
+	Tolerance    float64           `json:"toleranceSeconds"`
+	Basis        consumerlag.Basis `json:"toleranceBasis"`
+	Successor    string            `json:"successor,omitempty"`
 }
 
 // FlowsOf returns the states of a group by their topics. The result is not nil.
@@ -33,7 +33,7 @@ func FlowsOf(g *report.Group) []StateJSON {
 			Topic: f.Topic, State: f.State.String(), Since: moment(f.Since.Time), Until: moment(f.Until), IsLowerBound: f.AtLeast,
 			Tolerance: seconds(f.Tolerance.Wait), Basis: f.Tolerance.Basis, Successor: f.Successor,
 		}
-		if f.Lacks != flow.LacksOffsets {
+		if f.Lacks != consumerlag.LacksOffsets {
 			v.Wait = new(seconds(f.Wait))
 		}
 		if f.HasHabit {

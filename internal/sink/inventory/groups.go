@@ -7,8 +7,8 @@ import (
 	"time"
 
 	"github.com/kscope/kscope/internal/base/lists"
+	"github.com/kscope/kscope/internal/diagnosis/consumerlag"
 	"github.com/kscope/kscope/internal/diagnosis/finding"
-	"github.com/kscope/kscope/internal/diagnosis/flow"
 	"github.com/kscope/kscope/internal/diagnosis/model"
 	"github.com/kscope/kscope/internal/diagnosis/report"
 	"github.com/kscope/kscope/internal/group"
@@ -51,7 +51,7 @@ func (g *Group) urgency() int {
 	switch severity := g.Severity(); {
 	case severity > finding.Notice:
 		return int(severity)
-	case g.Status.State < flow.KeepsUp, g.Status.Lacks == flow.LacksCommit:
+	case g.Status.State < consumerlag.KeepsUp, g.Status.Lacks == consumerlag.LacksCommit:
 		return int(finding.Notice) - 1
 	}
 	return int(finding.Notice)

@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"github.com/kscope/kscope/internal/base/lists"
-	"github.com/kscope/kscope/internal/diagnosis/flow"
+	"github.com/kscope/kscope/internal/diagnosis/consumerlag"
 	"github.com/kscope/kscope/internal/diagnosis/model"
 	"github.com/kscope/kscope/internal/diagnosis/report"
 	"github.com/kscope/kscope/internal/diagnosis/signs"
@@ -90,7 +90,7 @@ func lagOf(all ...report.Lag) LagSum {
 	}
 	wait := certaintyOf(g)
 	for _, l := range g.Partitions {
-		if mayBeMarkers := l.Wait.Method == "" && l.Records <= flow.Markers; !mayBeMarkers {
+		if mayBeMarkers := l.Wait.Method == "" && l.Records <= consumerlag.Markers; !mayBeMarkers {
 			wait.Duration = max(wait.Duration, l.Wait.Duration)
 		}
 	}

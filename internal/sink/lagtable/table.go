@@ -6,8 +6,8 @@ import (
 	"slices"
 
 	"github.com/kscope/kscope/internal/base/lists"
+	"github.com/kscope/kscope/internal/diagnosis/consumerlag"
 	"github.com/kscope/kscope/internal/diagnosis/finding"
-	"github.com/kscope/kscope/internal/diagnosis/flow"
 	"github.com/kscope/kscope/internal/diagnosis/model"
 	"github.com/kscope/kscope/internal/diagnosis/report"
 	"github.com/kscope/kscope/internal/sink/inventory"
@@ -68,8 +68,8 @@ func WriteShort(out *term.Screen, r *report.Report, areNamed bool) (hasGroups bo
 }
 
 func needsRow(g *inventory.Group) bool {
-	isUndecided := g.Status.State > flow.KeepsUp && g.Status.Lacks != flow.LacksActivity
-	hasFinding := g.Severity() > finding.Notice && g.Status.State != flow.KeepsUp // otherwise its row would add nothing
+	isUndecided := g.Status.State > consumerlag.KeepsUp && g.Status.Lacks != consumerlag.LacksActivity
+	hasFinding := g.Severity() > finding.Notice && g.Status.State != consumerlag.KeepsUp // otherwise its row would add nothing
 	return hasFinding || isUndecided || g.Status.HasCaveat
 }
 
@@ -80,7 +80,7 @@ func summary(all []*inventory.Group, areFurther bool) string {
 		noun = "more group"
 	}
 	byStatus := lists.GroupBy(all, func(g *inventory.Group) string { return g.Status.Text })
-	if len(byStatus) == 1 && all[0].Status.State == flow.KeepsUp {
+	if len(byStatus) == 1 && all[0].Status.State == consumerlag.KeepsUp {
 		return prose.CountOf(len(all), noun+" keeps up.", noun+"s keep up.")
 	}
 	return prose.Count(len(all), noun) + ": " + prose.List(lists.Map(byStatus, countText)) + "."
@@ -89,7 +89,7 @@ func summary(all []*inventory.Group, areFurther bool) string {
 // countText returns the number of some groups with their common status.
 func countText(same []*inventory.Group) string {
 	s := same[0].Status
-	plurals := map[flow.State]string{flow.KeepsUp: "keep up", flow.CatchesUp: "catch up", flow.FallsBehind: "fall behind"}
+	plurals := map[consumerlag.State]string{consumerlag.KeepsUp: "keep up", consumerlag.CatchesUp: "catch up", consumerlag.FallsBehind: "fall behind"}
 	text := cmp.Or(s.Text, "without a status")
 	return prose.CountOf(len(same), text, cmp.Or(plurals[s.State], text))
 }

@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"github.com/kscope/kscope/internal/base/lists"
-	"github.com/kscope/kscope/internal/diagnosis/flow"
+	"github.com/kscope/kscope/internal/diagnosis/consumerlag"
 	"github.com/kscope/kscope/internal/diagnosis/groupevents"
 	"github.com/kscope/kscope/internal/sink/inventory"
 )
@@ -75,7 +75,7 @@ func OfStatuses(all []*inventory.Group) *Sheet {
 	t := s.groups(all).without("Protocol", "State", "History", "Topics")
 	for i, g := range all {
 		// The findings have the onset and the other problems, and a short time lag needs no reason.
-		isUsual := g.Status.State == flow.KeepsUp && !g.Status.HasCaveat && g.Wait < flow.Strict
+		isUsual := g.Status.State == consumerlag.KeepsUp && !g.Status.HasCaveat && g.Wait < consumerlag.Strict
 		t.Rows[i].Cells[t.column("Detail")] = (Cell{Text: g.Status.Detail, Tone: Faint})
 		if g.Status.IsBad() || isUsual {
 			t.Rows[i].Cells[t.column("Detail")] = Cell{}

@@ -9,8 +9,8 @@ import (
 	"unicode/utf8"
 
 	"github.com/kscope/kscope/internal/base/lists"
+	"github.com/kscope/kscope/internal/diagnosis/consumerlag"
 	"github.com/kscope/kscope/internal/diagnosis/finding"
-	"github.com/kscope/kscope/internal/diagnosis/flow"
 	past "github.com/kscope/kscope/internal/diagnosis/groupreplay"
 	"github.com/kscope/kscope/internal/diagnosis/report"
 	"github.com/kscope/kscope/internal/sink/inventory"
@@ -125,16 +125,16 @@ func TestRecordsOf(t *testing.T) {
 	}
 }
 
-func waiting(name string, state flow.State, wait time.Duration, problems ...*finding.Finding) *inventory.Group {
+func waiting(name string, state consumerlag.State, wait time.Duration, problems ...*finding.Finding) *inventory.Group {
 	sum := inventory.LagSum{Records: new(int64(1)), Wait: wait, Status: report.Status{State: state, Text: state.String(), Detail: "detail"}}
 	return &inventory.Group{Name: name, LagSum: sum, Problems: finding.Trees(problems...).Rows()}
 }
 
 func TestGroupsHaveOneStatusInTheOrderOfTheirWait(t *testing.T) {
 	c := &inventory.Cluster{Groups: []*inventory.Group{
-		waiting("a", flow.Retired, time.Hour), waiting("b", flow.KeepsUp, time.Second), waiting("c", flow.CatchesUp, 9*time.Minute),
-		waiting("d", flow.KeepsUp, 0, &finding.Finding{Rule: "rebalances", Severity: finding.Warning}), waiting("e", flow.FallsBehind, time.Minute),
-		waiting("f", flow.Stopped, time.Second, &finding.Finding{Rule: "stuck", Severity: finding.Error}),
+		waiting("a", consumerlag.Retired, time.Hour), waiting("b", consumerlag.KeepsUp, time.Second), waiting("c", consumerlag.CatchesUp, 9*time.Minute),
+		waiting("d", consumerlag.KeepsUp, 0, &finding.Finding{Rule: "rebalances", Severity: finding.Warning}), waiting("e", consumerlag.FallsBehind, time.Minute),
+		waiting("f", consumerlag.Stopped, time.Second, &finding.Finding{Rule: "stuck", Severity: finding.Error}),
 	}}
 	paint := func(text, tone string) string {
 		if tone == Error || tone == Warning {
@@ -161,7 +161,7 @@ func TestSimilarRowsKeepTheirPlaces(t *testing.T) {
 			return &inventory.Topic{Name: name, Records: &n, Written: []inventory.Point{{At: time.Unix(0, 0)}, {At: time.Unix(100, 0), Value: n}}}
 		}
 		c := &inventory.Cluster{
-			Groups: []*inventory.Group{waiting("a", flow.KeepsUp, time.Second+time.Duration(jitter)*time.Millisecond), waiting("b", flow.KeepsUp, time.Second)},
+			Groups: []*inventory.Group{waiting("a", consumerlag.KeepsUp, time.Second+time.Duration(jitter)*time.Millisecond), waiting("b", consumerlag.KeepsUp, time.Second)},
 			Topics: []*inventory.Topic{writes("a", 1000+jitter), writes("b", 1000)},
 		}
 		for _, table := range Shown(c, Ref{}).Tables[:2] {

@@ -8,8 +8,8 @@ import (
 	"time"
 
 	"github.com/kscope/kscope/internal/base/lists"
+	"github.com/kscope/kscope/internal/diagnosis/consumerlag"
 	"github.com/kscope/kscope/internal/diagnosis/finding"
-	"github.com/kscope/kscope/internal/diagnosis/flow"
 	"github.com/kscope/kscope/internal/diagnosis/groupreplay"
 	"github.com/kscope/kscope/internal/diagnosis/report"
 	"github.com/kscope/kscope/internal/sink/inventory"
@@ -36,7 +36,7 @@ func goesOn(f *sim.Flow) bool {
 	return f.Due > 0 && !f.IsSparse() && (f.Fault().Deficit == 0 || isSteady) && f.ShowsRhythm(sim.Span{To: f.Length})
 }
 
-func stateOf(f *sim.Flow, r *report.Report) flow.State {
+func stateOf(f *sim.Flow, r *report.Report) consumerlag.State {
 	s, _ := f.StandingIn(r.Groups())
 	return s.State
 }
@@ -64,7 +64,7 @@ func lawAgreementOfCheckAndNewWatch(t *world) {
 func lawAgreementOnStops(t *world) {
 	// With event times, nothing in a check dates a few unread records.
 	flows := t.drawOf(12, isStopPlanned, func(f *sim.Flow) bool { return isStop(f) && !f.IsSparse() && (f.EventAge == 0 || isBusy(f)) })
-	watched, end := map[*sim.Flow]flow.State{}, sim.Lead+lawLength
+	watched, end := map[*sim.Flow]consumerlag.State{}, sim.Lead+lawLength
 	t.watch(flows, sim.Watch{Span: sim.Span{From: sim.Lead, To: end}, Interval: time.Minute}, func(at time.Duration, r *report.Report) {
 		for _, f := range flows {
 			if at == end {
@@ -75,11 +75,11 @@ func lawAgreementOnStops(t *world) {
 	plain, since := t.check(flows, sim.Check{At: end, History: flows}), t.check(flows, sim.Check{At: end, History: flows, Since: true})
 	for _, f := range flows {
 		captured, err := t.lab.Capture(f, sim.Span{From: end - sim.Lead, To: end})
-		got := []flow.State{stateOf(f, plain), watched[f], stateOf(f, since), stateOf(f, captured)}
-		want := []flow.State{flow.Stopped, flow.Stopped, flow.Stopped, flow.Stopped}
-		if f.EventAge != 0 && got[0] == flow.NotKnown {
+		got := []consumerlag.State{stateOf(f, plain), watched[f], stateOf(f, since), stateOf(f, captured)}
+		want := []consumerlag.State{consumerlag.Stopped, consumerlag.Stopped, consumerlag.Stopped, consumerlag.Stopped}
+		if f.EventAge != 0 && got[0] == consumerlag.NotKnown {
 			// Without the times of its records, the seconds of a check do not tell a stop from a burst after a silence.
-			want[0], want[2] = flow.NotKnown, flow.NotKnown
+			want[0], want[2] = consumerlag.NotKnown, consumerlag.NotKnown
 		}
 		if err != nil || !slices.Equal(got, want) {
 			t.Errorf("flow %d: a check, a watch, --since and traffic have %q (%v)", f.Number, got, err)
@@ -181,10 +181,10 @@ func lawScale(t *world) {
 	// of clocks, which event times have to exceed, does not scale.
 	isSlow := func(p *sim.Plan) bool {
 		awaitsTurn := p.Life == sim.Job && p.Fault().Action == sim.Pause // within a run, that is a matter of seconds
-		return max(p.Interval, p.Period) > 5*flow.Default && p.Replay == 0 && !awaitsTurn && p.EventAge == 0
+		return max(p.Interval, p.Period) > 5*consumerlag.Default && p.Replay == 0 && !awaitsTurn && p.EventAge == 0
 	}
 	for _, f := range t.drawOf(6, isSlow, isBusy) {
-		states := func(f *sim.Flow, interval time.Duration) (all []flow.State) {
+		states := func(f *sim.Flow, interval time.Duration) (all []consumerlag.State) {
 			w := sim.Watch{Span: sim.Span{From: f.Length / 2, To: f.Length}, Interval: interval, NoHistory: true}
 			t.watch([]*sim.Flow{f}, w, func(_ time.Duration, r *report.Report) { all = append(all, stateOf(f, r)) })
 			return all
@@ -192,7 +192,7 @@ func lawScale(t *world) {
 		rhythm, ok := f.RhythmAt(f.Length / 2)
 		fast, slow := states(f, interval), states(f.Slower(factor), factor*interval)
 		for i := int((rhythm-f.Length/2)/interval) + 1; ok && i < len(fast); i++ {
-			isRun := f.Life == sim.Job && max(fast[i], slow[i]) < flow.Stopped // the commits within a run are not slow
+			isRun := f.Life == sim.Job && max(fast[i], slow[i]) < consumerlag.Stopped // the commits within a run are not slow
 			if ok = fast[i] == slow[i] || isRun; !ok {
 				t.Errorf("flow %d in round %d: %q, but %q if it is slower", f.Number, i, fast[i], slow[i])
 			}
@@ -237,10 +237,10 @@ func lawOneAnswer(t *world) {
 			t.Errorf("flow %d: its highest lag is %d, and its lag %d", f.Number, courses[i].Peak, *row.Records)
 		}
 		for _, x := range lists.Where(f.Warnings(found), func(x finding.Row) bool { return x.Flow.IsState && x.Triage().State != finding.Over }) {
-			if s.State == flow.KeepsUp {
+			if s.State == consumerlag.KeepsUp {
 				t.Errorf("flow %d keeps up, but %s goes on", f.Number, x.Rule)
 			}
-			if s.State >= flow.FallsBehind && x.Of.Course.History.Start.After(s.Since.Time) {
+			if s.State >= consumerlag.FallsBehind && x.Of.Course.History.Start.After(s.Since.Time) {
 				t.Errorf("flow %d has been in its state since %v, but %s began at %v", f.Number, s.Since, x.Rule, x.Of.Course.History.Start)
 			}
 		}
@@ -253,24 +253,26 @@ func lawWholeLife(t *world) {
 	isSteady := func(p *sim.Plan) bool {
 		return p.Rate >= 1 && p.Silence.Period+p.Burst.Period == 0 && p.Life == sim.Service && p.Members > 0 && isStopPlanned(p)
 	}
-	isRepairable := func(f *sim.Flow) bool { return isStop(f) && f.Peak <= flow.Default && f.Due < f.Length-time.Hour }
+	isRepairable := func(f *sim.Flow) bool {
+		return isStop(f) && f.Peak <= consumerlag.Default && f.Due < f.Length-time.Hour
+	}
 	for _, broken := range t.drawOf(10, isSteady, isRepairable) {
 		plan := broken.Plan
 		plan.Steps = []sim.Step{
-			plan.Fault(), {Action: sim.Stop, At: broken.Due}, {Action: sim.SkipOne, At: broken.Due + flow.Default/6},
-			{Action: sim.Start, At: broken.Due + flow.Default/2},
+			plan.Fault(), {Action: sim.Stop, At: broken.Due}, {Action: sim.SkipOne, At: broken.Due + consumerlag.Default/6},
+			{Action: sim.Start, At: broken.Due + consumerlag.Default/2},
 		}
 		f := plan.Run()
 		var before []string // after missed rounds, a stop first looks like a decline
 		var events []finding.Item
-		w := sim.Watch{Span: sim.Span{From: f.Fault().At - 2*flow.Default, To: f.Due + time.Hour}, Interval: flow.Strict, Seed: t.seed}
+		w := sim.Watch{Span: sim.Span{From: f.Fault().At - 2*consumerlag.Default, To: f.Due + time.Hour}, Interval: consumerlag.Strict, Seed: t.seed}
 		t.watch([]*sim.Flow{f}, w, func(at time.Duration, r *report.Report) {
 			for _, x := range f.Warnings(r.Incidents().Rows()) {
 				if !x.IsOver {
 					before = lists.AppendNew(before, fmt.Sprint(finding.Ends, " ", x.Rule))
 				}
 			}
-			if stateOf(f, r) == flow.FallsBehind && at > broken.Due && !t.Failed() {
+			if stateOf(f, r) == consumerlag.FallsBehind && at > broken.Due && !t.Failed() {
 				t.Errorf("flow %d falls behind at %v, after its repair", f.Number, at)
 			}
 			events = append(events, lists.Where(r.News(), func(e finding.Item) bool { return f.Warnings(finding.Incidents{e.Incident}.Rows()) != nil })...)

@@ -9,7 +9,7 @@ import (
 	"github.com/kscope/kscope/internal/base/lists"
 	"github.com/kscope/kscope/internal/diagnosis/acl"
 	"github.com/kscope/kscope/internal/diagnosis/check"
-	"github.com/kscope/kscope/internal/diagnosis/flow"
+	"github.com/kscope/kscope/internal/diagnosis/consumerlag"
 	"github.com/kscope/kscope/internal/diagnosis/model"
 	"github.com/kscope/kscope/internal/diagnosis/signs"
 )
@@ -81,7 +81,7 @@ func (s *standstill) add(q *check.Pass, all []*model.Cursor) {
 	}
 	s.topics, s.cursors = append(s.topics, all[0].Partition.Topic), append(s.cursors, all...)
 	s.hasOffsets = s.hasOffsets || i >= 0
-	s.isStopped = s.isStopped || state != nil && state.State == flow.Stopped
+	s.isStopped = s.isStopped || state != nil && state.State == consumerlag.Stopped
 }
 
 // goesOnElsewhere reports whether the hosts of the partitions that stand still commit other ones of the topic. That

@@ -9,8 +9,8 @@ import (
 
 	"github.com/kscope/kscope/internal/base/lists"
 	"github.com/kscope/kscope/internal/diagnosis/check"
+	"github.com/kscope/kscope/internal/diagnosis/consumerlag"
 	"github.com/kscope/kscope/internal/diagnosis/finding"
-	"github.com/kscope/kscope/internal/diagnosis/flow"
 	"github.com/kscope/kscope/internal/diagnosis/model"
 	"github.com/kscope/kscope/internal/diagnosis/signs"
 	"github.com/kscope/kscope/internal/diagnosis/words"
@@ -192,7 +192,7 @@ func addPastLetters(q *check.Pass, topic string, a model.Arrival, sample *model.
 	}
 	v := check.SeenAt(model.Seen{At: a.From}, model.Seen{At: a.To})
 	f := q.Report(v, nil, format, words.Count(a.Records, "record"), words.Quoted(topic))
-	f.Subject.Topic, f.Keys, f.Restored = topic, []string{topic + "@" + a.From.String()}, q.Now.Sub(a.To) >= flow.Strict
+	f.Subject.Topic, f.Keys, f.Restored = topic, []string{topic + "@" + a.From.String()}, q.Now.Sub(a.To) >= consumerlag.Strict
 	f.Note("That is the number of its offsets with timestamps from %s to %s",
 		words.ClockBefore(a.From, q.Now), words.ClockBefore(a.To, q.Now))
 	if !f.Restored { // otherwise the newest ones can be of another burst

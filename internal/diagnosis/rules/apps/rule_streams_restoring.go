@@ -6,7 +6,7 @@ import (
 
 	"github.com/kscope/kscope/internal/base/lists"
 	"github.com/kscope/kscope/internal/diagnosis/check"
-	"github.com/kscope/kscope/internal/diagnosis/flow"
+	"github.com/kscope/kscope/internal/diagnosis/consumerlag"
 	"github.com/kscope/kscope/internal/diagnosis/model"
 	"github.com/kscope/kscope/internal/diagnosis/signs"
 	"github.com/kscope/kscope/internal/diagnosis/words"
@@ -39,7 +39,7 @@ func findStreamsRestoring(q *check.Pass) {
 	isRestoring := func(u *model.Cursor) bool {
 		began := u.Began()
 		isLong := u.Delivered.Known() && !began.At.IsZero() && restoredUntil(q, u).Sub(began.At) >= restoreTime
-		return isLong && began.End-u.Delivered.V > flow.Markers &&
+		return isLong && began.End-u.Delivered.V > consumerlag.Markers &&
 			signs.Roles.Of(q).Client(u.Client).Is("streams", "restore")
 	}
 	for _, all := range lists.GroupBy(signs.Cursors(q, isRestoring), signs.CursorClient) {

@@ -10,8 +10,8 @@ import (
 	"github.com/kscope/kscope/internal/base/lists"
 	"github.com/kscope/kscope/internal/diagnosis/cause"
 	"github.com/kscope/kscope/internal/diagnosis/check"
+	"github.com/kscope/kscope/internal/diagnosis/consumerlag"
 	"github.com/kscope/kscope/internal/diagnosis/finding"
-	"github.com/kscope/kscope/internal/diagnosis/flow"
 	"github.com/kscope/kscope/internal/diagnosis/guarantees"
 	"github.com/kscope/kscope/internal/diagnosis/logline"
 	"github.com/kscope/kscope/internal/diagnosis/model"
@@ -49,7 +49,7 @@ var (
 	}
 	caseWasFailed = &check.Case{
 		Severity: check.Warning,
-		When:     check.Doc("It runs again, but the history shows that it was FAILED for %v or longer.", flow.Default),
+		When:     check.Doc("It runs again, but the history shows that it was FAILED for %v or longer.", consumerlag.Default),
 	}
 	caseKnownException = &check.Case{
 		Cause: check.Varies,
@@ -82,7 +82,7 @@ func addOutages(q *check.Pass, all []model.JobOutage) {
 	slices.SortStableFunc(all, func(a, b model.JobOutage) int { return a.From.Compare(b.From) })
 	for len(all) > 0 {
 		n, end := 1, all[0].To
-		for ; n < len(all) && all[n].From.Sub(end) <= flow.Default; n++ {
+		for ; n < len(all) && all[n].From.Sub(end) <= consumerlag.Default; n++ {
 			end = model.Later(end, all[n].To)
 		}
 		addOutage(q, all[:n], end)
@@ -103,7 +103,7 @@ func addOutage(q *check.Pass, same []model.JobOutage, end time.Time) {
 	f.Keys = []string{first.Connector + "@" + first.From.String()} // a failure of the present is another one
 	f.Say("The worker %s reported the state FAILED, which lasted until %s", words.Quoted(first.Worker), words.ClockBefore(end, q.Now))
 	switch {
-	case v.Span() >= flow.Default:
+	case v.Span() >= consumerlag.Default:
 		f.Is(caseWasFailed)
 	case len(same) >= repeatedFailures*len(jobs):
 		f.Is(caseFailsAgain)

@@ -6,8 +6,8 @@ import (
 
 	"github.com/kscope/kscope/internal/base/lists"
 	"github.com/kscope/kscope/internal/diagnosis/check"
+	"github.com/kscope/kscope/internal/diagnosis/consumerlag"
 	"github.com/kscope/kscope/internal/diagnosis/finding"
-	"github.com/kscope/kscope/internal/diagnosis/flow"
 	"github.com/kscope/kscope/internal/diagnosis/model"
 	"github.com/kscope/kscope/internal/diagnosis/signs"
 )
@@ -70,7 +70,7 @@ func LoopCanGoOn(q *check.Pass, f *finding.Finding) bool {
 		return true
 	}
 	turn, isKnown := turnOf(g, f.First)
-	return !isKnown || q.Now.Sub(model.Later(g.StableSince(), f.Last)) <= max(missedTurns*turn, flow.Strict)
+	return !isKnown || q.Now.Sub(model.Later(g.StableSince(), f.Last)) <= max(missedTurns*turn, consumerlag.Strict)
 }
 
 // turnOf returns the average time between two joins of the consumer that has come back most often since a time.

@@ -6,7 +6,7 @@ import (
 
 	"github.com/kscope/kscope/internal/base/lists"
 	"github.com/kscope/kscope/internal/diagnosis/check"
-	"github.com/kscope/kscope/internal/diagnosis/flow"
+	"github.com/kscope/kscope/internal/diagnosis/consumerlag"
 	"github.com/kscope/kscope/internal/diagnosis/guarantees"
 	"github.com/kscope/kscope/internal/diagnosis/model"
 	"github.com/kscope/kscope/internal/diagnosis/signs"
@@ -133,9 +133,9 @@ func hasSettled(q *check.Pass, g *model.Group, all []*model.Member) bool {
 	if !g.OnlyDescribed() || whole == nil {
 		return false
 	}
-	limit, lastTurn := max(longer*usualStay(whole), flow.Strict), turns(all).Last
+	limit, lastTurn := max(longer*usualStay(whole), consumerlag.Strict), turns(all).Last
 	isStillBehind := func(s *signs.Standing) bool {
-		return s.State > flow.KeepsUp && s.State != flow.CatchesUp && s.Since.Sub(lastTurn) <= limit
+		return s.State > consumerlag.KeepsUp && s.State != consumerlag.CatchesUp && s.Since.Sub(lastTurn) <= limit
 	}
 	if slices.ContainsFunc(signs.StandingsOf(q, g), isStillBehind) {
 		return false

@@ -6,7 +6,7 @@ import (
 
 	"github.com/kscope/kscope/internal/base/lists"
 	"github.com/kscope/kscope/internal/diagnosis/check"
-	"github.com/kscope/kscope/internal/diagnosis/flow"
+	"github.com/kscope/kscope/internal/diagnosis/consumerlag"
 	"github.com/kscope/kscope/internal/diagnosis/model"
 	"github.com/kscope/kscope/internal/diagnosis/signs"
 	"github.com/kscope/kscope/internal/diagnosis/words"
@@ -82,7 +82,7 @@ func outlastsLock(u *model.Cursor, d traffic.Delay) bool {
 	const slack = 250 * time.Millisecond // both ends are the times at which the coordinator has written them
 	end := time.UnixMilli(d.At)
 	hasLeft := func(m *model.Member) bool {
-		return m.Left.At.After(end.Add(-d.Length-flow.Strict)) && m.Left.At.Before(end.Add(flow.Default))
+		return m.Left.At.After(end.Add(-d.Length-consumerlag.Strict)) && m.Left.At.Before(end.Add(consumerlag.Default))
 	}
 	return u.SharePartition().Lock > 0 && d.Length >= u.SharePartition().Lock-slack && !slices.ContainsFunc(u.Group.Former, hasLeft)
 }

@@ -7,8 +7,8 @@ import (
 
 	"github.com/kscope/kscope/internal/base/lists"
 	"github.com/kscope/kscope/internal/diagnosis/check"
+	"github.com/kscope/kscope/internal/diagnosis/consumerlag"
 	"github.com/kscope/kscope/internal/diagnosis/finding"
-	"github.com/kscope/kscope/internal/diagnosis/flow"
 	"github.com/kscope/kscope/internal/diagnosis/model"
 	"github.com/kscope/kscope/internal/diagnosis/signs"
 	"github.com/kscope/kscope/internal/diagnosis/words"
@@ -24,7 +24,7 @@ var (
 	}
 	caseRetired = &check.Case{
 		Severity: check.Notice,
-		When:     check.Doc("The group was temporary, or had not been used for %v when kscope first saw it.", flow.Dormant),
+		When:     check.Doc("The group was temporary, or had not been used for %v when kscope first saw it.", consumerlag.Dormant),
 	}
 )
 
@@ -36,7 +36,7 @@ func findDeserted(q *check.Pass, keepStarting bool) map[*model.Group]bool {
 		s := slices.MaxFunc(same, func(a, b *signs.Standing) int {
 			return cmp.Or(cmp.Compare(a.State, b.State), cmp.Compare(a.Pause, b.Pause))
 		})
-		isLoop := q.Asked && s.State == flow.Stopped && keepsRestarting(q, signs.RunsSince(s.Group, s.Since.Time))
+		isLoop := q.Asked && s.State == consumerlag.Stopped && keepsRestarting(q, signs.RunsSince(s.Group, s.Since.Time))
 		all[s.Group] = true
 		isTold := s.IsGone() && signs.InSeries.Of(q)[s.Group] && !signs.IsNamed(q, s.Group.Name) // by changing-group
 		if isLoop == keepStarting && !isTold && isTellable(q, s) {
@@ -53,7 +53,7 @@ func keepsRestarting(q *check.Pass, runs []*model.Member) bool {
 		return false
 	}
 	lastDelay := runs[n-1].Joined.At.Sub(runs[n-2].Joined.At)
-	return q.Now.Sub(runs[n-1].Left.At) <= max(2*lastDelay, flow.Strict)
+	return q.Now.Sub(runs[n-1].Left.At) <= max(2*lastDelay, consumerlag.Strict)
 }
 
 // unread adds a finding about the cursors of a group without members.
@@ -77,7 +77,7 @@ func isDeserted(q *check.Pass, s *signs.Standing) bool {
 	if g.OnlyDescribed() {
 		empty := g.Status.Empty
 		isRestart := empty.Length(g.Status.At) < emptyTime && !(q.Asked && empty.From.Equal(g.Status.First))
-		return empty.IsOngoing() && (s.State == flow.Stopped || !isRestart)
+		return empty.IsOngoing() && (s.State == consumerlag.Stopped || !isRestart)
 	}
 	last, isEmpty := g.Former.Last(), g.Deserted() != nil || g.Status.Empty.IsOngoing()
 	if s.HasReader || last == nil || !isEmpty {
@@ -112,11 +112,11 @@ func addDeserted(q *check.Pass, s *signs.Standing, all []*model.Cursor) {
 	deleted(f, all)
 	fromStart(f, all)
 	switch s.State {
-	case flow.Replaced:
+	case consumerlag.Replaced:
 		f.Is(caseReplaced)
 		f.Show("Group %s has read the topic in its place", words.Quoted(s.Successor))
 		f.Remedy = "Nothing, if the new group has begun where this one has stopped."
-	case flow.Retired:
+	case consumerlag.Retired:
 		f.Is(caseRetired)
 	default:
 		sayPause(f, s)
@@ -126,10 +126,10 @@ func addDeserted(q *check.Pass, s *signs.Standing, all []*model.Cursor) {
 		f.Story = storyOf(signs.OpenStop(q, all))
 	}
 	followsPill := !f.Story.IsZero() && (f.Story.Episodes[0].FollowsMove || f.Story.Start != f.Story.Episodes[0].Start)
-	if followsPill || signs.LastDeparture(g).Sub(s.Since.Time) > flow.Strict {
+	if followsPill || signs.LastDeparture(g).Sub(s.Since.Time) > consumerlag.Strict {
 		f.IsTimed = false // the stop and the absence of its consumers have different lengths
 	}
-	if s.State == flow.Stopped {
+	if s.State == consumerlag.Stopped {
 		sayHeir(q, f, s)
 	}
 	explainStop(q, f, s, all)
@@ -196,7 +196,7 @@ func sayDeparture(q *check.Pass, f *check.Draft, s *signs.Standing) {
 	if g.OnlyStores() {
 		f.Show("The group is only used to store offsets, as by Flink, which can commit minutes apart")
 		f.Remedy = "Start the consumers only if they have ended. If they still run, look in their log for why they do not commit."
-		if s.State == flow.NotKnown {
+		if s.State == consumerlag.NotKnown {
 			f.Remedy = "Watch the group for longer than the interval of its checkpoints."
 		}
 	}

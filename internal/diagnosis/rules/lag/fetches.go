@@ -7,7 +7,7 @@ import (
 
 	"github.com/kscope/kscope/internal/base/lists"
 	"github.com/kscope/kscope/internal/diagnosis/check"
-	"github.com/kscope/kscope/internal/diagnosis/flow"
+	"github.com/kscope/kscope/internal/diagnosis/consumerlag"
 	"github.com/kscope/kscope/internal/diagnosis/guarantees"
 	"github.com/kscope/kscope/internal/diagnosis/model"
 	"github.com/kscope/kscope/internal/diagnosis/signs"
@@ -103,7 +103,7 @@ func leftOutOfCommits(q *check.Pass) {
 
 // isLeftOut reports whether a consumer has long had records of a partition without a commit, unlike those of another one.
 func isLeftOut(q *check.Pass, r, other *guarantees.Reading) bool {
-	if r.Group != nil || r.Delivered <= flow.Markers || other.Commits.All < signs.StallGaps {
+	if r.Group != nil || r.Delivered <= consumerlag.Markers || other.Commits.All < signs.StallGaps {
 		return false // its offset is known, or nothing shows that a commit is due
 	}
 	if slices.ContainsFunc(r.Log.Readings(), func(o *guarantees.Reading) bool { return o.Group == other.Group }) {

@@ -5,15 +5,15 @@ import (
 
 	"github.com/kscope/kscope/internal/base/lists"
 	"github.com/kscope/kscope/internal/diagnosis/check"
+	"github.com/kscope/kscope/internal/diagnosis/consumerlag"
 	"github.com/kscope/kscope/internal/diagnosis/finding"
-	"github.com/kscope/kscope/internal/diagnosis/flow"
 	"github.com/kscope/kscope/internal/diagnosis/guarantees"
 	"github.com/kscope/kscope/internal/diagnosis/model"
 	"github.com/kscope/kscope/internal/diagnosis/signs"
 	"github.com/kscope/kscope/internal/diagnosis/words"
 )
 
-func hasBacklog(u *model.Cursor) bool { return signs.Waiting(u) > flow.Markers }
+func hasBacklog(u *model.Cursor) bool { return signs.Waiting(u) > consumerlag.Markers }
 
 var caseUnsubscribed = &check.Case{
 	Cause: "subscription-changed", Because: "no member {subscribes|subscribed} to the topic",

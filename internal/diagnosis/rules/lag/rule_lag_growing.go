@@ -6,8 +6,8 @@ import (
 
 	"github.com/kscope/kscope/internal/base/lists"
 	"github.com/kscope/kscope/internal/diagnosis/check"
+	"github.com/kscope/kscope/internal/diagnosis/consumerlag"
 	"github.com/kscope/kscope/internal/diagnosis/finding"
-	"github.com/kscope/kscope/internal/diagnosis/flow"
 	"github.com/kscope/kscope/internal/diagnosis/guarantees"
 	"github.com/kscope/kscope/internal/diagnosis/model"
 	"github.com/kscope/kscope/internal/diagnosis/signs"
@@ -26,7 +26,7 @@ var LagGrowing = &check.Rule{
 	Doc: check.Doc("A group commits, but its consumer lag grows: records wait longer and longer, or much longer than before. "+
 		"That is measured at its commits, however slow the decline is. A backlog that the group has worked off twice "+
 		"before is usual. The finding is a notice until the oldest record has waited for the tolerance, or soon will if that is %v.",
-		flow.Strict),
+		consumerlag.Strict),
 	Role: check.RoleBorrows,
 	Cases: []*check.Case{
 		caseSkewed, caseWaitsForCommits, caseWaitsForLookups, caseFetchLimited, caseRefetches, caseSpareMembers,
@@ -54,7 +54,7 @@ var caseTolerable = &check.Case{
 func findLagGrowing(q *check.Pass) {
 	addEndedDeclines(q)
 
-	for _, s := range lists.Where(inState(q, flow.FallsBehind), lists.With(q, isTellable)) {
+	for _, s := range lists.Where(inState(q, consumerlag.FallsBehind), lists.With(q, isTellable)) {
 		all, t := s.Concerned(), &s.Trend
 		u := all[0]
 		if u.Partition.Held.Count > 0 && u.Flow.IsPositions || slices.ContainsFunc(all, signs.IsStuck) {
@@ -139,7 +139,7 @@ func sayRefetching(q *check.Pass, f *check.Draft, all []*model.Cursor) {
 }
 
 // saySlowdown adds the rate that a flow had before its decline, if that was far higher.
-func saySlowdown(f *check.Draft, t *flow.Trend) {
+func saySlowdown(f *check.Draft, t *consumerlag.Trend) {
 	if t.ReadBefore >= signs.LeastFall*t.Read {
 		f.Has("slowed-down")
 		f.Show("Its rate fell from %s to %s records/s at about %s",

@@ -2,8 +2,8 @@ package lag
 
 import (
 	"github.com/kscope/kscope/internal/diagnosis/check"
+	"github.com/kscope/kscope/internal/diagnosis/consumerlag"
 	"github.com/kscope/kscope/internal/diagnosis/finding"
-	"github.com/kscope/kscope/internal/diagnosis/flow"
 	"github.com/kscope/kscope/internal/diagnosis/model"
 	"github.com/kscope/kscope/internal/diagnosis/signs"
 	"github.com/kscope/kscope/internal/diagnosis/words"
@@ -43,7 +43,7 @@ var caseKeepsRestarting = &check.Case{
 }
 
 func findLagRemains(q *check.Pass) {
-	for _, s := range inState(q, flow.KeepsUp, flow.CatchesUp, flow.NotKnown) {
+	for _, s := range inState(q, consumerlag.KeepsUp, consumerlag.CatchesUp, consumerlag.NotKnown) {
 		all := s.Concerned()
 		isBehind := !s.IsStanding() && len(all) > 0 && s.Wait >= signs.WaitingNoticeTime
 		if s.IsOverdue && len(all) == 0 {
@@ -55,7 +55,7 @@ func findLagRemains(q *check.Pass) {
 		u := all[0]
 		v := trendOf(s, all)
 		v.Count = 1
-		if q.Asked && s.Lacks == flow.LacksTrend && !s.IsOverdue { // its points can begin long before the backlog
+		if q.Asked && s.Lacks == consumerlag.LacksTrend && !s.IsOverdue { // its points can begin long before the backlog
 			v.First = model.Later(v.First, v.Last.Add(-s.Wait))
 		}
 		f := signs.Reads(q, v, all, "%s %s on %s%s", signs.Reader(u), behindText(s), signs.ReadPlaces(all), withLag(lagOf(all)))
@@ -74,7 +74,7 @@ func findLagRemains(q *check.Pass) {
 
 func behindText(s *signs.Standing) finding.Phrase {
 	switch {
-	case s.State == flow.CatchesUp:
+	case s.State == consumerlag.CatchesUp:
 		return finding.Tenses("{is|was} behind, and {catches|caught} up")
 	case s.IsOverdue && s.Wait <= s.Tolerance.Wait:
 		return finding.Tenses(words.ProgressOf(s.Group).Verb + " too rarely for --max-lag")
@@ -87,7 +87,7 @@ func behindText(s *signs.Standing) finding.Phrase {
 // sayOutlook adds what will become of a backlog.
 func sayOutlook(q *check.Pass, f *check.Draft, s *signs.Standing) {
 	switch t := &s.Trend; {
-	case s.State == flow.CatchesUp:
+	case s.State == consumerlag.CatchesUp:
 		f.Show("The lag fell by %s in %s. At that rate, it ends in %s, at about %s",
 			words.Count(t.Before-t.After, "record"), words.Duration(t.To.Sub(t.From)),
 			words.Duration(s.Until.Sub(f.Last)), words.ClockBefore(s.Until, f.Last))
@@ -95,14 +95,14 @@ func sayOutlook(q *check.Pass, f *check.Draft, s *signs.Standing) {
 	case s.IsDelayed:
 		f.Say("It reads as fast as records arrive, so it keeps that distance, as the consumer of a retry topic does")
 		f.Remedy = "Nothing, if the delay is intended. Otherwise look for a wait in the consumer, or for a backlog that it lacks the capacity to work off."
-	case s.Lacks == flow.LacksTrend:
+	case s.Lacks == consumerlag.LacksTrend:
 		f.Say("Whether that grows, shrinks or is constant will show by %s", words.Clock(s.Until))
 		if runs := restarts(f, s); runs != nil && !s.IsOverdue && s.Wait > s.Tolerance.Wait {
 			f.Is(caseKeepsRestarting)
 			sayRestarts(f, runs)
 		}
 	}
-	if s.IsOverdue && s.Tolerance.Basis != flow.ByUser {
+	if s.IsOverdue && s.Tolerance.Basis != consumerlag.ByUser {
 		// A history and a watch tell the stop itself, and show whether a backlog or another stop follows.
 		if !q.IsReplay && (q.Window == 0 || s.HasRelapsed || f.Last.Sub(s.Trend.From) > s.Tolerance.Wait) {
 			f.Is(caseAfterStop)

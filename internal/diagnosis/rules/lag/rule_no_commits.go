@@ -7,7 +7,7 @@ import (
 
 	"github.com/kscope/kscope/internal/base/lists"
 	"github.com/kscope/kscope/internal/diagnosis/check"
-	"github.com/kscope/kscope/internal/diagnosis/flow"
+	"github.com/kscope/kscope/internal/diagnosis/consumerlag"
 	"github.com/kscope/kscope/internal/diagnosis/guarantees"
 	"github.com/kscope/kscope/internal/diagnosis/model"
 	"github.com/kscope/kscope/internal/diagnosis/signs"
@@ -116,7 +116,7 @@ func findNoCommits(q *check.Pass) {
 func addLeftOut(q *check.Pass, g *model.Group) {
 	for _, s := range signs.StandingsOf(q, g) {
 		left := lists.Where(s.Concerned(), func(u *model.Cursor) bool { return u.FromStart && u.Owner != nil })
-		if s.State != flow.Stopped || len(left) == 0 || slices.ContainsFunc(s.Concerned(), hasCommit) {
+		if s.State != consumerlag.Stopped || len(left) == 0 || slices.ContainsFunc(s.Concerned(), hasCommit) {
 			continue // stalled explains a stop that includes other partitions
 		}
 		v := check.SeenAt(model.Seen{At: s.Since.Time}, g.Polled)
@@ -133,7 +133,7 @@ func hasCommit(u *model.Cursor) bool { return !u.FromStart }
 
 // stoppedFlow returns one of a group in which records have waited for too long, or nil.
 func stoppedFlow(q *check.Pass, g *model.Group) *signs.Standing {
-	return lists.Find(signs.StandingsOf(q, g), func(s *signs.Standing) bool { return s.State == flow.Stopped })
+	return lists.Find(signs.StandingsOf(q, g), func(s *signs.Standing) bool { return s.State == consumerlag.Stopped })
 }
 
 // endedRuns returns the most former memberships of one consumer that had the time for a commit. It is present, or

@@ -6,8 +6,8 @@ import (
 	"time"
 
 	"github.com/kscope/kscope/internal/diagnosis/check"
+	"github.com/kscope/kscope/internal/diagnosis/consumerlag"
 	"github.com/kscope/kscope/internal/diagnosis/finding"
-	"github.com/kscope/kscope/internal/diagnosis/flow"
 	"github.com/kscope/kscope/internal/diagnosis/model"
 	"github.com/kscope/kscope/internal/diagnosis/signs"
 	"github.com/kscope/kscope/internal/diagnosis/words"
@@ -66,5 +66,5 @@ func timeLeft(q *check.Pass, u *model.Cursor) time.Duration {
 // isLeftBehind reports whether a group does not catch up. One that begins with the oldest records, or gets old
 // timestamps, has old ones too.
 func isLeftBehind(q *check.Pass, u *model.Cursor) bool {
-	return signs.IsIn(q, u, flow.Stopped) || signs.IsIn(q, u, flow.FallsBehind)
+	return signs.IsIn(q, u, consumerlag.Stopped) || signs.IsIn(q, u, consumerlag.FallsBehind)
 }

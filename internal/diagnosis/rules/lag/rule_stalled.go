@@ -6,8 +6,8 @@ import (
 
 	"github.com/kscope/kscope/internal/base/lists"
 	"github.com/kscope/kscope/internal/diagnosis/check"
+	"github.com/kscope/kscope/internal/diagnosis/consumerlag"
 	"github.com/kscope/kscope/internal/diagnosis/finding"
-	"github.com/kscope/kscope/internal/diagnosis/flow"
 	"github.com/kscope/kscope/internal/diagnosis/guarantees"
 	"github.com/kscope/kscope/internal/diagnosis/model"
 	"github.com/kscope/kscope/internal/diagnosis/signs"
@@ -134,9 +134,9 @@ func sayCertainty(q *check.Pass, f *check.Draft, all []*model.Cursor) bool {
 	case len(lists.Where(all, isAnnotated)) == len(all):
 		f.Is(caseAnnotated)
 		f.Show("The metadata of that offset has changed %s, so the consumer still commits", words.Times(u.Annotated.Count))
-	case s.Lacks == flow.LacksRhythm:
+	case s.Lacks == consumerlag.LacksRhythm:
 		awaitCommit(q, f, u.Group)
-	case s.State != flow.Stopped:
+	case s.State != consumerlag.Stopped:
 		f.Remedy = "Watch the group for longer."
 	case !slices.ContainsFunc(all, (*model.Cursor).HasRecords):
 		f.Is(caseOnlyMarkers)
@@ -233,7 +233,7 @@ func sayReturn(q *check.Pass, f *check.Draft, u *model.Cursor, length time.Durat
 	if m == nil || !m.Joined.Known() || !f.HasUsualCause() || signs.RunsSince(u.Group, f.First) != nil {
 		return
 	}
-	if stay := q.Now.Sub(m.Joined.At); stay < flow.Strict && length > stay+flow.Strict {
+	if stay := q.Now.Sub(m.Joined.At); stay < consumerlag.Strict && length > stay+consumerlag.Strict {
 		f.Show("%s", finding.Phrase{Now: "Its member has only joined at " + words.Clock(m.Joined.At) + ", so the group may be about to go on"})
 		f.Recounts()
 		f.IsAftermath = true
@@ -255,7 +255,7 @@ func sayTurn(f *check.Draft, s *signs.Standing, all []*model.Cursor) {
 func putClearestFirst(q *check.Pass, all []*model.Cursor) {
 	doubt := func(u *model.Cursor) int {
 		switch {
-		case signs.IsAtSuspect(u) && signs.IsIn(q, u, flow.Stopped):
+		case signs.IsAtSuspect(u) && signs.IsIn(q, u, consumerlag.Stopped):
 			return 0
 		case signs.StalledFor(q, u) >= signs.StandingOf(q, u).Limit:
 			return 1

@@ -6,9 +6,9 @@ import (
 
 	"github.com/kscope/kscope/internal/base/lists"
 	"github.com/kscope/kscope/internal/diagnosis/check"
+	"github.com/kscope/kscope/internal/diagnosis/consumerlag"
 	"github.com/kscope/kscope/internal/diagnosis/episode"
 	"github.com/kscope/kscope/internal/diagnosis/finding"
-	"github.com/kscope/kscope/internal/diagnosis/flow"
 	"github.com/kscope/kscope/internal/diagnosis/model"
 	"github.com/kscope/kscope/internal/diagnosis/signs"
 	"github.com/kscope/kscope/internal/diagnosis/words"
@@ -38,7 +38,7 @@ func isTellable(q *check.Pass, s *signs.Standing) bool {
 
 // attach makes a finding the state of a flow.
 func attach(f *check.Draft, s *signs.Standing) {
-	f.Standing, f.IsTimed = &s.Standing, s.State >= flow.FallsBehind
+	f.Standing, f.IsTimed = &s.Standing, s.State >= consumerlag.FallsBehind
 	if runs := restarts(f, s); s.IsOverdue && !s.IsStanding() && runs != nil {
 		sayRestarts(f, runs)
 		if f.HasUsualCause() {
@@ -63,17 +63,17 @@ func showLag(q *check.Pass, f *check.Draft, lag int64) {
 // sayPause adds how a pause compares with the rhythm of its flow and with the tolerance.
 func sayPause(f *check.Draft, s *signs.Standing) {
 	switch s.Lacks {
-	case flow.LacksTime:
+	case consumerlag.LacksTime:
 		f.Is(caseTooEarly)
-	case flow.LacksRhythm, flow.LacksActivity, flow.LacksHistory:
+	case consumerlag.LacksRhythm, consumerlag.LacksActivity, consumerlag.LacksHistory:
 		f.Is(caseUnknownRhythm)
 	}
 	if s.HasHabit && s.Usual >= briefestPause {
 		f.Note("Its records usually wait up to %s for %s", words.Duration(s.Usual), words.ProgressOf(s.Group).Noun)
 	}
-	if s.State == flow.NotKnown && !s.Until.IsZero() {
+	if s.State == consumerlag.NotKnown && !s.Until.IsZero() {
 		f.Note("It counts as stopped after %s, from %s on", words.Duration(s.Limit), words.Clock(s.Until))
-	} else if s.State == flow.Stopped {
+	} else if s.State == consumerlag.Stopped {
 		f.Note("It counts as stopped after %s; %s", words.Duration(s.Limit), words.Tolerance(s.Tolerance))
 	}
 }
@@ -108,7 +108,7 @@ func sayRestarts(f *check.Draft, runs []*model.Member) {
 }
 
 // inState returns the flows that are in one of some states.
-func inState(q *check.Pass, states ...flow.State) []*signs.Standing {
+func inState(q *check.Pass, states ...consumerlag.State) []*signs.Standing {
 	return lists.Where(signs.Standings.Of(q), func(s *signs.Standing) bool { return slices.Contains(states, s.State) })
 }
 

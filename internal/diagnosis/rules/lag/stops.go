@@ -7,10 +7,10 @@ import (
 
 	"github.com/kscope/kscope/internal/base/lists"
 	"github.com/kscope/kscope/internal/diagnosis/check"
-	"github.com/kscope/kscope/internal/diagnosis/contrast"
+	"github.com/kscope/kscope/internal/diagnosis/consumerlag"
 	"github.com/kscope/kscope/internal/diagnosis/finding"
-	"github.com/kscope/kscope/internal/diagnosis/flow"
 	"github.com/kscope/kscope/internal/diagnosis/model"
+	"github.com/kscope/kscope/internal/diagnosis/recordtraits"
 	"github.com/kscope/kscope/internal/diagnosis/signs"
 	"github.com/kscope/kscope/internal/text/prose"
 )
@@ -21,7 +21,7 @@ var caseOddRecord = &check.Case{
 	Cause: "poison-record", Role: check.RoleRefines,
 	When: check.Doc("The first unread record, or one of the same poll, looks like a poison pill: "+
 		"it differs from the records that the group has read in its format, schema, fields, headers or key, or has %v times their size.",
-		contrast.OddSize),
+		recordtraits.OddSize),
 }
 
 // storyOf returns the episodes of a stop with its beginning. It is zero if no partition stands still.
@@ -34,7 +34,7 @@ func storyOf(s *signs.Stop) finding.Story {
 
 // explainStop adds what the first unread records of some cursors are like, and whether the members keep starting.
 func explainStop(q *check.Pass, f *check.Draft, s *signs.Standing, all []*model.Cursor) {
-	if (s.State == flow.Stopped || !s.HasReader) && blamePause(q, f, all, model.Period{From: s.Since.Time, To: q.Now}) {
+	if (s.State == consumerlag.Stopped || !s.HasReader) && blamePause(q, f, all, model.Period{From: s.Since.Time, To: q.Now}) {
 		return
 	}
 	runs := signs.RunsSince(s.Group, s.Since.Time)
@@ -42,11 +42,11 @@ func explainStop(q *check.Pass, f *check.Draft, s *signs.Standing, all []*model.
 	hasFailed := len(runs) > 0 && !s.HasReader && !slices.ContainsFunc(s.Cursors, func(u *model.Cursor) bool {
 		return u.Commits.Last.After(runs[len(runs)-1].Joined.At)
 	})
-	keepsEnding := s.State == flow.Stopped && (len(runs) >= signs.LeastRestarts || hasFailed)
+	keepsEnding := s.State == consumerlag.Stopped && (len(runs) >= signs.LeastRestarts || hasFailed)
 	if keepsEnding {
 		sayRestarts(f, runs)
 		f.Evidence = slices.Concat(f.Evidence[len(f.Evidence)-1:], f.Evidence[:len(f.Evidence)-1])
-	} else if runs == nil && s.State == flow.Stopped && signs.KeepsStarting(q, s.Group) {
+	} else if runs == nil && s.State == consumerlag.Stopped && signs.KeepsStarting(q, s.Group) {
 		keepsEnding = true
 		f.ShowFirst("It {has |}rebalanced while it was empty, so consumers {have come and gone|came and went} between polls")
 	}
@@ -104,7 +104,7 @@ func compareRecord(q *check.Pass, f *check.Draft, s *signs.Standing, all []*mode
 		f.Commands[i].IsLead = true
 	}
 	blocked := lists.Where(sampled, func(u *model.Cursor) bool {
-		return hasTried && signs.IsAtSuspect(u) && signs.IsIn(q, u, flow.Stopped)
+		return hasTried && signs.IsAtSuspect(u) && signs.IsIn(q, u, consumerlag.Stopped)
 	})
 	isExact := slices.Contains(blocked, u)
 	isInPoll := keepsTrying && !slices.ContainsFunc(all, func(u *model.Cursor) bool { return signs.Suspect(u) < 0 })

@@ -6,7 +6,7 @@ import (
 
 	"github.com/kscope/kscope/internal/base/lists"
 	"github.com/kscope/kscope/internal/diagnosis/check"
-	"github.com/kscope/kscope/internal/diagnosis/flow"
+	"github.com/kscope/kscope/internal/diagnosis/consumerlag"
 	"github.com/kscope/kscope/internal/diagnosis/model"
 	"github.com/kscope/kscope/internal/diagnosis/signs"
 	"github.com/kscope/kscope/internal/diagnosis/words"
@@ -57,7 +57,7 @@ func hasStopped(q *check.Pass, beats traffic.Pace) bool {
 	}
 	isRegular := beats.LongestPause <= 2*beats.Span()/time.Duration(beats.Writes-1)
 	silence := q.Now.Sub(beats.Last)
-	return isRegular && silence >= max(flow.Default, signs.SilentPauses*beatInterval(beats)) && silence < longestSilence
+	return isRegular && silence >= max(consumerlag.Default, signs.SilentPauses*beatInterval(beats)) && silence < longestSilence
 }
 
 // beatInterval returns the time between two heartbeats, of which a poll can have seen several.

@@ -4,7 +4,7 @@ import (
 	"slices"
 
 	"github.com/kscope/kscope/internal/diagnosis/check"
-	"github.com/kscope/kscope/internal/diagnosis/flow"
+	"github.com/kscope/kscope/internal/diagnosis/consumerlag"
 	"github.com/kscope/kscope/internal/diagnosis/model"
 	"github.com/kscope/kscope/internal/diagnosis/signs"
 	"github.com/kscope/kscope/internal/diagnosis/words"
@@ -28,7 +28,7 @@ func endedInflows(q *check.Pass) {
 			continue
 		}
 		g, writer := signs.FirstSubscribers.Of(q)[in.Topic], signs.WriterOf(q, in.Topic, pace.Last)
-		isBehind := func(u *model.Cursor) bool { return u.Group == g && signs.LagOf(u) > flow.Markers }
+		isBehind := func(u *model.Cursor) bool { return u.Group == g && signs.LagOf(u) > consumerlag.Markers }
 		isAwaited := g != nil && !signs.IsChangelog(q, g, in.Topic) && !slices.ContainsFunc(signs.CursorsByTopic.Of(q)[in.Topic], isBehind)
 		if !isAwaited && writer == nil {
 			continue

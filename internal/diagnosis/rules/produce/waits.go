@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"github.com/kscope/kscope/internal/diagnosis/check"
-	"github.com/kscope/kscope/internal/diagnosis/flow"
+	"github.com/kscope/kscope/internal/diagnosis/consumerlag"
 	"github.com/kscope/kscope/internal/diagnosis/model"
 	"github.com/kscope/kscope/internal/diagnosis/signs"
 )
@@ -41,7 +41,7 @@ func patientReader(q *check.Pass, p *model.Partition, h *model.Hold) (patient *s
 		s := signs.StandingOf(q, u)
 		switch {
 		case s == nil, u.Partition != p:
-		case s.State == flow.Stopped:
+		case s.State == consumerlag.Stopped:
 			return nil
 		case s.HasHabit && s.Usual >= holdTime && h.Span() < s.Limit:
 			patient = s
@@ -64,7 +64,7 @@ func hasStoppedReader(q *check.Pass, p *model.Partition) bool {
 func groupsAt(q *check.Pass, p *model.Partition, offset int64) (names []string) {
 	for _, u := range signs.CursorsByTopic.Of(q)[p.Topic] {
 		committed, ok := u.Offset()
-		if ok && u.Partition == p && committed <= offset && offset <= u.NextOffset()+flow.Markers {
+		if ok && u.Partition == p && committed <= offset && offset <= u.NextOffset()+consumerlag.Markers {
 			names = append(names, u.Group.Name)
 		}
 	}

@@ -6,8 +6,8 @@ import (
 
 	"github.com/kscope/kscope/internal/base/lists"
 	"github.com/kscope/kscope/internal/diagnosis/check"
+	"github.com/kscope/kscope/internal/diagnosis/consumerlag"
 	"github.com/kscope/kscope/internal/diagnosis/finding"
-	"github.com/kscope/kscope/internal/diagnosis/flow"
 	"github.com/kscope/kscope/internal/diagnosis/guarantees"
 	"github.com/kscope/kscope/internal/diagnosis/model"
 	"github.com/kscope/kscope/internal/diagnosis/signs"
@@ -29,7 +29,7 @@ var RecordsDeleted = &check.Rule{
 		"or past a record that doctor has seen. If the group was away, the finding stays after its return. A "+
 		"history shows a commit that passes deleted offsets after an absence, such as one that exceeds the retention, or "+
 		"far faster than the group reads.",
-		guarantees.Fresh, flow.Markers),
+		guarantees.Fresh, consumerlag.Markers),
 	Cases: []*check.Case{caseUnwanted, caseCompaction, caseUsualCompaction},
 	Find:  findRecordsDeleted,
 }

@@ -8,8 +8,8 @@ import (
 
 	"github.com/kscope/kscope/internal/base/lists"
 	"github.com/kscope/kscope/internal/diagnosis/check"
+	"github.com/kscope/kscope/internal/diagnosis/consumerlag"
 	"github.com/kscope/kscope/internal/diagnosis/finding"
-	"github.com/kscope/kscope/internal/diagnosis/flow"
 	"github.com/kscope/kscope/internal/diagnosis/model"
 	"github.com/kscope/kscope/internal/diagnosis/signs"
 	"github.com/kscope/kscope/internal/diagnosis/words"
@@ -157,7 +157,7 @@ func reportLosses(q *check.Pass, all []loss, verb, reason string) *check.Draft {
 	}
 	if complete > 0 {
 		say := f.Note
-		if first.First-complete < flow.Strict.Milliseconds() { // they go back to the beginning of the log
+		if first.First-complete < consumerlag.Strict.Milliseconds() { // they go back to the beginning of the log
 			say = f.Show
 		}
 		say("Kafka no longer has its state from before %s, so there can be earlier ones", words.Clock(time.UnixMilli(complete).In(to.Location())))

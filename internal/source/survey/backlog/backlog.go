@@ -3,7 +3,7 @@ package backlog
 import (
 	"time"
 
-	"github.com/kscope/kscope/internal/diagnosis/flow"
+	"github.com/kscope/kscope/internal/diagnosis/consumerlag"
 	"github.com/kscope/kscope/internal/source/survey/offsets"
 	"github.com/kscope/kscope/internal/traffic"
 )
@@ -41,7 +41,7 @@ type unread struct {
 
 // lost returns the number of deleted offsets that can have been records.
 func (b *backlog) lost() int64 {
-	if n := b.log.Start - b.unread.offset; n > flow.Markers || n > 0 && b.unread.isRecord {
+	if n := b.log.Start - b.unread.offset; n > consumerlag.Markers || n > 0 && b.unread.isRecord {
 		return n
 	}
 	return 0

@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"github.com/kscope/kscope/internal/base/places"
-	"github.com/kscope/kscope/internal/diagnosis/flow"
+	"github.com/kscope/kscope/internal/diagnosis/consumerlag"
 	"github.com/kscope/kscope/internal/source/survey/inventory"
 	"github.com/kscope/kscope/internal/source/survey/offsets"
 	"github.com/kscope/kscope/internal/traffic"
@@ -33,7 +33,7 @@ type horizon struct {
 func (s *Store) Age(scope inventory.Scope) {
 	period := offsets.LongPause
 	if scope.Watch { // a watch needs the evidence before a time lag exceeds the tolerance
-		period = flow.Default / 2
+		period = consumerlag.Default / 2
 	}
 	due := s.pool.Began.Add(-period).UnixMilli()
 	s.horizons.DeleteTopics(scope.Lacks)

@@ -9,8 +9,8 @@ import (
 
 	"github.com/kscope/kscope/internal/base/lists"
 	"github.com/kscope/kscope/internal/base/places"
-	"github.com/kscope/kscope/internal/diagnosis/contrast"
-	"github.com/kscope/kscope/internal/diagnosis/flow"
+	"github.com/kscope/kscope/internal/diagnosis/consumerlag"
+	"github.com/kscope/kscope/internal/diagnosis/recordtraits"
 	"github.com/kscope/kscope/internal/node/fetch"
 	"github.com/kscope/kscope/internal/node/lookup"
 	"github.com/kscope/kscope/internal/node/obstacle"
@@ -128,7 +128,7 @@ type errand struct {
 	size          int64 // the bytes to request in the errand's next Fetch
 	before        int64 // the number of offsets by which the sample begins before the backlog
 	// records and values collect the errand's sample from the responses so far. Both can be nil.
-	records *contrast.Records
+	records *recordtraits.Records
 	values  *schemas.Examples
 
 	needsRoom  bool // the errand's next piece must be the first of a request
@@ -156,7 +156,7 @@ func (l *Look) rankOf(b *backlog) rank {
 	switch age := b.leastAge(l.pool.Now()); {
 	case b.named:
 		return suspicious
-	case age >= flow.Dormant && !b.active:
+	case age >= consumerlag.Dormant && !b.active:
 		return dormant
 	case age >= offsets.LongPause:
 		return suspicious
@@ -269,7 +269,7 @@ func (l *Look) searchFor(ctx context.Context, all []*errand) {
 	now := l.pool.Now().UnixMilli()
 	times := map[places.Place][]int64{}
 	for _, e := range all {
-		ages := []time.Duration{offsets.LongPause, flow.Dormant}
+		ages := []time.Duration{offsets.LongPause, consumerlag.Dormant}
 		e.search.staysNear = l.SparesTier(e.Place, e.Read)
 		if e.active || e.named || e.search.staysNear {
 			ages = ages[:1]

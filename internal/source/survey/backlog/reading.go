@@ -4,8 +4,8 @@ import (
 	"slices"
 
 	"github.com/kscope/kscope/internal/base/places"
-	"github.com/kscope/kscope/internal/diagnosis/contrast"
-	"github.com/kscope/kscope/internal/diagnosis/flow"
+	"github.com/kscope/kscope/internal/diagnosis/consumerlag"
+	"github.com/kscope/kscope/internal/diagnosis/recordtraits"
 	"github.com/kscope/kscope/internal/node/fetch"
 	"github.com/kscope/kscope/internal/source/survey/offsets"
 	"github.com/kscope/kscope/internal/source/survey/schemas"
@@ -43,7 +43,7 @@ func (l *Look) nextJob(e *errand) (j job, ok bool) {
 		return j, false
 	case l.passes >= mostPasses && !e.leads && !l.needsSample(e): // only leading backlogs and samples get further passes
 		return j, false
-	case e.rank == dormant && !e.leads && e.lag() > flow.Markers && l.dormant > fewDormant: // too many abandoned backlogs to read each
+	case e.rank == dormant && !e.leads && e.lag() > consumerlag.Markers && l.dormant > fewDormant: // too many abandoned backlogs to read each
 		return j, false
 	case l.needsSample(e):
 		p.From = max(e.first-e.readBefore(g), e.log.Start)
@@ -180,7 +180,7 @@ func (l *Look) takeSample(j job, _ []*errand) {
 		return
 	}
 	if e.records == nil || e.records.Offset != e.first {
-		e.records = &contrast.Records{Offset: e.first}
+		e.records = &recordtraits.Records{Offset: e.first}
 		e.values = &schemas.Examples{}
 	}
 	l.collect(e, j.Entry)

@@ -3,7 +3,7 @@ package inventory
 import (
 	"github.com/kscope/kscope/internal/base/lists"
 	"github.com/kscope/kscope/internal/base/places"
-	"github.com/kscope/kscope/internal/diagnosis/flow"
+	"github.com/kscope/kscope/internal/diagnosis/consumerlag"
 	"github.com/kscope/kscope/internal/diagnosis/model"
 	"github.com/kscope/kscope/internal/source/coordinatorlog"
 	"github.com/kscope/kscope/internal/source/survey/brokers"
@@ -12,7 +12,7 @@ import (
 
 // LogOptions returns the options with which the logs of coordinators are read for the selection.
 func (s Scope) LogOptions(codec *message.Codec) *coordinatorlog.Options {
-	o := &coordinatorlog.Options{Codec: codec, WantsGroup: s.IsSelectedGroup, WantsTopic: s.IsSelected, LeastHold: flow.Strict}
+	o := &coordinatorlog.Options{Codec: codec, WantsGroup: s.IsSelectedGroup, WantsTopic: s.IsSelected, LeastHold: consumerlag.Strict}
 	o.HidesBatches = !s.Traits.Has(model.DenseCoordinatorLogs)
 	o.TopicNames = make(map[string]string, len(s.TopicIDs))
 	for name, id := range s.TopicIDs {

@@ -7,7 +7,7 @@ import (
 	"sort"
 
 	"github.com/kscope/kscope/internal/base/places"
-	"github.com/kscope/kscope/internal/diagnosis/flow"
+	"github.com/kscope/kscope/internal/diagnosis/consumerlag"
 	"github.com/kscope/kscope/internal/traffic"
 )
 
@@ -130,7 +130,7 @@ func (q *inquiry) backlogSpans(g *traffic.GroupHistory) (merged []backlogSpan) {
 
 // hasWaitedFor reports whether the record of a probe has waited for a group for as long as the lowest tolerance.
 func (q *inquiry) hasWaitedFor(u *traffic.CommitHistory, v traffic.Probe) bool {
-	due := v.Written + flow.Strict.Milliseconds()
+	due := v.Written + consumerlag.Strict.Milliseconds()
 	c, ok := commitAt(u, due)
 	isBeforeRecord := ok && 0 <= c.Offset && c.Offset <= v.Offset
 	return isBeforeRecord && due <= q.result.To.UnixMilli()

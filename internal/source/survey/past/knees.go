@@ -6,7 +6,7 @@ import (
 	"sort"
 
 	"github.com/kscope/kscope/internal/base/places"
-	"github.com/kscope/kscope/internal/diagnosis/flow"
+	"github.com/kscope/kscope/internal/diagnosis/consumerlag"
 	"github.com/kscope/kscope/internal/traffic"
 )
 
@@ -52,7 +52,7 @@ func Knees(commits []traffic.Mark) (times []int64) {
 func knees(commits []traffic.Mark) (times []int64) {
 	parts := [][]traffic.Mark{commits}
 	for len(times) < mostKnees {
-		best, knee, farthest := -1, 0, float64(flow.Strict.Milliseconds())
+		best, knee, farthest := -1, 0, float64(consumerlag.Strict.Milliseconds())
 		for i, part := range parts {
 			if j, distance := farthestCommit(part); distance > farthest {
 				best, knee, farthest = i, j, distance

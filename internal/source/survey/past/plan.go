@@ -9,7 +9,7 @@ import (
 
 	"github.com/kscope/kscope/internal/base/lists"
 	"github.com/kscope/kscope/internal/base/places"
-	"github.com/kscope/kscope/internal/diagnosis/flow"
+	"github.com/kscope/kscope/internal/diagnosis/consumerlag"
 	"github.com/kscope/kscope/internal/source/survey/offsets"
 	"github.com/kscope/kscope/internal/traffic"
 )
@@ -152,7 +152,7 @@ func (q *inquiry) remotelyRead(names []string) map[places.Place]bool {
 	all := map[places.Place]bool{}
 	for _, name := range names {
 		for _, at := range q.Polled.Of(name).Positions {
-			if at.Offset < q.LocalStart(at.Place) || q.backlogs.WaitAt(at) >= flow.Default {
+			if at.Offset < q.LocalStart(at.Place) || q.backlogs.WaitAt(at) >= consumerlag.Default {
 				all[at.Place] = true
 			}
 		}

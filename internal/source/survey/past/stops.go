@@ -7,7 +7,7 @@ import (
 
 	"github.com/kscope/kscope/internal/base/lists"
 	"github.com/kscope/kscope/internal/base/places"
-	"github.com/kscope/kscope/internal/diagnosis/flow"
+	"github.com/kscope/kscope/internal/diagnosis/consumerlag"
 	"github.com/kscope/kscope/internal/source/survey/offsets"
 	"github.com/kscope/kscope/internal/traffic"
 )
@@ -33,7 +33,7 @@ func (q *inquiry) stops() (chosen []stop) {
 			commits := u.Marks()
 			for i := 1; i < len(commits); i++ {
 				before, after := commits[i-1], commits[i]
-				if after.At > q.result.From.UnixMilli() && after.At-before.At >= flow.Strict.Milliseconds() {
+				if after.At > q.result.From.UnixMilli() && after.At-before.At >= consumerlag.Strict.Milliseconds() {
 					all = append(all, stop{offsets.Position{Place: places.Of(u.Topic, u.Partition), Offset: before.Offset}, pause{before.At, after.At}})
 				}
 			}
@@ -63,7 +63,7 @@ func (q *inquiry) stops() (chosen []stop) {
 func (q *inquiry) hasWaitedIn(s stop) bool {
 	x := q.probers[s.Place]
 	return x != nil && !slices.ContainsFunc(x.Probes, func(v traffic.Probe) bool {
-		return v.Offset == s.Offset && v.Asked <= s.to && s.to-v.Written < flow.Strict.Milliseconds()
+		return v.Offset == s.Offset && v.Asked <= s.to && s.to-v.Written < consumerlag.Strict.Milliseconds()
 	})
 }
 

@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"github.com/kscope/kscope/internal/base/lists"
-	"github.com/kscope/kscope/internal/diagnosis/flow"
+	"github.com/kscope/kscope/internal/diagnosis/consumerlag"
 	"github.com/kscope/kscope/internal/source/survey/offsets"
 	"github.com/kscope/kscope/internal/traffic"
 )
@@ -101,7 +101,7 @@ func (s *Tracker) longestWait(c *conduct) (longest time.Duration) {
 // isBehind reports whether records have waited for a group, and nothing suggests that it was abandoned.
 func (s *Tracker) isBehind(c *conduct) bool {
 	wait := s.longestWait(c)
-	return wait >= offsets.LongPause && (!c.isEmpty || wait < flow.Dormant)
+	return wait >= offsets.LongPause && (!c.isEmpty || wait < consumerlag.Dormant)
 }
 
 // essentialPast returns how much of the history a verdict about a suspect needs.

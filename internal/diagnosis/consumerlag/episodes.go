@@ -1,0 +1,339 @@
+package consumerlag
+
+import (
+	"slices"
+	"time"
+
+	"github.com/kscope/kscope/internal/base/lists"
+	"github.com/kscope/kscope/internal/diagnosis/episode"
+)
+
+// This file gives the points of a track to package episode, and keeps the episodes that have ended.
+
+// Ended is an episode that has ended, with the evidence for its severity.
+type Ended struct {
+	episode.Episode
+	Track *Track
+	// Pause is the part of a stop that is certain, and for which the reader has no excuse.
+	Pause time.Duration
+	// Freed is the time from which the partition has only waited for its turn, or zero.
+	Freed time.Time
+	// IsWhole reports that no other partition has moved for half of the pause.
+	IsWhole bool
+	before  rhythm
+	isLull  bool // the log was silent for much of the stop
+}
+
+// Episodes returns the episodes that have ended, in their order. The caller must not change them.
+func (f *Flow) Episodes() []Ended { return f.ended }
+
+// Stop returns the open stop of a head at which a record waits.
+func (h *Head) Stop() episode.Episode { return h.stopWith(h.Track.Members) }
+
+// start returns the start of that stop, which does not depend on the members.
+func (h *Head) start() episode.Moment { return h.stopWith(nil).Start }
+
+func (h *Head) stopWith(members episode.Members) episode.Episode {
+	t := h.Track
+	facts := t.facts(h.Offset)
+	facts.Members = members
+	facts.Now = time.Unix(0, max(t.confirmed, h.Seen.UnixNano()))
+	if !h.Excused.IsZero() {
+		facts.First.At = episode.Later(facts.First.At, episode.At(h.Excused))
+	}
+	if all, _ := episode.Derive(facts); len(all) > 0 {
+		return all[0]
+	}
+	// The record has arrived after the offset was last seen.
+	return episode.Episode{ID: episode.ID{Kind: episode.Stop, Offset: t.offset}, Start: episode.At(facts.Now)}
+}
+
+// Backlog returns the open backlog of a track, if it has one.
+func (t *Track) Backlog() (e episode.Episode, ok bool) {
+	if t.climb.Rise() < episode.Least {
+		return e, false
+	}
+	return t.open(episode.Backlog, episode.Deletion{})
+}
+
+// Loss returns the open loss of a track, if the records at its offset are deleted.
+func (t *Track) Loss(d episode.Deletion) (e episode.Episode, ok bool) { return t.open(episode.Loss, d) }
+
+func (t *Track) open(kind episode.Kind, d episode.Deletion) (e episode.Episode, ok bool) {
+	facts := t.facts(t.unread)
+	facts.Members = nil
+	facts.Climb, facts.Deletion, facts.Now = t.climb, d, time.Unix(0, t.confirmed)
+	all, _ := episode.Derive(facts)
+	e = lists.Find(all, func(e episode.Episode) bool { return e.Kind == kind })
+	return e, e.Kind == kind
+}
+
+// facts returns the facts about the present offset. No record waits before the offset first.
+func (t *Track) facts(first int64) episode.Facts {
+	mark := episode.Mark{At: t.since, Offset: t.offset, Origin: t.origin}
+	if t.hasOnlyWaitedForTurn() {
+		mark.At = episode.Later(mark.At, episode.NotAfter(time.Unix(0, t.excusedUntil)))
+	}
+	if rested := t.RestedUntil(); !rested.IsZero() {
+		mark.At = episode.Later(mark.At, episode.At(rested))
+	}
+	return episode.Facts{First: mark, Log: trackLog{Track: t, first: max(first, t.unread)}, Members: t.Members}
+}
+
+// hasOnlyWaitedForTurn reports whether the reader has worked off other partitions for most of the pause up to its last excuse.
+func (t *Track) hasOnlyWaitedForTurn() bool {
+	pause := span{max(t.moved, t.arrival(t.unread).latest), t.excusedUntil}
+	return t.isQueued && t.standstill.length() < Strict && 2*t.excused >= pause.length()
+}
+
+// trackLog implements episode.Log for the records of a track from an offset on.
+type trackLog struct {
+	*Track
+	first    int64
+	isAtPace bool // see wasWrittenAtPace
+}
+
+// Written implements episode.Log.
+func (l trackLog) Written(offset int64) episode.Moment {
+	a := l.arrival(max(offset, l.first))
+	latest := time.Unix(0, a.latest)
+	switch {
+	case l.isAtPace && offset == l.offset:
+		return episode.Between(time.Unix(0, l.moved), time.Unix(0, l.moved), time.Unix(0, l.moved).Add(Strict))
+	case a.latest == never:
+		return episode.Moment{}
+	case a.isKnown && l.isDeleted && offset == l.offset && !l.log.arrival(offset).isKnown:
+		return episode.NotAfter(latest) // the timestamp is that of the first record that is left
+	case !a.isKnown:
+		return episode.NotAfter(time.Unix(0, l.arrivalAtPace(a)))
+	}
+	return episode.Between(time.Unix(0, a.earliest), time.Unix(0, a.likely), latest)
+}
+
+// End implements episode.Log.
+func (l trackLog) End(at time.Time) int64 {
+	end, blur, _ := l.end(at.UnixNano())
+	return end - blur
+}
+
+// momentOf returns when the offset of a point was committed, if that is not the present offset.
+func (t *Track) momentOf(p Point) episode.Moment {
+	before := time.Unix(0, t.confirmed)
+	switch {
+	case p.IsExact:
+		return episode.At(p.At)
+	case t.isBehind, t.beforeMove != 0, p.Origin != episode.ByConsumer:
+		return episode.Between(before, p.At, p.At)
+	}
+	// A reader that keeps up makes its last commit when the next record arrives, which dates a stop better than the poll does.
+	return episode.Between(before, before, p.At)
+}
+
+// noteEpisodes keeps the episodes that a point with a new offset ends.
+func (t *Track) noteEpisodes(p Point) {
+	pause, log := t.unexcusedPause(), trackLog{Track: t, first: t.afterMarkers()}
+	if t.wasWrittenAtPace(p) {
+		pause, log.isAtPace = t.pauseAtPace(p.Offset-t.offset), true
+	}
+	isMove := p.Origin != episode.ByConsumer || p.Offset < t.offset
+	wasSeenStanding := !t.hasMoved && t.confirmed > t.moved && t.isWaiting(t.confirmed)
+	isBesideMove := isMove || t.origin != episode.ByConsumer
+	mayBeStop := pause >= episode.Least || wasSeenStanding || isBesideMove
+	if !mayBeStop && t.climb == nil && p.Deletion.To == 0 && !t.leavesWaiting(p) {
+		return // the usual commit
+	}
+
+	f := t.flow
+	facts := t.facts(log.first)
+	facts.Log = log
+	next := episode.Mark{At: t.momentOf(p), Offset: p.Offset, Origin: p.Origin}
+	facts.Commits = []episode.Commit{{Mark: next, IsLate: p.IsLate, GaveUp: p.GaveUp, Finished: p.Finished, Deletion: p.Deletion}}
+	facts.Climb = t.climb
+	if !mayBeStop && t.climb.Rise() < episode.Least {
+		facts.Members = nil // no episode that is kept needs them
+	}
+	var all []episode.Episode
+	all, t.climb = episode.Derive(facts)
+	for _, e := range all {
+		// Each checkpoint and each run of a job ends a routine pause.
+		if e.Kind == episode.Stop && (!mayBeStop || !isBesideMove && f.pauses.isRoutine(pause)) {
+			continue
+		}
+		v := Ended{Episode: e, Track: t, Pause: pause, before: f.rhythmBeforeSample(), isLull: t.isLull(t.lasted(pause))}
+		if e.Kind == episode.Stop && !p.IsExact && !f.hasJustEndedStop() {
+			f.unconfirmed = f.pauses.copy()
+		}
+		v.IsWhole = 2*span{f.last, t.confirmed}.length() >= pause
+		if t.isQueued && t.standstill.length() >= Strict {
+			v.Freed = time.Unix(0, t.standstill.to)
+		}
+		f.ended = append(f.ended, v)
+	}
+	if extra := len(f.ended) - mostEpisodes*len(f.tracks); extra > 0 {
+		f.ended = f.ended[extra:]
+	}
+}
+
+// rhythmBeforeSample returns the rhythm without the stops that the points since the last sample have ended. The stop of one
+// partition does not excuse that of the next one.
+func (f *Flow) rhythmBeforeSample() rhythm {
+	if n := len(f.ended); n > 0 && f.ended[n-1].End.Latest().UnixNano() > f.sampled {
+		return f.ended[n-1].before
+	}
+	return f.pauses.rhythm()
+}
+
+// hasJustEndedStop reports whether the points since the last sample have ended a stop in another partition.
+func (f *Flow) hasJustEndedStop() bool {
+	n := len(f.ended)
+	return n > 0 && f.ended[n-1].End.Latest().UnixNano() > f.sampled && f.unconfirmed != nil
+}
+
+// wasWrittenAtPace reports whether a commit after a long pause passes deleted records, and about as many as the earlier pace brings in
+// that time. Their timestamps are gone, but a silence would not end with a burst of just that size.
+func (t *Track) wasWrittenAtPace(p Point) bool {
+	const factor = 2
+	pause, before := span{t.moved, t.confirmed}.length(), span{t.seated.at, t.moved}.length()
+	isDeleted := p.Start > t.offset || p.HasPassedDeleted
+	if !isDeleted || pause < Strict || before < Strict || t.arrival(t.offset).isKnown {
+		return false
+	}
+	expected, passed := scale(t.offset-t.seated.offset, int64(pause), int64(before)), p.Offset-t.offset
+	return expected > leastRecords && passed < factor*expected && expected < factor*passed
+}
+
+// leavesWaiting reports whether a point leaves a record that is not new.
+func (t *Track) leavesWaiting(p Point) bool {
+	return time.Duration(p.At.UnixNano()-t.arrival(max(p.Offset, p.Unread)).likely) > slack
+}
+
+// unexcusedPause returns for how long the reader has certainly left a record waiting at its offset.
+func (t *Track) unexcusedPause() time.Duration {
+	if (span{t.moved, t.confirmed}).length() < slack {
+		return 0
+	}
+
+	if !t.isWaiting(t.confirmed) {
+		return 0
+	}
+	a := t.arrival(t.afterMarkers())
+	due := min(a.latest, t.arrivalAtPace(a)) + int64(t.flow.floor)
+	if rested := t.RestedUntil(); !rested.IsZero() {
+		due = max(due, rested.UnixNano())
+	}
+	return t.stood(span{max(t.moved, due), t.confirmed})
+}
+
+// isWaiting reports whether a record is known to be unread at a time.
+func (t *Track) isWaiting(at int64) bool {
+	end, _, _ := t.end(at)
+	return end-t.unread > Markers || t.HasRecord(time.Unix(0, at))
+}
+
+// RecallEpisodes replaces the episodes and the last commits that polls have shown with those of a replay, as far as it reaches.
+// pastOf returns the replay's track for a partition, or nil.
+func (f *Flow) RecallEpisodes(replay *Flow, pastOf func(*Track) *Track) {
+	present := map[*Track]*Track{}
+	for _, t := range f.tracks {
+		if old := pastOf(t); old != nil && old.isSeated && !t.isGone {
+			present[old] = t
+			t.recallMark(old)
+		}
+	}
+
+	var recalled []Ended
+	for _, e := range replay.ended {
+		e.Track = present[e.Track]
+		if e.Track != nil {
+			recalled = append(recalled, e)
+		}
+	}
+	isNewRepair := func(e Ended) bool {
+		isPolled := func(o Ended) bool { return o.Track == e.Track && o.IsSame(&e.Episode) && o.Ending != e.Ending }
+		return e.Kind == episode.Stop && e.Ending == episode.OffsetMoved && slices.ContainsFunc(f.ended, isPolled)
+	}
+	if f.unconfirmed != nil && slices.ContainsFunc(recalled, isNewRepair) { // the polls have taken a move for the end of a pause
+		f.pauses = *f.unconfirmed
+	}
+	// A history that begins within an episode knows less about it than the polls do.
+	isKnownBetter := func(e Ended) bool {
+		old := pastOf(e.Track)
+		return present[old] == nil || e.Next.Deletion.IsSeen && e.Kind == episode.Loss || e.Start.Time().UnixNano() < old.seated.at
+	}
+	kept := slices.DeleteFunc(f.ended, func(e Ended) bool { return !isKnownBetter(e) })
+	f.ended = mergeEpisodes(kept, recalled)
+	f.unconfirmed = nil
+}
+
+// mergeEpisodes returns the episodes of polls and of a history in their order. If both have a stop, it has the start from the polls,
+// and the end from the history.
+func mergeEpisodes(polled, recalled []Ended) []Ended {
+	for _, e := range polled {
+		i := slices.IndexFunc(recalled, func(o Ended) bool { return o.Track == e.Track && o.IsSame(&e.Episode) })
+		switch {
+		case i < 0:
+			recalled = append(recalled, e)
+		case e.Kind == episode.Loss:
+			recalled[i] = e // a poll has seen what the history only suggests
+		case e.Kind == episode.Stop && e.Start.Latest().Before(recalled[i].Start.Latest()):
+			recalled[i].Start = e.Start
+			recalled[i].Pause = max(recalled[i].Pause, e.Pause)
+		}
+	}
+	slices.SortStableFunc(recalled, func(a, b Ended) int { return a.End.Compare(b.End) })
+	return recalled
+}
+
+// recallMark gives a track the time and the origin of its offset, if a replay has that commit.
+func (t *Track) recallMark(old *Track) {
+	isKnownBetter := !old.since.Earliest().IsZero() || !t.hasMoved && t.since.Time().IsZero()
+	if old.offset != t.offset || !isKnownBetter {
+		return
+	}
+
+	// The polls only know more about a backlog that is older than the history, and that no move has ended.
+	if t.climb == nil || old.origin != t.origin || old.seated.at <= t.climb.Began().Latest().UnixNano() {
+		t.climb = old.climb
+	}
+	t.since, t.origin, t.beforeMove = old.since, old.origin, old.beforeMove
+}
+
+// Retain drops the episodes that have ended before a time, unless a standstill continues them.
+func (f *Flow) Retain(since time.Time) {
+	f.ended = slices.DeleteFunc(f.ended, func(e Ended) bool {
+		return e.Track.isGone || e.End.Time().Before(since) && e.Track.beforeMove == 0
+	})
+}
+
+// wasMovedInOutage reports whether the last move of a track has only interrupted an absence of the members.
+func (t *Track) wasMovedInOutage() bool {
+	move := lists.FindLast(t.flow.ended, func(e Ended) bool { return e.Track == t && e.IsMove() })
+	return move.Track != nil && move.EndsInOutage()
+}
+
+// lastInterruption returns the end of the last stop or move, or the zero time.
+func (f *Flow) lastInterruption() time.Time {
+	return lists.FindLast(f.ended, func(e Ended) bool { return e.Kind == episode.Stop || e.IsMove() }).End.Time()
+}
+
+// differsFromPause reports whether the present stop is unlike an earlier one of about some length, because the group had members in
+// only one of them. The pauses of a job are alike.
+func (j *judge) differsFromPause(pause time.Duration) bool {
+	if pause == 0 {
+		return false
+	}
+	earlier := lists.Where(j.ended, func(e Ended) bool { return e.Kind == episode.Stop && 4*e.Pause >= 3*pause })
+	if j.isAway() && slices.ContainsFunc(earlier, func(e Ended) bool { return e.Holder != "" }) {
+		return true
+	}
+	isAttended := func(h Head) bool {
+		if h.Waiting <= 0 {
+			return false
+		}
+		e := h.Stop()
+		length := j.Now.Sub(e.Start.Time())
+		return e.WasTried && length >= Strict && 3*e.Absent < length
+	}
+	wasDeserted := func(e Ended) bool { return 3*e.Absent > 2*e.Pause }
+	return slices.ContainsFunc(earlier, wasDeserted) && slices.ContainsFunc(j.Heads, isAttended)
+}
