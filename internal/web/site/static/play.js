@@ -64,19 +64,19 @@ document.addEventListener('DOMContentLoaded', () => {
   };
 
   // look requests the rows and lines that have become visible, with one call at a
-  // time.
-  let looking = false, lookAgain = false;
+  // time. Each caller waits until its own window is painted.
+  let looking = null, lookAgain = false;
   const look = async () => {
-    if (!reading) return;
-    if (looking) return lookAgain = true;
-    looking = true;
-    const of = reading, range = visible();
-    const view = await call('view', range).catch(() => null);
-    looking = false;
-    if (view && of === reading) paint(view, range);
-    if (lookAgain) {
+    lookAgain = true;
+    looking ??= lookUntilCurrent().finally(() => looking = null);
+    await looking;
+  };
+  const lookUntilCurrent = async () => {
+    while (reading && lookAgain) {
       lookAgain = false;
-      await look();
+      const of = reading, range = visible();
+      const view = await call('view', range).catch(() => null);
+      if (view && of === reading) paint(view, range);
     }
   };
 
@@ -113,7 +113,7 @@ document.addEventListener('DOMContentLoaded', () => {
     grid.reveal(Math.floor(at.off / 16));
     if (folds.open(at.line)) await look();
     tree.reveal(folds.rowOf(at.line));
-    if (grid.lacks() || tree.lacks()) await look();
+    if (looking || grid.lacks() || tree.lacks()) await look();
     const s = live();
     const node = s?.nodes.find(n => n.path === at.path && n.off === at.off && n.space === at.space);
     if (pinIt && node) kscope.bytes.pin(s.at(node), node.el);
