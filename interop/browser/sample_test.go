@@ -49,6 +49,7 @@ func wantSample(t *testing.T, p *browser.Page, s shown) {
 	p.Eval(`{text: [...document.querySelectorAll("article.kscope")].map(e => {
 		const copy = e.cloneNode(true);
 		copy.querySelectorAll(".x, samp").forEach(x => x.remove());
+		`+arrangeAsTextScript+`(copy);
 		return copy.textContent;
 	})[0], pres: [...document.querySelectorAll("article.kscope pre")].map(e => {
 		const copy = e.cloneNode(true);

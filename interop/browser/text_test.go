@@ -13,6 +13,7 @@ import (
 	"golang.org/x/net/html/atom"
 
 	"github.com/kscope/kscope/catalog"
+	"github.com/kscope/kscope/internal/inspect/refused"
 	"github.com/kscope/kscope/internal/testkit/testsize"
 	"github.com/kscope/kscope/message"
 	"github.com/kscope/kscope/sample"
@@ -21,7 +22,7 @@ import (
 
 // TestText compares the text of every message page with the output of kscope show.
 // Bytes, trees and schemas must be identical. Other text is compared by words,
-// because its line breaks depend on the window.
+// because its line breaks depend on the window. A page can have its introduction below the bytes, and links to examples.
 func TestText(t *testing.T) {
 	testsize.Further(t)
 	l := open(t)
@@ -56,15 +57,42 @@ func parseArticle(t *testing.T, l *lab, path string) (a article) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	for n := range page.Descendants() {
+	for _, n := range slices.Collect(page.Descendants()) {
 		switch {
 		case n.DataAtom == atom.Article:
+			arrangeAsText(n)
 			a.Text = textOf(n)
 		case n.DataAtom == atom.Pre:
 			a.Pres = append(a.Pres, textOf(n))
 		}
 	}
 	return a
+}
+
+// arrangeAsTextScript is arrangeAsText for a browser.
+const arrangeAsTextScript = `(article => {
+	article.prepend(...[...article.querySelectorAll('.k-intro, .k-facts')].flatMap(e => [e, '\n']));
+	article.querySelectorAll('#refuses a').forEach(a => a.remove());
+})`
+
+// arrangeAsText moves the introduction of an article to the top, and removes the links to refused requests.
+func arrangeAsText(article *html.Node) {
+	has := func(n *html.Node, key, value string) bool {
+		return slices.Contains(n.Attr, html.Attribute{Key: key, Val: value})
+	}
+	isInRefusals := func(n *html.Node) bool {
+		return slices.ContainsFunc(slices.Collect(n.Ancestors()), func(a *html.Node) bool { return has(a, "id", "refuses") })
+	}
+	for _, n := range slices.Backward(slices.Collect(article.Descendants())) {
+		switch {
+		case has(n, "class", "k-intro"), has(n, "class", "k-facts"):
+			n.Parent.RemoveChild(n)
+			article.InsertBefore(n, article.FirstChild)
+			article.InsertBefore(&html.Node{Type: html.TextNode, Data: "\n"}, n.NextSibling)
+		case n.DataAtom == atom.A && isInRefusals(n):
+			n.Parent.RemoveChild(n)
+		}
+	}
 }
 
 // textOf returns the text in an element.
@@ -97,6 +125,7 @@ func TestTextWithoutScript(t *testing.T) {
 			document.querySelectorAll('details').forEach(d => { d.open = true }); // as a reader does
 			document.querySelectorAll('samp').forEach(s => s.remove());
 		})()`, nil)
+		p.Eval(arrangeAsTextScript+"(document.querySelector('article.kscope'))", nil)
 		got := article{Text: p.Text("article.kscope"), Pres: p.Texts("article.kscope pre")}
 		if err := compare(l.codec, path, got); err != nil {
 			t.Errorf("%s: %v", path, err)
@@ -146,6 +175,7 @@ func (s shown) compare(c *message.Codec, got article) error {
 		return err
 	}
 	want.Title = ""
+	refused.AddTo(want, c, nil)
 	var b bytes.Buffer
 	if err := want.Text(&b, view.Options{}); err != nil {
 		return err
