@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"context"
 	"encoding/json"
+	"fmt"
 	"os/exec"
 	"path/filepath"
 	"slices"
@@ -33,12 +34,17 @@ func (s *site) savedChecks(t *testing.T) {
 			var live []string
 			start := time.Now()
 			for !slices.ContainsFunc(live, func(f string) bool { return strings.Contains(f, "idle-members") }) {
-				live = findingsOf(t, kscope, s.node.Addr, "--group", name, "--for", "12s", "--timeout", "120", "-w", file)
-				if t.Failed() || time.Since(start) > patience {
-					t.Fatalf("no member is idle in %q", live)
+				var err error // the group is unknown until its first member has joined
+				live, err = findingsOf(t, kscope, s.node.Addr, "--group", name, "--for", "12s", "--timeout", "120", "-w", file)
+				if time.Since(start) > patience {
+					t.Fatalf("no member is idle in %q: %v", live, err)
 				}
 			}
-			if saved := findingsOf(t, kscope, file, "--group", name); !slices.Equal(saved, live) {
+			saved, err := findingsOf(t, kscope, file, "--group", name)
+			if err != nil {
+				t.Fatal(err)
+			}
+			if !slices.Equal(saved, live) {
 				t.Errorf("live:\n%s\nsaved:\n%s", strings.Join(live, "\n"), strings.Join(saved, "\n"))
 			}
 		})
@@ -64,13 +70,13 @@ func (s *site) keepIdleMember(t *testing.T, l cause.Library, name string) (stop 
 }
 
 // findingsOf returns the findings of doctor.
-func findingsOf(t *testing.T, kscope string, args ...string) (all []string) {
+func findingsOf(t *testing.T, kscope string, args ...string) (all []string, err error) {
 	cmd := exec.CommandContext(t.Context(), kscope, append([]string{"doctor", "-o", "json"}, args...)...)
 	var notes bytes.Buffer
 	cmd.Stderr = &notes
 	out, err := cmd.Output()
 	if err != nil && cmd.ProcessState.ExitCode() != 1 {
-		t.Errorf("%v: %v\n%s", args, err, &notes)
+		return nil, fmt.Errorf("%v: %w\n%s", args, err, &notes)
 	}
 	for line := range bytes.Lines(out) {
 		var f struct{ Rule, Cause, Severity, Text string }
@@ -78,5 +84,5 @@ func findingsOf(t *testing.T, kscope string, args ...string) (all []string) {
 			all = append(all, strings.Join([]string{f.Severity, f.Rule, f.Cause, f.Text}, " "))
 		}
 	}
-	return all
+	return all, nil
 }
