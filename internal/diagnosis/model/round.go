@@ -13,12 +13,18 @@ func (c *Cluster) EndRound(r *traffic.Round) {
 	c.followSight(r)
 	c.keepTails(r)
 	cursors := c.cursors.List()
+	sampled := map[*Cursor]*traffic.Backlog{}
 	for _, u := range cursors {
-		c.keepSample(u)
+		if u.backlog != nil && u.backlog.Sample != nil {
+			sampled[u] = u.backlog
+		}
 		u.takeBacklog(r)
 	}
 	c.findEventTimes(r)
 	c.placeShares(r)
+	for _, u := range cursors {
+		c.keepSample(u, sampled[u]) // only now has a share group left its offset
+	}
 	cursors = c.cursors.List()
 	c.rest(r, cursors)
 	for _, u := range cursors {

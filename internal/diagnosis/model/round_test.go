@@ -95,6 +95,22 @@ func TestBacklogIsThatOfAnOffset(t *testing.T) {
 	a.is("u.Lost() => 0")
 }
 
+func TestSampleOutlastsItsOffset(t *testing.T) {
+	for kind, offsets := range map[string]string{"classic": "tool committed orders/0=%[1]d", "share": "tool committed orders/0=%[1]d lag=%[2]d"} {
+		t.Run(kind, func(t *testing.T) {
+			a := ask(t)
+			a.backlog = &traffic.Backlog{Offset: 2, Sample: &traffic.Sample{Offset: 2}}
+			a.round(0, layout+ends+fmt.Sprintf(offsets, 2, 8))
+			sampled := a.Cursors()[0]
+			a.backlog = nil
+			a.round(10, layout+ends+fmt.Sprintf(offsets, 5, 5)).is("u.Committed.V => 5")
+			if sampled.SampleAt(2) == nil {
+				t.Error("the sample is gone")
+			}
+		})
+	}
+}
+
 func TestExpiry(t *testing.T) {
 	const now = 60 // The lag is 8.
 	for _, test := range []struct {

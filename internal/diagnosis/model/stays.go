@@ -70,10 +70,10 @@ func (u *Cursor) SampleAt(offset int64) *traffic.Sample {
 	return nil
 }
 
-// keepSample keeps the sample of an offset that the group has left, so that a stop still has its cause after its end.
-func (c *Cluster) keepSample(u *Cursor) {
-	b := u.backlog
-	if b == nil || b.Sample == nil || b.Offset == u.Committed.V {
+// keepSample keeps the sample of an earlier backlog if the group has left its offset, so that a stop still has its cause after its
+// end. The backlog may be nil.
+func (c *Cluster) keepSample(u *Cursor, b *traffic.Backlog) {
+	if b == nil || b.Offset == u.Committed.V {
 		return
 	}
 	j := own(c, &u.Jumps)
