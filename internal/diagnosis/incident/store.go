@@ -151,7 +151,7 @@ func (s *Store) Add(r Round) {
 			all = append(all, e)
 		}
 	}
-	all = withPastCauses(all, before, isShown)
+	all = withoutEarlySkips(withPastCauses(all, before, isShown), before, &r)
 	linkMoves(all)
 	s.keep(all)
 	s.last = r.At

@@ -107,6 +107,27 @@ func (e *entry) holdsForm(f *finding.Finding, r *Round) bool {
 	return slices.ContainsFunc(r.endedParts(e), func(x episode.Episode) bool { return r.At.Sub(x.End.Time()) < recoveryTime })
 }
 
+// withoutEarlySkips leaves out the new skips from an offset at which a warning still has its group, because it holds its form. A later
+// round tells them as the ending of that warning, or alone if the restart is overdue.
+func withoutEarlySkips(all, before []*entry, r *Round) []*entry {
+	isEarly := func(e *entry) bool {
+		isNewSkip := r.Window > 0 && e.isSkip() && !slices.Contains(before, e)
+		return isNewSkip && r.At.Sub(e.Story.End.Time()) < episode.Restart && slices.ContainsFunc(all, e.leavesOpenStop)
+	}
+	return lists.Where(all, func(e *entry) bool { return !isEarly(e) })
+}
+
+// leavesOpenStop reports whether a move begins at an offset at which a warning has an open stop.
+func (e *entry) leavesOpenStop(stop *entry) bool {
+	isLeft := func(open episode.Episode) bool {
+		return slices.ContainsFunc(e.Story.Episodes, func(move episode.Episode) bool {
+			move.Kind = episode.Stop
+			return move.ID == open.ID && open.Start.Compare(move.End) < 0
+		})
+	}
+	return stop.Severity > finding.Notice && slices.ContainsFunc(stop.Story.Open(), isLeft)
+}
+
 // endedParts returns the open episodes of an entry that have ended in a round, in their new form.
 func (r *Round) endedParts(e *entry) (all []episode.Episode) {
 	open := finding.Story{Episodes: e.Story.Open()}

@@ -61,7 +61,7 @@ func (r *Report) follow(x *traffic.Round) {
 		At: x.Ended, Incidents: v.incidents, Window: r.Window, Pass: q,
 		SightOf: func(f *finding.Finding) incident.Sight { return r.sightOf(q, f, x) },
 	})
-	r.watch.noteMoves(v.incidents, x.Ended)
+	r.watch.noteMoves(r.store.Incidents(), x.Ended)
 	r.result = r.focused(r.fromStore(&r.store, v))
 	updated := r.inquire()
 	r.watch.update(updated, r.result.incidents, x.Ended)
