@@ -91,6 +91,16 @@ func (s *Standstill) IsDeserted() bool {
 	return !s.IsPill && 3*absent > s.Length() && !s.IsHeld()
 }
 
+// IsWithin reports whether a standstill that has ended has begun no earlier than another one, which has outlasted it.
+func (s *Standstill) IsWithin(other *Standstill) bool {
+	return other.Start().Sub(s.Start()) <= together && (other.IsOpen() || other.End().Sub(s.End()) > together)
+}
+
+// RelapsesInto reports whether the next standstill of the partition has begun at once after one that has ended.
+func (s *Standstill) RelapsesInto(next *Standstill) bool {
+	return s.Start().Compare(next.Start()) < 0 && gap(s.End(), next.Start()) <= together
+}
+
 // IsContinuedBy reports whether the next stop of the partition belongs to the standstill. A move does not end an absence of the
 // members, but it does end a stop at which they have failed.
 func (s *Standstill) IsContinuedBy(next *Episode) bool {

@@ -198,15 +198,19 @@ func bundle(all []*standstill, usual time.Duration) []*Stop {
 // EndedStops has the stops that are over, deserve attention, and belong to the view.
 var EndedStops = check.NewSign(func(q *check.Pass) (all []*Stop) {
 	hasPast := func(s *Standing) bool { return s.Group != nil && len(s.Cursors[0].Flow.Episodes()) > 0 }
-	for _, flows := range lists.GroupBy(lists.Where(Standings.Of(q), hasPast), func(s *Standing) *model.Group { return s.Group }) {
-		all = append(all, endedStops(q, flows)...)
+	groupOf := func(s *Standing) *model.Group { return s.Group }
+	withPast := lists.Where(Standings.Of(q), hasPast)
+	isWanted := lists.Set(lists.Map(withPast, groupOf))
+	byGroup := lists.IndexBy(lists.Where(Standings.Of(q), func(s *Standing) bool { return isWanted[s.Group] }), groupOf)
+	for _, flows := range lists.GroupBy(withPast, groupOf) {
+		all = append(all, endedStops(q, flows, crashLoops(q, byGroup[flows[0].Group]))...)
 	}
 	return all
 })
 
 // endedStops returns the stops of the flows of a group. A partition whose records are rare begins to wait late, so half of its limit
 // is enough to be a part of a stop.
-func endedStops(q *check.Pass, flows []*Standing) []*Stop {
+func endedStops(q *check.Pass, flows []*Standing, loops []*standstill) []*Stop {
 	var all []*standstill
 	var usual time.Duration
 	isTold := map[*episode.Standstill]bool{}
@@ -225,7 +229,7 @@ func endedStops(q *check.Pass, flows []*Standing) []*Stop {
 			}
 			limit := s.limitOf(q, v)
 			wasWarnedOf := slices.ContainsFunc(v.Stops, func(e episode.Episode) bool { return q.View.HasWarnedOf(&e) })
-			isSerious := v.pause > limit && (v.pause > 2*limit || !v.beginsBacklog(q))
+			isSerious := v.pause > limit && (v.pause > 2*limit || !v.beginsBacklog(q)) && !v.isBetweenRuns(loops, s.standstills(q))
 			isTold[&v.Standstill] = wasWarnedOf || !v.isRestart && isSerious && q.View.Includes(v.Last())
 			if wasWarnedOf || !v.isRestart && 2*v.pause >= limit {
 				all = append(all, v)
@@ -235,6 +239,23 @@ func endedStops(q *check.Pass, flows []*Standing) []*Stop {
 	return lists.Where(bundle(all, usual), func(s *Stop) bool {
 		return slices.ContainsFunc(s.Set, func(v *episode.Standstill) bool { return isTold[v] })
 	})
+}
+
+// crashLoops returns the standstills of the flows of a group during which its consumers have started again and again.
+func crashLoops(q *check.Pass, flows []*Standing) []*standstill {
+	all := lists.Flat(flows, func(s *Standing) []*standstill { return s.standstills(q) })
+	return lists.Where(all, func(v *standstill) bool { return v.First().Restarts >= LeastRestarts })
+}
+
+// isBetweenRuns reports whether a standstill is only a pause of a crash loop: the run that has ended it has committed a little, and has
+// failed again. flow has the standstills of its flow. Without a poison pill, the loop must be in that flow, because an offset in another
+// topic also stands still if the group no longer reads it.
+func (v *standstill) isBetweenRuns(loops, flow []*standstill) bool {
+	contains := func(loop *standstill) bool {
+		return (loop.IsPill || loop.cursor.Flow == v.cursor.Flow) && v.IsWithin(&loop.Standstill)
+	}
+	follows := func(next *standstill) bool { return next.cursor == v.cursor && v.RelapsesInto(&next.Standstill) }
+	return !v.IsPill && slices.ContainsFunc(loops, contains) && slices.ContainsFunc(flow, follows)
 }
 
 // beginsBacklog reports whether the same member has gone on after a standstill, but too slowly. The first long pause of a slow consumer
