@@ -57,7 +57,7 @@ func (r *Report) isNews(e *episode.Episode) bool {
 	return !isTold || r.round.Sub(end) <= r.Window
 }
 
-// noteMoves keeps the moves and losses that a round has told for as long as the model can have them.
+// noteMoves remembers the moves and losses that a round has told. It forgets them when the model can no longer have them.
 func (w *watch) noteMoves(all finding.Incidents, now time.Time) {
 	w.moves = slices.DeleteFunc(w.moves, func(e episode.Episode) bool {
 		return all.Has(func(f *finding.Finding) bool { return f.Story.Tells(&e) }) || now.Sub(e.End.Time()) > consumerlag.Dormant

@@ -61,8 +61,9 @@ func (r *Report) follow(x *traffic.Round) {
 		At: x.Ended, Incidents: v.incidents, Window: r.Window, Pass: q,
 		SightOf: func(f *finding.Finding) incident.Sight { return r.sightOf(q, f, x) },
 	})
-	r.watch.noteMoves(r.store.Incidents(), x.Ended)
-	r.result = r.focused(r.fromStore(&r.store, v))
+	v = r.fromStore(&r.store, v)
+	r.watch.noteMoves(v.incidents, x.Ended)
+	r.result = r.focused(v)
 	updated := r.inquire()
 	r.watch.update(updated, r.result.incidents, x.Ended)
 	for _, item := range r.watch.items { // an incident that has just ended has the form of an earlier round
