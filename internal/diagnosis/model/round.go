@@ -22,8 +22,8 @@ func (c *Cluster) EndRound(r *traffic.Round) {
 	}
 	c.findEventTimes(r)
 	c.placeShares(r)
-	for _, u := range cursors {
-		c.keepSample(u, sampled[u]) // only now has a share group left its offset
+	for u, b := range sampled {
+		c.keepSample(u, b) // only now has a share group left its offset
 	}
 	cursors = c.cursors.List()
 	c.rest(r, cursors)

@@ -71,9 +71,9 @@ func (u *Cursor) SampleAt(offset int64) *traffic.Sample {
 }
 
 // keepSample keeps the sample of an earlier backlog if the group has left its offset, so that a stop still has its cause after its
-// end. The backlog may be nil.
+// end.
 func (c *Cluster) keepSample(u *Cursor, b *traffic.Backlog) {
-	if b == nil || b.Offset == u.Committed.V {
+	if b.Offset == u.Committed.V {
 		return
 	}
 	j := own(c, &u.Jumps)
