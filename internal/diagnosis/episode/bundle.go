@@ -96,10 +96,8 @@ func (s *Standstill) IsWithin(other *Standstill) bool {
 	return other.Start().Sub(s.Start()) <= together && (other.IsOpen() || other.End().Sub(s.End()) > together)
 }
 
-// RelapsesInto reports whether the next standstill of the partition has begun at once after one that has ended.
-func (s *Standstill) RelapsesInto(next *Standstill) bool {
-	return s.Start().Compare(next.Start()) < 0 && gap(s.End(), next.Start()) <= together
-}
+// RelapsesInto reports whether the next stop of the partition has begun at once after the standstill.
+func (s *Standstill) RelapsesInto(next *Episode) bool { return gap(s.End(), next.Start) <= together }
 
 // IsContinuedBy reports whether the next stop of the partition belongs to the standstill. A move does not end an absence of the
 // members, but it does end a stop at which they have failed.

@@ -37,6 +37,7 @@ type standstill struct {
 	pause     time.Duration      // the sum of consumerlag.Ended.Pause
 	first     *consumerlag.Ended // nil if the first stop is open
 	isRestart bool               // the repair of another stop explains it
+	relapses  bool               // the next standstill of the cursor has begun at once
 }
 
 // identified returns an episode with the names of its cursor.
@@ -67,6 +68,9 @@ func standstills(q *check.Pass, u *model.Cursor, head *consumerlag.Head) (all []
 	add := func(e episode.Episode, v *consumerlag.Ended) {
 		e = identified(u, e)
 		if n := len(all); n == 0 || !all[n-1].IsContinuedBy(&e) {
+			if n > 0 {
+				all[n-1].relapses = all[n-1].RelapsesInto(&e)
+			}
 			all = append(all, &standstill{cursor: u, first: v})
 			all[len(all)-1].IsPill = isAtPill(u, &e)
 		}
@@ -198,12 +202,10 @@ func bundle(all []*standstill, usual time.Duration) []*Stop {
 // EndedStops has the stops that are over, deserve attention, and belong to the view.
 var EndedStops = check.NewSign(func(q *check.Pass) (all []*Stop) {
 	hasPast := func(s *Standing) bool { return s.Group != nil && len(s.Cursors[0].Flow.Episodes()) > 0 }
-	groupOf := func(s *Standing) *model.Group { return s.Group }
-	withPast := lists.Where(Standings.Of(q), hasPast)
-	isWanted := lists.Set(lists.Map(withPast, groupOf))
-	byGroup := lists.IndexBy(lists.Where(Standings.Of(q), func(s *Standing) bool { return isWanted[s.Group] }), groupOf)
-	for _, flows := range lists.GroupBy(withPast, groupOf) {
-		all = append(all, endedStops(q, flows, crashLoops(q, byGroup[flows[0].Group]))...)
+	for _, flows := range lists.GroupBy(Standings.Of(q), func(s *Standing) *model.Group { return s.Group }) {
+		if slices.ContainsFunc(flows, hasPast) {
+			all = append(all, endedStops(q, lists.Where(flows, hasPast), crashLoops(q, flows))...)
+		}
 	}
 	return all
 })
@@ -219,9 +221,6 @@ func endedStops(q *check.Pass, flows []*Standing, loops []*standstill) []*Stop {
 			continue // in a watch, the warning of its backlog continues the incident, which would otherwise end with each restart
 		}
 		usual = max(usual, s.Usual)
-		if len(s.Cursors[0].Flow.Episodes()) == 0 {
-			continue
-		}
 		for _, v := range lists.Where(s.standstills(q), func(v *standstill) bool { return !v.IsOpen() }) {
 			if v.IsHeld() {
 				all = append(all, v) // it is a part of the stop that holds it
@@ -229,7 +228,7 @@ func endedStops(q *check.Pass, flows []*Standing, loops []*standstill) []*Stop {
 			}
 			limit := s.limitOf(q, v)
 			wasWarnedOf := slices.ContainsFunc(v.Stops, func(e episode.Episode) bool { return q.View.HasWarnedOf(&e) })
-			isSerious := v.pause > limit && (v.pause > 2*limit || !v.beginsBacklog(q)) && !v.isBetweenRuns(loops, s.standstills(q))
+			isSerious := v.pause > limit && (v.pause > 2*limit || !v.beginsBacklog(q)) && !v.isBetweenRuns(loops)
 			isTold[&v.Standstill] = wasWarnedOf || !v.isRestart && isSerious && q.View.Includes(v.Last())
 			if wasWarnedOf || !v.isRestart && 2*v.pause >= limit {
 				all = append(all, v)
@@ -248,14 +247,13 @@ func crashLoops(q *check.Pass, flows []*Standing) []*standstill {
 }
 
 // isBetweenRuns reports whether a standstill is only a pause of a crash loop: the run that has ended it has committed a little, and has
-// failed again. flow has the standstills of its flow. Without a poison pill, the loop must be in that flow, because an offset in another
-// topic also stands still if the group no longer reads it.
-func (v *standstill) isBetweenRuns(loops, flow []*standstill) bool {
+// failed again. Without a poison pill, the loop must be in the same flow, because an offset in another topic also stands still if the
+// group no longer reads it.
+func (v *standstill) isBetweenRuns(loops []*standstill) bool {
 	contains := func(loop *standstill) bool {
 		return (loop.IsPill || loop.cursor.Flow == v.cursor.Flow) && v.IsWithin(&loop.Standstill)
 	}
-	follows := func(next *standstill) bool { return next.cursor == v.cursor && v.RelapsesInto(&next.Standstill) }
-	return !v.IsPill && slices.ContainsFunc(loops, contains) && slices.ContainsFunc(flow, follows)
+	return v.relapses && !v.IsPill && slices.ContainsFunc(loops, contains)
 }
 
 // beginsBacklog reports whether the same member has gone on after a standstill, but too slowly. The first long pause of a slow consumer
