@@ -67,16 +67,21 @@ document.addEventListener('DOMContentLoaded', () => {
   // time. Each caller waits until its own window is painted.
   let looking = null, lookAgain = false;
   const look = async () => {
+    if (!reading) return;
     lookAgain = true;
-    looking ??= lookUntilCurrent().finally(() => looking = null);
+    looking ??= lookUntilCurrent();
     await looking;
   };
   const lookUntilCurrent = async () => {
-    while (reading && lookAgain) {
-      lookAgain = false;
-      const of = reading, range = visible();
-      const view = await call('view', range).catch(() => null);
-      if (view && of === reading) paint(view, range);
+    try {
+      while (reading && lookAgain) {
+        lookAgain = false;
+        const of = reading, range = visible();
+        const view = await call('view', range).catch(() => null);
+        if (view && of === reading) paint(view, range);
+      }
+    } finally {
+      looking = null;
     }
   };
 
