@@ -58,7 +58,7 @@ func TestPlayWorkbench(t *testing.T) {
 		p := playground(t, "")
 		p.Size(window[0], window[1])
 		paste(p, text)
-		p.WaitText(verdict, "ProduceRequest@13 in a frame")
+		p.WaitText(verdict, "readable, but Kafka refuses it") // the full sample has acks=2
 		p.Wait("document.querySelector('#p-form').hidden && document.activeElement.id === 'p-fold'")
 		p.Click(line("TopicData[1].TopicId"))
 		p.Wait("document.querySelector('.k-card').textContent.includes('TopicData[1].TopicId')")
