@@ -29,18 +29,23 @@ func main() {
 	flow := flag.Int("flow", -1, "show the course of the flow with this `number` instead")
 	story := flag.Int("story", -1, "show the story with this `number` instead, with the text of each view")
 	asJSON := flag.Bool("json", false, "with -story, show the JSON of each view instead of its text")
+	hasCluster := flag.Bool("cluster", false, "give the stories three brokers, and steps of the cluster")
 	flag.Parse()
+	var options []sim.Option
+	if *hasCluster {
+		options = append(options, sim.WithCluster)
+	}
 	debug.SetGCPercent(400) // the heap is small, and collecting it would take a fifth of the time
 	var err error
 	switch {
 	case t.Interval < time.Second || t.Length < t.Interval || t.Length > sim.MaxLength:
 		err = fmt.Errorf("-interval must be at least 1s, and -for between that and %v", sim.MaxLength)
 	case *story >= 0:
-		err = showStory(sim.DrawStory(t.Seed, uint64(*story)), *asJSON)
+		err = showStory(sim.DrawStory(t.Seed, uint64(*story), options...), *asJSON)
 	case *flow >= 0:
 		err = t.Course(os.Stdout, sim.NewLab(), *flow)
 	default:
-		err = errors.Join(gradeFlows(t, *mistakes, *exempt), gradeStories(t.Seed, *stories, *mistakes))
+		err = errors.Join(gradeFlows(t, *mistakes, *exempt), gradeStories(t.Seed, *stories, *mistakes, options))
 	}
 	if err != nil {
 		fmt.Fprintln(os.Stderr, "simulate:", err)
@@ -75,11 +80,11 @@ func gradeFlows(t sim.Trial, mistakes, exempt bool) error {
 	return score.Write(os.Stdout, t.Sources)
 }
 
-func gradeStories(seed uint64, n int, mistakes bool) error {
+func gradeStories(seed uint64, n int, mistakes bool, options []sim.Option) error {
 	if n <= 0 {
 		return nil
 	}
-	all, err := sim.TellStories(seed, n)
+	all, err := sim.TellStories(seed, n, options...)
 	if err == nil && mistakes {
 		err = all.WriteMistakes(os.Stdout)
 	}

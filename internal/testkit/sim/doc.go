@@ -35,9 +35,19 @@
 // trail. Package truth grades each answer. A story that ends at a pill goes on with its printed Skip commands, and the
 // group must then read on. A story is told right if no answer has a mistake, and all answers agree.
 //
+// # Clusters
+//
+// [WithCluster] gives a story three brokers, two healthy groups as neighbors, and the steps in clustersteps.go, which overlap
+// with those of its group. Each [ClusterStep] is a list of faults. The leaders, epochs and in-sync replicas of all partitions
+// follow from these as they do under a controller, and a group depends on the partition of __consumer_offsets for the hash of its name.
+//
+// Clients are healthy in an outage. A producer holds its records for two minutes, and then writes them with their first
+// timestamps. A group commits nothing, and its members keep joining again; the log only shows these attempts after the outage.
+// Steps that need the coordinator wait. The observer asks each broker for what it leads, and reports the gaps of a survey.
+//
 // # Limits
 //
-// One broker leads and coordinates everything, and never fails. A [Downtime] only affects a follower. Event times keep
+// Without a cluster, one broker leads and coordinates everything, and a [Downtime] only affects a follower. Event times keep
 // their order, no group replaces another one, and the members of a group start and stop together. Share groups get no
-// pills and no retention. Captures have the commits of the groups and the requests of a monitor, but no Produce and no Fetch.
+// retention, and depend on no log but __consumer_offsets. There are no open transactions. Captures have the commits of the groups and the requests of a monitor, but no Produce and no Fetch.
 package sim

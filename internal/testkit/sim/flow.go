@@ -49,13 +49,33 @@ type Flow struct {
 
 	// What the steps have done.
 	moves, pills, failures, deletions []event
-	slow, silences                    []Span
+	slow, silences, backoffs          []Span
+
+	cluster *cluster          // nil with one broker
+	delays  []map[int32]delay // of the records in each partition
+	rejoins []rejoin
 }
 
 // Run simulates the flow.
 func (p Plan) Run() *Flow {
+	if p.ClusterSteps == nil {
+		return p.runOn(nil)
+	}
+	c := newCluster(&p)
+	f := p.runOn(c)
+	for _, neighbor := range p.neighbors() {
+		neighbor.runOn(c)
+	}
+	return f
+}
+
+// runOn simulates the flow on a cluster, which may be nil.
+func (p Plan) runOn(c *cluster) *Flow {
 	f := &Flow{Plan: p, group: p.Group(), topic: p.Group() + ".in", step: tick, ticks: int(p.Length/tick) + 1}
 	f.lastCommit, f.Steps = f.ticks, slices.Clone(p.Steps)
+	if f.cluster = c; c != nil {
+		c.flows = append(c.flows, f)
+	}
 	if p.HasSpare {
 		f.Widened = math.MaxInt64
 	}
@@ -74,7 +94,18 @@ func (p Plan) Run() *Flow {
 		f.consume(f.Steps)
 		f.findDeadline()
 	}
+	if c != nil {
+		f.rejoins = f.findRejoins()
+	}
 	return f
+}
+
+// withNeighbors returns all flows of its cluster.
+func (f *Flow) withNeighbors() []*Flow {
+	if f.cluster == nil {
+		return []*Flow{f}
+	}
+	return f.cluster.flows
 }
 
 // DroppedTopic returns the name of the topic that the group reads until Dropped.
@@ -166,6 +197,9 @@ func (f *Flow) write() {
 			}
 		}
 	}
+	if f.cluster != nil {
+		f.deliver()
+	}
 }
 
 // arrivals returns the number of records that are due, and subtracts them.
@@ -232,7 +266,7 @@ func (f *Flow) writtenAt(partition int, record int32) time.Duration {
 
 // stampOf returns the timestamp of a record that exists.
 func (f *Flow) stampOf(partition int, record int32) int64 {
-	return millis(f.writtenAt(partition, record) - f.EventAge)
+	return millis(f.stampTime(partition, record))
 }
 
 // offsetOf returns the offset of a record, which is also the end of a log with that many.

@@ -1,6 +1,7 @@
 package sim
 
 import (
+	"cmp"
 	"slices"
 	"time"
 
@@ -14,6 +15,15 @@ import (
 type Cut struct {
 	At           time.Duration
 	IsCompaction bool // so the last record of each key remains
+}
+
+// compactionAt returns the cut that a step of the cluster has made by a time. Compaction leaves out the newest records.
+func (f *Flow) compactionAt(at time.Duration) Cut {
+	const activeSegment = 20 * time.Second
+	if all := f.cluster.of(offsetsCompacted); all != nil && all[0].From <= at {
+		return Cut{At: all[0].From - activeSegment, IsCompaction: true}
+	}
+	return Cut{}
 }
 
 // inquiry describes a reading of the history.
@@ -33,6 +43,7 @@ func history(flows []*Flow, q inquiry) *traffic.History {
 		h.Step, h.HasTransactions = max(h.Step/askedSteps, leastStep).Round(time.Second), true
 	}
 	for _, f := range flows {
+		q.Cut = cmp.Or(q.Cut, f.compactionAt(q.To))
 		if !f.exists(q.To) {
 			continue
 		}
@@ -84,18 +95,31 @@ func (f *Flow) pastMembers(s Span, cut Cut) (all []traffic.GroupChange) {
 		if at < cut.At && !cut.IsCompaction {
 			continue
 		}
-		c := traffic.GroupChange{At: millis(at), Protocol: string(f.Protocol), Members: f.recordedMembers(i)}
-		if f.Members > 0 {
-			c.Generation = int64(i + 1)
-		}
-		if f.isClassic() {
-			c.Protocol, c.Type, c.Whole = string(group.Classic), f.protocolType(), true
-		} else if i > 0 && at >= cut.At && f.rosters[i].joined == i {
-			c.Left = lists.Map(f.recordedMembers(i-1), func(m traffic.RecordedMember) string { return m.ID })
+		c := f.change(i, at, s.To)
+		if !f.isClassic() && i > 0 && at >= cut.At && f.rosters[i].joined == i {
+			c.Left = f.memberIDs(i - 1)
 		}
 		all = append(all, c)
 	}
+	all = append(all, f.pastRejoins(Span{max(s.From, cut.At), s.To})...)
+	slices.SortStableFunc(all, func(a, b traffic.GroupChange) int { return cmp.Compare(a.At, b.At) })
 	return all
+}
+
+// change returns the record with which the members of a roster join at a time, as it is read at a later one.
+func (f *Flow) change(roster int, at, read time.Duration) traffic.GroupChange {
+	c := traffic.GroupChange{At: millis(at), Protocol: string(f.Protocol), Members: f.recordedMembers(roster)}
+	if f.Members > 0 {
+		c.Generation = int64(roster + 1 + f.epochsOfRejoins(at, read))
+	}
+	if f.isClassic() {
+		c.Protocol, c.Type, c.Whole = string(group.Classic), f.protocolType(), true
+	}
+	return c
+}
+
+func (f *Flow) memberIDs(generation int) []string {
+	return lists.Map(f.recordedMembers(generation), func(m traffic.RecordedMember) string { return m.ID })
 }
 
 func (f *Flow) recordedMembers(generation int) (all []traffic.RecordedMember) {

@@ -13,6 +13,9 @@ func (f *Flow) Journal() *truth.Journal {
 		for record := range f.written.at(f.ticks-1, i) {
 			w := truth.Write{Place: f.place(i), At: Clock(f.writtenAt(i, record)), Offset: f.offsetOf(record), Records: 1}
 			w.IsPill = f.isPill(i, record)
+			if stamp := Clock(f.stampTime(i, record)); f.delays != nil && stamp.Before(w.At) {
+				w.Stamp = stamp
+			}
 			j.Writes = append(j.Writes, w)
 		}
 		for t := f.born; t < f.ticks; t++ {
@@ -30,6 +33,12 @@ func (f *Flow) Journal() *truth.Journal {
 	}
 	for _, s := range f.slow {
 		j.Slowdowns = append(j.Slowdowns, truth.Slowdown{Group: f.group, Span: truth.Span{From: Clock(s.From), To: Clock(s.To)}})
+	}
+	for _, s := range f.backoffs {
+		j.Backoffs = append(j.Backoffs, truth.Backoff{Group: f.group, Span: s.clock()})
+	}
+	if f.cluster != nil {
+		j.Cluster, j.Outages = f.cluster.journal(), f.cluster.downtimes()
 	}
 	j.Stays = f.stays()
 	return j

@@ -36,9 +36,9 @@ func (o *observer) encode(api string, version int16, request, response object) {
 func (o *observer) describeNewer(f *Flow) {
 	const subtopology = "0"
 	generation := f.rosterAt(o.now)
-	members, state := []object{}, "Empty"
+	members, state, epoch := []object{}, "Empty", generation+1+f.epochsOfRejoins(o.now, o.now)
 	for _, m := range f.recordedMembers(generation) {
-		member := object{"memberId": m.ID, "memberEpoch": generation + 1, "clientId": m.Client, "clientHost": "/" + m.Host}
+		member := object{"memberId": m.ID, "memberEpoch": epoch, "clientId": m.Client, "clientHost": "/" + m.Host}
 		if f.Protocol == group.Streams {
 			member["assignment"] = object{"activeTasks": []object{{"subtopologyId": subtopology, "partitions": m.Assigned[f.topic]}}}
 		} else {
@@ -50,7 +50,7 @@ func (o *observer) describeNewer(f *Flow) {
 		}
 		members, state = append(members, member), "Stable"
 	}
-	g := object{"groupId": f.group, "groupState": state, "groupEpoch": generation + 1, "assignmentEpoch": generation + 1, "members": members}
+	g := object{"groupId": f.group, "groupState": state, "groupEpoch": epoch, "assignmentEpoch": epoch, "members": members}
 	version := int16(0)
 	switch f.Protocol {
 	case group.Streams:
@@ -67,7 +67,11 @@ func (o *observer) shareOffsets(f *Flow) (shares []*traffic.SharePartition) {
 	var partitions []object
 	for i := range f.partitionsAt(o.now) {
 		start := f.commitAt(t, i)
-		partitions = append(partitions, object{"partitionIndex": i, "startOffset": start, "lag": int64(f.recordsAt(i, o.now)) - start})
+		lag := int64(f.recordsAt(i, o.now)) - start
+		if f.cluster != nil && !f.cluster.stateAt(f.layoutOf(i), o.now).serves {
+			lag = null
+		}
+		partitions = append(partitions, object{"partitionIndex": i, "startOffset": start, "lag": lag})
 		changed := f.firstCommit(i, o.now, Cut{})
 		shares = append(shares, &traffic.SharePartition{Group: f.group, Topic: f.topic, Partition: int32(i), ShareState: f.shareState(changed, i)})
 	}

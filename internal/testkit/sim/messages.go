@@ -93,16 +93,21 @@ func (o *observer) metadata() {
 	})
 }
 
-// describeConfigs passes on the defaults of Kafka for the retention of some topics.
-func (o *observer) describeConfigs(flows []*Flow) {
+// defaultRetention returns the defaults of Kafka.
+func defaultRetention() [][2]string {
+	return [][2]string{{"cleanup.policy", "delete"}, {"retention.bytes", "-1"}, {"retention.ms", "604800000"}}
+}
+
+// describeConfigs passes on the names and values of the configs of some topics.
+func (o *observer) describeConfigs(topics []string, configsOf func(topic string) [][2]string) {
 	const topicResource, fromDefault = 2, 5
-	configs := [][2]string{{"cleanup.policy", "delete"}, {"retention.bytes", "-1"}, {"retention.ms", "604800000"}}
 	o.exchange(describeConfigs(), o.client, func(request, response *buffer) {
-		request.int32(len(flows))
-		response.int32(0).int32(len(flows))
-		for _, f := range flows {
-			request.int8(topicResource).text(f.topic).int32(null)
-			response.int16(0).int16(null).int8(topicResource).text(f.topic).int32(len(configs))
+		request.int32(len(topics))
+		response.int32(0).int32(len(topics))
+		for _, topic := range topics {
+			configs := configsOf(topic)
+			request.int8(topicResource).text(topic).int32(null)
+			response.int16(0).int16(null).int8(topicResource).text(topic).int32(len(configs))
 			for _, c := range configs {
 				response.text(c[0]).text(c[1]).int8(0).int8(fromDefault).int8(0).int32(0)
 			}
@@ -145,20 +150,27 @@ func (o *observer) describeGroups(flows []*Flow) {
 		response.int32(len(flows))
 		for _, f := range flows {
 			request.text(f.group)
-			f.describe(response, f.rosterAt(o.now))
+			f.describe(response, o.now)
 		}
 	})
 }
 
-func (f *Flow) describe(b *buffer, generation int) {
+func (f *Flow) describe(b *buffer, at time.Duration) {
+	generation := f.rosterAt(at)
 	members, state, assignor := f.rosters[generation].members, "Stable", "range"
 	if members == 0 {
 		state, assignor = "Empty", ""
+	} else if f.isRejoining(at) {
+		state, assignor = []string{"PreparingRebalance", "CompletingRebalance"}[f.tickAt(at)%2], ""
 	}
 	b.int16(0).text(f.group).text(state).text(f.protocolType()).text(assignor).int32(members)
 	topics := f.subscription(generation)
 	for m := range members {
 		b.text(f.memberID(generation, m)).text(f.group).text("/" + memberHost)
+		if state != "Stable" { // the coordinator returns neither subscriptions nor assignments
+			b.int32(0).int32(0)
+			continue
+		}
 		b.sized(func() {
 			b.int16(0).int32(len(topics))
 			for _, topic := range topics {

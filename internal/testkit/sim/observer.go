@@ -16,7 +16,6 @@ import (
 	"github.com/kscope/kscope/internal/diagnosis/incident"
 	"github.com/kscope/kscope/internal/diagnosis/report"
 	"github.com/kscope/kscope/internal/diagnosis/rules"
-	"github.com/kscope/kscope/internal/group"
 	"github.com/kscope/kscope/internal/traffic"
 	"github.com/kscope/kscope/message"
 )
@@ -49,7 +48,10 @@ type observer struct {
 	downtimes []Downtime
 	err       error // the first message that could not be encoded
 
-	visits map[traffic.Position]*visit
+	visits  map[traffic.Position]*visit
+	survey  *survey // nil unless the flows have a cluster
+	isWatch bool
+	named   []string // the groups that the user asks about
 
 	feed              *traffic.Feed
 	now, previous     time.Duration // the latter is the time of the round before
@@ -83,6 +85,9 @@ func (l *Lab) observe(r *report.Report, flows []*Flow, isAsked bool, script func
 	}
 	for _, f := range o.topics {
 		o.byTopic[f.topic] = f
+	}
+	if len(flows) > 0 && flows[0].cluster != nil {
+		o.survey = newSurvey(o, flows[0].cluster)
 	}
 	_, err := traffic.Run(context.Background(), o, traffic.Options{Codec: l.codec, Processors: 1}, r)
 	return cmp.Or(err, o.err)
@@ -135,6 +140,22 @@ func (o *observer) groups() []*Flow {
 func (o *observer) round(at time.Duration, hasBacklogs bool, h *traffic.History) {
 	o.now, o.began, o.previous = at, at, cmp.Or(o.began, at)
 	o.rounds++
+	var r *traffic.Round
+	if o.survey != nil {
+		r = o.survey.poll(h)
+	} else {
+		r = o.poll(h)
+	}
+	r.Ended = Clock(o.now)
+	if !hasBacklogs {
+		r.Backlog = func(string, int32, int64) *traffic.Backlog { return nil }
+	}
+	o.feed.Round(r)
+}
+
+// poll asks the broker that leads and coordinates everything.
+func (o *observer) poll(h *traffic.History) *traffic.Round {
+	at := o.began
 	hasGrown := slices.ContainsFunc(o.flows, func(f *Flow) bool { return f.partitionsAt(at) != f.partitionsAt(o.previous) })
 	if o.rounds == 1 || o.downtimes != nil || hasGrown { // nothing else changes the response
 		o.metadata()
@@ -142,38 +163,28 @@ func (o *observer) round(at time.Duration, hasBacklogs bool, h *traffic.History)
 	}
 	shrinking := lists.Where(o.flows, func(f *Flow) bool { return f.deletions != nil })
 	if o.rounds == 1 && shrinking != nil {
-		o.describeConfigs(shrinking)
+		o.describeConfigs(lists.Map(shrinking, func(f *Flow) string { return f.topic }), func(string) [][2]string { return defaultRetention() })
 	}
 	if o.rounds == 1 || hasGrown || shrinking != nil {
 		o.listOffsets(earliest)
 	}
 	groups := o.groups()
 	o.listGroups(groups)
-	o.describeGroups(lists.Where(groups, (*Flow).isClassic))
-	var shares []*traffic.SharePartition
-	for _, f := range groups {
-		if !f.isClassic() {
-			o.describeNewer(f)
-		}
-		if f.Protocol == group.Share {
-			shares = append(shares, o.shareOffsets(f)...)
-		} else {
-			o.offsetFetch(f)
-		}
-	}
+	shares := o.askCoordinator(groups)
 	o.now = max(o.now, at+time.Millisecond) // so that the times of a flow do not depend on the number of groups
 	o.listOffsets(latest)
-	r := &traffic.Round{Began: Clock(at), Ended: Clock(o.now), History: h, Backlog: o.backlog, SharePartitions: shares}
+	r := &traffic.Round{Began: Clock(at), History: h, Backlog: o.backlog, SharePartitions: shares}
 	r.HasGroup = func(string) bool { return true }
 	if h != nil {
-		r.Tails = lists.Map(o.topics, func(f *Flow) traffic.Tail {
-			return traffic.Tail{Topic: f.topic, Shape: traffic.Shape{Transactional: f.HasMarkers}}
-		})
+		r.Tails = o.tails()
 	}
-	if !hasBacklogs {
-		r.Backlog = func(string, int32, int64) *traffic.Backlog { return nil }
-	}
-	o.feed.Round(r)
+	return r
+}
+
+func (o *observer) tails() []traffic.Tail {
+	return lists.Map(o.topics, func(f *Flow) traffic.Tail {
+		return traffic.Tail{Topic: f.topic, Shape: traffic.Shape{Transactional: f.HasMarkers}, EventTimes: f.hasResent(o.now)}
+	})
 }
 
 // backlog implements traffic.Round.Backlog.
@@ -216,11 +227,11 @@ func (l *Lab) Watch(flows []*Flow, w Watch, look func(at time.Duration, r *repor
 	r, d := l.newReport(), flows[0].townDice(w.Seed)
 	r.Window = 3*w.Interval + w.Interval/2
 	return l.observe(r, flows, true, func(o *observer) {
-		o.downtimes = w.Downtimes
+		o.downtimes, o.isWatch = w.Downtimes, true
 		past := recall{flows: flows, cut: w.Cut}
 		for at := w.From; at <= w.To; at += w.Interval {
 			var h *traffic.History
-			if !w.NoHistory {
+			if !w.NoHistory && !flows[0].cluster.has(linkLost, at) {
 				h = past.next(at)
 			}
 			o.round(at, !w.NoBacklogs, h)
@@ -303,7 +314,8 @@ func (c *Check) historyAt(at, first time.Duration) *traffic.History {
 
 // name tells the sinks that the user has asked about some groups.
 func (o *observer) name(flows []*Flow) {
-	o.feed.Update(func(s *traffic.Summary) { s.Groups = lists.Map(flows, (*Flow).Group) })
+	o.named = lists.Map(flows, (*Flow).Group)
+	o.feed.Update(func(s *traffic.Summary) { s.Groups = o.named })
 }
 
 // Capture returns the report about the traffic of a span. It has each commit and each new end of a log at its tick.

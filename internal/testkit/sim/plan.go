@@ -7,6 +7,7 @@ import (
 	"math/rand/v2"
 	"time"
 
+	"github.com/kscope/kscope/internal/base/lists"
 	"github.com/kscope/kscope/internal/group"
 )
 
@@ -62,6 +63,7 @@ type Producer struct {
 	HasValues bool
 	// EventAge is the time by which the timestamps are older than their records. It is negative if they are ahead.
 	EventAge time.Duration
+	Replication
 }
 
 // IsSparse reports whether a topic gets less than a record in five minutes. Hours then show too few commits to tell a
@@ -92,6 +94,8 @@ type Consumer struct {
 	OmitsUnread bool
 	// PillBlocksMember reports that a pill stops all partitions of its member, and not only its own.
 	PillBlocksMember bool
+	// Recovery is the time from the end of an outage of its coordinator until it commits again.
+	Recovery time.Duration
 
 	Deployments []Span
 	// Dropped is the deployment from which the members no longer subscribe to a second topic, or zero. That topic gets the
@@ -108,6 +112,8 @@ type Plan struct {
 	Producer
 	Consumer
 	Steps []Step // in their order
+	// ClusterSteps give the flow three brokers and healthy neighbors, unless they are nil.
+	ClusterSteps []ClusterStep
 }
 
 // Fault returns the first step, which is the only one in a plan from Draw. It is zero for a healthy flow.
@@ -143,6 +149,18 @@ func newDice(seed, number, stream uint64) dice {
 }
 
 func (d dice) chance(p float64) bool { return d.Float64() < p }
+
+// pick returns one of some items, whose chances are in the ratio of their weights.
+func pick[T any](d dice, all []T, weight func(T) float64) T {
+	rest := d.Float64() * lists.Total(all, weight)
+	for _, item := range all {
+		rest -= weight(item)
+		if rest < 0 {
+			return item
+		}
+	}
+	return all[len(all)-1]
+}
 
 // scale returns a number in a range, in which each order of magnitude is equally likely.
 func (d dice) scale(low, high float64) float64 { return low * math.Pow(high/low, d.Float64()) }

@@ -108,7 +108,7 @@ func (f *Flow) logHistory(partition int, times []time.Duration, q inquiry) *traf
 	}
 	slices.Sort(times)
 	for _, at := range times {
-		record, written := min(max(f.recordsAt(partition, at+f.EventAge), start), end), millis(q.To)
+		record, written := min(max(f.recordFrom(partition, at), start), end), millis(q.To)
 		if record < end {
 			written = f.stampOf(partition, record)
 		}

@@ -14,6 +14,7 @@ type reader struct {
 	now   time.Duration
 
 	isUp             bool
+	isCutOff         bool          // the coordinator stores nothing, so the members and the offsets stay as they are
 	started, busy    time.Duration // the last start, and the last time at which a scaler had a backlog
 	nextRun, nextDue time.Duration // of a job or the check of a scaler, and of a commit
 
@@ -40,6 +41,7 @@ func (f *Flow) consume(steps []Step) Span {
 	f.rosters, f.moves = []roster{{tick: f.born}}, nil
 	for r.t = f.born; r.t < f.ticks; r.t++ {
 		r.now = f.timeOf(r.t)
+		r.isCutOff = !f.canCommit(r.now)
 		r.followReplay()
 		r.followSteps()
 		r.live()
@@ -78,11 +80,15 @@ func (r *reader) leastStored() int32 {
 // live starts and stops the consumers.
 func (r *reader) live() {
 	switch {
+	case r.isCutOff:
 	case r.isOff || r.now < r.back:
 		if r.now >= r.expiry {
 			r.setMembers(0)
 		}
 	case r.hangs && r.isUp:
+	case r.now < r.resting:
+	case r.backoff > 0 && r.isUp && r.failed != nil && r.now > r.started+r.Startup+tick:
+		r.backOff()
 	case r.loop.Action != "" && !r.loop.Runs.holds(r.now):
 		r.stop(false)
 	case r.Life == Job:
@@ -155,6 +161,9 @@ func (r *reader) setMembers(n int) {
 }
 
 func (r *reader) commit() {
+	if r.isCutOff {
+		return
+	}
 	copy(r.stored, r.read)
 	r.uncommitted = 0
 }
@@ -199,7 +208,7 @@ func (r *reader) delay() time.Duration {
 
 // take reads at most some records, and returns their number.
 func (r *reader) take(most int) int {
-	ends, backlog := r.reachable(r.written.row(r.tickAt(r.now-r.delay()))), 0
+	ends, backlog := r.reachable(r.served(r.written.row(r.tickAt(r.now-r.delay())))), 0
 	for i, end := range ends {
 		backlog += int(max(end-r.read[i], 0))
 	}

@@ -41,6 +41,8 @@ const (
 	Deploy      = "deploy"
 )
 
+const speedUp, fix, producerPauses = "speed up", "fix", "producer pauses"
+
 // action is a letter of the alphabet of steps.
 type action struct {
 	name string
@@ -56,7 +58,7 @@ func (r *reader) alphabet() []action {
 		r.stopping(), r.crashing(), r.starting(), r.hanging(), r.looping(), r.pausing(), r.slowing(), r.speedingUp(), r.delaying(),
 		r.onePill(), r.pillsInTwoPartitions(), r.adjacentPills(), r.pillsApart(), r.fixing(), r.deploying(), r.deployingFix(),
 		r.skippingOne(), r.skippingAll(), r.seeking(), r.resettingHalfway(), r.resettingToEnd(), r.rewinding(),
-		r.silencing(), r.widening(), r.deleting(),
+		r.silencing(), r.widening(), r.deleting(), r.backingOff(),
 	}
 }
 
@@ -66,16 +68,13 @@ func (r *reader) choose(s Step) action {
 	if s.Action != "" {
 		return all[slices.IndexFunc(all, func(a action) bool { return a.name == s.Action })]
 	}
-	all = lists.Where(all, func(a action) bool { return a.fits && a.weight > 0 })
-	d := newDice(r.Seed+uint64(s.At), r.Number, planStream)
-	rest := d.Float64() * lists.Total(all, func(a action) float64 { return a.weight })
-	for _, a := range all {
-		rest -= a.weight
-		if rest < 0 {
-			return a
-		}
-	}
-	return all[len(all)-1]
+	all = lists.Where(all, func(a action) bool { return a.fits && a.weight > 0 && (!r.isCutOff || isLocal(a)) })
+	return pick(newDice(r.Seed+uint64(s.At), r.Number, planStream), all, func(a action) float64 { return a.weight })
+}
+
+// isLocal reports whether an action can be played while the coordinator stores nothing.
+func isLocal(a action) bool {
+	return slices.Contains([]string{Crash, Hang, Pause, Slow, Pill, speedUp, fix, producerPauses}, a.name)
 }
 
 func (r *reader) stopping() action {
@@ -86,7 +85,11 @@ func (r *reader) stopping() action {
 }
 
 func (r *reader) crashing() action {
-	return action{Crash, 1, r.isUp, func(s Step) {
+	weight := 1.0
+	if r.isCutOff { // libraries give up with a fatal error
+		weight = 6
+	}
+	return action{Crash, weight, r.isUp, func(s Step) {
 		r.isOff, r.isUp = true, false
 		r.expiry = s.At + s.Length
 		r.rosters[len(r.rosters)-1].died = r.t
@@ -123,7 +126,7 @@ func (r *reader) slowing() action {
 }
 
 func (r *reader) speedingUp() action {
-	return action{"speed up", 5, r.deficit > 0 && r.isUp, func(Step) {
+	return action{speedUp, 5, r.deficit > 0 && r.isUp, func(Step) {
 		r.deficit = 0
 		r.slow[len(r.slow)-1].To = r.now
 	}}
@@ -133,8 +136,18 @@ func (r *reader) delaying() action {
 	return action{name: HigherDelay, play: func(s Step) { r.growth = s }}
 }
 
-// canBePoisoned excludes share groups, whose broker drops a pill after a few deliveries.
-func (r *reader) canBePoisoned() bool { return r.isWell() && r.Protocol != group.Share }
+func (r *reader) canBePoisoned() bool {
+	return r.isWell() && (r.Protocol != group.Share || r.cluster != nil)
+}
+
+// backingOff is a pill at which the process crashes. Each run commits what has arrived in the other partitions. It excludes
+// share groups, whose broker drops a record after a few deliveries.
+func (r *reader) backingOff() action {
+	return action{"crash loop with back-off", 2, r.isWell() && r.Protocol != group.Share && r.cluster != nil, func(s Step) {
+		r.poison(s.Partition, 0)
+		r.backoff = 10 * time.Second
+	}}
+}
 
 func (r *reader) onePill() action {
 	return action{Pill, 2, r.canBePoisoned(), func(s Step) { r.poison(s.Partition, 0) }}
@@ -158,7 +171,7 @@ func (r *reader) pillsApart() action {
 
 // fixing repairs what has blocked the consumers, such as a database, while they keep running.
 func (r *reader) fixing() action {
-	return action{"fix", 3, !r.isOff && r.hasBug(), func(Step) { r.fix() }}
+	return action{fix, 3, !r.isOff && r.hasBug(), func(Step) { r.fix() }}
 }
 
 func (r *reader) deploying() action {
@@ -215,7 +228,7 @@ func (r *reader) rewinding() action {
 }
 
 func (r *reader) silencing() action {
-	return action{"producer pauses", 0.7, true, func(s Step) {
+	return action{producerPauses, 0.7, true, func(s Step) {
 		r.silences = append(r.silences, Span{r.now + tick, r.now + time.Minute + s.Length})
 		r.write()
 	}}

@@ -7,6 +7,7 @@ import (
 	"maps"
 	"runtime"
 	"slices"
+	"strings"
 	"sync"
 	"sync/atomic"
 	"text/tabwriter"
@@ -19,7 +20,7 @@ import (
 type Stories []*Story
 
 // TellStories tells the first stories of a seed, on all processors.
-func TellStories(seed uint64, n int) (Stories, error) {
+func TellStories(seed uint64, n int, options ...Option) (Stories, error) {
 	all, failures := make(Stories, n), make([]error, n)
 	var next atomic.Int64
 	var workers sync.WaitGroup
@@ -27,7 +28,7 @@ func TellStories(seed uint64, n int) (Stories, error) {
 		workers.Go(func() {
 			lab := NewLab()
 			for i := next.Add(1) - 1; i < int64(n); i = next.Add(1) - 1 {
-				all[i], failures[i] = lab.Tell(DrawStory(seed, uint64(i)))
+				all[i], failures[i] = lab.Tell(DrawStory(seed, uint64(i), options...))
 			}
 		})
 	}
@@ -69,7 +70,33 @@ func (all Stories) Write(w io.Writer) error {
 	for _, part := range []truth.View{truth.Now, truth.Named, truth.Since, truth.Watch, truth.Partial, repairPart, finalPart, oneStoryPart} {
 		row("  "+string(part), all, func(m Mistake) bool { return m.Part == string(part) })
 	}
+	all.writeKinds(table)
 	return table.Flush()
+}
+
+// writeKinds writes a row for each kind of mistake, with the stories that have it. The shortest ones are its examples.
+func (all Stories) writeKinds(table io.Writer) {
+	const examples = 3
+	stories, parts := map[string]Stories{}, map[string][]string{}
+	for _, s := range all {
+		for _, m := range s.Mistakes() {
+			stories[m.Kind], parts[m.Kind] = lists.AppendNew(stories[m.Kind], s), lists.AppendNew(parts[m.Kind], m.Part)
+		}
+	}
+	kinds := slices.Sorted(maps.Keys(stories))
+	slices.SortStableFunc(kinds, func(a, b string) int { return len(stories[b]) - len(stories[a]) })
+	if kinds != nil {
+		fmt.Fprintln(table, "\nkind of mistake\tstories\tmisleading\tfor example\tviews")
+	}
+	for _, kind := range kinds {
+		some := stories[kind]
+		misleading := lists.Where(some, func(s *Story) bool {
+			return slices.ContainsFunc(s.Mistakes(), func(m Mistake) bool { return m.Kind == kind && m.Misleads })
+		})
+		slices.SortStableFunc(some, func(a, b *Story) int { return len(a.actions()) - len(b.actions()) })
+		numbers := lists.Map(some[:min(len(some), examples)], func(s *Story) string { return fmt.Sprint(s.Number) })
+		fmt.Fprintf(table, "  %s\t%d\t%d\t%s\t%s\n", kind, len(some), len(misleading), strings.Join(numbers, ", "), strings.Join(parts[kind], ", "))
+	}
 }
 
 // String returns the mistake on one line.
@@ -96,6 +123,24 @@ func (all Stories) WriteMistakes(w io.Writer) error {
 	return err
 }
 
+// appendCluster appends the steps of the cluster, the groups on it, and the harm.
+func (s *Story) appendCluster(text []byte) []byte {
+	for _, step := range s.ClusterSteps {
+		text = fmt.Appendf(text, "%s  %s\n", timeOfDay(step.From), step.Action)
+		for _, f := range lists.Where(step.faults, func(f fault) bool { return f.To > 0 }) {
+			text = fmt.Appendln(text, "   ", f)
+		}
+	}
+	for _, f := range s.cluster.flows {
+		text = fmt.Appendf(text, "group %s (%s) commits to %s/%d, and %s has %+v\n",
+			f.group, f.Protocol, offsetsTopic, offsetsPartitionOf(f.group), f.topic, f.Replication)
+	}
+	for _, line := range s.cluster.journal().Summary() {
+		text = fmt.Appendln(text, line)
+	}
+	return append(text, '\n')
+}
+
 // Write writes the steps and the real episodes of the story, the text or the JSON of each answer, and the mistakes.
 func (s *Story) Write(w io.Writer, asJSON bool) error {
 	text := fmt.Appendf(nil, "%s\n%+v\n%+v\n\n", s, s.Producer, s.Consumer)
@@ -103,6 +148,9 @@ func (s *Story) Write(w io.Writer, asJSON bool) error {
 		text = fmt.Appendf(text, "%s  %s\n", timeOfDay(step.At), step.Action)
 	}
 	text = append(text, '\n')
+	if s.cluster != nil {
+		text = s.appendCluster(text)
+	}
 	for _, r := range s.rosters {
 		text = fmt.Appendf(text, "%s  members: %d\n", timeOfDay(s.timeOf(r.tick)), r.members)
 	}
@@ -116,6 +164,9 @@ func (s *Story) Write(w io.Writer, asJSON bool) error {
 			output = a.JSON
 		}
 		text = fmt.Appendf(text, "\n== %s\n%s", a.Name, output)
+		for _, phrase := range a.Unchecked {
+			text = fmt.Appendln(text, "Not checked:", phrase)
+		}
 	}
 	if _, err := w.Write(append(text, '\n')); err != nil {
 		return err

@@ -14,9 +14,16 @@ import (
 // MostSteps is the length of the longest story.
 const MostSteps = 4
 
+// Option adds to the plan of a story.
+type Option func(*Plan)
+
+// WithCluster gives a story three brokers, two healthy neighbors, and steps of the cluster. Its group can then also
+// back off in a crash loop, and stand at a pill if it is a share group.
+func WithCluster(p *Plan) { p.addCluster() }
+
 // DrawStory returns the plan of a service whose steps have times and parameters, but no actions yet. Its number selects the
 // number of its steps and the kind of its group.
-func DrawStory(seed, number uint64) Plan {
+func DrawStory(seed, number uint64, options ...Option) Plan {
 	d, p := newDice(seed, number, planStream), Plan{Seed: seed, Number: number}
 	partitions := 1 + d.IntN(3)
 	p.Producer = Producer{
@@ -44,6 +51,9 @@ func DrawStory(seed, number uint64) Plan {
 		at = p.Steps[len(p.Steps)-1].At + d.duration(100*time.Second, 4*time.Minute)
 	}
 	p.Length = at.Truncate(tick)
+	for _, add := range options {
+		add(&p)
+	}
 	return p
 }
 
@@ -109,7 +119,8 @@ func (s *Story) Misleads() bool {
 }
 
 func (s *Story) actions() []string {
-	return lists.Map(s.Steps, func(step Step) string { return step.Action })
+	own := lists.Map(s.Steps, func(step Step) string { return step.Action })
+	return append(own, lists.Map(s.ClusterSteps, func(step ClusterStep) string { return step.Action })...)
 }
 
 // String returns the number of the story with its steps.

@@ -3,6 +3,8 @@ package sim
 import (
 	"slices"
 	"time"
+
+	"github.com/kscope/kscope/internal/group"
 )
 
 // trouble is what the steps have done to the consumers of a flow so far. The zero value is a healthy flow.
@@ -18,6 +20,8 @@ type trouble struct {
 	fatal   []event // the pills that the code of the consumers fails at
 	failed  []event // the pills that the running consumers have reached
 	chores  []chore
+	// backoff is the next pause of consumers that crash at their pill, or 0. resting is the end of the last one.
+	backoff, resting time.Duration
 }
 
 // event is something that happens to a record at a tick.
@@ -39,10 +43,17 @@ func (r *reader) later(delay time.Duration, do func()) {
 	r.chores = append(r.chores, chore{r.now + delay, do})
 }
 
-// followSteps plays the next step if it is due, and the chores of the earlier ones.
+// followSteps plays the next step if it is due, and the chores of the earlier ones. What needs the coordinator waits for it.
 func (r *reader) followSteps() {
+	if r.isCutOff && (len(r.chores) > 0 || r.now <= r.back) {
+		r.postpone()
+		return
+	}
 	if len(r.steps) > 0 && len(r.chores) == 0 && r.now >= max(r.steps[0].At, r.back) {
 		a := r.choose(r.steps[0])
+		if r.isCutOff && !isLocal(a) {
+			return
+		}
 		r.steps[0].Action = a.name
 		a.play(r.steps[0])
 		r.steps = r.steps[1:]
@@ -51,6 +62,36 @@ func (r *reader) followSteps() {
 		r.chores[0].do()
 		r.chores = r.chores[1:]
 	}
+}
+
+// postpone delays the work of an operator by a tick.
+func (r *reader) postpone() {
+	r.back += tick
+	for i := range r.chores {
+		r.chores[i].at += tick
+	}
+}
+
+// backOff ends a run that has reached its pill. Each pause is twice as long as the one before, up to a limit.
+func (r *reader) backOff() {
+	const longest = 160 * time.Second
+	r.stop(true)
+	r.resting, r.backoff = r.now+r.backoff, min(2*r.backoff, longest)
+	r.backoffs = append(r.backoffs, Span{r.now, r.resting + r.Startup})
+}
+
+// served returns the ends of the logs, without the unread records of those whose leaders do not respond.
+func (r *reader) served(ends []int32) []int32 {
+	if r.cluster == nil {
+		return ends
+	}
+	ends = slices.Clone(ends)
+	for i := range ends {
+		if !r.cluster.stateAt(r.layoutOf(i), r.now).serves {
+			ends[i] = r.read[i]
+		}
+	}
+	return ends
 }
 
 // hasBug reports whether the consumers need a repair.
@@ -64,7 +105,7 @@ func (r *reader) isWell() bool { return r.isUp && !r.hasBug() && r.deficit == 0 
 
 func (r *reader) fix() {
 	r.hangs, r.paused, r.loop = false, 0, Step{}
-	r.fatal, r.failed = nil, nil
+	r.fatal, r.failed, r.backoff = nil, nil, 0
 	r.nextDue = r.now // a consumer that resumes does not make up for its commits
 }
 
@@ -75,7 +116,7 @@ func (r *reader) restart(down time.Duration, between func()) {
 	if r.now >= r.expiry {
 		r.stop(!r.hangs)
 	}
-	r.hangs, r.paused = false, 0
+	r.hangs, r.paused, r.resting = false, 0, 0
 	r.later(down, between)
 	r.back = r.now + down + toolTime
 }
@@ -111,6 +152,7 @@ func (r *reader) skip(partitions []int) {
 // poison makes pills of some of the next records of a partition, which are given by their distances from its end.
 func (r *reader) poison(partition int, distances ...int32) {
 	partition %= r.partitionsAt(r.now)
+	r.backoff = 0
 	for _, n := range distances {
 		pill := event{r.t, partition, r.written.at(r.t+1, partition) + n}
 		r.pills = append(r.pills, pill)
@@ -146,7 +188,10 @@ func (r *reader) reachable(ends []int32) []int32 {
 		}
 	}
 	for i := range limits {
-		blocksMember := func(p event) bool { return r.PillBlocksMember && p.partition%len(r.turns) == i%len(r.turns) }
+		blocksMember := func(p event) bool {
+			isPassedOn := r.Protocol == group.Share // each member gets the record when the lock of another one expires
+			return isPassedOn || r.PillBlocksMember && p.partition%len(r.turns) == i%len(r.turns)
+		}
 		if i > 0 && i == r.paused || slices.ContainsFunc(r.failed, blocksMember) {
 			limits[i] = r.read[i]
 		}

@@ -2,6 +2,7 @@ package sim
 
 import (
 	"bytes"
+	"cmp"
 	"errors"
 	"fmt"
 	"slices"
@@ -14,7 +15,6 @@ import (
 	"github.com/kscope/kscope/internal/group"
 	"github.com/kscope/kscope/internal/sink/inventory"
 	"github.com/kscope/kscope/internal/testkit/truth"
-	"github.com/kscope/kscope/internal/traffic"
 	"github.com/kscope/kscope/view"
 )
 
@@ -42,12 +42,18 @@ func (l *Lab) Tell(p Plan) (*Story, error) {
 	for _, s := range u.Steps[min(len(u.Steps), 1):] {
 		moments = append(moments, s.At-u.instant(0, checkTime))
 	}
+	for _, s := range lists.Where(u.ClusterSteps, func(s ClusterStep) bool { return s.To > 0 }) {
+		moments = append(moments, u.lateIn(s), min(s.To+u.instant(checkTime, time.Minute), u.Length))
+	}
 	for _, at := range append(moments, u.Length) {
 		u.check(truth.Now, Check{At: at})
 	}
 	during := u.instant(min(u.Fault().At+time.Minute, u.Length), u.Length)
 	for _, at := range []time.Duration{during, u.Length} {
 		u.check(truth.Since, Check{At: at, Since: true})
+	}
+	if s := lists.Find(u.ClusterSteps, func(s ClusterStep) bool { return s.To > 0 }); s.To > 0 {
+		u.check(truth.Named, Check{At: u.lateIn(s), IsNamed: true})
 	}
 	last := u.check(truth.Named, Check{At: u.Length, IsNamed: true})
 	u.watch()
@@ -57,8 +63,30 @@ func (l *Lab) Tell(p Plan) (*Story, error) {
 		u.trace(during, []Cut{{}, cut}[u.IntN(2)])
 	}
 	u.compare()
-	u.repair(last)
+	if last != nil && u.isCalm() {
+		u.repair(last)
+	}
 	return u.Story, u.err
+}
+
+// lateIn returns a moment in the second half of a step.
+func (u *user) lateIn(s ClusterStep) time.Duration {
+	end := min(max(s.To, s.From+checkTime), u.Length)
+	return u.instant((s.From+end)/2, end)
+}
+
+// isCalm reports whether the steps of the cluster are over, so that a tool can move offsets.
+func (u *user) isCalm() bool {
+	return !slices.ContainsFunc(u.ClusterSteps, func(s ClusterStep) bool { return s.To > u.Length-time.Minute })
+}
+
+// fails reports whether doctor ends with an error instead of an answer, because it cannot connect or find the named group.
+func (u *user) fails(c Check) bool {
+	first := c.At - checkTime
+	isMissing := func() bool {
+		return u.cluster.has(permissionLost, first) || u.isLoading(first) || !u.coordinatorAt(first).serves
+	}
+	return u.cluster != nil && (u.cluster.has(linkLost, first) || c.IsNamed && isMissing())
 }
 
 func (u *user) add(name string, a truth.Answer) *Answer {
@@ -85,8 +113,15 @@ func (c Cut) String() string {
 	return ", read from " + timeOfDay(c.At)
 }
 
+// check adds the answer of a check, and returns it. It returns nil if the check fails.
 func (u *user) check(v truth.View, c Check) *Answer {
-	c.History, c.Poll = []*Flow{u.Flow}, checkTime/2
+	if u.fails(c) {
+		return nil
+	}
+	c.History, c.Poll = u.withNeighbors(), checkTime/2
+	if c.IsNamed {
+		c.History = c.History[:1]
+	}
 	r, err := u.lab.Check(c.History, c)
 	var lines, text bytes.Buffer
 	all, printer := r.Incidents(), finding.NewPrinter(&text, view.Options{Width: finding.ShortWidth})
@@ -95,19 +130,39 @@ func (u *user) check(v truth.View, c Check) *Answer {
 	printer.Short(own)
 	u.err = errors.Join(u.err, err, printer.Flush(), finding.WriteJSON(&lines, all), inventory.WriteLagJSON(&lines, r.Groups()))
 	look := truth.Look{Seen: truth.Span{From: Clock(c.At - checkTime), To: Clock(c.At)}, Poll: c.Poll}
-	return u.add(fmt.Sprintf("%s at %s%s", v, timeOfDay(c.At), c.Cut), truth.Answer{View: v, Look: look, JSON: lines.Bytes(), Text: text.Bytes()})
+	a := truth.Answer{View: v, Look: look, JSON: lines.Bytes(), Text: text.Bytes(), Complete: u.completeAt(c.At)}
+	if u.cluster != nil {
+		coverage := r.Coverage()
+		a.Unchecked = slices.Concat(coverage.Unseen, coverage.Gaps)
+	}
+	return u.add(fmt.Sprintf("%s at %s%s", v, timeOfDay(c.At), c.Cut), a)
+}
+
+// completeAt returns the time from which the history is complete at a time, or zero.
+func (u *user) completeAt(at time.Duration) time.Time {
+	if cut := u.compactionAt(at); cut.At > 0 {
+		return Clock(cut.At)
+	}
+	return time.Time{}
 }
 
 // watch follows the story from before its first step, or sometimes from its middle.
 func (u *user) watch() {
-	from := max(u.Fault().At-u.instant(30*time.Second, 90*time.Second), time.Minute)
+	first := u.Fault().At
+	for _, s := range lists.Where(u.ClusterSteps, func(s ClusterStep) bool { return s.To > 0 }) {
+		first = min(cmp.Or(first, s.From), s.From)
+	}
+	from := max(first-u.instant(30*time.Second, 90*time.Second), time.Minute)
 	if len(u.Steps) > 1 && u.chance(0.2) {
 		from = u.instant(from, u.Steps[len(u.Steps)-1].At)
+	}
+	for u.cluster.has(linkLost, from) { // a watch cannot begin without a link
+		from -= watchInterval
 	}
 	var lines, text bytes.Buffer
 	printer := finding.NewPrinter(&text, view.Options{})
 	look := truth.Look{Seen: truth.At(Clock(from)), Poll: watchInterval}
-	err := u.lab.Watch([]*Flow{u.Flow}, Watch{Span: Span{from, u.Length}, Interval: watchInterval}, func(at time.Duration, r *report.Report) {
+	err := u.lab.Watch(u.withNeighbors(), Watch{Span: Span{from, u.Length}, Interval: watchInterval}, func(at time.Duration, r *report.Report) {
 		changes, _ := r.Changes()
 		u.err = errors.Join(u.err, finding.WriteChanges(&lines, changes, Clock(at)))
 		for _, item := range r.News() {
@@ -116,13 +171,14 @@ func (u *user) watch() {
 		look.Seen.To = Clock(at)
 	})
 	u.err = errors.Join(u.err, err, printer.Flush())
-	u.add("--watch from "+timeOfDay(from), truth.Answer{View: truth.Watch, Look: look, JSON: lines.Bytes(), Text: text.Bytes()})
+	a := truth.Answer{View: truth.Watch, Look: look, JSON: lines.Bytes(), Text: text.Bytes(), Complete: u.completeAt(from)}
+	u.add("--watch from "+timeOfDay(from), a)
 }
 
 // trace follows the records that were written at the steps, and some others. The simulator lacks the events of share groups,
-// and a trail needs a record that is not deleted.
+// and a trail needs a record that is not deleted. Trails on a cluster are left out.
 func (u *user) trace(at time.Duration, cut Cut) {
-	if u.Protocol == group.Share || u.deletions != nil {
+	if u.Protocol == group.Share || u.deletions != nil || u.cluster != nil {
 		return
 	}
 	var lines []byte
@@ -142,8 +198,7 @@ func (f *Flow) tracedReader(at time.Duration, cut Cut) *consumedby.Reader {
 	if cut.At > 0 {
 		r.Hidden = "its history is cut"
 	}
-	members := lists.Map(f.recordedMembers(f.rosterAt(at)), func(m traffic.RecordedMember) string { return m.ID })
-	r.SetHistory(g, group.Place{Topic: f.topic}, members, millis(at))
+	r.SetHistory(g, group.Place{Topic: f.topic}, f.memberIDs(f.rosterAt(at)), millis(at))
 	return r
 }
 
@@ -178,6 +233,9 @@ func (u *user) repair(answer *Answer) {
 		p.Steps, p.Length = append(slices.Clone(p.Steps), seek), p.Length+patience
 		x = u.lab.newUser(p)
 		answer = x.check(truth.Named, Check{At: x.Length, IsNamed: true})
+		if answer == nil {
+			return
+		}
 		answer.Name += ", after its Skip commands"
 		u.Answers, u.err = append(u.Answers, answer), errors.Join(u.err, x.err)
 	}

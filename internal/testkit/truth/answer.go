@@ -25,6 +25,10 @@ type Answer struct {
 	View       View
 	Look       // Seen is the whole time of a watch
 	JSON, Text []byte
+	// Unchecked has the phrases about what it could not check.
+	Unchecked []string
+	// Complete is the time before which compaction has removed the history, or zero.
+	Complete time.Time
 }
 
 // Mistake is something false in an answer, or something due that it lacks.
@@ -44,6 +48,7 @@ type Grade struct {
 	answer   *Answer
 	accounts map[Episode]account
 	exact    time.Duration
+	isWhole  bool // the answer could see the group, its partitions and its whole history
 }
 
 // Limits of the grading.
@@ -64,9 +69,11 @@ const (
 type grading struct {
 	*Story
 	*Answer
+	sight
 	grade Grade
-	all   []*claim
-	rough time.Duration // by how much an approximate time can be off
+	// all has the claims of the answer, without those that it has folded under an incident of the cluster.
+	all, folded []*claim
+	rough       time.Duration // by how much an approximate time can be off
 }
 
 // Grade asks of an answer whether it tells each episode once, with its own offsets, times and ending, and nothing else.
@@ -77,12 +84,23 @@ func (s *Story) Grade(a *Answer) (*Grade, error) {
 	}
 	x := &grading{Story: s, Answer: a, rough: s.exact + max(a.Poll, defaultPoll)}
 	x.grade = Grade{answer: a, accounts: map[Episode]account{}, exact: s.exact}
-	x.all = x.claims(lines)
+	x.sight = x.findSight()
+	x.grade.isWhole = x.known.IsZero() && !slices.ContainsFunc(x.places(), func(p Place) bool { return !x.canRead(p) })
+	for _, c := range x.claims(lines) {
+		if isAboutCluster(c.EffectOf) {
+			x.folded = append(x.folded, c)
+		} else {
+			x.all = append(x.all, c)
+		}
+	}
 	for _, c := range x.all {
 		x.checkClaim(c)
 	}
 	for _, statement := range s.statements(lines, a.Look).With(False) {
 		x.note(false, string(statement.Kind), "%s", statement)
+	}
+	if a.View != Partial && s.journal.Cluster != nil {
+		x.checkCluster(lines)
 	}
 	if a.View != Partial {
 		x.checkOmissions()
@@ -117,7 +135,7 @@ func (x *grading) checkClaim(c *claim) {
 	switch {
 	case c.kind == skip, c.kind == rewind, c.kind == loss:
 		x.checkDamage(c)
-	case !c.isWarning():
+	case !c.isWarning(), x.checkBlame(c):
 		return
 	case c.kind == stop:
 		x.checkStop(c)
@@ -137,7 +155,7 @@ func (x *grading) checkClaim(c *claim) {
 func (x *grading) isPlausible(c *claim) bool {
 	switch {
 	case c.Rule == "lag-remains":
-		return x.longestWait(Span{c.From, earlier(c.To, c.seen.To)}) >= dueIfNamed
+		return x.asStamped().longestWait(Span{c.From, earlier(c.To, c.seen.To)}) >= dueIfNamed
 	case c.Rule == "offset-reset":
 		return x.journal.Deletions != nil
 	case strings.HasPrefix(c.Rule, "rebalance"): // the group has restarted more than once, or after a crash
@@ -160,11 +178,11 @@ func (x *grading) checkBacklog(c *claim) {
 	}
 	from, to := slow[0].From, slow[len(slow)-1].To
 	switch {
-	case c.lasts() && c.seen.From.Sub(to) > 2*x.rough:
+	case c.lasts() && x.ownTime(Span{to, c.seen.From}) > 2*x.rough:
 		x.refute(c, true, "not over", "it has been fast since %s", clock(to))
-	case from.Sub(c.From) > x.rough:
+	case x.ownTime(Span{c.From, from}) > x.rough:
 		x.refute(c, false, "start", "it says %s, and the group slowed down at %s", clock(c.From), clock(from))
-	case !c.lasts() && c.To.Sub(to) > 2*x.rough:
+	case !c.lasts() && x.ownTime(Span{to, c.To}) > 2*x.rough:
 		x.refute(c, false, "end", "it says %s, and the group sped up at %s", clock(c.To), clock(to))
 	}
 }
@@ -210,8 +228,11 @@ func (x *grading) checkStatus(lines []*line) {
 		return
 	}
 	state := lines[i].Flows[0].State
-	stands := func(e Episode) bool { return e.overlap(x.Seen.widened(x.exact)) > x.exact }
+	stands := func(e Episode) bool { return e.apparent().overlap(x.Seen.widened(x.exact)) > x.exact }
 	mustStand := func(e Episode) bool { return x.isDue(e) && e.To.After(x.Seen.To) && !x.isUsual(e, x.Seen.To) }
+	if x.Seen.touches(x.outages) { // see checkKeepingUp
+		return
+	}
 	if state == "stopped" && !slices.ContainsFunc(x.stops, stands) {
 		x.note(true, "status", `the table says "stopped", and the group reads`)
 	}

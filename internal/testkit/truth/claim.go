@@ -83,7 +83,7 @@ func kindOf(rule string) string {
 func (x *grading) claims(lines []*line) (all []*claim) {
 	newest := map[int]*claim{}
 	for i, l := range lines {
-		if l.Rule == "" || l.Subject.Group != x.name {
+		if l.Rule == "" || l.Subject.Group != x.name || isAboutCluster(l.Rule) {
 			continue
 		}
 		l = new(*l) // the statements need the course of the incident
@@ -98,7 +98,7 @@ func (x *grading) claims(lines []*line) (all []*claim) {
 			c.To, l.Course.EndIsApproximate = l.Last, true
 		}
 		if x.View == Watch {
-			c.id, c.seen = l.ID, Span{l.Time.Add(-x.Poll), l.Time}
+			c.id, c.seen = l.ID, Span{earlier(l.Time.Add(-x.Poll), x.around(l.Time).From), l.Time}
 		}
 		if old := newest[c.id]; old != nil {
 			old.until = l.Time
@@ -130,22 +130,23 @@ func (c *claim) lacksMembers() bool {
 
 func (c *claim) lasts() bool { return c.To.Equal(never()) }
 
-func (c *claim) isWarning() bool { return c.Severity != "notice" }
-
 func (c *claim) isFinal() bool { return c.until.Equal(never()) }
 
 // inForce returns the stated time, up to the event that has replaced the claim.
 func (c *claim) inForce() Span { return Span{c.From, earlier(c.To, c.until)} }
 
-func (c *claim) label() string {
-	if c.Event == "" {
-		return fmt.Sprintf("[%s] %s", c.Rule, c.Text)
+func (l *line) label() string {
+	if l.Event == "" {
+		return fmt.Sprintf("[%s] %s", l.Rule, l.Text)
 	}
-	return fmt.Sprintf("%s at %s [%s] %s", c.Event, clock(c.Time), c.Rule, c.Text)
+	return fmt.Sprintf("%s at %s [%s] %s", l.Event, clock(l.Time), l.Rule, l.Text)
 }
 
 // The forms of sentences, which are compiled once because a grading reads many findings.
-type forms struct{ address, partitions, more, pill, item *regexp.Regexp }
+type forms struct {
+	address, partitions, more, pill, item, title *regexp.Regexp
+	refusal, offline, unseenPast                 *regexp.Regexp
+}
 
 func newForms() forms {
 	return forms{
@@ -154,6 +155,10 @@ func newForms() forms {
 		more:       regexp.MustCompile(`and (\d+) more partitions`),
 		pill:       regexp.MustCompile(` (is|are) JSON|pills? (is|are) `),
 		item:       regexp.MustCompile(`(?m)^(\S+ \S+)  (\w+) +(.*)  \[(\S+)\]$`),
+		title:      regexp.MustCompile(`(?ms)^(error|warning): (.*?)\s+\[([\w-]+)\]$`),
+		refusal:    regexp.MustCompile(`(refus|reject)\w* (\w+ )?writes|writes (\w+ ){0,3}fail`),
+		offline:    regexp.MustCompile(`offline|no leader`),
+		unseenPast: regexp.MustCompile(`outage|(past|earlier).* brokers|brokers.* (past|earlier|down)`),
 	}
 }
 

@@ -17,6 +17,28 @@
 //
 // [Revisions] and [Disagreements] compare two answers about the episodes that are over.
 //
+// # Clusters
+//
+// A journal with a [Cluster] also has the outages of partitions, and the times in which kscope could not see. These times
+// count toward no stop that is due, and a start or an end within them can be any of their moments. The kinds of mistakes are:
+//
+//	harm untold            no headline has the partitions that refuse writes or are offline, after 30 s, or 60 s in a watch
+//	quorum untold          no error has the controllers, after 30 s, or 100 s in a watch
+//	downtime untold        no warning has a broker or a directory that has been down for 3 minutes
+//	truncation untold      a watch has no error with the offsets that an election has removed
+//	past harm untold       --since neither has an outage of a minute, nor says that it cannot see such outages
+//	outage invented        a warning about brokers or controllers that are well
+//	outage split           several incidents are open for one outage
+//	needless               one restart of each broker is taken for leaders or replicas that keep changing
+//	blamed                 a warning about a group whose only trouble is an outage, unless it is an effect of that
+//	blamed for its writer  the same for a group that had nothing to read, as a watch has seen
+//	cause                  a stop with its own cause is only told as an effect of an outage
+//	back-off               a pause of a crash loop is an incident beside that of its pill
+//	keeps up               the table says so of a group that has stood or been unable to commit for 45 s
+//	over: group, cluster   a watch says "over" without having seen a commit or a return
+//
+// A view that has not seen the cause of a pause may take it for a stop, unless no group could commit then.
+//
 // # Statements
 //
 // The rows of groups, the events of histories, the lines of trails and the downtimes of brokers are facts, which

@@ -21,7 +21,7 @@ func (x *grading) checkEpisode(c *claim, told toldEpisode) {
 		from, to := told.offsets()
 		x.refute(c, false, "episode", "there was no %s at %s (offsets %d to %d) from %s on", told.Kind, told.Record, from, to, clock(told.Start))
 	case e.Kind == loss: // nothing stores when records were deleted
-	case !agreesInTime(told.Start, bound, At(e.From).widened(x.margin(bound))):
+	case !agreesInTime(told.Start, bound, x.starts(e).widened(x.margin(bound))):
 		x.refute(c, false, "episode", "it has the start %s%s for %s", bound, clock(told.Start), e)
 	case e.Kind == stop:
 		x.checkEnding(c, told, e)
@@ -38,9 +38,9 @@ func (x *grading) checkEnding(c *claim, told toldEpisode, e Episode) {
 	}
 	bound := told.endBound()
 	switch {
-	case !isNear(told.End, e.To, x.margin(bound)):
+	case !x.around(e.To).widened(x.margin(bound)).Has(told.End):
 		x.refute(c, false, "episode", "it has the end %s%s for %s", bound, clock(told.End), e)
-	case told.EndedBy != "" && (told.EndedBy == "offset-moved") != e.isMoved:
+	case told.EndedBy != "" && (told.EndedBy == "offset-moved") != e.isMoved && x.hasHistory(e.To):
 		x.refute(c, false, "episode", "it has the ending %s for %s", told.EndedBy, e)
 	case told.EndedBy == "consumer-joined" && !x.hasJoin(e.widened(x.exact)):
 		x.refute(c, false, "episode", "no consumer joined in %s", e)
@@ -58,7 +58,7 @@ func (x *grading) find(told toldEpisode) (Episode, bool) {
 	if told.Kind == stop {
 		all = where(x.stops, func(e Episode) bool {
 			isAtRecord := e.Offset == told.Offset || e.isUnseen
-			return e.Place == told.Place && isAtRecord && e.widened(x.rough).overlap(told.span()) >= 0
+			return e.Place == told.Place && isAtRecord && e.apparent().widened(x.rough).overlap(told.span()) >= 0
 		})
 	}
 	if len(all) == 0 {

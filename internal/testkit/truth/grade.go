@@ -5,6 +5,7 @@ import (
 	"cmp"
 	"encoding/json"
 	"fmt"
+	"slices"
 	"time"
 )
 
@@ -133,7 +134,12 @@ func (g *Grader) gradeGroup(l *groupLine, seen Span) (all Statements) {
 		if f.WaitSeconds == nil || len(flow.tracks) == 0 {
 			continue
 		}
-		waits := [2]time.Duration{flow.shortestWait(seen) - r.interval - g.resolution, late.on(f.Topic).longestWait(seen) + g.resolution}
+		shortest := flow.shortestWait(seen)
+		shortest = Span{seen.From.Add(-shortest), seen.From}.without(g.cluster.outagesOf(l.Group, flow.places()...))
+		if slices.ContainsFunc(flow.places(), func(p Place) bool { return seen.touches(g.cluster.silencesOf(p)) }) {
+			shortest = 0 // the longest wait can be in that partition
+		}
+		waits := [2]time.Duration{shortest - r.interval - g.resolution, late.on(f.Topic).asStamped().longestWait(seen) + g.resolution}
 		all = append(all, figure("waitSeconds", inSeconds(*f.WaitSeconds), AtLeast.when(f.WaitIsLowerBound), waits))
 	}
 	return all.about(l.Group, "")

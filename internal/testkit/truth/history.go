@@ -30,7 +30,9 @@ func (g *Grader) gradeHistory(l *line, group string, poll time.Duration) (all St
 		case AtMost:
 			at.From = time.Time{}
 		}
+		at = at.joined(slices.Concat(g.cluster.NoLink, g.cluster.Denied), poll)
 		switch k := r.track(e.Place); {
+		case at.touches(g.cluster.outagesOf(group)): // the journal lacks the attempts of members to join again
 		case isKnown && slices.Contains([]string{"joined", "left", "replaced", "rebalanced"}, e.Kind):
 			s.Verdict, s.Truth = r.hasTurnover(&e, at)
 		case k != nil && slices.Contains([]string{"first-commit", "stopped", "resumed", "moved", "went-back"}, e.Kind):
@@ -75,7 +77,7 @@ func (k *track) hasCommit(e *event, at Span) (Verdict, string) {
 		hasOffsets := (e.Offset == nil || *e.Offset == c.Offset) && (e.FromOffset == nil || *e.FromOffset == from || e.TimeIsApproximate)
 		isOfKind := map[string]bool{
 			"first-commit": i == 1,
-			"stopped":      k.log.writtenAt(c.Offset).Before(k.until(i)),
+			"stopped":      k.stamped.writtenAt(c.Offset).Before(k.until(i)),
 			"resumed":      c.Offset > from && (!c.IsMove || e.TimeIsApproximate), // a poll does not show who has committed
 			"moved":        c.IsMove,
 			"went-back":    c.Offset < from,

@@ -22,6 +22,21 @@ func (l log) writtenAt(offset int64) time.Time {
 	return l[i].At
 }
 
+// asStamped returns the log as its timestamps show it. None of them counts as older than the one before.
+func (l log) asStamped() log {
+	if !slices.ContainsFunc(l, func(w Write) bool { return !w.Stamp.IsZero() }) {
+		return l
+	}
+	l = slices.Clone(l)
+	for i := range l {
+		l[i].At = cmp.Or(l[i].Stamp, l[i].At)
+		if i > 0 {
+			l[i].At = later(l[i].At, l[i-1].At)
+		}
+	}
+	return l
+}
+
 // endAt returns the end of the log at a time. Markers can follow the last record, so it is a range.
 func (l log) endAt(t time.Time) (least, most int64) {
 	i := sort.Search(len(l), func(i int) bool { return l[i].At.After(t) })
@@ -38,6 +53,7 @@ func (l log) endAt(t time.Time) (least, most int64) {
 type track struct {
 	Place
 	log     log
+	stamped log
 	commits []Commit
 }
 
@@ -75,12 +91,21 @@ func (r reader) on(topics ...string) reader {
 func (r reader) asReturned() reader {
 	r.tracks = slices.Clone(r.tracks)
 	for i, k := range r.tracks {
-		late := &track{k.Place, k.log, slices.Clone(k.commits)}
+		late := &track{k.Place, k.log, k.stamped, slices.Clone(k.commits)}
 		for j := 1; j < len(late.commits); j++ {
 			c := &late.commits[j]
 			c.At = later(c.At.Add(c.Latency), late.commits[j-1].At)
 		}
 		r.tracks[i] = late
+	}
+	return r
+}
+
+// asStamped returns the reader with the timestamps of its records in place of their arrivals.
+func (r reader) asStamped() reader {
+	r.tracks = slices.Clone(r.tracks)
+	for i, k := range r.tracks {
+		r.tracks[i] = &track{k.Place, k.stamped, k.stamped, k.commits}
 	}
 	return r
 }
@@ -91,6 +116,13 @@ func (r reader) track(p Place) *track {
 		return r.tracks[i]
 	}
 	return nil
+}
+
+func (r reader) places() (all []Place) {
+	for _, k := range r.tracks {
+		all = append(all, k.Place)
+	}
+	return all
 }
 
 // moves returns the offsets that tools have set in a span, each with the one before it.
@@ -150,12 +182,14 @@ type Grader struct {
 	logs       map[Place]log
 	readers    map[string]reader
 	journal    *Journal
+	cluster    *Cluster // empty if the journal has none
 	forms
 }
 
 // NewGrader returns the grader of a journal, which it does not change.
 func NewGrader(j *Journal) *Grader {
 	g := &Grader{resolution: time.Second + j.Slack, logs: map[Place]log{}, readers: map[string]reader{}, journal: j, forms: newForms()}
+	g.cluster = cmp.Or(j.Cluster, &Cluster{})
 	places := map[string][]Place{}
 	for _, w := range j.Writes {
 		if g.logs[w.Place] == nil {
@@ -171,7 +205,7 @@ func NewGrader(j *Journal) *Grader {
 		r.name, r.interval = c.Group, j.Intervals[c.Group]
 		for _, p := range places[c.Topic] { // a group owes the partitions in which it has no offset, too
 			if r.track(p) == nil {
-				r.tracks = append(r.tracks, &track{p, g.logs[p], []Commit{{}}})
+				r.tracks = append(r.tracks, &track{p, g.logs[p], g.logs[p].asStamped(), []Commit{{}}})
 			}
 		}
 		if k := r.track(c.Place); k != nil && (len(k.commits) == 1 || k.commits[len(k.commits)-1].Offset != c.Offset) {

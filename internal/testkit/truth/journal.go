@@ -19,6 +19,9 @@ type Journal struct {
 	Failures  []Failure  `json:",omitzero"`
 	Deletions []Deletion `json:",omitzero"`
 	Slowdowns []Slowdown `json:",omitzero"`
+	Backoffs  []Backoff  `json:",omitzero"`
+	// Cluster is nil unless the journal has the states of the partitions.
+	Cluster *Cluster `json:",omitzero"`
 }
 
 // Span is a time with both its ends. For an event, it is the time within which that has happened.
@@ -86,12 +89,20 @@ type Slowdown struct {
 	Group string
 }
 
+// Backoff is the time from a crash of the consumers of a group at a pill until their next run reads.
+type Backoff struct {
+	Span
+	Group string
+}
+
 // Write is a batch of records. The offsets that no Write has are markers.
 type Write struct {
 	Place
 	At              time.Time
 	Offset, Records int64
 	IsPill          bool `json:",omitzero"` // its first record has another format than the others
+	// Stamp is its timestamp, if that is older than its arrival.
+	Stamp time.Time `json:",omitzero"`
 }
 
 // Commit is an offset that a group has got. For a share group, it is the one after the newest accepted record.

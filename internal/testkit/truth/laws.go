@@ -37,14 +37,14 @@ func (x *grading) newAccount(s Span, start, end Bound, endedBy string) account {
 func (x *grading) noteAccounts() {
 	for _, c := range where(x.all, (*claim).isWarning) {
 		for _, told := range c.Episodes {
-			if e, ok := x.find(told); ok && e.Kind != loss && !told.End.IsZero() {
+			if e, ok := x.find(told); ok && e.Kind != loss && !told.End.IsZero() && x.isClear(e) {
 				x.grade.accounts[e] = x.newAccount(told.span(), told.startBound(), told.endBound(), x.knownEnding(told))
 			}
 		}
 		if c.Episodes != nil || c.kind != stop || c.lasts() {
 			continue
 		}
-		for _, e := range where(x.covered(c), func(e Episode) bool { return e.Length() >= dueIfNamed }) {
+		for _, e := range where(x.covered(c), func(e Episode) bool { return e.Length() >= dueIfNamed && x.isClear(e) }) {
 			x.grade.accounts[e] = x.newAccount(c.Span, c.Course.onsetBound(), Approximate.when(c.Course.EndIsApproximate), c.Course.EndedBy)
 		}
 	}
@@ -78,6 +78,9 @@ func (a account) agrees(b account, ofStart, ofEnd time.Duration) bool {
 
 // Revisions returns the episodes that are over in a check, and that a later check with --since lacks or tells otherwise.
 func Revisions(first, later *Grade) (all []Mistake) {
+	if !later.isWhole {
+		return nil
+	}
 	for _, e := range first.episodes() {
 		a := first.accounts[e]
 		b, ok := later.accounts[e]

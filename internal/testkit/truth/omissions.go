@@ -34,7 +34,17 @@ func (x *grading) scope() Span {
 func (x *grading) past(e Episode) Span { return Span{e.From, earlier(e.To, x.scope().To)} }
 
 func (x *grading) isDue(e Episode) bool {
-	return !e.isUnseen && x.past(e).Length() >= x.due() && e.To.After(x.scope().From) && !x.awaitsTurn(e)
+	isLong := x.past(e).Length() >= x.due() && x.ownTime(x.past(e)) >= x.due()
+	return isLong && !e.isUnseen && e.To.After(x.scope().From) && x.canRead(e.Place) && !x.awaitsTurn(e) && !x.isBackoff(e)
+}
+
+// dueFrom returns the time from which a watch must warn of a stop that is due.
+func (x *grading) dueFrom(e Episode) time.Time {
+	t := later(e.From.Add(dueInWatch), x.scope().From)
+	for t.Before(x.Seen.To) && (x.ownTime(Span{e.From, t}) < dueInWatch || At(t).touches(x.dark)) {
+		t = t.Add(x.Poll)
+	}
+	return t
 }
 
 // awaitsTurn reports whether a partition only stands still while a slow consumer advances in others, and the answer warns of that.
@@ -51,7 +61,7 @@ func (x *grading) awaitsTurn(e Episode) bool {
 
 // isUsual reports whether a stop looks like the pause of a batch job up to a time, because earlier ones fill much of the past.
 func (x *grading) isUsual(e Episode, until time.Time) bool {
-	before := where(x.stops, func(o Episode) bool { return e.From.Sub(o.To) >= bridge && o.Length() >= 30*time.Second })
+	before := where(x.stops, func(o Episode) bool { return e.From.Sub(o.To) >= bridge && o.without(x.outages) >= 30*time.Second })
 	if len(before) == 0 || len(x.stays) == 0 {
 		return false
 	}
@@ -60,7 +70,7 @@ func (x *grading) isUsual(e Episode, until time.Time) bool {
 		longest = max(longest, o.Length())
 	}
 	isFrequent := life.without(spansOf(before)) <= life.Length()*2/3
-	return isFrequent && earlier(e.To, until).Sub(e.From) <= 2*longest+x.rough
+	return isFrequent && Span{e.From, earlier(e.To, until)}.without(x.outages) <= 2*longest+x.rough
 }
 
 func (x *grading) warnings(kind string) []*claim {
@@ -91,7 +101,7 @@ func (x *grading) checkOmissions() {
 // checkTold checks that a stop is told for its whole time, and with its pill.
 func (x *grading) checkTold(e Episode) {
 	tellers, lasts := x.tellers(e), e.To.After(x.Seen.To)
-	var told []Span
+	told := slices.Concat(x.dark, []Span{x.starts(e), {e.From, x.known}})
 	for _, c := range tellers {
 		told = append(told, c.inForce())
 		if c.Course.OnsetIsUpperBound {
@@ -113,7 +123,7 @@ func (x *grading) checkTold(e Episode) {
 		if x.View != Watch && x.past(e).Length() >= dueInCheck { // a watch promises no line when further partitions stop
 			x.note(false, "partitions", "it leaves out %s", e)
 		}
-	case isUntold && len(tellers) == 0 && x.isUsual(e, x.scope().To):
+	case isUntold && len(tellers) == 0 && (x.isUsual(e, x.scope().To) || x.checkOwnCause(e)):
 	case isUntold:
 		warns := len(tellers) > 0 || slices.ContainsFunc(x.warnings(backlog), func(c *claim) bool { return e.overlap(c.Span) > x.due() })
 		x.note(lasts || !warns, "missed", "%v of %s are not told", silence.Round(time.Second), e)
@@ -133,9 +143,12 @@ func (x *grading) isDeleted(r Record) bool {
 
 // unwarned returns for how long a watch has had no open warning about a stop that is due, or 0 if that is excusable.
 func (x *grading) unwarned(e Episode, open []Span) time.Duration {
-	due := Span{later(e.From.Add(dueInWatch), x.scope().From), x.past(e).To}
+	if x.View != Watch {
+		return 0
+	}
+	due := Span{x.dueFrom(e), x.past(e).To}
 	late := due.without(open)
-	if x.View != Watch || late <= 2*x.rough || x.isUsual(e, due.From.Add(late)) {
+	if late <= 2*x.rough || x.isUsual(e, due.From.Add(late)) {
 		return 0
 	}
 	return late.Round(time.Second)
@@ -165,7 +178,7 @@ func (x *grading) checkSlowdownTold(s Span) {
 	var growing []time.Time
 	for t := s.From.Add(x.rough); t.Before(earlier(s.To, x.scope().To)); t = t.Add(step) {
 		stands := slices.ContainsFunc(long, func(e Episode) bool { return e.overlap(Span{t.Add(-window), t}) >= 0 })
-		if !stands && x.waitAt(t) >= x.due() && x.waitAt(t)-x.waitAt(t.Add(-window)) > window/3 {
+		if !stands && x.ownTime(Span{t.Add(-x.waitAt(t)), t}) >= x.due() && !At(t).touches(x.excused) && x.waitAt(t)-x.waitAt(t.Add(-window)) > window/3 {
 			growing = append(growing, t)
 		}
 	}
@@ -174,7 +187,7 @@ func (x *grading) checkSlowdownTold(s Span) {
 	} else {
 		growing = where(growing, x.scope().Has)
 	}
-	if time.Duration(len(growing))*step < window {
+	if time.Duration(len(growing))*step < window || x.isBlind {
 		return
 	}
 	during := Span{growing[0], growing[len(growing)-1]}
@@ -195,7 +208,7 @@ func (x *grading) checkDamageTold(e Episode) {
 	if e.Kind == loss && !isAhead && slices.ContainsFunc(x.steps, isPassed) {
 		return
 	}
-	if e.isUnseen || !isInScope || x.scope().To.Sub(e.From) < x.exact {
+	if e.isUnseen || !isInScope || !x.canSee(e) || x.scope().To.Sub(e.From) < x.exact {
 		return
 	}
 	if e.Kind == skip { // a move that passes deleted records has not skipped these
@@ -229,6 +242,11 @@ func (x *grading) checkDamageTold(e Episode) {
 	case len(findings) > len(alike) && len(findings) > 1:
 		x.note(false, "twice", "%d findings tell %s", len(findings), e)
 	}
+}
+
+// canSee reports whether an answer can see some damage, which only the history shows.
+func (x *grading) canSee(e Episode) bool {
+	return x.hasHistory(e.From) && x.canRead(e.Place)
 }
 
 // ranges returns the offsets that a claim of damage has. One that lists none is taken for all offsets of an episode.

@@ -10,7 +10,7 @@ import (
 func (x *grading) covered(c *claim) []Episode {
 	stated := Span{c.From, earlier(c.To, c.seen.To)}
 	return where(x.stops, func(e Episode) bool {
-		return slices.Contains(c.places, e.Place) && e.overlap(stated.widened(time.Second)) >= min(x.exact, stated.Length()/2)
+		return slices.Contains(c.places, e.Place) && e.apparent().overlap(stated.widened(time.Second)) >= min(x.exact, stated.Length()/2)
 	})
 }
 
@@ -20,13 +20,15 @@ func (x *grading) current(c *claim) []Episode {
 		return x.covered(c)
 	}
 	lately := Span{c.seen.From.Add(-x.rough), c.seen.To.Add(x.exact)}
-	return where(x.stops, func(e Episode) bool { return slices.Contains(c.places, e.Place) && e.overlap(lately) >= x.exact })
+	return where(x.stops, func(e Episode) bool {
+		return slices.Contains(c.places, e.Place) && e.apparent().overlap(lately) >= x.exact
+	})
 }
 
 // hasStop reports whether a partition of a claim has a stop that is longer than a tick, and meets a condition.
 func (x *grading) hasStop(c *claim, holds func(Episode) bool) bool {
 	return slices.ContainsFunc(x.stops, func(e Episode) bool {
-		return slices.Contains(c.places, e.Place) && e.Length() > x.interval && holds(e)
+		return slices.Contains(c.places, e.Place) && e.apparent().Length() > x.interval && holds(e)
 	})
 }
 
@@ -50,11 +52,12 @@ func (x *grading) checkStop(c *claim) {
 	}
 	x.checkStart(c, stood)
 	x.checkMembers(c)
+	x.checkBackoff(c, stood)
 	if !c.lasts() {
 		x.checkEnd(c, stood)
 	}
-	longest := x.longestWait(Span{c.From, later(c.From, earlier(c.To.Add(x.rough), c.seen.To))})
-	if said := inSeconds(c.Course.LongestWaitSeconds); said > longest+x.rough {
+	longest := x.asStamped().longestWait(Span{c.From, later(c.From, earlier(x.around(c.To).To.Add(x.rough), c.seen.To))})
+	if said := inSeconds(c.Course.LongestWaitSeconds); said > longest+x.rough+c.Length()-c.without(x.dark) {
 		x.refute(c, false, "count", "no record waited %v, but at most %v", said, longest)
 	}
 }
@@ -62,9 +65,9 @@ func (x *grading) checkStop(c *claim) {
 func (x *grading) checkStart(c *claim, stood []Episode) {
 	bound := c.Course.onsetBound()
 	margin := x.margin(bound)
-	first := slices.MinFunc(stood, func(a, b Episode) int { return a.From.Compare(b.From) }).From
-	begins := x.hasStop(c, func(e Episode) bool { return isNear(c.From, e.From, margin) })
-	isDeparture := c.lacksMembers() && slices.ContainsFunc(x.stays, func(m Stay) bool { return isNear(c.From, m.Left.To, x.rough) })
+	first := x.starts(slices.MinFunc(stood, func(a, b Episode) int { return x.starts(a).From.Compare(x.starts(b).From) })).From
+	begins := x.hasStop(c, func(e Episode) bool { return x.starts(e).widened(margin).Has(c.From) })
+	isDeparture := c.lacksMembers() && slices.ContainsFunc(x.stays, func(m Stay) bool { return x.around(m.Left.To).widened(x.rough).Has(c.From) })
 	if begins || isDeparture {
 		margin = max(margin, bridge)
 	}
@@ -72,7 +75,7 @@ func (x *grading) checkStart(c *claim, stood []Episode) {
 	for _, e := range stood {
 		offsets[e.Offset] = true
 	}
-	reading := Span{later(c.From, first), earlier(c.To, c.seen.From)}.without(spansOf(stood))
+	reading := Span{later(c.From, first), earlier(c.To, c.seen.From)}.without(slices.Concat(spansOf(stood), x.dark, x.outages))
 	switch {
 	case bound == AtLeast && c.From.Sub(first) <= margin:
 	case first.Sub(c.From) > margin && !isDeparture, bound != AtMost && !begins && !isDeparture:
@@ -105,11 +108,12 @@ func (x *grading) checkMembers(c *claim) {
 
 func (x *grading) checkEnd(c *claim, stood []Episode) {
 	margin := x.margin(Approximate.when(c.Course.EndIsApproximate))
-	if !x.hasStop(c, func(e Episode) bool { return isNear(c.To, e.To, margin) }) {
+	if !x.hasStop(c, func(e Episode) bool { return x.around(e.To).widened(margin).Has(c.To) }) {
 		last := slices.MaxFunc(stood, func(a, b Episode) int { return a.To.Compare(b.To) })
 		x.refute(c, false, "end", "it says %s, and the stop ended at %s", clock(c.To), clock(last.To))
 	}
 	at := cmp.Or(c.Course.EndedAt, c.To)
+	margin += x.around(at).Length()
 	endsThen := where(stood, func(e Episode) bool { return isNear(e.To, at, margin+bridge) })
 	isSkipped := slices.ContainsFunc(endsThen, func(e Episode) bool { return e.isMoved && e.isPill })
 	isFreed := slices.ContainsFunc(endsThen, func(e Episode) bool { return !e.isMoved })
@@ -118,13 +122,14 @@ func (x *grading) checkEnd(c *claim, stood []Episode) {
 		x.checkMove(c, stood, At(at).widened(margin))
 	case by == "consumer-joined" && !x.hasJoin(Span{at.Add(-margin - 2*bridge), at.Add(margin)}):
 		x.refute(c, false, "ending", "no consumer joined then")
-	case by != "" && isSkipped && !isFreed:
+	case by != "" && isSkipped && !isFreed && x.hasHistory(at):
 		x.refute(c, false, "ending", "it says %s, and a skip ended the stop", by)
 	}
 }
 
+// hasJoin reports whether a member has joined in a span. In an outage, all members can have joined again.
 func (x *grading) hasJoin(during Span) bool {
-	return slices.ContainsFunc(x.stays, func(m Stay) bool { return during.overlap(m.Joined) >= 0 })
+	return during.touches(x.outages) || slices.ContainsFunc(x.stays, func(m Stay) bool { return during.overlap(m.Joined) >= 0 })
 }
 
 // checkMove checks a claim that a move within a span has ended some stops.

@@ -24,6 +24,8 @@ type Episode struct {
 	Span       // ends never while a stop lasts
 	Next int64 // the offset after the last record that was skipped, repeated or lost
 
+	// lead is by how much the timestamp of its record makes a stop seem to begin earlier.
+	lead     time.Duration
 	isMoved  bool // a tool has ended the stop
 	isPill   bool // a consumer has failed at its record
 	isUnseen bool // no consumer has committed in the partition yet, so nothing shows where the group was
@@ -40,6 +42,11 @@ func (e Episode) String() string {
 	return fmt.Sprintf("the stop at %s from %s", e.Record, e.Span)
 }
 
+// apparent returns the time of an episode as timestamps show it, and apparentStart the time between both its starts.
+func (e Episode) apparent() Span { return Span{e.From.Add(-e.lead), e.To} }
+
+func (e Episode) apparentStart() Span { return Span{e.From.Add(-e.lead), e.From} }
+
 // Story is what has really happened to a group.
 type Story struct {
 	*Grader
@@ -48,6 +55,7 @@ type Story struct {
 	damage    []Episode // the moves of one absence of the members are netted
 	steps     []Episode // the same without that
 	slowdowns []Span
+	outages   []Span // of all that it depends on
 	// exact is by how much an exact time can be off, because a consumer fails at some time between two commits.
 	exact time.Duration
 }
@@ -57,6 +65,7 @@ func (g *Grader) Story(group string) *Story {
 	const arrival = 4 * time.Second // of the record after a commit
 	s := &Story{Grader: g, reader: g.readers[group]}
 	s.exact = s.interval + g.resolution + arrival
+	s.outages = g.cluster.outagesOf(group, s.places()...)
 	for _, k := range s.tracks {
 		s.addStops(k)
 		s.addMoves(k)
@@ -76,7 +85,7 @@ func (s *Story) addStops(k *track) {
 		if e.Length() <= 0 {
 			continue
 		}
-		e.isUnseen = i == 0
+		e.isUnseen, e.lead = i == 0, e.From.Sub(later(c.At, k.stamped.writtenAt(c.Offset)))
 		e.isMoved = i+1 < len(k.commits) && k.commits[i+1].IsMove
 		e.isPill = slices.ContainsFunc(s.journal.Failures, func(f Failure) bool {
 			return f.Group == s.name && f.Record == e.Record && Span{e.From.Add(-s.exact), e.To}.Has(f.At)
@@ -133,7 +142,7 @@ func (s *Story) Episodes(until time.Time) []Episode {
 // Blocks returns the pills at which the group stands at a time, and has stood for long enough that a check must name them.
 func (s *Story) Blocks(at time.Time) (all []Record) {
 	for _, e := range s.stops {
-		if e.isPill && e.To.After(at) && at.Sub(e.From) >= dueInCheck {
+		if e.isPill && e.To.After(at) && (Span{e.From, at}).without(s.outages) >= dueInCheck {
 			all = append(all, e.Record)
 		}
 	}
@@ -180,7 +189,7 @@ func where[T any](all []T, holds func(T) bool) []T {
 
 func spansOf(all []Episode) (spans []Span) {
 	for _, e := range all {
-		spans = append(spans, e.Span)
+		spans = append(spans, e.apparent())
 	}
 	return spans
 }

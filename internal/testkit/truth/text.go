@@ -22,7 +22,7 @@ func (x *grading) checkText() {
 		}
 	}
 	hasRewind := slices.ContainsFunc(x.damage, func(e Episode) bool {
-		return e.Kind == rewind && e.From.After(x.scope().From) && x.Seen.From.Sub(e.From) >= x.exact
+		return e.Kind == rewind && e.From.After(x.scope().From) && x.Seen.From.Sub(e.From) >= x.exact && x.canSee(e)
 	})
 	if hasRewind && x.View == Named && !regexp.MustCompile(`went back|moved back|rewound|again`).MatchString(text) {
 		x.note(true, "text: rewind", "the text has no rewind")
@@ -31,7 +31,7 @@ func (x *grading) checkText() {
 
 // checkHeadlines checks the phrases of a text that was printed at a time.
 func (x *grading) checkHeadlines(text string, at time.Time) {
-	if strings.Contains(text, x.name+" is too slow") && !x.isSlowIn(Span{at.Add(-lastLine), at}) {
+	if strings.Contains(text, x.name+" is too slow") && !x.isSlowIn(Span{x.around(at).From.Add(-lastLine), at}) {
 		x.note(true, "text: slow", `at %s, the text says "is too slow", and the group is not`, clock(at))
 	}
 	if strings.Contains(text, x.name+" was too slow") && !x.isSlowIn(Span{To: at}) {
@@ -46,15 +46,15 @@ func (x *grading) checkHeadlines(text string, at time.Time) {
 func (x *grading) checkItems() {
 	var open []Span
 	var stuck string // the line of a stop that has no end yet
-	for _, m := range x.item.FindAllStringSubmatch(string(x.Text), -1) {
-		at, _ := time.ParseInLocation(time.DateTime, m[1], x.Seen.To.Location())
-		isOver, isStop := m[2] == "over", kindOf(m[4]) == stop
-		x.checkHeadlines(m[3], at)
+	for _, h := range x.headlines() {
+		at, isOver, isStop := h.at, h.word == "over", kindOf(h.rule) == stop
+		x.checkHeadlines(h.text, at)
 		switch {
+		case x.journal.Cluster != nil && !namesGroup(h.text, x.name):
 		case !isOver:
 			open = append(open, Span{at, never()})
 			if isStop {
-				stuck = m[0]
+				stuck = h.text
 			}
 		case isStop:
 			for i := range open {
@@ -71,7 +71,7 @@ func (x *grading) checkItems() {
 		}
 	}
 	stoodLately := func(e Episode) bool { return e.overlap(Span{x.Seen.To.Add(-lastLine), x.Seen.To}) > bridge }
-	if stuck != "" && !slices.ContainsFunc(x.stops, stoodLately) && x.waitAt(x.Seen.To) < bridge {
+	if stuck != "" && !At(x.Seen.To).widened(lastLine).touches(x.outages) && !slices.ContainsFunc(x.stops, stoodLately) && x.waitAt(x.Seen.To) < bridge {
 		x.note(true, "text: not over", "the group reads again, and no end follows the line %q", stuck)
 	}
 }
