@@ -30,9 +30,10 @@ func main() {
 	story := flag.Int("story", -1, "show the story with this `number` instead, with the text of each view")
 	asJSON := flag.Bool("json", false, "with -story, show the JSON of each view instead of its text")
 	hasCluster := flag.Bool("cluster", false, "give the stories three brokers, and steps of the cluster")
+	step := flag.String("step", "", "only tell the stories that have a step of the cluster with this `text` in its name")
 	flag.Parse()
 	var options []sim.Option
-	if *hasCluster {
+	if *hasCluster || *step != "" {
 		options = append(options, sim.WithCluster)
 	}
 	debug.SetGCPercent(400) // the heap is small, and collecting it would take a fifth of the time
@@ -45,7 +46,7 @@ func main() {
 	case *flow >= 0:
 		err = t.Course(os.Stdout, sim.NewLab(), *flow)
 	default:
-		err = errors.Join(gradeFlows(t, *mistakes, *exempt), gradeStories(t.Seed, *stories, *mistakes, options))
+		err = errors.Join(gradeFlows(t, *mistakes, *exempt), gradeStories(t.Seed, *stories, *step, *mistakes, options))
 	}
 	if err != nil {
 		fmt.Fprintln(os.Stderr, "simulate:", err)
@@ -80,11 +81,16 @@ func gradeFlows(t sim.Trial, mistakes, exempt bool) error {
 	return score.Write(os.Stdout, t.Sources)
 }
 
-func gradeStories(seed uint64, n int, mistakes bool, options []sim.Option) error {
+func gradeStories(seed uint64, n int, step string, mistakes bool, options []sim.Option) (err error) {
 	if n <= 0 {
 		return nil
 	}
-	all, err := sim.TellStories(seed, n, options...)
+	var all sim.Stories
+	if step != "" {
+		all, err = sim.TellStoriesWith(seed, n, step)
+	} else {
+		all, err = sim.TellStories(seed, n, options...)
+	}
 	if err == nil && mistakes {
 		err = all.WriteMistakes(os.Stdout)
 	}

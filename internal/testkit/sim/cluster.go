@@ -1,6 +1,8 @@
 package sim
 
 import (
+	"cmp"
+	"net/netip"
 	"slices"
 	"time"
 	"unicode/utf16"
@@ -15,10 +17,12 @@ const (
 	// auditTopic has one partition with two replicas, and no reader.
 	auditTopic = "audit"
 
+	session         = 9 * time.Second // of a broker
+	catchingUp      = 5 * time.Second // from its return until it is in sync
 	leaderRebalance = 5 * time.Minute // between the elections of preferred leaders
 )
 
-// Replication is that of a topic. It is zero in a flow with one broker.
+// Replication is that of a topic. On a cluster, zero means three replicas, of which two must be in sync.
 type Replication struct{ Replicas, MinInSync int }
 
 // layout has all that determines the course of a partition.
@@ -31,11 +35,11 @@ type layout struct {
 }
 
 func layoutOf(r Replication, n int) layout {
-	return layout{Replication: r, first: n % brokers, isOnBadDisk: n%2 == 1}
+	return layout{Replication: cmp.Or(r, Replication{Replicas: 3, MinInSync: 2}), first: n % brokers, isOnBadDisk: n%2 == 1}
 }
 
 func offsetsLayout(partition int) layout {
-	l := layoutOf(Replication{Replicas: 3, MinInSync: 2}, partition)
+	l := layoutOf(Replication{}, partition)
 	l.isOffsets = true
 	return l
 }
@@ -121,6 +125,10 @@ func newCluster(p *Plan) *cluster {
 }
 
 func allBrokers() []int { return []int{1, 2, 3} }
+
+func addressOf(broker int) netip.AddrPort {
+	return netip.AddrPortFrom(netip.AddrFrom4([4]byte{10, 0, 0, byte(broker)}), 9092)
+}
 
 func (s Span) has(at time.Duration) bool { return s.From <= at && at < s.To }
 

@@ -80,11 +80,7 @@ func (s *survey) clusterMetadata() {
 	s.exchange(metadataWithEpochs(), s.client, func(request, response *buffer) {
 		request.int32(null).flag(false)
 		listed, topics := s.listedBrokers(), s.hosted()
-		response.int32(0).int32(len(listed))
-		for _, id := range listed {
-			response.int32(id).text(addressOf(id).Addr().String()).int32(int(addressOf(id).Port())).int16(null)
-		}
-		response.text(clusterID).int32(listed[0]).int32(len(topics))
+		response.int32(0).brokers(listed).text(clusterID).int32(listed[0]).int32(len(topics))
 		for _, t := range topics {
 			response.int16(0).text(t.name).flag(t.name == offsetsTopic).int32(len(t.partitions))
 			for _, p := range t.partitions {

@@ -194,6 +194,23 @@ func (p *Plan) addCluster() {
 	p.Length = p.Length.Truncate(tick)
 }
 
+// DrawDowntimes returns a short and a long downtime of one broker in a random order, which are far apart. Neither is close to the
+// length at which a downtime becomes an error. Unless they are orderly, the broker is killed.
+func DrawDowntimes(seed, number uint64, isOrderly bool) (all []ClusterStep) {
+	d, kind := newDice(seed, number, planStream), killed
+	if isOrderly {
+		kind = shutDown
+	}
+	lengths := []time.Duration{d.instant(15*time.Second, 70*time.Second), d.instant(6*time.Minute, 10*time.Minute)}
+	var s Span
+	for _, i := range d.Perm(len(lengths)) {
+		s.From = s.To + d.instant(5*time.Minute, 8*time.Minute)
+		s.To = s.From + lengths[i]
+		all = append(all, ClusterStep{Action: "downtime", Span: s, faults: []fault{{s, kind, brokers}}})
+	}
+	return all
+}
+
 func (d dice) replication() Replication {
 	if d.chance(0.65) {
 		return Replication{Replicas: 3, MinInSync: 2}
@@ -206,6 +223,9 @@ func (p *Plan) neighbors() (all []Plan) {
 	for _, distance := range []uint64{5001, 7002} {
 		n := DrawStory(p.Seed, p.Number+distance, WithCluster)
 		n.Steps, n.ClusterSteps, n.Length = nil, nil, p.Length
+		if p.Replication == (Replication{}) {
+			n.Replication = p.Replication
+		}
 		all = append(all, n)
 	}
 	return all

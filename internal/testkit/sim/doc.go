@@ -42,12 +42,12 @@
 // follow from these as they do under a controller, and a group depends on the partition of __consumer_offsets for the hash of its name.
 //
 // Clients are healthy in an outage. A producer holds its records for two minutes, and then writes them with their first
-// timestamps. A group commits nothing, and its members keep joining again; the log only shows these attempts after the outage.
-// Steps that need the coordinator wait. The observer asks each broker for what it leads, and reports the gaps of a survey.
+// timestamps. The commits of a group time out, and its members keep joining again; the log only shows these attempts after the
+// outage. Steps that need the coordinator wait. The observer asks each broker for what it leads, and reports the gaps of a survey.
 //
 // # Limits
 //
-// Without a cluster, one broker leads and coordinates everything, and a [Downtime] only affects a follower. Event times keep
+// Without a cluster, one broker leads and coordinates everything, and never fails. Event times keep
 // their order, no group replaces another one, and the members of a group start and stop together. Share groups get no
 // retention, and depend on no log but __consumer_offsets. There are no open transactions. Captures have the commits of the groups and the requests of a monitor, but no Produce and no Fetch.
 package sim

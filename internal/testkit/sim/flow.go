@@ -53,6 +53,7 @@ type Flow struct {
 
 	cluster *cluster          // nil with one broker
 	delays  []map[int32]delay // of the records in each partition
+	logged  counts            // like committed, with the commits that were not confirmed
 	rejoins []rejoin
 }
 
@@ -73,7 +74,8 @@ func (p Plan) Run() *Flow {
 func (p Plan) runOn(c *cluster) *Flow {
 	f := &Flow{Plan: p, group: p.Group(), topic: p.Group() + ".in", step: tick, ticks: int(p.Length/tick) + 1}
 	f.lastCommit, f.Steps = f.ticks, slices.Clone(p.Steps)
-	if f.cluster = c; c != nil {
+	if c != nil {
+		f.cluster, f.logged = c, newCounts(f.ticks, p.Partitions)
 		c.flows = append(c.flows, f)
 	}
 	if p.HasSpare {

@@ -51,7 +51,7 @@ func history(flows []*Flow, q inquiry) *traffic.History {
 		if q.Cut.At > 0 {
 			g.Complete = millis(q.Cut.At)
 		}
-		for _, view := range f.byTopic() {
+		for _, view := range f.asLogged(q.To).byTopic() {
 			view.addOffsets(h, g, q)
 		}
 		h.Groups = append(h.Groups, g)

@@ -124,9 +124,9 @@ func (w *world) intervalsOfOutages(number uint64) {
 func (w *world) intervalsOfABroker(isOrderly bool) {
 	downtimes := sim.DrawDowntimes(w.seed, 0, isOrderly)
 	healthy := sim.DrawStory(w.seed, 0)
-	healthy.Steps, healthy.Length = nil, downtimes[1].To+fewPolls
-	got := w.compareIntervals(healthy.Run(), sim.Watch{Span: sim.Span{From: time.Minute, To: healthy.Length}, Downtimes: downtimes})
-	long := slices.MaxFunc(downtimes, func(a, b sim.Downtime) int { return cmp.Compare(a.To-a.From, b.To-b.From) })
+	healthy.Steps, healthy.ClusterSteps, healthy.Length = nil, downtimes, downtimes[1].To+fewPolls
+	got := w.compareIntervals(healthy.Run(), sim.Watch{Span: sim.Span{From: time.Minute, To: healthy.Length}})
+	long := slices.MaxFunc(downtimes, func(a, b sim.ClusterStep) int { return cmp.Compare(a.To-a.From, b.To-b.From) })
 	if len(got) != 1 || got[0].severity != finding.Error || !got[0].hasEnded || got[0].began < long.From || got[0].began > long.To {
 		w.Errorf("got %v, want one error that ends, during %+v", got, long)
 	}

@@ -67,6 +67,14 @@ func (b *buffer) ids(all []int) *buffer {
 	return b
 }
 
+func (b *buffer) brokers(ids []int) *buffer {
+	b.int32(len(ids))
+	for _, id := range ids {
+		b.int32(id).text(addressOf(id).Addr().String()).int32(int(addressOf(id).Port())).int16(null)
+	}
+	return b
+}
+
 // sized writes the size of the bytes that a function adds, before these.
 func (b *buffer) sized(add func()) {
 	start := len(b.int32(0).data)
@@ -77,17 +85,13 @@ func (b *buffer) sized(add func()) {
 func (o *observer) metadata() {
 	o.exchange(metadata(), o.client, func(request, response *buffer) {
 		request.int32(null)
-		listed, replicas, inSync := o.present(0), o.replicas(), o.present(catchingUp)
-		response.int32(len(listed))
-		for _, id := range listed {
-			response.int32(id).text(addressOf(id).Addr().String()).int32(int(addressOf(id).Port())).int16(null)
-		}
-		response.int32(brokerID).int32(len(o.topics))
+		only := []int{brokerID}
+		response.brokers(only).int32(brokerID).int32(len(o.topics))
 		for _, f := range o.topics {
 			response.int16(0).text(f.topic).int8(0) // it is not internal
 			response.int32(f.partitionsAt(o.now))
 			for i := range f.partitionsAt(o.now) {
-				response.int16(0).int32(i).int32(brokerID).ids(replicas).ids(inSync)
+				response.int16(0).int32(i).int32(brokerID).ids(only).ids(only)
 			}
 		}
 	})

@@ -44,9 +44,7 @@ type observer struct {
 	isAsked bool
 	client  string
 	codec   *message.Codec
-	// downtimes is nil if the cluster has one broker.
-	downtimes []Downtime
-	err       error // the first message that could not be encoded
+	err     error // the first message that could not be encoded
 
 	visits  map[traffic.Position]*visit
 	survey  *survey // nil unless the flows have a cluster
@@ -57,7 +55,6 @@ type observer struct {
 	now, previous     time.Duration // the latter is the time of the round before
 	began             time.Duration // the time of this round
 	conn              *capture.Conn
-	followers         [failingBroker + 1]*capture.Conn // by their ids
 	request, response buffer
 	exchanges, rounds int
 }
@@ -157,9 +154,9 @@ func (o *observer) round(at time.Duration, hasBacklogs bool, h *traffic.History)
 func (o *observer) poll(h *traffic.History) *traffic.Round {
 	at := o.began
 	hasGrown := slices.ContainsFunc(o.flows, func(f *Flow) bool { return f.partitionsAt(at) != f.partitionsAt(o.previous) })
-	if o.rounds == 1 || o.downtimes != nil || hasGrown { // nothing else changes the response
+	if o.rounds == 1 || hasGrown { // nothing else changes the response
 		o.metadata()
-		o.visit()
+		o.feed.Visit(traffic.Visit{At: Clock(o.now), Node: brokerID, Addr: addressOf(brokerID).String(), Remote: addressOf(brokerID)})
 	}
 	shrinking := lists.Where(o.flows, func(f *Flow) bool { return f.deletions != nil })
 	if o.rounds == 1 && shrinking != nil {
@@ -217,8 +214,6 @@ type Watch struct {
 	// NoHistory leaves out the history, and NoBacklogs the timestamps of the first unread records.
 	NoHistory, NoBacklogs bool
 	Cut                   Cut
-	// Downtimes give the cluster three brokers, unless they are nil.
-	Downtimes []Downtime
 }
 
 // Watch calls a function after each round.
@@ -227,7 +222,7 @@ func (l *Lab) Watch(flows []*Flow, w Watch, look func(at time.Duration, r *repor
 	r, d := l.newReport(), flows[0].townDice(w.Seed)
 	r.Window = 3*w.Interval + w.Interval/2
 	return l.observe(r, flows, true, func(o *observer) {
-		o.downtimes, o.isWatch = w.Downtimes, true
+		o.isWatch = true
 		past := recall{flows: flows, cut: w.Cut}
 		for at := w.From; at <= w.To; at += w.Interval {
 			var h *traffic.History

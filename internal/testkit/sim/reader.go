@@ -3,6 +3,8 @@ package sim
 import (
 	"slices"
 	"time"
+
+	"github.com/kscope/kscope/internal/base/lists"
 )
 
 // reader is the state of the consumers of a flow while it is simulated.
@@ -19,6 +21,7 @@ type reader struct {
 	nextRun, nextDue time.Duration // of a job or the check of a scaler, and of a commit
 
 	read, stored []int32 // records, for each partition
+	attempted    []int32 // the same for the last commit that is not confirmed, or nil
 	oldest       []int   // the tick of the first record that is not stored
 	uncommitted  int
 	isDrained    bool
@@ -42,11 +45,15 @@ func (f *Flow) consume(steps []Step) Span {
 	for r.t = f.born; r.t < f.ticks; r.t++ {
 		r.now = f.timeOf(r.t)
 		r.isCutOff = !f.canCommit(r.now)
+		r.confirm()
 		r.followReplay()
 		r.followSteps()
 		r.live()
 		r.work()
 		copy(f.committed.row(r.t), r.stored)
+		if f.cluster != nil {
+			copy(f.logged.row(r.t), lists.Or(r.attempted, r.stored))
+		}
 		f.waits[r.t] = r.longestWait()
 	}
 	return r.replay
@@ -162,6 +169,7 @@ func (r *reader) setMembers(n int) {
 
 func (r *reader) commit() {
 	if r.isCutOff {
+		r.attempt()
 		return
 	}
 	copy(r.stored, r.read)

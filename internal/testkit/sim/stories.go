@@ -19,8 +19,35 @@ import (
 // Stories are graded stories.
 type Stories []*Story
 
-// TellStories tells the first stories of a seed, on all processors.
+// TellStories tells the first stories of a seed.
 func TellStories(seed uint64, n int, options ...Option) (Stories, error) {
+	plans := make([]Plan, n)
+	for i := range plans {
+		plans[i] = DrawStory(seed, uint64(i), options...)
+	}
+	return tellAll(plans)
+}
+
+// TellStoriesWith tells the first stories of a seed that have a step of the cluster with some text in its name.
+func TellStoriesWith(seed uint64, n int, text string) (Stories, error) {
+	names := lists.Map(append(brokerActions(), sideActions()...), func(a clusterAction) string { return a.name })
+	matches := func(name string) bool { return strings.Contains(name, text) }
+	if !slices.ContainsFunc(names, matches) {
+		return nil, fmt.Errorf("no step of the cluster has %q in its name; they are: %s", text, strings.Join(names, ", "))
+	}
+	var plans []Plan
+	for number := uint64(0); len(plans) < n; number++ {
+		p := DrawStory(seed, number, WithCluster)
+		if slices.ContainsFunc(p.ClusterSteps, func(s ClusterStep) bool { return matches(s.Action) }) {
+			plans = append(plans, p)
+		}
+	}
+	return tellAll(plans)
+}
+
+// tellAll tells some stories, on all processors.
+func tellAll(plans []Plan) (Stories, error) {
+	n := len(plans)
 	all, failures := make(Stories, n), make([]error, n)
 	var next atomic.Int64
 	var workers sync.WaitGroup
@@ -28,7 +55,7 @@ func TellStories(seed uint64, n int, options ...Option) (Stories, error) {
 		workers.Go(func() {
 			lab := NewLab()
 			for i := next.Add(1) - 1; i < int64(n); i = next.Add(1) - 1 {
-				all[i], failures[i] = lab.Tell(DrawStory(seed, uint64(i), options...))
+				all[i], failures[i] = lab.Tell(plans[i])
 			}
 		})
 	}

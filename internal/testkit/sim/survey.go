@@ -46,7 +46,8 @@ func (s *survey) poll(h *traffic.History) *traffic.Round {
 		s.notes.BeginRound()
 	}
 	r := &traffic.Round{Began: Clock(s.began), HasGroup: func(name string) bool { return s.known[name] }, Backlog: s.reachableBacklog}
-	if r.Blind = s.has(linkLost, s.began); r.Blind {
+	r.Blind = s.has(linkLost, s.began)
+	if r.Blind {
 		s.noteSilence()
 	} else {
 		s.askBrokers()

@@ -133,6 +133,11 @@ func (x *grading) margin(b Bound) time.Duration {
 
 func (x *grading) checkClaim(c *claim) {
 	switch {
+	case c.kind == rewind && x.isRetry(c):
+		if c.isWarning() {
+			x.refute(c, true, "blamed", "its library has only repeated commits in an outage")
+		}
+		return
 	case c.kind == skip, c.kind == rewind, c.kind == loss:
 		x.checkDamage(c)
 	case !c.isWarning(), x.checkBlame(c):

@@ -34,7 +34,7 @@ func (x *grading) stated(l *line) Span {
 func (x *grading) hasOwnTrouble(during Span) bool {
 	isOwn := func(e Episode) bool {
 		shown := Span{e.From, earlier(e.To, x.Seen.To)}
-		return shown.overlap(during) > 0 && (e.isPill || shown.without(x.cluster.outagesOf(x.name, e.Place)) > bridge)
+		return shown.overlap(during) >= min(x.exact, during.Length()/2) && (e.isPill || shown.without(x.cluster.outagesOf(x.name, e.Place)) > bridge)
 	}
 	hasLeft := func(m Stay) bool { return during.widened(x.rough).Has(m.Left.To) }
 	return slices.ContainsFunc(x.stops, isOwn) || slices.ContainsFunc(x.stays, hasLeft) || x.isSlowIn(during)
@@ -77,6 +77,12 @@ func (x *grading) checkBlame(c *claim) bool {
 		x.refute(c, true, "blamed", "its only trouble was an outage")
 	}
 	return true
+}
+
+// isRetry reports whether a claim of a rewind can only be about the commits that the group has attempted in an outage.
+func (x *grading) isRetry(c *claim) bool {
+	during := Span{c.First, c.Last}.widened(x.rough)
+	return during.touches(x.cluster.outagesOf(x.name)) && !slices.ContainsFunc(x.steps, func(e Episode) bool { return e.Kind == rewind })
 }
 
 // checkNeighbors checks that no warning names a healthy group, unless it is about the cluster.

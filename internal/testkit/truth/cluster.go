@@ -170,9 +170,12 @@ func (x *grading) starts(e Episode) Span {
 	return e.apparentStart().joined(x.outages, x.exact).joined(x.dark, x.rough)
 }
 
+// ends returns the same for the end of a stop. A commit in an outage is stored at once, but only counts afterwards.
+func (x *grading) ends(e Episode) Span { return At(e.To).joined(x.outages, 0).joined(x.dark, x.Poll) }
+
 // isClear reports whether neither an outage nor a gap of the answer blurs the times of an episode.
 func (x *grading) isClear(e Episode) bool {
-	return x.starts(e).Length() == 0 && x.around(e.To).Length() == 0 && e.From.After(x.known)
+	return x.starts(e).Length() == 0 && x.ends(e).Length() == 0 && e.From.After(x.known)
 }
 
 // hasHistory reports whether the answer can know who has set an offset at a time.

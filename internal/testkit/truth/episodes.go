@@ -38,13 +38,13 @@ func (x *grading) checkEnding(c *claim, told toldEpisode, e Episode) {
 	}
 	bound := told.endBound()
 	switch {
-	case !x.around(e.To).widened(x.margin(bound)).Has(told.End):
+	case !x.ends(e).widened(x.margin(bound)).Has(told.End):
 		x.refute(c, false, "episode", "it has the end %s%s for %s", bound, clock(told.End), e)
 	case told.EndedBy != "" && (told.EndedBy == "offset-moved") != e.isMoved && x.hasHistory(e.To):
 		x.refute(c, false, "episode", "it has the ending %s for %s", told.EndedBy, e)
 	case told.EndedBy == "consumer-joined" && !x.hasJoin(e.widened(x.exact)):
 		x.refute(c, false, "episode", "no consumer joined in %s", e)
-	case bound == Exact && told.To != nil && *told.To != x.track(e.Place).offsetAt(e.To):
+	case bound == Exact && x.isClear(e) && told.To != nil && *told.To != x.track(e.Place).offsetAt(e.To):
 		x.refute(c, false, "episode", "it has the next offset %d for %s", *told.To, e)
 	}
 }

@@ -101,7 +101,7 @@ func (x *grading) checkOmissions() {
 // checkTold checks that a stop is told for its whole time, and with its pill.
 func (x *grading) checkTold(e Episode) {
 	tellers, lasts := x.tellers(e), e.To.After(x.Seen.To)
-	told := slices.Concat(x.dark, []Span{x.starts(e), {e.From, x.known}})
+	told := slices.Concat(x.dark, []Span{x.starts(e), x.ends(e), {e.From, x.known}})
 	for _, c := range tellers {
 		told = append(told, c.inForce())
 		if c.Course.OnsetIsUpperBound {

@@ -56,7 +56,7 @@ func (x *grading) checkStop(c *claim) {
 	if !c.lasts() {
 		x.checkEnd(c, stood)
 	}
-	longest := x.asStamped().longestWait(Span{c.From, later(c.From, earlier(x.around(c.To).To.Add(x.rough), c.seen.To))})
+	longest := x.asStamped().longestWait(Span{c.From, later(c.From, earlier(x.around(c.To).joined(x.outages, x.rough).To.Add(x.rough), c.seen.To))})
 	if said := inSeconds(c.Course.LongestWaitSeconds); said > longest+x.rough+c.Length()-c.without(x.dark) {
 		x.refute(c, false, "count", "no record waited %v, but at most %v", said, longest)
 	}
@@ -108,13 +108,13 @@ func (x *grading) checkMembers(c *claim) {
 
 func (x *grading) checkEnd(c *claim, stood []Episode) {
 	margin := x.margin(Approximate.when(c.Course.EndIsApproximate))
-	if !x.hasStop(c, func(e Episode) bool { return x.around(e.To).widened(margin).Has(c.To) }) {
+	if !x.hasStop(c, func(e Episode) bool { return x.ends(e).widened(margin).Has(c.To) }) {
 		last := slices.MaxFunc(stood, func(a, b Episode) int { return a.To.Compare(b.To) })
 		x.refute(c, false, "end", "it says %s, and the stop ended at %s", clock(c.To), clock(last.To))
 	}
 	at := cmp.Or(c.Course.EndedAt, c.To)
 	margin += x.around(at).Length()
-	endsThen := where(stood, func(e Episode) bool { return isNear(e.To, at, margin+bridge) })
+	endsThen := where(stood, func(e Episode) bool { return x.ends(e).widened(margin + bridge).Has(at) })
 	isSkipped := slices.ContainsFunc(endsThen, func(e Episode) bool { return e.isMoved && e.isPill })
 	isFreed := slices.ContainsFunc(endsThen, func(e Episode) bool { return !e.isMoved })
 	switch by := c.Course.EndedBy; {

@@ -5,15 +5,52 @@ import (
 	"time"
 
 	"github.com/kscope/kscope/internal/base/lists"
+	"github.com/kscope/kscope/internal/group"
 	"github.com/kscope/kscope/internal/traffic"
 )
 
-// While their coordinator responds but cannot write, healthy members give up after some time, and keep joining again. The
-// coordinator appends each attempt to its log. These records cannot be read before the partition accepts writes again.
+// While their coordinator responds but lacks replicas, the commits of healthy members time out. After some time they give up,
+// and keep joining again. The coordinator appends each attempt to its log. These records cannot be read before the partition
+// accepts writes again, and the last commit among them then counts.
 const (
 	rejoinAfter    = 74 * time.Second
 	rejoinInterval = 3 * tick
 )
+
+// attempt is a commit that the coordinator does not confirm. librdkafka repeats requests that have timed out, so an older
+// offset can follow a newer one.
+func (r *reader) attempt() {
+	const retryTicks = 5
+	if s := r.coordinatorAt(r.now); !s.serves || s.accepts || r.Protocol == group.Share {
+		return
+	}
+	r.attempted = slices.Clone(r.read)
+	if r.OmitsUnread && r.t%retryTicks == 0 {
+		r.attempted = slices.Clone(r.stored)
+	}
+}
+
+// confirm lets the last attempt count, once the coordinator has its replicas again.
+func (r *reader) confirm() {
+	if r.attempted != nil && r.coordinatorAt(r.now).accepts {
+		r.stored, r.attempted = r.attempted, nil
+	}
+}
+
+// asLogged returns the flow with the commits that the log of its coordinator shows at a time.
+func (f *Flow) asLogged(at time.Duration) *Flow {
+	if f.cluster == nil {
+		return f
+	}
+	readable := f.tickAt(at)
+	for readable > 0 && !f.coordinatorAt(f.timeOf(readable)).accepts {
+		readable--
+	}
+	logged := *f
+	logged.committed.all = slices.Clone(f.committed.all)
+	copy(logged.committed.all, f.logged.all[:readable*f.Partitions])
+	return &logged
+}
 
 // rejoin is an attempt of the members to join again.
 type rejoin struct {
