@@ -178,3 +178,59 @@ tests:
           - exp_labels: {severity: critical, consumergroup: job, topic: t}
             exp_annotations: {summary: Retention can delete records of t in 1m 0s that job has not read}
       - {eval_time: 25h, alertname: KafkaGroupLosesRecords}
+  - name: a group that is behind in staging does not silence its namesake in production
+    interval: 1m
+    input_series:
+      - {series: 'kscope_consumergroup_lag_seconds{job="kscope",instance="staging:9308",consumergroup="billing",topic="t",partition="0",method="fetch"}', values: 900x20}
+      - {series: 'kscope_consumergroup_lag_seconds{job="kscope",instance="prod:9308",consumergroup="billing",topic="t",partition="0",method="fetch"}', values: 200x20}
+      - {series: 'kscope_finding{job="kscope",instance="prod:9308",rule="lag-remains",severity="warning",consumergroup="billing"}', values: 1x20}
+    promql_expr_test:
+      - expr: count(ALERTS{instance="prod:9308", alertstate="firing"})
+        eval_time: 19m
+        exp_samples: [{labels: "{}", value: 1}]
+  - name: a group that runs in production does not page for its abandoned namesake in staging
+    interval: 1m
+    input_series:
+      - {series: 'kafka_consumergroup_members{job="kscope",instance="prod:9308",consumergroup="billing"}', values: 1x20}
+      - {series: 'kafka_consumergroup_members{job="kscope",instance="staging:9308",consumergroup="billing"}', values: 0x20}
+      - {series: 'kscope_consumergroup_retention_seconds{job="kscope",instance="staging:9308",consumergroup="billing",topic="t",partition="0"}', values: 0x20}
+      - {series: 'kscope_consumergroup_lag_seconds{job="kscope",instance="staging:9308",consumergroup="billing",topic="t",partition="0",method="fetch"}', values: 900x20}
+      - {series: 'kafka_consumergroup_lag{job="kscope",instance="staging:9308",consumergroup="billing",topic="t",partition="0"}', values: 50+5x20}
+    alert_rule_test:
+      - {eval_time: 19m, alertname: KafkaGroupLosesRecords}
+  - name: a new pod knows the groups that have run before it
+    interval: 1m
+    input_series:
+      - {series: 'kafka_consumergroup_members{job="k",instance="old",consumergroup="g"}', values: 1 stale}
+      - {series: 'kscope_round_success{job="k",instance="new"}', values: _ 1x20}
+      - {series: 'kscope_consumergroup_retention_seconds{job="k",instance="new",consumergroup="g",topic="t",partition="0"}', values: _ 60x20}
+      - {series: 'kscope_consumergroup_lag_seconds{job="k",instance="new",consumergroup="g",topic="t",partition="0",method="fetch"}', values: _ 900x20}
+      - {series: 'kafka_consumergroup_lag{job="k",instance="new",consumergroup="g",topic="t",partition="0"}', values: _ 50+5x20}
+    promql_expr_test:
+      - expr: count(ALERTS{alertname="KafkaGroupLosesRecords", alertstate="firing", instance="new"})
+        eval_time: 19m
+        exp_samples: [{labels: "{}", value: 1}]
+  - name: an outage fires once, and silences neither a stuck group, nor another cluster, nor a lag that stays
+    interval: 1m
+    input_series:
+      - {series: 'kscope_finding{instance="a",rule="node-down",severity="error"}', values: 1x20 stale}
+      - {series: 'kscope_finding{instance="a",rule="under-replicated",severity="warning",effect_of="node-down"}', values: 1x20 stale}
+      - {series: 'kscope_round_success{instance="a"}', values: 0x20 1x20}
+      - {series: 'kscope_consumergroup_lag_seconds{instance="a",consumergroup="healthy",topic="t",partition="0",method="fetch"}', values: 900x40}
+      - {series: 'kscope_consumergroup_retention_seconds{instance="a",consumergroup="healthy",topic="t",partition="0"}', values: 60x20 stale}
+      - {series: 'kafka_consumergroup_lag{instance="a",consumergroup="healthy",topic="t",partition="0"}', values: 50x40}
+      - {series: 'kafka_consumergroup_members{instance="a",consumergroup="healthy"}', values: 1x40}
+      - {series: 'kscope_finding{instance="a",rule="stalled",severity="warning",consumergroup="pill"}', values: 1x20 stale}
+      - {series: 'kscope_consumergroup_lag_seconds{instance="a",consumergroup="pill",topic="t",partition="0",method="fetch"}', values: 900x20 stale}
+      - {series: 'kscope_consumergroup_lag_seconds{instance="b",consumergroup="healthy",topic="t",partition="0",method="fetch"}', values: 900x20 stale}
+    promql_expr_test:
+      - expr: count by (alertname, instance, consumergroup) (ALERTS{alertstate="firing"})
+        eval_time: 19m
+        exp_samples:
+          - {labels: '{alertname="KafkaError",instance="a"}', value: 1}
+          - {labels: '{alertname="KafkaGroupBehind",instance="a",consumergroup="pill"}', value: 1}
+          - {labels: '{alertname="KafkaGroupBehind",instance="b",consumergroup="healthy"}', value: 1}
+      - {expr: 'ALERTS{alertstate="firing"}', eval_time: 28m}
+      - expr: count by (alertname, instance, consumergroup) (ALERTS{alertstate="firing"})
+        eval_time: 39m
+        exp_samples: [{labels: '{alertname="KafkaGroupBehind",instance="a",consumergroup="healthy"}', value: 1}]

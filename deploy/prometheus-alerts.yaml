@@ -1,8 +1,41 @@
 # Alerts for kscope doctor --metrics. Check changes with promtool test rules prometheus-alerts-test.yaml.
 # They also work with --no-partition-metrics, whose series lack the label partition.
+# One job can scrape several clusters: the labels job, namespace, cluster and instance tell them apart.
 groups:
   - name: kscope
     rules:
+      - record: kscope:consumergroup_ran
+        expr: |
+          group by (job, namespace, cluster, instance, consumergroup) (
+            max_over_time(kafka_consumergroup_members[1d]) > 0 or changes(kafka_consumergroup_current_offset_sum[1d]) > 0
+          )
+        labels: {within: day}
+      - record: kscope:consumergroup_ran
+        expr: |
+          group by (job, namespace, cluster, instance, consumergroup) (
+            max_over_time(kafka_consumergroup_members[7d]) > 0 or changes(kafka_consumergroup_current_offset_sum[1d]) > 0
+          )
+        labels: {within: week}
+      - record: kscope:consumergroup_in_use
+        # A new pod is another instance. If it is the only one with its other labels, it inherits what earlier ones have seen.
+        expr: |
+          kscope:consumergroup_ran
+          or group without (instance) (kscope:consumergroup_ran) * on (job, namespace, cluster) group_left (instance) (
+            group by (job, namespace, cluster, instance) (kscope_round_success)
+            and on (job, namespace, cluster) count by (job, namespace, cluster) (kscope_round_success) == 1
+          )
+      - record: kscope:outage
+        # KafkaError pages for an outage. It explains the lag for 10 minutes more, in which groups catch up.
+        expr: |
+          group by (job, namespace, cluster, instance) (
+            max_over_time(kscope_finding{severity="error", rule=~"node-down|directory-offline|no-leader|below-min-isr"}[10m])
+          )
+      - record: kscope:consumergroup_excused
+        # A group with a problem of its own still fires during an outage.
+        expr: |
+          group by (job, namespace, cluster, instance, consumergroup) (kscope_consumergroup_lag_seconds)
+          and on (job, namespace, cluster, instance) kscope:outage
+          unless on (job, namespace, cluster, instance, consumergroup) kscope_finding{severity!="notice", effect_of=""}
       - alert: KafkaGroupBehind
         # Only a Fetch can tell a record from the markers that end transactions.
         expr: |
@@ -11,27 +44,25 @@ groups:
             or (kscope_consumergroup_lag_seconds{method!="fetch"} and ignoring (method) kscope_consumergroup_lag_records > 2)
           ) > 300
           unless kscope_consumergroup_usual
+          unless on (job, namespace, cluster, instance, consumergroup) kscope:consumergroup_excused
         for: 5m
         labels: {severity: warning}
         annotations:
           summary: "Group {{ $labels.consumergroup }} is {{ $value | humanizeDuration }} behind in {{ $labels.topic }}"
       - alert: KafkaGroupLosesRecords
         # The second condition leaves out groups that keep up with a topic whose retention is short, the third
-        # those that catch up, and the last two those that are abandoned. A job that has run in the last day is not.
+        # those that catch up, and the next two those that are abandoned. A job that has run in the last day is not.
         expr: |
           min without (partition) (
             kscope_consumergroup_retention_seconds < 3600
             and kscope_consumergroup_retention_seconds < ignoring (method) kscope_consumergroup_lag_seconds
             and (delta(kafka_consumergroup_lag[10m]) >= 0 or delta(kafka_consumergroup_lag_sum[10m]) >= 0)
           )
-          and on (job, consumergroup) (
-            max_over_time(kafka_consumergroup_members[7d]) > 0 or changes(kafka_consumergroup_current_offset_sum[1d]) > 0
-          )
+          and on (job, namespace, cluster, instance, consumergroup) kscope:consumergroup_in_use{within="week"}
           unless (
-            kscope_consumergroup_usual unless on (job, consumergroup) (
-              max_over_time(kafka_consumergroup_members[1d]) > 0 or changes(kafka_consumergroup_current_offset_sum[1d]) > 0
-            )
+            kscope_consumergroup_usual unless on (job, namespace, cluster, instance, consumergroup) kscope:consumergroup_in_use{within="day"}
           )
+          unless on (job, namespace, cluster, instance, consumergroup) kscope:consumergroup_excused
         for: 5m
         labels: {severity: critical}
         annotations:
@@ -49,14 +80,17 @@ groups:
           kscope_finding{severity="warning", effect_of=""}
           unless (
             kscope_finding{rule=~"no-members|stalled|lag-growing|lag-remains"}
-            and on (job, consumergroup) ALERTS{alertname="KafkaGroupBehind", alertstate="firing"}
+            and on (job, namespace, cluster, instance, consumergroup) ALERTS{alertname="KafkaGroupBehind", alertstate="firing"}
           )
         for: 10m
         labels: {severity: warning}
         annotations:
           summary: "kscope doctor finds {{ $labels.rule }}; its log has the evidence and the remedy"
       - alert: KscopeRoundsFail
-        expr: kscope_round_success == 0
+        # Polls also fail while a broker is down.
+        expr: |
+          kscope_round_success == 0
+          unless on (job, namespace, cluster, instance) kscope_finding{severity="error", rule=~"node-down|directory-offline|no-leader"}
         for: 5m
         labels: {severity: warning}
         annotations:
