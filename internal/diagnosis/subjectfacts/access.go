@@ -8,13 +8,13 @@ import (
 	"github.com/kscope/kscope/internal/diagnosis/words"
 )
 
-// addAccess adds who may use the groups and topics, if the cluster has ACLs.
-func (t *sheet) addAccess() {
+// addAccess adds who may use the groups and topics, if the cluster has ACLs. It returns the principals of the application, as
+// far as the ACLs show them.
+func (t *sheet) addAccess() (users []string) {
 	list := t.q.ACLs.V
 	if list == nil || len(list.All()) == 0 {
-		return
+		return nil
 	}
-	var users []string // of the application, as far as its groups show that
 	for _, g := range t.Groups {
 		users = append(users, t.addUsers(list, acl.Resource{Kind: acl.Group, Name: g.Name}, acl.Read, "use group")...)
 	}
@@ -29,6 +29,7 @@ func (t *sheet) addAccess() {
 	for _, user := range lists.Distinct(users) {
 		t.addOutputs(list, user)
 	}
+	return users
 }
 
 // addUsers adds who may do something with a resource, and returns these principals.

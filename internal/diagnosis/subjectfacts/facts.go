@@ -59,7 +59,7 @@ type Subject struct {
 // Of returns the facts about a subject, beginning with the most unusual ones.
 func Of(q *check.Pass, s *Subject) []Fact {
 	t := &sheet{q: q, Subject: s}
-	t.addAccess()
+	t.addQuotas(t.addAccess())
 	t.addSettings()
 	t.addGroups()
 	t.addRecreations()

@@ -83,3 +83,13 @@ func TestSettingsBearOnTheirRules(t *testing.T) {
 		t.Errorf("got %v", got)
 	}
 }
+
+func TestQuotasOfTheUsersOfAGroup(t *testing.T) {
+	const entry = `{"entity":[{"entityType":"user","entityName":"NAME"}],"values":[{"key":"consumer_byte_rate","value":400}]}`
+	quotas := `tool call DescribeClientQuotas@1 {} -> {"entries":[` +
+		strings.Replace(entry, "NAME", "app", 1) + "," + strings.Replace(entry, "NAME", "other", 1) + "]}"
+	got := sheetOf(t, Subject{Onset: state.At(0)}, "tool acls app,Read,group,billing app,Read,topic,orders", quotas)
+	if want := "A quota limits user \"app\" to consumer_byte_rate=400\n"; !strings.HasPrefix(got, want) {
+		t.Errorf("got\n%s\nwant it to begin with %q", got, want)
+	}
+}

@@ -3,15 +3,12 @@ package requests
 import (
 	"cmp"
 	"math"
-	"slices"
-	"strings"
 	"time"
 
 	"github.com/kscope/kscope/internal/base/lists"
 	"github.com/kscope/kscope/internal/diagnosis/check"
 	"github.com/kscope/kscope/internal/diagnosis/model"
 	"github.com/kscope/kscope/internal/diagnosis/signs"
-	"github.com/kscope/kscope/internal/diagnosis/words"
 )
 
 const (
@@ -67,18 +64,6 @@ func (d demand) isLimitedBy(v model.Quota, dependsOnUser bool) bool {
 	return d.fits(v) || mayBeBursts && !dependsOnUser
 }
 
-// quotasFor returns the quotas that can apply to a client id, in the order in which brokers try them.
-func quotasFor(q *check.Pass, id string) []model.Quota {
-	all := lists.Where(q.Quotas, func(v model.Quota) bool { return v.Client.Kind != model.NamedQuota || v.Client.Name == id })
-	slices.SortStableFunc(all, func(a, b model.Quota) int {
-		return cmp.Or(cmp.Compare(b.User.Kind, a.User.Kind), cmp.Compare(b.Client.Kind, a.Client.Kind))
-	})
-	if i := slices.IndexFunc(all, func(v model.Quota) bool { return v.User.Kind != model.NamedQuota }); i >= 0 {
-		return all[:i+1]
-	}
-	return all
-}
-
 // limit is a quota with the cursors that it holds back.
 type limit struct {
 	model.Quota
@@ -93,7 +78,7 @@ func limitOf(q *check.Pass, all []*model.Cursor) (guess *limit) {
 	for _, led := range lists.GroupBy(all, func(u *model.Cursor) int32 { return u.Partition.Leader.V }) {
 		together := demandOf(led)
 		for _, own := range lists.GroupBy(led, func(u *model.Cursor) string { return u.Owner.Client.ID }) {
-			quotas, alone := quotasFor(q, own[0].Owner.Client.ID), demandOf(own)
+			quotas, alone := signs.QuotasFor(q, own[0].Owner.Client.ID), demandOf(own)
 			for i, v := range quotas {
 				dependsOnUser := i > 0 || v.User.Kind == model.NamedQuota
 				l := limit{v, alone, own, dependsOnUser && v.Client.Kind != model.NamedQuota}
@@ -113,27 +98,11 @@ func limitOf(q *check.Pass, all []*model.Cursor) (guess *limit) {
 	return guess
 }
 
-// entityOf returns whose quota it is, in words and as arguments of kafka-configs.sh.
-func entityOf(v model.Quota) (text string, args []string) {
-	var parts []string
-	add := func(n model.QuotaName, noun, kind string) {
-		switch n.Kind {
-		case model.NamedQuota:
-			parts, args = append(parts, noun+" "+words.Quoted(n.Name)), append(args, "--entity-type", kind, "--entity-name", n.Name)
-		case model.DefaultQuota:
-			parts, args = append(parts, "the default "+noun), append(args, "--entity-type", kind, "--entity-default")
-		}
-	}
-	add(v.User, "user", "users")
-	add(v.Client, "client id", "clients")
-	return strings.Join(parts, " with "), args
-}
-
 // mayBeLimited reports whether a cursor is behind, and a quota can apply to its consumer.
 func mayBeLimited(q *check.Pass, u *model.Cursor) bool {
 	s := signs.StandingOf(q, u)
 	if s == nil || u.Owner == nil || !s.Concerns(u) {
 		return false
 	}
-	return !s.IsStanding() && len(quotasFor(q, u.Owner.Client.ID)) > 0
+	return !s.IsStanding() && len(signs.QuotasFor(q, u.Owner.Client.ID)) > 0
 }

@@ -66,7 +66,7 @@ func findThrottled(q *check.Pass) {
 			words.ClientName(c), words.GroupName(g), verb).In(g)
 		f.Input = g
 		f.Has("consumer-quota")
-		entity, args := entityOf(l.Quota)
+		entity, args := signs.QuotaEntity(l.Quota)
 		f.Say("The quota of %s is consumer_byte_rate=%.0f, on each broker", entity, l.Rate)
 		f.Say("Its partitions on broker %d {get|got} about %s bytes/s", l.cursors[0].Partition.Leader.V, words.Number(int64(l.written)))
 		if l.fits(l.Quota) {
@@ -105,7 +105,7 @@ func throttledProducers(q *check.Pass) {
 		}
 		f := signs.InTail(q, t, "the producers of %s {seem|seemed} to be throttled by a quota", words.Quoted(in.Topic))
 		f.Has("producer-quota")
-		entity, args := entityOf(l.Quota)
+		entity, args := signs.QuotaEntity(l.Quota)
 		f.Say("The topic gets about %s bytes/s on broker %d, and the quota of %s is producer_byte_rate=%.0f",
 			words.Number(int64(l.written)), l.broker, entity, l.Rate)
 		if fallsBehind {
