@@ -31,7 +31,7 @@ var LeadersMoved = &check.Rule{
 
 var caseLeadersFlap = &check.Case{
 	Severity: check.Warning, Cause: "leaders-flap",
-	When: check.Doc("A partition gets %v leaders, more often than once in %v.", manyLeaders, signs.LoopInterval),
+	When: check.Doc("A partition gets %v leaders, more often than once in %v, apart from those that follow a stop or a return of a broker.", manyLeaders, signs.LoopInterval),
 }
 
 func findLeadersMoved(q *check.Pass) {
@@ -63,6 +63,7 @@ func flappingLeaders(q *check.Pass) map[model.Place]bool {
 	for _, all := range lists.GroupBy(slices.Concat(signs.Moves(q.Cluster)...), func(x model.LeaderChange) model.Place {
 		return x.Place
 	}) {
+		all = withoutRestarts(q, all)
 		own := check.SeenAt(lists.Map(all, func(x model.LeaderChange) model.Seen { return x.Seen })...)
 		if len(all) >= manyLeaders && own.Span() < time.Duration(len(all))*signs.LoopInterval && isElected(q, all[0]) {
 			found[all[0].Place], list, most = true, append(list, all[0].Place), max(most, len(all))
@@ -75,4 +76,23 @@ func flappingLeaders(q *check.Pass) map[model.Place]bool {
 		f.Is(caseLeadersFlap)
 	}
 	return found
+}
+
+// withoutRestarts returns the changes of a partition that no outage explains. An outage explains the move away from its broker, and
+// the first move back. A broker that keeps failing has its own finding.
+func withoutRestarts(q *check.Pass, all []model.LeaderChange) []model.LeaderChange {
+	all = slices.Clone(all)
+	slices.SortStableFunc(all, func(a, b model.LeaderChange) int { return a.At.Compare(b.At) })
+	for _, o := range lists.Where(signs.Downtimes.Of(q), func(o *check.Outage) bool { return o.Node != nil }) {
+		away := func(x model.LeaderChange) bool {
+			return x.From == o.Node.ID && o.From.Sub(x.At) <= signs.WaveLength && !x.At.After(o.Until(q.Now))
+		}
+		back := func(x model.LeaderChange) bool { return x.To == o.Node.ID && x.At.After(o.From) }
+		for _, follows := range []func(model.LeaderChange) bool{away, back} {
+			if i := slices.IndexFunc(all, follows); i >= 0 {
+				all = slices.Delete(all, i, i+1)
+			}
+		}
+	}
+	return all
 }
