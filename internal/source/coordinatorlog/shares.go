@@ -33,6 +33,7 @@ type share struct {
 	// hasSnapshot reports that runs are all that the coordinator has, and isNew that the records have begun with the share partition.
 	hasSnapshot, isNew bool
 	isCut              bool  // past has lost its first states
+	lacksLosses        bool  // Losses has lost its first entries
 	retried            int64 // when the last delivery of the oldest record has ended
 	inARow             int64 // the lost records since the last accepted one
 
@@ -54,6 +55,9 @@ func (r *Reader) SharePartition(key ShareKey) (q *traffic.SharePartition, past [
 	}
 	if found.isCut {
 		complete = max(complete, found.past[0].At)
+	}
+	if found.lacksLosses {
+		complete = max(complete, found.Losses[0].First)
 	}
 	next := found.Oldest + 1
 	found.Following = slices.Clone(found.runs).from(next).oldest(next) - next
@@ -168,6 +172,7 @@ func (q *share) addLoss(part run, now int64) {
 	loss.Last = now
 	loss.Records += part.length()
 	loss.InARow = max(loss.InARow, q.inARow)
+	q.lacksLosses = q.lacksLosses || len(q.Losses) == mostLosses
 	q.Losses = appendUpTo(q.Losses, loss, mostLosses)
 }
 

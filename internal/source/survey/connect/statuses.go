@@ -10,6 +10,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/kscope/kscope/internal/base/lists"
 	"github.com/kscope/kscope/internal/base/places"
 	"github.com/kscope/kscope/internal/node/fetch"
 	"github.com/kscope/kscope/internal/node/lookup"
@@ -24,10 +25,10 @@ import (
 
 // Limits on reading the status topics of Connect.
 const (
-	statusCandidates = 50       // topics
-	statusProbe      = 4 << 10  // bytes of a partition whose contents are unknown; a larger batch is sent whole
-	statusFetch      = 1 << 20  // bytes of a response
-	statusRound      = 64 << 20 // bytes of a partition in a poll
+	statusProbes = 4 << 20  // the usual bytes of all probes in a poll
+	statusProbe  = 4 << 10  // bytes of a partition whose contents are unknown; a larger batch is sent whole
+	statusFetch  = 1 << 20  // bytes of a response
+	statusRound  = 64 << 20 // bytes of a partition in a poll
 )
 
 // Statuses is how far the status topics have been read.
@@ -89,19 +90,14 @@ func (s *reading) read(ctx context.Context) {
 	}
 	maps.DeleteFunc(s.next, func(p places.Place, _ int64) bool { return s.Leaders[p.Topic] == nil })
 	maps.DeleteFunc(s.isStatus, func(name string, _ bool) bool { return s.Leaders[name] == nil })
-	var names []string
-	for name := range s.Leaders {
-		isStatus, isKnown := s.isStatus[name]
-		mayBeStatus := isStatus || !isKnown
-		if mayBeStatus && strings.Contains(strings.ToLower(name), "status") {
-			names = append(names, name)
-		}
+	names, isCut := s.candidates()
+	if isCut {
+		s.missTasks(ctx, obstacle.NotSent(`too many topics have "status" in their names; raise --max-fetch`))
 	}
-	slices.Sort(names)
 	why := obstacle.NotSent(`no topic with "status" in its name has their states`)
-	brokers.ForEach(s.pool, names[:min(len(names), statusCandidates)], func(name string) {
+	brokers.ForEach(s.pool, names, func(name string) {
 		failure := s.readStatuses(ctx, name)
-		if failure != nil && s.isStatus[name] {
+		if failure != nil && (s.isStatus[name] || s.HasWorkers() && isOfConnect(name)) {
 			s.missTasks(ctx, failure)
 		} else if failure != nil {
 			why = failure
@@ -111,6 +107,38 @@ func (s *reading) read(ctx context.Context) {
 		s.missTasks(ctx, why)
 	}
 	s.findGroupless()
+}
+
+// candidates returns the known status topics, and as many of the unknown ones as the budget can probe. Later polls probe the rest.
+func (s *reading) candidates() (names []string, isCut bool) {
+	all := lists.Where(slices.Sorted(maps.Keys(s.Leaders)), func(name string) bool {
+		isStatus, isKnown := s.isStatus[name]
+		return isStatus || !isKnown && strings.Contains(strings.ToLower(name), "status") && !s.isEmpty(name)
+	})
+	likely, others := lists.Split(all, isOfConnect)
+	left := fetch.NewBudget(max(s.FetchLimit, statusProbes)).Part(statusProbes).Left()
+	for _, name := range slices.Concat(likely, others) {
+		switch {
+		case s.isStatus[name]:
+		case left <= 0:
+			isCut = true
+			continue
+		default:
+			left -= int64(len(s.Leaders[name])) * statusProbe
+		}
+		names = append(names, name)
+	}
+	return names, isCut
+}
+
+func isOfConnect(topic string) bool { return strings.Contains(strings.ToLower(topic), "connect") }
+
+// isEmpty reports whether a topic is known to have no records.
+func (s *reading) isEmpty(topic string) bool {
+	return !slices.ContainsFunc(s.PlacesOf(topic), func(p places.Place) bool {
+		log, isKnown := s.Logs.Get(p)
+		return !isKnown || log.Start < log.End
+	})
 }
 
 // readStatuses reads a topic to its end, unless it turns out to have other records.

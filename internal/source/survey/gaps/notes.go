@@ -39,6 +39,7 @@ type Notes struct {
 	now, before map[target]traffic.Obstacle
 	current     map[gap]bool    // the gaps of this poll
 	succeeded   map[*Check]bool // the checks that have succeeded for any name in this poll
+	required    map[gap]bool    // whether each gap of the last report was required
 	mu          sync.Mutex      // guards skip, because connection attempts call skip concurrently
 }
 

@@ -49,7 +49,7 @@ func (g *Notes) Report(scope Scope) Report {
 
 // unchecked returns the gaps at the end of a poll, in a fixed order.
 func (s *judge) unchecked() (list []traffic.Gap) {
-
+	required := map[gap]bool{}
 	keys := slices.SortedStableFunc(maps.Keys(s.all), func(a, b gap) int {
 		return cmp.Or(cmp.Compare(a.Reason, b.Reason), cmp.Compare(a.check.id, b.check.id), cmp.Compare(a.name, b.name))
 	})
@@ -65,10 +65,12 @@ func (s *judge) unchecked() (list []traffic.Gap) {
 		v := x.value()
 		v.Lasting = lasting
 		v.Required = s.requires(x)
+		required[x] = v.Required
 		v.First = span.first.Add(s.Skew)
 		v.Last = span.last.Add(s.Skew)
 		list = append(list, v)
 	}
+	s.required = required
 	return list
 }
 
@@ -136,5 +138,21 @@ func (s *judge) requires(x gap) bool {
 	case x.check.about == ofTopics && x.name != "" && s.IsLimited: // the gap is about a topic in a limited check
 		return true
 	}
-	return !s.succeeded[cmp.Or(x.check.sample, x.check)]
+	if s.succeeded[cmp.Or(x.check.sample, x.check)] {
+		return false
+	}
+	if x.IsDenial() && s.hasOutage(x.check.about) { // the poll does not show what the user may see
+		return s.required[x]
+	}
+	return true
+}
+
+// hasOutage reports whether this poll has missed resources of a kind for another reason than a permission.
+func (s *judge) hasOutage(about resource) bool {
+	for x := range s.current {
+		if (x.check.about == about || x.check == Brokers) && !x.check.optional && !x.IsDenial() {
+			return true
+		}
+	}
+	return false
 }

@@ -30,6 +30,7 @@ type Related struct {
 	Topics  []string // in order; nil unless the survey looks further
 	Alike   []string // the topics whose names differ from a selected one by a typo
 	omitted int
+	isCut   bool // Alike lacks topics
 }
 
 // Unseen returns a phrase for Survey.Unseen if there were too many.
@@ -59,11 +60,14 @@ func (s *Selection) relate(m *brokers.Metadata) {
 		names = append(names, strings.TrimPrefix(group, "connect-"))
 	}
 	var alike, near, far []string
+	isCut := false
 	for _, topic := range slices.Sorted(maps.Keys(m.Leaders)) {
 		switch {
 		case s.selected[topic], s.WantsTopic != nil && !s.WantsTopic(topic):
 		case len(alike) < mostRelated && s.resemblesSelection(topic):
 			alike = append(alike, topic)
+		case !MayHaveLetters(topic) && s.resemblesSelection(topic):
+			isCut = true
 		case traffic.IsHeartbeat(topic):
 			far = append(far, topic)
 		case !MayHaveLetters(topic):
@@ -75,6 +79,7 @@ func (s *Selection) relate(m *brokers.Metadata) {
 	}
 	all := append(append([]string{}, near...), far...)
 	s.Related = Related{Topics: append(all[:min(len(all), mostRelated)], alike...), Alike: alike, omitted: max(len(all)-mostRelated, 0)}
+	s.Related.isCut = isCut
 	slices.Sort(s.Related.Topics)
 }
 

@@ -8,6 +8,8 @@ import (
 
 	"github.com/kscope/kscope/internal/base/places"
 	"github.com/kscope/kscope/internal/diagnosis/consumerlag"
+	"github.com/kscope/kscope/internal/node/obstacle"
+	"github.com/kscope/kscope/internal/source/survey/gaps"
 	"github.com/kscope/kscope/internal/traffic"
 )
 
@@ -33,7 +35,11 @@ func (q *inquiry) probeClosely(ctx context.Context) {
 		all := map[places.Place]*prober{}
 		for _, g := range q.result.Groups {
 			times := q.closeTimes(g)
-			if len(times) == 0 || len(times)*len(g.Cursors) > left {
+			if len(times) == 0 {
+				continue
+			}
+			if len(times)*len(g.Cursors) > left {
+				q.pool.Gaps.Skip(ctx, gaps.PastLags, obstacle.NotSent("the backlogs need too many lookups; select a group"), g.Name)
 				continue
 			}
 			g.Probed = times

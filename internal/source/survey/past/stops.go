@@ -3,20 +3,23 @@ package past
 import (
 	"cmp"
 	"context"
+	"fmt"
 	"slices"
 
 	"github.com/kscope/kscope/internal/base/lists"
 	"github.com/kscope/kscope/internal/base/places"
 	"github.com/kscope/kscope/internal/diagnosis/consumerlag"
+	"github.com/kscope/kscope/internal/node/obstacle"
+	"github.com/kscope/kscope/internal/source/survey/gaps"
 	"github.com/kscope/kscope/internal/source/survey/offsets"
 	"github.com/kscope/kscope/internal/traffic"
 )
 
 // Limits of the stops whose records are read. The longest stops are chosen.
 const (
-	mostStops          = 100
-	mostRecentStops    = 12 // the limit for a check that has not asked for the past
-	mostPartitionStops = 3  // a job stops between all of its runs
+	mostStops           = 100
+	mostRecentStops     = 12 // the limit for a check that has not asked for the past
+	firstPartitionStops = 3  // precede the further stops of any partition, because a job stops between all of its runs
 )
 
 // stop is a long time for which a group has stayed at an offset that it has left since.
@@ -25,7 +28,7 @@ type stop struct {
 	pause
 }
 
-// stops returns the longest stops in the history.
+// stops returns the stops in the history, beginning with the longest.
 func (q *inquiry) stops() (chosen []stop) {
 	var all []stop
 	for _, g := range q.result.Groups {
@@ -40,22 +43,37 @@ func (q *inquiry) stops() (chosen []stop) {
 		}
 	}
 	slices.SortStableFunc(all, func(a, b stop) int { return q.byInterest(a.pause, b.pause) })
-	chosenIn := map[places.Place][]int64{}
+	knownIn := map[places.Place][]int64{}
+	var further []stop
+	for _, s := range all {
+		log := q.Logs.At(s.Place)
+		known := knownIn[s.Place]
+		hasRecord := q.hasWaitedIn(s) && log.Start <= s.Offset && s.Offset < log.Stable
+		if !hasRecord || slices.Contains(known, s.Offset) {
+			continue
+		}
+		knownIn[s.Place] = append(known, s.Offset)
+		if len(known) < firstPartitionStops {
+			chosen = append(chosen, s)
+		} else if q.isAskedFor(s.pause) {
+			further = append(further, s)
+		}
+	}
+	return append(chosen, further...)
+}
+
+// affordable returns the first stops that the limit allows. The others are a gap, if their incidents are reported.
+func (q *inquiry) affordable(ctx context.Context, all []stop) []stop {
 	most := mostStops
 	if q.result.Background {
 		most = mostRecentStops
 	}
-	for _, s := range all {
-		log := q.Logs.At(s.Place)
-		known := chosenIn[s.Place]
-		hasRecord := q.hasWaitedIn(s) && log.Start <= s.Offset && s.Offset < log.Stable
-		hasRoom := len(chosen) < most && len(known) < mostPartitionStops
-		if hasRecord && hasRoom && !slices.Contains(known, s.Offset) {
-			chosen = append(chosen, s)
-			chosenIn[s.Place] = append(known, s.Offset)
-		}
+	most = min(most, len(all))
+	if slices.ContainsFunc(all[most:], func(s stop) bool { return q.isAskedFor(s.pause) }) {
+		reason := fmt.Sprintf("the history has more than %d stops; select a group and a shorter time with --since", most)
+		q.pool.Gaps.Skip(ctx, gaps.PastStops, obstacle.NotSent(reason))
 	}
-	return chosen
+	return all[:most]
 }
 
 // hasWaitedIn reports whether the probes allow that a record has waited in a stop. The longest pauses on a quiet topic are
@@ -69,7 +87,7 @@ func (q *inquiry) hasWaitedIn(s stop) bool {
 
 // readStops describes the records at which groups have stopped, so that a stall keeps its cause after its end.
 func (q *inquiry) readStops(ctx context.Context) {
-	positions := lists.Map(q.stops(), func(s stop) offsets.Position { return s.Position })
+	positions := lists.Map(q.affordable(ctx, q.stops()), func(s stop) offsets.Position { return s.Position })
 	for i, sample := range q.backlogs.SampleAt(ctx, q.Present, q.driver.Budget, positions) {
 		if log := q.probers[positions[i].Place]; sample != nil {
 			log.Stops = append(log.Stops, traffic.Stop{Offset: positions[i].Offset, Sample: *sample})

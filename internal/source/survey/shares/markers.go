@@ -80,8 +80,12 @@ func (s *Follower) checkFailures(ctx context.Context, all []*SharePartition, lim
 			p := &fetch.Piece{Place: q.Offset.Place, From: offset, Size: markerBytes, Budget: room}
 			if isRecord, ok := old.isRecord[offset]; ok {
 				now.isRecord[offset] = isRecord
-			} else if s.pool.LeaderOf(p.Place) != nil && !s.logs.IsUnreadable(p.Topic) && pl.Add(p) {
+			} else if s.pool.LeaderOf(p.Place) == nil || s.logs.IsUnreadable(p.Topic) {
+				continue
+			} else if pl.Add(p) {
 				owners[p] = now
+			} else {
+				s.pool.Gaps.Skip(ctx, gaps.Deliveries, obstacle.NotSent("the records that have failed exceed --max-fetch, and can be markers"))
 			}
 		}
 	}
