@@ -32,6 +32,9 @@ type Offset struct {
 	Lag      int64
 	HasLag   bool
 	Metadata []byte // of a commit
+	// Epoch is the leader epoch of the last record that a commit has passed, if HasEpoch holds.
+	Epoch    int32
+	HasEpoch bool
 }
 
 // Offsets returns the groups in a response to OffsetFetch or DescribeShareGroupOffsets.
@@ -72,6 +75,10 @@ func offsetIn(topic string, v tape.Value) Offset {
 	if committed := v.Get("CommittedOffset"); committed.Exists() {
 		o.Value = committed.Int()
 		o.Metadata = v.Get("Metadata").Bytes()
+		if epoch := v.Get("CommittedLeaderEpoch"); epoch.Exists() && epoch.Int() >= 0 {
+			o.Epoch = int32(epoch.Int())
+			o.HasEpoch = true
+		}
 		return o
 	}
 	o.Value = v.Get("StartOffset").Int()

@@ -32,6 +32,10 @@ type History struct {
 	OtherTenures []Tenure `json:"otherTenures,omitzero"`
 	// HasTransactions reports that the log of transactions was among the sources, or does not exist.
 	HasTransactions bool `json:"hasTransactions,omitzero"`
+	// Downtime is nil in the background, and in the saved checks of releases that did not look for outages.
+	Downtime *Downtime `json:"downtime,omitzero"`
+	// Losses are the records that groups have committed, and that an election has removed since.
+	Losses []Truncation `json:"losses,omitzero"`
 	// Step is the time between the probes that all logs have, from From on.
 	Step time.Duration `json:"step"`
 }
@@ -156,6 +160,7 @@ type Probe struct {
 	Asked   int64 `json:"asked"`
 	Offset  int64 `json:"offset"`  // the end of the log if there is none
 	Written int64 `json:"written"` // the end of the History then
+	Epoch   int32 `json:"-"`       // the leader epoch of the record, or -1
 }
 
 // Abort is a transaction that has timed out, or that a new producer with its id has ended. See also History.Holds.

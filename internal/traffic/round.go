@@ -33,6 +33,8 @@ type Round struct {
 	Backlog func(topic string, partition int32, offset int64) *Backlog `json:"-"`
 	// SharePartitions are the share groups whose states this round has read.
 	SharePartitions []*SharePartition `json:"queues,omitzero"`
+	// Losses are the records that an election has removed, as far as this round has found that out.
+	Losses []Truncation `json:"losses,omitzero"`
 	// History is nil unless this round has read one.
 	History *History `json:"history,omitzero"`
 }

@@ -57,6 +57,8 @@ type Survey struct {
 	Prompt []string `json:"prompt,omitzero"`
 	// Voters are the controllers that elect the leader of the quorum; nil if they are unknown.
 	Voters []Voter `json:"voters,omitempty"`
+	// Unforwarded is nil unless the controllers have stopped responding.
+	Unforwarded *Unforwarded `json:"unforwarded,omitzero"`
 	// AllTransactions reports that each coordinator has described all its open transactions in the last round.
 	AllTransactions bool `json:"allTransactions,omitzero"`
 	// Refusals is nil in the saved checks of releases that did not record them.

@@ -40,6 +40,10 @@ type Cluster struct {
 	Fenced Value[[]int32]
 	// PastLetters are the dead letters in the history that the user has asked for.
 	PastLetters []traffic.LetterHistory
+	// Downtime has the outages in that history, or is nil.
+	Downtime *traffic.Downtime
+	// Losses are the records that elections have removed from the logs of an Asked cluster.
+	Losses []traffic.Truncation
 	// OtherTenures are those of the groups that a check of named groups has left out.
 	OtherTenures []traffic.Tenure
 	// PastInflows is how topics have got their records according to the history.

@@ -55,7 +55,7 @@ func (c *Cluster) replaceLog(p *Partition) {
 	if t.Truncated.Count == 1 { // the last round has found the new log already
 		end = t.Truncated.To
 	}
-	t.Truncated, t.Replaced = Cut{}, Cut{From: end, To: end}
+	t.Truncated, t.Replaced, t.afterCopies = Cut{}, Cut{From: end, To: end}, 0
 	t.Replaced.Add(Seen{At: cmp.Or(p.End.At, c.Now)}, 0)
 	t.Replaced.Add(Seen{At: c.Now}, 1)
 	for _, u := range p.cursors {

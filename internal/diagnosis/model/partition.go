@@ -99,7 +99,8 @@ type Trouble struct {
 	// the topic got another id, which can be nothing.
 	Truncated, Replaced Cut
 
-	added Value[[]int32] // the replicas that a reassignment adds, until they are in sync
+	added       Value[[]int32] // the replicas that a reassignment adds, until they are in sync
+	afterCopies int64          // the offset after the last duplicate in a sample
 }
 
 // Hold is a time in which an open transaction keeps the last stable offset in place.

@@ -12,6 +12,8 @@ import (
 func (c *Cluster) EndRound(r *traffic.Round) {
 	c.followSight(r)
 	c.keepTails(r)
+	c.keepLosses(r)
+	c.recallDowntime(r.History)
 	cursors := c.cursors.List()
 	sampled := map[*Cursor]*traffic.Backlog{}
 	for _, u := range cursors {
@@ -181,6 +183,7 @@ func (c *Cluster) Retain(r *traffic.Round, since time.Time) {
 	remove(c.transactions, func(t *Transaction) bool { return t.Status.At.Before(since) })
 	remove(c.nodes, func(n *Node) bool { return n.Listed.At.Before(since) && !replicas[n.ID] })
 	c.retainConnections(since)
+	c.retainLosses(since)
 	c.LeaderChanges = slices.DeleteFunc(c.LeaderChanges, func(x LeaderChange) bool { return x.At.Before(since) })
 	c.Shifts = slices.DeleteFunc(c.Shifts, func(x Shift) bool { return x.At.Before(since) })
 	c.tidy()

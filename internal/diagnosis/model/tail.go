@@ -2,6 +2,7 @@ package model
 
 import (
 	"github.com/kscope/kscope/internal/base/bounded"
+	"github.com/kscope/kscope/internal/base/lists"
 	"github.com/kscope/kscope/internal/base/places"
 	"github.com/kscope/kscope/internal/traffic"
 )
@@ -16,10 +17,30 @@ func (c *Cluster) keepTails(r *traffic.Round) {
 	}
 	for _, sample := range r.Tails {
 		if t := c.topics.Peek(sample.Topic); t != nil {
+			sample.Copies = c.newCopies(&sample)
 			t.Tail = &Value[traffic.Tail]{sample, Seen{At: r.Ended}}
 			t.readTail(&sample, Period{Later(c.Start, c.tailed), r.Ended})
 		}
 	}
+}
+
+// newCopies returns the copies in a sample. A watch leaves out those of earlier samples, because they are one event however long
+// they stay among the newest records.
+func (c *Cluster) newCopies(sample *traffic.Tail) (all []traffic.Marked) {
+	for _, m := range sample.Copies {
+		p := c.Partition(places.Of(sample.Topic, m.Partition))
+		if p != nil && !c.tailed.IsZero() {
+			m.Offsets = lists.Where(m.Offsets, func(offset int64) bool { return offset >= p.afterCopies })
+		}
+		if len(m.Offsets) == 0 {
+			continue
+		}
+		if p != nil {
+			own(c, &p.Trouble).afterCopies = m.Offsets[len(m.Offsets)-1] + 1
+		}
+		all = append(all, m)
+	}
+	return all
 }
 
 func (t *Topic) forgetTail() {

@@ -64,6 +64,7 @@ var all = []*check.Rule{
 	cluster.ISRFlaps,
 	cluster.LeadersMoved,
 	cluster.MixedReleases,
+	cluster.NoController,
 	cluster.NoLeader,
 	cluster.NodeDown,
 	cluster.NotChecked,

@@ -34,6 +34,8 @@ type given struct {
 	Reached         []int32  // brokers to which it has connected
 	Forwarded       []int32  // the brokers that only respond at forwarded ports
 	Tails           []traffic.Tail
+	Losses          []traffic.Truncation
+	Past            *traffic.History
 	SharePartitions []*traffic.SharePartition // the times of their losses and delays are seconds since the start
 	// Backlog follows each committed offset. Its first record was written at the start.
 	Backlog *struct {
@@ -99,6 +101,7 @@ func (d *doctor) endRound() {
 	round := &traffic.Round{Began: d.began, Ended: d.now, Incomplete: true, Backlog: d.backlog}
 	round.HasGroup = func(name string) bool { return d.rounds == 0 || !slices.Contains(d.Gone, name) }
 	round.Tails, round.SharePartitions = d.Tails, d.SharePartitions
+	round.Losses, round.History = d.Losses, d.Past
 	s := traffic.Summary{Survey: d.Survey}
 	if d.rounds > 0 {
 		s.Findings = nil // only the first round has them

@@ -311,6 +311,7 @@ var tailCases = map[string][]tailCase{
 	},
 	"records-duplicated": {
 		{"retries", "", "", twice + twice, "warning enable.idempotence"},
+		{"idempotent", "", "", strings.ReplaceAll(twice+twice, " | ", " producer=7 | "), "warning a broker that was down"},
 		{"once", "", "let t = 0 | " + twice + twice, "write orders/0", "notice"},
 		{"earlier", "", "repeat 12 as t | " + twice + twice + "end", "", "notice"},
 		{"compacted", "compact", "", twice + twice, "none"},

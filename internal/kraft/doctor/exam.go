@@ -35,7 +35,12 @@ type Identity struct {
 // Examine reads the state of a quorum now and after a period, which should be at least a few
 // seconds.
 func Examine(ctx context.Context, c *quorum.Cluster, period time.Duration) (*Exam, error) {
-	e := &Exam{Before: c.Read(ctx), Identities: map[string]Identity{}}
+	return ExamineAfter(ctx, c, c.Read(ctx), period)
+}
+
+// ExamineAfter is like Examine, with a first state that the caller has just read.
+func ExamineAfter(ctx context.Context, c *quorum.Cluster, before *quorum.State, period time.Duration) (*Exam, error) {
+	e := &Exam{Before: before, Identities: map[string]Identity{}}
 	if pace.Wait(ctx, period) != nil {
 		return nil, context.Cause(ctx)
 	}

@@ -149,5 +149,6 @@ func (s *survey) value() traffic.Survey {
 			Evidence: finding.Sentences(v.Evidence...), Cause: v.Cause, Steps: finding.Steps{Remedy: v.Remedy, Fix: v.Fix, Risky: v.Risky},
 		})
 	}
+	upgradeTimeouts(&s.Survey)
 	return s.Survey
 }

@@ -9,6 +9,9 @@ import (
 type cursor struct {
 	*traffic.CommitHistory
 	written, stored int64 // the numbers of its last record, and of the one that has set the offset
+	group           string
+	reach           *Reach // the last of reaches, or nil
+	reaches         []*Reach
 }
 
 // commit is an offset that can wait for the end of its transaction.
@@ -16,6 +19,7 @@ type commit struct {
 	cursor         *cursor
 	offset, number int64
 	epoch          traffic.Epoch
+	leaderEpoch    int32 // -1 if it has none
 }
 
 func (r *Reader) commitHandler(name string, key tape.Value) handler {
@@ -23,14 +27,18 @@ func (r *Reader) commitHandler(name string, key tape.Value) handler {
 	if !r.options.WantsTopic(u.Topic) {
 		return nil
 	}
+	u.group = name
 	g := r.group(name)
 	g.Cursors = append(g.Cursors, u.CommitHistory)
 	return func(v tape.Value) {
 		u.written++
-		c := commit{u, traffic.NoOffset, u.written, traffic.EpochUnknown}
+		c := commit{u, traffic.NoOffset, u.written, traffic.EpochUnknown, -1}
 		if v.Exists() {
 			c.offset = max(v.Get("offset").Int(), traffic.NoOffset)
 			c.epoch = epochIn(v)
+		}
+		if c.epoch == traffic.EpochPresent {
+			c.leaderEpoch = int32(v.Get("leaderEpoch").Int())
 		}
 		if b := r.batch; b.Transactional {
 			r.pending[b.ProducerID] = append(r.pending[b.ProducerID], c)
@@ -53,6 +61,7 @@ func (r *Reader) store(c commit) {
 		return // the later record wins, although this one's transaction has ended after it
 	}
 	u.Last, u.stored = r.now, c.number
+	r.reach(c)
 	if n := len(u.Commits); n == 0 || u.Commits[n-1].Offset != c.offset {
 		u.Commits = append(u.Commits, traffic.Mark{At: r.now, Offset: c.offset, Epoch: c.epoch})
 	}

@@ -38,6 +38,7 @@ type partition struct {
 	adding            []any   // replicas
 	local             int64   // the first offset that is not only in remote storage
 	lookups, remote   int     // those by time; the requests for remote offsets
+	epochEnds         []int64 // of the leader epochs before the present one
 }
 
 type group struct {
@@ -74,9 +75,11 @@ type cluster struct {
 	// throttles is the number of requests for records that a quota withholds after each one that it serves.
 	throttles, withheld int
 	// clock is the time that the leader of the controllers reports. It may be nil.
-	clock   func() time.Time
-	lags    map[string]int64 // of share groups in each partition, unless they have finished one record after their start
-	loadsAt int32            // a broker that says so in ListGroups
+	clock       func() time.Time
+	lags        map[string]int64 // of share groups in each partition, unless they have finished one record after their start
+	loadsAt     int32            // a broker that says so in ListGroups
+	holds       string           // an API whose requests get no response
+	hidesOthers bool             // the user may only describe the groups that exist
 }
 
 // newCluster starts two brokers of a release with the topic orders and the group billing, which has no lag.
@@ -157,7 +160,11 @@ func list(v tape.Value, of func(tape.Value) object) (all []any) {
 	return all
 }
 
-func (c *cluster) Respond(_ context.Context, r *mock.Request) (object, error) {
+func (c *cluster) Respond(ctx context.Context, r *mock.Request) (object, error) {
+	if r.API == c.holds {
+		<-ctx.Done()
+		return nil, ctx.Err()
+	}
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	c.sent[r.API]++
@@ -185,6 +192,8 @@ func (c *cluster) Respond(_ context.Context, r *mock.Request) (object, error) {
 		return c.metadata(r), nil
 	case "ListOffsets":
 		return c.listOffsets(r), nil
+	case "OffsetForLeaderEpoch":
+		return c.epochEnds(r), nil
 	case "DescribeQuorum":
 		return c.quorum(), nil
 	case "Fetch":
@@ -219,18 +228,22 @@ func (c *cluster) Respond(_ context.Context, r *mock.Request) (object, error) {
 	case "DescribeLogDirs":
 		return c.logDirs(r, code), nil
 	case "DescribeConfigs":
-		if v := r.Body.Get("Resources").Index(0); v.Get("ResourceType").Int() == 4 {
-			return brokerSettings(v, code), nil
-		}
-		configs := []any{object{"name": "min.insync.replicas", "value": c.minimum}}
-		for name, value := range c.settings {
-			configs = append(configs, object{"name": name, "value": value})
-		}
-		return object{"results": list(r.Body.Get("Resources"), func(v tape.Value) object {
-			return object{"errorCode": code, "resourceType": 2, "resourceName": v.Get("ResourceName").Text(), "configs": configs}
-		})}, nil
+		return c.configs(r, code), nil
 	}
 	return c.transactions(r, code), nil
+}
+
+func (c *cluster) configs(r *mock.Request, code any) object {
+	if v := r.Body.Get("Resources").Index(0); v.Get("ResourceType").Int() == 4 {
+		return brokerSettings(v, code)
+	}
+	configs := []any{object{"name": "min.insync.replicas", "value": c.minimum}}
+	for name, value := range c.settings {
+		configs = append(configs, object{"name": name, "value": value})
+	}
+	return object{"results": list(r.Body.Get("Resources"), func(v tape.Value) object {
+		return object{"errorCode": code, "resourceType": 2, "resourceName": v.Get("ResourceName").Text(), "configs": configs}
+	})}
 }
 
 func (c *cluster) quorum() object {
@@ -309,16 +322,20 @@ func (c *cluster) listOffsets(r *mock.Request) object {
 				p.lookups++
 				if first, ok := found["offset"].(int64); ok {
 					p.open(first)
+					found["leaderEpoch"] = p.epochAt(first)
 				}
 				return found
 			}
-			return object{"partitionIndex": index, "offset": offset}
+			return object{"partitionIndex": index, "offset": offset, "leaderEpoch": len(p.epochEnds)}
 		})}
 	})}
 }
 
 func (c *cluster) describe(r *mock.Request, name string, code any) object {
 	g := c.groups[name]
+	if g == nil && c.hidesOthers {
+		code = "GROUP_AUTHORIZATION_FAILED"
+	}
 	if r.Node.ID != 1 && code == 0 {
 		code = "NOT_COORDINATOR"
 	}

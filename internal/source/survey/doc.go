@@ -8,8 +8,10 @@
 //
 //	inventory                    the topics, groups and configs, and which of them the user asks about
 //	offsets, shares, connect     members, commits, and the offsets of logs: the present
+//	losses                       the records that an election has removed since the last poll
 //	backlog, suspects            the positions whose records have waited, and the groups whose history is due
 //	backlog, tails, past         the evidence for these: first records, newest records, and the history
+//	outages                      the outages of brokers in a history that the user has asked for
 //
 // All requests go through package brokers, and package gaps has what could not be asked. Packages clock, controllers and schemas
 // work beside the stages. [Source.Trace] has one poll without a feed; see package recordcommits.

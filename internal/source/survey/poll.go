@@ -13,6 +13,7 @@ import (
 	"github.com/kscope/kscope/internal/source/survey/gaps"
 	"github.com/kscope/kscope/internal/source/survey/inventory"
 	"github.com/kscope/kscope/internal/source/survey/offsets"
+	"github.com/kscope/kscope/internal/source/survey/outages"
 	"github.com/kscope/kscope/internal/source/survey/past"
 	"github.com/kscope/kscope/internal/source/survey/suspects"
 	"github.com/kscope/kscope/internal/source/survey/tails"
@@ -80,6 +81,7 @@ func (s *survey) observe(ctx context.Context, scope inventory.Scope, further ...
 	s.pool.Together(
 		func() { s.offsets.AskTransactions(ctx, p) },
 		func() { s.connect.Read(ctx, p) },
+		func() { s.evidence.losses = append(s.evidence.losses, s.losses.Compare(ctx, p)...) },
 		func() { s.inventory.Complete(ctx, inv) },
 	)
 	s.backlogs.Mark(p)
@@ -97,8 +99,9 @@ type wants struct {
 // evidence is the last result of each kind.
 type evidence struct {
 	tails     tails.Result
-	history   *traffic.History // nil once the feed has got it
-	unsampled []string         // the groups whose unread records exceed FetchLimit
+	history   *traffic.History     // nil once the feed has got it
+	losses    []traffic.Truncation // since the last round that the feed has got
+	unsampled []string             // the groups whose unread records exceed FetchLimit
 }
 
 // examine has the last two stages: it chooses the suspects, and reads the evidence for them.
@@ -120,8 +123,7 @@ func (s *survey) examine(ctx context.Context, p *offsets.Present, w wants) {
 			s.evidence.tails = s.tails.Take(p, records)
 		}
 		if isAskedFor { // the history needs the samples
-			period := past.Period{Since: s.Since, Until: s.Until}
-			s.learn(p, s.past.Since(ctx, p, s.suspects.Due(p, w.again), period, s.evidence.tails.Tails))
+			s.readAskedFor(ctx, p, s.suspects.Due(p, w.again))
 		}
 	})
 	s.evidence.unsampled = look.Unsampled()
@@ -168,6 +170,14 @@ func (s *survey) readRecent(ctx context.Context, p *offsets.Present, c *suspects
 	if len(c.All()) > 0 && s.past.MayRead(p) {
 		s.learn(p, s.past.Recent(ctx, p, c))
 	}
+}
+
+// readAskedFor reads the history that the user has asked for, with the outages of brokers.
+func (s *survey) readAskedFor(ctx context.Context, p *offsets.Present, c *suspects.Choice) {
+	search := outages.Begin(ctx, s.pool, s.logs, s.controllers, s.Since, s.FetchLimit)
+	r := s.past.Since(ctx, p, c, past.Period{Since: s.Since, Until: s.Until}, s.evidence.tails.Tails)
+	search.Finish(ctx, p, r)
+	s.learn(p, r)
 }
 
 // learn keeps a history for the end of this poll.

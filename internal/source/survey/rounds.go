@@ -36,7 +36,7 @@ func (s *survey) pass(ctx context.Context, p *offsets.Present) {
 	v := s.summary(p, missing)
 	s.feed.Update(func(sum *traffic.Summary) { sum.Survey = v })
 	s.feed.Round(s.round(p, missing))
-	s.evidence.history = nil
+	s.evidence.history, s.evidence.losses = nil, nil
 	s.pool.EndRound()
 }
 
@@ -47,7 +47,7 @@ func (s *survey) round(p *offsets.Present, missing gaps.Report) *traffic.Round {
 	r.Backlog = func(topic string, index int32, offset int64) *traffic.Backlog {
 		return s.backlogs.At(p, offsets.Position{Place: places.Of(topic, index), Offset: offset})
 	}
-	r.Tails, r.History = s.evidence.tails.Tails, s.evidence.history
+	r.Tails, r.History, r.Losses = s.evidence.tails.Tails, s.evidence.history, s.evidence.losses
 	if r.History != nil && !s.Watch { // the present is as old as it was before the history was read
 		r.Ended = r.History.To
 	}
@@ -72,6 +72,7 @@ func (s *survey) summary(p *offsets.Present, missing gaps.Report) traffic.Survey
 	if s.TimeLag && !s.Brief && !s.past.IsDenied() && !p.Lacks(coordinatorlog.Offsets) {
 		v.Unrecalled = s.suspects.Unrecalled()
 	}
+	v.Unforwarded = s.pool.Unforwarded()
 	v.Groupless = s.connect.Groupless
 	v.Absent, v.Unread = lists.Where(sample.Absent, p.Lacks), sample.Unread
 	v.MayBeTunnel, v.AllTransactions, v.Refusals = s.pool.MayBeTunnels(), s.offsets.HasAllTransactions(), s.inventory.Refusals()
@@ -91,6 +92,7 @@ func (s *survey) awaitExam() {
 	s.feed.Update(func(sum *traffic.Summary) {
 		sum.Findings = r.Findings
 		sum.Voters = r.Voters
+		sum.Unforwarded = s.pool.Unforwarded()
 		sum.Unseen = append(sum.Unseen, r.Unseen...)
 		sum.Gaps = append(sum.Gaps, r.Gaps...)
 	})

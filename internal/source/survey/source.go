@@ -16,6 +16,7 @@ import (
 	"github.com/kscope/kscope/internal/source/survey/connect"
 	"github.com/kscope/kscope/internal/source/survey/controllers"
 	"github.com/kscope/kscope/internal/source/survey/inventory"
+	"github.com/kscope/kscope/internal/source/survey/losses"
 	"github.com/kscope/kscope/internal/source/survey/offsets"
 	"github.com/kscope/kscope/internal/source/survey/past"
 	"github.com/kscope/kscope/internal/source/survey/recordcommits"
@@ -148,6 +149,7 @@ type survey struct {
 	shares      *shares.Follower
 	connect     *connect.Statuses
 	backlogs    *backlog.Store
+	losses      *losses.Tracker
 	suspects    *suspects.Tracker
 	tails       *tails.Sampler
 	past        *past.Reader
@@ -174,6 +176,7 @@ func (src *Source) newSurvey(ctx context.Context, feed *traffic.Feed) *survey {
 	s.connect = connect.New(s.pool, s.logs)
 	s.backlogs = backlog.New(s.pool, s.logs, s.schemas)
 	s.offsets = offsets.New(s.pool, s.logs, s.shares, offsets.Wishes{Follows: s.connect.IsStatus, HasWaited: s.backlogs.HasWaited})
+	s.losses = losses.New(s.pool, s.logs)
 	s.suspects = suspects.New(s.backlogs.WaitAt)
 	s.tails = tails.New(s.pool, s.logs, s.schemas, s.backlogs)
 	s.tails.Lately, s.tails.KeepsBatches = src.Lately, src.Prolong != nil

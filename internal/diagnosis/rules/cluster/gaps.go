@@ -19,7 +19,9 @@ var casePassingGap = &check.Case{
 
 // gapsWith returns the checks that some obstacles have prevented, grouped by their reason.
 func gapsWith(q *check.Pass, obstacles ...traffic.Obstacle) [][]traffic.Gap {
-	all := lists.Where(q.Summary.Gaps, func(g traffic.Gap) bool { return slices.Contains(obstacles, g.Obstacle) })
+	all := lists.Where(q.Summary.Gaps, func(g traffic.Gap) bool {
+		return slices.Contains(obstacles, g.Obstacle) && !followsController(q, g)
+	})
 	return lists.GroupBy(all, func(g traffic.Gap) string { return g.Reason })
 }
 
@@ -75,4 +77,9 @@ func checksOf(gaps []traffic.Gap) string {
 		parts = append(parts, text)
 	}
 	return strings.Join(parts, "; ")
+}
+
+// followsController reports whether a check has only failed because the controllers do not respond.
+func followsController(q *check.Pass, g traffic.Gap) bool {
+	return g.Reason == traffic.SilentControllers && q.Summary.Unforwarded != nil && q.Traits().Has(model.Administration)
 }

@@ -31,6 +31,7 @@ var NodeDown = &check.Rule{
 		casePaused, caseFenced, casePlanned, signs.CaseFirewall, caseUnrouted, caseFrozen, caseMachineSilent,
 		caseAllSilent, caseStillRuns, caseBlip, caseHiddenShutdown, caseNotMissed, caseNoAcknowledgement,
 		caseLasting, caseBrief, caseRetired, caseRemoved, caseNewID, caseMissingListener, caseAddressConflict, caseBrokerFlaps, caseAlreadyDown,
+		casePastCrash, casePastRestart, casePastSilence,
 	},
 	Find: findNodeDown,
 }
@@ -101,6 +102,7 @@ var (
 func findNodeDown(q *check.Pass) {
 	missingBrokers(q)
 	unfencedBrokers(q)
+	pastOutages(q)
 	for _, o := range signs.Downtimes.Of(q) {
 		name, subject := o.Name()
 		f := q.Report(evidence(o, q.Now), nil, "%s", text(q, o, "down")).On(subject)

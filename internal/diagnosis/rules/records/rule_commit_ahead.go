@@ -1,6 +1,7 @@
 package records
 
 import (
+	"cmp"
 	"slices"
 	"time"
 
@@ -10,6 +11,7 @@ import (
 	"github.com/kscope/kscope/internal/diagnosis/model"
 	"github.com/kscope/kscope/internal/diagnosis/signs"
 	"github.com/kscope/kscope/internal/diagnosis/words"
+	"github.com/kscope/kscope/internal/traffic"
 )
 
 const aheadCommits = 3
@@ -86,7 +88,7 @@ func findCommitAhead(q *check.Pass) {
 
 // commitsBeyondEnd adds the groups whose committed offsets the log has not reached.
 func commitsBeyondEnd(q *check.Pass) {
-	for _, all := range signs.ByReader(q, func(u *model.Cursor) bool { return u.Excess() > 0 }) {
+	for _, all := range signs.ByReader(q, func(u *model.Cursor) bool { return u.Excess() > 0 && !wasRemoved(q, u, u.Committed.V) }) {
 		u, p := all[0], all[0].Partition
 		f := signs.Reads(q, check.SeenAt(u.Committed.Seen, p.End.Seen), all, "%s {is|was} ahead of the end of the log on %s, by %s",
 			signs.Reader(u), signs.ReadPlaces(all), words.Count(lists.Total(all, (*model.Cursor).Excess), "offset"))
@@ -100,7 +102,7 @@ func commitsBeyondEnd(q *check.Pass) {
 
 // overtakenCommits adds the groups whose offsets were beyond the end until the log reached them.
 func overtakenCommits(q *check.Pass) {
-	for _, l := range leapsOf(q, model.Overtaken, func(u *model.Cursor, _ model.Leap) bool { return u.Excess() == 0 }) {
+	for _, l := range leapsOf(q, model.Overtaken, func(u *model.Cursor, x model.Leap) bool { return u.Excess() == 0 && !wasRemoved(q, u, x.To) }) {
 		u, x := l.cursors[0], l.first
 		f := l.report(q, "%s was ahead of the end of the log on %s, by at least %s",
 			signs.Reader(u), signs.ReadPlaces(l.cursors), words.Count(l.size, "offset"))
@@ -110,6 +112,13 @@ func overtakenCommits(q *check.Pass) {
 		f.Say("So the commit was wrong, or the log has lost its end. A consumer that went on at that offset has skipped the records between")
 		blameOutage(f, u.Partition, x.Since)
 	}
+}
+
+// wasRemoved reports whether an election has removed the record before a committed offset. The commit was right then.
+func wasRemoved(q *check.Pass, u *model.Cursor, offset int64) bool {
+	return slices.ContainsFunc(cmp.Or(q.Present, q.Cluster).Losses, func(x traffic.Truncation) bool {
+		return x.Topic == u.Partition.Topic && x.Partition == u.Partition.Index && x.From < offset && offset <= x.To
+	})
 }
 
 // blameOutage adds that a log was first found to be too short at the return of its leader.

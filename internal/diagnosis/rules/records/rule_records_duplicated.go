@@ -21,7 +21,7 @@ var RecordsDuplicated = &check.Rule{
 		"got no response, or none for a second before the other. Without a consumer, " +
 		"a gap in the acknowledged offsets shows the first copy. " +
 		"Doctor compares the newest records."),
-	Cases: []*check.Case{caseNotIdempotent, caseOtherWriter, caseSameSequence, caseSentTwice, signs.CaseSampled},
+	Cases: []*check.Case{caseNotIdempotent, caseOtherWriter, caseSameSequence, caseSentTwice, caseLibraryRetry, signs.CaseSampled},
 	Find:  findRecordsDuplicated,
 }
 
@@ -37,6 +37,10 @@ var (
 	caseSameSequence = &check.Case{
 		Cause: "producer-forgotten",
 		When:  check.Doc("Both copies have the same producer id, epoch and sequence numbers."),
+	}
+	caseLibraryRetry = &check.Case{
+		Cause: "resent-by-library",
+		When:  check.Doc("Doctor finds copies of an idempotent producer with the timestamps of their originals, which a library keeps when it retries."),
 	}
 	caseSentTwice = &check.Case{
 		Cause: "records-rewritten",
@@ -94,13 +98,24 @@ func copiesInTails(q *check.Pass) {
 	for _, t := range lists.Where(signs.Tails.Of(q), func(t *traffic.Tail) bool { return len(t.Copies) > 0 }) {
 		f := addCopies(q, signs.TailDamage(q, t, t.Copies))
 		signs.SayTail(f, t)
-		if !t.Copies[0].Idempotent {
+		if t.Copies[0].Idempotent {
+			f.Is(caseLibraryRetry)
+		} else {
 			f.Is(caseNotIdempotent)
 		}
-		if f.Records < signs.ManyReread || !signs.GetsRecords(q, t.Topic) {
+		if f.Records < signs.ManyReread || !areCurrent(q, t) {
 			f.Is(signs.CaseSampled) // it can be a single retry, or long ago
 		}
 	}
+}
+
+// areCurrent reports whether the copies in a sample matter for the present. A watch decides that once for each sample, because
+// a topic can pause in any poll.
+func areCurrent(q *check.Pass, t *traffic.Tail) bool {
+	if q.Window == 0 {
+		return signs.GetsRecords(q, t.Topic)
+	}
+	return q.TopicNamed(t.Topic).Tail.At.Sub(t.Pace.Last) <= traffic.Recent
 }
 
 func addCopies(q *check.Pass, all []signs.Damaged) *check.Draft {

@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/kscope/kscope/internal/base/lists"
+	"github.com/kscope/kscope/internal/base/places"
 	"github.com/kscope/kscope/internal/diagnosis/check"
 	"github.com/kscope/kscope/internal/diagnosis/finding"
 	"github.com/kscope/kscope/internal/diagnosis/guarantees"
@@ -11,6 +12,7 @@ import (
 	"github.com/kscope/kscope/internal/diagnosis/signs"
 	"github.com/kscope/kscope/internal/diagnosis/words"
 	"github.com/kscope/kscope/internal/text/prose"
+	"github.com/kscope/kscope/internal/traffic"
 )
 
 var RecordsLost = &check.Rule{
@@ -24,12 +26,16 @@ var RecordsLost = &check.Rule{
 		"a leader reports that their epoch ends before them, or the high watermark stays below them. " +
 		"For doctor, the end of a log is lower than before in two polls."),
 	Cases: []*check.Case{
-		caseSequenceReused, caseOffsetRepeated, caseLeaderOnly, caseLogRestarted, caseSingleReplica,
+		caseElected, caseSequenceReused, caseOffsetRepeated, caseLeaderOnly, caseLogRestarted, caseSingleReplica,
 	},
 	Find: findRecordsLost,
 }
 
 var (
+	caseElected = &check.Case{
+		Cause: "unclean-election", Role: check.RoleApart,
+		When: check.Doc("For doctor, a new leader reports that the epoch of the old one ends before a high watermark or a commit of that epoch."),
+	}
 	caseSequenceReused = &check.Case{
 		Cause: "sequence-reused",
 		When:  check.Doc("Two different batches have the same producer id and sequence numbers."),
@@ -53,6 +59,7 @@ var (
 )
 
 func findRecordsLost(q *check.Pass) {
+	endedEpochs(q)
 	fallenEnds(q)
 	for _, all := range signs.DamagedLogs(q, func(l *guarantees.Log) guarantees.Damage { return l.Unplaced.Damage }) {
 		f := signs.Damage(q, all, "%s lost in %s: two batches got the same offset",
@@ -115,10 +122,10 @@ func explainLoss(f *check.Draft, l *guarantees.Log) {
 	}
 }
 
-// fallenEnds adds the logs whose ends have gone back between rounds.
+// fallenEnds adds the logs whose ends have gone back between rounds. Without leader epochs, nothing else shows a loss.
 func fallenEnds(q *check.Pass) {
 	for _, all := range signs.CutLogs(q, func(p *model.Partition) model.Cut { return p.Truncated }) {
-		all = lists.Where(all, func(d signs.Damaged) bool { return d.Count > 1 })
+		all = lists.Where(all, func(d signs.Damaged) bool { return d.Count > 1 && !isToldByEpoch(q, d) })
 		if all == nil {
 			continue // a single response can be from a former leader, or about a new topic
 		}
@@ -130,4 +137,50 @@ func fallenEnds(q *check.Pass) {
 			f.Is(caseSingleReplica)
 		}
 	}
+}
+
+// endedEpochs adds the records that a new leader lacks, with one finding for each topic.
+func endedEpochs(q *check.Pass) {
+	known := lists.Where(q.Losses, func(x traffic.Truncation) bool {
+		return q.Covers(x.Topic) && q.Partition(places.Of(x.Topic, x.Partition)) != nil
+	})
+	for _, same := range lists.GroupBy(known, func(x traffic.Truncation) string { return x.Topic }) {
+		all := lists.Map(lists.GroupBy(same, func(x traffic.Truncation) int32 { return x.Partition }), lists.With(q, damageOf))
+		amount := prose.Lower.Amount(acknowledgedWere(lists.Total(all, signs.Damaged.Size)))
+		f := signs.Damage(q, all, "%s lost in %s", amount, signs.DamagedPlaces(all))
+		f.Is(caseElected)
+		f.RecordsBound = prose.Lower
+		first, p := same[0], all[0].Log.Partition
+		switch {
+		case first.From == 0 && len(p.Replicas.V) == 1:
+			f.Is(caseLogRestarted)
+		case len(p.Replicas.V) == 1:
+			f.Is(caseSingleReplica)
+		default:
+			f.Explain("a replica that lacked them became the leader")
+		}
+		f.Say("Leader epoch %d of %s ends before offset %d now, but had reached %d at %s",
+			first.Epoch, p.Place, first.From, first.To, words.ClockBefore(first.Seen.Local(), q.Now))
+		if first.Group != "" {
+			f.Say("Group %s had read them, and other records get their offsets", words.Quoted(first.Group))
+		}
+	}
+}
+
+// damageOf returns the damage of some losses in one partition.
+func damageOf(q *check.Pass, all []traffic.Truncation) signs.Damaged {
+	d := signs.Damaged{Log: &guarantees.Log{Partition: q.Partition(places.Of(all[0].Topic, all[0].Partition))}}
+	for _, x := range all {
+		d.Add(model.Seen{At: x.Missed.Local()}, 1)
+		d.Records += x.To - x.From
+		d.Offsets = append(d.Offsets, guarantees.Range{From: x.From, To: x.To})
+	}
+	return d
+}
+
+// isToldByEpoch reports whether leader epochs show the same loss as an end that has gone back.
+func isToldByEpoch(q *check.Pass, d signs.Damaged) bool {
+	return slices.ContainsFunc(q.Losses, func(x traffic.Truncation) bool {
+		return places.Of(x.Topic, x.Partition) == d.Place() && x.From < d.Offsets[0].To && d.Offsets[0].From < x.To
+	})
 }

@@ -9,4 +9,6 @@
 // A request that breaks its connection is repeated once, alone. After a timeout, a broker gets no more requests in that
 // poll. It only counts as down if a new connection fails too, while another broker accepts one. Later attempts
 // to reach it run beside the polls. Brokers that share an address behind a router are distinguished by their names in TLS.
+//
+// The timeout of a request that brokers pass on to the controller is never held against a broker that accepts a new connection.
 package brokers

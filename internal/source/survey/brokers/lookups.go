@@ -40,7 +40,12 @@ func newLookups(n *Broker, asked []places.Place, isolation int, entryAt func(int
 // ListOffsets returns the offset of each of some sorted partitions at a special timestamp, or -1 where the broker has returned
 // none. The exchange goes to the feed, and failures are gaps.
 func (s *Logs) ListOffsets(ctx context.Context, n *Broker, asked []places.Place, timestamp int64, isolation int) []int64 {
-	found := slices.Repeat([]int64{-1}, len(asked))
+	return lists.Map(s.ListWithEpochs(ctx, n, asked, timestamp, isolation), func(r lookup.Result) int64 { return r.Offset })
+}
+
+// ListWithEpochs is like ListOffsets, but also returns the leader epochs.
+func (s *Logs) ListWithEpochs(ctx context.Context, n *Broker, asked []places.Place, timestamp int64, isolation int) []lookup.Result {
+	found := slices.Repeat([]lookup.Result{{Offset: -1, Epoch: -1}}, len(asked))
 	if len(asked) == 0 {
 		return found
 	}
@@ -53,7 +58,7 @@ func (s *Logs) ListOffsets(ctx context.Context, n *Broker, asked []places.Place,
 	s.pool.Pass(l.Exchange)
 	for i, r := range l.results {
 		if r.Exists && !s.pool.FailedWith(ctx, n, gaps.Offsets, r.Code, asked[i].Topic) {
-			found[i] = r.Offset
+			found[i] = r
 		}
 	}
 	return found
@@ -101,7 +106,8 @@ func (s *Logs) deliver(q Lookups, l *lookups, turn int) {
 		if why != nil && q.Failed != nil {
 			q.Failed(p, why)
 		} else if why == nil && l.results[i].Exists {
-			q.Found(p, traffic.Probe{Asked: q.TimesOf(p)[turn], Offset: l.results[i].Offset, Written: l.results[i].Timestamp})
+			r := l.results[i]
+			q.Found(p, traffic.Probe{Asked: q.TimesOf(p)[turn], Offset: r.Offset, Written: r.Timestamp, Epoch: r.Epoch})
 		}
 	}
 }

@@ -35,6 +35,8 @@ type Pool struct {
 	Gaps     *gaps.Notes
 	Progress Progress
 	Began    time.Time // the start of this poll, by the local clock
+	// Forwarding may also be used by other goroutines.
+	Forwarding Forwarding
 
 	options   Options
 	session   *reach.Session
@@ -46,6 +48,7 @@ type Pool struct {
 	clusterID atomic.Pointer[string]
 	dials     sync.WaitGroup
 	contact   contact
+	forwarded map[string]bool // by the name of the API
 
 	bootstrap *Broker
 	nodes     map[int32]*Broker
@@ -58,6 +61,7 @@ func New(ctx context.Context, o Options) *Pool {
 	s := &Pool{Codec: o.Codec, Gaps: gaps.New(), Began: time.Now(), options: o, session: reach.New(o.Options)}
 	s.Progress = Progress{show: o.Progress, began: s.Began}
 	s.out = &outlet{feed: o.Feed}
+	s.forwarded = forwardedAPIs()
 	s.former = map[int32]*Broker{}
 	s.waves.Serve = func(wave []*Request) { s.sendWave(ctx, wave) }
 	return s

@@ -36,6 +36,7 @@ type Request struct {
 	Why      *obstacle.Obstacle // nil if there is a response
 
 	isRepeated bool
+	isHeld     bool // the broker has not responded, because it waits for the controller
 	tape       *tape.Tape
 	throttle   time.Duration
 }
@@ -49,6 +50,8 @@ func usable(api string) schema.Versions {
 		return schema.Versions{Lo: 2, Hi: 9}
 	case "Fetch": // earlier versions convert batches, and later versions lack the names of topics
 		return schema.Versions{Lo: 4, Hi: 12}
+	case "OffsetForLeaderEpoch": // earlier versions are only for brokers
+		return reach.From(3)
 	case "Metadata", "ListOffsets":
 		return reach.From(1)
 	}
@@ -100,7 +103,9 @@ func (s *Pool) sendWave(ctx context.Context, wave []*Request) {
 		for i := range min(len(all), len(n.tapes)) {
 			all[i].tape = &n.tapes[i]
 		}
+		sent := time.Now()
 		s.sendWithinQuota(ctx, n, all)
+		s.noteForwarded(all, sent)
 	})
 	if s.options.Responded != nil && slices.ContainsFunc(wave, func(r *Request) bool { return r.Why == nil }) {
 		s.options.Responded()
@@ -190,6 +195,10 @@ func (s *Pool) reopen(ctx context.Context, r *Request, err error) (isOpen bool) 
 	// A broker that hangs would cost a second timeout, but its disk can be slow only the first time.
 	mayRecover := why.Kind != traffic.TimedOut || n.link.answered.Before(s.Began) || r.ReadsDisk
 	s.reconnect(ctx, n)
+	if why.Kind == traffic.TimedOut && n.link != nil && s.isForwarded(r) {
+		r.isHeld = true
+		return false
+	}
 	if n.link == nil || !r.isRepeated && mayRecover {
 		r.isRepeated = true
 		return true

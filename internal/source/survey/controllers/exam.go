@@ -10,6 +10,7 @@ import (
 	"github.com/kscope/kscope/internal/diagnosis/finding"
 	"github.com/kscope/kscope/internal/kraft/doctor"
 	"github.com/kscope/kscope/internal/node/obstacle"
+	"github.com/kscope/kscope/internal/source/survey/brokers"
 	"github.com/kscope/kscope/internal/source/survey/gaps"
 	"github.com/kscope/kscope/internal/traffic"
 	"github.com/kscope/kscope/quorum"
@@ -36,13 +37,21 @@ func (s *Examiner) examine(ctx context.Context) <-chan traffic.Survey {
 	if s.Shortest > 0 {
 		period = min(period, s.Shortest)
 	}
+	p, mayProbe := s.newProbe(), !s.pool.IsHosted()
+	s.probed = time.Now()
 	result := make(chan traffic.Survey, 1)
 	go func() {
 		cluster := quorum.New(s.pool.Codec, []string{addr}, options)
 		defer cluster.Close()
-		exam, err := doctor.Examine(ctx, cluster, period)
+		first := cluster.Read(ctx)
+		if first.Quorum != nil || isResponse(first.Err()) {
+			p.results.Responded()
+		} else if mayProbe && hasTimedOut(first, options.Config.Timeout) && p.run(ctx) {
+			result <- withoutControllers(brokers.SilentController())
+			return
+		}
+		exam, err := doctor.ExamineAfter(ctx, cluster, first, period)
 		if err == nil && period < s.Period && isUnsettled(exam, addr) {
-			first := exam.Before
 			if exam, err = doctor.Examine(ctx, cluster, s.Period-period); err == nil {
 				exam.Before = first
 			}
@@ -60,6 +69,12 @@ func (s *Examiner) examine(ctx context.Context) <-chan traffic.Survey {
 	return result
 }
 
+// hasTimedOut reports whether kscope or the broker has given up waiting for a state that has just been read.
+func hasTimedOut(s *quorum.State, timeout time.Duration) bool {
+	failed, isCode := errors.AsType[*quorum.Error](s.Err())
+	return isCode && failed.Code.Name == "REQUEST_TIMED_OUT" || time.Since(s.Time) >= timeout
+}
+
 // isUnsettled reports whether an exam has seen an election or a problem, which a longer exam can decide.
 func isUnsettled(exam *doctor.Exam, broker string) bool {
 	return exam.HasElection() || finding.Apart(conclusions(exam, broker).Findings...).HasWarnings()
@@ -71,9 +86,11 @@ func withoutControllers(why *obstacle.Obstacle) traffic.Survey {
 
 // conclusions returns the results of an exam of the quorum that began at a broker.
 func conclusions(exam *doctor.Exam, broker string) (r traffic.Survey) {
+	failure := exam.After.Err()
+	exam = new(*exam) // the caller can need the view of the broker again
+	exam.After = new(*exam.After)
 	after := exam.After
-	failure := after.Err()
-	after.Views = slices.DeleteFunc(after.Views, func(v quorum.View) bool { return v.Addr == broker }) // the broker is no controller
+	after.Views = slices.DeleteFunc(slices.Clone(after.Views), func(v quorum.View) bool { return v.Addr == broker }) // the broker is no controller
 	// Brokers that have stopped stay in the list for minutes.
 	if q := after.Quorum; q != nil {
 		q.Observers = slices.DeleteFunc(q.Observers, func(o quorum.Replica) bool { return q.Pause(&o) > Timeout })

@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"slices"
+	"sync/atomic"
 	"time"
 
 	"github.com/kscope/kscope/internal/diagnosis/finding"
@@ -25,11 +26,14 @@ type Options struct {
 // Examiner has the exams of a survey.
 type Examiner struct {
 	Options
-	pool    *brokers.Pool
-	running <-chan traffic.Survey // the result of the running exam; nil if no exam runs
-	last    traffic.Survey
-	ended   time.Time // when the last exam ended; zero before the first exam
-	isDue   bool
+	pool      *brokers.Pool
+	running   <-chan traffic.Survey // the result of the running exam; nil if no exam runs
+	last      traffic.Survey
+	ended     time.Time // when the last exam ended; zero before the first exam
+	isDue     bool
+	probed    time.Time // when the last probe or exam began, by the local clock
+	isProbing atomic.Bool
+	wasSilent bool // the controllers did not respond at the end of the last poll
 	// missed has the first exam that has shown each loss of a controller. The time is zero if no earlier exam had it.
 	missed map[loss]time.Time
 }
@@ -75,11 +79,15 @@ func (e *Examiner) Follow(ctx context.Context) {
 		e.take(result, e.pool.Now())
 	default:
 	}
+	hasReturned := e.wasSilent && e.pool.Unforwarded() == nil
+	e.wasSilent = e.pool.Unforwarded() != nil
+	e.isDue = e.isDue || hasReturned
 	isDue := e.isDue || e.pool.Now().Sub(e.ended) >= examInterval
 	if isDue && e.running == nil {
 		e.running = e.examine(ctx)
 		e.isDue = e.running == nil
 	}
+	e.keepProbing(ctx)
 	for i := range e.last.Gaps {
 		e.last.Gaps[i].Last = e.pool.Now()
 	}

@@ -40,7 +40,6 @@ type Stage struct {
 	retention map[string]Retention
 	stocks    *stocks
 	access    *access
-	moves     moves
 }
 
 // New returns a Stage that knows nothing yet.
@@ -110,6 +109,9 @@ func (s *Stage) Take(ctx context.Context, scope Scope) *Inventory {
 
 // Complete asks what the sinks only need after the groups.
 func (s *Stage) Complete(ctx context.Context, inv *Inventory) {
+	if inv.Related.isCut {
+		s.pool.Gaps.Skip(ctx, gaps.Typos, obstacle.NotSent("too many names differ from a selected topic by a typo"))
+	}
 	s.pool.Together(func() { s.askReassignments(ctx, inv.Scope) }, func() { s.stocks.describeGroupConfigs(inv.Listing) })
 }
 

@@ -5,30 +5,22 @@ import (
 	"slices"
 	"time"
 
-	"github.com/kscope/kscope/internal/node/obstacle"
 	"github.com/kscope/kscope/internal/source/survey/brokers"
 	"github.com/kscope/kscope/internal/source/survey/gaps"
-	"github.com/kscope/kscope/internal/traffic"
 )
 
 // controllerRest is the time without requests for a controller that has not responded. Brokers hold such
 // requests until the timeout if the quorum has no leader, and that must not delay each poll.
 const controllerRest = time.Minute
 
-// moves is the state that the search for reassignments needs.
-type moves struct {
-	timeout  *obstacle.Obstacle
-	timedOut time.Time
-}
-
-// askReassignments asks whether the replicas that are not in sync are new ones.
+// askReassignments asks whether the replicas that are not in sync are new ones. After a timeout of the controller, it
+// also asks without such replicas, because only a response ends that.
 func (s *Stage) askReassignments(ctx context.Context, scope Scope) {
-	m := &s.moves
-	if !slices.ContainsFunc(scope.Shrunk, scope.IsSelected) {
-		return
+	isNeeded, isResting := slices.ContainsFunc(scope.Shrunk, scope.IsSelected), s.pool.Forwarding.HasTimedOut(controllerRest)
+	if isNeeded && isResting {
+		s.pool.Gaps.Skip(ctx, gaps.Reassignments, brokers.SilentController())
 	}
-	if time.Since(m.timedOut) < controllerRest {
-		s.pool.Gaps.Skip(ctx, gaps.Reassignments, m.timeout)
+	if isResting || !isNeeded && s.pool.Unforwarded() == nil {
 		return
 	}
 	n := s.pool.Broker(scope.Controller) // with ZooKeeper, no other broker lists reassignments
@@ -42,12 +34,6 @@ func (s *Stage) askReassignments(ctx context.Context, scope Scope) {
 	if why == nil {
 		s.pool.Pass(x)
 		return
-	}
-
-	if why.Kind == traffic.TimedOut || why.Code == "REQUEST_TIMED_OUT" {
-		why = obstacle.Unreachable("the controller did not respond to ListPartitionReassignments")
-		m.timeout = why
-		m.timedOut = time.Now()
 	}
 	s.pool.Gaps.Skip(ctx, gaps.Reassignments, why)
 }

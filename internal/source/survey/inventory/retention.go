@@ -14,6 +14,9 @@ import (
 	"github.com/kscope/kscope/tape"
 )
 
+// topicResource is the type of topics in DescribeConfigs.
+const topicResource = 2
+
 // Retention has the limits of the partitions of a topic. They are 0 if there are none.
 type Retention struct {
 	Age                    time.Duration
@@ -46,7 +49,6 @@ func retentionIn(configs tape.Value) Retention {
 
 // describeTopics asks for the configs of the selected topics, unless it has done so.
 func (s *Stage) describeTopics(ctx context.Context, scope Scope) {
-	const topicResource = 2
 	var list []string
 	maps.DeleteFunc(s.retention, func(name string, _ Retention) bool { return scope.Lacks(name) })
 	for name := range scope.Leaders {
@@ -70,6 +72,24 @@ func (s *Stage) describeTopics(ctx context.Context, scope Scope) {
 			}
 		}
 	})
+}
+
+// MinInSync asks for the min.insync.replicas of some topics, which need not be selected. The result lacks those with a gap.
+func MinInSync(ctx context.Context, pool *brokers.Pool, topics []string) map[string]int {
+	least := map[string]int{}
+	brokers.InBatches(pool, topics, func(some []string) {
+		n := pool.Any()
+		all, _, why := describeConfigs(pool, n, topicResource, some...)
+		if why != nil {
+			pool.Gaps.Skip(ctx, gaps.MinInSync, why)
+		}
+		for r := range all.Get("Results").Elements() {
+			if name := r.Get("ResourceName").Text(); !pool.Failed(ctx, n, gaps.MinInSync, r, name) {
+				least[name], _ = strconv.Atoi(valuesIn(r.Get("Configs"))["min.insync.replicas"])
+			}
+		}
+	})
+	return least
 }
 
 // Tiering has the configs of a topic with tiered storage. It is zero for other topics.

@@ -25,6 +25,8 @@ type Group struct {
 	// Topics are those that the group subscribes to, or has offsets in.
 	Topics    []string
 	Positions []Position
+	// Epochs has the leader epoch in the commit of each position, or -1. It ends with the last commit that has one.
+	Epochs []int32
 }
 
 // IsActive reports whether a group has members at work.
@@ -34,6 +36,14 @@ func (g *Group) commit(at Position) {
 	if at.Offset >= 0 {
 		g.Positions = append(g.Positions, at)
 	}
+}
+
+// noteEpoch sets the leader epoch of the last position.
+func (g *Group) noteEpoch(epoch int32) {
+	for len(g.Epochs) < len(g.Positions)-1 {
+		g.Epochs = append(g.Epochs, -1)
+	}
+	g.Epochs = append(g.Epochs, epoch)
 }
 
 func (g *Group) describe(d *group.Group) {
@@ -139,6 +149,9 @@ func (c *census) addOffsets(ctx context.Context, n *brokers.Broker, all group.Of
 			c.pool.FailedWith(ctx, n, gaps.Lag, o.Code, g.Name)
 		case !o.IsStart:
 			g.commit(Position{o.Place, o.Value})
+			if o.HasEpoch && o.Value >= 0 {
+				g.noteEpoch(o.Epoch)
+			}
 		case o.Value >= 0:
 			c.shares = append(c.shares, shares.NewSharePartition(g.Name, c.TopicIDs[o.Topic], o))
 		}

@@ -21,9 +21,10 @@ const MostTurns = 20
 // Log has the offsets of a partition.
 type Log struct {
 	Start, Stable, End int64
+	Epoch              int32 // of the leader that has returned End, or -1
 
-	lowest    int64 // the lowest offset of a group, or noReader
 	isWatched bool  // the start and the last stable offset can matter
+	lowest    int64 // the lowest offset of a group, or noReader
 }
 
 const noReader = math.MaxInt64
@@ -177,13 +178,14 @@ func (s *Stage) askEnds(ctx context.Context, p *Present, starts Starts) {
 			}
 		}
 		// In this order, a record that arrives between both requests does not look like a transaction.
-		var ends, stables []int64
+		var ends []lookup.Result
+		var stables []int64
 		s.pool.Together(
-			func() { ends = s.logs.ListOffsets(ctx, n, led, lookup.Latest, fetch.Uncommitted) },
+			func() { ends = s.logs.ListWithEpochs(ctx, n, led, lookup.Latest, fetch.Uncommitted) },
 			func() { stables = s.logs.ListOffsets(ctx, n, asked, lookup.Latest, fetch.Committed) },
 		)
 		for i, at := range led {
-			logs[i].Stable, logs[i].End = ends[i], ends[i]
+			logs[i].Stable, logs[i].End, logs[i].Epoch = ends[i].Offset, ends[i].Offset, ends[i].Epoch
 			if len(asked) > 0 && asked[0] == at {
 				logs[i].Stable = stables[0]
 				asked, stables = asked[1:], stables[1:]

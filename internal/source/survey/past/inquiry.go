@@ -13,6 +13,7 @@ import (
 	"github.com/kscope/kscope/internal/node/obstacle"
 	"github.com/kscope/kscope/internal/source/coordinatorlog"
 	"github.com/kscope/kscope/internal/source/survey/gaps"
+	"github.com/kscope/kscope/internal/source/survey/losses"
 	"github.com/kscope/kscope/internal/source/survey/offsets"
 	"github.com/kscope/kscope/internal/source/survey/suspects"
 	"github.com/kscope/kscope/internal/traffic"
@@ -38,6 +39,9 @@ type inquiry struct {
 	parts   []*part        // the parts that were read of these logs
 	// incomplete has the logs of which a failure, or a budget with NotSent, has left records unread.
 	incomplete map[places.Place]traffic.Obstacle
+
+	reaches             []coordinatorlog.Reach
+	elections, silences []traffic.Interval
 }
 
 func (r *Reader) newInquiry(p *offsets.Present) *inquiry {
@@ -60,7 +64,7 @@ func (r *Reader) inBackground(p *offsets.Present) *inquiry {
 // finish returns the result for the chosen groups.
 func (q *inquiry) finish(c *suspects.Choice) Result {
 	slices.SortStableFunc(q.result.Groups, func(a, b *traffic.GroupHistory) int { return cmp.Compare(a.Name, b.Name) })
-	r := Result{History: q.result, Lacks: map[string]suspects.Lack{}}
+	r := Result{History: q.result, Lacks: map[string]suspects.Lack{}, Elections: q.elections, Silences: q.silences}
 	for _, name := range c.All() {
 		log, isHashed := q.OffsetsLogOf(name)
 		kind, isIncomplete := q.incomplete[log]
@@ -105,7 +109,12 @@ func (q *inquiry) readGroups(ctx context.Context, c *suspects.Choice) {
 		q.search(ctx, attended, first)
 	}
 	q.addShares()
-	q.probeLogs(ctx, c.Suspects)
+	q.pool.Together(func() { q.probeLogs(ctx, c.Suspects) }, func() { q.findLosses(ctx, q.result.To.Add(-traffic.Recent)) })
+}
+
+// findLosses adds the records that elections have removed since a time, as far as the commits show them.
+func (q *inquiry) findLosses(ctx context.Context, since time.Time) {
+	q.result.Losses = losses.InCommits(ctx, q.logs, q.Present, q.reaches, since, q.result.To)
 }
 
 // read reads the history of the named groups, or else of everything.
@@ -132,7 +141,7 @@ func (q *inquiry) read(ctx context.Context, hasTransactions bool) {
 	q.explainEmptiness(ctx)
 	q.addShares()
 	q.pool.Progress.Refine("looking up when records were written")
-	q.probeLogs(ctx, nil)
+	q.pool.Together(func() { q.probeLogs(ctx, nil) }, func() { q.findLosses(ctx, h.From) })
 	q.pool.Together(func() { q.readStops(ctx) }, func() { h.Letters = q.tails.Letters(q.Present, h.Logs, q.driver.Budget) })
 }
 
@@ -197,6 +206,9 @@ func (q *inquiry) keep(x *coordinatorlog.Stretch) {
 	h.Groups = append(h.Groups, r.Groups...)
 	h.Aborts = append(h.Aborts, r.Aborts...)
 	h.Holds = append(h.Holds, r.Holds...)
+	q.reaches = append(q.reaches, r.Reaches()...)
+	q.elections = append(q.elections, r.Elections...)
+	q.silences = append(q.silences, r.Silences...)
 	switch {
 	case r.Complete <= h.From.UnixMilli():
 	case r.Err != nil:

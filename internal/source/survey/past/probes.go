@@ -126,6 +126,7 @@ func (x *prober) add(v traffic.Probe, now int64) {
 	if v.Offset < 0 || v.Offset >= x.End {
 		v.Offset = x.End
 		v.Written = now
+		v.Epoch = -1
 	}
 	i, _ := slices.BinarySearchFunc(x.Probes, v, func(a, b traffic.Probe) int { return cmp.Compare(a.Asked, b.Asked) })
 	if i < len(x.Probes) && x.Probes[i].Offset == v.Offset {

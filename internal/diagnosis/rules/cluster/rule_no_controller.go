@@ -1,0 +1,55 @@
+package cluster
+
+import (
+	"slices"
+
+	"github.com/kscope/kscope/internal/diagnosis/check"
+	"github.com/kscope/kscope/internal/diagnosis/finding"
+	"github.com/kscope/kscope/internal/diagnosis/model"
+	"github.com/kscope/kscope/internal/diagnosis/words"
+)
+
+var NoController = &check.Rule{
+	Name:     "no-controller",
+	Title:    "The controllers do not respond",
+	Severity: check.Error,
+	Cause:    "controllers-silent",
+	Needs:    check.Quorum,
+	Traits:   model.Administration,
+	State:    check.OfNodes,
+	Doc: check.Doc("A request of `doctor` that brokers pass on to the controller gets no response within `--timeout`, although " +
+		"these brokers respond on new connections. That holds until the controller has responded through any broker. " +
+		"In a history, the metadata log has a long silence before the first record of a new leader."),
+	Find: findNoController,
+}
+
+func findNoController(q *check.Pass) {
+	pastQuorums(q)
+	v := q.Summary.Unforwarded
+	if v == nil || slices.ContainsFunc(q.Summary.Findings, func(f finding.Finding) bool { return f.Rule == "quorum-no-leader" }) {
+		return // the controllers themselves have shown more
+	}
+	f := q.Report(check.SeenAt(model.Seen{At: v.Since}, model.Seen{At: q.Now}), nil,
+		"the controllers {do|did} not respond, so no leader {can|could} change, and no topic {can|could} be created")
+	f.Show("Partitions {go|went} on working, but only while all their in-sync replicas {run|ran}")
+	through := "a broker that {responds|responded}"
+	if len(v.Brokers) == 1 {
+		through = brokersNamed(v.Brokers) + ", which {responds|responded}"
+	} else if len(v.Brokers) > 1 {
+		through = brokersNamed(v.Brokers) + ", which {respond|responded}"
+	}
+	f.Show("%s timed out at "+through+" to other requests", v.API)
+}
+
+// pastQuorums adds the times without a leader in a history.
+func pastQuorums(q *check.Pass) {
+	if q.Downtime == nil {
+		return
+	}
+	for _, v := range q.Downtime.Leaderless {
+		from, to := v.Times()
+		f := reportPast(q, v, "the controllers had no leader for %s, so no leader of a partition could change", words.Duration(to.Sub(from)))
+		f.Show("The metadata log has no record from %s to %s", words.ClockBefore(from, q.Now), words.ClockBefore(to, q.Now))
+		f.Remedy = "Watch the controllers, and start one that stops before the next one fails. Their logs say why they stopped."
+	}
+}

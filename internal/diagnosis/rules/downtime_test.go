@@ -1,0 +1,118 @@
+package rules_test
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+
+	"github.com/kscope/kscope/internal/diagnosis/finding"
+	"github.com/kscope/kscope/internal/testkit/state"
+	"github.com/kscope/kscope/internal/testkit/synth"
+	"github.com/kscope/kscope/internal/traffic"
+)
+
+// healthyRounds has three brokers, and the group billing with a member.
+const healthyRounds = `
+partition orders/0,1 __consumer_offsets/0 replicas=1,2,3
+repeat 2 every 1s
+  tool call ListGroups@4
+  tool metadata orders __consumer_offsets
+  tool members app=orders/0,1
+end
+`
+
+// before returns an interval of seconds before the first round.
+func before(from, to int64) traffic.Interval {
+	v := traffic.Interval{From: synth.Start.UnixMilli() - 1000*from}
+	if to > 0 {
+		v.To = synth.Start.UnixMilli() - 1000*to
+	}
+	return v
+}
+
+func outageOf(kind traffic.OutageKind, v traffic.Interval, topic string, partitions ...int32) traffic.Outage {
+	return traffic.Outage{Interval: v, Kind: kind, Topic: topic, Partitions: partitions}
+}
+
+// headsAfter returns a line for each incident of some rules, after a change of what doctor knows.
+func headsAfter(t *testing.T, rules string, change func(*doctor)) string {
+	r := newReport()
+	d := asking(r, `{"Topics":null,"Groups":null}`)
+	d.Topics = nil
+	change(d)
+	(&synth.Recorder{Packets: state.Play(t, codec, healthyRounds)}).Run(t, codec, d)
+	rows := r.Incidents().Rows()
+	noteCases(t, rows)
+	var lines []string
+	for _, f := range rows {
+		if strings.Contains(rules, f.Rule) && f.EffectOf() == "" {
+			lines = append(lines, fmt.Sprintf("%v over=%v %s", f.Severity, f.Triage().State == finding.Over, f.Text))
+		}
+	}
+	return strings.Join(lines, "\n")
+}
+
+func TestPastOutages(t *testing.T) {
+	const offsets = "__consumer_offsets"
+	for want, d := range map[string]traffic.Downtime{
+		"error over=true Brokers 2 and 3 were down: 3 partitions refused writes for 120 s, and 1 group could not commit": {
+			Absences: []traffic.Absence{{Interval: before(600, 400), Node: 3}, {Interval: before(520, 300), Node: 2}},
+			Outages: []traffic.Outage{
+				outageOf(traffic.Unwritable, before(520, 400), "orders", 0, 1), outageOf(traffic.Unwritable, before(520, 400), offsets, 0),
+			},
+		},
+		"error over=true Broker 3 was down: orders/1 was offline for 100 s": {
+			Absences: []traffic.Absence{{Interval: before(600, 500), Node: 3, Planned: true}},
+			Outages:  []traffic.Outage{outageOf(traffic.Offline, before(600, 500), "orders", 1)},
+		},
+		"error over=true orders/1 was offline for 100 s, although no broker was fenced": {
+			Outages: []traffic.Outage{outageOf(traffic.Offline, before(600, 500), "orders", 1)},
+		},
+		"warning over=true Broker 1 was down for at least 100 s": {
+			Absences: []traffic.Absence{{Interval: before(600, 500), Node: 1, IsOlder: true}},
+		},
+		"notice over=true Brokers 1 and 2 were restarted in order": {
+			Absences: []traffic.Absence{{Interval: before(600, 580), Node: 1, Planned: true}, {Interval: before(500, 480), Node: 2, Planned: true}},
+		},
+		"warning over=true Brokers were probably down, and 1 group could not commit for 100 s": {
+			Outages: []traffic.Outage{outageOf(traffic.Silent, before(600, 500), offsets, 0)}, Elections: []traffic.Interval{before(601, 599)},
+		},
+		"notice over=true Leaders changed at about 11:50:00 and between 11:52:00 and 11:54:00": {
+			Elections: []traffic.Interval{before(600, 595), before(590, 585), before(480, 360)},
+		},
+		"error over=true The controllers had no leader for 60 s, so no leader of a partition could change": {
+			Leaderless: []traffic.Interval{before(600, 540)},
+		},
+		"": {Absences: []traffic.Absence{{Interval: before(600, 0), Node: 4}}}, // the present has an absence that goes on
+	} {
+		got := headsAfter(t, "node-down no-controller", func(doc *doctor) {
+			from, _ := before(3600, 0).Times()
+			doc.Past = &traffic.History{From: from, To: synth.Start, Downtime: &d, HasTransactions: true, Step: 1 << 40}
+		})
+		if got != want {
+			t.Errorf("got\n%s\nwant\n%s", got, want)
+		}
+	}
+}
+
+func TestSilentControllers(t *testing.T) {
+	got := headsAfter(t, "no-controller not-checked", func(d *doctor) {
+		d.Unforwarded = &traffic.Unforwarded{API: "DescribeQuorum", Brokers: []int32{1, 2}, Since: synth.Start}
+		d.Gaps = []traffic.Gap{{Unchecked: finding.Unchecked{Check: "controllers", Reason: traffic.SilentControllers}, Obstacle: traffic.Unreachable}}
+	})
+	if want := "error over=false The controllers do not respond, so no leader can change, and no topic can be created"; got != want {
+		t.Errorf("got\n%s\nwant\n%s", got, want)
+	}
+}
+
+func TestPartsOfOneLossCountOnce(t *testing.T) {
+	got := headsAfter(t, "records-lost", func(d *doctor) {
+		polled := traffic.Truncation{Topic: "orders", From: 50, To: 100, Seen: synth.Start, Missed: synth.Start}
+		committed := polled
+		committed.To, committed.Group = 108, "billing"
+		d.Losses = []traffic.Truncation{polled, committed, polled}
+	})
+	if want := "error over=false At least 58 acknowledged records were lost in orders/0: a replica that lacked them became the leader"; got != want {
+		t.Errorf("got\n%s\nwant\n%s", got, want)
+	}
+}

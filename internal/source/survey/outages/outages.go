@@ -1,0 +1,140 @@
+package outages
+
+import (
+	"cmp"
+	"context"
+	"maps"
+	"slices"
+	"time"
+
+	"github.com/kscope/kscope/internal/base/lists"
+	"github.com/kscope/kscope/internal/base/places"
+	"github.com/kscope/kscope/internal/node/fetch"
+	"github.com/kscope/kscope/internal/source/survey/brokers"
+	"github.com/kscope/kscope/internal/source/survey/controllers"
+	"github.com/kscope/kscope/internal/source/survey/gaps"
+	"github.com/kscope/kscope/internal/source/survey/inventory"
+	"github.com/kscope/kscope/internal/source/survey/offsets"
+	"github.com/kscope/kscope/internal/source/survey/past"
+	"github.com/kscope/kscope/internal/traffic"
+)
+
+const (
+	// logBytes is the usual budget for the metadata log. An idle quorum writes 12 MB in a day.
+	logBytes = 64 << 20
+	// lead is the time before a history from which the log is read, for the outages that go on at its beginning.
+	lead = 30 * time.Minute
+	// leastOutage is more than a partition lacks a leader or replicas within one step of the controller.
+	leastOutage = time.Second
+)
+
+// Search is one search for the outages in a history.
+type Search struct {
+	pool   *brokers.Pool
+	logs   *brokers.Logs
+	ledger *ledger
+	read   <-chan error
+}
+
+// Begin begins to read the metadata log from a time on, beside the other requests of a poll.
+func Begin(ctx context.Context, pool *brokers.Pool, logs *brokers.Logs, e *controllers.Examiner, since time.Time, limit int64) *Search {
+	s := &Search{pool: pool, logs: logs, ledger: newLedger(pool.Codec)}
+	s.read = e.ReadLog(ctx, since.Add(-lead), fetch.NewBudget(limit).Part(logBytes).Left(), s.ledger.add)
+	return s
+}
+
+// Finish adds the outages to a history, and a phrase for those that it cannot show.
+func (s *Search) Finish(ctx context.Context, p *offsets.Present, r past.Result) {
+	h, d := r.History, &traffic.Downtime{}
+	h.Downtime = d
+	err := <-s.read
+	if err == nil && s.ledger.first != 0 {
+		s.addLedger(ctx, p, d)
+	}
+	unlogged := traffic.Interval{From: h.From.UnixMilli(), To: cmp.Or(d.Logged, h.To.UnixMilli())}
+	if unlogged.From < unlogged.To && (d.Logged == 0 || !s.ledger.isWhole) {
+		s.infer(ctx, p, r, unlogged)
+		h.Unseen = append(h.Unseen, unseen(err))
+	}
+	isOver := func(v traffic.Interval) bool { return v.To != 0 && v.To < h.From.UnixMilli() }
+	d.Absences = slices.DeleteFunc(d.Absences, func(a traffic.Absence) bool { return isOver(a.Interval) })
+	d.Outages = slices.DeleteFunc(d.Outages, func(o traffic.Outage) bool { return isOver(o.Interval) })
+	d.Leaderless = slices.DeleteFunc(d.Leaderless, isOver)
+}
+
+func unseen(err error) string {
+	if err == nil {
+		return "the earliest outages of brokers (the metadata log is shorter, or exceeds --max-fetch)"
+	}
+	return "which brokers were down (" + err.Error() + ")"
+}
+
+func (s *Search) addLedger(ctx context.Context, p *offsets.Present, d *traffic.Downtime) {
+	l := s.ledger
+	d.Logged, d.Leaderless = l.first, l.leaderless
+	d.Absences = lists.Map(l.absences, func(a *traffic.Absence) traffic.Absence { return *a })
+	names := map[string]string{}
+	for name, id := range p.TopicIDs {
+		if p.IsSelected(name) || p.CoordinatorReplicas[places.Of(name, 0)] != nil {
+			names[id] = name
+		}
+	}
+	states := map[places.Place][]state{}
+	shrunk := map[string]bool{}
+	for at, all := range l.states {
+		if name, isKnown := names[at.topicID]; isKnown {
+			states[places.Of(name, at.index)] = all
+			isShrunk := func(v state) bool { return v.lacks(p.Factors[name], p.Factors[name]) }
+			shrunk[name] = shrunk[name] || slices.ContainsFunc(all, isShrunk)
+		}
+	}
+	maps.DeleteFunc(shrunk, func(_ string, isShrunk bool) bool { return !isShrunk })
+	least := inventory.MinInSync(gaps.Once(ctx), s.pool, slices.Sorted(maps.Keys(shrunk)))
+	var all []traffic.Outage
+	for _, at := range slices.SortedFunc(maps.Keys(states), places.Place.Compare) {
+		all = append(all, outagesOf(at, states[at], least[at.Topic], p.Factors[at.Topic])...)
+	}
+	d.Outages = joined(all)
+}
+
+// lacks reports whether a partition has fewer in-sync replicas than a minimum. The replication factor of its topic stands in
+// for an unknown number of replicas.
+func (v state) lacks(least, factor int) bool {
+	return v.inSync > 0 && v.inSync < min(least, cmp.Or(v.replicas, factor))
+}
+
+// outagesOf returns the outages of a partition with some states.
+func outagesOf(p places.Place, states []state, least, factor int) (all []traffic.Outage) {
+	var current traffic.OutageKind
+	for _, v := range states {
+		var kind traffic.OutageKind
+		if v.isOffline {
+			kind = traffic.Offline
+		} else if v.lacks(least, factor) {
+			kind = traffic.Unwritable
+		}
+		if kind != current && current != "" {
+			all[len(all)-1].To = v.at
+		}
+		if kind != current && kind != "" {
+			all = append(all, traffic.Outage{Interval: traffic.Interval{From: v.at}, Kind: kind, Topic: p.Topic, Partitions: []int32{p.Index}})
+		}
+		current = kind
+	}
+	return slices.DeleteFunc(all, func(o traffic.Outage) bool { return o.To != 0 && o.To-o.From < leastOutage.Milliseconds() })
+}
+
+// joined returns one outage for the partitions of a topic that have the same kind and times.
+func joined(all []traffic.Outage) []traffic.Outage {
+	type key struct {
+		traffic.Interval
+		kind  traffic.OutageKind
+		topic string
+	}
+	alike := lists.GroupBy(all, func(o traffic.Outage) key { return key{o.Interval, o.Kind, o.Topic} })
+	return lists.Map(alike, func(same []traffic.Outage) traffic.Outage {
+		o := same[0]
+		o.Partitions = lists.Flat(same, func(o traffic.Outage) []int32 { return o.Partitions })
+		return o
+	})
+}

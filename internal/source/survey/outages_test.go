@@ -1,0 +1,189 @@
+package survey_test
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/kscope/kscope/fault"
+	"github.com/kscope/kscope/internal/diagnosis/report"
+	"github.com/kscope/kscope/internal/protocol/partitioner"
+	"github.com/kscope/kscope/internal/source/coordinatorlog"
+	"github.com/kscope/kscope/internal/source/survey"
+	"github.com/kscope/kscope/mock"
+	"github.com/kscope/kscope/tape"
+)
+
+// elect begins the next leader epoch of a partition at an offset.
+func (p *partition) elect(offset int64) { p.epochEnds = append(p.epochEnds, offset) }
+
+// epochAt returns the leader epoch of an offset.
+func (p *partition) epochAt(offset int64) (epoch int) {
+	for epoch < len(p.epochEnds) && p.epochEnds[epoch] <= offset {
+		epoch++
+	}
+	return epoch
+}
+
+func (c *cluster) epochEnds(r *mock.Request) object {
+	return object{"topics": list(r.Body.Get("Topics"), func(t tape.Value) object {
+		name := t.Get("Topic").Text()
+		return object{"topic": name, "partitions": list(t.Get("Partitions"), func(v tape.Value) object {
+			index := v.Get("Partition").Int()
+			return object{"partition": index, "endOffset": c.topics[name][index].epochEnds[v.Get("LeaderEpoch").Int()]}
+		})}
+	})}
+}
+
+// linesOf returns the lines of a summary that have a word.
+func linesOf(r *report.Report, word string) string {
+	var all []string
+	for line := range strings.SplitSeq(summary(r), "\n") {
+		if strings.Contains(line, word) {
+			all = append(all, line)
+		}
+	}
+	return strings.Join(all, "\n")
+}
+
+func TestElectionBetweenPolls(t *testing.T) {
+	for end, want := range map[int64]string{
+		100: "",
+		60:  "error records-lost: At least 40 acknowledged records were lost in orders/0: …offsets 60 to 99…",
+	} {
+		c := newCluster(t, "")
+		p := c.topics["orders"][0]
+		r, err := c.run(c.source(), 5, func(round int) {
+			c.change(func() {
+				switch round {
+				case 1:
+					p.leader = -1
+				case 3: // the producers have refilled the log
+					p.leader, p.end = 2, 130
+					p.elect(end)
+				}
+			})
+		})
+		if err != nil {
+			t.Fatal(err)
+		}
+		expect(t, linesOf(r, "records-lost"), want)
+		if n := c.sent["OffsetForLeaderEpoch"]; n != 1 {
+			t.Errorf("one election took %d requests", n)
+		}
+	}
+}
+
+func TestElectionInCommits(t *testing.T) {
+	const lost = `error records-lost: At least 50 acknowledged records were lost in orders/0…offsets 950 to 999…Group "billing" had read them…`
+	for name, c := range map[string]struct {
+		end   int64 // of the first epoch
+		epoch int   // in the later commits
+		want  string
+	}{
+		"clean":                            {end: 1000, epoch: 1},
+		"unclean":                          {end: 950, epoch: 1, want: lost},
+		"a client repeats its first epoch": {end: 950},
+	} {
+		t.Run(name, func(t *testing.T) {
+			s := newStory(t)
+			s.topics["orders"][0].elect(c.end)
+			s.play(func(s *story) {
+				s.member("a", true)
+				if s.now%20 == 0 {
+					s.commitWith(s.now, c.epoch*min(s.now/1001, 1))
+				}
+			})
+			expect(t, linesOf(s.ask(), "records-lost"), c.want)
+		})
+	}
+}
+
+func TestOutageInLeaderEpochs(t *testing.T) {
+	for name, c := range map[string]struct {
+		election  int  // the second
+		othersRun bool // another log with the same replicas
+		want      string
+	}{
+		"outage":                       {election: 1000, want: "warning node-down: Brokers were probably down, and 1 group could not commit for 130 s…"},
+		"one group stops at a restart": {election: 1000, othersRun: true, want: "notice node-down: Leaders changed at about …"},
+		"restart within a pause":       {election: 1065, want: "notice node-down: Leaders changed at about …"},
+		"pause without an election":    {},
+	} {
+		t.Run(name, func(t *testing.T) {
+			s := newStory(t)
+			other := s.topics[coordinatorlog.Offsets][(partitioner.OfGroup("billing", 3)+1)%3]
+			if c.election > 0 {
+				s.topics["orders"][0].elect(int64(c.election))
+			}
+			s.play(func(s *story) {
+				s.member("a", true)
+				s.work(!s.in(1000, 1130))
+				if s.now%10 == 0 && (c.othersRun || !s.in(1000, 1130)) {
+					s.appendTo(other, 0, []byte{0x7f, 0}, nil) // of a type that readers skip
+				}
+			})
+			r := s.ask()
+			expect(t, linesOf(r, " node-down"), c.want)
+			expect(t, strings.Join(r.History().Unseen, "\n"), "which brokers were down (that needs access to the controllers)")
+		})
+	}
+}
+
+func TestSilentControllersBlameNoBroker(t *testing.T) {
+	c := newCluster(t, "")
+	c.topics["orders"][0].inSync = []any{1}
+	c.holds = "ListPartitionReassignments"
+	s := c.source()
+	s.Config.Timeout = time.Second
+	r, err := c.run(s, 2, nil)
+	if err != nil {
+		t.Fatal(err)
+	}
+	expect(t, summary(r), "error no-controller: …ListPartitionReassignments timed out at broker 2, which responds…", "warning under-replicated: …")
+}
+
+func TestProbeOfControllers(t *testing.T) {
+	for code, want := range map[string]string{
+		"REQUEST_TIMED_OUT":            "error no-controller: …DescribeQuorum timed out at broker 1…",
+		"CLUSTER_AUTHORIZATION_FAILED": "",
+	} {
+		r := faulty(t, func(s *survey.Source) { s.Quorum = time.Millisecond }, fault.Rule{API: "DescribeQuorum", Error: code})
+		expect(t, linesOf(r, "no-controller"), want)
+	}
+}
+
+func TestOutageRaisesNoMissingPermission(t *testing.T) {
+	c := newCluster(t, "")
+	c.hidesOthers = true
+	c.watch(c.source(), 5, func(v service, round int) {
+		expect(t, linesOf(v.Report, "permission"), "notice not-checked: …Describe on the group…")
+		c.change(func() { c.loading = round < 3 })
+	})
+}
+
+func TestManyStatusTopics(t *testing.T) {
+	for topics, want := range map[int]string{
+		60:   `… task-failed: …"c0059-0"…`,
+		1030: `notice not-checked: …too many topics have "status" in their names…`,
+	} {
+		c, _, s := withLog(t, 0)
+		c.topics = map[string][]*partition{}
+		c.groups = map[string]*group{"workers": {"classic", "Stable", "", nil, [][]any{{}}}}
+		for i := range topics {
+			name, state, p := fmt.Sprintf("c%04d", i), "RUNNING", &partition{leader: 1, replicas: []any{1}, inSync: []any{1}}
+			if i == topics-1 {
+				state = "FAILED"
+			}
+			p.store(0, []byte("status-task-"+name+"-0"), []string{`{"state":"` + state + `","worker_id":"workers-0"}`})
+			c.topics["connect-status-"+name] = []*partition{p}
+		}
+		s.TimeLag = false
+		r := report.New(codec, "4.4")
+		if err := c.runWith(s, 1, nil, r); err != nil {
+			t.Fatal(err)
+		}
+		expect(t, linesOf(r, "task-failed")+linesOf(r, "not-checked"), want)
+	}
+}
