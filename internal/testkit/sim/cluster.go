@@ -86,6 +86,10 @@ type partitionState struct {
 	end             int64 // of a log without a flow, which gets a record in each second
 }
 
+func (s partitionState) isOffline() bool { return s.leader == null }
+
+func (s partitionState) isRefusing() bool { return s.isBelowMinimum }
+
 // truncation is the loss of the records from an offset up to another one in an election.
 type truncation struct {
 	at       time.Duration
@@ -94,7 +98,8 @@ type truncation struct {
 
 // cluster is the course of the brokers of a story. It does not depend on the groups.
 type cluster struct {
-	faults []fault
+	faults    []fault
+	servesLog bool // kscope may fetch the metadata log
 	// running has the brokers that respond at each tick, and listed those that Metadata names.
 	running, listed []brokerSet
 	courses         map[layout][]partitionState
@@ -105,6 +110,7 @@ type cluster struct {
 func newCluster(p *Plan) *cluster {
 	c := &cluster{courses: map[layout][]partitionState{}}
 	c.faults = lists.Flat(p.ClusterSteps, func(s ClusterStep) []fault { return s.faults })
+	c.servesLog = p.ServesMetadataLog && c.of(offsetsHidden) == nil
 	listed := setOf(allBrokers())
 	for at := time.Duration(0); at <= p.Length; at += tick {
 		var running brokerSet

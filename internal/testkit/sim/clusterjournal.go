@@ -14,9 +14,14 @@ const endless = 1000 * day
 func (s Span) clock() truth.Span { return truth.Span{From: Clock(s.From), To: Clock(s.To)} }
 
 // spans returns the times in which the state of a partition meets a condition.
-func (c *cluster) spans(l layout, holds func(partitionState) bool) (all []Span) {
+func (c *cluster) spans(l layout, holds func(partitionState) bool) []Span {
+	return spansOf(c.course(l), holds)
+}
+
+// spansOf returns the times of the ticks whose states meet a condition.
+func spansOf[T any](states []T, holds func(T) bool) (all []Span) {
 	isOpen := false
-	for t, state := range c.course(l) {
+	for t, state := range states {
 		switch at := time.Duration(t) * tick; {
 		case holds(state) == isOpen:
 		case isOpen:
@@ -28,16 +33,16 @@ func (c *cluster) spans(l layout, holds func(partitionState) bool) (all []Span) 
 	return all
 }
 
-func (c *cluster) spansOf(kind faultKind) []truth.Span {
+func (c *cluster) timesOf(kind faultKind) []truth.Span {
 	return lists.Map(c.of(kind), func(f fault) truth.Span { return f.clock() })
 }
 
 // journal returns what has happened to the brokers and to the view of kscope.
 func (c *cluster) journal() *truth.Cluster {
 	j := &truth.Cluster{
-		OffsetsLogs: map[string]truth.Place{}, HidesOffsets: c.of(offsetsHidden) != nil,
-		NoQuorum: c.spansOf(quorumLost), BadDisks: c.spansOf(directoryFailed),
-		NoLink: c.spansOf(linkLost), Denied: c.spansOf(permissionLost), WriterDown: c.spansOf(writerDown),
+		OffsetsLogs: map[string]truth.Place{}, HidesOffsets: c.of(offsetsHidden) != nil, ShowsPast: c.servesLog,
+		NoQuorum: c.timesOf(quorumLost), BadDisks: c.timesOf(directoryFailed),
+		NoLink: c.timesOf(linkLost), Denied: c.timesOf(permissionLost), WriterDown: c.timesOf(writerDown),
 	}
 	for _, f := range c.flows {
 		j.OffsetsLogs[f.group] = truth.Place{Topic: offsetsTopic, Partition: int32(offsetsPartitionOf(f.group))}
@@ -66,8 +71,8 @@ func (c *cluster) harms(p truth.Place, l layout, created time.Duration) (all []t
 			all = append(all, truth.Harm{Place: p, Span: Span{max(s.From, created), s.To}.clock(), Kind: kind})
 		}
 	}
-	add(truth.Offline, func(s partitionState) bool { return s.leader == null })
-	add(truth.Refusing, func(s partitionState) bool { return s.isBelowMinimum })
+	add(truth.Offline, partitionState.isOffline)
+	add(truth.Refusing, partitionState.isRefusing)
 	add(truth.Unreachable, func(s partitionState) bool { return s.leader != null && !s.serves })
 	add(truth.Waiting, func(s partitionState) bool { return s.serves && !s.isBelowMinimum && !s.accepts })
 	return all
@@ -76,9 +81,10 @@ func (c *cluster) harms(p truth.Place, l layout, created time.Duration) (all []t
 // downtimes returns those of the brokers. Each begins and ends between the first and the last of its signs.
 func (c *cluster) downtimes() (all []truth.Outage) {
 	for _, f := range lists.Where(c.faults, fault.isDowntime) {
+		lost := lists.Find(c.of(quorumLost), func(q fault) bool { return q.has(f.From) }) // nothing fences it before its end
 		all = append(all, truth.Outage{
 			Node:     []string{strconv.Itoa(f.broker), addressOf(f.broker).String()},
-			Left:     Span{f.From, f.From + session + tick}.clock(),
+			Left:     Span{f.From, max(f.From+session, lost.To) + tick}.clock(),
 			Returned: Span{f.To, f.To + catchingUp + tick}.clock(),
 		})
 	}

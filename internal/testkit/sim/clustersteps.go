@@ -191,7 +191,7 @@ func (p *Plan) addCluster() {
 	if hasSideStep {
 		add(d.clusterStep(sideActions(), near(), p.Group()), false)
 	}
-	p.Length = p.Length.Truncate(tick)
+	p.Length, p.ServesMetadataLog = p.Length.Truncate(tick), d.chance(0.5)
 }
 
 // DrawDowntimes returns a short and a long downtime of one broker in a random order, which are far apart. Neither is close to the

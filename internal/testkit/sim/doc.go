@@ -43,7 +43,8 @@
 //
 // Clients are healthy in an outage. A producer holds its records for two minutes, and then writes them with their first
 // timestamps. The commits of a group time out, and its members keep joining again; the log only shows these attempts after the
-// outage. Steps that need the coordinator wait. The observer asks each broker for what it leads, and reports the gaps of a survey.
+// outage. Steps that need the coordinator wait. The observer asks each broker for what it leads, and reports the gaps of a survey. In half
+// of the stories, --since gets the outages from the metadata log, and in the others only what leader epochs and silences show.
 //
 // # Limits
 //

@@ -114,6 +114,8 @@ type Plan struct {
 	Steps []Step // in their order
 	// ClusterSteps give the flow three brokers and healthy neighbors, unless they are nil.
 	ClusterSteps []ClusterStep
+	// ServesMetadataLog reports that kscope reaches the controllers of that cluster.
+	ServesMetadataLog bool
 }
 
 // Fault returns the first step, which is the only one in a plan from Draw. It is zero for a healthy flow.

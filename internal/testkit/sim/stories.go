@@ -158,6 +158,7 @@ func (s *Story) appendCluster(text []byte) []byte {
 			text = fmt.Appendln(text, "   ", f)
 		}
 	}
+	text = fmt.Appendln(text, "kscope may fetch the metadata log:", s.cluster.servesLog)
 	for _, f := range s.cluster.flows {
 		text = fmt.Appendf(text, "group %s (%s) commits to %s/%d, and %s has %+v\n",
 			f.group, f.Protocol, offsetsTopic, offsetsPartitionOf(f.group), f.topic, f.Replication)

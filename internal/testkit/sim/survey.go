@@ -1,6 +1,7 @@
 package sim
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -26,6 +27,10 @@ type survey struct {
 	measured brokerSet            // those whose directories are known
 	known    map[string]bool      // the groups that a broker has ever listed
 	gapSince map[string]time.Time // of the gaps that last
+
+	audited     time.Duration // the last poll that has seen the end of the audit topic, or 0
+	held        time.Duration // the first poll whose request the controllers have not answered, or 0
+	unforwarded *traffic.Unforwarded
 }
 
 func newSurvey(o *observer, c *cluster) *survey {
@@ -55,7 +60,7 @@ func (s *survey) poll(h *traffic.History) *traffic.Round {
 		s.now = max(s.now, s.began+time.Millisecond)
 		s.askOffsets(latest)
 		s.askController()
-		r.History = s.readable(h)
+		r.History, r.Losses = s.readable(h), s.findLosses()
 	}
 	if r.History != nil {
 		r.Tails = s.tails()
@@ -214,15 +219,23 @@ func (s *survey) askController() {
 	isShrunk := slices.ContainsFunc(s.hosted(), func(t hostedTopic) bool {
 		return slices.ContainsFunc(t.partitions, func(p hostedPartition) bool { return p.inSync != setOf(p.replicas()) })
 	})
-	switch {
-	case s.has(quorumLost, s.began):
-		s.skip(gaps.Controllers, obstacle.Unreachable("the broker reports no address of a controller"))
+	if !s.has(quorumLost, s.began) {
+		s.held, s.unforwarded = 0, nil
 		if isShrunk {
-			s.skip(gaps.Reassignments, obstacle.Unreachable("the controller did not respond to ListPartitionReassignments"))
+			s.useAny()
+			s.listReassignments()
 		}
-	case isShrunk:
-		s.useAny()
-		s.listReassignments()
+		return
+	}
+	s.held = cmp.Or(s.held, s.began)
+	if s.began-s.held < checkTime { // the request has yet to time out
+		return
+	}
+	running := lists.Where(allBrokers(), s.running[s.tickAt(s.began)].has)
+	s.unforwarded = &traffic.Unforwarded{API: "DescribeQuorum", Since: Clock(s.held), Brokers: lists.Map(running, func(id int) int32 { return int32(id) })}
+	s.skip(gaps.Controllers, obstacle.Unreachable(traffic.SilentControllers))
+	if isShrunk {
+		s.skip(gaps.Reassignments, obstacle.Unreachable(traffic.SilentControllers))
 	}
 }
 
@@ -264,6 +277,9 @@ func (s *survey) readable(h *traffic.History) *traffic.History {
 	if !h.Background && slices.ContainsFunc(h.Groups, func(g *traffic.GroupHistory) bool { return g.Complete > 0 }) {
 		h.Gaps = append(h.Gaps, "compaction has removed older records of "+offsetsTopic)
 	}
+	if !h.Background {
+		s.addDowntime(h)
+	}
 	return h
 }
 
@@ -287,7 +303,7 @@ func (s *survey) report(r *traffic.Round) {
 	}
 	s.gapSince, r.Unchecked, r.Incomplete = since, missing.Unchecked, missing.Incomplete
 	s.feed.Update(func(sum *traffic.Summary) {
-		sum.Gaps = missing.Gaps
+		sum.Gaps, sum.Unforwarded = missing.Gaps, s.unforwarded
 		if s.named != nil {
 			sum.Topics = lists.SetOf(s.topics, func(f *Flow) string { return f.topic })
 		}

@@ -49,11 +49,12 @@ func (x *grading) hasWatched(s Span) bool {
 }
 
 // couldKnow reports whether an answer could know that a pause of a group in a span is not the group's fault. That is so if it
-// has seen the cause, or if no group could commit. Otherwise the timestamps of the records show a stop, and nothing contradicts them.
+// has seen or read the cause, or if no group could commit. Otherwise the timestamps of the records show a stop, and nothing contradicts them.
 func (x *grading) couldKnow(group string, during Span) bool {
 	isLong := func(s Span) bool { return s.overlap(during) > bridge }
 	causes := where(x.cluster.times(func(Harm) bool { return true }), isLong)
-	return len(causes) == 0 || slices.ContainsFunc(causes, x.hasWatched) || slices.ContainsFunc(x.cluster.outagesOf(group), isLong)
+	isLogged := x.View == Since && x.cluster.ShowsPast && !x.Seen.touches(x.cluster.NoQuorum)
+	return len(causes) == 0 || isLogged || slices.ContainsFunc(causes, x.hasWatched) || slices.ContainsFunc(x.cluster.outagesOf(group), isLong)
 }
 
 // checkBlame checks a warning about the group at a time when its only trouble was an outage or its writer. It reports whether

@@ -12,8 +12,10 @@ type Cluster struct {
 	OffsetsLogs map[string]Place
 	// HidesOffsets reports that kscope may not see __consumer_offsets, so that it has no history.
 	HidesOffsets bool
-	Harms        []Harm
-	Truncations  []Truncation
+	// ShowsPast reports that --since can read the outages from the metadata log.
+	ShowsPast   bool
+	Harms       []Harm
+	Truncations []Truncation
 
 	NoQuorum, BadDisks []Span
 	// NoLink has the times in which kscope reaches no broker, and Denied those in which it may not describe the graded group.

@@ -26,6 +26,7 @@
 //	quorum untold          no error has the controllers, after 30 s, or 100 s in a watch
 //	downtime untold        no warning has a broker or a directory that has been down for 3 minutes
 //	truncation untold      a watch has no error with the offsets that an election has removed
+//	truncation invented    a warning about lost records without such an election
 //	past harm untold       --since neither has an outage of a minute, nor says that it cannot see such outages
 //	outage invented        a warning about brokers or controllers that are well
 //	outage split           several incidents are open for one outage

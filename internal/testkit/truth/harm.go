@@ -151,6 +151,8 @@ func (x *grading) checkOutages(lines []*line) {
 			x.note(true, "outage invented", "%s: all brokers were well", l.label())
 		case isAboutQuorum(l.Rule) && !during.widened(lastLine).touches(x.cluster.NoQuorum):
 			x.note(true, "outage invented", "%s: the controllers were well", l.label())
+		case l.Rule == "records-lost" && len(x.cluster.Truncations) == 0:
+			x.note(true, "truncation invented", "%s: no election has removed records", l.label())
 		case (l.Rule == "leaders-moved" || l.Rule == "isr-flaps") && !x.hasRelapse():
 			x.note(false, "needless", "%s: no broker has failed twice", l.label())
 		}

@@ -176,7 +176,7 @@ func (x *grading) checkPills(c *claim) {
 	// A group that has not committed its last records stands shortly before its pill.
 	isBefore := func(e Episode) bool {
 		return slices.ContainsFunc(pills, func(r Record) bool {
-			return r.Place == e.Place && r.Offset >= e.Offset && x.logs[r.Place].writtenAt(r.Offset).Sub(e.From) <= x.exact
+			return r.Place == e.Place && r.Offset >= e.Offset && x.logs[r.Place].writtenAt(r.Offset).Sub(x.starts(e).To) <= x.exact
 		})
 	}
 	if pills != nil && !slices.ContainsFunc(x.current(c), isBefore) {
