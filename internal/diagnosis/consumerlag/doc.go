@@ -37,8 +37,8 @@
 // The arrival of a record is the time at which a source first saw it. Its timestamp only counts if that is within the
 // time since the point before, or if the record is older than the first point.
 //
-// The onset of a stop or a backlog comes from package episode, to which a track passes each new offset. The habits only decide
-// whether an episode deserves attention. Where nothing dates the records, the onset of a decline is an estimate from its rate.
+// The onset and the pause of a stop, and the onset of a backlog, come from package episode, to which a track passes each new offset. The
+// habits only decide whether an episode deserves attention. Where nothing dates the records, the onset of a decline is an estimate from its rate.
 //
 // # Stops
 //

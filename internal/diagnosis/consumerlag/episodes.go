@@ -14,8 +14,6 @@ import (
 type Ended struct {
 	episode.Episode
 	Track *Track
-	// Pause is the part of a stop that is certain, and for which the reader has no excuse.
-	Pause time.Duration
 	// Freed is the time from which the partition has only waited for its turn, or zero.
 	Freed time.Time
 	// IsWhole reports that no other partition has moved for half of the pause.
@@ -28,24 +26,28 @@ type Ended struct {
 func (f *Flow) Episodes() []Ended { return f.ended }
 
 // Stop returns the open stop of a head at which a record waits.
-func (h *Head) Stop() episode.Episode { return h.stopWith(h.Track.Members) }
+func (h *Head) Stop() episode.Episode { return stopIn(h.facts()) }
 
-// start returns the start of that stop, which does not depend on the members.
-func (h *Head) start() episode.Moment { return h.stopWith(nil).Start }
-
-func (h *Head) stopWith(members episode.Members) episode.Episode {
+// facts returns the facts about the offset of a head.
+func (h *Head) facts() episode.Facts {
 	t := h.Track
 	facts := t.facts(h.Offset)
-	facts.Members = members
 	facts.Now = time.Unix(0, max(t.confirmed, h.Seen.UnixNano()))
-	if !h.Excused.IsZero() {
-		facts.First.At = episode.Later(facts.First.At, episode.At(h.Excused))
+	facts.Noticed = h.Refused
+	facts.IsOvertaken = h.IsOvertaken && t.hasMoved
+	if !h.Due.IsZero() {
+		facts.Due = episode.Later(facts.Due, episode.At(h.Due))
 	}
+	return facts
+}
+
+// stopIn returns the open stop in some facts without commits.
+func stopIn(facts episode.Facts) episode.Episode {
 	if all, _ := episode.Derive(facts); len(all) > 0 {
 		return all[0]
 	}
 	// The record has arrived after the offset was last seen.
-	return episode.Episode{ID: episode.ID{Kind: episode.Stop, Offset: t.offset}, Start: episode.At(facts.Now)}
+	return episode.Episode{ID: episode.ID{Kind: episode.Stop, Offset: facts.First.Offset}, Start: episode.At(facts.Now)}
 }
 
 // Backlog returns the open backlog of a track, if it has one.
@@ -70,14 +72,18 @@ func (t *Track) open(kind episode.Kind, d episode.Deletion) (e episode.Episode, 
 
 // facts returns the facts about the present offset. No record waits before the offset first.
 func (t *Track) facts(first int64) episode.Facts {
-	mark := episode.Mark{At: t.since, Offset: t.offset, Origin: t.origin}
+	facts := episode.Facts{
+		First: episode.Mark{At: t.since, Offset: t.offset, Origin: t.origin},
+		Log:   trackLog{Track: t, first: max(first, t.unread)}, Members: t.Members,
+		Excuses: t.excuses(), Delay: t.flow.floor,
+	}
 	if t.hasOnlyWaitedForTurn() {
-		mark.At = episode.Later(mark.At, episode.NotAfter(time.Unix(0, t.excusedUntil)))
+		facts.Due = episode.NotAfter(time.Unix(0, t.excusedUntil))
 	}
-	if rested := t.RestedUntil(); !rested.IsZero() {
-		mark.At = episode.Later(mark.At, episode.At(rested))
+	if rested := t.restedUntil(); !rested.IsZero() {
+		facts.Due = episode.Later(facts.Due, episode.At(rested))
 	}
-	return episode.Facts{First: mark, Log: trackLog{Track: t, first: max(first, t.unread)}, Members: t.Members}
+	return facts
 }
 
 // hasOnlyWaitedForTurn reports whether the reader has worked off other partitions for most of the pause up to its last excuse.
@@ -105,7 +111,7 @@ func (l trackLog) Written(offset int64) episode.Moment {
 	case a.isKnown && l.isDeleted && offset == l.offset && !l.log.arrival(offset).isKnown:
 		return episode.NotAfter(latest) // the timestamp is that of the first record that is left
 	case !a.isKnown:
-		return episode.NotAfter(time.Unix(0, l.arrivalAtPace(a)))
+		return episode.Between(time.Time{}, time.Unix(0, l.arrivalAtPace(a)), latest)
 	}
 	return episode.Between(time.Unix(0, a.earliest), time.Unix(0, a.likely), latest)
 }
@@ -131,14 +137,12 @@ func (t *Track) momentOf(p Point) episode.Moment {
 
 // noteEpisodes keeps the episodes that a point with a new offset ends.
 func (t *Track) noteEpisodes(p Point) {
-	pause, log := t.unexcusedPause(), trackLog{Track: t, first: t.afterMarkers()}
-	if t.wasWrittenAtPace(p) {
-		pause, log.isAtPace = t.pauseAtPace(p.Offset-t.offset), true
-	}
+	log := trackLog{Track: t, first: t.afterMarkers(), isAtPace: t.wasWrittenAtPace(p)}
 	isMove := p.Origin != episode.ByConsumer || p.Offset < t.offset
-	wasSeenStanding := !t.hasMoved && t.confirmed > t.moved && t.isWaiting(t.confirmed)
 	isBesideMove := isMove || t.origin != episode.ByConsumer
-	mayBeStop := pause >= episode.Least || wasSeenStanding || isBesideMove
+	isLong := (span{t.moved, t.confirmed}).length() >= episode.Least
+	wasSeenStanding := !t.hasMoved && t.confirmed > t.moved
+	mayBeStop := isBesideMove || log.isAtPace || (isLong || wasSeenStanding) && t.isWaiting(t.confirmed)
 	if !mayBeStop && t.climb == nil && p.Deletion.To == 0 && !t.leavesWaiting(p) {
 		return // the usual commit
 	}
@@ -155,23 +159,29 @@ func (t *Track) noteEpisodes(p Point) {
 	var all []episode.Episode
 	all, t.climb = episode.Derive(facts)
 	for _, e := range all {
+		isPause := mayBeStop && (e.Pause >= episode.Least || wasSeenStanding)
 		// Each checkpoint and each run of a job ends a routine pause.
-		if e.Kind == episode.Stop && (!mayBeStop || !isBesideMove && f.pauses.isRoutine(pause)) {
-			continue
+		if e.Kind != episode.Stop || isBesideMove || isPause && !f.pauses.isRoutine(e.Pause) {
+			t.keep(e, p.IsExact)
 		}
-		v := Ended{Episode: e, Track: t, Pause: pause, before: f.rhythmBeforeSample(), isLull: t.isLull(t.lasted(pause))}
-		if e.Kind == episode.Stop && !p.IsExact && !f.hasJustEndedStop() {
-			f.unconfirmed = f.pauses.copy()
-		}
-		v.IsWhole = 2*span{f.last, t.confirmed}.length() >= pause
-		if t.isQueued && t.standstill.length() >= Strict {
-			v.Freed = time.Unix(0, t.standstill.to)
-		}
-		f.ended = append(f.ended, v)
 	}
 	if extra := len(f.ended) - mostEpisodes*len(f.tracks); extra > 0 {
 		f.ended = f.ended[extra:]
 	}
+}
+
+// keep adds an episode that has ended to the flow. isExact is Point.IsExact of its end.
+func (t *Track) keep(e episode.Episode, isExact bool) {
+	f := t.flow
+	v := Ended{Episode: e, Track: t, before: f.rhythmBeforeSample(), isLull: t.isLull(t.lasted(e.Pause))}
+	if e.Kind == episode.Stop && !isExact && !f.hasJustEndedStop() {
+		f.unconfirmed = f.pauses.copy()
+	}
+	v.IsWhole = 2*span{f.last, t.confirmed}.length() >= e.Pause
+	if t.isQueued && t.standstill.length() >= Strict {
+		v.Freed = time.Unix(0, t.standstill.to)
+	}
+	f.ended = append(f.ended, v)
 }
 
 // rhythmBeforeSample returns the rhythm without the stops that the points since the last sample have ended. The stop of one
@@ -205,23 +215,6 @@ func (t *Track) wasWrittenAtPace(p Point) bool {
 // leavesWaiting reports whether a point leaves a record that is not new.
 func (t *Track) leavesWaiting(p Point) bool {
 	return time.Duration(p.At.UnixNano()-t.arrival(max(p.Offset, p.Unread)).likely) > slack
-}
-
-// unexcusedPause returns for how long the reader has certainly left a record waiting at its offset.
-func (t *Track) unexcusedPause() time.Duration {
-	if (span{t.moved, t.confirmed}).length() < slack {
-		return 0
-	}
-
-	if !t.isWaiting(t.confirmed) {
-		return 0
-	}
-	a := t.arrival(t.afterMarkers())
-	due := min(a.latest, t.arrivalAtPace(a)) + int64(t.flow.floor)
-	if rested := t.RestedUntil(); !rested.IsZero() {
-		due = max(due, rested.UnixNano())
-	}
-	return t.stood(span{max(t.moved, due), t.confirmed})
 }
 
 // isWaiting reports whether a record is known to be unread at a time.
@@ -275,9 +268,8 @@ func mergeEpisodes(polled, recalled []Ended) []Ended {
 			recalled = append(recalled, e)
 		case e.Kind == episode.Loss:
 			recalled[i] = e // a poll has seen what the history only suggests
-		case e.Kind == episode.Stop && e.Start.Latest().Before(recalled[i].Start.Latest()):
-			recalled[i].Start = e.Start
-			recalled[i].Pause = max(recalled[i].Pause, e.Pause)
+		case e.Kind == episode.Stop:
+			recalled[i].Continue(&e.Episode)
 		}
 	}
 	slices.SortStableFunc(recalled, func(a, b Ended) int { return a.End.Compare(b.End) })

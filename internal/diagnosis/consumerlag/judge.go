@@ -34,7 +34,8 @@ type judge struct {
 	*Present
 	Standing // the figures of the present, without a state
 	habits   Habits
-	patience time.Duration // the pause that is a stop if nothing shows the rhythm
+	starts   []episode.Moment // of the stop of each head
+	patience time.Duration    // the pause that is a stop if nothing shows the rhythm
 }
 
 func newJudge(f *Flow, p *Present, tolerance Tolerance) *judge {

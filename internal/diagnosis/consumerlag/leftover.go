@@ -2,9 +2,9 @@ package consumerlag
 
 import "time"
 
-// RestedUntil returns when a silence has ended before which the last commit has left one record, or zero. A program that
+// restedUntil returns when a silence has ended before which the last commit has left one record, or zero. A program that
 // commits the offset of its last record never reaches the end, and has nothing to read until that time.
-func (t *Track) RestedUntil() time.Time {
+func (t *Track) restedUntil() time.Time {
 	if t.flow.reachesEnd || !t.hasMoved {
 		return time.Time{}
 	}

@@ -1,8 +1,10 @@
 package consumerlag
 
 import (
+	"slices"
 	"time"
 
+	"github.com/kscope/kscope/internal/base/lists"
 	"github.com/kscope/kscope/internal/diagnosis/episode"
 )
 
@@ -28,21 +30,27 @@ func showsRhythm(isKnown, isVisit bool, usual time.Duration) bool {
 
 // measure sets the waits and the pauses of the present, for the constructor.
 func (j *judge) measure() {
-	j.Pauses = make([]time.Duration, len(j.Heads))
+	j.Pauses, j.starts = make([]time.Duration, len(j.Heads)), make([]episode.Moment, len(j.Heads))
 	var longest *Track
 	var since int64
-
 	for i := range j.Heads {
 		h := &j.Heads[i]
+		if h.Waiting <= 0 && h.Refused.IsZero() {
+			continue
+		}
+		stop := j.stopOf(h)
+		j.starts[i] = stop.Start
 		if h.Waiting <= 0 {
 			continue
 		}
 		wait, atLeast := h.Track.Wait(h.Offset, h.Seen)
 		j.Lag, j.Wait, j.AtLeast = j.Lag+h.Waiting, max(j.Wait, wait), j.AtLeast || atLeast
-		from := j.standsSince(h)
-		j.Pauses[i] = h.pause(from)
-		limit, isStop := j.earlierStop(h, from)
-		if isStop {
+		from := stop.Start.Latest().UnixNano()
+		j.Pauses[i] = stop.Pause
+		if j.trustsEstimates(h, stop.Pause) {
+			j.Pauses[i], from = stop.LikelyPause, stop.Start.Time().UnixNano()
+		}
+		if limit, isStop := j.earlierStop(h, from); isStop {
 			j.Pauses[i], j.Limit = max(j.Pauses[i], limit), min(j.Limit, limit)
 		}
 		if j.Pauses[i] > j.Pause {
@@ -55,65 +63,44 @@ func (j *judge) measure() {
 	if j.habits.lull > j.Usual && longest.isLull(span{since, j.Now.UnixNano()}) {
 		j.Usual, j.Limit = j.habits.lull, max(j.Limit, overdue(j.habits.lull))
 	}
-	j.date()
+	j.Since = j.firstStart(j.parts(func(i int, h *Head) bool { return h.Waiting > 0 && 2*j.Pauses[i] >= j.Pause }))
 }
 
-// date copies the start of the first stop among the heads that stand still for longest.
-func (j *judge) date() {
-	var first episode.Moment
-	for i := range j.Heads {
-		h := &j.Heads[i]
-		if h.Waiting <= 0 || 2*j.Pauses[i] < j.Pause {
-			continue
-		}
-		if start := h.start(); first.IsZero() || start.Compare(first) < 0 {
-			first = start
-		}
+// firstStart returns the earliest start of the stops of some heads.
+func (j *judge) firstStart(parts []int) episode.Time {
+	starts := lists.Map(parts, func(i int) episode.Moment { return j.starts[i] })
+	return slices.MinFunc(starts, episode.Moment.Compare).Told()
+}
+
+// stopOf returns the open stop of a head, without its members.
+func (j *judge) stopOf(h *Head) episode.Episode {
+	facts := h.facts()
+	facts.Members, facts.Delay, facts.Now = nil, j.habits.floor, h.Seen
+	if j.continuesAfterMove(h.Track) {
+		facts.StoodSince = time.Unix(0, h.Track.beforeMove)
 	}
-	j.Since = first.Told()
+	return stopIn(facts)
+}
+
+// trustsEstimates reports whether the likely length of a stop counts, given its certain length. That must show first that the reader
+// does not go on, because a healthy reader can have made its last commit, or have got a burst, just before the first point.
+func (j *judge) trustsEstimates(h *Head, certain time.Duration) bool {
+	t := h.Track
+	switch {
+	case !t.hasMoved && t.isQueued:
+		return false // the partition can have waited for its turn before it was first seen, too
+	case !t.hasMoved:
+		return certain >= j.longestInterval() || j.isAway() && certain > 0
+	case !t.arrival(max(h.Offset, t.unread)).isKnown:
+		return j.isAway() || j.HasHabit && (certain >= j.habits.Overdue() || t.growsAtPace(h.Seen.UnixNano()))
+	case t.unseen > Default+slack && t.isMeasured: // a late reader can have been at work until the end of the missed polls
+		return j.isAway() || certain >= j.habits.Overdue() && !t.wasLate
+	}
+	return false // the habits consist of certain pauses too
 }
 
 // standsAsWhole reports whether no partition has moved for much of the present pause.
 func (j *judge) standsAsWhole() bool { return (span{j.last, j.Now.UnixNano()}).length() >= j.Pause/2 }
-
-// pause returns the pause of a head that has stood still from a time on.
-func (h *Head) pause(from int64) time.Duration {
-	t := h.Track
-	if t.isQueued && !t.hasMoved {
-		from = max(from, t.moved) // the partition can have waited for its turn before it was first seen, too
-	}
-	return h.stoodSince(from)
-}
-
-// standsSince returns the time from which a head has stood still although a record waited.
-func (j *judge) standsSince(h *Head) int64 {
-	t, floor := h.Track, int64(j.habits.floor)
-	a := t.arrival(max(h.Offset, t.unread))
-	due := a.latest + floor
-	from := max(t.moved, due)
-	if j.hasStoodBeforeFirstSight(h) {
-		from = due
-	}
-	if j.continuesAfterMove(t) {
-		from = max(t.beforeMove, due)
-		if time.Duration(due-t.moved) <= Strict {
-			from = t.beforeMove // records have waited all the time, although not the same ones
-		}
-	}
-	if j.excludesBurst(h, a) {
-		from = min(from, max(t.moved, t.arrivalAtPace(a)+floor))
-	}
-	if a.isKnown && j.hasStoppedUnseen(h) {
-		from = min(from, max(t.moved-int64(t.unseen), due+int64(j.Usual)))
-	}
-	if h.IsOvertaken && t.hasMoved {
-		from = t.moved
-	}
-	if !h.Excused.IsZero() {
-		from = max(from, h.Excused.UnixNano())
-	}
-	return from
-}
 
 // continuesAfterMove reports whether a pause goes on although a tool has moved the offset. A reader that was only restarted for the move
 // gets the time to try the new offset.
@@ -123,35 +110,4 @@ func (j *judge) continuesAfterMove(t *Track) bool {
 	}
 	staysAway := !j.HasReader && j.Now.Sub(j.LastSeen) >= episode.Restart
 	return staysAway || t.wasMovedInOutage()
-}
-
-// hasStoodBeforeFirstSight reports whether an offset that has never moved has presumably stood since its record arrived.
-func (j *judge) hasStoodBeforeFirstSight(h *Head) bool {
-	if h.Track.hasMoved {
-		return false
-	}
-	watched := h.stoodSince(h.Track.moved)
-	return watched >= j.longestInterval() || j.isAway() && watched > 0 // otherwise the reader's commits are only too rare
-}
-
-// stoodSince returns how much of the time from a moment on the head has stood still without an excuse.
-func (h *Head) stoodSince(at int64) time.Duration { return h.Track.stood(span{at, h.Seen.UnixNano()}) }
-
-// excludesBurst reports whether the unread records of a head have come one after the other, and not just now.
-func (j *judge) excludesBurst(h *Head, a arrival) bool {
-	if j.isAway() {
-		return true
-	}
-	hasMissedCommit := h.stoodSince(a.latest) >= j.habits.Overdue()
-	return j.HasHabit && (hasMissedCommit || h.Track.growsAtPace(h.Seen.UnixNano()))
-}
-
-// hasStoppedUnseen reports whether the last commit of a head was presumably in the beginning of some missed rounds.
-func (j *judge) hasStoppedUnseen(h *Head) bool {
-	t := h.Track
-	if t.unseen <= Default+slack || !t.isMeasured {
-		return false
-	}
-	hasMissedCommit := h.stoodSince(t.moved) >= j.habits.Overdue()
-	return j.isAway() || hasMissedCommit && !t.wasLate // a late reader can have been at work until their end
 }

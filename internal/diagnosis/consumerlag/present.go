@@ -15,8 +15,8 @@ type Head struct {
 	Lag int64
 	// Seen is the last time at which the offset is known to have been there.
 	Seen time.Time
-	// Excused is a time before which the reader could not make progress; zero if there is none.
-	Excused time.Time
+	// Due is the time from which the reader can be expected to make progress, or zero.
+	Due time.Time
 	// HasOlder reports that the reader has no offset, and that there are records which it may have skipped on purpose.
 	HasOlder bool
 	// Oldest is the age of the first record in the log if the reader has no offset; 0 if it has one, or if that is unknown.

@@ -99,8 +99,8 @@ func (j *judge) refused() (s Standing, ok bool) {
 	if parts == nil {
 		return s, false
 	}
-	first := slices.MinFunc(parts, func(a, b int) int { return j.Heads[a].Refused.Compare(j.Heads[b].Refused) })
-	s = j.in(Stopped, j.Heads[first].Refused)
+	s = j.Standing
+	s.State, s.Since = Stopped, j.firstStart(parts)
 	s.IsOverdue, s.Parts = true, parts
 	return s, true
 }

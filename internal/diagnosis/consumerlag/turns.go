@@ -2,6 +2,8 @@ package consumerlag
 
 import (
 	"time"
+
+	"github.com/kscope/kscope/internal/diagnosis/episode"
 )
 
 // IsBusy reports whether the last commit of a track has worked off a part of a backlog.
@@ -90,8 +92,13 @@ func (t *Track) excuse(s span) {
 	t.excused, t.excusedUntil = t.excused+max(s.length(), 0), max(t.excusedUntil, s.to)
 }
 
-// stood returns the length of a pause without the time that is excused.
-func (t *Track) stood(s span) time.Duration {
-	excused := min(t.excused, max(time.Duration(t.excusedUntil-s.from), 0))
-	return max(s.length()-excused, 0)
+// excuses returns the times in which the reader could not make progress.
+func (t *Track) excuses() episode.Excuses {
+	if t.excused == 0 {
+		return nil
+	}
+	return episode.Excuses{{From: t.excusedUntil - int64(t.excused), To: t.excusedUntil}}
 }
+
+// stood returns the length of a pause without the time that is excused.
+func (t *Track) stood(s span) time.Duration { return t.excuses().Outside(s.from, s.to) }

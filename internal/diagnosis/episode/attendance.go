@@ -37,10 +37,13 @@ func (f *Facts) attendance(start Moment, end time.Time) (a Attendance) {
 	if !ok {
 		return a
 	}
-	stays = slices.DeleteFunc(stays, func(s Stay) bool { return s.Joined.Earliest().After(end) })
+	stays = slices.DeleteFunc(stays, func(s Stay) bool {
+		isFailedJoin := !s.Left.IsZero() && f.Excuses.Has(s.Joined.Time()) && f.Excuses.Has(s.Left.Time())
+		return s.Joined.Earliest().After(end) || isFailedJoin
+	})
 	slices.SortFunc(stays, func(a, b Stay) int { return a.Joined.Compare(b.Joined) })
 
-	a.addAbsences(stays, start.Time(), end)
+	a.addAbsences(stays, f.Excuses, start.Time(), end)
 	a.addHolder(stays, end.Sub(start.Time()))
 	for _, s := range stays {
 		a.addStay(s, start, end)
@@ -59,13 +62,13 @@ func (s *Stay) until(end time.Time) time.Time {
 func (s *Stay) hasLeftBy(t time.Time) bool { return !s.Left.IsZero() && !s.Left.Time().After(t) }
 
 // addAbsences adds the parts of a period that no stay covers. The stays are in the order of their joins.
-func (a *Attendance) addAbsences(stays []Stay, from, to time.Time) {
+func (a *Attendance) addAbsences(stays []Stay, excuses Excuses, from, to time.Time) {
 	var left Moment // of the member that has stayed longest so far
 	var longest time.Duration
 	covered := from
 	addUpTo := func(t time.Time) {
 		length := t.Sub(covered)
-		a.Absent += max(length, 0)
+		a.Absent += excuses.Outside(covered.UnixNano(), t.UnixNano())
 		if length >= longest {
 			longest = length
 			a.Vacated = left

@@ -52,7 +52,7 @@ type level struct {
 func (f *Facts) levelOf(m Mark) level {
 	at := m.At.middle()
 	l := level{Mark: m, lag: max(f.Log.End(m.At.Latest())-m.Offset, 0)}
-	l.next = f.Log.Written(m.Offset)
+	l.next = f.Log.Written(m.Offset).estimate()
 	if !l.next.IsZero() {
 		l.wait = max(at.Sub(l.next.Time()), 0)
 	}

@@ -51,37 +51,67 @@ func appendAny(all []Episode, some ...*Episode) []Episode {
 }
 
 func (f *Facts) openStop(at Mark) (e Episode, ok bool) {
-	e, ok = f.stop(at, f.Now)
+	e, ok = f.stop(at, f.written(at.Offset), f.Now)
 	if !ok {
 		return e, false
 	}
-	e.Lag = max(f.Log.End(f.Now)-at.Offset, 0)
+	e.Lag = f.lag(at, f.Now)
 	e.Attendance = f.attendance(e.Start, f.Now)
 	return e, true
 }
 
-// stop returns the stop at a mark up to a time, without its members. It fails if no record has waited there by then.
-func (f *Facts) stop(at Mark, until time.Time) (e Episode, ok bool) {
-	if at.Offset == NoOffset || until.IsZero() {
-		return e, false
+// written returns when the record at an offset arrived, or zero if none has.
+func (f *Facts) written(offset int64) (m Moment) {
+	if f.Log != nil {
+		m = f.Log.Written(offset)
 	}
-	written := f.Log.Written(at.Offset).unlessVague()
-	if written.IsZero() || written.Time().After(until) {
+	if !f.Noticed.IsZero() && (m.IsZero() || m.Time().After(f.Noticed)) {
+		return At(f.Noticed)
+	}
+	return m
+}
+
+func (f *Facts) lag(m Mark, at time.Time) int64 {
+	if f.Log == nil {
+		return 0
+	}
+	return max(f.Log.End(at)-m.Offset, 0)
+}
+
+// stop returns the stop at a mark up to a time, without its members. It fails if no record has waited there by then.
+func (f *Facts) stop(at Mark, written Moment, until time.Time) (e Episode, ok bool) {
+	arrival := written.estimate().unlessVague()
+	if at.Offset == NoOffset || until.IsZero() || arrival.IsZero() || arrival.Time().After(until) {
 		return e, false
 	}
 
 	e.Kind = Stop
 	e.Offset = at.Offset
-	e.Start = Later(at.At, written)
+	e.Start = Later(Later(at.At, f.Due), arrival)
 	e.FollowsMove = at.Origin != ByConsumer
-	e.Lag = max(f.Log.End(until.Add(-time.Millisecond))-at.Offset, 0) // a record of the same moment has not waited
-	e.Wait = max(until.Sub(written.Time()), 0)
+	e.Lag = f.lag(at, until.Add(-time.Millisecond)) // a record of the same moment has not waited
+	e.Wait = max(until.Sub(arrival.Time()), 0)
+	e.Pause = f.Excuses.Outside(f.countsFrom(at.At.latest, written.latest), until.UnixNano())
+	e.LikelyPause = f.Excuses.Outside(f.countsFrom(at.At.likely, arrival.likely), until.UnixNano())
 	return e, true
+}
+
+// countsFrom returns the beginning of a pause, given the times of its commit and of its record.
+func (f *Facts) countsFrom(committed, written int64) int64 {
+	due := written + int64(f.Delay)
+	from := max(committed, due)
+	switch {
+	case f.IsOvertaken:
+		from = committed
+	case !f.StoodSince.IsZero() && time.Duration(due-committed) <= together: // records have waited all the time, although not the same ones
+		from = f.StoodSince.UnixNano()
+	}
+	return max(from, f.Due.latest)
 }
 
 // endedStop returns the stop between two marks, if there is one.
 func (f *Facts) endedStop(last Mark, next Commit) (e Episode, ok bool) {
-	e, ok = f.stop(last, next.At.Earliest())
+	e, ok = f.stop(last, f.written(last.Offset).estimate(), next.At.Earliest()) // no later fact will date the record
 	isBesideMove := e.FollowsMove || next.Origin != ByConsumer
 	if !ok || !isBesideMove && next.At.Latest().Sub(e.Start.Time()) < Least {
 		return e, false

@@ -13,6 +13,9 @@
 //	       │╭──╯ stop
 //	       └──────────────────── time
 //
+// Derive also measures the pause of a stop, which is all that a limit applies to. Whatever excuses the reader is a fact: [Facts.Due] moves
+// the start, and [Facts.Excuses] are left out of the pause.
+//
 // A backlog is a run of commits that advance, and leave older and older records. It begins at the last commit with the lowest wait,
 // and ends at the commit with the highest lag, which is known when the group has made up half of the rise. A stop or a move ends it too.
 //

@@ -46,6 +46,8 @@ type Episode struct {
 	EndedAt Moment // the time of Ending, which can be before End
 	// FollowsMove reports that a stop is at an offset which was moved there.
 	FollowsMove bool
+	// Pause is the part of a stop that counts: it is certain, and has no excuse. LikelyPause is the same from the likely Start on.
+	Pause, LikelyPause time.Duration
 	// Lag and Wait are the lag and the age of the record at Offset, at the end of a stop or at present. For a backlog, they are those of Next.
 	Lag  int64
 	Wait time.Duration
@@ -91,4 +93,12 @@ func (e *Episode) SharesAbsence(other *Episode) bool {
 // IsEndingOf reports whether a move was made together with the move that has ended another episode, in any partition.
 func (e *Episode) IsEndingOf(other *Episode) bool {
 	return other.Ending == OffsetMoved && gap(e.End, other.EndedAt) <= precision
+}
+
+// Continue completes a stop whose beginning is missing from its facts, given the same stop from older facts.
+func (e *Episode) Continue(older *Episode) {
+	if older.Start.latest < e.Start.latest {
+		e.Start = older.Start
+		e.Pause = max(e.Pause, older.Pause)
+	}
 }

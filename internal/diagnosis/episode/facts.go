@@ -71,9 +71,21 @@ type Facts struct {
 	Climb    *Climb
 	First    Mark
 	Commits  []Commit // the marks after First, in their order
-	Log      Log
+	Log      Log      // nil if nothing dates the records
 	Members  Members  // may be nil
 	Deletion Deletion // of the records at the last offset
+	// Due is the time from which the reader can be expected to get past First, or zero. No stop begins before it.
+	Due Moment
+	// Excuses count toward no stop. They change neither its start nor its end.
+	Excuses Excuses
+	// Delay is the time for which the reader leaves each record by design.
+	Delay time.Duration
+	// Noticed is when the requests of the reader have shown that it does not get past First, or zero. No stop begins later.
+	Noticed time.Time
+	// IsOvertaken reports that the records at First are deleted, so that Log only has later ones.
+	IsOvertaken bool
+	// StoodSince is the beginning of an earlier stop that only the move to First has interrupted, or zero.
+	StoodSince time.Time
 	// Now is the time up to which the last offset is known to have stayed. If it is zero, no episode is open.
 	Now time.Time
 }

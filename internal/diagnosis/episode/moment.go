@@ -95,6 +95,14 @@ func (m Moment) middle() time.Time {
 // widestEstimate is the distance of two bounds up to which an estimate between them is told. Beyond it, only the bound is.
 const widestEstimate = 20 * time.Second
 
+// estimate returns a moment without a lower bound as its likely time, which it is then taken to precede.
+func (m Moment) estimate() Moment {
+	if m.earliest == 0 {
+		m.latest = m.likely
+	}
+	return m
+}
+
 // unlessVague returns the moment as it was seen if its bounds are far apart.
 func (m Moment) unlessVague() Moment {
 	if time.Duration(m.latest-m.earliest) > widestEstimate {

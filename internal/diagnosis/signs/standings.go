@@ -264,7 +264,7 @@ func headOf(q *check.Pass, u *model.Cursor) consumerlag.Head {
 	if u.Flow.IsPositions {
 		offset = u.Position.V
 	}
-	h := consumerlag.Head{Track: u.Track, Offset: u.NextOffset(), Waiting: u.Owed(), Seen: lastSight(q, u), Excused: u.Doubted()}
+	h := consumerlag.Head{Track: u.Track, Offset: u.NextOffset(), Waiting: u.Owed(), Seen: lastSight(q, u), Due: u.Doubted()}
 	if h.Waiting == 0 && !u.IsDone() && u.Track.HasRecord(q.Now) {
 		h.Waiting = 1
 	}
@@ -273,16 +273,15 @@ func headOf(q *check.Pass, u *model.Cursor) consumerlag.Head {
 		h.Lag = max(u.Partition.End.V-offset, 0)
 	}
 	if r := u.Partition.Released; r.Known() && r.V <= offset+consumerlag.Markers {
-		h.Excused = model.Later(h.Excused, r.At) // an open transaction has kept the records from the reader until then
+		h.Due = model.Later(h.Due, r.At) // an open transaction has kept the records from the reader until then
 	}
-	h.Excused = model.Later(h.Excused, u.Track.RestedUntil())
 	h.IsOvertaken = u.Lost() > 0
 	if c := SinkOf(q, u.Group); c != nil {
 		h.IsHalted = c.halts(q, u)
-		h.Excused = model.Later(h.Excused, c.lastRestart()) // its first commit takes a minute
+		h.Due = model.Later(h.Due, c.lastRestart()) // its first commit takes a minute
 	}
 	if isNewGroup(q, u) {
-		h.Excused = model.Later(h.Excused, u.Flow.First()) // a new group could not read earlier, however old the records are
+		h.Due = model.Later(h.Due, u.Flow.First()) // a new group could not read earlier, however old the records are
 	}
 	if u.FromStart {
 		h.HasOlder = u.Stored().Waiting.Most-u.Meant() > consumerlag.Markers
@@ -298,14 +297,14 @@ func headOf(q *check.Pass, u *model.Cursor) consumerlag.Head {
 	}
 	mayAwaitTurn := u.Flow.IsPositions || u.FromStart && !u.Track.IsPassedOver()
 	if mayAwaitTurn && u.Group != nil {
-		h.Excused = model.Later(h.Excused, busyUntil.Of(q)[turn{u.Owner, u.Partition.Topic}])
+		h.Due = model.Later(h.Due, busyUntil.Of(q)[turn{u.Owner, u.Partition.Topic}])
 	}
 	if IsStuck(u) {
 		h.Refused = u.Repeat.First
 	}
 	h.Retried = retriedSince(u)
 	h.IsAtPill = u.Owner != nil && h.Waiting > 0 && IsAtSuspect(u)
-	h.Excused = model.Later(h.Excused, u.Overtaken())
+	h.Due = model.Later(h.Due, u.Overtaken())
 	return h
 }
 

@@ -1,6 +1,7 @@
 package lag
 
 import (
+	"cmp"
 	"slices"
 
 	"github.com/kscope/kscope/internal/base/lists"
@@ -31,7 +32,7 @@ func deleted(f *check.Draft, all []*model.Cursor) {
 func awaitCommit(q *check.Pass, f *check.Draft, g *model.Group) {
 	usual, who := signs.CommitInterval(q, g)
 	f.Remedy = "Watch the group for longer."
-	isOverdue := f.Last.Sub(f.First) >= usual*3/2
+	isOverdue := cmp.Or(f.Silence, f.Last.Sub(f.First)) >= usual*3/2
 	if signs.IsShared(g) { // it has no interval
 		f.Show("The group may be stuck, or only busy with a long job. Its consumers acknowledge records when they have processed them")
 	} else {

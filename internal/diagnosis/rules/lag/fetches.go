@@ -37,6 +37,7 @@ func stoppedFetching(q *check.Pass) {
 				"%s {makes|made} no progress on %s: no Fetch for %s",
 				signs.Reader(u), signs.ReadPlaces(same), words.Duration(m.Heard.At.Sub(last)))
 			f.Head("%s {is|was} stuck, and {fetches|fetched} nothing", signs.HeadName(u))
+			tellNoticedStops(f, lists.Map(same, signs.NextRecord)...)
 			f.Say("Consumer %s got their records until then, and still {sends|sent} heartbeats, so it {is|was} blocked or paused, "+
 				"or {cannot|could not} reach the leader",
 				words.MemberName(m))
@@ -96,6 +97,9 @@ func leftOutOfCommits(q *check.Pass) {
 			f.In(best.Group).Among(list).Say("It has received %s of them in %s, but committed none, so it seems to be stuck there",
 				words.Count(lists.Total(all, func(r *guarantees.Reading) int64 { return r.Delivered }), "record"),
 				words.Duration(best.Commits.Offset.At.Sub(first.At)))
+			tellNoticedStops(f, lists.Map(all, func(r *guarantees.Reading) signs.Record {
+				return signs.Record{Place: signs.ReadingPlace(r), Offset: r.Began.V}
+			})...)
 			signs.SeeLag(q, f, best.Group)
 		}
 	}

@@ -80,7 +80,7 @@ func addStall(q *check.Pass, stop *signs.Stop) {
 	at, length := signs.NextRecord(u), signs.StalledFor(q, u)
 	v := check.SeenAt(u.Committed.Seen, u.Partition.End.Seen)
 	v.Last = model.Later(signs.Active(u), u.Committed.At)
-	v.First = v.Last.Add(-length)
+	v.First = stop.Start().Time()
 	scope := "at " + at.String()
 	if len(all) > 1 {
 		scope = "on " + signs.ReadPlaces(all)

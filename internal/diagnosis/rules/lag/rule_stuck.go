@@ -135,6 +135,7 @@ func stuckAt(q *check.Pass, u *model.Cursor) *check.Draft {
 		who, at, words.Number(max(p.End.V, u.Delivered.V)-r.Offset))
 	f.Head("%s {is|was} stuck at %s", name, at.Address())
 	f.Offset = new(r.Offset)
+	tellNoticedStops(f, at)
 	isOdd := r.HasValue && signs.Contrast(f, q.TopicNamed(p.Topic), at, r.Format)
 	if run, ok := p.WriterOf(r.Offset); ok && r.Offset < run.FirstEnd {
 		signs.Wrote(f, run.Client, run.At)

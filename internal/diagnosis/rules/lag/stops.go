@@ -8,6 +8,7 @@ import (
 	"github.com/kscope/kscope/internal/base/lists"
 	"github.com/kscope/kscope/internal/diagnosis/check"
 	"github.com/kscope/kscope/internal/diagnosis/consumerlag"
+	"github.com/kscope/kscope/internal/diagnosis/episode"
 	"github.com/kscope/kscope/internal/diagnosis/finding"
 	"github.com/kscope/kscope/internal/diagnosis/model"
 	"github.com/kscope/kscope/internal/diagnosis/recordtraits"
@@ -140,5 +141,17 @@ func blameRecord(f *check.Draft, u *model.Cursor, odd *signs.Oddity) {
 	}
 	if odd.Recurs() {
 		f.Has("later-alike")
+	}
+}
+
+// tellNoticedStops gives a finding the stops at some records, which only the requests of their reader show. These are known to have
+// waited from the first to the last evidence of the finding.
+func tellNoticedStops(f *check.Draft, all ...signs.Record) {
+	for _, at := range all {
+		stops, _ := episode.Derive(episode.Facts{First: episode.Mark{Offset: at.Offset}, Noticed: f.First, Now: f.Last})
+		for _, e := range stops {
+			e.Group, e.Topic, e.Partition = f.Subject.Group, at.Topic, at.Index
+			f.Story.Episodes, f.Story.Start = append(f.Story.Episodes, e), e.Start
+		}
 	}
 }

@@ -1,0 +1,41 @@
+package episode
+
+import (
+	"cmp"
+	"slices"
+	"time"
+)
+
+// Excuse is a time in which a reader could not make progress, such as an outage of its coordinator. Its bounds are in nanoseconds
+// since 1970.
+type Excuse struct{ From, To int64 }
+
+// Excuses are in the order of their beginnings, and can overlap.
+type Excuses []Excuse
+
+// With returns the excuses together with some others. It does not change the receiver.
+func (all Excuses) With(others ...Excuse) Excuses {
+	all = slices.Concat(all, others)
+	slices.SortFunc(all, func(a, b Excuse) int { return cmp.Compare(a.From, b.From) })
+	return all
+}
+
+// Outside returns the part of the time between two moments that has no excuse.
+func (all Excuses) Outside(from, to int64) (length time.Duration) {
+	for _, x := range all {
+		length += time.Duration(max(min(x.From, to)-from, 0))
+		from = max(from, x.To)
+	}
+	return length + time.Duration(max(to-from, 0))
+}
+
+// Inside returns the part of the time between two moments that has an excuse.
+func (all Excuses) Inside(from, to int64) time.Duration {
+	return time.Duration(max(to-from, 0)) - all.Outside(from, to)
+}
+
+// Has reports whether a time has an excuse.
+func (all Excuses) Has(at time.Time) bool {
+	t := at.UnixNano()
+	return slices.ContainsFunc(all, func(x Excuse) bool { return x.From <= t && t <= x.To })
+}
