@@ -65,6 +65,10 @@ func TestPastOutages(t *testing.T) {
 			Absences: []traffic.Absence{{Interval: before(600, 500), Node: 3, Planned: true}},
 			Outages:  []traffic.Outage{outageOf(traffic.Offline, before(600, 500), "orders", 1)},
 		},
+		"error over=true Brokers 2 and 3 were down: orders/1 was offline for 50 s": {
+			Absences: []traffic.Absence{{Interval: before(600, 520), Node: 3}, {Interval: before(550, 0), Node: 2}},
+			Outages:  []traffic.Outage{outageOf(traffic.Offline, before(550, 500), "orders", 1)},
+		},
 		"error over=true orders/1 was offline for 100 s, although no broker was fenced": {
 			Outages: []traffic.Outage{outageOf(traffic.Offline, before(600, 500), "orders", 1)},
 		},

@@ -25,7 +25,7 @@ const sameOutage = 30 * time.Second
 var (
 	casePastCrash = &check.Case{
 		Severity: check.Warning,
-		When:     check.Doc("The metadata log shows that it was fenced without a controlled shutdown, and all partitions went on working."),
+		When:     check.Doc("The metadata log shows that it was fenced without a controlled shutdown, and no outage of a partition has ended with it."),
 	}
 	casePastRestart = &check.Case{
 		Severity: check.Notice, Cause: "broker-restart",
@@ -88,7 +88,17 @@ func endedOutages(d *traffic.Downtime) (all []pastOutage) {
 		last.absences = append(last.absences, part.absences...)
 		last.outages = append(last.outages, part.outages...)
 	}
+	for i := range all {
+		all[i].addLasting(d)
+	}
 	return all
+}
+
+// addLasting adds the brokers that have not returned, if they were away while a partition did not work.
+func (o *pastOutage) addLasting(d *traffic.Downtime) {
+	o.absences = append(o.absences, lists.Where(d.Absences, func(a traffic.Absence) bool {
+		return a.To == 0 && slices.ContainsFunc(o.outages, func(v traffic.Outage) bool { return a.From < v.To })
+	})...)
 }
 
 // reportPast adds a finding about an interval that has ended.
@@ -112,7 +122,6 @@ func (o *pastOutage) report(q *check.Pass) {
 	case o.outages == nil:
 		f = reportPast(q, o.Interval, "%s down for %s", brokersWere(o.absences), o.length())
 		f.Is(casePastCrash)
-		f.Show("All partitions went on working")
 	case o.absences == nil:
 		f = reportPast(q, o.Interval, "%s, although no broker was fenced", o.harm(loss))
 		f.Remedy = "Look for failed log directories and slow followers in the logs of the brokers at that time."
@@ -259,7 +268,11 @@ func absencesText(q *check.Pass, all []traffic.Absence) string {
 		if a == all[0] {
 			verb = " was away"
 		}
-		return fmt.Sprintf("broker %d%s from %s to %s", a.Node, verb, began, words.ClockBefore(to, q.Now))
+		end := "until now"
+		if !to.IsZero() {
+			end = "to " + words.ClockBefore(to, q.Now)
+		}
+		return fmt.Sprintf("broker %d%s from %s %s", a.Node, verb, began, end)
 	})
 	return words.Some(parts)
 }
