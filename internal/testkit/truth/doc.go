@@ -38,7 +38,8 @@
 //	keeps up               the table says so of a group that has stood or been unable to commit for 45 s
 //	over: group, cluster   a watch says "over" without having seen a commit or a return
 //
-// A view that has not seen the cause of a pause may take it for a stop, unless no group could commit then.
+// Without a pill, a stop is only due if the view can know some commits before it. A view that has not seen the cause of a pause
+// may take it for a stop, unless no group could commit then.
 //
 // # Statements
 //

@@ -34,8 +34,14 @@ func (x *grading) scope() Span {
 func (x *grading) past(e Episode) Span { return Span{e.From, earlier(e.To, x.scope().To)} }
 
 func (x *grading) isDue(e Episode) bool {
-	isLong := x.past(e).Length() >= x.due() && x.ownTime(x.past(e)) >= x.due()
-	return isLong && !e.isUnseen && e.To.After(x.scope().From) && x.canRead(e.Place) && !x.awaitsTurn(e) && !x.isBackoff(e)
+	least := x.due()
+	if x.past(e).touches(x.outages) { // polls and logs only show about when an outage has ended
+		least += x.rough
+	}
+	// Without any commits before it, a stop can be the pause of a batch job.
+	hasPast := e.isPill || e.From.Sub(x.known) > x.rough
+	isLong := x.past(e).Length() >= least && x.ownTime(x.past(e)) >= least
+	return isLong && hasPast && !e.isUnseen && e.To.After(x.scope().From) && x.canRead(e.Place) && !x.awaitsTurn(e) && !x.isBackoff(e)
 }
 
 // dueFrom returns the time from which a watch must warn of a stop that is due.
