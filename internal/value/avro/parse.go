@@ -69,7 +69,10 @@ func simplify(tree any, depth int) error {
 		unit := unitOf(v)
 		for key, value := range v {
 			switch key {
-			case "type", "fields", "items", "values", "name", "namespace":
+			case "type", "items", "values":
+				v[key] = withoutAnnotations(value)
+				inner = append(inner, v[key])
+			case "fields", "name", "namespace":
 				inner = append(inner, value)
 			case "symbols", "size", "logicalType", "precision", "scale", "doc":
 			default:
@@ -165,4 +168,25 @@ func annotated(tree any) (name string, size int) {
 		return "fixed", size
 	}
 	return "", 0
+}
+
+// withoutAnnotations returns a type in which each reference that is written as an object, such as {"name":"to","type":"shop.Place"},
+// is only its name. Java ignores the other attributes, but the library takes them for a definition.
+func withoutAnnotations(typ any) any {
+	switch v := typ.(type) {
+	case []any:
+		for i, branch := range v {
+			if _, isObject := branch.(map[string]any); isObject {
+				v[i] = withoutAnnotations(branch)
+			}
+		}
+	case map[string]any:
+		const builtin = " null boolean int long float double bytes string record error enum fixed array map "
+		name, isName := v["type"].(string)
+		isDefinition := v["fields"] != nil || v["symbols"] != nil || v["size"] != nil || v["items"] != nil || v["values"] != nil
+		if isName && !isDefinition && !strings.Contains(builtin, " "+name+" ") {
+			return name
+		}
+	}
+	return typ
 }
