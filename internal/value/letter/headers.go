@@ -1,0 +1,88 @@
+package letter
+
+import (
+	"strings"
+)
+
+// part is the meaning of a header.
+type part int
+
+const (
+	unrelated part = iota
+	detail         // it belongs to the failure, but a Letter does not have it
+	topic
+	partition
+	offset
+	group
+	connector
+	exception
+	cause
+	message
+	trace
+	deliveries
+	nextAttempt
+	due
+)
+
+// partOf returns the meaning of a header. The names are those of KafkaHeaders and RetryTopicHeaders in Spring Kafka,
+// DeadLetterQueueReporter in Connect, ExceptionHandlerUtils in Streams, and ShareGroupDLQStateManager in the broker.
+func partOf(name string) part {
+	switch name {
+	case "retry_topic-attempts":
+		return nextAttempt
+	case "retry_topic-backoff-timestamp":
+		return due
+	case "retry_topic-original-timestamp", "kafka_deliveryAttempt", "springDeserializerExceptionKey", "springDeserializerExceptionValue":
+		return detail
+	}
+	for _, prefix := range [...]string{"__connect.errors.", "__streams.errors.", "__dlq.errors.", "dead-letter-"} {
+		if rest, ok := strings.CutPrefix(name, prefix); ok {
+			return max(partNamed(rest), detail)
+		}
+	}
+	for _, prefix := range [...]string{"kafka_dlt-", "kafka_", "x-"} { // other headers have these prefixes too
+		if rest, ok := strings.CutPrefix(name, prefix); ok {
+			rest, isOriginal := strings.CutPrefix(strings.TrimPrefix(rest, "key-"), "original-")
+			if isOriginal || strings.HasPrefix(rest, "exception-") {
+				return partNamed(rest)
+			}
+			break
+		}
+	}
+	return unrelated
+}
+
+// partNamed is partOf for a name without its prefix.
+func partNamed(name string) part {
+	switch name {
+	case "topic":
+		return topic
+	case "partition":
+		return partition
+	case "offset":
+		return offset
+	case "consumer-group", "group":
+		return group
+	case "connector.name":
+		return connector
+	case "delivery.count":
+		return deliveries
+	case "exception-fqcn", "exception.class.name", "exception", "exception-class-name":
+		return exception
+	case "exception-cause-fqcn", "cause-class-name":
+		return cause
+	case "exception-message", "exception.message", "message", "reason":
+		return message
+	case "exception-stacktrace", "exception.stacktrace", "stacktrace":
+		return trace
+	case "timestamp", "timestamp-type":
+		return detail
+	}
+	return unrelated
+}
+
+// IsOfFailure reports whether a header describes a failure or counts its attempts.
+func IsOfFailure(name string) bool { return partOf(name) != unrelated }
+
+// IsTrace reports whether a header has a stack trace.
+func IsTrace(name string) bool { return partOf(name) == trace }
