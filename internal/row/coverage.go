@@ -46,7 +46,7 @@ func (f *Filter) NewCoverage() *Coverage {
 	paths, _ := f.Shown()
 	paths = lists.Where(paths, func(p Path) bool { return p.field.steps != nil && p.field.hasParts() || p.field.name == "op" })
 	compared := f.coveredComparisons()
-	if paths == nil && compared == nil && f.calculations == nil {
+	if paths == nil && compared == nil && f.calculations == nil && f.searches == nil {
 		return nil
 	}
 	c := &Coverage{decoder: f.Decoder, parts: make([]coveredPart, len(paths)), compared: compared}

@@ -175,8 +175,8 @@ func TestUnjudgedRecordsAreCounted(t *testing.T) {
 			t.Errorf("%s selects %q, want %q; %v\n%s", text, got, want[0], err, notes)
 		}
 	}
-	if _, notes, _ := selected("many || key:k1", values); notes != "" {
-		t.Errorf("words need no fields, but: %s", notes)
+	if _, notes, _ := selected("many || key:k1", values); !strings.HasPrefix(notes, "1 of 11 records is binary") || strings.Contains(notes, "JSON") {
+		t.Errorf("words need no fields, and only miss binary values, but: %s", notes)
 	}
 }
 

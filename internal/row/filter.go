@@ -78,7 +78,7 @@ func NewFilter(c *message.Codec, text string) (*Filter, error) {
 	if f.compile(text) == nil {
 		return f, nil
 	}
-	translated := dialect.Translate(text, isFieldName)
+	translated := dialect.Translate(text, func(word string) bool { return isFieldName(word) && !isPastedPair(word, text) })
 	if translated.IsTooLong {
 		return nil, errors.New("filter: too many stages of the pipe repeat their input")
 	}
@@ -87,6 +87,9 @@ func NewFilter(c *message.Codec, text string) (*Filter, error) {
 		if pasted, err := newRecordFilter(c, text); err == nil && pasted.Doubt != "" {
 			return pasted, nil
 		}
+	}
+	if advice := statementError(c, text, err); advice != nil {
+		return nil, advice
 	}
 	if placed, ok := errors.AsType[*placedError](err); ok {
 		placed.character = translated.Origin(placed.character-1) + 1
@@ -105,7 +108,15 @@ var jqStart = lazy.Compile(`^[\s(\[]*(?:\.|select\()`)
 
 // isFieldName reports whether a word is the name or the path of a field.
 func isFieldName(word string) bool {
-	return token{text: word}.isField() || rowPath().MatchString(word) || word == "op" || word == "size"
+	return token{text: word}.isField() || rowPath().MatchString(word) || scalarNamed(word) != nil
+}
+
+// isPastedPair reports whether a filter has a common word before = and a text without quotes, as headers and logs have
+// exception=Timeout. That is searched for as a text, although the word also names a field.
+func isPastedPair(word, text string) bool {
+	_, rest, ok := strings.Cut(text, word+"=")
+	isCommon := slices.Contains([]string{"exception", "exceptionMessage", "rootCause", "originalTopic", "remark", "day", "hour", "minute"}, word)
+	return ok && isCommon && strings.IndexAny(rest, `='"`) != 0
 }
 
 // newRecordFilter is NewFilter for a text that can have words and the fields of records.
@@ -125,7 +136,7 @@ func newRecordFilter(c *message.Codec, text string) (*Filter, error) {
 			return f, nil
 		}
 	}
-	if err != nil && isPasted(tokens) {
+	if err != nil && isPasted(tokens) && !sqlClause().MatchString(text) {
 		*f = empty
 		f.clauses, f.isPhrase = []clause{f.phrase(0, len(text))}, true
 		f.Doubt = "it is no valid expression, so it is searched for as one text"

@@ -106,4 +106,6 @@ func isText(field string) bool {
 }
 
 // takesLiterals reports whether a field is one of records, whose operands can be typed or pasted in any form.
-func takesLiterals(field string) bool { return isRecordField(field) || isOfRow(field) }
+func takesLiterals(field string) bool {
+	return isRecordField(field) || isOfRow(field) || scalarNamed(field) != nil && !isNumberField(field)
+}

@@ -121,7 +121,8 @@ func isNamedOperator(word string) bool {
 // arePlain reports whether tokens are words to search for, and not an expression.
 func arePlain(tokens []token) bool {
 	first, last := tokens[0], tokens[len(tokens)-1]
-	hasOperand := first.isField() || rowPath().MatchString(first.text) || first.isValue() || last.isField() || last.isValue()
+	hasOperand := first.isField() || rowPath().MatchString(first.text) || first.isValue() || last.isField() || last.isValue() ||
+		len(tokens) == 3 && scalarNamed(first.text) != nil && tokens[1].text != "in"
 	for i, t := range tokens {
 		switch {
 		case t.label != "" || t.isValue():
@@ -170,7 +171,7 @@ func withQuotedValue(text string) string {
 	if m == nil {
 		return ""
 	}
-	if rest := text[len(m[1]):]; isPasted(tokenize(rest)) {
+	if rest := text[len(m[1]):]; isPasted(tokenize(rest)) && !sqlClause().MatchString(rest) && !sqlWord().MatchString(rest) {
 		return m[1] + strconv.Quote(rest)
 	}
 	return ""

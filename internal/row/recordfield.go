@@ -10,56 +10,46 @@ import (
 	"github.com/expr-lang/expr/file"
 
 	"github.com/kscope/kscope/internal/base/lazy"
+	"github.com/kscope/kscope/internal/base/lists"
 	"github.com/kscope/kscope/internal/row/compare"
 	"github.com/kscope/kscope/internal/row/content"
+	"github.com/kscope/kscope/internal/value/letter"
 )
 
-// RecordFields returns the fields of records, which only filters have.
-func RecordFields() []Field {
-	return []Field{
-		{"key", "text", "key of a record, or a part of it, such as key.id"},
-		{"value", "text", "value of a record, or a part of it, such as value.customer.id or value.items[*].sku"},
-		{"headers", "texts", `names and values of the headers of a record; headers.NAME or headers["NAME"] is one value`},
-		{"row", "text", "column of the row in a record, such as row.total, with the types of Kafka Connect and Debezium"},
-		{"old", "text", "column of the row before a change of Debezium, such as old.total"},
-		{"op", "text", "kind of a change of Debezium: insert, update, delete, snapshot, truncate or message"},
-		{"offset", "number", "offset of a record in its partition"},
-		{"producer", "text", "client that produced a record"},
-		{"size", "number", "bytes of the key, value and headers of a record, without compression"},
-		{"valueFormat", "text", "format of the value of a record, such as JSON or Avro"},
-		{"valueSchemaId", "text", "id of the schema of the value of a record"},
-	}
-}
-
 // recordPattern matches a field of a record with its path.
-const recordPattern = `\b(key|value|headers|header|offset|producer|size|valueFormat|valueSchemaId|row|old|op)\b((?:` + stepPattern + `)*)`
+var recordPattern = `\b(header|` + strings.Join(lists.Map(RecordFields(), func(f Field) string { return f.Name }), "|") + `)\b((?:` + stepPattern + `)*)`
 
 // stepPattern matches a step of a path.
 const stepPattern = `\.[\pL\pN_-]+|\[(?:\*|-?\d+|` + quoted + `)\]`
 
 var stepSyntax = lazy.Compile(stepPattern)
 
-// isMeasure reports whether a field of a record describes its contents.
+// isMeasure reports whether a field of a record has one value, which the usual columns of a list lack.
 func isMeasure(name string) bool {
-	return name == "size" || name == "valueFormat" || name == "valueSchemaId" || name == "op"
+	return scalarNamed(name) != nil && name != "offset" && name != "producer"
 }
 
-// isRecordField leaves out size and the fields of rows, because these words are common in pasted texts and in the values that fields are compared with.
+// isRecordField reports whether a word is a field wherever it stands. The other fields of records are common in pasted texts and
+// in the values that fields are compared with, so they are only fields in a comparison.
 func isRecordField(name string) bool {
-	return name != "size" && !isOfRow(name) && slices.ContainsFunc(RecordFields(), func(f Field) bool { return f.Name == name })
+	return slices.Contains([]string{"key", "value", "headers", "offset", "producer", "valueFormat", "valueSchemaId"}, name)
 }
 
 // recordField is a field of a record with the steps of a path: names, indexes, or * for all elements.
 type recordField struct {
 	name  string
 	steps []string
-	typed string // both, as the user has written them
+	typed string            // both, as the user has written them
+	of    func(*Filter) any // nil if the field has parts
 	// isContainer reports that the filter looks for a member in it, so that a whole key or value is no text.
 	isContainer bool
 }
 
 func parseRecordField(name, path string) recordField {
 	f := recordField{name: name, typed: name + path}
+	if s := scalarNamed(name); s != nil {
+		f.of = s.of
+	}
 	for _, step := range stepSyntax().FindAllString(path, -1) {
 		if step = strings.TrimSuffix(step[1:], "]"); isQuoted(step) {
 			step = unquote(step)
@@ -85,19 +75,26 @@ type current struct {
 	isRepaired   bool
 
 	obstacle Obstacle
+
+	listing   Listing
+	isOpaque  bool // see content.Decoder.AppendText
+	letter    letter.Letter
+	hasLetter bool
 }
 
 func (c *current) set(r *content.Record) {
 	c.Record, c.text, c.isDecoded = r, c.text[:0], [2]bool{}
 	c.meant = c.meant[:0]
 	c.hasRow = false
+	c.hasLetter = false
+	c.listing = Listing{}
 	c.repairedFrom = nil
 	c.obstacle = Obstacle{}
 }
 
 func (c *current) searched(d *content.Decoder) []byte {
 	if len(c.text) == 0 {
-		c.text = d.AppendText(c.text, c.Record)
+		c.text, c.isOpaque = d.AppendText(c.text, c.Record)
 	}
 	return c.text
 }
@@ -126,30 +123,13 @@ func (f *Filter) valueOf(field *recordField) any {
 	if c.Record == nil {
 		return several{}
 	}
-	switch field.name {
-	case "key", "value", "row", "old":
+	switch {
+	case field.of != nil:
+		return field.of(f)
+	case f.lacksColumn(field):
+		return several{}
+	case field.isInPart():
 		return f.inside(f.partOf(field), field)
-	case "op":
-		if name := f.tableRow().Op.Name; name != "" {
-			return name
-		}
-		return nil
-	case "producer":
-		return c.Producer
-	case "size":
-		return c.Size()
-	case "valueFormat":
-		return string(c.field(1, f.Decoder.Value).Format)
-	case "valueSchemaId":
-		if id := c.field(1, f.Decoder.Value).ID.String(); id != "" {
-			return id
-		}
-		return nil
-	case "offset":
-		if c.Offset == content.NoOffset {
-			return nil
-		}
-		return int(c.Offset)
 	}
 	var all several
 	for _, h := range c.Headers {
@@ -310,7 +290,7 @@ func (c *offsetChecker) numberIn(n ast.Node) string {
 		return ""
 	}
 	i, ok := arguments[0].(*ast.IntegerNode) // the user can have written the call
-	if !ok || i.Value >= len(c.fields) || !slices.Contains([]string{"offset", "size"}, c.fields[i.Value].name) {
+	if !ok || i.Value >= len(c.fields) || !isNumberField(c.fields[i.Value].name) {
 		return ""
 	}
 	return c.fields[i.Value].name

@@ -117,6 +117,9 @@ func (p *Picker) Set(d *content.Decoder, r *content.Record) {
 	p.filter.SetRecord(r)
 }
 
+// SetListing adds to the record of Set.
+func (p *Picker) SetListing(l Listing) { p.filter.SetListing(l) }
+
 // Key returns the key of the record.
 func (p *Picker) Key() *content.Field { return p.filter.record.field(0, p.filter.Decoder.Key) }
 
@@ -124,7 +127,12 @@ func (p *Picker) Key() *content.Field { return p.filter.record.field(0, p.filter
 func (p *Picker) Value() *content.Field { return p.filter.record.field(1, p.filter.Decoder.Value) }
 
 // Pick returns a part as content.Field.Any does, or nil if the record lacks it. Several values are one text with commas.
-func (p *Picker) Pick(part *Path) any { return joined(p.filter.valueOf(&part.field)) }
+func (p *Picker) Pick(part *Path) any {
+	if p.filter.record.Record != nil && p.filter.lacksColumn(&part.field) {
+		return NotKnown
+	}
+	return joined(p.filter.valueOf(&part.field))
+}
 
 // joined returns several values as one text with commas, and another value as it is.
 func joined(v any) any {

@@ -61,7 +61,6 @@ var (
 	nextToken = lazy.Compile(`^(?:` + quoted + `|[\pL\pN_.\[\]*-]+|\S)`)
 	hasPath   = lazy.Compile(`\b(?:key|value|headers|row|old)\.[^\s:]+\s`)
 	castSign  = lazy.Compile(`(?i)::[a-z]|\bcast\s*\(`)
-	statement = lazy.Compile(`(?is)^\s*select\s.*?\swhere\s+(.*)$`)
 )
 
 // unexpected returns the message for invalid syntax at an offset of a filter. That of the parser has its own names for tokens.
@@ -72,15 +71,11 @@ func unexpected(message, text string, at int) string {
 	}
 	message = "unexpected token " + found
 	before := strings.TrimSpace(text[:at])
-	switch m := statement().FindStringSubmatch(text); {
-	case m != nil:
-		return message + "; a filter is only the condition, so write " + prose.Command(m[1])
+	switch {
 	case castSign().MatchString(text):
 		return message + "; a filter needs no cast, because texts with numbers and times are compared as such"
 	case before != "" && isFieldName(found):
 		return message + "; to require both conditions, write " + prose.Command(before+" && "+text[at:])
-	case slices.Contains([]string{"LIMIT", "ORDER", "GROUP"}, strings.ToUpper(found)):
-		return message + "; -n limits the records, and --by counts them, so write " + prose.Command(before)
 	case strings.Contains(text, "'"), hasPath().MatchString(text):
 		return message + "; the operators are =, <>, <, <=, >, >=, IS NULL, IN (…), BETWEEN, LIKE, matches, AND, OR and NOT"
 	}

@@ -62,6 +62,9 @@ func (f *Filter) finds(s *search) bool {
 	for i := range *s {
 		t := &(*s)[i]
 		if !f.equalsAll(t.equals) && !f.hasWord(&t.word) {
+			if t.equals == nil {
+				f.doubtWord()
+			}
 			return false
 		}
 	}

@@ -49,6 +49,13 @@ func (f *Filter) doubtPart(part *content.Field, isKey bool) {
 	f.record.meet(Obstacle{predicate: predicate})
 }
 
+// doubtWord notes a value in which a word can be although the search has not found it.
+func (f *Filter) doubtWord() {
+	if c := &f.record; c.Record != nil && c.isOpaque {
+		f.doubtPart(c.field(1, f.Decoder.Value), false)
+	}
+}
+
 // doubtPath notes a scalar in the place of an object on the path of a field.
 func (f *Filter) doubtPath(field *recordField, v any) {
 	switch v.(type) {

@@ -23,9 +23,11 @@ type Tail struct {
 	Formats []TailFormat `json:"formats,omitempty"` // in the order of their first timestamps
 	Keys    TailKeys     `json:"keys,omitzero"`
 	Letters []TailLetter `json:"letters,omitempty"` // fresh ones
-	Pace    Pace         `json:"pace,omitzero"`     // zero unless the sample has the end of each partition
-	Shape   Shape        `json:"shape,omitzero"`
-	Remains Remains      `json:"remains,omitzero"` // zero unless it compacts; older saved checks lack it
+	// HasFailures reports that some records have the headers of a failure in another topic, also if these are copies.
+	HasFailures bool    `json:"hasFailures,omitzero"`
+	Pace        Pace    `json:"pace,omitzero"` // zero unless the sample has the end of each partition
+	Shape       Shape   `json:"shape,omitzero"`
+	Remains     Remains `json:"remains,omitzero"` // zero unless it compacts; older saved checks lack it
 	// Sizes are the mean bytes of a record in successive parts of the busiest partition.
 	Sizes []float64 `json:"sizes,omitempty"`
 

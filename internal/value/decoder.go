@@ -206,6 +206,9 @@ func (d *Decoder) prepare(in *input, part, topic string, data []byte, headers []
 	if in.file == nil || topic == "" {
 		in.file, in.anyTopic, in.builtin = files[""], true, d.builtinOf(part, topic, data)
 	}
+	if in.file != nil && in.file.plain != "" {
+		in.file = nil
+	}
 }
 
 // result is decode without the plan. Most values are plain JSON, text or valid Avro, and need no tape.

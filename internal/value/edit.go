@@ -11,6 +11,7 @@ import (
 
 	"github.com/kscope/kscope/internal/text/prose"
 	"github.com/kscope/kscope/internal/value/avro"
+	"github.com/kscope/kscope/internal/value/msgpack"
 	"github.com/kscope/kscope/internal/value/walk"
 	"github.com/kscope/kscope/tape"
 )
@@ -35,10 +36,13 @@ func (d *Decoder) Edit(isKey bool, topic string, data []byte, headers []Header) 
 	return nil
 }
 
-// EditAny is like Edit, but also for numbers and UUIDs, and for JSON Schema, which the value need not fit.
+// EditAny is like Edit, but also for numbers, UUIDs, MessagePack and Gzip, and for JSON Schema, which the value need not fit.
 func (d *Decoder) EditAny(isKey bool, topic string, data []byte, headers []Header) *Editor {
 	in := d.input(partName(isKey), topic, data, headers)
 	p, r := d.decode(in)
+	if r.JSON == nil && p.schema == nil {
+		return editPlain(data)
+	}
 	if r.JSON == nil || p.schema == nil || p.schema.builtin != nil || p.packed {
 		return nil
 	}
@@ -113,6 +117,10 @@ func (e *Editor) encode(text []byte, branches map[string]string, former avro.Typ
 			return nil, nil, at(m.Offset, fmt.Errorf("%s: expected %s, found %s", cmp.Or(m.Path, "the value"), m.Expected, m.Found))
 		}
 		data = append(data, text...)
+	case MessagePack:
+		data, err = msgpack.Append(data, &root)
+	case Gzip:
+		data = appendGzip(data, text)
 	default:
 		data, err = appendScalar(data, e.plan.schema.scalar, &root)
 	}

@@ -35,6 +35,9 @@ var ErrOtherSchema = errors.New("it is another schema than the file has")
 // With NoID, they have the schema of the file and no prefix. The message of Protobuf is the one that was selected in the
 // file, or else the named one if the schema has it, or else the first.
 func (d *Decoder) Encoder(isKey bool, topic string, id ID, message string) (*Editor, error) {
+	if f := d.NamedFormat(isKey, topic); f != "" {
+		return plainEditor(f), nil
+	}
 	in := d.input(partName(isKey), topic, nil, nil)
 	s := in.file
 	if id.Kind != NoID && (d.cache != nil || s == nil) {

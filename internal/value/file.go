@@ -2,6 +2,7 @@ package value
 
 import (
 	"bytes"
+	"cmp"
 	"fmt"
 	"io"
 	"os"
@@ -45,9 +46,9 @@ func exists(name string) bool {
 
 // Load reads a schema that is given as FILE[#MESSAGE]. The files that it imports are searched
 // from its directory, and from those above it. An Avro schema can use the types of the files beside it. If there
-// is no such file, the name can be a format.Scalar.
+// is no such file, the name can be a format.Scalar, msgpack or gzip.
 func Load(name string) (*Schema, error) {
-	if s := scalarNamed(name); s != nil && !exists(name) {
+	if s := cmp.Or(scalarNamed(name), plainNamed(name)); s != nil && !exists(name) {
 		return s, nil
 	}
 	message := ""

@@ -3,12 +3,20 @@ package value
 import (
 	"bytes"
 
+	"github.com/kscope/kscope/internal/value/msgpack"
 	"github.com/kscope/kscope/internal/value/walk"
 	"github.com/kscope/kscope/tape"
 )
 
 // Decode returns the JSON of data that Encode has returned, or nil if that is too large.
 func (e *Editor) Decode(data []byte) []byte {
+	switch e.Format {
+	case MessagePack:
+		text, _ := msgpack.JSON(data)
+		return text
+	case Gzip:
+		return Unpack(data)
+	}
 	var t tape.Tape
 	p := e.plan
 	t.Read(data, nil, p.read)

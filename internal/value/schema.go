@@ -24,16 +24,20 @@ type Format string
 
 // The formats.
 const (
-	Null       Format = "null"
-	Binary     Format = "binary" // also after a prefix whose schema is unknown
-	Text       Format = "text"
-	JSON       Format = "JSON"
-	JSONSchema Format = "JSON Schema"
-	Avro       Format = "Avro"
-	Protobuf   Format = "Protobuf"
-	Mirror     Format = "MirrorMaker"
-	Integer    Format = "number" // in binary
-	UUID       Format = "UUID"   // in 16 bytes
+	Null        Format = "null"
+	Binary      Format = "binary" // also after a prefix whose schema is unknown
+	Text        Format = "text"
+	JSON        Format = "JSON"
+	JSONSchema  Format = "JSON Schema"
+	Avro        Format = "Avro"
+	Protobuf    Format = "Protobuf"
+	Mirror      Format = "MirrorMaker"
+	Integer     Format = "number" // in binary
+	UUID        Format = "UUID"   // in 16 bytes
+	MessagePack Format = "MessagePack"
+	Gzip        Format = "gzip" // around another format, like Zlib and Zstd
+	Zlib        Format = "zlib"
+	Zstd        Format = "zstd"
 )
 
 // MaxSchema is the limit on the bytes of a schema with its references.
@@ -71,6 +75,7 @@ type Schema struct {
 	json    *jsonschema.Schema
 	builtin *layout.Layout
 	scalar  format.Scalar
+	plain   Format // MessagePack, or Gzip around JSON; see Decoder.NamedFormat
 
 	notes    []error // for each of its values
 	apicurio bool

@@ -11,6 +11,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/kscope/kscope/client/javaconf"
+	"github.com/kscope/kscope/internal/base/lazy"
 	"github.com/kscope/kscope/internal/value"
 	"github.com/kscope/kscope/internal/value/registry"
 )
@@ -36,7 +37,7 @@ func (a *Env) AddValues(cmd *cobra.Command) *ValueFlags {
 	f := &ValueFlags{app: a, cmd: cmd}
 	flags := cmd.Flags()
 	flags.StringVar(&f.registry, "registry", "", "`URL` of the schema registry for keys and values, or a log directory with the topic _schemas")
-	flags.StringArrayVar(&f.values, "value-schema", nil, "schema of values as `[TOPIC=]FILE`: .avsc, .proto, a descriptor set or a JSON Schema; FILE#NAME selects a message; or short, int, long, float, double or uuid")
+	flags.StringArrayVar(&f.values, "value-schema", nil, "schema of values as `[TOPIC=]FILE`: .avsc, .proto, a descriptor set or a JSON Schema; FILE#NAME selects a message; or short, int, long, float, double, uuid, msgpack or gzip")
 	flags.StringArrayVar(&f.keys, "key-schema", nil, "schema of keys as `[TOPIC=]FILE`, like --value-schema")
 	if flags.Lookup("command-config") == nil {
 		flags.String("command-config", "", "properties `file` with the URL, credentials and TLS configs of the schema registry")
@@ -166,3 +167,20 @@ type unusableRegistry string
 func (u unusableRegistry) Schema(value.ID, value.Use) (value.Definition, error) {
 	return value.Definition{}, &value.SourceError{Source: "the registry", Reason: string(u)}
 }
+
+// Arguments returns the flags with which another command decodes in the same way. They lack the password of a registry.
+func (f *ValueFlags) Arguments() (words []string) {
+	if f.registry != "" {
+		words = append(words, "--registry="+urlPassword().ReplaceAllString(f.registry, "$1@"))
+	}
+	for _, name := range f.keys {
+		words = append(words, "--key-schema="+name)
+	}
+	for _, name := range f.values {
+		words = append(words, "--value-schema="+name)
+	}
+	return words
+}
+
+// urlPassword matches the user and the password in a URL, which can lack its scheme.
+var urlPassword = lazy.Compile(`((?:^|,|://)[^:/@,]*):(?:[^/].*|/[^/].*|)@`)

@@ -68,12 +68,20 @@ func (a *app) writeCounts(out io.Writer, counts *sets.Counts, output recordlist.
 	case counts.Len() == 0:
 		return nil
 	}
+	different := prose.Count(counts.Len(), "different value")
 	if counts.Columns.Full || !a.OnTerminal() {
+		defer a.Note("%s", different)
 		return counts.WriteTable(out, time.Now())
 	}
 	groups := counts.Groups()
-	if len(groups) > mostCountLines {
-		defer a.Note("the %d most frequent of %s; --full prints all", mostCountLines, prose.Count(len(groups), "different value"))
+	switch {
+	case len(groups) <= mostCountLines:
+		defer a.Note("%s", different)
+	case counts.IsByTime():
+		defer a.Note("the last %d of %s; --full prints all", mostCountLines, different)
+		groups = groups[len(groups)-mostCountLines:]
+	default:
+		defer a.Note("the %d most frequent of %s; --full prints all", mostCountLines, different)
 		groups = groups[:mostCountLines]
 	}
 	return counts.Table(groups, time.Now()).Write(out, a.Out.Width())

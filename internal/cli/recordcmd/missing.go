@@ -93,12 +93,14 @@ func (r *topicReading) readCounterparts(ctx context.Context, cluster *topic.Clus
 
 	c.index = sets.NewIndex(c.other, r.scan.decoder, f.keep<<20)
 	oldest := map[places.Place]int64{}
-	other := &topicReading{app: r.app, scan: r.scan.collecting(c.index, func(p batch.Place) {
+	o := recordlist.ScanOptions{Format: recordlist.Format{Collector: c.index}}
+	o.OnWrite = func(p batch.Place) {
 		part := places.Of(p.Topic, p.Partition)
 		if _, ok := oldest[part]; !ok {
 			oldest[part] = p.Timestamp
 		}
-	})}
+	}
+	other := &topicReading{app: r.app, scan: r.scan.diverted(o)}
 	other.Query = topic.Query{
 		Topic: cluster.ExpandTopics(ctx, c.topic), Partition: topic.All, Window: batch.Everything(), Count: topic.All, Committed: true,
 		Progress: func(done, total int64) { r.scan.bar.Show(done, total, "offsets of "+c.topic) },

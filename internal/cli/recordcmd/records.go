@@ -22,6 +22,7 @@ import (
 	"github.com/kscope/kscope/internal/sink/column"
 	"github.com/kscope/kscope/internal/sink/recordlist"
 	"github.com/kscope/kscope/internal/source/logdir"
+	"github.com/kscope/kscope/internal/source/topic"
 	"github.com/kscope/kscope/internal/text/prose"
 	"github.com/kscope/kscope/internal/value/format"
 	"github.com/kscope/kscope/view"
@@ -41,6 +42,7 @@ type recordsFlags struct {
 	maxFetch            uint32
 	tracer              *tracer // gets the records of a topic with --trail
 	wait                time.Duration
+	inFiles             topic.Query // what the flags select in files
 }
 
 const recordsHelp = `Records prints one line for each record in a topic of a running cluster, in
@@ -59,6 +61,8 @@ is printed whole on a terminal.
 --latest prints the newest committed record of each key, without deleted keys:
 the table that a compacted topic stands for, at its end or at --to. A filter
 applies to that table. Each key takes about 100 bytes of memory, up to --keep.
+It applies the deletes and truncates of Debezium, and restores the large columns
+that an update lacks. Files take --latest, --from, --to and -n too.
 
 Plain words search keys, values and headers in any case, and in files also
 names. key:order-7 selects a key, and orders/2@41 an offset. Any key or value
@@ -84,10 +88,12 @@ Both cover the whole topic, and fail if they need more memory than --keep.
 
 A table shows the text that a search has found, and a column for each part that
 a filter compares. A mark such as [JSON] is on records whose format differs from
-most others. --columns takes the same fields, and also exception and
-exceptionMessage for a dead letter queue (DLQ). In -o csv, an apostrophe
-precedes text that a spreadsheet would run as a formula, or whose digits it
-would change.
+most others. In -o csv, an apostrophe precedes text that a spreadsheet would
+run as a formula, or whose digits it would change.
+
+Filters, --columns and --by take the same fields. Among them are day, hour and
+minute, and for a dead letter queue (DLQ) exception, exceptionMessage, rootCause,
+originalTopic, originalRecord, failedGroup and failedAttempts.
 
 With ADDR, --trail adds a line for each group of a record's partition, with what
 its stored commits prove: it has committed past the record, skipped it, begun
@@ -129,7 +135,7 @@ func (a *app) recordsCommand() *cobra.Command {
 	flags := cmd.Flags()
 	flags.StringVar(&f.columns, "columns", "", "`fields` of a table or of CSV, such as time,key,value.total,size; +FIELD adds to the usual ones")
 	env.Complete(cmd, "columns", column.Names())
-	flags.StringVar(&f.by, "by", "", "count the records by these `fields`, such as key or value.country,value.status")
+	flags.StringVar(&f.by, "by", "", "count the records by these `fields`, such as key, hour or value.country,value.status")
 	env.Complete(cmd, "by", column.Names())
 	flags.BoolVar(&f.trail, "trail", false, "show what happened to each record; in a cluster, what each group has done with it")
 	flags.Uint32Var(&f.maxFetch, "max-fetch", defaultTrailFetch, "`MiB` of stored commits that --trail may read from a cluster")
@@ -242,12 +248,15 @@ func (a *app) records(cmd *cobra.Command, args []string, f *recordsFlags) error 
 	if len(args) == 0 && f.Interface == "" {
 		return errors.New("expected an address, a capture file, a log directory, - for stdin, or -i and an interface; see kscope records --help")
 	}
-	if name := env.FirstChanged(cmd, forTopics...); name != "" {
+	if name := env.FirstChanged(cmd, onlyForTopics...); name != "" {
 		given := "--" + name
 		if short := cmd.Flags().Lookup(name).Shorthand; short != "" {
 			given = "-" + short + " or " + given
 		}
-		return fmt.Errorf("%s needs the address of a cluster, such as localhost:9092; for files, use a filter such as %s", given, prose.Command("offset >= 40"))
+		return fmt.Errorf("%s needs the address of a cluster, such as localhost:9092", given)
+	}
+	if err := f.selectInFiles(cmd); err != nil {
+		return err
 	}
 	if err := f.checkKeep(); err != nil {
 		return err
@@ -298,6 +307,7 @@ func (a *app) listRecords(ctx context.Context, p *trafficcmd.Pipeline, logs []st
 	filter, decoder := p.TakeFilter(f.reveal)
 	o := recordlist.ListOptions{Options: recordlist.Options{Memory: f.keep << 20, Filter: filter}, Format: f.format(a, decoder), Wait: f.wait}
 	o.Dates = logs != nil
+	o.Selection = f.selection(decoder)
 	if err := o.Choose(f.columns, filter); err != nil {
 		return err
 	}
@@ -316,7 +326,14 @@ func (a *app) listRecords(ctx context.Context, p *trafficcmd.Pipeline, logs []st
 	if counts != nil && (err == nil || errors.Is(err, env.ErrDamage)) {
 		err = cmp.Or(a.writeCounts(f.writer(a), counts, o.Output), err)
 	}
-	a.NoteRecords(list.Count, list.Selected, filter, list.Coverage)
+	seen := recordlist.Tally{Count: list.Count, Selected: list.Selected, InTraces: list.InTraces}
+	if list.Chain != nil {
+		seen = list.Searched
+	}
+	a.noteFiles(list.Chain, seen, filter, list.Coverage)
+	if list.Chain != nil {
+		a.noteTable(list.Chain.Table, list.Chain.Spread, list.Coverage, list.Columns())
+	}
 	for _, text := range list.Notes() {
 		a.Note("%s", text)
 	}
@@ -324,6 +341,6 @@ func (a *app) listRecords(ctx context.Context, p *trafficcmd.Pipeline, logs []st
 		a.Note("%s printed before the end, so later exchanges are missing; use a filter, or raise --keep", prose.CountOf(list.Early, "record was", "records were"))
 	}
 	a.NoteUndecoded(list.Undecoded)
-	a.noteUnfilled(list.Columns(), list.Coverage, list.Selected)
+	a.noteUnfilled(list.Columns(), list.Coverage, seen.Selected)
 	return err
 }

@@ -96,20 +96,26 @@ func (a *app) scanDumps(ctx context.Context, p *trafficcmd.Pipeline, dumps []dum
 		return err
 	}
 	s.ownProcess(f)
+	chain := s.newChain(f, s)
+	isFirst := true
 	r := &dump.Reader{Damaged: s.damagedLine, Add: func(record *content.Dumped) error {
-		if s.Added.Count == 0 && record.Producer != "" { // the dump is from captured traffic, so start again with a column for the producer
+		if isFirst && record.Producer != "" { // the dump is from captured traffic, so start again with a column for the producer
 			damage := s.damage
 			if err := begin(false); err != nil {
 				return err
 			}
 			s.damage = damage
 		}
-		return cmp.Or(ctx.Err(), s.add(record))
+		isFirst = false
+		return cmp.Or(ctx.Err(), chain.Add(s.options.DumpedRecord(record)))
 	}}
 	for _, d := range dumps {
 		if err = s.read(r, d); err != nil {
 			break
 		}
+	}
+	if err == nil {
+		err = chain.Close()
 	}
 	if err != nil && s.Added.Count == 0 {
 		return err
@@ -118,19 +124,18 @@ func (a *app) scanDumps(ctx context.Context, p *trafficcmd.Pipeline, dumps []dum
 	if more := s.damagedLines - mostDamaged; more > 0 {
 		a.Tell("kscope: " + prose.CountOf(more, "more line is no record", "more lines are no records"))
 	}
-	a.NoteRecords(s.Added.Count, s.Added.Selected, s.filter, s.Coverage)
-	s.noteUndecoded()
+	s.noteChain(chain, s.filter)
 	if s.Added.Selected == 1 && s.counts == nil {
 		s.single.note(a, "elsewhere in its topic")
 	}
 	return cmp.Or(err, s.damage)
 }
 
-// add writes a record if the filter selects it. Until a second record is selected, it also counts the formats, for the note
+// AddRecord implements recordlist.Printer. Until a second record is selected, it also counts the formats, for the note
 // about a single record.
-func (s *dumpScan) add(r *content.Dumped) error {
+func (s *dumpScan) AddRecord(r *recordlist.Record) error {
 	before := s.Added.Selected
-	err := s.AddDumped(r)
+	err := s.Scan.AddRecord(r)
 	if s.isTable && s.Added.Selected <= 1 {
 		s.single.add(column.ShapeOf(s.decoder, &r.Record), s.Added.Selected > before)
 	}

@@ -72,6 +72,7 @@ func (s *Searcher) prepare(q search.Request, now time.Time, note noteWriter) (r 
 	if err != nil {
 		return nil, err
 	}
+	r.Rows = r.scan.options.Table
 	r.scan.where = func(b *batch.Batch) string { return partitionName(b.Topic, b.Partition) }
 	return r, nil
 }
@@ -139,7 +140,7 @@ func (s *Searcher) Plan(to *search.Search) (func(context.Context) error, error) 
 	return func(ctx context.Context) (err error) {
 		var sink batch.Sink = r.scan
 		if r.scan.counts == nil {
-			sink = to.Sink(r.scan, r.Oldest)
+			sink = to.Sink(r.scan, r.Oldest, r.Rows)
 		}
 		err = s.read(ctx, r, sink)
 		if to.Ends == nil {
@@ -153,7 +154,7 @@ func (s *Searcher) Plan(to *search.Search) (func(context.Context) error, error) 
 			err = s.read(ctx, r, sink)
 		}
 		if err == nil {
-			r.noteTable()
+			r.scan.noteTable(int(r.Table.Spread))
 			err = r.missingKeys(r.scan.Searched.Count + r.scan.Added.Count)
 		}
 		if err == nil && r.scan.counts != nil {
@@ -162,6 +163,7 @@ func (s *Searcher) Plan(to *search.Search) (func(context.Context) error, error) 
 		r.scan.noteUndecoded()
 		if err == nil {
 			r.NoteFilter(r.scan.filter, r.scan.Coverage, r.scan.Searched.Selected+r.scan.Added.Selected)
+			r.noteTraces(r.scan.filter, r.scan.Searched)
 		}
 		if cmp.Or(r.tellGaps(), r.scan.damage) != nil && err == nil {
 			return errors.New("some records could not be read")

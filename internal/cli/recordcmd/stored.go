@@ -89,8 +89,8 @@ func (a *app) newScan(o recordlist.ScanOptions, filter string, f *recordsFlags, 
 	s.counts = f.countIn(&o.Format)
 	o.Memory = f.keep << 20
 	o.IsEndless = f.follow
-	if f.latest {
-		o.Conditions = slices.Insert(o.Conditions, 0, isNoDeletion(decoder))
+	if logs == nil && !f.isDump { // for files, a Chain has the table
+		o.Table = f.newTable(decoder)
 	}
 	s.decoder = decoder
 	s.isTable = o.Output == recordlist.Table && !s.isKept
@@ -106,13 +106,13 @@ func (a *app) newScan(o recordlist.ScanOptions, filter string, f *recordsFlags, 
 	return s, nil
 }
 
-// collecting returns a scan with the same decoder that passes all records to a collector, and their places to a function.
-func (s *storedScan) collecting(to recordlist.Collector, onWrite func(batch.Place)) *storedScan {
+// diverted returns a scan with the same decoder that has no filter and writes nothing. The options say where its records go.
+func (s *storedScan) diverted(o recordlist.ScanOptions) *storedScan {
 	other := *s
-	other.Scan = recordlist.NewScan(io.Discard, s.codec, recordlist.ScanOptions{
-		Format: recordlist.Format{Decoder: s.decoder, Collector: to}, NewFilter: func() *row.Filter { return nil }, OnWrite: onWrite,
-		Damaged: other.damagedBatch,
-	})
+	o.Decoder = s.decoder
+	o.NewFilter = func() *row.Filter { return nil }
+	o.Damaged = other.damagedBatch
+	other.Scan = recordlist.NewScan(io.Discard, s.codec, o)
 	return &other
 }
 
@@ -247,13 +247,21 @@ func (a *app) scanLogs(ctx context.Context, p *trafficcmd.Pipeline, logs []strin
 		Progress: func(done int64) { s.bar.Show(done>>20, size>>20, "MB") },
 	}
 	s.where = func(*batch.Batch) string { return source.Current }
-	err = s.finish(source.Read(ctx, s))
+	chain := s.newChain(f, s)
+	from := s // without a selection, all processors apply the filter
+	if !chain.IsEverything() {
+		from = s.diverted(recordlist.ScanOptions{Divert: chain.Add})
+	}
+	err = source.Read(ctx, from)
+	if err == nil {
+		err = chain.Close()
+	}
+	err = s.finish(err)
 	s.bar.Clear()
 	if err == nil || s.Added.Count > 0 {
-		a.NoteRecords(s.Added.Count, s.Added.Selected, p.Options.Filter, s.Coverage)
-		s.noteUndecoded()
+		s.noteChain(chain, p.Options.Filter)
 	}
-	return cmp.Or(err, s.damage)
+	return cmp.Or(err, s.damage, from.damage)
 }
 
 // segmentsIn returns the log segments among some files and folders. It returns nil if there are none, and an error if they are

@@ -37,7 +37,7 @@ func (a *app) clusterRecords(cmd *cobra.Command, addrs, args []string, f *record
 	if f.group != "" && len(args) == 0 {
 		args = []string{"*"}
 	}
-	if name := env.FirstChanged(cmd, append(forTopics, "columns", "trail", "by")...); name != "" && len(args) == 0 {
+	if name := env.FirstChanged(cmd, slices.Concat(selecting, onlyForTopics, []string{"columns", "trail", "by"})...); name != "" && len(args) == 0 {
 		return fmt.Errorf("--%s needs a topic after the address", name)
 	}
 	counterparts, err := f.newCounterparts(cmd)
@@ -86,8 +86,12 @@ func (a *app) clusterRecords(cmd *cobra.Command, addrs, args []string, f *record
 	return r.read(ctx, cluster, f)
 }
 
-// forTopics are the flags that only apply to a topic in a cluster.
-var forTopics = []string{"count", "from", "to", "ranges", "follow", "read-committed", "latest", "group", "max-fetch", "missing-in", "on"}
+var (
+	// selecting are the flags that select records in any source.
+	selecting = []string{"count", "from", "to", "ranges", "read-committed", "latest"}
+	// onlyForTopics are the flags that need a cluster.
+	onlyForTopics = []string{"follow", "group", "max-fetch", "missing-in", "on"}
+)
 
 // ConnectTo returns the cluster of some arguments and flags, for reading or writing records.
 func ConnectTo(ctx context.Context, a *env.Env, args []string, f *env.ConnectFlags) (*topic.Cluster, error) {
@@ -182,6 +186,7 @@ func (r *topicReading) read(ctx context.Context, cluster *topic.Cluster, f *reco
 		}
 	}
 	q := r.Query
+	q.Rows = r.scan.options.Table
 	shown := time.Now()
 	q.Progress = func(done, total int64) {
 		r.scan.bar.Show(done, total, "offsets")
@@ -214,7 +219,7 @@ func (r *topicReading) read(ctx context.Context, cluster *topic.Cluster, f *reco
 	if f.tracer == nil || !f.tracer.IsFull {
 		r.noteExtent(err != nil || failure != nil)
 	}
-	r.noteTable()
+	r.scan.noteTable(int(r.Table.Spread))
 	r.scan.noteUndecoded()
 	if q.Margin > 0 && r.scan.Added.Selected == 1 && len(r.Logs) == 1 {
 		r.noteDifference(ctx, cluster)

@@ -40,14 +40,14 @@ const defaultCount = 10
 
 func (f *topicFlags) add(a *app, cmd *cobra.Command) {
 	flags := cmd.Flags()
-	flags.IntVarP(&f.count, "count", "n", defaultCount, "print the newest `N` records of a topic, or the first N after --from; a search or range prints all")
-	flags.StringVar(&f.from, "from", "", "`position` to start from: start, end, an offset, or a time such as -2h, 12:30 or 2026-12-26T12:30")
+	flags.IntVarP(&f.count, "count", "n", defaultCount, "print the newest `N` records, or the first N after --from; a search or range prints all")
+	flags.StringVar(&f.from, "from", "", "`position` to start from: start, end, an offset, or a time such as -2h, 12:30, yesterday or 2026-12-26T12:30")
 	flags.StringVar(&f.to, "to", "", "`position` to end at, like --from")
 	flags.StringSliceVar(&f.ranges, "ranges", nil, "read only these `offsets` of some partitions, such as 0@100-199,2@40-")
 	flags.StringVar(&f.group, "group", "", "read what the consumer or share group with this `name` has not consumed; nothing is committed")
 	flags.BoolVarP(&f.follow, "follow", "f", false, "wait for new records of a topic")
-	flags.BoolVar(&f.committed, "read-committed", false, "leave out the records of a topic that are aborted, or behind an open transaction")
-	flags.BoolVar(&f.latest, "latest", false, "print only the newest record of each key of a topic, without deleted keys")
+	flags.BoolVar(&f.committed, "read-committed", false, "leave out the records that are aborted, or behind an open transaction")
+	flags.BoolVar(&f.latest, "latest", false, "print only the newest record of each key, without deleted keys")
 	flags.StringVar(&f.missingIn, "missing-in", "", "print only the records whose key has no committed record in this other `topic`")
 	flags.StringVar(&f.on, "on", "key", "`fields` that --missing-in compares, such as key=value.source; the second is that of the other topic")
 	f.ConnectFlags = a.AddConnect(cmd, message.MaxFrame)
@@ -216,7 +216,7 @@ func ParseBound(text string, now time.Time) (covered batch.Range, isTime bool, e
 	if ago, ok := timetext.Ago(text); ok {
 		return at(now.Add(-ago)), true, nil
 	}
-	parsed, ok := timetext.Parse(text, now.Location())
+	parsed, ok := timetext.Parse(withDate(text, now), now.Location())
 	switch {
 	case !ok:
 		return covered, false, fmt.Errorf("expected start, end, an offset, or a time such as -2h, 12:30 or 2026-12-26T12:30:05Z, found %q", text)
@@ -226,6 +226,16 @@ func ParseBound(text string, now time.Time) (covered batch.Range, isTime bool, e
 	return at(parsed.On(now).At), true, nil
 }
 
+// withDate replaces the word today or yesterday at the beginning of a time with its date.
+func withDate(text string, now time.Time) string {
+	for back, word := range []string{"today", "yesterday"} {
+		if len(text) >= len(word) && strings.EqualFold(text[:len(word)], word) {
+			return now.AddDate(0, 0, -back).Format(time.DateOnly) + text[len(word):]
+		}
+	}
+	return text
+}
+
 // foreignFlags lists flags of kcat and of Kafka's console consumer, each with advice on what to write for kscope.
 const foreignFlags = `-t, --topic: name the topic after the address: kscope records ADDR TOPIC
 -p, --partition: name the partition with its topic: TOPIC/2
@@ -233,6 +243,7 @@ const foreignFlags = `-t, --topic: name the topic after the address: kscope reco
 --from-beginning: write --from start
 -c, --max-messages: write -n N, with --from start for the oldest records
 -e, -C, --timeout-ms: leave it out; kscope reads, and stops at the end unless -f is given
+--tail, --last: write -n N for the newest records, and -f to follow
 -J: write -o json
 -s: write --key-schema or --value-schema with a type such as long, or --registry URL
 --since: write --from, such as --from -2h

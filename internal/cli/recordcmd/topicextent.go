@@ -20,6 +20,7 @@ func (r *topicReading) noteExtent(isPartial bool) {
 	if seen.Count > 0 && !r.isOne() {
 		r.NoteFilter(r.scan.filter, r.scan.Coverage, r.scan.Added.Selected+seen.Rejected)
 	}
+	r.noteTraces(r.scan.filter, seen)
 	r.noteUncommitted()
 }
 

@@ -4,8 +4,10 @@ import (
 	"errors"
 	"fmt"
 
+	"github.com/kscope/kscope/internal/row"
 	"github.com/kscope/kscope/internal/row/content"
-	"github.com/kscope/kscope/internal/sink/recordlist"
+	"github.com/kscope/kscope/internal/row/latest"
+	"github.com/kscope/kscope/internal/sink/column"
 	"github.com/kscope/kscope/internal/source/topic"
 	"github.com/kscope/kscope/internal/text/prose"
 	"github.com/kscope/kscope/internal/traffic/batch"
@@ -24,25 +26,38 @@ func (f *topicFlags) checkLatest() error {
 	return nil
 }
 
-// isNoDeletion returns the condition that leaves out the changes which delete a row. Debezium can write them without a tombstone.
-func isNoDeletion(d *content.Decoder) recordlist.Condition {
-	return func(r *content.Record) recordlist.Verdict {
-		if d.DeletesRow(r) {
-			return recordlist.Rejected
-		}
-		return recordlist.Selected
+// newTable returns the table for --latest, or nil without that flag.
+func (f *topicFlags) newTable(d *content.Decoder) *latest.Table {
+	if !f.latest {
+		return nil
+	}
+	return latest.New(d, f.keep<<20)
+}
+
+// noteTable prints the notes of --latest, unless the table is nil. The argument spread counts the further records of keys that are
+// in several partitions. Unknown columns are only counted if neither the filter nor the output has done so.
+func (a *app) noteTable(t *latest.Table, spread int, c *row.Coverage, columns *column.Set) {
+	if t == nil {
+		return
+	}
+	if t.Keyless > 0 {
+		a.Note("%s left out", prose.CountOf(t.Keyless, "record without a key was", "records without a key were"))
+	}
+	if spread > 0 {
+		a.Note("%s in another partition too; like compaction, this keeps the newest record in each partition",
+			prose.CountOf(spread, "key is", "keys are"))
+	}
+	if n := t.Partial(); n > 0 && !c.HasUnjudged() && columns.Notes(n) == nil {
+		a.Note("%s Debezium's placeholder for a large column that is not known, because no earlier record has it",
+			prose.CountOf(n, "row has", "rows have"))
+	}
+	if n := t.Unordered(); n > 0 {
+		a.Note("%s kept although a truncate in another partition has the same time", prose.CountOf(n, "row is", "rows are"))
 	}
 }
 
-// noteTable prints notes for --latest about records without a key, and about keys that are in several partitions.
-func (r *topicReading) noteTable() {
-	if n := int(r.Table.Keyless); n > 0 {
-		r.Note("%s left out", prose.CountOf(n, "record without a key was", "records without a key were"))
-	}
-	if n := int(r.Table.Spread); n > 0 {
-		r.Note("%s in another partition too; like compaction, this keeps the newest record in each partition",
-			prose.CountOf(n, "key is", "keys are"))
-	}
+func (s *storedScan) noteTable(spread int) {
+	s.app.noteTable(s.options.Table, spread, s.Coverage, s.Columns())
 }
 
 // missingKeys returns an error if the second pass of --latest has read fewer records than the first pass has found keys. That

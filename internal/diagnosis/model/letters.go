@@ -2,13 +2,13 @@ package model
 
 import (
 	"bytes"
-	"cmp"
 	"slices"
-	"strconv"
 	"strings"
 
 	"github.com/kscope/kscope/internal/base/bounded"
+	"github.com/kscope/kscope/internal/base/places"
 	"github.com/kscope/kscope/internal/text/prose"
+	"github.com/kscope/kscope/internal/value/letter"
 	"github.com/kscope/kscope/record"
 )
 
@@ -32,82 +32,32 @@ type Letter struct {
 	Deliveries       int64 // to the members of a share group
 	Count            int64 // of the letters with the same classes
 
+	// IsCertain is false if the topic has an ordinary name, so that the headers can be copies; see letter.Possible.
+	IsCertain bool
+
 	due int64 // the time of the next attempt, in milliseconds
 }
 
-// letterPrefixes begin the names of the headers of Spring Kafka (KafkaHeaders), Spring Cloud Stream,
-// Connect (DeadLetterQueueReporter), Streams (ExceptionHandlerUtils), and the broker for share groups (ShareGroupDLQStateManager).
-func letterPrefixes() [6]string {
-	return [...]string{"kafka_dlt-", "kafka_", "x-", "__connect.errors.", "__streams.errors.", "__dlq.errors."}
-}
-
-// ReadHeader adds what a header of a record says about the letter.
-func (l *Letter) ReadHeader(name string, value []byte) { l.set([]byte(name), value) }
-
-// set reads a header. It leaves out those of other purposes.
-func (l *Letter) set(name, value []byte) {
-	if string(name) == "retry_topic-backoff-timestamp" {
-		l.due = numberIn(value)
-	}
-	for _, prefix := range letterPrefixes() {
-		if rest, ok := bytes.CutPrefix(name, []byte(prefix)); ok {
-			l.setPart(rest, value, prefix[0] == '_')
-			return
-		}
-	}
-}
-
-// setPart reads a header by its name without the prefix. Short names count only after a prefix that is unique.
-func (l *Letter) setPart(name, value []byte, isUnique bool) {
-	name, isOriginal := bytes.CutPrefix(bytes.TrimPrefix(name, []byte("key-")), []byte("original-"))
-	if !isUnique && !isOriginal && !bytes.HasPrefix(name, []byte("exception-")) {
-		return
-	}
-	text := func() string {
-		return strings.Clone(prose.Cut(strings.ToValidUTF8(string(value[:min(len(value), 4*maxName)]), "\ufffd"), maxName))
-	}
-	switch string(name) {
-	case "topic":
-		l.From.Topic = text()
-	case "partition":
-		l.From.Index = int32(numberIn(value))
-	case "offset":
-		l.Offset = numberIn(value)
-	case "consumer-group", "group":
-		l.Group = text()
-	case "delivery.count":
-		l.Deliveries = numberIn(value)
-	case "connector.name":
-		l.Group = "connect-" + text()
-	case "exception-fqcn", "exception.class.name", "exception":
-		l.Exception = text()
-	case "exception-cause-fqcn":
-		l.Cause = text()
-	case "exception-message", "exception.message", "message":
-		l.Message = text()
-	}
-}
-
-// numberIn returns the number in a header, which has digits or is big-endian.
-func numberIn(value []byte) (n int64) {
-	const longest = 20
-	if n, err := strconv.ParseInt(string(value[:min(len(value), longest)]), 10, 64); err == nil {
-		return n
-	}
-	for _, b := range value {
-		n = n<<8 | int64(b)
-	}
-	return n
-}
-
-// LetterIn returns the headers of a record, and reports whether they mark a dead letter.
-func LetterIn(r *record.Record) (l Letter, ok bool) {
-	l.Offset = -1
+// LetterIn returns the headers of a record in a topic, and reports whether they can make it a dead letter with a known origin.
+func LetterIn(r *record.Record, topic string) (_ Letter, ok bool) {
+	l := letter.New()
 	headers := r.Headers
 	for name, value, ok := headers.Next(); ok; name, value, ok = headers.Next() {
-		l.set(name, value)
+		l.Add(string(name), value)
 	}
-	return l, l.From.Topic != "" && (cmp.Or(l.Exception, l.Message) != "" || l.Deliveries > 0)
+	status := l.StatusIn(topic, r.Timestamp)
+	return Letter{
+		From: places.Of(l.Topic, max(l.Partition, 0)), Offset: l.Offset, Group: l.Group, Exception: l.Exception, Cause: l.Cause,
+		Message: messageOf(&l), Deliveries: l.Deliveries, IsCertain: status == letter.Certain, due: l.Due,
+	}, l.Topic != "" && status >= letter.Possible
+}
+
+// messageOf returns the message of a letter with its root cause.
+func messageOf(l *letter.Letter) string {
+	if l.Message == "" {
+		return ""
+	}
+	return prose.Cut(l.Explained().Message, maxName)
 }
 
 // writesLetters reports whether a client is the one for the dead letters of a task of Connect, which
@@ -123,7 +73,7 @@ func isOfFramework(r *record.Record, client *Client) bool {
 	if client == nil {
 		return false
 	}
-	_, ok := LetterIn(r)
+	_, ok := LetterIn(r, "")
 	return ok || writesLetters(client)
 }
 
@@ -150,9 +100,8 @@ func (c *Cluster) readAll(x *exchange, t *Topic, data []byte, base int64, client
 
 // letter adds a record that was produced, if it is a letter.
 func (c *Cluster) letter(x *exchange, t *Topic, r *record.Record) {
-	l, ok := LetterIn(r)
-	isReplayed := l.From.Topic == t.Name
-	if isReplayed || !ok && !writesLetters(x.client) {
+	l, ok := LetterIn(r, t.Name)
+	if !ok && !writesLetters(x.client) {
 		return
 	}
 	if t.Letters == nil {

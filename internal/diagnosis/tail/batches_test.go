@@ -120,13 +120,13 @@ func TestOldRecordsOnlyExpireWithARetention(t *testing.T) {
 	})
 }
 
-func TestLetterThatWasSentBackIsNotDead(t *testing.T) {
-	var s Sample
-	all := []*entry{{isFresh: true, letter: &model.Letter{From: model.Place{Topic: "orders"}}}}
+func TestCopiedHeadersMakeNoLetters(t *testing.T) {
+	var all []*entry
 	variant.Check(t, func() {
-		s.Topic = "orders"
-	}, func() any { return len(s.letters(all)) }, "0", variant.Changes{
-		"1: in another topic": func() { s.Topic = "orders.dlq" },
+		all = []*entry{{letter: &model.Letter{}}, {}}
+	}, func() any { return len(lettersAmong(all)) }, "0", variant.Changes{
+		"1: all records have the headers": func() { all = all[:1] },
+		"1: the name suggests letters":    func() { all[0].letter.IsCertain = true },
 	})
 }
 

@@ -55,7 +55,7 @@ func (s *Sample) keys(all []*entry) (k traffic.TailKeys) {
 
 // returnTo returns the origin of some records if most of them are dead letters that repeat an earlier one from another offset, or "".
 func (s *Sample) returnTo(all []*entry) string {
-	origins := lists.GroupBy(lists.Where(all, s.isLetter), func(e *entry) string { return e.letter.From.Topic })
+	origins := lists.GroupBy(lettersAmong(all), func(e *entry) string { return e.letter.From.Topic })
 	for _, letters := range origins {
 		repeats := 0
 		for _, same := range lists.GroupBy(letters, func(e *entry) uint64 { return e.content }) {

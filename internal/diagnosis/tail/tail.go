@@ -149,7 +149,7 @@ func (s *Sample) entryOf(b *write, partition int32, r *record.Record) *entry {
 	if len(r.Key) <= longestKey {
 		e.key = string(r.Key)
 	}
-	if l, ok := model.LetterIn(r); ok {
+	if l, ok := model.LetterIn(r, s.Topic); ok {
 		e.letter = &l
 	}
 	for key, value, ok := r.Headers.Next(); ok; key, value, ok = r.Headers.Next() {
@@ -182,8 +182,10 @@ func (s *Sample) Tail(now time.Time) traffic.Tail {
 	addProducers(&t, batches, all, now)
 
 	all = slices.DeleteFunc(all, (*entry).isAborted)
-	t.Records, t.Formats, t.Letters = int64(len(all)), formats(all, now), s.letters(all)
-	t.HasLetters = slices.ContainsFunc(all, s.isLetter)
+	letters := lettersAmong(all)
+	t.Records, t.Formats, t.Letters = int64(len(all)), formats(all, now), countLetters(letters)
+	t.HasLetters = len(letters) > 0
+	t.HasFailures = slices.ContainsFunc(all, func(e *entry) bool { return e.letter != nil })
 	t.Keys = s.keys(all)
 	t.Remains = s.remains(all)
 	t.Sizes = sizes(lists.Where(all, func(e *entry) bool { return e.partition == t.Keys.Busiest }))

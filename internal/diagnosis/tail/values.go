@@ -29,9 +29,9 @@ func formats(all []*entry, now time.Time) (found []traffic.TailFormat) {
 	return found
 }
 
-// letters counts the fresh dead letters, without those that were sent back to their origin.
-func (s *Sample) letters(all []*entry) (found []traffic.TailLetter) {
-	all = lists.Where(all, func(e *entry) bool { return e.isFresh && s.isLetter(e) })
+// countLetters counts the fresh ones of some dead letters.
+func countLetters(all []*entry) (found []traffic.TailLetter) {
+	all = lists.Where(all, func(e *entry) bool { return e.isFresh })
 	class := func(e *entry) string { return cmp.Or(e.letter.Cause, e.letter.Exception) }
 	for _, same := range lists.GroupBy(all, class) {
 		l := same[0].letter
@@ -43,7 +43,12 @@ func (s *Sample) letters(all []*entry) (found []traffic.TailLetter) {
 	return found
 }
 
-func (s *Sample) isLetter(e *entry) bool { return e.letter != nil && e.letter.From.Topic != s.Topic }
+// lettersAmong returns the dead letters. If a topic with an ordinary name also has other records, an application has only
+// copied their headers.
+func lettersAmong(all []*entry) []*entry {
+	hasOthers := slices.ContainsFunc(all, func(e *entry) bool { return e.letter == nil })
+	return lists.Where(all, func(e *entry) bool { return e.letter != nil && (e.letter.IsCertain || !hasOthers) })
+}
 
 // sizes returns the mean sizes in successive parts of some records, or nil if there are too few.
 func sizes(all []*entry) (means []float64) {

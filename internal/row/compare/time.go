@@ -50,6 +50,9 @@ func instantOf(v any) (_ instant, ok bool) {
 		if parsed, ok := timetext.Parse(v, time.Local); ok {
 			return instant{Time: parsed}, true
 		}
+		if sign := signOfInfinity(v); sign != 0 {
+			return instant{Time: timetext.Time{At: time.Unix(sign*beyondAllDates, 0)}}, true
+		}
 	}
 	return sinceEpoch(numberOf(v))
 }
@@ -129,4 +132,18 @@ func orderOfDurations(a, b any) (order int, ok bool) {
 	x, isDuration := durationOf(a)
 	y, otherIsDuration := durationOf(b)
 	return cmp.Compare(x, y), isDuration && otherIsDuration
+}
+
+// beyondAllDates is more seconds since 1970 than a date of PostgreSQL can have.
+const beyondAllDates = 1 << 50
+
+// signOfInfinity returns 1 and -1 for the infinite times of PostgreSQL, and 0 for other texts.
+func signOfInfinity(text string) int64 {
+	switch text {
+	case "infinity":
+		return 1
+	case "-infinity":
+		return -1
+	}
+	return 0
 }

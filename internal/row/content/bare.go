@@ -31,7 +31,7 @@ func (f Field) IsBinary() bool { return f.Format != value.Text && f.Format != va
 func (d *Decoder) Bare(f Field) (_ Field, ok bool) {
 	switch {
 	case f.Bytes == nil:
-	case f.Format == value.Avro && f.JSON != nil, f.Format == MessagePack: // a guess of another format would only add numbers that match by chance
+	case f.Format == value.Avro && f.JSON != nil, f.IsUnwrapped(): // a guess of another format would only add numbers that match by chance
 		return Field{value.Result{Format: value.Binary}, f.Bytes}, true
 	case f.Type != "" && f.Format != Message, f.Format == value.JSONSchema, f.Err != nil:
 		return Field{d.bare.Value("", f.Bytes, nil), f.Bytes}, true

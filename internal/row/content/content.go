@@ -1,7 +1,10 @@
 package content
 
 import (
+	"bytes"
+	"slices"
 	"strings"
+	"sync"
 	"sync/atomic"
 
 	"github.com/kscope/kscope/catalog"
@@ -53,8 +56,9 @@ type Decoder struct {
 	reveal   bool
 	isSecret func(name string, value []byte) bool // for the settings of connectors
 
-	schemas *connect.Schemas
-	needle  *atomic.Pointer[needle.Needle] // of the last Sieve; copies of the Decoder share it
+	withMessagePack *sync.Map // has each topicPart with a record in that format
+	schemas         *connect.Schemas
+	needle          *atomic.Pointer[needle.Needle] // of the last Sieve; copies of the Decoder share it
 }
 
 // NewDecoder returns a Decoder that hides secrets unless reveal is set. Without values, it has no schemas.
@@ -65,6 +69,7 @@ func NewDecoder(c *message.Codec, values *value.Decoder, reveal bool) *Decoder {
 	}
 	d := &Decoder{values: values, bare: bare, nester: nested.New(c, nested.Options{}), reveal: reveal, isSecret: c.Catalog.IsSecretOfConnector}
 	d.schemas = &connect.Schemas{}
+	d.withMessagePack = &sync.Map{}
 	d.needle = new(atomic.Pointer[needle.Needle])
 	d.metadata, _ = d.nester.Topic(catalog.MetadataTopic)
 	return d
@@ -89,13 +94,13 @@ func (d *Decoder) key(r *Record) Field {
 			return f
 		}
 	}
-	whole := d.values.Key(r.Topic, r.Key, r.Headers)
-	if whole.JSON == nil {
+	whole := d.decode(topicPart{r.Topic, true}, r.Key, r.Headers)
+	if whole.JSON == nil || whole.Format == value.MessagePack {
 		if f, ok := d.windowed(r); ok {
 			return f
 		}
 	}
-	return Field{whole, r.Key}.orMessagePack()
+	return whole
 }
 
 // Value returns the value of a record.
@@ -116,7 +121,7 @@ func (d *Decoder) value(r *Record) Field {
 	if safe := d.withoutSecrets(r); safe != nil {
 		return Field{Result: d.values.Value(r.Topic, safe, nil)}
 	}
-	return Field{d.values.Value(r.Topic, r.Value, r.Headers), r.Value}.orMessagePack()
+	return d.decode(topicPart{r.Topic, false}, r.Value, r.Headers)
 }
 
 // withoutSecrets returns the value of a record of Connect's config topic if it has secrets to hide, or else nil.
@@ -177,8 +182,9 @@ func (d *Decoder) message(spec *message.Spec, data []byte, guarded bool) (f Fiel
 	return f, guarded && !d.reveal
 }
 
-// AppendText appends the lines that a search reads: key, value and headers, in lower case.
-func (d *Decoder) AppendText(dst []byte, r *Record) []byte {
+// AppendText appends the lines that a search reads: key, value and headers, in lower case. It also reports whether the value is
+// opaque, so that a text can be in it without being found.
+func (d *Decoder) AppendText(dst []byte, r *Record) (_ []byte, isOpaque bool) {
 	start := len(dst)
 	mayBeLiteral := d.internal(r) == nil && r.Printed == nil
 	if mayBeLiteral && d.isLiteral(r.Key) {
@@ -189,7 +195,9 @@ func (d *Decoder) AppendText(dst []byte, r *Record) []byte {
 	if dst = append(dst, '\n'); mayBeLiteral && d.isLiteral(r.Value) && d.withoutSecrets(r) == nil {
 		dst = append(dst, r.Value...)
 	} else {
-		dst = d.appendBothForms(dst, d.Value(r))
+		v := d.Value(r)
+		isOpaque = v.IsOpaque()
+		dst = d.appendBothForms(dst, v)
 	}
 	for _, h := range r.Headers {
 		dst = append(append(append(append(dst, '\n'), h.Name...), '='), h.Value...)
@@ -197,12 +205,12 @@ func (d *Decoder) AppendText(dst []byte, r *Record) []byte {
 			dst = d.Header(h).appendSearched(append(append(append(dst, '\n'), h.Name...), '='))
 		}
 	}
-	return Lower(dst, start)
+	return Lower(dst, start), isOpaque
 }
 
 // isLiteral reports whether decoding would add no text to some bytes, which is much faster to check.
 func (d *Decoder) isLiteral(b []byte) bool {
-	if len(b) > 0 && b[0] != '{' && d.values.HasSchemas() || format.ScalarsOf(b) != nil || msgpack.MayBe(b) {
+	if len(b) > 0 && b[0] != '{' && d.values.HasSchemas() || format.ScalarsOf(b) != nil || msgpack.MayBe(b) || value.CompressionOf(b) != "" {
 		return false
 	}
 	for _, c := range b {
@@ -266,4 +274,18 @@ func Lower(text []byte, from int) []byte {
 		return text
 	}
 	return append(text[:from], fold(rest)...)
+}
+
+// Clone returns a copy of the record with bytes of its own.
+func (r *Record) Clone() Record {
+	c := *r
+	c.Key, c.Value, c.Headers = bytes.Clone(r.Key), bytes.Clone(r.Value), slices.Clone(r.Headers)
+	for i := range c.Headers {
+		c.Headers[i].Value = bytes.Clone(c.Headers[i].Value)
+	}
+	if r.Printed != nil {
+		c.Printed = new(*r.Printed)
+		c.Printed[0].JSON, c.Printed[1].JSON = bytes.Clone(r.Printed[0].JSON), bytes.Clone(r.Printed[1].JSON)
+	}
+	return c
 }

@@ -41,7 +41,7 @@ func (f Field) At(steps []string) (v any, rest []string) {
 // Text returns the field for a list: text without quotes, JSON, or 0x and hex.
 func (f Field) Text() string {
 	switch {
-	case f.Format == value.Text && len(f.JSON) > 2 || f.Format == Hidden || f.Format == value.UUID && f.JSON != nil:
+	case f.Format == value.Text && len(f.JSON) > 2 || f.Format == Hidden || f.Format == value.UUID && f.JSON != nil, f.Type == string(value.Text) && f.IsUnwrapped():
 		if text, ok := f.Any().(string); ok {
 			return text
 		}
@@ -113,7 +113,7 @@ func (f Field) AppendMembers(dst []byte, name string) []byte {
 
 // keepsBase64 reports whether JSON has the bytes beside the decoded field, because programs for earlier releases read them.
 func (f Field) keepsBase64() bool {
-	return f.Format == value.Mirror || f.Format == value.Integer || f.Format == Windowed || f.Format == MessagePack
+	return f.Format == value.Mirror || f.Format == value.Integer || f.Format == Windowed || f.IsUnwrapped()
 }
 
 // appendMembers also adds the members of Naming to some checksums.

@@ -2,6 +2,7 @@ package content
 
 import (
 	"bytes"
+	"cmp"
 	"strings"
 
 	"github.com/kscope/kscope/internal/value"
@@ -116,13 +117,52 @@ func (d *Decoder) RowOf(f Field) Row {
 
 // DeletesRow reports whether a record is a change of Debezium that deletes a row.
 func (d *Decoder) DeletesRow(r *Record) bool {
-	if !d.MayHaveMeaning(r, false) {
+	isFlattened := bytes.Contains(r.Value, []byte(`"__`))
+	if !isFlattened && !d.MayHaveMeaning(r, false) {
 		return false
 	}
-	if bytes.HasPrefix(r.Value, []byte(`{"`)) && !bytes.Contains(r.Value, connect.CodeOf(connect.Delete)) { // this is much faster than to decode it
+	if bytes.HasPrefix(r.Value, []byte(`{"`)) && !bytes.Contains(r.Value, connect.CodeOf(connect.Delete)) && !isFlattened { // this is much faster than to decode it
 		return false
 	}
-	return d.RowOf(d.Value(r)).Op.Name == connect.Delete
+	return connect.IsDeletion(d.Payload(r))
+}
+
+// Payload returns the JSON of a record's value as it is stored, but without the envelope of Kafka Connect. It can be nil.
+func (d *Decoder) Payload(r *Record) []byte {
+	text := d.Value(r).JSON
+	if _, payload, ok := connect.Split(text); ok {
+		return payload
+	}
+	return text
+}
+
+// Restore gives a record the large columns that its update has not changed; see connect.Restore. The previous record of its key
+// may be nil. Restore reports whether a column stays unknown.
+func (d *Decoder) Restore(r, previous *Record) (isPartial bool) {
+	f := d.Value(r)
+	if !f.IsStructured() || f.Bytes == nil {
+		return false
+	}
+	var earlier []byte
+	if previous != nil {
+		earlier = d.Value(previous).JSON
+	}
+	text, isPartial := connect.Restore(f.JSON, earlier)
+	switch {
+	case bytes.Equal(text, f.JSON):
+	case f.Format == value.JSON && f.ID.Kind == value.NoID:
+		r.Value = text
+	default:
+		printed := *cmp.Or(r.Printed, &[2]Printed{})
+		printed[1] = Printed{Format: f.Format, Type: f.Type, JSON: text, IsRestored: true}
+		r.Printed = &printed
+	}
+	return isPartial
+}
+
+// Lacks reports whether a row has Debezium's placeholder instead of a column.
+func (f *Field) Lacks(column string) bool {
+	return connect.MayHavePlaceholder(f.JSON) && f.JSON[0] == '{' && connect.IsPlaceholder(walk.MemberOf(f.JSON, column))
 }
 
 // SetKey gives a row that was deleted the columns of its key, so that these select all changes of a row. Its other columns stay
@@ -219,9 +259,11 @@ func (d *Decoder) AppendMeantText(dst []byte, key, val *Field) []byte {
 // MayBeMeant reports whether a text in lower case can occur in the lines of AppendMeantText although the stored record lacks it.
 // Other texts need no conversion of the records.
 func MayBeMeant(text string) bool {
-	const ofNumbersAndTimes = "0123456789+-.:tzehmsu"
 	if connect.CodeOf(text) != nil || strings.HasSuffix(text, "infinity") || strings.ContainsAny(text, "=→") {
 		return true
 	}
 	return strings.ContainsAny(text, "0123456789") && (strings.Trim(text, ofNumbersAndTimes) == "" || strings.ContainsAny(text, ` ",`))
 }
+
+// ofNumbersAndTimes has the characters of decimals, times and durations in lower case.
+const ofNumbersAndTimes = "0123456789+-.:tzehmsu"

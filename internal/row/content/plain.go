@@ -31,7 +31,7 @@ func (d *Decoder) Raw(r *Record) []byte {
 		return r.Value
 	}
 	f := d.Value(r)
-	if f.Format == value.Null || f.Bytes != nil && (f.JSON == nil || f.Format == value.Text || f.Format == MessagePack) {
+	if f.Format == value.Null || f.Bytes != nil && (f.JSON == nil || f.Format == value.Text || f.IsUnwrapped()) {
 		return r.Value
 	}
 	return f.JSON

@@ -11,6 +11,8 @@ type Printed struct {
 	Format value.Format
 	Type   string
 	JSON   []byte // nil if the bytes need no schema
+	// IsRestored reports that the JSON has columns of earlier records instead; see Decoder.Restore.
+	IsRestored bool
 }
 
 // asPrinted returns the key or value with an index in Record.Printed, for what a Decoder has made of its bytes.
@@ -20,6 +22,9 @@ func (r *Record) asPrinted(index int, own Field) Field {
 		return own
 	}
 	p := &r.Printed[index]
+	if p.IsRestored && own.Format == p.Format {
+		own.JSON = p.JSON
+	}
 	if string(own.JSON) == string(p.JSON) && own.Format == p.Format {
 		return own // it also has the branches of unions
 	}

@@ -13,6 +13,7 @@ import (
 	"github.com/kscope/kscope/internal/text/prose"
 	"github.com/kscope/kscope/internal/text/term"
 	"github.com/kscope/kscope/internal/value"
+	"github.com/kscope/kscope/internal/value/letter"
 )
 
 // Cell is the text of a column for a record. It has no tabs or line feeds, and is not escaped otherwise.
@@ -201,20 +202,22 @@ func (s *Set) notableHeaders(all []value.Header) []value.Header {
 // summary returns the exception of a dead letter, the text of the value, and the headers.
 func (s *Set) summary(r *reader, value string, width int) (c Cell) {
 	c.Text = s.cut(value, width)
-	var failure Failure
+	var failure letter.Exception
 	if headers := s.notableHeaders(r.Headers); len(headers) > 0 {
 		c.Text = c.Text + gap + strings.Join(s.Headers(&content.Record{Headers: headers}, headerWidth), gap)
-		failure = FailureOf(r.Headers)
+		if l, ok := r.Letter(); ok {
+			failure = l.Explained().Brief()
+		}
 	}
 	shown := ""
-	if failure != (Failure{}) {
-		shown = term.OneLine(failure.brief())
+	if failure != (letter.Exception{}) {
+		shown = term.OneLine(failure.String())
 		c.Text = s.cut(shown, messageWidth) + gap + c.Text
 	}
 	if s.words == nil || s.Full {
 		return c
 	}
-	class := term.OneLine(failure.shortClass())
+	class := term.OneLine(failure.Class)
 	key := s.cut(s.text(shownKey(r)), CellWidth)
 	var missing []word
 	for _, w := range s.words {
@@ -225,12 +228,30 @@ func (s *Set) summary(r *reader, value string, width int) (c Cell) {
 	if missing != nil && r.decoder.MayHaveMeaning(r.Record.Record, false) && r.Row().Differences() != "" { // a word can be in another column
 		value += gap + string(r.Row().New.JSON)
 	}
+	isInTrace := missing != nil && r.Headers != nil && spansOf(shown+gap+value, missing) == nil && areOnlyInTrace(r.Headers, missing)
 	if headers, ok := headersOf(r).(string); ok && missing != nil {
 		value += gap + term.OneLine(headers)
 	}
 	c.Near = s.near(strings.TrimPrefix(shown+gap, gap)+value, missing)
+	if isInTrace && strings.HasPrefix(c.Near, cutMark) {
+		c.Near = cutMark + "in the stack trace: " + strings.TrimPrefix(c.Near, cutMark)
+	}
 	if class != "" && strings.HasPrefix(c.Near, cutMark) {
 		c.Near = class + " " + c.Near
 	}
 	return c
+}
+
+// areOnlyInTrace reports whether a stack trace has some of the words, and no other header has one.
+func areOnlyInTrace(headers []value.Header, words []word) (isInTrace bool) {
+	for _, h := range headers {
+		if spansOf(h.Name+"="+string(h.Value), words) == nil {
+			continue
+		}
+		if !letter.IsTrace(h.Name) {
+			return false
+		}
+		isInTrace = true
+	}
+	return isInTrace
 }

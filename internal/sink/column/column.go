@@ -1,7 +1,6 @@
 package column
 
 import (
-	"cmp"
 	"encoding/json"
 	"strconv"
 	"strings"
@@ -10,6 +9,7 @@ import (
 	"github.com/kscope/kscope/internal/row"
 	"github.com/kscope/kscope/internal/row/content"
 	"github.com/kscope/kscope/internal/value"
+	"github.com/kscope/kscope/internal/value/letter"
 )
 
 // Record is a record in a list.
@@ -69,25 +69,34 @@ type reader struct {
 	topic  [2]string // the topic as it is, and escaped to one line
 }
 
-// builtin returns the columns with fixed names. All other columns are paths, such as value.total; see ofPath.
+// builtin returns how the fields with fixed names are shown. Those without a function for their value get it from package row; see
+// ofScalar. All other columns are paths, such as value.total; see ofPath.
 func builtin() []Column {
 	return []Column{
 		{Name: "time", Title: "Time", Role: Time, plain: plainTime, of: func(r *reader) any { return orNil(r.Time) }},
 		{Name: "topic", Title: "Topic", Role: Topic, plain: plainTopic, of: func(r *reader) any { return orNil(r.Topic) }},
 		{Name: "partition", Title: "Partition", short: "Part", Role: Number, plain: plainPartition, of: func(r *reader) any { return natural(int64(r.Partition)) }},
-		{Name: "topicPartition", Title: "Partition", short: "Part", otherTitle: "Topic/Partition", Role: Place, of: placeOf},
-		{Name: "offset", Title: "Offset", Role: Offset, plain: plainOffset, of: func(r *reader) any { return natural(r.Offset) }},
-		{Name: "remark", Title: "Remark", Role: Name, of: func(r *reader) any { return orNil(r.Remark) }},
-		{Name: "producer", Title: "Producer", Role: Minor, of: func(r *reader) any { return orNil(r.Producer) }},
-		{Name: "size", Title: "Size", Role: Number, of: func(r *reader) any { return natural(int64(r.Size())) }},
+		{Name: "topicPartition", Title: "Partition", short: "Part", otherTitle: "Topic/Partition", Role: Place},
+		{Name: "offset", Title: "Offset", Role: Offset, plain: plainOffset},
+		{Name: "remark", Title: "Remark", Role: Name},
+		{Name: "producer", Title: "Producer", Role: Minor},
+		{Name: "size", Title: "Size", Role: Number},
 		{Name: "key", Title: "Key", Role: Contents, plain: plainKey, shown: shownKey, of: func(r *reader) any { return r.Picker.Key() }},
 		{Name: "value", Title: "Value", Role: Contents, shown: shownValue, of: func(r *reader) any { return r.Picker.Value() }},
 		{Name: "headers", Title: "Headers", Role: Contents, of: headersOf},
-		{Name: "valueFormat", Title: "Format", Role: Minor, of: func(r *reader) any { return string(r.Picker.Value().Format) }},
-		{Name: "valueSchemaId", Title: "Schema", Role: Name, of: func(r *reader) any { return orNil(r.Picker.Value().ID.String()) }},
-		{Name: "exception", Title: "Exception", Role: Contents, of: func(r *reader) any { return orNil(FailureOf(r.Headers).reason()) }},
-		{Name: "exceptionMessage", Title: "Message", Role: Contents, of: func(r *reader) any { return orNil(FailureOf(r.Headers).Message) }},
-		{Name: "op", Title: "Op", Role: Name, plain: plainOp, of: func(r *reader) any { return orNil(r.Row().Op.Name) }},
+		{Name: "valueFormat", Title: "Format", Role: Minor},
+		{Name: "valueSchemaId", Title: "Schema", Role: Name},
+		{Name: "exception", Title: "Exception", Role: Contents},
+		{Name: "exceptionMessage", Title: "Message", Role: Contents},
+		{Name: "rootCause", Title: "Root cause", Role: Contents},
+		{Name: "originalTopic", Title: "Original topic", Role: Name},
+		{Name: "originalRecord", Title: "Original", Role: Name},
+		{Name: "failedGroup", Title: "Group", Role: Name},
+		{Name: "failedAttempts", Title: "Attempts", Role: Number},
+		{Name: "day", Title: "Day", Role: Name},
+		{Name: "hour", Title: "Hour", Role: Name},
+		{Name: "minute", Title: "Minute", Role: Name},
+		{Name: "op", Title: "Op", Role: Name, plain: plainOp},
 		{
 			Name: "summary", Title: "Value", otherTitle: "Summary", Role: Summary, plain: plainSummary, shown: shownValue,
 			of: func(r *reader) any { return r.Picker.Value() },
@@ -142,11 +151,18 @@ func natural(n int64) any {
 	return json.Number(strconv.FormatInt(n, 10))
 }
 
-func placeOf(r *reader) any {
-	if r.Partition == content.NoPartition {
-		return orNil(r.Topic)
+// ofScalar returns the value of a field of package row that has no parts.
+func ofScalar(name string) func(*reader) any {
+	p, _ := row.ParsePath(name) // a test compares the names
+	return func(r *reader) any {
+		switch v := r.Pick(&p).(type) {
+		case int:
+			return natural(int64(v))
+		case string:
+			return orNil(v)
+		}
+		return nil
 	}
-	return cmp.Or(r.Topic, "-") + "/" + strconv.Itoa(int(r.Partition))
 }
 
 func headersOf(r *reader) any {
@@ -158,3 +174,9 @@ func headersOf(r *reader) any {
 }
 
 func (r *reader) header(h value.Header) string { return h.Name + "=" + r.decoder.Header(h).Cell() }
+
+// Letter returns the failure of a dead letter, and reports whether the record is one for certain.
+func (r Record) Letter() (_ letter.Letter, ok bool) {
+	l := letter.Of(r.Headers)
+	return l, l.StatusIn(r.Topic, r.Time.UnixMilli()) == letter.Certain
+}

@@ -213,7 +213,9 @@ func TestMatchIsVisible(t *testing.T) {
 		for _, form := range []column.Form{column.Table, column.View} {
 			for width := 70; width <= 260; width += testsize.Of(7, 1) {
 				columns := width % 260 // the last one is a pipe
-				titles, line := linesOf(setOf(t, form, "", c.filter), columns, recordOf("注文-7", event, c.headers...))
+				r := recordOf("注文-7", event, c.headers...)
+				r.Topic = "orders.DLT"
+				titles, line := linesOf(setOf(t, form, "", c.filter), columns, r)
 				if widest := max(ansi.StringWidth(titles), ansi.StringWidth(line)); !strings.Contains(line, c.want) || columns > 0 && widest > columns {
 					t.Fatalf("%q in %d columns: want %q:\n%s\n%s", c.filter, columns, c.want, titles, line)
 				}

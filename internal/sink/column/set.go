@@ -136,7 +136,11 @@ func Names() []string { return lists.Map(builtin(), func(c Column) string { retu
 
 func find(name string) (Column, error) {
 	if i := slices.Index(Names(), name); i >= 0 {
-		return builtin()[i], nil
+		c := builtin()[i]
+		if c.of == nil {
+			c.of = ofScalar(name)
+		}
+		return c, nil
 	}
 	if p, ok := row.ParsePath(name); ok {
 		return ofPath(p), nil
@@ -169,6 +173,7 @@ func (s *Set) reader(of Record) *reader {
 	r.Record = of
 	r.formats = [2]string{}
 	r.Set(s.Decoder, of.Record)
+	r.SetListing(row.Listing{Time: of.Time, Remark: of.Remark})
 	return r
 }
 

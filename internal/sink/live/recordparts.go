@@ -16,13 +16,43 @@ import (
 	"github.com/kscope/kscope/internal/text/prose"
 	"github.com/kscope/kscope/internal/text/term"
 	"github.com/kscope/kscope/internal/value"
+	"github.com/kscope/kscope/internal/value/letter"
 )
 
 // recordParts are the contents of a record that is open.
 type recordParts struct {
-	Exception  string // of a dead letter, or ""
+	Failure    *failure // nil unless it is a dead letter
 	Key, Value recordPart
 	Headers    []recordPart
+}
+
+// failure is why and where a dead letter has failed.
+type failure struct {
+	*letter.Letter
+	RootCause string // "" if it is the exception itself
+	HasLink   bool   // the page can open the original record
+}
+
+func failureOf(r column.Record) *failure {
+	l, ok := r.Letter()
+	if !ok {
+		return nil
+	}
+	f := &failure{Letter: &l}
+	if root, ok := l.Deeper(); ok {
+		f.RootCause = root.String()
+	}
+	return f
+}
+
+// parts returns the failure for a terminal.
+func (f *failure) parts() []recordPart {
+	const kind = "from the headers"
+	all := []recordPart{
+		{Name: "Exception", Kind: kind, Text: f.Thrown().String()}, {Name: "Root cause", Kind: "from the stack trace", Text: f.RootCause},
+		{Name: "Origin", Kind: kind, Text: f.Origin()},
+	}
+	return lists.Where(all, func(p recordPart) bool { return p.Text != "" })
 }
 
 // recordPart is the key, the value or a header.
@@ -34,10 +64,11 @@ type recordPart struct {
 	isJSON                    bool        // Text is whole, and indented
 }
 
-func partsOf(d *content.Decoder, r *content.Record) recordParts {
+func partsOf(d *content.Decoder, listed column.Record) recordParts {
+	r := listed.Record
 	all := recordParts{
-		Exception: prose.Cut(column.FailureOf(r.Headers).String(), detailText),
-		Key:       meantPartOf(d, "Key", d.Key(r)), Value: meantPartOf(d, "Value", d.Value(r)),
+		Failure: failureOf(listed),
+		Key:     meantPartOf(d, "Key", d.Key(r)), Value: meantPartOf(d, "Value", d.Value(r)),
 	}
 	all.Value.IsShort = false
 	for _, h := range r.Headers {
@@ -87,14 +118,14 @@ func (all recordParts) text() string {
 		h.Name = "Header " + h.Name
 		return h
 	})
-	var exception []recordPart
-	if all.Exception != "" {
-		exception = []recordPart{{Name: "Exception", Kind: "from the headers", Text: all.Exception}}
-	}
 	short := lists.Where(headers, func(h recordPart) bool { return h.IsShort })
 	long := lists.Where(headers, func(h recordPart) bool { return !h.IsShort })
+	parts := slices.Concat([]recordPart{all.Key}, short, []recordPart{all.Value}, long)
+	if all.Failure != nil {
+		parts = slices.Concat(all.Failure.parts(), []recordPart{all.Key, all.Value}, short, long)
+	}
 	var b strings.Builder
-	for _, p := range slices.Concat(exception, []recordPart{all.Key}, short, []recordPart{all.Value}, long) {
+	for _, p := range parts {
 		if p.IsShort {
 			fmt.Fprintf(&b, "%s (%s): %s\n", term.OneLine(p.Name), p.Kind, p.Text)
 			continue

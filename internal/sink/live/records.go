@@ -222,7 +222,7 @@ func (s *Store) recordDetail(r *recordlist.Record, about recordFindings) *record
 	if i := slices.IndexFunc(d.Story.Lines, func(l recordlist.Line) bool { return l.Row != nil }); i >= 0 {
 		d.Exchange = d.Story.Lines[i].Exchange
 	}
-	d.Parts = partsOf(s.Decoder, &r.Record)
+	d.Parts = partsOf(s.Decoder, r.Listed())
 	return d
 }
 

@@ -4,6 +4,7 @@
 //	Tracker   the last records with their steps; a sink, and the store of the live page
 //	List     writes the records that a filter selects, with their trails
 //	Scan     writes the records of a topic, a log directory or a dump, which need no Tracker
+//	Chain    narrows the records of a file to a range, the newest of each key, and a count
 //	Traced   holds the records of a Scan of a topic, and writes them with the trails that package consumedby decides
 //	Keys     counts records by their keys
 //	Delays   measures the time from produce to fetch and commit, without reading records

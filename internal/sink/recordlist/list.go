@@ -19,6 +19,8 @@ type ListOptions struct {
 	Format
 	// Wait is how long a record of live traffic waits for further steps before it is written.
 	Wait time.Duration
+	// Selection limits the records beside the filter. It may be nil.
+	Selection *Selection
 }
 
 // List writes the records that a filter selects. It is a traffic.Sink. A record is written
@@ -29,6 +31,10 @@ type List struct {
 	Early int
 	// Undecoded is the number of values that need a schema, if the Decoder has none.
 	Undecoded int
+	// Chain is nil if the filter alone selects the records, while the Tracker follows them.
+	Chain *Chain
+	// Searched counts the records that the Chain has passed to the filter.
+	Searched Tally
 
 	o          ListOptions
 	out        io.Writer
@@ -48,7 +54,13 @@ type List struct {
 // NewList returns a List that writes to out.
 func NewList(out io.Writer, c *message.Codec, o ListOptions) *List {
 	o.prepare(o.Filter)
-	l := &List{Tracker: NewTracker(c, o.Options), o: o, out: out, table: newTable(&o.Format)}
+	tracking := o.Options
+	isChained := o.Selection != nil && (!o.Selection.IsEverything() || o.Filter.NeedsListing())
+	if isChained {
+		tracking.Filter = nil
+		tracking.KeepRows = o.Filter != nil
+	}
+	l := &List{Tracker: NewTracker(c, tracking), o: o, out: out, table: newTable(&o.Format)}
 	if !o.Columns.HasWildcard() {
 		l.buf = o.appendHead(nil)
 	}
@@ -56,6 +68,10 @@ func NewList(out io.Writer, c *message.Codec, o ListOptions) *List {
 		if o.Decoder.LacksSchema(&r.Record) {
 			l.Undecoded++
 		}
+	}
+	if isChained {
+		l.chain()
+		return l
 	}
 	l.onSelect = func(r *Record) {
 		l.waiting = append(l.waiting, r)
@@ -95,6 +111,9 @@ func (l *List) Tick(s *traffic.Summary) error {
 func (l *List) Close(s *traffic.Summary) error {
 	if s != nil {
 		l.Advance(s)
+	}
+	if l.Chain != nil {
+		l.closeChain()
 	}
 	if l.written == 0 && l.o.showsWhole() {
 		l.isAlone = len(slices.DeleteFunc(slices.Clone(l.waiting), func(r *Record) bool { return r.gone })) == 1

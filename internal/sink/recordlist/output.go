@@ -60,6 +60,11 @@ func (p *output) add(hits []hit, text []byte) (err error) {
 		p.o.OnWrite(hits[i].Place)
 	}
 	switch {
+	case p.o.Divert != nil:
+		for i := 0; i < len(hits) && err == nil; i++ {
+			err = p.o.Divert(hits[i].record)
+		}
+		return err
 	case p.o.Collector != nil:
 		return cmp.Or(p.collect(hits, text), err)
 	case p.expansion != nil:

@@ -17,7 +17,9 @@ func (l *Tracker) create(s *sighting, p *partition) *Record {
 	r.ID = l.ids
 	r.clusterState = l.clusterState
 	l.queue = append(l.queue, r)
-	l.Coverage.Add(&r.Record)
+	if l.options.Filter != nil {
+		l.Coverage.Add(&r.Record)
+	}
 	if l.onCreate != nil {
 		l.onCreate(r)
 	}
@@ -82,6 +84,9 @@ func (l *Tracker) touch(r *Record, v *visit) {
 		l.Coverage.SetUnjudged(l.unjudged, l.Count)
 		if !ok {
 			return
+		}
+		if f.IsOnlyInTrace() {
+			l.InTraces++
 		}
 	}
 	l.choose(r)

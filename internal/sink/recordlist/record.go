@@ -31,6 +31,7 @@ type Record struct {
 
 	line          []byte        // the line of the dump that the record was read from, if that line can be printed unchanged
 	fate          batch.Fate    // the state of the transaction, for a record of a Scan, which has no steps
+	codec         record.Codec  // that of its batch, for a record of a Scan
 	stored        *storedTrail  // the trail from stored commits, while Traced writes the record
 	clusterState  *clusterState // the state for the record's cluster
 	transactional bool
@@ -184,6 +185,9 @@ func (r *Record) Remark() string {
 // Matches reports whether a filter selects the record with one of the rows of its steps.
 func (r *Record) Matches(f *row.Filter) (bool, error) {
 	f.SetRecord(&r.Record)
+	if f.NeedsListing() {
+		f.SetListing(row.Listing{Remark: r.Remark()})
+	}
 	for _, s := range r.Steps {
 		if s.Row != nil {
 			if ok, err := f.MatchesRecord(s.Row, nil); ok || err != nil {

@@ -11,6 +11,7 @@ import (
 
 	"github.com/kscope/kscope/internal/row"
 	"github.com/kscope/kscope/internal/row/content"
+	"github.com/kscope/kscope/internal/row/latest"
 	"github.com/kscope/kscope/internal/sink/column"
 	"github.com/kscope/kscope/internal/traffic/batch"
 	"github.com/kscope/kscope/internal/value/format"
@@ -31,6 +32,10 @@ type ScanOptions struct {
 	Damaged func(b *batch.Batch, reason error)
 	// Conditions further limit the records that the filter selects.
 	Conditions []Condition
+	// Table removes and completes the newest records of keys. It may be nil.
+	Table *latest.Table
+	// Divert receives copies of the records in their order instead of the output, unless it is nil.
+	Divert func(*Record) error
 	// OnWrite receives each record that is written. It may be nil.
 	OnWrite func(batch.Place)
 	// Memory limits the bytes of the records that wait for a wildcard in the columns to be expanded. With IsEndless, they only wait
@@ -68,6 +73,7 @@ type Tally struct {
 	Rejected, Undecided  int          // among the records that the filter selects; see Verdict
 	Doubted              int          // among those that were rejected
 	Unjudged             row.Unjudged // the records that the filter could not read or compare
+	InTraces             int          // selected records for which row.Filter.IsOnlyInTrace holds
 	Uncommitted          int          // selected records of aborted and open transactions
 	Oldest, Newest       int64        // timestamps; 0 without records
 	KeyGuess, ValueGuess Guess        // the first key and the first value that looked like a number or a UUID
@@ -103,6 +109,7 @@ func (t *Tally) add(o *Tally) {
 	t.Selected += o.Selected
 	t.Undecoded += o.Undecoded
 	t.Uncommitted += o.Uncommitted
+	t.InTraces += o.InTraces
 	t.Rejected += o.Rejected
 	t.Doubted += o.Doubted
 	t.Undecided += o.Undecided

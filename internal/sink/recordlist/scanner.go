@@ -51,11 +51,12 @@ func (w *scanner) enter(b *batch.Batch) {
 		}
 		if w.sieve != nil {
 			w.sieve.NeedsObjects = w.filter.HasPaths()
+			w.sieve.NeedsColumns = w.filter.HasColumns() || w.scan.o.Table != nil
 		}
 	}
 	w.row.Partition[0] = int(b.Partition)
 	w.row.Codec = b.Codec.String()
-	w.record = Record{Record: content.Record{Topic: b.Topic, Partition: b.Partition}, Twin: content.NoOffset, fate: b.Fate}
+	w.record = Record{Record: content.Record{Topic: b.Topic, Partition: b.Partition}, Twin: content.NoOffset, fate: b.Fate, codec: b.Codec}
 }
 
 func (w *scanner) read(b *batch.Batch) {
@@ -116,6 +117,8 @@ func (w *scanner) load(b *batch.Batch, from *record.Record) {
 	r.Timestamp = from.Timestamp
 	r.Key = from.Key
 	r.Value = from.Value
+	r.Printed = nil
+	w.scan.o.Table.Complete(&r.Record)
 	w.scan.Coverage.Add(&r.Record)
 }
 
@@ -131,6 +134,10 @@ func (w *scanner) take(b *batch.Batch) {
 	if mayBeScalar && (isSelected || o.OneTopic) { // in a search of many topics, a hint about records that do not match would be noise
 		w.guess(r)
 	}
+	if isSelected && !o.Table.Has(&r.Record, r.Timestamp) {
+		w.Rejected++
+		return
+	}
 	if !isSelected || !w.meetsConditions(r) {
 		return
 	}
@@ -138,13 +145,16 @@ func (w *scanner) take(b *batch.Batch) {
 		w.Uncommitted++
 	}
 	w.Selected++
+	if w.filter != nil && len(r.Headers) > 0 && w.filter.IsOnlyInTrace() {
+		w.InTraces++
+	}
 	h := hit{Place: batch.Place{Topic: b.Topic, Partition: b.Partition, Offset: r.Offset, Timestamp: r.Timestamp}}
 	if r.Steps != nil && o.Collector != nil { // a dump can have a time without a timestamp
 		h.Timestamp = r.Millis()
 	}
 	switch {
 	case w.found != nil:
-	case o.expands():
+	case o.expands(), o.Divert != nil:
 		h.record = r.clone()
 	default:
 		w.text = o.appendRecord(w.text, r)
@@ -198,11 +208,14 @@ func (w *scanner) selects(r *Record) bool {
 		w.row.At = r.Time()
 	}
 	w.filter.SetRecord(&r.Record)
+	w.filter.SetListing(row.Listing{Remark: string(r.fate)})
 	ok, err := w.filter.MatchesRecord(&w.row, nil)
 	if err != nil {
 		w.err = fmt.Errorf("filter: %s: %w", r.Title(), err)
 	}
-	w.Unjudged.Add(w.filter.Obstacle(), &r.Record, ok)
+	if o := w.filter.Obstacle(); o != (row.Obstacle{}) && w.scan.o.Table.Has(&r.Record, r.Timestamp) {
+		w.Unjudged.Add(o, &r.Record, ok)
+	}
 	return ok
 }
 

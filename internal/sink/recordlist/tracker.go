@@ -45,6 +45,7 @@ type Tracker struct {
 	Count, Selected, Released int
 	// Unread is the number of batches that are corrupt, too large, or truncated in a request.
 	Unread   int
+	InTraces int           // see Tally
 	Coverage *row.Coverage // which fields of the filter the records have had
 
 	options       Options

@@ -107,6 +107,12 @@ func (l *Tracker) addStored(place model.Place, batch []byte, file string) error 
 		if r := l.identify(seen, p); r != nil {
 			v.row.At = time.UnixMilli(seen.timestamp)
 			v.row.Codec = seen.batch.Codec.String()
+			if l.options.KeepRows { // each record has its own time
+				own := *s
+				own.Row = new(*v.row)
+				v.Step = &own
+				v.size = stepSize + rowSize
+			}
 			l.touch(r, v)
 		}
 	}, func(marker *sighting) { l.mark(marker, p, &Step{At: time.UnixMilli(marker.Timestamp)}) })

@@ -10,7 +10,6 @@ import (
 
 	"github.com/kscope/kscope/internal/base/lists"
 	"github.com/kscope/kscope/internal/row/content"
-	"github.com/kscope/kscope/internal/sink/column"
 	"github.com/kscope/kscope/internal/text/prose"
 	"github.com/kscope/kscope/internal/text/term"
 	"github.com/kscope/kscope/internal/value"
@@ -24,12 +23,24 @@ func (f *Format) showsWhole() bool {
 // appendWhole appends all parts of a record on lines of their own.
 func (f *Format) appendWhole(dst []byte, r *Record) []byte {
 	dst = fmt.Appendln(dst, term.OneLine(r.Title()))
-	dst = appendPart(dst, "exception", column.FailureOf(r.Headers).String())
+	l, isLetter := r.Listed().Letter()
+	if isLetter {
+		dst = appendPart(dst, "exception", l.Thrown().String())
+		if root, ok := l.Deeper(); ok {
+			dst = appendPart(dst, "caused by", root.String())
+		}
+		dst = appendPart(dst, "origin", l.Origin())
+	}
 	dst = appendPart(dst, "time", f.Columns.Clock(r.Time()))
 	dst = appendPart(dst, "remark", r.Remark())
 	dst = appendPart(dst, "cluster", r.Cluster)
 	dst = appendPart(dst, "producer", r.Producer)
-	return AppendContents(dst, f.Decoder, &r.Record)
+	if !isLetter {
+		return AppendContents(dst, f.Decoder, &r.Record)
+	}
+	// The stack trace would push the value out of sight.
+	dst = appendKey(dst, f.Decoder, &r.Record)
+	return appendHeaders(appendValue(dst, f.Decoder, &r.Record), f.Decoder, &r.Record)
 }
 
 func appendPart(dst []byte, label, text string) []byte {
@@ -43,6 +54,10 @@ func appendPart(dst []byte, label, text string) []byte {
 
 // AppendContents appends the key, the headers and the value of a record on lines of their own, without shortening them.
 func AppendContents(dst []byte, d *content.Decoder, r *content.Record) []byte {
+	return appendValue(appendHeaders(appendKey(dst, d, r), d, r), d, r)
+}
+
+func appendKey(dst []byte, d *content.Decoder, r *content.Record) []byte {
 	part := func(label, text string) { dst = appendPart(dst, label, text) }
 	key := d.Key(r)
 	if _, hasMeaning := d.Meant(key); hasMeaning {
@@ -53,9 +68,18 @@ func AppendContents(dst []byte, d *content.Decoder, r *content.Record) []byte {
 	if key.Guess() != "" {
 		part("", key.Cell())
 	}
+	return dst
+}
+
+func appendHeaders(dst []byte, d *content.Decoder, r *content.Record) []byte {
 	for _, h := range r.Headers {
-		part("header", h.Name+"="+d.Header(h).Text())
+		dst = appendPart(dst, "header", h.Name+"="+d.Header(h).Text())
 	}
+	return dst
+}
+
+func appendValue(dst []byte, d *content.Decoder, r *content.Record) []byte {
+	part := func(label, text string) { dst = appendPart(dst, label, text) }
 	v := d.Value(r)
 	if r.Value != nil {
 		part("format", v.Kind()+", "+prose.Count(len(r.Value), "byte"))

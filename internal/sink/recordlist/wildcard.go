@@ -3,7 +3,6 @@ package recordlist
 import (
 	"bytes"
 	"fmt"
-	"slices"
 	"strings"
 
 	"github.com/kscope/kscope/internal/base/lists"
@@ -22,10 +21,8 @@ type expansion struct {
 // clone returns a copy of a record that outlives its batch.
 func (r *Record) clone() *Record {
 	c := *r
-	c.Key, c.Value, c.Headers = bytes.Clone(r.Key), bytes.Clone(r.Value), slices.Clone(r.Headers)
-	for i := range c.Headers {
-		c.Headers[i].Value = bytes.Clone(c.Headers[i].Value)
-	}
+	c.Record = r.Clone()
+	c.line = bytes.Clone(r.line)
 	return &c
 }
 

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/kscope/kscope/internal/base/places"
+	"github.com/kscope/kscope/internal/row/latest"
 	"github.com/kscope/kscope/internal/traffic/batch"
 	"github.com/kscope/kscope/record"
 )
@@ -16,6 +17,7 @@ const mostBytes = 64 << 20
 type collector struct {
 	batch.Sink
 	search  *Search
+	rows    *latest.Table
 	walker  *record.Walker
 	ascends bool
 	limit   int
@@ -37,10 +39,11 @@ type position struct {
 	rank      int // negative if an earlier search has listed the record, since time depends on where a search begins
 }
 
-// Sink returns the sink for the batches of the search. It keeps the newest or the oldest records that a finder selects.
-func (s *Search) Sink(finder batch.Sink, oldest bool) batch.Sink {
+// Sink returns the sink for the batches of the search. It keeps the newest or the oldest records that a finder selects,
+// with the columns that a table, which may be nil, has restored.
+func (s *Search) Sink(finder batch.Sink, oldest bool, rows *latest.Table) batch.Sink {
 	c := &collector{
-		Sink: finder, search: s, walker: record.NewWalker(&s.owner.Codec.Records.Codecs),
+		Sink: finder, search: s, rows: rows, walker: record.NewWalker(&s.owner.Codec.Records.Codecs),
 		ascends: oldest && !s.Follow, limit: s.Limit(), latest: map[places.Place]int64{},
 	}
 	if s.Follow {
@@ -103,6 +106,7 @@ func (c *collector) take(b *batch.Batch, wanted map[places.Place][]position) (si
 	for rest := w.Uncompressed(); len(next) > 0 && w.Next(); rest = w.Uncompressed() {
 		if w.Record.Offset == next[0].offset {
 			h := newHit(c.search.owner, b, &w.Record, rest[:len(rest)-len(w.Uncompressed())])
+			c.rows.Complete(&h.Record)
 			h.position, next = next[0], next[1:]
 			c.hits, size = append(c.hits, h), size+h.size()
 		}

@@ -102,7 +102,15 @@ func (c *Counts) Len() int { return len(c.groups) }
 // Groups returns the groups, the most frequent first. Equally frequent ones are in the order of their first records.
 func (c *Counts) Groups() []Group {
 	all := slices.Clone(c.groups)
+	isByTime := c.IsByTime()
 	slices.SortFunc(all, func(a, b Group) int {
+		if isByTime {
+			x, _ := column.CutValue(c.values[a.from:a.to])
+			y, _ := column.CutValue(c.values[b.from:b.to])
+			if order := bytes.Compare(x.Text, y.Text); order != 0 {
+				return order
+			}
+		}
 		switch {
 		case a.Records != b.Records:
 			return cmp.Compare(b.Records, a.Records)
@@ -112,6 +120,11 @@ func (c *Counts) Groups() []Group {
 		return bytes.Compare(c.values[a.from:a.to], c.values[b.from:b.to])
 	})
 	return all
+}
+
+// IsByTime reports whether the first column is a day, an hour or a minute, so that Groups are in the order of that.
+func (c *Counts) IsByTime() bool {
+	return slices.Contains([]string{"day", "hour", "minute"}, c.Columns.Columns[0].Name)
 }
 
 // Values returns the index and the value of each column in a group.

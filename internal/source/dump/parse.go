@@ -65,7 +65,7 @@ func (o *object) format(name string) value.Format {
 	text := strings.TrimSpace(o.text(name))
 	for _, known := range [...]value.Format{
 		"", value.JSON, value.Avro, value.Protobuf, value.JSONSchema, value.Text, value.Binary, value.Integer, value.UUID, value.Mirror,
-		value.Null, content.Message, content.Hidden, content.Windowed, content.MessagePack, decoded,
+		value.Null, content.Message, content.Hidden, content.Windowed, value.MessagePack, value.Gzip, value.Zlib, value.Zstd, decoded,
 	} {
 		if strings.EqualFold(text, string(known)) {
 			return known

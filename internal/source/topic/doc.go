@@ -15,7 +15,8 @@
 // Below the last stable offset, the broker names the aborted transactions. Beyond it, the markers are
 // read first, so that a record is only called open if none follows it.
 //
-// The newest record of each key takes two passes. The first keeps only a hash and an offset for each key.
+// The newest record of each key takes two passes. The first keeps only a hash and an offset for each key. A third pass
+// between them reads the earlier records of the keys whose newest one lacks columns.
 //
 // A throttle is no failure. The reader asks for smaller responses.
 //

@@ -7,10 +7,14 @@ import (
 	"math"
 	"slices"
 
+	"github.com/kscope/kscope/internal/base/lists"
 	"github.com/kscope/kscope/internal/base/places"
 	"github.com/kscope/kscope/internal/node/fetch"
+	"github.com/kscope/kscope/internal/row/content"
+	"github.com/kscope/kscope/internal/row/latest"
 	"github.com/kscope/kscope/internal/text/prose"
 	"github.com/kscope/kscope/internal/traffic/batch"
+	"github.com/kscope/kscope/internal/value"
 	"github.com/kscope/kscope/record"
 )
 
@@ -19,9 +23,8 @@ const KeyBytes = 100
 
 // Table counts what Query.Latest has found.
 type Table struct {
-	Keys    int64 // keys whose newest record is no tombstone, and is within the offsets of the query
-	Keyless int64 // records that were left out because they have no key
-	Spread  int64 // further records of keys that are in several partitions
+	Keys   int64 // keys whose newest record is no tombstone, and is within the offsets of the query
+	Spread int64 // further records of keys that are in several partitions
 }
 
 // digest is a hash that stands for a key of a topic. With 128 bits and random seeds, collisions can be ignored.
@@ -47,13 +50,14 @@ type keyTable struct {
 	seeds      map[*topic][2]maphash.Seed
 	places     map[digest]lastPlace
 	further    map[keyPlace]int64 // the offsets of the keys that places has for another partition
-	keyless    int64
+	partial    map[keyPlace]bool  // the keys whose newest record needs earlier ones
+	rows       *latest.Table      // may be nil
 }
 
 func newKeyTable(some []*partition) *keyTable {
 	t := &keyTable{
 		partitions: some, indexes: map[*partition]int32{}, seeds: map[*topic][2]maphash.Seed{},
-		places: map[digest]lastPlace{}, further: map[keyPlace]int64{},
+		places: map[digest]lastPlace{}, further: map[keyPlace]int64{}, partial: map[keyPlace]bool{},
 	}
 	for i, p := range some {
 		t.indexes[p] = int32(i)
@@ -64,9 +68,6 @@ func newKeyTable(some []*partition) *keyTable {
 
 // add notes the records of a batch that are before a time.
 func (t *keyTable) add(p *partition, b *batch.Batch, w *record.Walker, before int64) error {
-	if sum := record.Checksum(b.Bytes); sum != b.CRC {
-		return &record.ChecksumError{Computed: sum, Stored: b.CRC}
-	}
 	index := t.indexes[p]
 	seeds := t.seeds[p.topic]
 	w.Start(&b.Batch)
@@ -74,14 +75,42 @@ func (t *keyTable) add(p *partition, b *batch.Batch, w *record.Walker, before in
 		r := &w.Record
 		switch {
 		case !b.Window.Offsets.Has(r.Offset), r.Timestamp >= before:
+		case r.Key == nil && t.rows != nil:
+			t.rows.AddKeyless(contentOf(p, r), r.Timestamp)
 		case r.Key == nil:
-			t.keyless++
 		default:
 			key := digest{maphash.Bytes(seeds[0], r.Key), maphash.Bytes(seeds[1], r.Key)}
 			t.set(key, lastPlace{index, r.Offset}, r.Value == nil)
+			if latest.IsPartial(r.Value) {
+				t.partial[keyPlace{key, p}] = true
+			} else if len(t.partial) > 0 {
+				delete(t.partial, keyPlace{key, p})
+			}
 		}
 	}
 	return w.Err()
+}
+
+// replay passes the records of the partial keys in a batch that are before a time to the rows.
+func (t *keyTable) replay(p *partition, b *batch.Batch, w *record.Walker, before int64) error {
+	seeds := t.seeds[p.topic]
+	for w.Start(&b.Batch); w.Next(); {
+		r := &w.Record
+		key := digest{maphash.Bytes(seeds[0], r.Key), maphash.Bytes(seeds[1], r.Key)}
+		if r.Key == nil || !t.partial[keyPlace{key, p}] || !b.Window.Offsets.Has(r.Offset) || r.Timestamp >= before {
+			continue
+		}
+		if err := t.rows.Replay(contentOf(p, r), r.Timestamp); err != nil {
+			return err
+		}
+	}
+	return w.Err()
+}
+
+func contentOf(p *partition, r *record.Record) *content.Record {
+	return &content.Record{
+		Topic: p.topic.name, Partition: p.index, Offset: r.Offset, Key: r.Key, Value: r.Value, Headers: value.AppendSchemaHeaders(nil, r.Headers),
+	}
 }
 
 func (t *keyTable) set(key digest, at lastPlace, isDeleted bool) {
@@ -133,16 +162,18 @@ func (t *keyTable) spread() (n int64) {
 // omitOutdated is the first pass of Query.Latest. It reads the keys of some partitions, and narrows the wanted offsets to the
 // newest record of each key. It keeps no records, so the second pass fetches them again.
 func (r *reader) omitOutdated(ctx context.Context, some []*partition) error {
-	table, err := r.readKeys(ctx, some)
+	keys, err := r.readKeys(ctx, some)
+	if err == nil && r.Rows != nil {
+		err = r.readPartial(ctx, keys)
+	}
 	if err != nil {
 		return err
 	}
-	r.Table.Keyless += table.keyless
-	r.Table.Spread += table.spread()
+	r.Table.Spread += keys.spread()
 	if r.Omitted == nil {
 		r.Omitted = map[places.Place]batch.Ranges{}
 	}
-	for i, offsets := range table.offsets() {
+	for i, offsets := range keys.offsets() {
 		p := some[i]
 		if p.err != nil { // a failed partition keeps its wanted offsets, and is reported as unread
 			continue
@@ -169,7 +200,34 @@ func (r *reader) readKeys(ctx context.Context, some []*partition) (*keyTable, er
 			p.rest.To = min(p.stable, r.Window.Offsets.To)
 		}
 	}
-	table := newKeyTable(some)
+	keys := newKeyTable(some)
+	keys.rows = r.Rows
+	return keys, r.readAside(ctx, some, func(p *partition, b *batch.Batch, w *record.Walker) error {
+		if err := keys.add(p, b, w, r.Window.Times.To); err != nil {
+			return errUnreadable(b, err)
+		}
+		return r.checkKeys(len(keys.places) + len(keys.further) + len(keys.partial))
+	})
+}
+
+// readPartial replays the keys whose newest record lacks columns. It reads their partitions from the start, because these
+// columns can be older than the window of the query.
+func (r *reader) readPartial(ctx context.Context, keys *keyTable) error {
+	hasPartial := map[*partition]bool{}
+	for key := range keys.partial {
+		hasPartial[key.partition] = key.partition.err == nil
+	}
+	some := lists.Where(keys.partitions, func(p *partition) bool { return hasPartial[p] })
+	for _, p := range some {
+		p.rest = batch.Range{From: p.log.From, To: p.want.To}
+	}
+	return r.readAside(ctx, some, func(p *partition, b *batch.Batch, w *record.Walker) error {
+		return keys.replay(p, b, w, r.Window.Times.To)
+	})
+}
+
+// readAside passes the committed batches in the rest of some partitions to a function, without counting them in the Result.
+func (r *reader) readAside(ctx context.Context, some []*partition, visit func(*partition, *batch.Batch, *record.Walker) error) error {
 	walker := record.NewWalker(&r.Codec.Records.Codecs)
 	done := r.Done
 	markers := r.Markers
@@ -183,17 +241,20 @@ func (r *reader) readKeys(ctx context.Context, some []*partition) (*keyTable, er
 		all = r.visible(all)
 		for i := range all {
 			b := &all[i]
-			p := r.partitionAt(b.Topic, b.Partition)
-			if err := table.add(p, b, walker, r.Window.Times.To); err != nil {
-				return fmt.Errorf("%s: the batch at offset %d cannot be read, and can replace any earlier record: %w", p, b.FirstOffset(), err)
+			if sum := record.Checksum(b.Bytes); sum != b.CRC {
+				return errUnreadable(b, &record.ChecksumError{Computed: sum, Stored: b.CRC})
 			}
-			if err := r.checkKeys(len(table.places) + len(table.further)); err != nil {
+			if err := visit(r.partitionAt(b.Topic, b.Partition), b, walker); err != nil {
 				return err
 			}
 		}
 		return nil
 	}
-	return table, (&scan{reader: r, isolation: fetch.Committed, take: take}).run(ctx, some)
+	return (&scan{reader: r, isolation: fetch.Committed, take: take}).run(ctx, some)
+}
+
+func errUnreadable(b *batch.Batch, reason error) error {
+	return fmt.Errorf("%s/%d: the batch at offset %d cannot be read, and can replace any earlier record: %w", b.Topic, b.Partition, b.FirstOffset(), reason)
 }
 
 func (r *reader) checkKeys(keys int) error {

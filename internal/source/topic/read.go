@@ -10,6 +10,7 @@ import (
 	"github.com/kscope/kscope/internal/base/places"
 	"github.com/kscope/kscope/internal/node/fetch"
 	"github.com/kscope/kscope/internal/node/lookup"
+	"github.com/kscope/kscope/internal/row/latest"
 	"github.com/kscope/kscope/internal/text/prose"
 	"github.com/kscope/kscope/internal/traffic/batch"
 )
@@ -48,6 +49,8 @@ type Query struct {
 	// Window do not count. Latest needs Committed, and replaces Omitted. KeyMemory limits the memory for the keys; see KeyBytes.
 	Latest    bool
 	KeyMemory int64
+	// Rows receives the records without a key for Latest, and all records of the keys whose newest one lacks columns. It may be nil.
+	Rows *latest.Table
 	// Ends leaves out the records that have arrived since another Read; see Result.LogEnds. It may be nil.
 	Ends    map[string]map[int32]int64
 	FromEnd bool // read only the records that arrive after the Read has begun
@@ -194,7 +197,7 @@ func (r *reader) partitionAt(topic string, index int32) *partition {
 
 // read reads all partitions. If the query allows it, partitions whose leaders are slow to return offsets are read last.
 func (r *reader) read(ctx context.Context) error {
-	late, err := r.readTimely(ctx, r.partitions, r.Count == All || r.IsRough)
+	late, err := r.readTimely(ctx, r.partitions, !r.Latest && (r.Count == All || r.IsRough))
 	switch {
 	case err != nil:
 		return err

@@ -109,3 +109,13 @@ func (s *slot) Meanings() (all []walk.Meaning) {
 func isOfConnect(text string) bool {
 	return strings.Contains(text, `"connect.`) || strings.Contains(text, "VariableScaleDecimal")
 }
+
+// IsNamed implements walk.Type.
+func (s *slot) IsNamed(name string) bool {
+	for i := 0; s.kind == union && i < len(*s.inner); i++ {
+		if (*s.inner)[i].tag == name {
+			return true
+		}
+	}
+	return s.tag == name
+}

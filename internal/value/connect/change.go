@@ -16,8 +16,9 @@ type Op struct {
 
 // The names of the changes that need a special treatment.
 const (
-	Update = "update"
-	Delete = "delete"
+	Update   = "update"
+	Delete   = "delete"
+	Truncate = "truncate"
 )
 
 var ops = []Op{
@@ -25,7 +26,7 @@ var ops = []Op{
 	{Update, []string{"u"}},
 	{Delete, []string{"d"}},
 	{"snapshot", []string{"r", "read"}},
-	{"truncate", []string{"t"}},
+	{Truncate, []string{"t"}},
 	{"message", []string{"m"}},
 }
 
@@ -112,7 +113,7 @@ func (c *Change) Differences() string {
 	}
 	var all []string
 	for _, column := range after.Items() {
-		if old := unmatched[column.Name]; !bytes.Equal(old, column.Text) {
+		if old := unmatched[column.Name]; !bytes.Equal(old, column.Text) && !IsPlaceholder(column.Text) {
 			all = append(all, column.Name+" "+brief(old)+" → "+brief(column.Text))
 		}
 		delete(unmatched, column.Name)

@@ -31,11 +31,15 @@ func TestEnvelope(t *testing.T) {
 	const decimal = `"type":"bytes","parameters":{"scale":"2"}`
 	var schemas connect.Schemas
 	for text, want := range map[string]string{
-		`{"schema":{` + decimal + `},"payload":"ALuP"}`:                                              `480.15`,
-		`{"payload":["/w==","?",null],"schema":{"type":"array","items":{` + decimal + `}}}`:          `[-0.01,"?",null]`,
-		`{"schema":{"type":"map","values":{` + decimal + `}},"payload":{"a":"BOI="}}`:                `{"a":12.50}`,
-		`{"schema":null,"payload":{"free":{"scale":1,"value":"Dw=="},"b":{"scale":1,"value":2}}}`:    `{"free":1.5,"b":{"scale":1,"value":2}}`,
-		`{"schema":{"type":"struct","fields":[null,7,{"field":"a","type":5}]},"payload":{"a":[{}]}}`: `{"a":[{}]}`,
+		`{"schema":{` + decimal + `},"payload":"ALuP"}`:                                                                    `480.15`,
+		`{"payload":["/w==","?",null],"schema":{"type":"array","items":{` + decimal + `}}}`:                                `[-0.01,"?",null]`,
+		`{"schema":{"type":"map","values":{` + decimal + `}},"payload":{"a":"BOI="}}`:                                      `{"a":12.50}`,
+		`{"schema":null,"payload":{"free":{"scale":1,"value":"Dw=="},"b":{"scale":1,"value":2}}}`:                          `{"free":{"scale":1,"value":"Dw=="},"b":{"scale":1,"value":2}}`,
+		`{"schema":{"type":"struct","name":"io.debezium.data.VariableScaleDecimal"},"payload":{"scale":1,"value":"Dw=="}}`: `1.5`,
+		`{"schema":{"type":"struct","name":"shop.Rating"},"payload":{"scale":5,"value":"good"}}`:                           `{"scale":5,"value":"good"}`,
+		`{"schema":{"type":"int32","name":"io.debezium.time.Date"},"payload":-2147472692}`:                                 `"infinity"`,
+		`{"schema":{"type":"int32","name":"io.debezium.time.Date"},"payload":-2147472691}`:                                 `"-infinity"`,
+		`{"schema":{"type":"struct","fields":[null,7,{"field":"a","type":5}]},"payload":{"a":[{}]}}`:                       `{"a":[{}]}`,
 		`{"schema":"v1","payload":{}}`:      "",
 		`{"schema":{},"payload":{},"id":1}`: "",
 	} {

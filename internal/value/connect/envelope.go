@@ -97,6 +97,9 @@ func (s *Schema) Inner(name string) walk.Type {
 // Meanings implements walk.Type.
 func (s *Schema) Meanings() []walk.Meaning { return s.meanings }
 
+// IsNamed implements walk.Type.
+func (s *Schema) IsNamed(name string) bool { return s.Name == name }
+
 // MeaningsAt implements walk.Meanings.
 func (s *Schema) MeaningsAt(steps []string) []walk.Meaning {
 	for s != nil {

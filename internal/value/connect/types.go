@@ -1,10 +1,10 @@
 package connect
 
 import (
-	"bytes"
 	"encoding/base64"
 	"fmt"
 	"math"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -39,11 +39,27 @@ var countedTypes = map[string]counted{
 	"io.debezium.time.MicroDuration":          {time.Microsecond, ""},
 }
 
-// The numbers that Debezium writes for the infinite timestamps of PostgreSQL, besides the limits of an int64.
-const (
-	infinity      = 9223372036825200000
-	minusInfinity = -9223372036832400000
-)
+// infinite returns "infinity" or "-infinity" if Debezium writes a count of some unit for these values of PostgreSQL, or else "".
+// The numbers depend on the release, and on whether a row is from a snapshot. Those of dates have overflown an int32.
+func infinite(count int64, unit time.Duration) string {
+	const positive, negative = 9223372036825200000, -9223372036832400000
+	plus, minus := []int64{math.MaxInt64, positive}, []int64{math.MinInt64, negative}
+	switch unit {
+	case timetext.Day:
+		plus = []int64{math.MaxInt32, -2147472692, -622191234, -622191233, 2146033979}
+		minus = []int64{math.MinInt32, -2147472691, -625821272, 622191232, 622191233}
+	case time.Millisecond:
+		plus = []int64{math.MaxInt64, positive, positive / 1000}
+		minus = []int64{math.MinInt64, negative, negative / 1000}
+	}
+	switch {
+	case slices.Contains(plus, count):
+		return "infinity"
+	case slices.Contains(minus, count):
+		return "-infinity"
+	}
+	return ""
+}
 
 // Time returns the text of the date, time or duration that a number stands for. It returns "" if the type with that name
 // counts none.
@@ -62,10 +78,8 @@ func Time(number, name string) string {
 		return strings.Replace(length.String(), "µs", "us", 1) // users can type that
 	case typ.layout == clockLayout:
 		return clock(length)
-	case count == infinity, count == math.MaxInt64:
-		return "infinity"
-	case count == minusInfinity, count == math.MinInt64:
-		return "-infinity"
+	case infinite(count, typ.unit) != "":
+		return infinite(count, typ.unit)
 	}
 	return timetext.AfterEpoch(count, typ.unit).UTC().Format(typ.layout)
 }
@@ -89,11 +103,11 @@ func Decimal(encoded string, scale int) string {
 	return strings.Trim(string(walk.AppendDecimal(nil, unscaled, scale)), `"`)
 }
 
-// variableScaleDecimal returns the digits of that type of Debezium, or "" for another object.
+// variableScale names the type of Debezium for a decimal with a scale of its own.
+const variableScale = "io.debezium.data.VariableScaleDecimal"
+
+// variableScaleDecimal returns the digits of an object of that type, or "" if it does not fit the type.
 func variableScaleDecimal(object *walk.Node) string {
-	if !bytes.HasPrefix(object.Text, []byte(`{"scale":`)) && !bytes.HasPrefix(object.Text, []byte(`{"value":`)) {
-		return ""
-	}
 	var digits, encoded string
 	for _, field := range object.Items() {
 		switch {
@@ -113,7 +127,7 @@ func variableScaleDecimal(object *walk.Node) string {
 }
 
 // AppendMeant appends compact JSON with numbers for its decimals, and texts for its dates and times. Without a type, which may be
-// nil, only Debezium's VariableScaleDecimal can be recognized.
+// nil, nothing is converted.
 func AppendMeant(dst, text []byte, typ walk.Type) []byte {
 	return appendMeant(dst, walk.Node{Text: text}, typ, 0)
 }
@@ -124,13 +138,15 @@ const mostDepth = 16
 func appendMeant(dst []byte, n walk.Node, typ walk.Type, depth int) []byte {
 	isObject := n.Text[0] == '{'
 	switch {
-	case depth == mostDepth:
+	case depth == mostDepth, typ == nil:
 		return append(dst, n.Text...)
 	case !isObject && n.Text[0] != '[':
 		return appendScalar(dst, &n, typ)
 	}
-	if digits := variableScaleDecimal(&n); digits != "" {
-		return append(dst, digits...)
+	if isObject && typ.IsNamed(variableScale) {
+		if digits := variableScaleDecimal(&n); digits != "" {
+			return append(dst, digits...)
+		}
 	}
 	dst = append(dst, n.Text[0])
 	for i, item := range n.Items() {
@@ -140,19 +156,12 @@ func appendMeant(dst []byte, n walk.Node, typ walk.Type, depth int) []byte {
 		if isObject {
 			dst = append(jsonform.AppendString(dst, []byte(item.Name)), ':')
 		}
-		var inner walk.Type
-		if typ != nil {
-			inner = typ.Inner(item.Name)
-		}
-		dst = appendMeant(dst, item, inner, depth+1)
+		dst = appendMeant(dst, item, typ.Inner(item.Name), depth+1)
 	}
 	return append(dst, n.Text[len(n.Text)-1])
 }
 
 func appendScalar(dst []byte, n *walk.Node, typ walk.Type) []byte {
-	if typ == nil {
-		return append(dst, n.Text...)
-	}
 	isText := n.Text[0] == '"'
 	for _, m := range typ.Meanings() {
 		meant := ""

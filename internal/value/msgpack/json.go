@@ -2,6 +2,7 @@ package msgpack
 
 import (
 	"errors"
+	"math"
 	"strconv"
 	"time"
 	"unicode/utf8"
@@ -18,16 +19,14 @@ func MayBe(data []byte) bool {
 	return len(data) > 2 && (data[0] > 0x80 && data[0] <= 0x9f || data[0] >= 0xdc && data[0] <= 0xdf)
 }
 
-// JSON returns the JSON for some bytes, or nil if they are probably no MessagePack.
-func JSON(data []byte) []byte {
-	if !MayBe(data) {
-		return nil
-	}
+// JSON returns the JSON for some bytes, or nil if they are no MessagePack. The result isSure if other bytes would hardly be
+// that by chance.
+func JSON(data []byte) (text []byte, isSure bool) {
 	c := converter{rest: data}
-	if c.value(0) != nil || len(c.rest) > 0 || !c.hasText {
-		return nil
+	if c.value(0) != nil || len(c.rest) > 0 {
+		return nil, false
 	}
-	return c.json
+	return c.json, c.hasSign && MayBe(data)
 }
 
 var errInvalid = errors.New("no MessagePack within the limits")
@@ -35,12 +34,15 @@ var errInvalid = errors.New("no MessagePack within the limits")
 // converter appends the values at the beginning of rest to json.
 type converter struct {
 	rest, json []byte
-	hasText    bool
+	hasSign    bool // it has met a text, a timestamp, or a double of a usual size
 }
 
 func (c *converter) value(depth int) error {
 	if depth > walk.MaxDepth || len(c.json) > walk.MaxJSON {
 		return errInvalid
+	}
+	if head, size, ok := extensionAt(c.rest); ok {
+		return c.extension(head, size)
 	}
 	switch typ := msgp.NextType(c.rest); typ {
 	case msgp.MapType:
@@ -94,7 +96,7 @@ func (c *converter) text() error {
 		return errInvalid
 	}
 	c.rest = rest
-	c.hasText = c.hasText || len(text) > 0 && wire.IsText(text)
+	c.hasSign = c.hasSign || len(text) > 0 && wire.IsText(text)
 	c.json = jsonform.AppendString(c.json, text)
 	return nil
 }
@@ -108,13 +110,7 @@ func (c *converter) scalar(typ msgp.Type) error {
 	if err != nil {
 		return err
 	}
-	encoded := c.rest[:len(c.rest)-len(rest)]
-	var v any = encoded
-	if typ != msgp.ExtensionType {
-		v, _, err = msgp.ReadIntfBytes(c.rest)
-	} else if at, _, err := msgp.ReadTimeUTCBytes(encoded); err == nil { // NextType overlooks a timestamp at the end of the bytes
-		v = at
-	}
+	v, _, err := msgp.ReadIntfBytes(c.rest)
 	c.rest = rest
 	switch v := v.(type) {
 	case nil:
@@ -128,13 +124,49 @@ func (c *converter) scalar(typ msgp.Type) error {
 	case float32:
 		c.json = walk.AppendFloat32(c.json, v)
 	case float64:
+		const leastUsual, mostUsual = 1e-6, 1e13
+		c.hasSign = c.hasSign || math.Abs(v) > leastUsual && math.Abs(v) < mostUsual
 		c.json = jsonform.AppendFloat(c.json, v)
-	case time.Time:
-		c.json = walk.AppendTime(c.json, v.Unix(), int64(v.Nanosecond()), time.RFC3339Nano)
 	case []byte:
 		c.json = walk.AppendBase64(c.json, v)
 	default:
-		c.json = walk.AppendBase64(c.json, encoded)
+		return errInvalid
 	}
 	return err
+}
+
+// extensionAt returns the sizes of the head, which ends with the type, and of the data of an extension at the start of some
+// bytes. The library cannot read extensions, because it takes the types 3 to 5 of applications for its own.
+func extensionAt(data []byte) (head int, size int64, ok bool) {
+	const ext8, ext32, fixext1, fixext16 = 0xc7, 0xc9, 0xd4, 0xd8
+	switch {
+	case len(data) == 0:
+	case data[0] >= fixext1 && data[0] <= fixext16:
+		return 2, 1 << (data[0] - fixext1), true
+	case data[0] >= ext8 && data[0] <= ext32:
+		width := 1 << (data[0] - ext8)
+		for _, b := range data[1:min(1+width, len(data))] {
+			size = size<<8 | int64(b)
+		}
+		return width + 2, size, true
+	}
+	return 0, 0, false
+}
+
+func (c *converter) extension(head int, size int64) error {
+	const timestamp = 0xff
+	if int64(head)+size > int64(len(c.rest)) {
+		return errInvalid
+	}
+	encoded := c.rest[:head+int(size)]
+	c.rest = c.rest[len(encoded):]
+	if encoded[head-1] == timestamp {
+		if at, _, err := msgp.ReadTimeUTCBytes(encoded); err == nil {
+			c.hasSign = true
+			c.json = walk.AppendTime(c.json, at.Unix(), int64(at.Nanosecond()), time.RFC3339Nano)
+			return nil
+		}
+	}
+	c.json = walk.AppendBase64(c.json, encoded)
+	return nil
 }

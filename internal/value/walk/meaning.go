@@ -41,6 +41,8 @@ type Type interface {
 	Inner(name string) Type
 	// Meanings returns the meanings of a scalar, of which a union has several.
 	Meanings() []Meaning
+	// IsNamed reports whether the type, or a branch of its union, has a full name.
+	IsNamed(name string) bool
 }
 
 // AfterIndex returns the steps of a path within an element of an array.

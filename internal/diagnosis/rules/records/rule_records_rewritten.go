@@ -253,7 +253,7 @@ func repeatsInTails(q *check.Pass) {
 			f.Say("They have the keys and values of earlier records: a producer sends them again, runs twice, or reads its own output")
 		}
 		signs.SayTail(f, t)
-		if t.Dated < leastRewritten || q.TopicNamed(t.Topic).Letters != nil {
+		if t.Dated < leastRewritten || t.HasFailures || q.TopicNamed(t.Topic).Letters != nil {
 			f.Is(signs.CaseSampled) // they can be states, or planned retries
 		}
 	}

@@ -5,11 +5,11 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/kscope/kscope/internal/base/lazy"
 	"github.com/kscope/kscope/internal/source/survey/brokers"
 	"github.com/kscope/kscope/internal/text/prose"
 	"github.com/kscope/kscope/internal/text/prose/near"
 	"github.com/kscope/kscope/internal/traffic"
+	"github.com/kscope/kscope/internal/value/letter"
 )
 
 // No request returns the dead-letter topics of a consumer. This file guesses them by their names, and the headers of their
@@ -19,10 +19,8 @@ import (
 // mostRelated is the number of topics that a survey examines beyond the selected topics.
 const mostRelated = 50
 
-var rejectingName = lazy.Compile(`(?i)dl[tq]|dead|retr(y|ies)|reject|fail|error|invalid|poison|parking|quarantine`)
-
 // MayHaveLetters reports whether the name of a topic suggests dead letters or retries.
-func MayHaveLetters(topic string) bool { return rejectingName().MatchString(topic) }
+func MayHaveLetters(topic string) bool { return letter.IsAside(topic) }
 
 // Related are the topics outside of the selection that can have its dead letters, its records after a typo, or the
 // heartbeats of its writers.

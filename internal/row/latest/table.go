@@ -1,0 +1,185 @@
+package latest
+
+import (
+	"cmp"
+	"errors"
+	"slices"
+	"sync"
+
+	"github.com/kscope/kscope/internal/base/places"
+	"github.com/kscope/kscope/internal/row/content"
+	"github.com/kscope/kscope/internal/value/connect"
+)
+
+// Table has the truncates of some topics, and the rows that need earlier records. After the last call of AddKeyless and Replay,
+// it is safe for concurrent use.
+type Table struct {
+	// Keyless counts the records without a key, apart from truncates.
+	Keyless int
+
+	decoder   *content.Decoder
+	memory    int                 // the bytes that are left
+	truncates map[string][]change // by topic; the last one of each table and partition
+	rows      map[Key]*heldRow
+	unordered sync.Map // has each Key whose order with a truncate is unknown
+}
+
+// Key is a key in a partition. Like compaction, a table keeps the partitions apart, because only a partition has an order.
+type Key struct {
+	places.Place
+	Bytes string
+}
+
+// KeyOf returns the key of a record.
+func KeyOf(r *content.Record) Key { return Key{places.Of(r.Topic, r.Partition), string(r.Key)} }
+
+// change is the place of a change in Kafka and in the log of its database.
+type change struct {
+	connect.Position
+	partition         int32
+	offset, timestamp int64
+}
+
+// heldRow is the newest record of a key, with its earlier columns.
+type heldRow struct {
+	content.Record
+	timestamp int64
+	isPartial bool
+}
+
+// New returns an empty Table that holds up to some bytes of rows.
+func New(d *content.Decoder, memory int) *Table {
+	return &Table{decoder: d, memory: memory, truncates: map[string][]change{}, rows: map[Key]*heldRow{}}
+}
+
+// IsPartial reports quickly whether the record with a value can need earlier records of its key.
+func IsPartial(value []byte) bool { return connect.MayHavePlaceholder(value) }
+
+// AddKeyless adds a record without a key, which can be a truncate.
+func (t *Table) AddKeyless(r *content.Record, timestamp int64) {
+	var payload []byte
+	if t.decoder.MayHaveMeaning(r, false) {
+		payload = t.decoder.Payload(r)
+	}
+	if c, ok := connect.ChangeOf(payload); !ok || c.Name != connect.Truncate {
+		t.Keyless++
+		return
+	}
+	next := change{connect.PositionOf(payload), r.Partition, r.Offset, timestamp}
+	isReplaced := func(c change) bool {
+		return c.partition == next.partition && c.SharesTable(&next.Position) && c.compare(&next) <= 0
+	}
+	t.truncates[r.Topic] = append(slices.DeleteFunc(t.truncates[r.Topic], isReplaced), next)
+}
+
+// compare returns the order of two changes of a table, or 0 if it is unknown.
+func (c *change) compare(other *change) int {
+	if c.partition == other.partition && min(c.offset, other.offset) >= 0 {
+		return cmp.Compare(c.offset, other.offset)
+	}
+	return cmp.Or(c.Compare(&other.Position), cmp.Compare(c.timestamp, other.timestamp))
+}
+
+// ErrFull reports that the rows exceed the memory of a Table.
+var ErrFull = errors.New("the rows do not fit into the memory; raise --keep of kscope records, or read one partition at a time")
+
+// Replay applies a record with a key to its row. The records of a key must come in their order. The error is ErrFull.
+func (t *Table) Replay(r *content.Record, timestamp int64) error {
+	key := KeyOf(r)
+	var previous *content.Record
+	if row := t.rows[key]; row != nil {
+		previous = &row.Record
+		t.memory += row.size()
+		delete(t.rows, key)
+	}
+	if r.Value == nil {
+		return nil
+	}
+	row := &heldRow{Record: r.Clone(), timestamp: timestamp}
+	if IsPartial(r.Value) {
+		row.isPartial = t.decoder.Restore(&row.Record, previous)
+	}
+	t.rows[key] = row
+	t.memory -= row.size()
+	if t.memory < 0 {
+		return ErrFull
+	}
+	return nil
+}
+
+func (r *heldRow) size() int {
+	const overhead = 600 // with what the caller keeps beside it
+	if r.Printed != nil {
+		return overhead + r.Size() + len(r.Printed[1].JSON)
+	}
+	return overhead + r.Size()
+}
+
+// Row returns the record that Replay has made of the newest one of a key, or nil. It must not be changed.
+func (t *Table) Row(key Key) *content.Record {
+	if row := t.rows[key]; row != nil {
+		return &row.Record
+	}
+	return nil
+}
+
+// HasRows reports whether Complete can change a record.
+func (t *Table) HasRows() bool { return t != nil && len(t.rows) > 0 }
+
+// Complete gives the newest record of a key the columns that Replay has restored. The Table may be nil.
+func (t *Table) Complete(r *content.Record) {
+	if !t.HasRows() {
+		return
+	}
+	if row := t.Row(KeyOf(r)); row != nil && row.Offset == r.Offset {
+		r.Value, r.Printed = row.Value, row.Printed
+	}
+}
+
+// Has reports whether the newest record of a key is a row of the table, so that neither it nor a truncate has removed that row.
+// A nil Table has all records.
+func (t *Table) Has(r *content.Record, timestamp int64) bool {
+	if t == nil {
+		return true
+	}
+	if t.decoder.DeletesRow(r) {
+		return false
+	}
+	truncates := t.truncates[r.Topic]
+	if truncates == nil {
+		return true
+	}
+	own := change{connect.PositionOf(t.decoder.Payload(r)), r.Partition, r.Offset, timestamp}
+	isUnordered := false
+	for i := range truncates {
+		if own.SharesTable(&truncates[i].Position) {
+			order := own.compare(&truncates[i])
+			if order < 0 {
+				return false
+			}
+			isUnordered = isUnordered || order == 0
+		}
+	}
+	if isUnordered {
+		t.unordered.Store(KeyOf(r), true)
+	}
+	return true
+}
+
+// Partial returns the number of rows with a column that no record has.
+func (t *Table) Partial() (n int) {
+	for _, row := range t.rows {
+		if row.isPartial && t.Has(&row.Record, row.timestamp) {
+			n++
+		}
+	}
+	return n
+}
+
+// Unordered returns the number of rows that Has has kept although a truncate can have removed them.
+func (t *Table) Unordered() (n int) {
+	for range t.unordered.Range {
+		n++
+	}
+	return n
+}
