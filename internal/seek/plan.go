@@ -29,6 +29,8 @@ type Request struct {
 	Time    int64 // in milliseconds since 1970
 	// Restores marks an undo, which creates a missing group, and takes the start of the log for an offset before it.
 	Restores bool
+	// Creates accepts a group that does not exist, so that it has offsets before its first start.
+	Creates bool
 	// IsShared demands a share group, and makes an undo create one. Otherwise the group has the kind that it has.
 	IsShared bool
 }
@@ -50,6 +52,7 @@ type Plan struct {
 
 	kind        group.Kind // Share, or "" for a group with commits
 	restores    bool
+	creates     bool
 	cluster     *topic.Cluster
 	coordinator *topic.Coordinator
 }
@@ -60,8 +63,8 @@ func NewPlan(ctx context.Context, c *topic.Cluster, r Request) (_ *Plan, err err
 	if err := checkDistinct(r.Targets); err != nil {
 		return nil, err
 	}
-	p := &Plan{restores: r.Restores, cluster: c, coordinator: c.Coordinator(r.Group)}
-	p.coordinator.MayBeMissing = r.Restores
+	p := &Plan{restores: r.Restores, creates: r.Creates, cluster: c, coordinator: c.Coordinator(r.Group)}
+	p.coordinator.MayBeMissing = r.Restores || r.Creates
 	if r.IsShared {
 		p.kind = group.Share
 	}
@@ -216,7 +219,8 @@ func (p *Plan) Changes() []*Move { return lists.Where(p.Moves, (*Move).Changes) 
 
 // Targets returns the request for exactly the offsets of the plan, which a later time or end of a log does not change.
 func (p *Plan) Targets() Request {
-	return Request{Group: p.Group.Name, Restores: p.restores, IsShared: p.restores && p.IsShared(), Targets: lists.Map(p.Moves, func(m *Move) Target {
+	isShared := (p.restores || p.creates) && p.IsShared()
+	return Request{Group: p.Group.Name, Restores: p.restores, Creates: p.creates, IsShared: isShared, Targets: lists.Map(p.Moves, func(m *Move) Target {
 		return Target{Topic: m.Topic, Partition: m.Partition, Offset: m.New, Metadata: m.metadata(), Old: new(m.Old)}
 	})}
 }

@@ -13,6 +13,7 @@ import (
 
 	"github.com/kscope/kscope/internal/cli/env"
 	"github.com/kscope/kscope/internal/seek"
+	"github.com/kscope/kscope/internal/source/topic"
 	"github.com/kscope/kscope/internal/text/prose"
 	"github.com/kscope/kscope/message"
 )
@@ -24,6 +25,7 @@ type seekFlags struct {
 	old, metadata    []string
 	write, allTopics bool
 	restore, share   bool
+	create           bool
 }
 
 const seekHelp = `Seek moves the offsets of a consumer group or share group, to skip a poison pill
@@ -36,9 +38,9 @@ follow each other. A time selects the first record from then on, or else the
 end. +1 and -100 move each partition by that many records, including aborted
 ones. The offset none removes the commit, so that auto.offset.reset applies.
 
-It refuses a group that has members or does not exist, and an offset outside the
-log. It prints the command that undoes the change before it writes, and then
-checks the offsets and the logs again.
+It refuses a group that has members, and an offset outside the log. A new group
+needs --create. It prints the command that undoes the change before it writes,
+and then checks the offsets and the logs again.
 
 The old offset of a share group is that of its oldest unfinished record. A write
 forgets which later records are finished, and all delivery counts. An undo
@@ -66,8 +68,9 @@ func (a *app) seekCommand() *cobra.Command {
 	flags.BoolVar(&f.write, "write", false, "move the offsets, instead of only showing them")
 	flags.BoolVar(&f.allTopics, "all-topics", false, "move all topics in which the group has offsets")
 	flags.StringSliceVar(&f.old, "old", nil, "old `offsets` in the preview, one for each partition; refuse to skip other records than it has shown")
+	flags.BoolVar(&f.create, "create", false, "create the group if it is missing, so that its first start begins at these offsets")
 	flags.BoolVar(&f.restore, "restore", false, "for an undo: create the group if it is missing, and take the start of the log for an expired offset")
-	flags.BoolVar(&f.share, "share", false, "for an undo: the group is a share group, also if it has to be created")
+	flags.BoolVar(&f.share, "share", false, "for an undo or --create: the group is a share group, also if it has to be created")
 	flags.StringArrayVar(&f.metadata, "metadata", nil, "for an undo: `text` of the metadata of a commit, as TOPIC/PARTITION:BASE64")
 	env.AddOutput(cmd, &f.output, []string{"table", "json"})
 	env.Once(flags, "to")
@@ -103,7 +106,15 @@ func (a *app) seek(ctx context.Context, args []string, f *seekFlags) error {
 		return err
 	}
 	defer cluster.Close()
+	return a.seekIn(ctx, cluster, request, f)
+}
+
+// seekIn shows a request, and writes it if the flags ask for that.
+func (a *app) seekIn(ctx context.Context, cluster *topic.Cluster, request seek.Request, f *seekFlags) error {
 	plan, err := seek.NewPlan(ctx, cluster, request)
+	if errors.Is(err, topic.ErrNoGroup) {
+		return fmt.Errorf("%w; for a new group, add --create", err)
+	}
 	if err != nil {
 		return err
 	}

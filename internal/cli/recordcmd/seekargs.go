@@ -53,7 +53,7 @@ func (f *seekFlags) request(args []string, now time.Time) (r seek.Request, err e
 	if len(args) == 0 || args[0] == "" {
 		return r, errors.New("expected a group and a topic after the cluster, such as billing payments/1@6747")
 	}
-	r = seek.Request{Group: args[0], Restores: f.restore, IsShared: f.share}
+	r = seek.Request{Group: args[0], Restores: f.restore, Creates: f.create, IsShared: f.share}
 	to := seek.Target{Partition: topic.All}
 	if f.to != "" && (len(args) > 1 || f.allTopics) {
 		r.Time, err = seekPosition(&to, f.to, now)
@@ -148,6 +148,9 @@ func seekArguments(r seek.Request) (args, flags []string) {
 	flags = []string{"--write"}
 	if r.Restores {
 		flags = append(flags, "--restore")
+	}
+	if r.Creates {
+		flags = append(flags, "--create")
 	}
 	if r.IsShared {
 		flags = append(flags, "--share")
