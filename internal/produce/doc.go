@@ -26,7 +26,8 @@
 // # Refusals
 //
 // A record is refused if its line, its checksum, a schema or a record of its own key proves it wrong. A guess from other
-// records is a note, with two exceptions: a missing schema id in a topic with ids, and text in a topic with JSON.
+// records is a note, with three exceptions: a missing schema id in a topic with ids, text in a topic with JSON, and text or JSON in
+// a topic with MessagePack or compressed values.
 //
 // # Guarantees
 //

@@ -49,6 +49,7 @@ func (c *encoder) record(r *Record, e entry) (err error) {
 	} else if err = c.fromJSON(r, e.object); err == nil {
 		err = c.checkNumbers(c.fields)
 	}
+	c.takeFailure(r)
 	if i := slices.IndexFunc(r.Headers, c.addsHeader); i >= 0 {
 		c.notes.once(r.Line, "--header adds a second header %q; to change the first one, edit it in the input", r.Headers[i].Name)
 	}
@@ -305,7 +306,7 @@ func (c *encoder) encode(p *part, r *Record, e *value.Editor, text []byte, names
 		c.notes.once(r.Line, "not checked in the schema of the "+p.name+": %s", prose.Cut(prose.List(unchecked), walk.MaxName))
 	}
 	hasNoExample := len(p.newest) == 0 && names.Original == nil // nothing shows whether the consumers expect an id
-	if e.ID.Kind == value.NoID && hasNoExample && !c.Schemas.HasScalar(p.isKey, c.Target.Topic) {
+	if e.ID.Kind == value.NoID && hasNoExample && !c.Schemas.HasScalar(p.isKey, c.Target.Topic) && c.Schemas.NamedFormat(p.isKey, c.Target.Topic) == "" {
 		c.notes.once(r.Line, "the %s gets no schema id, which Confluent's deserializers need; see --registry and --schema-id", p.name)
 	}
 	p.infoOf(r).encoder = e

@@ -37,7 +37,9 @@ func (c *checker) checkFormat(p *part, r *Record) error {
 		lacksID := p.hasIDs() && !s.hasSchemaID()
 		topicHasJSON := p.usual[0].kind == format.JSON || p.usual[0].isQuoted
 		lacksEnvelope := len(p.usual) == 1 && p.usual[0].isWrapped && !s.isWrapped
-		isCertain = lacksID || lacksEnvelope || isText && topicHasJSON
+		isPlain := isText || s.kind == format.JSON
+		lacksWrapping := isPlain && !slices.ContainsFunc(p.usual, func(u shape) bool { return u.unwrapped == "" })
+		isCertain = lacksWrapping || lacksID || lacksEnvelope || isText && topicHasJSON
 	}
 	if !isCertain {
 		proof := c.compareSchema(p, r, s)
@@ -56,7 +58,9 @@ func (c *checker) checkFormat(p *part, r *Record) error {
 		problem += "; --tombstones deletes the key"
 	case !p.isKey && c.deleteHint(data) != "":
 		return fmt.Errorf("the value could be a poison pill: %s%s", problem, c.deleteHint(data))
-	// A schema would help, and the command has no registry.
+	case p.usual != nil && (p.usual[0].unwrapped == value.MessagePack || p.usual[0].unwrapped == value.Gzip) && s.kind == format.JSON:
+		problem += "; --" + p.name + "-schema " + strings.ToLower(string(p.usual[0].unwrapped)) + " encodes it"
+		// A schema would help, and the command has no registry.
 	case p.hasIDs() && s.kind != format.Binary && !s.hasSchemaID() && c.Schemas.Source == nil:
 		problem += "; --registry or --" + p.name + "-schema encodes it"
 	}

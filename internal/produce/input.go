@@ -10,6 +10,7 @@ import (
 
 	"github.com/kscope/kscope/internal/row/content"
 	"github.com/kscope/kscope/internal/value"
+	"github.com/kscope/kscope/internal/value/letter"
 )
 
 // Record is a record of the input. Its partition is negative if the Writer may choose any.
@@ -17,8 +18,9 @@ type Record struct {
 	content.Record
 	Line int // the number of the line on which the record begins, from 1
 
-	origin             *origin    // where the original record was read; nil for a line of text
-	wanted             *wantedKey // the key that a tombstone deletes; nil for other records
+	origin             *origin        // where the original record was read; nil for a line of text
+	failure            *letter.Letter // the failure in the headers of the line; nil if they have none
+	wanted             *wantedKey     // the key that a tombstone deletes; nil for other records
 	keyInfo, valueInfo partInfo
 
 	// IsOutdated is set if a later line has the newest record of its key in a compacted topic. Such a record is not written.
@@ -60,6 +62,7 @@ const (
 type InputOptions struct {
 	Format    Format
 	Separator string         // between the key and the value of a line, or "" for no keys
+	Key       []byte         // the text of the key of each line; nil if there is none
 	Headers   []value.Header // to add to each record
 	IsTyped   bool           // the user types at a terminal, so each line is written without waiting for more
 
@@ -75,6 +78,8 @@ type InputOptions struct {
 	ExactNumbers bool
 	// Overwrites accepts an old record for its own compacted topic, even if the topic has a newer record with the same key.
 	Overwrites bool
+	// DropsFailure removes the headers that describe a failure or count its attempts; see package letter.
+	DropsFailure bool
 
 	Note func(text string)
 }

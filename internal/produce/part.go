@@ -11,6 +11,7 @@ import (
 	"github.com/kscope/kscope/internal/value"
 	"github.com/kscope/kscope/internal/value/connect"
 	"github.com/kscope/kscope/internal/value/format"
+	"github.com/kscope/kscope/internal/value/msgpack"
 	"github.com/kscope/kscope/internal/value/walk"
 )
 
@@ -73,6 +74,9 @@ func newPart(o InputOptions, notes *notes, isKey bool) *part {
 	}
 	p.numberSize = p.sizeOfNumbers()
 	for _, r := range p.newest {
+		p.shapeOf(&r) // a record that is MessagePack for sure decides for the others
+	}
+	for _, r := range p.newest {
 		p.counts[p.shapeOf(&r)]++
 	}
 	// Records with a rare shape are poison pills. Of the frequent shapes, only the strictest count,
@@ -101,6 +105,9 @@ func (p *part) sizeOfNumbers() int {
 	sizes := map[int]bool{}
 	for _, r := range p.newest {
 		f := format.Prefix(p.of(&r))
+		if f.Kind == format.Binary && msgpack.MayBe(p.of(&r)) && p.decode(&r).Format == value.MessagePack {
+			return 0
+		}
 		if f.Kind == format.Binary && wire.IsPrintable(p.of(&r)) {
 			f.Kind = format.Text
 		}
@@ -134,9 +141,10 @@ func (p *part) infoOf(r *Record) *partInfo {
 // shape is the coarse format of a key or value. A consumer that expects one shape usually fails on another.
 type shape struct {
 	kind      format.Kind
-	inHeader  bool // a header has the id of the schema
-	isQuoted  bool // the text is a string of JSON, with quotes
-	isWrapped bool // the JSON has the envelope of Kafka Connect
+	inHeader  bool         // a header has the id of the schema
+	isQuoted  bool         // the text is a string of JSON, with quotes
+	isWrapped bool         // the JSON has the envelope of Kafka Connect
+	unwrapped value.Format // MessagePack or a compression, as kscope records finds it; "" for all others
 }
 
 // shapeOf returns the shape of a record's key or value, which must not be null.
@@ -150,6 +158,11 @@ func (p *part) shapeOf(r *content.Record) shape {
 		return shape{kind: format.JSON, inHeader: inHeader, isWrapped: isWrapped}
 	case inHeader, format.IsShortDouble(data), len(data) == p.numberSize && len(data) > 0 && !wire.IsPrintable(data):
 		return shape{kind: format.Binary, inHeader: inHeader}
+	}
+	if msgpack.MayBe(data) || value.CompressionOf(data) != "" || p.schemas.NamedFormat(p.isKey, p.target.Topic) == value.MessagePack {
+		if f := p.decode(r); f.IsUnwrapped() {
+			return shape{kind: format.Binary, unwrapped: f.Format}
+		}
 	}
 	isNumber := len(data) == 4 || len(data) == 8 // a small int or long begins with a zero byte, like the prefix of a schema
 	// A key with the size of a number only counts as prefixed if the keys of the topic have schema ids.
@@ -193,6 +206,8 @@ func (s shape) strictness() int {
 	switch {
 	case s.hasSchemaID():
 		return 2
+	case s.unwrapped != "":
+		return 1
 	case s.kind == format.Text && !s.isQuoted, s.kind == format.Binary, s.kind == format.Empty:
 		return 0
 	}
@@ -202,6 +217,8 @@ func (s shape) strictness() int {
 // String returns the name of the shape, for a sentence such as "it is JSON".
 func (s shape) String() string {
 	switch {
+	case s.unwrapped != "":
+		return "in " + string(s.unwrapped)
 	case s.inHeader:
 		return s.kind.String() + " with a schema id in the headers"
 	case s.isWrapped:

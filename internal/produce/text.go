@@ -45,6 +45,11 @@ func (c *encoder) fromLine(r *Record, e entry) (err error) {
 			return err
 		}
 		text = rest
+	} else if c.Key != nil {
+		r.Key, err = c.fromText(c.keys, r, c.Key, false)
+		if err != nil {
+			return err
+		}
 	}
 	r.Value, err = c.fromText(c.values, r, text, e.isTrusted)
 	if err != nil {

@@ -33,18 +33,23 @@ type produceFlags struct {
 	headers                       []string
 	write, verbatim, tombstones   bool
 	keepTimestamps, exactNumbers  bool
-	overwrite                     bool
+	overwrite, dropFailure        bool
+	key                           string
 }
 
 const produceHelp = `Produce writes each line of stdin as a record. With --input json, it reads the
 output of kscope records -o json or kcat -J, and writes the same bytes unless
-they were edited. Without --write, it only shows what it would write.
+they were edited. Without --write, it only shows what it would write, and which
+consumer groups would read it.
 It checks the whole input before it writes, unless the input pauses, or exceeds
 100,000 lines or 64 MiB.
 
 With a registry or --value-schema, JSON is encoded as Avro, Protobuf or JSON
 Schema: with the schema that its line names, or else the newest one of the topic.
 Text for a topic with JSON, or with schema ids, needs --input lines or --verbatim.
+
+A copy of a dead letter keeps the headers of its failure, which can deny it
+further attempts. --drop-failure-headers removes them.
 
 A null value or "tombstone":true deletes the key. In a compacted topic, produce
 looks that key up, and gives the tombstone its bytes and its partition. It refuses
@@ -70,7 +75,7 @@ func (a *app) produceCommand() *cobra.Command {
   kscope produce prod orders -K : -H source=test --write < orders.txt
   kscope produce prod payments --registry http://registry:8081 --write < new.jsonl
   kscope records prod orders.DLT/0@5 -o json |
-      kscope produce prod orders --input json --write`,
+      kscope produce prod orders --input json --drop-failure-headers --write`,
 		Args: env.ArgCount(1, 2),
 		RunE: func(cmd *cobra.Command, args []string) error { return a.produce(cmd.Context(), args, &f) },
 	}
@@ -78,6 +83,8 @@ func (a *app) produceCommand() *cobra.Command {
 	flags.BoolVar(&f.write, "write", false, "write the records, instead of only showing them")
 	flags.StringVar(&f.input, "input", "", "`format` of stdin: lines or json (default lines)")
 	flags.StringVarP(&f.separator, "key-separator", "K", "", "`text` between the key and the value of a line; \\t is a tab")
+	flags.StringVarP(&f.key, "record-key", "k", "", "`text` of the key of all lines")
+	flags.BoolVar(&f.dropFailure, "drop-failure-headers", false, "remove the headers of a dead letter: its origin, its exception and its attempts")
 	flags.StringArrayVarP(&f.headers, "header", "H", nil, "add the header `NAME=VALUE` to each record; repeatable")
 	flags.StringVar(&f.compression, "compression", "none", "`codec` of the batches: "+strings.Join(compressions(), ", "))
 	flags.StringVar(&f.partitioner, "partitioner", "", "`source` of each partition: key; java, librdkafka or sarama for their hash; original for the field partition")
@@ -168,7 +175,7 @@ func (a *app) produce(ctx context.Context, args []string, f *produceFlags) error
 		err = a.writeRecords(ctx, in, w)
 	} else {
 		stop() // Ctrl-C may end a preview at once, because it has no receipt to print
-		err = a.previewRecords(context.WithoutCancel(ctx), in)
+		err = a.previewRecords(context.WithoutCancel(ctx), cluster, in)
 	}
 	if _, ok := errors.AsType[*produce.LineError](err); ok {
 		a.Tell("kscope: " + err.Error())
@@ -187,7 +194,8 @@ func (a *app) produceInput(f *produceFlags) (*produce.InputOptions, error) {
 	o := &produce.InputOptions{
 		Format: produce.Format(f.input), Separator: strings.ReplaceAll(f.separator, `\t`, "\t"),
 		Verbatim: f.verbatim, Tombstones: f.tombstones, ExactNumbers: f.exactNumbers, Overwrites: f.overwrite,
-		Note: func(text string) { a.Note("%s", text) },
+		DropsFailure: f.dropFailure,
+		Note:         func(text string) { a.Note("%s", text) },
 	}
 	err := cmp.Or(env.OneOf("--input", cmp.Or(f.input, string(produce.Lines)), produceInputs()),
 		env.OneOf("--partitioner", cmp.Or(f.partitioner, string(produce.ByKey)), partitioners()),
@@ -195,17 +203,11 @@ func (a *app) produceInput(f *produceFlags) (*produce.InputOptions, error) {
 	if err != nil {
 		return nil, err
 	}
-	if o.Format == produce.JSON && o.Separator != "" {
-		return nil, errors.New("--key-separator is for lines; JSON has the field key")
+	if err := f.check(o); err != nil {
+		return nil, err
 	}
-	if f.cmd.Flags().Changed("key") && !f.cmd.Flags().Changed("cert") {
-		return nil, errors.New("--key is the private key for --cert, which is missing; for the key of a record, write -K : and the line KEY:VALUE")
-	}
-	if o.Format != produce.JSON && (f.keepTimestamps || f.partitioner == string(produce.Original)) {
-		return nil, errors.New("--keep-timestamps and --partitioner original need --input json")
-	}
-	if o.Format != produce.JSON && f.tombstones && o.Separator == "" {
-		return nil, errors.New("--tombstones needs --key-separator or --input json")
+	if f.cmd.Flags().Changed("record-key") {
+		o.Key = []byte(f.key)
 	}
 	for _, h := range f.headers {
 		name, text, ok := strings.Cut(h, "=")
@@ -251,4 +253,27 @@ func (f *produceFlags) schemas() (s produce.Schemas, err error) {
 		s.ID = value.ID{Kind: value.Number, Number: number}
 	}
 	return s, nil
+}
+
+// check returns an error if the flags contradict the format of the input.
+func (f *produceFlags) check(o *produce.InputOptions) error {
+	if o.Format == produce.JSON && o.Separator != "" {
+		return errors.New("--key-separator is for lines; JSON has the field key")
+	}
+	if f.cmd.Flags().Changed("key") && !f.cmd.Flags().Changed("cert") {
+		return errors.New("--key is the private key for --cert, which is missing; for the key of a record, write -k KEY, or -K : and the line KEY:VALUE")
+	}
+	if o.Format != produce.JSON && (f.keepTimestamps || f.partitioner == string(produce.Original)) {
+		return errors.New("--keep-timestamps and --partitioner original need --input json")
+	}
+	if o.Format != produce.JSON && f.tombstones && o.Separator == "" {
+		return errors.New("--tombstones needs --key-separator or --input json")
+	}
+	if f.cmd.Flags().Changed("record-key") && (o.Format == produce.JSON || o.Separator != "") {
+		return errors.New("-k gives all lines the same key, so it excludes --key-separator and --input json")
+	}
+	if o.Format != produce.JSON && f.dropFailure {
+		return errors.New("--drop-failure-headers needs --input json")
+	}
+	return nil
 }

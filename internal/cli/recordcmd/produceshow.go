@@ -13,6 +13,7 @@ import (
 	"github.com/kscope/kscope/internal/row/content"
 	"github.com/kscope/kscope/internal/sink/column"
 	"github.com/kscope/kscope/internal/sink/recordlist"
+	"github.com/kscope/kscope/internal/source/topic"
 	"github.com/kscope/kscope/internal/text/prose"
 	"github.com/kscope/kscope/internal/text/term"
 )
@@ -69,14 +70,16 @@ func remarksOf(r *produce.Receipt) (lines []string) {
 }
 
 // previewRecords checks an input, and prints its first records.
-func (a *app) previewRecords(ctx context.Context, in *produce.Input) error {
+func (a *app) previewRecords(ctx context.Context, cluster *topic.Cluster, in *produce.Input) error {
 	var rows [][]column.Cell
 	var tally produce.Tally
+	audience := produce.Audience{Topic: in.Target.Topic}
 	var whole []byte // the first record in full, which is printed if it is the only one
 	batch, err := in.Next(ctx)
 	for ; err == nil; batch, err = in.Next(ctx) {
 		for i := range batch {
 			tally.Add(&batch[i])
+			audience.Add(&batch[i])
 			if tally.Count <= defaultCount && !batch[i].IsOutdated {
 				rows = append(rows, previewRow(in.Decoder, &batch[i]))
 				if whole == nil {
@@ -102,9 +105,19 @@ func (a *app) previewRecords(ctx context.Context, in *produce.Input) error {
 	if outdated := tally.Outdated(); outdated != "" {
 		a.Note("%s", outdated)
 	}
+	if tally.Count > 0 {
+		a.noteAudience(ctx, cluster, &audience)
+	}
+	if audience.Failures > 0 && !in.DropsFailure {
+		a.Note("%s the headers of a failure, which can deny further attempts; --drop-failure-headers removes them",
+			prose.CountOf(audience.Failures, "record keeps", "records keep"))
+	}
 	summary := fmt.Sprintf("would write %s to %s", prose.Count(tally.Count, "record"), in.Target.Topic) + hashOf(in, tally.Count)
 	if details := tally.Details(); details != "" {
 		summary += ", " + term.OneLine(details)
+	}
+	if audience.Failures > 0 && in.DropsFailure {
+		summary += ", without the headers of the failure"
 	}
 	a.Paragraph(summary + "; nothing is written without --write")
 	return nil
