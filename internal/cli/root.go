@@ -110,6 +110,9 @@ func (a *app) noCommand(cmd *cobra.Command, args []string) error {
 		return cmd.Help()
 	}
 	hint := near.Hint(suggestions(cmd, args[0])...)
+	if slices.Contains([]string{"replay", "copy", "redrive"}, args[0]) {
+		hint = "; kscope records ADDR TOPIC -o json | kscope produce ADDR TOPIC --input json writes records again, and kscope seek moves a group"
+	}
 	if c, err := a.Codec(); hint == "" && err == nil {
 		if _, err := c.Resolve(args[0]); err == nil {
 			hint = near.Hint("kscope show " + args[0])

@@ -38,9 +38,10 @@ Exit codes: 0 success, 1 a request has failed, so that the result is incomplete,
 
 func (a *app) describeCommand() *cobra.Command {
 	cmd := &cobra.Command{
-		Use:   "describe [ADDR] [topic|group|broker] [NAME]",
-		Short: "print the groups, topics or brokers of a cluster, or one of them",
-		Long:  describeHelp,
+		Use:     "describe [ADDR] [topic|group|broker] [NAME]",
+		Short:   "print the groups, topics or brokers of a cluster, or one of them",
+		Long:    describeHelp,
+		Aliases: []string{"groups"},
 		Example: `  kscope describe localhost:9092
   kscope describe prod groups
   kscope describe prod orders
@@ -65,7 +66,12 @@ func (a *app) describeCommand() *cobra.Command {
 		}
 		return nil, cobra.ShellCompDirectiveNoFileComp
 	}
-	cmd.RunE = func(cmd *cobra.Command, args []string) error { return a.describe(cmd.Context(), args, f, values) }
+	cmd.RunE = func(cmd *cobra.Command, args []string) error {
+		if addrs, rest := splitDescribed(args, f.ConnectFlags); cmd.CalledAs() == "groups" {
+			args = slices.Concat(addrs, []string{"groups"}, rest)
+		}
+		return a.describe(cmd.Context(), args, f, values)
+	}
 	return cmd
 }
 

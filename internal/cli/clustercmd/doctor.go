@@ -49,7 +49,7 @@ func (a *app) doctorCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:        "doctor [ADDR...] [FILE...]",
 		Short:      "show consumer lag, and the problems of a cluster, log or capture",
-		SuggestFor: []string{"lag", "groups", "health", "diagnose"},
+		SuggestFor: []string{"lag", "health", "diagnose"},
 		Long: `Doctor reports what is wrong with a cluster, why, and what to do: consumer groups
 that are stuck at a poison pill, fall behind or have no members, dead letter
 queues (DLQ), transactions that block consumers, partitions without a leader or
