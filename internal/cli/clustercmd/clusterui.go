@@ -100,6 +100,7 @@ func (a *app) browseCluster(ctx context.Context, p *trafficcmd.Pipeline, source 
 		return recordcmd.ClusterAt(notes, codec, source.Addrs, config(), f.ConnectFlags)
 	})
 	searches.Plan, searches.Trace = reader.Plan, reader.Tracer(f.maxFetch)
+	searches.Chores = reader
 	if err := reader.Check(ctx, f.first); err != nil {
 		return err
 	}

@@ -271,7 +271,7 @@ func (a *App) listen(f *UIFlags, codec *message.Codec, store *live.Store) (serve
 			return nil
 		}, nil
 	}
-	l, err := net.Listen("tcp", f.Addr)
+	l, err := f.listener()
 	if err != nil {
 		return nil, err
 	}
@@ -285,6 +285,16 @@ func (a *App) listen(f *UIFlags, codec *message.Codec, store *live.Store) (serve
 		}
 		return env.Serve(ctx, l, page)
 	}, nil
+}
+
+// listener opens the address of the page. Without one, the page of a cluster tries the same port in each run, for bookmarks.
+func (f *UIFlags) listener() (net.Listener, error) {
+	if f.Addr == AnyPort && f.Cluster != nil && f.Cluster.Addr != "" {
+		if l, err := net.Listen("tcp", fmt.Sprint("127.0.0.1:", live.Port(f.Cluster.Addr))); err == nil {
+			return l, nil
+		}
+	}
+	return net.Listen("tcp", f.Addr)
 }
 
 // IsPageFlag reports whether a flag opens the page or the terminal view.

@@ -91,6 +91,7 @@ type hitsPage struct {
 	Download              string      // see downloadAddress
 	First, Previous, Next int         // positions of pages
 	Open                  *hitDetail
+	Chore                 *chore // may be nil
 	Missing               string // the name of a record that is wanted, but not listed
 }
 
@@ -187,6 +188,7 @@ func (v *Server) hits(w http.ResponseWriter, r *http.Request) {
 		p.Table.add(recordRow{Name: h.Name, IsOpen: p.Open != nil && p.Open.Hit == h, Mark: string(h.Fate)}, h.Cells(columns))
 	}
 	p.Table.arrange(p.Open != nil)
+	p.Chore = v.choreOf(r, &p)
 	v.execute(w, "hits.html", p)
 }
 

@@ -16,7 +16,6 @@ import (
 	"github.com/kscope/kscope/internal/sink/column"
 	"github.com/kscope/kscope/internal/sink/recordlist"
 	"github.com/kscope/kscope/internal/sink/sheet"
-	"github.com/kscope/kscope/internal/text/prose"
 	"github.com/kscope/kscope/internal/text/term"
 )
 
@@ -171,15 +170,7 @@ func recordText(d *content.Decoder, r *recordlist.Record, form string) string {
 
 // recordCommand returns the command that prints a record. Unlike a link to the page, it works on other machines.
 func (v *Server) recordCommand(r *recordlist.Record) string {
-	addr := "ADDR"
-	if c := v.store.Cluster; c != nil {
-		addr = cmp.Or(c.Addr, addr)
-	}
-	text := "kscope records " + prose.Command(addr, sheet.RecordAt(r.Topic, r.Partition, r.Offset).Name)
-	if v.Suggest != nil {
-		text = v.Suggest(text)
-	}
-	return term.OneLine(prose.Visible(text))
+	return v.clusterCommand("records", sheet.RecordAt(r.Topic, r.Partition, r.Offset).Name)
 }
 
 // download writes the records of a list as a file, or the one in the parameter record as text.

@@ -134,7 +134,7 @@ func (v *Server) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	}
 	token, _, _ := strings.Cut(strings.TrimPrefix(r.URL.Path, "/"), "/")
 	if subtle.ConstantTimeCompare([]byte(token), []byte(v.token)) != 1 {
-		http.Error(w, "use the whole address that kscope printed, with the token at its end", http.StatusForbidden)
+		v.refuse(w, r)
 		return
 	}
 	err := v.store.guard.Do(func() { http.StripPrefix("/"+v.token, v.mux).ServeHTTP(w, r) })

@@ -73,7 +73,8 @@ type Searches struct {
 	Values  *value.Decoder
 	Decoder *content.Decoder
 	Plan    Plan
-	Trace   Trace // may be nil
+	Trace   Trace  // may be nil
+	Chores  Chores // may be nil
 
 	mu       sync.Mutex
 	all      []*Search // the one that was used last is at the end

@@ -111,6 +111,11 @@
     remember(view);
     show();
   };
+  try {
+    localStorage.setItem('kscope-page', location.pathname); // for bookmarks; see resume.go
+  } catch {
+    // A browser can deny the storage.
+  }
   history.replaceState(null, '', location.hash || bar.dataset.first);
   live.arrangement = {rounds: 1}; // the events are about the cluster, and not about the first records
   live.on('address', show);
@@ -121,9 +126,10 @@
     e.preventDefault();
     if (tab !== 'records') return opener(rows()[0])?.focus();
     const fields = Array.from(bar.querySelectorAll('input'), input => [input.name, input.value.trim()]);
-    const {committed, unread, latest, topic} = keys();
-    const types = $('topic').value.trim() === (topic ?? '') ? chosenTypes() : {}; // another topic has other formats
-    go({tab, committed, unread, latest, ...types, ...Object.fromEntries(fields)});
+    const {committed, unread, latest, topic = ''} = keys();
+    // Options belong to their topic. A topic only narrows the unread records of a group in all topics.
+    const options = $('topic').value.trim() === topic ? {committed, unread, latest, ...chosenTypes()} : {unread: !topic && unread};
+    go({tab, ...options, ...Object.fromEntries(fields)});
     panel.focus();
   });
   $('filter').addEventListener('input', () => tab !== 'records' && set({filter: $('filter').value}));
@@ -146,11 +152,12 @@
   /** @param {HTMLElement} row */
   const select = row => {
     if (keys().follow) stop(); // new records would push it out of the list
-    set({record: row.dataset.record});
+    set({record: row.dataset.record, copy: '', skip: ''});
   };
   /** @type {Record<string, (button: HTMLButtonElement) => void>} */
   const actions = {
     'l-stop': stop,
+    'l-unchore': () => set({copy: '', skip: ''}),
     'l-more': button => go({...keys(), count: button.value, from: button.dataset.from}, {run}),
     'l-follow': () => {
       const {topic, filter, committed, columns} = keys();
@@ -169,7 +176,7 @@
     if (!(target instanceof Element) || target.closest('a')) return;
     const button = target.closest('button'), row = target.closest('tr');
     if (button?.dataset.tab) go({tab: button.dataset.tab});
-    else if (button?.dataset.set) set({[button.dataset.set]: button.value});
+    else if (button?.dataset.set) set({copy: '', skip: '', [button.dataset.set]: button.value});
     else if (button && actions[button.id]) actions[button.id](button);
     else if (row?.dataset.record) select(row);
     else if (row?.dataset.row && getSelection()?.isCollapsed) opener(row)?.click();

@@ -1,0 +1,67 @@
+package recordcmd
+
+import (
+	"bytes"
+	"context"
+	"strings"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"github.com/kscope/kscope/internal/produce"
+	"github.com/kscope/kscope/internal/source/topic"
+	"github.com/kscope/kscope/internal/text/term"
+)
+
+// preview returns all that a function prints, and its error.
+func (s *Searcher) preview(run func(*app, *topic.Cluster) error) string {
+	var text bytes.Buffer
+	inner := *s.app.Env
+	inner.Out = &term.Screen{Text: &text}
+	inner.Err = inner.Out
+	inner.Quiet = false
+	cluster := s.connect(&inner)
+	err := run(newApp(&inner), cluster)
+	cluster.Close()
+	if err != nil {
+		inner.Tell("kscope: " + err.Error())
+	}
+	return text.String()
+}
+
+// PreviewCopy implements search.Chores.
+func (s *Searcher) PreviewCopy(ctx context.Context, name string, lines []byte, dropsFailure bool) string {
+	return s.preview(func(a *app, cluster *topic.Cluster) error {
+		f := &produceFlags{cmd: &cobra.Command{}, values: s.values, input: string(produce.JSON), compression: "none", dropFailure: dropsFailure}
+		options, err := a.produceInput(f)
+		if err != nil {
+			return err
+		}
+		options.Target, err = a.produceTarget(ctx, cluster, name, f)
+		if err != nil {
+			return err
+		}
+		if err := a.readTarget(ctx, cluster, options.Target, false); err != nil {
+			return err
+		}
+		return a.previewRecords(ctx, cluster, produce.NewInput(bytes.NewReader(lines), *options))
+	})
+}
+
+// PreviewSkip implements search.Chores.
+func (s *Searcher) PreviewSkip(ctx context.Context, group, place string) string {
+	return s.preview(func(a *app, cluster *topic.Cluster) error {
+		f := &seekFlags{values: s.values, output: "table", allTopics: place == ""}
+		if !strings.Contains(place, "@") {
+			f.to = "end"
+		}
+		request, err := f.request(append([]string{group}, strings.Fields(place)...), time.Now())
+		if err != nil {
+			return err
+		}
+		return a.seekIn(ctx, cluster, request, f)
+	})
+}
+
+// SchemaFlags implements search.Chores.
+func (s *Searcher) SchemaFlags() []string { return s.values.Arguments() }
