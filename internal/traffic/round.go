@@ -19,6 +19,8 @@ type Round struct {
 	Blind bool `json:"blind,omitzero"`
 	// HasGroup reports whether a group of this or an earlier round can still exist.
 	HasGroup func(name string) bool `json:"-"`
+	// Hidden are the topics of earlier rounds that still exist, but that the user may no longer describe. Only a watch has them.
+	Hidden []string `json:"-"`
 	// Incomplete reports that a check has failed which is not optional, and not for lack of a permission.
 	Incomplete bool           `json:"incomplete,omitzero"`
 	Unchecked  map[string]int `json:"unchecked,omitzero"` // the number of gaps in this round, by the id of their check

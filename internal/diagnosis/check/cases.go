@@ -78,6 +78,7 @@ const (
 	RoleExpected                   // the finding happens by design, and so do the warnings that it causes
 	RoleNeedsHarm                  // the finding costs only time, so that it is a notice if records flow as usual
 	RoleSuspect                    // the finding is a notice only because its harm cannot be seen, so a complaint about its subject raises it
+	RoleDependent                  // an outage of what its subject depends on looks the same, so a cluster that is asked has none in that time
 )
 
 // Outcome has the properties of a finding that follow from its rule and its cases.

@@ -28,6 +28,7 @@ type Draft struct {
 	Text       finding.Phrase // begins with a lower-case letter, unless the first word is a name
 	Headline   finding.Phrase // see Head
 	Clause     finding.Phrase // see Explain
+	Gist       string         // see finding.Heading
 	NamesCause bool
 	IsTimed    bool
 	IsSilence  bool
@@ -60,6 +61,7 @@ type Draft struct {
 	Blocks   []string // the groups whose next record the problem holds back
 	Places   []model.Place
 	Outage   *Outage
+	PartOf   *Outage               // that of the finding which stands for this one and others
 	Node     *model.Node           // the node that has lost its partitions
 	Input    *model.Group          // the group whose records the client processes, if the finding is about the output
 	Relay    *guarantees.Relay     // the relay whose input or output the finding is about

@@ -102,6 +102,9 @@ func (q *Pass) Omit(format string, args ...any) {
 // Covers reports whether the source has selected a topic.
 func (q *Pass) Covers(topic string) bool { return q.Summary.Covers(topic) }
 
+// Drafts returns the findings of the current rule so far.
+func (q *Pass) Drafts() []*Draft { return q.found }
+
 // Reported returns the number of findings of the current rule so far.
 func (q *Pass) Reported() int { return len(q.found) }
 

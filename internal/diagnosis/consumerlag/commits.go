@@ -23,7 +23,12 @@ func (t *Track) advance(p Point) {
 	if !f.isPending {
 		f.gap = standstill{span{f.last, t.confirmed}, f.pauses.rhythm()}
 	}
-	pause := t.endPause(p)
+	var pause time.Duration
+	if t.OutageExcuses().Inside(t.moved, p.At.UnixNano()) < Strict {
+		pause = t.endPause(p)
+	} else { // an outage is no habit, and the backlog that it leaves is no decline
+		pause, f.next.isCut = t.stoodWith(t.firstRecord(p.Offset)), true
+	}
 	stood := pause
 	if t.unseen > Default+slack && pause > f.pauses.rhythm().usual {
 		stood += t.unseen // the reader has presumably stopped during the missed rounds

@@ -84,6 +84,9 @@ func (j *judge) state() Standing {
 	if j.IsOld {
 		return j.lacking(LacksOffsets)
 	}
+	if slices.ContainsFunc(j.Heads, func(h Head) bool { return h.IsHeldUp }) {
+		return j.lacking(LacksCluster)
+	}
 	if j.Lag == 0 {
 		return j.in(KeepsUp, time.Time{})
 	}
@@ -121,7 +124,7 @@ func (j *judge) mayOweOlder() bool {
 // lacksCommit reports whether only a commit could show what the reader does with a partition that has no commit.
 func (j *judge) lacksCommit(s *Standing) bool {
 	switch {
-	case s.IsGone(), j.IsNamed && s.State == Stopped:
+	case s.IsGone(), s.Lacks == LacksCluster, j.IsNamed && s.State == Stopped:
 		return false
 	case j.NeverCommits:
 		return j.hasOlder() || j.Lag > 0

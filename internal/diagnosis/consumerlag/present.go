@@ -33,6 +33,8 @@ type Head struct {
 	IsAtPill bool
 	// Retried is since when the reader has restarted so often that it would have passed any record of that time; or zero.
 	Retried time.Time
+	// IsHeldUp reports that an outage keeps the reader from making progress, or that it has yet to return from one.
+	IsHeldUp bool
 	// IsHalted reports that the reader is known to have been told to pause, which no rhythm excuses.
 	IsHalted bool
 }

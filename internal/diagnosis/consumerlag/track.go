@@ -15,6 +15,8 @@ type Track struct {
 	Reader any
 	// Members has the stays of the members, for the episodes. It may be nil.
 	Members episode.Members
+	// Outages has the times in which the partition or the coordinator did not work. It may be nil.
+	Outages Outages
 
 	flow  *Flow
 	log   *Curve // the ends that were seen
@@ -54,6 +56,12 @@ type Track struct {
 	isPassedOver bool // the reader has had time for this partition, but has read other partitions
 	isFresh      bool // the track has moved since the last sample
 	isGone       bool
+}
+
+// Outages are the outages of all that a track depends on. They can become known after their time.
+type Outages interface {
+	// Excuses returns their times, with the times that clients need to return.
+	Excuses() episode.Excuses
 }
 
 // mark is an offset at a time.
@@ -234,7 +242,9 @@ func (t *Track) moveTo(p Point) {
 }
 
 // Reseat forgets the offset, so that the next point is no progress.
-func (t *Track) Reseat() { *t = Track{Reader: t.Reader, Members: t.Members, flow: t.flow, log: t.log} }
+func (t *Track) Reseat() {
+	*t = Track{Reader: t.Reader, Members: t.Members, Outages: t.Outages, flow: t.flow, log: t.log}
+}
 
 // Remove takes the track out of its flow.
 func (t *Track) Remove() { t.isGone = true }
@@ -245,7 +255,7 @@ func (t *Track) recall(old *Track) {
 	// The history is read after the offsets of its round, so it can have later commits.
 	if old.offset >= t.offset {
 		*t = *old
-		t.Reader, t.Members = own.Reader, own.Members
+		t.Reader, t.Members, t.Outages = own.Reader, own.Members, own.Outages
 		t.flow, t.log, t.confirmed = own.flow, own.log, max(own.confirmed, old.confirmed)
 		t.unread, t.hasRecord = max(t.unread, own.unread), own.hasRecord && own.offset == old.offset
 		t.isDeleted = own.isDeleted && own.offset == old.offset

@@ -177,6 +177,11 @@ func (j *judge) awaitsTrend(part stretch, since time.Time) Standing {
 // withoutTrend returns the state of a flow that moves as usual.
 func (j *judge) withoutTrend() Standing {
 	s := j.in(KeepsUp, time.Time{})
+	if unmoved := j.parts(j.showsNoProgress); unmoved != nil {
+		s = j.lacking(LacksTime)
+		s.Parts, s.Until = unmoved, j.Now.Add(j.Limit-j.Pause)
+		return s
+	}
 	if !j.isBehind() {
 		if j.isAtFloor() {
 			return j.delayed(j.habits.floor)
@@ -194,6 +199,18 @@ func (j *judge) withoutTrend() Standing {
 	}
 	s.IsSlipping = j.excursion.highest() == len(j.excursion.samples)-1
 	return s
+}
+
+// showsNoProgress reports whether a record of a head has waited beyond the limit, and no commit has shown that the reader gets on there.
+func (j *judge) showsNoProgress(_ int, h *Head) bool {
+	if h.Waiting <= 0 || h.Track.hasMoved {
+		return false
+	}
+	wait, _ := h.Track.Wait(h.Offset, h.Seen)
+	if !h.Due.IsZero() {
+		wait = min(wait, h.Seen.Sub(h.Due))
+	}
+	return wait-j.habits.floor >= j.Limit
 }
 
 // delayed returns the state of a flow that keeps up at a constant distance.

@@ -46,6 +46,8 @@ func (f *Flow) passTurns(at int64) {
 		case t.isFresh, !t.isSeated, t.hasLostTurn():
 		case busy == nil:
 			t.isPassedOver = t.isPassedOver || t.arrival(t.unread).latest < f.sampled
+		case t.hasStoodBeforeBacklog(at):
+			t.missedTurns = 1
 		case busy[t.Reader], busy[nil], t.Reader == nil:
 			if arrived := t.arrival(t.firstRecord(never)).latest; arrived < at {
 				t.excuse(span{max(from, arrived), at})
@@ -57,6 +59,20 @@ func (f *Flow) passTurns(at int64) {
 			}
 		}
 	}
+}
+
+// hasStoodBeforeBacklog reports whether a reader has long left a record of the track, and its backlog in other partitions at a time is
+// newer: it has had none since the record arrived, or only returns from an outage.
+func (t *Track) hasStoodBeforeBacklog(at int64) bool {
+	isNewBacklog := t.isPassedOver || t.OutageExcuses().Has(time.Unix(0, at))
+	if t.isQueued || !isNewBacklog {
+		return false
+	}
+	since := t.arrival(t.firstRecord(never)).latest
+	if t.hasMoved {
+		since = max(since, t.moved)
+	}
+	return t.stood(span{since, at}) >= Default
 }
 
 // missTurns counts the partitions that the reader of a waiting track has just worked off. If there are too many, the track
@@ -84,20 +100,26 @@ func (t *Track) latenessInQueue(at int64) lateness {
 	return lateness{delay: delay, least: delay, most: time.Duration(at - a.earliest), isMeasured: a.isKnown}
 }
 
-// Excuse adds a time in which the reader could not make progress.
-func (t *Track) Excuse(from, to time.Time) { t.excuse(span{from.UnixNano(), to.UnixNano()}) }
-
+// excuse adds a time in which the track has waited for its turn.
 func (t *Track) excuse(s span) {
 	s.from = max(s.from, t.moved, t.excusedUntil)
 	t.excused, t.excusedUntil = t.excused+max(s.length(), 0), max(t.excusedUntil, s.to)
 }
 
+// OutageExcuses returns the excuses from Outages.
+func (t *Track) OutageExcuses() episode.Excuses {
+	if t.Outages == nil {
+		return nil
+	}
+	return t.Outages.Excuses()
+}
+
 // excuses returns the times in which the reader could not make progress.
 func (t *Track) excuses() episode.Excuses {
 	if t.excused == 0 {
-		return nil
+		return t.OutageExcuses()
 	}
-	return episode.Excuses{{From: t.excusedUntil - int64(t.excused), To: t.excusedUntil}}
+	return t.OutageExcuses().With(episode.Excuse{From: t.excusedUntil - int64(t.excused), To: t.excusedUntil})
 }
 
 // stood returns the length of a pause without the time that is excused.

@@ -181,7 +181,7 @@ func differs(old, f *Finding) bool {
 	s := f.Subject
 	s.Client, s.Host, s.User = old.Subject.Client, old.Subject.Host, old.Subject.User
 	hasJoined := old.Parent == nil && f.Parent != nil
-	isOther := old.Severity != f.Severity || old.Subject != s || old.pills() != f.pills()
+	isOther := old.Severity != f.Severity || old.Subject != s || old.pills() != f.pills() || f.Gist != "" && f.Gist != old.Gist
 	isRegrouped := hasJoined || outlastsCause(old, f)
 	return isOther || isRegrouped || hasRecovered(old, f)
 }

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"maps"
 	"slices"
+	"time"
 
 	"github.com/kscope/kscope/internal/base/lists"
 )
@@ -15,18 +16,21 @@ type Item struct {
 }
 
 // Bulletin follows the errors and warnings of a watch as incidents, however their findings change. An incident ends
-// when it is over, or is only a notice. The zero value has none.
+// when it is over. One that becomes a notice only ends if that shows a recovery. The zero value has none.
 type Bulletin struct {
 	open map[int]*entry // by Incident.ID
 }
 
 // entry is an incident that has begun.
 type entry struct {
-	last   *Incident // the incident in the last round
-	worst  *Incident // the last form with the highest severity
-	told   []explanation
-	course Course
-	isOver bool
+	last  *Incident // the incident in the last round
+	worst *Incident // the last form with the highest severity
+	told  []explanation
+	gist  string // the last one that was told
+	// unchecked is the last Span.UncheckedSince that was told.
+	unchecked time.Time
+	course    Course
+	isOver    bool
 }
 
 // explanation has the properties of an incident whose change is worth a line.
@@ -50,6 +54,15 @@ func (b *Bulletin) Update(all Incidents) (items []Item) {
 			goOn[f.ID] = !e.isOver
 		}
 	}
+	for _, in := range lists.Where(all, (*Incident).goesOnAsNotice) {
+		if e := before[in.ID]; e != nil && !e.isOver {
+			b.open[in.ID] = e
+			delete(before, in.ID)
+		}
+		for f := range in.All() {
+			goOn[f.ID] = true
+		}
+	}
 	for _, id := range slices.Sorted(maps.Keys(before)) {
 		e := before[id]
 		hasJoinedOther := e.last.Has(func(f *Finding) bool { return f.Severity > Notice && goOn[f.ID] })
@@ -66,6 +79,13 @@ func (b *Bulletin) Update(all Incidents) (items []Item) {
 	return items
 }
 
+// goesOnAsNotice reports whether an incident is a notice without any sign that it is over. The commits of a group are such a sign.
+func (in *Incident) goesOnAsNotice() bool {
+	lead := in.Lead()
+	isMoving := lead.Flow.IsState && !lead.Flow.IsStanding
+	return in.Severity() == Notice && (in.Triage.State == New || in.Triage.State == Ongoing) && !isMoving
+}
+
 // turn returns the place of an item among those of a round.
 func (item Item) turn() int {
 	switch {
@@ -76,6 +96,9 @@ func (item Item) turn() int {
 	}
 	return 2
 }
+
+// leastUnchecked is the time from which a line says that an incident cannot be checked. A move of a coordinator takes less.
+const leastUnchecked = 30 * time.Second
 
 // update returns the event that the form of a round is for an incident, or nothing.
 func (e *entry) update(in *Incident) []Item {
@@ -108,7 +131,13 @@ func (e *entry) update(in *Incident) []Item {
 	e.course.Peak = Peak{max(e.course.Peak.Lag, in.Course.Peak.Lag), max(e.course.Peak.Wait, in.Course.Peak.Wait)}
 	e.course.HasMarkers = e.course.HasMarkers || in.Course.HasMarkers
 	why := explanation{in.Severity(), cmp.Or(now.origin.Cause, now.origin.Rule), now.lead.pills()}
-	if slices.Contains(e.told, why) || now.lead.Flow.IsAftermath && e.told != nil {
+	if since := now.lead.UncheckedSince; !since.Equal(e.unchecked) && !since.IsZero() && in.Course.Seen.Sub(since) >= leastUnchecked {
+		e.unchecked = since
+		return []Item{{Changes, in}}
+	}
+	isNewGist := now.lead.Gist != "" && now.lead.Gist != e.gist
+	e.gist = cmp.Or(now.lead.Gist, e.gist)
+	if slices.Contains(e.told, why) && !isNewGist || now.lead.Flow.IsAftermath && e.told != nil {
 		return nil
 	}
 	e.told = append(e.told, why)

@@ -139,6 +139,8 @@ type Heading struct {
 	Headline Phrase
 	// Because is a clause with the cause, for the case that no other finding names the cause. The clause can be zero.
 	Because Phrase
+	// Gist identifies what the headline states beyond its cause and its figures. A watch prints each new one that is not "".
+	Gist string
 	// NamesCause reports that Headline says why, and IsTimed that the duration of the incident follows it.
 	NamesCause, IsTimed bool
 	// Leads reports that the finding, if it is the root of an incident, is a better title than its effects, as a broker

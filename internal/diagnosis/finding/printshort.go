@@ -146,6 +146,8 @@ func (p *Printer) Item(at time.Time, item Item) {
 		word = "over"
 		tone = view.Good
 		text = withClause(text, "; ", in.Course.EndText())
+	case in.uncheckedText() != "":
+		text += "; that " + in.uncheckedText()
 	case len(facts) > 0 && in.lead.NamesCause:
 		text += ": " + facts[0]
 	}

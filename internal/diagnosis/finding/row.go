@@ -98,6 +98,7 @@ func (r Row) JSON() any {
 		Course    Course             `json:"course,omitzero"`
 		History   []groupevents.Line `json:"history,omitempty"`
 		Episodes  []episodeJSON      `json:"episodes,omitempty"`
+		NotSince  time.Time          `json:"notCheckedSince,omitzero"`
 		boundOfRecords
 		Type string `json:"type"`
 	}{
@@ -105,7 +106,7 @@ func (r Row) JSON() any {
 		f.Subject, f.Cause, f.EffectOf(), f.First.UTC(), f.Last.UTC(), f.Kind.String(), f.Records, f.Offsets, f.AllCommands(),
 		f.Unchecked, f.Risky, f.Offset, f.Excerpt.Text, t.State, t.Reason, t.Folded && !f.Explains,
 		f.Extent, f.Accepted, period, f.Explains, f.Log.Place(), f.Writes, f.Line, r.Of.Course, history, f.Story.json(),
-		newBoundOfRecords(f.RecordsBound), lineType,
+		f.UncheckedSince.UTC(), newBoundOfRecords(f.RecordsBound), lineType,
 	}
 }
 

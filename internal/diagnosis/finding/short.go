@@ -108,9 +108,20 @@ func (in *telling) addEvidence(b *Block, room int, excerpts bool) {
 		history = nil
 	}
 	others := append(times, in.further()...)
+	if text := in.uncheckedText(); text != "" {
+		others = append(others, "It "+text+".")
+	}
 	b.AddFitting(max(room-linesOf(others...), 1), facts...)
 	b.Lines = append(b.Lines, history...)
 	b.Add(Plainly, others...)
+}
+
+// uncheckedText returns a predicate with the time since which an incident could not be checked, or "".
+func (in *telling) uncheckedText() string {
+	if in.lead.UncheckedSince.IsZero() || in.IsOver() {
+		return ""
+	}
+	return "could not be checked since " + in.Course.Clock(in.lead.UncheckedSince)
 }
 
 // facts returns the sentences that the short form can have, beginning with the most important one.

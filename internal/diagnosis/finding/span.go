@@ -17,6 +17,8 @@ type Span struct {
 
 	// IsOver reports that the finding has ended, which it can do before its incident.
 	IsOver bool
+	// UncheckedSince is the first poll of a watch that could not check the finding, while it keeps its last form. It is otherwise zero.
+	UncheckedSince time.Time
 	// End is the last evidence if the last round of a cluster has added none, and otherwise zero.
 	End time.Time
 }

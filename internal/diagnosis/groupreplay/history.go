@@ -81,6 +81,7 @@ func New(h *traffic.History, present *model.Cluster) *History {
 		r.addTracks(cursors[r.present])
 		p.Replays = append(p.Replays, r)
 	}
+	p.findSharedPauses()
 	return p
 }
 

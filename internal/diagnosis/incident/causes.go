@@ -119,6 +119,11 @@ func (c *causes) isCovered(f *item) bool {
 	return f.Severity == finding.Notice && c.ofParty(f, c.meetsProvisos, anyHint) != nil
 }
 
+// wholeOf returns the finding that stands for f and the other parts of an outage, or nil.
+func (c *causes) wholeOf(f *item) *item {
+	return lists.Find(c.outages[f.Rule.Name], func(whole *item) bool { return whole.Outage == f.PartOf })
+}
+
 // ofParty returns a finding about the client or the group of f, or nil. The same topic is not enough.
 func (c *causes) ofParty(f *item, admits func(effect, cause *item) bool, rules ...string) *item {
 	party := *f
@@ -145,8 +150,8 @@ func (c *causes) ofGroup(f *item) *item {
 // an outage of the node of f, then any outage at the time of f, and then a finding that shares a part of its subject.
 func (c *causes) of(f *item, rules []string, admits func(effect, cause *item) bool) *item {
 	for _, name := range rules {
-		if c.q.Asked && slices.Contains(unlinkedOutages, name) && f.Rule.IsAboutClients() {
-			continue
+		if c.q.Asked && slices.Contains(nodeOutages, name) && f.Rule.IsAboutClients() {
+			continue // what remains of such a finding is outside of the outages that its subject depends on
 		}
 		isOwn := func(cause *item) bool {
 			return cause.Outage.IsAt(f.Subject.Node) && signs.Explains(cause.Outage, f.onset(), c.q.Now)

@@ -43,15 +43,18 @@ func weighControllers(q *check.Pass) []finding.Finding {
 // takeControllers divides findings about the quorum into the effects of an incident, and the others. A node can be
 // both a broker and a controller, and its end is one fault.
 func takeControllers(head *item, all []finding.Finding, voters ...traffic.Voter) (effects, others []finding.Finding) {
-	name := controllerOf(head)
-	isNamed := slices.ContainsFunc(all, func(f finding.Finding) bool { return f.Subject.Node == name })
-	votes := slices.ContainsFunc(voters, func(v traffic.Voter) bool { return controllerName(v.ID) == name })
-	if name == "" || !isNamed && !votes {
+	parts := lists.Where(head.effects, func(f *item) bool { return f.PartOf != nil })
+	names := lists.Where(lists.Map(append(parts, head), controllerOf), func(name string) bool {
+		isNamed := slices.ContainsFunc(all, func(f finding.Finding) bool { return f.Subject.Node == name })
+		votes := slices.ContainsFunc(voters, func(v traffic.Voter) bool { return controllerName(v.ID) == name })
+		return name != "" && (isNamed || votes)
+	})
+	if len(names) == 0 {
 		return nil, all
 	}
 	effects, others = lists.Split(all, func(f finding.Finding) bool {
 		isOfQuorum := f.Subject.Node == "" && (f.Severity > finding.Notice || !f.First.IsZero())
-		return f.Subject.Node == name || isOfQuorum
+		return slices.Contains(names, f.Subject.Node) || isOfQuorum
 	})
 	for _, f := range effects {
 		head.weigh(including(f.Rule, f.Severity))

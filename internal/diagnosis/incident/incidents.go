@@ -17,7 +17,7 @@ import (
 func Of(q *check.Pass, drafts []check.Draft) (all finding.Incidents) {
 	found := lists.Where(lists.Map(drafts, newItem), lists.With(q, isUnusual))
 	slices.SortStableFunc(found, func(a, b *item) int {
-		return cmp.Or(cmp.Compare(rankOf(a.Rule), rankOf(b.Rule)), cmp.Compare(b.Count, a.Count),
+		return cmp.Or(cmp.Compare(rankOf(a.Rule), rankOf(b.Rule)), rank(a.PartOf != nil)-rank(b.PartOf != nil), cmp.Compare(b.Count, a.Count),
 			a.First.Compare(b.First), cmp.Compare(a.Text.Now, b.Text.Now))
 	})
 	usual, others := setAside(q, found)
@@ -62,7 +62,7 @@ func linkFindings(q *check.Pass, found []*item) (heads []*item) {
 			heads = append(heads, f)
 			continue
 		}
-		cause := c.of(f, CausesOf(f.Rule.Name), c.meetsProvisos)
+		cause := cmp.Or(c.wholeOf(f), c.of(f, CausesOf(f.Rule.Name), c.meetsProvisos))
 		if f.Plays(check.RoleRemainder) && cause == nil {
 			if c.isCovered(f) {
 				continue

@@ -21,6 +21,7 @@ const (
 	Checked Sight = iota
 	Partly        // a finding can begin, but its absence shows nothing
 	Unseen        // neither a finding nor its absence shows anything
+	CutOff        // the same, because of an outage or a gap
 )
 
 // Round is a look at a cluster, in the present or in its history.
@@ -130,7 +131,7 @@ func (s *Store) Add(r Round) {
 		stored := map[*finding.Finding]*finding.Finding{}
 		for f := range in.All() {
 			e := earlier[f]
-			if r.sightOf(f) == Unseen || e == nil && isPartOfOpenStop(f, &r) {
+			if r.sightOf(f) >= Unseen || e == nil && isPartOfOpenStop(f, &r) {
 				continue
 			}
 			if e == nil {
@@ -281,7 +282,7 @@ func (e *entry) update(f *finding.Finding, r *Round, t finding.Triage, cause *fi
 		}
 	}
 
-	e.isOpen = true
+	e.isOpen, e.UncheckedSince = true, time.Time{}
 	e.hasEnded = f.IsOver
 	e.seen = model.Later(e.seen, f.Last)
 	if !f.Story.IsZero() {
@@ -335,6 +336,9 @@ func (s *Store) keeps(e *entry, r *Round) bool {
 		return false // each round derives it again
 	case e.isOpen && r.sightOf(e.Finding) != Checked:
 		s.held++
+		if r.sightOf(e.Finding) == CutOff {
+			e.UncheckedSince = cmp.Or(e.UncheckedSince, r.At)
+		}
 		return true
 	case e.Severity > finding.Notice && e.stillStands(r):
 		return true // no rule reports a stop while the members of its group change

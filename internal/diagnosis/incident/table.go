@@ -123,8 +123,6 @@ var (
 	lateRecords = selector{"records-late"}
 	// mereSymptoms add nothing to a fault of their party, unless they are errors.
 	mereSymptoms = selector{"not-started"}
-	// unlinkedOutages explain nothing about clients in a cluster that is asked, because their errors are unknown.
-	unlinkedOutages = []string{"node-down"}
 	// missingSpares have remedies for the next outage. While a broker is down, the first step is to start it.
 	missingSpares = selector{"*/only-replica-down", "*/no-spare-replica"}
 	// recordBlames have advice that skips a record. Of their causes, only oddRecords support the advice.

@@ -53,6 +53,8 @@ type Cluster struct {
 	Inflows    []TopicHistory
 	Aborts     []traffic.Abort
 	Holds      []traffic.Abort
+	// SharedPauses are the pauses of all groups in the history.
+	SharedPauses []SharedPause
 	// Quotas are the quotas for consumers in an Asked cluster, and WriteQuotas the quotas for producers.
 	Quotas, WriteQuotas []Quota
 	// Running are the groups that an Asked cluster has lately listed as stable, before any description of them.
@@ -80,7 +82,8 @@ type Cluster struct {
 	wholeLogs    map[Place]*traffic.Backlog
 	uncommitted  map[cursorKey]*Cursor // the cursors without a committed offset, with their tracks
 	withdrawn    map[cursorKey]int64   // the last offsets of the cursors whose committed offset was deleted
-	sight        sight
+	polls        polls
+	present      *Cluster  // see ReplayOf
 	tailed       time.Time // the last round with samples of topics
 	twins        twins
 	commits      Commits

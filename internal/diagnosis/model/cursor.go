@@ -36,7 +36,6 @@ type Cursor struct {
 	Handover  *Handover // the last change of that owner; nil if there was none
 
 	history  series[sample]
-	missed   int64 // the time of a sample up to which an outage has distorted the history
 	backlog  *traffic.Backlog
 	share    *share // nil unless the cursor's group is a share group
 	origin   int64  // the offset at which the track begins if FromStart is set

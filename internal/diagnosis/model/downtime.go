@@ -4,6 +4,8 @@ import (
 	"slices"
 	"time"
 
+	"github.com/kscope/kscope/internal/base/lists"
+	"github.com/kscope/kscope/internal/base/places"
 	"github.com/kscope/kscope/internal/traffic"
 )
 
@@ -41,4 +43,66 @@ func (c *Cluster) recallDowntime(h *traffic.History) {
 		return
 	}
 	c.Downtime = h.Downtime
+	kinds := map[traffic.OutageKind]OutageKind{traffic.Offline: Offline, traffic.Unwritable: Unwritable, traffic.Silent: Inferred}
+	for _, o := range h.Downtime.Outages {
+		from, to := o.Times()
+		for _, index := range o.Partitions {
+			c.recallOutage(c.Partition(places.Of(o.Topic, index)), kinds[o.Kind], Period{from, to})
+		}
+	}
+	for _, a := range h.Downtime.Absences {
+		if wait := unconfirmedTime(h.Downtime, a); !wait.To.IsZero() {
+			for _, p := range lists.Where(c.partitions.List(), func(p *Partition) bool { return slices.Contains(p.Replicas.V, a.Node) }) {
+				c.recallOutage(p, Inferred, wait)
+			}
+		}
+	}
+}
+
+// sessionTime is the default of broker.session.timeout.ms.
+const sessionTime = 9 * time.Second
+
+// unconfirmedTime returns the time for which writes have waited for a broker that had failed, but was not fenced yet. It is zero after a
+// controlled shutdown.
+func unconfirmedTime(d *traffic.Downtime, a traffic.Absence) (p Period) {
+	if a.Planned || a.IsOlder {
+		return p
+	}
+	from, _ := a.Times()
+	if i := slices.IndexFunc(d.Leaderless, func(v traffic.Interval) bool { return v.From == a.From }); i >= 0 {
+		_, elected := d.Leaderless[i].Times()
+		return Period{from, elected.Add(sessionTime)}
+	}
+	return Period{from.Add(-sessionTime), from}
+}
+
+// recallOutage adds an outage of a partition, which may be nil. One without an end dates the outage that goes on.
+func (c *Cluster) recallOutage(p *Partition, kind OutageKind, period Period) {
+	if p == nil {
+		return
+	}
+	t := own(c, &p.Trouble)
+	c.polls.hadOutage = true
+	if period.To.IsZero() {
+		if o := t.Outages.Present(); o != nil && o.IsOlder {
+			o.From, o.First, o.IsOlder = period.From, period.From, false
+		}
+		return
+	}
+	o := PartitionOutage{Period: period, Kind: kind, First: period.From, Last: period.To}
+	if !slices.Contains(t.Outages, o) {
+		t.Outages = slices.Insert(t.Outages, 0, o)
+	}
+}
+
+// KnowsBrokersIn reports whether the history shows an outage of brokers in a period, or that there was none.
+func (c *Cluster) KnowsBrokersIn(p Period) bool {
+	d := c.Downtime
+	if d == nil {
+		return false
+	}
+	overlaps := func(o traffic.Outage) bool {
+		return o.From < p.To.UnixMilli() && (o.To == 0 || p.From.UnixMilli() < o.To)
+	}
+	return d.Logged != 0 && d.Logged <= p.From.UnixMilli() || slices.ContainsFunc(d.Outages, overlaps)
 }

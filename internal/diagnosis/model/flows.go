@@ -70,6 +70,9 @@ func (c *Cluster) join(u *Cursor, key flowKey, p *Partition) {
 	}
 	u.Flow, u.Track = f, f.NewTrack(&p.arrivals)
 	u.Track.Members, u.isAtRest = u, false
+	if c.Asked {
+		u.Track.Outages = dependencies{c, u}
+	}
 	c.budget.Charge(bounded.SizeOf[consumerlag.Track]())
 }
 

@@ -31,8 +31,6 @@ type Group struct {
 	Status   Status
 	Settings *Settings
 	Polled   Seen // the last response with its offsets
-	// Missed is the last time in which the rounds of an Asked cluster lacked its members or offsets, up to the beginning of the last one.
-	Missed Period
 	// Obscured reports that requests of members could not be read, so that some changes are unknown.
 	Obscured bool
 	// AdmitsOwnUser and RefusesOwnUser report whether the user who asks the cluster may be a member, if that is known.
@@ -45,6 +43,10 @@ type Group struct {
 	RebalanceCount int
 	FirstRebalance Seen
 	Paused         time.Duration
+
+	outages    Outages   // the uncertain ones; see Cluster.GroupOutages
+	movedAfter time.Time // the last poll after which an offset has changed
+	movedBy    time.Time // the last poll that has found a changed offset
 
 	Rejected bounded.History[*Member] // the last attempt of each client whose assignors the group does not have
 	Fenced   string                   // the last instance id that was in use twice

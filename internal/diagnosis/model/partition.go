@@ -83,6 +83,7 @@ type Trouble struct {
 	Leaderless, Shrunk Period
 	Dropped            []int32
 	StillShrunk        time.Time // the last response that showed the Dropped replicas missing
+	Outages            Outages   // only known in an Asked cluster
 	// Held is the current time in which Stable stays below End, and Longest the longest earlier hold.
 	Held, Longest Hold
 	Brief         int64        // holds of less than briefHold, before the first longer one

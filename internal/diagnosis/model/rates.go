@@ -20,7 +20,12 @@ func (p *Partition) WriteRate() float64 {
 // ReadRate returns the offsets per second between the recent commits of a group. It is 0 with too few.
 func (u *Cursor) ReadRate() float64 {
 	// An outage, and the time in which members return from it, would lower the rate.
-	all := slices.DeleteFunc(u.History(), func(s Sample) bool { return s.At.UnixNano() <= u.missed })
+	all := u.History()
+	if u.Track != nil {
+		for _, x := range u.Track.OutageExcuses() {
+			all = slices.DeleteFunc(all, func(s Sample) bool { return s.At.UnixNano() <= x.To })
+		}
+	}
 	if len(all) < 3 {
 		return 0
 	}

@@ -140,8 +140,7 @@ func (g *Group) LastAssigned(m *Member) []Place {
 }
 
 func (c *Cluster) recallCursor(u, old *Cursor) {
-	isSeen := u.missed == 0 // otherwise its clock was stopped
-	if isSeen && old.Committed.V == u.Committed.V && old.Moved.Before(u.Moved) {
+	if old.Committed.V == u.Committed.V && old.Moved.Before(u.Moved) {
 		u.Moved = old.Moved
 	}
 	c.recallSamples(u, old)

@@ -38,7 +38,6 @@ func TestHistoryShowsSinceWhenAnOffsetStands(t *testing.T) {
 		return now.u.Moved.Sub(atSecond(0))
 	}, "20s", variant.Changes{
 		"50s: another offset":            func() { now.u.Committed.V++ },
-		"50s: rounds have missed it":     func() { now.u.missed = atSecond(40).UnixNano() },
 		"50s: the history begins later":  func() { old.u.Moved = atSecond(70) },
 		"50s: no commit is not offset 0": func() { old.u.Committed, now.u.Committed.V = Value[int64]{}, 0 },
 	})

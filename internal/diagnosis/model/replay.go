@@ -199,6 +199,7 @@ func (u *Cursor) ReplaySample(s Sample) {
 func (c *Cluster) ReplayRound(g *Group, at time.Time) {
 	s := Seen{At: at}
 	c.Advance(at)
+	c.forgetFailedJoins(g)
 	g.Status.Seen, g.Polled = s, s
 	if !g.Status.Empty.IsOngoing() {
 		g.Heard, g.Status.heard = s, s

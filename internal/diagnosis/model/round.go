@@ -5,15 +5,14 @@ import (
 	"time"
 
 	"github.com/kscope/kscope/internal/base/bounded"
+	"github.com/kscope/kscope/internal/base/lists"
 	"github.com/kscope/kscope/internal/traffic"
 )
 
 // EndRound adds the backlogs of a round of an Asked cluster, and notes the parts of the cluster that the round has not seen.
 func (c *Cluster) EndRound(r *traffic.Round) {
-	c.followSight(r)
 	c.keepTails(r)
 	c.keepLosses(r)
-	c.recallDowntime(r.History)
 	cursors := c.cursors.List()
 	sampled := map[*Cursor]*traffic.Backlog{}
 	for _, u := range cursors {
@@ -22,6 +21,8 @@ func (c *Cluster) EndRound(r *traffic.Round) {
 		}
 		u.takeBacklog(r)
 	}
+	c.followOutages(r)
+	c.recallDowntime(r.History)
 	c.findEventTimes(r)
 	c.placeShares(r)
 	for u, b := range sampled {
@@ -157,16 +158,18 @@ func (c *Cluster) Retain(r *traffic.Round, since time.Time) {
 	for _, f := range c.flows {
 		f.Retain(since)
 	}
+	isHidden := lists.Set(r.Hidden)
 	remove(c.partitions, func(p *Partition) bool {
 		last := Later(p.Leader.At, p.End.At)
-		return last.Before(since) || !r.Incomplete && last.Before(r.Began)
+		isGone := last.Before(since) || !r.Incomplete && last.Before(r.Began)
+		return isGone && !isHidden[p.Topic]
 	})
 	remove(c.cursors, func(u *Cursor) bool {
 		if !u.Partition.Kept() || !u.Group.Kept() {
 			return true
 		}
 		u.retainLeaps(since)
-		isDeleted := u.Committed.At.Before(r.Began) && !u.Group.Polled.At.Before(r.Began) && !r.Incomplete
+		isDeleted := u.Committed.At.Before(r.Began) && !u.Group.Polled.At.Before(r.Began) && !r.Incomplete && !isHidden[u.Partition.Topic]
 		if isDeleted {
 			c.noteWithdrawal(u)
 		}
@@ -184,6 +187,7 @@ func (c *Cluster) Retain(r *traffic.Round, since time.Time) {
 	remove(c.nodes, func(n *Node) bool { return n.Listed.At.Before(since) && !replicas[n.ID] })
 	c.retainConnections(since)
 	c.retainLosses(since)
+	c.retainOutages(since)
 	c.LeaderChanges = slices.DeleteFunc(c.LeaderChanges, func(x LeaderChange) bool { return x.At.Before(since) })
 	c.Shifts = slices.DeleteFunc(c.Shifts, func(x Shift) bool { return x.At.Before(since) })
 	c.tidy()

@@ -66,25 +66,23 @@ func (a *asked) is(question string) *asked {
 func TestRebalanceLastsOnlyWhileItIsSeen(t *testing.T) {
 	busy, stable := described("Reconciling", ""), described("Stable", "")
 	twice := func(second string) *asked { return ask(t).round(0, busy).round(10, second) }
-	twice(busy).round(20, busy).is("g.Status.Rebalancing, g.Missed => 0s..- -..-")
-	twice(busy).round(20, "").round(30, "").round(40, busy).is("g.Status.Rebalancing, g.Missed => 30s..- 10s..30s")
+	twice(busy).round(20, busy).is("g.Status.Rebalancing => 0s..-")
+	twice(busy).round(20, "").round(30, "").round(40, busy).is(`g.Status.Rebalancing, c.GroupOutages("billing")[0].Period => 0s..- 10s..40s`)
 	twice(busy).round(20, "").round(30, stable).is("g.Status.Rebalancing => 0s..30s")
 	twice(stable).round(20, "").round(30, busy).is("g.Status.Rebalancing => 30s..-")
 }
 
-func TestCursorStandsOnlyWhileItIsSeen(t *testing.T) {
-	begin := func() *asked { return ask(t).round(0, whole).round(10, whole).is("u.Moved, g.Missed => 0s -..-") }
+func TestWhatPollsMissIsExcused(t *testing.T) {
+	const excused = `len(c.ReaderOutages("billing", u.Partition.Place)), c.IsCutOff("billing", c.Now)`
+	begin := func() *asked { return ask(t).round(0, whole).round(10, whole).is(excused + " => 0 false") }
 
-	withoutLeader := begin().round(20, offsets).round(30, offsets).is("u.Moved => 20s")
-	withoutLeader.round(40, whole).round(50, whole).is("u.Moved => 30s")
+	withoutLeader := begin().round(20, offsets).round(30, offsets).is(excused + " => 1 false")
+	withoutLeader.round(40, whole).is("len(u.Partition.Outages), u.Partition.Outages[0].Period => 1 10s..40s")
 
-	const moved = "tool committed orders/0=3"
-	begin().round(20, offsets).round(30, moved).round(40, moved).is("u.Moved => 40s")
-
-	// Members get as long to return as the coordinator was away.
-	withoutCoordinator := begin().round(20, ends).round(30, ends).is("g.Missed => 10s..30s")
-	withoutCoordinator.round(40, whole).round(45, whole).is("u.Moved => 35s")
-	withoutCoordinator.round(70, whole).round(80, whole).is("u.Moved => 1m0s")
+	// Members get as long to return as the coordinator was away, unless a commit shows that they have.
+	withoutCoordinator := func() *asked { return begin().round(20, ends).round(30, ends).is(excused + " => 1 true") }
+	withoutCoordinator().round(40, whole).round(45, whole).is(excused+" => 1 true").round(55, whole).is(excused + " => 1 false")
+	withoutCoordinator().round(40, ends+"tool committed orders/0=3").is(excused + " => 1 false")
 }
 
 func TestBacklogIsThatOfAnOffset(t *testing.T) {

@@ -172,6 +172,7 @@ func (s *sizes) partition(p *Partition) {
 	if t := p.Trouble; t.isOwn {
 		bounded.Struct(s.Meter, t)
 		bounded.Slice(s.Meter, t.Dropped)
+		bounded.Slice(s.Meter, t.Outages)
 		bounded.Slice(s.Meter, t.added.V)
 		bounded.Slice(s.Meter, t.Open)
 		s.evidence(&t.Held.Evidence, &t.Longest.Evidence, &t.Delayed)
@@ -197,6 +198,7 @@ func (s *sizes) group(g *Group) {
 		bounded.Slice(s.Meter, list)
 		s.members(list...)
 	}
+	bounded.Slice(s.Meter, g.outages)
 	s.changes(g.pending)
 	bounded.Slice(s.Meter, g.Rebalances)
 	for _, r := range g.Rebalances {

@@ -58,6 +58,9 @@ const mostSamples = 4
 // SampleAt returns the records around an offset at which the group has stood, or nil.
 func (u *Cursor) SampleAt(offset int64) *traffic.Sample {
 	if b := u.Backlog(); b != nil && b.Offset == offset {
+		if b.Sample == nil {
+			return u.Partition.sampleOfOnly(offset)
+		}
 		return b.Sample
 	}
 	all := u.samples

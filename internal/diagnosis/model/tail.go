@@ -5,6 +5,7 @@ import (
 	"github.com/kscope/kscope/internal/base/lists"
 	"github.com/kscope/kscope/internal/base/places"
 	"github.com/kscope/kscope/internal/traffic"
+	"slices"
 )
 
 // keepTails replaces the samples of all topics, if a round has new ones.
@@ -97,4 +98,21 @@ func (s *sizes) tail(v *Value[traffic.Tail]) {
 			bounded.Slice(s.Meter, m.Offsets)
 		}
 	}
+}
+
+// sampleOfOnly returns what the sample of a topic shows about a record, if that is the only one in its format. Otherwise it returns nil.
+func (p *Partition) sampleOfOnly(offset int64) *traffic.Sample {
+	isOnly := func(f *Format) bool { return f.Place == p.Place && f.Offset == offset && f.Count == 1 }
+	if p.topic.Tail == nil || !slices.ContainsFunc(p.topic.Formats, isOnly) {
+		return nil
+	}
+	s := &traffic.Sample{Offset: offset}
+	for _, f := range p.topic.Formats {
+		v := traffic.Sampled{Format: f.Format, Schema: f.Schema, Count: f.Count, Next: offset + 1}
+		if isOnly(f) {
+			v.Next = offset
+		}
+		s.Formats = append(s.Formats, v)
+	}
+	return s
 }

@@ -178,6 +178,8 @@ func (r *Report) askedPart(q *check.Pass, all []check.Draft) []check.Draft {
 		switch {
 		case f.Unchecked != nil:
 			return true
+		case q.HadOutage() && f.Result().Role&check.RoleDependent != 0 && signs.IsOnlyOutage(q, &f):
+			return false // the finding about the outage has that harm
 		case isFurther && (r.summary.Related != nil || r.isReplay):
 			return true // these rules have already checked that their findings concern the selection
 		case f.Subject.Group == "" && slices.Contains(r.summary.Related, f.Subject.Topic):

@@ -108,7 +108,7 @@ func TestRoundCanMissOnlyAKnownPartition(t *testing.T) {
 		{Topic: "orders", Partition: "1"}: false,
 		{Topic: "orders"}:                 false,
 	} {
-		if got := r.hasMissed(&s); got != want {
+		if got := r.isCutOff(&s); got != want {
 			t.Errorf("%+v: got %t", s, got)
 		}
 	}

@@ -153,6 +153,9 @@ func (r *Report) flowsOf(q *check.Pass, g *model.Group) (all []TopicState) {
 	for _, s := range slices.Concat(signs.StandingsOf(q, g), signs.AtRest(q, g)) {
 		if r.summary.Covers(s.Topic) {
 			status := Status{s.State, s.Lacks, s.State.String(), detailOf(s, q.Now), s.State == consumerlag.KeepsUp && (s.IsOverdue || s.AtLeast)}
+			if s.Lacks == consumerlag.LacksCluster {
+				status.Detail = outageText(s.HoldUp(q))
+			}
 			if caveat := lossCaveat(q, s); caveat != "" && s.State == consumerlag.KeepsUp {
 				status.Detail = caveat
 				status.HasCaveat = true
@@ -262,6 +265,17 @@ func detailOf(s *signs.Standing, now time.Time) string {
 	return ""
 }
 
+// outageText says how an outage holds up a group.
+func outageText(o *model.PartitionOutage) string {
+	switch {
+	case !o.To.IsZero():
+		return "returns from an outage"
+	case o.Kind >= model.Unwritable:
+		return "waits for the brokers"
+	}
+	return "may wait for the brokers"
+}
+
 func habitText(s *signs.Standing) string {
 	switch {
 	case s.IsOverdue:
@@ -296,6 +310,9 @@ func lackText(lack consumerlag.Lack, left string) string {
 // statusAt returns the status of a cursor's flow, or the zero Status if that status does not apply to the cursor's
 // partition.
 func statusAt(q *check.Pass, u *model.Cursor) Status {
+	if u.IsAtRest() && signs.HoldUp(q, u, false) != nil {
+		return Status{State: consumerlag.NotKnown, Text: consumerlag.NotKnown.String()}
+	}
 	if u.IsAtRest() {
 		return Status{State: consumerlag.KeepsUp, Text: consumerlag.KeepsUp.String()}
 	}

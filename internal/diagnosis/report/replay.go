@@ -202,6 +202,7 @@ func (r *Report) forReplay() *Report {
 	o := Of(lists.Where(r.rules, func(x *check.Rule) bool { return known.Suffice(x.Needs, x.OrNeeds) }), r.causes, r.codec, r.release)
 	o.Adapt(r.provided)
 	o.present = r.cluster
+	o.cluster.ReplayOf(r.cluster)
 	o.MaxLag = r.MaxLag
 	o.Suggest = r.first.Suggest
 	o.isReplay = true

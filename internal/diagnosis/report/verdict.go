@@ -167,6 +167,9 @@ func (r *Report) undecided(groups []Group, all finding.Incidents) (names, late [
 	}
 	for _, g := range groups {
 		isOpen := func(f TopicState) bool {
+			if f.Lacks == consumerlag.LacksCluster && all.HasErrors() {
+				return false // the outage has these groups as its harm
+			}
 			return f.State == consumerlag.NotKnown && (f.Lacks != consumerlag.LacksActivity || signs.IsNamed(q, g.Name))
 		}
 		if isKnown[g.Name] || !slices.ContainsFunc(g.Flows, isOpen) {

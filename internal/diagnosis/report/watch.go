@@ -152,8 +152,8 @@ func (r *Report) sightOf(q *check.Pass, f *finding.Finding, x *traffic.Round) in
 		return incident.Checked
 	case f.Unchecked != nil:
 		return incident.Checked // the finding itself reports that a check was impossible
-	case i >= 0 && r.rules[i].IsAboutClients() && r.hasMissed(&f.Subject):
-		return incident.Unseen
+	case i >= 0 && r.rules[i].IsAboutClients() && r.isCutOff(&f.Subject), slices.Contains(x.Hidden, f.Subject.Topic):
+		return incident.CutOff
 	// The absence of a finding does not show a recovery while its fault is uncorrected or its group may still decline.
 	case i >= 0 && r.rules[i].IsCorrected != nil && r.watch.warnsOf(f) && !r.rules[i].IsCorrected(q, f),
 		r.watch.mayStillDecline(q, f):
@@ -218,15 +218,14 @@ func (r *Report) isEmpty(group string) bool {
 
 // lacksTrend reports whether a group has had too little time since an outage to show a trend.
 func (r *Report) lacksTrend(group string) bool {
-	g := r.cluster.Group(group)
-	return g != nil && g.IsReturning(r.round.Add(-r.Window-signs.GrowthTime))
+	since := r.round.Add(-r.Window - signs.GrowthTime)
+	return r.cluster.GroupOutages(group).Excuses().Inside(since.UnixNano(), r.round.UnixNano()) > 0
 }
 
-// hasMissed reports whether the last round lacks the offsets of a partition, or a round in the window lacks a group. The
-// group's members need that time to return to their coordinator.
-func (r *Report) hasMissed(s *finding.Subject) bool {
-	if g := r.cluster.Group(s.Group); g != nil && s.Group != "" {
-		return r.round.Sub(g.Missed.To) <= r.Window
+// isCutOff reports whether the last round could not judge a subject, because of an outage or a gap.
+func (r *Report) isCutOff(s *finding.Subject) bool {
+	if s.Group != "" && r.cluster.IsCutOff(s.Group, r.round) {
+		return true
 	}
 	index, err := s.Partition.Int64()
 	p := r.cluster.Partition(model.Place{Topic: s.Topic, Index: int32(index)})

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/kscope/kscope/internal/diagnosis/finding"
 	"github.com/kscope/kscope/internal/testkit/state"
@@ -118,5 +119,41 @@ func TestPartsOfOneLossCountOnce(t *testing.T) {
 	})
 	if want := "error over=false At least 58 acknowledged records were lost in orders/0: a replica that lacked them became the leader"; got != want {
 		t.Errorf("got\n%s\nwant\n%s", got, want)
+	}
+}
+
+// pausedGroups returns an hour in which each of some groups reads its own topic, and none commits from second 1000 to 1100.
+func pausedGroups(names ...string) *traffic.History {
+	h := &traffic.History{From: pastHour, To: pastHour.Add(time.Hour), Step: time.Minute}
+	for _, name := range names {
+		own := pastCase{stall: 100}.history()
+		own.Logs[0].Topic, own.Groups[0].Name, own.Groups[0].Cursors[0].Topic = name, name, name
+		h.Logs, h.Groups = append(h.Logs, own.Logs...), append(h.Groups, own.Groups...)
+	}
+	return h
+}
+
+func TestSharedPauseBlamesNoGroup(t *testing.T) {
+	withLog := pausedGroups("billing", "search")
+	withLog.Downtime = &traffic.Downtime{Logged: pastTime(0)}
+	for want, h := range map[string]*traffic.History{
+		"consumer-stalled":                  pausedGroups("billing"),
+		"shared-outage":                     pausedGroups("billing", "search", "mail"),
+		"consumer-stalled consumer-stalled": withLog, // the metadata log shows that the brokers have worked
+	} {
+		r := newReport()
+		r.Adapt(traffic.Everything | traffic.Visits)
+		if err := r.Round(&traffic.Round{Began: h.To, Ended: h.To, History: h}, &traffic.Summary{}); err != nil {
+			t.Fatal(err)
+		}
+		rows := r.Incidents().Rows()
+		noteCases(t, rows)
+		var causes []string
+		for _, f := range rows {
+			causes = append(causes, f.Cause)
+		}
+		if got := strings.Join(causes, " "); got != want {
+			t.Errorf("got %q, want %q", got, want)
+		}
 	}
 }

@@ -79,8 +79,12 @@ func TestStoppedBrokerInMetadata(t *testing.T) {
 func TestShortFormOfStoppedBroker(t *testing.T) {
 	r := reportOn(t, "brokers 1,3\npartition orders/0 replicas=1,2,3 isr=1,3\npartition orders/1 replicas=2 isr=2 leader=-1\n"+
 		"tool metadata all\ntool settings orders min.insync.replicas=3\ntool metadata all", true, traffic.Summary{})
+	noBacklog := func(string, int32, int64) *traffic.Backlog { return nil }
+	if err := r.Round(&traffic.Round{Began: state.At(0), Ended: state.At(1), Backlog: noBacklog}, &traffic.Summary{}); err != nil {
+		t.Fatal(err)
+	}
 	got := printShort(r.Incidents()[0])
-	for _, want := range []string{"broker 2 is down", "orders/1 is offline", "orders/0 refuses writes", "start it again"} {
+	for _, want := range []string{"broker 2 is down, and", "orders/1 is offline", "orders/0 refuses writes", "start it again"} {
 		if !strings.Contains(got, want) {
 			t.Errorf("missing %q in\n%s", want, got)
 		}

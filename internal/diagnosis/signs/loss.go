@@ -13,12 +13,6 @@ import (
 	"github.com/kscope/kscope/internal/diagnosis/words"
 )
 
-// The internal topics whose leaders are the coordinators.
-const (
-	OffsetsTopic      = "__consumer_offsets"
-	TransactionsTopic = "__transaction_state"
-)
-
 // Brokers are the brokers in the last Metadata, in the order of their ids.
 var Brokers = check.NewSign(func(q *check.Pass) []*model.Node {
 	all := lists.Where(q.Nodes(), (*model.Node).Present)
@@ -139,11 +133,11 @@ func (l Loss) Has(topic string) bool {
 
 // Groups returns the sorted names of the known groups whose coordinator stops.
 func (l Loss) Groups(q *check.Pass) (names []string) {
-	stopped := lists.Where(l.Places(), func(p model.Place) bool { return p.Topic == OffsetsTopic })
-	count := max(q.TopicNamed(OffsetsTopic).Partitions.V, 1)
+	stopped := lists.Where(l.Places(), func(p model.Place) bool { return p.Topic == model.OffsetsTopic })
+	count := max(q.TopicNamed(model.OffsetsTopic).Partitions.V, 1)
 	for _, g := range q.Groups() {
 		index, ok := q.Traits().Groups.Of(g.Name, count)
-		if ok && slices.Contains(stopped, model.Place{Topic: OffsetsTopic, Index: index}) {
+		if ok && slices.Contains(stopped, model.Place{Topic: model.OffsetsTopic, Index: index}) {
 			names = append(names, g.Name)
 		}
 	}
@@ -162,7 +156,7 @@ func (l Loss) Clauses(q *check.Pass) (all []string) {
 	if names := l.Groups(q); names != nil {
 		all = append(all, "groups could not commit ("+words.Some(lists.Map(names, words.Quoted))+")")
 	}
-	if l.Has(TransactionsTopic) {
+	if l.Has(model.TransactionsTopic) {
 		all = append(all, "transactions with their coordinator there would fail")
 	}
 	return all

@@ -85,6 +85,9 @@ func AtRest(q *check.Pass, g *model.Group) []*Standing {
 	return lists.Map(lists.GroupBy(resting, func(u *model.Cursor) string { return u.Partition.Topic }), func(same []*model.Cursor) *Standing {
 		s := &Standing{Group: g, Topic: same[0].Partition.Topic, Cursors: same, HasReader: true}
 		s.State, s.Tolerance = consumerlag.KeepsUp, Tolerance(q, g.Name)
+		if HoldUp(q, same[0], false) != nil {
+			s.State, s.Lacks = consumerlag.NotKnown, consumerlag.LacksCluster
+		}
 		for _, u := range same {
 			lag, _ := u.Lag()
 			s.Lag += lag
@@ -303,14 +306,15 @@ func headOf(q *check.Pass, u *model.Cursor) consumerlag.Head {
 		h.Refused = u.Repeat.First
 	}
 	h.Retried = retriedSince(u)
+	h.IsHeldUp = HoldUp(q, u, h.Waiting > 0) != nil
 	h.IsAtPill = u.Owner != nil && h.Waiting > 0 && IsAtSuspect(u)
 	h.Due = model.Later(h.Due, u.Overtaken())
 	return h
 }
 
-// isNewGroup reports whether the first rounds lack the flow of a cursor.
+// isNewGroup reports whether the first rounds lack the flow of a cursor, although they had all groups.
 func isNewGroup(q *check.Pass, u *model.Cursor) bool {
-	return q.Asked && !q.IsReplay && u.Flow.First().Sub(q.Start) > consumerlag.Strict
+	return q.Asked && !q.IsReplay && u.Flow.First().Sub(q.Start) > consumerlag.Strict && !q.MayHaveMissed(u.Flow.First())
 }
 
 // turn is a member with a topic, whose partitions it works off one after the other.

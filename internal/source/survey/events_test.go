@@ -56,10 +56,10 @@ func TestOutageOfCoordinator(t *testing.T) {
 		want             []string
 	}{
 		"stalled before":     {written: 1, want: []string{"1…: begin 1 notice stalled: …", "3…: change 1 warning stalled: …"}},
-		"stalled until then": {written: 1, commits: 60, want: []string{"1…: begin 1 notice stalled: …", "63: end 1 …"}},
+		"stalled until then": {written: 1, commits: 60, want: []string{"1…: begin 1 notice stalled: …", "60: end 1 …"}},
 		"commits later":      {written: 28, commits: 95},
 		"written meanwhile":  {written: 31, commits: 95},
-		"stalled since":      {written: 24, want: []string{"99: begin 1 notice stalled: …", "3…: change 1 warning stalled: …"}},
+		"stalled since":      {written: 24, want: []string{"98: begin 1 notice stalled: …", "3…: change 1 warning stalled: …"}},
 	} {
 		for i, how := range slices.Sorted(maps.Keys(outages)) {
 			if !testsize.Takes(i+test.written+test.commits/60, len(outages)) { // the quick size has one for each test
@@ -115,31 +115,31 @@ func TestCauseThatShowsLater(t *testing.T) {
 func TestNothingBeginsWithoutSight(t *testing.T) {
 	c, p, s := withLog(t, 0)
 	c.groups["billing"].state, c.groups["billing"].members = "Empty", nil
-	expect(t, c.events(s, 20, func(_ service, round int) {
+	expect(t, c.events(s, 30, func(_ service, round int) {
 		c.loading = round >= 2 && round < 12
 		if round == 3 { // the group may have read these
 			p.write(plain, values(10, "x")...)
 			p.start = 5
 		}
-	}), "15: begin 1 warning records-deleted: …", "1…: begin 2 … no-members: …", "1…: change 1 warning records-deleted: …")
+	}), "21: begin 1 warning no-members: …", "21: begin 2 warning records-deleted: …")
 }
 
 func TestLeaderlessTimeIsNoStall(t *testing.T) {
 	c, p, s := withLog(t, 0)
 	p.write(plain, values(10, "x")...)
-	expect(t, c.events(s, 50, func(_ service, round int) {
+	expect(t, c.events(s, 75, func(_ service, round int) {
 		p.leader = 1
 		if round >= 5 && round < 35 {
 			p.leader = -1
 		}
-	}), "8: begin 1 error no-leader: …", "39: begin 2 warning stalled: …", "39: end 1 …")
+	}), "8: begin 1 error no-leader: …", "39: end 1 …", "6…: begin 2 warning stalled: …") // it gets the time of the outage to return
 }
 
 func TestRebalanceAroundOutage(t *testing.T) {
 	c := newCluster(t, "")
 	c.groups["billing"].state = "PreparingRebalance"
-	expect(t, c.events(c.source(), 60, func(_ service, round int) { c.loading = round >= 3 && round < 30 }),
-		"5…: begin 1 warning long-rebalance: …")
+	expect(t, c.events(c.source(), 90, func(_ service, round int) { c.loading = round >= 3 && round < 30 }),
+		"68: begin 1 warning long-rebalance: …")
 }
 
 func TestFirstRecordOfIdleGroup(t *testing.T) {
@@ -233,7 +233,7 @@ func TestTrendAfterOutage(t *testing.T) {
 		want          []string
 	}{
 		"rejoins":     {before: 10, after: 10, want: []string{behind, "58: end 1 notice …"}},
-		"slow before": {before: 3, after: 10, want: []string{"…" + begins, "5…: end 1 …"}},
+		"slow before": {before: 3, after: 10, want: []string{"…" + begins, "70: end 1 …"}},
 		"slow always": {before: 3, after: 3, want: []string{"…" + begins}},
 		"slow since":  {before: 10, after: 3, want: []string{"51" + begins}},
 	} {

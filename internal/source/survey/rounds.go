@@ -44,6 +44,7 @@ func (s *survey) round(p *offsets.Present, missing gaps.Report) *traffic.Round {
 	r := &traffic.Round{Began: s.pool.At(p.Began), Ended: s.pool.Now(), Requests: s.pool.Requests(), Fetched: s.logs.Fetched}
 	r.Blind, r.Unchecked, r.Incomplete = s.pool.Gaps.Has(gaps.Brokers, ""), missing.Unchecked, missing.Incomplete
 	r.HasGroup, r.Positions, r.SharePartitions = p.HasGroup, s.backlogs.Positions(p), shares.Values(p.SharePartitions)
+	r.Hidden = s.inventory.Hidden()
 	r.Backlog = func(topic string, index int32, offset int64) *traffic.Backlog {
 		return s.backlogs.At(p, offsets.Position{Place: places.Of(topic, index), Offset: offset})
 	}

@@ -78,7 +78,8 @@ var states = map[string]struct {
 			*c.topics["orders"][1] = partition{leader: -1, replicas: []any{2}, inSync: []any{2}}
 		},
 		want: []string{
-			"error node-down: Broker 2 is down. Without it, orders/1 is offline. Without it, orders/0 refuses writes…The broker has replicas of 2 partitions…", "effect no-leader: There is no leader for orders/1…",
+			"error node-down: Broker 2 is down, and orders/0 refuses writes…orders/1 is offline…The broker has replicas of 2 partitions…",
+			"effect no-leader: There is no leader for orders/1…",
 			"effect under-replicated: …orders/0…", "effect below-min-isr: Too few replicas of orders/0 are in sync: 1 of 2, but min.insync.replicas is 2…",
 		},
 	},

@@ -21,6 +21,7 @@ var StreamsDied = &check.Rule{
 	Severity: check.Warning,
 	Kind:     finding.Harm,
 	Cause:    "streams-record-failed",
+	Role:     check.RoleDependent,
 	Needs:    check.Requests,
 	Doc: check.Doc("The last instance of a Streams application ends within %v after it has taken records, and does not "+
 		"commit them. Records arrive for %v more, or it has left older ones uncommitted too.",

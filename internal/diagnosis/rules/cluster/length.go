@@ -1,7 +1,10 @@
 package cluster
 
 import (
+	"time"
+
 	"github.com/kscope/kscope/internal/diagnosis/check"
+	"github.com/kscope/kscope/internal/diagnosis/model"
 	"github.com/kscope/kscope/internal/diagnosis/signs"
 	"github.com/kscope/kscope/internal/diagnosis/words"
 )
@@ -17,23 +20,42 @@ var (
 		Name: "brief", Severity: check.Notice, Role: check.RoleExpected,
 		When: check.Doc("Polls have missed it for less time, as in a restart."),
 	}
+	caseLastReplica = &check.Case{
+		Severity: check.Warning,
+		When:     check.Doc("Polls have missed it for less time, but partitions may refuse writes without it."),
+	}
+	caseHarmful = &check.Case{
+		Severity: check.Error,
+		When:     check.Doc("Polls show that partitions are offline or refuse writes without it."),
+	}
 	caseRemoved = &check.Case{
 		Severity: check.Notice,
 		When:     check.Doc("Polls miss it, and it has no replica."),
 	}
 )
 
+// longestSession is more than the time after which a broker is removed by default: 9 s with KRaft, and 18 s with ZooKeeper.
+const longestSession = 20 * time.Second
+
 // weighLength decides about an outage that polls have found.
 func weighLength(q *check.Pass, f *check.Draft, o *check.Outage) {
 	goesOn := o.To.IsZero()
 	isEndUnseen := goesOn && q.Window == 0
+	var harm model.OutageKind
+	if o.Node != nil {
+		harm = harmOf(q, o.Period, o.Node.ID).kind()
+	}
 	switch {
+	case harm >= model.Unwritable:
+		f.Is(caseHarmful)
 	case goesOn && isUnneeded(q, o):
 		f.Is(caseRemoved)
 		f.Say("It has no replica, so it can have been retired")
 		f.Remedy = "Nothing, if the broker was retired. Otherwise find out from its log why it is down, and start it."
 	case isEndUnseen, o.Observed() >= signs.RestartTime:
 		f.Is(caseLasting)
+	case harm != 0:
+		f.Is(caseLastReplica)
 	case goesOn:
 		f.Is(caseBrief)
 		f.Say("A restart can take that long. After %s, it is an error", words.Duration(signs.RestartTime))

@@ -31,7 +31,6 @@ func missingBrokers(q *check.Pass) {
 		f.Say("The broker has replicas of %s, but Metadata {does|did} not name it", words.Count(n, unit))
 		f.Outage = &check.Outage{Period: model.Period{From: q.Start}}
 		if q.Asked {
-			showLoss(q, f, id)
 			sayRegistration(q, f, id)
 		} else {
 			f.Is(caseAlreadyDown)
@@ -41,13 +40,6 @@ func missingBrokers(q *check.Pass) {
 			f.Outage.Only = []*model.Client{nil} // only findings about the cluster itself
 			f.Say("All of these partitions have another leader, and several in-sync replicas")
 		}
-	}
-}
-
-// showLoss adds the partitions that do not work without a broker, which matter more than how it has stopped.
-func showLoss(q *check.Pass, f *check.Draft, id int32) {
-	for _, fact := range slices.Backward(signs.LossSince(q, id).Facts()) {
-		f.ShowFirst("Without it, %s", fact)
 	}
 }
 

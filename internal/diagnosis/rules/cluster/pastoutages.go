@@ -152,7 +152,7 @@ func showPastHarm(f *check.Draft, loss signs.Loss, groups []string) {
 	if groups != nil {
 		f.Say("%s could not commit", words.Capital(words.Groups(groups)))
 	}
-	if loss.Has(signs.TransactionsTopic) {
+	if loss.Has(model.TransactionsTopic) {
 		f.Say("Transactions with their coordinator there could not end")
 	}
 	if loss.Offline != nil {

@@ -59,6 +59,8 @@ func findBelowMinISR(q *check.Pass) {
 			f.Is(caseNoSpare)
 		}
 		if len(p.InSync.V) < len(p.Replicas.V)-len(p.Joining()) {
+			f.Head("leaders {refuse|refused} writes to %s: %d of %d replicas {are|were} in sync, but min.insync.replicas is %d",
+				words.FewPlaces(list), len(p.InSync.V), len(p.Replicas.V), least(p))
 			f.Say("Leaders {refuse|refused} writes with acks=all")
 			f.Say("Since Kafka 3.7, the high watermark stops too, so consumers get none of the records with acks=1 either")
 			if f.Holds(caseNoSpare) {

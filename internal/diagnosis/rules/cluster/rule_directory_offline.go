@@ -36,6 +36,7 @@ func findDirectoryOffline(q *check.Pass) {
 			if b := d.Before; b != nil && b.Total > 0 {
 				f.Say("It then had %s of %s left", row.SizeText(b.Usable), row.SizeText(b.Total))
 			}
+			harmOf(q, f.Outage.Period, n.ID).tell(q, f)
 			f.Keys, f.Certain = []string{f.Subject.Node + " " + d.Path}, true
 		}
 	}

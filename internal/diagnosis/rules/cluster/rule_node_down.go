@@ -30,8 +30,8 @@ var NodeDown = &check.Rule{
 	Cases: []*check.Case{
 		casePaused, caseFenced, casePlanned, signs.CaseFirewall, caseUnrouted, caseFrozen, caseMachineSilent,
 		caseAllSilent, caseStillRuns, caseBlip, caseHiddenShutdown, caseNotMissed, caseNoAcknowledgement,
-		caseLasting, caseBrief, caseRetired, caseRemoved, caseNewID, caseMissingListener, caseAddressConflict, caseBrokerFlaps, caseAlreadyDown,
-		casePastCrash, casePastRestart, casePastSilence,
+		caseLasting, caseBrief, caseLastReplica, caseHarmful, caseRetired, caseRemoved, caseNewID, caseMissingListener, caseAddressConflict,
+		caseBrokerFlaps, caseAlreadyDown, casePastCrash, casePastRestart, casePastSilence,
 	},
 	Find: findNodeDown,
 }
@@ -102,7 +102,6 @@ var (
 func findNodeDown(q *check.Pass) {
 	missingBrokers(q)
 	unfencedBrokers(q)
-	pastOutages(q)
 	for _, o := range signs.Downtimes.Of(q) {
 		name, subject := o.Name()
 		f := q.Report(evidence(o, q.Now), nil, "%s", text(q, o, "down")).On(subject)
@@ -134,9 +133,6 @@ func findNodeDown(q *check.Pass) {
 			f.Is(caseNewID)
 			f.Say("Its address belongs to %s now, but partitions still have replicas on the old id", words.NodeName(o.Heir))
 		}
-		if q.Asked && o.Node != nil && o.To.IsZero() {
-			showLoss(q, f, o.Node.ID)
-		}
 		explainUnlisted(q, f, o)
 		blameConflict(q, f, o)
 		if again := outagesAround(q, o); f.HasUsualCause() && len(again) >= leastFlaps {
@@ -149,6 +145,10 @@ func findNodeDown(q *check.Pass) {
 		}
 		f.See("report", "--timeline")
 	}
+	if q.Asked {
+		joinOutages(q)
+	}
+	pastOutages(q)
 }
 
 // explainOutage adds how a node was absent, and chooses the cause.
@@ -278,9 +278,6 @@ func callUnreachable(q *check.Pass, f *check.Draft, o *check.Outage) {
 		f.Retitle("%s, for host %s", f.Text, o.Endpoint.RefusedHosts[0])
 	}
 }
-
-// longestSession is more than the time after which a broker is removed by default: 9 s with KRaft, and 18 s with ZooKeeper.
-const longestSession = 20 * time.Second
 
 // staysLeader reports whether the only node that is still out has kept its partitions long into it.
 func staysLeader(q *check.Pass, o *check.Outage) bool {

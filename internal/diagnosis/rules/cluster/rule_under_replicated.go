@@ -51,7 +51,9 @@ var (
 
 func findUnderReplicated(q *check.Pass) {
 	all := signs.Partitions(q, func(p *model.Partition) bool {
-		return len(p.Dropped) > 0 && (isShrunk(q, p) || p.Shrunk.Length(p.InSync.At) >= shrunkFor)
+		// The next polls of a watch show whether a broker is only shutting down.
+		isNew := q.Asked && q.Window > 0 && !q.IsInFirstPoll(p.Shrunk.From)
+		return len(p.Dropped) > 0 && (isShrunk(q, p) && !isNew || p.Shrunk.Length(p.InSync.At) >= shrunkFor)
 	})
 	missingIn := func(p *model.Partition) string { return words.Ids(slices.Sorted(slices.Values(p.Dropped))) }
 	for _, same := range lists.GroupBy(all, missingIn) {

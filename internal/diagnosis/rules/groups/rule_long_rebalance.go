@@ -55,15 +55,12 @@ func findLongRebalance(q *check.Pass) {
 		waitsForMember(q, g)
 		waitsForRevocation(q, g)
 		s := &g.Status
-		length := s.Rebalancing.Length(s.At)
+		length := q.GroupOutages(g.Name).Excuses().Outside(s.Rebalancing.From.UnixNano(), s.At.UnixNano())
 		if !s.Rebalancing.IsOngoing() || length < least {
 			continue // the group is stable, or may soon be
 		}
 		if signs.KeepsStarting(q, g) {
 			continue // the coordinator waits for the session of a process that has ended
-		}
-		if g.IsReturning(s.At) {
-			continue // after an outage, the coordinator waits for the old sessions of the members
 		}
 		if s.State == signs.NotReadyState {
 			continue // it waits for its topics, not for its members

@@ -18,6 +18,7 @@ var ShareLockExpired = &check.Rule{
 	Title:    "A share consumer is too slow",
 	Severity: check.Error,
 	Cause:    "share-lock-expired",
+	Role:     check.RoleDependent,
 	Needs:    check.Outcomes,
 	OrNeeds:  check.Deliveries,
 	Errors:   []string{"INVALID_RECORD_STATE"},

@@ -19,6 +19,7 @@ var ShareRedelivery = &check.Rule{
 	Title:    "A share group does not finish a record",
 	Severity: check.Warning,
 	Cause:    "share-redelivery",
+	Role:     check.RoleDependent,
 	Needs:    check.Requests,
 	OrNeeds:  check.Deliveries,
 	Doc:      check.Doc("A share group gets a record %v times.", manyDeliveries),

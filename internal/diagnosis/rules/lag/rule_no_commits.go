@@ -24,6 +24,7 @@ var NoCommits = &check.Rule{
 	Title:    "A group never commits",
 	Severity: check.Notice,
 	Cause:    "consumer-stalled",
+	Role:     check.RoleDependent,
 	Needs:    check.Members | check.Commits | check.Offsets,
 	State:    check.OfClients,
 	Doc: check.Doc("For %v, a group has members whose partitions contain records, but it has no committed offset. "+

@@ -29,7 +29,7 @@ var Stalled = &check.Rule{
 		"no longer fetches or commits a partition, and a stop that has ended."),
 	Cases: []*check.Case{
 		caseTooEarly, caseUnknownRhythm, caseAnnotated, caseOnlyMarkers, caseUnsubscribed, caseReaderGone, caseCommitsFail, caseOtherGroup,
-		caseOwnerClosed, caseStaticOwner, caseReceiving, caseUnknownTopics, caseOddRecord, casePaused,
+		caseOwnerClosed, caseStaticOwner, caseReceiving, caseUnknownTopics, caseOddRecord, casePaused, caseSharedPause,
 	},
 	Find: findStalled,
 }
@@ -58,6 +58,7 @@ func findStalled(q *check.Pass) {
 	leftOutOfCommits(q)
 	onlyHeartbeats(q)
 	addEndedStalls(q)
+	addSharedPauses(q)
 
 	isExplained := func(u *model.Cursor) bool {
 		return signs.IsStuck(u) || signs.UnseenBy(q, u).Records > 0 || signs.IsWithheld(q.Book.ReadingOf(u))

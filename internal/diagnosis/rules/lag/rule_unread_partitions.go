@@ -24,6 +24,7 @@ var UnreadPartitions = &check.Rule{
 	Severity: check.Warning,
 	Kind:     finding.Harm,
 	Cause:    "partitions-unread",
+	Role:     check.RoleDependent,
 	Needs:    check.Members | check.Offsets,
 	Doc: check.Doc("A partition of a topic that a group reads has records for %v, but is assigned to none of its members. It is a notice "+
 		"if the traffic does not show all members, and the partition is only not fetched for %v, unless it was added after the last rebalance, "+

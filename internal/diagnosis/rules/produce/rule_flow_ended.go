@@ -39,7 +39,7 @@ var FlowEnded = &check.Rule{
 		"of the logs, or the timestamps of the newest records, if a group subscribes or a connector writes.",
 		signs.SteadyBatches, signs.SteadyTime, signs.SilentTime, signs.SilentPauses, consumedSince, signs.WaitingWarningTime,
 		missedBatches),
-	Role:  check.RoleBorrows,
+	Role:  check.RoleBorrows | check.RoleDependent,
 	Cases: []*check.Case{caseInterrupted, caseLeftOut, caseNoHeartbeat, caseWriterPaused, signs.CaseSampled},
 	Find:  findFlowEnded,
 }

@@ -23,6 +23,7 @@ var OpenTransaction = &check.Rule{
 	Severity: check.Warning,
 	Kind:     finding.Harm,
 	Cause:    "open-transaction",
+	Role:     check.RoleDependent,
 	Needs:    check.Transactions,
 	State:    check.OfClients,
 	Doc: check.Doc("An open transaction has kept the last stable offset below the high watermark for %v, so "+
@@ -130,16 +131,23 @@ func suggestTransactionTool(q *check.Pass, f *check.Draft, p *model.Partition, t
 	}
 }
 
-// pastHolds adds the long transactions of a history that were committed. The stops that they explain make them matter.
+// pastHolds adds the long transactions of a history that a producer has ended. The stops that they explain make them matter.
 func pastHolds(q *check.Pass) {
-	for _, a := range q.Holds {
+	fenced := lists.Where(q.Aborts, func(a traffic.Abort) bool { return a.Fenced && a.At-a.Began >= signs.EndedHoldTime.Milliseconds() })
+	for _, a := range slices.Concat(q.Holds, fenced) {
 		v := check.SeenAt(model.Seen{At: time.UnixMilli(a.Began)}, model.Seen{At: time.UnixMilli(a.At)})
 		name, topics := words.Quoted(words.Short(a.ID)), words.Some(lists.Map(a.Topics, words.Name))
 		f := q.Report(v, nil, "open transaction %s blocked %s for %s", name, topics, words.Duration(v.Span()))
 		f.Head("open transaction %s blocked %s", name, topics)
 		f.Subject.Transaction, f.Subject.Topic = a.ID, onlyTopic([]traffic.Abort{a})
-		f.Is(caseBlocksNobody).Is(caseStillWriting)
+		f.Is(caseBlocksNobody)
 		f.IsTimed, f.Restored = true, true
+		f.Keys = []string{fmt.Sprint(a.ID, " ", a.At)}
+		if a.Fenced {
+			f.Show("Consumers with read_committed got none of the later records until a new producer with its id aborted it")
+			continue
+		}
+		f.Is(caseStillWriting)
 		f.Show("Consumers with read_committed got none of the later records until it was committed")
 	}
 }

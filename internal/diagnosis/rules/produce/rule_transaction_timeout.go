@@ -14,6 +14,7 @@ var TransactionTimeout = &check.Rule{
 	Severity: check.Error,
 	Kind:     finding.Harm,
 	Cause:    "transaction-timeout",
+	Role:     check.RoleDependent,
 	Needs:    check.Transactions,
 	State:    check.OfClients,
 	Doc: check.Doc("A broker rejects the epoch of a producer whose transaction was open for longer than its "+

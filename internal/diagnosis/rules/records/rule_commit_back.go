@@ -24,6 +24,7 @@ var CommitBack = &check.Rule{
 	Title:    "A commit goes back",
 	Severity: check.Warning,
 	Cause:    "commit-goes-back",
+	Role:     check.RoleDependent,
 	Needs:    check.Requests,
 	OrNeeds:  check.Commits,
 	Doc: check.Doc("A consumer commits a lower offset than the last one, although it has not gone back. "+

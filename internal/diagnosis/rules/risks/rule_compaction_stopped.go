@@ -112,7 +112,7 @@ func bloatedIn(q *check.Pass, t topic) (all []bloated) {
 // keyBytes returns the most that compaction leaves of a partition of a topic.
 func keyBytes(q *check.Pass, t topic) int64 {
 	kept, _ := t.Settings.Limit("min.compaction.lag.ms")
-	if t.Name != signs.OffsetsTopic || kept > 0 || !isWhole(q) {
+	if t.Name != model.OffsetsTopic || kept > 0 || !isWhole(q) {
 		return math.MaxInt64
 	}
 	return int64(len(q.Cursors())+1) * commitBytes

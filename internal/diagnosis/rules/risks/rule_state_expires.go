@@ -62,9 +62,9 @@ func findStateExpires(q *check.Pass) {
 // stateIn describes the state that a topic must keep, or returns "".
 func stateIn(q *check.Pass, t topic) string {
 	switch {
-	case t.Name == signs.OffsetsTopic:
+	case t.Name == model.OffsetsTopic:
 		return "committed offsets"
-	case t.Name == signs.TransactionsTopic:
+	case t.Name == model.TransactionsTopic:
 		return "the state of transactions"
 	case t.Name == "_schemas":
 		return "the schemas of the registry"

@@ -73,7 +73,7 @@ func findTooFewBrokers(q *check.Pass) {
 	f := q.Report(signs.Present(q), nil, "%s: %s is %d, with %s", d.effect, d.origin, d.factor, words.Count(usable, "broker"))
 	f.Say("Brokers cannot create %s without a broker for each replica", cmp.Or(d.topic, "a topic"))
 	f.Certain = true
-	if d.topic != signs.OffsetsTopic {
+	if d.topic != model.OffsetsTopic {
 		f.Is(caseMayBeUnused)
 	}
 	for _, d := range unmet[1:] {
@@ -94,7 +94,7 @@ func writeFactors(f *check.Draft, unmet []demand) {
 	f.Remedy, f.Certain = "The broker is also the only controller. Unless more brokers are to join, set this, and restart it.", false
 	for _, d := range unmet {
 		f.Writes = append(f.Writes, d.origin+"=1")
-		if d.topic == signs.TransactionsTopic {
+		if d.topic == model.TransactionsTopic {
 			f.Writes = append(f.Writes, "transaction.state.log.min.isr=1")
 		}
 	}
@@ -110,8 +110,8 @@ func demands(q *check.Pass, settings *model.Settings) (all []demand) {
 		return nil // the topics can exist
 	}
 	for _, d := range []demand{
-		{topic: signs.OffsetsTopic, origin: "offsets.topic.replication.factor", effect: "no group can work"},
-		{topic: signs.TransactionsTopic, origin: "transaction.state.log.replication.factor", effect: "no transaction can begin"},
+		{topic: model.OffsetsTopic, origin: "offsets.topic.replication.factor", effect: "no group can work"},
+		{topic: model.TransactionsTopic, origin: "transaction.state.log.replication.factor", effect: "no transaction can begin"},
 		{origin: "default.replication.factor", effect: "topics cannot be created with the defaults"},
 	} {
 		d.factor, _ = settings.Limit(d.origin)

@@ -40,6 +40,8 @@ type Stage struct {
 	retention map[string]Retention
 	stocks    *stocks
 	access    *access
+	// topics are those of the last poll of a watch, and hidden those of earlier polls that the user may no longer describe.
+	topics, hidden []string
 }
 
 // New returns a Stage that knows nothing yet.
@@ -102,6 +104,9 @@ func (s *Stage) Take(ctx context.Context, scope Scope) *Inventory {
 		s.pool.Together(list, describeTopics, func() { s.stocks.take(scope.Metadata) })
 	default:
 		list()
+	}
+	if scope.Watch && scope.IsCurrent {
+		s.followTopics(ctx, scope)
 	}
 	s.noteMissingGroups(ctx, inv)
 	return inv

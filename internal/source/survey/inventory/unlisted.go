@@ -34,9 +34,9 @@ func (s *lister) findUnlisted(ctx context.Context, known map[string]Group) {
 			s.found(g, missing)
 		}
 	}
-	gone := map[string]bool{}
+	gone, denied := map[string]bool{}, map[string]string{}
 	s.pool.Each(func(n *brokers.Broker) {
-		absent := s.findDescribed(ctx, n, missing)
+		absent := s.findDescribed(ctx, n, missing, denied)
 		s.findCommitted(ctx, n, missing)
 
 		for _, name := range absent {
@@ -44,7 +44,20 @@ func (s *lister) findUnlisted(ctx context.Context, known map[string]Group) {
 		}
 	})
 	maps.DeleteFunc(missing, func(name string, g Group) bool { return gone[name] || g.Kind == "" })
+	s.keepDenied(ctx, missing, denied)
 	s.keepMissing(ctx, missing)
+}
+
+// keepDenied keeps the missing groups that the user may no longer describe, given the errors for them. Nothing shows that they are gone.
+func (s *lister) keepDenied(ctx context.Context, missing map[string]Group, denied map[string]string) {
+	for name, code := range denied {
+		if g, ok := missing[name]; ok {
+			s.known[name] = g
+			s.pool.Gaps.Skip(ctx, gaps.Members, gaps.Members.Denial(code), name)
+			s.pool.Gaps.Skip(ctx, gaps.Lag, gaps.Lag.Denial(code), name)
+			delete(missing, name)
+		}
+	}
 }
 
 // keepMissing keeps the groups for which no coordinator has responded, and notes that they were not checked.
@@ -87,22 +100,24 @@ func (s *lister) search(ctx context.Context, n *brokers.Broker, api string, fiel
 	return r
 }
 
-// findDescribed adds the missing groups that a node describes. It returns the groups that the node has denied to have or to show.
-func (s *lister) findDescribed(ctx context.Context, n *brokers.Broker, missing map[string]Group) (absent []string) {
-	denied := map[string]bool{}
+// findDescribed adds the missing groups that a node describes. It returns the groups that the node does not have, and adds
+// the errors for those that it refuses to show to denied.
+func (s *lister) findDescribed(ctx context.Context, n *brokers.Broker, missing map[string]Group, denied map[string]string) (absent []string) {
 	for _, kind := range group.Kinds() {
 		names := slices.DeleteFunc(slices.Sorted(maps.Keys(missing)), func(name string) bool {
-			return denied[name] || cmp.Or(missing[name].Kind, kind) != kind
+			return denied[name] != "" || cmp.Or(missing[name].Kind, kind) != kind
 		})
 		brokers.InBatches(s.pool, brokers.List(names), func(some []any) {
 			response := s.search(ctx, n, kind.DescribeAPI(), map[string]any{"groups": some, "groupIds": some})
 			for _, g := range s.pool.GroupReader().Described(kind, response) {
 				code := s.pool.ErrorName(g.Code)
-				if code == "" && !g.IsDead() {
+				switch {
+				case code == "" && !g.IsDead():
 					s.foundAt(n, know(g), missing)
-				} else if code == "" || code == "GROUP_ID_NOT_FOUND" || obstacle.IsDenied(code) {
+				case code == "" || code == "GROUP_ID_NOT_FOUND":
 					absent = append(absent, g.Name)
-					denied[g.Name] = obstacle.IsDenied(code)
+				case obstacle.IsDenied(code):
+					denied[g.Name] = code
 				}
 			}
 		})

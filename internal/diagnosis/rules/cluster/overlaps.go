@@ -1,0 +1,104 @@
+package cluster
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strconv"
+
+	"github.com/kscope/kscope/internal/base/lists"
+	"github.com/kscope/kscope/internal/diagnosis/check"
+	"github.com/kscope/kscope/internal/diagnosis/model"
+	"github.com/kscope/kscope/internal/diagnosis/signs"
+	"github.com/kscope/kscope/internal/diagnosis/words"
+)
+
+// This file makes one incident of the brokers that polls have missed at the same time.
+
+// joinOutages tells each set of overlapping outages with its harm. Each broker keeps its finding, as an effect of the first one.
+func joinOutages(q *check.Pass) {
+	all := lists.Where(q.Drafts(), func(f *check.Draft) bool { return f.Outage != nil && brokerOf(f) >= 0 && !f.Holds(caseRemoved) })
+	slices.SortStableFunc(all, func(a, b *check.Draft) int {
+		return cmp.Or(a.Outage.From.Compare(b.Outage.From), cmp.Compare(brokerOf(a), brokerOf(b)))
+	})
+	for len(all) > 0 {
+		n, whole := 1, all[0].Outage.Period
+		for ; n < len(all) && all[n].Outage.From.Before(whole.Until(q.Now.Add(1))); n++ {
+			if o := all[n].Outage; !whole.To.IsZero() && (o.To.IsZero() || o.To.After(whole.To)) {
+				whole.To = o.To
+			}
+		}
+		tellOutage(q, all[:n], whole)
+		all = all[n:]
+	}
+}
+
+// brokerOf returns the id of the broker that a finding is about, or -1.
+func brokerOf(f *check.Draft) int32 {
+	if f.Outage.Node != nil {
+		return f.Outage.Node.ID
+	}
+	if id, err := strconv.ParseInt(f.Subject.Node, 10, 32); err == nil {
+		return int32(id)
+	}
+	return -1
+}
+
+// tellOutage lets one finding speak for some that overlap in a period: that of a broker which is still down, or has returned last.
+func tellOutage(q *check.Pass, all []*check.Draft, whole model.Period) {
+	head := lists.Find(all, func(f *check.Draft) bool { return f.Outage.To.Equal(whole.To) })
+	named := lists.Where(all, func(f *check.Draft) bool { return f.Outage.To.IsZero() || !whole.To.IsZero() })
+	brokers := lists.Distinct(lists.Map(named, brokerOf))
+	slices.Sort(brokers)
+	h := harmOf(q, whole, brokers...)
+	if len(all) > 1 {
+		head.ShowFirst("%s", timesText(q, all))
+		head.First = model.Earlier(head.First, all[0].First)
+		head.Outage = new(*head.Outage)
+		head.Outage.Period, head.Outage.Only = whole, nil
+	}
+	for _, f := range all {
+		if f != head {
+			f.PartOf = head.Outage
+		}
+	}
+	if len(brokers) > 1 {
+		head.Retitle("%s {are|were} down", signs.BrokersNamed(brokers))
+	}
+	if whole.To.IsZero() {
+		head.Gist = fmt.Sprint(brokers)
+	}
+	h.tell(q, head)
+	if !whole.To.IsZero() {
+		head.Gist = "" // the end of the incident gets a line in any case
+		return
+	}
+	if last := h.lastWrite(); !last.IsZero() {
+		head.Show("The newest record that was read there is from %s", words.ClockBefore(last, q.Now))
+	}
+	if len(brokers) > 1 && h.kind() != 0 && head.HasUsualCause() {
+		head.Fix = "Start one of them; its log says why it has stopped."
+		if h.kind() == model.Offline {
+			head.Fix = "Start them; their logs say why they have stopped."
+		}
+	}
+}
+
+// timesText returns a sentence with the times of some outages.
+func timesText(q *check.Pass, all []*check.Draft) string {
+	isOlder := func(f *check.Draft) bool { return f.Outage.To.IsZero() && !f.Outage.From.After(q.Start) }
+	older, seen := lists.Split(all, isOlder)
+	var clauses []string
+	if older != nil {
+		clauses = append(clauses, signs.BrokersNamed(lists.Map(older, brokerOf))+" had stopped before "+words.Clock(q.Start))
+	}
+	for _, f := range seen {
+		o := f.Outage
+		clause := fmt.Sprintf("broker %d stopped at about %s", brokerOf(f), words.Clock(o.From))
+		if !o.To.IsZero() {
+			clause = fmt.Sprintf("broker %d was down from about %s to %s", brokerOf(f), words.Clock(o.From), words.Clock(o.To))
+		}
+		clauses = append(clauses, clause)
+	}
+	return words.Capital(words.Some(clauses))
+}

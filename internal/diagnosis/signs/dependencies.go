@@ -1,0 +1,76 @@
+package signs
+
+import (
+	"slices"
+
+	"github.com/kscope/kscope/internal/base/lists"
+	"github.com/kscope/kscope/internal/diagnosis/check"
+	"github.com/kscope/kscope/internal/diagnosis/consumerlag"
+	"github.com/kscope/kscope/internal/diagnosis/episode"
+	"github.com/kscope/kscope/internal/diagnosis/finding"
+	"github.com/kscope/kscope/internal/diagnosis/model"
+)
+
+// This file asks which outages keep a subject from working. Only a cluster that is asked has outages, because traffic has the errors
+// of the clients instead.
+
+// OutagesOf returns the outages of all that the subject of a finding depends on. places are its partitions, or nil for all of its topic.
+func OutagesOf(q *check.Pass, s *finding.Subject, places []model.Place) (all model.Outages) {
+	if s.Group != "" {
+		return q.GroupOutages(s.Group)
+	}
+	if places == nil && s.Topic != "" {
+		places = q.PlacesOf(s.Topic)
+	}
+	for _, at := range places {
+		all = append(all, q.PartitionOutages(at)...)
+	}
+	if s.Transaction != "" || q.HasMarkers(s.Topic) {
+		all = append(all, q.TransactionOutages(s.Transaction)...)
+	}
+	return all
+}
+
+// IsOnlyOutage reports whether a finding with the role RoleDependent shows nothing but the outages of what its subject depends on.
+func IsOnlyOutage(q *check.Pass, f *check.Draft) bool {
+	outages := OutagesOf(q, &f.Subject, f.Places)
+	if f.Story.IsMove() {
+		outages = outages.Seen() // offsets also move while kscope cannot see them
+		if f.Story.Episodes[0].Next.Origin != episode.ByConsumer {
+			return false
+		}
+	}
+	excuses := outages.Excuses()
+	from, to := f.First.UnixNano(), f.Last.UnixNano()
+	isDuring := excuses.Has(f.First) || excuses.Inside(from, to) > 0
+	return isDuring && excuses.Outside(from, to) < consumerlag.Strict
+}
+
+// HoldUp returns the outage that keeps a group from making progress with a cursor now, or from which it has yet to return. It is nil
+// if there is none.
+func HoldUp(q *check.Pass, u *model.Cursor, isWaiting bool) *model.PartitionOutage {
+	if !q.Asked || !q.HadOutage() {
+		return nil
+	}
+	if !isWaiting {
+		return q.GroupOutages(u.Group.Name).Seen().Present()
+	}
+	all := lists.Where(q.ReaderOutages(u.Group.Name, u.Partition.Place), func(o model.PartitionOutage) bool {
+		hasReturned := !o.To.IsZero() && u.HasMoved() && u.Commits.Last.After(o.Last)
+		return model.Outages{o}.Excuses().Has(q.Now) && !hasReturned
+	})
+	if len(all) == 0 {
+		return nil
+	}
+	return new(slices.MaxFunc(all, func(a, b model.PartitionOutage) int { return int(a.Kind) - int(b.Kind) }))
+}
+
+// HoldUp returns the most certain outage that holds up a flow, or nil.
+func (s *Standing) HoldUp(q *check.Pass) (worst *model.PartitionOutage) {
+	for i, u := range s.Cursors {
+		if o := HoldUp(q, u, i < len(s.heads) && s.heads[i].Waiting > 0); o != nil && (worst == nil || o.Kind > worst.Kind) {
+			worst = o
+		}
+	}
+	return worst
+}
