@@ -1,6 +1,7 @@
 package signs
 
 import (
+	"slices"
 	"time"
 
 	"github.com/kscope/kscope/internal/base/lists"
@@ -59,4 +60,57 @@ func RebalancesOf(g *model.Group) *model.Evidence {
 	v := check.SeenAt(lists.Map(g.Rebalances, func(r *model.Rebalance) model.Seen { return r.Seen })...)
 	v.Count, v.First = int64(g.RebalanceCount), g.FirstRebalance.At
 	return v
+}
+
+// A gap between rebalances divides two series if it has this length, and is this many times as long as the usual one.
+const (
+	seriesGap    = time.Minute
+	seriesFactor = 20
+)
+
+// RebalanceSeries returns the rebalances of a group that are in dense series, with their evidence. Lone ones far from these are left out, and so
+// is the start of the group. Without any such series, it returns all.
+func RebalanceSeries(g *model.Group) ([]*model.Rebalance, *model.Evidence) {
+	all := []*model.Rebalance(g.Rebalances)
+	var dense []*model.Rebalance
+	for i, series := range splitSeries(all) {
+		isStart := i == 0 && !slices.ContainsFunc(series, hasOtherThanJoins)
+		if len(series) >= ManyRebalances && !isStart {
+			dense = append(dense, series...)
+		}
+	}
+	if len(dense) == 0 || len(dense) == len(all) {
+		return all, RebalancesOf(g)
+	}
+	v := check.SeenAt(lists.Map(dense, func(r *model.Rebalance) model.Seen { return r.Seen })...)
+	v.Count = int64(len(dense))
+	if evicted := g.RebalanceCount - len(all); evicted > 0 && dense[0] == all[0] {
+		v.Count, v.First = v.Count+int64(evicted), g.FirstRebalance.At
+	}
+	return dense, v
+}
+
+func hasOtherThanJoins(r *model.Rebalance) bool {
+	reasons := Reasons(r)
+	return len(reasons) == 0 || slices.ContainsFunc(reasons, func(c model.Change) bool { return c.Kind != model.Joined })
+}
+
+// splitSeries divides some rebalances at the gaps that are far longer than the median one.
+func splitSeries(all []*model.Rebalance) (series [][]*model.Rebalance) {
+	var gaps []time.Duration
+	for i := 1; i < len(all); i++ {
+		gaps = append(gaps, all[i].At.Sub(all[i-1].At))
+	}
+	if len(gaps) == 0 {
+		return nil
+	}
+	limit := max(seriesGap, seriesFactor*slices.Sorted(slices.Values(gaps))[len(gaps)/2])
+	first := 0
+	for i, gap := range gaps {
+		if gap > limit {
+			series = append(series, all[first:i+1])
+			first = i + 1
+		}
+	}
+	return append(series, all[first:])
 }

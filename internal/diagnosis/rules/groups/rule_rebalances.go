@@ -54,8 +54,8 @@ func findRebalances(q *check.Pass) {
 		if g.RebalanceCount < signs.ManyRebalances || g.Protocol == model.ShareProtocol {
 			continue // a deployment causes a few, and the members of a share group go on reading
 		}
-		v := signs.RebalancesOf(g)
-		changes, odd := rebalanceReasons(g, signs.Roles.Of(q).Group(g))
+		series, v := signs.RebalanceSeries(g)
+		changes, odd := rebalanceReasons(g, series, signs.Roles.Of(q).Group(g))
 		if g.OnlyDescribed() && len(odd) < signs.ManyRebalances && !hasVisitors(g) || signs.KeepsStarting(q, g) {
 			continue // deployments, jobs and restarts explain them
 		}
@@ -75,7 +75,11 @@ func findRebalances(q *check.Pass) {
 			sayUnexplained(f, g, odd)
 			continue
 		}
-		f.Say("The rebalances took %s in all", words.Duration(g.Paused))
+		paused := g.Paused
+		if len(series) < len(g.Rebalances) {
+			paused = lists.Total(series, func(r *model.Rebalance) time.Duration { return r.Pause.Length(q.Now) })
+		}
+		f.Say("The rebalances took %s in all", words.Duration(paused))
 		asked := len(lists.Where(odd, func(r *model.Rebalance) bool { return len(r.Changes) > 0 }))
 		if asked >= signs.ManyRebalances && v.Rate()*askedInterval.Seconds() > 1 {
 			f.Say("In %d of them, no member came or went", asked)
@@ -86,11 +90,11 @@ func findRebalances(q *check.Pass) {
 	}
 }
 
-// rebalanceReasons returns the changes that caused the rebalances of a group, and the rebalances in
+// rebalanceReasons returns the changes that caused some rebalances of a group, and the rebalances in
 // which no member came or went, and that its framework has not planned.
-func rebalanceReasons(g *model.Group, role framework.Role) (changes []model.Change, odd []*model.Rebalance) {
+func rebalanceReasons(g *model.Group, series []*model.Rebalance, role framework.Role) (changes []model.Change, odd []*model.Rebalance) {
 	last := &model.Rebalance{} // in which a member came or went
-	for _, r := range g.Rebalances {
+	for _, r := range series {
 		all := signs.Reasons(r)
 		switch {
 		case slices.ContainsFunc(all, func(c model.Change) bool { return c.Kind != model.Rejoined || role.Plans(c.Reason) }):
