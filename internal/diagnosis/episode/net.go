@@ -19,6 +19,8 @@ type Jump struct {
 	// Unread are the offsets that a jump forward has passed, and that the group has neither read at another time nor still has
 	// ahead.
 	Unread []Range
+	// Fillers is the number of offsets from From on that are known to have no record, such as markers.
+	Fillers int64
 
 	next *Jump // nil for the last one
 }
@@ -28,6 +30,17 @@ func (j *Jump) First() *Episode { return &j.Moves[0] }
 
 // Last returns the move with which the jump ends.
 func (j *Jump) Last() *Episode { return &j.Moves[len(j.Moves)-1] }
+
+// BeginAt notes that the first record which a jump forward can have passed is at an offset.
+func (j *Jump) BeginAt(first int64) {
+	fillers := Range{j.From, min(first, j.To)}
+	j.Fillers = fillers.Len()
+	var unread []Range
+	for _, r := range j.Unread {
+		unread = append(unread, r.without([]Range{fillers})...)
+	}
+	j.Unread = unread
+}
 
 // Skipped returns the number of offsets that a jump has kept from its group.
 func (j *Jump) Skipped() (n Count) {
@@ -42,6 +55,9 @@ func (j *Jump) Skipped() (n Count) {
 // Part returns the effect of one of the moves of a jump, as far as the later moves have left it.
 func (j *Jump) Part(move Episode) *Jump {
 	part := &Jump{Moves: []Episode{move}, From: move.Offset, To: move.Next.Offset}
+	if part.From == j.From {
+		part.Fillers = min(j.Fillers, Range{part.From, part.To}.Len())
+	}
 	for _, r := range j.Unread {
 		part.Unread = append(part.Unread, Range{max(r.From, part.From), min(r.To, part.To)})
 	}
@@ -50,7 +66,7 @@ func (j *Jump) Part(move Episode) *Jump {
 
 // Passed returns the number of offsets that a jump has skipped at its time, whatever later moves have done.
 func (j *Jump) Passed() Count {
-	passed, finished := max(j.To-j.From, 0), j.First().Next.Finished
+	passed, finished := max(j.To-j.From-j.Fillers, 0), j.First().Next.Finished
 	return Count{max(passed-finished.Most, 0), max(passed-finished.Least, 0)}
 }
 

@@ -45,7 +45,42 @@ func JumpsOf(q *check.Pass, u *model.Cursor) []Jump {
 			moves = append(moves, identified(u, e.Episode))
 		}
 	}
-	return lists.Map(episode.Net(moves, q.View.Includes), func(j *episode.Jump) Jump { return Jump{j, u} })
+	return lists.Map(episode.Net(moves, q.View.Includes), func(j *episode.Jump) Jump {
+		if first, ok := firstRecordFrom(u, j.From); ok {
+			j.BeginAt(first)
+		}
+		return Jump{j, u}
+	})
+}
+
+// firstRecordFrom returns the offset of the first record from a former offset of a cursor on. It fails without a sample, and if records
+// can have been removed since.
+func firstRecordFrom(u *model.Cursor, offset int64) (first int64, ok bool) {
+	s := u.SampleAt(offset)
+	if s == nil || offset < u.Partition.Start.V || u.Partition.IsCompacted() {
+		return 0, false
+	}
+	return s.Offset, true
+}
+
+// FirstRecord returns the first record that a jump forward has passed. It fails if that offset can be a marker.
+func (j Jump) FirstRecord(q *check.Pass) (at Record, ok bool) {
+	_, isKnown := firstRecordFrom(j.Cursor, j.From)
+	at = Record{Place: j.Cursor.Partition.Place, Offset: j.From + j.Fillers}
+	return at, isKnown || !GetsTransactions(q, at.Topic)
+}
+
+// MayPassMarkers reports whether the offsets that a jump counts can include markers.
+func (j Jump) MayPassMarkers(q *check.Pass) bool {
+	_, isFirstKnown := firstRecordFrom(j.Cursor, j.From)
+	isOneRecord := isFirstKnown && j.To > j.From && j.To-j.From-j.Fillers <= 1
+	return !isOneRecord && (j.Fillers > 0 || GetsTransactions(q, j.Cursor.Partition.Topic))
+}
+
+// GetsTransactions reports whether a topic is known to have markers.
+func GetsTransactions(q *check.Pass, topic string) bool {
+	tail := TailOf(q, topic)
+	return q.HasMarkers(topic) || tail != nil && tail.Shape.Transactional
 }
 
 // Jumps returns the jumps of the view for which a condition holds. Each list has those of a group in a topic that share their

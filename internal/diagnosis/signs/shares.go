@@ -67,7 +67,7 @@ func MayReject(q *check.Pass) (names []string) {
 
 // mayHaveGaps reports whether a topic is known to have offsets that are no records, because of transactions or compaction.
 func mayHaveGaps(q *check.Pass, topic string) bool {
-	if tail := TailOf(q, topic); q.HasMarkers(topic) || tail != nil && tail.Shape.Transactional {
+	if GetsTransactions(q, topic) {
 		return true
 	}
 	t := q.Topic(topic)

@@ -132,12 +132,13 @@ func tellEnding(q *check.Pass, f *check.Draft, g *model.Group, closing *episode.
 // countMove adds the effect of the move that has ended an episode, in all partitions of its topic.
 func countMove(q *check.Pass, f *check.Draft, g *model.Group, ended *episode.Episode) {
 	e := &f.Story.Ending
-	e.HasMarkers = q.HasMarkers(ended.Topic)
 	for _, u := range signs.GroupCursors.Of(q)[g] {
 		for _, j := range signs.JumpsOf(q, u) {
 			i := slices.IndexFunc(j.Moves, func(move episode.Episode) bool { return move.Topic == ended.Topic && move.IsEndingOf(ended) })
 			if i >= 0 && j.IsMove() {
-				addJump(e, j.Part(j.Moves[i]), u.Partition.Place, u.Partition.Index == ended.Partition)
+				part := signs.Jump{Jump: j.Part(j.Moves[i]), Cursor: u}
+				e.HasMarkers = e.HasMarkers || part.MayPassMarkers(q)
+				addJump(e, part.Jump, u.Partition.Place, u.Partition.Index == ended.Partition)
 			}
 		}
 	}

@@ -1,7 +1,9 @@
 package lag
 
 import (
+	"fmt"
 	"slices"
+	"strings"
 
 	"github.com/kscope/kscope/internal/base/lists"
 	"github.com/kscope/kscope/internal/diagnosis/check"
@@ -58,6 +60,28 @@ func skipPills(q *check.Pass, f *check.Draft, blocked []*model.Cursor) {
 	}
 	signs.SkipPills(q, f, skipped...)
 	later.say(f)
+}
+
+// mostUsualSkipped is the number of usual records up to which a skip may include those before a poison pill.
+const mostUsualSkipped = 10
+
+// skipUpToPill adds the command that moves a cursor past a poison pill that a few usual records precede. Its consumers end before they commit
+// these, so they never get to the pill itself.
+func skipUpToPill(q *check.Pass, f *check.Draft, u *model.Cursor) {
+	odd, first := signs.OddityOf(u), signs.SampleOf(u).Offset
+	usual := odd.Offset - first
+	if q.IsReplay || usual <= 0 || usual > mostUsualSkipped || odd.Persists() || !odd.IsException() {
+		return
+	}
+	pills := odd.Pills()
+	streak := pills.First
+	streak.Count += usual
+	signs.SkipPills(q, f, signs.Pill{Cursor: u, Streak: streak})
+	var later laterPills
+	later.add(odd.Place, pills.Later, pills.Unplaced)
+	later.say(f)
+	caveat := fmt.Sprintf("The skip includes the usual records from %s on, which the group has not committed.", signs.Record{Place: odd.Place, Offset: first}.Address())
+	f.Move.Caveat = strings.TrimSpace(caveat + " " + f.Move.Caveat)
 }
 
 // laterPills collects the poison pills that a skip leaves, because usual records come before them.

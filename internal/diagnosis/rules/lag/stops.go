@@ -109,13 +109,33 @@ func compareRecord(q *check.Pass, f *check.Draft, s *signs.Standing, all []*mode
 	})
 	isExact := slices.Contains(blocked, u)
 	isInPoll := keepsTrying && !slices.ContainsFunc(all, func(u *model.Cursor) bool { return signs.Suspect(u) < 0 })
-	if f.Result().Severity > finding.Notice && (isExact || isInPoll || keepsTrying && precedesRestart(q, s, u)) {
+	if f.Result().Severity > finding.Notice && (isExact || isInPoll || keepsTrying && precedesRestart(q, s, u) || hasDiedAt(q, s, u)) {
 		blameRecord(f, u, signs.OddityOf(u))
 		if isExact {
 			countPills(f, blocked, prose.Lower.If(len(sampled) < len(all)))
 			skipPills(q, f, blocked)
+		} else if !s.HasReader && hasStoppedAt(q, s, u) {
+			skipUpToPill(q, f, u)
 		}
 	}
+}
+
+// hasStoppedAt reports whether the suspect of a cursor has arrived just when the commits of its group stopped.
+func hasStoppedAt(q *check.Pass, s *signs.Standing, u *model.Cursor) bool {
+	if signs.Suspect(u) < 0 || s.State != consumerlag.Stopped {
+		return false
+	}
+	wait, isUnknown := u.Track.Wait(signs.Suspect(u), q.Now)
+	return !isUnknown && q.Now.Add(-wait).Sub(s.Since.Time).Abs() < consumerlag.Strict
+}
+
+// hasDiedAt reports whether the last member of a group has got the suspect of a cursor, and has left without committing the records before it.
+func hasDiedAt(q *check.Pass, s *signs.Standing, u *model.Cursor) bool {
+	if s.HasReader || !hasStoppedAt(q, s, u) {
+		return false
+	}
+	wait, _ := u.Track.Wait(signs.Suspect(u), q.Now)
+	return signs.LastDeparture(s.Group).After(q.Now.Add(-wait))
 }
 
 // precedesRestart reports whether a cursor has a suspect that was in the log when the first member joined during a stop.

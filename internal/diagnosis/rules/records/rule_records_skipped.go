@@ -2,6 +2,7 @@ package records
 
 import (
 	"cmp"
+	"slices"
 
 	"github.com/kscope/kscope/internal/base/lists"
 	"github.com/kscope/kscope/internal/diagnosis/check"
@@ -135,7 +136,7 @@ func addSkip(q *check.Pass, m move) {
 	unread := func(j signs.Jump) []episode.Range { return j.Unread }
 	f := m.report(q, unread, "%s skipped %s of %s", signs.Reader(u), bound.Amount(words.Count(skipped, "offset")), signs.ReadPlaces(m.cursors()))
 	f.Records, f.RecordsBound, f.Certain = skipped, bound, !isBound
-	if spared := m.size() - skipped; spared > 0 {
+	if spared := m.size() - skipped - lists.Total(m, func(j signs.Jump) int64 { return j.Fillers }); spared > 0 {
 		f.Say("That leaves out %s that the group has read at another time, or has still to read", words.Count(spared, "offset"))
 	}
 	f.Is(caseImposed)
@@ -160,9 +161,17 @@ func sayStall(q *check.Pass, f *check.Draft, m move) {
 		}
 		f.Is(caseRepair)
 		if !m.isInDoubt() {
-			f.Blame("%s skipped %s, at which it was stuck", signs.HeadName(j.Cursor), f.RecordsBound.Amount(words.Count(f.Records, "record")))
-			f.Show("Its offset was moved past %s after %s", signs.Record{Place: j.Cursor.Partition.Place, Offset: j.From}.Address(),
-				words.Duration(stop.End.Sub(stop.Start)))
+			unit := "record"
+			if slices.ContainsFunc(m, func(j signs.Jump) bool { return j.MayPassMarkers(q) }) {
+				unit = "offset"
+			}
+			f.Blame("%s skipped %s, at which it was stuck", signs.HeadName(j.Cursor), f.RecordsBound.Amount(words.Count(f.Records, unit)))
+			stood := words.Duration(stop.End.Sub(stop.Start))
+			if at, ok := j.FirstRecord(q); ok {
+				f.Show("Its offset was moved past %s after %s", at.Address(), stood)
+			} else {
+				f.Show("It had stood there for %s; some of these offsets can be markers of transactions", stood)
+			}
 		}
 		return
 	}
