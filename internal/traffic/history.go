@@ -146,6 +146,30 @@ type LogHistory struct {
 type Stop struct {
 	Offset int64  `json:"offset"`
 	Sample Sample `json:"sample"`
+	// Arrival is that of the first record there. Older saved checks lack it.
+	Arrival Arrival `json:"arrival,omitzero"`
+}
+
+// Arrival is what the batches around a record show about the time at which it has reached its log. Its producer can have set any timestamp.
+type Arrival struct {
+	Written int64 `json:"written"` // its timestamp
+	// Batch is the highest timestamp in its batch, and Before that of the earlier batches that were read, or 0.
+	Batch  int64 `json:"batch"`
+	Before int64 `json:"before,omitzero"`
+	// Marker is the time of the broker in the first marker after it. It is 0 if none was read, or if the record is in no transaction that has ended.
+	Marker int64 `json:"marker,omitzero"`
+}
+
+// Earliest returns the time before which no reader of committed records has got the record. It ignores the timestamps after a time at which
+// the record is known to have been there.
+func (a Arrival) Earliest(latest int64) int64 {
+	earliest := a.Written
+	for _, at := range []int64{a.Batch, a.Before, a.Marker} {
+		if at <= latest {
+			earliest = max(earliest, at)
+		}
+	}
+	return earliest
 }
 
 // LetterHistory is a sample of the newest records that a topic has got in a History.

@@ -79,6 +79,8 @@ type Backlog struct {
 	Method  Method    `json:"method,omitzero"`
 	Written time.Time `json:"written,omitzero"` // the timestamp of the first record; zero if there is none, or it is unknown
 	Newest  time.Time `json:"newest,omitzero"`  // the highest timestamp that was seen in its segment; zero if none was
+	// Arrived is a later time before which the log shows that a reader could not get that record, or zero; see Arrival.
+	Arrived time.Time `json:"arrived,omitzero"`
 	// IsUndated reports that the search for that timestamp has failed, or was stopped.
 	IsUndated bool `json:"undated,omitzero"`
 	// First is the offset of that record, if a Fetch has found it. It is 0 otherwise.

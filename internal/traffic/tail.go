@@ -32,6 +32,7 @@ type Tail struct {
 	Sizes []float64 `json:"sizes,omitempty"`
 
 	// EventTimes reports that the timestamps of a producer keep going back, so that they are not the times of writing.
+	// In older saved checks, Copies can have caused that.
 	EventTimes bool `json:"eventTimes,omitzero"`
 	// Future records are ahead of the clock. Ancient ones are from 1970, or fresh and older than Retention.
 	Future  []Marked `json:"future,omitempty"`
@@ -55,6 +56,9 @@ type Tail struct {
 	Producers int64 `json:"producers,omitzero"`
 	Brief     Pace  `json:"brief,omitzero"`
 }
+
+// IsDisordered reports whether the timestamps keep going back although no record was sent again.
+func (t *Tail) IsDisordered() bool { return t.EventTimes && len(t.Copies) == 0 }
 
 // IsHeartbeat reports whether the name of a topic says that its records only show that their writer is alive.
 func IsHeartbeat(topic string) bool { return strings.Contains(topic, "heartbeat") }

@@ -2,7 +2,10 @@ package consumerlag
 
 import (
 	"slices"
+	"sort"
 	"time"
+
+	"github.com/kscope/kscope/internal/diagnosis/episode"
 )
 
 // Wait returns for how long the first unread record from an offset on has been in the log at a time. If its arrival is
@@ -52,6 +55,57 @@ func (t *Track) date(p Point) {
 	if len(t.dated.steps) >= mostPoints {
 		t.dropRead()
 	}
+}
+
+// Undate drops what the timestamps of the records from an offset on have shown. What the polls have seen stays.
+func (t *Track) Undate(from int64) {
+	if t.unread >= from && !t.log.arrival(t.unread).isKnown {
+		t.next, t.standstill, t.climb = nextRecord{}, standstill{}, nil
+		t.lateness, t.isBehind, t.wasLate, t.isQueued = lateness{}, false, false, false
+	}
+	kept := sort.Search(len(t.dated.steps), func(i int) bool { return t.dated.steps[i].End > from })
+	if kept == len(t.dated.steps) {
+		return
+	}
+	t.dated.steps = slices.Clip(t.dated.steps[:kept])
+	f := t.flow
+	var ended []Ended
+	for _, e := range f.ended {
+		isDated := e.Track == t && e.IsState() && e.Offset >= from && !t.log.arrival(e.Offset).isKnown
+		if !isDated || t.limitToPolls(&e) {
+			ended = append(ended, e)
+		}
+	}
+	f.ended = ended
+	if from == 0 { // no habit is left that these timestamps have not shaped
+		f.backlogs, f.lulls, f.floor = tally{}, tally{}, 0
+		f.pauses.forgetTimestamps(f.last)
+	}
+	f.excursion, f.next, f.isPending, f.sampled = excursion{}, sample{}, false, 0
+}
+
+// limitToPolls lets an episode begin no earlier than the first poll, which has seen its record. It reports whether a stop is left.
+func (t *Track) limitToPolls(e *Ended) bool {
+	if e.Kind != episode.Stop || len(t.log.steps) == 0 {
+		return false
+	}
+	first := time.Unix(0, t.log.steps[0].Last)
+	if e.Start.Time().Before(first) {
+		e.Start = episode.NotAfter(first)
+	}
+	seen := e.End.Earliest().Sub(first)
+	e.Pause, e.LikelyPause, e.Wait = min(e.Pause, seen), min(e.LikelyPause, seen), min(e.Wait, seen)
+	return e.Pause >= episode.Least
+}
+
+// followsNewer reports whether records before an offset have far newer timestamps than a time, so that its record has arrived later.
+func (t *Track) followsNewer(offset, written int64) bool {
+	n := len(t.dated.steps)
+	if n == 0 {
+		return false
+	}
+	earliest := min(t.dated.arrival(offset).earliest, t.dated.steps[n-1].Last)
+	return time.Duration(earliest-written) >= Strict
 }
 
 // Dated returns the timestamps that the track has.

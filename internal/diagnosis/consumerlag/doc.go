@@ -35,7 +35,7 @@
 // delay a verdict, but do not invent one.
 //
 // The arrival of a record is the time at which a source first saw it. Its timestamp only counts if that is within the
-// time since the point before, or if the record is older than the first point.
+// time since the point before, or if the record is older than the first point. Even then, it has not arrived before the records ahead of it in the log.
 //
 // The onset and the pause of a stop, and the onset of a backlog, come from package episode, to which a track passes each new offset. The
 // habits only decide whether an episode deserves attention. Where nothing dates the records, the onset of a decline is an estimate from its rate.

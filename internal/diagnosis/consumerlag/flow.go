@@ -73,18 +73,6 @@ func (f *Flow) Measure(m *bounded.Meter) {
 	}
 }
 
-// ForgetTimestamps drops all that the timestamps of the records have shown.
-func (f *Flow) ForgetTimestamps() {
-	f.backlogs, f.lulls, f.excursion, f.floor = tally{}, tally{}, excursion{}, 0
-	f.ended = slices.DeleteFunc(f.ended, func(e Ended) bool { return !e.IsMove() })
-	f.pauses.forgetTimestamps(f.last)
-	f.next, f.isPending, f.sampled = sample{}, false, 0
-	for _, t := range f.tracks {
-		t.dated, t.next, t.standstill, t.climb = Curve{}, nextRecord{}, standstill{}, nil
-		t.lateness, t.isBehind, t.wasLate, t.isQueued = lateness{}, false, false, false
-	}
-}
-
 // LastMove returns the time of the last point that shows progress.
 func (f *Flow) LastMove() time.Time { return time.Unix(0, f.last) }
 

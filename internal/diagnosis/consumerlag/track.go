@@ -155,7 +155,8 @@ func (t *Track) Withdraw(at time.Time) {
 // keepNext keeps the arrival of the first unread record.
 func (t *Track) keepNext(p Point, lastSeen int64) {
 	written, seen := p.Written.UnixNano(), t.log.arrival(t.unread)
-	if p.IsRecord && !p.IsPresumed && !seen.isKnown && written <= seen.latest { // lookups and histories only estimate that timestamp
+	isOnlyEvidence := p.IsRecord && !p.IsPresumed && !seen.isKnown && written <= seen.latest
+	if isOnlyEvidence && !t.followsNewer(t.unread, written) { // lookups and histories only estimate that timestamp
 		t.next = nextRecord{t.unread, arrival{written, written, written, t.unread, true}}
 		return
 	}
@@ -263,7 +264,7 @@ func (t *Track) recall(old *Track) {
 	}
 	t.dated = old.dated
 	t.dropRead()
-	if own.next.isKnown && own.next.offset == t.unread {
+	if own.next.isKnown && own.next.offset == t.unread && !t.followsNewer(t.unread, own.next.latest) {
 		t.next = own.next
 	}
 }

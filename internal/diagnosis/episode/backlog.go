@@ -13,6 +13,8 @@ const (
 	prompt = 2 * time.Second
 	// baseShare is the part by which a wait can exceed the lowest one before a backlog begins, up to another prompt.
 	baseShare = 10
+	// burstShare is the part by which the lag that a burst has left must rise to be a backlog.
+	burstShare = 4
 	// breakFactor times the pauses before it makes a stop the end of a backlog. A slow consumer can have long pauses, but even ones.
 	breakFactor = 2.25
 )
@@ -141,7 +143,7 @@ func (c *Climb) hasRecovered(l level) bool {
 // backlog returns the open episode, or nil if the wait has not risen enough up to the highest lag. A burst has its highest lag before
 // its records have waited.
 func (c *Climb) backlog() *Episode {
-	if c == nil || c.peak.wait-c.base.wait < Least {
+	if c == nil || c.peak.wait-c.base.wait < Least || c.isInBurst() {
 		return nil
 	}
 	start := c.base.At.asSeen()
@@ -157,6 +159,12 @@ func (c *Climb) backlog() *Episode {
 		Lag: c.peak.lag + c.peak.read, Wait: c.peak.wait,
 		Rise: c.peak.lag - c.base.lag, CertainWait: c.certain,
 	}
+}
+
+// isInBurst reports whether the records up to the peak have arrived at once before the base, and the lag has hardly risen since.
+func (c *Climb) isInBurst() bool {
+	wasThere := c.base.wait < Least && c.peak.Offset < c.base.Offset+c.base.lag
+	return wasThere && burstShare*(c.peak.lag-c.base.lag) < c.base.lag
 }
 
 // AtPeak returns a backlog that ends at the commit with its highest lag.

@@ -2,8 +2,10 @@ package episode
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/kscope/kscope/internal/base/lists"
 )
@@ -29,6 +31,34 @@ func TestNet(t *testing.T) {
 		got := strings.Join(lists.Map(Net(all, func(*Episode) bool { return true }), func(j *Jump) string { return fmt.Sprintf("%d>%d %v", j.From, j.To, j.Unread) }), "; ")
 		if got != c.want {
 			t.Errorf("%s: got %q, want %q", name, got, c.want)
+		}
+	}
+}
+
+func TestFillersAreNotSkipped(t *testing.T) {
+	all, _ := Derive(factsOf(stays{stay("a", -10, 100)}, 500, paced(0, 50, 1, 5), []Commit{moved(110, 53)}))
+	j := Net(all, func(*Episode) bool { return true })[0]
+	j.BeginAt(52)
+	if got := fmt.Sprint(j.Unread, j.Skipped(), j.Part(j.Moves[0]).Passed()); got != "[{52 53}] {1 1} {1 1}" {
+		t.Errorf("got %s", got)
+	}
+}
+
+// burstLog gets 500 records in second 100, and one in each second from then on.
+type burstLog struct{}
+
+func (burstLog) Written(offset int64) Moment { return At(second(max(int(offset)-400, 100))) }
+func (burstLog) End(at time.Time) int64      { return int64(at.Sub(zero).Seconds()) + 401 }
+
+func TestBurstIsNoBacklogUnlessTheLagRises(t *testing.T) {
+	for length, want := range map[int]bool{100: false, 400: true} {
+		f := Facts{First: commit(100, 1).Mark, Log: burstLog{}, Now: second(100 + length)}
+		for s := 2; s <= length; s += 2 {
+			f.Commits = append(f.Commits, commit(100+s, int64(1+s/2)))
+		}
+		all, _ := Derive(f)
+		if got := slices.ContainsFunc(all, func(e Episode) bool { return e.Kind == Backlog }); got != want {
+			t.Errorf("after %d s: got %s", length, outline(all))
 		}
 	}
 }

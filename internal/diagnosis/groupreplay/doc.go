@@ -13,9 +13,10 @@
 //
 // # What is inferred
 //
-// A log has no times but the timestamps of its records. The lag of a topic is not judged if these keep going back, or if
-// old ones arrive during the check, because they are then the times of events. Between two probes, a short silence of a
-// topic without consumers can be missed.
+// A timestamp stands for the arrival of its record, within these bounds: a record arrives no earlier than those before it in the log or in its
+// batch, and no later than a commit that passes it, and a poll that has seen it arrive overrules both. timestamps.go drops the probes of the periods
+// in which commits or polls contradict the timestamps. arrivals.go delays the records that a writer has stored long after their timestamps.
+// Between two probes, a short silence of a topic without consumers can be missed.
 //
 // No record has the origin of a commit; see origins.go. The events about members come from transitions.go.
 //

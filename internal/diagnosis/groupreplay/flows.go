@@ -88,11 +88,10 @@ func (r *Replay) commitsInOrder() (all []commit) {
 }
 
 func (p *player) playUpTo(now int64) {
-	const sameCommit = 50 // milliseconds, in which the records of a request are written
 	for len(p.commits) > 0 && p.commits[0].at <= now {
 		first, n := p.commits[0].at, 0
 		p.assignUpTo(first)
-		for ; n < len(p.commits) && p.commits[n].at <= min(first+sameCommit, now); n++ {
+		for ; n < len(p.commits) && p.commits[n].at <= min(first+sameRequest.Milliseconds(), now); n++ {
 			p.play(p.tracks[p.commits[n].track], int(p.commits[n].index))
 		}
 		for _, c := range p.commits[:n] {

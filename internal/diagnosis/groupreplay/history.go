@@ -1,7 +1,6 @@
 package groupreplay
 
 import (
-	"cmp"
 	"slices"
 	"time"
 
@@ -14,8 +13,10 @@ import (
 type History struct {
 	*traffic.History
 	Replays []*Replay
-	// Untimed are the topics in which the times of records are unknown, so that their lag is too.
+	// Untimed are the topics in which the times of records are unknown for all or a part of the history, so that their lag is too.
 	Untimed []string
+	// Doubts are the pauses that count as no stop, because their records can have arrived at their ends.
+	Doubts []Doubt
 	// Differing are the groups whose present offsets contradict the history. They have no replay.
 	Differing []string
 
@@ -23,6 +24,8 @@ type History struct {
 	logs          map[model.Place]*partitionLog
 	present       *model.Cluster
 	unpacker      traffic.Unpacker
+
+	isPartlyUntimed map[model.Place]bool
 }
 
 // track is the offset of a group in a partition.
@@ -57,13 +60,8 @@ func (t *track) load() {
 func New(h *traffic.History, present *model.Cluster) *History {
 	p := &History{History: h, logs: map[model.Place]*partitionLog{}, present: present}
 	p.from, p.end, p.to = h.From.UnixMilli(), h.End().UnixMilli(), h.To.UnixMilli()
-	p.findEventTimes()
-	for _, log := range h.Logs {
+	for _, log := range p.credibleLogs() {
 		place := model.Place{Topic: log.Topic, Index: log.Partition}
-		if now := present.Partition(place); now != nil && now.HasEventTimes() {
-			log = new(*log)
-			log.Probes = nil
-		}
 		p.logs[place] = newLog(log, p.to)
 		p.logs[place].release()
 		p.logs[place].isTransactional = p.hasTransactions(log.Topic, present)
@@ -82,47 +80,13 @@ func New(h *traffic.History, present *model.Cluster) *History {
 		p.Replays = append(p.Replays, r)
 	}
 	p.findSharedPauses()
+	p.findLateArrivals()
 	return p
 }
 
 // step returns the time between the even rounds.
 func (p *History) step() time.Duration {
 	return max(p.Step, duration((p.end-p.from)/mostRounds), time.Millisecond)
-}
-
-// findEventTimes tells the present which timestamps the history contradicts, before any of them dates a record.
-func (p *History) findEventTimes() {
-	logs := map[model.Place]*traffic.LogHistory{}
-	for _, log := range p.Logs {
-		place := model.Place{Topic: log.Topic, Index: log.Partition}
-		logs[place] = log
-		if now := p.present.Partition(place); now != nil && getsOldRecords(log, now) {
-			p.present.SetEventTimes(log.Topic)
-		}
-	}
-	for _, g := range p.Groups {
-		for _, u := range g.Cursors {
-			log, commits := logs[model.Place{Topic: u.Topic, Index: u.Partition}], p.unpacker.Marks(u)
-			if log != nil && isOfOneLog(commits) && p.hasOtherTimes(log, commits) {
-				p.present.SetEventTimes(u.Topic)
-			}
-		}
-	}
-}
-
-// isOfOneLog reports whether commits never go back, as they do if a topic is created again.
-func isOfOneLog(commits marks) bool {
-	return slices.IsSortedFunc(commits, func(a, b traffic.Mark) int { return cmp.Compare(a.Offset, b.Offset) })
-}
-
-// getsOldRecords reports whether the rounds have seen a record arrive long after the newest timestamp of a log.
-func getsOldRecords(log *traffic.LogHistory, p *model.Partition) bool {
-	const leastAge = 30 * time.Second
-	age, hasArrived := p.Age(p.End.V-1, p.End.At)
-	isOlder := func(x traffic.Probe) bool {
-		return x.Offset == log.End && p.End.At.Sub(time.UnixMilli(x.Asked)) >= age+leastAge
-	}
-	return hasArrived && log.Start < log.End && slices.ContainsFunc(log.Probes, isOlder)
 }
 
 func (r *Replay) addTracks(present []*model.Cursor) {
@@ -136,8 +100,8 @@ func (r *Replay) addTracks(present []*model.Cursor) {
 		t.log = p.logs[t.Place]
 		if t.log == nil {
 			t.log = &partitionLog{LogHistory: &traffic.LogHistory{}}
-		} else if t.log.isUntimed || p.hasOtherTimes(t.log.LogHistory, commits) {
-			t.log.isUntimed, p.Untimed = true, lists.AppendNew(p.Untimed, t.Topic)
+		} else if t.log.isUntimed || p.isPartlyUntimed[t.Place] {
+			p.Untimed = lists.AppendNew(p.Untimed, t.Topic)
 		}
 		r.tracks, seen[t.Place] = append(r.tracks, t), t
 	}
@@ -154,19 +118,6 @@ func (r *Replay) addTracks(present []*model.Cursor) {
 			t.backlog, t.present = u.Backlog(), u
 		}
 	}
-}
-
-// hasOtherTimes reports whether commits show that timestamps can be far from the times of writing: a group has read a
-// record long before its timestamp, or keeps reading although all records are older than the history.
-func (p *History) hasOtherTimes(log *traffic.LogHistory, commits marks) bool {
-	tolerance := model.ClockError.Milliseconds()
-	isEarly := func(x traffic.Probe) bool {
-		offset := commits.at(x.Written - tolerance)
-		return x.Offset < offset && offset <= log.End && offset <= commits.at(p.to)
-	}
-	hasNone := slices.ContainsFunc(log.Probes, func(x traffic.Probe) bool { return x.Offset == log.End && x.Asked <= p.from })
-	moves := len(commits) - max(commits.upTo(p.from+tolerance), 1)
-	return hasNone && moves > mostMoves || slices.ContainsFunc(log.Probes, isEarly)
 }
 
 func duration(milliseconds int64) time.Duration {

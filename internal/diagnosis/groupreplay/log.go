@@ -1,6 +1,7 @@
 package groupreplay
 
 import (
+	"math"
 	"sort"
 	"time"
 
@@ -40,6 +41,7 @@ type partitionLog struct {
 	ends     consumerlag.Curve // empty if the log is untimed, or not loaded
 	to       int64             // the end of the history
 	settings *model.Settings   // of its topic; nil if they are unknown
+	floors   marks             // by their offsets: no record from each offset on has arrived before its time
 
 	isUntimed       bool // the timestamps do not show when the records were written
 	isTransactional bool
@@ -59,7 +61,7 @@ func (c *partitionLog) load() {
 	}
 	log, to := c.LogHistory, c.to
 	var last traffic.Mark
-	add := func(at, offset int64) {
+	put := func(at, offset int64) {
 		if !c.isDated() {
 			last = traffic.Mark{At: at, Offset: offset}
 		}
@@ -67,6 +69,17 @@ func (c *partitionLog) load() {
 			c.ends.Extend(time.UnixMilli(last.At), time.UnixMilli(at), offset)
 			last = traffic.Mark{At: at, Offset: offset}
 		}
+	}
+	floors, earliest := c.floors, int64(math.MinInt64)
+	add := func(at, offset int64) {
+		for ; len(floors) > 0 && floors[0].Offset < offset; floors = floors[1:] {
+			if c.isDated() {
+				put(max(min(at, floors[0].At), earliest), floors[0].Offset)
+				put(floors[0].At, floors[0].Offset)
+			}
+			earliest = max(earliest, floors[0].At)
+		}
+		put(max(at, earliest), offset)
 	}
 	for _, p := range log.Probes {
 		// Otherwise the record that the probe would have returned can have been removed.

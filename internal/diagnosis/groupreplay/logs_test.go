@@ -34,7 +34,8 @@ func TestCommitsShowThatTimestampsAreNotTimesOfWriting(t *testing.T) {
 		h = newHour()
 	}, func() any { return h.history().Untimed }, "[]", variant.Changes{
 		"[orders]: no probes":                 func() { h.log.Probes = nil },
-		"[orders]: read before its timestamp": func() { h.commit(100, 900) },
+		"[orders]: read before its timestamp": func() { h.shiftTimestamps(0, 3600, 300) },
+		"[]: one wrong commit":                func() { h.commit(100, 900) },
 		"[]: a commit beyond the end": func() {
 			h.commit(100, 9000)
 			h.pause(100, 3600)

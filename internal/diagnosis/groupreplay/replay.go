@@ -79,6 +79,9 @@ func (r *Replay) start(c *model.Cluster) {
 		t.origins = authors.origins(t.commits, t.past.States)
 		t.cursor = c.ReplayCursor(r.group, t.Place)
 		t.cursor.Partition.Recorded, t.readable = t.log.LogHistory, r.withoutFillers(t)
+		if t.log.isTransactional {
+			c.ReplayMarkers(t.cursor.Partition)
+		}
 	}
 	r.startFlows()
 	r.events = r.findEvents(vacancies)

@@ -74,6 +74,9 @@ func (p *History) inflow(logs []*partitionLog, readers []*track) model.TopicHist
 	flow := model.TopicHistory{Topic: logs[0].Topic, Began: time.UnixMilli(from), Steps: p.arrivals(logs), HasMarkers: logs[0].isTransactional}
 	flow.IsNew = isNew
 	for _, s := range silent {
+		if p.isInDoubt(flow.Topic, s) {
+			continue
+		}
 		records := lists.Total(logs, func(c *partitionLog) int64 { return c.reached(s.from) - c.reached(from) })
 		v := model.Lull{Period: model.Period{From: time.UnixMilli(s.from), To: time.UnixMilli(s.to)}, Before: records}
 		for _, t := range readers {

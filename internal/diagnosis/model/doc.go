@@ -33,8 +33,9 @@
 //
 // # Timestamps
 //
-// The timestamp of a record counts as the time at which it was sent, until those of a producer keep going back, or
-// rounds or commits contradict them. They are then event times; see [Partition.HasEventTimes].
+// In traffic, the timestamp of a record counts as the time at which it was sent, until those of a producer keep going back; see
+// [Partition.HasEventTimes]. In a cluster that is asked, it stands for the arrival of a record that no poll has seen arrive, unless the log
+// shows a later one, or polls or commits contradict it; see [Partition.IsMisdated].
 //
 // # Commits and writes
 //

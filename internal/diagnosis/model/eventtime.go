@@ -1,11 +1,6 @@
 package model
 
-import (
-	"time"
-
-	"github.com/kscope/kscope/internal/traffic"
-	"github.com/kscope/kscope/record"
-)
+import "github.com/kscope/kscope/record"
 
 // stamps follows the timestamps of the batches that one producer writes to a partition. Its queue keeps their order
 // however long it is, so timestamps that keep going back are set by the application.
@@ -54,50 +49,5 @@ func (p *Partition) date(b *record.Batch) {
 	}
 }
 
-// HasEventTimes reports whether timestamps in the topic are known not to be the times at which the records were sent.
+// HasEventTimes reports whether the traffic shows that timestamps in the topic are not the times at which the records were sent.
 func (p *Partition) HasEventTimes() bool { return p.topic.hasEventTimes }
-
-// ClockError is the time by which the clocks of producers and brokers may differ.
-const ClockError = time.Minute
-
-// findEventTimes decides whose timestamps a round contradicts, before any of them dates a record.
-func (c *Cluster) findEventTimes(r *traffic.Round) {
-	for _, sample := range r.Tails {
-		if sample.EventTimes {
-			c.SetEventTimes(sample.Topic)
-		}
-	}
-	for _, u := range c.cursors.List() {
-		p := u.Partition
-		b := u.backlog
-		if b == nil || b.Written.IsZero() {
-			continue
-		}
-		// The age of a record whose arrival the rounds have seen is at most as long as they have lasted.
-		_, hasArrived := p.Age(u.Committed.V, r.Ended)
-		isRecord := b.Records > 0 && u.Committed.V < p.End.V
-		isOlder := hasArrived && isRecord && c.Start.Sub(b.Written) > ClockError
-		if isOlder || b.Written.Sub(r.Ended) > ClockError {
-			c.SetEventTimes(p.Topic)
-		}
-	}
-}
-
-// SetEventTimes notes that the timestamps of a topic are not the times of writing. Its flows forget them.
-func (c *Cluster) SetEventTimes(name string) {
-	t := c.topics.Peek(name)
-	if t == nil || t.hasEventTimes {
-		return
-	}
-	t.hasEventTimes = true
-	for key, f := range c.flows {
-		if key.topic == name {
-			f.ForgetTimestamps()
-		}
-	}
-	for _, u := range c.uncommitted {
-		if u.Partition.Topic == name {
-			u.leaveFlow() // timestamps have chosen its first offset
-		}
-	}
-}

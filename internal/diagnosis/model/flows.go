@@ -154,8 +154,8 @@ func (u *Cursor) point(at time.Time, isExact bool) consumerlag.Point {
 	if b.Lost == 0 && offset >= 0 { // the offsets before the first record are markers, which arrive earlier
 		p.Unread = max(p.Unread, b.First)
 	}
-	if !u.Partition.HasEventTimes() {
-		p.Written, p.IsRecord = b.Written, b.Method == traffic.Fetched && !b.Written.IsZero()
+	if !u.Partition.IsMisdated(offset) {
+		p.Written, p.IsRecord = Later(b.Written, b.Arrived), b.Method == traffic.Fetched && !b.Written.IsZero()
 	}
 	return p
 }

@@ -38,6 +38,7 @@ type Partition struct {
 	former       *Partition // see TakeFormer
 	cursors      []*Cursor  // the cursors of groups
 	stamps       stamps
+	dating       Dating
 	arrivals     consumerlag.Curve
 	listed       int64 // the last end that ListOffsets returned
 	sampled      int64 // offset up to which records were considered for the sample of the topic

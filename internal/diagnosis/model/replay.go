@@ -261,14 +261,17 @@ func (c *Cluster) PastInflow(topic string) TopicHistory {
 	return lists.Find(c.PastInflows, func(h TopicHistory) bool { return h.Topic == topic })
 }
 
+// ReplayMarkers notes that the topic of a partition in a replay gets transactions.
+func (c *Cluster) ReplayMarkers(p *Partition) { p.topic.hasPastMarkers = true }
+
 // HasMarkers reports whether a topic is known to get transactions, so that it has more offsets than records.
 func (c *Cluster) HasMarkers(topic string) bool {
 	if c.PastInflow(topic).HasMarkers {
 		return true
 	}
 	t := c.Topic(topic)
-	if t == nil {
-		return false
+	if t == nil || t.hasPastMarkers {
+		return t != nil
 	}
 	for i := range t.Partitions.V {
 		if p := c.Partition(places.Of(topic, int32(i))); p != nil && p.HasMarkers {

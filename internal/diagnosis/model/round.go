@@ -23,7 +23,7 @@ func (c *Cluster) EndRound(r *traffic.Round) {
 	}
 	c.followOutages(r)
 	c.recallDowntime(r.History)
-	c.findEventTimes(r)
+	c.checkTimestamps(r)
 	c.placeShares(r)
 	for u, b := range sampled {
 		c.keepSample(u, b) // only now has a share group left its offset

@@ -45,6 +45,8 @@ type Topic struct {
 	isReadFully     bool     // its sample has shown statuses or letters
 	revealed        bool     // Name is an id, whose name Metadata has reported since
 	hasEventTimes   bool
+	hasPastMarkers  bool
+	dating          topicDating
 	mostPartitions  int
 	id              [16]byte         // in the last Metadata with one
 	passed, sampled int64            // records

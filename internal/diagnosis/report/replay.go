@@ -131,6 +131,11 @@ func (r *Report) addHistory(h *traffic.History) {
 	}
 	if h.Background {
 		r.historyRemarks = r.differingRemarks(p)
+		for _, d := range p.Doubts {
+			if r.isNamed(d.Group) && h.To.Sub(d.To) < traffic.Recent {
+				r.historyRemarks = append(r.historyRemarks, "The history does not show "+doubtText(d, h.To))
+			}
+		}
 		if r.recorder != nil && r.history == nil {
 			r.recorder.Past = p.Lines(func(string) bool { return true })
 		}
@@ -147,6 +152,9 @@ func (r *Report) addHistory(h *traffic.History) {
 		topics := words.Some(lists.Map(p.Untimed, words.Quoted))
 		v.Unseen = append(v.Unseen, "the past lag on "+topics+" (the times of writing are unknown)")
 	}
+	for _, d := range p.Doubts {
+		v.Unseen = append(v.Unseen, doubtText(d, h.To))
+	}
 	if !h.HasTransactions {
 		v.Unseen = append(v.Unseen, "past transactions (--group reads them only if the newest records are transactional)")
 	}
@@ -156,6 +164,13 @@ func (r *Report) addHistory(h *traffic.History) {
 		v.lines = p.Lines(func(group string) bool { return troubled[group] })
 		r.recorder.Span = 0
 	}
+}
+
+// doubtText returns a phrase for a pause that could not be judged.
+func doubtText(d groupreplay.Doubt, now time.Time) string {
+	clock := func(t time.Time) string { return words.ClockBefore(t.Local(), now.Local()) }
+	return fmt.Sprintf("whether %s had anything to read from %s to %s (the records of %s can have been written later than their timestamps)",
+		words.Name(d.Group), clock(d.From), clock(d.To), words.Quoted(d.Topic))
 }
 
 func differingText(groups []string) string {

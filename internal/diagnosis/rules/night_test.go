@@ -233,8 +233,10 @@ func TestNightsWithoutTimes(t *testing.T) {
 	})
 	const grows = "tool offsets orders/0=3499 | wait 1s | tool offsets orders/0=3500"
 	stall, ended := commitsEvery(5, 1000, 1200), inSpan(0, 3500, 1, 0)
+	delayed := func(s, _, last int) int { return stall(s, min(max(s-90, 0), 3500), last) }
 	checkNights(t, "stalled", []night{
-		{name: "old records arrive", commits: stall, writes: ended, present: grows},
+		{name: "old records arrive after prompt ones", commits: stall, writes: ended, present: grows, want: "stalled"},
+		{name: "all records are old", commits: delayed, writes: ended, present: grows},
 		{name: "none arrive", commits: stall, writes: ended, present: "tool offsets orders/0=3500", want: "stalled"},
 		{name: "new ones arrive", commits: stall, writes: inSpan(90, 3590, 1, 0), present: grows, want: "stalled"},
 	})

@@ -292,7 +292,7 @@ func headOf(q *check.Pass, u *model.Cursor) consumerlag.Head {
 		if q.IsLeftToOther(u) {
 			h.HasOlder, h.Oldest, h.Waiting = false, 0, 0
 		}
-		isDated := u.Backlog() != nil && !u.Partition.HasEventTimes() && !u.Flow.Recalled.IsZero()
+		isDated := u.Backlog() != nil && !u.Partition.IsMisdated(u.Committed.V) && !u.Flow.Recalled.IsZero()
 		h.MayOweOlder = h.HasOlder && !isDated
 		if !HasMembers(u.Group) && Waiting(u) <= consumerlag.Markers && !u.WasOwned {
 			h.Waiting = 0 // neither a commit nor a member shows that the group reads that partition

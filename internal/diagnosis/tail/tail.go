@@ -123,11 +123,22 @@ func (l *log) add(x *write) {
 	l.batches, l.next = append(l.batches[max(len(l.batches)-2*Most, 0):], x), x.LastOffset+1
 }
 
-// hasEventTimes reports whether timestamps go back further and more often than retries and clocks explain.
+// hasEventTimes reports whether timestamps go back further and more often than retries and clocks explain. A copy
+// has the timestamp of its original.
 func (l *log) hasEventTimes() bool {
 	const leastReversal, leastReversals = 10 * time.Second, 3
+	type identity struct {
+		millis  int64
+		content uint64
+	}
 	last, reversals := map[int64]int64{}, 0
+	isKnown := map[identity]bool{}
 	for _, e := range l.records {
+		id := identity{e.millis, e.content}
+		if isKnown[id] && e.size > 0 {
+			continue
+		}
+		isKnown[id] = true
 		if last[e.batch.ProducerID]-e.millis >= leastReversal.Milliseconds() {
 			reversals++
 		}

@@ -7,6 +7,18 @@ import (
 	"github.com/kscope/kscope/record"
 )
 
+func TestCopiesAreNoEventTimes(t *testing.T) {
+	var data []byte
+	for i, s := range []int64{20, 40, 20, 40, 20, 40, 20, 40} {
+		data = (&record.Single{Offset: int64(i), Timestamp: 1000 * s, Value: []byte{byte(s)}}).Append(data)
+	}
+	sample := &Sample{Partitions: 1}
+	sample.Read(record.NewWalker(&record.Codecs{}), 0, 0, data)
+	if sample.Tail(time.Unix(100, 0)).EventTimes {
+		t.Error("records that were sent again count as event times")
+	}
+}
+
 func TestEventTimes(t *testing.T) {
 	for name, c := range map[string]struct {
 		seconds   []int64

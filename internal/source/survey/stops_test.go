@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/kscope/kscope/internal/diagnosis/finding"
+	"github.com/kscope/kscope/internal/diagnosis/model"
 )
 
 // lives have the states of the group billing in each round, which repeat: its member is stable (S), joining (J),
@@ -109,6 +110,30 @@ func TestStopOutlastsCommitsOfOtherPartitions(t *testing.T) {
 			f := all[0].Root()
 			if onset = cmp.Or(onset, f.Onset.Time); f.Cause != "poison-record" || !f.Onset.Equal(onset) {
 				t.Errorf("%s: round %d has %s, with an onset that has moved by %v", name, round, f.Cause, f.Onset.Sub(onset))
+			}
+		})
+	}
+}
+
+// The consumer ends at the pill before it has committed the usual record of the same poll.
+func TestGroupThatHasDiedAtAPillGetsTheSkip(t *testing.T) {
+	_, f := stopAt(t, lives["exits"], false, slices.Concat([]string{`{"id":1}`, "POISON"}, values(50, `{"id":1}`))...)
+	if f.Cause != "poison-record" || !strings.HasSuffix(f.Move.Command, "orders/0@52") || !strings.HasSuffix(f.Move.Risk, "2 records") {
+		t.Errorf("got %s with %+v", f.Text, f.Move)
+	}
+}
+
+// The group stands at offset 50. The timestamp of each offset is its second.
+func TestRecordWaitsFromItsBatchOrMarkerOn(t *testing.T) {
+	for kind, arrived := range map[int]int64{plain: 649, committed: 650} {
+		c, p, s := withLog(t, 50)
+		c.change(func() {
+			p.write(plain, values(50, "{}")...)
+			p.write(kind, values(600, "{}")...)
+		})
+		afterTwentyRounds(t, s).Inspect(func(m *model.Cluster) {
+			if b := m.Cursors()[0].Backlog(); !b.Written.Equal(writtenAt(50)) || !b.Arrived.Equal(writtenAt(arrived)) {
+				t.Errorf("kind %d: got %v and %v", kind, b.Written.Sub(epoch), b.Arrived.Sub(epoch))
 			}
 		})
 	}

@@ -251,8 +251,10 @@ func TestStopShowsTheRecordThatHasWaitedLongest(t *testing.T) {
 		second := replicated(1)
 		second.end, c.topics["orders"] = 0, []*partition{first, second}
 		c.groups["billing"] = &group{"classic", "Stable", "orders", []int64{15, 10}, [][]any{{0, 1}}}
-		first.write(plain, values(20, "{}")...)
-		second.write(plain, values(20, "{}")...)
+		for range 20 { // the records of one batch arrive together
+			first.write(plain, "{}")
+			second.write(plain, "{}")
+		}
 	})
 	expect(t, afterTwentyRounds(t, s).Incidents().Rows()[0].Commands[0].Text, "…orders/1@10")
 }

@@ -4,6 +4,8 @@ import (
 	"slices"
 	"sort"
 	"time"
+
+	"github.com/kscope/kscope/internal/traffic"
 )
 
 const (
@@ -67,6 +69,26 @@ func (f *Flow) stampTime(partition int, record int32) time.Duration {
 		}
 	}
 	return f.writtenAt(partition, record) - f.EventAge
+}
+
+// arrivalOf returns what the batches around a record that exists show. The records that have waited in a producer fill its batches.
+func (f *Flow) arrivalOf(partition int, record int32) traffic.Arrival {
+	const batchRecords = 100
+	a := traffic.Arrival{Written: f.stampOf(partition, record)}
+	a.Batch = a.Written
+	if f.delays == nil {
+		return a
+	}
+	if f.delays[partition][record].isResent && record > 0 {
+		a.Before = f.stampOf(partition, record-1)
+	}
+	tick := sort.Search(f.ticks, func(t int) bool { return f.written.at(t, partition) > record })
+	for n := record; n < min(record+batchRecords, f.written.at(tick, partition)); n++ {
+		if _, hasWaited := f.delays[partition][n]; hasWaited {
+			a.Batch = max(a.Batch, f.stampOf(partition, n))
+		}
+	}
+	return a
 }
 
 // recordFrom returns the first record of a partition whose timestamp is not before a time.

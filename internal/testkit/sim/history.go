@@ -81,7 +81,7 @@ func (f *Flow) addOffsets(h *traffic.History, g *traffic.GroupHistory, q inquiry
 			}
 		}
 		log := f.logHistory(i, times, q)
-		if h.IsJudged() && f.HasValues {
+		if h.IsJudged() && (f.HasValues || f.HasMarkers) {
 			log.Stops = f.pastStops(i, pauses, q)
 		}
 		h.Logs = append(h.Logs, log)

@@ -199,6 +199,9 @@ func (o *observer) backlog(topic string, partition int32, offset int64) *traffic
 		return b
 	}
 	b.First, b.Written = f.offsetOf(first), time.UnixMilli(f.stampOf(i, first))
+	if a := f.arrivalOf(i, first); a.Earliest(millis(o.now)) > a.Written {
+		b.Arrived = time.UnixMilli(a.Earliest(millis(o.now)))
+	}
 	if f.HasValues {
 		b.Sample = o.sampleAt(f, i, first)
 	}

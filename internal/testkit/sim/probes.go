@@ -123,13 +123,14 @@ func (f *Flow) pastStops(partition int, pauses []Span, q inquiry) (all []traffic
 	for _, p := range pauses {
 		record := f.committed.at(f.tickAt(p.From), partition)
 		hasEnded := f.committed.at(f.tickAt(p.To), partition) != record
-		hasWaited := p.To-p.From >= leastWait && record < f.recordsAt(partition, p.To-leastWait)
-		isKnown := slices.ContainsFunc(all, func(s traffic.Stop) bool { return s.Offset == f.offsetOf(record) })
+		hasWaited := p.To-p.From >= leastWait && record < f.recordFrom(partition, p.To-leastWait)
+		isKnown := slices.ContainsFunc(all, func(s traffic.Stop) bool { return s.Sample.Offset == f.offsetOf(record) })
 		if !hasEnded || !hasWaited || isKnown || len(all) == sampledStops {
 			continue
 		}
 		if s := f.sample(partition, record, q.To); s != nil {
-			all = append(all, traffic.Stop{Offset: s.Offset, Sample: *s})
+			offset := max(f.commitAt(f.tickAt(p.From), partition), 0)
+			all = append(all, traffic.Stop{Offset: offset, Sample: *s, Arrival: f.arrivalOf(partition, record)})
 		}
 	}
 	slices.SortFunc(all, func(a, b traffic.Stop) int { return cmp.Compare(a.Offset, b.Offset) })

@@ -71,7 +71,7 @@ func (x *grading) checkBlame(c *claim) bool {
 	case x.hasOwnTrouble(during):
 		return false
 	case len(copied) > 0:
-		if x.View == Watch && x.hasWatched(copied[0]) {
+		if x.View == Since || x.View == Watch && x.hasWatched(copied[0]) {
 			x.refute(c, true, "blamed for its writer", "the group had nothing to read from %s", copied[0])
 		}
 	case x.couldKnow(x.name, during):

@@ -191,7 +191,7 @@ func showPlace(q *check.Pass, f *check.Draft, all []*model.Cursor) {
 		who = "consumer " + words.MemberName(u.Owner)
 	}
 	b := u.Backlog()
-	isDated := b != nil && !b.Written.IsZero() && !u.Partition.HasEventTimes()
+	isDated := b != nil && !b.Written.IsZero() && !u.Partition.IsMisdated(b.Offset)
 	former := formerHolder(q, u)
 	switch {
 	case former != nil:
@@ -205,7 +205,7 @@ func showPlace(q *check.Pass, f *check.Draft, all []*model.Cursor) {
 	case !f.Holds(caseOddRecord):
 		f.Show("%s {stands|stood} at %s", words.Capital(who), signs.NextRecord(u).Address())
 	case isDated && signs.Suspect(u) == signs.NextRecord(u).Offset:
-		f.Show("It was written at %s, and {blocks|blocked} %s", words.ClockBefore(b.Written.In(f.Last.Location()), f.Last), who)
+		f.Show("It was written at %s, and {blocks|blocked} %s", words.ClockBefore(model.Later(b.Written, b.Arrived).In(f.Last.Location()), f.Last), who)
 	}
 }
 

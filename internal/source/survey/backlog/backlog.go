@@ -30,6 +30,7 @@ type backlog struct {
 	search     search
 	estimate   estimate // stands in until the first record is found
 	segment    segment
+	arrival    arrival
 	unread     unread // the first unread offset, which is kept even if its record is deleted
 }
 
@@ -96,6 +97,7 @@ func (b *backlog) lag() int64 { return b.log.End - max(b.Offset, b.log.Start) }
 // found sets the first record. The oldest format has no timestamps.
 func (b *backlog) found(method traffic.Method, offset, timestamp int64) {
 	b.Method, b.first, b.Written = method, offset, time.Time{}
+	b.arrival = arrival{}
 	if timestamp > 0 {
 		b.Written = time.UnixMilli(timestamp)
 	}

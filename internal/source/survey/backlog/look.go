@@ -102,7 +102,7 @@ func (l *Look) findErrands() {
 }
 
 // SampleAt returns a sample of the records at each of some earlier positions, or nil where there is none.
-func (s *Store) SampleAt(ctx context.Context, p *offsets.Present, whole *fetch.Budget, positions []offsets.Position) []*traffic.Sample {
+func (s *Store) SampleAt(ctx context.Context, p *offsets.Present, whole *fetch.Budget, positions []offsets.Position) []*traffic.Stop {
 	all := lists.Map(positions, func(at offsets.Position) *errand {
 		e := newErrand(at.Place, &backlog{})
 		e.renew(at.Offset, p.Logs.At(at.Place), p.TopicIDs[at.Topic])
@@ -114,7 +114,12 @@ func (s *Store) SampleAt(ctx context.Context, p *offsets.Present, whole *fetch.B
 		return e
 	})
 	s.newLook(p, whole, slices.Clone(all)).Finish(ctx)
-	return lists.Map(all, func(e *errand) *traffic.Sample { return e.Sample })
+	return lists.Map(all, func(e *errand) *traffic.Stop {
+		if e.Sample == nil {
+			return nil
+		}
+		return &traffic.Stop{Offset: e.Offset, Sample: *e.Sample, Arrival: e.arrival.Arrival}
+	})
 }
 
 // errand is a backlog that needs requests.

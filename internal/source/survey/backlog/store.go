@@ -148,6 +148,7 @@ func (s *Store) At(p *offsets.Present, at offsets.Position) *traffic.Backlog {
 	}
 	if b.Method == traffic.Fetched {
 		v.First = max(b.first, 0)
+		v.Arrived = b.arrival.afterTimestamp(s.pool.Now())
 	}
 	v.OffsetBytes = float64(b.bytes) / float64(max(b.spanned, 1))
 	if !limits.OnlyCompacts {

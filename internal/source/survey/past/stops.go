@@ -85,12 +85,13 @@ func (q *inquiry) hasWaitedIn(s stop) bool {
 	})
 }
 
-// readStops describes the records at which groups have stopped, so that a stall keeps its cause after its end.
+// readStops describes the records at which groups have stopped, so that a stall keeps its cause after its end. They also show
+// whether they have waited at all.
 func (q *inquiry) readStops(ctx context.Context) {
 	positions := lists.Map(q.affordable(ctx, q.stops()), func(s stop) offsets.Position { return s.Position })
-	for i, sample := range q.backlogs.SampleAt(ctx, q.Present, q.driver.Budget, positions) {
-		if log := q.probers[positions[i].Place]; sample != nil {
-			log.Stops = append(log.Stops, traffic.Stop{Offset: positions[i].Offset, Sample: *sample})
+	for i, found := range q.backlogs.SampleAt(ctx, q.Present, q.driver.Budget, positions) {
+		if log := q.probers[positions[i].Place]; found != nil {
+			log.Stops = append(log.Stops, *found)
 			slices.SortFunc(log.Stops, func(a, b traffic.Stop) int { return cmp.Compare(a.Offset, b.Offset) })
 		}
 	}
