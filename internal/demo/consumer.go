@@ -15,6 +15,9 @@ const (
 	fetchBytes = 4096
 	// slowRate is how many records of each partition a slow consumer processes in a step.
 	slowRate = 1
+	// A consumer retries a record for retriesFor. After that, it crashes at each attempt, and is started again after restartsAfter.
+	retriesFor    = 5 * time.Second
+	restartsAfter = 6 * time.Second
 )
 
 // consumer is a member of a group. It commits after each step in which it has processed records.
@@ -29,6 +32,7 @@ type consumer struct {
 	generation int64
 	joined     bool
 	lastBeat   time.Duration
+	failing    time.Time // since when it cannot decode a record; zero if it can
 	cursors    []*cursor
 }
 
@@ -37,8 +41,8 @@ type cursor struct {
 	partition int64
 	next      int64 // offset of the first record that is not processed; negative if unknown
 	committed int64
-	fetched   [][]byte  // the values from next on
-	failing   time.Time // since when the record at next cannot be decoded
+	fetched   [][]byte // the values from next on
+
 }
 
 // topics returns the list of topics in a request about some partitions.
@@ -83,7 +87,25 @@ func (c *consumer) poll(ctx context.Context, m moment) error {
 	for _, u := range c.cursors {
 		c.process(u, m)
 	}
-	return c.commit(ctx)
+	if err := c.commit(ctx); err != nil || !c.crashes(m) {
+		return err
+	}
+	return c.crash(ctx, m)
+}
+
+// crashes reports whether a failure ends the consumer. Shortly before it gives the record up, it only retries again.
+func (c *consumer) crashes(m moment) bool {
+	age := m.now.Sub(c.failing)
+	return !c.failing.IsZero() && age > retriesFor && age < lasts-2*restartsAfter
+}
+
+// crash leaves the group until the next start. So the group is mostly empty, and kscope seek can move it.
+func (c *consumer) crash(ctx context.Context, m moment) error {
+	member := object{"memberId": c.memberID, "groupInstanceId": nil, "reason": "the consumer is being closed"}
+	_, err := c.call(ctx, "LeaveGroup", 5, object{"groupId": c.group.name, "members": []object{member}})
+	c.close()
+	c.memberID, c.joined, c.starts = "", false, m.elapsed+restartsAfter
+	return err
 }
 
 // rewind moves a cursor without an offset to the beginning of the log.
@@ -146,15 +168,15 @@ func (c *consumer) process(u *cursor, m moment) {
 	}
 	for range count {
 		if !c.accepts(u.fetched[0]) {
-			if u.failing.IsZero() {
-				u.failing = m.now
+			if c.failing.IsZero() {
+				c.failing = m.now
 			}
-			if m.now.Sub(u.failing) < lasts {
+			if m.now.Sub(c.failing) < lasts {
 				u.fetched = nil
 				return
 			}
 		}
-		u.next, u.fetched, u.failing = u.next+1, u.fetched[1:], time.Time{}
+		u.next, u.fetched, c.failing = u.next+1, u.fetched[1:], time.Time{}
 	}
 }
 

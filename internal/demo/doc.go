@@ -15,6 +15,8 @@
 //	storefront  clicks (JSON)       analytics becomes slower than the producer
 //	cashier     payments (Avro)     billing cannot decode the JSON that refund-script writes
 //
+// billing then crashes and starts again every few seconds. Its group is empty in between, so the command that skips the record works.
+//
 // Both problems begin in the first half minute, end after eight minutes, and return every ten.
 // The lag is therefore bounded, and the logs of the broker can be short without losing records
 // that a group still needs.

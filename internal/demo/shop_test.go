@@ -103,10 +103,10 @@ func TestFindings(t *testing.T) {
 		rare   = "rare-polls  clicks"
 		mixed  = "mixed-formats  payments"
 		stuck  = "stuck billing payments"
-		passed = "record-given-up billing payments"
-		paused = "stalled billing payments" // until the group gave up the record
+		waited = "records-late billing payments" // until the group gave up the record
 		late   = "records-late analytics clicks"
 	)
+	crashes := []string{"rebalance-loop billing ", "rebalances billing ", "records-reread billing payments"}
 	c := message.New(catalog.Builtin(), "")
 	y := play(t, c, cycle+time.Minute)
 	if y.errs != nil {
@@ -120,13 +120,16 @@ func TestFindings(t *testing.T) {
 		{refunds, []string{behind, rare}},
 		{30 * time.Second, []string{mixed, stuck, behind, rare}},
 		{lasts, []string{mixed, stuck, behind, rare}},
-		{cycle, []string{mixed, passed, paused, rare, late}},
-		{cycle + time.Minute, []string{mixed, passed, paused, stuck, behind, rare, late}},
+		{cycle, []string{mixed, waited, rare, late}},
+		{cycle + time.Minute, []string{mixed, stuck, behind, rare, late}},
 	} {
 		r := y.diagnose(t, c, test.at)
 		var got, texts []string
 		for _, f := range r.Incidents().Rows() {
 			got, texts = append(got, f.Rule+" "+f.Subject.Group+" "+f.Subject.Topic), append(texts, f.Text)
+		}
+		if test.at >= lasts {
+			test.want = append(test.want, crashes...)
 		}
 		slices.Sort(got)
 		slices.Sort(test.want)
@@ -136,7 +139,9 @@ func TestFindings(t *testing.T) {
 		var rebalances []string
 		for _, g := range r.Groups() {
 			for _, m := range g.Rebalances {
-				rebalances = append(rebalances, m.Text)
+				if !strings.Contains(m.Text, `"billing-1" left`) {
+					rebalances = append(rebalances, m.Text)
+				}
 			}
 		}
 		if len(rebalances) != 1 || !strings.Contains(rebalances[0], `because "shipping-2" joined`) {

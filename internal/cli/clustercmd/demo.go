@@ -37,7 +37,8 @@ Its link Traffic shows each request, as kscope run --ui does. So does --tui.
 
 In the first half minute, the group shipping rebalances, analytics falls behind,
 and a poison pill blocks billing: a JSON record among Avro ones. The problems
-end after eight minutes, and return every ten.
+end after eight minutes, and return every ten. billing crashes at that record
+again and again, so you can run the command on the page that skips it.
 
 For your own cluster, use kscope ui ADDR. For your own program, use kscope run
 --ui -- COMMAND, kscope proxy BROKER --ui, or kscope capture -i INTERFACE --ui.`,
