@@ -6,6 +6,7 @@
 // captures, and with -keep it leaves captures, logs and outputs in a folder. TestSettings also needs -live,
 // because it reads the jars of the frameworks. So does TestDebezium, which compares the rows that kscope
 // reads in the topic of a real Debezium with those in its PostgreSQL, and needs Debian's package postgresql.
+// TestLatestIsTheTable does that after random changes, with truncates and with large columns that updates lack.
 //
 // TestPipeline needs the same, and Python. It runs PostgreSQL, Debezium, a file sink and Quix Streams for the time of -healthy,
 // then causes faults, and applies the fixes that doctor prints. With -record, it saves the checks that the scripts of cmd/kscope read.
