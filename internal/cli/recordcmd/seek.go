@@ -112,7 +112,12 @@ func (a *app) seek(ctx context.Context, args []string, f *seekFlags) error {
 // seekIn shows a request, and writes it if the flags ask for that.
 func (a *app) seekIn(ctx context.Context, cluster *topic.Cluster, request seek.Request, f *seekFlags) error {
 	plan, err := seek.NewPlan(ctx, cluster, request)
-	if errors.Is(err, topic.ErrNoGroup) {
+	switch {
+	case !errors.Is(err, topic.ErrNoGroup):
+	case request.Creates || request.Restores:
+		find := prose.Command("kscope", "call", strings.Join(cluster.Addrs, ","), "FindCoordinator", `{"coordinatorKeys":["any"]}`, "--write")
+		return fmt.Errorf("%w; if no group has ever run in this cluster, this creates the coordinators: %s", err, a.KeepConnection(find))
+	default:
 		return fmt.Errorf("%w; for a new group, add --create", err)
 	}
 	if err != nil {
