@@ -11,6 +11,7 @@ import (
 	"github.com/kscope/kscope/internal/row/content"
 	"github.com/kscope/kscope/internal/text/prose"
 	"github.com/kscope/kscope/internal/value"
+	"github.com/kscope/kscope/internal/value/format"
 	"github.com/kscope/kscope/internal/value/walk"
 )
 
@@ -19,6 +20,8 @@ type Obstacle struct {
 	predicate string // about one record, such as "is not valid JSON"
 	field     string // that has another type; "" if the whole key or value is unreadable
 }
+
+const isBinary = "is binary and not decoded"
 
 // meet keeps the first obstacle of a record.
 func (c *current) meet(o Obstacle) { c.obstacle = cmp.Or(c.obstacle, o) }
@@ -35,7 +38,7 @@ func (f *Filter) doubtPart(part *content.Field, isKey bool) {
 	case part.Err != nil:
 		predicate = "is invalid for the schema"
 	case part.JSON == nil && part.NearlyText() == "":
-		predicate = "is binary and not decoded"
+		predicate = isBinary
 	case isValid && (text == `"{` || text == `"[`):
 		predicate = "is JSON that was serialized twice"
 	case isValid:
@@ -51,7 +54,11 @@ func (f *Filter) doubtPart(part *content.Field, isKey bool) {
 
 // doubtWord notes a value in which a word can be although the search has not found it.
 func (f *Filter) doubtWord() {
-	if c := &f.record; c.Record != nil && c.isOpaque {
+	switch c := &f.record; {
+	case c.Record == nil, !c.isOpaque:
+	case len(c.Value) > 0 && !f.Decoder.HasType(false, c.Topic) && format.Prefix(c.Value).Start == 0: // to decode it again would take long
+		c.meet(Obstacle{predicate: isBinary})
+	default:
 		f.doubtPart(c.field(1, f.Decoder.Value), false)
 	}
 }

@@ -38,12 +38,13 @@ type Sieve struct {
 	decoder                *Decoder
 	topic                  string
 	needle                 *needle.Needle
-	plainKeys, plainValues bool               // text is shown as such
-	isHex                  bool               // the text can be a part of the hex of bytes
-	isMeant                bool               // it can be a part of a decimal or a time of Kafka Connect
-	opCode                 []byte             // what a change stores if the text is the name of its kind, or nil
-	finders                *[2]connect.Finder // for the key and the value; nil unless the text can only be in a number or a time
-	base64Size             int                // of the bytes that it can be the base64 of
+	plainKeys, plainValues bool              // text is shown as such
+	isHex                  bool              // the text can be a part of the hex of bytes
+	isMeant                bool              // it can be a part of a decimal or a time of Kafka Connect
+	opCode                 []byte            // what a change stores if the text is the name of its kind, or nil
+	finders                [2]connect.Finder // for the key and the value
+	isNumeric              bool              // the text can only be a part of a number or a time
+	base64Size             int               // of the bytes that it can be the base64 of
 
 	// A batch is searched as a whole, because records are too short for that to be fast.
 	records         []byte
@@ -56,12 +57,10 @@ func (d *Decoder) NewSieve(topic, text string) *Sieve {
 	if text == "" || strings.HasPrefix(topic, "__") {
 		return nil
 	}
-	var finders *[2]connect.Finder
-	if lower := strings.ToLower(text); strings.Trim(lower, ofNumbersAndTimes) == "" {
-		finders = &[2]connect.Finder{{Schemas: d.schemas, Text: lower}, {Schemas: d.schemas, Text: lower}}
-	}
+	finder := connect.Finder{Schemas: d.schemas, Text: strings.ToLower(text)}
 	return &Sieve{
-		finders: finders, decoder: d, topic: topic, needle: d.needleFor(text),
+		finders: [2]connect.Finder{finder, finder}, isNumeric: strings.Trim(finder.Text, ofNumbersAndTimes) == "",
+		decoder: d, topic: topic, needle: d.needleFor(text),
 		plainKeys: !d.values.HasFile(true, topic), plainValues: !d.values.HasFile(false, topic),
 		isHex: MayBePrinted(strings.ToLower(text)), isMeant: MayBeMeant(strings.ToLower(text)),
 		opCode: connect.CodeOf(strings.ToLower(text)), base64Size: base64.RawStdEncoding.DecodedLen(len(text)),
@@ -111,17 +110,21 @@ func (s *Sieve) Lacks(w *record.Walker) bool {
 	if s.isMeant && s.mayMean(r) || s.NeedsObjects && isBrokenObject(r.Value) {
 		return false
 	}
-	if s.NeedsColumns && connect.MayHavePlaceholder(r.Value) {
+	if s.NeedsColumns && s.mayHavePlaceholder(r.Value) {
 		return false
 	}
 	valueLacks := s.plainValues && isPlain(r.Value, mayEscape) || s.avroLacks(r, false, r.Value)
 	return valueLacks && (s.plainKeys && isPlain(r.Key, mayEscape) || s.avroLacks(r, true, r.Key))
 }
 
+func (s *Sieve) mayHavePlaceholder(value []byte) bool {
+	return connect.MayHavePlaceholder(s.finders[1].WithoutSchema(value))
+}
+
 // mayMean reports whether the meanings of Kafka Connect can add the text to a record in JSON.
 func (s *Sieve) mayMean(r *record.Record) bool {
 	isKeyWrapped, isValueWrapped := connect.MayBeWrapped(r.Key), connect.MayBeWrapped(r.Value)
-	if s.finders != nil {
+	if s.isNumeric {
 		return isKeyWrapped && s.finders[0].MayHave(r.Key) || isValueWrapped && s.finders[1].MayHave(r.Value)
 	}
 	return (isKeyWrapped || isValueWrapped) && (s.opCode == nil || bytes.Contains(r.Value, s.opCode))

@@ -51,7 +51,7 @@ func (w *scanner) enter(b *batch.Batch) {
 		}
 		if w.sieve != nil {
 			w.sieve.NeedsObjects = w.filter.HasPaths()
-			w.sieve.NeedsColumns = w.filter.HasColumns() || w.scan.o.Table != nil
+			w.sieve.NeedsColumns = w.filter.HasColumns() || w.scan.o.Table.HasRows()
 		}
 	}
 	w.row.Partition[0] = int(b.Partition)

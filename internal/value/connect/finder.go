@@ -24,23 +24,22 @@ type Finder struct {
 
 // typedField is a field that AppendMeant converts.
 type typedField struct {
-	label  []byte // its name in quotes
-	schema *Schema
+	label       []byte // its name with the closing quote; a search that begins with a quote would be slow
+	schema      *Schema
+	plainDigits int // see Finder.plainDigits
 }
 
 // MayHave reports whether a conversion of AppendMeant can add the text to a key or value. The bytes need not be valid JSON, but
 // must have no escapes.
 func (f *Finder) MayHave(data []byte) bool {
-	if f.head == nil || !bytes.HasPrefix(data, f.head) {
-		if !f.begin(data) {
-			return bytes.Contains(data, []byte(`"payload"`))
-		}
+	payload := f.WithoutSchema(data)
+	if len(payload) == len(data) {
+		return bytes.Contains(data, []byte(`payload"`))
 	}
-	payload := data[len(f.head):]
 	for i := range f.typed {
 		field := &f.typed[i]
 		for _, rest, ok := bytes.Cut(payload, field.label); ok; _, rest, ok = bytes.Cut(rest, field.label) {
-			if f.isIn(bytes.TrimLeft(rest, " :"), field.schema) {
+			if f.isIn(rest, field) {
 				return true
 			}
 		}
@@ -48,11 +47,22 @@ func (f *Finder) MayHave(data []byte) bool {
 	return f.isNested
 }
 
+// WithoutSchema returns the bytes from the payload of an envelope on. It returns all other bytes as they are.
+func (f *Finder) WithoutSchema(data []byte) []byte {
+	if f.head != nil && bytes.HasPrefix(data, f.head) || f.begin(data) {
+		return data[len(f.head):]
+	}
+	return data
+}
+
 // begin takes the schema of an envelope, and reports whether the bytes begin with one.
 func (f *Finder) begin(data []byte) bool {
 	const start, middle = `{"schema":`, `,"payload":`
+	if !bytes.HasPrefix(data, []byte(start)) {
+		return false
+	}
 	end := bytes.Index(data, []byte(middle))
-	if end < len(start) || !bytes.HasPrefix(data, []byte(start)) {
+	if end < len(start) {
 		return false
 	}
 	if ok, _ := walk.Valid(data[len(start):end]); !ok {
@@ -80,7 +90,7 @@ func (f *Finder) collect(s *Schema, name string) {
 		f.collect(s.Values, "")
 		return
 	}
-	next := typedField{[]byte(`"` + name + `"`), s}
+	next := typedField{[]byte(name + `"`), s, f.plainDigits(s)}
 	isSame := func(t typedField) bool {
 		return bytes.Equal(t.label, next.label) && t.schema.Name == s.Name && t.schema.Type == s.Type && t.schema.Parameters == s.Parameters
 	}
@@ -91,19 +101,25 @@ func (f *Finder) collect(s *Schema, name string) {
 	}
 }
 
-// isIn reports whether the value at the beginning of some bytes has the text when it is converted.
-func (f *Finder) isIn(rest []byte, s *Schema) bool {
-	end := bytes.IndexAny(rest, ",} ")
-	if s.Name == variableScale {
+// isIn reports whether the value after the label of a field has the text when it is converted.
+func (f *Finder) isIn(rest []byte, field *typedField) bool {
+	for len(rest) > 0 && (rest[0] == ':' || rest[0] == ' ') {
+		rest = rest[1:]
+	}
+	end := 0
+	for end < len(rest) && rest[end] != ',' && rest[end] != '}' && rest[end] != ' ' {
+		end++
+	}
+	if field.schema.Name == variableScale {
 		end = bytes.IndexByte(rest, '}') + 1
 	}
-	if end <= 0 || rest[0] == 'n' || f.isStoredAsShown(rest[:end], s) {
+	if end == 0 || rest[0] == 'n' || rest[0] != '-' && end <= field.plainDigits {
 		return false
 	}
 	if ok, _ := walk.Valid(rest[:end]); !ok {
 		return true
 	}
-	f.buf = AppendMeant(f.buf[:0], rest[:end], s)
+	f.buf = AppendMeant(f.buf[:0], rest[:end], field.schema)
 	for i, c := range f.buf {
 		if c-'A' < 26 {
 			f.buf[i] = c + 'a' - 'A'
@@ -112,20 +128,19 @@ func (f *Finder) isIn(rest []byte, s *Schema) bool {
 	return bytes.Contains(f.buf, []byte(f.Text))
 }
 
-// isStoredAsShown reports whether a value is an ordinary date or timestamp, and the text has more digits than a year. These can
-// only be in the fraction of a second, which the stored number has too.
-func (f *Finder) isStoredAsShown(number []byte, s *Schema) bool {
-	if len(f.Text) <= len("2006") || number[0] == '-' || strings.Trim(f.Text, "0123456789") != "" || f.Text[0] == '0' {
-		return false
-	}
-	typ := countedTypes[s.Name]
-	switch {
-	case typ.layout == "", typ.layout == clockLayout:
-		return false
+// plainDigits returns the length up to which a positive number of a type needs no conversion, or 0. It is a date before the year
+// 10000 then. That has no decimal, and only has more than four digits in the fraction of a second, which the number has too.
+func (f *Finder) plainDigits(s *Schema) int {
+	whole, _, _ := strings.Cut(f.Text, ".")
+	isLonger := len(f.Text) > len("2006") && f.Text[0] != '0' && strings.Trim(f.Text, "0123456789") == ""
+	isDecimal := len(whole) > len("59") && whole != f.Text && strings.Trim(whole, "0123456789") == ""
+	switch typ := countedTypes[s.Name]; {
+	case !isLonger && !isDecimal, typ.layout == "", typ.layout == clockLayout:
+		return 0
 	case typ.unit == timetext.Day:
-		return len(number) <= len("999999")
+		return len("999999")
 	case typ.unit == time.Millisecond:
-		return len(number) <= len("99999999999999")
+		return len("99999999999999")
 	}
-	return len(number) <= len("99999999999999999")
+	return len("99999999999999999")
 }

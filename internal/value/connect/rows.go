@@ -50,9 +50,20 @@ func MayHavePlaceholder(data []byte) bool {
 	case has("_unavailable_value"):
 		return true
 	case data[0] == '{':
-		return has("X19kZWJleml1bV91") || has("[95,95,100,") || has(`["`+placeholderUUID[:8])
+		return has("X19kZWJleml1bV91") || hasPlaceholderArray(data)
 	}
 	return has("\xbe\x01\xbe\x01\xc8\x01") || has("__deb") || has(placeholderUUID[:8]) // numbers with and without zig-zag
+}
+
+// hasPlaceholderArray reports whether JSON has the beginning of the Placeholder in an array of numbers or UUIDs.
+func hasPlaceholderArray(text []byte) bool {
+	for at := bytes.IndexByte(text, '['); at >= 0; at = bytes.IndexByte(text, '[') {
+		text = text[at+1:]
+		if bytes.HasPrefix(text, []byte("95,95,100,")) || bytes.HasPrefix(text, []byte(`"`+placeholderUUID)) {
+			return true
+		}
+	}
+	return false
 }
 
 // IsDeletion reports whether compact JSON without an envelope removes the row of its key.
