@@ -19,6 +19,11 @@ func TestClusterPage(t *testing.T) {
 	for _, text := range []string{`{"id":1}`, "plain", `{"id":3}`} {
 		b.Add("mixed", mocktest.Record{Value: []byte(text)})
 	}
+	letter := mocktest.Record{Value: []byte("dead")}
+	for name, text := range map[string]string{"topic": "orders", "partition": "0", "offset": "5", "group": "pay", "message": "rejected"} {
+		letter.Headers = append(letter.Headers, mocktest.Header{Key: "__dlq.errors." + name, Value: []byte(text)})
+	}
+	b.Add("orders-dlt", letter)
 	const connector = `{"properties":{"connector.class":"Jdbc","connection.password":"hunter2"}}`
 	b.Add("configs", mocktest.Record{Key: []byte("connector-db"), Value: []byte(connector)})
 	execute(t, "call", b.Addr, "DeleteRecords", `{"topics":[{"name":"orders","partitions":[{"partitionIndex":0,"offset":2}]}]}`, "--write")
@@ -66,6 +71,12 @@ func TestClusterPage(t *testing.T) {
 		{"GET", "download?topic=configs&format=json", "connection.password"},
 		{"GET", "download?topic=configs&columns=value.properties&format=csv", "connection.password"},
 		{"GET", "download?topic=configs&record=configs/0@0&format=value", "connection.password"},
+		{"GET", "records?topic=orders&filter=order-1&copy=mixed", "orders --ranges 0@10-11 --filter order-1 --read-committed -o json |\n  kscope produce " + b.Addr + " mixed"},
+		{"GET", "records?topic=orders/0@5&copy=orders", "would write 1 record to orders; nothing is written without --write"},
+		{"GET", "records?topic=orders/0@5&skip=nobody", "the cluster has no group"},
+		{"GET", "records?topic=orders-dlt/0@0", `topic=orders%2F0%405">orders/0@5</a>, in group pay`},
+		{"GET", "records?topic=orders-dlt&copy=orders", "orders --input json --drop-failure-headers --write"},
+		{"GET", "records?topic=configs&copy=mixed", "kscope produce"},
 		{"GET", "sheet?kind=user", "expected group, topic or broker"},
 		{"GET", "panel?name=overview", "Problems"},
 		{"POST", "send?address=" + other, "only reads"},

@@ -7,7 +7,6 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/kscope/kscope/internal/base/lazy"
 	"github.com/kscope/kscope/internal/base/lists"
 	"github.com/kscope/kscope/internal/text/prose"
 	"github.com/kscope/kscope/internal/value"
@@ -90,16 +89,10 @@ func (a *Audience) RetryTopics(names []string) []string {
 	if len(a.failed) != 1 {
 		return nil
 	}
-	all := lists.Where(names, func(name string) bool {
-		suffix, ok := strings.CutPrefix(name, a.Topic)
-		return ok && retrySuffix().MatchString(suffix)
-	})
+	all := lists.Where(names, func(name string) bool { return letter.IsRetryTopic(name, a.Topic) })
 	slices.SortFunc(all, func(x, y string) int { return cmp.Or(cmp.Compare(len(x), len(y)), strings.Compare(x, y)) })
 	return all
 }
-
-// retrySuffix matches the end of the name of a retry topic, which can have the name of a group, and a delay or an index.
-var retrySuffix = lazy.Compile(`(?i)^[._-](?:.+[._-])?retry(?:[._-]?\d+[a-z]{0,3})?$`)
 
 // Notes returns sentences about the groups of the target. The map has the groups of the target and of its RetryTopics.
 func (a *Audience) Notes(readers map[string][]Reader) (all []string) {

@@ -15,6 +15,7 @@ import (
 	"github.com/kscope/kscope/internal/sink/search"
 	"github.com/kscope/kscope/internal/text/prose"
 	"github.com/kscope/kscope/internal/text/term"
+	"github.com/kscope/kscope/internal/value/letter"
 )
 
 // chore is a change of the cluster that the page prepares. The page only shows its preview and its command.
@@ -54,6 +55,9 @@ func (v *Server) choreOf(r *http.Request, p *hitsPage) *chore {
 func (v *Server) copyChore(ctx context.Context, p *hitsPage, hits []*search.Hit, target string) *chore {
 	cluster := v.store.Cluster
 	c := &chore{Target: target, Topics: lists.Map(cluster.Current().Topics, func(t *inventory.Topic) string { return t.Name })}
+	if !slices.Contains(c.Topics, target) { // the last poll can lack it
+		c.Topics = append(c.Topics, target)
+	}
 	if len(hits) > 1 {
 		hits = lists.Where(hits, func(h *search.Hit) bool { return h.Fate == "" })
 	}
@@ -61,7 +65,8 @@ func (v *Server) copyChore(ctx context.Context, p *hitsPage, hits []*search.Hit,
 		return cmp.Or(strings.Compare(a.Topic, b.Topic), cmp.Compare(a.Partition, b.Partition), cmp.Compare(a.Offset, b.Offset))
 	})
 	// Letters that go to another topic for dead letters keep their failure.
-	isReplay := failedIn(hits) != "" && (failedIn(hits) == target || strings.HasPrefix(target, failedIn(hits)) && strings.Contains(target, "retry"))
+	origin := failedIn(hits)
+	isReplay := origin != "" && (target == origin || letter.IsRetryTopic(target, origin))
 	c.Title = "Copy " + prose.Count(len(hits), "record")
 	schemas := cluster.Searches.Chores.SchemaFlags()
 	write := slices.Concat([]string{target, "--input", "json"}, schemas, []string{"--write"})

@@ -212,7 +212,7 @@ func (v *Server) listedHits(r *http.Request) ([]*recordlist.Record, *row.Filter,
 func (s *Store) hitDetail(h *search.Hit, decoder *content.Decoder) *hitDetail {
 	d, c := &hitDetail{Hit: h, Parts: partsOf(decoder, h.Stored().Listed())}, s.Cluster.Current()
 	if f := d.Parts.Failure; f != nil {
-		f.HasLink = c.Topic(f.Topic) != nil
+		f.HasLink = f.Topic != ""
 	}
 	if t := c.Topic(h.Topic); t != nil {
 		for _, f := range t.Problems {

@@ -108,6 +108,15 @@ var asideName = lazy.Compile(`(?i)dl[tq]|dead|retr(y|ies)|reject|fail|error|inva
 // IsAside reports whether the name of a topic suggests dead letters or retries.
 func IsAside(topic string) bool { return asideName().MatchString(topic) }
 
+// retrySuffix matches the end of the name of a retry topic, which can have the name of a group, and a delay or an index.
+var retrySuffix = lazy.Compile(`(?i)^[._-](?:.+[._-])?retry(?:[._-]?\d+[a-z]{0,3})?$`)
+
+// IsRetryTopic reports whether a topic is named as one for further attempts at the records of another one.
+func IsRetryTopic(topic, origin string) bool {
+	suffix, ok := strings.CutPrefix(topic, origin)
+	return ok && retrySuffix().MatchString(suffix)
+}
+
 // mostPublishing is the time in milliseconds that Spring can take from setting the time of the next attempt to sending the
 // record. A producer waits that long for the metadata of a topic.
 const mostPublishing = 60_000
