@@ -91,6 +91,9 @@ func NewFilter(c *message.Codec, text string) (*Filter, error) {
 	if advice := statementError(c, text, err); advice != nil {
 		return nil, advice
 	}
+	if missing, ok := errors.AsType[*missingAndError](err); ok {
+		missing.check(c)
+	}
 	if placed, ok := errors.AsType[*placedError](err); ok {
 		placed.character = translated.Origin(placed.character-1) + 1
 	}
@@ -200,6 +203,9 @@ func indexed[E, R any](list []E, do func(*E) R) func(...any) (any, error) {
 
 // ReadsRecords reports whether the filter has words, or fields of records.
 func (f *Filter) ReadsRecords() bool { return len(f.searches)+len(f.fields) > 0 }
+
+// ReadsMessages reports whether the filter, which may be nil, has fields of requests or responses.
+func (f *Filter) ReadsMessages() bool { return f != nil && len(f.terms) > 0 }
 
 // Mentions reports whether the text of the filter, which may be nil, has a name.
 func (f *Filter) Mentions(name string) bool { return f != nil && strings.Contains(f.text, name) }

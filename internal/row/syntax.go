@@ -47,6 +47,10 @@ func describe(err error, text string, places []place) error {
 		}
 	}
 	reason := errors.New(message)
+	if start, ok := strings.CutSuffix(message, lacksAnd); ok {
+		at = min(max(at, 0), len(text))
+		reason = &missingAndError{message: start, joined: strings.TrimSpace(text[:at]) + " && " + text[at:]}
+	}
 	if isUnknown && strings.Contains(text, name+"(") {
 		reason = fmt.Errorf("unknown function %s; filters have %s, and value.name matches \"^a.*\" for a regular expression", name,
 			strings.Join(slices.Concat(scalarFunctions, listFunctions, []string{"coalesce", "any", "all"}), ", "))
@@ -75,7 +79,7 @@ func unexpected(message, text string, at int) string {
 	case castSign().MatchString(text):
 		return message + "; a filter needs no cast, because texts with numbers and times are compared as such"
 	case before != "" && isFieldName(found):
-		return message + "; to require both conditions, write " + prose.Command(before+" && "+text[at:])
+		return message + lacksAnd
 	case strings.Contains(text, "'"), hasPath().MatchString(text):
 		return message + "; the operators are =, <>, <, <=, >, >=, IS NULL, IN (…), BETWEEN, LIKE, matches, AND, OR and NOT"
 	}

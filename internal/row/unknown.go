@@ -6,6 +6,10 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+
+	"github.com/kscope/kscope/internal/row/dialect"
+	"github.com/kscope/kscope/internal/text/prose"
+	"github.com/kscope/kscope/message"
 )
 
 // placedError is a mistake in a filter.
@@ -59,4 +63,35 @@ func AboutRecords(err error) error {
 		e.inRecords = true
 	}
 	return err
+}
+
+const lacksAnd = "; to require both conditions, write && between them"
+
+// missingAndError is a second condition without an operator before it.
+type missingAndError struct {
+	message string
+	joined  string // the filter with the operator; "" if that has another mistake
+}
+
+func (e *missingAndError) Error() string {
+	if e.joined == "" {
+		return e.message + lacksAnd
+	}
+	return e.message + "; to require both conditions, write " + prose.Command(e.joined)
+}
+
+// check makes sure that the error only suggests a valid filter. It adds a few further operators that are missing.
+func (e *missingAndError) check(c *message.Codec) {
+	const most = 4
+	for range most {
+		_, err := newRecordFilter(c, dialect.Translate(e.joined, isFieldName).Text)
+		next, ok := errors.AsType[*missingAndError](err)
+		if err == nil {
+			return
+		} else if !ok {
+			break
+		}
+		e.joined = next.joined
+	}
+	e.joined = ""
 }

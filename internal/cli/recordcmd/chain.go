@@ -56,6 +56,14 @@ func (s *storedScan) noteChain(c *recordlist.Chain, filter *row.Filter) {
 
 // noteFiles prints how many records of some files the filter has seen and selected. The chain and the filter may be nil.
 func (a *app) noteFiles(c *recordlist.Chain, seen recordlist.Tally, filter *row.Filter, coverage *row.Coverage) {
+	if c != nil && seen.Count == 0 && c.Input.Count > 0 {
+		all := prose.Count(c.Input.Count, "record")
+		if c.Input.Oldest > 0 {
+			all += fmt.Sprintf(", from %s to %s", time.UnixMilli(c.Input.Oldest).Format(time.DateTime), time.UnixMilli(c.Input.Newest).Format(time.DateTime))
+		}
+		a.Note("the flags select no records; the input has %s", all)
+		return
+	}
 	a.NoteRecords(seen.Count, seen.Selected, filter, coverage)
 	switch {
 	case c == nil || c.Count < 0 || c.Count >= seen.Selected:

@@ -308,6 +308,9 @@ func (a *app) listRecords(ctx context.Context, p *trafficcmd.Pipeline, logs []st
 	o := recordlist.ListOptions{Options: recordlist.Options{Memory: f.keep << 20, Filter: filter}, Format: f.format(a, decoder), Wait: f.wait}
 	o.Dates = logs != nil
 	o.Selection = f.selection(decoder)
+	if filter.ReadsMessages() && (!o.Selection.IsEverything() || filter.NeedsListing()) {
+		return errors.New("a filter on request or response excludes -n, --latest, ranges and remark; pipe -o json into kscope records - for these")
+	}
 	if err := o.Choose(f.columns, filter); err != nil {
 		return err
 	}

@@ -46,6 +46,8 @@ type Chain struct {
 	Selection
 	// Spread counts the further records of keys that are in several partitions, after Close.
 	Spread int
+	// Input has the number and the times of the records that the source has had.
+	Input Tally
 
 	to     Printer
 	newest map[latest.Key]ranked // the contents of these records are in the Table
@@ -70,6 +72,7 @@ func NewChain(s Selection, to Printer) *Chain {
 // Add takes the next record of the source, which need only be valid during the call.
 func (c *Chain) Add(r *Record) error {
 	c.added++
+	c.Input.count(r.Millis())
 	switch {
 	case c.Committed && slices.Contains([]string{"aborted", "open", "refused", "lost"}, r.Remark()):
 	case r.Offset >= c.Window.Offsets.To, r.Millis() >= c.Window.Times.To:
