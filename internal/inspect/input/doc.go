@@ -46,7 +46,7 @@
 //     message. Result.Note names the part and its line. Result.More has further dumps,
 //     such as the next packets. All hex of the text is also joined, whatever is between it. That
 //     is the result if it is a frame, and otherwise [Result.Choose] offers it. Choose also counts
-//     the bytes that remain unused.
+//     the bytes that remain unused. No byte of the text belongs to two parts of a result.
 //  5. Other text is an error. It is only read as raw bytes with FormatRaw. If the text has
 //     lost its bytes, as a stream that Wireshark shows as ASCII has, the error says how to get them.
 //

@@ -23,7 +23,7 @@ const (
 // piece is a part of a text that represents bytes.
 type piece struct {
 	at     int // position in the text
-	end    int // of a dump
+	end    int // of a dump or a literal; 0 for other pieces
 	format Format
 	data   []byte
 	weight int    // how sure it is that the part represents bytes
@@ -89,6 +89,7 @@ func (d document) find() (Result, bool) {
 		if len(found) > 0 {
 			for i := range found {
 				found[i].at += at
+				found[i].end += at
 			}
 			return d.results(found), true
 		}
@@ -102,13 +103,18 @@ func (d document) compare(found []piece) (Result, bool) {
 	joined := joinings(d.plain, found)
 	s := &scattered{runs: dataRuns(d.plain)}
 	for _, p := range found {
-		s.runs = slices.DeleteFunc(s.runs, func(r run) bool { return p.at <= r.at && r.at < p.end })
+		s.runs = slices.DeleteFunc(s.runs, func(r run) bool { return isDump(p.format) && p.at <= r.at && r.at < p.end })
 		// A list of numbers is as likely to have ids, unless it has a zero.
 		if p.format != FormatHex && p.format != FormatBase64 && !isDump(p.format) && (p.weight >= 3 || resemblesMessage(p.data)) {
 			s.literals = append(s.literals, p)
 		}
 	}
 	all := append(found, alternatives(d.plain, found)...)
+	if !slices.ContainsFunc(slices.Concat(all, joined), piece.isFrame) {
+		if p, ok := surroundedFrame(d.plain); ok {
+			return d.result(p), true
+		}
+	}
 	frame := slices.IndexFunc(joined, piece.isFrame)
 	switch {
 	case frame >= 0 && !slices.ContainsFunc(found, piece.isFrame):
@@ -212,7 +218,7 @@ func bestOf(found []piece) (best int) {
 
 func (d document) result(p piece) Result {
 	line := 1 + bytes.Count(text(d.plain, p.at), []byte("\n"))
-	res := Result{Data: p.data, Format: p.format, Line: line, part: fmt.Sprintf("%s in line %d", p.what, line)}
+	res := Result{Data: p.data, Format: p.format, Line: line, span: p.span(), part: fmt.Sprintf("%s in line %d", p.what, line)}
 	res.Note = "read " + res.part
 	if p.cut {
 		res.Note = joinNotes(res.Note, cutNote)
@@ -367,6 +373,12 @@ func joinRows(text []byte, rows []dumpRow) (piece, bool) {
 	for _, r := range rows {
 		p.data = append(p.data, r.data...)
 	}
+	if p.end < len(text) { // hexdump ends with the offset after the last byte
+		end := lineEnd(text, p.end+1)
+		if n, ok := offsetValue(bytes.TrimSpace(text[p.end:end]), 16); ok && n == rows[0].offset+uint64(len(p.data)) {
+			p.end = end
+		}
+	}
 	return p, len(p.data) >= 4
 }
 
@@ -416,8 +428,9 @@ func findLiterals(text []byte) (found []piece) {
 			if end >= 0 && between().Match(text[end:m[0]]) {
 				last := &found[len(found)-1]
 				last.data, last.cut = append(last.data, got.Data...), cut
+				last.end = m[1]
 			} else {
-				found = append(found, piece{at: m[0], format: got.Format, data: got.Data, weight: l.weight, what: l.what, cut: cut})
+				found = append(found, piece{at: m[0], end: m[1], format: got.Format, data: got.Data, weight: l.weight, what: l.what, cut: cut})
 			}
 			end = m[1]
 		}

@@ -27,6 +27,7 @@ type Result struct {
 	Unused int
 
 	part      string     // the literal or dump, as part of a note
+	span      span       // of that part
 	isJoined  bool       // Data is all hex of the text
 	scattered *scattered // nil unless a short text was searched
 }
@@ -68,10 +69,11 @@ func (r Result) choosePart(pick func(parts [][]byte) []int) Result {
 	if slices.Contains(chosen, 0) {
 		chosen = slices.DeleteFunc(chosen, isInDump)
 	}
+	slices.Sort(chosen)
+	chosen = disjoint(chosen, func(i int) span { return all[i].span })
 	if len(chosen) == 0 || len(chosen) == 1 && chosen[0] == 0 {
 		return r
 	}
-	slices.Sort(chosen)
 	res := all[chosen[0]]
 	res.Others = nil
 	if res.Note = "read " + res.part; len(chosen) > 1 {

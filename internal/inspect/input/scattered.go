@@ -188,13 +188,10 @@ func joinings(text []byte, found []piece) (all []piece) {
 	}
 	if len(found) > 1 {
 		p := found[bestOf(found)]
-		var alike []run
-		for _, o := range found {
-			if o.what == p.what && !isDump(o.format) {
-				alike = append(alike, run{at: o.at, data: o.data})
-			}
-		}
-		whole := joinRuns(alike, "all literals, beginning")
+		alike := slices.DeleteFunc(slices.Clone(found), func(o piece) bool { return o.what != p.what || isDump(o.format) })
+		alike = disjoint(alike, piece.span)
+		slices.SortStableFunc(alike, func(a, b piece) int { return a.at - b.at })
+		whole := joinRuns(lists.Map(alike, func(o piece) run { return run{at: o.at, data: o.data} }), "all literals, beginning")
 		whole.format = p.format
 		add(whole)
 	}
