@@ -31,7 +31,7 @@
 #     registry        decode records with Apicurio's schema registry; downloads 100 MB once
 #     conversations   record the responses of Kafka to the conversations of conform, in 5 minutes
 #     defaults        record the configs and features that mock reports from a node of each release, or only of KAFKA=X.Y
-#     sessions        record the sessions of the web reference from Java's client and a real node, and check their sentences
+#     sessions        record the sessions of the web reference from Java's client and real nodes, and check their sentences
 #                     Each of these is also a target, such as: make exam FLAGS="-seed 7"
 #
 # Single steps:

@@ -17,7 +17,7 @@ func kinds() []string {
 		"index.html", quorum, "Fetch/17/index.html", "Fetch/17/full.html", "PartitionRecord/1/index.html", "ApiVersions/3@3.3/index.html",
 		"BeginQuorumEpoch/1/diff.html", "releases/4.0/index.html", "matrix/index.html", "errors/index.html", "types/index.html",
 		"messages/index.html", "errors/FENCED_LEADER_EPOCH.html", "kips/index.html", "kips/KIP-853.html", "records/index.html", "records/control/index.html", "matrix/Fetch.html", "coverage/index.html", "diff/index.html", "play/index.html", "releases/index.html", "learn/index.html", "learn/types/index.html", "learn/client/index.html",
-		"election/1.html", "sessions/index.html", "sessions/transaction/index.html", "sessions/classic/commit.html",
+		"sessions/kraft/begin.html", "sessions/index.html", "sessions/transaction/index.html", "sessions/classic/commit.html",
 	}
 }
 

@@ -25,7 +25,7 @@ func drawnPages(t *testing.T) []drawnPage {
 		{path: "Fetch/index.html"}, {path: "Metadata/13/full.html"}, {path: "StreamsGroupDescribe/0/full.html"},
 		{path: "DescribeUserScramCredentials/index.html"}, {path: "JoinGroup/index.html"}, {path: "PartitionRecord/1/index.html"},
 		{path: "RequestHeader/index.html"}, {path: "RecordBatch/index.html"}, {path: "sessions/produce/first-batch.html"},
-		{path: compressed}, {path: "records/control/index.html"}, {path: "election/1.html"},
+		{path: compressed}, {path: "records/control/index.html"}, {path: "sessions/kraft/begin.html"},
 		{path: fmt.Sprintf("play/index.html#in=%x", fullSample(t, "ProduceRequest", 13))},
 		{path: "index.html", isBelow: true}, {path: "learn/headers/index.html", isBelow: true}, {path: "types/index.html", isBelow: true},
 	}

@@ -11,6 +11,7 @@ import (
 	"net"
 	"os"
 	"path/filepath"
+	"slices"
 	"time"
 
 	"github.com/kscope/kscope/internal/node/process"
@@ -20,6 +21,9 @@ import (
 
 //go:embed Sessions.java
 var source []byte
+
+// kraft is the name of the session between controllers.
+const kraft = "kraft"
 
 func main() {
 	if err := run(os.Args[1:]); err != nil {
@@ -35,10 +39,28 @@ func run(args []string) error {
 	names := args[1:]
 	if len(names) == 0 {
 		// The consumers of orders read the records of the first session.
-		names = []string{"produce", "classic", "consumer", "classic-rebalance", "consumer-rebalance", "transaction", "share"}
+		names = []string{"produce", "classic", "consumer", "classic-rebalance", "consumer-rebalance", "transaction", "share", kraft}
 	}
 	ctx, cancel := context.WithTimeout(context.Background(), 10*time.Minute)
 	defer cancel()
+	if slices.Contains(names, kraft) {
+		all, err := recordKRaft(ctx)
+		if err != nil {
+			return err
+		}
+		if err := write(filepath.Join(args[0], kraft+".jsonl"), all); err != nil {
+			return err
+		}
+	}
+	names = slices.DeleteFunc(names, func(name string) bool { return name == kraft })
+	if len(names) == 0 {
+		return nil
+	}
+	return recordClients(ctx, args[0], names)
+}
+
+// recordClients writes the files of some sessions of Sessions.java to a folder.
+func recordClients(ctx context.Context, dir string, names []string) error {
 	l, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
 		return err
@@ -51,7 +73,7 @@ func run(args []string) error {
 	}
 	defer cluster.Stop()
 	r := &relay{}
-	go r.serve(l, cluster.Nodes[0].Addr)
+	go r.serve(l, cluster.Nodes[0].Addr, 0)
 	if err := prepare(ctx, cluster, addr); err != nil {
 		return err
 	}
@@ -60,7 +82,7 @@ func run(args []string) error {
 		if err := runJava(ctx, addr, name); err != nil {
 			return err
 		}
-		if err := write(filepath.Join(args[0], name+".jsonl"), r.take()); err != nil {
+		if err := write(filepath.Join(dir, name+".jsonl"), r.take()); err != nil {
 			return err
 		}
 	}

@@ -18,7 +18,7 @@ func viewScripts() []string {
 // scripts returns the sources of kscope.js, in order.
 func scripts() []string {
 	return append(viewScripts(), "keep.js", "search.js", "share.js", "ask.js", "pane.js", "folds.js", "verdict.js", "source.js",
-		"play.js", "messages.js", "cursor.js", "alter.js", "jsonpane.js", "compare.js", "matrix.js", "home.js", "exercise.js", "election.js")
+		"play.js", "messages.js", "cursor.js", "alter.js", "jsonpane.js", "compare.js", "matrix.js", "home.js", "exercise.js")
 }
 
 // styles returns the sources of kscope.css, which follow those of packages view and diff.

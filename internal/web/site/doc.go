@@ -31,7 +31,6 @@
 //	learn/index.html                   a course in steps, each on a page: learn/frame/index.html
 //	sessions/classic/index.html        the diagram of a recorded session; sessions/index.html lists them
 //	sessions/classic/join.html         an exchange of a session
-//	election/1.html                    an exchange of the recorded election, which the pages of its APIs show
 //	types/, records/, rules/, coverage/, diff/, play/
 //	kscope.css, kscope.js, icon.svg
 //	search.js                          the search index, loaded for the first search
@@ -91,10 +90,11 @@
 //
 // # Sessions
 //
-// The election and the sessions are recordings: steps with a diagram, and a page for each exchange.
+// The sessions are recordings: steps with a diagram, and a page for each exchange.
 // make sessions writes all exchanges of a session to data/sessions/NAME.jsonl. Its text is in NAME.txt:
 //
-//	session                    has the keys title, summary, lead, and roles for the lanes of the diagram
+//	session                    has the keys title, summary, lead, and roles for the lanes of the diagram;
+//	                           setting says how the recording differs from a real cluster
 //	step fetch Fetch           the first fitting exchange of an API after the previous step, as fetch.html
 //	  arrow: Consumer -> Leader
 //	  does: reads the records
@@ -103,6 +103,11 @@
 //	  response: SessionId!=0
 //	  sends: FetchOffset: the next record   the role of the first such field of the request
 //	  gets: SessionId: a new session        the same for the response; each side has at least one
+//	  to: 2                    optional: the id of the node that has received the request
+//	  note: More sentences.    optional: follows the bytes
+//	  part: The log            optional: a heading in the diagram, which is then at the side of each step
+//	  label: Fetch: who leads? optional: the name of the step in that diagram
+//	  was: election/7.html     optional: former addresses, which redirect to the step
 //	also commit OffsetCommit   a step that can also be before the previous one, because the two race
 //	omit Fetch                 counts the remaining exchanges that fit; has the key why, and conditions
 //

@@ -14,10 +14,10 @@ import (
 	"github.com/kscope/kscope/view"
 )
 
-// recording is a sequence of real exchanges: the election or a session.
+// recording is a sequence of real exchanges: a session, or an election in a report.
 type recording struct {
 	Title string
-	Dir   string // the page with its introduction; "" for the election, which the pages of its APIs show
+	Dir   string // the page with its introduction; "" for an election, which has only a diagram
 	Nodes []int  // sorted
 	Steps []step
 
@@ -38,7 +38,12 @@ type step struct {
 	Number   int      `json:"-"` // among the steps with a page, from 1
 	Origins  []origin `json:"-"`
 
-	version int16 // of the API
+	Part  string        `json:"-"` // the heading of the steps that begin with this one, or ""
+	Label string        `json:"-"` // its name in the narrow diagram
+	Note  template.HTML `json:"-"` // follows the bytes
+
+	version int16    // of the API
+	was     []string // its former addresses
 	roles   roles
 }
 
@@ -130,6 +135,17 @@ func (r *recording) Role(node int) string {
 	return r.roles[node]
 }
 
+// Initials returns the short name of a node in a session, such as C1 for Controller 1.
+func (r *recording) Initials(node int) (short string) {
+	for word := range strings.FieldsSeq(r.Role(node)) {
+		short += word[:1]
+	}
+	return short
+}
+
+// HasParts reports whether the steps have headings. The page of a step then has the diagram at its side.
+func (r *recording) HasParts() bool { return r.Steps[0].Part != "" }
+
 // Millis returns the milliseconds from the first step to t.
 func (r *recording) Millis(t time.Time) int64 { return t.Sub(r.Steps[0].Time).Milliseconds() }
 
@@ -142,9 +158,9 @@ type diagram struct {
 }
 
 // stepPages returns a page for each exchange, so that its bytes need no script.
-func (s *Site) stepPages(r *recording, nav string) (pages []*page) {
+func (s *Site) stepPages(r *recording) (pages []*page) {
 	for _, x := range r.Exchanges() {
-		pages = append(pages, &page{dir: x.Dir, nav: nav, subject: true, title: x.Title,
+		pages = append(pages, &page{dir: x.Dir, nav: sessionsDir, subject: true, title: x.Title,
 			about: fmt.Sprintf("%s, step %d, in real bytes. %s", r.Title, x.Number, strings.ReplaceAll(x.Sentence, "`", "")),
 			body:  s.templated("step.html", func(p *page) (any, error) { return s.stepPage(p, r, x) })})
 	}

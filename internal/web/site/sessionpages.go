@@ -1,17 +1,36 @@
 package site
 
-import "slices"
+import (
+	"fmt"
+	"io"
+	"slices"
+)
 
 // sessionPages returns the list of the sessions, the diagram of each, and the pages of their steps.
 func (s *Site) sessionPages() []*page {
 	pages := []*page{{dir: sessionsDir, nav: sessionsDir, title: "Real Kafka sessions, step by step",
-		about: "Recorded sessions of a real client and broker, byte by byte: connect and produce, consumer groups, rebalances, a transaction and a share group.",
+		about: "Recorded sessions of a real client and broker, byte by byte: connect and produce, consumer groups, rebalances, a transaction, a share group and KRaft.",
 		body:  s.templated("sessions.html", func(*page) (any, error) { return s.sessions, nil })}}
 	for i, x := range s.sessions {
 		pages = append(pages, &page{dir: x.Dir, nav: sessionsDir, title: x.Title,
 			about: "A recorded session in real bytes. " + x.Summary + ".",
 			body:  s.templated("session.html", func(p *page) (any, error) { return s.sessionPage(p, i), nil })})
-		pages = append(pages, s.stepPages(&x.recording, sessionsDir)...)
+		pages = append(pages, s.stepPages(&x.recording)...)
+	}
+	return pages
+}
+
+// movedSteps returns pages that redirect the former addresses of steps.
+func (s *Site) movedSteps() (pages []*page) {
+	for _, session := range s.sessions {
+		for _, x := range session.Steps {
+			text := fmt.Sprintf("%s, step %d", session.Title, x.Number)
+			for _, address := range x.was {
+				pages = append(pages, &page{dir: address, title: "Moved to " + text, moved: x.Dir, body: func(w io.Writer, p *page) error {
+					return s.templates.ExecuteTemplate(w, "movedstep.html", link{Text: text, Href: p.To(x.Dir)})
+				}})
+			}
+		}
 	}
 	return pages
 }

@@ -13,11 +13,12 @@ import (
 // sessionsDir is the folder of the sessions, both in the site and below data.
 const sessionsDir = "sessions"
 
-// clientSession is a recording of a client, with the text of data/sessions/NAME.txt.
+// clientSession is a recording of clients or controllers, with the text of data/sessions/NAME.txt.
 type clientSession struct {
 	recording
 	Summary string        // a few words for lists
 	Lead    template.HTML // describes the clients
+	Setting string        // how the recording differs from a real cluster
 	Omitted []omission
 }
 
@@ -30,6 +31,7 @@ type omission struct {
 // recorded is a line of data/sessions/NAME.jsonl, which make sessions writes.
 type recorded struct {
 	Time, Responded   time.Time
+	Node              int    // the id of the receiver, if there are several
 	Request, Response string // frames in hex
 
 	line   facts.Line
@@ -41,7 +43,7 @@ type recorded struct {
 
 // sessionNames returns the names of the sessions in the order of the site.
 func sessionNames() []string {
-	return []string{"produce", "classic", "classic-rebalance", "consumer", "consumer-rebalance", "transaction", "share"}
+	return []string{"produce", "classic", "classic-rebalance", "consumer", "consumer-rebalance", "transaction", "share", "kraft"}
 }
 
 func (s *Site) readSessions() (all []*clientSession, err error) {

@@ -17,7 +17,7 @@ import (
 func TestSessionPages(t *testing.T) {
 	s := newSite(t, "")
 	size := 0
-	for _, p := range slices.Concat(s.sessionPages(), s.electionPages(), s.course()) {
+	for _, p := range slices.Concat(s.sessionPages(), s.movedSteps(), s.course()) {
 		text := s.get(t, addressFile(p.dir))
 		if p.nav == sessionsDir {
 			size += len(text)
@@ -28,7 +28,7 @@ func TestSessionPages(t *testing.T) {
 		}
 	}
 	t.Logf("%d bytes", size)
-	if size > 3_000_000 {
+	if size > 430_000*(len(s.sessions)+1) {
 		t.Errorf("the pages have %d bytes", size)
 	}
 	for _, x := range s.sessions {
@@ -49,6 +49,24 @@ func TestSessionPages(t *testing.T) {
 				t.Errorf("the page of %s has no link to %s", step.API, step.Dir)
 			}
 		}
+	}
+}
+
+// TestWaysToKRaft checks the links that lead to the election, and its former addresses.
+func TestWaysToKRaft(t *testing.T) {
+	s := newSite(t, "")
+	for file, want := range map[string]string{
+		"BeginQuorumEpoch/1/smallest.html": "sessions/kraft/begin.html",
+		"BeginQuorumEpoch/index.html":      "sessions/kraft/begin.html",
+		"learn/index.html":                 "sessions/kraft/index.html",
+		"election/8.html":                  "0;url=../sessions/kraft/begin.html",
+	} {
+		if before, _, _ := strings.Cut(s.get(t, file), `id="request"`); !strings.Contains(before, want) {
+			t.Errorf("%s lacks %s before its bytes", file, want)
+		}
+	}
+	if !hasID(s.get(t, "Vote/index.html"), "election") {
+		t.Error("Vote#election is gone")
 	}
 }
 

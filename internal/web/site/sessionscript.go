@@ -1,8 +1,10 @@
 package site
 
 import (
+	"cmp"
 	"iter"
 	"slices"
+	"strconv"
 	"strings"
 
 	"github.com/kscope/kscope/internal/protocol/facts"
@@ -57,11 +59,12 @@ func (m *matcher) entry(e facts.Entry) error {
 	return e.Errorf(`expected "session", "step NAME API", "also NAME API" or "omit API", found %q`, e.Text)
 }
 
-// entryTexts returns the texts of the fields of an entry, which must have these keys and can have conditions and roles.
+// entryTexts returns the texts of the fields of an entry, which must have these keys and can have the optional ones.
 func entryTexts(e facts.Entry, keys ...string) (map[string]string, error) {
+	optional := []string{"request", "response", "to", "sends", "gets", "part", "label", "note", "was", "setting"}
 	all := map[string]string{}
 	for _, f := range e.Fields {
-		if !slices.Contains(keys, f.Key) && !slices.Contains([]string{"request", "response", "sends", "gets"}, f.Key) {
+		if !slices.Contains(keys, f.Key) && !slices.Contains(optional, f.Key) {
 			return nil, f.Errorf("unknown key %q", f.Key)
 		}
 		all[f.Key] = f.Text
@@ -79,6 +82,7 @@ func (x *clientSession) describe(e facts.Entry) error {
 	x.Title = text["title"]
 	x.Summary = text["summary"]
 	x.Lead = withCode(text["lead"])
+	x.Setting = cmp.Or(text["setting"], "One node had all the roles of brokers in this recording; in a cluster, they can be different brokers.")
 	x.roles = strings.Split(text["roles"], ", ")
 	return err
 }
@@ -111,6 +115,7 @@ func (m *matcher) step(e facts.Entry, name, api string) error {
 		Time: x.Time, From: from, To: to, Request: x.Request, Response: x.Response,
 		Name: api, API: api, version: x.frames.request.spec.Version,
 		Dir: m.session.Dir + "/" + name + ".html", Title: api + " " + text["does"], About: text["does"], Sentence: text["text"],
+		Part: text["part"], Label: cmp.Or(text["label"], api), Note: withCode(text["note"]), was: strings.Fields(text["was"]),
 	}
 	x.step.roles.request, err = rolesIn(x.frames.request.tape, e, "sends")
 	if err != nil {
@@ -176,7 +181,11 @@ func (m *matcher) omit(e facts.Entry, api string) error {
 // selector returns a predicate for the exchanges of an API that are not taken, and meet the conditions of an entry.
 func (m *matcher) selector(e facts.Entry, api string) (func(*recorded) bool, error) {
 	conditions := map[string]match.Condition{}
+	node := ""
 	for _, f := range e.Fields {
+		if f.Key == "to" {
+			node = f.Text
+		}
 		if f.Key != "request" && f.Key != "response" {
 			continue
 		}
@@ -187,7 +196,7 @@ func (m *matcher) selector(e facts.Entry, api string) (func(*recorded) bool, err
 		conditions[f.Key] = append(conditions[f.Key], c...)
 	}
 	return func(x *recorded) bool {
-		return !x.taken && x.api == api &&
+		return !x.taken && x.api == api && (node == "" || node == strconv.Itoa(x.Node)) &&
 			conditions["request"].Holds(anyDepth{x.frames.request.tape, m.names}) &&
 			conditions["response"].Holds(anyDepth{x.frames.response.tape, m.names})
 	}, nil

@@ -42,7 +42,6 @@ type Site struct {
 	subjects []*subject
 	tasks    []groupKind  // groups of APIs
 	steps    []courseStep // of the course
-	election *recording
 	sessions []*clientSession
 
 	otherNames map[string]string // for the search, by address
@@ -84,9 +83,6 @@ func New(c *message.Codec, o Options) (*Site, error) {
 	if s.steps, err = courseSteps(); err != nil {
 		return nil, err
 	}
-	if s.election, err = s.readElection(); err != nil {
-		return nil, err
-	}
 	if s.sessions, err = s.readSessions(); err != nil {
 		return nil, err
 	}
@@ -123,7 +119,7 @@ func New(c *message.Codec, o Options) (*Site, error) {
 // pages returns all HTML files.
 func (s *Site) pages() []*page {
 	return slices.Concat([]*page{s.front(), s.play()}, s.references(), s.messages(), s.recordBatchPages(), s.batchPages(), s.diffPages(),
-		s.course(), s.sessionPages(), s.electionPages(), s.errorPages(), s.causePages(), s.kipPages(), s.releasePages(), s.matrixPages())
+		s.course(), s.sessionPages(), s.movedSteps(), s.errorPages(), s.causePages(), s.kipPages(), s.releasePages(), s.matrixPages())
 }
 
 // Paths returns the addresses of all files, relative to the site's root.
