@@ -4,7 +4,7 @@
 // its state. A seed chooses one of them, a version, a field and a new value. Both nodes get the result, and
 // agree if both close the connection, or if their responses have the same set of error codes. Kafka's responses
 // are also compared with the descriptions of their fields. TestSpecialValues sends the values that descriptions name in the
-// requests of other APIs.
+// requests of other APIs. TestExamples sends each example under "Kafka refuses" to a broker or a controller.
 //
 //	go test ./refusals -v -args -seed 7 -n 1000    lists the differences
 //	go test ./refusals -update                     records Kafka's verdicts for internal/protocol/refusal

@@ -70,13 +70,14 @@ type session struct {
 	conn  net.Conn
 	in    *frame.Reader
 	vars  object
+	wait  time.Duration // for a response
 }
 
 func dial(t *testing.T, c *message.Codec, addr string, vars object) *session {
 	t.Helper()
 	conn, err := net.Dial("tcp", addr)
 	check(t, err)
-	return &session{t, c, conn, frame.NewReader(conn, message.MaxFrame), maps.Clone(vars)}
+	return &session{t, c, conn, frame.NewReader(conn, message.MaxFrame), maps.Clone(vars), patience}
 }
 
 // prepare sends the requests of a state. It repeats each until it succeeds, because Kafka loads partitions and
@@ -174,6 +175,7 @@ func (s *session) encode(spec *message.Spec, l *layout.Layout, fields object) []
 const (
 	accepted = "NONE"
 	closed   = "closed"
+	silent   = "no response"
 )
 
 // send returns the response to a request, and its outcome: the error of the whole response if it has one, and else the
@@ -187,13 +189,13 @@ func (s *session) send(spec *message.Spec, data []byte) (response *tape.Tape, ou
 		spec = specs[0]
 		data = slices.Concat(data, s.encode(spec, spec.Body, nil))
 	}
-	check(s.t, s.conn.SetDeadline(time.Now().Add(patience)))
+	check(s.t, s.conn.SetDeadline(time.Now().Add(s.wait)))
 	_, err := s.conn.Write(data)
 	if err == nil {
 		data, err = s.in.Next()
 	}
 	if errors.Is(err, os.ErrDeadlineExceeded) {
-		return nil, "no response"
+		return nil, silent
 	} else if err != nil {
 		return nil, closed
 	}

@@ -26,7 +26,7 @@ func (b *Broker) validate(r *mock.Request) *request {
 		return valid
 	}
 	r.Refusals = refusal.Of(b.codec.Catalog, r.Body.Tape(), refusal.Options{
-		MinSession: b.opts.MinSession, LatestTimestamp: b.latestTimestamp, Codecs: &b.records.Codecs,
+		Listener: refusal.Broker, MinSession: b.opts.MinSession, LatestTimestamp: b.latestTimestamp, Codecs: &b.records.Codecs,
 	})
 	for _, f := range r.Refusals {
 		if f.Part == "" {

@@ -59,6 +59,20 @@ func TestNewestVersions(t *testing.T) {
 	golden.File(t, "testdata/newest.txt", []byte(text.String()))
 }
 
+// TestAllAPIsAreCovered checks that only the APIs which Kafka has removed lack a list.
+func TestAllAPIsAreCovered(t *testing.T) {
+	var lacking []string
+	for _, api := range catalog.Builtin().APIs() {
+		if !refusal.Covers(api.Name) {
+			lacking = append(lacking, api.Name)
+		}
+	}
+	slices.Sort(lacking)
+	if want := []string{"ControlledShutdown", "LeaderAndIsr", "StopReplica", "UpdateMetadata"}; !slices.Equal(lacking, want) {
+		t.Errorf("these APIs have no list: %q, want %q", lacking, want)
+	}
+}
+
 // TestNoReasonIsMissing gives unusual values to each field, and expects each refusal in the list.
 func TestNoReasonIsMissing(t *testing.T) {
 	values := []string{"null", `""`, `"a b("`, "[]", "[-1]", `[""]`, twice, "-3", "-1", "0", "1", "99", "true", `"AAAAAAAAAAAAAAAAAAAAAA"`}

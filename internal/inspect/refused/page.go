@@ -2,6 +2,8 @@ package refused
 
 import (
 	"cmp"
+	"fmt"
+	"slices"
 
 	"github.com/kscope/kscope/catalog"
 	"github.com/kscope/kscope/internal/protocol/refusal"
@@ -11,8 +13,10 @@ import (
 
 // The paragraphs before the list.
 const (
-	checked = "Kafka 4.4 makes at least these checks of the request itself; the values are examples. The state of the cluster can cause further errors."
-	unknown = "The checks of Kafka for this API are not listed, so it can refuse other requests too. This one applies to all APIs."
+	checked         = "Kafka 4.4 makes at least these checks of the request itself; the values are examples. The state of the cluster can cause further errors."
+	unchecked       = "Kafka 4.4 checks no value of this request by itself. The state of the cluster can cause errors."
+	removed         = "Only clusters with ZooKeeper have this API. Since Kafka 4.0, a node closes the connection for each such request."
+	onlyControllers = " Only controllers accept this API; a broker closes the connection."
 )
 
 // AddTo adds the reasons for which Kafka refuses the request of a page, if that has one. link returns the link to an
@@ -23,10 +27,7 @@ func AddTo(g *view.Page, c *message.Codec, link func(Example) view.Link) {
 	if err != nil || !s.IsRequest() || !isKafkas(s) {
 		return
 	}
-	g.AboutRefusals = unknown
-	if refusal.Checks(s.Schema.APIName()) {
-		g.AboutRefusals = checked
-	}
+	g.AboutRefusals = introduction(s)
 	for _, x := range Of(c, s) {
 		r := view.Refusal{Field: x.Field, Condition: x.Condition, Outcome: cmp.Or(x.Code, "no response")}
 		if link != nil {
@@ -34,6 +35,20 @@ func AddTo(g *view.Page, c *message.Codec, link func(Example) view.Link) {
 		}
 		g.Refusals = append(g.Refusals, r)
 	}
+}
+
+// introduction returns the paragraph before the list of a request.
+func introduction(s *message.Spec) string {
+	api, _ := catalog.Builtin().APIByName(fmt.Sprint(s.APIKey), "") // by the key, because some APIs were renamed
+	switch {
+	case !refusal.Covers(api.Name):
+		return removed
+	case !refusal.Checks(api.Name):
+		return unchecked
+	case !slices.Contains(s.Schema.Listeners, refusal.Broker):
+		return checked + onlyControllers
+	}
+	return checked
 }
 
 // isKafkas reports whether a release of Kafka has the version of a request, so that it is not only in a loaded schema.

@@ -60,7 +60,13 @@ func (r *request) checkChanges(excluded ...string) {
 	}
 }
 
-func alterConfigs(r *request) { r.checkChanges("broker_logger") }
+func alterConfigs(r *request) {
+	for _, resource := range repeated(r.each("resources"), by("resourceType", "resourceName")) {
+		name := resource.get("resourceName")
+		r.whole(noResponse).refuse(name, "%s occurs more than once", name.quoted())
+	}
+	r.checkChanges("broker_logger")
+}
 
 func incrementalAlterConfigs(r *request) {
 	r.checkChanges()

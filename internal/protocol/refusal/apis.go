@@ -2,7 +2,7 @@ package refusal
 
 import "github.com/kscope/kscope/internal/base/lazy"
 
-// checks has the APIs for which Kafka checks more than the schema.
+// checks has the APIs of Kafka 4.4, with what it checks beyond the schema.
 var checks = map[string]func(*request){
 	"ApiVersions":             apiVersions,
 	"DescribeCluster":         describeCluster,
@@ -55,10 +55,67 @@ var checks = map[string]func(*request){
 	"ListTransactions":     listTransactions,
 	"DescribeTransactions": describeTransactions,
 	"DescribeProducers":    describeProducers,
+	"WriteTxnMarkers":      writeTxnMarkers,
+
+	"OffsetFetch":                           offsetFetch,
+	"StreamsGroupTopologyDescriptionUpdate": topologyDescriptionUpdate,
+	"InitializeShareGroupState":             shareState("stateEpoch"),
+	"ReadShareGroupState":                   shareState("leaderEpoch"),
+	"WriteShareGroupState":                  shareState("leaderEpoch", "stateEpoch"),
+	"DeleteShareGroupState":                 shareState(),
+	"ReadShareGroupStateSummary":            shareState(),
+
+	"SaslHandshake":         saslHandshake,
+	"CreateDelegationToken": createToken,
+	"RenewDelegationToken":  changeToken,
+	"ExpireDelegationToken": changeToken,
+	"PushTelemetry":         pushTelemetry,
+	"ListConfigResources":   listConfigResources,
+
+	"OffsetForLeaderEpoch":        offsetForLeaderEpoch,
+	"AlterReplicaLogDirs":         alterReplicaLogDirs,
+	"ElectLeaders":                electLeaders,
+	"AlterPartitionReassignments": alterPartitionReassignments,
+
+	"Vote":             vote,
+	"BeginQuorumEpoch": quorumEpoch,
+	"EndQuorumEpoch":   quorumEpoch,
+	"DescribeQuorum":   describeQuorum,
+	"FetchSnapshot":    fetchSnapshot,
+	"AddRaftVoter":     raftVoter,
+	"RemoveRaftVoter":  raftVoter,
+	"UpdateRaftVoter":  raftVoter,
+
+	"BrokerRegistration":     brokerRegistration,
+	"BrokerHeartbeat":        brokerEpoch,
+	"UnregisterBroker":       unregisterBroker,
+	"ControllerRegistration": nodeListeners,
+	"UnregisterController":   unregisterController,
+	"AllocateProducerIds":    brokerEpoch,
+	"AlterPartition":         alterPartition,
+	"AssignReplicasToDirs":   assignReplicasToDirs,
+	"UpdateFeatures":         updateFeatures,
+	"Envelope":               envelope,
+
+	// For these, only the state of the node, its configs and the rights of the client cause errors.
+	"DescribeGroups":             nil,
+	"ListGroups":                 nil,
+	"ListPartitionReassignments": nil,
+	"DeleteGroups":               nil,
+	"DescribeLogDirs":            nil,
+	"SaslAuthenticate":           nil,
+	"DescribeDelegationToken":    nil,
+	"GetTelemetrySubscriptions":  nil,
 }
 
 // Checks reports whether [Of] checks more than the schema of an API.
 func Checks(api string) bool { return checks[api] != nil }
+
+// Covers reports whether [Of] has the checks of Kafka for an API, although there may be none beyond the schema.
+func Covers(api string) bool {
+	_, ok := checks[api]
+	return ok
+}
 
 // software matches valid names and versions of clients (KIP-511).
 var software = lazy.Compile(`^[a-zA-Z0-9](?:[a-zA-Z0-9.-]*[a-zA-Z0-9])?$`)

@@ -6,7 +6,7 @@
 // # Checks
 //
 // Every request is checked against its schema: it must be readable, without null where the version forbids it, and without a
-// tag that only other versions define. The APIs of the fake broker and of streams groups also have the checks of Kafka 4.4, each in a
+// tag that only other versions define. Each API of Kafka 4.4 also has the checks of that release, in a
 // small function. Kafka's reaction to an unknown value differs between fields, so these functions name the error code,
 // and the catalog supplies the known values.
 //
@@ -19,5 +19,6 @@
 // A reason that depends on a config names it. Time is linear in the size of the request and of its uncompressed records.
 // Reasons contain no values of configs, records or credentials.
 //
-// Package interop/refusals compares the checks with a real node, and records testdata/verdicts.txt.
+// Package interop/refusals sends an example of each reason to a real node. It also compares
+// changed requests, and records testdata/verdicts.txt.
 package refusal

@@ -3,6 +3,10 @@ package refusal
 func isolationLevel(r *request) { r.whole(unknownError).ifUnknown(r.get("isolationLevel")) }
 
 func fetch(r *request) {
+	if r.isQuorumFetch() {
+		quorumFetch(r)
+		return
+	}
 	isolationLevel(r)
 	if epoch := r.get("sessionEpoch"); r.get("sessionId").is(0) && !epoch.is(joinEpoch) && !epoch.is(leaveEpoch) {
 		r.whole("FETCH_SESSION_ID_NOT_FOUND").refuse(epoch, "is %d, but must be 0 or -1 without a sessionId", epoch.Int())

@@ -27,6 +27,9 @@ func (r Refusal) String() string { return cmp.Or(r.Code, "no response") + ": " +
 
 // Options have what a request does not show. The zero value stands for Kafka's default configs.
 type Options struct {
+	// Listener is Broker or Controller, which check Fetch differently. If it is "", the request decides: a Fetch
+	// with the topic of the quorum or with the id of a cluster is one for a controller.
+	Listener string
 	// MinSession is group.min.session.timeout.ms.
 	MinSession time.Duration
 	// LatestTimestamp returns the largest timestamp that a topic of a Produce request accepts. If it is nil, only
@@ -35,6 +38,12 @@ type Options struct {
 	// Codecs expand records. If it is nil, each call creates its own.
 	Codecs *record.Codecs
 }
+
+// The listeners, as schemas name them.
+const (
+	Broker     = "broker"
+	Controller = "controller"
+)
 
 // Of returns why Kafka refuses the request on a tape: one refusal of the whole request, or one for each refused part, or
 // none. The fields must have the names of the newest release that has the version.
@@ -66,6 +75,7 @@ type request struct {
 	tape     *tape.Tape
 	version  int16
 	meanings []catalog.Meaning // of the ops of the body; nil until a check needs them
+	where    string            // ends all reasons, if they only apply to one listener
 	found    []Refusal
 	refused  map[tape.Ref]bool
 }
@@ -90,9 +100,10 @@ func (r *request) only(part field, code string) target { return target{r, part, 
 
 // Error codes of many checks.
 const (
-	noResponse     = ""
-	invalidRequest = "INVALID_REQUEST"
-	unknownError   = "UNKNOWN_SERVER_ERROR" // for an exception that Kafka does not expect
+	noResponse       = ""
+	invalidRequest   = "INVALID_REQUEST"
+	unknownPartition = "UNKNOWN_TOPIC_OR_PARTITION"
+	unknownError     = "UNKNOWN_SERVER_ERROR" // for an exception that Kafka does not expect
 )
 
 // refuse adds a refusal whose reason is the name of a field and a text. Like Kafka, it keeps the first reason of a part,
@@ -105,6 +116,7 @@ func (t target) refuse(f field, format string, args ...any) {
 	if t.part.parent == nil {
 		r.found = nil
 	}
+	format += r.where
 	ref, _ := t.part.Ref()
 	r.refused[ref] = true
 	r.found = append(r.found, Refusal{

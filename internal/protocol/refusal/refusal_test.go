@@ -41,7 +41,7 @@ func TestVerdicts(t *testing.T) {
 		request := &tape.Tape{}
 		codec.ReadRequest(request, frame, message.Frame, nil)
 		kafka := strings.Split(strings.NewReplacer("closed", "", "no response", "").Replace(columns[1]), "+")
-		found := refusal.Of(codec.Catalog, request, refusal.Options{})
+		found := refusal.Of(codec.Catalog, request, refusal.Options{Listener: refusal.Broker})
 		summary := fmt.Sprintf("%s: Kafka: %s, found: %v", columns[0], columns[1], found)
 		switch {
 		case columns[1] == "NONE":

@@ -97,3 +97,18 @@ func describeShareGroupOffsets(r *request) {
 		}
 	}
 }
+
+// shareState returns the check of a request to a share coordinator, in whose partitions some fields cannot be negative.
+func shareState(epochs ...string) func(*request) {
+	return func(r *request) {
+		for topic := range r.each("topics") {
+			for p := range topic.each("partitions") {
+				t := r.only(p, invalidRequest)
+				t.ifBelow(p.get("partition"), 0)
+				for _, name := range epochs {
+					t.ifBelow(p.get(name), 0)
+				}
+			}
+		}
+	}
+}

@@ -40,3 +40,7 @@ func (r *request) checkSubtopology(part field) {
 		}
 	}
 }
+
+func topologyDescriptionUpdate(r *request) {
+	r.whole(invalidRequest).ifEmpty(r.get("memberId"), r.get("groupId"))
+}

@@ -26,7 +26,7 @@ func (r *request) checkTopicName(part, name field) {
 
 // checkExistence refuses a partition that no cluster can have. name is the field with the name of its topic.
 func (r *request) checkExistence(topic, name, partition, index field) {
-	t := r.only(partition, "UNKNOWN_TOPIC_OR_PARTITION")
+	t := r.only(partition, unknownPartition)
 	if id := topic.get("topicId"); id.Exists() && !id.hasID() {
 		r.only(partition, "UNKNOWN_TOPIC_ID").refuse(id, "is zero, but this version needs the id from Metadata")
 	}
@@ -89,7 +89,9 @@ func describeTopicPartitions(r *request) {
 		if len(topics) > 0 && !slices.ContainsFunc(topics, func(t field) bool { return t.Get("name").Text() == name.Text() }) {
 			r.whole(invalidRequest).refuse(name, "of the cursor is %s, which is not among the topics", name.quoted())
 		}
-		r.whole(invalidRequest).ifBelow(cursor.get("partitionIndex"), 0)
+		if len(topics) > 0 {
+			r.whole(invalidRequest).ifBelow(cursor.get("partitionIndex"), 0)
+		}
 	}
 	for _, t := range topics {
 		r.checkTopicName(t, t.get("name"))
