@@ -87,7 +87,7 @@ func TestKafka(t *testing.T) {
 	}{{"plain", node.Addr, client.Config{}}, {"password", node.Listeners[saslListener], withPassword()},
 		{"TLS", node.Listeners[tlsListener], client.Config{TLS: &tls.Config{InsecureSkipVerify: true}}}} {
 		for _, write := range []bool{true, false} { // the first run creates internal topics, which the second reads
-			o := conform.Options{Level: conform.May, Write: write, Skip: []string{"cluster"}, Timeout: 30 * time.Second}
+			o := conform.Options{Level: conform.May, Write: write, Skip: []string{"cluster", "quorum"}, Timeout: 30 * time.Second}
 			if on.name != "plain" { // the others take long, and do not depend on the listener
 				o.Only = []string{"frames", "versions", "answers", "sasl", "fetch", "groups.life"}
 			}

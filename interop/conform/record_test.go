@@ -29,12 +29,12 @@ func TestRecord(t *testing.T) {
 		t.Skip("only with -update")
 	}
 	c := lab.ForTest(t, options("4.4.0"))
-	record(t, c.Nodes[0].Addr, c.Nodes[0].Listeners[saslListener], lab.ForTest(t, threeBrokers("4.4.0")).Nodes[0].Addr)
+	record(t, c.Nodes[0].Addr, c.Nodes[0].Listeners[saslListener], c.Nodes[0].Listeners["CONTROLLER"], lab.ForTest(t, threeBrokers("4.4.0")).Nodes[0].Addr)
 }
 
-// record writes the recording. The addresses are those of a single broker, of its listener with SASL,
+// record writes the recording. The addresses are those of a single broker, of its listener with SASL, of its controller,
 // and of one of several brokers. All have the id 1.
-func record(t *testing.T, single, secured, several string) {
+func record(t *testing.T, single, secured, controller, several string) {
 	for _, addr := range []string{single, several} { // creates the internal topics
 		run(t, addr, client.Config{}, conform.Options{Only: []string{"groups.no-offset", "transactions.init"}, Write: true, Timeout: time.Minute})
 	}
@@ -56,6 +56,8 @@ func record(t *testing.T, single, secured, several string) {
 		switch check.Group() {
 		case "sasl":
 			addr, cfg = secured, withPassword()
+		case "quorum":
+			addr = controller
 		case "cluster":
 			addr = several
 		}

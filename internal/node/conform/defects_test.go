@@ -71,5 +71,11 @@ func behaviourDefects() map[string]defect {
 		"cluster.leader-hints":    set("Fetch", fetched+"CurrentLeader.LeaderId", "1"),
 		"cluster.not-coordinator": set("JoinGroup", "ErrorCode", "79"),
 		"admin.acls":              set("DeleteAcls", "FilterResults[0].MatchingAcls", "[]"),
+		"quorum.describe":         set("DescribeQuorum", quorumPartition+"CurrentVoters", "[]"),
+		"quorum.fetch":            set("Fetch", fetchedCode, none),
+		"quorum.last-epoch":       set("Fetch", fetchedCode, none),
+		"quorum.cluster":          set("Fetch", "ErrorCode", none),
+		"quorum.prevote":          set("Vote", quorumPartition+"VoteGranted", "true"),
+		"quorum.old-leader":       {api: "EndQuorumEpoch", path: quorumPartition + "ErrorCode", value: none, offer: true},
 	}
 }

@@ -24,6 +24,7 @@
 //	transactions   producers, fencing, isolation
 //	cluster        requests that belong to another broker
 //	admin          topics, their settings and partitions, ACLs
+//	quorum         what a controller returns to requests of an old epoch or another cluster
 //	values         the fields of all these responses that no other check is about
 //
 // # Conversations
@@ -92,6 +93,6 @@
 //
 // # Limits
 //
-// A run checks one node. It does not check replication, the APIs between
-// controllers, authorization or performance.
+// A run checks one node. It does not check replication, elections,
+// authorization or performance.
 package conform

@@ -180,7 +180,7 @@ func TestInterrupted(t *testing.T) {
 // TestMock runs all checks against the stateful fake broker. It must pass, but may skip the checks of what it lacks.
 func TestMock(t *testing.T) {
 	t.Parallel()
-	lacks := []string{"sasl", "cluster", "fetch.leader-hint", "admin.acls", "metadata.auto-create"}
+	lacks := []string{"sasl", "cluster", "quorum", "fetch.leader-hint", "admin.acls", "metadata.auto-create"}
 	for id, r := range against(t, Options{Level: May, Write: true, Parallel: 32, Timeout: time.Minute}) {
 		if r.Verdict == Failed || r.Verdict == Skipped && !slices.ContainsFunc(lacks, r.matches) {
 			t.Errorf("%s: %s %s", id, r.Verdict, r.Words)

@@ -149,6 +149,9 @@ func (n *node) readOnlyBodies(spec *message.Spec) (bodies [][]byte) {
 	if spec.Schema.APIName() == "OffsetFetch" {
 		candidates = candidates[1:] // no client asks for no group, and Kafka 3.9 does not respond to that
 	}
+	if spec.Schema.APIName() == "Fetch" && n.span("Metadata").Empty() && !hasErrorCode(n.codec, spec) {
+		candidates = candidates[:1] // a controller refuses all topics, but these versions have no place for its error
+	}
 	for _, fields := range candidates {
 		text, err := body.JSON(n.codec.Catalog, spec.Body, fields)
 		if err != nil {
@@ -161,6 +164,16 @@ func (n *node) readOnlyBodies(spec *message.Spec) (bodies [][]byte) {
 		last = string(text)
 	}
 	return bodies
+}
+
+// hasErrorCode reports whether the response to a request has an error code for the whole.
+func hasErrorCode(c *message.Codec, request *message.Spec) bool {
+	response, err := c.APISpec(request.APIKey, request.Version, schema.Response)
+	if err != nil {
+		return false
+	}
+	_, ok := response.Body.Find(0, "ErrorCode")
+	return ok
 }
 
 // reads reports whether a request changes nothing on the node.
