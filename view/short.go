@@ -173,7 +173,7 @@ func (s *shortPrinter) structure(it *item, indent int) {
 		s.fields(it)
 		s.defaults = false
 	}
-	if label != "" && len(s.row.words) == 1 && len(inner) == 0 && !it.info.Element {
+	if label != "" && len(s.row.words) == 1 && len(inner) == 0 && !it.info.Element && !it.root {
 		s.row.words = s.row.words[:0] // all fields have their defaults
 	}
 	if s.endRow() && label != "" {

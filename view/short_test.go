@@ -10,6 +10,7 @@ import (
 	"github.com/kscope/kscope/catalog"
 	"github.com/kscope/kscope/internal/testkit/golden"
 	"github.com/kscope/kscope/message"
+	"github.com/kscope/kscope/nested"
 	"github.com/kscope/kscope/sample"
 	"github.com/kscope/kscope/tape"
 )
@@ -113,5 +114,25 @@ func TestNarrowTerminalLosesNoHeader(t *testing.T) {
 		if err := Tree(&out, d, Options{Width: len(line) + spare}); err != nil || !strings.Contains(out.String(), line+end) {
 			t.Errorf("with %d spare columns: %v in\n%s", spare, err, &out)
 		}
+	}
+}
+
+// TestShortNamesEmptyMessage checks that a record of the metadata log without fields does not look like an empty record.
+func TestShortNamesEmptyMessage(t *testing.T) {
+	c := message.New(catalog.Builtin(), "")
+	spec, err := c.Spec("FetchResponse", 17)
+	if err != nil {
+		t.Fatal(err)
+	}
+	const fields = `{"responses":[{"topicId":"AAAAAAAAAAAAAAAAAAAAAQ","partitions":[{"records":[{"records":[{"key":null,"value":"ARQAAA=="}]}]}]}]}`
+	data, err := spec.Encode(nil, []byte(fields), message.Body, message.Header{})
+	if err != nil {
+		t.Fatal(err)
+	}
+	d := &Doc{Tape: &tape.Tape{}}
+	spec.Read(d.Tape, data, message.Body, nested.New(c, nested.Options{}))
+	var out bytes.Buffer
+	if err := Short(&out, d, spec, Options{}); err != nil || !strings.Contains(out.String(), "NoOpRecord") {
+		t.Errorf("%v: no NoOpRecord in\n%s", err, &out)
 	}
 }
