@@ -26,11 +26,12 @@ type rowPrinter struct {
 	value []byte // of the current item
 }
 
-// Widths of the type, the value and the notes of a row, in characters.
+// Widths in characters, beyond which a part of a row gets a line of its own.
 const (
-	leastType   = 9
-	shortValue  = 16 // leaves the next column to the description
-	mediumValue = 26 // a longer one is above the description
+	deepName  = 26 // with its indentation; all descriptions of such a tree are below their values
+	longName  = 30 // of a container with its indentation, or of its type
+	longType  = 9
+	longValue = 26 // with the type and the notes; only on a phone
 )
 
 func newRowPrinter(p *pen, d *Doc, o Options) *rowPrinter {
@@ -66,7 +67,7 @@ func (r *rowPrinter) item(it *item) {
 	notes := notesOf(r.line.values.word(it), string(note))
 	r.value = value
 	r.begin(it.lead)
-	r.startTag(it, isFirst, max(len(it.info.Type), leastType)+len(value)+len(notes))
+	r.startTag(it, isFirst, max(len(it.info.Type), longType)+len(value)+len(notes))
 	p.raw("<b>")
 	r.line.nameText(it)
 	p.raw("</b>")
@@ -119,8 +120,20 @@ func (r *rowPrinter) startTag(it *item, hasID bool, width int) {
 		p.attribute("id", r.anchor+":"+string(r.path))
 	}
 	r.classes(it)
-	if width > shortValue {
-		p.raw(pick(width > mediumValue, " data-wide=2", " data-wide=1"))
+	if width > longValue {
+		p.raw(" data-wide")
+	}
+	nameWidth := len(it.info.Name) + len(it.lead)/len(branch)
+	if nameWidth > deepName {
+		p.raw(" data-deep")
+	}
+	switch {
+	case it.children && nameWidth > longName:
+		p.raw(" data-long=name")
+	case it.children && len(it.info.Type) > longName:
+		p.raw(" data-long=struct")
+	case !it.children && len(it.info.Type) > longType:
+		p.raw(" data-long=type")
 	}
 	p.rangeOf(it.space, it.off, it.end)
 	p.raw(" data-depth=")

@@ -127,7 +127,7 @@ func (s *Section) html(p *pen, o Options, foldSchema bool) error {
 		p.text(schemaHeading)
 		p.raw("</summary>\n")
 		p.raw(`<pre class="k-schema">`)
-		p.lines(string(schema.Print(s.Schema)))
+		schemaHTML(p, string(schema.Print(s.Schema)))
 		p.raw("</pre></details>\n")
 	}
 	p.raw("</section>\n")

@@ -57,10 +57,10 @@ const measure = `async isFirst => {
 			if (run.getClientRects().length > 1) faults.add('a row of bytes wraps');
 			if (fontStyle !== 'normal' || fontWeight !== '400') faults.add('bytes are not upright, in one weight');
 		}
-		const byWidth = {};
+		const byWidth = {}, isWide = box(fields).width > 700;
 		let above = null;
 		for (const row of [...fields.querySelectorAll('[data-why]')].filter(e => e.checkVisibility())) {
-			const columns = byWidth[row.dataset.wide] ??= []; // the description follows a short value earlier
+			const columns = byWidth[isWide || row.dataset.wide] ??= []; // a narrow tree has long values on their own line
 			const isBelowName = box(row.children[1]).top >= box(row.firstChild).bottom - 1;
 			const lines = e => new Set(textOf(e).map(r => Math.round(r.bottom))).size;
 			if (innerWidth > 1000 && !row.closest('.k-long, .k-terse') && lines(row.firstChild) > 1) faults.add(row.id + ' has a broken name');
@@ -69,7 +69,7 @@ const measure = `async isFirst => {
 			for (const [i, cell] of [...row.children].entries()) {
 				if (!cell.checkVisibility()) continue;
 				const {left, right} = box(cell);
-				const isIndented = isBelowName || cell.matches('.k-terse em');
+				const isIndented = isBelowName && !isWide || cell.matches('.k-terse em');
 				if (!isIndented && Math.abs((columns[i] ??= left) - left) > 1) faults.add(row.id + ' is not aligned in column ' + i);
 				if (textOf(cell).some(r => r.left < left - 1 || r.right > right + 8)) faults.add(row.id + ' leaves column ' + i);
 			}

@@ -106,6 +106,21 @@ func TestPlayFormats(t *testing.T) {
 	p.Wait("document.querySelector('#bytes.stale') && document.querySelector('#p-text[aria-invalid]')")
 }
 
+// TestPlayBrokenLength checks that a damaged request has its hint and all its bytes in sight, also beside a card.
+func TestPlayBrokenLength(t *testing.T) {
+	const short = "000000800035000100000079000d726166742d636c69656e742d31001746616c64614e635937676164665867" +
+		"58354e415442410000000202125f5f636c75737465725f6d65746164617461020000000060ee4e81c4aae05e" +
+		"0902319e43f811d900000001000000020000020b434f4e54524f4c4c45520a3132372e302e302e318dcb0000"
+	p := playground(t, "#in="+short)
+	p.Size(1280, 720)
+	p.WaitText(verdict, "hint: ")
+	p.Click("#bytes .k-grid [data-off='56']")
+	p.Wait(`document.querySelector('.k-card.pinned') && [['.p-cause', '#p-verdict'], ['.p-bytes .k-grid', '.p-bytes .p-scroll']].every(pair => {
+		const [inner, outer] = pair.map(s => document.querySelector(s).getBoundingClientRect());
+		return inner.top >= outer.top - 1 && inner.bottom <= outer.bottom + 1;
+	})`)
+}
+
 func TestPlayBroken(t *testing.T) {
 	testsize.Further(t)
 	p := playground(t, "#in=002300000000&as=body:ApiVersionsResponse@3")

@@ -9,10 +9,8 @@
   const placed = ({offset, space, path}, go) => el('button', {type: 'button', class: 'p-place', onclick: () => go({space, offset})},
     `${space ? `${space}:` : ''}${codes.offset(offset)}`, path && ` ${path}`);
 
-  const fault = (f, go) => [
-    el('p', {class: 'p-fault'}, placed(f, go), ' expected ', el('b', {}, f.expected), ', found ', el('b', {}, f.found)),
-    f.caret && el('pre', {class: 'p-caret', 'aria-hidden': 'true'}, f.caret.replace(/\n$/, '')),
-  ];
+  const fault = (f, go) => el('p', {class: 'p-fault'}, placed(f, go), ' expected ', el('b', {}, f.expected), ', found ', el('b', {}, f.found));
+  const caret = f => f.caret && el('pre', {class: 'p-caret', 'aria-hidden': 'true'}, f.caret.replace(/\n$/, ''));
 
   const findings = (all, go) => all.length > 0 && el('ul', {class: 'p-findings'},
     ...all.slice(0, mostFindings).map(f => el('li', {class: f.damage ? 'damage' : null}, placed(f, go), ' ', f.text.replace(/^offset 0x\w+: /, ''))),
@@ -53,11 +51,12 @@
     box.className = `p-verdict ${a.refused ? 'guessed' : a.state}`;
     box.replaceChildren(...[
       head(a),
-      ...(a.fault ? fault(a.fault, go) : []),
+      a.fault && fault(a.fault, go),
       errors(a.errors, go),
       a.refused && errors(a.refused, go),
       ...a.hints.map(text => el('p', {class: 'p-cause'}, el('b', {}, 'hint: '), text)),
       !a.explained && el('p', {class: 'p-cause p-wait'}, 'looking for the cause…'),
+      a.fault && caret(a.fault),
       candidates(a.candidates, take),
       a.notes.length > 0 && el('ul', {class: 'p-notes'}, ...a.notes.map(text => el('li', {}, text))),
       findings(a.findings, go),
