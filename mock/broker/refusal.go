@@ -25,8 +25,12 @@ func (b *Broker) validate(r *mock.Request) *request {
 	if !r.Body.Exists() {
 		return valid
 	}
+	listener := refusal.Broker
+	if b.opts.Controller {
+		listener = refusal.Controller
+	}
 	r.Refusals = refusal.Of(b.codec.Catalog, r.Body.Tape(), refusal.Options{
-		Listener: refusal.Broker, MinSession: b.opts.MinSession, LatestTimestamp: b.latestTimestamp, Codecs: &b.records.Codecs,
+		Listener: listener, MinSession: b.opts.MinSession, LatestTimestamp: b.latestTimestamp, Codecs: &b.records.Codecs,
 	})
 	for _, f := range r.Refusals {
 		if f.Part == "" {
@@ -37,8 +41,8 @@ func (b *Broker) validate(r *mock.Request) *request {
 	return valid
 }
 
-// refuseAll returns the response to a request that is refused as a whole. An error closes the connection, which is also
-// the only way to report a refusal to a client that expects no response.
+// refuseAll returns the response to a request that is refused as a whole, or in parts without a handler. An error closes the
+// connection, which is also the only way to report a refusal to a client that expects no response.
 func (b *Broker) refuseAll(r *mock.Request) (object, error) {
 	why := r.Refusals[0]
 	if why.Code == "" {
@@ -56,7 +60,9 @@ func (b *Broker) refuseAll(r *mock.Request) (object, error) {
 	}
 	from, _ := t.Layout(ref)
 	response := body.Mirror(asked, from, to.Body)
-	body.Fail(response, to.Body, why.Code, why.Reason)
+	for _, f := range r.Refusals {
+		body.FailPart(response, to.Body, f.Part, f.Code, f.Reason)
+	}
 	return response, nil
 }
 

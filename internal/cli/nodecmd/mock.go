@@ -279,7 +279,8 @@ func (f *mockFlags) options(c *message.Codec) (o mock.Options, err error) {
 	if f.maxMessage < 1 {
 		return o, fmt.Errorf("--max-message-bytes %d is below 1", f.maxMessage)
 	}
-	b := broker.Options{Topics: map[string]int{}, Partitions: f.partitions, NoCreation: f.noCreation, MaxMessage: f.maxMessage, Vectors: f.vectors}
+	b := broker.Options{Topics: map[string]int{}, Partitions: f.partitions, NoCreation: f.noCreation, MaxMessage: f.maxMessage, Vectors: f.vectors,
+		Controller: f.controller}
 	for _, topic := range f.topics {
 		name, count, _ := strings.Cut(topic, ":")
 		n, err := strconv.ParseUint(cmp.Or(count, strconv.Itoa(f.partitions)), 10, 64)

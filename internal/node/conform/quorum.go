@@ -4,28 +4,30 @@ import "math"
 
 const raftClient = "org.apache.kafka.raft.KafkaRaftClient"
 
+// ofControllers is an API that all controllers support, and no broker.
+const ofControllers = "BeginQuorumEpoch"
+
 // No request of these checks can disturb a quorum. Each has an epoch from before the first election, and the id of no voter.
 func quorumChecks() []Check {
-	const only = "BeginQuorumEpoch" // which only controllers support
 	return []Check{
 		{ID: "quorum.describe", Title: "the leader describes the quorum, and is one of its voters", Level: Must,
 			Reason: "tools find the leader and the lag of the voters in this way", Source: "KIP-595",
-			APIs: []string{only, "DescribeQuorum"}, run: describesQuorum},
+			APIs: []string{ofControllers, "DescribeQuorum"}, run: describesQuorum},
 		{ID: "quorum.fetch", Title: "a Fetch of an old epoch gets FENCED_LEADER_EPOCH with the current one", Level: Must,
 			Reason: "a new broker finds the leader in this way", Source: "KIP-595",
-			APIs: []string{only, "Fetch@13"}, run: fencesFetch},
+			APIs: []string{ofControllers, "Fetch@13"}, run: fencesFetch},
 		{ID: "quorum.last-epoch", Title: "a Fetch without a LastFetchedEpoch gets INVALID_REQUEST", Level: Should,
 			Reason: "without it, the leader cannot detect diverging logs", Source: raftClient,
-			APIs: []string{only, "Fetch@13"}, run: needsLastEpoch},
+			APIs: []string{ofControllers, "Fetch@13"}, run: needsLastEpoch},
 		{ID: "quorum.cluster", Title: "a Fetch from another cluster gets INCONSISTENT_CLUSTER_ID", Level: Must,
 			Reason: "a node with a wrong address would otherwise copy the metadata of another cluster", Source: "KIP-595",
-			APIs: []string{only, "Fetch@13"}, run: checksCluster},
+			APIs: []string{ofControllers, "Fetch@13"}, run: checksCluster},
 		{ID: "quorum.prevote", Title: "a PreVote of an old epoch is refused with FENCED_LEADER_EPOCH", Level: Must,
 			Reason: "a voter that has missed an election learns of it in this way", Source: "KIP-996",
-			APIs: []string{only, "Vote@2"}, run: fencesPreVote},
+			APIs: []string{ofControllers, "Vote@2"}, run: fencesPreVote},
 		{ID: "quorum.old-leader", Title: "BeginQuorumEpoch and EndQuorumEpoch of an old epoch get FENCED_LEADER_EPOCH", Level: Must,
 			Reason: "a deposed leader would otherwise take followers from its successor", Source: "KIP-595",
-			Needs: Write, apart: true, APIs: []string{only, "EndQuorumEpoch"}, run: fencesOldLeader},
+			Needs: Write, apart: true, APIs: []string{ofControllers, "EndQuorumEpoch"}, run: fencesOldLeader},
 	}
 }
 

@@ -127,6 +127,8 @@ func (n *node) missing(apis []string) string {
 		switch span := n.span(name); {
 		case n.offer == nil:
 			return "the node did not return its supported versions: " + n.offerError
+		case span.Empty() && name == ofControllers:
+			return "it is for controllers, and the node is a broker"
 		case span.Empty():
 			return "the node does not support " + name
 		case int(span.Hi) < atLeast:

@@ -2,6 +2,7 @@ package body
 
 import (
 	"slices"
+	"strconv"
 	"strings"
 
 	"github.com/kscope/kscope/layout"
@@ -12,6 +13,23 @@ var unknowns = []string{"BaseOffset", "Offset", "Timestamp", "HighWatermark", "L
 
 // Fail turns a response from Mirror into that to a refused request: the outermost error codes get the error.
 func Fail(fields map[string]any, l *layout.Layout, code, text string) { fail(fields, l, 0, code, text) }
+
+// FailPart is like Fail, for the result of one element of the request, such as topics[0].partitions[1]. Requests and responses
+// differ in the names of their arrays, so only the indexes count. The part "" is the whole request.
+func FailPart(fields map[string]any, l *layout.Layout, part, code, text string) {
+	parent := 0
+	for _, step := range strings.Split(part, "[")[1:] {
+		digits, _, _ := strings.Cut(step, "]")
+		index, _ := strconv.Atoi(digits) // package refusal has written it
+		for op := range l.Fields(parent) {
+			if elements, _ := fields[l.Info[op].Key].([]any); isStructs(l, op) && index < len(elements) {
+				fields, parent = elements[index].(map[string]any), op+1
+				break
+			}
+		}
+	}
+	fail(fields, l, parent, code, text)
+}
 
 func fail(fields map[string]any, l *layout.Layout, parent int, code, text string) {
 	hasCode := false
