@@ -62,8 +62,6 @@ type OutageKind string
 const (
 	Offline    OutageKind = "offline"    // the partitions had no leader
 	Unwritable OutageKind = "unwritable" // their ISR was below min.insync.replicas
-	// Silent is inferred: leaders changed, and the logs of all coordinators with the same replicas stopped getting records.
-	Silent OutageKind = "silent"
 )
 
 // Truncation is a range of offsets that a partition had below its high watermark in a leader epoch, and that a later leader lacks.

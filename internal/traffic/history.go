@@ -32,7 +32,7 @@ type History struct {
 	OtherTenures []Tenure `json:"otherTenures,omitzero"`
 	// HasTransactions reports that the log of transactions was among the sources, or does not exist.
 	HasTransactions bool `json:"hasTransactions,omitzero"`
-	// Downtime is nil in the background, and in the saved checks of releases that did not look for outages.
+	// Downtime is nil in the background unless leaders have changed, and in the saved checks of releases that did not look for outages.
 	Downtime *Downtime `json:"downtime,omitzero"`
 	// Losses are the records that groups have committed, and that an election has removed since.
 	Losses []Truncation `json:"losses,omitzero"`

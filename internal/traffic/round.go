@@ -3,6 +3,7 @@ package traffic
 import (
 	"cmp"
 	"iter"
+	"slices"
 	"time"
 
 	"github.com/kscope/kscope/capture"
@@ -109,6 +110,12 @@ type Sample struct {
 	Median  int       `json:"median,omitzero"` // the usual ones
 	Formats []Sampled `json:"formats,omitzero"`
 	Contrast
+}
+
+// IsAtOddOne reports whether the first record differs from those around it.
+func (s *Sample) IsAtOddOne() bool {
+	isOdd := func(v Sampled) bool { return len(s.Formats) > 1 && v.Next == s.Offset && v.Read == 0 }
+	return slices.ContainsFunc(s.Formats, isOdd) || slices.ContainsFunc(s.Differences, func(d Difference) bool { return d.Offset == s.Offset })
 }
 
 // Sampled counts the values of a Sample that have the same kind and schema.

@@ -16,6 +16,7 @@ import (
 // Outage is a time in which a node was down. It can show at several addresses, and in Metadata.
 type Outage struct {
 	model.Period
+	Since    time.Time       // when the node had already lost replicas, if that was before From; otherwise zero or From
 	Node     *model.Node     // nil if unknown
 	Endpoint *model.Endpoint // nil if no connection was refused
 	Refusals model.Evidence

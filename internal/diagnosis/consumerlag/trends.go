@@ -177,7 +177,7 @@ func (j *judge) awaitsTrend(part stretch, since time.Time) Standing {
 // withoutTrend returns the state of a flow that moves as usual.
 func (j *judge) withoutTrend() Standing {
 	s := j.in(KeepsUp, time.Time{})
-	if unmoved := j.parts(j.showsNoProgress); unmoved != nil {
+	if unmoved := j.parts(j.showsNoProgress); unmoved != nil && j.Tolerance.Basis != ByUser { // the user's limit applies to any wait
 		s = j.lacking(LacksTime)
 		s.Parts, s.Until = unmoved, j.Now.Add(j.Limit-j.Pause)
 		return s

@@ -8,7 +8,19 @@ import (
 
 // Excuse is a time in which a reader could not make progress, such as an outage of its coordinator. Its bounds are in nanoseconds
 // since 1970.
-type Excuse struct{ From, To int64 }
+type Excuse struct {
+	From, To int64
+	// Grace is the time after To that clients need to return. It only excuses what has ended within it, so it is not added to a limit.
+	Grace time.Duration
+}
+
+// end returns the end of the excuse for something that lasts until a time.
+func (x Excuse) end(until int64) int64 {
+	if until <= x.To+int64(x.Grace) {
+		return x.To + int64(x.Grace)
+	}
+	return x.To
+}
 
 // Excuses are in the order of their beginnings, and can overlap.
 type Excuses []Excuse
@@ -24,7 +36,7 @@ func (all Excuses) With(others ...Excuse) Excuses {
 func (all Excuses) Outside(from, to int64) (length time.Duration) {
 	for _, x := range all {
 		length += time.Duration(max(min(x.From, to)-from, 0))
-		from = max(from, x.To)
+		from = max(from, x.end(to))
 	}
 	return length + time.Duration(max(to-from, 0))
 }
@@ -37,5 +49,5 @@ func (all Excuses) Inside(from, to int64) time.Duration {
 // Has reports whether a time has an excuse.
 func (all Excuses) Has(at time.Time) bool {
 	t := at.UnixNano()
-	return slices.ContainsFunc(all, func(x Excuse) bool { return x.From <= t && t <= x.To })
+	return slices.ContainsFunc(all, func(x Excuse) bool { return x.From <= t && t <= x.end(t) })
 }

@@ -18,6 +18,8 @@
 // in which commits or polls contradict the timestamps. arrivals.go delays the records that a writer has stored long after their timestamps.
 // Between two probes, a short silence of a topic without consumers can be missed.
 //
+// Where the metadata log does not show the outages of brokers, the pauses that groups share stand for them; see sharedpauses.go.
+//
 // No record has the origin of a commit; see origins.go. The events about members come from transitions.go.
 //
 // Probes do not distinguish records from markers and aborted records; see fillers.go. No log shows when records were

@@ -77,6 +77,7 @@ func (r *Replay) start(c *model.Cluster) {
 	authors := r.authors(vacancies)
 	for _, t := range r.tracks {
 		t.origins = authors.origins(t.commits, t.past.States)
+		r.dropRetries(t)
 		t.cursor = c.ReplayCursor(r.group, t.Place)
 		t.cursor.Partition.Recorded, t.readable = t.log.LogHistory, r.withoutFillers(t)
 		if t.log.isTransactional {

@@ -1,6 +1,7 @@
 package groupreplay
 
 import (
+	"cmp"
 	"slices"
 	"time"
 
@@ -10,116 +11,268 @@ import (
 	"github.com/kscope/kscope/internal/traffic"
 )
 
-// This file finds the pauses that all groups have shared. Where nothing shows the past of the brokers, these stand for their outages.
+// This file finds the pauses that groups have shared with each other, or with a change of leaders. Where nothing shows the past of the
+// brokers, these stand for their outages.
+//
+// Only progress counts. A coordinator appends commits and generations that it cannot acknowledge, so its log is not silent in an outage.
 
 const (
-	// leastSharedPause is longer than a move of the coordinators, or a common commit interval of 30 s.
-	leastSharedPause = 45 * time.Second
 	// witnessCommits is the number of commits that a group must have made in the same length of time before a pause. Jobs that
 	// run together make fewer.
 	witnessCommits = 4
+	// fencing is the longest time from the failure of a broker until its partitions have new leaders.
+	fencing = 30 * time.Second
+	// leastRepeats is the number of joins and repeated commits that make a series.
+	leastRepeats = 5
+	// longestPatience is the time within which a consumer gives up a coordinator that confirms nothing.
+	longestPatience = 90 * time.Second
+	// leastVacancy is more than the members of a group are away when their join has failed.
+	leastVacancy = 8 * time.Second
+	// safeReplicas is the fewest replicas with which a partition usually survives the loss of a broker.
+	safeReplicas = 3
+	// widestElection is the most by which the time of an election may be uncertain, beyond the length of the pause that it explains.
+	widestElection = 2 * time.Minute
 )
+
+// witness is a pause of a group that had committed often, has left ordinary records waiting, and has gone on by itself.
+type witness struct {
+	span
+	*Replay
+	// isDirect reports that the pause needs no other group to confirm it: it is that of a partition without a spare replica, or
+	// the coordinator has confirmed nothing.
+	isDirect bool
+}
 
 // findSharedPauses tells the present about the pauses that have begun before its first poll.
 func (p *History) findSharedPauses() {
-	if len(p.Replays) < 2 {
+	if len(p.Replays) < 2 && p.elections() == nil {
 		return
 	}
-	for _, silence := range p.commonSilences() {
-		period := model.Period{From: time.UnixMilli(silence.from), To: time.UnixMilli(silence.to)}
-		if !period.From.Before(p.present.Start) || p.present.KnowsBrokersIn(period) {
-			continue // better evidence shows whether brokers were down
-		}
-		if pause, ok := p.sharedPause(silence); ok {
+	progress := map[*Replay][]int64{}
+	var all []witness
+	for _, r := range p.Replays {
+		var repeated []span
+		progress[r], repeated = p.progressOf(r, r.tracks)
+		all = append(all, p.witnesses(r, progress[r], repeated)...)
+	}
+	for _, same := range alike(all) {
+		pause := p.pauseOf(same)
+		core := span{slices.MaxFunc(same, byStart).from, slices.MinFunc(same, byEnd).to}
+		hasGoneOn := func(r *Replay) bool { return goesOnIn(progress[r], core) }
+		pause.IsGeneral = pause.IsTold() && !slices.ContainsFunc(p.Replays, hasGoneOn)
+		isDirect := !pause.IsTold() || slices.ContainsFunc(same, func(w witness) bool { return w.isDirect }) // a failover is short
+		if pause.IsAtElection && (isDirect || pause.IsGeneral) || pause.HasStrangers && (pause.IsAtElection || pause.IsGeneral) {
+			pause.Ends = ownEnds(same)
 			p.present.RecallSharedPause(pause)
 		}
 	}
 }
 
-// commonSilences returns the long times between two commits of any groups.
-func (p *History) commonSilences() []span {
-	all := []span{{p.from, p.to}}
-	for _, r := range p.Replays {
-		for _, t := range r.tracks {
-			all = common(all, pausesIn(p.commitsOf(t), p.from, p.to))
-			all = slices.DeleteFunc(all, func(s span) bool { return duration(s.to-s.from) < leastSharedPause })
-		}
+// ownEnds returns the ends of the pauses that need no confirmation, by their groups. A partition without a spare replica waits for
+// the last broker that returns.
+func ownEnds(same []witness) map[string]time.Time {
+	ends := map[string]time.Time{}
+	for _, w := range lists.Where(same, func(w witness) bool { return w.isDirect }) {
+		ends[w.Name] = model.Later(ends[w.Name], time.UnixMilli(w.to))
 	}
-	return lists.Where(all, func(s span) bool { return p.from < s.from && s.to < p.to })
+	return ends
 }
 
-// commitsOf returns the commits of a track without loading it. They are valid until the next call.
-func (p *History) commitsOf(t *track) marks { return p.unpacker.Marks(t.past) }
+func byStart(a, b witness) int { return cmp.Compare(a.from, b.from) }
 
-// pausesIn returns the long parts of a period that have none of some commits.
-func pausesIn(commits marks, from, to int64) (all []span) {
-	add := func(until int64) {
-		if duration(until-from) >= leastSharedPause {
-			all = append(all, span{from, until})
+func byEnd(a, b witness) int { return cmp.Compare(a.to, b.to) }
+
+func (p *History) elections() []traffic.Interval {
+	if p.Downtime == nil {
+		return nil
+	}
+	return p.Downtime.Elections
+}
+
+// progressOf returns the times at which a group has got further in any of some tracks. Those within a second count once.
+// It also returns the times in which the coordinator has confirmed nothing, and leaves out their commits.
+func (p *History) progressOf(r *Replay, tracks []*track) (all []int64, repeated []span) {
+	repeats := lists.Map(r.Changes, func(c traffic.GroupChange) int64 { return c.At })
+	for _, t := range tracks {
+		commits := p.unpacker.Marks(t.past)
+		highest := int64(traffic.NoOffset)
+		for i, c := range commits {
+			// A client that repeats failed commits goes back and forth. After a rewind, it keeps going.
+			isSteady := i >= witnessCommits && slices.IsSortedFunc(commits[i-witnessCommits:i+1], byOffset)
+			if c.Offset > highest || isSteady {
+				all, highest = append(all, c.At), c.Offset
+			} else {
+				repeats = append(repeats, c.At)
+			}
 		}
-		from = max(from, until)
 	}
-	for _, c := range commits {
-		add(min(c.At, to))
+	repeated = p.unconfirmed(repeats)
+	for _, s := range repeated {
+		all = slices.DeleteFunc(all, func(at int64) bool { return s.from < at && at < s.to })
 	}
-	add(to)
+	return distinctSeconds(all), repeated
+}
+
+func distinctSeconds(all []int64) []int64 {
+	slices.Sort(all)
+	return slices.CompactFunc(all, func(a, b int64) bool { return (time.Duration(a-b) * time.Millisecond).Abs() < time.Second })
+}
+
+// unconfirmed returns the times of the series of joins and commits that a group has repeated, if leaders have changed before or in them.
+func (p *History) unconfirmed(repeats []int64) (all []span) {
+	repeats = distinctSeconds(repeats)
+	for len(repeats) > 0 {
+		n := 1
+		for n < len(repeats) && duration(repeats[n]-repeats[n-1]) <= fencing {
+			n++
+		}
+		s := span{repeats[0] - longestPatience.Milliseconds(), repeats[n-1]}
+		isNear := func(e traffic.Interval) bool { return s.from <= e.To && e.From <= s.to }
+		if near := lists.Where(p.elections(), isNear); n >= leastRepeats && near != nil {
+			all = append(all, span{min(max(near[0].From, s.from), repeats[0]), s.to})
+		}
+		repeats = repeats[n:]
+	}
 	return all
 }
 
-// sharedPause returns the pause around a silence, if groups without a common topic have had work in it. A fault of one topic or
-// application does not stop both.
-func (p *History) sharedPause(silence span) (pause model.SharedPause, ok bool) {
-	var stopped []int64
-	var witnesses []*Replay
-	for _, r := range p.Replays {
-		at, hasWaited := p.waitedSince(r, silence)
-		if hasWaited {
-			stopped, witnesses = append(stopped, at), append(witnesses, r)
-		}
-	}
-	hasStranger := func(a *Replay) bool {
-		return slices.ContainsFunc(witnesses, func(b *Replay) bool { return !sharesTopic(a, b) })
-	}
-	if !slices.ContainsFunc(witnesses, hasStranger) {
-		return pause, false
-	}
-	// A coordinator appends some commits that it cannot acknowledge, so the silence can begin long after the outage.
-	slices.Sort(stopped)
-	pause.From, pause.To = time.UnixMilli(stopped[(len(stopped)-1)/2]), time.UnixMilli(silence.to)
-	pause.Groups = lists.Map(witnesses, func(r *Replay) string { return r.Name })
-	return pause, true
+func byOffset(a, b traffic.Mark) int { return cmp.Compare(a.Offset, b.Offset) }
+
+// goesOnIn reports whether a group has made progress in the middle third of a time.
+func goesOnIn(progress []int64, s span) bool {
+	third := (s.to - s.from) / 3
+	i, _ := slices.BinarySearch(progress, s.from+third)
+	return i < len(progress) && progress[i] <= s.to-third
 }
 
-// waitedSince returns the last commit of a group before a silence. It fails unless the group had committed often, has left records
-// waiting, and has gone on by itself soon afterwards.
-func (p *History) waitedSince(r *Replay, silence span) (last int64, ok bool) {
-	var earlier []int64
-	hasWork, hasResumed := false, false
+// witnesses returns the pauses of a group that an outage can explain, unless better evidence shows whether brokers were down.
+func (p *History) witnesses(r *Replay, progress []int64, repeated []span) (all []witness) {
+	add := func(found []span, isDirect bool) {
+		for _, s := range found {
+			i := slices.IndexFunc(all, func(w witness) bool { return w.from < s.to && s.from < w.to && w.to-w.from > (s.to-s.from)/2 })
+			if i < 0 && p.mayBeOutage(r, s) {
+				all = append(all, witness{s, r, isDirect})
+			} else if i >= 0 && isDirect {
+				all[i] = witness{span{min(all[i].from, s.from), max(all[i].to, s.to)}, r, true}
+			}
+		}
+	}
+	add(p.waitsIn(r.tracks, progress), false)
+	add(repeated, true)
 	for _, t := range r.tracks {
-		commits := p.commitsOf(t)
-		n := commits.upTo(silence.from)
-		if n == 0 {
+		if now := p.present.Partition(t.Place); p.elections() != nil && now != nil && now.Replicas.Known() && len(now.Replicas.V) < safeReplicas {
+			own, _ := p.progressOf(r, []*track{t})
+			add(lists.Where(p.waitsIn([]*track{t}, own), func(s span) bool { return p.isAtElection(s, s.from) }), true)
+		}
+	}
+	return all
+}
+
+// mayBeOutage reports whether a group has kept its consumers in a time of which nothing else shows the brokers.
+func (p *History) mayBeOutage(r *Replay, s span) bool {
+	period := model.Period{From: time.UnixMilli(s.from), To: time.UnixMilli(s.to)}
+	if !period.From.Before(p.present.Start) || p.present.KnowsBrokersIn(period) {
+		return false
+	}
+	r.seed()
+	return !slices.ContainsFunc(r.vacancies(), func(v span) bool { return duration(min(v.to, s.to)-max(v.from, s.from)) >= leastVacancy })
+}
+
+// waitsIn returns the pauses in the progress of some tracks that follow frequent commits, and in which ordinary records have waited.
+func (p *History) waitsIn(tracks []*track, progress []int64) (all []span) {
+	for i := witnessCommits; i < len(progress); i++ {
+		s := span{progress[i-1], progress[i]}
+		wasFrequent := s.from-progress[i-witnessCommits] < max(s.to-s.from, fencing.Milliseconds())
+		if duration(s.to-s.from) >= consumerlag.Strict && wasFrequent && p.hasWaited(tracks, s) {
+			all = append(all, s)
+		}
+	}
+	return all
+}
+
+// hasWaited reports whether ordinary records have waited in a pause of some tracks, and no tool has ended that.
+func (p *History) hasWaited(tracks []*track, s span) bool {
+	hasWork, isOwn := false, false
+	for _, t := range tracks {
+		commits := marks(p.unpacker.Marks(t.past))
+		n, next := commits.upTo(s.from), commits.upTo(s.to-1)
+		if n == 0 || next == len(commits) || duration(commits[next].At-s.to) > consumerlag.Default {
 			continue
 		}
-		earlier = append(earlier, lists.Map(commits[max(n-witnessCommits, 0):n], func(c traffic.Mark) int64 { return c.At })...)
-		if n == len(commits) || duration(commits[n].At-silence.to) > consumerlag.Default {
-			continue
-		}
+		offset := commits[n-1].Offset
 		t.log.load()
-		hasWork = hasWork || t.log.reached(silence.to-consumerlag.Strict.Milliseconds()) > commits[n-1].Offset
-		hasResumed = hasResumed || commits[n].Offset > commits[n-1].Offset
+		hasWork = hasWork || t.log.reached(s.to-consumerlag.Strict.Milliseconds()/2) > offset
 		t.log.release()
+		isMove := commits[n-1].Epoch == traffic.EpochPresent && commits[next].Epoch == traffic.EpochAbsent
+		isOwn = isOwn || isMove || slices.ContainsFunc(t.log.Stops, func(v traffic.Stop) bool { return v.Offset == offset && v.Sample.IsAtOddOne() })
 	}
-	slices.Sort(earlier)
-	earlier = slices.CompactFunc(earlier, func(a, b int64) bool { return (time.Duration(a-b) * time.Millisecond).Abs() < time.Second })
-	n := len(earlier)
-	if n < witnessCommits || !hasWork || !hasResumed {
-		return 0, false
+	return hasWork && !isOwn
+}
+
+// isAtElection reports whether leaders have changed at about one end of a pause.
+func (p *History) isAtElection(s span, end int64) bool {
+	reach := fencing.Milliseconds()
+	return slices.ContainsFunc(p.elections(), func(e traffic.Interval) bool {
+		return e.To-e.From <= s.to-s.from+widestElection.Milliseconds() && e.From-reach <= end && end <= e.To+reach
+	})
+}
+
+// alike returns the sets of pauses that share most of their time.
+func alike(all []witness) (sets [][]witness) {
+	slices.SortStableFunc(all, func(a, b witness) int { return cmp.Compare(a.to-a.from, b.to-b.from) })
+	for _, w := range all {
+		i := slices.IndexFunc(sets, func(same []witness) bool {
+			first := same[0]
+			return 2*(min(first.to, w.to)-max(first.from, w.from)) > w.to-w.from
+		})
+		if i < 0 {
+			sets, i = append(sets, nil), len(sets)
+		}
+		sets[i] = append(sets[i], w)
 	}
-	return earlier[n-1], earlier[n-1]-earlier[n-witnessCommits] < silence.to-silence.from
+	return sets
+}
+
+// pauseOf returns the pause of a typical one of some groups. One that has stopped much earlier or resumed much later had its own reason.
+func (p *History) pauseOf(same []witness) (pause model.SharedPause) {
+	middle := (len(same) - 1) / 2
+	s := span{slices.SortedFunc(slices.Values(same), byStart)[len(same)-1-middle].from, slices.SortedFunc(slices.Values(same), byEnd)[middle].to}
+	for _, w := range same { // the commits that have timed out make a pause seem to begin later
+		if duration(s.from-w.from) <= 2*fencing {
+			pause.From = model.Earlier(pause.From, time.UnixMilli(w.from))
+		}
+	}
+	pause.To = time.UnixMilli(s.to)
+	// A fault of one topic or application does not stop groups without a common topic.
+	pause.HasStrangers = slices.ContainsFunc(same, func(a witness) bool {
+		return slices.ContainsFunc(same, func(b witness) bool { return !sharesTopic(a.Replay, b.Replay) })
+	})
+	// An election at the end alone is weak evidence, because a repair can meet a restart by chance.
+	isStrong := pause.HasStrangers || slices.ContainsFunc(same, func(w witness) bool { return w.isDirect })
+	pause.IsAtElection = p.isAtElection(s, pause.From.UnixMilli()) || isStrong && p.isAtElection(s, s.to)
+	pause.Groups = slices.Compact(slices.Sorted(slices.Values(lists.Map(same, func(w witness) string { return w.Name }))))
+	return pause
 }
 
 func sharesTopic(a, b *Replay) bool {
 	topics := lists.SetOf(a.tracks, func(t *track) string { return t.Topic })
 	return slices.ContainsFunc(b.tracks, func(t *track) bool { return topics[t.Topic] })
+}
+
+// dropRetries removes the commits with which a consumer has gone back in an outage of its coordinator. It has only repeated commits
+// that had timed out.
+func (r *Replay) dropRetries(t *track) {
+	present := r.history.present
+	if !present.HadOutage() {
+		return
+	}
+	excuses := present.GroupOutages(r.Name).Excuses()
+	highest := int64(traffic.NoOffset)
+	t.commits = lists.Where(t.commits, func(c traffic.Mark) bool {
+		if c.Offset <= highest && c.Offset != traffic.NoOffset && !t.isMove(c) && excuses.Has(time.UnixMilli(c.At)) {
+			return false
+		}
+		highest = c.Offset
+		return true
+	})
 }

@@ -9,6 +9,7 @@ var subjectProvisos = []proviso{
 	{selector{"connection-resets/connection-resets", "connection-resets/connection-lifetime"}, selector{"slow-broker"}, noLink},
 	{selector{"zero-window/broker-busy"}, selector{"client-pauses"}, noLink},
 	{selector{"unknown-topic"}, selector{"slow-broker"}, causeIs("*/slow-controller", "*/no-controller")},
+	{selector{"below-min-isr"}, selector{"under-replicated"}, noLink}, // only polls show that both are one outage
 	{selector{"flow-ended/producer-silent"}, selector{"open-transaction"}, causeIs("*/markers-missing")},
 
 	// Only errors that keep members from joining or committing are causes; the others are effects.

@@ -40,8 +40,9 @@ type Cluster struct {
 	Fenced Value[[]int32]
 	// PastLetters are the dead letters in the history that the user has asked for.
 	PastLetters []traffic.LetterHistory
-	// Downtime has the outages in that history, or is nil.
-	Downtime *traffic.Downtime
+	// Downtime has the outages in the last history that has any, or is nil. IsDowntimeAsked reports that the user has asked for it.
+	Downtime        *traffic.Downtime
+	IsDowntimeAsked bool
 	// Losses are the records that elections have removed from the logs of an Asked cluster.
 	Losses []traffic.Truncation
 	// OtherTenures are those of the groups that a check of named groups has left out.
@@ -53,7 +54,7 @@ type Cluster struct {
 	Inflows    []TopicHistory
 	Aborts     []traffic.Abort
 	Holds      []traffic.Abort
-	// SharedPauses are the pauses of all groups in the history.
+	// SharedPauses are the pauses in the history that stand for outages.
 	SharedPauses []SharedPause
 	// Quotas are the quotas for consumers in an Asked cluster, and WriteQuotas the quotas for producers.
 	Quotas, WriteQuotas []Quota

@@ -31,6 +31,14 @@
 //
 // The fetches of kscope itself count for no consumer; see [Client.IsOwn].
 //
+// # Outages
+//
+// In an Asked cluster, each partition has its [Outages]: the times in which it is offline, refuses writes, or cannot be seen. Polls
+// find them, and a history adds the earlier ones. A group depends on its partitions and on its partition of [OffsetsTopic], and a
+// transaction on its partitions and its partition of [TransactionsTopic]; see [Cluster.ReaderOutages]. A group has outages of its
+// own only where its coordinator is uncertain or hidden, because one of its commits then disproves them. Traffic has no outages of
+// partitions, because it has the errors of the clients instead.
+//
 // # Timestamps
 //
 // In traffic, the timestamp of a record counts as the time at which it was sent, until those of a producer keep going back; see

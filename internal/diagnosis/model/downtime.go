@@ -43,7 +43,8 @@ func (c *Cluster) recallDowntime(h *traffic.History) {
 		return
 	}
 	c.Downtime = h.Downtime
-	kinds := map[traffic.OutageKind]OutageKind{traffic.Offline: Offline, traffic.Unwritable: Unwritable, traffic.Silent: Inferred}
+	c.IsDowntimeAsked = !h.Background
+	kinds := map[traffic.OutageKind]OutageKind{traffic.Offline: Offline, traffic.Unwritable: Unwritable}
 	for _, o := range h.Downtime.Outages {
 		from, to := o.Times()
 		for _, index := range o.Partitions {
@@ -59,8 +60,8 @@ func (c *Cluster) recallDowntime(h *traffic.History) {
 	}
 }
 
-// sessionTime is the default of broker.session.timeout.ms.
-const sessionTime = 9 * time.Second
+// sessionTime is more than common values of broker.session.timeout.ms, whose default is 9 s.
+const sessionTime = 20 * time.Second
 
 // unconfirmedTime returns the time for which writes have waited for a broker that had failed, but was not fenced yet. It is zero after a
 // controlled shutdown.
@@ -69,9 +70,10 @@ func unconfirmedTime(d *traffic.Downtime, a traffic.Absence) (p Period) {
 		return p
 	}
 	from, _ := a.Times()
-	if i := slices.IndexFunc(d.Leaderless, func(v traffic.Interval) bool { return v.From == a.From }); i >= 0 {
-		_, elected := d.Leaderless[i].Times()
-		return Period{from, elected.Add(sessionTime)}
+	for _, v := range d.Leaderless { // it can have failed at any time without a quorum
+		if lost, elected := v.Times(); !from.Before(lost) && from.Sub(elected) < sessionTime {
+			return Period{lost, elected.Add(sessionTime)}
+		}
 	}
 	return Period{from.Add(-sessionTime), from}
 }
@@ -105,4 +107,17 @@ func (c *Cluster) KnowsBrokersIn(p Period) bool {
 		return o.From < p.To.UnixMilli() && (o.To == 0 || p.From.UnixMilli() < o.To)
 	}
 	return d.Logged != 0 && d.Logged <= p.From.UnixMilli() || slices.ContainsFunc(d.Outages, overlaps)
+}
+
+// DownSince returns the time at which the controllers have fenced a broker that is still down, or zero if that is unknown.
+func (c *Cluster) DownSince(id int32) (since time.Time) {
+	if c.Downtime == nil {
+		return since
+	}
+	for _, a := range c.Downtime.Absences {
+		if from, to := a.Times(); a.Node == id && !a.IsOlder && from.Before(c.Start) && to.IsZero() {
+			since = from
+		}
+	}
+	return since
 }

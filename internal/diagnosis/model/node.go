@@ -22,6 +22,8 @@ type Node struct {
 	Listed Seen
 	// Absences are the times in which Metadata did not name it, after it had done so.
 	Absences bounded.History[*Absence]
+	// Returned is the first poll that has named a broker which had only been a replica before, or zero.
+	Returned time.Time
 	// SharesWith is another broker with the same address in a response; nil if there is none.
 	SharesWith Value[*Node]
 	// Stopping are the times at which it announced a shutdown to the controller, resigned, or

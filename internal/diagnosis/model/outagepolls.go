@@ -2,10 +2,12 @@ package model
 
 import (
 	"fmt"
+	"maps"
 	"slices"
 	"time"
 
 	"github.com/kscope/kscope/internal/base/lists"
+	"github.com/kscope/kscope/internal/base/places"
 	"github.com/kscope/kscope/internal/diagnosis/consumerlag"
 	"github.com/kscope/kscope/internal/traffic"
 )
@@ -22,6 +24,8 @@ type polls struct {
 	// silent has the brokers that Metadata names, but that do not respond, with the end of the first such poll. The time is zero for
 	// a broker that has confirmed writes since, because only kscope cannot reach it.
 	silent map[int32]time.Time
+	// unnamed has the replicas that are missing, and that no Metadata has named as brokers.
+	unnamed map[int32]bool
 	// hidden are the outages that a partition can have which the user may not see.
 	hidden Outages
 	// unlisted are the times in which a coordinator did not respond, so that the list of groups can have lacked some.
@@ -93,6 +97,7 @@ func (c *Cluster) followOutages(r *traffic.Round) {
 			hidden = Unconfirmed
 		}
 	}
+	c.noteReturns(missing)
 	if len(missing) > 1 { // internal topics have three replicas, and need two
 		hidden = LastReplica
 	}
@@ -104,6 +109,17 @@ func (c *Cluster) followOutages(r *traffic.Round) {
 	for _, g := range c.groups.Values() {
 		c.forgetFailedJoins(g)
 	}
+}
+
+// noteReturns notes the return of the brokers that were already down at the first poll.
+func (c *Cluster) noteReturns(missing map[int32]bool) {
+	for id := range c.polls.unnamed {
+		if n := c.Node(id); n != nil && n.Listed.Known() {
+			n.Returned = n.Listed.At
+		}
+	}
+	c.polls.unnamed = maps.Clone(missing)
+	maps.DeleteFunc(c.polls.unnamed, func(id int32, _ bool) bool { return c.Node(id) != nil && c.Node(id).Listed.Known() })
 }
 
 // findSilent notes the brokers that do not respond, and whether writes wait for them.
@@ -163,7 +179,8 @@ func (c *Cluster) outageOf(p *Partition, r *traffic.Round) OutageKind {
 func (c *Cluster) missingOf(p *Partition) []int32 {
 	return lists.Where(p.Replicas.V, func(id int32) bool {
 		isDropped := p.Shrunk.IsOngoing() && slices.Contains(p.Dropped, id)
-		return isDropped || !c.polls.silent[id].IsZero()
+		isLast := p.Leaderless.IsOngoing() && (c.Node(id) == nil || !c.Node(id).Present())
+		return isDropped || isLast || !c.polls.silent[id].IsZero()
 	})
 }
 
@@ -249,6 +266,11 @@ func (c *Cluster) lastWrites(r *traffic.Round) map[*Partition]time.Time {
 		}
 	}
 	if r.History != nil {
+		for _, log := range r.History.Logs {
+			for _, x := range lists.Where(log.Probes, func(x traffic.Probe) bool { return x.Offset < log.End }) {
+				add(c.Partition(places.Of(log.Topic, log.Partition)), time.UnixMilli(x.Written))
+			}
+		}
 		for _, g := range r.History.Groups {
 			for _, u := range g.Cursors {
 				add(c.Coordinator(OffsetsTopic, g.Name), time.UnixMilli(u.Last))

@@ -60,7 +60,8 @@ func (o *PartitionOutage) excuse() episode.Excuse {
 		x.From = o.From.UnixNano()
 	}
 	if !o.To.IsZero() {
-		x.To = Later(o.To, o.Last.Add(min(o.Last.Sub(o.From), longestReturn))).UnixNano()
+		x.To = o.To.UnixNano()
+		x.Grace = max(min(o.Last.Sub(o.From), longestReturn)-o.To.Sub(o.Last), 0)
 	}
 	return x
 }
@@ -104,22 +105,48 @@ func (all *Outages) retain(since time.Time) {
 	*all = slices.DeleteFunc(*all, func(o PartitionOutage) bool { return !o.To.IsZero() && since.Sub(o.To) > consumerlag.Dormant })
 }
 
-// RecallSharedPause adds a pause, or replaces the same one from an earlier history.
-func (c *Cluster) RecallSharedPause(p SharedPause) {
-	isSame := func(o SharedPause) bool { return o.From.Before(p.To) && p.From.Before(o.To) }
-	c.SharedPauses = append(slices.DeleteFunc(c.SharedPauses, isSame), p)
-}
+// longPause is longer than a move of the coordinators, or a common commit interval of 30 s.
+const longPause = 45 * time.Second
 
-// SharedPause is a time in which no group has committed, although several had work. It counts as an outage of all partitions.
+// SharedPause is a time in which groups with work have made no progress, for a reason that is probably not their own.
 type SharedPause struct {
 	Period
 	Groups []string // those whose records have waited
+	// Ends has the groups for which it has lasted longer.
+	Ends map[string]time.Time
+	// IsGeneral reports that it is longer than a failover, and that no group is known to have gone on. It counts as an outage of all partitions.
+	IsGeneral bool
+	// IsAtElection reports that leaders have changed at its beginning or its end.
+	IsAtElection bool
+	// HasStrangers reports that two of the groups have no common topic.
+	HasStrangers bool
 }
 
-func (c *Cluster) sharedOutages() Outages {
-	return lists.Map(c.SharedPauses, func(p SharedPause) PartitionOutage {
-		return PartitionOutage{Period: p.Period, Kind: Inferred, First: p.From, Last: p.To}
-	})
+// IsTold reports whether a pause is longer than a failover.
+func (p SharedPause) IsTold() bool { return p.Length(p.To) >= longPause }
+
+// ShowsBrokers reports whether hardly anything but an outage of brokers can explain a pause.
+func (p SharedPause) ShowsBrokers() bool { return p.IsAtElection && p.HasStrangers }
+
+// RecallSharedPause adds a pause, unless an earlier history has shown more of it.
+func (c *Cluster) RecallSharedPause(p SharedPause) {
+	isSame := func(o SharedPause) bool {
+		return o.From.Before(p.To) && p.From.Before(o.To) && slices.ContainsFunc(o.Groups, func(g string) bool { return slices.Contains(p.Groups, g) })
+	}
+	if !slices.ContainsFunc(c.SharedPauses, func(o SharedPause) bool { return isSame(o) && len(o.Groups) > len(p.Groups) }) {
+		c.SharedPauses = append(slices.DeleteFunc(c.SharedPauses, isSame), p)
+	}
+}
+
+// sharedOutages returns the shared pauses that apply to a group, or to all if the name is "".
+func (c *Cluster) sharedOutages(group string) (all Outages) {
+	for _, p := range c.SharedPauses {
+		if p.IsGeneral || slices.Contains(p.Groups, group) {
+			p.To = Later(p.To, p.Ends[group])
+			all = append(all, PartitionOutage{Period: p.Period, Kind: Inferred, First: p.From, Last: p.To})
+		}
+	}
+	return all
 }
 
 // ReplayOf makes an empty model the replay of a history of another one, whose outages then apply to it.
@@ -150,7 +177,7 @@ func (c *Cluster) Coordinator(topic, name string) *Partition {
 // GroupOutages returns the times in which a group could not commit or rebalance, or could not be seen.
 func (c *Cluster) GroupOutages(name string) Outages {
 	c = c.withOutages()
-	all := c.sharedOutages()
+	all := c.sharedOutages(name)
 	if p := c.Coordinator(OffsetsTopic, name); p != nil {
 		all = append(all, p.Outages.Of(Inferred, Unwritable, Offline)...) // the group has the uncertain ones, unless it has committed
 	}
@@ -172,7 +199,7 @@ func (c *Cluster) IsCutOff(group string, at time.Time) bool {
 // PartitionOutages returns the times in which a partition may have got no records, or could not be seen.
 func (c *Cluster) PartitionOutages(at Place) Outages {
 	c = c.withOutages()
-	all := c.sharedOutages()
+	all := c.sharedOutages("")
 	if p := c.Partition(at); p != nil {
 		all = append(all, p.Outages...)
 	}
@@ -195,7 +222,7 @@ func (c *Cluster) TransactionOutages(id string) Outages {
 	if p := c.Coordinator(TransactionsTopic, id); p != nil {
 		return c.PartitionOutages(p.Place)
 	}
-	all := slices.Concat(c.sharedOutages(), c.polls.hidden)
+	all := slices.Concat(c.sharedOutages(""), c.polls.hidden)
 	for _, at := range c.PlacesOf(TransactionsTopic) {
 		all = append(all, c.PartitionOutages(at)...)
 	}

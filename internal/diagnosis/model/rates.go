@@ -23,7 +23,7 @@ func (u *Cursor) ReadRate() float64 {
 	all := u.History()
 	if u.Track != nil {
 		for _, x := range u.Track.OutageExcuses() {
-			all = slices.DeleteFunc(all, func(s Sample) bool { return s.At.UnixNano() <= x.To })
+			all = slices.DeleteFunc(all, func(s Sample) bool { return s.At.UnixNano() <= x.To+int64(x.Grace) })
 		}
 	}
 	if len(all) < 3 {

@@ -219,7 +219,8 @@ func (r *Report) isEmpty(group string) bool {
 // lacksTrend reports whether a group has had too little time since an outage to show a trend.
 func (r *Report) lacksTrend(group string) bool {
 	since := r.round.Add(-r.Window - signs.GrowthTime)
-	return r.cluster.GroupOutages(group).Excuses().Inside(since.UnixNano(), r.round.UnixNano()) > 0
+	excuses := r.cluster.GroupOutages(group).Excuses()
+	return excuses.Has(since) || excuses.Inside(since.UnixNano(), r.round.UnixNano()) > 0
 }
 
 // isCutOff reports whether the last round could not judge a subject, because of an outage or a gap.

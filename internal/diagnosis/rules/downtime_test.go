@@ -79,9 +79,6 @@ func TestPastOutages(t *testing.T) {
 		"notice over=true Brokers 1 and 2 were restarted in order": {
 			Absences: []traffic.Absence{{Interval: before(600, 580), Node: 1, Planned: true}, {Interval: before(500, 480), Node: 2, Planned: true}},
 		},
-		"warning over=true Brokers were probably down, and 1 group could not commit for 100 s": {
-			Outages: []traffic.Outage{outageOf(traffic.Silent, before(600, 500), offsets, 0)}, Elections: []traffic.Interval{before(601, 599)},
-		},
 		"notice over=true Leaders changed at about 11:50:00 and between 11:52:00 and 11:54:00": {
 			Elections: []traffic.Interval{before(600, 595), before(590, 585), before(480, 360)},
 		},
@@ -136,7 +133,14 @@ func pausedGroups(names ...string) *traffic.History {
 func TestSharedPauseBlamesNoGroup(t *testing.T) {
 	withLog := pausedGroups("billing", "search")
 	withLog.Downtime = &traffic.Downtime{Logged: pastTime(0)}
+	atElection := func(h *traffic.History, second int) *traffic.History {
+		h.Downtime = &traffic.Downtime{Elections: []traffic.Interval{{From: pastTime(second), To: pastTime(second + 9)}}}
+		return h
+	}
 	for want, h := range map[string]*traffic.History{
+		"broker-down":                       atElection(pausedGroups("billing", "search"), 1000),
+		"shared-outage ":                    atElection(pausedGroups("billing"), 1000),
+		"consumer-stalled broker-restart":   atElection(pausedGroups("billing"), 2000),
 		"consumer-stalled":                  pausedGroups("billing"),
 		"shared-outage":                     pausedGroups("billing", "search", "mail"),
 		"consumer-stalled consumer-stalled": withLog, // the metadata log shows that the brokers have worked
@@ -152,7 +156,7 @@ func TestSharedPauseBlamesNoGroup(t *testing.T) {
 		for _, f := range rows {
 			causes = append(causes, f.Cause)
 		}
-		if got := strings.Join(causes, " "); got != want {
+		if got := strings.Join(causes, " "); got != strings.TrimSpace(want) {
 			t.Errorf("got %q, want %q", got, want)
 		}
 	}

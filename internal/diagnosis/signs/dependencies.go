@@ -74,3 +74,10 @@ func (s *Standing) HoldUp(q *check.Pass) (worst *model.PartitionOutage) {
 	}
 	return worst
 }
+
+// ShowsPause reports whether the view includes a pause that has ended, as it would include a stop of one of its groups.
+func ShowsPause(q *check.Pass, p model.SharedPause) bool {
+	return slices.ContainsFunc(p.Groups, func(name string) bool {
+		return q.View.Includes(&episode.Episode{ID: episode.ID{Group: name, Kind: episode.Stop}, End: episode.At(p.To)})
+	})
+}

@@ -32,7 +32,7 @@ func Explains(o *check.Outage, t, now time.Time) bool {
 	if a := o.Absence; a != nil && a.To.After(end) { // a node listens some time before it is a broker again
 		end = end.Add(min(a.To.Sub(end), Nearby))
 	}
-	return !t.Before(o.From.Add(-before)) && !t.After(end.Add(Recovery))
+	return !t.Before(model.Earlier(o.From, o.Since).Add(-before)) && !t.After(end.Add(Recovery))
 }
 
 // Spares reports whether a fault of the network is only that of clients without a part in a topic, which has others.

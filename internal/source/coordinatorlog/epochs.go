@@ -1,20 +1,9 @@
 package coordinatorlog
 
 import (
-	"time"
-
 	"github.com/kscope/kscope/internal/base/places"
 	"github.com/kscope/kscope/internal/traffic"
 	"github.com/kscope/kscope/record"
-)
-
-const (
-	// LongSilence is more than a log pauses when its leader fails and another one takes over.
-	LongSilence = 25 * time.Second
-	// BusyWrites is the number of batches that a busy log gets within BusyTime.
-	BusyWrites = 3
-	// BusyTime is the time before a silence in which batches are counted.
-	BusyTime = time.Minute
 )
 
 // Reach is the highest offset that a group has committed with a leader epoch. Its times are milliseconds since 1970.
@@ -59,23 +48,16 @@ func (r *Reader) Reaches() (all []Reach) {
 	return all
 }
 
-// rhythm has the leader epoch and the times of the last batches.
-type rhythm struct {
+// lastBatch is the leader epoch and the time of the last batch.
+type lastBatch struct {
 	epoch int32
-	times [BusyWrites]int64 // the newest comes first
+	at    int64
 }
 
-// noteBreak adds the time before a batch to the elections and the silences of the log.
-func (r *Reader) noteBreak(b *record.Batch, isAfterGap bool) {
-	last := &r.rhythm
-	between := traffic.Interval{From: last.times[0], To: r.now}
-	if between.From != 0 && last.epoch >= 0 && b.LeaderEpoch > last.epoch {
-		r.Elections = append(r.Elections, between)
+// noteElection adds the time before a batch to the elections of the log, if the batch has a new leader epoch.
+func (r *Reader) noteElection(b *record.Batch) {
+	if last := r.lastBatch; last.at != 0 && last.epoch >= 0 && b.LeaderEpoch > last.epoch {
+		r.Elections = append(r.Elections, traffic.Interval{From: last.at, To: r.now})
 	}
-	wasBusy := between.From-last.times[BusyWrites-1] <= BusyTime.Milliseconds()
-	if between.From != 0 && wasBusy && !isAfterGap && between.To-between.From >= LongSilence.Milliseconds() {
-		r.Silences = append(r.Silences, between)
-	}
-	copy(last.times[1:], last.times[:])
-	last.times[0], last.epoch = r.now, b.LeaderEpoch
+	r.lastBatch = lastBatch{b.LeaderEpoch, r.now}
 }

@@ -39,8 +39,8 @@ type Reader struct {
 	Groups []*traffic.GroupHistory
 	Aborts []traffic.Abort
 	Holds  []traffic.Abort // see traffic.History
-	// Elections are the times between two batches with different leader epochs, and Silences the long pauses of a busy log.
-	Elections, Silences []traffic.Interval
+	// Elections are the times between two batches with different leader epochs.
+	Elections []traffic.Interval
 	// First is the offset of the first batch, and Next the one after the last batch.
 	First, Next int64
 	// Complete is the time from which no record is missing, or 0 if none is.
@@ -62,7 +62,7 @@ type Reader struct {
 	pending    map[int64][]commit // by the producer
 	hasRepeat  bool               // a key has occurred twice
 	reaches    []*Reach
-	rhythm     rhythm
+	lastBatch  lastBatch
 }
 
 // handler takes the values of one key. The value of a tombstone does not exist.
@@ -105,7 +105,7 @@ func (r *Reader) Add(b *record.Batch) {
 	if missing > 0 && mayBeCompacted {
 		r.Complete = r.now
 	}
-	r.noteBreak(b, missing > 0)
+	r.noteElection(b)
 	r.Next = b.LastOffset + 1
 }
 

@@ -8,8 +8,6 @@ import (
 
 	"github.com/kscope/kscope/fault"
 	"github.com/kscope/kscope/internal/diagnosis/report"
-	"github.com/kscope/kscope/internal/protocol/partitioner"
-	"github.com/kscope/kscope/internal/source/coordinatorlog"
 	"github.com/kscope/kscope/internal/source/survey"
 	"github.com/kscope/kscope/mock"
 	"github.com/kscope/kscope/tape"
@@ -101,31 +99,26 @@ func TestElectionInCommits(t *testing.T) {
 }
 
 func TestOutageInLeaderEpochs(t *testing.T) {
+	const stuck, changed = "warning stalled: Group \"billing\" made no progress…", "notice node-down: Leaders changed at about …"
 	for name, c := range map[string]struct {
-		election  int  // the second
-		othersRun bool // another log with the same replicas
-		want      string
+		election int // the second
+		want     []string
 	}{
-		"outage":                       {election: 1000, want: "warning node-down: Brokers were probably down, and 1 group could not commit for 130 s…"},
-		"one group stops at a restart": {election: 1000, othersRun: true, want: "notice node-down: Leaders changed at about …"},
-		"restart within a pause":       {election: 1065, want: "notice node-down: Leaders changed at about …"},
-		"pause without an election":    {},
+		"outage":                    {1000, []string{"warning stalled: Commits stopped when leaders changed, for 13…"}},
+		"restart within a pause":    {1065, []string{stuck, changed}},
+		"pause without an election": {0, []string{stuck}},
 	} {
 		t.Run(name, func(t *testing.T) {
 			s := newStory(t)
-			other := s.topics[coordinatorlog.Offsets][(partitioner.OfGroup("billing", 3)+1)%3]
 			if c.election > 0 {
 				s.topics["orders"][0].elect(int64(c.election))
 			}
 			s.play(func(s *story) {
 				s.member("a", true)
 				s.work(!s.in(1000, 1130))
-				if s.now%10 == 0 && (c.othersRun || !s.in(1000, 1130)) {
-					s.appendTo(other, 0, []byte{0x7f, 0}, nil) // of a type that readers skip
-				}
 			})
 			r := s.ask()
-			expect(t, linesOf(r, " node-down"), c.want)
+			expect(t, strings.TrimSpace(linesOf(r, " stalled")+"\n"+linesOf(r, " node-down")), c.want...)
 			expect(t, strings.Join(r.History().Unseen, "\n"), "which brokers were down (that needs access to the controllers)")
 		})
 	}

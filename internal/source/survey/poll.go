@@ -13,7 +13,6 @@ import (
 	"github.com/kscope/kscope/internal/source/survey/gaps"
 	"github.com/kscope/kscope/internal/source/survey/inventory"
 	"github.com/kscope/kscope/internal/source/survey/offsets"
-	"github.com/kscope/kscope/internal/source/survey/outages"
 	"github.com/kscope/kscope/internal/source/survey/past"
 	"github.com/kscope/kscope/internal/source/survey/suspects"
 	"github.com/kscope/kscope/internal/source/survey/tails"
@@ -168,15 +167,21 @@ func (s *survey) findMoves(ctx context.Context, p *offsets.Present) bool {
 
 func (s *survey) readRecent(ctx context.Context, p *offsets.Present, c *suspects.Choice) {
 	if len(c.All()) > 0 && s.past.MayRead(p) {
-		s.learn(p, s.past.Recent(ctx, p, c))
+		s.explain(ctx, p, s.past.Recent(ctx, p, c))
 	}
 }
 
 // readAskedFor reads the history that the user has asked for, with the outages of brokers.
 func (s *survey) readAskedFor(ctx context.Context, p *offsets.Present, c *suspects.Choice) {
-	search := outages.Begin(ctx, s.pool, s.logs, s.controllers, s.Since, s.FetchLimit)
+	search := s.outages.Begin(ctx, s.Since)
 	r := s.past.Since(ctx, p, c, past.Period{Since: s.Since, Until: s.Until}, s.evidence.tails.Tails)
 	search.Finish(ctx, p, r)
+	s.learn(p, r)
+}
+
+// explain learns a history that the user has not asked for, with the outages that it can contain.
+func (s *survey) explain(ctx context.Context, p *offsets.Present, r past.Result) {
+	s.outages.Explain(ctx, p, r)
 	s.learn(p, r)
 }
 
@@ -234,7 +239,7 @@ func (s *survey) conclude(ctx context.Context) {
 	if s.TimeLag && s.Since.IsZero() && len(s.Groups) > 0 && ctx.Err() == nil && s.past.MayRead(p) {
 		s.pool.Progress.Enter(readingEvidence)
 		s.coordinatorLogs.Budget = fetch.NewBudget(s.FetchLimit)
-		s.learn(p, s.past.Named(ctx, p, s.suspects.Suspect(p, s.Groups)))
+		s.explain(ctx, p, s.past.Named(ctx, p, s.suspects.Suspect(p, s.Groups)))
 		s.passUnlessCut(ctx, p)
 	}
 }

@@ -18,6 +18,7 @@ import (
 	"github.com/kscope/kscope/internal/source/survey/inventory"
 	"github.com/kscope/kscope/internal/source/survey/losses"
 	"github.com/kscope/kscope/internal/source/survey/offsets"
+	"github.com/kscope/kscope/internal/source/survey/outages"
 	"github.com/kscope/kscope/internal/source/survey/past"
 	"github.com/kscope/kscope/internal/source/survey/recordcommits"
 	"github.com/kscope/kscope/internal/source/survey/schemas"
@@ -155,6 +156,7 @@ type survey struct {
 	past        *past.Reader
 	schemas     *schemas.Namer
 	controllers *controllers.Examiner
+	outages     *outages.Finder
 
 	last     *offsets.Present // of the last poll that the feed has got; nil before the first one
 	evidence evidence
@@ -188,6 +190,7 @@ func (src *Source) newSurvey(ctx context.Context, feed *traffic.Feed) *survey {
 		exam.Shortest = Shortest
 	}
 	s.controllers = controllers.New(s.pool, exam)
+	s.outages = outages.New(s.pool, s.controllers, src.FetchLimit)
 	return s
 }
 

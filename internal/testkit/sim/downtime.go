@@ -5,7 +5,6 @@ import (
 	"time"
 
 	"github.com/kscope/kscope/internal/base/lists"
-	"github.com/kscope/kscope/internal/group"
 	"github.com/kscope/kscope/internal/traffic"
 )
 
@@ -19,14 +18,21 @@ func (s Span) interval(end time.Duration) traffic.Interval {
 	return traffic.Interval{From: millis(s.From), To: millis(s.To)}
 }
 
-// addDowntime adds the outages to a history that the user has asked for.
+// addDowntime adds the outages to a history. One in the background only gets them if a broker is missing or its leader
+// epochs show an election.
 func (s *survey) addDowntime(h *traffic.History) {
-	if s.servesLog && !s.has(quorumLost, s.began) {
+	elections := lists.Map(s.elections(h), func(x Span) traffic.Interval { return x.interval(s.began) })
+	isMissing := func(id int) bool { return !s.listed[s.tickAt(s.began)].has(id) }
+	switch {
+	case h.Background && elections == nil && !slices.ContainsFunc(allBrokers(), isMissing):
+	case s.servesLog && !s.has(quorumLost, s.began):
 		h.Downtime = s.loggedDowntime()
-		return
+	case h.Background:
+		h.Downtime = &traffic.Downtime{Elections: elections}
+	default:
+		h.Downtime = &traffic.Downtime{Elections: elections}
+		h.Unseen = append(h.Unseen, "which brokers were down (no controller can be asked from here)")
 	}
-	h.Downtime = s.inferredDowntime()
-	h.Unseen = append(h.Unseen, "which brokers were down (no controller can be asked from here)")
 }
 
 // begun returns the spans that have begun by the poll.
@@ -74,36 +80,14 @@ func addOutage(all []traffic.Outage, o traffic.Outage, partition int) []traffic.
 	return all
 }
 
-// inferredDowntime returns the elections that leader epochs show, and the silences of all coordinators that begin or end with one.
-func (s *survey) inferredDowntime() *traffic.Downtime {
-	const longSilence, fencing = 25 * time.Second, 30 * time.Second
-	d := &traffic.Downtime{}
-	if s.of(offsetsHidden) != nil {
-		return d
-	}
-	elections := s.elections()
-	d.Elections = lists.Map(elections, func(x Span) traffic.Interval { return x.interval(s.began) })
-	for _, x := range spansOf(s.coordinatorWrites(), func(isWritten bool) bool { return !isWritten }) {
-		x.From -= tick
-		isNear := func(e Span) bool {
-			near := Span{e.From - fencing, e.To + fencing}
-			return near.has(x.From) || near.has(x.To)
-		}
-		if x.To-x.From < longSilence || x.To > s.began || x.From < s.cluster.flows[0].compactionAt(s.began).At || !slices.ContainsFunc(elections, isNear) {
-			continue
-		}
-		for i := range offsetsPartitions {
-			d.Outages = addOutage(d.Outages, traffic.Outage{Interval: x.interval(s.began), Kind: traffic.Silent, Topic: offsetsTopic}, i)
-		}
-	}
-	return d
-}
-
 // elections returns the times between the last record of a leader epoch and the first one of the next, in the logs that the
-// groups read and commit to. Of those that overlap, only the first to end is kept.
-func (s *survey) elections() (narrowest []Span) {
+// groups of a history read and commit to. Of those that overlap, only the first to end is kept.
+func (s *survey) elections(h *traffic.History) (narrowest []Span) {
 	var all []Span
 	for _, f := range s.cluster.flows {
+		if !slices.ContainsFunc(h.Groups, func(g *traffic.GroupHistory) bool { return g.Name == f.group }) {
+			continue
+		}
 		layouts := []layout{offsetsLayout(offsetsPartitionOf(f.group))}
 		for i := range f.partitionsAt(s.began) {
 			layouts = append(layouts, f.layoutOf(i))
@@ -129,21 +113,6 @@ func (s *survey) elections() (narrowest []Span) {
 		}
 	}
 	return narrowest
-}
-
-// coordinatorWrites returns for each tick whether any coordinator has appended a record that can be read by the poll.
-func (s *survey) coordinatorWrites() []bool {
-	all := make([]bool, s.tickAt(s.began)+1)
-	for _, f := range s.cluster.flows {
-		logged := f.asLogged(s.began).committed
-		repeats := f.Commit == ByTime && !f.OmitsUnread && f.Protocol != group.Share
-		for t := 1; t < len(all); t++ {
-			at := f.timeOf(t)
-			isRepeated := repeats && f.rosters[f.rosterAt(at)].members > 0 && f.coordinatorAt(at).serves
-			all[t] = all[t] || isRepeated || f.isRejoining(at) || !slices.Equal(logged.row(t), logged.row(t-1))
-		}
-	}
-	return all
 }
 
 // findLosses returns the records of the audit topic that an earlier poll has seen, and that the present leader lacks.

@@ -202,6 +202,7 @@ func (o *observer) backlog(topic string, partition int32, offset int64) *traffic
 	if a := f.arrivalOf(i, first); a.Earliest(millis(o.now)) > a.Written {
 		b.Arrived = time.UnixMilli(a.Earliest(millis(o.now)))
 	}
+	b.Newest = time.UnixMilli(max(f.stampOf(i, first), f.stampOf(i, end-1)))
 	if f.HasValues {
 		b.Sample = o.sampleAt(f, i, first)
 	}

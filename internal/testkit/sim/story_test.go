@@ -50,6 +50,26 @@ func TestLawTruth(t *testing.T) {
 	}
 }
 
+// Most stories in which brokers fail too are told right, and none lacks the harm or invents an outage.
+func TestLawOutage(t *testing.T) {
+	newLab(t)
+	all, err := sim.TellStories(*firstSeed, 60, sim.WithCluster)
+	if err != nil {
+		t.Fatal(err)
+	}
+	wrong := lists.Where(all, func(s *sim.Story) bool { return s.Mistakes() != nil })
+	if len(wrong) > 12 {
+		t.Errorf("%d of %d stories are wrong", len(wrong), len(all))
+	}
+	for _, s := range wrong {
+		for _, m := range s.Mistakes() {
+			if strings.HasSuffix(m.Kind, " untold") || strings.HasSuffix(m.Kind, " invented") {
+				t.Errorf("-cluster -seed %d -story %d: %s: %s", s.Seed, s.Number, s, m)
+			}
+		}
+	}
+}
+
 func checkLaw(t *testing.T, violations func(*sim.Story) []truth.Mistake) {
 	t.Helper()
 	for _, s := range stories(t) {

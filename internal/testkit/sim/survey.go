@@ -277,9 +277,7 @@ func (s *survey) readable(h *traffic.History) *traffic.History {
 	if !h.Background && slices.ContainsFunc(h.Groups, func(g *traffic.GroupHistory) bool { return g.Complete > 0 }) {
 		h.Gaps = append(h.Gaps, "compaction has removed older records of "+offsetsTopic)
 	}
-	if !h.Background {
-		s.addDowntime(h)
-	}
+	s.addDowntime(h)
 	return h
 }
 

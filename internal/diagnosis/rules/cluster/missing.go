@@ -16,6 +16,7 @@ import (
 
 // missingBrokers adds the brokers that have replicas, but were never part of the cluster.
 func missingBrokers(q *check.Pass) {
+	returnedBrokers(q)
 	for id, n := range replicasOn.Of(q) {
 		if id < 0 || cmp.Or(q.Node(id), &model.Node{}).Listed.Known() {
 			continue // it is a placeholder, or has been a broker
@@ -30,6 +31,10 @@ func missingBrokers(q *check.Pass) {
 		}
 		f.Say("The broker has replicas of %s, but Metadata {does|did} not name it", words.Count(n, unit))
 		f.Outage = &check.Outage{Period: model.Period{From: q.Start}}
+		if since := q.DownSince(id); !since.IsZero() {
+			f.First, f.Outage.From = since, since
+			f.Retitle("broker %d {is|was} down since %s", id, words.ClockBefore(since, q.Now))
+		}
 		if q.Asked {
 			sayRegistration(q, f, id)
 		} else {
@@ -96,5 +101,21 @@ var replicasOn = check.NewSign(func(q *check.Pass) map[int32]int {
 			all[id]++
 		}
 	}
+	for _, p := range lists.Where(troubled.Of(q), func(p *model.Partition) bool { return !q.Covers(p.Topic) }) {
+		for _, id := range p.Replicas.V { // the selected groups commit there
+			all[id]++
+		}
+	}
 	return all
 })
+
+// returnedBrokers adds the end of the outages that had begun before the first poll.
+func returnedBrokers(q *check.Pass) {
+	for _, n := range lists.Where(q.Nodes(), func(n *model.Node) bool { return !n.Returned.IsZero() && replicasOn.Of(q)[n.ID] > 0 }) {
+		f := q.Report(&model.Evidence{First: q.Start, Last: n.Returned}, nil, "broker %d was down", n.ID).On(strconv.Itoa(int(n.ID)))
+		f.Say("It had stopped before %s, and returned at about %s", words.Clock(q.Start), words.Clock(n.Returned))
+		f.Outage = &check.Outage{Period: model.Period{From: q.Start, To: n.Returned}}
+		f.Restored = true
+		f.Remedy = "The broker is back. Find out from its log why it stopped: it can happen again."
+	}
+}

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"slices"
 	"strconv"
+	"time"
 
 	"github.com/kscope/kscope/internal/base/lists"
 	"github.com/kscope/kscope/internal/diagnosis/check"
@@ -28,7 +29,7 @@ func joinOutages(q *check.Pass) {
 				whole.To = o.To
 			}
 		}
-		tellOutage(q, all[:n], whole)
+		coverReplicas(q, tellOutage(q, all[:n], whole), lists.Map(all[:n], brokerOf))
 		all = all[n:]
 	}
 }
@@ -45,8 +46,8 @@ func brokerOf(f *check.Draft) int32 {
 }
 
 // tellOutage lets one finding speak for some that overlap in a period: that of a broker which is still down, or has returned last.
-func tellOutage(q *check.Pass, all []*check.Draft, whole model.Period) {
-	head := lists.Find(all, func(f *check.Draft) bool { return f.Outage.To.Equal(whole.To) })
+func tellOutage(q *check.Pass, all []*check.Draft, whole model.Period) (head *check.Draft) {
+	head = lists.Find(all, func(f *check.Draft) bool { return f.Outage.To.Equal(whole.To) })
 	named := lists.Where(all, func(f *check.Draft) bool { return f.Outage.To.IsZero() || !whole.To.IsZero() })
 	brokers := lists.Distinct(lists.Map(named, brokerOf))
 	slices.Sort(brokers)
@@ -71,7 +72,7 @@ func tellOutage(q *check.Pass, all []*check.Draft, whole model.Period) {
 	h.tell(q, head)
 	if !whole.To.IsZero() {
 		head.Gist = "" // the end of the incident gets a line in any case
-		return
+		return head
 	}
 	if last := h.lastWrite(); !last.IsZero() {
 		head.Show("The newest record that was read there is from %s", words.ClockBefore(last, q.Now))
@@ -82,11 +83,29 @@ func tellOutage(q *check.Pass, all []*check.Draft, whole model.Period) {
 			head.Fix = "Start them; their logs say why they have stopped."
 		}
 	}
+	return head
+}
+
+// coverReplicas lets an outage also explain the replicas that its brokers had lost before they stopped, as after the failure of a disk.
+func coverReplicas(q *check.Pass, head *check.Draft, brokers []int32) {
+	o := head.Outage
+	from := o.From
+	for _, p := range signs.Partitions(q, func(p *model.Partition) bool { return len(p.Dropped) > 0 || !p.Leaderless.From.IsZero() }) {
+		isOwn := func(id int32) bool { return slices.Contains(brokers, id) }
+		if slices.ContainsFunc(p.Dropped, isOwn) && !p.Shrunk.Until(q.Now).Before(o.From) {
+			from = model.Earlier(from, p.Shrunk.From)
+		}
+		if len(p.Replicas.V) == 1 && isOwn(p.Replicas.V[0]) && !p.Leaderless.Until(q.Now).Before(o.From) {
+			from = model.Earlier(from, p.Leaderless.From)
+		}
+	}
+	o.Since = from
 }
 
 // timesText returns a sentence with the times of some outages.
 func timesText(q *check.Pass, all []*check.Draft) string {
-	isOlder := func(f *check.Draft) bool { return f.Outage.To.IsZero() && !f.Outage.From.After(q.Start) }
+	clock := func(t time.Time) string { return words.ClockBefore(t, q.Now) }
+	isOlder := func(f *check.Draft) bool { return f.Outage.To.IsZero() && f.Outage.From.Equal(q.Start) }
 	older, seen := lists.Split(all, isOlder)
 	var clauses []string
 	if older != nil {
@@ -94,9 +113,9 @@ func timesText(q *check.Pass, all []*check.Draft) string {
 	}
 	for _, f := range seen {
 		o := f.Outage
-		clause := fmt.Sprintf("broker %d stopped at about %s", brokerOf(f), words.Clock(o.From))
+		clause := fmt.Sprintf("broker %d stopped at about %s", brokerOf(f), clock(o.From))
 		if !o.To.IsZero() {
-			clause = fmt.Sprintf("broker %d was down from about %s to %s", brokerOf(f), words.Clock(o.From), words.Clock(o.To))
+			clause = fmt.Sprintf("broker %d was down from about %s to %s", brokerOf(f), clock(o.From), clock(o.To))
 		}
 		clauses = append(clauses, clause)
 	}

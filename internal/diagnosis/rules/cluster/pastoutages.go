@@ -22,6 +22,8 @@ import (
 // sameOutage is the longest time between two parts of one outage, and between two elections for one reason.
 const sameOutage = 30 * time.Second
 
+const watchBrokers = "Watch the brokers, and start one that stops before the next one fails. Their logs say why they stopped."
+
 var (
 	casePastCrash = &check.Case{
 		Severity: check.Warning,
@@ -33,7 +35,7 @@ var (
 	}
 	casePastSilence = &check.Case{
 		Severity: check.Warning,
-		When:     check.Doc("Leader epochs changed, and the logs of all coordinators with the same replicas were silent."),
+		When:     check.Doc("Leader epochs changed, and groups without a common topic made no progress."),
 	}
 )
 
@@ -51,17 +53,47 @@ func pastOutages(q *check.Pass) {
 	}
 	var restarts []traffic.Absence
 	elections := q.Downtime.Elections
+	explain := func(v traffic.Interval) {
+		elections = lists.Where(elections, func(e traffic.Interval) bool { return !isNear(e, v) })
+	}
 	for _, o := range endedOutages(q.Downtime) {
 		isCrash := slices.ContainsFunc(o.absences, func(a traffic.Absence) bool { return !a.Planned })
 		if o.outages == nil && !isCrash {
 			restarts = append(restarts, o.absences...)
-		} else {
+		} else if o.isShown(q) {
 			o.report(q)
 		}
-		elections = lists.Where(elections, func(e traffic.Interval) bool { return !isNear(e, o.Interval) })
+		explain(o.Interval)
 	}
-	reportRestarts(q, restarts)
-	reportElections(q, elections)
+	for _, p := range lists.Where(q.SharedPauses, model.SharedPause.IsTold) {
+		v := traffic.Interval{From: p.From.UnixMilli(), To: p.To.UnixMilli()}
+		if p.ShowsBrokers() && signs.ShowsPause(q, p) {
+			reportPause(q, v, p)
+		}
+		explain(v)
+	}
+	if q.IsDowntimeAsked {
+		reportRestarts(q, restarts)
+		reportElections(q, elections)
+	}
+}
+
+// isShown reports whether the user has asked for an outage, or for a group that it has stopped.
+func (o *pastOutage) isShown(q *check.Pass) bool {
+	if q.IsDowntimeAsked {
+		return true
+	}
+	from, to := o.Times()
+	pause := model.SharedPause{Period: model.Period{From: from, To: to}}
+	for _, g := range activeGroups(q) {
+		depends := func(u *model.Cursor) bool {
+			return q.ReaderOutages(g.Name, u.Partition.Place).Of(model.Unwritable, model.Offline).Excuses().Inside(from.UnixNano(), to.UnixNano()) > 0
+		}
+		if slices.ContainsFunc(signs.GroupCursors.Of(q)[g], depends) {
+			pause.Groups = append(pause.Groups, g.Name)
+		}
+	}
+	return signs.ShowsPause(q, pause)
 }
 
 func isNear(a, b traffic.Interval) bool {
@@ -91,8 +123,13 @@ func endedOutages(d *traffic.Downtime) (all []pastOutage) {
 	for i := range all {
 		all[i].addLasting(d)
 	}
-	return all
+	return slices.DeleteFunc(all, func(o pastOutage) bool {
+		goesOn := func(v traffic.Outage) bool { return v.To == 0 && v.From <= o.To+sameOutage.Milliseconds() }
+		return o.outages != nil && slices.ContainsFunc(d.Outages, goesOn) && slices.ContainsFunc(o.absences, isLasting) // the present has it
+	})
 }
+
+func isLasting(a traffic.Absence) bool { return a.To == 0 }
 
 // addLasting adds the brokers that have not returned, if they were away while a partition did not work.
 func (o *pastOutage) addLasting(d *traffic.Downtime) {
@@ -112,13 +149,10 @@ func reportPast(q *check.Pass, v traffic.Interval, format string, args ...any) *
 }
 
 func (o *pastOutage) report(q *check.Pass) {
-	loss := signs.Loss{Offline: o.places(traffic.Offline), Refusing: o.places(traffic.Unwritable, traffic.Silent)}
+	loss := signs.Loss{Offline: o.places(traffic.Offline), Refusing: o.places(traffic.Unwritable)}
 	groups := o.stoppedGroups(q, loss)
-	isInferred := o.absences == nil && o.places(traffic.Silent) != nil
 	var f *check.Draft
 	switch {
-	case isInferred:
-		f = o.reportSilence(q, groups)
 	case o.outages == nil:
 		f = reportPast(q, o.Interval, "%s down for %s", brokersWere(o.absences), o.length())
 		f.Is(casePastCrash)
@@ -132,13 +166,11 @@ func (o *pastOutage) report(q *check.Pass) {
 	if o.absences != nil {
 		f.Show("%s", words.Capital(absencesText(q, o.absences)))
 	}
-	if !isInferred {
-		showPastHarm(f, loss, groups)
-	}
-	if ids := nodesOf(o.absences); len(ids) == 1 {
+	showPastHarm(f, loss, groups)
+	if ids := nodesOf(o.absences); len(ids) == 1 && !slices.ContainsFunc(o.absences, isLasting) {
 		f.On(strconv.Itoa(int(ids[0])))
 	}
-	f.Remedy = cmp.Or(f.Remedy, "Watch the brokers, and start one that stops before the next one fails. Their logs say why they stopped.")
+	f.Remedy = cmp.Or(f.Remedy, watchBrokers)
 }
 
 func andGroups(groups []string) string {
@@ -163,31 +195,20 @@ func showPastHarm(f *check.Draft, loss signs.Loss, groups []string) {
 	}
 }
 
-// reportSilence adds the finding for an outage that only leader epochs and the logs of coordinators show.
-func (o *pastOutage) reportSilence(q *check.Pass, groups []string) *check.Draft {
-	harm := "the coordinators stored nothing"
-	if groups != nil {
-		harm = words.Count(len(groups), "group") + " could not commit"
-	}
-	f := reportPast(q, o.Interval, "brokers were probably down, and %s for %s", harm, o.length())
+// reportPause adds the finding for an outage that only leader epochs and the commits of groups show.
+func reportPause(q *check.Pass, v traffic.Interval, p model.SharedPause) {
+	f := reportPast(q, v, "brokers were probably down, and %s made no progress for %s",
+		words.Count(len(p.Groups), "group"), words.Duration(p.Length(q.Now)))
 	f.Is(casePastSilence)
-	logs := o.places(traffic.Silent)
-	from, to := o.Times()
-	f.Show("Leaders changed, and %s got no writes from %s to %s",
-		words.FewPlaces(logs), words.ClockBefore(from, q.Now), words.ClockBefore(to, q.Now))
-	var replicas []int32
-	for _, at := range logs {
-		if p := q.Partition(at); p != nil {
-			replicas = append(replicas, p.Replicas.V...)
-		}
-	}
-	f.Show("Other writes with acks=all to the replicas on %s have probably failed too", brokersNamed(lists.Distinct(replicas)))
-	return f
+	f.Show("Leaders changed, and %s stood still from %s to %s",
+		words.Groups(p.Groups), words.ClockBefore(p.From, q.Now), words.ClockBefore(p.To, q.Now))
+	f.Show("Writes with acks=all have probably failed too")
+	f.Remedy = watchBrokers
 }
 
-// places returns the sorted partitions with an outage of some kinds.
-func (o *pastOutage) places(kinds ...traffic.OutageKind) (all []model.Place) {
-	for _, v := range lists.Where(o.outages, func(v traffic.Outage) bool { return slices.Contains(kinds, v.Kind) }) {
+// places returns the sorted partitions with an outage of a kind.
+func (o *pastOutage) places(kind traffic.OutageKind) (all []model.Place) {
+	for _, v := range lists.Where(o.outages, func(v traffic.Outage) bool { return v.Kind == kind }) {
 		for _, index := range v.Partitions {
 			all = append(all, places.Of(v.Topic, index))
 		}

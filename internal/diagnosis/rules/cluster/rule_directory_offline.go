@@ -6,7 +6,6 @@ import (
 	"github.com/kscope/kscope/internal/base/lists"
 	"github.com/kscope/kscope/internal/diagnosis/check"
 	"github.com/kscope/kscope/internal/diagnosis/model"
-	"github.com/kscope/kscope/internal/diagnosis/signs"
 	"github.com/kscope/kscope/internal/diagnosis/words"
 	"github.com/kscope/kscope/internal/row"
 )
@@ -23,7 +22,7 @@ var DirectoryOffline = &check.Rule{
 }
 
 func findDirectoryOffline(q *check.Pass) {
-	for _, n := range signs.Brokers.Of(q) {
+	for _, n := range q.Nodes() {
 		for _, d := range lists.Where(n.Directories, (*model.Directory).IsOffline) {
 			f := q.Report(&model.Evidence{First: q.Start, Last: q.Now}, nil, "the log directory %s of broker %d {is|was} offline",
 				words.Quoted(d.Path), n.ID).On(strconv.Itoa(int(n.ID)))
@@ -36,7 +35,11 @@ func findDirectoryOffline(q *check.Pass) {
 			if b := d.Before; b != nil && b.Total > 0 {
 				f.Say("It then had %s of %s left", row.SizeText(b.Usable), row.SizeText(b.Total))
 			}
-			harmOf(q, f.Outage.Period, n.ID).tell(q, f)
+			if n.Present() {
+				harmOf(q, f.Outage.Period, n.ID).tell(q, f)
+			} else { // the outage of the broker tells the harm
+				f.First, f.Outage = q.Now, nil
+			}
 			f.Keys, f.Certain = []string{f.Subject.Node + " " + d.Path}, true
 		}
 	}

@@ -43,7 +43,7 @@ func findNoController(q *check.Pass) {
 
 // pastQuorums adds the times without a leader in a history.
 func pastQuorums(q *check.Pass) {
-	if q.Downtime == nil {
+	if !q.IsDowntimeAsked {
 		return
 	}
 	for _, v := range q.Downtime.Leaderless {

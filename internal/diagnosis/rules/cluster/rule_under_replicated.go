@@ -84,6 +84,9 @@ func findUnderReplicated(q *check.Pass) {
 		} else if lasts && len(absent) == 0 {
 			sayRunning(q, f, same)
 		}
+		if q.Asked && lasts { // it then explains the partitions that refuse writes
+			f.Outage = &check.Outage{Period: model.Period{From: v.First}, Only: []*model.Client{nil}}
+		}
 		signs.SuggestDoctor(q, f)
 	}
 }

@@ -13,7 +13,6 @@ import (
 	"github.com/kscope/kscope/client"
 	"github.com/kscope/kscope/internal/base/places"
 	"github.com/kscope/kscope/internal/node/obstacle"
-	"github.com/kscope/kscope/internal/source/coordinatorlog"
 	"github.com/kscope/kscope/internal/source/survey/gaps"
 	"github.com/kscope/kscope/tape"
 )
@@ -26,9 +25,6 @@ type Metadata struct {
 	Shrunk     []string       // the topic of each partition with a replica that is not in sync
 	Joined     []int32        // the brokers that the last Metadata did not have
 	Factors    map[string]int // the fewest replicas of a partition of each topic
-	// CoordinatorReplicas are the sorted replicas of the logs of groups and transactions.
-	CoordinatorReplicas map[places.Place][]int32
-
 	partitions int
 }
 
@@ -122,14 +118,15 @@ func (s *Pool) topicsIn(ctx context.Context, n *Broker, response tape.Value) *Me
 	topics := response.Get("Topics")
 	m := &Metadata{Leaders: make(map[string][]Leader, topics.Len()), TopicIDs: make(map[string]string, topics.Len())}
 	m.Factors = make(map[string]int, topics.Len())
-	m.CoordinatorReplicas = map[places.Place][]int32{}
 	m.Controller = int32(response.Get("ControllerId").Int())
 	for t := range topics.Elements() {
 		name, partitions := t.Get("Name").Text(), t.Get("Partitions")
 		list := make([]Leader, 0, partitions.Len())
 		for p := range partitions.Elements() {
 			list = append(list, Leader{int32(p.Get("PartitionIndex").Int()), int32(p.Get("LeaderId").Int())})
-			m.addReplicas(places.Of(name, list[len(list)-1].Index), p.Get("ReplicaNodes"))
+			if fewest, isKnown := m.Factors[name]; !isKnown || p.Get("ReplicaNodes").Len() < fewest {
+				m.Factors[name] = p.Get("ReplicaNodes").Len()
+			}
 			if p.Get("IsrNodes").Len() < p.Get("ReplicaNodes").Len() {
 				m.Shrunk = append(m.Shrunk, name)
 			}
@@ -142,19 +139,6 @@ func (s *Pool) topicsIn(ctx context.Context, n *Broker, response tape.Value) *Me
 		}
 	}
 	return m
-}
-
-func (m *Metadata) addReplicas(p places.Place, list tape.Value) {
-	if fewest, isKnown := m.Factors[p.Topic]; !isKnown || list.Len() < fewest {
-		m.Factors[p.Topic] = list.Len()
-	}
-	if p.Topic != coordinatorlog.Offsets && p.Topic != coordinatorlog.Transactions {
-		return
-	}
-	for id := range list.Elements() {
-		m.CoordinatorReplicas[p] = append(m.CoordinatorReplicas[p], int32(id.Int()))
-	}
-	slices.Sort(m.CoordinatorReplicas[p])
 }
 
 // LeaderOf returns the leader of a partition, or nil.

@@ -72,8 +72,6 @@ var (
 	PastLags  = &Check{id: "past-lags", Words: "the exact times of past backlogs", about: ofGroups, optional: true}
 	Typos     = &Check{id: "typos", Words: "the topics with similar names", optional: true}
 
-	Outages = &Check{id: "outages", Words: "the past outages of brokers", optional: true}
-
 	Losses = &Check{id: "losses", Words: "whether an election has removed records", about: ofTopics, optional: true}
 
 	Deliveries = &Check{id: "deliveries", Words: "the records that share groups drop or get again", Operation: "Read", optional: true}

@@ -10,6 +10,7 @@ import (
 	"github.com/kscope/kscope/internal/base/lists"
 	"github.com/kscope/kscope/internal/base/places"
 	"github.com/kscope/kscope/internal/node/fetch"
+	"github.com/kscope/kscope/internal/source/coordinatorlog"
 	"github.com/kscope/kscope/internal/source/survey/brokers"
 	"github.com/kscope/kscope/internal/source/survey/controllers"
 	"github.com/kscope/kscope/internal/source/survey/gaps"
@@ -24,42 +25,89 @@ const (
 	logBytes = 64 << 20
 	// lead is the time before a history from which the log is read, for the outages that go on at its beginning.
 	lead = 30 * time.Minute
+	// recentTime is the time before a survey in which an election makes it read the log for a history in the background.
+	recentTime = time.Hour
+	// fencing is the longest time in milliseconds from the failure of a broker until it has left each ISR.
+	fencing = int64(30 * time.Second / time.Millisecond)
 	// leastOutage is more than a partition lacks a leader or replicas within one step of the controller.
 	leastOutage = time.Second
 )
 
-// Search is one search for the outages in a history.
+// Finder finds the outages for the histories of one survey.
+type Finder struct {
+	pool        *brokers.Pool
+	controllers *controllers.Examiner
+	limit       int64             // of the bytes
+	first       time.Time         // the end of the first history; polls see what follows
+	recent      *traffic.Downtime // what the metadata log has shown to Explain; nil until that has tried it
+}
+
+// New returns a Finder that reads at most a part of some bytes for each search.
+func New(pool *brokers.Pool, e *controllers.Examiner, limit int64) *Finder {
+	return &Finder{pool: pool, controllers: e, limit: limit}
+}
+
+// Search is one reading of the metadata log.
 type Search struct {
 	pool   *brokers.Pool
-	logs   *brokers.Logs
 	ledger *ledger
 	read   <-chan error
 }
 
 // Begin begins to read the metadata log from a time on, beside the other requests of a poll.
-func Begin(ctx context.Context, pool *brokers.Pool, logs *brokers.Logs, e *controllers.Examiner, since time.Time, limit int64) *Search {
-	s := &Search{pool: pool, logs: logs, ledger: newLedger(pool.Codec)}
-	s.read = e.ReadLog(ctx, since.Add(-lead), fetch.NewBudget(limit).Part(logBytes).Left(), s.ledger.add)
+func (f *Finder) Begin(ctx context.Context, since time.Time) *Search {
+	s := &Search{pool: f.pool, ledger: newLedger(f.pool.Codec)}
+	s.read = f.controllers.ReadLog(ctx, since.Add(-lead), fetch.NewBudget(f.limit).Part(logBytes).Left(), s.ledger.add)
 	return s
 }
 
-// Finish adds the outages to a history, and a phrase for those that it cannot show.
+// Finish adds the outages to a history that the user has asked for, and a phrase for those that it cannot show.
 func (s *Search) Finish(ctx context.Context, p *offsets.Present, r past.Result) {
-	h, d := r.History, &traffic.Downtime{}
+	h := r.History
+	d, err := s.wait(ctx, p)
 	h.Downtime = d
-	err := <-s.read
-	if err == nil && s.ledger.first != 0 {
-		s.addLedger(ctx, p, d)
-	}
-	unlogged := traffic.Interval{From: h.From.UnixMilli(), To: cmp.Or(d.Logged, h.To.UnixMilli())}
-	if unlogged.From < unlogged.To && (d.Logged == 0 || !s.ledger.isWhole) {
-		s.infer(ctx, p, r, unlogged)
+	if d.Logged == 0 || h.From.UnixMilli() < d.Logged && !s.ledger.isWhole {
+		d.Elections = unlogged(electionsIn(r), d)
 		h.Unseen = append(h.Unseen, unseen(err))
 	}
 	isOver := func(v traffic.Interval) bool { return v.To != 0 && v.To < h.From.UnixMilli() }
 	d.Absences = slices.DeleteFunc(d.Absences, func(a traffic.Absence) bool { return isOver(a.Interval) })
 	d.Outages = slices.DeleteFunc(d.Outages, func(o traffic.Outage) bool { return isOver(o.Interval) })
 	d.Leaderless = slices.DeleteFunc(d.Leaderless, isOver)
+	d.Elections = slices.DeleteFunc(d.Elections, isOver)
+}
+
+// Explain adds the outages to a history in the background, if replicas are missing or leaders changed before the survey began.
+func (f *Finder) Explain(ctx context.Context, p *offsets.Present, r past.Result) {
+	h := r.History
+	f.first = cmp.Or(f.first, h.To)
+	elections := lists.Where(electionsIn(r), func(v traffic.Interval) bool { return v.From < f.first.UnixMilli() })
+	since := f.first.Add(-recentTime)
+	isRecent := func(v traffic.Interval) bool { return v.To > since.UnixMilli() }
+	if f.recent == nil && (slices.ContainsFunc(elections, isRecent) || p.Shrunk != nil && h.To.Equal(f.first)) {
+		f.recent, _ = f.Begin(ctx, since).wait(ctx, p)
+	}
+	if elections == nil && f.recent == nil {
+		return
+	}
+	d := *cmp.Or(f.recent, &traffic.Downtime{})
+	d.Elections = unlogged(elections, &d)
+	h.Downtime = &d
+}
+
+// wait returns what the metadata log shows. That is nothing if there is an error.
+func (s *Search) wait(ctx context.Context, p *offsets.Present) (*traffic.Downtime, error) {
+	d := &traffic.Downtime{}
+	err := <-s.read
+	if err == nil && s.ledger.first != 0 {
+		s.addLedger(ctx, p, d)
+	}
+	return d, err
+}
+
+// unlogged returns the elections before the part of the metadata log that was read.
+func unlogged(elections []traffic.Interval, d *traffic.Downtime) []traffic.Interval {
+	return lists.Where(elections, func(v traffic.Interval) bool { return d.Logged == 0 || v.From < d.Logged })
 }
 
 func unseen(err error) string {
@@ -75,7 +123,7 @@ func (s *Search) addLedger(ctx context.Context, p *offsets.Present, d *traffic.D
 	d.Absences = lists.Map(l.absences, func(a *traffic.Absence) traffic.Absence { return *a })
 	names := map[string]string{}
 	for name, id := range p.TopicIDs {
-		if p.IsSelected(name) || p.CoordinatorReplicas[places.Of(name, 0)] != nil {
+		if p.IsSelected(name) || name == coordinatorlog.Offsets || name == coordinatorlog.Transactions {
 			names[id] = name
 		}
 	}

@@ -40,8 +40,8 @@ type inquiry struct {
 	// incomplete has the logs of which a failure, or a budget with NotSent, has left records unread.
 	incomplete map[places.Place]traffic.Obstacle
 
-	reaches             []coordinatorlog.Reach
-	elections, silences []traffic.Interval
+	reaches   []coordinatorlog.Reach
+	elections []traffic.Interval
 }
 
 func (r *Reader) newInquiry(p *offsets.Present) *inquiry {
@@ -64,7 +64,7 @@ func (r *Reader) inBackground(p *offsets.Present) *inquiry {
 // finish returns the result for the chosen groups.
 func (q *inquiry) finish(c *suspects.Choice) Result {
 	slices.SortStableFunc(q.result.Groups, func(a, b *traffic.GroupHistory) int { return cmp.Compare(a.Name, b.Name) })
-	r := Result{History: q.result, Lacks: map[string]suspects.Lack{}, Elections: q.elections, Silences: q.silences}
+	r := Result{History: q.result, Lacks: map[string]suspects.Lack{}, Elections: q.elections}
 	for _, name := range c.All() {
 		log, isHashed := q.OffsetsLogOf(name)
 		kind, isIncomplete := q.incomplete[log]
@@ -208,7 +208,6 @@ func (q *inquiry) keep(x *coordinatorlog.Stretch) {
 	h.Holds = append(h.Holds, r.Holds...)
 	q.reaches = append(q.reaches, r.Reaches()...)
 	q.elections = append(q.elections, r.Elections...)
-	q.silences = append(q.silences, r.Silences...)
 	switch {
 	case r.Complete <= h.From.UnixMilli():
 	case r.Err != nil:

@@ -40,8 +40,8 @@ func New(pool *brokers.Pool, logs *brokers.Logs, driver *coordinatorlog.Driver, 
 type Result struct {
 	History *traffic.History
 	Lacks   map[string]suspects.Lack
-	// Elections and Silences are those of the logs of coordinators; see coordinatorlog.Reader.
-	Elections, Silences []traffic.Interval
+	// Elections are those in the logs of coordinators.
+	Elections []traffic.Interval
 }
 
 // IsDenied reports whether the user is known to lack the permission for the records of groups.
