@@ -38,7 +38,7 @@ func (f *Facts) attendance(start Moment, end time.Time) (a Attendance) {
 		return a
 	}
 	stays = slices.DeleteFunc(stays, func(s Stay) bool {
-		isFailedJoin := !s.Left.IsZero() && f.Excuses.Has(s.Joined.Time()) && f.Excuses.Has(s.Left.Time())
+		isFailedJoin := !s.Left.IsZero() && f.Excuses.Covers(s.Joined.Time(), s.Left.Time())
 		return s.Joined.Earliest().After(end) || isFailedJoin
 	})
 	slices.SortFunc(stays, func(a, b Stay) int { return a.Joined.Compare(b.Joined) })

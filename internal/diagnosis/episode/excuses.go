@@ -51,3 +51,8 @@ func (all Excuses) Has(at time.Time) bool {
 	t := at.UnixNano()
 	return slices.ContainsFunc(all, func(x Excuse) bool { return x.From <= t && t <= x.end(t) })
 }
+
+// Covers reports whether all the time between two moments has an excuse.
+func (all Excuses) Covers(from, to time.Time) bool {
+	return all.Has(from) && all.Has(to) && all.Outside(from.UnixNano(), to.UnixNano()) == 0
+}

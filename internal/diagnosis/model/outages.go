@@ -266,7 +266,7 @@ func (c *Cluster) forgetFailedJoins(g *Group) {
 		return
 	}
 	excuses := c.GroupOutages(g.Name).Seen().Excuses()
-	g.Former = slices.DeleteFunc(g.Former, func(m *Member) bool { return excuses.Has(m.Joined.At) && excuses.Has(m.Left.At) })
+	g.Former = slices.DeleteFunc(g.Former, func(m *Member) bool { return excuses.Covers(m.Joined.At, m.Left.At) })
 	g.Rebalances = slices.DeleteFunc(g.Rebalances, func(r *Rebalance) bool { return excuses.Has(r.At) })
 	g.retainTurnover(time.Time{})
 }

@@ -71,7 +71,7 @@ func findOpenTransaction(q *check.Pass) {
 		}
 		h.Last = h.Until()
 		f := q.Report(&h.Evidence, nil, "").At(p.Place)
-		f.Restored = q.Asked && p.Held.Count == 0
+		f.Restored = q.Asked && (p.Held.Count == 0 || p.Held.Offset != h.Offset) // a busy producer has begun the next one
 		f.Blocks = groupsAt(q, p, h.Offset)
 		f.Say("The last stable offset stayed there, %s before the high watermark", words.Count(h.End-h.Offset, "record"))
 		f.Shorten("Consumers with read_committed {cannot|could not} get the %s after it", words.Count(h.End-h.Offset, "record"))
