@@ -2,7 +2,10 @@ package connect
 
 import (
 	"bytes"
+	"encoding/base64"
+	"encoding/binary"
 	"slices"
+	"strconv"
 	"strings"
 	"time"
 
@@ -18,7 +21,8 @@ type Finder struct {
 
 	head     []byte // the last envelope up to its payload
 	typed    []typedField
-	isNested bool // an array or a map has decimals or times
+	isNested bool   // an array or a map has decimals or times
+	digits   []byte // those of Text, without leading zeros
 	buf      []byte
 }
 
@@ -26,7 +30,8 @@ type Finder struct {
 type typedField struct {
 	label       []byte // its name with the closing quote; a search that begins with a quote would be slow
 	schema      *Schema
-	plainDigits int // see Finder.plainDigits
+	plainDigits int  // see Finder.plainDigits
+	isDecimal   bool // with a scale from 0 to 9, which only adds a point and leading zeros
 }
 
 // MayHave reports whether a conversion of AppendMeant can add the text to a key or value. The bytes need not be valid JSON, but
@@ -70,6 +75,7 @@ func (f *Finder) begin(data []byte) bool {
 	}
 	f.head = append(f.head[:0], data[:end+len(middle)]...)
 	f.typed, f.isNested = f.typed[:0], false
+	f.digits = []byte(strings.TrimLeft(strings.ReplaceAll(f.Text, ".", ""), "-0"))
 	f.collect(f.Schemas.Parse(data[len(start):end]), "")
 	return true
 }
@@ -90,7 +96,7 @@ func (f *Finder) collect(s *Schema, name string) {
 		f.collect(s.Values, "")
 		return
 	}
-	next := typedField{[]byte(name + `"`), s, f.plainDigits(s)}
+	next := typedField{[]byte(name + `"`), s, f.plainDigits(s), s.Type == "bytes" && len(s.Parameters.Scale) == 1}
 	isSame := func(t typedField) bool {
 		return bytes.Equal(t.label, next.label) && t.schema.Name == s.Name && t.schema.Type == s.Type && t.schema.Parameters == s.Parameters
 	}
@@ -116,6 +122,9 @@ func (f *Finder) isIn(rest []byte, field *typedField) bool {
 	if end == 0 || rest[0] == 'n' || rest[0] != '-' && end <= field.plainDigits {
 		return false
 	}
+	if field.isDecimal && f.lacksDigits(rest[:end]) {
+		return false
+	}
 	if ok, _ := walk.Valid(rest[:end]); !ok {
 		return true
 	}
@@ -126,6 +135,22 @@ func (f *Finder) isIn(rest []byte, field *typedField) bool {
 		}
 	}
 	return bytes.Contains(f.buf, []byte(f.Text))
+}
+
+// lacksDigits reports whether a string in base64 is a short decimal without the digits of the text. That takes a fraction of
+// the time of a conversion.
+func (f *Finder) lacksDigits(quoted []byte) bool {
+	var unscaled [8]byte
+	if len(quoted) <= len(`""`) || len(quoted) > len(`"12345678"`) || quoted[0] != '"' {
+		return false
+	}
+	size, err := base64.StdEncoding.Decode(unscaled[:], quoted[1:len(quoted)-1])
+	if err != nil {
+		return false
+	}
+	n := int64(binary.BigEndian.Uint64(unscaled[:])) >> (64 - 8*size)
+	f.buf = strconv.AppendInt(f.buf[:0], n, 10)
+	return !bytes.Contains(f.buf, f.digits)
 }
 
 // plainDigits returns the length up to which a positive number of a type needs no conversion, or 0. It is a date before the year
