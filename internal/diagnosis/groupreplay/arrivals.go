@@ -137,7 +137,7 @@ func (r *Replay) findDoubts(tracks []*track, readers map[*partitionLog][]*track)
 		}
 		from := still.to
 		for _, h := range halts {
-			if h.stop != nil && (h.stop.Arrival.Marker > 0 || beginsWithOddity(&h.stop.Sample)) {
+			if h.stop != nil && (h.stop.Arrival.Marker > 0 || h.stop.Sample.IsAtOddOne()) {
 				continue
 			}
 			log := h.track.log
@@ -282,13 +282,6 @@ func batchedTime(t *traffic.Tail) time.Duration {
 	}
 	usual := slices.MaxFunc(t.Formats, func(a, b traffic.TailFormat) int { return cmp.Compare(a.Pace.Writes, b.Pace.Writes) })
 	return max(t.Pace.LongestPause-usual.Pace.LongestPause, 0)
-}
-
-// beginsWithOddity reports whether the first record of a sample is unlike those before it, which explains a stop better than its writer does.
-func beginsWithOddity(s *traffic.Sample) bool {
-	isNewFormat := func(f traffic.Sampled) bool { return len(s.Formats) > 1 && f.Next == s.Offset && f.Read == 0 }
-	differs := func(d traffic.Difference) bool { return d.Offset == s.Offset }
-	return slices.ContainsFunc(s.Formats, isNewFormat) || slices.ContainsFunc(s.Differences, differs)
 }
 
 // isInDoubt reports whether a silence of a topic is only presumed.
