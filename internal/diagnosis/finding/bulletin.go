@@ -45,7 +45,11 @@ func (b *Bulletin) Update(all Incidents) (items []Item) {
 	before := b.open
 	goOn := map[int]bool{}
 	b.open = map[int]*entry{}
+	isResumed := resume(before, all)
 	for _, in := range lists.Where(all, func(in *Incident) bool { return in.Severity() > Notice }) {
+		if isResumed[in.ID] {
+			continue
+		}
 		e := cmp.Or(before[in.ID], &entry{})
 		delete(before, in.ID)
 		items = append(items, e.update(in)...)
@@ -77,6 +81,28 @@ func (b *Bulletin) Update(all Incidents) (items []Item) {
 	// The last line about a group must not be an end while another incident of the group goes on.
 	slices.SortStableFunc(items, func(a, b Item) int { return cmp.Compare(a.turn(), b.turn()) })
 	return items
+}
+
+// resume passes the entry of an incident that could not be checked to a new one with the same rule and subject. The gap only divides
+// their episodes, and shows no recovery. It returns the ids of the earlier incidents.
+func resume(open map[int]*entry, all Incidents) map[int]bool {
+	isResumed := map[int]bool{}
+	for _, id := range slices.Sorted(maps.Keys(open)) {
+		if open[id].isOver || open[id].last.Lead().UncheckedSince.IsZero() {
+			continue
+		}
+		old := open[id].last.Lead()
+		goesOn := func(in *Incident) bool { return in.ID == id && !in.IsOver() }
+		continues := func(in *Incident) bool {
+			isNew := open[in.ID] == nil && !in.IsOver() && in.Severity() > Notice
+			return isNew && in.Lead().Rule == old.Rule && in.Lead().Subject.Group == old.Subject.Group && in.Lead().Subject.Topic == old.Subject.Topic
+		}
+		if next := lists.Find(all, continues); next != nil && !slices.ContainsFunc(all, goesOn) {
+			open[next.ID], isResumed[id] = open[id], true
+			delete(open, id)
+		}
+	}
+	return isResumed
 }
 
 // goesOnAsNotice reports whether an incident is a notice without any sign that it is over. The commits of a group are such a sign.

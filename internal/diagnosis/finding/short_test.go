@@ -269,6 +269,44 @@ func TestBulletinEndsAnIncidentThatHasJoinedAnother(t *testing.T) {
 	}
 }
 
+func TestBulletinNeedsEvidenceForAnEnd(t *testing.T) {
+	slow := stall("billing")
+	slow.Rule, slow.ID = "lag-growing", 1
+	unchecked, next := slow, slow
+	unchecked.UncheckedSince = noon.Add(-time.Minute)
+	next.ID, next.Keys = 2, []string{"after the gap"}
+	over := slow
+	over.IsOver = true
+	shrunk := down()
+	shrunk.ID = 3
+	notice := shrunk
+	notice.Severity = finding.Notice
+	for want, rounds := range map[string][][]finding.Finding{
+		"begin | change | | end |":    {{slow}, {unchecked}, {over, next}, nil},
+		"begin | | end begin | end |": {{slow}, {slow}, {over, next}, nil},
+		"begin | | | end |":           {{shrunk}, {notice}, {shrunk}, nil},
+	} {
+		var bulletin finding.Bulletin
+		var got []string
+		for _, found := range rounds {
+			round := forest.Of(found...)
+			for _, in := range round {
+				in.ID, in.Course.Seen = in.Root().ID, noon
+				if !in.Root().IsOver {
+					in.Triage.State = finding.Ongoing
+				}
+			}
+			for _, item := range bulletin.Update(round) {
+				got = append(got, string(item.Event))
+			}
+			got = append(got, "|")
+		}
+		if got := strings.Join(got, " "); got != want {
+			t.Errorf("got %s, want %s", got, want)
+		}
+	}
+}
+
 func TestBulletinTellsOfASingleLossOnce(t *testing.T) {
 	skip := stall("billing")
 	skip.Rule, skip.Kind, skip.ID, skip.First, skip.Last = "records-skipped", finding.Damage, 1, noon, noon

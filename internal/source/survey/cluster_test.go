@@ -69,6 +69,7 @@ type cluster struct {
 	further  []any             // topics that all classic members subscribe to, without an assignment
 	// hidesEmpty makes brokers omit the groups without members, as Event Hubs does.
 	hidesEmpty bool
+	forbidden  string // the group billing or a topic, if the user may not describe it
 	// loading makes the coordinator list no group, and refuse requests about them.
 	loading bool
 	before  func(api string) // is called for each request; it may be nil
@@ -176,6 +177,8 @@ func (c *cluster) Respond(ctx context.Context, r *mock.Request) (object, error) 
 		code = name
 	} else if c.loading && (r.API == "OffsetFetch" || strings.Contains(r.API, "Group") && r.API != "ListGroups") {
 		code = "NOT_COORDINATOR"
+	} else if c.forbidden == "billing" && (r.API == "OffsetFetch" || strings.Contains(r.API, "Group") && r.API != "ListGroups") {
+		code = "GROUP_AUTHORIZATION_FAILED"
 	}
 	switch {
 	case r.API == "SaslHandshake":
@@ -210,7 +213,7 @@ func (c *cluster) Respond(ctx context.Context, r *mock.Request) (object, error) 
 		}
 		var all []any
 		for name, g := range c.groups {
-			if r.Node.ID == 1 && code == 0 && !c.hides(g) && !c.loading {
+			if r.Node.ID == 1 && code == 0 && !c.hides(g) && !c.loading && name != c.forbidden {
 				all = append(all, object{"groupId": name, "groupState": g.state, "groupType": g.kind, "protocolType": typeOf(name)})
 			}
 		}
@@ -290,6 +293,9 @@ func (c *cluster) metadata(r *mock.Request) object {
 		if !asked.IsNull() {
 			break
 		}
+		if name == c.forbidden {
+			continue
+		}
 		var all []any
 		for i, p := range c.topics[name] {
 			all = append(all, object{"partitionIndex": i, "leaderId": p.leader, "replicaNodes": p.replicas, "isrNodes": p.inSync})
@@ -304,6 +310,9 @@ func (c *cluster) listOffsets(r *mock.Request) object {
 		name := t.Get("Name").Text()
 		return object{"name": name, "partitions": list(t.Get("Partitions"), func(v tape.Value) object {
 			index := v.Get("PartitionIndex").Int()
+			if name == c.forbidden {
+				return object{"partitionIndex": index, "errorCode": "TOPIC_AUTHORIZATION_FAILED"}
+			}
 			if c.topics[name] == nil {
 				return object{"partitionIndex": index, "errorCode": "UNKNOWN_TOPIC_OR_PARTITION"}
 			}

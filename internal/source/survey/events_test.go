@@ -57,9 +57,9 @@ func TestOutageOfCoordinator(t *testing.T) {
 	}{
 		"stalled before":     {written: 1, want: []string{"1…: begin 1 notice stalled: …", "3…: change 1 warning stalled: …"}},
 		"stalled until then": {written: 1, commits: 60, want: []string{"1…: begin 1 notice stalled: …", "60: end 1 …"}},
-		"commits later":      {written: 28, commits: 95},
-		"written meanwhile":  {written: 31, commits: 95},
-		"stalled since":      {written: 24, want: []string{"98: begin 1 notice stalled: …", "3…: change 1 warning stalled: …"}},
+		"commits later":      {written: 28, commits: 85},
+		"written meanwhile":  {written: 31, commits: 85},
+		"stalled since":      {written: 24, want: []string{"89: begin 1 notice stalled: …", "3…: change 1 warning stalled: …"}},
 	} {
 		for i, how := range slices.Sorted(maps.Keys(outages)) {
 			if !testsize.Takes(i+test.written+test.commits/60, len(outages)) { // the quick size has one for each test
@@ -124,6 +124,21 @@ func TestNothingBeginsWithoutSight(t *testing.T) {
 	}), "21: begin 1 warning no-members: …", "21: begin 2 warning records-deleted: …")
 }
 
+func TestLostPermissionEndsNothing(t *testing.T) {
+	for _, name := range []string{"billing", "orders"} {
+		t.Run(name, func(t *testing.T) {
+			c, p, s := withLog(t, 0)
+			p.write(plain, values(10, "x")...)
+			expect(t, c.events(s, 40, func(_ service, round int) {
+				c.forbidden = map[bool]string{true: name}[round >= 15 && round < 35]
+				if round == 37 {
+					c.groups["billing"].offsets[0] = p.end
+				}
+			}), "8: begin 1 warning stalled: …", "3…: end 1 warning stalled: …")
+		})
+	}
+}
+
 func TestLeaderlessTimeIsNoStall(t *testing.T) {
 	c, p, s := withLog(t, 0)
 	p.write(plain, values(10, "x")...)
@@ -138,8 +153,8 @@ func TestLeaderlessTimeIsNoStall(t *testing.T) {
 func TestRebalanceAroundOutage(t *testing.T) {
 	c := newCluster(t, "")
 	c.groups["billing"].state = "PreparingRebalance"
-	expect(t, c.events(c.source(), 90, func(_ service, round int) { c.loading = round >= 3 && round < 30 }),
-		"68: begin 1 warning long-rebalance: …")
+	expect(t, c.events(c.source(), 60, func(_ service, round int) { c.loading = round >= 3 && round < 30 }),
+		"5…: begin 1 warning long-rebalance: …")
 }
 
 func TestFirstRecordOfIdleGroup(t *testing.T) {

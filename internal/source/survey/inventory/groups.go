@@ -22,6 +22,7 @@ type Group struct {
 	IsConnect bool       // the members of the group are Kafka Connect workers
 	Topics    []string   // the topics of the group's offsets, if only the offsets have shown the group
 	missed    time.Time  // since when all brokers respond, but none as the group's coordinator
+	denied    time.Time  // since when the user may no longer describe it
 }
 
 func know(g group.Group) Group {

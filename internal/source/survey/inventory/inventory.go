@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"slices"
+	"time"
 
 	"github.com/kscope/kscope/internal/diagnosis/model"
 	"github.com/kscope/kscope/internal/node/obstacle"
@@ -40,8 +41,9 @@ type Stage struct {
 	retention map[string]Retention
 	stocks    *stocks
 	access    *access
-	// topics are those of the last poll of a watch, and hidden those of earlier polls that the user may no longer describe.
-	topics, hidden []string
+	topics    []string // those of the last poll of a watch
+	// hidden has the topics of earlier polls that the user may no longer describe, with the time since when.
+	hidden map[string]time.Time
 }
 
 // New returns a Stage that knows nothing yet.

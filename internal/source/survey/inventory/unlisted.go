@@ -51,12 +51,14 @@ func (s *lister) findUnlisted(ctx context.Context, known map[string]Group) {
 // keepDenied keeps the missing groups that the user may no longer describe, given the errors for them. Nothing shows that they are gone.
 func (s *lister) keepDenied(ctx context.Context, missing map[string]Group, denied map[string]string) {
 	for name, code := range denied {
-		if g, ok := missing[name]; ok {
+		g, ok := missing[name]
+		g.denied = cmp.Or(g.denied, time.Now())
+		if ok && time.Since(g.denied) < longestDenial {
 			s.known[name] = g
 			s.pool.Gaps.Skip(ctx, gaps.Members, gaps.Members.Denial(code), name)
 			s.pool.Gaps.Skip(ctx, gaps.Lag, gaps.Lag.Denial(code), name)
-			delete(missing, name)
 		}
+		delete(missing, name)
 	}
 }
 
