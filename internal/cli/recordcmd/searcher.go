@@ -154,7 +154,7 @@ func (s *Searcher) Plan(to *search.Search) (func(context.Context) error, error) 
 			err = s.read(ctx, r, sink)
 		}
 		if err == nil {
-			r.scan.noteTable(int(r.Table.Spread))
+			r.noteLatest()
 			err = r.missingKeys(r.scan.Searched.Count + r.scan.Added.Count)
 		}
 		if err == nil && r.scan.counts != nil {

@@ -219,7 +219,7 @@ func (r *topicReading) read(ctx context.Context, cluster *topic.Cluster, f *reco
 	if f.tracer == nil || !f.tracer.IsFull {
 		r.noteExtent(err != nil || failure != nil)
 	}
-	r.scan.noteTable(int(r.Table.Spread))
+	r.noteLatest()
 	r.scan.noteUndecoded()
 	if q.Margin > 0 && r.scan.Added.Selected == 1 && len(r.Logs) == 1 {
 		r.noteDifference(ctx, cluster)

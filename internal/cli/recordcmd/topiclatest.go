@@ -56,8 +56,13 @@ func (a *app) noteTable(t *latest.Table, spread int, c *row.Coverage, columns *c
 	}
 }
 
-func (s *storedScan) noteTable(spread int) {
-	s.app.noteTable(s.options.Table, spread, s.Coverage, s.Columns())
+// noteLatest prints the notes of --latest for a topic.
+func (r *topicReading) noteLatest() {
+	s := r.scan
+	s.app.noteTable(s.options.Table, int(r.Table.Spread), s.Coverage, s.Columns())
+	if r.Table.IsExcerpt && s.options.Table.HasChanges() {
+		s.app.Note("a truncate outside of these partitions and offsets is not applied; if the table can have one, read the whole topic")
+	}
 }
 
 // missingKeys returns an error if the second pass of --latest has read fewer records than the first pass has found keys. That

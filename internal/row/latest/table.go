@@ -22,6 +22,9 @@ type Table struct {
 	truncates map[string][]change // by topic; the last one of each table and partition
 	rows      map[Key]*heldRow
 	unordered sync.Map // has each Key whose order with a truncate is unknown
+
+	first      sync.Once
+	hasChanges bool
 }
 
 // Key is a key in a partition. Like compaction, a table keeps the partitions apart, because only a partition has an order.
@@ -142,6 +145,7 @@ func (t *Table) Has(r *content.Record, timestamp int64) bool {
 	if t == nil {
 		return true
 	}
+	t.first.Do(func() { _, t.hasChanges = connect.ChangeOf(t.decoder.Payload(r)) })
 	if t.decoder.DeletesRow(r) {
 		return false
 	}
@@ -165,6 +169,9 @@ func (t *Table) Has(r *content.Record, timestamp int64) bool {
 	}
 	return true
 }
+
+// HasChanges reports whether the first record of Has was a change of Debezium. All calls of Has must have returned.
+func (t *Table) HasChanges() bool { return t != nil && t.hasChanges }
 
 // Partial returns the number of rows with a column that no record has.
 func (t *Table) Partial() (n int) {

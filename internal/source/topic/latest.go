@@ -25,6 +25,9 @@ const KeyBytes = 100
 type Table struct {
 	Keys   int64 // keys whose newest record is no tombstone, and is within the offsets of the query
 	Spread int64 // further records of keys that are in several partitions
+	// IsExcerpt reports that the query selects partitions or offsets of a topic with several partitions. It can then have a row
+	// and lack the truncate that has removed it.
+	IsExcerpt bool
 }
 
 // digest is a hash that stands for a key of a topic. With 128 bits and random seeds, collisions can be ignored.
@@ -170,6 +173,9 @@ func (r *reader) omitOutdated(ctx context.Context, some []*partition) error {
 		return err
 	}
 	r.Table.Spread += keys.spread()
+	if r.Partition != All || len(r.Ranges) > 0 || r.Window.Offsets.From > 0 {
+		r.Table.IsExcerpt = r.Table.IsExcerpt || slices.ContainsFunc(some, func(p *partition) bool { return len(p.topic.partitions) > 1 })
+	}
 	if r.Omitted == nil {
 		r.Omitted = map[places.Place]batch.Ranges{}
 	}
