@@ -258,21 +258,3 @@ func sharesTopic(a, b *Replay) bool {
 	topics := lists.SetOf(a.tracks, func(t *track) string { return t.Topic })
 	return slices.ContainsFunc(b.tracks, func(t *track) bool { return topics[t.Topic] })
 }
-
-// dropRetries removes the commits with which a consumer has gone back in an outage of its coordinator. It has only repeated commits
-// that had timed out.
-func (r *Replay) dropRetries(t *track) {
-	present := r.history.present
-	if !present.HadOutage() {
-		return
-	}
-	excuses := present.GroupOutages(r.Name).Excuses()
-	highest := int64(traffic.NoOffset)
-	t.commits = lists.Where(t.commits, func(c traffic.Mark) bool {
-		if c.Offset <= highest && c.Offset != traffic.NoOffset && !t.isMove(c) && excuses.Has(time.UnixMilli(c.At)) {
-			return false
-		}
-		highest = c.Offset
-		return true
-	})
-}

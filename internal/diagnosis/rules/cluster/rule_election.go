@@ -66,6 +66,9 @@ func findElection(q *check.Pass) {
 		} else if e.Resigned || !e.Before.Known() {
 			f.Is(caseResigned)
 		}
+		if !e.Before.Known() && !e.To.IsZero() {
+			f.Remedy = "Nothing, if the controllers have just started. Otherwise find out from their logs why they had no leader."
+		}
 		f.See("report", "--timeline")
 	}
 }
