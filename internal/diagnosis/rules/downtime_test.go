@@ -147,7 +147,7 @@ func TestSharedPauseBlamesNoGroup(t *testing.T) {
 		"consumer-stalled consumer-stalled": withLog, // the metadata log shows that the brokers have worked
 	} {
 		var causes []string
-		for _, f := range findingsIn(t, h) {
+		for _, f := range findingsOfPast(t, h) {
 			causes = append(causes, f.Cause)
 		}
 		if got := strings.Join(causes, " "); got != strings.TrimSpace(want) {
@@ -160,15 +160,15 @@ func TestRetriesAfterAnElectionAreNoRewind(t *testing.T) {
 	for second, want := range map[int]bool{995: false, 2000: true} {
 		h := pastCase{back: []int{2, 2}}.history()
 		h.Downtime = &traffic.Downtime{Elections: []traffic.Interval{{From: pastTime(second), To: pastTime(second + 5)}}}
-		got := slices.ContainsFunc(findingsIn(t, h), func(f finding.Row) bool { return f.Rule == "commit-back" })
+		got := slices.ContainsFunc(findingsOfPast(t, h), func(f finding.Row) bool { return f.Rule == "commit-back" })
 		if got != want {
 			t.Errorf("election in second %d: commit-back is %v", second, got)
 		}
 	}
 }
 
-// findingsIn returns the findings of a check that has nothing but a history.
-func findingsIn(t *testing.T, h *traffic.History) []finding.Row {
+// findingsOfPast returns the findings of a check that has nothing but a history.
+func findingsOfPast(t *testing.T, h *traffic.History) []finding.Row {
 	r := newReport()
 	r.Adapt(traffic.Everything | traffic.Visits)
 	if err := r.Round(&traffic.Round{Began: h.To, Ended: h.To, History: h}, &traffic.Summary{}); err != nil {

@@ -51,7 +51,7 @@ func TestLawTruth(t *testing.T) {
 }
 
 // Most stories in which brokers fail too are told right, and none lacks the harm or invents an outage.
-func TestLawOutage(t *testing.T) {
+func TestStoriesWithOutages(t *testing.T) {
 	newLab(t)
 	all, err := sim.TellStories(*firstSeed, 60, sim.WithCluster)
 	if err != nil {
