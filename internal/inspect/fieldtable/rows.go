@@ -17,31 +17,33 @@ type Row struct {
 
 // Rows returns the fields that one of the versions has, in the order of the schema.
 func Rows(c *catalog.Catalog, m *schema.Message, versions schema.Versions) []Row {
-	l := fieldList{catalog: c, message: m}
-	l.add(m.Fields, versions, "")
+	l := fieldList{catalog: c, message: m, versions: versions}
+	l.add(m.Fields, m.Valid, "")
 	return l.rows
 }
 
 // fieldList is the table of a message's fields.
 type fieldList struct {
-	catalog *catalog.Catalog
-	message *schema.Message
-	rows    []Row
+	catalog  *catalog.Catalog
+	message  *schema.Message
+	versions schema.Versions // those whose fields are listed
+	rows     []Row
 }
 
 // add adds a row for each field that one of the versions has. Fields of the struct at a path,
-// which ends with a dot, are indented.
-func (l *fieldList) add(fields []*schema.Field, versions schema.Versions, path string) {
+// which ends with a dot, are indented. They exist only in outer, the versions that have the struct.
+func (l *fieldList) add(fields []*schema.Field, outer schema.Versions, path string) {
 	indent := strings.Repeat("  ", strings.Count(path, "."))
 	for _, f := range fields {
-		in := f.Versions.Intersect(versions)
+		all := f.Versions.Intersect(outer)
+		in := all.Intersect(l.versions)
 		if in.Empty() {
 			continue
 		}
-		l.rows = append(l.rows, Row{indent + f.Name, typeWords(f, in), f.Versions.Intersect(l.message.Valid).String(), defaultText(f),
+		l.rows = append(l.rows, Row{indent + f.Name, typeWords(f, in), all.String(), defaultText(f),
 			f.About + l.values(f, path)})
 		if f.Type.IsStruct() {
-			l.add(l.message.FieldsOf(f), in, path+f.Name+".")
+			l.add(l.message.FieldsOf(f), all, path+f.Name+".")
 		}
 	}
 }
