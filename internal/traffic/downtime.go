@@ -11,7 +11,7 @@ type Downtime struct {
 	Logged   int64     `json:"logged,omitzero"`
 	Absences []Absence `json:"absences,omitzero"`
 	Outages  []Outage  `json:"outages,omitzero"`
-	// Leaderless are the times in which the quorum has written nothing, and has changed its leader.
+	// Leaderless are the times in which the quorum has written nothing, although an idle one does.
 	Leaderless []Interval `json:"leaderless,omitzero"`
 	// Elections are the intervals before Logged within which partitions have got new leader epochs.
 	Elections []Interval `json:"elections,omitzero"`

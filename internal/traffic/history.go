@@ -24,7 +24,7 @@ type History struct {
 	Groups []*GroupHistory `json:"groups,omitzero"`
 	Logs   []*LogHistory   `json:"logs,omitzero"`
 	Aborts []Abort         `json:"aborts,omitzero"`
-	// Holds are the longest transactions that were committed, at most one of each id.
+	// Holds are the longest transactions that were committed, a few of each id.
 	Holds []Abort `json:"holds,omitzero"`
 	// Letters are the topics that can have got dead letters in that time.
 	Letters []LetterHistory `json:"letters,omitzero"`

@@ -89,6 +89,8 @@ func (j *judge) trustsEstimates(h *Head, certain time.Duration) bool {
 	switch {
 	case !t.hasMoved && t.isQueued:
 		return false // the partition can have waited for its turn before it was first seen, too
+	case !t.hasMoved && h.IsHeldUp: // no poll in an outage can confirm a stop that began before it
+		return h.IsAtPill || j.isAway() || certain >= j.longestInterval()
 	case !t.hasMoved:
 		return certain >= j.longestInterval() || j.isAway() && certain > 0
 	case !t.arrival(max(h.Offset, t.unread)).isKnown:

@@ -91,7 +91,7 @@ func (p *History) withoutHold(log *partitionLog, a traffic.Arrival) traffic.Arri
 	if late.length() < lateBy {
 		return a
 	}
-	// The history only has the longest transaction of each id.
+	// The history only has the longest transactions of each id.
 	isAlike := func(s traffic.Stop) bool { return 2*(s.Arrival.Marker-s.Arrival.Written) >= late.length() }
 	mayBeUsual := !p.HasTransactions || slices.ContainsFunc(p.transactionsIn(log.Topic), func(s span) bool { return 2*s.length() >= late.length() })
 	if p.isHeld(log.Topic, late) || mayBeUsual && len(lists.Where(log.Stops, isAlike)) >= leastRecurrences {

@@ -8,7 +8,7 @@ import (
 	"github.com/kscope/kscope/internal/traffic"
 )
 
-// dropRetries removes the commits with which a consumer has gone back in an outage of its coordinator, or just after an election.
+// dropRetries removes the commits from which a consumer has gone back in an outage of its coordinator, or just after an election.
 // Its library has only repeated commits that had timed out, in any order.
 func (r *Replay) dropRetries(t *track) {
 	p := r.history
@@ -20,12 +20,22 @@ func (r *Replay) dropRetries(t *track) {
 		from, to := e.Times()
 		excuses = excuses.With(episode.Excuse{From: from.UnixNano(), To: to.UnixNano(), Grace: fencing})
 	}
-	highest := int64(traffic.NoOffset)
-	t.commits = lists.Where(t.commits, func(c traffic.Mark) bool {
-		if c.Offset <= highest && c.Offset != traffic.NoOffset && !t.isMove(c) && excuses.Has(time.UnixMilli(c.At)) {
-			return false
+	isAttempt := func(c traffic.Mark) bool {
+		return c.Offset != traffic.NoOffset && !t.isMove(c) && excuses.Has(time.UnixMilli(c.At))
+	}
+	var kept marks
+	for _, c := range t.commits {
+		// The coordinator keeps the commit that it has got last, so the higher ones before it were no progress.
+		for len(kept) > 1 && isAttempt(c) {
+			last := kept[len(kept)-1]
+			if last.Offset <= c.Offset || !isAttempt(last) || duration(c.At-last.At) > longestPatience {
+				break
+			}
+			kept = kept[:len(kept)-1]
 		}
-		highest = c.Offset
-		return true
-	})
+		if len(kept) == 0 || kept[len(kept)-1].Offset != c.Offset {
+			kept = append(kept, c)
+		}
+	}
+	t.commits = kept
 }

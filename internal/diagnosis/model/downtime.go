@@ -78,17 +78,19 @@ func unconfirmedTime(d *traffic.Downtime, a traffic.Absence) (p Period) {
 	return Period{from.Add(-sessionTime), from}
 }
 
-// recallOutage adds an outage of a partition, which may be nil. One without an end dates the outage that goes on.
+// recallOutage adds an outage of a partition, which may be nil. It also dates the outage that the first poll already had.
 func (c *Cluster) recallOutage(p *Partition, kind OutageKind, period Period) {
 	if p == nil {
 		return
 	}
 	t := own(c, &p.Trouble)
 	c.polls.hadOutage = true
-	if period.To.IsZero() {
-		if o := t.Outages.Present(); o != nil && o.IsOlder {
+	for i := range t.Outages {
+		if o := &t.Outages[i]; o.IsOlder && kind != Inferred && (period.To.IsZero() || period.To.After(o.First)) {
 			o.From, o.First, o.IsOlder = period.From, period.From, false
 		}
+	}
+	if period.To.IsZero() {
 		return
 	}
 	o := PartitionOutage{Period: period, Kind: kind, First: period.From, Last: period.To}

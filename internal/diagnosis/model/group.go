@@ -46,6 +46,7 @@ type Group struct {
 
 	outages    Outages   // the uncertain ones; see Cluster.GroupOutages
 	movedAfter time.Time // the last poll after which an offset has changed
+	isFollowed bool      // outages has begun
 	movedBy    time.Time // the last poll that has found a changed offset
 
 	Rejected bounded.History[*Member] // the last attempt of each client whose assignors the group does not have

@@ -133,8 +133,9 @@ func (c *Cluster) findSilent(r *traffic.Round) {
 		if !wasSilent {
 			since = r.Ended
 		}
+		// The ends of this poll are newer than its Metadata, so the broker can have left the ISR in between.
 		hasGrown := func(p *Partition) bool {
-			return slices.Contains(p.InSync.V, n.ID) && p.EndAt(since) > 0 && p.End.V > p.EndAt(since)
+			return slices.Contains(p.InSync.V, n.ID) && p.EndAt(since) > 0 && p.EndAt(c.polls.before) > p.EndAt(since)
 		}
 		if !since.IsZero() && slices.ContainsFunc(c.partitions.List(), hasGrown) {
 			since = time.Time{}
@@ -186,10 +187,14 @@ func (c *Cluster) missingOf(p *Partition) []int32 {
 
 // followGroup notes whether a poll has missed a group, and whether its coordinator may be unable to write. A commit disproves that.
 func (c *Cluster) followGroup(g *Group, p poll) {
-	doubt := c.polls.hidden.Present()
+	doubts := c.polls.hidden
 	if log := c.Coordinator(OffsetsTopic, g.Name); log != nil {
-		doubt = log.Outages.Of(Unconfirmed, LastReplica).Present()
+		doubts = log.Outages.Of(Unconfirmed, LastReplica)
 	}
+	if !g.isFollowed { // its coordinator may only list it since the end of an outage
+		g.outages, g.isFollowed = lists.Where(doubts, func(o PartitionOutage) bool { return !o.To.IsZero() }), true
+	}
+	doubt := doubts.Present()
 	var kind OutageKind
 	switch {
 	case g.Status.IsOld(p.Began) || g.Polled.IsOld(p.Began):

@@ -83,7 +83,7 @@ func TestPastOutages(t *testing.T) {
 		"notice over=true Leaders changed at about 11:50:00 and between 11:52:00 and 11:54:00": {
 			Elections: []traffic.Interval{before(600, 595), before(590, 585), before(480, 360)},
 		},
-		"error over=true The controllers had no leader for 60 s, so no leader of a partition could change": {
+		"error over=true The controllers had no working leader for 60 s, so no leader of a partition could change": {
 			Leaderless: []traffic.Interval{before(600, 540)},
 		},
 		"": {Absences: []traffic.Absence{{Interval: before(600, 0), Node: 4}}}, // the present has an absence that goes on

@@ -75,8 +75,15 @@ func (s *Standing) HoldUp(q *check.Pass) (worst *model.PartitionOutage) {
 	return worst
 }
 
-// ShowsPause reports whether the view includes a pause that has ended, as it would include a stop of one of its groups.
+// ShowsPause reports whether the view includes a pause that has ended, as it would include a stop of one of its groups. Of those that
+// overlap, it only has the one with the most groups.
 func ShowsPause(q *check.Pass, p model.SharedPause) bool {
+	isWider := func(o model.SharedPause) bool {
+		return o.IsTold() && o.From.Before(p.To) && p.From.Before(o.To) && len(o.Groups) > len(p.Groups)
+	}
+	if slices.ContainsFunc(q.SharedPauses, isWider) {
+		return false
+	}
 	return slices.ContainsFunc(p.Groups, func(name string) bool {
 		return q.View.Includes(&episode.Episode{ID: episode.ID{Group: name, Kind: episode.Stop}, End: episode.At(p.To)})
 	})

@@ -1,6 +1,7 @@
 package coordinatorlog
 
 import (
+	"cmp"
 	"slices"
 	"time"
 
@@ -26,7 +27,7 @@ const initRetry = 2 * time.Second
 func (r *Reader) transactionHandler(id string) handler {
 	var last *traffic.Abort // with a new epoch, if nothing else has followed it
 	var epoch int64
-	longest := -1       // the index of its hold
+	var holds []int     // the indexes of its holds
 	var keepsEpoch bool // the producer of the last transaction
 	return func(v tape.Value) {
 		if !v.Exists() {
@@ -38,7 +39,7 @@ func (r *Reader) transactionHandler(id string) handler {
 		case ongoing:
 			keepsEpoch = v.Get("ClientTransactionVersion").Int() < risingEpochs
 		case prepareCommit:
-			longest = r.noteHold(longest, id, v)
+			holds = r.noteHold(holds, id, v)
 		case prepareAbort:
 			switch a := r.abortIn(id, v); {
 			case a.Began <= 0, !slices.ContainsFunc(a.Topics, r.options.WantsTopic):
@@ -58,24 +59,30 @@ func (r *Reader) transactionHandler(id string) handler {
 	}
 }
 
-// noteHold keeps a transaction that ends now, if it is long enough to stop a consumer, and longer than the one of its id
-// with an index. It returns the index of the longest one, or -1.
-func (r *Reader) noteHold(longest int, id string, v tape.Value) int {
-	began, least := v.Get("TransactionStartTimestampMs").Int(), r.options.LeastHold.Milliseconds()
-	if longest >= 0 {
-		least = r.Holds[longest].At - r.Holds[longest].Began
+// mostHolds is the number of holds that an id keeps. One whose transactions are always long would otherwise fill the history.
+const mostHolds = 8
+
+// noteHold keeps a transaction that ends now, if it is long enough to stop a consumer, and among the longest ones of its id. It gets and
+// returns the indexes of these.
+func (r *Reader) noteHold(holds []int, id string, v tape.Value) []int {
+	began := v.Get("TransactionStartTimestampMs").Int()
+	if began <= 0 || r.now-began < r.options.LeastHold.Milliseconds() {
+		return holds
 	}
-	if began <= 0 || r.now-began < least {
-		return longest
+	a := r.abortIn(id, v)
+	if !slices.ContainsFunc(a.Topics, r.options.WantsTopic) {
+		return holds
 	}
-	switch a := r.abortIn(id, v); {
-	case !slices.ContainsFunc(a.Topics, r.options.WantsTopic):
-	case longest >= 0:
-		r.Holds[longest] = *a
-	default:
-		longest, r.Holds = len(r.Holds), append(r.Holds, *a)
+	if len(holds) < mostHolds {
+		r.Holds = append(r.Holds, *a)
+		return append(holds, len(r.Holds)-1)
 	}
-	return longest
+	length := func(i int) int64 { return r.Holds[i].At - r.Holds[i].Began }
+	shortest := slices.MinFunc(holds, func(i, j int) int { return cmp.Compare(length(i), length(j)) })
+	if r.now-began >= length(shortest) {
+		r.Holds[shortest] = *a
+	}
+	return holds
 }
 
 func (r *Reader) abortIn(id string, v tape.Value) *traffic.Abort {

@@ -1,9 +1,11 @@
 package cluster
 
 import (
+	"fmt"
 	"slices"
 	"strings"
 	"time"
+	"unicode"
 
 	"github.com/kscope/kscope/internal/base/lists"
 	"github.com/kscope/kscope/internal/diagnosis/check"
@@ -27,7 +29,7 @@ var ISRFlaps = &check.Rule{
 	Needs:    check.Replicas,
 	State:    check.OfNodes,
 	Doc: check.Doc("The same replicas of a partition drop out of the in-sync replicas (ISR) %v times over at least %v, "+
-		"and more often than once in %v.", leastDrops, flapTime, flapGap),
+		"and more often than once in %v. For doctor, a broker that is down does not count.", leastDrops, flapTime, flapGap),
 	Find: findISRFlaps,
 }
 
@@ -37,7 +39,7 @@ func findISRFlaps(q *check.Pass) {
 	}
 	awaitReplicas(q)
 	drops := lists.Where(q.Shifts, func(s model.Shift) bool {
-		return s.Kind == model.OtherInSync && strings.Count(s.To, ",") < strings.Count(s.From, ",") && q.Covers(s.Topic)
+		return s.Kind == model.OtherInSync && strings.Count(s.To, ",") < strings.Count(s.From, ",") && q.Covers(s.Topic) && !followsOutage(q, s)
 	})
 	var places []model.Place
 	var worst []model.Shift
@@ -68,6 +70,21 @@ func findISRFlaps(q *check.Pass) {
 		}
 	}
 }
+
+// followsOutage reports whether polls show that a replica has dropped out because its broker was down. That has its own finding.
+func followsOutage(q *check.Pass, s model.Shift) bool {
+	has := func(ids string, id int32) bool {
+		return slices.Contains(strings.FieldsFunc(ids, isNoDigit), fmt.Sprint(id))
+	}
+	return q.Asked && slices.ContainsFunc(q.Nodes(), func(n *model.Node) bool {
+		wasAbsent := func(a *model.Absence) bool {
+			return a.From.Sub(s.At) <= signs.WaveLength && !s.At.After(a.Until(q.Now))
+		}
+		return has(s.From, n.ID) && !has(s.To, n.ID) && slices.ContainsFunc(n.Absences, wasAbsent)
+	})
+}
+
+func isNoDigit(r rune) bool { return !unicode.IsDigit(r) }
 
 // awaitReplicas keeps a check going while leaders or replicas change, or running brokers are not in sync. Only further rounds
 // show whether these flap, catch up or fall behind.

@@ -48,7 +48,7 @@ func pastQuorums(q *check.Pass) {
 	}
 	for _, v := range q.Downtime.Leaderless {
 		from, to := v.Times()
-		f := reportPast(q, v, "the controllers had no leader for %s, so no leader of a partition could change", words.Duration(to.Sub(from)))
+		f := reportPast(q, v, "the controllers had no working leader for %s, so no leader of a partition could change", words.Duration(to.Sub(from)))
 		f.Show("The metadata log has no record from %s to %s", words.ClockBefore(from, q.Now), words.ClockBefore(to, q.Now))
 		f.Remedy = "Watch the controllers, and start one that stops before the next one fails. Their logs say why they stopped."
 	}

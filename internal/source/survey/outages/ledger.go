@@ -1,6 +1,7 @@
 package outages
 
 import (
+	"slices"
 	"time"
 
 	"github.com/kscope/kscope/catalog"
@@ -37,7 +38,6 @@ type ledger struct {
 	states     map[partition][]state
 
 	brokers map[int32]*broker
-	epoch   int32
 	isIdle  bool // the quorum writes NoOpRecords, so that a silence is an outage
 
 	topic  *nested.Topic
@@ -67,10 +67,9 @@ func (l *ledger) add(b *record.Batch) {
 	if l.first == 0 {
 		l.first, l.isWhole = l.now, b.BaseOffset <= 1
 	}
-	if l.isIdle && b.LeaderEpoch > l.epoch && l.now-before >= longElection.Milliseconds() {
+	if l.isIdle && l.now-before >= longElection.Milliseconds() { // the only controller keeps its epoch if it has just hung
 		l.leaderless = append(l.leaderless, traffic.Interval{From: before, To: l.now})
 	}
-	l.epoch = b.LeaderEpoch
 	for l.walker.Start(b); !b.Control && l.walker.Next(); {
 		r := &l.walker.Record
 		if spec, err := l.topic.Value(r.Key, r.Value); err == nil && spec != nil {
@@ -152,6 +151,9 @@ func (l *ledger) unfence(id int32) {
 	b := l.broker(id)
 	if b.absence != nil {
 		b.absence.To = l.now
+		if l.now-b.absence.From < leastOutage.Milliseconds() { // a controller that goes on fences the brokers before it reads their heartbeats
+			l.absences = slices.DeleteFunc(l.absences, func(a *traffic.Absence) bool { return a == b.absence })
+		}
 	} else if b.doubtful != nil && b.doubtful.To == 0 {
 		b.doubtful.To = l.now
 	}

@@ -73,7 +73,8 @@ func TestLedger(t *testing.T) {
 		{"election", "1 idle; 4 elect", ""},
 		{"quiet log", "1 fence 1; 2 unfence 1; 100 elect", "1 1-2"},
 		{"only node", "1 idle; 100 elect; 101 register 1; 102 unfence 1", "1 1-102, leaderless 1-100"},
-		{"crash without a quorum", "1 idle; 100 elect; 110 fence 3; 200 register 3; 201 unfence 3", "3 1-201, leaderless 1-100"},
+		{"crash without a quorum", "1 idle; 100 elect; 110 fence 3; 120 register 3; 121 unfence 3", "3 1-121, leaderless 1-100"},
+		{"frozen controller", "1 idle; 100 fence 3; 100 unfence 3", "leaderless 1-100"},
 	} {
 		l := ledgerOf(t, c.log)
 		var got []string
