@@ -40,6 +40,7 @@ type Audience struct {
 
 	originals map[originalKind][]int64 // the offsets of the records in the target that the input repeats
 	failed    []string                 // the groups that have put these aside
+	strays    map[string]int           // the dead letters of other topics, by those topics
 }
 
 // originalKind is what some originals have in common.
@@ -59,7 +60,10 @@ func (a *Audience) Add(r *Record) {
 		a.Failures++
 	}
 	if a.originals == nil {
-		a.originals = map[originalKind][]int64{}
+		a.originals, a.strays = map[originalKind][]int64{}, map[string]int{}
+	}
+	if l != nil && l.Topic != "" && l.Topic != a.Topic && (!letter.IsAside(a.Topic) || a.isRetryOfOther(l.Topic)) {
+		a.strays[l.Topic]++
 	}
 	switch {
 	case o.topic == a.Topic && o.isOwn && min(int64(o.partition), o.offset) >= 0:
@@ -72,6 +76,11 @@ func (a *Audience) Add(r *Record) {
 			a.failed = lists.AppendNew(a.failed, l.Group)
 		}
 	}
+}
+
+// isRetryOfOther reports whether the target is named as a retry topic, but not as one of an origin.
+func (a *Audience) isRetryOfOther(origin string) bool {
+	return strings.Contains(a.Topic, "retry") && !letter.IsRetryTopic(a.Topic, origin)
 }
 
 // Partitions returns the partitions for which Notes needs the offsets of the groups. There is at least one.
@@ -96,9 +105,12 @@ func (a *Audience) RetryTopics(names []string) []string {
 
 // Notes returns sentences about the groups of the target. The map has the groups of the target and of its RetryTopics.
 func (a *Audience) Notes(readers map[string][]Reader) (all []string) {
+	for _, topic := range slices.Sorted(maps.Keys(a.strays)) { // several topics can share one for their dead letters
+		all = append(all, fmt.Sprintf("%s failed in %s, not in %s", prose.CountOf(a.strays[topic], "record has", "records have"), topic, a.Topic))
+	}
 	own := readers[a.Topic]
 	if own == nil {
-		return nil
+		return all
 	}
 	all = append(all, fmt.Sprintf("%s will read these records", groupsNamed(lists.Map(own, func(r Reader) string { return r.Group }))))
 	byCount := map[int][]string{}

@@ -33,3 +33,19 @@ func TestAudience(t *testing.T) {
 		t.Errorf("the failed group alone needs no warning, but got %q", got)
 	}
 }
+
+func TestAudienceNamesLettersOfOtherTopics(t *testing.T) {
+	for target, want := range map[string][]string{
+		"orders":         {"2 records have failed in refunds, not in orders"},
+		"orders-retry-0": {"2 records have failed in refunds, not in orders-retry-0"},
+		"parked":         nil,
+	} {
+		a := Audience{Topic: target}
+		for _, topic := range []string{"orders", "refunds", "refunds"} {
+			a.Add(&Record{origin: &origin{topic: "dead-letters"}, failure: &letter.Letter{Topic: topic, Partition: -1}})
+		}
+		if got := a.Notes(nil); !slices.Equal(got, want) {
+			t.Errorf("%s: got %q", target, got)
+		}
+	}
+}
