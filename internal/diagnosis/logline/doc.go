@@ -29,6 +29,7 @@
 // For a failure without a phrase, the cause is guessed, always with a doubt: from a phrase in the
 // middle of which the line ends, the code in its stack trace, its words, or a setting that it names.
 // This needs a sign that the entry is about Kafka. Other errors are listed with their deepest exception.
+// Three lines with the same failure to decode are an error at any level above DEBUG.
 //
 // A short file is taken for pasted text: markup is removed, and wrapped lines are joined.
 // An export with the newest entry first is reversed, and one in CSV is converted to lines.
@@ -89,7 +90,8 @@
 //   - Timeouts and general warnings in the 35 s after an orderly stop has begun.
 //   - Retries while a topic or group is created, for at most 8 s or 8 times, if the log goes on without errors.
 //   - The same for the errors of an admin client, such as a lookup of a deleted topic, unless its caller fails too.
-//   - Lines that healthy programs print too, up to 8 times in a spell, in a log of more than 30 entries.
+//   - Lines that healthy programs print too, up to 8 times in a spell, in a log of more than 30 entries or one that goes on
+//     for a minute.
 //
 // Without times in the lines, distances are counted in entries.
 // The times of different files are compared only for episodes, and between clients.

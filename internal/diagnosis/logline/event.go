@@ -21,6 +21,8 @@ func (l *Log) isPartOf(part, main *tally) bool {
 		return false
 	case part.fatal != nil: // its own reason must not be lost
 		return main.preparesStartOf(part.fatal)
+	case part.doubt == "" && part.detail != "" && main.detail == "": // its numbers prove a cause
+		return false
 	case part.doubt == "" && (main.began.order >= part.began.order || main.level < part.level):
 		return false
 	}

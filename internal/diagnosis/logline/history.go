@@ -265,7 +265,7 @@ func (l *Log) passing(t *tally, all []*tally, r *Report) string {
 		return ""
 	case l.isBesideFatal(t, all):
 		return onlyBeside
-	case !t.isUnusual && isWhole && t.always(func(s *spell) bool { return s.count <= few }):
+	case !t.isUnusual && (isWhole || t.isLongPast(r)) && t.always(func(s *spell) bool { return s.count <= few }):
 		return onlyRarely
 	case t.cause == unknownTopic && t.isRare() && slices.ContainsFunc(all, func(o *tally) bool { return o.doubt == otherTopic }):
 		return onlyBriefly
@@ -279,6 +279,11 @@ func (l *Log) passing(t *tally, all []*tally, r *Report) string {
 		return ""
 	}
 	return onlyBriefly
+}
+
+// isLongPast reports whether a log goes on for a minute and some entries after a problem, so that it is no selection of errors.
+func (t *tally) isLongPast(r *Report) bool {
+	return r.Entries-t.ended.order >= fewEntries && t.history.ageOf(t.ended) >= time.Minute
 }
 
 // isOfStop reports whether a problem has only a few entries, and only while its program stops.

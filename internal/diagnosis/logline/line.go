@@ -83,6 +83,9 @@ func withoutPrefixes(line []byte) []byte {
 			line = line[min(len(line), 120)-len(text):]
 		}
 	}
+	if rest, ok := afterLocalTime(line); ok && isOfStackTrace(rest) {
+		return rest
+	}
 	word, rest, _ = bytes.Cut(line, []byte(" "))
 	if !isTimestamp(word) {
 		return line
@@ -94,6 +97,23 @@ func withoutPrefixes(line []byte) []byte {
 		return rest[i+3:] // syslog, with a host and a process
 	}
 	return rest
+}
+
+// afterLocalTime returns the text after a time such as "2006-01-02 15:04:05", which Docker Desktop puts before each line.
+func afterLocalTime(line []byte) (rest []byte, ok bool) {
+	const date = "0000-00-00 "
+	if !fits(line, date+"00:00:00") {
+		return nil, false
+	}
+	_, rest, ok = bytes.Cut(line[len(date):], []byte(" "))
+	return rest, ok
+}
+
+// isOfStackTrace reports whether a text is a line of a stack trace of Java, before which no logger writes a time.
+func isOfStackTrace(text []byte) bool {
+	text = bytes.TrimLeft(text, " \t")
+	class, _, _ := bytes.Cut(text, []byte(":"))
+	return frameLength(text) > 0 || hasPrefix(text, "Caused by: ") || isException(text) && bytes.Count(class, []byte(".")) > 1
 }
 
 // startsLikeJournald reports whether a line begins with a time such as "Jan  2 15:04:05".

@@ -1,6 +1,7 @@
 package logline
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 
@@ -16,6 +17,8 @@ const otherReasonInShort = "The title is only the usual cause of this error. Tru
 var (
 	// reasonAfter matches the text after a general error, without its prefix of classes and codes.
 	reasonAfter = lazy.Compile(`(?:: |\bdue to:? |\bbecause |\bstr=")(?:[\w.$]+(?:Exception|Error): )*(\pL+ \pL.*|\pL+[_.]\w[\w.]* .*)`)
+	// recordError matches the reason that a broker gives for a single record.
+	recordError = lazy.Compile(`RecordError\(batchIndex=\d+, message='(.+?)'\)`)
 	// partitionAt matches a topic with a partition.
 	partitionAt = lazy.Compile(`([\w.-]+)-(\d+)\b`)
 )
@@ -55,7 +58,7 @@ func (l *Log) wordsAfterPhrases(t *tally) string {
 			end = max(end, h.end)
 		}
 	}
-	return submatch(reasonAfter, message[max(0, end-len(": ")):])
+	return cmp.Or(submatch(recordError, message), submatch(reasonAfter, message[max(0, end-len(": ")):]))
 }
 
 // recordIn returns the place of the record that a line names, or "".

@@ -8,11 +8,12 @@ import (
 func TestReasons(t *testing.T) {
 	explain := explainer()
 	for line, want := range map[string]string{
-		"SaslAuthenticationException: the account is locked until Monday":                      "the account is locked until Monday",
-		"ERROR a.SendException\nCaused by: UnknownServerException: tenant has no billing plan": "tenant has no billing plan",
-		"SaslAuthenticationException: Authentication failed: Invalid username or password":     "",
-		"UnknownTopicOrPartitionException: This server does not host this topic-partition.":    "",
-		"ERROR NOT_LEADER_OR_FOLLOWER (topic: orders, partition: 3)":                           "",
+		"SaslAuthenticationException: the account is locked until Monday":                                                                  "the account is locked until Monday",
+		"ERROR a.SendException\nCaused by: UnknownServerException: tenant has no billing plan":                                             "tenant has no billing plan",
+		"SaslAuthenticationException: Authentication failed: Invalid username or password":                                                 "",
+		"UnknownTopicOrPartitionException: This server does not host this topic-partition.":                                                "",
+		"One or more records have been rejected due to 1 record errors: [RecordError(batchIndex=0, message='tenant has no billing plan')]": "tenant has no billing plan",
+		"ERROR NOT_LEADER_OR_FOLLOWER (topic: orders, partition: 3)":                                                                       "",
 	} {
 		if p := explain(line).Problems[0]; p.Reason != want || strings.HasSuffix(p.Doubt, otherReason) != (want != "") {
 			t.Errorf("%s: reason %q, doubt %q", line, p.Reason, p.Doubt)
@@ -20,6 +21,36 @@ func TestReasons(t *testing.T) {
 	}
 	if p := explain("SaslAuthenticationException: the gateway refuses password=s3cret today").Problems[0]; p.Reason == "" || strings.Contains(p.Reason, "cret") {
 		t.Errorf("reason %q", p.Reason)
+	}
+}
+
+func TestRepeatedFailureToDecodeIsAnError(t *testing.T) {
+	routine := strings.Repeat("2027/01/04 12:58:51 shipped an order\n", 2*maxExcerpt)
+	for _, c := range []struct {
+		line        string
+		times, want int
+	}{
+		{"json: cannot unmarshal string into Go struct field .Amount of type float64", 3, 3},
+		{"INFO skipping: invalid character 'x' looking for beginning of value", 5, 5},
+		{"could not decode the order", 2, 0},
+		{"DEBUG could not decode the order", 5, 0},
+		{"decoded the order", 5, 0},
+	} {
+		r := explainer()(routine + strings.Repeat("2027/01/04 12:59:06 "+c.line+"\n", c.times))
+		if r.Unexplained != c.want {
+			t.Errorf("%s: %d errors, want %d", c.line, r.Unexplained, c.want)
+		}
+	}
+}
+
+func TestRetriedBatchIsHarmlessIfTheLogGoesOn(t *testing.T) {
+	const retry = "2027-01-04 12:53:29,813 WARN [Producer clientId=p] Got error produce response with correlation id 20 on " +
+		"topic-partition orders-2, retrying (2147483646 attempts left). Error: OUT_OF_ORDER_SEQUENCE_NUMBER\n"
+	later := strings.Repeat("2027-01-04 12:59:00,000 INFO shipped an order\n", fewEntries)
+	for text, want := range map[string]bool{retry + later: true, retry: false, strings.Repeat(retry, 30) + later: false} {
+		if got := explainer()(text).Problems[0].Harmless; got != want {
+			t.Errorf("%d lines: harmless is %t", strings.Count(text, "\n"), got)
+		}
 	}
 }
 

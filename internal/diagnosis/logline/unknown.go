@@ -52,13 +52,17 @@ func (l *Log) noteUnknown(now event) {
 	isError := e.isError()
 	isWarning := e.level == warning && e.kafka && len(e.clues) == 0
 	mayBeSelected := !e.isChatter() && l.report.Entries <= maxExcerpt
+	decoding := e.decodingFailure()
 	switch {
 	case len(e.clues) > 0 && (e.clues[0].symptom.Rank > cause.Vague || e.clues[0].symptom.Phrases == nil):
 		return
-	case !isError && !isWarning && !mayBeSelected:
+	case !isError && !isWarning && !mayBeSelected && decoding == nil:
 		return
 	}
 	id := shapeOf(e.reason)
+	if decoding != nil {
+		id = shapeOf(decoding) // the rest of the line can quote the record
+	}
 	u := l.unknown[id]
 	isFull := len(l.unknown)-l.warnings == MaxUnknown || !isError && l.warnings == MaxUnknown
 	if u == nil && isFull {
@@ -85,7 +89,24 @@ func (l *Log) noteUnknown(now event) {
 	u.count++
 	u.add(now.moment)
 	l.addToSpell(&u.tally, &u.clue, e.party(), now)
-	u.isError = u.isError || isError
+	u.isError = u.isError || isError || decoding != nil && u.count >= leastUndecoded
+}
+
+// leastUndecoded is the number of lines from which a failure to decode is an error at any level.
+const leastUndecoded = 3
+
+var failsToDecode = lazy.Compile(`(?i)\b(?:cannot|can't|could not|couldn't|failed to|unable to|error|failed) (?:unmarshal|decod|deserializ)` +
+	`|\b(?:unmarshal\w*|decod\w+|deserializ\w+) (?:error|fail)|invalid character .{3,8} (?:looking for|after|in)|invalid wire-format` +
+	`|(?:cannot|could not|failed to|unable to|error) pars\w+ (?:the )?(?:message|record|event|payload|value|json)`)
+
+// decodingFailure returns the words with which an entry that is no error reports that it could not decode some data, or nil.
+// Many programs print such a line without a level, and go on with the next record.
+func (e *entry) decodingFailure() []byte {
+	mayFail := containsAny(e.reason, "nmarshal", "ecod", "eserializ", "invalid character", "wire-format", " pars")
+	if !mayFail || e.level == debug || e.isError() || e.isOfNode() {
+		return nil
+	}
+	return failsToDecode().Find(e.reason)
 }
 
 // isError reports whether an entry has that level or an exception. Nodes log exceptions that they expect at the level INFO.
