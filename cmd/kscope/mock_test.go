@@ -2,6 +2,7 @@ package main
 
 import (
 	"bufio"
+	"errors"
 	"io"
 	"os"
 	"os/exec"
@@ -62,17 +63,22 @@ func startProxy(ts *testscript.TestScript, neg bool, args []string) {
 
 // start starts a server that prints its address on a line of its own, and sets a variable to
 // that. The function prepare returns its output, and the function that finds the address.
+// The argument -stop ends the server, and -stop-failing also expects an exit code other than 0.
 func start(ts *testscript.TestScript, name string, neg bool, args []string,
 	prepare func(*exec.Cmd) (io.Reader, func(line string) (string, bool)), variable string) {
 	if neg {
 		ts.Fatalf("usage: %s [args...]", name)
 	}
 	all := ts.Value(serversKey{}).(*[]*server)
-	if len(args) == 1 && args[0] == "-stop" {
+	if len(args) == 1 && (args[0] == "-stop" || args[0] == "-stop-failing") {
+		var err error
 		for _, s := range *all {
 			if s.name == name {
-				ts.Check(s.stop())
+				err = errors.Join(err, s.stop())
 			}
+		}
+		if (err != nil) != (args[0] == "-stop-failing") {
+			ts.Fatalf("%s %s: the result is %v", name, args[0], err)
 		}
 		return
 	}

@@ -6,7 +6,7 @@ import (
 
 // addVectors creates a topic for each test vector of batches, and for each set of keys.
 func (b *Broker) addVectors() {
-	for _, v := range batchvector.All() {
+	for _, v := range batchvector.Served() {
 		b.addLogs(v.Topic(), v)
 	}
 	for _, s := range batchvector.KeySets() {

@@ -37,7 +37,7 @@ func (n node) fetchBytes(topic string, offset int64) (records []byte, response s
 
 func TestVectorsAreServedExactly(t *testing.T) {
 	n := start(t, broker.Options{Vectors: true})
-	for _, v := range batchvector.All() {
+	for _, v := range batchvector.Served() {
 		first, end := v.Offsets()
 		got, response := n.fetchBytes(v.Topic(), first)
 		if !bytes.Equal(got, v.Data) {

@@ -111,7 +111,7 @@ given; lines with ** cannot be decoded.
 codec, old formats, gaps, aborted transactions and cut responses. The topics
 keys-* have keys in the partitions of each hash. Let your client copy each topic
 to copy-TOPIC, or to another name that contains TOPIC. When mock ends, it prints
-the batches that were copied wrongly or not at all.
+the batches that were copied wrongly or not at all, and then has the exit code 1.
 
 --replay makes it respond as a cluster did in a capture, so that a test can repeat
 an incident. It then has a port for each broker of that cluster. Such files come
@@ -201,7 +201,7 @@ func (a *app) mock(ctx context.Context, addr string, f *mockFlags) error {
 	}
 	defer log.Close()
 	o.OnExchange = log.Add
-	defer a.watchCopies(f, &o)()
+	judgeCopies := a.watchCopies(f, &o)
 	s, err := mock.New(c, o)
 	if err != nil {
 		return err
@@ -227,7 +227,7 @@ func (a *app) mock(ctx context.Context, addr string, f *mockFlags) error {
 	}
 	log.unused(o.Rules)
 	log.refused.print(a.Err)
-	return log.Close()
+	return cmp.Or(log.Close(), judgeCopies())
 }
 
 // listen uses TLS if there is a certificate.

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/kscope/kscope/internal/base/lists"
+	"github.com/kscope/kscope/internal/cli/env"
 	"github.com/kscope/kscope/internal/inspect/vector"
 	"github.com/kscope/kscope/internal/text/prose"
 	"github.com/kscope/kscope/mock"
@@ -18,11 +19,12 @@ import (
 // copyRule is printed when mock starts with the vectors.
 const copyRule = "to test a client, let it copy each topic batch-* and keys-* to copy-TOPIC; mock compares them when it ends"
 
-// watchCopies returns a function that prints the verdict on the copies of the vectors. It wraps the handler in o.
-func (a *app) watchCopies(f *mockFlags, o *mock.Options) (report func()) {
+// watchCopies returns a function that prints the verdict on the copies of the vectors, and returns an error if it is
+// negative. It wraps the handler in o.
+func (a *app) watchCopies(f *mockFlags, o *mock.Options) (report func() error) {
 	b, ok := o.Handler.(*broker.Broker)
 	if !ok || !f.vectors {
-		return func() {}
+		return func() error { return nil }
 	}
 	w := &fetchWatcher{Handler: b, vectors: map[string]string{}, fetched: map[string]bool{}}
 	for _, t := range lists.Where(b.Topics(), func(t broker.Topic) bool { return t.IsVector }) {
@@ -30,7 +32,7 @@ func (a *app) watchCopies(f *mockFlags, o *mock.Options) (report func()) {
 	}
 	o.Handler = w
 	start := time.Now()
-	return func() {
+	return func() error {
 		w.mu.Lock()
 		defer w.mu.Unlock()
 		s := vector.Session{Start: start, End: time.Now(), Logs: map[string][][]byte{}, Fetched: w.fetched}
@@ -39,9 +41,15 @@ func (a *app) watchCopies(f *mockFlags, o *mock.Options) (report func()) {
 				s.Logs[t.Name] = t.Logs
 			}
 		}
-		if c := vector.JudgeCopies(s); c != nil {
-			writeCopies(a.Err, c)
+		c := vector.JudgeCopies(s)
+		if c == nil {
+			return nil
 		}
+		writeCopies(a.Err, c)
+		if c.Failed() {
+			return env.ErrDamage
+		}
+		return nil
 	}
 }
 

@@ -33,6 +33,9 @@ type Copies struct {
 	Uncompared []string    // what the copies cannot show, with the reason
 }
 
+// Failed reports whether a copy is wrong or incomplete. Topics that no client has tried do not count.
+func (c *Copies) Failed() bool { return len(c.Wrong)+len(c.Incomplete)+len(c.Keys) > 0 }
+
 // CopyFault is the first difference between a vector and its copy.
 type CopyFault struct{ Topic, Text, Reveals string }
 
@@ -40,12 +43,15 @@ type CopyFault struct{ Topic, Text, Reveals string }
 type source struct {
 	topic, name, reveals string
 	records              []batchvector.Consumed
-	keys                 *batchvector.KeySet // nil for batches
+	deleted              []batchvector.Consumed // in the first batch, before the start of the log
+	keys                 *batchvector.KeySet    // nil for batches
 }
 
 func sources() (all []*source) {
-	for _, v := range batchvector.All() {
-		all = append(all, &source{topic: v.Topic(), name: v.Name, reveals: v.Reveals, records: v.Records()})
+	for _, v := range batchvector.Served() {
+		stored, records := v.Records(), v.Delivered()
+		deleted := stored[:len(stored)-len(records)]
+		all = append(all, &source{topic: v.Topic(), name: v.Name, reveals: v.Reveals, records: records, deleted: deleted})
 	}
 	for _, s := range batchvector.KeySets() {
 		records := slices.Concat(lists.Map(s.Logs(), (*batchvector.Vector).Records)...)
@@ -253,6 +259,11 @@ func (p pairing) describe(from *source) string {
 	for _, r := range from.records {
 		if r.Aborted && len(p.differences(r, first)) == 0 {
 			return fmt.Sprintf("the copy has the aborted record at offset %d", r.Offset)
+		}
+	}
+	for _, r := range from.deleted {
+		if len(p.differences(r, first)) == 0 {
+			return fmt.Sprintf("the copy has the record at offset %d, which is before the fetch offset", r.Offset)
 		}
 	}
 	return fmt.Sprintf("the copy has a surplus record with the key %s and the value %s", showBytes(first.Key, 0), showBytes(first.Value, 0))

@@ -76,7 +76,7 @@ func TestCorrectCopies(t *testing.T) {
 		"no headers":     {each("", func(r *consumed) { r.Headers = nil }), "[headers"},
 	} {
 		got := JudgeCopies(copyAll(t, c.edit))
-		if got.Right != len(batchvector.All()) || got.Batches != got.Right || !slices.Equal(got.Hashes, []string{"murmur2, as in Java"}) ||
+		if got.Right != len(batchvector.Served()) || got.Batches != got.Right || !slices.Equal(got.Hashes, []string{"murmur2, as in Java"}) ||
 			faultsOf(got) != "" || !strings.HasPrefix(fmt.Sprint(got.Uncompared), c.uncompared) {
 			t.Errorf("%s: %+v", name, got)
 		}

@@ -21,6 +21,8 @@ type Vector struct {
 	Data []byte
 	// Log begins with Data. It is longer if the mistake only shows in the next fetch.
 	Log []byte
+	// Deleted is the number of offsets in the first entry that are before the start of the log, as after DeleteRecords.
+	Deleted int64
 }
 
 // Topic returns the name of the topic in which the fake broker has the vector.
@@ -37,10 +39,22 @@ var all = lazy.Value(func() (vectors []*Vector) {
 			data, _ := Encode(layouts, d.entries...)
 			rest, _ := Encode(layouts, d.next...)
 			log := slices.Concat(data, rest)
-			vectors = append(vectors, &Vector{d.name, g.title, d.title, d.reveals, log[:len(data)+d.cutAt], log})
+			vectors = append(vectors, &Vector{d.name, g.title, d.title, d.reveals, log[:len(data)+d.cutAt], log, 0})
 		}
 	}
 	return vectors
+})
+
+// Served returns the vectors of the fake broker, which must not be changed. Besides All, it has one that no file or message
+// can stand for, because its mistake depends on the offset that a consumer fetches.
+func Served() []*Vector { return served() }
+
+var served = lazy.Value(func() []*Vector {
+	log, _ := Encode(record.NewLayouts(), BatchOf(numbered(4)...).at(40))
+	return append(slices.Clone(All()), &Vector{
+		Name: "start-inside", Title: "A log that starts inside a batch", Data: log, Log: log, Deleted: 2,
+		Reveals: "A broker sends whole batches, so a consumer has to drop the records before the offset that it has fetched.",
+	})
 })
 
 //go:embed packed.txt
@@ -89,7 +103,7 @@ func (v *Vector) Offsets() (start, end int64) {
 	if len(entries) == 0 {
 		return 0, 0
 	}
-	return entries[0].BaseOffset, entries[len(entries)-1].LastOffset + 1
+	return entries[0].BaseOffset + v.Deleted, entries[len(entries)-1].LastOffset + 1
 }
 
 // IsExact reports whether every correct encoder writes the same bytes. Compressors differ, and
@@ -144,7 +158,13 @@ type Consumed struct {
 	Aborted   bool     `json:"aborted,omitempty"` // only a consumer with read_uncommitted returns it
 }
 
-// Records returns the records of the log, without control records.
+// Delivered returns the Records from the start of the log on.
+func (v *Vector) Delivered() []Consumed {
+	start, _ := v.Offsets()
+	return slices.DeleteFunc(v.Records(), func(r Consumed) bool { return v.Deleted > 0 && r.Offset < start })
+}
+
+// Records returns the records in the bytes of the log, without control records.
 func (v *Vector) Records() (all []Consumed) {
 	var codecs record.Codecs
 	w, aborts := record.NewWalker(&codecs), v.Aborts()
