@@ -7,11 +7,17 @@
 //
 //	NAME
 //	  title: what happens
+//	  required: the source of the conduct that it asks for; the key recommended replaces it for conduct that fails no drill
+//	  finding: the rule of report that names the mistake, if that is no damage
 //	  needs: APIs, of which the application must have used one with success
 //	  each: group, if lasts and until apply to each group that has used one of these
 //	  fault: a rule of package fault; repeatable
 //	  lasts: the time from the first request that is hit; without it, only that one is
 //	  until: a rule for the requests that end the faults earlier
+//	  then: an API; for each client id that was hit, the faults go on until it uses that
+//	  offers: the newest versions of some APIs, as API=VERSION; a newer request loses its connection
+//	  cuts: batches, if the responses of the faults end inside their last batch
+//	  refuses: commits, if the faults make a correct consumer get uncommitted records again
 //	  remedy: for an application that does not recover
 //	  without: why it does not apply if no request is hit
 //
@@ -31,9 +37,9 @@
 //
 // # The verdict
 //
-// [Series.Verdict] reads the account once, after the program has stopped. Damage belongs to the last drill that had
-// injected a fault when its trouble began; see [guarantees.Spell]. The counts come from the account, so the thresholds of
-// the rules do not apply. Findings only explain them, and decide where the account alone cannot.
+// [Series.Verdict] reads the findings of the report once, after the program has stopped. Each one of the kind
+// [finding.Damage] fails a drill, unless it is a notice without certainty, or the series itself has caused its occasion; see
+// [finding.Toll]. Records belong to the last drill that had injected a fault when their trouble began.
 //
 // The result is unknown if the account cannot count the damage, or if the writes show that records can have expired
 // before they were sent. Such a drill does not pass. The signs of expired records are these:

@@ -16,9 +16,19 @@ import (
 type Drill struct {
 	Name, Title string
 	Remedy      string // for an application that does not recover
-	without     string
-	forms       []*form
+	Source      string // of the conduct that it asks for
+	// IsRecommended reports that the protocol only recommends that conduct.
+	IsRecommended bool
+
+	rule    string // of report, whose finding shows the mistake of the drill, or ""
+	without string
+	forms   []*form
+	// refusesCommits reports that records after the last commit come again, whatever the application does.
+	refusesCommits bool
 }
+
+// place returns the name of its faults in the comments of exchanges.
+func (d *Drill) place() string { return "the drill " + d.Name }
 
 // form is a drill for applications that use some APIs.
 type form struct {
@@ -26,7 +36,10 @@ type form struct {
 	faults   []fault.Rule
 	lasts    time.Duration
 	until    []fault.Rule
+	then     string // the API without which the faults go on for a client, or ""
 	perGroup bool
+	offers   map[string]int16 // the newest version of some APIs
+	cuts     bool             // the responses of its faults end inside a batch
 }
 
 //go:embed drills.txt
@@ -58,15 +71,27 @@ func (d *Drill) set(f *form, field facts.Field) (err error) {
 		d.Remedy = field.Text
 	case "without":
 		d.without = field.Text
+	case "required", "recommended":
+		d.Source, d.IsRecommended = field.Text, field.Key == "recommended"
+	case "finding":
+		d.rule = field.Text
+	case "offers":
+		f.offers, err = parseOffers(field.Text)
+	case "cuts":
+		f.cuts = true
+		err = expect("batches", field.Text)
+	case "refuses":
+		d.refusesCommits = true
+		err = expect("commits", field.Text)
+	case "then":
+		f.then = field.Text
 	case "needs":
 		f.needs = strings.Fields(field.Text)
 	case "until":
 		f.until, err = fault.ParseRules("until", []byte(field.Text))
 	case "each":
-		f.perGroup = field.Text == "group"
-		if !f.perGroup {
-			err = fmt.Errorf("expected group, found %q", field.Text)
-		}
+		f.perGroup = true
+		err = expect("group", field.Text)
 	case "lasts":
 		f.lasts, err = time.ParseDuration(field.Text)
 	case "fault":
@@ -77,6 +102,13 @@ func (d *Drill) set(f *form, field facts.Field) (err error) {
 		err = fmt.Errorf("unknown key %q", field.Key)
 	}
 	return err
+}
+
+func expect(want, got string) error {
+	if got != want {
+		return fmt.Errorf("expected %s, found %q", want, got)
+	}
+	return nil
 }
 
 // Select returns the drills with some names, or all if there are none.

@@ -11,12 +11,12 @@ import (
 
 func TestDrillsAreCompleteAndHitNothingUnarmed(t *testing.T) {
 	all, err := drill.All()
-	if err != nil || len(all) != 7 {
+	if err != nil || len(all) != 10 {
 		t.Fatal(len(all), err)
 	}
 	for _, d := range all {
-		if d.Title == "" || d.Remedy == "" {
-			t.Errorf("%s lacks a title or a remedy", d.Name)
+		if d.Title == "" || d.Remedy == "" || d.Source == "" {
+			t.Errorf("%s lacks a title, a remedy or a source", d.Name)
 		}
 	}
 	c := message.New(catalog.Builtin(), "")

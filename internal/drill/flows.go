@@ -48,9 +48,11 @@ type flow struct {
 	pause time.Duration // the longest one between these
 	tried time.Time     // its last write or Fetch, with any result
 
-	commits bool      // it is a reader that has committed
-	hasWork bool      // it has received records since
-	waited  time.Time // its last Fetch at the end of a partition
+	commits    bool      // it is a reader that has committed
+	hasWork    bool      // it has received records since
+	waited     time.Time // its last Fetch at the end of a partition
+	served     time.Time // when that Fetch had its response, which a broker can hold for seconds
+	isAttached bool      // it has a connection that gets the records of a partition
 
 	isDue   bool      // it has to advance after each fault
 	resumed time.Time // its first advance after the present faults
@@ -128,20 +130,21 @@ func (s *flows) update(book *guarantees.Book, hit strike, now time.Time) {
 	}
 	for _, f := range s.all {
 		if f.role == reads {
-			s.read(f, readers[f], hit)
+			s.read(f, readers[f], hit, now)
 		}
 	}
 }
 
 // read updates a reader from the accounts of its partitions.
-func (s *flows) read(f *flow, all []*guarantees.Reading, hit strike) {
+func (s *flows) read(f *flow, all []*guarantees.Reading, hit strike, now time.Time) {
 	if all == nil { // the account has learned its group
 		for _, heir := range s.all {
 			heir.isDue = heir.isDue || f.isDue && heir.role == reads && heir.topic == f.topic
 		}
 		*f = flow{flowKey: f.flowKey, found: f.found}
 	}
-	f.hasWork, f.waited = false, time.Time{}
+	waited := f.waited
+	f.hasWork, f.isAttached, f.waited = false, false, time.Time{}
 	for _, r := range all {
 		before, commit := s.marks[r], r.OwnCommit()
 		s.marks[r] = mark{r.Delivered, max(before.committed, commit.V)}
@@ -153,6 +156,10 @@ func (s *flows) read(f *flow, all []*guarantees.Reading, hit strike) {
 		}
 		f.hasWork = f.hasWork || f.commits && r.HasUncommitted()
 		f.tried, f.waited = model.Later(f.tried, r.Fetched()), model.Later(f.waited, waitedAtEnd(r))
+		f.isAttached = f.isAttached || r.IsAttached()
+	}
+	if f.waited.After(waited) {
+		f.served = now
 	}
 }
 

@@ -35,7 +35,8 @@ func (s *flows) areKnown(groups map[string]bool, began, now time.Time) bool {
 func (s *flows) enlist(now time.Time) {
 	for _, f := range s.all {
 		advances := (f.recurs() || f.commits) && now.Sub(f.last) <= f.patience()
-		fetches := f.role == reads && now.Sub(f.tried) <= lasting
+		mayBeHeld := f.isAttached && now.Sub(f.tried) <= armedFor
+		fetches := f.role == reads && (now.Sub(f.tried) <= lasting || mayBeHeld)
 		f.isDue, f.resumed = f.isDue || advances || fetches, time.Time{}
 	}
 }
@@ -90,7 +91,8 @@ func (d demand) isIdle(f *flow) bool {
 	case d.lasting == 0: // its program has ended
 		return d.hit.isOverAt(f.tried)
 	}
-	return f.waited.Sub(model.Later(d.hit.to, f.last)) >= min(f.patience(), d.wait)
+	since := model.Later(d.hit.to, f.last)
+	return f.waited.After(since) && f.served.Sub(since) >= min(f.patience(), d.wait)
 }
 
 // lacksInput reports whether a writer has stopped together with a reader that is idle, in a topic that others write.

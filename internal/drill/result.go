@@ -1,6 +1,7 @@
 package drill
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -22,9 +23,11 @@ type Result struct {
 	Idle     string        // the flows that had no new records, or ""
 	Again    int64         // records that were delivered again, because they were not committed
 	Damage   []*Damage
+	Mistake  *finding.Finding // that shows the conduct which the drill is about to be wrong, or nil
 
 	began, armed time.Time
 	hasHit       bool
+	exchange     int     // the number of the first one with a fault, or 0
 	writes       []write // since it was armed, until it ends
 	before       totals  // when it was armed
 	judged       []*flow
@@ -44,7 +47,37 @@ func (r *Result) setRecovery(flows recovery) {
 }
 
 // Failed reports whether the application has not coped.
-func (r *Result) Failed() bool { return r.Stuck != "" || r.Damage != nil }
+func (r *Result) Failed() bool {
+	return r.Stuck != "" || r.Damage != nil || r.Mistake != nil && !r.IsRecommended
+}
+
+// deliverySource is the source of the demands that all drills share: records arrive, and the application goes on.
+const deliverySource = "Kafka's design, Message Delivery Semantics"
+
+// Basis returns whether the conduct is required or recommended, with its source and the exchanges that show it. It is ""
+// for a drill that has injected no fault.
+func (r *Result) Basis() string {
+	if !r.hasHit || r.Skipped != "" && !r.Failed() {
+		return ""
+	}
+	text := "required: " + r.Source
+	if r.IsRecommended && r.Failed() {
+		text = "required: " + deliverySource
+	} else if r.IsRecommended {
+		text = "recommended: " + r.Source
+	}
+	if r.exchange > 0 {
+		text += fmt.Sprintf("; first fault in exchange %d", r.exchange)
+	}
+	shown := r.Mistake
+	if shown == nil && r.Damage != nil {
+		shown = r.Damage[0].finding
+	}
+	if shown != nil && shown.Cited() != "" {
+		text += "; see " + shown.Cited()
+	}
+	return text
+}
 
 // Answer returns the result of the drill. One that does not apply has neither a problem nor a gap.
 func (r *Result) Answer() finding.Answer {
@@ -74,7 +107,16 @@ func (r *Result) String() string {
 	if r.Idle != "" {
 		parts = append(parts, r.Idle)
 	}
+	if r.Mistake != nil {
+		parts = append(parts, "against the recommendation, "+r.mistake())
+	}
 	return "passed: " + strings.Join(parts, "; ")
+}
+
+// mistake returns the text of the finding as a clause.
+func (r *Result) mistake() string {
+	text := cmp.Or(r.Mistake.PastText, r.Mistake.Text)
+	return strings.ToLower(text[:1]) + text[1:]
 }
 
 // faults returns the sum of each fate, and what has not recovered.
@@ -90,37 +132,45 @@ func (r *Result) faults() (all []string) {
 	for _, sum := range sums {
 		all = append(all, sum.amount()+" "+sum.Fate)
 	}
+	if r.Mistake != nil && !r.IsRecommended {
+		all = append(all, r.mistake())
+	}
 	if r.Stuck != "" {
 		all = append(all, "no recovery: "+r.Stuck)
 	}
 	return all
 }
 
-// Details returns the explanation of a drill that has failed.
+// Details returns the explanation of a drill that has failed, or has shown a mistake.
 func (r *Result) Details() (all []finding.Block) {
-	for _, d := range r.Damage {
-		b := r.explain(d.kind.why)
-		if d.finding != nil {
-			b = finding.Apart(*d.finding)[0].Block(false)
-			// The state describes the whole traffic, in which the drills are unknown.
-			b.Lines = slices.DeleteFunc(b.Lines, func(l finding.Line) bool { return l.Label == finding.Status })
+	if r.Mistake != nil {
+		b := blockOf(r.Mistake, r.Name+": "+r.mistake())
+		if r.IsRecommended {
+			b.Severity = finding.Notice.String()
 		}
-		b.Severity, b.Title = finding.Error.String(), fmt.Sprintf("%s: %s of %s %s", r.Name, d.amount(), d.Topic, d.Fate)
+		all = append(all, b)
+	}
+	for _, d := range r.Damage {
+		b := blockOf(d.finding, r.Name+": "+d.String())
 		for _, line := range d.trail {
 			b.Add("Trail", line)
 		}
 		all = append(all, b)
 	}
 	if r.Stuck != "" {
-		b := r.explain("Then " + r.Stuck + ".")
-		b.Severity, b.Title = finding.Error.String(), r.Name+": no recovery"
+		b := finding.Block{Severity: finding.Error.String(), Title: r.Name + ": no recovery"}
+		b.Add(finding.Why, fmt.Sprintf("In this drill, %s. Then %s.", r.Title, r.Stuck))
+		b.Add(finding.Fix, r.Remedy)
 		all = append(all, b)
 	}
 	return all
 }
 
-func (r *Result) explain(effect string) (b finding.Block) {
-	b.Add(finding.Why, fmt.Sprintf("In this drill, %s. %s", r.Title, effect))
-	b.Add(finding.Fix, r.Remedy)
+// blockOf returns a finding as an error with a title.
+func blockOf(f *finding.Finding, title string) finding.Block {
+	b := finding.Apart(*f)[0].Block(false)
+	// The state describes the whole traffic, in which the drills are unknown.
+	b.Lines = slices.DeleteFunc(b.Lines, func(l finding.Line) bool { return l.Label == finding.Status })
+	b.Severity, b.Title = finding.Error.String(), title
 	return b
 }

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"math/rand/v2"
 	"slices"
+	"strings"
 	"sync"
 	"time"
 
@@ -130,6 +131,9 @@ func (s *Series) Add(e *traffic.Event) error {
 	}
 	if r := s.present; e.API == "Produce" && r != nil && !r.armed.IsZero() {
 		r.writes = append(r.writes, writesOf(e)...)
+	}
+	if r := s.present; r != nil && r.exchange == 0 && strings.Contains(e.Comment, r.place()) {
+		r.exchange = e.Number
 	}
 	isSilent := e.Outcome == string(exchange.Unanswered) && e.Comment == ""
 	if len(e.Error) > 0 || e.Outcome != string(exchange.Answered) && !isSilent {
@@ -299,9 +303,12 @@ func (s *Series) follow(hit strike, now time.Time) bool {
 	flows, isOverdue := s.app.recovery(demand{hit, r.armed, s.o.Wait, lasting}), now.Sub(hit.to) >= s.o.Wait
 	isOutside := hit.form.until != nil && !s.app.hasUsed(hit.form.needs, hit.to)
 	isSettled := now.Sub(model.Later(hit.to.Add(flows.took), s.retried)) >= settling
+	isRefused := !hit.refused.IsZero() && now.Sub(hit.refused) < lasting
 	switch {
-	case hit.isPending, len(flows.missing) > 0 && now.Before(flows.deadline):
+	case hit.isPending, len(flows.missing) > 0 && now.Before(flows.deadline), isRefused && !isOverdue:
 		return false
+	case isRefused, len(flows.missing) > 0 && !hit.refused.IsZero():
+		r.Stuck = fmt.Sprintf("it has repeated its request, and has not requested %s within %v", hit.form.then, s.o.Wait)
 	case len(flows.missing) > 0:
 		r.Stuck = fmt.Sprintf("%s not advanced for %v", subjectOf(flows.missing), s.o.Wait)
 	case (isOutside || !isSettled) && !isOverdue:
@@ -336,6 +343,9 @@ func (s *Series) finish(now time.Time) {
 	r.Took, r.hasHit, s.present = now.Sub(r.began), !hit.from.IsZero(), nil
 	if r.hasHit {
 		r.Unknown = s.app.expiry(r.writes, r.armed, hit)
+	}
+	if hit.isVain && r.Skipped == "" {
+		r.Skipped = r.without
 	}
 	r.writes = nil
 	s.trigger.arm(nil, 0, nil)

@@ -1,12 +1,14 @@
 package drill
 
 import (
+	"maps"
 	"slices"
 	"sync"
 	"time"
 
 	"github.com/kscope/kscope/fault"
 	"github.com/kscope/kscope/internal/diagnosis/model"
+	"github.com/kscope/kscope/internal/protocol/body"
 	"github.com/kscope/kscope/message"
 	"github.com/kscope/kscope/tape"
 )
@@ -22,13 +24,18 @@ type trigger struct {
 	targets []string             // groups, or only "" for the whole application
 	from    time.Time            // the first hit
 	ends    map[string]time.Time // of the faults, for each target that was hit
+	stale   map[string]bool      // for each client id that was hit: it has not yet used the API of then
+	refused time.Time            // the last hit that only such a client has got
+	hasCut  bool                 // a response has ended inside a batch
 }
 
 // strike is the state of the faults of one drill.
 type strike struct {
 	form      *form // nil if none is armed
 	from, to  time.Time
-	isPending bool // a further group can still be hit, which moves to
+	isPending bool      // a further group can still be hit, which moves to
+	isVain    bool      // the form cuts batches, but no response had one to cut
+	refused   time.Time // the last hit of a client that has yet to use the API of then, after the time of the faults
 }
 
 // isOverAt reports whether the faults have begun and ended before a time.
@@ -42,12 +49,17 @@ func (t *trigger) arm(f *form, spared int, groups []string) {
 		groups = []string{""}
 	}
 	t.form, t.spared, t.targets, t.from, t.ends = f, spared, groups, time.Time{}, map[string]time.Time{}
+	t.stale, t.refused, t.hasCut = map[string]bool{}, time.Time{}, false
 }
 
 func (t *trigger) state() strike {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	s := strike{form: t.form, from: t.from, isPending: len(t.ends) < len(t.targets) && t.now().Sub(t.from) < noticed}
+	s.isVain = t.form != nil && t.form.cuts && !t.hasCut
+	if slices.Contains(slices.Collect(maps.Values(t.stale)), true) {
+		s.refused = t.refused
+	}
 	for _, end := range t.ends {
 		s.to = model.Later(s.to, end)
 	}
@@ -67,9 +79,52 @@ func (t *trigger) targetOf(f *form, frame []byte) (target string, ok bool) {
 	return target, slices.Contains(t.targets, target)
 }
 
+// clientOf returns the client id of a request.
+func (t *trigger) clientOf(frame []byte) string {
+	var request tape.Tape
+	t.codec.ReadRequest(&request, frame, message.Frame, body.Opaque{})
+	if id := message.ReadHeader(&request).ClientID; id != nil {
+		return *id
+	}
+	return ""
+}
+
+// hits reports whether a request gets a fault of a form.
 func (t *trigger) hits(f *form, frame []byte) bool {
 	t.mu.Lock()
 	defer t.mu.Unlock()
+	isHit := t.isInTime(f, frame)
+	if t.form != f || f.then == "" {
+		return isHit
+	}
+	client := t.clientOf(frame)
+	isStale, isKnown := t.stale[client]
+	if isHit && !isKnown {
+		t.stale[client] = true
+	}
+	if isStale && !isHit {
+		t.refused = t.now()
+	}
+	return isHit || isStale
+}
+
+// refresh ends the faults for the client of a request that uses the API of then. It hits no request.
+func (t *trigger) refresh(f *form, frame []byte) bool {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	target, ok := t.targetOf(f, frame)
+	if !ok {
+		return false
+	}
+	if client := t.clientOf(frame); t.stale[client] {
+		t.stale[client] = false
+		t.ends[target] = model.Later(t.ends[target], t.now())
+	}
+	return false
+}
+
+// isInTime reports whether a request is within the time of the faults, which begins with the first one.
+func (t *trigger) isInTime(f *form, frame []byte) bool {
 	target, ok := t.targetOf(f, frame)
 	now := t.now()
 	switch end, wasHit := t.ends[target]; {
@@ -103,15 +158,32 @@ func (t *trigger) end(f *form, frame []byte) bool {
 func (t *trigger) rules(drills []*Drill) (all []fault.Rule) {
 	for _, d := range drills {
 		for _, f := range d.forms {
-			for _, r := range f.until {
-				r.Silence, r.Where = true, func(frame []byte) bool { return t.end(f, frame) }
-				all = append(all, r)
-			}
-			for _, r := range f.faults {
-				r.Place, r.Where = "the drill "+d.Name, func(frame []byte) bool { return t.hits(f, frame) }
+			for _, r := range t.rulesOf(f) {
+				r.Place = d.place()
 				all = append(all, r)
 			}
 		}
+	}
+	return all
+}
+
+func (t *trigger) rulesOf(f *form) (all []fault.Rule) {
+	for _, r := range f.until {
+		r.Silence, r.Where = true, func(frame []byte) bool { return t.end(f, frame) }
+		all = append(all, r)
+	}
+	if f.then != "" {
+		all = append(all, fault.Rule{API: f.then, Silence: true, Where: func(frame []byte) bool { return t.refresh(f, frame) }})
+	}
+	if f.offers != nil {
+		all = append(all, t.olderBroker(f)...)
+	}
+	for _, r := range f.faults {
+		r.Where = func(frame []byte) bool { return t.hits(f, frame) }
+		if f.cuts {
+			r.Mangle = t.cutBatches
+		}
+		all = append(all, r)
 	}
 	return all
 }

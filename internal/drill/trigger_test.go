@@ -38,3 +38,36 @@ func TestEachGroupIsHitUntilItJoins(t *testing.T) {
 		}
 	}
 }
+
+func TestEachClientIsHitUntilItRequestsMetadata(t *testing.T) {
+	codec, now := message.New(catalog.Builtin(), ""), time.Unix(1000, 0)
+	drills, _ := Select([]string{"leader-moved"})
+	s, err := NewSeries(codec, Options{Drills: drills, Now: func() time.Time { return now }})
+	if err != nil {
+		t.Fatal(err)
+	}
+	s.trigger.arm(drills[0].forms[0], 0, nil)
+	for i, step := range []struct {
+		ms          time.Duration
+		api, client string
+		isHit       bool
+	}{
+		{0, "Metadata", "stale", false},
+		{0, "Produce", "stale", true},
+		{100, "Fetch", "good", true},
+		{100, "Metadata", "good", false},
+		{100, "Fetch", "good", true},
+		{1000, "Fetch", "good", false},
+		{0, "Produce", "late", false},
+		{9000, "Produce", "stale", true},
+		{0, "Metadata", "stale", false},
+		{1, "Produce", "stale", false},
+	} {
+		now = now.Add(step.ms * time.Millisecond)
+		spec, _ := codec.Spec(step.api+"Request", 7)
+		frame, err := spec.Encode(nil, []byte(`{}`), message.Frame, message.Header{ClientID: &step.client})
+		if got := s.Faults.Match(frame, nil) != nil; got != step.isHit || err != nil {
+			t.Errorf("step %d, %v: hit: %t; %v", i, step, got, err)
+		}
+	}
+}

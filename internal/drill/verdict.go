@@ -2,6 +2,7 @@ package drill
 
 import (
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/kscope/kscope/internal/diagnosis/failon"
@@ -25,14 +26,14 @@ func (v *Verdict) Failed() bool {
 // Cases returns a test case for each drill, and one for the evidence.
 func (v *Verdict) Cases() (all []junit.Case) {
 	for _, r := range v.Results {
-		c := junit.Case{Suite: "drills", Name: r.Name, Took: r.Took, Out: r.String()}
+		c := junit.Case{Suite: "drills", Name: r.Name, Took: r.Took, Out: strings.TrimSpace(r.String() + "\n" + r.Basis())}
 		if r.Failed() {
-			c.Failure = &junit.Failure{Message: c.Out, Type: "error"}
+			c.Failure = &junit.Failure{Message: r.String(), Type: "error"}
 			for _, b := range r.Details() {
 				c.Failure.Text += failon.Text(b)
 			}
 		} else if r.Answer() == finding.Unknown {
-			c.Failure = &junit.Failure{Message: c.Out, Type: finding.Unknown.String()}
+			c.Failure = &junit.Failure{Message: r.String(), Type: finding.Unknown.String()}
 		} else if r.Skipped != "" {
 			c.Skipped = &junit.Skipped{Message: r.Skipped}
 		}
@@ -80,27 +81,28 @@ func (s *Series) notes() []string {
 	return all
 }
 
-// settle divides the account among the drills.
+// settle divides the findings among the drills.
 func (s *Series) settle(v *Verdict) {
-	found := s.o.Account.Incidents()
 	_, book, lock := s.o.Account.Lend()
 	lock.Lock()
-	relays := book.RelaysOfProgram()
-	v.Notes = append(v.Notes, unjudged(relays)...)
+	book.IsOfOneProgram = true
+	v.Notes = append(v.Notes, unjudged(book.Relays())...)
 	if slices.ContainsFunc(book.Readings(), func(r *guarantees.Reading) bool { return r.OwnCommit().Known() && isShared(r) }) {
 		v.Notes = append(v.Notes, "not checked for skipped records: groups that read one topic with the same client id")
 	}
-	all, after, until := itemsOf(book, relays), totalsOf(book), s.o.Now()
-	if s.hasCompleted() {
-		all.addUncommitted(book, s.app.since)
-	}
+	s.markDoubts(book)
+	after, until := totalsOf(book), s.o.Now()
 	lock.Unlock()
-	for i := range all {
-		s.divide(&all[i], all[i].findingIn(found))
+	for f := range s.o.Account.Incidents().Findings() {
+		if isDamage(f) {
+			s.divide(f)
+		} else if r := s.resultAt(f.First); r.hasHit && r.rule == f.Rule && f.First.Before(r.began.Add(r.Took)) {
+			r.Mistake = f
+		}
 	}
 	for _, r := range slices.Backward(s.results) {
 		if r.Damage != nil {
-			r.Damage[0].trail = s.o.Trail(r.Damage[0].kind.rule, r.began, until)
+			r.Damage[0].trail = s.o.Trail(r.Damage[0].finding.Rule, r.began, until)
 		}
 		if r.hasHit {
 			r.conclude(after)
@@ -119,21 +121,6 @@ func (s *Series) hasCompleted() bool {
 	return !failed
 }
 
-// divide adds the records of an item to their drills. The finding about them may be nil.
-func (s *Series) divide(it *item, f *finding.Finding) {
-	isDamage := it.why != "" || f != nil && f.Severity > finding.Notice
-	for _, spell := range it.Spells() {
-		switch r := s.resultAt(spell.Began()); {
-		case it.fate == inDoubt:
-			r.Unknown = "the offsets do not show whether a write without a response was stored; " +
-				"use a new topic without other producers"
-		case it.isOfOneRun && len(s.runs) > 1 && spell.Began().After(s.runs[1].since):
-		case isDamage:
-			r.damageOf(it, f).Records += spell.Records
-		}
-	}
-}
-
 // resultAt returns the last drill with a fault that was armed by a time, or else the first drill.
 func (s *Series) resultAt(t time.Time) *Result {
 	for _, r := range slices.Backward(s.results) {
@@ -146,18 +133,6 @@ func (s *Series) resultAt(t time.Time) *Result {
 
 // inFlight is how long before the arming of a drill a write can be sent, and still lose its connection to it.
 const inFlight = 500 * time.Millisecond
-
-// damageOf returns the damage for the records of an item, which it adds if necessary.
-func (r *Result) damageOf(it *item, f *finding.Finding) *Damage {
-	for _, d := range r.Damage {
-		if d.kind == it.kind && d.Topic == it.log.Topic.Name {
-			return d
-		}
-	}
-	d := &Damage{Topic: it.log.Topic.Name, Fate: it.fate, AtLeast: it.atLeast, kind: it.kind, finding: f}
-	r.Damage = append(r.Damage, d)
-	return d
-}
 
 // totals are sums of the account that only grow.
 type totals struct{ again, indistinct int64 }

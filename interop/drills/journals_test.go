@@ -102,7 +102,8 @@ func (f *fixture) compare(library, kind string) {
 	name := library + "." + kind
 	out, chapters := f.series(f.workerOf(library), kind, name)
 	lines, stored := strings.Split(out, "\n"), f.committed(name+"-out")
-	if len(chapters) != 7 || len(lines) < len(chapters) {
+	lines = slices.DeleteFunc(lines, func(line string) bool { return strings.HasPrefix(line, " ") }) // the sources
+	if len(chapters) != 10 || len(lines) < len(chapters) {
 		f.Fatalf("%d drills have run:\n%s", len(chapters), out)
 	}
 	hasFault := false
@@ -114,6 +115,8 @@ func (f *fixture) compare(library, kind string) {
 			want, hasFault = "failed:", true
 		} else if c.drill == "lost-response" && len(stored) == 0 {
 			want = "not applicable:"
+		} else if c.drill == "truncated-batch" && strings.Contains(line, "no more than one batch") {
+			want = "not applicable:" // that depends on how the input is batched
 		}
 		isRight := strings.Contains(line, want) && countOf(line, "lost") == lost && countOf(line, otherFates) == 0
 		for worker := range c.worked {

@@ -44,7 +44,9 @@ The verdicts follow when the program has stopped. Each drill passes, fails, or
 does not apply. It fails if records are lost, duplicated or reordered, or if a
 group, transactional id or written topic does not advance again. Its result is
 "not known" if kscope cannot count the records, for example because they can
-have expired in the producer before they were sent.
+have expired in the producer before they were sent. A second line states whether the
+conduct is required or recommended, with its source and its exchanges. A
+recommendation alone fails no drill.
 
 Exit codes: 0 all applicable drills passed, 1 a drill failed, its result is not
 known, or none applied, 2 any other error.`
@@ -188,6 +190,9 @@ func (d *drills) prepare(ctx context.Context, source *proxySource, command []str
 func (d *drills) conclude(v *drill.Verdict) error {
 	for _, r := range v.Results {
 		fmt.Fprintf(d.Out, "%-*s%s\n", drillWidth, r.Name, term.OneLine(r.String()))
+		if basis := r.Basis(); basis != "" {
+			fmt.Fprintf(d.Out, "%*s%s\n", drillWidth, "", basis)
+		}
 	}
 	out := env.NewPrinter(d.Out)
 	for _, r := range v.Results {

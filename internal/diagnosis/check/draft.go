@@ -43,6 +43,7 @@ type Draft struct {
 	Records       int64
 	RecordsBound  prose.Bound
 	Offsets       []finding.Range
+	Toll          finding.Toll
 	Unchecked     []finding.Unchecked
 	Count         int64
 	Exchanges     []int
@@ -96,6 +97,7 @@ func (q *Pass) Report(v *model.Evidence, client *model.Client, format string, ar
 		Rule: q.Rule, Client: client, source: q.Source, Text: finding.Phrasef(format, args...),
 		Count: max(v.Count, 1), Exchanges: slices.Sorted(slices.Values(v.Exchanges)), First: v.First, Last: v.Last,
 	}
+	f.Toll.Fate = q.Rule.Fate
 	if client != nil {
 		f.Subject = finding.Subject{Client: client.Name(), Host: client.Host, User: client.User}
 	}

@@ -17,6 +17,7 @@ type Rule struct {
 	Title    string // what it means, in a few words
 	Severity Level  // unless a case has another one
 	Kind     finding.Kind
+	Fate     string // of the records, if the kind is Damage; see [finding.Toll]
 	Cause    string // id in package cause; the same applies
 	Role     Role
 	Cases    []*Case // later ones take precedence

@@ -109,6 +109,7 @@ type Finding struct {
 	Records      int64
 	RecordsBound prose.Bound
 	Offsets      []Range // the offsets of the first damaged records, in the topic of the subject
+	Toll         Toll
 	// Unchecked are the checks that the problem has prevented.
 	Unchecked []Unchecked
 

@@ -20,6 +20,8 @@ type Book struct {
 	// HasProxy reports that the traffic has exchanges on both sides of a proxy. Their records count once, for the proxy, so
 	// they are holes in the traffic of its clients.
 	HasProxy bool
+	// IsOfOneProgram reports that the traffic is all that one program sends, and nothing else.
+	IsOfOneProgram bool
 	// ClientsEnded is a time at which all clients are known to have ended, or zero.
 	ClientsEnded time.Time
 	// IsFinal reports that the traffic has ended, so that a client that has closed its connections does not return.

@@ -192,6 +192,9 @@ func (r *Reading) wasUnread() bool {
 
 // jump adds an offset at which the group will begin.
 func (r *Reading) jump(offset int64, reason Reason, x *exchange) {
+	if reason == OwnCommit && r.oversteps(offset) {
+		reason = Overstepped
+	}
 	if r.anchored {
 		r.pass(offset, reason, x.client, x.end)
 	}

@@ -16,8 +16,8 @@ type stream struct {
 	position int64 // of its last request; a session leaves it out while it stays the same
 	next     int64 // after the last records that it got
 	at       time.Time
-	// left reports that the broker has sent the consumer to another one.
-	left bool
+	// left reports that the broker has sent the consumer to another one, and refused that it has done so with an error.
+	left, refused bool
 	// unserved reports that the broker has sent none of the records that wait at its position. If the consumer gets
 	// further nevertheless, it can have got them in traffic that the capture lacks.
 	unserved bool
@@ -99,6 +99,7 @@ func (b *Book) fetch(x *exchange) {
 		}
 		switch {
 		case r.Error == 0:
+			s.resume()
 			s.classify(r, x)
 			l.serve(r.End, x)
 			l.watched().observe(r.End, x)
@@ -107,7 +108,7 @@ func (b *Book) fetch(x *exchange) {
 		case s != nil && r.Error == offsetOutOfRange:
 			s.reading.outOfRange = true
 		case s != nil:
-			s.left = true
+			s.left, s.refused = true, true
 			c.session++
 		}
 		l.starts(r.Start, x.end)
@@ -151,6 +152,14 @@ func (b *Book) ask(l *Log, offset int64, x *exchange) {
 	c.streams[l] = next
 	r.uncommitted = x.Body(false).Get("IsolationLevel").Int() != readCommitted
 	r.advance(next, offset, x)
+}
+
+// resume adds that the broker serves a stream, which may be nil. After an error, it can do so at the same position.
+func (s *stream) resume() {
+	if s != nil && s.refused {
+		s.left, s.refused = false, false
+		s.conn.session++
+	}
 }
 
 // isOpen reports whether a stream, which may be nil, still gets the records of its partition.
@@ -202,7 +211,7 @@ func (l *Log) deliver(s *stream, r *subject.Partition, x *exchange) {
 	if s == nil {
 		return
 	}
-	if h.ReadHeader(data) && isOffset(h.BaseOffset) && isOffset(h.LastOffset) {
+	if h.ReadHeader(data) && !h.Control && isOffset(h.BaseOffset) && isOffset(h.LastOffset) {
 		s.reading.begun = Range{max(h.BaseOffset, s.position), h.LastOffset + 1}
 	}
 	s.reading.answer(s, next, r, x)
@@ -219,6 +228,11 @@ func (r *Reading) enters(offset int64, x *exchange) {
 	r.Log.book.Delivered += fresh * x.Weight
 	r.delivered.add(got)
 	r.frontier = max(r.frontier, offset)
+}
+
+// oversteps reports whether an offset follows a batch of which the consumer has got only the beginning.
+func (r *Reading) oversteps(offset int64) bool {
+	return offset == r.begun.To && r.frontier == r.begun.From && r.begun.Len() > 0
 }
 
 // limit corrects a commit beyond the end of the log, whose later records are new to the group.

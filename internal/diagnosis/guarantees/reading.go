@@ -103,16 +103,17 @@ type Reason int
 
 // The reasons.
 const (
-	Sought     Reason = iota + 1 // it went to an offset of its own choice
-	ToStart                      // it looked up the beginning of the log
-	ToEnd                        // it looked up the end
-	OutOfRange                   // the broker did not have its offset
-	OwnCommit                    // a member committed the offset
-	SetByTool                    // a client that does not read the partition committed it
-	CommitLost                   // the group had no committed offset, although it had read the partition
-	Truncated                    // the log lost its end, and other records got these offsets
-	Replaced                     // the topic was created again
-	Deleted                      // the records had been deleted
+	Sought      Reason = iota + 1 // it went to an offset of its own choice
+	ToStart                       // it looked up the beginning of the log
+	ToEnd                         // it looked up the end
+	OutOfRange                    // the broker did not have its offset
+	OwnCommit                     // a member committed the offset
+	SetByTool                     // a client that does not read the partition committed it
+	CommitLost                    // the group had no committed offset, although it had read the partition
+	Truncated                     // the log lost its end, and other records got these offsets
+	Replaced                      // the topic was created again
+	Deleted                       // the records had been deleted
+	Overstepped                   // it went on after a batch of which it had got only the beginning
 	reasons
 )
 
@@ -264,6 +265,8 @@ func (r *Reading) reasonFor(s *stream, client *model.Client, offset int64) Reaso
 		return CommitLost
 	case i >= 0:
 		return r.listed[i].reason
+	case isPresent && r.oversteps(offset):
+		return Overstepped
 	case r.Group == nil: // several processes can have its client id
 		return 0
 	case isPresent && !s.unserved:
@@ -401,7 +404,7 @@ func (r *Reading) settle(s *skip, to *[reasons]Damage) {
 		missing = missing.both(l.stored)
 	}
 	// A single offset can be a marker, or a gap that compaction has left.
-	if missing.Len() > 1 || len(missing.both(l.stored)) > 0 {
+	if missing.Len() > 1 || s.reason == Overstepped || len(missing.both(l.stored)) > 0 {
 		to[s.reason].add(missing, s.client, s.seen)
 	}
 }
@@ -435,9 +438,6 @@ func (r *Reading) reread(got Range, x *exchange) {
 	r.Reread.add(again, x.client, x.end)
 	r.Rewound = r.rewound
 }
-
-// RereadUncommitted returns the number of records after those in Reread that it has also got again.
-func (r *Reading) RereadUncommitted() int64 { return r.beyondCommit.without(r.rereads).Len() }
 
 // Fetched returns the last time at which the consumer is known to have asked for the partition.
 func (r *Reading) Fetched() time.Time {

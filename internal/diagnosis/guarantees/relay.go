@@ -68,14 +68,17 @@ type relayKey struct {
 }
 
 // Relays returns the relays, which the caller must not change. It traces the whole journal.
-func (b *Book) Relays() []*Relay { return b.findRelays(b.journal.trace(false), LeastPassed) }
-
-// RelaysOfProgram is Relays for traffic that comes from one program. Then no other one can have the same records by
-// chance, so fewer outputs suffice, and all of them can be late, as with a backlog.
-func (b *Book) RelaysOfProgram() []*Relay {
-	const leastPassed = 5
-	return b.findRelays(b.journal.trace(true), leastPassed)
+func (b *Book) Relays() []*Relay {
+	least := int64(LeastPassed)
+	if b.IsOfOneProgram {
+		least = leastPassedInProgram
+	}
+	return b.findRelays(b.journal.trace(b.IsOfOneProgram), least)
 }
+
+// leastPassedInProgram replaces LeastPassed for the traffic of one program. No other one can have the same records by
+// chance then, so fewer outputs suffice, and all of them can be late, as with a backlog.
+const leastPassedInProgram = 5
 
 func (b *Book) findRelays(lineage lineage, least int64) []*Relay {
 	var found []*tally

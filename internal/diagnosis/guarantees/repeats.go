@@ -147,3 +147,6 @@ func (r *Reading) repeat(s *stream, got Ranges, x *exchange) {
 		r.Uncommitted.add(again, x.client, x.end)
 	}
 }
+
+// RereadUncommitted returns the number of records after those in Reread that it has also got again.
+func (r *Reading) RereadUncommitted() int64 { return r.beyondCommit.without(r.rereads).Len() }

@@ -55,7 +55,7 @@ func (f *item) finding(q *check.Pass) *finding.Finding {
 		Rule: f.Rule.Name, Title: f.Title, Cause: f.Cause, Kind: f.Kind, Severity: f.Severity, Why: f.why,
 		Explains: f.explains, Story: f.Story,
 		Subject: f.Subject, Offset: f.Offset, Blocks: f.Blocks, Keys: f.Keys, Span: f.span(q), Extent: f.extent(),
-		Records: f.Records, RecordsBound: f.RecordsBound, Offsets: f.Offsets, Unchecked: f.Unchecked,
+		Records: f.Records, RecordsBound: f.RecordsBound, Offsets: f.Offsets, Toll: f.Toll, Unchecked: f.Unchecked,
 		Evidence: f.Evidence, Excerpt: finding.Excerpt{Text: f.Excerpt}, Count: f.Count, Exchanges: f.Exchanges,
 		Steps: f.Steps, Commands: f.Commands, Writes: f.Writes, Move: f.Move,
 	}

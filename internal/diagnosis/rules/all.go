@@ -178,6 +178,7 @@ var all = []*check.Rule{
 	requests.NoCoordinator,
 	requests.NotAuthorized,
 	requests.RetriesWithoutPause,
+	requests.ThrottleIgnored,
 	requests.Throttled,
 	requests.UnknownTopic,
 	risks.BrokersDiffer,

@@ -40,7 +40,10 @@ var brokersOf = check.NewSign(func(q *check.Pass) map[string]int {
 // that go to the others.
 func SeesAllOutput(q *check.Pass, r *guarantees.Relay) bool {
 	hasOneBroker := func(c *model.Client) bool { return brokersOf.Of(q)[c.Host] < 2 }
-	return len(q.Nodes()) == 1 || !slices.ContainsFunc(r.Writers, hasOneBroker) && !partlySeen.Of(q)[r.Output.Name]
+	if q.Book.IsOfOneProgram || len(q.Nodes()) == 1 {
+		return true
+	}
+	return !slices.ContainsFunc(r.Writers, hasOneBroker) && !partlySeen.Of(q)[r.Output.Name]
 }
 
 // partlySeen has the topics with a leader to which the traffic has no connection.

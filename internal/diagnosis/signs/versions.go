@@ -9,13 +9,22 @@ import (
 	"github.com/kscope/kscope/internal/base/lists"
 	"github.com/kscope/kscope/internal/diagnosis/check"
 	"github.com/kscope/kscope/internal/diagnosis/model"
+	"github.com/kscope/kscope/internal/diagnosis/words"
 )
 
-// RemovedVersions counts the requests with a version that the release no longer has.
+// RemovedVersions counts the requests with a version that the release no longer has, or that their broker does not offer.
 var RemovedVersions = &check.Counter{
 	Text:  "{who} {uses|used} {what}, which Kafka {release} does not support",
-	Why:   "The client sent {requests} with a version that this release has removed",
-	Start: watchRefusedVersion, Nodes: true,
+	Start: watchRefusedVersion, Finish: explainRefusedVersion, Nodes: true,
+}
+
+func explainRefusedVersion(_ *check.Pass, f *check.Draft, c *check.Hits) {
+	if !f.Holds(CaseNotOffered) {
+		f.Say("The client sent %s with a version that this release has removed", words.Count(c.Count, "request"))
+		return
+	}
+	f.Say("%s", c.Example)
+	f.Say("The client sent %s with another version", words.Count(c.Count, "request"))
 }
 
 // watchRefusedVersion looks for versions that are older than those of the release. Clients lower
@@ -28,9 +37,15 @@ func watchRefusedVersion(q *check.Pass, t *check.Tally) check.Watcher {
 			oldest[api.Key] = int(span.Versions.Lo)
 		}
 	}
-	return check.Watcher{Exchange: func(e *check.Observation) {
+	offered := newOffers()
+	return check.Watcher{Ended: offered.ended, Exchange: func(e *check.Observation) {
+		if e.API == "ApiVersions" {
+			offered.add(e)
+			return // a client has to try its version
+		}
 		if e.Key < 0 || e.Key >= len(oldest) || e.Version >= oldest[e.Key] {
-			return // the API is unknown, or has the version
+			offered.check(e, t)
+			return // the API is unknown, or the release has the version
 		}
 		// An inferred version is no evidence, because responses of several versions can look the same.
 		if e.IsRequest() && e.Sent > 0 {

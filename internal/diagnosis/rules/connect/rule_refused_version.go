@@ -12,6 +12,7 @@ var RefusedVersion = &check.Rule{
 	Cause:    "unsupported-version",
 	Needs:    check.Outcomes,
 	Doc: check.Doc("A client uses a version of an API that Kafka has removed in its newest release, or in that of " +
-		"`--release`."),
+		"`--release`. Or it uses one that its broker does not offer."),
+	Cases: []*check.Case{signs.CaseNotOffered},
 	Count: signs.RemovedVersions,
 }

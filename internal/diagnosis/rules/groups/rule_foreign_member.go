@@ -25,6 +25,7 @@ var ForeignMember = &check.Rule{
 	Title:    "Another program takes records from a group",
 	Severity: check.Warning,
 	Kind:     finding.Damage,
+	Fate:     "taken by another member",
 	Cause:    "borrowed-group",
 	Needs:    check.Members | check.Commits,
 	Doc: check.Doc("The console consumer takes over partitions of a member that stays in the group, and commits their " +

@@ -17,6 +17,7 @@ var GroupRenamed = &check.Rule{
 	Title:    "A consumer has changed its group, and lost its position",
 	Severity: check.Warning,
 	Kind:     finding.Damage,
+	Fate:     "skipped or read again",
 	Cause:    "group-renamed",
 	Needs:    check.Requests,
 	OrNeeds:  check.Members | check.Commits | check.Backlogs,

@@ -27,6 +27,7 @@ var KeysMoved = &check.Rule{
 	Title:    "Keys have changed their partitions",
 	Severity: check.Warning,
 	Kind:     finding.Damage,
+	Fate:     finding.Reordered,
 	Cause:    "partitions-added",
 	Needs:    check.Records,
 	Doc: check.Doc("Partitions were added to a topic, and at least %v sampled keys now go to other partitions than "+

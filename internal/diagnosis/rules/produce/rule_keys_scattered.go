@@ -20,6 +20,7 @@ var KeysScattered = &check.Rule{
 	Title:    "The records of a key have no order",
 	Severity: check.Warning,
 	Kind:     finding.Damage,
+	Fate:     finding.Reordered,
 	Cause:    "keys-ignored",
 	Needs:    check.Records,
 	Role:     check.RoleTimeless,

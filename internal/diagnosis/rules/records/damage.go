@@ -29,6 +29,7 @@ func ofRelay(q *check.Pass, r *guarantees.Relay, all []signs.Damaged, format str
 	f := signs.Damage(q, all, format, args...).In(r.Group)
 	f.Relay = r
 	if q.Book.RelaysSampled {
+		f.Toll.IsPartial = true
 		f.Say("Only parts of the traffic were traced, so there can be more")
 	}
 	return f

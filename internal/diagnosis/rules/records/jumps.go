@@ -52,6 +52,10 @@ var (
 		Cause: "consumer-seeks",
 		When:  check.Doc("The consumer has changed its position itself."),
 	}
+	caseOverstepped = &check.Case{
+		Cause: "truncated-batch-skipped",
+		When:  check.Doc("The consumer has fetched the offset after a batch that a response had cut off."),
+	}
 	caseImposed = &check.Case{
 		Name: "imposed",
 		When: check.Doc("The offsets were set or lost, which no fault of a member explains."),
@@ -68,6 +72,7 @@ type jump struct {
 
 func jumps() []jump {
 	return []jump{
+		{guarantees.Overstepped, caseOverstepped, false, "A response ended inside a batch, and the consumer went on after that truncated batch"},
 		{guarantees.Deleted, caseOutOfRange, false, "Retention or DeleteRecords had deleted them before the consumer asked for them"},
 		{guarantees.Truncated, caseTruncated, false, "The log was truncated, and other records got offsets that the consumer had passed"},
 		{guarantees.Replaced, caseRecreated, false, "The topic was created again, and the consumer kept its position in the old one"},

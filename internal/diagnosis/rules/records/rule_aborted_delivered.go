@@ -16,6 +16,7 @@ var AbortedDelivered = &check.Rule{
 	Title:    "A consumer reads aborted records",
 	Severity: check.Warning,
 	Kind:     finding.Damage,
+	Fate:     "delivered although aborted",
 	Cause:    "reads-uncommitted",
 	Needs:    check.Requests,
 	Doc:      check.Doc("A consumer with read_uncommitted receives records whose transaction is aborted."),

@@ -25,6 +25,7 @@ var RecordsAborted = &check.Rule{
 	Title:    "Records are aborted",
 	Severity: check.Error,
 	Kind:     finding.Damage,
+	Fate:     "aborted",
 	Cause:    "transaction-not-committed",
 	Needs:    check.Records,
 	Doc: check.Doc("Records were acknowledged, but their producer is refused when it continues or commits their " +
@@ -79,7 +80,7 @@ func findRecordsAborted(q *check.Pass) {
 		f := signs.Damage(q, all, "%s lost in %s: aborted by %s",
 			words.RecordsWere(lists.Total(all, signs.Damaged.Size)), signs.DamagedPlaces(all), words.ClientName(all[0].Client))
 		f.Say("It sent WriteTxnMarkers while their transaction was in use. The producer then committed it without an error")
-		f.Is(caseForced)
+		f.Is(caseForced).Toll.Fate = finding.Lost
 		if d := all[0]; d.Offsets[0].From > 0 && !d.Log.HasSeen(guarantees.Range{To: d.Offsets[0].From}) {
 			f.Say("These are the first records of that partition in the traffic, so earlier ones of the transaction can be lost too")
 		}
@@ -95,7 +96,7 @@ func findRecordsAborted(q *check.Pass) {
 		}
 		f.Retitle("%s lost in %s: aborted, although their input was committed",
 			words.RecordsWere(f.Records), signs.DamagedPlaces(all))
-		f.Is(caseInputCommitted)
+		f.Is(caseInputCommitted).Toll.Fate = finding.Lost
 		f.Say("%s committed %s outside the transaction at %s, and did not go back to read these records again",
 			words.Capital(words.GroupName(u.Group)), signs.Record{Place: u.Partition.Place, Offset: u.Committed.V},
 			words.Clock(u.Moved))
@@ -109,7 +110,7 @@ func skipsInput(q *check.Pass) {
 			words.RecordsWere(lists.Total(all, signs.Damaged.Size)), signs.DamagedPlaces(all))
 		f.Say("%s aborted their transaction, and then committed later offsets of its input",
 			words.Capital(words.ClientName(all[0].Client)))
-		f.Is(caseNoRewind)
+		f.Is(caseNoRewind).Toll.Fate = finding.Lost
 	}
 }
 
@@ -122,7 +123,7 @@ func endsWithoutCommit(q *check.Pass) {
 		}
 		f := signs.Damage(q, all, "%s aborted in %s: %s ended without a commit",
 			acknowledgedWere(lists.Total(all, signs.Damaged.Size)), signs.DamagedPlaces(all), words.ClientName(c))
-		f.Is(caseOrphaned)
+		f.Is(caseOrphaned).Toll.Occasion = finding.Restart
 		f.Say("The next producer with its transactional id aborted them, and the traffic does not show the same records again")
 		if slices.ContainsFunc(all, func(d signs.Damaged) bool { return d.Count >= leastOrphans }) {
 			f.Is(caseOrphanedAgain)
@@ -137,7 +138,7 @@ func leavesOpen(q *check.Pass) {
 		c := all[0].Client
 		f := signs.Damage(q, all, "%s never committed in %s: %s ended inside its transaction",
 			acknowledgedWere(lists.Total(all, signs.Damaged.Size)), signs.DamagedPlaces(all), words.ClientName(c))
-		f.Is(caseOrphaned)
+		f.Is(caseOrphaned).Toll.Occasion = finding.Kill
 		if !roles.Client(c).Known() { // Flink even commits it after a restart
 			f.Is(caseLeftOpen)
 		}

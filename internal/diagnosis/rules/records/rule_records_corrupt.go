@@ -15,6 +15,7 @@ var RecordsCorrupt = &check.Rule{
 	Title:    "A broker delivers corrupt records",
 	Severity: check.Error,
 	Kind:     finding.Damage,
+	Fate:     "corrupt",
 	Cause:    "corrupt-records",
 	Needs:    check.Records,
 	Doc:      check.Doc("The checksum of a batch that a consumer receives does not match its bytes, or its offset is too high."),

@@ -19,6 +19,7 @@ var RecordsDeleted = &check.Rule{
 	Title:    "Records are deleted unread",
 	Severity: check.Warning,
 	Kind:     finding.Damage,
+	Fate:     "deleted",
 	Cause:    "deleted-early",
 	Needs:    check.Commits | check.Offsets,
 	State:    check.OfClients,

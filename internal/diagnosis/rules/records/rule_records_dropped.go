@@ -17,6 +17,7 @@ var RecordsDropped = &check.Rule{
 	Title:    "An application loses records",
 	Severity: check.Warning,
 	Kind:     finding.Damage,
+	Fate:     finding.Lost,
 	Cause:    "records-dropped",
 	Needs:    check.Requests,
 	OrNeeds:  check.Deliveries,
@@ -79,6 +80,7 @@ func findRecordsDropped(q *check.Pass) {
 			words.Quoted(r.Output.Name))
 		f.Head("%s dropped %s on the way from %s to %s", signs.ReaderName(r.Reader), words.Count(f.Records, "record"),
 			words.Quoted(r.Input.Name), words.Quoted(r.Output.Name))
+		f.Toll.IsPartial = f.Toll.IsPartial || r.Open+r.Filtered > 0
 		f.Note("It passed on %s, but not these", words.Count(r.Passed, "other record"))
 		if r.Open > 0 {
 			f.Note("The traffic does not show whether it will pass on %s", words.Count(r.Open, "more committed record"))

@@ -15,6 +15,7 @@ var RecordsDuplicated = &check.Rule{
 	Title:    "Records are stored twice",
 	Severity: check.Warning,
 	Kind:     finding.Damage,
+	Fate:     finding.Duplicated,
 	Cause:    "records-duplicated",
 	Needs:    check.Records,
 	Doc: check.Doc("A record is at two offsets, with the same key, value and headers. Both have the same timestamp, or the first " +

@@ -20,6 +20,7 @@ var RecordsLost = &check.Rule{
 	Title:    "The cluster has lost records",
 	Severity: check.Error,
 	Kind:     finding.Damage,
+	Fate:     finding.Lost,
 	Cause:    "log-truncated",
 	Needs:    check.Offsets,
 	Doc: check.Doc("Records that were acknowledged or delivered are no longer in the log: other records get their offsets, " +

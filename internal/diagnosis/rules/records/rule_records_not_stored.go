@@ -21,6 +21,7 @@ var RecordsNotStored = &check.Rule{
 	Title:    "Records do not reach the log",
 	Severity: check.Warning,
 	Kind:     finding.Damage,
+	Fate:     finding.Lost,
 	Cause:    "records-not-stored",
 	Needs:    check.Requests,
 	Doc: check.Doc("Records are refused or get no response, and their producer has not stored them %v later, or when it ends. "+
@@ -48,6 +49,7 @@ func findRecordsNotStored(q *check.Pass) {
 		f := signs.Damage(q, all, "%s of %s may be missing in %s",
 			words.Count(lists.Total(all, signs.Damaged.Size), "record"), words.ClientName(all[0].Client),
 			signs.DamagedPlaces(all))
+		f.Toll.Fate = finding.InDoubt
 		f.Say("Their writes failed, and the client ended without sending them again")
 		f.Say("The traffic does not show whether the broker has stored them")
 	}
@@ -79,6 +81,7 @@ func unstored(q *check.Pass, fates ...guarantees.Fate) {
 		}
 		f := signs.Damage(q, all, format, bound.Amount(amount), senders, signs.DamagedPlaces(all))
 		f.RecordsBound = bound
+		f.Toll.IsPartial = true // a producer that gives up can also drop records that it has not sent
 		if fates[0] == guarantees.Unconfirmed {
 			explainUnconfirmed(f, u.Closed)
 		} else {

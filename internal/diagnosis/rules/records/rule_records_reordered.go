@@ -20,6 +20,7 @@ var RecordsReordered = &check.Rule{
 	Title:    "Records are out of order",
 	Severity: check.Warning,
 	Kind:     finding.Damage,
+	Fate:     finding.Reordered,
 	Cause:    "retries-reorder",
 	Needs:    check.Requests,
 	Doc: check.Doc("A record is retried, and so is stored after a later record of the same connection. Or %v new "+

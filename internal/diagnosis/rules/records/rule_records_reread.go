@@ -25,6 +25,7 @@ var RecordsReread = &check.Rule{
 	Title:    "A group reads records twice",
 	Severity: check.Warning,
 	Kind:     finding.Damage,
+	Fate:     "read again",
 	Cause:    "consumer-seeks",
 	Needs:    check.Requests,
 	Doc: check.Doc("A group goes back, and receives records again that it had committed. Or two of its consumers read a "+
@@ -175,7 +176,7 @@ func wentBack(q *check.Pass, same []*guarantees.Reading) {
 		signs.ReaderOf(r), words.Count(n, "record"), signs.DamagedPlaces(all))
 	f.Is(caseWentBack)
 	if n < signs.ManyReread {
-		f.Is(caseFewReread)
+		f.Is(caseFewReread).Toll.IsCertain = true
 	}
 	if r.MayBeNew {
 		f.Retitle("%s went back and read %s of %s, which can be duplicates",
@@ -231,6 +232,7 @@ func retraced(q *check.Pass, same []*guarantees.Reading) {
 	}
 	f := signs.Damage(q, all, "%s went back to its last commit and read %s of %s again (duplicates)",
 		signs.ReaderOf(all[0].Reading), words.Count(n, "record"), signs.DamagedPlaces(all))
+	f.Toll.Occasion = finding.RefusedCommit
 	f.Say("It did so after %s, without a rebalance or a pause. Those that it had processed are processed twice",
 		words.Count(retreats, "commit"))
 	f.Remedy = "Find the seek in the application. Keep it if it repeats records that have failed: without it, " +
@@ -259,7 +261,7 @@ func endedUncommitted(q *check.Pass, same []*guarantees.Reading) {
 	restarts := slices.Max(lists.Map(all, func(d signs.Damaged) int { return d.Reading.Restarts }))
 	f := signs.Damage(q, all, "%s read %s of %s again (duplicates)",
 		signs.ReaderOf(all[0].Reading), words.Count(n, "record"), signs.DamagedPlaces(all))
-	f.Is(caseUncommitted)
+	f.Is(caseUncommitted).Toll.Occasion = finding.RefusedCommit
 	f.Say("A consumer had received but not committed them when it ended or lost the partition, %s. "+
 		"Those that it had processed are processed twice",
 		words.Times(restarts))

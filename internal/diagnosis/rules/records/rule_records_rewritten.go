@@ -26,6 +26,7 @@ var RecordsRewritten = &check.Rule{
 	Title:    "An application sends its records again",
 	Severity: check.Warning,
 	Kind:     finding.Damage,
+	Fate:     finding.Duplicated,
 	Cause:    "records-rewritten",
 	Needs:    check.Records,
 	Doc: check.Doc("At least %v records of a topic repeat the keys and values of earlier ones, with new "+
@@ -113,6 +114,7 @@ func findRecordsRewritten(q *check.Pass) {
 		default:
 			continue // they recur by themselves, as states do
 		}
+		f.Toll.Occasion = finding.Restart
 		if f.Client != nil && inputsAt.Of(q)[f.Client.Host] > 1 {
 			f.Is(caseSeveralInputs)
 			f.Say("Its host reads several topics, which can have the same records")
@@ -134,7 +136,7 @@ func processedTwice(q *check.Pass, r *guarantees.Relay, all []signs.Damaged) *ch
 			words.Capital(signs.ReaderName(r.Former)), words.Quoted(r.Input.Name))
 	}
 	if f.Records < leastRewritten {
-		f.Is(caseFewOutputs)
+		f.Is(caseFewOutputs).Toll.IsCertain = true
 	}
 	return f
 }

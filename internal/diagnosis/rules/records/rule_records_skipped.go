@@ -20,6 +20,7 @@ var RecordsSkipped = &check.Rule{
 	Title:    "A group skips records",
 	Severity: check.Error,
 	Kind:     finding.Damage,
+	Fate:     "skipped",
 	Cause:    "consumer-seeks",
 	Needs:    check.Requests,
 	OrNeeds:  check.Commits | check.Members,
@@ -29,7 +30,7 @@ var RecordsSkipped = &check.Rule{
 	Cases: []*check.Case{
 		caseOutOfRange, caseTruncated, caseRecreated, caseNoCommit, caseOwnCommit, caseSetByTool, caseSeek,
 		caseImposed, casePurged, caseOffsetsDeleted, caseFutureLookup, caseChosenWithoutGroup, caseChosen, caseUnknownStart,
-		caseRepair,
+		caseRepair, caseOverstepped,
 	},
 	Find: findRecordsSkipped,
 }

@@ -17,6 +17,7 @@ var TopicRecreated = &check.Rule{
 	Title:    "Unread records are gone with their topic",
 	Severity: check.Warning,
 	Kind:     finding.Damage,
+	Fate:     finding.Lost,
 	Cause:    "topic-deleted",
 	Needs:    check.Offsets | check.Commits,
 	Doc:      check.Doc("A topic is deleted or gets another id while a group has records left to read."),
