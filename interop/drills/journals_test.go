@@ -201,7 +201,7 @@ func (c *chapter) lost(stored map[string]int) (n int) {
 
 // readJournal divides a journal at the lines with which kscope announces its drills.
 func (f *fixture) readJournal(r io.Reader, fed *atomic.Int64) (all []*chapter) {
-	heading := regexp.MustCompile(`^note: drill \d of \d, ([a-z-]+):`)
+	heading := regexp.MustCompile(`^note: drill \d+ of \d+, ([a-z-]+):`)
 	c, got := &chapter{worked: map[string]int64{}}, map[string]bool{}
 	for lines := bufio.NewScanner(r); lines.Scan(); {
 		if m := heading.FindStringSubmatch(lines.Text()); m != nil {
