@@ -109,9 +109,11 @@ func (s script) one(kind faultKind, broker int, least, most time.Duration) []fau
 }
 
 func (s script) rollingRestart() (all []fault) {
+	at := s.at
 	for _, id := range s.brokers {
-		all = append(all, s.one(shutDown, id, 15, 40)...)
-		s.at = all[len(all)-1].To + s.seconds(16, 40)
+		down := Span{at, at + s.seconds(15, 40)}
+		all = append(all, fault{down, shutDown, id})
+		at = down.To + s.seconds(16, 40)
 	}
 	return all
 }
