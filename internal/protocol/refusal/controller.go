@@ -1,9 +1,6 @@
 package refusal
 
-import (
-	"net"
-	"slices"
-)
+import "slices"
 
 // brokerEpoch refuses a request of a broker that cannot be registered.
 func brokerEpoch(r *request) {
@@ -91,10 +88,11 @@ func updateFeatures(r *request) {
 }
 
 func envelope(r *request) {
+	const ipv4Bytes, ipv6Bytes = 4, 16 // package net would enlarge the playground
 	t := r.whole("PRINCIPAL_DESERIALIZATION_FAILURE")
 	t.ifNull(r.get("requestPrincipal"), "to the principal of the client")
 	t.ifEmpty(r.get("requestPrincipal"))
-	if f := r.get("clientHostAddress"); f.Len() != net.IPv4len && f.Len() != net.IPv6len {
+	if f := r.get("clientHostAddress"); f.Len() != ipv4Bytes && f.Len() != ipv6Bytes {
 		r.whole(invalidRequest).refuse(f, "has %d bytes, but must have 4 or 16", f.Len())
 	}
 	r.whole("UNSUPPORTED_VERSION").ifEmpty(r.get("requestData"))
