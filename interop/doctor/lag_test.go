@@ -141,7 +141,8 @@ func (f *fixture) exported(jars lab.Jars) {
 	old := f.join("old")
 	f.join("new", kgo.ServerSideBalancer(), kgo.Balancers(kgo.StickyBalancer()))
 	out, _ := f.doctor(f.node.Addr, "--for", "1s", "--topic", "payments")
-	f.expect(out, `^old +classic +Stable +1 +8 +\d\d min`, `^new +consumer +Stable +1 +9 +\d\d min`)
+	// The markers show that these records have only just arrived, although their timestamps are old.
+	f.expect(out, `^old +classic +Stable +1 +8 +[\d.]+ m?s `, `^new +consumer +Stable +1 +9 +[\d.]+ m?s `)
 
 	all := s.round()
 	f.sameSeries(jars, all)
@@ -201,7 +202,7 @@ func (all series) ageMargin() float64 { return all["kscope_round_duration_second
 
 func (f *fixture) sameRecords(a *lab.Admin, all series, c commit) {
 	records := f.unread(a, c)
-	f.near(all, c.series("kscope_consumergroup_lag_seconds", `,method="fetch"`), all.age(records), all.ageMargin())
+	f.near(all, c.series("kscope_consumergroup_lag_seconds", `,method="fetch"`), all.age(f.arrivals(a, c, records)), all.ageMargin())
 	f.near(all, c.series("kscope_consumergroup_lag_records", ""), float64(len(records)), 0)
 	name := c.series("kscope_consumergroup_retention_seconds", "")
 	if c.topic == "payments" && len(records) > 0 {
@@ -210,6 +211,14 @@ func (f *fixture) sameRecords(a *lab.Admin, all series, c commit) {
 	} else if left, ok := all[name]; ok {
 		f.Errorf("%s is %v, but nothing expires", name, left)
 	}
+}
+
+// arrivals returns the records that date some unread ones: the markers after the first one, or else these records themselves.
+func (f *fixture) arrivals(a *lab.Admin, c commit, unread []*kgo.Record) []*kgo.Record {
+	if len(unread) == 0 || !unread[0].Attrs.IsTransactional() {
+		return unread
+	}
+	return slices.DeleteFunc(f.withMarkers(a, c), func(r *kgo.Record) bool { return !r.Attrs.IsControl() || r.Offset < unread[0].Offset })
 }
 
 // onlyDescribed checks the time lag for a user who may not read.

@@ -114,6 +114,9 @@ func wasInDirectory(q *check.Pass, effect, cause *item) bool {
 	return effect.Places == nil && cause.Outage.IsAt(effect.Subject.Node)
 }
 
+// isOnNode reports whether an effect is about the node of an outage.
+func isOnNode(_ *check.Pass, effect, cause *item) bool { return cause.Outage.IsAt(effect.Subject.Node) }
+
 // mayBeGroupOfUser reports whether the group of an effect can belong to the user of its cause, because no ACL gives the
 // group to another user by its name.
 func mayBeGroupOfUser(q *check.Pass, effect, cause *item) bool {

@@ -45,6 +45,7 @@ var outageProvisos = []proviso{
 		selector{"unknown-topic", "flow-ended", "stuck", "slow-poll"}), selector{"*"}, hitsNeighbours},
 	{selector{"*"}, nodeOutages, endsWithFailover},
 	{selector{"*"}, selector{"directory-offline"}, wasInDirectory},
+	{selector{"directory-offline"}, nodeOutages, isOnNode},
 	{selector{"*"}, slices.Concat(handshakeFaults, selector{"local-address", "unreachable-address"}), sharesVisitor},
 	{selector{"records-skipped"}, nodeOutages, effectIs("*/no-committed-offset")},
 	{selector{"records-reread"}, nodeOutages, effectIs("*/ends-uncommitted", "*/no-commit-on-revoke")},
