@@ -60,7 +60,7 @@ func seekCoordinators(f *fixture) {
 	other := f.cluster.Nodes[slices.IndexFunc(f.cluster.Nodes, func(n *lab.Node) bool { return n != own })]
 	f.addr = other.Addr
 	f.expectSeek("replayer", "replay/0@4 --write", "skips 3 records", 4)
-	f.expectSeek("replayr", "replay/0@4 --write", "did you mean replayer?\nexit status 2", -1)
+	f.expectSeek("replayr", "replay/0@4 --write", "did you mean replayer? For a new group, add --create\nexit status 2", -1)
 
 	f.addr = other.Listeners["SASL"]
 	const login, failed = " --sasl PLAIN --plaintext --user alice --trust-advertised", "\nkscope: not all offsets are as planned\nexit status 2"

@@ -117,6 +117,8 @@ func (a *app) seekIn(ctx context.Context, cluster *topic.Cluster, request seek.R
 	case request.Creates || request.Restores:
 		find := prose.Command("kscope", "call", strings.Join(cluster.Addrs, ","), "FindCoordinator", `{"coordinatorKeys":["any"]}`, "--write")
 		return fmt.Errorf("%w; if no group has ever run in this cluster, this creates the coordinators: %s", err, a.KeepConnection(find))
+	case strings.HasSuffix(err.Error(), "?"): // it suggests a similar name
+		return fmt.Errorf("%w For a new group, add --create", err)
 	default:
 		return fmt.Errorf("%w; for a new group, add --create", err)
 	}
