@@ -2,6 +2,7 @@ package groupreplay
 
 import (
 	"cmp"
+	"math"
 	"slices"
 	"time"
 
@@ -48,17 +49,17 @@ func (p *History) findSharedPauses() {
 	if len(p.Replays) < 2 && p.elections() == nil {
 		return
 	}
-	progress := map[*Replay][]int64{}
+	silences := map[*Replay][]span{} // the commits of all groups together would take much memory
 	var all []witness
 	for _, r := range p.Replays {
-		var repeated []span
-		progress[r], repeated = p.progressOf(r, r.tracks)
-		all = append(all, p.witnesses(r, progress[r], repeated)...)
+		progress, repeated := p.progressOf(r, r.tracks)
+		silences[r] = silencesIn(progress)
+		all = append(all, p.witnesses(r, progress, repeated)...)
 	}
 	for _, same := range alike(all) {
 		pause := p.pauseOf(same)
 		core := span{slices.MaxFunc(same, byStart).from, slices.MinFunc(same, byEnd).to}
-		hasGoneOn := func(r *Replay) bool { return goesOnIn(progress[r], core) }
+		hasGoneOn := func(r *Replay) bool { return goesOnIn(silences[r], core) }
 		pause.IsGeneral = pause.IsTold() && !slices.ContainsFunc(p.Replays, hasGoneOn)
 		isDirect := !pause.IsTold() || slices.ContainsFunc(same, func(w witness) bool { return w.isDirect }) // a failover is short
 		if pause.IsAtElection && (isDirect || pause.IsGeneral) || pause.HasStrangers && (pause.IsAtElection || pause.IsGeneral) {
@@ -138,11 +139,22 @@ func (p *History) unconfirmed(repeats []int64) (all []span) {
 
 func byOffset(a, b traffic.Mark) int { return cmp.Compare(a.Offset, b.Offset) }
 
-// goesOnIn reports whether a group has made progress in the middle third of a time.
-func goesOnIn(progress []int64, s span) bool {
-	third := (s.to - s.from) / 3
-	i, _ := slices.BinarySearch(progress, s.from+third)
-	return i < len(progress) && progress[i] <= s.to-third
+// silencesIn returns the long times without progress, which include those before the first and after the last.
+func silencesIn(progress []int64) (all []span) {
+	last := int64(0)
+	for _, at := range progress {
+		if at-last >= consumerlag.Strict.Milliseconds() {
+			all = append(all, span{last, at})
+		}
+		last = at
+	}
+	return append(all, span{last, math.MaxInt64})
+}
+
+// goesOnIn reports whether a group with some silences has made progress in the middle third of a time.
+func goesOnIn(silences []span, s span) bool {
+	third := s.length() / 3
+	return !slices.ContainsFunc(silences, func(v span) bool { return v.from < s.from+third && s.to-third < v.to })
 }
 
 // witnesses returns the pauses of a group that an outage can explain, unless better evidence shows whether brokers were down.
