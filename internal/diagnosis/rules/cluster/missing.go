@@ -33,7 +33,7 @@ func missingBrokers(q *check.Pass) {
 		f.Outage = &check.Outage{Period: model.Period{From: q.Start}}
 		if since := q.DownSince(id); !since.IsZero() {
 			f.First, f.Outage.From = since, since
-			f.Retitle("broker %d {is|was} down since %s", id, words.ClockBefore(since, q.Now))
+			f.Retitle("broker %d {is|was} down since about %s", id, words.ClockBefore(since, q.Now))
 		}
 		if q.Asked {
 			sayRegistration(q, f, id)

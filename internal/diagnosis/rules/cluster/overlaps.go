@@ -114,7 +114,9 @@ func timesText(q *check.Pass, all []*check.Draft) string {
 	for _, f := range seen {
 		o := f.Outage
 		clause := fmt.Sprintf("broker %d stopped at about %s", brokerOf(f), clock(o.From))
-		if !o.To.IsZero() {
+		if o.From.Equal(q.Start) { // no poll has seen it stop
+			clause = fmt.Sprintf("broker %d was down from before %s to about %s", brokerOf(f), clock(o.From), clock(o.To))
+		} else if !o.To.IsZero() {
 			clause = fmt.Sprintf("broker %d was down from about %s to %s", brokerOf(f), clock(o.From), clock(o.To))
 		}
 		clauses = append(clauses, clause)
