@@ -4,8 +4,8 @@ import (
 	"github.com/kscope/kscope/internal/base/lists"
 	"github.com/kscope/kscope/internal/cli/env"
 	"github.com/kscope/kscope/internal/diagnosis/groupevents"
+	"github.com/kscope/kscope/internal/diagnosis/portrait"
 	"github.com/kscope/kscope/internal/diagnosis/report"
-	"github.com/kscope/kscope/internal/diagnosis/subjectfacts"
 )
 
 // addSettings gives a report the configs of the application.
@@ -16,14 +16,14 @@ func (f *doctorFlags) addSettings(r *report.Report) error {
 }
 
 // settings returns the configs of the application, if --command-config has some.
-func (f *doctorFlags) settings() ([]subjectfacts.Setting, error) {
+func (f *doctorFlags) settings() ([]portrait.Setting, error) {
 	p, err := f.Application()
 	if p == nil {
 		return nil, err
 	}
-	return lists.Map(p.Keys(), func(name string) subjectfacts.Setting {
+	return lists.Map(p.Keys(), func(name string) portrait.Setting {
 		value, _ := p.Get(name)
-		return subjectfacts.Setting{Name: name, Value: value}
+		return portrait.Setting{Name: name, Value: value}
 	}), nil
 }
 
@@ -34,9 +34,9 @@ func (a *app) writeFactsJSON(r *report.Report) error {
 	}
 	s := r.Sheet()
 	line := struct {
-		Facts   []subjectfacts.Fact `json:"facts"`
-		History []groupevents.Line  `json:"history,omitempty"`
-		Type    string              `json:"type"`
+		Facts   []portrait.Fact    `json:"facts"`
+		History []groupevents.Line `json:"history,omitempty"`
+		Type    string             `json:"type"`
 	}{s.AllFacts(), s.History, "facts"}
 	if len(line.Facts) == 0 {
 		return nil

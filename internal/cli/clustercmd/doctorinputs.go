@@ -18,8 +18,8 @@ import (
 	"github.com/kscope/kscope/internal/cli/env"
 	"github.com/kscope/kscope/internal/cli/trafficcmd"
 	"github.com/kscope/kscope/internal/diagnosis/finding"
+	"github.com/kscope/kscope/internal/diagnosis/portrait"
 	"github.com/kscope/kscope/internal/diagnosis/report"
-	"github.com/kscope/kscope/internal/diagnosis/subjectfacts"
 	"github.com/kscope/kscope/internal/file/textfile"
 	"github.com/kscope/kscope/internal/source/stored"
 	"github.com/kscope/kscope/internal/text/prose"
@@ -142,7 +142,7 @@ func (a *app) withOnlyLogs(failure error, addr string, flags *doctorFlags) error
 	a.Note("the cluster was not checked, so the findings are only those of %s", prose.List(logs.Files))
 	settings, _ := flags.settings() // an error here is the same as failure, or matters less
 	for f := range logs.Incidents.Findings() {
-		f.Commands = report.ForCluster(f.Commands, addr).Map(subjectfacts.Services(settings).Fill).Map(a.KeepConnection)
+		f.Commands = report.ForCluster(f.Commands, addr).Map(portrait.Services(settings).Fill).Map(a.KeepConnection)
 	}
 	if flags.output == "json" {
 		return cmp.Or(failure, finding.WriteJSON(a.Out, logs.Incidents))

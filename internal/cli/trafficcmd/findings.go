@@ -10,8 +10,8 @@ import (
 	"github.com/kscope/kscope/internal/cli/env"
 	"github.com/kscope/kscope/internal/diagnosis/finding"
 	"github.com/kscope/kscope/internal/diagnosis/groupevents"
+	"github.com/kscope/kscope/internal/diagnosis/portrait"
 	"github.com/kscope/kscope/internal/diagnosis/report"
-	"github.com/kscope/kscope/internal/diagnosis/subjectfacts"
 	"github.com/kscope/kscope/internal/diagnosis/words"
 	"github.com/kscope/kscope/internal/sink/lagtable"
 	"github.com/kscope/kscope/internal/text/term"
@@ -181,11 +181,11 @@ func (p *Pipeline) printFacts(out *finding.Printer) bool {
 		if s.HasCause {
 			return false
 		}
-		s.Facts = subjectfacts.Short(s.Facts, s.HasProblem)
-		s.History = subjectfacts.ShortHistory(s.History)
+		s.Facts = portrait.Short(s.Facts, s.HasProblem)
+		s.History = portrait.ShortHistory(s.History)
 	}
-	lines := lists.Map(s.Facts, func(f subjectfacts.Fact) finding.Line {
-		if f.Kind != subjectfacts.Log && f.Kind != subjectfacts.Read {
+	lines := lists.Map(s.Facts, func(f portrait.Fact) finding.Line {
+		if f.Kind != portrait.Log && f.Kind != portrait.Read {
 			f.Text += "."
 		}
 		return finding.Line{Label: words.Capital(string(f.Kind)), Text: f.Text}

@@ -8,15 +8,15 @@ import (
 	"github.com/kscope/kscope/internal/diagnosis/finding"
 	"github.com/kscope/kscope/internal/diagnosis/groupevents"
 	"github.com/kscope/kscope/internal/diagnosis/model"
+	"github.com/kscope/kscope/internal/diagnosis/portrait"
 	"github.com/kscope/kscope/internal/diagnosis/signs"
-	"github.com/kscope/kscope/internal/diagnosis/subjectfacts"
 	"github.com/kscope/kscope/internal/text/prose"
 )
 
 // Sheet has the facts about the groups and topics that the user has named.
 type Sheet struct {
 	Subject    string // such as `group "billing"`
-	Facts      []subjectfacts.Fact
+	Facts      []portrait.Fact
 	History    []groupevents.Line
 	Now        time.Time
 	HasProblem bool // a finding can explain the complaint
@@ -24,7 +24,7 @@ type Sheet struct {
 }
 
 // SetSettings gives the Report the configs of the application. It must be called before the first event.
-func (r *Report) SetSettings(all []subjectfacts.Setting) { r.settings = all }
+func (r *Report) SetSettings(all []portrait.Setting) { r.settings = all }
 
 // Sheet returns the facts of a check with named groups or topics. Any other report has none.
 func (r *Report) Sheet() (s Sheet) {
@@ -41,7 +41,7 @@ func (r *Report) Sheet() (s Sheet) {
 	if !q.Asked || r.watch != nil || len(a.groups)+len(a.topics)+len(r.namedGroups()) == 0 {
 		return s
 	}
-	subject := &subjectfacts.Subject{Topics: a.topics, Settings: r.settings, Events: map[string][]groupevents.Event{}}
+	subject := &portrait.Subject{Topics: a.topics, Settings: r.settings, Events: map[string][]groupevents.Event{}}
 	for _, g := range a.groups {
 		subject.Events[g.Name] = r.histories.of(q, g.Name)
 	}
@@ -57,13 +57,13 @@ func (r *Report) Sheet() (s Sheet) {
 	for _, f := range lists.Where(all.Rows(), func(f finding.Row) bool { return f.Explains && !f.IsOver }) {
 		s.HasProblem = true
 		subject.Onset = model.Earlier(subject.Onset, f.Of.Course.Onset.Time)
-		told := subjectfacts.Bearing(r.settings, f.Rule) // the finding already names these settings
-		subject.Settings = lists.Where(subject.Settings, func(x subjectfacts.Setting) bool { return !slices.Contains(told, x) })
+		told := portrait.Bearing(r.settings, f.Rule) // the finding already names these settings
+		subject.Settings = lists.Where(subject.Settings, func(x portrait.Setting) bool { return !slices.Contains(told, x) })
 	}
 	s.Subject = r.complaintText()
-	s.Facts = subjectfacts.Of(q, subject)
+	s.Facts = portrait.Of(q, subject)
 	s.HasCause = slices.ContainsFunc(all, hasCause)
-	s.History = subjectfacts.History(q, subject)
+	s.History = portrait.History(q, subject)
 	s.Now = q.Now.Local()
 	return s
 }
@@ -76,18 +76,18 @@ func (r *Report) namesAny() bool {
 }
 
 // AllFacts returns the facts, followed by the lines of the history.
-func (s Sheet) AllFacts() []subjectfacts.Fact {
-	return slices.Concat(s.Facts, subjectfacts.AsFacts(s.History, s.Now))
+func (s Sheet) AllFacts() []portrait.Fact {
+	return slices.Concat(s.Facts, portrait.AsFacts(s.History, s.Now))
 }
 
 // addSettings adds the configs of the application to the findings about the application that the configs can cause.
 func (r *Report) addSettings(all finding.Incidents) {
 	for f := range all.Findings() {
-		bearing := subjectfacts.Bearing(r.settings, f.Rule)
+		bearing := portrait.Bearing(r.settings, f.Rule)
 		if bearing == nil || !f.Explains {
 			continue
 		}
-		text := "The application sets " + prose.List(lists.Map(bearing, subjectfacts.Setting.String)) + "."
+		text := "The application sets " + prose.List(lists.Map(bearing, portrait.Setting.String)) + "."
 		f.Evidence = f.Evidence.WithFirst(text)
 		if f.Log.Brief != nil {
 			brief := *f.Log.Brief // the next round begins with the same findings of the log

@@ -8,7 +8,7 @@ import (
 	"github.com/kscope/kscope/internal/diagnosis/cause"
 	"github.com/kscope/kscope/internal/diagnosis/finding"
 	"github.com/kscope/kscope/internal/diagnosis/incident"
-	"github.com/kscope/kscope/internal/diagnosis/subjectfacts"
+	"github.com/kscope/kscope/internal/diagnosis/portrait"
 )
 
 // Logs are the logs of applications or brokers, as evidence besides the traffic.
@@ -32,7 +32,7 @@ func (r *Report) withLogs(v *result) *result {
 	}
 	logged := r.logs.Incidents.Clone()
 	named := slices.Compact(r.namedGroups())
-	services := subjectfacts.Services(r.settings)
+	services := portrait.Services(r.settings)
 	for f := range logged.Findings() {
 		if f.Subject.Group == "" && len(named) == 1 {
 			f.Subject.Group = named[0] // most libraries do not log their group

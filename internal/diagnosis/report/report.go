@@ -18,10 +18,10 @@ import (
 	"github.com/kscope/kscope/internal/diagnosis/guarantees"
 	"github.com/kscope/kscope/internal/diagnosis/incident"
 	"github.com/kscope/kscope/internal/diagnosis/model"
+	"github.com/kscope/kscope/internal/diagnosis/portrait"
 	"github.com/kscope/kscope/internal/diagnosis/resolution"
 	"github.com/kscope/kscope/internal/diagnosis/rules"
 	"github.com/kscope/kscope/internal/diagnosis/signs"
-	"github.com/kscope/kscope/internal/diagnosis/subjectfacts"
 	"github.com/kscope/kscope/internal/diagnosis/timing"
 	"github.com/kscope/kscope/internal/traffic"
 	"github.com/kscope/kscope/message"
@@ -61,13 +61,13 @@ type Report struct {
 	recorder       *chart.Recorder     // nil without KeepChart, and in the other parts
 	tallies        map[*check.Counter]*check.Tally
 	watchers       []check.Watcher
-	selections     [256][2]selection      // by the key of the API, and whether the exchange is ordinary
-	behind         []pending              // see AddAll; empty in the other parts
-	unbooked       int                    // the last ones of them, which the account of records lacks
-	encrypted      encrypted              // empty in the other parts
-	otherTLS       int64                  // see ExcuseTLS
-	logs           *Logs                  // nil unless the user has given some
-	settings       []subjectfacts.Setting // of the application, if the user has given them
+	selections     [256][2]selection  // by the key of the API, and whether the exchange is ordinary
+	behind         []pending          // see AddAll; empty in the other parts
+	unbooked       int                // the last ones of them, which the account of records lacks
+	encrypted      encrypted          // empty in the other parts
+	otherTLS       int64              // see ExcuseTLS
+	logs           *Logs              // nil unless the user has given some
+	settings       []portrait.Setting // of the application, if the user has given them
 	summary        traffic.Summary
 	focus          focus // empty in the other parts
 	forgot         time.Time

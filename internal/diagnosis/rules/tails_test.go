@@ -9,8 +9,8 @@ import (
 	"time"
 
 	"github.com/kscope/kscope/internal/diagnosis/guarantees"
+	"github.com/kscope/kscope/internal/diagnosis/profile"
 	"github.com/kscope/kscope/internal/diagnosis/report"
-	"github.com/kscope/kscope/internal/diagnosis/tail"
 	"github.com/kscope/kscope/internal/protocol/partitioner"
 	"github.com/kscope/kscope/internal/testkit/state"
 	"github.com/kscope/kscope/internal/testkit/synth"
@@ -22,8 +22,8 @@ import (
 // them through JSON, as a saved check does.
 type sampler struct {
 	*doctor
-	like    tail.Sample
-	samples map[string]*tail.Sample
+	like    profile.Newest
+	samples map[string]*profile.Newest
 }
 
 func (s *sampler) Add(e *traffic.Event) error {
@@ -382,8 +382,8 @@ func TestTails(t *testing.T) {
 
 func (c tailCase) report(t *testing.T) *report.Report {
 	r := newReport()
-	s := &sampler{doctor: asking(r), samples: map[string]*tail.Sample{}}
-	s.like = tail.Sample{Partitions: 6, Compacts: c.flags == "compact"}
+	s := &sampler{doctor: asking(r), samples: map[string]*profile.Newest{}}
+	s.like = profile.Newest{Partitions: 6, Compacts: c.flags == "compact"}
 	if c.flags != "forever" {
 		s.like.Retention = 48 * time.Hour
 	}

@@ -10,7 +10,7 @@ import (
 	"github.com/kscope/kscope/internal/diagnosis/check"
 	"github.com/kscope/kscope/internal/diagnosis/guarantees"
 	"github.com/kscope/kscope/internal/diagnosis/model"
-	"github.com/kscope/kscope/internal/diagnosis/recordtraits"
+	"github.com/kscope/kscope/internal/diagnosis/profile"
 	"github.com/kscope/kscope/internal/diagnosis/words"
 	"github.com/kscope/kscope/internal/traffic"
 	"github.com/kscope/kscope/internal/value/format"
@@ -18,7 +18,7 @@ import (
 
 // A topic has a usual format if that many values of its sample, and this share of them, have it.
 const (
-	LeastValues               = recordtraits.Least
+	LeastValues               = profile.Least
 	UsualShare  check.Percent = 66
 )
 

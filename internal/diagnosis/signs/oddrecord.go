@@ -7,7 +7,7 @@ import (
 	"github.com/kscope/kscope/internal/base/lists"
 	"github.com/kscope/kscope/internal/diagnosis/check"
 	"github.com/kscope/kscope/internal/diagnosis/model"
-	"github.com/kscope/kscope/internal/diagnosis/recordtraits"
+	"github.com/kscope/kscope/internal/diagnosis/profile"
 	"github.com/kscope/kscope/internal/traffic"
 	"github.com/kscope/kscope/internal/value/format"
 )
@@ -122,7 +122,7 @@ func (c *comparison) differences() (all []traffic.Difference) {
 	for _, v := range lists.Where(c.Formats, c.isNew) {
 		all = append(all, c.differenceOf(v))
 	}
-	if c.Compared == nil && c.Median > 0 && c.Size >= recordtraits.OddSize*c.Median { // older saved checks have only these sizes
+	if c.Compared == nil && c.Median > 0 && c.Size >= profile.OddSize*c.Median { // older saved checks have only these sizes
 		large := traffic.Trait{Part: traffic.SizePart}
 		all = append(all, traffic.Difference{Trait: large, Offset: c.Offset, Later: c.all - c.read - 1, Size: c.Size, Usual: c.Median})
 	}

@@ -8,7 +8,7 @@ import (
 	"testing"
 
 	"github.com/kscope/kscope/internal/diagnosis/model"
-	"github.com/kscope/kscope/internal/diagnosis/recordtraits"
+	"github.com/kscope/kscope/internal/diagnosis/profile"
 	"github.com/kscope/kscope/internal/traffic"
 	"github.com/kscope/kscope/record"
 )
@@ -30,7 +30,7 @@ func (p *parcel) rename(from, to string) {
 
 // sampleOf returns the saved form of a sample of 100 parcels, for a group that stands at an offset.
 func sampleOf(t *testing.T, offset int64, edit func(i int, p *parcel)) []byte {
-	all := &recordtraits.Records{Offset: offset}
+	all := &profile.Neighbors{Offset: offset}
 	for i := range 100 {
 		p := &parcel{key: fmt.Append(nil, "k", i), headers: []string{"tenant"}, fields: map[string]any{
 			"id": i, "zip": fmt.Sprint("SECRET", i), "to": map[string]any{"city": "SECRET"}, "items": []any{map[string]any{"sku": "SECRET"}},
@@ -242,7 +242,7 @@ func TestPillsOfSavedSamples(t *testing.T) {
 }
 
 func TestStreakOfPillsSpansMarkers(t *testing.T) {
-	all := &recordtraits.Records{Offset: 40}
+	all := &profile.Neighbors{Offset: 40}
 	for offset := int64(0); offset < 100; offset += 2 {
 		r := &record.Record{Offset: offset, Value: []byte(`{"id":1}`)}
 		if offset == 40 || offset == 42 {

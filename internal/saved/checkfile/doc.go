@@ -22,7 +22,7 @@
 // A survey passes neither its logins nor records to its sinks, except the states of the tasks of Connect. Of these,
 // a file has the state, the worker, the topics and the classes of exceptions, whose messages can quote passwords. All
 // other messages go through an exchange.Redactor. Fields that quote a record have the tag json:"-". Of the records at
-// which a group stands, a file has the names and types of the fields and headers that differ; see package recordtraits.
+// which a group stands, a file has the names and types of the fields and headers that differ; see package profile.
 //
 // # Reading the messages
 //

@@ -9,8 +9,8 @@ import (
 
 	"github.com/kscope/kscope/internal/base/lists"
 	"github.com/kscope/kscope/internal/diagnosis/finding"
+	"github.com/kscope/kscope/internal/diagnosis/portrait"
 	"github.com/kscope/kscope/internal/diagnosis/report"
-	"github.com/kscope/kscope/internal/diagnosis/subjectfacts"
 	"github.com/kscope/kscope/internal/text/prose"
 )
 
@@ -65,7 +65,7 @@ func problemsOf(r *report.Report, o *finding.Overview) (p Problems) {
 		p.Notes[len(p.Notes)-1] += ": " + in.Command
 	}
 	for _, f := range r.Sheet().AllFacts() {
-		if f.Kind != subjectfacts.Log { // a page is shared, and a line can quote records
+		if f.Kind != portrait.Log { // a page is shared, and a line can quote records
 			p.Notes = append(p.Notes, f.Text)
 		}
 	}

@@ -8,8 +8,8 @@ import (
 	"time"
 
 	"github.com/kscope/kscope/internal/base/lists"
+	"github.com/kscope/kscope/internal/diagnosis/portrait"
 	"github.com/kscope/kscope/internal/diagnosis/report"
-	"github.com/kscope/kscope/internal/diagnosis/subjectfacts"
 	"github.com/kscope/kscope/internal/protocol/partitioner"
 	"github.com/kscope/kscope/internal/sink/inventory"
 	"github.com/kscope/kscope/internal/source/coordinatorlog"
@@ -38,8 +38,8 @@ func (s *story) checkNow(selection func(*survey.Source)) *report.Report {
 // factsOf returns the facts that the short form has for a subject without a problem, and its whole history.
 func factsOf(r *report.Report) string {
 	sheet := r.Sheet()
-	sheet.Facts = subjectfacts.Short(sheet.Facts, false)
-	return strings.Join(lists.Map(sheet.AllFacts(), func(f subjectfacts.Fact) string { return f.Text }), "\n")
+	sheet.Facts = portrait.Short(sheet.Facts, false)
+	return strings.Join(lists.Map(sheet.AllFacts(), func(f portrait.Fact) string { return f.Text }), "\n")
 }
 
 // expectPhrases checks that a text has some phrases, and lacks those that begin with "!".

@@ -4,7 +4,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/kscope/kscope/internal/diagnosis/recordtraits"
+	"github.com/kscope/kscope/internal/diagnosis/profile"
 	"github.com/kscope/kscope/internal/traffic"
 	"github.com/kscope/kscope/record"
 )
@@ -27,7 +27,7 @@ func (f *Flow) isPill(partition int, record int32) bool {
 
 // sample describes the records around one at a time. It returns nil if that record does not exist.
 func (f *Flow) sample(partition int, first int32, at time.Duration) *traffic.Sample {
-	c := &recordtraits.Records{Offset: f.offsetOf(first)}
+	c := &profile.Neighbors{Offset: f.offsetOf(first)}
 	usual, pill, key := []byte(usualValue), []byte(pillValue), []byte("order")
 	end := min(f.recordsAt(partition, at), first+sampleUnread)
 	for n := max(first-sampleRead, f.startAt(partition, at)); n < end; n++ {

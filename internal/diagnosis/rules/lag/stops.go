@@ -11,7 +11,7 @@ import (
 	"github.com/kscope/kscope/internal/diagnosis/episode"
 	"github.com/kscope/kscope/internal/diagnosis/finding"
 	"github.com/kscope/kscope/internal/diagnosis/model"
-	"github.com/kscope/kscope/internal/diagnosis/recordtraits"
+	"github.com/kscope/kscope/internal/diagnosis/profile"
 	"github.com/kscope/kscope/internal/diagnosis/signs"
 	"github.com/kscope/kscope/internal/text/prose"
 )
@@ -22,7 +22,7 @@ var caseOddRecord = &check.Case{
 	Cause: "poison-record", Role: check.RoleRefines,
 	When: check.Doc("The first unread record, or one of the same poll, looks like a poison pill: "+
 		"it differs from the records that the group has read in its format, schema, fields, headers or key, or has %v times their size.",
-		recordtraits.OddSize),
+		profile.OddSize),
 }
 
 // storyOf returns the episodes of a stop with its beginning. It is zero if no partition stands still.

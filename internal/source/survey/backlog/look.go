@@ -10,7 +10,7 @@ import (
 	"github.com/kscope/kscope/internal/base/lists"
 	"github.com/kscope/kscope/internal/base/places"
 	"github.com/kscope/kscope/internal/diagnosis/consumerlag"
-	"github.com/kscope/kscope/internal/diagnosis/recordtraits"
+	"github.com/kscope/kscope/internal/diagnosis/profile"
 	"github.com/kscope/kscope/internal/node/fetch"
 	"github.com/kscope/kscope/internal/node/lookup"
 	"github.com/kscope/kscope/internal/node/obstacle"
@@ -133,7 +133,7 @@ type errand struct {
 	size          int64 // the bytes to request in the errand's next Fetch
 	before        int64 // the number of offsets by which the sample begins before the backlog
 	// records and values collect the errand's sample from the responses so far. Both can be nil.
-	records *recordtraits.Records
+	records *profile.Neighbors
 	values  *schemas.Examples
 
 	needsRoom  bool // the errand's next piece must be the first of a request

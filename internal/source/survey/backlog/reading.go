@@ -5,7 +5,7 @@ import (
 
 	"github.com/kscope/kscope/internal/base/places"
 	"github.com/kscope/kscope/internal/diagnosis/consumerlag"
-	"github.com/kscope/kscope/internal/diagnosis/recordtraits"
+	"github.com/kscope/kscope/internal/diagnosis/profile"
 	"github.com/kscope/kscope/internal/node/fetch"
 	"github.com/kscope/kscope/internal/source/survey/offsets"
 	"github.com/kscope/kscope/internal/source/survey/schemas"
@@ -181,7 +181,7 @@ func (l *Look) takeSample(j job, _ []*errand) {
 		return
 	}
 	if e.records == nil || e.records.Offset != e.first {
-		e.records = &recordtraits.Records{Offset: e.first}
+		e.records = &profile.Neighbors{Offset: e.first}
 		e.values = &schemas.Examples{}
 	}
 	l.collect(e, j.Entry)

@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"github.com/kscope/kscope/internal/base/lists"
-	"github.com/kscope/kscope/internal/diagnosis/recordtraits"
+	"github.com/kscope/kscope/internal/diagnosis/profile"
 	"github.com/kscope/kscope/internal/text/prose"
 	"github.com/kscope/kscope/internal/traffic"
 	"github.com/kscope/kscope/internal/value"
@@ -67,7 +67,7 @@ type Namer struct {
 
 // NameSample looks up the schemas in the sample of a backlog, and compares the fields that they show. If the schemas are late,
 // it calls a function.
-func (s *Namer) NameSample(topic string, sample *traffic.Sample, x *Examples, records *recordtraits.Records, onLate func()) {
+func (s *Namer) NameSample(topic string, sample *traffic.Sample, x *Examples, records *profile.Neighbors, onLate func()) {
 	var all []wanted
 	for i := range sample.Formats {
 		v := &sample.Formats[i]

@@ -6,7 +6,7 @@ import (
 
 	"github.com/kscope/kscope/internal/base/places"
 	"github.com/kscope/kscope/internal/diagnosis/guarantees"
-	"github.com/kscope/kscope/internal/diagnosis/tail"
+	"github.com/kscope/kscope/internal/diagnosis/profile"
 	"github.com/kscope/kscope/internal/node/fetch"
 	"github.com/kscope/kscope/internal/source/survey/inventory"
 	"github.com/kscope/kscope/internal/source/survey/offsets"
@@ -31,8 +31,8 @@ func (s *Sampler) Letters(p *offsets.Present, logs []*traffic.LogHistory, whole 
 }
 
 // pastSamples returns an empty sample for each likely dead letter topic that has grown.
-func (s *sampling) pastSamples(logs []*traffic.LogHistory) map[string]*tail.Sample {
-	all := map[string]*tail.Sample{}
+func (s *sampling) pastSamples(logs []*traffic.LogHistory) map[string]*profile.Newest {
+	all := map[string]*profile.Newest{}
 
 	for _, log := range logs {
 		now, isKnown := s.Logs.Get(places.Of(log.Topic, log.Partition))
@@ -43,7 +43,7 @@ func (s *sampling) pastSamples(logs []*traffic.LogHistory) map[string]*tail.Samp
 			continue
 		}
 		if all[log.Topic] == nil {
-			all[log.Topic] = &tail.Sample{Topic: log.Topic, Partitions: int32(len(s.Leaders[log.Topic])), Grown: map[int32]guarantees.Range{}}
+			all[log.Topic] = &profile.Newest{Topic: log.Topic, Partitions: int32(len(s.Leaders[log.Topic])), Grown: map[int32]guarantees.Range{}}
 		}
 		all[log.Topic].Grown[log.Partition] = guarantees.Range{From: log.Probes[0].Offset, To: now.End}
 	}

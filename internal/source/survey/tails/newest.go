@@ -7,7 +7,7 @@ import (
 
 	"github.com/kscope/kscope/internal/base/lists"
 	"github.com/kscope/kscope/internal/base/places"
-	"github.com/kscope/kscope/internal/diagnosis/tail"
+	"github.com/kscope/kscope/internal/diagnosis/profile"
 	"github.com/kscope/kscope/internal/node/fetch"
 )
 
@@ -30,7 +30,7 @@ type newest struct {
 
 // chooseTails returns the partitions to read. Selected topics come first, then topics with a lag or growth. Each topic gets one
 // partition before any gets a second.
-func (s *sampling) chooseTails(samples map[string]*tail.Sample, all map[string]interest) (chosen []places.Place) {
+func (s *sampling) chooseTails(samples map[string]*profile.Newest, all map[string]interest) (chosen []places.Place) {
 	rank := func(topic string) int {
 		if s.IsSelected(topic) {
 			return 0
@@ -60,7 +60,7 @@ func (s *sampling) tailOf(p places.Place) *fetch.Piece {
 	log := s.Logs.At(p)
 	g := s.logs.GrainOf(p.Topic)
 	log.Start = s.LocalStart(p)
-	x := &fetch.Piece{Place: p, From: max(log.End-tail.Most, log.Start), Size: tailBytes}
+	x := &fetch.Piece{Place: p, From: max(log.End-profile.NewestRecords, log.Start), Size: tailBytes}
 	if g.Batch > tailBytes {
 		x.From = max(log.End-1, log.Start)
 		x.Size = g.SizeFor(0, 0)
@@ -73,7 +73,7 @@ func (s *sampling) tailOf(p places.Place) *fetch.Piece {
 
 // readTails reads the partitions of chooseTails, as far as the budgets allow. If the records of a partition are too large to
 // reach its end, readTails tries once more with fewer records.
-func (s *sampling) readTails(samples map[string]*tail.Sample, wanted map[string]interest, whole *fetch.Budget) {
+func (s *sampling) readTails(samples map[string]*profile.Newest, wanted map[string]interest, whole *fetch.Budget) {
 	const waves = 3 // later waves get the bytes that the estimates have left over
 	first := whole.Part(firstTailBytes)
 	further := whole.Part(furtherTailBytes)
@@ -117,7 +117,7 @@ func (s *sampling) readTails(samples map[string]*tail.Sample, wanted map[string]
 }
 
 // takeTail passes a piece to a sample, and returns the offset after its batches.
-func (s *sampling) takeTail(p *fetch.Piece, sample *tail.Sample) (next int64) {
+func (s *sampling) takeTail(p *fetch.Piece, sample *profile.Newest) (next int64) {
 	if p.Why.IsDenial() {
 		s.logs.NoteUnreadable(p.Topic)
 	}

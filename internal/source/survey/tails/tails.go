@@ -10,7 +10,7 @@ import (
 	"github.com/kscope/kscope/internal/base/lists"
 	"github.com/kscope/kscope/internal/base/places"
 	"github.com/kscope/kscope/internal/diagnosis/guarantees"
-	"github.com/kscope/kscope/internal/diagnosis/tail"
+	"github.com/kscope/kscope/internal/diagnosis/profile"
 	"github.com/kscope/kscope/internal/node/fetch"
 	"github.com/kscope/kscope/internal/node/lookup"
 	"github.com/kscope/kscope/internal/source/survey/backlog"
@@ -113,15 +113,15 @@ func unseen(missed, unpeaked int) (all []string) {
 }
 
 // newSamples returns an empty sample for each topic with records of applications.
-func (s *sampling) newSamples() map[string]*tail.Sample {
-	all := map[string]*tail.Sample{}
+func (s *sampling) newSamples() map[string]*profile.Newest {
+	all := map[string]*profile.Newest{}
 	for p, log := range s.Logs.Each() {
 		isInternal := strings.HasPrefix(p.Topic, "_") && !traffic.IsHeartbeat(p.Topic)
 		if log.Start >= log.End || isInternal || !s.IsExamined(p.Topic) {
 			continue
 		}
 		if limits := s.Retention[p.Topic]; all[p.Topic] == nil {
-			all[p.Topic] = &tail.Sample{
+			all[p.Topic] = &profile.Newest{
 				Topic: p.Topic, Partitions: int32(max(len(s.Leaders[p.Topic]), 1)),
 				Retention: limits.Age, Compacts: limits.Compacts, Grown: map[int32]guarantees.Range{},
 			}
@@ -133,7 +133,7 @@ func (s *sampling) newSamples() map[string]*tail.Sample {
 }
 
 // latelyWritten returns traffic.Tail.Lately for the topics of some samples.
-func (s *sampling) latelyWritten(samples map[string]*tail.Sample) map[string]int64 {
+func (s *sampling) latelyWritten(samples map[string]*profile.Newest) map[string]int64 {
 	if s.Lately == 0 {
 		return nil
 	}
@@ -157,7 +157,7 @@ func (s *sampling) latelyWritten(samples map[string]*tail.Sample) map[string]int
 }
 
 // growthOf returns the number of offsets that the polls have seen a topic get.
-func growthOf(sample *tail.Sample) (n int64) {
+func growthOf(sample *profile.Newest) (n int64) {
 	for _, grown := range sample.Grown {
 		n += grown.Len()
 	}
@@ -170,7 +170,7 @@ type interest struct {
 	isBehind    bool // a group with members
 }
 
-func (s *sampling) interests(samples map[string]*tail.Sample, lately map[string]int64) map[string]interest {
+func (s *sampling) interests(samples map[string]*profile.Newest, lately map[string]int64) map[string]interest {
 	all := map[string]interest{}
 	for name, sample := range samples {
 		growth := max(growthOf(sample), lately[name])
@@ -194,7 +194,7 @@ func (s *sampling) interests(samples map[string]*tail.Sample, lately map[string]
 
 // findPeaks asks for the highest timestamps. A single record from the future keeps all later segments from expiring. Without a
 // response, the newest records stand in. It returns the number of partitions that it has left out, because there are too many.
-func (s *sampling) findPeaks(samples map[string]*tail.Sample) (omitted int) {
+func (s *sampling) findPeaks(samples map[string]*profile.Newest) (omitted int) {
 	var all []places.Place
 	for p := range s.Logs.Each() {
 		if sample := samples[p.Topic]; sample != nil && sample.Retention > 0 && s.logs.Offers(p, lookup.NewestSince) {

@@ -1,4 +1,4 @@
-// Package recordtraits finds what sets the first unread records of a partition apart from those that a group has read.
+// Package profile finds what sets the first unread records of a partition apart from those that a group has read.
 //
 // A record is reduced to its traits: the names and types of the fields of its value, the names of its headers, the
 // format of its key, and whether it is large. The read records form a pattern. A difference is a trait that all of
@@ -17,4 +17,4 @@
 //
 // Where new keys keep appearing beside the common ones, a new one only counts if all later records have it. A map that
 // has had the same few words as its keys in all read records cannot be told from an object with fields.
-package recordtraits
+package profile

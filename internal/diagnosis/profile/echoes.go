@@ -1,4 +1,4 @@
-package tail
+package profile
 
 import (
 	"github.com/kscope/kscope/internal/base/lists"

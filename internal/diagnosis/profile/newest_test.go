@@ -1,4 +1,4 @@
-package tail
+package profile
 
 import (
 	"testing"
@@ -12,7 +12,7 @@ func TestCopiesAreNoEventTimes(t *testing.T) {
 	for i, s := range []int64{20, 40, 20, 40, 20, 40, 20, 40} {
 		data = (&record.Single{Offset: int64(i), Timestamp: 1000 * s, Value: []byte{byte(s)}}).Append(data)
 	}
-	sample := &Sample{Partitions: 1}
+	sample := &Newest{Partitions: 1}
 	sample.Read(record.NewWalker(&record.Codecs{}), 0, 0, data)
 	if sample.Tail(time.Unix(100, 0)).EventTimes {
 		t.Error("records that were sent again count as event times")
@@ -34,7 +34,7 @@ func TestEventTimes(t *testing.T) {
 		for i, s := range c.seconds {
 			data = (&record.Single{Offset: int64(i), Timestamp: 1000 * s, ProducerID: int64(i % c.producers)}).Append(data)
 		}
-		sample := &Sample{Partitions: 1}
+		sample := &Newest{Partitions: 1}
 		sample.Read(record.NewWalker(&record.Codecs{}), 0, 0, data)
 		if got := sample.Tail(time.Unix(100, 0)).EventTimes; got != c.want {
 			t.Errorf("%s: got %t", name, got)

@@ -1,4 +1,4 @@
-package recordtraits
+package profile
 
 import (
 	"bytes"
@@ -28,8 +28,8 @@ const (
 	mostStreaks     = 16 // of one format or difference
 )
 
-// Records collects the records around the first one that a group has not read.
-type Records struct {
+// Neighbors collects the records around the first one that a group has not read.
+type Neighbors struct {
 	Offset int64 // of that record
 
 	read, unread side
@@ -37,14 +37,14 @@ type Records struct {
 
 // side has the records before an offset, or those from it on.
 type side struct {
-	all   []*entry
+	all   []*neighbor
 	bytes int // of their values that are kept
 }
 
-// entry is a copy of the parts of a record that are compared.
-type entry struct {
+// neighbor is a copy of the parts of a record that are compared.
+type neighbor struct {
 	offset  int64
-	before  *entry // the record before it on its side, or nil
+	before  *neighbor // the record before it on its side, or nil
 	size    int
 	format  format.Format
 	value   []byte // nil if it has no fields, or there is no room
@@ -53,7 +53,7 @@ type entry struct {
 }
 
 // Add adds the next record. It ignores one that it has got past, so that the responses with the records can overlap.
-func (c *Records) Add(r *record.Record) {
+func (c *Neighbors) Add(r *record.Record) {
 	to := &c.unread
 	if r.Offset < c.Offset {
 		to = &c.read
@@ -61,7 +61,7 @@ func (c *Records) Add(r *record.Record) {
 	if n := len(to.all); n > 0 && r.Offset <= to.all[n-1].offset {
 		return
 	}
-	e := &entry{offset: r.Offset, size: len(r.Value), format: format.Of(r.Value), key: keyFormat(r.Key), headers: headersOf(r)}
+	e := &neighbor{offset: r.Offset, size: len(r.Value), format: format.Of(r.Value), key: keyFormat(r.Key), headers: headersOf(r)}
 	if n := len(to.all); n > 0 {
 		e.before = to.all[n-1]
 	}
@@ -86,10 +86,10 @@ func headersOf(r *record.Record) map[string]any {
 }
 
 // Unread returns the number of records from the offset on.
-func (c *Records) Unread() int { return len(c.unread.all) }
+func (c *Neighbors) Unread() int { return len(c.unread.all) }
 
 // Sample describes the records. It returns nil if they lack the one at the offset.
-func (c *Records) Sample() *traffic.Sample {
+func (c *Neighbors) Sample() *traffic.Sample {
 	if c.Unread() == 0 || c.unread.all[0].offset != c.Offset {
 		return nil
 	}
@@ -105,7 +105,7 @@ func (c *Records) Sample() *traffic.Sample {
 	return s
 }
 
-func countFormat(s *traffic.Sample, e *entry, later int) {
+func countFormat(s *traffic.Sample, e *neighbor, later int) {
 	i := slices.IndexFunc(s.Formats, func(known traffic.Sampled) bool { return known.Format == e.format })
 	if i < 0 && len(s.Formats) == mostFormats {
 		return
@@ -127,7 +127,7 @@ func countFormat(s *traffic.Sample, e *entry, later int) {
 }
 
 // extendStreaks adds a record to the last streak if it directly follows that, and else as a new streak if there is room.
-func extendStreaks(streaks []traffic.Streak, e *entry) []traffic.Streak {
+func extendStreaks(streaks []traffic.Streak, e *neighbor) []traffic.Streak {
 	n := len(streaks)
 	switch {
 	case n > 0 && e.before.offset == streaks[n-1].Last:
@@ -140,8 +140,8 @@ func extendStreaks(streaks []traffic.Streak, e *entry) []traffic.Streak {
 }
 
 // medianSize returns the median size of the values that are not empty, or 0.
-func medianSize(all []*entry) int {
-	sizes := lists.Map(lists.Where(all, func(e *entry) bool { return e.size > 0 }), func(e *entry) int { return e.size })
+func medianSize(all []*neighbor) int {
+	sizes := lists.Map(lists.Where(all, func(e *neighbor) bool { return e.size > 0 }), func(e *neighbor) int { return e.size })
 	if sizes == nil {
 		return 0
 	}
@@ -154,7 +154,7 @@ type Decode func(f format.Format, value []byte) []byte
 
 // Compare returns the differences of the unread records. Without decode, only JSON has fields. It changes nothing, and
 // needs the record at the offset.
-func (c *Records) Compare(decode Decode) (result traffic.Contrast) {
+func (c *Neighbors) Compare(decode Decode) (result traffic.Contrast) {
 	usual, candidates := c.read.all, c.unread.all
 	if len(usual) < Least {
 		usual, candidates = slices.Concat(usual, candidates[1:]), candidates[:1]
@@ -174,7 +174,7 @@ func (c *Records) Compare(decode Decode) (result traffic.Contrast) {
 	}
 	for i := range result.Differences {
 		d := &result.Differences[i]
-		at := slices.IndexFunc(candidates, func(e *entry) bool { return e.offset == d.Offset })
+		at := slices.IndexFunc(candidates, func(e *neighbor) bool { return e.offset == d.Offset })
 		if d.Part == traffic.SizePart {
 			d.Size, d.Usual = candidates[at].size, median
 		}
@@ -190,11 +190,11 @@ func (c *Records) Compare(decode Decode) (result traffic.Contrast) {
 // part is one of those in which records are compared.
 type part struct {
 	name traffic.Part
-	of   func(*entry) any // nil if the record cannot be compared in it
+	of   func(*neighbor) any // nil if the record cannot be compared in it
 }
 
 func parts(median int, decode Decode) []part {
-	size := func(e *entry) any {
+	size := func(e *neighbor) any {
 		switch {
 		case median == 0, e.size == 0: // an empty value has a format of its own
 			return nil
@@ -203,13 +203,13 @@ func parts(median int, decode Decode) []part {
 		}
 		return leaf("usual")
 	}
-	headers := func(e *entry) any {
+	headers := func(e *neighbor) any {
 		if e.headers == nil {
 			return nil
 		}
 		return e.headers
 	}
-	fields := func(e *entry) any {
+	fields := func(e *neighbor) any {
 		if e.value == nil {
 			return nil
 		}
@@ -219,7 +219,7 @@ func parts(median int, decode Decode) []part {
 		}
 		return v
 	}
-	key := func(e *entry) any { return e.key }
+	key := func(e *neighbor) any { return e.key }
 	return []part{{traffic.SizePart, size}, {traffic.KeyPart, key}, {traffic.HeaderPart, headers}, {traffic.FieldPart, fields}}
 }
 
@@ -228,11 +228,11 @@ type tally struct {
 	traffic.Difference
 	object *pattern
 	first  int // the number of compared records up to the first one
-	last   *entry
+	last   *neighbor
 }
 
 // differences returns the differences of some records from a pattern.
-func (p part) differences(usual *pattern, records []*entry) []traffic.Difference {
+func (p part) differences(usual *pattern, records []*neighbor) []traffic.Difference {
 	var all []*tally
 	known, compared := map[deviation]*tally{}, 0
 	for _, e := range records {

@@ -1,4 +1,4 @@
-package tail
+package profile
 
 import (
 	"bytes"
@@ -17,8 +17,8 @@ import (
 	"github.com/kscope/kscope/record"
 )
 
-// Most is the number of records that are kept of each partition.
-const Most = 200
+// NewestRecords is the number of records that are kept of each partition.
+const NewestRecords = 200
 
 const (
 	// recent is the age up to which a batch shows what producers do now.
@@ -28,8 +28,8 @@ const (
 	longestKey = 256 // bytes; the partitions of longer ones are not compared
 )
 
-// Sample collects the batches of a topic. Its exported fields must be set first.
-type Sample struct {
+// Newest collects the batches of a topic. Its exported fields must be set first.
+type Newest struct {
 	Topic      string
 	Partitions int32
 	Retention  time.Duration // 0 for none
@@ -78,7 +78,7 @@ func (e *entry) isAborted() bool { return e.batch.marker != nil && e.batch.marke
 
 // Read replaces the batches of a partition with the complete and valid ones that some bytes begin with, which were
 // fetched from an offset. It returns the offset after them, or 0 if there are none.
-func (s *Sample) Read(w *record.Walker, partition int32, from int64, data []byte) (next int64) {
+func (s *Newest) Read(w *record.Walker, partition int32, from int64, data []byte) (next int64) {
 	if s.logs == nil {
 		s.logs, s.seed = map[int32]*log{}, maphash.MakeSeed()
 	}
@@ -88,15 +88,15 @@ func (s *Sample) Read(w *record.Walker, partition int32, from int64, data []byte
 		x.Bytes, data = nil, data[b.Size:]
 		l.add(x)
 		for w.Start(&b); !b.Control && w.Next(); {
-			if b.LastOffset-w.Record.Offset >= Most {
+			if b.LastOffset-w.Record.Offset >= NewestRecords {
 				l.first = w.Record.Offset + 1
 				continue
 			}
-			if len(l.records) == Most { // the oldest one gives way
+			if len(l.records) == NewestRecords { // the oldest one gives way
 				l.first = max(l.first, l.records[0].offset+1)
 			}
 			l.first = min(l.first, w.Record.Offset) // a batch can begin before the offset that was asked for
-			l.records = append(l.records[max(len(l.records)+1-Most, 0):], s.entryOf(x, partition, &w.Record))
+			l.records = append(l.records[max(len(l.records)+1-NewestRecords, 0):], s.entryOf(x, partition, &w.Record))
 			if s.Visit != nil {
 				s.Visit(&w.Record)
 			}
@@ -109,7 +109,7 @@ func (s *Sample) Read(w *record.Walker, partition int32, from int64, data []byte
 }
 
 // WasRead reports whether the sample has a batch.
-func (s *Sample) WasRead() bool { return len(s.logs) > 0 }
+func (s *Newest) WasRead() bool { return len(s.logs) > 0 }
 
 func (l *log) add(x *write) {
 	if x.Control {
@@ -120,7 +120,7 @@ func (l *log) add(x *write) {
 			}
 		}
 	}
-	l.batches, l.next = append(l.batches[max(len(l.batches)-2*Most, 0):], x), x.LastOffset+1
+	l.batches, l.next = append(l.batches[max(len(l.batches)-2*NewestRecords, 0):], x), x.LastOffset+1
 }
 
 // hasEventTimes reports whether timestamps go back further and more often than retries and clocks explain. A copy
@@ -147,7 +147,7 @@ func (l *log) hasEventTimes() bool {
 	return reversals >= leastReversals
 }
 
-func (s *Sample) entryOf(b *write, partition int32, r *record.Record) *entry {
+func (s *Newest) entryOf(b *write, partition int32, r *record.Record) *entry {
 	const prime = 1099511628211
 	pair := func(key, value []byte) uint64 { return maphash.Bytes(s.seed, key)*prime + maphash.Bytes(s.seed, value) }
 	e := &entry{
@@ -170,12 +170,12 @@ func (s *Sample) entryOf(b *write, partition int32, r *record.Record) *entry {
 }
 
 // Peak adds the record of a partition with the highest timestamp, which can be far from its end.
-func (s *Sample) Peak(partition int32, offset, millis int64) {
+func (s *Newest) Peak(partition int32, offset, millis int64) {
 	s.peaks = append(s.peaks, &entry{batch: &write{}, partition: partition, offset: offset, millis: millis})
 }
 
 // Tail returns the facts about the sample at a time.
-func (s *Sample) Tail(now time.Time) traffic.Tail {
+func (s *Newest) Tail(now time.Time) traffic.Tail {
 	t := traffic.Tail{Topic: s.Topic, Retention: s.Retention, Compacts: s.Compacts}
 	var all []*entry
 	var batches []*write
@@ -211,7 +211,7 @@ func timeOf(millis int64, now time.Time) time.Time {
 }
 
 // ancient returns the records for Tail.Ancient.
-func (s *Sample) ancient(all []*entry, now time.Time) []*entry {
+func (s *Newest) ancient(all []*entry, now time.Time) []*entry {
 	isKept := func(e *entry) bool { return s.Retention == 0 || e.millis >= now.Add(-s.Retention-recent).UnixMilli() }
 	areExpired := !slices.ContainsFunc(all, isKept) // a newer record protects its whole segment
 	return lists.Where(all, func(e *entry) bool {
@@ -221,7 +221,7 @@ func (s *Sample) ancient(all []*entry, now time.Time) []*entry {
 	})
 }
 
-func (s *Sample) pace(batches []*write, now time.Time) (p traffic.Pace) {
+func (s *Newest) pace(batches []*write, now time.Time) (p traffic.Pace) {
 	for index, grown := range s.Grown {
 		if l := s.logs[index]; l == nil || l.next < grown.To {
 			return p

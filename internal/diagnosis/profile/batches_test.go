@@ -1,4 +1,4 @@
-package tail
+package profile
 
 import (
 	"testing"
@@ -34,13 +34,13 @@ func TestRemainsOfCompaction(t *testing.T) {
 	}{
 		"gaps":                         {537, 600, 5, 28, traffic.Remains{Offsets: 199, Records: 28, Keys: 1}},
 		"the log begins earlier":       {10, 0, 1, 20, traffic.Remains{Offsets: 20, Records: 20, Keys: 1}},
-		"more than the sample retains": {0, 0, 2, Most + 50, traffic.Remains{Offsets: 2 * Most, Records: Most, Keys: 1}},
+		"more than the sample retains": {0, 0, 2, NewestRecords + 50, traffic.Remains{Offsets: 2 * NewestRecords, Records: NewestRecords, Keys: 1}},
 	} {
 		var data []byte
 		for i := range c.count {
 			data = (&record.Single{Offset: c.first + i*c.step, Value: []byte("a")}).Append(data)
 		}
-		s := &Sample{Compacts: true}
+		s := &Newest{Compacts: true}
 		s.Read(record.NewWalker(&record.Codecs{}), 0, c.from, data)
 		if got := s.Tail(time.Unix(100, 0)).Remains; got != c.want {
 			t.Errorf("%s: got %+v, want %+v", name, got, c.want)
@@ -92,7 +92,7 @@ func TestSampleEndsAtACorruptBatch(t *testing.T) {
 	variant.Check(t, func() {
 		data = logWith(1, 2, 3)
 	}, func() any {
-		s := &Sample{Partitions: 1, Grown: map[int32]guarantees.Range{0: {To: 3}}}
+		s := &Newest{Partitions: 1, Grown: map[int32]guarantees.Range{0: {To: 3}}}
 		next := s.Read(record.NewWalker(&record.Codecs{}), 0, 0, data)
 		return variant.Join(next, s.Tail(time.Unix(9, 0)).Pace != traffic.Pace{})
 	}, "3 true", variant.Changes{
@@ -101,7 +101,7 @@ func TestSampleEndsAtACorruptBatch(t *testing.T) {
 }
 
 func TestOnePartitionShowsEventTimes(t *testing.T) {
-	s, w := &Sample{Partitions: 2}, record.NewWalker(&record.Codecs{})
+	s, w := &Newest{Partitions: 2}, record.NewWalker(&record.Codecs{})
 	s.Read(w, 0, 0, logWith(90, 20, 91, 21, 92, 22))
 	s.Read(w, 1, 0, logWith(90))
 	if !s.Tail(time.Unix(100, 0)).EventTimes {
@@ -110,7 +110,7 @@ func TestOnePartitionShowsEventTimes(t *testing.T) {
 }
 
 func TestOldRecordsOnlyExpireWithARetention(t *testing.T) {
-	var s Sample
+	var s Newest
 	now := time.Unix(1_800_000_000, 0)
 	old := []*entry{{isFresh: true, millis: now.Add(-48 * time.Hour).UnixMilli()}}
 	variant.Check(t, func() {

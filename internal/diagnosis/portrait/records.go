@@ -1,4 +1,4 @@
-package subjectfacts
+package portrait
 
 import (
 	"cmp"

@@ -1,4 +1,4 @@
-package recordtraits
+package profile
 
 import (
 	"bytes"

@@ -1,4 +1,4 @@
-package tail
+package profile
 
 import (
 	"maps"
@@ -21,7 +21,7 @@ const (
 
 func keyOf(e *entry) string { return e.key }
 
-func (s *Sample) keys(all []*entry) (k traffic.TailKeys) {
+func (s *Newest) keys(all []*entry) (k traffic.TailKeys) {
 	for _, index := range slices.Sorted(maps.Keys(s.Grown)) {
 		if s.Grown[index].Len() > s.Grown[k.Busiest].Len() {
 			k.Busiest = index
@@ -54,7 +54,7 @@ func (s *Sample) keys(all []*entry) (k traffic.TailKeys) {
 }
 
 // returnTo returns the origin of some records if most of them are dead letters that repeat an earlier one from another offset, or "".
-func (s *Sample) returnTo(all []*entry) string {
+func (s *Newest) returnTo(all []*entry) string {
 	origins := lists.GroupBy(lettersAmong(all), func(e *entry) string { return e.letter.From.Topic })
 	for _, letters := range origins {
 		repeats := 0
@@ -69,7 +69,7 @@ func (s *Sample) returnTo(all []*entry) string {
 }
 
 // remains counts the records that compaction has left, in the offsets of which the sample has all.
-func (s *Sample) remains(all []*entry) (r traffic.Remains) {
+func (s *Newest) remains(all []*entry) (r traffic.Remains) {
 	if !s.Compacts {
 		return r
 	}
