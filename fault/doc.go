@@ -35,7 +35,8 @@
 //	               folder of the rules; missing fields have their default
 //	error          name or number of an error code, for all error codes in arrays or,
 //	               if there are none, that of the body; changes the default of answer
-//	               to mirror, because a node does not process what it refuses
+//	               to mirror, because a node does not process what it refuses;
+//	               records are then empty and not null, as in Kafka
 //	set            {"path": value, ...}: single values, set after all of the above;
 //	               a path is topics[*].partitions[0].leaderId, with the names of the JSON
 //

@@ -98,6 +98,9 @@ func (e *errorSetter) in(fields map[string]any, parent int, own bool) (found boo
 		if own && e.meanings[op].Kind == catalog.ErrorCodeValue {
 			fields[key], found = e.code, true
 		}
+		if own && e.layout.Info[op].Type == "records" && fields[key] == nil {
+			fields[key] = "" // as in Kafka's errors; librdkafka cannot read null there
+		}
 		elements, _ := fields[key].([]any)
 		for _, x := range elements {
 			if element, ok := x.(map[string]any); ok && e.in(element, op+1, true) {

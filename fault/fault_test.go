@@ -221,6 +221,23 @@ func TestContent(t *testing.T) {
 	}
 }
 
+func TestErrorHasEmptyRecords(t *testing.T) {
+	codec := newCodec()
+	rules, err := compile(codec, fault.Rule{API: "Fetch", Error: "NOT_LEADER_OR_FOLLOWER"})
+	if err != nil {
+		t.Fatal(err)
+	}
+	spec, _ := codec.Spec("FetchRequest", 4)
+	request, err := spec.Encode(nil, []byte(`{"topics":[{"topic":"t","partitions":[{}]}]}`), message.Frame, message.Header{})
+	if err != nil {
+		t.Fatal(err)
+	}
+	// The records are the last field of this version.
+	if d, err := rules.Match(request, nil).Apply(nil); err != nil || !bytes.HasSuffix(d.Bytes, []byte{0, 0, 0, 0}) {
+		t.Errorf("expected the length 0, found %x, %v", d.Bytes, err)
+	}
+}
+
 // TestCounts checks which of eight requests nth, times and every select.
 func TestCounts(t *testing.T) {
 	for rule, want := range map[string]string{
