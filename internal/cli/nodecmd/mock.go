@@ -82,12 +82,7 @@ type mockFlags struct {
 	quiet      bool
 }
 
-func (a *app) mockCommand() *cobra.Command {
-	var f mockFlags
-	cmd := &cobra.Command{
-		Use:   "mock [ADDR]",
-		Short: "run a fake broker for testing clients, with configurable faults",
-		Long: `mock runs a fake broker with the APIs and versions that a broker of a release
+const mockHelp = `mock runs a fake broker with the APIs and versions that a broker of a release
 offers by default; kscope probe lists them. Client telemetry is not among them.
 ADDR defaults to ` + mockAddress + `; port 0 selects a free port. Clients can produce,
 consume and form groups. Topics are created when clients ask for them, and all
@@ -120,7 +115,14 @@ from kscope proxy -w, kscope capture -w or tcpdump.
 Rules inject faults. A rule file is JSON Lines with an object per rule. The
 first rule that matches a request applies.
 
-` + mockKeys,
+` + mockKeys
+
+func (a *app) mockCommand() *cobra.Command {
+	var f mockFlags
+	cmd := &cobra.Command{
+		Use:   "mock [ADDR]",
+		Short: "run a fake broker for testing clients, with configurable faults",
+		Long:  mockHelp,
 		Example: `  kscope mock
   kscope mock 127.0.0.1:0 --release 2.8 --topic orders:3
   kscope mock --api Fetch@4-11 --api -InitProducerId      # fewer APIs and versions
