@@ -100,13 +100,16 @@
 // It can have any number of fields "if: VALUE RELATION VALUE", which all have to hold, and then needs no phrases. A value is
 // a wildcard, $node (see [Values]) or a literal. The relations <, <=, >= and > compare integers, and = takes names with | between them.
 //
+// With the field "by: SIDE", such a section needs no phrases either. It applies if a producer, a consumer or a follower has
+// written the entry, as the marks "by SIDE" show, and the phrase has no meaning of its own. An entry with the marks of several has no side.
+//
 // A section "during N" makes the cause the guess for errors that no phrase explains. Its lines name
 // code in stack traces, where the frame nearest to the deepest exception applies. Instead, it can
 // have words, which show the subject of a message in any of their forms. With the rank generic, the
 // message need not mention Kafka.
 //
 // data/errors.txt has sections for the texts of error codes. data/marks.txt has phrases that show no
-// cause: "from LIBRARY", "about SUBJECT" and "normal". Those of "about retry" are in lines that
+// cause: "from LIBRARY", "by SIDE", "about SUBJECT" and "normal". Those of "about retry" are in lines that
 // a client repeats as long as their problem lasts. The subjects from working to fatal are writers, or events in
 // the history of a log, which that file describes. The phrases of "normal" cancel those within them.
 //

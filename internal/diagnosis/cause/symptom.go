@@ -26,6 +26,18 @@ const (
 	Exact               // names the cause; the default for causes
 )
 
+// Side is the part that the writer of an entry plays. The same error can have another cause or remedy for each.
+type Side uint8
+
+// The sides.
+const (
+	Producer Side = iota + 1
+	Consumer
+	Follower // a broker that copies a partition from its leader
+)
+
+var sides = map[string]Side{"producer": Producer, "consumer": Consumer, "follower": Follower}
+
 // Symptom is a set of phrases in logs that mean the same. Exactly one of Cause, Error,
 // From, On, About, During, Refined and Normal is set.
 type Symptom struct {
@@ -37,6 +49,7 @@ type Symptom struct {
 	During    string   // id of the usual cause of exceptions in the code that the phrases name
 	Refined   string   // id of the cause of an entry that has one of the phrases beside a cause of With
 	With      []string // ids of causes
+	Side      Side     // that has written the entry, for With; or that the phrases of a mark show
 	Normal    bool     // the phrases contain others, but report no problem
 	Phrases   []Phrase
 	Words     []string // that show the subject of an error, for During
@@ -217,12 +230,14 @@ func (p *symptomParser) addMark(e facts.Entry) error {
 	switch kind, name, _ := strings.Cut(e.Text, " "); {
 	case kind == "from" && slices.Contains(Libraries(), Library(name)):
 		return p.add(&Symptom{From: Library(name)}, e)
+	case kind == "by" && sides[name] != 0:
+		return p.add(&Symptom{About: "side", Side: sides[name]}, e)
 	case kind == "about":
 		return p.add(&Symptom{About: name}, e)
 	case e.Text == "normal":
 		return p.add(&Symptom{Normal: true}, e)
 	}
-	return e.Errorf(`expected "from LIBRARY", "about SUBJECT" or "normal", found %q`, e.Text)
+	return e.Errorf(`expected "from LIBRARY", "by SIDE", "about SUBJECT" or "normal", found %q`, e.Text)
 }
 
 // addNested adds a symptom of a cause or an error, or notes the one whose symptoms follow.
@@ -285,6 +300,11 @@ func (s *Symptom) set(f facts.Field) error {
 			return f.Errorf(`expected a comparison such as "$1 < $2" in a section "log with", found %q`, f.Text)
 		}
 		s.conditions = append(s.conditions, [3]string(m[1:]))
+	case "by":
+		s.Side = sides[f.Text]
+		if s.Side == 0 || s.Refined == "" {
+			return f.Errorf(`expected producer, consumer or follower in a section "log with", found %q`, f.Text)
+		}
 	case "words":
 		s.Words = strings.Split(f.Text, " | ")
 	case "rank":

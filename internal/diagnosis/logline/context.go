@@ -45,12 +45,15 @@ func isQuestion(text []byte) bool {
 	return i+1 == len(text) || !isWord(text[i+1])
 }
 
-// refine replaces the symptom of a clue if another phrase or the values in its entry select a more exact one.
+// refine replaces the symptom of a clue if another phrase, the values in its entry or its writer select a more exact one.
 func (l *Log) refine(c *clue, p party) {
 	id := cmp.Or(c.detail.cause, l.causeOf(c.symptom))
 	for _, s := range l.index.refinements {
 		values, isFound := l.entry.refinements[s]
 		if !slices.Contains(s.With, id) || !isFound && s.Phrases != nil {
+			continue
+		}
+		if s.Side != 0 && (!l.entry.isBy(s.Side) || c.symptom.HasMeaning() || c.detail.text != "") {
 			continue
 		}
 		if isClient := !p.isNode && p.service == ""; isClient && (l.entry.kafka || p.addr != "") {
@@ -59,6 +62,9 @@ func (l *Log) refine(c *clue, p party) {
 		if s.Holds(values) {
 			exact := *s
 			exact.Cause, exact.Refined, exact.With = s.Refined, "", nil
+			if was := c.symptom; s.Side != 0 { // the writer shows what the error means, but not that it matters
+				exact.Rank, exact.Routine, exact.Transient, exact.Harmless = was.Rank, was.Routine, was.Transient, was.Harmless
+			}
 			c.symptom, c.values, c.isHedged = &exact, values, false
 			return
 		}

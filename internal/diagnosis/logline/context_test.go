@@ -35,6 +35,38 @@ func TestTheWholeEntryDecides(t *testing.T) {
 	}
 }
 
+func TestTheWriterSelectsTheCause(t *testing.T) {
+	const (
+		consumer = "ERROR [Consumer clientId=c, groupId=g] a."
+		producer = "ERROR [Producer clientId=p] a."
+		follower = "ERROR [ReplicaFetcher replicaId=1, leaderId=2, fetcherId=0] Error for partition orders-0 (kafka.server.ReplicaFetcherThread) a."
+	)
+	explain := explainer()
+	for _, c := range []struct{ text, id, says string }{
+		{producer + "RecordTooLargeException", "message-too-large", "Send smaller"},
+		{consumer + "RecordTooLargeException", "fetch-too-small", "fetch.max.bytes"},
+		{follower + "RecordTooLargeException", "fetch-too-small", "replica.fetch.max.bytes"},
+		{"%3|1735450081.508|ERROR|app#consumer-1| [thrd:main]: Broker: Message size too large", "fetch-too-small", "its fetch"},
+		{"ERROR Failed to consume: Failed to produce: Broker: Message size too large", "message-too-large", "Send smaller"},
+		{producer + "CorruptRecordException", "corrupt-request", "wrong checksum"},
+		{consumer + "CorruptRecordException", "corrupt-records", "that it has fetched"},
+		{follower + "CorruptRecordException", "corrupt-records", "on the leader"},
+		{producer + "InvalidRecordException", "invalid-record", "a key"},
+		{consumer + "InvalidRecordException", "corrupt-records", "that it has fetched"},
+		{consumer + "NotEnoughReplicasException", "not-enough-replicas", "__consumer_offsets"},
+		{consumer + "RecordBatchTooLargeException", "segment-too-small", "__consumer_offsets"},
+		{producer + "CoordinatorNotAvailableException", "no-coordinator", "transaction.state.log"},
+		{consumer + "CoordinatorNotAvailableException", "no-coordinator", "__consumer_offsets"},
+		{follower + "OffsetOutOfRangeException", "offset-out-of-range", "truncates its copy"},
+		{follower + "UnknownTopicOrPartitionException", "unknown-topic", "log of the leader"},
+	} {
+		r := explain(c.text)
+		if len(r.Problems) != 1 || r.Problems[0].ID != c.id || !strings.Contains(r.Problems[0].Meaning+r.Problems[0].Remedy, c.says) {
+			t.Errorf("%s: want %s with %q, got %+v", c.text, c.id, c.says, r.Problems)
+		}
+	}
+}
+
 func TestIsHedged(t *testing.T) {
 	const phrase = "the key is wrong"
 	for form, want := range map[string]bool{

@@ -34,7 +34,8 @@
 // A short file is taken for pasted text: markup is removed, and wrapped lines are joined.
 // An export with the newest entry first is reversed, and one in CSV is converted to lines.
 //
-// The rest of an entry can change the meaning of a phrase. A second phrase can select a more exact cause, a question
+// The rest of an entry can change the meaning of a phrase. Its side (producer, consumer or follower) or a second
+// phrase can select a more exact cause, a question
 // or a word such as "might" adds a doubt, and a setting after the name of an ambiguous error becomes the cause.
 // Entries of a problem that a writer prints at once in different words count as one event. So do the different
 // messages of a Java consumer within a minute, unless they are about connections. A problem is a part of another

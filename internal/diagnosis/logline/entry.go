@@ -36,6 +36,7 @@ type entry struct {
 
 	platforms []cause.Platform
 	shows     sign
+	sides     sides
 	node      string // the id in a phrase about the start or stop of a node
 	record    []byte // the first line that names one, or else the last that may
 
@@ -53,43 +54,6 @@ type entry struct {
 	codes  []string
 
 	refinements map[*cause.Symptom]cause.Values // that can replace the symptoms of some causes
-}
-
-// sign is a set of events that the marks of an entry show.
-type sign uint32
-
-const (
-	isRetried sign = 1 << iota // the client repeats the entry as long as its problem lasts
-	isWorking
-	isAuthenticated
-	isProducerStart
-	isStop
-	isBootstrapped
-	isConnected
-	isNode
-	isNodeUp
-	isVersion
-	isAdmin  // an admin client has written the entry, and returns the error to its caller
-	isLaunch // of a process that need not log when it is ready
-	isStart  // of one that does
-	isReady  // its start has succeeded
-	isFatal  // it ends with an error
-	isExit   // it has ended with an error, which is in the entry before
-
-	isResponse // it has an error code of normal operation; no mark shows this
-)
-
-// signOf returns the sign for the subject of a mark, or 0.
-func signOf(subject string) sign {
-	// The subjects are in the order of the constants.
-	subjects := []string{
-		"retry", "working", "authenticated", "producer-start", "stop", "bootstrapped", "connected", "node", "node-up", "version",
-		"admin", "launch", "start", "ready", "fatal", "exit",
-	}
-	if i := slices.Index(subjects, subject); i >= 0 {
-		return 1 << i
-	}
-	return 0
 }
 
 // clue is a phrase or a number that explains a line.
@@ -200,6 +164,8 @@ func (e *entry) mark(h hit, text []byte) {
 		if !e.isSettled {
 			e.activity, e.isSettled = h.pattern, !e.traceback
 		}
+	case s.Side != 0:
+		e.sides.add(s.Side)
 	case s.About == "kafka":
 		e.kafka = true
 	case s.About == "broker":
