@@ -18,6 +18,7 @@
 // to the earlier delivery with which it shares the most rare marks: its key, its value, or words with digits. A [Reader] with one
 // output for each delivery is a [Relay], whose records can be dropped, repeated or reordered. Nothing in the traffic says what
 // a program should write, so it is compared with its own past and its other partitions; see [Drop].
+// An output that only fits a record which the library had to drop is a [Leak].
 //
 // # What a capture can prove
 //

@@ -59,6 +59,33 @@ func (b *Book) fetch(x *exchange) {
 	if x.client.IsOwn() {
 		return
 	}
+	b.requestFetch(x)
+	if info := x.Exchange.Conn; x.Received == 0 && info.InResponse {
+		for _, s := range c.streams {
+			s.reading.Commits.streamed(x.At)
+			if info.ClosedBy != "" {
+				s.reading.own().interrupt(x, info)
+			}
+		}
+	}
+	for i := range response.Partitions {
+		r := &response.Partitions[i]
+		if l := b.log(response, r); !l.isFormer(x) {
+			l.respond(r, x)
+		}
+	}
+	if x.Received > 0 && x.Missing == 0 && len(x.Error) == 0 {
+		c.lastFetch = x.At
+		if x.Throttle == 0 {
+			c.lastServed = x.At
+		}
+		c.offer(x)
+	}
+}
+
+// requestFetch adds the changes that the request of a consumer makes to its session.
+func (b *Book) requestFetch(x *exchange) {
+	c := x.conn
 	if body := x.Body(false); body.Get("SessionEpoch").Int() <= 0 {
 		c.session++
 		if body.Complete() {
@@ -78,48 +105,31 @@ func (b *Book) fetch(x *exchange) {
 			b.ask(b.logOf(asked.Partition), asked.Offset, x)
 		}
 	}
-	if info := x.Exchange.Conn; x.Received == 0 && info.InResponse {
-		for _, s := range c.streams {
-			s.reading.Commits.streamed(x.At)
-			if info.ClosedBy != "" {
-				s.reading.own().interrupt(x, info)
-			}
-		}
+}
+
+// respond adds a partition in the response to a consumer.
+func (l *Log) respond(r *subject.Partition, x *exchange) {
+	c := x.conn
+	s := c.streams[l]
+	if s != nil && s.reading.stream != s && len(r.Records) > 0 { // its session has kept the position while another one read
+		l.book.ask(l, s.position, x)
+		s = c.streams[l]
 	}
-	for i := range response.Partitions {
-		r := &response.Partitions[i]
-		l := b.log(response, r)
-		if l.isFormer(x) {
-			continue
-		}
-		s := c.streams[l]
-		if s != nil && s.reading.stream != s && len(r.Records) > 0 { // its session has kept the position while another one read
-			b.ask(l, s.position, x)
-			s = c.streams[l]
-		}
-		switch {
-		case r.Error == 0:
-			s.resume()
-			s.classify(r, x)
-			l.serve(r.End, x)
-			l.watched().observe(r.End, x)
-			l.deliver(s, r, x)
-			l.checkEpoch(r.Records, x)
-		case s != nil && r.Error == offsetOutOfRange:
-			s.reading.outOfRange = true
-		case s != nil:
-			s.left, s.refused = true, true
-			c.session++
-		}
-		l.starts(r.Start, x.end)
+	switch {
+	case r.Error == 0:
+		s.resume()
+		s.classify(r, x)
+		l.serve(r.End, x)
+		l.watched().observe(r.End, x)
+		l.deliver(s, r, x)
+		l.checkEpoch(r.Records, x)
+	case s != nil && r.Error == offsetOutOfRange:
+		s.reading.outOfRange = true
+	case s != nil:
+		s.left, s.refused = true, true
+		c.session++
 	}
-	if x.Received > 0 && x.Missing == 0 && len(x.Error) == 0 {
-		c.lastFetch = x.At
-		if x.Throttle == 0 {
-			c.lastServed = x.At
-		}
-		c.offer(x)
-	}
+	l.starts(r.Start, x.end)
 }
 
 // ask adds the position of a consumer in a request.
@@ -187,7 +197,7 @@ func (l *Log) deliver(s *stream, r *subject.Partition, x *exchange) {
 		if !isOffset(h.LastOffset) {
 			break
 		}
-		if s != nil {
+		if s != nil && !isForged(&h, x) {
 			l.place(&h, max(next, s.position), data[h.Size:], x)
 		}
 		next = h.LastOffset + 1
@@ -197,12 +207,8 @@ func (l *Log) deliver(s *stream, r *subject.Partition, x *exchange) {
 		if !isOffset(h.BaseOffset) {
 			continue
 		}
-		b := batchOf(&h, Range{h.BaseOffset, next}, x.end)
-		l.Transactional = l.Transactional || h.Transactional
-		if h.Size >= int64(record.LeastSize(h.Magic)) && record.Checksum(data[:h.Size]) != h.CRC {
-			l.corrupt(b.Range, x)
-		} else if !h.Control && b.Len() > 0 {
-			l.show(&b, &h, data, x)
+		if !isForged(&h, x) {
+			l.show(&h, data, x)
 		}
 		if s != nil && next > s.position {
 			s.reading.receive(s, &h, data, x)
@@ -242,12 +248,15 @@ func (r *Reading) limit(end int64) {
 	}
 }
 
-// show adds a batch with records that a consumer has got, and that some bytes begin with.
-func (l *Log) show(b *Batch, h *record.Batch, data []byte, x *exchange) {
-	isNew := l.compare(b, x)
-	if isNew {
-		l.date(b, x.end)
-		l.store(l.book.contents.read(l, h, data, x), b, x)
+// show adds a batch that a consumer has got, and that some bytes begin with.
+func (l *Log) show(h *record.Batch, data []byte, x *exchange) {
+	b := batchOf(h, Range{h.BaseOffset, h.LastOffset + 1}, x.end)
+	l.Transactional = l.Transactional || h.Transactional
+	if h.Size >= int64(record.LeastSize(h.Magic)) && record.Checksum(data[:h.Size]) != h.CRC {
+		l.corrupt(b.Range, x)
+	} else if !h.Control && b.Len() > 0 && l.compare(&b, x) {
+		l.date(&b, x.end)
+		l.store(l.book.contents.read(l, h, data, x), &b, x)
 	}
 }
 
@@ -259,6 +268,7 @@ func (r *Reading) receive(s *stream, h *record.Batch, data []byte, x *exchange) 
 	if h.Control {
 		l.read.extend(got)
 		r.mark(h, data, x)
+		l.book.noteMarker(s, h, data, x)
 		return
 	}
 	l.book.noteInput(s, h, data, x)
@@ -300,7 +310,7 @@ func (r *Reading) receive(s *stream, h *record.Batch, data []byte, x *exchange) 
 func (r *Reading) lacks(before Range, h *record.Batch, data []byte, x *exchange) {
 	l, whole := r.Log, Range{h.BaseOffset, h.LastOffset + 1}
 	removed := whole.Len() - int64(h.Count)
-	if before.Len() == 0 && removed <= 0 || h.Legacy() {
+	if before.Len() == 0 && removed <= 0 || h.Legacy() || isForged(h, x) {
 		return
 	}
 	if !r.IsComplete(model.Period{From: x.At, To: x.end.At}) {
@@ -379,63 +389,3 @@ func (r *Reading) checkAborted(x *exchange) {
 		}
 	}
 }
-
-// listing is the result of ListOffsets.
-type listing struct {
-	offset int64
-	reason Reason
-	client *model.Client
-}
-
-// The timestamps for the ends of a log.
-const (
-	latest   = -1
-	earliest = -2
-)
-
-// listOffsets notes the offsets that a client has looked up, because it may go there.
-func (b *Book) listOffsets(x *exchange) {
-	request, i := x.Message(false), 0
-	b.replies(x)
-	for t := range x.Body(false).Get("Topics").Elements() {
-		for v := range t.Get("Partitions").Elements() {
-			if i == len(request.Partitions) {
-				return
-			}
-			l := b.log(request, &request.Partitions[i])
-			i++
-			if r := l.replyTo(x); r != nil && r.Error == 0 {
-				l.list(v.Get("Timestamp").Int(), r.Offset, x)
-			}
-		}
-	}
-}
-
-// list adds the result for a timestamp. The offset is negative if no record is that new.
-func (l *Log) list(timestamp, offset int64, x *exchange) {
-	r := l.book.readings.Peek(keyOf(l, l.book.cluster.GroupOf(l.Partition), x.client))
-	if r != nil && timestamp > x.At.Add(model.LeastSkew).UnixMilli() {
-		r.own().Future = model.Value[time.Time]{V: time.UnixMilli(timestamp), Seen: x.start()}
-	}
-	if !isOffset(offset) {
-		return
-	}
-	reason := Sought
-	switch timestamp {
-	case latest:
-		reason = ToEnd
-		l.watched().highest = max(l.visible.highest, offset)
-	case earliest:
-		reason = ToStart
-		l.starts(offset, x.end)
-	}
-	if r != nil {
-		r.listed = [...]listing{{offset, reason, x.client}, r.listed[0]} // some libraries ask for both ends
-		if r.delivered.Has(offset) || offset < r.done {
-			r.own().Lookups = Lookups{r.Lookups.Count + 1, offset, timestamp}
-		}
-	}
-}
-
-// IsPlaced reports whether a consumer has looked up an offset of the log, or has asked for its records.
-func (r *Reading) IsPlaced() bool { return r.Position.Known() || r.listed != [2]listing{} }

@@ -21,6 +21,8 @@ type journal struct {
 	model.Period // it has an end once it is full
 	inputs       []input
 	outputs      []output
+	markers      []input
+	open         map[transactionKey][]int      // the inputs that wait for a marker; nil after the end of the journal
 	origins      map[receipt]*Topic            // of the inputs of groups; nil after their echo
 	hosts        map[string]bool               // of the inputs
 	opaque       map[*model.Client]bool        // have sent or received batches that could not be read
@@ -39,7 +41,8 @@ type passage struct {
 // input is one delivery of a record.
 type input struct {
 	passage
-	stream *stream
+	stream   *stream
+	withheld Withheld // 0 if the application may get it
 }
 
 // reading returns the account that has the delivery now. The traffic can show its group or its topic only later.
@@ -80,19 +83,28 @@ func (b *Book) noteInput(s *stream, h *record.Batch, data []byte, x *exchange) {
 	if j.From.IsZero() || !j.To.IsZero() && model.Elapsed(j.From, x.end.At) >= journalEvery {
 		*j = journal{
 			Period: model.Period{From: x.end.At}, origins: map[receipt]*Topic{}, hosts: map[string]bool{}, opaque: map[*model.Client]bool{},
-			aborts: map[*model.Client][]time.Time{},
+			aborts: map[*model.Client][]time.Time{}, open: map[transactionKey][]int{},
 		}
 	}
 	if !j.To.IsZero() {
 		return
 	}
 	j.hosts[x.client.Host] = true
+	first := len(j.inputs)
 	b.walk(h, data, x, func(r *record.Record) {
-		if r.Offset >= s.position && isOffset(r.Offset) {
-			j.inputs = append(j.inputs, input{passage{imprintOf(r.Key, r.Value), x.end, x.client, r.Offset}, s})
-			j.noteEcho(&j.inputs[len(j.inputs)-1])
+		if !isOffset(r.Offset) {
+			return
+		}
+		j.inputs = append(j.inputs, input{passage: passage{imprintOf(r.Key, r.Value), x.end, x.client, r.Offset}, stream: s})
+		if in := &j.inputs[len(j.inputs)-1]; r.Offset < s.position {
+			in.withheld = IsEarlier
+		} else {
+			j.noteEcho(in)
 		}
 	})
+	if h.Transactional && !s.reading.uncommitted {
+		j.noteTransactional(s.reading, h.ProducerID, first)
+	}
 }
 
 // receipt is a content that a group has got.
@@ -174,6 +186,8 @@ const maxRelays = 256
 func (b *Book) endJournal() {
 	all := b.Relays()
 	b.relays = all[max(len(all)-maxRelays, 0):]
+	leaks := b.Leaks()
+	b.leaks = leaks[max(len(leaks)-maxRelays, 0):]
 	b.RelaysSampled = b.RelaysSampled || len(b.journal.outputs) > 0
 	b.journal = journal{Period: model.Period{From: b.journal.From, To: b.cluster.Now}}
 }

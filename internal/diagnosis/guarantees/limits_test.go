@@ -1,6 +1,7 @@
 package guarantees
 
 import (
+	"slices"
 	"testing"
 	"time"
 
@@ -100,7 +101,7 @@ func TestJournalHasTheRecordsFromThePositionOn(t *testing.T) {
 		data := single.Append(nil)
 		h, _ := record.ReadHeader(data)
 		r.Log.book.noteInput(r.stream, &h, data, exchangeAt(100, r.Client))
-		return len(r.Log.book.journal.inputs)
+		return len(slices.DeleteFunc(r.Log.book.journal.inputs, func(in input) bool { return in.withheld == IsEarlier }))
 	}, "1", variant.Changes{
 		"0: before it":         func() { r.stream.position = 6 },
 		"0: an invalid offset": func() { single.Offset = 1 << 62 },

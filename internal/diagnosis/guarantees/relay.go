@@ -69,11 +69,14 @@ type relayKey struct {
 
 // Relays returns the relays, which the caller must not change. It traces the whole journal.
 func (b *Book) Relays() []*Relay {
-	least := int64(LeastPassed)
+	return b.findRelays(b.journal.trace(b.IsOfOneProgram), b.leastPassed())
+}
+
+func (b *Book) leastPassed() int64 {
 	if b.IsOfOneProgram {
-		least = leastPassedInProgram
+		return leastPassedInProgram
 	}
-	return b.findRelays(b.journal.trace(b.IsOfOneProgram), least)
+	return LeastPassed
 }
 
 // leastPassedInProgram replaces LeastPassed for the traffic of one program. No other one can have the same records by

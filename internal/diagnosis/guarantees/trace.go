@@ -40,6 +40,7 @@ type lineage struct {
 	strays map[*model.Client][]*output
 	// onward has the first stored output for each record.
 	onward map[position]*output
+	hosts  map[string]bearers
 }
 
 // bearers has the inputs of a host with each mark.
@@ -47,14 +48,15 @@ type bearers map[uint32][]*traced
 
 // trace finds the input of each output: the earlier delivery to its host with which it shares the most rare marks.
 func (j *journal) trace(isOneProgram bool) lineage {
-	all, hosts := lineage{strays: map[*model.Client][]*output{}, onward: map[position]*output{}}, map[string]bearers{}
+	hosts := map[string]bearers{}
+	all := lineage{strays: map[*model.Client][]*output{}, onward: map[position]*output{}, hosts: hosts}
 	for i := range j.outputs {
 		if host := j.outputs[i].client.Host; hosts[host] == nil {
 			hosts[host] = bearers{}
 		}
 	}
 	for i := range j.inputs {
-		if index := hosts[j.inputs[i].client.Host]; index != nil {
+		if index := hosts[j.inputs[i].client.Host]; index != nil && j.inputs[i].withheld == 0 {
 			all.inputs = append(all.inputs, index.add(&j.inputs[i]))
 		}
 	}
@@ -154,7 +156,7 @@ func (index bearers) source(o *output, mayBeSplit bool) *traced {
 		return nil
 	}
 	best := slices.MaxFunc(all, func(a, b candidate) int {
-		return cmp.Or(a.votes()-b.votes(), len(b.outputs)-len(a.outputs))
+		return cmp.Or(a.votes()-b.votes(), b.rank(o)-a.rank(o))
 	})
 	for _, c := range all {
 		if c.votes() == best.votes() && !c.isSame(best.traced) {
@@ -162,6 +164,15 @@ func (index bearers) source(o *output, mayBeSplit bool) *traced {
 		}
 	}
 	return best.traced
+}
+
+// rank orders the deliveries of one record by how soon they get an output. A retry belongs to the delivery of its failed
+// attempt, although the consumer can have fetched the record again meanwhile.
+func (t *traced) rank(o *output) int {
+	if t.outputs != nil && t.awaits(o) {
+		return -1
+	}
+	return len(t.outputs)
 }
 
 // candidates returns the inputs before an output that share rare marks with it, and not by chance. If most outputs of its

@@ -9,7 +9,7 @@ import (
 
 // delivery returns a record with the mark 1 that a consumer has got at second 10.
 func delivery(r *Reading, offset int64) *traced {
-	in := &input{passage{Seen: seenAt(10), client: r.Client, offset: offset}, &stream{reading: r}}
+	in := &input{passage{Seen: seenAt(10), client: r.Client, offset: offset}, &stream{reading: r}, 0}
 	in.marks[0] = 1
 	return &traced{input: in}
 }

@@ -162,6 +162,7 @@ var all = []*check.Rule{
 	records.RecordsDropped,
 	records.RecordsDuplicated,
 	records.RecordsInvisible,
+	records.RecordsLeaked,
 	records.RecordsLoop,
 	records.RecordsLost,
 	records.RecordsNotStored,
