@@ -94,6 +94,21 @@ func through(t *testing.T, o Options) (client, broker *net.TCPConn, p *Proxy) {
 	return c.(*net.TCPConn), b.(*net.TCPConn), p
 }
 
+func TestRefuse(t *testing.T) {
+	client, broker, p := through(t, Options{})
+	addr := client.RemoteAddr().String()
+	p.Refuse(time.Hour)
+	if c, err := net.Dial("tcp", addr); err == nil {
+		c.Close()
+		t.Error("a new connection was accepted")
+	}
+	frame := []byte{0, 0, 0, 8, 0, 12, 0, 0, 0, 0, 0, 1}
+	client.Write(frame)
+	if _, err := io.ReadFull(broker, frame); err != nil {
+		t.Errorf("the existing connection has ended: %v", err)
+	}
+}
+
 // TestBytesStayTheSame sends both sides' messages at the same time. Each side closes its
 // direction when it has sent everything, and the other one continues.
 func TestBytesStayTheSame(t *testing.T) {

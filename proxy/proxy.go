@@ -151,7 +151,8 @@ func (p *Proxy) route(r *route) (_ *route, opened bool, err error) {
 	}
 	r.Route.Addr = r.Listener.Addr()
 	p.routes[r.Broker], p.closers[r.Listener] = r, true
-	p.running.Go(func() { p.accept(r) })
+	l := r.Listener
+	p.running.Go(func() { p.accept(r, l) })
 	return r, true, nil
 }
 
@@ -187,10 +188,10 @@ func (p *Proxy) listen(addr string) (net.Listener, error) {
 }
 
 // accept serves the clients of a listener until it is closed.
-func (p *Proxy) accept(r *route) {
+func (p *Proxy) accept(r *route, l net.Listener) {
 	var pause time.Duration
 	for {
-		client, err := r.Accept()
+		client, err := l.Accept()
 		switch temporary := net.Error(nil); {
 		case err == nil:
 			pause = 0

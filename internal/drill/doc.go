@@ -7,16 +7,20 @@
 //
 //	NAME
 //	  title: what happens
-//	  required: the source of the conduct that it asks for; the key recommended replaces it for conduct that fails no drill
+//	  required: the source of the conduct that it asks for
+//	  recommended: the source of conduct that fails no drill; the finding then shows that
 //	  finding: the rule of report that names the mistake, if that is no damage
-//	  needs: APIs, of which the application must have used one with success
+//	  needs: APIs, of which the application must have used one with success; Fetch/read_committed counts as an API
 //	  each: group, if lasts and until apply to each group that has used one of these
 //	  fault: a rule of package fault; repeatable
 //	  lasts: the time from the first request that is hit; without it, only that one is
 //	  until: a rule for the requests that end the faults earlier
 //	  then: an API; for each client id that was hit, the faults go on until it uses that
 //	  offers: the newest versions of some APIs, as API=VERSION; a newer request loses its connection
-//	  cuts: batches, if the responses of the faults end inside their last batch
+//	  batches: cut, if the responses of the faults end inside their last batch; earlier, if their first one begins an offset earlier
+//	  replaces: what the next batches of one partition become: aborted, abort-marker or commit-marker; see [Options.MayHide]
+//	  unseen: the records that a wrong library delivers, which only the output of a program shows
+//	  connections: refused, if nothing listens while the faults last
 //	  refuses: commits, if the faults make a correct consumer get uncommitted records again
 //	  remedy: for an application that does not recover
 //	  without: why it does not apply if no request is hit

@@ -16,12 +16,12 @@ import (
 type Drill struct {
 	Name, Title string
 	Remedy      string // for an application that does not recover
-	Source      string // of the conduct that it asks for
-	// IsRecommended reports that the protocol only recommends that conduct.
-	IsRecommended bool
+	// Required and Recommended are the sources of the conduct that it asks for. One of them can be "".
+	Required, Recommended string
 
 	rule    string // of report, whose finding shows the mistake of the drill, or ""
 	without string
+	unseen  string // what only the output of a program can show, or ""
 	forms   []*form
 	// refusesCommits reports that records after the last commit come again, whatever the application does.
 	refusesCommits bool
@@ -38,8 +38,18 @@ type form struct {
 	until    []fault.Rule
 	then     string // the API without which the faults go on for a client, or ""
 	perGroup bool
-	offers   map[string]int16 // the newest version of some APIs
-	cuts     bool             // the responses of its faults end inside a batch
+	offers   map[string]int16            // the newest version of some APIs
+	change   func(records []byte) []byte // nil unless it is one of changes
+	replaces []string                    // see replacements
+
+	refusesConnections bool
+}
+
+func (f *form) changesBatches() bool { return f.change != nil || f.replaces != nil }
+
+// hidesRecords reports whether even a correct program misses some records of its input.
+func (d *Drill) hidesRecords() bool {
+	return slices.ContainsFunc(d.forms, func(f *form) bool { return f.replaces != nil })
 }
 
 //go:embed drills.txt
@@ -71,18 +81,32 @@ func (d *Drill) set(f *form, field facts.Field) (err error) {
 		d.Remedy = field.Text
 	case "without":
 		d.without = field.Text
-	case "required", "recommended":
-		d.Source, d.IsRecommended = field.Text, field.Key == "recommended"
+	case "required":
+		d.Required = field.Text
+	case "recommended":
+		d.Recommended = field.Text
+	case "unseen":
+		d.unseen = field.Text
 	case "finding":
 		d.rule = field.Text
 	case "offers":
 		f.offers, err = parseOffers(field.Text)
-	case "cuts":
-		f.cuts = true
-		err = expect("batches", field.Text)
+	case "batches":
+		f.change = changes[field.Text]
+		if f.change == nil {
+			err = fmt.Errorf("unknown change %q", field.Text)
+		}
+	case "replaces":
+		f.replaces = strings.Fields(field.Text)
+		if slices.ContainsFunc(f.replaces, func(name string) bool { return replacements[name] == nil }) {
+			err = fmt.Errorf("unknown batch in %q", field.Text)
+		}
 	case "refuses":
 		d.refusesCommits = true
 		err = expect("commits", field.Text)
+	case "connections":
+		f.refusesConnections = true
+		err = expect("refused", field.Text)
 	case "then":
 		f.then = field.Text
 	case "needs":

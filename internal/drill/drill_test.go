@@ -11,11 +11,11 @@ import (
 
 func TestDrillsAreCompleteAndHitNothingUnarmed(t *testing.T) {
 	all, err := drill.All()
-	if err != nil || len(all) != 10 {
+	if err != nil || len(all) != 14 {
 		t.Fatal(len(all), err)
 	}
 	for _, d := range all {
-		if d.Title == "" || d.Remedy == "" || d.Source == "" {
+		if d.Title == "" || d.Remedy == "" || d.Required+d.Recommended == "" {
 			t.Errorf("%s lacks a title, a remedy or a source", d.Name)
 		}
 	}

@@ -91,8 +91,11 @@ func (d demand) isIdle(f *flow) bool {
 	case d.lasting == 0: // its program has ended
 		return d.hit.isOverAt(f.tried)
 	}
-	since := model.Later(d.hit.to, f.last)
-	return f.waited.After(since) && f.served.Sub(since) >= min(f.patience(), d.wait)
+	since, patience := model.Later(d.hit.to, f.last), f.patience()
+	if d.armed.Sub(f.last) > patience { // it was idle before the fault already
+		patience = lasting
+	}
+	return f.waited.After(since) && f.served.Sub(since) >= min(patience, d.wait)
 }
 
 // lacksInput reports whether a writer has stopped together with a reader that is idle, in a topic that others write.

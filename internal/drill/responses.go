@@ -1,7 +1,6 @@
 package drill
 
 import (
-	"encoding/base64"
 	"fmt"
 	"maps"
 	"slices"
@@ -12,7 +11,6 @@ import (
 	"github.com/kscope/kscope/internal/protocol/body"
 	"github.com/kscope/kscope/jsonform"
 	"github.com/kscope/kscope/message"
-	"github.com/kscope/kscope/record"
 	"github.com/kscope/kscope/schema"
 	"github.com/kscope/kscope/tape"
 )
@@ -65,42 +63,6 @@ func (t *trigger) lowerings(offers map[string]int16) func(*tape.Tape) []tape.Edi
 	}
 }
 
-// cutBatches lets the records of a response to Fetch end inside their last batch.
-func (t *trigger) cutBatches(h message.RequestHead, frame []byte) []byte {
-	cut := t.edit(h, frame, cuts)
-	t.mu.Lock()
-	defer t.mu.Unlock()
-	t.hasCut = t.hasCut || len(cut) < len(frame)
-	return cut
-}
-
-// cuts returns the edits that shorten the records of each partition in a response to Fetch.
-func cuts(response *tape.Tape) (all []tape.Edit) {
-	for topic := range response.Body().Get("Responses").Elements() {
-		for partition := range topic.Get("Partitions").Elements() {
-			records := partition.Get("Records")
-			if cut := withLastBatchCut(records.Bytes()); len(cut) < len(records.Bytes()) {
-				all = append(all, editOf(response, records, strconv.Quote(base64.StdEncoding.EncodeToString(cut))))
-			}
-		}
-	}
-	return all
-}
-
-// withLastBatchCut returns records that end soon after the header of their last batch. A broker always sends the first batch
-// whole (KIP-74), so a single batch stays as it is.
-func withLastBatchCut(records []byte) []byte {
-	var last record.Batch
-	start, end := 0, 0
-	for last.ReadHeader(records[end:]) && last.Size > 0 && last.Size <= int64(len(records)-end) {
-		start, end = end, end+int(last.Size)
-	}
-	if start == 0 || end < len(records) {
-		return records
-	}
-	return records[:min(start+record.LeastSize(last.Magic)+1, end-1)]
-}
-
 // edit returns the frame of a response after some edits, or the same frame if it cannot be read.
 func (t *trigger) edit(h message.RequestHead, frame []byte, edits func(*tape.Tape) []tape.Edit) []byte {
 	spec, err := t.codec.APISpec(int(h.APIKey), h.Version, schema.Response)
@@ -112,8 +74,9 @@ func (t *trigger) edit(h message.RequestHead, frame []byte, edits func(*tape.Tap
 	if response.Err != nil {
 		return frame
 	}
-	edited, err := response.ReplaceAll(nil, edits(&response))
-	if err != nil {
+	all := edits(&response)
+	edited, err := response.ReplaceAll(nil, all)
+	if all == nil || err != nil {
 		return frame
 	}
 	return edited

@@ -21,6 +21,7 @@ type Result struct {
 	Stuck    string        // what the application has not done again, or ""
 	Recovery time.Duration // from the end of the faults until all flows had advanced; 0 if all are idle
 	Idle     string        // the flows that had no new records, or ""
+	Unseen   string        // what was not checked, because the application writes no record for each input, or ""
 	Again    int64         // records that were delivered again, because they were not committed
 	Damage   []*Damage
 	Mistake  *finding.Finding // that shows the conduct which the drill is about to be wrong, or nil
@@ -48,7 +49,7 @@ func (r *Result) setRecovery(flows recovery) {
 
 // Failed reports whether the application has not coped.
 func (r *Result) Failed() bool {
-	return r.Stuck != "" || r.Damage != nil || r.Mistake != nil && !r.IsRecommended
+	return r.Stuck != "" || r.Damage != nil || r.Mistake != nil && r.Recommended == ""
 }
 
 // deliverySource is the source of the demands that all drills share: records arrive, and the application goes on.
@@ -60,17 +61,19 @@ func (r *Result) Basis() string {
 	if !r.hasHit || r.Skipped != "" && !r.Failed() {
 		return ""
 	}
-	text := "required: " + r.Source
-	if r.IsRecommended && r.Failed() {
-		text = "required: " + deliverySource
-	} else if r.IsRecommended {
-		text = "recommended: " + r.Source
+	var levels []string
+	if r.Required != "" || r.Failed() {
+		levels = append(levels, "required: "+cmp.Or(r.Required, deliverySource))
 	}
+	if r.Recommended != "" {
+		levels = append(levels, "recommended: "+r.Recommended)
+	}
+	text := strings.Join(levels, "; ")
 	if r.exchange > 0 {
 		text += fmt.Sprintf("; first fault in exchange %d", r.exchange)
 	}
 	shown := r.Mistake
-	if shown == nil && r.Damage != nil {
+	if r.Damage != nil {
 		shown = r.Damage[0].finding
 	}
 	if shown != nil && shown.Cited() != "" {
@@ -107,6 +110,9 @@ func (r *Result) String() string {
 	if r.Idle != "" {
 		parts = append(parts, r.Idle)
 	}
+	if r.Unseen != "" {
+		parts = append(parts, "not checked whether it gets "+r.Unseen+", since it copies no records to another topic")
+	}
 	if r.Mistake != nil {
 		parts = append(parts, "against the recommendation, "+r.mistake())
 	}
@@ -132,7 +138,7 @@ func (r *Result) faults() (all []string) {
 	for _, sum := range sums {
 		all = append(all, sum.amount()+" "+sum.Fate)
 	}
-	if r.Mistake != nil && !r.IsRecommended {
+	if r.Mistake != nil && r.Recommended == "" {
 		all = append(all, r.mistake())
 	}
 	if r.Stuck != "" {
@@ -145,7 +151,7 @@ func (r *Result) faults() (all []string) {
 func (r *Result) Details() (all []finding.Block) {
 	if r.Mistake != nil {
 		b := blockOf(r.Mistake, r.Name+": "+r.mistake())
-		if r.IsRecommended {
+		if r.Recommended != "" {
 			b.Severity = finding.Notice.String()
 		}
 		all = append(all, b)

@@ -41,12 +41,16 @@ type Account interface {
 type Options struct {
 	Drills []*Drill
 	Seed   uint64 // selects their order and the requests; 0 keeps the order, and hits the first ones
+	// MayHide allows the drills that keep some records from the application.
+	MayHide bool
 	// Wait is the time that the application has to recover, and to send its first records.
 	Wait time.Duration
 	Now  func() time.Time // the clock of the traffic
 	// App is nil for clients that others start. These are awaited without a limit.
 	App     Application
 	Account Account
+	// Refuse lets the proxy refuse new connections for a time. It may be nil.
+	Refuse func(time.Duration)
 	// Trail returns the steps of a record between two times that a rule counts, or nil.
 	Trail func(rule string, from, to time.Time) []string
 	// Progress receives a line for each step, and Finished is called when the traffic can end.
@@ -98,12 +102,15 @@ type run struct {
 	stuck           *Result              // the last drill from which it has not recovered, or nil
 }
 
+// committedFetch stands for an API in the key needs.
+const committedFetch = "Fetch/read_committed"
+
 // use is an API that a group has used.
 type use struct{ group, api string }
 
 // NewSeries returns a Series that begins with its first Tick.
 func NewSeries(c *message.Codec, o Options) (s *Series, err error) {
-	s = &Series{o: o, trigger: trigger{codec: c, now: o.Now}, random: rand.New(rand.NewPCG(o.Seed, 0))}
+	s = &Series{o: o, trigger: trigger{codec: c, now: o.Now, refuse: o.Refuse}, random: rand.New(rand.NewPCG(o.Seed, 0))}
 	if o.Seed != 0 {
 		s.random.Shuffle(len(o.Drills), func(i, j int) { o.Drills[i], o.Drills[j] = o.Drills[j], o.Drills[i] })
 	}
@@ -140,6 +147,9 @@ func (s *Series) Add(e *traffic.Event) error {
 		return nil
 	}
 	a.succeeded[e.API] = end
+	if e.API == "Fetch" && e.Body(false).Get("IsolationLevel").Int() != 0 {
+		a.succeeded[committedFetch] = end
+	}
 	if e.API == "Produce" || e.API == "Fetch" {
 		a.began = cmp.Or(a.began, end)
 	}
@@ -248,6 +258,9 @@ func (s *Series) stop(now time.Time) bool {
 func (s *Series) await(now time.Time) bool {
 	a, r := s.app, s.present
 	switch {
+	case r.hidesRecords() && !s.o.MayHide:
+		r.Skipped = "it needs --hide-records, because the program then misses a few records"
+		return true
 	case a.stuck != nil:
 		r.Skipped = "it has not recovered from " + a.stuck.Name
 		return true
@@ -300,6 +313,9 @@ func (s *Series) follow(hit strike, now time.Time) bool {
 		r.Skipped = fmt.Sprintf("for %v, %s", armedFor, r.without)
 		return true
 	}
+	if hit.isVain && now.Sub(hit.to) >= lasting && s.app.hasUsed(hit.form.needs, hit.to) {
+		return true
+	}
 	flows, isOverdue := s.app.recovery(demand{hit, r.armed, s.o.Wait, lasting}), now.Sub(hit.to) >= s.o.Wait
 	isOutside := hit.form.until != nil && !s.app.hasUsed(hit.form.needs, hit.to)
 	isSettled := now.Sub(model.Later(hit.to.Add(flows.took), s.retried)) >= settling
@@ -307,7 +323,9 @@ func (s *Series) follow(hit strike, now time.Time) bool {
 	switch {
 	case hit.isPending, len(flows.missing) > 0 && now.Before(flows.deadline), isRefused && !isOverdue:
 		return false
-	case isRefused, len(flows.missing) > 0 && !hit.refused.IsZero():
+	case isRefused && hit.form.replaces != nil:
+		r.Stuck = fmt.Sprintf("it has fetched the same batch again and again for %v", s.o.Wait)
+	case isRefused, hit.form.then != "" && len(flows.missing) > 0 && !hit.refused.IsZero():
 		r.Stuck = fmt.Sprintf("it has repeated its request, and has not requested %s within %v", hit.form.then, s.o.Wait)
 	case len(flows.missing) > 0:
 		r.Stuck = fmt.Sprintf("%s not advanced for %v", subjectOf(flows.missing), s.o.Wait)

@@ -15,8 +15,9 @@ import (
 
 // trigger decides which requests are hit. The proxy asks it from the goroutines of its connections.
 type trigger struct {
-	codec *message.Codec
-	now   func() time.Time
+	codec  *message.Codec
+	now    func() time.Time
+	refuse func(time.Duration) // may be nil
 
 	mu      sync.Mutex
 	form    *form
@@ -25,8 +26,11 @@ type trigger struct {
 	from    time.Time            // the first hit
 	ends    map[string]time.Time // of the faults, for each target that was hit
 	stale   map[string]bool      // for each client id that was hit: it has not yet used the API of then
-	refused time.Time            // the last hit that only such a client has got
-	hasCut  bool                 // a response has ended inside a batch
+	refused time.Time            // the last hit that only such a client has got, or one that has not got past a replaced batch
+
+	hasChanged bool    // the batches of a response, or all that the form replaces
+	replacedIn string  // the partition
+	replaced   []int64 // the first offsets of these batches
 }
 
 // strike is the state of the faults of one drill.
@@ -34,8 +38,8 @@ type strike struct {
 	form      *form // nil if none is armed
 	from, to  time.Time
 	isPending bool      // a further group can still be hit, which moves to
-	isVain    bool      // the form cuts batches, but no response had one to cut
-	refused   time.Time // the last hit of a client that has yet to use the API of then, after the time of the faults
+	isVain    bool      // the form changes batches, but the responses had none for that
+	refused   time.Time // the last hit after the time of the faults, of a client that has yet to do what ends them
 }
 
 // isOverAt reports whether the faults have begun and ended before a time.
@@ -49,15 +53,15 @@ func (t *trigger) arm(f *form, spared int, groups []string) {
 		groups = []string{""}
 	}
 	t.form, t.spared, t.targets, t.from, t.ends = f, spared, groups, time.Time{}, map[string]time.Time{}
-	t.stale, t.refused, t.hasCut = map[string]bool{}, time.Time{}, false
+	t.stale, t.refused, t.hasChanged, t.replaced = map[string]bool{}, time.Time{}, false, nil
 }
 
 func (t *trigger) state() strike {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	s := strike{form: t.form, from: t.from, isPending: len(t.ends) < len(t.targets) && t.now().Sub(t.from) < noticed}
-	s.isVain = t.form != nil && t.form.cuts && !t.hasCut
-	if slices.Contains(slices.Collect(maps.Values(t.stale)), true) {
+	s.isVain = t.form != nil && t.form.changesBatches() && !t.hasChanged
+	if t.replaced != nil || slices.Contains(slices.Collect(maps.Values(t.stale)), true) {
 		s.refused = t.refused
 	}
 	for _, end := range t.ends {
@@ -95,7 +99,7 @@ func (t *trigger) hits(f *form, frame []byte) bool {
 	defer t.mu.Unlock()
 	isHit := t.isInTime(f, frame)
 	if t.form != f || f.then == "" {
-		return isHit
+		return isHit || t.form == f && t.replaced != nil
 	}
 	client := t.clientOf(frame)
 	isStale, isKnown := t.stale[client]
@@ -137,6 +141,9 @@ func (t *trigger) isInTime(f *form, frame []byte) bool {
 		return false
 	case t.from.IsZero():
 		t.from = now
+		if f.refusesConnections && t.refuse != nil {
+			t.refuse(f.lasts)
+		}
 	case now.Sub(t.from) >= noticed:
 		return false
 	}
@@ -180,8 +187,8 @@ func (t *trigger) rulesOf(f *form) (all []fault.Rule) {
 	}
 	for _, r := range f.faults {
 		r.Where = func(frame []byte) bool { return t.hits(f, frame) }
-		if f.cuts {
-			r.Mangle = t.cutBatches
+		if f.changesBatches() {
+			r.Mangle = t.changeBatches(f)
 		}
 		all = append(all, r)
 	}

@@ -87,6 +87,7 @@ func (s *Series) settle(v *Verdict) {
 	lock.Lock()
 	book.IsOfOneProgram = true
 	v.Notes = append(v.Notes, unjudged(book.Relays())...)
+	hasOutputs := book.CanShowLeaks()
 	if slices.ContainsFunc(book.Readings(), func(r *guarantees.Reading) bool { return r.OwnCommit().Known() && isShared(r) }) {
 		v.Notes = append(v.Notes, "not checked for skipped records: groups that read one topic with the same client id")
 	}
@@ -96,17 +97,29 @@ func (s *Series) settle(v *Verdict) {
 	for f := range s.o.Account.Incidents().Findings() {
 		if isDamage(f) {
 			s.divide(f)
-		} else if r := s.resultAt(f.First); r.hasHit && r.rule == f.Rule && f.First.Before(r.began.Add(r.Took)) {
-			r.Mistake = f
+		} else {
+			s.markMistake(f)
 		}
 	}
 	for _, r := range slices.Backward(s.results) {
 		if r.Damage != nil {
 			r.Damage[0].trail = s.o.Trail(r.Damage[0].finding.Rule, r.began, until)
 		}
+		if r.hasHit && r.unseen != "" && !hasOutputs && r.Skipped == "" && !r.Failed() {
+			r.Unseen = r.unseen
+		}
 		if r.hasHit {
 			r.conclude(after)
 			after, until = r.before, r.armed
+		}
+	}
+}
+
+// markMistake adds a finding that is no damage to the drills that look for it, and during which it has lasted.
+func (s *Series) markMistake(f *finding.Finding) {
+	for _, r := range s.results {
+		if r.hasHit && r.rule == f.Rule && f.First.Before(r.began.Add(r.Took)) && !f.Last.Before(r.armed) {
+			r.Mistake = f
 		}
 	}
 }

@@ -46,7 +46,7 @@ const (
 )
 
 // otherFates matches the damage that none of the programs causes.
-const otherFates = "(?:duplicated|reordered|skipped|read again|aborted)"
+const otherFates = "(?:duplicated|reordered|skipped|read again|aborted|passed on)"
 
 // javaConsumerProtocol is Java with the group protocol of KIP-848.
 const javaConsumerProtocol = "java-kip848"
@@ -103,7 +103,7 @@ func (f *fixture) compare(library, kind string) {
 	out, chapters := f.series(f.workerOf(library), kind, name)
 	lines, stored := strings.Split(out, "\n"), f.committed(name+"-out")
 	lines = slices.DeleteFunc(lines, func(line string) bool { return strings.HasPrefix(line, " ") }) // the sources
-	if len(chapters) != 10 || len(lines) < len(chapters) {
+	if len(chapters) != 14 || len(lines) < len(chapters) {
 		f.Fatalf("%d drills have run:\n%s", len(chapters), out)
 	}
 	hasFault := false
@@ -115,6 +115,8 @@ func (f *fixture) compare(library, kind string) {
 			want, hasFault = "failed:", true
 		} else if c.drill == "lost-response" && len(stored) == 0 {
 			want = "not applicable:"
+		} else if c.drill == "aborted-records" && strings.Contains(line, "read_committed") {
+			want = "not applicable:" // that depends on the default of the library
 		} else if c.drill == "truncated-batch" && strings.Contains(line, "no more than one batch") {
 			want = "not applicable:" // that depends on how the input is batched
 		}
@@ -156,7 +158,7 @@ func (f *fixture) series(worker *exec.Cmd, kind, name string) (string, []*chapte
 			feeder.Produce(ctx, kgo.KeyStringRecord(id, id), nil)
 		}
 	})
-	args := []string{"drill", f.addr}
+	args := []string{"drill", f.addr, "--hide-records"}
 	if strings.HasPrefix(name, apps.Java) { // a JVM can take a minute to start on a busy machine
 		args = append(args, "--wait", "150")
 	}

@@ -2,6 +2,7 @@ package drills_test
 
 import (
 	"bufio"
+	"fmt"
 	"os"
 	"os/exec"
 	"regexp"
@@ -44,6 +45,11 @@ func TestEachMistakeIsNamed(t *testing.T) {
 	t.Run("vectors", func(t *testing.T) { checkCopies(t, kscope) })
 }
 
+// passes returns the pattern of some verdicts without any remark.
+func passes(drills int) string {
+	return fmt.Sprintf(`\A(\S+ +passed: recovered in [^;\n]*\n +(required|recommended): .*exchange \d+\n){%d}\z`, drills)
+}
+
 func checkDrills(t *testing.T, kscope string) {
 	addr, stop := startMock(t, kscope)
 	defer stop()
@@ -52,8 +58,8 @@ func checkDrills(t *testing.T, kscope string) {
 		mistake, drills, want string
 		code                  int
 	}{
-		{noMistake, "leader-moved,coordinator-moved,throttled,truncated-batch,fewer-versions",
-			`\A(\S+ +passed: recovered in [^;\n]*\n +(required|recommended): .*exchange \d+\n){5}\z`, 0},
+		{noMistake, "leader-moved,coordinator-moved,throttled,truncated-batch,fewer-versions", passes(5), 0},
+		{noMistake + "-either", "retriable-errors,broker-away,earlier-records,markers,aborted-records", passes(5), 0},
 		{reusesSequence, "lost-response", `failed: \d+ records lost\n.*see exchange(?s:.*)same producer id and sequence`, 1},
 		{ignoresError, "leader-moved", `failed: at least \d+ records? lost`, 1},
 		{keepsLeader, "leader-moved", `failed: .*has not requested Metadata`, 1},
@@ -61,6 +67,12 @@ func checkDrills(t *testing.T, kscope string) {
 		{ignoresThrottle, "throttled", `passed: .*against the recommendation, .* ignored the throttle time.*\n +recommended: KIP-219`, 0},
 		{ignoresVersions, "fewer-versions", `failed: .*which its broker did not offer`, 1},
 		{stepsOverCut, "truncated-batch", `failed: \d+ records? skipped(?s:.*)truncated batch`, 1},
+		{givesUp, "retriable-errors", `failed: at least \d+ records? lost`, 1},
+		{retriesAtOnce, "retriable-errors", `passed: .*against the recommendation, .* without a pause\n.*recommended: KIP-580`, 0},
+		{deliversEarlier, "earlier-records", `failed: .*\d+ records? passed on from before the fetch offset`, 1},
+		{deliversAborted, "aborted-records", `failed: \d+ records? passed on although aborted\n`, 1},
+		{deliversMarkers, "markers", `failed: 1 record passed on from a control batch\n`, 1},
+		{staysAtMarker, "markers", `failed: no recovery: it has fetched the same batch again and again`, 1},
 	} {
 		wg.Go(func() {
 			cmd := exec.CommandContext(t.Context(), kscope, "drill", addr, "--only", c.drills, "--wait", "15", "--",

@@ -38,6 +38,9 @@ const (
 	deliversEarlier  = "delivers-earlier"
 	deliversAborted  = "delivers-aborted"
 	deliversMarkers  = "delivers-markers"
+	staysAtMarker    = "stays-at-marker"
+	givesUp          = "gives-up"
+	retriesAtOnce    = "retries-at-once"
 )
 
 // sloppy is a small client for partition 0 on a single broker, with one mistake. It has one connection.
@@ -49,7 +52,7 @@ type sloppy struct {
 	offers        map[int16]int16
 }
 
-// TestSloppy writes, reads and commits until it is stopped, if a mistake is given.
+// TestSloppy writes, reads, copies and commits until it is stopped, if a mistake is given.
 func TestSloppy(t *testing.T) {
 	if *mistakeFlag == "" {
 		t.Skip("only runs as the program of a drill")
@@ -143,6 +146,15 @@ func (c *sloppy) pause() bool {
 	return c.ctx.Err() == nil
 }
 
+// backOff is the pause before a retry.
+func (c *sloppy) backOff() bool {
+	if c.mistake != retriesAtOnce {
+		return c.pause()
+	}
+	pace.Wait(c.ctx, 5*time.Millisecond)
+	return c.ctx.Err() == nil
+}
+
 func (c *sloppy) findLeader(topic string) {
 	request := kmsg.NewPtrMetadataRequest()
 	request.Topics, request.AllowAutoTopicCreation = []kmsg.MetadataRequestTopic{{Topic: &topic}}, true
@@ -182,7 +194,8 @@ func (c *sloppy) write(topic string, batch kmsg.RecordBatch, records []kmsg.Reco
 			return true
 		}
 		c.afterError(topic)
-		if c.mistake == ignoresError || !c.pause() {
+		isFatal := c.mistake == givesUp && response != nil && response.Topics[0].Partitions[0].ErrorCode == kerr.NotEnoughReplicas.Code
+		if c.mistake == ignoresError || isFatal || !c.backOff() {
 			return false
 		}
 	}
@@ -213,8 +226,15 @@ func encodeBatch(batch kmsg.RecordBatch, records []kmsg.Record) []byte {
 func (c *sloppy) readAndCommit(topic string) {
 	c.findLeader(topic)
 	c.findCoordinator(topic)
-	for offset := int64(0); c.pause(); {
-		_, offset, _ = c.fetch(topic, offset)
+	c.findLeader("copy-" + topic)
+	id, _ := c.call(kmsg.NewPtrInitProducerIDRequest(), 1).(*kmsg.InitProducerIDResponse)
+	for offset, sequence := int64(0), int32(0); id != nil && c.pause(); {
+		var records []kmsg.Record
+		records, offset, _ = c.fetch(topic, offset)
+		batch := kmsg.RecordBatch{ProducerID: id.ProducerID, ProducerEpoch: id.ProducerEpoch, FirstSequence: sequence}
+		if records != nil && c.write("copy-"+topic, batch, records) {
+			sequence += int32(len(records))
+		}
 		request := kmsg.NewPtrOffsetCommitRequest()
 		request.Group = topic
 		request.Topics = []kmsg.OffsetCommitRequestTopic{
@@ -246,6 +266,9 @@ func (c *sloppy) fetch(topic string, offset int64) (records []kmsg.Record, next,
 	}
 	p := &response.Topics[0].Partitions[0]
 	records, next = c.deliver(p, offset)
+	if records == nil && c.mistake == staysAtMarker {
+		next = offset
+	}
 	return records, next, p.LastStableOffset
 }
 

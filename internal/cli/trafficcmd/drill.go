@@ -23,10 +23,12 @@ import (
 
 type drillFlags struct {
 	proxyFlags
-	only  []string
-	seed  uint64
-	junit string
-	wait  time.Duration
+	only   []string
+	seed   uint64
+	junit  string
+	wait   time.Duration
+	hide   bool
+	reveal bool
 }
 
 const drillHelp = `Drill tests whether an application loses records when Kafka misbehaves. It starts
@@ -39,6 +41,11 @@ The program should write or read all the time, as it does in production. It is
 started again if it ends or does not recover, and stopped after the last drill;
 its output goes to stderr. Without a command, drill prints the address and waits
 for clients. The cluster is not changed, except by what the program does.
+
+A marker and an aborted record each need an offset, so they take the place of real
+records, which the program then misses. These two drills therefore only run with
+--hide-records, or if --only names them. Whether a library delivers such records
+shows only if the program writes a record to another topic for each one it reads.
 
 The verdicts follow when the program has stopped. Each drill passes, fails, or
 does not apply. It fails if records are lost, duplicated or reordered, or if a
@@ -79,11 +86,13 @@ func (a *App) drillCommand() *cobra.Command {
 	flags := cmd.Flags()
 	flags.StringSliceVar(&f.only, "only", nil, "run only the drills with these `names`")
 	flags.Uint64Var(&f.seed, "seed", 0, "`number` that selects another order of the drills, and other requests")
+	flags.BoolVar(&f.hide, "hide-records", false, "run markers and aborted-records too, in which the program misses three batches for good")
 	flags.StringVar(&f.junit, "junit", "", "write the results to `file` as JUnit XML")
 	flags.Var((*env.Seconds)(&f.wait), "wait", "`time` that the program has to begin, and to recover")
 	flags.StringVar(&f.listen, "listen", "127.0.0.1:0", "`address` at which clients bootstrap")
 	flags.BoolVar(&f.share, "share-certificate", false, "listen beyond this machine although all clients then act as the user of the client certificate")
 	f.record.add(cmd)
+	flags.BoolVar(&f.reveal, "reveal", false, "with -w, keep passwords, tokens and bytes that could not be decoded")
 	f.connect = a.AddConnect(cmd, env.SmallResponse)
 	f.connect.RunsProgram = true
 	env.Complete(cmd, "only", names)
@@ -118,8 +127,9 @@ func (a *App) drill(ctx context.Context, addrs, command []string, f *drillFlags)
 	d := &drills{App: a, flags: f}
 	records := recordlist.NewTracker(p.Options.Codec, recordlist.Options{Memory: presentRecordBytes, Diagnosis: p.Diagnosis()})
 	o := drill.Options{
-		Drills: selected, Seed: f.seed, Wait: f.wait, Now: time.Now, Account: p.Report, Trail: records.TrailOfDamage,
+		Drills: selected, Seed: f.seed, MayHide: f.hide || f.only != nil, Wait: f.wait, Now: time.Now, Account: p.Report, Trail: records.TrailOfDamage,
 		Progress: func(text string) { a.Note("%s", text) }, Finished: finish,
+		Refuse: func(d time.Duration) { source.proxy.Refuse(d) },
 	}
 	if err := d.prepare(ctx, source, command); err != nil {
 		return err
@@ -135,7 +145,7 @@ func (a *App) drill(ctx context.Context, addrs, command []string, f *drillFlags)
 	p.Files, p.Options.Failed, source.options.Faults = command, nil, series.Faults
 	p.Add(records)
 	p.Add(series)
-	if err := cmp.Or(f.record.apply(p, false), reserveJUnit(p, f.junit, "drill", f.record.file)); err != nil {
+	if err := cmp.Or(f.record.apply(p, f.reveal), reserveJUnit(p, f.junit, "drill", f.record.file)); err != nil {
 		return err
 	}
 	if err := p.Open(); err != nil {

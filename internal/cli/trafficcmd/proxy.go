@@ -184,6 +184,7 @@ type proxySource struct {
 	flags   *proxyFlags
 	brokers []string
 	options proxy.Options
+	proxy   *proxy.Proxy // once Read has begun
 }
 
 // Info implements traffic.Source.
@@ -205,6 +206,7 @@ func (s *proxySource) Read(ctx context.Context, feed *traffic.Feed) error {
 		}
 	}
 	p := proxy.New(s.codec, o)
+	s.proxy = p
 	err := s.forward(ctx, p)
 	err = errors.Join(err, p.Close())
 	if n := p.Lost(); n > 0 {
