@@ -21,12 +21,19 @@ import (
 	"github.com/kscope/kscope/tape"
 )
 
-// TestExamples sends each example under "Kafka refuses" to a real node, in each version, and expects its error.
-func TestExamples(t *testing.T) {
-	_, states := readRequests(t)
+// TestPages compares what the pages state with a real node.
+func TestPages(t *testing.T) {
+	_, states := readRequests(t, requestsFile)
 	c := &comparison{t: t, codec: message.New(catalog.Builtin(), ""), states: states, prefix: "orders"} // the topic of typical samples
 	n := newExampleNode(c)
-	confirmed := 0
+	t.Run("responses", n.confirmResponses)
+	t.Run("examples", n.confirmExamples)
+}
+
+// confirmExamples sends each example under "Kafka refuses" in each version, and expects its error.
+func (n *exampleNode) confirmExamples(t *testing.T) {
+	n.t = t
+	c, confirmed := n.comparison, 0
 	for _, api := range c.codec.Catalog.APIs() {
 		if !refusal.Covers(api.Name) || !strings.HasPrefix(api.Name, *only) {
 			continue

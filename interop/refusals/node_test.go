@@ -34,10 +34,15 @@ type request struct {
 	body    string
 }
 
-// readRequests returns the requests to change, and those of each state.
-func readRequests(t *testing.T) (valid []request, states map[string][]request) {
+const (
+	requestsFile  = "testdata/requests.txt"
+	responsesFile = "testdata/responses.txt"
+)
+
+// readRequests returns the requests of a file, and those of each state.
+func readRequests(t *testing.T, file string) (valid []request, states map[string][]request) {
 	t.Helper()
-	text, err := os.ReadFile("testdata/requests.txt")
+	text, err := os.ReadFile(file)
 	check(t, err)
 	states = map[string][]request{}
 	for line := range strings.Lines(string(text)) {
@@ -106,7 +111,7 @@ func has(response *tape.Tape, path string) bool {
 
 // learn keeps the values that the node has chosen.
 func (s *session) learn(response tape.Value) {
-	for _, name := range []string{"producerId", "producerEpoch", "generationId", "memberEpoch", "nodeId"} {
+	for _, name := range []string{"producerId", "producerEpoch", "generationId", "memberEpoch", "nodeId", "brokerEpoch"} {
 		if v := response.Get(name); v.Exists() {
 			s.vars[name] = assigned(v.Int())
 		}

@@ -37,7 +37,7 @@ const verdictsFile = "../../internal/protocol/refusal/testdata/verdicts.txt"
 const leastAgreement = 97
 
 func TestChangedRequests(t *testing.T) {
-	valid, states := readRequests(t)
+	valid, states := readRequests(t, requestsFile)
 	valid = slices.DeleteFunc(valid, func(r request) bool { return !strings.HasPrefix(r.api, *only) })
 	c := &comparison{t: t, codec: message.New(catalog.Builtin(), ""), states: states, prefix: strconv.FormatInt(time.Now().UnixMicro(), 36)}
 	kafka, fake := c.prepare(startKafka(t)), c.prepare(startMock(t, c.codec))

@@ -24,7 +24,7 @@ func TestSpecialValues(t *testing.T) {
 	if !*update { // some outcomes depend on the time at which a coordinator is loaded
 		t.Skip("only with -update")
 	}
-	_, states := readRequests(t)
+	_, states := readRequests(t, requestsFile)
 	c := &comparison{t: t, codec: message.New(catalog.Builtin(), ""), states: states, prefix: "orders"} // the topic of typical samples
 	kafka := c.prepare(startKafka(t))
 	specs, err := c.codec.ResolveAll("")
