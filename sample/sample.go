@@ -109,7 +109,7 @@ func (k Kind) HeaderOf(message string) (clientID string, correlationID int32) {
 // Source returns the values of an instance, for layout.Append.
 func Source(k Kind) layout.Source {
 	if make, ok := choosers()[k]; ok {
-		return &source{chooser: make()}
+		return &source{chooser: make(), isLegal: k == Typical || k == Smallest || k == Full}
 	}
 	switch k.name {
 	case EdgeNull.name:
@@ -143,7 +143,13 @@ type elements struct{ next, count int }
 // source is a layout.Source with the values of a chooser.
 type source struct {
 	chooser
-	arrays []elements // the current ones, the innermost last
+	arrays  []elements // the current ones, the innermost last
+	isLegal bool       // Kafka has to be able to read the instance
+}
+
+// isOwnVersion reports whether an op is the first field of a control record, which tells a reader the version of the others.
+func isOwnVersion(l *layout.Layout, i int) bool {
+	return i == 1 && l.Info[i].Name == "Version" && l.Ops[i].Kind == layout.Int16
 }
 
 func (s *source) Value(l *layout.Layout, i int, v *layout.Value) error {
@@ -162,6 +168,8 @@ func (s *source) Value(l *layout.Layout, i int, v *layout.Value) error {
 	}
 	switch {
 	case k.IsStruct():
+	case s.isLegal && isOwnVersion(l, i):
+		v.Int = int64(l.Version)
 	case k.IsArray():
 		n := s.count(l, i)
 		if n < 0 {

@@ -209,7 +209,10 @@ func (t *typical) fill(l *layout.Layout, i int, v *layout.Value) {
 // sends it or, outside of requests, as the broker has stored it.
 func (t *typical) records(l *layout.Layout, i int, value []byte) []byte {
 	b := record.Single{LeaderEpoch: -1, Timestamp: 1773480413589, ProducerID: 4000, Value: value}
-	if l.Info[i].Layer != layout.Request {
+	switch {
+	case l.Info[i].Name == "UnalignedRecords": // a snapshot has its own offsets, and its header is at the first one
+		b.Offset, b.LeaderEpoch, b.ProducerID = 1, 5, -1
+	case l.Info[i].Layer != layout.Request:
 		b.Offset, b.LeaderEpoch = 41, 5
 	}
 	for _, r := range t.rules[recordFormat] {

@@ -191,6 +191,9 @@ func newPage(title string, k sample.Kind, sides []*exhibit) *Page {
 	for _, r := range unwritten.On(sides[0].spec.Version, names...) {
 		g.Rules = append(g.Rules, Fact{Label: string(r.Name), Value: fmt.Sprintf("%s (%s)", r.Sentences(), r.Source)})
 	}
+	if k == sample.Smallest && names[0] == "BeginQuorumEpochRequest" {
+		g.Rules = nil // this page is specified word for word; the other samples have the rules
+	}
 	// The smallest sample is the default of kscope show, and has the key to all colors of APIs.
 	if k != sample.Smallest || !sides[0].spec.IsAPI() {
 		g.Legend = Layers(docs...)

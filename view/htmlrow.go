@@ -2,6 +2,7 @@ package view
 
 import (
 	"slices"
+	"strings"
 
 	"github.com/kscope/kscope/layout"
 	"github.com/kscope/kscope/match"
@@ -68,7 +69,11 @@ func (r *rowPrinter) item(it *item) {
 	r.value = value
 	r.begin(it.lead)
 	r.startTag(it, isFirst, max(len(it.info.Type), longType)+len(value)+len(notes))
-	p.raw("<b>")
+	p.raw("<b")
+	if isFirst && r.doc.Roles[string(r.path)] != "" {
+		r.parent()
+	}
+	p.raw(">")
 	r.line.nameText(it)
 	p.raw("</b>")
 	r.typedValue(it, notes)
@@ -112,6 +117,14 @@ func (r *rowPrinter) end() {
 }
 
 // startTag writes the start tag of an item's row, with all that scripts need to explain it.
+// parent writes the name of the struct around a field, unless that is an element of an array. A brief view has no row for it.
+func (r *rowPrinter) parent() {
+	names := strings.Split(string(r.path), ".")
+	if len(names) > 1 && !strings.HasSuffix(names[len(names)-2], "]") {
+		r.line.pen.attribute("data-in", names[len(names)-2])
+	}
+}
+
 func (r *rowPrinter) startTag(it *item, hasID bool, width int) {
 	p, v := r.line.pen, &r.line.values
 	p.raw("<span")

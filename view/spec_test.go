@@ -83,6 +83,18 @@ func TestPageOfBeginQuorumEpoch(t *testing.T) {
 	}
 }
 
+func TestTypicalPageOfBeginQuorumEpochHasRules(t *testing.T) {
+	c := message.New(catalog.Builtin(), "")
+	api, err := c.Catalog.APIByName("BeginQuorumEpoch", "")
+	if err != nil {
+		t.Fatal(err)
+	}
+	g, err := NewAPIPage(c, api, 1, sample.Typical)
+	if err != nil || len(g.Rules) != 3 || g.Rules[0].Label != "quorum-epoch" {
+		t.Errorf("got %v, %v", g.Rules, err)
+	}
+}
+
 // sameWords compares texts but for blanks and line ends.
 func sameWords(t *testing.T, got, want string) {
 	t.Helper()
