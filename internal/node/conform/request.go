@@ -24,7 +24,7 @@ func (p *play) request(s conversation.Step) *response {
 	}
 	p.connectAs(s, fields)
 	deadline := time.Now().Add(p.limits.value)
-	first := len(p.wire)
+	first, wasTorn := len(p.wire), false
 	for pause, joins := p.poll, 0; p.running(); pause = min(2*pause, longestPause) {
 		p.wire = p.wire[:first] // a report has the last attempt
 		r := p.sendInTime(s, version, fields)
@@ -47,6 +47,9 @@ func (p *play) request(s conversation.Step) *response {
 		case code == "COORDINATOR_NOT_AVAILABLE" && s.API == "FindCoordinator" && pause == p.poll:
 			keyType, _ := fields["keyType"].(int)
 			p.needReplicas(keyType)
+		case r.isTorn() && !wasTorn:
+			wasTorn = true
+			continue
 		case p.isFinal(s, r):
 			return r
 		}
@@ -70,6 +73,13 @@ func (p *play) sendInTime(s conversation.Step, version int16, fields object) *re
 	p.ctx = ofPlay
 	p.throttled = r.throttle()
 	return r
+}
+
+// isTorn reports whether a Fetch has a last stable offset above its high watermark. Kafka reads the two one after the other,
+// so that happens if it appends a marker in between.
+func (r *response) isTorn() bool {
+	const stable = fetched + "LastStableOffset"
+	return r.spec.Schema.APIName() == "Fetch" && r.has(stable) && r.int(stable) > r.int(fetched+"HighWatermark")
 }
 
 // isFinal reports whether there is no reason to repeat the request of a response.
