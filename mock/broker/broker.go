@@ -28,7 +28,7 @@ type Options struct {
 	// MaxLogs is the maximum size of all logs in bytes. The oldest batches of the largest
 	// log are deleted first. 0 is 512 MiB.
 	MaxLogs int
-	// Controller refuses the requests that a controller refuses, which checks Fetch differently.
+	// Controller makes the node the only voter of a quorum with an empty log. It then refuses what a controller refuses.
 	Controller bool
 	// MinSession is the shortest session timeout that members of groups may have. 0 is
 	// the default of group.min.session.timeout.ms, 6 seconds.
@@ -95,6 +95,7 @@ func New(o Options) *Broker {
 	b.register()
 	b.registerAccess()
 	b.registerCluster()
+	b.registerQuorum()
 	return b
 }
 
@@ -178,7 +179,7 @@ func (b *Broker) Respond(ctx context.Context, r *mock.Request) (map[string]any, 
 	defer b.mu.Unlock()
 	handle, valid := b.handlers[r.API], b.validate(r)
 	switch {
-	case valid == nil, len(r.Refusals) > 0 && (handle == nil || b.opts.Controller && r.API == "Fetch"): // it has no metadata log
+	case valid == nil, len(r.Refusals) > 0 && (handle == nil || b.isOfQuorum(r.API)):
 		return b.refuseAll(r)
 	case handle == nil:
 		return nil, nil

@@ -31,7 +31,7 @@ func describeQuorum(r *request) object {
 		name := topic.Get("topicName").Text()
 		results := []any{}
 		for asked := range topic.Get("partitions").Elements() {
-			result := object{"leaderId": r.Node.ID, "leaderEpoch": 1, "currentVoters": []any{voter}}
+			result := object{"leaderId": r.Node.ID, "leaderEpoch": quorumEpoch, "currentVoters": []any{voter}}
 			if index := asked.Get("partitionIndex").Int(); name != metadataTopic || index != 0 {
 				result = object{"partitionIndex": index, "errorCode": "UNKNOWN_TOPIC_OR_PARTITION"}
 			}
