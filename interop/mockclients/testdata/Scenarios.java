@@ -271,6 +271,10 @@ public class Scenarios {
             consumer.commitSync();
             send(name + "-later", "b");
             report("new topic", read(consumer, 1));
+            // The new consumer asks for Metadata by id, and its NetworkClient throws at the null name of a deleted topic. That drops
+            // the other responses of the same poll. If a heartbeat is among them, the consumer waits forever. Kafka
+            // returns the same null, so only the other libraries test the deletion in this protocol.
+            if (protocol.equals("consumer")) return;
             admin.deleteTopics(List.of(name + "-later")).all().get();
             while (consumer.assignment().size() != 2) consumer.poll(POLL);
             report("deleted topic", sorted(consumer.assignment(), p -> p));
