@@ -271,7 +271,7 @@ func (a *App) listen(f *UIFlags, codec *message.Codec, store *live.Store) (serve
 			return nil
 		}, nil
 	}
-	l, err := f.listener()
+	l, err := net.Listen("tcp", f.Addr)
 	if err != nil {
 		return nil, err
 	}
@@ -280,6 +280,7 @@ func (a *App) listen(f *UIFlags, codec *message.Codec, store *live.Store) (serve
 		fragment = live.Address(f.Tab, "filter", f.Filter)
 	}
 	return func(ctx context.Context) error {
+		defer f.serveBookmarks(page, l.Addr())()
 		if ctx.Err() == nil {
 			fmt.Fprintf(a.Out, "http://%s%s%s\n", l.Addr(), page.Path(), fragment)
 		}
@@ -287,14 +288,20 @@ func (a *App) listen(f *UIFlags, codec *message.Codec, store *live.Store) (serve
 	}, nil
 }
 
-// listener opens the address of the page. Without one, the page of a cluster tries the same port in each run, for bookmarks.
-func (f *UIFlags) listener() (net.Listener, error) {
-	if f.Addr == AnyPort && f.Cluster != nil && f.Cluster.Addr != "" {
-		if l, err := net.Listen("tcp", fmt.Sprint("127.0.0.1:", live.Port(f.Cluster.Addr))); err == nil {
-			return l, nil
-		}
+// serveBookmarks redirects from a port that is the same in each run to the page of a cluster, unless the user has chosen the
+// address of that. If another program has the port, the page offers no bookmark.
+func (f *UIFlags) serveBookmarks(page *live.Server, at net.Addr) (stop func()) {
+	if f.Addr != AnyPort || f.Cluster == nil || f.Cluster.Addr == "" {
+		return func() {}
 	}
-	return net.Listen("tcp", f.Addr)
+	l, err := net.Listen("tcp", fmt.Sprint("127.0.0.1:", live.Port(f.Cluster.Addr)))
+	if err != nil {
+		return func() {}
+	}
+	page.Bookmark = fmt.Sprintf("http://%s/", l.Addr())
+	server := env.NewServer(live.Redirect(at))
+	go func() { _ = server.Serve(l) }() // the page works without it
+	return func() { _ = server.Close() }
 }
 
 // IsPageFlag reports whether a flag opens the page or the terminal view.

@@ -122,7 +122,7 @@ func (all recordParts) text() string {
 	long := lists.Where(headers, func(h recordPart) bool { return !h.IsShort })
 	parts := slices.Concat([]recordPart{all.Key}, short, []recordPart{all.Value}, long)
 	if all.Failure != nil {
-		parts = slices.Concat(all.Failure.parts(), []recordPart{all.Key, all.Value}, short, long)
+		parts = slices.Concat([]recordPart{all.Value}, all.Failure.parts(), []recordPart{all.Key}, short, long)
 	}
 	var b strings.Builder
 	for _, p := range parts {

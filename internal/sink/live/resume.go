@@ -5,12 +5,16 @@ import (
 	"encoding/base64"
 	"encoding/binary"
 	"fmt"
+	"net"
 	"net/http"
 )
 
-// A bookmark has the token of an earlier run. The page of a cluster stores its present path in the browser, which keeps that
-// apart for each port. resumeScript leads from the bookmark to that path, as soon as the user has opened the printed address once.
-// So each run has a new token, and the server never reveals it.
+// A bookmark must work in the next run, but gets no token. Between two runs, any program can listen on a port that stays the
+// same. If the user then opens the bookmark, that program can leave a service worker or a tab behind, which sees all that the
+// browser later does at this origin. So the page has a new port in each run, and the fixed one only redirects to it.
+//
+// The page of a cluster stores its path in the browser, which keeps that apart for each port. resumeScript leads to that path,
+// as soon as the user has opened the printed address once.
 const resumeScript = `const resume = () => {
   const path = localStorage.getItem('kscope-page');
   if (/^\/\w+\/$/.test(path) && path !== location.pathname) location.replace(path + location.hash);
@@ -34,7 +38,19 @@ func (v *Server) refuse(w http.ResponseWriter, r *http.Request) {
 <p>Open the address that kscope has printed in this browser. This page then continues by itself.</p><script>%s</script></html>`, resumeScript)
 }
 
-// Port returns the port that the page of a source prefers, so that it has the same one in each run. It is below the ports that
+// Redirect returns the handler for the address of bookmarks, which leads to the address of the page. Browsers keep the fragment.
+func Redirect(page net.Addr) http.Handler {
+	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		w.Header().Set("Cache-Control", "no-store")
+		if !isLocal(r.Host) {
+			http.Error(w, "this server is only for the local machine", http.StatusMisdirectedRequest)
+			return
+		}
+		http.Redirect(w, r, "http://"+page.String()+"/", http.StatusFound)
+	})
+}
+
+// Port returns the port for bookmarks of the page of a source, which is the same in each run. It is below the ports that
 // systems assign.
 func Port(source string) int {
 	const first, count = 20_000, 12_000

@@ -1,6 +1,7 @@
 package live
 
 import (
+	"net"
 	"net/http"
 	"net/http/httptest"
 	"strings"
@@ -18,6 +19,17 @@ func TestOnlyBookmarksResume(t *testing.T) {
 		v.ServeHTTP(w, r)
 		if body := w.Body.String(); w.Code != http.StatusForbidden || strings.Contains(body, "<script>") != resumes || strings.Contains(body, v.token) {
 			t.Errorf("from %q: got %d, %s", site, w.Code, body)
+		}
+	}
+}
+
+func TestRedirectHasNoToken(t *testing.T) {
+	h := Redirect(&net.TCPAddr{IP: net.IPv4(127, 0, 0, 1), Port: 40000})
+	for host, want := range map[string]string{"127.0.0.1:20000": "http://127.0.0.1:40000/", "other.example:20000": ""} {
+		w := httptest.NewRecorder()
+		h.ServeHTTP(w, httptest.NewRequest(http.MethodGet, "http://"+host+"/", nil))
+		if got := w.Header().Get("Location"); got != want {
+			t.Errorf("%s leads to %q", host, got)
 		}
 	}
 }

@@ -39,6 +39,8 @@ type Server struct {
 	Values *value.Decoder
 	// Preface returns a line for the top of the overview. It may be nil.
 	Preface func() string
+	// Bookmark is the address at which Redirect is served. It may be "".
+	Bookmark string
 
 	sibling    string // see Precede
 	store      *Store
@@ -152,7 +154,7 @@ func isLocal(host string) bool {
 func (v *Server) page(w http.ResponseWriter, _ *http.Request) {
 	v.execute(w, "page.html", map[string]any{
 		"Source": v.store.source, "Fields": append(row.Fields(), row.RecordFields()...), "Live": v.store.Live, "Tabs": v.store.Tabs,
-		"Sibling": v.sibling,
+		"Sibling": v.sibling, "Bookmark": v.Bookmark,
 	})
 }
 

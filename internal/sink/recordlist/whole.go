@@ -25,6 +25,7 @@ func (f *Format) appendWhole(dst []byte, r *Record) []byte {
 	dst = fmt.Appendln(dst, term.OneLine(r.Title()))
 	l, isLetter := r.Listed().Letter()
 	if isLetter {
+		dst = appendValue(dst, f.Decoder, &r.Record)
 		dst = appendPart(dst, "exception", l.Thrown().String())
 		if root, ok := l.Deeper(); ok {
 			dst = appendPart(dst, "caused by", root.String())
@@ -38,9 +39,7 @@ func (f *Format) appendWhole(dst []byte, r *Record) []byte {
 	if !isLetter {
 		return AppendContents(dst, f.Decoder, &r.Record)
 	}
-	// The stack trace would push the value out of sight.
-	dst = appendKey(dst, f.Decoder, &r.Record)
-	return appendHeaders(appendValue(dst, f.Decoder, &r.Record), f.Decoder, &r.Record)
+	return appendHeaders(appendKey(dst, f.Decoder, &r.Record), f.Decoder, &r.Record)
 }
 
 func appendPart(dst []byte, label, text string) []byte {

@@ -116,6 +116,13 @@
   } catch {
     // A browser can deny the storage.
   }
+  /** @type {HTMLAnchorElement | null} */
+  const bookmark = $('bookmark');
+  for (const use of ['pointerdown', 'focus']) bookmark?.addEventListener(use, () => bookmark.hash = location.hash);
+  bookmark?.addEventListener('click', e => {
+    e.preventDefault();
+    kscope.notify(bookmark.title);
+  });
   history.replaceState(null, '', location.hash || bar.dataset.first);
   live.arrangement = {rounds: 1}; // the events are about the cluster, and not about the first records
   live.on('address', show);
