@@ -224,6 +224,24 @@ func (w *Walker) Next() bool {
 	return w.nextUsual() || w.nextRecord()
 }
 
+// SkipTo passes over records whose offsets are below one, without reading their keys, values and headers. It can stop earlier,
+// for example in a message set, and leaves damage for Next to report.
+func (w *Walker) SkipTo(offset int64) {
+	if w.err != nil || w.batch.Legacy() {
+		return
+	}
+	for b := w.cursor.b; w.count < int(w.batch.Count); w.count++ {
+		size, start := shortVarint(b, w.cursor.pos)
+		_, at := shortVarint(b, start+1) // the timestamp, after the attributes
+		delta, at := shortVarint(b, at)
+		if end := start + size; at > end || end > len(b) || w.batch.BaseOffset+int64(delta) >= offset {
+			return
+		}
+		w.cursor.pos = start + size
+		w.Index++
+	}
+}
+
 // nextUsual is nextRecord for a valid record with short varints. It has no cursor, so that its position stays in
 // a register.
 func (w *Walker) nextUsual() bool {

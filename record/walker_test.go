@@ -72,3 +72,29 @@ func TestWalker(t *testing.T) {
 		}
 	}
 }
+
+// SkipTo changes nothing about the records from its offset on.
+func TestSkipTo(t *testing.T) {
+	w := record.NewWalker(&record.NewLayouts().Codecs)
+	skipped := 0
+	for _, e := range everything(t) {
+		b, _ := record.ReadBatch(e)
+		var offsets []int64
+		for w.Start(&b); w.Next(); {
+			offsets = append(offsets, w.Record.Offset)
+		}
+		for i, offset := range offsets {
+			w.Start(&b)
+			w.SkipTo(offset)
+			skipped += w.Index + 1
+			for w.Next() && w.Record.Offset < offset {
+			}
+			if w.Index != i || w.Record.Offset != offset || w.Err() != nil {
+				t.Errorf("%x: offset %d leads to record %d: %v", e, offset, w.Index, w.Err())
+			}
+		}
+	}
+	if skipped == 0 {
+		t.Error("no record was skipped")
+	}
+}

@@ -101,6 +101,30 @@ func TestComparisonsHaveTypes(t *testing.T) {
 	}
 }
 
+func TestNameOfSchemaDecidesDecimal(t *testing.T) {
+	const avro = `{"type":"record","name":"E","fields":[{"name":"x","type":{"type":"record","name":"NAME","fields":[
+		{"name":"scale","type":"int"},{"name":"value","type":"bytes"}]}}]}`
+	const proto = `syntax = "proto3"; message E { SHORT x = 1; } message SHORT { int32 scale = 1; bytes value = 2; }`
+	const connect = `{"schema":{"type":"struct","fields":[{"field":"x","type":"struct","name":"NAME","fields":[
+		{"field":"scale","type":"int32"},{"field":"value","type":"bytes"}]}]},"payload":{"x":{"scale":1,"value":"Dw=="}}}`
+	for name, want := range map[string]bool{"io.debezium.data.VariableScaleDecimal": true, "shop.Rating": false} {
+		named := strings.NewReplacer("NAME", name, "SHORT", name[strings.LastIndex(name, ".")+1:]).Replace
+		for s, fields := range map[sample]string{
+			{value.Avro, named(avro), "\x02\x02\x0f"}:                      "value.x row.x",
+			{value.Protobuf, named(proto), "\x0a\x05\x08\x01\x12\x01\x0f"}: "value.x row.x",
+			{data: named(connect)}:                                         "value.payload.x row.x",
+		} {
+			for field := range strings.FieldsSeq(fields) {
+				for _, test := range []string{" == 1.5", " > 1", " * 2 == 3"} {
+					if got, notes := s.apply(t, field+test); got != want || strings.Contains(notes, "object") == want {
+						t.Errorf("%s in %s: %s%s: %t; %s", name, s.format, field, test, got, notes)
+					}
+				}
+			}
+		}
+	}
+}
+
 func TestImpossibleComparisonsAreNamed(t *testing.T) {
 	for s, cases := range map[sample]map[string]string{
 		jsonSample(): {

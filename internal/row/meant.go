@@ -103,12 +103,16 @@ func (p *Picker) PickMeant(part *Path) any {
 	if stored == nil || field.steps == nil || field.name != "key" && field.name != "value" {
 		return stored
 	}
-	meant, ok := f.Decoder.Meant(*f.partOf(field))
+	whole := f.partOf(field)
+	if whole.IsPlain() {
+		return stored
+	}
+	meant, ok := f.Decoder.Meant(*whole)
 	if !ok {
 		return stored
 	}
 	steps := field.steps
-	if meant.Schema == nil && steps[0] == "payload" {
+	if whole.Schema == nil && steps[0] == "payload" {
 		steps = steps[1:]
 	}
 	if v := joined(descend(meant.At(steps))); v != nil {

@@ -16,6 +16,7 @@ func (r *topicReading) noteExtent(isPartial bool) {
 	if r.Count != topic.All && !r.Follow {
 		seen = r.scan.Searched
 	}
+	seen.Count -= seen.Removed
 	r.noteCount(seen, isPartial)
 	if seen.Count > 0 && !r.isOne() {
 		r.NoteFilter(r.scan.filter, r.scan.Coverage, r.scan.Added.Selected+seen.Rejected)

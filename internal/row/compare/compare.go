@@ -168,7 +168,7 @@ func Text(v any) string {
 		return string(v)
 	case meant:
 		return Text(v.shown)
-	case map[string]any, []any:
+	case map[string]any, structure, []any:
 		var b strings.Builder
 		e := json.NewEncoder(&b)
 		e.SetEscapeHTML(false)

@@ -21,9 +21,15 @@ type meant struct {
 	meaning *walk.Meaning
 }
 
+// structure is an object that is no number, whatever its fields are.
+type structure map[string]any
+
 // WithMeanings returns a value with the first of some meanings that fits it, or else as it is.
 func WithMeanings(v any, all []walk.Meaning) any {
 	for i := range all {
+		if fields, ok := v.(map[string]any); ok && all[i].Kind == walk.Struct {
+			return structure(fields)
+		}
 		if reading := read(v, &all[i]); reading != nil {
 			return meant{v, reading, &all[i]}
 		}

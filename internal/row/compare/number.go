@@ -34,7 +34,8 @@ func numberOf(v any) string {
 	return ""
 }
 
-// variableScaleDecimal returns the digits of that type of Debezium, or "" for another object.
+// variableScaleDecimal returns the digits of that type of Debezium, or "" for another object. If a schema has
+// another name for the object, it is a structure and does not get here.
 func variableScaleDecimal(object map[string]any) string {
 	number, _ := object["scale"].(json.Number)
 	unscaled, isText := object["value"].(string)

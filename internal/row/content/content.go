@@ -104,7 +104,12 @@ func (d *Decoder) key(r *Record) Field {
 }
 
 // Value returns the value of a record.
-func (d *Decoder) Value(r *Record) Field { return r.asPrinted(1, d.value(r)) }
+func (d *Decoder) Value(r *Record) Field {
+	if r.Printed == nil { // which saves two copies of the field
+		return d.value(r)
+	}
+	return r.asPrinted(1, d.value(r))
+}
 
 func (d *Decoder) value(r *Record) Field {
 	if topic := d.internal(r); topic != nil && r.Value != nil {

@@ -79,9 +79,26 @@ func (f Field) Encoded() []string {
 
 // fold returns a text in lower case, with one form for all spellings of a letter.
 func fold(text []byte) []byte {
-	lower := func(r rune) rune { return unicode.ToLower(unicode.ToUpper(r)) }
+	latin1 := foldedLatin1()
+	lower := func(r rune) rune {
+		if int(r) < len(latin1) {
+			return latin1[r]
+		}
+		return foldRune(r)
+	}
 	return norm.NFC.Bytes(appendUTF8(make([]byte, 0, len(text)), text, lower))
 }
+
+func foldRune(r rune) rune { return unicode.ToLower(unicode.ToUpper(r)) }
+
+// foldedLatin1 has the results of foldRune for the characters that most bytes of a binary value count as.
+var foldedLatin1 = lazy.Value(func() *[256]rune {
+	var all [256]rune
+	for r := range all {
+		all[r] = foldRune(rune(r))
+	}
+	return &all
+})
 
 // appendUTF8 appends a text with its characters changed by a function. Bytes that are no UTF-8 are Latin-1.
 func appendUTF8(dst, text []byte, change func(rune) rune) []byte {

@@ -19,7 +19,8 @@ func (d *Decoder) Meant(f Field) (_ Field, ok bool) {
 		return f, false
 	}
 	if schema, payload, isEnvelope := connect.Split(text); isEnvelope && f.Schema == nil {
-		text, typ = payload, d.schemas.Parse(schema)
+		own := d.schemas.Parse(schema)
+		text, typ, f.Schema = payload, own, own
 	}
 	if typ == nil {
 		if _, isChange := connect.ChangeOf(text); !isChange {
@@ -32,6 +33,9 @@ func (d *Decoder) Meant(f Field) (_ Field, ok bool) {
 	}
 	return f, true
 }
+
+// IsPlain reports quickly that Meant does not apply to the field.
+func (f *Field) IsPlain() bool { return f.Schema == nil && !connect.MayBeWrapped(f.JSON) }
 
 // connectTypeOf returns the type for an Avro schema that Kafka Connect has written, or else nil.
 func connectTypeOf(schema walk.Meanings) walk.Type {
@@ -50,7 +54,8 @@ func (d *Decoder) MayHaveMeaning(r *Record, isKey bool) bool {
 	if len(data) > 0 && data[0] == '{' {
 		return connect.MayBeWrapped(data) || d.HasType(isKey, r.Topic)
 	}
-	return data != nil && (r.Printed != nil || len(r.Headers) > 0 || d.HasType(isKey, r.Topic) || len(data) > 0 && (data[0] <= ' ' || data[0] > '~'))
+	isBinary := len(data) > 0 && (data[0] <= ' ' || data[0] > '~' || value.CompressionOf(data) != "")
+	return data != nil && (r.Printed != nil || len(r.Headers) > 0 || d.HasType(isKey, r.Topic) || isBinary)
 }
 
 // SchemaAt returns the schema of a field for a path, or nil, and the steps of the path within the schema. For the JSON of

@@ -16,12 +16,14 @@ type topicPart struct {
 
 // decode returns a key or value of an application. It is the one step that removes a compression and chooses a format: a schema
 // comes first, then text and JSON, and then MessagePack.
-func (d *Decoder) decode(in topicPart, data []byte, headers []value.Header) Field {
-	f := d.decodeUnpacked(in, data, headers)
+func (d *Decoder) decode(in topicPart, data []byte, headers []value.Header) (f Field) {
+	f.Bytes = data
+	d.decodeUnpacked(&f, in, headers)
 	if f.JSON != nil || value.CompressionOf(data) == "" {
 		return f
 	}
-	inner := d.decodeUnpacked(in, value.Unpack(data), headers)
+	inner := Field{Bytes: value.Unpack(data)}
+	d.decodeUnpacked(&inner, in, headers)
 	if inner.JSON == nil || inner.Format == value.Null {
 		return f
 	}
@@ -31,20 +33,19 @@ func (d *Decoder) decode(in topicPart, data []byte, headers []value.Header) Fiel
 	return inner
 }
 
-func (d *Decoder) decodeUnpacked(in topicPart, data []byte, headers []value.Header) Field {
-	f := Field{Bytes: data}
+// decodeUnpacked sets the result for the bytes of a field. A field is too large to be copied for each record.
+func (d *Decoder) decodeUnpacked(f *Field, in topicPart, headers []value.Header) {
 	if in.isKey {
-		f.Result = d.values.Key(in.topic, data, headers)
+		f.Result = d.values.Key(in.topic, f.Bytes, headers)
 	} else {
-		f.Result = d.values.Value(in.topic, data, headers)
+		f.Result = d.values.Value(in.topic, f.Bytes, headers)
 	}
-	if f.IsStructured() || data == nil {
-		return f
+	if f.IsStructured() || f.Bytes == nil {
+		return
 	}
-	if text := d.messagePack(in, &f); text != nil {
+	if text := d.messagePack(in, f); text != nil {
 		f.Result = value.Result{Format: value.MessagePack, JSON: text}
 	}
-	return f
 }
 
 // messagePack returns the JSON for a field in MessagePack, or nil. Bytes that could be that by chance only count if the user has

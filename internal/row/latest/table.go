@@ -8,6 +8,7 @@ import (
 
 	"github.com/kscope/kscope/internal/base/places"
 	"github.com/kscope/kscope/internal/row/content"
+	"github.com/kscope/kscope/internal/value"
 	"github.com/kscope/kscope/internal/value/connect"
 )
 
@@ -25,6 +26,7 @@ type Table struct {
 
 	first      sync.Once
 	hasChanges bool
+	hasRows    bool // of Debezium, which can be flattened
 }
 
 // Key is a key in a partition. Like compaction, a table keeps the partitions apart, because only a partition has an order.
@@ -56,7 +58,14 @@ func New(d *content.Decoder, memory int) *Table {
 }
 
 // IsPartial reports quickly whether the record with a value can need earlier records of its key.
-func IsPartial(value []byte) bool { return connect.MayHavePlaceholder(value) }
+func IsPartial(data []byte) bool {
+	if value.CompressionOf(data) != "" {
+		if inner := value.Unpack(data); inner != nil {
+			data = inner
+		}
+	}
+	return connect.MayHavePlaceholder(data)
+}
 
 // AddKeyless adds a record without a key, which can be a truncate.
 func (t *Table) AddKeyless(r *content.Record, timestamp int64) {
@@ -145,7 +154,7 @@ func (t *Table) Has(r *content.Record, timestamp int64) bool {
 	if t == nil {
 		return true
 	}
-	t.first.Do(func() { _, t.hasChanges = connect.ChangeOf(t.decoder.Payload(r)) })
+	t.learn(r)
 	if t.decoder.DeletesRow(r) {
 		return false
 	}
@@ -168,6 +177,24 @@ func (t *Table) Has(r *content.Record, timestamp int64) bool {
 		t.unordered.Store(KeyOf(r), true)
 	}
 	return true
+}
+
+// learn takes the first record as an example of the others.
+func (t *Table) learn(r *content.Record) {
+	t.first.Do(func() {
+		payload := t.decoder.Payload(r)
+		_, t.hasChanges = connect.ChangeOf(payload)
+		t.hasRows = t.hasChanges || connect.IsFlattened(payload)
+	})
+}
+
+// MayRemove reports whether Has is likely to be false for some records like this one. The Table may be nil.
+func (t *Table) MayRemove(r *content.Record) bool {
+	if t == nil {
+		return false
+	}
+	t.learn(r)
+	return t.hasRows || len(t.truncates) > 0
 }
 
 // HasChanges reports whether the first record of Has was a change of Debezium. All calls of Has must have returned.

@@ -73,6 +73,7 @@ type Tally struct {
 	Rejected, Undecided  int          // among the records that the filter selects; see Verdict
 	Doubted              int          // among those that were rejected
 	Unjudged             row.Unjudged // the records that the filter could not read or compare
+	Removed              int          // records of rows that a change of Debezium has removed from the Table
 	InTraces             int          // selected records for which row.Filter.IsOnlyInTrace holds
 	Uncommitted          int          // selected records of aborted and open transactions
 	Oldest, Newest       int64        // timestamps; 0 without records
@@ -110,6 +111,7 @@ func (t *Tally) add(o *Tally) {
 	t.Undecoded += o.Undecoded
 	t.Uncommitted += o.Uncommitted
 	t.InTraces += o.InTraces
+	t.Removed += o.Removed
 	t.Rejected += o.Rejected
 	t.Doubted += o.Doubted
 	t.Undecided += o.Undecided

@@ -25,7 +25,9 @@ type scanner struct {
 	sieve   *content.Sieve // nil if the filter requires no text
 	record  Record
 	headers []value.Header
-	first   []byte // the first record that this scanner has selected, in full, in case it stays the only one
+	// mayRemove is set if the records that the sieve leaves out have to be loaded too, to count the rows of a table.
+	mayRemove bool
+	first     []byte // the first record that this scanner has selected, in full, in case it stays the only one
 
 	// The results that commit has not passed on yet.
 	Tally
@@ -49,6 +51,7 @@ func (w *scanner) enter(b *batch.Batch) {
 		if w.filter != nil {
 			w.sieve = w.scan.o.Decoder.NewSieve(b.Topic, w.filter.Required(&w.row))
 		}
+		w.mayRemove = true // until a record has shown otherwise
 		if w.sieve != nil {
 			w.sieve.NeedsObjects = w.filter.HasPaths()
 			w.sieve.NeedsColumns = w.filter.HasColumns() || w.scan.o.Table.HasRows()
@@ -78,14 +81,19 @@ func (w *scanner) read(b *batch.Batch) {
 	for w.walker.Next() && w.err == nil {
 		r := &w.walker.Record
 		if !b.Window.Has(r) {
+			if b.Window.Omitted != nil {
+				w.walker.SkipTo(b.Window.Omitted.Next(r.Offset))
+			}
 			continue
 		}
 		w.count(r.Timestamp)
 		mayMatch := w.sieve == nil || !w.sieve.Lacks(w.walker)
-		if mayMatch || w.scan.Coverage.IsOpen() {
-			w.load(b, r)
+		isLoaded := mayMatch || w.scan.Coverage.IsOpen() || w.scan.o.Table != nil && w.mayRemove
+		if !isLoaded {
+			continue
 		}
-		if !mayMatch {
+		w.load(b, r)
+		if w.scan.o.Table != nil && w.isRemoved() || !mayMatch {
 			continue
 		}
 		w.take(b)
@@ -122,6 +130,17 @@ func (w *scanner) load(b *batch.Batch, from *record.Record) {
 	w.scan.Coverage.Add(&r.Record)
 }
 
+// isRemoved reports whether a change of Debezium has removed the row of the record, and counts it then.
+func (w *scanner) isRemoved() bool {
+	r, table := &w.record, w.scan.o.Table
+	w.mayRemove = table.MayRemove(&r.Record)
+	if table.Has(&r.Record, r.Timestamp) {
+		return false
+	}
+	w.Removed++
+	return true
+}
+
 // take applies the filter to the record, and writes it to the text.
 func (w *scanner) take(b *batch.Batch) {
 	r := &w.record
@@ -133,10 +152,6 @@ func (w *scanner) take(b *batch.Batch) {
 	mayBeScalar := format.HasScalarSize(r.Key) || format.HasScalarSize(r.Value)
 	if mayBeScalar && (isSelected || o.OneTopic) { // in a search of many topics, a hint about records that do not match would be noise
 		w.guess(r)
-	}
-	if isSelected && !o.Table.Has(&r.Record, r.Timestamp) {
-		w.Rejected++
-		return
 	}
 	if !isSelected || !w.meetsConditions(r) {
 		return
@@ -213,7 +228,7 @@ func (w *scanner) selects(r *Record) bool {
 	if err != nil {
 		w.err = fmt.Errorf("filter: %s: %w", r.Title(), err)
 	}
-	if o := w.filter.Obstacle(); o != (row.Obstacle{}) && w.scan.o.Table.Has(&r.Record, r.Timestamp) {
+	if o := w.filter.Obstacle(); o != (row.Obstacle{}) {
 		w.Unjudged.Add(o, &r.Record, ok)
 	}
 	return ok

@@ -43,6 +43,7 @@ type keyPlace struct {
 type lastPlace struct {
 	partition int32 // the index of the partition in keyTable.partitions
 	offset    int64
+	rest      uint64 // the second half of the digest
 }
 
 // keyTable has the newest offset of each key. Like compaction, it keeps the partitions apart, because only a partition
@@ -51,16 +52,16 @@ type keyTable struct {
 	partitions []*partition
 	indexes    map[*partition]int32
 	seeds      map[*topic][2]maphash.Seed
-	places     map[digest]lastPlace
-	further    map[keyPlace]int64 // the offsets of the keys that places has for another partition
-	partial    map[keyPlace]bool  // the keys whose newest record needs earlier ones
-	rows       *latest.Table      // may be nil
+	places     map[uint64]lastPlace // by the first half of the digest, because maps are much faster with such keys
+	further    map[keyPlace]int64   // the offsets of the keys for which places has another partition or key
+	partial    map[keyPlace]bool    // the keys whose newest record needs earlier ones
+	rows       *latest.Table        // may be nil
 }
 
 func newKeyTable(some []*partition) *keyTable {
 	t := &keyTable{
 		partitions: some, indexes: map[*partition]int32{}, seeds: map[*topic][2]maphash.Seed{},
-		places: map[digest]lastPlace{}, further: map[keyPlace]int64{}, partial: map[keyPlace]bool{},
+		places: map[uint64]lastPlace{}, further: map[keyPlace]int64{}, partial: map[keyPlace]bool{},
 	}
 	for i, p := range some {
 		t.indexes[p] = int32(i)
@@ -83,7 +84,7 @@ func (t *keyTable) add(p *partition, b *batch.Batch, w *record.Walker, before in
 		case r.Key == nil:
 		default:
 			key := digest{maphash.Bytes(seeds[0], r.Key), maphash.Bytes(seeds[1], r.Key)}
-			t.set(key, lastPlace{index, r.Offset}, r.Value == nil)
+			t.set(key, lastPlace{index, r.Offset, key[1]}, r.Value == nil)
 			if latest.IsPartial(r.Value) {
 				t.partial[keyPlace{key, p}] = true
 			} else if len(t.partial) > 0 {
@@ -117,8 +118,8 @@ func contentOf(p *partition, r *record.Record) *content.Record {
 }
 
 func (t *keyTable) set(key digest, at lastPlace, isDeleted bool) {
-	former, isKnown := t.places[key]
-	isFurther := isKnown && former.partition != at.partition
+	former, isKnown := t.places[key[0]]
+	isFurther := isKnown && (former.partition != at.partition || former.rest != at.rest)
 	place := keyPlace{key, t.partitions[at.partition]}
 	if len(t.further) > 0 {
 		delete(t.further, place)
@@ -128,9 +129,9 @@ func (t *keyTable) set(key digest, at lastPlace, isDeleted bool) {
 	case isFurther:
 		t.further[place] = at.offset
 	case isDeleted:
-		delete(t.places, key)
+		delete(t.places, key[0])
 	default:
-		t.places[key] = at
+		t.places[key[0]] = at
 	}
 }
 
@@ -154,7 +155,7 @@ func (t *keyTable) offsets() [][]int64 {
 func (t *keyTable) spread() (n int64) {
 	seen := map[digest]bool{}
 	for place := range t.further {
-		if _, ok := t.places[place.digest]; ok || seen[place.digest] {
+		if at, ok := t.places[place.digest[0]]; ok && at.rest == place.digest[1] || seen[place.digest] {
 			n++
 		}
 		seen[place.digest] = true

@@ -39,6 +39,9 @@ func (f *meaningFinder) find(s *slot, steps []string) {
 		}
 		return
 	}
+	if len(steps) == 0 && (s.kind == record || s.kind == mapping) {
+		f.found = append(f.found, walk.StructNamed(s.tag, s.Inner("scale") != nil)...)
+	}
 	for i := range *s.inner {
 		inner := &(*s.inner)[i]
 		switch {

@@ -106,6 +106,8 @@ func (s *Schema) MeaningsAt(steps []string) []walk.Meaning {
 		switch {
 		case s.Type == "array":
 			s, steps = s.Items, walk.AfterIndex(steps)
+		case len(steps) == 0 && (s.Type == "struct" || s.Type == "map"):
+			return walk.StructNamed(s.Name, s.Inner("scale") != nil)
 		case len(steps) == 0:
 			return s.meanings
 		default:

@@ -3,13 +3,8 @@ package connect
 import (
 	"bytes"
 	"cmp"
-	"encoding/base64"
-	"fmt"
-	"slices"
-	"strconv"
 	"strings"
 
-	"github.com/kscope/kscope/internal/base/lazy"
 	"github.com/kscope/kscope/internal/value/walk"
 )
 
@@ -21,51 +16,6 @@ import (
 //	truncate           removes all earlier rows of its table, in all partitions
 //	message            nothing
 
-// Placeholder is what Debezium writes for a large column that an update has not changed, because PostgreSQL does not send it.
-const Placeholder = "__debezium_unavailable_value"
-
-// placeholderUUID is the Placeholder in an array of UUIDs, which Java's UUID.nameUUIDFromBytes makes of it.
-const placeholderUUID = "b68a35a7-17ad-35b3-af2a-ae46edb4545a"
-
-// placeholders has the JSON of the Placeholder in each type of column. Source: UnchangedToastedPlaceholder.java.
-var placeholders = lazy.Value(func() []string {
-	data := []byte(Placeholder)
-	text, encoded := strconv.Quote(Placeholder), strconv.Quote(base64.StdEncoding.EncodeToString(data))
-	numbers := strings.ReplaceAll(fmt.Sprint(data), " ", ",")
-	pair := "{" + text + ":" + text + "}"
-	return []string{text, encoded, "[" + text + "]", "[" + encoded + "]", numbers, pair, strconv.Quote(pair), `["` + placeholderUUID + `"]`}
-})
-
-// IsPlaceholder reports whether the compact JSON of a column is the Placeholder.
-func IsPlaceholder(column []byte) bool {
-	return len(column) > len(Placeholder) && slices.ContainsFunc(placeholders(), func(form string) bool { return form == string(column) })
-}
-
-// MayHavePlaceholder reports quickly whether the bytes of a value in JSON, Avro or Protobuf can have the Placeholder.
-func MayHavePlaceholder(data []byte) bool {
-	has := func(part string) bool { return bytes.Contains(data, []byte(part)) }
-	switch {
-	case len(data) < len(Placeholder):
-		return false
-	case has("_unavailable_value"):
-		return true
-	case data[0] == '{':
-		return has("X19kZWJleml1bV91") || hasPlaceholderArray(data)
-	}
-	return has("\xbe\x01\xbe\x01\xc8\x01") || has("__deb") || has(placeholderUUID[:8]) // numbers with and without zig-zag
-}
-
-// hasPlaceholderArray reports whether JSON has the beginning of the Placeholder in an array of numbers or UUIDs.
-func hasPlaceholderArray(text []byte) bool {
-	for at := bytes.IndexByte(text, '['); at >= 0; at = bytes.IndexByte(text, '[') {
-		text = text[at+1:]
-		if bytes.HasPrefix(text, []byte("95,95,100,")) || bytes.HasPrefix(text, []byte(`"`+placeholderUUID)) {
-			return true
-		}
-	}
-	return false
-}
-
 // IsDeletion reports whether compact JSON without an envelope removes the row of its key.
 func IsDeletion(text []byte) bool {
 	if c, ok := ChangeOf(text); ok {
@@ -76,6 +26,11 @@ func IsDeletion(text []byte) bool {
 	}
 	deleted := string(walk.MemberOf(text, "__deleted"))
 	return deleted == `"true"` || deleted == "true" || string(walk.MemberOf(text, "__op")) == `"d"`
+}
+
+// IsFlattened reports whether compact JSON without an envelope is a row with a field that can mark it as deleted.
+func IsFlattened(text []byte) bool {
+	return bytes.HasPrefix(text, []byte("{")) && (walk.MemberOf(text, "__deleted") != nil || walk.MemberOf(text, "__op") != nil)
 }
 
 // member returns the member of an object with its offset. Its Text is nil if there is none.

@@ -2,6 +2,7 @@ package format
 
 import (
 	"fmt"
+	"slices"
 	"unicode/utf8"
 )
 
@@ -9,17 +10,17 @@ import (
 // is how text in Latin-1 or Windows-1252 looks. For all other bytes, it returns "".
 func NearlyText(data []byte) string {
 	const bytesForEachOdd = 4
+	if slices.ContainsFunc(data, isControl) { // most binary values end here, without a text being built
+		return ""
+	}
 	var text []byte
 	odd := 0
 	for rest := data; len(rest) > 0; {
 		r, size := utf8.DecodeRune(rest)
-		switch {
-		case r == utf8.RuneError && size == 1:
+		if r == utf8.RuneError && size == 1 {
 			odd++
 			text = fmt.Appendf(text, `\x%02x`, rest[0])
-		case r < ' ' && r != '\t' && r != '\n' && r != '\r', r == 0x7f:
-			return ""
-		default:
+		} else {
 			text = append(text, rest[:size]...)
 		}
 		rest = rest[size:]
@@ -29,3 +30,5 @@ func NearlyText(data []byte) string {
 	}
 	return string(text)
 }
+
+func isControl(c byte) bool { return c < ' ' && c != '\t' && c != '\n' && c != '\r' || c == 0x7f }

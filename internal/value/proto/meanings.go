@@ -14,7 +14,7 @@ func (m *Message) MeaningsAt(steps []string) []walk.Meaning {
 	case m.Name == "google.protobuf.BytesValue":
 		return []walk.Meaning{{Kind: walk.Base64}}
 	case len(steps) == 0:
-		return nil
+		return walk.StructNamed(m.Name, slices.ContainsFunc(m.fields, func(f *field) bool { return f.name == "scale" }))
 	}
 	at := slices.IndexFunc(m.fields, func(f *field) bool { return f.name == steps[0] })
 	if at < 0 {

@@ -1,8 +1,11 @@
 package walk
 
-import "strconv"
+import (
+	"strconv"
+	"strings"
+)
 
-// Meaning is what a schema says about a scalar, and its JSON does not show.
+// Meaning is what a schema says about a value, and its JSON does not show.
 type Meaning struct {
 	Kind    MeaningKind
 	Symbols []Symbol // of an Enum
@@ -20,7 +23,17 @@ const (
 	Base64                          // bytes
 	Unscaled                        // the digits of a decimal of Kafka Connect, as bytes
 	Counted                         // a number that Kafka Connect has a name for
+	Struct                          // an object whose schema names another type than a decimal
 )
+
+// StructNamed returns the meanings of an object with the name of a type. Only one with the fields of Debezium's
+// VariableScaleDecimal has one, because filters take these for a number unless a schema tells otherwise.
+func StructNamed(name string, hasScale bool) []Meaning {
+	if !hasScale || name[strings.LastIndex(name, ".")+1:] == "VariableScaleDecimal" {
+		return nil
+	}
+	return []Meaning{{Kind: Struct}}
+}
 
 // Symbol is a value of an enum.
 type Symbol struct {
