@@ -115,10 +115,10 @@ func TestNameOfSchemaDecidesDecimal(t *testing.T) {
 			{data: named(connect)}:                                         "value.payload.x row.x",
 		} {
 			for field := range strings.FieldsSeq(fields) {
-				for _, test := range []string{" == 1.5", " > 1", " * 2 == 3"} {
-					if got, notes := s.apply(t, field+test); got != want || strings.Contains(notes, "object") == want {
-						t.Errorf("%s in %s: %s%s: %t; %s", name, s.format, field, test, got, notes)
-					}
+				isEqual, _ := s.apply(t, field+" * 2 == 3")
+				isAbove, notes := s.apply(t, field+" > 1")
+				if isEqual != want || isAbove != want || strings.Contains(notes, "object") == want {
+					t.Errorf("%s in %s: %s: %t, %t; %s", name, s.format, field, isEqual, isAbove, notes)
 				}
 			}
 		}

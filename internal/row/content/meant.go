@@ -122,11 +122,12 @@ func (d *Decoder) RowOf(f Field) Row {
 
 // DeletesRow reports whether a record is a change of Debezium that deletes a row.
 func (d *Decoder) DeletesRow(r *Record) bool {
-	isFlattened := bytes.Contains(r.Value, []byte(`"__`))
+	payload := d.schemas.WithoutSchema(r.Value)
+	isFlattened := bytes.Contains(payload, []byte(`"__`))
 	if !isFlattened && !d.MayHaveMeaning(r, false) {
 		return false
 	}
-	if bytes.HasPrefix(r.Value, []byte(`{"`)) && !bytes.Contains(r.Value, connect.CodeOf(connect.Delete)) && !isFlattened { // this is much faster than to decode it
+	if bytes.HasPrefix(r.Value, []byte(`{"`)) && !bytes.Contains(payload, connect.CodeOf(connect.Delete)) && !isFlattened { // this is much faster than to decode it
 		return false
 	}
 	return connect.IsDeletion(d.Payload(r))
@@ -139,6 +140,16 @@ func (d *Decoder) Payload(r *Record) []byte {
 		return payload
 	}
 	return text
+}
+
+// MayBePartial reports quickly whether a value can have Debezium's placeholder for a column.
+func (d *Decoder) MayBePartial(data []byte) bool {
+	if value.CompressionOf(data) != "" {
+		if inner := value.Unpack(data); inner != nil {
+			data = inner
+		}
+	}
+	return connect.MayHavePlaceholder(d.schemas.WithoutSchema(data))
 }
 
 // Restore gives a record the large columns that its update has not changed; see connect.Restore. The previous record of its key

@@ -8,7 +8,6 @@ import (
 
 	"github.com/kscope/kscope/internal/base/places"
 	"github.com/kscope/kscope/internal/row/content"
-	"github.com/kscope/kscope/internal/value"
 	"github.com/kscope/kscope/internal/value/connect"
 )
 
@@ -57,15 +56,8 @@ func New(d *content.Decoder, memory int) *Table {
 	return &Table{decoder: d, memory: memory, truncates: map[string][]change{}, rows: map[Key]*heldRow{}}
 }
 
-// IsPartial reports quickly whether the record with a value can need earlier records of its key.
-func IsPartial(data []byte) bool {
-	if value.CompressionOf(data) != "" {
-		if inner := value.Unpack(data); inner != nil {
-			data = inner
-		}
-	}
-	return connect.MayHavePlaceholder(data)
-}
+// IsPartial reports quickly whether the record with a value can need earlier records of its key. The Table may be nil.
+func (t *Table) IsPartial(value []byte) bool { return t != nil && t.decoder.MayBePartial(value) }
 
 // AddKeyless adds a record without a key, which can be a truncate.
 func (t *Table) AddKeyless(r *content.Record, timestamp int64) {
@@ -108,7 +100,7 @@ func (t *Table) Replay(r *content.Record, timestamp int64) error {
 		return nil
 	}
 	row := &heldRow{Record: r.Clone(), timestamp: timestamp}
-	if IsPartial(r.Value) {
+	if t.IsPartial(r.Value) {
 		row.isPartial = t.decoder.Restore(&row.Record, previous)
 	}
 	t.rows[key] = row

@@ -98,7 +98,7 @@ func (c *Chain) replace(r *Record) error {
 	held := *r
 	held.Record = content.Record{Offset: r.Offset}
 	held.line = nil
-	if !latest.IsPartial(r.Value) {
+	if !c.Table.IsPartial(r.Value) {
 		held.line = bytes.Clone(r.line)
 	}
 	c.newest[key] = ranked{Record: &held, index: c.added}

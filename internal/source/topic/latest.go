@@ -85,7 +85,7 @@ func (t *keyTable) add(p *partition, b *batch.Batch, w *record.Walker, before in
 		default:
 			key := digest{maphash.Bytes(seeds[0], r.Key), maphash.Bytes(seeds[1], r.Key)}
 			t.set(key, lastPlace{index, r.Offset, key[1]}, r.Value == nil)
-			if latest.IsPartial(r.Value) {
+			if t.rows.IsPartial(r.Value) {
 				t.partial[keyPlace{key, p}] = true
 			} else if len(t.partial) > 0 {
 				delete(t.partial, keyPlace{key, p})

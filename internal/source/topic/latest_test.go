@@ -15,7 +15,8 @@ func TestKeyTableIsWhatCompactionLeaves(t *testing.T) {
 		compacted := [partitions]map[int]int64{{}, {}, {}}
 		for offset := range int64(200) {
 			key, index, isDeleted := random.IntN(keys), random.IntN(partitions), random.IntN(2) == 0
-			table.set(digest{uint64(key)}, lastPlace{int32(index), offset}, isDeleted)
+			hash := digest{uint64(key / 2), uint64(key)} // the first halves of two keys are equal
+			table.set(hash, lastPlace{int32(index), offset, hash[1]}, isDeleted)
 			compacted[index][key] = offset
 			if isDeleted {
 				delete(compacted[index], key)

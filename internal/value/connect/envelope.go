@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"strings"
 	"sync"
+	"sync/atomic"
 
 	"github.com/kscope/kscope/internal/value/walk"
 )
@@ -123,7 +124,8 @@ func (s *Schema) MeaningsAt(steps []string) []walk.Meaning {
 type Schemas struct {
 	mu     sync.RWMutex
 	parsed map[string]*Schema
-	size   int // the bytes of the texts in parsed
+	size   int                    // the bytes of the texts in parsed
+	head   atomic.Pointer[[]byte] // the last envelope of WithoutSchema, up to its payload
 }
 
 // mostSchemaBytes limits the texts that Schemas keeps. Their trees take several times as much.
@@ -152,4 +154,20 @@ func (c *Schemas) Parse(text []byte) *Schema {
 	c.parsed[string(text)] = s
 	c.size += len(text)
 	return s
+}
+
+// WithoutSchema returns an end of an envelope that includes its payload, for a search. It returns all other bytes as they are.
+func (c *Schemas) WithoutSchema(data []byte) []byte {
+	if !bytes.HasPrefix(data, []byte(`{"schema":{`)) {
+		return data
+	}
+	if head := c.head.Load(); head != nil && bytes.HasPrefix(data, *head) {
+		return data[len(*head):]
+	}
+	end := bytes.Index(data, []byte(`,"payload":`))
+	if end < 0 {
+		return data
+	}
+	c.head.Store(new(bytes.Clone(data[:end])))
+	return data[end:]
 }
