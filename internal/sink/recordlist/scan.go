@@ -235,5 +235,5 @@ func (s *Scan) shareUnjudged() {
 	if s.Searched.Count > seen.Count {
 		seen = &s.Searched
 	}
-	s.Coverage.SetUnjudged(seen.Unjudged, seen.Count)
+	s.Coverage.SetUnjudged(seen.Unjudged, seen.Count-seen.Removed)
 }
