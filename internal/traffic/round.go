@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/kscope/kscope/capture"
+	"github.com/kscope/kscope/internal/diagnosis/trait"
 	"github.com/kscope/kscope/internal/value/format"
 )
 
@@ -32,6 +33,8 @@ type Round struct {
 	Positions iter.Seq[Position] `json:"-"`
 	// Tails replace all earlier samples of topics, unless they are nil.
 	Tails []Tail `json:"tails,omitzero"`
+	// Profiles are those of the topics of a named subject. Only one round has them.
+	Profiles []trait.Profile `json:"profiles,omitempty"`
 	// Backlog returns what follows an offset that a group has committed, or NoOffset. It is nil if that is unknown.
 	Backlog func(topic string, partition int32, offset int64) *Backlog `json:"-"`
 	// SharePartitions are the share groups whose states this round has read.

@@ -111,8 +111,13 @@ func (a *app) browseCluster(ctx context.Context, p *trafficcmd.Pipeline, source 
 	}
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
-	samples := recordcmd.NewSampler(reader, codec, p.Values, f.maxFetch > 0)
-	f.ui.Cluster.Samples = &inventory.Samples{Take: func(name string) *inventory.Sample { return samples.Take(ctx, name) }}
+	x := &portrayer{recordcmd.NewSampler(reader, p.Values), a, searches.Decoder, p.Values.Source}
+	like := *source
+	f.ui.Cluster.Samples = &inventory.Samples{Take: func(of inventory.Subject) *inventory.Sample {
+		current := like
+		current.Config = config()
+		return x.take(ctx, current, of)
+	}}
 	if f.reading != nil && !f.ui.Terminal {
 		f.ui.Cluster.Reading, err = f.reading(ctx, reader, &f.ui)
 		if err != nil {

@@ -12,6 +12,7 @@ import (
 	"github.com/kscope/kscope/internal/cli/env"
 	"github.com/kscope/kscope/internal/cli/recordcmd"
 	"github.com/kscope/kscope/internal/diagnosis/consumerlag"
+	"github.com/kscope/kscope/internal/row/content"
 	"github.com/kscope/kscope/internal/sink/inventory"
 	"github.com/kscope/kscope/internal/sink/sheet"
 	"github.com/kscope/kscope/internal/source/topic"
@@ -25,8 +26,10 @@ replicas and ISR of a topic; or the disks and changed configs of a broker. Witho
 its kind, NAME stands for all that have it. Topics and groups can be a list with
 commas, and have the wildcards * and ?.
 
-For a topic, it also reads the newest 50 records, and prints the formats of their
-keys and values. With --registry, it adds the schemas and their newest versions.
+For one topic or group, it prints what has changed in the records, the members
+and the commits, and when. It reads a small topic whole, and at most 16 MiB of a
+large one. For a topic, it also prints the formats of the newest 50 records; with
+--registry, it adds the schemas and their newest versions.
 
 -o json prints a line for each group, topic or broker, with all its details and
 configs, or else one object for the cluster. Values that are unknown are null.
@@ -130,7 +133,7 @@ func isUndecided(g *inventory.Group) bool {
 func (a *app) surveyOnce(ctx context.Context, addrs []string, ref sheet.Ref, f *doctorFlags, values *env.ValueFlags) (*inventory.Cluster, error) {
 	isList := ref.Name == ""
 	ref = surveyed(ref)
-	p, err := a.NewPipeline("", "")
+	codec, err := a.Codec()
 	if err != nil {
 		return nil, err
 	}
@@ -138,41 +141,35 @@ func (a *app) surveyOnce(ctx context.Context, addrs []string, ref sheet.Ref, f *
 	if err != nil {
 		return nil, err
 	}
-	source, err := f.source(ctx, p.Options.Codec, addrs)
+	source, err := f.source(ctx, codec, addrs)
 	if err != nil {
 		return nil, err
 	}
-	source.Watch, source.Brief, source.Quorum = true, !showsStatus(ref, f.output), 0
-	source.GroupConfigs = showsGroupConfigs(ref, f.output)
-	source.SkipsDisks = ref.Kind == sheet.Group
-	source.Pause = func(context.Context) bool { return false }
+	source.Brief, source.GroupConfigs, source.SkipsDisks = !showsStatus(ref, f.output), showsGroupConfigs(ref, f.output), ref.Kind == sheet.Group
 	switch {
 	case ref.Kind == sheet.Broker:
 		source.TimeLag, source.WantsGroup = false, func(string) bool { return false }
-	case ref.Kind == sheet.Group && ref.Name != "":
-		source.Groups = []string{ref.Name}
-	case ref.Kind == sheet.Topic && ref.Name != "":
-		source.Topics = []string{ref.Name}
-	case ref.Kind == sheet.Topic:
+	case ref.Kind == sheet.Topic && ref.Name == "":
 		source.TimeLag = f.output == "json" // the list has no lag
 	}
 	a.accompany(source, f)
-	p.Source, p.Silent = source, true
 	heap.ForCluster(false)
-	recorder := &inventory.Recorder{Report: p.Diagnosis(), IsOnce: true}
-	recorder.OnlySums = isList && f.output != "json"
-	p.Add(recorder)
-	if _, err = p.Run(ctx); err != nil || !recorder.HasRound() {
-		return nil, cmp.Or(err, context.Canceled)
+	reader := recordcmd.NewSearcher(a.Env, values, func(notes *env.Env) *topic.Cluster {
+		return recordcmd.ClusterAt(notes, codec, source.Addrs, source.Config, f.ConnectFlags)
+	})
+	x := &portrayer{recordcmd.NewSampler(reader, decoder), a, content.NewDecoder(codec, decoder, false), decoder.Source}
+	recorder := &inventory.Recorder{OnlySums: isList && f.output != "json"}
+	sample, err := x.look(ctx, source, ref.Subject(), recorder)
+	if err != nil {
+		return nil, err
 	}
 	c := recorder.Current()
-	if ref.Kind != sheet.Topic || ref.Name != "" && c.Topic(ref.Name) == nil {
+	if ref.Kind == sheet.Topic && (ref.Name == "" || c.Topic(ref.Name) != nil) {
+		x.Complete(ctx, ref.Name, sample)
+	} else if sample.Portrait == nil {
 		return c, nil
 	}
-	reader := recordcmd.NewSearcher(a.Env, values, func(notes *env.Env) *topic.Cluster {
-		return recordcmd.ClusterAt(notes, p.Options.Codec, source.Addrs, source.Config, f.ConnectFlags)
-	})
-	return c.With(ref.Name, recordcmd.NewSampler(reader, p.Options.Codec, decoder, f.maxFetch > 0).Take(ctx, ref.Name)), nil
+	return c.With(ref.Subject(), sample), nil
 }
 
 // describedItems returns the lines of JSON for a sheet that exists.

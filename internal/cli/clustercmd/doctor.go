@@ -20,6 +20,7 @@ import (
 	"github.com/kscope/kscope/internal/sink/search"
 	"github.com/kscope/kscope/internal/sink/sheet"
 	"github.com/kscope/kscope/internal/source/survey"
+	"github.com/kscope/kscope/internal/source/survey/profiles"
 	"github.com/kscope/kscope/message"
 )
 
@@ -171,6 +172,7 @@ func (a *app) doctor(ctx context.Context, args []string, flags *doctorFlags) err
 	if flags.watch.isOn() {
 		return a.watch(ctx, p, source, flags)
 	}
+	source.Profiles = &profiles.Options{Decode: optionalFields(p.Options.Codec, source.Schemas)}
 	a.paceCheck(source, p.Diagnosis(), flags)
 	// A consumer that cannot join leaves no group. Its log or the configs of the brokers can show why.
 	source.Missing = func(err error) { flags.missing = err }

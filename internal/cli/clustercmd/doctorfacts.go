@@ -6,6 +6,7 @@ import (
 	"github.com/kscope/kscope/internal/diagnosis/groupevents"
 	"github.com/kscope/kscope/internal/diagnosis/portrait"
 	"github.com/kscope/kscope/internal/diagnosis/report"
+	"github.com/kscope/kscope/internal/diagnosis/trait"
 )
 
 // addSettings gives a report the configs of the application.
@@ -34,10 +35,13 @@ func (a *app) writeFactsJSON(r *report.Report) error {
 	}
 	s := r.Sheet()
 	line := struct {
-		Facts   []portrait.Fact    `json:"facts"`
-		History []groupevents.Line `json:"history,omitempty"`
-		Type    string             `json:"type"`
-	}{s.AllFacts(), s.History, "facts"}
+		Facts    []portrait.Fact    `json:"facts"`
+		History  []groupevents.Line `json:"history,omitempty"`
+		Changes  []portrait.Change  `json:"changes,omitempty"`
+		Coverage []string           `json:"coverage,omitempty"`
+		Profiles []trait.Profile    `json:"profiles,omitempty"`
+		Type     string             `json:"type"`
+	}{s.AllFacts(), s.AllEvents, s.Changes, s.Coverage, s.Profiles, "facts"}
 	if len(line.Facts) == 0 {
 		return nil
 	}

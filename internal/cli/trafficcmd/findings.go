@@ -9,8 +9,6 @@ import (
 	"github.com/kscope/kscope/internal/base/lists"
 	"github.com/kscope/kscope/internal/cli/env"
 	"github.com/kscope/kscope/internal/diagnosis/finding"
-	"github.com/kscope/kscope/internal/diagnosis/groupevents"
-	"github.com/kscope/kscope/internal/diagnosis/portrait"
 	"github.com/kscope/kscope/internal/diagnosis/report"
 	"github.com/kscope/kscope/internal/diagnosis/words"
 	"github.com/kscope/kscope/internal/sink/lagtable"
@@ -45,7 +43,7 @@ func (p *Pipeline) printShort(to *term.Screen) (err error) {
 		}
 	}
 	err = cmp.Or(err, printEncrypted(to, out, p.Report.Encrypted()))
-	hasFacts := p.printFacts(out)
+	hasFacts := p.printPortrait(out)
 	urgent, notices := finding.Urgent(all)
 	own, others := p.Report.SetAside(urgent)
 	out.Short(own)
@@ -137,7 +135,7 @@ func (p *Pipeline) printLong(to *term.Screen) error {
 			out.Paragraph(text + ".")
 		}
 	}
-	p.printFacts(out)
+	p.printPortrait(out)
 	err := printEncrypted(to, out, p.Report.Encrypted())
 	if p.Report.IsAsked() {
 		err = cmp.Or(err, out.Flush(), lagtable.WriteAll(to, p.Report, p.NamesGroups), lagtable.WritePast(to, p.Report))
@@ -170,31 +168,12 @@ func printEncrypted(to *term.Screen, out *finding.Printer, e *report.Encrypted) 
 	return err
 }
 
-// mostEvents is the number of lines of a history in the long form. JSON has all of them.
-const mostEvents = 40
-
-// printFacts writes the facts about the named groups or topics with their history, and reports whether there are any. The
-// short form only has them if no cause is known.
-func (p *Pipeline) printFacts(out *finding.Printer) bool {
+// printPortrait writes what is known about the named groups or topics, and reports whether there is any.
+func (p *Pipeline) printPortrait(out *finding.Printer) bool {
+	const mostEvents = 40 // JSON has all of them
 	s := p.Report.Sheet()
-	if !p.app.IsLong() {
-		if s.HasCause {
-			return false
-		}
-		s.Facts = portrait.Short(s.Facts, s.HasProblem)
-		s.History = portrait.ShortHistory(s.History)
+	if p.app.IsLong() {
+		return s.WithRoutine(mostEvents).Print(out)
 	}
-	lines := lists.Map(s.Facts, func(f portrait.Fact) finding.Line {
-		if f.Kind != portrait.Log && f.Kind != portrait.Read {
-			f.Text += "."
-		}
-		return finding.Line{Label: words.Capital(string(f.Kind)), Text: f.Text}
-	})
-	if len(lines) > 0 {
-		out.List("Facts about "+s.Subject+":", lines)
-	}
-	if len(s.History) > 0 {
-		out.List("History of "+s.Subject+":", finding.DatedLines(finding.Plainly, groupevents.Shorten(s.History, 0, mostEvents), s.Now))
-	}
-	return len(lines)+len(s.History) > 0
+	return s.Short().Print(out)
 }

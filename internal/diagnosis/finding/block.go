@@ -59,6 +59,12 @@ type Line struct {
 	isCommand bool // the line is a command, although its label is not See
 }
 
+// AsCommand returns a line whose text is printed as a command.
+func (l Line) AsCommand() Line {
+	l.isCommand = true
+	return l
+}
+
 // IsCommand reports whether the text is for a shell or a file, and so has to stay as it is.
 func (l Line) IsCommand() bool {
 	return slices.Contains([]string{See, Look, Read, Run, Write}, l.Label) || l.isCommand

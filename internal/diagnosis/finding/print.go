@@ -258,17 +258,29 @@ func (p *Printer) Lines(isJoined bool, all ...string) {
 	}
 }
 
-// List writes a title with some lines, each after its label or its time.
+// List writes a paragraph with some lines, each after its label or its time. They are indented if it has a title.
 func (p *Printer) List(title string, all []Line) {
-	const width = labelWidth + indent // "Record" is longer than the labels of a Block
-	p.Lines(false, title)
+	const width = labelWidth + indent + 1 // "Written" is longer than the labels of a Block
+	margin := "  "
+	if title == "" {
+		p.separate()
+		margin = ""
+	} else {
+		p.Lines(false, title)
+	}
 	b := Block{Lines: all}
 	for i, l := range all {
-		if l.Time != "" {
-			p.dated("  ", l)
-			continue
+		prefix := fmt.Sprintf("%s%-*s", margin, width-indent, b.Heading(i))
+		switch {
+		case l.Time != "" && l.isCommand:
+			p.commandLine(margin+l.Time+"  "+l.Label+"  ", l)
+		case l.Time != "":
+			p.dated(margin, l)
+		case l.isCommand:
+			p.commandLine(prefix, l)
+		default:
+			p.write(prefix, view.Aside, len(prefix), text{words: l.Text})
 		}
-		p.write(fmt.Sprintf("  %-*s", width-indent, b.Heading(i)), view.Aside, width, text{words: l.Text})
 	}
 }
 

@@ -90,11 +90,26 @@ type Event struct {
 	// More is the number of further partitions of the topic with such an event, the last of them at the time Until.
 	More  int
 	Until time.Time
+	jumps []Jump // in these partitions
 
 	Topics, FormerTopics     []string // of Subscribed
 	Protocol, FormerProtocol string   // of Converted
 	Timeouts, FormerTimeouts Timeouts // of Reconfigured
 	Job, State               string   // of Halted and Released, such as "Task archive-0" and "FAILED"
+}
+
+// Jump is the offsets of a partition before and after a move.
+type Jump struct {
+	Partition int32
+	From, To  int64
+}
+
+// Jumps returns those of an event of the kind Moved or WentBack, as far as they are known.
+func (e *Event) Jumps() []Jump {
+	if e.Kind != Moved && e.Kind != WentBack || e.From == Unknown || e.IsShared {
+		return e.jumps
+	}
+	return append([]Jump{{e.Partition, e.From, e.Offset}}, e.jumps...)
 }
 
 // Timeouts are those of the members of a group. Each is 0 if it is unknown.
@@ -117,6 +132,7 @@ func Append(all []Event, e Event) []Event {
 	}
 	last := &all[len(all)-1]
 	last.More++
+	last.jumps = slices.Concat(last.jumps, e.Jumps())
 	last.Until = e.At
 	if e.Lasted.After(last.Lasted) {
 		last.Lasted = e.Lasted

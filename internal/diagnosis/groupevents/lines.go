@@ -15,7 +15,7 @@ type Line struct {
 	Event        // of a summary, only Kind, At and Until are set
 	Text  string // a sentence without a full stop
 
-	steps int // of the sequence whose repeats it summarizes
+	Steps int // the length of the sequence whose repeats it summarizes
 }
 
 // Clock returns the time of a line with its bound. It has the date unless that is the one of now.
@@ -125,14 +125,14 @@ func repeatsLine(all []Event, length int) Line {
 		text += "; it then had " + prose.Count(last.Size, "member")
 	}
 	e := Event{Kind: Repeated, At: first.At, Bound: first.Bound, Until: last.At}
-	return Line{Event: e, Text: text, steps: length}
+	return Line{Event: e, Text: text, Steps: length}
 }
 
 // Shorten keeps some of the first and of the last lines, and puts one line in the place of the others.
 func Shorten(all []Line, head, tail int) []Line {
 	end := max(len(all)-tail, 0)
 	for i := end; i < len(all); i++ {
-		end = min(end, i-all[i].steps) // a summary refers to the lines before it
+		end = min(end, i-all[i].Steps) // a summary refers to the lines before it
 	}
 	if end <= head+1 {
 		return all

@@ -175,7 +175,11 @@ func (e *Event) moreText() string {
 	if e.More == 0 {
 		return ""
 	}
+	const mostJumps = 8
 	text := "; likewise in " + prose.Count(e.More, "more partition")
+	if len(e.jumps) == e.More && e.More <= mostJumps { // an undo needs each of them
+		text += " (" + strings.Join(lists.Map(e.jumps, func(j Jump) string { return fmt.Sprintf("%d: %d to %d", j.Partition, j.From, j.To) }), ", ") + ")"
+	}
 	if e.Until.Unix() == e.At.Unix() {
 		return text
 	}

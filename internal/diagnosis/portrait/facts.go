@@ -1,30 +1,31 @@
 package portrait
 
 import (
-	"cmp"
 	"fmt"
-	"slices"
+	"strings"
 	"time"
 
-	"github.com/kscope/kscope/internal/base/lists"
 	"github.com/kscope/kscope/internal/diagnosis/check"
-	"github.com/kscope/kscope/internal/diagnosis/groupevents"
-	"github.com/kscope/kscope/internal/diagnosis/model"
 	"github.com/kscope/kscope/internal/diagnosis/words"
 )
 
 // Kind is what a fact is about.
 type Kind string
 
-// The kinds. The first two are for the lines of a history; see [AsFacts].
+// The kinds.
 const (
-	Change Kind = "change"
-	Member Kind = "member"
-	Config Kind = "config"
-	Access Kind = "access"
-	Record Kind = "record"
-	Read   Kind = "read" // it is a command that reads the records of the fact before it
-	Log    Kind = "log"  // it quotes a line, which can have the contents of records
+	Changed Kind = "change"
+	Member  Kind = "member"
+	Config  Kind = "config"
+	Access  Kind = "access"
+	Record  Kind = "record"
+	Holds   Kind = "holds"   // what retention and compaction have left
+	Written Kind = "written" // the rate and the producers
+	Reader  Kind = "reader"
+	Keys    Kind = "keys"   // in other topics
+	Read    Kind = "read"   // it is a command that reads the records of the fact before it
+	Values  Kind = "values" // it is a command that shows the values which the other facts hide
+	Log     Kind = "log"    // it quotes a line, which can have the contents of records
 )
 
 // Weight is how unusual a fact is.
@@ -43,39 +44,14 @@ type Fact struct {
 	Kind   Kind   `json:"kind"`
 	Text   string `json:"text"`
 	Weight Weight `json:"-"`
+	// IsOfRecords reports that it is from the profile of a topic, whose particulars a finding lacks.
+	IsOfRecords bool `json:"-"`
+
+	mayBeLoss bool
 }
 
-// Subject is what the user has named, with the evidence that the cluster lacks.
-type Subject struct {
-	Groups []*model.Group
-	Topics []string
-	Events map[string][]groupevents.Event // of each group
-	// Onset is the beginning of its problem, or zero without one.
-	Onset    time.Time
-	Settings []Setting // of the application
-	Log      []string  // its last lines
-}
-
-// Of returns the facts about a subject, beginning with the most unusual ones.
-func Of(q *check.Pass, s *Subject) []Fact {
-	t := &sheet{q: q, Subject: s}
-	t.addQuotas(t.addAccess())
-	t.addSettings()
-	t.addGroups()
-	t.addRecreations()
-	t.addTopicConfigs()
-	t.addRecords()
-	t.addLog()
-	slices.SortStableFunc(t.all, func(a, b Fact) int { return cmp.Compare(b.Weight, a.Weight) })
-	return t.all
-}
-
-// Short returns the facts of the short form. A subject without a problem only has the facts that are not ordinary.
-func Short(all []Fact, hasProblem bool) []Fact {
-	const most = 10
-	all = lists.Where(all, func(f Fact) bool { return f.Weight > Ordinary || hasProblem && f.Weight > Shared })
-	return all[:min(len(all), most)]
-}
+// IsCommand reports whether the text of a fact is a command.
+func (f Fact) IsCommand() bool { return f.Kind == Read || f.Kind == Values }
 
 // sheet collects the facts about a subject.
 type sheet struct {
@@ -84,8 +60,30 @@ type sheet struct {
 	all []Fact
 }
 
-func (t *sheet) add(kind Kind, w Weight, format string, args ...any) {
-	t.all = append(t.all, Fact{kind, fmt.Sprintf(format, args...), w})
+// add adds a fact, and returns it until the next one is added.
+func (t *sheet) add(kind Kind, w Weight, format string, args ...any) *Fact {
+	t.all = append(t.all, Fact{Kind: kind, Text: fmt.Sprintf(format, args...), Weight: w})
+	return &t.all[len(t.all)-1]
+}
+
+// command returns a command that reads records of a topic, or "" if it cannot be shown.
+func (t *sheet) command(topic string, flags ...string) string {
+	if strings.HasPrefix(topic, "-") {
+		return ""
+	}
+	return t.suggest("records", append([]string{topic}, flags...)...)
+}
+
+// suggest returns a command for the cluster, or "" if it cannot be shown.
+func (t *sheet) suggest(name string, args ...string) string {
+	text, ok := check.Command(append([]string{"kscope", name, t.q.Summary.Name}, args...)...)
+	switch {
+	case !ok:
+		return ""
+	case t.Suggest != nil:
+		return t.Suggest(text)
+	}
+	return text
 }
 
 func (t *sheet) clock(at time.Time) string { return words.ClockBefore(at.Local(), t.q.Now.Local()) }

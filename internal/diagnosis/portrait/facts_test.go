@@ -15,7 +15,8 @@ func sheetOf(t *testing.T, s Subject, statements ...string) string {
 	usual := []string{"asked", "tool metadata orders", "tool members app=orders/0", "tool committed orders/0=5", "tool offsets orders/0=9"}
 	q := state.Pass(t, append(usual, statements...)...)
 	s.Groups, s.Topics = q.Groups(), []string{"orders"}
-	return strings.Join(lists.Map(Short(Of(q, &s), !s.Onset.IsZero()), func(f Fact) string { return f.Text }), "\n")
+	isShort := func(f Fact) bool { return f.Weight > Ordinary || !s.Onset.IsZero() && f.Weight > Shared }
+	return strings.Join(lists.Map(Of(q, &s).Brief(0, isShort).Facts, func(f Fact) string { return f.Text }), "\n")
 }
 
 func TestHealthySubjectOnlyHasWhatIsUnusual(t *testing.T) {
@@ -42,9 +43,10 @@ func TestMissingTransactionalIDComesFirst(t *testing.T) {
 func TestHistoryEndsWithThePresentMembers(t *testing.T) {
 	q := state.Pass(t, "asked", "tool metadata orders", "tool members app=orders/0")
 	joined := groupevents.Event{Kind: groupevents.Joined, At: state.At(-60), Joined: []groupevents.Member{{Name: `"app"`}}, Size: 1}
+	q.Named = []string{"billing"}
 	s := &Subject{Groups: q.Groups(), Events: map[string][]groupevents.Event{"billing": {joined}}}
 	s.Events["billing"] = append(s.Events["billing"], groupevents.Event{Kind: groupevents.Deleted, At: state.At(-30), Topic: "orders"})
-	got := strings.Join(lists.Map(ShortHistory(History(q, s)), func(l groupevents.Line) string { return l.Text }), "\n")
+	got := strings.Join(lists.Map(Of(q, s).AllEvents, func(l groupevents.Line) string { return l.Text }), "\n")
 	if want := "A member joined (\"app\")\nIts offset was deleted in orders/0\nIt has \"app\" at "; !strings.HasPrefix(got, want) {
 		t.Errorf("got\n%s\nwant it to begin with\n%s", got, want)
 	}

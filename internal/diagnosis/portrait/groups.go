@@ -3,6 +3,7 @@ package portrait
 import (
 	"fmt"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/kscope/kscope/internal/base/lists"
@@ -24,7 +25,27 @@ func (t *sheet) addGroups() {
 				t.addPredecessor(s)
 			}
 		}
+		t.addTwins(g)
 	}
+}
+
+// addTwins adds the groups whose members have the client id of those of a group, and whose names contain it. Each such group gets
+// all records, as happens if a group id has the name of its host.
+func (t *sheet) addTwins(g *model.Group) {
+	idOf := func(g *model.Group) string {
+		m := lists.Find(g.Members(), func(m *model.Member) bool { return m.Client != nil && strings.Contains(g.Name, m.Client.ID) })
+		if m == nil {
+			return ""
+		}
+		return m.Client.ID
+	}
+	id := idOf(g)
+	twins := lists.Where(t.Groups, func(o *model.Group) bool { return idOf(o) == id })
+	if id == "" || len(twins) < 2 || twins[0] != g {
+		return
+	}
+	t.add(Member, Odd, "%s have members with the client id %s, and each of these groups gets all records",
+		words.Capital(words.Groups(lists.Map(twins, func(o *model.Group) string { return o.Name }))), words.Quoted(id))
 }
 
 func (t *sheet) addTimeouts(g *model.Group) {
@@ -42,9 +63,9 @@ func (t *sheet) addTimeouts(g *model.Group) {
 }
 
 func (t *sheet) addPredecessor(s *signs.Succession) {
-	t.add(Change, Odd, "Group %s read %s until %s, shortly before %s began there",
+	t.add(Changed, Odd, "Group %s read %s until %s, shortly before %s began there",
 		words.Name(s.Old.Group), words.Name(s.Old.Topic), t.clock(time.UnixMilli(s.Old.At)), words.Name(s.New.Group))
-	t.add(Change, Odd, "%s", s.GapText())
+	t.add(Changed, Odd, "%s", s.GapText()).mayBeLoss = true
 	for _, command := range signs.ReadCommands(t.q, s.Old.Topic, s.Between) {
 		t.add(Read, Odd, "%s", command.Text)
 	}
@@ -69,6 +90,6 @@ func (t *sheet) addRecreations() {
 		if policy := topic.Settings.Text("cleanup.policy"); policy != "" {
 			text += " and cleanup.policy=" + policy
 		}
-		t.add(Change, Odd, "%s", text)
+		t.add(Changed, Odd, "%s", text).mayBeLoss = true
 	}
 }

@@ -1,7 +1,6 @@
 package profile
 
 import (
-	"bytes"
 	"cmp"
 	"hash/maphash"
 	"maps"
@@ -10,10 +9,8 @@ import (
 
 	"github.com/kscope/kscope/internal/base/lists"
 	"github.com/kscope/kscope/internal/diagnosis/guarantees"
-	"github.com/kscope/kscope/internal/diagnosis/model"
 	"github.com/kscope/kscope/internal/traffic"
 	"github.com/kscope/kscope/internal/traffic/batch"
-	"github.com/kscope/kscope/internal/value/format"
 	"github.com/kscope/kscope/record"
 )
 
@@ -28,7 +25,7 @@ const (
 	longestKey = 256 // bytes; the partitions of longer ones are not compared
 )
 
-// Newest collects the batches of a topic. Its exported fields must be set first.
+// Newest is a sample of the last records in each partition of a topic. Its exported fields must be set first.
 type Newest struct {
 	Topic      string
 	Partitions int32
@@ -43,38 +40,6 @@ type Newest struct {
 	peaks []*entry
 	seed  maphash.Seed
 }
-
-// log is the part of a partition that was read.
-type log struct {
-	records []*entry
-	batches []*write
-	// The sample has all records from the offset first up to next, and can have some earlier ones.
-	first, next int64
-}
-
-// write is a batch without its bytes.
-type write struct {
-	record.Batch
-	isAbort bool
-	marker  *write // that has ended its transaction, or nil
-}
-
-// entry is a record without its value.
-type entry struct {
-	batch            *write
-	partition        int32
-	offset, millis   int64
-	key              string
-	content, headers uint64 // hashes
-	keyHash          uint64 // also of a long key
-	size             int
-	format           format.Format
-	letter           *model.Letter
-
-	isBraced, isDated, isFresh, isKeyless bool
-}
-
-func (e *entry) isAborted() bool { return e.batch.marker != nil && e.batch.marker.isAbort }
 
 // Read replaces the batches of a partition with the complete and valid ones that some bytes begin with, which were
 // fetched from an offset. It returns the offset after them, or 0 if there are none.
@@ -111,18 +76,6 @@ func (s *Newest) Read(w *record.Walker, partition int32, from int64, data []byte
 // WasRead reports whether the sample has a batch.
 func (s *Newest) WasRead() bool { return len(s.logs) > 0 }
 
-func (l *log) add(x *write) {
-	if x.Control {
-		for _, b := range l.batches {
-			isOpen := b.Transactional && !b.Control && b.marker == nil
-			if isOpen && b.ProducerID == x.ProducerID {
-				b.marker = x
-			}
-		}
-	}
-	l.batches, l.next = append(l.batches[max(len(l.batches)-2*NewestRecords, 0):], x), x.LastOffset+1
-}
-
 // hasEventTimes reports whether timestamps go back further and more often than retries and clocks explain. A copy
 // has the timestamp of its original.
 func (l *log) hasEventTimes() bool {
@@ -148,24 +101,8 @@ func (l *log) hasEventTimes() bool {
 }
 
 func (s *Newest) entryOf(b *write, partition int32, r *record.Record) *entry {
-	const prime = 1099511628211
-	pair := func(key, value []byte) uint64 { return maphash.Bytes(s.seed, key)*prime + maphash.Bytes(s.seed, value) }
-	e := &entry{
-		batch: b, partition: partition, offset: r.Offset, millis: r.Timestamp,
-		content: pair(r.Key, r.Value), size: len(r.Key) + len(r.Value), format: format.Of(r.Value),
-		isBraced: bytes.HasPrefix(r.Value, []byte("{")), isDated: guarantees.IsDated(r),
-		keyHash: maphash.Bytes(s.seed, r.Key),
-		isFresh: r.Offset >= s.Grown[partition].From, isKeyless: r.Key == nil,
-	}
-	if len(r.Key) <= longestKey {
-		e.key = string(r.Key)
-	}
-	if l, ok := model.LetterIn(r, s.Topic); ok {
-		e.letter = &l
-	}
-	for key, value, ok := r.Headers.Next(); ok; key, value, ok = r.Headers.Next() {
-		e.headers, e.size = e.headers+pair(key, value), e.size+len(key)+len(value)
-	}
+	e := newEntry(s.seed, s.Topic, b, partition, r)
+	e.isFresh = r.Offset >= s.Grown[partition].From
 	return e
 }
 

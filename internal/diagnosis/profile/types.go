@@ -28,9 +28,9 @@ func typeOf(v any) string {
 	case leaf:
 		return string(v)
 	case map[string]any:
-		return "an object"
+		return object
 	case []any:
-		return "an array"
+		return array
 	case string:
 		return "a string"
 	case bool:

@@ -66,17 +66,32 @@ func sizes(all []*entry) (means []float64) {
 // leastContents is the number of different records from which equal ones are no heartbeats.
 const leastContents = 10
 
-// addCopies adds the records with the key and value of an earlier one. States and measurements recur by themselves,
-// so a new timestamp only counts if the value has its own time, or if nearly all records are there exactly twice.
+// copies are the records with the key and value of an earlier one.
+type copies struct {
+	copies  []*entry // they also have its timestamp and headers
+	repeats []*entry
+	dated   int64 // the repeats whose values have the time of their originals
+}
+
+// addCopies adds the copies among some records.
 func addCopies(t *traffic.Tail, all []*entry) {
+	if t.Compacts { // only the last record of a key counts there
+		return
+	}
+	c := findCopies(all)
+	t.Copies, t.Repeats, t.Dated = mark(c.copies), mark(c.repeats), c.dated
+}
+
+// findCopies returns the copies among some records. States and measurements recur by themselves, so a new timestamp only
+// counts if the value has its own time, or if nearly all records are there exactly twice.
+func findCopies(all []*entry) (c copies) {
 	all = lists.Where(all, func(e *entry) bool { return e.format.Kind != format.Empty && e.millis > 0 })
 	contents := lists.GroupBy(all, func(e *entry) uint64 { return e.content })
-	if len(contents) < leastContents || t.Compacts { // only the last record of a key counts there
-		return
+	if len(contents) < leastContents {
+		return c
 	}
 	pairs := lists.Where(contents, func(same []*entry) bool { return len(same) == 2 })
 	arePaired := 5*len(pairs) >= 4*len(contents) && areInterleaved(pairs)
-	var copies, repeats []*entry
 	for _, same := range contents {
 		first, rest := same[0], same[1:]
 		isOther := func(e *entry) bool {
@@ -86,20 +101,20 @@ func addCopies(t *traffic.Tail, all []*entry) {
 		later := lists.Where(rest, func(e *entry) bool { return e.millis > first.millis })
 		switch {
 		case !slices.ContainsFunc(rest, isOther):
-			copies = append(copies, rest...)
+			c.copies = append(c.copies, rest...)
 		case first.isDated:
-			repeats, t.Dated = append(repeats, later...), t.Dated+int64(len(later))
+			c.repeats, c.dated = append(c.repeats, later...), c.dated+int64(len(later))
 		case arePaired && len(same) == 2:
-			repeats = append(repeats, later...)
+			c.repeats = append(c.repeats, later...)
 		}
 	}
-	if len(lists.Where(pairs, isClose)) > len(copies) { // so equal timestamps are chance, and do not show retries of a library
-		if repeats != nil {
-			repeats = append(repeats, copies...)
+	if len(lists.Where(pairs, isClose)) > len(c.copies) { // so equal timestamps are chance, and do not show retries of a library
+		if c.repeats != nil {
+			c.repeats = append(c.repeats, c.copies...)
 		}
-		copies = nil
+		c.copies = nil
 	}
-	t.Copies, t.Repeats = mark(copies), mark(repeats)
+	return c
 }
 
 // isClose reports whether the second of two equal records follows within a second, with another timestamp. Two instances

@@ -38,6 +38,9 @@ func (r *Report) Round(x *traffic.Round, s *traffic.Summary) error {
 	r.cluster.EndRound(x)
 	r.recentLags = map[string][]LagPoint{}
 	r.histories.follow(r.cluster, r.watch.incidents())
+	if x.Profiles != nil {
+		r.profiles = x.Profiles
+	}
 	if x.History != nil {
 		r.addHistory(x.History)
 	}

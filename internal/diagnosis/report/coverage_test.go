@@ -9,6 +9,7 @@ import (
 	"github.com/kscope/kscope/internal/base/lists"
 	"github.com/kscope/kscope/internal/diagnosis/check"
 	"github.com/kscope/kscope/internal/diagnosis/finding"
+	"github.com/kscope/kscope/internal/diagnosis/portrait"
 	"github.com/kscope/kscope/internal/diagnosis/incident"
 	"github.com/kscope/kscope/internal/diagnosis/model"
 	"github.com/kscope/kscope/internal/row"
@@ -31,7 +32,7 @@ func TestAllWarningsButFewNoticesAreNamedAsGone(t *testing.T) {
 func TestVerdictMentionsKnownWarningsButNoKnownNotices(t *testing.T) {
 	for severity, want := range map[finding.Severity]bool{finding.Warning: true, finding.Notice: false} {
 		all := incident.Accept(forest.Of([]finding.Finding{{Rule: "stalled", Severity: severity}}...), []incident.Allowance{{Rule: "stalled"}}, nil)
-		if got := new(Report).verdictOfWhole(all, nil); strings.Contains(got, "known") != want {
+		if got := new(Report).verdictOfWhole(all, nil, &portrait.Portrait{}); strings.Contains(got, "known") != want {
 			t.Errorf("%s: got %q", severity, got)
 		}
 	}

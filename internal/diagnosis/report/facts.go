@@ -2,7 +2,6 @@ package report
 
 import (
 	"slices"
-	"time"
 
 	"github.com/kscope/kscope/internal/base/lists"
 	"github.com/kscope/kscope/internal/diagnosis/finding"
@@ -13,12 +12,9 @@ import (
 	"github.com/kscope/kscope/internal/text/prose"
 )
 
-// Sheet has the facts about the groups and topics that the user has named.
+// Sheet is the portrait of the groups and topics that the user has named.
 type Sheet struct {
-	Subject    string // such as `group "billing"`
-	Facts      []portrait.Fact
-	History    []groupevents.Line
-	Now        time.Time
+	*portrait.Portrait
 	HasProblem bool // a finding can explain the complaint
 	HasCause   bool // an error or a warning says why
 }
@@ -26,8 +22,9 @@ type Sheet struct {
 // SetSettings gives the Report the configs of the application. It must be called before the first event.
 func (r *Report) SetSettings(all []portrait.Setting) { r.settings = all }
 
-// Sheet returns the facts of a check with named groups or topics. Any other report has none.
-func (r *Report) Sheet() (s Sheet) {
+// Sheet returns that of a check with named groups or topics. For any other report, it is empty.
+func (r *Report) Sheet() Sheet {
+	s := Sheet{Portrait: &portrait.Portrait{}}
 	if !r.namesAny() { // the groups of a large cluster take seconds
 		return s
 	}
@@ -42,6 +39,7 @@ func (r *Report) Sheet() (s Sheet) {
 		return s
 	}
 	subject := &portrait.Subject{Topics: a.topics, Settings: r.settings, Events: map[string][]groupevents.Event{}}
+	subject.Profiles, subject.Suggest = r.profiles, r.Suggest
 	for _, g := range a.groups {
 		subject.Events[g.Name] = r.histories.of(q, g.Name)
 	}
@@ -60,11 +58,8 @@ func (r *Report) Sheet() (s Sheet) {
 		told := portrait.Bearing(r.settings, f.Rule) // the finding already names these settings
 		subject.Settings = lists.Where(subject.Settings, func(x portrait.Setting) bool { return !slices.Contains(told, x) })
 	}
-	s.Subject = r.complaintText()
-	s.Facts = portrait.Of(q, subject)
+	s.Portrait = portrait.Of(q, subject)
 	s.HasCause = slices.ContainsFunc(all, hasCause)
-	s.History = portrait.History(q, subject)
-	s.Now = q.Now.Local()
 	return s
 }
 
@@ -75,9 +70,21 @@ func (r *Report) namesAny() bool {
 	return len(r.namedGroups())+len(r.namedTopics()) > 0
 }
 
-// AllFacts returns the facts, followed by the lines of the history.
+// Short returns the portrait of the short form. Beside a cause, its facts are only the particulars of the records. A subject without
+// a problem has those that are not ordinary.
+func (s Sheet) Short() *portrait.Portrait {
+	const mostEvents, besideCause = 6, 3
+	if s.HasCause {
+		return s.Brief(besideCause, func(f portrait.Fact) bool { return f.IsOfRecords && f.Weight == portrait.Odd })
+	}
+	return s.Brief(mostEvents, func(f portrait.Fact) bool {
+		return f.Weight > portrait.Ordinary || s.HasProblem && f.Weight > portrait.Shared && !f.IsOfRecords
+	})
+}
+
+// AllFacts returns the facts, followed by the changes of the records and by the history.
 func (s Sheet) AllFacts() []portrait.Fact {
-	return slices.Concat(s.Facts, portrait.AsFacts(s.History, s.Now))
+	return slices.Concat(s.Facts, s.Lines(), portrait.AsFacts(s.AllEvents, s.Now))
 }
 
 // addSettings adds the configs of the application to the findings about the application that the configs can cause.

@@ -23,6 +23,7 @@ import (
 	"github.com/kscope/kscope/internal/diagnosis/rules"
 	"github.com/kscope/kscope/internal/diagnosis/signs"
 	"github.com/kscope/kscope/internal/diagnosis/timing"
+	"github.com/kscope/kscope/internal/diagnosis/trait"
 	"github.com/kscope/kscope/internal/traffic"
 	"github.com/kscope/kscope/message"
 )
@@ -68,6 +69,7 @@ type Report struct {
 	otherTLS       int64              // see ExcuseTLS
 	logs           *Logs              // nil unless the user has given some
 	settings       []portrait.Setting // of the application, if the user has given them
+	profiles       []trait.Profile    // of the topics of a named subject
 	summary        traffic.Summary
 	focus          focus // empty in the other parts
 	forgot         time.Time

@@ -9,6 +9,7 @@ import (
 	"github.com/kscope/kscope/internal/base/lists"
 	"github.com/kscope/kscope/internal/diagnosis/consumerlag"
 	"github.com/kscope/kscope/internal/diagnosis/finding"
+	"github.com/kscope/kscope/internal/diagnosis/portrait"
 	"github.com/kscope/kscope/internal/diagnosis/signs"
 	"github.com/kscope/kscope/internal/diagnosis/words"
 	"github.com/kscope/kscope/internal/text/prose"
@@ -46,6 +47,7 @@ func (r *Report) Verdict() Verdict {
 	c := r.Coverage()
 	all := r.Incidents()
 	groups := r.groupsWith(r.hasNames())
+	subject := r.Sheet().Portrait
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	undecided, late := r.undecided(groups, all)
@@ -57,7 +59,7 @@ func (r *Report) Verdict() Verdict {
 	v.Gaps = append(v.Gaps, late...)
 	v.Answer = finding.AnswerOf(all.HasWarnings(), slices.Concat(v.Gaps, v.Pending))
 	if v.Text == "" {
-		v.Text = r.verdictOfWhole(all, v.Pending)
+		v.Text = r.verdictOfWhole(all, v.Pending, subject)
 	} else {
 		v.Notes = append(v.Notes, lists.Map(v.Pending, words.Capital)...)
 	}
@@ -212,7 +214,7 @@ func pendingIn(all finding.Incidents) (clauses []string) {
 }
 
 // verdictOfWhole returns Verdict.Text if all of the question was checked.
-func (r *Report) verdictOfWhole(all finding.Incidents, pending []string) string {
+func (r *Report) verdictOfWhole(all finding.Incidents, pending []string, subject *portrait.Portrait) string {
 	hidesWarning := func(f *finding.Finding) bool { return f.IsAccepted() && f.Accepted.Severity != f.Severity.String() }
 	suspects := len(lists.Where(all, func(in *finding.Incident) bool { return in.Explains() && !in.Lead().IsLogged() }))
 	text := "No errors or warnings"
@@ -221,7 +223,7 @@ func (r *Report) verdictOfWhole(all finding.Incidents, pending []string) string 
 		text += " besides the known ones"
 	case r.focus.Selects():
 		text += " for the selection"
-	case pending != nil, all.Has(func(f *finding.Finding) bool { return f.Kind != finding.Advice }):
+	case pending != nil, !subject.IsCalm(), all.Has(func(f *finding.Finding) bool { return f.Kind != finding.Advice }):
 	case len(all) > 0:
 		return "No cause found"
 	default:
@@ -232,6 +234,8 @@ func (r *Report) verdictOfWhole(all finding.Incidents, pending []string) string 
 		return text + ", but " + strings.Join(pending, ", and ")
 	case suspects > 0:
 		return text + ", but " + prose.Count(suspects, "notice") + " can explain a problem of " + r.complaintText()
+	case subject.Caveat() != "":
+		return text + ", but " + subject.Caveat()
 	}
 	return text
 }

@@ -8,7 +8,9 @@ import (
 	"github.com/kscope/kscope/internal/diagnosis/acl"
 	"github.com/kscope/kscope/internal/diagnosis/finding"
 	"github.com/kscope/kscope/internal/diagnosis/groupevents"
+	"github.com/kscope/kscope/internal/diagnosis/portrait"
 	"github.com/kscope/kscope/internal/diagnosis/report"
+	"github.com/kscope/kscope/internal/row/content"
 )
 
 // Cluster is the state after a round. Brokers are in the order of their ids, and the others in that of their names.
@@ -81,12 +83,14 @@ type Topic struct {
 	Readers    []Reader    `json:"groups"`
 	ACLs       []*acl.ACL  `json:"acls"`                       // that apply to it
 	Writers    []string    `json:"sourceConnectors,omitempty"` // the connectors that have written to it
-	// Newest, Formats and Versions come from a Sample, which only the sheets of topics have.
-	Newest   *time.Time `json:"newest,omitempty"`
-	Formats  []Format   `json:"formats,omitempty"`
-	Versions []Version  `json:"schemaVersions,omitempty"`
-	Written  []Point    `json:"-"` // the sum of the end offsets in the last rounds
-	Problems Problems   `json:"-"`
+	// The portrait, Newest, NewestRecords, Formats and Versions come from a Sample, which only the sheets of topics have.
+	*portrait.Portrait
+	NewestRecords []*content.Record `json:"-"`
+	Newest        *time.Time        `json:"newest,omitempty"`
+	Formats       []Format          `json:"formats,omitempty"`
+	Versions      []Version         `json:"schemaVersions,omitempty"`
+	Written       []Point           `json:"-"` // the sum of the end offsets in the last rounds
+	Problems      Problems          `json:"-"`
 
 	asked time.Time // for its end offsets
 }
@@ -149,6 +153,8 @@ type Group struct {
 	TopicLags  map[string]LagSum   `json:"-"`
 	Rebalances []report.Moment     `json:"-"`
 	Problems   Problems            `json:"-"`
+	// The portrait comes from a Sample, which only the sheet of the group has.
+	*portrait.Portrait
 	// HasPartitions reports that the group has an offset or an assignment, also if Partitions are left out.
 	HasPartitions bool `json:"-"`
 }

@@ -39,10 +39,10 @@ func (c *Cluster) maySend(addr string) bool {
 
 // For returns a state of the cluster with what a sheet needs beyond the rounds. It waits some time for that.
 func (c *Cluster) For(ref sheet.Ref, state *inventory.Cluster, patience time.Duration) *inventory.Cluster {
-	if ref.Kind != sheet.Topic {
+	if ref.Kind != sheet.Topic && ref.Subject().Group == "" {
 		return state
 	}
-	return c.Samples.Add(state, ref.Name, patience)
+	return c.Samples.Add(state, ref.Subject(), patience)
 }
 
 // ClusterTabs returns the tabs of a Store with a Cluster.

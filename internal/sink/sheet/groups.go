@@ -21,7 +21,7 @@ func ofGroups(c *inventory.Cluster, name string) *Sheet {
 		return nil
 	}
 	s := about(g)
-	s.Events = events(g, c.Time)
+	s.Events, s.Portrait = events(g, c.Time), brief(g.Portrait, Group)
 	partitions := s.partitionsByTopic(g).without("Host") // the members have their hosts
 	s.Tables = slices.Concat([]*Table{s.members(g)}, tasks(g), []*Table{partitions})
 	if g.HasConfigs() {

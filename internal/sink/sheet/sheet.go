@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/kscope/kscope/internal/base/lists"
+	"github.com/kscope/kscope/internal/diagnosis/portrait"
 	"github.com/kscope/kscope/internal/sink/inventory"
 	"github.com/kscope/kscope/internal/text/prose/near"
 	"github.com/kscope/kscope/internal/text/term"
@@ -30,6 +31,17 @@ type Ref struct {
 	Name string
 }
 
+// Subject returns the topic or the group of a sheet. It is zero for a list, and for other kinds.
+func (r Ref) Subject() inventory.Subject {
+	switch r.Kind {
+	case Topic:
+		return inventory.Subject{Topic: r.Name}
+	case Group:
+		return inventory.Subject{Group: r.Name}
+	}
+	return inventory.Subject{}
+}
+
 // Sheet is one screen about a cluster.
 type Sheet struct {
 	Ref
@@ -38,7 +50,8 @@ type Sheet struct {
 	Problems inventory.Problems
 	Alerts   []string // sentences about values that are missing or old
 	Chart    Chart
-	Events   []Fact // the history of a group beside its chart; their labels are times
+	Events   []Fact             // the history of a group beside its chart; their labels are times
+	Portrait *portrait.Portrait // nil until the sample of its subject has been taken
 	Tables   []*Table
 	Texts    []Text   // after the tables
 	Notes    []string // clauses about the meaning of values

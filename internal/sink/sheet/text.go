@@ -26,6 +26,9 @@ func (s *Sheet) Write(w io.Writer, width int, paint func(text, tone string) stri
 	if s.Facts != nil {
 		parts = append(parts, term.OneLine(s.Title)+"\n"+s.FactLines(width))
 	}
+	if text := s.PortraitLines(width); text != "" {
+		parts = append(parts, text)
+	}
 	for _, t := range s.Tables {
 		parts = append(parts, strings.Join(t.Lines(width, paint), "\n"))
 	}

@@ -36,6 +36,7 @@ func ofTopics(c *inventory.Cluster, name string) *Sheet {
 	}
 	s.Chart = Chart{"Written", "records a minute", history(perMinute(t.Written)).History}
 	s.Tables = []*Table{s.readers(c, t), settings(t.Settings)}
+	s.Portrait = brief(t.Portrait, Topic)
 	s.addFormats(t)
 	s.Tables = slices.Concat(s.Tables, s.access(t.ACLs), []*Table{partitions(t)})
 	return s

@@ -11,6 +11,7 @@
 //	losses                       the records that an election has removed since the last poll
 //	backlog, suspects            the positions whose records have waited, and the groups whose history is due
 //	backlog, tails, past         the evidence for these: first records, newest records, and the history
+//	profiles                     samples from the whole life of the topics of a named subject
 //	outages                      the outages of brokers in a history that the user has asked for
 //
 // All requests go through package brokers, and package gaps has what could not be asked. Packages clock, controllers and schemas

@@ -38,7 +38,7 @@ func (s *story) checkNow(selection func(*survey.Source)) *report.Report {
 // factsOf returns the facts that the short form has for a subject without a problem, and its whole history.
 func factsOf(r *report.Report) string {
 	sheet := r.Sheet()
-	sheet.Facts = portrait.Short(sheet.Facts, false)
+	sheet.Facts = lists.Where(sheet.Facts, func(f portrait.Fact) bool { return f.Weight > portrait.Ordinary })
 	return strings.Join(lists.Map(sheet.AllFacts(), func(f portrait.Fact) string { return f.Text }), "\n")
 }
 

@@ -245,7 +245,7 @@ func TestHistoryOfAGroupSaysWhereItIsCut(t *testing.T) {
 		s.play(stalling)
 		harm(s)
 		got := "whole"
-		for _, l := range s.ask(plainCheck, func(src *survey.Source) { src.Groups = []string{"billing"} }).Sheet().History {
+		for _, l := range s.ask(plainCheck, func(src *survey.Source) { src.Groups = []string{"billing"} }).Sheet().AllEvents {
 			switch {
 			case l.Kind != groupevents.Cut:
 			case l.At.UnixMilli() < s.at(lastSecond-100):

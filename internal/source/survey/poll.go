@@ -4,6 +4,7 @@ import (
 	"context"
 	"time"
 
+	"github.com/kscope/kscope/internal/diagnosis/trait"
 	"github.com/kscope/kscope/internal/node/fetch"
 	"github.com/kscope/kscope/internal/node/obstacle"
 	"github.com/kscope/kscope/internal/source/coordinatorlog"
@@ -14,6 +15,7 @@ import (
 	"github.com/kscope/kscope/internal/source/survey/inventory"
 	"github.com/kscope/kscope/internal/source/survey/offsets"
 	"github.com/kscope/kscope/internal/source/survey/past"
+	"github.com/kscope/kscope/internal/source/survey/profiles"
 	"github.com/kscope/kscope/internal/source/survey/suspects"
 	"github.com/kscope/kscope/internal/source/survey/tails"
 	"github.com/kscope/kscope/internal/traffic"
@@ -97,10 +99,12 @@ type wants struct {
 
 // evidence is the last result of each kind.
 type evidence struct {
-	tails     tails.Result
-	history   *traffic.History     // nil once the feed has got it
-	losses    []traffic.Truncation // since the last round that the feed has got
-	unsampled []string             // the groups whose unread records exceed FetchLimit
+	tails       tails.Result
+	history     *traffic.History     // nil once the feed has got it
+	losses      []traffic.Truncation // since the last round that the feed has got
+	profiles    []trait.Profile      // nil once the feed has got them
+	hasProfiles bool
+	unsampled   []string // the groups whose unread records exceed FetchLimit
 }
 
 // examine has the last two stages: it chooses the suspects, and reads the evidence for them.
@@ -124,8 +128,21 @@ func (s *survey) examine(ctx context.Context, p *offsets.Present, w wants) {
 		if isAskedFor { // the history needs the samples
 			s.readAskedFor(ctx, p, s.suspects.Due(p, w.again))
 		}
+	}, func() {
+		if w.tails || s.Watch {
+			s.takeProfiles(p)
+		}
 	})
 	s.evidence.unsampled = look.Unsampled()
+}
+
+// takeProfiles reads those of a named subject, once.
+func (s *survey) takeProfiles(p *offsets.Present) {
+	if s.Profiles == nil || s.FetchLimit == 0 || s.evidence.hasProfiles || !p.IsLimited() {
+		return
+	}
+	stage := profiles.Stage{Options: s.Profiles, Pool: s.pool, Logs: s.logs, Since: s.Since, Until: s.Until}
+	s.evidence.profiles, s.evidence.hasProfiles = stage.TakeAll(p), true
 }
 
 // rank finds the positions whose records have waited.

@@ -36,7 +36,7 @@ func (s *survey) pass(ctx context.Context, p *offsets.Present) {
 	v := s.summary(p, missing)
 	s.feed.Update(func(sum *traffic.Summary) { sum.Survey = v })
 	s.feed.Round(s.round(p, missing))
-	s.evidence.history, s.evidence.losses = nil, nil
+	s.evidence.history, s.evidence.losses, s.evidence.profiles = nil, nil, nil
 	s.pool.EndRound()
 }
 
@@ -49,6 +49,7 @@ func (s *survey) round(p *offsets.Present, missing gaps.Report) *traffic.Round {
 		return s.backlogs.At(p, offsets.Position{Place: places.Of(topic, index), Offset: offset})
 	}
 	r.Tails, r.History, r.Losses = s.evidence.tails.Tails, s.evidence.history, s.evidence.losses
+	r.Profiles = s.evidence.profiles
 	if r.History != nil && !s.Watch { // the present is as old as it was before the history was read
 		r.Ended = r.History.To
 	}

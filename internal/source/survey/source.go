@@ -20,6 +20,7 @@ import (
 	"github.com/kscope/kscope/internal/source/survey/offsets"
 	"github.com/kscope/kscope/internal/source/survey/outages"
 	"github.com/kscope/kscope/internal/source/survey/past"
+	"github.com/kscope/kscope/internal/source/survey/profiles"
 	"github.com/kscope/kscope/internal/source/survey/recordcommits"
 	"github.com/kscope/kscope/internal/source/survey/schemas"
 	"github.com/kscope/kscope/internal/source/survey/shares"
@@ -55,6 +56,8 @@ type Source struct {
 	// Schemas returns the decoder for samples with several formats, or nil if there are no schemas. It is called from
 	// any goroutine, and may be nil.
 	Schemas func() *value.Decoder
+	// Profiles, unless it is nil, adds those of Topics or of the topics of Groups. It needs TimeLag.
+	Profiles *profiles.Options
 	// Watch reports that the survey has no end. Otherwise only its first and last round have new backlogs.
 	Watch bool
 	// Brief leaves out the history, for sinks that show no status of a group.

@@ -69,7 +69,11 @@ func (q *inquiry) affordable(ctx context.Context, all []stop) []stop {
 		most = mostRecentStops
 	}
 	most = min(most, len(all))
-	if slices.ContainsFunc(all[most:], func(s stop) bool { return q.isAskedFor(s.pause) }) {
+	// A healthy group has any number of short pauses between its commits, in partitions with few records.
+	isMissed := func(s stop) bool {
+		return q.isAskedFor(s.pause) && (!q.result.Background || s.to-s.from >= consumerlag.Default.Milliseconds())
+	}
+	if slices.ContainsFunc(all[most:], isMissed) {
 		reason := fmt.Sprintf("the history has more than %d stops; select a group and a shorter time with --since", most)
 		q.pool.Gaps.Skip(ctx, gaps.PastStops, obstacle.NotSent(reason))
 	}

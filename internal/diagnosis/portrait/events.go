@@ -13,14 +13,12 @@ import (
 	"github.com/kscope/kscope/internal/diagnosis/words"
 )
 
-// History returns the events of the groups of a subject, with the changes in their topics and in the cluster, in the
-// order of their times. It ends with the present members.
-func History(q *check.Pass, s *Subject) []groupevents.Line {
-	all := append(changes(q, s), writerLines(q, s)...)
-	for _, g := range s.Groups {
-		lines := append(groupevents.Summarize(s.Events[g.Name]), presentMembers(q, g)...)
-		for _, l := range lines {
-			if len(s.Groups) > 1 {
+// lines returns some lines of each group, with the changes in the topics and in the cluster, in the order of their times.
+func (t *sheet) lines(of func(*model.Group) []groupevents.Line) []groupevents.Line {
+	all := append(clusterChanges(t.q, t.Subject), writerLines(t.q, t.Subject)...)
+	for _, g := range t.Groups {
+		for _, l := range of(g) {
+			if len(t.Groups) > 1 || len(t.q.Named) == 0 {
 				l.Text = words.Name(g.Name) + ": " + l.Text
 			}
 			all = append(all, l)
@@ -30,16 +28,56 @@ func History(q *check.Pass, s *Subject) []groupevents.Line {
 	return all
 }
 
-// ShortHistory returns the lines of the short form.
-func ShortHistory(all []groupevents.Line) []groupevents.Line {
-	const most = 7
-	return groupevents.Shorten(all, 0, most)
+// withoutRoutine leaves out the events that any healthy group has: its start, the pauses of its commits that are short or as long
+// as its others, and the runs of a job.
+func withoutRoutine(all []groupevents.Event, now time.Time) (kept []groupevents.Event) {
+	usual := max(usualPause(all, groupevents.Resumed), shortPause)
+	rest := usualPause(all, groupevents.Joined)
+	isRest := func(pause time.Duration) bool { return rest > 2*shortPause && pause <= rest }
+	first := lists.Find(all, func(e groupevents.Event) bool { return e.Kind.IsOfMembers() })
+	for i, e := range all {
+		isStart := (e.Kind == groupevents.Joined || e.Kind == groupevents.Rebalanced) && first.Kind != groupevents.Left &&
+			e.At.Sub(first.At) < shortPause && len(kept) == 0
+		switch {
+		case isStart, e.Kind == groupevents.Began:
+		case e.Kind == groupevents.Cut && len(kept) == 0:
+		case e.Kind == groupevents.Resumed && e.Pause <= usual:
+		case e.Kind == groupevents.Stopped && e.Lasted.Sub(e.At) <= usual:
+		case e.Kind == groupevents.Joined && e.Pause > 0 && isRest(e.Pause):
+		case e.Kind == groupevents.Left && e.Size == 0 && isRest(nextJoin(all[i:], now).Sub(e.At)):
+		default:
+			kept = append(kept, e)
+		}
+	}
+	return kept
+}
+
+// shortPause is the time up to which a pause of the commits is routine for any group.
+const shortPause = time.Minute
+
+// usualPause returns twice the median pause before the events of a kind, or 0 if they are too few for a habit.
+func usualPause(all []groupevents.Event, kind groupevents.Kind) time.Duration {
+	const leastHabit = 3
+	ends := lists.Where(all, func(e groupevents.Event) bool { return e.Kind == kind && e.Pause > 0 })
+	if len(ends) < leastHabit {
+		return 0
+	}
+	pauses := slices.Sorted(slices.Values(lists.Map(ends, func(e groupevents.Event) time.Duration { return e.Pause })))
+	return 2 * pauses[len(pauses)/2]
+}
+
+// nextJoin returns the time at which a member has joined, or else now.
+func nextJoin(all []groupevents.Event, now time.Time) time.Time {
+	if e := lists.Find(all, func(e groupevents.Event) bool { return e.Kind == groupevents.Joined }); !e.At.IsZero() {
+		return e.At
+	}
+	return now
 }
 
 // AsFacts returns the lines of a history for outputs that have no column for their times.
 func AsFacts(all []groupevents.Line, now time.Time) []Fact {
 	return lists.Map(all, func(l groupevents.Line) Fact {
-		f := Fact{Kind: Change, Text: l.Clock(now) + ": " + l.Text}
+		f := Fact{Kind: Changed, Text: l.Clock(now) + ": " + l.Text}
 		if l.Kind.IsOfMembers() {
 			f.Kind = Member
 		}
@@ -59,8 +97,8 @@ func writerLines(q *check.Pass, s *Subject) (all []groupevents.Line) {
 	return all
 }
 
-// changes returns the changes of the topics and the cluster that are nearest to the onset, or else the last ones.
-func changes(q *check.Pass, s *Subject) []groupevents.Line {
+// clusterChanges returns the changes of the topics and the cluster that are nearest to the onset, or else the last ones.
+func clusterChanges(q *check.Pass, s *Subject) []groupevents.Line {
 	all := lists.Where(signs.Changes.Of(q), func(c signs.Change) bool {
 		return c.Group == "" && (c.Topic == "" || slices.Contains(s.Topics, c.Topic))
 	})

@@ -15,12 +15,17 @@ import (
 	"github.com/kscope/kscope/internal/traffic"
 )
 
-// addRecords adds the oldest unread record of each group, and what the newest records of each topic are like.
+// addRecords adds the oldest unread record of each group, and what the records of each topic are like. The newest records stand
+// in for a topic without a profile, as in the saved checks of earlier releases.
 func (t *sheet) addRecords() {
 	for _, g := range t.Groups {
 		t.addUnread(g)
 	}
 	for _, name := range t.Topics {
+		if p := t.profileOf(name); p != nil {
+			t.addProfile(p)
+			continue
+		}
 		t.addNewest(signs.TailOf(t.q, name))
 		t.addRemains(signs.TailOf(t.q, name))
 		t.addAborts(signs.TailOf(t.q, name))
@@ -104,9 +109,13 @@ func (t *sheet) addRemains(tail *traffic.Tail) {
 	if r.Offsets == 0 {
 		return
 	}
-	isNamed := slices.ContainsFunc(t.q.NamedTopics, func(pattern string) bool { return signs.Matches(pattern, []string{tail.Topic}) })
-	t.add(Record, weightIf(isNamed, Chosen), "%s is compacted: a sample of %s still has %s with %s",
+	t.add(Record, weightIf(t.isNamed(tail.Topic), Chosen), "%s is compacted: a sample of %s still has %s with %s",
 		words.Name(tail.Topic), words.Count(r.Offsets, "offset"), words.Count(r.Records, "record"), words.Count(r.Keys, "key"))
+}
+
+// isNamed reports whether the user asks about a topic itself, and not only about a group that reads it.
+func (t *sheet) isNamed(topic string) bool {
+	return slices.ContainsFunc(t.q.NamedTopics, func(pattern string) bool { return signs.Matches(pattern, []string{topic}) })
 }
 
 // addAborts adds how many of the sampled transactions were aborted.

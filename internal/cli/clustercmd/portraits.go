@@ -1,0 +1,127 @@
+package clustercmd
+
+import (
+	"cmp"
+	"context"
+	"slices"
+	"sync"
+
+	"github.com/kscope/kscope/internal/base/places"
+	"github.com/kscope/kscope/internal/cli/recordcmd"
+	"github.com/kscope/kscope/internal/row/content"
+	"github.com/kscope/kscope/internal/sink/inventory"
+	"github.com/kscope/kscope/internal/source/survey"
+	"github.com/kscope/kscope/internal/source/survey/profiles"
+	"github.com/kscope/kscope/internal/value"
+	"github.com/kscope/kscope/message"
+	"github.com/kscope/kscope/record"
+)
+
+// fields returns the function that decodes the values for a profile.
+func fields(d *content.Decoder) func(topic string, r *record.Record) []byte {
+	return func(topic string, r *record.Record) []byte {
+		f := d.Value(&content.Record{Topic: topic, Key: r.Key, Value: r.Value, Headers: value.AppendSchemaHeaders(nil, r.Headers)})
+		if f.Err != nil || !f.IsStructured() {
+			return nil
+		}
+		return f.JSON
+	}
+}
+
+// optionalFields is like fields for a check, which waits only briefly for a schema. The function may return nil.
+func optionalFields(c *message.Codec, schemas func() *value.Decoder) func(topic string, r *record.Record) []byte {
+	decode := sync.OnceValue(func() func(string, *record.Record) []byte {
+		values := cmp.Or(schemas(), value.NewDecoder(value.Options{}))
+		return fields(content.NewDecoder(c, values.Briefly(), false))
+	})
+	return func(topic string, r *record.Record) []byte { return decode()(topic, r) }
+}
+
+// newestRecords is the number of records whose formats describe and ui show.
+const newestRecords = 50
+
+// newest collects the last records of a topic among those that its profile reads.
+type newest struct {
+	all []*content.Record
+}
+
+func (n *newest) add(at places.Place, end int64, r *record.Record) {
+	if end-r.Offset > 2*newestRecords { // markers can take half of the offsets
+		return
+	}
+	kept := content.Record{Topic: at.Topic, Partition: at.Index, Offset: r.Offset, Timestamp: r.Timestamp, Key: r.Key, Value: r.Value}
+	kept.Headers = value.AppendHeaders(nil, r.Headers)
+	n.all = append(n.all, new(kept.Clone()))
+	if len(n.all) == 4*newestRecords {
+		n.all = n.sorted()
+	}
+}
+
+// sorted returns the records, beginning with the newest.
+func (n *newest) sorted() []*content.Record {
+	slices.SortFunc(n.all, func(a, b *content.Record) int {
+		return cmp.Or(cmp.Compare(b.Timestamp, a.Timestamp), cmp.Compare(b.Offset, a.Offset))
+	})
+	return n.all[:min(len(n.all), newestRecords)]
+}
+
+// portrayer takes the samples of single topics and groups for describe and ui, which show the values that have changed.
+type portrayer struct {
+	*recordcmd.Sampler
+	app     *app
+	decoder *content.Decoder
+	schemas value.Source // may be nil
+}
+
+// look polls a cluster once, and returns it with the sample of a subject. The subject may be zero, for the list of topics.
+func (x *portrayer) look(ctx context.Context, source *survey.Source, of inventory.Subject, recorder *inventory.Recorder) (*inventory.Sample, error) {
+	p, err := x.app.NewPipeline("", "")
+	if err != nil {
+		return nil, err
+	}
+	var last newest
+	source.Watch, source.Quorum, source.Pause = true, 0, func(context.Context) bool { return false }
+	switch {
+	case of.Group != "":
+		source.Groups, source.Topics = []string{of.Group}, nil
+		source.Profiles = &profiles.Options{ShowsValues: true, Decode: fields(x.decoder)}
+	case of.Topic != "":
+		source.Groups, source.Topics = nil, []string{of.Topic}
+		source.Profiles = &profiles.Options{ShowsValues: true, Decode: fields(x.decoder), Visit: last.add}
+	}
+	p.Source, p.Silent = source, true
+	recorder.Report, recorder.IsOnce = p.Diagnosis(), true
+	p.Add(recorder)
+	if _, err = p.Run(ctx); err != nil || !recorder.HasRound() {
+		return nil, cmp.Or(err, context.Canceled)
+	}
+	sample := &inventory.Sample{}
+	if of != (inventory.Subject{}) {
+		sample.Portrait = recorder.Report.Sheet().Portrait
+	}
+	if of.Topic != "" && source.FetchLimit > 0 {
+		sample.SetRecords(of.Topic, last.sorted(), x.decoder, x.schemas)
+	}
+	return sample, nil
+}
+
+// take returns the sample for a page. It polls the cluster of a survey with a survey of its own.
+func (x *portrayer) take(ctx context.Context, like survey.Source, of inventory.Subject) *inventory.Sample {
+	sample := &inventory.Sample{}
+	if of != (inventory.Subject{}) {
+		source := &survey.Source{
+			Codec: like.Codec, Addrs: like.Addrs, Config: like.Config, MayConnect: like.MayConnect,
+			TimeLag: true, FetchLimit: like.FetchLimit, Since: of.Since, SkipsDisks: of.Group != "",
+		}
+		taken, err := x.look(ctx, source, of, &inventory.Recorder{OnlySums: true})
+		if err != nil {
+			sample.Unchecked = []string{"the changes (" + err.Error() + ")"}
+			return sample
+		}
+		sample = taken
+	}
+	if of.Group == "" {
+		x.Complete(ctx, of.Topic, sample)
+	}
+	return sample
+}

@@ -1,0 +1,100 @@
+package portrait
+
+import (
+	"cmp"
+	"slices"
+	"time"
+
+	"github.com/kscope/kscope/internal/base/lists"
+	"github.com/kscope/kscope/internal/diagnosis/check"
+	"github.com/kscope/kscope/internal/diagnosis/groupevents"
+	"github.com/kscope/kscope/internal/diagnosis/model"
+	"github.com/kscope/kscope/internal/diagnosis/trait"
+	"github.com/kscope/kscope/internal/diagnosis/words"
+)
+
+// Subject is what the user has named, with the evidence that the model lacks.
+type Subject struct {
+	Groups   []*model.Group
+	Topics   []string
+	Events   map[string][]groupevents.Event // of each group
+	Profiles []trait.Profile
+	// Onset is the beginning of its problem, or zero without one.
+	Onset    time.Time
+	Settings []Setting // of the application
+	Log      []string  // its last lines
+	// Suggest adds the flags of the connection to a command. It may be nil.
+	Suggest func(command string) string
+}
+
+// Portrait is what is known about a subject. Its sentences have no full stops.
+type Portrait struct {
+	Changes []Change `json:"changes"` // in the order of their times
+	Facts   []Fact   `json:"facts"`   // beginning with the most unusual ones
+	// Coverage says which records were read, and which could not be.
+	Coverage []string        `json:"coverage,omitempty"`
+	Profiles []trait.Profile `json:"profiles,omitempty"`
+
+	// AllEvents has the history of the groups with its routine.
+	AllEvents []groupevents.Line `json:"-"`
+	Now       time.Time          `json:"-"`
+}
+
+// Of returns the portrait of a subject.
+func Of(q *check.Pass, s *Subject) *Portrait {
+	t := &sheet{q: q, Subject: s, all: []Fact{}}
+	t.addQuotas(t.addAccess())
+	t.addSettings()
+	t.addGroups()
+	t.addRecreations()
+	t.addTopicConfigs()
+	t.addRecords()
+	t.addLog()
+	slices.SortStableFunc(t.all, func(a, b Fact) int { return cmp.Compare(b.Weight, a.Weight) })
+	return &Portrait{
+		Changes: t.changes(), Facts: t.all, Coverage: t.coverage(), Profiles: s.Profiles,
+		AllEvents: t.lines(func(g *model.Group) []groupevents.Line {
+			return append(groupevents.Summarize(s.Events[g.Name]), presentMembers(q, g)...)
+		}),
+		Now: q.Now.Local(),
+	}
+}
+
+// Brief returns a portrait with the newest changes, and with the first facts that a function accepts. Changes of records are
+// rare, so members and commits do not push them out.
+func (p *Portrait) Brief(mostEvents int, accepts func(Fact) bool) *Portrait {
+	const mostOfRecords, mostFacts = 5, 10
+	brief := *p
+	brief.Facts = lists.Where(p.Facts, accepts)
+	brief.Facts = brief.Facts[:min(len(brief.Facts), mostFacts)]
+	ofRecords, events := lists.Split(p.Changes, Change.IsOfRecords)
+	brief.Changes = slices.Concat(newest(ofRecords, mostOfRecords), newest(events, mostEvents))
+	slices.SortStableFunc(brief.Changes, func(a, b Change) int { return a.At.Compare(b.At) })
+	return &brief
+}
+
+// WithRoutine returns a portrait whose timeline has the newest lines of the whole history of its groups.
+func (p *Portrait) WithRoutine(mostEvents int) *Portrait {
+	long := *p
+	long.Changes = append(lists.Where(p.Changes, Change.IsOfRecords), newest(lists.Map(p.AllEvents, changeOf), mostEvents)...)
+	slices.SortStableFunc(long.Changes, func(a, b Change) int { return a.At.Compare(b.At) })
+	return &long
+}
+
+// Caveat returns a clause about what keeps a reader from taking the subject for untouched, or "".
+func (p *Portrait) Caveat() string {
+	last := lists.FindLast(p.Changes, Change.IsOfRecords)
+	mayBeLoss := slices.ContainsFunc(p.Facts, func(f Fact) bool { return f.mayBeLoss }) || slices.ContainsFunc(p.Changes, func(c Change) bool { return c.mayBeLoss })
+	switch {
+	case mayBeLoss:
+		return "records can be missing"
+	case last.IsOfRecords():
+		return words.Name(last.Topic) + " changed " + last.when(p.Now)
+	}
+	return ""
+}
+
+// IsCalm reports whether a portrait has no change, and no fact that is rare.
+func (p *Portrait) IsCalm() bool {
+	return len(p.Changes) == 0 && !slices.ContainsFunc(p.Facts, func(f Fact) bool { return f.Weight == Odd })
+}

@@ -1,0 +1,297 @@
+package profile
+
+import (
+	"cmp"
+	"slices"
+	"time"
+
+	"github.com/kscope/kscope/internal/base/lists"
+	"github.com/kscope/kscope/internal/diagnosis/guarantees"
+	"github.com/kscope/kscope/internal/diagnosis/trait"
+)
+
+// Options are what an Analysis knows beside its sample.
+type Options struct {
+	// ShowsValues lets the labels be the values of keys, fields and headers, unless they can be secrets.
+	ShowsValues bool
+	// IsOpaque reports that the records are those of Kafka itself, whose bytes have no traits.
+	IsOpaque bool
+	Readers  []Reader
+	// Count serves a sample that lacks some records. It may be nil.
+	Count Counter
+}
+
+// Reader is a group in the topic.
+type Reader struct {
+	Group   string
+	Offsets map[int32]int64 // the committed ones
+	// Dropped has the offsets of the records that a share group has given up, by their partitions.
+	Dropped map[int32][]guarantees.Range
+}
+
+// Analysis has the shifts and subsets of a Spread. Further slices can still date them.
+type Analysis struct {
+	Options
+	spread    *Spread
+	all       []*entry // that are compared, in the order of their arrival
+	traits    []*series
+	isRoutine map[*series]bool
+	flags     []*sequence
+	shifts    []*shift
+	links     []trait.Link
+	earlier   []*Analysis // of the topics that have the keys first
+}
+
+// Analyze searches a sample for shifts, and follows its keys into the samples of some other topics.
+func (s *Spread) Analyze(o Options, others ...*Spread) *Analysis {
+	a := &Analysis{Options: o, spread: s, all: s.comparable()}
+	if len(a.all) == 0 || o.IsOpaque {
+		return a
+	}
+	a.addTraits(s.traits(a.all, s.isWhole()))
+	c := s.coverage()
+	for _, x := range a.shifts {
+		// A table is loaded and then updated, and compaction leaves only the last record of each key.
+		isOfRows := x.Family().Kind == trait.Field && x.Kind != trait.Field || x.Kind == trait.KeyValue || x.texts[x.label] == trait.Tombstone
+		x.isRoutine = x.isRoutine || s.Compacts && isOfRows || c.Removed() > 0 && x.Kind == trait.Partition
+	}
+	for _, other := range others {
+		a.follow(other)
+	}
+	for _, r := range o.Readers {
+		a.addReader(r)
+	}
+	return a
+}
+
+// comparable returns the records from the time on for which retention has left all partitions with many records. The labels of
+// one partition would otherwise seem to begin with it.
+func (s *Spread) comparable() []*entry {
+	const minorPart, mostPart = 10, 2
+	all := s.inOrder(Comparing)
+	since := 0
+	isSeen := map[int32]bool{}
+	for i, e := range all[:len(all)/mostPart] {
+		log := s.Logs[e.partition]
+		if !isSeen[e.partition] && log.From > 0 && len(s.entriesIn(e.partition, Comparing))*len(s.Logs)*minorPart >= len(all) {
+			since = i
+		}
+		isSeen[e.partition] = true
+	}
+	return all[since:]
+}
+
+func (a *Analysis) addTraits(all []*series) {
+	for _, x := range all {
+		if x != nil {
+			a.addTrait(x)
+		}
+	}
+}
+
+func (a *Analysis) addTrait(x *series) {
+	a.traits = append(a.traits, x)
+	q := x.over(a.all)
+	if x.Kind.Nature() == trait.Flag {
+		a.flags = append(a.flags, q)
+	}
+	for _, found := range shiftsOf(q) {
+		found.topic = a.spread
+		a.shifts = append(a.shifts, found)
+		if a.isRoutine == nil {
+			a.isRoutine = map[*series]bool{}
+		}
+		a.isRoutine[x] = found.isRoutine
+	}
+}
+
+// longWait is the age from which a record that waits is no part of the usual lag.
+const longWait = 30 * time.Second
+
+// addReader adds the flags of the records that wait for a group, and of those that it has given up. They have no shifts, because
+// the history of the group has their times.
+func (a *Analysis) addReader(r Reader) {
+	longAgo := a.spread.Now.Add(-longWait).UnixMilli()
+	waits := func(e *entry) (holds, isKnown bool) {
+		offset, isKnown := r.Offsets[e.partition]
+		return isKnown && e.offset >= offset, isKnown && e.arrival < longAgo
+	}
+	isDropped := func(e *entry) (holds, isKnown bool) {
+		offset, isKnown := r.Offsets[e.partition]
+		all := r.Dropped[e.partition]
+		holds = slices.ContainsFunc(all, func(x guarantees.Range) bool { return x.From <= e.offset && e.offset < x.To })
+		return holds, holds || isKnown && len(all) > 0 && all[0].From <= e.offset && e.offset < offset
+	}
+	a.flags = append(a.flags,
+		flagged(trait.Trait{Kind: trait.Waiting, Name: r.Group}, waits).over(a.all),
+		flagged(trait.Trait{Kind: trait.Dropped, Name: r.Group}, isDropped).over(a.all))
+}
+
+// Profile returns the result.
+func (a *Analysis) Profile() trait.Profile {
+	s := a.spread
+	all := s.inOrder(Comparing, Dating, Listing)
+	p := trait.Profile{Topic: s.Topic, Coverage: s.coverage(), Taken: s.Now, HasValues: a.ShowsValues, Links: a.links}
+	if len(a.all) == 0 {
+		return p
+	}
+	p.Oldest, p.Newest = s.timeOf(all[0]), s.timeOf(all[len(all)-1])
+	p.HasEventTimes = 10*len(lists.Where(a.all, isLate)) > len(a.all)
+	subsets := map[*sequence]*trait.Subset{}
+	for _, of := range append([]*Analysis{a}, a.earlier...) {
+		for _, q := range of.flags {
+			if found := of.subsetOf(q, q.ids[trait.Yes]); found != nil {
+				found.Of = a.foreign(of.spread)
+				subsets[q] = found
+			}
+		}
+	}
+	p.Changes = a.changes(subsets, a.addRates(&p))
+	for _, q := range slices.Concat(a.flags, lists.Flat(a.earlier, func(of *Analysis) []*sequence { return of.flags })) {
+		// Any topic has some equal records, and any group some that wait.
+		if found := subsets[q]; found != nil && q.Kind != trait.Repeat && (q.Kind != trait.Waiting || found.Marks != nil) {
+			p.Subsets = append(p.Subsets, *found)
+		}
+	}
+	p.Subsets = append(p.Subsets, a.rarities()...)
+	p.Lags = lists.Flat(a.Readers, a.lagOf)
+	a.addPresent(&p)
+	return p
+}
+
+// foreign returns the topic of a sample, or "" if it is that of the analysis.
+func (a *Analysis) foreign(s *Spread) string {
+	if s == a.spread {
+		return ""
+	}
+	return s.Topic
+}
+
+// lagOf returns what the offsets after those of a group are, if all of them were read.
+func (a *Analysis) lagOf(r Reader) []trait.Lag {
+	s, lag := a.spread, trait.Lag{Group: r.Group, IsOneShort: len(r.Offsets) > 1}
+	for partition, offset := range r.Offsets {
+		waiting := guarantees.Range{From: offset, To: s.Logs[partition].To}
+		if s.Unread(partition, waiting) != nil {
+			return nil
+		}
+		lag.Offsets += max(waiting.To-waiting.From, 0)
+		isWaiting := func(e *entry) bool { return e.offset >= offset && !e.isAborted() }
+		records := lists.Where(s.entriesIn(partition, Comparing, Dating, Listing), isWaiting)
+		lag.Records += int64(len(records))
+		lag.IsOneShort = lag.IsOneShort && waiting.Len() == 1 && len(records) == 1 && s.Now.Sub(s.timeOf(records[0])) > longWait
+	}
+	return []trait.Lag{lag}
+}
+
+// addPresent describes the newest records, as far as they are after the last shift of each trait.
+func (a *Analysis) addPresent(p *trait.Profile) {
+	const newest = 200
+	for _, x := range a.traits {
+		if !slices.Contains([]trait.Kind{trait.Format, trait.Key, trait.Hash, trait.Guarantee, trait.Codec, trait.Producer}, x.Kind) {
+			continue
+		}
+		q := x.over(a.all)
+		from := max(len(q.all)-newest, 0)
+		for _, shifted := range a.shifts {
+			if shifted.series == x {
+				from = max(from, shifted.last)
+			}
+		}
+		if from < len(q.all) {
+			p.Present = append(p.Present, trait.State{Trait: x.Trait, Shares: a.sharesOf(q, from, len(q.all))})
+		}
+	}
+	recent := a.all[max(len(a.all)-newest, 0):]
+	sizes := lists.Map(recent, func(e *entry) int { return e.size })
+	p.LeastSize, p.MostSize = slices.Min(sizes), slices.Max(sizes)
+	for _, m := range a.spread.contents.root.inner {
+		if m.types.of(recent[len(recent)-1]) > 0 && m.name != "[]" {
+			p.Fields++
+		}
+	}
+}
+
+// dated is a shift as a Profile has it, with its bracket.
+type dated struct {
+	trait.Shift
+	bracket
+	at                 int64
+	isExact, isRoutine bool
+	boundary           *trait.Range
+}
+
+// changes joins the shifts whose brackets overlap. A shift of a flag takes its subset out of the map.
+func (a *Analysis) changes(subsets map[*sequence]*trait.Subset, rates []rateShift) (all []trait.Change) {
+	var found []dated
+	for _, x := range a.shifts {
+		d := a.date(x)
+		if x.Kind.Nature() == trait.Flag && x.course != varies {
+			subset := subsets[x.sequence]
+			if x.course == goes || subset == nil || x.isRoutine || !subset.First.Equal(x.topic.timeOf(x.all[x.at])) && x.Kind != trait.Repeat {
+				continue // the sentence of the subset has its first and last record
+			}
+			d.Subset = subset
+			delete(subsets, x.sequence)
+		}
+		found = append(found, d)
+	}
+	for _, x := range rates {
+		found = append(found, dated{Shift: x.Shift, bracket: bracket{earliest: x.earliest, latest: x.latest}, at: x.at, isExact: true})
+	}
+	slices.SortStableFunc(found, func(x, y dated) int { return cmp.Compare(x.latest-x.earliest, y.latest-y.earliest) })
+	routine, notable := lists.Split(found, func(d dated) bool { return d.isRoutine })
+	var groups [][]dated // each begins with its narrowest bracket
+	for _, d := range slices.Concat(notable, routine) {
+		i := slices.IndexFunc(groups, func(g []dated) bool { return g[0].overlaps(&d) && !slices.ContainsFunc(g, d.isOfSameTrait) })
+		switch {
+		case i >= 0 && (d.isExact || !d.isRoutine):
+			groups[i] = append(groups[i], d)
+		case !d.isRoutine:
+			groups = append(groups, []dated{d})
+		}
+	}
+	all = lists.Map(groups, a.changeOf)
+	slices.SortStableFunc(all, func(x, y trait.Change) int { return x.At.Compare(y.At) })
+	return all
+}
+
+func (d *dated) overlaps(o *dated) bool { return d.earliest <= o.latest && o.earliest <= d.latest }
+
+func (d *dated) isOfSameTrait(o dated) bool { return d.Trait == o.Trait }
+
+func (a *Analysis) date(x *shift) dated {
+	b := x.locate()
+	d := dated{bracket: b, at: b.first.arrival, isExact: b.gaps == nil && x.course != varies, isRoutine: x.isRoutine}
+	d.boundary = &trait.Range{Topic: x.topic.Topic, Partition: b.first.partition, First: b.first.offset, Last: b.first.offset}
+	if b.gaps == nil && x.topic.Unread(b.first.partition, guarantees.Range{From: b.first.previous, To: b.first.offset}) == nil {
+		d.boundary.First = b.first.previous
+	}
+	before, after := x.frequent(x.from, x.first), x.frequent(x.last, x.until)
+	d.Shift = trait.Shift{
+		Trait: x.Trait, Of: a.foreign(x.topic), Label: a.labelText(x.series, x.label, x.all[x.from:x.until]),
+		Before: a.sharesOf(x.sequence, x.from, x.first), After: a.sharesOf(x.sequence, x.last, x.until),
+		IsWhole: !slices.ContainsFunc(before, func(label int32) bool { return slices.Contains(after, label) }),
+	}
+	d.From, d.To = x.parts()
+	return d
+}
+
+// changeOf returns the change for some shifts. It leaves out those that only say about a key or a field what another one says.
+func (a *Analysis) changeOf(group []dated) trait.Change {
+	now := a.spread.Now
+	c := trait.Change{At: timeOf(group[0].at, now)}
+	if !group[0].isExact {
+		c.At, c.Earliest = timeOf(group[0].latest, now), timeOf(group[0].earliest, now)
+	}
+	c.Boundary = lists.Find(group, func(d dated) bool { return d.boundary != nil }).boundary
+	all := lists.Map(group, func(d dated) trait.Shift { return d.Shift })
+	slices.SortStableFunc(all, func(x, y trait.Shift) int { return x.Kind.Order() - y.Kind.Order() })
+	for _, same := range lists.GroupBy(all, trait.Shift.Family) {
+		isTelling := func(x trait.Shift) bool {
+			return x.Kind.Nature() != trait.Value || x.To > x.From && x.Label != trait.Various
+		}
+		c.Shifts = append(c.Shifts, same[max(slices.IndexFunc(same, isTelling), 0)])
+	}
+	return c
+}

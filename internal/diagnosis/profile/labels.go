@@ -1,0 +1,78 @@
+package profile
+
+import (
+	"slices"
+	"strconv"
+	"strings"
+	"unicode"
+	"unicode/utf8"
+
+	"github.com/kscope/kscope/internal/base/lazy"
+	"github.com/kscope/kscope/internal/base/lists"
+	"github.com/kscope/kscope/internal/diagnosis/trait"
+	"github.com/kscope/kscope/internal/secret/urlsecret"
+)
+
+// This file is the only way in which the labels of a Spread leave the package, so it alone decides which values are shown.
+
+// labelText returns a label as a Profile has it. Some records with the label give a measure its amount.
+func (a *Analysis) labelText(x *series, label int32, some []*entry) string {
+	if x.scale != nil {
+		return x.scale.text(x.scale.median(lists.Where(some, func(e *entry) bool { return x.labelOf(e) == label })), x.scale.usual)
+	}
+	text, isKept := strings.CutPrefix(x.texts[label], valuePrefix)
+	if isKept && x.Kind.Nature() == trait.Value {
+		return a.valueText(x.Name, text)
+	}
+	return text
+}
+
+// keyText returns the key of a record as a label.
+func (a *Analysis) keyText(e *entry) string { return a.valueText("", e.key) }
+
+// valueText returns the value of a field or header, or trait.Hidden.
+func (a *Analysis) valueText(name, value string) string {
+	isText := value != "" && utf8.ValidString(value) && !strings.ContainsFunc(value, func(r rune) bool { return !unicode.IsPrint(r) })
+	if !a.ShowsValues || !isText || len(value) > longestValue || a.spread.contents.hasSecrets || mayBeSecret(name, value) {
+		return trait.Hidden
+	}
+	isReserved := slices.Contains([]string{trait.None, trait.Present, trait.Usual, "missing"}, value)
+	if plainValue().MatchString(value) && !isReserved {
+		return value
+	}
+	return strconv.Quote(value)
+}
+
+var (
+	plainValue = lazy.Compile(`^[\pL\pN][\pL\pN_.:/@+-]*$`)
+	secretName = lazy.Compile(`(?i)pass|pwd|secret|token|auth|credential|cookie|session|signature|jaas|private|salt|hmac|(api|access|license).?key|` +
+		`card|iban|(^|[._-])(key|pin|otp|cvv|cvc|ssn|pan|jwt)($|[._-])`)
+	// secretValue matches the schemes of HTTP, assignments of passwords, and long runs of characters as keys and tokens have them.
+	secretValue = lazy.Compile(`(?i)^(bearer|basic) |(password|pwd|secret|token)\s*[=:]|[a-z0-9+/_]{24}|[0-9]{13}`)
+)
+
+// mayBeSecret reports whether the name or the look of a value suggests a credential.
+func mayBeSecret(name, value string) bool {
+	return secretName().MatchString(name) || secretValue().MatchString(value) || urlsecret.Find([]byte(value)) != nil
+}
+
+// sharesOf returns the most frequent labels of the records between two positions.
+func (a *Analysis) sharesOf(q *sequence, from, to int) []trait.Share {
+	const most = 3
+	labels := q.frequent(from, to)
+	return lists.Map(labels[:min(len(labels), most)], func(label int32) trait.Share {
+		return trait.Share{Label: a.labelText(q.series, label, q.all[from:to]), Part: q.partOf(label, from, to)}
+	})
+}
+
+// frequent returns the labels that are not negligible between two positions, beginning with the most frequent one.
+func (q *sequence) frequent(from, to int) (labels []int32) {
+	counts := q.counts(q.all[from:to])
+	for label, n := range counts {
+		if n > 0 && float64(n) >= trait.Negligible*float64(to-from) {
+			labels = append(labels, int32(label))
+		}
+	}
+	slices.SortStableFunc(labels, func(a, b int32) int { return counts[b] - counts[a] })
+	return labels
+}

@@ -1,0 +1,362 @@
+package profile
+
+import (
+	"cmp"
+	"maps"
+	"math"
+	"slices"
+
+	"github.com/kscope/kscope/internal/base/lists"
+	"github.com/kscope/kscope/internal/diagnosis/trait"
+	"github.com/kscope/kscope/internal/protocol/partitioner"
+	"github.com/kscope/kscope/internal/row"
+	"github.com/kscope/kscope/internal/value/format"
+)
+
+// The factors by which a measure must differ from the usual one.
+const (
+	sizeFactor   = 3
+	numberFactor = 10
+)
+
+// traits returns a series for each trait of the records themselves. These are in the order of their arrival.
+func (s *Spread) traits(all []*entry, isWhole bool) []*series {
+	of := func(kind trait.Kind) trait.Trait { return trait.Trait{Kind: kind} }
+	size := scale{
+		measure: sizeOf, factor: sizeFactor, floor: 1,
+		text: func(amount, _ float64) string { return "about " + row.SizeText(int64(amount)) },
+	}
+	keyField := s.contents.keyField()
+	found := []*series{
+		labelled(of(trait.Format), formatLabel),
+		labelled(of(trait.Key), func(e *entry) string { return s.contents.keyLabel(e, keyField) }),
+		ofFewKinds(translated(of(trait.KeyValue), &s.contents.keys, same), all),
+		ofFewKinds(translated(of(trait.KeyForm), &s.contents.keys, formOf), all),
+		s.hashes(all),
+		scaled(of(trait.Size), size, all),
+		labelled(of(trait.Timestamp), timestampLabel),
+		labelled(of(trait.Guarantee), guaranteeLabel),
+		labelled(of(trait.Codec), codecLabel),
+		labelled(of(trait.Producer), producerLabel),
+		flagged(of(trait.Aborted), func(e *entry) (bool, bool) { return e.isAborted(), !e.batch.Transactional || e.batch.marker != nil }),
+		s.moves(all, keyField),
+	}
+	if isWhole && s.Partitions > 1 { // otherwise the reader has chosen the partitions
+		found = append(found, labelled(of(trait.Partition), func(e *entry) string { return itoa(e.partition) }))
+	}
+	found = slices.Concat(found, s.copies(all), s.contents.headerTraits(all), s.contents.fieldTraits(all))
+	return slices.DeleteFunc(found, func(x *series) bool { return x == nil })
+}
+
+func same(text string) string { return text }
+
+// sizeOf returns the size of a record. An empty value has a format of its own.
+func sizeOf(e *entry) float64 {
+	if e.format.Kind == format.Empty {
+		return math.NaN()
+	}
+	return float64(e.size)
+}
+
+func formatLabel(e *entry) string {
+	switch f := e.format; {
+	case e.isTombstone:
+		return trait.Tombstone
+	case f.SchemaID() != "":
+		return f.Kind.String() + " with schema id " + f.SchemaID()
+	case f.Kind == format.Protobuf, f.Kind == format.Avro: // any bytes can look like these
+		return format.Binary.String()
+	case f.Kind == format.Text && e.isBraced:
+		return "invalid JSON"
+	}
+	return e.format.Kind.String()
+}
+
+// isLate reports whether the timestamp of a record is well before that of an earlier one.
+func isLate(e *entry) bool { return e.arrival-e.millis > leastAhead.Milliseconds() }
+
+func timestampLabel(e *entry) string {
+	switch {
+	case e.millis <= 0:
+		return trait.None
+	case isLate(e):
+		return "older than that of earlier records"
+	case e.millis > e.arrival:
+		return "in the future"
+	}
+	return "in order"
+}
+
+func guaranteeLabel(e *entry) string {
+	switch {
+	case e.batch.Transactional:
+		return "transactional"
+	case e.batch.ProducerID >= 0:
+		return "idempotent"
+	}
+	return "not idempotent"
+}
+
+// codecLabel leaves out small batches without compression, because some libraries only compress a batch if that saves bytes.
+func codecLabel(e *entry) string {
+	const small = 1 << 10
+	switch {
+	case e.batch.Codec != 0:
+		return e.batch.Codec.String()
+	case e.batch.Size < small:
+		return ""
+	}
+	return "off"
+}
+
+func producerLabel(e *entry) string {
+	if e.batch.ProducerID < 0 {
+		return ""
+	}
+	return itoa(e.batch.ProducerID)
+}
+
+// keyField returns the field whose value is most often the key, or nil.
+func (c *contents) keyField() *member {
+	const leastPart = 10
+	if len(c.fields) == 0 {
+		return nil
+	}
+	best := slices.MaxFunc(c.fields, func(a, b *member) int { return cmp.Compare(a.isKey, b.isKey) })
+	keyed := len(lists.Where(c.keys.labels, func(label int32) bool { return label > 0 }))
+	if best.isKey < max(leastCount, keyed/leastPart) {
+		return nil
+	}
+	return best
+}
+
+func (c *contents) keyLabel(e *entry, keyField *member) string {
+	switch {
+	case e.isKeyless:
+		return trait.None
+	case keyField == nil:
+	case keyField.values.of(e) == 0: // the value is a tombstone, or has another format
+		return ""
+	case keyField.values.textOf(e) == e.key:
+		return "the field " + keyField.path
+	}
+	return c.keyFormats.textOf(e)
+}
+
+// moves returns the flag of the records that are in another partition than the last one with their key. The field that
+// has been the key stands in for a missing one.
+func (s *Spread) moves(all []*entry, keyField *member) *series {
+	name := "key"
+	if keyField != nil {
+		name = keyField.path
+	}
+	last, hasMoved := map[string]int32{}, map[*entry]bool{}
+	for _, e := range all {
+		key := e.key
+		if e.isKeyless && keyField != nil {
+			key = keyField.values.textOf(e)
+		}
+		if partition, ok := last[key]; ok && key != "" {
+			hasMoved[e] = partition != e.partition
+		}
+		last[key] = e.partition
+	}
+	return flagged(trait.Trait{Kind: trait.Moved, Name: name}, func(e *entry) (holds, isKnown bool) {
+		holds, isKnown = hasMoved[e]
+		return holds, isKnown
+	})
+}
+
+// hashes returns the hash that has chosen the partition of each key, or nil if none is known to. A record has no label if
+// two hashes fit it.
+func (s *Spread) hashes(all []*entry) *series {
+	type place struct {
+		key       string
+		partition int32
+	}
+	keyed := lists.Where(all, func(e *entry) bool { return e.key != "" })
+	places := lists.Map(lists.GroupBy(keyed, func(e *entry) place { return place{e.key, e.partition} }), func(same []*entry) *entry { return same[0] })
+	if s.Partitions < 2 || len(places) < leastPlaces {
+		return nil
+	}
+	candidates := s.likelyHashes(places)
+	if candidates == nil {
+		return nil
+	}
+	return labelled(trait.Trait{Kind: trait.Hash}, func(e *entry) string {
+		fitting := lists.Where(candidates, func(h hash) bool { return h.fits(e) })
+		switch {
+		case e.key == "", len(fitting) > 1:
+			return ""
+		case fitting == nil:
+			return "unknown"
+		}
+		return fitting[0].label
+	})
+}
+
+// hash is a partitioner with a number of partitions.
+type hash struct {
+	label string
+	fits  func(*entry) bool
+}
+
+// likelyHashes returns the one or two hashes that explain the partitions of some keys, or else one that explains many.
+func (s *Spread) likelyHashes(places []*entry) []hash {
+	known := partitioner.All()
+	hashOf := func(name string, partitions int32) hash {
+		h := hash{label: name, fits: func(e *entry) bool { return known[name]([]byte(e.key), partitions) == e.partition }}
+		if partitions != s.Partitions {
+			h.label += " for " + itoa(partitions) + " partitions"
+		}
+		return h
+	}
+	var best hash
+	most := -1
+	for _, name := range slices.Sorted(maps.Keys(known)) {
+		h := hashOf(name, s.Partitions)
+		if n := len(lists.Where(places, h.fits)); n > most {
+			best, most = h, n
+		}
+	}
+	if most == len(places) {
+		return []hash{best}
+	}
+	switch names, former := explain(places, s.Partitions); {
+	case former > 0:
+		return []hash{hashOf(names[0], former), hashOf(names[0], s.Partitions)}
+	case names != nil:
+		return []hash{hashOf(names[0], s.Partitions), hashOf(names[1], s.Partitions)}
+	}
+	const deviations = 5
+	if chance := float64(len(places)) / float64(s.Partitions); float64(most) < chance+deviations*math.Sqrt(chance) {
+		return nil
+	}
+	return []hash{best}
+}
+
+// copies returns the flags of the certain copies, and of the other records that equal an earlier one.
+func (s *Spread) copies(all []*entry) []*series {
+	if s.Compacts { // only the last record of a key counts there
+		return nil
+	}
+	all = lists.Where(all, func(e *entry) bool { return !e.isAborted() && e.format.Kind != format.Empty })
+	c := findCopies(all)
+	isCopy := lists.Set(slices.Concat(c.copies, c.repeats))
+	isRepeat, isSeen := map[*entry]bool{}, map[uint64]bool{}
+	for _, e := range all {
+		isRepeat[e] = isSeen[e.content]
+		isSeen[e.content] = true
+	}
+	return []*series{
+		flagged(trait.Trait{Kind: trait.Copy}, func(e *entry) (bool, bool) {
+			_, isKnown := isRepeat[e]
+			return isCopy[e], isKnown
+		}),
+		flagged(trait.Trait{Kind: trait.Repeat}, func(e *entry) (bool, bool) {
+			holds, isKnown := isRepeat[e]
+			return holds, isKnown && !isCopy[e] && !e.isKeyless // measurements recur by themselves
+		}),
+	}
+}
+
+func (c *contents) headerTraits(all []*entry) (found []*series) {
+	for _, m := range c.headers {
+		presence := labelled(trait.Trait{Kind: trait.Header, Name: m.path}, func(e *entry) string {
+			if m.values.of(e) == 0 {
+				return trait.None
+			}
+			return trait.Present
+		})
+		found = append(found, presence, ofFewKinds(translated(trait.Trait{Kind: trait.HeaderValue, Name: m.path}, &m.values, same), all))
+	}
+	return found
+}
+
+func (c *contents) fieldTraits(all []*entry) (found []*series) {
+	for _, m := range c.namedFields(all) {
+		of := func(kind trait.Kind) trait.Trait { return trait.Trait{Kind: kind, Name: m.path} }
+		found = append(found, m.typeSeries(), ofFewKinds(translated(of(trait.FieldValue), &m.values, same), all))
+		if m.numbers == nil {
+			found = append(found, ofFewKinds(translated(of(trait.FieldForm), &m.values, formOf), all))
+		} else if !m.isCounter(all) {
+			found = append(found, scaled(of(trait.Number), scale{measure: m.numbers.of, factor: numberFactor, text: ratioText}, all))
+		}
+		if m.ages != nil {
+			age := scale{measure: m.ages.of, factor: numberFactor, floor: leastAhead.Seconds(), text: ageText}
+			found = append(found, scaled(of(trait.Age), age, all))
+		}
+	}
+	return found
+}
+
+// typeSeries returns the type of a field in the records that have its object.
+func (m *member) typeSeries() *series {
+	x := translated(trait.Trait{Kind: trait.Field, Name: m.path}, &m.types, same)
+	own, none := x.labelOf, x.id(trait.None)
+	objects := m.parent.types.ids[object]
+	x.labelOf = func(e *entry) int32 {
+		if label := own(e); label > 0 || objects == 0 || m.parent.types.of(e) != objects {
+			return label
+		}
+		return none
+	}
+	return x
+}
+
+// isCounter reports whether a number mostly rises from one record of a partition to the next. A restart resets such a number.
+func (m *member) isCounter(all []*entry) bool {
+	last := map[int32]float64{}
+	rises, falls := 0, 0
+	for _, e := range all {
+		x := m.numbers.of(e)
+		if math.IsNaN(x) {
+			continue
+		}
+		if before, ok := last[e.partition]; ok && x > before {
+			rises++
+		} else if ok && x < before {
+			falls++
+		}
+		last[e.partition] = x
+	}
+	return rises >= max(2*falls, 2*leastCount)
+}
+
+// namedFields leaves out the members of objects whose names can be data: all if no name is regular, so that the object is a
+// map, and the irregular ones if some names occur only once.
+func (c *contents) namedFields(all []*entry) (named []*member) {
+	type usage struct{ hasRegular, hasSingle bool }
+	usages, isRegular := map[*member]usage{}, map[*member]bool{}
+	for _, m := range c.fields {
+		count, span := m.presence(all)
+		isRegular[m] = count >= leastCount && 10*count >= 9*span
+		u := usages[m.parent]
+		usages[m.parent] = usage{u.hasRegular || isRegular[m], u.hasSingle || count == 1}
+	}
+	isNamed := map[*member]bool{&c.root: true}
+	for _, m := range c.fields { // each follows its parent
+		u := usages[m.parent]
+		if isNamed[m.parent] && (m.name == "[]" || isRegular[m] || u.hasRegular && !u.hasSingle) {
+			isNamed[m] = true
+			named = append(named, m)
+		}
+	}
+	return named
+}
+
+// presence returns the number of records with a field, and that of the records with its object from the first to the last.
+func (m *member) presence(all []*entry) (count, span int) {
+	objects, seen := m.parent.types.ids[object], 0
+	for _, e := range all {
+		has := m.types.of(e) > 0
+		if has || count > 0 && m.parent.types.of(e) == objects {
+			seen++
+		}
+		if has {
+			count++
+			span = seen
+		}
+	}
+	return count, span
+}

@@ -1,0 +1,228 @@
+package trait
+
+import (
+	"fmt"
+	"math"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/kscope/kscope/internal/base/lists"
+	"github.com/kscope/kscope/internal/text/prose"
+)
+
+// All texts of this file are clauses: they begin in lower case, and have no full stop.
+
+// Negligible is the part of some records below which a label counts as absent.
+const Negligible = 0.02
+
+// Text returns what has shifted. The function formats times.
+func (s *Shift) Text(clock func(time.Time) string) string {
+	switch {
+	case s.Subset != nil:
+		return s.Subset.text(clock, true)
+	case s.Kind == Rate && s.To == 0:
+		return "no record has been written since; before, there were " + PerMinute(s.From)
+	case s.Kind == Rate:
+		return "the rate went from " + amount(s.From) + " to " + PerMinute(s.To)
+	case s.Kind == Moved && s.To > s.From:
+		return "since then, " + Percent(s.To) + " " + s.Noun()
+	case s.Kind == Moved:
+		return "records no longer " + s.Noun()
+	case s.Kind == Arrivals && s.IsWhole:
+		return "each key" + prefixed(" of ", s.Of) + " since then is in " + s.Name + " " + Labels(s.After) + ", and each earlier one " + Labels(s.Before)
+	case s.Of != "":
+		return "for the records of " + s.Of + ", " + s.labelText()
+	}
+	return s.labelText()
+}
+
+func (s *Shift) labelText() string {
+	if s.IsWhole {
+		return s.wholeText()
+	}
+	label := s.Label
+	switch {
+	case label == None:
+		label = "missing"
+	case label == Hidden && s.From < Negligible:
+		return fmt.Sprintf("%s has a new value in %s of the records", s.Noun(), Percent(s.To))
+	case label == Hidden && s.To < Negligible:
+		return fmt.Sprintf("%s no longer has a value that %s of the records had", s.Noun(), Percent(s.From))
+	}
+	switch {
+	case s.From < Negligible && s.To > s.From:
+		return fmt.Sprintf("%s %s in %s of the records; before, %s", s.Noun(), is(label), Percent(s.To), s.formerText())
+	case s.To < Negligible:
+		return fmt.Sprintf("%s no longer %s, as it did in %s of the records", s.Noun(), does(label), Percent(s.From))
+	}
+	return fmt.Sprintf("%s %s in %s of the records; before, in %s", s.Noun(), is(label), Percent(s.To), Percent(s.From))
+}
+
+// formerText describes the records before a new label.
+func (s *Shift) formerText() string {
+	former := Labels(s.Before)
+	if len(s.Before) != 1 || slices.Contains([]string{None, Present, Various, Hidden, Usual}, former) {
+		return "in none"
+	}
+	return "it was " + former
+}
+
+func (s *Shift) wholeText() string {
+	before := Labels(s.Before)
+	after := Labels(s.After)
+	thing := s.Noun()
+	if s.Kind == Key {
+		thing = "a key"
+	}
+	switch {
+	case s.Kind == Producer:
+		return "producer " + after + " replaced " + before
+	case after == None && s.Kind == Key:
+		return "records no longer have a key; it was " + before
+	case after == None:
+		return "records no longer have " + thing
+	case before == None && after == Present:
+		return "records now have " + thing
+	case before == None:
+		return "records now have " + thing + ", which is " + after
+	case before == Hidden && after == Hidden:
+		return thing + " has another value"
+	case before == Usual, before == Hidden, before == Various:
+		return thing + " " + strings.Replace(is(after), " ", " now ", 1)
+	case after == Usual:
+		return thing + " is as usual again"
+	}
+	return thing + " went from " + before + " to " + after
+}
+
+// is returns the predicate for a label.
+func is(label string) string {
+	switch label {
+	case Hidden:
+		return "has one value"
+	case Various:
+		return "has " + Various
+	}
+	return "is " + label
+}
+
+// does returns the predicate for a label after "no longer".
+func does(label string) string {
+	if label == Various {
+		return "has " + Various
+	}
+	return "appears as " + label
+}
+
+// Labels returns some labels as one phrase.
+func Labels(all []Share) string {
+	var labels []string
+	for _, s := range all {
+		labels = lists.AppendNew(labels, s.Label)
+	}
+	return strings.Join(labels, " or ")
+}
+
+// Text returns which records a subset has, and what sets them apart.
+func (s *Subset) Text(clock func(time.Time) string) string { return s.text(clock, false) }
+
+// text leaves out the time of the first record if the reader has it already.
+func (s *Subset) text(clock func(time.Time) string, isDated bool) string {
+	of := prefixed(" of ", s.Of)
+	var text string
+	switch {
+	case s.Label != "":
+		text = fmt.Sprintf("%s is %s in only %s, first at %d@%d from %s", s.Noun(), s.Label, s.count(), s.Example.Partition, s.Example.First, clock(s.First))
+	case s.Records == 1:
+		text = fmt.Sprintf("the record%s at %d@%d from %s %s", of, s.Example.Partition, s.Example.First, clock(s.First), s.fill(s.Kind.row().singular))
+	default:
+		text = s.period(clock, isDated) + s.count() + of + " " + s.Noun()
+	}
+	if s.FirstKey != "" && s.FirstKey == s.LastKey {
+		text += " (key " + s.FirstKey + ")"
+	} else if s.FirstKey != "" {
+		text += " (first key " + s.FirstKey + ", last " + s.LastKey + ")"
+	}
+	for _, m := range s.Marks {
+		text += "; " + m.text(s)
+	}
+	return text
+}
+
+func (s *Subset) period(clock func(time.Time) string, isDated bool) string {
+	switch {
+	case isDated && s.IsOver:
+		return "until " + clock(s.Last) + ", "
+	case isDated:
+		return "since then, "
+	case s.IsOver:
+		return "from " + clock(s.First) + " to " + clock(s.Last) + ", "
+	}
+	return "since " + clock(s.First) + ", "
+}
+
+func (s *Subset) count() string {
+	if s.Records == s.Among {
+		return prose.Count(int(s.Records), "record")
+	}
+	return prose.Number(int(s.Records)) + " of " + prose.Count(int(s.Among), "record")
+}
+
+func (m *Mark) text(of *Subset) string {
+	predicate := m.Noun() + " " + is(m.Label)
+	switch {
+	case m.Kind.Nature() == Flag:
+		predicate = "records " + m.Noun()
+	case m.Label == Hidden:
+		predicate = m.Noun() + " has a certain value"
+	case m.Label == None:
+		predicate = m.Noun() + " is missing"
+	}
+	where := "all of them"
+	switch {
+	case of.Records == 1:
+		where = "it"
+	case m.Part < 1:
+		where = Percent(m.Part) + " of them"
+	}
+	others := Percent(m.Others) + " of the others"
+	if m.Others == 0 {
+		others = "no other"
+	}
+	if of.IsAmongContemporaries {
+		others += " of that time"
+	}
+	return predicate + " in " + where + ", and in " + others
+}
+
+// PerMinute returns a rate, such as "60 records a minute".
+func PerMinute(rate float64) string {
+	if text := amount(rate); text != "1" {
+		return text + " records a minute"
+	}
+	return "1 record a minute"
+}
+
+// amount returns a number with two significant digits.
+func amount(x float64) string {
+	if x < 10 {
+		return fmt.Sprintf("%.2g", x)
+	}
+	unit := math.Pow(10, math.Floor(math.Log10(x))-1)
+	return prose.Number(int(math.Round(x/unit) * unit))
+}
+
+// Percent returns a part from 0 to 1 as a percentage.
+func Percent(part float64) string {
+	const scale = 1e6
+	return prose.Percent(int64(part*scale), scale)
+}
+
+// prefixed returns a text after a prefix, unless it is empty.
+func prefixed(prefix, text string) string {
+	if text == "" {
+		return ""
+	}
+	return prefix + text
+}
