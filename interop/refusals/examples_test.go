@@ -157,6 +157,8 @@ func (n *exampleNode) enter(s *session, api string, x refused.Example, name stri
 	switch {
 	case slices.Contains([]string{"BeginQuorumEpoch", "EndQuorumEpoch", "FetchSnapshot", "UpdateRaftVoter"}, api):
 		return object{"leaderEpoch": epoch, "currentLeaderEpoch": epoch}
+	case api == "Vote" && strings.HasSuffix(x.Field, "ReplicaId"): // Kafka checks the epoch first
+		return object{"replicaEpoch": max(epoch, 5)}
 	case strings.HasSuffix(x.Condition, atController):
 		return object{"currentLeaderEpoch": 5} // as in the example, because a controller compares it with its own only later
 	case api == "JoinGroup" || api == "OffsetCommit":
