@@ -7,6 +7,7 @@ import (
 	"os"
 	"runtime/debug"
 	"slices"
+	"strconv"
 	"strings"
 	"time"
 
@@ -31,6 +32,11 @@ func main() {
 	asJSON := flag.Bool("json", false, "with -story, show the JSON of each view instead of its text")
 	hasCluster := flag.Bool("cluster", false, "give the stories three brokers, and steps of the cluster")
 	step := flag.String("step", "", "only tell the stories that have a step of the cluster with this `text` in its name")
+	var numbers []uint64
+	flag.Func("only", "only tell the stories in a comma-separated `list` of numbers", func(list string) (err error) {
+		numbers, err = parseNumbers(list)
+		return err
+	})
 	flag.Parse()
 	var options []sim.Option
 	if *hasCluster || *step != "" {
@@ -45,8 +51,13 @@ func main() {
 		err = showStory(sim.DrawStory(t.Seed, uint64(*story), options...), *asJSON)
 	case *flow >= 0:
 		err = t.Course(os.Stdout, sim.NewLab(), *flow)
+	case numbers != nil:
+		err = gradeStories(*mistakes, func() (sim.Stories, error) { return sim.TellSome(t.Seed, numbers, options...) })
 	default:
-		err = errors.Join(gradeFlows(t, *mistakes, *exempt), gradeStories(t.Seed, *stories, *step, *mistakes, options))
+		err = gradeFlows(t, *mistakes, *exempt)
+		if *stories > 0 {
+			err = errors.Join(err, gradeStories(*mistakes, func() (sim.Stories, error) { return tell(t.Seed, *stories, *step, options) }))
+		}
 	}
 	if err != nil {
 		fmt.Fprintln(os.Stderr, "simulate:", err)
@@ -81,16 +92,26 @@ func gradeFlows(t sim.Trial, mistakes, exempt bool) error {
 	return score.Write(os.Stdout, t.Sources)
 }
 
-func gradeStories(seed uint64, n int, step string, mistakes bool, options []sim.Option) (err error) {
-	if n <= 0 {
-		return nil
+func parseNumbers(list string) (all []uint64, err error) {
+	for text := range strings.SplitSeq(list, ",") {
+		n, err := strconv.ParseUint(text, 10, 64)
+		if err != nil {
+			return nil, fmt.Errorf("%q is not the number of a story", text)
+		}
+		all = append(all, n)
 	}
-	var all sim.Stories
+	return all, nil
+}
+
+func tell(seed uint64, n int, step string, options []sim.Option) (sim.Stories, error) {
 	if step != "" {
-		all, err = sim.TellStoriesWith(seed, n, step)
-	} else {
-		all, err = sim.TellStories(seed, n, options...)
+		return sim.TellStoriesWith(seed, n, step)
 	}
+	return sim.TellStories(seed, n, options...)
+}
+
+func gradeStories(mistakes bool, tell func() (sim.Stories, error)) error {
+	all, err := tell()
 	if err == nil && mistakes {
 		err = all.WriteMistakes(os.Stdout)
 	}

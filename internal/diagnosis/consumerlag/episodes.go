@@ -159,9 +159,9 @@ func (t *Track) noteEpisodes(p Point) {
 	var all []episode.Episode
 	all, t.climb = episode.Derive(facts)
 	for _, e := range all {
-		isPause := mayBeStop && (e.Pause >= episode.Least || wasSeenStanding)
+		isPause := mayBeStop && (e.FullPause >= episode.Least || wasSeenStanding)
 		// Each checkpoint and each run of a job ends a routine pause.
-		if e.Kind != episode.Stop || isBesideMove || isPause && !f.pauses.isRoutine(e.Pause) {
+		if e.Kind != episode.Stop || isBesideMove || isPause && !f.pauses.isRoutine(e.FullPause) {
 			t.keep(e, p.IsExact)
 		}
 	}

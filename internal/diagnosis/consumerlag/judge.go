@@ -81,10 +81,16 @@ func (j *judge) state() Standing {
 	if s, ok := j.refused(); ok {
 		return s
 	}
+	isHeldUp := slices.ContainsFunc(j.Heads, func(h Head) bool { return h.IsHeldUp })
+	if isHeldUp {
+		if s, ok := j.earlierDecline(); ok {
+			return s
+		}
+	}
 	if j.IsOld {
 		return j.lacking(LacksOffsets)
 	}
-	if slices.ContainsFunc(j.Heads, func(h Head) bool { return h.IsHeldUp }) {
+	if isHeldUp {
 		return j.lacking(LacksCluster)
 	}
 	if j.Lag == 0 {

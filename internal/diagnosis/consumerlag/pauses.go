@@ -76,6 +76,9 @@ func (j *judge) firstStart(parts []int) episode.Time {
 func (j *judge) stopOf(h *Head) episode.Episode {
 	facts := h.facts()
 	facts.Members, facts.Delay, facts.Now = nil, j.habits.floor, h.Seen
+	if h.IsAtPill || j.isAway() && j.staysAway() {
+		facts.Excuses = facts.Excuses.Certain()
+	}
 	if j.continuesAfterMove(h.Track) {
 		facts.StoodSince = time.Unix(0, h.Track.beforeMove)
 	}
@@ -110,6 +113,8 @@ func (j *judge) continuesAfterMove(t *Track) bool {
 	if t.beforeMove == 0 {
 		return false
 	}
-	staysAway := !j.HasReader && j.Now.Sub(j.LastSeen) >= episode.Restart
-	return staysAway || t.wasMovedInOutage()
+	return j.staysAway() || t.wasMovedInOutage()
 }
+
+// staysAway reports whether the reader has been gone for longer than a restart takes.
+func (j *judge) staysAway() bool { return !j.HasReader && j.Now.Sub(j.LastSeen) >= episode.Restart }

@@ -85,6 +85,19 @@ func (j *judge) trend() (s Standing, ok bool) {
 	return s, false
 }
 
+// earlierDecline returns the state of a flow in an outage, if its commits had fallen behind by more than the tolerance without it.
+func (j *judge) earlierDecline() (s Standing, ok bool) {
+	s, ok = j.trend()
+	if !ok || s.State != FallsBehind {
+		return s, false
+	}
+	last := j.excursion.whole().to
+	isExcused := func(h Head) bool {
+		return h.Track.OutageExcuses().Outside(last.at-int64(last.delay), last.at) <= j.Tolerance.Wait
+	}
+	return s, !slices.ContainsFunc(j.Heads, isExcused)
+}
+
 // hasJustResumed reports whether a flow has lately gone on after a stop or a move, and its commits have not fallen behind since.
 func (j *judge) hasJustResumed() bool {
 	mayHaveRisen := func(h Head) bool { return !h.Track.isMeasured || h.Track.climb.Rise() >= leastRise }

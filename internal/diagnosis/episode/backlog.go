@@ -81,7 +81,7 @@ func (f *Facts) climb(c *Climb, last Mark, next Commit, stop *Episode) (_ *Climb
 		l.At = NotAfter(l.At.Latest()) // the group can have been falling behind before
 	case !isAdvance:
 		ended = c.interrupted(next, stop)
-	case stop != nil && c.pauses.isBreak(stop.End.Sub(stop.Start)):
+	case stop != nil && c.pauses.isBreak(f.breakOf(c, stop)):
 		ended = c.interrupted(next, stop)
 	case c.hasRecovered(l):
 		ended = f.drained(c, next)
@@ -94,6 +94,15 @@ func (f *Facts) climb(c *Climb, last Mark, next Commit, stop *Episode) (_ *Climb
 		after.pauses = c.pauses.with(l.At.Latest().Sub(last.At.Latest()))
 	}
 	return after.unlessPrompt(), ended
+}
+
+// breakOf returns the time for which a stop interrupts the commits. An outage ends no backlog, but it begins none either.
+func (f *Facts) breakOf(c *Climb, stop *Episode) time.Duration {
+	length := stop.End.Sub(stop.Start)
+	if c.backlog() != nil {
+		length -= f.Excuses.Inside(stop.Start.Time().UnixNano(), stop.End.Time().UnixNano())
+	}
+	return length
 }
 
 // Began returns the time of the last commit with the lowest wait.

@@ -96,6 +96,14 @@ func (s *Standstill) IsWithin(other *Standstill) bool {
 	return other.Start().Sub(s.Start()) <= together && (other.IsOpen() || other.End().Sub(s.End()) > together)
 }
 
+// Outlasts reports whether a standstill has gone on for longer after a move than a restart takes.
+func (s *Standstill) Outlasts(move Moment) bool { return s.IsOpen() || s.End().Sub(move) >= Restart }
+
+// Holds reports whether another standstill has begun no earlier than this one, and has ended with it or is open like it.
+func (s *Standstill) Holds(other *Standstill) bool {
+	return s.Start().Sub(other.Start()) <= together && s.IsOpen() == other.IsOpen() && (s.IsOpen() || gap(s.End(), other.End()) <= together)
+}
+
 // RelapsesInto reports whether the next stop of the partition has begun at once after the standstill.
 func (s *Standstill) RelapsesInto(next *Episode) bool { return gap(s.End(), next.Start) <= together }
 

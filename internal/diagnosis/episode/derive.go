@@ -91,7 +91,9 @@ func (f *Facts) stop(at Mark, written Moment, until time.Time) (e Episode, ok bo
 	e.FollowsMove = at.Origin != ByConsumer
 	e.Lag = f.lag(at, until.Add(-time.Millisecond)) // a record of the same moment has not waited
 	e.Wait = max(until.Sub(arrival.Time()), 0)
-	e.Pause = f.Excuses.Outside(f.countsFrom(at.At.latest, written.latest), until.UnixNano())
+	from := f.countsFrom(at.At.latest, written.latest)
+	e.Pause = f.Excuses.Outside(from, until.UnixNano())
+	e.FullPause = f.Excuses.Certain().Outside(from, until.UnixNano())
 	e.LikelyPause = f.Excuses.Outside(f.countsFrom(at.At.likely, arrival.likely), until.UnixNano())
 	return e, true
 }

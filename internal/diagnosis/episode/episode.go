@@ -48,6 +48,8 @@ type Episode struct {
 	FollowsMove bool
 	// Pause is the part of a stop that counts: it is certain, and has no excuse. LikelyPause is the same from the likely Start on.
 	Pause, LikelyPause time.Duration
+	// FullPause is Pause with the times whose excuses are doubtful.
+	FullPause time.Duration
 	// Lag and Wait are the lag and the age of the record at Offset, at the end of a stop or at present. For a backlog, they are those of Next.
 	Lag  int64
 	Wait time.Duration
@@ -99,6 +101,6 @@ func (e *Episode) IsEndingOf(other *Episode) bool {
 func (e *Episode) Continue(older *Episode) {
 	if older.Start.latest < e.Start.latest {
 		e.Start = older.Start
-		e.Pause = max(e.Pause, older.Pause)
+		e.Pause, e.FullPause = max(e.Pause, older.Pause), max(e.FullPause, older.FullPause)
 	}
 }

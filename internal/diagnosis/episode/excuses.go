@@ -12,6 +12,8 @@ type Excuse struct {
 	From, To int64
 	// Grace is the time after To that clients need to return. It only excuses what has ended within it, so it is not added to a limit.
 	Grace time.Duration
+	// IsDoubtful reports that the outage is only possible then. That excuses no stop which shows a cause of its own.
+	IsDoubtful bool
 }
 
 // end returns the end of the excuse for something that lasts until a time.
@@ -30,6 +32,15 @@ func (all Excuses) With(others ...Excuse) Excuses {
 	all = slices.Concat(all, others)
 	slices.SortFunc(all, func(a, b Excuse) int { return cmp.Compare(a.From, b.From) })
 	return all
+}
+
+// Certain returns the excuses without the doubtful ones.
+func (all Excuses) Certain() Excuses {
+	isDoubtful := func(x Excuse) bool { return x.IsDoubtful }
+	if !slices.ContainsFunc(all, isDoubtful) {
+		return all
+	}
+	return slices.DeleteFunc(slices.Clone(all), isDoubtful)
 }
 
 // Outside returns the part of the time between two moments that has no excuse.

@@ -156,6 +156,8 @@ type Ending struct {
 	Doubt string
 	// Resumed is the word for what CommitsResumed is about; "commits" if it is empty.
 	Resumed string
+	// IsOfSeveral reports that BrokerReturned is about the last of several brokers.
+	IsOfSeveral bool
 }
 
 // EndingKind is a way in which incidents end.
@@ -189,6 +191,9 @@ func (c *Course) EndText() string {
 	case BacklogDrained:
 		return "the backlog drained from " + at + " on"
 	case BrokerReturned:
+		if c.EndedBy.IsOfSeveral {
+			return "the last one returned at " + at
+		}
 		return "the broker returned at " + at
 	case TransactionEnded:
 		return "the transaction ended at " + at

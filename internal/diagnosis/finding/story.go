@@ -13,7 +13,7 @@ import (
 // peak and its ending. The zero value is a finding about something else.
 type Story struct {
 	Episodes []episode.Episode
-	// Beside are the episodes that only share a part of the time. They have ended before the others in a watch, or have outlasted the move
+	// Beside are the episodes that only share a part of the time. They have ended before the others, or have outlasted the move
 	// that has ended the others.
 	Beside []episode.Episode
 	// End is zero while any episode is open.

@@ -7,6 +7,7 @@ import (
 
 	"github.com/kscope/kscope/internal/base/lists"
 	"github.com/kscope/kscope/internal/diagnosis/consumerlag"
+	"github.com/kscope/kscope/internal/diagnosis/episode"
 	"github.com/kscope/kscope/internal/diagnosis/model"
 	"github.com/kscope/kscope/internal/traffic"
 )
@@ -127,7 +128,7 @@ func (r *Replay) findDoubts(tracks []*track, readers map[*partitionLog][]*track)
 		return
 	}
 	for _, still := range r.standstills(tracks) {
-		if r.hasChanged(still.from, still.to) || p.isHeld(topic, still) || r.isInOutage(tracks[0], still) {
+		if r.hasChanged(max(still.from, still.to-episode.Restart.Milliseconds()), still.to) || p.isHeld(topic, still) || r.isInOutage(tracks[0], still) {
 			continue
 		}
 		halts := p.haltsIn(tracks, still)

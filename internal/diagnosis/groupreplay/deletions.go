@@ -45,7 +45,7 @@ func (r *Replay) absenceBeyondRetention(t *track, pause span) (absence, retentio
 
 // deletionBefore returns the evidence that the records which the commit with an index passes were deleted before.
 func (r *Replay) deletionBefore(t *track, i int) (none episode.Deletion) {
-	if i < 2 || t.commits[i-2].At <= r.Complete || t.commits[i-2].Offset < 0 {
+	if i < 1 {
 		return none
 	}
 	last, next := t.commits[i-1], t.commits[i]
@@ -57,6 +57,12 @@ func (r *Replay) deletionBefore(t *track, i int) (none episode.Deletion) {
 		return none
 	}
 	d.WasAway = r.wasAway(last.At, next.At)
+	if showsPace := i >= 2 && t.commits[i-2].At > r.Complete && t.commits[i-2].Offset >= 0; !showsPace {
+		if d.WasAway && t.resumesAtStart(i, r.history.to) {
+			return d
+		}
+		return none
+	}
 	d.Absence, d.Retention = r.absenceBeyondRetention(t, span{last.At, next.At})
 	if d.Absence == 0 && !r.isOutrun(t, i, d.WasAway) {
 		return none

@@ -18,7 +18,7 @@ func (r *Replay) dropRetries(t *track) {
 	excuses := p.present.GroupOutages(r.Name).Excuses()
 	for _, e := range lists.Where(p.elections(), func(e traffic.Interval) bool { return duration(e.To-e.From) <= widestElection }) {
 		from, to := e.Times()
-		excuses = excuses.With(episode.Excuse{From: from.UnixNano(), To: to.UnixNano(), Grace: fencing})
+		excuses = excuses.With(episode.Excuse{From: from.UnixNano(), To: to.UnixNano(), Grace: longestPatience})
 	}
 	isAttempt := func(c traffic.Mark) bool {
 		return c.Offset != traffic.NoOffset && !t.isMove(c) && excuses.Has(time.UnixMilli(c.At))

@@ -21,8 +21,9 @@ const (
 	// witnessCommits is the number of commits that a group must have made in the same length of time before a pause. Jobs that
 	// run together make fewer.
 	witnessCommits = 4
-	// fencing is the longest time from the failure of a broker until its partitions have new leaders.
-	fencing = 30 * time.Second
+	// leadersReturn is the time for which a change of leaders can stand for a broker that is still away, because preferred leaders are
+	// elected every five minutes. The failure of a second broker then stops partitions without changing their leaders.
+	leadersReturn = 5 * time.Minute
 	// leastRepeats is the number of joins and repeated commits that make a series.
 	leastRepeats = 5
 	// longestPatience is the time within which a consumer gives up a coordinator that confirms nothing.
@@ -56,17 +57,26 @@ func (p *History) findSharedPauses() {
 		silences[r] = silencesIn(progress)
 		all = append(all, p.witnesses(r, progress, repeated)...)
 	}
+	var pauses []model.SharedPause
 	for _, same := range alike(all) {
 		pause := p.pauseOf(same)
 		core := span{slices.MaxFunc(same, byStart).from, slices.MinFunc(same, byEnd).to}
-		hasGoneOn := func(r *Replay) bool { return goesOnIn(silences[r], core) }
-		pause.IsGeneral = pause.IsTold() && !slices.ContainsFunc(p.Replays, hasGoneOn)
-		isDirect := !pause.IsTold() || slices.ContainsFunc(same, func(w witness) bool { return w.isDirect }) // a failover is short
-		if pause.IsAtElection && (isDirect || pause.IsGeneral) || pause.HasStrangers && (pause.IsAtElection || pause.IsGeneral) {
+		if resumed, isSilent := commonSilence(silences, core); isSilent && pause.IsTold() {
+			pause.IsGeneral, pause.Resumed = true, time.UnixMilli(resumed)
+		}
+		if pause.IsAtElection || pause.IsGeneral && (pause.HasStrangers || p.electionsBefore(core) != nil) {
 			pause.Ends = ownEnds(same)
-			p.present.RecallSharedPause(pause)
+			pauses = append(pauses, pause)
 		}
 	}
+	p.present.RecallSharedPauses(pauses, p.From, len(p.Replays))
+}
+
+// electionsBefore returns the elections within a time, or so soon before it that a broker can still have been away.
+func (p *History) electionsBefore(s span) []traffic.Interval {
+	return lists.Where(p.elections(), func(e traffic.Interval) bool {
+		return e.From <= s.to && s.from-leadersReturn.Milliseconds() <= e.To && duration(e.To-e.From) <= duration(s.length())+widestElection
+	})
 }
 
 // ownEnds returns the ends of the pauses that need no confirmation, by their groups. A partition without a spare replica waits for
@@ -124,12 +134,11 @@ func (p *History) unconfirmed(repeats []int64) (all []span) {
 	repeats = distinctSeconds(repeats)
 	for len(repeats) > 0 {
 		n := 1
-		for n < len(repeats) && duration(repeats[n]-repeats[n-1]) <= fencing {
+		for n < len(repeats) && duration(repeats[n]-repeats[n-1]) <= model.Failover {
 			n++
 		}
 		s := span{repeats[0] - longestPatience.Milliseconds(), repeats[n-1]}
-		isNear := func(e traffic.Interval) bool { return s.from <= e.To && e.From <= s.to }
-		if near := lists.Where(p.elections(), isNear); n >= leastRepeats && near != nil {
+		if near := p.electionsBefore(s); n >= leastRepeats && near != nil {
 			all = append(all, span{min(max(near[0].From, s.from), repeats[0]), s.to})
 		}
 		repeats = repeats[n:]
@@ -151,10 +160,17 @@ func silencesIn(progress []int64) (all []span) {
 	return append(all, span{last, math.MaxInt64})
 }
 
-// goesOnIn reports whether a group with some silences has made progress in the middle third of a time.
-func goesOnIn(silences []span, s span) bool {
-	third := s.length() / 3
-	return !slices.ContainsFunc(silences, func(v span) bool { return v.from < s.from+third && s.to-third < v.to })
+// commonSilence reports whether no group has made progress in the middle third of a time, and returns the first progress after that.
+func commonSilence(silences map[*Replay][]span, s span) (end int64, ok bool) {
+	third, end := s.length()/3, int64(math.MaxInt64)
+	for _, own := range silences {
+		i := slices.IndexFunc(own, func(v span) bool { return v.from < s.from+third && s.to-third < v.to })
+		if i < 0 {
+			return 0, false
+		}
+		end = min(end, own[i].to)
+	}
+	return end, true
 }
 
 // witnesses returns the pauses of a group that an outage can explain, unless better evidence shows whether brokers were down.
@@ -194,7 +210,7 @@ func (p *History) mayBeOutage(r *Replay, s span) bool {
 func (p *History) waitsIn(tracks []*track, progress []int64) (all []span) {
 	for i := witnessCommits; i < len(progress); i++ {
 		s := span{progress[i-1], progress[i]}
-		wasFrequent := s.from-progress[i-witnessCommits] < max(s.to-s.from, fencing.Milliseconds())
+		wasFrequent := s.from-progress[i-witnessCommits] < max(s.to-s.from, model.Failover.Milliseconds())
 		if duration(s.to-s.from) >= consumerlag.Strict && wasFrequent && p.hasWaited(tracks, s) {
 			all = append(all, s)
 		}
@@ -215,7 +231,9 @@ func (p *History) hasWaited(tracks []*track, s span) bool {
 		t.log.load()
 		hasWork = hasWork || t.log.reached(s.to-consumerlag.Strict.Milliseconds()/2) > offset
 		t.log.release()
-		isMove := commits[n-1].Epoch == traffic.EpochPresent && commits[next].Epoch == traffic.EpochAbsent
+		movesShare := func(v traffic.ShareState) bool { return v.IsMoved && v.At == commits[next].At }
+		isMove := commits[n-1].Epoch == traffic.EpochPresent && commits[next].Epoch == traffic.EpochAbsent ||
+			slices.ContainsFunc(t.past.States, movesShare)
 		isOwn = isOwn || isMove || slices.ContainsFunc(t.log.Stops, func(v traffic.Stop) bool { return v.Offset == offset && v.Sample.IsAtOddOne() })
 	}
 	return hasWork && !isOwn
@@ -223,7 +241,7 @@ func (p *History) hasWaited(tracks []*track, s span) bool {
 
 // isAtElection reports whether leaders have changed at about one end of a pause.
 func (p *History) isAtElection(s span, end int64) bool {
-	reach := fencing.Milliseconds()
+	reach := model.Failover.Milliseconds()
 	return slices.ContainsFunc(p.elections(), func(e traffic.Interval) bool {
 		return e.To-e.From <= s.to-s.from+widestElection.Milliseconds() && e.From-reach <= end && end <= e.To+reach
 	})
@@ -250,7 +268,7 @@ func (p *History) pauseOf(same []witness) (pause model.SharedPause) {
 	middle := (len(same) - 1) / 2
 	s := span{slices.SortedFunc(slices.Values(same), byStart)[len(same)-1-middle].from, slices.SortedFunc(slices.Values(same), byEnd)[middle].to}
 	for _, w := range same { // the commits that have timed out make a pause seem to begin later
-		if duration(s.from-w.from) <= 2*fencing {
+		if duration(s.from-w.from) <= 2*model.Failover {
 			pause.From = model.Earlier(pause.From, time.UnixMilli(w.from))
 		}
 	}

@@ -19,7 +19,7 @@ import (
 // before the outputs.
 func Conclude(q *check.Pass, all finding.Incidents) {
 	for _, in := range all {
-		measure(in)
+		measure(q, in)
 		c := &in.Course
 		c.Seen = q.Now
 		c.HasMarkers = hasMarkers(q, in)
@@ -72,6 +72,9 @@ func conclude(q *check.Pass, in *finding.Incident, end time.Time) {
 	isOfFlow := in.Has(func(f *finding.Finding) bool { return f.Flow.IsState })
 	c.End.Bound = prose.Rough.If(q.Asked && (isOfPoll || isOfFlow && c.End.After(c.Recorded)))
 	c.EndedBy.At.Bound = prose.Rough.If(q.Asked && (isOfPoll || isOfFlow && c.EndedBy.At.After(c.Recorded)))
+	if q.Asked && c.EndedBy.Kind == finding.BrokerReturned {
+		c.End = c.EndedBy.At // its replicas can take another poll
+	}
 	if stop := endedState(in); stop != nil {
 		c.End, c.EndedBy = stop.Story.End.ToldAsEnd(), stop.Story.Ending
 	}
@@ -107,39 +110,53 @@ func lastSign(in *finding.Incident) (last time.Time) {
 }
 
 // measure sets the onset, the peak and the loss of an incident.
-func measure(in *finding.Incident) {
+func measure(q *check.Pass, in *finding.Incident) {
 	if in.Root().Kind == finding.Advice {
 		return // advice is about configs, and has no time
 	}
 	c := &in.Course
 	var peaks finding.Peaks
-	wasOlder := c.Onset.IsLate() // the incident began earlier than its history shows
 	for _, f := range matters(in) {
 		peaks = peaks.With(f.Flow.Peaks)
 		if f.Kind == finding.Damage {
 			c.Lost = c.Lost + f.Records
 			c.LostBound = c.LostBound.Plus(f.RecordsBound)
 		}
-		if c.Onset.IsZero() || !f.Onset.IsZero() && f.Onset.Before(c.Onset.Time) {
-			c.Onset = f.Onset
-		}
 	}
-	// The table of groups has the onset that the judge gives, and a history knows more.
+	c.Peak = peaks.Total()
+	c.Onset = startOf(q, in)
+}
+
+// startOf returns the onset of an incident: that of its history, or else that of the finding which dates it.
+func startOf(q *check.Pass, in *finding.Incident) episode.Time {
+	c, onset := &in.Course, datingFinding(q, in).Onset
+	if !c.HasHistory() {
+		return onset
+	}
+	switch {
+	case c.Onset.IsLate(): // the incident began earlier than its history shows
+		onset.Bound = prose.Upper
+	case onset.IsLate() && !onset.Equal(c.History.Start): // that was the bound of a later finding
+		onset.Bound = prose.Exact
+	}
+	return episode.Time{Time: c.History.Start, Bound: onset.Bound}
+}
+
+// datingFinding returns the finding whose onset is that of its incident.
+func datingFinding(q *check.Pass, in *finding.Incident) *finding.Finding {
+	if root := in.Root(); q.Asked && slices.Contains(nodeOutages, root.Rule) {
+		return root // its effects can continue earlier findings, such as a harmless change of leaders
+	}
 	lead := in.Lead()
 	if lead.IsTimed && !lead.Flow.IsState {
 		group := lead.Subject.Group
 		lead = cmp.Or(in.Find(func(f *finding.Finding) bool { return f.Flow.IsState && f.Subject.Group == group }), lead)
 	}
-	if lead.Basis == finding.ByJudge {
-		c.Onset = lead.Onset
+	dated := lists.Where(matters(in), func(f *finding.Finding) bool { return !f.Onset.IsZero() })
+	if lead.Basis == finding.ByJudge || dated == nil { // the table of groups has the same onset
+		return lead
 	}
-	if c.HasHistory() {
-		if c.Onset.IsLate() && !c.History.Start.Equal(c.Onset.Time) {
-			c.Onset.Bound = prose.Exact // that was the bound of a later finding
-		}
-		c.Onset = episode.Time{Time: c.History.Start, Bound: cmp.Or(prose.Upper.If(wasOlder), c.Onset.Bound)}
-	}
-	c.Peak = peaks.Total()
+	return slices.MinFunc(dated, func(a, b *finding.Finding) int { return a.Onset.Compare(b.Onset.Time) })
 }
 
 // hasMarkers reports whether a topic in the peaks of an incident is known to get transactions.
@@ -156,7 +173,9 @@ func endingOf(q *check.Pass, in *finding.Incident) (none finding.Ending) {
 	}
 
 	if slices.Contains(nodeOutages, root.Rule) {
-		return returnOf(q, root, c.End.Time)
+		ending := returnOf(q, root, c.End.Time)
+		ending.IsOfSeveral = in.Has(func(f *finding.Finding) bool { return f.Rule == root.Rule && f.Subject.Node != root.Subject.Node })
+		return ending
 	}
 	if slices.Contains(pastHolds, root.Rule) && in.HasEffects() {
 		if !c.HasHistory() { // rounds only show when the transaction was last open

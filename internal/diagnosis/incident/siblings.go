@@ -15,8 +15,9 @@ import (
 // first. The same symptom in several topics or at several brokers is one fault. So is the same error of several
 // clients for one group or topic.
 func (c *causes) sibling(f *item) *item {
-	if samples.selects(f) && f.Severity == finding.Notice { // a sample that a complaint has raised keeps its own text
-		key := kinship{rule: f.Rule, cause: f.Cause, isSample: true}
+	isMinorSample := samples.selects(f) && f.Severity == finding.Notice // a sample that a complaint has raised keeps its own text
+	if isMinorSample || c.q.Asked && retries.selects(f) {
+		key := kinship{rule: f.Rule, cause: f.Cause, isSample: isMinorSample}
 		first := c.kin[key]
 		c.kin[key] = cmp.Or(first, f)
 		return first

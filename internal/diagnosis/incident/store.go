@@ -131,7 +131,7 @@ func (s *Store) Add(r Round) {
 		stored := map[*finding.Finding]*finding.Finding{}
 		for f := range in.All() {
 			e := earlier[f]
-			if r.sightOf(f) >= Unseen || e == nil && isPartOfOpenStop(f, &r) {
+			if r.sightOf(f) >= Unseen || e == nil && isPartOfOpenStop(f, &r) || e != nil && e.staysAtPill(f, &r) {
 				continue
 			}
 			if e == nil {

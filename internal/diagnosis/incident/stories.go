@@ -94,6 +94,12 @@ func isPartOfOpenStop(f *finding.Finding, r *Round) bool {
 	return r.Window > 0 && f.Story.IsState() && f.Story.HasEnded()
 }
 
+// staysAtPill reports whether a warning about several pills goes on although a round only has those that the group has passed. The
+// others can take a while to count as a stop again.
+func (e *entry) staysAtPill(f *finding.Finding, r *Round) bool {
+	return r.Window > 0 && f.Story.HasEnded() && e.Severity > finding.Notice && e.Story.Pills > f.Story.Pills && e.stillStands(r)
+}
+
 // holdsForm reports whether a warning about a stop keeps its form although a round has another one that is still open.
 func (e *entry) holdsForm(f *finding.Finding, r *Round) bool {
 	if e.Severity == finding.Notice || !e.Story.Is(episode.Stop) || f.Story.HasEnded() {

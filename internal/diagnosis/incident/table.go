@@ -86,6 +86,8 @@ var (
 	imbalances = selector{"idle-members", "hot-key", "uneven-partitions", "uneven-members", "dead-letters"}
 	// nodeOutages stay incidents after their end, and are the titles of their incidents until then.
 	nodeOutages = selector{"node-down"}
+	// dependencies are the outages that a cluster which is asked has as facts.
+	dependencies = slices.Concat(nodeOutages, selector{"no-leader"})
 )
 
 // routeProvisos has the conditions that a finding needs in addition to the same time in order to follow from a fault of the
@@ -119,6 +121,8 @@ var (
 	// samples are one notice for each cause, in however many topics.
 	samples = selector{"*/sampled"}
 
+	// retries are one incident for each cause in a cluster that is asked, because one outage leaves copies in many topics.
+	retries = selector{"records-duplicated"}
 	// summaries are one finding for each kind, so that each keeps its line among the notices.
 	summaries = selector{"single-failure"}
 	// lateRecords explain no other harm, because producers and consumers have their own delays.

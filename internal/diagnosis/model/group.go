@@ -22,6 +22,9 @@ const (
 
 // Group is a group of any protocol.
 type Group struct {
+	// MayHaveOlderOffsets reports that the group is replayed from a history that lacks its beginning.
+	MayHaveOlderOffsets bool
+
 	entry
 	Name     string
 	Protocol string        // "" if unknown

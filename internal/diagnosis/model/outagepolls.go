@@ -21,6 +21,7 @@ type polls struct {
 	firstEnded    time.Time
 	traits        Traits
 	hadOutage     bool
+	compared      int // the number of groups in the history that has the SharedPauses
 	// silent has the brokers that Metadata names, but that do not respond, with the end of the first such poll. The time is zero for
 	// a broker that has confirmed writes since, because only kscope cannot reach it.
 	silent map[int32]time.Time

@@ -53,9 +53,12 @@ type PartitionOutage struct {
 // coordinator waits for the old sessions, which last 45 s by default.
 const longestReturn = time.Minute
 
-// excuse returns the time of the outage, with the time that clients need to return. That is no longer than the outage itself.
-func (o *PartitionOutage) excuse() episode.Excuse {
-	x := episode.Excuse{To: math.MaxInt64 / 2}
+// Failover is the longest time from the failure of a broker until the clients use the new leaders of its partitions.
+const Failover = 30 * time.Second
+
+// appendExcuses appends the time of the outage, with the time that clients need to return. That is no longer than the outage itself.
+func (o *PartitionOutage) appendExcuses(all episode.Excuses) episode.Excuses {
+	x := episode.Excuse{To: math.MaxInt64 / 2, IsDoubtful: o.Kind == Inferred}
 	if !o.From.IsZero() {
 		x.From = o.From.UnixNano()
 	}
@@ -63,7 +66,11 @@ func (o *PartitionOutage) excuse() episode.Excuse {
 		x.To = o.To.UnixNano()
 		x.Grace = max(min(o.Last.Sub(o.From), longestReturn)-o.To.Sub(o.Last), 0)
 	}
-	return x
+	if o.IsOlder { // it can have begun at any time since the last write, and with the failure of another broker just before
+		all = append(all, episode.Excuse{From: x.From - int64(Failover), To: o.First.UnixNano(), IsDoubtful: true})
+		x.From = o.First.UnixNano()
+	}
+	return append(all, x)
 }
 
 // Outages are the outages of some partitions. Each partition has at most one that goes on.
@@ -97,7 +104,11 @@ func (all Outages) Excuses() episode.Excuses {
 	if len(all) == 0 {
 		return nil
 	}
-	return episode.Excuses{}.With(lists.Map(all, func(o PartitionOutage) episode.Excuse { return o.excuse() })...)
+	excuses := make(episode.Excuses, 0, len(all))
+	for i := range all {
+		excuses = all[i].appendExcuses(excuses)
+	}
+	return excuses.With()
 }
 
 // retain removes the outages that have ended so long before a time that no history has them.
@@ -116,6 +127,8 @@ type SharedPause struct {
 	Ends map[string]time.Time
 	// IsGeneral reports that it is longer than a failover, and that no group is known to have gone on. It counts as an outage of all partitions.
 	IsGeneral bool
+	// Resumed is the first progress of any group after a general pause.
+	Resumed time.Time
 	// IsAtElection reports that leaders have changed at its beginning or its end.
 	IsAtElection bool
 	// HasStrangers reports that two of the groups have no common topic.
@@ -128,23 +141,31 @@ func (p SharedPause) IsTold() bool { return p.Length(p.To) >= longPause }
 // ShowsBrokers reports whether hardly anything but an outage of brokers can explain a pause.
 func (p SharedPause) ShowsBrokers() bool { return p.IsAtElection && p.HasStrangers }
 
-// RecallSharedPause adds a pause, unless an earlier history has shown more of it.
-func (c *Cluster) RecallSharedPause(p SharedPause) {
-	isSame := func(o SharedPause) bool {
-		return o.From.Before(p.To) && p.From.Before(o.To) && slices.ContainsFunc(o.Groups, func(g string) bool { return slices.Contains(p.Groups, g) })
+// RecallSharedPauses replaces the pauses from a time on with those in the history of some groups. A history with fewer groups than an
+// earlier one changes nothing, because it lacks the groups that have gone on.
+func (c *Cluster) RecallSharedPauses(all []SharedPause, from time.Time, groups int) {
+	if groups < c.polls.compared {
+		return
 	}
-	if !slices.ContainsFunc(c.SharedPauses, func(o SharedPause) bool { return isSame(o) && len(o.Groups) > len(p.Groups) }) {
-		c.SharedPauses = append(slices.DeleteFunc(c.SharedPauses, isSame), p)
+	older := lists.Where(c.SharedPauses, func(p SharedPause) bool { return p.From.Before(from) })
+	isNew := func(p SharedPause) bool {
+		return !slices.ContainsFunc(older, func(o SharedPause) bool { return p.From.Before(o.To) })
 	}
+	c.SharedPauses, c.polls.compared = append(older, lists.Where(all, isNew)...), groups
 }
 
 // sharedOutages returns the shared pauses that apply to a group, or to all if the name is "".
 func (c *Cluster) sharedOutages(group string) (all Outages) {
 	for _, p := range c.SharedPauses {
-		if p.IsGeneral || slices.Contains(p.Groups, group) {
+		switch {
+		case slices.Contains(p.Groups, group):
 			p.To = Later(p.To, p.Ends[group])
-			all = append(all, PartitionOutage{Period: p.Period, Kind: Inferred, First: p.From, Last: p.To})
+		case p.IsGeneral:
+			p.To = Earlier(p.To, p.Resumed)
+		default:
+			continue
 		}
+		all = append(all, PartitionOutage{Period: p.Period, Kind: Inferred, First: p.From, Last: p.To})
 	}
 	return all
 }

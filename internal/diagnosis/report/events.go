@@ -91,6 +91,7 @@ func (h *histories) follow(c *model.Cluster, open finding.Incidents) {
 	}
 	for _, g := range c.Groups() {
 		if e, ok := polledTurnover(g, since); ok {
+			e.Bound = boundOf(c, g, e.At)
 			h.add(g.Name, e)
 		}
 	}
@@ -102,9 +103,18 @@ func (h *histories) follow(c *model.Cluster, open finding.Incidents) {
 	}
 	for _, u := range c.Cursors() {
 		if u.Group != nil && u.Committed.Known() {
-			h.followOffset(u, since, isTroubled[u.Group.Name])
+			h.followOffset(c, u, since, isTroubled[u.Group.Name])
 		}
 	}
+}
+
+// boundOf returns the bound of a change that a poll has shown at a time. It can be much older if the poll before has missed the group.
+func boundOf(c *model.Cluster, g *model.Group, at time.Time) prose.Bound {
+	isJustBefore := func(o model.PartitionOutage) bool { return o.First.Before(at) && !o.To.Before(at) }
+	if c.HadOutage() && slices.ContainsFunc(c.GroupOutages(g.Name).Of(model.Unseen), isJustBefore) {
+		return prose.Upper
+	}
+	return prose.Rough
 }
 
 // add inserts an event in the order of the times. Only a stop is older than the last event.
@@ -119,7 +129,7 @@ func (h *histories) add(group string, e groupevents.Event) {
 
 // polledTurnover returns the event for the members that have joined or left a group after a time.
 func polledTurnover(g *model.Group, since time.Time) (e groupevents.Event, ok bool) {
-	e = groupevents.Event{Bound: prose.Rough, Offset: groupevents.Unknown}
+	e = groupevents.Event{Offset: groupevents.Unknown}
 	for _, m := range g.Members() {
 		e.Size++
 		if m.Joined.At.After(since) {
@@ -154,12 +164,12 @@ func polledMember(m *model.Member) groupevents.Member {
 }
 
 // followOffset adds the events of a cursor after a time. Only the judge knows which pause is a stop.
-func (h *histories) followOffset(u *model.Cursor, since time.Time, isTroubled bool) {
+func (h *histories) followOffset(c *model.Cluster, u *model.Cursor, since time.Time, isTroubled bool) {
 	hasMoved := u.Moved.After(since)
 	if !hasMoved && !isTroubled {
 		return
 	}
-	e := groupevents.Event{At: u.Moved, Bound: prose.Rough, Topic: u.Partition.Topic, Partition: u.Partition.Index}
+	e := groupevents.Event{At: u.Moved, Bound: boundOf(c, u.Group, u.Moved), Topic: u.Partition.Topic, Partition: u.Partition.Index}
 	e.Offset = u.Committed.V
 	e.From = groupevents.Unknown
 	if u.Group.Protocol == model.ShareProtocol {

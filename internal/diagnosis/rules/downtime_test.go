@@ -141,6 +141,7 @@ func TestSharedPauseBlamesNoGroup(t *testing.T) {
 	for want, h := range map[string]*traffic.History{
 		"broker-down":                       atElection(pausedGroups("billing", "search"), 1000),
 		"shared-outage ":                    atElection(pausedGroups("billing"), 1000),
+		"shared-outage broker-restart":      atElection(pausedGroups("billing"), 800), // a second broker can have failed
 		"consumer-stalled broker-restart":   atElection(pausedGroups("billing"), 2000),
 		"consumer-stalled":                  pausedGroups("billing"),
 		"shared-outage":                     pausedGroups("billing", "search", "mail"),
@@ -152,6 +153,40 @@ func TestSharedPauseBlamesNoGroup(t *testing.T) {
 		}
 		if got := strings.Join(causes, " "); got != strings.TrimSpace(want) {
 			t.Errorf("got %q, want %q", got, want)
+		}
+	}
+}
+
+// hourEarlier moves a history of one group in one partition, so that it ends at the first round.
+func hourEarlier(h *traffic.History) *traffic.History {
+	hour := time.Hour.Milliseconds()
+	h.From, h.To = h.From.Add(-time.Hour), h.To.Add(-time.Hour)
+	for i := range h.Logs[0].Probes {
+		h.Logs[0].Probes[i].Asked -= hour
+		h.Logs[0].Probes[i].Written -= hour
+	}
+	for i := range h.Groups[0].Cursors[0].Commits {
+		h.Groups[0].Cursors[0].Commits[i].At -= hour
+	}
+	return h
+}
+
+func TestShortPauseCanBeAFailover(t *testing.T) {
+	for _, c := range []struct {
+		stall    int
+		downtime *traffic.Downtime
+		want     string
+	}{
+		{20, nil, `notice over=true Group "billing" made no progress at orders/0`},
+		{20, &traffic.Downtime{Logged: pastTime(-3600)}, `warning over=true Group "billing" made no progress at orders/0`},
+		{40, nil, `warning over=true Group "billing" made no progress at orders/0`},
+	} {
+		got := headsAfter(t, "stalled", func(d *doctor) {
+			d.Survey.Groups, d.Past = []string{"billing"}, hourEarlier(pastCase{stall: c.stall}.history())
+			d.Past.Downtime = c.downtime
+		})
+		if !strings.HasPrefix(got, c.want) {
+			t.Errorf("%d s with %+v: got %q, want %q", c.stall, c.downtime, got, c.want)
 		}
 	}
 }

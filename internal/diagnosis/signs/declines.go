@@ -1,6 +1,7 @@
 package signs
 
 import (
+	"cmp"
 	"slices"
 
 	"github.com/kscope/kscope/internal/base/lists"
@@ -67,8 +68,18 @@ func (s *Standing) EndedDeclines(q *check.Pass) []episode.Decline {
 		goesOn := d.Closing().IsOpen() || s.State == consumerlag.FallsBehind && s.Since.Before(d.Closing().End.Time())
 		// After a restart, a watch waits for the next commits to show whether the group is still too slow.
 		isAwaited := s.State == consumerlag.NotKnown && q.View.HasWarnedOf(d.Closing()) && d.Closing().Ending != episode.OffsetMoved
-		return !goesOn && !isAwaited && slices.ContainsFunc(d, isTold)
+		return !goesOn && !isAwaited && slices.ContainsFunc(d, isTold) && !s.isAtPills(q, d)
 	})
+}
+
+// isAtPills reports whether a flow has stood at pills for most of a decline. Its other partitions then only advance at each restart.
+func (s *Standing) isAtPills(q *check.Pass, d episode.Decline) bool {
+	var pills episode.Excuses
+	for _, v := range s.toldPills(q, s.standstills(q)) {
+		pills = pills.With(episode.Excuse{From: v.Start().Time().UnixNano(), To: cmp.Or(v.End().Time(), q.Now).UnixNano()})
+	}
+	from, to := d.Start().Time().UnixNano(), d.Closing().End.Time().UnixNano()
+	return pills.Inside(from, to) > 2*pills.Outside(from, to)
 }
 
 // date gives a flow the start of its episodes.

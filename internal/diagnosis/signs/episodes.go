@@ -20,6 +20,8 @@ type Stop struct {
 	Cursors []*model.Cursor // of each standstill
 	// IsWhole reports that a stop which is over has had the whole flow, because no partition has moved for much of its time.
 	IsWhole bool
+	// Within has the standstills of other partitions that have begun and ended while the group stood at a pill of the set.
+	Within episode.Set
 }
 
 // PillOf returns the record at which the standstill with an index has failed, or nil.
@@ -38,6 +40,8 @@ type standstill struct {
 	first     *consumerlag.Ended // nil if the first stop is open
 	isRestart bool               // the repair of another stop explains it
 	relapses  bool               // the next standstill of the cursor has begun at once
+	isInner   bool               // it is among the inner standstills of another one
+	inner     episode.Set
 }
 
 // identified returns an episode with the names of its cursor.
@@ -77,7 +81,12 @@ func standstills(q *check.Pass, u *model.Cursor, head *consumerlag.Head) (all []
 		s := all[len(all)-1]
 		s.Stops = append(s.Stops, e)
 		if v != nil {
-			s.pause, s.Freed = s.pause+v.Pause, v.Freed
+			s.Freed = v.Freed
+			if s.IsPill {
+				s.pause += v.FullPause
+			} else {
+				s.pause += v.Pause
+			}
 		}
 	}
 	past := ended(q, u)
@@ -125,8 +134,39 @@ func (s *Standing) standstills(q *check.Pass) []*standstill {
 		all = append(all, standstills(q, u, head)...)
 	}
 	all = s.cutAtMoves(q, all)
+	s.nest(q, all)
 	flowStandstills.Of(q)[s] = all
 	return all
+}
+
+// nest gives each standstill that lies within that of a pill to the pill. A consumer that fails at a record leaves its other partitions
+// too, whether it crashes, backs off or is restarted by an operator.
+func (s *Standing) nest(q *check.Pass, all []*standstill) {
+	pills := s.toldPills(q, all)
+	for _, v := range all {
+		if pills == nil || v.IsOpen() || v.IsPill || v.IsHeld() {
+			continue
+		}
+		if pill := lists.Find(pills, func(pill *standstill) bool { return v.IsWithin(&pill.Standstill) }); pill != nil {
+			v.isInner = true
+			if 2*v.pause >= s.limitOf(q, v) {
+				pill.inner = append(pill.inner, &v.Standstill)
+			}
+		}
+	}
+	for _, pill := range pills {
+		slices.SortStableFunc(pill.inner, func(a, b *episode.Standstill) int { return a.Start().Compare(b.Start()) })
+	}
+}
+
+// toldPills returns the standstills at a pill that deserve attention.
+func (s *Standing) toldPills(q *check.Pass, all []*standstill) []*standstill {
+	return lists.Where(all, func(v *standstill) bool {
+		if v.IsOpen() {
+			return v.IsPill && s.State == consumerlag.Stopped && s.Concerns(v.cursor)
+		}
+		return v.IsPill && v.pause > s.limitOf(q, v)
+	})
 }
 
 // cutAtMoves divides the standstills that outlast the repair of another partition, so that no two incidents tell the same time.
@@ -142,7 +182,10 @@ func (s *Standing) cutAtMoves(q *check.Pass, all []*standstill) []*standstill {
 		}
 		for _, v := range all {
 			v.isRestart = v.isRestart || !isRepaired[v] && v.IsRestartFor(stop.End())
-			if v.isRestart || !v.IsHeldBy(&stop.Standstill) {
+			staysWith := func(pill *standstill) bool {
+				return pill.IsPill && pill.Outlasts(stop.End()) && pill.Holds(&v.Standstill)
+			}
+			if v.isRestart || !v.IsHeldBy(&stop.Standstill) || slices.ContainsFunc(all, staysWith) {
 				continue
 			}
 			before, after := v.Cut(stop.End())
@@ -180,21 +223,18 @@ func OpenStop(q *check.Pass, all []*model.Cursor) *Stop {
 	return &Stop{
 		Set:     lists.Map(open, func(s *standstill) *episode.Standstill { return &s.Standstill }),
 		Cursors: lists.Map(open, func(s *standstill) *model.Cursor { return s.cursor }),
+		Within:  lists.Flat(open, func(s *standstill) []*episode.Standstill { return s.inner }),
 	}
 }
 
 func bundle(all []*standstill, usual time.Duration) []*Stop {
-	cursors := map[*episode.Standstill]*model.Cursor{}
-	isWhole := map[*episode.Standstill]bool{}
-	for _, s := range all {
-		cursors[&s.Standstill] = s.cursor
-		isWhole[&s.Standstill] = s.first != nil && s.first.IsWhole
-	}
+	of := lists.ByKey(all, func(s *standstill) *episode.Standstill { return &s.Standstill })
 	sets := episode.Bundle(lists.Map(all, func(s *standstill) *episode.Standstill { return &s.Standstill }), 2*usual)
 	return lists.Map(sets, func(set episode.Set) *Stop {
 		return &Stop{
-			Set: set, Cursors: lists.Map(set, func(s *episode.Standstill) *model.Cursor { return cursors[s] }),
-			IsWhole: slices.ContainsFunc(set, func(s *episode.Standstill) bool { return isWhole[s] }),
+			Set: set, Cursors: lists.Map(set, func(s *episode.Standstill) *model.Cursor { return of[s].cursor }),
+			Within:  lists.Flat(set, func(s *episode.Standstill) []*episode.Standstill { return of[s].inner }),
+			IsWhole: slices.ContainsFunc(set, func(s *episode.Standstill) bool { return of[s].first != nil && of[s].first.IsWhole }),
 		}
 	})
 }
@@ -221,7 +261,7 @@ func endedStops(q *check.Pass, flows []*Standing, loops []*standstill) []*Stop {
 			continue // in a watch, the warning of its backlog continues the incident, which would otherwise end with each restart
 		}
 		usual = max(usual, s.Usual)
-		for _, v := range lists.Where(s.standstills(q), func(v *standstill) bool { return !v.IsOpen() }) {
+		for _, v := range lists.Where(s.standstills(q), func(v *standstill) bool { return !v.IsOpen() && !v.isInner }) {
 			if v.IsHeld() {
 				all = append(all, v) // it is a part of the stop that holds it
 				continue

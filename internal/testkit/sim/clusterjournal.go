@@ -53,6 +53,11 @@ func (c *cluster) journal() *truth.Cluster {
 			j.Harms = append(j.Harms, c.harms(f.place(f.Partitions-1), f.layoutOf(f.Partitions-1), f.Widened)...)
 		}
 	}
+	for at := tick; at <= c.flows[0].Length; at += tick {
+		if c.flows[0].isLoading(at) {
+			j.Loading = append(j.Loading, Span{at, at + tick}.clock())
+		}
+	}
 	for i := range offsetsPartitions {
 		j.Harms = append(j.Harms, c.harms(truth.Place{Topic: offsetsTopic, Partition: int32(i)}, offsetsLayout(i), 0)...)
 	}

@@ -17,11 +17,16 @@ type Cut struct {
 	IsCompaction bool // so the last record of each key remains
 }
 
-// compactionAt returns the cut that a step of the cluster has made by a time. Compaction leaves out the newest records.
+// compactionAt returns the cut that a step of the cluster has made by a time. Compaction leaves out the newest records, and
+// those that the coordinator has not confirmed.
 func (f *Flow) compactionAt(at time.Duration) Cut {
 	const activeSegment = 20 * time.Second
 	if all := f.cluster.of(offsetsCompacted); all != nil && all[0].From <= at {
-		return Cut{At: all[0].From - activeSegment, IsCompaction: true}
+		cut := all[0].From - activeSegment
+		for cut > tick && !f.coordinatorAt(cut).accepts {
+			cut -= tick
+		}
+		return Cut{At: cut, IsCompaction: true}
 	}
 	return Cut{}
 }
@@ -42,8 +47,9 @@ func history(flows []*Flow, q inquiry) *traffic.History {
 	} else if q.isAsked {
 		h.Step, h.HasTransactions = max(h.Step/askedSteps, leastStep).Round(time.Second), true
 	}
+	cut := q.Cut
 	for _, f := range flows {
-		q.Cut = cmp.Or(q.Cut, f.compactionAt(q.To))
+		q.Cut = cmp.Or(cut, f.compactionAt(q.To))
 		if !f.exists(q.To) {
 			continue
 		}

@@ -18,13 +18,18 @@ type recall struct {
 	rounds   int
 	previous time.Duration // the time of the last round
 	unsteady []*Flow       // whose members have changed since their history was read
+	read     []*Flow
 }
 
 // next returns the history of the round at a time, or nil.
 func (p *recall) next(at time.Duration) *traffic.History {
 	isDue := p.rounds%renewal == 0
 	for _, f := range p.flows {
-		isSuspect := p.rounds == 0 || f.wasMoved(p.previous, at)
+		isNew := !slices.Contains(p.read, f) && f.isVisible(at)
+		if isNew {
+			p.read = append(p.read, f)
+		}
+		isSuspect := isNew || f.wasMoved(p.previous, at)
 		if isSuspect || f.rosterAt(p.previous) != f.rosterAt(at) {
 			p.unsteady = lists.AppendNew(p.unsteady, f)
 		}
@@ -38,6 +43,15 @@ func (p *recall) next(at time.Duration) *traffic.History {
 	h := history(p.unsteady, inquiry{Span: Span{max(at-Lead, 0), at}, Cut: p.cut})
 	p.unsteady = nil
 	return h
+}
+
+// isVisible reports whether a poll finds the group at its coordinator, if the group exists.
+func (f *Flow) isVisible(at time.Duration) bool {
+	if f.cluster == nil {
+		return true
+	}
+	isDenied := f == f.cluster.flows[0] && f.cluster.has(permissionLost, at)
+	return f.coordinatorAt(at).serves && !f.isLoading(at) && !isDenied
 }
 
 // wasMoved reports whether a tool has set an offset between two polls. A watch finds that in the newest records of the

@@ -28,6 +28,11 @@ func TellStories(seed uint64, n int, options ...Option) (Stories, error) {
 	return tellAll(plans)
 }
 
+// TellSome tells the stories of a seed that have some numbers.
+func TellSome(seed uint64, numbers []uint64, options ...Option) (Stories, error) {
+	return tellAll(lists.Map(numbers, func(n uint64) Plan { return DrawStory(seed, n, options...) }))
+}
+
 // TellStoriesWith tells the first stories of a seed that have a step of the cluster with some text in its name.
 func TellStoriesWith(seed uint64, n int, text string) (Stories, error) {
 	names := lists.Map(append(brokerActions(), sideActions()...), func(a clusterAction) string { return a.name })

@@ -25,6 +25,7 @@ type survey struct {
 	conns    [brokers + 1]*capture.Conn
 	reached  brokerSet            // the brokers that have ever responded
 	measured brokerSet            // those whose directories are known
+	shrunk   int                  // the partitions that lacked a replica at that time
 	known    map[string]bool      // the groups that a broker has ever listed
 	gapSince map[string]time.Time // of the gaps that last
 
@@ -132,12 +133,17 @@ func (s *survey) visitBroker(id int) {
 	s.feed.Visit(v)
 }
 
-// askDirectories asks each broker once until the next renewal, or until it leaves the cluster.
+// askDirectories asks each broker once until the next renewal, until it leaves the cluster, or until further partitions lack a replica.
 func (s *survey) askDirectories() {
 	if s.of(directoryFailed) == nil { // healthy disks add nothing but time
 		return
 	}
 	s.measured &= s.listed[s.tickAt(s.began)]
+	shrunk := s.countShrunk()
+	if shrunk > s.shrunk {
+		s.measured = 0
+	}
+	s.shrunk = shrunk
 	for _, id := range s.listedBrokers() {
 		if !s.measured.has(id) && s.use(id) {
 			s.describeLogDirs(id)
@@ -166,9 +172,7 @@ func (s *survey) isDenied(f *Flow) bool {
 }
 
 // isListed reports whether its coordinator responds about a group.
-func (s *survey) isListed(f *Flow) bool {
-	return f.coordinatorAt(s.began).serves && !f.isLoading(s.began) && !s.isDenied(f)
-}
+func (s *survey) isListed(f *Flow) bool { return f.isVisible(s.began) }
 
 // askGroups asks each broker for the groups that it coordinates, and returns the states of the share groups.
 func (s *survey) askGroups() (shares []*traffic.SharePartition) {
@@ -214,11 +218,16 @@ func (s *survey) noteMissingGroups() {
 	}
 }
 
+// countShrunk returns the number of partitions that lack a replica.
+func (s *survey) countShrunk() int {
+	return lists.Total(s.hosted(), func(t hostedTopic) int {
+		return len(lists.Where(t.partitions, func(p hostedPartition) bool { return p.inSync != setOf(p.replicas()) }))
+	})
+}
+
 // askController sends the requests that a broker forwards.
 func (s *survey) askController() {
-	isShrunk := slices.ContainsFunc(s.hosted(), func(t hostedTopic) bool {
-		return slices.ContainsFunc(t.partitions, func(p hostedPartition) bool { return p.inSync != setOf(p.replicas()) })
-	})
+	isShrunk := s.countShrunk() > 0
 	if !s.has(quorumLost, s.began) {
 		s.held, s.unforwarded = 0, nil
 		if isShrunk {

@@ -73,6 +73,7 @@ type grading struct {
 	grade Grade
 	// all has the claims of the answer, without those that it has folded under an incident of the cluster.
 	all, folded []*claim
+	doubts      []Span        // the pauses of the group for which the answer blames nobody
 	rough       time.Duration // by how much an approximate time can be off
 }
 
@@ -91,6 +92,11 @@ func (s *Story) Grade(a *Answer) (*Grade, error) {
 			x.folded = append(x.folded, c)
 		} else {
 			x.all = append(x.all, c)
+		}
+	}
+	for _, l := range lines {
+		if l.isWarning() && l.Cause == "shared-outage" && l.Subject.Group == "" && namesGroup(l.Evidence, x.name) {
+			x.doubts = append(x.doubts, x.stated(l))
 		}
 	}
 	for _, c := range x.all {

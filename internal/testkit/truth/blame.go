@@ -105,6 +105,18 @@ func namesGroup(text, name string) bool {
 	return strings.Count(text, name) > strings.Count(text, name+".")
 }
 
+// isInDoubt reports whether the answer tells a stop as a pause for which it blames nobody, and can know no better: the stop is over, has
+// no pill, and has kept its members, a broker has failed or returned shortly before, and the answer has neither seen nor read that time.
+func (x *grading) isInDoubt(e Episode) bool {
+	const leadersReturn = 10 * time.Minute // preferred leaders are elected up to five minutes after a return, and look like a failure
+	isLogged := x.cluster.ShowsPast && !x.Seen.touches(x.cluster.NoQuorum)
+	hasKeptMembers := e.Length()-x.attended(e.Span, listed) <= bridge
+	if e.isPill || e.isMoved || isLogged || !hasKeptMembers || e.To.After(x.Seen.From) {
+		return false
+	}
+	return Span{e.From.Add(-leadersReturn), e.To}.touches(x.faults()) && e.without(x.doubts) <= 2*x.rough
+}
+
 // checkOwnCause checks that a stop which no finding tells is not passed off as an effect of an outage.
 func (x *grading) checkOwnCause(e Episode) bool {
 	for _, c := range x.folded {
@@ -145,7 +157,7 @@ func (x *grading) checkKeepingUp(lines []*line) {
 		log := x.cluster.OffsetsLogs[l.Group]
 		stands := func(e Episode) bool { return lately.isWithin([]Span{e.Span}) && e.To.After(x.Seen.To) && !e.isUnseen }
 		switch {
-		case lately.isWithin(x.cluster.times(func(h Harm) bool { return h.Place == log })) && !x.cluster.HidesOffsets:
+		case lately.widened(time.Millisecond).isWithin(x.cluster.times(func(h Harm) bool { return h.Place == log })) && !x.cluster.HidesOffsets:
 			x.note(true, "keeps up", `the table says that %s "keeps up", and it cannot commit`, l.Group)
 		case l.Group == x.name && slices.ContainsFunc(x.stops, func(e Episode) bool { return stands(e) && !x.isUsual(e, x.Seen.To) }):
 			x.note(true, "keeps up", `the table says that %s "keeps up", and a record has waited for %v or more`, l.Group, patience)

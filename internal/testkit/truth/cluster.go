@@ -20,6 +20,8 @@ type Cluster struct {
 	NoQuorum, BadDisks []Span
 	// NoLink has the times in which kscope reaches no broker, and Denied those in which it may not describe the graded group.
 	NoLink, Denied []Span
+	// Loading has the times in which a new coordinator of the graded group does not respond about it yet.
+	Loading []Span
 	// WriterDown has the times whose records the graded group gets later, with their original timestamps.
 	WriterDown []Span
 }
@@ -150,6 +152,9 @@ func (x *grading) findSight() (v sight) {
 	loading := x.cluster.silencesOf(x.cluster.OffsetsLogs[x.name])
 	for i := range loading {
 		loading[i].To = loading[i].To.Add(recovery)
+	}
+	if x.View != Watch { // a check has no later poll that would make up for its last one
+		loading = append(loading, where(x.cluster.Loading, func(s Span) bool { return s.Has(x.Seen.To) })...)
 	}
 	v.dark = where(merged(slices.Concat(x.cluster.NoLink, x.cluster.Denied, loading)), func(s Span) bool { return s.overlap(x.Seen) >= 0 })
 	v.isBlind = x.View != Watch && len(v.dark) > 0

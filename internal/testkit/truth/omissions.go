@@ -129,7 +129,7 @@ func (x *grading) checkTold(e Episode) {
 		if x.View != Watch && x.past(e).Length() >= dueInCheck { // a watch promises no line when further partitions stop
 			x.note(false, "partitions", "it leaves out %s", e)
 		}
-	case isUntold && len(tellers) == 0 && (x.isUsual(e, x.scope().To) || x.checkOwnCause(e)):
+	case isUntold && len(tellers) == 0 && (x.isUsual(e, x.scope().To) || x.isInDoubt(e) || x.checkOwnCause(e)):
 	case isUntold:
 		warns := len(tellers) > 0 || slices.ContainsFunc(x.warnings(backlog), func(c *claim) bool { return e.overlap(c.Span) > x.due() })
 		x.note(lasts || !warns, "missed", "%v of %s are not told", silence.Round(time.Second), e)
@@ -211,8 +211,11 @@ func (x *grading) checkDamageTold(e Episode) {
 	isInScope := e.From.After(x.scope().From) || isAhead
 	// Nothing stores when records were deleted, so a history cannot tell whether a move has passed them before that.
 	isPassed := func(o Episode) bool { return o.Kind == skip && o.Place == e.Place && o.Offset == e.Offset }
-	if e.Kind == loss && !isAhead && slices.ContainsFunc(x.steps, isPassed) {
-		return
+	if i := slices.IndexFunc(x.steps, isPassed); e.Kind == loss && i >= 0 {
+		if !isAhead {
+			return
+		}
+		e.Offset = x.steps[i].Next
 	}
 	if e.isUnseen || !isInScope || !x.canSee(e) || x.scope().To.Sub(e.From) < x.exact {
 		return

@@ -94,7 +94,7 @@ func (x *grading) checkMembers(c *claim) {
 	}
 	switch {
 	case !c.lacksMembers():
-		if x.attended(stated, listed) == 0 {
+		if x.attended(stated.widened(time.Millisecond), listed) == 0 {
 			x.refute(c, c.lasts(), "members", "the group had no members")
 		}
 	case c.lasts():

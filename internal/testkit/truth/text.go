@@ -31,7 +31,7 @@ func (x *grading) checkText() {
 
 // checkHeadlines checks the phrases of a text that was printed at a time.
 func (x *grading) checkHeadlines(text string, at time.Time) {
-	if strings.Contains(text, x.name+" is too slow") && !x.isSlowIn(Span{x.around(at).From.Add(-lastLine), at}) {
+	if strings.Contains(text, x.name+" is too slow") && !x.isSlowIn(Span{x.around(at).joined(x.outages, 0).From.Add(-lastLine), at}) {
 		x.note(true, "text: slow", `at %s, the text says "is too slow", and the group is not`, clock(at))
 	}
 	if strings.Contains(text, x.name+" was too slow") && !x.isSlowIn(Span{To: at}) {

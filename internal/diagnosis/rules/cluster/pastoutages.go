@@ -167,7 +167,9 @@ func (o *pastOutage) report(q *check.Pass) {
 		f.Show("%s", words.Capital(absencesText(q, o.absences)))
 	}
 	showPastHarm(f, loss, groups)
-	if ids := nodesOf(o.absences); len(ids) == 1 && !slices.ContainsFunc(o.absences, isLasting) {
+	if slices.ContainsFunc(o.absences, isLasting) {
+		f.Outage.Only = []*model.Client{} // the broker that is still down explains the present
+	} else if ids := nodesOf(o.absences); len(ids) == 1 {
 		f.On(strconv.Itoa(int(ids[0])))
 	}
 	f.Remedy = cmp.Or(f.Remedy, watchBrokers)

@@ -123,7 +123,9 @@ func addDeserted(q *check.Pass, s *signs.Standing, all []*model.Cursor) {
 	}
 	attach(f, s)
 	if s.IsStanding() {
-		f.Story = storyOf(signs.OpenStop(q, all))
+		stop := signs.OpenStop(q, all)
+		f.Story = storyOf(stop)
+		sayWithin(f, stop)
 	}
 	followsPill := !f.Story.IsZero() && (f.Story.Episodes[0].FollowsMove || f.Story.Start != f.Story.Episodes[0].Start)
 	if followsPill || signs.LastDeparture(g).Sub(s.Since.Time) > consumerlag.Strict {

@@ -47,9 +47,11 @@ func addEndedStalls(q *check.Pass) {
 		}
 		if len(s.Pills()) > 0 {
 			blamePills(q, f, s)
+			sayWithin(f, s)
 			continue
 		}
 		showPastPlace(f, s)
+		doubtShortStop(q, f, s)
 		comparePastRecord(q, f, u, first.Offset)
 	}
 }

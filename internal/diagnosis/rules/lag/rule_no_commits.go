@@ -76,7 +76,7 @@ func findNoCommits(q *check.Pass) {
 			addLeftOut(q, g)
 			continue
 		}
-		if runs := endedRuns(q, g); len(runs) >= fruitlessRuns && slices.ContainsFunc(all, mayHaveWork) {
+		if runs := endedRuns(q, g); len(runs) >= fruitlessRuns && slices.ContainsFunc(all, mayHaveWork) && !g.MayHaveOlderOffsets {
 			addRestarts(q, all, runs)
 			continue
 		}

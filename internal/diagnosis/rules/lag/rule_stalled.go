@@ -29,7 +29,7 @@ var Stalled = &check.Rule{
 		"no longer fetches or commits a partition, and a stop that has ended."),
 	Cases: []*check.Case{
 		caseTooEarly, caseUnknownRhythm, caseAnnotated, caseOnlyMarkers, caseUnsubscribed, caseReaderGone, caseCommitsFail, caseOtherGroup,
-		caseOwnerClosed, caseStaticOwner, caseReceiving, caseUnknownTopics, caseOddRecord, casePaused, caseSharedPause,
+		caseOwnerClosed, caseStaticOwner, caseReceiving, caseUnknownTopics, caseOddRecord, casePaused, caseSharedPause, caseFailover,
 	},
 	Find: findStalled,
 }
@@ -105,6 +105,7 @@ func addStall(q *check.Pass, stop *signs.Stop) {
 	deleted(f, all)
 	explainStop(q, f, s, all)
 	sayTurn(f, s, all)
+	sayWithin(f, stop)
 	if !f.Holds(casePaused) {
 		showPlace(q, f, all)
 	}

@@ -1,7 +1,12 @@
 package lag
 
 import (
+	"cmp"
+	"slices"
+
+	"github.com/kscope/kscope/internal/base/lists"
 	"github.com/kscope/kscope/internal/diagnosis/check"
+	"github.com/kscope/kscope/internal/diagnosis/episode"
 	"github.com/kscope/kscope/internal/diagnosis/model"
 	"github.com/kscope/kscope/internal/diagnosis/signs"
 	"github.com/kscope/kscope/internal/diagnosis/words"
@@ -9,8 +14,8 @@ import (
 
 var caseSharedPause = &check.Case{
 	Cause: "shared-outage",
-	When: check.Doc("No group has made progress for some time in which the brokers were not seen. " +
-		"Leaders have changed then, or records waited for groups without a common topic."),
+	When: check.Doc("Groups have made no progress for some time in which the brokers were not seen. " +
+		"Leaders have changed then or shortly before, or records waited for groups without a common topic."),
 }
 
 // addSharedPauses adds one finding for each pause that can be an outage of brokers. No group is to blame for it.
@@ -20,14 +25,47 @@ func addSharedPauses(q *check.Pass) {
 			continue
 		}
 		text := words.Count(len(p.Groups), "group") + " stopped at the same time"
+		like := "brokers are down"
 		if p.IsAtElection {
 			text = "commits stopped when leaders changed"
+		} else if !p.HasStrangers {
+			text = "commits stopped after leaders had changed"
+		}
+		if !p.HasStrangers {
+			like += " or consumers hang"
 		}
 		f := q.Report(check.SeenAt(model.Seen{At: p.From}, model.Seen{At: p.To}), nil, "%s, for %s", text, words.Duration(p.Length(q.Now)))
 		f.Is(caseSharedPause)
 		f.Keys, f.Restored = []string{p.To.String()}, true
-		f.Show("%s made no progress from %s to %s, as when brokers are down",
-			words.Capital(words.Groups(p.Groups)), words.ClockBefore(p.From, q.Now), words.ClockBefore(p.To, q.Now))
-		f.Show("Nothing that kscope could read shows whether they were")
+		f.Show("%s made no progress from %s to %s, as when %s",
+			words.Capital(words.Groups(p.Groups)), words.ClockBefore(p.From, q.Now), words.ClockBefore(p.To, q.Now), like)
+		f.Show("Nothing that kscope could read shows whether brokers were down")
 	}
 }
+
+var caseFailover = &check.Case{
+	Severity: check.Notice, Cause: "shared-outage",
+	When: check.Doc("It has gone on by itself within %v, at a time in which the brokers were not seen.", model.Failover),
+}
+
+// doubtShortStop blames no group for a stop that is over, if the failure of a broker can have caused it unseen. Writes wait for a
+// follower that has failed, so no leader of the group need have changed.
+func doubtShortStop(q *check.Pass, f *check.Draft, s *signs.Stop) {
+	isLong := func(e episode.Episode) bool { return e.Pause >= model.Failover }
+	if s.Closing().Ending != episode.CommitsResumed || slices.ContainsFunc(s.Stops(), isLong) {
+		return
+	}
+	c := cmp.Or(q.Present, q.Cluster)
+	if q.Asked && f.First.Before(c.Start) && !c.KnowsBrokersIn(model.Period{From: f.First, To: f.Last}) && hasSeveralBrokers.Of(q) {
+		f.Is(caseFailover)
+		f.Head("%s paused", signs.HeadName(s.Cursors[0]))
+		f.Show("The failover of a broker takes that long, and nothing that kscope could read shows whether there was one")
+	}
+}
+
+// hasSeveralBrokers includes the brokers that are down.
+var hasSeveralBrokers = check.NewSign(func(q *check.Pass) bool {
+	isReplicated := func(p *model.Partition) bool { return len(p.Replicas.V) > 1 }
+	c := cmp.Or(q.Present, q.Cluster)
+	return len(lists.Where(c.Nodes(), (*model.Node).Present)) > 1 || slices.ContainsFunc(c.Partitions(), isReplicated)
+})

@@ -13,6 +13,7 @@ import (
 	"github.com/kscope/kscope/internal/diagnosis/model"
 	"github.com/kscope/kscope/internal/diagnosis/profile"
 	"github.com/kscope/kscope/internal/diagnosis/signs"
+	"github.com/kscope/kscope/internal/diagnosis/words"
 	"github.com/kscope/kscope/internal/text/prose"
 )
 
@@ -30,7 +31,18 @@ func storyOf(s *signs.Stop) finding.Story {
 	if len(s.Set) == 0 {
 		return finding.Story{}
 	}
-	return finding.Story{Episodes: s.Stops(), Beside: s.LeftOver(), Start: s.Start(), Pills: len(s.Pills())}
+	return finding.Story{Episodes: s.Stops(), Beside: append(s.LeftOver(), s.Within.Stops()...), Start: s.Start(), Pills: len(s.Pills())}
+}
+
+// sayWithin adds the stops of other partitions that have ended while a group stood at a pill.
+func sayWithin(f *check.Draft, s *signs.Stop) {
+	if len(s.Within) == 0 {
+		return
+	}
+	partitions := lists.Distinct(lists.Map(s.Within, func(v *episode.Standstill) int32 { return v.First().Partition }))
+	longest := slices.MaxFunc(s.Within, func(a, b *episode.Standstill) int { return cmp.Compare(a.Length(), b.Length()) })
+	f.Say("Meanwhile, it stood still in %s for up to %s, from %s on",
+		words.Count(len(partitions), "other partition"), words.Duration(longest.Length()), words.Clock(s.Within.Start().Time()))
 }
 
 // explainStop adds what the first unread records of some cursors are like, and whether the members keep starting.
@@ -135,7 +147,9 @@ func hasDiedAt(q *check.Pass, s *signs.Standing, u *model.Cursor) bool {
 		return false
 	}
 	wait, _ := u.Track.Wait(signs.Suspect(u), q.Now)
-	return signs.LastDeparture(s.Group).After(q.Now.Add(-wait))
+	left := signs.LastDeparture(s.Group)
+	moved, _ := u.Track.Stood()
+	return left.After(q.Now.Add(-wait)) && moved.Sub(left) < consumerlag.Strict // otherwise a tool has moved it there
 }
 
 // precedesRestart reports whether a cursor has a suspect that was in the log when the first member joined during a stop.
