@@ -23,16 +23,18 @@ import (
 // Draft is a finding as a rule writes it. It has no severity and no cause, because both follow from its cases. The first
 // fields match the fields of finding.Finding.
 type Draft struct {
-	Subject    finding.Subject
-	Offset     *int64
-	Text       finding.Phrase // begins with a lower-case letter, unless the first word is a name
-	Headline   finding.Phrase // see Head
-	Clause     finding.Phrase // see Explain
-	Gist       string         // see finding.Heading
-	NamesCause bool
-	IsTimed    bool
-	IsSilence  bool
-	IsWhole    bool // a stop that is over has had all partitions of its flow in which records waited
+	Subject  finding.Subject
+	Offset   *int64
+	Text     finding.Phrase // begins with a lower-case letter, unless the first word is a name
+	Headline finding.Phrase // see Head
+	Clause   finding.Phrase // see Explain
+	Gist     string         // see finding.Heading
+	// IsOfSeveral reports that the finding speaks for several brokers.
+	IsOfSeveral bool
+	NamesCause  bool
+	IsTimed     bool
+	IsSilence   bool
+	IsWhole     bool // a stop that is over has had all partitions of its flow in which records waited
 
 	IsAftermath   bool // see finding.Flow
 	Evidence      finding.Evidence

@@ -85,17 +85,21 @@ func (j *judge) trend() (s Standing, ok bool) {
 	return s, false
 }
 
-// earlierDecline returns the state of a flow in an outage, if its commits had fallen behind by more than the tolerance without it.
+// earlierDecline returns the state of a flow in an outage, if it has a backlog beyond the tolerance without that. Its lag shows no
+// trend, because it also falls when the producers cannot write.
 func (j *judge) earlierDecline() (s Standing, ok bool) {
-	s, ok = j.trend()
-	if !ok || s.State != FallsBehind {
+	hasBacklog := func(h Head) bool {
+		_, isOpen := h.Track.Backlog()
+		return isOpen
+	}
+	if !slices.ContainsFunc(j.Heads, hasBacklog) || !j.isBehind() || j.waitAtWork() <= j.Tolerance.Wait {
 		return s, false
 	}
-	last := j.excursion.whole().to
-	isExcused := func(h Head) bool {
-		return h.Track.OutageExcuses().Outside(last.at-int64(last.delay), last.at) <= j.Tolerance.Wait
+	part, ok := j.excursion.decline()
+	if !ok {
+		return s, false
 	}
-	return s, !slices.ContainsFunc(j.Heads, isExcused)
+	return j.fallsBehind(part, false), true
 }
 
 // hasJustResumed reports whether a flow has lately gone on after a stop or a move, and its commits have not fallen behind since.
@@ -246,12 +250,13 @@ func (j *judge) pauseAtWork() time.Duration {
 	return max(j.habits.Overdue(), overdue(j.excursion.recurringPause()))
 }
 
-// waitAtWork returns the wait without the time for which a commit is missing. That time belongs to a stop, if to anything.
+// waitAtWork returns the wait without outages, and without the time for which a commit is missing. That time belongs to a stop, if to anything.
 func (j *judge) waitAtWork() (longest time.Duration) {
 	usual := j.pauseAtWork()
 	for i := range j.Heads {
 		if h := &j.Heads[i]; h.Waiting > 0 {
 			wait, _ := h.Track.Wait(h.Offset, h.Seen)
+			wait -= h.Track.OutageExcuses().Inside(h.Seen.Add(-wait).UnixNano(), h.Seen.UnixNano())
 			longest = max(longest, wait-max(j.Pauses[i]-usual, 0))
 		}
 	}

@@ -142,6 +142,8 @@ type Heading struct {
 	Because Phrase
 	// Gist identifies what the headline states beyond its cause and its figures. A watch prints each new one that is not "".
 	Gist string
+	// IsOfSeveral reports that the finding speaks for several brokers.
+	IsOfSeveral bool
 	// NamesCause reports that Headline says why, and IsTimed that the duration of the incident follows it.
 	NamesCause, IsTimed bool
 	// Leads reports that the finding, if it is the root of an incident, is a better title than its effects, as a broker

@@ -128,7 +128,8 @@ func (r *Replay) findDoubts(tracks []*track, readers map[*partitionLog][]*track)
 		return
 	}
 	for _, still := range r.standstills(tracks) {
-		if r.hasChanged(max(still.from, still.to-episode.Restart.Milliseconds()), still.to) || p.isHeld(topic, still) || r.isInOutage(tracks[0], still) {
+		wasHelped := r.hasChanged(max(still.from, still.to-episode.Restart.Milliseconds()), still.to) || r.hasLostMembers(still)
+		if wasHelped || p.isHeld(topic, still) || r.isInOutage(tracks[0], still) {
 			continue
 		}
 		halts := p.haltsIn(tracks, still)

@@ -75,7 +75,8 @@ func (r *Replay) isOutrun(t *track, i int, wasAway bool) bool {
 	if wasAway {
 		return t.resumesAtStart(i, r.history.to) || t.outgrowsLog(i)
 	}
-	return t.exceedsPace(i) || slices.Contains(t.chasedCommits(), i)
+	hasRestarted := len(r.absencesIn(span{t.commits[i-1].At, t.commits[i].At})) > 0
+	return hasRestarted && t.resumesAtStart(i, r.history.to) || t.exceedsPace(i) || slices.Contains(t.chasedCommits(), i)
 }
 
 // resumesAtStart reports whether the log still starts among the offsets that a commit has passed, although retention

@@ -18,7 +18,7 @@ import (
 // Only progress counts. A coordinator appends commits and generations that it cannot acknowledge, so its log is not silent in an outage.
 
 const (
-	// witnessCommits is the number of commits that a group must have made in the same length of time before a pause. Jobs that
+	// witnessCommits is the number of commits that a group must have made in the same length of time next to a pause. Jobs that
 	// run together make fewer.
 	witnessCommits = 4
 	// leadersReturn is the time for which a change of leaders can stand for a broker that is still away, because preferred leaders are
@@ -65,7 +65,7 @@ func (p *History) findSharedPauses() {
 			pause.IsGeneral, pause.Resumed = true, time.UnixMilli(resumed)
 		}
 		if pause.IsAtElection || pause.IsGeneral && (pause.HasStrangers || p.electionsBefore(core) != nil) {
-			pause.Ends = ownEnds(same)
+			pause.Own = ownTimes(same)
 			pauses = append(pauses, pause)
 		}
 	}
@@ -79,14 +79,15 @@ func (p *History) electionsBefore(s span) []traffic.Interval {
 	})
 }
 
-// ownEnds returns the ends of the pauses that need no confirmation, by their groups. A partition without a spare replica waits for
-// the last broker that returns.
-func ownEnds(same []witness) map[string]time.Time {
-	ends := map[string]time.Time{}
+// ownTimes returns the pauses that need no confirmation, by their groups. A partition without a spare replica stops with the first
+// broker that fails, and waits for the last one that returns.
+func ownTimes(same []witness) map[string]model.Period {
+	all := map[string]model.Period{}
 	for _, w := range lists.Where(same, func(w witness) bool { return w.isDirect }) {
-		ends[w.Name] = model.Later(ends[w.Name], time.UnixMilli(w.to))
+		old := all[w.Name]
+		all[w.Name] = model.Period{From: model.Earlier(old.From, time.UnixMilli(w.from)), To: model.Later(old.To, time.UnixMilli(w.to))}
 	}
-	return ends
+	return all
 }
 
 func byStart(a, b witness) int { return cmp.Compare(a.from, b.from) }
@@ -190,7 +191,7 @@ func (p *History) witnesses(r *Replay, progress []int64, repeated []span) (all [
 	for _, t := range r.tracks {
 		if now := p.present.Partition(t.Place); p.elections() != nil && now != nil && now.Replicas.Known() && len(now.Replicas.V) < safeReplicas {
 			own, _ := p.progressOf(r, []*track{t})
-			add(lists.Where(p.waitsIn([]*track{t}, own), func(s span) bool { return p.isAtElection(s, s.from) }), true)
+			add(lists.Where(p.waitsIn([]*track{t}, own), func(s span) bool { return p.electionsBefore(s) != nil }), true)
 		}
 	}
 	return all
@@ -202,15 +203,33 @@ func (p *History) mayBeOutage(r *Replay, s span) bool {
 	if !period.From.Before(p.present.Start) || p.present.KnowsBrokersIn(period) {
 		return false
 	}
-	r.seed()
-	return !slices.ContainsFunc(r.vacancies(), func(v span) bool { return duration(min(v.to, s.to)-max(v.from, s.from)) >= leastVacancy })
+	return !r.hasLostMembers(s)
 }
 
-// waitsIn returns the pauses in the progress of some tracks that follow frequent commits, and in which ordinary records have waited.
+// hasLostMembers reports whether the members of a group have left in some time, and not just because their joins have failed. They have
+// then stayed away, or have stayed for a while before they left again.
+func (r *Replay) hasLostMembers(s span) bool {
+	r.seed()
+	own := lists.Where(r.vacancies(), func(v span) bool { return v.from < s.to && s.from < v.to })
+	for i, v := range own {
+		staysAway := duration(min(v.to, s.to)-max(v.from, s.from)) >= leastVacancy
+		if staysAway || i > 0 && duration(v.from-own[i-1].to) >= consumerlag.Strict {
+			return true
+		}
+	}
+	return false
+}
+
+// waitsIn returns the pauses in the progress of some tracks that are next to frequent commits, and in which ordinary records have waited.
 func (p *History) waitsIn(tracks []*track, progress []int64) (all []span) {
-	for i := witnessCommits; i < len(progress); i++ {
+	for i := 1; i < len(progress); i++ {
 		s := span{progress[i-1], progress[i]}
-		wasFrequent := s.from-progress[i-witnessCommits] < max(s.to-s.from, model.Failover.Milliseconds())
+		isFrequentFrom := func(first int) bool {
+			last := first + witnessCommits - 1
+			return first >= 0 && last < len(progress) && progress[last]-progress[first] < max(s.length(), model.Failover.Milliseconds())
+		}
+		// Compaction removes the commits before an outage, and those that time out are rare.
+		wasFrequent := isFrequentFrom(i-witnessCommits) || p.elections() != nil && isFrequentFrom(i)
 		if duration(s.to-s.from) >= consumerlag.Strict && wasFrequent && p.hasWaited(tracks, s) {
 			all = append(all, s)
 		}
@@ -231,8 +250,9 @@ func (p *History) hasWaited(tracks []*track, s span) bool {
 		t.log.load()
 		hasWork = hasWork || t.log.reached(s.to-consumerlag.Strict.Milliseconds()/2) > offset
 		t.log.release()
-		movesShare := func(v traffic.ShareState) bool { return v.IsMoved && v.At == commits[next].At }
-		isMove := commits[n-1].Epoch == traffic.EpochPresent && commits[next].Epoch == traffic.EpochAbsent ||
+		movesShare := func(v traffic.ShareState) bool { return v.IsMoved && s.from < v.At && v.At <= commits[next].At }
+		lacksEpoch := func(c traffic.Mark) bool { return c.Epoch == traffic.EpochAbsent }
+		isMove := commits[n-1].Epoch == traffic.EpochPresent && slices.ContainsFunc(commits[n:next+1], lacksEpoch) ||
 			slices.ContainsFunc(t.past.States, movesShare)
 		isOwn = isOwn || isMove || slices.ContainsFunc(t.log.Stops, func(v traffic.Stop) bool { return v.Offset == offset && v.Sample.IsAtOddOne() })
 	}

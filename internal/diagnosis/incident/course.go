@@ -174,7 +174,7 @@ func endingOf(q *check.Pass, in *finding.Incident) (none finding.Ending) {
 
 	if slices.Contains(nodeOutages, root.Rule) {
 		ending := returnOf(q, root, c.End.Time)
-		ending.IsOfSeveral = in.Has(func(f *finding.Finding) bool { return f.Rule == root.Rule && f.Subject.Node != root.Subject.Node })
+		ending.IsOfSeveral = root.IsOfSeveral
 		return ending
 	}
 	if slices.Contains(pastHolds, root.Rule) && in.HasEffects() {

@@ -62,7 +62,7 @@ func (f *item) finding(q *check.Pass) *finding.Finding {
 	out.SetText(f.Text.Map(words.Capital), cmp.Or(f.Headline, f.Text))
 	out.Because = cmp.Or(finding.Tenses(f.Because), f.Clause)
 	out.NamesCause = f.NamesCause
-	out.Gist = f.Gist
+	out.Gist, out.IsOfSeveral = f.Gist, f.IsOfSeveral
 	out.IsTimed = f.IsTimed
 	out.Leads = isDown(f)
 	out.Flow.IsState = f.Standing != nil || f.Story.IsState()

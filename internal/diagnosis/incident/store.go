@@ -8,6 +8,7 @@ import (
 
 	"github.com/kscope/kscope/internal/base/lists"
 	"github.com/kscope/kscope/internal/diagnosis/check"
+	"github.com/kscope/kscope/internal/diagnosis/episode"
 	"github.com/kscope/kscope/internal/diagnosis/finding"
 	"github.com/kscope/kscope/internal/diagnosis/model"
 	"github.com/kscope/kscope/internal/text/prose"
@@ -42,6 +43,14 @@ func (r *Round) sightOf(f *finding.Finding) Sight {
 		return Checked
 	}
 	return r.SightOf(f)
+}
+
+// hides reports whether a round cannot update an entry with a finding. The entry is nil if the finding is new. A stop can begin in an
+// outage, because only the time before that counts toward it.
+func (r *Round) hides(f *finding.Finding, e *entry) bool {
+	isNewStop := f.Story.Is(episode.Stop) && f.Severity > finding.Notice && (e == nil || e.Severity == finding.Notice)
+	sight := r.sightOf(f)
+	return sight == Unseen || sight == CutOff && !isNewStop
 }
 
 // Store keeps the incidents of a cluster through time. A check, a watch and the replays of a history only add rounds to
@@ -131,7 +140,7 @@ func (s *Store) Add(r Round) {
 		stored := map[*finding.Finding]*finding.Finding{}
 		for f := range in.All() {
 			e := earlier[f]
-			if r.sightOf(f) >= Unseen || e == nil && isPartOfOpenStop(f, &r) || e != nil && e.staysAtPill(f, &r) {
+			if r.hides(f, e) || e == nil && isPartOfOpenStop(f, &r) || e != nil && e.staysAtPill(f, &r) {
 				continue
 			}
 			if e == nil {

@@ -123,8 +123,8 @@ const longPause = 45 * time.Second
 type SharedPause struct {
 	Period
 	Groups []string // those whose records have waited
-	// Ends has the groups for which it has lasted longer.
-	Ends map[string]time.Time
+	// Own has the groups for which it can have lasted longer.
+	Own map[string]Period
 	// IsGeneral reports that it is longer than a failover, and that no group is known to have gone on. It counts as an outage of all partitions.
 	IsGeneral bool
 	// Resumed is the first progress of any group after a general pause.
@@ -159,7 +159,7 @@ func (c *Cluster) sharedOutages(group string) (all Outages) {
 	for _, p := range c.SharedPauses {
 		switch {
 		case slices.Contains(p.Groups, group):
-			p.To = Later(p.To, p.Ends[group])
+			p.From, p.To = Earlier(p.From, p.Own[group].From), Later(p.To, p.Own[group].To)
 		case p.IsGeneral:
 			p.To = Earlier(p.To, p.Resumed)
 		default:

@@ -149,7 +149,7 @@ func (s *Standing) nest(q *check.Pass, all []*standstill) {
 		}
 		if pill := lists.Find(pills, func(pill *standstill) bool { return v.IsWithin(&pill.Standstill) }); pill != nil {
 			v.isInner = true
-			if 2*v.pause >= s.limitOf(q, v) {
+			if 2*v.pause >= pastTolerance(q, s.Group).Wait {
 				pill.inner = append(pill.inner, &v.Standstill)
 			}
 		}

@@ -38,6 +38,34 @@ func TestClientsObeyTheCluster(t *testing.T) {
 	}
 }
 
+// Each of these stories has a kind of outage that was once told wrongly.
+func TestOutagesAreToldRight(t *testing.T) {
+	all, err := sim.TellSome(48271, []uint64{
+		0,   // the end of a downtime
+		77,  // one of two brokers has just returned
+		95,  // compaction before an undated outage
+		173, // a backlog lasts through an outage
+		212, // the pauses of a crash loop lie within the stop at its pill
+		225, // a second broker fails, and changes no leader
+		255, // a failover precedes an undated outage
+		307, // one of two pills is skipped
+		326, // a pill in a partition that goes offline
+		328, // the members have left before an undated outage
+		346, // a share group stands at a pill during a failover
+		413, // a pill while the quorum is lost
+		625, // a short pause at a failover
+		847, // a slow group does not date the outage of a broker
+	}, sim.WithCluster)
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, s := range all {
+		for _, m := range s.Mistakes() {
+			t.Errorf("%s: %s", s, m)
+		}
+	}
+}
+
 // In Java, "kkkk".hashCode() is 3293888, and the cluster has six partitions.
 func TestCoordinatorOfAGroup(t *testing.T) {
 	logs := sim.DrawStory(1, 0, sim.WithCluster).Run().Journal().Cluster.OffsetsLogs

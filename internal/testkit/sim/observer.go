@@ -227,7 +227,7 @@ func (l *Lab) Watch(flows []*Flow, w Watch, look func(at time.Duration, r *repor
 	r.Window = 3*w.Interval + w.Interval/2
 	return l.observe(r, flows, true, func(o *observer) {
 		o.isWatch = true
-		past := recall{flows: flows, cut: w.Cut}
+		past := recall{flows: flows, cut: w.Cut, seen: map[*Flow]time.Duration{}}
 		for at := w.From; at <= w.To; at += w.Interval {
 			var h *traffic.History
 			if !w.NoHistory && !flows[0].cluster.has(linkLost, at) {

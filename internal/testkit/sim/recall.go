@@ -16,33 +16,30 @@ type recall struct {
 	flows    []*Flow
 	cut      Cut
 	rounds   int
-	previous time.Duration // the time of the last round
-	unsteady []*Flow       // whose members have changed since their history was read
-	read     []*Flow
+	seen     map[*Flow]time.Duration // the last round that has found each
+	unsteady []*Flow                 // whose members have changed since their history was read
 }
 
 // next returns the history of the round at a time, or nil.
 func (p *recall) next(at time.Duration) *traffic.History {
 	isDue := p.rounds%renewal == 0
-	for _, f := range p.flows {
-		isNew := !slices.Contains(p.read, f) && f.isVisible(at)
-		if isNew {
-			p.read = append(p.read, f)
-		}
-		isSuspect := isNew || f.wasMoved(p.previous, at)
-		if isSuspect || f.rosterAt(p.previous) != f.rosterAt(at) {
+	visible := lists.Where(p.flows, func(f *Flow) bool { return f.isVisible(at) })
+	for _, f := range visible {
+		previous, wasSeen := p.seen[f]
+		isSuspect := !wasSeen || f.wasMoved(previous, at)
+		if isSuspect || f.rosterAt(previous) != f.rosterAt(at) {
 			p.unsteady = lists.AppendNew(p.unsteady, f)
 		}
 		isDue = isDue || isSuspect
+		p.seen[f] = at
 	}
 	p.rounds++
-	p.previous = at
-	if !isDue || p.unsteady == nil {
+	due, later := lists.Split(p.unsteady, func(f *Flow) bool { return slices.Contains(visible, f) })
+	if !isDue || len(due) == 0 {
 		return nil
 	}
-	h := history(p.unsteady, inquiry{Span: Span{max(at-Lead, 0), at}, Cut: p.cut})
-	p.unsteady = nil
-	return h
+	p.unsteady = later
+	return history(due, inquiry{Span: Span{max(at-Lead, 0), at}, Cut: p.cut})
 }
 
 // isVisible reports whether a poll finds the group at its coordinator, if the group exists.

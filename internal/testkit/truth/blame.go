@@ -157,7 +157,7 @@ func (x *grading) checkKeepingUp(lines []*line) {
 		log := x.cluster.OffsetsLogs[l.Group]
 		stands := func(e Episode) bool { return lately.isWithin([]Span{e.Span}) && e.To.After(x.Seen.To) && !e.isUnseen }
 		switch {
-		case lately.widened(time.Millisecond).isWithin(x.cluster.times(func(h Harm) bool { return h.Place == log })) && !x.cluster.HidesOffsets:
+		case Span{lately.From, lately.To.Add(time.Millisecond)}.isWithin(x.cluster.times(func(h Harm) bool { return h.Place == log })) && !x.cluster.HidesOffsets:
 			x.note(true, "keeps up", `the table says that %s "keeps up", and it cannot commit`, l.Group)
 		case l.Group == x.name && slices.ContainsFunc(x.stops, func(e Episode) bool { return stands(e) && !x.isUsual(e, x.Seen.To) }):
 			x.note(true, "keeps up", `the table says that %s "keeps up", and a record has waited for %v or more`, l.Group, patience)

@@ -39,7 +39,8 @@
 //	over: group, cluster   a watch says "over" without having seen a commit or a return
 //
 // Without a pill, a stop is only due if the view can know some commits before it. A view that has not seen the cause of a pause
-// may take it for a stop, unless no group could commit then.
+// may take it for a stop, unless no group could commit then. It may also blame nobody for a stop without a pill, a move or an absence, if
+// a broker has failed shortly before.
 //
 // # Statements
 //

@@ -128,7 +128,7 @@ func (x *grading) checkDuty(d duty, headlines []headline) {
 	}
 	for t := first; !t.After(x.Seen.To); t = t.Add(max(x.Poll, time.Second)) {
 		lately := Span{t.Add(-d.after), t}
-		if lately.isWithin(d.times) && !lately.touches(x.cluster.NoLink) && !slices.ContainsFunc(openAt(headlines, t), d.tells) {
+		if (Span{lately.From, t.Add(time.Millisecond)}).isWithin(d.times) && !lately.touches(x.cluster.NoLink) && !slices.ContainsFunc(openAt(headlines, t), d.tells) {
 			x.note(true, d.kind, "at %s, no open warning has in its headline that %s", clock(t), d.what)
 			return
 		}

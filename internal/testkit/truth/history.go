@@ -78,7 +78,7 @@ func (k *track) hasCommit(e *event, at Span) (Verdict, string) {
 		isOfKind := map[string]bool{
 			"first-commit": i == 1,
 			"stopped":      k.stamped.writtenAt(c.Offset).Before(k.until(i)),
-			"resumed":      c.Offset > from && (!c.IsMove || e.TimeIsApproximate), // a poll does not show who has committed
+			"resumed":      c.Offset > from && (!c.IsMove || e.TimeIsApproximate || e.TimeIsUpperBound), // a poll does not show who has committed
 			"moved":        c.IsMove,
 			"went-back":    c.Offset < from,
 		}[e.Kind]

@@ -193,7 +193,7 @@ func (x *grading) checkSlowdownTold(s Span) {
 	} else {
 		growing = where(growing, x.scope().Has)
 	}
-	if time.Duration(len(growing))*step < window || x.isBlind {
+	if time.Duration(len(growing))*step < window || x.isBlind || !slices.ContainsFunc(x.places(), x.canRead) {
 		return
 	}
 	during := Span{growing[0], growing[len(growing)-1]}

@@ -65,6 +65,7 @@ func tellOutage(q *check.Pass, all []*check.Draft, whole model.Period) (head *ch
 	}
 	if len(brokers) > 1 {
 		head.Retitle("%s {are|were} down", signs.BrokersNamed(brokers))
+		head.IsOfSeveral = true
 	}
 	if whole.To.IsZero() {
 		head.Gist = fmt.Sprint(brokers)

@@ -60,7 +60,7 @@ func pastOutages(q *check.Pass) {
 		isCrash := slices.ContainsFunc(o.absences, func(a traffic.Absence) bool { return !a.Planned })
 		if o.outages == nil && !isCrash {
 			restarts = append(restarts, o.absences...)
-		} else if o.isShown(q) {
+		} else if o.isShown(q) && !o.isPresent(q) {
 			o.report(q)
 		}
 		explain(o.Interval)
@@ -76,6 +76,12 @@ func pastOutages(q *check.Pass) {
 		reportRestarts(q, restarts)
 		reportElections(q, elections)
 	}
+}
+
+// isPresent reports whether the polls have seen the brokers of an outage return, and its harm has not ended yet.
+func (o *pastOutage) isPresent(q *check.Pass) bool {
+	goesOn := func(v traffic.Outage) bool { return v.To == 0 }
+	return o.outages == nil && o.To > q.Start.UnixMilli() && slices.ContainsFunc(q.Downtime.Outages, goesOn)
 }
 
 // isShown reports whether the user has asked for an outage, or for a group that it has stopped.
