@@ -183,7 +183,7 @@ func (in *telling) times() []string {
 }
 
 // further returns sentences about the serious findings of an incident that its headline lacks: each kind of data loss,
-// the other groups and connectors that suffer, and the other partitions that have the same fault.
+// the other groups and connectors that suffer, and the other topics and partitions that have the same fault.
 func (in *telling) further() (sentences []string) {
 	var losses, subjects, places []string
 	for _, f := range slices.Concat(in.causes, in.effects()) {
@@ -201,6 +201,8 @@ func (in *telling) further() (sentences []string) {
 		case isOfGroupOrConnector && f.name() != in.lead.name() && f.name() != in.origin.name():
 
 			subjects = lists.AppendNew(subjects, f.name())
+		case f.Rule == in.origin.Rule && f.Kind == Damage && f.Subject.Topic != "" && f.Subject.Topic != in.origin.Subject.Topic:
+			places = lists.AppendNew(places, f.Subject.Topic)
 		case f.Rule == in.origin.Rule && in.origin.isInOtherPartition(f):
 			places = append(places, f.Subject.Topic+"/"+f.Subject.Partition.String())
 		}

@@ -71,6 +71,16 @@ func TestShortFormHasOnlyWhatDecides(t *testing.T) {
 	}
 }
 
+func TestShortFormNamesAllTopicsWithItsDamage(t *testing.T) {
+	first := finding.Finding{Rule: "copies", Kind: finding.Damage, Severity: finding.Warning, Text: "orders has duplicates"}
+	first.Subject = finding.Subject{Topic: "orders"}
+	second := first
+	second.Text, second.Subject.Topic, second.Parent = "stock has duplicates", "stock", forest.After("copies")
+	if got := short(t, first, second); !strings.Contains(got, "It also affects stock.") {
+		t.Errorf("got\n%s", got)
+	}
+}
+
 func TestShortFormNamesAllPartitionsOfItsCause(t *testing.T) {
 	first := finding.Finding{Rule: "held", Severity: finding.Warning, Text: "pay blocks orders/0"}
 	first.Subject = finding.Subject{Transaction: "pay", Topic: "orders", Partition: "0"}
