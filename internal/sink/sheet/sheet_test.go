@@ -237,3 +237,13 @@ func TestConfigsKeepTheirValues(t *testing.T) {
 		t.Errorf("got %q, want %q", got, want)
 	}
 }
+
+func TestRatesSkipRepeatedPoints(t *testing.T) {
+	point := func(second, value int64) inventory.Point {
+		return inventory.Point{At: time.Unix(second, 0), Value: value}
+	}
+	got := perMinute([]inventory.Point{point(0, 0), point(60, 30), point(60, 30), point(120, 10), point(180, 20)})
+	if len(got) != 2 || got[0].Value != 30 || got[1].Value != 10 {
+		t.Errorf("got %v", got)
+	}
+}

@@ -96,6 +96,9 @@ func growth(from, to inventory.Point) float64 {
 
 func perMinute(written []inventory.Point) (all []inventory.Point) {
 	for i := 1; i < len(written); i++ {
+		if !written[i].At.After(written[i-1].At) || written[i].Value < written[i-1].Value {
+			continue // polls that miss a partition repeat its last point, and an election can remove records
+		}
 		all = append(all, inventory.Point{At: written[i].At, Value: int64(math.Round(60 * growth(written[i-1], written[i])))})
 	}
 	return all
