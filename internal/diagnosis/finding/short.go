@@ -27,7 +27,34 @@ type title struct {
 	below *Finding // the harm or the cause, if the text lacks it; otherwise nil
 }
 
+// title returns the headline, which has the first damage of an incident, also if that is only an effect.
 func (in *telling) title() title {
+	t := in.plainTitle()
+	if all := in.furtherDamage(); all != nil {
+		t.text += ", and " + all[0].headline()
+	}
+	return t
+}
+
+// furtherDamage returns the first serious finding for each kind of damage that the rest of the short form lacks.
+func (in *telling) furtherDamage() (all []*Finding) {
+	for _, f := range slices.Concat(in.causes, in.effects()) {
+		isKnown := f.Rule == in.lead.Rule || slices.ContainsFunc(all, func(o *Finding) bool { return o.Rule == f.Rule })
+		if f.Kind == Damage && !isKnown && !in.isToldElsewhere(f) {
+			all = append(all, f)
+		}
+	}
+	return all
+}
+
+// isToldElsewhere reports whether a cause or an effect needs no sentence of its own.
+func (in *telling) isToldElsewhere(f *Finding) bool {
+	isEnding := f.IsRepair && in.Course.EndedBy.Kind == OffsetMoved
+	isLogged := f.Log.Brief != nil && in.origin.Log.Brief != nil // loggedEffects reports it
+	return f.Severity == Notice || isEnding || isLogged || f.Text == in.origin.Text
+}
+
+func (in *telling) plainTitle() title {
 	lead, cause := in.lead, in.origin
 	isState := lead.Flow.IsState || lead.IsTimed
 	// The headline of a problem in a log has no subject.
@@ -182,20 +209,17 @@ func (in *telling) times() []string {
 	return []string{"It lasted from " + from + " to " + to + "."}
 }
 
-// further returns sentences about the serious findings of an incident that its headline lacks: each kind of data loss,
+// further returns sentences about the serious findings of an incident that its headline lacks: further kinds of damage,
 // the other groups and connectors that suffer, and the other topics and partitions that have the same fault.
 func (in *telling) further() (sentences []string) {
-	var losses, subjects, places []string
+	var subjects, places []string
+	damage := in.furtherDamage()
 	for _, f := range slices.Concat(in.causes, in.effects()) {
-		isEnding := f.IsRepair && in.Course.EndedBy.Kind == OffsetMoved
-		isNewKindOfLoss := f.Kind == Damage && f.Rule != in.lead.Rule && !slices.Contains(losses, f.Rule)
 		isOfGroupOrConnector := f.Subject.Group != "" || f.Subject.Connector != ""
-		switch {
-		case f.Severity == Notice, isEnding, f.Text == in.origin.Text:
-		case f.Log.Brief != nil && in.origin.Log.Brief != nil: // loggedEffects reports this finding
-		case isNewKindOfLoss:
-			losses = append(losses, f.Rule)
-			sentences = append(sentences, "Also: "+f.headline()+".")
+		switch i := slices.Index(damage, f); {
+		case in.isToldElsewhere(f), i == 0:
+		case i > 0:
+			sentences = append(sentences, "And "+f.headline()+".")
 		case slices.Contains(in.causes, f) && f.Subject.Connector != "" && in.lead.NamesCause:
 			sentences = append(sentences, strings.TrimSpace("Its "+f.headline()+". "+f.Excerpt.Text))
 		case isOfGroupOrConnector && f.name() != in.lead.name() && f.name() != in.origin.name():

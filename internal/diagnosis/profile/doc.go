@@ -1,20 +1,45 @@
-// Package profile finds what sets the first unread records of a partition apart from those that a group has read.
+// Package profile reduces samples of records to their traits, and finds where these differ. It judges nothing.
 //
-// A record is reduced to its traits: the names and types of the fields of its value, the names of its headers, the
-// format of its key, and whether it is large. The read records form a pattern. A difference is a trait that all of
-// them have and a later record lacks, or one that the record has and none of them. So whatever varies among the read
-// records is no difference. If the group has read too few, its next record is compared with all others.
+// A log does not name its clients, and has no times but those that they have set. So the results are what holds for any producer.
+// There are three samples, which share how they read a record, its types, its copies and the hashes of its key:
 //
-// The formats of values are only counted, because saved checks of all releases have these counts. Package signs
-// turns them into differences, and decides which record is a suspect.
+//	Spread      slices from the whole life of a topic     trait.Profile    for a named subject
+//	Newest      the last records of each partition        traffic.Tail     for the rules on samples
+//	Neighbors   the records around a committed offset     traffic.Sample   for poison pills
+//
+// # Shifts
+//
+// Each trait gives a record a label; traits.go has them. The records are put in the order of their arrival, which is the highest
+// timestamp of their log so far. Then one function, in shifts.go, looks at the labels of any trait:
+//
+//   - A label comes or goes if it is absent for far longer than ever between two of its records, and chance cannot explain that.
+//     So bursts and optional fields are no shifts.
+//   - Its part varies if it has two levels with a step between them, and neither side reaches the level of the other.
+//   - The shifts of a trait that shifts all the time, such as the producer id, are routine. They only appear beside others.
+//
+// A shift lies in a bracket, which further slices narrow. Shifts whose brackets overlap are one change. The rate is counted by
+// lookups, and compared with the same hours of earlier days.
+//
+// # Subsets
+//
+// Some traits are flags, such as being a copy, waiting for a group, or lacking a counterpart in another topic. One function, in
+// contrast.go, finds the labels that most records with a flag have, and few others.
+//
+// # Neighbors
+//
+// The records that a group has read form a pattern. A difference is a trait that all of them have and a later record lacks, or one
+// that the record has and none of them. So whatever varies among the read records is no difference. If the group has read too few,
+// its next record is compared with all others. The formats of values are only counted, because saved checks of all releases have
+// these counts. Package signs turns them into differences, and decides which record is a suspect.
 //
 // # Names and values
 //
-// A result has names and types, and never a value. The keys of an object can be data, so a key is replaced with "*"
+// Only a profile can have values, and only on request; see labels.go. The keys of an object can be data too, so a key is left out,
+// or replaced with "*",
 //
 //   - if it does not look like an identifier, as ids, addresses and dates do not;
-//   - if the read records have no key in common there, so that the object is a map.
+//   - if the records have no key in common there, so that the object is a map.
 //
 // Where new keys keep appearing beside the common ones, a new one only counts if all later records have it. A map that
-// has had the same few words as its keys in all read records cannot be told from an object with fields.
+// has had the same few words as its keys in all records cannot be told from an object with fields.
 package profile

@@ -73,11 +73,11 @@ func (r *Report) namesAny() bool {
 // Short returns the portrait of the short form. Beside a cause, its facts are only the particulars of the records. A subject without
 // a problem has those that are not ordinary.
 func (s Sheet) Short() *portrait.Portrait {
-	const mostEvents, besideCause = 6, 3
+	const withoutCause, besideCause = 6, 3 // events
 	if s.HasCause {
 		return s.Brief(besideCause, func(f portrait.Fact) bool { return f.IsOfRecords && f.Weight == portrait.Odd })
 	}
-	return s.Brief(mostEvents, func(f portrait.Fact) bool {
+	return s.Brief(withoutCause, func(f portrait.Fact) bool {
 		return f.Weight > portrait.Ordinary || s.HasProblem && f.Weight > portrait.Shared && !f.IsOfRecords
 	})
 }

@@ -264,6 +264,7 @@ func (r *Report) current() *result {
 		}
 		v = r.withLogs(v)
 		r.addSettings(v.incidents)
+		r.keepReplaysOpen(v.incidents)
 		r.result = r.focused(v)
 	}
 	return r.result

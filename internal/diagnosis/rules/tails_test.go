@@ -120,6 +120,7 @@ const (
 	steadyFlow = "repeat 15 every 1s | write orders/0 | end | "
 	registered = `write orders/0 n=30 value="\x00\x00\x00\x00\x07a%d" | `
 	letters    = "write refunds/0 header=kafka_dlt-original-topic=orders;kafka_dlt-exception-fqcn=Oops"
+	retries    = "write orders-retry-0/0 header=kafka_original-topic=orders;kafka_exception-fqcn=a.Failed"
 	twice      = "write orders/0 key=a value=v{{t}} timestamp={{start}} | "
 	// twoInstances write each record a few milliseconds apart, and sometimes in the same one.
 	twoInstances = "write orders/0 n=2 keys=a,b value=v{{t}} timestamp={{start + 2000 * t}} | " +
@@ -343,6 +344,8 @@ var tailCases = map[string][]tailCase{
 		{"old", "", letters + " n=50", "", "none"},
 		{"few", "", "", "if t > 8 | " + letters + " | end", "notice"},
 		{"trickle", "", "", letters + " | write orders/0 n=99", "notice"},
+		{"most retried", "", `let other = "orders-retry-0"`, retries + " | write orders/0", "warning went to the retry topic"},
+		{"some retried", "", `let other = "orders-retry-0"`, retries + " | write orders/0 n=3", "notice went to the retry topic"},
 		{"name", "", `let other = "orders.dlq"`, "write orders/0 orders.dlq/0 n=2", "warning In the same time"},
 		{"name and few", "", `let other = "orders.dlq"`, "write orders/0 orders.dlq/0", "notice"},
 		{"name alone", "", `let other = "dlq"`, "write dlq/0 n=2", "notice"},

@@ -22,11 +22,12 @@ const (
 	fewLetters                 = 5 // between rounds
 	trickleShare check.Percent = 2 // of the records of their origin
 	lettersShare check.Percent = 25
+	retriedShare check.Percent = 50
 )
 
 var caseRetryTopic = &check.Case{
 	Severity: check.Notice, Kind: new(finding.Problem),
-	When: check.Doc("The records only go to a retry topic."),
+	When: check.Doc("The records only go to a retry topic, and are less than %v of those in their origin.", retriedShare),
 }
 
 // burstGap without dead letters ends a burst.
@@ -135,9 +136,13 @@ func pastLetters(q *check.Pass) {
 			origin, share = byFrequency(all)[0].From.Topic, trickleShare
 		}
 		steps, whole := stepsOf(q, past.Topic), stepsOf(q, origin)
+		isRetry := getsRetries(past.Topic, all)
+		if isRetry {
+			share = retriedShare
+		}
 		bursts := burstsIn(steps, whole, share)
-		isRetry, isGuess := getsRetries(past.Topic, all), all.Count == 0 && whole == nil
-		if len(bursts) > 0 && !isRetry && !isGuess {
+		isGuess := (all.Count == 0 || isRetry) && whole == nil
+		if len(bursts) > 0 && !isGuess {
 			for _, a := range bursts {
 				addPastLetters(q, past.Topic, a, all)
 			}

@@ -12,6 +12,7 @@ import (
 	"github.com/kscope/kscope/internal/diagnosis/model"
 	"github.com/kscope/kscope/internal/diagnosis/signs"
 	"github.com/kscope/kscope/internal/diagnosis/words"
+	"github.com/kscope/kscope/internal/text/prose"
 )
 
 var DeadLetters = &check.Rule{
@@ -70,12 +71,39 @@ func findDeadLetters(q *check.Pass) {
 		}
 		buried[from] = true
 	}
+	failing := map[string]bool{}
 	for _, t := range lists.Where(topics, isRetryTopic) {
 		if !buried[t.Letters.Reasons[0].From.Topic] {
 			f := addLetters(q, t, "%s failed, and went to the retry topic %s")
-			f.Is(caseRetryTopic)
+			judgeRetries(q, f, t, failing)
 		}
 	}
+}
+
+// judgeRetries makes a notice of the records in a retry topic, unless they are most of those in their origin. An origin
+// has only one warning, and failing has those that have got theirs.
+func judgeRetries(q *check.Pass, f *check.Draft, t *model.Topic, failing map[string]bool) {
+	origin := t.Letters.Reasons[0].From.Topic
+	failed, whole := t.Letters.Count, deliveredFrom(q, origin)
+	if t.Tail != nil {
+		failed, whole = signs.InflowOf(q, t.Name).Records, signs.InflowOf(q, origin).Records
+	}
+	if failing[origin] || failed < fewLetters || whole == 0 || !retriedShare.Reached(failed, whole) {
+		f.Is(caseRetryTopic)
+		return
+	}
+	failing[origin] = true
+	f.Head("%s of the records of %s {fail|failed}, and {go|went} to the retry topic %s",
+		prose.Percent(min(failed, whole), whole), words.Name(origin), words.Name(t.Name))
+}
+
+// deliveredFrom returns the highest number of records that one reader has got from a topic in the traffic.
+func deliveredFrom(q *check.Pass, topic string) (most int64) {
+	for _, same := range signs.Readings.Of(q) {
+		own := lists.Where(same, func(r *guarantees.Reading) bool { return r.Log.Topic.Name == topic })
+		most = max(most, lists.Total(own, func(r *guarantees.Reading) int64 { return r.Delivered }))
+	}
+	return most
 }
 
 // lettersByName adds the consumers that write to a topic with the name of one for dead letters, but without the headers of a framework.

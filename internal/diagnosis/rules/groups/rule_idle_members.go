@@ -87,6 +87,8 @@ func findIdleMembers(q *check.Pass) {
 			f.Is(caseEnoughPartitions)
 		} else if g.OnlyDescribed() && !fallsBehind(q, g) {
 			f.Is(caseStandby)
+		} else if fallsBehind(q, g) {
+			f.Remedy = "Add partitions, which moves keys, or make each member faster. Further members cannot help."
 		}
 		if hasFewSpares := partitions < among && among <= max(2*partitions-1, partitions+1); hasFewSpares ||
 			signs.Idle(m) < long {

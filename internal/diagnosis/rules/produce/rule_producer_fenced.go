@@ -151,6 +151,8 @@ func addRestarts(q *check.Pass, t *traffic.Tail, r traffic.Restarts, id *model.T
 		"and fence each other, or one keeps restarting", r.Producer)
 	if id != nil {
 		f.Subject.Transaction = id.ID
+		f.Head("the producer with the transactional id %s of %s {keeps|kept} being replaced: it started again %s",
+			words.Quoted(words.Short(id.ID)), words.Name(t.Topic), words.Times(r.Within+r.Between))
 		f.Say("Its transactional id is %s, with a timeout of %s", words.Quoted(id.ID), words.Duration(id.Timeout.V))
 	}
 	if r.Within < fencedTransactions {

@@ -11,6 +11,7 @@ import (
 	"github.com/kscope/kscope/internal/diagnosis/model"
 	"github.com/kscope/kscope/internal/diagnosis/signs"
 	"github.com/kscope/kscope/internal/diagnosis/words"
+	"github.com/kscope/kscope/internal/text/prose"
 )
 
 // move are the jumps of a group in a topic that share their sentences, in the order of their times.
@@ -40,11 +41,16 @@ func (m move) inOrder() move {
 	return m
 }
 
-// text lists both offsets of the first jumps.
+// text lists both offsets of the jumps, which an undo needs. Of very many, it has the first ones.
 func (m move) text() string {
-	return words.Some(lists.Map(m.inOrder(), func(j signs.Jump) string {
+	const most = 8
+	all := lists.Map(m.inOrder(), func(j signs.Jump) string {
 		return fmt.Sprintf("from %d to %d in %s", j.From, j.To, j.Cursor.Partition.Place)
-	}))
+	})
+	if len(all) > most {
+		return words.Some(all)
+	}
+	return prose.List(all)
 }
 
 // report adds a finding that tells the moves, with the offsets that a function returns for each jump.

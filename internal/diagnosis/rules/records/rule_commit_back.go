@@ -135,8 +135,7 @@ func sayRepeated(q *check.Pass, f *check.Draft, m move) {
 	}
 	again := lists.Total(m, func(j signs.Jump) int64 { return j.Repeated(j.Cursor.Committed.V) })
 	f.Head("%s went back by %s", signs.HeadName(u), words.Count(m.size(), unit))
-	first := m.inOrder()[0]
-	f.Show("Its offset in %s was moved back from %d to %d%s", first.Cursor.Partition.Place, first.From, first.To, likewise(len(m)-1))
+	f.Show("Its offset was moved back %s", m.text())
 	switch {
 	case again == 0:
 		f.Show("It has not read any of them again")
@@ -149,11 +148,3 @@ func sayRepeated(q *check.Pass, f *check.Draft, m move) {
 
 // lacksMembers reports whether a group was described, and has never had a member.
 func lacksMembers(g *model.Group) bool { return !g.Status.First.IsZero() && len(signs.Members(g)) == 0 }
-
-// likewise returns the end of a sentence about one partition, if it is also true of a number of others.
-func likewise(others int) string {
-	if others == 0 {
-		return ""
-	}
-	return ", and likewise in " + words.Count(others, "more partition")
-}

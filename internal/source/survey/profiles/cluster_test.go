@@ -56,14 +56,16 @@ func (c *cluster) Fetch(all []*Piece) {
 	requests := 0
 	for _, p := range all {
 		t := c.topics[p.Topic]
-		if p.Why = t.why; p.Why != nil {
+		p.Why = t.why
+		if p.Why != nil {
 			continue
 		}
 		turns[p.Place]++
 		isFirst := turns[p.Place] > requests // of its request, which can name a partition only once
 		requests = max(requests, turns[p.Place])
 		key := piece{p.Place, p.From, p.Size}
-		if p.Data = c.cache[key]; p.Data == nil {
+		p.Data = c.cache[key]
+		if p.Data == nil {
 			p.Data = t.bytesFrom(p, isFirst)
 		}
 		if c.cache != nil {

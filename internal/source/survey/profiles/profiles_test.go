@@ -42,14 +42,16 @@ func TestSentences(t *testing.T) {
 	}{
 		"a release": {func(i int64, m *message) {
 			header(m, "5.1.4")
-			if m.producer = 2; i >= 300 {
+			m.producer = 2
+			if i >= 300 {
 				header(m, "5.2.0")
 				m.key, m.producer = nil, 19
 			}
 		}, "Jan 6 13:55:00 records no longer have a key; it was the field id\n" +
 			"Jan 6 13:55:00 the header version went from 5.1.4 to 5.2.0\nJan 6 13:55:00 producer 18 replaced 1"},
 		"a rolling release is one change": {func(i int64, m *message) {
-			if header(m, "1"); i >= 340 || i >= 300 && i%2 == 0 {
+			header(m, "1")
+			if i >= 340 || i >= 300 && i%2 == 0 {
 				header(m, "2")
 			}
 		}, "Jan 6 13:55:00 the header version went from 1 to 2"},

@@ -34,20 +34,28 @@ func (s *sampling) absentTopics() (absent []string) {
 	return absent
 }
 
-// findSuccessors describes the transactional ids that have written last to silent topics, if a producer has started
-// with them since. They only explain a silence, so an error is no gap.
-func (s *sampling) findSuccessors(all []traffic.Tail) {
-	var silent []any
+// findTransactionalIDs describes the ids of the producers that keep starting again, and those that have written last to silent
+// topics if a producer has started with them since. They only add to a finding, so an error is no gap.
+func (s *sampling) findTransactionalIDs(all []traffic.Tail) {
+	var silent, restarted []any
 	for _, t := range all {
 		if t.Shape.Transactional && s.pool.Now().Sub(t.Pace.Last) >= leastSilence {
 			silent = append(silent, t.Shape.Producer)
 		}
+		for _, r := range lists.Where(t.Restarts, func(r traffic.Restarts) bool { return r.Within > 1 }) {
+			restarted = append(restarted, r.Producer)
+		}
 	}
-	if silent == nil {
+	s.pool.Together(func() { s.describeProducers(silent, "Empty") }, func() { s.describeProducers(restarted) })
+}
+
+// describeProducers passes on the transactional ids of some producers, if they are in one of some states, or in any without one.
+func (s *sampling) describeProducers(producers []any, states ...any) {
+	if producers == nil {
 		return
 	}
 	s.pool.Each(func(n *brokers.Broker) {
-		r, _, _ := s.pool.Call(n, "ListTransactions", map[string]any{"stateFilters": []any{"Empty"}, "producerIdFilters": silent})
+		r, _, _ := s.pool.Call(n, "ListTransactions", map[string]any{"stateFilters": append([]any{}, states...), "producerIdFilters": producers})
 		var ids []any
 		for t := range r.Get("TransactionStates").Elements() {
 			ids = append(ids, t.Get("TransactionalId").Text())

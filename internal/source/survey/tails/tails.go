@@ -96,7 +96,7 @@ func (s *sampling) take(whole *fetch.Budget) Result {
 	if s.Watch {
 		s.ends = s.Logs
 	}
-	s.pool.Together(func() { r.Absent = s.absentTopics() }, func() { s.findSuccessors(r.Tails) }, func() { r.Unread = s.unreadTopics(wanted) })
+	s.pool.Together(func() { r.Absent = s.absentTopics() }, func() { s.findTransactionalIDs(r.Tails) }, func() { r.Unread = s.unreadTopics(wanted) })
 	return r
 }
 
