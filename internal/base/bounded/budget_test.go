@@ -10,11 +10,12 @@ import (
 type thing struct {
 	bounded.Entry
 	key int
+	_   [960]byte
 }
 
 // things returns a table whose values take about 1,000 bytes.
 func things(b *bounded.Budget, name string) *bounded.Table[int, *thing] {
-	return bounded.NewTable[int](b, bounded.Kind[*thing]{Name: name, Measure: func(m *bounded.Meter, _ *thing) { m.Block(1000) }})
+	return bounded.NewTable[int](b, bounded.Kind[*thing]{Name: name})
 }
 
 func TestBudgetEvictsTheUnusedOfTheLargestTable(t *testing.T) {

@@ -13,7 +13,7 @@
 //
 // Entries of tables point to each other, and their lists grow in many places. So a Budget works like
 // a garbage collector. Additions are charged with a generous guess. When the guesses exceed the limit,
-// a [Meter] measures all that the tables keep alive. If that is about to reach the limit, the largest
+// a [Meter] measures by reflection all that the tables keep alive. If that is about to reach the limit, the largest
 // tables shrink until a quarter of it is free. The time for that is linear in the charges.
 //
 // # Thrashing

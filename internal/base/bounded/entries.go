@@ -6,10 +6,10 @@ import (
 	"slices"
 )
 
-// Entry is embedded in the values of a Table, and in others that a Meter must count only once.
+// Entry is embedded in the values of a Table. In others, it lets a Meter count them once without a lookup.
 type Entry struct {
 	used  int64  // see Budget.clock
-	round uint32 // of the last Claim
+	round uint32 // of the last measurement that has added it
 	kept  bool
 }
 
@@ -96,15 +96,12 @@ func (t *entries) compact() {
 	t.reindex()
 }
 
-func (t *entries) measure(m *Meter) {
+// tidy frees the memory that the values do not need.
+func (t *entries) tidy() {
 	if len(t.order) > t.kept {
 		t.compact()
 	}
-	Slice(m, t.order)
-	t.list = nil // so that it takes no memory
-	for _, v := range t.order {
-		t.kind.Measure(m, v)
-	}
+	t.list = nil
 }
 
 func (t *entries) shrink() bool {

@@ -163,6 +163,10 @@ type cursorKey struct {
 }
 
 func (c *Cluster) cursor(key cursorKey) *Cursor {
+	if u := key.partition.cursorOf(key.group); u != nil {
+		c.budget.Use(&u.entry)
+		return u
+	}
 	u, added := c.cursors.At(key, 0)
 	if !added {
 		return u

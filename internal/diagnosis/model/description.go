@@ -239,7 +239,7 @@ func placesOf(all []group.Place) []Place {
 // release takes the partitions from a member. In a stable group, no other member is about to get them.
 func (c *Cluster) release(g *Group, m *Member, stable bool) {
 	for _, place := range m.Assigned.V {
-		if u := c.cursors.Peek(cursorKey{group: g, partition: c.partitions.Peek(place)}); u != nil {
+		if u := c.peekCursor(g, place); u != nil {
 			u.Owner = nil
 			if stable {
 				u.Client = nil

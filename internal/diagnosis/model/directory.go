@@ -84,8 +84,22 @@ func (n *Node) currentCopy(p Place) (*Directory, Replica) {
 
 // SizeOf returns the bytes of a partition on its leader, and whether they are known.
 func (c *Cluster) SizeOf(p *Partition) (int64, bool) {
-	d, r := c.Node(p.Leader.V).currentCopy(p.Place)
-	return r.Size, d != nil
+	n := c.Node(p.Leader.V)
+	if n == nil || len(n.Directories) == 0 {
+		return 0, false
+	}
+	if s := &p.size; s.listing != n.listing { // sizes are asked for far less often than they are used
+		d, r := n.currentCopy(p.Place)
+		*s = listedSize{r.Size, n.listing, d != nil}
+	}
+	return p.size.bytes, p.size.isKnown
+}
+
+// listedSize is the last result of Cluster.SizeOf.
+type listedSize struct {
+	bytes   int64
+	listing uint32 // see Node
+	isKnown bool
 }
 
 func (c *Cluster) describeLogDirs(x *exchange) {
@@ -94,7 +108,8 @@ func (c *Cluster) describeLogDirs(x *exchange) {
 		return
 	}
 	earlier := lists.ByKey(n.Directories, func(d *Directory) string { return d.Path })
-	n.Directories = nil
+	c.directoryLists++
+	n.Directories, n.listing = nil, c.directoryLists
 	for v := range x.response().Get("Results").Elements() {
 		d := c.directory(x, v)
 		if strings.Contains(d.Path, "://") { // an object store, which all brokers share

@@ -15,6 +15,8 @@ import (
 // Node is a broker or controller.
 type Node struct {
 	entry
+	listing uint32 // the number of the response that its Directories are from, among those of all nodes
+
 	ID           int32
 	Addrs        bounded.History[string] // host and port of each listener that responses have named
 	IsController bool

@@ -35,6 +35,7 @@ type Partition struct {
 	*Trouble
 
 	topic        *Topic
+	size         listedSize
 	former       *Partition // see TakeFormer
 	cursors      []*Cursor  // the cursors of groups
 	stamps       stamps
@@ -137,6 +138,9 @@ type LeaderChange struct {
 }
 
 func (c *Cluster) partition(topic string, index int32) *Partition {
+	if p := c.row(topic, index); p != nil {
+		return c.mention(p)
+	}
 	place := places.Of(topic, index)
 	p, added := c.partitions.Near(place.Hint(), place, len(topic))
 	if added {
@@ -145,6 +149,7 @@ func (c *Cluster) partition(topic string, index int32) *Partition {
 		p.topic = c.topic(p.Topic)
 		c.twins.meets(p)
 	}
+	c.addRow(p)
 	return c.mention(p)
 }
 

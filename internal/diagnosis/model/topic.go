@@ -16,6 +16,8 @@ import (
 // Topic is a topic, with a sample of its records.
 type Topic struct {
 	entry
+	rows []*Partition // see Cluster.row
+
 	Name       string
 	Partitions Value[int]
 	MinInSync  Value[int] // min.insync.replicas

@@ -32,7 +32,8 @@ func bans() []ban {
 		}},
 		{names: []string{"print", "println"}, why: "write to an io.Writer that the caller passes", tests: true},
 		{pkg: "reflect", why: "use layouts, which describe all types", but: []string{
-			"interop/apps/own.go", // a test sets the fields of other libraries by the names in remedies
+			"interop/apps/own.go",            // a test sets the fields of other libraries by the names in remedies
+			"internal/base/bounded/meter.go", // the memory of any state
 		}},
 		{pkg: "unsafe", why: "avoid it", tests: true, but: []string{
 			"internal/base/bounded/meter.go",                   // the sizes of types
