@@ -31,14 +31,14 @@ spec:
             - --metrics=:9308
             # - --no-partition-metrics # for a large cluster; the alerts and the dashboard work without these series
           env:
-            - {name: GOMEMLIMIT, value: 450MiB} # the pages of the program count for the limit too
+            - {name: GOMEMLIMIT, value: 900MiB} # the pages of the program count for the limit too
           ports:
             - {name: metrics, containerPort: 9308}
           readinessProbe: # it stays ready while the cluster is down, so that Prometheus sees that
             httpGet: {path: /healthz, port: metrics}
           resources:
             requests: {cpu: 20m, memory: 64Mi}
-            limits: {memory: 512Mi} # just enough for 100,000 partitions with --no-partition-metrics; raise GOMEMLIMIT with it
+            limits: {memory: 1Gi} # for 100,000 partitions; change GOMEMLIMIT with it
           securityContext:
             runAsNonRoot: true
             runAsUser: 65532

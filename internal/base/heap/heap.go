@@ -1,7 +1,6 @@
 package heap
 
 import (
-	"math"
 	"os"
 	"runtime"
 	"runtime/debug"
@@ -48,36 +47,31 @@ const liveLimit = 800 << 20
 // ForLiveTraffic suits traffic without end, whose messages can take some more bytes than usual.
 func ForLiveTraffic(further int) { setLimit(liveLimit + int64(further)) }
 
+// largeState is the number of live bytes from which collections take a noticeable share of the time. Such a heap grows by a
+// percentage and has no limit, because near a limit it would be collected without pause. A page stays open on a laptop.
 const (
-	// clusterLimit keeps a process below 400 MiB with the pages of the program.
-	clusterLimit = 355 << 20
-	// largeState is the number of live bytes from which collections take a noticeable share of the time.
-	largeState  = 96 << 20
-	largeGrowth = 200
-	// leastOverhead is the percentage by which the memory can always exceed the state. With less, a state that outgrows
-	// the limit would be collected without pause.
-	leastOverhead = 20
+	largeState      = 96 << 20
+	largeGrowth     = 150
+	largePageGrowth = 50
 )
 
-// ForCluster suits a command that polls a cluster. With isTight, a small state stays small too, at the price of frequent
-// collections.
-func ForCluster(isTight bool) {
-	tune(func(live int64) {
-		growth, limit := planForCluster(live, isTight)
-		debug.SetGCPercent(growth)
-		setLimit(limit)
-	})
+// ForCluster suits a command that polls a cluster. Without a page, a small state stays small too, at the price of frequent
+// collections, which would delay a page.
+func ForCluster(hasPage bool) {
+	tune(func(live int64) { debug.SetGCPercent(growthForCluster(live, hasPage)) })
 }
 
-// planForCluster returns the percentage by which a heap of some live bytes may grow, and the limit of the memory in bytes.
-func planForCluster(live int64, isTight bool) (growth int, limit int64) {
+// growthForCluster returns the percentage by which a heap of some live bytes may grow.
+func growthForCluster(live int64, hasPage bool) int {
 	switch {
-	case live >= largeState:
-		return largeGrowth, max(clusterLimit, live+live*leastOverhead/100)
-	case isTight:
-		return tightGrowth, math.MaxInt64
+	case live < largeState && hasPage:
+		return growthOf(live, tightGrowth)
+	case live < largeState:
+		return tightGrowth
+	case hasPage:
+		return largePageGrowth
 	}
-	return growthOf(live, tightGrowth), math.MaxInt64
+	return largeGrowth
 }
 
 // ExpectInput gives the beginning of the heap huge pages, if files of a size take long enough to read. Traffic goes through

@@ -1,7 +1,6 @@
 package heap
 
 import (
-	"math"
 	"testing"
 )
 
@@ -23,11 +22,13 @@ func TestOnlyATightHeapPausesTheReading(t *testing.T) {
 	}
 }
 
-func TestPlanForCluster(t *testing.T) {
-	for live, want := range map[int64]int64{0: math.MaxInt64, 20 << 20: math.MaxInt64, 200 << 20: clusterLimit, 1000 << 20: 1200 << 20} {
-		growth, limit := planForCluster(live, true)
-		if limit != want || (growth == tightGrowth) != (want == math.MaxInt64) {
-			t.Errorf("%d live bytes: got a growth of %d %% and the limit %d, want the limit %d", live, growth, limit, want)
+func TestGrowthForCluster(t *testing.T) {
+	for _, c := range []struct {
+		live        int64
+		watch, page int
+	}{{20 << 20, tightGrowth, 100}, {200 << 20, largeGrowth, largePageGrowth}, {2000 << 20, largeGrowth, largePageGrowth}} {
+		if watch, page := growthForCluster(c.live, false), growthForCluster(c.live, true); watch != c.watch || page != c.page {
+			t.Errorf("%d live bytes: got %d %% and %d %%, want %d %% and %d %%", c.live, watch, page, c.watch, c.page)
 		}
 	}
 }

@@ -167,8 +167,7 @@ func (a *app) doctor(ctx context.Context, args []string, flags *doctorFlags) err
 	p.Source = source
 	p.Name = flags.ClusterName()
 	source.Schemas = flags.values.Optional()
-	// Frequent collections would delay the first screen of a page, and its searches.
-	heap.ForCluster(!flags.ui.Given())
+	heap.ForCluster(flags.ui.Given())
 	if flags.watch.isOn() {
 		return a.watch(ctx, p, source, flags)
 	}
