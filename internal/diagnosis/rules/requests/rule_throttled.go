@@ -88,6 +88,9 @@ func showQuota(q *check.Pass, f *check.Draft, args []string) {
 
 // throttledProducers adds the topics that grow as fast as a quota allows.
 func throttledProducers(q *check.Pass) {
+	if len(q.WriteQuotas) == 0 {
+		return
+	}
 	for _, in := range signs.Inflows.Of(q) {
 		l, t := writeLimitOf(q, in), signs.TailOf(q, in.Topic)
 		if in.Span() < signs.Lasting && (l != nil || hasNearedQuota(q, in.Topic)) {

@@ -81,6 +81,10 @@ func findRetentionIneffective(q *check.Pass) {
 // that has happened already.
 func openSegment(q *check.Pass, t topic) (text string, isOver bool) {
 	r := retentionOf(t.Settings)
+	limit, hasLimit := t.Settings.Duration("segment.ms")
+	if r.bytes <= 0 && (r.age == 0 || hasLimit && limit/lateRoll < r.age) {
+		return "", false // as nearly always, no rate can keep a segment open for too long
+	}
 	for _, p := range t.partitions {
 		size, _ := q.SizeOf(p)
 		if r.bytes > 0 && size >= excess*r.bytes && size <= r.segment {
@@ -95,7 +99,7 @@ func openSegment(q *check.Pass, t topic) (text string, isOver bool) {
 			continue // without new records, the last segment expires too
 		}
 		roll := signs.TimeFor(r.segment, rate)
-		if limit, ok := t.Settings.Duration("segment.ms"); ok {
+		if hasLimit {
 			roll = min(roll, limit)
 		}
 		if roll/lateRoll < r.age {
