@@ -105,7 +105,7 @@ func (r *Report) Groups() []Group { return r.groupsWith(true) }
 
 // groupsWith is Groups with or without their partitions, which take most of the memory.
 func (r *Report) groupsWith(hasPartitions bool) (all []Group) {
-	r.EachGroup(func(_ *model.Cluster, g Group) {
+	r.SomeGroups(Selection{IsBrief: !hasPartitions}, func(_ *model.Cluster, g Group) {
 		if !hasPartitions {
 			g.Partitions = nil
 		}
@@ -117,12 +117,22 @@ func (r *Report) groupsWith(hasPartitions bool) (all []Group) {
 
 // EachGroup calls a function with the model of the first cluster and with each of Groups, in any order. The function must not
 // use the Report, and must not change or keep the model.
-func (r *Report) EachGroup(visit func(*model.Cluster, Group)) {
+func (r *Report) EachGroup(visit func(*model.Cluster, Group)) { r.SomeGroups(Selection{}, visit) }
+
+// Selection limits the work of SomeGroups.
+type Selection struct {
+	Only string // the name of a group, or "" for all
+	// IsBrief leaves out the histories of partitions, and lets the next group reuse the slice of Partitions.
+	IsBrief bool
+}
+
+// SomeGroups is like EachGroup for a selection.
+func (r *Report) SomeGroups(s Selection, visit func(*model.Cluster, Group)) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	seen := map[string]bool{}
 	for i, p := range r.parts {
-		for g := range p.groups {
+		for g := range p.selectedGroups(s) {
 			if r.focus.Selects() && r.current().hidesGroup(g.Name) {
 				continue
 			}

@@ -102,6 +102,9 @@ func (h *histories) follow(c *model.Cluster, open finding.Incidents) {
 		}
 	}
 	for _, u := range c.Cursors() {
+		if u.IsAtRest() && u.Commits.Count > 0 && u.Moved.After(since) && len(h.events[u.Group.Name]) == 0 {
+			continue // it has neither gone back nor ended a stop
+		}
 		if u.Group != nil && u.Committed.Known() {
 			h.followOffset(c, u, since, isTroubled[u.Group.Name])
 		}

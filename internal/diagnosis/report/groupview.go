@@ -3,6 +3,7 @@ package report
 import (
 	"cmp"
 	"fmt"
+	"iter"
 	"slices"
 	"time"
 
@@ -117,36 +118,51 @@ type Backlog struct {
 	Records, Unexamined int64
 }
 
-// groups is the sequence of the groups in the cluster of the Report itself.
-func (r *Report) groups(yield func(Group) bool) {
-	q := r.lastPass()
-	isCovered := func(u *model.Cursor) bool { return r.summary.Covers(u.Partition.Topic) }
-	for _, g := range r.coveredGroups() {
-		view := Group{Name: g.Name, Protocol: g.Protocol, State: g.Status.State, Members: len(g.Members())}
-		cursors := signs.WithUncommitted(q, g, lists.Where(signs.GroupCursors.Of(q)[g], isCovered))
-		for i, u := range cursors {
-			if _, ok := u.Lag(); ok {
-				view.Partitions = append(slices.Grow(view.Partitions, len(cursors)-i), lagView(q, u))
-				view.OldSince = cmp.Or(u.OldSince(cmp.Or(view.OldSince, r.round)), view.OldSince)
-			} else if u.Owner != nil && !u.IsChangelog() || signs.HasOffset(u) || u.FromStart {
-				view.Unknown = append(view.Unknown, unknownLag(q, u))
+// selectedGroups returns some groups in the cluster of the Report itself.
+func (r *Report) selectedGroups(s Selection) iter.Seq[Group] {
+	return func(yield func(Group) bool) {
+		q := r.lastPass()
+		var lags []Lag
+		for _, g := range r.coveredGroups() {
+			if s.Only != "" && s.Only != g.Name {
+				continue
+			}
+			view := r.groupView(q, g, lags[:0], s.IsBrief)
+			if s.IsBrief && view.Partitions != nil {
+				lags = view.Partitions
+			}
+			if !yield(view) {
+				return
 			}
 		}
-		view.Flows = r.flowsOf(q, g)
-		view.Status, view.Topic = worstOf(view.Flows)
-		view.IsWorkers = g.Type == model.ConnectType
-		view.Lag = lists.Total(view.Partitions, func(l Lag) int64 { return l.Records })
-		view.Recent = continued(r.recentLags[g.Name], view.Lag)
-		if len(r.histories.withConnectors(q, g.Name)) > 0 {
-			view.Events = r.histories.of(q, g.Name)
-		}
-		for _, x := range g.Rebalances {
-			view.Rebalances = append(view.Rebalances, Moment{Time: x.At, Kind: "rebalance", Text: RebalanceText(g, x), Exchange: x.Exchange, Group: g.Name})
-		}
-		if !yield(view) {
-			return
+	}
+}
+
+// groupView returns the state of a group, whose partitions it appends to an empty slice.
+func (r *Report) groupView(q *check.Pass, g *model.Group, lags []Lag, isBrief bool) Group {
+	view := Group{Name: g.Name, Protocol: g.Protocol, State: g.Status.State, Members: len(g.Members())}
+	covered := lists.Without(signs.GroupCursors.Of(q)[g], func(u *model.Cursor) bool { return !r.summary.Covers(u.Partition.Topic) })
+	cursors := signs.WithUncommitted(q, g, covered)
+	for i, u := range cursors {
+		if _, ok := u.Lag(); ok {
+			lags = append(slices.Grow(lags, len(cursors)-i), lagView(q, u, isBrief))
+			view.Partitions, view.Lag = lags, view.Lag+lags[len(lags)-1].Records
+			view.OldSince = cmp.Or(u.OldSince(cmp.Or(view.OldSince, r.round)), view.OldSince)
+		} else if u.Owner != nil && !u.IsChangelog() || signs.HasOffset(u) || u.FromStart {
+			view.Unknown = append(view.Unknown, unknownLag(q, u))
 		}
 	}
+	view.Flows = r.flowsOf(q, g)
+	view.Status, view.Topic = worstOf(view.Flows)
+	view.IsWorkers = g.Type == model.ConnectType
+	view.Recent = continued(r.recentLags[g.Name], view.Lag)
+	if len(r.histories.withConnectors(q, g.Name)) > 0 {
+		view.Events = r.histories.of(q, g.Name)
+	}
+	for _, x := range g.Rebalances {
+		view.Rebalances = append(view.Rebalances, Moment{Time: x.At, Kind: "rebalance", Text: RebalanceText(g, x), Exchange: x.Exchange, Group: g.Name})
+	}
+	return view
 }
 
 func (r *Report) flowsOf(q *check.Pass, g *model.Group) (all []TopicState) {
@@ -331,7 +347,7 @@ func statusAt(q *check.Pass, u *model.Cursor) Status {
 }
 
 func unknownLag(q *check.Pass, u *model.Cursor) Lag {
-	l := lagView(q, u)
+	l := lagView(q, u, false)
 	l.Records, l.FromStart, l.Status = -1, false, Status{}
 	if !u.Committed.Known() {
 		l.Committed = -1
@@ -342,9 +358,12 @@ func unknownLag(q *check.Pass, u *model.Cursor) Lag {
 	return l
 }
 
-func lagView(q *check.Pass, u *model.Cursor) Lag {
+func lagView(q *check.Pass, u *model.Cursor, isBrief bool) Lag {
 	l := Lag{Place: u.Partition.Place, Committed: u.StoredOffset(), End: u.Partition.End.V}
-	l.Wait, l.History = signs.WaitOf(q, u), u.History()
+	l.Wait = signs.WaitOf(q, u)
+	if !isBrief {
+		l.History = u.History()
+	}
 	l.Records, _ = u.Lag()
 	b := &l.Backlog
 	b.Expiry, b.Expires = u.Expiry(q.Now)

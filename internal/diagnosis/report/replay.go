@@ -59,7 +59,7 @@ func (r *Report) History() *History {
 	if r.history == nil {
 		return nil
 	}
-	present := lists.ByKey(slices.Collect(r.groups), func(g Group) string { return g.Name })
+	present := lists.ByKey(slices.Collect(r.selectedGroups(Selection{})), func(g Group) string { return g.Name })
 	v := *r.history
 	v.Groups = slices.Clone(v.Groups)
 	incidents := lists.IndexBy(r.current().incidents, func(in *finding.Incident) string { return in.Lead().Subject.Group })

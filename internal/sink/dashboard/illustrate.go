@@ -37,10 +37,14 @@ type ending struct {
 
 // Illustrate adds the pictures of the incidents, from a report that keeps its history.
 func (b *Album) Illustrate(p *Problems, r *report.Report) {
-	a, kept := illustratorOf(r), map[ending]*Picture{}
+	shown, _ := first(p.Incidents, mostIllustrated)
+	var a artist
+	if len(shown) > 0 { // it copies all curves
+		a = illustratorOf(r)
+	}
+	kept := map[ending]*Picture{}
 	b.mu.Lock()
 	defer b.mu.Unlock()
-	shown, _ := first(p.Incidents, mostIllustrated)
 	p.pictures = make([]*Picture, len(shown))
 	for i := range shown {
 		c := &shown[i].Course

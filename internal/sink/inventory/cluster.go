@@ -29,6 +29,9 @@ type Cluster struct {
 	LacksGroups bool `json:"-"`
 	// Unchecked has a clause for each thing that could not be asked, also for lack of a permission.
 	Unchecked []string `json:"unchecked,omitempty"`
+
+	isBrief bool      // see the documentation of the package
+	began   time.Time // the round
 }
 
 // Problems are the present findings about a broker, a topic or a group, with the most severe one first.
@@ -92,7 +95,11 @@ type Topic struct {
 	Written       []Point           `json:"-"` // the sum of the end offsets in the last rounds
 	Problems      Problems          `json:"-"`
 
+	// Count is the number of its partitions, also if healthy ones are left out.
+	Count int `json:"-"`
+
 	asked time.Time // for its end offsets
+	end   *int64    // their sum
 }
 
 // Partition is a partition of a Topic.

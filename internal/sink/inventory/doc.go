@@ -5,6 +5,9 @@
 // Cluster never changes, so its readers need no lock, and all its figures are from the same round. [GroupsOf]
 // describes only the groups, and also does so for traffic.
 //
+// A large cluster is brief, because no view shows more than a few of its partitions. Its topics only list those that lack a leader
+// or a replica, and its groups without a problem only the one with the most lag. [Recorder.With] adds the others for one view.
+//
 // A number or a list that is unknown is nil, and null in JSON. A sum is unknown if one of its parts is, except for
 // the lag of a group, which is then marked as partial.
 package inventory

@@ -24,8 +24,8 @@ func GroupsOf(r *report.Report, found finding.Incidents) []*Group {
 func SumsOf(r *report.Report, found finding.Incidents) []*Group { return groupsOf(r, found, true) }
 
 func groupsOf(r *report.Report, found finding.Incidents, onlySums bool) []*Group {
-	c := &Cluster{}
-	c.addGroups(r, onlySums)
+	c := &Cluster{isBrief: onlySums}
+	c.addGroups(r, nil)
 	c.addProblems(found)
 	return WorstFirst(c.Groups)
 }
@@ -69,9 +69,15 @@ func (g *Group) Severity() finding.Severity {
 	return worst
 }
 
-// addGroups adds the groups of a report in the order of their names.
-func (c *Cluster) addGroups(r *report.Report, onlySums bool) {
-	r.EachGroup(func(m *model.Cluster, view report.Group) { c.addGroup(m, &view, onlySums) })
+// addGroups adds the groups of a report in the order of their names. Those that some incidents are about are never brief.
+func (c *Cluster) addGroups(r *report.Report, incidents finding.Incidents) {
+	isNamed := map[string]bool{}
+	for f := range incidents.Findings() {
+		isNamed[f.Subject.Group] = isNamed[f.Subject.Group] || !f.IsOver
+	}
+	r.SomeGroups(report.Selection{IsBrief: c.isBrief}, func(m *model.Cluster, view report.Group) {
+		c.addGroup(m, &view, c.isBrief && !isNamed[view.Name])
+	})
 	slices.SortFunc(c.Groups, func(a, b *Group) int { return cmp.Compare(a.Name, b.Name) })
 	for _, t := range c.Topics {
 		slices.SortFunc(t.Readers, func(a, b Reader) int { return cmp.Compare(a.Group, b.Group) })
@@ -79,7 +85,7 @@ func (c *Cluster) addGroups(r *report.Report, onlySums bool) {
 }
 
 // addGroup adds a group, also as a reader of its topics.
-func (c *Cluster) addGroup(m *model.Cluster, view *report.Group, onlySums bool) {
+func (c *Cluster) addGroup(m *model.Cluster, view *report.Group, isBrief bool) {
 	hideOldEnds(m, view)
 	of := cmp.Or(m.Group(view.Name), &model.Group{})
 	lags := partitionsOf(*view)
@@ -99,13 +105,16 @@ func (c *Cluster) addGroup(m *model.Cluster, view *report.Group, onlySums bool) 
 	}
 	byTopic := map[string][]report.Lag{}
 	members := of.Members()
+	g.Members = slices.Grow(g.Members, len(members))
 	for _, member := range slices.Concat(members, of.Status.Away) { // as the coordinator lists them
-		g.Members = append(g.Members, memberOf(member))
+		g.Members = append(g.Members, memberOf(member, isBrief))
 		for _, subscribed := range member.Topics {
 			byTopic[subscribed] = nil
 		}
 	}
-	if !onlySums {
+	if isBrief {
+		g.Partitions = furthestBehind(lags)
+	} else {
 		g.addPartitions(lags, members)
 	}
 	first := 0 // of the partitions of a topic
@@ -155,10 +164,38 @@ func (g *Group) addPartitions(lags []report.Lag, members []*model.Member) {
 	}
 }
 
-func memberOf(of *model.Member) Member {
+// furthestBehind returns the partition that a list links to, if the first unread record of any is certain.
+func furthestBehind(lags []report.Lag) []Progress {
+	var worst *report.Lag
+	for i := range lags {
+		l := &lags[i]
+		if _, ok := l.Position.Record(); !ok || l.Records <= 0 {
+			continue
+		}
+		if worst == nil || cmp.Or(cmp.Compare(stallOf(l), stallOf(worst)), cmp.Compare(l.Records, worst.Records)) > 0 {
+			worst = l
+		}
+	}
+	if worst == nil {
+		return nil
+	}
+	return []Progress{progressOf(*worst, nil)}
+}
+
+func stallOf(l *report.Lag) int {
+	if l.Trend == "stalled" {
+		return 1
+	}
+	return 0
+}
+
+func memberOf(of *model.Member, isBrief bool) Member {
 	m := Member{ID: of.ID, Instance: of.Instance, Epoch: of.Epoch, IsClassic: of.IsClassic, IsAway: of.Epoch == group.AwayEpoch}
 	if of.Client != nil {
 		m.Client, m.Host = of.Client.ID, of.Client.Host
+	}
+	if isBrief {
+		return m
 	}
 	if of.Assigned.Known() {
 		m.Work = workOf(of.Assigned.V, of.Tasks)

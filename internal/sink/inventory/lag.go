@@ -16,7 +16,8 @@ import (
 func certaintyOf(g report.Group) (w model.TimeLag) {
 	w.AtLeast = hasUnknownLag(g)
 	isSurvey := slices.ContainsFunc(g.Partitions, func(l report.Lag) bool { return l.Wait.Method != "" }) // traffic examines none
-	for _, l := range g.Partitions {
+	for i := range g.Partitions {
+		l := &g.Partitions[i]
 		w.AtLeast = w.AtLeast || l.Wait.AtLeast || isSurvey && !l.Wait.IsExamined()
 		if !w.Method.IsRough() {
 			w.Method = cmp.Or(l.Wait.Method, w.Method)
@@ -89,7 +90,8 @@ func lagOf(all ...report.Lag) LagSum {
 		return LagSum{}
 	}
 	wait := certaintyOf(g)
-	for _, l := range g.Partitions {
+	for i := range g.Partitions {
+		l := &g.Partitions[i]
 		if mayBeMarkers := l.Wait.Method == "" && l.Records <= consumerlag.Markers; !mayBeMarkers {
 			wait.Duration = max(wait.Duration, l.Wait.Duration)
 		}

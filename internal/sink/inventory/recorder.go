@@ -23,13 +23,14 @@ type Recorder struct {
 	// IsOnce reports that the source ends after one round, and that Current is only called then. The copy of the model
 	// waits for that call, so that it is not in memory together with the state of the source.
 	IsOnce bool
-	// OnlySums leaves out the Partitions of groups and the lags of their members, which a list does not show.
+	// OnlySums makes any cluster brief, which suits a list. Without it, one that IsOnce never is.
 	OnlySums bool
 
 	mu         sync.Mutex
-	uncopied   *round   // the one round, until Current is called
-	last       *Cluster // nil before the end of the first round
-	early      *Cluster // nil if the model has changed since
+	uncopied   *round              // the one round, until Current is called
+	last       *Cluster            // nil before the end of the first round
+	early      *Cluster            // nil if the model has changed since
+	details    map[Focus]*detailed // of last
 	lags, ends histories
 }
 
@@ -61,11 +62,10 @@ func (r *Recorder) Current() *Cluster {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	if r.uncopied != nil {
-		r.keep(r.clusterAfter(r.uncopied))
-		r.uncopied = nil
+		r.last, r.uncopied, r.details = r.clusterAfter(r.uncopied), nil, map[Focus]*detailed{}
 	}
 	if r.last == nil && r.early == nil {
-		r.early = r.describe(&traffic.Survey{}, time.Time{})
+		r.early = r.describe(&traffic.Survey{}, time.Time{}, nil)
 	}
 	return cmp.Or(r.last, r.early)
 }
@@ -80,50 +80,48 @@ type round struct {
 // Round implements traffic.RoundSink.
 func (r *Recorder) Round(x *traffic.Round, s *traffic.Summary) error {
 	end := &round{s.Survey, x.Began, x.Ended, x.Blind || x.Incomplete}
-	var c *Cluster
-	if !r.IsOnce {
-		c = r.clusterAfter(end) // without the lock, so that pages keep the last round meanwhile
-	}
-	r.mu.Lock()
-	defer r.mu.Unlock()
-	if c == nil {
+	if r.IsOnce {
+		r.mu.Lock()
+		defer r.mu.Unlock()
 		r.uncopied = end
 		return nil
 	}
-	r.keep(c)
+	c := r.clusterAfter(end) // without the lock, so that pages keep the last round meanwhile
+	details := r.detailsOf(c)
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	r.last, r.early, r.details = c, nil, details
 	return nil
 }
 
-func (r *Recorder) keep(c *Cluster) {
-	r.addHistories(c)
-	r.last, r.early = c, nil
-}
-
 func (r *Recorder) clusterAfter(x *round) *Cluster {
-	c := r.describe(&x.survey, x.began)
+	var incidents finding.Incidents
+	if r.Judges {
+		incidents = r.Report.Incidents()
+	}
+	c := r.describe(&x.survey, x.began, incidents)
 	c.Time, c.Incomplete = x.ended, x.isIncomplete
 	for _, g := range x.survey.Gaps {
 		c.Unchecked = lists.AppendNew(c.Unchecked, g.What+" ("+g.Reason+")")
-
 	}
 	c.Unchecked = append(c.Unchecked, x.survey.Unseen...)
-	if r.Judges {
-		c.addProblems(r.Report.Incidents())
-	}
+	c.addProblems(incidents)
+	r.addHistories(c)
 	return c
 }
 
 // describe copies the model. Offsets from before the beginning of the round count as unknown.
-func (r *Recorder) describe(s *traffic.Survey, began time.Time) *Cluster {
-	c := &Cluster{Groups: []*Group{}}
+func (r *Recorder) describe(s *traffic.Survey, began time.Time, incidents finding.Incidents) *Cluster {
+	c := &Cluster{Groups: []*Group{}, began: began}
 	c.LacksGroups = slices.ContainsFunc(s.Gaps, func(g traffic.Gap) bool { return g.Check == "groups" })
 	r.Report.Inspect(func(m *model.Cluster) {
 		if len(m.IDs) == 1 {
 			c.ID = m.IDs[0]
 		}
-		c.Brokers, c.Topics, c.Measured = brokersOf(m), topicsOf(m, s, began), measured(m)
+		c.isBrief = r.OnlySums || !r.IsOnce && len(m.Partitions()) > mostCopied
+		c.Brokers, c.Topics, c.Measured = brokersOf(m), topicsOf(m, m.Partitions(), s, began, c.isBrief), measured(m)
 	})
-	c.addGroups(r.Report, r.OnlySums)
+	c.addGroups(r.Report, incidents)
 	r.Report.Inspect(func(m *model.Cluster) {
 		c.addACLs(m.ACLs.V)
 		q := &check.Pass{Cluster: m, Summary: &traffic.Summary{Survey: *s}}
@@ -170,7 +168,7 @@ func (r *Recorder) addHistories(c *Cluster) {
 	}
 	for _, t := range c.Topics {
 		t.Written = r.ends[t.Name]
-		if end := Sum(t.Partitions, func(p Partition) *int64 { return p.End }); end != nil {
+		if end := t.end; end != nil {
 			if n := len(t.Written); n > 0 && *end < t.Written[n-1].Value { // it was truncated or created again
 				t.Written = nil
 			}

@@ -11,32 +11,62 @@ import (
 	"github.com/kscope/kscope/internal/traffic"
 )
 
-func topicsOf(m *model.Cluster, s *traffic.Survey, began time.Time) []*Topic {
-	listed := lists.Where(m.Partitions(), func(p *model.Partition) bool { return p.Leader.Known() && s.Covers(p.Topic) })
-	slices.SortFunc(listed, func(a, b *model.Partition) int {
-		return cmp.Or(strings.Compare(a.Topic, b.Topic), cmp.Compare(a.Index, b.Index))
-	})
+// topicsOf returns the topics of some partitions. With isBrief, they only list those that lack a leader or a replica.
+func topicsOf(m *model.Cluster, partitions []*model.Partition, s *traffic.Survey, began time.Time, isBrief bool) []*Topic {
+	listed := lists.Without(partitions, func(p *model.Partition) bool { return !p.Leader.Known() || !s.Covers(p.Topic) })
 	all := []*Topic{}
 	for _, same := range lists.GroupBy(listed, func(p *model.Partition) string { return p.Topic }) {
-		t := &Topic{Name: same[0].Topic, Replicas: len(same[0].Replicas.V), Readers: []Reader{}, asked: same[0].End.At}
+		slices.SortFunc(same, func(a, b *model.Partition) int { return cmp.Compare(a.Index, b.Index) })
+		t := &Topic{Name: same[0].Topic, Count: len(same), Replicas: len(same[0].Replicas.V), Readers: []Reader{}, asked: same[0].End.At}
 		t.Internal = strings.HasPrefix(t.Name, "__")
 		if known := m.Topic(t.Name); known != nil {
 			t.Settings = settingsOf(known.Settings)
 		}
-		t.Partitions = make([]Partition, 0, len(same))
-		for _, p := range same {
-			t.Partitions, t.Replicas = append(t.Partitions, partitionOf(m, p, began)), min(t.Replicas, len(p.Replicas.V))
-		}
-		t.Records = Sum(t.Partitions, func(p Partition) *int64 { return p.Records })
-		t.Bytes = Sum(t.Partitions, func(p Partition) *int64 { return p.Bytes })
+		t.addPartitions(m, same, began, isBrief)
 		all = append(all, t)
 	}
+	slices.SortFunc(all, func(a, b *Topic) int { return strings.Compare(a.Name, b.Name) })
 	return all
+}
+
+// addPartitions adds the partitions of a topic with their sums.
+func (t *Topic) addPartitions(m *model.Cluster, all []*model.Partition, began time.Time, isBrief bool) {
+	var ends, records, bytes total
+	for _, p := range all {
+		hasEnd := isCurrent(&p.End, began)
+		ends.add(p.End.V, hasEnd)
+		records.add(max(p.End.V-p.Start.V, 0), hasEnd && isCurrent(&p.Start, began))
+		bytes.add(m.SizeOf(p))
+		t.Replicas = min(t.Replicas, len(p.Replicas.V))
+		if !isBrief || p.Leader.V == model.NoLeader || behind(p) != nil {
+			t.Partitions = append(t.Partitions, partitionOf(m, p, began))
+		}
+	}
+	t.end, t.Records, t.Bytes = ends.value(), records.value(), bytes.value()
+}
+
+// total is a sum that is unknown if one of its parts is.
+type total struct {
+	sum       int64
+	isUnknown bool
+}
+
+func (t *total) add(n int64, isKnown bool) { t.sum, t.isUnknown = t.sum+n, t.isUnknown || !isKnown }
+
+func (t *total) value() *int64 {
+	if t.isUnknown {
+		return nil
+	}
+	return new(t.sum)
+}
+
+func isCurrent(offset *model.Value[int64], began time.Time) bool {
+	return offset.Known() && !offset.At.Before(began)
 }
 
 func partitionOf(m *model.Cluster, of *model.Partition, began time.Time) Partition {
 	current := func(offset model.Value[int64]) *int64 {
-		if !offset.Known() || offset.At.Before(began) {
+		if !isCurrent(&offset, began) {
 			return nil
 		}
 		return new(offset.V)

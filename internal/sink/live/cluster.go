@@ -3,9 +3,11 @@ package live
 import (
 	"fmt"
 	"html/template"
+	"math"
 	"net/http"
 	"slices"
 	"strings"
+	"sync"
 	"time"
 
 	"github.com/kscope/kscope/internal/base/lists"
@@ -28,6 +30,33 @@ type Cluster struct {
 	SendsTo []string
 }
 
+// roundProblems are the problems of a cluster, which only change with its rounds.
+type roundProblems struct {
+	mu      sync.Mutex
+	last    *dashboard.Problems // nil until a view asks for them
+	isShown bool                // since the last round
+}
+
+func (p *roundProblems) get(compute func() dashboard.Problems) dashboard.Problems {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	if p.last == nil {
+		p.last = new(compute())
+	}
+	p.isShown = true
+	return *p.last
+}
+
+// renew computes the problems at the end of a round if a view is open. Any later, the rules would have to run again.
+func (p *roundProblems) renew(compute func() dashboard.Problems) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	p.last = nil
+	if p.isShown {
+		p.last, p.isShown = new(compute()), false
+	}
+}
+
 // maySend reports whether a request may go to an address.
 func (c *Cluster) maySend(addr string) bool {
 	if c.SendsTo == nil {
@@ -39,6 +68,7 @@ func (c *Cluster) maySend(addr string) bool {
 
 // For returns a state of the cluster with what a sheet needs beyond the rounds. It waits some time for that.
 func (c *Cluster) For(ref sheet.Ref, state *inventory.Cluster, patience time.Duration) *inventory.Cluster {
+	state = c.With(state, ref.Focus())
 	if ref.Kind != sheet.Topic && ref.Subject().Group == "" {
 		return state
 	}
@@ -103,16 +133,26 @@ func (v *Server) sheet(w http.ResponseWriter, r *http.Request) {
 		http.Error(w, fmt.Sprintf("kind: expected group, topic or broker, found %q", kind), http.StatusBadRequest)
 		return
 	}
-	c = v.store.Cluster.For(sheet.Ref{Kind: kind, Name: r.FormValue("name")}, c, time.Second)
-	p := sheetPage{Sheet: sheet.Shown(c, sheet.Ref{Kind: kind, Name: r.FormValue("name")}), Unchecked: c.Unchecked}
-	p.Filter(r.FormValue("filter"))
-	p.Sort(r.FormValue("sort"))
+	ref, filter, order := sheet.Ref{Kind: kind, Name: r.FormValue("name")}, r.FormValue("filter"), r.FormValue("sort")
+	c = v.store.Cluster.For(ref, c, time.Second)
+	rows := sheetRows
+	if kind == "" {
+		rows = overviewRows
+	} else if r.FormValue("all") != "" {
+		rows = math.MaxInt
+	}
+	p := sheetPage{Unchecked: c.Unchecked}
+	if filter == "" && order == "" {
+		p.Sheet = sheet.First(c, ref, rows)
+	} else { // any row can come first
+		p.Sheet = sheet.Shown(c, ref)
+		p.Filter(filter)
+		p.Sort(order)
+		p.Limit(rows)
+	}
 	if kind == "" {
 		v.execute(w, "overview.html", v.overviewOf(p.Sheet))
 		return
-	}
-	if r.FormValue("all") == "" {
-		p.Limit(sheetRows)
 	}
 	p.foldNotices()
 	p.Picture = dashboard.Curve(p.Chart)

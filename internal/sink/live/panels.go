@@ -70,7 +70,12 @@ func (s *Store) Problems() dashboard.Problems {
 	if s.Cluster != nil && !s.Cluster.HasRound() {
 		return dashboard.Problems{} // the rules would judge a part of the cluster
 	}
-	p := s.problems.Get()
+	var p dashboard.Problems
+	if s.Cluster != nil {
+		p = s.ofRound.get(s.problems.Get)
+	} else {
+		p = s.problems.Get()
+	}
 	p.Excerpts = true
 	return p
 }

@@ -63,6 +63,7 @@ type Store struct {
 	source   string
 	report   *report.Report
 	problems *pace.Value[dashboard.Problems]
+	ofRound  roundProblems
 	album    dashboard.Album
 	guard    contain.Guard // for the handlers of the page
 
@@ -280,6 +281,7 @@ func (s *Store) Round(r *traffic.Round, _ *traffic.Summary) error {
 	s.round, s.missed = r.Ended.Format(time.TimeOnly), r.Blind || r.Incomplete
 	s.mu.Unlock()
 	s.problems.Expire()
+	s.ofRound.renew(s.problems.Get)
 	s.change()
 	return nil
 }
@@ -290,6 +292,7 @@ func (s *Store) Close(all *traffic.Summary) error {
 	defer s.mu.Unlock()
 	s.seen, s.ended, s.err = *all, true, all.Err
 	s.problems.Expire()
+	s.ofRound.renew(s.problems.Get)
 	s.tracker.Advance(all)
 	s.changes++
 	return nil

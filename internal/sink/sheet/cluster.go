@@ -10,10 +10,17 @@ import (
 )
 
 func ofCluster(c *inventory.Cluster) *Sheet {
-	s := &Sheet{Title: strings.TrimSpace("Cluster " + c.ID)}
+	s := &Sheet{Title: strings.TrimSpace("Cluster " + c.ID), Facts: clusterFacts(c)}
+	busiest := topics(busiestFirst(internalLast(c.Topics)), c.Time)
+	s.Tables = slices.Concat([]*Table{s.groups(inventory.WorstFirst(c.Groups))}, connectors(c), []*Table{busiest, brokers(c)})
+	return s
+}
+
+func clusterFacts(c *inventory.Cluster) []Fact {
 	var all []inventory.Partition
+	partitions := 0
 	for _, t := range c.Topics {
-		all = append(all, t.Partitions...)
+		all, partitions = append(all, t.Partitions...), partitions+t.Count
 	}
 	var volumes []inventory.Disk
 	for _, b := range c.Brokers {
@@ -29,16 +36,14 @@ func ofCluster(c *inventory.Cluster) *Sheet {
 	} else if c.LacksGroups {
 		groups.Text = prose.Lower.Amount(groups.Text)
 	}
-	s.Facts = []Fact{
+	return []Fact{
 		{"Brokers", up.to(Ref{Kind: Broker})},
 		{"Topics", count(len(c.Topics)).to(Ref{Kind: Topic})},
-		{"Partitions", count(len(all))},
+		{"Partitions", count(partitions)},
 		{"Problem", health(all)},
 		{"Groups", groups.to(Ref{Kind: Group})},
 		{"Size of all replicas", size(inventory.Sum(c.Brokers, func(b *inventory.Broker) *int64 { return b.Bytes }))},
 		{"Fullest disk", fullest(volumes...)},
 		{"Records/s", rate(c.Topics...)},
 	}
-	s.Tables = slices.Concat([]*Table{s.groups(inventory.WorstFirst(c.Groups))}, connectors(c), []*Table{busiestFirst(topics(c), c), brokers(c)})
-	return s
 }

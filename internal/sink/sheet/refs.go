@@ -66,3 +66,16 @@ func SubjectsOf(c *inventory.Cluster, f *finding.Finding) (all []Ref) {
 	}
 	return all
 }
+
+// Focus returns what a cluster needs in detail for the sheet.
+func (r Ref) Focus() inventory.Focus {
+	switch r.Kind {
+	case Group:
+		return inventory.Focus{Group: r.Name}
+	case Topic:
+		return inventory.Focus{Topic: r.Name}
+	case Broker:
+		return inventory.Focus{Broker: r.Name}
+	}
+	return inventory.Focus{}
+}

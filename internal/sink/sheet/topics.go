@@ -6,6 +6,7 @@ import (
 	"math"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/kscope/kscope/internal/base/lists"
 	"github.com/kscope/kscope/internal/diagnosis/finding"
@@ -18,7 +19,7 @@ const compactedNote = "this compacted topic can have far fewer records than offs
 func ofTopics(c *inventory.Cluster, name string) *Sheet {
 	s := &Sheet{Title: "Topics"}
 	if name == "" {
-		s.Tables = []*Table{topics(c)}
+		s.Tables = []*Table{topics(internalLast(c.Topics), c.Time)}
 		return s
 	}
 	t := c.Topic(name)
@@ -27,7 +28,7 @@ func ofTopics(c *inventory.Cluster, name string) *Sheet {
 	}
 	s.Title, s.Problems, s.Records = "Topic "+name, t.Problems, Ref{Record, name}
 	s.Facts = []Fact{
-		{"Partitions", count(len(t.Partitions))}, {"Replicas", count(t.Replicas)}, {"Offsets", number(t.Records).to(s.Records)},
+		{"Partitions", count(t.Count)}, {"Replicas", count(t.Replicas)}, {"Offsets", number(t.Records).to(s.Records)},
 		{sizeLabel(t), size(t.Bytes)}, {"Records/s", rate(t)}, {"Newest record", newest(t)},
 		{"Retention", retention(t.Settings)}, {"Written by", writers(t)}, {"Problem", health(t.Partitions)},
 	}
@@ -42,37 +43,37 @@ func ofTopics(c *inventory.Cluster, name string) *Sheet {
 	return s
 }
 
-// topics returns all topics, with the internal ones last.
-func topics(c *inventory.Cluster) *Table {
+func topics(all []*inventory.Topic, now time.Time) *Table {
 	table := &Table{Title: "Topics", Empty: "No topic is visible.", Columns: []Column{
 		keyColumn("Topic"), right("Partitions", 1), right("Replicas", 5), right("Offsets", 0), right("Size", 0),
 		right("Records/s", 3), left("History", 6), right("Newest", 2), right("Retention", 4), left("Problem", 0), nameColumn("Groups", 2),
 	}}
-	for _, isInternal := range []bool{false, true} {
-		for _, t := range lists.Where(c.Topics, func(t *inventory.Topic) bool { return t.Internal == isInternal }) {
-			records, trouble := Ref{Record, t.Name}, health(t.Partitions)
-			if trouble.Text == "" {
-				trouble = problem(lists.Where(t.Problems, func(f finding.Row) bool { return f.Subject.Group == "" }))
-			}
-			groups := lists.Map(t.Readers, func(r inventory.Reader) string { return r.Group })
-			table.add(t.Name, records, link(Topic, t.Name).toned(Faint, isInternal), count(len(t.Partitions)), count(t.Replicas),
-				number(t.Records).to(records), size(t.Bytes), rate(t), history(perMinute(t.Written)), sinceNewest(t, c.Time), retention(t.Settings),
-				trouble, names(Group, groups))
-		}
+	for _, t := range all {
+		records, groups := Ref{Record, t.Name}, lists.Map(t.Readers, func(r inventory.Reader) string { return r.Group })
+		table.add(t.Name, records, link(Topic, t.Name).toned(Faint, t.Internal), count(t.Count), count(t.Replicas),
+			number(t.Records).to(records), size(t.Bytes), rate(t), history(perMinute(t.Written)), sinceNewest(t, now), retention(t.Settings),
+			trouble(t), names(Group, groups))
 	}
 	return table.withBars("Size")
 }
 
-// busiestFirst sorts a table of the topics of a cluster by their problems, and then by their activity. The internal ones
-// stay last.
-func busiestFirst(t *Table, c *inventory.Cluster) *Table {
-	trouble, activities := t.column("Problem"), map[string]float64{}
-	for _, topic := range c.Topics {
-		activities[topic.Name] = activity(topic)
+// trouble returns the worst problem of a topic itself.
+func trouble(t *inventory.Topic) Cell {
+	if c := health(t.Partitions); c.Text != "" {
+		return c
 	}
-	key := func(r Row) []float64 { return []float64{r.Cells[trouble].Number, activities[r.Key]} }
-	slices.SortStableFunc(t.Rows, func(a, b Row) int { return slices.Compare(key(b), key(a)) })
-	return t
+	return problem(lists.Where(t.Problems, func(f finding.Row) bool { return f.Subject.Group == "" }))
+}
+
+// busiestFirst returns topics by their problems, and then by their activity. The internal ones stay last.
+func busiestFirst(all []*inventory.Topic) []*inventory.Topic {
+	keys := make(map[*inventory.Topic][2]float64, len(all))
+	for _, t := range all {
+		keys[t] = [...]float64{trouble(t).Number, activity(t)}
+	}
+	return slices.SortedStableFunc(slices.Values(all), func(a, b *inventory.Topic) int {
+		return cmp.Or(cmp.Compare(keys[b][0], keys[a][0]), cmp.Compare(keys[b][1], keys[a][1]))
+	})
 }
 
 // activity returns the order of magnitude of the rate of a topic in its whole history. Topics with similar rates have the

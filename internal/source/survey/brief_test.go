@@ -1,0 +1,87 @@
+package survey_test
+
+import (
+	"encoding/json"
+	"fmt"
+	"slices"
+	"testing"
+	"time"
+
+	"github.com/kscope/kscope/internal/diagnosis/report"
+	"github.com/kscope/kscope/internal/sink/inventory"
+	"github.com/kscope/kscope/internal/sink/sheet"
+	"github.com/kscope/kscope/internal/testkit/testsize"
+)
+
+// TestViewsOfALargeCluster compares the views of a brief cluster with those of a whole copy.
+func TestViewsOfALargeCluster(t *testing.T) {
+	testsize.Computes(t)
+	c, r, now := newLargeCluster(t), report.New(codec, "4.4"), 0
+	s := watching(c.addrs[1].String())
+	s.FetchLimit, r.Window = 0, time.Minute
+	page, once := &inventory.Recorder{Report: r, Judges: true}, &inventory.Recorder{Report: r, Judges: true, IsOnce: true}
+	open := sheet.Ref{Kind: sheet.Group, Name: "group-3"}
+	err := c.runWith(s, 12, func(int) {
+		page.With(page.Current(), open.Focus())
+		now += 15
+		c.change(func() { c.advance("group-1") })
+	}, &clock{Report: r, round: func() int { return now }, now: time.Now().Add(time.Hour)}, page, once)
+	if err != nil {
+		t.Fatal(err)
+	}
+	brief, whole := page.Current(), once.Current()
+	expect(t, fmt.Sprint(len(brief.Group("group-1").Partitions), len(brief.Group("group-2").Partitions), len(brief.Topic("topic-2").Partitions)), "100 0 0")
+	for _, ref := range []sheet.Ref{
+		{}, {Kind: sheet.Group}, {Kind: sheet.Topic}, {Kind: sheet.Broker}, open, {Kind: sheet.Group, Name: "group-1"},
+		{Kind: sheet.Group, Name: "group-2"}, {Kind: sheet.Topic, Name: "topic-2"}, {Kind: sheet.Broker, Name: "1"},
+	} {
+		shown := page.With(brief, ref.Focus())
+		if got, want := textsOf(sheet.Shown(shown, ref)), textsOf(sheet.Shown(whole, ref)); !slices.Equal(got, want) {
+			t.Errorf("%v:\ngot  %q\nwant %q", ref, got, want)
+		}
+		if shown != page.With(brief, ref.Focus()) {
+			t.Errorf("%v was copied twice", ref)
+		}
+		limited := sheet.Shown(shown, ref)
+		limited.Limit(8)
+		first := sheet.First(shown, ref, 8)
+		if got, want := keysOf(first), keysOf(limited); got != want {
+			t.Errorf("the first rows of %v:\ngot  %s\nwant %s", ref, got, want)
+		}
+	}
+}
+
+// textsOf returns the facts and the sorted rows of a sheet, without what needs the history of several rounds.
+func textsOf(s *sheet.Sheet) (all []string) {
+	needsRounds := func(title string) bool { return title == "History" || title == "Records/s" }
+	for _, f := range s.Facts {
+		if !needsRounds(f.Label) {
+			all = append(all, f.Label+"="+f.Text)
+		}
+	}
+	for _, table := range s.Tables {
+		for _, row := range table.Rows {
+			line := fmt.Sprint(table.Title, row.Records)
+			for i, cell := range row.Cells {
+				if !needsRounds(table.Columns[i].Title) {
+					line += "|" + cell.Text
+				}
+			}
+			all = append(all, line)
+		}
+	}
+	slices.Sort(all)
+	return all
+}
+
+// keysOf returns the facts of a sheet, and the keys of its rows in their order.
+func keysOf(s *sheet.Sheet) string {
+	text, _ := json.Marshal(s.Facts)
+	for _, table := range s.Tables {
+		text = fmt.Append(text, " ", table.Title, table.More)
+		for _, row := range table.Rows {
+			text = fmt.Append(text, " ", row.Key)
+		}
+	}
+	return string(text)
+}
