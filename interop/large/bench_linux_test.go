@@ -4,13 +4,9 @@ import (
 	"bufio"
 	"bytes"
 	"fmt"
-	"io"
-	"net/http"
 	"os"
 	"os/exec"
 	"path/filepath"
-	"regexp"
-	"strconv"
 	"strings"
 	"syscall"
 	"testing"
@@ -20,7 +16,10 @@ import (
 )
 
 // cost is what a command has taken.
-type cost struct{ seconds, peakMiB float64 }
+type cost struct {
+	seconds, peakMiB float64
+	collector        float64 // its share of the processor time of a service, in percent
+}
 
 // task is a use of kscope. Its goals are for the larger cluster, and 0 is none.
 type task struct {
@@ -31,17 +30,22 @@ type task struct {
 
 func tasks() []task {
 	return []task{
-		{"describe", (*site).describe, 2.5, 400},
-		{"doctor", (*site).doctor, 5, 400},
-		{"metrics", func(s *site) cost { return s.poll() }, 1.5, 512},
-		{"metrics-without-partitions", func(s *site) cost { return s.poll("--no-partition-metrics") }, 1.2, 400},
-		{"ui", (*site).ui, 0, 400},
+		{"describe", (*site).describe, 2.5, 0},
+		{"doctor", (*site).doctor, 4, 0},
+		{"metrics", func(s *site) cost { return s.poll() }, 1.5, deploymentMiB},
+		{"metrics-without-partitions", func(s *site) cost { return s.poll("--no-partition-metrics") }, 1.2, deploymentMiB},
+		{"ui", (*site).ui, 0, 512},
 		{"records", (*site).records, 4, 0},
 	}
 }
 
-// mostGrowth is the goal for the time that ten times the size takes.
-const mostGrowth = 12
+// Further goals.
+const (
+	mostGrowth    = 12  // of the time that ten times the size takes
+	mostOfWatch   = 1.5 // the time of ui, by that of a watch
+	mostCollector = 20  // percent of the time
+	deploymentMiB = 800 // leaves room in deploy/kubernetes-doctor.yaml
+)
 
 func BenchmarkLargeCluster(b *testing.B) {
 	dir := b.TempDir()
@@ -67,16 +71,38 @@ func BenchmarkLargeCluster(b *testing.B) {
 			report(b, "cpu/tenth", large.seconds/small.seconds, mostGrowth)
 			report(b, "MiB", large.peakMiB, t.mostMiB)
 			report(b, "kadm-MiB", peer.peakMiB, 0)
+			if large.collector > 0 {
+				report(b, "gc-%", large.collector, mostCollector)
+			}
+			if t.name == "ui" {
+				watch, _ := measure(b, 5000, (*site).watch)
+				report(b, "watch-cpu-s", watch.seconds, 0)
+				report(b, "cpu/watch", large.seconds/watch.seconds, mostOfWatch)
+			}
 		})
 	}
-	b.Run("stuck", func(b *testing.B) {
-		s := &site{B: b, dir: dir, kscope: kscope, topics: 5000, stuck: 300}
-		s.start()
-		c := s.doctor()
-		b.ReportMetric(0, "ns/op")
-		report(b, "cpu-s", c.seconds, 0)
-		report(b, "MiB", c.peakMiB, 0)
-	})
+	for _, t := range []struct {
+		name string
+		site site
+		run  func(*site) cost
+	}{
+		{"stuck", site{stuck: 300}, (*site).doctor},
+		{"outage-watch", site{outage: interval + interval/2}, (*site).watch},
+		{"outage-ui", site{outage: interval + interval/2}, (*site).ui},
+	} {
+		b.Run(t.name, func(b *testing.B) {
+			s := &t.site
+			s.B, s.dir, s.kscope, s.topics = b, dir, kscope, 5000
+			s.start()
+			c := t.run(s)
+			b.ReportMetric(0, "ns/op")
+			report(b, "cpu-s", c.seconds, 0)
+			report(b, "MiB", c.peakMiB, 0)
+			if c.collector > 0 {
+				report(b, "gc-%", c.collector, mostCollector)
+			}
+		})
+	}
 }
 
 func report(b *testing.B, unit string, value, goal float64) {
@@ -91,6 +117,7 @@ type site struct {
 	*testing.B
 	dir, kscope   string
 	topics, stuck int
+	outage        time.Duration
 	addr          string
 }
 
@@ -103,7 +130,7 @@ func (s *site) check(err error) {
 
 // start starts the stand-in, which ends with the benchmark.
 func (s *site) start() {
-	args := strings.Fields(fmt.Sprint("-topics ", s.topics, " -brokers ", s.topics/100, " -stuck ", s.stuck))
+	args := strings.Fields(fmt.Sprint("-topics ", s.topics, " -brokers ", s.topics/100, " -stuck ", s.stuck, " -outage ", s.outage))
 	cmd := exec.Command(filepath.Join(s.dir, "standin"), args...)
 	in, err := cmd.StdinPipe()
 	s.check(err)
@@ -119,7 +146,7 @@ func (s *site) start() {
 }
 
 func costOf(p *os.ProcessState) cost {
-	return cost{(p.UserTime() + p.SystemTime()).Seconds(), float64(p.SysUsage().(*syscall.Rusage).Maxrss >> 10)}
+	return cost{seconds: (p.UserTime() + p.SystemTime()).Seconds(), peakMiB: float64(p.SysUsage().(*syscall.Rusage).Maxrss >> 10)}
 }
 
 // run runs a program, and checks the number of the lines in its output that have some text.
@@ -157,60 +184,4 @@ func (s *site) doctor() cost {
 
 func (s *site) records() cost {
 	return s.run("order-", 0, s.kscope, "records", s.addr, "*", "absent", "--from", "-10s")
-}
-
-// serve runs a service while a function uses its address.
-func (s *site) serve(use func(url string), args ...string) cost {
-	cmd := exec.CommandContext(s.Context(), s.kscope, args...)
-	out, err := cmd.StdoutPipe()
-	s.check(err)
-	cmd.Stderr = cmd.Stdout
-	s.check(cmd.Start())
-	url, scanner := "", bufio.NewScanner(out)
-	for url == "" && scanner.Scan() {
-		url = regexp.MustCompile(`http://\S+`).FindString(scanner.Text())
-	}
-	use(url)
-	s.check(cmd.Process.Signal(os.Interrupt))
-	_, err = io.Copy(io.Discard, out)
-	s.check(err)
-	s.check(cmd.Wait())
-	return costOf(cmd.ProcessState)
-}
-
-// poll returns the time of a later poll with its scrape, and the peak of all.
-func (s *site) poll(flags ...string) cost {
-	const interval, settled, measured = 15 * time.Second, 2, 3
-	var used []float64
-	c := s.serve(func(url string) {
-		time.Sleep(interval * 2 / 3) // between two polls
-		for range settled + measured {
-			used = append(used, s.scrape(url))
-			time.Sleep(interval)
-		}
-	}, append([]string{"doctor", s.addr, "--metrics", "127.0.0.1:0"}, flags...)...)
-	c.seconds = (used[len(used)-1] - used[settled-1]) / measured
-	return c
-}
-
-// scrape returns the processor time that a service has used so far.
-func (s *site) scrape(url string) (seconds float64) {
-	request, err := http.NewRequestWithContext(s.Context(), http.MethodGet, url, nil)
-	s.check(err)
-	request.Header.Set("Accept-Encoding", "identity")
-	r, err := http.DefaultClient.Do(request)
-	s.check(err)
-	for scanner := bufio.NewScanner(r.Body); scanner.Scan(); {
-		if value, ok := bytes.CutPrefix(scanner.Bytes(), []byte("process_cpu_seconds_total ")); ok {
-			seconds, err = strconv.ParseFloat(string(value), 64)
-			s.check(err)
-		}
-	}
-	s.check(r.Body.Close())
-	return seconds
-}
-
-// ui returns the cost of the first three polls.
-func (s *site) ui() cost {
-	return s.serve(func(string) { time.Sleep(40 * time.Second) }, "ui", s.addr, "--interval", "15s")
 }

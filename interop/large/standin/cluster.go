@@ -27,13 +27,14 @@ const (
 )
 
 // Error codes.
-const unknownTopic, unsupportedVersion, securityDisabled = 3, 35, 54
+const unknownTopic, noCoordinator, unsupportedVersion, securityDisabled = 3, 15, 35, 54
 
 // cluster has topics with numbers from 0, each with the group of that number. offsetsTopic follows them.
 type cluster struct {
 	topics, stuck int
-	ports         []int32 // by the id of the broker
-	began         int64   // the time of step 0, in milliseconds
+	ports         []int32   // by the id of the broker
+	began         int64     // the time of step 0, in milliseconds
+	outage        time.Time // from which some brokers are down; zero for never
 	groupsIn      [journals][]int
 }
 
@@ -80,6 +81,19 @@ func (c *cluster) replicas(topic int, index int32) []int32 {
 	return all
 }
 
+// isDown reports whether a broker is down. Those of an outage have all replicas of some partitions.
+func (c *cluster) isDown(id int32) bool {
+	return 1 <= id && id <= replication && !c.outage.IsZero() && time.Now().After(c.outage)
+}
+
+// inSync returns the replicas that are not down.
+func (c *cluster) inSync(topic int, index int32) []int32 {
+	return slices.DeleteFunc(c.replicas(topic, index), c.isDown)
+}
+
+// leader returns the leader of a partition, or -1.
+func (c *cluster) leader(topic int, index int32) int32 { return append(c.inSync(topic, index), -1)[0] }
+
 func versions(q *kmsg.ApiVersionsRequest) kmsg.Response {
 	const newest = 3
 	r := &kmsg.ApiVersionsResponse{Version: q.Version, FinalizedFeaturesEpoch: -1}
@@ -101,7 +115,9 @@ func (b broker) metadata(q *kmsg.MetadataRequest) kmsg.Response {
 	r := kmsg.NewPtrMetadataResponse()
 	r.Version, r.ClusterID, r.ControllerID = q.Version, new("standin"), b.id
 	for id, port := range b.ports {
-		r.Brokers = append(r.Brokers, kmsg.MetadataResponseBroker{NodeID: int32(id), Host: host, Port: port})
+		if !b.isDown(int32(id)) {
+			r.Brokers = append(r.Brokers, kmsg.MetadataResponseBroker{NodeID: int32(id), Host: host, Port: port})
+		}
 	}
 	for topic := 0; q.Topics == nil && topic <= b.topics; topic++ {
 		r.Topics = append(r.Topics, b.describeTopic(b.topicName(topic)))
@@ -124,8 +140,12 @@ func (c *cluster) describeTopic(name string) kmsg.MetadataResponseTopic {
 	}
 	binary.BigEndian.PutUint64(t.TopicID[:], uint64(topic+1))
 	for index := range c.partitionsOf(topic) {
-		all := c.replicas(topic, index)
-		t.Partitions = append(t.Partitions, kmsg.MetadataResponseTopicPartition{Partition: index, Leader: all[0], Replicas: all, ISR: all})
+		p := kmsg.MetadataResponseTopicPartition{Partition: index, Leader: c.leader(topic, index)}
+		p.Replicas, p.ISR = c.replicas(topic, index), c.inSync(topic, index)
+		if p.Leader != p.Replicas[0] {
+			p.LeaderEpoch = 1
+		}
+		t.Partitions = append(t.Partitions, p)
 	}
 	return t
 }

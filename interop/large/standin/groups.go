@@ -17,13 +17,17 @@ func (c *cluster) committed(group int, step int64) int64 {
 }
 
 func (c *cluster) coordinator(group string) int32 {
-	return c.replicas(c.topics, partitioner.OfGroup(group, journals))[0]
+	return c.leader(c.topics, partitioner.OfGroup(group, journals))
 }
 
 func (c *cluster) coordinators(q *kmsg.FindCoordinatorRequest) kmsg.Response {
 	r := &kmsg.FindCoordinatorResponse{Version: q.Version}
 	for _, name := range q.CoordinatorKeys {
 		id := c.coordinator(name)
+		if id < 0 {
+			r.Coordinators = append(r.Coordinators, kmsg.FindCoordinatorResponseCoordinator{Key: name, NodeID: id, ErrorCode: noCoordinator})
+			continue
+		}
 		r.Coordinators = append(r.Coordinators, kmsg.FindCoordinatorResponseCoordinator{Key: name, NodeID: id, Host: host, Port: c.ports[id]})
 	}
 	return r
@@ -32,7 +36,7 @@ func (c *cluster) coordinators(q *kmsg.FindCoordinatorRequest) kmsg.Response {
 func (b broker) listGroups(q *kmsg.ListGroupsRequest) kmsg.Response {
 	r := &kmsg.ListGroupsResponse{Version: q.Version}
 	for journal, groups := range b.groupsIn {
-		if b.replicas(b.topics, int32(journal))[0] != b.id {
+		if b.leader(b.topics, int32(journal)) != b.id {
 			continue
 		}
 		for _, group := range groups {

@@ -8,6 +8,7 @@ import (
 	"net"
 	"os"
 	"slices"
+	"time"
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 )
@@ -23,8 +24,12 @@ func run() error {
 	brokers := flag.Int("brokers", 5, "number of brokers, at least 3")
 	topics := flag.Int("topics", 500, "number of topics, and of groups")
 	stuck := flag.Int("stuck", 0, "number of groups that are stuck")
+	outage := flag.Duration("outage", 0, "time after which three brokers are down")
 	flag.Parse()
 	c := newCluster(*topics, *stuck)
+	if *outage > 0 {
+		c.outage = time.Now().Add(*outage)
+	}
 	var listeners []net.Listener
 	for range *brokers {
 		l, err := net.Listen("tcp", host+":0")
@@ -75,6 +80,9 @@ func (b broker) exchange(conn io.ReadWriter) error {
 	frame := make([]byte, size)
 	if _, err := io.ReadFull(conn, frame); err != nil {
 		return err
+	}
+	if b.isDown(b.id) {
+		return net.ErrClosed
 	}
 	request := kmsg.RequestForKey(int16(be.Uint16(frame)))
 	request.SetVersion(int16(be.Uint16(frame[2:])))
