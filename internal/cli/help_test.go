@@ -47,7 +47,7 @@ func TestHelpOfCommandsFitsTerminal(t *testing.T) {
 					t.Errorf("%s: a line exceeds %d columns: %s", cmd.CommandPath(), helpWidth, line)
 				}
 			}
-			if cmd.HasExample() && !strings.HasPrefix(helpText(t, args...), "Examples:\n") {
+			if !cmd.Hidden && !strings.HasPrefix(helpText(t, args...), "Examples:\n") {
 				t.Errorf("%s: the help does not begin with its examples", cmd.CommandPath())
 			}
 			visit(cmd)
@@ -64,7 +64,7 @@ func TestShortHelpFitsOneScreen(t *testing.T) {
 		if len(lines) >= 24 || slices.ContainsFunc(lines, isTooWide) {
 			t.Errorf("%s -h exceeds the screen:\n%s", cmd.CommandPath(), text)
 		}
-		if !strings.Contains(lines[len(lines)-1], "--help") || cmd.HasExample() != strings.Contains(text, "\nExamples:\n") {
+		if !strings.Contains(lines[len(lines)-1], "--help") || !cmd.Hidden && !strings.Contains(text, "\nExamples:\n") {
 			t.Errorf("%s -h lacks its examples or its last line:\n%s", cmd.CommandPath(), text)
 		}
 		for _, name := range commonFlagsOf(cmd) {

@@ -121,6 +121,17 @@ func (a *app) noCommand(cmd *cobra.Command, args []string) error {
 	return fmt.Errorf("unknown command %q%s", urlsecret.HideInAddresses(args[0]), cmp.Or(hint, "; see kscope --help"))
 }
 
+// completionFile returns the name under which a shell expects the completion script.
+func completionFile(shell string) string {
+	switch shell {
+	case "zsh":
+		return "_kscope"
+	case "powershell":
+		return "kscope.ps1"
+	}
+	return "kscope." + shell
+}
+
 func (a *app) completeGlobals(root *cobra.Command) {
 	root.InitDefaultCompletionCmd()
 	if all, _, err := root.Find([]string{"completion"}); err == nil {
@@ -129,6 +140,9 @@ func (a *app) completeGlobals(root *cobra.Command) {
 clusters, topics and groups. The help of each shell's command describes
 how to load it.`
 		all.Example = "  source <(kscope completion bash)\n  kscope completion zsh > \"${fpath[1]}/_kscope\""
+		for _, shell := range all.Commands() {
+			shell.Example = fmt.Sprintf("  kscope completion %s > %s", shell.Name(), completionFile(shell.Name()))
+		}
 		all.Args, all.RunE = cobra.ArbitraryArgs, func(cmd *cobra.Command, args []string) error {
 			if len(args) == 0 {
 				return cmd.Help()
