@@ -59,7 +59,8 @@ func (s *Series) divide(f *finding.Finding) {
 	}
 }
 
-// hasCaused reports whether the series itself has caused an occasion for damage that began at a time in a drill.
+// hasCaused reports whether the series, and not the application, has caused the event that explains some damage, such as a
+// restart of the program. The damage began at the given time, in the drill of r.
 func (s *Series) hasCaused(o finding.Occasion, r *Result, began time.Time) bool {
 	isRestarted := len(s.runs) > 1 && began.After(s.runs[1].since)
 	switch o {
@@ -93,7 +94,7 @@ func (r *Result) damageOf(f *finding.Finding) *Damage {
 	return d
 }
 
-// unjudged returns notes on the input of some relays that can be lost without counting as damage.
+// unjudged returns a note for each relay whose input records can be lost without failing a drill.
 func unjudged(relays []*guarantees.Relay) (all []string) {
 	for _, r := range relays {
 		if r.IsDoubtful {

@@ -27,10 +27,10 @@ type Drill struct {
 	refusesCommits bool
 }
 
-// place returns the name of its faults in the comments of exchanges.
+// place returns the name under which the faults of the drill appear in the comments of exchanges.
 func (d *Drill) place() string { return "the drill " + d.Name }
 
-// form is a drill for applications that use some APIs.
+// form is a variant of a drill, which applies to the applications that use certain APIs.
 type form struct {
 	needs    []string
 	faults   []fault.Rule

@@ -89,7 +89,7 @@ type flows struct {
 	marks map[*guarantees.Reading]mark
 }
 
-// mark is how far a reading has got.
+// mark is the progress of a group in a partition.
 type mark struct{ delivered, committed int64 }
 
 func newFlows(since time.Time) *flows {

@@ -31,7 +31,7 @@ func (s *flows) areKnown(groups map[string]bool, began, now time.Time) bool {
 	return age >= warmUp
 }
 
-// enlist prepares the flows for a fault. Those that are at work have to recover from it, and from all later ones.
+// enlist marks the active flows before a fault. These have to recover from that fault, and from all later ones.
 func (s *flows) enlist(now time.Time) {
 	for _, f := range s.all {
 		advances := (f.recurs() || f.commits) && now.Sub(f.last) <= f.patience()

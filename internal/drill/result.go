@@ -82,7 +82,8 @@ func (r *Result) Basis() string {
 	return text
 }
 
-// Answer returns the result of the drill. One that does not apply has neither a problem nor a gap.
+// Answer returns whether the drill has passed, has failed, or has an unknown result. A drill that does not apply counts as
+// passed.
 func (r *Result) Answer() finding.Answer {
 	if r.Unknown != "" {
 		return finding.AnswerOf(r.Failed(), []string{r.Unknown})
@@ -125,7 +126,7 @@ func (r *Result) mistake() string {
 	return strings.ToLower(text[:1]) + text[1:]
 }
 
-// faults returns the sum of each fate, and what has not recovered.
+// faults returns a phrase for each kind of damage, with its number of records, and for the flows that have not recovered.
 func (r *Result) faults() (all []string) {
 	var sums []Damage
 	for _, d := range r.Damage {

@@ -254,7 +254,7 @@ func (s *Series) stop(now time.Time) bool {
 	return false
 }
 
-// await arms the drill when it applies. It reports whether the drill is over, because it does not.
+// await arms the present drill once it applies to the application. It reports true if the drill is skipped instead.
 func (s *Series) await(now time.Time) bool {
 	a, r := s.app, s.present
 	switch {
@@ -302,7 +302,7 @@ func (a *run) groupsThatUsed(apis []string) (all []string) {
 	return all
 }
 
-// follow reports whether a drill that is armed is over.
+// follow updates the result of an armed drill, and reports whether the drill is over.
 func (s *Series) follow(hit strike, now time.Time) bool {
 	r := s.present
 	if hit.from.IsZero() {

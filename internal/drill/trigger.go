@@ -112,7 +112,8 @@ func (t *trigger) hits(f *form, frame []byte) bool {
 	return isHit || isStale
 }
 
-// refresh ends the faults for the client of a request that uses the API of then. It hits no request.
+// refresh ends the faults for a client that sends a request of the API in the key "then". It never injects a fault into that
+// request.
 func (t *trigger) refresh(f *form, frame []byte) bool {
 	t.mu.Lock()
 	defer t.mu.Unlock()
@@ -151,7 +152,7 @@ func (t *trigger) isInTime(f *form, frame []byte) bool {
 	return true
 }
 
-// end ends the faults for the target of a request if they have begun. It hits no request.
+// end stops the faults for the target of a request, if they have begun. It never injects a fault into that request.
 func (t *trigger) end(f *form, frame []byte) bool {
 	t.mu.Lock()
 	defer t.mu.Unlock()

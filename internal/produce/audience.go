@@ -13,7 +13,7 @@ import (
 	"github.com/kscope/kscope/internal/value/letter"
 )
 
-// takeFailure notes the failure in the headers of a record, and removes these headers if the user wants that.
+// takeFailure records the failure that the headers of a record describe, and removes these headers if DropsFailure is set.
 func (c *encoder) takeFailure(r *Record) {
 	isOfFailure := func(h value.Header) bool { return letter.IsOfFailure(h.Name) }
 	if !slices.ContainsFunc(r.Headers, isOfFailure) {
@@ -43,7 +43,7 @@ type Audience struct {
 	strays    map[string]int           // the dead letters of other topics, by those topics
 }
 
-// originalKind is what some originals have in common.
+// originalKind is the key by which the originals of copied records are grouped.
 type originalKind struct {
 	partition int32
 	isLetter  bool

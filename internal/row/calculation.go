@@ -33,7 +33,8 @@ func (l lenient) calculation(node *ast.Node, op string, left, right ast.Node) {
 	ast.Patch(node, callOf("calculate", left, right, &ast.IntegerNode{Value: len(f.calculations) - 1}))
 }
 
-// function is calculation for the call of a function.
+// function replaces the call of a function for lists, numbers or texts with a call of calculate, if an argument depends on the
+// record.
 func (l lenient) function(node *ast.Node, name string, arguments []ast.Node) {
 	isOfList := slices.Contains(listFunctions, name)
 	switch n := len(arguments); {

@@ -52,7 +52,8 @@ func (f *Filter) compareField(p ...any) (any, error) {
 	return f.holdsFor(c, op, a, b), nil
 }
 
-// holdsFor is judgeRecord for the filter itself, which notes operands whose types do not fit.
+// holdsFor reports whether a comparison holds in the current record. Unlike judgeRecord, it also records operands whose types do
+// not fit, for a note.
 func (f *Filter) holdsFor(c *fieldComparison, op string, a, b any) bool {
 	result := f.judgeRecord(c, op, a, b)
 	if !result.IsSound && a != nil && b != nil {
@@ -159,7 +160,7 @@ func judge(op string, a, b any) compare.Result {
 	return judgeValues(op, a, b)
 }
 
-// judgeValues is judge for two single values.
+// judgeValues applies an operator other than != to two single values.
 func judgeValues(op string, a, b any) compare.Result {
 	switch op {
 	case "in":
@@ -203,7 +204,7 @@ func elements(v any) alternatives {
 	return all
 }
 
-// kindsOf appends the kinds of the values of an operand that a list lacks.
+// kindsOf appends the kind of each value of an operand to kinds, unless it is already there.
 func kindsOf(kinds []string, v any) []string {
 	switch v := v.(type) {
 	case nil:

@@ -7,13 +7,14 @@ import (
 	"github.com/kscope/kscope/internal/row/content"
 )
 
-// each is like several for the elements of a large array, of which only one is in memory at a time.
+// each is the values of a field in the elements of a large array, of which one has to match. Only one element is in memory at a
+// time.
 type each struct {
 	array content.Large
 	steps []string // into each element
 }
 
-// descendLarge is descend for a large value and at least one step.
+// descendLarge returns the part of a large value that a path leads to, or nil. The path must have at least one step.
 func descendLarge(v content.Large, steps []string) any {
 	if _, err := strconv.Atoi(steps[0]); err == nil || !v.IsArray() {
 		return descend(v.At(steps[0]), steps[1:])

@@ -195,7 +195,7 @@ func judgeScalars(op string, part *content.Field, operand any) (result compare.R
 	return result
 }
 
-// mayBePrinted is content.MayBePrinted for an operand.
+// mayBePrinted reports whether an operand has a text for which content.MayBePrinted is true.
 func mayBePrinted(operand any) bool {
 	switch v := operand.(type) {
 	case string:

@@ -33,7 +33,7 @@ func memberOf(p ...any) (any, error) {
 	return parts, nil
 }
 
-// isSelection reports whether a node is a function that returns elements of a list in a record, or something for them.
+// isSelection reports whether a node calls a function such as filter, map or find on a list in a record.
 func (l lenient) isSelection(node ast.Node) bool {
 	n, ok := node.(*ast.BuiltinNode)
 	if !ok || len(n.Arguments) == 0 {

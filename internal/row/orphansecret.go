@@ -4,8 +4,8 @@ import (
 	"github.com/kscope/kscope/message"
 )
 
-// harmless returns the inferred head of a response, or nil if the frame can also be another
-// response with a secret, which the wrong type would show.
+// harmless returns the header that was inferred for a response without a request. It returns nil if the frame can also be another
+// type of response that contains a secret, because decoding it as the wrong type would show that secret.
 func (o *orphans) harmless(h *message.RequestHead, frame []byte) *message.RequestHead {
 	if h == nil {
 		return nil

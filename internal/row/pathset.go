@@ -98,7 +98,7 @@ func (s *pathSet) has(f *recordField) bool {
 
 var wordSeparators = strings.NewReplacer("_", "", "-", "", ".", "")
 
-// spelled returns the same for orderId, order_id and order.id.
+// spelled joins names in lower case and without separators, so that orderId, order_id and order.id are equal.
 func spelled(names ...string) string {
 	return strings.ToLower(wordSeparators.Replace(strings.Join(names, "")))
 }

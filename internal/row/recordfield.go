@@ -110,7 +110,7 @@ func (c *current) field(i int, decode func(*content.Record) content.Field) *cont
 // several are the values of a field, of which one has to match. Without a record there are none.
 type several []any
 
-// alternatives are several or each.
+// alternatives are the values of a field, of which one has to match. The types several and each implement it.
 type alternatives interface {
 	has(condition func(any) bool) bool
 }

@@ -84,13 +84,13 @@ func orNil[T comparable](v T) any {
 	return v
 }
 
-// Listing is what a list has about a record beside its contents.
+// Listing contains the columns of a list that do not come from the contents of a record.
 type Listing struct {
 	Time   time.Time // zero if it has none
 	Remark string    // such as aborted
 }
 
-// SetListing adds to the record of SetRecord.
+// SetListing sets the fields of a Listing for the record that was passed to SetRecord.
 func (f *Filter) SetListing(l Listing) { f.record.listing = l }
 
 // NeedsListing reports whether the filter, which may be nil, has a field that only SetListing provides.

@@ -117,7 +117,7 @@ func (p *Picker) Set(d *content.Decoder, r *content.Record) {
 	p.filter.SetRecord(r)
 }
 
-// SetListing adds to the record of Set.
+// SetListing sets the fields of a Listing for the record that was passed to Set.
 func (p *Picker) SetListing(l Listing) { p.filter.SetListing(l) }
 
 // Key returns the key of the record.

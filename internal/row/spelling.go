@@ -44,7 +44,7 @@ func (s *speller) check(field, value ast.Node) {
 	}
 }
 
-// checkLabels is Visit for terms such as api:Fetch.
+// checkLabels looks for a misspelled name of an API or an error in terms such as api:Fetch.
 func (s *speller) checkLabels(all []search) {
 	for _, t := range slices.Concat(all...) {
 		for _, e := range t.equals {

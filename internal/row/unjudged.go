@@ -23,7 +23,7 @@ type Obstacle struct {
 
 const isBinary = "is binary and not decoded"
 
-// meet keeps the first obstacle of a record.
+// meet records an obstacle, unless the current record already has one.
 func (c *current) meet(o Obstacle) { c.obstacle = cmp.Or(c.obstacle, o) }
 
 // doubtPart notes why a key or value that is not structured has no fields, unless that is no fault of the record.
@@ -52,7 +52,7 @@ func (f *Filter) doubtPart(part *content.Field, isKey bool) {
 	f.record.meet(Obstacle{predicate: predicate})
 }
 
-// doubtWord notes a value in which a word can be although the search has not found it.
+// doubtWord records that a value can contain a search word, although the search has not found it there.
 func (f *Filter) doubtWord() {
 	switch c := &f.record; {
 	case c.Record == nil, !c.isOpaque:

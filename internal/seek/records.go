@@ -14,7 +14,7 @@ import (
 	"github.com/kscope/kscope/record"
 )
 
-// Limits on the reading that an exact number of records is worth.
+// Limits on the records that seek fetches to count them exactly.
 const (
 	mostCounted = 100_000 // offsets
 	countBytes  = 32 << 20
@@ -110,7 +110,7 @@ func (p *Plan) shift(ctx context.Context, moves []*Move) error {
 	return nil
 }
 
-// read returns what each partition has of a query.
+// read runs a query, and returns the span of its records in each partition.
 func (p *Plan) read(ctx context.Context, q topic.Query) (map[places.Place]span, error) {
 	c := &counter{record.NewWalker(&p.cluster.Codec.Records.Codecs), map[places.Place]span{}}
 	r, err := p.cluster.Read(ctx, q, c)

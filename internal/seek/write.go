@@ -64,7 +64,7 @@ func (p *Plan) Written() []*Move {
 	return lists.Where(p.Moves, func(m *Move) bool { return m.Result != "" })
 }
 
-// have reports whether all of some moves have a result.
+// have reports whether all moves have the result r.
 func have(moves []*Move, r Result) bool {
 	return lists.Where(moves, func(m *Move) bool { return m.Result != r }) == nil
 }
@@ -116,7 +116,8 @@ func (p *Plan) recheck(ctx context.Context) error {
 	return context.Cause(ctx)
 }
 
-// followsStart reports whether the new start of the log is what the target of a move means once its offset has expired.
+// followsStart reports whether a move goes to the new start of the log if its offset expires. That is so for an undo, and for a
+// target that is neither a fixed offset nor a shift.
 func (p *Plan) followsStart(m *Move) bool {
 	return p.restores || m.target.Offset < 0 && m.target.Offset != Shifted
 }

@@ -150,7 +150,8 @@ type Stop struct {
 	Arrival Arrival `json:"arrival,omitzero"`
 }
 
-// Arrival is what the batches around a record show about the time at which it has reached its log. Its producer can have set any timestamp.
+// Arrival bounds the time at which a record was appended to its log, using the batches around it. The record's own timestamp does
+// not show that, because its producer can set any.
 type Arrival struct {
 	Written int64 `json:"written"` // its timestamp
 	// Batch is the highest timestamp in its batch, and Before that of the earlier batches that were read, or 0.

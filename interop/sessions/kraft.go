@@ -61,8 +61,8 @@ func recordKRaft(ctx context.Context) ([]*exchange, error) {
 	return slices.DeleteFunc(q.take(), func(x *exchange) bool { return x.Time.Before(q.begin) }), nil
 }
 
-// properties assign the parts by timeouts: the old leader is the first to stand and the last to give up, and the
-// voter misses it before the winner does.
+// properties returns the configs of the nodes. Their timeouts decide the roles: the old leader is the first candidate and the
+// last to give up, and the voter notices its absence before the winner does.
 func (q *quorum) properties(n *lab.Node) map[string]string {
 	const fetch, election = "controller.quorum.fetch.timeout.ms", "controller.quorum.election.timeout.ms"
 	const idle = "metadata.max.idle.interval.ms"            // only the old leader appends records without a reason

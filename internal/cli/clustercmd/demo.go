@@ -18,8 +18,8 @@ import (
 	"github.com/kscope/kscope/proxy"
 )
 
-// What the page of the demo keeps. Both last longer than window, so that each finding leads to its
-// record and its bytes.
+// The limits of the demo's page. Both cover more time than window, so that the record and the bytes of each finding are still
+// there.
 const (
 	demoExchanges = 30_000
 	demoRecords   = 32 << 20 // bytes

@@ -154,7 +154,7 @@ func groupMatcher(list string) func(name string) bool {
 	return func(name string) bool { return name == list || err == nil && pattern.MatchString(name) }
 }
 
-// surveyed returns the sheet whose survey covers a sheet with a list or a pattern as its name.
+// surveyed returns the subject to poll for a sheet. If the name is a list or a pattern, that is all topics or all groups.
 func surveyed(ref sheet.Ref) sheet.Ref {
 	if ref.Kind != sheet.Broker && topic.IsSelection(ref.Name) {
 		ref.Name = ""
@@ -162,7 +162,8 @@ func surveyed(ref sheet.Ref) sheet.Ref {
 	return ref
 }
 
-// narrowed removes from a cluster what the list or pattern of a sheet does not select, and returns the sheet for the rest.
+// narrowed removes the topics or groups that the list or pattern of a sheet does not select, and returns the sheet for the
+// remaining ones.
 func narrowed(c *inventory.Cluster, ref sheet.Ref) (sheet.Ref, error) {
 	var count int
 	switch {

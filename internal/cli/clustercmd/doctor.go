@@ -250,7 +250,8 @@ func (f *doctorFlags) source(ctx context.Context, c *message.Codec, args []strin
 	return source, nil
 }
 
-// impatient replaces the timeouts of clients, which are too long for a cluster in which brokers have failed.
+// impatient returns a config with short timeouts, or with that of --timeout. The defaults of clients are too long for a cluster
+// in which brokers have failed.
 func (f *doctorFlags) impatient(cfg client.Config) client.Config {
 	cfg.ConnectTimeout = cmp.Or(f.Timeout, 3*time.Second)
 	cfg.Timeout = cmp.Or(f.Timeout, 10*time.Second)

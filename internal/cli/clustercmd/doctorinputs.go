@@ -30,7 +30,7 @@ type evidence struct {
 	addrs, checks, captures, logs []string
 }
 
-// sortEvidence returns the kind of each argument. With hasCluster, a flag has the address.
+// sortEvidence groups the arguments of doctor by their kind. hasCluster is true if a flag has the address of the cluster.
 func sortEvidence(args []string, hasCluster bool) (e evidence, err error) {
 	isOnlyInput := len(args) == 1 && !hasCluster
 	for _, arg := range args {

@@ -11,7 +11,7 @@ import (
 	"github.com/kscope/kscope/internal/traffic"
 )
 
-// accompany lets a source show its progress on a terminal, and report a wrong clock.
+// accompany sets the callbacks with which a survey shows its progress on a terminal, and reports a wrong clock.
 func (a *app) accompany(source *survey.Source, flags *doctorFlags) {
 	bar := a.Progress()
 	source.Progress = func(text string) {

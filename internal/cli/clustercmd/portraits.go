@@ -65,7 +65,8 @@ func (n *newest) sorted() []*content.Record {
 	return n.all[:min(len(n.all), newestRecords)]
 }
 
-// portrayer takes the samples of single topics and groups for describe and ui, which show the values that have changed.
+// portrayer samples the records of a single topic or group for describe and ui. Unlike doctor, these commands show the values
+// that have changed.
 type portrayer struct {
 	*recordcmd.Sampler
 	app     *app

@@ -21,7 +21,8 @@ import (
 	"github.com/kscope/kscope/internal/traffic/batch"
 )
 
-// counterparts is the state of --missing-in: the other topic, and the printed records that may have an innocent reason.
+// counterparts is the state of --missing-in: the other topic, and the printed records whose counterparts can have expired or can
+// still arrive.
 type counterparts struct {
 	topic      string
 	own, other sets.Fields
@@ -34,7 +35,8 @@ type counterparts struct {
 	new, old examples
 }
 
-// onItsWay is how long a record can take to the other topic before it is called missing without a doubt.
+// onItsWay is the time that a record can take to reach the other topic. A note counts the newer records, because their
+// counterparts can still arrive.
 const onItsWay = time.Minute
 
 // examples counts some records, and keeps the oldest and the newest.

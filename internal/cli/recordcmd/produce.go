@@ -184,7 +184,7 @@ func (a *app) produce(ctx context.Context, args []string, f *produceFlags) error
 	return err
 }
 
-// takesTurns reports whether a write only alternates between reading lines and sending them. One processor is then cheapest,
+// takesTurns reports whether produce only alternates between reading lines and sending them. One processor is then cheapest,
 // because several would spend time waking each other. Several only help to compress, or to compare records with the topic.
 func takesTurns(o *produce.InputOptions) bool {
 	return o.Target.Compression == "none" && o.Format != produce.JSON && !o.Tombstones

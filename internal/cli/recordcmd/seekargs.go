@@ -104,7 +104,7 @@ func (f *seekFlags) targets(place string, t seek.Target) (all []seek.Target, err
 	return all, err
 }
 
-// seekOffset is the inverse of seek.Text.
+// seekOffset parses an offset as seek.Text prints it.
 func seekOffset(text string) (offset int64, ok bool) {
 	if text == seek.Text(seek.None) {
 		return seek.None, true
@@ -223,7 +223,7 @@ const resetFlags = `--execute: write --write
 --to-offset, --offset, --partition: name the new offset with its partition: TOPIC/2@41
 --group, --topic: name the group and its topics after the address`
 
-// translateResetFlag is translateFlag for seek.
+// translateResetFlag returns the error for an invalid flag of seek. If the flag is in resetFlags, the error has its advice.
 func translateResetFlag(cmd *cobra.Command, err error) error {
 	return translateWith(resetFlags, cmd, err)
 }

@@ -103,7 +103,7 @@ func passedBy(d seek.Direction, moves []*seek.Move) int64 {
 	return lists.Total(moves, func(m *seek.Move) int64 { return m.Tally(d).Records })
 }
 
-// recordsOf is like passedBy, as a part of a sentence.
+// recordsOf returns the number of records that some moves skip or repeat as a text, such as "up to 3 records".
 func recordsOf(d seek.Direction, moves ...*seek.Move) string {
 	text := prose.Count(int(passedBy(d, moves)), "record")
 	if lists.Where(moves, func(m *seek.Move) bool { return !m.Tally(d).IsExact }) != nil {

@@ -141,8 +141,8 @@ func (s *storedScan) Find(all []batch.Batch, found func(batch.Place)) error {
 	return s.Scan.Find(all, found)
 }
 
-// prefetchFor arranges that the first unknown schema makes the decoder request the schemas of all records in some batches at
-// once. If all schemas are known, the batches need no extra pass. The returned function ends the arrangement.
+// prefetchFor makes the decoder request the schemas of all records in some batches at once, as soon as it meets an unknown one.
+// If all schemas are known, the batches need no extra pass. The returned function turns that off again.
 func (s *storedScan) prefetchFor(all []batch.Batch) (end func()) {
 	s.values.Missing = sync.OnceFunc(func() {
 		ahead := s.values.Prefetch()

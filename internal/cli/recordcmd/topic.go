@@ -87,7 +87,7 @@ func (a *app) clusterRecords(cmd *cobra.Command, addrs, args []string, f *record
 }
 
 var (
-	// selecting are the flags that select records in any source.
+	// selecting lists the flags that select records in any source.
 	selecting = []string{"count", "from", "to", "ranges", "read-committed", "latest"}
 	// onlyForTopics are the flags that need a cluster.
 	onlyForTopics = []string{"follow", "group", "max-fetch", "missing-in", "on"}
@@ -273,7 +273,7 @@ func (r *topicReading) noteUnstable(gaps []topic.Gap) {
 	}
 }
 
-// tellGaps says which offsets are missing. The error is not nil if a partition has failed.
+// tellGaps prints the offsets that could not be read. It returns an error if a partition has failed.
 func (r *topicReading) tellGaps() (err error) {
 	if text, n := r.places(r.Removed); n > 0 {
 		r.Note("%s removed while kscope was reading, by retention or a deletion: %s", prose.CountOf(n, "offset was", "offsets were"), text)

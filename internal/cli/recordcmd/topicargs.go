@@ -259,7 +259,7 @@ var unknownFlag = lazy.Compile(`^unknown (?:shorthand flag: '(.)'|flag: (--\S+))
 // translateFlag returns the error for an invalid flag. If the flag is in foreignFlags, the error has its advice.
 func translateFlag(cmd *cobra.Command, err error) error { return translateWith(foreignFlags, cmd, err) }
 
-// translateWith is translateFlag for a list in the form of foreignFlags.
+// translateWith adds advice to the error for an unknown flag, if a list in the form of foreignFlags has that flag.
 func translateWith(list string, cmd *cobra.Command, err error) error {
 	if m := unknownFlag().FindStringSubmatch(err.Error()); m != nil {
 		name := m[2]

@@ -168,7 +168,7 @@ func printEncrypted(to *term.Screen, out *finding.Printer, e *report.Encrypted) 
 	return err
 }
 
-// printPortrait writes what is known about the named groups or topics, and reports whether there is any.
+// printPortrait writes the changes and facts of the named groups or topics, and reports whether there are any.
 func (p *Pipeline) printPortrait(out *finding.Printer) bool {
 	const mostEvents = 40 // JSON has all of them
 	s := p.Report.Sheet()

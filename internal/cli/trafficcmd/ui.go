@@ -288,8 +288,8 @@ func (a *App) listen(f *UIFlags, codec *message.Codec, store *live.Store) (serve
 	}, nil
 }
 
-// serveBookmarks redirects from a port that is the same in each run to the page of a cluster, unless the user has chosen the
-// address of that. If another program has the port, the page offers no bookmark.
+// serveBookmarks listens on a port that is the same in each run, and redirects from it to the page of a cluster. It does nothing
+// if the user has chosen the address of the page. If another program has the port, the page offers no bookmark.
 func (f *UIFlags) serveBookmarks(page *live.Server, at net.Addr) (stop func()) {
 	if f.Addr != AnyPort || f.Cluster == nil || f.Cluster.Addr == "" {
 		return func() {}

@@ -7,8 +7,8 @@ type span struct{ at, end int }
 
 func (p piece) span() span { return span{p.at, max(p.at, p.end)} }
 
-// disjoint returns those of some readings that share no byte of the text with an earlier one. Several notations
-// can match the same literal or a part of it, but its bytes only exist once.
+// disjoint returns the readings that do not overlap an earlier one in the text. Several notations can match the same literal or a
+// part of it, and its bytes must be used only once.
 func disjoint[T any](all []T, spanOf func(T) span) (kept []T) {
 	for _, x := range all {
 		a := spanOf(x)

@@ -8,8 +8,8 @@ import (
 // maxSurrounding limits the lines on each side that surroundedFrame leaves out, because it tries all pairs.
 const maxSurrounding = 8
 
-// surroundedFrame returns the frame that a text is without some lines at its start and its end, which have no bytes.
-// It finds the formats that have no pattern for a search, such as wrapped base64. The size confirms the result.
+// surroundedFrame removes lines without bytes from the start and the end of a text, and returns the rest if that is a frame. This
+// finds the formats that have no pattern for a search, such as wrapped base64. The size prefix of the frame confirms the result.
 func surroundedFrame(text []byte) (piece, bool) {
 	starts := []int{0}
 	for line := range bytes.Lines(text) {

@@ -4,7 +4,7 @@ import "math"
 
 const raftClient = "org.apache.kafka.raft.KafkaRaftClient"
 
-// ofControllers is an API that all controllers support, and no broker.
+// ofControllers names an API that all controllers support and no broker does, so it identifies a controller.
 const ofControllers = "BeginQuorumEpoch"
 
 // No request of these checks can disturb a quorum. Each has an epoch from before the first election, and the id of no voter.

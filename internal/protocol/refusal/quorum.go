@@ -148,7 +148,7 @@ func raftVoter(r *request) {
 	t.ifAbove(levels.get("minSupportedVersion"), levels.get("maxSupportedVersion"))
 }
 
-// isReserved reports whether a uuid is among a number of lowest ones, which have special meanings.
+// isReserved reports whether a UUID is one of the lowest values, which Kafka reserves for special meanings.
 func (f field) isReserved(n uint64) bool {
 	id := f.Bytes()
 	return len(id) == 16 && binary.BigEndian.Uint64(id) == 0 && binary.BigEndian.Uint64(id[8:]) < n

@@ -1,6 +1,6 @@
 package refusal
 
-// checkIndexes is checkExistence for topics that have an array with the numbers of their partitions.
+// checkIndexes checks that the partitions of a request exist, for topics that list their partitions as an array of numbers.
 func (r *request) checkIndexes(name, indexes string, path ...string) {
 	for topic := range r.each(path...) {
 		for index := range topic.each(indexes) {

@@ -28,7 +28,7 @@ func (r Result) Or(other Result) Result {
 // operator is ==, <, <=, > or >=.
 type operator string
 
-// of returns the result for the order of two values.
+// of applies the operator to the order of two values, which is negative, zero or positive.
 func (op operator) of(order int) Result {
 	switch {
 	case order < 0:
@@ -99,7 +99,7 @@ func (op operator) texts(a, b string) Result {
 	return result
 }
 
-// partOfDate matches a year or a month, which is in order with the times that begin with a date.
+// partOfDate matches a year or a month, such as 2026-03. As a text, it sorts correctly among the times that begin with a date.
 var partOfDate = lazy.Compile(`^\d{4}(-(0[1-9]|1[0-2]))?$`)
 
 func isPartOfDate(text string) bool { return partOfDate().MatchString(text) }

@@ -9,7 +9,7 @@ import (
 	"github.com/kscope/kscope/internal/text/timetext"
 )
 
-// Ago is an operand of a filter that is a duration, and for a time, that long before now.
+// Ago is a duration in a filter. In a comparison with a time, it stands for the time that long before now.
 type Ago struct {
 	Typed any // the text or the time.Duration
 	At    time.Time

@@ -29,13 +29,14 @@ type Checksums struct {
 	count      int // of members
 }
 
-// mostMembers is the number of Placing, twice that of Naming, and two for bytes.
+// mostMembers is the number of JSON members with a checksum: those of Placing, those of Naming for the key and for the value, and
+// one each for their bytes.
 const mostMembers = 15
 
 // Placing returns the members of the JSON of a record that say where and when it was stored.
 func Placing() []string { return []string{"time", "topic", "partition", "offset", "timestamp"} }
 
-// Naming returns the ends of the members that name the type of a key or value.
+// Naming returns the suffixes of the JSON members that name the type of a key or value, such as Format in valueFormat.
 func Naming() []string { return []string{"Format", "Type", "SchemaId", "Branches"} }
 
 // Cover adds a member of Placing or Naming, as "name":value without spaces.

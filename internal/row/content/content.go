@@ -21,7 +21,7 @@ import (
 	"github.com/kscope/kscope/tape"
 )
 
-// NoOffset is the Offset of a record that no response has shown one for.
+// NoOffset is the Offset of a record whose offset is in no response.
 const NoOffset = -1
 
 // NoPartition is the Partition of a record in a file whose path does not show one.
@@ -144,8 +144,8 @@ func (d *Decoder) resemblesMetadata(r *Record) bool {
 	return !d.reveal && d.metadata != nil && r.Key == nil && len(r.Value) > 3 && r.Value[0] == frameVersion
 }
 
-// LacksSchema reports in constant time whether a value seems to have the id of a schema, and
-// cannot be read without one although the Decoder has none.
+// LacksSchema reports in constant time whether a value seems to need a schema, because it begins with the id of one, although the
+// Decoder has no schemas.
 func (d *Decoder) LacksSchema(r *Record) bool {
 	const long = 8 // bytes of a number, which resembles a prefix
 	if format.BeginsAsText(r.Value) || d.values.HasSchemas() || r.Printed != nil && r.Printed[1].JSON != nil {

@@ -15,8 +15,8 @@ import (
 	"github.com/kscope/kscope/internal/value/walk"
 )
 
-// Stored returns the texts of a field, or of an object or array in it, as far as At does not: JSON with its
-// own order and spaces, and bytes that are no UTF-8.
+// Stored returns the forms of a field, or of an object or array in it, that the result of At loses: JSON with its original order
+// and spaces, and bytes that are not UTF-8.
 func (f Field) Stored(steps []string) (forms []string) {
 	if f.JSON == nil && len(steps) == 0 {
 		forms = append(forms, string(f.Bytes), string(appendUTF8(nil, f.Bytes, func(r rune) rune { return r })))

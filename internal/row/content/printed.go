@@ -44,7 +44,8 @@ type Dumped struct {
 	IsUndecoded [2]bool
 }
 
-// IsCurrent reports whether the line of a record shows what a Decoder would.
+// IsCurrent reports whether the JSON line of a dumped record can be printed as it is. It reports false if the Decoder would hide
+// a secret that the line shows, or decode bytes that the line has only in base64.
 func (d *Decoder) IsCurrent(r *Dumped) bool {
 	for i, f := range [...]Field{d.Key(&r.Record), d.Value(&r.Record)} {
 		hasSecret := f.Bytes == nil && f.Format != value.Null

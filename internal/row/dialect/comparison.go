@@ -111,7 +111,7 @@ func (t *translator) writeComparison(c comparison, isNegated bool) {
 	}
 }
 
-// requireFields appends the conditions that the fields in some tokens are there.
+// requireFields appends a condition for each field in the tokens, which requires that the record has that field.
 func (t *translator) requireFields(all tokens) {
 	for _, field := range t.fieldsIn(all) {
 		t.write(" && ")
@@ -147,7 +147,7 @@ func (t *translator) parseComparison(all tokens) (c comparison, ok bool) {
 	return c, ok && t.isMeant(c.left, keyword, all[len(all)-1])
 }
 
-// isMeant reports whether a comparison is meant as one, and not as words or a pasted text such as tenant=acme.
+// isMeant reports whether the tokens are a comparison, and not search words or a pasted text such as tenant=acme.
 func (t *translator) isMeant(left tokens, keyword, last token) bool {
 	first := left[0]
 	isSpaced := keyword.from > left[len(left)-1].to

@@ -17,7 +17,8 @@ var pipes = map[string]string{
 // predicates are the functions of filters whose last argument is about an element.
 var predicates = []string{"any", "all", "none", "one", "count", "filter", "map", "sum", "find", "findIndex", "findLast", "groupBy", "sortBy", "reduce"}
 
-// formOf returns the translation of the function at the beginning of some tokens if that takes its input from a pipe.
+// formOf returns the template for the function that the tokens begin with. It reports false unless that function reads the input
+// of a pipe.
 func formOf(all tokens) (form string, ok bool) {
 	name := all[0].text
 	hasArgument := len(all) > 1 && all[1].isParenthesized()
@@ -40,7 +41,8 @@ func isOnlyJQ(all tokens) bool {
 	return all[0].text == "has" && argument[0].isQuoted() || all[0].is("any", "all") && argument.index(";") > 0 && argument[0].text[0] == '.'
 }
 
-// function is phrase for a function that applies to the input of a pipe.
+// function translates a call of a jq function that reads the input of a pipe, such as length or map(.a). It returns the number of
+// tokens that it has used, or 0 if they do not begin with such a call.
 func (t *translator) function(all tokens) (used int) {
 	form, ok := formOf(all)
 	if !ok || t.input == "" && !isOnlyJQ(all) {

@@ -54,7 +54,8 @@ func (t *translator) operand(all tokens) {
 	}
 }
 
-// phrase translates a construct of several tokens at the beginning, and returns their number. It returns 0 if there is none.
+// phrase translates a construct of several tokens, such as a call of a function, at the beginning of all. It returns the number
+// of tokens that it has used, or 0 if they do not begin with such a construct.
 func (t *translator) phrase(all tokens, isAttached bool) (used int) {
 	if len(all) < 2 {
 		return 0
@@ -94,7 +95,8 @@ var units = map[string]time.Duration{
 	"millisecond": time.Millisecond, "second": time.Second, "minute": time.Minute, "hour": time.Hour, "day": 24 * time.Hour, "week": 7 * 24 * time.Hour,
 }
 
-// interval is phrase for INTERVAL '2 hours' and INTERVAL 2 HOUR.
+// interval translates INTERVAL '2 hours' or INTERVAL 2 HOUR to a duration. It returns the number of tokens that it has used, or 0
+// if the operand is invalid.
 func (t *translator) interval(all tokens) (used int) {
 	for used = 2; used <= min(len(all), 3); used++ {
 		if m := intervalSyntax().FindStringSubmatch(t.filter[all[1].from:all[used-1].to]); m != nil {

@@ -118,7 +118,7 @@ func (t *translator) isPipe(all tokens) bool {
 	return t.dot != "" || t.hasField(all[:len(stages[0])+1])
 }
 
-// isPlain reports whether a stage is rather a part of a pasted text, as in key == eu|42 and in "cat .env | grep x".
+// isPlain reports whether a stage is more likely pasted text than jq, as in key == eu|42 and in "cat .env | grep x".
 func isPlain(stage tokens) bool {
 	_, isKnown := formOf(stage)
 	isSyntax := func(t token) bool {

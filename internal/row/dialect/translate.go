@@ -81,7 +81,7 @@ func Path(name string) string {
 	return string(t.out)
 }
 
-// write appends text that means something else than the filter would without it.
+// write appends translated text, which differs in meaning from the tokens that it replaces.
 func (t *translator) write(text string) {
 	const mostGrowth = 1000
 	t.isChanged = true

@@ -140,8 +140,8 @@ func (t *Table) Complete(r *content.Record) {
 	}
 }
 
-// Has reports whether the newest record of a key is a row of the table, so that neither it nor a truncate has removed that row.
-// A nil Table has all records.
+// Has reports whether the newest record of a key is a row of the table. It reports false if the record deletes its row, or if a
+// truncate has removed the row. A nil Table has all records.
 func (t *Table) Has(r *content.Record, timestamp int64) bool {
 	if t == nil {
 		return true
@@ -171,7 +171,7 @@ func (t *Table) Has(r *content.Record, timestamp int64) bool {
 	return true
 }
 
-// learn takes the first record as an example of the others.
+// learn detects from the first record whether the topic contains changes or flattened rows of Debezium. Later calls do nothing.
 func (t *Table) learn(r *content.Record) {
 	t.first.Do(func() {
 		payload := t.decoder.Payload(r)

@@ -11,8 +11,8 @@ import (
 // oldTimeout matches the reasons with which older releases stored the timeout of a request.
 var oldTimeout = lazy.Compile(`^(the controller|broker \d+|the broker at \S+) did not respond to (\w+)`)
 
-// upgradeTimeouts gives the survey of an older release its fact about the controllers. These releases only stored gaps, and
-// charged some of them to the broker that had passed the request on.
+// upgradeTimeouts detects in a check of an older release that the controllers did not respond. These releases stored such
+// timeouts only as gaps, and attributed some of them to the broker that had forwarded the request.
 func upgradeTimeouts(s *traffic.Survey) {
 	if s.Unforwarded != nil {
 		return

@@ -15,7 +15,7 @@ type Reach struct {
 	Next       int64 // the time of the group's first commit with a later epoch, or 0
 }
 
-// reach adds a commit to the reaches of its cursor.
+// reach updates the highest committed offset of a cursor in the leader epoch of a commit.
 func (r *Reader) reach(c commit) {
 	u := c.cursor
 	last := u.reach
@@ -38,7 +38,7 @@ func (r *Reader) reach(c commit) {
 	}
 }
 
-// Reaches returns how far each group has got in each leader epoch of its partitions.
+// Reaches returns the highest offset that each group has committed in each leader epoch of its partitions.
 func (r *Reader) Reaches() (all []Reach) {
 	for _, v := range r.reaches {
 		if v.Offset != traffic.NoOffset {

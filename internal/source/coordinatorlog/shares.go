@@ -203,10 +203,11 @@ func (q *share) state(v tape.Value, now int64) traffic.ShareState {
 	return s
 }
 
-// leastStand distinguishes a record that has held up its group from one that a consumer has rejected in passing.
+// leastStand is the time for which a record must be the oldest one to count as having blocked its group. A consumer that simply
+// rejects a record takes less.
 const leastStand = 10 * time.Second
 
-// enter makes a state the present one, and dates what has changed.
+// enter sets the present state of the share partition, and records the times of its changes.
 func (q *share) enter(s traffic.ShareState, isFirst bool) {
 	before := q.ShareState
 	isSameRecord := !isFirst && s.Oldest == before.Oldest

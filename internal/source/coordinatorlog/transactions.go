@@ -59,7 +59,8 @@ func (r *Reader) transactionHandler(id string) handler {
 	}
 }
 
-// mostHolds is the number of holds that an id keeps. One whose transactions are always long would otherwise fill the history.
+// mostHolds limits the long transactions that are kept for a transactional id. An id whose transactions are always long would
+// otherwise fill the history.
 const mostHolds = 8
 
 // noteHold keeps a transaction that ends now, if it is long enough to stop a consumer, and among the longest ones of its id. It gets and

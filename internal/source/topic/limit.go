@@ -115,7 +115,7 @@ func (r *reader) limit(ctx context.Context, some []*partition) (err error) {
 	return err
 }
 
-// of returns a value that is the same for the lanes of a scope.
+// of returns the key of a lane's scope. Lanes with the same key share the Count of the query.
 func (s Scope) of(l *lane) places.Place {
 	switch s {
 	case EachPartition:

@@ -24,7 +24,7 @@ type Share struct {
 	Hidden int64
 }
 
-// sharePartition is a sharePartition group in a partition.
+// sharePartition is the state of a share group in a partition.
 type sharePartition struct {
 	group.Offset
 	estimate group.Estimate

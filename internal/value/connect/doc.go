@@ -1,4 +1,4 @@
-// Package connect reads the JSON of records as Kafka Connect and Debezium mean it.
+// Package connect interprets the JSON that Kafka Connect and Debezium write.
 //
 //	envelope   {"schema": …, "payload": …}, which JsonConverter writes by default
 //	types      decimals in base64, and dates and times as numbers, whose schema has a name or a scale

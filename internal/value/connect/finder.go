@@ -153,8 +153,9 @@ func (f *Finder) lacksDigits(quoted []byte) bool {
 	return !bytes.Contains(f.buf, f.digits)
 }
 
-// plainDigits returns the length up to which a positive number of a type needs no conversion, or 0. It is a date before the year
-// 10000 then. That has no decimal, and only has more than four digits in the fraction of a second, which the number has too.
+// plainDigits returns the number of digits up to which a positive number of a time type can be searched without converting it, or
+// 0. Such a number is a date before the year 10000. The text of that date has no decimal, and its only run of more than four
+// digits is the fraction of a second, which the number contains too.
 func (f *Finder) plainDigits(s *Schema) int {
 	whole, _, _ := strings.Cut(f.Text, ".")
 	isLonger := len(f.Text) > len("2006") && f.Text[0] != '0' && strings.Trim(f.Text, "0123456789") == ""

@@ -69,7 +69,8 @@ func hashOfPiece(data []byte) uint16 {
 	return uint16(binary.LittleEndian.Uint64(data) * goldenRatio >> 48)
 }
 
-// nextPiece strides to a piece that a form may have, or returns -1. Inlined, its loop would lose registers to the caller.
+// nextPiece returns the position of the next piece that can belong to a stored form, or -1. It is a separate function because its
+// loop is slower if it shares registers with the caller.
 //
 //go:noinline
 func (f *storedForms) nextPiece(data []byte, at int) int {

@@ -14,7 +14,7 @@ import (
 	"github.com/kscope/kscope/jsonform"
 )
 
-// counted is a type of Kafka Connect or Debezium that counts a time.
+// counted describes a type of Kafka Connect or Debezium that stores a time as a number of units.
 type counted struct {
 	unit   time.Duration
 	layout string // "" for a duration

@@ -55,7 +55,7 @@ func (l *Letter) Root() Exception {
 	return Exception{class, text}
 }
 
-// Deeper returns Root, and reports whether it adds something to Thrown.
+// Deeper returns the root cause, and reports whether it has information that the result of Thrown lacks.
 func (l *Letter) Deeper() (_ Exception, isDeeper bool) {
 	root, thrown := l.Root(), l.Thrown()
 	isRepeated := strings.Contains(strings.Join(strings.Fields(thrown.Message), " "), strings.TrimSuffix(root.Message, "…"))

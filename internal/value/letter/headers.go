@@ -52,7 +52,7 @@ func partOf(name string) part {
 	return unrelated
 }
 
-// partNamed is partOf for a name without its prefix.
+// partNamed returns the meaning of a header, given its name without the prefix of its framework.
 func partNamed(name string) part {
 	switch name {
 	case "topic":

@@ -105,7 +105,7 @@ const (
 
 var asideName = lazy.Compile(`(?i)dl[tq]|dead|retr(y|ies)|reject|fail|error|invalid|poison|park(ing|ed)|quarantine`)
 
-// IsAside reports whether the name of a topic suggests dead letters or retries.
+// IsAside reports whether the name of a topic suggests that it contains dead letters or retries.
 func IsAside(topic string) bool { return asideName().MatchString(topic) }
 
 // retrySuffix matches the end of the name of a retry topic, which can have the name of a group, and a delay or an index.

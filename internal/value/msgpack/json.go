@@ -19,8 +19,8 @@ func MayBe(data []byte) bool {
 	return len(data) > 2 && (data[0] > 0x80 && data[0] <= 0x9f || data[0] >= 0xdc && data[0] <= 0xdf)
 }
 
-// JSON returns the JSON for some bytes, or nil if they are no MessagePack. The result isSure if other bytes would hardly be
-// that by chance.
+// JSON converts MessagePack to JSON, or returns nil if the bytes are invalid. isSure is true if other data is unlikely to parse
+// as that value by chance.
 func JSON(data []byte) (text []byte, isSure bool) {
 	c := converter{rest: data}
 	if c.value(0) != nil || len(c.rest) > 0 {

@@ -5,7 +5,7 @@ import (
 	"strings"
 )
 
-// Meaning is what a schema says about a value, and its JSON does not show.
+// Meaning is the type that a schema gives a value, such as a time or a decimal, which the JSON of the value does not show.
 type Meaning struct {
 	Kind    MeaningKind
 	Symbols []Symbol // of an Enum
@@ -26,8 +26,8 @@ const (
 	Struct                          // an object whose schema names another type than a decimal
 )
 
-// StructNamed returns the meanings of an object with the name of a type. Only one with the fields of Debezium's
-// VariableScaleDecimal has one, because filters take these for a number unless a schema tells otherwise.
+// StructNamed returns the meanings of an object whose type has a name. Only an object with the fields of Debezium's
+// VariableScaleDecimal has a meaning, because filters treat such an object as a number unless its schema names another type.
 func StructNamed(name string, hasScale bool) []Meaning {
 	if !hasScale || name[strings.LastIndex(name, ".")+1:] == "VariableScaleDecimal" {
 		return nil

@@ -81,8 +81,8 @@ func (e *Engine) Call(name string, request []byte) []byte {
 	return bytes.TrimSuffix(out.Bytes(), []byte("\n"))
 }
 
-// CallWithText is Call with the key text of a decode request outside of its JSON, where reading
-// it would take a quarter of a key press.
+// CallWithText is like Call, but takes the input of a decode request as an argument instead of as the JSON field "text". The
+// playground decodes after each key press, and parsing that field would take a quarter of the time.
 func (e *Engine) CallWithText(name string, request, text []byte) []byte {
 	e.text = text
 	defer func() { e.text = nil }()
