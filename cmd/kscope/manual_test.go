@@ -29,16 +29,14 @@ func TestManualOutputs(t *testing.T) {
 	}
 	uncached.Mark() // child processes read the files
 	for _, file := range manual.Pages(repository) {
-		if filepath.Base(file) == "guide.md" { // interop/guide has its cluster
-			continue
-		}
 		text, err := os.ReadFile(file)
 		if err != nil {
 			t.Fatal(err)
 		}
 		parts := manual.Parse(string(text))
 		for i, p := range parts {
-			if p.Kind == manual.Example {
+			needsNode := filepath.Base(file) == "guide.md" && !strings.HasPrefix(p.Source, "<!--") // interop/guide runs it
+			if p.Kind == manual.Example && !needsNode {
 				parts[i].Output = outputOfExample(t, p.Command)
 			}
 		}

@@ -24,4 +24,13 @@
 //
 // Views select episodes, and put them into sets with [Bundle], [Declines] and [Net]. None of these changes a time or an offset.
 // Whether an episode deserves attention depends on the habits of its group, which package consumerlag knows.
+//
+// # Which stops share an incident
+//
+//   - A move while the members are away does not end their absence. A move past a poison pill ends that stop, and a group
+//     without members then begins another one.
+//   - If a move frees one partition and the others stay where they are, their further stop is a new incident from the time of the move.
+//   - A group that is moved back and runs into the same record has a second stop.
+//   - If each run of a crash loop commits a little in other partitions, the pauses between the runs are no incidents of their own.
+//   - A stop in other partitions that begins and ends while the group stands at a poison pill belongs to the incident of that pill.
 package episode

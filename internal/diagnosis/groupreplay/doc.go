@@ -20,6 +20,10 @@
 //
 // Where the metadata log does not show the outages of brokers, the pauses that groups share stand for them; see sharedpauses.go.
 //
+// A stop lasts for as long as the committed offset does not move, even if members keep rejoining before or after that time. A new member
+// has ended it only if the first commit of that member has moved the offset. An open transaction is the cause of a present stop only if
+// the group stands at the first offset of that transaction.
+//
 // No record has the origin of a commit; see origins.go. The events about members come from transitions.go.
 //
 // Probes do not distinguish records from markers and aborted records; see fillers.go. No log shows when records were

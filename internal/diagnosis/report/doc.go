@@ -7,4 +7,7 @@
 //
 // In a watch, a finding stays open while the rounds cannot check it. A group is not blamed while its leader or coordinator
 // is down, or within [Report.Window] afterwards, because its members need that time to return.
+//
+// A watch can hold back a skip that ends a stop until the other partitions have gone on. The first poll after 30 seconds reports
+// it in any case. A topic that is deleted during a poll causes no finding.
 package report

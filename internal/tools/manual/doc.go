@@ -27,6 +27,6 @@
 //	<!-- as in the guide -->     a comment before a copy of an example of docs/guide.md, which interop/guide runs on a real node
 //	<!-- tested by FILE -->      a comment before an output that this test file reads from the page
 //
-// TestManualOutputs in cmd/kscope runs the first two forms. The list of the tools of mcp is written there too, because it needs
-// the program.
+// TestManualOutputs in cmd/kscope runs the first two forms, but in the guide only the second one. The list of the tools of mcp is
+// written there too, because it needs the program.
 package manual

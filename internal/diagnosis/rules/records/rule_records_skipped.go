@@ -26,7 +26,9 @@ var RecordsSkipped = &check.Rule{
 	OrNeeds:  check.Commits | check.Members,
 	Doc: check.Doc("The position of a group passes offsets that were never delivered to it. " +
 		"In the history of a group, that is an offset which is moved forward while the group has no members, " +
-		"or deleted while records are unread."),
+		"or deleted while records are unread. Records that the group has read before or after a move do not count, " +
+		"so a move that was undone is not reported. Moves in one absence of the members count as one. " +
+		"In a topic with transactions, the count is of offsets, unless the markers among them are known."),
 	Cases: []*check.Case{
 		caseOutOfRange, caseTruncated, caseRecreated, caseNoCommit, caseOwnCommit, caseSetByTool, caseSeek,
 		caseImposed, casePurged, caseOffsetsDeleted, caseFutureLookup, caseChosenWithoutGroup, caseChosen, caseUnknownStart,
