@@ -41,7 +41,9 @@ func (*Recorder) Needs() traffic.Need { return traffic.Visits }
 func (r *Recorder) Add(e *traffic.Event) error {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	if e.API != "Fetch" { // records only count at the end of a round
+	// Each description of a large cluster would hold up its first round, which changes the model thousands of times.
+	isKept := r.early != nil && r.early.isBrief
+	if e.API != "Fetch" && !isKept { // records only count at the end of a round
 		r.early = nil
 	}
 	return nil
@@ -57,7 +59,8 @@ func (r *Recorder) HasRound() bool {
 	return r.last != nil || r.uncopied != nil
 }
 
-// Current returns the cluster after the last round. During the first one, it returns what is known so far.
+// Current returns the cluster after the last round. During the first one, it returns what is known so far, or for a
+// large cluster what was known at the first call.
 func (r *Recorder) Current() *Cluster {
 	r.mu.Lock()
 	defer r.mu.Unlock()
