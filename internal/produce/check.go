@@ -19,6 +19,7 @@ type checker struct {
 	kinship  *kinship  // whether the lines come from the target; nil until the first line shows it
 	sampled  *keyIndex // the keys of the topic's newest records; nil until it is needed
 	lookups  []int     // the indexes of the records in the batch whose keys finish has to find in the topic
+	habits   *habits   // nil until the first record is complete
 	order    inputOrder
 }
 
@@ -71,7 +72,11 @@ func (c *checker) complete(r *Record) error {
 			return err
 		}
 	}
-	return c.checkUpdate(r)
+	if err := c.checkUpdate(r); err != nil {
+		return err
+	}
+	c.noteUnusual(r)
+	return nil
 }
 
 // finish looks up the keys of the tombstones of a batch, and of the records that return to a compacted topic, in one pass.

@@ -34,7 +34,11 @@ func TestKeysGoWhereTheTopicHasThem(t *testing.T) {
 			}
 			target := filledBy(h, 40)
 			target.Partitioner, target.Scan, target.ScanPart = named.library, nil, nil // an update reads nothing
-			if got := readAll(lines, InputOptions{Separator: ":", Target: target}, partitionText); got != want {
+			got := readAll(lines, InputOptions{Separator: ":", Target: target}, partitionText)
+			if named.name != "" && named.name != h.name { // a note comes first
+				_, got, _ = strings.Cut(got, "out of order|")
+			}
+			if got != want {
 				t.Errorf("%q for a topic of %s:\n got %s\nwant %s", named.library, h.library, got, want)
 			}
 		}

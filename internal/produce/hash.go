@@ -60,9 +60,7 @@ func hashFor(t *Target) hash {
 	if !isSettled && t.Partitions > 1 && t.More != nil {
 		best, keys = bestOf(all, slices.Concat(t.Newest, t.More(furtherRecords)), t.Partitions)
 	}
-	// A hash must explain three quarters of the keys, because with two partitions even a wrong hash explains half.
-	fits := func(h *hash) bool { return h.misses(keys, t.Partitions)*4 <= len(keys) }
-	if best[0].library != Java && fits(&best[0]) && !best[0].fitsByChance(keys, t.Partitions) {
+	if best[0].library != Java && best[0].fitsMost(keys, t.Partitions) && !best[0].fitsByChance(keys, t.Partitions) {
 		return best[0]
 	}
 	java := all[0]
@@ -76,7 +74,7 @@ func hashFor(t *Target) hash {
 			java.kept[string(r.Key)] = r.Partition
 		}
 	}
-	if fits(&java) {
+	if java.fitsMost(keys, t.Partitions) {
 		return java
 	}
 	java.misfit = fmt.Sprintf("%s of the topic %s in another partition than Java chooses", someOf(len(strays), len(keys), "key"), verbFor(len(strays)))
@@ -86,6 +84,11 @@ func hashFor(t *Target) hash {
 		java.misfit += fmt.Sprintf("; that is too little evidence for --partitioner %s", tester.library)
 	}
 	return java
+}
+
+// fitsMost reports whether the hash explains three quarters of some keys. With two partitions, even a wrong hash explains half.
+func (h *hash) fitsMost(keys []content.Record, partitions int) bool {
+	return h.misses(keys, partitions)*4 <= len(keys)
 }
 
 // fitsByChance reports whether chance can explain how well the hash fits the partitions of some keys.

@@ -1,0 +1,102 @@
+package produce
+
+import (
+	"strconv"
+	"strings"
+
+	"github.com/kscope/kscope/internal/base/lists"
+	"github.com/kscope/kscope/internal/diagnosis/profile"
+	"github.com/kscope/kscope/internal/row/content"
+	"github.com/kscope/kscope/internal/text/prose"
+	"github.com/kscope/kscope/internal/traffic"
+	"github.com/kscope/kscope/internal/value/format"
+)
+
+// Limits of the values whose fields are compared, because that takes far longer than writing them.
+const comparedValues, comparedBytes = 1000, 4 << 20
+
+// habits are what the newest records of the topic have in common. A record that differs gets a note, and is written.
+type habits struct {
+	fields        *profile.Usual // nil unless the values are plain JSON, and once the comparison has ended
+	values, bytes int            // that were compared
+	hash          *hash          // nil unless it fits the keys beyond chance
+}
+
+func habitsOf(t *Target, values *part) *habits {
+	h := &habits{}
+	if len(values.usual) > 0 && values.usual[0].kind == format.JSON && !values.hasIDs() {
+		h.fields = profile.UsualOf(lists.Map(values.newest, func(r content.Record) []byte { return r.Value }))
+	}
+	best, keys := bestOf(hashes(), t.Newest, t.Partitions)
+	if len(best) == 1 && best[0].fitsMost(keys, t.Partitions) && !best[0].fitsByChance(keys, t.Partitions) {
+		h.hash = &best[0]
+	}
+	return h
+}
+
+// noteUnusual prints the notes for a record that has its partition.
+func (c *checker) noteUnusual(r *Record) {
+	if c.habits == nil {
+		c.habits = habitsOf(c.Target, c.values)
+	}
+	c.noteFields(r)
+	c.notePartition(r)
+}
+
+func (c *checker) noteFields(r *Record) {
+	h := c.habits
+	if h.fields == nil || c.Verbatim {
+		return
+	}
+	misfits := h.fields.Misfits(r.Value)
+	if misfits != nil {
+		c.notes.once(r.Line, "the value could be a poison pill: it %s, unlike the newest %s of the topic",
+			misfitText(misfits), prose.Count(h.fields.Values, "value"))
+	}
+	h.values++
+	h.bytes += len(r.Value)
+	if misfits != nil || h.values == comparedValues || h.bytes >= comparedBytes {
+		h.fields = nil
+	}
+}
+
+// misfitText returns a predicate such as `has "total" as a string instead of an integer, and lacks "id"`.
+func misfitText(all []traffic.Trait) string {
+	phrase := func(t traffic.Trait) string {
+		text := strconv.Quote(t.Name)
+		if t.Name == "" {
+			text = "its top level"
+		}
+		if t.Type != "" {
+			text += " as " + t.Type
+		}
+		if t.Former != "" {
+			text += " instead of " + t.Former
+		}
+		return text
+	}
+	var clauses []string
+	missing, retyped := lists.Split(all, func(t traffic.Trait) bool { return t.IsMissing })
+	if retyped != nil {
+		clauses = append(clauses, "has "+prose.Some(lists.Map(retyped, phrase)))
+	}
+	if missing != nil {
+		clauses = append(clauses, "lacks "+prose.Some(lists.Map(missing, phrase)))
+	}
+	return strings.Join(clauses, ", and ")
+}
+
+// notePartition prints a note if the user has chosen another partition for a key than the producers of the topic do.
+// A tombstone is often meant for a key that is in the wrong one.
+func (c *checker) notePartition(r *Record) {
+	t, h := c.Target, c.habits
+	isChosen := t.userChoosesPartition() && t.Partitioner != ByKey || r.origin != nil && r.origin.hasNewPartition
+	if h.hash == nil || !isChosen || len(r.Key) == 0 || r.Value == nil {
+		return
+	}
+	if usual := h.hash.of(r.Key, int32(t.Partitions)); usual != r.Partition {
+		c.notes.once(r.Line, "the record goes to partition %d, but the hash that fits the newest keys of the topic (%s) chooses %d for its key, "+
+			"so consumers can get the records of that key out of order", r.Partition, h.hash.name, usual)
+		h.hash = nil
+	}
+}
