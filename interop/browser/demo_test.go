@@ -13,11 +13,17 @@ import (
 // openDemo starts kscope demo, and opens the address that it prints.
 func openDemo(t *testing.T) *browser.Page {
 	t.Helper()
+	return openProgram(t, "demo")
+}
+
+// openProgram starts kscope, and opens the page whose address it prints.
+func openProgram(t *testing.T, args ...string) *browser.Page {
+	t.Helper()
 	program, err := tool.Build(t.Context(), t.TempDir())
 	if err != nil {
 		t.Fatal(err)
 	}
-	cmd := exec.Command(program, "demo") // with the context of the test, the page would report the end of its server
+	cmd := exec.Command(program, args...) // with the context of the test, the page would report the end of its server
 	out, err := cmd.StdoutPipe()
 	if err != nil {
 		t.Fatal(err)

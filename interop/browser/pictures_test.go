@@ -17,6 +17,9 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
+
+	"github.com/kscope/kscope/mock/mocktest"
 )
 
 var pictures = flag.String("pictures", "", "store the pictures of the README in a `folder`")
@@ -47,6 +50,7 @@ func TestPictures(t *testing.T) {
 	})
 	t.Run("terminal", pictureOfPoisonPill)
 	t.Run("demo", picturesOfDemo)
+	t.Run("topic", pictureOfTopic)
 }
 
 // pictureOfPoisonPill draws the output of doctor in the guide, which package guide compares with the real one.
@@ -84,6 +88,28 @@ func picturesOfDemo(t *testing.T) {
 	p.Wait("/lag [5-9]\\d/.test(document.querySelector('.problems').textContent)") // so that the picture shows it
 	p.Eval("document.querySelectorAll('.problems article>details').forEach(d => d.open = true)", nil)
 	store(t, "demo.png", p.Screenshot(810))
+}
+
+// pictureOfTopic shows a topic whose producer has left out the keys since its upgrade.
+func pictureOfTopic(t *testing.T) {
+	const records, upgraded = 600, 240
+	b, now := mocktest.Start(t), time.Now()
+	for i := range records {
+		id, version := fmt.Sprint("RS-", 3000+i/3), "5.1.4"
+		r := mocktest.Record{Key: []byte(id), Time: now.Add(time.Duration(i-records) * 3 * time.Second)}
+		if i >= upgraded {
+			r.Key, version = nil, "5.2.0"
+		}
+		r.Value = fmt.Appendf(nil, `{"reservation":%q,"event":%q,"room":%d}`, id, []string{"created", "assigned", "guaranteed"}[i%3], 100+i/3*37%400)
+		r.Headers = []mocktest.Header{{Key: "app-version", Value: []byte(version)}}
+		b.Add("reservations", r)
+	}
+	p := openProgram(t, "ui", b.Addr)
+	p.Size(1280, 640)
+	p.Scheme("light")
+	p.Follow("tab=topics&topic=reservations")
+	p.WaitText(".l-cards", "no longer have a key")
+	store(t, "topic.png", p.Screenshot(640))
 }
 
 // store writes a screenshot with 256 colors, which makes it much smaller.

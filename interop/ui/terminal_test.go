@@ -31,7 +31,8 @@ func (s *scene) terminal(t *testing.T) {
 		{"?", `sort by the next column`},
 		{"Escape", `prod › Topics`},
 		{"/ orders", `Topics \(2\)`},
-		{"Enter Enter", `retention.ms +259200000 \(3 d\).*LEADER +REPLICAS +ISR`},
+		{"Enter Enter", `The newest in orders are JSON`},
+		{"End", `retention.ms +259200000 \(3 d\).*LEADER +REPLICAS +ISR`},
 		{"r", `VALUE *\n[^\n]+ 1 +1499 +order-2999`},
 		{"g start Enter", `VALUE *\n[^\n]+ 0 +0 +order-0000`},
 		{"5 / order-0000 Enter", `2 matches · searched`},
@@ -40,7 +41,7 @@ func (s *scene) terminal(t *testing.T) {
 		{"Home s s s", `by offsets *\nTOPIC[^\n]*\norders `},
 		{"r", `Records of orders`}, // the selection has moved to the top
 		{"3 / clicks Enter r", `Records of clicks.*have the key tenant-0`},
-		{"2 Enter", `Lag since.*billing-1 +127.0.0.1 +40 +payments/0.*payments: lag 40 *\n +0 +20 +60 +40`},
+		{"2 Enter End", `Lag since.*billing-1 +127.0.0.1 +40 +payments/0.*payments: lag 40 *\n +0 +20 +60 +40`},
 		{"4 Enter", `DISK USED`},
 		{"1 / billing Enter", `billing .*Fix .*r record `},
 		{"r", `Value \(text\) *\n<payment/>`},

@@ -9,6 +9,7 @@ import (
 
 	"github.com/kscope/kscope/internal/cli/trafficcmd"
 	"github.com/kscope/kscope/internal/saved/checkfile"
+	"github.com/kscope/kscope/internal/sink/inventory"
 	"github.com/kscope/kscope/internal/sink/search"
 	"github.com/kscope/kscope/internal/traffic"
 )
@@ -100,6 +101,9 @@ func browseSaved(ctx context.Context, p *trafficcmd.Pipeline, flags *doctorFlags
 		return nil, errors.New("a saved check has no records; open the cluster itself with kscope ui")
 	}
 	flags.showCluster(p, searches)
+	flags.ui.Cluster.Samples = &inventory.Samples{
+		Take: func(of inventory.Subject) *inventory.Sample { return savedSample(p.Diagnosis(), of) }, IsInstant: true,
+	}
 	if err := flags.gate.Apply(p, flags.input); err != nil {
 		return err
 	}

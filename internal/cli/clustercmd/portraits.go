@@ -3,11 +3,15 @@ package clustercmd
 import (
 	"cmp"
 	"context"
+	"errors"
 	"slices"
+	"strings"
 	"sync"
+	"time"
 
 	"github.com/kscope/kscope/internal/base/places"
 	"github.com/kscope/kscope/internal/cli/recordcmd"
+	"github.com/kscope/kscope/internal/diagnosis/report"
 	"github.com/kscope/kscope/internal/row/content"
 	"github.com/kscope/kscope/internal/sink/inventory"
 	"github.com/kscope/kscope/internal/source/survey"
@@ -110,19 +114,39 @@ func (x *portrayer) look(ctx context.Context, source *survey.Source, of inventor
 func (x *portrayer) take(ctx context.Context, like survey.Source, of inventory.Subject) *inventory.Sample {
 	sample := &inventory.Sample{}
 	if of != (inventory.Subject{}) {
+		var since time.Time
+		var err error
+		if of.Since != "" {
+			since, err = parseSince(of.Since, time.Now())
+		}
+		if err != nil {
+			return &inventory.Sample{Failure: errors.New("the period" + strings.TrimPrefix(err.Error(), "--since"))}
+		}
 		source := &survey.Source{
 			Codec: like.Codec, Addrs: like.Addrs, Config: like.Config, MayConnect: like.MayConnect,
-			TimeLag: true, FetchLimit: like.FetchLimit, Since: of.Since, SkipsDisks: of.Group != "",
+			TimeLag: true, FetchLimit: like.FetchLimit, Since: since, SkipsDisks: of.Group != "",
 		}
 		taken, err := x.look(ctx, source, of, &inventory.Recorder{OnlySums: true})
 		if err != nil {
-			sample.Unchecked = []string{"the changes (" + err.Error() + ")"}
-			return sample
+			return &inventory.Sample{Failure: err}
 		}
-		sample = taken
+		sample, taken.Since = taken, since
 	}
 	if of.Group == "" {
 		x.Complete(ctx, of.Topic, sample)
 	}
 	return sample
+}
+
+// savedSample returns the portrait in a saved check, if that was saved for this subject alone.
+func savedSample(r *report.Report, of inventory.Subject) *inventory.Sample {
+	if of == (inventory.Subject{}) {
+		return &inventory.Sample{}
+	}
+	p := r.Sheet().Portrait
+	isOfTopic := len(p.Profiles) == 1 && p.Profiles[0].Topic == of.Topic
+	if isOfTopic || len(p.Pasts) == 1 && p.Pasts[0].Group == of.Group {
+		return &inventory.Sample{Portrait: p}
+	}
+	return &inventory.Sample{}
 }

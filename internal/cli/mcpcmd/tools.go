@@ -142,7 +142,7 @@ func (s *server) addTrafficTools(to *mcp.Server) {
 		"With an offset or a filter, a record of the cluster has what each group has done with it. "+
 		"Use it for a record that is missing, or a poison pill that blocks a consumer group.", findRecords)
 	add(s, to, "check_cluster", "Find problems of the running cluster, and the consumer lag of its groups. Use it when consumers are stuck or behind. "+
-		"With a group or topic, the last item has facts about it, for causes that no rule knows. It needs --cluster.",
+		"With a group or topic, the last item has what has changed in its records, members and commits, and facts about it, for causes that no rule knows. It needs --cluster.",
 		func(c *call, a struct {
 			Group   string `json:"group,omitempty" jsonschema:"check only this group"`
 			Topic   string `json:"topic,omitempty" jsonschema:"check only this topic"`

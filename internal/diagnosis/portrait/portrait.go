@@ -37,6 +37,7 @@ type Portrait struct {
 
 	// AllEvents has the history of the groups with its routine.
 	AllEvents []groupevents.Line `json:"-"`
+	Pasts     []Past             `json:"-"` // of each group
 	Now       time.Time          `json:"-"`
 }
 
@@ -56,7 +57,7 @@ func Of(q *check.Pass, s *Subject) *Portrait {
 		AllEvents: t.lines(func(g *model.Group) []groupevents.Line {
 			return append(groupevents.Summarize(s.Events[g.Name]), presentMembers(q, g)...)
 		}),
-		Now: q.Now.Local(),
+		Pasts: t.pasts(), Now: q.Now.Local(),
 	}
 }
 

@@ -45,7 +45,7 @@ func (p *Page) apiTable(groups []*stats.Group) (rows []apiRow, axis []tick) {
 		return 100 * (math.Log(float64(max(v, low))) - math.Log(float64(low))) / span
 	}
 	for v := low; v <= high && v > 0; v *= 10 {
-		axis = append(axis, tick{position(v), strings.Replace(row.DurationText(v), ".0 ", " ", 1)})
+		axis = append(axis, tick{At: position(v), Text: strings.Replace(row.DurationText(v), ".0 ", " ", 1)})
 	}
 	for _, g := range groups {
 		r := apiRow{

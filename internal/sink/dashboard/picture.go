@@ -92,7 +92,7 @@ func (s scale) at(v int64) float64 { return percent(float64(s.high-v), float64(s
 
 func (s scale) levels(text func(int64) string) (all []tick) {
 	for v := s.low; v <= s.high; v += s.step {
-		all = append(all, tick{s.at(v), text(v)})
+		all = append(all, tick{At: s.at(v), Text: text(v)})
 	}
 	return all
 }

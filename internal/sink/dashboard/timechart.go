@@ -22,6 +22,7 @@ var hues = [...]string{"hue-response", "hue-batch", "hue-body", "hue-record", "h
 type tick struct {
 	At   float64
 	Text string
+	time time.Time
 }
 
 // series is a path in one color.
@@ -123,7 +124,7 @@ func timeTicks(start time.Time, length, steps time.Duration) (ticks []tick) {
 	for at := start.Truncate(step); !at.After(start.Add(length)); at = at.Add(step) {
 		position := math.Round(1000*float64(at.Sub(start))/float64(length)) / 10
 		if position >= 0 && position <= 97 { // the text needs space on its right
-			ticks = append(ticks, tick{position, clock(at, step)})
+			ticks = append(ticks, tick{position, clock(at, step), at})
 		}
 	}
 	return ticks

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/kscope/kscope/internal/base/lists"
+	"github.com/kscope/kscope/internal/diagnosis/portrait"
 	"github.com/kscope/kscope/internal/diagnosis/report"
 	"github.com/kscope/kscope/internal/sink/inventory"
 	"github.com/kscope/kscope/internal/sink/sheet"
@@ -63,7 +64,7 @@ func (s *sheetItems) titleIn(width int) string {
 func (s *sheetItems) Range() (first, end int) {
 	s.wanted.cluster = s.store.Cluster.Current()
 	if s.wanted.width > 0 { // it is on the screen
-		s.wanted.cluster = s.store.Cluster.For(s.ref, s.wanted.cluster, 0)
+		s.wanted.cluster = s.store.Cluster.For(s.ref, "", s.wanted.cluster, 0)
 	}
 	s.draw()
 	return 0, len(s.lines)
@@ -83,6 +84,9 @@ func (s *sheetItems) draw() {
 		head = slices.Insert(head, 1, paint(severity+": "+term.OneLine(all[0].Alone().Summary()), severity))
 	}
 	s.title = strings.Join(head, "\n")
+	if text := s.sheet.PortraitLines(s.drawn.width); text != "" && s.drawn.filter == "" {
+		s.addText(portrait.Title, strings.Split(text, "\n"))
+	}
 	for _, t := range s.sheet.Tables {
 		lines := t.Layout(s.drawn.width, paint)
 		if s.ref.Name == "" {
@@ -96,10 +100,15 @@ func (s *sheetItems) draw() {
 	}
 	for _, t := range s.sheet.Texts {
 		s.lines = append(s.lines, sheetLine{}, sheetLine{text: paint(t.Title, "")})
-		for i, line := range t.Lines { // as rows, they can be scrolled to
-			table := &sheet.Table{Title: t.Title, Columns: []sheet.Column{{}}}
-			s.lines = append(s.lines, sheetLine{paint(line, ""), table, &sheet.Row{Key: fmt.Sprint(i), Cells: []sheet.Cell{{Text: line}}}})
-		}
+		s.addText(t.Title, t.Lines)
+	}
+}
+
+// addText adds some lines as rows, so that they can be scrolled to.
+func (s *sheetItems) addText(title string, lines []string) {
+	table, paint := &sheet.Table{Title: title, Columns: []sheet.Column{{}}}, s.painter()
+	for i, line := range lines {
+		s.lines = append(s.lines, sheetLine{paint(line, ""), table, &sheet.Row{Key: fmt.Sprint(i), Cells: []sheet.Cell{{Text: line}}}})
 	}
 }
 

@@ -29,6 +29,8 @@ type Cluster struct {
 	LacksGroups bool `json:"-"`
 	// Unchecked has a clause for each thing that could not be asked, also for lack of a permission.
 	Unchecked []string `json:"unchecked,omitempty"`
+	// Sample is nil unless the cluster is the result of [Cluster.With].
+	Sample *Sample `json:"-"`
 
 	isBrief bool      // see the documentation of the package
 	began   time.Time // the round

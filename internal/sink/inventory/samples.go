@@ -13,7 +13,8 @@ import (
 // Subject is a topic or a group. It is zero for the list of topics.
 type Subject struct {
 	Topic, Group string
-	Since        time.Time // the beginning of its profile, or zero for its whole life
+	// Since is the beginning of its profile as the user has written it, such as 2h, or "" for its whole life.
+	Since string
 }
 
 // Sample is what rounds do not ask for: the newest times of all topics, or the portrait of a subject with the formats of its topic.
@@ -24,6 +25,11 @@ type Sample struct {
 	Formats   []Format          // nil if no records could be read
 	Versions  []Version
 	Unchecked []string // see Cluster
+
+	Since     time.Time // that of its Subject, or zero
+	Failure   error     // why it has no portrait, or nil
+	IsPending bool      // it stands for the first one, which is being taken
+	Due       time.Time // of the next one; zero if there is none
 }
 
 // SetRecords sets the newest records of the topic of a portrait, with their formats. The source of schemas may be nil.
@@ -43,6 +49,7 @@ func (s *Sample) SetRecords(topic string, newest []*content.Record, d *content.D
 // With returns a copy of the cluster with the sample of a subject.
 func (c *Cluster) With(of Subject, s *Sample) *Cluster {
 	with := *c
+	with.Sample = s
 	with.Topics, with.Groups, with.Unchecked = slices.Clone(c.Topics), slices.Clone(c.Groups), slices.Concat(c.Unchecked, s.Unchecked)
 	for i, old := range c.Topics {
 		at, isDated := s.Newest[old.Name]
@@ -70,6 +77,8 @@ func (c *Cluster) With(of Subject, s *Sample) *Cluster {
 type Samples struct {
 	// Take returns the sample of a subject within some seconds.
 	Take func(Subject) *Sample
+	// IsInstant reports that Take asks no cluster, so that it is called for each round.
+	IsInstant bool
 
 	mu  sync.Mutex
 	all map[Subject]*sampling
@@ -77,20 +86,38 @@ type Samples struct {
 
 // sampling is the last sample of a subject.
 type sampling struct {
-	sample    *Sample // nil until first is closed
+	sample    *Sample // pending until first is closed
 	first     chan struct{}
 	due       time.Time
 	isRunning bool
 	of, with  *Cluster // the last argument and result of Samples.Add, because views only draw a new cluster
 }
 
-// sampleAge is how long a sample is shown before it is taken again.
-const sampleAge = 30 * time.Second
+// The limits of the time for which a sample is shown before it is taken again.
+const leastAge, mostAge = 30 * time.Second, 5 * time.Minute
 
-// Add returns a cluster with the last sample of a subject. It waits some time for the first one.
+// age returns how long a sample is shown, so that a page that stays open is no load for the cluster. The time that it took
+// stands for the reads that its profiles do not count.
+func (s *Sample) age(took time.Duration) time.Duration {
+	const bytesPerSecond, idlePart = 16 << 10, 20
+	var bytes int64
+	for i := 0; s.Portrait != nil && i < len(s.Portrait.Profiles); i++ {
+		p := &s.Portrait.Profiles[i]
+		if p.Coverage.Read > 0 && p.Coverage.Read < p.Coverage.Offsets { // it has used up its budget
+			return mostAge
+		}
+		bytes += p.Coverage.Records * int64(p.MostSize)
+	}
+	return min(max(leastAge, idlePart*took, time.Duration(bytes/bytesPerSecond)*time.Second), mostAge)
+}
+
+// Add returns a cluster with the last sample of a subject. It waits some time for the first one, and then adds a pending one.
 func (s *Samples) Add(c *Cluster, of Subject, patience time.Duration) *Cluster {
 	if s == nil || of.Topic != "" && c.Topic(of.Topic) == nil || of.Group != "" && c.Group(of.Group) == nil {
 		return c
+	}
+	if s.IsInstant {
+		return s.addAtOnce(c, of)
 	}
 	last := s.renew(of)
 	select {
@@ -99,13 +126,19 @@ func (s *Samples) Add(c *Cluster, of Subject, patience time.Duration) *Cluster {
 	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if last.sample == nil {
-		return c
-	}
 	if last.of != c {
 		last.of, last.with = c, c.With(of, last.sample)
 	}
 	return last.with
+}
+
+func (s *Samples) addAtOnce(c *Cluster, of Subject) *Cluster {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if last := s.all[of]; last == nil || last.of != c {
+		s.all = map[Subject]*sampling{of: {of: c, with: c.With(of, s.Take(of))}}
+	}
+	return s.all[of].with
 }
 
 // renew starts a sample if it is due, and forgets those that no view shows any more.
@@ -116,12 +149,12 @@ func (s *Samples) renew(of Subject) *sampling {
 		s.all = map[Subject]*sampling{}
 	}
 	for name, old := range s.all {
-		if !old.isRunning && time.Since(old.due) > sampleAge {
+		if !old.isRunning && time.Since(old.due) > leastAge {
 			delete(s.all, name)
 		}
 	}
 	if s.all[of] == nil {
-		s.all[of] = &sampling{first: make(chan struct{})}
+		s.all[of] = &sampling{sample: &Sample{IsPending: true}, first: make(chan struct{})}
 	}
 	last := s.all[of]
 	if last.isRunning || time.Now().Before(last.due) {
@@ -129,13 +162,15 @@ func (s *Samples) renew(of Subject) *sampling {
 	}
 	last.isRunning = true
 	go func() {
+		began := time.Now()
 		sample := s.Take(of)
+		sample.Due = time.Now().Add(sample.age(time.Since(began)))
 		s.mu.Lock()
 		defer s.mu.Unlock()
-		if last.sample == nil {
+		if last.sample.IsPending {
 			close(last.first)
 		}
-		last.sample, last.of, last.due, last.isRunning = sample, nil, time.Now().Add(sampleAge), false
+		last.sample, last.of, last.due, last.isRunning = sample, nil, sample.Due, false
 	}()
 	return last
 }

@@ -22,10 +22,10 @@ import (
 type Cluster struct {
 	*inventory.Recorder
 	Searches *search.Searches
-	Samples  *inventory.Samples // nil for a saved check
-	First    search.Request     // the records that a view begins with; blank for the overview
-	Reading  *Reading           // of First; it may be nil
-	Addr     string             // for commands that the page suggests; "" for a saved check
+	Samples  *inventory.Samples
+	First    search.Request // the records that a view begins with; blank for the overview
+	Reading  *Reading       // of First; it may be nil
+	Addr     string         // for commands that the page suggests; "" for a saved check
 	// SendsTo are the given addresses, if programs may use the routes send and produce. The page itself never does.
 	SendsTo []string
 }
@@ -67,12 +67,17 @@ func (c *Cluster) maySend(addr string) bool {
 }
 
 // For returns a state of the cluster with what a sheet needs beyond the rounds. It waits some time for that.
-func (c *Cluster) For(ref sheet.Ref, state *inventory.Cluster, patience time.Duration) *inventory.Cluster {
+// For since, see [inventory.Subject].
+func (c *Cluster) For(ref sheet.Ref, since string, state *inventory.Cluster, patience time.Duration) *inventory.Cluster {
 	state = c.With(state, ref.Focus())
 	if ref.Kind != sheet.Topic && ref.Subject().Group == "" {
 		return state
 	}
-	return c.Samples.Add(state, ref.Subject(), patience)
+	of := ref.Subject()
+	if ref.Name != "" {
+		of.Since = since
+	}
+	return c.Samples.Add(state, of, patience)
 }
 
 // ClusterTabs returns the tabs of a Store with a Cluster.
@@ -124,6 +129,9 @@ type sheetPage struct {
 	Picture   *dashboard.Picture
 	Unchecked []string
 	Notices   inventory.Problems // that are folded, and not among Problems
+	Board     *boardPage         // may be nil
+	Periods   []period
+	Sample    *inventory.Sample // may be nil
 }
 
 // sheet writes a tab about the cluster.
@@ -134,7 +142,7 @@ func (v *Server) sheet(w http.ResponseWriter, r *http.Request) {
 		return
 	}
 	ref, filter, order := sheet.Ref{Kind: kind, Name: r.FormValue("name")}, r.FormValue("filter"), r.FormValue("sort")
-	c = v.store.Cluster.For(ref, c, time.Second)
+	c = v.store.Cluster.For(ref, r.FormValue("since"), c, time.Second)
 	rows := sheetRows
 	if kind == "" {
 		rows = overviewRows
@@ -156,6 +164,7 @@ func (v *Server) sheet(w http.ResponseWriter, r *http.Request) {
 	}
 	p.foldNotices()
 	p.Picture = dashboard.Curve(p.Chart)
+	v.addBoard(&p, c, r.FormValue("since"), filter != "")
 	v.execute(w, "sheet.html", p)
 }
 
@@ -173,7 +182,7 @@ func (s *Store) clusterFunctions() template.FuncMap {
 	return template.FuncMap{
 		"cluster": func() *Cluster { return s.Cluster },
 		"columns": func() string { return s.Columns },
-		"ref":     s.refAddress, "request": requestAddress, "lower": strings.ToLower,
+		"ref":     s.refAddress, "request": requestAddress, "selection": selectionAddress, "lower": strings.ToLower,
 		"sorts": func() bool { return s.Cluster != nil },
 		"recordsOf": func(f *finding.Finding) template.HTML {
 			switch ref := sheet.RecordsOf(s.Cluster.Current(), f); {

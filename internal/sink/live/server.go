@@ -160,7 +160,7 @@ func (v *Server) page(w http.ResponseWriter, _ *http.Request) {
 
 func (v *Server) style(w http.ResponseWriter, _ *http.Request) {
 	all := []byte(dashboard.SharedStyle())
-	for _, name := range []string{"live.css", "cluster.css"} {
+	for _, name := range []string{"live.css", "cluster.css", "board.css"} {
 		text, err := embedded.ReadFile("static/" + name)
 		if err != nil {
 			http.Error(w, err.Error(), http.StatusInternalServerError)

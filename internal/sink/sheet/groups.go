@@ -8,7 +8,6 @@ import (
 
 	"github.com/kscope/kscope/internal/base/lists"
 	"github.com/kscope/kscope/internal/diagnosis/consumerlag"
-	"github.com/kscope/kscope/internal/diagnosis/groupevents"
 	"github.com/kscope/kscope/internal/sink/inventory"
 )
 
@@ -21,7 +20,7 @@ func ofGroups(c *inventory.Cluster, name string) *Sheet {
 		return nil
 	}
 	s := about(g)
-	s.Events, s.Portrait = events(g, c.Time), brief(g.Portrait, Group)
+	s.Portrait = brief(g.Portrait, Group)
 	partitions := s.partitionsByTopic(g).without("Host") // the members have their hosts
 	s.Tables = slices.Concat([]*Table{s.members(g)}, tasks(g), []*Table{partitions})
 	if g.HasConfigs() {
@@ -29,14 +28,6 @@ func ofGroups(c *inventory.Cluster, name string) *Sheet {
 	}
 	s.Tables = append(s.Tables, s.access(g.ACLs)...)
 	return s
-}
-
-// events returns the last lines of the history of a group.
-func events(g *inventory.Group, now time.Time) []Fact {
-	const most = 7
-	return lists.Map(groupevents.Shorten(groupevents.Summarize(g.Events), 0, most), func(l groupevents.Line) Fact {
-		return Fact{l.Clock(now), text(l.Text)}
-	})
 }
 
 // OfGroups returns the list of some groups, in their order.

@@ -5,6 +5,7 @@ import (
 
 	"github.com/kscope/kscope/internal/diagnosis/finding"
 	"github.com/kscope/kscope/internal/diagnosis/portrait"
+	"github.com/kscope/kscope/internal/sink/inventory"
 	"github.com/kscope/kscope/view"
 )
 
@@ -32,4 +33,15 @@ func (s *Sheet) PortraitLines(width int) string {
 	s.Portrait.Print(out)
 	_ = out.Flush() // a Builder cannot fail
 	return strings.TrimSuffix(text.String(), "\n")
+}
+
+// sampleAlerts returns why a view lacks the portrait of its subject.
+func sampleAlerts(s *inventory.Sample) []string {
+	switch {
+	case s.IsPending:
+		return []string{"Reading a sample of the records and the commits…"}
+	case s.Failure != nil:
+		return []string{"The changes are unknown: " + s.Failure.Error() + "."}
+	}
+	return nil
 }

@@ -50,7 +50,6 @@ type Sheet struct {
 	Problems inventory.Problems
 	Alerts   []string // sentences about values that are missing or old
 	Chart    Chart
-	Events   []Fact             // the history of a group beside its chart; their labels are times
 	Portrait *portrait.Portrait // nil until the sample of its subject has been taken
 	Tables   []*Table
 	Texts    []Text   // after the tables
@@ -159,6 +158,9 @@ func (s *Sheet) compacted() *Sheet {
 func Shown(c *inventory.Cluster, ref Ref) *Sheet {
 	s, err := Of(c, ref)
 	if err == nil {
+		if ref.Name != "" && c.Sample != nil {
+			s.Alerts = append(s.Alerts, sampleAlerts(c.Sample)...)
+		}
 		if !c.Measured.IsZero() && ref.Kind != Group {
 			s.Notes = append(s.Notes, "sizes and configs are from "+c.Measured.Format(time.TimeOnly))
 		}

@@ -24,10 +24,10 @@
   let isLoading = false, isStale = false;
 
   const request = () => {
-    const {filter = '', sort = '', all = '', ...names} = keys();
+    const {filter = '', sort = '', all = '', since = '', ...names} = keys();
     if (tab === 'records') return ['records', {columns: $('columns').dataset.first, ...keys(), run}];
     if (tab === 'timeline') return ['panel', {...names, name: tab}];
-    return ['sheet', {kind: kinds[tab], name: names[kinds[tab]] ?? '', filter, sort, all}];
+    return ['sheet', {kind: kinds[tab], name: names[kinds[tab]] ?? '', filter, sort, all, since}];
   };
   /** @param {string} findings is a selector for those whose details are opened */
   const reveal = findings => {
@@ -154,6 +154,10 @@
   $('topic').addEventListener('focus', listTopics);
   panel.addEventListener('change', ({target}) => {
     if (target instanceof HTMLSelectElement && tab === 'records') set({[target.name]: target.value});
+    if (target instanceof HTMLInputElement && target.name === 'since') {
+      set({since: target.value.trim()});
+      target.value = '';
+    }
   });
 
   /** @param {HTMLElement} row */
