@@ -3,7 +3,9 @@ package clustercmd
 import (
 	"cmp"
 	"context"
+	"errors"
 	"slices"
+	"time"
 
 	"github.com/spf13/cobra"
 
@@ -49,10 +51,12 @@ func (a *app) describeCommand() *cobra.Command {
   kscope describe prod groups
   kscope describe prod orders
   kscope describe prod groups 'billing-*'
+  kscope describe prod topic orders --since 6h
   kscope describe prod group billing -o json`,
 	}
 	f := a.addSurvey(cmd)
 	values := a.AddValues(cmd)
+	cmd.Flags().StringVar(&f.since, "since", "", "search one topic or group for changes since this `time` only, such as 2h or 22:30")
 	env.AddOutput(cmd, &f.output, []string{"table", "json"})
 	f.OmitsAddress = func(args []string) bool {
 		addrs, _ := splitDescribed(args, f.ConnectFlags)
@@ -151,6 +155,13 @@ func (a *app) surveyOnce(ctx context.Context, addrs []string, ref sheet.Ref, f *
 		source.TimeLag, source.WantsGroup = false, func(string) bool { return false }
 	case ref.Kind == sheet.Topic && ref.Name == "":
 		source.TimeLag = f.output == "json" // the list has no lag
+	}
+	if f.since != "" && ref.Subject() == (inventory.Subject{}) {
+		return nil, errors.New("--since needs the name of one topic or group")
+	} else if f.since != "" {
+		if err := f.setPeriod(source, time.Now()); err != nil {
+			return nil, err
+		}
 	}
 	a.accompany(source, f)
 	heap.ForCluster(false)

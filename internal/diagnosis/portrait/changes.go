@@ -57,10 +57,8 @@ func (t *sheet) changes() []Change {
 	all := []Change{}
 	for i := range t.Profiles {
 		p := &t.Profiles[i]
-		for j := range p.Changes {
-			if slices.Contains(t.Topics, p.Topic) {
-				all = append(all, t.changeIn(p, &p.Changes[j]))
-			}
+		if slices.Contains(t.Topics, p.Topic) {
+			all = append(all, t.changesIn(p)...)
 		}
 	}
 	notable := func(g *model.Group) []groupevents.Line {
@@ -69,6 +67,30 @@ func (t *sheet) changes() []Change {
 	all = append(all, lists.Map(t.lines(notable), t.withSkips)...)
 	slices.SortStableFunc(all, func(a, b Change) int { return a.At.Compare(b.At) })
 	return all
+}
+
+// changesIn returns the changes of a profile. One that only ends what some records have had is a sentence of its beginning.
+func (t *sheet) changesIn(p *trait.Profile) (all []Change) {
+	for i := range p.Changes {
+		of := &p.Changes[i]
+		start := slices.IndexFunc(all, func(c Change) bool { return isEndedBy(c.Records, of) })
+		if start < 0 {
+			all = append(all, t.changeIn(p, of))
+		} else {
+			all[start].Sentences = append(all[start].Sentences, "That ended at "+t.clock(of.At))
+		}
+	}
+	return all
+}
+
+// isEndedBy reports whether a later change only takes back what another one has begun.
+func isEndedBy(start, end *trait.Change) bool {
+	takesBack := func(e trait.Shift) bool {
+		return slices.ContainsFunc(start.Shifts, func(s trait.Shift) bool {
+			return s.Trait == e.Trait && s.Label == e.Label && s.From < s.To && e.To < e.From/10 && !e.IsWhole
+		})
+	}
+	return !slices.ContainsFunc(end.Shifts, func(e trait.Shift) bool { return !takesBack(e) })
 }
 
 func changeOf(l groupevents.Line) Change {
@@ -115,7 +137,7 @@ func (t *sheet) changeIn(p *trait.Profile, of *trait.Change) Change {
 		c.Sentences = append(c.Sentences, words.Capital(prose.Some(alike))+" changed too")
 	}
 	if !of.Earliest.IsZero() && t.clock(of.Earliest) != t.clock(of.At) {
-		c.Sentences = append(c.Sentences, "That happened between "+t.clock(of.Earliest)+" and this time")
+		c.Sentences = append(c.Sentences, "That began between "+t.clock(of.Earliest)+" and "+t.clock(of.At))
 	}
 	if b := of.Boundary; b != nil && c.Look == "" {
 		c.Look = t.command(b.Topic, "--ranges", fmt.Sprintf("%d@%d-%d", b.Partition, b.First, b.Last))
@@ -198,7 +220,7 @@ func gapsOf(c *trait.Coverage) (text string) {
 		{c.Failure != "", "others could not be fetched" + because(c.Failure)},
 		{c.Damaged > 0, words.Count(c.Damaged, "offset") + " in corrupt batches could not be decoded"},
 		{c.Undecoded > 0, "the fields of " + words.Count(c.Undecoded, "value") + " were not compared, for lack of a schema"},
-		{0 < c.Searched && c.Searched < c.Others, fmt.Sprintf("its keys were searched in %s of %s", words.Number(c.Searched), words.Count(c.Others, "other topic"))},
+		{0 < c.Searched && c.Searched < c.Others, fmt.Sprintf("%s of %s were searched for its ids", words.Number(c.Searched), words.Count(c.Others, "other topic"))},
 	}
 	for _, g := range gaps {
 		if g.holds {

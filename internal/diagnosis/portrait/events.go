@@ -10,6 +10,7 @@ import (
 	"github.com/kscope/kscope/internal/diagnosis/groupevents"
 	"github.com/kscope/kscope/internal/diagnosis/model"
 	"github.com/kscope/kscope/internal/diagnosis/signs"
+	"github.com/kscope/kscope/internal/diagnosis/trait"
 	"github.com/kscope/kscope/internal/diagnosis/words"
 )
 
@@ -100,7 +101,8 @@ func writerLines(q *check.Pass, s *Subject) (all []groupevents.Line) {
 // clusterChanges returns the changes of the topics and the cluster that are nearest to the onset, or else the last ones.
 func clusterChanges(q *check.Pass, s *Subject) []groupevents.Line {
 	all := lists.Where(signs.Changes.Of(q), func(c signs.Change) bool {
-		return c.Group == "" && (c.Topic == "" || slices.Contains(s.Topics, c.Topic))
+		isInProfile := c.OfFormat && slices.ContainsFunc(s.Profiles, func(p trait.Profile) bool { return p.Topic == c.Topic })
+		return !isInProfile && c.Group == "" && (c.Topic == "" || slices.Contains(s.Topics, c.Topic))
 	})
 	distance := func(c signs.Change) time.Duration {
 		if s.Onset.IsZero() {

@@ -20,6 +20,7 @@ const (
 	Access  Kind = "access"
 	Record  Kind = "record"
 	Holds   Kind = "holds"   // what retention and compaction have left
+	Offsets Kind = "offsets" // against records
 	Written Kind = "written" // the rate and the producers
 	Reader  Kind = "reader"
 	Keys    Kind = "keys"   // in other topics
@@ -33,7 +34,7 @@ type Weight int
 
 // The weights.
 const (
-	Shared   Weight = iota // it holds for the whole cluster, so only the long form has it
+	Shared   Weight = iota // it holds for much of the cluster, so only the long form has it
 	Ordinary               // any healthy application has such a fact
 	Chosen                 // someone has made it differ from the default
 	Odd                    // it is rare, or coincides with the problem

@@ -133,7 +133,7 @@ func (t *sheet) addFewKeys(tail *traffic.Tail) {
 	switch {
 	case origin != "" && (isOwn || slices.Contains(t.Topics, origin)):
 		t.add(Record, Odd, "%s", signs.LetterKeysText(tail))
-	case isOwn:
+	case isOwn && t.profileOf(tail.Topic) == nil:
 		t.add(Record, Chosen, "The newest records in %s have only %s; the most frequent one has %s of %s in partition %d",
 			words.Name(tail.Topic), words.Count(k.Distinct, "key"), words.Number(k.Top), words.Number(k.Keyed), k.Busiest)
 	}

@@ -33,7 +33,11 @@ func (t *sheet) addProfile(p *trait.Profile) {
 		t.addSubset(p, &p.Subsets[i])
 	}
 	if !p.HasValues && hidesValues(p) {
-		if command := t.suggest("describe", "topic", p.Topic); command != "" {
+		args := []string{"topic", p.Topic}
+		if p.Coverage.IsLimited {
+			args = append(args, "--since", p.Oldest.Local().Format("2006-01-02T15:04"))
+		}
+		if command := t.suggest("describe", args...); command != "" {
 			t.add(Values, Odd, "%s", command)
 		}
 	}
@@ -64,7 +68,7 @@ func Shape(p *trait.Profile) (phrases []string) {
 		return nil
 	}
 	if p.Fields > 0 {
-		format += " with " + words.Count(p.Fields, "field")
+		format = strings.Replace(format, "JSON", "JSON with "+words.Count(p.Fields, "field"), 1)
 	}
 	size := row.SizeText(int64(p.MostSize))
 	if p.LeastSize < p.MostSize {
@@ -121,10 +125,13 @@ func (t *sheet) addWriters(p *trait.Profile) {
 	}
 	ids := lists.Map(sharesOf(p, trait.Producer), func(s trait.Share) string { return s.Label })
 	text := "Its producers are " + guarantee
-	if len(ids) == 1 && len(sharesOf(p, trait.Guarantee)) == 1 {
-		text = "Its producer " + ids[0] + " is " + guarantee
-	} else if ids != nil {
-		text += " (most records are from " + prose.List(ids) + ")"
+	switch kinds := sharesOf(p, trait.Guarantee); {
+	case len(kinds) > 1:
+		text = "Its producers are " + prose.List(lists.Map(kinds, func(s trait.Share) string { return s.Label + " (" + trait.Percent(s.Part) + ")" }))
+	case len(ids) == 1:
+		text = "Its producer (id " + ids[0] + ") is " + guarantee
+	case ids != nil:
+		text += " (mostly the ids " + prose.List(ids) + ")"
 	}
 	if len(t.Topics) > 1 || len(t.q.Named) > 0 {
 		text = words.Name(p.Topic) + ": " + text
@@ -150,7 +157,7 @@ func (t *sheet) addOffsets(p *trait.Profile) {
 	if !c.IsWhole() {
 		whose = words.Count(c.Read, "sampled offset") + " of " + words.Name(p.Topic)
 	}
-	t.add(Holds, weightIf(c.Markers*notablePart >= c.Read, Chosen), "%s have %s and %s of transactions, which consumers skip",
+	t.add(Offsets, weightIf(c.Markers*notablePart >= c.Read, Chosen), "%s have %s and %s of transactions, which consumers skip",
 		whose, words.Count(c.Records, "record"), words.Count(c.Markers, "marker"))
 }
 
@@ -191,8 +198,13 @@ func (t *sheet) addLink(p *trait.Profile, l *trait.Link) {
 	case l.Other != "":
 		text = other + " has the keys of " + own + " in its field " + l.Other
 	}
-	if l.Followed > 0 {
-		text += ": " + arrivalText(l)
+	if l.Followed == 0 { // any two topics about the same customers are like that
+		t.add(Keys, Shared, "%s", text)
+		return
+	}
+	text += ": " + arrivalText(l)
+	if !l.Since.IsZero() {
+		text += " (since " + t.clock(l.Since) + ")"
 	}
 	hasAborted := l.Aborted > 0 && l.Delay < time.Minute // a later one can be that of a further attempt
 	if hasAborted {

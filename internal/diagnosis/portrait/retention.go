@@ -47,7 +47,7 @@ func (t *sheet) addRetention(p *trait.Profile) {
 	}
 	if h.Lists("cleanup.policy", "delete") {
 		text, w := h.deletion()
-		add("The oldest record of "+h.name+" is "+words.Duration(h.age)+" old; "+text, w)
+		add("The first record of "+h.name+" is "+words.Duration(h.age)+" old; "+text, w)
 		t.all[len(t.all)-1].mayBeLoss = w == Odd
 	}
 }
@@ -112,7 +112,7 @@ func (h *holding) compaction(c *trait.Coverage, clock func(time.Time) string) (s
 		return text, Chosen
 	}
 	if c.Erased > 0 {
-		text += ", and " + words.Count(c.Erased, "deleted key") + " with the old value (the first tombstone is from " + clock(c.ErasedSince) + ")"
+		text += ", and the old values of " + words.Count(c.Erased, "deleted key") + " (the first tombstone is from " + clock(c.ErasedSince) + ")"
 	}
 	roll := "segment.ms"
 	longest, _ := h.Duration(roll)

@@ -1,7 +1,6 @@
 package profile
 
 import (
-	"cmp"
 	"slices"
 	"time"
 
@@ -52,7 +51,8 @@ func (s *Spread) Analyze(o Options, others ...*Spread) *Analysis {
 	c := s.coverage()
 	for _, x := range a.shifts {
 		// A table is loaded and then updated, and compaction leaves only the last record of each key.
-		isOfRows := x.Family().Kind == trait.Field && x.Kind != trait.Field || x.Kind == trait.KeyValue || x.texts[x.label] == trait.Tombstone
+		isOfRows := slices.Contains([]trait.Kind{trait.KeyValue, trait.FieldValue, trait.FieldForm, trait.Number, trait.Age}, x.Kind) ||
+			x.texts[x.label] == trait.Tombstone && x.part < 0.5
 		x.isRoutine = x.isRoutine || s.Compacts && isOfRows || c.Removed() > 0 && x.Kind == trait.Partition
 	}
 	for _, other := range others {
@@ -146,10 +146,10 @@ func (a *Analysis) Profile() trait.Profile {
 			}
 		}
 	}
-	p.Changes = a.changes(subsets, a.addRates(&p))
+	p.Changes = a.changes(subsets, slices.Concat(a.addRates(&p), a.silentPartitions()))
 	for _, q := range slices.Concat(a.flags, lists.Flat(a.earlier, func(of *Analysis) []*sequence { return of.flags })) {
 		// Any topic has some equal records, and any group some that wait.
-		if found := subsets[q]; found != nil && q.Kind != trait.Repeat && (q.Kind != trait.Waiting || found.Marks != nil) {
+		if found := subsets[q]; found != nil && q.Kind != trait.Repeat && (q.Kind != trait.Waiting || a.isNews(found)) {
 			p.Subsets = append(p.Subsets, *found)
 		}
 	}
@@ -157,6 +157,14 @@ func (a *Analysis) Profile() trait.Profile {
 	p.Lags = lists.Flat(a.Readers, a.lagOf)
 	a.addPresent(&p)
 	return p
+}
+
+// isNews reports whether a subset is set apart by something that has not shifted.
+func (a *Analysis) isNews(s *trait.Subset) bool {
+	hasShifted := func(m trait.Mark) bool {
+		return slices.ContainsFunc(a.shifts, func(x *shift) bool { return x.Family() == m.Family() && !x.isRoutine })
+	}
+	return s.Marks != nil && !slices.ContainsFunc(s.Marks, hasShifted)
 }
 
 // foreign returns the topic of a sample, or "" if it is that of the analysis.
@@ -210,88 +218,4 @@ func (a *Analysis) addPresent(p *trait.Profile) {
 			p.Fields++
 		}
 	}
-}
-
-// dated is a shift as a Profile has it, with its bracket.
-type dated struct {
-	trait.Shift
-	bracket
-	at                 int64
-	isExact, isRoutine bool
-	boundary           *trait.Range
-}
-
-// changes joins the shifts whose brackets overlap. A shift of a flag takes its subset out of the map.
-func (a *Analysis) changes(subsets map[*sequence]*trait.Subset, rates []rateShift) (all []trait.Change) {
-	var found []dated
-	for _, x := range a.shifts {
-		d := a.date(x)
-		if x.Kind.Nature() == trait.Flag && x.course != varies {
-			subset := subsets[x.sequence]
-			if x.course == goes || subset == nil || x.isRoutine || !subset.First.Equal(x.topic.timeOf(x.all[x.at])) && x.Kind != trait.Repeat {
-				continue // the sentence of the subset has its first and last record
-			}
-			d.Subset = subset
-			delete(subsets, x.sequence)
-		}
-		found = append(found, d)
-	}
-	for _, x := range rates {
-		found = append(found, dated{Shift: x.Shift, bracket: bracket{earliest: x.earliest, latest: x.latest}, at: x.at, isExact: true})
-	}
-	slices.SortStableFunc(found, func(x, y dated) int { return cmp.Compare(x.latest-x.earliest, y.latest-y.earliest) })
-	routine, notable := lists.Split(found, func(d dated) bool { return d.isRoutine })
-	var groups [][]dated // each begins with its narrowest bracket
-	for _, d := range slices.Concat(notable, routine) {
-		i := slices.IndexFunc(groups, func(g []dated) bool { return g[0].overlaps(&d) && !slices.ContainsFunc(g, d.isOfSameTrait) })
-		switch {
-		case i >= 0 && (d.isExact || !d.isRoutine):
-			groups[i] = append(groups[i], d)
-		case !d.isRoutine:
-			groups = append(groups, []dated{d})
-		}
-	}
-	all = lists.Map(groups, a.changeOf)
-	slices.SortStableFunc(all, func(x, y trait.Change) int { return x.At.Compare(y.At) })
-	return all
-}
-
-func (d *dated) overlaps(o *dated) bool { return d.earliest <= o.latest && o.earliest <= d.latest }
-
-func (d *dated) isOfSameTrait(o dated) bool { return d.Trait == o.Trait }
-
-func (a *Analysis) date(x *shift) dated {
-	b := x.locate()
-	d := dated{bracket: b, at: b.first.arrival, isExact: b.gaps == nil && x.course != varies, isRoutine: x.isRoutine}
-	d.boundary = &trait.Range{Topic: x.topic.Topic, Partition: b.first.partition, First: b.first.offset, Last: b.first.offset}
-	if b.gaps == nil && x.topic.Unread(b.first.partition, guarantees.Range{From: b.first.previous, To: b.first.offset}) == nil {
-		d.boundary.First = b.first.previous
-	}
-	before, after := x.frequent(x.from, x.first), x.frequent(x.last, x.until)
-	d.Shift = trait.Shift{
-		Trait: x.Trait, Of: a.foreign(x.topic), Label: a.labelText(x.series, x.label, x.all[x.from:x.until]),
-		Before: a.sharesOf(x.sequence, x.from, x.first), After: a.sharesOf(x.sequence, x.last, x.until),
-		IsWhole: !slices.ContainsFunc(before, func(label int32) bool { return slices.Contains(after, label) }),
-	}
-	d.From, d.To = x.parts()
-	return d
-}
-
-// changeOf returns the change for some shifts. It leaves out those that only say about a key or a field what another one says.
-func (a *Analysis) changeOf(group []dated) trait.Change {
-	now := a.spread.Now
-	c := trait.Change{At: timeOf(group[0].at, now)}
-	if !group[0].isExact {
-		c.At, c.Earliest = timeOf(group[0].latest, now), timeOf(group[0].earliest, now)
-	}
-	c.Boundary = lists.Find(group, func(d dated) bool { return d.boundary != nil }).boundary
-	all := lists.Map(group, func(d dated) trait.Shift { return d.Shift })
-	slices.SortStableFunc(all, func(x, y trait.Shift) int { return x.Kind.Order() - y.Kind.Order() })
-	for _, same := range lists.GroupBy(all, trait.Shift.Family) {
-		isTelling := func(x trait.Shift) bool {
-			return x.Kind.Nature() != trait.Value || x.To > x.From && x.Label != trait.Various
-		}
-		c.Shifts = append(c.Shifts, same[max(slices.IndexFunc(same, isTelling), 0)])
-	}
-	return c
 }

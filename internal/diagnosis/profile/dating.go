@@ -11,9 +11,10 @@ import (
 
 // bracket is where a shift lies.
 type bracket struct {
-	first            *entry // after the shift
+	last, first      *entry // before and after the shift
 	earliest, latest int64  // milliseconds
 	gaps             []Slice
+	isSampled        bool // it is from one partition, and others can have had the shift earlier
 }
 
 // locate returns the bracket of a shift. If the sample lacks records there, that is within one partition, which further reads
@@ -28,9 +29,12 @@ func (x *shift) locate() bracket {
 	q := x.series.over(lists.Where(s.entriesIn(partition, Comparing, Dating), func(e *entry) bool { return from <= e.arrival && e.arrival <= until }))
 	at := x.likeliest(q.labels)
 	if at == 0 || at == len(q.all) { // the partition has only one side
-		return x.bracketIn(x.all, x.at)
+		b := x.bracketIn(x.all, x.at)
+		b.isSampled = true
+		return b
 	}
 	b := x.bracketIn(q.all, at)
+	b.isSampled = true
 	lowest, highest := x.margins(at, len(q.all))
 	for _, gap := range s.Unread(partition, guarantees.Range{From: q.all[lowest].offset, To: q.all[highest].offset}) {
 		b.gaps = append(b.gaps, Slice{Partition: partition, Range: gap, Use: Dating})
@@ -76,7 +80,7 @@ func (x *shift) margins(at, n int) (lowest, highest int) {
 
 func (x *shift) bracketIn(all []*entry, at int) bracket {
 	lowest, highest := x.margins(at, len(all))
-	return bracket{first: all[at], earliest: all[lowest].arrival, latest: all[highest].arrival}
+	return bracket{last: all[max(at-1, 0)], first: all[at], earliest: all[lowest].arrival, latest: all[highest].arrival}
 }
 
 // busiestPartition returns the first partition that has many of the records with the label of a shift. So most shifts of a topic

@@ -38,7 +38,7 @@ type entry struct {
 	format           format.Format
 	letter           *model.Letter
 
-	isBraced, isDated, isFresh, isKeyless, isTombstone bool
+	isBraced, isQuoted, isDated, isFresh, isKeyless, isTombstone bool
 
 	// Only a Spread sets the following fields.
 	index    int   // in its columns
@@ -67,8 +67,8 @@ func newEntry(seed maphash.Seed, topic string, b *write, partition int32, r *rec
 		batch: b, partition: partition, offset: r.Offset, millis: r.Timestamp,
 		content: pair(r.Key, r.Value), size: len(r.Key) + len(r.Value), format: format.Of(r.Value),
 		isBraced: bytes.HasPrefix(r.Value, []byte("{")), isDated: guarantees.IsDated(r),
-		keyHash:   maphash.Bytes(seed, r.Key),
-		isKeyless: r.Key == nil, isTombstone: r.Value == nil,
+		keyHash:  maphash.Bytes(seed, r.Key),
+		isQuoted: bytes.HasPrefix(r.Value, []byte(`"{`)), isKeyless: r.Key == nil, isTombstone: r.Value == nil,
 	}
 	if len(r.Key) <= longestKey {
 		e.key = string(r.Key)

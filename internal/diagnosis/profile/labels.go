@@ -45,8 +45,8 @@ func (a *Analysis) valueText(name, value string) string {
 
 var (
 	plainValue = lazy.Compile(`^[\pL\pN][\pL\pN_.:/@+-]*$`)
-	secretName = lazy.Compile(`(?i)pass|pwd|secret|token|auth|credential|cookie|session|signature|jaas|private|salt|hmac|(api|access|license).?key|` +
-		`card|iban|(^|[._-])(key|pin|otp|cvv|cvc|ssn|pan|jwt)($|[._-])`)
+	secretName = lazy.Compile(`(?i)pass|pwd|phrase|bearer|secret|token|auth|credential|cookie|session|signature|jaas|private|salt|hmac|(api|access|license).?key|` +
+		`card|iban|(^|[._-])(key|pw|psw|pin|otp|cvv|cvc|ssn|pan|jwt)($|[._-])`)
 	// secretValue matches the schemes of HTTP, assignments of passwords, and long runs of characters as keys and tokens have them.
 	secretValue = lazy.Compile(`(?i)^(bearer|basic) |(password|pwd|secret|token)\s*[=:]|[a-z0-9+/_]{24}|[0-9]{13}`)
 )

@@ -9,6 +9,7 @@ import (
 
 	"github.com/kscope/kscope/internal/base/lists"
 	"github.com/kscope/kscope/internal/diagnosis/trait"
+	"github.com/kscope/kscope/internal/value/letter"
 )
 
 // idColumn is the keys of a topic, or a field that can hold the keys of another one.
@@ -236,7 +237,16 @@ func (a *Analysis) counterparts(own map[string][]*entry, later *Analysis, theirs
 		return isKnown && arrived[0].arrival <= e.arrival && (e.arrival <= settled || f.count > 0 && e.arrival <= settled+int64(1000*slowest))
 	}
 	followed := lists.Where(a.all, isFollowed)
+	if letter.IsAside(later.spread.Topic) && !letter.IsAside(a.spread.Topic) { // its records lack their origins
+		return []*series{flagged(trait.Trait{Kind: trait.Dead, Name: later.spread.Topic}, func(e *entry) (holds, isKnown bool) {
+			f, isKnown := fates[e]
+			return f.count > 0, isKnown
+		})}
+	}
 	link.Followed = int64(len(followed))
+	if len(followed) > 0 && 10*slices.Index(a.all, followed[0]) > len(a.all) {
+		link.Since = a.spread.timeOf(followed[0])
+	}
 	link.Arrived = int64(len(lists.Where(followed, func(e *entry) bool { return fates[e].count > 0 })))
 	recent := lists.Map(arrived[max(len(arrived)-newest, 0):], func(e *entry) fate { return fates[e] })
 	slices.SortFunc(recent, func(x, y fate) int { return cmp.Compare(x.delay, y.delay) })

@@ -23,7 +23,7 @@ const (
 	day        = int64(24 * time.Hour / time.Millisecond)
 )
 
-// rateShift is a shift of the rate with its bracket.
+// rateShift is a shift in how many records a topic or a partition gets, with its bracket.
 type rateShift struct {
 	trait.Shift
 	earliest, at, latest int64
@@ -34,6 +34,7 @@ type pace struct {
 	count          Counter
 	oldest, newest int64
 	now            int64
+	zone           *time.Location
 	perOffset      float64 // the part of the offsets that are no markers
 }
 
@@ -64,7 +65,7 @@ func (p *pace) rates(from, to int64, parts int) (rates []float64, pause int64) {
 func (a *Analysis) addRates(to *trait.Profile) (all []rateShift) {
 	const zoom, leastZoomed = 16, 10 * minute
 	c := &to.Coverage
-	p := &pace{count: a.Count, oldest: to.Oldest.UnixMilli(), newest: to.Newest.UnixMilli(), now: to.Taken.UnixMilli(), perOffset: 1}
+	p := &pace{count: a.Count, oldest: to.Oldest.UnixMilli(), newest: to.Newest.UnixMilli(), now: to.Taken.UnixMilli(), perOffset: 1, zone: to.Taken.Location()}
 	if c.IsWhole() {
 		p.count = a.counter()
 	} else {
@@ -82,6 +83,11 @@ func (a *Analysis) addRates(to *trait.Profile) (all []rateShift) {
 	if x, ok := p.silence(max(pause, a.longestPause())); ok {
 		all, end = append(all, x), p.newest
 		rates, _ = p.rates(p.oldest, end, rateParts)
+	}
+	if c.IsWhole() {
+		all = append(all, a.pauses()...)
+	} else if x, ok := p.pause(p.oldest, end, rates); ok {
+		return append(all, x)
 	}
 	if x, ok := p.step(p.oldest, end, rates); ok {
 		return append(all, x)

@@ -73,14 +73,14 @@ func (x *series) counts(all []*entry) (counts []int) {
 
 // ofFewKinds returns a series in which the labels that are rare among some records are one label. It is nil if all are rare.
 func ofFewKinds(x *series, all []*entry) *series {
-	const fewKinds, frequentPart, leastRun = 12, 10, 20
+	const fewKinds, frequentPart = 12, 10
 	counts := x.counts(all)
 	total := lists.Total(counts, func(n int) int { return n })
 	kinds := len(lists.Where(counts, func(n int) bool { return n > 0 }))
-	runs := x.longestRuns(all, len(counts))
+	isLocal := x.locallyFrequent(all, len(counts))
 	var frequent []int32
 	for label, n := range counts {
-		if n >= leastCount && (kinds <= fewKinds || n >= total/frequentPart || runs[label] >= leastRun) {
+		if n >= leastCount && (kinds <= fewKinds || n >= total/frequentPart || isLocal[label]) {
 			frequent = append(frequent, int32(label))
 		}
 	}
@@ -109,23 +109,22 @@ func ofFewKinds(x *series, all []*entry) *series {
 // valuePrefix begins the labels that ofFewKinds has kept, so that no value is taken for one of the labels of package trait.
 const valuePrefix = "="
 
-// longestRuns returns for each label how many of some records have it in a row.
-func (x *series) longestRuns(all []*entry, labels int) []int {
-	runs := make([]int, max(labels, 1))
-	var last int32
-	length := 0
-	for _, e := range all {
-		label := x.labelOf(e)
-		if label == 0 {
-			continue
+// locallyFrequent reports for each label whether many records in some short time have it.
+func (x *series) locallyFrequent(all []*entry, labels int) []bool {
+	const block, least = 100, 18
+	isFrequent := make([]bool, max(labels, 1))
+	counts := make([]int, len(isFrequent))
+	for some := range slices.Chunk(all, block) {
+		for _, e := range some {
+			label := x.labelOf(e)
+			counts[label]++
+			isFrequent[label] = isFrequent[label] || counts[label] >= least
 		}
-		if label != last {
-			last, length = label, 0
+		for _, e := range some {
+			counts[x.labelOf(e)] = 0
 		}
-		length++
-		runs[label] = max(runs[label], length)
 	}
-	return runs
+	return isFrequent
 }
 
 // scale divides a measure into the usual amounts, and those that are some times as high or as low.

@@ -15,7 +15,7 @@ const (
 	// gapFactor is how much longer than ever between two of its records a label must have been absent. Records come in
 	// runs, so their number alone proves nothing.
 	gapFactor = 3
-	// leastPart is the part of the records that a value must gain or lose.
+	// leastPart is the part of the records that a label must gain or lose if it is on both sides, or one of countless values.
 	leastPart = 0.12
 )
 
@@ -60,6 +60,7 @@ type shift struct {
 	moment // the one that the sentence is about
 	// The records from the position from up to first are before it, and those from last up to until after it.
 	from, first, last, until int
+	joined                   []moment // with the one that the sentence is about
 	// isRoutine reports that the trait shifts all the time.
 	isRoutine bool
 	topic     *Spread
@@ -84,6 +85,9 @@ func shiftsOf(q *sequence) []*shift {
 	case trait.Value, trait.Form, trait.Amount:
 		isRoutine = len(all)+len(q.join(brief)) > mostOfValues
 	}
+	if q.Kind == trait.Codec && len(moments) > 0 { // small batches have no label, so a part of the others says little
+		isRoutine = isRoutine || moments[0].part < 1-leastPart
+	}
 	if q.Kind == trait.Repeat && len(moments) > 0 {
 		// Few records are equal by chance, and all are after the first turn of states that recur in a cycle.
 		isRoutine = isRoutine || moments[0].part < leastPart || len(moments) == 1 && moments[0].part > 1-leastPart/2
@@ -102,19 +106,22 @@ func (q *sequence) canVary() bool { return q.Kind != trait.Repeat && q.Kind != t
 func (q *sequence) moments() (all, brief []moment) {
 	const briefPart, leastBrief = 20, 20
 	n := len(q.labels)
+	if n == 0 {
+		return nil, nil
+	}
 	positions := make([][]int, len(q.texts))
 	for i, label := range q.labels {
 		positions[label] = append(positions[label], i)
 	}
 	isFlag := q.ids[trait.Yes] > 0
+	hasCountless := len(positions[q.ids[trait.Various]]) > n/briefPart
 	for label, at := range positions {
 		if len(at) < leastCount || len(at) == n || isFlag && q.texts[label] != trait.Yes {
 			continue
 		}
-		found := momentsOf(int32(label), at, n)
+		found := momentsOf(int32(label), withoutBackground(at), n)
 		isBrief := len(found) == 2 && !isFlag && len(at) < max(n/briefPart, leastBrief)
-		isOfUsers := slices.Contains([]trait.Nature{trait.Value, trait.Form, trait.Amount}, q.Kind.Nature())
-		isMinor := found != nil && isOfUsers && found[0].part < leastPart
+		isMinor := found != nil && hasCountless && found[0].part < leastPart
 		if isBrief {
 			brief = append(brief, found...)
 		} else if !isMinor {
@@ -122,6 +129,26 @@ func (q *sequence) moments() (all, brief []moment) {
 		}
 	}
 	return all, brief
+}
+
+// withoutBackground leaves out the positions of a label that are far more isolated than most. So a label also comes if it has been
+// rare before.
+func withoutBackground(positions []int) (dense []int) {
+	const reach, isolation, least = 3, 8, 40
+	if len(positions) < least {
+		return positions
+	}
+	spans := make([]int, len(positions)-reach)
+	for i := range spans {
+		spans[i] = positions[i+reach] - positions[i]
+	}
+	limit := isolation * slices.Sorted(slices.Values(spans))[len(spans)/4]
+	for i, position := range positions {
+		if i < len(spans) && spans[i] <= limit || i >= reach && spans[i-reach] <= limit {
+			dense = append(dense, position)
+		}
+	}
+	return dense
 }
 
 // momentsOf returns the moments of a label that has some of n positions. A few stray records do not count.
@@ -248,17 +275,16 @@ func (q *sequence) isAbrupt(m moment) bool {
 // join makes one shift of the moments of different labels that are close together, as they are in a rolling restart.
 func (q *sequence) join(moments []moment) (all []*shift) {
 	slices.SortStableFunc(moments, func(a, b moment) int { return a.at - b.at })
-	var joined []moment
 	for _, m := range moments {
 		if len(all) > 0 {
 			x := all[len(all)-1]
 			room := min(x.first-x.from, len(q.all)-m.at)
-			if m.course == comes && !slices.ContainsFunc(joined, func(o moment) bool { return o.course != comes }) {
+			if m.course == comes && !slices.ContainsFunc(x.joined, func(o moment) bool { return o.course != comes }) {
 				room = len(q.all) - m.at // further labels are only more of the same
 			}
-			if 2*(m.at-x.first) <= room && !slices.ContainsFunc(joined, func(o moment) bool { return o.label == m.label }) {
+			if 2*(m.at-x.first) <= room && !slices.ContainsFunc(x.joined, func(o moment) bool { return o.label == m.label }) {
 				x.last = m.at
-				joined = append(joined, m)
+				x.joined = append(x.joined, m)
 				if q.rank(m) > q.rank(x.moment) {
 					x.moment = m
 				}
@@ -266,11 +292,11 @@ func (q *sequence) join(moments []moment) (all []*shift) {
 			}
 			x.until = m.at
 		}
-		x := &shift{sequence: q, moment: m, first: m.at, last: m.at, until: len(q.all)}
+		x := &shift{sequence: q, moment: m, first: m.at, last: m.at, until: len(q.all), joined: []moment{m}}
 		if len(all) > 0 {
 			x.from = min(all[len(all)-1].last, m.at-1)
 		}
-		all, joined = append(all, x), []moment{m}
+		all = append(all, x)
 	}
 	return all
 }

@@ -5,6 +5,7 @@ import (
 	"maps"
 	"math"
 	"slices"
+	"strings"
 
 	"github.com/kscope/kscope/internal/base/lists"
 	"github.com/kscope/kscope/internal/diagnosis/trait"
@@ -26,20 +27,20 @@ func (s *Spread) traits(all []*entry, isWhole bool) []*series {
 		measure: sizeOf, factor: sizeFactor, floor: 1,
 		text: func(amount, _ float64) string { return "about " + row.SizeText(int64(amount)) },
 	}
-	keyField := s.contents.keyField()
+	keyFields := s.contents.keyFields()
 	found := []*series{
 		labelled(of(trait.Format), formatLabel),
-		labelled(of(trait.Key), func(e *entry) string { return s.contents.keyLabel(e, keyField) }),
+		labelled(of(trait.Key), func(e *entry) string { return s.contents.keyLabel(e, keyFields) }),
 		ofFewKinds(translated(of(trait.KeyValue), &s.contents.keys, same), all),
 		ofFewKinds(translated(of(trait.KeyForm), &s.contents.keys, formOf), all),
 		s.hashes(all),
 		scaled(of(trait.Size), size, all),
-		labelled(of(trait.Timestamp), timestampLabel),
+		scaled(of(trait.Timestamp), scale{measure: lateness, factor: numberFactor, floor: leastAhead.Seconds(), text: ageText}, all),
 		labelled(of(trait.Guarantee), guaranteeLabel),
 		labelled(of(trait.Codec), codecLabel),
 		labelled(of(trait.Producer), producerLabel),
 		flagged(of(trait.Aborted), func(e *entry) (bool, bool) { return e.isAborted(), !e.batch.Transactional || e.batch.marker != nil }),
-		s.moves(all, keyField),
+		s.moves(all, lists.Find(keyFields, func(*member) bool { return true })),
 	}
 	if isWhole && s.Partitions > 1 { // otherwise the reader has chosen the partitions
 		found = append(found, labelled(of(trait.Partition), func(e *entry) string { return itoa(e.partition) }))
@@ -66,6 +67,8 @@ func formatLabel(e *entry) string {
 		return f.Kind.String() + " with schema id " + f.SchemaID()
 	case f.Kind == format.Protobuf, f.Kind == format.Avro: // any bytes can look like these
 		return format.Binary.String()
+	case f.Kind == format.Text && e.isQuoted:
+		return "JSON within a string of JSON"
 	case f.Kind == format.Text && e.isBraced:
 		return "invalid JSON"
 	}
@@ -75,17 +78,8 @@ func formatLabel(e *entry) string {
 // isLate reports whether the timestamp of a record is well before that of an earlier one.
 func isLate(e *entry) bool { return e.arrival-e.millis > leastAhead.Milliseconds() }
 
-func timestampLabel(e *entry) string {
-	switch {
-	case e.millis <= 0:
-		return trait.None
-	case isLate(e):
-		return "older than that of earlier records"
-	case e.millis > e.arrival:
-		return "in the future"
-	}
-	return "in order"
-}
+// lateness returns the seconds by which the timestamp of a record is before its arrival.
+func lateness(e *entry) float64 { return float64(e.arrival-e.millis) / 1000 }
 
 func guaranteeLabel(e *entry) string {
 	switch {
@@ -116,29 +110,24 @@ func producerLabel(e *entry) string {
 	return itoa(e.batch.ProducerID)
 }
 
-// keyField returns the field whose value is most often the key, or nil.
-func (c *contents) keyField() *member {
-	const leastPart = 10
-	if len(c.fields) == 0 {
-		return nil
-	}
-	best := slices.MaxFunc(c.fields, func(a, b *member) int { return cmp.Compare(a.isKey, b.isKey) })
+// keyFields returns the fields whose values are often the key, beginning with the most frequent one.
+func (c *contents) keyFields() []*member {
+	const leastPart = 50
 	keyed := len(lists.Where(c.keys.labels, func(label int32) bool { return label > 0 }))
-	if best.isKey < max(leastCount, keyed/leastPart) {
-		return nil
-	}
-	return best
+	all := lists.Where(c.fields, func(m *member) bool { return m.isKey >= max(leastCount, keyed/leastPart) })
+	slices.SortStableFunc(all, func(a, b *member) int { return cmp.Compare(b.isKey, a.isKey) })
+	return all
 }
 
-func (c *contents) keyLabel(e *entry, keyField *member) string {
-	switch {
-	case e.isKeyless:
+func (c *contents) keyLabel(e *entry, keyFields []*member) string {
+	if e.isKeyless {
 		return trait.None
-	case keyField == nil:
-	case keyField.values.of(e) == 0: // the value is a tombstone, or has another format
+	}
+	if m := lists.Find(keyFields, func(m *member) bool { return m.values.textOf(e) == e.key }); m != nil {
+		return "the field " + m.path
+	}
+	if keyFields != nil && c.root.types.of(e) == 0 { // the value is a tombstone, or has another format
 		return ""
-	case keyField.values.textOf(e) == e.key:
-		return "the field " + keyField.path
 	}
 	return c.keyFormats.textOf(e)
 }
@@ -205,11 +194,10 @@ type hash struct {
 func (s *Spread) likelyHashes(places []*entry) []hash {
 	known := partitioner.All()
 	hashOf := func(name string, partitions int32) hash {
-		h := hash{label: name, fits: func(e *entry) bool { return known[name]([]byte(e.key), partitions) == e.partition }}
-		if partitions != s.Partitions {
-			h.label += " for " + itoa(partitions) + " partitions"
-		}
-		return h
+		return hash{name, func(e *entry) bool { return known[name]([]byte(e.key), partitions) == e.partition }}
+	}
+	over := func(name string, partitions int32) hash {
+		return hash{name + " over " + itoa(partitions) + " partitions", hashOf(name, partitions).fits}
 	}
 	var best hash
 	most := -1
@@ -224,7 +212,7 @@ func (s *Spread) likelyHashes(places []*entry) []hash {
 	}
 	switch names, former := explain(places, s.Partitions); {
 	case former > 0:
-		return []hash{hashOf(names[0], former), hashOf(names[0], s.Partitions)}
+		return []hash{over(names[0], former), over(names[0], s.Partitions)}
 	case names != nil:
 		return []hash{hashOf(names[0], s.Partitions), hashOf(names[1], s.Partitions)}
 	}
@@ -276,13 +264,14 @@ func (c *contents) headerTraits(all []*entry) (found []*series) {
 func (c *contents) fieldTraits(all []*entry) (found []*series) {
 	for _, m := range c.namedFields(all) {
 		of := func(kind trait.Kind) trait.Trait { return trait.Trait{Kind: kind, Name: m.path} }
-		found = append(found, m.typeSeries(), ofFewKinds(translated(of(trait.FieldValue), &m.values, same), all))
+		isTime := m.isTime(all)
+		found = append(found, m.typeSeries(isTime), ofFewKinds(translated(of(trait.FieldValue), &m.values, same), all))
 		if m.numbers == nil {
 			found = append(found, ofFewKinds(translated(of(trait.FieldForm), &m.values, formOf), all))
 		} else if !m.isCounter(all) {
 			found = append(found, scaled(of(trait.Number), scale{measure: m.numbers.of, factor: numberFactor, text: ratioText}, all))
 		}
-		if m.ages != nil {
+		if isTime {
 			age := scale{measure: m.ages.of, factor: numberFactor, floor: leastAhead.Seconds(), text: ageText}
 			found = append(found, scaled(of(trait.Age), age, all))
 		}
@@ -290,9 +279,21 @@ func (c *contents) fieldTraits(all []*entry) (found []*series) {
 	return found
 }
 
+// isTime reports whether a field has times. A counter also passes the numbers that look like one, but is mostly far from the present.
+func (m *member) isTime(all []*entry) bool {
+	const near = 90 * 24 * 3600
+	ages := scale{measure: m.ages.of}
+	return m.ages != nil && (m.numbers == nil || math.Abs(ages.median(lists.Where(all, ages.has))) < near)
+}
+
 // typeSeries returns the type of a field in the records that have its object.
-func (m *member) typeSeries() *series {
-	x := translated(trait.Trait{Kind: trait.Field, Name: m.path}, &m.types, same)
+func (m *member) typeSeries(isTime bool) *series {
+	x := translated(trait.Trait{Kind: trait.Field, Name: m.path}, &m.types, func(kind string) string {
+		if !isTime && strings.HasPrefix(kind, "a time in ") {
+			return integer
+		}
+		return kind
+	})
 	own, none := x.labelOf, x.id(trait.None)
 	objects := m.parent.types.ids[object]
 	x.labelOf = func(e *entry) int32 {

@@ -18,15 +18,16 @@ import (
 // Change is something that is different from before. Alone, it is no finding.
 type Change struct {
 	model.Seen
-	Text   string
-	Topic  string // what it is about; a change without any of these is about the cluster
-	Group  string
-	Client *model.Client
-	Outage *check.Outage // after which a node is back
-	Effect bool          // it is mostly an effect, and explains nothing
-	Meant  bool          // an operator has made it
-	Lasts  bool          // it can take effect much later, as a setting does
-	Shown  bool          // the timeline has it in another form
+	Text     string
+	Topic    string // what it is about; a change without any of these is about the cluster
+	Group    string
+	Client   *model.Client
+	Outage   *check.Outage // after which a node is back
+	Effect   bool          // it is mostly an effect, and explains nothing
+	Meant    bool          // an operator has made it
+	Lasts    bool          // it can take effect much later, as a setting does
+	Shown    bool          // the timeline has it in another form
+	OfFormat bool          // a value has a new one
 }
 
 // LeastStep is the factor by which a rate or a size must rise or fall to be a change.
@@ -193,7 +194,7 @@ func formatChanges(q *check.Pass) (all []Change) {
 		add := func(at time.Time, text string, args ...any) {
 			if at.Sub(t.Formats[0].First) >= ChangeAfter { // otherwise both can be older than the capture
 				text := "topic " + words.Quoted(t.Name) + " got " + fmt.Sprintf(text, args...)
-				all = append(all, Change{Seen: model.Seen{At: at}, Text: text, Topic: t.Name})
+				all = append(all, Change{Seen: model.Seen{At: at}, Text: text, Topic: t.Name, OfFormat: true})
 			}
 		}
 		for _, f := range t.Formats {

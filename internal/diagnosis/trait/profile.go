@@ -112,6 +112,13 @@ type Shift struct {
 	Before  []Share `json:"before,omitempty"`
 	After   []Share `json:"after,omitempty"`
 	IsWhole bool    `json:"whole,omitzero"`
+	// Alike are further labels that have come or gone with Label, and Gone those that it has replaced.
+	Alike []string `json:"alike,omitempty"`
+	Gone  []string `json:"gone,omitempty"`
+	// Marks are the labels that set the records with a new Label apart.
+	Marks []Mark `json:"marks,omitempty"`
+	// Until is the end of a time without records, or zero.
+	Until time.Time `json:"until,omitzero"`
 	// Of is the topic of the records, if that is not the one of the profile.
 	Of string `json:"of,omitzero"`
 	// Subset has the records of a flag.
@@ -162,8 +169,9 @@ type Link struct {
 
 	// Followed is the number of records of the earlier topic whose counterparts were counted, which needs a key for each
 	// record. Arrived of them have one. The following members are only set with Followed.
-	Followed int64 `json:"followed,omitzero"`
-	Arrived  int64 `json:"arrived,omitzero"`
+	Followed int64     `json:"followed,omitzero"`
+	Arrived  int64     `json:"arrived,omitzero"`
+	Since    time.Time `json:"since,omitzero"` // of these records; zero if they are nearly all
 	// Times is the usual number of counterparts, and Delay the usual time to the first one, both of the newest records.
 	Times int           `json:"times,omitzero"`
 	Delay time.Duration `json:"delay,omitzero"`

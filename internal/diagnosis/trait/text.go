@@ -21,6 +21,10 @@ func (s *Shift) Text(clock func(time.Time) string) string {
 	switch {
 	case s.Subset != nil:
 		return s.Subset.text(clock, true)
+	case s.Kind == Rate && !s.Until.IsZero():
+		return "no record was written until " + clock(s.Until) + "; otherwise there are about " + PerMinute(s.From)
+	case s.Kind == Partition:
+		return s.partitionText()
 	case s.Kind == Rate && s.To == 0:
 		return "no record has been written since; before, there were " + PerMinute(s.From)
 	case s.Kind == Rate:
@@ -34,7 +38,33 @@ func (s *Shift) Text(clock func(time.Time) string) string {
 	case s.Of != "":
 		return "for the records of " + s.Of + ", " + s.labelText()
 	}
-	return s.labelText()
+	return s.labelText() + s.details()
+}
+
+func (s *Shift) partitionText() string {
+	subject, gets := "partition "+s.Label, "gets"
+	if s.Alike != nil {
+		subject, gets = "partitions "+prose.Some(append([]string{s.Label}, s.Alike...)), "get"
+	}
+	switch {
+	case s.To < s.From/10:
+		return subject + " no longer " + gets + " records"
+	case s.From < s.To/10 && s.Alike != nil:
+		return subject + " now get records"
+	}
+	return "partition " + s.Label + " now gets " + Percent(s.To) + " of the records; before, " + Percent(s.From)
+}
+
+// details returns the end of the sentence about a new label that only some records have.
+func (s *Shift) details() (text string) {
+	gone := lists.Where(s.Gone, func(label string) bool { return !slices.Contains([]string{Hidden, Various, None, Present}, label) })
+	if gone != nil && !s.IsWhole {
+		text += "; it is no longer " + prose.Some(gone)
+	}
+	for _, m := range s.Marks {
+		text += "; " + m.text(&Subset{})
+	}
+	return text
 }
 
 func (s *Shift) labelText() string {
@@ -45,16 +75,16 @@ func (s *Shift) labelText() string {
 	switch {
 	case label == None:
 		label = "missing"
-	case label == Hidden && s.From < Negligible:
+	case label == Hidden && s.From < s.To/100:
 		return fmt.Sprintf("%s has a new value in %s of the records", s.Noun(), Percent(s.To))
-	case label == Hidden && s.To < Negligible:
+	case label == Hidden && s.To < s.From/100:
 		return fmt.Sprintf("%s no longer has a value that %s of the records had", s.Noun(), Percent(s.From))
 	}
 	switch {
-	case s.From < Negligible && s.To > s.From:
+	case s.From < s.To/100:
 		return fmt.Sprintf("%s %s in %s of the records; before, %s", s.Noun(), is(label), Percent(s.To), s.formerText())
-	case s.To < Negligible:
-		return fmt.Sprintf("%s no longer %s, as it did in %s of the records", s.Noun(), does(label), Percent(s.From))
+	case s.To < s.From/100:
+		return fmt.Sprintf("%s %s in no more records; before, in %s", s.Noun(), is(label), Percent(s.From))
 	}
 	return fmt.Sprintf("%s %s in %s of the records; before, in %s", s.Noun(), is(label), Percent(s.To), Percent(s.From))
 }
@@ -72,7 +102,7 @@ func (s *Shift) wholeText() string {
 	before := Labels(s.Before)
 	after := Labels(s.After)
 	thing := s.Noun()
-	if s.Kind == Key {
+	if s.Kind == Key && (before == None || after == None) {
 		thing = "a key"
 	}
 	switch {
@@ -88,6 +118,8 @@ func (s *Shift) wholeText() string {
 		return "records now have " + thing + ", which is " + after
 	case before == Hidden && after == Hidden:
 		return thing + " has another value"
+	case before == Various && after == Hidden:
+		return thing + " now has only a few values"
 	case before == Usual, before == Hidden, before == Various:
 		return thing + " " + strings.Replace(is(after), " ", " now ", 1)
 	case after == Usual:
@@ -100,19 +132,11 @@ func (s *Shift) wholeText() string {
 func is(label string) string {
 	switch label {
 	case Hidden:
-		return "has one value"
+		return "has a certain value"
 	case Various:
 		return "has " + Various
 	}
 	return "is " + label
-}
-
-// does returns the predicate for a label after "no longer".
-func does(label string) string {
-	if label == Various {
-		return "has " + Various
-	}
-	return "appears as " + label
 }
 
 // Labels returns some labels as one phrase.
@@ -136,6 +160,8 @@ func (s *Subset) text(clock func(time.Time) string, isDated bool) string {
 		text = fmt.Sprintf("%s is %s in only %s, first at %d@%d from %s", s.Noun(), s.Label, s.count(), s.Example.Partition, s.Example.First, clock(s.First))
 	case s.Records == 1:
 		text = fmt.Sprintf("the record%s at %d@%d from %s %s", of, s.Example.Partition, s.Example.First, clock(s.First), s.fill(s.Kind.row().singular))
+	case isDated && !s.IsOver:
+		text = strings.Replace(s.count(), " record", " later record", 1) + of + " " + s.Noun()
 	default:
 		text = s.period(clock, isDated) + s.count() + of + " " + s.Noun()
 	}
@@ -152,10 +178,8 @@ func (s *Subset) text(clock func(time.Time) string, isDated bool) string {
 
 func (s *Subset) period(clock func(time.Time) string, isDated bool) string {
 	switch {
-	case isDated && s.IsOver:
-		return "until " + clock(s.Last) + ", "
 	case isDated:
-		return "since then, "
+		return "until " + clock(s.Last) + ", "
 	case s.IsOver:
 		return "from " + clock(s.First) + " to " + clock(s.Last) + ", "
 	}
@@ -174,8 +198,6 @@ func (m *Mark) text(of *Subset) string {
 	switch {
 	case m.Kind.Nature() == Flag:
 		predicate = "records " + m.Noun()
-	case m.Label == Hidden:
-		predicate = m.Noun() + " has a certain value"
 	case m.Label == None:
 		predicate = m.Noun() + " is missing"
 	}

@@ -19,7 +19,7 @@ func brief(p *portrait.Portrait, kind Kind) *portrait.Portrait {
 		if f.Kind == portrait.Config || f.Kind == portrait.Access {
 			return false
 		}
-		return f.Weight > portrait.Ordinary || f.IsOfRecords && (kind == Topic || f.Kind == portrait.Keys)
+		return f.Weight > portrait.Ordinary || f.Weight > portrait.Shared && f.IsOfRecords && (kind == Topic || f.Kind == portrait.Keys)
 	})
 }
 

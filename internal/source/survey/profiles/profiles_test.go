@@ -75,6 +75,21 @@ func TestSentences(t *testing.T) {
 			m.key, m.value = fmt.Appendf(nil, "k-%d", i), fmt.Appendf(nil, `{"till":%q,"id":%d}`, till, i)
 		}, "since Jan 6 13:50:02, 50 of 597 records are copies of earlier ones (first key k-2, last k-590); " +
 			"the field till is terrace in all of them, and in 36 % of the others of that time"},
+		"a pause": {func(i int64, m *message) { m.millis -= 300e3 * (1 - i/300) },
+			"Jan 6 13:49:59 no record was written until Jan 6 13:55:00; otherwise there are about 60 records a minute"},
+		"a key that has been rare": {func(i int64, m *message) {
+			if i%100 == 50 || i >= 500 && i%5 < 3 {
+				m.key = []byte("hot")
+			}
+		}, "Jan 6 13:58:20 the key is hot in 61 % of the records; before, in 1.0 %"},
+		"nulls of one currency": {func(i int64, m *message) {
+			amount, currency := fmt.Sprint(i%7), []string{"EUR", "USD", "GBP"}[i%3]
+			if i >= 300 && i%6 == 2 {
+				amount = "null"
+			}
+			m.value = fmt.Appendf(nil, `{"amount":%s,"currency":%q}`, amount, currency)
+		}, "Jan 6 13:55:02 the field amount is null in 17 % of the records; before, it was an integer; " +
+			"the field currency is GBP in all of them, and in 20 % of the others"},
 		"silence": {func(_ int64, m *message) { m.millis -= 3600e3 },
 			"Jan 6 12:59:59 no record has been written since; before, there were 60 records a minute"},
 	} {
@@ -120,7 +135,7 @@ func TestKeysAreFollowed(t *testing.T) {
 		"all arrive": {later(599, func(j int64) int64 { return j }), []string{"mails: 590 of 590, 1 each", "!counterpart"}},
 		"a gap": {later(554, func(j int64) int64 { return j + 45*min(j/200, 1) }),
 			[]string{"Jan 6 13:53:20 until Jan 6 13:54:04, 45 records have no counterpart in mails (first key k-200, last k-244)"}},
-		"they stop": {later(300, func(j int64) int64 { return j }), []string{"Jan 6 13:55:00 since then, 289 records have no counterpart in mails"}},
+		"they stop": {later(300, func(j int64) int64 { return j }), []string{"Jan 6 13:55:00 289 later records have no counterpart in mails"}},
 		"they triple": {later(300+3*299, func(j int64) int64 { return min(j, 300) + max(j-300, 0)/3 }),
 			[]string{"Jan 6 13:55:00 each key since then is in mails 3 times, and each earlier one once"}},
 		"other keys": {later(599, func(j int64) int64 { return j + 1000 }), []string{"!mails"}},
@@ -151,11 +166,14 @@ func TestRecordThatNeverCameFromAnEarlierTopic(t *testing.T) {
 }
 
 func TestWaitingRecordsAreSetApart(t *testing.T) {
-	c := clusterWith(eachSecond(600, func(i int64, m *message) { m.headers = [][2]string{{"size", []string{"s", "xl"}[i/400]}} }))
-	p := c.profileOf(func(t *Topic, _ *Options) {
-		t.Readers = []profile.Reader{{Group: "billing", Offsets: map[int32]int64{0: 400}}}
-	})
-	expect(t, told(&p), "170 records wait for group billing; the header size is xl in all of them, and in no other")
+	orders := eachSecond(600, plain)
+	orders.partitions = 2
+	orders.at = func(partition int32, i int64) message {
+		return message{millis: now - 1000*(600-i), value: fmt.Append(nil, i), headers: [][2]string{{"size", []string{"s", "xl"}[partition]}}}
+	}
+	billing := profile.Reader{Group: "billing", Offsets: map[int32]int64{0: 600, 1: 400}}
+	p := clusterWith(orders).profileOf(func(t *Topic, _ *Options) { t.Readers = []profile.Reader{billing} })
+	expect(t, told(&p), "170 of 339 records wait for group billing; the header size is xl in all of them, and in no other")
 	if want := (trait.Lag{Group: "billing", Offsets: 200, Records: 200}); len(p.Lags) != 1 || p.Lags[0] != want {
 		t.Errorf("got %+v, want %+v", p.Lags, want)
 	}
@@ -184,6 +202,26 @@ func TestGaps(t *testing.T) {
 	denied := clusterWith(orders)
 	if c := denied.profileOf().Coverage; c.Read != 0 || c.Failure == "" || denied.trips != 1 {
 		t.Errorf("got %+v after %d round trips", c, denied.trips)
+	}
+}
+
+func TestSilencesInALargeTopic(t *testing.T) {
+	const length, hour = 1e6, 3600e3
+	for want, timeOf := range map[string]func(partition int32, millis int64) int64{
+		"Jan 6 09:00:00 partition 11 no longer gets records": func(partition int32, millis int64) int64 {
+			return millis - 5*hour*int64(partition/11)
+		},
+		"no record was written until Jan 6 04:00:00": func(_ int32, millis int64) int64 {
+			return millis - 3*hour*min((now-millis)/(10*hour), 1)
+		},
+	} {
+		orders := eachSecond(length, plain)
+		orders.partitions, orders.batch = 12, 50
+		orders.at = func(partition int32, i int64) message {
+			return message{millis: timeOf(partition, now-(length-1-i)*24*hour/length), value: []byte("a")}
+		}
+		p := clusterWith(orders).profileOf()
+		expect(t, told(&p), want, "!\n")
 	}
 }
 
