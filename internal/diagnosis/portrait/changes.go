@@ -122,6 +122,7 @@ func (t *sheet) changeIn(p *trait.Profile, of *trait.Change) Change {
 		}
 		isHidden, isTold := s.Label == trait.Hidden, s.Kind.Nature() == trait.Flag || s.Kind == trait.Moved
 		switch text := s.Text(t.clock); {
+		case s.Kind == trait.Partition && len(c.Sentences) >= mostShifts: // it follows from the keys
 		case isHidden && hasHidden, len(c.Sentences) >= mostShifts && !isTold:
 			alike = append(alike, s.Noun())
 		case i == 0 && s.Of == "":

@@ -111,11 +111,14 @@ func hasShifted(p *trait.Profile, kind trait.Kind) bool {
 	})
 }
 
-// recentRate returns the records a minute in the last parts of the life of a topic, and whether that is known.
+// recentRate returns the median records a minute of the last parts of the life of a topic, and whether that is known.
 func recentRate(p *trait.Profile) (rate float64, ok bool) {
 	const parts = 3
-	recent := p.Rates[max(len(p.Rates)-parts, 0):]
-	return lists.Total(recent, func(r float64) float64 { return r / float64(len(recent)) }), len(recent) > 0
+	recent := slices.Sorted(slices.Values(p.Rates[max(len(p.Rates)-parts, 0):]))
+	if recent == nil {
+		return 0, false
+	}
+	return recent[len(recent)/2], true
 }
 
 func (t *sheet) addWriters(p *trait.Profile) {

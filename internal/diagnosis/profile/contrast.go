@@ -86,7 +86,10 @@ func (a *Analysis) subsetOf(q *sequence, yes int32) *trait.Subset {
 	}
 	from, to := a.keyText(members[0]), a.keyText(members[len(members)-1])
 	if from != trait.Hidden && to != trait.Hidden && q.Kind != trait.Waiting {
-		found.FirstKey, found.LastKey = from, to
+		found.FirstKey = from
+		if slices.ContainsFunc(members, func(e *entry) bool { return e.key != members[0].key }) {
+			found.LastKey = to
+		}
 	}
 	return found
 }

@@ -36,7 +36,7 @@ func (a *Analysis) valueText(name, value string) string {
 	if !a.ShowsValues || !isText || len(value) > longestValue || a.spread.contents.hasSecrets || mayBeSecret(name, value) {
 		return trait.Hidden
 	}
-	isReserved := slices.Contains([]string{trait.None, trait.Present, trait.Usual, "missing"}, value)
+	isReserved := slices.Contains([]string{trait.None, trait.Present, trait.Usual, "missing", "unknown", null, "empty"}, value)
 	if plainValue().MatchString(value) && !isReserved {
 		return value
 	}

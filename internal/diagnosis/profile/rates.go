@@ -160,6 +160,9 @@ func (p *pace) step(from, to int64, rates []float64) (x rateShift, ok bool) {
 		return x, false
 	}
 	p.date(&x)
+	if before, _ := p.rates(from, max(x.at, from+1), 1); before != nil { // the first part can have had the shift
+		x.From = before[0]
+	}
 	return x, true
 }
 

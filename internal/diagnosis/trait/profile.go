@@ -137,7 +137,7 @@ type Subset struct {
 	First   time.Time `json:"first"`
 	Last    time.Time `json:"last"`
 	IsOver  bool      `json:"over,omitzero"`
-	// FirstKey and LastKey are labels, or "".
+	// FirstKey and LastKey are labels, or "". LastKey is "" too if all records have the same key.
 	FirstKey string `json:"firstKey,omitzero"`
 	LastKey  string `json:"lastKey,omitzero"`
 	Example  Range  `json:"example"` // the first record

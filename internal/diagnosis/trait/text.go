@@ -165,7 +165,7 @@ func (s *Subset) text(clock func(time.Time) string, isDated bool) string {
 	default:
 		text = s.period(clock, isDated) + s.count() + of + " " + s.Noun()
 	}
-	if s.FirstKey != "" && s.FirstKey == s.LastKey {
+	if s.FirstKey != "" && s.LastKey == "" {
 		text += " (key " + s.FirstKey + ")"
 	} else if s.FirstKey != "" {
 		text += " (first key " + s.FirstKey + ", last " + s.LastKey + ")"

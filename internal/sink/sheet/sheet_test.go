@@ -27,7 +27,7 @@ func damaged() *inventory.Cluster {
 		Brokers: []*inventory.Broker{{ID: 1, State: inventory.Up}, {ID: 2, State: inventory.Absent}},
 		Topics: []*inventory.Topic{
 			{Name: strings.Repeat("long-", 30) + "changelog"},
-			{Name: "orders", Partitions: []inventory.Partition{{Replicas: []int32{2}}}, Settings: []inventory.Setting{
+			{Name: "orders", Count: 1, Partitions: []inventory.Partition{{Replicas: []int32{2}}}, Settings: []inventory.Setting{
 				{Name: "cleanup.policy", Value: "delete", Source: inventory.Default},
 				{Name: "retention.ms", Value: "9223372036854775807", Source: "topic"},
 			}},

@@ -81,7 +81,7 @@ func TestSentences(t *testing.T) {
 			if i%100 == 50 || i >= 500 && i%5 < 3 {
 				m.key = []byte("hot")
 			}
-		}, "Jan 6 13:58:20 the key is hot in 61 % of the records; before, in 1.0 %"},
+		}, "Jan 6 13:58:20 the key is hot in 60 % of the records; before, in 1.0 %"},
 		"nulls of one currency": {func(i int64, m *message) {
 			amount, currency := fmt.Sprint(i%7), []string{"EUR", "USD", "GBP"}[i%3]
 			if i >= 300 && i%6 == 2 {
