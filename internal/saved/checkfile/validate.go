@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/kscope/kscope/internal/diagnosis/trait"
 	"github.com/kscope/kscope/internal/traffic"
 )
 
@@ -28,6 +29,11 @@ func (l *line) validate() error {
 	for i, b := range l.Round.Backlogs {
 		if b.Sample != nil && len(b.Sample.Formats) == 0 {
 			return fmt.Errorf("round.backlogs[%d].sample: expected formats, found none", i)
+		}
+	}
+	for i, p := range l.Round.Profiles {
+		if slices.ContainsFunc(p.Changes, func(c trait.Change) bool { return len(c.Shifts) == 0 }) {
+			return fmt.Errorf("round.profiles[%d].changes: expected shifts in each change, found none", i)
 		}
 	}
 	isEmpty := func(m traffic.Marked) bool { return len(m.Offsets) == 0 }

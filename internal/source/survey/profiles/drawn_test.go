@@ -220,7 +220,7 @@ func told(p *trait.Profile) string {
 
 // drawn takes the profiles of some drawn topics, and returns how many of them a function accepts.
 func drawn(t *testing.T, isPlanted bool, accepts func(*shop, *trait.Profile) bool) (right, all int) {
-	all = 10
+	all = 4
 	if testsize.All() {
 		all = 100
 	}

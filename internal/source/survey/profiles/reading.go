@@ -67,6 +67,9 @@ func (o *order) size() int64 {
 	if g.Batch == 0 {
 		return o.bytes
 	}
+	if o.isComplete {
+		return max(o.bytes, g.SizeFor(0, 0), least)
+	}
 	return max(g.SizeFor(o.Len(), o.bytes), least)
 }
 
@@ -80,7 +83,8 @@ func (r *reading) read(open []*order, bytes int64, trips int) {
 		var sent []*order
 		room := min(bytes, r.left)
 		for _, o := range open {
-			if size := o.size(); size <= room && o.Len() > 0 && !o.of.why.IsDenial() {
+			size := max(min(o.size(), room), o.of.grain.SizeFor(0, 0), 1)
+			if size <= room && o.Len() > 0 && !o.of.why.IsDenial() {
 				room -= size
 				pieces, sent = append(pieces, &Piece{Place: places.Of(o.of.Topic, o.Partition), From: o.From, Size: size}), append(sent, o)
 			}
@@ -115,6 +119,8 @@ func (o *order) take(w *record.Walker, p *Piece) {
 		o.of.grain.Batch = max(o.of.grain.Batch, min(4*p.Size, fetch.ResponseBytes))
 	case !o.isComplete:
 		o.To = o.From
+	default: // its records are larger than the earlier ones
+		o.bytes = min(max(4*o.bytes, int64(1.1*o.of.grain.PerOffset*float64(o.Len()))), fetch.ResponseBytes)
 	}
 }
 

@@ -7,6 +7,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/kscope/kscope/internal/base/contain"
 	"github.com/kscope/kscope/internal/base/lists"
 	"github.com/kscope/kscope/internal/diagnosis/guarantees"
 	"github.com/kscope/kscope/internal/diagnosis/profile"
@@ -46,7 +47,14 @@ func (s *Stage) TakeAll(p *offsets.Present) []trait.Profile {
 	found := make([]trait.Profile, len(all))
 	brokers.ForEach(s.Pool, all, func(t *Topic) {
 		t.Others = others
-		found[slices.Index(all, t)] = s.Take(pooled{s.Logs}, s.Logs.Walker, *t, min(mostBytes, p.FetchLimit)/int64(len(all)))
+		to := &found[slices.Index(all, t)]
+		err := contain.Call(func() error { // a profile only adds to a check
+			*to = s.Take(pooled{s.Logs}, s.Logs.Walker, *t, min(mostBytes, p.FetchLimit)/int64(len(all)))
+			return nil
+		})
+		if err != nil {
+			*to = trait.Profile{Topic: t.Name, Taken: t.Now, Coverage: trait.Coverage{Offsets: t.offsets(), Failure: err.Error()}}
+		}
 	})
 	slices.SortFunc(found, func(a, b trait.Profile) int { return cmp.Compare(a.Topic, b.Topic) })
 	return found
@@ -70,12 +78,12 @@ func (s *Stage) topicOf(p *offsets.Present, o Other) *Topic {
 			t.Since = time.Time{}
 		}
 	}
-	for _, g := range p.Polled {
+	for _, name := range slices.Sorted(maps.Keys(p.Polled)) {
+		g := p.Polled[name]
 		if r := readerOf(p, g, o.Name); len(r.Offsets) > 0 && len(t.Readers) < mostReaders {
 			t.Readers = append(t.Readers, r)
 		}
 	}
-	slices.SortFunc(t.Readers, func(a, b profile.Reader) int { return cmp.Compare(a.Group, b.Group) })
 	return t
 }
 
