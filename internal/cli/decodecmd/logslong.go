@@ -88,6 +88,9 @@ func problemBlock(r *logline.Report, i int) finding.Block {
 	if r.Entries > 1 {
 		found = p.Line
 	}
+	if stated := p.StatedReason(); stated != "" && found == p.Found {
+		found = stated
+	}
 	b := finding.Block{Severity: p.Severity().String(), Title: titleOf(p), Rule: p.ID}
 	b.Add(finding.Why, labelled("Found", found), labelled("Exception", p.Exception), labelled("Reason", p.Reason),
 		labelled("Record", p.Record), labelled("Before", p.Before), labelled("Repeats", intervalText(p)),

@@ -16,6 +16,7 @@ type digest struct {
 	quote     string
 	values    finding.Values
 	isOwn     bool   // the meaning is specific to the line, and says more than the title
+	isStated  bool   // the quote is the reason that the log states for an error code
 	last      event  // entry
 	end       moment // of the file with that entry
 }
@@ -45,6 +46,8 @@ func (r *Report) brief(p *Problem) *finding.Brief {
 	switch {
 	case p.Reason != "":
 		b.Quote = quoted(quoteOf(p.Reason, ""))
+	case r.isPasted(p.First) && p.StatedReason() != "":
+		b.Quote = quoted(p.quote)
 	case r.isPasted(p.First):
 	case p.Exception != "":
 		b.Doubt = strings.Replace(b.Doubt, onlyFailed, "The title only says what failed. The exception can have the reason.", 1)

@@ -146,6 +146,10 @@ func examineSizes(numbers []number, lower []byte, reading bool) detail {
 			d.text = misread.Size(n.value)
 			mayBeReal := n.value > 0 && n.value < math.MaxInt32/4 && !strings.Contains(d.text, "MiB") // real frames can be that large
 			d.unsure = d.unsure || mayBeReal
+			hasLimit := slices.ContainsFunc(numbers, func(l number) bool { return l.role == limit })
+			if mayBeReal && reading && hasLimit && strings.Contains(d.text, "more than any frame") { // its bytes have no pattern
+				d.cause, d.text, d.unsure = "frame-too-large", fmt.Sprintf(farAboveLimit, n.value), false
+			}
 		default:
 			d.text = explainField(n)
 		}
@@ -169,6 +173,9 @@ func mayBeFrame(lower []byte, reading bool) bool { return reading || isAboutFram
 
 const aboveLimit = "%d is a real size, only %d bytes larger than the limit of the reader. " +
 	"A message is larger than the records in it, so that a limit on these is not enough"
+
+const farAboveLimit = "A request or response of %d bytes is larger than the limit of its reader: socket.request.max.bytes in brokers, " +
+	"receive.message.max.bytes in librdkafka. If no message is that large, the reader lost its position in the stream"
 
 func explainField(n number) string {
 	switch {

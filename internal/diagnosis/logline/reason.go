@@ -49,6 +49,21 @@ func (l *Log) reasonOf(t *tally, p *Problem) string {
 	return summary(reason)
 }
 
+// statesReason reports whether the phrase of a problem is only a part of the reason that a line has beside an error code.
+// The rest of it has the values.
+func statesReason(t *tally, p *Problem) bool {
+	isBesideCode := len(p.Codes) > 0 && t.clue.symptom.Error == "" && t.clue.symptom.Rank == cause.Exact
+	return isBesideCode && len(strings.TrimRight(p.quote, ".")) > len(p.Found)
+}
+
+// StatedReason returns the known reason that the line has beside its error code, or "".
+func (p *Problem) StatedReason() string {
+	if !p.isStated || p.isOwn {
+		return ""
+	}
+	return p.quote
+}
+
 // wordsAfterPhrases returns the reason that follows the last phrase in the deepest exception of a problem, or "".
 func (l *Log) wordsAfterPhrases(t *tally) string {
 	message, end := messageOf(t.deepest), 0

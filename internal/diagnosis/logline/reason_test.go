@@ -105,3 +105,25 @@ func TestFaultInALibrary(t *testing.T) {
 		}
 	}
 }
+
+func TestStatedReasonSelectsTheCause(t *testing.T) {
+	explain := explainer()
+	for line, want := range map[string]string{
+		"consumer/broker/1 disconnecting due to error processing FetchRequest: kafka: error decoding packet: invalid length": "malformed-message",
+		"KafkaConnectionError: Unable to decode response":                                                                    "malformed-message",
+		"consumer/broker/1 disconnecting due to error processing FetchRequest: EOF":                                          "connection-closed",
+		"Invalid receive (size = 125829230 larger than 104857600)":                                                           "frame-too-large",
+		"Commit failed: Broker: Coordinator load in progress":                                                                "coordinator-loading",
+	} {
+		if got := explain(line).Problems[0].ID; got != want {
+			t.Errorf("%s: got %q, want %q", line, got, want)
+		}
+	}
+}
+
+func TestReasonOfACodeIsQuoted(t *testing.T) {
+	r := explainer()(`ERROR create failed: KafkaError{code=POLICY_VIOLATION,val=44,str="Topic replication factor must be 3"}`)
+	if got := r.brief(&r.Problems[0]).Quote; got != "> Topic replication factor must be 3" {
+		t.Errorf("got %q", got)
+	}
+}

@@ -364,8 +364,7 @@ func (l *Log) problem(t *tally, addr string) Problem {
 		p.Remedy = "The application has ended at an error that passes by itself. Let it retry after that error."
 		p.fix = p.Remedy
 	}
-	p.Reason = l.reasonOf(t, &p)
-
+	p.Reason, p.isStated = l.reasonOf(t, &p), statesReason(t, &p)
 	if p.Reason != "" && hasCause {
 		p.Doubt, p.Exception = strings.TrimSpace(p.Doubt+" "+otherReason), ""
 	}
