@@ -1,10 +1,12 @@
 package drill
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"time"
 
+	"github.com/kscope/kscope/internal/base/lists"
 	"github.com/kscope/kscope/internal/diagnosis/finding"
 	"github.com/kscope/kscope/internal/diagnosis/guarantees"
 	"github.com/kscope/kscope/internal/text/prose"
@@ -51,10 +53,15 @@ func (s *Series) divide(f *finding.Finding) {
 	if spells == nil {
 		spells = []finding.Spell{{Began: f.First, Records: f.Records}}
 	}
-	for _, spell := range spells {
-		r := s.resultAt(spell.Began)
-		if f.Toll.Fate != finding.InDoubt && !s.hasCaused(f.Toll.Occasion, r, spell.Began) {
-			r.damageOf(f).Records += spell.Records
+	for _, r := range s.results {
+		own := lists.Where(s.spellsIn(r, spells), func(spell finding.Spell) bool {
+			return f.Toll.Fate != finding.InDoubt && !s.hasCaused(f.Toll.Occasion, r, spell.Began)
+		})
+		if len(own) > 0 {
+			r.Damage = append(r.Damage, &Damage{
+				Fate: f.Toll.Fate, Records: int64(sizeOf(own)), AtLeast: f.Toll.IsPartial || f.RecordsBound == prose.Lower,
+				finding: r.partOf(f, own),
+			})
 		}
 	}
 }
@@ -84,15 +91,24 @@ func (s *Series) markDoubts(book *guarantees.Book) {
 	}
 }
 
-// damageOf returns the part of a finding in a drill, which it adds if necessary.
-func (r *Result) damageOf(f *finding.Finding) *Damage {
-	if i := slices.IndexFunc(r.Damage, func(d *Damage) bool { return d.finding == f }); i >= 0 {
-		return r.Damage[i]
+// markUnclear adds the records without an output that can be filtered as well as lost to their drills. A drill passes with
+// them only if the program also leaves out records while nothing fails.
+func (s *Series) markUnclear(relays []*guarantees.Relay) {
+	for _, relay := range lists.Where(relays, func(r *guarantees.Relay) bool { return !r.IsDoubtful }) {
+		for _, at := range relay.Unclear {
+			r := s.resultAt(at)
+			if !r.hasHit || r.armed.After(at.Add(inFlight)) {
+				continue
+			}
+			r.Unclear++
+			if relay.Failure.Known() {
+				r.Unknown = cmp.Or(r.Unknown, filteredOrLost)
+			}
+		}
 	}
-	d := &Damage{Fate: f.Toll.Fate, AtLeast: f.Toll.IsPartial || f.RecordsBound == prose.Lower, finding: f}
-	r.Damage = append(r.Damage, d)
-	return d
 }
+
+const filteredOrLost = "only records at a fault have no output, but too few to rule out a filter; let the program handle more records"
 
 // unjudged returns a note for each relay whose input records can be lost without failing a drill.
 func unjudged(relays []*guarantees.Relay) (all []string) {

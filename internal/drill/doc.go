@@ -24,6 +24,7 @@
 //	  refuses: commits, if the faults make a correct consumer get uncommitted records again
 //	  remedy: for an application that does not recover
 //	  without: why it does not apply if no request is hit
+//	  unused: replaces that if the application has used no API of needs
 //
 // # A drill
 //
@@ -43,7 +44,11 @@
 //
 // [Series.Verdict] reads the findings of the report once, after the program has stopped. Each one of the kind
 // [finding.Damage] fails a drill, unless it is a notice without certainty, or the series itself has caused its occasion; see
-// [finding.Toll]. Records belong to the last drill that had injected a fault when their trouble began.
+// [finding.Toll]. Records belong to the last drill that had injected a fault when their trouble began. A drill cites only its
+// own part of a finding.
+//
+// Records without an output that can be the work of a filter make the result unknown if all of them are at failures.
+// Otherwise the drill passes, and names their number.
 //
 // The result is unknown if the account cannot count the damage, or if the writes show that records can have expired
 // before they were sent. Such a drill does not pass. The signs of expired records are these:

@@ -21,6 +21,7 @@ type Drill struct {
 
 	rule    string // of report, whose finding shows the mistake of the drill, or ""
 	without string
+	unused  string // replaces without if the application has used no API of needs, or ""
 	unseen  string // what only the output of a program can show, or ""
 	forms   []*form
 	// refusesCommits reports that records after the last commit come again, whatever the application does.
@@ -81,6 +82,8 @@ func (d *Drill) set(f *form, field facts.Field) (err error) {
 		d.Remedy = field.Text
 	case "without":
 		d.without = field.Text
+	case "unused":
+		d.unused = field.Text
 	case "required":
 		d.Required = field.Text
 	case "recommended":

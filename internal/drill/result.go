@@ -23,6 +23,7 @@ type Result struct {
 	Idle     string        // the flows that had no new records, or ""
 	Unseen   string        // what was not checked, because the application writes no record for each input, or ""
 	Again    int64         // records that were delivered again, because they were not committed
+	Unclear  int           // committed records without an output, which the program has filtered or lost
 	Damage   []*Damage
 	Mistake  *finding.Finding // that shows the conduct which the drill is about to be wrong, or nil
 
@@ -32,6 +33,7 @@ type Result struct {
 	writes       []write // since it was armed, until it ends
 	before       totals  // when it was armed
 	judged       []*flow
+	silence      silence // of the flows that have not recovered
 }
 
 func (r *Result) setRecovery(flows recovery) {
@@ -72,6 +74,9 @@ func (r *Result) Basis() string {
 	if r.exchange > 0 {
 		text += fmt.Sprintf("; first fault in exchange %d", r.exchange)
 	}
+	if last := r.silence.last; len(last) > 0 {
+		text += fmt.Sprintf("; last request in exchange %d", last[len(last)-1].exchange)
+	}
 	shown := r.Mistake
 	if r.Damage != nil {
 		shown = r.Damage[0].finding
@@ -107,6 +112,9 @@ func (r *Result) String() string {
 	}
 	if r.Again > 0 {
 		parts = append(parts, prose.CountOf(int(r.Again), "record was", "records were")+" fetched again before a commit")
+	}
+	if r.Unclear > 0 {
+		parts = append(parts, "not known whether it has filtered or lost "+prose.Count(r.Unclear, "record")+" without an output")
 	}
 	if r.Idle != "" {
 		parts = append(parts, r.Idle)
@@ -167,7 +175,8 @@ func (r *Result) Details() (all []finding.Block) {
 	if r.Stuck != "" {
 		b := finding.Block{Severity: finding.Error.String(), Title: r.Name + ": no recovery"}
 		b.Add(finding.Why, fmt.Sprintf("In this drill, %s. Then %s.", r.Title, r.Stuck))
-		b.Add(finding.Fix, r.Remedy)
+		b.Add(finding.Why, r.silence.sentences()...)
+		b.Add(finding.Fix, cmp.Or(r.silence.remedy(), r.Remedy))
 		all = append(all, b)
 	}
 	return all

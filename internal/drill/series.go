@@ -99,7 +99,8 @@ type run struct {
 	succeeded       map[string]time.Time // the end of the last success, by API
 	groups          map[string]bool      // that it has tried to join
 	uses            map[use]bool         // that have succeeded
-	stuck           *Result              // the last drill from which it has not recovered, or nil
+	requests        requests
+	stuck           *Result // the last drill from which it has not recovered, or nil
 }
 
 // committedFetch stands for an API in the key needs.
@@ -120,7 +121,9 @@ func NewSeries(c *message.Codec, o Options) (s *Series, err error) {
 }
 
 func (s *Series) newRun(now time.Time) {
-	s.app = &run{flows: newFlows(now), succeeded: map[string]time.Time{}, groups: map[string]bool{}, uses: map[use]bool{}}
+	s.app = &run{
+		flows: newFlows(now), succeeded: map[string]time.Time{}, groups: map[string]bool{}, uses: map[use]bool{}, requests: requests{},
+	}
 	s.runs = append(s.runs, s.app)
 }
 
@@ -133,6 +136,7 @@ func (s *Series) Close(*traffic.Summary) error { return nil }
 // Add implements traffic.Sink.
 func (s *Series) Add(e *traffic.Event) error {
 	a, end := s.app, e.End()
+	a.requests.add(e)
 	if len(e.Group) == 1 && (e.API == "JoinGroup" || e.API == "ConsumerGroupHeartbeat") {
 		a.groups[e.Group[0]] = true
 	}
@@ -283,7 +287,7 @@ func (s *Series) await(now time.Time) bool {
 	if now.Sub(a.began) < noticed || isJoining {
 		return false
 	}
-	r.Skipped = r.without
+	r.Skipped = cmp.Or(r.unused, r.without)
 	return true
 }
 
@@ -329,6 +333,7 @@ func (s *Series) follow(hit strike, now time.Time) bool {
 		r.Stuck = fmt.Sprintf("it has repeated its request, and has not requested %s within %v", hit.form.then, s.o.Wait)
 	case len(flows.missing) > 0:
 		r.Stuck = fmt.Sprintf("%s not advanced for %v", subjectOf(flows.missing), s.o.Wait)
+		r.silence = s.app.requests.silenceOf(flows.missing, hit, now)
 	case (isOutside || !isSettled) && !isOverdue:
 		return false
 	case isOutside:

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"os"
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -125,6 +126,14 @@ func TestVerdicts(t *testing.T) {
 
 func checkVerdict(t *testing.T, codec *message.Codec, statements string, want []string) {
 	var names []string
+	details := map[string]string{}
+	want = slices.DeleteFunc(slices.Clone(want), func(line string) bool {
+		name, text, isDetail := strings.Cut(line, " explains: ")
+		if isDetail {
+			details[name] = text
+		}
+		return isDetail
+	})
 	for _, line := range want {
 		names = append(names, strings.Fields(line)[0])
 	}
@@ -139,6 +148,7 @@ func checkVerdict(t *testing.T, codec *message.Codec, statements string, want []
 		if got := r.Name + " " + r.String(); !regexp.MustCompile("^" + pattern + "$").MatchString(got) {
 			t.Errorf("got  %s\nwant %s", got, want[i])
 		}
+		checkDetails(t, r, details[r.Name])
 		if f := v.Cases()[i].Failure; (f != nil && strings.Contains(f.Text, "Why")) != r.Failed() {
 			t.Errorf("the test case of %s has the failure %+v", r.Name, f)
 		} else if f != nil && strings.Contains(f.Text, "State ") {
@@ -148,6 +158,21 @@ func checkVerdict(t *testing.T, codec *message.Codec, statements string, want []
 	all := strings.Join(want, "\n")
 	if v.Failed() != (strings.Contains(all, " failed:") || strings.Contains(all, " not known:") || !strings.Contains(all, " passed:")) {
 		t.Errorf("failed: %t; %q", v.Failed(), v.Blind)
+	}
+}
+
+// checkDetails checks the parts of a text between " | ". One that begins with "not " must be absent.
+func checkDetails(t *testing.T, r *drill.Result, want string) {
+	got := r.Basis()
+	for _, b := range r.Details() {
+		for _, line := range b.Lines {
+			got += "\n" + line.Text
+		}
+	}
+	for part := range strings.SplitSeq(want, " | ") {
+		if text, isAbsent := strings.CutPrefix(part, "not "); strings.Contains(got, text) == isAbsent {
+			t.Errorf("%s: want %q in\n%s", r.Name, part, got)
+		}
 	}
 }
 

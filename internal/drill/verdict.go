@@ -86,7 +86,9 @@ func (s *Series) settle(v *Verdict) {
 	_, book, lock := s.o.Account.Lend()
 	lock.Lock()
 	book.IsOfOneProgram = true
-	v.Notes = append(v.Notes, unjudged(book.Relays())...)
+	relays := book.Relays()
+	v.Notes = append(v.Notes, unjudged(relays)...)
+	s.markUnclear(relays)
 	hasOutputs := book.CanShowLeaks()
 	if slices.ContainsFunc(book.Readings(), func(r *guarantees.Reading) bool { return r.OwnCommit().Known() && isShared(r) }) {
 		v.Notes = append(v.Notes, "not checked for skipped records: groups that read one topic with the same client id")
@@ -118,8 +120,10 @@ func (s *Series) settle(v *Verdict) {
 // markMistake adds a finding that is no damage to the drills that look for it, and during which it has lasted.
 func (s *Series) markMistake(f *finding.Finding) {
 	for _, r := range s.results {
-		if r.hasHit && r.rule == f.Rule && f.First.Before(r.began.Add(r.Took)) && !f.Last.Before(r.armed) {
-			r.Mistake = f
+		own := s.spellsIn(r, f.Toll.Spells)
+		isDuring := f.First.Before(r.began.Add(r.Took)) && !f.Last.Before(r.armed)
+		if r.hasHit && r.rule == f.Rule && isDuring && (len(own) > 0 || len(f.Toll.Spells) == 0) {
+			r.Mistake = r.partOf(f, own)
 		}
 	}
 }

@@ -126,6 +126,19 @@ type particulars struct {
 	Example  string          // the last one of other details
 	Explain  func(*Draft)    // adds what only the last one shows; may be nil
 	Sum, Max time.Duration   // for rules about times
+
+	spells []finding.Spell // see Divide
+	latest time.Time       // of the last one of these
+}
+
+// Divide adds the last hit to the spells of the finding, by which a drill tells its own hits from those of other drills.
+func (c *Hits) Divide(e *Observation) {
+	const apart, most = time.Second, 32
+	if c.spells == nil || e.At.Sub(c.latest) >= apart && len(c.spells) < most {
+		c.spells = append(c.spells, finding.Spell{Began: e.At, Exchange: e.Number})
+	}
+	c.spells[len(c.spells)-1].Records += e.Weight
+	c.latest = e.At
 }
 
 // At adds the address of a node, and sets the subject. Its node is the first one.
@@ -242,6 +255,7 @@ func (c *Hits) report(q *Pass, all int64) {
 	}
 	f := q.Report(&c.Evidence, c.Client, "%s", filled(cmp.Or(p.Text, k.Text)))
 	f.Subject = cmp.Or(more.Subject, f.Subject)
+	f.Toll.Spells = slices.Clone(more.spells)
 	if p.Case != nil {
 		f.IsWith(p.Case, cmp.Or(p.Cause, p.Case.Cause))
 	}

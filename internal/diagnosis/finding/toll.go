@@ -25,8 +25,10 @@ type Toll struct {
 
 // Spell is the records of a Toll whose trouble began at about the same time.
 type Spell struct {
-	Began   time.Time
-	Records int64
+	Began    time.Time
+	Records  int64  // or exchanges, in a finding that is no damage
+	Exchange int    // the first one that shows them, or 0
+	Place    string // their partition, or ""
 }
 
 // Occasion is an event that a program cannot prevent.

@@ -33,7 +33,7 @@ func (d *Damage) addSince(began int64, offsets Ranges, client *model.Client, s m
 			d.Unlisted += r.Len()
 		}
 	}
-	d.countIn(&spells{last: Spell{offsets.Len(), began, began}}, offsets.Len(), client, s)
+	d.countIn(&spells{last: Spell{Records: offsets.Len(), from: began, to: began}}, offsets.Len(), client, s)
 }
 
 // remove takes back the records at some offsets.
@@ -44,7 +44,7 @@ func (d *Damage) remove(offsets Ranges) {
 // count adds records without offsets.
 func (d *Damage) count(records int64, client *model.Client, s model.Seen) {
 	at := s.At.UnixNano()
-	d.countIn(&spells{last: Spell{records, at, at}}, records, client, s)
+	d.countIn(&spells{last: Spell{Records: records, from: at, to: at}}, records, client, s)
 }
 
 // countIn is count for the records of some spells.
@@ -52,7 +52,7 @@ func (d *Damage) countIn(began *spells, records int64, client *model.Client, s m
 	if records == 0 {
 		return
 	}
-	d.spells.join(began)
+	d.spells.joinAt(began, s.Exchange)
 	d.Records += records
 	d.Add(s, 1)
 	d.involve(client)

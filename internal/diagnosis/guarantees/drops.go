@@ -15,18 +15,19 @@ type Drop int
 
 // The patterns.
 const (
-	Onward    Drop = iota + 1 // all from some record on
-	ForAWhile                 // all between two records
-	Wholly                    // all of some partitions
-	AtAnEnd                   // the last ones that a consumer got before it ended or lost their partition
-	Aborted                   // those whose outputs were in aborted transactions
-	Lately                    // some here and there, but none at first
-	ByContent                 // several runs of records that a word tells from all others
+	Onward     Drop = iota + 1 // all from some record on
+	ForAWhile                  // all between two records
+	Wholly                     // all of some partitions
+	AtAnEnd                    // the last ones that a consumer got before it ended or lost their partition
+	Aborted                    // those whose outputs were in aborted transactions
+	Lately                     // some here and there, but none at first
+	ByContent                  // several runs of records that a word tells from all others
+	AtFailures                 // only those that it was working on when requests failed
 	drops
 )
 
 // isFault reports whether no filter has the pattern.
-func (d Drop) isFault() bool { return d != 0 && d < Lately }
+func (d Drop) isFault() bool { return d != 0 && d != Lately && d != ByContent }
 
 const (
 	// LeastDropped is the length of a gap that is no chance.
@@ -126,17 +127,48 @@ func (b *Book) findDrops(t *tally, strays map[*model.Client][]*output) {
 	case t.beganToFilter(len(missing)):
 		t.Drop = Lately
 	}
+	b.countDrops(t, missing, strays)
+	if b.IsOfOneProgram {
+		t.listUnclear(gaps)
+	}
+}
+
+// countDrops adds the records without an output to those that are dropped or filtered.
+func (b *Book) countDrops(t *tally, missing []*traced, strays map[*model.Client][]*output) {
 	undone := slices.DeleteFunc(slices.Clone(missing), func(in *traced) bool { return !in.aborted })
 	if t.Drop == 0 && len(undone) > 0 && t.disguised(strays, undone[0].At) == 0 { // these have passed its filter
 		t.Drop, t.Filtered, missing = Aborted, int64(len(missing)-len(undone)), undone
+	}
+	if t.Drop == 0 {
+		var isCertain bool
+		t.blamed, isCertain = b.journal.blameFailures(t, missing)
+		t.Failure = t.blamed[missing[0]]
+		if isCertain {
+			t.Drop = AtFailures
+		}
 	}
 	if t.Drop == 0 {
 		t.Filtered = int64(len(missing))
 		return
 	}
 	for _, in := range missing {
-		began := cmp.Or(in.undone, in.At.UnixNano())
+		began := cmp.Or(in.undone, t.troubleOf(in).UnixNano())
 		t.Dropped.in(in.reading().Log).addSince(began, Ranges{{in.offset, in.offset + 1}}, in.client, in.Seen)
+	}
+}
+
+// troubleOf returns the time of the failure that can explain why a record has no output, or else that of its delivery.
+func (t *tally) troubleOf(in *traced) time.Time { return model.Later(in.At, t.blamed[in].At) }
+
+// listUnclear sets Relay.Unclear.
+func (t *tally) listUnclear(gaps []*gap) {
+	for _, g := range gaps {
+		for _, in := range g.records {
+			dropped := t.Dropped[in.reading().Log]
+			if !t.Drop.isFault() || dropped == nil || !dropped.Offsets.Has(in.offset) {
+				t.Unclear = append(t.Unclear, t.troubleOf(in))
+			}
+		}
 	}
 }
 

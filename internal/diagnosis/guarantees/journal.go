@@ -27,6 +27,8 @@ type journal struct {
 	hosts        map[string]bool               // of the inputs
 	opaque       map[*model.Client]bool        // have sent or received batches that could not be read
 	aborts       map[*model.Client][]time.Time // of transactions, in ascending order
+	failures     map[*model.Client][]Failure
+	failed       int // the number of these
 	cost         int64
 }
 
@@ -83,7 +85,7 @@ func (b *Book) noteInput(s *stream, h *record.Batch, data []byte, x *exchange) {
 	if j.From.IsZero() || !j.To.IsZero() && model.Elapsed(j.From, x.end.At) >= journalEvery {
 		*j = journal{
 			Period: model.Period{From: x.end.At}, origins: map[receipt]*Topic{}, hosts: map[string]bool{}, opaque: map[*model.Client]bool{},
-			aborts: map[*model.Client][]time.Time{}, open: map[transactionKey][]int{},
+			aborts: map[*model.Client][]time.Time{}, open: map[transactionKey][]int{}, failures: map[*model.Client][]Failure{},
 		}
 	}
 	if !j.To.IsZero() {

@@ -21,6 +21,10 @@ type Relay struct {
 	// Dropped are the other committed records without an output.
 	Dropped Damages
 	Drop    Drop
+	// Failure is the one at the first record without an output, if the program was working on each such record at a failure.
+	Failure Failure
+	// Unclear has a time for each record in the last journal that is either filtered or lost. It needs Book.IsOfOneProgram.
+	Unclear []time.Time
 	// Open are the committed records whose outputs are not due yet, or can be missing from the capture.
 	Open int64
 	// Repeated are the outputs for a record that had one already, from a delivery to Former.
@@ -129,6 +133,9 @@ func (r *Relay) join(o *Relay) {
 	}
 	if o.Drop.isFault() || !r.Drop.isFault() { // what can be a filter neither hides a fault nor adds to it
 		r.Drop = cmp.Or(o.Drop, r.Drop)
+		if o.Drop == AtFailures {
+			r.Failure = o.Failure
+		}
 		r.Dropped.join(o.Dropped)
 	}
 	r.Former = cmp.Or(r.Former, o.Former)
@@ -146,10 +153,11 @@ type tally struct {
 	serial  int
 	records []*traced // in the order of their first deliveries; the first delivery with an output, or else the last one
 	index   map[position]int
-	copies  int           // outputs with the value of their input, before any other one; negative after that
-	surplus int64         // outputs beyond one in each topic for a delivery
-	longest time.Duration // from a delivery to its output
-	isSplit bool          // a consumer has another client id than its producer
+	copies  int                 // outputs with the value of their input, before any other one; negative after that
+	surplus int64               // outputs beyond one in each topic for a delivery
+	longest time.Duration       // from a delivery to its output
+	blamed  map[*traced]Failure // see blameFailures
+	isSplit bool                // a consumer has another client id than its producer
 }
 
 // position is the place of a record.

@@ -10,6 +10,7 @@ import (
 // attempt, however late the damage shows.
 type Spell struct {
 	Records  int64
+	Exchange int   // the first one that shows them, or 0
 	from, to int64 // in nanoseconds since 1970
 }
 
@@ -22,6 +23,7 @@ func (s *Spell) absorb(o Spell) {
 	s.Records += o.Records
 	if o.Records > 0 {
 		s.from, s.to = min(s.from, o.from), max(s.to, o.to)
+		s.Exchange = min(cmp.Or(s.Exchange, o.Exchange), cmp.Or(o.Exchange, s.Exchange))
 	}
 }
 
@@ -39,7 +41,7 @@ type spells struct {
 }
 
 // add adds records at a time in nanoseconds. A negative number takes them back from the nearest spell.
-func (all *spells) add(at, records int64) { all.put(Spell{records, at, at}) }
+func (all *spells) add(at, records int64) { all.put(Spell{Records: records, from: at, to: at}) }
 
 func (all *spells) put(s Spell) {
 	switch {
@@ -60,12 +62,19 @@ func (all *spells) put(s Spell) {
 
 func (all *spells) list() []Spell { return slices.Concat(all.others, []Spell{all.last}) }
 
-func (all *spells) join(o *spells) {
-	for _, s := range o.others {
+func (all *spells) join(o *spells) { all.joinAt(o, 0) }
+
+// joinAt is join with the exchange for the spells that have none.
+func (all *spells) joinAt(o *spells, exchange int) {
+	put := func(s Spell) {
+		s.Exchange = cmp.Or(s.Exchange, exchange)
 		all.put(s)
 	}
+	for _, s := range o.others {
+		put(s)
+	}
 	if o.last.Records != 0 {
-		all.put(o.last)
+		put(o.last)
 	}
 }
 

@@ -104,7 +104,9 @@ func Damage(q *check.Pass, all []Damaged, format string, args ...any) *check.Dra
 	}
 	for i, d := range all {
 		for _, s := range d.Spells() {
-			f.Toll.Spells = append(f.Toll.Spells, finding.Spell{Began: s.Began(), Records: s.Records})
+			f.Toll.Spells = append(f.Toll.Spells, finding.Spell{
+				Began: s.Began(), Records: s.Records, Exchange: s.Exchange, Place: d.Place().String(),
+			})
 		}
 		for _, r := range d.Offsets[:min(len(d.Offsets), mostRangesInJSON)] {
 			f.Offsets = append(f.Offsets, finding.Range{Partition: d.Log.Partition.Index, First: r.From, Last: r.To - 1})

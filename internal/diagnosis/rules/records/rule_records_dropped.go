@@ -27,7 +27,7 @@ var RecordsDropped = &check.Rule{
 		"and producer must have the same client id. Or a share group gives up records, because it rejects them or they "+
 		"reach its delivery limit. Rejections are a notice below %v in a row.",
 		guarantees.LeastPassed, guarantees.LeastDropped, guarantees.OutputDue, signs.ManyRejected),
-	Cases: []*check.Case{caseFewRejected, caseDeliveryLimit, caseForwarded, caseAtAnEnd, caseOutputAborted, caseByContent, caseLately},
+	Cases: []*check.Case{caseFewRejected, caseDeliveryLimit, caseForwarded, caseAtAnEnd, caseOutputAborted, caseAtFailures, caseByContent, caseLately},
 	Find:  findRecordsDropped,
 }
 
@@ -39,6 +39,10 @@ var (
 	caseOutputAborted = &check.Case{
 		Cause: "abort-without-rewind",
 		When:  check.Doc("Their outputs were in aborted transactions."),
+	}
+	caseAtFailures = &check.Case{
+		When: check.Doc("Even fewer count if only the records in hand at failed requests lack an output, and a filter would hardly " +
+			"have selected these by chance."),
 	}
 	caseByContent = &check.Case{
 		Severity: check.Notice,
@@ -101,6 +105,12 @@ func findRecordsDropped(q *check.Pass) {
 		case guarantees.Aborted:
 			f.Is(caseOutputAborted)
 			f.Say("Their outputs were in aborted transactions, and were not written again")
+		case guarantees.AtFailures:
+			f.Is(caseAtFailures)
+			f.Say("It was working on them when %s failed with %s (exchange %d), and all other records have an output",
+				r.Failure.API, r.Failure.Error, r.Failure.Exchange)
+			f.Remedy = "After an error, finish the records in hand, or seek back to the first of them. " +
+				"Commit a record only after its output was acknowledged."
 		case guarantees.ByContent:
 			f.Is(caseByContent)
 			f.Say("A word in their keys or values distinguishes them from all others, so this can be a filter")

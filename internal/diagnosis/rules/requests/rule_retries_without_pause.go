@@ -66,7 +66,7 @@ func watchRetriesWithoutPause(q *check.Pass, t *check.Tally) check.Watcher {
 		now := failed{[2]string{e.Failure[0], strings.Join(slices.Concat(e.Topic, e.Group, e.Detail), ",")}, e.End()}
 		// A request that was sent before the error arrived is no retry.
 		if backoff := e.At.Sub(before.at); before.what == now.what && backoff > 0 && backoff < leastBackoff {
-			e.Hit(t, e.Failure[0]+" in "+e.API)
+			e.Hit(t, e.Failure[0]+" in "+e.API).Divide(e)
 		}
 		*before = now
 	}}

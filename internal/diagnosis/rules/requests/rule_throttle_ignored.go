@@ -60,7 +60,7 @@ func watchThrottleIgnored(_ *check.Pass, t *check.Tally) check.Watcher {
 		}
 		p := pauses.Peek(e.Conn)
 		if p != nil && p.isBrokenBy(e) {
-			e.Hit(t, e.API)
+			e.Hit(t, e.API).Divide(e)
 		}
 		if end := e.End(); asksToWait(e) && (p == nil || !end.Before(p.to)) {
 			const tolerance = 10 // timers can fire a tenth early
