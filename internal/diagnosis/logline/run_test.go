@@ -29,7 +29,7 @@ func TestRuns(t *testing.T) {
 		{"0 ..., 1 too-large, 60 app-begins, 62 app-fails", "unknown-host request-too-large", "It ended the process"},
 		{"0 app-begins, 2 app-fails, 60 app-begins, 62 app-ready", "(unknown-host)", "the client started at"},
 		{"0 app-begins, 2 no-seed*9, 12 app-ready, 100 ...", "broker-unreachable", "No line shows that it is solved"},
-		{"0 ..., 1 loading, 1 restarts, 2 has-joined", "(coordinator-moved) <(consumer-crashed)", ""},
+		{"0 ..., 1 loading, 1 restarts, 2 has-joined", "(coordinator-loading) <(consumer-crashed)", ""},
 		{"0 begins, 1 duplicate*6, 8 signal, 8 ...", "duplicate-broker-id", "The start never completed"},
 		{"0 begins, 1 ..., 60 duplicate*6", "duplicate-broker-id", "The start never completed"},
 		{"0 no-id, 1 launch, 2 no-format", "cluster-id-invalid <not-formatted", ""},
