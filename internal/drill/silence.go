@@ -31,7 +31,7 @@ func (r request) String() string {
 }
 
 // lastRequests is the number of requests that show where a flow has stopped.
-const lastRequests = 3
+const lastRequests = 4
 
 // requests has the last requests of each transactional id, group, and written or fetched topic.
 type requests map[flowKey][]request
@@ -45,7 +45,11 @@ func (all requests) add(e *traffic.Event) {
 		r.failure = "no response"
 	}
 	note := func(key flowKey) {
-		list := append(all[key], r)
+		list := all[key]
+		if n := len(list); n > 0 && list[n-1].api == r.api && list[n-1].failure == r.failure {
+			list = list[:n-1] // repeats would displace the steps before them
+		}
+		list = append(list, r)
 		all[key] = list[max(len(list)-lastRequests, 0):]
 	}
 	for _, id := range e.Transaction {
