@@ -63,8 +63,8 @@ func (t *sheet) addTimeouts(g *model.Group) {
 }
 
 func (t *sheet) addPredecessor(s *signs.Succession) {
-	t.add(Changed, Odd, "Group %s read %s until %s, shortly before %s began there",
-		words.Name(s.Old.Group), words.Name(s.Old.Topic), t.clock(time.UnixMilli(s.Old.At)), words.Name(s.New.Group))
+	t.add(Changed, Odd, "Group %s read %s until %s, shortly before %s began there at %s",
+		words.Name(s.Old.Group), words.Name(s.Old.Topic), t.clock(time.UnixMilli(s.Old.At)), words.Name(s.New.Group), t.clock(time.UnixMilli(s.New.At)))
 	t.add(Changed, Odd, "%s", s.GapText()).mayBeLoss = true
 	for _, command := range signs.ReadCommands(t.q, s.Old.Topic, s.Between) {
 		t.add(Read, Odd, "%s", command.Text)
