@@ -92,7 +92,7 @@ func (j *judge) earlierDecline() (s Standing, ok bool) {
 		_, isOpen := h.Track.Backlog()
 		return isOpen
 	}
-	if !slices.ContainsFunc(j.Heads, hasBacklog) || !j.isBehind() || j.waitAtWork() <= j.Tolerance.Wait {
+	if !slices.ContainsFunc(j.Heads, hasBacklog) || !j.isBehind() || j.waitAtWork(withoutOutages) <= j.Tolerance.Wait {
 		return s, false
 	}
 	part, ok := j.excursion.decline()
@@ -120,7 +120,7 @@ func (j *judge) hasRelapsed() bool {
 // That needs no trend, for which sparse points or rare records can be too few.
 func (j *judge) hasSlipped() bool {
 	whole := j.excursion.whole()
-	if !j.excursion.beganAtRest() || j.waitAtWork()-j.habits.floor < j.Limit {
+	if !j.excursion.beganAtRest() || j.waitAtWork(withOutages)-j.habits.floor < j.Limit {
 		return false
 	}
 	return whole.rise() > 0 && !j.pace.isExceeded(whole.read(), whole.length())
@@ -153,7 +153,7 @@ func (j *judge) fallsBehind(part stretch, isLevel bool) Standing {
 	if isCut && s.Since.UnixNano() <= cut.from.at {
 		s.Since = episode.Time{Time: time.Unix(0, cut.from.at), Bound: prose.Rough}
 	}
-	s.IsOverdue = j.waitAtWork()+j.outlook(&t) > j.Tolerance.Wait
+	s.IsOverdue = j.waitAtWork(withOutages)+j.outlook(&t) > j.Tolerance.Wait
 	s.HasRelapsed = j.hasRelapsed()
 	return s
 }
@@ -250,13 +250,19 @@ func (j *judge) pauseAtWork() time.Duration {
 	return max(j.habits.Overdue(), overdue(j.excursion.recurringPause()))
 }
 
-// waitAtWork returns the wait without outages, and without the time for which a commit is missing. That time belongs to a stop, if to anything.
-func (j *judge) waitAtWork() (longest time.Duration) {
+// Whether a wait includes the time of outages. It does once they are over, because a group that keeps falling behind has to
+// make up for that time too.
+const withOutages, withoutOutages = true, false
+
+// waitAtWork returns the wait without the time for which a commit is missing. That time belongs to a stop, if to anything.
+func (j *judge) waitAtWork(hasOutages bool) (longest time.Duration) {
 	usual := j.pauseAtWork()
 	for i := range j.Heads {
 		if h := &j.Heads[i]; h.Waiting > 0 {
 			wait, _ := h.Track.Wait(h.Offset, h.Seen)
-			wait -= h.Track.OutageExcuses().Inside(h.Seen.Add(-wait).UnixNano(), h.Seen.UnixNano())
+			if !hasOutages {
+				wait -= h.Track.OutageExcuses().Inside(h.Seen.Add(-wait).UnixNano(), h.Seen.UnixNano())
+			}
 			longest = max(longest, wait-max(j.Pauses[i]-usual, 0))
 		}
 	}

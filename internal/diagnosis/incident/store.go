@@ -48,7 +48,8 @@ func (r *Round) sightOf(f *finding.Finding) Sight {
 // hides reports whether a round cannot update an entry with a finding. The entry is nil if the finding is new. A stop can begin in an
 // outage, because only the time before that counts toward it.
 func (r *Round) hides(f *finding.Finding, e *entry) bool {
-	isNewStop := f.Story.Is(episode.Stop) && f.Severity > finding.Notice && (e == nil || e.Severity == finding.Notice)
+	wasStop := func(x episode.Episode) bool { return x.Kind == episode.Stop && x.Pause >= episode.Least }
+	isNewStop := slices.ContainsFunc(f.Story.Episodes, wasStop) && f.Severity > finding.Notice && (e == nil || e.Severity == finding.Notice)
 	sight := r.sightOf(f)
 	return sight == Unseen || sight == CutOff && !isNewStop
 }

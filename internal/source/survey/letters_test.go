@@ -119,7 +119,8 @@ func TestPastDeadLetters(t *testing.T) {
 			"warning dead-letters 1000-1299, warning dead-letters 2000-2099", "100 records could not"},
 		{"up to now", "rejected", "orders", func(s *story) bool { return s.now >= 3000 }, "", "warning 600 records could not"},
 		{"trickle", "rejected", "orders", func(s *story) bool { return s.now%300 == 7 }, "notice dead-letters 7-3307", "12 records"},
-		{"retries", "orders-retry-0", "orders", burst, "notice dead-letters 1000-1299", "retry topic"},
+		{"all are retried", "orders-retry-0", "orders", burst, "warning dead-letters 1000-1299", "retry topic"},
+		{"some are retried", "orders-retry-0", "orders", func(s *story) bool { return burst(s) && s.now%10 == 0 }, "notice dead-letters 1000-1290", "retry topic"},
 		{"no headers", "orders-dlq", "", burst, "warning dead-letters 1000-1299", "300 records went"},
 		{"other records", "errors", "", burst, "", ""},
 	} {

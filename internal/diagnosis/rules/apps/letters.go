@@ -136,13 +136,10 @@ func pastLetters(q *check.Pass) {
 			origin, share = byFrequency(all)[0].From.Topic, trickleShare
 		}
 		steps, whole := stepsOf(q, past.Topic), stepsOf(q, origin)
-		isRetry := getsRetries(past.Topic, all)
-		if isRetry {
-			share = retriedShare
-		}
 		bursts := burstsIn(steps, whole, share)
-		isGuess := (all.Count == 0 || isRetry) && whole == nil
-		if len(bursts) > 0 && !isGuess {
+		isRetry, isGuess := getsRetries(past.Topic, all), all.Count == 0 && whole == nil
+		areMostRetried := whole != nil && burstsIn(steps, whole, retriedShare) != nil
+		if len(bursts) > 0 && (!isRetry || areMostRetried) && !isGuess {
 			for _, a := range bursts {
 				addPastLetters(q, past.Topic, a, all)
 			}

@@ -56,7 +56,8 @@ func doubtShortStop(q *check.Pass, f *check.Draft, s *signs.Stop) {
 		return
 	}
 	c := cmp.Or(q.Present, q.Cluster)
-	if q.Asked && f.First.Before(c.Start) && !c.KnowsBrokersIn(model.Period{From: f.First, To: f.Last}) && hasSeveralBrokers.Of(q) {
+	beganUnseen := f.First.Before(c.Start) && f.Last.Sub(c.Start) < model.Failover // otherwise the polls have seen it outlast any failover
+	if q.Asked && beganUnseen && !c.KnowsBrokersIn(model.Period{From: f.First, To: f.Last}) && hasSeveralBrokers.Of(q) {
 		f.Is(caseFailover)
 		f.Head("%s paused", signs.HeadName(s.Cursors[0]))
 		f.Show("The failover of a broker takes that long, and nothing that kscope could read shows whether there was one")
