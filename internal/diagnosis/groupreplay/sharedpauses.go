@@ -64,7 +64,7 @@ func (p *History) findSharedPauses() {
 		if resumed, isSilent := commonSilence(silences, core); isSilent && pause.IsTold() {
 			pause.IsGeneral, pause.Resumed = true, time.UnixMilli(resumed)
 		}
-		if pause.IsAtElection || pause.IsGeneral && (pause.HasStrangers || p.electionsBefore(core) != nil) {
+		if pause.IsAtElection || pause.IsGeneral && (pause.HasStrangers || p.followsElection(core)) {
 			pause.Own = ownTimes(same)
 			pauses = append(pauses, pause)
 		}
@@ -77,6 +77,11 @@ func (p *History) electionsBefore(s span) []traffic.Interval {
 	return lists.Where(p.elections(), func(e traffic.Interval) bool {
 		return e.From <= s.to && s.from-leadersReturn.Milliseconds() <= e.To && duration(e.To-e.From) <= duration(s.length())+widestElection
 	})
+}
+
+// followsElection reports whether a pause began while a broker can still have been away. A later election explains no pause.
+func (p *History) followsElection(s span) bool {
+	return slices.ContainsFunc(p.electionsBefore(s), func(e traffic.Interval) bool { return e.From <= s.from+model.Failover.Milliseconds() })
 }
 
 // ownTimes returns the pauses that need no confirmation, by their groups. A partition without a spare replica stops with the first
