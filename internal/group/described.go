@@ -31,6 +31,7 @@ func (r Reader) topicIn(v tape.Value) string {
 // Described returns the groups in a response to the API that describes a kind.
 func (r Reader) Described(kind Kind, response tape.Value) (all []Group) {
 	var scratch tape.Tape
+	all = slices.Grow(all, roomFor(response.Get("Groups")))
 	for v := range response.Get("Groups").Elements() {
 		g := Group{
 			Name: v.Get("GroupId").Text(), Kind: kind, Code: codeIn(v),
@@ -42,6 +43,7 @@ func (r Reader) Described(kind Kind, response tape.Value) (all []Group) {
 			Sources:         sourcesIn(v.Get("Topology")),
 			Operations:      max(v.Get("AuthorizedOperations").Int(), 0),
 		}
+		g.Members = slices.Grow(g.Members, roomFor(v.Get("Members")))
 		for x := range v.Get("Members").Elements() {
 			m := memberIn(x)
 			if kind == Classic {
@@ -54,6 +56,12 @@ func (r Reader) Described(kind Kind, response tape.Value) (all []Group) {
 		all = append(all, g)
 	}
 	return all
+}
+
+// roomFor returns the number of elements to make room for. A message that is cut off can claim far more than it has.
+func roomFor(list tape.Value) int {
+	const most = 1 << 10
+	return min(list.Len(), most)
 }
 
 func sourcesIn(topology tape.Value) (all map[string][]string) {

@@ -159,6 +159,7 @@ type Place = places.Place
 // Listed returns the groups in a response to ListGroups, with its error code. They have no members. Brokers that report no
 // kinds only have classic groups.
 func Listed(response tape.Value) (all []Group, code int16) {
+	all = slices.Grow(all, roomFor(response.Get("Groups")))
 	for v := range response.Get("Groups").Elements() {
 		kind := Kind(strings.ToLower(v.Get("GroupType").Text()))
 		if !slices.Contains(Kinds(), kind) {

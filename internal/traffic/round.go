@@ -36,6 +36,7 @@ type Round struct {
 	// Profiles are those of the topics of a named subject. Only one round has them.
 	Profiles []trait.Profile `json:"profiles,omitempty"`
 	// Backlog returns what follows an offset that a group has committed, or NoOffset. It is nil if that is unknown.
+	// The next call can overwrite the result.
 	Backlog func(topic string, partition int32, offset int64) *Backlog `json:"-"`
 	// SharePartitions are the share groups whose states this round has read.
 	SharePartitions []*SharePartition `json:"queues,omitzero"`

@@ -28,6 +28,7 @@ type entries struct {
 	order   []stored // can have values that are no longer kept
 	kept    int
 	reindex func() // removes their keys
+	changes int    // see Table.Changes
 	list    any    // the last result of Table.List, until a value comes or goes
 }
 
@@ -43,6 +44,7 @@ func (t *entries) admit(v stored, size int) bool {
 	*v.state() = Entry{used: b.clock, kept: true}
 	t.order, t.list = append(t.order, v), nil
 	t.kept++
+	t.changes++
 	return true
 }
 
@@ -79,6 +81,7 @@ func (t *entries) release(v stored) {
 	}
 	v.state().kept, t.list = false, nil
 	t.kept--
+	t.changes++
 	if t.kind.Release != nil {
 		t.kind.Release(v)
 	}

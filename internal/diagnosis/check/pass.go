@@ -73,6 +73,12 @@ type Sign[T any] struct{ find func(*Pass) T }
 // NewSign returns the sign that a function computes. The function must not use the current rule.
 func NewSign[T any](find func(*Pass) T) *Sign[T] { return &Sign[T]{find} }
 
+// NewLastingSign returns a sign that outlasts a Pass; see model.NewIndex.
+func NewLastingSign[T any](find func(*model.Cluster) T) *Sign[T] {
+	index := model.NewIndex(find)
+	return NewSign(func(q *Pass) T { return index.In(q.Cluster) })
+}
+
 // Of returns the value of the sign, which is computed once for each Pass. The caller must not change the value.
 func (f *Sign[T]) Of(q *Pass) T {
 	if q.signs == nil {
@@ -93,6 +99,14 @@ func (q *Pass) Traits() model.Traits { return traits.Of(q) }
 
 // TraitsOf returns the traits of a topic.
 func (q *Pass) TraitsOf(topic string) model.Traits { return q.Traits().Of(q.TopicNamed(topic)) }
+
+// TraitsIn is like TraitsOf for the topic of a partition, and needs no search for it.
+func (q *Pass) TraitsIn(p *model.Partition) model.Traits {
+	if t := q.TopicOf(p); t != nil {
+		return q.Traits().Of(t)
+	}
+	return q.Traits()
+}
 
 // Omit reports that a limit has left something unchecked.
 func (q *Pass) Omit(format string, args ...any) {

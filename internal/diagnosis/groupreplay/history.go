@@ -115,7 +115,7 @@ func (r *Replay) addTracks(present []*model.Cursor) {
 			r.tracks = append(r.tracks, seen[place])
 		}
 		if t := seen[place]; t != nil {
-			t.backlog, t.present = u.Backlog(), u
+			t.backlog, t.present = u.Backlog().Whole(), u
 		}
 	}
 }

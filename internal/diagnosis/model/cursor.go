@@ -36,7 +36,7 @@ type Cursor struct {
 	Handover  *Handover // the last change of that owner; nil if there was none
 
 	history  series[sample]
-	backlog  *traffic.Backlog
+	backlog  Backlog
 	share    *share // nil unless the cursor's group is a share group
 	origin   int64  // the offset at which the track begins if FromStart is set
 	metadata uint32 // the checksum of the metadata of the last commit; 0 if the metadata is empty or unknown
@@ -175,6 +175,9 @@ func (c *Cluster) cursor(key cursorKey) *Cursor {
 	u.Requests, u.Jumps = &c.none.requests, &c.none.jumps
 	if u.Group != nil && u.Kept() {
 		u.Partition.cursors = append(u.Partition.cursors, u)
+		if len(u.Partition.cursors) > 1 {
+			u.Partition.firstCursor[0] = nil // it would outlast its eviction
+		}
 	}
 	return u
 }

@@ -86,8 +86,8 @@ func (c *Cluster) undate(holds func(*Partition) bool) {
 // checkTimestamps compares the timestamps in a round with the arrivals that the polls have seen, before any of them dates a record.
 func (c *Cluster) checkTimestamps(r *traffic.Round) {
 	for _, u := range c.cursors.List() {
-		p, b := u.Partition, u.backlog
-		if b == nil || b.Written.IsZero() || p.dating.IsConfirmed {
+		p, b := u.Partition, &u.backlog
+		if !b.isKnown() || b.Written.IsZero() || p.dating.IsConfirmed {
 			continue // a single record does not discredit those that were confirmed
 		}
 		earliest, _, latest, hasArrived := p.arrivals.Arrival(u.Committed.V)

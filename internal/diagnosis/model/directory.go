@@ -39,11 +39,15 @@ func (r Replica) Place() Place { return places.Of(r.Topic, r.Index) }
 
 // Replica returns the copy of a partition, and whether the directory has one.
 func (d *Directory) Replica(p Place) (Replica, bool) {
-	i, ok := slices.BinarySearchFunc(d.Replicas, p, func(r Replica, p Place) int { return r.Place().Compare(p) })
+	i, ok := d.search(p)
 	if !ok {
 		return Replica{}, false
 	}
 	return d.Replicas[i], true
+}
+
+func (d *Directory) search(p Place) (index int, ok bool) {
+	return slices.BinarySearchFunc(d.Replicas, p, func(r Replica, p Place) int { return r.Place().Compare(p) })
 }
 
 // SizeOf returns the bytes of a partition in the directory, or 0.
@@ -55,10 +59,19 @@ func (d *Directory) SizeOf(p Place) int64 {
 // Added returns the bytes by which replicas have grown since Before, which must not be nil. Replicas that have shrunk do not
 // count, because the files of deleted segments stay for a while.
 func (d *Directory) Added() (bytes int64) {
-	for _, r := range d.Replicas {
-		bytes += max(r.Size-d.Before.SizeOf(r.Place()), 0)
+	for i := range d.Replicas {
+		bytes += max(d.growthOf(i), 0)
 	}
 	return bytes
+}
+
+// growthOf returns the bytes by which the replica with an index has grown since Before, which must not be nil.
+func (d *Directory) growthOf(i int) int64 {
+	r, before := &d.Replicas[i], d.Before.Replicas
+	if i < len(before) && before[i].Index == r.Index && before[i].Topic == r.Topic { // most lists are as they were
+		return r.Size - before[i].Size
+	}
+	return r.Size - d.Before.SizeOf(r.Place())
 }
 
 // IsOffline reports whether the broker has stopped using the directory after an I/O error.
@@ -66,40 +79,61 @@ func (d *Directory) IsOffline() bool { return d.Error == "KAFKA_STORAGE_ERROR" }
 
 // DirectoryOf returns the directory with the current copy of a partition, or nil. The node may be nil.
 func (n *Node) DirectoryOf(p Place) *Directory {
-	d, _ := n.currentCopy(p)
-	return d
+	if at := n.currentCopy(p); at.replica >= 0 {
+		return n.Directories[at.directory]
+	}
+	return nil
 }
 
-func (n *Node) currentCopy(p Place) (*Directory, Replica) {
+// listedCopy is where a listing of the directories of a node has the current copy of a partition.
+type listedCopy struct {
+	listing            uint32 // see Node
+	directory, replica int32  // indexes; the replica is negative if there is no such copy
+}
+
+func (n *Node) currentCopy(p Place) listedCopy {
 	if n == nil {
-		return nil, Replica{}
+		return listedCopy{replica: -1}
 	}
-	for _, d := range n.Directories {
-		if r, ok := d.Replica(p); ok && !r.IsFuture {
-			return d, r
+	for i, d := range n.Directories {
+		if j, ok := d.search(p); ok && !d.Replicas[j].IsFuture {
+			return listedCopy{n.listing, int32(i), int32(j)}
 		}
 	}
-	return nil, Replica{}
+	return listedCopy{listing: n.listing, replica: -1}
+}
+
+// leadersCopy returns the directory of a partition on its leader, or nil, and the index of the replica there.
+func (c *Cluster) leadersCopy(p *Partition) (*Directory, int) {
+	n := c.Node(p.Leader.V)
+	if n == nil || len(n.Directories) == 0 {
+		return nil, 0
+	}
+	if p.listedAt.listing != n.listing || n.listing == 0 { // sizes are asked for far less often than they are used
+		p.listedAt = n.currentCopy(p.Place)
+	}
+	if p.listedAt.replica < 0 {
+		return nil, 0
+	}
+	return n.Directories[p.listedAt.directory], int(p.listedAt.replica)
 }
 
 // SizeOf returns the bytes of a partition on its leader, and whether they are known.
 func (c *Cluster) SizeOf(p *Partition) (int64, bool) {
-	n := c.Node(p.Leader.V)
-	if n == nil || len(n.Directories) == 0 {
+	d, i := c.leadersCopy(p)
+	if d == nil {
 		return 0, false
 	}
-	if s := &p.size; s.listing != n.listing { // sizes are asked for far less often than they are used
-		d, r := n.currentCopy(p.Place)
-		*s = listedSize{r.Size, n.listing, d != nil}
-	}
-	return p.size.bytes, p.size.isKnown
+	return d.Replicas[i].Size, true
 }
 
-// listedSize is the last result of Cluster.SizeOf.
-type listedSize struct {
-	bytes   int64
-	listing uint32 // see Node
-	isKnown bool
+// GrowthOf returns the bytes by which a partition has grown on its leader in some time, which is 0 if they are unknown.
+func (c *Cluster) GrowthOf(p *Partition) (bytes int64, in time.Duration) {
+	d, i := c.leadersCopy(p)
+	if d == nil || d.Before == nil {
+		return 0, 0
+	}
+	return d.growthOf(i), d.At.Sub(d.Before.At)
 }
 
 func (c *Cluster) describeLogDirs(x *exchange) {

@@ -2,6 +2,7 @@ package model
 
 import (
 	"cmp"
+	"maps"
 	"slices"
 	"strings"
 	"time"
@@ -59,6 +60,7 @@ type Group struct {
 	key          string // the name as it was sent
 	budget       *bounded.Budget
 	members      map[string]*Member
+	inOrder      []*Member                      // the members; out of date if it has another length
 	pending      bounded.History[Change]        // since the last rebalance
 	lacksOffsets bool                           // the response of Polled had errors for partitions
 	complete     bool                           // members has had the list of the leader
@@ -171,14 +173,11 @@ func (m *Member) Name() string {
 func (g *Group) Members() []*Member { return g.membersWhere(func(*Member) bool { return true }) }
 
 // membersWhere returns the current members for which a condition holds, in the order of their ids.
-func (g *Group) membersWhere(holds func(*Member) bool) (all []*Member) {
-	for _, m := range g.members {
-		if holds(m) {
-			all = append(all, m)
-		}
+func (g *Group) membersWhere(holds func(*Member) bool) []*Member {
+	if len(g.inOrder) != len(g.members) {
+		g.inOrder = slices.SortedFunc(maps.Values(g.members), func(a, b *Member) int { return cmp.Compare(a.ID, b.ID) })
 	}
-	slices.SortStableFunc(all, func(a, b *Member) int { return cmp.Compare(a.ID, b.ID) })
-	return all
+	return lists.Where(g.inOrder, holds)
 }
 
 // Deserted returns the member that left last, if the traffic has shown all members and none remains.
@@ -222,7 +221,7 @@ func (g *Group) member(id string) (m *Member, added bool) {
 	m = &Member{ID: id}
 	g.budget.Charge(2 * bounded.SizeOf[Member]())
 	if len(g.members) < maxMembers {
-		g.members[id] = m
+		g.members[id], g.inOrder = m, nil
 	} else {
 		g.budget.Drop(kindMembers, 1)
 	}

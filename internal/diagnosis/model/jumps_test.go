@@ -5,7 +5,6 @@ import (
 
 	"github.com/kscope/kscope/internal/base/lists"
 	"github.com/kscope/kscope/internal/testkit/variant"
-	"github.com/kscope/kscope/internal/traffic"
 )
 
 func TestPastCommitIsProgressOrAReset(t *testing.T) {
@@ -46,7 +45,7 @@ func TestRoundFindsAResetAfterADeletion(t *testing.T) {
 	var s parts
 	variant.Check(t, func() {
 		s = newParts()
-		s.u.backlog, s.p.Start.V = &traffic.Backlog{Offset: 10, Lost: 30}, 40
+		s.u.backlog, s.p.Start.V = Backlog{Offset: 10, sharedBacklog: &sharedBacklog{Lost: 30}}, 40
 		s.g.Status.Empty = Period{atSecond(60), atSecond(105)}
 	}, func() any {
 		s.c.polledReset(s.u, 50, seenAt(110))
@@ -144,7 +143,7 @@ func TestReadRateOfRareCommits(t *testing.T) {
 func TestGroupWithoutOffsetsHasABacklogFromTheStart(t *testing.T) {
 	var u Cursor
 	variant.Check(t, func() {
-		u = Cursor{FromStart: true, backlog: &traffic.Backlog{}}
+		u = Cursor{FromStart: true, backlog: Backlog{sharedBacklog: &sharedBacklog{}}}
 	}, func() any { return u.Backlog() != nil }, "true", variant.Changes{
 		"false: its start is unknown": func() { u.FromStart = false },
 	})

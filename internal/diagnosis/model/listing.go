@@ -1,6 +1,10 @@
 package model
 
-import "github.com/kscope/kscope/tape"
+import (
+	"slices"
+
+	"github.com/kscope/kscope/tape"
+)
 
 // leadership is the leader of a partition with its epoch, which is -1 in old versions.
 type leadership struct{ leader, epoch int32 }
@@ -51,10 +55,14 @@ func (c *Cluster) decodeListing(v tape.Value) *listing {
 	if !inSync.Complete() {
 		return nil
 	}
-	return &listing{
+	l := &listing{
 		leadership: leadershipIn(v),
 		index:      int32(v.Get("PartitionIndex").Int()),
 		replicas:   c.ids(v.Get("ReplicaNodes")),
 		inSync:     c.ids(inSync),
 	}
+	if slices.Equal(l.inSync, l.replicas) {
+		l.inSync = l.replicas
+	}
+	return l
 }

@@ -35,21 +35,22 @@ type Partition struct {
 	*Trouble
 
 	topic        *Topic
-	size         listedSize
 	former       *Partition // see TakeFormer
 	cursors      []*Cursor  // the cursors of groups
+	firstCursor  [1]*Cursor `size:"-"` // the memory of cursors, until there is a second one
 	stamps       stamps
 	dating       Dating
 	arrivals     consumerlag.Curve
-	listed       int64 // the last end that ListOffsets returned
-	sampled      int64 // offset up to which records were considered for the sample of the topic
-	fetched      int64 // offset up to which fetched records were added to the topic's sample
-	replyTo      int64 // the serial of the last exchange with a response for the partition
-	reply        int32 // the partition's index in the response of replyTo
-	isJoined     bool  // the writers and readers are known to mean the same partition; see twins
-	matches      uint8 // see leastMatches
-	isLeaderSeen bool  // a consumer has fetched the partition from its leader
-	obsolete     bool  // another Partition has replaced this Partition
+	listed       int64      // the last end that ListOffsets returned
+	sampled      int64      // offset up to which records were considered for the sample of the topic
+	fetched      int64      // offset up to which fetched records were added to the topic's sample
+	replyTo      int64      // the serial of the last exchange with a response for the partition
+	listedAt     listedCopy // see Cluster.leadersCopy
+	reply        int32      // the partition's index in the response of replyTo
+	isJoined     bool       // the writers and readers are known to mean the same partition; see twins
+	matches      uint8      // see leastMatches
+	isLeaderSeen bool       // a consumer has fetched the partition from its leader
+	obsolete     bool       // another Partition has replaced this Partition
 }
 
 // TakeFormer returns the partition that has turned out to be this one under its name or its id, once, and otherwise nil.
@@ -106,6 +107,9 @@ type Trouble struct {
 	afterCopies int64          // the offset after the last duplicate in a sample
 }
 
+// HasTrouble reports whether a partition has a Trouble of its own. Otherwise all fields of its Trouble are zero.
+func (c *Cluster) HasTrouble(p *Partition) bool { return p.Trouble != &c.none.trouble }
+
 // Hold is a time in which an open transaction keeps the last stable offset in place.
 type Hold struct {
 	Evidence
@@ -145,11 +149,10 @@ func (c *Cluster) partition(topic string, index int32) *Partition {
 	p, added := c.partitions.Near(place.Hint(), place, len(topic))
 	if added {
 		p.Place, p.Trouble, p.listed = place, &c.none.trouble, -1
-		p.Writes = &c.none.writes
+		p.Writes, p.cursors = &c.none.writes, p.firstCursor[:0]
 		p.topic = c.topic(p.Topic)
 		c.twins.meets(p)
 	}
-	c.addRow(p)
 	return c.mention(p)
 }
 
@@ -160,7 +163,11 @@ func (c *Cluster) mention(p *Partition) *Partition {
 	}
 	c.budget.Use(&p.entry)
 	c.budget.Use(&p.topic.entry)
-	c.budget.Charge(mentionCost)
+	if c.Asked {
+		c.budget.Charge(askedMentionCost)
+	} else {
+		c.budget.Charge(mentionCost)
+	}
 	return p
 }
 

@@ -4,7 +4,6 @@ import (
 	"slices"
 	"time"
 
-	"github.com/kscope/kscope/internal/base/lists"
 	"github.com/kscope/kscope/internal/traffic"
 )
 
@@ -48,7 +47,7 @@ func (n news) add(u *Cursor) { n.groups[u.Group], n.topics[u.Partition.topic] = 
 func (n news) has(u *Cursor) bool { return n.groups[u.Group] || n.topics[u.Partition.topic] }
 
 // findNews returns the news of a poll. The flows of a topic wake together, because one can be the successor of another.
-func (c *Cluster) findNews(r *traffic.Round, cursors []*Cursor) news {
+func (c *Cluster) findNews(r *traffic.Round) news {
 	n := news{map[*Group]bool{}, map[*Topic]bool{}}
 	if r.History != nil { // it needs the tracks
 		for _, g := range r.History.Groups {
@@ -58,11 +57,7 @@ func (c *Cluster) findNews(r *traffic.Round, cursors []*Cursor) news {
 	for key := range c.uncommitted {
 		n.groups[key.group] = true
 	}
-	type reading struct {
-		group *Group
-		topic *Topic
-	}
-	for _, same := range lists.GroupBy(cursors, func(u *Cursor) reading { return reading{u.Group, u.Partition.topic} }) {
+	for _, same := range CursorsByReading.In(c) {
 		u := same[0]
 		isQuiet := !slices.ContainsFunc(same, func(u *Cursor) bool { return !u.isQuiet(r.Began) })
 		lacksCommits := len(same) < u.Partition.topic.Partitions.V
@@ -83,7 +78,7 @@ func (c *Cluster) rest(r *traffic.Round, cursors []*Cursor) {
 	isLarge := c.partitions.Len() > manyPartitions
 	var n news
 	if isLarge {
-		n = c.findNews(r, cursors)
+		n = c.findNews(r)
 	}
 	for _, u := range cursors {
 		hasNews := !isLarge || n.has(u)

@@ -66,8 +66,8 @@ func (c *Cluster) Roles() *Roles {
 	for _, g := range groups {
 		r.identify(g)
 	}
-	cursors := c.Cursors()
-	for _, u := range cursors {
+	for _, same := range CursorsByReading.In(c) {
+		u := same[0]
 		if g := u.Group; g != nil && !r.groups[g].Known() { // an empty group shows nothing but its topics
 			own := framework.MatchOwn(g.Name, u.Partition.Topic)
 			r.setGroup(g, framework.Role{Framework: own.Framework, App: own.App})
@@ -86,7 +86,7 @@ func (c *Cluster) Roles() *Roles {
 	for _, g := range groups {
 		r.share(g)
 	}
-	for _, u := range cursors {
+	for _, u := range c.Cursors() {
 		isUsed := u.Position.Known() || u.Commits.Count > 0
 		if u.Group != nil && isUsed { // a consumer can use a group without being a member
 			r.setGroup(u.Group, r.Client(u.Client))

@@ -13,13 +13,13 @@ import (
 func (c *Cluster) EndRound(r *traffic.Round) {
 	c.keepTails(r)
 	c.keepLosses(r)
-	cursors := c.cursors.List()
+	cursors, backlogs := c.cursors.List(), backlogsOf(r)
 	sampled := map[*Cursor]*traffic.Backlog{}
 	for _, u := range cursors {
-		if u.backlog != nil && u.backlog.Sample != nil {
-			sampled[u] = u.backlog
+		if u.backlog.isKnown() && u.backlog.Sample != nil {
+			sampled[u] = u.backlog.Whole()
 		}
-		u.takeBacklog(r)
+		u.backlog = backlogs.after(u.Partition, u.Committed.V)
 	}
 	c.followOutages(r)
 	c.recallDowntime(r.History)
@@ -32,11 +32,12 @@ func (c *Cluster) EndRound(r *traffic.Round) {
 	c.rest(r, cursors)
 	for _, u := range cursors {
 		if u.share != nil { // placeShares can have moved the cursor's offset
-			u.takeBacklog(r)
+			u.backlog = backlogs.after(u.Partition, u.Committed.V)
 		}
-		if u.backlog != nil && u.IsBound() { // the record there can be finished, so it is no suspect
-			u.backlog = new(*u.backlog)
-			u.backlog.Sample = nil
+		if u.backlog.isKnown() && u.IsBound() { // the record there can be finished, so it is no suspect
+			b := u.backlog.Whole()
+			b.Sample = nil
+			u.backlog = backlogs.copyOf(b)
 		}
 		u.resample(r.Began)
 		c.followBounds(u, r.Began)
@@ -48,12 +49,8 @@ func (c *Cluster) EndRound(r *traffic.Round) {
 		f.followSubscription(key.group, key.topic, r.Ended)
 		f.Settle(r.Ended)
 	}
-	c.keepWholeLogs(r)
+	c.keepWholeLogs(backlogs)
 	c.sparePoints()
-}
-
-func (u *Cursor) takeBacklog(r *traffic.Round) {
-	u.backlog = r.Backlog(u.Partition.Topic, u.Partition.Index, u.Committed.V)
 }
 
 // resample completes the sample of a round, which asks for the end of the log after the committed offset.
@@ -69,15 +66,6 @@ func (u *Cursor) resample(began time.Time) {
 	} else if last := &all[len(all)-1]; last.at == s.at {
 		*last = s
 	}
-}
-
-// Backlog returns the backlog after the committed offset, or nil if that is unknown.
-func (u *Cursor) Backlog() *traffic.Backlog {
-	hasPlace := u.Committed.Known() || u.FromStart
-	if b := u.backlog; hasPlace && b != nil && b.Offset == u.Committed.V {
-		return b
-	}
-	return nil
 }
 
 // TimestampAge returns the age of the first unread record by its timestamp, which is 0 if there is none. The
@@ -104,6 +92,11 @@ func (u *Cursor) TimestampAge(now time.Time) (time.Duration, traffic.Method) {
 // Retention deletes whole segments, by the age of their newest record.
 func (u *Cursor) SegmentAge(now time.Time) time.Duration {
 	age, _ := u.TimestampAge(now)
+	return u.segmentAge(age, now)
+}
+
+// segmentAge is SegmentAge for the result of TimestampAge.
+func (u *Cursor) segmentAge(age time.Duration, now time.Time) time.Duration {
 	if b := u.Backlog(); b != nil && b.Newest.After(b.Written) {
 		return min(age, max(now.Sub(b.Newest), 0))
 	}
@@ -130,7 +123,7 @@ func (u *Cursor) Expiry(now time.Time) (left time.Duration, expires bool) {
 		return 0, false
 	}
 	b := u.Backlog()
-	left, expires = b.Retention-u.SegmentAge(now), b.Retention > 0
+	left, expires = b.Retention-u.segmentAge(age, now), b.Retention > 0
 	if b.Capacity > 0 && age > 0 { // the lag has grown from nothing in that time
 		const longest = 1 << 62
 		lag := max(u.Partition.End.V-b.Offset, 1)

@@ -1,37 +1,53 @@
 package model
 
-// A poll names each partition several times. In a large cluster, a lookup in the tables of all partitions and cursors misses
-// the processor's cache each time, so polls find them by their topic.
+// The partitions of a topic in an Asked cluster are the rows of one array. A poll names each of them several times, and
+// finds them by their index, because a lookup in the table of all partitions would miss the processor's cache each time.
 
-// row returns a partition of an Asked cluster from the array of its topic, or nil.
-func (c *Cluster) row(topic string, index int32) *Partition {
+// askedTopic returns a topic of an Asked cluster, or nil.
+func (c *Cluster) askedTopic(name string) *Topic {
 	if !c.Asked {
 		return nil
 	}
-	t := c.lastTopic
-	if t == nil || t.Name != topic {
-		t = c.topics.Peek(topic)
-		c.lastTopic = t
+	if t := c.lastTopic; t == nil || t.Name != name || !t.Kept() {
+		c.lastTopic = c.topics.Peek(name)
 	}
+	return c.lastTopic
+}
+
+// row returns a partition from the array of its topic, or nil.
+func (c *Cluster) row(topic string, index int32) *Partition {
+	t := c.askedTopic(topic)
 	if t == nil || index < 0 || int(index) >= len(t.rows) {
 		return nil
 	}
-	if p := t.rows[index]; p != nil && p.Kept() && p.topic == t {
+	if p := &t.rows[index]; p.Kept() && p.topic == t {
 		return p
 	}
 	return nil
 }
 
-// addRow adds a partition to the array of its topic, unless the cluster has not listed that many.
-func (c *Cluster) addRow(p *Partition) {
-	t := p.topic
-	if !c.Asked || p.Index < 0 || int(p.Index) >= t.Partitions.V {
-		return
+// newPartition returns the memory for a partition. That is its row, unless the topic has grown since it was first listed, or
+// the row has been used. Others can still point to the partition that it had.
+func (c *Cluster) newPartition(at Place) *Partition {
+	t := c.askedTopic(at.Topic)
+	if t == nil {
+		return &Partition{}
 	}
-	if len(t.rows) != t.Partitions.V {
-		t.rows = make([]*Partition, t.Partitions.V)
+	if len(t.rows) == 0 {
+		t.rows = make([]Partition, t.Partitions.V)
 	}
-	t.rows[p.Index] = p
+	if at.Index < 0 || int(at.Index) >= len(t.rows) || t.rows[at.Index].topic != nil {
+		return &Partition{}
+	}
+	return &t.rows[at.Index]
+}
+
+// TopicOf returns the topic of a partition, or nil if the model has evicted it.
+func (c *Cluster) TopicOf(p *Partition) *Topic {
+	if p.topic != nil && p.topic.Kept() {
+		return p.topic
+	}
+	return c.Topic(p.Topic)
 }
 
 // cursorOf returns the cursor of a group, if the partition has so few that a search is quick. The group may be nil.
@@ -45,10 +61,18 @@ func (p *Partition) cursorOf(g *Group) *Cursor {
 	return nil
 }
 
-// peekCursor returns the cursor of a group, or nil. That does not count as a use.
-func (c *Cluster) peekCursor(g *Group, place Place) *Cursor {
-	if p := c.row(place.Topic, place.Index); p != nil && p.cursorOf(g) != nil {
-		return p.cursorOf(g)
+// CursorIn returns the cursor of a group in a partition, or nil. That does not count as a use.
+func (c *Cluster) CursorIn(g *Group, p *Partition) *Cursor {
+	if u := p.cursorOf(g); u != nil {
+		return u
 	}
-	return c.cursors.Peek(cursorKey{group: g, partition: c.partitions.Peek(place)})
+	return c.cursors.Peek(cursorKey{group: g, partition: p})
+}
+
+// peekCursor is like CursorIn for the address of a partition.
+func (c *Cluster) peekCursor(g *Group, place Place) *Cursor {
+	if p := c.Partition(place); p != nil {
+		return c.CursorIn(g, p)
+	}
+	return nil
 }

@@ -57,11 +57,15 @@ func (c *Cluster) grows(t *Topic, partitions int, s Seen) {
 
 // relist sets a list of the brokers of a partition.
 func (c *Cluster) relist(p *Partition, kind ShiftKind, brokers *Value[[]int32], list []int32, s Seen) {
+	if brokers.Known() && slices.Equal(list, brokers.V) {
+		brokers.Seen = s
+		return
+	}
 	isNew := func(id int32) bool { return !slices.Contains(brokers.V, id) }
 	if brokers.Known() && (len(list) != len(brokers.V) || slices.ContainsFunc(list, isNew)) {
 		c.shift(Shift{Seen: s, Kind: kind, Place: p.Place, From: idsText(brokers.V), To: idsText(list)})
 	}
-	set(brokers, append(brokers.V[:0], list...), s)
+	set(brokers, slices.Clip(list), s) // partitions share their lists, which never change
 }
 
 func idsText(ids []int32) string {

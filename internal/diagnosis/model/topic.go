@@ -16,7 +16,7 @@ import (
 // Topic is a topic, with a sample of its records.
 type Topic struct {
 	entry
-	rows []*Partition // see Cluster.row
+	rows []Partition `size:"-"` // see Cluster.row; the table of partitions measures them
 
 	Name       string
 	Partitions Value[int]

@@ -148,7 +148,7 @@ func (c *Cluster) findUncommitted() (all []*Cursor) {
 		return nil // consumers only ask for the offsets of their own partitions
 	}
 	readings, offsets := c.readings()
-	commits := map[*Group]bool{}
+	commits := make(map[*Group]bool, c.groups.Len())
 	for r, n := range offsets {
 		commits[r.group] = commits[r.group] || n > 0
 	}
@@ -188,7 +188,7 @@ type reading struct {
 
 // readings returns the topics of the groups whose offsets are all known, and the number of offsets in each.
 func (c *Cluster) readings() (all []reading, offsets map[reading]int) {
-	offsets = map[reading]int{}
+	offsets = make(map[reading]int, c.groups.Len())
 	add := func(r reading, n int) {
 		g := r.group
 		isKnown := g.Polled.Known() && !g.lacksOffsets && g.Protocol != ShareProtocol
@@ -236,18 +236,16 @@ func (c *Cluster) atStart(g *Group, p *Partition, owner *Member) *Cursor {
 	if ends := p.arrivals.Steps(); len(ends) > 0 && p.Start.Known() {
 		addPoint(&u.history, sample{ends[0].Last, p.Start.V, ends[0].End})
 	}
-	if b := c.wholeLogs[p.Place]; b != nil {
-		u.backlog = new(*b)
-		u.backlog.Offset = p.Start.V
-	}
+	u.backlog = c.wholeLogs[p.Place]
+	u.backlog.Offset = p.Start.V
 	return u
 }
 
 // keepWholeLogs keeps the backlogs of a round for groups without an offset.
-func (c *Cluster) keepWholeLogs(r *traffic.Round) {
-	c.wholeLogs = map[Place]*traffic.Backlog{}
+func (c *Cluster) keepWholeLogs(all *backlogs) {
+	c.wholeLogs = map[Place]Backlog{}
 	for _, p := range c.partitions.List() {
-		if b := r.Backlog(p.Topic, p.Index, traffic.NoOffset); b != nil {
+		if b := all.after(p, traffic.NoOffset); b.isKnown() {
 			c.wholeLogs[p.Place] = b
 		}
 	}

@@ -101,16 +101,11 @@ func (r *Report) coverageOfAll() Coverage {
 
 // Groups returns the selected groups in the order of their names. If an earlier cluster has a group of the same name, the
 // cluster id follows the name.
-func (r *Report) Groups() []Group { return r.groupsWith(true) }
+func (r *Report) Groups() []Group { return r.groupsWith(Whole) }
 
-// groupsWith is Groups with or without their partitions, which take most of the memory.
-func (r *Report) groupsWith(hasPartitions bool) (all []Group) {
-	r.SomeGroups(Selection{IsBrief: !hasPartitions}, func(_ *model.Cluster, g Group) {
-		if !hasPartitions {
-			g.Partitions = nil
-		}
-		all = append(all, g)
-	})
+// groupsWith is Groups with a Detail that leaves each group its own slices.
+func (r *Report) groupsWith(d Detail) (all []Group) {
+	r.SomeGroups(Selection{Detail: d}, func(_ *model.Cluster, g Group) { all = append(all, g) })
 	slices.SortStableFunc(all, func(a, b Group) int { return cmp.Compare(a.Name, b.Name) })
 	return all
 }
@@ -121,10 +116,20 @@ func (r *Report) EachGroup(visit func(*model.Cluster, Group)) { r.SomeGroups(Sel
 
 // Selection limits the work of SomeGroups.
 type Selection struct {
-	Only string // the name of a group, or "" for all
-	// IsBrief leaves out the histories of partitions, and lets the next group reuse the slice of Partitions.
-	IsBrief bool
+	Only   string // the name of a group, or "" for all
+	Detail Detail
 }
+
+// Detail is how much of a Group is computed. Unless it is Whole, the next group reuses the slice of Partitions.
+type Detail int
+
+// The values of Detail.
+const (
+	Whole      Detail = iota
+	Brief             // without the histories of partitions
+	OnlyLags          // the numbers of records in the partitions, with Recent and OldSince
+	OnlyStates        // the Flows, without the lags and the waits of those at rest
+)
 
 // SomeGroups is like EachGroup for a selection.
 func (r *Report) SomeGroups(s Selection, visit func(*model.Cluster, Group)) {

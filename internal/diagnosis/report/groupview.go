@@ -127,8 +127,8 @@ func (r *Report) selectedGroups(s Selection) iter.Seq[Group] {
 			if s.Only != "" && s.Only != g.Name {
 				continue
 			}
-			view := r.groupView(q, g, lags[:0], s.IsBrief)
-			if s.IsBrief && view.Partitions != nil {
+			view := r.groupView(q, g, lags[:0], s.Detail)
+			if s.Detail != Whole && view.Partitions != nil {
 				lags = view.Partitions
 			}
 			if !yield(view) {
@@ -139,23 +139,17 @@ func (r *Report) selectedGroups(s Selection) iter.Seq[Group] {
 }
 
 // groupView returns the state of a group, whose partitions it appends to an empty slice.
-func (r *Report) groupView(q *check.Pass, g *model.Group, lags []Lag, isBrief bool) Group {
+func (r *Report) groupView(q *check.Pass, g *model.Group, lags []Lag, d Detail) Group {
 	view := Group{Name: g.Name, Protocol: g.Protocol, State: g.Status.State, Members: len(g.Members())}
-	covered := lists.Without(signs.GroupCursors.Of(q)[g], func(u *model.Cursor) bool { return !r.summary.Covers(u.Partition.Topic) })
-	cursors := signs.WithUncommitted(q, g, covered)
-	for i, u := range cursors {
-		if _, ok := u.Lag(); ok {
-			lags = append(slices.Grow(lags, len(cursors)-i), lagView(q, u, isBrief))
-			view.Partitions, view.Lag = lags, view.Lag+lags[len(lags)-1].Records
-			view.OldSince = cmp.Or(u.OldSince(cmp.Or(view.OldSince, r.round)), view.OldSince)
-		} else if u.Owner != nil && !u.IsChangelog() || signs.HasOffset(u) || u.FromStart {
-			view.Unknown = append(view.Unknown, unknownLag(q, u))
-		}
+	if d != OnlyStates {
+		r.addLags(&view, q, g, lags, d)
 	}
-	view.Flows = r.flowsOf(q, g)
+	if d == OnlyLags {
+		return view
+	}
+	view.Flows = r.flowsOf(q, g, d)
 	view.Status, view.Topic = worstOf(view.Flows)
 	view.IsWorkers = g.Type == model.ConnectType
-	view.Recent = continued(r.recentLags[g.Name], view.Lag)
 	if len(r.histories.withConnectors(q, g.Name)) > 0 {
 		view.Events = r.histories.of(q, g.Name)
 	}
@@ -165,8 +159,28 @@ func (r *Report) groupView(q *check.Pass, g *model.Group, lags []Lag, isBrief bo
 	return view
 }
 
-func (r *Report) flowsOf(q *check.Pass, g *model.Group) (all []TopicState) {
-	for _, s := range slices.Concat(signs.StandingsOf(q, g), signs.AtRest(q, g)) {
+// addLags adds the partitions of a group, which it appends to an empty slice.
+func (r *Report) addLags(view *Group, q *check.Pass, g *model.Group, lags []Lag, d Detail) {
+	covered := lists.Without(signs.GroupCursors.Of(q)[g], func(u *model.Cursor) bool { return !r.summary.Covers(u.Partition.Topic) })
+	cursors := signs.WithUncommitted(q, g, covered)
+	for i, u := range cursors {
+		if records, ok := u.Lag(); ok {
+			lags = append(slices.Grow(lags, len(cursors)-i), lagView(q, u, records, d))
+			view.Partitions, view.Lag = lags, view.Lag+records
+			view.OldSince = cmp.Or(u.OldSince(cmp.Or(view.OldSince, r.round)), view.OldSince)
+		} else if u.Owner != nil && !u.IsChangelog() || signs.HasOffset(u) || u.FromStart {
+			view.Unknown = append(view.Unknown, unknownLag(q, u))
+		}
+	}
+	view.Recent = continued(r.recentLags[g.Name], view.Lag)
+}
+
+func (r *Report) flowsOf(q *check.Pass, g *model.Group, d Detail) (all []TopicState) {
+	resting := signs.AtRest(q, g)
+	if d != OnlyStates {
+		signs.MeasureAtRest(q, resting)
+	}
+	for _, s := range slices.Concat(signs.StandingsOf(q, g), resting) {
 		if r.summary.Covers(s.Topic) {
 			status := Status{s.State, s.Lacks, s.State.String(), detailOf(s, q.Now), s.State == consumerlag.KeepsUp && (s.IsOverdue || s.AtLeast)}
 			if s.Lacks == consumerlag.LacksCluster {
@@ -347,8 +361,8 @@ func statusAt(q *check.Pass, u *model.Cursor) Status {
 }
 
 func unknownLag(q *check.Pass, u *model.Cursor) Lag {
-	l := lagView(q, u, false)
-	l.Records, l.FromStart, l.Status = -1, false, Status{}
+	l := lagView(q, u, -1, Whole)
+	l.FromStart, l.Status = false, Status{}
 	if !u.Committed.Known() {
 		l.Committed = -1
 	}
@@ -358,13 +372,15 @@ func unknownLag(q *check.Pass, u *model.Cursor) Lag {
 	return l
 }
 
-func lagView(q *check.Pass, u *model.Cursor, isBrief bool) Lag {
-	l := Lag{Place: u.Partition.Place, Committed: u.StoredOffset(), End: u.Partition.End.V}
+func lagView(q *check.Pass, u *model.Cursor, records int64, d Detail) Lag {
+	l := Lag{Place: u.Partition.Place, Committed: u.StoredOffset(), End: u.Partition.End.V, Records: records}
+	if d == OnlyLags {
+		return l
+	}
 	l.Wait = signs.WaitOf(q, u)
-	if !isBrief {
+	if d == Whole {
 		l.History = u.History()
 	}
-	l.Records, _ = u.Lag()
 	b := &l.Backlog
 	b.Expiry, b.Expires = u.Expiry(q.Now)
 	l.Position = u.Stored()

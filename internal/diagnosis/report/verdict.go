@@ -46,7 +46,7 @@ type limit struct {
 func (r *Report) Verdict() Verdict {
 	c := r.Coverage()
 	all := r.Incidents()
-	groups := r.groupsWith(r.hasNames())
+	groups := r.groupsWith(r.detailOfVerdict())
 	subject := r.Sheet().Portrait
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -267,9 +267,12 @@ func (r *Report) outsideOfTLS() string {
 	return strings.Join(all, ", and ")
 }
 
-// hasNames reports whether the user has named a group or a topic. Only then does a verdict look at single partitions.
-func (r *Report) hasNames() bool {
+// detailOfVerdict returns what a verdict needs of the groups. It only looks at partitions if the user has named a group or a topic.
+func (r *Report) detailOfVerdict() Detail {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	return len(r.namedGroups())+len(r.namedTopics()) > 0
+	if len(r.namedGroups())+len(r.namedTopics()) > 0 {
+		return Whole
+	}
+	return OnlyStates
 }

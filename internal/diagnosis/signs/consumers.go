@@ -10,7 +10,9 @@ import (
 )
 
 // AllCursors are in the order of their partitions.
-var AllCursors = check.NewSign(func(q *check.Pass) []*model.Cursor { return inOrder(q.Cursors()) })
+var AllCursors = check.NewLastingSign(cursorsInOrder.In)
+
+var cursorsInOrder = model.NewIndex(func(c *model.Cluster) []*model.Cursor { return inOrder(c.Cursors()) })
 
 func inOrder(all []*model.Cursor) []*model.Cursor { return sortedByPlace(all, CursorPlace) }
 
@@ -54,10 +56,15 @@ func ByReader(q *check.Pass, holds func(*model.Cursor) bool) [][]*model.Cursor {
 }
 
 // ByGroup has the cursors of each group together.
-var ByGroup = check.NewSign(func(q *check.Pass) [][]*model.Cursor {
-	all := Cursors(q, func(u *model.Cursor) bool { return u.Group != nil })
-	return lists.GroupBy(all, func(u *model.Cursor) *model.Group { return u.Group })
+var ByGroup = check.NewLastingSign(cursorsByGroup.In)
+
+var cursorsByGroup = model.NewIndex(func(c *model.Cluster) [][]*model.Cursor {
+	return lists.GroupBy(cursorsOfGroups(c), func(u *model.Cursor) *model.Group { return u.Group })
 })
+
+func cursorsOfGroups(c *model.Cluster) []*model.Cursor {
+	return lists.Without(cursorsInOrder.In(c), func(u *model.Cursor) bool { return u.Group == nil })
+}
 
 // CursorPlace returns the partition of a cursor.
 func CursorPlace(u *model.Cursor) model.Place { return u.Partition.Place }

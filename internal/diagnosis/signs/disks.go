@@ -16,11 +16,22 @@ const GrowthSpan = 5 * time.Second
 // WriteRate returns the bytes per second by which a replica has grown in a directory, which may be nil. It is false if
 // that is unknown, as after the deletion of a segment.
 func WriteRate(d *model.Directory, p model.Place) (float64, bool) {
-	if d == nil || d.Before == nil || d.At.Sub(d.Before.At) < GrowthSpan {
+	if d == nil || d.Before == nil {
 		return 0, false
 	}
-	added := d.SizeOf(p) - d.Before.SizeOf(p)
-	return float64(max(added, 0)) / d.At.Sub(d.Before.At).Seconds(), added >= 0
+	return rateOf(d.SizeOf(p)-d.Before.SizeOf(p), d.At.Sub(d.Before.At))
+}
+
+// LeadersWriteRate is WriteRate in the directory of the leader.
+func LeadersWriteRate(q *check.Pass, p *model.Partition) (float64, bool) {
+	return rateOf(q.GrowthOf(p))
+}
+
+func rateOf(added int64, in time.Duration) (float64, bool) {
+	if in < GrowthSpan {
+		return 0, false
+	}
+	return float64(max(added, 0)) / in.Seconds(), added >= 0
 }
 
 // ByteRate returns "1.2 MB/s".

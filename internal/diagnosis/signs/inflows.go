@@ -28,8 +28,16 @@ type Inflow struct {
 	Topic        string
 	// Partitions begin with the one that has Got most.
 	Partitions []*model.Partition
-	Got        map[*model.Partition]int64
-	Offsets    int64 // the sum of their ends
+	Got        []int64 // the records of each of Partitions
+	Offsets    int64   // the sum of their ends
+}
+
+// GotIn returns the records of a partition, which are 0 for that of another topic.
+func (in *Inflow) GotIn(p *model.Partition) int64 {
+	if i := slices.Index(in.Partitions, p); i >= 0 {
+		return in.Got[i]
+	}
+	return 0
 }
 
 // Evidence returns the time of the growth.
@@ -42,7 +50,7 @@ var Inflows = check.NewSign(func(q *check.Pass) []*Inflow {
 	if !q.Asked {
 		return nil
 	}
-	return inflowsIn(q, Partitions(q, func(p *model.Partition) bool { return !strings.HasPrefix(p.Topic, "_") }))
+	return inflowsIn(q, lists.Without(coveredPartitions.Of(q), func(p *model.Partition) bool { return strings.HasPrefix(p.Topic, "_") }))
 })
 
 // Heartbeats has the inflows of the topics with heartbeats that Inflows leaves out: their names make them look internal, or only
@@ -81,19 +89,27 @@ func inflowsIn(q *check.Pass, own []*model.Partition) []*Inflow {
 }
 
 func inflowOf(all []*model.Partition, since time.Time) *Inflow {
-	in := &Inflow{Topic: all[0].Topic, Partitions: all, Got: make(map[*model.Partition]int64, len(all))}
+	in := &Inflow{Topic: all[0].Topic, Partitions: all, Got: make([]int64, len(all))}
+	type part struct {
+		partition *model.Partition
+		got       int64
+	}
+	parts := make([]part, 0, 64)
 	rises := make([]model.Rise, 0, 256) // most topics then need no allocation
 	for _, p := range all {
 		in.Offsets += p.End.V
 		first := len(rises)
 		rises = p.AppendRises(rises, since)
-		in.Got[p] = lists.Total(rises[first:], func(r model.Rise) int64 { return r.Offsets })
+		parts = append(parts, part{p, lists.Total(rises[first:], func(r model.Rise) int64 { return r.Offsets })})
 	}
 	slices.SortFunc(rises, func(a, b model.Rise) int { return cmp.Compare(a.At, b.At) })
 	for _, r := range rises {
 		in.Add(time.Unix(0, r.At).In(all[0].End.At.Location()), r.Offsets)
 	}
-	slices.SortStableFunc(all, func(a, b *model.Partition) int { return cmp.Compare(in.Got[b], in.Got[a]) })
+	slices.SortStableFunc(parts, func(a, b part) int { return cmp.Compare(b.got, a.got) })
+	for i, x := range parts {
+		in.Partitions[i], in.Got[i] = x.partition, x.got
+	}
 	return in
 }
 
@@ -107,9 +123,8 @@ func InflowOf(q *check.Pass, topic string) *Inflow {
 }
 
 // CursorsByTopic has the cursors of the groups in each topic.
-var CursorsByTopic = check.NewSign(func(q *check.Pass) map[string][]*model.Cursor {
-	ofGroups := Cursors(q, func(u *model.Cursor) bool { return u.Group != nil })
-	return lists.IndexBy(ofGroups, func(u *model.Cursor) string { return u.Partition.Topic })
+var CursorsByTopic = check.NewLastingSign(func(c *model.Cluster) map[string][]*model.Cursor {
+	return lists.IndexBy(cursorsOfGroups(c), func(u *model.Cursor) string { return u.Partition.Topic })
 })
 
 // FirstSubscribers has a group for each topic that members subscribe to.

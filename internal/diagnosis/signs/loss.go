@@ -60,7 +60,7 @@ func Needed(q *check.Pass, p *model.Partition) int {
 
 // NeedsMajority reports whether a partition needs most of its replicas, instead of min.insync.replicas.
 func NeedsMajority(q *check.Pass, p *model.Partition) bool {
-	traits := q.TraitsOf(p.Topic)
+	traits := q.TraitsIn(p)
 	return traits.Has(model.Copies) && !traits.Has(model.MinInSync)
 }
 

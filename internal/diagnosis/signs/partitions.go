@@ -27,9 +27,19 @@ var coveredPartitions = check.NewSign(func(q *check.Pass) []*model.Partition {
 	if HasSeveralClusters(q) {
 		return nil
 	}
-	all := lists.Without(q.Partitions(), func(p *model.Partition) bool { return !q.Covers(p.Topic) })
-	return sortedByPlace(all, func(p *model.Partition) model.Place { return p.Place })
+	return lists.Without(partitionsInOrder.In(q.Cluster), func(p *model.Partition) bool { return !q.Covers(p.Topic) })
 })
+
+var partitionsInOrder = model.NewIndex(func(c *model.Cluster) []*model.Partition {
+	return sortedByPlace(c.Partitions(), func(p *model.Partition) model.Place { return p.Place })
+})
+
+// Troubled is like Partitions for a condition that needs something in a model.Trouble. Its time does not grow with the healthy partitions.
+func Troubled(q *check.Pass, holds func(*model.Partition) bool) []*model.Partition {
+	return lists.Where(troubledPartitions.Of(q), holds)
+}
+
+var troubledPartitions = check.NewSign(func(q *check.Pass) []*model.Partition { return Partitions(q, q.HasTrouble) })
 
 // sortedByPlace returns a sorted copy of a list. It sorts the topics first, which are few, because their names are slow to compare.
 func sortedByPlace[T any](all []T, placeOf func(T) model.Place) []T {
@@ -43,7 +53,7 @@ func sortedByPlace[T any](all []T, placeOf func(T) model.Place) []T {
 
 // PartitionsWith is like Partitions for the topics that have some traits.
 func PartitionsWith(q *check.Pass, traits model.Trait, holds func(*model.Partition) bool) []*model.Partition {
-	return Partitions(q, func(p *model.Partition) bool { return holds(p) && q.TraitsOf(p.Topic).Has(traits) })
+	return Partitions(q, func(p *model.Partition) bool { return holds(p) && q.TraitsIn(p).Has(traits) })
 }
 
 // BrokersNamed returns "broker 2" or "brokers 1 and 3".

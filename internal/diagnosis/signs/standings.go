@@ -80,21 +80,28 @@ var standingsByGroup = check.NewSign(func(q *check.Pass) map[*model.Group][]*Sta
 func StandingsOf(q *check.Pass, g *model.Group) []*Standing { return standingsByGroup.Of(q)[g] }
 
 // AtRest returns the states of the flows of a group that are at rest. Views show them, and rules do not need them.
+// They lack their Lag and their Wait; see MeasureAtRest.
 func AtRest(q *check.Pass, g *model.Group) []*Standing {
-	resting := lists.Where(GroupCursors.Of(q)[g], (*model.Cursor).IsAtRest)
+	resting := lists.Without(GroupCursors.Of(q)[g], func(u *model.Cursor) bool { return !u.IsAtRest() })
 	return lists.Map(lists.GroupBy(resting, func(u *model.Cursor) string { return u.Partition.Topic }), func(same []*model.Cursor) *Standing {
 		s := &Standing{Group: g, Topic: same[0].Partition.Topic, Cursors: same, HasReader: true}
 		s.State, s.Tolerance = consumerlag.KeepsUp, Tolerance(q, g.Name)
 		if HoldUp(q, same[0], false) != nil {
 			s.State, s.Lacks = consumerlag.NotKnown, consumerlag.LacksCluster
 		}
-		for _, u := range same {
+		return s
+	})
+}
+
+// MeasureAtRest sets the Lag and the Wait in a result of AtRest.
+func MeasureAtRest(q *check.Pass, all []*Standing) {
+	for _, s := range all {
+		for _, u := range s.Cursors {
 			lag, _ := u.Lag()
 			s.Lag += lag
 			s.Wait = max(s.Wait, WaitOf(q, u).Duration)
 		}
-		return s
-	})
+	}
 }
 
 // SkipsPartitions reports whether a flow goes on, but has stopped in partitions for which it has no offset.

@@ -9,8 +9,8 @@ import (
 )
 
 // GroupCursors has the cursors of each group, in the order of their partitions.
-var GroupCursors = check.NewSign(func(q *check.Pass) map[*model.Group][]*model.Cursor {
-	return lists.ByKey(ByGroup.Of(q), func(same []*model.Cursor) *model.Group { return same[0].Group })
+var GroupCursors = check.NewLastingSign(func(c *model.Cluster) map[*model.Group][]*model.Cursor {
+	return lists.ByKey(cursorsByGroup.In(c), func(same []*model.Cursor) *model.Group { return same[0].Group })
 })
 
 const InternalTopicsTime = 30 * time.Second // in which brokers create them, or a deployment replaces a topology

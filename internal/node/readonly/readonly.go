@@ -26,6 +26,7 @@ type Conn struct {
 
 	codec    *message.Codec
 	offer    *client.Offer
+	known    sync.Map // the versions in offer and in the catalog, by the name of the API
 	clientID string
 	next     int32 // correlation id
 }
@@ -47,15 +48,25 @@ func Dial(ctx context.Context, c *message.Codec, addr string, cfg client.Config)
 
 // Version returns the newest version of an API that the caller can use and the node offers, or -1.
 func (c *Conn) Version(name string, usable schema.Versions) int16 {
-	api, err := c.codec.Catalog.APIByName(name, "")
-	if err != nil {
-		return -1
-	}
-	both := c.offer.Of(api.Key).Intersect(api.Request.Versions()).Intersect(usable)
+	both := c.versions(name).Intersect(usable)
 	if both.Empty() {
 		return -1
 	}
 	return both.Hi
+}
+
+// versions returns the versions of an API that the node offers and the catalog has.
+func (c *Conn) versions(name string) schema.Versions {
+	if v, ok := c.known.Load(name); ok {
+		both, _ := v.(schema.Versions)
+		return both
+	}
+	both := schema.None
+	if api, err := c.codec.Catalog.APIByName(name, ""); err == nil {
+		both = c.offer.Of(api.Key).Intersect(api.Request.Versions())
+	}
+	c.known.Store(name, both)
+	return both
 }
 
 // Request is a request with fields as package body takes them.

@@ -62,6 +62,7 @@ func (e *Exporter) Round(r *traffic.Round, sum *traffic.Summary) error {
 	for m, before := range &e.last.Load().series {
 		s.series[m] = make([]sample, 0, len(before))
 	}
+	s.labels = make([]around, 0, len(e.last.Load().labels))
 	e.rounds++
 	s.add(rounds, "", float64(e.rounds))
 	s.addRound(r)

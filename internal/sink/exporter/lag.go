@@ -45,14 +45,13 @@ func (b *backlog) include(part backlog) {
 }
 
 // addReading adds the lag of a group in each partition of a topic. It leaves out a sum that would lack one of them.
-func (s *snapshot) addReading(r reading, all []*model.Partition, cursors []*model.Cursor) {
-	byPartition := lists.ByKey(cursors, func(u *model.Cursor) *model.Partition { return u.Partition })
+func (s *snapshot) addReading(c *model.Cluster, r reading, all []*model.Partition) {
 	var offsets int64
 	var sum backlog
 	isWhole := true
 	for _, p := range all {
-		u := byPartition[p]
-		if u == nil {
+		u := c.CursorIn(r.group, p)
+		if u == nil || !s.hasOffset(u) {
 			offsets--
 			s.addToPartition(committed, r, p, -1)
 			s.addToPartition(lag, r, p, -1)

@@ -136,18 +136,7 @@ func (s *snapshot) addCluster(c *model.Cluster, selected map[string]bool) {
 	s.addBrokers(c)
 	s.shared = map[measured]int32{}
 	defer func() { s.shared = nil }()
-	topics := map[string][]*model.Partition{}
-	for _, p := range c.Partitions() {
-		if selected != nil && !selected[p.Topic] {
-			continue
-		}
-		if !s.noPartitions {
-			s.addPartition(p)
-		}
-		if s.has(p.Leader.Seen) || s.has(p.End.Seen) {
-			topics[p.Topic] = append(topics[p.Topic], p)
-		}
-	}
+	topics := s.addPartitions(c, selected)
 	for _, t := range c.Topics() {
 		if topics[t.Name] != nil && s.has(t.Partitions.Seen) {
 			s.add(partitions, labels("topic", t.Name), float64(t.Partitions.V))
@@ -158,25 +147,46 @@ func (s *snapshot) addCluster(c *model.Cluster, selected map[string]bool) {
 			s.add(members, labels("consumergroup", g.Name), float64(len(g.Members())))
 		}
 	}
-	var order []reading
-	cursors := map[reading][]*model.Cursor{}
-	for _, u := range c.Cursors() {
-		if _, ok := u.Offset(); ok && s.has(u.Committed.Seen) && topics[u.Partition.Topic] != nil {
-			r := reading{u.Group, u.Partition.Topic}
-			if cursors[r] == nil {
-				order = append(order, r)
-			}
-			cursors[r] = append(cursors[r], u)
+	for _, same := range model.CursorsByReading.In(c) {
+		r := reading{same[0].Group, same[0].Partition.Topic}
+		if !slices.ContainsFunc(same, s.hasOffset) {
+			continue
 		}
-	}
-	for _, r := range order {
 		if shown := s.shown(r.group, topics[r.topic]); len(shown) > 0 {
-			s.addReading(r, shown, cursors[r])
+			s.addReading(c, r, shown)
 		}
 	}
 	s.addUncommitted(lists.Where(c.Uncommitted(), func(u *model.Cursor) bool {
 		return topics[u.Partition.Topic] != nil && (!s.onlyAssigned || u.Owner != nil)
 	}))
+}
+
+// addPartitions adds the partitions of the selected topics, and returns those that the round has seen, by their topics.
+func (s *snapshot) addPartitions(c *model.Cluster, selected map[string]bool) map[string][]*model.Partition {
+	all := model.PartitionsByTopic.In(c)
+	topics := make(map[string][]*model.Partition, len(all))
+	isUnseen := func(p *model.Partition) bool { return !s.has(p.Leader.Seen) && !s.has(p.End.Seen) }
+	for _, same := range all {
+		if selected != nil && !selected[same[0].Topic] {
+			continue
+		}
+		if seen := lists.Without(same, isUnseen); len(seen) > 0 {
+			topics[same[0].Topic] = seen
+		}
+		if s.noPartitions {
+			continue
+		}
+		for _, p := range same {
+			s.addPartition(p)
+		}
+	}
+	return topics
+}
+
+// hasOffset reports whether the round has returned the committed offset of a cursor.
+func (s *snapshot) hasOffset(u *model.Cursor) bool {
+	_, ok := u.Offset()
+	return ok && s.has(u.Committed.Seen)
 }
 
 // shown returns the partitions of a topic for which a group has series.

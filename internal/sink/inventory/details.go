@@ -12,6 +12,8 @@ import (
 // mostCopied is the number of partitions up to which a Cluster has all of them.
 const mostCopied = 5000
 
+func isLarge(m *model.Cluster) bool { return len(m.Partitions()) > mostCopied }
+
 // Focus is the group, the topic or the broker that a view shows.
 type Focus struct{ Group, Topic, Broker string }
 
@@ -79,7 +81,8 @@ func (r *Recorder) detail(c *Cluster, f Focus) *Cluster {
 	}
 	shown := &Cluster{}
 	r.Report.Inspect(func(m *model.Cluster) {
-		shown.Topics = topicsOf(m, lists.Where(m.Partitions(), isShown), &traffic.Survey{}, c.began, false)
+		all := lists.Map(listedTopics(m, &traffic.Survey{}), func(same []*model.Partition) []*model.Partition { return lists.Where(same, isShown) })
+		shown.Topics = topicsOf(m, lists.Where(all, func(same []*model.Partition) bool { return same != nil }), c.began, false)
 	})
 	with.Topics = lists.Map(c.Topics, func(t *Topic) *Topic {
 		if own := shown.Topic(t.Name); own != nil {

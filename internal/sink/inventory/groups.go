@@ -75,7 +75,11 @@ func (c *Cluster) addGroups(r *report.Report, incidents finding.Incidents) {
 	for f := range incidents.Findings() {
 		isNamed[f.Subject.Group] = isNamed[f.Subject.Group] || !f.IsOver
 	}
-	r.SomeGroups(report.Selection{IsBrief: c.isBrief}, func(m *model.Cluster, view report.Group) {
+	var s report.Selection
+	if c.isBrief {
+		s.Detail = report.Brief
+	}
+	r.SomeGroups(s, func(m *model.Cluster, view report.Group) {
 		c.addGroup(m, &view, c.isBrief && !isNamed[view.Name])
 	})
 	slices.SortFunc(c.Groups, func(a, b *Group) int { return cmp.Compare(a.Name, b.Name) })
@@ -93,7 +97,7 @@ func (c *Cluster) addGroup(m *model.Cluster, view *report.Group, isBrief bool) {
 		Name: view.Name, Protocol: view.Protocol, State: view.State, Assignor: of.Assignor.V, OldSince: view.OldSince,
 		LagSum: lagOf(lags...), Topics: []string{}, HasPartitions: len(lags) > 0, Flows: FlowsOf(view), Rebalances: view.Rebalances,
 	}
-	g.History = lists.Map(view.Recent, func(p report.LagPoint) Point { return Point{p.At, p.Records} })
+	g.History = recentOf(view)
 	g.Events = view.Events
 	g.Epoch, g.AssignmentEpoch = of.Status.Epoch, of.Status.AssignmentEpoch
 	g.Settings = groupSettingsOf(of)

@@ -27,8 +27,9 @@ type Recorder struct {
 	OnlySums bool
 
 	mu         sync.Mutex
-	uncopied   *round              // the one round, until Current is called
-	last       *Cluster            // nil before the end of the first round
+	uncopied   *round              // the last round, if its copy waits for a call of Current
+	isShown    bool                // Current has been called since the last round
+	last       *Cluster            // nil before the end of the first round, and while that is uncopied
 	early      *Cluster            // nil if the model has changed since
 	details    map[Focus]*detailed // of last
 	lags, ends histories
@@ -60,12 +61,18 @@ func (r *Recorder) HasRound() bool {
 }
 
 // Current returns the cluster after the last round. During the first one, it returns what is known so far, or for a
-// large cluster what was known at the first call.
+// large cluster what was known at the first call. If nobody had looked at a large cluster, the call reads it from the model, in
+// which the next round can have begun.
 func (r *Recorder) Current() *Cluster {
 	r.mu.Lock()
 	defer r.mu.Unlock()
+	r.isShown = true
 	if r.uncopied != nil {
 		r.last, r.uncopied, r.details = r.clusterAfter(r.uncopied), nil, map[Focus]*detailed{}
+		if r.IsOnce {
+			r.extendHistories(r.last)
+		}
+		r.showHistories(r.last)
 	}
 	if r.last == nil && r.early == nil {
 		r.early = r.describe(&traffic.Survey{}, time.Time{}, nil)
@@ -89,12 +96,33 @@ func (r *Recorder) Round(x *traffic.Round, s *traffic.Summary) error {
 		r.uncopied = end
 		return nil
 	}
+	if !r.isWanted() {
+		sums := r.sumsAfter(end)
+		r.mu.Lock()
+		defer r.mu.Unlock()
+		r.extendHistories(sums)
+		r.uncopied, r.last, r.early, r.details = end, nil, nil, nil
+		return nil
+	}
 	c := r.clusterAfter(end) // without the lock, so that pages keep the last round meanwhile
+	r.mu.Lock()
+	r.extendHistories(c)
+	r.showHistories(c)
+	r.mu.Unlock()
 	details := r.detailsOf(c)
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	r.last, r.early, r.details = c, nil, details
+	r.uncopied, r.last, r.early, r.details = nil, c, nil, details
 	return nil
+}
+
+// isWanted reports whether a round is copied at its end. That of a large cluster only is if a view has asked for the last one.
+func (r *Recorder) isWanted() (is bool) {
+	r.mu.Lock()
+	is, r.isShown = r.isShown, false
+	r.mu.Unlock()
+	r.Report.Inspect(func(m *model.Cluster) { is = is || !isLarge(m) })
+	return is
 }
 
 func (r *Recorder) clusterAfter(x *round) *Cluster {
@@ -109,7 +137,6 @@ func (r *Recorder) clusterAfter(x *round) *Cluster {
 	}
 	c.Unchecked = append(c.Unchecked, x.survey.Unseen...)
 	c.addProblems(incidents)
-	r.addHistories(c)
 	return c
 }
 
@@ -121,8 +148,8 @@ func (r *Recorder) describe(s *traffic.Survey, began time.Time, incidents findin
 		if len(m.IDs) == 1 {
 			c.ID = m.IDs[0]
 		}
-		c.isBrief = r.OnlySums || !r.IsOnce && len(m.Partitions()) > mostCopied
-		c.Brokers, c.Topics, c.Measured = brokersOf(m), topicsOf(m, m.Partitions(), s, began, c.isBrief), measured(m)
+		c.isBrief = r.OnlySums || !r.IsOnce && isLarge(m)
+		c.Brokers, c.Topics, c.Measured = brokersOf(m), topicsOf(m, listedTopics(m, s), began, c.isBrief), measured(m)
 	})
 	c.addGroups(r.Report, incidents)
 	r.Report.Inspect(func(m *model.Cluster) {
@@ -147,37 +174,4 @@ func (c *Cluster) addProblems(incidents finding.Incidents) {
 			b.Problems = append(b.Problems, f)
 		}
 	}
-}
-
-// histories are the series of points of groups or topics, by their names. Points are only appended, so that clusters can share them.
-type histories map[string][]Point
-
-// mostPoints are the rounds of half an hour at the default interval.
-const mostPoints = 360
-
-func extended(all []Point, p Point) []Point { return append(all[max(len(all)+1-mostPoints, 0):], p) }
-
-// addHistories adds the values that are known completely.
-func (r *Recorder) addHistories(c *Cluster) {
-	lags, ends := histories{}, histories{}
-	for _, g := range c.Groups {
-		if watched := r.lags[g.Name]; len(watched) > 0 { // otherwise it begins with the history of the cluster
-			g.History = watched
-		}
-		if g.Records != nil && !g.Partial && g.OldSince.IsZero() {
-			g.History = extended(g.History, Point{c.Time, *g.Records})
-		}
-		lags[g.Name] = g.History
-	}
-	for _, t := range c.Topics {
-		t.Written = r.ends[t.Name]
-		if end := t.end; end != nil {
-			if n := len(t.Written); n > 0 && *end < t.Written[n-1].Value { // it was truncated or created again
-				t.Written = nil
-			}
-			t.Written = extended(t.Written, Point{t.asked, *end})
-		}
-		ends[t.Name] = t.Written
-	}
-	r.lags, r.ends = lags, ends
 }

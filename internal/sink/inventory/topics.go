@@ -11,13 +11,37 @@ import (
 	"github.com/kscope/kscope/internal/traffic"
 )
 
+// listedTopics returns the partitions of each selected topic that Metadata has listed.
+func listedTopics(m *model.Cluster, s *traffic.Survey) (all [][]*model.Partition) {
+	for _, same := range model.PartitionsByTopic.In(m) {
+		listed := lists.Without(same, func(p *model.Partition) bool { return !p.Leader.Known() })
+		if len(listed) == 0 || !s.Covers(listed[0].Topic) {
+			continue
+		}
+		byIndex := func(a, b *model.Partition) int { return cmp.Compare(a.Index, b.Index) }
+		if !slices.IsSortedFunc(listed, byIndex) {
+			listed = slices.SortedFunc(slices.Values(listed), byIndex)
+		}
+		all = append(all, listed)
+	}
+	return all
+}
+
+// sumOfEnds returns a topic with only its name and the sum of its end offsets.
+func sumOfEnds(all []*model.Partition, began time.Time) *Topic {
+	var ends total
+	for _, p := range all {
+		ends.add(p.End.V, isCurrent(&p.End, began))
+	}
+	return &Topic{Name: all[0].Topic, asked: all[0].End.At, end: ends.value()}
+}
+
 // topicsOf returns the topics of some partitions. With isBrief, they only list those that lack a leader or a replica.
-func topicsOf(m *model.Cluster, partitions []*model.Partition, s *traffic.Survey, began time.Time, isBrief bool) []*Topic {
-	listed := lists.Without(partitions, func(p *model.Partition) bool { return !p.Leader.Known() || !s.Covers(p.Topic) })
+func topicsOf(m *model.Cluster, partitions [][]*model.Partition, began time.Time, isBrief bool) []*Topic {
 	all := []*Topic{}
-	for _, same := range lists.GroupBy(listed, func(p *model.Partition) string { return p.Topic }) {
-		slices.SortFunc(same, func(a, b *model.Partition) int { return cmp.Compare(a.Index, b.Index) })
-		t := &Topic{Name: same[0].Topic, Count: len(same), Replicas: len(same[0].Replicas.V), Readers: []Reader{}, asked: same[0].End.At}
+	for _, same := range partitions {
+		t := sumOfEnds(same, began)
+		t.Count, t.Replicas, t.Readers = len(same), len(same[0].Replicas.V), []Reader{}
 		t.Internal = strings.HasPrefix(t.Name, "__")
 		if known := m.Topic(t.Name); known != nil {
 			t.Settings = settingsOf(known.Settings)
@@ -31,10 +55,9 @@ func topicsOf(m *model.Cluster, partitions []*model.Partition, s *traffic.Survey
 
 // addPartitions adds the partitions of a topic with their sums.
 func (t *Topic) addPartitions(m *model.Cluster, all []*model.Partition, began time.Time, isBrief bool) {
-	var ends, records, bytes total
+	var records, bytes total
 	for _, p := range all {
 		hasEnd := isCurrent(&p.End, began)
-		ends.add(p.End.V, hasEnd)
 		records.add(max(p.End.V-p.Start.V, 0), hasEnd && isCurrent(&p.Start, began))
 		bytes.add(m.SizeOf(p))
 		t.Replicas = min(t.Replicas, len(p.Replicas.V))
@@ -42,7 +65,7 @@ func (t *Topic) addPartitions(m *model.Cluster, all []*model.Partition, began ti
 			t.Partitions = append(t.Partitions, partitionOf(m, p, began))
 		}
 	}
-	t.end, t.Records, t.Bytes = ends.value(), records.value(), bytes.value()
+	t.Records, t.Bytes = records.value(), bytes.value()
 }
 
 // total is a sum that is unknown if one of its parts is.

@@ -209,7 +209,7 @@ func hasEbbed(q *check.Pass, letters, source *signs.Inflow) bool {
 	since := q.Now.Add(-max(q.Window, time.Minute))
 	lately := func(in *signs.Inflow) int64 {
 		return lists.Total(in.Partitions, func(p *model.Partition) int64 {
-			return min(p.End.V-p.EndAt(since), in.Got[p]) // EndAt is 0 for a time before the first poll
+			return min(p.End.V-p.EndAt(since), in.GotIn(p)) // EndAt is 0 for a time before the first poll
 		})
 	}
 	return q.Window > 0 && !lettersShare.Reached(lately(letters), lately(source))

@@ -91,7 +91,7 @@ func tellOutage(q *check.Pass, all []*check.Draft, whole model.Period) (head *ch
 func coverReplicas(q *check.Pass, head *check.Draft, brokers []int32) {
 	o := head.Outage
 	from := o.From
-	for _, p := range signs.Partitions(q, func(p *model.Partition) bool { return len(p.Dropped) > 0 || !p.Leaderless.From.IsZero() }) {
+	for _, p := range signs.Troubled(q, func(p *model.Partition) bool { return len(p.Dropped) > 0 || !p.Leaderless.From.IsZero() }) {
 		isOwn := func(id int32) bool { return slices.Contains(brokers, id) }
 		if slices.ContainsFunc(p.Dropped, isOwn) && !p.Shrunk.Until(q.Now).Before(o.From) {
 			from = model.Earlier(from, p.Shrunk.From)

@@ -30,7 +30,7 @@ func findFollowerBehind(q *check.Pass) {
 		t, list := all[0], lists.Map(all, func(t trailing) model.Place { return t.log.Partition.Place })
 		describeTrailing(addBehind(q, check.SeenAt(t.Best.Seen, t.Last.Seen), t.ID, list), t)
 	}
-	shrunk := signs.Partitions(q, lists.With(q, isShrunk))
+	shrunk := signs.Troubled(q, lists.With(q, isShrunk))
 	for _, n := range signs.Brokers.Of(q) {
 		own := lists.Where(shrunk, func(p *model.Partition) bool { return slices.Contains(p.Dropped, n.ID) })
 		if c := copyingOf(q, own, []int32{n.ID}); c.copied > 0 && 2*c.copied <= c.written {

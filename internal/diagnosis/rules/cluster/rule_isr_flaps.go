@@ -98,7 +98,7 @@ func awaitReplicas(q *check.Pass) {
 		return isNew || slices.ContainsFunc(slices.Concat(p.Dropped, p.Joining()), isRunning)
 	}
 	hasShifted := slices.ContainsFunc(q.Shifts, func(s model.Shift) bool { return s.Kind == model.OtherInSync && q.Covers(s.Topic) })
-	if hasShifted || len(signs.Moves(q.Cluster)) > 0 || signs.Partitions(q, isUnsettled) != nil {
+	if hasShifted || len(signs.Moves(q.Cluster)) > 0 || signs.Troubled(q, isUnsettled) != nil {
 		q.Await("the leaders and replicas", q.Left)
 	}
 }

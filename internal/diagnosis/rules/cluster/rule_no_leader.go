@@ -55,7 +55,7 @@ var (
 )
 
 func findNoLeader(q *check.Pass) {
-	all := signs.Partitions(q, lists.With(q, lacksLeader))
+	all := signs.Troubled(q, lists.With(q, lacksLeader))
 	for _, same := range lists.GroupBy(all, func(p *model.Partition) string {
 		return fmt.Sprint(p.Replicas.V, p.Leaderless.To.IsZero())
 	}) {

@@ -36,10 +36,10 @@ func findReassignmentSlow(q *check.Pass) {
 	isLong := func(p *model.Partition) bool {
 		return !q.Asked && p.Reassignment.Span() >= reassignmentTime && p.Reassignment.Last.Equal(q.ReassignmentsListed.At)
 	}
-	runningReassignments(q, signs.Partitions(q, func(p *model.Partition) bool {
+	runningReassignments(q, signs.Troubled(q, func(p *model.Partition) bool {
 		return len(p.Joining()) > 0 && !isLong(p)
 	}))
-	for _, same := range lists.GroupBy(signs.Partitions(q, isLong), func(p *model.Partition) string {
+	for _, same := range lists.GroupBy(signs.Troubled(q, isLong), func(p *model.Partition) string {
 		return words.Ids(p.Reassignment.Adding)
 	}) {
 		r, list := &same[0].Reassignment, lists.Map(same, placeOf)

@@ -167,7 +167,7 @@ var explainedDelays = check.NewSign(func(q *check.Pass) (all []model.Period) {
 	for _, pauses := range pausesOf.Of(q) {
 		all = append(all, lists.Map(pauses, func(d *timing.Delay) model.Period { return d.Period })...)
 	}
-	for _, p := range signs.Partitions(q, func(p *model.Partition) bool { return p.Delayed.Count > 0 }) {
+	for _, p := range signs.Troubled(q, func(p *model.Partition) bool { return p.Delayed.Count > 0 }) {
 		if isLongWrite := p.AckDelay >= slowWrite && len(p.Replicas.V) > 1; isLongWrite ||
 			stalledFollowers(q, p, delayer(q, p)) != nil {
 			all = append(all, signs.PeriodOf(&p.Delayed))

@@ -33,7 +33,7 @@ var caseLeaderCutOff = &check.Case{
 }
 
 func findSlowFollower(q *check.Pass) {
-	delayed := signs.Partitions(q, func(p *model.Partition) bool { return p.Delayed.Count > 0 && len(p.Replicas.V) != 1 })
+	delayed := signs.Troubled(q, func(p *model.Partition) bool { return p.Delayed.Count > 0 && len(p.Replicas.V) != 1 })
 	suspects, led := map[*model.Partition][]int32{}, map[int32][]model.Place{}
 	for _, p := range delayed {
 		leader := delayer(q, p)

@@ -50,7 +50,7 @@ var (
 )
 
 func findUnderReplicated(q *check.Pass) {
-	all := signs.Partitions(q, func(p *model.Partition) bool {
+	all := signs.Troubled(q, func(p *model.Partition) bool {
 		// The next polls of a watch show whether a broker is only shutting down.
 		isNew := q.Asked && q.Window > 0 && !q.IsInFirstPoll(p.Shrunk.From)
 		return len(p.Dropped) > 0 && (isShrunk(q, p) && !isNew || p.Shrunk.Length(p.InSync.At) >= shrunkFor)

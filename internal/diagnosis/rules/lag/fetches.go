@@ -19,6 +19,9 @@ import (
 // stoppedFetching adds the stalled groups of which the traffic shows no lag. Consumers keep fetching
 // while they wait for records, so this needs no producers in the traffic.
 func stoppedFetching(q *check.Pass) {
+	if q.Asked {
+		return // polls show no Fetch of a consumer
+	}
 	for _, all := range signs.ByGroup.Of(q) {
 		if slices.ContainsFunc(all, func(u *model.Cursor) bool { return signs.StalledFor(q, u) > 0 }) {
 			continue // the finding with the lag says more

@@ -20,6 +20,13 @@ const (
 	longestSilence = 24 * time.Hour // after which a topic is out of use
 )
 
+// hasSuspects reports whether a flow of a topic is not at rest.
+func hasSuspects(q *check.Pass, topic string) bool { return suspectTopics.Of(q)[topic] }
+
+var suspectTopics = check.NewSign(func(q *check.Pass) map[string]bool {
+	return lists.SetOf(signs.Suspects.Of(q), func(u *model.Cursor) string { return u.Partition.Topic })
+})
+
 // isOverloaded reports whether the lag of a group grows in a partition, although it makes progress.
 func isOverloaded(q *check.Pass, p *model.Partition) bool {
 	return slices.ContainsFunc(signs.CursorsByTopic.Of(q)[p.Topic], func(u *model.Cursor) bool {

@@ -131,7 +131,7 @@ func loadOf(q *check.Pass, t *model.Topic, p *model.Partition) (all model.Eviden
 	case p == nil:
 		return t.Written, 0
 	case in.Records >= leastInflow && skewMatters(q, p):
-		return model.Evidence{Count: in.Records, First: in.First, Last: in.Last}, in.Got[p]
+		return model.Evidence{Count: in.Records, First: in.First, Last: in.Last}, in.GotIn(p)
 	}
 	return t.Written, p.Written
 }

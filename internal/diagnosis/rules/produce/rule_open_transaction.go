@@ -62,7 +62,7 @@ var (
 func findOpenTransaction(q *check.Pass) {
 	awaitTransactions(q)
 	pastHolds(q)
-	for _, p := range signs.Partitions(q, func(p *model.Partition) bool {
+	for _, p := range signs.Troubled(q, func(p *model.Partition) bool {
 		return isHeld(q, p) || p.Longest.Span() >= signs.EndedHoldTime
 	}) {
 		h, verb, lasts := p.Held, finding.Tenses("{has |}blocked"), isHeld(q, p)

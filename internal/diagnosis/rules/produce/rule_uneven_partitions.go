@@ -40,11 +40,15 @@ func findUnevenPartitions(q *check.Pass) {
 			seen[n.ID] = true
 		}
 	}
+	logs := signs.TopicLogs.Of(q)
+	if len(logs) == 0 {
+		return // the traffic has no writes
+	}
 	led := map[string]int{}
 	for _, p := range signs.Partitions(q, func(p *model.Partition) bool { return p.Leader.Known() && seen[p.Leader.V] }) {
 		led[p.Topic]++
 	}
-	for topic, all := range signs.TopicLogs.Of(q) {
+	for topic, all := range logs {
 		written := func(l *guarantees.Log) int64 { return l.Partition.Written }
 		top := slices.MaxFunc(all, func(a, b *guarantees.Log) int { return cmp.Compare(written(a), written(b)) })
 		sum := lists.Total(all, written)
@@ -65,6 +69,9 @@ func findUnevenPartitions(q *check.Pass) {
 // unevenInflows adds the topics in which few logs grow.
 func unevenInflows(q *check.Pass) {
 	for _, in := range signs.Inflows.Of(q) {
+		if !q.Summary.Topics[in.Topic] && !hasSuspects(q, in.Topic) {
+			continue // its skew does not matter
+		}
 		busy, got := busiestOf(in)
 		few := max(len(in.Partitions)/3, 1)
 		if len(busy) > few && isOverloaded(q, busy[0]) {
@@ -97,9 +104,9 @@ func unevenInflows(q *check.Pass) {
 
 // busiestOf returns the fewest partitions that have got nearly all records, and the number of these.
 func busiestOf(in *signs.Inflow) (busy []*model.Partition, got int64) {
-	for _, p := range in.Partitions {
+	for i := range in.Partitions {
 		if !signs.UnevenShare.Reached(got, in.Records) {
-			busy, got = append(busy, p), got+in.Got[p]
+			busy, got = in.Partitions[:i+1:i+1], got+in.Got[i]
 		}
 	}
 	return busy, got

@@ -16,7 +16,7 @@ func awaitTransactions(q *check.Pass) {
 	if q.Left == 0 {
 		return
 	}
-	for _, p := range signs.Partitions(q, func(p *model.Partition) bool { return p.Held.Count > 1 }) {
+	for _, p := range signs.Troubled(q, func(p *model.Partition) bool { return p.Held.Count > 1 }) {
 		isAbandoned := len(p.Open) > 0 && p.Open[0].LastMillis > 0 && q.Now.Sub(time.UnixMilli(p.Open[0].LastMillis)) > hangingTime
 		isOrphan := len(openTransactions.Of(q).byPlace[p.Place]) == 0
 		if isAbandoned && isOrphan {

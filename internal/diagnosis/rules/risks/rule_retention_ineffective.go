@@ -91,7 +91,7 @@ func openSegment(q *check.Pass, t topic) (text string, isOver bool) {
 			return fmt.Sprintf("%s has %s, although retention.bytes is %s, and segment.bytes is %s",
 				p.Place, row.SizeText(size), row.SizeText(r.bytes), row.SizeText(r.segment)), true
 		}
-		rate, _ := signs.WriteRate(q.Node(p.Leader.V).DirectoryOf(p.Place), p.Place)
+		rate, _ := signs.LeadersWriteRate(q, p)
 		if rate == 0 && r.age > 0 {
 			awaitRate(q, t)
 		}

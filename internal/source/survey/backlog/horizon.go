@@ -154,11 +154,15 @@ func (s *Store) isRecent(p *offsets.Present, at offsets.Position) bool {
 
 // recentBacklog is At for a position without a backlog. It returns nil unless the position is recent.
 func (s *Store) recentBacklog(p *offsets.Present, at offsets.Position) *traffic.Backlog {
-	end, isCurrent := p.EndOf(at.Place)
-	if !isCurrent || !s.isRecent(p, at) {
+	if !s.isRecent(p, at) {
 		return nil
 	}
-	v := &traffic.Backlog{Offset: at.Offset, Read: at.Offset, Method: traffic.Fetched, Retention: p.Retention[at.Topic].Age}
+	end, isCurrent := p.EndOf(at.Place)
+	if !isCurrent {
+		return nil
+	}
+	v := &s.recent
+	*v = traffic.Backlog{Offset: at.Offset, Read: at.Offset, Method: traffic.Fetched, Retention: p.Retention[at.Topic].Age}
 	if at.Offset < end {
 		s.estimateAt(s.horizons.Find(at.Place), at.Offset).applyTo(v)
 	}

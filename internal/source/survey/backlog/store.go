@@ -26,6 +26,7 @@ type Store struct {
 	pass     int // counts the calls of Follow
 	// isLarge reports that a poll has had too many backlogs to read all. Recent positions then get none.
 	isLarge bool
+	recent  traffic.Backlog // the last result of recentBacklog
 }
 
 // New returns an empty Store.

@@ -122,14 +122,19 @@ func (s *Pool) topicsIn(ctx context.Context, n *Broker, response tape.Value) *Me
 	for t := range topics.Elements() {
 		name, partitions := t.Get("Name").Text(), t.Get("Partitions")
 		list := make([]Leader, 0, partitions.Len())
+		fewest := -1
 		for p := range partitions.Elements() {
 			list = append(list, Leader{int32(p.Get("PartitionIndex").Int()), int32(p.Get("LeaderId").Int())})
-			if fewest, isKnown := m.Factors[name]; !isKnown || p.Get("ReplicaNodes").Len() < fewest {
-				m.Factors[name] = p.Get("ReplicaNodes").Len()
+			replicas := p.Get("ReplicaNodes").Len()
+			if fewest < 0 || replicas < fewest {
+				fewest = replicas
 			}
-			if p.Get("IsrNodes").Len() < p.Get("ReplicaNodes").Len() {
+			if p.Get("IsrNodes").Len() < replicas {
 				m.Shrunk = append(m.Shrunk, name)
 			}
+		}
+		if fewest >= 0 {
+			m.Factors[name] = fewest
 		}
 		slices.SortFunc(list, func(a, b Leader) int { return cmp.Compare(a.Index, b.Index) })
 		if !s.Failed(ctx, n, gaps.Leaders, t, name) {

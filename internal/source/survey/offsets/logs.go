@@ -57,27 +57,36 @@ func (s *Stage) topicsOf(scope inventory.Scope) []string {
 	return slices.DeleteFunc(all, func(name string) bool { return !scope.IsExamined(name) && !s.Follows(name) })
 }
 
-// eachLeader runs a task for each leader of followed partitions. The partitions are sorted.
-func (s *Stage) eachLeader(scope inventory.Scope, do func(*brokers.Broker, []places.Place)) {
+// eachLeader runs a task for each leader of followed partitions, with its partitions in their order and a value for each. The values
+// are prepared topic by topic, in which order the maps of a poll stay in the processor's cache. A partition can be left out.
+func eachLeader[T any](s *Stage, scope inventory.Scope, prepare func(places.Place) (T, bool), do func(*brokers.Broker, []places.Place, []T)) {
+	type share struct {
+		room   int
+		led    []places.Place
+		values []T
+	}
 	topics := s.topicsOf(scope)
-	counts := map[int32]int{}
+	shares := map[int32]*share{}
 	for _, topic := range topics {
 		for _, l := range scope.Leaders[topic] {
-			counts[l.ID]++
+			if shares[l.ID] == nil {
+				shares[l.ID] = &share{}
+			}
+			shares[l.ID].room++
 		}
 	}
-	led := map[int32][]places.Place{}
-	for id, n := range counts {
-		led[id] = make([]places.Place, 0, n)
-	}
 	for _, topic := range topics {
 		for _, l := range scope.Leaders[topic] {
-			led[l.ID] = append(led[l.ID], places.Of(topic, l.Index))
+			at, x := places.Of(topic, l.Index), shares[l.ID]
+			if v, ok := prepare(at); ok {
+				x.led, x.values = append(slices.Grow(x.led, x.room), at), append(slices.Grow(x.values, x.room), v)
+			}
+			x.room--
 		}
 	}
 	s.pool.Each(func(n *brokers.Broker) {
-		if list := led[n.ID]; len(list) > 0 {
-			do(n, list)
+		if x := shares[n.ID]; x != nil && len(x.led) > 0 {
+			do(n, x.led, x.values)
 		}
 	})
 }
@@ -86,16 +95,15 @@ func (s *Stage) eachLeader(scope inventory.Scope, do func(*brokers.Broker, []pla
 func (s *Stage) AskStarts(ctx context.Context, scope inventory.Scope) Starts {
 	s.polls++
 	starts := Starts{roomFor[int64](scope), s.turnOf(scope)}
-	s.eachLeader(scope, func(n *brokers.Broker, led []places.Place) {
-		var asked []places.Place
-		for _, p := range led {
-			last := s.last.Find(p)
-			if last == nil || last.isWatched || starts.due[p.Topic] {
-				asked = append(asked, p)
-			} else {
-				starts.Set(p, last.Start)
-			}
+	isAsked := func(p places.Place) (_ struct{}, is bool) {
+		last := s.last.Find(p)
+		is = last == nil || last.isWatched || starts.due[p.Topic]
+		if !is {
+			starts.Set(p, last.Start)
 		}
+		return struct{}{}, is
+	}
+	eachLeader(s, scope, isAsked, func(n *brokers.Broker, asked []places.Place, _ []struct{}) {
 		for i, start := range s.logs.ListOffsets(ctx, n, asked, lookup.Earliest, fetch.Uncommitted) {
 			if start >= 0 {
 				starts.Set(asked[i], start)
@@ -149,31 +157,46 @@ func (s *Stage) interests(p *Present) places.Map[interest] {
 	return all
 }
 
-// expect returns a log without its offsets, which shows whether they can matter.
-func (s *Stage) expect(p *Present, at places.Place, interests places.Map[interest]) Log {
-	last, isKnown := s.last.Get(at)
+// question is a log whose end a poll is about to ask for.
+type question struct {
+	Log             // with its start, which is negative if it is unknown, and with whether its other offsets can matter
+	last       *Log // in the last poll; never nil
+	asksStable bool
+}
+
+// questionAbout returns the question about a partition.
+func (s *Stage) questionAbout(p *Present, at places.Place, interests places.Map[interest], starts Starts) question {
+	q := question{Log: Log{Start: -1, lowest: noReader}, last: s.last.Find(at)}
+	isKnown := q.last != nil
+	if !isKnown {
+		q.last = &s.unknown
+	}
+	if start, ok := starts.Get(at); ok {
+		q.Start = start
+	}
 	x, hasReader := interests.Get(at)
-	log := Log{lowest: noReader, isWatched: last.Stable < last.End}
+	q.isWatched = q.last.Stable < q.last.End
 	if hasReader && isKnown {
-		hasStayed := p.Watch && x.lowest == last.lowest && x.lowest < last.End
-		log.isWatched = log.isWatched || x.isBehind || hasStayed
+		hasStayed := p.Watch && x.lowest == q.last.lowest && x.lowest < q.last.End
+		q.isWatched = q.isWatched || x.isBehind || hasStayed
 	}
 	if hasReader {
-		log.lowest = x.lowest
+		q.lowest = x.lowest
 	}
-	return log
+	q.asksStable = q.isWatched || starts.due[at.Topic] || !isKnown
+	return q
 }
 
 // askEnds gives the present its logs. Where the last stable offset cannot matter, it can be taken to be the end.
 func (s *Stage) askEnds(ctx context.Context, p *Present, starts Starts) {
 	p.Logs = roomFor[Log](p.Scope)
 	interests := s.interests(p)
-	s.eachLeader(p.Scope, func(n *brokers.Broker, led []places.Place) {
-		logs := lists.Map(led, func(at places.Place) Log { return s.expect(p, at, interests) })
+	prepare := func(at places.Place) (question, bool) { return s.questionAbout(p, at, interests, starts), true }
+	eachLeader(s, p.Scope, prepare, func(n *brokers.Broker, led []places.Place, questions []question) {
+		hasTransactions := n.Version("ListOffsets") >= lookup.IsolationSince
 		var asked []places.Place
 		for i, at := range led {
-			isDue := logs[i].isWatched || starts.due[at.Topic] || s.last.Find(at) == nil
-			if isDue && n.Version("ListOffsets") >= lookup.IsolationSince { // older brokers have no transactions
+			if questions[i].asksStable && hasTransactions {
 				asked = append(asked, at)
 			}
 		}
@@ -185,26 +208,25 @@ func (s *Stage) askEnds(ctx context.Context, p *Present, starts Starts) {
 			func() { stables = s.logs.ListOffsets(ctx, n, asked, lookup.Latest, fetch.Committed) },
 		)
 		for i, at := range led {
-			logs[i].Stable, logs[i].End, logs[i].Epoch = ends[i].Offset, ends[i].Offset, ends[i].Epoch
+			log := questions[i].Log
+			log.Stable, log.End, log.Epoch = ends[i].Offset, ends[i].Offset, ends[i].Epoch
 			if len(asked) > 0 && asked[0] == at {
-				logs[i].Stable = stables[0]
+				log.Stable = stables[0]
 				asked, stables = asked[1:], stables[1:]
 			}
-			s.addLog(p, at, logs[i], starts)
+			p.addLog(at, log, questions[i].last)
 		}
 	})
 	s.last, s.topicIDs = p.Logs, p.TopicIDs
 }
 
-// addLog adds a log to the present, if all its offsets are known.
-func (s *Stage) addLog(p *Present, at places.Place, log Log, starts Starts) {
-	start, hasStart := starts.Get(at)
-	if !hasStart || log.Stable < 0 || log.End < 0 {
+// addLog adds a log, if all its offsets are known.
+func (p *Present) addLog(at places.Place, log Log, last *Log) {
+	if log.Start < 0 || log.Stable < 0 || log.End < 0 {
 		return
 	}
-	last := s.last.At(at)
 	log.End = max(log.End, log.Stable)
-	log.Start = min(start, log.End) // the start of an earlier poll can be that of a log which was replaced
+	log.Start = min(log.Start, log.End) // the start of an earlier poll can be that of a log which was replaced
 	isOpen := log.Stable < log.End
 	log.isWatched = log.isWatched || isOpen || log.End < last.End
 	if isOpen && last.Stable == log.Stable && last.Stable < last.End {

@@ -55,6 +55,7 @@ type Stage struct {
 
 	polls       uint32
 	last        places.Map[Log]
+	unknown     Log // stands for the logs that last lacks, and stays zero
 	topicIDs    map[string]string
 	localStarts map[places.Place]int64
 }
