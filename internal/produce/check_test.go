@@ -10,11 +10,26 @@ import (
 	"time"
 
 	"github.com/kscope/kscope/internal/base/lists"
+	"github.com/kscope/kscope/internal/protocol/partitioner"
 	"github.com/kscope/kscope/internal/row/content"
 )
 
+// library is a client library with its hash.
+type library struct {
+	library Partitioner
+	name    string
+	of      func(key []byte, partitions int32) int32
+}
+
+// hashes returns the libraries, with Java first.
+func hashes() []library {
+	return lists.Map([]Partitioner{Java, Librdkafka, Sarama}, func(p Partitioner) library {
+		return library{p, p.hash(), partitioner.All()[p.hash()]}
+	})
+}
+
 // filledBy returns a compacted topic with six partitions, whose keys a library has placed.
-func filledBy(h hash, keys int) *Target {
+func filledBy(h library, keys int) *Target {
 	var records []content.Record
 	for i := range keys {
 		key := fmt.Appendf(nil, "k%d", i)
@@ -27,7 +42,7 @@ func partitionText(r *Record) string { return fmt.Sprint(r.Partition) }
 
 func TestKeysGoWhereTheTopicHasThem(t *testing.T) {
 	for _, h := range hashes() {
-		for _, named := range append(hashes(), hash{library: Automatic, of: h.of}, hash{library: ByKey, of: h.of}) {
+		for _, named := range append(hashes(), library{library: Automatic, of: h.of}, library{library: ByKey, of: h.of}) {
 			var lines, want string
 			for i := range 60 {
 				lines, want = lines+fmt.Sprintf("k%d:w\n", i), want+fmt.Sprint(named.of(fmt.Appendf(nil, "k%d", i), 6), "|")
@@ -55,21 +70,21 @@ func TestFewKeysNeedMoreRecords(t *testing.T) {
 		}
 	}
 	target.More = func(int) []content.Record { return all }
-	if got := hashFor(target); len(target.Newest) != 1 || got.library != Librdkafka {
-		t.Errorf("got %s from %d records", got.library, len(target.Newest))
+	if got := hashFor(target); len(target.Newest) != 1 || got.Hash != "CRC32" {
+		t.Errorf("got %s from %d records", got.Hash, len(target.Newest))
 	}
 }
 
 func TestChanceSelectsNoHash(t *testing.T) {
 	// Three keys in six partitions fit by chance once in 216 times.
 	for keys, want := range map[int]Partitioner{0: Java, 1: Java, 2: Java, 3: Librdkafka, 1000: Librdkafka} {
-		if got := hashFor(filledBy(hashes()[1], keys)); got.library != want {
-			t.Errorf("%d keys: got %s, want %s", keys, got.library, want)
+		if got := hashFor(filledBy(hashes()[1], keys)); got.Hash != want.hash() {
+			t.Errorf("%d keys: got %s, want %s", keys, got.Hash, want)
 		}
 	}
 	one := []content.Record{{Key: []byte("test"), Partition: hashes()[1].of([]byte("test"), 1000)}}
-	if got := hashFor(compacted(1000, one...)); got.library != Java {
-		t.Errorf("one key in 1000 partitions: got %s", got.library)
+	if got := hashFor(compacted(1000, one...)); got.Hash != "murmur2" {
+		t.Errorf("one key in 1000 partitions: got %s", got.Hash)
 	}
 }
 
@@ -98,7 +113,7 @@ func TestKeyOfATestStaysAmongThoseOfJava(t *testing.T) {
 
 func TestNoHashFits(t *testing.T) {
 	for policy, want := range map[string]string{"compact": "--partitioner java writes it anyway", "delete": "names the partition|4|"} {
-		target := filledBy(hash{of: func([]byte, int32) int32 { return 0 }}, 20)
+		target := filledBy(library{of: func([]byte, int32) int32 { return 0 }}, 20)
 		target.Settings["cleanup.policy"] = policy
 		if got := readAll("a:w", InputOptions{Separator: ":", Target: target}, partitionText); !strings.HasSuffix(got, want) {
 			t.Errorf("%s: got %q", policy, got)

@@ -2,11 +2,10 @@ package produce
 
 import (
 	"fmt"
-	"math"
 	"slices"
 
 	"github.com/kscope/kscope/internal/base/lists"
-	"github.com/kscope/kscope/internal/protocol/partitioner"
+	"github.com/kscope/kscope/internal/diagnosis/profile"
 	"github.com/kscope/kscope/internal/row/content"
 )
 
@@ -27,11 +26,14 @@ const (
 
 func (p Partitioner) usesKeys() bool { return p != Automatic && p != Original }
 
-// hash is the function with which a library chooses the partition of a key.
+// hash returns the name of the default hash of a library, or "" for another partitioner.
+func (p Partitioner) hash() string {
+	return map[Partitioner]string{Java: "murmur2", Librdkafka: "CRC32", Sarama: "FNV-1a"}[p]
+}
+
+// hash chooses the partitions of keys.
 type hash struct {
-	library Partitioner
-	name    string
-	of      func(key []byte, partitions int32) int32
+	profile.Fit
 	// misfit is a clause about the keys of the topic that contradict the hash, or "" if the hash fits.
 	misfit string
 	// kept has the partitions of a few stored keys that only another hash explains, such as keys of a test. New records with these
@@ -39,98 +41,61 @@ type hash struct {
 	kept map[string]int32
 }
 
-// hashes returns the default hashes of the client libraries, with Java's first.
-func hashes() []hash {
-	all := []hash{{library: Java, name: "murmur2"}, {library: Librdkafka, name: "CRC32"}, {library: Sarama, name: "FNV-1a"}}
-	for i := range all {
-		all[i].of = partitioner.All()[all[i].name]
-	}
-	return all
-}
-
 // hashFor returns the hash that the user has named, or that fits the newest keys of the topic beyond chance, or else Java's.
 func hashFor(t *Target) hash {
 	const furtherRecords = 1000
-	all := hashes()
-	if i := slices.IndexFunc(all, func(h hash) bool { return h.library == t.Partitioner }); i >= 0 {
-		return all[i]
+	if name := t.Partitioner.hash(); name != "" {
+		return hash{Fit: profile.FitOf(name, nil, int32(t.Partitions))}
 	}
-	best, keys := bestOf(all, t.Newest, t.Partitions)
-	isSettled := len(best) == 1 && (best[0].library == Java || !best[0].fitsByChance(keys, t.Partitions))
+	all := fitsOf(t.Newest, t.Partitions)
+	isSettled := isAhead(all) && (all[0].Hash == Java.hash() || !isChance(&all[0]))
 	if !isSettled && t.Partitions > 1 && t.More != nil {
-		best, keys = bestOf(all, slices.Concat(t.Newest, t.More(furtherRecords)), t.Partitions)
+		all = fitsOf(slices.Concat(t.Newest, t.More(furtherRecords)), t.Partitions)
 	}
-	if best[0].library != Java && best[0].fitsMost(keys, t.Partitions) && !best[0].fitsByChance(keys, t.Partitions) {
-		return best[0]
+	if all[0].Hash != Java.hash() && fitsMost(&all[0]) && !isChance(&all[0]) {
+		return hash{Fit: all[0]}
 	}
-	java := all[0]
-	strays := java.missed(keys, t.Partitions)
-	tester := lists.Find(all[1:], func(h hash) bool {
-		return h.misses(strays, t.Partitions) == 0 && h.fitsByChance(strays, t.Partitions)
+	java := hash{Fit: lists.Find(all, func(f profile.Fit) bool { return f.Hash == Java.hash() })}
+	tester := lists.Find([]Partitioner{Librdkafka, Sarama}, func(library Partitioner) bool {
+		f := profile.FitOf(library.hash(), java.Strays, java.Partitions)
+		return len(f.Strays) == 0 && isChance(&f)
 	})
-	if tester.library != "" {
+	if tester != "" {
 		java.kept = map[string]int32{}
-		for _, r := range strays {
-			java.kept[string(r.Key)] = r.Partition
+		for _, p := range java.Strays {
+			java.kept[p.Key] = p.Partition
 		}
 	}
-	if java.fitsMost(keys, t.Partitions) {
+	if fitsMost(&java.Fit) {
 		return java
 	}
-	java.misfit = fmt.Sprintf("%s of the topic %s in another partition than Java chooses", someOf(len(strays), len(keys), "key"), verbFor(len(strays)))
+	strays := len(java.Strays)
+	java.misfit = fmt.Sprintf("%s of the topic %s in another partition than Java chooses", someOf(strays, java.Places, "key"), verbFor(strays))
 	if java.kept == nil {
 		java.misfit += ", and the hashes of librdkafka and sarama do not fit either"
 	} else {
-		java.misfit += fmt.Sprintf("; that is too little evidence for --partitioner %s", tester.library)
+		java.misfit += fmt.Sprintf("; that is too little evidence for --partitioner %s", tester)
 	}
 	return java
 }
 
-// fitsMost reports whether the hash explains three quarters of some keys. With two partitions, even a wrong hash explains half.
-func (h *hash) fitsMost(keys []content.Record, partitions int) bool {
-	return h.misses(keys, partitions)*4 <= len(keys)
+// fitsOf compares the newest record of each key with the hashes. Libraries differ in whether they hash an empty key.
+func fitsOf(newest []content.Record, partitions int) []profile.Fit {
+	keyed := lists.Where(newest, func(r content.Record) bool { return len(r.Key) > 0 })
+	byKey := lists.GroupBy(keyed, func(r content.Record) string { return string(r.Key) })
+	return profile.FitsOf(lists.Map(byKey, func(same []content.Record) profile.Place {
+		return profile.Place{Key: string(same[0].Key), Partition: same[0].Partition}
+	}), int32(partitions))
 }
 
-// fitsByChance reports whether chance can explain how well the hash fits the partitions of some keys.
-func (h *hash) fitsByChance(keys []content.Record, partitions int) bool {
-	const rare = 0.005 // so that one of the two other hashes is chosen for at most 1 % of such topics
-	if len(keys) < 2 || partitions < 2 {
-		return true
-	}
-	// The tail of the binomial distribution, in logarithms because its terms underflow.
-	logFit := math.Log(1 / float64(partitions))
-	logMiss := math.Log1p(-1 / float64(partitions))
-	chance := 0.0
-	logWays := 0.0
-	for misses := range h.misses(keys, partitions) + 1 {
-		fitting := float64(len(keys) - misses)
-		chance += math.Exp(logWays + fitting*logFit + float64(misses)*logMiss)
-		logWays += math.Log(fitting / float64(misses+1))
-	}
-	return chance > rare
-}
+// isAhead reports whether the best hash fits better than all others.
+func isAhead(all []profile.Fit) bool { return len(all[0].Strays) < len(all[1].Strays) }
 
-// bestOf returns the hashes that explain the partitions of the most keys. It also returns the newest record of each key.
-func bestOf(all []hash, newest []content.Record, partitions int) (best []hash, keys []content.Record) {
-	seen := map[string]bool{"": true} // libraries differ in whether they hash an empty key
-	for _, r := range newest {
-		if !seen[string(r.Key)] {
-			keys = append(keys, r)
-			seen[string(r.Key)] = true
-		}
-	}
-	fewest := slices.Min(lists.Map(all, func(h hash) int { return h.misses(keys, partitions) }))
-	return lists.Where(all, func(h hash) bool { return h.misses(keys, partitions) == fewest }), keys
-}
+// fitsMost reports whether a hash explains three quarters of the keys. With two partitions, even a wrong hash explains half.
+func fitsMost(f *profile.Fit) bool { return 4*len(f.Strays) <= f.Places }
 
-// missed returns the records that are in another partition than the hash chooses.
-func (h *hash) missed(keys []content.Record, partitions int) []content.Record {
-	return lists.Where(keys, func(r content.Record) bool { return h.of(r.Key, int32(partitions)) != r.Partition })
-}
-
-func (h *hash) misses(keys []content.Record, partitions int) int {
-	return len(h.missed(keys, partitions))
-}
+// isChance has a limit with which one of the two other hashes is chosen for at most 1 % of the topics of Java's.
+func isChance(f *profile.Fit) bool { return f.Chance() > 0.005 }
 
 // partitionOf returns the partition of a key.
 func (c *checker) partitionOf(key []byte) int32 {
@@ -140,7 +105,7 @@ func (c *checker) partitionOf(key []byte) int32 {
 	if partition, ok := c.hash.kept[string(key)]; ok {
 		return partition
 	}
-	return c.hash.of(key, int32(c.Target.Partitions))
+	return c.hash.PartitionOf(key)
 }
 
 // placeByKey gives a record the partition of its key.
@@ -148,8 +113,8 @@ func (c *checker) placeByKey(r *Record) error {
 	t := c.Target
 	r.Partition = c.partitionOf(r.Key)
 	switch {
-	case c.hash.library != Java && c.hash.library != t.Partitioner:
-		c.hashName = c.hash.name
+	case c.hash.Hash != Java.hash() && c.hash.Hash != t.Partitioner.hash():
+		c.hashName = c.hash.Hash
 	case c.hash.misfit == "", t.Partitioner != Automatic:
 	case r.Value == nil && t.mayCompact: // a tombstone only gets here if the topic lacks its key, so no partition is wrong for it
 	case c.hash.kept != nil:

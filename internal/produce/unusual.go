@@ -19,7 +19,7 @@ const comparedValues, comparedBytes = 1000, 4 << 20
 type habits struct {
 	fields        *profile.Usual // nil unless the values are plain JSON, and once the comparison has ended
 	values, bytes int            // that were compared
-	hash          *hash          // nil unless it fits the keys beyond chance
+	hash          *profile.Fit   // nil unless it fits the keys beyond chance
 }
 
 func habitsOf(t *Target, values *part) *habits {
@@ -27,9 +27,8 @@ func habitsOf(t *Target, values *part) *habits {
 	if len(values.usual) > 0 && values.usual[0].kind == format.JSON && !values.hasIDs() {
 		h.fields = profile.UsualOf(lists.Map(values.newest, func(r content.Record) []byte { return r.Value }))
 	}
-	best, keys := bestOf(hashes(), t.Newest, t.Partitions)
-	if len(best) == 1 && best[0].fitsMost(keys, t.Partitions) && !best[0].fitsByChance(keys, t.Partitions) {
-		h.hash = &best[0]
+	if all := fitsOf(t.Newest, t.Partitions); isAhead(all) && fitsMost(&all[0]) && !isChance(&all[0]) {
+		h.hash = &all[0]
 	}
 	return h
 }
@@ -94,9 +93,9 @@ func (c *checker) notePartition(r *Record) {
 	if h.hash == nil || !isChosen || len(r.Key) == 0 || r.Value == nil {
 		return
 	}
-	if usual := h.hash.of(r.Key, int32(t.Partitions)); usual != r.Partition {
+	if usual := h.hash.PartitionOf(r.Key); usual != r.Partition {
 		c.notes.once(r.Line, "the record goes to partition %d, but the hash that fits the newest keys of the topic (%s) chooses %d for its key, "+
-			"so consumers can get the records of that key out of order", r.Partition, h.hash.name, usual)
+			"so consumers can get the records of that key out of order", r.Partition, h.hash.Hash, usual)
 		h.hash = nil
 	}
 }

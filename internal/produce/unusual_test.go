@@ -7,7 +7,7 @@ import (
 )
 
 // orders returns a topic with six partitions, in which every third order has a coupon.
-func orders(h hash, count int) *Target {
+func orders(h library, count int) *Target {
 	t := filledBy(h, count)
 	t.Settings = map[string]string{"cleanup.policy": "delete"}
 	for i := range t.Newest {

@@ -4,6 +4,8 @@ import (
 	"cmp"
 	"slices"
 	"time"
+
+	"github.com/kscope/kscope/internal/diagnosis/trait"
 )
 
 // History is what a cluster has stored about the time from From to To. Its lists can begin earlier. Times that are
@@ -175,9 +177,9 @@ func (a Arrival) Earliest(latest int64) int64 {
 
 // LetterHistory is a sample of the newest records that a topic has got in a History.
 type LetterHistory struct {
-	Topic   string       `json:"topic"`
-	Records int64        `json:"records"` // 0 if none could be read
-	Letters []TailLetter `json:"letters,omitzero"`
+	Topic   string              `json:"topic"`
+	Records int64               `json:"records"` // 0 if none could be read
+	Letters []trait.LetterCount `json:"letters,omitzero"`
 }
 
 // Probe is the first record whose timestamp is not before a time.

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"iter"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/kscope/kscope/capture"
@@ -31,9 +32,9 @@ type Round struct {
 	Fetched  int64 `json:"fetched,omitzero"`
 	// Positions are the positions for which Backlog can have a result. It may be nil.
 	Positions iter.Seq[Position] `json:"-"`
-	// Tails replace all earlier samples of topics, unless they are nil.
-	Tails []Tail `json:"tails,omitzero"`
-	// Profiles are those of the topics of a named subject. Only one round has them.
+	// Newest has the profiles of the newest records of topics. They replace all earlier ones, unless they are nil.
+	Newest []trait.Profile `json:"-"`
+	// Profiles are those of the whole life of the topics of a named subject. Only one round has them.
 	Profiles []trait.Profile `json:"profiles,omitempty"`
 	// Backlog returns what follows an offset that a group has committed, or NoOffset. It is nil if that is unknown.
 	// The next call can overwrite the result.
@@ -45,6 +46,12 @@ type Round struct {
 	// History is nil unless this round has read one.
 	History *History `json:"history,omitzero"`
 }
+
+// IsHeartbeat reports whether the name of a topic says that its records only show that their writer is alive.
+func IsHeartbeat(topic string) bool { return strings.Contains(topic, "heartbeat") }
+
+// Beats is the number of writes in the pace of a topic with heartbeats. More would let an earlier outage hide the rhythm.
+const Beats = 12
 
 // Position is an offset that a group has committed, or NoOffset.
 type Position struct {

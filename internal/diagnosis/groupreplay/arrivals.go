@@ -9,6 +9,7 @@ import (
 	"github.com/kscope/kscope/internal/diagnosis/consumerlag"
 	"github.com/kscope/kscope/internal/diagnosis/episode"
 	"github.com/kscope/kscope/internal/diagnosis/model"
+	"github.com/kscope/kscope/internal/diagnosis/trait"
 	"github.com/kscope/kscope/internal/traffic"
 )
 
@@ -270,19 +271,19 @@ func (p *History) suggestsOldRecords(halts []halt, still span) bool {
 }
 
 // tailOf returns the sample of a topic, which is empty if there is none.
-func (p *History) tailOf(topic string) *traffic.Tail {
-	if t := p.present.Topic(topic); t != nil && t.Tail != nil {
-		return &t.Tail.V
+func (p *History) tailOf(topic string) *trait.Profile {
+	if t := p.present.Topic(topic); t != nil && t.Newest != nil {
+		return &t.Newest.V
 	}
-	return &traffic.Tail{}
+	return &trait.Profile{}
 }
 
 // batchedTime returns a time that the timestamps of some batches in a sample span, because the batches are further apart than the records.
-func batchedTime(t *traffic.Tail) time.Duration {
+func batchedTime(t *trait.Profile) time.Duration {
 	if len(t.Formats) == 0 {
 		return 0
 	}
-	usual := slices.MaxFunc(t.Formats, func(a, b traffic.TailFormat) int { return cmp.Compare(a.Pace.Writes, b.Pace.Writes) })
+	usual := slices.MaxFunc(t.Formats, func(a, b trait.FormatCount) int { return cmp.Compare(a.Pace.Writes, b.Pace.Writes) })
 	return max(t.Pace.LongestPause-usual.Pace.LongestPause, 0)
 }
 

@@ -9,6 +9,7 @@ import (
 	"github.com/kscope/kscope/internal/diagnosis/consumerlag"
 	"github.com/kscope/kscope/internal/diagnosis/episode"
 	"github.com/kscope/kscope/internal/diagnosis/model"
+	"github.com/kscope/kscope/internal/diagnosis/trait"
 	"github.com/kscope/kscope/internal/testkit/state"
 	"github.com/kscope/kscope/internal/testkit/variant"
 	"github.com/kscope/kscope/internal/traffic"
@@ -44,10 +45,10 @@ func TestReaderWithNothingToReadHasNotStopped(t *testing.T) {
 	transactional := func() { h.Aborts = []traffic.Abort{{Topics: []string{"orders"}}} }
 	sample := func(batchPause time.Duration) {
 		h.present = state.Pass(t, "asked", "tool metadata orders=1").Cluster
-		tail := &model.Value[traffic.Tail]{}
-		tail.V.Pace = traffic.Pace{Writes: 9, First: state.At(900), LongestPause: batchPause}
-		tail.V.Formats = []traffic.TailFormat{{Pace: traffic.Pace{LongestPause: time.Second}}}
-		h.present.Topic("orders").Tail = tail
+		tail := &model.Value[trait.Profile]{}
+		tail.V.Pace = trait.Pace{Writes: 9, First: state.At(900), LongestPause: batchPause}
+		tail.V.Formats = []trait.FormatCount{{Pace: trait.Pace{LongestPause: time.Second}}}
+		h.present.Topic("orders").Newest = tail
 	}
 	variant.Check(t, func() {
 		h = newHour()

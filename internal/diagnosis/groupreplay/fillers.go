@@ -18,7 +18,7 @@ const wakeTime = 15 * time.Second
 
 // hasTransactions reports whether a topic is known to get transactions.
 func (p *History) hasTransactions(topic string, present *model.Cluster) bool {
-	if t := present.Topic(topic); t != nil && t.Tail != nil && t.Tail.V.Shape.Transactional {
+	if t := present.Topic(topic); t != nil && t.Newest != nil && t.Newest.V.Shape.Transactional {
 		return true
 	}
 	return slices.ContainsFunc(p.Aborts, func(a traffic.Abort) bool { return slices.Contains(a.Topics, topic) })

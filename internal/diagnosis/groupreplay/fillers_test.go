@@ -5,6 +5,7 @@ import (
 
 	"github.com/kscope/kscope/internal/diagnosis/episode"
 	"github.com/kscope/kscope/internal/diagnosis/model"
+	"github.com/kscope/kscope/internal/diagnosis/trait"
 	"github.com/kscope/kscope/internal/testkit/state"
 	"github.com/kscope/kscope/internal/testkit/variant"
 	"github.com/kscope/kscope/internal/traffic"
@@ -16,8 +17,8 @@ func TestFillersDoNotWait(t *testing.T) {
 	var backlog *traffic.Backlog
 	sample := func(isTransactional bool) {
 		h.Aborts, h.present = nil, state.Pass(t, "asked", "tool metadata orders=1").Cluster
-		tail := &model.Value[traffic.Tail]{}
-		tail.V.Shape.Transactional, h.present.Topic("orders").Tail = isTransactional, tail
+		tail := &model.Value[trait.Profile]{}
+		tail.V.Shape.Transactional, h.present.Topic("orders").Newest = isTransactional, tail
 	}
 	fetched := func(offset, records int64) func() {
 		return func() {

@@ -70,8 +70,8 @@ func (p *History) auditLogs() []*audit {
 		if now := p.present.Partition(a.place()); now != nil {
 			a.endsOld = getsOldRecords(log, now)
 		}
-		if t := p.present.Topic(log.Topic); t != nil && t.Tail != nil {
-			a.isDisordered = t.Tail.V.IsDisordered()
+		if t := p.present.Topic(log.Topic); t != nil && t.Newest != nil {
+			a.isDisordered = t.Newest.V.IsDisordered()
 		}
 		return a
 	})

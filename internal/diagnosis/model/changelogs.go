@@ -40,8 +40,8 @@ func (c *Cluster) lastInputs() map[*Group]time.Time {
 // group, which only writes its state while its other topics advance.
 func (c *Cluster) growsAfter(t *Topic, input time.Time) bool {
 	var written time.Time
-	if t.Tail != nil {
-		written = t.Tail.V.Pace.Last
+	if t.Newest != nil {
+		written = t.Newest.V.Pace.Last
 	}
 	for i := range t.Partitions.V {
 		p := c.partitions.Peek(places.Of(t.Name, int32(i)))

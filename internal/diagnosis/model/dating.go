@@ -99,7 +99,7 @@ func (c *Cluster) checkTimestamps(r *traffic.Round) {
 			c.Date(p, Dating{IsConfirmed: true})
 		}
 	}
-	for _, sample := range r.Tails {
+	for _, sample := range r.Newest {
 		if t := c.topics.Peek(sample.Topic); t != nil && sample.IsDisordered() {
 			c.doubt(t)
 		}

@@ -68,5 +68,6 @@ func (c *Cluster) replaceLog(p *Partition) {
 		u.leaveFlow()
 	}
 	p.forgetEnds()
-	p.topic.forgetTail()
+	p.topic.forgetNewest()
+	p.topic.Life = nil
 }

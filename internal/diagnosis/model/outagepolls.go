@@ -264,7 +264,7 @@ func (c *Cluster) lastWrites(r *traffic.Round) map[*Partition]time.Time {
 			add(u.Partition, Later(b.Written, b.Newest))
 		}
 	}
-	for _, sample := range r.Tails {
+	for _, sample := range r.Newest {
 		// The sample does not say which partition has its newest record.
 		same := lists.Map(c.PlacesOf(sample.Topic), c.Partition)
 		if len(same) > 0 && !slices.ContainsFunc(same, func(p *Partition) bool { return p == nil || p.Outages.Present() == nil }) {

@@ -11,7 +11,7 @@ import (
 
 // EndRound adds the backlogs of a round of an Asked cluster, and notes the parts of the cluster that the round has not seen.
 func (c *Cluster) EndRound(r *traffic.Round) {
-	c.keepTails(r)
+	c.keepProfiles(r)
 	c.keepLosses(r)
 	cursors, backlogs := c.cursors.List(), backlogsOf(r)
 	sampled := map[*Cursor]*traffic.Backlog{}
@@ -138,7 +138,7 @@ func (u *Cursor) Expiry(now time.Time) (left time.Duration, expires bool) {
 // Retain removes the entries that a round shows to be gone, and the entries that were last seen before a time. Otherwise the
 // state of a cluster that is asked without end would grow, and its findings would stay.
 func (c *Cluster) Retain(r *traffic.Round, since time.Time) {
-	if r.Tails != nil { // in a check, all records since its first round stay fresh
+	if r.Newest != nil { // in a check, all records since its first round stay fresh
 		c.tailed = r.Ended
 	}
 	if r.Blind {

@@ -8,7 +8,7 @@ import (
 
 	"github.com/kscope/kscope/internal/base/bounded"
 	"github.com/kscope/kscope/internal/base/places"
-	"github.com/kscope/kscope/internal/traffic"
+	"github.com/kscope/kscope/internal/diagnosis/trait"
 	"github.com/kscope/kscope/internal/value/format"
 	"github.com/kscope/kscope/record"
 )
@@ -40,8 +40,10 @@ type Topic struct {
 
 	Jobs    map[Job]*JobStatus // if it is a status topic of Connect
 	Letters *Letters           // nil if it has none
-	// Tail has the newest records in an Asked cluster, or is nil. Keys are then those of the busiest partition.
-	Tail *Value[traffic.Tail]
+	// Newest is the profile of the newest records in an Asked cluster, or nil. Keys are then those of the busiest partition.
+	Newest *Value[trait.Profile]
+	// Life is the profile of its whole life in a single check of a named subject, or else nil.
+	Life *trait.Profile
 
 	formerKeyForm   *KeyForm // nil for none
 	isReadFully     bool     // its sample has shown statuses or letters

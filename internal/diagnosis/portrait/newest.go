@@ -1,7 +1,6 @@
 package portrait
 
 import (
-	"cmp"
 	"slices"
 	"strconv"
 	"strings"
@@ -9,14 +8,14 @@ import (
 	"github.com/kscope/kscope/internal/base/lists"
 	"github.com/kscope/kscope/internal/diagnosis/model"
 	"github.com/kscope/kscope/internal/diagnosis/signs"
+	"github.com/kscope/kscope/internal/diagnosis/trait"
 	"github.com/kscope/kscope/internal/diagnosis/words"
 	"github.com/kscope/kscope/internal/row"
-	"github.com/kscope/kscope/internal/text/prose"
 	"github.com/kscope/kscope/internal/traffic"
 )
 
 // addRecords adds the oldest unread record of each group, and what the records of each topic are like. The newest records stand
-// in for a topic without a profile, as in the saved checks of earlier releases.
+// in for a topic whose whole life was not sampled.
 func (t *sheet) addRecords() {
 	for _, g := range t.Groups {
 		t.addUnread(g)
@@ -26,11 +25,12 @@ func (t *sheet) addRecords() {
 			t.addProfile(p)
 			continue
 		}
-		t.addNewest(signs.TailOf(t.q, name))
-		t.addRemains(signs.TailOf(t.q, name))
-		t.addAborts(signs.TailOf(t.q, name))
+		p := signs.ProfileOf(t.q, name)
+		t.addPresent(p)
+		t.addRetention(p)
+		t.addAborts(p)
 	}
-	for _, tail := range lists.Where(signs.Tails.Of(t.q), signs.HasFewKeys) {
+	for _, tail := range lists.Where(signs.Profiles.Of(t.q), signs.HasFewKeys) {
 		t.addFewKeys(tail)
 	}
 }
@@ -75,51 +75,13 @@ func firstUnread(u *model.Cursor) string {
 	return at.Address()
 }
 
-func (t *sheet) addNewest(tail *traffic.Tail) {
-	if len(tail.Formats) == 0 {
-		return
-	}
-	formats := slices.SortedStableFunc(slices.Values(tail.Formats), func(a, b traffic.TailFormat) int {
-		return cmp.Compare(b.Pace.Records, a.Pace.Records)
-	})
-	traits := []string{prose.List(lists.Map(formats, func(f traffic.TailFormat) string { return signs.FormatText(cmp.Or(f.Newest, f.Format)) }))}
-	for _, x := range []struct {
-		holds bool
-		text  string
-	}{
-		{tail.Shape.Keyless, "without keys"},
-		{tail.Shape.Codec != "", "compressed with " + tail.Shape.Codec},
-		{tail.Shape.Transactional, "in transactions"},
-		{tail.EventTimes, "with the times of events"},
-	} {
-		if x.holds {
-			traits = append(traits, x.text)
-		}
-	}
-	text := "The newest in " + words.Name(tail.Topic) + " are " + strings.Join(traits, ", ")
-	if last := tail.Pace.Last; !last.IsZero() && !tail.EventTimes {
-		text += "; the last is from " + t.clock(last)
-	}
-	t.add(Record, weightIf(len(formats) > 1, Odd), "%s", text)
-}
-
-// addRemains adds what compaction has left of a named topic, whose offsets would otherwise pass for its records.
-func (t *sheet) addRemains(tail *traffic.Tail) {
-	r := tail.Remains
-	if r.Offsets == 0 {
-		return
-	}
-	t.add(Record, weightIf(t.isNamed(tail.Topic), Chosen), "%s is compacted: a sample of %s still has %s with %s",
-		words.Name(tail.Topic), words.Count(r.Offsets, "offset"), words.Count(r.Records, "record"), words.Count(r.Keys, "key"))
-}
-
 // isNamed reports whether the user asks about a topic itself, and not only about a group that reads it.
 func (t *sheet) isNamed(topic string) bool {
 	return slices.ContainsFunc(t.q.NamedTopics, func(pattern string) bool { return signs.Matches(pattern, []string{topic}) })
 }
 
 // addAborts adds how many of the sampled transactions were aborted.
-func (t *sheet) addAborts(tail *traffic.Tail) {
+func (t *sheet) addAborts(tail *trait.Profile) {
 	if x := tail.Transactions; x.Aborted > 0 {
 		t.add(Record, Odd, "In %s, producers aborted %s of the newest %s; only isolation.level=read_committed hides their records",
 			words.Name(tail.Topic), words.Number(x.Aborted), words.Count(x.Aborted+x.Committed, "transaction"))
@@ -127,7 +89,7 @@ func (t *sheet) addAborts(tail *traffic.Tail) {
 }
 
 // addFewKeys adds a sample with few keys, if it is that of a topic of the subject, or of its dead letters.
-func (t *sheet) addFewKeys(tail *traffic.Tail) {
+func (t *sheet) addFewKeys(tail *trait.Profile) {
 	k, origin := tail.Keys, signs.LetterOrigin(tail)
 	isOwn := slices.Contains(t.Topics, tail.Topic)
 	switch {

@@ -53,12 +53,18 @@ func Of(q *check.Pass, s *Subject) *Portrait {
 	t.addLog()
 	slices.SortStableFunc(t.all, func(a, b Fact) int { return cmp.Compare(b.Weight, a.Weight) })
 	return &Portrait{
-		Changes: t.changes(), Facts: t.all, Coverage: t.coverage(), Profiles: s.Profiles,
+		Changes: t.changes(), Facts: t.all, Coverage: t.coverage(), Profiles: lists.Map(s.Profiles, withoutAccounts),
 		AllEvents: t.lines(func(g *model.Group) []groupevents.Line {
 			return append(groupevents.Summarize(s.Events[g.Name]), presentMembers(q, g)...)
 		}),
 		Pasts: t.pasts(), Now: q.Now.Local(),
 	}
+}
+
+// withoutAccounts returns a profile without its lists of offsets, which only the rules need.
+func withoutAccounts(p trait.Profile) trait.Profile {
+	p.Accounts = trait.Accounts{}
+	return p
 }
 
 // Brief returns a portrait with the newest changes, and with the first facts that a function accepts. Changes of records are

@@ -74,7 +74,10 @@ func Shape(p *trait.Profile) (phrases []string) {
 	if p.LeastSize < p.MostSize {
 		size = row.SizeText(int64(p.LeastSize)) + " to " + size
 	}
-	phrases = []string{format, size}
+	phrases = []string{format}
+	if p.MostSize > 0 { // the saved checks of earlier releases lack it
+		phrases = append(phrases, size)
+	}
 	if codec := trait.Labels(sharesOf(p, trait.Codec)); codec != "" && !strings.Contains(codec, "off") {
 		phrases = append(phrases, "compressed with "+codec)
 	}
@@ -90,12 +93,18 @@ func (t *sheet) addPresent(p *trait.Profile) {
 		return
 	}
 	text := "The newest in " + words.Name(p.Topic) + " are " + strings.Join(shape, ", ")
+	if p.Shape.Transactional { // this and the pace are accounts of the newest records, which get no sentence about their writers
+		text += ", in transactions"
+	}
 	switch key := trait.Labels(sharesOf(p, trait.Key)); key {
 	case trait.None:
 		text += ", without keys"
 	case "":
 	default:
 		text += "; the key is " + key
+	}
+	if last := p.Pace.Last; !last.IsZero() && !p.HasEventTimes {
+		text += "; the last is from " + t.clock(last)
 	}
 	formats := lists.Where(sharesOf(p, trait.Format), func(s trait.Share) bool { return s.Label != trait.Tombstone })
 	t.add(Record, weightIf(len(formats) > 1 && !hasShifted(p, trait.Format), Chosen), "%s", text)
@@ -244,8 +253,12 @@ func (t *sheet) addSubset(p *trait.Profile, s *trait.Subset) {
 	if s.Kind == trait.Aborted {
 		text += "; only isolation.level=read_committed hides them"
 	}
-	weight := weightIf(!isFiltered, Odd)
-	t.add(Record, weight, "%s", words.Capital(text)).mayBeLoss = s.Kind == trait.Missing && !isFiltered
+	kind, weight := Record, weightIf(!isFiltered, Odd)
+	if s.Kind == trait.Future || s.Kind == trait.Ancient {
+		kind = Holds
+		text += t.misdated(p, s.Kind)
+	}
+	t.add(kind, weight, "%s", words.Capital(text)).mayBeLoss = s.Kind == trait.Missing && !isFiltered
 	if command := t.lookAt(p, s); command != "" && s.Kind != trait.Waiting && s.Kind != trait.Aborted {
 		t.add(Read, weight, "%s", command)
 	}

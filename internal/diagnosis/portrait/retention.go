@@ -1,7 +1,9 @@
 package portrait
 
 import (
+	"cmp"
 	"fmt"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -26,6 +28,9 @@ type holding struct {
 func (t *sheet) addRetention(p *trait.Profile) {
 	topic := t.q.TopicNamed(p.Topic)
 	if topic.Settings == nil || p.Coverage.IsLimited || p.Oldest.IsZero() {
+		if p.Compacts && p.Coverage.Keys > 0 {
+			t.add(Holds, weightIf(t.isNamed(p.Topic), Chosen), "%s", remains(words.Name(p.Topic), &p.Coverage))
+		}
 		return
 	}
 	h := &holding{Settings: topic.Settings, name: words.Name(p.Topic), age: p.Taken.Sub(p.Oldest)}
@@ -100,14 +105,36 @@ func (h *holding) deletion() (string, Weight) {
 	return "records are deleted after " + h.limit("retention.ms"), weightIf(h.isTrimmed, Chosen)
 }
 
-// compaction returns a sentence about what compaction has left, and what keeps it from removing more.
-func (h *holding) compaction(c *trait.Coverage, clock func(time.Time) string) (string, Weight) {
-	whose := "its"
-	if !c.IsWhole() {
-		whose = "a sample of"
+// misdated returns a clause about what the timestamps with a flag do to retention.
+func (t *sheet) misdated(p *trait.Profile, flag trait.Kind) string {
+	all := p.Flagged[flag]
+	switch {
+	case len(all) == 0:
+		return ""
+	case flag == trait.Ancient:
+		return ". Retention by time deletes a segment at once if it has only such records"
 	}
-	text := fmt.Sprintf("%s is compacted: %s %s still %s %s with %s", h.name, whose, words.Count(c.Read, "offset"),
-		map[bool]string{true: "have", false: "has"}[c.IsWhole()], words.Count(c.Records, "record"), words.Count(c.Keys, "key"))
+	last := slices.MaxFunc(all, func(a, b trait.Marked) int { return cmp.Compare(a.Millis, b.Millis) })
+	at := time.UnixMilli(last.Millis).Local().Format(time.DateTime)
+	if p.Retention == 0 {
+		return ". One timestamp is " + at
+	}
+	return fmt.Sprintf(". Until %s, retention by time deletes nothing from the segment of %d@%d on", at, last.Partition, last.Offsets[len(last.Offsets)-1])
+}
+
+// remains returns a sentence about what compaction has left of a topic, whose offsets would otherwise pass for its records.
+func remains(name string, c *trait.Coverage) string {
+	whose, have := "a sample of", "has"
+	if c.IsWhole() && !c.IsLimited {
+		whose, have = "its", "have"
+	}
+	return fmt.Sprintf("%s is compacted: %s %s still %s %s with %s",
+		name, whose, words.Count(c.Read, "offset"), have, words.Count(c.Records, "record"), words.Count(c.Keys, "key"))
+}
+
+// compaction adds to remains what keeps compaction from removing more.
+func (h *holding) compaction(c *trait.Coverage, clock func(time.Time) string) (string, Weight) {
+	text := remains(h.name, c)
 	if c.Superseded == 0 {
 		return text, Chosen
 	}

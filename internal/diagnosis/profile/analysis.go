@@ -61,6 +61,7 @@ func (s *Spread) Analyze(o Options, others ...*Spread) *Analysis {
 	for _, r := range o.Readers {
 		a.addReader(r)
 	}
+	a.addMisdated(s.inOrder(Comparing, Dating, Listing))
 	return a
 }
 
@@ -127,11 +128,44 @@ func (a *Analysis) addReader(r Reader) {
 		flagged(trait.Trait{Kind: trait.Dropped, Name: r.Group}, isDropped).over(a.all))
 }
 
+// addMisdated adds the flags of the timestamps that mislead retention. They have no shifts, because the trait Timestamp has those.
+func (a *Analysis) addMisdated(all []*entry) {
+	s := a.spread
+	isKept := func(e *entry) bool { return s.Retention == 0 || e.millis >= s.Now.Add(-s.Retention-recent).UnixMilli() }
+	areExpired := !slices.ContainsFunc(a.all, isKept) // a newer record protects its whole segment
+	isAncient := func(e *entry) (holds, isKnown bool) {
+		isInSeconds := e.millis < guarantees.SecondsEndAt && (e.isFresh || s.Retention > 0)
+		return e.millis > 0 && (isInSeconds || e.isFresh && areExpired), true
+	}
+	isFuture := func(e *entry) (holds, isKnown bool) { return IsFuture(e.millis, s.Now), true }
+	a.flags = append(a.flags,
+		flagged(trait.Trait{Kind: trait.Future}, isFuture).over(all),
+		flagged(trait.Trait{Kind: trait.Ancient}, isAncient).over(a.all))
+}
+
+// IsFuture reports whether a timestamp is further ahead of a time than the clock of this machine explains.
+func IsFuture(millis int64, now time.Time) bool { return millis > now.Add(leastAhead).UnixMilli() }
+
+// newProfile returns what the profiles of all samples have.
+func (a *Analysis) newProfile() trait.Profile {
+	s := a.spread
+	p := trait.Profile{Topic: s.Topic, Coverage: s.coverage(), Taken: s.Now, HasValues: a.ShowsValues, Links: a.links}
+	p.Retention, p.Compacts = s.Retention, s.Compacts
+	p.Formats = formats(lists.Without(a.all, (*entry).isAborted), s.Now)
+	for _, q := range a.flags {
+		if slices.Contains([]trait.Kind{trait.Copy, trait.Resent, trait.Repeat, trait.Aborted, trait.Future, trait.Ancient}, q.Kind) {
+			yes := q.ids[trait.Yes]
+			p.Flag(q.Kind, mark(lists.Where(q.all, func(e *entry) bool { return q.labelOf(e) == yes })))
+		}
+	}
+	return p
+}
+
 // Profile returns the result.
 func (a *Analysis) Profile() trait.Profile {
 	s := a.spread
 	all := s.inOrder(Comparing, Dating, Listing)
-	p := trait.Profile{Topic: s.Topic, Coverage: s.coverage(), Taken: s.Now, HasValues: a.ShowsValues, Links: a.links}
+	p := a.newProfile()
 	if len(a.all) == 0 {
 		return p
 	}

@@ -6,8 +6,8 @@ import (
 
 	"github.com/kscope/kscope/internal/diagnosis/guarantees"
 	"github.com/kscope/kscope/internal/diagnosis/model"
+	"github.com/kscope/kscope/internal/diagnosis/trait"
 	"github.com/kscope/kscope/internal/testkit/variant"
-	"github.com/kscope/kscope/internal/traffic"
 	"github.com/kscope/kscope/internal/value/format"
 	"github.com/kscope/kscope/record"
 )
@@ -30,19 +30,20 @@ func logWith(seconds ...int64) (data []byte) {
 func TestRemainsOfCompaction(t *testing.T) {
 	for name, c := range map[string]struct {
 		from, first, step, count int64
-		want                     traffic.Remains
+		want                     trait.Coverage
 	}{
-		"gaps":                         {537, 600, 5, 28, traffic.Remains{Offsets: 199, Records: 28, Keys: 1}},
-		"the log begins earlier":       {10, 0, 1, 20, traffic.Remains{Offsets: 20, Records: 20, Keys: 1}},
-		"more than the sample retains": {0, 0, 2, NewestRecords + 50, traffic.Remains{Offsets: 2 * NewestRecords, Records: NewestRecords, Keys: 1}},
+		"gaps":                         {537, 600, 5, 28, trait.Coverage{Read: 199, Records: 28, Keys: 1}},
+		"the log begins earlier":       {10, 0, 1, 20, trait.Coverage{Read: 20, Records: 20, Keys: 1}},
+		"more than the sample retains": {0, 0, 2, NewestRecords + 50, trait.Coverage{Read: 2 * NewestRecords, Records: NewestRecords, Keys: 1}},
 	} {
 		var data []byte
 		for i := range c.count {
 			data = (&record.Single{Offset: c.first + i*c.step, Value: []byte("a")}).Append(data)
 		}
-		s := &Newest{Compacts: true}
-		s.Read(record.NewWalker(&record.Codecs{}), 0, c.from, data)
-		if got := s.Tail(time.Unix(100, 0)).Remains; got != c.want {
+		s := &Spread{Compacts: true}
+		s.SetNewest(record.NewWalker(&record.Codecs{}), 0, c.from, data)
+		c.want.Superseded = c.want.Records - 1
+		if got := s.Newest().Coverage; got != c.want {
 			t.Errorf("%s: got %+v, want %+v", name, got, c.want)
 		}
 	}
@@ -53,9 +54,9 @@ func TestBriefProducerIsNewAndEndsAtOnce(t *testing.T) {
 	variant.Check(t, func() {
 		all = []*write{batchAt(90)}
 	}, func() any {
-		var got traffic.Tail
+		var got trait.Profile
 		addProducers(&got, all, nil, time.Unix(100, 0))
-		return got.Brief != traffic.Pace{}
+		return got.Brief != trait.Pace{}
 	}, "true", variant.Changes{
 		"false: a new epoch resets the sequence": func() { all[0].ProducerEpoch = 1 },
 		"false: it goes on":                      func() { all = append(all, batchAt(95)) },
@@ -68,7 +69,7 @@ func TestMarkerAbortsTheOpenBatchesOfItsProducer(t *testing.T) {
 		b, marker = batchAt(1), batchAt(2)
 		b.Transactional, marker.Control, marker.isAbort = true, true, true
 	}, func() any {
-		(&log{batches: []*write{b}}).add(marker)
+		(&stretch{batches: []*write{b}}).add(marker)
 		return (&entry{batch: b}).isAborted()
 	}, "true", variant.Changes{
 		"false: a commit":          func() { marker.isAbort = false },
@@ -92,30 +93,34 @@ func TestSampleEndsAtACorruptBatch(t *testing.T) {
 	variant.Check(t, func() {
 		data = logWith(1, 2, 3)
 	}, func() any {
-		s := &Newest{Partitions: 1, Grown: map[int32]guarantees.Range{0: {To: 3}}}
-		next := s.Read(record.NewWalker(&record.Codecs{}), 0, 0, data)
-		return variant.Join(next, s.Tail(time.Unix(9, 0)).Pace != traffic.Pace{})
+		s := &Spread{Partitions: 1, Now: time.Unix(9, 0), Grown: map[int32]guarantees.Range{0: {To: 3}}}
+		next := s.SetNewest(record.NewWalker(&record.Codecs{}), 0, 0, data)
+		return variant.Join(next, s.Newest().Pace != trait.Pace{})
 	}, "3 true", variant.Changes{
 		"2 false: without the newest record, the pace is unknown": func() { data[len(data)-2]++ },
 	})
 }
 
 func TestOnePartitionShowsEventTimes(t *testing.T) {
-	s, w := &Newest{Partitions: 2}, record.NewWalker(&record.Codecs{})
-	s.Read(w, 0, 0, logWith(90, 20, 91, 21, 92, 22))
-	s.Read(w, 1, 0, logWith(90))
-	if !s.Tail(time.Unix(100, 0)).EventTimes {
+	s, w := &Spread{Partitions: 2}, record.NewWalker(&record.Codecs{})
+	s.SetNewest(w, 0, 0, logWith(90, 20, 91, 21, 92, 22))
+	s.SetNewest(w, 1, 0, logWith(90))
+	if !s.Newest().HasEventTimes {
 		t.Error("the last partition hides the event times of the first")
 	}
 }
 
 func TestOldRecordsOnlyExpireWithARetention(t *testing.T) {
-	var s Newest
 	now := time.Unix(1_800_000_000, 0)
-	old := []*entry{{isFresh: true, millis: now.Add(-48 * time.Hour).UnixMilli()}}
+	s := &Spread{Now: now}
+	old := []*entry{{batch: &write{}, isFresh: true, millis: now.Add(-48 * time.Hour).UnixMilli()}}
 	variant.Check(t, func() {
 		s.Retention = time.Hour
-	}, func() any { return len(s.ancient(old, now)) }, "1", variant.Changes{
+	}, func() any {
+		a := &Analysis{spread: s, all: old}
+		a.addMisdated(old)
+		return len(a.newProfile().Flagged[trait.Ancient])
+	}, "1", variant.Changes{
 		"0: none": func() { s.Retention = 0 },
 	})
 }
@@ -138,11 +143,7 @@ func TestCopyHasTheValueTimestampAndHeadersOfItsOriginal(t *testing.T) {
 			e := &entry{batch: batchAt(1), offset: int64(i), millis: 1000, format: format.Of([]byte("a"))}
 			e.content, all = uint64(max(i, 1)), append(all, e)
 		}
-	}, func() any {
-		var got traffic.Tail
-		addCopies(&got, all)
-		return len(got.Copies)
-	}, "1", variant.Changes{
+	}, func() any { return len(findCopies(all).copies) }, "1", variant.Changes{
 		"0: other headers": func() { all[1].headers++ },
 		"0: no timestamps": func() { all[0].millis, all[1].millis = -1, -1 },
 		"0: empty values":  func() { all[0].format.Kind, all[1].format.Kind = format.Empty, format.Empty },

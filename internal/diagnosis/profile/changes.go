@@ -120,6 +120,19 @@ func (a *Analysis) addMarks(group []dated) {
 	})
 }
 
+// dropRepeatedMarks leaves each mark to the subset of a change that it sets apart best. Another flag of the change is no mark.
+func dropRepeatedMarks(group []dated) {
+	subsets := lists.Where(lists.Map(group, func(d dated) *trait.Subset { return d.Subset }), func(s *trait.Subset) bool { return s != nil })
+	for _, own := range subsets {
+		own.Marks = lists.Without(own.Marks, func(m trait.Mark) bool {
+			isAsGood := func(n trait.Mark) bool { return n.Trait == m.Trait && n.Others <= m.Others }
+			return slices.ContainsFunc(subsets, func(s *trait.Subset) bool {
+				return s != own && (s.Trait == m.Trait || slices.ContainsFunc(s.Marks, isAsGood))
+			})
+		})
+	}
+}
+
 // changeOf returns the change for some shifts. It leaves out those that only say about a key or a field what another one says.
 func (a *Analysis) changeOf(group []dated) trait.Change {
 	now := a.spread.Now
@@ -130,6 +143,7 @@ func (a *Analysis) changeOf(group []dated) trait.Change {
 	c.Boundary = lists.Find(group, func(d dated) bool { return d.boundary != nil }).boundary
 	slices.SortStableFunc(group, func(x, y dated) int { return x.Kind.Order() - y.Kind.Order() })
 	a.addMarks(group)
+	dropRepeatedMarks(group)
 	all := lists.Map(group, func(d dated) trait.Shift { return d.Shift })
 	for _, same := range lists.GroupBy(all, trait.Shift.Family) {
 		isTelling := func(x trait.Shift) bool {

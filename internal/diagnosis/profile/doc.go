@@ -1,11 +1,12 @@
 // Package profile reduces samples of records to their traits, and finds where these differ. It judges nothing.
 //
 // A log does not name its clients, and has no times but those that they have set. So the results are what holds for any producer.
-// There are three samples, which share how they read a record, its types, its copies and the hashes of its key:
+// A [Spread] is the sample of a topic, and a trait.Profile its result. It has one of two extents:
 //
-//	Spread      slices from the whole life of a topic     trait.Profile    for a named subject
-//	Newest      the last records of each partition        traffic.Tail     for the rules on samples
-//	Neighbors   the records around a committed offset     traffic.Sample   for poison pills
+//	slices from the whole life of the topic     Spread.Analyze     for a named subject, with shifts and subsets
+//	the last records of each partition          Spread.Newest      for the rules, in any topic that gets records
+//
+// [FitsOf] is the only search for the hash that fits some keys.
 //
 // # Shifts
 //
@@ -27,9 +28,10 @@
 //
 // # Neighbors
 //
-// The records that a group has read form a pattern. A difference is a trait that all of them have and a later record lacks, or one
-// that the record has and none of them. So whatever varies among the read records is no difference. If the group has read too few,
-// its next record is compared with all others. The formats of values are only counted, because saved checks of all releases have
+// A poison pill is a single record, so [Neighbors] compares the few around a committed offset exactly, with each element of their
+// arrays. The records that a group has read form a pattern. A difference is a trait that all of them have and a later record
+// lacks, or one that the record has and none of them. So whatever varies among the read records is no difference. If the group has read
+// too few, its next record is compared with all others. The formats of values are only counted, because saved checks of all releases have
 // these counts. Package signs turns them into differences, and decides which record is a suspect.
 //
 // # Names and values

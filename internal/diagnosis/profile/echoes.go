@@ -5,7 +5,7 @@ import (
 	"github.com/kscope/kscope/internal/diagnosis/guarantees"
 )
 
-// echoes returns Tail.Echoes. Heartbeats and frequent values recur from the beginning of a sample, and states stop
+// echoes returns trait.Accounts.Echoes. Heartbeats and frequent values recur from the beginning of a sample, and states stop
 // when they change.
 func echoes(all []*entry) int64 {
 	const pauses = 2 // of its longest, for which a content must be absent

@@ -10,13 +10,13 @@ import (
 	"github.com/kscope/kscope/record"
 )
 
-// log is the part of a partition that was read.
-type log struct {
-	records []*entry
-	batches []*write
-	// The sample has all records from the offset first up to next, and can have some earlier ones.
+// stretch is a part of a log of which the sample has all records, from the offset first up to next.
+type stretch struct {
+	records     []*entry
+	batches     []*write // only the last ones
 	first, next int64
-	markers     int64 // only counted in a Spread
+	markers     int64
+	use         Use
 }
 
 // write is a batch without its bytes.
@@ -40,7 +40,6 @@ type entry struct {
 
 	isBraced, isQuoted, isDated, isFresh, isKeyless, isTombstone bool
 
-	// Only a Spread sets the following fields.
 	index    int   // in its columns
 	arrival  int64 // an estimate, in milliseconds
 	previous int64 // the offset of the record that the sample has before it in its partition, or else its own
@@ -48,7 +47,7 @@ type entry struct {
 
 func (e *entry) isAborted() bool { return e.batch.marker != nil && e.batch.marker.isAbort }
 
-func (l *log) add(x *write) {
+func (l *stretch) add(x *write) {
 	if x.Control {
 		for _, b := range l.batches {
 			isOpen := b.Transactional && !b.Control && b.marker == nil

@@ -139,11 +139,11 @@ func (a *Analysis) follow(other *Spread) {
 	}
 	switch direction(delays, a.all[len(a.all)-1].arrival-a.all[0].arrival, own, theirs) {
 	case 1:
-		if p.own.isUnique() {
+		if p.own.isUnique() && isFlow(own, theirs) {
 			a.addTraits(a.counterparts(own, b, theirs, &link))
 		}
 	case -1:
-		if p.other.isUnique() {
+		if p.other.isUnique() && isFlow(theirs, own) {
 			link.IsEarlier = true
 			a.addEarlier(b, b.counterparts(theirs, a, own, &link))
 		}

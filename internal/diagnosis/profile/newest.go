@@ -2,15 +2,14 @@ package profile
 
 import (
 	"cmp"
-	"hash/maphash"
-	"maps"
+	"math"
 	"slices"
 	"time"
 
 	"github.com/kscope/kscope/internal/base/lists"
 	"github.com/kscope/kscope/internal/diagnosis/guarantees"
+	"github.com/kscope/kscope/internal/diagnosis/trait"
 	"github.com/kscope/kscope/internal/traffic"
-	"github.com/kscope/kscope/internal/traffic/batch"
 	"github.com/kscope/kscope/record"
 )
 
@@ -25,60 +24,35 @@ const (
 	longestKey = 256 // bytes; the partitions of longer ones are not compared
 )
 
-// Newest is a sample of the last records in each partition of a topic. Its exported fields must be set first.
-type Newest struct {
-	Topic      string
-	Partitions int32
-	Retention  time.Duration // 0 for none
-	Compacts   bool
-	// Grown has the offsets that each partition with records has got while it was watched. They can be empty.
-	Grown map[int32]guarantees.Range
-	// Visit receives each record that is read, which is valid until it returns. It may be nil.
-	Visit func(*record.Record)
-
-	logs  map[int32]*log
-	peaks []*entry
-	seed  maphash.Seed
-}
-
-// Read replaces the batches of a partition with the complete and valid ones that some bytes begin with, which were
-// fetched from an offset. It returns the offset after them, or 0 if there are none.
-func (s *Newest) Read(w *record.Walker, partition int32, from int64, data []byte) (next int64) {
-	if s.logs == nil {
-		s.logs, s.seed = map[int32]*log{}, maphash.MakeSeed()
-	}
-	l := &log{first: from}
+// SetNewest replaces the records of a partition with the last ones in the complete and valid batches that some bytes begin with,
+// which were fetched from an offset. It returns the offset after them, or 0 if there are none.
+func (s *Spread) SetNewest(w *record.Walker, partition int32, from int64, data []byte) (next int64) {
+	s.prepare()
+	l := &stretch{first: from, use: Listing}
 	for b, ok := record.ReadBatch(data); ok && b.Valid(); b, ok = record.ReadBatch(data) {
-		x := &write{Batch: b, isAbort: batch.Aborts(&b)}
-		x.Bytes, data = nil, data[b.Size:]
-		l.add(x)
-		for w.Start(&b); !b.Control && w.Next(); {
-			if b.LastOffset-w.Record.Offset >= NewestRecords {
-				l.first = w.Record.Offset + 1
-				continue
-			}
-			if len(l.records) == NewestRecords { // the oldest one gives way
-				l.first = max(l.first, l.records[0].offset+1)
-			}
-			l.first = min(l.first, w.Record.Offset) // a batch can begin before the offset that was asked for
-			l.records = append(l.records[max(len(l.records)+1-NewestRecords, 0):], s.entryOf(x, partition, &w.Record))
-			if s.Visit != nil {
-				s.Visit(&w.Record)
-			}
+		data = data[b.Size:]
+		last := guarantees.Range{From: b.LastOffset + 1 - NewestRecords, To: b.LastOffset + 1}
+		s.addBatch(w, l, &Slice{Partition: partition, Range: last, Room: math.MaxInt}, &b)
+		if surplus := len(l.records) - NewestRecords; surplus > 0 {
+			l.first, l.records = l.records[surplus-1].offset+1, l.records[surplus:]
 		}
 	}
+	if len(l.records) > 0 { // a batch can begin before the offset that was asked for
+		l.first = min(l.first, l.records[0].offset)
+	}
+	l.markers = int64(len(lists.Where(l.batches, func(b *write) bool { return b.Control && b.LastOffset >= l.first })))
 	if l.next > 0 {
-		s.logs[partition] = l
+		s.stretches[partition] = []*stretch{l}
 	}
 	return l.next
 }
 
 // WasRead reports whether the sample has a batch.
-func (s *Newest) WasRead() bool { return len(s.logs) > 0 }
+func (s *Spread) WasRead() bool { return len(s.stretches) > 0 }
 
 // hasEventTimes reports whether timestamps go back further and more often than retries and clocks explain. A copy
 // has the timestamp of its original.
-func (l *log) hasEventTimes() bool {
+func (l *stretch) hasEventTimes() bool {
 	const leastReversal, leastReversals = 10 * time.Second, 3
 	type identity struct {
 		millis  int64
@@ -100,46 +74,52 @@ func (l *log) hasEventTimes() bool {
 	return reversals >= leastReversals
 }
 
-func (s *Newest) entryOf(b *write, partition int32, r *record.Record) *entry {
-	e := newEntry(s.seed, s.Topic, b, partition, r)
-	e.isFresh = r.Offset >= s.Grown[partition].From
-	return e
-}
-
-// Peak adds the record of a partition with the highest timestamp, which can be far from its end.
-func (s *Newest) Peak(partition int32, offset, millis int64) {
+// Peak adds to a sample of the newest records the one with the highest timestamp in a partition, which can be far from its end.
+func (s *Spread) Peak(partition int32, offset, millis int64) {
 	s.peaks = append(s.peaks, &entry{batch: &write{}, partition: partition, offset: offset, millis: millis})
 }
 
-// Tail returns the facts about the sample at a time.
-func (s *Newest) Tail(now time.Time) traffic.Tail {
-	t := traffic.Tail{Topic: s.Topic, Retention: s.Retention, Compacts: s.Compacts}
-	var all []*entry
-	var batches []*write
-	for _, index := range slices.Sorted(maps.Keys(s.logs)) {
-		all, batches = append(all, s.logs[index].records...), append(batches, s.logs[index].batches...)
-		t.EventTimes = t.EventTimes || s.logs[index].hasEventTimes()
+// Newest returns the profile of a sample of the newest records. That is too short for shifts, so none are searched.
+func (s *Spread) Newest() trait.Profile {
+	s.estimateArrivals()
+	a := &Analysis{spread: s, all: byTimestamp(s.entries(Listing))}
+	for _, x := range s.copies(a.all) {
+		if x.Kind != trait.Repeat { // any topic has some, so they only count beside a shift
+			a.flags = append(a.flags, x.over(a.all))
+		}
 	}
-	slices.SortStableFunc(all, func(a, b *entry) int { return cmp.Compare(a.millis, b.millis) })
+	a.addMisdated(slices.Concat(a.all, s.peaks))
+	p := a.newProfile()
+	var batches []*write
+	for _, partition := range s.partitions() {
+		l := s.stretches[partition][0]
+		batches = append(batches, l.batches...)
+		p.HasEventTimes = p.HasEventTimes || l.hasEventTimes()
+	}
 	slices.SortStableFunc(batches, func(a, b *write) int { return cmp.Compare(a.MaxTimestamp, b.MaxTimestamp) })
-	t.Future = mark(lists.Where(slices.Concat(all, s.peaks), func(e *entry) bool {
-		return e.millis > now.Add(leastAhead).UnixMilli()
-	}))
-	t.Ancient, t.Pace = mark(s.ancient(all, now)), s.pace(batches, now)
-	t.Shape = shapeOf(batches, all)
-	addProducers(&t, batches, all, now)
+	p.Pace, p.Shape = s.pace(batches), shapeOf(batches, a.all)
+	addProducers(&p, batches, a.all, s.Now)
+	s.addRecent(&p, lists.Without(a.all, (*entry).isAborted))
+	if !s.IsShallow && len(a.all) > 0 {
+		a.traits = s.commonTraits(a.all)
+		a.addPresent(&p)
+	}
+	return p
+}
 
-	all = slices.DeleteFunc(all, (*entry).isAborted)
+// addRecent adds the accounts of the newest records that consumers get.
+func (s *Spread) addRecent(p *trait.Profile, all []*entry) {
 	letters := lettersAmong(all)
-	t.Records, t.Formats, t.Letters = int64(len(all)), formats(all, now), countLetters(letters)
-	t.HasLetters = len(letters) > 0
-	t.HasFailures = slices.ContainsFunc(all, func(e *entry) bool { return e.letter != nil })
-	t.Keys = s.keys(all)
-	t.Remains = s.remains(all)
-	t.Sizes = sizes(lists.Where(all, func(e *entry) bool { return e.partition == t.Keys.Busiest }))
-	addCopies(&t, all)
-	t.Echoes = echoes(all)
-	return t
+	p.Letters, p.HasLetters = countLetters(letters), len(letters) > 0
+	p.HasFailures = slices.ContainsFunc(all, func(e *entry) bool { return e.letter != nil })
+	p.Keys = s.keys(all)
+	p.Sizes = sizes(lists.Where(all, func(e *entry) bool { return e.partition == p.Keys.Busiest }))
+	p.Dated, p.Echoes = s.dated, echoes(all)
+}
+
+// byTimestamp returns some records in the order of their timestamps.
+func byTimestamp(all []*entry) []*entry {
+	return slices.SortedStableFunc(slices.Values(all), func(a, b *entry) int { return cmp.Compare(a.millis, b.millis) })
 }
 
 // timeOf returns the time of a write as far as its timestamp shows it. JSON has no years after 9999.
@@ -147,20 +127,9 @@ func timeOf(millis int64, now time.Time) time.Time {
 	return time.UnixMilli(min(max(millis, 0), now.UnixMilli())).In(now.Location())
 }
 
-// ancient returns the records for Tail.Ancient.
-func (s *Newest) ancient(all []*entry, now time.Time) []*entry {
-	isKept := func(e *entry) bool { return s.Retention == 0 || e.millis >= now.Add(-s.Retention-recent).UnixMilli() }
-	areExpired := !slices.ContainsFunc(all, isKept) // a newer record protects its whole segment
-	return lists.Where(all, func(e *entry) bool {
-		isInSeconds := e.millis < guarantees.SecondsEndAt && (e.isFresh || s.Retention > 0)
-		isExpired := e.isFresh && areExpired
-		return e.millis > 0 && (isInSeconds || isExpired)
-	})
-}
-
-func (s *Newest) pace(batches []*write, now time.Time) (p traffic.Pace) {
+func (s *Spread) pace(batches []*write) (p trait.Pace) {
 	for index, grown := range s.Grown {
-		if l := s.logs[index]; l == nil || l.next < grown.To {
+		if all := s.stretches[index]; all == nil || all[0].next < grown.To {
 			return p
 		}
 	}
@@ -169,19 +138,19 @@ func (s *Newest) pace(batches []*write, now time.Time) (p traffic.Pace) {
 		writes = writes[max(len(writes)-traffic.Beats, 0):]
 	}
 	for _, b := range writes {
-		p.Add(timeOf(b.MaxTimestamp, now), int64(max(b.Count, 1)))
+		p.Add(timeOf(b.MaxTimestamp, s.Now), int64(max(b.Count, 1)))
 	}
 	return p
 }
 
 // mark sorts some records, and returns their offsets.
-func mark(all []*entry) (marked []traffic.Marked) {
+func mark(all []*entry) (marked []trait.Marked) {
 	slices.SortFunc(all, func(a, b *entry) int {
 		return cmp.Or(cmp.Compare(a.partition, b.partition), cmp.Compare(a.offset, b.offset))
 	})
 	for _, same := range lists.GroupBy(all, partitionOf) {
 		last := same[len(same)-1]
-		marked = append(marked, traffic.Marked{
+		marked = append(marked, trait.Marked{
 			Partition: last.partition, Millis: last.millis, Idempotent: last.batch.ProducerID >= 0,
 			Offsets: slices.Compact(lists.Map(same, func(e *entry) int64 { return e.offset })),
 		})

@@ -12,9 +12,9 @@ func TestCopiesAreNoEventTimes(t *testing.T) {
 	for i, s := range []int64{20, 40, 20, 40, 20, 40, 20, 40} {
 		data = (&record.Single{Offset: int64(i), Timestamp: 1000 * s, Value: []byte{byte(s)}}).Append(data)
 	}
-	sample := &Newest{Partitions: 1}
-	sample.Read(record.NewWalker(&record.Codecs{}), 0, 0, data)
-	if sample.Tail(time.Unix(100, 0)).EventTimes {
+	sample := &Spread{Partitions: 1, Now: time.Unix(100, 0)}
+	sample.SetNewest(record.NewWalker(&record.Codecs{}), 0, 0, data)
+	if sample.Newest().HasEventTimes {
 		t.Error("records that were sent again count as event times")
 	}
 }
@@ -34,9 +34,9 @@ func TestEventTimes(t *testing.T) {
 		for i, s := range c.seconds {
 			data = (&record.Single{Offset: int64(i), Timestamp: 1000 * s, ProducerID: int64(i % c.producers)}).Append(data)
 		}
-		sample := &Newest{Partitions: 1}
-		sample.Read(record.NewWalker(&record.Codecs{}), 0, 0, data)
-		if got := sample.Tail(time.Unix(100, 0)).EventTimes; got != c.want {
+		sample := &Spread{Partitions: 1, Now: time.Unix(100, 0)}
+		sample.SetNewest(record.NewWalker(&record.Codecs{}), 0, 0, data)
+		if got := sample.Newest().HasEventTimes; got != c.want {
 			t.Errorf("%s: got %t", name, got)
 		}
 	}

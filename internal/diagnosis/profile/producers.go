@@ -6,14 +6,14 @@ import (
 	"time"
 
 	"github.com/kscope/kscope/internal/base/lists"
-	"github.com/kscope/kscope/internal/traffic"
+	"github.com/kscope/kscope/internal/diagnosis/trait"
 )
 
 // briefLife is the time in which a producer for a single task writes all its batches.
 const briefLife = time.Second
 
 // addProducers adds what the ids and epochs in the recent batches show.
-func addProducers(t *traffic.Tail, batches []*write, all []*entry, now time.Time) {
+func addProducers(t *trait.Profile, batches []*write, all []*entry, now time.Time) {
 	batches = lists.Where(batches, func(b *write) bool {
 		stamp := cmp.Or(b.marker, b).MaxTimestamp // that of a marker is from the broker
 		return b.ProducerID >= 0 && !b.Control && now.Sub(timeOf(stamp, now)) <= recent
@@ -37,10 +37,10 @@ func addProducers(t *traffic.Tail, batches []*write, all []*entry, now time.Time
 }
 
 // outcomes counts the transactions in one partition, because each has a marker in all of its partitions.
-func outcomes(all []*entry) (most traffic.Outcomes) {
+func outcomes(all []*entry) (most trait.Outcomes) {
 	ended := lists.Where(all, func(e *entry) bool { return e.batch.marker != nil })
 	for _, same := range lists.GroupBy(ended, partitionOf) {
-		var o traffic.Outcomes
+		var o trait.Outcomes
 		for _, records := range lists.GroupBy(same, func(e *entry) *write { return e.batch.marker }) {
 			if records[0].isAborted() {
 				o.Aborted++
@@ -56,7 +56,7 @@ func outcomes(all []*entry) (most traffic.Outcomes) {
 }
 
 // addAborts adds the recent transactions after the last commit.
-func addAborts(t *traffic.Tail, all []*entry, now time.Time) {
+func addAborts(t *trait.Profile, all []*entry, now time.Time) {
 	since := now.Add(-recent).UnixMilli()
 	for _, e := range all {
 		if m := e.batch.marker; m != nil && !m.isAbort {
@@ -68,13 +68,13 @@ func addAborts(t *traffic.Tail, all []*entry, now time.Time) {
 		markers := lists.GroupBy(same, func(e *entry) *write { return e.batch.marker })
 		t.Aborts = max(t.Aborts, int64(len(markers)))
 	}
-	t.Aborted = mark(aborted)
+	t.Flag(trait.Aborted, mark(aborted))
 }
 
 // restarts compares the epochs of a producer. It goes on with that of its last marker, unless it has started again.
 // Since KIP-890, each marker raises the epoch, so that transactions in other topics leave such gaps too.
-func restarts(batches []*write) traffic.Restarts {
-	r := traffic.Restarts{Producer: batches[0].ProducerID}
+func restarts(batches []*write) trait.Restarts {
+	r := trait.Restarts{Producer: batches[0].ProducerID}
 	slices.SortStableFunc(batches, func(a, b *write) int { return cmp.Compare(a.ProducerEpoch, b.ProducerEpoch) })
 	var unexplained int64
 	for i, next := range batches[1:] {
@@ -96,7 +96,7 @@ func restarts(batches []*write) traffic.Restarts {
 	return r
 }
 
-func shapeOf(batches []*write, all []*entry) (s traffic.Shape) {
+func shapeOf(batches []*write, all []*entry) (s trait.Shape) {
 	batches = lists.Where(batches, func(b *write) bool { return !b.Control })
 	if len(batches) == 0 {
 		return s

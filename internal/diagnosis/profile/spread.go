@@ -15,13 +15,20 @@ import (
 	"github.com/kscope/kscope/record"
 )
 
-// Spread is a sample from the whole life of a topic. Its exported fields must be set first.
+// Spread is a sample of a topic: slices from its whole life, or the newest records of its partitions. Its exported fields must be
+// set first.
 type Spread struct {
 	Topic      string
 	Partitions int32
+	Retention  time.Duration // 0 for none
 	Compacts   bool
-	// Logs has the offsets that the sample is taken from, for each partition that has some.
+	// Logs has the offsets that slices are taken from, for each partition that has some.
 	Logs map[int32]guarantees.Range
+	// Grown replaces Logs in a sample of the newest records. It has the offsets that each partition with records has got while
+	// it was watched, which can be empty.
+	Grown map[int32]guarantees.Range
+	// IsShallow leaves out the traits that no rule asks for, so that no key or value is parsed.
+	IsShallow bool
 	// Now is the time of the ends of Logs.
 	Now time.Time
 	// Decode returns the JSON for a value in another format, or nil. It may be nil.
@@ -30,10 +37,12 @@ type Spread struct {
 	Visit func(partition int32, r *record.Record)
 
 	stretches map[int32][]*stretch // in the order of their offsets
+	peaks     []*entry             // see Peak
 	contents  contents
 	count     int // of the entries
 	seed      maphash.Seed
 	damaged   int64
+	dated     int64 // see trait.Accounts
 }
 
 // Use is what a slice was read for.
@@ -57,18 +66,10 @@ type Slice struct {
 	Room int
 }
 
-// stretch is a part of a log of which the sample has all records.
-type stretch struct {
-	log
-	use Use
-}
-
 // Add adds the records of a slice from the complete batches that some bytes begin with. It returns the rest of the slice, and
 // leaves out the offsets that the sample has already.
 func (s *Spread) Add(w *record.Walker, x Slice, data []byte) (rest Slice) {
-	if s.stretches == nil {
-		s.stretches, s.seed = map[int32][]*stretch{}, maphash.MakeSeed()
-	}
+	s.prepare()
 	if gaps := s.Unread(x.Partition, x.Range); len(gaps) > 0 && gaps[0].From == x.From {
 		x.To = gaps[0].To
 	} else {
@@ -77,15 +78,20 @@ func (s *Spread) Add(w *record.Walker, x Slice, data []byte) (rest Slice) {
 	for b, ok := record.ReadBatch(data); ok && x.From < x.To && x.Room > 0; b, ok = record.ReadBatch(data) {
 		data = data[b.Size:]
 		if b.LastOffset >= x.From {
-			s.addBatch(w, &x, &b)
+			s.addBatch(w, s.stretchAt(&x), &x, &b)
 		}
 	}
 	return x
 }
 
+func (s *Spread) prepare() {
+	if s.stretches == nil {
+		s.stretches, s.seed = map[int32][]*stretch{}, maphash.MakeSeed()
+	}
+}
+
 // addBatch adds the records of a batch that lie in a slice, and moves the beginning of the slice past them.
-func (s *Spread) addBatch(w *record.Walker, x *Slice, b *record.Batch) {
-	to := s.stretchAt(x)
+func (s *Spread) addBatch(w *record.Walker, to *stretch, x *Slice, b *record.Batch) {
 	end := min(b.LastOffset+1, x.To)
 	defer func() { x.From, to.next = end, end }()
 	if !b.Valid() {
@@ -120,7 +126,10 @@ func (s *Spread) keep(b *write, partition int32, r *record.Record) *entry {
 	e := newEntry(s.seed, s.Topic, b, partition, r)
 	e.index = s.count
 	s.count++
-	s.contents.add(e, r, s.Decode)
+	e.isFresh = s.Grown != nil && r.Offset >= s.Grown[partition].From
+	if !s.IsShallow {
+		s.contents.add(e, r, s.Decode)
+	}
 	if s.Visit != nil {
 		s.Visit(partition, r)
 	}
@@ -134,7 +143,7 @@ func (s *Spread) stretchAt(x *Slice) *stretch {
 	if i > 0 && all[i-1].next == x.From && all[i-1].use == x.Use {
 		return all[i-1]
 	}
-	added := &stretch{log: log{first: x.From, next: x.From}, use: x.Use}
+	added := &stretch{first: x.From, next: x.From, use: x.Use}
 	s.stretches[x.Partition] = slices.Insert(all, i, added)
 	return added
 }
@@ -193,7 +202,7 @@ func (s *Spread) inOrder(uses ...Use) []*entry {
 }
 
 // estimateArrivals gives each record the highest timestamp of its log so far, because no record arrives before an earlier one.
-// A timestamp that is far ahead of those after it does not count.
+// A timestamp that is far ahead of those after it does not count, and a record before the first one that counts gets that time.
 func (s *Spread) estimateArrivals() {
 	const witnesses = 4
 	ahead := leastAhead.Milliseconds()
@@ -213,6 +222,13 @@ func (s *Spread) estimateArrivals() {
 			} else {
 				e.previous = e.offset
 			}
+		}
+		latest = s.Now.UnixMilli()
+		for _, e := range slices.Backward(all) {
+			if e.arrival == 0 && e.millis > 0 {
+				e.arrival = latest
+			}
+			latest = e.arrival
 		}
 	}
 }
@@ -238,14 +254,17 @@ func (s *Spread) completeSince() (since int64, ok bool) {
 // coverage counts what was read.
 func (s *Spread) coverage() trait.Coverage {
 	c := trait.Coverage{Partitions: len(s.Logs), Damaged: s.damaged, Undecoded: s.contents.undecoded}
-	for partition, log := range s.Logs {
+	for _, log := range s.Logs {
 		c.Offsets += log.Len()
-		for _, x := range s.stretches[partition] {
+	}
+	for _, all := range s.stretches {
+		for _, x := range all {
 			c.Read += x.next - x.first
 			c.Records += int64(len(x.records))
+			c.Aborted += int64(len(lists.Where(x.records, (*entry).isAborted)))
 			c.Markers += x.markers
 		}
-		if slices.ContainsFunc(s.stretches[partition], func(x *stretch) bool { return x.use == Comparing }) {
+		if slices.ContainsFunc(all, func(x *stretch) bool { return x.use == Comparing }) {
 			c.Compared++
 		}
 	}

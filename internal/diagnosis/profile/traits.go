@@ -2,14 +2,12 @@ package profile
 
 import (
 	"cmp"
-	"maps"
 	"math"
 	"slices"
 	"strings"
 
 	"github.com/kscope/kscope/internal/base/lists"
 	"github.com/kscope/kscope/internal/diagnosis/trait"
-	"github.com/kscope/kscope/internal/protocol/partitioner"
 	"github.com/kscope/kscope/internal/row"
 	"github.com/kscope/kscope/internal/value/format"
 )
@@ -27,26 +25,32 @@ func (s *Spread) traits(all []*entry, isWhole bool) []*series {
 		measure: sizeOf, factor: sizeFactor, floor: 1,
 		text: func(amount, _ float64) string { return "about " + row.SizeText(int64(amount)) },
 	}
-	keyFields := s.contents.keyFields()
-	found := []*series{
-		labelled(of(trait.Format), formatLabel),
-		labelled(of(trait.Key), func(e *entry) string { return s.contents.keyLabel(e, keyFields) }),
+	found := append(s.commonTraits(all),
 		ofFewKinds(translated(of(trait.KeyValue), &s.contents.keys, same), all),
 		ofFewKinds(translated(of(trait.KeyForm), &s.contents.keys, formOf), all),
-		s.hashes(all),
 		scaled(of(trait.Size), size, all),
 		scaled(of(trait.Timestamp), scale{measure: lateness, factor: numberFactor, floor: leastAhead.Seconds(), text: ageText}, all),
-		labelled(of(trait.Guarantee), guaranteeLabel),
-		labelled(of(trait.Codec), codecLabel),
-		labelled(of(trait.Producer), producerLabel),
 		flagged(of(trait.Aborted), func(e *entry) (bool, bool) { return e.isAborted(), !e.batch.Transactional || e.batch.marker != nil }),
-		s.moves(all, lists.Find(keyFields, func(*member) bool { return true })),
-	}
+		s.moves(all, lists.Find(s.contents.keyFields(), func(*member) bool { return true })),
+	)
 	if isWhole && s.Partitions > 1 { // otherwise the reader has chosen the partitions
 		found = append(found, labelled(of(trait.Partition), func(e *entry) string { return itoa(e.partition) }))
 	}
 	found = slices.Concat(found, s.copies(all), s.contents.headerTraits(all), s.contents.fieldTraits(all))
 	return slices.DeleteFunc(found, func(x *series) bool { return x == nil })
+}
+
+// commonTraits returns the series for the traits that describe any topic.
+func (s *Spread) commonTraits(all []*entry) []*series {
+	keyFields := s.contents.keyFields()
+	return slices.DeleteFunc([]*series{
+		labelled(trait.Trait{Kind: trait.Format}, formatLabel),
+		labelled(trait.Trait{Kind: trait.Key}, func(e *entry) string { return s.contents.keyLabel(e, keyFields) }),
+		s.hashes(all),
+		labelled(trait.Trait{Kind: trait.Guarantee}, guaranteeLabel),
+		labelled(trait.Trait{Kind: trait.Codec}, codecLabel),
+		labelled(trait.Trait{Kind: trait.Producer}, producerLabel),
+	}, func(x *series) bool { return x == nil })
 }
 
 func same(text string) string { return text }
@@ -63,16 +67,12 @@ func formatLabel(e *entry) string {
 	switch f := e.format; {
 	case e.isTombstone:
 		return trait.Tombstone
-	case f.SchemaID() != "":
-		return f.Kind.String() + " with schema id " + f.SchemaID()
-	case f.Kind == format.Protobuf, f.Kind == format.Avro: // any bytes can look like these
-		return format.Binary.String()
 	case f.Kind == format.Text && e.isQuoted:
 		return "JSON within a string of JSON"
 	case f.Kind == format.Text && e.isBraced:
 		return "invalid JSON"
 	}
-	return e.format.Kind.String()
+	return trait.FormatLabel(e.format)
 }
 
 // isLate reports whether the timestamp of a record is well before that of an earlier one.
@@ -156,94 +156,32 @@ func (s *Spread) moves(all []*entry, keyField *member) *series {
 	})
 }
 
-// hashes returns the hash that has chosen the partition of each key, or nil if none is known to. A record has no label if
-// two hashes fit it.
-func (s *Spread) hashes(all []*entry) *series {
-	type place struct {
-		key       string
-		partition int32
-	}
-	keyed := lists.Where(all, func(e *entry) bool { return e.key != "" })
-	places := lists.Map(lists.GroupBy(keyed, func(e *entry) place { return place{e.key, e.partition} }), func(same []*entry) *entry { return same[0] })
-	if s.Partitions < 2 || len(places) < leastPlaces {
-		return nil
-	}
-	candidates := s.likelyHashes(places)
-	if candidates == nil {
-		return nil
-	}
-	return labelled(trait.Trait{Kind: trait.Hash}, func(e *entry) string {
-		fitting := lists.Where(candidates, func(h hash) bool { return h.fits(e) })
-		switch {
-		case e.key == "", len(fitting) > 1:
-			return ""
-		case fitting == nil:
-			return "unknown"
-		}
-		return fitting[0].label
-	})
-}
-
-// hash is a partitioner with a number of partitions.
-type hash struct {
-	label string
-	fits  func(*entry) bool
-}
-
-// likelyHashes returns the one or two hashes that explain the partitions of some keys, or else one that explains many.
-func (s *Spread) likelyHashes(places []*entry) []hash {
-	known := partitioner.All()
-	hashOf := func(name string, partitions int32) hash {
-		return hash{name, func(e *entry) bool { return known[name]([]byte(e.key), partitions) == e.partition }}
-	}
-	over := func(name string, partitions int32) hash {
-		return hash{name + " over " + itoa(partitions) + " partitions", hashOf(name, partitions).fits}
-	}
-	var best hash
-	most := -1
-	for _, name := range slices.Sorted(maps.Keys(known)) {
-		h := hashOf(name, s.Partitions)
-		if n := len(lists.Where(places, h.fits)); n > most {
-			best, most = h, n
-		}
-	}
-	if most == len(places) {
-		return []hash{best}
-	}
-	switch names, former := explain(places, s.Partitions); {
-	case former > 0:
-		return []hash{over(names[0], former), over(names[0], s.Partitions)}
-	case names != nil:
-		return []hash{hashOf(names[0], s.Partitions), hashOf(names[1], s.Partitions)}
-	}
-	const deviations = 5
-	if chance := float64(len(places)) / float64(s.Partitions); float64(most) < chance+deviations*math.Sqrt(chance) {
-		return nil
-	}
-	return []hash{best}
-}
-
 // copies returns the flags of the certain copies, and of the other records that equal an earlier one.
 func (s *Spread) copies(all []*entry) []*series {
 	if s.Compacts { // only the last record of a key counts there
 		return nil
 	}
 	all = lists.Where(all, func(e *entry) bool { return !e.isAborted() && e.format.Kind != format.Empty })
-	c := findCopies(all)
-	isCopy := lists.Set(slices.Concat(c.copies, c.repeats))
+	c := findCopies(byTimestamp(all))
+	s.dated = c.dated
+	isCopy, isResent := lists.Set(c.copies), lists.Set(c.repeats)
 	isRepeat, isSeen := map[*entry]bool{}, map[uint64]bool{}
 	for _, e := range all {
 		isRepeat[e] = isSeen[e.content]
 		isSeen[e.content] = true
 	}
-	return []*series{
-		flagged(trait.Trait{Kind: trait.Copy}, func(e *entry) (bool, bool) {
+	among := func(members map[*entry]bool) func(*entry) (bool, bool) {
+		return func(e *entry) (bool, bool) {
 			_, isKnown := isRepeat[e]
-			return isCopy[e], isKnown
-		}),
+			return members[e], isKnown
+		}
+	}
+	return []*series{
+		flagged(trait.Trait{Kind: trait.Copy}, among(isCopy)),
+		flagged(trait.Trait{Kind: trait.Resent}, among(isResent)),
 		flagged(trait.Trait{Kind: trait.Repeat}, func(e *entry) (bool, bool) {
 			holds, isKnown := isRepeat[e]
-			return holds, isKnown && !isCopy[e] && !e.isKeyless // measurements recur by themselves
+			return holds, isKnown && !isCopy[e] && !isResent[e] && !e.isKeyless // measurements recur by themselves
 		}),
 	}
 }

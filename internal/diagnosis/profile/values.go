@@ -6,15 +6,15 @@ import (
 	"time"
 
 	"github.com/kscope/kscope/internal/base/lists"
-	"github.com/kscope/kscope/internal/traffic"
+	"github.com/kscope/kscope/internal/diagnosis/trait"
 	"github.com/kscope/kscope/internal/value/format"
 )
 
-// formats counts the kinds of values. Like the other functions, it takes records in the order of their timestamps.
-func formats(all []*entry, now time.Time) (found []traffic.TailFormat) {
+// formats counts the kinds of values. It takes records in the order of their times.
+func formats(all []*entry, now time.Time) (found []trait.FormatCount) {
 	for _, same := range lists.GroupBy(all, func(e *entry) format.Kind { return e.format.Kind }) {
 		first := same[0]
-		f := traffic.TailFormat{
+		f := trait.FormatCount{
 			Format: first.format, Newest: same[len(same)-1].format,
 			Partition: first.partition, Offset: first.offset, Earlier: int64(slices.Index(all, first)),
 		}
@@ -30,12 +30,12 @@ func formats(all []*entry, now time.Time) (found []traffic.TailFormat) {
 }
 
 // countLetters counts the fresh ones of some dead letters.
-func countLetters(all []*entry) (found []traffic.TailLetter) {
+func countLetters(all []*entry) (found []trait.LetterCount) {
 	all = lists.Where(all, func(e *entry) bool { return e.isFresh })
 	class := func(e *entry) string { return cmp.Or(e.letter.Cause, e.letter.Exception) }
 	for _, same := range lists.GroupBy(all, class) {
 		l := same[0].letter
-		found = append(found, traffic.TailLetter{
+		found = append(found, trait.LetterCount{
 			Count: int64(len(same)), Topic: l.From.Topic, Partition: l.From.Index, Offset: l.Offset, Group: l.Group,
 			Delayed: l.IsDueAfter(same[0].millis), Exception: class(same[0]), Message: l.Message,
 		})
@@ -71,15 +71,6 @@ type copies struct {
 	copies  []*entry // they also have its timestamp and headers
 	repeats []*entry
 	dated   int64 // the repeats whose values have the time of their originals
-}
-
-// addCopies adds the copies among some records.
-func addCopies(t *traffic.Tail, all []*entry) {
-	if t.Compacts { // only the last record of a key counts there
-		return
-	}
-	c := findCopies(all)
-	t.Copies, t.Repeats, t.Dated = mark(c.copies), mark(c.repeats), c.dated
 }
 
 // findCopies returns the copies among some records. States and measurements recur by themselves, so a new timestamp only

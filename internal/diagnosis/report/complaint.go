@@ -121,7 +121,7 @@ func (a *accused) hasMembers() bool {
 func (a *accused) hasTopics() bool { return len(a.topics) > 0 }
 
 func (a *accused) isSampled() bool {
-	lacksSample := func(topic string) bool { return signs.TailOf(a.q, topic).Records == 0 }
+	lacksSample := func(topic string) bool { return signs.ProfileOf(a.q, topic).Records() == 0 }
 	return a.hasTopics() && !slices.ContainsFunc(a.topics, lacksSample)
 }
 
@@ -232,7 +232,7 @@ func (a *accused) silences() []string {
 	isSilent := map[string]bool{}
 	for _, p := range a.q.Partitions() {
 		silent, isKnown := isSilent[p.Topic]
-		isSlow := a.q.Start.Sub(signs.TailOf(a.q, p.Topic).Pace.Last) < trendTime-a.q.Watched() // the topic is written too rarely for so short a check
+		isSlow := a.q.Start.Sub(signs.ProfileOf(a.q, p.Topic).Pace.Last) < trendTime-a.q.Watched() // the topic is written too rarely for so short a check
 		stands := p.End.Known() && p.WriteRate() == 0 && !isSlow
 		isSilent[p.Topic] = (silent || !isKnown) && stands
 	}

@@ -9,6 +9,7 @@ import (
 
 	"github.com/kscope/kscope/internal/diagnosis/finding"
 	"github.com/kscope/kscope/internal/diagnosis/report"
+	"github.com/kscope/kscope/internal/diagnosis/trait"
 	"github.com/kscope/kscope/internal/testkit/state"
 	"github.com/kscope/kscope/internal/traffic"
 )
@@ -33,7 +34,7 @@ type given struct {
 	Gone            []string // groups that no longer exist after the first round
 	Reached         []int32  // brokers to which it has connected
 	Forwarded       []int32  // the brokers that only respond at forwarded ports
-	Tails           []traffic.Tail
+	Newest          []trait.Profile
 	Losses          []traffic.Truncation
 	Past            *traffic.History
 	SharePartitions []*traffic.SharePartition // the times of their losses and delays are seconds since the start
@@ -100,7 +101,7 @@ func (d *doctor) endRound() {
 	}
 	round := &traffic.Round{Began: d.began, Ended: d.now, Incomplete: true, Backlog: d.backlog}
 	round.HasGroup = func(name string) bool { return d.rounds == 0 || !slices.Contains(d.Gone, name) }
-	round.Tails, round.SharePartitions = d.Tails, d.SharePartitions
+	round.Newest, round.SharePartitions = d.Newest, d.SharePartitions
 	round.Losses, round.History = d.Losses, d.Past
 	s := traffic.Summary{Survey: d.Survey}
 	if d.rounds > 0 {

@@ -10,6 +10,7 @@ import (
 
 	"github.com/kscope/kscope/internal/diagnosis/finding"
 	"github.com/kscope/kscope/internal/diagnosis/model"
+	"github.com/kscope/kscope/internal/diagnosis/trait"
 	"github.com/kscope/kscope/internal/traffic"
 )
 
@@ -158,7 +159,7 @@ func (c pastCase) findings(t *testing.T) []finding.Row {
 		}
 		if c.eventTimes {
 			present.ReplayCursor(present.ReplayGroup("other"), model.Place{Topic: "orders"})
-			round.Tails = []traffic.Tail{{Topic: "orders", EventTimes: true}}
+			round.Newest = []trait.Profile{{Topic: "orders", HasEventTimes: true}}
 			round.Backlog = func(string, int32, int64) *traffic.Backlog { return nil }
 		}
 	})

@@ -11,6 +11,7 @@ import (
 	"github.com/kscope/kscope/internal/diagnosis/guarantees"
 	"github.com/kscope/kscope/internal/diagnosis/profile"
 	"github.com/kscope/kscope/internal/diagnosis/report"
+	"github.com/kscope/kscope/internal/diagnosis/trait"
 	"github.com/kscope/kscope/internal/protocol/partitioner"
 	"github.com/kscope/kscope/internal/testkit/state"
 	"github.com/kscope/kscope/internal/testkit/synth"
@@ -22,8 +23,8 @@ import (
 // them through JSON, as a saved check does.
 type sampler struct {
 	*doctor
-	like    profile.Newest
-	samples map[string]*profile.Newest
+	like    profile.Spread
+	samples map[string]*profile.Spread
 }
 
 func (s *sampler) Add(e *traffic.Event) error {
@@ -38,7 +39,7 @@ func (s *sampler) Add(e *traffic.Event) error {
 		grown, isKnown := sample.Grown[p.Index]
 		switch {
 		case e.API == "Fetch":
-			sample.Read(record.NewWalker(&codec.Records.Codecs), p.Index, 0, p.Records)
+			sample.SetNewest(record.NewWalker(&codec.Records.Codecs), p.Index, 0, p.Records)
 		case e.API != "ListOffsets" || p.Offset == 0:
 		case isKnown:
 			sample.Grown[p.Index] = guarantees.Range{From: grown.From, To: p.Offset}
@@ -59,13 +60,14 @@ func (s *sampler) AddAll(all []*traffic.Event) error {
 }
 
 func (s *sampler) Close(summary *traffic.Summary) error {
-	var all []traffic.Tail
+	var all []trait.Profile
 	for _, sample := range s.samples {
-		all = append(all, sample.Tail(s.now))
+		sample.Now = s.now
+		all = append(all, sample.Newest())
 	}
 	text, err := json.Marshal(all)
 	if err == nil {
-		err = json.Unmarshal(text, &s.Tails)
+		err = json.Unmarshal(text, &s.Newest)
 	}
 	return cmp.Or(err, s.doctor.Close(summary))
 }
@@ -385,8 +387,8 @@ func TestTails(t *testing.T) {
 
 func (c tailCase) report(t *testing.T) *report.Report {
 	r := newReport()
-	s := &sampler{doctor: asking(r), samples: map[string]*profile.Newest{}}
-	s.like = profile.Newest{Partitions: 6, Compacts: c.flags == "compact"}
+	s := &sampler{doctor: asking(r), samples: map[string]*profile.Spread{}}
+	s.like = profile.Spread{Partitions: 6, Compacts: c.flags == "compact"}
 	if c.flags != "forever" {
 		s.like.Retention = 48 * time.Hour
 	}

@@ -4,8 +4,8 @@ import (
 	"slices"
 
 	"github.com/kscope/kscope/internal/diagnosis/check"
+	"github.com/kscope/kscope/internal/diagnosis/trait"
 	"github.com/kscope/kscope/internal/diagnosis/words"
-	"github.com/kscope/kscope/internal/traffic"
 )
 
 // AwaitRecords keeps a check going until a topic has got some records, if the longest check is likely to see as many.
@@ -13,7 +13,7 @@ func AwaitRecords(q *check.Pass, topic string, least int64) {
 	if q.Left == 0 {
 		return
 	}
-	got, expected := InflowOf(q, topic).Records, TailOf(q, topic).Lately
+	got, expected := InflowOf(q, topic).Records, ProfileOf(q, topic).Lately
 	if expected < got { // the timestamps are not the times of writing
 		expected = int64(float64(got) * q.Longest.Seconds() / q.Watched().Seconds())
 	}
@@ -29,12 +29,12 @@ func AwaitTopic(q *check.Pass, topic string) { q.Await("topic "+words.Quoted(top
 // If growth is only due, it keeps the check going.
 func GetsRecords(q *check.Pass, topic string) bool {
 	AwaitRecords(q, topic, 1)
-	return InflowOf(q, topic).Records > 0 || isInUsualPause(q, TailOf(q, topic).Pace)
+	return InflowOf(q, topic).Records > 0 || isInUsualPause(q, ProfileOf(q, topic).Pace)
 }
 
 // isInUsualPause reports whether a topic has paused again and again for longer than it has now. A check of a whole cluster
 // often lasts until its next records come, and one of a single group ends before that.
-func isInUsualPause(q *check.Pass, pace traffic.Pace) bool {
+func isInUsualPause(q *check.Pass, pace trait.Pace) bool {
 	recurs := pace.Span() >= 2*pace.LongestPause
 	return recurs && q.Now.Sub(pace.Last) <= pace.LongestPause
 }

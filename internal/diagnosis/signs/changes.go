@@ -199,9 +199,9 @@ func formatChanges(q *check.Pass) (all []Change) {
 		}
 		for _, f := range t.Formats {
 			switch {
-			case t.Tail == nil:
+			case t.Newest == nil:
 				add(f.First, "its first value that is %s", FormatText(f.Format))
-			case isNewInSample(f, t.Tail.V.Records):
+			case isNewInSample(f, t.Newest.V.Records()):
 				add(f.First, "a value that is %s, after %s in other formats", FormatText(f.Format), words.Number(f.Earlier))
 			}
 			if f.Other != nil {

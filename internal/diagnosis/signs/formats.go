@@ -47,7 +47,7 @@ func (r Record) Address() string {
 // UsualFormat returns the format of most values of a topic, or nil, and the number of all values
 // that are not empty.
 func UsualFormat(t *model.Topic) (usual *model.Format, all int64) {
-	for _, f := range lists.Where(t.Formats, func(f *model.Format) bool { return f.Kind != format.Empty }) {
+	for _, f := range lists.Where(t.Formats, isValue) {
 		all += f.Count
 		if usual == nil || f.Count > usual.Count {
 			usual = f
@@ -58,6 +58,8 @@ func UsualFormat(t *model.Topic) (usual *model.Format, all int64) {
 	}
 	return usual, all
 }
+
+func isValue(f *model.Format) bool { return f.Kind != format.Empty }
 
 // FormatText describes a format: "JSON", or "in Confluent's wire format (schema id 41)".
 func FormatText(f format.Format) string {
@@ -108,10 +110,12 @@ func predicate(is, has string, v, other traffic.Sampled) string {
 // Contrast adds a sentence if the value of a record differs from most in its topic, and reports
 // whether it does. Rules share this sentence and that of wrote, so that an incident has each once.
 func Contrast(f *check.Draft, t *model.Topic, r Record, odd format.Format) bool {
-	usual, all := UsualFormat(t)
+	usual, _ := UsualFormat(t)
 	if usual == nil || usual.Kind == odd.Kind {
 		return false
 	}
+	usual = new(CountedFormat(t, usual))
+	all := lists.Total(lists.Where(t.Formats, isValue), func(f *model.Format) int64 { return CountedFormat(t, f).Count })
 	one, most := traffic.Sampled{Format: odd}, traffic.Sampled{Format: usual.Format, Schema: usual.Schema}
 	if i := slices.IndexFunc(t.Formats, func(f *model.Format) bool { return f.Format == odd }); i >= 0 {
 		one.Schema = t.Formats[i].Schema

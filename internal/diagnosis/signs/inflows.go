@@ -9,6 +9,7 @@ import (
 	"github.com/kscope/kscope/internal/base/lists"
 	"github.com/kscope/kscope/internal/diagnosis/check"
 	"github.com/kscope/kscope/internal/diagnosis/model"
+	"github.com/kscope/kscope/internal/diagnosis/trait"
 	"github.com/kscope/kscope/internal/traffic"
 )
 
@@ -24,8 +25,8 @@ func inflowsSince(q *check.Pass) time.Time {
 
 // Inflow is the growth of the logs of a topic between rounds. Markers count as records.
 type Inflow struct {
-	traffic.Pace // each rise of an end is a write
-	Topic        string
+	trait.Pace // each rise of an end is a write
+	Topic      string
 	// Partitions begin with the one that has Got most.
 	Partitions []*model.Partition
 	Got        []int64 // the records of each of Partitions
@@ -146,7 +147,7 @@ func (in *Inflow) Lately(q *check.Pass) *Inflow {
 }
 
 // Latest returns the last rises of the logs, up to a number and whatever their age.
-func (in *Inflow) Latest(n int) (pace traffic.Pace) {
+func (in *Inflow) Latest(n int) (pace trait.Pace) {
 	var rises []model.Rise
 	for _, p := range in.Partitions {
 		rises = p.AppendRises(rises, time.Time{})

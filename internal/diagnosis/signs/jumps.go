@@ -79,7 +79,7 @@ func (j Jump) MayPassMarkers(q *check.Pass) bool {
 
 // GetsTransactions reports whether a topic is known to have markers.
 func GetsTransactions(q *check.Pass, topic string) bool {
-	tail := TailOf(q, topic)
+	tail := ProfileOf(q, topic)
 	return q.HasMarkers(topic) || tail != nil && tail.Shape.Transactional
 }
 

@@ -5,8 +5,8 @@ import (
 	"strings"
 
 	"github.com/kscope/kscope/internal/base/lazy"
+	"github.com/kscope/kscope/internal/diagnosis/trait"
 	"github.com/kscope/kscope/internal/diagnosis/words"
-	"github.com/kscope/kscope/internal/traffic"
 )
 
 // BuryingName matches the usual names of dead-letter topics.
@@ -18,7 +18,7 @@ func OriginByName(topic string) string {
 }
 
 // LetterOrigin returns the topic whose dead letters a sample has, by their headers or by its name. It is "" for other samples.
-func LetterOrigin(t *traffic.Tail) string {
+func LetterOrigin(t *trait.Profile) string {
 	switch {
 	case t.Keys.ReturnTo != "":
 		return t.Keys.ReturnTo
@@ -31,14 +31,14 @@ func LetterOrigin(t *traffic.Tail) string {
 }
 
 // HasFewKeys reports whether the same few keys recur in a sample, as when records go round.
-func HasFewKeys(t *traffic.Tail) bool {
+func HasFewKeys(t *trait.Profile) bool {
 	const recordsPerKey = 20
 	k := t.Keys
 	return k.Distinct > 0 && !t.Shape.Keyless && !t.Compacts && max(k.Records, k.Keyed) >= recordsPerKey*k.Distinct
 }
 
 // LetterKeysText returns a sentence about a sample of dead letters that has few keys.
-func LetterKeysText(t *traffic.Tail) string {
+func LetterKeysText(t *trait.Profile) string {
 	k := t.Keys
 	letters := "dead letters"
 	if k.Records > 0 {

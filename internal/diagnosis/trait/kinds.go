@@ -3,6 +3,8 @@ package trait
 import (
 	"slices"
 	"strings"
+
+	"github.com/kscope/kscope/internal/value/format"
 )
 
 // Kind is a row of the table of traits.
@@ -34,9 +36,12 @@ const (
 
 // The kinds that a record has or lacks. Their labels are Yes and No.
 const (
-	Copy    Kind = "copy"
+	Copy    Kind = "copy"   // with the timestamp and headers of its original
+	Resent  Kind = "resent" // a copy with a later timestamp
 	Repeat  Kind = "repeat"
 	Aborted Kind = "aborted"
+	Future  Kind = "future"  // its timestamp is ahead of the clock
+	Ancient Kind = "ancient" // its timestamp is from 1970, or it has just arrived and is older than the retention
 	Missing Kind = "missing" // in another topic
 	Dead    Kind = "dead"    // another topic has it as a dead letter
 	Waiting Kind = "waiting" // for a group
@@ -57,6 +62,17 @@ const (
 	Usual     = "usual"
 	Tombstone = "a tombstone"
 )
+
+// FormatLabel returns the label of the trait Format for a format.
+func FormatLabel(f format.Format) string {
+	switch {
+	case f.SchemaID() != "":
+		return f.Kind.String() + " with schema id " + f.SchemaID()
+	case f.Kind == format.Protobuf, f.Kind == format.Avro: // any bytes can look like these
+		return format.Binary.String()
+	}
+	return f.Kind.String()
+}
 
 // Trait is a kind with the name of its field, header, topic or group.
 type Trait struct {
@@ -109,8 +125,11 @@ var table = [...]row{
 	{Codec, Structure, "the compression", "", Codec},
 	{Producer, Circumstance, "the producer id", "", Producer},
 	{Copy, Flag, "are copies of earlier ones", "is a copy of an earlier one", Copy},
+	{Resent, Flag, "repeat earlier ones with a new timestamp", "repeats an earlier one with a new timestamp", Copy},
 	{Repeat, Flag, "have the key and value of an earlier one", "has the key and value of an earlier one", Copy},
 	{Aborted, Flag, "are aborted", "is aborted", Aborted},
+	{Future, Flag, "have timestamps in the future", "has a timestamp in the future", Timestamp},
+	{Ancient, Flag, "have timestamps in 1970", "has a timestamp in 1970", Timestamp},
 	{Dead, Flag, "are dead letters in _", "is a dead letter in _", Dead},
 	{Missing, Flag, "have no counterpart in _", "has no counterpart in _", Arrivals},
 	{Arrivals, Structure, "the arrival of a key in _", "", Arrivals},

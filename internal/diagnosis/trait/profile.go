@@ -2,10 +2,12 @@ package trait
 
 import "time"
 
-// Profile is what a sample from the whole life of a topic shows. It has values only if its reader has asked for them.
+// Profile is what a sample of a topic shows. It has values only if its reader has asked for them. A sample of the newest records
+// has no changes, subsets, links or rates.
 type Profile struct {
 	Topic    string   `json:"topic"`
 	Coverage Coverage `json:"coverage"`
+	Accounts
 	// Oldest and Newest are the times of the first and the last record that were read. They are zero without records.
 	Oldest time.Time `json:"oldest,omitzero"`
 	Newest time.Time `json:"newest,omitzero"`
@@ -35,11 +37,19 @@ type Profile struct {
 	Taken time.Time `json:"taken"`
 }
 
+// Records returns the number of records that were read, without aborted ones.
+func (p *Profile) Records() int64 { return p.Coverage.Records - p.Coverage.Aborted }
+
+// IsDisordered reports whether the timestamps keep going back although no record was sent again. In older saved checks, copies
+// count as event times.
+func (p *Profile) IsDisordered() bool { return p.HasEventTimes && len(p.Flagged[Copy]) == 0 }
+
 // Coverage is what was read of a topic. Read offsets are Records, Markers, or were removed by compaction.
 type Coverage struct {
-	Offsets int64 `json:"offsets"` // that the topic has in the period
+	Offsets int64 `json:"offsets"` // that the topic has in the period; 0 for a sample of the newest records
 	Read    int64 `json:"read"`
 	Records int64 `json:"records"`
+	Aborted int64 `json:"aborted,omitzero"` // of the Records
 	Markers int64 `json:"markers,omitzero"`
 	// Superseded are the records of a compacted topic that have a later one with their key. Of these, Erased have a
 	// tombstone, the first of which is from ErasedSince.

@@ -15,6 +15,7 @@
 //
 // The last two also have the member survey, with the selection and the checks that were not possible.
 // testdata/members.txt lists all members. Readers ignore those that they do not know. Only lists can be null.
+// The member tails of a round has the profiles of the newest records; tails.go derives them from the files of earlier releases.
 // If the first line has the member without, the check has only the facts for the stop of those nodes.
 //
 // # Secrets

@@ -10,6 +10,7 @@ import (
 	"github.com/kscope/kscope/internal/base/lists"
 	"github.com/kscope/kscope/internal/diagnosis/cause/risk"
 	"github.com/kscope/kscope/internal/diagnosis/finding"
+	"github.com/kscope/kscope/internal/diagnosis/trait"
 	"github.com/kscope/kscope/internal/traffic"
 )
 
@@ -84,6 +85,7 @@ func (v *visit) value() traffic.Visit {
 // round has the results of the functions of a traffic.Round.
 type round struct {
 	traffic.Round
+	Tails    []tail    `json:"tails,omitzero"`
 	Backlogs []backlog `json:"backlogs,omitzero"`
 }
 
@@ -94,6 +96,9 @@ type backlog struct {
 
 func storeRound(r *traffic.Round) *round {
 	stored := &round{Round: *r}
+	if r.Newest != nil { // an empty list replaces the earlier ones too
+		stored.Tails = append([]tail{}, lists.Map(r.Newest, storeTail)...)
+	}
 	if r.Positions == nil {
 		return stored
 	}
@@ -112,6 +117,9 @@ func (r *round) value() *traffic.Round {
 	}
 	r.Backlog = func(topic string, partition int32, offset int64) *traffic.Backlog {
 		return all[traffic.Position{Topic: topic, Partition: partition, Offset: offset}]
+	}
+	if r.Tails != nil {
+		r.Newest = append([]trait.Profile{}, lists.Map(r.Tails, tail.value)...)
 	}
 	r.HasGroup = func(string) bool { return true } // a check with an end forgets none
 	return &r.Round

@@ -3,6 +3,7 @@ package checkfile
 import (
 	"errors"
 	"fmt"
+	"maps"
 	"slices"
 
 	"github.com/kscope/kscope/internal/diagnosis/trait"
@@ -31,16 +32,27 @@ func (l *line) validate() error {
 			return fmt.Errorf("round.backlogs[%d].sample: expected formats, found none", i)
 		}
 	}
-	for i, p := range l.Round.Profiles {
-		if slices.ContainsFunc(p.Changes, func(c trait.Change) bool { return len(c.Shifts) == 0 }) {
-			return fmt.Errorf("round.profiles[%d].changes: expected shifts in each change, found none", i)
+	for i := range l.Round.Profiles {
+		if err := validateProfile(&l.Round.Profiles[i]); err != nil {
+			return fmt.Errorf("round.profiles[%d]%w", i, err)
 		}
 	}
-	isEmpty := func(m traffic.Marked) bool { return len(m.Offsets) == 0 }
 	for i, t := range l.Round.Tails {
-		if slices.ContainsFunc(slices.Concat(t.Future, t.Ancient, t.Copies, t.Repeats, t.Aborted, t.Keys.Left), isEmpty) {
-			return fmt.Errorf("round.tails[%d]: expected offsets for each partition, found none", i)
+		if err := validateProfile(new(t.value())); err != nil {
+			return fmt.Errorf("round.tails[%d]%w", i, err)
 		}
+	}
+	return nil
+}
+
+// validateProfile returns an error whose text continues the path of a profile.
+func validateProfile(p *trait.Profile) error {
+	if slices.ContainsFunc(p.Changes, func(c trait.Change) bool { return len(c.Shifts) == 0 }) {
+		return errors.New(".changes: expected shifts in each change, found none")
+	}
+	marked := slices.Concat(append(slices.Collect(maps.Values(p.Flagged)), p.Keys.Left)...)
+	if slices.ContainsFunc(marked, func(m trait.Marked) bool { return len(m.Offsets) == 0 }) {
+		return errors.New(": expected offsets for each partition, found none")
 	}
 	return nil
 }

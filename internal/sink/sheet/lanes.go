@@ -133,7 +133,9 @@ func titleOf(s *trait.Shift) string {
 	title := strings.ReplaceAll(" "+s.Noun(), " the ", " ")[1:]
 	switch {
 	case s.Kind.Nature() == trait.Flag:
-		nouns := map[trait.Kind]string{trait.Copy: "copies", trait.Repeat: "repeats", trait.Dead: "dead letters", trait.Missing: "no counterpart"}
+		nouns := map[trait.Kind]string{
+			trait.Copy: "copies", trait.Resent: "sent again", trait.Repeat: "repeats", trait.Dead: "dead letters", trait.Missing: "no counterpart",
+		}
 		title = cmp.Or(nouns[s.Kind], string(s.Kind))
 	case s.Kind == trait.Hash:
 		title = "hash"

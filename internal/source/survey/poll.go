@@ -59,7 +59,7 @@ func (s *survey) poll(ctx context.Context) {
 	}
 	isRenewal := s.Watch && isCurrent && s.renew(ctx, m)
 	p := s.observe(ctx, s.inventory.ScopeOf(m, isCurrent))
-	s.evidence.tails.Tails = nil
+	s.evidence.tails.Newest = nil
 	if s.Watch {
 		s.examine(ctx, p, wants{tails: s.TimeLag && isRenewal, history: s.isHistoryDue(ctx, p)})
 	} else {
@@ -191,7 +191,7 @@ func (s *survey) readRecent(ctx context.Context, p *offsets.Present, c *suspects
 // readAskedFor reads the history that the user has asked for, with the outages of brokers.
 func (s *survey) readAskedFor(ctx context.Context, p *offsets.Present, c *suspects.Choice) {
 	search := s.outages.Begin(ctx, s.Since)
-	r := s.past.Since(ctx, p, c, past.Period{Since: s.Since, Until: s.Until}, s.evidence.tails.Tails)
+	r := s.past.Since(ctx, p, c, past.Period{Since: s.Since, Until: s.Until}, s.evidence.tails.Newest)
 	search.Finish(ctx, p, r)
 	s.learn(p, r)
 }

@@ -48,7 +48,7 @@ func (s *survey) round(p *offsets.Present, missing gaps.Report) *traffic.Round {
 	r.Backlog = func(topic string, index int32, offset int64) *traffic.Backlog {
 		return s.backlogs.At(p, offsets.Position{Place: places.Of(topic, index), Offset: offset})
 	}
-	r.Tails, r.History, r.Losses = s.evidence.tails.Tails, s.evidence.history, s.evidence.losses
+	r.Newest, r.History, r.Losses = s.evidence.tails.Newest, s.evidence.history, s.evidence.losses
 	r.Profiles = s.evidence.profiles
 	if r.History != nil && !s.Watch { // the present is as old as it was before the history was read
 		r.Ended = r.History.To

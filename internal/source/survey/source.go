@@ -72,7 +72,7 @@ type Source struct {
 	Pause func(context.Context) bool
 	// Prolong, unless it is nil, is the Pause of further rounds after the sinks have got the samples and the history.
 	Prolong func(context.Context) bool
-	// Lately is the time for traffic.Tail.Lately, or 0. Topics with records in that time are sampled too.
+	// Lately is the time for trait.Accounts.Lately, or 0. Topics with records in that time are sampled too.
 	Lately time.Duration
 	// Quorum is the time for which the controllers are examined beside the rounds; 0 leaves them out.
 	Quorum time.Duration

@@ -4,8 +4,14 @@ import (
 	"fmt"
 	"strings"
 	"testing"
+	"time"
 
+	"github.com/kscope/kscope/internal/base/lists"
 	"github.com/kscope/kscope/internal/diagnosis/model"
+	"github.com/kscope/kscope/internal/diagnosis/portrait"
+	"github.com/kscope/kscope/internal/diagnosis/report"
+	"github.com/kscope/kscope/internal/source/survey"
+	"github.com/kscope/kscope/internal/source/survey/profiles"
 )
 
 func TestTail(t *testing.T) {
@@ -43,8 +49,8 @@ func TestTail(t *testing.T) {
 			}
 			got := ""
 			r.Inspect(func(c *model.Cluster) {
-				if v := c.Topic("orders").Tail; v != nil {
-					got = fmt.Sprint(v.V.Records, " records up to ", v.V.Pace.Last.Sub(epoch).Seconds())
+				if v := c.Topic("orders").Newest; v != nil {
+					got = fmt.Sprint(v.V.Records(), " records up to ", v.V.Pace.Last.Sub(epoch).Seconds())
 				}
 			})
 			unseen := strings.Join(r.Coverage().Unseen, "; ")
@@ -71,4 +77,63 @@ func TestCorruptBacklog(t *testing.T) {
 	}
 	first, _, _ := strings.Cut(summary(r), "\n")
 	expect(t, first, "error records-corrupt: 3 records were corrupt in orders/0. …offsets 3 to 5…")
+}
+
+func TestFindingAndProfileHaveTheSameCount(t *testing.T) {
+	s := newStory(t)
+	orders := s.topics["orders"][0]
+	for s.now = 2700; s.now < 3600; s.now++ {
+		value := fmt.Appendf(nil, `{"id":%d}`, s.now)
+		switch s.now % 30 {
+		case 0:
+			s.appendTo(orders, 0, nil, value)
+		case 1:
+			value = fmt.Appendf(nil, "\x00\x00\x00\x00\x07%d", s.now)
+		}
+		s.appendTo(orders, 0, nil, value)
+	}
+	textOf := func(r *report.Report) string { return summary(r) + factsOf(r) }
+	expectPhrases(t, textOf(s.checkNow(ofTopic("orders"))),
+		"30 records were stored twice", "30 of 929 records are copies", "900 of 930 sampled values are JSON", "29 more values in that format",
+		"!there can be more")
+}
+
+func TestRepeatsHaveTheSameCount(t *testing.T) {
+	s := newStory(t)
+	write := func(until int) {
+		for ; s.now < until; s.now++ {
+			i := s.now
+			if i >= 3000 { // each record is there twice
+				i -= i % 2
+			}
+			s.appendTo(s.topics["orders"][0], 0, fmt.Appendf(nil, "k%d", i), fmt.Appendf(nil, "v%d", i))
+		}
+	}
+	s.now = 2700
+	write(3590)
+	source := s.source()
+	source.TimeLag, source.FetchLimit, source.Watch = true, 256<<20, false
+	ofTopic("orders")(source)
+	r, err := s.run(source, 2, func(int) { s.change(func() { write(3600) }) })
+	if err != nil {
+		t.Fatal(err)
+	}
+	expectPhrases(t, summary(r)+factsOf(r), `300 records of topic "orders" have the key and value`, "300 of 599 later records have the key and value")
+}
+
+func TestFutureRecordIsNamedWithItsTime(t *testing.T) {
+	s := newStory(t)
+	for i := range 100 {
+		s.now = 3500 + i
+		if i == 40 {
+			s.now += 86400
+		}
+		s.appendTo(s.topics["orders"][0], 0, nil, fmt.Append(nil, i))
+	}
+	holds := lists.Where(s.checkNow(ofTopic("orders")).Sheet().Facts, func(f portrait.Fact) bool { return f.Kind == portrait.Holds })
+	expectPhrases(t, fmt.Sprint(holds), "The record at 0@40", "has a timestamp in the future", time.UnixMilli(s.at(3540+86400)).Format(time.DateTime))
+}
+
+func ofTopic(name string) func(*survey.Source) {
+	return func(src *survey.Source) { src.Topics, src.Profiles = []string{name}, &profiles.Options{} }
 }

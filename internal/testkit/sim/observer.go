@@ -16,6 +16,7 @@ import (
 	"github.com/kscope/kscope/internal/diagnosis/incident"
 	"github.com/kscope/kscope/internal/diagnosis/report"
 	"github.com/kscope/kscope/internal/diagnosis/rules"
+	"github.com/kscope/kscope/internal/diagnosis/trait"
 	"github.com/kscope/kscope/internal/traffic"
 	"github.com/kscope/kscope/message"
 )
@@ -173,14 +174,14 @@ func (o *observer) poll(h *traffic.History) *traffic.Round {
 	r := &traffic.Round{Began: Clock(at), History: h, Backlog: o.backlog, SharePartitions: shares}
 	r.HasGroup = func(string) bool { return true }
 	if h != nil {
-		r.Tails = o.tails()
+		r.Newest = o.tails()
 	}
 	return r
 }
 
-func (o *observer) tails() []traffic.Tail {
-	return lists.Map(o.topics, func(f *Flow) traffic.Tail {
-		return traffic.Tail{Topic: f.topic, Shape: traffic.Shape{Transactional: f.HasMarkers}, EventTimes: f.hasResent(o.now)}
+func (o *observer) tails() []trait.Profile {
+	return lists.Map(o.topics, func(f *Flow) trait.Profile {
+		return trait.Profile{Topic: f.topic, Accounts: trait.Accounts{Shape: trait.Shape{Transactional: f.HasMarkers}}, HasEventTimes: f.hasResent(o.now)}
 	})
 }
 

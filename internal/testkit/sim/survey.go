@@ -64,7 +64,7 @@ func (s *survey) poll(h *traffic.History) *traffic.Round {
 		r.History, r.Losses = s.readable(h), s.findLosses()
 	}
 	if r.History != nil {
-		r.Tails = s.tails()
+		r.Newest = s.tails()
 	}
 	s.report(r)
 	return r

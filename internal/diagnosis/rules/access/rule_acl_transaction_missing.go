@@ -62,7 +62,7 @@ func findTransactionMissing(q *check.Pass) {
 		if p.refusalOf(acl.Request{Resource: topic(in.Topic), Principal: users[0], Operation: acl.Write}) != nil {
 			continue // it may not write at all
 		}
-		if f := checkIDs(q, p, users[0], signs.TailOf(q, in.Topic).Shape.Transactional); f != nil {
+		if f := checkIDs(q, p, users[0], signs.ProfileOf(q, in.Topic).Shape.Transactional); f != nil {
 			isTold[users[0]] = true
 			saySilence(q, f, in)
 		}

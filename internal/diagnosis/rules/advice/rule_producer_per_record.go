@@ -122,18 +122,18 @@ func family(c *model.Client) [2]string {
 
 // briefProducers adds the growing topics in which most producers write only once.
 func briefProducers(q *check.Pass) {
-	for _, t := range signs.Tails.Of(q) {
+	for _, t := range signs.Profiles.Of(q) {
 		ids := t.Brief
 		if ids.Writes < largestPool || 2*ids.Writes < t.Producers || signs.InflowOf(q, t.Topic).Span() < producerInterval {
 			continue // they can be a pool, or instances that have just started
 		}
-		if q.TopicNamed(t.Topic).Tail.At.Sub(ids.Last) > producerInterval {
+		if q.TopicNamed(t.Topic).Newest.At.Sub(ids.Last) > producerInterval {
 			continue // it has ended
 		}
-		f := signs.InTail(q, t, "applications created %s for %s of %s",
+		f := signs.InProfile(q, t, "applications created %s for %s of %s",
 			words.Count(ids.Writes, "producer"), words.Count(ids.Records, "record"), words.Quoted(t.Topic))
 		f.Say("Within %s, each wrote only for a moment, with a new producer id, which brokers keep for a day",
 			words.Duration(ids.Span()))
-		signs.SayTail(f, t)
+		signs.SaySample(f, t)
 	}
 }

@@ -88,8 +88,8 @@ func describeLetters(f *check.Draft, topic string, all *model.Letters, isSample 
 
 // showFewKeys adds that the newest dead letters in a topic have few keys.
 func showFewKeys(q *check.Pass, f *check.Draft, topic string) {
-	if t := cmp.Or(q.Present, q.Cluster).Topic(topic); t != nil && t.Tail != nil && signs.HasFewKeys(&t.Tail.V) {
-		f.Show("%s", signs.LetterKeysText(&t.Tail.V))
+	if t := cmp.Or(q.Present, q.Cluster).Topic(topic); t != nil && t.Newest != nil && signs.HasFewKeys(&t.Newest.V) {
+		f.Show("%s", signs.LetterKeysText(&t.Newest.V))
 	}
 }
 

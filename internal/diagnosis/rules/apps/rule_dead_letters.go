@@ -57,7 +57,7 @@ func findDeadLetters(q *check.Pass) {
 	for _, t := range lists.Where(topics, func(t *model.Topic) bool { return !isRetryTopic(t) }) {
 		from := t.Letters.Reasons[0].From.Topic
 		f := addLetters(q, t, "%s could not be processed, and went to the dead-letter topic %s")
-		if t.Tail != nil {
+		if t.Newest != nil {
 			f.ShowFirst("%s arrived there during the check", words.Capital(countOf(t)))
 			f.Head("%s {sends|sent} dead letters to %s", senderOf(f), words.Name(t.Name))
 		}
@@ -85,7 +85,7 @@ func findDeadLetters(q *check.Pass) {
 func judgeRetries(q *check.Pass, f *check.Draft, t *model.Topic, failing map[string]bool) {
 	origin := t.Letters.Reasons[0].From.Topic
 	failed, whole := t.Letters.Count, deliveredFrom(q, origin)
-	if t.Tail != nil {
+	if t.Newest != nil {
 		failed, whole = signs.InflowOf(q, t.Name).Records, signs.InflowOf(q, origin).Records
 	}
 	if failing[origin] || failed < fewLetters || whole == 0 || !retriedShare.Reached(failed, whole) {
@@ -143,7 +143,7 @@ func isRetryTopic(t *model.Topic) bool { return getsRetries(t.Name, t.Letters) }
 
 // countOf returns the number of the letters in a topic. A sample can have only some of them.
 func countOf(t *model.Topic) string {
-	if t.Tail != nil {
+	if t.Newest != nil {
 		return "at least " + words.Count(t.Letters.Count, "record")
 	}
 	return words.Count(t.Letters.Count, "record")
@@ -153,20 +153,20 @@ func addLetters(q *check.Pass, t *model.Topic, format string) *check.Draft {
 	all := t.Letters
 	f := q.Report(&all.Evidence, all.Client, format, countOf(t), words.Quoted(t.Name))
 	in := signs.InflowOf(q, t.Name)
-	if t.Tail != nil {
+	if t.Newest != nil {
 		f.Keys = []string{t.Name} // so that it continues what only the name of the topic has suggested
 		f.Note("That count is from a sample of the records that arrived during the check")
 	}
-	if t.Tail != nil && q.Window > 0 && in.Records > 0 {
+	if t.Newest != nil && q.Window > 0 && in.Records > 0 {
 		f.Last = in.Last // a watch only takes a sample every few minutes
 	}
 	if in.Offsets > all.Count {
 		f.Note("The topic has got %s since it was created", words.Count(in.Offsets, "record"))
 	}
 	showFewKeys(q, f, t.Name)
-	l := describeLetters(f, t.Name, all, t.Tail != nil)
+	l := describeLetters(f, t.Name, all, t.Newest != nil)
 	isTrickle := all.Count < fewLetters || !trickleShare.Reached(in.Records, signs.InflowOf(q, l.From.Topic).Records)
-	if t.Tail != nil && isTrickle {
+	if t.Newest != nil && isTrickle {
 		f.Is(signs.CaseSampled)
 	}
 	return f
@@ -217,7 +217,7 @@ func hasEbbed(q *check.Pass, letters, source *signs.Inflow) bool {
 
 // awaitLetters keeps a check going until the possible dead-letter topics have got enough records for a warning.
 func awaitLetters(q *check.Pass) {
-	for _, t := range signs.Tails.Of(q) {
+	for _, t := range signs.Profiles.Of(q) {
 		if t.HasLetters {
 			signs.AwaitRecords(q, t.Topic, fewLetters)
 		} else if signs.BuryingName().MatchString(t.Topic) && concernsSelection(q, t.Topic, nil) {

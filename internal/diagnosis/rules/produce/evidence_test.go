@@ -11,19 +11,19 @@ import (
 	"github.com/kscope/kscope/internal/diagnosis/finding"
 	"github.com/kscope/kscope/internal/diagnosis/model"
 	"github.com/kscope/kscope/internal/diagnosis/signs"
+	"github.com/kscope/kscope/internal/diagnosis/trait"
 	"github.com/kscope/kscope/internal/testkit/state"
 	"github.com/kscope/kscope/internal/testkit/variant"
-	"github.com/kscope/kscope/internal/traffic"
 	"github.com/kscope/kscope/record"
 )
 
 // sampled returns the rounds of doctor with the newest records of orders, of whose six partitions the first grows.
 // The group billing stands at offset 5 there.
-func sampled(t *testing.T) (*check.Pass, *traffic.Tail, *model.Cursor) {
+func sampled(t *testing.T) (*check.Pass, *trait.Profile, *model.Cursor) {
 	q := state.Pass(t, "asked", "tool metadata orders=6", "repeat 9 every 20s", "tool committed orders/0=5",
 		"tool offsets orders/0={{1000 * (i + 1)}} orders/1-5=0", "end")
-	tail := &model.Value[traffic.Tail]{V: traffic.Tail{Topic: "orders", Records: 200}, Seen: model.Seen{At: q.Now}}
-	q.Topic("orders").Tail, q.Summary.Topics = tail, map[string]bool{"orders": true}
+	tail := &model.Value[trait.Profile]{V: trait.Profile{Topic: "orders", Coverage: trait.Coverage{Records: 200}}, Seen: model.Seen{At: q.Now}}
+	q.Topic("orders").Newest, q.Summary.Topics = tail, map[string]bool{"orders": true}
 	return q, &tail.V, q.Cursors()[0]
 }
 
@@ -41,12 +41,12 @@ func severities(all []check.Draft) []finding.Severity {
 
 func TestMovedKeysMatterToAMemberThatIsBehind(t *testing.T) {
 	var q *check.Pass
-	var tail *traffic.Tail
+	var tail *trait.Profile
 	var u *model.Cursor
 	variant.Check(t, func() {
 		q, tail, u = sampled(t)
-		tail.Keys = traffic.TailKeys{Split: 50, Hashes: []string{"murmur2"}, Former: 3}
-		tail.Keys.Left, u.Owner = []traffic.Marked{{Offsets: []int64{7}}}, &model.Member{}
+		tail.Keys = trait.KeyCounts{Split: 50, Hashes: []string{"murmur2"}, Former: 3}
+		tail.Keys.Left, u.Owner = []trait.Marked{{Offsets: []int64{7}}}, &model.Member{}
 	}, func() any { return severities(apply(t, q, KeysMoved)) }, "[warning]", variant.Changes{
 		"[notice]: no member":         func() { u.Owner = nil },
 		"[notice]: another partition": func() { tail.Keys.Left[0].Partition = 1 },
@@ -55,10 +55,10 @@ func TestMovedKeysMatterToAMemberThatIsBehind(t *testing.T) {
 
 func TestManyKeysInOnePartitionAreNotHashed(t *testing.T) {
 	var q *check.Pass
-	var tail *traffic.Tail
+	var tail *trait.Profile
 	variant.Check(t, func() {
 		q, tail, _ = sampled(t)
-		tail.Keys = traffic.TailKeys{Keyed: 200, Top: 5, Distinct: 90}
+		tail.Keys = trait.KeyCounts{Keyed: 200, Top: 5, Distinct: 90}
 	}, func() any {
 		return strings.Contains(fmt.Sprint(apply(t, q, UnevenPartitions)[0].Evidence), "without their hash")
 	}, "true", variant.Changes{
@@ -69,12 +69,12 @@ func TestManyKeysInOnePartitionAreNotHashed(t *testing.T) {
 
 func TestFewRestartsMatterWithinTransactions(t *testing.T) {
 	var q *check.Pass
-	var tail *traffic.Tail
+	var tail *trait.Profile
 	variant.Check(t, func() {
 		q, tail, _ = sampled(t)
-		tail.Restarts = []traffic.Restarts{{Within: fencedTransactions}}
+		tail.Restarts = []trait.Restarts{{Within: fencedTransactions}}
 	}, func() any { return len(apply(t, q, ProducerFenced)) }, "1", variant.Changes{
-		"0: between them": func() { tail.Restarts[0] = traffic.Restarts{Between: fencedTransactions} },
+		"0: between them": func() { tail.Restarts[0] = trait.Restarts{Between: fencedTransactions} },
 	})
 }
 
@@ -163,7 +163,7 @@ func TestFirstGroupAtTheEndShowsTheLastArrival(t *testing.T) {
 	for i, u := range q.Cursors() {
 		u.Jumps = &model.Jumps{Finish: model.Finish{At: state.At([]int{30, 10, 20}[i]), Rate: 1}}
 	}
-	pace := traffic.Pace{Writes: 10, Records: 10, First: state.At(0), Last: state.At(9)}
+	pace := trait.Pace{Writes: 10, Records: 10, First: state.At(0), Last: state.At(9)}
 	if got := lastArrival(q, &signs.Inflow{Topic: "orders"}, pace); !got.Equal(state.At(10)) {
 		t.Errorf("got %v, want %v", got, state.At(10))
 	}
@@ -186,7 +186,7 @@ func TestLullInterruptsAFlowOnce(t *testing.T) {
 
 func TestSampledValueBeginsWhenItWasWritten(t *testing.T) {
 	var q *check.Pass
-	var tail *traffic.Tail
+	var tail *trait.Profile
 	var start, written time.Time
 	variant.Check(t, func() {
 		q, tail, _ = sampled(t)
@@ -198,7 +198,7 @@ func TestSampledValueBeginsWhenItWasWritten(t *testing.T) {
 		return f.First.Sub(start)
 	}, "1m0s", variant.Changes{
 		"-1h0m0s: before the check": func() { written = start.Add(-time.Hour) },
-		"0s: times of events":       func() { tail.EventTimes = true },
+		"0s: times of events":       func() { tail.HasEventTimes = true },
 		"0s: no timestamp":          func() { written = time.UnixMilli(0) },
 	})
 }

@@ -9,6 +9,7 @@ import (
 	"github.com/kscope/kscope/internal/diagnosis/consumerlag"
 	"github.com/kscope/kscope/internal/diagnosis/model"
 	"github.com/kscope/kscope/internal/diagnosis/signs"
+	"github.com/kscope/kscope/internal/diagnosis/trait"
 	"github.com/kscope/kscope/internal/diagnosis/words"
 	"github.com/kscope/kscope/internal/traffic"
 )
@@ -41,16 +42,16 @@ func addLostHeartbeats(q *check.Pass, all []*signs.Inflow) (isExplained map[stri
 }
 
 // lastBeats returns the last writes to a topic with heartbeats. Their timestamps are exact, but a watch rarely reads them.
-func lastBeats(q *check.Pass, in *signs.Inflow) traffic.Pace {
+func lastBeats(q *check.Pass, in *signs.Inflow) trait.Pace {
 	polled := in.Latest(traffic.Beats)
-	if t := q.TopicNamed(in.Topic).Tail; t != nil && t.V.Pace.Writes > 0 && !t.At.Before(polled.Last) {
+	if t := q.TopicNamed(in.Topic).Newest; t != nil && t.V.Pace.Writes > 0 && !t.At.Before(polled.Last) {
 		return t.V.Pace
 	}
 	return polled
 }
 
 // hasStopped reports whether some writes were regular, and have ended for longer than the restart of a worker takes.
-func hasStopped(q *check.Pass, beats traffic.Pace) bool {
+func hasStopped(q *check.Pass, beats trait.Pace) bool {
 	const leastBeats = 5
 	if beats.Writes < leastBeats {
 		return false
@@ -61,7 +62,7 @@ func hasStopped(q *check.Pass, beats traffic.Pace) bool {
 }
 
 // beatInterval returns the time between two heartbeats, of which a poll can have seen several.
-func beatInterval(beats traffic.Pace) time.Duration {
+func beatInterval(beats trait.Pace) time.Duration {
 	cycles := beats.Records * (beats.Writes - 1) / beats.Writes // the first write precedes the span
 	return (beats.Span() / time.Duration(max(cycles, 1))).Round(time.Second / 10)
 }
@@ -69,12 +70,12 @@ func beatInterval(beats traffic.Pace) time.Duration {
 // isAtWork reports whether a topic of a connector has just got records, as it does if the heartbeat was only switched off.
 func isAtWork(q *check.Pass, c *signs.Connector) bool {
 	return slices.ContainsFunc(c.Topics, func(topic string) bool {
-		last := model.Later(signs.InflowOf(q, topic).Last, signs.TailOf(q, topic).Pace.Last)
+		last := model.Later(signs.InflowOf(q, topic).Last, signs.ProfileOf(q, topic).Pace.Last)
 		return q.Now.Sub(last) < signs.WaitingWarningTime
 	})
 }
 
-func addLostHeartbeat(q *check.Pass, c *signs.Connector, topic string, beats traffic.Pace) {
+func addLostHeartbeat(q *check.Pass, c *signs.Connector, topic string, beats trait.Pace) {
 	v := check.SeenAt(model.Seen{At: beats.Last}, model.Seen{At: q.Now})
 	f := q.Report(v, nil, "connector %s stopped writing to %s at %s", words.Quoted(c.Connector), words.Quoted(topic), words.Clock(beats.Last))
 	f.Subject.Topic, f.Subject.Connector = topic, c.Connector

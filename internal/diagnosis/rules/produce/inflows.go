@@ -8,8 +8,8 @@ import (
 	"github.com/kscope/kscope/internal/diagnosis/check"
 	"github.com/kscope/kscope/internal/diagnosis/model"
 	"github.com/kscope/kscope/internal/diagnosis/signs"
+	"github.com/kscope/kscope/internal/diagnosis/trait"
 	"github.com/kscope/kscope/internal/diagnosis/words"
-	"github.com/kscope/kscope/internal/traffic"
 )
 
 const (
@@ -42,10 +42,10 @@ func skewMatters(q *check.Pass, p *model.Partition) bool {
 
 // endedPace returns the steady writes to a topic, and reports whether they have ended. If that was before the
 // first round, the timestamps of the newest records show them.
-func endedPace(q *check.Pass, in *signs.Inflow) (traffic.Pace, bool) {
+func endedPace(q *check.Pass, in *signs.Inflow) (trait.Pace, bool) {
 	pace := in.Pace
 	if pace.Writes == 0 {
-		pace = signs.TailOf(q, in.Topic).Pace
+		pace = signs.ProfileOf(q, in.Topic).Pace
 	}
 	silence := q.Now.Sub(pace.Last)
 	hasLasted := pace.Writes >= signs.SteadyBatches && pace.Span() >= steadyInflow
@@ -54,27 +54,27 @@ func endedPace(q *check.Pass, in *signs.Inflow) (traffic.Pace, bool) {
 }
 
 // wasSteady reports whether some writes were a flow. With a fact that explains its end, a short one is enough.
-func wasSteady(pace traffic.Pace) bool {
+func wasSteady(pace trait.Pace) bool {
 	return pace.Writes >= signs.SteadyBatches && pace.Span() >= signs.SteadyTime
 }
 
 // isSilentSince reports whether the time after the last write is unusual for a topic that is still in use.
-func isSilentSince(q *check.Pass, last time.Time, pace traffic.Pace) bool {
+func isSilentSince(q *check.Pass, last time.Time, pace trait.Pace) bool {
 	silence := q.Now.Sub(last)
 	return silence >= max(signs.SilentTime, signs.SilentPauses*pace.LongestPause) && silence < longestSilence
 }
 
-// splitTails returns the samples of the topics that still get records, and whose keys are in several partitions as
+// splitProfiles returns the samples of the topics that still get records, and whose keys are in several partitions as
 // a number of hash functions explain it.
-func splitTails(q *check.Pass, hashes int) []*traffic.Tail {
-	return lists.Where(signs.Tails.Of(q), func(t *traffic.Tail) bool {
+func splitProfiles(q *check.Pass, hashes int) []*trait.Profile {
+	return lists.Where(signs.Profiles.Of(q), func(t *trait.Profile) bool {
 		isInUse := signs.InflowOf(q, t.Topic).Records > 0 || q.Now.Sub(t.Pace.Last) < longestSilence
 		return isInUse && t.Keys.Split > 1 && len(t.Keys.Hashes) == hashes
 	})
 }
 
 // saySplit adds how many keys of a sample are in several partitions.
-func saySplit(f *check.Draft, t *traffic.Tail) {
+func saySplit(f *check.Draft, t *trait.Profile) {
 	f.Say("%s of %s in a sample of the newest records are in more than one partition",
 		words.Number(t.Keys.Split), words.Count(t.Keys.Distinct, "key"))
 	f.Say("Records with one key can therefore be read out of order, and are not compacted together")

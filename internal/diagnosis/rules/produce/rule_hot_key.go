@@ -75,12 +75,12 @@ func findHotKey(q *check.Pass) {
 		f := q.Report(&v, nil, "partition %s {gets|got} %s of the records, because most {have|had} the same key",
 			p.Place, prose.Percent(own, all))
 		known, isHarmless := "The traffic shows %s of the topic", top.Count == t.Keyed || isReadPromptly(q, p)
-		if t.Tail != nil {
+		if t.Newest != nil {
 			known, isHarmless = "The topic has %s", !isOverloaded(q, p)
 		}
 		f.At(p.Place).Say(known+", and this one got %s of %s, so one consumer has most of the work",
 			words.Count(partitions, "partition"), words.Number(own), words.Count(all, "record"))
-		if t.Tail != nil {
+		if t.Newest != nil {
 			f.Note("The share of the key is from a sample of the newest %s there", words.Count(t.Keyed, "record"))
 		}
 		if top.Text != "" { // a saved check lacks it

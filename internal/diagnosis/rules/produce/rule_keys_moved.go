@@ -9,8 +9,8 @@ import (
 	"github.com/kscope/kscope/internal/diagnosis/guarantees"
 	"github.com/kscope/kscope/internal/diagnosis/model"
 	"github.com/kscope/kscope/internal/diagnosis/signs"
+	"github.com/kscope/kscope/internal/diagnosis/trait"
 	"github.com/kscope/kscope/internal/diagnosis/words"
-	"github.com/kscope/kscope/internal/traffic"
 )
 
 const (
@@ -50,7 +50,7 @@ var (
 )
 
 func findKeysMoved(q *check.Pass) {
-	movedInTails(q)
+	movedInProfiles(q)
 	keysParted(q)
 	for _, t := range q.Topics() {
 		keysChanged(q, t)
@@ -127,10 +127,10 @@ func keysChanged(q *check.Pass, t *model.Topic) {
 		"so new records no longer follow or replace the old ones", words.Moment(now.Seen))
 }
 
-// movedInTails adds the topics whose newest keys follow a hash function with two numbers of partitions.
-func movedInTails(q *check.Pass) {
-	for _, t := range splitTails(q, 1) {
-		f := signs.InTail(q, t, movedText, words.Quoted(t.Topic))
+// movedInProfiles adds the topics whose newest keys follow a hash function with two numbers of partitions.
+func movedInProfiles(q *check.Pass) {
+	for _, t := range splitProfiles(q, 1) {
+		f := signs.InProfile(q, t, movedText, words.Quoted(t.Topic))
 		f.Say("Some records fit the hash %s with %s, and the others with all, so partitions seem to have been added",
 			t.Keys.Hashes[0], words.Count(int(t.Keys.Former), "partition"))
 		if t.Keys.Former == 1 {
@@ -138,7 +138,7 @@ func movedInTails(q *check.Pass) {
 		}
 		saySplit(f, t)
 		isBehind := func(u *model.Cursor) bool {
-			return u.Owner != nil && signs.HasOffset(u) && slices.ContainsFunc(t.Keys.Left, func(m traffic.Marked) bool {
+			return u.Owner != nil && signs.HasOffset(u) && slices.ContainsFunc(t.Keys.Left, func(m trait.Marked) bool {
 				next, _ := slices.BinarySearch(m.Offsets, u.Committed.V)
 				return m.Partition == u.Partition.Index && next < len(m.Offsets)
 			})

@@ -7,6 +7,7 @@ import (
 	"github.com/kscope/kscope/internal/diagnosis/check"
 	"github.com/kscope/kscope/internal/diagnosis/finding"
 	"github.com/kscope/kscope/internal/diagnosis/signs"
+	"github.com/kscope/kscope/internal/diagnosis/trait"
 	"github.com/kscope/kscope/internal/diagnosis/words"
 )
 
@@ -38,7 +39,7 @@ var caseOneKey = &check.Case{
 }
 
 func findKeysScattered(q *check.Pass) {
-	scatteredInTails(q)
+	scatteredInProfiles(q)
 	for _, t := range q.Topics() {
 		if t.Scattered.Count < scatteredRecords || !scatteredShare.Reached(t.Scattered.Count, t.Keyed) {
 			continue
@@ -57,13 +58,13 @@ func findKeysScattered(q *check.Pass) {
 	}
 }
 
-// scatteredInTails adds the topics whose newest keys follow no hash function.
-func scatteredInTails(q *check.Pass) {
-	for _, t := range splitTails(q, 0) {
-		if n := signs.MarkedRecords(t.Keys.Left); n < scatteredRecords || !scatteredShare.Reached(n, t.Records) {
+// scatteredInProfiles adds the topics whose newest keys follow no hash function.
+func scatteredInProfiles(q *check.Pass) {
+	for _, t := range splitProfiles(q, 0) {
+		if n := trait.Total(t.Keys.Left); n < scatteredRecords || !scatteredShare.Reached(n, t.Records()) {
 			continue
 		}
-		f := signs.InTail(q, t, "producers {write|wrote} the same keys to different partitions of %s", words.Quoted(t.Topic))
+		f := signs.InProfile(q, t, "producers {write|wrote} the same keys to different partitions of %s", words.Quoted(t.Topic))
 		saySplit(f, t)
 		if !t.Compacts || strings.HasSuffix(t.Topic, "-changelog") { // each task of Streams has a store of its own
 			f.Is(signs.CaseSampled)

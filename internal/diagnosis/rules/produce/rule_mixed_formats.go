@@ -164,17 +164,18 @@ func foreignValues(q *check.Pass, t *model.Topic) {
 
 // brokenJSON adds the values of a topic that begin like its usual JSON, but are invalid.
 func brokenJSON(q *check.Pass, t *model.Topic) {
-	valid := lists.Total(lists.Where(t.Formats, func(f *model.Format) bool { return f.Kind == format.JSON }),
-		func(f *model.Format) int64 { return f.Count })
+	objects := lists.Where(t.Formats, func(f *model.Format) bool { return f.Kind == format.JSON })
+	valid := lists.Total(objects, func(f *model.Format) int64 { return f.Count })
 	for _, odd := range lists.Where(t.Formats, func(f *model.Format) bool { return f.Kind != format.JSON }) {
 		if min(valid, odd.Braced) < leastBroken {
 			continue
 		}
 		f := q.Report(&odd.Evidence, odd.Writer, "%s of topic %s are invalid JSON",
-			words.Count(odd.Braced, "sampled value"), words.Quoted(t.Name))
+			words.Count(signs.CountedFormat(t, odd).Braced, "sampled value"), words.Quoted(t.Name))
 		weighSampled(q, f.Is(caseBrokenJSON), t)
 		f.Subject.Topic = t.Name
-		f.Say("They begin with a brace, but are truncated or malformed; %s others are valid", words.Number(valid))
+		f.Say("They begin with a brace, but are truncated or malformed; %s others are valid",
+			words.Number(lists.Total(objects, func(f *model.Format) int64 { return signs.CountedFormat(t, f).Count })))
 		if odd.Offset >= 0 {
 			signs.SeeRecord(f, signs.Record{Place: odd.Place, Offset: odd.Offset})
 		}
@@ -205,8 +206,9 @@ func switched(q *check.Pass, t *model.Topic) {
 		words.Clock(now.First))
 	weighSampled(q, f.Is(caseSwitched), t)
 	f.Subject.Topic = t.Name
+	counted := signs.CountedFormat(t, now)
 	f.Say("The sample has %s of them, after %s that were %s",
-		words.Number(now.Count), words.Number(now.Earlier), signs.FormatText(before.Format))
+		words.Number(counted.Count), words.Number(counted.Earlier), signs.FormatText(before.Format))
 	switch keys := t.KeyForm; {
 	case now.Kind == format.Empty:
 		f.Is(caseTombstones)
@@ -231,8 +233,8 @@ func oddValue(q *check.Pass, t *model.Topic, odd *model.Format, stopped *model.C
 	if odd.Writer != nil {
 		signs.Wrote(f, odd.Writer, odd.First)
 	}
-	if odd.Count > 1 {
-		f.Show("The sample of the topic has %s in that format", words.Count(odd.Count-1, "more value"))
+	if n := signs.CountedFormat(t, odd).Count; n > 1 {
+		f.Show("The sample of the topic has %s in that format", words.Count(n-1, "more value"))
 	}
 	if odd.Offset >= 0 {
 		f.Offset = new(odd.Offset)
@@ -279,15 +281,18 @@ func failsAtCommit(q *check.Pass, u *model.Cursor) bool {
 
 // weighSampled makes a notice of a finding about the newest records of a topic. A group that stops at one has its own.
 func weighSampled(q *check.Pass, f *check.Draft, t *model.Topic) {
-	if t.Tail == nil {
+	if t.Newest == nil {
 		return // the traffic shows when they were written
 	}
 	const oldestWrite = 365 * 24 * time.Hour // older timestamps are missing, or have the wrong unit
-	if t.Tail.V.EventTimes || q.Now.Sub(f.First) > oldestWrite {
+	if t.Newest.V.HasEventTimes || q.Now.Sub(f.First) > oldestWrite {
 		f.First = signs.Throughout(q).First // the timestamps are not the times of writing
 	}
 	f.Last = q.Now
-	f.Note("These counts and offsets are from a sample of the newest %s, so there can be earlier ones",
-		words.Count(t.Tail.V.Records, "record"))
+	what := "counts and offsets"
+	if signs.HasCountedFormats(t) {
+		what = "offsets"
+	}
+	f.Note("These %s are from a sample of the newest %s, so there can be earlier ones", what, words.Count(t.Newest.V.Records(), "record"))
 	f.Is(signs.CaseSampled)
 }

@@ -7,9 +7,9 @@ import (
 	"github.com/kscope/kscope/internal/base/lists"
 	"github.com/kscope/kscope/internal/diagnosis/check"
 	"github.com/kscope/kscope/internal/diagnosis/model"
+	"github.com/kscope/kscope/internal/diagnosis/profile"
 	"github.com/kscope/kscope/internal/diagnosis/signs"
 	"github.com/kscope/kscope/internal/diagnosis/words"
-	"github.com/kscope/kscope/internal/protocol/partitioner"
 )
 
 const (
@@ -45,7 +45,7 @@ var (
 )
 
 func findPartitionerMismatch(q *check.Pass) {
-	mismatchInTails(q)
+	mismatchInProfiles(q)
 	for _, t := range q.Topics() {
 		if len(t.Split) < splitKeys {
 			continue // a client may have placed a single key by hand
@@ -127,13 +127,12 @@ func hashOf(t *model.Topic, c *model.Client) string {
 		from, to = 2, mostPartitions
 	}
 	var fitting []string
-	for name, hash := range partitioner.All() {
-		for n := from; n <= to; n++ {
-			differs := func(s model.SplitKey) bool { return hash(s.Key, n) != s.Partitions[slices.Index(s.Clients[:], c)] }
-			if !slices.ContainsFunc(keys, differs) {
-				fitting = append(fitting, name)
-				break // one number is enough
-			}
+	places := lists.Map(keys, func(s model.SplitKey) profile.Place {
+		return profile.Place{Key: string(s.Key), Partition: s.Partitions[slices.Index(s.Clients[:], c)]}
+	})
+	for n := from; n <= to; n++ {
+		for _, f := range lists.Where(profile.FitsOf(places, n), func(f profile.Fit) bool { return f.Strays == nil }) {
+			fitting = lists.AppendNew(fitting, f.Hash)
 		}
 	}
 	if len(fitting) != 1 {
@@ -142,10 +141,10 @@ func hashOf(t *model.Topic, c *model.Client) string {
 	return fitting[0]
 }
 
-// mismatchInTails adds the topics whose newest keys follow two hash functions.
-func mismatchInTails(q *check.Pass) {
-	for _, t := range splitTails(q, 2) {
-		f := signs.InTail(q, t, "producers with different partitioners write the same keys to different partitions of %s",
+// mismatchInProfiles adds the topics whose newest keys follow two hash functions.
+func mismatchInProfiles(q *check.Pass) {
+	for _, t := range splitProfiles(q, 2) {
+		f := signs.InProfile(q, t, "producers with different partitioners write the same keys to different partitions of %s",
 			words.Quoted(t.Topic))
 		saySplit(f, t)
 		f.Say("Some partitions fit the hash %s, and the others %s. Java uses murmur2, librdkafka CRC32, and sarama FNV-1a",

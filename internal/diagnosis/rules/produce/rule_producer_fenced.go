@@ -10,6 +10,7 @@ import (
 	"github.com/kscope/kscope/internal/diagnosis/framework"
 	"github.com/kscope/kscope/internal/diagnosis/model"
 	"github.com/kscope/kscope/internal/diagnosis/signs"
+	"github.com/kscope/kscope/internal/diagnosis/trait"
 	"github.com/kscope/kscope/internal/diagnosis/words"
 	"github.com/kscope/kscope/internal/traffic"
 )
@@ -132,7 +133,7 @@ func risingEpochs(q *check.Pass) {
 		byProducer[t.Status.ProducerID] = t
 		reported[t.Status.ProducerID] = t.Overran.Known() // by transaction-timeout
 	}
-	for _, t := range signs.Tails.Of(q) {
+	for _, t := range signs.Profiles.Of(q) {
 		for _, r := range t.Restarts {
 			isFrequent := r.Within >= fencedTransactions || r.Within+r.Between >= manyEpochs
 			if isFrequent && !reported[r.Producer] {
@@ -144,8 +145,8 @@ func risingEpochs(q *check.Pass) {
 }
 
 // addRestarts adds a finding about such a producer. Its transactional id may be nil.
-func addRestarts(q *check.Pass, t *traffic.Tail, r traffic.Restarts, id *model.Transaction) {
-	f := signs.InTail(q, t, "a transactional producer of %s {keeps|kept} being replaced: it started again %s",
+func addRestarts(q *check.Pass, t *trait.Profile, r trait.Restarts, id *model.Transaction) {
+	f := signs.InProfile(q, t, "a transactional producer of %s {keeps|kept} being replaced: it started again %s",
 		words.Quoted(t.Topic), words.Times(r.Within+r.Between)).Is(caseRisingEpochs)
 	f.Say("The epoch of producer %d rises in a sample of the newest records, as when two instances share a transactional id "+
 		"and fence each other, or one keeps restarting", r.Producer)
@@ -168,7 +169,7 @@ func addRestarts(q *check.Pass, t *traffic.Tail, r traffic.Restarts, id *model.T
 func idleSuccessors(q *check.Pass) {
 	empty := lists.Where(q.Transactions(), func(t *model.Transaction) bool { return t.Status.State == "Empty" })
 	unused := lists.ByKey(empty, func(t *model.Transaction) int64 { return t.Status.ProducerID })
-	for _, t := range lists.Where(signs.Tails.Of(q), func(t *traffic.Tail) bool { return t.Shape.Transactional }) {
+	for _, t := range lists.Where(signs.Profiles.Of(q), func(t *trait.Profile) bool { return t.Shape.Transactional }) {
 		id, last := unused[t.Shape.Producer], model.Later(t.Pace.Last, signs.InflowOf(q, t.Topic).Last)
 		if id == nil || id.Status.At.Before(last) || !isSilentSince(q, last, t.Pace) {
 			continue // the producer still has its id, or the new one has taken up the work

@@ -85,7 +85,7 @@ func unevenInflows(q *check.Pass) {
 		if in.Records < leastInflow || !areFew || !slices.ContainsFunc(busy, lists.With(q, skewMatters)) {
 			continue
 		}
-		keys := signs.TailOf(q, in.Topic).Keys
+		keys := signs.ProfileOf(q, in.Topic).Keys
 		ends := lists.Total(busy, func(p *model.Partition) int64 { return p.End.V })
 		isUsual := ends >= signs.UnevenRecords && signs.UnevenShare.Reached(ends, in.Offsets)
 		if keys.Keyed == 0 && !isUsual && got < stickyRecords*int64(len(busy)) {

@@ -277,7 +277,7 @@ func unreadInflows(q *check.Pass) {
 		return isKnown && (in.Records == 0 || hasEnded)
 	})
 	for _, in := range slices.Concat(signs.Inflows.Of(q), signs.RelatedInflows.Of(q)) {
-		isIdle := in.Records+signs.TailOf(q, in.Topic).Lately == 0
+		isIdle := in.Records+signs.ProfileOf(q, in.Topic).Lately == 0
 		if isIdle || mayHaveGroup(q, in.Topic) {
 			continue
 		}
@@ -325,7 +325,7 @@ func emptySubscriptions(q *check.Pass) {
 
 func addEmptySubscription(q *check.Pass, g *model.Group, topic string) {
 	busy := lists.Find(slices.Concat(signs.Inflows.Of(q), signs.RelatedInflows.Of(q)), func(in *signs.Inflow) bool {
-		tail := signs.TailOf(q, in.Topic)
+		tail := signs.ProfileOf(q, in.Topic)
 		isBusy := in.Offsets >= leastInflow && (in.Records+tail.Lately > 0 || q.Now.Sub(tail.Pace.Last) < signs.WaitingWarningTime)
 		return isBusy && mayHaveGroup(q, in.Topic) && near.IsMisspelling(in.Topic, topic)
 	})

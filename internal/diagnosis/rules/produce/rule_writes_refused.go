@@ -8,8 +8,8 @@ import (
 	"github.com/kscope/kscope/internal/diagnosis/finding"
 	"github.com/kscope/kscope/internal/diagnosis/model"
 	"github.com/kscope/kscope/internal/diagnosis/signs"
+	"github.com/kscope/kscope/internal/diagnosis/trait"
 	"github.com/kscope/kscope/internal/diagnosis/words"
-	"github.com/kscope/kscope/internal/traffic"
 )
 
 // catchingUp is the factor by which a group with a backlog reads faster than the timestamps of its records advance.
@@ -43,7 +43,7 @@ var (
 
 func findWritesRefused(q *check.Pass) {
 	for _, in := range signs.Inflows.Of(q) {
-		t := signs.TailOf(q, in.Topic)
+		t := signs.ProfileOf(q, in.Topic)
 		last := model.Later(t.Pace.Last, lastArrival(q, in, t.Pace))
 		if wasSteady(t.Pace) && isSilentSince(q, last, t.Pace) {
 			addRefusal(q, t, last)
@@ -52,7 +52,7 @@ func findWritesRefused(q *check.Pass) {
 }
 
 // lastArrival returns when the newest record of a topic has arrived, or zero if only its timestamp is known.
-func lastArrival(q *check.Pass, in *signs.Inflow, pace traffic.Pace) (at time.Time) {
+func lastArrival(q *check.Pass, in *signs.Inflow, pace trait.Pace) (at time.Time) {
 	if in.Writes > 0 {
 		return in.Last
 	}
@@ -71,7 +71,7 @@ func lastArrival(q *check.Pass, in *signs.Inflow, pace traffic.Pace) (at time.Ti
 }
 
 // addRefusal adds a finding if a setting explains why a topic has got nothing after a time.
-func addRefusal(q *check.Pass, t *traffic.Tail, last time.Time) {
+func addRefusal(q *check.Pass, t *trait.Profile, last time.Time) {
 	add := func(what string) *check.Draft {
 		f := q.Report(check.SeenAt(model.Seen{At: last}, model.Seen{At: q.Now}), nil,
 			"topic %s {gets|got} no more records, and would reject its newest ones %s", words.Quoted(t.Topic), what)

@@ -7,8 +7,8 @@ import (
 	"github.com/kscope/kscope/internal/diagnosis/consumerlag"
 	"github.com/kscope/kscope/internal/diagnosis/model"
 	"github.com/kscope/kscope/internal/diagnosis/signs"
+	"github.com/kscope/kscope/internal/diagnosis/trait"
 	"github.com/kscope/kscope/internal/diagnosis/words"
-	"github.com/kscope/kscope/internal/traffic"
 )
 
 // This file finds the topics of a running cluster that have fallen silent.
@@ -54,7 +54,7 @@ func endedInflows(q *check.Pass) {
 }
 
 // explainWriter adds what the state of a connector says about the silence of its topic.
-func explainWriter(q *check.Pass, f *check.Draft, c *signs.Connector, pace traffic.Pace) {
+func explainWriter(q *check.Pass, f *check.Draft, c *signs.Connector, pace trait.Pace) {
 	f.Subject.Connector = c.Connector
 	if pause, ok := c.PauseIn(model.Period{From: pace.Last, To: q.Now}); ok {
 		f.Is(caseWriterPaused)

@@ -10,9 +10,9 @@ import (
 	"github.com/kscope/kscope/internal/diagnosis/guarantees"
 	"github.com/kscope/kscope/internal/diagnosis/model"
 	"github.com/kscope/kscope/internal/diagnosis/signs"
+	"github.com/kscope/kscope/internal/diagnosis/trait"
 	"github.com/kscope/kscope/internal/diagnosis/words"
 	"github.com/kscope/kscope/internal/text/prose"
-	"github.com/kscope/kscope/internal/traffic"
 )
 
 const (
@@ -71,7 +71,7 @@ var (
 )
 
 func findRecordsAborted(q *check.Pass) {
-	abortedTails(q)
+	abortedProfiles(q)
 	alwaysAborts(q)
 	skipsInput(q)
 	endsWithoutCommit(q)
@@ -173,12 +173,12 @@ func committedInput(q *check.Pass, producer *model.Client, failed time.Time) *mo
 	return lists.Find(all, func(u *model.Cursor) bool { return !u.InTransaction && u.Commits.Last.After(failed) })
 }
 
-// abortedTails adds the topics whose last transactions were all aborted.
-func abortedTails(q *check.Pass) {
-	for _, t := range lists.Where(signs.Tails.Of(q), func(t *traffic.Tail) bool { return t.Aborts >= abortsInARow }) {
-		f := signs.InTail(q, t, "at least %s aborted in %s: its producers no longer commit",
-			words.RecordsWere(signs.MarkedRecords(t.Aborted)), words.Quoted(t.Topic))
-		f.Is(caseAlwaysAborts).Records = signs.MarkedRecords(t.Aborted)
+// abortedProfiles adds the topics whose last transactions were all aborted.
+func abortedProfiles(q *check.Pass) {
+	for _, t := range lists.Where(signs.Profiles.Of(q), func(t *trait.Profile) bool { return t.Aborts >= abortsInARow }) {
+		n := signs.Counting(q, t, trait.Aborted).Count(trait.Aborted)
+		f := signs.InProfile(q, t, "at least %s aborted in %s: its producers no longer commit", words.RecordsWere(n), words.Quoted(t.Topic))
+		f.Is(caseAlwaysAborts).Records = n
 		f.RecordsBound = prose.Lower
 		f.Say("The last %s were aborted, so consumers of committed records get none of them",
 			words.Count(t.Aborts, "transaction"))

@@ -6,6 +6,7 @@ import (
 	"github.com/kscope/kscope/internal/diagnosis/finding"
 	"github.com/kscope/kscope/internal/diagnosis/guarantees"
 	"github.com/kscope/kscope/internal/diagnosis/signs"
+	"github.com/kscope/kscope/internal/diagnosis/trait"
 	"github.com/kscope/kscope/internal/diagnosis/words"
 	"github.com/kscope/kscope/internal/traffic"
 )
@@ -50,7 +51,7 @@ var (
 )
 
 func findRecordsDuplicated(q *check.Pass) {
-	copiesInTails(q)
+	copiesInProfiles(q)
 	rivals := lists.Where(signs.Relays.Of(q), func(r *guarantees.Relay) bool {
 		return len(r.Repeated) > 0 && r.Former != r.Reader
 	})
@@ -94,17 +95,18 @@ func explainCopy(f *check.Draft, l *guarantees.Log) {
 	}
 }
 
-// copiesInTails adds the duplicates among the newest records of topics.
-func copiesInTails(q *check.Pass) {
-	for _, t := range lists.Where(signs.Tails.Of(q), func(t *traffic.Tail) bool { return len(t.Copies) > 0 }) {
-		f := addCopies(q, signs.TailDamage(q, t, t.Copies))
-		signs.SayTail(f, t)
-		if t.Copies[0].Idempotent {
+// copiesInProfiles adds the duplicates among the newest records of topics.
+func copiesInProfiles(q *check.Pass) {
+	for _, t := range lists.Where(signs.Profiles.Of(q), func(t *trait.Profile) bool { return t.Count(trait.Copy) > 0 }) {
+		counted := signs.Counting(q, t, trait.Copy)
+		f := addCopies(q, signs.FlaggedDamage(q, counted, trait.Copy))
+		signs.SaySample(f, counted)
+		if t.Flagged[trait.Copy][0].Idempotent {
 			f.Is(caseLibraryRetry)
 		} else {
 			f.Is(caseNotIdempotent)
 		}
-		if f.Records < signs.ManyReread || !areCurrent(q, t) {
+		if t.Count(trait.Copy) < signs.ManyReread || !areCurrent(q, t) {
 			f.Is(signs.CaseSampled) // it can be a single retry, or long ago
 		}
 	}
@@ -112,11 +114,11 @@ func copiesInTails(q *check.Pass) {
 
 // areCurrent reports whether the copies in a sample matter for the present. A watch decides that once for each sample, because
 // a topic can pause in any poll.
-func areCurrent(q *check.Pass, t *traffic.Tail) bool {
+func areCurrent(q *check.Pass, t *trait.Profile) bool {
 	if q.Window == 0 {
 		return signs.GetsRecords(q, t.Topic)
 	}
-	return q.TopicNamed(t.Topic).Tail.At.Sub(t.Pace.Last) <= traffic.Recent
+	return q.TopicNamed(t.Topic).Newest.At.Sub(t.Pace.Last) <= traffic.Recent
 }
 
 func addCopies(q *check.Pass, all []signs.Damaged) *check.Draft {

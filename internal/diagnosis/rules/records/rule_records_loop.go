@@ -40,7 +40,7 @@ var RecordsLoop = &check.Rule{
 }
 
 func findRecordsLoop(q *check.Pass) {
-	loopingTails(q)
+	loopingProfiles(q)
 	repeatingLoops(q)
 	swellingLoops(q)
 }
@@ -110,9 +110,9 @@ func repeatingLoops(q *check.Pass) {
 	}
 }
 
-// loopingTails adds the topics whose newest records keep getting larger, or recur. In a compacted one, states do so.
-func loopingTails(q *check.Pass) {
-	for _, t := range signs.Tails.Of(q) {
+// loopingProfiles adds the topics whose newest records keep getting larger, or recur. In a compacted one, states do so.
+func loopingProfiles(q *check.Pass) {
+	for _, t := range signs.Profiles.Of(q) {
 		g := signs.FirstSubscribers.Of(q)[t.Topic]
 		if g == nil || t.Compacts {
 			continue
@@ -121,7 +121,7 @@ func loopingTails(q *check.Pass) {
 			continue
 		}
 		add := func(sign string) *check.Draft {
-			return signs.InTail(q, t, "topic %s may feed itself: %s, as in a loop", words.Quoted(t.Topic), sign).Is(signs.CaseSampled)
+			return signs.InProfile(q, t, "topic %s may feed itself: %s, as in a loop", words.Quoted(t.Topic), sign).Is(signs.CaseSampled)
 		}
 		if keepRising(t.Sizes) {
 			add("its records keep growing").Say("The newest ones grew steadily from %s to %s, and %s reads them",

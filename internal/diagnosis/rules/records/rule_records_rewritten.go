@@ -8,6 +8,7 @@ import (
 	"github.com/kscope/kscope/internal/diagnosis/finding"
 	"github.com/kscope/kscope/internal/diagnosis/guarantees"
 	"github.com/kscope/kscope/internal/diagnosis/signs"
+	"github.com/kscope/kscope/internal/diagnosis/trait"
 	"github.com/kscope/kscope/internal/diagnosis/words"
 )
 
@@ -75,7 +76,7 @@ var (
 )
 
 func findRecordsRewritten(q *check.Pass) {
-	repeatsInTails(q)
+	repeatsInProfiles(q)
 	traced := map[string]bool{}
 	for _, r := range signs.Relays.Of(q) {
 		for _, all := range byTopic(r.Repeated) {
@@ -240,21 +241,26 @@ func isReplay(d signs.Damaged) bool {
 	return rewrittenOrder.Reached(d.Log.Rewritten.InOrder, d.Records) && rewrittenNovel.Reached(since, all)
 }
 
-// repeatsInTails adds the events that the newest records of topics have more than once.
-func repeatsInTails(q *check.Pass) {
-	for _, t := range signs.Tails.Of(q) {
-		if signs.MarkedRecords(t.Repeats) < leastRewritten || !signs.GetsRecords(q, t.Topic) {
+// repeatsInProfiles adds the events that the newest records of topics have more than once.
+func repeatsInProfiles(q *check.Pass) {
+	for _, t := range signs.Profiles.Of(q) {
+		if t.Count(trait.Resent) < leastRewritten || !signs.GetsRecords(q, t.Topic) {
 			continue
 		}
-		f := writtenAgain(q, signs.TailDamage(q, t, t.Repeats))
+		flag := trait.Resent
+		if life := q.TopicNamed(t.Topic).Life; life != nil && t.Dated < leastRewritten && life.Count(trait.Repeat) > life.Count(flag) {
+			flag = trait.Repeat // only among the newest records are nearly all there twice
+		}
+		counted := signs.Counting(q, t, flag)
+		f := writtenAgain(q, signs.FlaggedDamage(q, counted, flag))
 		if t.Dated < leastRewritten {
 			f.Retitle("%s of topic %s have the key and value of an earlier one, and may be duplicates",
-				words.Count(signs.MarkedRecords(t.Repeats), "record"), words.Quoted(t.Topic))
+				words.Count(counted.Count(flag), "record"), words.Quoted(t.Topic))
 			f.Say("They can be equal events. Otherwise a producer sends them again, or runs twice")
 		} else {
 			f.Say("They have the keys and values of earlier records: a producer sends them again, runs twice, or reads its own output")
 		}
-		signs.SayTail(f, t)
+		signs.SaySample(f, counted)
 		if t.Dated < leastRewritten || t.HasFailures || q.TopicNamed(t.Topic).Letters != nil {
 			f.Is(signs.CaseSampled) // they can be states, or planned retries
 		}

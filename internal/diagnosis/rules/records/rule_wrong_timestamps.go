@@ -8,8 +8,8 @@ import (
 	"github.com/kscope/kscope/internal/diagnosis/guarantees"
 	"github.com/kscope/kscope/internal/diagnosis/model"
 	"github.com/kscope/kscope/internal/diagnosis/signs"
+	"github.com/kscope/kscope/internal/diagnosis/trait"
 	"github.com/kscope/kscope/internal/diagnosis/words"
-	"github.com/kscope/kscope/internal/traffic"
 )
 
 const (
@@ -48,7 +48,7 @@ var (
 )
 
 func findWrongTimestamps(q *check.Pass) {
-	misdatedTails(q)
+	misdatedProfiles(q)
 	for _, e := range lists.Where(q.Endpoints(), func(e *model.Endpoint) bool { return e.Skew.Known() }) {
 		f := q.Report(check.SeenAt(e.Skew.Seen), nil, "the clock of %s is %s that of a producer",
 			signs.EndpointName(q, e), signs.SkewText(e.Skew.V))
@@ -97,20 +97,20 @@ func addMisdated(q *check.Pass, all []signs.Damaged, when string) *check.Draft {
 	return f
 }
 
-// misdatedTails adds the wrong timestamps in the logs of a running cluster.
-func misdatedTails(q *check.Pass) {
-	for _, t := range signs.Tails.Of(q) {
-		if len(t.Future) > 0 {
+// misdatedProfiles adds the wrong timestamps in the logs of a running cluster.
+func misdatedProfiles(q *check.Pass) {
+	for _, t := range signs.Profiles.Of(q) {
+		if t.Count(trait.Future) > 0 {
 			addFuture(q, t)
 		}
-		if len(t.Ancient) == 0 {
+		if t.Count(trait.Ancient) == 0 {
 			continue
 		}
 		when, why := "older than retention.ms", "They have just arrived"
-		if t.Ancient[0].Millis < guarantees.SecondsEndAt {
+		if t.Flagged[trait.Ancient][0].Millis < guarantees.SecondsEndAt {
 			when, why = "in 1970", "They look like seconds, but Kafka expects milliseconds"
 		}
-		f := misdatedTail(q, t, t.Ancient, when)
+		f := misdatedProfile(q, t, trait.Ancient, when)
 		f.Say("%s. Retention by time deletes such records at once", why)
 		if t.Retention == 0 {
 			f.Is(signs.CaseSampled)
@@ -118,10 +118,10 @@ func misdatedTails(q *check.Pass) {
 	}
 }
 
-func addFuture(q *check.Pass, t *traffic.Tail) {
-	millis := t.Future[0].Millis
+func addFuture(q *check.Pass, t *trait.Profile) {
+	millis := t.Flagged[trait.Future][0].Millis
 	ahead := time.UnixMilli(millis).Sub(q.Now)
-	f := misdatedTail(q, t, t.Future, "in the future")
+	f := misdatedProfile(q, t, trait.Future, "in the future")
 	f.Say("That is %s the clock of kscope", signs.SkewText(ahead))
 	signs.BlameUnit(f, millis, q.Now)
 	if t.Retention == 0 || ahead < max(min(t.Retention, costlyAhead), allowedAhead) {
@@ -132,9 +132,9 @@ func addFuture(q *check.Pass, t *traffic.Tail) {
 		words.Duration(t.Retention))
 }
 
-func misdatedTail(q *check.Pass, t *traffic.Tail, marked []traffic.Marked, when string) *check.Draft {
-	f := addMisdated(q, signs.TailDamage(q, t, marked), when)
+func misdatedProfile(q *check.Pass, t *trait.Profile, flag trait.Kind, when string) *check.Draft {
+	f := addMisdated(q, signs.FlaggedDamage(q, signs.Counting(q, t, flag), flag), when)
 	f.Retitle("at least %s", f.Text)
-	f.Say("One has the timestamp %s", time.UnixMilli(marked[0].Millis).In(q.Now.Location()).Format(time.DateTime))
+	f.Say("One has the timestamp %s", time.UnixMilli(t.Flagged[flag][0].Millis).In(q.Now.Location()).Format(time.DateTime))
 	return f
 }

@@ -92,21 +92,21 @@ func throttledProducers(q *check.Pass) {
 		return
 	}
 	for _, in := range signs.Inflows.Of(q) {
-		l, t := writeLimitOf(q, in), signs.TailOf(q, in.Topic)
+		l, t := writeLimitOf(q, in), signs.ProfileOf(q, in.Topic)
 		if in.Span() < signs.Lasting && (l != nil || hasNearedQuota(q, in.Topic)) {
 			signs.AwaitTopic(q, in.Topic)
 		}
 		if l == nil || in.Span() < signs.Lasting {
 			continue // a burst has no rate
 		}
-		age := min(in.Last.Sub(t.Pace.Last), q.TopicNamed(in.Topic).Tail.At.Sub(t.Pace.Last))
-		isLate := t.Pace.Writes > 0 && !t.EventTimes && age >= queuedTime
+		age := min(in.Last.Sub(t.Pace.Last), q.TopicNamed(in.Topic).Newest.At.Sub(t.Pace.Last))
+		isLate := t.Pace.Writes > 0 && !t.HasEventTimes && age >= queuedTime
 		fallsBehind := isLate && t.Pace.Rate() >= excessDemand*writeRateOf(in.Partitions)
 		isSuspect := l.deviation() <= exactFit && (isLate || q.Summary.Topics[in.Topic])
 		if !fallsBehind && !isSuspect {
 			continue // among many topics, some have that rate by chance
 		}
-		f := signs.InTail(q, t, "the producers of %s {seem|seemed} to be throttled by a quota", words.Quoted(in.Topic))
+		f := signs.InProfile(q, t, "the producers of %s {seem|seemed} to be throttled by a quota", words.Quoted(in.Topic))
 		f.Has("producer-quota")
 		entity, args := signs.QuotaEntity(l.Quota)
 		f.Say("The topic gets about %s bytes/s on broker %d, and the quota of %s is producer_byte_rate=%.0f",

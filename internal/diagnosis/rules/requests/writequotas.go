@@ -34,7 +34,7 @@ func writeLimitOf(q *check.Pass, in *signs.Inflow) (best *writeLimit) {
 	if len(q.WriteQuotas) == 0 {
 		return nil
 	}
-	size := float64(signs.TailOf(q, in.Topic).Shape.RecordBytes)
+	size := float64(signs.ProfileOf(q, in.Topic).Shape.RecordBytes)
 	for _, led := range lists.GroupBy(in.Partitions, func(p *model.Partition) int32 { return p.Leader.V }) {
 		written := size * writeRateOf(led)
 		for _, v := range q.WriteQuotas {
@@ -54,7 +54,7 @@ func writeRateOf(all []*model.Partition) float64 {
 // hasNearedQuota reports whether the timestamps of a topic show a rate that a quota can limit. A throttled producer
 // writes in bursts, which the first rounds can miss.
 func hasNearedQuota(q *check.Pass, topic string) bool {
-	t := signs.TailOf(q, topic)
+	t := signs.ProfileOf(q, topic)
 	return t.Lately > 0 && slices.ContainsFunc(q.WriteQuotas, func(v model.Quota) bool {
 		return leastOfQuota.Reached(t.Lately*t.Shape.RecordBytes, int64(v.Rate*q.Longest.Seconds()))
 	})

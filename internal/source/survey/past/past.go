@@ -8,6 +8,7 @@ import (
 
 	"github.com/kscope/kscope/internal/base/lists"
 	"github.com/kscope/kscope/internal/base/places"
+	"github.com/kscope/kscope/internal/diagnosis/trait"
 	"github.com/kscope/kscope/internal/source/coordinatorlog"
 	"github.com/kscope/kscope/internal/source/survey/backlog"
 	"github.com/kscope/kscope/internal/source/survey/brokers"
@@ -72,13 +73,13 @@ func (r *Reader) Named(ctx context.Context, p *offsets.Present, c *suspects.Choi
 type Period struct{ Since, Until time.Time }
 
 // Since returns the history of a period. The sample of the topics shows whether it needs the transactions.
-func (r *Reader) Since(ctx context.Context, p *offsets.Present, c *suspects.Choice, period Period, sample []traffic.Tail) Result {
+func (r *Reader) Since(ctx context.Context, p *offsets.Present, c *suspects.Choice, period Period, sample []trait.Profile) Result {
 	q := r.newInquiry(p)
 	q.result.From = period.Since.Truncate(time.Millisecond)
 	if period.Until.Before(q.result.To) {
 		q.result.Until = period.Until.Truncate(time.Millisecond)
 	}
-	q.read(gaps.Once(ctx), slices.ContainsFunc(sample, func(t traffic.Tail) bool { return t.Shape.Transactional }))
+	q.read(gaps.Once(ctx), slices.ContainsFunc(sample, func(t trait.Profile) bool { return t.Shape.Transactional }))
 	q.readOtherTenures(ctx)
 	return q.finish(c)
 }

@@ -93,6 +93,17 @@ func (r *reading) readOwn(s *sample) {
 	r.read(all, r.part(9), trips+1)
 }
 
+// readAhead reads some records from the future, which the slices can have missed.
+func (r *reading) readAhead(s *sample, offsets map[int32]int64) {
+	var all []*order
+	for _, partition := range slices.Sorted(maps.Keys(offsets)) {
+		if at, log := offsets[partition], s.Logs[partition]; log.From <= at && at < log.To {
+			all = append(all, s.all(partition, guarantees.Range{From: at, To: at + 1}, profile.Dating, sliceBytes)...)
+		}
+	}
+	r.read(all, r.part(1), 1)
+}
+
 // measure reads the first and the last records of a partition, which show the sizes of its batches.
 func (r *reading) measure(s *sample, partition int32) {
 	const bytes, last = 16 << 10, 20
@@ -147,14 +158,18 @@ func (r *reading) date(s *sample, a *profile.Analysis) {
 	}
 }
 
-// counter returns the function that counts the offsets of a topic by lookups. Its largest partitions stand for all.
-func (r *reading) counter(s *sample) profile.Counter {
-	partitions := s.largestFirst()
+// counter returns the function that counts the offsets of a topic by lookups. Its largest partitions stand for all. Those
+// with a record from the future are left out, because each lookup of a later time returns that record.
+func (r *reading) counter(s *sample, ahead map[int32]int64) profile.Counter {
+	partitions := lists.Without(s.largestFirst(), func(index int32) bool {
+		_, ok := ahead[index]
+		return ok
+	})
 	asked := lists.Map(partitions[:min(len(partitions), mostCounted)], func(index int32) places.Place { return places.Of(s.Topic, index) })
 	scale := float64(s.offsets()) / float64(lists.Total(asked, func(p places.Place) int64 { return s.Logs[p.Index].Len() }))
 	return func(times []int64) (counts []float64, pause int64) {
 		found := r.lookUp(asked, times...)
-		if len(found) < len(asked) {
+		if len(found) < max(len(asked), 1) {
 			return nil, 0
 		}
 		counts = make([]float64, len(times))

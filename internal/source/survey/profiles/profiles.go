@@ -25,7 +25,10 @@ type Options struct {
 // Topic is what a profile is taken of.
 type Topic struct {
 	Other
-	Compacts bool
+	Retention time.Duration // 0 for none
+	Compacts  bool
+	// Ahead has for some partitions the offset of a record whose timestamp is in the future.
+	Ahead map[int32]int64
 	// Logs has the offsets of the partitions with records, and IsLimited reports that earlier ones are left out.
 	Logs      map[int32]guarantees.Range
 	IsLimited bool
@@ -48,7 +51,7 @@ func (o *Options) Take(c Cluster, w *record.Walker, t Topic, bytes int64) trait.
 		return s
 	}
 	s := &sample{Spread: spreadOf(t.Other)}
-	s.Logs, s.Compacts = t.Logs, t.Compacts
+	s.Logs, s.Retention, s.Compacts = t.Logs, t.Retention, t.Compacts
 	if o.Visit != nil {
 		s.Visit = func(partition int32, r *record.Record) {
 			o.Visit(places.Of(t.Name, partition), t.Logs[partition].To, r)
@@ -58,12 +61,13 @@ func (o *Options) Take(c Cluster, w *record.Walker, t Topic, bytes int64) trait.
 		return trait.Profile{Topic: t.Name, Taken: t.Now, Coverage: trait.Coverage{IsLimited: t.IsLimited, Unknown: t.Unknown}}
 	}
 	r.readOwn(s)
+	r.readAhead(s, t.Ahead)
 	var linked []*profile.Spread
 	var searched int
 	if s.HasIDs() && t.Until.IsZero() {
 		linked, searched = r.follow(s, candidates(t.Name, t.Others), spreadOf)
 	}
-	options := profile.Options{ShowsValues: o.ShowsValues, Readers: t.Readers, Count: r.counter(s)}
+	options := profile.Options{ShowsValues: o.ShowsValues, Readers: t.Readers, Count: r.counter(s, t.Ahead)}
 	options.IsOpaque = strings.HasPrefix(t.Name, "__")
 	a := s.Analyze(options, linked...)
 	r.date(s, a)

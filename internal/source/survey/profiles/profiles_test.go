@@ -1,6 +1,7 @@
 package profiles
 
 import (
+	"encoding/binary"
 	"encoding/json"
 	"fmt"
 	"strings"
@@ -146,6 +147,86 @@ func TestKeysAreFollowed(t *testing.T) {
 			p := all.profileOf()
 			expect(t, told(&p), c.want...)
 		})
+	}
+}
+
+func TestSharedIDsAreNoFlow(t *testing.T) {
+	// The first topic has 200 ids, and the second one 150 of them. The pauses between records are in milliseconds.
+	for name, x := range map[string]struct {
+		first, second, step int64
+		isFlow              bool
+	}{
+		"the same pace":               {1000, 1000, 1, true},
+		"a burst that is worked off":  {1, 1000, 1, true},
+		"another order":               {1000, 1000, 77, false},
+		"another order after a burst": {1, 100, 77, false},
+		"another pace":                {1000, 3000, 1, false},
+	} {
+		c := clusterWith(eachSecond(200, func(i int64, m *message) { m.millis = now - 900e3 + x.first*i }))
+		c.topics["baskets"] = eachSecond(150, func(j int64, m *message) {
+			m.millis, m.key, m.value = now-899e3+x.second*j, fmt.Appendf(nil, "k-%d", j*x.step%200), []byte("{}")
+		})
+		p := c.profileOf()
+		if len(p.Links) != 1 || p.Links[0].Shared != 150 || (p.Links[0].Arrived > 0) != x.isFlow {
+			t.Errorf("%s: got %+v", name, p.Links)
+		}
+		if !x.isFlow {
+			expect(t, told(&p), "!counterpart")
+		}
+	}
+}
+
+func TestMarkIsToldOnceInAChange(t *testing.T) {
+	isLooping := func(i int64) bool { return i >= 300 && i%4 > 0 }
+	c := clusterWith(eachSecond(600, func(i int64, m *message) {
+		m.headers = [][2]string{{"app", "shop"}}
+		if isLooping(i) {
+			m.key, m.value, m.headers[0][1] = []byte("k-x"), []byte(`{"id":"k-x","n":1}`), "replay"
+		}
+	}))
+	c.topics["orders.DLT"] = eachSecond(225, func(j int64, m *message) {
+		offset := 301 + j + j/3
+		m.headers = [][2]string{
+			{"kafka_dlt-exception-fqcn", "Oops"}, {"kafka_dlt-original-topic", "orders"}, {"kafka_dlt-original-partition", "\x00\x00\x00\x00"},
+			{"kafka_dlt-original-offset", string(binary.BigEndian.AppendUint64(nil, uint64(offset)))},
+		}
+	})
+	p := c.profileOf()
+	text := told(&p)
+	expect(t, text, "have the key and value of an earlier one", "are dead letters in orders.DLT", "!; records are dead letters")
+	if n := strings.Count(text, "the key is k-x in all of them"); n != 1 {
+		t.Errorf("the mark is there %d times in\n%s", n, text)
+	}
+}
+
+func TestRecordFromTheFuture(t *testing.T) {
+	const year = 365 * 86400e3
+	for length, offset := range map[int64]int64{600: 0, 1e6: 123_456} {
+		orders := eachSecond(length, plain)
+		usual := orders.at
+		orders.partitions = 2
+		orders.at = func(partition int32, i int64) message {
+			m := usual(partition, i)
+			m.key, m.value = nil, fmt.Append(nil, partition, i)
+			if partition == 0 && i == offset {
+				m.millis += year
+			}
+			return m
+		}
+		orders.arrival = func(partition int32, i int64) int64 { // lookups go by the highest timestamp so far
+			if partition == 0 && i >= offset {
+				return now + year
+			}
+			return now - 1000*(length-i)
+		}
+		p := clusterWith(orders).profileOf(func(t *Topic, _ *Options) { t.Ahead = map[int32]int64{0: offset} })
+		expect(t, told(&p), fmt.Sprintf("the record at 0@%d from", offset), "has a timestamp in the future", "!\n")
+		if age := p.Taken.Sub(p.Oldest); p.Count(trait.Future) != 1 || age > time.Duration(length)*time.Second {
+			t.Errorf("got %+v, and the oldest record is %v old", p.Flagged, age)
+		}
+		if rate := p.Rates[len(p.Rates)-2]; rate < 110 || rate > 130 {
+			t.Errorf("got %v records a minute, want 120", rate)
+		}
 	}
 }
 

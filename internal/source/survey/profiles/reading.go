@@ -15,7 +15,7 @@ import (
 // The limits of all profiles of a subject together.
 const (
 	mostBytes  = 14 << 20 // the rest of 16 MiB is for the lookups and the headers of responses
-	mostTrips  = 24
+	mostTrips  = 24       // after the one of Stage.findAhead
 	mostTopics = 4
 )
 

@@ -9,12 +9,15 @@ import (
 
 	"github.com/kscope/kscope/internal/base/contain"
 	"github.com/kscope/kscope/internal/base/lists"
+	"github.com/kscope/kscope/internal/base/places"
 	"github.com/kscope/kscope/internal/diagnosis/guarantees"
 	"github.com/kscope/kscope/internal/diagnosis/profile"
 	"github.com/kscope/kscope/internal/diagnosis/trait"
 	"github.com/kscope/kscope/internal/node/fetch"
+	"github.com/kscope/kscope/internal/node/lookup"
 	"github.com/kscope/kscope/internal/source/survey/brokers"
 	"github.com/kscope/kscope/internal/source/survey/offsets"
+	"github.com/kscope/kscope/internal/traffic"
 )
 
 // Stage takes the profiles of a survey.
@@ -46,7 +49,7 @@ func (s *Stage) TakeAll(p *offsets.Present) []trait.Profile {
 	all = all[:min(len(all), mostTopics)]
 	found := make([]trait.Profile, len(all))
 	brokers.ForEach(s.Pool, all, func(t *Topic) {
-		t.Others = others
+		t.Others, t.Ahead = others, s.findAhead(t)
 		to := &found[slices.Index(all, t)]
 		err := contain.Call(func() error { // a profile only adds to a check
 			*to = s.Take(pooled{s.Logs}, s.Logs.Walker, *t, min(mostBytes, p.FetchLimit)/int64(len(all)))
@@ -61,7 +64,7 @@ func (s *Stage) TakeAll(p *offsets.Present) []trait.Profile {
 }
 
 func (s *Stage) topicOf(p *offsets.Present, o Other) *Topic {
-	t := &Topic{Other: o, Compacts: p.Retention[o.Name].Compacts, Logs: map[int32]guarantees.Range{}}
+	t := &Topic{Other: o, Retention: p.Retention[o.Name].Age, Compacts: p.Retention[o.Name].Compacts, Logs: map[int32]guarantees.Range{}}
 	t.Since, t.Until, t.Now = s.Since, s.Until, s.Pool.At(p.At)
 	for _, at := range p.PlacesOf(o.Name) {
 		log, isKnown := p.Logs.Get(at)
@@ -85,6 +88,23 @@ func (s *Stage) topicOf(p *offsets.Present, o Other) *Topic {
 		}
 	}
 	return t
+}
+
+// findAhead returns Topic.Ahead, in one round trip.
+func (s *Stage) findAhead(t *Topic) map[int32]int64 {
+	var asked []places.Place
+	for index := range t.Logs {
+		if at := places.Of(t.Name, index); s.Logs.Offers(at, lookup.NewestSince) {
+			asked = append(asked, at)
+		}
+	}
+	all := map[int32]int64{}
+	s.Logs.LookUpAll(asked, lookup.Newest, func(at places.Place, v traffic.Probe) {
+		if profile.IsFuture(v.Written, t.Now) {
+			all[at.Index] = v.Offset
+		}
+	})
+	return all
 }
 
 // mostReaders is the number of groups whose waiting records are compared with the others.

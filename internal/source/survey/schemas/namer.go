@@ -8,6 +8,7 @@ import (
 
 	"github.com/kscope/kscope/internal/base/lists"
 	"github.com/kscope/kscope/internal/diagnosis/profile"
+	"github.com/kscope/kscope/internal/diagnosis/trait"
 	"github.com/kscope/kscope/internal/text/prose"
 	"github.com/kscope/kscope/internal/traffic"
 	"github.com/kscope/kscope/internal/value"
@@ -88,8 +89,8 @@ func (s *Namer) NameSample(topic string, sample *traffic.Sample, x *Examples, re
 	s.findSchemas(topic, &lookup{wanted: all, then: compare, onLate: onLate})
 }
 
-// NameTail looks up the schemas of the newest records of a topic. Tombstones are ordinary there.
-func (s *Namer) NameTail(t *traffic.Tail, x *Examples) {
+// NameNewest looks up the schemas of the newest records of a topic. Tombstones are ordinary there.
+func (s *Namer) NameNewest(t *trait.Profile, x *Examples) {
 	var all []wanted
 	for i := range t.Formats {
 		if v := &t.Formats[i]; v.Format.Kind != format.Empty {

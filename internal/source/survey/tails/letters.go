@@ -24,15 +24,16 @@ func (s *Sampler) Letters(p *offsets.Present, logs []*traffic.LogHistory, whole 
 	}
 	q.readTails(samples, wanted, whole)
 	for _, name := range slices.Sorted(maps.Keys(samples)) {
-		t := samples[name].Tail(q.pool.Now())
-		all = append(all, traffic.LetterHistory{Topic: name, Records: t.Records, Letters: t.Letters})
+		samples[name].Now = q.pool.Now()
+		t := samples[name].Newest()
+		all = append(all, traffic.LetterHistory{Topic: name, Records: t.Records(), Letters: t.Letters})
 	}
 	return all
 }
 
 // pastSamples returns an empty sample for each likely dead letter topic that has grown.
-func (s *sampling) pastSamples(logs []*traffic.LogHistory) map[string]*profile.Newest {
-	all := map[string]*profile.Newest{}
+func (s *sampling) pastSamples(logs []*traffic.LogHistory) map[string]*profile.Spread {
+	all := map[string]*profile.Spread{}
 
 	for _, log := range logs {
 		now, isKnown := s.Logs.Get(places.Of(log.Topic, log.Partition))
@@ -43,7 +44,9 @@ func (s *sampling) pastSamples(logs []*traffic.LogHistory) map[string]*profile.N
 			continue
 		}
 		if all[log.Topic] == nil {
-			all[log.Topic] = &profile.Newest{Topic: log.Topic, Partitions: int32(len(s.Leaders[log.Topic])), Grown: map[int32]guarantees.Range{}}
+			all[log.Topic] = &profile.Spread{
+				Topic: log.Topic, Partitions: int32(len(s.Leaders[log.Topic])), Grown: map[int32]guarantees.Range{}, IsShallow: true,
+			}
 		}
 		all[log.Topic].Grown[log.Partition] = guarantees.Range{From: log.Probes[0].Offset, To: now.End}
 	}

@@ -30,7 +30,7 @@ type newest struct {
 
 // chooseTails returns the partitions to read. Selected topics come first, then topics with a lag or growth. Each topic gets one
 // partition before any gets a second.
-func (s *sampling) chooseTails(samples map[string]*profile.Newest, all map[string]interest) (chosen []places.Place) {
+func (s *sampling) chooseTails(samples map[string]*profile.Spread, all map[string]interest) (chosen []places.Place) {
 	rank := func(topic string) int {
 		if s.IsSelected(topic) {
 			return 0
@@ -73,7 +73,7 @@ func (s *sampling) tailOf(p places.Place) *fetch.Piece {
 
 // readTails reads the partitions of chooseTails, as far as the budgets allow. If the records of a partition are too large to
 // reach its end, readTails tries once more with fewer records.
-func (s *sampling) readTails(samples map[string]*profile.Newest, wanted map[string]interest, whole *fetch.Budget) {
+func (s *sampling) readTails(samples map[string]*profile.Spread, wanted map[string]interest, whole *fetch.Budget) {
 	const waves = 3 // later waves get the bytes that the estimates have left over
 	first := whole.Part(firstTailBytes)
 	further := whole.Part(furtherTailBytes)
@@ -117,7 +117,7 @@ func (s *sampling) readTails(samples map[string]*profile.Newest, wanted map[stri
 }
 
 // takeTail passes a piece to a sample, and returns the offset after its batches.
-func (s *sampling) takeTail(p *fetch.Piece, sample *profile.Newest) (next int64) {
+func (s *sampling) takeTail(p *fetch.Piece, sample *profile.Spread) (next int64) {
 	if p.Why.IsDenial() {
 		s.logs.NoteUnreadable(p.Topic)
 	}
@@ -130,7 +130,7 @@ func (s *sampling) takeTail(p *fetch.Piece, sample *profile.Newest) (next int64)
 	for b := range fetch.BatchesIn(p.Records()) {
 		data = append(data, b.Bytes...)
 	}
-	if next = sample.Read(s.logs.Walker, p.Index, from, data); next > 0 && s.KeepsBatches {
+	if next = sample.SetNewest(s.logs.Walker, p.Index, from, data); next > 0 && s.KeepsBatches {
 		s.newest[p.Place] = newest{data, from, next}
 	}
 	return next

@@ -4,9 +4,9 @@ import (
 	"time"
 
 	"github.com/kscope/kscope/internal/base/lists"
+	"github.com/kscope/kscope/internal/diagnosis/trait"
 	"github.com/kscope/kscope/internal/node/obstacle"
 	"github.com/kscope/kscope/internal/source/survey/brokers"
-	"github.com/kscope/kscope/internal/traffic"
 )
 
 // leastSilence is the age of its newest record from which the transactional producer of a topic is looked up.
@@ -36,13 +36,13 @@ func (s *sampling) absentTopics() (absent []string) {
 
 // findTransactionalIDs describes the ids of the producers that keep starting again, and those that have written last to silent
 // topics if a producer has started with them since. They only add to a finding, so an error is no gap.
-func (s *sampling) findTransactionalIDs(all []traffic.Tail) {
+func (s *sampling) findTransactionalIDs(all []trait.Profile) {
 	var silent, restarted []any
 	for _, t := range all {
 		if t.Shape.Transactional && s.pool.Now().Sub(t.Pace.Last) >= leastSilence {
 			silent = append(silent, t.Shape.Producer)
 		}
-		for _, r := range lists.Where(t.Restarts, func(r traffic.Restarts) bool { return r.Within > 1 }) {
+		for _, r := range lists.Where(t.Restarts, func(r trait.Restarts) bool { return r.Within > 1 }) {
 			restarted = append(restarted, r.Producer)
 		}
 	}

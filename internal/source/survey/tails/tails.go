@@ -11,6 +11,7 @@ import (
 	"github.com/kscope/kscope/internal/base/places"
 	"github.com/kscope/kscope/internal/diagnosis/guarantees"
 	"github.com/kscope/kscope/internal/diagnosis/profile"
+	"github.com/kscope/kscope/internal/diagnosis/trait"
 	"github.com/kscope/kscope/internal/node/fetch"
 	"github.com/kscope/kscope/internal/node/lookup"
 	"github.com/kscope/kscope/internal/source/survey/backlog"
@@ -19,11 +20,12 @@ import (
 	"github.com/kscope/kscope/internal/source/survey/schemas"
 	"github.com/kscope/kscope/internal/text/prose"
 	"github.com/kscope/kscope/internal/traffic"
+	"github.com/kscope/kscope/record"
 )
 
 // Sampler has what one sample leaves for the next one.
 type Sampler struct {
-	// Lately is the time for traffic.Tail.Lately, or 0. Topics with records in that time are sampled too.
+	// Lately is the time for trait.Accounts.Lately, or 0. Topics with records in that time are sampled too.
 	Lately time.Duration
 	// KeepsBatches lets a later sample only read what has arrived since.
 	KeepsBatches bool
@@ -33,8 +35,8 @@ type Sampler struct {
 	namer    *schemas.Namer
 	backlogs *backlog.Store
 
-	ends   places.Map[offsets.Log] // the logs of the first poll, or of the last sample of a watch
-	last   map[string]traffic.Tail // each topic in the last sample that had it
+	ends   places.Map[offsets.Log]  // the logs of the first poll, or of the last sample of a watch
+	last   map[string]trait.Profile // each topic in the last sample that had it
 	newest map[places.Place]newest
 }
 
@@ -48,7 +50,7 @@ func (s *Sampler) Begin(p *offsets.Present) { s.ends = p.Logs }
 
 // Result is a sample of the topics.
 type Result struct {
-	Tails []traffic.Tail // not nil
+	Newest []trait.Profile // not nil
 	// Absent, Unread and Unseen are for traffic.Survey.
 	Absent, Unread, Unseen []string
 }
@@ -69,7 +71,7 @@ func (s *sampling) take(whole *fetch.Budget) Result {
 	for name, sample := range samples {
 		values[name] = new(schemas.Examples)
 		if s.namer.Decoder != nil {
-			sample.Visit = values[name].Add
+			sample.Visit = func(_ int32, r *record.Record) { values[name].Add(r) }
 		}
 	}
 	var lately map[string]int64
@@ -77,26 +79,27 @@ func (s *sampling) take(whole *fetch.Budget) Result {
 	s.pool.Together(func() { lately = s.latelyWritten(samples) }, func() { unpeaked = s.findPeaks(samples) })
 	wanted := s.interests(samples, lately)
 	s.readTails(samples, wanted, whole)
-	r := Result{Tails: []traffic.Tail{}}
+	r := Result{Newest: []trait.Profile{}}
 	for _, name := range slices.Sorted(maps.Keys(samples)) {
-		t := samples[name].Tail(s.pool.Now())
+		samples[name].Now = s.pool.Now()
+		t := samples[name].Newest()
 		t.Lately = lately[name]
-		s.namer.NameTail(&t, values[name])
+		s.namer.NameNewest(&t, values[name])
 		if _, isWanted := wanted[name]; !isWanted {
 			t.Pace, t.Shape = s.last[name].Pace, s.last[name].Shape
 		} else if !samples[name].WasRead() {
 			missed++
 		}
-		if t.Records+t.Aborts+t.Pace.Writes > 0 || t.Future != nil {
-			r.Tails = append(r.Tails, t)
+		if t.Records()+t.Aborts+t.Pace.Writes+t.Count(trait.Future) > 0 {
+			r.Newest = append(r.Newest, t)
 		}
 	}
 	r.Unseen = unseen(missed, unpeaked)
-	s.last = lists.ByKey(r.Tails, func(t traffic.Tail) string { return t.Topic })
+	s.last = lists.ByKey(r.Newest, func(t trait.Profile) string { return t.Topic })
 	if s.Watch {
 		s.ends = s.Logs
 	}
-	s.pool.Together(func() { r.Absent = s.absentTopics() }, func() { s.findTransactionalIDs(r.Tails) }, func() { r.Unread = s.unreadTopics(wanted) })
+	s.pool.Together(func() { r.Absent = s.absentTopics() }, func() { s.findTransactionalIDs(r.Newest) }, func() { r.Unread = s.unreadTopics(wanted) })
 	return r
 }
 
@@ -113,17 +116,17 @@ func unseen(missed, unpeaked int) (all []string) {
 }
 
 // newSamples returns an empty sample for each topic with records of applications.
-func (s *sampling) newSamples() map[string]*profile.Newest {
-	all := map[string]*profile.Newest{}
+func (s *sampling) newSamples() map[string]*profile.Spread {
+	all := map[string]*profile.Spread{}
 	for p, log := range s.Logs.Each() {
 		isInternal := strings.HasPrefix(p.Topic, "_") && !traffic.IsHeartbeat(p.Topic)
 		if log.Start >= log.End || isInternal || !s.IsExamined(p.Topic) {
 			continue
 		}
 		if limits := s.Retention[p.Topic]; all[p.Topic] == nil {
-			all[p.Topic] = &profile.Newest{
+			all[p.Topic] = &profile.Spread{
 				Topic: p.Topic, Partitions: int32(max(len(s.Leaders[p.Topic]), 1)),
-				Retention: limits.Age, Compacts: limits.Compacts, Grown: map[int32]guarantees.Range{},
+				Retention: limits.Age, Compacts: limits.Compacts, Grown: map[int32]guarantees.Range{}, IsShallow: !s.IsNamed(p.Topic),
 			}
 		}
 		before := cmp.Or(s.ends.Find(p), log)
@@ -132,8 +135,8 @@ func (s *sampling) newSamples() map[string]*profile.Newest {
 	return all
 }
 
-// latelyWritten returns traffic.Tail.Lately for the topics of some samples.
-func (s *sampling) latelyWritten(samples map[string]*profile.Newest) map[string]int64 {
+// latelyWritten returns trait.Accounts.Lately for the topics of some samples.
+func (s *sampling) latelyWritten(samples map[string]*profile.Spread) map[string]int64 {
 	if s.Lately == 0 {
 		return nil
 	}
@@ -157,7 +160,7 @@ func (s *sampling) latelyWritten(samples map[string]*profile.Newest) map[string]
 }
 
 // growthOf returns the number of offsets that the polls have seen a topic get.
-func growthOf(sample *profile.Newest) (n int64) {
+func growthOf(sample *profile.Spread) (n int64) {
 	for _, grown := range sample.Grown {
 		n += grown.Len()
 	}
@@ -170,7 +173,7 @@ type interest struct {
 	isBehind    bool // a group with members
 }
 
-func (s *sampling) interests(samples map[string]*profile.Newest, lately map[string]int64) map[string]interest {
+func (s *sampling) interests(samples map[string]*profile.Spread, lately map[string]int64) map[string]interest {
 	all := map[string]interest{}
 	for name, sample := range samples {
 		growth := max(growthOf(sample), lately[name])
@@ -194,7 +197,7 @@ func (s *sampling) interests(samples map[string]*profile.Newest, lately map[stri
 
 // findPeaks asks for the highest timestamps. A single record from the future keeps all later segments from expiring. Without a
 // response, the newest records stand in. It returns the number of partitions that it has left out, because there are too many.
-func (s *sampling) findPeaks(samples map[string]*profile.Newest) (omitted int) {
+func (s *sampling) findPeaks(samples map[string]*profile.Spread) (omitted int) {
 	var all []places.Place
 	for p := range s.Logs.Each() {
 		if sample := samples[p.Topic]; sample != nil && sample.Retention > 0 && s.logs.Offers(p, lookup.NewestSince) {

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/kscope/kscope/catalog"
+	"github.com/kscope/kscope/internal/diagnosis/trait"
 	"github.com/kscope/kscope/internal/traffic"
 	"github.com/kscope/kscope/message"
 )
@@ -19,12 +20,13 @@ func TestWatchKeepsEachCopyForOneSample(t *testing.T) {
 		{nil, nil},
 		{[]int64{6, 9}, []int64{9}},
 	} {
-		sample := traffic.Tail{Topic: "orders", Copies: []traffic.Marked{{Offsets: step.sampled}}}
-		r := &traffic.Round{Ended: time.Unix(int64(i+1), 0), Blind: true, Tails: []traffic.Tail{sample}}
-		c.keepTails(r)
+		sample := trait.Profile{Topic: "orders"}
+		sample.Flag(trait.Copy, []trait.Marked{{Offsets: step.sampled}})
+		r := &traffic.Round{Ended: time.Unix(int64(i+1), 0), Blind: true, Newest: []trait.Profile{sample}}
+		c.keepProfiles(r)
 		c.Retain(r, time.Time{})
 		var got []int64
-		for _, m := range c.Topic("orders").Tail.V.Copies {
+		for _, m := range c.Topic("orders").Newest.V.Flagged[trait.Copy] {
 			got = append(got, m.Offsets...)
 		}
 		if !slices.Equal(got, step.want) {

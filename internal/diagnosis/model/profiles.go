@@ -1,33 +1,42 @@
 package model
 
 import (
+	"maps"
+	"slices"
+
 	"github.com/kscope/kscope/internal/base/lists"
 	"github.com/kscope/kscope/internal/base/places"
+	"github.com/kscope/kscope/internal/diagnosis/trait"
 	"github.com/kscope/kscope/internal/traffic"
-	"slices"
 )
 
-// keepTails replaces the samples of all topics, if a round has new ones.
-func (c *Cluster) keepTails(r *traffic.Round) {
-	if r.Tails == nil {
+// keepProfiles takes those of a round. Profiles of the newest records replace those of all topics.
+func (c *Cluster) keepProfiles(r *traffic.Round) {
+	for i := range r.Profiles {
+		if t := c.topics.Peek(r.Profiles[i].Topic); t != nil {
+			t.Life = &r.Profiles[i]
+		}
+	}
+	if r.Newest == nil {
 		return
 	}
 	for _, t := range c.topics.Values() {
-		t.forgetTail()
+		t.forgetNewest()
 	}
-	for _, sample := range r.Tails {
+	for _, sample := range r.Newest {
 		if t := c.topics.Peek(sample.Topic); t != nil {
-			sample.Copies = c.newCopies(&sample)
-			t.Tail = &Value[traffic.Tail]{sample, Seen{At: r.Ended}}
-			t.readTail(&sample, Period{Later(c.Start, c.tailed), r.Ended})
+			sample.Flagged = maps.Clone(sample.Flagged) // other sinks get the round too
+			sample.Flag(trait.Copy, c.newCopies(&sample))
+			t.Newest = &Value[trait.Profile]{sample, Seen{At: r.Ended}}
+			t.readNewest(&sample, Period{Later(c.Start, c.tailed), r.Ended})
 		}
 	}
 }
 
 // newCopies returns the copies in a sample. A watch leaves out those of earlier samples, because they are one event however long
 // they stay among the newest records.
-func (c *Cluster) newCopies(sample *traffic.Tail) (all []traffic.Marked) {
-	for _, m := range sample.Copies {
+func (c *Cluster) newCopies(sample *trait.Profile) (all []trait.Marked) {
+	for _, m := range sample.Flagged[trait.Copy] {
 		p := c.Partition(places.Of(sample.Topic, m.Partition))
 		if p != nil && !c.tailed.IsZero() {
 			m.Offsets = lists.Where(m.Offsets, func(offset int64) bool { return offset >= p.afterCopies })
@@ -43,14 +52,14 @@ func (c *Cluster) newCopies(sample *traffic.Tail) (all []traffic.Marked) {
 	return all
 }
 
-func (t *Topic) forgetTail() {
-	if t.Tail != nil {
-		t.Tail, t.Formats, t.Keyed, t.Keys, t.Letters = nil, nil, 0, nil, nil
+func (t *Topic) forgetNewest() {
+	if t.Newest != nil {
+		t.Newest, t.Formats, t.Keyed, t.Keys, t.Letters = nil, nil, 0, nil, nil
 	}
 }
 
-// readTail sets the formats, keys and letters from a sample whose fresh records have arrived in a period.
-func (t *Topic) readTail(sample *traffic.Tail, fresh Period) {
+// readNewest sets the formats, keys and letters from a sample whose fresh records have arrived in a period.
+func (t *Topic) readNewest(sample *trait.Profile, fresh Period) {
 	for _, f := range sample.Formats {
 		t.Formats = append(t.Formats, &Format{
 			Format: f.Format, Place: places.Of(t.Name, f.Partition), Offset: f.Offset, Braced: f.Braced, Earlier: f.Earlier,
@@ -66,7 +75,7 @@ func (t *Topic) readTail(sample *traffic.Tail, fresh Period) {
 }
 
 // LettersIn returns the letters of a sample that have arrived in a period.
-func LettersIn(sample []traffic.TailLetter, p Period) *Letters {
+func LettersIn(sample []trait.LetterCount, p Period) *Letters {
 	all := &Letters{Evidence: Evidence{First: p.From, Last: p.To}}
 	for i, l := range sample {
 		all.Count, all.Delayed = all.Count+l.Count, all.Delayed || i == 0 && l.Delayed
@@ -84,7 +93,7 @@ func (l *Letter) IsDueAfter(millis int64) bool { return l.due > millis }
 // sampleOfOnly returns what the sample of a topic shows about a record, if that is the only one in its format. Otherwise it returns nil.
 func (p *Partition) sampleOfOnly(offset int64) *traffic.Sample {
 	isOnly := func(f *Format) bool { return f.Place == p.Place && f.Offset == offset && f.Count == 1 }
-	if p.topic.Tail == nil || !slices.ContainsFunc(p.topic.Formats, isOnly) {
+	if p.topic.Newest == nil || !slices.ContainsFunc(p.topic.Formats, isOnly) {
 		return nil
 	}
 	s := &traffic.Sample{Offset: offset}

@@ -1,53 +1,44 @@
-package traffic
+package trait
 
 import (
-	"strings"
 	"time"
 
+	"github.com/kscope/kscope/internal/base/lists"
 	"github.com/kscope/kscope/internal/value/format"
 )
 
-// Tail describes the newest records of a topic. Its JSON has no keys or values.
-// A record is fresh if it has arrived since the first round, or in a watch since the last Tail.
-type Tail struct {
-	Topic   string `json:"topic"`
-	Records int64  `json:"records,omitzero"` // that were read, without aborted ones
+// Accounts are the counts and offsets in a Profile that rules ask for. A record is fresh if it has arrived since the first
+// round, or in a watch since the last sample.
+type Accounts struct {
 	// Retention is the age at which records are deleted. It is 0 if there is none, or it is unknown.
 	Retention time.Duration `json:"retention,omitzero"`
 	Compacts  bool          `json:"compacts,omitzero"`
+	// Flagged has the records with the flags Copy, Resent, Repeat, Aborted, Future and Ancient. A profile of the newest
+	// records lacks Repeat, and only has the Aborted ones of its Aborts.
+	Flagged map[Kind][]Marked `json:"flagged,omitempty"`
+	Formats []FormatCount     `json:"formats,omitempty"` // in the order of their first timestamps
+
+	// The following members are about the present, so only a profile of the newest records has them.
+
 	// Lately is the number of offsets whose timestamps are within the time of the longest check, and HasLetters reports
 	// that the sample has dead letters of any age. They only serve a check that can go on for longer.
-	Lately     int64 `json:"-"`
-	HasLetters bool  `json:"-"`
-
-	Formats []TailFormat `json:"formats,omitempty"` // in the order of their first timestamps
-	Keys    TailKeys     `json:"keys,omitzero"`
-	Letters []TailLetter `json:"letters,omitempty"` // fresh ones
+	Lately     int64         `json:"-"`
+	HasLetters bool          `json:"-"`
+	Letters    []LetterCount `json:"letters,omitempty"` // fresh ones
 	// HasFailures reports that some records have the headers of a failure in another topic, also if these are copies.
-	HasFailures bool    `json:"hasFailures,omitzero"`
-	Pace        Pace    `json:"pace,omitzero"` // zero unless the sample has the end of each partition
-	Shape       Shape   `json:"shape,omitzero"`
-	Remains     Remains `json:"remains,omitzero"` // zero unless it compacts; older saved checks lack it
+	HasFailures bool      `json:"hasFailures,omitzero"`
+	Keys        KeyCounts `json:"keys,omitzero"`
+	Pace        Pace      `json:"pace,omitzero"` // zero unless the sample has the end of each partition
+	Shape       Shape     `json:"shape,omitzero"`
 	// Sizes are the mean bytes of a record in successive parts of the busiest partition.
 	Sizes []float64 `json:"sizes,omitempty"`
-
-	// EventTimes reports that the timestamps of a producer keep going back, so that they are not the times of writing.
-	// In older saved checks, Copies can have caused that.
-	EventTimes bool `json:"eventTimes,omitzero"`
-	// Future records are ahead of the clock. Ancient ones are from 1970, or fresh and older than Retention.
-	Future  []Marked `json:"future,omitempty"`
-	Ancient []Marked `json:"ancient,omitempty"`
-	// Copies repeat a record with its timestamp and headers, and Repeats with other ones.
-	Copies  []Marked `json:"copies,omitempty"`
-	Repeats []Marked `json:"repeats,omitempty"`
-	// Dated is the number of Repeats whose values contain the time of their originals.
+	// Dated is the number of Resent records whose values contain the time of their originals.
 	Dated int64 `json:"dated,omitzero"`
 	// Echoes is the number of contents that have begun to recur among unique ones, and still do.
 	Echoes int64 `json:"echoes,omitzero"`
 
-	// Aborts is the number of recent transactions after the last one that was committed. Aborted are their records.
+	// Aborts is the number of recent transactions after the last one that was committed.
 	Aborts   int64      `json:"aborts,omitzero"`
-	Aborted  []Marked   `json:"aborted,omitempty"`
 	Restarts []Restarts `json:"restarts,omitempty"`
 	// Transactions counts those that have ended in the partition with most of them. Older saved checks lack it.
 	Transactions Outcomes `json:"transactions,omitzero"`
@@ -57,20 +48,19 @@ type Tail struct {
 	Brief     Pace  `json:"brief,omitzero"`
 }
 
-// IsDisordered reports whether the timestamps keep going back although no record was sent again.
-func (t *Tail) IsDisordered() bool { return t.EventTimes && len(t.Copies) == 0 }
+// Count returns the number of records with a flag.
+func (a *Accounts) Count(flag Kind) int64 { return Total(a.Flagged[flag]) }
 
-// IsHeartbeat reports whether the name of a topic says that its records only show that their writer is alive.
-func IsHeartbeat(topic string) bool { return strings.Contains(topic, "heartbeat") }
-
-// Beats is the number of writes in the Pace of a topic with heartbeats. More would let an earlier outage hide the rhythm.
-const Beats = 12
-
-// Remains counts what compaction has left in the sample of a Tail.
-type Remains struct {
-	Offsets int64 `json:"offsets,omitzero"` // that the sample covers, with those of markers and aborted records
-	Records int64 `json:"records,omitzero"` // at these offsets
-	Keys    int64 `json:"keys,omitzero"`    // different ones among them
+// Flag sets the records with a flag.
+func (a *Accounts) Flag(flag Kind, all []Marked) {
+	if len(all) == 0 {
+		delete(a.Flagged, flag)
+		return
+	}
+	if a.Flagged == nil {
+		a.Flagged = map[Kind][]Marked{}
+	}
+	a.Flagged[flag] = all
 }
 
 // Outcomes counts transactions by their ends.
@@ -79,7 +69,7 @@ type Outcomes struct {
 	Aborted   int64 `json:"aborted,omitzero"`
 }
 
-// Shape describes the batches of a Tail as a broker checks them. Sizes are after compression.
+// Shape describes the newest batches as a broker checks them. Sizes are after compression.
 type Shape struct {
 	BatchBytes  int64 `json:"batchBytes,omitzero"`  // the median
 	RecordBytes int64 `json:"recordBytes,omitzero"` // the mean
@@ -100,8 +90,13 @@ type Marked struct {
 	Idempotent bool  `json:"idempotent,omitzero"`
 }
 
-// TailFormat counts the values of one kind.
-type TailFormat struct {
+// Total returns the number of some records.
+func Total(all []Marked) int64 {
+	return lists.Total(all, func(m Marked) int64 { return int64(len(m.Offsets)) })
+}
+
+// FormatCount counts the values of one kind.
+type FormatCount struct {
 	Format    format.Format `json:"format"`          // of the first one, like Partition and Offset
 	Newest    format.Format `json:"newest,omitzero"` // of the last one, which can have another schema; older saved checks lack it
 	Partition int32         `json:"partition"`
@@ -109,11 +104,11 @@ type TailFormat struct {
 	Pace      Pace          `json:"pace"`
 	Braced    int64         `json:"braced,omitzero"`  // those that begin like an object of JSON
 	Earlier   int64         `json:"earlier,omitzero"` // values before the first one
-	Schema    format.Schema `json:"schema,omitzero"`  // only looked up if the Tail has several formats
+	Schema    format.Schema `json:"schema,omitzero"`  // only looked up if the sample has several formats
 }
 
-// TailKeys describes the keys in a Tail.
-type TailKeys struct {
+// KeyCounts describes the keys of the newest records.
+type KeyCounts struct {
 	// Busiest is the partition that has grown most. Keyed of its records have a key, and Top the most frequent one.
 	Busiest int32  `json:"busiest"`
 	Keyed   int64  `json:"keyed"`
@@ -133,8 +128,8 @@ type TailKeys struct {
 	Left []Marked `json:"left,omitempty"`
 }
 
-// TailLetter counts the dead letters with the same exception, and has the origin of the first one.
-type TailLetter struct {
+// LetterCount counts the dead letters with the same exception, and has the origin of the first one.
+type LetterCount struct {
 	Count     int64  `json:"count"`
 	Topic     string `json:"topic"`
 	Partition int32  `json:"partition"`
