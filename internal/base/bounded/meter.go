@@ -21,6 +21,7 @@ func (*Root) isRoot() {}
 //
 //   - interfaces and functions,
 //   - fields with the tag size:"-",
+//   - the keys and values of maps with the tag size:"slots", which only point to values that a Table has,
 //   - pointers to a Root, and to the values that a Table has, which that table adds.
 type Meter struct {
 	bytes  int
@@ -30,8 +31,12 @@ type Meter struct {
 }
 
 // Deep adds a value with all that it points to.
-func Deep[T any](m *Meter, v *T) {
-	s := m.shapeOf(reflect.TypeFor[T]())
+func Deep[T any](m *Meter, v *T) { deep(m, shapeFor[T](m), v) }
+
+func shapeFor[T any](m *Meter) *shape { return m.shapeOf(reflect.TypeFor[T]()) }
+
+// deep is Deep with the shape of the type, which the values of a table share.
+func deep[T any](m *Meter, s *shape, v *T) {
 	m.block(s.size)
 	m.follow(s, unsafe.Pointer(v))
 }
@@ -87,9 +92,7 @@ func (m *Meter) addRefs(s *shape, t reflect.Type, offset uintptr) {
 			s.entry = int(offset)
 		}
 		for i := range t.NumField() {
-			if f := t.Field(i); f.Tag.Get("size") != "-" {
-				m.addRefs(s, f.Type, offset+f.Offset)
-			}
+			m.addField(s, t.Field(i), offset)
 		}
 		return
 	case reflect.Array:
@@ -112,6 +115,18 @@ func (m *Meter) addRefs(s *shape, t reflect.Type, offset uintptr) {
 	}
 	if r.kind != reflect.String {
 		s.refs[i].elem = m.shapeOf(t.Elem())
+	}
+}
+
+// addField adds the references in a field of a struct at an offset.
+func (m *Meter) addField(s *shape, f reflect.StructField, offset uintptr) {
+	switch f.Tag.Get("size") {
+	case "-":
+	case "slots":
+		key, elem := &shape{size: int(f.Type.Key().Size())}, &shape{size: int(f.Type.Elem().Size())}
+		s.refs = append(s.refs, ref{offset: offset + f.Offset, kind: reflect.Map, of: f.Type, key: key, elem: elem})
+	default:
+		m.addRefs(s, f.Type, offset+f.Offset)
 	}
 }
 

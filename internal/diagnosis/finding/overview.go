@@ -21,6 +21,7 @@ type Overview struct {
 	Folds     []*Fold   // the folds with advice are last
 
 	folded Incidents
+	roots  map[*Finding]bool // of these
 }
 
 // Fold is the notices of one kind.
@@ -83,7 +84,7 @@ func Explained(all Incidents) *Overview {
 // Folded reports whether an incident only has the line of its kind.
 func (o *Overview) Folded(in *Incident) bool {
 	// Each Overview makes its own incidents of the advice.
-	return slices.ContainsFunc(o.folded, func(other *Incident) bool { return other.Root() == in.Root() })
+	return o.roots[in.Root()]
 }
 
 // Unfolded returns an Overview without folds.
@@ -154,7 +155,10 @@ func (o *Overview) add(in *Incident) {
 	}
 	f := o.Folds[i]
 	name := lead.name()
-	o.folded = append(o.folded, in)
+	if o.roots == nil {
+		o.roots = map[*Finding]bool{}
+	}
+	o.folded, o.roots[in.Root()] = append(o.folded, in), true
 	f.Incidents = append(f.Incidents, in)
 	f.rules = lists.AppendNew(f.rules, lead.Rule)
 	f.hasDamage = f.hasDamage || lead.Kind == Damage

@@ -20,20 +20,20 @@ type Conn struct {
 	// changed, so their last values still hold then.
 	LastFetch time.Time
 
-	opener   *Client       // counts it as open
-	member   *Member       // that has used it last
-	last     time.Time     // end of the last response
-	muted    time.Duration // its throttle, for which the broker does not read
-	greeted  bool          // ApiVersions got a response
-	served   bool          // so did a request that needs an authentication
-	writes   bool          // it counts in Client.Outlets
-	holes    int64         // at the last response; see capture.Conn
-	gaveUp   bool          // a request without a response was counted
-	offsets  map[*Partition]int64
-	acquired time.Time // when a share consumer last got records
-	invited  string    // the member id that the coordinator last offered
-	obscured bool      // a request could not be read as a whole
-	addrs    uint32    // that of the Cluster when Endpoint was set
+	opener   *Client              // counts it as open
+	member   *Member              // that has used it last
+	last     time.Time            // end of the last response
+	muted    time.Duration        // its throttle, for which the broker does not read
+	greeted  bool                 // ApiVersions got a response
+	served   bool                 // so did a request that needs an authentication
+	writes   bool                 // it counts in Client.Outlets
+	holes    int64                // at the last response; see capture.Conn
+	gaveUp   bool                 // a request without a response was counted
+	offsets  map[*Partition]int64 `size:"slots"`
+	acquired time.Time            // when a share consumer last got records
+	invited  string               // the member id that the coordinator last offered
+	obscured bool                 // a request could not be read as a whole
+	addrs    uint32               // that of the Cluster when Endpoint was set
 
 	lost        int64        // bytes that the capture lacks or has skipped
 	stale       time.Time    // when it last lacked a message, or a part of a response to Fetch

@@ -55,7 +55,7 @@ type Topic struct {
 	id              [16]byte         // in the last Metadata with one
 	passed, sampled int64            // records
 	writer          *Client          // the first one whose first records were sampled
-	writers         map[*Client]bool // the others
+	writers         map[*Client]bool `size:"slots"` // the others
 }
 
 // Scatter is the part of a Topic that it only needs if a key can be in several partitions.

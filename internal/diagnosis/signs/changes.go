@@ -122,11 +122,21 @@ func flowChanges(q *check.Pass) (all []Change) {
 	return all
 }
 
+// firstProductions has the first NearChanges productions of each topic, by their client ids.
+var firstProductions = check.NewSign(func(q *check.Pass) map[string]map[string][]*guarantees.Production {
+	all := map[string]map[string][]*guarantees.Production{}
+	for topic, use := range Uses.Of(q) {
+		first := use.Productions[:min(len(use.Productions), NearChanges)]
+		all[topic] = lists.IndexBy(first, func(f *guarantees.Production) string { return f.Client.ID })
+	}
+	return all
+})
+
 // formerHost returns the host from which the client id of a flow has written until just before it, or "".
 func formerHost(q *check.Pass, f *guarantees.Production) string {
-	all := Uses.Of(q)[f.Topic.Name].Productions
-	i := slices.IndexFunc(all[:min(len(all), NearChanges)], func(o *guarantees.Production) bool {
-		return o.Client.ID == f.Client.ID && o.Last.Before(f.First) && f.First.Sub(o.Last) < ChangeBefore
+	all := firstProductions.Of(q)[f.Topic.Name][f.Client.ID]
+	i := slices.IndexFunc(all, func(o *guarantees.Production) bool {
+		return o.Last.Before(f.First) && f.First.Sub(o.Last) < ChangeBefore
 	})
 	if i < 0 || HasDefaultID(q, f.Client) {
 		return ""
