@@ -3,10 +3,12 @@ package large
 import (
 	"bufio"
 	"bytes"
+	"cmp"
 	"fmt"
 	"os"
 	"os/exec"
 	"path/filepath"
+	"slices"
 	"strings"
 	"syscall"
 	"testing"
@@ -18,24 +20,27 @@ import (
 // cost is what a command has taken.
 type cost struct {
 	seconds, peakMiB float64
-	collector        float64 // its share of the processor time of a service, in percent
+	collector        float64 // its share of the processor time, in percent
 }
 
 // task is a use of kscope. Its goals are for the larger cluster, and 0 is none.
 type task struct {
 	name               string
+	title              string // of its row in the table; "" if it has none
 	run                func(*site) cost
 	mostRatio, mostMiB float64
 }
 
 func tasks() []task {
 	return []task{
-		{"describe", (*site).describe, 2.5, 0},
-		{"doctor", (*site).doctor, 4, 0},
-		{"metrics", func(s *site) cost { return s.poll() }, 1.5, deploymentMiB},
-		{"metrics-without-partitions", func(s *site) cost { return s.poll("--no-partition-metrics") }, 1.2, deploymentMiB},
-		{"ui", (*site).ui, 0, 512},
-		{"records", (*site).records, 4, 0},
+		{"describe", "", (*site).describe, 2.5, 0},
+		{"doctor", "`doctor`", (*site).doctor, 4, 0},
+		{"metrics", "a later poll of `--metrics`", func(s *site) cost { return s.poll() }, 1.5, deploymentMiB},
+		{
+			"metrics-without-partitions", "the same with `--no-partition-metrics`",
+			func(s *site) cost { return s.poll("--no-partition-metrics") }, 1.2, deploymentMiB,
+		},
+		{"records", "", (*site).records, 4, 0},
 	}
 }
 
@@ -44,6 +49,7 @@ const (
 	mostGrowth    = 12  // of the time that ten times the size takes
 	mostOfWatch   = 1.5 // the time of ui, by that of a watch
 	mostCollector = 20  // percent of the time
+	pageMiB       = 512
 	deploymentMiB = 800 // leaves room in deploy/kubernetes-doctor.yaml
 )
 
@@ -55,54 +61,94 @@ func BenchmarkLargeCluster(b *testing.B) {
 	if err != nil {
 		b.Fatalf("%v: %s", err, text)
 	}
-	measure := func(b *testing.B, topics int, run func(*site) cost) (ours, peer cost) {
-		s := &site{B: b, dir: dir, kscope: kscope, topics: topics}
-		s.start()
-		return run(s), s.kadm()
-	}
+	m := &meter{dir: dir, kscope: kscope}
 	for _, t := range tasks() {
-		b.Run(t.name, func(b *testing.B) {
-			small, _ := measure(b, 500, t.run)
-			large, peer := measure(b, 5000, t.run)
-			b.ReportMetric(0, "ns/op")
-			report(b, "cpu-s", large.seconds, 0)
-			report(b, "kadm-cpu-s", peer.seconds, 0)
-			report(b, "cpu/kadm", large.seconds/peer.seconds, t.mostRatio)
-			report(b, "cpu/tenth", large.seconds/small.seconds, mostGrowth)
-			report(b, "MiB", large.peakMiB, t.mostMiB)
-			report(b, "kadm-MiB", peer.peakMiB, 0)
-			if large.collector > 0 {
-				report(b, "gc-%", large.collector, mostCollector)
-			}
-			if t.name == "ui" {
-				watch, _ := measure(b, 5000, (*site).watch)
-				report(b, "watch-cpu-s", watch.seconds, 0)
-				report(b, "cpu/watch", large.seconds/watch.seconds, mostOfWatch)
-			}
-		})
+		b.Run(t.name, func(b *testing.B) { m.compare(b, t) })
 	}
-	for _, t := range []struct {
-		name string
-		site site
-		run  func(*site) cost
-	}{
-		{"stuck", site{stuck: 300}, (*site).doctor},
-		{"outage-watch", site{outage: interval + interval/2}, (*site).watch},
-		{"outage-ui", site{outage: interval + interval/2}, (*site).ui},
-	} {
-		b.Run(t.name, func(b *testing.B) {
-			s := &t.site
-			s.B, s.dir, s.kscope, s.topics = b, dir, kscope, 5000
-			s.start()
-			c := t.run(s)
-			b.ReportMetric(0, "ns/op")
-			report(b, "cpu-s", c.seconds, 0)
-			report(b, "MiB", c.peakMiB, 0)
-			if c.collector > 0 {
-				report(b, "gc-%", c.collector, mostCollector)
-			}
-		})
+	b.Run("ui", m.comparePage)
+	const outage = interval + interval/2
+	b.Run("stuck", func(b *testing.B) { m.alone(b, &site{stuck: 300}, task{run: (*site).doctor}) })
+	b.Run("outage-watch", func(b *testing.B) {
+		m.alone(b, &site{outage: outage}, task{title: "`--watch` while three brokers fail", run: (*site).watch, mostMiB: deploymentMiB})
+	})
+	b.Run("outage-ui", func(b *testing.B) {
+		m.alone(b, &site{outage: outage}, task{title: "`ui` while three brokers fail", run: (*site).ui})
+	})
+	fmt.Print("\n| task | processor time | compared with | ratio | times a tenth of the cluster | memory | collector |\n",
+		"|---|---|---|---|---|---|---|\n", m.rows.String(), "\n")
+}
+
+// The numbers of topics in the two clusters.
+const largeTopics, smallTopics = 5000, 500
+
+// meter measures tasks, and collects the rows of the table about large clusters in docs/project/performance.md.
+type meter struct {
+	dir, kscope string
+	rows        strings.Builder
+}
+
+// start starts the stand-in of a site with a number of topics.
+func (m *meter) start(b *testing.B, s *site, topics int) *site {
+	s.B, s.dir, s.kscope, s.topics = b, m.dir, m.kscope, topics
+	s.start()
+	return s
+}
+
+// compare measures a task in both clusters, and kadm in the larger one.
+func (m *meter) compare(b *testing.B, t task) {
+	small := t.run(m.start(b, &site{}, smallTopics))
+	s := m.start(b, &site{}, largeTopics)
+	large, peer := t.run(s), s.kadm()
+	reportCost(b, large, t.mostMiB)
+	report(b, "kadm-cpu-s", peer.seconds, 0)
+	report(b, "kadm-MiB", peer.peakMiB, 0)
+	report(b, "cpu/kadm", large.seconds/peer.seconds, t.mostRatio)
+	report(b, "cpu/tenth", large.seconds/small.seconds, mostGrowth)
+	m.addRow(t.title, large, small, "kadm", peer)
+}
+
+// comparePage measures ui in both clusters, and a watch in the larger one.
+func (m *meter) comparePage(b *testing.B) {
+	small := m.start(b, &site{}, smallTopics).ui()
+	large, watch := m.start(b, &site{}, largeTopics).ui(), m.start(b, &site{}, largeTopics).watch()
+	reportCost(b, large, pageMiB)
+	report(b, "watch-cpu-s", watch.seconds, 0)
+	report(b, "watch-MiB", watch.peakMiB, deploymentMiB)
+	report(b, "watch-gc-%", watch.collector, mostCollector)
+	report(b, "cpu/watch", large.seconds/watch.seconds, mostOfWatch)
+	report(b, "cpu/tenth", large.seconds/small.seconds, mostGrowth)
+	m.addRow("`--watch`", watch, cost{}, "", cost{})
+	m.addRow("`ui` with an open page", large, small, "`--watch`", watch)
+}
+
+// alone measures a task in the larger cluster, with the faults of a site.
+func (m *meter) alone(b *testing.B, s *site, t task) {
+	c := t.run(m.start(b, s, largeTopics))
+	reportCost(b, c, t.mostMiB)
+	m.addRow(t.title, c, cost{}, "", cost{})
+}
+
+// addRow adds a row, unless its title is "". The costs of the smaller cluster and of the peer are zero if they are unknown.
+func (m *meter) addRow(title string, large, small cost, peerName string, peer cost) {
+	if title == "" {
+		return
 	}
+	var compared, ratio, growth string
+	if peer.seconds > 0 {
+		compared, ratio = fmt.Sprintf("%s, %.1f s", peerName, peer.seconds), fmt.Sprintf("%.2f", large.seconds/peer.seconds)
+	}
+	if small.seconds > 0 {
+		growth = fmt.Sprintf("%.1f", large.seconds/small.seconds)
+	}
+	fmt.Fprintf(&m.rows, "| %s | %.1f s | %s | %s | %s | %.0f MiB | %.0f %% |\n",
+		title, large.seconds, compared, ratio, growth, large.peakMiB, large.collector)
+}
+
+func reportCost(b *testing.B, c cost, mostMiB float64) {
+	b.ReportMetric(0, "ns/op")
+	report(b, "cpu-s", c.seconds, 0)
+	report(b, "MiB", c.peakMiB, mostMiB)
+	report(b, "gc-%", c.collector, mostCollector)
 }
 
 func report(b *testing.B, unit string, value, goal float64) {
@@ -145,15 +191,17 @@ func (s *site) start() {
 	s.check(err)
 }
 
-func costOf(p *os.ProcessState) cost {
-	return cost{seconds: (p.UserTime() + p.SystemTime()).Seconds(), peakMiB: float64(p.SysUsage().(*syscall.Rusage).Maxrss >> 10)}
+// costOf returns the cost of a process whose garbage collections have taken some seconds.
+func costOf(p *os.ProcessState, collecting float64) cost {
+	seconds := (p.UserTime() + p.SystemTime()).Seconds()
+	return cost{seconds: seconds, peakMiB: float64(p.SysUsage().(*syscall.Rusage).Maxrss >> 10), collector: 100 * collecting / seconds}
 }
 
 // run runs a program, and checks the number of the lines in its output that have some text.
 func (s *site) run(text string, lines int, program string, args ...string) cost {
 	var notes bytes.Buffer
 	cmd := exec.CommandContext(s.Context(), program, args...)
-	cmd.Stderr = &notes
+	cmd.Env, cmd.Stderr = tracingCollections(), &notes
 	out, err := cmd.StdoutPipe()
 	s.check(err)
 	s.check(cmd.Start())
@@ -166,10 +214,18 @@ func (s *site) run(text string, lines int, program string, args ...string) cost 
 	if err := cmd.Wait(); err != nil || found != lines {
 		s.Fatalf("%v: got %d lines with %q and the error %v, want %d lines\n%s", args, found, text, err, lines, &notes)
 	}
-	return costOf(cmd.ProcessState)
+	return costOf(cmd.ProcessState, readOutput(&notes, make(chan string, 1)))
 }
 
-func (s *site) kadm() cost { return s.run("Stable", s.topics, filepath.Join(s.dir, "kadmlag"), s.addr) }
+// kadm returns the median of several runs, because every ratio depends on it.
+func (s *site) kadm() cost {
+	all := make([]cost, 5)
+	for i := range all {
+		all[i] = s.run("Stable", s.topics, filepath.Join(s.dir, "kadmlag"), s.addr)
+	}
+	slices.SortFunc(all, func(a, b cost) int { return cmp.Compare(a.seconds, b.seconds) })
+	return all[len(all)/2]
+}
 
 func (s *site) describe() cost {
 	return s.run("keeps up", s.topics, s.kscope, "describe", s.addr, "groups")

@@ -26,10 +26,13 @@ var (
 	collection = regexp.MustCompile(`^gc \d+ @.* ms clock, ([\d.+/]+) ms cpu`)
 )
 
+// tracingCollections returns an environment in which a program prints a line for each garbage collection.
+func tracingCollections() []string { return append(os.Environ(), "GODEBUG=gctrace=1") }
+
 // serve runs a service while a function uses it. The argument of that waits for its address.
 func (s *site) serve(use func(address func() string), args ...string) cost {
 	cmd := exec.CommandContext(s.Context(), s.kscope, args...)
-	cmd.Env = append(os.Environ(), "GODEBUG=gctrace=1")
+	cmd.Env = tracingCollections()
 	out, err := cmd.StdoutPipe()
 	s.check(err)
 	cmd.Stderr = cmd.Stdout
@@ -42,9 +45,7 @@ func (s *site) serve(use func(address func() string), args ...string) cost {
 	if err := cmd.Wait(); s.outage == 0 { // problems set the exit code of a watch
 		s.check(err)
 	}
-	c := costOf(cmd.ProcessState)
-	c.collector = 100 * seconds / c.seconds
-	return c
+	return costOf(cmd.ProcessState, seconds)
 }
 
 // readOutput passes on the first address in the output of a service, and returns the seconds of its garbage collections.
