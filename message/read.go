@@ -3,6 +3,7 @@ package message
 import (
 	"encoding/binary"
 	"fmt"
+	"slices"
 
 	"github.com/kscope/kscope/layout"
 	"github.com/kscope/kscope/schema"
@@ -15,6 +16,9 @@ import (
 // indexed and all others stay bytes; see package nested for more.
 func (s *Spec) Read(t *tape.Tape, data []byte, u Unit, n tape.Nester) {
 	n = s.codec.nester(n)
+	if len(data) > largeMessage {
+		s.makeRoom(t, len(data))
+	}
 	if u == Body {
 		t.Read(data, n, func(b tape.Builder) { b.Run(s.Body) })
 		return
@@ -184,4 +188,18 @@ func (c *Codec) responseVersion(data []byte, u Unit, request RequestHead) int16 
 		return request.Version
 	}
 	return c.Catalog.ResponseVersion(int(request.APIKey), request.Version, code)
+}
+
+// largeMessage is the number of bytes for which a new tape has room by itself.
+const largeMessage = 192 << 10
+
+// makeRoom gives a tape the nodes for a large message that has no field of bytes, and so must consist of many small ones. Otherwise
+// the tape would read the message twice, first to count them.
+func (s *Spec) makeRoom(t *tape.Tape, bytes int) {
+	const bytesOfANode, mostNodes = 3, 4 << 20
+	isBulky := func(op layout.Op) bool { return layout.Bytes <= op.Kind && op.Kind <= layout.CompactRecords }
+	room := min(bytes/bytesOfANode, mostNodes)
+	if cap(t.Nodes) < room/2 && !slices.ContainsFunc(s.Body.Ops, isBulky) {
+		t.Nodes = make([]tape.Node, 0, room)
+	}
 }

@@ -47,12 +47,13 @@ const liveLimit = 800 << 20
 // ForLiveTraffic suits traffic without end, whose messages can take some more bytes than usual.
 func ForLiveTraffic(further int) { setLimit(liveLimit + int64(further)) }
 
-// largeState is the number of live bytes from which collections take a noticeable share of the time. Such a heap grows by a
-// percentage and has no limit, because near a limit it would be collected without pause. A page stays open on a laptop.
+// Collections of more than smallState take a noticeable share of the time, so the part beyond it gets more room. Such a heap has no
+// limit, because near a limit it would be collected without pause. A page stays open on a laptop, and gets less room from largeState on.
 const (
+	smallState      = 48 << 20
 	largeState      = 96 << 20
-	largeGrowth     = 150
-	largePageGrowth = 50
+	largeGrowth     = 160
+	largePageGrowth = 70
 )
 
 // ForCluster suits a command that polls a cluster. Without a page, a small state stays small too, at the price of frequent
@@ -66,12 +67,12 @@ func growthForCluster(live int64, hasPage bool) int {
 	switch {
 	case live < largeState && hasPage:
 		return growthOf(live, tightGrowth)
-	case live < largeState:
-		return tightGrowth
 	case hasPage:
 		return largePageGrowth
+	case live <= smallState:
+		return tightGrowth
 	}
-	return largeGrowth
+	return int((smallState*tightGrowth + (live-smallState)*largeGrowth) / live)
 }
 
 // ExpectInput gives the beginning of the heap huge pages, if files of a size take long enough to read. Traffic goes through

@@ -279,6 +279,9 @@ func (c *Cluster) repeat(x *exchange, u *Cursor, from int64, data []byte) {
 
 func (c *Cluster) listOffsets(x *exchange) {
 	request, response := x.request(), x.Message(true)
+	if c.Asked && firstTimestamp(request) >= 0 {
+		return // a search by time shows neither a start nor an end
+	}
 	timestampOf := c.timestampsIn(x, request)
 	stable := request.Get("IsolationLevel").Int() == readCommitted
 	for i := range response.Partitions {
@@ -303,11 +306,16 @@ func (c *Cluster) listOffsets(x *exchange) {
 	}
 }
 
+// firstTimestamp returns the timestamp that a ListOffsets request has for its first partition.
+func firstTimestamp(request tape.Value) int64 {
+	return request.Get("Topics").Index(0).Get("Partitions").Index(0).Get("Timestamp").Int()
+}
+
 // timestampsIn returns a function for the timestamp that a ListOffsets request has for a partition.
 func (c *Cluster) timestampsIn(x *exchange, request tape.Value) func(*Partition) int64 {
 	topics := request.Get("Topics")
 	if c.Asked { // a poll has one timestamp for all partitions of a request
-		timestamp := topics.Index(0).Get("Partitions").Index(0).Get("Timestamp").Int()
+		timestamp := firstTimestamp(request)
 		return func(*Partition) int64 { return timestamp }
 	}
 	asked := map[*Partition]int64{}

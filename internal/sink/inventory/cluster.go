@@ -159,13 +159,21 @@ type Group struct {
 	OldSince   time.Time           `json:"-"`               // see report.Group
 	History    []Point             `json:"-"`               // of the lag
 	Events     []groupevents.Event `json:"-"`
-	TopicLags  map[string]LagSum   `json:"-"`
+	TopicLags  []LagSum            `json:"-"` // for each of Topics
 	Rebalances []report.Moment     `json:"-"`
 	Problems   Problems            `json:"-"`
 	// The portrait comes from a Sample, which only the sheet of the group has.
 	*portrait.Portrait
 	// HasPartitions reports that the group has an offset or an assignment, also if Partitions are left out.
 	HasPartitions bool `json:"-"`
+}
+
+// LagIn returns the lag of a group in one topic, which is zero if the group does not read it.
+func (g *Group) LagIn(topic string) LagSum {
+	if i, ok := slices.BinarySearch(g.Topics, topic); ok {
+		return g.TopicLags[i]
+	}
+	return LagSum{}
 }
 
 // Member is a member of a Group.

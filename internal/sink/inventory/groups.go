@@ -131,17 +131,16 @@ func (c *Cluster) addGroup(m *model.Cluster, view *report.Group, isBrief bool) {
 	g.LagSum = g.judged(view.In(view.Topic), byTopic[view.Topic])
 	g.Status = view.Status
 	g.Seconds = secondsOf(waitOf(*view)) // JSON has the longest wait of any topic
-	g.TopicLags = map[string]LagSum{}
 	for _, name := range slices.Sorted(maps.Keys(byTopic)) {
-		g.TopicLags[name] = lagOf(byTopic[name]...).judged(view.In(name), byTopic[name])
+		sum := lagOf(byTopic[name]...).judged(view.In(name), byTopic[name])
 		if t := c.Topic(name); t != nil {
-			r := Reader{g.Name, g.TopicLags[name]}
+			r := Reader{g.Name, sum}
 			if f := view.In(name); f != nil {
 				r.Status = f.Status
 			}
 			t.Readers = append(t.Readers, r)
 		}
-		g.Topics = append(g.Topics, name)
+		g.Topics, g.TopicLags = append(g.Topics, name), append(g.TopicLags, sum)
 	}
 	c.Groups = append(c.Groups, g)
 }

@@ -47,6 +47,13 @@ func (p *roundProblems) get(compute func() dashboard.Problems) dashboard.Problem
 	return *p.last
 }
 
+// expect notes that a view waits for the problems of the first round.
+func (p *roundProblems) expect() {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	p.isShown = true
+}
+
 // renew computes the problems at the end of a round if a view is open. Any later, the rules would have to run again.
 func (p *roundProblems) renew(compute func() dashboard.Problems) {
 	p.mu.Lock()

@@ -68,6 +68,7 @@ func (s *Store) topics() []*dashboard.Topic {
 // Problems returns the problems with quotes of records, which the page shows anyway.
 func (s *Store) Problems() dashboard.Problems {
 	if s.Cluster != nil && !s.Cluster.HasRound() {
+		s.ofRound.expect()
 		return dashboard.Problems{} // the rules would judge a part of the cluster
 	}
 	var p dashboard.Problems

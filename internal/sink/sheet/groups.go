@@ -154,7 +154,7 @@ func (s *Sheet) partitionsByTopic(g *inventory.Group) *Table {
 	t := s.partitions(g).without("Group")
 	t.topicLags = map[string]string{}
 	for _, p := range g.Partitions {
-		t.topicLags[p.Topic] = s.lag(g.TopicLags[p.Topic]).Text
+		t.topicLags[p.Topic] = s.lag(g.LagIn(p.Topic)).Text
 	}
 	return t
 }

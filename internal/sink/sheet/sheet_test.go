@@ -85,7 +85,7 @@ func TestLongNamesKeepOffsets(t *testing.T) {
 	g := &inventory.Group{
 		Name: "fares", Members: []inventory.Member{{ID: "m", Client: client, Work: inventory.Work{Assigned: map[string][]int32{rides: {0, 1}, locks: {0}}}}},
 		Partitions: []inventory.Progress{progress(rides, 0, 1), progress(rides, 1, 9), progress(locks, 0, 5)},
-		TopicLags:  map[string]inventory.LagSum{rides: lagging(10, ""), locks: lagging(5, "")},
+		Topics:     []string{rides, locks}, TopicLags: []inventory.LagSum{lagging(10, ""), lagging(5, "")},
 	}
 	const want = `PARTITION   COMMITTED         END  LAG  TIME LAG  MEMBER
 com.example.fleet.rides.completed.v1: lag 10

@@ -3,6 +3,7 @@ package survey_test
 import (
 	"encoding/json"
 	"fmt"
+	"reflect"
 	"slices"
 	"testing"
 	"time"
@@ -20,17 +21,21 @@ func TestViewsOfALargeCluster(t *testing.T) {
 	s := watching(c.addrs[1].String())
 	s.FetchLimit, r.Window = 0, time.Minute
 	page, once := &inventory.Recorder{Report: r, Judges: true}, &inventory.Recorder{Report: r, Judges: true, IsOnce: true}
+	unseen := &inventory.Recorder{Report: r, Judges: true} // nobody looks at it before the end
 	open := sheet.Ref{Kind: sheet.Group, Name: "group-3"}
 	err := c.runWith(s, 12, func(int) {
 		page.With(page.Current(), open.Focus())
 		now += 15
 		c.change(func() { c.advance("group-1") })
-	}, &clock{Report: r, round: func() int { return now }, now: time.Now().Add(time.Hour)}, page, once)
+	}, &clock{Report: r, round: func() int { return now }, now: time.Now().Add(time.Hour)}, page, once, unseen)
 	if err != nil {
 		t.Fatal(err)
 	}
 	brief, whole := page.Current(), once.Current()
 	expect(t, fmt.Sprint(len(brief.Group("group-1").Partitions), len(brief.Group("group-2").Partitions), len(brief.Topic("topic-2").Partitions)), "100 0 0")
+	if late := unseen.Current(); !reflect.DeepEqual(late, brief) || len(late.Group("group-2").History) < 12 {
+		t.Error("a cluster that was only copied at the end differs from one that was copied in each round")
+	}
 	for _, ref := range []sheet.Ref{
 		{}, {Kind: sheet.Group}, {Kind: sheet.Topic}, {Kind: sheet.Broker}, open, {Kind: sheet.Group, Name: "group-1"},
 		{Kind: sheet.Group, Name: "group-2"}, {Kind: sheet.Topic, Name: "topic-2"}, {Kind: sheet.Broker, Name: "1"},
