@@ -53,7 +53,8 @@ const (
 	smallState      = 48 << 20
 	largeState      = 96 << 20
 	largeGrowth     = 160
-	largePageGrowth = 70
+	largePageGrowth = 55
+	mostRoom        = 352 << 20 // unless the state itself is larger, as in an outage of a large cluster
 )
 
 // ForCluster suits a command that polls a cluster. Without a page, a small state stays small too, at the price of frequent
@@ -72,7 +73,8 @@ func growthForCluster(live int64, hasPage bool) int {
 	case live <= smallState:
 		return tightGrowth
 	}
-	return int((smallState*tightGrowth + (live-smallState)*largeGrowth) / live)
+	room := (smallState*tightGrowth + (live-smallState)*largeGrowth) / 100
+	return int(100 * min(room, max(mostRoom, live)) / live)
 }
 
 // ExpectInput gives the beginning of the heap huge pages, if files of a size take long enough to read. Traffic goes through
