@@ -248,7 +248,7 @@ func (a *Analysis) addPresent(p *trait.Profile) {
 	sizes := lists.Map(recent, func(e *entry) int { return e.size })
 	p.LeastSize, p.MostSize = slices.Min(sizes), slices.Max(sizes)
 	for _, m := range a.spread.contents.root.inner {
-		if m.types.of(recent[len(recent)-1]) > 0 && m.name != "[]" {
+		if m.types.of(recent[len(recent)-1]) > 0 && m.name != elements {
 			p.Fields++
 		}
 	}

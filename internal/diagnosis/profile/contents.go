@@ -13,12 +13,20 @@ import (
 	"github.com/kscope/kscope/record"
 )
 
-// Limits of the contents that a Spread compares.
-const (
-	mostFields      = 200
-	mostHeaderNames = 32
-	deepestField    = 6
-	longestValue    = 64 // bytes; a longer value is only told apart from others
+// longestValue is the number of bytes beyond which a value is only told apart from others.
+const longestValue = 64
+
+// extent is how much of its records some contents have.
+type extent struct {
+	fields, headers, depth int
+	// isExact is for a single record. Each element of its arrays and each name counts, but only with its type.
+	isExact bool
+}
+
+// The extents.
+var (
+	sampled = extent{fields: 200, headers: 32, depth: 6}
+	exact   = extent{fields: math.MaxInt, headers: 101, depth: 32, isExact: true}
 )
 
 // dictionary numbers some labels from 1 on.
@@ -93,44 +101,77 @@ func (m *measures) of(e *entry) float64 {
 	return math.NaN()
 }
 
-// member is a header, or a path in the values. Of an array, only the first element counts.
+// elements is the name of the member that has the elements of an array.
+const elements = "[]"
+
+// member is the key, a header, or a path in the values.
 type member struct {
-	name, path    string
+	name          string
 	parent        *member
 	inner         map[string]*member
-	types, values column
+	found         []string // in exact contents, the type of each value; it replaces the columns and measures
+	types, values column   // of an array, only the first element counts
 	numbers, ages measures // an age is in seconds, before the timestamp of its record
 	isKey         int      // the number of records whose key is its value
 }
 
-// contents has the keys, headers and fields of the entries of a Spread.
-type contents struct {
-	keys, keyFormats column
-	root, headerRoot member
-	fields, headers  []*member // in the order of their first records
-	undecoded        int64
-	hasSecrets       bool // of Kafka Connect, which any field can hold
+// path returns the name of a header, or a path such as items[].price.
+func (m *member) path() string {
+	switch {
+	case m.parent == nil:
+		return ""
+	case m.name == elements:
+		return m.parent.path() + elements
+	}
+	return walk.FieldPath(m.parent.path(), m.name)
 }
 
-func (c *contents) add(e *entry, r *record.Record, decode func(*record.Record) []byte) {
-	c.keyFormats.set(e, string(keyFormat(r.Key)))
-	if r.Key != nil {
-		c.keys.setValue(e, r.Key)
-	}
+// contents has the keys, headers and fields of some entries. No other code takes a record apart.
+type contents struct {
+	extent                extent
+	key, root, headerRoot member
+	fields, headers       []*member // in the order of their first records
+	undecoded             int64
+	hasSecrets            bool // of Kafka Connect, which any field can hold
+}
+
+func (c *contents) add(e *entry, r *record.Record, decode Decode) {
+	c.addKeyAndHeaders(e, r)
 	c.hasSecrets = c.hasSecrets || connectconfig.Secrets(r.Key, r.Value) != nil
+	c.addFields(e, r, decode)
+}
+
+func (c *contents) addKeyAndHeaders(e *entry, r *record.Record) {
+	if c.addType(e, &c.key, keyFormat(r.Key)) && r.Key != nil {
+		c.key.values.setValue(e, r.Key)
+	}
+	c.addType(e, &c.headerRoot, object)
 	headers := r.Headers
 	for name, value, ok := headers.Next(); ok; name, value, ok = headers.Next() {
-		if m := c.headerRoot.child(string(name), &c.headers, mostHeaderNames); m != nil {
+		if m := c.child(&c.headerRoot, string(name), &c.headers, c.extent.headers); m != nil && c.addType(e, m, text) {
 			m.values.setValue(e, value)
 		}
 	}
+}
+
+func (c *contents) addFields(e *entry, r *record.Record, decode Decode) {
 	if text := c.jsonOf(e, r, decode); text != nil {
 		c.addNode(e, &c.root, walk.Skim(text, 0), 0)
 	}
 }
 
+// addType adds the type of a member in a record, and reports whether its value is wanted too.
+func (c *contents) addType(e *entry, m *member, kind string) (wantsValue bool) {
+	if c.extent.isExact {
+		m.found = append(m.found, kind)
+		return false
+	}
+	m.types.set(e, kind)
+	return true
+}
+
 // jsonOf returns the value of a record as an object or an array, or nil.
-func (c *contents) jsonOf(e *entry, r *record.Record, decode func(*record.Record) []byte) []byte {
+func (c *contents) jsonOf(e *entry, r *record.Record, decode Decode) []byte {
 	text := r.Value[e.format.Start:]
 	if e.format.Kind == format.JSON || e.format.HasSchemaID() && format.Of(text).Kind == format.JSON {
 		return bytes.TrimPrefix(text, []byte("\ufeff"))
@@ -148,93 +189,65 @@ func (c *contents) jsonOf(e *entry, r *record.Record, decode func(*record.Record
 	return text
 }
 
-// child returns the member with a name, or nil if that looks like data or there are too many.
-func (m *member) child(name string, all *[]*member, most int) *member {
-	if known := m.inner[name]; known != nil || len(*all) == most || name != "[]" && !isName(name) {
+// child returns the member of another one with a name, or nil if that looks like data or there are too many.
+func (c *contents) child(m *member, name string, all *[]*member, most int) *member {
+	if known := m.inner[name]; known != nil || len(*all) == most || !c.extent.isExact && name != elements && !isName(name) {
 		return known
-	}
-	added := &member{name: name, path: m.path + name, parent: m}
-	if m.path != "" && name != "[]" {
-		added.path = m.path + "." + name
 	}
 	if m.inner == nil {
 		m.inner = map[string]*member{}
 	}
-	m.inner[name] = added
-	*all = append(*all, added)
-	return added
+	m.inner[name] = &member{name: name, parent: m}
+	*all = append(*all, m.inner[name])
+	return m.inner[name]
 }
 
-// The types of fields with members.
-const (
-	object = "an object"
-	array  = "an array"
-)
-
 func (c *contents) addNode(e *entry, m *member, n walk.Node, depth int) {
-	kind := object
-	switch n.Text[0] {
-	case '[':
-		kind = array
-	case '{':
-	default:
-		m.addScalar(e, &n)
-		return
+	kind := typeOf(n.Text)
+	hasItems := kind == object || kind == array
+	if c.addType(e, m, kind) && !hasItems && kind != null {
+		m.addScalar(e, &n, kind)
 	}
-	m.types.set(e, kind)
-	if depth == deepestField {
+	if !hasItems || depth == c.extent.depth {
 		return
 	}
 	isEnvelope := depth == 0 && bytes.HasPrefix(n.Text, []byte(`{"schema":{`)) // of Connect; its fields would fill the table
 	for i, item := range n.Items() {
 		if kind == array {
-			item.Name = "[]"
+			item.Name = elements
 		}
-		if isEnvelope && i == 0 {
+		if isEnvelope && i == 0 && !c.extent.isExact {
 			continue
 		}
-		if inner := m.child(item.Name, &c.fields, mostFields); inner != nil {
+		if inner := c.child(m, item.Name, &c.fields, c.extent.fields); inner != nil {
 			c.addNode(e, inner, item, depth+1)
 		}
-		if kind == array {
+		if kind == array && !c.extent.isExact {
 			return
 		}
 	}
 }
 
-func (m *member) addScalar(e *entry, n *walk.Node) {
+// addScalar adds a value. If it is a time, that replaces its type.
+func (m *member) addScalar(e *entry, n *walk.Node, kind string) {
 	value := n.Text
-	switch value[0] {
-	case 'n':
-		m.types.set(e, null)
-		return
-	case 't', 'f':
-		m.types.set(e, "a boolean")
-	case '"':
+	switch kind {
+	case quoted:
 		value = value[1 : len(value)-1]
 		if m.addTimeText(e, value) {
 			return
 		}
-		m.types.set(e, "a string")
-	default:
+	case integer, decimal:
 		x := n.Number()
 		if m.addEpochTime(e, x) {
 			return
 		}
-		m.types.set(e, numberType(value))
 		m.numbers.set(e, x)
 	}
 	m.values.setValue(e, value)
 	if e.key != "" && e.key == string(value) {
 		m.isKey++
 	}
-}
-
-func numberType(text []byte) string {
-	if bytes.ContainsAny(text, ".eE") {
-		return decimal
-	}
-	return integer
 }
 
 // addTimeText adds a string if it is a date or a time. These are no values of few kinds, because they change by themselves.

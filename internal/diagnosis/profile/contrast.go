@@ -39,14 +39,14 @@ func isOdd(label string, usual []string) bool {
 		case strings.HasPrefix(kind, "a time in "), kind == integer:
 			return decimal
 		case kind == "a time", kind == "a time without a zone", kind == "a date":
-			return "a string"
+			return quoted
 		default:
 			return kind
 		}
 	}
 	usual = lists.Without(usual, isLacking)
 	isBinary := slices.Contains(usual, format.Binary.String()) // it can look like anything
-	return len(usual) > 0 && !isBinary && !isLacking(label) && !slices.Contains(lists.Map(usual, kindOf), kindOf(label))
+	return len(usual) > 0 && !isBinary && !isLacking(label) && isNovel(kindOf(label), lists.Map(usual, kindOf))
 }
 
 // subsetOf returns the records with a label, or nil if there are none.

@@ -28,10 +28,13 @@
 //
 // # Neighbors
 //
-// A poison pill is a single record, so [Neighbors] compares the few around a committed offset exactly, with each element of their
-// arrays. The records that a group has read form a pattern. A difference is a trait that all of them have and a later record
-// lacks, or one that the record has and none of them. So whatever varies among the read records is no difference. If the group has read
-// too few, its next record is compared with all others. The formats of values are only counted, because saved checks of all releases have
+// A poison pill is a single record, so [Neighbors] compares the few around a committed offset exactly. They are the entries of any
+// sample, and contents.go takes them apart too, but each on its own, with every element and name, and without values. A part in
+// neighbors.go names each trait that a consumer can fail on.
+//
+// The records that a group has read form a pattern. A difference is a trait that all of them have and a later record lacks, or one
+// that the record has and none of them. So whatever varies among the read records is no difference. If the group has read too few,
+// its next record is compared with all others. The formats of values are only counted, because saved checks of all releases have
 // these counts. Package signs turns them into differences, and decides which record is a suspect.
 //
 // # Names and values

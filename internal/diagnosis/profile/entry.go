@@ -26,7 +26,7 @@ type write struct {
 	marker  *write // that has ended its transaction, or nil
 }
 
-// entry is a record without its value.
+// entry is a record of a sample.
 type entry struct {
 	batch            *write
 	partition        int32
@@ -34,7 +34,7 @@ type entry struct {
 	key              string
 	content, headers uint64 // hashes
 	keyHash          uint64 // also of a long key
-	size             int
+	size, valueSize  int
 	format           format.Format
 	letter           *model.Letter
 
@@ -43,6 +43,10 @@ type entry struct {
 	index    int   // in its columns
 	arrival  int64 // an estimate, in milliseconds
 	previous int64 // the offset of the record that the sample has before it in its partition, or else its own
+
+	// Only Neighbors sets these.
+	own   *contents // with its key and headers
+	value []byte    // nil if it has no fields, or there is no room
 }
 
 func (e *entry) isAborted() bool { return e.batch.marker != nil && e.batch.marker.isAbort }
@@ -64,7 +68,7 @@ func newEntry(seed maphash.Seed, topic string, b *write, partition int32, r *rec
 	pair := func(key, value []byte) uint64 { return maphash.Bytes(seed, key)*prime + maphash.Bytes(seed, value) }
 	e := &entry{
 		batch: b, partition: partition, offset: r.Offset, millis: r.Timestamp,
-		content: pair(r.Key, r.Value), size: len(r.Key) + len(r.Value), format: format.Of(r.Value),
+		content: pair(r.Key, r.Value), size: len(r.Key) + len(r.Value), valueSize: len(r.Value), format: format.Of(r.Value),
 		isBraced: bytes.HasPrefix(r.Value, []byte("{")), isDated: guarantees.IsDated(r),
 		keyHash:  maphash.Bytes(seed, r.Key),
 		isQuoted: bytes.HasPrefix(r.Value, []byte(`"{`)), isKeyless: r.Key == nil, isTombstone: r.Value == nil,

@@ -19,10 +19,10 @@ type idColumn struct {
 }
 
 func (s *Spread) idColumns() []idColumn {
-	all := []idColumn{{column: &s.contents.keys}}
+	all := []idColumn{{column: &s.contents.key.values}}
 	for _, m := range s.contents.fields {
 		if m.types.ids[decimal] == 0 {
-			all = append(all, idColumn{&m.values, m.name, m.path})
+			all = append(all, idColumn{&m.values, m.name, m.path()})
 		}
 	}
 	return lists.Where(all, func(c idColumn) bool { return len(c.ids) >= leastCount })
@@ -51,7 +51,7 @@ type pairing struct {
 // unless a topic has none.
 func (s *Spread) pair(other *Spread) (best pairing) {
 	const leastPart = 10
-	lacksKeys := len(s.contents.keys.ids) < leastCount || len(other.contents.keys.ids) < leastCount
+	lacksKeys := len(s.contents.key.values.ids) < leastCount || len(other.contents.key.values.ids) < leastCount
 	for _, theirs := range other.idColumns() {
 		for _, own := range s.idColumns() {
 			areAlike, hasKey := own.name == theirs.name, own.name == "" || theirs.name == ""

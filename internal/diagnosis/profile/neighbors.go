@@ -3,6 +3,7 @@ package profile
 import (
 	"bytes"
 	"cmp"
+	"hash/maphash"
 	"slices"
 
 	"github.com/kscope/kscope/internal/base/lists"
@@ -21,7 +22,6 @@ const (
 // Limits of the work and of the result.
 const (
 	keptBytes       = 1 << 20 // of the read values, and of the unread ones; the fields of further ones are not compared
-	mostHeaders     = 100     // of a record; more are not compared
 	mostFormats     = 16
 	mostTracked     = 1024 // differences in one part of the records
 	mostDifferences = 48
@@ -37,19 +37,8 @@ type Neighbors struct {
 
 // side has the records before an offset, or those from it on.
 type side struct {
-	all   []*neighbor
+	all   []*entry
 	bytes int // of their values that are kept
-}
-
-// neighbor is a copy of the parts of a record that are compared.
-type neighbor struct {
-	offset  int64
-	before  *neighbor // the record before it on its side, or nil
-	size    int
-	format  format.Format
-	value   []byte // nil if it has no fields, or there is no room
-	key     leaf
-	headers map[string]any // nil if there are too many
 }
 
 // Add adds the next record. It ignores one that it has got past, so that the responses with the records can overlap.
@@ -61,28 +50,18 @@ func (c *Neighbors) Add(r *record.Record) {
 	if n := len(to.all); n > 0 && r.Offset <= to.all[n-1].offset {
 		return
 	}
-	e := &neighbor{offset: r.Offset, size: len(r.Value), format: format.Of(r.Value), key: keyFormat(r.Key), headers: headersOf(r)}
+	e := newEntry(maphash.MakeSeed(), "", &write{}, 0, r) // no hashes are compared
+	e.own = &contents{extent: exact}
+	e.own.addKeyAndHeaders(e, r)
 	if n := len(to.all); n > 0 {
-		e.before = to.all[n-1]
+		e.previous = to.all[n-1].offset
 	}
 	canHaveFields := e.format.Kind == format.JSON || e.format.HasSchemaID()
-	if canHaveFields && to.bytes+e.size <= keptBytes {
+	if canHaveFields && to.bytes+e.valueSize <= keptBytes {
 		e.value = bytes.Clone(r.Value)
-		to.bytes += e.size
+		to.bytes += e.valueSize
 	}
 	to.all = append(to.all, e)
-}
-
-// headersOf returns the names of the headers as an object.
-func headersOf(r *record.Record) map[string]any {
-	all, rest := map[string]any{}, r.Headers
-	for name, _, ok := rest.Next(); ok; name, _, ok = rest.Next() {
-		if len(all) == mostHeaders {
-			return nil
-		}
-		all[string(name)] = leaf("")
-	}
-	return all
 }
 
 // Unread returns the number of records from the offset on.
@@ -94,7 +73,7 @@ func (c *Neighbors) Sample() *traffic.Sample {
 		return nil
 	}
 	all := slices.Concat(c.read.all, c.unread.all)
-	s := &traffic.Sample{Offset: c.Offset, Size: c.unread.all[0].size, Median: medianSize(all)}
+	s := &traffic.Sample{Offset: c.Offset, Size: c.unread.all[0].valueSize, Median: medianSize(all)}
 	for i, e := range all {
 		countFormat(s, e, len(all)-1-i)
 	}
@@ -105,7 +84,7 @@ func (c *Neighbors) Sample() *traffic.Sample {
 	return s
 }
 
-func countFormat(s *traffic.Sample, e *neighbor, later int) {
+func countFormat(s *traffic.Sample, e *entry, later int) {
 	i := slices.IndexFunc(s.Formats, func(known traffic.Sampled) bool { return known.Format == e.format })
 	if i < 0 && len(s.Formats) == mostFormats {
 		return
@@ -127,10 +106,10 @@ func countFormat(s *traffic.Sample, e *neighbor, later int) {
 }
 
 // extendStreaks adds a record to the last streak if it directly follows that, and else as a new streak if there is room.
-func extendStreaks(streaks []traffic.Streak, e *neighbor) []traffic.Streak {
+func extendStreaks(streaks []traffic.Streak, e *entry) []traffic.Streak {
 	n := len(streaks)
 	switch {
-	case n > 0 && e.before.offset == streaks[n-1].Last:
+	case n > 0 && e.previous == streaks[n-1].Last:
 		streaks[n-1].Last = e.offset
 		streaks[n-1].Count++
 	case n < mostStreaks:
@@ -140,17 +119,14 @@ func extendStreaks(streaks []traffic.Streak, e *neighbor) []traffic.Streak {
 }
 
 // medianSize returns the median size of the values that are not empty, or 0.
-func medianSize(all []*neighbor) int {
-	sizes := lists.Map(lists.Where(all, func(e *neighbor) bool { return e.size > 0 }), func(e *neighbor) int { return e.size })
+func medianSize(all []*entry) int {
+	sizes := lists.Map(lists.Where(all, func(e *entry) bool { return e.valueSize > 0 }), func(e *entry) int { return e.valueSize })
 	if sizes == nil {
 		return 0
 	}
 	slices.Sort(sizes)
 	return sizes[len(sizes)/2]
 }
-
-// Decode returns the JSON for a value with a schema id, or nil.
-type Decode func(f format.Format, value []byte) []byte
 
 // Compare returns the differences of the unread records. Without decode, only JSON has fields. It changes nothing, and
 // needs the record at the offset.
@@ -161,22 +137,20 @@ func (c *Neighbors) Compare(decode Decode) (result traffic.Contrast) {
 	}
 	median := medianSize(usual)
 	for _, part := range parts(median, decode) {
-		known := lists.Where(lists.Map(usual, part.of), func(v any) bool { return v != nil })
-		if len(known) < Least {
+		p, _ := part.patternOf(usual)
+		if p == nil {
 			continue
 		}
 		if part.of(candidates[0]) != nil {
 			result.Compared = append(result.Compared, part.name)
 		}
-		p := &pattern{hasNames: part.name == traffic.HeaderPart}
-		p.learn(known, 0)
 		result.Differences = append(result.Differences, part.differences(p, candidates)...)
 	}
 	for i := range result.Differences {
 		d := &result.Differences[i]
-		at := slices.IndexFunc(candidates, func(e *neighbor) bool { return e.offset == d.Offset })
+		at := slices.IndexFunc(candidates, func(e *entry) bool { return e.offset == d.Offset })
 		if d.Part == traffic.SizePart {
-			d.Size, d.Usual = candidates[at].size, median
+			d.Size, d.Usual = candidates[at].valueSize, median
 		}
 		if len(candidates) == 1 { // the later ones were the pattern
 			d.Later = int64(c.Unread() - 1)
@@ -190,37 +164,52 @@ func (c *Neighbors) Compare(decode Decode) (result traffic.Contrast) {
 // part is one of those in which records are compared.
 type part struct {
 	name traffic.Part
-	of   func(*neighbor) any // nil if the record cannot be compared in it
+	of   func(*entry) *member // an exact one; nil if the record cannot be compared in it
 }
 
 func parts(median int, decode Decode) []part {
-	size := func(e *neighbor) any {
-		switch {
-		case median == 0, e.size == 0: // an empty value has a format of its own
-			return nil
-		case e.size >= OddSize*median:
-			return leaf("large")
-		}
-		return leaf("usual")
-	}
-	headers := func(e *neighbor) any {
-		if e.headers == nil {
+	size := func(e *entry) *member {
+		if median == 0 || e.valueSize == 0 { // an empty value has a format of its own
 			return nil
 		}
-		return e.headers
+		if e.valueSize >= OddSize*median {
+			return &member{found: []string{"large"}}
+		}
+		return &member{found: []string{"usual"}}
 	}
-	fields := func(e *neighbor) any {
-		if e.value == nil {
+	headers := func(e *entry) *member {
+		if len(e.own.headers) == exact.headers { // it can have more
 			return nil
 		}
-		v := parse(e.value[e.format.Start:])
-		if v == nil && decode != nil {
-			return parse(decode(e.format, e.value))
-		}
-		return v
+		return &e.own.headerRoot
 	}
-	key := func(e *neighbor) any { return e.key }
-	return []part{{traffic.SizePart, size}, {traffic.KeyPart, key}, {traffic.HeaderPart, headers}, {traffic.FieldPart, fields}}
+	key := func(e *entry) *member { return &e.own.key }
+	return []part{{traffic.SizePart, size}, {traffic.KeyPart, key}, {traffic.HeaderPart, headers}, fieldPart(decode)}
+}
+
+// fieldPart takes a value apart each time, because its members are far larger than its bytes.
+func fieldPart(decode Decode) part {
+	return part{traffic.FieldPart, func(e *entry) *member {
+		c := &contents{extent: exact}
+		if e.value != nil {
+			c.addFields(e, &record.Record{Value: e.value}, decode)
+		}
+		if !slices.Contains(c.root.found, object) && !slices.Contains(c.root.found, array) {
+			return nil
+		}
+		return &c.root
+	}}
+}
+
+// patternOf returns what some records have in a part, and how many of them have that part. It returns nil if these are too few.
+func (p part) patternOf(usual []*entry) (_ *pattern, records int) {
+	known := lists.Where(lists.Map(usual, p.of), func(m *member) bool { return m != nil })
+	if len(known) < Least {
+		return nil, 0
+	}
+	learned := &pattern{part: p.name}
+	learned.learn(known)
+	return learned, len(known)
 }
 
 // tally counts the records with a deviation.
@@ -228,20 +217,20 @@ type tally struct {
 	traffic.Difference
 	object *pattern
 	first  int // the number of compared records up to the first one
-	last   *neighbor
+	last   *entry
 }
 
 // differences returns the differences of some records from a pattern.
-func (p part) differences(usual *pattern, records []*neighbor) []traffic.Difference {
+func (p part) differences(usual *pattern, records []*entry) []traffic.Difference {
 	var all []*tally
 	known, compared := map[deviation]*tally{}, 0
 	for _, e := range records {
-		v := p.of(e)
-		if v == nil {
+		m := p.of(e)
+		if m == nil {
 			continue
 		}
 		compared++
-		usual.compare(v, func(d deviation) {
+		usual.compare(m, func(d deviation) {
 			d.Part = p.name
 			if known[d] == nil && len(all) < mostTracked {
 				known[d] = &tally{Difference: traffic.Difference{Trait: d.Trait, Offset: e.offset, Alike: -1}, object: d.object, first: compared}

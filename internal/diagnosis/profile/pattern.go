@@ -7,17 +7,16 @@ import (
 	"github.com/kscope/kscope/internal/base/lists"
 	"github.com/kscope/kscope/internal/text/prose"
 	"github.com/kscope/kscope/internal/traffic"
+	"github.com/kscope/kscope/internal/value/walk"
 )
 
-const (
-	deepest     = 32  // levels of objects and arrays that are compared
-	longestPath = 120 // characters
-)
+// longestPath is in characters.
+const longestPath = 120
 
 // pattern is what the read records have at one path.
 type pattern struct {
 	path     string
-	hasNames bool // its objects are never maps
+	part     traffic.Part // only at the root
 	types    []string
 	elements *pattern // of arrays; nil if they were all empty
 
@@ -28,54 +27,54 @@ type pattern struct {
 	// isOpen reports that new keys keep appearing, so that they can be data: one read object has a key that no other has,
 	// or several later ones do.
 	isOpen bool
-	// isReplaced reports that a later object has none of the required names.
+	// isReplaced reports that a later record lacks each of the required names.
 	isReplaced bool
 }
 
-// learn fills a pattern with the values at its path.
-func (p *pattern) learn(values []any, depth int) {
-	var objects []map[string]any
-	var elements []any
-	for _, v := range values {
-		p.types = lists.AppendNew(p.types, typeOf(v))
-		switch v := v.(type) {
-		case map[string]any:
-			objects = append(objects, v)
-		case []any:
-			elements = append(elements, v...)
+// learn fills a pattern with the members of some records at its path.
+func (p *pattern) learn(all []*member) {
+	var inArrays []*member
+	byKey, counts, objects := map[string][]*member{}, map[string]int{}, 0
+	for _, m := range all {
+		p.types = lists.AppendNew(p.types, m.found...)
+		own := m.objects()
+		objects += own
+		for key, inner := range m.inner {
+			if key == elements {
+				inArrays = append(inArrays, inner)
+				continue
+			}
+			byKey[key] = append(byKey[key], inner)
+			counts[key] += min(len(inner.found), own) // a header can be repeated
 		}
 	}
-	if elements != nil && depth < deepest {
-		p.elements = &pattern{path: p.path + "[]"}
-		p.elements.learn(elements, depth+1)
+	if inArrays != nil {
+		p.elements = &pattern{path: p.path + elements}
+		p.elements.learn(inArrays)
 	}
-	if objects != nil && depth < deepest {
-		p.learnFields(objects, depth)
+	keys := slices.Sorted(maps.Keys(byKey))
+	p.required = lists.Where(keys, func(key string) bool { return counts[key] == objects && isName(key) })
+	p.isMap = p.required == nil && p.part != traffic.HeaderPart
+	byName := map[string][]*member{}
+	for _, key := range keys {
+		byName[p.nameOf(key)] = append(byName[p.nameOf(key)], byKey[key]...)
+		p.isOpen = p.isOpen || counts[key] == 1
+	}
+	p.fields = map[string]*pattern{}
+	for name, same := range byName {
+		p.fields[name] = &pattern{path: p.pathOf(name)}
+		p.fields[name].learn(same)
 	}
 }
 
-func (p *pattern) learnFields(objects []map[string]any, depth int) {
-	byKey := map[string][]any{}
-	for _, object := range objects {
-		for key, v := range object {
-			byKey[key] = append(byKey[key], v)
+// objects returns how many values of an exact member are objects.
+func (m *member) objects() (count int) {
+	for _, kind := range m.found {
+		if kind == object {
+			count++
 		}
 	}
-	keys := slices.Sorted(maps.Keys(byKey))
-	p.required = lists.Where(keys, func(key string) bool { return len(byKey[key]) == len(objects) && isName(key) })
-	p.isMap = p.required == nil && !p.hasNames
-	byName := map[string][]any{}
-	for _, key := range keys {
-		byName[p.nameOf(key)] = append(byName[p.nameOf(key)], byKey[key]...)
-		if len(byKey[key]) == 1 {
-			p.isOpen = true
-		}
-	}
-	p.fields = map[string]*pattern{}
-	for name, values := range byName {
-		p.fields[name] = &pattern{path: p.pathOf(name)}
-		p.fields[name].learn(values, depth+1)
-	}
+	return count
 }
 
 func (p *pattern) nameOf(key string) string {
@@ -86,10 +85,7 @@ func (p *pattern) nameOf(key string) string {
 }
 
 func (p *pattern) pathOf(name string) string {
-	if p.path == "" {
-		return name
-	}
-	return prose.Cut(p.path+"."+name, longestPath)
+	return prose.Cut(walk.FieldPath(p.path, name), longestPath)
 }
 
 // deviation is a trait in which a value departs from a pattern.
@@ -98,58 +94,49 @@ type deviation struct {
 	object *pattern // in which a name is new or missing; nil for another type
 }
 
-// compare reports the deviations of a value. It does not look into a field that is new, or has a new type.
-func (p *pattern) compare(v any, report func(deviation)) {
-	kind := typeOf(v)
-	if !slices.Contains(p.types, kind) && !slices.Contains(p.types, wider(kind)) {
-		p.reportType(v, report)
-		return
-	}
-	switch v := v.(type) {
-	case map[string]any:
-		p.compareFields(v, report)
-	case []any:
-		for i := 0; i < len(v) && p.elements != nil; i++ {
-			p.elements.compare(v[i], report)
+// compare reports the deviations of a member of a record. It does not look into a field that is new, or has a new type.
+func (p *pattern) compare(m *member, report func(deviation)) {
+	for _, kind := range m.found {
+		if isNovel(kind, p.types) {
+			p.reportType(kind, report)
 		}
 	}
+	objects := m.objects()
+	if m.inner == nil && objects == 0 {
+		return
+	}
+	for _, key := range slices.Sorted(maps.Keys(m.inner)) {
+		name := p.nameOf(key)
+		switch field := p.fields[name]; {
+		case key == elements && p.elements != nil:
+			p.elements.compare(m.inner[key], report)
+		case key == elements: // an array that was always empty has not shown its elements
+		case field != nil:
+			field.compare(m.inner[key], report)
+		case !p.isMap: // nor has such a map
+			report(deviation{traffic.Trait{Name: p.pathOf(name)}, p})
+		}
+	}
+	missing := lists.Where(p.required, func(name string) bool {
+		return objects > 0 && (m.inner[name] == nil || len(m.inner[name].found) < objects)
+	})
+	for _, name := range missing {
+		report(deviation{traffic.Trait{Name: p.pathOf(name), IsMissing: true}, p})
+	}
+	p.isReplaced = p.isReplaced || missing != nil && len(missing) == len(p.required) && p.part != traffic.HeaderPart
 }
 
-func (p *pattern) reportType(v any, report func(deviation)) {
+func (p *pattern) reportType(kind string, report func(deviation)) {
 	former := lists.Where(p.types, func(kind string) bool { return kind != null })
-	if _, isLeaf := v.(leaf); former == nil && !isLeaf {
+	if former == nil && p.part != traffic.KeyPart {
 		return // a field that was always null has not shown its type
 	}
 	former = lists.Where(lists.Or(former, p.types), func(kind string) bool {
 		return wider(kind) == kind || !slices.Contains(former, wider(kind))
 	})
-	t := traffic.Trait{Name: p.path, Type: typeOf(v)}
+	t := traffic.Trait{Name: p.path, Type: kind}
 	if len(former) == 1 {
 		t.Former = former[0]
 	}
 	report(deviation{Trait: t})
-}
-
-func (p *pattern) compareFields(object map[string]any, report func(deviation)) {
-	if p.fields == nil {
-		return // it is too deep
-	}
-	for _, key := range slices.Sorted(maps.Keys(object)) {
-		name := p.nameOf(key)
-		if field := p.fields[name]; field != nil {
-			field.compare(object[key], report)
-		} else if !p.isMap { // a map that was always empty has not shown its values
-			report(deviation{traffic.Trait{Name: p.pathOf(name)}, p})
-		}
-	}
-	missing := lists.Where(p.required, func(name string) bool {
-		_, ok := object[name]
-		return !ok
-	})
-	for _, name := range missing {
-		report(deviation{traffic.Trait{Name: p.pathOf(name), IsMissing: true}, p})
-	}
-	if missing != nil && len(missing) == len(p.required) && !p.hasNames {
-		p.isReplaced = true
-	}
 }

@@ -31,8 +31,8 @@ type Spread struct {
 	IsShallow bool
 	// Now is the time of the ends of Logs.
 	Now time.Time
-	// Decode returns the JSON for a value in another format, or nil. It may be nil.
-	Decode func(*record.Record) []byte
+	// Decode may be nil.
+	Decode Decode
 	// Visit receives each record that is kept, which is valid until it returns. It may be nil.
 	Visit func(partition int32, r *record.Record)
 
@@ -44,6 +44,9 @@ type Spread struct {
 	damaged   int64
 	dated     int64 // see trait.Accounts
 }
+
+// Decode returns the JSON for a value in another format, or nil.
+type Decode func(*record.Record) []byte
 
 // Use is what a slice was read for.
 type Use int
@@ -86,7 +89,7 @@ func (s *Spread) Add(w *record.Walker, x Slice, data []byte) (rest Slice) {
 
 func (s *Spread) prepare() {
 	if s.stretches == nil {
-		s.stretches, s.seed = map[int32][]*stretch{}, maphash.MakeSeed()
+		s.stretches, s.seed, s.contents.extent = map[int32][]*stretch{}, maphash.MakeSeed(), sampled
 	}
 }
 

@@ -26,8 +26,8 @@ func (s *Spread) traits(all []*entry, isWhole bool) []*series {
 		text: func(amount, _ float64) string { return "about " + row.SizeText(int64(amount)) },
 	}
 	found := append(s.commonTraits(all),
-		ofFewKinds(translated(of(trait.KeyValue), &s.contents.keys, same), all),
-		ofFewKinds(translated(of(trait.KeyForm), &s.contents.keys, formOf), all),
+		ofFewKinds(translated(of(trait.KeyValue), &s.contents.key.values, same), all),
+		ofFewKinds(translated(of(trait.KeyForm), &s.contents.key.values, formOf), all),
 		scaled(of(trait.Size), size, all),
 		scaled(of(trait.Timestamp), scale{measure: lateness, factor: numberFactor, floor: leastAhead.Seconds(), text: ageText}, all),
 		flagged(of(trait.Aborted), func(e *entry) (bool, bool) { return e.isAborted(), !e.batch.Transactional || e.batch.marker != nil }),
@@ -113,7 +113,7 @@ func producerLabel(e *entry) string {
 // keyFields returns the fields whose values are often the key, beginning with the most frequent one.
 func (c *contents) keyFields() []*member {
 	const leastPart = 50
-	keyed := len(lists.Where(c.keys.labels, func(label int32) bool { return label > 0 }))
+	keyed := len(lists.Where(c.key.values.labels, func(label int32) bool { return label > 0 }))
 	all := lists.Where(c.fields, func(m *member) bool { return m.isKey >= max(leastCount, keyed/leastPart) })
 	slices.SortStableFunc(all, func(a, b *member) int { return cmp.Compare(b.isKey, a.isKey) })
 	return all
@@ -124,12 +124,12 @@ func (c *contents) keyLabel(e *entry, keyFields []*member) string {
 		return trait.None
 	}
 	if m := lists.Find(keyFields, func(m *member) bool { return m.values.textOf(e) == e.key }); m != nil {
-		return "the field " + m.path
+		return "the field " + m.path()
 	}
 	if keyFields != nil && c.root.types.of(e) == 0 { // the value is a tombstone, or has another format
 		return ""
 	}
-	return c.keyFormats.textOf(e)
+	return c.key.types.textOf(e)
 }
 
 // moves returns the flag of the records that are in another partition than the last one with their key. The field that
@@ -137,7 +137,7 @@ func (c *contents) keyLabel(e *entry, keyFields []*member) string {
 func (s *Spread) moves(all []*entry, keyField *member) *series {
 	name := "key"
 	if keyField != nil {
-		name = keyField.path
+		name = keyField.path()
 	}
 	last, hasMoved := map[string]int32{}, map[*entry]bool{}
 	for _, e := range all {
@@ -188,20 +188,20 @@ func (s *Spread) copies(all []*entry) []*series {
 
 func (c *contents) headerTraits(all []*entry) (found []*series) {
 	for _, m := range c.headers {
-		presence := labelled(trait.Trait{Kind: trait.Header, Name: m.path}, func(e *entry) string {
+		presence := labelled(trait.Trait{Kind: trait.Header, Name: m.path()}, func(e *entry) string {
 			if m.values.of(e) == 0 {
 				return trait.None
 			}
 			return trait.Present
 		})
-		found = append(found, presence, ofFewKinds(translated(trait.Trait{Kind: trait.HeaderValue, Name: m.path}, &m.values, same), all))
+		found = append(found, presence, ofFewKinds(translated(trait.Trait{Kind: trait.HeaderValue, Name: m.path()}, &m.values, same), all))
 	}
 	return found
 }
 
 func (c *contents) fieldTraits(all []*entry) (found []*series) {
 	for _, m := range c.namedFields(all) {
-		of := func(kind trait.Kind) trait.Trait { return trait.Trait{Kind: kind, Name: m.path} }
+		of := func(kind trait.Kind) trait.Trait { return trait.Trait{Kind: kind, Name: m.path()} }
 		isTime := m.isTime(all)
 		found = append(found, m.typeSeries(isTime), ofFewKinds(translated(of(trait.FieldValue), &m.values, same), all))
 		if m.numbers == nil {
@@ -226,7 +226,7 @@ func (m *member) isTime(all []*entry) bool {
 
 // typeSeries returns the type of a field in the records that have its object.
 func (m *member) typeSeries(isTime bool) *series {
-	x := translated(trait.Trait{Kind: trait.Field, Name: m.path}, &m.types, func(kind string) string {
+	x := translated(trait.Trait{Kind: trait.Field, Name: m.path()}, &m.types, func(kind string) string {
 		if !isTime && strings.HasPrefix(kind, "a time in ") {
 			return integer
 		}
@@ -276,7 +276,7 @@ func (c *contents) namedFields(all []*entry) (named []*member) {
 	isNamed := map[*member]bool{&c.root: true}
 	for _, m := range c.fields { // each follows its parent
 		u := usages[m.parent]
-		if isNamed[m.parent] && (m.name == "[]" || isRegular[m] || u.hasRegular && !u.hasSingle) {
+		if isNamed[m.parent] && (m.name == elements || isRegular[m] || u.hasRegular && !u.hasSingle) {
 			isNamed[m] = true
 			named = append(named, m)
 		}

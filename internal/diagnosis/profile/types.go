@@ -2,8 +2,7 @@ package profile
 
 import (
 	"bytes"
-	"encoding/json"
-	"strings"
+	"slices"
 
 	"github.com/kscope/kscope/internal/base/lazy"
 	"github.com/kscope/kscope/internal/value/format"
@@ -12,6 +11,9 @@ import (
 // The types of fields and keys that the code refers to. All types are phrases for sentences.
 const (
 	null    = "null"
+	object  = "an object"
+	array   = "an array"
+	quoted  = "a string"
 	integer = "an integer"
 	decimal = "a decimal number"
 	text    = "text"
@@ -19,29 +21,29 @@ const (
 	uuid    = "a UUID in text"
 )
 
-// leaf is a part of a record that has only a type.
-type leaf string
-
-// typeOf returns the type of a leaf, or of a value of JSON.
-func typeOf(v any) string {
-	switch v := v.(type) {
-	case leaf:
-		return string(v)
-	case map[string]any:
+// typeOf returns the type of a value of JSON.
+func typeOf(value []byte) string {
+	switch value[0] {
+	case '{':
 		return object
-	case []any:
+	case '[':
 		return array
-	case string:
-		return "a string"
-	case bool:
+	case '"':
+		return quoted
+	case 't', 'f':
 		return "a boolean"
-	case json.Number:
-		if strings.ContainsAny(string(v), ".eE") {
-			return decimal
-		}
-		return integer
+	case 'n':
+		return null
 	}
-	return null
+	if bytes.ContainsAny(value, ".eE") {
+		return decimal
+	}
+	return integer
+}
+
+// isNovel reports whether a record has a label that the usual ones lack, and cannot have by chance.
+func isNovel(label string, usual []string) bool {
+	return !slices.Contains(usual, label) && !slices.Contains(usual, wider(label))
 }
 
 // wider returns the type whose values can have a type by chance, or else that type.
@@ -63,18 +65,18 @@ var (
 )
 
 // keyFormat returns the format of a key. It does not tell kinds of binary data apart, which any bytes have by chance.
-func keyFormat(key []byte) leaf {
+func keyFormat(key []byte) string {
 	switch f := format.Of(key); {
 	case key == nil:
 		return null
 	case f.HasSchemaID() && len(key) != format.Long.Size() && len(key) != format.UUID.Size(): // a number or UUID can begin like a prefix
-		return leaf("data with schema id " + f.SchemaID())
+		return "data with schema id " + f.SchemaID()
 	case f.Kind == format.Text && digitsForm().Match(key):
 		return digits
 	case f.Kind == format.Text && uuidForm().Match(key):
 		return uuid
 	case f.Kind == format.Text, f.Kind == format.JSON, f.Kind == format.Empty:
-		return leaf(f.Kind.String())
+		return f.Kind.String()
 	}
 	return "binary data"
 }
@@ -86,18 +88,4 @@ const anyName = "*"
 func isName(key string) bool {
 	const longest = 64
 	return len(key) <= longest && nameForm().MatchString(key)
-}
-
-// parse returns an object or array of JSON, or else nil.
-func parse(data []byte) any {
-	if format.Of(data).Kind != format.JSON {
-		return nil
-	}
-	d := json.NewDecoder(bytes.NewReader(bytes.TrimPrefix(data, []byte("\ufeff"))))
-	d.UseNumber()
-	var v any
-	if err := d.Decode(&v); err != nil {
-		return nil
-	}
-	return v
 }

@@ -148,6 +148,7 @@ var oddCases = map[string]struct {
 	"only nulls so far":  {where(func(i int) bool { return i < 40 }, set("zip", nil)), ""},
 	"nested":             {from(40, func(p *parcel) { delete(p.address(), "city") }), `recurs: From p/0@40 on, records lack "to.city"`},
 	"in an array":        {from(40, set("items", []any{map[string]any{"sku": 1}, map[string]any{"sku": 2}})), `recurs: From p/0@40 on, records have "items[].sku" as an integer instead of a string`},
+	"second element":     {only(40, set("items", []any{map[string]any{"sku": "a"}, map[string]any{}})), `skip: p/0@40 lacks "items[].sku", unlike the records around it`},
 	"empty array":        {only(40, set("items", []any{})), ""},
 	"object goes":        {from(40, func(p *parcel) { delete(p.fields, "to") }), `recurs: From p/0@40 on, records lack "to"`},
 	"optional":           {where(every(4, 0), set("note", "SECRET")), ""},
@@ -162,6 +163,7 @@ var oddCases = map[string]struct {
 
 	"header goes":     {from(40, func(p *parcel) { p.headers = nil }), `recurs: From p/0@40 on, records lack the header "tenant"`},
 	"optional header": {where(every(2, 0), func(p *parcel) { p.headers = nil }), ""},
+	"repeated header": {both(only(7, func(p *parcel) { p.headers = []string{"tenant", "tenant"} }), where(every(32, 8), func(p *parcel) { p.headers = nil })), ""},
 	"first header":    {where(func(i int) bool { return i < 40 }, func(p *parcel) { p.headers = nil }), `recurs: From p/0@40 on, records have the header "tenant"`},
 	"binary key":      {from(40, func(p *parcel) { p.key = []byte{0, 0, 0, 1} }), `recurs: From p/0@40 on, records have the key as binary data instead of text`},
 	"null key":        {only(40, func(p *parcel) { p.key = nil }), `skip: p/0@40 has the key as null instead of text, unlike the records around it`},

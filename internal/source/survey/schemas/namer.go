@@ -13,6 +13,7 @@ import (
 	"github.com/kscope/kscope/internal/traffic"
 	"github.com/kscope/kscope/internal/value"
 	"github.com/kscope/kscope/internal/value/format"
+	"github.com/kscope/kscope/record"
 )
 
 // How long the end of a poll waits for a lookup of schemas, from the start of that lookup. A schema only adds to a finding, so
@@ -77,12 +78,12 @@ func (s *Namer) NameSample(topic string, sample *traffic.Sample, x *Examples, re
 
 	formats := lists.Map(sample.Formats, func(v traffic.Sampled) format.Format { return v.Format })
 	compare := func(d *value.Decoder, found []format.Schema) (store func()) {
-		result := records.Compare(func(f format.Format, data []byte) []byte {
-			i := slices.Index(formats, f)
+		result := records.Compare(func(r *record.Record) []byte {
+			i := slices.Index(formats, format.Prefix(r.Value))
 			if i < 0 || found[i].Type == "" { // the registry would be asked again for each value
 				return nil
 			}
-			return d.Value(topic, data, nil).JSON
+			return d.Value(topic, r.Value, nil).JSON
 		})
 		return func() { sample.Contrast = result }
 	}
