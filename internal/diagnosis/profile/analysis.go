@@ -151,6 +151,7 @@ func (a *Analysis) newProfile() trait.Profile {
 	s := a.spread
 	p := trait.Profile{Topic: s.Topic, Coverage: s.coverage(), Taken: s.Now, HasValues: a.ShowsValues, Links: a.links}
 	p.Retention, p.Compacts = s.Retention, s.Compacts
+	p.HasEventTimes = slices.ContainsFunc(s.partitions(), s.hasEventTimes)
 	p.Formats = formats(lists.Without(a.all, (*entry).isAborted), s.Now)
 	for _, q := range a.flags {
 		if slices.Contains([]trait.Kind{trait.Copy, trait.Resent, trait.Repeat, trait.Aborted, trait.Future, trait.Ancient}, q.Kind) {
@@ -170,7 +171,7 @@ func (a *Analysis) Profile() trait.Profile {
 		return p
 	}
 	p.Oldest, p.Newest = s.timeOf(all[0]), s.timeOf(all[len(all)-1])
-	p.HasEventTimes = 10*len(lists.Where(a.all, isLate)) > len(a.all)
+	p.AreTimesEstimated = 10*len(lists.Where(a.all, isLate)) > len(a.all)
 	subsets := map[*sequence]*trait.Subset{}
 	for _, of := range append([]*Analysis{a}, a.earlier...) {
 		for _, q := range of.flags {

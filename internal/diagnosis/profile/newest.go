@@ -50,17 +50,18 @@ func (s *Spread) SetNewest(w *record.Walker, partition int32, from int64, data [
 // WasRead reports whether the sample has a batch.
 func (s *Spread) WasRead() bool { return len(s.stretches) > 0 }
 
-// hasEventTimes reports whether timestamps go back further and more often than retries and clocks explain. A copy
-// has the timestamp of its original.
-func (l *stretch) hasEventTimes() bool {
-	const leastReversal, leastReversals = 10 * time.Second, 3
+// hasEventTimes reports whether the timestamps in a partition go back further and more often than retries and clocks explain.
+// A copy has the timestamp of its original.
+func (s *Spread) hasEventTimes(partition int32) bool {
+	const leastReversal, leastReversals = 10 * time.Second, 3 // in up to NewestRecords
+	all := s.entriesIn(partition, Comparing, Dating, Listing)
 	type identity struct {
 		millis  int64
 		content uint64
 	}
 	last, reversals := map[int64]int64{}, 0
 	isKnown := map[identity]bool{}
-	for _, e := range l.records {
+	for _, e := range all {
 		id := identity{e.millis, e.content}
 		if isKnown[id] && e.size > 0 {
 			continue
@@ -71,7 +72,7 @@ func (l *stretch) hasEventTimes() bool {
 		}
 		last[e.batch.ProducerID] = e.millis
 	}
-	return reversals >= leastReversals
+	return reversals >= max(leastReversals, leastReversals*len(all)/NewestRecords)
 }
 
 // Peak adds to a sample of the newest records the one with the highest timestamp in a partition, which can be far from its end.
@@ -92,9 +93,7 @@ func (s *Spread) Newest() trait.Profile {
 	p := a.newProfile()
 	var batches []*write
 	for _, partition := range s.partitions() {
-		l := s.stretches[partition][0]
-		batches = append(batches, l.batches...)
-		p.HasEventTimes = p.HasEventTimes || l.hasEventTimes()
+		batches = append(batches, s.stretches[partition][0].batches...)
 	}
 	slices.SortStableFunc(batches, func(a, b *write) int { return cmp.Compare(a.MaxTimestamp, b.MaxTimestamp) })
 	p.Pace, p.Shape = s.pace(batches), shapeOf(batches, a.all)

@@ -71,7 +71,7 @@ func (a *Analysis) addRates(to *trait.Profile) (all []rateShift) {
 	} else {
 		p.perOffset = float64(c.Read-c.Markers) / float64(max(c.Read, 1))
 	}
-	if p.count == nil || to.HasEventTimes || c.Removed() > 0 || p.now-p.oldest < rateParts || p.oldest <= 0 {
+	if p.count == nil || to.AreTimesEstimated || c.Removed() > 0 || p.now-p.oldest < rateParts || p.oldest <= 0 {
 		return nil
 	}
 	rates, pause := p.rates(p.oldest, p.now, rateParts)

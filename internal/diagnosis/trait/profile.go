@@ -11,8 +11,10 @@ type Profile struct {
 	// Oldest and Newest are the times of the first and the last record that were read. They are zero without records.
 	Oldest time.Time `json:"oldest,omitzero"`
 	Newest time.Time `json:"newest,omitzero"`
-	// HasEventTimes reports that the timestamps keep going back. All times are then estimates, and there are no rates.
+	// HasEventTimes reports that the timestamps of a producer keep going back.
 	HasEventTimes bool `json:"eventTimes,omitzero"`
+	// AreTimesEstimated reports that many records are well behind an earlier timestamp, as in a backfill too. There are no rates then.
+	AreTimesEstimated bool `json:"estimated,omitzero"`
 
 	// HasValues reports that only the values that can be secrets are Hidden.
 	HasValues bool `json:"-"`

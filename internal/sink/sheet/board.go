@@ -77,7 +77,7 @@ func cardOf(p *portrait.Portrait, x portrait.Change) Card {
 	if b := x.Records.Boundary; b != nil {
 		card.Compare = Selection{Topic: b.Topic, Range: b, HasHeaders: hasHeaders}
 	}
-	if !lists.Find(p.Profiles, func(of trait.Profile) bool { return of.Topic == x.Topic }).HasEventTimes {
+	if !lists.Find(p.Profiles, func(of trait.Profile) bool { return of.Topic == x.Topic }).AreTimesEstimated {
 		card.Since = Selection{Topic: cmp.Or(card.Compare.Topic, x.Topic), From: x.At, HasHeaders: hasHeaders}
 	}
 	return card

@@ -102,7 +102,7 @@ func traitLane(p *trait.Profile, all []datedShift, end time.Time) Lane {
 		span := Span{From: from, To: end, Phase: Changed, Text: s.text}
 		span.Records = Selection{Topic: cmp.Or(first.Of, p.Topic), Filter: s.filter, HasHeaders: isHeader(first.Trait)}
 		last := len(l.Spans) - 1
-		if p.Coverage.IsLimited && !p.HasEventTimes {
+		if p.Coverage.IsLimited && !p.AreTimesEstimated {
 			span.Records.From = from
 		}
 		if last < 0 || s.gist == sideOf(first.Shift, false).gist {
@@ -111,7 +111,7 @@ func traitLane(p *trait.Profile, all []datedShift, end time.Time) Lane {
 		if last >= 0 {
 			l.Spans[last].To = from
 		}
-		if last >= 0 && !p.HasEventTimes { // otherwise the times are estimates, and select other records
+		if last >= 0 && !p.AreTimesEstimated { // an estimate would select other records
 			l.Spans[last].Records.To, span.Records.From = from.Add(-time.Millisecond), from
 		}
 		l.Spans = append(l.Spans, span)

@@ -101,6 +101,24 @@ func TestSentences(t *testing.T) {
 	}
 }
 
+func TestEventTimesAndEstimates(t *testing.T) {
+	for name, c := range map[string]struct {
+		secondsLate            func(i int64) int64
+		areEvents, isEstimated bool
+	}{
+		"events of the last hour":   {func(i int64) int64 { return i * i * 7 % 3600 }, true, true},
+		"events of the last minute": {func(i int64) int64 { return i * i * 7 % 40 }, true, false},
+		"a backfill":                {func(i int64) int64 { return i / 300 * 86400 }, false, true},
+		"a few late records":        {func(i int64) int64 { return i % 100 / 99 * 30 }, false, false},
+	} {
+		p := clusterWith(eachSecond(600, func(i int64, m *message) { m.millis -= 1000 * c.secondsLate(i) })).profileOf()
+		if p.HasEventTimes != c.areEvents || p.AreTimesEstimated != c.isEstimated || (p.Rates == nil) != c.isEstimated {
+			t.Errorf("%s: got event times %t, estimates %t and %d rates", name, p.HasEventTimes, p.AreTimesEstimated, len(p.Rates))
+		}
+		expect(t, told(&p), "!no record")
+	}
+}
+
 func TestValuesAndSecrets(t *testing.T) {
 	c := clusterWith(eachSecond(600, func(i int64, m *message) {
 		v := i / 300
