@@ -167,6 +167,8 @@ func (x *grading) isPlausible(c *claim) bool {
 	switch {
 	case c.Rule == "lag-remains":
 		return x.asStamped().longestWait(Span{c.From, earlier(c.To, c.seen.To)}) >= dueIfNamed
+	case c.Rule == "no-commits":
+		return slices.ContainsFunc(x.stops, func(e Episode) bool { return e.isUnseen && e.overlap(Span{c.From, c.seen.To}) > bridge })
 	case c.Rule == "offset-reset":
 		return x.journal.Deletions != nil
 	case strings.HasPrefix(c.Rule, "rebalance"): // the group has restarted more than once, or after a crash

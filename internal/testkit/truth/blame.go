@@ -34,10 +34,11 @@ func (x *grading) stated(l *line) Span {
 func (x *grading) hasOwnTrouble(during Span) bool {
 	isOwn := func(e Episode) bool {
 		shown := Span{e.From, earlier(e.To, x.Seen.To)}
-		return shown.overlap(during) >= min(x.exact, during.Length()/2) && (e.isPill || shown.without(x.cluster.outagesOf(x.name, e.Place)) > bridge)
+		return shown.overlap(during) >= min(x.exact, during.Length()/2) && (e.isPill || e.without(x.cluster.outagesOf(x.name, e.Place)) > bridge)
 	}
 	hasLeft := func(m Stay) bool { return during.widened(x.rough).Has(m.Left.To) }
-	return slices.ContainsFunc(x.stops, isOwn) || slices.ContainsFunc(x.stays, hasLeft) || x.isSlowIn(during)
+	wasAway := during.Length()-x.attended(during, working) >= min(x.exact, during.Length()/2)
+	return wasAway || slices.ContainsFunc(x.stops, isOwn) || slices.ContainsFunc(x.stays, hasLeft) || x.isSlowIn(during)
 }
 
 // hasWatched reports whether the answer has seen the cluster for most of a span.
@@ -68,7 +69,7 @@ func (x *grading) checkBlame(c *claim) bool {
 		return false
 	case strings.Contains(c.Rule, "rebalance") && !x.isPlausible(c):
 		x.refute(c, true, "blamed", "its members have only joined again because of an outage")
-	case x.hasOwnTrouble(during):
+	case x.hasOwnTrouble(during), c.Rule == "offset-reset" && x.isPlausible(c):
 		return false
 	case len(copied) > 0:
 		if x.View == Since || x.View == Watch && x.hasWatched(copied[0]) {
@@ -83,7 +84,8 @@ func (x *grading) checkBlame(c *claim) bool {
 // isRetry reports whether a claim of a rewind can only be about the commits that the group has attempted in an outage.
 func (x *grading) isRetry(c *claim) bool {
 	during := Span{c.First, c.Last}.widened(x.rough)
-	return during.touches(x.cluster.outagesOf(x.name)) && !slices.ContainsFunc(x.steps, func(e Episode) bool { return e.Kind == rewind })
+	isReal := func(e Episode) bool { return e.Kind == rewind && during.Has(e.From) }
+	return during.touches(x.cluster.outagesOf(x.name)) && !slices.ContainsFunc(x.steps, isReal)
 }
 
 // checkNeighbors checks that no warning names a healthy group, unless it is about the cluster.

@@ -42,7 +42,7 @@ func (x *grading) checkEnding(c *claim, told toldEpisode, e Episode) {
 		x.refute(c, false, "episode", "it has the end %s%s for %s", bound, clock(told.End), e)
 	case told.EndedBy != "" && (told.EndedBy == "offset-moved") != e.isMoved && x.hasHistory(e.To):
 		x.refute(c, false, "episode", "it has the ending %s for %s", told.EndedBy, e)
-	case told.EndedBy == "consumer-joined" && !x.hasJoin(e.widened(x.exact)):
+	case told.EndedBy == "consumer-joined" && !x.hasJoin(e.apparent().widened(x.exact)):
 		x.refute(c, false, "episode", "no consumer joined in %s", e)
 	case bound == Exact && x.isClear(e) && told.To != nil && *told.To != x.track(e.Place).offsetAt(e.To):
 		x.refute(c, false, "episode", "it has the next offset %d for %s", *told.To, e)
@@ -60,6 +60,9 @@ func (x *grading) find(told toldEpisode) (Episode, bool) {
 			isAtRecord := e.Offset == told.Offset || e.isUnseen
 			return e.Place == told.Place && isAtRecord && e.apparent().widened(x.rough).overlap(told.span()) >= 0
 		})
+	}
+	if open := where(all, func(e Episode) bool { return e.To.After(x.Seen.To) }); told.End.IsZero() && x.View != Watch && len(open) > 0 {
+		all = open // a group can return to an offset
 	}
 	if len(all) == 0 {
 		return Episode{}, false

@@ -122,11 +122,14 @@ func (g *Grader) gradeGroup(l *groupLine, seen Span) (all Statements) {
 		if k == nil || p.Committed == nil || p.End == nil {
 			continue
 		}
-		first, last := late.track(p.Place).offsetAt(seen.From), k.offsetAt(seen.To)
+		offsets := []int64{late.track(p.Place).offsetAt(seen.From)}
+		for _, c := range k.commits[k.indexAt(seen.From) : k.indexAt(seen.To)+1] { // a move can lie between the polls
+			offsets = append(offsets, c.Offset)
+		}
 		least, _ := k.log.endAt(seen.From)
 		_, most := k.log.endAt(seen.To)
 		all = append(all,
-			figure("committed", *p.Committed, Exact, [2]int64{min(first, last), max(first, last)}),
+			figure("committed", *p.Committed, Exact, [2]int64{slices.Min(offsets), slices.Max(offsets)}),
 			figure("end", *p.End, Exact, [2]int64{least, most}))
 	}
 	for _, f := range l.Flows {

@@ -39,7 +39,7 @@ func (x *grading) isDue(e Episode) bool {
 		least += x.rough
 	}
 	// Without any commits before it, a stop can be the pause of a batch job.
-	hasPast := e.isPill || e.From.Sub(x.known) > x.rough
+	hasPast := e.isPill || x.known.IsZero() || Span{x.known, e.From}.without(x.outages) > x.rough
 	isLong := x.past(e).Length() >= least && x.ownTime(x.past(e)) >= least
 	return isLong && hasPast && !e.isUnseen && e.To.After(x.scope().From) && x.canRead(e.Place) && !x.awaitsTurn(e) && !x.isBackoff(e)
 }
@@ -47,7 +47,8 @@ func (x *grading) isDue(e Episode) bool {
 // dueFrom returns the time from which a watch must warn of a stop that is due.
 func (x *grading) dueFrom(e Episode) time.Time {
 	t := later(e.From.Add(dueInWatch), x.scope().From)
-	for t.Before(x.Seen.To) && (x.ownTime(Span{e.From, t}) < dueInWatch || At(t).touches(x.dark)) {
+	dark := slices.Concat(x.dark, x.cluster.silencesOf(e.Place)) // without a leader, nothing shows that records wait
+	for t.Before(x.Seen.To) && (x.ownTime(Span{e.From, t}) < dueInWatch || At(t).touches(dark)) {
 		t = t.Add(x.Poll)
 	}
 	return t
@@ -170,7 +171,7 @@ func (x *grading) checkToldOnce(e Episode) {
 			both := Span{later(a.From, b.From), earlier(a.inForce().To, b.inForce().To)}
 			// Two findings can share a partition and a time if each is about its own pill.
 			hasOwnPills := x.pillsOf(a) != nil && x.pillsOf(b) != nil && x.names(a, e.Record) != x.names(b, e.Record)
-			if a.id < b.id && x.past(e).overlap(both) > 2*x.rough && !hasOwnPills {
+			if a.id < b.id && x.past(e).overlap(both) > 2*x.rough+both.Length()-both.without(x.dark) && !hasOwnPills {
 				x.note(false, "twice", "two findings tell %s", e)
 			}
 		}
@@ -181,10 +182,11 @@ func (x *grading) checkToldOnce(e Episode) {
 func (x *grading) checkSlowdownTold(s Span) {
 	const step, window = 5 * time.Second, 30 * time.Second
 	long := where(x.stops, func(e Episode) bool { return e.Length() > bridge })
+	calm := slices.Concat(x.excused, x.cluster.WriterDown) // without new records, the lag falls
 	var growing []time.Time
 	for t := s.From.Add(x.rough); t.Before(earlier(s.To, x.scope().To)); t = t.Add(step) {
 		stands := slices.ContainsFunc(long, func(e Episode) bool { return e.overlap(Span{t.Add(-window), t}) >= 0 })
-		if !stands && x.ownTime(Span{t.Add(-x.waitAt(t)), t}) >= x.due() && !At(t).touches(x.excused) && x.waitAt(t)-x.waitAt(t.Add(-window)) > window/3 {
+		if !stands && x.ownTime(Span{t.Add(-x.waitAt(t)), t}) >= x.due() && !At(t).touches(calm) && x.waitAt(t)-x.waitAt(t.Add(-window)) > window/3 {
 			growing = append(growing, t)
 		}
 	}
@@ -193,7 +195,8 @@ func (x *grading) checkSlowdownTold(s Span) {
 	} else {
 		growing = where(growing, x.scope().Has)
 	}
-	if time.Duration(len(growing))*step < window || x.isBlind || !slices.ContainsFunc(x.places(), x.canRead) {
+	isUndated := func(k *track) bool { return x.View != Watch && x.isDeleted(Record{k.Place, k.offsetAt(s.From)}) }
+	if time.Duration(len(growing))*step < window || slices.ContainsFunc(x.tracks, isUndated) || x.isBlind || !slices.ContainsFunc(x.places(), x.canRead) {
 		return
 	}
 	during := Span{growing[0], growing[len(growing)-1]}

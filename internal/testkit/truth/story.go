@@ -87,8 +87,9 @@ func (s *Story) addStops(k *track) {
 		}
 		e.isUnseen, e.lead = i == 0, e.From.Sub(later(c.At, k.stamped.writtenAt(c.Offset)))
 		e.isMoved = i+1 < len(k.commits) && k.commits[i+1].IsMove
+		met := Span{At(e.From).joined(s.outages, 0).From.Add(-s.exact), e.To} // an outage delays the commit before the pill
 		e.isPill = slices.ContainsFunc(s.journal.Failures, func(f Failure) bool {
-			return f.Group == s.name && f.Record == e.Record && Span{e.From.Add(-s.exact), e.To}.Has(f.At)
+			return f.Group == s.name && f.Record == e.Record && met.Has(f.At)
 		})
 		s.stops = append(s.stops, e)
 	}
