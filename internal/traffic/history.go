@@ -32,6 +32,8 @@ type History struct {
 	Letters []LetterHistory `json:"letters,omitzero"`
 	// OtherTenures are those of the groups that the user has not named, in the topics in which a named group has begun or ended.
 	OtherTenures []Tenure `json:"otherTenures,omitzero"`
+	// Bystanders are a few groups that the user has not named, from the first pause of a named group on. They show whether it has paused alone.
+	Bystanders []*GroupHistory `json:"bystanders,omitzero"`
 	// HasTransactions reports that the log of transactions was among the sources, or does not exist.
 	HasTransactions bool `json:"hasTransactions,omitzero"`
 	// Downtime is nil in the background unless leaders have changed, and in the saved checks of releases that did not look for outages.

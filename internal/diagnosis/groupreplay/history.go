@@ -79,9 +79,18 @@ func New(h *traffic.History, present *model.Cluster) *History {
 		r.addTracks(cursors[r.present])
 		p.Replays = append(p.Replays, r)
 	}
-	p.findSharedPauses()
+	p.findSharedPauses(lists.Map(h.Bystanders, p.bystander))
 	p.findLateArrivals()
 	return p
+}
+
+// bystander returns a replay that only has the commits and the members of a group. It cannot be played.
+func (p *History) bystander(g *traffic.GroupHistory) *Replay {
+	r := &Replay{GroupHistory: g, history: p, begin: min(max(p.from, g.Complete), p.to), isBystander: true}
+	for _, u := range g.Cursors {
+		r.tracks = append(r.tracks, &track{Place: model.Place{Topic: u.Topic, Index: u.Partition}, past: u})
+	}
+	return r
 }
 
 // step returns the time between the even rounds.

@@ -97,6 +97,11 @@ func (r *Replay) isLate(t *track, i int) bool {
 	}
 	last, c, next := t.commits[i-1], t.commits[i], t.commits[i+1]
 	oldest := t.commits[max(t.commits.upTo(c.At-retryTime.Milliseconds())-1, 0)]
-	isUndone := next.Offset >= last.Offset && duration(next.At-c.At) <= longPause+t.pause
+	patience := longPause
+	isRepeat := func(earlier traffic.Mark) bool { return earlier.Offset == c.Offset }
+	if slices.ContainsFunc(t.commits[t.commits.upTo(oldest.At-1):i], isRepeat) { // its library has sent a request again that had timed out
+		patience = retryTime
+	}
+	isUndone := next.Offset >= last.Offset && duration(next.At-c.At) <= patience+t.pause
 	return isUndone && c.Offset >= oldest.Offset && !r.hasChanged(last.At, next.At)
 }

@@ -27,6 +27,7 @@ type Replay struct {
 	tracks      []*track
 	events      []groupevents.Event
 	hasEpisodes bool
+	isBystander bool // the user has not named the group, and its logs were not read
 
 	cluster  *model.Cluster
 	group    *model.Group

@@ -2,7 +2,7 @@ package groupreplay
 
 import (
 	"cmp"
-	"math"
+	"maps"
 	"slices"
 	"time"
 
@@ -14,20 +14,11 @@ import (
 
 // This file finds the pauses that groups have shared with each other, or with a change of leaders. Where nothing shows the past of the
 // brokers, these stand for their outages.
-//
-// Only progress counts. A coordinator appends commits and generations that it cannot acknowledge, so its log is not silent in an outage.
 
 const (
-	// witnessCommits is the number of commits that a group must have made in the same length of time next to a pause. Jobs that
-	// run together make fewer.
-	witnessCommits = 4
 	// leadersReturn is the time for which a change of leaders can stand for a broker that is still away, because preferred leaders are
 	// elected every five minutes. The failure of a second broker then stops partitions without changing their leaders.
 	leadersReturn = 5 * time.Minute
-	// leastRepeats is the number of joins and repeated commits that make a series.
-	leastRepeats = 5
-	// longestPatience is the time within which a consumer gives up a coordinator that confirms nothing.
-	longestPatience = 90 * time.Second
 	// leastVacancy is more than the members of a group are away when their join has failed.
 	leastVacancy = 8 * time.Second
 	// safeReplicas is the fewest replicas with which a partition usually survives the loss of a broker.
@@ -40,36 +31,43 @@ const (
 type witness struct {
 	span
 	*Replay
-	// isDirect reports that the pause needs no other group to confirm it: it is that of a partition without a spare replica, or
-	// the coordinator has confirmed nothing.
-	isDirect bool
+	// direct is the part of the pause that needs no other group to confirm it: it is that of a partition without a spare replica, or
+	// the coordinator has confirmed nothing. It is zero if there is none.
+	direct span
 }
 
+func (w witness) isDirect() bool { return w.direct.length() > 0 }
+
 // findSharedPauses tells the present about the pauses that have begun before its first poll.
-func (p *History) findSharedPauses() {
-	if len(p.Replays) < 2 && p.elections() == nil {
+func (p *History) findSharedPauses(bystanders []*Replay) {
+	replays := slices.Concat(p.Replays, bystanders)
+	if len(replays) < 2 && p.elections() == nil {
 		return
 	}
-	silences := map[*Replay][]span{} // the commits of all groups together would take much memory
-	var all []witness
-	for _, r := range p.Replays {
-		progress, repeated := p.progressOf(r, r.tracks)
-		silences[r] = silencesIn(progress)
-		all = append(all, p.witnesses(r, progress, repeated)...)
-	}
+	courses := p.coursesOf(replays)
+	all := lists.Flat(courses, p.witnesses)
 	var pauses []model.SharedPause
 	for _, same := range alike(all) {
-		pause := p.pauseOf(same)
 		core := span{slices.MaxFunc(same, byStart).from, slices.MinFunc(same, byEnd).to}
-		if resumed, isSilent := commonSilence(silences, core); isSilent && pause.IsTold() {
-			pause.IsGeneral, pause.Resumed = true, time.UnixMilli(resumed)
+		silence := commonSilence(courses, core)
+		isSilent := silence.covers(core)
+		if !isSilent && len(courses) > 1 && duration(silence.within(core).length()) >= model.LongPause { // the rest has another reason
+			core, isSilent = silence.within(core), true
+			same = lists.Map(same, func(w witness) witness { return witness{w.within(core), w.Replay, w.direct.within(core)} })
 		}
-		if pause.IsAtElection || pause.IsGeneral && (pause.HasStrangers || p.followsElection(core)) {
+		pause := p.pauseOf(same)
+		if isSilent && pause.IsTold() {
+			pause.IsGeneral, pause.Resumed = true, time.UnixMilli(silence.to)
+			pause.Bystanders = len(lists.Where(courses, func(c *course) bool {
+				return c.isBystander && c.hasPausedWith(core) && !slices.Contains(pause.Groups, c.Name)
+			}))
+		}
+		if pause.IsAtElection || pause.IsGeneral && (pause.HasStrangers || pause.Bystanders > 0 || p.followsElection(core)) {
 			pause.Own = ownTimes(same)
 			pauses = append(pauses, pause)
 		}
 	}
-	p.present.RecallSharedPauses(pauses, p.From, len(p.Replays))
+	p.present.RecallSharedPauses(pauses, p.From, len(replays))
 }
 
 // electionsBefore returns the elections within a time, or so soon before it that a broker can still have been away.
@@ -88,9 +86,9 @@ func (p *History) followsElection(s span) bool {
 // broker that fails, and waits for the last one that returns.
 func ownTimes(same []witness) map[string]model.Period {
 	all := map[string]model.Period{}
-	for _, w := range lists.Where(same, func(w witness) bool { return w.isDirect }) {
+	for _, w := range lists.Where(same, witness.isDirect) {
 		old := all[w.Name]
-		all[w.Name] = model.Period{From: model.Earlier(old.From, time.UnixMilli(w.from)), To: model.Later(old.To, time.UnixMilli(w.to))}
+		all[w.Name] = model.Period{From: model.Earlier(old.From, time.UnixMilli(w.direct.from)), To: model.Later(old.To, time.UnixMilli(w.direct.to))}
 	}
 	return all
 }
@@ -106,100 +104,62 @@ func (p *History) elections() []traffic.Interval {
 	return p.Downtime.Elections
 }
 
-// progressOf returns the times at which a group has got further in any of some tracks. Those within a second count once.
-// It also returns the times in which the coordinator has confirmed nothing, and leaves out their commits.
-func (p *History) progressOf(r *Replay, tracks []*track) (all []int64, repeated []span) {
-	repeats := lists.Map(r.Changes, func(c traffic.GroupChange) int64 { return c.At })
-	for _, t := range tracks {
-		commits := p.unpacker.Marks(t.past)
-		highest := int64(traffic.NoOffset)
-		for i, c := range commits {
-			// A client that repeats failed commits goes back and forth. After a rewind, it keeps going.
-			isSteady := i >= witnessCommits && slices.IsSortedFunc(commits[i-witnessCommits:i+1], byOffset)
-			if c.Offset > highest || isSteady {
-				all, highest = append(all, c.At), c.Offset
-			} else {
-				repeats = append(repeats, c.At)
-			}
-		}
-	}
-	repeated = p.unconfirmed(repeats)
-	for _, s := range repeated {
-		all = slices.DeleteFunc(all, func(at int64) bool { return s.from < at && at < s.to })
-	}
-	return distinctSeconds(all), repeated
-}
-
-func distinctSeconds(all []int64) []int64 {
-	slices.Sort(all)
-	return slices.CompactFunc(all, func(a, b int64) bool { return (time.Duration(a-b) * time.Millisecond).Abs() < time.Second })
-}
-
-// unconfirmed returns the times of the series of joins and commits that a group has repeated, if leaders have changed before or in them.
-func (p *History) unconfirmed(repeats []int64) (all []span) {
-	repeats = distinctSeconds(repeats)
-	for len(repeats) > 0 {
-		n := 1
-		for n < len(repeats) && duration(repeats[n]-repeats[n-1]) <= model.Failover {
-			n++
-		}
-		s := span{repeats[0] - longestPatience.Milliseconds(), repeats[n-1]}
-		if near := p.electionsBefore(s); n >= leastRepeats && near != nil {
-			all = append(all, span{min(max(near[0].From, s.from), repeats[0]), s.to})
-		}
-		repeats = repeats[n:]
-	}
-	return all
-}
-
-func byOffset(a, b traffic.Mark) int { return cmp.Compare(a.Offset, b.Offset) }
-
-// silencesIn returns the long times without progress, which include those before the first and after the last.
-func silencesIn(progress []int64) (all []span) {
-	last := int64(0)
-	for _, at := range progress {
-		if at-last >= consumerlag.Strict.Milliseconds() {
-			all = append(all, span{last, at})
-		}
-		last = at
-	}
-	return append(all, span{last, math.MaxInt64})
-}
-
-// commonSilence reports whether no group has made progress in the middle third of a time, and returns the first progress after that.
-func commonSilence(silences map[*Replay][]span, s span) (end int64, ok bool) {
-	third, end := s.length()/3, int64(math.MaxInt64)
-	for _, own := range silences {
-		i := slices.IndexFunc(own, func(v span) bool { return v.from < s.from+third && s.to-third < v.to })
-		if i < 0 {
-			return 0, false
-		}
-		end = min(end, own[i].to)
-	}
-	return end, true
-}
-
 // witnesses returns the pauses of a group that an outage can explain, unless better evidence shows whether brokers were down.
-func (p *History) witnesses(r *Replay, progress []int64, repeated []span) (all []witness) {
+func (p *History) witnesses(c *course) (all []witness) {
+	r := c.Replay
 	add := func(found []span, isDirect bool) {
 		for _, s := range found {
-			i := slices.IndexFunc(all, func(w witness) bool { return w.from < s.to && s.from < w.to && w.to-w.from > (s.to-s.from)/2 })
+			i := slices.IndexFunc(all, func(w witness) bool { return w.within(s).length() > 0 && w.length() > s.length()/2 })
 			if i < 0 && p.mayBeOutage(r, s) {
-				all = append(all, witness{s, r, isDirect})
-			} else if i >= 0 && isDirect {
-				all[i] = witness{span{min(all[i].from, s.from), max(all[i].to, s.to)}, r, true}
+				all, i = append(all, witness{span: s, Replay: r}), len(all)
+			}
+			if i >= 0 && isDirect {
+				all[i].addDirect(s)
 			}
 		}
 	}
-	add(p.waitsIn(r.tracks, progress), false)
-	add(repeated, true)
-	for _, t := range r.tracks {
-		if now := p.present.Partition(t.Place); p.elections() != nil && now != nil && now.Replicas.Known() && len(now.Replicas.V) < safeReplicas {
-			own, _ := p.progressOf(r, []*track{t})
-			add(lists.Where(p.waitsIn([]*track{t}, own), func(s span) bool { return p.electionsBefore(s) != nil }), true)
-		}
+	if r.isBystander { // nothing shows whether records have waited for it
+		add(lists.Where(c.pauses, func(s span) bool { return p.isAtElection(s, s.from) }), false)
+	} else {
+		add(p.waitsIn(r.tracks, c.pauses), false)
+	}
+	add(c.unconfirmed, true)
+	for _, t := range lists.Where(r.tracks, p.lacksSpare) {
+		progress, _ := p.progressOf([]*track{t})
+		own := p.waitsIn([]*track{t}, p.pausesIn(without(progress, c.unconfirmed)))
+		add(lists.Where(own, func(s span) bool { return p.electionsBefore(s) != nil && !p.hasPausedOnAllBrokers(c, s) }), true)
 	}
 	return all
+}
+
+// addDirect adds direct evidence to a pause, with the time that clients take to notice the beginning and the end of an outage.
+func (w *witness) addDirect(s span) {
+	w.span = span{min(w.from, s.from), max(w.to, s.to)}
+	reach := model.Failover.Milliseconds()
+	s = span{s.from - 2*reach, s.to + reach}.within(w.span)
+	w.direct = span{min(cmp.Or(w.direct.from, s.from), s.from), max(w.direct.to, s.to)}
+}
+
+// lacksSpare reports whether the loss of one broker can stop the partition of a track, in a history with elections.
+func (p *History) lacksSpare(t *track) bool {
+	now := p.present.Partition(t.Place)
+	return t.log != nil && p.elections() != nil && now != nil && now.Replicas.Known() && len(now.Replicas.V) < safeReplicas
+}
+
+// hasPausedOnAllBrokers reports whether a whole group has paused in just some time, although no broker has a replica of all its partitions.
+func (p *History) hasPausedOnAllBrokers(c *course, s span) bool {
+	isSame := func(o span) bool {
+		return duration(o.from-s.from).Abs() < consumerlag.Strict && duration(o.to-s.to).Abs() < consumerlag.Strict
+	}
+	replicas := map[int32]int{}
+	for _, t := range c.tracks {
+		if now := p.present.Partition(t.Place); now != nil {
+			for _, id := range now.Replicas.V {
+				replicas[id]++
+			}
+		}
+	}
+	return slices.ContainsFunc(c.pauses, isSame) && !slices.Contains(slices.Collect(maps.Values(replicas)), len(c.tracks))
 }
 
 // mayBeOutage reports whether a group has kept its consumers in a time of which nothing else shows the brokers.
@@ -225,21 +185,9 @@ func (r *Replay) hasLostMembers(s span) bool {
 	return false
 }
 
-// waitsIn returns the pauses in the progress of some tracks that are next to frequent commits, and in which ordinary records have waited.
-func (p *History) waitsIn(tracks []*track, progress []int64) (all []span) {
-	for i := 1; i < len(progress); i++ {
-		s := span{progress[i-1], progress[i]}
-		isFrequentFrom := func(first int) bool {
-			last := first + witnessCommits - 1
-			return first >= 0 && last < len(progress) && progress[last]-progress[first] < max(s.length(), model.Failover.Milliseconds())
-		}
-		// Compaction removes the commits before an outage, and those that time out are rare.
-		wasFrequent := isFrequentFrom(i-witnessCommits) || p.elections() != nil && isFrequentFrom(i)
-		if duration(s.to-s.from) >= consumerlag.Strict && wasFrequent && p.hasWaited(tracks, s) {
-			all = append(all, s)
-		}
-	}
-	return all
+// waitsIn returns those of the pauses of some tracks in which ordinary records have waited.
+func (p *History) waitsIn(tracks []*track, pauses []span) []span {
+	return lists.Where(pauses, func(s span) bool { return p.hasWaited(tracks, s) })
 }
 
 // hasWaited reports whether ordinary records have waited in a pause of some tracks, and no tool has ended that.
@@ -303,7 +251,7 @@ func (p *History) pauseOf(same []witness) (pause model.SharedPause) {
 		return slices.ContainsFunc(same, func(b witness) bool { return !sharesTopic(a.Replay, b.Replay) })
 	})
 	// An election at the end alone is weak evidence, because a repair can meet a restart by chance.
-	isStrong := pause.HasStrangers || slices.ContainsFunc(same, func(w witness) bool { return w.isDirect })
+	isStrong := pause.HasStrangers || slices.ContainsFunc(same, witness.isDirect)
 	pause.IsAtElection = p.isAtElection(s, pause.From.UnixMilli()) || isStrong && p.isAtElection(s, s.to)
 	pause.Groups = slices.Compact(slices.Sorted(slices.Values(lists.Map(same, func(w witness) string { return w.Name }))))
 	return pause

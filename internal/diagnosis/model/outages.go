@@ -47,6 +47,8 @@ type PartitionOutage struct {
 	First, Last time.Time
 	// IsOlder reports that the first poll already had the outage, so that only stored writes date it.
 	IsOlder bool
+	// isConfirmed reports that an outage of the kind Inferred is beyond doubt.
+	isConfirmed bool
 }
 
 // longestReturn is the time that clients need after a long outage. Members that have given up their sessions join again, and the
@@ -58,7 +60,7 @@ const Failover = 30 * time.Second
 
 // appendExcuses appends the time of the outage, with the time that clients need to return. That is no longer than the outage itself.
 func (o *PartitionOutage) appendExcuses(all episode.Excuses) episode.Excuses {
-	x := episode.Excuse{To: math.MaxInt64 / 2, IsDoubtful: o.Kind == Inferred}
+	x := episode.Excuse{To: math.MaxInt64 / 2, IsDoubtful: o.Kind <= Inferred && !o.isConfirmed}
 	if !o.From.IsZero() {
 		x.From = o.From.UnixNano()
 	}
@@ -116,8 +118,8 @@ func (all *Outages) retain(since time.Time) {
 	*all = slices.DeleteFunc(*all, func(o PartitionOutage) bool { return !o.To.IsZero() && since.Sub(o.To) > consumerlag.Dormant })
 }
 
-// longPause is longer than a move of the coordinators, or a common commit interval of 30 s.
-const longPause = 45 * time.Second
+// LongPause is longer than a move of the coordinators, or a common commit interval of 30 s.
+const LongPause = 45 * time.Second
 
 // SharedPause is a time in which groups with work have made no progress, for a reason that is probably not their own.
 type SharedPause struct {
@@ -133,13 +135,17 @@ type SharedPause struct {
 	IsAtElection bool
 	// HasStrangers reports that two of the groups have no common topic.
 	HasStrangers bool
+	// Bystanders is the number of groups outside the selection that have paused for the same time. Records need not have waited for them.
+	Bystanders int
 }
 
 // IsTold reports whether a pause is longer than a failover.
-func (p SharedPause) IsTold() bool { return p.Length(p.To) >= longPause }
+func (p SharedPause) IsTold() bool { return p.Length(p.To) >= LongPause }
 
 // ShowsBrokers reports whether hardly anything but an outage of brokers can explain a pause.
-func (p SharedPause) ShowsBrokers() bool { return p.IsAtElection && p.HasStrangers }
+func (p SharedPause) ShowsBrokers() bool {
+	return p.IsAtElection && (p.HasStrangers || p.Bystanders > 0)
+}
 
 // RecallSharedPauses replaces the pauses from a time on with those in the history of some groups. A history with fewer groups than an
 // earlier one changes nothing, because it lacks the groups that have gone on.
@@ -165,7 +171,9 @@ func (c *Cluster) sharedOutages(group string) (all Outages) {
 		default:
 			continue
 		}
-		all = append(all, PartitionOutage{Period: p.Period, Kind: Inferred, First: p.From, Last: p.To})
+		o := PartitionOutage{Period: p.Period, Kind: Inferred, First: p.From, Last: p.To}
+		o.isConfirmed = p.IsGeneral && p.ShowsBrokers()
+		all = append(all, o)
 	}
 	return all
 }

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/kscope/kscope/internal/base/lists"
+	"github.com/kscope/kscope/internal/source/survey/past"
 	"github.com/kscope/kscope/internal/traffic"
 )
 
@@ -18,13 +19,15 @@ func (s Span) interval(end time.Duration) traffic.Interval {
 	return traffic.Interval{From: millis(s.From), To: millis(s.To)}
 }
 
-// addDowntime adds the outages to a history. One in the background only gets them if a broker is missing or its leader
-// epochs show an election.
+// addDowntime adds the outages to a history. One in the background only gets them if a broker is missing, its leader
+// epochs show an election, or a named group has paused.
 func (s *survey) addDowntime(h *traffic.History) {
+	s.addBystanders(h)
 	elections := lists.Map(s.elections(h), func(x Span) traffic.Interval { return x.interval(s.began) })
 	isMissing := func(id int) bool { return !s.listed[s.tickAt(s.began)].has(id) }
+	_, hasPaused := past.FirstPause(h)
 	switch {
-	case h.Background && elections == nil && !slices.ContainsFunc(allBrokers(), isMissing):
+	case h.Background && elections == nil && !hasPaused && !slices.ContainsFunc(allBrokers(), isMissing):
 	case s.servesLog && !s.has(quorumLost, s.began):
 		h.Downtime = s.loggedDowntime()
 	case h.Background:
@@ -33,6 +36,16 @@ func (s *survey) addDowntime(h *traffic.History) {
 		h.Downtime = &traffic.Downtime{Elections: elections}
 		h.Unseen = append(h.Unseen, "which brokers were down (no controller can be asked from here)")
 	}
+}
+
+// addBystanders adds the other groups to the history of a named group that has paused.
+func (s *survey) addBystanders(h *traffic.History) {
+	first, hasPaused := past.FirstPause(h)
+	if s.named == nil || !hasPaused {
+		return
+	}
+	others := lists.Where(s.cluster.flows, func(f *Flow) bool { return !slices.Contains(s.named, f.group) && f.isVisible(s.began) })
+	h.Bystanders = history(others, inquiry{Span: Span{max(first.Sub(Clock(0))-past.BeforePause, 0), s.began}}).Groups
 }
 
 // begun returns the spans that have begun by the poll.
@@ -85,11 +98,12 @@ func addOutage(all []traffic.Outage, o traffic.Outage, partition int) []traffic.
 func (s *survey) elections(h *traffic.History) (narrowest []Span) {
 	var all []Span
 	for _, f := range s.cluster.flows {
-		if !slices.ContainsFunc(h.Groups, func(g *traffic.GroupHistory) bool { return g.Name == f.group }) {
-			continue
+		isOwn := func(g *traffic.GroupHistory) bool { return g.Name == f.group }
+		var layouts []layout
+		if slices.ContainsFunc(slices.Concat(h.Groups, h.Bystanders), isOwn) {
+			layouts = append(layouts, offsetsLayout(offsetsPartitionOf(f.group)))
 		}
-		layouts := []layout{offsetsLayout(offsetsPartitionOf(f.group))}
-		for i := range f.partitionsAt(s.began) {
+		for i := 0; slices.ContainsFunc(h.Groups, isOwn) && i < f.partitionsAt(s.began); i++ {
 			layouts = append(layouts, f.layoutOf(i))
 		}
 		for _, l := range layouts {

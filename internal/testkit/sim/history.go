@@ -105,6 +105,9 @@ func (f *Flow) pastMembers(s Span, cut Cut) (all []traffic.GroupChange) {
 		if !f.isClassic() && i > 0 && at >= cut.At && f.rosters[i].joined == i {
 			c.Left = f.memberIDs(i - 1)
 		}
+		for m := 0; !f.isClassic() && f.rosters[i].joined != i && at >= cut.At && m < len(c.Members); m++ {
+			c.Members[m].Host = "" // a new assignment does not repeat the record of its member
+		}
 		all = append(all, c)
 	}
 	all = append(all, f.pastRejoins(Span{max(s.From, cut.At), s.To})...)

@@ -13,7 +13,7 @@ const (
 	backgroundSteps, backgroundPauses = 24, 4
 	askedSteps, askedPauses           = 240, 120
 	closeSteps, closeBacklogs         = 48, 3
-	sampledStops                      = 3 // of a partition
+	sampledStops                      = 3 // of a partition, beside those in the time that is asked for
 
 	leastStep   = 5 * time.Second
 	longPause   = 10 * time.Second
@@ -125,7 +125,7 @@ func (f *Flow) pastStops(partition int, pauses []Span, q inquiry) (all []traffic
 		hasEnded := f.committed.at(f.tickAt(p.To), partition) != record
 		hasWaited := p.To-p.From >= leastWait && record < f.recordFrom(partition, p.To-leastWait)
 		isKnown := slices.ContainsFunc(all, func(s traffic.Stop) bool { return s.Sample.Offset == f.offsetOf(record) })
-		if !hasEnded || !hasWaited || isKnown || len(all) == sampledStops {
+		if !hasEnded || !hasWaited || isKnown || len(all) >= sampledStops && !q.isAsked && p.To < q.To-traffic.Recent {
 			continue
 		}
 		if s := f.sample(partition, record, q.To); s != nil {

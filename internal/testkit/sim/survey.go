@@ -3,7 +3,6 @@ package sim
 import (
 	"cmp"
 	"context"
-	"errors"
 	"fmt"
 	"os"
 	"slices"
@@ -125,7 +124,7 @@ func (s *survey) visitBroker(id int) {
 	case down.kind == frozen:
 		v.Err = os.ErrDeadlineExceeded
 	default:
-		v.Err = errors.New("connection refused")
+		v.Err = fmt.Errorf("connect to %s: connection refused", v.Addr)
 	}
 	if s.reached.has(id) {
 		v.Remote = addressOf(id)

@@ -210,6 +210,9 @@ func reportPause(q *check.Pass, v traffic.Interval, p model.SharedPause) {
 	f.Is(casePastSilence)
 	f.Show("Leaders changed, and %s stood still from %s to %s",
 		words.Groups(p.Groups), words.ClockBefore(p.From, q.Now), words.ClockBefore(p.To, q.Now))
+	if p.Bystanders > 0 {
+		f.Show("So did %s", words.Count(p.Bystanders, "other group"))
+	}
 	f.Show("Writes with acks=all have probably failed too")
 	f.Remedy = watchBrokers
 }

@@ -15,7 +15,7 @@ import (
 var caseSharedPause = &check.Case{
 	Cause: "shared-outage",
 	When: check.Doc("Groups have made no progress for some time in which the brokers were not seen. " +
-		"Leaders have changed then or shortly before, or records waited for groups without a common topic."),
+		"Leaders have changed then or shortly before, records waited for groups without a common topic, or the groups beside a named one paused too."),
 }
 
 // addSharedPauses adds one finding for each pause that can be an outage of brokers. No group is to blame for it.
@@ -26,9 +26,13 @@ func addSharedPauses(q *check.Pass) {
 		}
 		text := words.Count(len(p.Groups), "group") + " stopped at the same time"
 		like := "brokers are down"
-		if p.IsAtElection {
+		switch {
+		case p.IsAtElection:
 			text = "commits stopped when leaders changed"
-		} else if !p.HasStrangers {
+		case p.HasStrangers:
+		case p.Bystanders > 0:
+			text = "commits stopped together with those of " + words.Count(p.Bystanders, "other group")
+		default:
 			text = "commits stopped after leaders had changed"
 		}
 		if !p.HasStrangers {

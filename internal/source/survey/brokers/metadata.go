@@ -34,6 +34,16 @@ type Leader struct{ Index, ID int32 }
 // Lacks reports whether a topic does not exist, or the user may not see it.
 func (m *Metadata) Lacks(topic string) bool { return m.Leaders[topic] == nil }
 
+// IsReplicated reports whether any topic has several replicas. Otherwise no broker waits for another one.
+func (m *Metadata) IsReplicated() bool {
+	for _, factor := range m.Factors {
+		if factor > 1 {
+			return true
+		}
+	}
+	return false
+}
+
 // Connect connects to the cluster, and returns its topics.
 func (s *Pool) Connect(ctx context.Context) (*Metadata, error) {
 	if err := s.dialBootstrap(ctx); err != nil {

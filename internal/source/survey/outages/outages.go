@@ -77,14 +77,17 @@ func (s *Search) Finish(ctx context.Context, p *offsets.Present, r past.Result) 
 	d.Elections = slices.DeleteFunc(d.Elections, isOver)
 }
 
-// Explain adds the outages to a history in the background, if replicas are missing or leaders changed before the survey began.
+// Explain adds the outages to a history in the background, if replicas are missing, leaders changed before the survey began, or a named
+// group has paused.
 func (f *Finder) Explain(ctx context.Context, p *offsets.Present, r past.Result) {
 	h := r.History
 	f.first = cmp.Or(f.first, h.To)
 	elections := lists.Where(electionsIn(r), func(v traffic.Interval) bool { return v.From < f.first.UnixMilli() })
 	since := f.first.Add(-recentTime)
 	isRecent := func(v traffic.Interval) bool { return v.To > since.UnixMilli() }
-	if f.recent == nil && (slices.ContainsFunc(elections, isRecent) || p.Shrunk != nil && h.To.Equal(f.first)) {
+	_, hasPaused := past.FirstPause(h)
+	isSuspect := slices.ContainsFunc(elections, isRecent) || p.Shrunk != nil && h.To.Equal(f.first) || hasPaused && p.IsReplicated()
+	if f.recent == nil && isSuspect {
 		f.recent, _ = f.Begin(ctx, since).wait(ctx, p)
 	}
 	if elections == nil && f.recent == nil {

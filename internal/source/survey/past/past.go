@@ -66,6 +66,7 @@ func (r *Reader) Named(ctx context.Context, p *offsets.Present, c *suspects.Choi
 	q.readGroups(gaps.Once(ctx), c)
 	q.readStops(gaps.Once(ctx))
 	q.readOtherTenures(ctx)
+	q.readBystanders(ctx)
 	return q.finish(c)
 }
 
@@ -81,6 +82,7 @@ func (r *Reader) Since(ctx context.Context, p *offsets.Present, c *suspects.Choi
 	}
 	q.read(gaps.Once(ctx), slices.ContainsFunc(sample, func(t trait.Profile) bool { return t.Shape.Transactional }))
 	q.readOtherTenures(ctx)
+	q.readBystanders(ctx)
 	return q.finish(c)
 }
 

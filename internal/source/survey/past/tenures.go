@@ -6,7 +6,6 @@ import (
 
 	"github.com/kscope/kscope/internal/base/lists"
 	"github.com/kscope/kscope/internal/group"
-	"github.com/kscope/kscope/internal/source/coordinatorlog"
 	"github.com/kscope/kscope/internal/source/survey/inventory"
 	"github.com/kscope/kscope/internal/source/survey/unselected"
 	"github.com/kscope/kscope/internal/traffic"
@@ -20,23 +19,8 @@ func (q *inquiry) readOtherTenures(ctx context.Context) {
 	}
 	h := q.result
 	own := lists.Where(lists.Flat(h.Groups, (*traffic.GroupHistory).Tenures), func(t traffic.Tenure) bool { return t.At > h.From.UnixMilli() })
-	names := q.counterparts(own)
-	if names == nil {
-		return
-	}
-	options := q.LogOptions(q.pool.Codec)
-	options.WantsGroup = func(name string) bool { return isIn(names, name) }
-	claim := coordinatorlog.Claim{Budget: q.driver.ForSuspects(), Since: h.From, Earlier: coordinatorlog.LeastEarlier}
-	all := q.driver.Locate(options, claimsLike(claim, q.OffsetsLogsOf(names)))
-	q.driver.Read(ctx, all, nil)
-	for _, x := range all {
-		if x.Why != nil || x.IsEmpty() {
-			continue
-		}
-		for _, g := range x.Reader.Groups {
-			g.Complete = x.Reader.Complete
-			h.OtherTenures = append(h.OtherTenures, g.Tenures()...)
-		}
+	for _, x := range q.readOthers(ctx, q.counterparts(own), h.From) {
+		h.OtherTenures = append(h.OtherTenures, lists.Flat(x.Reader.Groups, (*traffic.GroupHistory).Tenures)...)
 	}
 }
 

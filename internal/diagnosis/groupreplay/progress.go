@@ -1,0 +1,225 @@
+package groupreplay
+
+import (
+	"cmp"
+	"math"
+	"slices"
+	"time"
+
+	"github.com/kscope/kscope/internal/base/lists"
+	"github.com/kscope/kscope/internal/diagnosis/consumerlag"
+	"github.com/kscope/kscope/internal/diagnosis/model"
+	"github.com/kscope/kscope/internal/traffic"
+)
+
+// This file finds when groups have got further. A coordinator appends commits and generations that it cannot acknowledge, so its log
+// is not silent in an outage.
+
+const (
+	// witnessCommits is the number of commits that a group must have made in the same length of time next to a pause. Jobs that
+	// run together make fewer.
+	witnessCommits = 4
+	// leastRepeats is the number of joins that make a series.
+	leastRepeats = 4
+	// longestPatience is the time within which a consumer gives up a coordinator that confirms nothing.
+	longestPatience = 90 * time.Second
+)
+
+// course has the times in which a group has not got further. The commits of all groups together would take much memory.
+type course struct {
+	*Replay
+	// silences are the long times without progress, and pauses those of them that are next to frequent commits.
+	silences, pauses []span
+	// retries are the times of repeated commits, and series those with the times of repeated joins.
+	retries, series []span
+	// unconfirmed are the series that the coordinator explains, with the time before the first join.
+	unconfirmed []span
+}
+
+// coursesOf returns the course of each group. A consumer that polls too rarely also joins again and again, so a series
+// only counts as unconfirmed if leaders have changed, or if all other groups were in trouble too.
+func (p *History) coursesOf(replays []*Replay) []*course {
+	all := lists.Map(replays, func(r *Replay) *course {
+		progress, retries := p.progressOf(r.tracks)
+		joins := distinctSeconds(lists.Map(r.Changes, func(c traffic.GroupChange) int64 { return c.At }))
+		c := &course{Replay: r, silences: silencesIn(progress), pauses: p.pausesIn(progress), retries: joined(retries)}
+		c.series = joined(append(seriesIn(joins), c.retries...))
+		return c
+	})
+	for _, c := range all {
+		for _, s := range c.series {
+			earliest := s.from - longestPatience.Milliseconds()
+			if slices.ContainsFunc(c.retries, func(o span) bool { return o.from == s.from }) {
+				earliest = s.from // the commit before has been confirmed
+			}
+			if from, isShared := sharedSince(all, c, s); isShared {
+				c.unconfirmed = append(c.unconfirmed, span{min(max(from, earliest), s.from), s.to})
+			} else if near := p.electionsBefore(span{earliest, s.to}); near != nil {
+				c.unconfirmed = append(c.unconfirmed, span{min(max(near[0].From, earliest), s.from), s.to})
+			}
+		}
+	}
+	for _, c := range lists.Where(all, func(c *course) bool { return c.unconfirmed != nil }) {
+		progress, _ := p.progressOf(c.tracks)
+		progress = without(progress, c.unconfirmed)
+		c.silences, c.pauses = silencesIn(progress), p.pausesIn(progress)
+	}
+	return all
+}
+
+// sharedSince returns when the trouble began that other groups had at the end of the series of one group. It fails if none had any, or if
+// any got further then.
+func sharedSince(all []*course, own *course, series span) (from int64, ok bool) {
+	end := span{max(series.from, series.to-model.Failover.Milliseconds()), series.to}
+	covers := func(s span) bool { return s.covers(end) }
+	from = math.MaxInt64
+	for _, c := range all {
+		switch troubles := lists.Where(slices.Concat(c.pauses, c.series), covers); {
+		case c == own:
+		case troubles != nil:
+			from = min(from, troubles[0].from)
+		case !slices.ContainsFunc(c.silences, covers):
+			return 0, false
+		}
+	}
+	return from, from != math.MaxInt64
+}
+
+// covers reports whether a span has the middle third of another one.
+func (s span) covers(other span) bool {
+	third := other.length() / 3
+	return s.from < other.from+third && other.to-third < s.to
+}
+
+// hasPausedWith reports whether a group that commits often has had a pause of about some time.
+func (c *course) hasPausedWith(s span) bool {
+	return slices.ContainsFunc(slices.Concat(c.pauses, c.unconfirmed), func(own span) bool { return own.covers(s) && s.covers(own) })
+}
+
+// progressOf returns the times at which a group has got further in any of some tracks; those within a second count once. It also returns
+// the times from a commit until the consumer has sent it again after later ones, as a library does when a request has timed out.
+func (p *History) progressOf(tracks []*track) (progress []int64, retries []span) {
+	for _, t := range tracks {
+		commits := marks(p.unpacker.Marks(t.past))
+		highest := int64(traffic.NoOffset)
+		for i, c := range commits {
+			// A client that repeats failed commits goes back and forth. After a rewind, it keeps going.
+			isSteady := i >= witnessCommits && slices.IsSortedFunc(commits[i-witnessCommits:i+1], byOffset)
+			if c.Offset > highest || isSteady {
+				progress, highest = append(progress, c.At), c.Offset
+			} else if first, isRetry := commits.original(i); isRetry {
+				retries = append(retries, span{first.At, c.At})
+			}
+		}
+	}
+	return distinctSeconds(progress), retries
+}
+
+// original returns the recent commit that the commit with an index repeats after higher ones. A tool has no leader epoch.
+func (all marks) original(i int) (first traffic.Mark, ok bool) {
+	c := all[i]
+	if i == 0 || c.Offset >= all[i-1].Offset {
+		return first, false
+	}
+	recent := all[max(all.upTo(c.At-longestPatience.Milliseconds())-1, 0):i]
+	j := slices.IndexFunc(recent, func(o traffic.Mark) bool { return o.Offset == c.Offset && o.Epoch == c.Epoch })
+	if j < 0 {
+		return first, false
+	}
+	return recent[j], true
+}
+
+// joined returns some spans in their order. Those that are no further apart than a failover takes become one.
+func joined(spans []span) (all []span) {
+	slices.SortFunc(spans, func(a, b span) int { return cmp.Compare(a.from, b.from) })
+	for _, s := range spans {
+		if n := len(all); n > 0 && duration(s.from-all[n-1].to) <= model.Failover {
+			all[n-1].to = max(all[n-1].to, s.to)
+		} else {
+			all = append(all, s)
+		}
+	}
+	return all
+}
+
+func byOffset(a, b traffic.Mark) int { return cmp.Compare(a.Offset, b.Offset) }
+
+func distinctSeconds(all []int64) []int64 {
+	slices.Sort(all)
+	return slices.CompactFunc(all, func(a, b int64) bool { return duration(a-b).Abs() < time.Second })
+}
+
+// without removes the times within some spans.
+func without(times []int64, spans []span) []int64 {
+	for _, s := range spans {
+		times = slices.DeleteFunc(times, func(at int64) bool { return s.from < at && at < s.to })
+	}
+	return times
+}
+
+// seriesIn returns the spans in which some times follow each other closely.
+func seriesIn(times []int64) (all []span) {
+	for len(times) > 0 {
+		n := 1
+		for n < len(times) && duration(times[n]-times[n-1]) <= model.Failover {
+			n++
+		}
+		if n >= leastRepeats {
+			all = append(all, span{times[0], times[n-1]})
+		}
+		times = times[n:]
+	}
+	return all
+}
+
+// silencesIn returns the long times without progress, which include those before the first and after the last.
+func silencesIn(progress []int64) (all []span) {
+	last := int64(0)
+	for _, at := range progress {
+		if at-last >= consumerlag.Strict.Milliseconds() {
+			all = append(all, span{last, at})
+		}
+		last = at
+	}
+	return append(all, span{last, math.MaxInt64})
+}
+
+// pausesIn returns the long times without progress that are next to frequent commits.
+func (p *History) pausesIn(progress []int64) (all []span) {
+	for i := 1; i < len(progress); i++ {
+		s := span{progress[i-1], progress[i]}
+		isFrequentFrom := func(first int) bool {
+			last := first + witnessCommits - 1
+			return first >= 0 && last < len(progress) && progress[last]-progress[first] < max(s.length(), model.Failover.Milliseconds())
+		}
+		// Compaction removes the commits before an outage, and those that time out are rare.
+		wasFrequent := isFrequentFrom(i-witnessCommits) || p.elections() != nil && isFrequentFrom(i)
+		if duration(s.length()) >= consumerlag.Strict && wasFrequent {
+			all = append(all, s)
+		}
+	}
+	return all
+}
+
+// commonSilence returns the longest time in which no group has made progress, and that overlaps a span. It is empty if there is none.
+func commonSilence(courses []*course, s span) (longest span) {
+	overlaps := func(v span) bool { return v.from < s.to && s.from < v.to }
+	common := []span{{0, math.MaxInt64}}
+	for _, c := range courses {
+		own := lists.Where(c.silences, overlaps)
+		common = lists.Flat(common, func(a span) []span { return lists.Where(lists.Map(own, a.within), overlaps) })
+		common = lists.Where(common, func(v span) bool { return v.length() > 0 })
+	}
+	for _, v := range common {
+		if v.within(s).length() > longest.within(s).length() {
+			longest = v
+		}
+	}
+	return longest
+}
+
+// within returns the part of a span that lies in another one.
+func (s span) within(other span) span {
+	from := max(s.from, other.from)
+	return span{from, max(min(s.to, other.to), from)}
+}
