@@ -129,13 +129,12 @@ func (r *Replay) findDoubts(tracks []*track, readers map[*partitionLog][]*track)
 		return
 	}
 	for _, still := range r.standstills(tracks) {
-		wasHelped := r.hasChanged(max(still.from, still.to-episode.Restart.Milliseconds()), still.to) || r.hasLostMembers(still)
-		if wasHelped || p.isHeld(topic, still) || r.isInOutage(tracks[0], still) {
+		if p.isHeld(topic, still) || r.isInOutage(tracks[0], still) {
 			continue
 		}
 		halts := p.haltsIn(tracks, still)
 		grows := func(h halt) bool { return h.track.log.growsIn(still) }
-		if !p.suggestsOldRecords(halts, still) || !slices.ContainsFunc(halts, grows) {
+		if !slices.ContainsFunc(halts, halt.isLate) && (!p.suggestsOldRecords(halts, still) || !slices.ContainsFunc(halts, grows)) {
 			continue
 		}
 		from := still.to
@@ -193,7 +192,12 @@ func (c *partitionLog) waitedSince(h halt) int64 {
 	return max(h.from, latest.UnixMilli())
 }
 
-// standstills returns the unusually long times between the commits of some tracks.
+// wasHelped reports whether the members of a group have changed for a time without commits to end.
+func (r *Replay) wasHelped(s span) bool {
+	return r.hasChanged(max(s.from, s.to-episode.Restart.Milliseconds()), s.to) || r.hasLostMembers(s)
+}
+
+// standstills returns the unusually long times between the commits of some tracks that have ended without help.
 func (r *Replay) standstills(tracks []*track) (unusual []span) {
 	var times []int64
 	for _, t := range tracks {
@@ -205,7 +209,7 @@ func (r *Replay) standstills(tracks []*track) (unusual []span) {
 	times = slices.CompactFunc(times, func(a, b int64) bool { return duration(a-b).Abs() < sameRequest })
 	var long []span
 	for i := 1; i < len(times); i++ {
-		if s := (span{times[i-1], times[i]}); s.from >= r.begin && s.length() >= lateBy {
+		if s := (span{times[i-1], times[i]}); s.from >= r.begin && s.length() >= lateBy && !r.wasHelped(s) {
 			long = append(long, s)
 		}
 	}
@@ -246,21 +250,18 @@ func (p *History) mayGetOldRecords(tracks []*track) bool {
 	return slices.ContainsFunc(tracks, hasSign) || batchedTime(p.tailOf(tracks[0].Topic)) > 0
 }
 
-// suggestsOldRecords reports whether the records of a standstill can have been stored at its end. The batches at the halts decide that if they
-// were read, and otherwise the newest records of the topic.
+// isRead reports whether the batch at a halt was read.
+func (h halt) isRead() bool { return h.stop != nil && h.stop.Arrival.Written != 0 }
+
+// isLate reports whether the batch at a halt shows that its first record was stored long after its timestamp.
+func (h halt) isLate() bool {
+	return h.isRead() && h.stop.Arrival.Earliest(h.to+lateBy)-h.stop.Arrival.Written >= lateBy
+}
+
+// suggestsOldRecords reports whether the newest records of a topic suggest that those of a standstill were stored at its end. That only
+// counts if no batch at the halts was read.
 func (p *History) suggestsOldRecords(halts []halt, still span) bool {
-	isRead := false
-	for _, h := range halts {
-		if h.stop == nil || h.stop.Arrival.Written == 0 {
-			continue
-		}
-		a := h.stop.Arrival
-		if a.Earliest(h.to+lateBy)-a.Written >= lateBy {
-			return true
-		}
-		isRead = true
-	}
-	if isRead || len(halts) == 0 {
+	if len(halts) == 0 || slices.ContainsFunc(halts, halt.isRead) {
 		return false
 	}
 	tail := p.tailOf(halts[0].track.Topic)

@@ -32,6 +32,8 @@ type audit struct {
 	endsOld bool
 	// isDisordered reports that timestamps of its topic keep going back, so that even the highest one so far can be old.
 	isDisordered bool
+	// slowest is the lowest offset at which a group is at the end of the history.
+	slowest int64
 	// mayBeAhead reports a commit that seems to precede its records, but can be from an earlier log.
 	mayBeAhead bool
 }
@@ -66,7 +68,7 @@ func (p *History) credibleLogs() []*traffic.LogHistory {
 
 func (p *History) auditLogs() []*audit {
 	all := lists.Map(p.Logs, func(log *traffic.LogHistory) *audit {
-		a := &audit{log: log, verdicts: make([]verdict, len(log.Probes))}
+		a := &audit{log: log, verdicts: make([]verdict, len(log.Probes)), slowest: log.End}
 		if now := p.present.Partition(a.place()); now != nil {
 			a.endsOld = getsOldRecords(log, now)
 		}
@@ -92,6 +94,7 @@ func (a *audit) place() model.Place { return model.Place{Topic: a.log.Topic, Ind
 func (a *audit) add(commits marks, history span) {
 	clock, prompt := model.ClockError.Milliseconds(), consumerlag.Strict.Milliseconds()
 	last, isOfOneLog := commits.at(history.to), isOfOneLog(commits)
+	a.slowest = min(a.slowest, last)
 	for i, x := range a.log.Probes {
 		long, shortly := commits.at(x.Written-clock), commits.at(x.Written-prompt)
 		v := unread
@@ -136,10 +139,21 @@ func (a *audit) isConfirmed() bool {
 	for _, v := range a.verdicts {
 		counts[v]++
 	}
-	if a.isDisordered && counts[confirmed] <= counts[readLater] {
+	if a.isDisordered && counts[confirmed] <= counts[readLater] && !a.wasCurrent() {
 		return false
 	}
 	return counts[confirmed] > counts[ahead]
+}
+
+// wasCurrent reports whether successive probes before all unread records are confirmed. The highest timestamp was then that of the
+// present, whatever other records had.
+func (a *audit) wasCurrent() bool {
+	for i := 1; i < len(a.verdicts) && a.log.Probes[i].Offset <= a.slowest; i++ {
+		if a.verdicts[i-1] == confirmed && a.verdicts[i] == confirmed {
+			return !slices.Contains(a.verdicts[1:i], readLater) // no commit precedes the first record
+		}
+	}
+	return false
 }
 
 // credibleProbes returns the probes that no contradiction discredits.
