@@ -29,7 +29,8 @@ type Change struct {
 	causes   []string // the causes that the finding has had
 	origin   int      // the ID of the finding's first incident, to which it returns when it leaves another incident
 	serious  Row      // the last form in which the finding was a warning or an error; zero if there is none
-	hasEnded bool     // the finding has had its end, and only stays as the cause of a move
+	phase    phase
+	hasEnded bool // the finding has had its end, and only stays as the cause of a move
 }
 
 // ending returns a copy of the last form of a finding, alone. A state that has faded into a notice gets its last serious form.
@@ -99,6 +100,7 @@ func (a *Alerts) Update(all Incidents, now time.Time) (changes []Change) {
 			c.origin = old.origin
 			c.serious = old.serious
 			c.hasEnded = old.hasEnded
+			c.phase = old.phase
 		}
 		if f.Severity > Notice {
 			c.serious = f
@@ -113,7 +115,8 @@ func (a *Alerts) Update(all Incidents, now time.Time) (changes []Change) {
 		if old != nil && f.Flow.IsState && f.Story.HasEnded() {
 			c.Event, c.hasEnded = Ends, true
 		}
-		if hasNewCause := c.noteCause(); hasNewCause || c.hasEnded || differs(old.Finding, f.Finding) {
+		if hasNewCause := c.noteCause(); hasNewCause || c.hasEnded || differs(old.Finding, f.Finding) || c.phase.follow(f.Finding, now) {
+			c.phase = phaseOf(f.Finding)
 			changes = append(append(changes, silent...), c)
 			silent = nil
 		} else if f.Parent == nil {

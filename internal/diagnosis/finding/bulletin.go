@@ -27,6 +27,7 @@ type entry struct {
 	worst *Incident // the last form with the highest severity
 	told  []explanation
 	gist  string // the last one that was told
+	phase phase
 	// unchecked is the last Span.UncheckedSince that was told.
 	unchecked time.Time
 	course    Course
@@ -163,9 +164,11 @@ func (e *entry) update(in *Incident) []Item {
 	}
 	isNewGist := now.lead.Gist != "" && now.lead.Gist != e.gist
 	e.gist = cmp.Or(now.lead.Gist, e.gist)
-	if slices.Contains(e.told, why) && !isNewGist || now.lead.Flow.IsAftermath && e.told != nil {
+	isOutdated := e.phase.follow(now.lead, in.Course.Seen)
+	if slices.Contains(e.told, why) && !isNewGist && !isOutdated || now.lead.Flow.IsAftermath && e.told != nil {
 		return nil
 	}
+	e.phase = phaseOf(now.lead)
 	e.told = append(e.told, why)
 	if len(e.told) == 1 {
 		return []Item{{Begins, in}}
