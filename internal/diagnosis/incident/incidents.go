@@ -166,10 +166,15 @@ func (f *item) refineRemedy(effect *item) {
 // outlast f. It does the same for a check that was not possible during a planned stop.
 func (f *item) excusePassingEffect(effect *item) {
 	isPassing := effect.Severity == finding.Warning && effect.Kind != finding.Damage && !effect.outlasts(f)
-	isGapOfRestart := effect.Unchecked != nil && plannedStops.selects(f) // whether a poll meets the restart is chance
+	isGapOfRestart := effect.Unchecked != nil && plannedStops.selects(f) && !effect.isBlindness() // whether a poll meets the restart is chance
 	if isPassing || isGapOfRestart {
 		effect.weigh(followsPlan)
 	}
+}
+
+// isBlindness reports whether a finding says that kscope reaches no broker at all, which no restart of one explains.
+func (f *item) isBlindness() bool {
+	return slices.ContainsFunc(f.Unchecked, func(u finding.Unchecked) bool { return u.Check == "brokers" })
 }
 
 // takeRemedyOfSeriousEffect replaces the remedy of the planned event f with the remedy of an effect that no plan should

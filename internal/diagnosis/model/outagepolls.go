@@ -99,7 +99,7 @@ func (c *Cluster) followOutages(r *traffic.Round) {
 		}
 	}
 	c.noteReturns(missing)
-	if len(missing) > 1 { // internal topics have three replicas, and need two
+	if len(missing) > 1 && c.countOutOfSync(missing) > 1 { // internal topics have three replicas, and need two
 		hidden = LastReplica
 	}
 	c.polls.hidden.follow(hidden, p)
@@ -110,6 +110,19 @@ func (c *Cluster) followOutages(r *traffic.Round) {
 	for _, g := range c.groups.Values() {
 		c.forgetFailedJoins(g)
 	}
+}
+
+// countOutOfSync returns how many of some brokers do not respond, or are in sync for no partition that has a leader.
+func (c *Cluster) countOutOfSync(ids map[int32]bool) int {
+	left := maps.Clone(ids)
+	for _, p := range c.partitions.List() {
+		for _, id := range p.InSync.V {
+			if left[id] && !p.Leaderless.IsOngoing() && c.polls.silent[id].IsZero() {
+				delete(left, id)
+			}
+		}
+	}
+	return len(left)
 }
 
 // noteReturns notes the return of the brokers that were already down at the first poll.

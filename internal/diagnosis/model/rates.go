@@ -14,6 +14,11 @@ func (p *Partition) WriteRate() float64 {
 		return 0
 	}
 	from := Later(time.Unix(0, p.arrivals.Steps()[0].Last), p.End.At.Add(-rateTime))
+	for _, o := range p.Outages.Seen() { // its producers have lost records then, or have sent them at its end
+		if o.To.After(from) && o.To.Before(p.End.At) {
+			from = o.To
+		}
+	}
 	return float64(p.End.V-p.EndAt(from)) / max(p.End.At.Sub(from).Seconds(), 1)
 }
 

@@ -56,7 +56,7 @@ func findUnderReplicated(q *check.Pass) {
 		return len(p.Dropped) > 0 && (isShrunk(q, p) && !isNew || p.Shrunk.Length(p.InSync.At) >= shrunkFor)
 	})
 	missingIn := func(p *model.Partition) string { return words.Ids(slices.Sorted(slices.Values(p.Dropped))) }
-	for _, same := range lists.GroupBy(all, missingIn) {
+	for _, same := range lists.Flat(lists.GroupBy(all, missingIn), lists.With(q, shrunkTogether)) {
 		v := during(same, func(p *model.Partition) (model.Period, model.Seen) { return p.Shrunk, p.InSync.Seen })
 		p, list, lasts := same[0], lists.Map(same, placeOf), slices.ContainsFunc(same, lists.With(q, isShrunk))
 		verb := finding.Plain("lacked")
@@ -89,6 +89,16 @@ func findUnderReplicated(q *check.Pass) {
 		}
 		signs.SuggestDoctor(q, f)
 	}
+}
+
+// shrunkTogether divides some partitions by the times in which they have lacked replicas. In traffic, Metadata is too rare to show these.
+func shrunkTogether(q *check.Pass, all []*model.Partition) [][]*model.Partition {
+	last := slices.MaxFunc(all, func(a, b *model.Partition) int { return a.Shrunk.From.Compare(b.Shrunk.From) })
+	earlier, later := lists.Split(all, func(p *model.Partition) bool { return p.Shrunk.Until(q.Now).Before(last.Shrunk.From) })
+	if !q.Asked || earlier == nil || later == nil {
+		return [][]*model.Partition{all}
+	}
+	return append(shrunkTogether(q, earlier), later)
 }
 
 // sayRunning adds that the brokers which some partitions lack are still part of the cluster.
