@@ -35,6 +35,7 @@ type judge struct {
 	Standing // the figures of the present, without a state
 	habits   Habits
 	starts   []episode.Moment // of the stop of each head
+	isAtPill bool             // any head is, which shows a cause of the reader's own
 	patience time.Duration    // the pause that is a stop if nothing shows the rhythm
 }
 
@@ -59,6 +60,7 @@ func newJudge(f *Flow, p *Present, tolerance Tolerance) *judge {
 	}
 	j.Usual, j.HasHabit = j.habits.pauses.usual, j.habits.pauses.isKnown
 	j.Limit = j.limit(j.habits.pauses, p.IsVisit)
+	j.isAtPill = slices.ContainsFunc(p.Heads, func(h Head) bool { return h.IsAtPill })
 	j.measure()
 	for i, h := range p.Heads {
 		// Each start is a try, and a poison pill is no habit, so no rhythm excuses these pauses.

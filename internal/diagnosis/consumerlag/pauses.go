@@ -75,8 +75,9 @@ func (j *judge) firstStart(parts []int) episode.Time {
 // stopOf returns the open stop of a head, without its members.
 func (j *judge) stopOf(h *Head) episode.Episode {
 	facts := h.facts()
-	facts.Members, facts.Delay, facts.Now = nil, j.habits.floor, h.Seen
-	if h.IsAtPill || j.isAway() && j.staysAway() {
+	facts.Members, facts.Now = nil, h.Seen
+	facts.Delay, facts.Rhythm = j.habits.floor, j.Usual
+	if j.isAtPill || j.isAway() && j.staysAway() {
 		facts.Excuses = facts.Excuses.Certain()
 	}
 	if j.continuesAfterMove(h.Track) {
@@ -93,7 +94,7 @@ func (j *judge) trustsEstimates(h *Head, certain time.Duration) bool {
 	case !t.hasMoved && t.isQueued:
 		return false // the partition can have waited for its turn before it was first seen, too
 	case !t.hasMoved && h.IsHeldUp: // no poll in an outage can confirm a stop that began before it
-		return h.IsAtPill || j.isAway() || certain >= j.longestInterval()
+		return j.isAtPill || j.isAway() || certain >= j.longestInterval()
 	case !t.hasMoved:
 		return certain >= j.longestInterval() || j.isAway() && certain > 0
 	case !t.arrival(max(h.Offset, t.unread)).isKnown:

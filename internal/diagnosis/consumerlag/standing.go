@@ -114,6 +114,16 @@ func (s *Standing) FollowsStop() bool { return s.AwaitsTurn || s.Lacks == LacksT
 // IsGone reports whether the reader is not expected to read any more.
 func (s *Standing) IsGone() bool { return s.State == Retired || s.State == Replaced }
 
+// trendOf returns the trend of some backlogs that have ended.
+func trendOf(d episode.Decline) Trend {
+	t := Trend{From: d.Start().Time(), To: d.Closing().End.Time()}
+	for _, e := range d {
+		t.Before, t.After = t.Before+e.Lag-e.Rise, t.After+e.Lag
+	}
+	t.Read, t.Written = d.Rates()
+	return t
+}
+
 func (s stretch) trend() Trend {
 	t := Trend{
 		From: time.Unix(0, s.from.at), To: time.Unix(0, s.to.at), Before: s.from.lag, After: s.to.lag,

@@ -126,6 +126,9 @@ func (t *Track) Add(p Point) {
 	t.keepNext(p, lastSeen)
 }
 
+// WasMoved reports whether the present offset is not known to be from a consumer.
+func (t *Track) WasMoved() bool { return t.origin != episode.ByConsumer }
+
 // Stood returns when the track came to its offset, and when it was last seen there.
 func (t *Track) Stood() (from, to time.Time) { return time.Unix(0, t.moved), time.Unix(0, t.confirmed) }
 

@@ -72,7 +72,7 @@ func (j *judge) trend() (s Standing, ok bool) {
 		s.IsOverdue = j.Wait > j.Tolerance.Wait && c.longestPause() >= limit
 		return s, true
 	}
-	if j.hasJustResumed() {
+	if j.isOnlyInterrupted() {
 		return j.awaitsTrend(c.whole(), c.onset()), true
 	}
 	if part, ok := c.decline(); ok {
@@ -85,27 +85,42 @@ func (j *judge) trend() (s Standing, ok bool) {
 	return s, false
 }
 
-// earlierDecline returns the state of a flow in an outage, if it has a backlog beyond the tolerance without that. Its lag shows no
-// trend, because it also falls when the producers cannot write.
+// earlierDecline returns the state of a flow in an outage, if its backlog was beyond the limit and still rose at the last commit. Its lag
+// shows no trend, because it also falls when the producers cannot write.
 func (j *judge) earlierDecline() (s Standing, ok bool) {
-	hasBacklog := func(h Head) bool {
-		_, isOpen := h.Track.Backlog()
-		return isOpen
-	}
-	if !slices.ContainsFunc(j.Heads, hasBacklog) || !j.isBehind() || j.waitAtWork(withoutOutages) <= j.Tolerance.Wait {
+	limit := j.BacklogLimit(j.Tolerance)
+	var rising episode.Decline
+	parts := j.parts(func(i int, h *Head) bool {
+		e, isOpen := h.Track.Backlog()
+		waited := e.Wait - h.Track.OutageExcuses().Certain().Inside(e.Start.Time().UnixNano(), e.Next.At.Time().UnixNano())
+		wasRising := isOpen && waited > limit && h.Track.climb.IsRising()
+		if wasRising {
+			e.Partition = int32(i)
+			rising = append(rising, e.AtPeak(""))
+		}
+		return wasRising
+	})
+	if parts == nil {
 		return s, false
 	}
-	part, ok := j.excursion.decline()
-	if !ok {
-		return s, false
-	}
-	return j.fallsBehind(part, false), true
+	s = j.Standing
+	s.State, s.Since, s.Parts = FallsBehind, rising.Start().Told(), parts
+	s.IsOverdue, s.Trend = true, trendOf(rising)
+	return s, true
 }
 
-// hasJustResumed reports whether a flow has lately gone on after a stop or a move, and its commits have not fallen behind since.
-func (j *judge) hasJustResumed() bool {
-	mayHaveRisen := func(h Head) bool { return !h.Track.isMeasured || h.Track.climb.Rise() >= leastRise }
-	return j.Now.Sub(j.lastInterruption()) < j.Tolerance.Wait && !slices.ContainsFunc(j.Heads, mayHaveRisen)
+// hasBacklog reports whether any head has an open backlog.
+func (j *judge) hasBacklog() bool {
+	return slices.ContainsFunc(j.Heads, func(h Head) bool {
+		_, isOpen := h.Track.Backlog()
+		return isOpen
+	})
+}
+
+// isOnlyInterrupted reports whether a flow has made few commits since a stop or a move, and these have not fallen behind.
+func (j *judge) isOnlyInterrupted() bool {
+	hasRisen := func(h Head) bool { return h.Track.climb.Rise() >= leastRise }
+	return !j.AtLeast && j.LastMove().Sub(j.lastInterruption()) < j.Tolerance.Wait && !slices.ContainsFunc(j.Heads, hasRisen)
 }
 
 // hasRelapsed reports whether a flow has gone on after several stops since its last rest, and its records still wait for too long.
@@ -120,7 +135,7 @@ func (j *judge) hasRelapsed() bool {
 // That needs no trend, for which sparse points or rare records can be too few.
 func (j *judge) hasSlipped() bool {
 	whole := j.excursion.whole()
-	if !j.excursion.beganAtRest() || j.waitAtWork(withOutages)-j.habits.floor < j.Limit {
+	if !j.excursion.beganAtRest() || j.waitAtWork()-j.habits.floor < j.Limit {
 		return false
 	}
 	return whole.rise() > 0 && !j.pace.isExceeded(whole.read(), whole.length())
@@ -153,7 +168,7 @@ func (j *judge) fallsBehind(part stretch, isLevel bool) Standing {
 	if isCut && s.Since.UnixNano() <= cut.from.at {
 		s.Since = episode.Time{Time: time.Unix(0, cut.from.at), Bound: prose.Rough}
 	}
-	s.IsOverdue = j.waitAtWork(withOutages)+j.outlook(&t) > j.Tolerance.Wait
+	s.IsOverdue = j.waitAtWork()+j.outlook(&t) > j.Tolerance.Wait
 	s.HasRelapsed = j.hasRelapsed()
 	return s
 }
@@ -241,6 +256,9 @@ func (j *judge) delayed(delay time.Duration) Standing {
 // if the commits before have fallen behind.
 func (j *judge) readsBehind(i int, h *Head) bool {
 	t := h.Track
+	if h.IsAtPill && j.Pauses[i] >= max(Strict, j.habits.Overdue()) {
+		return false
+	}
 	isAtWork := j.Pauses[i] <= j.pauseAtWork()
 	return isBehind(i, h) && t.beforeMove == 0 && (isAtWork || t.isQueued || !t.isMeasured || t.climb.Rise() >= leastRise)
 }
@@ -250,13 +268,10 @@ func (j *judge) pauseAtWork() time.Duration {
 	return max(j.habits.Overdue(), overdue(j.excursion.recurringPause()))
 }
 
-// Whether a wait includes the time of outages. It does once they are over, because a group that keeps falling behind has to
-// make up for that time too.
-const withOutages, withoutOutages = true, false
-
 // waitAtWork returns the wait without the time for which a commit is missing. That time belongs to a stop, if to anything.
-func (j *judge) waitAtWork(hasOutages bool) (longest time.Duration) {
-	usual := j.pauseAtWork()
+// Outages only count for a group with a backlog, which has to make up for their time too.
+func (j *judge) waitAtWork() (longest time.Duration) {
+	usual, hasOutages := j.pauseAtWork(), j.hasBacklog()
 	for i := range j.Heads {
 		if h := &j.Heads[i]; h.Waiting > 0 {
 			wait, _ := h.Track.Wait(h.Offset, h.Seen)

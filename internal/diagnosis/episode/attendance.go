@@ -11,6 +11,8 @@ import (
 type Attendance struct {
 	// Absent is the time for which the group had no members.
 	Absent time.Duration
+	// vacant is the same with the time that has an excuse.
+	vacant time.Duration
 	// Vacated is when the last member left before the longest absence, or before a move. It is zero if that is unknown.
 	Vacated Moment
 	// WasTried reports that the group had a member after the record had arrived.
@@ -38,7 +40,7 @@ func (f *Facts) attendance(start Moment, end time.Time) (a Attendance) {
 		return a
 	}
 	stays = slices.DeleteFunc(stays, func(s Stay) bool {
-		isFailedJoin := !s.Left.IsZero() && f.Excuses.Covers(s.Joined.Time(), s.Left.Time())
+		isFailedJoin := s.hasLeftBy(end.Add(-precision)) && f.Excuses.Covers(s.Joined.Time(), s.Left.Time())
 		return s.Joined.Earliest().After(end) || isFailedJoin
 	})
 	slices.SortFunc(stays, func(a, b Stay) int { return a.Joined.Compare(b.Joined) })
@@ -69,6 +71,7 @@ func (a *Attendance) addAbsences(stays []Stay, excuses Excuses, from, to time.Ti
 	addUpTo := func(t time.Time) {
 		length := t.Sub(covered)
 		a.Absent += excuses.Outside(covered.UnixNano(), t.UnixNano())
+		a.vacant += max(length, 0)
 		if length >= longest {
 			longest = length
 			a.Vacated = left

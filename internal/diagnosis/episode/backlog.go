@@ -48,6 +48,7 @@ type level struct {
 	next Moment // when the first record that the commit has left was written, or zero
 	lag  int64
 	read int64         // by how much the lag was higher just before the commit, or 0 if its time is not known
+	gap  time.Duration // the time since the commit before it, without that which has an excuse
 	wait time.Duration // the likely age of the first record that the commit has left
 }
 
@@ -72,6 +73,7 @@ func (f *Facts) climb(c *Climb, last Mark, next Commit, stop *Episode) (_ *Climb
 		c = &first
 	}
 	l := f.levelOf(next.Mark)
+	l.gap = f.Excuses.Outside(last.At.latest, l.At.latest)
 	isAdvance := next.Origin == ByConsumer && next.Offset > last.Offset && last.Offset != NoOffset
 	if isAdvance && next.At.Earliest().Equal(next.At.Latest()) {
 		l.read = next.Offset - last.Offset
@@ -91,7 +93,7 @@ func (f *Facts) climb(c *Climb, last Mark, next Commit, stop *Episode) (_ *Climb
 
 	after := newClimb(l)
 	if isAdvance && c != nil {
-		after.pauses = c.pauses.with(l.At.Latest().Sub(last.At.Latest()))
+		after.pauses = c.pauses.with(l.gap)
 	}
 	return after.unlessPrompt(), ended
 }
@@ -116,6 +118,9 @@ func (c *Climb) Rise() time.Duration {
 	return c.highest - c.base.wait
 }
 
+// IsRising reports whether the last commit has left about the longest wait.
+func (c *Climb) IsRising() bool { return c != nil && c.highest-c.last.wait <= c.Rise()/baseShare }
+
 // unlessPrompt returns a copy of the state, or nil. Most commits are prompt, and then take no memory.
 func (c Climb) unlessPrompt() *Climb {
 	if c.last.wait <= prompt || c.last.Offset == NoOffset {
@@ -126,7 +131,7 @@ func (c Climb) unlessPrompt() *Climb {
 
 // with returns a copy of the state with a commit that advances.
 func (c Climb) with(l level) Climb {
-	c.pauses = c.pauses.with(l.At.Latest().Sub(c.last.At.Latest()))
+	c.pauses = c.pauses.with(l.gap)
 	c.last = l
 	c.least = min(c.least, l.wait)
 	if l.wait <= c.least+min(c.least/baseShare, prompt)+prompt {

@@ -63,6 +63,9 @@ func (s *Standstill) IsRestartFor(move Moment) bool {
 	return -together < before && before < Restart && 0 <= after && after < Restart
 }
 
+// FollowsRepair reports whether a standstill begins with a move, in its own partition or in another one.
+func (s *Standstill) FollowsRepair() bool { return s.First().FollowsMove || !s.from.IsZero() }
+
 // IsHeld reports whether a standstill is the earlier part of one that Cut has divided.
 func (s *Standstill) IsHeld() bool { return !s.to.IsZero() }
 

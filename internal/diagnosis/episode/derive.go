@@ -94,8 +94,18 @@ func (f *Facts) stop(at Mark, written Moment, until time.Time) (e Episode, ok bo
 	from := f.countsFrom(at.At.latest, written.latest)
 	e.Pause = f.Excuses.Outside(from, until.UnixNano())
 	e.FullPause = f.Excuses.Certain().Outside(from, until.UnixNano())
-	e.LikelyPause = f.Excuses.Outside(f.countsFrom(at.At.likely, arrival.likely), until.UnixNano())
+	waiting := written.estimate().latest
+	e.LikelyPause = f.Excuses.Outside(f.countsFrom(f.lastWork(at.At, waiting), waiting), until.UnixNano())
 	return e, true
+}
+
+// lastWork returns the likely time of a commit that has left a record of some time. A reader that keeps up leaves none for longer than
+// its rhythm. The result is 0 if the commit is older than the facts.
+func (f *Facts) lastWork(commit Moment, written int64) int64 {
+	if commit.earliest == 0 {
+		return commit.likely
+	}
+	return min(max(commit.likely, written+int64(f.Delay+f.Rhythm)), commit.latest)
 }
 
 // countsFrom returns the beginning of a pause, given the times of its commit and of its record.
@@ -152,7 +162,7 @@ func (e *Episode) hasHelped() bool {
 	if e.Relief.IsZero() {
 		return false
 	}
-	wasNeeded := e.Absent >= e.End.Sub(e.Relief)
+	wasNeeded := e.vacant >= e.End.Sub(e.Relief)
 	return wasNeeded || gap(e.Relief, e.End) <= together
 }
 

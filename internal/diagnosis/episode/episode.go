@@ -46,7 +46,7 @@ type Episode struct {
 	EndedAt Moment // the time of Ending, which can be before End
 	// FollowsMove reports that a stop is at an offset which was moved there.
 	FollowsMove bool
-	// Pause is the part of a stop that counts: it is certain, and has no excuse. LikelyPause is the same from the likely Start on.
+	// Pause is the part of a stop that counts: it is certain, and has no excuse. LikelyPause also has the likely time before the first sight of the offset.
 	Pause, LikelyPause time.Duration
 	// FullPause is Pause with the times whose excuses are doubtful.
 	FullPause time.Duration
@@ -71,7 +71,8 @@ func (e *Episode) IsState() bool { return e.Kind == Stop || e.Kind == Backlog }
 // IsSame reports whether two episodes are one event, as polls and stored commits show it with different precision.
 func (e *Episode) IsSame(other *Episode) bool {
 	id := other.ID
-	if e.Kind != Stop && e.Kind != Loss {
+	isSameLoss := e.Kind == Loss && e.Offset < other.Next.Deletion.To && other.Offset < e.Next.Deletion.To // a move can stay before the start
+	if e.Kind != Stop && e.Kind != Loss || isSameLoss {
 		id.Offset = e.Offset // polls miss the commits between them, so only an offset that stands still is certain
 	}
 	return e.ID == id && !e.endsBefore(other) && !other.endsBefore(e)

@@ -118,7 +118,7 @@ func TestAttendance(t *testing.T) {
 	members := stays{stay("a", -10, 60), stay("b", 70, 72), stay("c", 100, 102), stay("d", 145, 0)}
 	all, _ := Derive(factsOf(members, 150, paced(0, 50, 1, 5), []Commit{commit(150, 151)}))
 	want := Attendance{
-		Absent: 81 * time.Second, Vacated: At(second(102)), WasTried: true, Restarts: 2, FirstRestart: At(second(70)),
+		Absent: 81 * time.Second, vacant: 81 * time.Second, Vacated: At(second(102)), WasTried: true, Restarts: 2, FirstRestart: At(second(70)),
 		Relief: At(second(145)), Changed: At(second(145)),
 	}
 	if got := all[0].Attendance; got != want {

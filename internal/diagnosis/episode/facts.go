@@ -80,6 +80,8 @@ type Facts struct {
 	Excuses Excuses
 	// Delay is the time for which the reader leaves each record by design.
 	Delay time.Duration
+	// Rhythm is the usual time from the arrival of a record to the next commit.
+	Rhythm time.Duration
 	// Noticed is when the requests of the reader have shown that it does not get past First, or zero. No stop begins later.
 	Noticed time.Time
 	// IsOvertaken reports that the records at First are deleted, so that Log only has later ones.

@@ -11,7 +11,6 @@ import (
 	"github.com/kscope/kscope/internal/diagnosis/finding"
 	"github.com/kscope/kscope/internal/diagnosis/model"
 	"github.com/kscope/kscope/internal/diagnosis/signs"
-	"github.com/kscope/kscope/internal/diagnosis/words"
 	"github.com/kscope/kscope/internal/text/prose"
 )
 
@@ -183,10 +182,6 @@ func endingOf(q *check.Pass, in *finding.Incident) (none finding.Ending) {
 		}
 		return finding.Ending{Kind: finding.TransactionEnded, At: episode.Time{Time: root.Last}}
 	}
-	isOfFlow := slices.Contains(standstills, root.Rule) || slices.Contains(backlogs, root.Rule)
-	if lead := in.Lead(); isOfFlow && !lead.Story.Is(episode.Stop) {
-		return recoveryOf(q, lead, c)
-	}
 	// For other incidents, what has ended them stays unknown. The output would print "Ended by" instead of the fix of the cause,
 	// which the user may still need.
 	return none
@@ -207,20 +202,4 @@ func returnOf(q *check.Pass, f *finding.Finding, end time.Time) (none finding.En
 		return finding.Ending{Kind: finding.BrokerReturned, At: episode.Time{Time: end}} // the poll that has ended the incident lists the broker
 	}
 	return none
-}
-
-// recoveryOf returns how the group of a finding without episodes has got going again.
-func recoveryOf(q *check.Pass, f *finding.Finding, c *finding.Course) (none finding.Ending) {
-	hasMoved := func(s *signs.Standing) bool {
-		isAfterOnset := func(u *model.Cursor) bool { return u.Flow.HasMoved() && u.Flow.LastMove().After(c.Onset.Time) }
-		return !s.IsGone() && slices.ContainsFunc(s.Cursors, isAfterOnset) // a poll can see the last commit after the onset
-	}
-	if !slices.ContainsFunc(flowsOf(q, f), hasMoved) {
-		return none // the group was deleted, replaced or retired
-	}
-
-	if slices.Contains(backlogs, f.Rule) {
-		return finding.Ending{Kind: finding.BacklogDrained, At: c.End}
-	}
-	return finding.Ending{Kind: finding.CommitsResumed, At: c.End, Resumed: words.ProgressOf(q.Group(f.Subject.Group)).Plural}
 }

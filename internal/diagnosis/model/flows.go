@@ -117,7 +117,7 @@ func (c *Cluster) follow(u *Cursor, at time.Time, isExact bool) {
 }
 
 // endsStopWithoutMembers reports whether a poll has a new offset after a stop, although no member can have committed it. The history
-// of a check ends before its polls, so only they show a move during the check.
+// of a check ends before its polls, and some users may not read any, so only the polls show such a move.
 func (u *Cursor) endsStopWithoutMembers(at time.Time) bool {
 	const (
 		joinTime  = 5 * time.Second // no member joins, commits and leaves between two polls that are so close
@@ -125,12 +125,17 @@ func (u *Cursor) endsStopWithoutMembers(at time.Time) bool {
 	)
 	g := u.Group
 	from, to := u.Track.Stood()
-	if u.Committed.V == u.Track.Offset() || to.Sub(from) < consumerlag.Strict || at.Sub(to) > joinTime {
+	if u.Committed.V == u.Track.Offset() || to.Sub(from) < consumerlag.Strict {
+		return false
+	}
+	// Each join raises the epoch of a group, but classic groups are described without theirs.
+	hasSameEpoch := g.generation > 0 && (len(g.Rebalances) == 0 || !g.Rebalances.Last().At.After(to))
+	if at.Sub(to) > joinTime && !hasSameEpoch {
 		return false
 	}
 	last, empty := g.Former.Last(), g.Status.Empty
 	wasEmpty := empty.IsOngoing() && empty.From.Sub(to) < sameRound && at.Sub(g.Status.At) < sameRound
-	return wasEmpty && last != nil && last.Left.At.After(from.Add(-joinTime))
+	return wasEmpty && last != nil && (last.Left.At.After(from.Add(-joinTime)) || u.Track.WasMoved())
 }
 
 // point returns the committed offset with what is known about the record there.

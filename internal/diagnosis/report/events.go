@@ -206,7 +206,7 @@ func (h *histories) followOffset(c *model.Cluster, u *model.Cursor, since time.T
 	case !hasMoved && !isStopped && isStanding(u, h.until):
 		e.Kind = groupevents.Stopped
 		e.Lasted = h.until
-		if !u.HasMoved() { // the group can have stood there before the first poll
+		if !u.HasMoved() || c.IsInFirstPoll(u.Moved) && !u.Group.IsRecalledAt(u.Moved) { // the group can have stood there before the first poll
 			e.Bound = prose.Upper
 		}
 	default:

@@ -327,15 +327,21 @@ func pastTolerance(q *check.Pass, g *model.Group) consumerlag.Tolerance {
 	return consumerlag.ToleranceFor(statedTolerance(q, g.Name), q.Asked && IsNamed(q, g.Name), consumerlag.Dormant)
 }
 
-// continueStop dates a flow that has stopped by its standstills, which can begin before or after a move.
+// continueStop dates a flow that has stopped by its standstills, which can begin before or after a move. After a repair, its members
+// get the time to go on, and in a watch also the time to return.
 func (s *Standing) continueStop(q *check.Pass) {
 	if len(s.Cursors[0].Flow.Episodes()) == 0 {
 		return
 	}
 	open := lists.Where(s.standstills(q), func(v *standstill) bool { return v.IsOpen() && s.Concerns(v.cursor) })
-	if open != nil {
-		start := slices.MinFunc(open, func(a, b *standstill) int { return a.Start().Compare(b.Start()) }).Start()
-		s.Since = start.Told()
+	if open == nil {
+		return
+	}
+	first := slices.MinFunc(open, func(a, b *standstill) int { return a.Start().Compare(b.Start()) })
+	s.Since = first.Start().Told()
+	due := s.Since.Add(episode.Restart)
+	if s.State == consumerlag.Stopped && first.FollowsRepair() && (q.Window > 0 || s.HasReader) && lastSight(q, first.cursor).Before(due) {
+		s.State, s.Lacks, s.IsOverdue, s.Until = consumerlag.NotKnown, consumerlag.LacksTime, false, due
 	}
 }
 
