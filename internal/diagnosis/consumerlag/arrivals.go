@@ -60,7 +60,7 @@ func (t *Track) date(p Point) {
 // Undate drops what the timestamps of the records from an offset on have shown. What the polls have seen stays.
 func (t *Track) Undate(from int64) {
 	if t.unread >= from && !t.log.arrival(t.unread).isKnown {
-		t.next, t.standstill, t.climb = nextRecord{}, standstill{}, nil
+		t.next, t.flowPause, t.climb = nextRecord{}, flowPause{}, nil
 		t.lateness, t.isBehind, t.wasLate, t.isQueued = lateness{}, false, false, false
 	}
 	kept := sort.Search(len(t.dated.steps), func(i int) bool { return t.dated.steps[i].End > from })

@@ -21,7 +21,7 @@ func (l lateness) max(o lateness) lateness {
 func (t *Track) advance(p Point) {
 	f, before := t.flow, t.offset
 	if !f.isPending {
-		f.gap = standstill{span{f.last, t.confirmed}, f.pauses.rhythm()}
+		f.gap = flowPause{span{f.last, t.confirmed}, f.pauses.rhythm()}
 	}
 	var pause time.Duration
 	if t.OutageExcuses().Inside(t.moved, p.At.UnixNano()) < Strict {

@@ -89,7 +89,7 @@ func (t *Track) facts(first int64) episode.Facts {
 // hasOnlyWaitedForTurn reports whether the reader has worked off other partitions for most of the pause up to its last excuse.
 func (t *Track) hasOnlyWaitedForTurn() bool {
 	pause := span{max(t.moved, t.arrival(t.unread).latest), t.excusedUntil}
-	return t.isQueued && t.standstill.length() < Strict && 2*t.excused >= pause.length()
+	return t.isQueued && t.flowPause.length() < Strict && 2*t.excused >= pause.length()
 }
 
 // trackLog implements episode.Log for the records of a track from an offset on.
@@ -178,8 +178,8 @@ func (t *Track) keep(e episode.Episode, isExact bool) {
 		f.unconfirmed = f.pauses.copy()
 	}
 	v.IsWhole = 2*span{f.last, t.confirmed}.length() >= e.Pause
-	if t.isQueued && t.standstill.length() >= Strict {
-		v.Freed = time.Unix(0, t.standstill.to)
+	if t.isQueued && t.flowPause.length() >= Strict {
+		v.Freed = time.Unix(0, t.flowPause.to)
 	}
 	f.ended = append(f.ended, v)
 }
@@ -290,7 +290,7 @@ func (t *Track) recallMark(old *Track) {
 	t.since, t.origin, t.beforeMove = old.since, old.origin, old.beforeMove
 }
 
-// Retain drops the episodes that have ended before a time, unless a standstill continues them.
+// Retain drops the episodes that have ended before a time, unless a stop after a move continues them.
 func (f *Flow) Retain(since time.Time) {
 	f.ended = slices.DeleteFunc(f.ended, func(e Ended) bool {
 		return e.Track.isGone || e.End.Time().Before(since) && e.Track.beforeMove == 0

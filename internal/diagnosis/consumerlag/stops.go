@@ -153,28 +153,28 @@ func (j *judge) doubt() (lack Lack, left time.Duration) {
 	return LacksNothing, 0
 }
 
-// standstill is a time in which no partition of a flow has moved, with the rhythm up to then.
-type standstill struct {
+// flowPause is a time in which no partition of a flow has moved, with the rhythm up to then.
+type flowPause struct {
 	span
 	before rhythm
 }
 
-// noteStandstill keeps the longest standstill during the present pause of a track that can have been a stop. A pause during
+// noteFlowPause keeps the longest pause of the flow during the present pause of a track that can have been a stop. A pause during
 // which other tracks move is no proof, because later commits can show that they had a backlog.
-func (t *Track) noteStandstill(s standstill) {
+func (t *Track) noteFlowPause(s flowPause) {
 	if t.isFresh || !t.isSeated {
 		return
 	}
 	stood := t.stood(span{max(s.from, t.moved, t.arrival(t.unread).latest), s.to})
-	if stood > t.standstill.length() && stood >= overdue(max(s.before.usual, s.before.once)) {
-		t.standstill = standstill{span{s.to - int64(stood), s.to}, s.before}
+	if stood > t.flowPause.length() && stood >= overdue(max(s.before.usual, s.before.once)) {
+		t.flowPause = flowPause{span{s.to - int64(stood), s.to}, s.before}
 	}
 }
 
 // earlierStop returns the limit that a head, which stands from a time on, had reached before other partitions moved.
 // Their commits neither excuse that pause nor make it usual.
 func (j *judge) earlierStop(h *Head, from int64) (limit time.Duration, ok bool) {
-	s := h.Track.standstill
+	s := h.Track.flowPause
 	if j.Hindsight != nil {
 		s.before = j.habits.pauses
 	}

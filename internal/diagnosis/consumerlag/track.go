@@ -45,7 +45,7 @@ type Track struct {
 	excused      time.Duration
 	excusedUntil int64
 	missedTurns  float64 // how often the track's reader has gone through its partitions since the last move
-	standstill   standstill
+	flowPause    flowPause
 	// beforeMove is since when the reader had stood still when a tool set the offset. It is 0 if the reader has moved since.
 	beforeMove int64
 
@@ -241,7 +241,7 @@ func (t *Track) rewind(p Point) {
 
 func (t *Track) moveTo(p Point) {
 	t.offset, t.moved, t.hasMoved, t.excused = p.Offset, p.At.UnixNano(), true, 0
-	t.leftover, t.hasRecord, t.isPassedOver, t.missedTurns, t.standstill = 0, false, false, 0, standstill{}
+	t.leftover, t.hasRecord, t.isPassedOver, t.missedTurns, t.flowPause = 0, false, false, 0, flowPause{}
 	t.beforeMove = 0
 }
 

@@ -41,7 +41,7 @@ func (f *Flow) passTurns(at int64) {
 		from = max(from, at-2*int64(max(f.pauses.rhythm().usual, f.next.blur, briefPause)))
 	}
 	for _, t := range f.tracks {
-		t.noteStandstill(f.gap)
+		t.noteFlowPause(f.gap)
 		switch {
 		case t.isFresh, !t.isSeated, t.hasLostTurn():
 		case busy == nil:

@@ -103,10 +103,10 @@ func TestBundle(t *testing.T) {
 
 func TestRepairOfOnePartitionDividesTheStopOfAnother(t *testing.T) {
 	repaired, held := pill(0, 10, 100, OffsetMoved), standing(1, 12, 0, "")
-	if !held.IsHeldBy(repaired) {
+	if !held.isHeldBy(repaired) {
 		t.Fatal("the other partition is not held")
 	}
-	before, after := held.Cut(repaired.End())
+	before, after := held.cut(repaired.End())
 	sets := Bundle([]*Standstill{repaired, before, after}, 0)
 	if len(sets) != 2 || len(sets[0]) != 2 || secondOf(sets[1].Start()) != "100" {
 		t.Errorf("got %d sets, want both partitions up to the move, and the rest from second 100 on", len(sets))

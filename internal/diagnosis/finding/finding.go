@@ -162,8 +162,8 @@ type Flow struct {
 	IsStanding bool
 	// IsAftermath reports a state that can be what is left of a stop, which then explains the incident better.
 	IsAftermath bool
-	// IsHalt reports that a whole flow has stopped at the onset of the finding, without a known cause.
-	IsHalt bool
+	// IsWholeStop reports that a whole flow has stopped at the onset of the finding, without a known cause.
+	IsWholeStop bool
 	// WasReported reports a stop that has ended after a watch had reported it.
 	WasReported bool
 

@@ -32,8 +32,8 @@ type Doubt struct {
 	model.Period
 }
 
-// halt is the time for which a track has stayed at an offset that it has left since.
-type halt struct {
+// trackPause is the time for which a track has stayed at an offset that it has left since.
+type trackPause struct {
 	span
 	track  *track
 	offset int64
@@ -128,29 +128,29 @@ func (r *Replay) findDoubts(tracks []*track, readers map[*partitionLog][]*track)
 	if !p.mayGetOldRecords(tracks) {
 		return
 	}
-	for _, still := range r.standstills(tracks) {
-		if p.isHeld(topic, still) || r.isInOutage(tracks[0], still) {
+	for _, whole := range r.unusualPauses(tracks) {
+		if p.isHeld(topic, whole) || r.isInOutage(tracks[0], whole) {
 			continue
 		}
-		halts := p.haltsIn(tracks, still)
-		grows := func(h halt) bool { return h.track.log.growsIn(still) }
-		if !slices.ContainsFunc(halts, halt.isLate) && (!p.suggestsOldRecords(halts, still) || !slices.ContainsFunc(halts, grows)) {
+		pauses := p.trackPausesIn(tracks, whole)
+		grows := func(h trackPause) bool { return h.track.log.growsIn(whole) }
+		if !slices.ContainsFunc(pauses, trackPause.isLate) && (!p.suggestsOldRecords(pauses, whole) || !slices.ContainsFunc(pauses, grows)) {
 			continue
 		}
-		from := still.to
-		for _, h := range halts {
+		from := whole.to
+		for _, h := range pauses {
 			if h.stop != nil && (h.stop.Arrival.Marker > 0 || h.stop.Sample.IsAtOddOne()) {
 				continue
 			}
 			log := h.track.log
-			at := min(still.to, p.firstPassed(readers[log], h.offset+1))
+			at := min(whole.to, p.firstPassed(readers[log], h.offset+1))
 			if since := log.waitedSince(h); duration(at-since) >= consumerlag.Default/2 {
 				log.addFloor(h.offset, at)
 				from = min(from, since)
 			}
 		}
-		if from < still.to {
-			p.addDoubt(Doubt{r.Name, topic, model.Period{From: time.UnixMilli(from), To: time.UnixMilli(still.to)}})
+		if from < whole.to {
+			p.addDoubt(Doubt{r.Name, topic, model.Period{From: time.UnixMilli(from), To: time.UnixMilli(whole.to)}})
 		}
 	}
 }
@@ -181,8 +181,8 @@ func (c *partitionLog) growsIn(s span) bool {
 	return c.likelyEnd(s.to-quarter) > c.likelyEnd(s.from+quarter)
 }
 
-// waitedSince returns since when a record has waited in a halt, as far as the curve shows.
-func (c *partitionLog) waitedSince(h halt) int64 {
+// waitedSince returns since when a record has waited in a pause, as far as the curve shows.
+func (c *partitionLog) waitedSince(h trackPause) int64 {
 	c.load()
 	defer c.release()
 	_, _, latest, ok := c.ends.Arrival(h.offset + 1) // a marker can come first
@@ -197,8 +197,8 @@ func (r *Replay) wasHelped(s span) bool {
 	return r.hasChanged(max(s.from, s.to-episode.Restart.Milliseconds()), s.to) || r.hasLostMembers(s)
 }
 
-// standstills returns the unusually long times between the commits of some tracks that have ended without help.
-func (r *Replay) standstills(tracks []*track) (unusual []span) {
+// unusualPauses returns the unusually long times between the commits of some tracks that have ended without help.
+func (r *Replay) unusualPauses(tracks []*track) (unusual []span) {
 	var times []int64
 	for _, t := range tracks {
 		for _, c := range r.history.unpacker.Marks(t.past) {
@@ -221,25 +221,25 @@ func (r *Replay) standstills(tracks []*track) (unusual []span) {
 	})
 }
 
-// haltsIn returns the halts of some tracks that include a standstill. It leaves out those in which other partitions have gone on.
-func (p *History) haltsIn(tracks []*track, still span) (all []halt) {
+// trackPausesIn returns the pauses of some tracks that include a pause of their flow. It leaves out those in which other partitions have gone on.
+func (p *History) trackPausesIn(tracks []*track, whole span) (all []trackPause) {
 	for _, t := range tracks {
 		commits := marks(p.unpacker.Marks(t.past))
-		n := commits.upTo(still.from)
+		n := commits.upTo(whole.from)
 		if n == 0 || n == len(commits) || commits[n-1].Offset < 0 || commits[n].Offset <= commits[n-1].Offset {
 			continue
 		}
-		h := halt{span: span{commits[n-1].At, commits[n].At}, track: t, offset: commits[n-1].Offset}
+		h := trackPause{span: span{commits[n-1].At, commits[n].At}, track: t, offset: commits[n-1].Offset}
 		if i := slices.IndexFunc(t.log.Stops, func(s traffic.Stop) bool { return s.Offset == h.offset }); i >= 0 {
 			h.stop = &t.log.Stops[i]
 		}
 		all = append(all, h)
 	}
-	return slices.DeleteFunc(all, func(h halt) bool {
+	return slices.DeleteFunc(all, func(h trackPause) bool {
 		since := h.track.log.waitedSince(h) + lateBy
 		return slices.ContainsFunc(tracks, func(t *track) bool {
 			commits := marks(p.unpacker.Marks(t.past))
-			return commits.upTo(still.from)-commits.upTo(since) > strayCommits
+			return commits.upTo(whole.from)-commits.upTo(since) > strayCommits
 		})
 	})
 }
@@ -250,25 +250,25 @@ func (p *History) mayGetOldRecords(tracks []*track) bool {
 	return slices.ContainsFunc(tracks, hasSign) || batchedTime(p.tailOf(tracks[0].Topic)) > 0
 }
 
-// isRead reports whether the batch at a halt was read.
-func (h halt) isRead() bool { return h.stop != nil && h.stop.Arrival.Written != 0 }
+// isRead reports whether the batch at a pause was read.
+func (h trackPause) isRead() bool { return h.stop != nil && h.stop.Arrival.Written != 0 }
 
-// isLate reports whether the batch at a halt shows that its first record was stored long after its timestamp.
-func (h halt) isLate() bool {
+// isLate reports whether the batch at a pause shows that its first record was stored long after its timestamp.
+func (h trackPause) isLate() bool {
 	return h.isRead() && h.stop.Arrival.Earliest(h.to+lateBy)-h.stop.Arrival.Written >= lateBy
 }
 
-// suggestsOldRecords reports whether the newest records of a topic suggest that those of a standstill were stored at its end. That only
-// counts if no batch at the halts was read.
-func (p *History) suggestsOldRecords(halts []halt, still span) bool {
-	if len(halts) == 0 || slices.ContainsFunc(halts, halt.isRead) {
+// suggestsOldRecords reports whether the newest records of a topic suggest that those of a pause were stored at its end. That only
+// counts if no batch at the pauses was read.
+func (p *History) suggestsOldRecords(pauses []trackPause, whole span) bool {
+	if len(pauses) == 0 || slices.ContainsFunc(pauses, trackPause.isRead) {
 		return false
 	}
-	tail := p.tailOf(halts[0].track.Topic)
-	if tail.Pace.Writes > 0 && tail.Pace.First.UnixMilli() <= still.from {
-		return batchedTime(tail) >= duration(still.length())/4
+	tail := p.tailOf(pauses[0].track.Topic)
+	if tail.Pace.Writes > 0 && tail.Pace.First.UnixMilli() <= whole.from {
+		return batchedTime(tail) >= duration(whole.length())/4
 	}
-	return halts[0].track.log.isTransactional // such applications keep the timestamps of their input
+	return pauses[0].track.log.isTransactional // such applications keep the timestamps of their input
 }
 
 // tailOf returns the sample of a topic, which is empty if there is none.

@@ -66,7 +66,7 @@ func (f *item) finding(q *check.Pass) *finding.Finding {
 	out.IsTimed = f.IsTimed
 	out.Leads = isDown(f)
 	out.Flow.IsState = f.Standing != nil || f.Story.IsState()
-	out.Flow.IsHalt = !f.halt().IsZero()
+	out.Flow.IsWholeStop = !f.wholeStopOnset().IsZero()
 	out.Flow.IsStanding = f.Standing != nil && f.Standing.IsStanding() || f.Story.Is(episode.Stop)
 	followsStop := f.IsAftermath || f.Standing != nil && f.Standing.FollowsStop()
 	out.IsSilence = f.IsSilence

@@ -47,13 +47,13 @@ type limit struct {
 }
 
 var limits = []limit{
-	{among(standstills, backlogs, inRequests), check.Doc(
+	{among(flowStops, backlogs, inRequests), check.Doc(
 		"A record may wait %v, because deployments and rebalances take less. That tolerance is %v for a group that is "+
 			"named, or that a single check or capture has only seen briefly. --max-lag sets it.", consumerlag.Default, consumerlag.Strict)},
-	{among(standstills), check.Doc(
+	{among(flowStops), check.Doc(
 		"A stop is a pause of more than twice the usual one, because one missed commit or run takes that long. While "+
 			"the usual pause is unknown, a stop takes %v times the tolerance.", consumerlag.Patience)},
-	{among(standstills), check.Doc(
+	{among(flowStops), check.Doc(
 		"%v groups share an incident if they stop within %v, or go on within %v, because chance rarely does that.",
 		leastTogether, stopTime, recoveryTime)},
 	{among(imbalances), check.Doc(
@@ -95,7 +95,7 @@ func among(selectors ...selector) func(*check.Rule) bool {
 func isProblem(r *check.Rule) bool { return r.Kind != finding.Advice }
 func hasCauses(r *check.Rule) bool { return len(CausesOf(r.Name)) > 0 }
 func isEvent(r *check.Rule) bool {
-	return isProblem(r) && r.State == 0 && !among(standstills, backlogs)(r)
+	return isProblem(r) && r.State == 0 && !among(flowStops, backlogs)(r)
 }
 
 func isFoldable(r *check.Rule) bool {

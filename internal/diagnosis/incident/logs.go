@@ -98,7 +98,7 @@ func takeEffects(q *check.Pass, all finding.Incidents, own *finding.Incident) (r
 }
 
 func isEndedStop(in *finding.Incident) bool {
-	return in.IsOver() && slices.Contains(standstills, in.Lead().Rule)
+	return in.IsOver() && slices.Contains(flowStops, in.Lead().Rule)
 }
 
 // endWithStop ends an open incident of a log that explains the last stop of its group and fits into it, and reports whether it

@@ -38,7 +38,7 @@ func (c *causes) sibling(f *item) *item {
 		return nil
 	}
 	apart := signs.ChangeAfter
-	if brokerStandstills.selects(f) && f.Outage != nil {
+	if brokerPauses.selects(f) && f.Outage != nil {
 		keys[0] = kinship{cause: f.Cause, endpoint: f.Outage.Endpoint}
 		apart = signs.Nearby
 	}

@@ -14,8 +14,8 @@ import (
 	"github.com/kscope/kscope/internal/diagnosis/words"
 )
 
-// halt returns when a whole flow has stopped without a known cause, or zero for any other finding.
-func (f *item) halt() (none time.Time) {
+// wholeStopOnset returns when a whole flow has stopped without a known cause, or zero for any other finding.
+func (f *item) wholeStopOnset() (none time.Time) {
 	s := f.Standing
 	switch {
 	case f.Severity == finding.Notice || !f.HasUsualCause():
@@ -33,7 +33,7 @@ func (f *item) halt() (none time.Time) {
 type coincidence struct {
 	verb   string
 	within time.Duration
-	of     func(*finding.Finding) time.Time // zero if the halt lacks that time
+	of     func(*finding.Finding) time.Time // zero if the stop lacks that time
 }
 
 var coincidences = []coincidence{
@@ -50,7 +50,7 @@ var coincidences = []coincidence{
 // Together makes one incident of the groups that have stopped at the same time without a known cause. Something that
 // they share is more likely than a fault of each.
 func Together(all finding.Incidents, causes *cause.Catalog) finding.Incidents {
-	if !all.Has(func(f *finding.Finding) bool { return f.Flow.IsHalt }) {
+	if !all.Has(func(f *finding.Finding) bool { return f.Flow.IsWholeStop }) {
 		return all
 	}
 	shared, _ := causes.ByID("shared-outage")
@@ -65,7 +65,7 @@ func Together(all finding.Incidents, causes *cause.Catalog) finding.Incidents {
 func (c coincidence) join(all finding.Incidents, areDeserted bool, shared *cause.Cause) finding.Incidents {
 	at := func(in *finding.Incident) time.Time { return c.of(in.Root()) }
 	stops := lists.Where(all, func(in *finding.Incident) bool {
-		return in.Root().Flow.IsHalt && !at(in).IsZero() && isDeserted(in.Root()) == areDeserted
+		return in.Root().Flow.IsWholeStop && !at(in).IsZero() && isDeserted(in.Root()) == areDeserted
 	})
 	slices.SortStableFunc(stops, func(a, b *finding.Incident) int { return at(a).Compare(at(b)) })
 	for len(stops) > 0 {
@@ -132,7 +132,7 @@ func commonStop(stops finding.Incidents, groups []string, evidence finding.Fact,
 		finding.Plain(words.Some(lists.Map(groups, words.Name))+symptom))
 	head.Leads = true
 	head.Cause = shared.ID
-	head.Flow.IsHalt = false
+	head.Flow.IsWholeStop = false
 	for _, in := range stops[1:] {
 		in.Root().Steps = head.Steps
 		common.Adopt(head, in)

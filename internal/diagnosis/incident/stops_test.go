@@ -38,7 +38,7 @@ func TestTogether(t *testing.T) {
 			f := during("stalled", from, to)
 			f.Subject.Group, f.ID = word[:1], i
 			if word[0] != 'x' {
-				f.Flow.IsHalt = true
+				f.Flow.IsWholeStop = true
 			}
 			if word[0] == 'n' {
 				f.Rule = "no-members"
@@ -66,7 +66,7 @@ func TestCommonStopNamesTheGroupThatIsBack(t *testing.T) {
 	var all []finding.Finding
 	for _, group := range []string{"a", "b", "c"} {
 		f := during("no-members", 10, 100)
-		f.Subject.Group, f.Flow.IsHalt, f.IsOver = group, true, group == "a"
+		f.Subject.Group, f.Flow.IsWholeStop, f.IsOver = group, true, group == "a"
 		f.Text, f.PastText = "has none", "had none"
 		all = append(all, f)
 	}
@@ -80,7 +80,7 @@ func TestCommonStopNamesTheGroupThatIsBack(t *testing.T) {
 func TestReturnOfOneGroupIsNoAllClear(t *testing.T) {
 	stop := func(group string) finding.Finding {
 		f := during("no-members", 10, 10)
-		f.Subject.Group, f.Text, f.Flow.IsHalt = group, group, true
+		f.Subject.Group, f.Text, f.Flow.IsWholeStop = group, group, true
 		return f
 	}
 	a, b, c := stop("a"), stop("b"), stop("c")
@@ -106,7 +106,7 @@ func TestWatchEndsNoCommonStopThatItHasNotBegun(t *testing.T) {
 			start := episode.At(f.First)
 			stop := episode.Episode{ID: episode.ID{Group: group, Kind: episode.Stop}, Start: start, End: end}
 			f.Story = finding.Story{Episodes: []episode.Episode{stop}, Start: start, End: end}
-			f.Subject.Group, f.Flow.IsHalt, f.IsOver = group, true, !end.IsZero()
+			f.Subject.Group, f.Flow.IsWholeStop, f.IsOver = group, true, !end.IsZero()
 			all = append(all, f)
 		}
 		w.Add(Round{At: state.At(200), Incidents: roundOf(all...), Window: time.Minute})
@@ -120,7 +120,7 @@ func TestAllowanceForOneGroupLeavesThoseThatStoppedWithIt(t *testing.T) {
 	var all []finding.Finding
 	for _, group := range []string{"a", "b", "c"} {
 		f := during("no-members", 10, 10)
-		f.Subject.Group, f.Flow.IsHalt = group, true
+		f.Subject.Group, f.Flow.IsWholeStop = group, true
 		all = append(all, f)
 	}
 	for f := range Accept(Together(forest.Of(all...), cause.New()), []Allowance{{Rule: "no-members", Subject: "a"}}, nil).Findings() {

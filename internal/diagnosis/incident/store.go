@@ -282,7 +282,7 @@ func (e *entry) update(f *finding.Finding, r *Round, t finding.Triage, cause *fi
 		e.ID = old.ID
 		e.Parent = nil
 		if r.Window > 0 && e.isOpen && f.Story.HasEnded() { // a watch ends the incidents that it has begun, and no others
-			e.Flow.IsHalt, e.Flow.WasReported = old.Flow.IsHalt, true
+			e.Flow.IsWholeStop, e.Flow.WasReported = old.Flow.IsWholeStop, true
 		}
 		if hasPastCause { // any other cause is taken from the new round
 			e.Parent = old.Parent

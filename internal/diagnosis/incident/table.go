@@ -15,7 +15,7 @@ var subjectProvisos = []proviso{
 	// Only errors that keep members from joining or committing are causes; the others are effects.
 	{selector{"rebalances", "lag-growing"}, selector{"failing-requests"}, isFatalError},
 	{selector{"lag-growing"}, selector{"failing-requests"}, isSameGroup},
-	{slices.Concat(standstills, backlogs, steadyDelays), selector{"*"}, endsWithRoot},
+	{slices.Concat(flowStops, backlogs, steadyDelays), selector{"*"}, endsWithRoot},
 	{backlogs, selector{"records-reread"}, isSerious},
 	{selector{"no-members"}, selector{"group-renamed"}, causeIs("group-renamed/succeeded")},
 	// A share group stands at a record until the broker drops it.
@@ -41,7 +41,7 @@ var subjectProvisos = []proviso{
 // outageProvisos has the conditions that a finding needs in addition to the same time in order to follow from any outage.
 var outageProvisos = []proviso{
 	{selector{"unknown-topic"}, selector{"slow-broker"}, causeIs("*/slow-controller", "*/no-controller")},
-	{slices.Concat(standstills, backlogs, steadyDelays,
+	{slices.Concat(flowStops, backlogs, steadyDelays,
 		selector{"unknown-topic", "flow-ended", "stuck", "slow-poll"}), selector{"*"}, hitsNeighbours},
 	{selector{"*"}, nodeOutages, endsWithFailover},
 	{selector{"*"}, selector{"directory-offline"}, wasInDirectory},
@@ -54,16 +54,16 @@ var outageProvisos = []proviso{
 
 // Findings about flows.
 var (
-	// standstills are consumers that have stopped, and backlogs are consumers that read too slowly.
-	standstills = selector{"stalled", "no-members", "records-waiting"}
-	backlogs    = selector{"lag-growing", "lag-remains"}
+	// flowStops are consumers that have stopped, and backlogs are consumers that read too slowly.
+	flowStops = selector{"stalled", "no-members", "records-waiting"}
+	backlogs  = selector{"lag-growing", "lag-remains"}
 	// companions belong to a stop of their group if they are within its time.
 	companions = slices.Concat(rejoinings, expiries, backlogs)
 	// pastHolds are ordinary for some producers, so they are only kept as the cause of a stop.
 	pastHolds = selector{"open-transaction"}
 	// unexplainedStops only blame the consumer for lack of another cause.
 	unexplainedStops = selector{"stalled/consumer-stalled"}
-	// moves are the data loss or the duplicates from a move of offsets, which can end a standstill.
+	// moves are the data loss or the duplicates from a move of offsets, which can end a stop.
 	moves = selector{"*/offsets-set", "*/stall-skipped"}
 	// failedDeliveries are what a share group does with the record at which it stands. They outlast that stop.
 	failedDeliveries = selector{"*/share-lock-expired", "*/share-redelivery"}
@@ -145,8 +145,8 @@ var (
 	holdUps = selector{"streams-restoring"}
 	// plannedStops are restarts, or can still turn out to be restarts. They are expected to cause warnings.
 	plannedStops = selector{"*/broker-restart", "node-down/brief"}
-	// brokerStandstills are one incident for each broker, whichever rule has found them.
-	brokerStandstills = selector{"*/broker-paused"}
+	// brokerPauses are one incident for each broker, whichever rule has found them.
+	brokerPauses = selector{"*/broker-paused"}
 	// flaps are one incident although they are minutes apart.
 	flaps = selector{"*/broker-flaps"}
 	// overloads can follow from a change of any topic.
@@ -163,7 +163,7 @@ var (
 	byWayOfNamed = selector{"dead-letters", "task-failed", "tasks-unassigned"}
 	// bareStops show that a group does not work, and bareDelays that it works badly, but not why. Any error in the log of
 	// its application explains them.
-	bareStops  = slices.Concat(standstills, selector{"no-commits", "not-started", "stuck"})
+	bareStops  = slices.Concat(flowStops, selector{"no-commits", "not-started", "stuck"})
 	bareDelays = slices.Concat(backlogs, turnovers)
 	// missingCommits also show before the first commit of a healthy group.
 	missingCommits = selector{"no-commits"}

@@ -103,8 +103,8 @@ func triageByTime(q *check.Pass, head *item, serious []*item) finding.Triage {
 		t.Reason = "The outage ended at " + words.Clock(head.Last) + ", but nothing shows that all of its effects have."
 	case t.State == finding.New:
 		t.Reason = "It first shows at " + words.Clock(beginningOf(q, head)) + ", and nothing shows that it has ended."
-	case !head.halt().IsZero() && head.halt().Before(q.Start):
-		t.Reason = "It began at " + words.ClockBefore(head.halt(), q.Now) + ", and nothing shows that it has ended."
+	case !head.wholeStopOnset().IsZero() && head.wholeStopOnset().Before(q.Start):
+		t.Reason = "It began at " + words.ClockBefore(head.wholeStopOnset(), q.Now) + ", and nothing shows that it has ended."
 	default:
 		t.Reason = "It began at " + prose.Upper.Moment(words.ClockBefore(earliestSign(q, head), q.Now)) + "."
 	}
@@ -185,7 +185,7 @@ func hasEnded(q *check.Pass, f *item) bool {
 		return true // a tool has moved the offsets once
 	case nodeOutages.selects(f) && f.Outage != nil:
 		return !f.Outage.To.IsZero()
-	case f.Restored && slices.Concat(standstills, expiries, pastHolds, turnovers).selects(f):
+	case f.Restored && slices.Concat(flowStops, expiries, pastHolds, turnovers).selects(f):
 		return true
 	case f.Restored && q.IsReplay:
 		return true // the history has the end of the finding
@@ -193,7 +193,7 @@ func hasEnded(q *check.Pass, f *item) bool {
 		return hasEnded(q, f.parent) && (f.Restored || q.Now.Sub(f.Last) >= signs.Lasting)
 	case f.Restored && q.Asked && f.Rule.State == check.OfNodes:
 		return true // the brokers have reported the end of the state
-	case f.Standing != nil, f.Rule.State != 0 && (q.Asked || f.Client == nil), f.Plays(check.RoleTimeless), standstills.selects(f):
+	case f.Standing != nil, f.Rule.State != 0 && (q.Asked || f.Client == nil), f.Plays(check.RoleTimeless), flowStops.selects(f):
 		return false // the finding is a state, of which the traffic shows only samples
 	case q.Now.Sub(f.Last) < quiet:
 		return false

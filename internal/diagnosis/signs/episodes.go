@@ -34,15 +34,15 @@ func (s *Stop) PillOf(i int) *Oddity {
 
 // standstill is an episode.Standstill with the evidence for its severity.
 type standstill struct {
-	episode.Standstill
-	cursor    *model.Cursor
-	pause     time.Duration      // the sum of consumerlag.Ended.Pause
-	first     *consumerlag.Ended // nil if the first stop is open
-	isRestart bool               // the repair of another stop explains it
-	relapses  bool               // the next standstill of the cursor has begun at once
-	isInner   bool               // it is among the inner standstills of another one
-	inner     episode.Set
+	*episode.Standstill
+	cursor   *model.Cursor
+	first    *consumerlag.Ended // nil if the first stop is open
+	relapses bool               // the next standstill of the cursor has begun at once
+	isInner  bool               // it is among the inner standstills of another one
+	inner    episode.Set
 }
+
+func (v *standstill) bare() *episode.Standstill { return v.Standstill }
 
 // identified returns an episode with the names of its cursor.
 func identified(u *model.Cursor, e episode.Episode) episode.Episode {
@@ -75,7 +75,7 @@ func standstills(q *check.Pass, u *model.Cursor, head *consumerlag.Head) (all []
 			if n > 0 {
 				all[n-1].relapses = all[n-1].RelapsesInto(&e)
 			}
-			all = append(all, &standstill{cursor: u, first: v})
+			all = append(all, &standstill{Standstill: &episode.Standstill{}, cursor: u, first: v})
 			all[len(all)-1].IsPill = isAtPill(u, &e)
 		}
 		s := all[len(all)-1]
@@ -83,9 +83,9 @@ func standstills(q *check.Pass, u *model.Cursor, head *consumerlag.Head) (all []
 		if v != nil {
 			s.Freed = v.Freed
 			if s.IsPill {
-				s.pause += v.FullPause
+				s.Pause += v.FullPause
 			} else {
-				s.pause += v.Pause
+				s.Pause += v.Pause
 			}
 		}
 	}
@@ -133,7 +133,7 @@ func (s *Standing) standstills(q *check.Pass) []*standstill {
 		}
 		all = append(all, standstills(q, u, head)...)
 	}
-	all = s.cutAtMoves(q, all)
+	all = s.withLaterParts(q, all)
 	s.nest(q, all)
 	flowStandstills.Of(q)[s] = all
 	return all
@@ -147,10 +147,10 @@ func (s *Standing) nest(q *check.Pass, all []*standstill) {
 		if pills == nil || v.IsOpen() || v.IsPill || v.IsHeld() {
 			continue
 		}
-		if pill := lists.Find(pills, func(pill *standstill) bool { return v.IsWithin(&pill.Standstill) }); pill != nil {
+		if pill := lists.Find(pills, func(pill *standstill) bool { return v.IsWithin(pill.Standstill) }); pill != nil {
 			v.isInner = true
-			if 2*v.pause >= pastTolerance(q, s.Group).Wait {
-				pill.inner = append(pill.inner, &v.Standstill)
+			if 2*v.Pause >= pastTolerance(q, s.Group).Wait {
+				pill.inner = append(pill.inner, v.Standstill)
 			}
 		}
 	}
@@ -165,36 +165,23 @@ func (s *Standing) toldPills(q *check.Pass, all []*standstill) []*standstill {
 		if v.IsOpen() {
 			return v.IsPill && s.State == consumerlag.Stopped && s.Concerns(v.cursor)
 		}
-		return v.IsPill && v.pause > s.limitOf(q, v)
+		return v.IsPill && v.Pause > s.limitOf(q, v)
 	})
 }
 
-// cutAtMoves divides the standstills that outlast the repair of another partition, so that no two incidents tell the same time.
-func (s *Standing) cutAtMoves(q *check.Pass, all []*standstill) []*standstill {
+// withLaterParts returns the standstills of a flow with the parts that outlast the repair of another one.
+func (s *Standing) withLaterParts(q *check.Pass, all []*standstill) []*standstill {
 	repaired := lists.Where(all, func(v *standstill) bool {
-		return v.Last().Ending == episode.OffsetMoved && !v.IsDeserted() && v.pause > s.limitOf(q, v)
+		return v.Last().Ending == episode.OffsetMoved && !v.IsDeserted() && v.Pause > s.limitOf(q, v)
 	})
-	slices.SortStableFunc(repaired, func(a, b *standstill) int { return a.End().Compare(b.End()) })
-	isRepaired := lists.Set(repaired)
-	for i, stop := range repaired {
-		if i > 0 && stop.End() == repaired[i-1].End() {
-			continue // one move has repaired several partitions
-		}
-		for _, v := range all {
-			v.isRestart = v.isRestart || !isRepaired[v] && v.IsRestartFor(stop.End())
-			staysWith := func(pill *standstill) bool {
-				return pill.IsPill && pill.Outlasts(stop.End()) && pill.Holds(&v.Standstill)
-			}
-			if v.isRestart || !v.IsHeldBy(&stop.Standstill) || slices.ContainsFunc(all, staysWith) {
-				continue
-			}
-			before, after := v.Cut(stop.End())
-			if after != nil {
-				all = append(all, &standstill{Standstill: *after, cursor: v.cursor, pause: max(v.pause-before.Length(), 0), first: v.first})
-			}
-			v.Standstill = *before
-		}
+	if repaired == nil {
+		return all
 	}
+	of := lists.ByKey(all, (*standstill).bare)
+	episode.CutAtRepairs(lists.Map(all, (*standstill).bare), lists.Map(repaired, (*standstill).bare), func(earlier, later *episode.Standstill) {
+		of[later] = &standstill{Standstill: later, cursor: of[earlier].cursor, first: of[earlier].first}
+		all = append(all, of[later])
+	})
 	return all
 }
 
@@ -221,15 +208,15 @@ func OpenStop(q *check.Pass, all []*model.Cursor) *Stop {
 	open := openStandstills(q, all)
 	slices.SortStableFunc(open, func(a, b *standstill) int { return a.Start().Compare(b.Start()) })
 	return &Stop{
-		Set:     lists.Map(open, func(s *standstill) *episode.Standstill { return &s.Standstill }),
+		Set:     lists.Map(open, (*standstill).bare),
 		Cursors: lists.Map(open, func(s *standstill) *model.Cursor { return s.cursor }),
 		Within:  lists.Flat(open, func(s *standstill) []*episode.Standstill { return s.inner }),
 	}
 }
 
 func bundle(all []*standstill, usual time.Duration) []*Stop {
-	of := lists.ByKey(all, func(s *standstill) *episode.Standstill { return &s.Standstill })
-	sets := episode.Bundle(lists.Map(all, func(s *standstill) *episode.Standstill { return &s.Standstill }), 2*usual)
+	of := lists.ByKey(all, (*standstill).bare)
+	sets := episode.Bundle(lists.Map(all, (*standstill).bare), 2*usual)
 	return lists.Map(sets, func(set episode.Set) *Stop {
 		return &Stop{
 			Set: set, Cursors: lists.Map(set, func(s *episode.Standstill) *model.Cursor { return of[s].cursor }),
@@ -268,9 +255,9 @@ func endedStops(q *check.Pass, flows []*Standing, loops []*standstill) []*Stop {
 			}
 			limit := s.limitOf(q, v)
 			wasWarnedOf := slices.ContainsFunc(v.Stops, func(e episode.Episode) bool { return q.View.HasWarnedOf(&e) })
-			isSerious := v.pause > limit && (v.pause > 2*limit || !v.beginsBacklog(q)) && !v.isBetweenRuns(loops)
-			isTold[&v.Standstill] = wasWarnedOf || !v.isRestart && isSerious && q.View.Includes(v.Last())
-			if wasWarnedOf || !v.isRestart && 2*v.pause >= limit {
+			isSerious := v.Pause > limit && (v.Pause > 2*limit || !v.beginsBacklog(q)) && !v.isBetweenRuns(loops)
+			isTold[v.Standstill] = wasWarnedOf || !v.IsRestart && isSerious && q.View.Includes(v.Last())
+			if wasWarnedOf || !v.IsRestart && 2*v.Pause >= limit {
 				all = append(all, v)
 			}
 		}
@@ -291,7 +278,7 @@ func crashLoops(q *check.Pass, flows []*Standing) []*standstill {
 // group no longer reads it.
 func (v *standstill) isBetweenRuns(loops []*standstill) bool {
 	contains := func(loop *standstill) bool {
-		return (loop.IsPill || loop.cursor.Flow == v.cursor.Flow) && v.IsWithin(&loop.Standstill)
+		return (loop.IsPill || loop.cursor.Flow == v.cursor.Flow) && v.IsWithin(loop.Standstill)
 	}
 	return v.relapses && !v.IsPill && slices.ContainsFunc(loops, contains)
 }

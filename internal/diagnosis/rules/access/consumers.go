@@ -14,8 +14,8 @@ import (
 	"github.com/kscope/kscope/internal/diagnosis/signs"
 )
 
-// standstill is a group that makes no progress in some topics, although it is expected to.
-type standstill struct {
+// stoppedGroup is a group that makes no progress in some topics, although it is expected to.
+type stoppedGroup struct {
 	*model.Group
 	topics     []string
 	cursors    []*model.Cursor // of these
@@ -24,12 +24,12 @@ type standstill struct {
 	isStopped  bool // it has paused for longer than is normal for it
 }
 
-func (s *standstill) evidence() *model.Evidence {
+func (s *stoppedGroup) evidence() *model.Evidence {
 	return check.SeenAt(model.Seen{At: s.Status.First}, s.Status.Seen, s.Polled)
 }
 
 // isUnassigned reports whether members have none of the partitions, as if they could not see the topics.
-func (s *standstill) isUnassigned() bool {
+func (s *stoppedGroup) isUnassigned() bool {
 	return s.hasMembers && !slices.ContainsFunc(s.cursors, isOwned)
 }
 
@@ -48,9 +48,9 @@ func byTopic(all []*model.Cursor) [][]*model.Cursor {
 	return lists.GroupBy(all, func(u *model.Cursor) string { return u.Partition.Topic })
 }
 
-var standstills = check.NewSign(func(q *check.Pass) (all []*standstill) {
+var standstills = check.NewSign(func(q *check.Pass) (all []*stoppedGroup) {
 	for _, g := range q.Groups() {
-		s := &standstill{Group: g, hasMembers: signs.HasMembers(g)}
+		s := &stoppedGroup{Group: g, hasMembers: signs.HasMembers(g)}
 		subscribed := signs.SubscribedBy(g)
 		for _, same := range byTopic(cursorsOf.Of(q)[g]) {
 			isRead := slices.ContainsFunc(same, isOwned) || slices.Contains(subscribed, same[0].Partition.Topic)
@@ -66,7 +66,7 @@ var standstills = check.NewSign(func(q *check.Pass) (all []*standstill) {
 })
 
 // add adds the cursors of a topic if the group stands still there.
-func (s *standstill) add(q *check.Pass, all []*model.Cursor) {
+func (s *stoppedGroup) add(q *check.Pass, all []*model.Cursor) {
 	i := slices.IndexFunc(all, func(u *model.Cursor) bool { return !u.FromStart && signs.HasOffset(u) })
 	var state *signs.Standing
 	if i >= 0 {
@@ -106,7 +106,7 @@ func hasWork(u *model.Cursor) bool {
 }
 
 // hosts returns the addresses of the members that stand still, or "" for any.
-func (s *standstill) hosts() (all []string) {
+func (s *stoppedGroup) hosts() (all []string) {
 	members := lists.Map(lists.Where(s.cursors, isOwned), func(u *model.Cursor) *model.Member { return u.Owner })
 	for _, m := range lists.Where(lists.Or(members, s.Members()), func(m *model.Member) bool { return m.Client != nil }) {
 		if _, err := netip.ParseAddr(m.Client.Host); err == nil {
@@ -120,7 +120,7 @@ func (s *standstill) hosts() (all []string) {
 }
 
 // usersOf returns the principals that a group can have. They are only a guess if no ACL names the group.
-func (p *permissions) usersOf(s *standstill) (users []string, isNamed bool) {
+func (p *permissions) usersOf(s *stoppedGroup) (users []string, isNamed bool) {
 	named, users := p.grantees(acl.Read, group(s.Name))
 	if named != nil {
 		return named, true
@@ -144,9 +144,9 @@ func (p *permissions) hasOtherGroup(user string) bool {
 	return slices.ContainsFunc(p.meantFor(user, acl.Group), func(a *acl.ACL) bool { return a.Covers(acl.Read) && !a.IsWildcard() })
 }
 
-// lockout is a standstill in which no user of the group may do all that a consumer does.
+// lockout is a stopped group in which no user of the group may do all that a consumer does.
 type lockout struct {
-	*standstill
+	*stoppedGroup
 	users    []string
 	isNamed  bool       // see usersOf
 	refusals []*refusal // of the most likely user
@@ -158,7 +158,7 @@ var lockouts = check.NewSign(func(q *check.Pass) (all []*lockout) {
 		return nil
 	}
 	for _, s := range standstills.Of(q) {
-		l := &lockout{standstill: s}
+		l := &lockout{stoppedGroup: s}
 		l.users, l.isNamed = p.usersOf(s)
 		for _, host := range s.hosts() {
 			l.refusals = p.leastRefused(s, l.users, host)
@@ -172,7 +172,7 @@ var lockouts = check.NewSign(func(q *check.Pass) (all []*lockout) {
 })
 
 // leastRefused returns the refusals of the user that comes closest to working from a host. It is nil if one works.
-func (p *permissions) leastRefused(s *standstill, users []string, host string) []*refusal {
+func (p *permissions) leastRefused(s *stoppedGroup, users []string, host string) []*refusal {
 	var all [][]*refusal
 	for _, user := range users {
 		own := p.refusalsOf(s, user, host)
@@ -190,7 +190,7 @@ func (p *permissions) leastRefused(s *standstill, users []string, host string) [
 	})
 }
 
-func (p *permissions) refusalsOf(s *standstill, user, host string) (all []*refusal) {
+func (p *permissions) refusalsOf(s *stoppedGroup, user, host string) (all []*refusal) {
 	for _, r := range append([]acl.Resource{group(s.Name)}, lists.Map(s.topics, topic)...) {
 		// Read includes Describe, which a consumer needs to find its coordinator and its leaders, but a DENY can take that away.
 		read := acl.Request{Resource: r, Principal: user, Host: host, Operation: acl.Read}

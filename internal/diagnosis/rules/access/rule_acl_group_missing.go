@@ -109,16 +109,16 @@ func checkGroups(q *check.Pass, p *permissions, user string, in *signs.Inflow) b
 
 // unclaimedGroups returns the groups that stand still in a topic, and whose names no ACL gives to a user. Those that
 // have certainly stopped take precedence.
-func (p *permissions) unclaimedGroups(q *check.Pass, name string) []*standstill {
-	all := lists.Where(standstills.Of(q), func(s *standstill) bool {
+func (p *permissions) unclaimedGroups(q *check.Pass, name string) []*stoppedGroup {
+	all := lists.Where(standstills.Of(q), func(s *stoppedGroup) bool {
 		named, _ := p.grantees(acl.Read, group(s.Name))
 		return named == nil && slices.Contains(s.topics, name)
 	})
-	return lists.Or(lists.Where(all, func(s *standstill) bool { return s.isStopped }), all)
+	return lists.Or(lists.Where(all, func(s *stoppedGroup) bool { return s.isStopped }), all)
 }
 
 // allowGroup adds the command that lets a user join its group, which has a name if only one group can be meant.
-func allowGroup(q *check.Pass, f *check.Draft, user string, candidates []*standstill) {
+func allowGroup(q *check.Pass, f *check.Draft, user string, candidates []*stoppedGroup) {
 	if len(candidates) != 1 {
 		f.Remedy = "Add an ACL for the {group.id} of the application, in place of GROUP."
 		allow(q, f, user, acl.Read, group("GROUP"))

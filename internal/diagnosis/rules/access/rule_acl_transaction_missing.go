@@ -70,7 +70,7 @@ func findTransactionMissing(q *check.Pass) {
 }
 
 // checkProcessor returns the finding about the user of a group that stands still, or nil.
-func checkProcessor(q *check.Pass, p *permissions, user string, s *standstill) *check.Draft {
+func checkProcessor(q *check.Pass, p *permissions, user string, s *stoppedGroup) *check.Draft {
 	ids := p.granted(user, acl.Write, acl.TransactionalID)
 	hasOutput := p.granted(user, acl.Write, acl.Topic) != nil
 	isOwn := len(p.meantFor(user, acl.TransactionalID)) > 0

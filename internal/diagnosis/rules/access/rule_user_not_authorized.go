@@ -122,7 +122,7 @@ func isMoving(q *check.Pass, g *model.Group, topics []string) bool {
 	if slices.ContainsFunc(topics, isHidden) && !slices.ContainsFunc(g.Members(), hasPartitions) {
 		return false
 	}
-	return !slices.ContainsFunc(standstills.Of(q), func(s *standstill) bool {
+	return !slices.ContainsFunc(standstills.Of(q), func(s *stoppedGroup) bool {
 		isThere := slices.ContainsFunc(s.topics, func(name string) bool { return slices.Contains(topics, name) })
 		isCertain := s.isStopped || !s.hasOffsets
 		return s.Group == g && isThere && isCertain
