@@ -315,7 +315,7 @@ func (j *judge) differsFromPause(pause time.Duration) bool {
 		return false
 	}
 	earlier := lists.Where(j.ended, func(e Ended) bool { return e.Kind == episode.Stop && 4*e.Pause >= 3*pause })
-	if j.isAway() && slices.ContainsFunc(earlier, func(e Ended) bool { return e.Holder != "" }) {
+	if j.isAway() && slices.ContainsFunc(earlier, func(e Ended) bool { return e.Holder != "" || e.Restarts > 1 }) {
 		return true
 	}
 	isAttended := func(h Head) bool {

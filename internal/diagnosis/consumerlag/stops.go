@@ -4,6 +4,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/kscope/kscope/internal/base/lists"
 	"github.com/kscope/kscope/internal/diagnosis/episode"
 )
 
@@ -188,6 +189,9 @@ func (f *Flow) StopLimit(e *Ended, p *Present, tolerance Tolerance) time.Duratio
 	j := &judge{Flow: f, Present: p, patience: patienceOf(tolerance)}
 	j.Tolerance = tolerance
 	r := f.pauses.rhythm()
+	if e.before.isKnown && f.isUnlikeLaterPauses(e, r.usual) {
+		r = e.before
+	}
 	r.once = min(r.once, e.before.once)
 	if r.isTwice {
 		r.once = 0
@@ -201,6 +205,15 @@ func (f *Flow) StopLimit(e *Ended, p *Present, tolerance Tolerance) time.Duratio
 	}
 	return limit
 }
+
+// isUnlikeLaterPauses reports whether a member has stayed through a stop, while the group had none in its pauses of about a usual length.
+func (f *Flow) isUnlikeLaterPauses(e *Ended, usual time.Duration) bool {
+	alike := lists.Where(f.ended, func(o Ended) bool { return o.Kind == episode.Stop && o.Start.Compare(e.End) >= 0 && 2*o.Pause >= usual })
+	return e.Holder != "" && alike != nil && !slices.ContainsFunc(alike, func(o Ended) bool { return o.Holder != "" })
+}
+
+// UsualBefore returns the usual pause of the flow before an episode.
+func (e *Ended) UsualBefore() time.Duration { return e.before.usual }
 
 // limitBeforeStop returns the limit that applied before the last stop of a flow, or else the present limit. A stop can have raised the
 // limit, but does not excuse itself.

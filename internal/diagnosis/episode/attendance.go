@@ -39,12 +39,16 @@ func (f *Facts) attendance(start Moment, end time.Time) (a Attendance) {
 	if !ok {
 		return a
 	}
-	stays = slices.DeleteFunc(stays, func(s Stay) bool {
-		isFailedJoin := s.hasLeftBy(end.Add(-precision)) && f.Excuses.Covers(s.Joined.Time(), s.Left.Time())
-		return s.Joined.Earliest().After(end) || isFailedJoin
-	})
+	stays = slices.DeleteFunc(stays, func(s Stay) bool { return s.Joined.Earliest().After(end) })
 	slices.SortFunc(stays, func(a, b Stay) int { return a.Joined.Compare(b.Joined) })
+	var whole Attendance
+	whole.addAbsences(stays, nil, start.Time(), end)
+	a.vacant = whole.Absent
 
+	isFailedJoin := func(s Stay) bool {
+		return s.hasLeftBy(end.Add(-precision)) && f.Excuses.Covers(s.Joined.Time(), s.Left.Time())
+	}
+	stays = slices.DeleteFunc(stays, isFailedJoin)
 	a.addAbsences(stays, f.Excuses, start.Time(), end)
 	a.addHolder(stays, end.Sub(start.Time()))
 	for _, s := range stays {
@@ -71,7 +75,6 @@ func (a *Attendance) addAbsences(stays []Stay, excuses Excuses, from, to time.Ti
 	addUpTo := func(t time.Time) {
 		length := t.Sub(covered)
 		a.Absent += excuses.Outside(covered.UnixNano(), t.UnixNano())
-		a.vacant += max(length, 0)
 		if length >= longest {
 			longest = length
 			a.Vacated = left

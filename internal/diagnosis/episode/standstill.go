@@ -121,7 +121,7 @@ func (s *Standstill) cut(at Moment) (before, after *Standstill) {
 // IsDeserted reports whether the group had no members for most of a standstill that has ended. Members that have crashed are
 // listed until their sessions end, and new ones take a while to commit, so a third of the time is enough.
 func (s *Standstill) IsDeserted() bool {
-	absent := lists.Total(s.Stops, func(e Episode) time.Duration { return e.Absent })
+	absent := lists.Total(s.Stops, func(e Episode) time.Duration { return e.vacant })
 	return !s.IsPill && 3*absent > s.Length() && !s.IsHeld()
 }
 

@@ -290,7 +290,7 @@ func (c *Cluster) lastWrites(r *traffic.Round) map[*Partition]time.Time {
 				add(c.Partition(places.Of(log.Topic, log.Partition)), time.UnixMilli(x.Written))
 			}
 		}
-		for _, g := range r.History.Groups {
+		for _, g := range slices.Concat(r.History.Groups, r.History.Bystanders) {
 			for _, u := range g.Cursors {
 				add(c.Coordinator(OffsetsTopic, g.Name), time.UnixMilli(u.Last))
 			}

@@ -72,10 +72,10 @@ func (s *Standing) EndedDeclines(q *check.Pass) []episode.Decline {
 	})
 }
 
-// isAtPills reports whether a flow has stood at pills for most of a decline. Its other partitions then only advance at each restart.
+// isAtPills reports whether a flow has stood at pills, or in a crash loop, for most of a decline. Its other partitions then only advance at each restart.
 func (s *Standing) isAtPills(q *check.Pass, d episode.Decline) bool {
 	var pills episode.Excuses
-	for _, v := range s.toldPills(q, s.standstills(q)) {
+	for _, v := range append(s.toldPills(q, s.standstills(q)), crashLoops(q, []*Standing{s})...) {
 		pills = pills.With(episode.Excuse{From: v.Start().Time().UnixNano(), To: cmp.Or(v.End().Time(), q.Now).UnixNano()})
 	}
 	from, to := d.Start().Time().UnixNano(), d.Closing().End.Time().UnixNano()

@@ -82,7 +82,7 @@ func standstills(q *check.Pass, u *model.Cursor, head *consumerlag.Head) (all []
 		s.Stops = append(s.Stops, e)
 		if v != nil {
 			s.Freed = v.Freed
-			if s.IsPill {
+			if s.IsPill || s.IsDeserted() { // both show a cause of their own
 				s.Pause += v.FullPause
 			} else {
 				s.Pause += v.Pause
@@ -302,7 +302,7 @@ func (s *Standing) limitOf(q *check.Pass, v *standstill) time.Duration {
 	isCrashLoop := first.Restarts >= LeastRestarts && first.Lag > consumerlag.Markers && first.End.Sub(first.Start) > s.Usual
 	sink := SinkOf(q, s.Group)
 	wasHalted := sink != nil && sink.haltedFor(model.Period{From: v.Start().Time(), To: v.End().Time()}) >= tolerance.Wait
-	if isCrashLoop || wasHalted || v.IsPill && s.Usual < consumerlag.Default {
+	if isCrashLoop || wasHalted || v.IsPill && min(s.Usual, cmp.Or(v.first.UsualBefore(), s.Usual)) < consumerlag.Default {
 		return tolerance.Wait // no habit excuses that
 	}
 	interval, _ := CommitInterval(q, s.Group)
@@ -327,7 +327,8 @@ func (s *Standing) continueStop(q *check.Pass) {
 	first := slices.MinFunc(open, func(a, b *standstill) int { return a.Start().Compare(b.Start()) })
 	s.Since = first.Start().Told()
 	due := s.Since.Add(episode.Restart)
-	if s.State == consumerlag.Stopped && first.FollowsRepair() && (q.Window > 0 || s.HasReader) && lastSight(q, first.cursor).Before(due) {
+	getsTime := q.Window > 0 && first.FollowsRepair() || s.HasReader && first.First().FollowsMove
+	if s.State == consumerlag.Stopped && getsTime && lastSight(q, first.cursor).Before(due) {
 		s.State, s.Lacks, s.IsOverdue, s.Until = consumerlag.NotKnown, consumerlag.LacksTime, false, due
 	}
 }

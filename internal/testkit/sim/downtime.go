@@ -25,7 +25,7 @@ func (s *survey) addDowntime(h *traffic.History) {
 	s.addBystanders(h)
 	elections := lists.Map(s.elections(h), func(x Span) traffic.Interval { return x.interval(s.began) })
 	isMissing := func(id int) bool { return !s.listed[s.tickAt(s.began)].has(id) }
-	_, hasPaused := past.FirstPause(h)
+	_, hasPaused := past.FirstPause(h, false)
 	switch {
 	case h.Background && elections == nil && !hasPaused && !slices.ContainsFunc(allBrokers(), isMissing):
 	case s.servesLog && !s.has(quorumLost, s.began):
@@ -40,7 +40,7 @@ func (s *survey) addDowntime(h *traffic.History) {
 
 // addBystanders adds the other groups to the history of a named group that has paused.
 func (s *survey) addBystanders(h *traffic.History) {
-	first, hasPaused := past.FirstPause(h)
+	first, hasPaused := past.FirstPause(h, s.listed[s.tickAt(s.began)] != setOf(allBrokers()))
 	if s.named == nil || !hasPaused {
 		return
 	}

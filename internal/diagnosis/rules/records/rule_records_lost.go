@@ -140,12 +140,12 @@ func fallenEnds(q *check.Pass) {
 	}
 }
 
-// endedEpochs adds the records that a new leader lacks, with one finding for each topic.
+// endedEpochs adds the records that a new leader lacks, with one finding for each topic and each poll that has found some.
 func endedEpochs(q *check.Pass) {
 	known := lists.Where(q.Losses, func(x traffic.Truncation) bool {
 		return q.Covers(x.Topic) && q.Partition(places.Of(x.Topic, x.Partition)) != nil
 	})
-	for _, same := range lists.GroupBy(known, func(x traffic.Truncation) string { return x.Topic }) {
+	for _, same := range lists.GroupBy(known, func(x traffic.Truncation) string { return x.Topic + " " + x.Missed.UTC().String() }) {
 		all := lists.Map(lists.GroupBy(same, func(x traffic.Truncation) int32 { return x.Partition }), lists.With(q, damageOf))
 		amount := prose.Lower.Amount(acknowledgedWere(lists.Total(all, signs.Damaged.Size)))
 		f := signs.Damage(q, all, "%s lost in %s", amount, signs.DamagedPlaces(all))

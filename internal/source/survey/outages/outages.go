@@ -85,7 +85,7 @@ func (f *Finder) Explain(ctx context.Context, p *offsets.Present, r past.Result)
 	elections := lists.Where(electionsIn(r), func(v traffic.Interval) bool { return v.From < f.first.UnixMilli() })
 	since := f.first.Add(-recentTime)
 	isRecent := func(v traffic.Interval) bool { return v.To > since.UnixMilli() }
-	_, hasPaused := past.FirstPause(h)
+	_, hasPaused := past.FirstPause(h, false)
 	isSuspect := slices.ContainsFunc(elections, isRecent) || p.Shrunk != nil && h.To.Equal(f.first) || hasPaused && p.IsReplicated()
 	if f.recent == nil && isSuspect {
 		f.recent, _ = f.Begin(ctx, since).wait(ctx, p)

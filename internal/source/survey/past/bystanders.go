@@ -26,7 +26,7 @@ const (
 
 // readBystanders sends no request unless a named group has paused, and the cluster has replicas.
 func (q *inquiry) readBystanders(ctx context.Context) {
-	first, hasPaused := FirstPause(q.result)
+	first, hasPaused := FirstPause(q.result, q.Shrunk != nil)
 	if len(q.Groups) == 0 || !hasPaused || !q.IsReplicated() {
 		return
 	}
@@ -61,8 +61,8 @@ func (q *inquiry) readOthers(ctx context.Context, names []string, since time.Tim
 }
 
 // FirstPause returns when the first pause of a group began that has ended within the time that a history is judged for. Repeated joins count
-// too, because a coordinator also stores the commits that it cannot confirm.
-func FirstPause(h *traffic.History) (at time.Time, ok bool) {
+// too, because a coordinator also stores the commits that it cannot confirm. While replicas are missing, so does a pause that goes on.
+func FirstPause(h *traffic.History, lacksReplicas bool) (at time.Time, ok bool) {
 	if !h.IsJudged() {
 		return at, false
 	}
@@ -75,6 +75,9 @@ func FirstPause(h *traffic.History) (at time.Time, ok bool) {
 	for _, g := range h.Groups {
 		for _, u := range g.Cursors {
 			commits := unpacker.Marks(u)
+			if n := len(commits); lacksReplicas && n > 0 && h.To.UnixMilli()-commits[n-1].At >= consumerlag.Strict.Milliseconds() {
+				starts = append(starts, max(commits[n-1].At, since.UnixMilli()))
+			}
 			for i := 1; i < len(commits); i++ {
 				if commits[i].At >= since.UnixMilli() && endsPause(commits[:i+1]) {
 					starts = append(starts, commits[i-1].At)
