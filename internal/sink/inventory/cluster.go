@@ -111,6 +111,8 @@ type Partition struct {
 	Replicas []int32 `json:"replicas"`
 	InSync   []int32 `json:"inSync"`
 	Behind   []int32 `json:"outOfSync,omitempty"` // without observers
+	// RefusesWrites reports that it has fewer replicas in sync than a write with acks=all needs.
+	RefusesWrites bool `json:"refusesWrites,omitempty"`
 	Start    *int64  `json:"start"`
 	End      *int64  `json:"end"`
 	Records  *int64  `json:"records"`

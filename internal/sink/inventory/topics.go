@@ -98,6 +98,9 @@ func partitionOf(m *model.Cluster, of *model.Partition, began time.Time) Partiti
 		Index: of.Index, Replicas: slices.Clone(of.Replicas.V), InSync: append([]int32{}, of.InSync.V...), Behind: behind(of),
 		Start: current(of.Start), End: current(of.End),
 	}
+	if o := of.Outages.Present(); o != nil {
+		p.RefusesWrites = o.Kind == model.Unwritable
+	}
 	if of.Leader.V != model.NoLeader {
 		p.Leader = new(of.Leader.V)
 	}

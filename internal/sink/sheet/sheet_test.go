@@ -46,6 +46,19 @@ func damaged() *inventory.Cluster {
 	}
 }
 
+func TestHealthNamesTheWorstHarm(t *testing.T) {
+	behind := inventory.Partition{Leader: new(int32(1)), Behind: []int32{2}}
+	refusing := behind
+	refusing.RefusesWrites = true
+	for want, all := range map[string][]inventory.Partition{
+		"1 under-replicated": {behind}, "1 refusing writes": {behind, refusing}, "1 offline": {refusing, {}},
+	} {
+		if got := health(all).Text; got != want {
+			t.Errorf("got %q, want %q", got, want)
+		}
+	}
+}
+
 func TestText(t *testing.T) {
 	for _, c := range []struct {
 		ref                 Ref

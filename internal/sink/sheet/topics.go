@@ -124,10 +124,13 @@ func rate(topics ...*inventory.Topic) (c Cell) {
 	return c.toned(Faint, c.Number == 0)
 }
 
-// health counts the partitions without a leader, or else those with replicas that are not in sync.
+// health counts the partitions without a leader, or else those that refuse writes, or else those with replicas that are not in sync.
 func health(all []inventory.Partition) Cell {
 	if n := len(lists.Where(all, func(p inventory.Partition) bool { return p.Leader == nil })); n > 0 {
-		return Cell{Text: prose.Number(n) + " offline", Number: 2, Tone: Error}
+		return Cell{Text: prose.Number(n) + " offline", Number: 3, Tone: Error}
+	}
+	if n := len(lists.Where(all, func(p inventory.Partition) bool { return p.RefusesWrites })); n > 0 {
+		return Cell{Text: prose.Number(n) + " refusing writes", Number: 2, Tone: Error}
 	}
 	if n := len(lists.Where(all, func(p inventory.Partition) bool { return p.Behind != nil })); n > 0 {
 		return Cell{Text: prose.Number(n) + " under-replicated", Number: 1, Tone: Warning}
