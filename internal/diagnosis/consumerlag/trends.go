@@ -109,18 +109,14 @@ func (j *judge) earlierDecline() (s Standing, ok bool) {
 	return s, true
 }
 
-// hasBacklog reports whether any head has an open backlog.
-func (j *judge) hasBacklog() bool {
-	return slices.ContainsFunc(j.Heads, func(h Head) bool {
-		_, isOpen := h.Track.Backlog()
-		return isOpen
-	})
+// hasRisen reports whether the commits of any head have fallen behind since its last stop or move.
+func (j *judge) hasRisen() bool {
+	return slices.ContainsFunc(j.Heads, func(h Head) bool { return h.Track.climb.Rise() >= leastRise })
 }
 
 // isOnlyInterrupted reports whether a flow has made few commits since a stop or a move, and these have not fallen behind.
 func (j *judge) isOnlyInterrupted() bool {
-	hasRisen := func(h Head) bool { return h.Track.climb.Rise() >= leastRise }
-	return !j.AtLeast && j.LastMove().Sub(j.lastInterruption()) < j.Tolerance.Wait && !slices.ContainsFunc(j.Heads, hasRisen)
+	return !j.AtLeast && j.LastMove().Sub(j.lastInterruption()) < j.Tolerance.Wait && !j.hasRisen()
 }
 
 // hasRelapsed reports whether a flow has gone on after several stops since its last rest, and its records still wait for too long.
@@ -269,15 +265,11 @@ func (j *judge) pauseAtWork() time.Duration {
 }
 
 // waitAtWork returns the wait without the time for which a commit is missing. That time belongs to a stop, if to anything.
-// Outages only count for a group with a backlog, which has to make up for their time too.
 func (j *judge) waitAtWork() (longest time.Duration) {
-	usual, hasOutages := j.pauseAtWork(), j.hasBacklog()
+	usual := j.pauseAtWork()
 	for i := range j.Heads {
 		if h := &j.Heads[i]; h.Waiting > 0 {
 			wait, _ := h.Track.Wait(h.Offset, h.Seen)
-			if !hasOutages {
-				wait -= h.Track.OutageExcuses().Inside(h.Seen.Add(-wait).UnixNano(), h.Seen.UnixNano())
-			}
 			longest = max(longest, wait-max(j.Pauses[i]-usual, 0))
 		}
 	}

@@ -62,7 +62,8 @@ func (p *History) findSharedPauses(bystanders []*Replay) {
 				return c.isBystander && c.hasPausedWith(core) && !slices.Contains(pause.Groups, c.Name)
 			}))
 		}
-		if pause.IsAtElection || slices.ContainsFunc(same, witness.isDirect) || pause.IsGeneral && (pause.HasStrangers || pause.Bystanders > 0 || p.followsElection(core)) {
+		isSign := pause.IsGeneral || slices.ContainsFunc(same, witness.isDirect)
+		if pause.IsAtElection || isSign && (pause.HasStrangers || pause.Bystanders > 0 || p.followsElection(core)) {
 			pause.Own = ownTimes(same)
 			pauses = append(pauses, pause)
 		}

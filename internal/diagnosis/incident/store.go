@@ -46,12 +46,13 @@ func (r *Round) sightOf(f *finding.Finding) Sight {
 }
 
 // hides reports whether a round cannot update an entry with a finding. The entry is nil if the finding is new. A stop can begin in an
-// outage, because only the time before that counts toward it.
+// outage, because only the time before that counts toward it. So can a loss, which no outage excuses.
 func (r *Round) hides(f *finding.Finding, e *entry) bool {
 	wasStop := func(x episode.Episode) bool { return x.Kind == episode.Stop && x.Pause >= episode.Least }
 	isNewStop := slices.ContainsFunc(f.Story.Episodes, wasStop) && f.Severity > finding.Notice && (e == nil || e.Severity == finding.Notice)
+	isNewLoss := e == nil && f.Story.Is(episode.Loss)
 	sight := r.sightOf(f)
-	return sight == Unseen || sight == CutOff && !isNewStop
+	return sight == Unseen || sight == CutOff && !isNewStop && !isNewLoss
 }
 
 // Store keeps the incidents of a cluster through time. A check, a watch and the replays of a history only add rounds to

@@ -2,6 +2,7 @@ package survey_test
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -9,6 +10,7 @@ import (
 	"github.com/kscope/kscope/fault"
 	"github.com/kscope/kscope/internal/diagnosis/report"
 	"github.com/kscope/kscope/internal/source/survey"
+	"github.com/kscope/kscope/internal/traffic"
 	"github.com/kscope/kscope/mock"
 	"github.com/kscope/kscope/tape"
 )
@@ -120,6 +122,35 @@ func TestOutageInLeaderEpochs(t *testing.T) {
 			r := s.ask()
 			expect(t, strings.TrimSpace(linesOf(r, " stalled")+"\n"+linesOf(r, " node-down")), c.want...)
 			expect(t, strings.Join(r.History().Unseen, "\n"), "which brokers were down (that needs access to the controllers)")
+		})
+	}
+}
+
+func TestNamedGroupIsComparedWithOthers(t *testing.T) {
+	const from, to = lastSecond - 400, lastSecond - 270
+	for name, c := range map[string]struct {
+		billingPauses, mailerPauses bool
+		want                        string
+	}{
+		"both pause":     {true, true, "warning stalled: Commits stopped together with those of 1 other group, for 13…"},
+		"it is alone":    {true, false, `warning stalled: Group "billing" made no progress…`},
+		"the other does": {false, true, ""},
+	} {
+		t.Run(name, func(t *testing.T) {
+			s := newStory(t)
+			mailer := s.addGroup("mailer")
+			s.play(func(s *story) {
+				s.member("a", true)
+				s.work(!c.billingPauses || !s.in(from, to))
+				if !c.mailerPauses || !s.in(from, to) {
+					mailer.read("m", 0, lastSecond)
+				}
+			})
+			expect(t, linesOf(s.checkNow(ofGroup("billing")), " stalled"), c.want)
+			hasOthers := func(h *traffic.History) bool { return h.Bystanders != nil }
+			if got := slices.ContainsFunc(s.recent(1, ofGroup("billing")), hasOthers); got != c.billingPauses {
+				t.Errorf("other groups were read: %t", got)
+			}
 		})
 	}
 }

@@ -58,7 +58,7 @@ func TestStoriesWithOutages(t *testing.T) {
 		t.Fatal(err)
 	}
 	wrong := lists.Where(all, func(s *sim.Story) bool { return s.Mistakes() != nil })
-	if len(wrong) > 12 {
+	if len(wrong) > 4 {
 		t.Errorf("%d of %d stories are wrong", len(wrong), len(all))
 	}
 	for _, s := range wrong {
