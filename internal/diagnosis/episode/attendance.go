@@ -11,7 +11,7 @@ import (
 type Attendance struct {
 	// Absent is the time for which the group had no members.
 	Absent time.Duration
-	// vacant is the same with the time that has an excuse.
+	// vacant is the whole length of the absences that no outage contains.
 	vacant time.Duration
 	// Vacated is when the last member left before the longest absence, or before a move. It is zero if that is unknown.
 	Vacated Moment
@@ -41,9 +41,6 @@ func (f *Facts) attendance(start Moment, end time.Time) (a Attendance) {
 	}
 	stays = slices.DeleteFunc(stays, func(s Stay) bool { return s.Joined.Earliest().After(end) })
 	slices.SortFunc(stays, func(a, b Stay) int { return a.Joined.Compare(b.Joined) })
-	var whole Attendance
-	whole.addAbsences(stays, nil, start.Time(), end)
-	a.vacant = whole.Absent
 
 	isFailedJoin := func(s Stay) bool {
 		return s.hasLeftBy(end.Add(-precision)) && f.Excuses.Covers(s.Joined.Time(), s.Left.Time())
@@ -75,6 +72,9 @@ func (a *Attendance) addAbsences(stays []Stay, excuses Excuses, from, to time.Ti
 	addUpTo := func(t time.Time) {
 		length := t.Sub(covered)
 		a.Absent += excuses.Outside(covered.UnixNano(), t.UnixNano())
+		if !excuses.contain(covered, t) {
+			a.vacant += max(length, 0)
+		}
 		if length >= longest {
 			longest = length
 			a.Vacated = left

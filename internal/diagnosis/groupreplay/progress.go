@@ -20,7 +20,7 @@ const (
 	// run together make fewer.
 	witnessCommits = 4
 	// leastRepeats is the number of joins that make a series.
-	leastRepeats = 4
+	leastRepeats = 3
 	// longestPatience is the time within which a consumer gives up a coordinator that confirms nothing.
 	longestPatience = 90 * time.Second
 )
@@ -53,7 +53,7 @@ func (p *History) coursesOf(replays []*Replay) []*course {
 				earliest = s.from // the commit before has been confirmed
 			}
 			if from, isShared := sharedSince(all, c, s); isShared {
-				c.unconfirmed = append(c.unconfirmed, span{min(max(from, earliest), s.from), s.to})
+				c.unconfirmed = append(c.unconfirmed, span{max(from, earliest), s.to})
 			} else if near := p.electionsBefore(span{earliest, s.to}); near != nil {
 				c.unconfirmed = append(c.unconfirmed, span{min(max(near[0].From, earliest), s.from), s.to})
 			}

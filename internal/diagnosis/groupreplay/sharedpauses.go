@@ -53,7 +53,7 @@ func (p *History) findSharedPauses(bystanders []*Replay) {
 		isSilent := silence.covers(core)
 		if !isSilent && len(courses) > 1 && duration(silence.within(core).length()) >= model.LongPause { // the rest has another reason
 			core, isSilent = silence.within(core), true
-			same = lists.Map(same, func(w witness) witness { return witness{w.within(core), w.Replay, w.direct.within(core)} })
+			same = lists.Map(same, func(w witness) witness { return witness{w.within(core), w.Replay, w.direct} })
 		}
 		pause := p.pauseOf(same)
 		if isSilent && pause.IsTold() {
