@@ -112,11 +112,11 @@ type Partition struct {
 	InSync   []int32 `json:"inSync"`
 	Behind   []int32 `json:"outOfSync,omitempty"` // without observers
 	// RefusesWrites reports that it has fewer replicas in sync than a write with acks=all needs.
-	RefusesWrites bool `json:"refusesWrites,omitempty"`
-	Start    *int64  `json:"start"`
-	End      *int64  `json:"end"`
-	Records  *int64  `json:"records"`
-	Bytes    *int64  `json:"bytes"`
+	RefusesWrites bool   `json:"refusesWrites,omitempty"`
+	Start         *int64 `json:"start"`
+	End           *int64 `json:"end"`
+	Records       *int64 `json:"records"`
+	Bytes         *int64 `json:"bytes"`
 }
 
 // LagSum is how far a group is behind in some partitions.
