@@ -112,6 +112,7 @@ func TestCauseThatShowsLater(t *testing.T) {
 	expect(t, strings.Join(causes, "\n"), "begin warning consumer-stalled", "change warning poison-record")
 }
 
+// TestNothingBeginsWithoutSight expects the loss with the first offset that is seen again. It later joins the incident of its cause.
 func TestNothingBeginsWithoutSight(t *testing.T) {
 	c, p, s := withLog(t, 0)
 	c.groups["billing"].state, c.groups["billing"].members = "Empty", nil
@@ -121,7 +122,7 @@ func TestNothingBeginsWithoutSight(t *testing.T) {
 			p.write(plain, values(10, "x")...)
 			p.start = 5
 		}
-	}), "21: begin 1 warning no-members: …", "21: begin 2 warning records-deleted: …")
+	}), "12: begin 1 warning records-deleted: …", "21: begin 2 warning no-members: …", "21: change 1 warning records-deleted: …")
 }
 
 func TestLostPermissionEndsNothing(t *testing.T) {
