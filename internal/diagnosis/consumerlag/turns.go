@@ -119,7 +119,7 @@ func (t *Track) excuses() episode.Excuses {
 	if t.excused == 0 {
 		return t.OutageExcuses()
 	}
-	return t.OutageExcuses().With(episode.Excuse{From: t.excusedUntil - int64(t.excused), To: t.excusedUntil})
+	return t.OutageExcuses().With(episode.Excuse{From: t.excusedUntil - int64(t.excused), To: t.excusedUntil, IsTurn: true})
 }
 
 // stood returns the length of a pause without the time that is excused.

@@ -48,7 +48,7 @@ type level struct {
 	next Moment // when the first record that the commit has left was written, or zero
 	lag  int64
 	read int64         // by how much the lag was higher just before the commit, or 0 if its time is not known
-	gap  time.Duration // the time since the commit before it, without that which has an excuse
+	gap  time.Duration // the time since the commit before it, without outages
 	wait time.Duration // the likely age of the first record that the commit has left
 }
 
@@ -73,7 +73,7 @@ func (f *Facts) climb(c *Climb, last Mark, next Commit, stop *Episode) (_ *Climb
 		c = &first
 	}
 	l := f.levelOf(next.Mark)
-	l.gap = f.Excuses.Outside(last.At.latest, l.At.latest)
+	l.gap = f.Excuses.outages().Outside(last.At.latest, l.At.latest)
 	isAdvance := next.Origin == ByConsumer && next.Offset > last.Offset && last.Offset != NoOffset
 	if isAdvance && next.At.Earliest().Equal(next.At.Latest()) {
 		l.read = next.Offset - last.Offset

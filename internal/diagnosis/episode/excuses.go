@@ -4,6 +4,8 @@ import (
 	"cmp"
 	"slices"
 	"time"
+
+	"github.com/kscope/kscope/internal/base/lists"
 )
 
 // Excuse is a time in which a reader could not make progress, such as an outage of its coordinator. Its bounds are in nanoseconds
@@ -14,6 +16,8 @@ type Excuse struct {
 	Grace time.Duration
 	// IsDoubtful reports that the outage is only possible then. That excuses no stop which shows a cause of its own.
 	IsDoubtful bool
+	// IsTurn reports that the reader has worked on its other partitions, which is a part of its rhythm.
+	IsTurn bool
 }
 
 // end returns the end of the excuse for something that lasts until a time.
@@ -36,11 +40,12 @@ func (all Excuses) With(others ...Excuse) Excuses {
 
 // Certain returns the excuses without the doubtful ones.
 func (all Excuses) Certain() Excuses {
-	isDoubtful := func(x Excuse) bool { return x.IsDoubtful }
-	if !slices.ContainsFunc(all, isDoubtful) {
-		return all
-	}
-	return slices.DeleteFunc(slices.Clone(all), isDoubtful)
+	return lists.Without(all, func(x Excuse) bool { return x.IsDoubtful })
+}
+
+// outages returns the excuses without the turns.
+func (all Excuses) outages() Excuses {
+	return lists.Without(all, func(x Excuse) bool { return x.IsTurn })
 }
 
 // Outside returns the part of the time between two moments that has no excuse.
