@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/kscope/kscope/internal/diagnosis/profile"
 	"github.com/kscope/kscope/internal/value/walk"
 )
 
@@ -19,13 +20,14 @@ type checker struct {
 	kinship  *kinship  // whether the lines come from the target; nil until the first line shows it
 	sampled  *keyIndex // the keys of the topic's newest records; nil until it is needed
 	lookups  []int     // the indexes of the records in the batch whose keys finish has to find in the topic
-	habits   *habits   // nil until the first record is complete
 	order    inputOrder
+
+	comparison comparison
 }
 
-func newChecker(o InputOptions, parts parts, notes *notes) *checker {
+func newChecker(o InputOptions, parts parts, habits *profile.Habits, notes *notes) *checker {
 	order := inputOrder{awaited: map[place]*LineError{}, highest: map[int32]int64{}}
-	return &checker{InputOptions: o, parts: parts, notes: notes, order: order}
+	return &checker{InputOptions: o, parts: parts, notes: notes, order: order, comparison: comparison{fields: habits.Fields, hash: habits.Hash}}
 }
 
 // add checks the record at an index of the batch. It leaves the checks that have to read the topic to finish.
@@ -144,12 +146,12 @@ func (c *checker) sampledHomes(r *Record) []home {
 func (c *checker) checkUpdate(r *Record) error {
 	t := c.Target
 	isUpdate := t.mayCompact && r.Key != nil && r.Value != nil
-	if !isUpdate || t.userChoosesPartition() || len(c.keys.newest) == 0 {
+	if !isUpdate || t.userChoosesPartition() || len(c.keys.Newest) == 0 {
 		return nil
 	}
 	all := c.sampledHomes(r)
 	own := home{key: string(r.Key), partition: r.Partition}
-	if len(all) == 0 && differInSpacing(r.Key, c.keys.newest[0].Key) {
+	if len(all) == 0 && differInSpacing(r.Key, c.keys.Newest[0].Key) {
 		c.notes.once(r.Line, "only one of this key and the newest one of the topic has spaces in its JSON, and a key with other bytes is another key")
 	}
 	if len(all) == 0 || r.origin != nil && r.origin.hasNewPartition {

@@ -13,10 +13,13 @@
 // An [Input] calls the first three steps, and passes the result of each to the next. It returns a batch only if all of its
 // records have passed. An entry and a Record carry the number of their line, for errors and notes.
 //
+// The package does not summarize the topic itself. The usual formats, fields and hash of its newest records are the Habits of package
+// profile.
+//
 // # Terms
 //
 //	target    the topic that is written
-//	part      the keys or the values of the target, with their usual format and schema
+//	part      the keys or the values of the target, with their habits and their schema
 //	member    a name and its value in an object of JSON
 //	field     all members of a line that describe its key, or its value, such as value, valueRaw and valueFormat
 //	original  the record from which kscope records has printed a line

@@ -35,7 +35,7 @@ type encoder struct {
 func newEncoder(o InputOptions, parts parts, plain *value.Decoder, notes *notes) *encoder {
 	e := &encoder{InputOptions: o, parts: parts, notes: notes, plain: plain, separator: []byte(o.Separator)}
 	lacksSeparator := func(r content.Record) bool { return !bytes.Contains(r.Key, e.separator) || isJSON(r.Key) }
-	e.cutsKeys = len(parts.keys.newest) > 0 && !slices.ContainsFunc(parts.keys.newest, lacksSeparator)
+	e.cutsKeys = len(parts.keys.Newest) > 0 && !slices.ContainsFunc(parts.keys.Newest, lacksSeparator)
 	return e
 }
 
@@ -148,7 +148,7 @@ func (c *encoder) converts(p *part, f *field) bool {
 func (c *encoder) originalTopic(p *part, r *Record) string {
 	s := &c.Schemas
 	topic := r.origin.topic
-	if topic == "" || !s.HasFile(p.isKey, topic) && s.HasFile(p.isKey, c.Target.Topic) {
+	if topic == "" || !s.HasFile(p.IsKey, topic) && s.HasFile(p.IsKey, c.Target.Topic) {
 		return c.Target.Topic
 	}
 	return topic
@@ -158,10 +158,10 @@ func (c *encoder) originalTopic(p *part, r *Record) string {
 func (c *encoder) decoderIn(topic string, p *part, r *Record) decoder {
 	return func(original []byte) content.Field {
 		again := content.Record{Topic: topic, Key: r.Key, Value: original, Headers: r.Headers}
-		if p.isKey {
+		if p.IsKey {
 			again.Key = original
 		}
-		return p.decode(&again)
+		return p.Decode(&again)
 	}
 }
 
@@ -194,7 +194,7 @@ func (c *encoder) checkCopy(p *part, r *Record, f *field) error {
 }
 
 func (p *part) copyHint() string {
-	if p.isKey {
+	if p.IsKey {
 		return "remove the other fields that begin with key to encode its JSON again, or add --verbatim to write its bytes"
 	}
 	return "--schema-id latest encodes decoded JSON again, and --verbatim writes its bytes"
@@ -252,7 +252,7 @@ func (c *encoder) encoderFor(p *part, r *Record, f *field) (e *value.Editor, err
 	case own != nil && (f.schemaID == "" || f.schemaID == own.ID.String()):
 		e = own
 	case notNumber == nil && s.Source != nil:
-		e, err = s.Encoder(p.isKey, c.Target.Topic, value.ID{Kind: value.Number, Number: number}, f.names.Type)
+		e, err = s.Encoder(p.IsKey, c.Target.Topic, value.ID{Kind: value.Number, Number: number}, f.names.Type)
 	default:
 		e, err = p.editor(r.Line)
 	}
@@ -277,7 +277,7 @@ func (c *encoder) originalEditor(p *part, r *Record, f *field) (*value.Editor, e
 	topic := c.originalTopic(p, r)
 	switch here := c.decoderIn(topic, p, r)(f.original); {
 	case f.isDecodedAs(here):
-		return c.Schemas.EditAny(p.isKey, topic, f.original, r.Headers), nil
+		return c.Schemas.EditAny(p.IsKey, topic, f.original, r.Headers), nil
 	case f.line.sums == "" && f.sum != "" && here.JSON != nil && here.Type == f.names.Type: // the bytes were edited, which the checksum of an older release cannot show
 		return nil, f.errDiffers()
 	}
@@ -293,7 +293,7 @@ func (c *encoder) encode(p *part, r *Record, e *value.Editor, text []byte, names
 	if err != nil {
 		return nil, p.errEncoding(e, err)
 	}
-	if e.Format == value.UUID && len(p.usual) > 0 && p.usual[0].kind == format.Text { // Kafka's UUIDSerializer writes a UUID as text
+	if e.Format == value.UUID && len(p.Usual) > 0 && p.Usual[0].Kind == format.Text { // Kafka's UUIDSerializer writes a UUID as text
 		return literal(text), nil
 	}
 	before, after := e.Rounding(text, data)
@@ -305,12 +305,12 @@ func (c *encoder) encode(p *part, r *Record, e *value.Editor, text []byte, names
 	if unchecked := e.Unchecked(); len(unchecked) > 0 {
 		c.notes.once(r.Line, "not checked in the schema of the "+p.name+": %s", prose.Cut(prose.List(unchecked), walk.MaxName))
 	}
-	hasNoExample := len(p.newest) == 0 && names.Original == nil // nothing shows whether the consumers expect an id
-	if e.ID.Kind == value.NoID && hasNoExample && !c.Schemas.HasScalar(p.isKey, c.Target.Topic) && c.Schemas.NamedFormat(p.isKey, c.Target.Topic) == "" {
+	hasNoExample := len(p.Newest) == 0 && names.Original == nil // nothing shows whether the consumers expect an id
+	if e.ID.Kind == value.NoID && hasNoExample && !c.Schemas.HasScalar(p.IsKey, c.Target.Topic) && c.Schemas.NamedFormat(p.IsKey, c.Target.Topic) == "" {
 		c.notes.once(r.Line, "the %s gets no schema id, which Confluent's deserializers need; see --registry and --schema-id", p.name)
 	}
 	p.infoOf(r).encoder = e
-	r.setSchemaHeaders(p.isKey, e.Headers)
+	r.setSchemaHeaders(p.IsKey, e.Headers)
 	return data, nil
 }
 

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/kscope/kscope/internal/base/lists"
+	"github.com/kscope/kscope/internal/diagnosis/profile"
 	"github.com/kscope/kscope/internal/row/content"
 	"github.com/kscope/kscope/internal/value"
 	"github.com/kscope/kscope/internal/value/connect"
@@ -16,29 +17,29 @@ import (
 // checkFormat returns an error, or prints a note, if the consumers of the topic may be unable to read a key or value.
 func (c *checker) checkFormat(p *part, r *Record) error {
 	info := p.infoOf(r)
-	data := p.of(&r.Record)
-	hasNothingToCompare := len(p.usual) == 0 && c.Schemas.Source == nil && len(r.Headers) == 0
-	isFromTopic := p.isKey && r.hasStoredKey
+	data := p.Of(&r.Record)
+	hasNothingToCompare := len(p.Usual) == 0 && c.Schemas.Source == nil && len(r.Headers) == 0
+	isFromTopic := p.IsKey && r.hasStoredKey
 	if c.Verbatim || hasNothingToCompare || data == nil || isFromTopic {
 		return nil
 	}
-	s := shape{kind: format.JSON}
+	s := profile.Shape{Kind: format.JSON}
 	e := info.encoder
 	if !info.isJSON || len(r.Headers) > 0 || connect.MayBeWrapped(data) {
-		s = p.shapeOf(&r.Record)
+		s = p.ShapeOf(&r.Record)
 	}
 	if e != nil && e.HasPrefix() { // the encoder has written a prefix, even if the bytes resemble a number
-		s.kind = format.Prefix(data).Kind
+		s.Kind = format.Prefix(data).Kind
 	}
 	problem := c.compareShape(p, r, s)
 	isCertain := false
 	if problem != "" {
-		isText := s.kind == format.Text || s.kind == format.Empty
-		lacksID := p.hasIDs() && !s.hasSchemaID()
-		topicHasJSON := p.usual[0].kind == format.JSON || p.usual[0].isQuoted
-		lacksEnvelope := len(p.usual) == 1 && p.usual[0].isWrapped && !s.isWrapped
-		isPlain := isText || s.kind == format.JSON
-		lacksWrapping := isPlain && !slices.ContainsFunc(p.usual, func(u shape) bool { return u.unwrapped == "" })
+		isText := s.Kind == format.Text || s.Kind == format.Empty
+		lacksID := p.HasIDs() && !s.HasSchemaID()
+		topicHasJSON := p.Usual[0].Kind == format.JSON || p.Usual[0].IsQuoted
+		lacksEnvelope := len(p.Usual) == 1 && p.Usual[0].IsWrapped && !s.IsWrapped
+		isPlain := isText || s.Kind == format.JSON
+		lacksWrapping := isPlain && !slices.ContainsFunc(p.Usual, func(u profile.Shape) bool { return u.Unwrapped == "" })
 		isCertain = lacksWrapping || lacksID || lacksEnvelope || isText && topicHasJSON
 	}
 	if !isCertain {
@@ -46,7 +47,7 @@ func (c *checker) checkFormat(p *part, r *Record) error {
 		problem = cmp.Or(proof, problem)
 		isCertain = proof != ""
 	}
-	isChosen := c.Schemas.replaces(p) || c.Schemas.HasFile(p.isKey, c.Target.Topic) || p.distrustsNewest()
+	isChosen := c.Schemas.replaces(p) || c.Schemas.HasFile(p.IsKey, c.Target.Topic) || p.distrustsNewest()
 	switch {
 	case problem == "":
 		return nil
@@ -54,68 +55,68 @@ func (c *checker) checkFormat(p *part, r *Record) error {
 	case !isCertain, e != nil && isChosen, e == nil && c.Format == Lines:
 		c.notes.once(r.Line, "the "+p.name+" has another format: %s", problem)
 		return nil
-	case s.kind == format.Empty && c.Separator != "" && !p.isKey:
+	case s.Kind == format.Empty && c.Separator != "" && !p.IsKey:
 		problem += "; --tombstones deletes the key"
-	case !p.isKey && c.deleteHint(data) != "":
+	case !p.IsKey && c.deleteHint(data) != "":
 		return fmt.Errorf("the value could be a poison pill: %s%s", problem, c.deleteHint(data))
-	case p.usual != nil && (p.usual[0].unwrapped == value.MessagePack || p.usual[0].unwrapped == value.Gzip) && s.kind == format.JSON:
-		problem += "; --" + p.name + "-schema " + strings.ToLower(string(p.usual[0].unwrapped)) + " encodes it"
+	case p.Usual != nil && (p.Usual[0].Unwrapped == value.MessagePack || p.Usual[0].Unwrapped == value.Gzip) && s.Kind == format.JSON:
+		problem += "; --" + p.name + "-schema " + strings.ToLower(string(p.Usual[0].Unwrapped)) + " encodes it"
 		// A schema would help, and the command has no registry.
-	case p.hasIDs() && s.kind != format.Binary && !s.hasSchemaID() && c.Schemas.Source == nil:
+	case p.HasIDs() && s.Kind != format.Binary && !s.HasSchemaID() && c.Schemas.Source == nil:
 		problem += "; --registry or --" + p.name + "-schema encodes it"
 	}
 	return fmt.Errorf("the %s could be a poison pill: %s; --verbatim writes it as it is", p.name, problem)
 }
 
 // compareShape describes how a shape differs from that of the newest records, or returns "".
-func (c *checker) compareShape(p *part, r *Record, s shape) string {
+func (c *checker) compareShape(p *part, r *Record, s profile.Shape) string {
 	e := p.infoOf(r).encoder
 	isCopy := p.infoOf(r).isCopy
-	data := p.of(&r.Record)
-	if len(p.usual) == 0 {
+	data := p.Of(&r.Record)
+	if len(p.Usual) == 0 {
 		return ""
 	}
 	isInteger := e != nil && e.Format == value.Integer
-	if isInteger && p.numberSize > 0 && len(data) != p.numberSize {
+	if isInteger && p.NumberSize > 0 && len(data) != p.NumberSize {
 		return fmt.Sprintf("it has %d bytes, but %s of the topic %s %d bytes long", len(data),
-			someOf(len(p.newest), len(p.newest), p.name), verbFor(len(p.newest)), p.numberSize)
+			someOf(len(p.Newest), len(p.Newest), p.name), verbFor(len(p.Newest)), p.NumberSize)
 	}
-	switch usual := p.usual[0]; {
-	case slices.Contains(p.usual, s), usual.isQuoted && isValid(data):
-	case s.isWrapped && slices.Contains(p.usual, shape{kind: format.JSON, inHeader: s.inHeader}): // an envelope is JSON too
-	case usual == shape{kind: format.Text} && !s.hasSchemaID(): // JSON is text too
-	case usual == shape{kind: format.Binary} && (isCopy || e != nil && e.ID.Kind == value.NoID): // binary data can resemble any format
+	switch usual := p.Usual[0]; {
+	case slices.Contains(p.Usual, s), usual.IsQuoted && isValid(data):
+	case s.IsWrapped && slices.Contains(p.Usual, profile.Shape{Kind: format.JSON, InHeader: s.InHeader}): // an envelope is JSON too
+	case usual == profile.Shape{Kind: format.Text} && !s.HasSchemaID(): // JSON is text too
+	case usual == profile.Shape{Kind: format.Binary} && (isCopy || e != nil && e.ID.Kind == value.NoID): // binary data can resemble any format
 	// Some of the newest records have this kind of id, or this very schema.
-	case e != nil && s.hasSchemaID() && (p.counts[s] > 0 || p.hasNewest(e.ID)):
-	case isCopy && c.Schemas.HasScalar(p.isKey, c.Target.Topic) && c.fitsFile(p, r):
+	case e != nil && s.HasSchemaID() && (p.Counts[s] > 0 || p.HasID(e.ID)):
+	case isCopy && c.Schemas.HasScalar(p.IsKey, c.Target.Topic) && c.fitsFile(p, r):
 	default:
-		return fmt.Sprintf("it is %s, but %s of the topic %s %s", s, someOf(p.counts[usual], len(p.newest), p.name), verbFor(p.counts[usual]), usual)
+		return fmt.Sprintf("it is %s, but %s of the topic %s %s", s, someOf(p.Counts[usual], len(p.Newest), p.name), verbFor(p.Counts[usual]), usual)
 	}
 	return ""
 }
 
 // fitsFile reports whether a key or value has the schema or the type that the user has named.
 func (c *checker) fitsFile(p *part, r *Record) bool {
-	if !c.Schemas.HasFile(p.isKey, c.Target.Topic) {
+	if !c.Schemas.HasFile(p.IsKey, c.Target.Topic) {
 		return false
 	}
-	here := p.decode(&r.Record)
+	here := p.Decode(&r.Record)
 	return here.Err == nil && here.Type != ""
 }
 
 // compareSchema describes why a key or value does not fit the schemas of the topic, or returns "".
-func (c *checker) compareSchema(p *part, r *Record, s shape) string {
+func (c *checker) compareSchema(p *part, r *Record, s profile.Shape) string {
 	subject, _ := p.editor(r.Line) // the error is ignored, because a copy can be written without the registry
 	e := p.infoOf(r).encoder
-	if s.inHeader && e == nil && !p.infoOf(r).isCopy {
+	if s.InHeader && e == nil && !p.infoOf(r).isCopy {
 		return "a header names its schema, but it is not encoded"
 	}
-	topicHasSchema := p.hasIDs() || subject != nil && subject.ID.Kind != value.NoID
+	topicHasSchema := p.HasIDs() || subject != nil && subject.ID.Kind != value.NoID
 	usesThatSchema := e != nil && e == subject
 	if !topicHasSchema || usesThatSchema {
 		return ""
 	}
-	here := p.decode(&r.Record)
+	here := p.Decode(&r.Record)
 	switch {
 	case here.ID.Kind == value.NoID && subject != nil:
 		return fmt.Sprintf("it is %s, but the topic has a schema (%s)", s, kindOf(subject))
@@ -123,7 +124,7 @@ func (c *checker) compareSchema(p *part, r *Record, s shape) string {
 		return "it does not fit its schema"
 	case c.Schemas.Source == nil, subject == nil, here.ID == subject.ID:
 		return ""
-	case here.JSON == nil && !p.hasNewest(here.ID):
+	case here.JSON == nil && !p.HasID(here.ID):
 		return fmt.Sprintf("its schema %s is unknown (%s)", here.ID, here.Problem())
 	case here.JSON != nil && p.hasSubject && !c.isTypeOfTopic(p, subject, here):
 		return fmt.Sprintf("it is %s, but the topic has %s", strings.TrimSpace(string(here.Format)+" "+here.Type), kindOf(subject))
@@ -133,8 +134,8 @@ func (c *checker) compareSchema(p *part, r *Record, s shape) string {
 
 // isTypeOfTopic reports whether the subject of the topic, or most of its newest records, have the type of a key or value.
 func (c *checker) isTypeOfTopic(p *part, newest *value.Editor, here content.Field) bool {
-	same := lists.Where(p.decodedNewest(), func(r value.Result) bool { return r.Format == here.Format && r.Type == here.Type })
-	if 2*len(same) > len(p.newest) { // the newest version of the subject can have renamed the type
+	same := lists.Where(p.Decoded(), func(r value.Result) bool { return r.Format == here.Format && r.Type == here.Type })
+	if 2*len(same) > len(p.Newest) { // the newest version of the subject can have renamed the type
 		return true
 	}
 	e, err := p.withType(newest, &value.Names{Type: here.Type})

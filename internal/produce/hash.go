@@ -6,7 +6,6 @@ import (
 
 	"github.com/kscope/kscope/internal/base/lists"
 	"github.com/kscope/kscope/internal/diagnosis/profile"
-	"github.com/kscope/kscope/internal/row/content"
 )
 
 // Partitioner is a way to choose the partition of a record.
@@ -47,18 +46,18 @@ func hashFor(t *Target) hash {
 	if name := t.Partitioner.hash(); name != "" {
 		return hash{Fit: profile.FitOf(name, nil, int32(t.Partitions))}
 	}
-	all := fitsOf(t.Newest, t.Partitions)
-	isSettled := isAhead(all) && (all[0].Hash == Java.hash() || !isChance(&all[0]))
+	all := profile.FitsOfNewest(t.Newest, int32(t.Partitions))
+	isSettled := profile.IsAhead(all) && (all[0].Hash == Java.hash() || !all[0].IsChance())
 	if !isSettled && t.Partitions > 1 && t.More != nil {
-		all = fitsOf(slices.Concat(t.Newest, t.More(furtherRecords)), t.Partitions)
+		all = profile.FitsOfNewest(slices.Concat(t.Newest, t.More(furtherRecords)), int32(t.Partitions))
 	}
-	if all[0].Hash != Java.hash() && fitsMost(&all[0]) && !isChance(&all[0]) {
+	if all[0].Hash != Java.hash() && all[0].IsEvident() {
 		return hash{Fit: all[0]}
 	}
 	java := hash{Fit: lists.Find(all, func(f profile.Fit) bool { return f.Hash == Java.hash() })}
 	tester := lists.Find([]Partitioner{Librdkafka, Sarama}, func(library Partitioner) bool {
 		f := profile.FitOf(library.hash(), java.Strays, java.Partitions)
-		return len(f.Strays) == 0 && isChance(&f)
+		return len(f.Strays) == 0 && f.IsChance()
 	})
 	if tester != "" {
 		java.kept = map[string]int32{}
@@ -66,7 +65,7 @@ func hashFor(t *Target) hash {
 			java.kept[p.Key] = p.Partition
 		}
 	}
-	if fitsMost(&java.Fit) {
+	if java.FitsMost() {
 		return java
 	}
 	strays := len(java.Strays)
@@ -78,24 +77,6 @@ func hashFor(t *Target) hash {
 	}
 	return java
 }
-
-// fitsOf compares the newest record of each key with the hashes. Libraries differ in whether they hash an empty key.
-func fitsOf(newest []content.Record, partitions int) []profile.Fit {
-	keyed := lists.Where(newest, func(r content.Record) bool { return len(r.Key) > 0 })
-	byKey := lists.GroupBy(keyed, func(r content.Record) string { return string(r.Key) })
-	return profile.FitsOf(lists.Map(byKey, func(same []content.Record) profile.Place {
-		return profile.Place{Key: string(same[0].Key), Partition: same[0].Partition}
-	}), int32(partitions))
-}
-
-// isAhead reports whether the best hash fits better than all others.
-func isAhead(all []profile.Fit) bool { return len(all[0].Strays) < len(all[1].Strays) }
-
-// fitsMost reports whether a hash explains three quarters of the keys. With two partitions, even a wrong hash explains half.
-func fitsMost(f *profile.Fit) bool { return 4*len(f.Strays) <= f.Places }
-
-// isChance has a limit with which one of the two other hashes is chosen for at most 1 % of the topics of Java's.
-func isChance(f *profile.Fit) bool { return f.Chance() > 0.005 }
 
 // partitionOf returns the partition of a key.
 func (c *checker) partitionOf(key []byte) int32 {

@@ -8,6 +8,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/kscope/kscope/internal/diagnosis/profile"
 	"github.com/kscope/kscope/internal/row/content"
 	"github.com/kscope/kscope/internal/value"
 	"github.com/kscope/kscope/internal/value/letter"
@@ -125,12 +126,14 @@ func NewInput(r io.Reader, o InputOptions) *Input {
 	}
 	o.Target.prepare()
 	notes := newNotes(o.Note)
-	parts := newParts(o, notes)
+	named := func(isKey bool) value.Format { return o.Schemas.NamedFormat(isKey, o.Target.Topic) }
+	habits := profile.HabitsOf(o.Target.Newest, int32(o.Target.Partitions), o.Decoder, named)
+	parts := newParts(o, habits, notes)
 	in := &Input{
 		InputOptions: o,
 		parser:       newParser(r, o.Format, o.Separator != ""),
 		encoder:      newEncoder(o, parts, plain, notes),
-		checker:      newChecker(o, parts, notes),
+		checker:      newChecker(o, parts, habits, notes),
 		limit:        wholeInput,
 		isFirstBatch: true,
 	}

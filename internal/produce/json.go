@@ -127,7 +127,7 @@ func (c *encoder) resolved(p *part, r *Record, l *line, sum content.Checksum) (*
 	isRepair := f.hasNewBytes && c.Schemas.Source != nil // checkCopy verifies the new bytes with the registry
 	p.infoOf(r).isCorrupt = f.isCopy && !isNull(l.Object[p.name+"Error"]) && !isRepair
 	return f, f.checkFields(func(original []byte) content.Field {
-		if p.isKey {
+		if p.IsKey {
 			return content.Field{Result: c.plain.Key("", original, r.Headers)}
 		}
 		return content.Field{Result: c.plain.Value("", original, r.Headers)}

@@ -101,7 +101,7 @@ func (c *encoder) checkNullKey(f *field) error {
 	case f.sum != "":
 		c.notes.once(f.lineNumber, "key has become null, so the record has none")
 	// The user has selected a few members from a topic with binary keys, and has probably forgotten keyBase64.
-	case !isStated && !f.line.isWhole() && len(c.keys.newest) > 0 && isNull(c.keys.decodedNewest()[0].JSON):
+	case !isStated && !f.line.isWhole() && len(c.keys.Newest) > 0 && isNull(c.keys.Decoded()[0].JSON):
 		c.notes.once(f.lineNumber, "the key is null, as the binary keys of this topic are too without keyBase64")
 	}
 	return nil

@@ -14,12 +14,12 @@ const rulesHint = "--verbatim writes text and bytes as they are, without this ch
 func (c *checker) checkRules(p *part, r *Record) error {
 	s := &c.Schemas
 	e := p.infoOf(r).encoder
-	data := p.of(&r.Record)
+	data := p.Of(&r.Record)
 	if s.Source == nil || data == nil {
 		return nil
 	}
-	isFromTopic := p.isKey && r.hasStoredKey
-	isScalar := s.HasScalar(p.isKey, c.Target.Topic) && !s.replaces(p) // a number or a UUID has no schema in the registry
+	isFromTopic := p.IsKey && r.hasStoredKey
+	isScalar := s.HasScalar(p.IsKey, c.Target.Topic) && !s.replaces(p) // a number or a UUID has no schema in the registry
 	if isFromTopic || isScalar {
 		return nil
 	}
@@ -29,14 +29,14 @@ func (c *checker) checkRules(p *part, r *Record) error {
 		found = e.Result
 	case copied != nil:
 		found = *copied
-	case s.MayHaveSchema(p.isKey, c.Target.Topic, data, r.Headers):
-		found = p.decode(&r.Record).Result
+	case s.MayHaveSchema(p.IsKey, c.Target.Topic, data, r.Headers):
+		found = p.Decode(&r.Record).Result
 	}
-	if e == nil && found.ID.Kind == value.NoID && !p.hasIDs() {
+	if e == nil && found.ID.Kind == value.NoID && !p.HasIDs() {
 		return nil
 	}
 	if p.gate == nil {
-		p.gate = s.NewGate(p.isKey, c.Target.Topic, p.decodedNewest())
+		p.gate = s.NewGate(p.IsKey, c.Target.Topic, p.Decoded())
 	}
 	if err := p.gate.Check(found, e == nil && p.infoOf(r).isUnchanged); err != nil {
 		return fmt.Errorf("the %s cannot be written to this topic: %w; %s", p.name, err, rulesHint)

@@ -23,12 +23,12 @@ type Schemas struct {
 }
 
 // replaces reports whether --schema-id chooses the schema of a part. It never does for keys.
-func (s *Schemas) replaces(p *part) bool { return !p.isKey && (s.Latest || s.ID.Kind != value.NoID) }
+func (s *Schemas) replaces(p *part) bool { return !p.IsKey && (s.Latest || s.ID.Kind != value.NoID) }
 
 // isAsked reports whether a flag demands that keys or values are encoded.
 func (p *part) isAsked() bool {
 	s := &p.schemas
-	return s.HasFile(p.isKey, p.target.Topic) || s.replaces(p) || s.IsAsked && !p.isKey
+	return s.HasFile(p.IsKey, p.target.Topic) || s.replaces(p) || s.IsAsked && !p.IsKey
 }
 
 // editor returns the encoder for new keys or values, or nil if they are written as they are. The first call chooses the encoder,
@@ -39,7 +39,7 @@ func (p *part) editor(lineNumber int) (*value.Editor, error) {
 		p.encoder, p.err = p.choose(lineNumber)
 		if p.err != nil {
 			p.err = fmt.Errorf("no schema for the %s: %w; %s--verbatim writes it as it is", p.name, p.err, p.idHint())
-		} else if p.encoder != nil && !p.schemas.replaces(p) && !p.schemas.HasFile(p.isKey, p.target.Topic) {
+		} else if p.encoder != nil && !p.schemas.replaces(p) && !p.schemas.HasFile(p.IsKey, p.target.Topic) {
 			p.siblings = p.siblingsOf()
 		}
 	}
@@ -47,7 +47,7 @@ func (p *part) editor(lineNumber int) (*value.Editor, error) {
 }
 
 func (p *part) idHint() string {
-	if p.isKey {
+	if p.IsKey {
 		return ""
 	}
 	return "--schema-id chooses one, and "
@@ -58,35 +58,35 @@ func (p *part) idHint() string {
 func (p *part) choose(lineNumber int) (*value.Editor, error) {
 	s := &p.schemas
 	topic := p.target.Topic
-	hasFile := s.HasFile(p.isKey, topic)
+	hasFile := s.HasFile(p.IsKey, topic)
 	isAsked := p.isAsked()
 	if s.Source == nil && !isAsked {
 		return nil, nil
 	}
-	if s.HasScalar(p.isKey, topic) && !s.replaces(p) {
-		return s.Encoder(p.isKey, topic, value.ID{}, "")
+	if s.HasScalar(p.IsKey, topic) && !s.replaces(p) {
+		return s.Encoder(p.IsKey, topic, value.ID{}, "")
 	}
 	like, newest, err := p.likeNewest()
 	hasIDs := newest.ID.Kind != value.NoID
-	isPlain := !isAsked && !hasIDs && len(p.newest) > 0 && !p.distrustsNewest()
+	isPlain := !isAsked && !hasIDs && len(p.Newest) > 0 && !p.distrustsNewest()
 	switch {
 	case s.replaces(p) && !s.Latest:
-		return s.Encoder(p.isKey, topic, s.ID, newest.Type)
-	case p.isKey && isPlain:
+		return s.Encoder(p.IsKey, topic, s.ID, newest.Type)
+	case p.IsKey && isPlain:
 		return nil, nil // whatever the registry has, the topic has plain keys
-	case like != nil && p.isKey:
+	case like != nil && p.IsKey:
 		return like, nil // a newer schema id would change the bytes, and so make it another key
 	case like != nil && !(like.HasPrefix() && like.ID.Kind == value.Number) && !s.replaces(p):
 		return like, nil // a subject yields only Confluent's numeric prefix, and these records have another kind of id
 	}
-	id, failure := s.NewestID(p.isKey, topic)
+	id, failure := s.NewestID(p.IsKey, topic)
 	if id.Kind != value.NoID && isPlain {
 		p.notes.once(lineNumber, "the topic has a schema, but its newest values have no schema id, so this one is not encoded; --schema-id latest encodes it")
 		return nil, nil
 	}
 	if id.Kind != value.NoID {
 		var e *value.Editor
-		e, failure = s.Encoder(p.isKey, topic, id, newest.Type)
+		e, failure = s.Encoder(p.IsKey, topic, id, newest.Type)
 		if !errors.Is(failure, value.ErrOtherSchema) {
 			p.hasSubject = failure == nil
 			return e, failure
@@ -99,32 +99,32 @@ func (p *part) choose(lineNumber int) (*value.Editor, error) {
 	case like != nil && (failure == nil || isOlderFile):
 		return like, nil
 	// The registry has failed, but neither the user nor the records of the topic ask for a schema.
-	case failure != nil && !isAsked && !hasIDs && (len(p.newest) > 0 || p.isKey):
+	case failure != nil && !isAsked && !hasIDs && (len(p.Newest) > 0 || p.IsKey):
 		p.notes.once(lineNumber, "the "+p.name+" is not encoded, because it is unknown whether the topic has a schema: %v", failure)
 		return nil, nil
 	case failure != nil, hasIDs:
 		return nil, cmp.Or(failure, err)
 	// The user has named a registry in order to encode this part. Only JSON input can do without, because it can consist of copies.
-	case s.IsAsked && (hasFile || !p.isKey && p.inputFormat != JSON):
+	case s.IsAsked && (hasFile || !p.IsKey && p.inputFormat != JSON):
 		return nil, noSubject
 	case !hasFile:
 		return nil, nil
 	}
-	return s.Encoder(p.isKey, topic, value.ID{}, "")
+	return s.Encoder(p.IsKey, topic, value.ID{}, "")
 }
 
 // distrustsNewest reports whether --schema-id has chosen a schema although none of the topic's newest values has one. Those
 // records are then probably poison pills, so their keys do not show the topic's format either.
 func (p *part) distrustsNewest() bool {
 	hasID := func(v value.Result) bool { return v.ID.Kind != value.NoID }
-	return p.schemas.replaces(p.values) && !slices.ContainsFunc(p.values.decodedNewest(), hasID)
+	return p.schemas.replaces(p.values) && !slices.ContainsFunc(p.values.Decoded(), hasID)
 }
 
 // likeNewest returns an encoder with the schema of the topic's newest keys or values, and the newest key or value that has a
 // schema id. If there is such an id but no encoder, the error has the reason.
 func (p *part) likeNewest() (_ *value.Editor, newest value.Result, err error) {
-	for _, r := range p.newest {
-		found := p.decode(&r)
+	for _, r := range p.Newest {
+		found := p.Decode(&r)
 		if found.ID.Kind == value.NoID {
 			continue
 		}
@@ -144,24 +144,17 @@ func (p *part) likeNewest() (_ *value.Editor, newest value.Result, err error) {
 // encoderLike returns an encoder with the schema of a stored record's key or value. It returns nil and no error if that schema
 // is unknown.
 func (p *part) encoderLike(r *content.Record, found value.Result) (*value.Editor, error) {
-	isConfluent := found.ID.Kind == value.Number && !p.shapeOf(r).inHeader
+	isConfluent := found.ID.Kind == value.Number && !p.ShapeOf(r).InHeader
 	isProtobuf := found.Format == value.Protobuf // a schema file can select another message than the record has
 	if isConfluent && (p.schemas.Source != nil || isProtobuf) {
-		e, err := p.schemas.Encoder(p.isKey, r.Topic, found.ID, found.Type)
+		e, err := p.schemas.Encoder(p.IsKey, r.Topic, found.ID, found.Type)
 		if err != nil {
 			return nil, err
 		}
 		return e, nil
 	}
-	if e := p.schemas.EditAny(p.isKey, r.Topic, p.of(r), r.Headers); e != nil && e.Err == nil && e.ID == found.ID {
+	if e := p.schemas.EditAny(p.IsKey, r.Topic, p.Of(r), r.Headers); e != nil && e.Err == nil && e.ID == found.ID {
 		return e, nil
 	}
 	return nil, nil
-}
-
-func (p *part) decode(r *content.Record) content.Field {
-	if p.isKey {
-		return p.decoder.Key(r)
-	}
-	return p.decoder.Value(r)
 }

@@ -19,11 +19,11 @@ func (p *part) siblingsOf() (all []*value.Editor) {
 		return nil
 	}
 	seen := map[string]bool{"": true, p.encoder.Type: true}
-	for i, found := range p.decodedNewest() {
+	for i, found := range p.Decoded() {
 		if seen[found.Type] || found.ID.Kind == value.NoID {
 			continue
 		}
-		if e, _ := p.encoderLike(&p.newest[i], found); e != nil { // after an error, an older record of the same type can still yield an encoder
+		if e, _ := p.encoderLike(&p.Newest[i], found); e != nil { // after an error, an older record of the same type can still yield an encoder
 			all = append(all, e)
 			seen[found.Type] = true
 		}
@@ -37,7 +37,7 @@ func (p *part) otherTypes(e *value.Editor, text []byte, names value.Names) (othe
 		return nil
 	}
 	if e.Format == value.Protobuf {
-		used := lists.Map(p.decodedNewest(), func(r value.Result) string { return r.Type })
+		used := lists.Map(p.Decoded(), func(r value.Result) string { return r.Type })
 		others = e.OtherMessages(text, used)
 		if slices.Contains(used, e.Type) { // messages that the topic does not use are probably only nested types
 			others = lists.Where(others, func(name string) bool { return slices.Contains(used, name) })
@@ -96,5 +96,5 @@ func (p *part) withType(e *value.Editor, names *value.Names) (*value.Editor, err
 	if !namesOtherMessage || !isSelectable {
 		return e, nil
 	}
-	return p.schemas.Encoder(p.isKey, p.target.Topic, e.ID, names.Type)
+	return p.schemas.Encoder(p.IsKey, p.target.Topic, e.ID, names.Type)
 }

@@ -6,44 +6,28 @@ import (
 
 	"github.com/kscope/kscope/internal/base/lists"
 	"github.com/kscope/kscope/internal/diagnosis/profile"
-	"github.com/kscope/kscope/internal/row/content"
 	"github.com/kscope/kscope/internal/text/prose"
 	"github.com/kscope/kscope/internal/traffic"
-	"github.com/kscope/kscope/internal/value/format"
 )
 
 // Limits of the values whose fields are compared, because that takes far longer than writing them.
 const comparedValues, comparedBytes = 1000, 4 << 20
 
-// habits are what the newest records of the topic have in common. A record that differs gets a note, and is written.
-type habits struct {
-	fields        *profile.Usual // nil unless the values are plain JSON, and once the comparison has ended
-	values, bytes int            // that were compared
-	hash          *profile.Fit   // nil unless it fits the keys beyond chance
-}
-
-func habitsOf(t *Target, values *part) *habits {
-	h := &habits{}
-	if len(values.usual) > 0 && values.usual[0].kind == format.JSON && !values.hasIDs() {
-		h.fields = profile.UsualOf(lists.Map(values.newest, func(r content.Record) []byte { return r.Value }))
-	}
-	if all := fitsOf(t.Newest, t.Partitions); isAhead(all) && fitsMost(&all[0]) && !isChance(&all[0]) {
-		h.hash = &all[0]
-	}
-	return h
+// comparison is the state of comparing records with the habits of the topic. A record that differs gets a note, and is written.
+type comparison struct {
+	fields        *profile.Fields // nil once their comparison has ended
+	values, bytes int             // that were compared
+	hash          *profile.Fit    // nil after its note
 }
 
 // noteUnusual prints the notes for a record that has its partition.
 func (c *checker) noteUnusual(r *Record) {
-	if c.habits == nil {
-		c.habits = habitsOf(c.Target, c.values)
-	}
 	c.noteFields(r)
 	c.notePartition(r)
 }
 
 func (c *checker) noteFields(r *Record) {
-	h := c.habits
+	h := &c.comparison
 	if h.fields == nil || c.Verbatim {
 		return
 	}
@@ -88,7 +72,7 @@ func misfitText(all []traffic.Trait) string {
 // notePartition prints a note if the user has chosen another partition for a key than the producers of the topic do.
 // A tombstone is often meant for a key that is in the wrong one.
 func (c *checker) notePartition(r *Record) {
-	t, h := c.Target, c.habits
+	t, h := c.Target, &c.comparison
 	isChosen := t.userChoosesPartition() && t.Partitioner != ByKey || r.origin != nil && r.origin.hasNewPartition
 	if h.hash == nil || !isChosen || len(r.Key) == 0 || r.Value == nil {
 		return

@@ -4,11 +4,11 @@ import (
 	"cmp"
 	"context"
 	"errors"
-	"slices"
 	"strings"
 	"sync"
 	"time"
 
+	"github.com/kscope/kscope/internal/base/lists"
 	"github.com/kscope/kscope/internal/base/places"
 	"github.com/kscope/kscope/internal/cli/recordcmd"
 	"github.com/kscope/kscope/internal/diagnosis/report"
@@ -44,29 +44,13 @@ func optionalFields(c *message.Codec, schemas func() *value.Decoder) func(topic 
 // newestRecords is the number of records whose formats describe and ui show.
 const newestRecords = 50
 
-// newest collects the last records of a topic among those that its profile reads.
-type newest struct {
-	all []*content.Record
-}
-
-func (n *newest) add(at places.Place, end int64, r *record.Record) {
-	if end-r.Offset > 2*newestRecords { // markers can take half of the offsets
-		return
+// collect returns the function that offers a collection the records near the ends of the logs, among those that a profile reads.
+func collect(to *content.Newest) func(at places.Place, end int64, r *record.Record) {
+	return func(at places.Place, end int64, r *record.Record) {
+		if end-r.Offset <= 2*int64(to.Most) { // markers can take half of the offsets
+			to.Add(at.Topic, at.Index, r)
+		}
 	}
-	kept := content.Record{Topic: at.Topic, Partition: at.Index, Offset: r.Offset, Timestamp: r.Timestamp, Key: r.Key, Value: r.Value}
-	kept.Headers = value.AppendHeaders(nil, r.Headers)
-	n.all = append(n.all, new(kept.Clone()))
-	if len(n.all) == 4*newestRecords {
-		n.all = n.sorted()
-	}
-}
-
-// sorted returns the records, beginning with the newest.
-func (n *newest) sorted() []*content.Record {
-	slices.SortFunc(n.all, func(a, b *content.Record) int {
-		return cmp.Or(cmp.Compare(b.Timestamp, a.Timestamp), cmp.Compare(b.Offset, a.Offset))
-	})
-	return n.all[:min(len(n.all), newestRecords)]
 }
 
 // portrayer samples the records of a single topic or group for describe and ui. Unlike doctor, these commands show the values
@@ -84,7 +68,7 @@ func (x *portrayer) look(ctx context.Context, source *survey.Source, of inventor
 	if err != nil {
 		return nil, err
 	}
-	var last newest
+	last := &content.Newest{Most: newestRecords}
 	source.Watch, source.Quorum, source.Pause = true, 0, func(context.Context) bool { return false }
 	switch {
 	case of.Group != "":
@@ -92,7 +76,7 @@ func (x *portrayer) look(ctx context.Context, source *survey.Source, of inventor
 		source.Profiles = &profiles.Options{ShowsValues: true, Decode: fields(x.decoder)}
 	case of.Topic != "":
 		source.Groups, source.Topics = nil, []string{of.Topic}
-		source.Profiles = &profiles.Options{ShowsValues: true, Decode: fields(x.decoder), Visit: last.add}
+		source.Profiles = &profiles.Options{ShowsValues: true, Decode: fields(x.decoder), Visit: collect(last)}
 	}
 	p.Source, p.Silent = source, true
 	recorder.Report, recorder.IsOnce = p.Diagnosis(), true
@@ -105,7 +89,8 @@ func (x *portrayer) look(ctx context.Context, source *survey.Source, of inventor
 		sample.Portrait = recorder.Report.Sheet().Portrait
 	}
 	if of.Topic != "" && source.FetchLimit > 0 {
-		sample.SetRecords(of.Topic, last.sorted(), x.decoder, x.schemas)
+		newest := lists.Map(last.Records(), func(r content.Record) *content.Record { return &r })
+		sample.SetRecords(of.Topic, newest, x.decoder, x.schemas)
 	}
 	return sample, nil
 }

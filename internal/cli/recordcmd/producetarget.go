@@ -55,7 +55,7 @@ func (a *app) produceTarget(ctx context.Context, cluster *topic.Cluster, place s
 func (a *app) readTarget(ctx context.Context, cluster *topic.Cluster, t *produce.Target, isVerbatim bool) (err error) {
 	r := targetReader{cluster, t.Topic}
 	cluster.Note = func(string) {}
-	t.Newest, err = r.newest(ctx, comparedRecords)
+	t.Newest, err = cluster.Recent(ctx, t.Topic, comparedRecords)
 	switch {
 	case err == nil, ctx.Err() != nil:
 	case errors.Is(err, topic.ErrDenied), isVerbatim:
@@ -65,7 +65,7 @@ func (a *app) readTarget(ctx context.Context, cluster *topic.Cluster, t *produce
 	}
 	if len(t.Newest) >= comparedRecords {
 		t.More = func(count int) []content.Record {
-			some, _ := r.newest(context.WithoutCancel(ctx), count) // after an error, the records that were read are still useful
+			some, _ := cluster.Recent(context.WithoutCancel(ctx), t.Topic, count) // after an error, the records that were read are still useful
 			return some
 		}
 	}
@@ -89,23 +89,10 @@ type targetReader struct {
 	name    string
 }
 
-// newest returns the newest records of the topic. It can return some records together with an error.
-func (r targetReader) newest(ctx context.Context, count int) (all []content.Record, _ error) {
-	found, err := r.cluster.Recent(ctx, r.name, count)
-	for _, s := range found {
-		one := content.Record{Topic: r.name, Partition: s.Partition, Offset: s.Offset, Timestamp: s.Timestamp, Key: s.Key, Value: s.Value}
-		for _, h := range s.Headers {
-			one.Headers = append(one.Headers, value.Header{Name: string(h[0]), Value: h[1]})
-		}
-		all = append(all, one)
-	}
-	return all, err
-}
-
 // find implements produce.Target.Find.
 func (r targetReader) find(ctx context.Context, partition int32, offset int64) (key []byte, timestamp int64, err error) {
 	window := batch.Window{Offsets: batch.Range{From: offset, To: offset + 1}, Times: batch.Unbounded()}
-	found, result, err := r.cluster.Sample(ctx, topic.Query{Topic: r.name, Partition: partition, Window: window, Count: topic.All})
+	found, result, err := r.cluster.Sample(ctx, topic.Query{Topic: r.name, Partition: partition, Window: window, Count: topic.All}, 1)
 	switch {
 	case len(found) > 0:
 		return found[0].Key, found[0].Timestamp, nil

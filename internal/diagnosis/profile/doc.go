@@ -6,7 +6,8 @@
 //	slices from the whole life of the topic     Spread.Analyze     for a named subject, with shifts and subsets
 //	the last records of each partition          Spread.Newest      for the rules, in any topic that gets records
 //
-// [FitsOf] is the only search for the hash that fits some keys.
+// [HabitsOf] summarizes the bytes of a few of the newest records, for a command that writes further ones. [FitsOf] is the only
+// search for the hash that fits some keys.
 //
 // # Shifts
 //
@@ -36,6 +37,10 @@
 // that the record has and none of them. So whatever varies among the read records is no difference. If the group has read too few,
 // its next record is compared with all others. The formats of values are only counted, because saved checks of all releases have
 // these counts. Package signs turns them into differences, and decides which record is a suspect.
+//
+// A rare label in a [Spread] is another question, although both use isNovel in types.go. Neighbors has records that a consumer
+// is known to accept, so a single one of them makes a type usual, and null or a missing field is a difference. A Spread has no such
+// records. There a type is usual by its part, and null, a missing field or a fraction among integers is only rare data.
 //
 // # Names and values
 //

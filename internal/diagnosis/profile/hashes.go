@@ -8,6 +8,7 @@ import (
 	"github.com/kscope/kscope/internal/base/lists"
 	"github.com/kscope/kscope/internal/diagnosis/trait"
 	"github.com/kscope/kscope/internal/protocol/partitioner"
+	"github.com/kscope/kscope/internal/row/content"
 )
 
 const (
@@ -45,6 +46,26 @@ func FitsOf(places []Place, partitions int32) []Fit {
 	slices.SortStableFunc(all, func(a, b Fit) int { return len(a.Strays) - len(b.Strays) })
 	return all
 }
+
+// FitsOfNewest is FitsOf for the first record of each key. It leaves out an empty key, which only some libraries hash.
+func FitsOfNewest(newest []content.Record, partitions int32) []Fit {
+	keyed := lists.Where(newest, func(r content.Record) bool { return len(r.Key) > 0 })
+	byKey := lists.GroupBy(keyed, func(r content.Record) string { return string(r.Key) })
+	return FitsOf(lists.Map(byKey, func(same []content.Record) Place { return Place{string(same[0].Key), same[0].Partition} }), partitions)
+}
+
+// IsAhead reports whether the best hash in a result of FitsOf fits better than all others.
+func IsAhead(all []Fit) bool { return len(all[0].Strays) < len(all[1].Strays) }
+
+// FitsMost reports whether the hash explains three quarters of the keys. With two partitions, even a wrong hash explains half.
+func (f *Fit) FitsMost() bool { return 4*len(f.Strays) <= f.Places }
+
+// IsChance reports whether a wrong hash can fit as well. Its limit lets one of the two other hashes pass for at most 1 % of the
+// topics of Java's.
+func (f *Fit) IsChance() bool { return f.Chance() > 0.005 }
+
+// IsEvident reports whether the hash fits most keys, and not by chance.
+func (f *Fit) IsEvident() bool { return f.FitsMost() && !f.IsChance() }
 
 // PartitionOf returns the partition that the hash chooses for a key.
 func (f *Fit) PartitionOf(key []byte) int32 { return f.of(key, f.Partitions) }

@@ -5,6 +5,7 @@ import (
 	"encoding/binary"
 	"testing"
 
+	"github.com/kscope/kscope/internal/row/content"
 	"github.com/kscope/kscope/internal/traffic/batch"
 	"github.com/kscope/kscope/mock"
 	"github.com/kscope/kscope/record"
@@ -38,8 +39,7 @@ func TestFollowingNoticesALogThatHasGrownAgain(t *testing.T) {
 	ctx, cancel := context.WithCancel(t.Context())
 	defer cancel()
 	c, notes := serve(t, regrown{cancel})
-	var none []Sampled
-	_, err := c.Read(ctx, Query{Topic: "orders", Partition: All, Count: All, Window: batch.Everything(), FromEnd: true, Follow: true}, collector(&none, false))
+	_, err := c.Read(ctx, Query{Topic: "orders", Partition: All, Count: All, Window: batch.Everything(), FromEnd: true, Follow: true}, collector(&content.Newest{}, false))
 	if want := "orders/0 was truncated from offset 10 to 5; reading on from there"; notes.String() != want {
 		t.Errorf("got %q and %v, want %q", notes, err, want)
 	}

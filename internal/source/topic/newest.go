@@ -5,26 +5,27 @@ import (
 	"context"
 
 	"github.com/kscope/kscope/internal/base/lists"
+	"github.com/kscope/kscope/internal/row/content"
 	"github.com/kscope/kscope/internal/traffic/batch"
 )
 
 // newestBytes is how much Recent reads from a broker before it is content with fewer records. One large batch can exceed it.
 const newestBytes = 256 << 10
 
-// newestOf reads backwards from the ends of some partitions, until it has count records with values or reaches its limit of
-// bytes.
-func (c *Cluster) newestOf(ctx context.Context, partitions []*partition, count int) (all []Sampled, err error) {
+// newestOf reads backwards from the ends of some partitions, until a collection is full of records with values or it reaches its
+// limit of bytes.
+func (c *Cluster) newestOf(ctx context.Context, partitions []*partition, to *content.Newest) (err error) {
 	const growth, mostBytes = 8, 16 * newestBytes // a log can end with many tombstones or markers
 	if err := c.measure(ctx, partitions); err != nil {
-		return nil, err
+		return err
 	}
-	sink := collector(&all, true)
+	sink := collector(to, true)
 	s := &scan{reader: &reader{Cluster: c, partitions: partitions, times: batch.Unbounded()}, take: sink.Add}
 	ends := lists.Map(partitions, func(p *partition) int64 { return p.log.To })
-	for step, hasOlder := int64(count), true; hasOlder && len(all) < count && s.fetched < mostBytes; step *= growth {
+	for step, hasOlder := int64(to.Most), true; hasOlder && to.Len() < to.Most && s.fetched < mostBytes; step *= growth {
 		hasOlder = false
 		s.budget = s.fetched + newestBytes
-		if len(all) > 0 && s.fetched >= newestBytes {
+		if to.Len() > 0 && s.fetched >= newestBytes {
 			break
 		}
 		for i, p := range partitions {
@@ -33,14 +34,14 @@ func (c *Cluster) newestOf(ctx context.Context, partitions []*partition, count i
 			hasOlder = hasOlder || p.err == nil && p.rest.From > p.log.From
 		}
 		if err := s.run(ctx, partitions); err != nil {
-			return all, err
+			return err
 		}
 	}
-	if len(all) > 0 {
-		return all, nil
+	if to.Len() > 0 {
+		return nil
 	}
 	for _, p := range partitions {
 		err = cmp.Or(err, p.err)
 	}
-	return all, err
+	return err
 }

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/kscope/kscope/internal/base/lists"
+	"github.com/kscope/kscope/internal/row/content"
 )
 
 // share is the progress and the result of one leader in a call of Recent.
@@ -14,14 +15,14 @@ type share struct {
 	isReached bool // the leader has accepted a connection
 	hasFailed bool // the attempt to connect has failed
 	isDone    bool
-	records   []Sampled
+	records   content.Newest
 	err       error
 }
 
 // Recent returns roughly the newest records of a topic without tombstones, the newest first. It is meant for a guess about the
 // topic, so it reads little. It waits for each leader that accepts a connection, however slow or throttled. It waits for the
 // other leaders only until it has a record. The error is nil if any partition could be read.
-func (c *Cluster) Recent(ctx context.Context, name string, count int) (all []Sampled, _ error) {
+func (c *Cluster) Recent(ctx context.Context, name string, count int) ([]content.Record, error) {
 	// Another leader can need five times as long as the first: TLS and SASL take ten round trips, and records at least two.
 	const silence, slowerLogin = 2 * time.Second, 5
 	topics, err := c.open(ctx, name)
@@ -40,7 +41,8 @@ func (c *Cluster) Recent(ctx context.Context, name string, count int) (all []Sam
 		go func() {
 			isReached := own.reaches(ctx, partitions[0].leader)
 			updates <- func() { shares[i] = share{isReached: isReached, hasFailed: !isReached} }
-			records, err := own.newestOf(ctx, partitions, count)
+			records := content.Newest{Most: count}
+			err := own.newestOf(ctx, partitions, &records)
 			updates <- func() { shares[i] = share{isDone: true, records: records, err: err} }
 		}()
 	}
@@ -58,7 +60,7 @@ func (c *Cluster) Recent(ctx context.Context, name string, count int) (all []Sam
 		case <-silent:
 			isSilent = true
 		}
-		if silent == nil && slices.ContainsFunc(shares, func(s share) bool { return len(s.records) > 0 }) {
+		if silent == nil && slices.ContainsFunc(shares, func(s share) bool { return s.records.Len() > 0 }) {
 			silent = time.After(silence + slowerLogin*time.Since(began))
 		}
 	}
@@ -78,16 +80,16 @@ func (c *Cluster) reaches(ctx context.Context, broker int32) bool {
 }
 
 // newestIn returns the newest records of some shares, or an error if none could be read.
-func newestIn(shares []share, count int) (all []Sampled, err error) {
+func newestIn(shares []share, count int) (_ []content.Record, err error) {
+	all := content.Newest{Most: count}
 	isRead := false
 	for _, s := range shares {
-		all = append(all, s.records...)
+		all.Merge(&s.records)
 		err = cmp.Or(err, s.err)
 		isRead = isRead || s.isDone && s.err == nil
 	}
 	if isRead {
 		err = nil
 	}
-	sortNewestFirst(all)
-	return all[:min(len(all), count)], err
+	return all.Records(), err
 }

@@ -14,6 +14,7 @@ import (
 	"github.com/kscope/kscope/internal/base/lists"
 	"github.com/kscope/kscope/internal/base/pace"
 	"github.com/kscope/kscope/internal/node/lookup"
+	"github.com/kscope/kscope/internal/row/content"
 	"github.com/kscope/kscope/message"
 	"github.com/kscope/kscope/mock"
 	"github.com/kscope/kscope/record"
@@ -110,7 +111,7 @@ func TestRecentWaitsForLeadersThatRespond(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
 				c, began := test.cluster.start(t, codec), time.Now()
 				all, err := c.Recent(t.Context(), "orders", 20)
-				got := slices.Sorted(slices.Values(lists.Map(all, func(s Sampled) int32 { return s.Partition })))
+				got := slices.Sorted(slices.Values(lists.Map(all, func(s content.Record) int32 { return s.Partition })))
 				if err != nil || !slices.Equal(got, test.want) || time.Since(began) > test.within {
 					t.Errorf("got records of the partitions %v after %v, want %v within %v: %v", got, time.Since(began), test.want, test.within, err)
 				}

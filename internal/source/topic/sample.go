@@ -1,51 +1,31 @@
 package topic
 
 import (
-	"bytes"
 	"cmp"
 	"context"
 	"errors"
 	"fmt"
-	"slices"
 
+	"github.com/kscope/kscope/internal/row/content"
 	"github.com/kscope/kscope/internal/traffic/batch"
 	"github.com/kscope/kscope/record"
 )
 
-// Sampled is a copy of a record.
-type Sampled struct {
-	batch.Place
-	Key, Value []byte
-	Headers    [][2][]byte // names and values
-}
-
-// Sample returns copies of the records of a small query, the newest first. A query with a Count skips tombstones, because they
-// do not show the format of a topic.
-func (c *Cluster) Sample(ctx context.Context, q Query) ([]Sampled, Result, error) {
-	var all []Sampled
-	result, err := c.Read(ctx, q, collector(&all, q.Count != All))
-	sortNewestFirst(all)
+// Sample returns copies of up to most records of a small query, the newest first.
+func (c *Cluster) Sample(ctx context.Context, q Query, most int) ([]content.Record, Result, error) {
+	found := &content.Newest{Most: most}
+	result, err := c.Read(ctx, q, collector(found, false))
 	for _, gap := range result.Unread {
 		err = cmp.Or(err, gap.Err)
 	}
-	return all, result, err
+	return found.Records(), result, err
 }
 
-// collector returns a sink that appends copies of the records to a list.
-func collector(all *[]Sampled, skipsNull bool) *sampler {
+// collector returns a sink that offers the records to a collection.
+func collector(to *content.Newest, skipsNull bool) *sampler {
 	return &sampler{walker: record.NewWalker(&record.NewLayouts().Codecs), skipsNull: skipsNull, visit: func(p batch.Place, r *record.Record) {
-		one := Sampled{Place: p, Key: bytes.Clone(r.Key), Value: bytes.Clone(r.Value)}
-		for name, value, ok := r.Headers.Next(); ok; name, value, ok = r.Headers.Next() {
-			one.Headers = append(one.Headers, [2][]byte{bytes.Clone(name), bytes.Clone(value)})
-		}
-		*all = append(*all, one)
+		to.Add(p.Topic, p.Partition, r)
 	}}
-}
-
-func sortNewestFirst(all []Sampled) {
-	slices.SortFunc(all, func(a, b Sampled) int {
-		return cmp.Or(cmp.Compare(b.Timestamp, a.Timestamp), cmp.Compare(b.Offset, a.Offset))
-	})
 }
 
 // Each passes the records of a query to a function, in the order of their partitions. It leaves out aborted ones, and
