@@ -76,6 +76,29 @@ func (a *Axis) Width(s sheet.Span) float64 {
 	return percent(max(a.At(s.To)-a.At(s.From), least), 100)
 }
 
+// Caption is the text over a part of a lane.
+type Caption struct {
+	Text  string
+	Width float64 // in percent
+}
+
+// Captions divides a lane among the texts of its spans, so that each can wrap within its width.
+func (a *Axis) Captions(l sheet.Lane) (all []Caption) {
+	var end float64
+	add := func(text string, to float64) {
+		if to > end {
+			all = append(all, Caption{text, percent(to-end, 100)})
+			end = to
+		}
+	}
+	for _, s := range lists.Where(l.Spans, func(s sheet.Span) bool { return s.Text != "" }) {
+		add("", a.At(s.From))
+		add(s.Text, a.At(s.To))
+	}
+	add("", 100)
+	return all
+}
+
 // Label is a time below the lanes.
 type Label struct {
 	At          float64
