@@ -214,7 +214,7 @@ func (t *sheet) addLink(p *trait.Profile, l *trait.Link) {
 		t.add(Keys, Shared, "%s", text)
 		return
 	}
-	text += ": " + arrivalText(l)
+	text += ": " + arrivalText(p.Topic, l)
 	if !l.Since.IsZero() {
 		text += " (since " + t.clock(l.Since) + ")"
 	}
@@ -225,18 +225,26 @@ func (t *sheet) addLink(p *trait.Profile, l *trait.Link) {
 	t.add(Keys, weightIf(hasAborted, Odd), "%s", text)
 }
 
-func arrivalText(l *trait.Link) string {
-	text := words.Number(l.Arrived) + " of " + words.Number(l.Followed) + " arrived there"
+// arrivalText only says that records arrive if their times show it. Within a second, one producer can have written both.
+func arrivalText(topic string, l *trait.Link) string {
 	if l.IsEarlier {
-		text = words.Number(l.Arrived) + " of " + words.Number(l.Followed) + " arrived from there"
+		topic = l.Topic
 	}
+	verb, delay := " in "+words.Name(topic)+" are in both", "within a second"
+	switch {
+	case l.Delay < time.Second:
+	case l.MayBeChance:
+		delay = "about " + words.Duration(l.Delay) + " apart, which can be chance"
+	case l.IsEarlier:
+		verb, delay = " arrived from there", "after about "+words.Duration(l.Delay)
+	default:
+		verb, delay = " arrived there", "after about "+words.Duration(l.Delay)
+	}
+	text := words.Number(l.Arrived) + " of " + words.Number(l.Followed) + verb
 	if l.Times > 1 {
 		text += ", lately " + words.Times(l.Times) + " each"
 	}
-	if l.Delay < time.Second {
-		return text + ", within a second"
-	}
-	return text + ", after about " + words.Duration(l.Delay)
+	return text + ", " + delay
 }
 
 func (t *sheet) addSubset(p *trait.Profile, s *trait.Subset) {

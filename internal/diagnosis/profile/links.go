@@ -139,11 +139,13 @@ func (a *Analysis) follow(other *Spread) {
 	}
 	switch direction(delays, a.all[len(a.all)-1].arrival-a.all[0].arrival, own, theirs) {
 	case 1:
-		if p.own.isUnique() && isFlow(own, theirs) {
+		if f := flowOf(own, theirs); p.own.isUnique() && f.isPossible() {
+			link.MayBeChance = !f.isEvident()
 			a.addTraits(a.counterparts(own, b, theirs, &link))
 		}
 	case -1:
-		if p.other.isUnique() && isFlow(theirs, own) {
+		if f := flowOf(theirs, own); p.other.isUnique() && f.isPossible() {
+			link.MayBeChance = !f.isEvident()
 			link.IsEarlier = true
 			a.addEarlier(b, b.counterparts(theirs, a, own, &link))
 		}

@@ -189,6 +189,8 @@ type Link struct {
 	Delay time.Duration `json:"delay,omitzero"`
 	// Aborted is the number of aborted records that have a counterpart.
 	Aborted int64 `json:"aborted,omitzero"`
+	// MayBeChance reports that the times fit two unrelated writers at the same pace as well as a flow.
+	MayBeChance bool `json:"mayBeChance,omitzero"`
 }
 
 // Lag is what the offsets that wait for a group are. It is only known if all of them were read.
