@@ -220,9 +220,22 @@ func (t *sheet) addLink(p *trait.Profile, l *trait.Link) {
 	}
 	hasAborted := l.Aborted > 0 && l.Delay < time.Minute // a later one can be that of a further attempt
 	if hasAborted {
-		text += ". That includes " + words.Count(l.Aborted, "aborted record") + ", which a consumer only gets without isolation.level=read_committed"
+		text += ". Both also have the keys of " + words.Count(l.Aborted, "aborted record") + ", which a consumer only gets without isolation.level=read_committed"
 	}
-	t.add(Keys, weightIf(hasAborted, Odd), "%s", text)
+	t.add(Keys, weightIf(hasAborted || isDoubtful(l) && restsOn(p, l), Odd), "%s", text)
+}
+
+// isDoubtful reports whether only their order and their pace connect the records of two topics.
+func isDoubtful(l *trait.Link) bool { return l.MayBeChance && l.Delay >= time.Second }
+
+// restsOn reports whether a change or a subset of a profile is about the counterparts in a link.
+func restsOn(p *trait.Profile, l *trait.Link) bool {
+	isAbout := func(t trait.Trait, of string) bool {
+		return slices.Contains([]trait.Kind{trait.Missing, trait.Arrivals, trait.Delay}, t.Kind) && cmp.Or(of, t.Name) == l.Topic
+	}
+	shifts := lists.Flat(p.Changes, func(c trait.Change) []trait.Shift { return c.Shifts })
+	return slices.ContainsFunc(shifts, func(s trait.Shift) bool { return isAbout(s.Trait, s.Of) }) ||
+		slices.ContainsFunc(p.Subsets, func(s trait.Subset) bool { return isAbout(s.Trait, s.Of) })
 }
 
 // arrivalText only says that records arrive if their times show it. Within a second, one producer can have written both.
@@ -233,8 +246,8 @@ func arrivalText(topic string, l *trait.Link) string {
 	verb, delay := " in "+words.Name(topic)+" are in both", "within a second"
 	switch {
 	case l.Delay < time.Second:
-	case l.MayBeChance:
-		delay = "about " + words.Duration(l.Delay) + " apart, which can be chance"
+	case isDoubtful(l):
+		delay = "about " + words.Duration(l.Delay) + " apart, but the topics can be unrelated"
 	case l.IsEarlier:
 		verb, delay = " arrived from there", "after about "+words.Duration(l.Delay)
 	default:
