@@ -40,7 +40,8 @@ func mask(output string) string {
 			words = append(words, maskNumber(word, hasLags))
 		}
 	}
-	return varying.ReplaceAllString(strings.Join(words, " "), "#")
+	masked := varying.ReplaceAllString(strings.Join(words, " "), "#")
+	return strings.ReplaceAll(masked, "partition by #", "partition") // two commits can be in the same second, or not
 }
 
 // maskNumber replaces a count or offset with 0, so that [varying] still matches it if a unit follows.
@@ -66,6 +67,7 @@ func TestMask(t *testing.T) {
 		{"GROUP  LAG  STATUS\nmailer 0 keeps up\n", "GROUP  LAG  STATUS\nmailer 1 keeps up\n", true},
 		{"GROUP  LAG  STATUS\nmailer 0 keeps up\n", "GROUP  LAG  STATUS\nmailer 0 stopped\n", false},
 		{"GROUP  LAG  STATUS\n\n3 groups", "GROUP  LAG  STATUS\n\n2 groups", false},
+		{"in 1 more partition by 03:16:46.", "in 1 more partition.", true},
 		{"payments/0@25", "payments/0@26", false},
 		{`order-1042 {"cents":4400}`, `order-1042 {"cents":4500}`, false},
 		{"prod payments", "127.0.0.1:27695 payments", false},
