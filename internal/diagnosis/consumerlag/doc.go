@@ -20,7 +20,7 @@
 //
 // The pauses are the rhythm of a reader: its commit interval, its checkpoints, or the period of a job. A pause far
 // above that rhythm is a stop. A flow is at rest if its last commits have left no delay. The time between two rests
-// is an excursion, in which rising delays are a decline, and a falling lag is a recovery. A flow that has never had
+// is an excursion, which has the rates of a decline, and whose falling lag is a recovery. A flow that has never had
 // less than a constant delay is at rest at that floor.
 //
 // # Memory
@@ -38,7 +38,7 @@
 // time since the point before, or if the record is older than the first point. Even then, it has not arrived before the records ahead of it in the log.
 //
 // The onset and the pause of a stop, and the onset of a backlog, come from package episode, to which a track passes each new offset. The
-// habits only decide whether an episode deserves attention. Where nothing dates the records, the onset of a decline is an estimate from its rate.
+// habits only decide whether an episode deserves attention.
 //
 // # Stops
 //
@@ -59,7 +59,7 @@
 //
 // A partition that has stopped with its whole flow keeps that state and its onset until it moves, whatever the others do.
 //
-// A decline consists of commits that advance, so the backlog that a stop or a move leaves is none. The flow only falls behind if its lag then rises further, or stays level.
+// A decline consists of commits that advance, so the backlog that a stop or a move leaves is none. The flow only falls behind if a new backlog begins, or its lag stays level.
 //
 // # Order
 //
@@ -68,8 +68,7 @@
 //  1. Is the reader gone for good? Then it is replaced or retired.
 //  2. Has a pause reached the limit, or does the reader refuse a record? Then it has stopped.
 //  3. Are the offsets old, or does no record wait?
-//  4. Is it behind? Then it catches up or falls behind if its excursion shows a trend. A flow that was at rest also falls
-//     behind if it lets a record wait for as long as a stop takes, and reads no faster than before.
+//  4. Is it behind? Then it catches up if its lag falls, and falls behind if its open backlogs are beyond chance.
 //  5. Is the pause unusual? Then the state is not known yet.
 //
 // Otherwise the flow keeps up, unless it is behind at a distance that is not known to be constant.

@@ -101,7 +101,11 @@ type trackLog struct {
 
 // Written implements episode.Log.
 func (l trackLog) Written(offset int64) episode.Moment {
-	a := l.arrival(max(offset, l.first))
+	first := max(offset, l.first)
+	if offset < l.offset { // the reader has gone back
+		first = offset
+	}
+	a := l.arrival(first)
 	latest := time.Unix(0, a.latest)
 	switch {
 	case l.isAtPace && offset == l.offset:
@@ -152,7 +156,7 @@ func (t *Track) noteEpisodes(p Point) {
 	facts.Log = log
 	next := episode.Mark{At: t.momentOf(p), Offset: p.Offset, Origin: p.Origin}
 	facts.Commits = []episode.Commit{{Mark: next, IsLate: p.IsLate, GaveUp: p.GaveUp, Finished: p.Finished, Deletion: p.Deletion}}
-	facts.Climb = t.climb
+	facts.Climb, facts.Rhythm = t.climb, f.pauses.rhythm().usual
 	if !mayBeStop && t.climb.Rise() < episode.Least {
 		facts.Members = nil // no episode that is kept needs them
 	}
@@ -214,7 +218,8 @@ func (t *Track) wasWrittenAtPace(p Point) bool {
 
 // leavesWaiting reports whether a point leaves a record that is not new.
 func (t *Track) leavesWaiting(p Point) bool {
-	return time.Duration(p.At.UnixNano()-t.arrival(max(p.Offset, p.Unread)).likely) > slack
+	a := t.arrival(max(p.Offset, p.Unread))
+	return !a.isKnown && a.latest != never || time.Duration(p.At.UnixNano()-a.likely) > slack
 }
 
 // isWaiting reports whether a record is known to be unread at a time.
@@ -301,11 +306,6 @@ func (f *Flow) Retain(since time.Time) {
 func (t *Track) wasMovedInOutage() bool {
 	move := lists.FindLast(t.flow.ended, func(e Ended) bool { return e.Track == t && e.IsMove() })
 	return move.Track != nil && move.EndsInOutage()
-}
-
-// lastInterruption returns the end of the last stop or move, or the zero time.
-func (f *Flow) lastInterruption() time.Time {
-	return lists.FindLast(f.ended, func(e Ended) bool { return e.Kind == episode.Stop || e.IsMove() }).End.Time()
 }
 
 // differsFromPause reports whether the present stop is unlike an earlier one of about some length, because the group had members in

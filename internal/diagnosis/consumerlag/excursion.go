@@ -25,11 +25,10 @@ type sample struct {
 // excursion has the samples of a flow from its last rest on.
 type excursion struct {
 	samples []sample
-	// opening is from before the first commit, a recent rest, or zero. Its figures can be at any height of the sawtooth, so it only
-	// shows a rise.
+	// opening is the first sight of a flow that has not been at rest since, or zero. Its lag can be at any height of the sawtooth, so it
+	// only shows a rise.
 	opening sample
-	// base is the last sample with about the lowest delay, which is least. It is zero without a measured sample.
-	base       sample
+	// least is the lowest delay. It is 0 without a measured sample.
 	least      time.Duration
 	peak       span          // the longest delay
 	certain    time.Duration // the longest delay that the points prove
@@ -46,14 +45,11 @@ func (c *excursion) add(s sample) {
 		s.done += c.samples[len(c.samples)-1].done
 	}
 	if s.isRest {
-		c.begin(s)
+		*c = excursion{samples: c.samples[:0]}
 	}
 	// Among many estimates, some are far too low. So only a delay that the flow has certainly had is its lowest.
-	if s.isMeasured && (c.base.at == 0 || s.most < c.least) {
-		c.least = max(s.most, s.delay)
-	}
-	if s.isMeasured && s.delay <= c.least+c.least/baseShare+slack {
-		c.base = s
+	if s.isMeasured && (c.least == 0 || s.most < c.least) {
+		c.least = max(s.most, s.delay, 1)
 	}
 	c.certain = max(c.certain, s.least)
 	if s.delay > c.peak.length() {
@@ -75,17 +71,6 @@ func (c *excursion) include(backlog int64) {
 	for i := range c.samples {
 		c.samples[i].lag += max(backlog, 0)
 	}
-}
-
-// begin starts a new excursion at a rest. The first seconds of a decline still pass for rests, so a rest with a lower lag
-// stays the excursion's opening for a while.
-func (c *excursion) begin(rest sample) {
-	opening := c.opening
-	isRising := opening.isRest && rest.lag > opening.lag && time.Duration(rest.at-opening.at) < Strict
-	if !isRising || len(c.moving()) > 0 {
-		opening = rest
-	}
-	*c = excursion{samples: c.samples[:0], opening: opening}
 }
 
 func (c *excursion) noteRecovery(lag int64) {
@@ -136,7 +121,7 @@ func (c *excursion) highest() (index int) {
 func (c *excursion) beganAtRest() bool { return len(c.samples) > 0 && c.samples[0].isRest }
 
 // whole returns all of an excursion that has a sample, and onset its beginning.
-func (c *excursion) whole() stretch { return stretch{c.samples[0], c.samples[len(c.samples)-1]} }
+func (c *excursion) whole() stretch { return stretchOf(c.samples) }
 
 func (c *excursion) onset() time.Time { return time.Unix(0, c.samples[0].at) }
 

@@ -60,14 +60,12 @@ const (
 	// leastRise of the delay, or leastRecords of the lag, in leastDecline and leastSamples are a trend.
 	leastRise    = 5 * time.Second
 	leastRecords = 9
-	leastDecline = 8 * time.Second
+	leastDecline = episode.LeastBacklog
 	leastSamples = 3
 	// noiseDeviations of chance in the arrivals change the lag without a trend.
 	noiseDeviations = 2
 	// steadyShare is the part of a delay, or of the time, by which a constant delay varies.
 	steadyShare = 20
-	// baseShare is the part by which a delay can exceed the lowest one before a decline begins.
-	baseShare = 10
 	// latelyShare is the last part of an excursion that stands for its present.
 	latelyShare = 4
 	// fallShare is the part of the time behind that a recovery must last, because a gap in the arrivals also lowers the lag

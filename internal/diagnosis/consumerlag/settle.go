@@ -25,15 +25,13 @@ func (f *Flow) Settle(now time.Time) {
 
 // opening returns the first sight of a flow between two commits, or zero if a partition lacks a point.
 func (f *Flow) opening(at int64) sample {
-	s := sample{at: at, lateness: lateness{isMeasured: true}}
+	s := sample{at: at}
 	for _, t := range f.tracks {
 		end, _, ok := t.end(at)
 		if !ok || !t.isSeated {
 			return sample{}
 		}
-		a := t.arrival(t.unread)
 		s.lag += max(end-t.offset, 0)
-		s.delay, s.isMeasured = max(s.delay, time.Duration(at-a.likely)), s.isMeasured && a.isKnown
 	}
 	return s
 }

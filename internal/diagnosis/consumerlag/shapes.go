@@ -5,6 +5,9 @@ import (
 	"math"
 	"slices"
 	"time"
+
+	"github.com/kscope/kscope/internal/base/lists"
+	"github.com/kscope/kscope/internal/diagnosis/episode"
 )
 
 // before returns the last sample that is at least length older than the newest sample, or else the first sample.
@@ -84,89 +87,48 @@ func (c *excursion) fall() (s stretch, ok bool) {
 	return s, s.rise() < 0 && -fallShare*s.rise() >= -whole.rise()
 }
 
-// decline returns the time in which the flow has fallen behind, if it has. Its delay shows that however slowly it
-// happens, but the lag shows it sooner, and also if the times of the records are unknown.
-func (c *excursion) decline() (s stretch, ok bool) {
-	all := c.moving()
-	if len(all) < 2 {
-		return s, false
-	}
-	behind := stretch{all[0], all[len(all)-1]}
-	if c.base.at != 0 && len(all) >= leastSamples && behind.length() >= leastDecline {
-		s = stretch{c.base, behind.to}
-		if c.lowestLately(s.length()/latelyShare)-c.least > max(leastRise, c.least/2)+s.to.blur {
-			return s, true
+// sinceCut returns the samples from the last move on, or from the end of the last pause that has reached a limit. A decline consists of
+// commits that advance, so none reaches back beyond these. Without such a cut, it returns all samples.
+func (c *excursion) sinceCut(limit time.Duration) (all []sample, isCut bool) {
+	all = c.moving()
+	for i, end := range slices.Backward(all) {
+		if end.pause >= limit || end.isCut {
+			return all[i:], true
 		}
 	}
-	s = c.riseOfLag(behind)
-	if s.hasDelays() && s.to.delay-s.from.delay <= s.length()/steadyShare+slack {
-		return s, false // the lag of a constant delay only follows the traffic
-	}
-	return s, c.rises(s)
+	return c.samples, false
 }
 
-// riseOfLag returns the stretch that begins at the lowest lag, which can be the lag of the opening sample.
-func (c *excursion) riseOfLag(behind stretch) stretch {
-	s, whole := stretch{c.samples[c.lowest()], behind.to}, stretch{c.opening, behind.to}
-	if c.opening.at == 0 || c.opening.isRest && behind.length() < leastDecline/2 {
-		return s
+func stretchOf(all []sample) stretch { return stretch{all[0], all[len(all)-1]} }
+
+// during returns the part of some samples in which a flow has had open backlogs. If that is the whole excursion, it begins at the opening,
+// unless the lag has mostly risen up to the first commit, as that of a reader with a constant delay does.
+func (c *excursion) during(d episode.Decline, all []sample) stretch {
+	s := stretchOf(all)
+	s.from = before(all, time.Unix(0, s.to.at).Sub(d.Start().Time()))
+	mayBeOlder := func(e episode.Episode) bool { return e.Growth == nil || e.Start.Earliest().IsZero() }
+	if slices.ContainsFunc(d, mayBeOlder) {
+		s.from = slices.MinFunc(all, func(a, b sample) int { return cmp.Compare(a.lag+a.lagBlur, b.lag+b.lagBlur) })
 	}
-	// A reader that has only waited for its constant delay rises up to its first commit, and no further.
-	goesOn := 2*s.perSecond(s.rise()) >= whole.perSecond(whole.rise())
-	if goesOn && whole.rise() > s.rise() {
-		return whole
+	opened := stretch{c.opening, s.to}
+	goesOn := s.length() > 0 && 2*s.perSecond(s.rise()) >= opened.perSecond(opened.rise())
+	if c.opening.at != 0 && s.from == c.samples[0] && goesOn && opened.rise() > s.rise() {
+		return opened
 	}
 	return s
 }
 
-// rises reports whether the lag has grown in a stretch by more than chance explains.
-func (c *excursion) rises(s stretch) bool {
-	return s.length() >= leastDecline && s.rise() > max(c.noise(s), leastRecords)
-}
-
-// keepsRising is like rises for the last part of the excursion, but needs a sample within it. A single rise can be a restart.
-// With few records, chance hides the rise of the lag, so a delay that has grown by the limit of a stop counts too.
-func (c *excursion) keepsRising(s stretch, limit time.Duration) bool {
-	waitsLonger := s.hasDelays() && s.rise() > 0 && s.to.delay-s.from.delay > limit+s.from.blur+s.to.blur
-	return (c.rises(s) || waitsLonger) && s.from.at < c.samples[len(c.samples)-2].at
-}
-
-// sinceCut returns the time after the last move, or after the last pause that has reached a limit. A decline consists of commits that
-// advance, so none reaches back beyond that time.
-func (c *excursion) sinceCut(limit time.Duration) (s stretch, ok bool) {
-	all := c.moving()
-	for _, end := range slices.Backward(all) {
-		if end.pause >= limit || end.isCut {
-			return stretch{end, all[len(all)-1]}, true
-		}
+// growthIn returns the delays of a whole flow in some samples, or nil if too few are measured.
+func growthIn(all []sample) *episode.Growth {
+	all = lists.Where(all, func(s sample) bool { return s.isMeasured })
+	if len(all) <= leastSamples {
+		return nil
 	}
-	return s, false
+	lowest := slices.MinFunc(all, func(a, b sample) int { return cmp.Compare(a.most, b.most) })
+	return &episode.Growth{From: max(lowest.most, lowest.delay), Last: all[len(all)-1].delay, Lasting: lowestDelay(all[len(all)-2:])}
 }
 
 // isCutBefore reports whether a move lies between the last rest and a sample. A backlog that needed a move is no habit of the reader.
 func (c *excursion) isCutBefore(s sample) bool {
 	return s.isCut || slices.ContainsFunc(c.moving(), func(o sample) bool { return o.isCut })
-}
-
-// lowest returns the index of the last sample with the lowest possible lag.
-func (c *excursion) lowest() (index int) {
-	for i, s := range c.samples {
-		if low := &c.samples[index]; s.lag+s.lagBlur <= low.lag+low.lagBlur {
-			index = i
-		}
-	}
-	return index
-}
-
-// lowestLately returns the lowest delay in the last part of the excursion, which has at least two samples.
-func (c *excursion) lowestLately(length time.Duration) time.Duration {
-	all := c.moving()
-	last := all[len(all)-1]
-	lowest := min(last.delay, all[len(all)-2].delay)
-	for _, s := range all {
-		if time.Duration(last.at-s.at) <= length {
-			lowest = min(lowest, s.delay)
-		}
-	}
-	return lowest
 }

@@ -1,7 +1,6 @@
 package consumerlag
 
 import (
-	"slices"
 	"time"
 
 	"github.com/kscope/kscope/internal/base/lists"
@@ -67,56 +66,24 @@ func (j *judge) trend() (s Standing, ok bool) {
 	if part, ok := c.recovery(); ok && (!isLevel || wasStopped) {
 		return j.catchesUp(part), true
 	}
-	if part, ok := c.sinceCut(limit); ok && c.beganAtRest() && !c.isLossy && !isLevel && !c.keepsRising(part, limit) {
+	recent, isCut := c.sinceCut(limit)
+	if d := j.openDecline(recent); d != nil {
+		if part := c.during(d, recent); j.isBeyondChance(d, part) {
+			return j.fallsBehind(part, d.Start().Told(), isLevel), true
+		}
+	}
+	part := stretchOf(recent)
+	isTooEarly := part.length() < j.Tolerance.Wait && !j.AtLeast
+	if isCut && (isTooEarly || c.beganAtRest() && !c.isLossy && !isLevel) {
 		s = j.awaitsTrend(part, c.onset()) // the stop explains the backlog, and nothing shows that the reader is too slow
-		s.IsOverdue = j.Wait > j.Tolerance.Wait && c.longestPause() >= limit
+		s.IsOverdue = j.Wait > j.Tolerance.Wait && wasStopped
 		return s, true
 	}
-	if j.isOnlyInterrupted() {
-		return j.awaitsTrend(c.whole(), c.onset()), true
-	}
-	if part, ok := c.decline(); ok {
-		return j.fallsBehind(part, isLevel), true
-	}
-	// A flow that has stopped, slipped or lost records is only better when it catches up.
-	if wasStopped || c.isLossy || j.hasSlipped() {
-		return j.fallsBehind(c.whole(), isLevel), true
+	// A flow that has stopped or lost records is only better when it catches up.
+	if wasStopped || c.isLossy {
+		return j.fallsBehind(part, episode.Time{Time: time.Unix(0, part.from.at), Bound: prose.Rough}, isLevel), true
 	}
 	return s, false
-}
-
-// earlierDecline returns the state of a flow in an outage, if its backlog was beyond the limit and still rose at the last commit. Its lag
-// shows no trend, because it also falls when the producers cannot write.
-func (j *judge) earlierDecline() (s Standing, ok bool) {
-	limit := j.BacklogLimit(j.Tolerance)
-	var rising episode.Decline
-	parts := j.parts(func(i int, h *Head) bool {
-		e, isOpen := h.Track.Backlog()
-		waited := e.Wait - h.Track.OutageExcuses().Certain().Inside(e.Start.Time().UnixNano(), e.Next.At.Time().UnixNano())
-		wasRising := isOpen && waited > limit && h.Track.climb.IsRising()
-		if wasRising {
-			e.Partition = int32(i)
-			rising = append(rising, e.AtPeak(""))
-		}
-		return wasRising
-	})
-	if parts == nil {
-		return s, false
-	}
-	s = j.Standing
-	s.State, s.Since, s.Parts = FallsBehind, rising.Start().Told(), parts
-	s.IsOverdue, s.Trend = true, trendOf(rising)
-	return s, true
-}
-
-// hasRisen reports whether the commits of any head have fallen behind since its last stop or move.
-func (j *judge) hasRisen() bool {
-	return slices.ContainsFunc(j.Heads, func(h Head) bool { return h.Track.climb.Rise() >= leastRise })
-}
-
-// isOnlyInterrupted reports whether a flow has made few commits since a stop or a move, and these have not fallen behind.
-func (j *judge) isOnlyInterrupted() bool {
-	return !j.AtLeast && j.LastMove().Sub(j.lastInterruption()) < j.Tolerance.Wait && !j.hasRisen()
 }
 
 // hasRelapsed reports whether a flow has gone on after several stops since its last rest, and its records still wait for too long.
@@ -125,16 +92,6 @@ func (j *judge) hasRelapsed() bool {
 	limit := j.limitBeforeStop()
 	stops := lists.Where(j.excursion.moving(), func(s sample) bool { return s.pause >= limit && !s.isCut })
 	return len(stops) > 1 && j.Wait > j.Tolerance.Wait && !j.excursion.isCutBefore(sample{})
-}
-
-// hasSlipped reports whether a flow that was at rest has let a record wait for as long as a stop takes, without hurrying.
-// That needs no trend, for which sparse points or rare records can be too few.
-func (j *judge) hasSlipped() bool {
-	whole := j.excursion.whole()
-	if !j.excursion.beganAtRest() || j.waitAtWork()-j.habits.floor < j.Limit {
-		return false
-	}
-	return whole.rise() > 0 && !j.pace.isExceeded(whole.read(), whole.length())
 }
 
 func (j *judge) catchesUp(part stretch) Standing {
@@ -146,40 +103,16 @@ func (j *judge) catchesUp(part stretch) Standing {
 	return s
 }
 
-func (j *judge) fallsBehind(part stretch, isLevel bool) Standing {
+func (j *judge) fallsBehind(part stretch, since episode.Time, isLevel bool) Standing {
 	t := part.trend()
-	cut, isCut := j.excursion.sinceCut(j.limitBeforeStop())
-	if isCut && part.from.at < cut.from.at && cut.length() >= leastDecline && cut.rise() > 0 {
-		t = cut.trend() // a stop is no part of the rate at which the reader works
-	}
 	t.IsLevel = isLevel && j.excursion.isLevel(part.length()*2/3) // for most of the time, and not only lately
 	t.ReadBefore = j.pace.perSecond()
-	s := j.in(FallsBehind, time.Unix(0, j.onsetOf(part, &t)))
-	s.Trend = t
+	s := j.Standing
+	s.State, s.Since, s.Trend = FallsBehind, since, t
 	s.Parts = j.lateParts()
-	s.Since.Bound = prose.Rough
-	if !j.excursion.opening.isRest {
-		s.Since.Bound = prose.Upper // without a rest, the flow was already behind at its first point
-	}
-	if isCut && s.Since.UnixNano() <= cut.from.at {
-		s.Since = episode.Time{Time: time.Unix(0, cut.from.at), Bound: prose.Rough}
-	}
 	s.IsOverdue = j.waitAtWork()+j.outlook(&t) > j.Tolerance.Wait
 	s.HasRelapsed = j.hasRelapsed()
 	return s
-}
-
-// onsetOf returns the beginning of a decline. A steady decline is dated earlier, if the points only show its later part.
-func (j *judge) onsetOf(part stretch, t *Trend) int64 {
-	if t.Growth <= 0 || t.IsLevel {
-		return part.from.at
-	}
-	earliest := j.first
-	if opening := j.excursion.opening; opening.isRest { // the flow has kept up until then
-		earliest = opening.at
-	}
-	length := min(float64(part.to.delay-j.habits.floor)/t.Growth, float64(part.to.at-earliest))
-	return min(part.to.at-int64(length), part.from.at)
 }
 
 // outlook returns the time that a decline will add to the wait within a minute, if the user may not look for that long.

@@ -1,6 +1,7 @@
 package episode
 
 import (
+	"cmp"
 	"slices"
 	"time"
 
@@ -19,15 +20,19 @@ const (
 	breakFactor = 2.25
 )
 
+// LeastBacklog is the shortest time in which commits show a backlog.
+const LeastBacklog = 8 * time.Second
+
 // Climb is what a backlog needs of the commits so far. Nil stands for a group whose last commit was prompt.
 type Climb struct {
 	base    level         // the last commit with about the lowest wait
 	peak    level         // the commit with the highest lag since then
-	least   time.Duration // the lowest wait
+	low     level         // the last commit with the lowest wait
 	highest time.Duration // the highest wait since base
 	certain time.Duration // the highest wait that the bounds prove
 	pauses  pauses
 	last    level
+	lasting time.Duration // the lower wait of the peak and the commit before it
 }
 
 // pauses are the times between the commits since the last prompt one.
@@ -37,9 +42,9 @@ func (p pauses) with(pause time.Duration) pauses {
 	return pauses{pause, max(p.longest, pause), max(p.second, min(p.longest, pause))}
 }
 
-// isBreak reports whether a pause is far beyond the last one, and beyond any that has occurred twice.
-func (p pauses) isBreak(pause time.Duration) bool {
-	return float64(pause) > breakFactor*float64(max(p.last, p.second))
+// isBreak reports whether a pause is far beyond the usual one, the last one, and any that has occurred twice.
+func (p pauses) isBreak(pause, usual time.Duration) bool {
+	return float64(pause) > breakFactor*float64(max(usual, p.last, p.second))
 }
 
 // level is how far a commit has left the group behind.
@@ -50,6 +55,8 @@ type level struct {
 	read int64         // by how much the lag was higher just before the commit, or 0 if its time is not known
 	gap  time.Duration // the time since the commit before it, without outages
 	wait time.Duration // the likely age of the first record that the commit has left
+	// isUndated reports that this record is older than all that dates the log, so that only the lag shows how far the group is behind.
+	isUndated bool
 }
 
 func (f *Facts) levelOf(m Mark) level {
@@ -58,12 +65,13 @@ func (f *Facts) levelOf(m Mark) level {
 	l.next = f.Log.Written(m.Offset).estimate()
 	if !l.next.IsZero() {
 		l.wait = max(at.Sub(l.next.Time()), 0)
+		l.isUndated = l.next.Earliest().IsZero()
 	}
 	return l
 }
 
 func newClimb(base level) Climb {
-	return Climb{base: base, peak: base, last: base, least: base.wait, highest: base.wait}
+	return Climb{base: base, peak: base, last: base, low: base, highest: base.wait}
 }
 
 // climb returns the state after a commit, and the backlog that the commit has ended. stop is the stop before the commit, or nil.
@@ -83,8 +91,10 @@ func (f *Facts) climb(c *Climb, last Mark, next Commit, stop *Episode) (_ *Climb
 		l.At = NotAfter(l.At.Latest()) // the group can have been falling behind before
 	case !isAdvance:
 		ended = c.interrupted(next, stop)
-	case stop != nil && c.pauses.isBreak(f.breakOf(c, stop)):
+	case stop != nil && c.pauses.isBreak(f.breakOf(c, stop), f.Rhythm):
 		ended = c.interrupted(next, stop)
+	case c.backlog() == nil && f.Excuses.outages().Inside(last.At.latest, l.At.latest) >= Least:
+		// What an outage has left is no backlog, also if no poll has seen the stop.
 	case c.hasRecovered(l):
 		ended = f.drained(c, next)
 	default:
@@ -92,8 +102,8 @@ func (f *Facts) climb(c *Climb, last Mark, next Commit, stop *Episode) (_ *Climb
 	}
 
 	after := newClimb(l)
-	if isAdvance && c != nil {
-		after.pauses = c.pauses.with(l.gap)
+	if isAdvance {
+		after.pauses = cmp.Or(c, &after).pauses.with(l.gap)
 	}
 	return after.unlessPrompt(), ended
 }
@@ -123,7 +133,7 @@ func (c *Climb) IsRising() bool { return c != nil && c.highest-c.last.wait <= c.
 
 // unlessPrompt returns a copy of the state, or nil. Most commits are prompt, and then take no memory.
 func (c Climb) unlessPrompt() *Climb {
-	if c.last.wait <= prompt || c.last.Offset == NoOffset {
+	if c.last.wait <= prompt && !c.last.isUndated || c.last.Offset == NoOffset {
 		return nil
 	}
 	return new(c)
@@ -132,10 +142,13 @@ func (c Climb) unlessPrompt() *Climb {
 // with returns a copy of the state with a commit that advances.
 func (c Climb) with(l level) Climb {
 	c.pauses = c.pauses.with(l.gap)
+	before := c.last.wait
 	c.last = l
-	c.least = min(c.least, l.wait)
-	if l.wait <= c.least+min(c.least/baseShare, prompt)+prompt {
-		c.base, c.peak, c.highest, c.certain = l, l, l.wait, 0
+	if c.low.isUndated && l.lag <= c.low.lag || !c.low.isUndated && l.wait <= c.low.wait {
+		c.low = l
+	}
+	if c.isBase(l) {
+		c.base, c.peak, c.highest, c.certain, c.lasting = l, l, l.wait, 0, 0
 		return c
 	}
 
@@ -144,14 +157,22 @@ func (c Climb) with(l level) Climb {
 		c.certain = max(c.certain, l.At.Earliest().Sub(l.next.Latest()))
 	}
 	if l.lag >= c.peak.lag {
-		c.peak = l
+		c.peak, c.lasting = l, min(before, l.wait)
 	}
 	return c
 }
 
+// isBase reports whether a commit is about as prompt as the best one so far.
+func (c *Climb) isBase(l level) bool {
+	if c.low.isUndated {
+		return l.lag <= c.low.lag
+	}
+	return l.wait <= c.low.wait+min(c.low.wait/baseShare, prompt)+prompt
+}
+
 // hasRecovered reports whether a commit has taken back half of the rise. A slow group also gains a little while its producer pauses.
 func (c *Climb) hasRecovered(l level) bool {
-	return c.Rise() >= Least && 2*(l.wait-c.base.wait) <= c.Rise()
+	return c.Rise() >= Least && 2*(l.wait-c.base.wait) <= c.Rise() && 2*l.lag <= c.base.lag+c.peak.lag
 }
 
 // backlog returns the open episode, or nil if the wait has not risen enough up to the highest lag. A burst has its highest lag before
@@ -160,18 +181,39 @@ func (c *Climb) backlog() *Episode {
 	if c == nil || c.peak.wait-c.base.wait < Least || c.isInBurst() {
 		return nil
 	}
-	start := c.base.At.asSeen()
-	if c.base.next.Earliest().After(start.Latest()) { // no group falls behind while its producer is silent
-		start = At(c.base.next.Time())
+	return c.between(c.base, c.peak)
+}
+
+// Open returns the backlog up to the last commit, however small it is. It fails if that commit was prompt.
+func (c *Climb) Open() (e Episode, ok bool) {
+	if c == nil {
+		return e, false
+	}
+	from := c.base
+	if c.last.At.Latest().Sub(c.base.At.Latest()) < LeastBacklog && c.base.At.Latest().Sub(c.low.At.Latest()) < Least { // the first seconds of a backlog still pass for its base
+		from = c.low
+	}
+	e = *c.between(from, c.last)
+	if !c.low.isUndated {
+		e.Growth = &Growth{From: c.low.wait, Last: c.last.wait, Lasting: min(c.lasting, c.last.wait)}
+	}
+	return e, true
+}
+
+// between returns the backlog from one commit to another.
+func (c *Climb) between(from, l level) *Episode {
+	start := from.At.asSeen()
+	if from.next.Earliest().After(start.Latest()) { // no group falls behind while its producer is silent
+		start = At(from.next.Time())
 	}
 
 	if !start.Earliest().IsZero() { // the group has slowed down at some time before the next commits show it
 		start = Between(start.Earliest().Add(-together), start.Latest(), start.Latest().Add(together))
 	}
 	return &Episode{
-		ID: ID{Kind: Backlog, Offset: c.base.Offset}, Start: start, Next: Commit{Mark: c.peak.Mark},
-		Lag: c.peak.lag + c.peak.read, Wait: c.peak.wait,
-		Rise: c.peak.lag - c.base.lag, CertainWait: c.certain,
+		ID: ID{Kind: Backlog, Offset: from.Offset}, Start: start, Next: Commit{Mark: l.Mark},
+		Lag: l.lag + l.read, Wait: l.wait,
+		Rise: l.lag - from.lag, CertainWait: c.certain,
 	}
 }
 
@@ -180,6 +222,18 @@ func (c *Climb) isInBurst() bool {
 	wasThere := c.base.wait < Least && c.peak.Offset < c.base.Offset+c.base.lag
 	return wasThere && burstShare*(c.peak.lag-c.base.lag) < c.base.lag
 }
+
+// InQueue returns the backlog that an open stop is if its reader works off other partitions first. Each turn can leave the partition
+// without a lag, so only the waits in all of them show a growth, which can have begun long before.
+func (e Episode) InQueue(until time.Time, ofReader *Growth) Episode {
+	return Episode{
+		ID: ID{Kind: Backlog, Offset: e.Offset}, Start: NotAfter(e.Start.Time()), Lag: e.Lag, Wait: e.Wait, Growth: ofReader,
+		Next: Commit{Mark: Mark{At: At(until), Offset: e.Offset}},
+	}
+}
+
+// Length returns the time from the start of a backlog to its commit Next.
+func (e *Episode) Length() time.Duration { return e.Next.At.Latest().Sub(e.Start.Time()) }
 
 // AtPeak returns a backlog that ends at the commit with its highest lag.
 func (e Episode) AtPeak(ending Ending) Episode {

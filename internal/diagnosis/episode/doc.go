@@ -17,7 +17,8 @@
 // the start, and [Facts.Excuses] are left out of the pause.
 //
 // A backlog is a run of commits that advance, and leave older and older records. It begins at the last commit with the lowest wait,
-// and ends at the commit with the highest lag, which is known when the group has made up half of the rise. A stop or a move ends it too.
+// and ends at the commit with the highest lag, which is known when the group has made up half of the rise in both wait and lag. A stop or a move ends it too.
+// Where nothing dates the records, it begins at the lowest lag. [Climb.Open] returns it while it is still small.
 //
 // No episode depends on a later commit than the one that ends it. So one that has ended is the same in every longer history, and a source
 // can derive its episodes as the marks arrive.

@@ -56,7 +56,15 @@ type Episode struct {
 	// Rise is the growth of the lag in a backlog, and CertainWait the highest wait that the bounds of its times prove.
 	Rise        int64
 	CertainWait time.Duration
+	// Growth has the waits in a result of Climb.Open. It is nil if nothing dates the records at its start.
+	Growth *Growth
 	Attendance
+}
+
+// Growth has the waits that the commits of a backlog have left.
+type Growth struct {
+	From, Last time.Duration // the lowest one, and that of the last commit
+	Lasting    time.Duration // one that two commits have left up to the highest lag, and the last commit too
 }
 
 // IsOpen reports whether the episode has no end yet.
