@@ -33,9 +33,9 @@ type task struct {
 
 func tasks() []task {
 	return []task{
-		{"describe", "", (*site).describe, 2.5, 0},
+		{"describe", "`describe` of all groups", (*site).describe, 2.5, 0},
 		{"doctor", "`doctor`", (*site).doctor, 4, 0},
-		{"metrics", "a later poll of `--metrics`", func(s *site) cost { return s.poll() }, 1.5, deploymentMiB},
+		{"metrics", "a later poll of `--metrics`", func(s *site) cost { return s.poll() }, 1.2, deploymentMiB},
 		{
 			"metrics-without-partitions", "the same with `--no-partition-metrics`",
 			func(s *site) cost { return s.poll("--no-partition-metrics") }, 1.2, deploymentMiB,
