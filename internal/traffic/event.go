@@ -26,6 +26,7 @@ type Event struct {
 	Rejected bool
 
 	decoded  *row.Reader // nil if the messages were not decoded
+	response tape.Value  // see Feed.Decoded
 	parts    []row.Part
 	hasParts bool
 }
@@ -83,6 +84,9 @@ func (e *Event) Messages() row.Messages {
 func (e *Event) Body(response bool) tape.Value {
 	if e.decoded == nil {
 		return tape.Value{}
+	}
+	if response && e.response.Exists() {
+		return e.response
 	}
 	return e.decoded.Body(response)
 }

@@ -7,6 +7,7 @@ import (
 
 	"github.com/kscope/kscope/capture"
 	"github.com/kscope/kscope/internal/diagnosis/finding"
+	"github.com/kscope/kscope/tape"
 )
 
 // Visit is the result of connecting to the advertised address of a broker, or of using such a
@@ -121,7 +122,11 @@ type VisitSink interface {
 
 // Exchange adds an exchange that the source itself took part in. It gets no number, because
 // there is no file in which a user could look it up.
-func (f *Feed) Exchange(x *capture.Exchange) {
+func (f *Feed) Exchange(x *capture.Exchange) { f.Decoded(x, tape.Value{}) }
+
+// Decoded is like Exchange if the source has the body of the response already, which the sinks then need not decode again.
+// The body need not exist, and is not used after the call.
+func (f *Feed) Decoded(x *capture.Exchange, response tape.Value) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	if f.closed {
@@ -130,6 +135,10 @@ func (f *Feed) Exchange(x *capture.Exchange) {
 	f.assembler.Stats.Exchanges++
 	if x.Response.Last.After(f.summary.Now) {
 		f.summary.Now = x.Response.Last
+	}
+	if f.batcher == nil { // otherwise the sinks get the exchange later
+		f.event.response = response
+		defer func() { f.event.response = tape.Value{} }()
 	}
 	f.exchange(x)
 }

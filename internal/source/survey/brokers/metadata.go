@@ -25,7 +25,6 @@ type Metadata struct {
 	Shrunk     []string       // the topic of each partition with a replica that is not in sync
 	Joined     []int32        // the brokers that the last Metadata did not have
 	Factors    map[string]int // the fewest replicas of a partition of each topic
-	partitions int
 }
 
 // Leader is a partition of a topic with the id of its leader.
@@ -83,15 +82,14 @@ func (s *Pool) BeginRound(ctx context.Context, isEndless bool) (_ *Metadata, isC
 // askMetadata reads the brokers and leaders, and connects to the brokers.
 func (s *Pool) askMetadata(ctx context.Context) *obstacle.Obstacle {
 	defer s.visitBrokers(ctx)
-	all := map[string]any{"topics": nil, "allowAutoTopicCreation": false}
 	n := s.Any()
 	if n.link == nil {
 		return s.silence(nil)
 	}
-	r, x, why := s.Call(n, "Metadata", all)
+	r, x, why := s.callMetadata(n)
 	if why != nil && s.Any().IsReady() {
 		n = s.Any()
-		r, x, why = s.Call(n, "Metadata", all)
+		r, x, why = s.callMetadata(n)
 	}
 	if why != nil {
 		return why
@@ -106,21 +104,17 @@ func (s *Pool) askMetadata(ctx context.Context) *obstacle.Obstacle {
 	joined := s.replaceBrokers(ctx, r.Get("Brokers"))
 	s.metadata = s.topicsIn(ctx, n, r)
 	s.metadata.Joined = joined
-	s.passMetadata(n, x)
+	s.out.exchange(x, r)
 	return nil
 }
 
-// passMetadata passes on the Metadata of a broker. In a large cluster, the memory for that response is far more than any other
-// needs, so it is released before and after the feed reads it.
-func (s *Pool) passMetadata(n *Broker, x *capture.Exchange) {
-	const manyPartitions = 5000
-	if s.metadata.partitions <= manyPartitions {
-		s.Pass(x)
-		return
-	}
-	clear(n.tapes[:])
-	s.Pass(x)
-	s.out.whenOpen(func() { s.out.feed.ReleaseBuffers() })
+// callMetadata is Call for all topics. In a large cluster, that response needs far more memory than any other, so it gets a tape
+// that the broker does not keep.
+func (s *Pool) callMetadata(n *Broker) (tape.Value, *capture.Exchange, *obstacle.Obstacle) {
+	all := map[string]any{"topics": nil, "allowAutoTopicCreation": false}
+	r := &Request{Broker: n, API: "Metadata", Fields: all, tape: &tape.Tape{}}
+	s.waves.Wait(r)
+	return r.Body, r.Exchange, r.Why
 }
 
 // topicsIn returns the topics in the response of a broker, and notes those with errors.
@@ -148,7 +142,6 @@ func (s *Pool) topicsIn(ctx context.Context, n *Broker, response tape.Value) *Me
 		}
 		slices.SortFunc(list, func(a, b Leader) int { return cmp.Compare(a.Index, b.Index) })
 		if !s.Failed(ctx, n, gaps.Leaders, t, name) {
-			m.partitions += len(list)
 			m.Leaders[name] = list
 			m.TopicIDs[name] = string(t.Get("TopicId").Bytes())
 		}

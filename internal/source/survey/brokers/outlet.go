@@ -6,6 +6,7 @@ import (
 
 	"github.com/kscope/kscope/capture"
 	"github.com/kscope/kscope/internal/traffic"
+	"github.com/kscope/kscope/tape"
 )
 
 // outlet passes exchanges and visits to the feed, with the times of the cluster's clock. It holds them back until the clock
@@ -33,9 +34,34 @@ func (o *outlet) open(skew time.Duration) {
 		pass()
 	}
 	o.held = nil
+	o.feed.ReleaseBuffers() // the largest responses of later polls come with their bodies
 }
 
-func (o *outlet) whenOpen(pass func()) {
+// exchange passes an exchange with the body of its response, which need not exist. A body does not last while it is held back.
+func (o *outlet) exchange(x *capture.Exchange, response tape.Value) {
+	o.mu.Lock()
+	defer o.mu.Unlock()
+	if o.isOpen {
+		o.feed.Decoded(o.shift(x), response)
+	} else if o.feed != nil {
+		o.held = append(o.held, func() { o.feed.Exchange(o.shift(x)) })
+	}
+}
+
+// shift gives an exchange the times of the cluster's clock.
+func (o *outlet) shift(x *capture.Exchange) *capture.Exchange {
+	for _, t := range []*time.Time{&x.Request.First, &x.Request.Last, &x.Response.First, &x.Response.Last} {
+		*t = t.Add(o.skew)
+	}
+	return x
+}
+
+func (o *outlet) visit(v traffic.Visit) {
+	now := time.Now()
+	pass := func() {
+		v.At = now.Add(o.skew)
+		o.feed.Visit(v)
+	}
 	o.mu.Lock()
 	defer o.mu.Unlock()
 	if o.isOpen {
@@ -43,23 +69,6 @@ func (o *outlet) whenOpen(pass func()) {
 	} else if o.feed != nil {
 		o.held = append(o.held, pass)
 	}
-}
-
-func (o *outlet) exchange(x *capture.Exchange) {
-	o.whenOpen(func() {
-		for _, t := range []*time.Time{&x.Request.First, &x.Request.Last, &x.Response.First, &x.Response.Last} {
-			*t = t.Add(o.skew)
-		}
-		o.feed.Exchange(x)
-	})
-}
-
-func (o *outlet) visit(v traffic.Visit) {
-	now := time.Now()
-	o.whenOpen(func() {
-		v.At = now.Add(o.skew)
-		o.feed.Visit(v)
-	})
 }
 
 // retire notes a closed connection. Its last exchanges can still follow in this poll.

@@ -17,6 +17,7 @@ import (
 	"github.com/kscope/kscope/internal/source/survey/gaps"
 	"github.com/kscope/kscope/internal/traffic"
 	"github.com/kscope/kscope/message"
+	"github.com/kscope/kscope/tape"
 )
 
 // Options are the settings of a Pool.
@@ -152,7 +153,7 @@ func List[T any](items []T) []any {
 func (s *Pool) Requests() int64 { return s.requests.Load() }
 
 // Pass passes an exchange to the feed.
-func (s *Pool) Pass(x *capture.Exchange) { s.out.exchange(x) }
+func (s *Pool) Pass(x *capture.Exchange) { s.out.exchange(x, tape.Value{}) }
 
 // SetSkew sets the time by which the local clock is behind the cluster. The feed gets nothing before that.
 func (s *Pool) SetSkew(skew time.Duration) { s.out.open(skew) }

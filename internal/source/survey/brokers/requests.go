@@ -88,7 +88,7 @@ func (s *Pool) Ask(ctx context.Context, n *Broker, c *gaps.Check, api string, fi
 		s.Gaps.Skip(ctx, c, why, names...)
 		return tape.Value{}
 	}
-	s.Pass(x)
+	s.out.exchange(x, r)
 	if code := s.ErrorIn(r); code != "" {
 		s.Gaps.Skip(ctx, c, Refusal(c, n, code), names...)
 		return tape.Value{}
@@ -101,7 +101,7 @@ func (s *Pool) sendWave(ctx context.Context, wave []*Request) {
 	sideBySide(s, lists.GroupBy(wave, func(r *Request) *Broker { return r.Broker }), func(all []*Request) {
 		n := all[0].Broker
 		for i := range min(len(all), len(n.tapes)) {
-			all[i].tape = &n.tapes[i]
+			all[i].tape = cmp.Or(all[i].tape, &n.tapes[i])
 		}
 		sent := time.Now()
 		s.sendWithinQuota(ctx, n, all)
