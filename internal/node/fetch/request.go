@@ -1,6 +1,8 @@
 package fetch
 
 import (
+	"slices"
+
 	"iter"
 
 	"github.com/kscope/kscope/internal/base/lists"
@@ -32,11 +34,12 @@ func From(p places.Place, offset, bytes int64) Entry {
 // the limit only for the first partition that has records.
 func Fields(entries []Entry, isolation int, mostBytes int64) map[string]any {
 	keys := []string{"partition", "currentLeaderEpoch", "fetchOffset", "lastFetchedEpoch", "partitionMaxBytes"}
-	topics := body.NewPartitions(keys, len(entries))
-	for _, same := range lists.GroupBy(entries, func(e Entry) string { return e.Topic }) {
-		for _, e := range same {
-			topics.Add(e.Topic, e.TopicID, int64(e.Index), e.Epoch, e.Offset, e.LastEpoch, e.Bytes)
-		}
+	entries = slices.Concat(lists.GroupBy(entries, func(e Entry) string { return e.Topic })...)
+	topics := &body.Partitions{Keys: keys, Len: len(entries)}
+	topics.Topic = func(i int) (name, id string) { return entries[i].Topic, entries[i].TopicID }
+	topics.Values = func(dst []int64, i int) []int64 {
+		e := &entries[i]
+		return append(dst, int64(e.Index), e.Epoch, e.Offset, e.LastEpoch, e.Bytes)
 	}
 	return map[string]any{"replicaId": -1, "maxBytes": mostBytes, "isolationLevel": isolation, "topics": topics}
 }

@@ -36,11 +36,13 @@ func At(timestamp int64) func(int) Entry {
 }
 
 // Fields returns a request for some sorted partitions. entryAt returns the entry for an index of that list.
+// The request uses both arguments whenever it is encoded.
 func Fields(asked []places.Place, isolation int, timeout time.Duration, entryAt func(int) Entry) map[string]any {
-	topics := body.NewPartitions([]string{"partitionIndex", "currentLeaderEpoch", "timestamp"}, len(asked))
-	for i, p := range asked {
+	topics := &body.Partitions{Keys: []string{"partitionIndex", "currentLeaderEpoch", "timestamp"}, Len: len(asked)}
+	topics.Topic = func(i int) (name, id string) { return asked[i].Topic, "" }
+	topics.Values = func(dst []int64, i int) []int64 {
 		e := entryAt(i)
-		topics.Add(p.Topic, "", int64(p.Index), e.Epoch, e.At)
+		return append(dst, int64(asked[i].Index), e.Epoch, e.At)
 	}
 	return map[string]any{"replicaId": -1, "isolationLevel": isolation, "topics": topics, "timeoutMs": timeout.Milliseconds()}
 }
@@ -58,12 +60,12 @@ func ResultsIn(response tape.Value, asked []places.Place) []Result {
 	results := make([]Result, len(asked))
 	next := 0
 	for t := range response.Get("Topics").Elements() {
-		name := t.Get("Name").Text()
+		name := t.Get("Name").Bytes()
 		for v := range t.Get("Partitions").Elements() {
-			p := places.Of(name, int32(v.Get("PartitionIndex").Int()))
-			isAsked := next < len(asked) && asked[next] == p
+			index := int32(v.Get("PartitionIndex").Int())
+			isAsked := next < len(asked) && asked[next].Index == index && asked[next].Topic == string(name)
 			if !isAsked { // a broker can list the partitions in any order
-				next, isAsked = slices.BinarySearchFunc(asked, p, places.Place.Compare)
+				next, isAsked = slices.BinarySearchFunc(asked, places.Of(string(name), index), places.Place.Compare)
 			}
 			if isAsked {
 				results[next] = resultOf(v)

@@ -13,17 +13,24 @@ import (
 func TestPartitions(t *testing.T) {
 	const id = "AAECAwQFBgcICQoLDA0-_w"
 	codec := message.New(catalog.Builtin(), "")
-	list := body.NewPartitions([]string{"partition", "partitionIndex", "currentLeaderEpoch", "timestamp", "fetchOffset"}, 0)
+	var names []string
+	var values [][]int64
 	var topics []any
 	for i, name := range []string{"a", "orders", "ü"} {
 		var partitions []any
 		for index := range int64(1 + 100*i) {
-			list.Add(name, id, index, index, 5, -2, index<<33)
+			names = append(names, name)
+			values = append(values, []int64{index, index, 5, -2, index << 33})
 			partitions = append(partitions, map[string]any{
 				"partition": index, "partitionIndex": index, "currentLeaderEpoch": 5, "timestamp": -2, "fetchOffset": index << 33,
 			})
 		}
 		topics = append(topics, map[string]any{"name": name, "topic": name, "topicId": id, "partitions": partitions})
+	}
+	list := &body.Partitions{
+		Keys: []string{"partition", "partitionIndex", "currentLeaderEpoch", "timestamp", "fetchOffset"}, Len: len(names),
+		Topic:  func(i int) (string, string) { return names[i], id },
+		Values: func(dst []int64, i int) []int64 { return append(dst, values[i]...) },
 	}
 	for _, name := range []string{"ListOffsets", "Fetch"} {
 		api, err := codec.Catalog.APIByName(name, "")
@@ -46,7 +53,7 @@ func TestPartitions(t *testing.T) {
 			if !bytes.Equal(encode(list), encode(topics)) {
 				t.Errorf("%s: the encodings differ", spec)
 			}
-			if !bytes.Equal(encode(body.NewPartitions(nil, 0)), encode([]any{})) {
+			if !bytes.Equal(encode(&body.Partitions{}), encode([]any{})) {
 				t.Errorf("%s: the encodings without partitions differ", spec)
 			}
 		}

@@ -45,23 +45,23 @@ func (s *Logs) ListOffsets(ctx context.Context, n *Broker, asked []places.Place,
 
 // ListWithEpochs is like ListOffsets, but also returns the leader epochs.
 func (s *Logs) ListWithEpochs(ctx context.Context, n *Broker, asked []places.Place, timestamp int64, isolation int) []lookup.Result {
-	found := slices.Repeat([]lookup.Result{{Offset: -1, Epoch: -1}}, len(asked))
+	none := lookup.Result{Offset: -1, Epoch: -1}
 	if len(asked) == 0 {
-		return found
+		return nil
 	}
 	l := newLookups(n, asked, isolation, lookup.At(timestamp))
 	s.pool.Wait(&l.Request)
 	if l.Why != nil {
 		s.pool.Gaps.Skip(ctx, gaps.Offsets, l.Why, slices.Compact(lists.Map(asked, func(p places.Place) string { return p.Topic }))...)
-		return found
+		return slices.Repeat([]lookup.Result{none}, len(asked))
 	}
 	s.pool.Pass(l.Exchange)
 	for i, r := range l.results {
-		if r.Exists && !s.pool.FailedWith(ctx, n, gaps.Offsets, r.Code, asked[i].Topic) {
-			found[i] = r
+		if !r.Exists || s.pool.FailedWith(ctx, n, gaps.Offsets, r.Code, asked[i].Topic) {
+			l.results[i] = none
 		}
 	}
-	return found
+	return l.results
 }
 
 // Lookups are the questions about some partitions for one wave.
