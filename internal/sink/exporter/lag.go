@@ -49,35 +49,36 @@ func (s *snapshot) addReading(c *model.Cluster, r reading, all []*model.Partitio
 	var offsets int64
 	var sum backlog
 	isWhole := true
+	t := &inTopic{reading: r}
 	for _, p := range all {
 		u := c.CursorIn(r.group, p)
 		if u == nil || !s.hasOffset(u) {
 			offsets--
-			s.addToPartition(committed, r, p, -1)
-			s.addToPartition(lag, r, p, -1)
+			s.addToPartition(committed, t, p, -1)
+			s.addToPartition(lag, t, p, -1)
 			continue
 		}
 		offsets += u.StoredOffset()
-		s.addToPartition(committed, r, p, u.StoredOffset())
+		s.addToPartition(committed, t, p, u.StoredOffset())
 		if !s.has(p.End.Seen) {
 			isWhole = false
 			continue
 		}
 		b := s.backlogOf(u)
 		sum.include(b)
-		s.addToPartition(lag, r, p, b.offsets)
-		s.addToPartition(lagRecords, r, p, b.records)
+		s.addToPartition(lag, t, p, b.offsets)
+		s.addToPartition(lagRecords, t, p, b.records)
 		if !s.noPartitions {
-			s.addTimes(b, func(method traffic.Method) place { return s.placeOf(r.group, p, method) })
+			s.addTimes(b, func(method traffic.Method) place { return s.placeOf(t, p, method) })
 		}
 	}
 	s.addSums(r, offsets, sum, isWhole)
 }
 
 // addToPartition adds a series of a group in a partition, unless these are left out.
-func (s *snapshot) addToPartition(m metric, r reading, p *model.Partition, value int64) {
+func (s *snapshot) addToPartition(m metric, t *inTopic, p *model.Partition, value int64) {
 	if !s.noPartitions {
-		s.addAt(m, s.placeOf(r.group, p, ""), float64(value))
+		s.addAt(m, s.placeOf(t, p, ""), float64(value))
 	}
 }
 
@@ -123,11 +124,12 @@ func (s *snapshot) addUncommitted(all []*model.Cursor) {
 	readingOf := func(u *model.Cursor) reading { return reading{u.Group, u.Partition.Topic} }
 	for _, same := range lists.GroupBy(all, readingOf) {
 		r := readingOf(same[0])
+		t := &inTopic{reading: r}
 		var sum int64
 		for _, u := range same {
 			offsets, _ := u.Lag()
 			sum += offsets
-			s.addToPartition(lagUncommitted, r, u.Partition, offsets)
+			s.addToPartition(lagUncommitted, t, u.Partition, offsets)
 		}
 		if s.noPartitions {
 			s.add(lagUncommitted, labels("consumergroup", r.group.Name, "topic", r.topic), float64(sum))

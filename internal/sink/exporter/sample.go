@@ -3,6 +3,8 @@ package exporter
 import (
 	"bufio"
 	"fmt"
+	"math"
+	"slices"
 	"strconv"
 	"strings"
 
@@ -25,12 +27,6 @@ type place struct {
 // around are the labels before and after that of a partition, with their commas.
 type around struct{ before, after string }
 
-// measured is a reading with the method of its time lag. The group may be nil, and the method "".
-type measured struct {
-	reading
-	method traffic.Method
-}
-
 func (s *snapshot) add(m metric, labels string, value float64) { s.addAt(m, s.newPlace(labels), value) }
 
 // newPlace returns some labels without a partition.
@@ -43,21 +39,30 @@ func (s *snapshot) addAt(m metric, at place, value float64) {
 	s.series[m] = append(s.series[m], sample{at, value})
 }
 
-// placeOf returns the labels of a partition, or of a group in one.
-func (s *snapshot) placeOf(g *model.Group, p *model.Partition, method traffic.Method) place {
-	key := measured{reading{g, p.Topic}, method}
-	if i, ok := s.shared[key]; ok {
-		return place{i, p.Index}
+// inTopic has the labels that the partitions of a topic share, for one group or for none.
+type inTopic struct {
+	reading // the group may be nil
+	methods []traffic.Method
+	labels  []int32 // for each of methods
+}
+
+// placeOf returns the labels of a partition, with the method of its time lag unless that is "".
+func (s *snapshot) placeOf(t *inTopic, p *model.Partition, method traffic.Method) place {
+	if i := slices.Index(t.methods, method); i >= 0 {
+		return place{t.labels[i], p.Index}
 	}
-	l := around{after: "," + labels("topic", p.Topic)}
-	if g != nil {
-		l.before = labels("consumergroup", g.Name) + ","
+	l := around{after: "," + labels("topic", t.topic)}
+	if t.group != nil {
+		l.before = labels("consumergroup", t.group.Name) + ","
 	}
 	if method != "" {
 		l.after += "," + labels("method", string(method))
 	}
-	s.shared[key], s.labels = int32(len(s.labels)), append(s.labels, l)
-	return place{s.shared[key], p.Index}
+	at := place{int32(len(s.labels)), p.Index}
+	s.labels = append(s.labels, l)
+	t.methods = append(t.methods, method)
+	t.labels = append(t.labels, at.labels)
+	return at
 }
 
 // write writes the series of a metric in the text format, each with some constant labels.
@@ -71,29 +76,47 @@ func (s *snapshot) write(out *bufio.Writer, m metric, constant string) {
 		kind = "counter"
 	}
 	fmt.Fprintf(out, "# HELP %s %s\n# TYPE %s %s\n", name, help, name, kind)
-	var line []byte
+	var head, tail, line []byte
+	last := int32(-1)
 	for _, x := range s.series[m] {
-		line = s.labels[x.labels].append(append(line[:0], name...), constant, x.partition)
-		line = strconv.AppendFloat(append(line, ' '), x.value, 'f', -1, 64)
+		if x.labels != last {
+			head, tail = s.labels[x.labels].append(append(head[:0], name...), tail[:0], constant, x.partition >= 0)
+			last = x.labels
+		}
+		line = append(line[:0], head...)
+		if x.partition >= 0 {
+			line = strconv.AppendInt(line, int64(x.partition), 10)
+		}
+		line = appendValue(append(line, tail...), x.value)
 		line = append(line, '\n')
 		_, _ = out.Write(line) // Flush has the error
 	}
 }
 
-func (l around) append(line []byte, constant string, partition int32) []byte {
+// appendValue appends a number without an exponent. Nearly all are integers, which take far less time.
+func appendValue(line []byte, v float64) []byte {
+	const exact = 1 << 53
+	if n := int64(v); math.Abs(v) < exact && float64(n) == v {
+		return strconv.AppendInt(line, n, 10)
+	}
+	return strconv.AppendFloat(line, v, 'f', -1, 64)
+}
+
+// append appends the text of a line before the number of its partition to head, and the text up to its value to tail.
+func (l around) append(head, tail []byte, constant string, hasPartition bool) (_, _ []byte) {
 	if l == (around{}) && constant == "" {
-		return line
+		return head, append(tail, ' ')
 	}
-	line = append(append(line, '{'), constant...)
+	head = append(append(head, '{'), constant...)
 	if l != (around{}) && constant != "" {
-		line = append(line, ',')
+		head = append(head, ',')
 	}
-	line = append(line, l.before...)
-	if partition >= 0 {
-		line = strconv.AppendInt(append(line, `partition="`...), int64(partition), 10)
-		line = append(line, '"')
+	head = append(head, l.before...)
+	if hasPartition {
+		head = append(head, `partition="`...)
+		tail = append(tail, '"')
 	}
-	return append(append(line, l.after...), '}')
+	return head, append(append(tail, l.after...), "} "...)
 }
 
 // labels returns the text for names and values, which alternate.

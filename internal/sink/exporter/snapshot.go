@@ -22,7 +22,6 @@ type snapshot struct {
 	noPartitions bool
 	series       [metricCount][]sample
 	labels       []around
-	shared       map[measured]int32 // while it is made
 }
 
 // has reports whether the round has returned something.
@@ -105,8 +104,8 @@ func (s *snapshot) addBrokers(c *model.Cluster) {
 	}
 }
 
-func (s *snapshot) addPartition(p *model.Partition) {
-	l := s.placeOf(nil, p, "")
+func (s *snapshot) addPartition(t *inTopic, p *model.Partition) {
+	l := s.placeOf(t, p, "")
 	if s.has(p.End.Seen) {
 		s.addAt(endOffset, l, float64(p.End.V))
 	}
@@ -134,8 +133,6 @@ type reading struct {
 // addCluster adds what the round has returned about the selected topics, which are nil for all.
 func (s *snapshot) addCluster(c *model.Cluster, selected map[string]bool) {
 	s.addBrokers(c)
-	s.shared = map[measured]int32{}
-	defer func() { s.shared = nil }()
 	topics := s.addPartitions(c, selected)
 	for _, t := range c.Topics() {
 		if topics[t.Name] != nil && s.has(t.Partitions.Seen) {
@@ -176,8 +173,9 @@ func (s *snapshot) addPartitions(c *model.Cluster, selected map[string]bool) map
 		if s.noPartitions {
 			continue
 		}
+		t := &inTopic{reading: reading{topic: same[0].Topic}}
 		for _, p := range same {
-			s.addPartition(p)
+			s.addPartition(t, p)
 		}
 	}
 	return topics
