@@ -30,10 +30,19 @@ func (r Reader) topicIn(v tape.Value) string {
 
 // Described returns the groups in a response to the API that describes a kind.
 func (r Reader) Described(kind Kind, response tape.Value) (all []Group) {
+	r.EachDescribed(kind, response, func(g *Group) {
+		all = append(all, *g)
+		g.Members = nil
+	})
+	return all
+}
+
+// EachDescribed is like Described, but each group overwrites the one before, including its list of Members.
+func (r Reader) EachDescribed(kind Kind, response tape.Value, use func(*Group)) {
 	var scratch tape.Tape
-	all = slices.Grow(all, roomFor(response.Get("Groups")))
+	var g Group
 	for v := range response.Get("Groups").Elements() {
-		g := Group{
+		g = Group{
 			Name: v.Get("GroupId").Text(), Kind: kind, Code: codeIn(v),
 			Protocol:        text(v.Get("ProtocolType")),
 			State:           text(v.Get("GroupState")),
@@ -42,6 +51,7 @@ func (r Reader) Described(kind Kind, response tape.Value) (all []Group) {
 			AssignmentEpoch: v.Get("AssignmentEpoch").Int(),
 			Sources:         sourcesIn(v.Get("Topology")),
 			Operations:      max(v.Get("AuthorizedOperations").Int(), 0),
+			Members:         g.Members[:0],
 		}
 		g.Members = slices.Grow(g.Members, roomFor(v.Get("Members")))
 		for x := range v.Get("Members").Elements() {
@@ -53,9 +63,8 @@ func (r Reader) Described(kind Kind, response tape.Value) (all []Group) {
 			}
 			g.Members = append(g.Members, m)
 		}
-		all = append(all, g)
+		use(&g)
 	}
-	return all
 }
 
 // roomFor returns the number of elements to make room for. A message that is cut off can claim far more than it has.

@@ -10,6 +10,9 @@ import (
 // Curve is the end of a log through time. The zero value has no points.
 type Curve struct{ steps []Step }
 
+// CurveIn returns a Curve without points, whose first steps use the capacity of a slice.
+func CurveIn(room []Step) Curve { return Curve{room[:0]} }
+
 // Step is a rise of a Curve. The log is flat from one step to the next. Times are in nanoseconds since 1970.
 type Step struct {
 	First, Last int64         // the arrival times of the step's first and last offset

@@ -36,7 +36,7 @@ const (
 // Part is one of the things that a finding is about. A later finding with the same part can continue it.
 type Part struct {
 	family, key string
-	subject     Subject
+	subject     any // a Subject, which would make each Part several times as large
 }
 
 // Parts returns a part for each key, or else one for the subject.

@@ -63,14 +63,14 @@ func (c *Cluster) groupReader(x *exchange) group.Reader {
 }
 
 func (c *Cluster) describeGroups(x *exchange) {
-	for _, v := range c.groupReader(x).Described(group.DescribedBy(x.API), x.response()) {
+	c.groupReader(x).EachDescribed(group.DescribedBy(x.API), x.response(), func(v *group.Group) {
 		if v.IsDead() && c.hasOffsets(v.Name) { // Event Hubs keeps nothing else of an empty group
 			v.State = "Empty"
 		}
 		if v.Code == noError && v.State != "" && !v.IsDead() {
-			c.describeGroup(c.group(v.Name), &v, x.Seen)
+			c.describeGroup(c.group(v.Name), v, x.Seen)
 		}
-	}
+	})
 }
 
 func (c *Cluster) describeGroup(g *Group, v *group.Group, seen Seen) {
@@ -162,7 +162,7 @@ func (c *Cluster) describeMembers(g *Group, described *group.Group, away []group
 func (c *Cluster) reservation(v group.Member) *Member {
 	m := &Member{ID: v.ID, Instance: v.Instance, Epoch: v.Epoch, Topics: bounded.SetOf(v.Topics)}
 	m.Client = &Client{ID: v.Client, Host: v.Host, Errands: &c.none.errands, naming: &c.none.naming}
-	m.Assigned = Value[[]Place]{placesOf(v.Assigned), Seen{At: c.Now}}
+	m.Assigned = Value[[]Place]{v.Assigned, Seen{At: c.Now}}
 	c.budget.Charge(bounded.SizeOf[Member]() + bounded.SizeOf[Client]() + len(v.Assigned)*bounded.SizeOf[Place]())
 	return m
 }
@@ -222,18 +222,14 @@ func (c *Cluster) describeAssignment(g *Group, m *Member, v *group.Member, seen 
 	}
 	c.budget.Charge(len(v.Topics)*textCost + (len(v.Tasks)+len(v.Standbys))*bounded.SizeOf[Place]())
 	m.Topics = bounded.SetOf(v.Topics)
-	m.Tasks = Tasks{placesOf(v.Tasks), placesOf(v.Standbys)}
+	m.Tasks = Tasks{v.Tasks, v.Standbys}
 	m.Target = nil
 	if v.IsReconciling {
-		m.Target = &Target{placesOf(v.Target), Tasks{placesOf(v.TargetTasks), placesOf(v.TargetStandbys)}}
+		m.Target = &Target{v.Target, Tasks{v.TargetTasks, v.TargetStandbys}}
 		c.budget.Charge((len(v.Target) + len(v.TargetTasks) + len(v.TargetStandbys)) * bounded.SizeOf[Place]())
 	}
 	c.classicTasks(g, m, v.RawAssignment, seen)
-	c.owns(g, m, placesOf(v.Assigned), seen)
-}
-
-func placesOf(all []group.Place) []Place {
-	return lists.Map(all, func(p group.Place) Place { return Place(p) })
+	c.owns(g, m, v.Assigned, seen)
 }
 
 // release takes the partitions from a member. In a stable group, no other member is about to get them.

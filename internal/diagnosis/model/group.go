@@ -169,15 +169,17 @@ func (m *Member) Name() string {
 	return uuidSuffix().ReplaceAllString(m.ID, "")
 }
 
-// Members returns the current members in the order of their ids.
-func (g *Group) Members() []*Member { return g.membersWhere(func(*Member) bool { return true }) }
-
-// membersWhere returns the current members for which a condition holds, in the order of their ids.
-func (g *Group) membersWhere(holds func(*Member) bool) []*Member {
+// Members returns the current members in the order of their ids, in a slice that must not be changed.
+func (g *Group) Members() []*Member {
 	if len(g.inOrder) != len(g.members) {
 		g.inOrder = slices.SortedFunc(maps.Values(g.members), func(a, b *Member) int { return cmp.Compare(a.ID, b.ID) })
 	}
-	return lists.Where(g.inOrder, holds)
+	return slices.Clip(g.inOrder)
+}
+
+// membersWhere returns the current members for which a condition holds, in the order of their ids.
+func (g *Group) membersWhere(holds func(*Member) bool) []*Member {
+	return lists.Where(g.Members(), holds)
 }
 
 // Deserted returns the member that left last, if the traffic has shown all members and none remains.

@@ -91,9 +91,9 @@ func (all Outages) Present() (worst *PartitionOutage) {
 	return worst
 }
 
-// Of returns the outages of some kinds.
+// Of returns the outages of some kinds, in a slice that must not be changed.
 func (all Outages) Of(kinds ...OutageKind) Outages {
-	return lists.Where(all, func(o PartitionOutage) bool { return slices.Contains(kinds, o.Kind) })
+	return slices.Clip(lists.Without(all, func(o PartitionOutage) bool { return !slices.Contains(kinds, o.Kind) }))
 }
 
 // Seen returns the outages without those of the kind Unseen, which can be the fault of kscope.

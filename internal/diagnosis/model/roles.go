@@ -106,7 +106,7 @@ func mayBeJava(c *Client) bool {
 
 // setClient sets the role of a client, unless it has one.
 func (r *Roles) setClient(c *Client, role framework.Role) {
-	if c == nil {
+	if c == nil || !role.Known() {
 		return
 	}
 	if mayBeJava(c) && !r.clients[c].Known() {

@@ -168,22 +168,29 @@ func (c *Cluster) Retain(r *traffic.Round, since time.Time) {
 		}
 		return isDeleted && (u.Committed.Known() || u.Owner == nil)
 	})
-	topics, replicas := map[*Topic]bool{}, map[int32]bool{}
-	for _, p := range c.partitions.List() {
-		topics[p.topic] = true
-		for _, id := range p.Replicas.V {
-			replicas[id] = true
-		}
-	}
-	remove(c.topics, func(t *Topic) bool { return !topics[t] })
+	c.retainTopics()
 	remove(c.transactions, func(t *Transaction) bool { return t.Status.At.Before(since) })
-	remove(c.nodes, func(n *Node) bool { return n.Listed.At.Before(since) && !replicas[n.ID] })
+	remove(c.nodes, func(n *Node) bool { return n.Listed.At.Before(since) && !c.hasReplicaOn(n.ID) })
 	c.retainConnections(since)
 	c.retainLosses(since)
 	c.retainOutages(since)
 	c.LeaderChanges = slices.DeleteFunc(c.LeaderChanges, func(x LeaderChange) bool { return x.At.Before(since) })
 	c.Shifts = slices.DeleteFunc(c.Shifts, func(x Shift) bool { return x.At.Before(since) })
 	c.tidy()
+}
+
+// retainTopics removes the topics without partitions.
+func (c *Cluster) retainTopics() {
+	topics := PartitionsByTopic.In(c)
+	hasPartitions := make(map[string]bool, len(topics))
+	for _, same := range topics {
+		hasPartitions[same[0].Topic] = true
+	}
+	remove(c.topics, func(t *Topic) bool { return !hasPartitions[t.Name] })
+}
+
+func (c *Cluster) hasReplicaOn(id int32) bool {
+	return slices.ContainsFunc(c.partitions.List(), func(p *Partition) bool { return slices.Contains(p.Replicas.V, id) })
 }
 
 // retainConnections removes old connections and outages, and the addresses that brokers have left.

@@ -1,5 +1,7 @@
 package model
 
+import "github.com/kscope/kscope/internal/diagnosis/consumerlag"
+
 // The partitions of a topic in an Asked cluster are the rows of one array. A poll names each of them several times, and
 // finds them by their index, because a lookup in the table of all partitions would miss the processor's cache each time.
 
@@ -34,12 +36,22 @@ func (c *Cluster) newPartition(at Place) *Partition {
 		return &Partition{}
 	}
 	if len(t.rows) == 0 {
-		t.rows = make([]Partition, t.Partitions.V)
+		t.rows = newRows(t.Partitions.V)
 	}
 	if at.Index < 0 || int(at.Index) >= len(t.rows) || t.rows[at.Index].topic != nil {
 		return &Partition{}
 	}
 	return &t.rows[at.Index]
+}
+
+// newRows returns the memory for the partitions of a topic. The first steps of their curves are in one array too, which has no
+// pointers. Responses fill them broker by broker, so they would otherwise be scattered.
+func newRows(count int) []Partition {
+	rows, steps := make([]Partition, count), make([]consumerlag.Step, count*fewPoints)
+	for i := range rows {
+		rows[i].arrivals = consumerlag.CurveIn(steps[i*fewPoints:][:0:fewPoints])
+	}
+	return rows
 }
 
 // TopicOf returns the topic of a partition, or nil if the model has evicted it.

@@ -81,7 +81,7 @@ func (m Marks) hidesStorage() bool {
 	return isRecent && !has(describeLogDirs) && !has(listReassignments)
 }
 
-// Traits returns the traits that the responses so far show. It takes time in proportion to the partitions.
+// Traits returns the traits that the responses so far show. It can take time in proportion to the partitions.
 func (c *Cluster) Traits() Traits {
 	var m Marks
 	if len(c.IDs) == 1 {
@@ -90,6 +90,9 @@ func (c *Cluster) Traits() Traits {
 	for _, p := range c.partitions.List() {
 		if p.Replicas.Known() && p.Leader.V != NoLeader {
 			m.Placed, m.MostReplicas = true, max(m.MostReplicas, len(p.Replicas.V))
+		}
+		if m.MostReplicas > 1 {
+			break // no trait depends on how many more there are
 		}
 	}
 	nodes, endpoints := c.nodes.List(), c.endpoints.Values()

@@ -198,26 +198,18 @@ func (c *Cluster) readings() (all []reading, offsets map[reading]int) {
 		}
 		offsets[r] = before + n
 	}
-	// The cursors of a reading mostly follow each other, so it is looked up once for them.
-	var last reading
-	count := 0
-	for _, u := range c.Cursors() {
-		_, hasOffset := u.Offset()
-		if !hasOffset && u.Owner == nil {
-			continue
+	for _, same := range CursorsByReading.In(c) {
+		count, isRead := 0, false
+		for _, u := range same {
+			_, hasOffset := u.Offset()
+			isRead = isRead || hasOffset || u.Owner != nil
+			if hasOffset {
+				count++
+			}
 		}
-		r := reading{u.Group, u.Partition.Topic}
-		if r != last && last.group != nil {
-			add(last, count)
-			count = 0
+		if u := same[0]; isRead && u.Group != nil {
+			add(reading{u.Group, u.Partition.Topic}, count)
 		}
-		last = r
-		if hasOffset {
-			count++
-		}
-	}
-	if last.group != nil {
-		add(last, count)
 	}
 	for _, g := range c.groups.Values() {
 		for _, m := range g.members {

@@ -105,7 +105,12 @@ func (r *Report) Groups() []Group { return r.groupsWith(Whole) }
 
 // groupsWith is Groups with a Detail that leaves each group its own slices.
 func (r *Report) groupsWith(d Detail) (all []Group) {
-	r.SomeGroups(Selection{Detail: d}, func(_ *model.Cluster, g Group) { all = append(all, g) })
+	r.SomeGroups(Selection{Detail: d}, func(c *model.Cluster, g Group) {
+		if all == nil {
+			all = make([]Group, 0, len(c.Groups()))
+		}
+		all = append(all, g)
+	})
 	slices.SortStableFunc(all, func(a, b Group) int { return cmp.Compare(a.Name, b.Name) })
 	return all
 }

@@ -46,10 +46,13 @@ func Losses(q *check.Pass) (all [][]Deletion) {
 // lossesOf leaves out the losses that a reset of the offset, or a present loss, tells already.
 func lossesOf(q *check.Pass, u *model.Cursor) (all []Deletion) {
 	for _, v := range ended(q, u) {
+		if v.Kind != episode.Loss {
+			continue
+		}
 		e := identified(u, v.Episode)
 		isReset := u.Reset.Count > 0 && u.Reset.Last.After(e.Start.Time())
 		isTold := isReset || u.Lost() > 0 && !e.Next.Deletion.IsSeen
-		if e.Kind == episode.Loss && !isTold && q.View.Includes(&e) {
+		if !isTold && q.View.Includes(&e) {
 			all = append(all, Deletion{e, u})
 		}
 	}

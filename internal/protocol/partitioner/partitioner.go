@@ -44,8 +44,11 @@ func murmur2(data []byte) uint32 {
 // Source: GroupCoordinatorService.partitionFor.
 func OfGroup(group string, partitions int) int32 {
 	var hash int32
-	for _, unit := range utf16.Encode([]rune(group)) {
-		hash = 31*hash + int32(unit)
+	var units [2]uint16
+	for _, r := range group {
+		for _, unit := range utf16.AppendRune(units[:0], r) {
+			hash = 31*hash + int32(unit)
+		}
 	}
 	if hash == math.MinInt32 {
 		return 0

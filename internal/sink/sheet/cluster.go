@@ -17,11 +17,8 @@ func ofCluster(c *inventory.Cluster) *Sheet {
 }
 
 func clusterFacts(c *inventory.Cluster) []Fact {
-	var all []inventory.Partition
-	partitions := 0
-	for _, t := range c.Topics {
-		all, partitions = append(all, t.Partitions...), partitions+t.Count
-	}
+	partitions := lists.Total(c.Topics, func(t *inventory.Topic) int { return t.Count })
+	listed := lists.Map(c.Topics, func(t *inventory.Topic) []inventory.Partition { return t.Partitions })
 	var volumes []inventory.Disk
 	for _, b := range c.Brokers {
 		volumes = append(volumes, b.Disks...)
@@ -40,7 +37,7 @@ func clusterFacts(c *inventory.Cluster) []Fact {
 		{"Brokers", up.to(Ref{Kind: Broker})},
 		{"Topics", count(len(c.Topics)).to(Ref{Kind: Topic})},
 		{"Partitions", count(partitions)},
-		{"Problem", health(all)},
+		{"Problem", health(listed...)},
 		{"Groups", groups.to(Ref{Kind: Group})},
 		{"Size of all replicas", size(inventory.Sum(c.Brokers, func(b *inventory.Broker) *int64 { return b.Bytes }))},
 		{"Fullest disk", fullest(volumes...)},

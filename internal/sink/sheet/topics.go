@@ -125,14 +125,24 @@ func rate(topics ...*inventory.Topic) (c Cell) {
 }
 
 // health counts the partitions without a leader, or else those that refuse writes, or else those with replicas that are not in sync.
-func health(all []inventory.Partition) Cell {
-	if n := len(lists.Where(all, func(p inventory.Partition) bool { return p.Leader == nil })); n > 0 {
+func health(all ...[]inventory.Partition) Cell {
+	countWhere := func(holds func(*inventory.Partition) bool) (n int) {
+		for _, some := range all {
+			for i := range some {
+				if holds(&some[i]) {
+					n++
+				}
+			}
+		}
+		return n
+	}
+	if n := countWhere(func(p *inventory.Partition) bool { return p.Leader == nil }); n > 0 {
 		return Cell{Text: prose.Number(n) + " offline", Number: 3, Tone: Error}
 	}
-	if n := len(lists.Where(all, func(p inventory.Partition) bool { return p.RefusesWrites })); n > 0 {
+	if n := countWhere(func(p *inventory.Partition) bool { return p.RefusesWrites }); n > 0 {
 		return Cell{Text: prose.Number(n) + " refusing writes", Number: 2, Tone: Error}
 	}
-	if n := len(lists.Where(all, func(p inventory.Partition) bool { return p.Behind != nil })); n > 0 {
+	if n := countWhere(func(p *inventory.Partition) bool { return p.Behind != nil }); n > 0 {
 		return Cell{Text: prose.Number(n) + " under-replicated", Number: 1, Tone: Warning}
 	}
 	return Cell{}

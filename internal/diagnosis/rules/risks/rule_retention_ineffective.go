@@ -85,14 +85,16 @@ func openSegment(q *check.Pass, t topic) (text string, isOver bool) {
 	if r.bytes <= 0 && (r.age == 0 || hasLimit && limit/lateRoll < r.age) {
 		return "", false // as nearly always, no rate can keep a segment open for too long
 	}
+	isNamed := !isWhole(q)
 	for _, p := range t.partitions {
-		size, _ := q.SizeOf(p)
-		if r.bytes > 0 && size >= excess*r.bytes && size <= r.segment {
-			return fmt.Sprintf("%s has %s, although retention.bytes is %s, and segment.bytes is %s",
-				p.Place, row.SizeText(size), row.SizeText(r.bytes), row.SizeText(r.segment)), true
+		if r.bytes > 0 {
+			if size, _ := q.SizeOf(p); size >= excess*r.bytes && size <= r.segment {
+				return fmt.Sprintf("%s has %s, although retention.bytes is %s, and segment.bytes is %s",
+					p.Place, row.SizeText(size), row.SizeText(r.bytes), row.SizeText(r.segment)), true
+			}
 		}
 		rate, _ := signs.LeadersWriteRate(q, p)
-		if rate == 0 && r.age > 0 {
+		if rate == 0 && r.age > 0 && isNamed {
 			awaitRate(q, t)
 		}
 		if rate == 0 || r.age == 0 {
@@ -105,6 +107,7 @@ func openSegment(q *check.Pass, t topic) (text string, isOver bool) {
 		if roll/lateRoll < r.age {
 			continue
 		}
+		size, _ := q.SizeOf(p)
 		text = fmt.Sprintf("%s has %s. At %s, its segment stays open for %s (segment.ms, segment.bytes), but retention.ms is %s",
 			p.Place, row.SizeText(size), signs.ByteRate(rate), words.Duration(roll), words.Duration(r.age))
 		if signs.TimeFor(size, rate) >= excess*r.age {
@@ -118,7 +121,7 @@ func openSegment(q *check.Pass, t topic) (text string, isOver bool) {
 // Among all topics of a cluster, some always can.
 func awaitRate(q *check.Pass, t topic) {
 	limit, _ := t.Settings.Duration("segment.ms")
-	if !isWhole(q) && limit/lateRoll >= retentionOf(t.Settings).age && signs.InflowOf(q, t.Name).Records > 0 {
+	if limit/lateRoll >= retentionOf(t.Settings).age && signs.InflowOf(q, t.Name).Records > 0 {
 		q.Await("topic "+words.Quoted(t.Name), signs.GrowthSpan-q.Watched())
 	}
 }

@@ -149,7 +149,7 @@ func (s *Store) HasWaited(at offsets.Position) bool {
 
 // isRecent reports whether a position of a large cluster needs no backlog, because no record after it has waited for long.
 func (s *Store) isRecent(p *offsets.Present, at offsets.Position) bool {
-	return !s.HasWaited(at) && at.Offset >= p.Logs.At(at.Place).Start
+	return at.Offset != traffic.NoOffset && !s.HasWaited(at) && at.Offset >= p.Logs.At(at.Place).Start
 }
 
 // recentBacklog is At for a position without a backlog. It returns nil unless the position is recent.

@@ -112,14 +112,14 @@ func (c *census) askMembers(ctx context.Context, n *brokers.Broker, kind group.K
 	list := brokers.List(names)
 	request := map[string]any{"groups": list, "groupIds": list, "includeAuthorizedOperations": true}
 	response := c.pool.Ask(ctx, n, gaps.Members, kind.DescribeAPI(), request, names...)
-	for _, d := range c.pool.GroupReader().Described(kind, response) {
+	c.pool.GroupReader().EachDescribed(kind, response, func(d *group.Group) {
 		g := c.all.add(d.Name)
-		g.describe(&d)
+		g.describe(d)
 		isGone := c.pool.ErrorName(d.Code) == "GROUP_ID_NOT_FOUND"
 		if !isGone && !c.pool.FailedWith(ctx, n, gaps.Members, d.Code, d.Name) {
 			g.Topics = append(g.Topics, d.Topics()...)
 		}
-	}
+	})
 }
 
 func (c *census) askOffsets(ctx context.Context, n *brokers.Broker, kind group.Kind, names []string) {

@@ -43,6 +43,9 @@ func (s *sampling) chooseTails(samples map[string]*profile.Spread, all map[strin
 			cmp.Compare(rank(a), rank(b)), cmp.Compare(all[b].lag, all[a].lag), cmp.Compare(all[b].growth, all[a].growth), cmp.Compare(a, b),
 		)
 	}) {
+		if len(turns[0]) == allTails {
+			break
+		}
 		grown := samples[name].Grown
 		indexes := slices.SortedFunc(maps.Keys(grown), func(a, b int32) int {
 			return cmp.Or(cmp.Compare(grown[b].Len(), grown[a].Len()), cmp.Compare(a, b))
@@ -127,6 +130,7 @@ func (s *sampling) takeTail(p *fetch.Piece, sample *profile.Spread) (next int64)
 		data = old.data
 		from = old.from
 	}
+	data = slices.Grow(data, len(p.Records()))
 	for b := range fetch.BatchesIn(p.Records()) {
 		data = append(data, b.Bytes...)
 	}

@@ -126,7 +126,8 @@ func (s *sampling) newSamples() map[string]*profile.Spread {
 		if limits := s.Retention[p.Topic]; all[p.Topic] == nil {
 			all[p.Topic] = &profile.Spread{
 				Topic: p.Topic, Partitions: int32(max(len(s.Leaders[p.Topic]), 1)),
-				Retention: limits.Age, Compacts: limits.Compacts, Grown: map[int32]guarantees.Range{}, IsShallow: !s.IsNamed(p.Topic),
+				Retention: limits.Age, Compacts: limits.Compacts, IsShallow: !s.IsNamed(p.Topic),
+				Grown: make(map[int32]guarantees.Range, len(s.Leaders[p.Topic])),
 			}
 		}
 		before := cmp.Or(s.ends.Find(p), log)
@@ -142,13 +143,13 @@ func (s *sampling) latelyWritten(samples map[string]*profile.Spread) map[string]
 	}
 	now := s.pool.Now()
 	since := now.Add(-s.Lately).UnixMilli()
-	logs := lists.Where(s.Logs.Places(), func(p places.Place) bool { return samples[p.Topic] != nil && s.IsLocalAt(p, since, now) })
+	logs := s.logsOf(samples, func(p places.Place) bool { return s.IsLocalAt(p, since, now) })
 	if len(logs) > offsets.Spare { // the polls stand in where they have seen records arrive
 		isQuiet := map[string]bool{}
 		for name, sample := range samples {
 			isQuiet[name] = growthOf(sample) == 0
 		}
-		logs = lists.Where(logs, func(p places.Place) bool { return isQuiet[p.Topic] })
+		logs = slices.DeleteFunc(logs, func(p places.Place) bool { return !isQuiet[p.Topic] })
 	}
 	all := map[string]int64{}
 	s.logs.LookUpAll(logs, since, func(p places.Place, first traffic.Probe) {
@@ -156,6 +157,20 @@ func (s *sampling) latelyWritten(samples map[string]*profile.Spread) map[string]
 			all[p.Topic] += max(s.Logs.At(p).End-first.Offset, 0)
 		}
 	})
+	return all
+}
+
+// logsOf returns the partitions of some samples whose offsets are known, and for which a condition holds. They are sorted.
+func (s *sampling) logsOf(samples map[string]*profile.Spread, holds func(places.Place) bool) []places.Place {
+	names := slices.Sorted(maps.Keys(samples))
+	all := make([]places.Place, 0, lists.Total(names, func(name string) int { return len(s.Leaders[name]) }))
+	for _, name := range names {
+		for _, l := range s.Leaders[name] {
+			if p := places.Of(name, l.Index); s.Logs.Find(p) != nil && holds(p) {
+				all = append(all, p)
+			}
+		}
+	}
 	return all
 }
 
@@ -198,12 +213,9 @@ func (s *sampling) interests(samples map[string]*profile.Spread, lately map[stri
 // findPeaks asks for the highest timestamps. A single record from the future keeps all later segments from expiring. Without a
 // response, the newest records stand in. It returns the number of partitions that it has left out, because there are too many.
 func (s *sampling) findPeaks(samples map[string]*profile.Spread) (omitted int) {
-	var all []places.Place
-	for p := range s.Logs.Each() {
-		if sample := samples[p.Topic]; sample != nil && sample.Retention > 0 && s.logs.Offers(p, lookup.NewestSince) {
-			all = append(all, p)
-		}
-	}
+	all := s.logsOf(samples, func(p places.Place) bool {
+		return samples[p.Topic].Retention > 0 && s.logs.Offers(p, lookup.NewestSince)
+	})
 	// Each topic gets one lookup before any topic gets a second.
 	slices.SortFunc(all, func(a, b places.Place) int {
 		if a.Index != b.Index {
