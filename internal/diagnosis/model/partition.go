@@ -18,29 +18,33 @@ type Place = places.Place
 // NoLeader is the leader of a partition without one.
 const NoLeader = -1
 
-// Partition is a partition of a topic.
+// Partition is a partition of a topic. Each poll passes through all of them many times, so the fields that are used together
+// are neighbors.
 type Partition struct {
+	Replicas, InSync Value[[]int32]
+	Leader           Value[int32]
+
 	entry
 	Place
-	Recorded         *traffic.LogHistory // nil unless this is the partition of a replay
-	Leader           Value[int32]
-	Epoch            int32     // the leader epoch; 0 if unknown
-	lastRun          int32     // the newest index in runs
-	EpochSince       time.Time // when Epoch was first seen; zero if unknown
-	Replicas, InSync Value[[]int32]
-	// Start is the first offset of the log, End the high watermark, and Stable the last stable offset.
-	Start, End, Stable Value[int64]
-	Written            int64 // records that were produced in the traffic
-	*Writes
+	topic *Topic
 	*Trouble
 
-	topic        *Topic
+	cursors     []*Cursor  // the cursors of groups
+	firstCursor [1]*Cursor `size:"-"` // the memory of cursors, until there is a second one
+	arrivals    consumerlag.Curve
+	// End is the high watermark, Start the first offset of the log, and Stable the last stable offset.
+	End, Start, Stable Value[int64]
+
+	Recorded   *traffic.LogHistory // nil unless this is the partition of a replay
+	Epoch      int32               // the leader epoch; 0 if unknown
+	lastRun    int32               // the newest index in runs
+	EpochSince time.Time           // when Epoch was first seen; zero if unknown
+	Written    int64               // records that were produced in the traffic
+	*Writes
+
 	former       *Partition // see TakeFormer
-	cursors      []*Cursor  // the cursors of groups
-	firstCursor  [1]*Cursor `size:"-"` // the memory of cursors, until there is a second one
 	stamps       stamps
 	dating       Dating
-	arrivals     consumerlag.Curve
 	listed       int64      // the last end that ListOffsets returned
 	sampled      int64      // offset up to which records were considered for the sample of the topic
 	fetched      int64      // offset up to which fetched records were added to the topic's sample

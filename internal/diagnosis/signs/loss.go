@@ -51,7 +51,10 @@ func Needed(q *check.Pass, p *model.Partition) int {
 	if NeedsMajority(q, p) {
 		return len(p.Replicas.V)/2 + 1
 	}
-	least := q.TopicNamed(p.Topic).MinInSync.V
+	var least int
+	if t := q.TopicOf(p); t != nil {
+		least = t.MinInSync.V
+	}
 	if Minimums.Of(q) == MinimumCapped {
 		return min(least, len(p.Replicas.V))
 	}

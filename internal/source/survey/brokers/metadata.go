@@ -63,6 +63,9 @@ func (s *Pool) BeginRound(ctx context.Context, isEndless bool) (_ *Metadata, isC
 	s.bootstrap.stalled = nil
 	for _, n := range s.nodes {
 		n.stalled = nil
+		for i := range n.tapes {
+			n.tapes[i] = tape.Tape{Nodes: n.tapes[i].Nodes[:0]} // without the response of the last poll
+		}
 	}
 	why := s.askMetadata(ctx)
 	if why != nil && isEndless && s.Any().link == nil { // all brokers can have other addresses now
