@@ -10,8 +10,8 @@ import (
 // Curve is the end of a log through time. The zero value has no points.
 type Curve struct{ steps []Step }
 
-// CurveIn returns a Curve without points, whose first steps use the capacity of a slice.
-func CurveIn(room []Step) Curve { return Curve{room[:0]} }
+// MoveTo lets a curve use the capacity of a slice, for as long as its steps fit.
+func (c *Curve) MoveTo(room []Step) { c.steps = append(room[:0], c.steps...) }
 
 // Step is a rise of a Curve. The log is flat from one step to the next. Times are in nanoseconds since 1970.
 type Step struct {

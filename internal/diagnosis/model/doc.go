@@ -64,8 +64,8 @@
 // half of their long histories, and the entries that were unused for longest.
 //
 // In a large Asked cluster, a flow that keeps up has no curves of its own; see [Cursor.IsAtRest]. Its partitions are the rows
-// of an array in their topic, as are the first steps of their curves. They share their lists of replicas, an empty [Trouble],
-// and most of each [Backlog]. An [Index] saves each poll from sorting and grouping them again.
+// of an array in their topic, as are the steps of their curves in a watch. They share their lists of replicas, an empty
+// [Trouble], and most of each [Backlog]. An [Index] saves each poll from sorting and grouping them again.
 //
 // Counts and sums are exact, and sets and histories are complete, unless [Cluster.Evicted] has their
 // kind. Only lists that are called examples or samples are limited without that.

@@ -179,7 +179,7 @@ func (c *Cluster) Retain(r *traffic.Round, since time.Time) {
 	c.tidy()
 }
 
-// retainTopics removes the topics without partitions.
+// retainTopics removes the topics without partitions, and prepares the others for further polls.
 func (c *Cluster) retainTopics() {
 	topics := PartitionsByTopic.In(c)
 	hasPartitions := make(map[string]bool, len(topics))
@@ -187,6 +187,9 @@ func (c *Cluster) retainTopics() {
 		hasPartitions[same[0].Topic] = true
 	}
 	remove(c.topics, func(t *Topic) bool { return !hasPartitions[t.Name] })
+	for _, t := range c.topics.List() {
+		t.packCurves()
+	}
 }
 
 func (c *Cluster) hasReplicaOn(id int32) bool {

@@ -36,7 +36,7 @@ func (c *Cluster) newPartition(at Place) *Partition {
 		return &Partition{}
 	}
 	if len(t.rows) == 0 {
-		t.rows = newRows(t.Partitions.V)
+		t.rows = make([]Partition, t.Partitions.V)
 	}
 	if at.Index < 0 || int(at.Index) >= len(t.rows) || t.rows[at.Index].topic != nil {
 		return &Partition{}
@@ -44,14 +44,17 @@ func (c *Cluster) newPartition(at Place) *Partition {
 	return &t.rows[at.Index]
 }
 
-// newRows returns the memory for the partitions of a topic. The first steps of their curves are in one array too, which has no
-// pointers. Responses fill them broker by broker, so they would otherwise be scattered.
-func newRows(count int) []Partition {
-	rows, steps := make([]Partition, count), make([]consumerlag.Step, count*fewPoints)
-	for i := range rows {
-		rows[i].arrivals = consumerlag.CurveIn(steps[i*fewPoints:][:0:fewPoints])
+// packCurves moves the curves of the rows to one array without pointers, once. That suits a watch, in which they get a step in each
+// poll. Responses add the steps broker by broker, so they would otherwise be scattered.
+func (t *Topic) packCurves() {
+	if t.isPacked {
+		return
 	}
-	return rows
+	t.isPacked = true
+	steps := make([]consumerlag.Step, len(t.rows)*fewPoints)
+	for i := range t.rows {
+		t.rows[i].arrivals.MoveTo(steps[i*fewPoints:][:0:fewPoints])
+	}
 }
 
 // TopicOf returns the topic of a partition, or nil if the model has evicted it.

@@ -48,6 +48,7 @@ type Topic struct {
 	formerKeyForm   *KeyForm // nil for none
 	isReadFully     bool     // its sample has shown statuses or letters
 	revealed        bool     // Name is an id, whose name Metadata has reported since
+	isPacked        bool     // see packCurves
 	hasEventTimes   bool
 	hasPastMarkers  bool
 	dating          topicDating
