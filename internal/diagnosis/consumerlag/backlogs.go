@@ -28,7 +28,7 @@ func (j *judge) openDecline(recent []sample) (d episode.Decline) {
 // isBeyondChance reports whether some open backlogs show a reader that is too slow. Their waits show that however slowly they rise.
 // The lag shows it sooner, and also if the times of the records are unknown.
 func (j *judge) isBeyondChance(d episode.Decline, part stretch) bool {
-	hasRisen := part.length() >= leastDecline && part.rise() > max(j.excursion.noise(part), leastRecords)
+	hasRisen := part.length() >= leastDecline && !j.excursion.isMostlyPause(part, j.pauseAtWork()) && part.rise() > max(j.excursion.noise(part), leastRecords)
 	return hasRisen || slices.ContainsFunc(d, j.hasSlowed)
 }
 

@@ -164,6 +164,9 @@ func (t *Track) noteEpisodes(p Point) {
 	all, t.climb = episode.Derive(facts)
 	for _, e := range all {
 		isPause := mayBeStop && (e.FullPause >= episode.Least || wasSeenStanding)
+		if e.Kind == episode.Stop && p.Offset < t.offset && !t.arrival(t.unread).isKnown && !t.isWaiting(t.confirmed) {
+			continue // nothing shows that a record had arrived before the rewind
+		}
 		// Each checkpoint and each run of a job ends a routine pause.
 		if e.Kind != episode.Stop || isBesideMove || isPause && !f.pauses.isRoutine(e.FullPause) {
 			t.keep(e, p.IsExact)

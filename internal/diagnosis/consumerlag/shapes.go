@@ -118,6 +118,18 @@ func (c *excursion) during(d episode.Decline, all []sample) stretch {
 	return s
 }
 
+// isMostlyPause reports whether most of a stretch lies between two commits that are unusually far apart. A single rise can be a restart.
+func (c *excursion) isMostlyPause(s stretch, usual time.Duration) bool {
+	last := s.from.at
+	for _, next := range c.samples {
+		if gap := time.Duration(next.at - last); gap > max(usual, s.length()*2/3) {
+			return true
+		}
+		last = max(last, next.at)
+	}
+	return false
+}
+
 // growthIn returns the delays of a whole flow in some samples, or nil if too few are measured.
 func growthIn(all []sample) *episode.Growth {
 	all = lists.Where(all, func(s sample) bool { return s.isMeasured })

@@ -43,7 +43,7 @@ func (f *Facts) attendance(start Moment, end time.Time) (a Attendance) {
 	slices.SortFunc(stays, func(a, b Stay) int { return a.Joined.Compare(b.Joined) })
 
 	isFailedJoin := func(s Stay) bool {
-		return s.hasLeftBy(end.Add(-precision)) && f.Excuses.Covers(s.Joined.Time(), s.Left.Time())
+		return s.hasLeftBy(end.Add(-precision)) && f.Excuses.Contain(s.Joined.Time(), s.Left.Time())
 	}
 	stays = slices.DeleteFunc(stays, isFailedJoin)
 	a.addAbsences(stays, f.Excuses, start.Time(), end)
@@ -69,11 +69,13 @@ func (a *Attendance) addAbsences(stays []Stay, excuses Excuses, from, to time.Ti
 	var left Moment // of the member that has stayed longest so far
 	var longest time.Duration
 	covered := from
-	addUpTo := func(t time.Time) {
+	addUpTo := func(end Moment) {
+		t := end.Time()
 		length := t.Sub(covered)
 		a.Absent += excuses.Outside(covered.UnixNano(), t.UnixNano())
-		if !excuses.contain(covered, t) {
-			a.vacant += max(length, 0)
+		if !excuses.Contain(covered, t) {
+			unseen := excuses.Inside(max(end.earliest, covered.UnixNano()), end.likely) // a member can have joined at any time then
+			a.vacant += max(length-unseen, 0)
 		}
 		if length >= longest {
 			longest = length
@@ -82,7 +84,7 @@ func (a *Attendance) addAbsences(stays []Stay, excuses Excuses, from, to time.Ti
 	}
 	for _, s := range stays {
 		if s.Joined.Time().After(covered) {
-			addUpTo(s.Joined.Time())
+			addUpTo(s.Joined)
 		}
 		if !s.hasLeftBy(to) {
 			return
@@ -92,7 +94,7 @@ func (a *Attendance) addAbsences(stays []Stay, excuses Excuses, from, to time.Ti
 			covered = left.Time()
 		}
 	}
-	addUpTo(to)
+	addUpTo(At(to))
 }
 
 // addHolder adds the member that has had the partition for most of some time, and the one that has taken it over.

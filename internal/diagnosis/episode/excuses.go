@@ -68,8 +68,8 @@ func (all Excuses) Has(at time.Time) bool {
 	return slices.ContainsFunc(all, func(x Excuse) bool { return x.From <= t && t <= x.end(t) })
 }
 
-// contain reports whether a time lies within the excuses themselves, without their grace.
-func (all Excuses) contain(from, to time.Time) bool {
+// Contain reports whether a time lies within the excuses themselves, without their grace.
+func (all Excuses) Contain(from, to time.Time) bool {
 	at := from.UnixNano()
 	for _, x := range all {
 		if x.From <= at {
@@ -77,9 +77,4 @@ func (all Excuses) contain(from, to time.Time) bool {
 		}
 	}
 	return at >= to.UnixNano()
-}
-
-// Covers reports whether all the time between two moments has an excuse.
-func (all Excuses) Covers(from, to time.Time) bool {
-	return all.Has(from) && all.Has(to) && all.Outside(from.UnixNano(), to.UnixNano()) == 0
 }

@@ -25,7 +25,7 @@ func TestGraceOnlyExcusesWhatEndsInIt(t *testing.T) {
 
 func TestStayFromOneOutageToTheNextIsNoFailedJoin(t *testing.T) {
 	joined := time.Unix(150, 0)
-	if !twoOutages.Covers(joined, time.Unix(230, 0)) || twoOutages.Covers(joined, time.Unix(550, 0)) {
+	if !twoOutages.Contain(joined, time.Unix(190, 0)) || twoOutages.Contain(joined, time.Unix(230, 0)) || twoOutages.Contain(joined, time.Unix(550, 0)) {
 		t.Error("only the stay within one outage is covered")
 	}
 }

@@ -53,7 +53,7 @@ func (p *History) coursesOf(replays []*Replay) []*course {
 				earliest = s.from // the commit before has been confirmed
 			}
 			if from, isShared := sharedSince(all, c, s); isShared {
-				c.unconfirmed = append(c.unconfirmed, span{max(from, earliest), s.to})
+				c.unconfirmed = append(c.unconfirmed, span{min(max(from, earliest), s.from), s.to})
 			} else if near := p.electionsBefore(span{earliest, s.to}); near != nil {
 				c.unconfirmed = append(c.unconfirmed, span{min(max(near[0].From, earliest), s.from), s.to})
 			}

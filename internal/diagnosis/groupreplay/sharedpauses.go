@@ -34,6 +34,8 @@ type witness struct {
 	// direct is the part of the pause that needs no other group to confirm it: it is that of a partition without a spare replica, or
 	// the coordinator has confirmed nothing. It is zero if there is none.
 	direct span
+	// isAtElection reports that a direct part begins or ends when leaders change. The partitions of a group can have failed in turn.
+	isAtElection bool
 }
 
 func (w witness) isDirect() bool { return w.direct.length() > 0 }
@@ -53,7 +55,10 @@ func (p *History) findSharedPauses(bystanders []*Replay) {
 		isSilent := silence.covers(core)
 		if !isSilent && len(courses) > 1 && duration(silence.within(core).length()) >= model.LongPause { // the rest has another reason
 			core, isSilent = silence.within(core), true
-			same = lists.Map(same, func(w witness) witness { return witness{w.within(core), w.Replay, w.direct} })
+			same = lists.Map(same, func(w witness) witness {
+				w.span = w.within(core)
+				return w
+			})
 		}
 		pause := p.pauseOf(same)
 		if isSilent && pause.IsTold() {
@@ -116,6 +121,7 @@ func (p *History) witnesses(c *course) (all []witness) {
 			}
 			if i >= 0 && isDirect {
 				all[i].addDirect(s)
+				all[i].isAtElection = all[i].isAtElection || p.isAtElection(s, s.from) || p.isAtElection(s, s.to)
 			}
 		}
 	}
@@ -253,7 +259,8 @@ func (p *History) pauseOf(same []witness) (pause model.SharedPause) {
 	})
 	// An election at the end alone is weak evidence, because a repair can meet a restart by chance.
 	isStrong := pause.HasStrangers || slices.ContainsFunc(same, witness.isDirect)
-	pause.IsAtElection = p.isAtElection(s, pause.From.UnixMilli()) || isStrong && p.isAtElection(s, s.to)
+	pause.IsAtElection = p.isAtElection(s, pause.From.UnixMilli()) || isStrong && p.isAtElection(s, s.to) ||
+		slices.ContainsFunc(same, func(w witness) bool { return w.isAtElection })
 	pause.Groups = slices.Compact(slices.Sorted(slices.Values(lists.Map(same, func(w witness) string { return w.Name }))))
 	return pause
 }

@@ -72,6 +72,9 @@ func (o *PartitionOutage) appendExcuses(all episode.Excuses) episode.Excuses {
 		all = append(all, episode.Excuse{From: x.From - int64(Failover), To: o.First.UnixNano(), IsDoubtful: true})
 		x.From = o.First.UnixNano()
 	}
+	if o.Kind == Inferred && !o.IsOlder { // commits only stop with the second broker that fails
+		all = append(all, episode.Excuse{From: x.From - int64(Failover), To: x.From, IsDoubtful: true})
+	}
 	return append(all, x)
 }
 
@@ -295,7 +298,7 @@ func (c *Cluster) forgetFailedJoins(g *Group) {
 		return
 	}
 	excuses := c.GroupOutages(g.Name).Seen().Excuses()
-	g.Former = slices.DeleteFunc(g.Former, func(m *Member) bool { return excuses.Covers(m.Joined.At, m.Left.At) })
+	g.Former = slices.DeleteFunc(g.Former, func(m *Member) bool { return excuses.Contain(m.Joined.At, m.Left.At) })
 	g.Rebalances = slices.DeleteFunc(g.Rebalances, func(r *Rebalance) bool { return excuses.Has(r.At) })
 	g.retainTurnover(time.Time{})
 }

@@ -78,7 +78,7 @@ func (x *grading) checkStart(c *claim, stood []Episode) {
 	reading := Span{later(c.From, first), earlier(c.To, c.seen.From)}.without(slices.Concat(spansOf(stood), x.dark, x.outages))
 	switch {
 	case bound == AtLeast && c.From.Sub(first) <= margin:
-	case bound == AtLeast && !x.hasHistory(c.From) && x.hasStop(c, func(e Episode) bool { return e.Has(c.seen.To) && !c.From.After(e.From.Add(margin)) }):
+	case bound == AtLeast && x.hasStop(c, func(e Episode) bool { return e.Has(c.seen.To) && !c.From.After(e.From.Add(margin)) }):
 	case first.Sub(c.From) > margin && !isDeparture, bound != AtMost && !begins && !isDeparture:
 		x.refute(c, false, "start", "it says %s%s, and the stop began at %s", bound, clock(c.From), clock(first))
 	case reading > time.Duration(len(offsets))*bridge+x.margin(Approximate.when(c.Course.EndIsApproximate)):

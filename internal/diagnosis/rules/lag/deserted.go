@@ -128,7 +128,7 @@ func addDeserted(q *check.Pass, s *signs.Standing, all []*model.Cursor) {
 		sayWithin(f, stop)
 	}
 	followsPill := !f.Story.IsZero() && (f.Story.Episodes[0].FollowsMove || f.Story.Start != f.Story.Episodes[0].Start)
-	if followsPill || signs.LastDeparture(g).Sub(s.Since.Time) > consumerlag.Strict {
+	if followsPill || s.Since.Bound == prose.Lower || signs.LastDeparture(g).Sub(s.Since.Time) > consumerlag.Strict {
 		f.IsTimed = false // the stop and the absence of its consumers have different lengths
 	}
 	if s.State == consumerlag.Stopped {

@@ -84,7 +84,7 @@ func findCommitShort(q *check.Pass) {
 func restsBeforeEnds(q *check.Pass) {
 	for _, all := range signs.ByReader(q, func(u *model.Cursor) bool { return u.Owner != nil && signs.HasOffset(u) }) {
 		short := lists.Where(all, func(u *model.Cursor) bool {
-			if signs.LagOf(u) != 1 {
+			if signs.LagOf(u) != 1 || signs.HoldUp(q, u, true) != nil {
 				return false
 			}
 			wait := signs.WaitOf(q, u) // only a Fetch shows that it is no marker
