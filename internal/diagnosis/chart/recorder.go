@@ -313,11 +313,13 @@ func (t *track) view(k key, ids []string) *Partition {
 	}
 	until := t.until(k)
 	for stage, now := range t.offsets(k) {
-		samples := slices.Repeat([]int64{Unknown}, len(t.lines[Written]))
+		last := len(t.lines[Written])
+		samples := slices.Repeat([]int64{Unknown}, last+1)
 		if stage < len(t.lines) {
 			copy(samples, t.lines[stage])
 		}
-		p.Lines[stage] = Line{append(samples, now), until[stage]}
+		samples[last] = now
+		p.Lines[stage] = Line{samples, until[stage]}
 	}
 	return p
 }
