@@ -236,16 +236,17 @@ func (a *Analysis) addPresent(p *trait.Profile) {
 		}
 		q := x.over(a.all)
 		from := max(len(q.all)-newest, 0)
-		for _, shifted := range a.shifts {
-			if shifted.series == x {
-				from = max(from, shifted.last)
-			}
+		if shifted := a.lastShift(x.Kind); shifted != nil {
+			from = max(from, shifted.last)
 		}
 		if from < len(q.all) {
 			p.Present = append(p.Present, trait.State{Trait: x.Trait, Shares: a.sharesOf(q, from, len(q.all))})
 		}
 	}
 	recent := a.all[max(len(a.all)-newest, 0):]
+	if x := a.lastShift(trait.Size); x != nil && x.last < len(x.all) {
+		recent = recent[max(slices.Index(recent, x.all[x.last]), 0):]
+	}
 	sizes := lists.Map(recent, func(e *entry) int { return e.size })
 	p.LeastSize, p.MostSize = slices.Min(sizes), slices.Max(sizes)
 	for _, m := range a.spread.contents.root.inner {
@@ -253,4 +254,9 @@ func (a *Analysis) addPresent(p *trait.Profile) {
 			p.Fields++
 		}
 	}
+}
+
+// lastShift returns the newest shift of a trait that has no name, or nil.
+func (a *Analysis) lastShift(kind trait.Kind) *shift {
+	return lists.FindLast(a.shifts, func(x *shift) bool { return x.Kind == kind && x.topic == a.spread })
 }

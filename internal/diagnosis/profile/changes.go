@@ -26,11 +26,10 @@ func (a *Analysis) changes(subsets map[*sequence]*trait.Subset, rates []rateShif
 	for _, x := range a.shifts {
 		d := a.date(x)
 		if x.Kind.Nature() == trait.Flag && x.course != varies {
-			subset := subsets[x.sequence]
-			if x.course == goes || subset == nil || x.isRoutine || !subset.First.Equal(x.topic.timeOf(x.all[x.at])) && x.Kind != trait.Repeat {
+			if x.course == goes || subsets[x.sequence] == nil || x.isRoutine {
 				continue // the sentence of the subset has its first and last record
 			}
-			d.Subset = subset
+			d.Subset = a.subsetSince(x)
 			delete(subsets, x.sequence)
 		}
 		found = append(found, d)
@@ -53,6 +52,14 @@ func (a *Analysis) changes(subsets map[*sequence]*trait.Subset, rates []rateShif
 	all = lists.Map(groups, a.changeOf)
 	slices.SortStableFunc(all, func(x, y trait.Change) int { return x.At.Compare(y.At) })
 	return all
+}
+
+// subsetSince returns the records with the flag of a shift from that shift on. The few earlier ones would hide what sets them apart.
+func (a *Analysis) subsetSince(x *shift) *trait.Subset {
+	of := cmp.Or(lists.Find(a.earlier, func(of *Analysis) bool { return of.spread == x.topic }), a)
+	found := of.subsetOf(&sequence{series: x.series, all: x.all[x.at:], labels: x.labels[x.at:]}, x.label)
+	found.Of = a.foreign(x.topic)
+	return found
 }
 
 func (d *dated) overlaps(o *dated) bool { return d.earliest <= o.latest && o.earliest <= d.latest }

@@ -15,7 +15,7 @@
 // timestamp of their log so far. Then one function, in shifts.go, looks at the labels of any trait:
 //
 //   - A label comes or goes if it is absent for far longer than ever between two of its records, and chance cannot explain that.
-//     So bursts and optional fields are no shifts.
+//     So bursts and optional fields are no shifts, and neither are the turns that a producer without keys takes among partitions.
 //   - Its part varies if it has two levels with a step between them, and neither side reaches the level of the other.
 //   - The shifts of a trait that shifts all the time, such as the producer id, are routine. They only appear beside others.
 //

@@ -1,6 +1,7 @@
 package profile
 
 import (
+	"cmp"
 	"math"
 	"slices"
 	"sort"
@@ -63,7 +64,7 @@ func (p *pace) rates(from, to int64, parts int) (rates []float64, pause int64) {
 
 // addRates adds the rates of a topic, and returns their shifts.
 func (a *Analysis) addRates(to *trait.Profile) (all []rateShift) {
-	const zoom, leastZoomed = 16, 10 * minute
+	const zoom, leastZoomed, lastParts = 16, 10 * minute, rateParts / 4
 	c := &to.Coverage
 	p := &pace{count: a.Count, oldest: to.Oldest.UnixMilli(), newest: to.Newest.UnixMilli(), now: to.Taken.UnixMilli(), perOffset: 1, zone: to.Taken.Location()}
 	if c.IsWhole() {
@@ -81,24 +82,36 @@ func (a *Analysis) addRates(to *trait.Profile) (all []rateShift) {
 	}
 	end := p.now
 	if x, ok := p.silence(max(pause, a.longestPause())); ok {
-		all, end = append(all, x), p.newest
+		end = p.newest
 		rates, _ = p.rates(p.oldest, end, rateParts)
+		x.From = cmp.Or(mean(rates[max(len(rates)-lastParts, 0):]), x.From)
+		all = append(all, x)
 	}
 	if c.IsWhole() {
 		all = append(all, a.pauses()...)
 	} else if x, ok := p.pause(p.oldest, end, rates); ok {
 		return append(all, x)
 	}
-	if x, ok := p.step(p.oldest, end, rates); ok {
-		return append(all, x)
-	}
-	if from := end - (end-p.oldest)/zoom; float64(end-from) >= leastZoomed {
+	x, ok := p.step(p.oldest, end, rates)
+	if from := end - (end-p.oldest)/zoom; !ok && float64(end-from) >= leastZoomed {
 		rates, _ = p.rates(from, end, rateParts)
-		if x, ok := p.step(from, end, rates); ok {
-			all = append(all, x)
+		x, ok = p.step(from, end, rates)
+	}
+	if !ok {
+		return all
+	}
+	for i := range all { // a pause or the silence interrupts the rate of its own side
+		all[i].From = x.From
+		if all[i].at >= x.at {
+			all[i].From = x.To
 		}
 	}
-	return all
+	return append(all, x)
+}
+
+// mean returns 0 for no rates.
+func mean(rates []float64) float64 {
+	return lists.Total(rates, func(r float64) float64 { return r }) / float64(max(len(rates), 1))
 }
 
 // longestPause returns the milliseconds of the longest time without a record, as far as the sample has all records.
@@ -137,9 +150,6 @@ func (p *pace) silence(longest int64) (x rateShift, ok bool) {
 func (p *pace) step(from, to int64, rates []float64) (x rateShift, ok bool) {
 	const leastParts, leastRecords = 3, 10
 	width := (to - from) / rateParts
-	mean := func(some []float64) float64 {
-		return lists.Total(some, func(r float64) float64 { return r }) / float64(len(some))
-	}
 	best := float64(rateFactor)
 	for i := 1; i < len(rates)-leastParts; i++ {
 		low, high := rates[:i], rates[i+1:]

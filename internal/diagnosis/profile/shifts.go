@@ -77,6 +77,9 @@ func shiftsOf(q *sequence) []*shift {
 		abrupt := lists.SetOf(lists.Where(moments, q.isAbrupt), func(m moment) int32 { return m.label })
 		moments = lists.Where(moments, func(m moment) bool { return abrupt[m.label] }) // a label that goes at once can have come gradually
 	}
+	if q.Kind == trait.Partition {
+		moments = lists.Where(moments, q.outlastsTurns)
+	}
 	all := q.join(moments)
 	isRoutine := len(all) > mostOfOthers
 	switch q.Kind.Nature() {
@@ -90,12 +93,43 @@ func shiftsOf(q *sequence) []*shift {
 	}
 	if q.Kind == trait.Repeat && len(moments) > 0 {
 		// Few records are equal by chance, and all are after the first turn of states that recur in a cycle.
-		isRoutine = isRoutine || moments[0].part < leastPart || len(moments) == 1 && moments[0].part > 1-leastPart/2
+		isRoutine = isRoutine || moments[0].part < leastPart || len(moments) == 1 && (moments[0].part > 1-leastPart/2 || q.isGradual(moments[0]))
 	}
 	for _, x := range all {
 		x.isRoutine = isRoutine
 	}
 	return all
+}
+
+// isGradual reports whether a label is far rarer at its beginning than later on. Records with few possible contents are like
+// that, because each one has more earlier ones to equal.
+func (q *sequence) isGradual(m moment) bool {
+	const firstPart, least = 20, 50
+	end := min(m.at+max((len(q.all)-m.at)/firstPart, least), len(q.all))
+	return m.course == comes && 2*q.partOf(m.label, m.at, end) < m.part
+}
+
+// outlastsTurns reports whether a label is missing or rarer for many times as long as the usual run of equal labels on its other
+// side. A producer without keys stays with one partition for a long time, and then chooses the next by chance.
+func (q *sequence) outlastsTurns(m moment) bool {
+	with, without := q.labels[:m.at], q.labels[m.at:]
+	if q.partOf(m.label, 0, m.at) < q.partOf(m.label, m.at, len(q.labels)) {
+		with, without = without, with
+	}
+	return len(without) >= surprise*usualRun(with)
+}
+
+// usualRun returns the median, among some labels, of the length of the run of equal ones that each is in.
+func usualRun(labels []int32) int {
+	var lengths []int
+	for start, end := 0, 1; end <= len(labels); end++ {
+		if end == len(labels) || labels[end] != labels[start] {
+			lengths = append(lengths, slices.Repeat([]int{end - start}, end-start)...)
+			start = end
+		}
+	}
+	slices.Sort(lengths)
+	return lengths[len(lengths)/2]
 }
 
 // canVary reports whether a change in the parts of the labels is a shift. Equal records become more frequent in any

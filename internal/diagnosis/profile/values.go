@@ -99,7 +99,8 @@ func findCopies(all []*entry) (c copies) {
 			c.repeats = append(c.repeats, later...)
 		}
 	}
-	if len(lists.Where(pairs, isClose)) > len(c.copies) { // so equal timestamps are chance, and do not show retries of a library
+	// Equal timestamps show no retries of a library if the application itself repeats more records than that.
+	if len(lists.Where(pairs, isClose))+len(lists.Where(contents, isInOneBatch)) > len(c.copies) {
 		if c.repeats != nil {
 			c.repeats = append(c.repeats, c.copies...)
 		}
@@ -113,6 +114,12 @@ func findCopies(all []*entry) (c copies) {
 func isClose(pair []*entry) bool {
 	gap := pair[1].millis - pair[0].millis
 	return gap > 0 && gap <= time.Second.Milliseconds()
+}
+
+// isInOneBatch reports whether a batch has the first two of some equal records, with the same timestamp. A library only sends
+// whole batches again.
+func isInOneBatch(same []*entry) bool {
+	return len(same) > 1 && same[0].batch == same[1].batch && same[0].millis == same[1].millis
 }
 
 // areInterleaved reports whether most pairs begin after the first one has ended. Otherwise the sample can be two

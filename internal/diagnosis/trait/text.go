@@ -19,8 +19,12 @@ const Negligible = 0.02
 // Text returns what has shifted. The function formats times.
 func (s *Shift) Text(clock func(time.Time) string) string {
 	switch {
+	case s.Subset != nil && s.From > 0:
+		return s.Subset.claim(clock, true) + ", up from " + Percent(s.From) + s.Subset.particulars()
 	case s.Subset != nil:
-		return s.Subset.text(clock, true)
+		return s.Subset.claim(clock, true) + s.Subset.particulars()
+	case s.Kind.Nature() == Flag:
+		return Percent(s.To) + " of the records" + prefixed(" of ", s.Of) + " " + s.Noun() + "; before, it was " + Percent(s.From)
 	case s.Kind == Rate && !s.Until.IsZero():
 		return "no record was written until " + clock(s.Until) + "; otherwise there are about " + PerMinute(s.From)
 	case s.Kind == Partition:
@@ -34,7 +38,7 @@ func (s *Shift) Text(clock func(time.Time) string) string {
 	case s.Kind == Moved:
 		return "records no longer " + s.Noun()
 	case s.Kind == Arrivals && s.IsWhole:
-		return "each key" + prefixed(" of ", s.Of) + " since then is in " + s.Name + " " + Labels(s.After) + ", and each earlier one " + Labels(s.Before)
+		return "each key" + prefixed(" of ", s.Of) + " is now in " + s.Name + " " + Labels(s.After) + " instead of " + Labels(s.Before)
 	case s.Of != "":
 		return "for the records of " + s.Of + ", " + s.labelText()
 	}
@@ -84,7 +88,7 @@ func (s *Shift) labelText() string {
 	case s.From < s.To/100:
 		return fmt.Sprintf("%s %s in %s of the records; before, %s", s.Noun(), is(label), Percent(s.To), s.formerText())
 	case s.To < s.From/100:
-		return fmt.Sprintf("%s %s in no more records; before, in %s", s.Noun(), is(label), Percent(s.From))
+		return fmt.Sprintf("%s %s in none of the later records; before, in %s", s.Noun(), is(label), Percent(s.From))
 	}
 	return fmt.Sprintf("%s %s in %s of the records; before, in %s", s.Noun(), is(label), Percent(s.To), Percent(s.From))
 }
@@ -149,12 +153,13 @@ func Labels(all []Share) string {
 }
 
 // Text returns which records a subset has, and what sets them apart.
-func (s *Subset) Text(clock func(time.Time) string) string { return s.text(clock, false) }
+func (s *Subset) Text(clock func(time.Time) string) string {
+	return s.claim(clock, false) + s.particulars()
+}
 
-// text leaves out the time of the first record if the reader has it already.
-func (s *Subset) text(clock func(time.Time) string, isDated bool) string {
+// claim returns which records a subset has. It leaves out the time of the first one if the reader has that already.
+func (s *Subset) claim(clock func(time.Time) string, isDated bool) (text string) {
 	of := prefixed(" of ", s.Of)
-	var text string
 	switch {
 	case s.Label != "":
 		text = fmt.Sprintf("%s is %s in only %s, first at %d@%d from %s", s.Noun(), s.Label, s.count(), s.Example.Partition, s.Example.First, clock(s.First))
@@ -165,6 +170,11 @@ func (s *Subset) text(clock func(time.Time) string, isDated bool) string {
 	default:
 		text = s.period(clock, isDated) + s.count() + of + " " + s.Noun()
 	}
+	return text
+}
+
+// particulars returns the end of a sentence about a subset, with its keys and what sets it apart.
+func (s *Subset) particulars() (text string) {
 	if s.FirstKey != "" && s.LastKey == "" {
 		text += " (key " + s.FirstKey + ")"
 	} else if s.FirstKey != "" {

@@ -156,7 +156,9 @@ func TestKeysAreFollowed(t *testing.T) {
 			[]string{"Jan 6 13:53:20 until Jan 6 13:54:04, 45 records have no counterpart in mails (first key k-200, last k-244)"}},
 		"they stop": {later(300, func(j int64) int64 { return j }), []string{"Jan 6 13:55:00 289 later records have no counterpart in mails"}},
 		"they triple": {later(300+3*299, func(j int64) int64 { return min(j, 300) + max(j-300, 0)/3 }),
-			[]string{"Jan 6 13:55:00 each key since then is in mails 3 times, and each earlier one once"}},
+			[]string{"Jan 6 13:55:00 each key is now in mails 3 times instead of once"}},
+		"they double, and then triple": {later(200+2*200+3*199, func(j int64) int64 { return min(j, 200) + min(max(j-200, 0), 400)/2 + max(j-600, 0)/3 }),
+			[]string{"13:53:20 each key is now in mails twice instead of once", "13:56:40 each key is now in mails 3 times instead of twice"}},
 		"other keys": {later(599, func(j int64) int64 { return j + 1000 }), []string{"!mails"}},
 	} {
 		t.Run(name, func(t *testing.T) {
