@@ -71,7 +71,7 @@ func (p *Pipeline) printShort(to *term.Screen) (err error) {
 
 // verdictLine returns the answer, with the source and the time that it is about.
 func (p *Pipeline) verdictLine(v *report.Verdict, all finding.Incidents) string {
-	text := cmp.Or(finding.OverviewOf(all).Verdict(), v.Text) + "."
+	text := v.Line(finding.OverviewOf(all)) + "."
 	if in := v.Inquest; v.Answer == finding.HasProblem && in != nil && !in.IsSymptom { // the findings are about others
 		text += " " + in.Title + "."
 	}

@@ -92,13 +92,30 @@ func (p *Portrait) WithRoutine(mostEvents int) *Portrait {
 func (p *Portrait) Caveat() string {
 	last := lists.FindLast(p.Changes, Change.IsOfRecords)
 	mayBeLoss := slices.ContainsFunc(p.Facts, func(f Fact) bool { return f.mayBeLoss }) || slices.ContainsFunc(p.Changes, func(c Change) bool { return c.mayBeLoss })
-	switch {
+	moved := lists.FindLast(p.Changes, func(c Change) bool { return c.Kind == groupevents.Moved })
+	switch failing := lists.Flat(p.Profiles, mostlyDead); {
 	case mayBeLoss:
 		return "records can be missing"
+	case len(failing) > 0:
+		return "most records go to " + words.Name(failing[0].Name)
 	case last.IsOfRecords():
 		return words.Name(last.Topic) + " changed " + last.when(p.Now)
+	case moved.Kind != "":
+		return "offsets were moved"
 	}
 	return ""
+}
+
+// mostlyDead returns the subsets of dead letters that go on, and have most records since their first one.
+func mostlyDead(p trait.Profile) []trait.Subset {
+	all := slices.Clone(p.Subsets)
+	for _, s := range lists.Flat(p.Changes, func(c trait.Change) []trait.Shift { return c.Shifts }) {
+		if s.Subset != nil {
+			all = append(all, *s.Subset)
+		}
+	}
+	const few = 5 // records, which are most of any short time
+	return lists.Where(all, func(s trait.Subset) bool { return s.Kind == trait.Dead && !s.IsOver && s.Records > max(s.Among/2, few) })
 }
 
 // IsCalm reports whether a portrait has no change, and no fact that is rare.

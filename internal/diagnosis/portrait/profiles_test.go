@@ -4,6 +4,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/kscope/kscope/internal/diagnosis/groupevents"
 	"github.com/kscope/kscope/internal/diagnosis/trait"
 )
 
@@ -42,6 +43,31 @@ func TestDoubtStandsBesideAChangeThatRestsOnIt(t *testing.T) {
 		s.addLink(&trait.Profile{Topic: "orders", Changes: c.changes}, l)
 		if got := s.all[0].Weight; got != c.want {
 			t.Errorf("%s: got the weight %d, want %d", name, got, c.want)
+		}
+	}
+}
+
+func TestCaveatIsTheWorstNews(t *testing.T) {
+	at := time.Date(2027, 1, 6, 13, 0, 0, 0, time.UTC)
+	changed := Change{At: at, Kind: OfRecords, Topic: "orders"}
+	dead := func(records int64, isOver bool) []trait.Profile {
+		s := trait.Subset{Trait: trait.Trait{Kind: trait.Dead, Name: "orders-retry"}, Records: records, Among: 100, IsOver: isOver}
+		return []trait.Profile{{Changes: []trait.Change{{Shifts: []trait.Shift{{Subset: &s}}}}}}
+	}
+	for i, c := range []struct {
+		Portrait
+		want string
+	}{
+		{Portrait{Changes: []Change{{Kind: groupevents.Joined}}}, ""},
+		{Portrait{Changes: []Change{{Kind: groupevents.Moved}}}, "offsets were moved"},
+		{Portrait{Changes: []Change{changed}, Profiles: dead(10, false)}, "orders changed at 13:00:00"},
+		{Portrait{Changes: []Change{changed}, Profiles: dead(75, true)}, "orders changed at 13:00:00"},
+		{Portrait{Changes: []Change{changed}, Profiles: dead(75, false)}, "most records go to orders-retry"},
+		{Portrait{Changes: []Change{changed, {mayBeLoss: true}}, Profiles: dead(75, false)}, "records can be missing"},
+	} {
+		c.Now = at
+		if got := c.Caveat(); got != c.want {
+			t.Errorf("%d: got %q, want %q", i, got, c.want)
 		}
 	}
 }

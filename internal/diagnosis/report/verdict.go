@@ -22,6 +22,8 @@ type Verdict struct {
 	Answer finding.Answer
 	// Text is the sentence for the case that there are no errors and warnings.
 	Text string
+	// Caveat is a clause about a change or a possible loss in the named groups and topics, or "". Text ends with it.
+	Caveat string
 	// Gaps are the parts of the question that were not checked. They fail a build.
 	Gaps []string
 	// Pending are the questions that were checked, but are not decided. They fail no build, because a healthy cluster can
@@ -51,7 +53,7 @@ func (r *Report) Verdict() Verdict {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	undecided, late := r.undecided(groups, all)
-	v := Verdict{Notes: c.notes(), Pending: slices.Concat(lagUnknown(undecided), pendingIn(all))}
+	v := Verdict{Notes: c.notes(), Pending: slices.Concat(lagUnknown(undecided), pendingIn(all)), Caveat: subject.Caveat()}
 	for _, l := range r.limits(&c) {
 		v.Text = cmp.Or(v.Text, l.verdict)
 		v.Gaps = append(v.Gaps, l.gaps...)
@@ -63,6 +65,7 @@ func (r *Report) Verdict() Verdict {
 	} else {
 		v.Notes = append(v.Notes, lists.Map(v.Pending, words.Capital)...)
 	}
+	v.Text = v.withCaveat(v.Text)
 	if outside := r.outsideOfTLS(); outside != "" {
 		v.Notes = []string{"Checked " + outside,
 			"Not checked: requests, errors, records and groups (they need the secrets of TLS; see --keylog)"}
@@ -73,6 +76,29 @@ func (r *Report) Verdict() Verdict {
 	}
 	v.Limits = r.limitsOf(&v, &c)
 	return v
+}
+
+// Line returns the last sentence of a text with some findings. It has the caveat unless one of them needs attention anyway.
+func (v *Verdict) Line(o *finding.Overview) string {
+	alarm := o.Verdict()
+	isOpen := func(in *finding.Incident) bool { return in.Severity() > finding.Notice && !in.IsOver() }
+	switch {
+	case alarm == "":
+		return v.Text
+	case slices.ContainsFunc(slices.Concat(o.Incidents, o.Advice), isOpen):
+		return alarm
+	}
+	return v.withCaveat(alarm)
+}
+
+func (v *Verdict) withCaveat(text string) string {
+	switch {
+	case v.Caveat == "":
+		return text
+	case strings.Contains(text, ", but "):
+		return text + ", and " + v.Caveat
+	}
+	return text + ", but " + v.Caveat
 }
 
 // limitsOf returns Verdict.Limits.
@@ -234,8 +260,6 @@ func (r *Report) verdictOfWhole(all finding.Incidents, pending []string, subject
 		return text + ", but " + strings.Join(pending, ", and ")
 	case suspects > 0:
 		return text + ", but " + prose.Count(suspects, "notice") + " can explain a problem of " + r.complaintText()
-	case subject.Caveat() != "":
-		return text + ", but " + subject.Caveat()
 	}
 	return text
 }

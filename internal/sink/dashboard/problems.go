@@ -70,7 +70,7 @@ func problemsOf(r *report.Report, o *finding.Overview) (p Problems) {
 		}
 	}
 	if p.Alarm != "" {
-		p.Verdict = ""
+		p.Alarm, p.Verdict = v.Line(o), ""
 	}
 	return p
 }
