@@ -27,7 +27,8 @@ type checker struct {
 
 func newChecker(o InputOptions, parts parts, habits *profile.Habits, notes *notes) *checker {
 	order := inputOrder{awaited: map[place]*LineError{}, highest: map[int32]int64{}}
-	return &checker{InputOptions: o, parts: parts, notes: notes, order: order, comparison: comparison{fields: habits.Fields, hash: habits.Hash}}
+	usual := comparison{fields: habits.Fields, conventions: habits.Conventions, hash: habits.Hash}
+	return &checker{InputOptions: o, parts: parts, notes: notes, order: order, comparison: usual}
 }
 
 // add checks the record at an index of the batch. It leaves the checks that have to read the topic to finish.

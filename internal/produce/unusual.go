@@ -15,30 +15,53 @@ const comparedValues, comparedBytes = 1000, 4 << 20
 
 // comparison is the state of comparing records with the habits of the topic. A record that differs gets a note, and is written.
 type comparison struct {
-	fields        *profile.Fields // nil once their comparison has ended
-	values, bytes int             // that were compared
-	hash          *profile.Fit    // nil after its note
+	fields        *profile.Fields      // nil after its note
+	conventions   *profile.Conventions // nil if the topic has too few records
+	values, bytes int                  // that were compared
+	hash          *profile.Fit         // nil after its note
 }
 
 // noteUnusual prints the notes for a record that has its partition.
 func (c *checker) noteUnusual(r *Record) {
-	c.noteFields(r)
+	if h := &c.comparison; !c.Verbatim && h.values < comparedValues && h.bytes < comparedBytes {
+		c.noteFields(r)
+		c.noteConventions(r)
+		h.values++
+		h.bytes += len(r.Value)
+	}
 	c.notePartition(r)
+}
+
+// noteConventions prints the notes for a key or a time that a consumer can read, but would misunderstand.
+func (c *checker) noteConventions(r *Record) {
+	usual := c.comparison.conventions
+	if usual == nil || r.Value == nil {
+		return
+	}
+	key, times := usual.Misfits(&r.Record)
+	newest := prose.Count(usual.Records, "record")
+	switch {
+	case key == profile.AnyKey:
+		c.notes.once(r.Line, "the record has no key, unlike the newest %s of the topic", newest)
+	case key != "" && r.Key == nil:
+		c.notes.once(r.Line, "the record has no key, unlike the newest %s of the topic, whose key is %s", newest, key)
+	case key != "":
+		c.notes.once(r.Line, "the key is not %s, unlike in the newest %s of the topic", key, newest)
+	}
+	if times != nil {
+		c.notes.once(r.Line, "the value %s, unlike the newest %s of the topic", misfitText(times), newest)
+	}
 }
 
 func (c *checker) noteFields(r *Record) {
 	h := &c.comparison
-	if h.fields == nil || c.Verbatim {
+	if h.fields == nil {
 		return
 	}
 	misfits := h.fields.Misfits(r.Value)
 	if misfits != nil {
 		c.notes.once(r.Line, "the value could be a poison pill: it %s, unlike the newest %s of the topic",
 			misfitText(misfits), prose.Count(h.fields.Values, "value"))
-	}
-	h.values++
-	h.bytes += len(r.Value)
-	if misfits != nil || h.values == comparedValues || h.bytes >= comparedBytes {
 		h.fields = nil
 	}
 }

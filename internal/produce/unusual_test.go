@@ -36,7 +36,7 @@ func TestUnusualFieldsGetANote(t *testing.T) {
 		if want != "" {
 			want = "line 1: the value could be a poison pill: it " + want + ", unlike the newest 20 values of the topic|"
 		}
-		if got := readAll(value+"\n"+value, InputOptions{Target: orders(hashes()[0], 20)}, accepted); got != want+"written|written|" {
+		if got := readAll("k1|"+value+"\nk1|"+value, InputOptions{Separator: "|", Target: orders(hashes()[0], 20)}, accepted); got != want+"written|written|" {
 			t.Errorf("%s:\n got %s\nwant %s", value, got, want)
 		}
 	}
@@ -70,6 +70,41 @@ func TestUnusualPartitionGetsANote(t *testing.T) {
 		got := readAll(`k1:{"id":"a","total":1,"items":[]}`, InputOptions{Separator: ":", Target: target}, accepted)
 		if strings.Contains(got, fmt.Sprintf("(CRC32) chooses %d", usual)) != c.hasNote || !strings.HasSuffix(got, "written|") {
 			t.Errorf("%+v: got %s", c, got)
+		}
+	}
+}
+
+func TestUnusualKeysAndTimesGetANote(t *testing.T) {
+	const at = `"at":"2027-01-06T13:00:00Z"`
+	loans := func(keyOf string) *Target {
+		target := orders(hashes()[0], 20)
+		for i := range target.Newest {
+			r := &target.Newest[i]
+			r.Timestamp, r.Key = 1_799_000_000_000, fmt.Appendf(nil, keyOf, i)
+			r.Value = fmt.Appendf(nil, `{"book":"b%d","reader":"r%[1]d","due":1799000000,%s}`, i, at)
+		}
+		return target
+	}
+	const fields = `{"book":"b1","reader":"r1","due":1799000000,` + at + `}`
+	for _, c := range []struct{ keyOf, line, want string }{
+		{"b%d", "b1|" + fields, ""},
+		{"b%d", "r1|" + fields, "the key is not the field book, unlike in the newest 20 records of the topic"},
+		{"b%d", fields, "the record has no key, unlike the newest 20 records of the topic, whose key is the field book"},
+		{"x%d", "y|" + fields, ""},
+		{"x%d", fields, "the record has no key, unlike the newest 20 records of the topic|"},
+		{"%d", "y|" + fields, "the key is not a number in text"},
+		{"b%d", "b1|" + strings.Replace(fields, "000,", "000000,", 1), `has "due" as a time in milliseconds instead of a time in seconds`},
+		{"b%d", "b1|" + strings.Replace(fields, "Z", "", 1), `has "at" as a time without a zone instead of a time with a zone`},
+		{"b%d", "b1|" + strings.Replace(fields, "1799000000", "0", 1), ""},
+	} {
+		o := InputOptions{Target: loans(c.keyOf)}
+		o.Target.Partitioner = ByKey
+		if strings.Contains(c.line, "|") {
+			o.Separator = "|"
+		}
+		got := readAll(c.line, o, accepted)
+		if !strings.Contains(got, c.want) || (c.want == "") != (got == "written|") || !strings.HasSuffix(got, "written|") {
+			t.Errorf("%s:\n got %s\nwant %s", c.line, got, c.want)
 		}
 	}
 }

@@ -13,6 +13,8 @@ type Habits struct {
 	Keys, Values *Forms
 	// Fields is nil unless the values are plain JSON, and at least [Least] of them have fields.
 	Fields *Fields
+	// Conventions is nil unless at least [Least] records have a value.
+	Conventions *Conventions
 	// Hash is nil unless one fits the keys better than the others, and beyond chance.
 	Hash *Fit
 }
@@ -26,6 +28,7 @@ func HabitsOf(newest []content.Record, partitions int32, d *content.Decoder, nam
 	if usual := h.Values.Usual; len(usual) > 0 && usual[0].Kind == format.JSON && !h.Values.HasIDs() {
 		h.Fields = fieldsOf(h.Values.Newest)
 	}
+	h.Conventions = conventionsOf(newest)
 	if all := FitsOfNewest(newest, partitions); IsAhead(all) && all[0].IsEvident() {
 		h.Hash = &all[0]
 	}
