@@ -2,18 +2,38 @@ package consumerlag
 
 import (
 	"slices"
+	"time"
 
+	"github.com/kscope/kscope/internal/base/lists"
 	"github.com/kscope/kscope/internal/diagnosis/episode"
 )
 
 // This file compares the open backlogs of a flow with their limits. Package episode finds and dates them.
+
+// decline returns the open backlogs that show a reader to be too slow, with the samples of their time. It returns nil if there are none.
+// limit is the pause that is a stop.
+func (j *judge) decline(limit time.Duration) (episode.Decline, stretch) {
+	unusual := max(j.pauseAtWork(), episode.Restart)
+	recent, isCut := j.excursion.sinceCut(min(limit, unusual))
+	d := j.openDecline(recent)
+	if d == nil || isCut && len(recent) < leastSamples || j.isAway() && j.Pause > unusual {
+		return nil, stretch{}
+	}
+	// The waits show a backlog however slowly they rise. The lag shows it sooner, and also if the times of the records are unknown.
+	part := j.excursion.during(d, recent)
+	isEven := part.length() >= leastDecline && !j.excursion.isMostlyPause(part, unusual)
+	if isEven && part.rise() > max(j.excursion.noise(part), leastRecords) || slices.ContainsFunc(d, j.hasSlowed) {
+		return d, part
+	}
+	return nil, stretch{}
+}
 
 // openDecline returns the open backlogs of the heads, however small. It omits those with a constant wait, whose lag only follows the traffic.
 // recent are the samples since the last cut.
 func (j *judge) openDecline(recent []sample) (d episode.Decline) {
 	for i, h := range j.Heads {
 		e, ok := h.Track.climb.Open()
-		if h.Track.isQueued && h.Waiting > 0 {
+		if h.Track.isQueued && h.Waiting > 0 && !h.IsAtPill && j.Pauses[i] <= j.pauseAtWork() {
 			e, ok = h.Stop().InQueue(j.LastMove(), growthIn(recent)), true
 		}
 		if ok && (e.Growth == nil || e.Growth.Last-e.Growth.From > e.Length()/steadyShare+slack || j.hasSlowed(e)) {
@@ -23,13 +43,6 @@ func (j *judge) openDecline(recent []sample) (d episode.Decline) {
 	}
 	slices.SortStableFunc(d, func(a, b episode.Episode) int { return a.Start.Compare(b.Start) })
 	return d
-}
-
-// isBeyondChance reports whether some open backlogs show a reader that is too slow. Their waits show that however slowly they rise.
-// The lag shows it sooner, and also if the times of the records are unknown.
-func (j *judge) isBeyondChance(d episode.Decline, part stretch) bool {
-	hasRisen := part.length() >= leastDecline && !j.excursion.isMostlyPause(part, j.pauseAtWork()) && part.rise() > max(j.excursion.noise(part), leastRecords)
-	return hasRisen || slices.ContainsFunc(d, j.hasSlowed)
 }
 
 // hasSlowed reports whether the wait of a backlog has risen for several commits. Where these are rare, one is enough that has left a
@@ -44,20 +57,19 @@ func (j *judge) hasSlowed(e episode.Episode) bool {
 	return isLasting || hasSlipped
 }
 
-// earlierDecline returns the state of a flow in an outage, if its backlog was beyond the limit and still rose at the last commit. Its lag
-// shows no trend, because it also falls when the producers cannot write.
-func (j *judge) earlierDecline() (s Standing, ok bool) {
+// earlierDecline returns the state of a flow whose backlogs were beyond the limit before an outage or a rewind. Its lag shows no trend
+// then, so the last verdict stays. The function last returns the backlog of a track if it can go on.
+func (j *judge) earlierDecline(last func(*Track) (episode.Episode, bool)) (s Standing, ok bool) {
 	limit := j.BacklogLimit(j.Tolerance)
 	var rising episode.Decline
 	parts := j.parts(func(i int, h *Head) bool {
-		e, isOpen := h.Track.Backlog()
-		waited := e.Wait - h.Track.OutageExcuses().Certain().Inside(e.Start.Time().UnixNano(), e.Next.At.Time().UnixNano())
-		wasRising := isOpen && waited > limit && h.Track.climb.IsRising()
-		if wasRising {
-			e.Partition = int32(i)
-			rising = append(rising, e.AtPeak(""))
+		e, goesOn := last(h.Track)
+		if !goesOn || e.Wait-h.Track.OutageExcuses().Certain().Inside(e.Start.Time().UnixNano(), e.Next.At.Time().UnixNano()) <= limit {
+			return false
 		}
-		return wasRising
+		e.Partition = int32(i)
+		rising = append(rising, e.AtPeak(""))
+		return true
 	})
 	if parts == nil {
 		return s, false
@@ -66,4 +78,20 @@ func (j *judge) earlierDecline() (s Standing, ok bool) {
 	s.State, s.Since, s.Parts = FallsBehind, rising.Start().Told(), parts
 	s.IsOverdue, s.Trend = true, trendOf(rising)
 	return s, true
+}
+
+// risingBacklog returns the open backlog of a track if it still rose at the last commit.
+func (t *Track) risingBacklog() (episode.Episode, bool) {
+	e, isOpen := t.Backlog()
+	return e, isOpen && t.climb.IsRising()
+}
+
+// rewoundBacklog returns the last backlog of a track if it has not drained, and the reader has just been moved back.
+func (t *Track) rewoundBacklog() (episode.Episode, bool) {
+	move := lists.FindLast(t.flow.ended, func(e Ended) bool { return e.Track == t && e.IsMove() })
+	if move.Kind != episode.Rewind || (span{move.End.Time().UnixNano(), t.confirmed}).length() > episode.Restart {
+		return episode.Episode{}, false
+	}
+	last := lists.FindLast(t.flow.ended, func(e Ended) bool { return e.Track == t && e.Kind == episode.Backlog })
+	return last.Episode, last.Track != nil && last.Ending != episode.BacklogDrained && move.End.Sub(last.End) < Default
 }

@@ -34,6 +34,9 @@ func (h *Head) facts() episode.Facts {
 	facts := t.facts(h.Offset)
 	facts.Now = time.Unix(0, max(t.confirmed, h.Seen.UnixNano()))
 	facts.Noticed = h.Refused
+	if t.waitsAtPace(h.Waiting) {
+		facts.Log = trackLog{Track: t, first: t.unread, isAtPace: true}
+	}
 	facts.IsOvertaken = h.IsOvertaken && t.hasMoved
 	if !h.Due.IsZero() {
 		facts.Due = episode.Later(facts.Due, episode.At(h.Due))
@@ -96,7 +99,7 @@ func (t *Track) hasOnlyWaitedForTurn() bool {
 type trackLog struct {
 	*Track
 	first    int64
-	isAtPace bool // see wasWrittenAtPace
+	isAtPace bool // see fitsPace
 }
 
 // Written implements episode.Log.
@@ -206,17 +209,32 @@ func (f *Flow) hasJustEndedStop() bool {
 	return n > 0 && f.ended[n-1].End.Latest().UnixNano() > f.sampled && f.unconfirmed != nil
 }
 
-// wasWrittenAtPace reports whether a commit after a long pause passes deleted records, and about as many as the earlier pace brings in
-// that time. Their timestamps are gone, but a silence would not end with a burst of just that size.
+// wasWrittenAtPace reports whether a commit after a long pause passes deleted records that have arrived at the pace of the earlier ones.
 func (t *Track) wasWrittenAtPace(p Point) bool {
-	const factor = 2
-	pause, before := span{t.moved, t.confirmed}.length(), span{t.seated.at, t.moved}.length()
 	isDeleted := p.Start > t.offset || p.HasPassedDeleted
-	if !isDeleted || pause < Strict || before < Strict || t.arrival(t.offset).isKnown {
+	return isDeleted && !t.arrival(t.offset).isKnown && t.fitsPace(p.Offset-t.offset, span{t.moved, t.confirmed}.length())
+}
+
+// waitsAtPace reports whether the records that wait have arrived at the pace of the earlier ones, if an outage has kept all sources
+// from dating them. Their writer can have gone on in that outage, or not.
+func (t *Track) waitsAtPace(records int64) bool {
+	whole, excuses := span{t.moved, t.confirmed}, t.OutageExcuses().Certain()
+	if excuses == nil || !t.hasMoved || t.arrival(t.unread).blur() < Default {
 		return false
 	}
-	expected, passed := scale(t.offset-t.seated.offset, int64(pause), int64(before)), p.Offset-t.offset
-	return expected > leastRecords && passed < factor*expected && expected < factor*passed
+	return t.fitsPace(records, whole.length()) || t.fitsPace(records, excuses.Outside(whole.from, whole.to))
+}
+
+// fitsPace reports whether about as many records as the earlier pace brings have arrived in a long pause. A silence would not end with
+// a burst of just that size.
+func (t *Track) fitsPace(records int64, pause time.Duration) bool {
+	const factor = 2
+	before := span{t.seated.at, t.moved}.length()
+	if pause < Strict || before < Strict {
+		return false
+	}
+	expected := scale(t.offset-t.seated.offset, int64(pause), int64(before))
+	return expected > leastRecords && records < factor*expected && expected < factor*records
 }
 
 // leavesWaiting reports whether a point leaves a record that is not new.

@@ -85,7 +85,7 @@ func (j *judge) state() Standing {
 	}
 	isHeldUp := slices.ContainsFunc(j.Heads, func(h Head) bool { return h.IsHeldUp })
 	if isHeldUp {
-		if s, ok := j.earlierDecline(); ok {
+		if s, ok := j.earlierDecline((*Track).risingBacklog); ok {
 			return s
 		}
 	}
@@ -98,7 +98,11 @@ func (j *judge) state() Standing {
 	if j.Lag == 0 {
 		return j.in(KeepsUp, time.Time{})
 	}
-	if s, ok := j.trend(); ok {
+	s, hasTrend := j.trend()
+	if earlier, ok := j.earlierDecline((*Track).rewoundBacklog); ok && s.State != CatchesUp {
+		return earlier
+	}
+	if hasTrend {
 		return s
 	}
 	if s, ok := j.unusualPause(); ok {

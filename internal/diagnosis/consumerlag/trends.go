@@ -66,12 +66,10 @@ func (j *judge) trend() (s Standing, ok bool) {
 	if part, ok := c.recovery(); ok && (!isLevel || wasStopped) {
 		return j.catchesUp(part), true
 	}
-	recent, isCut := c.sinceCut(limit)
-	if d := j.openDecline(recent); d != nil {
-		if part := c.during(d, recent); j.isBeyondChance(d, part) {
-			return j.fallsBehind(part, d.Start().Told(), isLevel), true
-		}
+	if d, part := j.decline(limit); d != nil {
+		return j.fallsBehind(part, d.Start().Told(), isLevel), true
 	}
+	recent, isCut := c.sinceCut(limit)
 	part := stretchOf(recent)
 	isTooEarly := part.length() < j.Tolerance.Wait && !j.AtLeast
 	if isCut && (isTooEarly || c.beganAtRest() && !c.isLossy && !isLevel) {
@@ -164,7 +162,7 @@ func (j *judge) withoutTrend() Standing {
 
 // showsNoProgress reports whether a record of a head has waited beyond the limit, and no commit has shown that the reader gets on there.
 func (j *judge) showsNoProgress(_ int, h *Head) bool {
-	if h.Waiting <= 0 || h.Track.hasMoved {
+	if h.Waiting <= 0 || h.Track.hasMoved && h.Track.beforeMove == 0 {
 		return false
 	}
 	wait, _ := h.Track.Wait(h.Offset, h.Seen)

@@ -86,15 +86,16 @@ func (f *Facts) climb(c *Climb, last Mark, next Commit, stop *Episode) (_ *Climb
 	if isAdvance && next.At.Earliest().Equal(next.At.Latest()) {
 		l.read = next.Offset - last.Offset
 	}
+	usual := max(f.Rhythm, next.At.Latest().Sub(next.At.Earliest())) // polls miss the commits between them
 	switch {
 	case c == nil:
 		l.At = NotAfter(l.At.Latest()) // the group can have been falling behind before
 	case !isAdvance:
 		ended = c.interrupted(next, stop)
-	case stop != nil && c.pauses.isBreak(f.breakOf(c, stop), f.Rhythm):
+	case stop != nil && c.pauses.isBreak(f.breakOf(c, stop), usual):
 		ended = c.interrupted(next, stop)
 	case c.backlog() == nil && f.Excuses.outages().Inside(last.At.latest, l.At.latest) >= Least:
-		// What an outage has left is no backlog, also if no poll has seen the stop.
+		// The lag that an outage has left is no backlog, also if no poll has seen the stop.
 	case c.hasRecovered(l):
 		ended = f.drained(c, next)
 	default:

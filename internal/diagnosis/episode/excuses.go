@@ -43,6 +43,21 @@ func (all Excuses) Certain() Excuses {
 	return lists.Without(all, func(x Excuse) bool { return x.IsDoubtful })
 }
 
+// forStop returns the excuses of a stop that counts from a time on. Once it has lasted for a while without any, it has a cause of its own.
+// Later outages then only excuse their certain time.
+func (all Excuses) forStop(from int64, while time.Duration) Excuses {
+	i := slices.IndexFunc(all, func(x Excuse) bool { return x.From > from && all.Outside(from, x.From) >= while })
+	if i < 0 {
+		return all
+	}
+	own := slices.Clone(all[:i])
+	for _, x := range all[i:].Certain() {
+		x.Grace = 0
+		own = append(own, x)
+	}
+	return own
+}
+
 // outages returns the excuses without the turns.
 func (all Excuses) outages() Excuses {
 	return lists.Without(all, func(x Excuse) bool { return x.IsTurn })

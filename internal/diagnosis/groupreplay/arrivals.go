@@ -155,10 +155,10 @@ func (r *Replay) findDoubts(tracks []*track, readers map[*partitionLog][]*track)
 	}
 }
 
-// isInOutage reports whether outages of the cluster excuse a track for most of a time.
+// isInOutage reports whether outages of the cluster excuse a track for so much of a time that the rest is no unusual pause.
 func (r *Replay) isInOutage(t *track, s span) bool {
 	excuses := r.history.present.ReaderOutages(r.Name, t.Place).Excuses()
-	return 2*excuses.Inside(time.UnixMilli(s.from).UnixNano(), time.UnixMilli(s.to).UnixNano()) > duration(s.length())
+	return excuses != nil && excuses.Outside(time.UnixMilli(s.from).UnixNano(), time.UnixMilli(s.to).UnixNano()) < duration(2*lateBy)
 }
 
 // addDoubt adds a doubt, or prolongs the last one if only a stray commit divides them.

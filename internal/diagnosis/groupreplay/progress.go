@@ -54,7 +54,7 @@ func (p *History) coursesOf(replays []*Replay) []*course {
 			}
 			if from, isShared := sharedSince(all, c, s); isShared {
 				c.unconfirmed = append(c.unconfirmed, span{min(max(from, earliest), s.from), s.to})
-			} else if near := p.electionsBefore(span{earliest, s.to}); near != nil {
+			} else if near := p.electionsBefore(span{earliest, s.to}); near != nil && p.followsElection(s) {
 				c.unconfirmed = append(c.unconfirmed, span{min(max(near[0].From, earliest), s.from), s.to})
 			}
 		}
@@ -94,6 +94,11 @@ func (s span) covers(other span) bool {
 // hasPausedWith reports whether a group that commits often has had a pause of about some time.
 func (c *course) hasPausedWith(s span) bool {
 	return slices.ContainsFunc(slices.Concat(c.pauses, c.unconfirmed), func(own span) bool { return own.covers(s) && s.covers(own) })
+}
+
+// hasResumedAfter reports whether a group that commits often has had a pause that includes some time, and ends with it.
+func (c *course) hasResumedAfter(s span) bool {
+	return slices.ContainsFunc(c.pauses, func(own span) bool { return own.covers(s) && duration(own.to-s.to).Abs() < consumerlag.Strict })
 }
 
 // progressOf returns the times at which a group has got further in any of some tracks; those within a second count once. It also returns

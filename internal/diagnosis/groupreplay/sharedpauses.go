@@ -17,8 +17,8 @@ import (
 
 const (
 	// leadersReturn is the time for which a change of leaders can stand for a broker that is still away, because preferred leaders are
-	// elected every five minutes. The failure of a second broker then stops partitions without changing their leaders.
-	leadersReturn = 5 * time.Minute
+	// elected every five minutes, and a broker can miss that once. The failure of a second broker then stops partitions without changing their leaders.
+	leadersReturn = 10 * time.Minute
 	// leastVacancy is more than the members of a group are away when their join has failed.
 	leastVacancy = 8 * time.Second
 	// safeReplicas is the fewest replicas with which a partition usually survives the loss of a broker.
@@ -68,7 +68,10 @@ func (p *History) findSharedPauses(bystanders []*Replay) {
 			}))
 		}
 		isSign := pause.IsGeneral || slices.ContainsFunc(same, witness.isDirect)
-		if pause.IsAtElection || isSign && (pause.HasStrangers || pause.Bystanders > 0 || p.followsElection(core)) {
+		hasResumed := func(c *course) bool { return c.isBystander && pause.IsTold() && c.hasResumedAfter(core) }
+		// A coordinator also stores the commits that it cannot confirm, so another group can seem to go on in an outage.
+		isAfterElection := p.followsElection(core) && (isSign || pause.HasStrangers || slices.ContainsFunc(courses, hasResumed))
+		if pause.IsAtElection || isAfterElection || isSign && (pause.HasStrangers || pause.Bystanders > 0) {
 			pause.Own = ownTimes(same)
 			pauses = append(pauses, pause)
 		}
@@ -119,7 +122,7 @@ func (p *History) witnesses(c *course) (all []witness) {
 			if i < 0 && p.mayBeOutage(r, s) {
 				all, i = append(all, witness{span: s, Replay: r}), len(all)
 			}
-			if i >= 0 && isDirect {
+			if i >= 0 && isDirect && !r.hasLostMembers(s) {
 				all[i].addDirect(s)
 				all[i].isAtElection = all[i].isAtElection || p.isAtElection(s, s.from) || p.isAtElection(s, s.to)
 			}
@@ -134,9 +137,15 @@ func (p *History) witnesses(c *course) (all []witness) {
 	for _, t := range lists.Where(r.tracks, p.lacksSpare) {
 		progress, _ := p.progressOf([]*track{t})
 		own := p.waitsIn([]*track{t}, p.pausesIn(without(progress, c.unconfirmed)))
-		add(lists.Where(own, func(s span) bool { return p.electionsBefore(s) != nil && !p.hasPausedOnAllBrokers(c, s) }), true)
+		own = lists.Where(own, func(s span) bool { return p.electionsBefore(s) != nil && !p.hasPausedOnAllBrokers(c, s) })
+		add(lists.Map(own, p.fromFirstElection), true)
 	}
 	return all
+}
+
+// fromFirstElection returns the part of a pause in which a broker can have been away. An election must precede its end.
+func (p *History) fromFirstElection(s span) span {
+	return span{max(s.from, p.electionsBefore(s)[0].From-model.Failover.Milliseconds()), s.to}
 }
 
 // addDirect adds direct evidence to a pause, with the time that clients take to notice the beginning and the end of an outage.

@@ -49,6 +49,7 @@ type PartitionOutage struct {
 	IsOlder bool
 	// isConfirmed reports that an outage of the kind Inferred is beyond doubt.
 	isConfirmed bool
+	isShared    bool // it is a SharedPause
 }
 
 // longestReturn is the time that clients need after a long outage. Members that have given up their sessions join again, and the
@@ -72,7 +73,7 @@ func (o *PartitionOutage) appendExcuses(all episode.Excuses) episode.Excuses {
 		all = append(all, episode.Excuse{From: x.From - int64(Failover), To: o.First.UnixNano(), IsDoubtful: true})
 		x.From = o.First.UnixNano()
 	}
-	if o.Kind == Inferred && !o.IsOlder { // commits only stop with the second broker that fails
+	if o.isShared { // commits only stop with the second broker that fails
 		all = append(all, episode.Excuse{From: x.From - int64(Failover), To: x.From, IsDoubtful: true})
 	}
 	return append(all, x)
@@ -174,7 +175,7 @@ func (c *Cluster) sharedOutages(group string) (all Outages) {
 		default:
 			continue
 		}
-		o := PartitionOutage{Period: p.Period, Kind: Inferred, First: p.From, Last: p.To}
+		o := PartitionOutage{Period: p.Period, Kind: Inferred, First: p.From, Last: p.To, isShared: true}
 		o.isConfirmed = p.IsGeneral && p.ShowsBrokers()
 		all = append(all, o)
 	}

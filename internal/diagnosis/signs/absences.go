@@ -26,6 +26,12 @@ func describeAbsence(q *check.Pass, p *consumerlag.Present, all []*model.Cursor)
 	p.LastSeen = model.Later(g.Heard.At, g.Status.Emptied)
 	p.Successor = successorOf(q, u)
 	p.IsUnused = !p.IsNamed && (isLeftOver(q, all, p.LastSeen) || wasOnlyMoved(q, all, p.LastSeen) || isOneOfSeries(q, u))
+	hasFailedAt := func(u *model.Cursor) bool {
+		return u.Owed() > 0 && IsAtSuspect(u) && p.LastSeen.After(q.Now.Add(-WaitOf(q, u).Duration))
+	}
+	if slices.ContainsFunc(all, hasFailedAt) {
+		p.Patience = consumerlag.Default // a job would not have left that record for its next run
+	}
 	if q.Asked {
 		return
 	}

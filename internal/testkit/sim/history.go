@@ -22,13 +22,17 @@ type Cut struct {
 func (f *Flow) compactionAt(at time.Duration) Cut {
 	const activeSegment = 20 * time.Second
 	if all := f.cluster.of(offsetsCompacted); all != nil && all[0].From <= at {
-		cut := all[0].From - activeSegment
-		for cut > tick && !f.coordinatorAt(cut).accepts {
-			cut -= tick
-		}
-		return Cut{At: cut, IsCompaction: true}
+		return f.compactionUntil(all[0].From - activeSegment)
 	}
 	return Cut{}
+}
+
+// compactionUntil returns a compaction up to a time, or up to the last commit before it that the coordinator has confirmed.
+func (f *Flow) compactionUntil(at time.Duration) Cut {
+	for f.cluster != nil && at > tick && !f.coordinatorAt(at).accepts {
+		at -= tick
+	}
+	return Cut{At: at, IsCompaction: true}
 }
 
 // inquiry describes a reading of the history.

@@ -59,6 +59,9 @@ func (l *Lab) Tell(p Plan) (*Story, error) {
 	u.watch()
 	if len(u.Steps) > 0 {
 		cut := Cut{u.instant(u.Fault().At, during-checkTime).Truncate(tick), u.chance(0.5)}
+		if cut.IsCompaction {
+			cut = u.compactionUntil(cut.At)
+		}
 		u.check(truth.Partial, Check{At: during, Since: u.chance(0.5), Cut: cut})
 		u.trace(during, []Cut{{}, cut}[u.IntN(2)])
 	}

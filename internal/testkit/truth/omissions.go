@@ -39,9 +39,14 @@ func (x *grading) isDue(e Episode) bool {
 		least += x.rough
 	}
 	// Without any commits before it, a stop can be the pause of a batch job.
-	hasPast := e.isPill || x.known.IsZero() || Span{x.known, e.From}.without(x.outages) > x.rough
+	hasPast := e.isPill || x.known.IsZero() || Span{x.known, e.From}.without(slices.Concat(x.outages, x.longStopsAt(e.Place))) > x.rough
 	isLong := x.past(e).Length() >= least && x.ownTime(x.past(e)) >= least
 	return isLong && hasPast && !e.isUnseen && e.To.After(x.scope().From) && x.canRead(e.Place) && !x.awaitsTurn(e) && !x.isBackoff(e)
+}
+
+// longStopsAt returns the times in which a partition has had no commits although records waited.
+func (x *grading) longStopsAt(p Place) []Span {
+	return spansOf(where(x.stops, func(e Episode) bool { return e.Place == p && e.Length() > bridge }))
 }
 
 // dueFrom returns the time from which a watch must warn of a stop that is due.
@@ -72,7 +77,7 @@ func (x *grading) isUsual(e Episode, until time.Time) bool {
 	if len(before) == 0 || len(x.stays) == 0 {
 		return false
 	}
-	life, longest := Span{x.stays[0].Joined.From, e.From}, time.Duration(0)
+	life, longest := Span{later(x.stays[0].Joined.From, x.known), e.From}, time.Duration(0)
 	for _, o := range before {
 		longest = max(longest, o.Length())
 	}
