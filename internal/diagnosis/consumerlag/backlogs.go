@@ -21,11 +21,17 @@ func (j *judge) decline(limit time.Duration) (episode.Decline, stretch) {
 	}
 	// The waits show a backlog however slowly they rise. The lag shows it sooner, and also if the times of the records are unknown.
 	part := j.excursion.during(d, recent)
-	isEven := part.length() >= leastDecline && !j.excursion.isMostlyPause(part, unusual)
+	isEven := part.length() >= leastDecline && !j.excursion.isMostlyPause(part, unusual) && !j.wasJustMoved()
 	if isEven && part.rise() > max(j.excursion.noise(part), leastRecords) || slices.ContainsFunc(d, j.hasSlowed) {
 		return d, part
 	}
 	return nil, stretch{}
+}
+
+// wasJustMoved reports whether the last commits of a flow can still belong to the restart for a move.
+func (j *judge) wasJustMoved() bool {
+	move := lists.FindLast(j.ended, func(e Ended) bool { return e.IsMove() })
+	return move.Track != nil && j.LastMove().Sub(move.End.Time()) < Default
 }
 
 // openDecline returns the open backlogs of the heads, however small. It omits those with a constant wait, whose lag only follows the traffic.
@@ -53,7 +59,7 @@ func (j *judge) hasSlowed(e episode.Episode) bool {
 		return false
 	}
 	isLasting := e.Length() >= leastDecline && g.Lasting-g.From > max(leastRise, g.From/2)
-	hasSlipped := g.Last-g.From >= j.Limit && e.Rise > 0 && !j.pace.isExceeded(whole.read(), whole.length())
+	hasSlipped := g.Last-g.From >= j.Limit && min(e.Rise, whole.rise()) > 0 && !j.pace.isExceeded(whole.read(), whole.length())
 	return isLasting || hasSlipped
 }
 

@@ -106,7 +106,7 @@ func stretchOf(all []sample) stretch { return stretch{all[0], all[len(all)-1]} }
 func (c *excursion) during(d episode.Decline, all []sample) stretch {
 	s := stretchOf(all)
 	s.from = before(all, time.Unix(0, s.to.at).Sub(d.Start().Time()))
-	mayBeOlder := func(e episode.Episode) bool { return e.Growth == nil || e.Start.Earliest().IsZero() }
+	mayBeOlder := func(e episode.Episode) bool { return e.Growth == nil || e.Next.Offset == e.Offset } // it is undated, or waits for its turn
 	if slices.ContainsFunc(d, mayBeOlder) {
 		s.from = slices.MinFunc(all, func(a, b sample) int { return cmp.Compare(a.lag+a.lagBlur, b.lag+b.lagBlur) })
 	}

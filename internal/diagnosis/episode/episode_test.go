@@ -191,3 +191,22 @@ func TestEndedEpisodesAreFinal(t *testing.T) {
 		t.Errorf("the histories only have %v", kinds)
 	}
 }
+
+func TestStopThatIsOlderThanAnOutageGetsNoGrace(t *testing.T) {
+	outage := Excuse{From: second(100).UnixNano(), To: second(200).UnixNano(), Grace: time.Minute}
+	for last, want := range map[int]time.Duration{90: 9 * time.Second, 60: 89 * time.Second} {
+		all, _ := Derive(Facts{First: commit(last, int64(last)+1).Mark, Log: steadyLog{}, Excuses: Excuses{outage}, Now: second(250)})
+		if got := all[0].Pause; got != want {
+			t.Errorf("after a commit at second %d, got a pause of %v, want %v", last, got, want)
+		}
+	}
+}
+
+func TestOpenBacklogHasItsGrowthWhileItIsSmall(t *testing.T) {
+	all, c := Derive(factsOf(nil, 15, paced(0, 15, 1, 1)))
+	e, ok := c.Open()
+	isTold := slices.ContainsFunc(all, func(e Episode) bool { return e.Kind == Backlog })
+	if isTold || !ok || *e.Growth != (Growth{Last: 11 * time.Second, Lasting: 7 * time.Second}) {
+		t.Errorf("got %s, and the open backlog %+v with %+v", outline(all), e, e.Growth)
+	}
+}

@@ -137,15 +137,9 @@ func (p *History) witnesses(c *course) (all []witness) {
 	for _, t := range lists.Where(r.tracks, p.lacksSpare) {
 		progress, _ := p.progressOf([]*track{t})
 		own := p.waitsIn([]*track{t}, p.pausesIn(without(progress, c.unconfirmed)))
-		own = lists.Where(own, func(s span) bool { return p.electionsBefore(s) != nil && !p.hasPausedOnAllBrokers(c, s) })
-		add(lists.Map(own, p.fromFirstElection), true)
+		add(lists.Where(own, func(s span) bool { return p.electionsBefore(s) != nil && !p.hasPausedOnAllBrokers(c, s) }), true)
 	}
 	return all
-}
-
-// fromFirstElection returns the part of a pause in which a broker can have been away. An election must precede its end.
-func (p *History) fromFirstElection(s span) span {
-	return span{max(s.from, p.electionsBefore(s)[0].From-model.Failover.Milliseconds()), s.to}
 }
 
 // addDirect adds direct evidence to a pause, with the time that clients take to notice the beginning and the end of an outage.

@@ -70,6 +70,34 @@ func TestStoriesWithOutages(t *testing.T) {
 	}
 }
 
+// Each of these drawn stories has an overlap that a short run lacks.
+func TestRareStoriesWithOutages(t *testing.T) {
+	for name, c := range map[string]struct{ seed, number uint64 }{
+		"repeated commits begin before the joins of other groups":   {90417, 146},
+		"partitions with one replica fail in turn":                  {21, 280},
+		"a pause begins with the first of two brokers":              {21, 334},
+		"one group seems to go on in an outage":                     {22, 25},
+		"a bystander resumes with the named group":                  {22, 622},
+		"a member leaves just after an outage":                      {21, 883},
+		"a member joins while kscope lacks a permission":            {21, 89},
+		"a hang begins before two brokers fail":                     {22, 243},
+		"a check at the end of an outage cannot date any record":    {23, 694},
+		"a crash loop is older than the move of its coordinator":    {23, 312},
+		"a slow group is moved back":                                {21, 83},
+		"a group meets the next pill soon after a skip":             {23, 133},
+		"a group stays one record behind because it cannot commit":  {21, 499},
+		"a writer stays down after an outage, and copies old times": {22, 71},
+	} {
+		s, err := newLab(t).Tell(sim.DrawStory(c.seed, c.number, sim.WithCluster))
+		if err != nil {
+			t.Fatal(err)
+		}
+		for _, m := range s.Mistakes() {
+			t.Errorf("%s (-cluster -seed %d -story %d): %s", name, c.seed, c.number, m)
+		}
+	}
+}
+
 func checkLaw(t *testing.T, violations func(*sim.Story) []truth.Mistake) {
 	t.Helper()
 	for _, s := range stories(t) {
