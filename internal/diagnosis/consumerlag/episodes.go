@@ -46,8 +46,8 @@ func (h *Head) facts() episode.Facts {
 
 // stopIn returns the open stop in some facts without commits.
 func stopIn(facts episode.Facts) episode.Episode {
-	if all, _ := episode.Derive(facts); len(all) > 0 {
-		return all[0]
+	if e, ok := episode.OpenStop(&facts); ok {
+		return e
 	}
 	// The record has arrived after the offset was last seen.
 	return episode.Episode{ID: episode.ID{Kind: episode.Stop, Offset: facts.First.Offset}, Start: episode.At(facts.Now)}

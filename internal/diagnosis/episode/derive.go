@@ -40,6 +40,10 @@ func Derive(f Facts) (all []Episode, c *Climb) {
 	return all, c
 }
 
+// OpenStop returns the result of Derive for facts without commits, if a record waits. It allocates nothing, because each poll asks for
+// the stop of each partition.
+func OpenStop(f *Facts) (Episode, bool) { return f.openStop(f.First) }
+
 // appendAny appends the episodes that are not nil.
 func appendAny(all []Episode, some ...*Episode) []Episode {
 	for _, e := range some {

@@ -22,7 +22,7 @@ const (
 	// leastRepeats is the number of joins that make a series.
 	leastRepeats = 3
 	// longestPatience is the time within which a consumer gives up a coordinator that confirms nothing.
-	longestPatience = 90 * time.Second
+	longestPatience = model.LongestHang
 )
 
 // course has the times in which a group has not got further. The commits of all groups together would take much memory.

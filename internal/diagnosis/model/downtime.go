@@ -111,6 +111,19 @@ func (c *Cluster) KnowsBrokersIn(p Period) bool {
 	return d.Logged != 0 && d.Logged <= p.From.UnixMilli() || slices.ContainsFunc(d.Outages, overlaps)
 }
 
+// HadFailoverAt reports whether the history shows that a broker has failed, or that leaders have changed, at about a time.
+func (c *Cluster) HadFailoverAt(at time.Time) bool {
+	if c.Downtime == nil {
+		return false
+	}
+	isNear := func(t time.Time) bool { return t.Sub(at).Abs() <= Failover }
+	hasFailed := func(a traffic.Absence) bool { return !a.Planned && !a.IsOlder && isNear(time.UnixMilli(a.From)) }
+	isThen := func(e traffic.Interval) bool {
+		return isNear(time.UnixMilli(e.From)) && e.To-e.From <= LongestHang.Milliseconds()
+	}
+	return slices.ContainsFunc(c.Downtime.Absences, hasFailed) || slices.ContainsFunc(c.Downtime.Elections, isThen)
+}
+
 // DownSince returns the time at which the controllers have fenced a broker that is still down, or zero if that is unknown.
 func (c *Cluster) DownSince(id int32) (since time.Time) {
 	if c.Downtime == nil {

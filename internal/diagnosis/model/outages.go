@@ -59,6 +59,10 @@ const longestReturn = time.Minute
 // Failover is the longest time from the failure of a broker until the clients use the new leaders of its partitions.
 const Failover = 30 * time.Second
 
+// LongestHang is the time within which a client gives up a broker that neither responds nor closes its connections. The requests of
+// librdkafka time out after 60 s.
+const LongestHang = 90 * time.Second
+
 // appendExcuses appends the time of the outage, with the time that clients need to return. That is no longer than the outage itself.
 func (o *PartitionOutage) appendExcuses(all episode.Excuses) episode.Excuses {
 	x := episode.Excuse{To: math.MaxInt64 / 2, IsDoubtful: o.Kind <= Inferred && !o.isConfirmed}

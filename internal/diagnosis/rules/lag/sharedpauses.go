@@ -3,6 +3,7 @@ package lag
 import (
 	"cmp"
 	"slices"
+	"time"
 
 	"github.com/kscope/kscope/internal/base/lists"
 	"github.com/kscope/kscope/internal/diagnosis/check"
@@ -49,23 +50,29 @@ func addSharedPauses(q *check.Pass) {
 
 var caseFailover = &check.Case{
 	Severity: check.Notice, Cause: "shared-outage",
-	When: check.Doc("It has gone on by itself within %v, at a time in which the brokers were not seen.", model.Failover),
+	When: check.Doc("It has gone on by itself within %v, at a time in which the brokers were not seen, or within %v of the failure of a broker.",
+		model.Failover, model.LongestHang),
 }
 
-// doubtShortStop blames no group for a stop that is over, if the failure of a broker can have caused it unseen. Writes wait for a
+// doubtShortStop blames no group for a stop that is over, if the failure of a broker can have caused it. Writes wait for a
 // follower that has failed, so no leader of the group need have changed.
 func doubtShortStop(q *check.Pass, f *check.Draft, s *signs.Stop) {
-	isLong := func(e episode.Episode) bool { return e.Pause >= model.Failover }
-	if s.Closing().Ending != episode.CommitsResumed || slices.ContainsFunc(s.Stops(), isLong) {
+	if !q.Asked || s.Closing().Ending != episode.CommitsResumed {
 		return
 	}
 	c := cmp.Or(q.Present, q.Cluster)
+	longest := slices.Max(lists.Map(s.Stops(), func(e episode.Episode) time.Duration { return e.Pause }))
 	beganUnseen := f.First.Before(c.Start) && f.Last.Sub(c.Start) < model.Failover // otherwise the polls have seen it outlast any failover
-	if q.Asked && beganUnseen && !c.KnowsBrokersIn(model.Period{From: f.First, To: f.Last}) && hasSeveralBrokers.Of(q) {
-		f.Is(caseFailover)
-		f.Head("%s paused", signs.HeadName(s.Cursors[0]))
+	switch {
+	case f.Last.Sub(f.First) < model.LongestHang && c.HadFailoverAt(f.First):
+		f.Show("Leaders changed at its beginning, and a client can wait that long for a broker that hangs")
+	case longest < model.Failover && beganUnseen && !c.KnowsBrokersIn(model.Period{From: f.First, To: f.Last}) && hasSeveralBrokers.Of(q):
 		f.Show("The failover of a broker takes that long, and nothing that kscope could read shows whether there was one")
+	default:
+		return
 	}
+	f.Is(caseFailover)
+	f.Head("%s paused", signs.HeadName(s.Cursors[0]))
 }
 
 // hasSeveralBrokers includes the brokers that are down.

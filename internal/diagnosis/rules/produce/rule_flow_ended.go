@@ -1,6 +1,7 @@
 package produce
 
 import (
+	"cmp"
 	"slices"
 	"time"
 
@@ -175,7 +176,7 @@ func getsRecords(q *check.Pass, u signs.TopicUse, after time.Time) bool {
 func addLulls(q *check.Pass, flow *model.TopicHistory) {
 	for _, x := range flow.Lulls {
 		length := x.Length(q.Now)
-		if length < leastLull {
+		if length < leastLull || isOfBrokers(q, flow.Topic, x.Period) {
 			continue
 		}
 		similar := lists.Where(flow.Lulls, func(o model.Lull) bool { return signs.SilentPauses*o.Length(q.Now) > length })
@@ -210,6 +211,20 @@ func addLulls(q *check.Pass, flow *model.TopicHistory) {
 		}
 		showHolder(q, f, flow.Topic)
 	}
+}
+
+// isOfBrokers reports whether the brokers explain a time without records in a topic: its partitions were in an outage for most of that
+// time, or an election has since removed records from its end.
+func isOfBrokers(q *check.Pass, topic string, p model.Period) bool {
+	c := cmp.Or(q.Present, q.Cluster)
+	wasRemoved := func(x traffic.Truncation) bool {
+		return x.Topic == topic && x.Seen.After(p.From) && x.Seen.Before(p.To)
+	}
+	hasWorked := func(at model.Place) bool {
+		return 2*c.PartitionOutages(at).Seen().Excuses().Inside(p.From.UnixNano(), p.To.UnixNano()) < p.Length(q.Now)
+	}
+	all := c.PlacesOf(topic)
+	return slices.ContainsFunc(c.Losses, wasRemoved) || all != nil && !slices.ContainsFunc(all, hasWorked)
 }
 
 // showHolder names a transaction that was open in a topic for most of a pause, because its id leads to the producer.
