@@ -42,7 +42,8 @@ func (p *History) coursesOf(replays []*Replay) []*course {
 	all := lists.Map(replays, func(r *Replay) *course {
 		progress, retries := p.progressOf(r.tracks)
 		joins := distinctSeconds(lists.Map(r.Changes, func(c traffic.GroupChange) int64 { return c.At }))
-		c := &course{Replay: r, silences: silencesIn(progress), pauses: p.pausesIn(progress), retries: joined(retries)}
+		c := &course{Replay: r, retries: joined(retries)}
+		p.findPauses(c, progress)
 		c.series = joined(append(seriesIn(joins), c.retries...))
 		return c
 	})
@@ -61,10 +62,15 @@ func (p *History) coursesOf(replays []*Replay) []*course {
 	}
 	for _, c := range lists.Where(all, func(c *course) bool { return c.unconfirmed != nil }) {
 		progress, _ := p.progressOf(c.tracks)
-		progress = without(progress, c.unconfirmed)
-		c.silences, c.pauses = silencesIn(progress), p.pausesIn(progress)
+		p.findPauses(c, without(progress, c.unconfirmed))
 	}
 	return all
+}
+
+// findPauses sets the pauses and the silences of a course. The commits within a pause are no progress.
+func (p *History) findPauses(c *course, progress []int64) {
+	c.pauses = p.pausesIn(progress)
+	c.silences = silencesIn(without(progress, c.pauses))
 }
 
 // sharedSince returns when the trouble began that other groups had at the end of the series of one group. It fails if none had any, or if
@@ -189,7 +195,8 @@ func silencesIn(progress []int64) (all []span) {
 	return append(all, span{last, math.MaxInt64})
 }
 
-// pausesIn returns the long times without progress that are next to frequent commits.
+// pausesIn returns the long times without progress that are next to frequent commits. A single commit does not divide one, because
+// it can be a request that a frozen broker has held up.
 func (p *History) pausesIn(progress []int64) (all []span) {
 	for i := 1; i < len(progress); i++ {
 		s := span{progress[i-1], progress[i]}
@@ -199,7 +206,11 @@ func (p *History) pausesIn(progress []int64) (all []span) {
 		}
 		// Compaction removes the commits before an outage, and those that time out are rare.
 		wasFrequent := isFrequentFrom(i-witnessCommits) || p.elections() != nil && isFrequentFrom(i)
-		if duration(s.length()) >= consumerlag.Strict && wasFrequent {
+		switch n := len(all); {
+		case duration(s.length()) < consumerlag.Strict:
+		case n > 0 && all[n-1].to == s.from && p.elections() != nil:
+			all[n-1].to = s.to
+		case wasFrequent:
 			all = append(all, s)
 		}
 	}

@@ -72,7 +72,7 @@ func (r *Replay) start(c *model.Cluster) {
 	r.load()
 	c.Advance(r.Begin())
 	r.cluster, r.group = c, c.ReplayGroup(r.Name)
-	r.group.MayHaveOlderOffsets = r.Complete > 0
+	r.group.MayHaveOlderOffsets = r.Complete > 0 || r.present == nil || !r.present.Polled.Known()
 	first := r.seed()
 	r.findAbsences()
 	vacancies := r.vacancies()

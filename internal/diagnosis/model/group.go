@@ -23,7 +23,7 @@ const (
 
 // Group is a group of any protocol.
 type Group struct {
-	// MayHaveOlderOffsets reports that the group is replayed from a history that lacks its beginning.
+	// MayHaveOlderOffsets reports that the group is replayed from a history that lacks its beginning, or its present offsets.
 	MayHaveOlderOffsets bool
 
 	entry

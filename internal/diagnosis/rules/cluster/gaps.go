@@ -7,7 +7,9 @@ import (
 
 	"github.com/kscope/kscope/internal/base/lists"
 	"github.com/kscope/kscope/internal/diagnosis/check"
+	"github.com/kscope/kscope/internal/diagnosis/finding"
 	"github.com/kscope/kscope/internal/diagnosis/model"
+	"github.com/kscope/kscope/internal/diagnosis/signs"
 	"github.com/kscope/kscope/internal/diagnosis/words"
 	"github.com/kscope/kscope/internal/traffic"
 )
@@ -22,7 +24,29 @@ func gapsWith(q *check.Pass, obstacles ...traffic.Obstacle) [][]traffic.Gap {
 	all := lists.Where(q.Summary.Gaps, func(g traffic.Gap) bool {
 		return slices.Contains(obstacles, g.Obstacle) && !followsController(q, g)
 	})
+	all = append(all, lists.Flat(all, lists.With(q, hiddenLags))...)
 	return lists.GroupBy(all, func(g traffic.Gap) string { return g.Reason })
+}
+
+// hiddenLags returns the topics of the named groups that a gap about hidden topics includes. Brokers omit their offsets without an error,
+// but the members still have their partitions.
+func hiddenLags(q *check.Pass, hidden traffic.Gap) (all []traffic.Gap) {
+	if hidden.Check != "hidden-topics" {
+		return nil
+	}
+	isHidden := func(name string) bool { return q.Covers(name) && !q.TopicNamed(name).Partitions.Known() }
+	for _, g := range lists.Where(q.Groups(), func(g *model.Group) bool { return signs.IsNamed(q, g.Name) }) {
+		assigned := lists.Flat(g.Members(), func(m *model.Member) []model.Place { return m.Assigned.V })
+		topics := lists.Distinct(lists.Map(assigned, func(p model.Place) string { return p.Topic }))
+		missing := lists.Where(topics, isHidden)
+		for _, name := range missing {
+			gap := hidden
+			gap.Check, gap.What, gap.Subject = "offsets", "the lag on topics", finding.Subject{Topic: name}
+			gap.Required = len(missing) == len(topics)
+			all = append(all, gap)
+		}
+	}
+	return all
 }
 
 // addGaps adds a finding for gaps with the same reason. It is an error if a check that the user has

@@ -1,9 +1,12 @@
 package cluster
 
 import (
+	"slices"
 	"time"
 
+	"github.com/kscope/kscope/internal/base/lists"
 	"github.com/kscope/kscope/internal/diagnosis/check"
+	"github.com/kscope/kscope/internal/diagnosis/consumerlag"
 	"github.com/kscope/kscope/internal/diagnosis/model"
 	"github.com/kscope/kscope/internal/diagnosis/signs"
 	"github.com/kscope/kscope/internal/diagnosis/words"
@@ -23,6 +26,10 @@ var (
 	caseLastReplica = &check.Case{
 		Severity: check.Warning,
 		When:     check.Doc("Polls have missed it for less time, but partitions may refuse writes without it."),
+	}
+	caseAwaited = &check.Case{
+		Severity: check.Warning,
+		When:     check.Doc("Polls have missed it for less time, but a consumer has been stuck since then, and not at a poison pill."),
 	}
 	caseHarmful = &check.Case{
 		Severity: check.Error,
@@ -56,6 +63,11 @@ func weighLength(q *check.Pass, f *check.Draft, o *check.Outage) {
 		f.Is(caseLasting)
 	case harm != 0:
 		f.Is(caseLastReplica)
+	case goesOn && stoppedWith(q, o) != nil:
+		f.Is(caseAwaited)
+		f.Explain("clients may still wait for it")
+		f.Show("%s stopped at the same time. Clients keep waiting for a broker that hangs, until their requests time out",
+			words.Capital(words.Groups(stoppedWith(q, o))))
 	case goesOn:
 		f.Is(caseBrief)
 		f.Say("A restart can take that long. After %s, it is an error", words.Duration(signs.RestartTime))
@@ -64,6 +76,15 @@ func weighLength(q *check.Pass, f *check.Draft, o *check.Outage) {
 		f.Is(caseBrief)
 		f.Remedy = "Nothing, if the broker was restarted. Otherwise find out from its log why it stopped: it can happen again."
 	}
+}
+
+// stoppedWith returns the groups that have kept their consumers, and have been stuck since about the beginning of an outage.
+func stoppedWith(q *check.Pass, o *check.Outage) []string {
+	stuck := lists.Where(signs.Standings.Of(q), func(s *signs.Standing) bool {
+		isThen := s.Since.Sub(o.From).Abs() <= model.Failover
+		return s.State == consumerlag.Stopped && s.HasReader && s.Group != nil && isThen && !slices.ContainsFunc(s.Concerned(), signs.IsAtSuspect)
+	})
+	return lists.Distinct(lists.Map(stuck, func(s *signs.Standing) string { return s.Group.Name }))
 }
 
 // isUnneeded reports whether a broker has left a cluster in which no partition has a replica on it.

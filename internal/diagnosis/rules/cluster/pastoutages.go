@@ -208,12 +208,10 @@ func reportPause(q *check.Pass, v traffic.Interval, p model.SharedPause) {
 	f := reportPast(q, v, "brokers were probably down, and %s made no progress for %s",
 		words.Count(len(p.Groups), "group"), words.Duration(p.Length(q.Now)))
 	f.Is(casePastSilence)
-	f.Show("Leaders changed, and %s stood still from %s to %s",
-		words.Groups(p.Groups), words.ClockBefore(p.From, q.Now), words.ClockBefore(p.To, q.Now))
+	f.Show("Leaders changed, and %s stood still, so writes with acks=all have probably failed too", words.Groups(p.Groups))
 	if p.Bystanders > 0 {
 		f.Show("So did %s", words.Count(p.Bystanders, "other group"))
 	}
-	f.Show("Writes with acks=all have probably failed too")
 	f.Remedy = watchBrokers
 }
 

@@ -30,7 +30,7 @@ var NodeDown = &check.Rule{
 	Cases: []*check.Case{
 		casePaused, caseFenced, casePlanned, signs.CaseFirewall, caseUnrouted, caseFrozen, caseMachineSilent,
 		caseAllSilent, caseStillRuns, caseBlip, caseHiddenShutdown, caseNotMissed, caseNoAcknowledgement,
-		caseLasting, caseBrief, caseLastReplica, caseHarmful, caseRetired, caseRemoved, caseNewID, caseMissingListener, caseAddressConflict,
+		caseLasting, caseBrief, caseLastReplica, caseAwaited, caseHarmful, caseRetired, caseRemoved, caseNewID, caseMissingListener, caseAddressConflict,
 		caseBrokerFlaps, caseAlreadyDown, casePastCrash, casePastRestart, casePastSilence,
 	},
 	Find: findNodeDown,
