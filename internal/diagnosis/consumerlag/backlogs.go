@@ -95,7 +95,7 @@ func (t *Track) risingBacklog() (episode.Episode, bool) {
 // rewoundBacklog returns the last backlog of a track if it has not drained, and the reader has just been moved back.
 func (t *Track) rewoundBacklog() (episode.Episode, bool) {
 	move := lists.FindLast(t.flow.ended, func(e Ended) bool { return e.Track == t && e.IsMove() })
-	if move.Kind != episode.Rewind || (span{move.End.Time().UnixNano(), t.confirmed}).length() > episode.Restart {
+	if move.Kind != episode.Rewind || (span{move.End.Time().UnixNano(), t.confirmed}).length() > Default {
 		return episode.Episode{}, false
 	}
 	last := lists.FindLast(t.flow.ended, func(e Ended) bool { return e.Track == t && e.Kind == episode.Backlog })
