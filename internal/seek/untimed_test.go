@@ -38,7 +38,7 @@ func TestBrokerWithoutOffsetsForTimes(t *testing.T) {
 
 			q := topic.Query{Topic: "orders", Partition: topic.All, Count: topic.All, Window: batch.Everything()}
 			q.Window.Times.From = at
-			found, _, err := n.cluster.Sample(t.Context(), q)
+			found, _, err := n.cluster.Sample(t.Context(), q, 2)
 			if err != nil || (len(found) == 1) != isLater || strings.Contains(fmt.Sprint(n.notes), complaint) != isLater {
 				t.Errorf("offset %d, later %t: read %v with the notes %q and %v", offset, isLater, found, n.notes, err)
 			}

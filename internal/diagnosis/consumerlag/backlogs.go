@@ -16,13 +16,14 @@ func (j *judge) decline(limit time.Duration) (episode.Decline, stretch) {
 	unusual := max(j.pauseAtWork(), episode.Restart)
 	recent, isCut := j.excursion.sinceCut(min(limit, unusual))
 	d := j.openDecline(recent)
-	if d == nil || isCut && len(recent) < leastSamples || j.isAway() && j.Pause > unusual {
+	if d == nil || isCut && len(recent) < leastSamples {
 		return nil, stretch{}
 	}
 	// The waits show a backlog however slowly they rise. The lag shows it sooner, and also if the times of the records are unknown.
 	part := j.excursion.during(d, recent)
 	isEven := part.length() >= leastDecline && !j.excursion.isMostlyPause(part, unusual) && !j.wasJustMoved()
-	if isEven && part.rise() > max(j.excursion.noise(part), leastRecords) || slices.ContainsFunc(d, j.hasSlowed) {
+	hasLeft := j.isAway() && j.Pause > unusual
+	if isEven && !hasLeft && part.rise() > max(j.excursion.noise(part), leastRecords) || slices.ContainsFunc(d, j.hasSlowed) {
 		return d, part
 	}
 	return nil, stretch{}
