@@ -1,6 +1,7 @@
 package consumerlag
 
 import (
+	"cmp"
 	"slices"
 	"time"
 
@@ -40,8 +41,11 @@ func (j *judge) wasJustMoved() bool {
 func (j *judge) openDecline(recent []sample) (d episode.Decline) {
 	for i, h := range j.Heads {
 		e, ok := h.Track.climb.Open()
-		if h.Track.isQueued && h.Waiting > 0 && !h.IsAtPill && j.Pauses[i] <= j.pauseAtWork() {
-			e, ok = h.Stop().InQueue(j.LastMove(), growthIn(recent)), true
+		// If records are rare, each commit leaves few or none, and only the whole flow shows how their waits grow.
+		isRare := isBehind(i, &h) && h.Waiting <= leastRecords && len(j.Heads) > 1 && !j.hasSlowed(e)
+		if (h.Track.isQueued && h.Waiting > 0 || isRare) && !h.IsAtPill && j.Pauses[i] <= j.pauseAtWork() {
+			e, ok = h.Stop().InQueue(j.LastMove(), j.growthIn(recent)), true
+			e.Rise = j.excursion.whole().rise()
 		}
 		if ok && (e.Growth == nil || e.Growth.Last-e.Growth.From > e.Length()/steadyShare+slack || j.hasSlowed(e)) {
 			e.Partition = int32(i)
@@ -52,6 +56,19 @@ func (j *judge) openDecline(recent []sample) (d episode.Decline) {
 	return d
 }
 
+// growthIn returns the delays of a whole flow in its last samples. If these are few, it only has the rise since a rest, or is nil.
+func (j *judge) growthIn(all []sample) *episode.Growth {
+	measured := lists.Where(all, func(s sample) bool { return s.isMeasured })
+	if n := len(measured); n > leastSamples {
+		lowest := slices.MinFunc(measured, func(a, b sample) int { return cmp.Compare(a.most, b.most) })
+		return &episode.Growth{From: max(lowest.most, lowest.delay), Last: measured[n-1].delay, Lasting: lowestDelay(measured[n-2:])}
+	}
+	if all[0].isRest {
+		return &episode.Growth{From: j.habits.floor, Last: j.waitAtWork()}
+	}
+	return nil
+}
+
 // hasSlowed reports whether the wait of a backlog has risen for several commits. Where these are rare, one is enough that has left a
 // record for as long as a stop takes, unless the reader hurries.
 func (j *judge) hasSlowed(e episode.Episode) bool {
@@ -59,7 +76,7 @@ func (j *judge) hasSlowed(e episode.Episode) bool {
 	if g == nil {
 		return false
 	}
-	isLasting := e.Length() >= leastDecline && g.Lasting-g.From > max(leastRise, g.From/2)
+	isLasting := len(j.excursion.moving()) >= leastSamples && max(e.Length(), whole.length()) >= leastDecline && g.Lasting-g.From > max(leastRise, g.From/2)
 	hasSlipped := g.Last-g.From >= j.Limit && min(e.Rise, whole.rise()) > 0 && !j.pace.isExceeded(whole.read(), whole.length())
 	return isLasting || hasSlipped
 }

@@ -6,7 +6,6 @@ import (
 	"slices"
 	"time"
 
-	"github.com/kscope/kscope/internal/base/lists"
 	"github.com/kscope/kscope/internal/diagnosis/episode"
 )
 
@@ -128,16 +127,6 @@ func (c *excursion) isMostlyPause(s stretch, usual time.Duration) bool {
 		last = max(last, next.at)
 	}
 	return false
-}
-
-// growthIn returns the delays of a whole flow in some samples, or nil if too few are measured.
-func growthIn(all []sample) *episode.Growth {
-	all = lists.Where(all, func(s sample) bool { return s.isMeasured })
-	if len(all) <= leastSamples {
-		return nil
-	}
-	lowest := slices.MinFunc(all, func(a, b sample) int { return cmp.Compare(a.most, b.most) })
-	return &episode.Growth{From: max(lowest.most, lowest.delay), Last: all[len(all)-1].delay, Lasting: lowestDelay(all[len(all)-2:])}
 }
 
 // isCutBefore reports whether a move lies between the last rest and a sample. A backlog that needed a move is no habit of the reader.
