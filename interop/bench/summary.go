@@ -47,7 +47,6 @@ func (s *summary) headlines() []headline {
 		{"describe 300 groups over a slow link", "kafka-consumer-groups", s.benchmark("oldtown", "OldTown/usual/describe")},
 		{"check that cluster with `doctor`", "", s.benchmark("oldtown", "OldTown/usual/doctor")},
 		{"describe 5,000 groups on 100,000 partitions*", "kadm", s.benchmark("large", "LargeCluster/describe")},
-		{"check that large cluster with `doctor`*", "kadm, only the lag", s.benchmark("large", "LargeCluster/doctor")},
 	}
 }
 
