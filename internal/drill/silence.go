@@ -81,7 +81,7 @@ func (all requests) of(f *flow) []request {
 	return all[flowKey{role: reads, topic: f.topic}]
 }
 
-// silence is the place at which some flows have stopped.
+// silence contains the last requests of some flows that have stopped, which show where the client hangs.
 type silence struct {
 	last []request // in ascending order
 	// isPastFault reports that the last request has succeeded after the faults, and that no other one has followed for seconds.
@@ -102,7 +102,7 @@ func (all requests) silenceOf(flows []*flow, hit strike, now time.Time) (s silen
 	return s
 }
 
-// sequels has the request that has to follow the success of another one.
+// sequels maps an API to the one that a client must use next after a successful response.
 var sequels = map[string]string{"AddOffsetsToTxn": "TxnOffsetCommit", "JoinGroup": "SyncGroup"}
 
 func (s silence) sentences() []string {
@@ -119,7 +119,7 @@ func (s silence) sentences() []string {
 	return all
 }
 
-// remedy returns "" if the remedy of the drill applies.
+// remedy returns advice for the point at which the client hangs, or "" if the general advice of the drill applies.
 func (s silence) remedy() string {
 	if !s.isPastFault {
 		return ""

@@ -30,7 +30,7 @@ func (p Partitioner) hash() string {
 	return map[Partitioner]string{Java: "murmur2", Librdkafka: "CRC32", Sarama: "FNV-1a"}[p]
 }
 
-// hash chooses the partitions of keys.
+// hash is the hash function that assigns keys to partitions, with how well it fits the keys of the topic.
 type hash struct {
 	profile.Fit
 	// misfit is a clause about the keys of the topic that contradict the hash, or "" if the hash fits.

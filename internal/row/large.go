@@ -7,8 +7,8 @@ import (
 	"github.com/kscope/kscope/internal/row/content"
 )
 
-// each is the values of a field in the elements of a large array, of which one has to match. Only one element is in memory at a
-// time.
+// each iterates over the values of a field in the elements of a large array. A comparison holds if any value matches. Only one
+// element is in memory at a time.
 type each struct {
 	array content.Large
 	steps []string // into each element

@@ -23,7 +23,7 @@ type Obstacle struct {
 
 const isBinary = "is binary and not decoded"
 
-// meet records an obstacle, unless the current record already has one.
+// meet records why the filter cannot be evaluated for the current record. The first reason is kept.
 func (c *current) meet(o Obstacle) { c.obstacle = cmp.Or(c.obstacle, o) }
 
 // doubtPart notes why a key or value that is not structured has no fields, unless that is no fault of the record.

@@ -106,7 +106,8 @@ func (a *app) newScan(o recordlist.ScanOptions, filter string, f *recordsFlags, 
 	return s, nil
 }
 
-// diverted returns a scan with the same decoder that has no filter and writes nothing. The options say where its records go.
+// diverted returns a copy of the scan that shares its decoder, but has no filter and no output. It passes its records to the
+// receiver in o.
 func (s *storedScan) diverted(o recordlist.ScanOptions) *storedScan {
 	other := *s
 	o.Decoder = s.decoder

@@ -104,7 +104,7 @@ type Jump struct {
 	From, To  int64
 }
 
-// Jumps returns those of an event of the kind Moved or WentBack, as far as they are known.
+// Jumps returns the known offsets before and after an event of the kind Moved or WentBack, for each partition.
 func (e *Event) Jumps() []Jump {
 	if e.Kind != Moved && e.Kind != WentBack || e.From == Unknown || e.IsShared {
 		return e.jumps

@@ -236,7 +236,7 @@ func (r *Reading) enters(offset int64, x *exchange) {
 	r.frontier = max(r.frontier, offset)
 }
 
-// oversteps reports whether an offset follows a batch of which the consumer has got only the beginning.
+// oversteps reports whether a fetch at an offset skips a batch of which the consumer has received only the beginning.
 func (r *Reading) oversteps(offset int64) bool {
 	return offset == r.begun.To && r.frontier == r.begun.From && r.begun.Len() > 0
 }
@@ -248,7 +248,7 @@ func (r *Reading) limit(end int64) {
 	}
 }
 
-// show adds a batch that a consumer has got, and that some bytes begin with.
+// show adds a batch that a consumer has received. h is the header of the batch, and data begins with its bytes.
 func (l *Log) show(h *record.Batch, data []byte, x *exchange) {
 	b := batchOf(h, Range{h.BaseOffset, h.LastOffset + 1}, x.end)
 	l.Transactional = l.Transactional || h.Transactional

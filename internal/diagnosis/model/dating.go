@@ -68,7 +68,7 @@ func (c *Cluster) doubt(t *Topic) {
 	}
 }
 
-// undate lets the cursors of some partitions forget the timestamps that do not count.
+// undate removes the contradicted timestamps from the tracks of the cursors whose partitions meet a condition.
 func (c *Cluster) undate(holds func(*Partition) bool) {
 	for _, u := range c.cursors.List() {
 		if u.Track != nil && holds(u.Partition) {

@@ -10,7 +10,8 @@ import (
 	"github.com/kscope/kscope/internal/traffic"
 )
 
-// keepProfiles takes those of a round. Profiles of the newest records replace those of all topics.
+// keepProfiles stores the profiles of a round in their topics. If the round has profiles of the newest records, they replace all
+// earlier ones.
 func (c *Cluster) keepProfiles(r *traffic.Round) {
 	for i := range r.Profiles {
 		if t := c.topics.Peek(r.Profiles[i].Topic); t != nil {

@@ -7,8 +7,9 @@ import (
 	"github.com/kscope/kscope/internal/traffic"
 )
 
-// In a large cluster, a flow that keeps up is at rest: its cursors have their offsets, but no tracks, no judge and no rules. It
-// wakes in the poll in which one of its records has waited, or its group or its topic has any other news.
+// In a large cluster, a flow that keeps up is at rest, which saves most of its memory: its cursors store their offsets, but have
+// no history, and neither package consumerlag nor the rules examine them. The flow wakes in the first poll in which one of its
+// records has waited, or in which its group or its topic shows anything else that is unusual.
 
 // restlessWait is the age from which a record that waits wakes its flow.
 const restlessWait = 10 * time.Second
@@ -36,7 +37,7 @@ func (u *Cursor) isQuiet(began time.Time) bool {
 	return method != "" && age < restlessWait
 }
 
-// news are the groups and topics whose flows must be awake.
+// news contains the groups and topics in which a poll has found something unusual. Their flows must be awake.
 type news struct {
 	groups map[*Group]bool
 	topics map[*Topic]bool
@@ -73,7 +74,7 @@ func (f *Consumption) mayRest(now time.Time) bool {
 	return now.Sub(f.newsAt) >= traffic.Recent && len(f.Episodes()) == 0 && f.Habits().IsPrompt()
 }
 
-// rest lets the flows rest that have no news, and wakes the others.
+// rest puts the flows without news at rest, and wakes the others.
 func (c *Cluster) rest(r *traffic.Round, cursors []*Cursor) {
 	isLarge := c.partitions.Len() > manyPartitions
 	var n news

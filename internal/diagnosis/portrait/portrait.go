@@ -88,7 +88,7 @@ func (p *Portrait) WithRoutine(mostEvents int) *Portrait {
 	return &long
 }
 
-// Caveat returns a clause about what keeps a reader from taking the subject for untouched, or "".
+// Caveat returns a clause about a change in the records or a possible data loss, or "" if the portrait has neither.
 func (p *Portrait) Caveat() string {
 	last := lists.FindLast(p.Changes, Change.IsOfRecords)
 	mayBeLoss := slices.ContainsFunc(p.Facts, func(f Fact) bool { return f.mayBeLoss }) || slices.ContainsFunc(p.Changes, func(c Change) bool { return c.mayBeLoss })

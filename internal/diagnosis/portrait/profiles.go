@@ -46,7 +46,7 @@ func (t *sheet) addProfile(p *trait.Profile) {
 	}
 }
 
-// hidesValues reports whether a value has changed, or sets a subset apart.
+// hidesValues reports whether a change or a subset in a profile depends on a value that the profile hides.
 func hidesValues(p *trait.Profile) bool {
 	hasMark := func(s trait.Subset) bool {
 		return slices.ContainsFunc(s.Marks, func(m trait.Mark) bool { return m.Label == trait.Hidden })

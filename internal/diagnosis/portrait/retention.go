@@ -122,7 +122,8 @@ func (t *sheet) misdated(p *trait.Profile, flag trait.Kind) string {
 	return fmt.Sprintf(". Until %s, retention by time deletes nothing from the segment of %d@%d on", at, last.Partition, last.Offsets[len(last.Offsets)-1])
 }
 
-// remains returns a sentence about what compaction has left of a topic, whose offsets would otherwise pass for its records.
+// remains returns a sentence about the records that compaction has left in a topic. Without it, a reader would take the number of
+// offsets for the number of records.
 func remains(name string, c *trait.Coverage) string {
 	whose, have := "a sample of", "has"
 	if c.IsWhole() && !c.IsLimited {
@@ -132,7 +133,7 @@ func remains(name string, c *trait.Coverage) string {
 		name, whose, words.Count(c.Read, "offset"), have, words.Count(c.Records, "record"), words.Count(c.Keys, "key"))
 }
 
-// compaction adds to remains what keeps compaction from removing more.
+// compaction returns the sentence of remains, followed by the reason why compaction has not removed more records.
 func (h *holding) compaction(c *trait.Coverage, clock func(time.Time) string) (string, Weight) {
 	text := remains(h.name, c)
 	if c.Superseded == 0 {

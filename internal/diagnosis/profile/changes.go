@@ -99,7 +99,7 @@ func (a *Analysis) date(x *shift) dated {
 	return d
 }
 
-// judgeWhole makes a shift one of all records if nearly all have moved far from the former median, although only some have crossed
+// judgeWhole marks a shift as affecting all records if nearly all are far from the former median, even if only some have crossed
 // the limit of a label.
 func (sc *scale) judgeWhole(s *trait.Shift, before, after []*entry) {
 	former, present := sc.median(before), sc.median(after)

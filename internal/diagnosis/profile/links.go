@@ -77,7 +77,8 @@ func (s *Spread) pair(other *Spread) (best pairing) {
 	return best
 }
 
-// rank returns how much a pairing can tell. A field that has the keys of another topic many times only refers to them.
+// rank returns a higher number for a pairing that identifies records more exactly. A field that repeats the keys of another topic
+// many times is only a reference to them.
 func (p pairing) rank() int {
 	switch areKeys := p.own.name == "" && p.other.name == ""; {
 	case p.shared == 0:
@@ -92,8 +93,8 @@ func (p pairing) rank() int {
 	return 0
 }
 
-// Kinship returns how likely it is that following the keys into another topic tells something, from a few of its records. It is
-// 0 for a topic that is unrelated.
+// Kinship rates from a few records of another topic how closely it is related to this one, and so whether to read more of it. The
+// result is 0 for an unrelated topic.
 func (s *Spread) Kinship(other *Spread) int {
 	if other.lettersFrom(s.Topic) != nil {
 		return 4

@@ -335,7 +335,7 @@ func (q *sequence) join(moments []moment) (all []*shift) {
 	return all
 }
 
-// rank orders the moments of a shift by how much they tell.
+// rank returns a higher number for a moment that describes its shift better.
 func (q *sequence) rank(m moment) int {
 	rank := 0
 	if m.course == comes {

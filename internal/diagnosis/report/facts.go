@@ -22,7 +22,7 @@ type Sheet struct {
 // SetSettings gives the Report the configs of the application. It must be called before the first event.
 func (r *Report) SetSettings(all []portrait.Setting) { r.settings = all }
 
-// Sheet returns that of a check with named groups or topics. For any other report, it is empty.
+// Sheet returns the portrait of the groups and topics that the user has named. It is empty if the user has named none.
 func (r *Report) Sheet() Sheet {
 	s := Sheet{Portrait: &portrait.Portrait{}}
 	if !r.namesAny() { // the groups of a large cluster take seconds

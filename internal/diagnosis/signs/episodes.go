@@ -159,7 +159,7 @@ func (s *Standing) nest(q *check.Pass, all []*standstill) {
 	}
 }
 
-// toldPills returns the standstills at a pill that deserve attention.
+// toldPills returns the standstills at a poison pill that are serious enough to be reported.
 func (s *Standing) toldPills(q *check.Pass, all []*standstill) []*standstill {
 	return lists.Where(all, func(v *standstill) bool {
 		if v.IsOpen() {

@@ -18,13 +18,13 @@ var CaseSampled = &check.Case{
 	When: check.Doc("Only the logs of a running cluster show it, and no data loss or delay is certain."),
 }
 
-// Profiles are those of the newest records of topics.
+// Profiles contains the profile of the newest records of each topic that has one.
 var Profiles = check.NewSign(func(q *check.Pass) []*trait.Profile {
 	sampled := lists.Where(q.Topics(), func(t *model.Topic) bool { return t.Newest != nil })
 	return lists.Map(sampled, func(t *model.Topic) *trait.Profile { return &t.Newest.V })
 })
 
-// ProfileOf returns that of the newest records of a topic, which is empty if there is none.
+// ProfileOf returns the profile of the newest records of a topic, or an empty profile if the topic was not sampled.
 func ProfileOf(q *check.Pass, topic string) *trait.Profile {
 	if t := q.TopicNamed(topic); t.Newest != nil {
 		return &t.Newest.V
@@ -32,7 +32,8 @@ func ProfileOf(q *check.Pass, topic string) *trait.Profile {
 	return &trait.Profile{Topic: topic}
 }
 
-// Throughout returns the evidence for something that a sample shows, which holds until the next one.
+// Throughout returns the evidence for a finding that comes from a sample. It lasts up to the present, because a sample counts
+// until the next one replaces it.
 func Throughout(q *check.Pass) *model.Evidence {
 	return &model.Evidence{Count: 1, First: inflowsSince(q), Last: q.Now}
 }

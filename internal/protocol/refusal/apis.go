@@ -2,7 +2,7 @@ package refusal
 
 import "github.com/kscope/kscope/internal/base/lazy"
 
-// checks has the APIs of Kafka 4.4, with what it checks beyond the schema.
+// checks has a function for each API of Kafka 4.4, with the checks that Kafka makes in addition to parsing the request.
 var checks = map[string]func(*request){
 	"ApiVersions":             apiVersions,
 	"DescribeCluster":         describeCluster,

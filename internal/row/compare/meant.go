@@ -21,7 +21,7 @@ type meant struct {
 	meaning *walk.Meaning
 }
 
-// structure is an object that is no number, whatever its fields are.
+// structure is an object that is never compared as a number, even if it has the fields of Debezium's VariableScaleDecimal.
 type structure map[string]any
 
 // WithMeanings returns a value with the first of some meanings that fits it, or else as it is.

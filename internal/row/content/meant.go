@@ -34,7 +34,8 @@ func (d *Decoder) Meant(f Field) (_ Field, ok bool) {
 	return f, true
 }
 
-// IsPlain reports quickly that Meant does not apply to the field.
+// IsPlain reports whether the field has neither a schema nor an envelope of Kafka Connect, so that Meant has nothing to convert.
+// It does not parse the field.
 func (f *Field) IsPlain() bool { return f.Schema == nil && !connect.MayBeWrapped(f.JSON) }
 
 // connectTypeOf returns the type for an Avro schema that Kafka Connect has written, or else nil.

@@ -121,7 +121,7 @@ func (s *Sieve) mayHavePlaceholder(value []byte) bool {
 	return connect.MayHavePlaceholder(s.finders[1].WithoutSchema(value))
 }
 
-// mayMean reports whether the meanings of Kafka Connect can add the text to a record in JSON.
+// mayMean reports whether a record in JSON can contain the text after the decimals and times of Kafka Connect are converted.
 func (s *Sieve) mayMean(r *record.Record) bool {
 	isKeyWrapped, isValueWrapped := connect.MayBeWrapped(r.Key), connect.MayBeWrapped(r.Value)
 	if s.isNumeric {

@@ -67,7 +67,7 @@ func (a *Axis) Has(t time.Time) bool { return !t.Before(a.times[0]) && !t.After(
 
 func (a *Axis) end() time.Time { return a.times[len(a.times)-1] }
 
-// Width returns that of a span. One that is on the axis is wide enough to be seen.
+// Width returns the width of a span in percent of the axis. A span on the axis gets a minimum width, so that it stays visible.
 func (a *Axis) Width(s sheet.Span) float64 {
 	const least = 0.15
 	if s.To.Before(a.times[0]) {

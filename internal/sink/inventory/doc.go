@@ -5,9 +5,10 @@
 // Cluster never changes, so its readers need no lock, and all its figures are from the same round. [GroupsOf]
 // describes only the groups, and also does so for traffic.
 //
-// A large cluster is brief, because no view shows more than a few of its partitions. Its topics only list those that lack a leader
-// or a replica, and its groups without a problem only the one with the most lag. [Recorder.With] adds the others for one view.
-// While no view is open, a round of a large cluster is not copied at all, and only adds a point to each history.
+// The copy of a large cluster omits most partitions, because no view shows more than a few of them. Its topics only list those
+// that lack a leader or a replica, and its groups without a problem only the one with the most lag. [Recorder.With] adds the
+// others for one view. While no view is open, a round of a large cluster is not copied at all, and only adds a point to each
+// history.
 //
 // A number or a list that is unknown is nil, and null in JSON. A sum is unknown if one of its parts is, except for
 // the lag of a group, which is then marked as partial.

@@ -116,7 +116,8 @@ func (r *Recorder) Round(x *traffic.Round, s *traffic.Summary) error {
 	return nil
 }
 
-// isWanted reports whether a round is copied at its end. That of a large cluster only is if a view has asked for the last one.
+// isWanted reports whether the model must be copied at the end of a round. A large cluster is only copied if a view has called
+// Current since the previous round.
 func (r *Recorder) isWanted() (is bool) {
 	r.mu.Lock()
 	is, r.isShown = r.isShown, false

@@ -17,7 +17,8 @@ type Subject struct {
 	Since string
 }
 
-// Sample is what rounds do not ask for: the newest times of all topics, or the portrait of a subject with the formats of its topic.
+// Sample contains data that is fetched only for a view: the time of the newest record of each topic, or the portrait of a subject
+// with the formats of its topic.
 type Sample struct {
 	Newest    map[string]time.Time // by topic; it lacks those that are empty or unknown
 	Portrait  *portrait.Portrait

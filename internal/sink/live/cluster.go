@@ -54,7 +54,8 @@ func (p *roundProblems) expect() {
 	p.isShown = true
 }
 
-// renew computes the problems at the end of a round if a view is open. Any later, the rules would have to run again.
+// renew computes the problems at the end of a round if a view is open. The results of the rules are current at that moment; a
+// later call would have to apply the rules again.
 func (p *roundProblems) renew(compute func() dashboard.Problems) {
 	p.mu.Lock()
 	defer p.mu.Unlock()

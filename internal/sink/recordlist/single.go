@@ -26,7 +26,7 @@ func (s *Scan) FindRecord(r *Record) (isFound bool, err error) {
 	return isFound, err
 }
 
-// runOne is run for a record that is in no batch.
+// runOne is like run, but takes a single record that belongs to no batch.
 func (s *Scan) runOne(r *Record, found func(batch.Place)) error {
 	w := s.scanners[0]
 	b := &batch.Batch{Topic: r.Topic, Partition: r.Partition, Fate: r.fate}

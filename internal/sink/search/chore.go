@@ -13,8 +13,8 @@ import (
 	"github.com/kscope/kscope/internal/traffic/batch"
 )
 
-// Chores show what the commands that change a cluster would do. They only read. Each returns the output of its command without
-// --write, with the notes and any error.
+// Chores previews the commands that change a cluster, and changes nothing itself. Each preview is the output of its command
+// without --write, with the notes and any error.
 type Chores interface {
 	// PreviewCopy is kscope produce --input json for some lines, with --drop-failure-headers if dropsFailure is set.
 	PreviewCopy(ctx context.Context, topic string, lines []byte, dropsFailure bool) string

@@ -136,7 +136,7 @@ func (s *survey) examine(ctx context.Context, p *offsets.Present, w wants) {
 	s.evidence.unsampled = look.Unsampled()
 }
 
-// takeProfiles reads those of a named subject, once.
+// takeProfiles reads the profiles of the topics of a named group or topic. Only one poll of a survey does so.
 func (s *survey) takeProfiles(p *offsets.Present) {
 	if s.Profiles == nil || s.FetchLimit == 0 || s.evidence.hasProfiles || !p.IsLimited() {
 		return
@@ -196,7 +196,7 @@ func (s *survey) readAskedFor(ctx context.Context, p *offsets.Present, c *suspec
 	s.learn(p, r)
 }
 
-// explain learns a history that the user has not asked for, with the outages that it can contain.
+// explain adds the outages to a history that was loaded in the background, and then passes it to learn.
 func (s *survey) explain(ctx context.Context, p *offsets.Present, r past.Result) {
 	s.outages.Explain(ctx, p, r)
 	s.learn(p, r)

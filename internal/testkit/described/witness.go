@@ -37,7 +37,7 @@ func claimsOf(l *layout.Layout, info *layout.Info) (all []Claim) {
 	return all
 }
 
-// Claims returns those of a layout.
+// Claims returns the special values that the descriptions name for the fields of a layout.
 func Claims(l *layout.Layout) (all []Claim) {
 	for i := range l.Info {
 		all = append(all, claimsOf(l, &l.Info[i])...)

@@ -213,8 +213,8 @@ func addLulls(q *check.Pass, flow *model.TopicHistory) {
 	}
 }
 
-// isOfBrokers reports whether the brokers explain a time without records in a topic: its partitions were in an outage for most of that
-// time, or an election has since removed records from its end.
+// isOfBrokers reports whether a fault of the brokers explains a time without records in a topic: its partitions were in an outage
+// for most of that time, or an election has since removed records from its end.
 func isOfBrokers(q *check.Pass, topic string, p model.Period) bool {
 	c := cmp.Or(q.Present, q.Cluster)
 	wasRemoved := func(x traffic.Truncation) bool {

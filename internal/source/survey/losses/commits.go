@@ -15,7 +15,7 @@ import (
 // clockSlack is the time by which the clock of a producer can be ahead of that of a coordinator.
 const clockSlack = 2 * time.Second
 
-// stored is a proof from the log of a coordinator.
+// stored is a commit in the log of a coordinator that proves that a partition has reached an offset.
 type stored struct {
 	proof
 	next time.Time // the first commit of the group with a later epoch, or zero

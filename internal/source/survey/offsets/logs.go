@@ -157,7 +157,7 @@ func (s *Stage) interests(p *Present) places.Map[interest] {
 	return all
 }
 
-// question is a log whose end a poll is about to ask for.
+// question contains what is known about a log before a poll requests its end offset.
 type question struct {
 	Log             // with its start, which is negative if it is unknown, and with whether its other offsets can matter
 	last       *Log // in the last poll; never nil

@@ -62,7 +62,8 @@ func (q *inquiry) stops() (chosen []stop) {
 	return append(chosen, further...)
 }
 
-// affordable returns the first stops that the limit allows. The others are a gap, if their incidents are reported.
+// affordable returns as many of the first stops as the limit allows. It reports the others as a gap if the output includes their
+// incidents.
 func (q *inquiry) affordable(ctx context.Context, all []stop) []stop {
 	most := mostStops
 	if q.result.Background {

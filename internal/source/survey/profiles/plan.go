@@ -39,7 +39,7 @@ func (s *sample) offsets() (n int64) {
 	return n
 }
 
-// fitting returns the number of offsets that some fetched bytes are good for.
+// fitting estimates the number of offsets that a fetch of some bytes returns.
 func (s *sample) fitting(bytes int64) int64 {
 	cost := max(s.grain.PerOffset, float64(s.MeanSize())/unpackedFactor, 1)
 	return int64(float64(bytes) / cost)

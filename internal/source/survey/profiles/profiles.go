@@ -80,7 +80,7 @@ func (o *Options) Take(c Cluster, w *record.Walker, t Topic, bytes int64) trait.
 	return p
 }
 
-// limit narrows the logs of a topic to its period. A partition that does not answer keeps its offsets.
+// limit narrows the logs of a topic to its period. A partition whose lookup fails keeps its offsets.
 func (r *reading) limit(t *Topic) {
 	if t.Since.IsZero() {
 		return

@@ -35,7 +35,7 @@ type Piece struct {
 	Why        *obstacle.Obstacle
 }
 
-// reading is the requests for one profile.
+// reading sends the requests for one profile, and counts their bytes and round trips against the limits.
 type reading struct {
 	cluster Cluster
 	walker  *record.Walker
@@ -44,7 +44,7 @@ type reading struct {
 	trips   int
 }
 
-// sample is a Spread with what its reads have shown.
+// sample is a Spread with the sizes of the batches that were fetched for it, and the first failure of a fetch.
 type sample struct {
 	*profile.Spread
 	grain fetch.Grain
@@ -73,7 +73,7 @@ func (o *order) size() int64 {
 	return max(g.SizeFor(o.Len(), o.bytes), least)
 }
 
-// part returns some fourteenths of all bytes, as far as they are left.
+// part returns a share of the budget of bytes, in fourteenths. The result is at most the number of bytes that remain.
 func (r *reading) part(fourteenths int64) int64 { return min(r.whole*fourteenths/14, r.left) }
 
 // read fetches some slices in up to some round trips, and within some bytes. It leaves out the last ones if they do not fit.
@@ -124,7 +124,7 @@ func (o *order) take(w *record.Walker, p *Piece) {
 	}
 }
 
-// lookUp asks for some times in some partitions. The result lacks a partition that has not answered.
+// lookUp requests the offsets for some timestamps in some partitions. The result omits a partition whose lookup has failed.
 func (r *reading) lookUp(all []places.Place, times ...int64) map[places.Place][]traffic.Probe {
 	if r.trips == mostTrips || len(all) == 0 {
 		return nil
