@@ -243,9 +243,7 @@ func (f *doctorFlags) source(ctx context.Context, c *message.Codec, args []strin
 		Codec: c, Addrs: addrs, Config: f.impatient(cfg), Groups: f.gate.Groups, Topics: f.gate.Topics, Pause: survey.For(f.period),
 		OwnGroup: f.Group, MayConnect: func(addr string) error { return f.MayConnect(cfg, addrs, addr) },
 		WantsGroup: f.watch.groups.matcher(), WantsTopic: f.watch.topics.matcher(), TimeLag: true, FetchLimit: int64(f.maxFetch) << 20,
-	}
-	if len(f.gate.Groups)+len(f.gate.Topics) == 0 {
-		source.Quorum = min(max(f.period, survey.Shortest), 5*time.Second)
+		Quorum: min(max(f.period, survey.Shortest), 5*time.Second),
 	}
 	return source, nil
 }

@@ -173,8 +173,10 @@ func TestProbeOfControllers(t *testing.T) {
 		"REQUEST_TIMED_OUT":            "error no-controller: …DescribeQuorum timed out at broker 1…",
 		"CLUSTER_AUTHORIZATION_FAILED": "",
 	} {
-		r := faulty(t, func(s *survey.Source) { s.Quorum = time.Millisecond }, fault.Rule{API: "DescribeQuorum", Error: code})
-		expect(t, linesOf(r, "no-controller"), want)
+		for _, groups := range [][]string{nil, {"billing"}} {
+			r := faulty(t, func(s *survey.Source) { s.Quorum, s.Groups = time.Millisecond, groups }, fault.Rule{API: "DescribeQuorum", Error: code})
+			expect(t, linesOf(r, "no-controller"), want)
+		}
 	}
 }
 

@@ -74,7 +74,8 @@ type Source struct {
 	Prolong func(context.Context) bool
 	// Lately is the time for trait.Accounts.Lately, or 0. Topics with records in that time are sampled too.
 	Lately time.Duration
-	// Quorum is the time for which the controllers are examined beside the rounds; 0 leaves them out.
+	// Quorum is the time for which the controllers are examined beside the rounds; 0 leaves them out. With Groups or Topics,
+	// the survey only tests whether they respond.
 	Quorum time.Duration
 	// Since is the beginning of the history that the user asks for, or zero. It needs TimeLag, and has its own FetchLimit.
 	Since time.Time
@@ -188,7 +189,7 @@ func (src *Source) newSurvey(ctx context.Context, feed *traffic.Feed) *survey {
 	s.past = past.New(s.pool, s.logs, s.coordinatorLogs, s.backlogs, s.tails)
 
 	exam := controllers.Options{Period: src.Quorum, AsksOnlyBrokers: src.OnlyPlacement, MayConnect: src.MayConnect}
-	exam.Protocol = s.inventory.ControllerProtocol
+	exam.Protocol, exam.OnlyProbes = s.inventory.ControllerProtocol, len(src.Groups)+len(src.Topics) > 0
 	if src.Prolong != nil {
 		exam.Shortest = Shortest
 	}

@@ -41,6 +41,14 @@ func (s *Examiner) examine(ctx context.Context) <-chan traffic.Survey {
 	s.probed = time.Now()
 	result := make(chan traffic.Survey, 1)
 	go func() {
+		if s.OnlyProbes {
+			var r traffic.Survey
+			if mayProbe && p.run(ctx) {
+				r = withoutControllers(brokers.SilentController())
+			}
+			result <- r
+			return
+		}
 		cluster := quorum.New(s.pool.Codec, []string{addr}, options)
 		defer cluster.Close()
 		first := cluster.Read(ctx)

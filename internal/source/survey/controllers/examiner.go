@@ -18,7 +18,9 @@ type Options struct {
 	// seen an election or a problem.
 	Period, Shortest time.Duration
 	AsksOnlyBrokers  bool
-	MayConnect       func(addr string) error
+	// OnlyProbes limits an exam to whether the controllers respond.
+	OnlyProbes bool
+	MayConnect func(addr string) error
 	// Protocol returns the security protocol with which brokers reach the controllers, or "".
 	Protocol func() string
 }
