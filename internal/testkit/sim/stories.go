@@ -16,7 +16,7 @@ import (
 	"github.com/kscope/kscope/internal/testkit/truth"
 )
 
-// Stories are graded stories.
+// Stories are graded stories, without their outputs.
 type Stories []*Story
 
 // TellStories tells the first stories of a seed.
@@ -61,6 +61,9 @@ func tellAll(plans []Plan) (Stories, error) {
 			lab := NewLab()
 			for i := next.Add(1) - 1; i < int64(n); i = next.Add(1) - 1 {
 				all[i], failures[i] = lab.Tell(plans[i])
+				if failures[i] == nil {
+					all[i].keepOnlyGrades()
+				}
 			}
 		})
 	}

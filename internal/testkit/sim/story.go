@@ -113,6 +113,14 @@ func (s *Story) Mistakes() (all []Mistake) {
 	return all
 }
 
+// keepOnlyGrades frees the outputs and the journal of a story, which take a megabyte.
+func (s *Story) keepOnlyGrades() {
+	s.Flow, s.Truth = &Flow{Plan: s.Plan}, nil
+	for _, a := range s.Answers {
+		a.Answer, a.Grade = truth.Answer{View: a.View}, &truth.Grade{Mistakes: a.Grade.Mistakes}
+	}
+}
+
 // Misleads reports whether a user would act wrongly because of a mistake.
 func (s *Story) Misleads() bool {
 	return slices.ContainsFunc(s.Mistakes(), func(m Mistake) bool { return m.Misleads })
