@@ -218,6 +218,7 @@ func lastSight(t time.Time, dark []Span) time.Time {
 
 func (x *grading) checkEndOfStop(h headline, warned time.Time) {
 	seen := lastSight(h.at, x.dark).Add(time.Second)
+	warned = lastSight(warned, x.dark) // a line without sight only repeats the last verdict
 	stood := where(x.stops, func(e Episode) bool { return e.From.Before(warned.Add(-bridge)) && e.To.After(warned.Add(-x.rough)) })
 	if len(stood) > 0 && !slices.ContainsFunc(stood, func(e Episode) bool { return e.To.Before(seen) }) {
 		x.note(true, "over: group", "at %s, the text says over: %s; but it has seen no end of %s", clock(h.at), h.text, stood[0])
