@@ -28,6 +28,7 @@ type Outage struct {
 	Planned  bool
 	Fenced   bool              // the node ran, but could not reach the controller
 	AtMost   bool              // the outage can have ended long before the traffic shows that
+	Unseen   time.Duration     // for how long before From no poll has seen the cluster, so that the outage can be that much older
 	Serves   bool              // the endpoint has responded between its refusals
 	Lapse    *model.Unanswered // the request that shows the beginning of the outage; may be nil
 	Only     []*model.Client   // the clients that the outage affects; nil for all

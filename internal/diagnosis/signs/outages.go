@@ -41,6 +41,10 @@ func (q *outageSearch) all() []*check.Outage {
 		if o.Heir != nil {
 			o.To = time.Time{} // only its address responds again
 		}
+		if a := o.Absence; q.Asked && a != nil && a.From.Sub(a.Listed) > model.LongestHang {
+			o.From, o.Unseen = a.From, a.From.Sub(a.Listed) // the connections that failed then show nothing about the broker
+			continue
+		}
 		if s := isolation(q.Pass, o); s != nil {
 			o.Fenced, o.From = true, s.From
 			continue

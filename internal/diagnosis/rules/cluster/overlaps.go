@@ -24,7 +24,7 @@ func joinOutages(q *check.Pass) {
 	})
 	for len(all) > 0 {
 		n, whole := 1, all[0].Outage.Period
-		for ; n < len(all) && all[n].Outage.From.Before(whole.Until(q.Now.Add(1))); n++ {
+		for ; n < len(all) && all[n].Outage.From.Add(-all[n].Outage.Unseen).Before(whole.Until(q.Now.Add(1))); n++ {
 			if o := all[n].Outage; !whole.To.IsZero() && (o.To.IsZero() || o.To.After(whole.To)) {
 				whole.To = o.To
 			}
@@ -115,7 +115,9 @@ func timesText(q *check.Pass, all []*check.Draft) string {
 	for _, f := range seen {
 		o := f.Outage
 		clause := fmt.Sprintf("broker %d stopped at about %s", brokerOf(f), clock(o.From))
-		if o.From.Equal(q.Start) { // no poll has seen it stop
+		if o.Unseen > 0 && o.To.IsZero() {
+			clause = fmt.Sprintf("broker %d stopped before %s", brokerOf(f), clock(o.From))
+		} else if o.Unseen > 0 || o.From.Equal(q.Start) { // no poll has seen it stop
 			clause = fmt.Sprintf("broker %d was down from before %s to about %s", brokerOf(f), clock(o.From), clock(o.To))
 		} else if !o.To.IsZero() {
 			clause = fmt.Sprintf("broker %d was down from about %s to %s", brokerOf(f), clock(o.From), clock(o.To))

@@ -11,6 +11,7 @@ import (
 	"github.com/kscope/kscope/internal/diagnosis/model"
 	"github.com/kscope/kscope/internal/diagnosis/signs"
 	"github.com/kscope/kscope/internal/diagnosis/words"
+	"github.com/kscope/kscope/internal/text/prose"
 )
 
 // flapping is the cause of leastFlaps outages of a node within FlapsWithin of one of them.
@@ -320,7 +321,14 @@ func text(q *check.Pass, o *check.Outage, state string) finding.Phrase {
 	name, _ := o.Name()
 	from, length := words.Clock(o.From), words.Duration(o.Length(q.Now))
 	if q.Asked { // it has begun and ended between two polls
-		from, length = "about "+from, "about "+length
+		start, end := prose.Rough, prose.Rough
+		if o.Unseen > 0 {
+			start = prose.Upper
+		}
+		if a := o.Absence; a != nil && a.To.Sub(a.Missed) > model.LongestHang {
+			end = prose.Upper
+		}
+		from, length = start.Moment(from), prose.Between(start, end).Amount(length)
 	}
 	switch {
 	case o.Fenced:
