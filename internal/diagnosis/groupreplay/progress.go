@@ -137,7 +137,11 @@ func (all marks) original(i int) (first traffic.Mark, ok bool) {
 	if j < 0 {
 		return first, false
 	}
-	return recent[j], true
+	first = recent[j]
+	if duration(c.At-first.At) > longestPatience { // the consumer has gone back to its last confirmed commit
+		first.At = recent[j+1].At
+	}
+	return first, true
 }
 
 // joined returns some spans in their order. Those that are no further apart than a failover takes become one.

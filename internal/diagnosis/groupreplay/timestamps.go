@@ -127,8 +127,9 @@ func isOfOneLog(commits marks) bool {
 func getsOldRecords(log *traffic.LogHistory, p *model.Partition) bool {
 	const leastAge = 30 * time.Second
 	earliest, hasArrived := p.EarliestArrival(log.End - 1)
+	outages := p.Outages.Seen().Excuses() // producers keep the timestamps of the records that they retry
 	isOlder := func(x traffic.Probe) bool {
-		return x.Offset == log.End && earliest.Sub(time.UnixMilli(x.Asked)) >= leastAge
+		return x.Offset == log.End && outages.Outside(time.UnixMilli(x.Asked).UnixNano(), earliest.UnixNano()) >= leastAge
 	}
 	return hasArrived && log.Start < log.End && slices.ContainsFunc(log.Probes, isOlder)
 }
@@ -145,12 +146,21 @@ func (a *audit) isConfirmed() bool {
 	return counts[confirmed] > counts[ahead]
 }
 
-// wasCurrent reports whether successive probes before all unread records are confirmed. The highest timestamp was then that of the
-// present, whatever other records had.
+// wasCurrent reports whether successive probes before all unread records are confirmed, and outnumber the earlier ones that were read
+// later. The highest timestamp was then that of the present, whatever other records had.
 func (a *audit) wasCurrent() bool {
-	for i := 1; i < len(a.verdicts) && a.log.Probes[i].Offset <= a.slowest; i++ {
-		if a.verdicts[i-1] == confirmed && a.verdicts[i] == confirmed {
-			return !slices.Contains(a.verdicts[1:i], readLater) // no commit precedes the first record
+	run, late := 0, 0
+	for i := 1; i < len(a.verdicts) && a.log.Probes[i].Offset <= a.slowest; i++ { // no commit precedes the first record
+		switch a.verdicts[i] {
+		case confirmed:
+			run++
+		case readLater:
+			run, late = 0, late+1
+		default:
+			run = 0
+		}
+		if a.verdicts[i-1] == confirmed && run > late {
+			return true
 		}
 	}
 	return false

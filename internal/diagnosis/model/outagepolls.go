@@ -261,6 +261,19 @@ func (c *Cluster) dateOutages(r *traffic.Round) {
 	}
 }
 
+// dateByPauses dates the refusals of commits that the first poll already had. Some group has committed until the general pause began.
+func (c *Cluster) dateByPauses() {
+	pause := lists.Find(c.SharedPauses, func(p SharedPause) bool {
+		return p.IsGeneral && p.From.Before(c.polls.first) && p.To.After(c.polls.first)
+	})
+	for _, at := range c.PlacesOf(OffsetsTopic) {
+		p := c.Partition(at)
+		if p != nil && len(p.Outages) > 0 && p.Outages[0].IsOlder && p.Outages[0].Kind == Unwritable {
+			p.Outages[0].From = Later(p.Outages[0].From, pause.From)
+		}
+	}
+}
+
 // date moves the beginning of the outage that goes on to the time of a write, if no poll has seen it begin.
 func (all Outages) date(written time.Time) {
 	if o := all.Present(); o != nil && o.IsOlder {

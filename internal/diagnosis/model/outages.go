@@ -166,6 +166,7 @@ func (c *Cluster) RecallSharedPauses(all []SharedPause, from time.Time, groups i
 		return !slices.ContainsFunc(older, func(o SharedPause) bool { return p.From.Before(o.To) })
 	}
 	c.SharedPauses, c.polls.compared = append(older, lists.Where(all, isNew)...), groups
+	c.dateByPauses()
 }
 
 // sharedOutages returns the shared pauses that apply to a group, or to all if the name is "".
@@ -173,7 +174,9 @@ func (c *Cluster) sharedOutages(group string) (all Outages) {
 	for _, p := range c.SharedPauses {
 		switch {
 		case slices.Contains(p.Groups, group):
-			p.From, p.To = Earlier(p.From, p.Own[group].From), Later(p.To, p.Own[group].To)
+			if own := (Period{Earlier(p.From, p.Own[group].From), Later(p.To, p.Own[group].To)}); own != p.Period {
+				all = append(all, PartitionOutage{Period: own, Kind: Inferred, First: own.From, Last: own.To})
+			}
 		case p.IsGeneral:
 			p.To = Earlier(p.To, p.Resumed)
 		default:
@@ -215,11 +218,15 @@ func (c *Cluster) Coordinator(topic, name string) *Partition {
 func (c *Cluster) GroupOutages(name string) Outages {
 	c = c.withOutages()
 	all := c.sharedOutages(name)
-	if p := c.Coordinator(OffsetsTopic, name); p != nil {
-		all = append(all, p.Outages.Of(Inferred, Unwritable, Offline)...) // the group has the uncertain ones, unless it has committed
+	log, g := c.Coordinator(OffsetsTopic, name), c.Group(name)
+	if log != nil {
+		all = append(all, log.Outages.Of(Inferred, Unwritable, Offline)...)
 	}
-	if g := c.Group(name); g != nil {
+	switch {
+	case g != nil && g.isFollowed: // it has the uncertain ones, unless it has committed
 		all = append(all, g.outages...)
+	case log != nil:
+		all = append(all, log.Outages.Of(Unconfirmed, LastReplica)...)
 	}
 	return all
 }
