@@ -63,11 +63,13 @@ func (j *judge) trend() (s Standing, ok bool) {
 	c, limit := &j.excursion, j.limitBeforeStop()
 	isLevel, wasStopped := c.isLevel(j.Tolerance.Wait), c.beganAtRest() && c.longestPause() >= limit
 	// The lag of a constant delay only falls with the traffic. After a stop, the delay can stay while the lag is worked off.
-	if part, ok := c.recovery(); ok && (!isLevel || wasStopped) {
-		return j.catchesUp(part), true
+	recovery, recovers := c.recovery()
+	d, decline := j.decline(limit)
+	if recovers && (!isLevel || wasStopped) && (d == nil || !j.isStillSlow(recovery)) {
+		return j.catchesUp(recovery), true
 	}
-	if d, part := j.decline(limit); d != nil {
-		return j.fallsBehind(part, d.Start().Told(), isLevel), true
+	if d != nil {
+		return j.fallsBehind(decline, d.Start().Told(), isLevel), true
 	}
 	recent, isCut := c.sinceCut(limit)
 	part := stretchOf(recent)
@@ -82,6 +84,13 @@ func (j *judge) trend() (s Standing, ok bool) {
 		return j.fallsBehind(part, episode.Time{Time: time.Unix(0, part.from.at), Bound: prose.Rough}, isLevel), true
 	}
 	return s, false
+}
+
+// isStillSlow reports whether the lag only falls because the producers pause: the reader is well below the rate with which it
+// kept up, and its records wait longer and longer.
+func (j *judge) isStillSlow(recovery stretch) bool {
+	rises := func(_ int, h *Head) bool { return h.Track.climb.IsRising() }
+	return 4*recovery.trend().Read < 3*j.pace.perSecond() && j.parts(rises) != nil
 }
 
 // hasRelapsed reports whether a flow has gone on after several stops since its last rest, and its records still wait for too long.
