@@ -132,6 +132,13 @@ func (t *Track) bridge() (s Step, from int64) {
 	return s, last.End
 }
 
+// isOnlyBounded reports whether a record is older than the polls, and no timestamp near it counts.
+func (t *Track) isOnlyBounded(offset int64) bool {
+	a := t.arrival(offset)
+	isBridged := !t.log.arrival(offset).isKnown && t.dated.arrival(offset).latest == never
+	return !a.isKnown || isBridged && a.blur() >= Default
+}
+
 // arrival returns when the record at an offset was written.
 func (t *Track) arrival(offset int64) arrival {
 	if t.next.isKnown && offset == t.next.offset && t.next.blur() == 0 {

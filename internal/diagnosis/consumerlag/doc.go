@@ -42,7 +42,8 @@
 //
 // # Stops
 //
-// A pause becomes usual after such pauses have ended twice, if they take much of the time even without one of them.
+// A pause becomes usual after such pauses have ended twice, if they take much of the time even without one of them. A flow
+// that has kept up steadily for about as long needs more of them, because a job is idle for far longer than it works.
 // Where nothing dates the records, the time between two commits
 // stands in for a pause, until measured ones have shown that it does not recur. These long pauses are no stop:
 //

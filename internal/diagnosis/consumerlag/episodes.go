@@ -117,7 +117,10 @@ func (l trackLog) Written(offset int64) episode.Moment {
 		return episode.Moment{}
 	case a.isKnown && l.isDeleted && offset == l.offset && !l.log.arrival(offset).isKnown:
 		return episode.NotAfter(latest) // the timestamp is that of the first record that is left
-	case !a.isKnown:
+	case a.isKnown && l.followsUnread && offset == l.offset:
+		return episode.NotAfter(latest)
+	case l.isOnlyBounded(first):
+		a.isKnown = false
 		return episode.Between(time.Time{}, time.Unix(0, l.arrivalAtPace(a)), latest)
 	}
 	return episode.Between(time.Unix(0, a.earliest), time.Unix(0, a.likely), latest)
@@ -330,12 +333,15 @@ func (t *Track) wasMovedInOutage() bool {
 }
 
 // differsFromPause reports whether the present stop is unlike an earlier one of about some length, because the group had members in
-// only one of them. The pauses of a job are alike.
+// only one of them, or because a new member had to end the earlier one. The pauses of a job are alike.
 func (j *judge) differsFromPause(pause time.Duration) bool {
 	if pause == 0 {
 		return false
 	}
 	earlier := lists.Where(j.ended, func(e Ended) bool { return e.Kind == episode.Stop && 4*e.Pause >= 3*pause })
+	if slices.ContainsFunc(earlier, func(e Ended) bool { return e.Holder != "" && e.Ending == episode.ConsumerJoined }) {
+		return true
+	}
 	if j.isAway() && slices.ContainsFunc(earlier, func(e Ended) bool { return e.Holder != "" || e.Restarts > 1 }) {
 		return true
 	}

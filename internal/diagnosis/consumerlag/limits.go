@@ -35,6 +35,8 @@ const (
 	leastRecurrences = 2
 	// routineRecurrences make a usual pause so certain that it needs no episode.
 	routineRecurrences = 5
+	// idleFactor times the time for which a periodic job keeps up is less than the pause between its runs.
+	idleFactor = 2
 	// typicalShare of the time is what the pauses of a rhythm take, divided by the number of its repetitions.
 	typicalShare = 0.5
 	// longestRun is the time of work after which a reader is no periodic job, if its earlier past is unknown.

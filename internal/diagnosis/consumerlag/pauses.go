@@ -97,7 +97,7 @@ func (j *judge) trustsEstimates(h *Head, certain time.Duration) bool {
 		return j.isAtPill || j.isAway() || certain >= j.longestInterval()
 	case !t.hasMoved:
 		return certain >= j.longestInterval() || j.isAway() && certain > 0
-	case !t.arrival(max(h.Offset, t.unread)).isKnown:
+	case t.isOnlyBounded(max(h.Offset, t.unread)):
 		return j.isAway() || j.HasHabit && (certain >= j.habits.Overdue() || t.growsAtPace(h.Seen.UnixNano()))
 	case t.unseen > Default+slack && t.isMeasured: // a late reader can have been at work until the end of the missed polls
 		return j.isAway() || certain >= j.habits.Overdue() && !t.wasLate

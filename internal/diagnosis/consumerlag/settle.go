@@ -61,7 +61,6 @@ func (f *Flow) sample(at int64) sample {
 
 // add adds a sample to the excursion and the habits.
 func (f *Flow) add(s sample) {
-
 	if s.isRest && s.delay < f.floor/2 {
 		f.floor = 0 // the delay that seemed constant was a backlog
 	}
@@ -74,6 +73,7 @@ func (f *Flow) add(s sample) {
 		}
 		f.pace.add(s.read, time.Duration(s.at-max(f.sampled, f.first)))
 	}
+	f.followSteadiness(s)
 	f.excursion.add(s)
 	if s.isRest {
 		f.excursion.usualPause = f.pauses.rhythm().usual
@@ -81,4 +81,14 @@ func (f *Flow) add(s sample) {
 	if f.floor == 0 {
 		f.floor = f.excursion.constantDelay()
 	}
+}
+
+// followSteadiness measures for how long the flow keeps up without a long pause. A silence between two samples counts as a short pause.
+func (f *Flow) followSteadiness(s sample) {
+	if !s.isRest || s.pause >= Strict {
+		f.steady = 0
+		return
+	}
+	f.steady += min(span{max(f.sampled, f.first), s.at}.length(), Strict)
+	f.pauses.steady = max(f.pauses.steady, f.steady)
 }

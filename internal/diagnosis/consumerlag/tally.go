@@ -18,7 +18,11 @@ func (s span) isSame(o span) bool {
 }
 
 // tally counts waits that have ended, in classes whose lengths grow by half or a third.
-type tally struct{ classes []class } // the longest first
+type tally struct {
+	classes []class // the longest first
+	// steady is the longest time for which the flow has kept up without any long wait.
+	steady time.Duration
+}
 
 type class struct {
 	index   int
@@ -79,7 +83,7 @@ func (t *tally) find(index int) (i int, found bool) {
 	return slices.BinarySearchFunc(t.classes, index, func(c class, index int) int { return index - c.index })
 }
 
-func (t *tally) clone() tally { return tally{slices.Clone(t.classes)} }
+func (t *tally) clone() tally { return tally{slices.Clone(t.classes), t.steady} }
 
 // reweigh gives the waits another total weight, in the same proportions.
 func (t *tally) reweigh(total float64) {
@@ -124,7 +128,7 @@ type rhythm struct {
 }
 
 // rhythm returns the habit among pauses. Two outages in a night are not a habit: the rarer a pause is, the more of the time
-// it must take.
+// it must take. A job is idle for far longer than it keeps up, so a pause of a flow that has been steady must be routine.
 func (t *tally) rhythm() (r rhythm) {
 	total, count := t.weightFrom(0), 0
 	for _, c := range t.classes {
@@ -132,6 +136,9 @@ func (t *tally) rhythm() (r rhythm) {
 			continue
 		}
 		count += c.count
+		if c.longest >= Default && c.longest < idleFactor*t.steady && count < routineRecurrences {
+			continue
+		}
 		others := 1.0
 		if weight := t.weightFrom(c.longest / 2); weight < total {
 			one := weight / float64(count) // one pause can be an outage, so the other pauses must be typical without it

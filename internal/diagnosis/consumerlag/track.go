@@ -41,6 +41,8 @@ type Track struct {
 	// hasRecord reports that a point had the timestamp of a record after the offset.
 	hasRecord bool
 	isDeleted bool // the log starts after the offset
+	// followsUnread reports that the reader has no offset, and can have been meant to read records before that of the track.
+	followsUnread bool
 	// excused is the time since the last move in which the reader could not make progress, and excusedUntil its end.
 	excused      time.Duration
 	excusedUntil int64
@@ -101,6 +103,8 @@ type Point struct {
 	Since time.Time
 	// Start is the first offset of the log.
 	Start int64
+	// IsOrigin reports that the reader has no offset, and that Offset is the first record which it was meant to read.
+	IsOrigin bool
 	// HasPassedDeleted reports that a commit of a history has passed records that are deleted by now.
 	HasPassedDeleted bool
 }
@@ -123,6 +127,7 @@ func (t *Track) Add(p Point) {
 	}
 	t.confirmed, t.unread = max(t.confirmed, at), max(t.unread, t.offset, p.Unread)
 	t.hasRecord, t.isDeleted = p.IsRecord, p.Start > t.unread
+	t.followsUnread = p.IsOrigin && p.Offset > 0
 	t.keepNext(p, lastSeen)
 }
 

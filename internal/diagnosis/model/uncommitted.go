@@ -110,6 +110,10 @@ func (c *Cluster) followOrigin(u *Cursor, began time.Time) {
 	if u.Owner != nil {
 		u.Track.Reader = u.Owner
 	}
+	if u.origin < p.Start.V {
+		point.Unread = u.origin
+	}
+	point.IsOrigin = !wasRead
 	u.Track.Add(point)
 }
 

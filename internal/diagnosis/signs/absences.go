@@ -27,7 +27,7 @@ func describeAbsence(q *check.Pass, p *consumerlag.Present, all []*model.Cursor)
 	p.Successor = successorOf(q, u)
 	p.IsUnused = !p.IsNamed && (isLeftOver(q, all, p.LastSeen) || wasOnlyMoved(q, all, p.LastSeen) || isOneOfSeries(q, u))
 	hasFailedAt := func(u *model.Cursor) bool {
-		return u.Owed() > 0 && IsAtSuspect(u) && p.LastSeen.After(q.Now.Add(-WaitOf(q, u).Duration))
+		return u.Owed() > 0 && IsAtSuspect(u) && q.Now.Sub(p.LastSeen) < WaitOf(q, u).Duration+consumerlag.Strict
 	}
 	if slices.ContainsFunc(all, hasFailedAt) {
 		p.Patience = consumerlag.Default // a job would not have left that record for its next run

@@ -82,9 +82,12 @@ func standstills(q *check.Pass, u *model.Cursor, head *consumerlag.Head) (all []
 		s.Stops = append(s.Stops, e)
 		if v != nil {
 			s.Freed = v.Freed
-			if s.IsPill || s.IsDeserted() { // both show a cause of their own
+			switch {
+			case s.IsPill && e.Ending == episode.OffsetMoved: // no outage has kept the group from passing that record
+				s.Pause += max(v.FullPause, e.End.Sub(e.Start))
+			case s.IsPill, s.IsDeserted(): // both show a cause of their own
 				s.Pause += v.FullPause
-			} else {
+			default:
 				s.Pause += v.Pause
 			}
 		}
@@ -327,7 +330,8 @@ func (s *Standing) continueStop(q *check.Pass) {
 	first := slices.MinFunc(open, func(a, b *standstill) int { return a.Start().Compare(b.Start()) })
 	s.Since = first.Start().Told()
 	due := s.Since.Add(episode.Restart)
-	getsTime := q.Window > 0 && first.FollowsRepair() || s.HasReader && first.First().FollowsMove
+	precedesMove := func(v *standstill) bool { return !v.First().FollowsMove && v.Start().Compare(first.Start()) == 0 }
+	getsTime := q.Window > 0 && first.FollowsRepair() || s.HasReader && !slices.ContainsFunc(open, precedesMove)
 	if s.State == consumerlag.Stopped && getsTime && lastSight(q, first.cursor).Before(due) {
 		s.State, s.Lacks, s.IsOverdue, s.Until = consumerlag.NotKnown, consumerlag.LacksTime, false, due
 	}

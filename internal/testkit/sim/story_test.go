@@ -87,6 +87,18 @@ func TestRareStoriesWithOutages(t *testing.T) {
 		"a group meets the next pill soon after a skip":             {23, 133},
 		"a group stays one record behind because it cannot commit":  {21, 499},
 		"a writer stays down after an outage, and copies old times": {22, 71},
+		"two stops of a steady group are no habit":                  {61129, 189},
+		"a stop resembles one that a new member has ended":          {61129, 828},
+		"a retry of commits follows a long pause":                   {61129, 49},
+		"a producer retries with its old timestamps":                {61129, 883},
+		"a group is only listed after the outage":                   {61129, 738},
+		"retention deletes the records of a new partition":          {32, 429},
+		"a pill outlasts the history of the members":                {32, 463},
+		"a check follows the skip of a pill in a share group":       {33, 674},
+		"an outage ends during a check":                             {33, 37},
+		"an outage covers most of a stop at a pill":                 {33, 539},
+		"the producer of a slow group pauses":                       {33, 387},
+		"a broker fails while kscope has no link":                   {34, 722},
 	} {
 		s, err := newLab(t).Tell(sim.DrawStory(c.seed, c.number, sim.WithCluster))
 		if err != nil {

@@ -70,7 +70,13 @@ func explainStop(q *check.Pass, f *check.Draft, s *signs.Standing, all []*model.
 		return left.After(arrived.Add(-briefestPause))
 	}
 	if s.HasReader || left.IsZero() || slices.ContainsFunc(all, wasMet) {
-		compareRecord(q, f, s, all, s.HasReader || keepsEnding, s.HasReader || !left.IsZero())
+		// Without a history of the members, a suspect that ended the commits on its arrival shows that one of them has got it.
+		hasEndedCommits := func(u *model.Cursor) bool {
+			moved, _ := u.Track.Stood()
+			return !u.Track.WasMoved() && u.Track.Arrival(signs.Suspect(u)).Sub(moved).Abs() < consumerlag.Strict
+		}
+		hasTried := s.HasReader || !left.IsZero() || slices.ContainsFunc(lists.Where(all, signs.IsAtSuspect), hasEndedCommits)
+		compareRecord(q, f, s, all, s.HasReader || keepsEnding, hasTried)
 	}
 	if !keepsEnding || !f.HasUsualCause() || slices.ContainsFunc(runs, signs.PollsSlowly) {
 		return
