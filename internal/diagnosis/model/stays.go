@@ -57,12 +57,21 @@ const mostSamples = 4
 
 // SampleAt returns the records around an offset at which the group has stood, or nil.
 func (u *Cursor) SampleAt(offset int64) *traffic.Sample {
-	if b := u.Backlog(); b != nil && b.Offset == offset {
-		if b.Sample == nil {
-			return u.Partition.sampleOfOnly(offset)
-		}
+	b := u.Backlog()
+	if b == nil || b.Offset != offset {
+		return u.keptSample(offset)
+	}
+	if b.Sample != nil {
 		return b.Sample
 	}
+	// An earlier sample holds for as long as the log has its record, unless a share group can have finished that.
+	if s := u.keptSample(offset); s != nil && s.Offset >= max(b.First, u.Partition.Start.V) && s.Offset < u.Partition.End.V && !u.IsBound() {
+		return s
+	}
+	return u.Partition.sampleOfOnly(offset)
+}
+
+func (u *Cursor) keptSample(offset int64) *traffic.Sample {
 	all := u.samples
 	if log := u.Partition.Recorded; log != nil {
 		all = log.Stops
@@ -73,14 +82,15 @@ func (u *Cursor) SampleAt(offset int64) *traffic.Sample {
 	return nil
 }
 
-// keepSample keeps the sample of an earlier backlog if the group has left its offset, so that a stop still has its cause after its
-// end.
+// keepSample keeps the sample of an earlier backlog if this round lacks it. So a stop still has its cause after its end, and while
+// its records cannot be read again.
 func (c *Cluster) keepSample(u *Cursor, b *traffic.Backlog) {
-	if b.Offset == u.Committed.V {
+	if b.Offset == u.Committed.V && u.backlog.isKnown() && u.backlog.Sample != nil {
 		return
 	}
 	j := own(c, &u.Jumps)
-	j.samples = append(j.samples[max(len(j.samples)+1-mostSamples, 0):], traffic.Stop{Offset: b.Offset, Sample: *b.Sample})
+	others := slices.DeleteFunc(j.samples, func(s traffic.Stop) bool { return s.Offset == b.Offset })
+	j.samples = append(others[max(len(others)+1-mostSamples, 0):], traffic.Stop{Offset: b.Offset, Sample: *b.Sample})
 }
 
 // recallSamples adds the samples of the stops in a history.

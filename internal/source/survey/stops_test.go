@@ -253,3 +253,39 @@ func TestNamedGroupNeedsNoStartBesideItsNextVersion(t *testing.T) {
 		t.Errorf("got %+v", f)
 	}
 }
+
+// TestPillOutlastsGaps has a group that stands at a poison pill, while kscope loses the sight of it from round 30 to 40, and cannot
+// read the records again afterwards.
+func TestPillOutlastsGaps(t *testing.T) {
+	for name, test := range map[string]struct {
+		gap  func(c *cluster, p *partition, isAway bool)
+		want string
+	}{
+		"the topic is hidden": {func(c *cluster, _ *partition, isAway bool) {
+			c.forbidden = map[bool]string{true: "orders"}[isAway]
+			c.groups["billing"].offsets = map[bool][]int64{false: {50}}[isAway]
+		}, "poison-record"},
+		"a new leader is behind": {func(_ *cluster, p *partition, isAway bool) {
+			p.end = map[bool]int64{true: 100, false: 101}[isAway]
+		}, "poison-record"},
+		"retention deletes the pill": {func(_ *cluster, p *partition, _ bool) { p.start = 51 }, "poison-record consumer-stalled"},
+	} {
+		c, p, s := withLog(t, 50)
+		p.write(plain, slices.Concat(values(50, `{"id":1}`), []string{"POISON"}, values(50, `{"id":1}`))...)
+		var causes []string
+		c.events(s, 70, func(v service, round int) {
+			if round >= 30 {
+				c.denied["Fetch"] = "TOPIC_AUTHORIZATION_FAILED"
+				test.gap(c, p, round < 40)
+			}
+			for f := range v.Incidents().Findings() {
+				if f.Rule == "stalled" && f.Severity > finding.Notice {
+					causes = append(causes, f.Cause)
+				}
+			}
+		})
+		if got := strings.Join(slices.Compact(causes), " "); got != test.want {
+			t.Errorf("%s: got the causes %q, want %q", name, got, test.want)
+		}
+	}
+}
