@@ -65,6 +65,7 @@ type Draft struct {
 	Places   []model.Place
 	Outage   *Outage
 	PartOf   *Outage               // that of the finding which stands for this one and others
+	Awaits   string                // the id of the failed broker that the client waits for, in a cluster that is asked
 	Node     *model.Node           // the node that has lost its partitions
 	Input    *model.Group          // the group whose records the client processes, if the finding is about the output
 	Relay    *guarantees.Relay     // the relay whose input or output the finding is about

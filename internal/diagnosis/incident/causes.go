@@ -124,6 +124,17 @@ func (c *causes) wholeOf(f *item) *item {
 	return lists.Find(c.outages[f.Rule.Name], func(whole *item) bool { return whole.Outage == f.PartOf })
 }
 
+// awaitedBy returns the outage of the broker that the client of f waits for, or nil.
+func (c *causes) awaitedBy(f *item) *item {
+	if f.Awaits == "" {
+		return nil
+	}
+	return lists.Find(c.outages[anyFault], func(o *item) bool {
+		isAwaited := o.Subject.Node == f.Awaits || o.Outage.IsAt(f.Awaits)
+		return nodeOutages.selects(o) && isAwaited && signs.Explains(o.Outage, f.Last, c.q.Now)
+	})
+}
+
 // ofParty returns a finding about the client or the group of f, or nil. The same topic is not enough.
 func (c *causes) ofParty(f *item, admits func(effect, cause *item) bool, rules ...string) *item {
 	party := *f

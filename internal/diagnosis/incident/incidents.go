@@ -62,7 +62,7 @@ func linkFindings(q *check.Pass, found []*item) (heads []*item) {
 			heads = append(heads, f)
 			continue
 		}
-		cause := cmp.Or(c.wholeOf(f), c.of(f, CausesOf(f.Rule.Name), c.meetsProvisos))
+		cause := cmp.Or(c.wholeOf(f), c.awaitedBy(f), c.of(f, CausesOf(f.Rule.Name), c.meetsProvisos))
 		if f.Plays(check.RoleRemainder) && cause == nil {
 			if c.isCovered(f) {
 				continue
@@ -99,6 +99,7 @@ func (f *item) adopt(effect *item) {
 	effect.weighByCause(f)
 	effect.borrowSteps(f)
 	f.refineRemedy(effect)
+	f.tellWait(effect)
 
 	head := f.root()
 	if head.Plays(check.RoleExpected) || plannedStops.selects(head) {
@@ -108,6 +109,15 @@ func (f *item) adopt(effect *item) {
 	head.isRaised = head.isRaised || head.Severity == finding.Notice
 	head.weigh(including(effect.Rule.Name, effect.Severity))
 	head.effects = append(head.effects, effect)
+}
+
+// tellWait adds to an outage that a transaction waits for its broker, because the short form names no such effect.
+func (f *item) tellWait(effect *item) {
+	head := f.root()
+	waits := func(o *item) bool { return o.Awaits != "" }
+	if waits(effect) && nodeOutages.selects(f) && !slices.ContainsFunc(head.effects, waits) {
+		head.Show("A transaction {waits|waited} for broker %s, and {blocks|blocked} consumers with read_committed", effect.Awaits)
+	}
 }
 
 // dropBlameOfRecord withdraws the claim of f that a record is at fault, unless its cause is an odd record too.

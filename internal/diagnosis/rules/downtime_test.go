@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/kscope/kscope/internal/diagnosis/finding"
+	scenes "github.com/kscope/kscope/internal/testkit/scene"
 	"github.com/kscope/kscope/internal/testkit/state"
 	"github.com/kscope/kscope/internal/testkit/synth"
 	"github.com/kscope/kscope/internal/traffic"
@@ -212,4 +213,31 @@ func findingsOfPast(t *testing.T, h *traffic.History) []finding.Row {
 	rows := r.Incidents().Rows()
 	noteCases(t, rows)
 	return rows
+}
+
+// TestTransactionOfFailedBroker has a transaction that begins with the second round. Broker 9 has a replica, and was fenced before the first.
+func TestTransactionOfFailedBroker(t *testing.T) {
+	const rounds = `
+brokers 1,2
+partition orders/0 replicas=1,2,9
+repeat 8 every 5s as i
+  tool call ListGroups@4
+  tool metadata orders
+  tool offsets orders/0={{i == 0 ? 40 : 50}}
+  tool offsets orders/0=40 committed
+end
+`
+	for seconds, want := range map[int64]string{10: "node-down", 600: ""} {
+		r := newReport()
+		d := asking(r)
+		d.Past = &traffic.History{From: synth.Start.Add(-time.Hour), To: synth.Start, Background: true}
+		d.Past.Downtime = &traffic.Downtime{Logged: d.Past.From.UnixMilli(), Absences: []traffic.Absence{{Interval: before(seconds, 0), Node: 9}}}
+		(&synth.Recorder{Packets: state.Play(t, codec, rounds)}).Run(t, codec, d)
+		rows := r.Incidents().Rows()
+		noteCases(t, rows)
+		i := slices.IndexFunc(rows, func(f finding.Row) bool { return f.Rule == "open-transaction" })
+		if i < 0 || rows[i].EffectOf() != want {
+			t.Errorf("fenced %d s earlier: want an effect of %q, got\n%s", seconds, want, scenes.Format(rows))
+		}
+	}
 }

@@ -8,6 +8,8 @@ import (
 	"time"
 
 	"github.com/kscope/kscope/fault"
+	"github.com/kscope/kscope/internal/base/lists"
+	"github.com/kscope/kscope/internal/diagnosis/finding"
 	"github.com/kscope/kscope/internal/diagnosis/report"
 	"github.com/kscope/kscope/internal/source/survey"
 	"github.com/kscope/kscope/internal/traffic"
@@ -212,4 +214,40 @@ func TestManyStatusTopics(t *testing.T) {
 		}
 		expect(t, linesOf(r, "task-failed")+linesOf(r, "not-checked"), want)
 	}
+}
+
+// TestTransactionWaitsForBroker has a transaction that stays open from a round on. Broker 2 has a replica of its partition, and leaves the
+// cluster in round 60.
+func TestTransactionWaitsForBroker(t *testing.T) {
+	for opens, want := range map[int]string{58: "node-down", 5: "", 110: ""} {
+		c, p, s := withLog(t, 0)
+		c.groups = nil
+		p.write(plain, values(20, "x")...)
+		c.events(s, 150, func(v service, round int) {
+			switch round {
+			case opens:
+				p.write(plain, values(10, "x")...)
+				p.holds, c.denied["DescribeTransactions"] = 10, "TRANSACTIONAL_ID_AUTHORIZATION_FAILED"
+			case 60:
+				delete(c.addrs, 2)
+				p.inSync = []any{1}
+			case 150:
+				f := lists.Find(v.Incidents().Rows(), func(f finding.Row) bool { return f.Rule == "open-transaction" })
+				if f.Finding == nil || f.EffectOf() != want {
+					t.Errorf("opened in round %d: want an effect of %q, got\n%s", opens, want, summary(v.Report))
+				}
+				if has := strings.Contains(summary(v.Report), "A transaction waits for broker 2"); has != (want != "") {
+					t.Errorf("opened in round %d: got\n%s", opens, summary(v.Report))
+				}
+			}
+		})
+	}
+}
+
+func TestTransactionNamesBrokerThatWasDown(t *testing.T) {
+	c, p, s := withLog(t, 0)
+	p.write(plain, values(20, "x")...)
+	c.groups, c.txn, p.holds, p.inSync = nil, "pay", 10, []any{1}
+	delete(c.addrs, 2)
+	expect(t, linesOf(afterTwentyRounds(t, s), "open-transaction"), "warning open-transaction: …Its producer may wait for broker 2…")
 }

@@ -31,7 +31,7 @@ var OpenTransaction = &check.Rule{
 		"%v. If it has ended, the limit is %v. If its producer still writes to it within its timeout, it is one "+
 		"level less severe, and should not be aborted. A history shows one that was committed if a group has stood still for its time.",
 		holdTime, holdTimeFromStart, signs.EndedHoldTime),
-	Cases: []*check.Case{caseBlocksReader, caseNoMarker, caseHanging, caseBlocksNobody, caseStillWriting},
+	Cases: []*check.Case{caseBlocksReader, caseNoMarker, caseHanging, caseBlocksNobody, caseStillWriting, caseAwaitsBroker},
 	Find:  findOpenTransaction,
 }
 
@@ -111,6 +111,9 @@ func findOpenTransaction(q *check.Pass) {
 			f.Is(caseStillWriting)
 			f.Say("Its producer still writes, and the timeout is %s", words.Duration(t.Timeout.V))
 			continue // it does not hang
+		}
+		if q.Asked && !f.Holds(caseHanging) && blameBroker(q, f, t, p, &h) {
+			continue // its producer is not at fault
 		}
 		isByDesign := isInTime && signs.RoleOf(q, f).Habit(q.Rule.Name) != nil
 		if lasts && !isByDesign {
