@@ -2,6 +2,7 @@ package trafficcmd
 
 import (
 	"cmp"
+	"slices"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -47,7 +48,7 @@ func (p *Pipeline) printShort(to *term.Screen) (err error) {
 	urgent, notices := finding.Urgent(all)
 	own, others := p.Report.SetAside(urgent)
 	out.Short(own)
-	out.Lines(hasTable && own == nil && !hasFacts, report.Sentences(append(report.Silences(notices), v.Limits...))...)
+	out.Lines(hasTable && own == nil && !hasFacts, report.Sentences(slices.Concat(report.Silences(notices), report.Hints(notices), v.Limits))...)
 	if others != "" {
 		if p.app.RepeatsGroup() {
 			others += " --explain" // its short form would be this one again

@@ -34,6 +34,7 @@ type Draft struct {
 	NamesCause  bool
 	IsTimed     bool
 	IsSilence   bool
+	IsHint      bool
 	IsWhole     bool // a stop that is over has had all partitions of its flow in which records waited
 
 	IsAftermath   bool // see finding.Flow

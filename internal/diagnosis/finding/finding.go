@@ -151,6 +151,8 @@ type Heading struct {
 	Leads bool
 	// IsSilence reports a topic that has got no record since First, after a steady rhythm. The short form names it.
 	IsSilence bool
+	// IsHint reports a notice that is the only trace of what can have been a fault. The short form has its text.
+	IsHint bool
 }
 
 // Flow describes the state that package consumerlag has found for the group of a finding.

@@ -69,7 +69,7 @@ func (f *item) finding(q *check.Pass) *finding.Finding {
 	out.Flow.IsWholeStop = !f.wholeStopOnset().IsZero()
 	out.Flow.IsStanding = f.Standing != nil && f.Standing.IsStanding() || f.Story.Is(episode.Stop)
 	followsStop := f.IsAftermath || f.Standing != nil && f.Standing.FollowsStop()
-	out.IsSilence = f.IsSilence
+	out.IsSilence, out.IsHint = f.IsSilence, f.IsHint
 	out.Flow.IsAftermath = followsStop && !f.NamesCause
 	if f.parent != nil && !recordEffects.selects(f.root()) {
 		out.DropLeads()

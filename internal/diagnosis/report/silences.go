@@ -33,3 +33,13 @@ func Silences(notices finding.Incidents) (sentences []string) {
 	}
 	return sentences
 }
+
+// Hints returns the texts of the notices that are the only traces of what can have been faults.
+func Hints(notices finding.Incidents) (sentences []string) {
+	for f := range notices.Findings() {
+		if f.IsHint {
+			sentences = append(sentences, f.Text)
+		}
+	}
+	return sentences
+}

@@ -81,7 +81,7 @@ func TestPastOutages(t *testing.T) {
 		"notice over=true Brokers 1 and 2 were restarted in order": {
 			Absences: []traffic.Absence{{Interval: before(600, 580), Node: 1, Planned: true}, {Interval: before(500, 480), Node: 2, Planned: true}},
 		},
-		"notice over=true Leaders changed at about 11:50:00 and between 11:52:00 and 11:54:00": {
+		"notice over=true Leaders changed at about 11:50:00 and between 11:52:00 and 11:54:00, as when brokers stop or return": {
 			Elections: []traffic.Interval{before(600, 595), before(590, 585), before(480, 360)},
 		},
 		"error over=true The controllers had no working leader for 60 s, so no leader of a partition could change": {

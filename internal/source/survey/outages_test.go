@@ -251,3 +251,23 @@ func TestTransactionNamesBrokerThatWasDown(t *testing.T) {
 	delete(c.addrs, 2)
 	expect(t, linesOf(afterTwentyRounds(t, s), "open-transaction"), "warning open-transaction: …Its producer may wait for broker 2…")
 }
+
+// TestElectionsWithoutInternalTopics has a user who may only see one topic and its group.
+func TestElectionsWithoutInternalTopics(t *testing.T) {
+	for name, change := range map[string]func(*survey.Source){
+		"the cluster": func(*survey.Source) {},
+		"a group":     ofGroup("billing"),
+		"no records":  func(s *survey.Source) { s.FetchLimit = 0 },
+	} {
+		t.Run(name, func(t *testing.T) {
+			s := newStory(t)
+			s.topics["orders"][0].elect(1000)
+			s.play(healthy)
+			s.topics = map[string][]*partition{"orders": s.topics["orders"]}
+			r := s.ask(change)
+			_, notices := finding.Urgent(r.Incidents())
+			expect(t, strings.Join(report.Hints(notices), "\n"), "Leaders changed at about …, as when brokers stop or return")
+			expect(t, strings.Join(r.Verdict().Limits, " "), "…Not checked: which brokers were down (…")
+		})
+	}
+}

@@ -340,8 +340,9 @@ func reportElections(q *check.Pass, all []traffic.Interval) {
 			times = append(times, "at about "+words.ClockBefore(from, q.Now))
 		}
 	}
-	f := reportPast(q, traffic.Interval{From: all[0].From, To: all[len(all)-1].To}, "leaders changed %s", words.Some(times))
+	f := reportPast(q, traffic.Interval{From: all[0].From, To: all[len(all)-1].To}, "leaders changed %s, as when brokers stop or return", words.Some(times))
 	markRoutine(f)
-	f.Say("The records have new leader epochs, as when a broker stops or returns")
+	f.IsHint = true
+	f.Say("The records have new leader epochs")
 	f.Remedy = "Nothing, if brokers were restarted or partitions were moved. Otherwise find the reason in the logs of the brokers."
 }

@@ -68,7 +68,7 @@ func (s *Search) Finish(ctx context.Context, p *offsets.Present, r past.Result) 
 	h.Downtime = d
 	if d.Logged == 0 || h.From.UnixMilli() < d.Logged && !s.ledger.isWhole {
 		d.Elections = unlogged(electionsIn(r), d)
-		h.Unseen = append(h.Unseen, unseen(err))
+		h.Unseen = slices.Insert(h.Unseen, 0, unseen(err)) // the short form only has the first ones
 	}
 	isOver := func(v traffic.Interval) bool { return v.To != 0 && v.To < h.From.UnixMilli() }
 	d.Absences = slices.DeleteFunc(d.Absences, func(a traffic.Absence) bool { return isOver(a.Interval) })
