@@ -13,12 +13,16 @@ import (
 type Item struct {
 	Event    Event
 	Incident *Incident // for an end, the form of the incident that has explained it best
+	// IsWorse reports a change in which only the severity has risen.
+	IsWorse bool
 }
 
 // Bulletin follows the errors and warnings of a watch as incidents, however their findings change. An incident ends
 // when it is over. One that becomes a notice only ends if that shows a recovery. The zero value has none.
 type Bulletin struct {
 	open map[int]*entry // by Incident.ID
+	// ended has the IDs of the warnings and errors whose end has had its line, for as long as the rounds have them in any form.
+	ended map[int]bool
 }
 
 // entry is an incident that has begun.
@@ -46,12 +50,15 @@ func (b *Bulletin) Update(all Incidents) (items []Item) {
 	before := b.open
 	goOn := map[int]bool{}
 	b.open = map[int]*entry{}
+	if b.ended == nil {
+		b.ended = map[int]bool{}
+	}
 	isResumed := resume(before, all)
 	for _, in := range lists.Where(all, func(in *Incident) bool { return in.Severity() > Notice }) {
 		if isResumed[in.ID] {
 			continue
 		}
-		e := cmp.Or(before[in.ID], &entry{})
+		e := cmp.Or(before[in.ID], &entry{isOver: b.hasEnded(in)})
 		delete(before, in.ID)
 		items = append(items, e.update(in)...)
 		b.open[in.ID] = e
@@ -79,9 +86,31 @@ func (b *Bulletin) Update(all Incidents) (items []Item) {
 			items = append(items, e.end())
 		}
 	}
+	b.noteEnds(all, items)
 	// The last line about a group must not be an end while another incident of the group goes on.
 	slices.SortStableFunc(items, func(a, b Item) int { return cmp.Compare(a.turn(), b.turn()) })
 	return items
+}
+
+// hasEnded reports whether an incident is over, and has only warnings and errors whose end has had its line. It can have been a notice since.
+func (b *Bulletin) hasEnded(in *Incident) bool {
+	return in.IsOver() && !in.Has(func(f *Finding) bool { return f.Severity > Notice && !b.ended[f.ID] })
+}
+
+// noteEnds updates b.ended after a round.
+func (b *Bulletin) noteEnds(all Incidents, items []Item) {
+	ended := maps.Clone(b.ended)
+	for _, item := range lists.Where(items, func(item Item) bool { return item.Event == Ends }) {
+		for f := range item.Incident.All() {
+			ended[f.ID] = ended[f.ID] || f.Severity > Notice
+		}
+	}
+	clear(b.ended)
+	for f := range all.Findings() {
+		if ended[f.ID] {
+			b.ended[f.ID] = true
+		}
+	}
 }
 
 // resume passes the entry of an incident that could not be checked to a new one with the same rule and subject. The gap only divides
@@ -143,9 +172,9 @@ func (e *entry) update(in *Incident) []Item {
 		case !isNew && e.isMoment():
 			return nil
 		case e.isMoment(): // the incident was a single event, and its group can still be in trouble
-			return []Item{{Begins, in}}
+			return []Item{{Event: Begins, Incident: in}}
 		}
-		return []Item{{Ends, in}}
+		return []Item{{Event: Ends, Incident: in}}
 	}
 	if isNew || wasOver {
 		*e = entry{worst: in, course: in.Course}
@@ -160,7 +189,7 @@ func (e *entry) update(in *Incident) []Item {
 	why := explanation{in.Severity(), cmp.Or(now.origin.Cause, now.origin.Rule), now.lead.pills()}
 	if since := now.lead.UncheckedSince; !since.Equal(e.unchecked) && !since.IsZero() && in.Course.Seen.Sub(since) >= leastUnchecked {
 		e.unchecked = since
-		return []Item{{Changes, in}}
+		return []Item{{Event: Changes, Incident: in}}
 	}
 	isNewGist := now.lead.Gist != "" && now.lead.Gist != e.gist
 	e.gist = cmp.Or(now.lead.Gist, e.gist)
@@ -171,9 +200,11 @@ func (e *entry) update(in *Incident) []Item {
 	e.phase = phaseOf(now.lead)
 	e.told = append(e.told, why)
 	if len(e.told) == 1 {
-		return []Item{{Begins, in}}
+		return []Item{{Event: Begins, Incident: in}}
 	}
-	return []Item{{Changes, in}}
+	last := e.told[len(e.told)-2]
+	isSame := last.cause == why.cause && last.pills == why.pills && !isNewGist && !isOutdated
+	return []Item{{Event: Changes, Incident: in, IsWorse: isSame && why.severity > last.severity}}
 }
 
 // isMoment reports whether an incident is a single loss of data, which has no end that is worth a line.
@@ -186,7 +217,7 @@ func (e *entry) isMoment() bool {
 func (e *entry) end() Item {
 	in := e.worst.Clone()
 	in.Course = e.course
-	return Item{Ends, in}
+	return Item{Event: Ends, Incident: in}
 }
 
 func isEndedState(f *Finding) bool { return f.Flow.IsState && f.Story.HasEnded() }

@@ -148,6 +148,10 @@ func (p *Printer) Item(at time.Time, item Item) {
 		text = withClause(text, "; ", in.Course.EndText())
 	case in.uncheckedText() != "":
 		text += "; that " + in.uncheckedText()
+	case item.IsWorse && in.lead.IsTimed:
+		text += "; that is now an error"
+	case item.IsWorse:
+		text += "; that is now an error, after " + in.Course.LengthText()
 	case len(facts) > 0 && in.lead.NamesCause:
 		text += ": " + facts[0]
 	}

@@ -433,3 +433,30 @@ func TestLineOfALogDoesNotDisplaceWhatDecides(t *testing.T) {
 		t.Errorf("got %+v", b.Lines)
 	}
 }
+
+// TestWatchRepeatsNoLine has a warning that becomes an error, and whose form is a notice for one round after its end.
+func TestWatchRepeatsNoLine(t *testing.T) {
+	failure := down()
+	failure.ID, failure.Severity = 1, finding.Error
+	warning, over := failure, failure
+	warning.Severity, over.IsOver = finding.Warning, true
+	faded := over
+	faded.Severity = finding.Notice
+	var text strings.Builder
+	var bulletin finding.Bulletin
+	p := finding.NewPrinter(&text, view.Options{})
+	for _, f := range []finding.Finding{warning, failure, faded, over, over} {
+		round := afterFiveMinutes(f)
+		round[0].ID = 1
+		for _, item := range bulletin.Update(round) {
+			p.Item(noon, item)
+		}
+	}
+	if err := p.Flush(); err != nil {
+		t.Fatal(err)
+	}
+	lines := strings.Split(strings.TrimSpace(text.String()), "\n")
+	if len(lines) != 3 || !strings.Contains(lines[1], "; that is now an error, after 5 min") || !strings.Contains(lines[2], " over ") {
+		t.Errorf("got\n%s", &text)
+	}
+}
