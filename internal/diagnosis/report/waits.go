@@ -34,12 +34,13 @@ func (r *Report) Waits(left, longest time.Duration) []traffic.Wait {
 			lacksCommits := !isPrompt && needsCommits(q, s, hasHistory)
 			return matters && (lacksCommits || canChange(s, left))
 		}
+		decidable := signs.DecidableFor(q, q.GroupOutages(g.Name))
 		switch {
 		case g.Status.Rebalancing.IsOngoing(), lacksPast, slices.ContainsFunc(signs.StandingsOf(q, g), isOpen):
-			q.Await(words.GroupName(g), left)
+			q.Await(words.GroupName(g), decidable)
 		case hasFinding[g.Name]:
 			// Rules take a state for lasting if it has held for most of a check, however short that is.
-			q.Await(words.GroupName(g), longest-q.Now.Sub(lastChange(g)))
+			q.Await(words.GroupName(g), min(decidable, longest-q.Now.Sub(lastChange(g))))
 		}
 	}
 	isNamed := func(g *model.Group) bool { return slices.Contains(q.Named, g.Name) }

@@ -2,6 +2,7 @@ package signs
 
 import (
 	"slices"
+	"time"
 
 	"github.com/kscope/kscope/internal/base/lists"
 	"github.com/kscope/kscope/internal/diagnosis/check"
@@ -87,4 +88,17 @@ func ShowsPause(q *check.Pass, p model.SharedPause) bool {
 	return slices.ContainsFunc(p.Groups, func(name string) bool {
 		return q.View.Includes(&episode.Episode{ID: episode.ID{Group: name, Kind: episode.Stop}, End: episode.At(p.To)})
 	})
+}
+
+// DecidableFor returns for how long further polls of a check can decide anything about what depends on some outages. Nothing is judged
+// while a partition does not work. If it may still take writes, a commit soon shows that.
+func DecidableFor(q *check.Pass, all model.Outages) time.Duration {
+	const nextPoll = 2 * time.Second
+	switch o := all.Present(); {
+	case o == nil, o.Kind < model.LastReplica: // the leaders of a broker that does not respond are about to move
+		return q.Left
+	case o.Kind == model.LastReplica:
+		return autoCommit + nextPoll - q.Now.Sub(o.First)
+	}
+	return 0
 }

@@ -125,3 +125,41 @@ func TestNewWaitsDoNotProlongACheck(t *testing.T) {
 		t.Errorf("got %q, want %q", got, want)
 	}
 }
+
+// TestCheckDoesNotWaitForAnOutage has a group without a history and an open transaction, for which a check otherwise waits until its end.
+func TestCheckDoesNotWaitForAnOutage(t *testing.T) {
+	for name, test := range map[string]struct {
+		inSync      []any
+		seesConfigs bool
+		least, most time.Duration
+	}{
+		"one broker is down":    {[]any{1, 2}, false, longestCheck, longestCheck},
+		"writes may be refused": {[]any{1}, false, time.Second, longestCheck / 2},
+		"writes are refused":    {[]any{1}, true, 0, 0},
+	} {
+		c, p, s := withLog(t, 5)
+		p.write(plain, values(20, "x")...)
+		p.replicas, p.inSync, p.holds, c.txn, c.minimum = []any{1, 2, 3}, test.inSync, 10, "pay", "2"
+		if len(p.inSync) == 1 {
+			delete(c.addrs, 2)
+		}
+		if test.seesConfigs {
+			c.topics[coordinatorlog.Offsets] = []*partition{{leader: 1, replicas: p.replicas, inSync: p.inSync}}
+		} else {
+			c.denied["DescribeConfigs"] = "TOPIC_AUTHORIZATION_FAILED"
+		}
+		s.Watch = false
+		r := report.New(codec, "4.4")
+		if err := c.runWith(s, 2, nil, r); err != nil {
+			t.Fatal(err)
+		}
+		var left time.Duration
+		waits := r.Waits(longestCheck, longestCheck)
+		for _, w := range waits {
+			left = max(left, w.Left)
+		}
+		if left < test.least || left > test.most {
+			t.Errorf("%s: it waits for %v", name, waits)
+		}
+	}
+}

@@ -23,7 +23,8 @@ func awaitTransactions(q *check.Pass) {
 			continue // it hangs
 		}
 		if patientReader(q, p, &p.Held) == nil { // otherwise the state of that reader decides
-			q.Await(fmt.Sprintf("the open transaction in %s at offset %d", p.Place, p.Held.Offset), q.Left)
+			left := signs.DecidableFor(q, q.PartitionOutages(p.Place))
+			q.Await(fmt.Sprintf("the open transaction in %s at offset %d", p.Place, p.Held.Offset), left)
 		}
 	}
 }
