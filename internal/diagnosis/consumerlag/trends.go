@@ -76,7 +76,7 @@ func (j *judge) trend() (s Standing, ok bool) {
 	isTooEarly := part.length() < j.Tolerance.Wait && !j.AtLeast
 	if isCut && (isTooEarly || c.beganAtRest() && !c.isLossy && !isLevel) {
 		s = j.awaitsTrend(part, c.onset()) // the stop explains the backlog, and nothing shows that the reader is too slow
-		s.IsOverdue = j.Wait > j.Tolerance.Wait && wasStopped
+		s.IsOverdue = j.Wait > max(j.Tolerance.Wait, overdue(j.Usual)) && wasStopped
 		return s, true
 	}
 	// A flow that has stopped or lost records is only better when it catches up.
