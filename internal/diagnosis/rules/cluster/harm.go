@@ -111,6 +111,9 @@ func (h *harm) tell(q *check.Pass, f *check.Draft) {
 	if offline := lists.Map(h.byKind[model.Offline], placeOf); offline != nil && kind != model.Offline {
 		text = finding.Phrasef("%s. %s", text, signs.Loss{Offline: offline}.Facts()[0])
 	}
+	if kind == model.Offline && h.byKind[model.LastReplica] != nil {
+		text = finding.Phrasef("%s, and %s", text, h.clause(model.LastReplica))
+	}
 	f.ShowFirst("%s", text)
 	f.Note("The partitions {are|were} %s", words.Places(lists.Map(h.byKind[kind], placeOf)))
 }
