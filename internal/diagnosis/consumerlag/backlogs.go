@@ -110,6 +110,16 @@ func (t *Track) risingBacklog() (episode.Episode, bool) {
 	return e, isOpen && t.climb.IsRising()
 }
 
+// interruptedBacklog returns the rising backlog of a track if it had lasted for a while before an outage, and that has just ended.
+func (t *Track) interruptedBacklog() (episode.Episode, bool) {
+	e, isRising := t.risingBacklog()
+	if !isRising {
+		return e, false
+	}
+	excuses, lately := t.OutageExcuses(), t.confirmed-int64(Default)
+	return e, excuses.Inside(lately, t.confirmed) > 0 && excuses.Outside(e.Start.Time().UnixNano(), t.confirmed) >= Default
+}
+
 // rewoundBacklog returns the last backlog of a track if it has not drained, and the reader has just been moved back.
 func (t *Track) rewoundBacklog() (episode.Episode, bool) {
 	move := lists.FindLast(t.flow.ended, func(e Ended) bool { return e.Track == t && e.IsMove() })

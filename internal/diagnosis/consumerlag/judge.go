@@ -102,6 +102,11 @@ func (j *judge) state() Standing {
 	if earlier, ok := j.earlierDecline((*Track).rewoundBacklog); ok && s.State != CatchesUp {
 		return earlier
 	}
+	if s.State == NotKnown {
+		if earlier, ok := j.earlierDecline((*Track).interruptedBacklog); ok {
+			return earlier
+		}
+	}
 	if hasTrend {
 		return s
 	}

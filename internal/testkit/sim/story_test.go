@@ -99,6 +99,7 @@ func TestRareStoriesWithOutages(t *testing.T) {
 		"an outage covers most of a stop at a pill":                 {33, 539},
 		"the producer of a slow group pauses":                       {33, 387},
 		"a broker fails while kscope has no link":                   {34, 722},
+		"a slow group has just come out of an outage":               {34, 372},
 	} {
 		s, err := newLab(t).Tell(sim.DrawStory(c.seed, c.number, sim.WithCluster))
 		if err != nil {
