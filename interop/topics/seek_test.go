@@ -144,7 +144,7 @@ func TestSeekReleases(t *testing.T) {
 			f.SetOffsets("replayer", "replay", 1)
 			f.expectSeek("replayer", "replay --to -1h --write", "repeats 1 record", 0)
 			f.expectSeek("replayer", "replay --to end --write", "skips 9 records", 9)
-			f.expectSeek("replayr", "replay --to end --write", "did you mean replayer?\nexit status 2", -1)
+			f.expectSeek("replayr", "replay --to end --write", "did you mean replayer? For a new group, add --create\nexit status 2", -1)
 			f.expectSeek("replayer", "replay --to none --write", removal.text, removal.offset)
 		})
 	}
