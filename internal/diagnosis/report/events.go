@@ -206,13 +206,23 @@ func (h *histories) followOffset(c *model.Cluster, u *model.Cursor, since time.T
 	case !hasMoved && !isStopped && isStanding(u, h.until):
 		e.Kind = groupevents.Stopped
 		e.Lasted = h.until
-		if !u.HasMoved() || c.IsInFirstPoll(u.Moved) && !u.Group.IsRecalledAt(u.Moved) { // the group can have stood there before the first poll
+		// The group can have stood there before the first poll, or before its members returned.
+		if !u.HasMoved() || c.IsInFirstPoll(u.Moved) && !u.Group.IsRecalledAt(u.Moved) || hasStoodBefore(u) {
 			e.Bound = prose.Upper
 		}
 	default:
 		return
 	}
 	h.add(u.Group.Name, e)
+}
+
+// hasStoodBefore reports whether a cursor has come to its offset well before the time Moved, which the return of its members resets.
+func hasStoodBefore(u *model.Cursor) bool {
+	if u.Track == nil {
+		return false
+	}
+	from, _ := u.Track.Stood()
+	return u.Moved.Sub(from) > consumerlag.Strict
 }
 
 // isStanding reports whether a group has members, and has stayed at a record for longer than any tolerance allows.
