@@ -17,7 +17,8 @@ func (j *judge) decline(limit time.Duration) (episode.Decline, stretch) {
 	unusual := max(j.pauseAtWork(), episode.Restart)
 	recent, isCut := j.excursion.sinceCut(min(limit, unusual))
 	d := j.openDecline(recent)
-	if d == nil || isCut && len(recent) < leastSamples {
+	hasLasted := func(e episode.Episode) bool { return e.Growth == nil || e.Length() >= episode.LeastBacklog }
+	if !slices.ContainsFunc(d, hasLasted) || isCut && len(recent) < leastSamples {
 		return nil, stretch{}
 	}
 	// The waits show a backlog however slowly they rise. The lag shows it sooner, and also if the times of the records are unknown.
