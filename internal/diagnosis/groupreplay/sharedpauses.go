@@ -72,7 +72,7 @@ func (p *History) findSharedPauses(bystanders []*Replay) {
 		// A coordinator also stores the commits that it cannot confirm, so another group can seem to go on in an outage.
 		isAfterElection := p.followsElection(core) && (isSign || pause.HasStrangers || slices.ContainsFunc(courses, hasResumed))
 		if pause.IsAtElection || isAfterElection || isSign && (pause.HasStrangers || pause.Bystanders > 0) {
-			pause.Own = p.ownTimes(same)
+			pause.Own = ownTimes(same)
 			pauses = append(pauses, pause)
 		}
 	}
@@ -92,14 +92,10 @@ func (p *History) followsElection(s span) bool {
 }
 
 // ownTimes returns the pauses that need no confirmation, by their groups. A partition without a spare replica stops with the first
-// broker that fails, which changes some leader, and waits for the last one that returns.
-func (p *History) ownTimes(same []witness) map[string]model.Period {
+// broker that fails, and waits for the last one that returns.
+func ownTimes(same []witness) map[string]model.Period {
 	all := map[string]model.Period{}
 	for _, w := range lists.Where(same, witness.isDirect) {
-		if elections := p.electionsBefore(w.direct); elections != nil {
-			first := slices.Min(lists.Map(elections, func(e traffic.Interval) int64 { return e.From }))
-			w.direct.from = max(w.direct.from, first-model.Failover.Milliseconds())
-		}
 		old := all[w.Name]
 		all[w.Name] = model.Period{From: model.Earlier(old.From, time.UnixMilli(w.direct.from)), To: model.Later(old.To, time.UnixMilli(w.direct.to))}
 	}

@@ -138,9 +138,13 @@ func compareRecord(q *check.Pass, f *check.Draft, s *signs.Standing, all []*mode
 	}
 }
 
-// hasStoppedAt reports whether the suspect of a cursor has arrived just when the commits of its group stopped.
+// hasStoppedAt reports whether the suspect of a cursor has arrived just when the commits of its group stopped, and no outage has stopped them.
 func hasStoppedAt(q *check.Pass, s *signs.Standing, u *model.Cursor) bool {
 	if signs.Suspect(u) < 0 || s.State != consumerlag.Stopped {
+		return false
+	}
+	since := s.Since.UnixNano()
+	if u.Track.OutageExcuses().Inside(since, since+int64(consumerlag.Default)) >= model.LongPause {
 		return false
 	}
 	wait, isUnknown := u.Track.Wait(signs.Suspect(u), q.Now)
