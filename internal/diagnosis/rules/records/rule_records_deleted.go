@@ -113,9 +113,11 @@ func compactedUnread(q *check.Pass) {
 // loadsTable reports whether a new group reads what another group of its client has got before.
 func loadsTable(r *guarantees.Reading) bool { return signs.FormerReading(r) != nil }
 
-// commitsBeforeStart adds the groups whose committed offsets the start of the log has passed.
+// commitsBeforeStart adds the groups whose committed offsets the start of the log has passed. A group that the last poll has missed can
+// have gone on.
 func commitsBeforeStart(q *check.Pass) {
-	for _, all := range signs.ByReader(q, func(u *model.Cursor) bool { return u.Lost() > 0 }) {
+	isBefore := func(u *model.Cursor) bool { return u.Lost() > 0 && !u.Group.Polled.IsOld(q.Round) }
+	for _, all := range signs.ByReader(q, isBefore) {
 		u, p := all[0], all[0].Partition
 		f := signs.Reads(q, check.SeenAt(u.Committed.Seen, p.Start.Seen), all,
 			"%s {is|was} behind the start of the log on %s: up to %s deleted before it got that far",
