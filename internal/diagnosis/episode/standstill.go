@@ -67,6 +67,11 @@ func (s *Standstill) isRestartFor(move Moment) bool {
 	return -together < before && before < Restart && 0 <= after && after < Restart
 }
 
+// IsRestartAfterMove reports whether a standstill is only the time that the members took to return after a move of its own offset.
+func (s *Standstill) IsRestartAfterMove() bool {
+	return s.First().FollowsMove && s.isRestartFor(s.Start())
+}
+
 // FollowsRepair reports whether a standstill begins with a move, in its own partition or in another one.
 func (s *Standstill) FollowsRepair() bool { return s.First().FollowsMove || !s.from.IsZero() }
 

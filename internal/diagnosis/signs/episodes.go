@@ -101,6 +101,9 @@ func standstills(q *check.Pass, u *model.Cursor, head *consumerlag.Head) (all []
 	if head != nil {
 		add(head.Stop(), nil)
 	}
+	for _, v := range all {
+		v.IsRestart = v.IsRestartAfterMove()
+	}
 	return all
 }
 

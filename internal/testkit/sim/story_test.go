@@ -101,6 +101,8 @@ func TestRareStoriesWithOutages(t *testing.T) {
 		"a broker fails while kscope has no link":                   {34, 722},
 		"a slow group has just come out of an outage":               {34, 372},
 		"a watch begins in a crash loop":                            {35, 309},
+		"members return just after a move":                          {81517, 707},
+		"retention passes an offset that kscope may not read":       {81517, 688},
 		"a partition with one replica fails without an election":    {70423, 835},
 		"an odd record arrives when an outage stops the commits":    {70423, 729},
 		"one commit after a restart shows no decline":               {31, 853},
