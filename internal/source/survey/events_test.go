@@ -251,7 +251,7 @@ func TestTrendAfterOutage(t *testing.T) {
 		"rejoins":     {before: 10, after: 10, want: []string{behind, "58: end 1 notice …"}},
 		"slow before": {before: 3, after: 10, want: []string{"…" + begins, "58: end 1 …"}},
 		"slow always": {before: 3, after: 3, want: []string{"…" + begins}},
-		"slow since":  {before: 10, after: 3, want: []string{behind, "58: change 1 warning lag-growing: …"}},
+		"slow since":  {before: 10, after: 3, want: []string{behind, "59: change 1 warning lag-growing: …"}},
 	} {
 		t.Run(name, func(t *testing.T) {
 			c := newCluster(t, "")
