@@ -134,6 +134,10 @@ func (t *Track) Add(p Point) {
 // WasMoved reports whether the present offset is not known to be from a consumer.
 func (t *Track) WasMoved() bool { return t.origin != episode.ByConsumer }
 
+// WasCommitted reports whether a consumer is known to have committed the present offset at the first time of Stood. Otherwise that can
+// be the time of the first poll, or of a move.
+func (t *Track) WasCommitted() bool { return t.hasMoved && !t.WasMoved() }
+
 // Stood returns when the track came to its offset, and when it was last seen there.
 func (t *Track) Stood() (from, to time.Time) { return time.Unix(0, t.moved), time.Unix(0, t.confirmed) }
 

@@ -70,12 +70,7 @@ func explainStop(q *check.Pass, f *check.Draft, s *signs.Standing, all []*model.
 		return left.After(arrived.Add(-briefestPause))
 	}
 	if s.HasReader || left.IsZero() || slices.ContainsFunc(all, wasMet) {
-		// Without a history of the members, a suspect that ended the commits on its arrival shows that one of them has got it.
-		hasEndedCommits := func(u *model.Cursor) bool {
-			moved, _ := u.Track.Stood()
-			return !u.Track.WasMoved() && u.Track.Arrival(signs.Suspect(u)).Sub(moved).Abs() < consumerlag.Strict
-		}
-		hasTried := s.HasReader || !left.IsZero() || slices.ContainsFunc(lists.Where(all, signs.IsAtSuspect), hasEndedCommits)
+		hasTried := s.HasReader || !left.IsZero() || slices.ContainsFunc(all, hasCommittedUpToSuspect)
 		compareRecord(q, f, s, all, s.HasReader || keepsEnding, hasTried)
 	}
 	if !keepsEnding || !f.HasUsualCause() || slices.ContainsFunc(runs, signs.PollsSlowly) {
@@ -136,6 +131,16 @@ func compareRecord(q *check.Pass, f *check.Draft, s *signs.Standing, all []*mode
 			skipUpToPill(q, f, u)
 		}
 	}
+}
+
+// hasCommittedUpToSuspect reports whether a consumer has committed the offset of a suspect at about the time of its arrival. That shows
+// that the consumer was still reading, also if the history of the members is compacted.
+func hasCommittedUpToSuspect(u *model.Cursor) bool {
+	if !signs.IsAtSuspect(u) || !u.Track.WasCommitted() {
+		return false
+	}
+	moved, _ := u.Track.Stood()
+	return u.Track.Arrival(signs.Suspect(u)).Sub(moved).Abs() < consumerlag.Strict
 }
 
 // hasStoppedAt reports whether the suspect of a cursor has arrived just when the commits of its group stopped, and no outage has stopped them.
