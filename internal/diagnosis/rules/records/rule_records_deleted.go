@@ -113,10 +113,10 @@ func compactedUnread(q *check.Pass) {
 // loadsTable reports whether a new group reads what another group of its client has got before.
 func loadsTable(r *guarantees.Reading) bool { return signs.FormerReading(r) != nil }
 
-// commitsBeforeStart adds the groups whose committed offsets the start of the log has passed. A group that the last poll has missed can
-// have gone on.
+// commitsBeforeStart adds the groups whose committed offsets the start of the log has passed. A watch leaves out the groups that its last
+// poll has missed, because they can have gone on for any time.
 func commitsBeforeStart(q *check.Pass) {
-	isBefore := func(u *model.Cursor) bool { return u.Lost() > 0 && !u.Group.Polled.IsOld(q.Round) }
+	isBefore := func(u *model.Cursor) bool { return u.Lost() > 0 && (q.Window == 0 || !u.Group.Polled.IsOld(q.Round)) }
 	for _, all := range signs.ByReader(q, isBefore) {
 		u, p := all[0], all[0].Partition
 		f := signs.Reads(q, check.SeenAt(u.Committed.Seen, p.Start.Seen), all,
