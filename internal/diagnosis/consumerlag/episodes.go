@@ -118,7 +118,7 @@ func (l trackLog) Written(offset int64) episode.Moment {
 	case a.isKnown && l.isDeleted && offset == l.offset && !l.log.arrival(offset).isKnown:
 		return episode.NotAfter(latest) // the timestamp is that of the first record that is left
 	case a.isKnown && l.followsUnread && offset == l.offset:
-		return episode.NotAfter(latest)
+		return episode.NotAfter(latest) // the reader can also owe earlier records
 	case l.isOnlyBounded(first):
 		a.isKnown = false
 		return episode.Between(time.Time{}, time.Unix(0, l.arrivalAtPace(a)), latest)

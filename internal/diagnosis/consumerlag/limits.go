@@ -35,7 +35,7 @@ const (
 	leastRecurrences = 2
 	// routineRecurrences make a usual pause so certain that it needs no episode.
 	routineRecurrences = 5
-	// idleFactor times the time for which a periodic job keeps up is less than the pause between its runs.
+	// idleFactor is the least ratio of the pause of a periodic job to the time for which each run keeps up.
 	idleFactor = 2
 	// typicalShare of the time is what the pauses of a rhythm take, divided by the number of its repetitions.
 	typicalShare = 0.5

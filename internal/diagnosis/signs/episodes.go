@@ -333,6 +333,7 @@ func (s *Standing) continueStop(q *check.Pass) {
 	first := slices.MinFunc(open, func(a, b *standstill) int { return a.Start().Compare(b.Start()) })
 	s.Since = first.Start().Told()
 	due := s.Since.Add(max(episode.Restart, 2*min(s.Usual, consumerlag.Default)))
+	// The stop of another partition is cut at the move, so it has the same start, but it shows that the group still stands.
 	precedesMove := func(v *standstill) bool { return !v.First().FollowsMove && v.Start().Compare(first.Start()) == 0 }
 	getsTime := q.Window > 0 && first.FollowsRepair() || s.HasReader && !slices.ContainsFunc(open, precedesMove)
 	if s.State == consumerlag.Stopped && getsTime && lastSight(q, first.cursor).Before(due) {
