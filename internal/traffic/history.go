@@ -163,12 +163,15 @@ type Arrival struct {
 	Before int64 `json:"before,omitzero"`
 	// Marker is the time of the broker in the first marker after it. It is 0 if none was read, or if the record is in no transaction that has ended.
 	Marker int64 `json:"marker,omitzero"`
+	// CaughtUp is the highest timestamp in the backlog with which its writer has stored it, as far as that was read. It is 0 if the batches
+	// show no such backlog.
+	CaughtUp int64 `json:"caughtUp,omitzero"`
 }
 
 // Earliest returns the time before which no reader of committed records has got the record. It ignores the timestamps after a time at which
 // the record is known to have been there.
 func (a Arrival) Earliest(latest int64) int64 {
-	earliest := a.Written
+	earliest := max(a.Written, min(a.CaughtUp, latest)) // a reader can get the first records of a backlog before its end
 	for _, at := range []int64{a.Batch, a.Before, a.Marker} {
 		if at <= latest {
 			earliest = max(earliest, at)

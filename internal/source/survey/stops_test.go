@@ -139,6 +139,33 @@ func TestRecordWaitsFromItsBatchOrMarkerOn(t *testing.T) {
 	}
 }
 
+// The group stands at offset 50, with which the backlog of a writer begins. The timestamp of each offset is its second.
+func TestRecordOfACopiedBacklogWaitsFromItsEnd(t *testing.T) {
+	for name, c := range map[string]struct {
+		before, after int // the records in each batch
+		arrived       int64
+	}{
+		"the writer has caught up":      {1, 1, 349},
+		"the writer is still behind":    {1, 50, 399},
+		"the group was behind too":      {50, 1, 349},
+		"all batches take a long while": {50, 50, 149},
+	} {
+		cluster, p, s := withLog(t, 50)
+		cluster.change(func() {
+			for _, part := range [][2]int{{50, c.before}, {300, 100}, {50, c.after}} {
+				for batch := range slices.Chunk(values(part[0], "{}"), part[1]) {
+					p.write(plain, batch...)
+				}
+			}
+		})
+		afterTwentyRounds(t, s).Inspect(func(m *model.Cluster) {
+			if b := m.Cursors()[0].Backlog(); !b.Arrived.Equal(writtenAt(c.arrived)) {
+				t.Errorf("%s: the record has arrived after %v", name, b.Arrived.Sub(epoch))
+			}
+		})
+	}
+}
+
 func TestSkipPassesThePillOfEachPartition(t *testing.T) {
 	for pills, want := range map[int]struct {
 		headline, risk string
@@ -287,5 +314,36 @@ func TestPillOutlastsGaps(t *testing.T) {
 		if got := strings.Join(slices.Compact(causes), " "); got != test.want {
 			t.Errorf("%s: got the causes %q, want %q", name, got, test.want)
 		}
+	}
+}
+
+// Nothing shows that a consumer has ever run, so none can have failed at the record.
+func TestOddRecordThatNoMemberHasMetGetsNoSkip(t *testing.T) {
+	c, p, s := withLog(t, 50)
+	c.groups["billing"].state, c.groups["billing"].members = "Empty", nil
+	p.write(plain, values(50, `{"id":1}`)...)
+	s.Groups = []string{"billing"}
+	var last *finding.Finding
+	c.events(s, 80, func(v service, round int) {
+		if round == 1 {
+			p.write(plain, slices.Concat([]string{"POISON"}, values(50, `{"id":1}`))...)
+		}
+		if all := v.Incidents(); len(all) > 0 {
+			last = all[0].Root()
+		}
+	})
+	if last == nil || last.Rule != "no-members" || last.Severity != finding.Warning || hasSkip(last) {
+		t.Errorf("got %+v", last)
+	}
+}
+
+func TestLossOutlastsAPollThatMissesItsGroup(t *testing.T) {
+	c := newCluster(t, "")
+	c.topics["orders"][0].start, c.topics["orders"][0].end = 150, 200
+	s := c.source()
+	s.TimeLag = true
+	r, err := c.run(s, 3, func(round int) { c.change(func() { c.loading = round == 2 }) })
+	if err != nil || !r.Incidents().Has(func(f *finding.Finding) bool { return f.Rule == "records-deleted" }) {
+		t.Errorf("got %v and %v", err, r.Incidents().Rows())
 	}
 }

@@ -1,11 +1,14 @@
 package sim
 
 import (
+	"iter"
 	"slices"
 	"sort"
 	"time"
 
+	"github.com/kscope/kscope/internal/source/survey/backlog"
 	"github.com/kscope/kscope/internal/traffic"
+	"github.com/kscope/kscope/record"
 )
 
 const (
@@ -71,24 +74,56 @@ func (f *Flow) stampTime(partition int, record int32) time.Duration {
 	return f.writtenAt(partition, record) - f.EventAge
 }
 
-// arrivalOf returns what the batches around a record that exists show. The records that have waited in a producer fill its batches.
-func (f *Flow) arrivalOf(partition int, record int32) traffic.Arrival {
-	const batchRecords = 100
-	a := traffic.Arrival{Written: f.stampOf(partition, record)}
+// arrivalOf returns what the batches of a sample show about a record that exists at a time.
+func (f *Flow) arrivalOf(partition int, first int32, at time.Duration) traffic.Arrival {
+	const readRecords, unreadRecords = 20, 500
+	a := traffic.Arrival{Written: f.stampOf(partition, first)}
 	a.Batch = a.Written
-	if f.delays == nil {
+	if f.delays == nil || len(f.delays[partition]) == 0 {
 		return a
 	}
-	if f.delays[partition][record].isResent && record > 0 {
-		a.Before = f.stampOf(partition, record-1)
+	if f.delays[partition][first].isResent && first > 0 {
+		a.Before = f.stampOf(partition, first-1)
 	}
-	tick := sort.Search(f.ticks, func(t int) bool { return f.written.at(t, partition) > record })
-	for n := record; n < min(record+batchRecords, f.written.at(tick, partition)); n++ {
-		if _, hasWaited := f.delays[partition][n]; hasWaited {
-			a.Batch = max(a.Batch, f.stampOf(partition, n))
+	batches := f.batches(partition, max(first-readRecords, 0), min(first+unreadRecords, f.recordsAt(partition, at)))
+	a.Batch = f.batchOf(partition, first).MaxTimestamp
+	a.CaughtUp = backlog.CaughtUp(int64(first), batches, Clock(at))
+	return a
+}
+
+// batches returns the batches that have some records.
+func (f *Flow) batches(partition int, from, to int32) iter.Seq[*record.Batch] {
+	return func(yield func(*record.Batch) bool) {
+		for next := from; next < to; {
+			x := f.batchOf(partition, next)
+			if !yield(&x) {
+				return
+			}
+			next = int32(x.LastOffset) + 1
 		}
 	}
-	return a
+}
+
+// batchOf returns the header of the batch that has a record, with the numbers of records as its offsets. The records that have waited in a
+// producer fill its batches, and each other record has its own.
+func (f *Flow) batchOf(partition int, n int32) record.Batch {
+	const batchRecords = 100
+	hasWaited := func(n int32) bool {
+		d, isLate := f.delays[partition][n]
+		return isLate && !d.isResent
+	}
+	first, last := n, n
+	if hasWaited(n) {
+		tick := sort.Search(f.ticks, func(t int) bool { return f.written.at(t, partition) > n })
+		first -= (n - f.written.at(tick-1, partition)) % batchRecords
+		for last+1 < min(first+batchRecords, f.written.at(tick, partition)) && hasWaited(last+1) {
+			last++
+		}
+	}
+	return record.Batch{
+		BaseOffset: int64(first), LastOffset: int64(last),
+		BaseTimestamp: f.stampOf(partition, first), MaxTimestamp: f.stampOf(partition, last),
+	}
 }
 
 // recordFrom returns the first record of a partition whose timestamp is not before a time.

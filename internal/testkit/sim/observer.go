@@ -200,7 +200,7 @@ func (o *observer) backlog(topic string, partition int32, offset int64) *traffic
 		return b
 	}
 	b.First, b.Written = f.offsetOf(first), time.UnixMilli(f.stampOf(i, first))
-	if a := f.arrivalOf(i, first); a.Earliest(millis(o.now)) > a.Written {
+	if a := f.arrivalOf(i, first, o.now); a.Earliest(millis(o.now)) > a.Written {
 		b.Arrived = time.UnixMilli(a.Earliest(millis(o.now)))
 	}
 	b.Newest = time.UnixMilli(max(f.stampOf(i, first), f.stampOf(i, end-1)))

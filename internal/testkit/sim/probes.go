@@ -130,7 +130,7 @@ func (f *Flow) pastStops(partition int, pauses []Span, q inquiry) (all []traffic
 		}
 		if s := f.sample(partition, record, q.To); s != nil {
 			offset := max(f.commitAt(f.tickAt(p.From), partition), 0)
-			all = append(all, traffic.Stop{Offset: offset, Sample: *s, Arrival: f.arrivalOf(partition, record)})
+			all = append(all, traffic.Stop{Offset: offset, Sample: *s, Arrival: f.arrivalOf(partition, record, q.To)})
 		}
 	}
 	slices.SortFunc(all, func(a, b traffic.Stop) int { return cmp.Compare(a.Offset, b.Offset) })

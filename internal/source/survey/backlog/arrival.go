@@ -18,11 +18,12 @@ type arrival struct {
 }
 
 // boundArrival adds the batches of a response, which leaves no gap after the earlier ones.
-func (b *backlog) boundArrival(entry tape.Value) {
+func (b *backlog) boundArrival(entry tape.Value, now time.Time) {
 	if b.Method != traffic.Fetched || b.Written.IsZero() {
 		return
 	}
 	a := &b.arrival
+	a.CaughtUp = max(a.CaughtUp, CaughtUp(b.first, fetch.BatchesIn(entry.Get("Records").Bytes()), now))
 	for x := range fetch.Batches(entry) {
 		switch {
 		case x.LastOffset < b.first:

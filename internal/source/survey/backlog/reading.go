@@ -160,7 +160,7 @@ func (l *Look) takeRecords(j job, neighbours []*errand) {
 	for _, e := range neighbours {
 		if method := e.Method; from <= e.Read && e.Read < end && e.wantsRecords() {
 			l.add(e.backlog, j.Entry)
-			e.boundArrival(j.Entry)
+			e.boundArrival(j.Entry, l.pool.Now())
 			if e.Method == traffic.Fetched && method != e.Method {
 				e.extendSegment(j.Entry)
 			}
@@ -185,7 +185,7 @@ func (l *Look) takeSample(j job, _ []*errand) {
 		e.values = &schemas.Examples{}
 	}
 	l.collect(e, j.Entry)
-	e.boundArrival(j.Entry)
+	e.boundArrival(j.Entry, l.pool.Now())
 	e.Sample = e.records.Sample()
 	switch {
 	case e.Sample != nil:
