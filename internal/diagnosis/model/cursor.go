@@ -51,6 +51,8 @@ type Cursor struct {
 	resumes      bool // a consumer has asked for the committed offset, and has not fetched since
 	listsOffsets bool // see MayListOffsets
 	isAtRest     bool // see IsAtRest
+	hadEpoch     bool // OffsetFetch has returned an offset with a leader epoch
+	hasLostEpoch bool // the last offset that it has returned since has none
 }
 
 // Requests is the part of a Cursor that only the requests of its consumer fill, so that polls never do.

@@ -130,7 +130,7 @@ func (u *Cursor) endsStopWithoutMembers(at time.Time) bool {
 	}
 	// Each join raises the epoch of a group, but classic groups are described without theirs.
 	hasSameEpoch := g.generation > 0 && (len(g.Rebalances) == 0 || !g.Rebalances.Last().At.After(to))
-	if at.Sub(to) > joinTime && !hasSameEpoch {
+	if at.Sub(to) > joinTime && !hasSameEpoch && !u.hasLostEpoch {
 		return false
 	}
 	last, empty := g.Former.Last(), g.Status.Empty

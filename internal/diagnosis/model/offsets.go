@@ -35,6 +35,7 @@ func (c *Cluster) committed(x *exchange, all group.Offsets) {
 			continue
 		}
 		u := c.cursor(cursorKey{group: g, partition: c.partition(o.Topic, o.Index)})
+		u.noteEpoch(o)
 		c.reported(x, u, o.Value)
 		c.annotate(u, o.Metadata, x.Seen)
 		u.resumes = true
@@ -42,6 +43,12 @@ func (c *Cluster) committed(x *exchange, all group.Offsets) {
 	for i := range x.commits {
 		x.commits[i].Cursor.settle(x.Seen.At)
 	}
+}
+
+// noteEpoch notes whether an offset has a leader epoch. Most consumers commit one, and tools do not.
+func (u *Cursor) noteEpoch(o group.Offset) {
+	u.hasLostEpoch = !o.HasEpoch && u.hadEpoch
+	u.hadEpoch = u.hadEpoch || o.HasEpoch
 }
 
 func asksForAllTopics(offsetFetch tape.Value) bool {

@@ -187,6 +187,17 @@ func (f *Flow) epochAt(t, partition int) traffic.Epoch {
 	return traffic.EpochPresent
 }
 
+// committedEpoch returns the leader epoch of the offset that is stored at a tick.
+func (f *Flow) committedEpoch(t, partition int) int {
+	isStored := func(e event) bool {
+		return e.partition == partition && e.tick <= t && f.commitAt(e.tick, partition) == f.commitAt(t, partition)
+	}
+	if slices.ContainsFunc(f.moves, isStored) {
+		return null
+	}
+	return 0
+}
+
 // pastCommits is like pastMembers for the offsets of a partition. It also returns the pauses between them that are probed.
 func (f *Flow) pastCommits(partition int, q inquiry) (u *traffic.CommitHistory, pauses []Span) {
 	first := f.firstCommit(partition, q.From, q.Cut)

@@ -17,7 +17,7 @@ type api struct{ key, version int }
 func listOffsets() api     { return api{2, 1} }
 func metadata() api        { return api{3, 1} }
 func offsetCommit() api    { return api{8, 2} }
-func offsetFetch() api     { return api{9, 2} }
+func offsetFetch() api     { return api{9, 5} }
 func describeGroups() api  { return api{15, 0} }
 func describeConfigs() api { return api{32, 1} }
 func listGroups() api      { return api{16, 0} }
@@ -201,12 +201,12 @@ func (o *observer) offsetFetch(f *Flow) {
 		request.text(f.group).int32(null)
 		t := f.tickAt(o.now)
 		views := lists.Where(o.topics, func(view *Flow) bool { return view.group == f.group && view.commitsAt(t) != nil })
-		response.int32(len(views))
+		response.int32(0).int32(len(views))
 		for _, view := range views {
 			partitions := view.commitsAt(t)
 			response.text(view.topic).int32(len(partitions))
 			for _, i := range partitions {
-				response.int32(i).int64(view.commitAt(t, i)).text("").int16(0)
+				response.int32(i).int64(view.commitAt(t, i)).int32(view.committedEpoch(t, i)).text("").int16(0)
 			}
 		}
 		response.int16(0)
