@@ -157,13 +157,13 @@ func (e *entry) continued(f *finding.Finding, r *Round) finding.Story {
 	return story
 }
 
-// stillStands reports whether a partition of an entry is still at its offset, and the group is still expected to read it.
+// stillStands reports whether a partition of an entry still stands, and the group is still expected to read it.
 func (e *entry) stillStands(r *Round) bool {
 	if r.Pass == nil || !e.Story.Is(episode.Stop) {
 		return false
 	}
 	stands := func(s *signs.Standing) bool {
-		return !s.IsGone() && slices.ContainsFunc(e.Story.Open(), s.WaitsAt)
+		return !s.IsGone() && slices.ContainsFunc(e.Story.Open(), func(x episode.Episode) bool { return s.GoesOn(r.Pass, x) })
 	}
 	return slices.ContainsFunc(flowsOf(r.Pass, e.Finding), stands)
 }

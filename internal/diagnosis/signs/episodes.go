@@ -254,7 +254,7 @@ func endedStops(q *check.Pass, flows []*Standing, loops []*standstill) []*Stop {
 			continue // in a watch, the warning of its backlog continues the incident, which would otherwise end with each restart
 		}
 		usual = max(usual, s.Usual)
-		for _, v := range lists.Where(s.standstills(q), func(v *standstill) bool { return !v.IsOpen() && !v.isInner }) {
+		for _, v := range lists.Where(s.standstills(q), func(v *standstill) bool { return !s.mayGoOn(q, v) && !v.isInner }) {
 			if v.IsHeld() {
 				all = append(all, v) // it is a part of the stop that holds it
 				continue
@@ -308,7 +308,11 @@ func (s *Standing) limitOf(q *check.Pass, v *standstill) time.Duration {
 	isCrashLoop := first.Restarts >= LeastRestarts && first.Lag > consumerlag.Markers && first.End.Sub(first.Start) > s.Usual
 	sink := SinkOf(q, s.Group)
 	wasHalted := sink != nil && sink.haltedFor(model.Period{From: v.Start().Time(), To: v.End().Time()}) >= tolerance.Wait
-	if isCrashLoop || wasHalted || v.IsPill && min(s.Usual, cmp.Or(v.first.UsualBefore(), s.Usual)) < consumerlag.Default {
+	// The pauses of a later crash loop are no habit either.
+	precedesLoop := v.first.UsualBefore() > 0 && slices.ContainsFunc(flowStandstills.Of(q)[s], func(o *standstill) bool {
+		return o.IsPill && o.First().Restarts >= LeastRestarts && o.Start().Compare(v.End()) >= 0
+	})
+	if isCrashLoop || wasHalted || (v.IsPill || precedesLoop) && min(s.Usual, cmp.Or(v.first.UsualBefore(), s.Usual)) < consumerlag.Default {
 		return tolerance.Wait // no habit excuses that
 	}
 	interval, _ := CommitInterval(q, s.Group)
@@ -341,8 +345,27 @@ func (s *Standing) continueStop(q *check.Pass) {
 	}
 }
 
-// WaitsAt reports whether records still wait at the offset of an episode.
-func (s *Standing) WaitsAt(e episode.Episode) bool {
+// mayGoOn reports whether a standstill is open, or whether a watch does not know yet that it has ended. A move to the end of the log leaves
+// a group without members nothing to read, but only until the next record.
+func (s *Standing) mayGoOn(q *check.Pass, v *standstill) bool {
+	last := v.Last()
+	if v.IsOpen() || q.Window == 0 || s.HasReader || v.IsHeld() {
+		return v.IsOpen()
+	}
+	isInterrupted := last.Ending == episode.OffsetMoved && last.EndsInOutage() && v.IsDeserted()
+	return isInterrupted && v.cursor.Track.Offset() == last.Next.Offset && q.Now.Sub(last.End.Time()) < consumerlag.Strict
+}
+
+// GoesOn reports whether records still wait at the offset of an episode, or whether its standstill has outlasted a move.
+func (s *Standing) GoesOn(q *check.Pass, e episode.Episode) bool {
 	i, found := slices.BinarySearchFunc(s.Cursors, e.Partition, func(u *model.Cursor, index int32) int { return cmp.Compare(u.Partition.Index, index) })
-	return found && s.Topic == e.Topic && s.heads[i].Waiting > 0 && s.heads[i].Track.Offset() == e.Offset
+	if !found || s.Topic != e.Topic {
+		return false
+	}
+	if s.heads[i].Waiting > 0 && s.heads[i].Track.Offset() == e.Offset {
+		return true
+	}
+	return slices.ContainsFunc(s.standstills(q), func(v *standstill) bool {
+		return v.cursor == s.Cursors[i] && s.mayGoOn(q, v) && slices.ContainsFunc(v.Stops, func(o episode.Episode) bool { return o.IsSame(&e) })
+	})
 }
