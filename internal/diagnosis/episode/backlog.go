@@ -92,7 +92,7 @@ func (f *Facts) climb(c *Climb, last Mark, next Commit, stop *Episode) (_ *Climb
 		l.At = NotAfter(l.At.Latest()) // the group can have been falling behind before
 	case !isAdvance:
 		ended = c.interrupted(next, stop)
-	case stop != nil && c.pauses.isBreak(f.breakOf(c, stop), usual):
+	case stop != nil && c.pausesLike(stop).isBreak(f.breakOf(c, stop), usual):
 		ended = c.interrupted(next, stop)
 	case c.backlog() == nil && f.Excuses.outages().Inside(last.At.latest, l.At.latest) >= Least:
 		// The lag that an outage has left is no backlog, also if no poll has seen the stop.
@@ -107,6 +107,14 @@ func (f *Facts) climb(c *Climb, last Mark, next Commit, stop *Episode) (_ *Climb
 		after.pauses = cmp.Or(c, &after).pauses.with(l.gap)
 	}
 	return after.unlessPrompt(), ended
+}
+
+// pausesLike returns the pauses with which a stop is compared. No slow consumer explains one in which the group had no members.
+func (c *Climb) pausesLike(stop *Episode) pauses {
+	if 2*stop.vacant > stop.End.Sub(stop.Start) {
+		return pauses{}
+	}
+	return c.pauses
 }
 
 // breakOf returns the time for which a stop interrupts the commits. An outage ends no backlog, but it begins none either.
@@ -179,7 +187,7 @@ func (c *Climb) hasRecovered(l level) bool {
 // backlog returns the open episode, or nil if the wait has not risen enough up to the highest lag. A burst has its highest lag before
 // its records have waited.
 func (c *Climb) backlog() *Episode {
-	if c == nil || c.peak.wait-c.base.wait < Least || c.isInBurst() {
+	if c == nil || c.peak.wait-c.base.wait < Least || c.isInBurst() || c.isInRestart() {
 		return nil
 	}
 	return c.between(c.base, c.peak)
@@ -222,6 +230,11 @@ func (c *Climb) between(from, l level) *Episode {
 func (c *Climb) isInBurst() bool {
 	wasThere := c.base.wait < Least && c.peak.Offset < c.base.Offset+c.base.lag
 	return wasThere && burstShare*(c.peak.lag-c.base.lag) < c.base.lag
+}
+
+// isInRestart reports whether the wait has only risen while the members returned after a move.
+func (c *Climb) isInRestart() bool {
+	return c.base.Origin != ByConsumer && c.peak.At.Earliest().Sub(c.base.At.Latest()) < Restart
 }
 
 // InQueue returns the backlog that an open stop is if its reader works off other partitions first. Each turn can leave the partition

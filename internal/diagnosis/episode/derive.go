@@ -96,7 +96,7 @@ func (f *Facts) stop(at Mark, written Moment, until time.Time) (e Episode, ok bo
 	e.Lag = f.lag(at, until.Add(-time.Millisecond)) // a record of the same moment has not waited
 	e.Wait = max(until.Sub(arrival.Time()), 0)
 	from := f.countsFrom(at.At.latest, written.latest)
-	excuses := f.Excuses.forStop(from, max(Restart, time.Duration(breakFactor*float64(f.Rhythm))))
+	excuses := f.Excuses.forStop(from, max(Least, time.Duration(breakFactor*float64(f.Rhythm))))
 	e.Pause = excuses.Outside(from, until.UnixNano())
 	e.FullPause = excuses.Certain().Outside(from, until.UnixNano())
 	waiting := written.estimate().latest

@@ -5,21 +5,17 @@ import (
 
 	"github.com/kscope/kscope/internal/base/lists"
 	"github.com/kscope/kscope/internal/diagnosis/episode"
+	"github.com/kscope/kscope/internal/diagnosis/model"
 	"github.com/kscope/kscope/internal/traffic"
 )
 
-// dropRetries removes the commits from which a consumer has gone back in an outage of its coordinator, or just after an election.
-// Its library has only repeated commits that had timed out, in any order.
+// dropRetries removes the commits from which a consumer has gone back while its coordinator may not have confirmed them. Its library has
+// only repeated commits that had timed out, in any order.
 func (r *Replay) dropRetries(t *track) {
-	p := r.history
-	if !p.present.HadOutage() && p.elections() == nil {
+	if isOfOneLog(t.commits) {
 		return
 	}
-	excuses := p.present.GroupOutages(r.Name).Excuses()
-	for _, e := range lists.Where(p.elections(), func(e traffic.Interval) bool { return duration(e.To-e.From) <= widestElection }) {
-		from, to := e.Times()
-		excuses = excuses.With(episode.Excuse{From: from.UnixNano(), To: to.UnixNano(), Grace: longestPatience})
-	}
+	excuses := r.unconfirmedTimes(t)
 	isAttempt := func(c traffic.Mark) bool {
 		return c.Offset != traffic.NoOffset && !t.isMove(c) && excuses.Has(time.UnixMilli(c.At))
 	}
@@ -38,4 +34,23 @@ func (r *Replay) dropRetries(t *track) {
 		}
 	}
 	t.commits = kept
+}
+
+// unconfirmedTimes returns the outages of the coordinator, the times just after elections, and the short series of repeated commits in
+// times of which nothing shows the brokers. A fault of the application would not end when a client gives up its coordinator.
+func (r *Replay) unconfirmedTimes(t *track) episode.Excuses {
+	p := r.history
+	all := p.present.GroupOutages(r.Name).Excuses()
+	for _, e := range lists.Where(p.elections(), func(e traffic.Interval) bool { return duration(e.To-e.From) <= widestElection }) {
+		from, to := e.Times()
+		all = all.With(episode.Excuse{From: from.UnixNano(), To: to.UnixNano(), Grace: longestPatience})
+	}
+	_, retries := p.progressOf([]*track{t})
+	if series := joined(retries); len(series) == 1 && len(retries) >= leastRepeats && duration(series[0].length()) <= longestPatience {
+		period := model.Period{From: time.UnixMilli(series[0].from), To: time.UnixMilli(series[0].to)}
+		if !p.present.KnowsBrokersIn(period) {
+			all = all.With(episode.Excuse{From: period.From.UnixNano(), To: period.To.UnixNano()})
+		}
+	}
+	return all
 }

@@ -49,7 +49,7 @@ type PartitionOutage struct {
 	IsOlder bool
 	// isConfirmed reports that an outage of the kind Inferred is beyond doubt.
 	isConfirmed bool
-	isShared    bool // it is a SharedPause
+	isGeneral   bool // it is a SharedPause of all groups
 }
 
 // longestReturn is the time that clients need after a long outage. Members that have given up their sessions join again, and the
@@ -77,7 +77,7 @@ func (o *PartitionOutage) appendExcuses(all episode.Excuses) episode.Excuses {
 		all = append(all, episode.Excuse{From: x.From - int64(Failover), To: o.First.UnixNano(), IsDoubtful: true})
 		x.From = o.First.UnixNano()
 	}
-	if o.isShared { // commits only stop with the second broker that fails
+	if o.isGeneral { // commits only stop with the second broker that fails
 		all = append(all, episode.Excuse{From: x.From - int64(Failover), To: x.From, IsDoubtful: true})
 	}
 	return append(all, x)
@@ -182,7 +182,7 @@ func (c *Cluster) sharedOutages(group string) (all Outages) {
 		default:
 			continue
 		}
-		o := PartitionOutage{Period: p.Period, Kind: Inferred, First: p.From, Last: p.To, isShared: true}
+		o := PartitionOutage{Period: p.Period, Kind: Inferred, First: p.From, Last: p.To, isGeneral: p.IsGeneral}
 		o.isConfirmed = p.IsGeneral && p.ShowsBrokers()
 		all = append(all, o)
 	}

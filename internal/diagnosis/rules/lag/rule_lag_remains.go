@@ -1,6 +1,8 @@
 package lag
 
 import (
+	"time"
+
 	"github.com/kscope/kscope/internal/diagnosis/check"
 	"github.com/kscope/kscope/internal/diagnosis/consumerlag"
 	"github.com/kscope/kscope/internal/diagnosis/finding"
@@ -97,7 +99,7 @@ func sayOutlook(q *check.Pass, f *check.Draft, s *signs.Standing) {
 		f.Remedy = "Nothing, if the delay is intended. Otherwise look for a wait in the consumer, or for a backlog that it lacks the capacity to work off."
 	case s.Lacks == consumerlag.LacksTrend:
 		f.Say("Whether that grows, shrinks or is constant will show by %s", words.Clock(s.Until))
-		if runs := restarts(f, s); runs != nil && !s.IsOverdue && s.Wait > s.Tolerance.Wait {
+		if runs := restarts(f, s); runs != nil && !s.IsOverdue && waitWithoutOutages(q, s) > s.Tolerance.Wait {
 			f.Is(caseKeepsRestarting)
 			sayRestarts(f, runs)
 		}
@@ -118,4 +120,9 @@ func sayOutlook(q *check.Pass, f *check.Draft, s *signs.Standing) {
 		}
 		f.Show("%s", words.Capital(words.Tolerance(s.Tolerance)))
 	}
+}
+
+// waitWithoutOutages returns for how long the oldest record of a flow has waited while the group could have read it.
+func waitWithoutOutages(q *check.Pass, s *signs.Standing) time.Duration {
+	return s.Cursors[0].Track.OutageExcuses().Outside(q.Now.Add(-s.Wait).UnixNano(), q.Now.UnixNano())
 }
