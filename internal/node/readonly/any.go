@@ -3,6 +3,7 @@ package readonly
 import (
 	"context"
 	"errors"
+	"io"
 	"time"
 
 	"github.com/kscope/kscope/client"
@@ -14,18 +15,24 @@ const headStart = 2 * time.Second
 
 // DialAny is Dial for the first of some addresses that responds. If none does, it returns the error of the last address.
 func DialAny(ctx context.Context, c *message.Codec, addrs []string, cfg client.Config) (*Conn, error) {
-	return dialAny(ctx, addrs, headStart, func(ctx context.Context, addr string) (*Conn, error) { return Dial(ctx, c, addr, cfg) })
+	return DialAnyWith(ctx, addrs, func(ctx context.Context, addr string) (*Conn, error) { return Dial(ctx, c, addr, cfg) })
 }
 
-func dialAny(ctx context.Context, addrs []string, lead time.Duration, dial func(context.Context, string) (*Conn, error)) (*Conn, error) {
+// DialAnyWith is DialAny with another function that connects. Several calls of that function can run at once.
+func DialAnyWith[C io.Closer](ctx context.Context, addrs []string, dial func(context.Context, string) (C, error)) (C, error) {
+	return dialAny(ctx, addrs, headStart, dial)
+}
+
+func dialAny[C io.Closer](ctx context.Context, addrs []string, lead time.Duration, dial func(context.Context, string) (C, error)) (C, error) {
 	type attempt struct {
 		index int
-		conn  *Conn
+		conn  C
 		err   error
 	}
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
-	var first *Conn
+	var first C
+	isConnected := false
 	results, err := make(chan attempt), errors.New("there is no address")
 	for next, open, failed := 0, 0, -1; ; {
 		var due <-chan time.Time
@@ -45,8 +52,8 @@ func dialAny(ctx context.Context, addrs []string, lead time.Duration, dial func(
 		case a := <-results:
 			open--
 			switch {
-			case a.err == nil && first == nil:
-				first = a.conn
+			case a.err == nil && !isConnected:
+				first, isConnected = a.conn, true
 				cancel()
 			case a.err == nil:
 				a.conn.Close()
@@ -55,8 +62,8 @@ func dialAny(ctx context.Context, addrs []string, lead time.Duration, dial func(
 			}
 		}
 	}
-	if first != nil {
+	if isConnected {
 		return first, nil
 	}
-	return nil, err
+	return first, err
 }

@@ -4,6 +4,7 @@ import (
 	"net"
 	"strings"
 	"testing"
+	"time"
 )
 
 func TestObserverIsRuledOutFirst(t *testing.T) {
@@ -42,4 +43,22 @@ func TestForwardedPortsShowTheLag(t *testing.T) {
 	}
 	v := c.watch(s, 2, func(service, int) {})
 	expect(t, v.series("kscope_round_success|kafka_consumergroup_lag_sum"), "kscope_round_success 1", "…} 50")
+}
+
+// The first address accepts connections, and never responds. Its attempt would outlast the test.
+func TestFrozenBootstrapAddressDoesNotHoldUpTheNext(t *testing.T) {
+	t.Parallel()
+	frozen, err := net.Listen("tcp", "127.0.0.1:0")
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer frozen.Close()
+	c := newCluster(t, "")
+	s := c.source()
+	s.Addrs, s.Config.Timeout = []string{frozen.Addr().String(), c.addrs[1].String()}, 24*time.Hour
+	r, err := c.run(s, 1, nil)
+	if err != nil {
+		t.Fatal(err)
+	}
+	expect(t, summary(r))
 }

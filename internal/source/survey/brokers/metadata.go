@@ -13,6 +13,7 @@ import (
 	"github.com/kscope/kscope/client"
 	"github.com/kscope/kscope/internal/base/places"
 	"github.com/kscope/kscope/internal/node/obstacle"
+	"github.com/kscope/kscope/internal/node/readonly"
 	"github.com/kscope/kscope/internal/source/survey/gaps"
 	"github.com/kscope/kscope/tape"
 )
@@ -173,12 +174,9 @@ const maxBrokers = 1000
 // dialBootstrap connects to the first of the given addresses that works.
 func (s *Pool) dialBootstrap(ctx context.Context) (err error) {
 	sideBySide(s, [][]string{s.options.Addrs}, func(addrs []string) {
-		for _, addr := range addrs {
-			var l *link
-			if l, err = s.dial(ctx, addr); err == nil {
-				s.bootstrap = &Broker{ID: -1, addr: addr, link: l}
-				return
-			}
+		var l *link
+		if l, err = readonly.DialAnyWith(ctx, addrs, s.dial); err == nil {
+			s.bootstrap = &Broker{ID: -1, addr: l.Addr(), link: l}
 		}
 	})
 	return err
