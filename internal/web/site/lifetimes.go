@@ -2,6 +2,7 @@ package site
 
 import (
 	"github.com/kscope/kscope/catalog"
+	"github.com/kscope/kscope/internal/base/lazy"
 	"github.com/kscope/kscope/schema"
 )
 
@@ -36,10 +37,12 @@ func (s *Site) since(first, last catalog.Release) string {
 	return catalog.Span{First: first, Last: last}.Releases()
 }
 
+var oldestRelease = lazy.Value(func() catalog.Release { return catalog.Builtin().Releases()[0].Release })
+
 // firstRelease returns the name of the first release that has something. The catalog does not show what its oldest
 // release has inherited.
 func firstRelease(first catalog.Release) string {
-	if first == catalog.Builtin().Releases()[0].Release {
+	if first == oldestRelease() {
 		return string(first) + " or earlier"
 	}
 	return string(first)
