@@ -3,7 +3,7 @@
 #   make lint         check the format, go vet and the house rules
 #   make docs         renew the lists, figures and outputs in the manual that come from the code
 #   make build        build ./kscope with the playground
-#   make ci           the steps form, checks, released, archive, race and interop; STEPS="form race" selects some
+#   make ci           the steps form, checks, released, stories, archive, race and interop; STEPS="form race" selects some
 #
 # Before a release:
 #   make test-all     make test and make ci with KSCOPE_ALL=1, which has all seeds, releases and libraries, and the step growth
@@ -40,6 +40,7 @@
 #   make form         check the format, and run go vet
 #   make checks       compare the Go API with the releases, vet for macOS and Windows, and lint new files; CHECKS=tsc selects some
 #   make released     read the stored files of all releases with all commands
+#   make stories      tell all simulated stories with outages that the tests have
 #   make archive      build the playground and an archive without the profile, and use their contents
 #   make race         run the tests of the code for connections under the race detector; needs a C compiler
 #   make interop      run the further tests with real Kafka clusters, clients and browsers
@@ -59,18 +60,21 @@ SCREENSHOTS ?= screenshots
 TOOLS := gcc:build-essential javac:openjdk-17-jdk-headless mvn:maven tshark:tshark tcpdump:tcpdump kcat:kcat tmux:tmux chromium-headless-shell:chromium-headless-shell firefox-esr:firefox-esr npm:npm python3:python3 pip3:python3-pip krb5kdc:krb5-kdc kadmin.local:krb5-admin-server kinit:krb5-user prometheus:prometheus promtool:prometheus
 
 # Compiling takes most of the time. For these packages, inlining is half of it, and saves the tests less than that.
-LARGE := $(addprefix github.com/kscope/kscope/internal/,cli diagnosis sink source) google.golang.org
-LARGE += $(addprefix github.com/,andybalholm aws bufbuild jcmturner modelcontextprotocol parquet-go prometheus twmb)
-GCFLAGS := -gcflags=all=-dwarf=false $(foreach prefix,$(LARGE),'-gcflags=$(prefix)/...=-dwarf=false -l')
+LARGE := $(addprefix github.com/kscope/kscope/,client cmd mock view) go net golang.org/x/image google.golang.org go.yaml.in
+LARGE += $(addprefix github.com/kscope/kscope/internal/,cli demo diagnosis drill inspect kraft node observe produce row saved seek sink source testkit tools value web)
+LARGE += $(addprefix github.com/,andybalholm aws bufbuild charmbracelet expr-lang jcmturner modelcontextprotocol parquet-go prometheus spf13 twmb)
+# Several packages are compiled at once, so further threads for each of them only cost time.
+COMPILE := -dwarf=false -c=1
+GCFLAGS := '-gcflags=all=$(COMPILE)' $(foreach prefix,$(LARGE),'-gcflags=$(prefix)/...=$(COMPILE) -l')
 
 # These targets have the same flags, so that they share their packages. With -trimpath, the two modules could not.
 # Only the target form runs vet.
-QUICK := test unit form released archive growth checks interop lint docs race engines registry remedies drills frameworks conversations defaults sessions suites codecs screenshots
+QUICK := test unit form released stories archive growth checks interop lint docs race engines registry remedies drills frameworks conversations defaults sessions suites codecs screenshots
 $(QUICK): export GOFLAGS := $(shell go env GOFLAGS) -trimpath=false -vet=off $(GCFLAGS)
 $(QUICK): export CGO_ENABLED := 0
 # The compiler and the tests are faster with fewer garbage collections.
 test unit: export GOGC := 800
-form released archive growth checks interop lint race: export GOGC := 400
+form released stories archive growth checks interop lint race: export GOGC := 400
 
 # REPORT reduces the output of go test -json to results, failures and skipped tests.
 REPORT := go run ./cmd/testreport
@@ -95,7 +99,7 @@ test:
 	} | $(REPORT) $(if $(filter 1,$(KSCOPE_ALL)),,-brief)
 
 # A step that fails does not stop the others.
-CI_STEPS := form checks released archive race interop
+CI_STEPS := form checks released stories archive race interop
 STEPS ?= $(CI_STEPS)
 .PHONY: ci
 ci:
@@ -119,6 +123,10 @@ unit:
 .PHONY: released
 released:
 	@$(STRICT) KSCOPE_ALL=1 go $(TEST) ./cmd/kscope -run '^TestReleased' | $(REPORT)
+
+.PHONY: stories
+stories:
+	@$(STRICT) KSCOPE_ALL=1 go $(TEST) ./internal/testkit/sim -run 'WithOutages$$' | $(REPORT)
 
 .PHONY: archive
 archive:

@@ -98,7 +98,7 @@ func newCluster(t testing.TB, release catalog.Release) *cluster {
 
 // listen starts a broker, and returns its address.
 func (c *cluster) listen(id int, release catalog.Release) *net.TCPAddr {
-	s, err := mock.New(message.New(catalog.Builtin(), release), mock.Options{Handler: c, Node: mock.Node{ID: int32(id)}})
+	s, err := mock.New(message.New(codec.Catalog, release), mock.Options{Handler: c, Node: mock.Node{ID: int32(id)}})
 	if err != nil {
 		c.t.Fatal(err)
 	}
