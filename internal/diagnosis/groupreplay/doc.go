@@ -15,8 +15,8 @@
 //
 // A timestamp stands for the arrival of its record, within these bounds: a record arrives no earlier than those before it in the log or in its
 // batch, and no later than a commit that passes it, and a poll that has seen it arrive overrules both. The records of a backlog that a writer has
-// copied arrive with the last of them. timestamps.go drops the probes of the periods
-// in which commits or polls contradict the timestamps. arrivals.go delays the records that a writer has stored long after their timestamps.
+// copied arrive with the last of them. timestamps.go drops the probes of the periods in which commits or polls contradict the timestamps.
+// arrivals.go delays the records that a writer has stored long after their timestamps.
 // Between two probes, a short silence of a topic without consumers can be missed.
 //
 // Where the metadata log does not show the outages of brokers, the pauses that groups share stand for them; see sharedpauses.go.
