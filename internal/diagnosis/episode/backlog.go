@@ -92,7 +92,7 @@ func (f *Facts) climb(c *Climb, last Mark, next Commit, stop *Episode) (_ *Climb
 		l.At = NotAfter(l.At.Latest()) // the group can have been falling behind before
 	case !isAdvance:
 		ended = c.interrupted(next, stop)
-	case stop != nil && c.pausesLike(stop).isBreak(f.breakOf(c, stop), usual):
+	case stop != nil && c.pauses.isBreak(f.breakOf(c, stop), usual):
 		ended = c.interrupted(next, stop)
 	case c.backlog() == nil && f.Excuses.outages().Inside(last.At.latest, l.At.latest) >= Least:
 		// The lag that an outage has left is no backlog, also if no poll has seen the stop.
@@ -103,18 +103,11 @@ func (f *Facts) climb(c *Climb, last Mark, next Commit, stop *Episode) (_ *Climb
 	}
 
 	after := newClimb(l)
-	if isAdvance {
+	wasHang := stop != nil && stop.Holder != "" && stop.Ending == ConsumerJoined // so it says nothing about the pauses of the new member
+	if isAdvance && !wasHang {
 		after.pauses = cmp.Or(c, &after).pauses.with(l.gap)
 	}
 	return after.unlessPrompt(), ended
-}
-
-// pausesLike returns the pauses with which a stop is compared. No slow consumer explains one in which the group had no members.
-func (c *Climb) pausesLike(stop *Episode) pauses {
-	if 2*stop.vacant > stop.End.Sub(stop.Start) {
-		return pauses{}
-	}
-	return c.pauses
 }
 
 // breakOf returns the time for which a stop interrupts the commits. An outage ends no backlog, but it begins none either.
