@@ -141,7 +141,8 @@ func (r *Report) addHistory(h *traffic.History) {
 		}
 		return
 	}
-	if p.Differing != nil {
+	isUnread := len(h.Groups) == 0 && len(h.Gaps) > 0 // the gaps then say why
+	if p.Differing != nil && !isUnread {
 		v.Gaps = append(v.Gaps, differingText(p.Differing))
 	}
 	v.Unseen = slices.Clone(h.Unseen)
