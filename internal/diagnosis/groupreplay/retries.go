@@ -36,14 +36,18 @@ func (r *Replay) dropRetries(t *track) {
 	t.commits = kept
 }
 
-// unconfirmedTimes returns the outages of the coordinator, the times just after elections, and the short series of repeated commits in
-// times of which nothing shows the brokers. A fault of the application would not end when a client gives up its coordinator.
+// unconfirmedTimes returns the outages of the coordinator, the times just after failures of brokers and elections, and a short series of
+// repeated commits in a time of which nothing shows the brokers. A fault of the application would not end when a client gives up its coordinator.
 func (r *Replay) unconfirmedTimes(t *track) episode.Excuses {
 	p := r.history
 	all := p.present.GroupOutages(r.Name).Excuses()
-	for _, e := range lists.Where(p.elections(), func(e traffic.Interval) bool { return duration(e.To-e.From) <= widestElection }) {
+	failures := p.present.BrokerFailures()
+	for _, e := range p.elections() {
 		from, to := e.Times()
-		all = all.With(episode.Excuse{From: from.UnixNano(), To: to.UnixNano(), Grace: longestPatience})
+		failures = append(failures, model.Period{From: from, To: to})
+	}
+	for _, v := range lists.Where(failures, func(v model.Period) bool { return v.To.Sub(v.From) <= widestElection }) {
+		all = all.With(episode.Excuse{From: v.From.UnixNano(), To: v.To.UnixNano(), Grace: longestPatience})
 	}
 	_, retries := p.progressOf([]*track{t})
 	if series := joined(retries); len(series) == 1 && len(retries) >= leastRepeats && duration(series[0].length()) <= longestPatience {

@@ -124,6 +124,23 @@ func (c *Cluster) HadFailoverAt(at time.Time) bool {
 	return slices.ContainsFunc(c.Downtime.Absences, hasFailed) || slices.ContainsFunc(c.Downtime.Elections, isThen)
 }
 
+// BrokerFailures returns the periods in which brokers have failed, as the polls or the metadata log show them.
+func (c *Cluster) BrokerFailures() (all []Period) {
+	for _, n := range c.nodes.List() {
+		for _, a := range n.Absences {
+			all = append(all, Period{a.Listed, a.From})
+		}
+	}
+	if c.Downtime == nil {
+		return all
+	}
+	for _, a := range lists.Where(c.Downtime.Absences, func(a traffic.Absence) bool { return !a.Planned && !a.IsOlder }) {
+		fenced, _ := a.Times()
+		all = append(all, Period{fenced.Add(-sessionTime), fenced})
+	}
+	return all
+}
+
 // DownSince returns the time at which the controllers have fenced a broker that is still down, or zero if that is unknown.
 func (c *Cluster) DownSince(id int32) (since time.Time) {
 	if c.Downtime == nil {

@@ -118,8 +118,9 @@ func (c *Cluster) HasTrouble(p *Partition) bool { return p.Trouble != &c.none.tr
 type Hold struct {
 	Evidence
 	Offset, End int64
-	FromStart   bool  // the hold existed when the partition was first seen
-	Reader      *Conn // the last connection that reads only committed records; nil if there is none
+	FromStart   bool      // the hold existed when the partition was first seen
+	After       time.Time // the last sight of the partition without the hold; zero if FromStart is set
+	Reader      *Conn     // the last connection that reads only committed records; nil if there is none
 }
 
 // Until returns the last time at which the offset is known to have been held.
@@ -241,6 +242,9 @@ func (c *Cluster) stabilizes(p *Partition, stable, end int64, s Seen, reader *Co
 	if isHeld {
 		h := &own(c, &p.Trouble).Held
 		h.FromStart = h.FromStart || !p.Stable.Known()
+		if h.Count == 0 {
+			h.After = p.Stable.At
+		}
 		h.Add(s, 1)
 		h.Offset, h.End, h.Reader = stable, end, cmp.Or(reader, h.Reader)
 	}

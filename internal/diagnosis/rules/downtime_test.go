@@ -135,6 +135,9 @@ func pausedGroups(names ...string) *traffic.History {
 func TestSharedPauseBlamesNoGroup(t *testing.T) {
 	withLog := pausedGroups("billing", "search")
 	withLog.Downtime = &traffic.Downtime{Logged: pastTime(0)}
+	uneven, longer := pausedGroups("search", "mail"), pastCase{stall: 400}.history()
+	uneven.Groups[1].Cursors[0].Commits = pastCase{}.history().Groups[0].Cursors[0].Commits
+	uneven.Logs, uneven.Groups = append(uneven.Logs, longer.Logs...), append(uneven.Groups, longer.Groups...)
 	atElection := func(h *traffic.History, second int) *traffic.History {
 		h.Downtime = &traffic.Downtime{Elections: []traffic.Interval{{From: pastTime(second), To: pastTime(second + 9)}}}
 		return h
@@ -146,6 +149,7 @@ func TestSharedPauseBlamesNoGroup(t *testing.T) {
 		"consumer-stalled broker-restart":   atElection(pausedGroups("billing"), 2000),
 		"consumer-stalled":                  pausedGroups("billing"),
 		"shared-outage":                     pausedGroups("billing", "search", "mail"),
+		"shared-outage  ":                   atElection(uneven, 1000),
 		"consumer-stalled consumer-stalled": withLog, // the metadata log shows that the brokers have worked
 	} {
 		var causes []string
@@ -158,16 +162,18 @@ func TestSharedPauseBlamesNoGroup(t *testing.T) {
 	}
 }
 
-// hourEarlier moves a history of one group in one partition, so that it ends at the first round.
-func hourEarlier(h *traffic.History) *traffic.History {
-	hour := time.Hour.Milliseconds()
-	h.From, h.To = h.From.Add(-time.Hour), h.To.Add(-time.Hour)
+// hourEarlier moves a history so that it ends at the first round.
+func hourEarlier(h *traffic.History) *traffic.History { return shift(h, -time.Hour) }
+
+// shift moves a history of one group in one partition.
+func shift(h *traffic.History, by time.Duration) *traffic.History {
+	h.From, h.To = h.From.Add(by), h.To.Add(by)
 	for i := range h.Logs[0].Probes {
-		h.Logs[0].Probes[i].Asked -= hour
-		h.Logs[0].Probes[i].Written -= hour
+		h.Logs[0].Probes[i].Asked += by.Milliseconds()
+		h.Logs[0].Probes[i].Written += by.Milliseconds()
 	}
 	for i := range h.Groups[0].Cursors[0].Commits {
-		h.Groups[0].Cursors[0].Commits[i].At -= hour
+		h.Groups[0].Cursors[0].Commits[i].At += by.Milliseconds()
 	}
 	return h
 }
@@ -199,6 +205,29 @@ func TestRetriesAfterAnElectionAreNoRewind(t *testing.T) {
 		got := slices.ContainsFunc(findingsOfPast(t, h), func(f finding.Row) bool { return f.Rule == "commit-back" })
 		if got != want {
 			t.Errorf("election in second %d: commit-back is %v", second, got)
+		}
+	}
+}
+
+// The history of a watch has no elections. Its polls have missed broker 2 from second 10 on, and the commits go back at some later time.
+func TestRetriesAfterAPolledFailureAreNoRewind(t *testing.T) {
+	const rounds = `
+repeat 3 every 5s as i
+  brokers {{i < 2 ? "1,2" : "1"}}
+  tool metadata orders
+end
+`
+	for second, want := range map[int]bool{60: false, 300: true} {
+		r := newReport()
+		(&synth.Recorder{Packets: state.Play(t, codec, rounds)}).Run(t, codec, asking(r))
+		h := pastCase{back: []int{2, 2}}.history()
+		shift(h, synth.Start.Add(time.Duration(second-1000)*time.Second).Sub(pastHour))
+		last := &traffic.Round{Began: h.To, Ended: h.To, History: h, Backlog: func(string, int32, int64) *traffic.Backlog { return nil }}
+		if err := r.Round(last, &traffic.Summary{}); err != nil {
+			t.Fatal(err)
+		}
+		if got := r.Incidents().Has(func(f *finding.Finding) bool { return f.Rule == "commit-back" }); got != want {
+			t.Errorf("second %d: commit-back is %v", second, got)
 		}
 	}
 }
@@ -238,6 +267,32 @@ end
 		i := slices.IndexFunc(rows, func(f finding.Row) bool { return f.Rule == "open-transaction" })
 		if i < 0 || rows[i].EffectOf() != want {
 			t.Errorf("fenced %d s earlier: want an effect of %q, got\n%s", seconds, want, scenes.Format(rows))
+		}
+	}
+}
+
+// Broker 2 leaves the cluster after 50 s. The group rebalances from a second on.
+func TestRebalanceAfterFailedBroker(t *testing.T) {
+	const rounds = `
+partition orders/0 replicas=1,2
+repeat %d every 5s as i
+  brokers {{i < 10 ? "1,2" : "1"}}
+  tool call ListGroups@4
+  tool metadata orders
+  tool members a b state={{5 * i < %d ? "Stable" : "PreparingRebalance"}}
+end
+`
+	for _, c := range []struct {
+		begins, now int
+		want        string
+	}{{100, 130, "node-down"}, {10, 130, ""}, {160, 190, ""}, {60, 190, ""}} {
+		r := newReport()
+		(&synth.Recorder{Packets: state.Play(t, codec, fmt.Sprintf(rounds, c.now/5, c.begins))}).Run(t, codec, asking(r))
+		rows := r.Incidents().Rows()
+		noteCases(t, rows)
+		i := slices.IndexFunc(rows, func(f finding.Row) bool { return f.Rule == "long-rebalance" })
+		if i < 0 || rows[i].EffectOf() != c.want {
+			t.Errorf("%+v: got\n%s", c, scenes.Format(rows))
 		}
 	}
 }

@@ -1,6 +1,7 @@
 package signs
 
 import (
+	"cmp"
 	"slices"
 	"time"
 
@@ -77,10 +78,11 @@ func (s *Standing) HoldUp(q *check.Pass) (worst *model.PartitionOutage) {
 }
 
 // ShowsPause reports whether the view includes a pause that has ended, as it would include a stop of one of its groups. Of those that
-// overlap, it only has the one with the most groups.
+// overlap, it only has the one with the most groups, or else the longest.
 func ShowsPause(q *check.Pass, p model.SharedPause) bool {
 	isWider := func(o model.SharedPause) bool {
-		return o.IsTold() && o.From.Before(p.To) && p.From.Before(o.To) && len(o.Groups) > len(p.Groups)
+		order := cmp.Or(len(o.Groups)-len(p.Groups), cmp.Compare(o.Length(o.To), p.Length(p.To)))
+		return o.IsTold() && o.From.Before(p.To) && p.From.Before(o.To) && order > 0
 	}
 	if slices.ContainsFunc(q.SharedPauses, isWider) {
 		return false

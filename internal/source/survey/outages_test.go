@@ -244,6 +244,27 @@ func TestTransactionWaitsForBroker(t *testing.T) {
 	}
 }
 
+// The transaction has begun at some time in the 40 s after the poll that has missed broker 2.
+func TestTransactionThatIsSeenLateWaitsForBroker(t *testing.T) {
+	c, p, s := withLog(t, 0)
+	c.groups, c.poll, c.denied["DescribeTransactions"] = nil, 40, "TRANSACTIONAL_ID_AUTHORIZATION_FAILED"
+	p.write(plain, values(20, "x")...)
+	c.events(s, 6, func(v service, round int) {
+		switch round {
+		case 3:
+			delete(c.addrs, 2)
+			p.inSync = []any{1}
+		case 4:
+			p.write(plain, values(10, "x")...)
+			p.holds = 10
+		case 6:
+			if text := summary(v.Report); !strings.Contains(text, "A transaction waits for broker 2") {
+				t.Errorf("got\n%s", text)
+			}
+		}
+	})
+}
+
 func TestTransactionNamesBrokerThatWasDown(t *testing.T) {
 	c, p, s := withLog(t, 0)
 	p.write(plain, values(20, "x")...)

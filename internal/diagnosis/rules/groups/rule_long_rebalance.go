@@ -3,6 +3,7 @@ package groups
 import (
 	"cmp"
 	"slices"
+	"strconv"
 	"strings"
 	"time"
 
@@ -26,7 +27,7 @@ var LongRebalance = &check.Rule{
 	Doc: check.Doc("The coordinator reports a group with members as not stable for %v. In traffic, members wait for %v "+
 		"until the last one joins; that is a notice if they keep their partitions meanwhile.",
 		signs.LongRebalanceTime, signs.LateJoinTime),
-	Cases: []*check.Case{caseShortWatch, caseLateJoin, caseCooperative, caseLateRevocation},
+	Cases: []*check.Case{caseShortWatch, caseLateJoin, caseCooperative, caseLateRevocation, caseAfterFailure},
 	Find:  findLongRebalance,
 }
 
@@ -42,6 +43,11 @@ var (
 	caseLateRevocation = &check.Case{
 		Kind: new(finding.Harm), Cause: "late-revocation",
 		When: check.Doc("A member of the consumer protocol does not give up partitions for %v.", signs.LateJoinTime),
+	}
+	caseAfterFailure = &check.Case{
+		Role: check.RoleBorrows,
+		When: check.Doc("For `doctor`, it has begun within %v after the failure of a broker, and has not lasted longer than that. "+
+			"The rebalance is then part of that outage.", model.LongestHang),
 	}
 	caseCooperative = &check.Case{
 		Severity: check.Notice,
@@ -72,11 +78,26 @@ func findLongRebalance(q *check.Pass) {
 		if q.Asked {
 			f.Has("waits-for-member")
 			sayAwaited(q, f, g)
+			blameFailedBroker(q, f, s.Rebalancing.From)
 		}
 		if length < signs.LongRebalanceTime {
 			f.Is(caseShortWatch)
 		}
 	}
+}
+
+// blameFailedBroker makes a rebalance an effect of the failure of a broker just before it. Members keep waiting for a coordinator that
+// hangs, so their sessions expire at the next one.
+func blameFailedBroker(q *check.Pass, f *check.Draft, began time.Time) {
+	o := lists.Find(signs.Downtimes.Of(q), func(o *check.Outage) bool {
+		return o.Node != nil && !began.Before(o.From) && began.Sub(o.From) <= model.LongestHang
+	})
+	if o == nil || q.Now.Sub(began) > model.LongestHang {
+		return
+	}
+	f.Awaits = strconv.Itoa(int(o.Node.ID))
+	f.Say("It began just after broker %d had failed. Clients keep waiting for a broker that hangs", o.Node.ID)
+	f.Is(caseAfterFailure)
 }
 
 // sayAwaited adds the members that hold up a rebalance, as far as their epochs or commits show them.

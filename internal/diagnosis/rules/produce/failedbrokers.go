@@ -24,7 +24,13 @@ var caseAwaitsBroker = &check.Case{
 // broker failed. The transaction may be nil. If nothing dates the outage, blameBroker only names the broker, and returns false.
 func blameBroker(q *check.Pass, f *check.Draft, t *model.Transaction, p *model.Partition, h *model.Hold) bool {
 	stopped := lastSign(f, t, p, h)
-	isThen := func(failed time.Time) bool { return !failed.IsZero() && stopped.Sub(failed).Abs() <= model.Failover }
+	earliest := stopped
+	if t == nil && stopped.Equal(f.First) { // only the polls date it, and a broker that hangs delays them
+		earliest = model.Earlier(stopped, h.After)
+	}
+	isThen := func(failed time.Time) bool {
+		return !failed.IsZero() && failed.Sub(stopped) <= model.Failover && earliest.Sub(failed) <= model.Failover
+	}
 	var undated []int32
 	for _, id := range brokersOf(q, t, p) {
 		isSeen := slices.ContainsFunc(signs.Downtimes.Of(q), func(o *check.Outage) bool {
