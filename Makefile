@@ -60,9 +60,10 @@ SCREENSHOTS ?= screenshots
 TOOLS := gcc:build-essential javac:openjdk-17-jdk-headless mvn:maven tshark:tshark tcpdump:tcpdump kcat:kcat tmux:tmux chromium-headless-shell:chromium-headless-shell firefox-esr:firefox-esr npm:npm python3:python3 pip3:python3-pip krb5kdc:krb5-kdc kadmin.local:krb5-admin-server kinit:krb5-user prometheus:prometheus promtool:prometheus
 
 # Compiling takes most of the time. For these packages, inlining is half of it, and saves the tests less than that.
-LARGE := $(addprefix github.com/kscope/kscope/,client cmd mock view) go net golang.org/x/image google.golang.org go.yaml.in
-LARGE += $(addprefix github.com/kscope/kscope/internal/,cli demo diagnosis drill inspect kraft node observe produce row saved seek sink source testkit tools value web)
-LARGE += $(addprefix github.com/,andybalholm aws bufbuild charmbracelet expr-lang jcmturner modelcontextprotocol parquet-go prometheus spf13 twmb)
+# It also saves allocations, so the packages whose allocations TestGrowth measures keep it.
+LARGE := $(addprefix github.com/kscope/kscope/,cmd view) go net golang.org/x/image google.golang.org go.yaml.in
+LARGE += $(addprefix github.com/kscope/kscope/internal/,cli demo diagnosis drill inspect kraft produce row saved seek sink source testkit tools value web)
+LARGE += $(addprefix github.com/,andybalholm aws bufbuild expr-lang jcmturner modelcontextprotocol parquet-go prometheus spf13 twmb)
 # Several packages are compiled at once, so further threads for each of them only cost time.
 COMPILE := -dwarf=false -c=1
 GCFLAGS := '-gcflags=all=$(COMPILE)' $(foreach prefix,$(LARGE),'-gcflags=$(prefix)/...=$(COMPILE) -l')
