@@ -222,11 +222,25 @@ func (c *Cluster) GroupOutages(name string) Outages {
 	if log != nil {
 		all = append(all, log.Outages.Of(Inferred, Unwritable, Offline)...)
 	}
+	if g != nil && g.Protocol == ShareProtocol {
+		all = append(all, c.unconfirmedCommits()...)
+	}
 	switch {
 	case g != nil && g.isFollowed: // it has the uncertain ones, unless it has committed
 		all = append(all, g.outages...)
 	case log != nil:
 		all = append(all, log.Outages.Of(Unconfirmed, LastReplica)...)
+	}
+	return all
+}
+
+// unconfirmedCommits returns the time before a general pause that lasts up to the first poll. The log of a coordinator has the commits that
+// it could not confirm, so the pause can seem to begin late. A share group has no such commits, and stops at once.
+func (c *Cluster) unconfirmedCommits() (all Outages) {
+	for _, p := range c.SharedPauses {
+		if from := p.From.Add(-LongestHang); p.IsGeneral && p.To.After(c.polls.first) {
+			all = append(all, PartitionOutage{Period: Period{from, p.From}, Kind: Inferred, First: from, Last: p.From})
+		}
 	}
 	return all
 }

@@ -107,6 +107,8 @@ var rareStories = []struct {
 	{90263, 712, "the restart between two pills is no backlog"},
 	{90263, 808, "commits are repeated before any election"},
 	{90417, 146, "repeated commits begin before the joins of other groups"},
+	{20270105, 352, "unconfirmed commits of other groups make an outage seem late"},
+	{20270105, 504, "the pauses of a crash loop excuse no later pill"},
 }
 
 func TestRareStoriesWithOutages(t *testing.T) {
