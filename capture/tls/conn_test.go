@@ -7,6 +7,7 @@ import (
 	"io"
 	"math/rand/v2"
 	"testing"
+	"testing/cryptotest"
 	"time"
 
 	"github.com/kscope/kscope/capture/pcap"
@@ -195,6 +196,7 @@ func TestDecrypt(t *testing.T) {
 // TestLoss removes each packet in turn. The plaintext must have the same bytes at the same
 // positions, except for a gap.
 func TestLoss(t *testing.T) {
+	cryptotest.SetGlobalRandom(t, 1) // rarely, the ciphertext after a gap looks like the header of a record
 	for _, v := range variants {
 		t.Run(v.name, func(t *testing.T) {
 			log := record(t, &gotls.Config{}, server(t, v.version, v.suite), 30, 50, 5, 20_000, 17_000, 3, 1, 1, 300, 40, 70, 60)
