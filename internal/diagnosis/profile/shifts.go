@@ -80,6 +80,9 @@ func shiftsOf(q *sequence) []*shift {
 	if q.Kind == trait.Partition {
 		moments = lists.Where(moments, q.outlastsTurns)
 	}
+	if q.Kind == trait.Moved && len(moments) == 2 && moments[1].at-moments[0].at < len(q.all)-moments[1].at {
+		moments = moments[:1] // keys that go to their new partitions once have not stopped being scattered
+	}
 	all := q.join(moments)
 	isRoutine := len(all) > mostOfOthers
 	switch q.Kind.Nature() {
