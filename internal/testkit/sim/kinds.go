@@ -1,6 +1,8 @@
 package sim
 
 import (
+	"time"
+
 	"cmp"
 	"encoding/json"
 
@@ -73,7 +75,8 @@ func (o *observer) shareOffsets(f *Flow) (shares []*traffic.SharePartition) {
 		}
 		partitions = append(partitions, object{"partitionIndex": i, "startOffset": start, "lag": lag})
 		changed := f.firstCommit(i, o.now, Cut{})
-		shares = append(shares, &traffic.SharePartition{Group: f.group, Topic: f.topic, Partition: int32(i), ShareState: f.shareState(changed, i)})
+		state := f.withExpiredLock(f.shareState(changed, i), i, o.now)
+		shares = append(shares, &traffic.SharePartition{Group: f.group, Topic: f.topic, Partition: int32(i), ShareState: state})
 	}
 	topics := []object{{"topicName": f.topic, "partitions": partitions}}
 	o.encode(f.Protocol.OffsetsAPI(), 1,
@@ -88,6 +91,19 @@ func (f *Flow) shareState(t, partition int) traffic.ShareState {
 	s.IsMoved = f.isMove(t, partition)
 	if f.isChange(t, partition) && !s.IsMoved {
 		s.Finished = s.At
+	}
+	return s
+}
+
+// withExpiredLock adds the first delivery of a pill to the state of a share group that stands there, once its lock has expired.
+func (f *Flow) withExpiredLock(s traffic.ShareState, partition int, now time.Duration) traffic.ShareState {
+	const lockDuration = 30 * time.Second
+	for _, e := range f.failures {
+		expiry := f.timeOf(e.tick) + lockDuration
+		if e.partition == partition && f.offsetOf(e.record) == s.Oldest && expiry <= now {
+			s.Deliveries, s.Failed, s.AsOften = 1, millis(expiry), 1
+			break
+		}
 	}
 	return s
 }

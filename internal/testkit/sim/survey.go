@@ -53,6 +53,7 @@ func (s *survey) poll(h *traffic.History) *traffic.Round {
 	r := &traffic.Round{Began: Clock(s.began), HasGroup: func(name string) bool { return s.known[name] }, Backlog: s.reachableBacklog}
 	r.Blind = s.has(linkLost, s.began)
 	if r.Blind {
+		s.measured = 0 // a survey asks again on each new connection
 		s.noteSilence()
 	} else {
 		s.askBrokers()

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/kscope/kscope/internal/diagnosis/profile"
+	"github.com/kscope/kscope/internal/source/survey/offsets"
 	"github.com/kscope/kscope/internal/traffic"
 	"github.com/kscope/kscope/record"
 )
@@ -47,13 +48,17 @@ type visit struct {
 	isPartial bool // the sample has too few unread records
 }
 
-// sampleAt returns the sample of a backlog. Only a group that has stayed at its offset gets one.
+// sampleAt returns the sample of a backlog. Only a group that has stayed at its offset gets one, or a record that has long waited in the
+// first poll.
 func (o *observer) sampleAt(f *Flow, partition int, first int32) *traffic.Sample {
 	at := traffic.Position{Topic: f.topic, Partition: int32(partition), Offset: int64(first)}
 	v := o.visits[at]
 	if v == nil {
 		v = &visit{round: o.rounds, isPartial: true}
 		o.visits[at] = v
+		if o.rounds == 1 && Clock(o.now).Sub(time.UnixMilli(f.stampOf(partition, first))) >= offsets.LongPause {
+			v.round = 0
+		}
 	}
 	if v.round < o.rounds && v.isPartial {
 		v.round, v.sample = o.rounds, f.sample(partition, first, o.now)

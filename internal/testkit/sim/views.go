@@ -215,6 +215,7 @@ func (u *user) repair(answer *Answer) {
 	var named []truth.Record
 	for x := u; len(x.Steps) <= len(u.Steps)+len(u.pills); {
 		blocks := x.Truth.Blocks(Clock(x.Length - checkTime))
+		blocks = lists.Where(blocks, func(r truth.Record) bool { return slices.Contains(x.Truth.Blocks(Clock(x.Length)), r) })
 		isUnexpected := func(r truth.Record) bool { return x != u && !slices.Contains(named, r) }
 		hasMembers := x.rosters[len(x.rosters)-1].members > 0
 		switch {

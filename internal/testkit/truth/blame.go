@@ -71,6 +71,8 @@ func (x *grading) checkBlame(c *claim) bool {
 		x.refute(c, true, "blamed", "its members have only joined again because of an outage")
 	case x.hasOwnTrouble(during), c.Rule == "offset-reset" && x.isPlausible(c):
 		return false
+	case slices.ContainsFunc(x.journal.Failures, func(f Failure) bool { return x.names(c, f.Record) }):
+		// It has failed at that pill, although the outage has kept its commits out of the journal.
 	case len(copied) > 0:
 		if x.View == Since || x.View == Watch && x.hasWatched(copied[0]) {
 			x.refute(c, true, "blamed for its writer", "the group had nothing to read from %s", copied[0])

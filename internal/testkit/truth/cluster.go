@@ -177,8 +177,11 @@ func (x *grading) starts(e Episode) Span {
 	return e.apparentStart().joined(x.outages, x.exact).joined(x.dark, x.rough)
 }
 
-// ends returns the same for the end of a stop. A commit in an outage is stored at once, but only counts afterwards.
-func (x *grading) ends(e Episode) Span { return At(e.To).joined(x.outages, 0).joined(x.dark, x.Poll) }
+// ends returns the same for the end of a stop. A commit in an outage is stored at once, but only counts afterwards. A poll gets no
+// offsets from a coordinator that is loading.
+func (x *grading) ends(e Episode) Span {
+	return At(e.To).joined(x.outages, 0).joined(slices.Concat(x.dark, x.cluster.Loading), x.Poll)
+}
 
 // isClear reports whether neither an outage nor a gap of the answer blurs the times of an episode.
 func (x *grading) isClear(e Episode) bool {

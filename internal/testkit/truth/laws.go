@@ -50,13 +50,19 @@ func (x *grading) noteAccounts() {
 	}
 }
 
-// knownEnding returns the ending of an episode, or "" if polls cannot know it: they miss a member that comes and goes between them.
+// knownEnding returns the ending of an episode, or "" if polls cannot know it: they miss a member that comes and goes between them,
+// and cannot tell whether a commit has followed a join at once.
 func (x *grading) knownEnding(told toldEpisode) string {
 	isMissed := func(m Stay) bool {
 		s := listed(m)
 		return told.End.Sub(s.From) <= x.rough && !s.To.After(told.End)
 	}
-	if told.endBound() != Exact && told.EndedBy == "commits-resumed" && slices.ContainsFunc(x.stays, isMissed) {
+	isNearlyTooEarly := func(m Stay) bool { return isNear(told.End.Add(-bridge-x.Poll), m.Joined.To, x.Poll) }
+	switch {
+	case told.endBound() == Exact:
+	case told.EndedBy == "commits-resumed" && slices.ContainsFunc(x.stays, isMissed):
+		return ""
+	case told.EndedBy == "consumer-joined" && slices.ContainsFunc(x.stays, isNearlyTooEarly):
 		return ""
 	}
 	return told.EndedBy

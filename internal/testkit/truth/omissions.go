@@ -174,8 +174,9 @@ func (x *grading) checkToldOnce(e Episode) {
 	for _, a := range last {
 		for _, b := range last {
 			both := Span{later(a.From, b.From), earlier(a.inForce().To, b.inForce().To)}
-			// Two findings can share a partition and a time if each is about its own pill.
-			hasOwnPills := x.pillsOf(a) != nil && x.pillsOf(b) != nil && x.names(a, e.Record) != x.names(b, e.Record)
+			// Two findings can share a partition and a time if each is about its own pill, and only one names or lists the stop.
+			isOfOne := x.names(a, e.Record) != x.names(b, e.Record) || (len(x.entries(a, e)) > 0) != (len(x.entries(b, e)) > 0)
+			hasOwnPills := x.pillsOf(a) != nil && x.pillsOf(b) != nil && isOfOne
 			if a.id < b.id && x.past(e).overlap(both) > 2*x.rough+both.Length()-both.without(x.dark) && !hasOwnPills {
 				x.note(false, "twice", "two findings tell %s", e)
 			}

@@ -95,7 +95,8 @@ func (x *grading) checkMembers(c *claim) {
 	}
 	switch {
 	case !c.lacksMembers():
-		if x.attended(stated.widened(time.Millisecond), listed) == 0 {
+		hasFailedEarlier := c.Course.OnsetIsUpperBound && x.pillsOf(c) != nil // the stated time can lack the member that has met the pill
+		if x.attended(stated.widened(time.Millisecond), listed) == 0 && !hasFailedEarlier {
 			x.refute(c, c.lasts(), "members", "the group had no members")
 		}
 	case c.lasts():
@@ -120,7 +121,7 @@ func (x *grading) checkEnd(c *claim, stood []Episode) {
 	isFreed := slices.ContainsFunc(endsThen, func(e Episode) bool { return !e.isMoved })
 	switch by := c.Course.EndedBy; {
 	case by == "offset-moved":
-		x.checkMove(c, stood, At(at).widened(margin))
+		x.checkMove(c, stood, at, margin)
 	case by == "consumer-joined" && !x.hasJoin(Span{at.Add(-margin - 2*bridge), at.Add(margin)}):
 		x.refute(c, false, "ending", "no consumer joined then")
 	case by != "" && isSkipped && !isFreed && x.hasHistory(at):
@@ -133,8 +134,9 @@ func (x *grading) hasJoin(during Span) bool {
 	return during.touches(x.outages) || slices.ContainsFunc(x.stays, func(m Stay) bool { return during.overlap(m.Joined) >= 0 })
 }
 
-// checkMove checks a claim that a move within a span has ended some stops.
-func (x *grading) checkMove(c *claim, stood []Episode, then Span) {
+// checkMove checks a claim that a move at about a time has ended some stops.
+func (x *grading) checkMove(c *claim, stood []Episode, at time.Time, margin time.Duration) {
+	then := At(at).widened(margin)
 	if len(x.moves(then)) == 0 {
 		x.refute(c, true, "ending", "nobody moved an offset then")
 		return
@@ -148,8 +150,11 @@ func (x *grading) checkMove(c *claim, stood []Episode, then Span) {
 	// The count can be that of its partitions or of all, and of the last move or of all moves in the stop.
 	var counts []int64
 	for _, all := range [][]Episode{x.steps, x.damage} {
-		for _, during := range []Span{then, {c.From, then.To}} {
+		for _, during := range []Span{then, {c.From, then.To}, At(at).widened(x.exact)} {
 			skips := where(all, func(e Episode) bool { return e.Kind == skip && during.Has(e.From) })
+			if len(skips) == 0 && during.Length() < then.Length() {
+				continue // the stated time is not that of a skip
+			}
 			counts = append(counts, total(skips), total(where(skips, func(e Episode) bool { return slices.Contains(c.places, e.Place) })))
 		}
 	}
