@@ -21,21 +21,26 @@ const (
 // now.
 func CaughtUp(offset int64, batches iter.Seq[*record.Batch], now time.Time) int64 {
 	var newest int64 // the highest timestamp in the wide batches from the offset on
+	var before int64 // the highest timestamp in the batch before the present one
 	var narrowBefore, narrow int
 	hasRecord, keepsUp := false, false
 	for x := range batches {
 		isWide := !x.LogAppendTime && x.MaxTimestamp-x.BaseTimestamp >= wideBatch.Milliseconds()
 		hasRecord = hasRecord || x.BaseOffset <= offset && offset <= x.LastOffset
+		if x.Control {
+			continue
+		}
+		overlaps := x.BaseTimestamp < max(newest, before)-wideBatch.Milliseconds()/2
+		before = x.MaxTimestamp
 		switch {
-		case x.Control:
 		case !hasRecord && isWide:
 			narrowBefore = 0
 		case !hasRecord:
 			narrowBefore++
 		case !isWide:
 			narrow++
-		case x.BaseTimestamp < newest-wideBatch.Milliseconds(), x.MaxTimestamp > now.UnixMilli():
-			return 0 // event times also make batches wide
+		case overlaps, x.MaxTimestamp > now.UnixMilli():
+			return 0 // event times also make batches wide, and so does a second writer with a long linger time
 		default:
 			newest, narrow = x.MaxTimestamp, 0
 		}
