@@ -134,8 +134,9 @@ func (all marks) original(i int) (first traffic.Mark, ok bool) {
 	}
 	recent := all[max(all.upTo(c.At-longestPatience.Milliseconds())-1, 0):i]
 	j := slices.IndexFunc(recent, func(o traffic.Mark) bool { return o.Offset == c.Offset && o.Epoch == c.Epoch })
-	if j < 0 {
-		return first, false
+	if j < 0 { // the original can precede the history, if the next commit makes up for it
+		isUndone := i+1 < len(all) && all[i+1].Offset >= all[i-1].Offset && c.Epoch == all[0].Epoch
+		return all[0], isUndone && c.Offset < all[0].Offset && duration(c.At-all[0].At) <= model.Failover
 	}
 	first = recent[j]
 	if duration(c.At-first.At) > longestPatience { // the consumer has gone back to its last confirmed commit

@@ -1,6 +1,7 @@
 package groupreplay
 
 import (
+	"slices"
 	"time"
 
 	"github.com/kscope/kscope/internal/base/lists"
@@ -12,7 +13,7 @@ import (
 // dropRetries removes the commits from which a consumer has gone back while its coordinator may not have confirmed them. Its library has
 // only repeated commits that had timed out, in any order.
 func (r *Replay) dropRetries(t *track) {
-	if isOfOneLog(t.commits) {
+	if slices.IsSortedFunc(t.commits, byOffset) {
 		return
 	}
 	excuses := r.unconfirmedTimes(t)
@@ -50,11 +51,14 @@ func (r *Replay) unconfirmedTimes(t *track) episode.Excuses {
 		all = all.With(episode.Excuse{From: v.From.UnixNano(), To: v.To.UnixNano(), Grace: longestPatience})
 	}
 	_, retries := p.progressOf([]*track{t})
-	if series := joined(retries); len(series) == 1 && len(retries) >= leastRepeats && duration(series[0].length()) <= longestPatience {
-		period := model.Period{From: time.UnixMilli(series[0].from), To: time.UnixMilli(series[0].to)}
-		if !p.present.KnowsBrokersIn(period) {
-			all = all.With(episode.Excuse{From: period.From.UnixNano(), To: period.To.UnixNano()})
-		}
+	series := joined(retries)
+	if len(series) != 1 || duration(series[0].length()) > longestPatience {
+		return all
+	}
+	period := model.Period{From: time.UnixMilli(series[0].from), To: time.UnixMilli(series[0].to)}
+	mayHaveFailed := p.present.HadUndatedFailure() || len(retries) >= leastRepeats && p.present.HasSeveralBrokers()
+	if mayHaveFailed && !p.present.KnowsBrokersIn(period) {
+		all = all.With(episode.Excuse{From: period.From.UnixNano(), To: period.To.UnixNano()})
 	}
 	return all
 }

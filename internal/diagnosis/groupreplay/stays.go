@@ -31,6 +31,8 @@ type roster struct {
 	byPlace     map[model.Place][]assignment
 	isKnown     bool // otherwise the group only stores offsets, or nothing shows its members
 	isShared    bool
+	// unknownUntil is the time of the first generation of a classic group, if the history lacks the one before it. Otherwise it is 0.
+	unknownUntil int64
 
 	present map[string]*stay       // by the ids of the members, while the roster is built
 	owners  map[model.Place]string // the same
@@ -42,6 +44,9 @@ func (r *Replay) newRoster() *roster {
 	members := maps.Clone(r.members)
 	if len(members) == 0 && r.Complete > 0 && len(r.Changes) > 0 && len(r.Changes[0].Members) == 0 {
 		members = map[string]traffic.RecordedMember{"": {}} // the first record is the departure of a member that the history lacks
+	}
+	if len(members) == 0 && r.Complete > 0 && len(r.Changes) > 0 && r.Changes[0].Whole && r.Changes[0].Generation > 1 {
+		v.unknownUntil = r.Changes[0].At
 	}
 	v.update(members, 0, episode.Moment{})
 	for i := range r.Changes {
@@ -98,7 +103,7 @@ type partitionRoster struct {
 	place model.Place
 }
 
-// Stays implements episode.Members.
+// Stays implements episode.Members. It fails if the members are unknown for most of the period.
 func (v partitionRoster) Stays(from, to time.Time) (all []episode.Stay, ok bool) {
 	held, owner := v.ownersIn(from.UnixMilli(), to.UnixMilli())
 	var last episode.Stay // the last departure before the period
@@ -117,7 +122,7 @@ func (v partitionRoster) Stays(from, to time.Time) (all []episode.Stay, ok bool)
 	if !last.Left.IsZero() {
 		all = append(all, last)
 	}
-	return all, v.isKnown
+	return all, v.isKnown && 2*(v.unknownUntil-from.UnixMilli()) <= to.Sub(from).Milliseconds()
 }
 
 // ownersIn returns for how much of a period the partition was assigned to each member, and the id of the last one.

@@ -124,6 +124,15 @@ func (c *Cluster) HadFailoverAt(at time.Time) bool {
 	return slices.ContainsFunc(c.Downtime.Absences, hasFailed) || slices.ContainsFunc(c.Downtime.Elections, isThen)
 }
 
+// HadUndatedFailure reports whether a broker was already missing at the first poll, or a partition has not worked.
+func (c *Cluster) HadUndatedFailure() bool { return len(c.polls.unnamed) > 0 || c.HadOutage() }
+
+// HasSeveralBrokers includes the brokers that are down.
+func (c *Cluster) HasSeveralBrokers() bool {
+	isReplicated := func(p *Partition) bool { return len(p.Replicas.V) > 1 }
+	return len(lists.Where(c.Nodes(), (*Node).Present)) > 1 || slices.ContainsFunc(c.Partitions(), isReplicated)
+}
+
 // BrokerFailures returns the periods in which brokers have failed, as the polls or the metadata log show them.
 func (c *Cluster) BrokerFailures() (all []Period) {
 	for _, n := range c.nodes.List() {
