@@ -127,7 +127,7 @@ func (t *Track) Add(p Point) {
 	}
 	t.confirmed, t.unread = max(t.confirmed, at), max(t.unread, t.offset, p.Unread)
 	t.hasRecord, t.isDeleted = p.IsRecord, p.Start > t.unread
-	t.followsUnread = p.IsOrigin && p.Offset > 0
+	t.followsUnread = p.IsOrigin && (p.Offset > 0 || p.IsPresumed)
 	t.keepNext(p, lastSeen)
 }
 

@@ -71,6 +71,11 @@ func Bundle(all []*Standstill, lead time.Duration) (sets []Set) {
 	return sets
 }
 
+// leadOver returns for how long a standstill had lasted when a later one began. An outage in that time does not count.
+func (s *Standstill) leadOver(later *Standstill) time.Duration {
+	return gap(s.Start(), later.Start()) - max(s.First().excused-later.First().excused, 0)
+}
+
 // admits reports whether each sentence about a set is also true of a standstill that begins no earlier.
 func (set Set) admits(s *Standstill, lead time.Duration) bool {
 	first := set[0]
@@ -78,7 +83,7 @@ func (set Set) admits(s *Standstill, lead time.Duration) bool {
 	switch {
 	case s.IsOpen() != first.IsOpen():
 		return false
-	case s.IsPill && pill == nil && gap(first.Start(), s.Start()) > lead:
+	case s.IsPill && pill == nil && first.leadOver(s) > lead:
 		return false // the record has arrived too late to explain the others
 	case s.IsOpen():
 		return s.First().Topic == first.First().Topic

@@ -92,6 +92,9 @@ func (f *Facts) stop(at Mark, written Moment, until time.Time) (e Episode, ok bo
 	e.Kind = Stop
 	e.Offset = at.Offset
 	e.Start = Later(Later(at.At, f.Due), arrival)
+	if at.At.likely == 0 && written.isUpperBound() {
+		e.Start = e.Start.unlessVague() // the record can be far older, and the commit far newer
+	}
 	e.FollowsMove = at.Origin != ByConsumer
 	e.Lag = f.lag(at, until.Add(-time.Millisecond)) // a record of the same moment has not waited
 	e.Wait = max(until.Sub(arrival.Time()), 0)
@@ -99,6 +102,7 @@ func (f *Facts) stop(at Mark, written Moment, until time.Time) (e Episode, ok bo
 	excuses := f.Excuses.forStop(from, max(Least, time.Duration(breakFactor*float64(f.Rhythm))))
 	e.Pause = excuses.Outside(from, until.UnixNano())
 	e.FullPause = excuses.Certain().Outside(from, until.UnixNano())
+	e.excused = excuses.Inside(e.Start.likely, until.UnixNano())
 	waiting := written.estimate().latest
 	e.LikelyPause = excuses.Outside(f.countsFrom(f.lastWork(at.At, waiting), waiting), until.UnixNano())
 	return e, true

@@ -65,6 +65,9 @@ func (m Moment) Bound() prose.Bound {
 	return prose.Rough
 }
 
+// isUpperBound reports whether nothing but the latest time is known about a moment.
+func (m Moment) isUpperBound() bool { return m.earliest == 0 && m.likely == m.latest }
+
 // Sub returns the likely time from an earlier moment to m.
 func (m Moment) Sub(earlier Moment) time.Duration { return time.Duration(m.likely - earlier.likely) }
 

@@ -79,6 +79,8 @@ func pill(partition int32, from, to int, ending Ending) *Standstill {
 }
 
 func TestBundle(t *testing.T) {
+	offline := standing(0, 10, 0, "")
+	offline.First().excused = 75 * time.Second
 	for name, c := range map[string]struct {
 		all  []*Standstill
 		want string
@@ -90,6 +92,7 @@ func TestBundle(t *testing.T) {
 		"one of two is skipped":  {[]*Standstill{pill(0, 10, 100, OffsetMoved), pill(1, 10, 0, "")}, "[0] 10-100; [1] 10-open"},
 		"open pills":             {[]*Standstill{pill(0, 10, 0, ""), pill(1, 90, 0, "")}, "[0 1] 10-open"},
 		"a pill after a stop":    {[]*Standstill{standing(0, 10, 0, ""), pill(1, 90, 0, "")}, "[0] 10-open; [1] 90-open"},
+		"a pill after an outage": {[]*Standstill{offline, pill(1, 90, 0, "")}, "[0 1] 10-open"},
 	} {
 		got := strings.Join(lists.Map(Bundle(c.all, 0), func(set Set) string {
 			partitions := lists.Map(set.Stops(), func(e Episode) int32 { return e.Partition })

@@ -44,14 +44,20 @@ func (s *Standstill) IsOpen() bool { return s.End().IsZero() }
 // Length returns the time of a standstill that has ended.
 func (s *Standstill) Length() time.Duration { return s.End().Sub(s.Start()) }
 
+// precedes reports whether a standstill has certainly begun before another one. Polls and histories date the stops of one failure with
+// different precision.
+func (s *Standstill) precedes(other *Standstill) bool {
+	return time.Duration(other.Start().earliest-s.Start().likely) > together
+}
+
 // isHeldBy reports whether a standstill has begun with another one, and has outlasted the move that has ended the other one. A
 // consumer that fails in one partition usually stops in all, and it has to leave its group for the move.
 func (s *Standstill) isHeldBy(other *Standstill) bool {
-	if s.IsPill || other.IsOpen() || other.Last().Ending != OffsetMoved || s.IsHeld() {
+	if s.IsPill || s.IsHeld() {
 		return false
 	}
 	move := other.End()
-	hasBegunBy := other.Start().Sub(s.Start()) <= together && s.Start().Compare(move) < 0
+	hasBegunBy := !s.precedes(other) && s.Start().Compare(move) < 0
 	return hasBegunBy && (s.IsOpen() || s.End().Sub(move) > precision)
 }
 
@@ -132,15 +138,20 @@ func (s *Standstill) IsDeserted() bool {
 
 // IsWithin reports whether a standstill that has ended has begun no earlier than another one, which has outlasted it.
 func (s *Standstill) IsWithin(other *Standstill) bool {
-	return other.Start().Sub(s.Start()) <= together && (other.IsOpen() || other.End().Sub(s.End()) > together)
+	return !s.precedes(other) && (other.IsOpen() || other.End().Sub(s.End()) > together)
 }
 
 // outlasts reports whether a standstill has gone on for longer after a move than a restart takes.
 func (s *Standstill) outlasts(move Moment) bool { return s.IsOpen() || s.End().Sub(move) >= Restart }
 
-// holds reports whether another standstill has begun no earlier than this one, and has ended with it or is open like it.
+// holds reports whether another standstill has begun no earlier than this one, and has lasted up to its end.
 func (s *Standstill) holds(other *Standstill) bool {
-	return s.Start().Sub(other.Start()) <= together && s.IsOpen() == other.IsOpen() && (s.IsOpen() || gap(s.End(), other.End()) <= together)
+	return !other.precedes(s) && (other.IsOpen() || !s.IsOpen() && !other.endsBefore(s))
+}
+
+// endsBefore reports whether a standstill has certainly ended before another one that has ended.
+func (s *Standstill) endsBefore(other *Standstill) bool {
+	return time.Duration(other.End().earliest-s.End().latest) > together
 }
 
 // RelapsesInto reports whether the next stop of the partition has begun at once after the standstill.
@@ -150,7 +161,8 @@ func (s *Standstill) RelapsesInto(next *Episode) bool { return gap(s.End(), next
 // members, but it does end a stop at which they have failed.
 func (s *Standstill) IsContinuedBy(next *Episode) bool {
 	last := s.Last()
-	if last.Ending != OffsetMoved || !next.FollowsMove || gap(last.End, next.Start) > together {
+	staysAway := !next.Vacated.IsZero() && next.Vacated.Compare(last.End) <= 0 // a quiet partition gets its next record late
+	if last.Ending != OffsetMoved || !next.FollowsMove || gap(last.End, next.Start) > together && !staysAway {
 		return false
 	}
 	return last.EndsInOutage() && (s.IsDeserted() || len(s.Stops) > 1)

@@ -176,7 +176,7 @@ func endingOf(q *check.Pass, in *finding.Incident) (none finding.Ending) {
 		ending.IsOfSeveral = root.IsOfSeveral
 		return ending
 	}
-	if slices.Contains(pastHolds, root.Rule) && in.HasEffects() {
+	if slices.Contains(openTransactions, root.Rule) && in.HasEffects() {
 		if !c.HasHistory() { // rounds only show when the transaction was last open
 			return finding.Ending{Kind: finding.TransactionEnded, At: c.End}
 		}

@@ -114,7 +114,7 @@ func (f *item) adopt(effect *item) {
 // tellWait adds to an outage that a transaction waits for its broker, because the short form names no such effect.
 func (f *item) tellWait(effect *item) {
 	head := f.root()
-	waits := func(o *item) bool { return o.Awaits != "" && o.Rule.Name == "open-transaction" }
+	waits := func(o *item) bool { return o.Awaits != "" && openTransactions.selects(o) }
 	if waits(effect) && nodeOutages.selects(f) && !slices.ContainsFunc(head.effects, waits) {
 		head.Show("A transaction {waits|waited} for broker %s, and {blocks|blocked} consumers with read_committed", effect.Awaits)
 	}

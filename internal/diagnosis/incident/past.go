@@ -79,7 +79,7 @@ func (e *entry) isEndedState() bool { return e.Story.IsState() && e.Story.HasEnd
 func (e *entry) isSkip() bool { return e.Story.IsMove() && e.Kind == finding.Damage }
 
 func (e *entry) isPastHold() bool {
-	return e.isReplayed && slices.Contains(pastHolds, e.Rule) && e.isOver()
+	return e.isReplayed && slices.Contains(openTransactions, e.Rule) && e.isOver()
 }
 
 func (e *entry) hasEffectsIn(all []*entry) bool {

@@ -23,7 +23,7 @@ var subjectProvisos = []proviso{
 	// A single move leaves a backlog, but does not make it grow.
 	{selector{"lag-growing"}, selector{"*/offsets-set"}, noLink},
 	{selector{"stalled"}, selector{"unanswered"}, isRepeated},
-	{selector{"stalled"}, pastHolds, standsAtHold},
+	{selector{"stalled"}, openTransactions, standsAtHold},
 	{selector{"stalled/receiving"}, selector{"rebalance-loop"}, noLink},
 	{selector{"*"}, selector{"acl-group-missing"}, mayBeGroupOfUser},
 	// Of all ACLs, only the ACL of the group lets heartbeats fail.
@@ -59,8 +59,8 @@ var (
 	backlogs  = selector{"lag-growing", "lag-remains"}
 	// companions belong to a stop of their group if they are within its time.
 	companions = slices.Concat(rejoinings, expiries, backlogs)
-	// pastHolds are ordinary for some producers, so they are only kept as the cause of a stop.
-	pastHolds = selector{"open-transaction"}
+	// openTransactions are ordinary for some producers, so past ones are only kept as the cause of a stop.
+	openTransactions = selector{"open-transaction"}
 	// unexplainedStops only blame the consumer for lack of another cause.
 	unexplainedStops = selector{"stalled/consumer-stalled"}
 	// moves are the data loss or the duplicates from a move of offsets, which can end a stop.

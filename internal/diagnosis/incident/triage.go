@@ -185,7 +185,7 @@ func hasEnded(q *check.Pass, f *item) bool {
 		return true // a tool has moved the offsets once
 	case nodeOutages.selects(f) && f.Outage != nil:
 		return !f.Outage.To.IsZero()
-	case f.Restored && slices.Concat(flowStops, expiries, pastHolds, turnovers).selects(f):
+	case f.Restored && slices.Concat(flowStops, expiries, openTransactions, turnovers).selects(f):
 		return true
 	case f.Restored && q.IsReplay:
 		return true // the history has the end of the finding

@@ -332,3 +332,16 @@ func (c *Cluster) IsInFirstPoll(at time.Time) bool {
 
 // MayHaveMissed reports whether a group that a poll has first listed at a time can be much older.
 func (c *Cluster) MayHaveMissed(at time.Time) bool { return c.polls.unlisted.Excuses().Has(at) }
+
+// ReturnDue returns the time by which groups go on if the first poll has just missed an outage. It is zero unless a broker was already
+// missing then, and none of several groups has committed since.
+func (c *Cluster) ReturnDue() (none time.Time) {
+	if len(c.polls.unnamed) == 0 {
+		return none
+	}
+	groups := c.Groups()
+	if len(groups) < 2 || slices.ContainsFunc(groups, func(g *Group) bool { return !g.movedBy.IsZero() }) {
+		return none
+	}
+	return c.polls.first.Add(Failover)
+}

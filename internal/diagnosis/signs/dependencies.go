@@ -77,6 +77,24 @@ func (s *Standing) HoldUp(q *check.Pass) (worst *model.PartitionOutage) {
 	return worst
 }
 
+// awaitReturn gives a stop the time of a failover if the polls can have begun just after an outage of all groups.
+func (s *Standing) awaitReturn(q *check.Pass) {
+	due := q.ReturnDue()
+	isInDoubt := s.State == consumerlag.Stopped && s.HasReader && q.Now.Before(due)
+	if isInDoubt && s.HoldUp(q) == nil && !slices.ContainsFunc(s.Cursors, IsAtSuspect) {
+		s.State, s.Lacks, s.IsOverdue, s.Until = consumerlag.NotKnown, consumerlag.LacksTime, false, due
+	}
+}
+
+// MayBeFailover reports whether a wait that has ended is as short as the failover of a broker, in a period in which nothing shows the brokers.
+func MayBeFailover(q *check.Pass, p model.Period, wait time.Duration) bool {
+	c := cmp.Or(q.Present, q.Cluster)
+	beganUnseen := p.From.Before(c.Start) && p.To.Sub(c.Start) < model.Failover // otherwise the polls have seen it outlast any failover
+	return q.Asked && wait < model.Failover && beganUnseen && !c.KnowsBrokersIn(p) && hasSeveralBrokers.Of(q)
+}
+
+var hasSeveralBrokers = check.NewSign(func(q *check.Pass) bool { return cmp.Or(q.Present, q.Cluster).HasSeveralBrokers() })
+
 // ShowsPause reports whether the view includes a pause that has ended, as it would include a stop of one of its groups. Of those that
 // overlap, it only has the one with the most groups, or else the longest.
 func ShowsPause(q *check.Pass, p model.SharedPause) bool {

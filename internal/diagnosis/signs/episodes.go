@@ -116,7 +116,9 @@ func isAtPill(u *model.Cursor, e *episode.Episode) bool {
 	}
 	areMembersUnknown := e.Attendance == episode.Attendance{}
 	if odd.Offset == odd.Sample.Offset {
-		return e.WasTried || areMembersUnknown && e.IsOpen()
+		// The member that has met the record can be older than the facts, if a user has moved the group past just that record.
+		wasSkipped := e.Start.Told().IsLate() && e.Ending == episode.OffsetMoved && e.Next.Offset == odd.Offset+1
+		return e.WasTried || wasSkipped || e.IsOpen() && (areMembersUnknown || WasDelivered(u) || LastDeparture(u.Group).After(e.Start.Time()))
 	}
 	wasThere := u.Track.Arrival(odd.Offset).Sub(e.Start.Time()) < consumerlag.Strict
 	wasPassed := e.IsOpen() || e.Next.Offset > odd.Offset // otherwise the group has gone on with the same record ahead
@@ -178,7 +180,9 @@ func (s *Standing) toldPills(q *check.Pass, all []*standstill) []*standstill {
 // withLaterParts returns the standstills of a flow with the parts that outlast the repair of another one.
 func (s *Standing) withLaterParts(q *check.Pass, all []*standstill) []*standstill {
 	repaired := lists.Where(all, func(v *standstill) bool {
-		return v.Last().Ending == episode.OffsetMoved && !v.IsDeserted() && v.Pause > s.limitOf(q, v)
+		// Polls alone do not show who has moved an offset, but a consumer that has learned to handle a pill would not stop at once again.
+		isMoved := v.Last().Ending == episode.OffsetMoved || v.IsPill && v.relapses
+		return isMoved && !v.IsDeserted() && v.Pause > s.limitOf(q, v)
 	})
 	if repaired == nil {
 		return all

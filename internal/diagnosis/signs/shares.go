@@ -84,3 +84,9 @@ func NextRecord(u *model.Cursor) Record {
 
 // IsShared reports whether a group, which may be nil, is a share group. Several members can then have the same partition.
 func IsShared(g *model.Group) bool { return g != nil && g.Protocol == model.ShareProtocol }
+
+// WasDelivered reports whether a member of a share group has got the record at which a cursor stands.
+func WasDelivered(u *model.Cursor) bool {
+	s := u.SharePartition()
+	return s != nil && s.Deliveries > 0
+}

@@ -78,7 +78,7 @@ func findLongRebalance(q *check.Pass) {
 		if q.Asked {
 			f.Has("waits-for-member")
 			sayAwaited(q, f, g)
-			blameFailedBroker(q, f, s.Rebalancing.From)
+			blameFailedBroker(q, f, g)
 		}
 		if length < signs.LongRebalanceTime {
 			f.Is(caseShortWatch)
@@ -88,9 +88,11 @@ func findLongRebalance(q *check.Pass) {
 
 // blameFailedBroker makes a rebalance an effect of the failure of a broker just before it. Members keep waiting for a coordinator that
 // hangs, so their sessions expire at the next one.
-func blameFailedBroker(q *check.Pass, f *check.Draft, began time.Time) {
+func blameFailedBroker(q *check.Pass, f *check.Draft, g *model.Group) {
+	began, log := g.Status.Rebalancing.From, q.Coordinator(model.OffsetsTopic, g.Name)
 	o := lists.Find(signs.Downtimes.Of(q), func(o *check.Outage) bool {
-		return o.Node != nil && !began.Before(o.From) && began.Sub(o.From) <= model.LongestHang
+		isNeeded := o.Node != nil && (log == nil || slices.Contains(log.Replicas.V, o.Node.ID))
+		return isNeeded && !began.Before(o.From) && began.Sub(o.From) <= model.LongestHang
 	})
 	if o == nil || q.Now.Sub(began) > model.LongestHang {
 		return

@@ -122,6 +122,10 @@ func ownerless(q *check.Pass, g *model.Group) {
 		return // they can be on their way to a member
 	}
 	since, subscribed := g.StableSince(), signs.SubscribedBy(g)
+	least := signs.AtMost(q, unassignedTime)
+	if q.IsReplay { // a wait that is over only matters if it was long
+		least = signs.Tolerance(q, g.Name).Wait
+	}
 	left := lists.Where(signs.WithUncommitted(q, g, signs.GroupCursors.Of(q)[g]), func(u *model.Cursor) bool {
 		if u.Owner != nil || u.Commits.Last.After(since) {
 			return false
@@ -129,10 +133,10 @@ func ownerless(q *check.Pass, g *model.Group) {
 		if !slices.Contains(subscribed, u.Partition.Topic) {
 			return !u.FromStart && signs.WasJustLeft(q, u)
 		}
-		return signs.Waiting(u) > 0 && signs.WaitOf(q, u).Duration >= signs.AtMost(q, unassignedTime)
+		return signs.Waiting(u) > 0 && signs.WaitOf(q, u).Duration >= least
 	})
 	for _, all := range lists.GroupBy(left, func(u *model.Cursor) string { return u.Partition.Topic }) {
-		f := q.Report(check.SeenAt(model.Seen{At: since}, g.Status.Seen), g.Members()[0].Client,
+		f := q.Report(check.SeenAt(model.Seen{At: model.Later(since, firstArrival(q, all))}, g.Status.Seen), g.Members()[0].Client,
 			"no member of %s {reads|read} %s (lag %s)",
 			words.GroupName(g), signs.ReadPlaces(all), words.Number(lists.Total(all, signs.LagOf)))
 		f.In(g).Among(lists.Map(all, signs.CursorPlace))
@@ -152,6 +156,18 @@ func ownerless(q *check.Pass, g *model.Group) {
 		}
 		sayAge(q, f, all)
 	}
+}
+
+// firstArrival returns when the oldest unread record of some cursors has arrived, or zero if that is unknown.
+func firstArrival(q *check.Pass, all []*model.Cursor) (first time.Time) {
+	for _, u := range all {
+		wait := signs.WaitOf(q, u)
+		if wait.AtLeast {
+			return time.Time{}
+		}
+		first = model.Earlier(first, q.Now.Add(-wait.Duration))
+	}
+	return first
 }
 
 // unassigned explains the flows without members that go on in only some partitions.

@@ -62,11 +62,10 @@ func doubtShortStop(q *check.Pass, f *check.Draft, s *signs.Stop) {
 	}
 	c := cmp.Or(q.Present, q.Cluster)
 	longest := slices.Max(lists.Map(s.Stops(), func(e episode.Episode) time.Duration { return e.Pause }))
-	beganUnseen := f.First.Before(c.Start) && f.Last.Sub(c.Start) < model.Failover // otherwise the polls have seen it outlast any failover
 	switch {
 	case f.Last.Sub(f.First) < model.LongestHang && c.HadFailoverAt(f.First):
 		f.Show("Leaders changed at its beginning, and a client can wait that long for a broker that hangs")
-	case longest < model.Failover && beganUnseen && !c.KnowsBrokersIn(model.Period{From: f.First, To: f.Last}) && hasSeveralBrokers.Of(q):
+	case signs.MayBeFailover(q, model.Period{From: f.First, To: f.Last}, longest):
 		f.Show("The failover of a broker takes that long, and nothing that kscope could read shows whether there was one")
 	default:
 		return
@@ -74,10 +73,3 @@ func doubtShortStop(q *check.Pass, f *check.Draft, s *signs.Stop) {
 	f.Is(caseFailover)
 	f.Head("%s paused", signs.HeadName(s.Cursors[0]))
 }
-
-// hasSeveralBrokers includes the brokers that are down.
-var hasSeveralBrokers = check.NewSign(func(q *check.Pass) bool {
-	isReplicated := func(p *model.Partition) bool { return len(p.Replicas.V) > 1 }
-	c := cmp.Or(q.Present, q.Cluster)
-	return len(lists.Where(c.Nodes(), (*model.Node).Present)) > 1 || slices.ContainsFunc(c.Partitions(), isReplicated)
-})

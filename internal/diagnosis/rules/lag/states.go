@@ -38,7 +38,8 @@ func isTellable(q *check.Pass, s *signs.Standing) bool {
 
 // attach makes a finding the state of a flow.
 func attach(f *check.Draft, s *signs.Standing) {
-	f.Standing, f.IsTimed = &s.Standing, s.State >= consumerlag.FallsBehind
+	isUndated := s.Since.IsLate() && 2*f.Last.Sub(s.Since.Time) < s.Pause // the time since its first sight would understate a stop
+	f.Standing, f.IsTimed = &s.Standing, s.State >= consumerlag.FallsBehind && !isUndated
 	if runs := restarts(f, s); s.IsOverdue && !s.IsStanding() && runs != nil {
 		sayRestarts(f, runs)
 		if f.HasUsualCause() {

@@ -67,10 +67,10 @@ func explainStop(q *check.Pass, f *check.Draft, s *signs.Standing, all []*model.
 	left := signs.LastDeparture(s.Group)
 	wasMet := func(u *model.Cursor) bool {
 		arrived := model.Earlier(s.Since.Time, q.Now.Add(-u.Wait(q.Now).Duration)) // its partition can have stopped first
-		return left.After(arrived.Add(-briefestPause))
+		return left.After(arrived.Add(-briefestPause)) || signs.WasDelivered(u)
 	}
 	if s.HasReader || left.IsZero() || slices.ContainsFunc(all, wasMet) {
-		hasTried := s.HasReader || !left.IsZero() || slices.ContainsFunc(all, hasCommittedUpToSuspect)
+		hasTried := s.HasReader || !left.IsZero() || slices.ContainsFunc(all, hasCommittedUpToSuspect) || slices.ContainsFunc(all, signs.WasDelivered)
 		compareRecord(q, f, s, all, s.HasReader || keepsEnding, hasTried)
 	}
 	if !keepsEnding || !f.HasUsualCause() || slices.ContainsFunc(runs, signs.PollsSlowly) {
