@@ -108,7 +108,7 @@ func (j *judge) state() Standing {
 		return j.in(KeepsUp, time.Time{})
 	}
 	s, hasTrend := j.trend()
-	if earlier, ok := j.earlierDecline((*Track).rewoundBacklog); ok && s.State != CatchesUp {
+	if earlier, ok := j.earlierDecline((*Track).rewoundBacklog); ok && s.State != CatchesUp && j.Wait > Strict {
 		return earlier
 	}
 	if s.State == NotKnown {

@@ -153,4 +153,7 @@ func (t Tolerance) within(observed time.Duration) Tolerance {
 // overdue returns the time after which a pause is beyond a usual pause.
 func overdue(usual time.Duration) time.Duration { return percent(usual, overduePercent) }
 
+// Missed returns the pause after which a reader has certainly missed a commit of some interval.
+func Missed(interval time.Duration) time.Duration { return overdue(interval) }
+
 func percent(d time.Duration, n int64) time.Duration { return time.Duration(scale(int64(d), n, 100)) }

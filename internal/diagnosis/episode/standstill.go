@@ -161,8 +161,7 @@ func (s *Standstill) RelapsesInto(next *Episode) bool { return gap(s.End(), next
 // members, but it does end a stop at which they have failed.
 func (s *Standstill) IsContinuedBy(next *Episode) bool {
 	last := s.Last()
-	staysAway := !next.Vacated.IsZero() && next.Vacated.Compare(last.End) <= 0 // a quiet partition gets its next record late
-	if last.Ending != OffsetMoved || !next.FollowsMove || gap(last.End, next.Start) > together && !staysAway {
+	if last.Ending != OffsetMoved || !next.FollowsMove || gap(last.End, next.Start) > together {
 		return false
 	}
 	return last.EndsInOutage() && (s.IsDeserted() || len(s.Stops) > 1)

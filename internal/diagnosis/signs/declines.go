@@ -3,7 +3,6 @@ package signs
 import (
 	"cmp"
 	"slices"
-	"time"
 
 	"github.com/kscope/kscope/internal/base/lists"
 	"github.com/kscope/kscope/internal/diagnosis/check"
@@ -62,7 +61,7 @@ func (s *Standing) EndedDeclines(q *check.Pass) []episode.Decline {
 	limit := s.Cursors[0].Flow.BacklogLimit(pastTolerance(q, s.Group))
 	isTold := func(e episode.Episode) bool {
 		// Between sparse lookups, any group seems late now and then.
-		isSerious := s.ownWait(e) > limit && 2*e.CertainWait > limit
+		isSerious := e.Wait > limit && 2*e.CertainWait > limit
 		isSerious = isSerious && !MayBeFailover(q, model.Period{From: e.Start.Time(), To: e.End.Time()}, e.Wait)
 		return q.View.HasWarnedOf(&e) || isSerious && q.View.Includes(&e)
 	}
@@ -72,13 +71,6 @@ func (s *Standing) EndedDeclines(q *check.Pass) []episode.Decline {
 		isAwaited := s.State == consumerlag.NotKnown && q.View.HasWarnedOf(d.Closing()) && d.Closing().Ending != episode.OffsetMoved
 		return !goesOn && !isAwaited && slices.ContainsFunc(d, isTold) && !s.isAtPills(q, d)
 	})
-}
-
-// ownWait returns the highest wait of a backlog without the outages in the time of that wait.
-func (s *Standing) ownWait(e episode.Episode) time.Duration {
-	u := lists.Find(s.Cursors, func(u *model.Cursor) bool { return u.Partition.Index == e.Partition })
-	peak := e.Next.At.Time()
-	return u.Track.OutageExcuses().Outside(peak.Add(-e.Wait).UnixNano(), peak.UnixNano())
 }
 
 // isAtPills reports whether a flow has stood at pills, or in a crash loop, for most of a decline. Its other partitions then only advance at each restart.

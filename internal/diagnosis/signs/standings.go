@@ -243,7 +243,7 @@ func presentOf(q *check.Pass, all []*model.Cursor) *consumerlag.Present {
 		p.IsUnused = p.IsUnused || u.Flow.IsDropped()
 	case slices.ContainsFunc(all, IsAtSuspect):
 		// An odd record is evidence of its own, and a short check must not miss it.
-		p.Patience, p.Interval = StallGaps*p.Interval, oddStay
+		p.Patience, p.Interval = consumerlag.Missed(p.Interval), oddStay
 	case !q.Asked:
 		p.Patience = patienceInTraffic(q, all, p.Interval)
 	case slices.ContainsFunc(all, func(u *model.Cursor) bool { return u.Owed() > 0 && MovesOthers(q, u) }):

@@ -26,7 +26,11 @@ func (r *reader) attempt() {
 	}
 	r.attempted = slices.Clone(r.read)
 	if r.OmitsUnread && r.t%retryTicks == 0 {
-		r.attempted = slices.Clone(r.stored)
+		for i, offset := range r.stored {
+			if offset >= 0 { // a repeated commit deletes no offset
+				r.attempted[i] = offset
+			}
+		}
 	}
 }
 

@@ -40,7 +40,7 @@ func (s *survey) addDowntime(h *traffic.History) {
 
 // addBystanders adds the other groups to the history of a named group that has paused.
 func (s *survey) addBystanders(h *traffic.History) {
-	first, hasPaused := past.FirstPause(h, s.listed[s.tickAt(s.began)] != setOf(allBrokers()))
+	first, hasPaused := past.FirstPause(h, s.listed[s.tickAt(s.began)]&s.running[s.tickAt(s.began)] != setOf(allBrokers()))
 	if s.named == nil || !hasPaused {
 		return
 	}

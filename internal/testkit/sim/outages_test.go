@@ -102,6 +102,8 @@ var rareStories = []struct {
 	{61129, 738, "a group is only listed after the outage"},
 	{61129, 828, "a stop resembles one that a new member has ended"},
 	{61129, 883, "a producer retries with its old timestamps"},
+	{64007, 112, "a writer is down long after a reset to the end"},
+	{64007, 306, "a pill is older than a broker that no quorum fences"},
 	{70423, 729, "an odd record arrives when an outage stops the commits"},
 	{70423, 835, "a partition with one replica fails without an election"},
 	{70913, 63, "the members return just after a skip"},
@@ -111,6 +113,8 @@ var rareStories = []struct {
 	{70913, 627, "a member joins just before an outage"},
 	{70913, 668, "a stop turns into a backlog while kscope has no link"},
 	{70913, 965, "only other groups show the outage of a named one"},
+	{77003, 634, "a group catches up just after a rewind"},
+	{77003, 771, "nothing shows the rhythm of a Streams application at a pill"},
 	{81517, 504, "a move ends a loss, but not the absence of the members"},
 	{81517, 688, "retention passes an offset that kscope may not read"},
 	{81517, 707, "members return just after a move"},
@@ -124,7 +128,6 @@ var rareStories = []struct {
 	{90417, 146, "repeated commits begin before the joins of other groups"},
 	{20270105, 352, "unconfirmed commits of other groups make an outage seem late"},
 	{20270105, 504, "the pauses of a crash loop excuse no later pill"},
-	{20270105, 563, "an offline partition gets its next record long after a reset"},
 }
 
 func TestRareStoriesWithOutages(t *testing.T) {

@@ -197,7 +197,10 @@ func (x *grading) checkSlowdownTold(s Span) {
 		}
 	}
 	if x.View == Now {
-		growing = where(growing, func(t time.Time) bool { return s.To.After(x.Seen.To) && x.Seen.From.Sub(t) <= window })
+		growing = where(growing, func(t time.Time) bool {
+			isSkipped := slices.ContainsFunc(x.steps, func(e Episode) bool { return e.Kind == skip && Span{t, x.Seen.To}.Has(e.From) })
+			return s.To.After(x.Seen.To) && x.Seen.From.Sub(t) <= window && !isSkipped // a skip has ended that backlog
+		})
 	} else {
 		growing = where(growing, x.scope().Has)
 	}

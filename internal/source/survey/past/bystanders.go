@@ -9,6 +9,7 @@ import (
 	"github.com/kscope/kscope/internal/base/lists"
 	"github.com/kscope/kscope/internal/diagnosis/consumerlag"
 	"github.com/kscope/kscope/internal/source/coordinatorlog"
+	"github.com/kscope/kscope/internal/source/survey/brokers"
 	"github.com/kscope/kscope/internal/source/survey/inventory"
 	"github.com/kscope/kscope/internal/traffic"
 )
@@ -26,7 +27,8 @@ const (
 
 // readBystanders sends no request unless a named group has paused, and the cluster has replicas.
 func (q *inquiry) readBystanders(ctx context.Context) {
-	first, hasPaused := FirstPause(q.result, q.Shrunk != nil)
+	isSilent := func(n *brokers.Broker) bool { return !n.IsReady() } // without a quorum, it stays in the ISRs
+	first, hasPaused := FirstPause(q.result, q.Shrunk != nil || slices.ContainsFunc(q.pool.All(), isSilent))
 	if len(q.Groups) == 0 || !hasPaused || !q.IsReplicated() {
 		return
 	}
