@@ -139,7 +139,8 @@ func (r *Replay) findDoubts(tracks []*track, readers map[*partitionLog][]*track)
 		}
 		from := whole.to
 		for _, h := range pauses {
-			if h.stop != nil && (h.stop.Arrival.Marker > 0 || h.stop.Sample.IsAtOddOne()) {
+			// An odd record explains a pause, unless it is itself a part of the backlog.
+			if h.stop != nil && (h.stop.Arrival.Marker > 0 || h.stop.Sample.IsAtOddOne() && !h.isLate()) {
 				continue
 			}
 			log := h.track.log

@@ -79,6 +79,7 @@ var rareStories = []struct {
 	{39, 28, "a history lacks the first generation of a classic group"},
 	{40, 828, "a failover looks like a short backlog"},
 	{40, 882, "a partition is added after a crash"},
+	{28657, 347, "only the second partition of a group was offline"},
 	{48271, 0, "the end of a downtime"},
 	{48271, 77, "one of two brokers has just returned"},
 	{48271, 95, "compaction before an undated outage"},
@@ -126,6 +127,7 @@ var rareStories = []struct {
 	{90263, 712, "the restart between two pills is no backlog"},
 	{90263, 808, "commits are repeated before any election"},
 	{90417, 146, "repeated commits begin before the joins of other groups"},
+	{91811, 199, "a copied backlog has pills that its reader can handle"},
 	{20270105, 352, "unconfirmed commits of other groups make an outage seem late"},
 	{20270105, 504, "the pauses of a crash loop excuse no later pill"},
 }

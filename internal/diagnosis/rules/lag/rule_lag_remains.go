@@ -122,7 +122,11 @@ func sayOutlook(q *check.Pass, f *check.Draft, s *signs.Standing) {
 	}
 }
 
-// waitWithoutOutages returns for how long the oldest record of a flow has waited while the group could have read it.
-func waitWithoutOutages(q *check.Pass, s *signs.Standing) time.Duration {
-	return s.Cursors[0].Track.OutageExcuses().Outside(q.Now.Add(-s.Wait).UnixNano(), q.Now.UnixNano())
+// waitWithoutOutages returns the longest time for which a record of a flow has waited while the group could have read it.
+func waitWithoutOutages(q *check.Pass, s *signs.Standing) (longest time.Duration) {
+	for _, u := range s.Concerned() {
+		arrival := q.Now.Add(-signs.WaitOf(q, u).Duration)
+		longest = max(longest, u.Track.OutageExcuses().Outside(arrival.UnixNano(), q.Now.UnixNano()))
+	}
+	return longest
 }
