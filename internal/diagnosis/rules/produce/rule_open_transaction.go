@@ -61,7 +61,7 @@ var (
 
 func findOpenTransaction(q *check.Pass) {
 	awaitTransactions(q)
-	holds(q)
+	pastHolds(q)
 	for _, p := range signs.Troubled(q, func(p *model.Partition) bool {
 		return isHeld(q, p) || p.Longest.Span() >= signs.EndedHoldTime
 	}) {
@@ -134,8 +134,8 @@ func suggestTransactionTool(q *check.Pass, f *check.Draft, p *model.Partition, t
 	}
 }
 
-// holds adds the long transactions of a history that a producer has ended. The stops that they explain make them matter.
-func holds(q *check.Pass) {
+// pastHolds adds the long transactions of a history that a producer has ended. The stops that they explain make them matter.
+func pastHolds(q *check.Pass) {
 	fenced := lists.Where(q.Aborts, func(a traffic.Abort) bool { return a.Fenced && a.At-a.Began >= signs.EndedHoldTime.Milliseconds() })
 	for _, a := range slices.Concat(q.Holds, fenced) {
 		v := check.SeenAt(model.Seen{At: time.UnixMilli(a.Began)}, model.Seen{At: time.UnixMilli(a.At)})
