@@ -107,10 +107,16 @@ func (m *meter) compare(b *testing.B, t task) {
 	m.addRow(t.title, large, small, "kadm", peer)
 }
 
-// comparePage measures ui in both clusters, and a watch in the larger one.
+// comparePage measures ui in both clusters, and a watch in the larger one. There they poll in turn, because the speed of a virtual
+// machine changes within minutes.
 func (m *meter) comparePage(b *testing.B) {
 	small := m.start(b, &site{}, smallTopics).ui()
-	large, watch := m.start(b, &site{}, largeTopics).ui(), m.start(b, &site{}, largeTopics).watch()
+	var large cost
+	ofPage := m.start(b, &site{}, largeTopics)
+	watch := m.start(b, &site{}, largeTopics).watchWhile(func() {
+		time.Sleep(stagger)
+		large = ofPage.ui()
+	})
 	reportCost(b, large, pageMiB)
 	report(b, "watch-cpu-s", watch.seconds, 0)
 	report(b, "watch-MiB", watch.peakMiB, deploymentMiB)

@@ -14,10 +14,10 @@ import (
 	"time"
 )
 
-// interval is the time between two polls, and watched that for which a watch or a page is measured: five polls.
 const (
-	interval = 15 * time.Second
-	watched  = 4*interval + interval*2/3
+	interval = 15 * time.Second        // between two polls
+	watched  = 4*interval + interval/2 // the time for which a watch or a page is measured: five polls
+	stagger  = interval * 2 / 5        // from a poll of a watch to that of the page beside it
 )
 
 var (
@@ -100,8 +100,11 @@ func (s *site) scrape(url string) (seconds float64) {
 	return seconds
 }
 
-func (s *site) watch() cost {
-	return s.serve(func(func() string) { time.Sleep(watched) }, "doctor", s.addr, "--watch", "--interval", interval.String())
+func (s *site) watch() cost { return s.watchWhile(func() { time.Sleep(watched) }) }
+
+// watchWhile returns the cost of a watch that runs until a function returns.
+func (s *site) watchWhile(wait func()) cost {
+	return s.serve(func(func() string) { wait() }, "doctor", s.addr, "--watch", "--interval", interval.String())
 }
 
 // ui returns the cost with an open page. Like a browser, it loads the overview again at each change.

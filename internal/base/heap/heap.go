@@ -53,7 +53,7 @@ const (
 	smallState      = 48 << 20
 	largeState      = 96 << 20
 	largeGrowth     = 160
-	largePageGrowth = 55
+	largePageGrowth = 45
 	mostRoom        = 352 << 20 // unless the state itself is larger, as in an outage of a large cluster
 )
 
