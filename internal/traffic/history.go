@@ -166,6 +166,8 @@ type Arrival struct {
 	// CaughtUp is the highest timestamp in the backlog with which its writer has stored it, as far as that was read. It is 0 if the batches
 	// show no such backlog.
 	CaughtUp int64 `json:"caughtUp,omitzero"`
+	// Resumed is the first timestamp with which its writer has kept up after that backlog, which was stored by then. It is 0 if none was read.
+	Resumed int64 `json:"resumed,omitzero"`
 }
 
 // Earliest returns the time before which no reader of committed records has got the record. It ignores the timestamps after a time at which

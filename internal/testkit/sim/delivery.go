@@ -6,6 +6,7 @@ import (
 	"sort"
 	"time"
 
+	"github.com/kscope/kscope/internal/base/lists"
 	"github.com/kscope/kscope/internal/source/survey/backlog"
 	"github.com/kscope/kscope/internal/traffic"
 	"github.com/kscope/kscope/record"
@@ -87,7 +88,7 @@ func (f *Flow) arrivalOf(partition int, first int32, at time.Duration) traffic.A
 	}
 	batches := f.batches(partition, max(first-readRecords, 0), min(first+unreadRecords, f.recordsAt(partition, at)))
 	a.Batch = f.batchOf(partition, first).MaxTimestamp
-	a.CaughtUp = backlog.CaughtUp(int64(first), batches, Clock(at))
+	a.CaughtUp, a.Resumed = backlog.CaughtUp(int64(first), batches, Clock(at))
 	return a
 }
 
@@ -105,7 +106,7 @@ func (f *Flow) batches(partition int, from, to int32) iter.Seq[*record.Batch] {
 }
 
 // batchOf returns the header of the batch that has a record, with the numbers of records as its offsets. The records that have waited in a
-// producer fill its batches, and each other record has its own.
+// producer fill its batches, and each other record has its own. A writer that was down gets another producer id.
 func (f *Flow) batchOf(partition int, n int32) record.Batch {
 	const batchRecords = 100
 	hasWaited := func(n int32) bool {
@@ -120,8 +121,9 @@ func (f *Flow) batchOf(partition int, n int32) record.Batch {
 			last++
 		}
 	}
+	restarts := lists.Where(f.cluster.of(writerDown), func(down fault) bool { return f.recordsAt(partition, down.To) <= n })
 	return record.Batch{
-		BaseOffset: int64(first), LastOffset: int64(last),
+		BaseOffset: int64(first), LastOffset: int64(last), ProducerID: int64(len(restarts)),
 		BaseTimestamp: f.stampOf(partition, first), MaxTimestamp: f.stampOf(partition, last),
 	}
 }

@@ -23,7 +23,9 @@ func (b *backlog) boundArrival(entry tape.Value, now time.Time) {
 		return
 	}
 	a := &b.arrival
-	a.CaughtUp = max(a.CaughtUp, CaughtUp(b.first, fetch.BatchesIn(entry.Get("Records").Bytes()), now))
+	if caughtUp, resumed := CaughtUp(b.first, fetch.BatchesIn(entry.Get("Records").Bytes()), now); caughtUp >= a.CaughtUp {
+		a.CaughtUp, a.Resumed = caughtUp, resumed
+	}
 	for x := range fetch.Batches(entry) {
 		switch {
 		case x.LastOffset < b.first:
