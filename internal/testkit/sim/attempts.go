@@ -27,7 +27,7 @@ func (r *reader) attempt() {
 	r.attempted = slices.Clone(r.read)
 	if r.OmitsUnread && r.t%retryTicks == 0 {
 		for i, offset := range r.stored {
-			if offset >= 0 { // a repeated commit deletes no offset
+			if offset > 0 { // a repeated commit deletes no offset
 				r.attempted[i] = offset
 			}
 		}

@@ -161,7 +161,9 @@ func (r *reader) stop(commits bool) {
 
 func (r *reader) setMembers(n int) {
 	if last := &r.rosters[len(r.rosters)-1]; last.tick == r.t {
-		last.members = n
+		if last.members != n {
+			last.members, last.joined = n, len(r.rosters)-1
+		}
 	} else if last.members != n {
 		r.rosters = append(r.rosters, roster{tick: r.t, members: n, joined: len(r.rosters)})
 	}
