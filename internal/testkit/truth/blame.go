@@ -71,6 +71,8 @@ func (x *grading) checkBlame(c *claim) bool {
 		x.refute(c, true, "blamed", "its members have only joined again because of an outage")
 	case x.hasOwnTrouble(during), c.Rule == "offset-reset" && x.isPlausible(c):
 		return false
+	case c.Rule == "lag-remains" && x.hasOwnTrouble(Span{during.From.Add(-x.waitAt(during.From)), during.To}):
+		return false // its records have waited because of that trouble
 	case slices.ContainsFunc(x.journal.Failures, func(f Failure) bool { return x.names(c, f.Record) }):
 		// It has failed at that pill, although the outage has kept its commits out of the journal.
 	case len(copied) > 0:

@@ -145,20 +145,21 @@ func (l *line) label() string {
 // The forms of sentences, which are compiled once because a grading reads many findings.
 type forms struct {
 	address, partitions, more, pill, item, title *regexp.Regexp
-	refusal, offline, unseenPast                 *regexp.Regexp
+	refusal, offline, unseenPast, deletedPast    *regexp.Regexp
 }
 
 func newForms() forms {
 	return forms{
-		address:    regexp.MustCompile(`([\w.-]+)/(\d+)(?:@(\d+))?`),
-		partitions: regexp.MustCompile(`The partitions (?:are|were) .*?/\d+\.(?: |$)`),
-		more:       regexp.MustCompile(`and (\d+) more partitions`),
-		pill:       regexp.MustCompile(` (is|are) JSON|pills? (is|are) `),
-		item:       regexp.MustCompile(`(?m)^(\S+ \S+)  (\w+) +(.*)  \[(\S+)\]$`),
-		title:      regexp.MustCompile(`(?ms)^(error|warning): (.*?)\s+\[([\w-]+)\]$`),
-		refusal:    regexp.MustCompile(`(refus|reject)\w* (\w+ )?writes|writes (\w+ ){0,3}fail`),
-		offline:    regexp.MustCompile(`offline|no leader`),
-		unseenPast: regexp.MustCompile(`outage|(past|earlier).* brokers|brokers.* (past|earlier|down)`),
+		address:     regexp.MustCompile(`([\w.-]+)/(\d+)(?:@(\d+))?`),
+		partitions:  regexp.MustCompile(`The partitions (?:are|were) .*?/\d+\.(?: |$)`),
+		more:        regexp.MustCompile(`and (\d+) more partitions`),
+		pill:        regexp.MustCompile(` (is|are) JSON|pills? (is|are) `),
+		item:        regexp.MustCompile(`(?m)^(\S+ \S+)  (\w+) +(.*)  \[(\S+)\]$`),
+		title:       regexp.MustCompile(`(?ms)^(error|warning): (.*?)\s+\[([\w-]+)\]$`),
+		refusal:     regexp.MustCompile(`(refus|reject)\w* (\w+ )?writes|writes (\w+ ){0,3}fail`),
+		offline:     regexp.MustCompile(`offline|no leader`),
+		deletedPast: regexp.MustCompile(`that\s+time\s+are\s+deleted`),
+		unseenPast:  regexp.MustCompile(`outage|(past|earlier).* brokers|brokers.* (past|earlier|down)`),
 	}
 }
 

@@ -138,6 +138,11 @@ func (g *Grader) gradeGroup(l *groupLine, seen Span) (all Statements) {
 			continue
 		}
 		shortest := flow.shortestWait(seen)
+		for _, d := range g.journal.Deletions { // a record that is gone waits no longer
+			if k := flow.track(d.Start.Place); k != nil && !d.At.After(seen.To) && k.offsetAt(seen.From) < d.Start.Offset {
+				shortest = min(shortest, seen.From.Sub(k.log.writtenAt(d.Start.Offset)))
+			}
+		}
 		shortest = Span{seen.From.Add(-shortest), seen.From}.without(g.cluster.outagesOf(l.Group, flow.places()...))
 		if slices.ContainsFunc(flow.places(), func(p Place) bool { return seen.touches(g.cluster.silencesOf(p)) }) {
 			shortest = 0 // the longest wait can be in that partition

@@ -75,12 +75,13 @@ func (k *track) hasCommit(e *event, at Span) (Verdict, string) {
 		c, from := k.commits[i], k.commits[i-1].Offset
 		// Polls can miss the commits between two offsets.
 		hasOffsets := (e.Offset == nil || *e.Offset == c.Offset) && (e.FromOffset == nil || *e.FromOffset == from || e.TimeIsApproximate)
+		wentBack := c.Offset < from || e.TimeIsApproximate && k.hasRewindIn(Span{at.From, c.At}) && e.FromOffset != nil && c.Offset < *e.FromOffset
 		isOfKind := map[string]bool{
 			"first-commit": i == 1,
 			"stopped":      k.stamped.writtenAt(c.Offset).Before(k.until(i)),
 			"resumed":      c.Offset > from && (!c.IsMove || e.TimeIsApproximate || e.TimeIsUpperBound), // a poll does not show who has committed
 			"moved":        c.IsMove,
-			"went-back":    c.Offset < from,
+			"went-back":    wentBack,
 		}[e.Kind]
 		if at.Has(c.At) && hasOffsets && isOfKind {
 			return True, ""
@@ -88,4 +89,14 @@ func (k *track) hasCommit(e *event, at Span) (Verdict, string) {
 	}
 	c := k.commits[k.indexAt(at.To)]
 	return False, fmt.Sprintf("offset %d from %s on (move: %t)", c.Offset, clock(c.At), c.IsMove)
+}
+
+// hasRewindIn reports whether a commit within a span has gone back.
+func (k *track) hasRewindIn(s Span) bool {
+	for i := 2; i < len(k.commits); i++ {
+		if s.Has(k.commits[i].At) && k.commits[i].Offset < k.commits[i-1].Offset {
+			return true
+		}
+	}
+	return false
 }

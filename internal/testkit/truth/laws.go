@@ -38,7 +38,7 @@ func (x *grading) noteAccounts() {
 	for _, c := range where(x.all, (*claim).isWarning) {
 		for _, told := range c.Episodes {
 			if e, ok := x.find(told); ok && e.Kind != loss && !told.End.IsZero() && x.isClear(e) {
-				x.grade.accounts[e] = x.newAccount(told.span(), told.startBound(), told.endBound(), x.knownEnding(told))
+				x.grade.accounts[e] = x.newAccount(told.span(), told.startBound(), told.endBound(), x.knownEnding(told, e))
 			}
 		}
 		if c.Episodes != nil || c.kind != stop || c.lasts() {
@@ -50,19 +50,20 @@ func (x *grading) noteAccounts() {
 	}
 }
 
-// knownEnding returns the ending of an episode, or "" if polls cannot know it: they miss a member that comes and goes between them,
-// and cannot tell whether a commit has followed a join at once.
-func (x *grading) knownEnding(told toldEpisode) string {
+// knownEnding returns the ending that an answer has for an episode, or "" if polls cannot know it. They miss a member that comes and
+// goes between them. If a member has stood still for a while after its join, they cannot tell whether it has helped.
+func (x *grading) knownEnding(told toldEpisode, e Episode) string {
+	const atOnce = 15 * time.Second
 	isMissed := func(m Stay) bool {
 		s := listed(m)
 		return told.End.Sub(s.From) <= x.rough && !s.To.After(told.End)
 	}
-	isNearlyTooEarly := func(m Stay) bool { return isNear(told.End.Add(-bridge-x.Poll), m.Joined.To, x.Poll) }
+	hasStood := func(m Stay) bool { return Span{e.To.Add(-atOnce - 2*x.Poll), e.To.Add(-atOnce)}.Has(m.Joined.To) }
 	switch {
 	case told.endBound() == Exact:
 	case told.EndedBy == "commits-resumed" && slices.ContainsFunc(x.stays, isMissed):
 		return ""
-	case told.EndedBy == "consumer-joined" && slices.ContainsFunc(x.stays, isNearlyTooEarly):
+	case told.EndedBy != "offset-moved" && slices.ContainsFunc(x.stays, hasStood):
 		return ""
 	}
 	return told.EndedBy

@@ -135,7 +135,7 @@ func (x *grading) checkTold(e Episode) {
 		if x.View != Watch && x.past(e).Length() >= dueInCheck { // a watch promises no line when further partitions stop
 			x.note(false, "partitions", "it leaves out %s", e)
 		}
-	case isUntold && len(tellers) == 0 && (x.isUsual(e, x.scope().To) || x.isInDoubt(e) || x.checkOwnCause(e)):
+	case isUntold && len(tellers) == 0 && (x.isUsual(e, x.scope().To) || x.isInDoubt(e) || x.isUndated(e) || x.checkOwnCause(e)):
 	case isUntold:
 		warns := len(tellers) > 0 || slices.ContainsFunc(x.warnings(backlog), func(c *claim) bool { return e.overlap(c.Span) > x.due() })
 		x.note(lasts || !warns, "missed", "%v of %s are not told", silence.Round(time.Second), e)
@@ -144,6 +144,15 @@ func (x *grading) checkTold(e Episode) {
 	case e.isPill && !x.isDeleted(e.Record) && !slices.ContainsFunc(tellers, func(c *claim) bool { return x.names(c, e.Record) }):
 		x.note(lasts, "pill untold", "it does not name the pill of %s", e)
 	}
+}
+
+// isUndated reports whether nothing is left to show that records have waited in a stop, and the answer says so. The stop is over, its records
+// are deleted, and it has kept its members. If a new member has ended it, the group has needed help, unless an offset was moved too.
+func (x *grading) isUndated(e Episode) bool {
+	hasKeptMembers := e.Length()-x.attended(e.Span, listed) <= bridge
+	wasHelped := !e.isMoved && slices.ContainsFunc(x.stays, func(m Stay) bool { return Span{e.To.Add(-bridge), e.To}.Has(m.Joined.To) })
+	isAdmitted := slices.ContainsFunc(x.Unchecked, x.deletedPast.MatchString) || x.deletedPast.Match(x.Text)
+	return x.View != Watch && e.To.Before(x.Seen.From) && x.isDeleted(e.Record) && hasKeptMembers && !wasHelped && isAdmitted
 }
 
 // isDeleted reports whether a record is gone by the end of the answer, so that its contents are unknown.
@@ -199,7 +208,8 @@ func (x *grading) checkSlowdownTold(s Span) {
 	if x.View == Now {
 		growing = where(growing, func(t time.Time) bool {
 			isSkipped := slices.ContainsFunc(x.steps, func(e Episode) bool { return e.Kind == skip && Span{t, x.Seen.To}.Has(e.From) })
-			return s.To.After(x.Seen.To) && x.Seen.From.Sub(t) <= window && !isSkipped // a skip has ended that backlog
+			isOver := isSkipped || x.waitAt(x.Seen.From) < x.due() // a pause of the producer can also end a backlog
+			return s.To.After(x.Seen.To) && x.Seen.From.Sub(t) <= window && !isOver
 		})
 	} else {
 		growing = where(growing, x.scope().Has)
@@ -238,8 +248,12 @@ func (x *grading) checkDamageTold(e Episode) {
 		}
 	}
 	for _, step := range x.steps { // of the moves in one absence, the view only has those in its scope
-		if e.Kind == skip && step.Kind == skip && step.Place == e.Place && step.Offset == e.Offset && step.From.Before(x.scope().From) {
+		switch {
+		case step.Kind != e.Kind || step.Place != e.Place || !step.From.Before(x.scope().From):
+		case e.Kind == skip && step.Offset == e.Offset:
 			e.Offset = min(step.Next, e.Next)
+		case e.Kind == rewind && step.Next == e.Next:
+			e.Next = max(step.Offset, e.Offset)
 		}
 	}
 	var ranges []Episode

@@ -156,6 +156,11 @@ func (x *grading) checkMove(c *claim, stood []Episode, at time.Time, margin time
 				continue // the stated time is not that of a skip
 			}
 			counts = append(counts, total(skips), total(where(skips, func(e Episode) bool { return slices.Contains(c.places, e.Place) })))
+			if !x.hasHistory(at) { // polls only show a move where the offset has stood since the members left
+				counts = append(counts, total(where(skips, func(e Episode) bool {
+					return slices.ContainsFunc(stood, func(o Episode) bool { return o.Record == e.Record && o.Length() > x.rough })
+				})))
+			}
 		}
 	}
 	isBound := c.Course.SkippedIsUpperBound && c.Course.Skipped >= slices.Min(counts)
@@ -190,7 +195,7 @@ func (x *grading) checkPills(c *claim) {
 	}
 }
 
-// checkCommands checks that a Skip command moves forward, and only past pills.
+// checkCommands checks that a Skip command moves forward, and only past pills and deleted records.
 func (x *grading) checkCommands(c *claim) {
 	seeks := x.seeksOf(c)
 	if !c.lasts() || seeks == nil {
@@ -205,7 +210,7 @@ func (x *grading) checkCommands(c *claim) {
 			continue
 		}
 		for r := (Record{to.Place, min(k.offsetAt(c.seen.To), to.Offset-1)}); r.Offset < to.Offset; r.Offset++ {
-			if !x.isPill(r) {
+			if !x.isPill(r) && !x.isDeleted(r) {
 				x.refute(c, true, "command", "the command passes %s, which is no pill", r)
 				break
 			}

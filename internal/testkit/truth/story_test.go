@@ -138,3 +138,37 @@ func TestAnswersAreCompared(t *testing.T) {
 		t.Error("an episode may not vanish")
 	}
 }
+
+func TestDeletedRecordsExcuseOnlyAnAdmittedGap(t *testing.T) {
+	const gap = `the earlier lag of group "billing" (the records of that time are deleted)`
+	for _, c := range []struct {
+		name                            string
+		isDeleted, isHelped, isAdmitted bool
+		isMissed                        bool
+	}{
+		{name: "nothing dates the hang", isDeleted: true, isAdmitted: true},
+		{name: "the answer is silent", isDeleted: true, isMissed: true},
+		{name: "the records are there", isAdmitted: true, isMissed: true},
+		{name: "a new member has ended it", isDeleted: true, isHelped: true, isAdmitted: true, isMissed: true},
+	} {
+		j := journal()
+		if c.isDeleted {
+			j.Deletions = []truth.Deletion{{Start: truth.Record{Place: j.Writes[0].Place, Offset: 250}, At: at(800)}}
+		}
+		if !c.isHelped {
+			j.Stays[0].Left = j.Stays[2].Left
+			j.Stays = slices.Delete(j.Stays, 1, 3)
+		}
+		answer := &truth.Answer{View: truth.Since, Look: truth.Look{Seen: truth.At(at(899))}, JSON: expand(absence + skipped)}
+		if c.isAdmitted {
+			answer.Unchecked = []string{gap}
+		}
+		g, err := truth.NewGrader(j).Story("billing").Grade(answer)
+		if err != nil {
+			t.Fatal(err)
+		}
+		if has(g, "missed", true) != c.isMissed {
+			t.Errorf("%s: got %v, want a missed stop: %t", c.name, g.Mistakes, c.isMissed)
+		}
+	}
+}
