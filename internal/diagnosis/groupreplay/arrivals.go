@@ -30,6 +30,8 @@ const (
 type Doubt struct {
 	Group, Topic string
 	model.Period
+	// IsDeleted reports that these records are gone. Otherwise they can be older than their arrival.
+	IsDeleted bool
 }
 
 // trackPause is the time for which a track has stayed at an offset that it has left since.
@@ -62,6 +64,7 @@ func (p *History) findLateArrivals() {
 	for _, r := range p.Replays {
 		for _, same := range lists.GroupBy(r.tracks, func(t *track) string { return t.Topic }) {
 			r.findDoubts(same, readers)
+			r.findDeletedDoubts(same)
 		}
 	}
 }
@@ -121,6 +124,10 @@ func (p *History) isHeld(topic string, s span) bool {
 
 func (s span) length() int64 { return s.to - s.from }
 
+func (s span) period() model.Period {
+	return model.Period{From: time.UnixMilli(s.from), To: time.UnixMilli(s.to)}
+}
+
 // findDoubts adds floors for the pauses of the tracks of one topic that look like an outage of its writer, and that their own records do not
 // decide. Such a pause is in all partitions, is unusual, and ends without any help.
 func (r *Replay) findDoubts(tracks []*track, readers map[*partitionLog][]*track) {
@@ -137,23 +144,33 @@ func (r *Replay) findDoubts(tracks []*track, readers map[*partitionLog][]*track)
 		if !slices.ContainsFunc(pauses, trackPause.isLate) && (!p.suggestsOldRecords(pauses, whole) || !slices.ContainsFunc(pauses, grows)) {
 			continue
 		}
-		from := whole.to
+		stored, doubt := storedBy(pauses, whole.to), span{whole.to, whole.from}
 		for _, h := range pauses {
 			// An odd record explains a pause, unless it is itself a part of the backlog.
 			if h.stop != nil && (h.stop.Arrival.Marker > 0 || h.stop.Sample.IsAtOddOne() && !h.isLate()) {
 				continue
 			}
 			log := h.track.log
-			at := min(whole.to, p.firstPassed(readers[log], h.offset+1))
+			at := min(stored, p.firstPassed(readers[log], h.offset+1))
 			if since := log.waitedSince(h); duration(at-since) >= consumerlag.Default/2 {
 				log.addFloor(h.offset, at)
-				from = min(from, since)
+				doubt = span{min(doubt.from, since), max(doubt.to, at)}
 			}
 		}
-		if from < whole.to {
-			p.addDoubt(Doubt{r.Name, topic, model.Period{From: time.UnixMilli(from), To: time.UnixMilli(whole.to)}})
+		if doubt.length() > 0 {
+			p.addDoubt(Doubt{Group: r.Name, Topic: topic, Period: doubt.period()})
 		}
 	}
+}
+
+// storedBy returns the time by which a writer has stored the late records at some pauses that end at a time. That is earlier if the log
+// shows that it has kept up again.
+func storedBy(pauses []trackPause, end int64) int64 {
+	var resumed int64
+	for _, h := range lists.Where(pauses, trackPause.isLate) {
+		resumed = max(resumed, cmp.Or(h.stop.Arrival.Resumed, end))
+	}
+	return min(cmp.Or(resumed, end), end)
 }
 
 // isInOutage reports whether outages of the cluster excuse a track for so much of a time that the rest is no unusual pause.
@@ -166,7 +183,7 @@ func (r *Replay) isInOutage(t *track, s span) bool {
 func (p *History) addDoubt(d Doubt) {
 	if n := len(p.Doubts); n > 0 {
 		last := &p.Doubts[n-1]
-		if last.Group == d.Group && last.Topic == d.Topic && d.From.Sub(last.To) < wakeTime {
+		if last.Group == d.Group && last.Topic == d.Topic && last.IsDeleted == d.IsDeleted && d.From.Sub(last.To) < wakeTime {
 			last.To = d.To
 			return
 		}
@@ -193,9 +210,10 @@ func (c *partitionLog) waitedSince(h trackPause) int64 {
 	return max(h.from, latest.UnixMilli())
 }
 
-// wasHelped reports whether the members of a group have changed for a time without commits to end.
+// wasHelped reports whether the members of a group have changed for a time without commits to end. In an outage, they keep joining again.
 func (r *Replay) wasHelped(s span) bool {
-	return r.hasChanged(max(s.from, s.to-episode.Restart.Milliseconds()), s.to) || r.hasLostMembers(s)
+	endsInOutage := r.history.present.GroupOutages(r.Name).Excuses().Has(time.UnixMilli(s.to))
+	return !endsInOutage && r.hasChanged(max(s.from, s.to-episode.Restart.Milliseconds()), s.to) || r.hasLostMembers(s)
 }
 
 // unusualPauses returns the unusually long times between the commits of some tracks that have ended without help.

@@ -24,6 +24,31 @@ const (
 // hasDeleted reports whether the record at an offset is gone, and not because of compaction.
 func (c *partitionLog) hasDeleted(offset int64) bool { return offset < c.Start && !c.Compacted }
 
+// findDeletedDoubts notes the pauses of the tracks of one topic that have ended without help, and whose records are all deleted. A consumer
+// that was stuck and a writer that was down both end such a pause with the records of its whole time.
+func (r *Replay) findDeletedDoubts(tracks []*track) {
+	p := r.history
+	if !slices.ContainsFunc(tracks, func(t *track) bool { return t.log.hasDeleted(0) }) {
+		return
+	}
+	for _, whole := range r.unusualPauses(tracks) {
+		hasBurst := false
+		for _, t := range tracks {
+			commits := marks(p.unpacker.Marks(t.past))
+			n := commits.upTo(whole.from)
+			if n < 2 || n == len(commits) || !t.log.hasDeleted(commits[n].Offset-1) {
+				continue
+			}
+			t.doubted = append(t.doubted, commits[n].At)
+			usual := pace(commits[max(n-1-witnesses, 0)], commits[n-1])
+			hasBurst = hasBurst || usual > 0 && 2*pace(commits[n-1], commits[n]) > usual
+		}
+		if hasBurst && !r.isInOutage(tracks[0], whole) {
+			p.addDoubt(Doubt{Group: r.Name, Topic: tracks[0].Topic, Period: whole.period(), IsDeleted: true})
+		}
+	}
+}
+
 // beginsAfter reports whether a commit is from a former log, because the record at offset 0 is newer.
 func (c *partitionLog) beginsAfter(commit traffic.Mark) bool {
 	isFirst := func(x traffic.Probe) bool { return x.Offset == 0 && duration(x.Written-commit.At) >= leastLead }

@@ -17,6 +17,7 @@
 // batch, and no later than a commit that passes it, and a poll that has seen it arrive overrules both. The records of a backlog that a writer has
 // copied arrive with the last of them. timestamps.go drops the probes of the periods in which commits or polls contradict the timestamps.
 // arrivals.go delays the records that a writer has stored long after their timestamps.
+// A pause whose records are deleted is in doubt, unless the group has needed help to go on.
 // Between two probes, a short silence of a topic without consumers can be missed.
 //
 // Where the metadata log does not show the outages of brokers, the pauses that groups share stand for them; see sharedpauses.go.

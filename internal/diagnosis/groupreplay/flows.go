@@ -123,7 +123,7 @@ func (p *player) play(t *track, i int) {
 	point := consumerlag.Point{At: at, Offset: c.Offset, IsExact: !isState, Origin: t.originOf(c), GaveUp: t.gaveUpBy(c.At)}
 	point.IsRepeat = c.At <= p.Complete || i == 0 && (isState || p.Complete > 0)
 	point.Deletion = p.deletionBefore(t, i)
-	point.HasPassedDeleted = i > 0 && t.log.hasDeleted(t.commits[i-1].Offset)
+	point.HasPassedDeleted = i > 0 && t.log.hasDeleted(t.commits[i-1].Offset) && !slices.Contains(t.doubted, c.At)
 	if i > 0 && c.Offset < t.commits[i-1].Offset {
 		point.IsLate = p.isLate(t, i)
 	}

@@ -41,6 +41,7 @@ type track struct {
 	isUndated bool             // the history lacks its offset, which is only known from the present
 	behind    marks            // the commits with a backlog; nil until they are needed
 	chased    []int            // see chasedCommits; nil until they are needed
+	doubted   []int64          // the times of the commits that end a Doubt with deleted records
 
 	origins Origins
 

@@ -55,7 +55,7 @@ func (p *History) coursesOf(replays []*Replay) []*course {
 			}
 			if from, isShared := sharedSince(all, c, s); isShared {
 				c.unconfirmed = append(c.unconfirmed, span{min(max(from, earliest), s.from), s.to})
-			} else if near := p.electionsBefore(span{earliest, s.to}); near != nil && p.followsElection(s) {
+			} else if near := p.electionsBefore(span{earliest, s.to}); near != nil && p.followsElection(s) && !p.wasConfirming(all, c, s) {
 				c.unconfirmed = append(c.unconfirmed, span{min(max(near[0].From, earliest), s.from), s.to})
 			}
 		}
@@ -65,6 +65,23 @@ func (p *History) coursesOf(replays []*Replay) []*course {
 		p.findPauses(c, without(progress, c.unconfirmed))
 	}
 	return all
+}
+
+// wasConfirming reports whether the coordinator of a group was able to confirm commits in a series of that group. That is so if its log has
+// the same replicas as that of a group which has gone on for longer than it would without confirmations.
+func (p *History) wasConfirming(all []*course, own *course, series span) bool {
+	replicasOf := func(c *course) []int32 {
+		if log := p.present.Coordinator(model.OffsetsTopic, c.Name); log != nil {
+			return slices.Sorted(slices.Values(log.Replicas.V))
+		}
+		return nil
+	}
+	replicas := replicasOf(own)
+	overlaps := func(s span) bool { return s.within(series).length() > 0 }
+	hasGoneOn := func(c *course) bool {
+		return c != own && !slices.ContainsFunc(slices.Concat(c.silences, c.pauses, c.series), overlaps) && slices.Equal(replicasOf(c), replicas)
+	}
+	return duration(series.length()) >= longestPatience && replicas != nil && slices.ContainsFunc(all, hasGoneOn)
 }
 
 // findPauses sets the pauses and the silences of a course. The commits within a pause are no progress.

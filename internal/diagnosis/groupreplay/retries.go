@@ -56,7 +56,7 @@ func (r *Replay) unconfirmedTimes(t *track) episode.Excuses {
 		return all
 	}
 	period := model.Period{From: time.UnixMilli(series[0].from), To: time.UnixMilli(series[0].to)}
-	mayHaveFailed := p.present.HadUndatedFailure() || len(retries) >= leastRepeats && p.present.HasSeveralBrokers()
+	mayHaveFailed := p.present.MayHaveHadOutage() || len(retries) >= leastRepeats && p.present.HasSeveralBrokers()
 	if mayHaveFailed && !p.present.KnowsBrokersIn(period) {
 		all = all.With(episode.Excuse{From: period.From.UnixNano(), To: period.To.UnixNano()})
 	}

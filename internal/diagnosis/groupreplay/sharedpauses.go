@@ -2,12 +2,10 @@ package groupreplay
 
 import (
 	"cmp"
-	"maps"
 	"slices"
 	"time"
 
 	"github.com/kscope/kscope/internal/base/lists"
-	"github.com/kscope/kscope/internal/diagnosis/consumerlag"
 	"github.com/kscope/kscope/internal/diagnosis/model"
 	"github.com/kscope/kscope/internal/traffic"
 )
@@ -19,26 +17,9 @@ const (
 	// leadersReturn is the time for which a change of leaders can stand for a broker that is still away, because preferred leaders are
 	// elected every five minutes, and a broker can miss that once. The failure of a second broker then stops partitions without changing their leaders.
 	leadersReturn = 10 * time.Minute
-	// leastVacancy is more than the members of a group are away when their join has failed.
-	leastVacancy = 8 * time.Second
-	// safeReplicas is the fewest replicas with which a partition usually survives the loss of a broker.
-	safeReplicas = 3
 	// widestElection is the most by which the time of an election may be uncertain, beyond the length of the pause that it explains.
 	widestElection = 2 * time.Minute
 )
-
-// witness is a pause of a group that had committed often, has left ordinary records waiting, and has gone on by itself.
-type witness struct {
-	span
-	*Replay
-	// direct is the part of the pause that needs no other group to confirm it: it is that of a partition without a spare replica, or
-	// the coordinator has confirmed nothing. It is zero if there is none.
-	direct span
-	// isAtElection reports that a direct part begins or ends when leaders change. The partitions of a group can have failed in turn.
-	isAtElection bool
-}
-
-func (w witness) isDirect() bool { return w.direct.length() > 0 }
 
 // findSharedPauses tells the present about the pauses that have begun before its first poll.
 func (p *History) findSharedPauses(bystanders []*Replay) {
@@ -62,7 +43,8 @@ func (p *History) findSharedPauses(bystanders []*Replay) {
 		}
 		pause := p.pauseOf(same)
 		if isSilent && pause.IsTold() {
-			pause.IsGeneral, pause.Resumed = true, time.UnixMilli(silence.to)
+			pause.IsGeneral = true
+			pause.Joined, pause.Resumed = time.UnixMilli(core.from), time.UnixMilli(silence.to)
 			pause.Bystanders = len(lists.Where(courses, func(c *course) bool {
 				return c.isBystander && c.hasPausedWith(core) && !slices.Contains(pause.Groups, c.Name)
 			}))
@@ -111,115 +93,6 @@ func (p *History) elections() []traffic.Interval {
 		return nil
 	}
 	return p.Downtime.Elections
-}
-
-// witnesses returns the pauses of a group that an outage can explain, unless better evidence shows whether brokers were down.
-func (p *History) witnesses(c *course) (all []witness) {
-	r := c.Replay
-	add := func(found []span, isDirect bool) {
-		for _, s := range found {
-			i := slices.IndexFunc(all, func(w witness) bool { return w.within(s).length() > 0 && w.length() > s.length()/2 })
-			if i < 0 && p.mayBeOutage(r, s) {
-				all, i = append(all, witness{span: s, Replay: r}), len(all)
-			}
-			if i >= 0 && isDirect && !r.hasLostMembers(s) {
-				all[i].addDirect(s)
-				all[i].isAtElection = all[i].isAtElection || p.isAtElection(s, s.from) || p.isAtElection(s, s.to)
-			}
-		}
-	}
-	if r.isBystander { // nothing shows whether records have waited for it
-		add(lists.Where(c.pauses, func(s span) bool { return p.isAtElection(s, s.from) }), false)
-	} else {
-		add(p.waitsIn(r.tracks, c.pauses), false)
-	}
-	add(c.unconfirmed, true)
-	for _, t := range lists.Where(r.tracks, p.lacksSpare) {
-		progress, _ := p.progressOf([]*track{t})
-		own := p.waitsIn([]*track{t}, p.pausesIn(without(progress, c.unconfirmed)))
-		add(lists.Where(own, func(s span) bool { return p.electionsBefore(s) != nil && !p.hasPausedOnAllBrokers(c, s) }), true)
-	}
-	return all
-}
-
-// addDirect adds direct evidence to a pause, with the time that clients take to notice the beginning and the end of an outage.
-func (w *witness) addDirect(s span) {
-	w.span = span{min(w.from, s.from), max(w.to, s.to)}
-	reach := model.Failover.Milliseconds()
-	s = span{s.from - 2*reach, s.to + reach}.within(w.span)
-	w.direct = span{min(cmp.Or(w.direct.from, s.from), s.from), max(w.direct.to, s.to)}
-}
-
-// lacksSpare reports whether the loss of one broker can stop the partition of a track, in a history with elections.
-func (p *History) lacksSpare(t *track) bool {
-	now := p.present.Partition(t.Place)
-	return t.log != nil && p.elections() != nil && now != nil && now.Replicas.Known() && len(now.Replicas.V) < safeReplicas
-}
-
-// hasPausedOnAllBrokers reports whether a whole group has paused in just some time, although no broker has a replica of all its partitions.
-func (p *History) hasPausedOnAllBrokers(c *course, s span) bool {
-	isSame := func(o span) bool {
-		return duration(o.from-s.from).Abs() < consumerlag.Strict && duration(o.to-s.to).Abs() < consumerlag.Strict
-	}
-	replicas := map[int32]int{}
-	for _, t := range c.tracks {
-		if now := p.present.Partition(t.Place); now != nil {
-			for _, id := range now.Replicas.V {
-				replicas[id]++
-			}
-		}
-	}
-	return slices.ContainsFunc(c.pauses, isSame) && !slices.Contains(slices.Collect(maps.Values(replicas)), len(c.tracks))
-}
-
-// mayBeOutage reports whether a group has kept its consumers in a time of which nothing else shows the brokers.
-func (p *History) mayBeOutage(r *Replay, s span) bool {
-	period := model.Period{From: time.UnixMilli(s.from), To: time.UnixMilli(s.to)}
-	if !period.From.Before(p.present.Start) || p.present.KnowsBrokersIn(period) {
-		return false
-	}
-	return !r.hasLostMembers(s)
-}
-
-// hasLostMembers reports whether the members of a group have left in some time, and not just because their joins have failed. They have
-// then stayed away, or have stayed for a while before they left again.
-func (r *Replay) hasLostMembers(s span) bool {
-	r.seed()
-	own := lists.Where(r.vacancies(), func(v span) bool { return v.from < s.to && s.from < v.to })
-	for i, v := range own {
-		staysAway := duration(min(v.to, s.to)-max(v.from, s.from)) >= leastVacancy
-		if staysAway || i > 0 && duration(v.from-own[i-1].to) >= consumerlag.Strict {
-			return true
-		}
-	}
-	return false
-}
-
-// waitsIn returns those of the pauses of some tracks in which ordinary records have waited.
-func (p *History) waitsIn(tracks []*track, pauses []span) []span {
-	return lists.Where(pauses, func(s span) bool { return p.hasWaited(tracks, s) })
-}
-
-// hasWaited reports whether ordinary records have waited in a pause of some tracks, and no tool has ended that.
-func (p *History) hasWaited(tracks []*track, s span) bool {
-	hasWork, isOwn := false, false
-	for _, t := range tracks {
-		commits := marks(p.unpacker.Marks(t.past))
-		n, next := commits.upTo(s.from), commits.upTo(s.to-1)
-		if n == 0 || next == len(commits) || duration(commits[next].At-s.to) > consumerlag.Default {
-			continue
-		}
-		offset := commits[n-1].Offset
-		t.log.load()
-		hasWork = hasWork || t.log.reached(s.to-consumerlag.Strict.Milliseconds()/2) > offset
-		t.log.release()
-		movesShare := func(v traffic.ShareState) bool { return v.IsMoved && s.from < v.At && v.At <= commits[next].At }
-		lacksEpoch := func(c traffic.Mark) bool { return c.Epoch == traffic.EpochAbsent }
-		isMove := commits[n-1].Epoch == traffic.EpochPresent && slices.ContainsFunc(commits[n:next+1], lacksEpoch) ||
-			slices.ContainsFunc(t.past.States, movesShare)
-		isOwn = isOwn || isMove || slices.ContainsFunc(t.log.Stops, func(v traffic.Stop) bool { return v.Offset == offset && v.Sample.IsAtOddOne() })
-	}
-	return hasWork && !isOwn
 }
 
 // isAtElection reports whether leaders have changed at about one end of a pause.

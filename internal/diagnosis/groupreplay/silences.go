@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/kscope/kscope/internal/base/lists"
+	"github.com/kscope/kscope/internal/diagnosis/consumerlag"
 	"github.com/kscope/kscope/internal/diagnosis/model"
 	"github.com/kscope/kscope/internal/traffic"
 )
@@ -23,6 +24,22 @@ func (c *partitionLog) silences(end int64) (all []span) {
 		all = append(all, silence)
 	}
 	return all
+}
+
+// failureIn returns the first time in a span at which a log has fallen silent for longer than chance explains, or else another time.
+func (c *partitionLog) failureIn(s span, otherwise int64) int64 {
+	const leastMissed = 20 // records at the pace before the silence
+	c.load()
+	defer c.release()
+	for _, v := range c.silences(otherwise) {
+		if v.from <= s.from || v.from > s.to || duration(v.length()) < consumerlag.Strict {
+			continue
+		}
+		if records := c.reached(v.from) - c.reached(s.from); records*v.length() >= leastMissed*(v.from-s.from) {
+			return v.from
+		}
+	}
+	return otherwise
 }
 
 // common returns the times that are in both lists.
@@ -78,7 +95,7 @@ func (p *History) inflow(logs []*partitionLog, readers []*track) model.TopicHist
 			continue
 		}
 		records := lists.Total(logs, func(c *partitionLog) int64 { return c.reached(s.from) - c.reached(from) })
-		v := model.Lull{Period: model.Period{From: time.UnixMilli(s.from), To: time.UnixMilli(s.to)}, Before: records}
+		v := model.Lull{Period: s.period(), Before: records}
 		for _, t := range readers {
 			offset, end := t.commits.at(s.from+(s.to-s.from)/2), t.log.reached(s.from)
 			v.IsAwaited = v.IsAwaited || offset > t.commits.at(from) && end-offset <= 1 // a marker can follow

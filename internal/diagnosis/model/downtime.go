@@ -124,8 +124,8 @@ func (c *Cluster) HadFailoverAt(at time.Time) bool {
 	return slices.ContainsFunc(c.Downtime.Absences, hasFailed) || slices.ContainsFunc(c.Downtime.Elections, isThen)
 }
 
-// HadUndatedFailure reports whether a broker was already missing at the first poll, or a partition has not worked.
-func (c *Cluster) HadUndatedFailure() bool { return len(c.polls.unnamed) > 0 || c.HadOutage() }
+// MayHaveHadOutage reports whether a broker was already missing at the first poll, or a partition has not worked or was not seen.
+func (c *Cluster) MayHaveHadOutage() bool { return len(c.polls.unnamed) > 0 || c.HadOutage() }
 
 // HasSeveralBrokers includes the brokers that are down.
 func (c *Cluster) HasSeveralBrokers() bool {

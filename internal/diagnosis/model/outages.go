@@ -73,12 +73,9 @@ func (o *PartitionOutage) appendExcuses(all episode.Excuses) episode.Excuses {
 		x.To = o.To.UnixNano()
 		x.Grace = max(min(o.Last.Sub(o.From), longestReturn)-o.To.Sub(o.Last), 0)
 	}
-	if o.IsOlder { // it can have begun at any time since the last write, and with the failure of another broker just before
+	if o.IsOlder || o.isGeneral { // it can have begun at any time up to its first evidence, and with the failure of another broker just before
 		all = append(all, episode.Excuse{From: x.From - int64(Failover), To: o.First.UnixNano(), IsDoubtful: true})
 		x.From = o.First.UnixNano()
-	}
-	if o.isGeneral { // commits only stop with the second broker that fails
-		all = append(all, episode.Excuse{From: x.From - int64(Failover), To: x.From, IsDoubtful: true})
 	}
 	return append(all, x)
 }
@@ -137,8 +134,8 @@ type SharedPause struct {
 	Own map[string]Period
 	// IsGeneral reports that it is longer than a failover, and that no group is known to have gone on. It counts as an outage of all partitions.
 	IsGeneral bool
-	// Resumed is the first progress of any group after a general pause.
-	Resumed time.Time
+	// Joined is when the last of the groups has joined a general pause, and Resumed the first progress of any group after it.
+	Joined, Resumed time.Time
 	// IsAtElection reports that leaders have changed at its beginning or its end.
 	IsAtElection bool
 	// HasStrangers reports that two of the groups have no common topic.
@@ -182,7 +179,7 @@ func (c *Cluster) sharedOutages(group string) (all Outages) {
 		default:
 			continue
 		}
-		o := PartitionOutage{Period: p.Period, Kind: Inferred, First: p.From, Last: p.To, isGeneral: p.IsGeneral}
+		o := PartitionOutage{Period: p.Period, Kind: Inferred, First: Later(p.From, p.Joined), Last: p.To, isGeneral: p.IsGeneral}
 		o.isConfirmed = p.IsGeneral && p.ShowsBrokers()
 		all = append(all, o)
 	}

@@ -129,9 +129,10 @@ func (r *Report) addHistory(h *traffic.History) {
 		}
 		g.Release()
 	}
+	doubts := lists.Where(p.Doubts, func(d groupreplay.Doubt) bool { return !d.IsDeleted || keepsRead(d.Topic) })
 	if h.Background {
 		r.historyRemarks = r.differingRemarks(p)
-		for _, d := range p.Doubts {
+		for _, d := range doubts {
 			if r.isNamed(d.Group) && h.To.Sub(d.To) < traffic.Recent {
 				r.historyRemarks = append(r.historyRemarks, "The history does not show "+doubtText(d, h.To))
 			}
@@ -153,7 +154,7 @@ func (r *Report) addHistory(h *traffic.History) {
 		topics := words.Some(lists.Map(p.Untimed, words.Quoted))
 		v.Unseen = append(v.Unseen, "the past lag on "+topics+" (the times of writing are unknown)")
 	}
-	for _, d := range p.Doubts {
+	for _, d := range doubts {
 		v.Unseen = append(v.Unseen, doubtText(d, h.To))
 	}
 	if !h.HasTransactions {
@@ -170,8 +171,12 @@ func (r *Report) addHistory(h *traffic.History) {
 // doubtText returns a phrase for a pause that could not be judged.
 func doubtText(d groupreplay.Doubt, now time.Time) string {
 	clock := func(t time.Time) string { return words.ClockBefore(t.Local(), now.Local()) }
-	return fmt.Sprintf("whether %s had anything to read from %s to %s (the records of %s can have been written later than their timestamps)",
-		words.Name(d.Group), clock(d.From), clock(d.To), words.Quoted(d.Topic))
+	reason := "can have been written later than their timestamps"
+	if d.IsDeleted {
+		reason = "from that time are deleted"
+	}
+	return fmt.Sprintf("whether %s had anything to read from %s to %s (the records of %s %s)",
+		words.Name(d.Group), clock(d.From), clock(d.To), words.Quoted(d.Topic), reason)
 }
 
 func differingText(groups []string) string {
@@ -191,14 +196,15 @@ func (r *Report) isNamed(group string) bool {
 	return len(named) > 0 && fits(named, group)
 }
 
+// keepsRead reports whether a topic keeps its records after they were read. Kafka Streams deletes those of its repartition topics.
+func keepsRead(topic string) bool { return !strings.HasSuffix(topic, "-repartition") }
+
 // addUnknownLags notes the groups that have read records which are gone. Retention makes that usual, so it is only a gap
 // if the user has asked about the group.
 func (r *Report) addUnknownLags(v *History) {
 	var named, others []string
 	for _, g := range lists.Where(v.Groups, func(g groupreplay.LagCurve) bool { return g.Deleted != nil }) {
-		// Kafka Streams deletes the records of repartition topics when it has read them.
-		isKept := func(topic string) bool { return !strings.HasSuffix(topic, "-repartition") }
-		if r.isNamed(g.Group) && slices.ContainsFunc(g.Deleted, isKept) {
+		if r.isNamed(g.Group) && slices.ContainsFunc(g.Deleted, keepsRead) {
 			named = append(named, g.Group)
 		} else {
 			others = append(others, g.Group)
