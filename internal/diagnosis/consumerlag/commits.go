@@ -2,7 +2,10 @@ package consumerlag
 
 import (
 	"cmp"
+	"slices"
 	"time"
+
+	"github.com/kscope/kscope/internal/diagnosis/episode"
 )
 
 // lateness is the delay of a commit: how long the last record that it has passed was in the log.
@@ -24,10 +27,13 @@ func (t *Track) advance(p Point) {
 		f.gap = flowPause{span{f.last, t.confirmed}, f.pauses.rhythm()}
 	}
 	var pause time.Duration
-	if t.OutageExcuses().Inside(t.moved, p.At.UnixNano()) < Strict {
-		pause = t.endPause(p)
-	} else { // an outage is no habit, and the backlog that it leaves is no decline
+	switch {
+	case t.OutageExcuses().Inside(t.moved, p.At.UnixNano()) >= Strict: // an outage is no habit, and the backlog that it leaves is no decline
 		pause, f.next.isCut = t.stoodWith(t.firstRecord(p.Offset)), true
+	case t.endsBackoff(p):
+		pause = t.stoodWith(t.firstRecord(p.Offset))
+	default:
+		pause = t.endPause(p)
 	}
 	stood := pause
 	if t.unseen > Default+slack && pause > f.pauses.rhythm().usual {
@@ -50,6 +56,24 @@ func (t *Track) advance(p Point) {
 	}
 	f.next.read += read
 	f.next.pause = max(f.next.pause, stood)
+}
+
+// endsBackoff reports whether a commit is from a further run of a crash loop, whose pauses are no habit: a reader that was prompt has
+// started again, and its last run has left a record in another partition.
+func (t *Track) endsBackoff(p Point) bool {
+	f := t.flow
+	if t.Members == nil || f.gap.length() < Strict {
+		return false
+	}
+	wasLeft := func(o *Track) bool {
+		return o.isSeated && !o.isGone && (span{max(o.moved, o.arrival(o.unread).latest), t.moved}).length() >= Strict
+	}
+	if r := f.pauses.rhythm(); !r.isKnown || r.usual >= Strict || !slices.ContainsFunc(f.tracks, wasLeft) {
+		return false
+	}
+	last := time.Unix(0, t.moved)
+	stays, _ := t.Members.Stays(last, p.At)
+	return slices.ContainsFunc(stays, func(s episode.Stay) bool { return s.Joined.Time().After(last) })
 }
 
 // endPause adds the pause that a commit ends to the habits, and returns it.

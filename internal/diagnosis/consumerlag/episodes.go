@@ -34,8 +34,8 @@ func (h *Head) facts() episode.Facts {
 	facts := t.facts(h.Offset)
 	facts.Now = time.Unix(0, max(t.confirmed, h.Seen.UnixNano()))
 	facts.Noticed = h.Refused
-	if t.waitsAtPace(h.Waiting) {
-		facts.Log = trackLog{Track: t, first: t.unread, isAtPace: true}
+	if presumed := t.undatedArrival(h.Waiting); !presumed.IsZero() {
+		facts.Log = trackLog{Track: t, first: t.unread, presumed: presumed}
 	}
 	facts.IsOvertaken = h.IsOvertaken && t.hasMoved
 	if !h.Due.IsZero() {
@@ -99,7 +99,7 @@ func (t *Track) hasOnlyWaitedForTurn() bool {
 type trackLog struct {
 	*Track
 	first    int64
-	isAtPace bool // see fitsPace
+	presumed episode.Moment // the arrival of the record at the present offset, or zero; see arrivalByCount
 }
 
 // Written implements episode.Log.
@@ -111,8 +111,8 @@ func (l trackLog) Written(offset int64) episode.Moment {
 	a := l.arrival(first)
 	latest := time.Unix(0, a.latest)
 	switch {
-	case l.isAtPace && offset == l.offset:
-		return episode.Between(time.Unix(0, l.moved), time.Unix(0, l.moved), time.Unix(0, l.moved).Add(Strict))
+	case !l.presumed.IsZero() && offset == l.offset:
+		return l.presumed
 	case a.latest == never:
 		return episode.Moment{}
 	case a.isKnown && l.isDeleted && offset == l.offset && !l.log.arrival(offset).isKnown:
@@ -147,12 +147,12 @@ func (t *Track) momentOf(p Point) episode.Moment {
 
 // noteEpisodes keeps the episodes that a point with a new offset ends.
 func (t *Track) noteEpisodes(p Point) {
-	log := trackLog{Track: t, first: t.afterMarkers(), isAtPace: t.wasWrittenAtPace(p)}
+	log := trackLog{Track: t, first: t.afterMarkers(), presumed: t.deletedArrival(p)}
 	isMove := p.Origin != episode.ByConsumer || p.Offset < t.offset
 	isBesideMove := isMove || t.origin != episode.ByConsumer
 	isLong := (span{t.moved, t.confirmed}).length() >= episode.Least
 	wasSeenStanding := !t.hasMoved && t.confirmed > t.moved
-	mayBeStop := isBesideMove || log.isAtPace || (isLong || wasSeenStanding) && t.isWaiting(t.confirmed)
+	mayBeStop := isBesideMove || !log.presumed.IsZero() || (isLong || wasSeenStanding) && t.isWaiting(t.confirmed)
 	if !mayBeStop && t.climb == nil && p.Deletion.To == 0 && !t.leavesWaiting(p) {
 		return // the usual commit
 	}
@@ -212,34 +212,6 @@ func (f *Flow) hasJustEndedStop() bool {
 	return n > 0 && f.ended[n-1].End.Latest().UnixNano() > f.sampled && f.unconfirmed != nil
 }
 
-// wasWrittenAtPace reports whether a commit after a long pause passes deleted records that have arrived at the pace of the earlier ones.
-func (t *Track) wasWrittenAtPace(p Point) bool {
-	isDeleted := p.Start > t.offset || p.HasPassedDeleted
-	return isDeleted && !t.arrival(t.offset).isKnown && t.fitsPace(p.Offset-t.offset, span{t.moved, t.confirmed}.length())
-}
-
-// waitsAtPace reports whether the records that wait have arrived at the pace of the earlier ones, if an outage has kept all sources
-// from dating them. Their writer can have gone on in that outage, or not.
-func (t *Track) waitsAtPace(records int64) bool {
-	whole, excuses := span{t.moved, t.confirmed}, t.OutageExcuses().Certain()
-	if excuses == nil || !t.hasMoved || t.arrival(t.unread).blur() < Default {
-		return false
-	}
-	return t.fitsPace(records, whole.length()) || t.fitsPace(records, excuses.Outside(whole.from, whole.to))
-}
-
-// fitsPace reports whether about as many records as the earlier pace brings have arrived in a long pause. A silence would not end with
-// a burst of just that size.
-func (t *Track) fitsPace(records int64, pause time.Duration) bool {
-	const factor = 2
-	before := span{t.seated.at, t.moved}.length()
-	if pause < Strict || before < Strict {
-		return false
-	}
-	expected := scale(t.offset-t.seated.offset, int64(pause), int64(before))
-	return expected > leastRecords && records < factor*expected && expected < factor*records
-}
-
 // leavesWaiting reports whether a point leaves a record that is not new.
 func (t *Track) leavesWaiting(p Point) bool {
 	a := t.arrival(max(p.Offset, p.Unread))
@@ -280,7 +252,11 @@ func (f *Flow) RecallEpisodes(replay *Flow, pastOf func(*Track) *Track) {
 	// A history that begins within an episode knows less about it than the polls do.
 	isKnownBetter := func(e Ended) bool {
 		old := pastOf(e.Track)
-		return present[old] == nil || e.Next.Deletion.IsSeen && e.Kind == episode.Loss || e.Start.Time().UnixNano() < old.seated.at
+		if present[old] == nil || e.Next.Deletion.IsSeen && e.Kind == episode.Loss {
+			return true
+		}
+		beginsHistory := e.IsMove() && e.Next.Offset == old.seated.offset && e.End.Earliest().UnixNano() <= old.seated.at
+		return beginsHistory || e.Start.Time().UnixNano() < old.seated.at
 	}
 	kept := slices.DeleteFunc(f.ended, func(e Ended) bool { return !isKnownBetter(e) })
 	f.ended = mergeEpisodes(kept, recalled)

@@ -4,7 +4,6 @@ import (
 	"slices"
 	"time"
 
-	"github.com/kscope/kscope/internal/base/lists"
 	"github.com/kscope/kscope/internal/diagnosis/episode"
 )
 
@@ -65,20 +64,12 @@ func newJudge(f *Flow, p *Present, tolerance Tolerance) *judge {
 	j.measure()
 	for i, h := range p.Heads {
 		// Each start is a try, and a poison pill is no habit, so no rhythm excuses these pauses.
-		if h.IsHalted || p.Now.Add(-j.Pauses[i]).Before(h.Retried) || h.IsAtPill && j.wasPrompt() {
+		if h.IsHalted || p.Now.Add(-j.Pauses[i]).Before(h.Retried) || h.IsAtPill && j.HasHabit && j.Usual < j.Tolerance.Wait {
 			j.Limit = min(j.Limit, j.Tolerance.Wait)
 		}
 	}
 	j.Peak = f.peakOf(p)
 	return j
-}
-
-// wasPrompt reports whether the usual pause is within the tolerance, or was so before the first stop. The pauses of a crash loop can have
-// become the usual ones since.
-func (j *judge) wasPrompt() bool {
-	first := lists.Find(j.ended, func(e Ended) bool { return e.Kind == episode.Stop })
-	hadLoop := slices.ContainsFunc(j.ended, func(e Ended) bool { return e.Restarts > 1 })
-	return j.HasHabit && j.Usual < j.Tolerance.Wait || hadLoop && first.before.isKnown && first.before.usual < j.Tolerance.Wait
 }
 
 // state asks the questions in their order.
@@ -116,13 +107,18 @@ func (j *judge) state() Standing {
 			return earlier
 		}
 	}
-	if hasTrend {
-		return s
+	if !hasTrend {
+		if unusual, ok := j.unusualPause(); ok {
+			return unusual
+		}
+		s = j.withoutTrend()
 	}
-	if s, ok := j.unusualPause(); ok {
-		return s
+	if s.Lacks == LacksTrend {
+		if earlier, ok := j.earlierDecline((*Track).restartedBacklog); ok {
+			return earlier
+		}
 	}
-	return j.withoutTrend()
+	return s
 }
 
 // in returns a copy of the judge's Standing with a state and its onset.

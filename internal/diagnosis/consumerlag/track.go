@@ -105,7 +105,7 @@ type Point struct {
 	Start int64
 	// IsOrigin reports that the reader has no offset, and that Offset is the first record which it was meant to read.
 	IsOrigin bool
-	// HasPassedDeleted reports that a commit of a history has passed records that are deleted by now.
+	// HasPassedDeleted reports that a commit of a history has passed records that are deleted by now, and that presumably have waited.
 	HasPassedDeleted bool
 }
 

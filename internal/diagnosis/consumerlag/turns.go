@@ -48,6 +48,7 @@ func (f *Flow) passTurns(at int64) {
 			t.isPassedOver = t.isPassedOver || t.arrival(t.unread).latest < f.sampled
 		case t.hasStoodBeforeBacklog(at):
 			t.missedTurns = 1
+		case !t.isQueued && t.wasUnseen(span{f.sampled, at}): // any commit from that time looks late
 		case busy[t.Reader], busy[nil], t.Reader == nil:
 			if arrived := t.arrival(t.firstRecord(never)).latest; arrived < at {
 				t.excuse(span{max(from, arrived), at})
@@ -59,6 +60,15 @@ func (f *Flow) passTurns(at int64) {
 			}
 		}
 	}
+}
+
+// wasUnseen reports whether a time is long, and mostly has only doubtful excuses, as when polls have failed.
+func (t *Track) wasUnseen(s span) bool {
+	if s.length() < Default {
+		return false
+	}
+	excuses := t.OutageExcuses()
+	return 2*(excuses.Inside(s.from, s.to)-excuses.Certain().Inside(s.from, s.to)) > s.length()
 }
 
 // hasStoodBeforeBacklog reports whether a reader has long left a record of the track, and its backlog in other partitions at a time is

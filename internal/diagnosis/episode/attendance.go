@@ -42,11 +42,15 @@ func (f *Facts) attendance(start Moment, end time.Time) (a Attendance) {
 	stays = slices.DeleteFunc(stays, func(s Stay) bool { return s.Joined.Earliest().After(end) })
 	slices.SortFunc(stays, func(a, b Stay) int { return a.Joined.Compare(b.Joined) })
 
-	isFailedJoin := func(s Stay) bool {
-		return s.hasLeftBy(end.Add(-precision)) && f.Excuses.Contain(s.Joined.Time(), s.Left.Time())
-	}
-	stays = slices.DeleteFunc(stays, isFailedJoin)
 	a.addAbsences(stays, f.Excuses, start.Time(), end)
+	a.WasTried = slices.ContainsFunc(stays, func(s Stay) bool {
+		return start.Time().Sub(s.until(end)) < time.Second // a consumer that fails at a record can leave at once
+	})
+
+	// Members keep joining again in an outage. That shows that they are there, but not that they restart.
+	stays = slices.DeleteFunc(stays, func(s Stay) bool {
+		return s.hasLeftBy(end.Add(-precision)) && f.Excuses.Contain(s.Joined.Time(), s.Left.Time())
+	})
 	a.addHolder(stays, end.Sub(start.Time()))
 	for _, s := range stays {
 		a.addStay(s, start, end)
@@ -117,8 +121,6 @@ func (a *Attendance) addStay(s Stay, start Moment, end time.Time) {
 	if hasLeft {
 		a.Changed = Later(a.Changed, s.Left)
 	}
-	// A consumer that fails at a record can leave at once.
-	a.WasTried = a.WasTried || start.Time().Sub(s.until(end)) < time.Second
 
 	if s.Joined.Compare(start) <= 0 {
 		return

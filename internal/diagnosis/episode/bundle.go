@@ -71,9 +71,14 @@ func Bundle(all []*Standstill, lead time.Duration) (sets []Set) {
 	return sets
 }
 
-// leadOver returns for how long a standstill had lasted when a later one began. An outage in that time does not count.
+// leadOver returns for how long a standstill had lasted when a later one began. An outage in that time does not count. If a move has
+// led to the later one, it counts from the arrival of its record, provided that was at about the same time.
 func (s *Standstill) leadOver(later *Standstill) time.Duration {
-	return gap(s.Start(), later.Start()) - max(s.First().excused-later.First().excused, 0)
+	lead := gap(s.Start(), later.Start())
+	if e := later.First(); e.FollowsMove && lead <= 2*Restart {
+		lead = min(lead, gap(s.Start(), e.arrival))
+	}
+	return lead - max(s.First().excused-later.First().excused, 0)
 }
 
 // admits reports whether each sentence about a set is also true of a standstill that begins no earlier.

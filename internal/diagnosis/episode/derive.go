@@ -90,7 +90,7 @@ func (f *Facts) stop(at Mark, written Moment, until time.Time) (e Episode, ok bo
 	}
 
 	e.Kind = Stop
-	e.Offset = at.Offset
+	e.Offset, e.arrival = at.Offset, arrival
 	e.Start = Later(Later(at.At, f.Due), arrival)
 	if at.At.likely == 0 && written.isUpperBound() {
 		e.Start = e.Start.unlessVague() // the record can be far older, and the commit far newer

@@ -51,6 +51,7 @@ type Episode struct {
 	// FullPause is Pause with the times whose excuses are doubtful.
 	FullPause time.Duration
 	excused   time.Duration // the part of a stop that has an excuse
+	arrival   Moment        // of the record at the offset of a stop
 	// Lag and Wait are the lag and the age of the record at Offset, at the end of a stop or at present. For a backlog, they are those of Next.
 	Lag  int64
 	Wait time.Duration

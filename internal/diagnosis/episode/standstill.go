@@ -141,6 +141,11 @@ func (s *Standstill) IsWithin(other *Standstill) bool {
 	return !s.precedes(other) && (other.IsOpen() || other.End().Sub(s.End()) > together)
 }
 
+// Contains reports whether another standstill that has ended has begun no earlier than this one, and has ended no later.
+func (s *Standstill) Contains(other *Standstill) bool {
+	return !other.precedes(s) && (s.IsOpen() || !s.endsBefore(other))
+}
+
 // outlasts reports whether a standstill has gone on for longer after a move than a restart takes.
 func (s *Standstill) outlasts(move Moment) bool { return s.IsOpen() || s.End().Sub(move) >= Restart }
 

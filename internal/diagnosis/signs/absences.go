@@ -23,7 +23,7 @@ func describeAbsence(q *check.Pass, p *consumerlag.Present, all []*model.Cursor)
 		return
 	}
 	p.NeedsReader = !g.OnlyStores()
-	p.LastSeen = model.Later(g.Heard.At, g.Status.Emptied)
+	p.LastSeen = lastMemberAt(q, g)
 	p.Successor = successorOf(q, u)
 	p.IsUnused = !p.IsNamed && (isLeftOver(q, all, p.LastSeen) || wasOnlyMoved(q, all, p.LastSeen) || isOneOfSeries(q, u))
 	hasFailedAt := func(u *model.Cursor) bool {
@@ -40,6 +40,15 @@ func describeAbsence(q *check.Pass, p *consumerlag.Present, all []*model.Cursor)
 	if IsVisit(q, g, nil) {
 		p.IsVisit, p.Patience = true, consumerlag.Dormant
 	}
+}
+
+// lastMemberAt returns up to when a group without members can have had one, or zero if none is known.
+func lastMemberAt(q *check.Pass, g *model.Group) time.Time {
+	s := &g.Status
+	if s.Emptied.IsZero() && g.Heard.Known() && q.GroupOutages(g.Name).Of(model.Unseen).Excuses().Has(s.Empty.From) {
+		return model.Later(g.Heard.At, s.Empty.From) // it can have left at any time while the polls have missed the group
+	}
+	return model.Later(g.Heard.At, s.Emptied)
 }
 
 // isLeftOver reports whether a group was temporary: that of Kafka's console consumer, or that of a test which has

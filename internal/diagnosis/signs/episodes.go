@@ -141,10 +141,21 @@ func (s *Standing) standstills(q *check.Pass) []*standstill {
 		}
 		all = append(all, standstills(q, u, head)...)
 	}
+	dropDoubts(all)
 	all = s.withLaterParts(q, all)
 	s.nest(q, all)
 	flowStandstills.Of(q)[s] = all
 	return all
+}
+
+// dropDoubts lets the doubtful excuses of a standstill count as its own time if the group has stood at a pill for all of it.
+func dropDoubts(all []*standstill) {
+	pills := lists.Where(all, func(v *standstill) bool { return v.IsPill })
+	for _, v := range all {
+		if !v.IsOpen() && slices.ContainsFunc(pills, func(pill *standstill) bool { return pill.Contains(v.Standstill) }) {
+			v.Pause = max(v.Pause, lists.Total(v.Stops, func(e episode.Episode) time.Duration { return e.FullPause }))
+		}
+	}
 }
 
 // nest gives each standstill that lies within that of a pill to the pill. A consumer that fails at a record leaves its other partitions
@@ -294,14 +305,17 @@ func (v *standstill) isBetweenRuns(loops []*standstill) bool {
 }
 
 // beginsBacklog reports whether the same member has gone on after a standstill, but too slowly. The first long pause of a slow consumer
-// looks like a stop.
+// looks like a stop, unless it was slow before.
 func (v *standstill) beginsBacklog(q *check.Pass) bool {
 	follows := func(e episode.Episode) bool {
 		return e.Kind == episode.Backlog && e.Start.Sub(v.End()).Abs() <= consumerlag.Strict
 	}
 	open, _ := v.cursor.Track.Backlog()
 	isFollowed := follows(open) || slices.ContainsFunc(ended(q, v.cursor), func(e consumerlag.Ended) bool { return follows(e.Episode) })
-	return isFollowed && !v.IsPill && v.Last().Ending == episode.CommitsResumed
+	wasSlow := slices.ContainsFunc(ended(q, v.cursor), func(e consumerlag.Ended) bool {
+		return e.Kind == episode.Backlog && e.End.Sub(v.Start()).Abs() <= consumerlag.Strict
+	})
+	return isFollowed && !wasSlow && !v.IsPill && v.Last().Ending == episode.CommitsResumed
 }
 
 // limitOf returns the pause from which a standstill that has ended deserves attention.
@@ -312,11 +326,7 @@ func (s *Standing) limitOf(q *check.Pass, v *standstill) time.Duration {
 	isCrashLoop := first.Restarts >= LeastRestarts && first.Lag > consumerlag.Markers && first.End.Sub(first.Start) > s.Usual
 	sink := SinkOf(q, s.Group)
 	wasHalted := sink != nil && sink.haltedFor(model.Period{From: v.Start().Time(), To: v.End().Time()}) >= tolerance.Wait
-	// The pauses of a later crash loop are no habit either.
-	precedesLoop := v.first.UsualBefore() > 0 && slices.ContainsFunc(flowStandstills.Of(q)[s], func(o *standstill) bool {
-		return o.IsPill && o.First().Restarts >= LeastRestarts && o.Start().Compare(v.End()) >= 0
-	})
-	if isCrashLoop || wasHalted || (v.IsPill || precedesLoop) && min(s.Usual, cmp.Or(v.first.UsualBefore(), s.Usual)) < consumerlag.Default {
+	if isCrashLoop || wasHalted || v.IsPill && min(s.Usual, cmp.Or(v.first.UsualBefore(), s.Usual)) < consumerlag.Default {
 		return tolerance.Wait // no habit excuses that
 	}
 	interval, _ := CommitInterval(q, s.Group)

@@ -314,7 +314,7 @@ func headOf(q *check.Pass, u *model.Cursor) consumerlag.Head {
 	}
 	h.Retried = retriedSince(u)
 	h.IsHeldUp = HoldUp(q, u, h.Waiting > 0) != nil
-	h.IsAtPill = u.Owner != nil && h.Waiting > 0 && IsAtSuspect(u)
+	h.IsAtPill = (u.Owner != nil || WasDelivered(u)) && h.Waiting > 0 && IsAtSuspect(u)
 	h.Due = model.Later(h.Due, u.Overtaken())
 	return h
 }
