@@ -71,7 +71,10 @@ func workOf(q *check.Pass, g *model.Group) map[model.Place]int64 {
 	work := map[model.Place]int64{}
 	if signs.IsSettled(q, g, signs.GrowthTime) && g.Protocol != model.ShareProtocol {
 		for _, u := range lists.Where(signs.GroupCursors.Of(q)[g], func(u *model.Cursor) bool { return u.Partition.End.Known() }) {
-			work[u.Partition.Place] = int64(u.Partition.WriteRate() * q.Watched().Seconds())
+			outages := u.Partition.Outages.Seen().Excuses()
+			if outages.Inside(q.Now.Add(-q.Watched()).UnixNano(), q.Now.UnixNano()) == 0 { // otherwise it has lacked its usual records
+				work[u.Partition.Place] = int64(u.Partition.WriteRate() * q.Watched().Seconds())
+			}
 		}
 	}
 	for _, r := range signs.GroupReadings.Of(q)[g] {

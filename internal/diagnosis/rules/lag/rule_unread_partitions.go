@@ -26,9 +26,9 @@ var UnreadPartitions = &check.Rule{
 	Cause:    "partitions-unread",
 	Role:     check.RoleDependent,
 	Needs:    check.Members | check.Offsets,
-	Doc: check.Doc("A partition of a topic that a group reads has records for %v, but is assigned to none of its members. It is a notice "+
-		"if the traffic does not show all members, and the partition is only not fetched for %v, unless it was added after the last rebalance, "+
-		"or the capture has several hosts at one broker.",
+	Doc: check.Doc("A partition of a topic that a group reads has records for %v, but is assigned to none of its members. In a history, "+
+		"they must have waited for as long as a stop takes. It is a notice if the traffic does not show all members, and the partition is only not "+
+		"fetched for %v, unless it was added after the last rebalance, or the capture has several hosts at one broker.",
 		unassignedTime, unfetchedTime),
 	Cases: []*check.Case{
 		caseAssignorOmits, caseManualAssignment, caseUnconfirmed, caseUnseenReader, caseTopicLeft,
@@ -133,7 +133,8 @@ func ownerless(q *check.Pass, g *model.Group) {
 		if !slices.Contains(subscribed, u.Partition.Topic) {
 			return !u.FromStart && signs.WasJustLeft(q, u)
 		}
-		return signs.Waiting(u) > 0 && signs.WaitOf(q, u).Duration >= least
+		isNew := q.IsReplay && !u.FromStart && q.Now.Sub(u.Moved) < least // its records can have older timestamps
+		return signs.Waiting(u) > 0 && signs.WaitOf(q, u).Duration >= least && !isNew
 	})
 	for _, all := range lists.GroupBy(left, func(u *model.Cursor) string { return u.Partition.Topic }) {
 		f := q.Report(check.SeenAt(model.Seen{At: model.Later(since, firstArrival(q, all))}, g.Status.Seen), g.Members()[0].Client,
