@@ -99,9 +99,10 @@ func (f *Facts) stop(at Mark, written Moment, until time.Time) (e Episode, ok bo
 	e.Lag = f.lag(at, until.Add(-time.Millisecond)) // a record of the same moment has not waited
 	e.Wait = max(until.Sub(arrival.Time()), 0)
 	from := f.countsFrom(at.At.latest, written.latest)
-	excuses := f.Excuses.forStop(from, max(Least, time.Duration(breakFactor*float64(f.Rhythm))))
+	unusual := max(Least, time.Duration(breakFactor*float64(f.Rhythm)))
+	excuses := f.Excuses.forStop(from, unusual)
 	e.Pause = excuses.Outside(from, until.UnixNano())
-	e.FullPause = excuses.Certain().Outside(from, until.UnixNano())
+	e.FullPause = f.Excuses.Certain().forStop(from, unusual).Outside(from, until.UnixNano())
 	e.excused = excuses.Inside(e.Start.likely, until.UnixNano())
 	waiting := written.estimate().latest
 	e.LikelyPause = excuses.Outside(f.countsFrom(f.lastWork(at.At, waiting), waiting), until.UnixNano())

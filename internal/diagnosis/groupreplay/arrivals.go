@@ -213,7 +213,8 @@ func (c *partitionLog) waitedSince(h trackPause) int64 {
 // wasHelped reports whether the members of a group have changed for a time without commits to end. In an outage, they keep joining again.
 func (r *Replay) wasHelped(s span) bool {
 	endsInOutage := r.history.present.GroupOutages(r.Name).Excuses().Has(time.UnixMilli(s.to))
-	return !endsInOutage && r.hasChanged(max(s.from, s.to-episode.Restart.Milliseconds()), s.to) || r.hasLostMembers(s)
+	last := func(d time.Duration) span { return span{max(s.from, s.to-d.Milliseconds()), s.to} }
+	return !endsInOutage && r.hasChanged(last(episode.Restart).from, s.to) || r.hasLostMembers(last(consumerlag.Default))
 }
 
 // unusualPauses returns the unusually long times between the commits of some tracks that have ended without help.

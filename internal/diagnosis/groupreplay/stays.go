@@ -122,6 +122,9 @@ func (v partitionRoster) Stays(from, to time.Time) (all []episode.Stay, ok bool)
 	if !last.Left.IsZero() {
 		all = append(all, last)
 	}
+	if v.unknownUntil > from.UnixMilli() { // nothing shows an absence then
+		all = append(all, episode.Stay{Left: episode.At(time.UnixMilli(v.unknownUntil))})
+	}
 	return all, v.isKnown && 2*(v.unknownUntil-from.UnixMilli()) <= to.Sub(from).Milliseconds()
 }
 
