@@ -77,9 +77,8 @@ func (p *History) wasConfirming(all []*course, own *course, series span) bool {
 		return nil
 	}
 	replicas := replicasOf(own)
-	overlaps := func(s span) bool { return s.within(series).length() > 0 }
 	hasGoneOn := func(c *course) bool {
-		return c != own && !slices.ContainsFunc(slices.Concat(c.silences, c.pauses, c.series), overlaps) && slices.Equal(replicasOf(c), replicas)
+		return c != own && !slices.ContainsFunc(slices.Concat(c.silences, c.pauses, c.series), series.overlaps) && slices.Equal(replicasOf(c), replicas)
 	}
 	return duration(series.length()) >= longestPatience && replicas != nil && slices.ContainsFunc(all, hasGoneOn)
 }
@@ -241,11 +240,10 @@ func (p *History) pausesIn(progress []int64) (all []span) {
 
 // commonSilence returns the longest time in which no group has made progress, and that overlaps a span. It is empty if there is none.
 func commonSilence(courses []*course, s span) (longest span) {
-	overlaps := func(v span) bool { return v.from < s.to && s.from < v.to }
 	common := []span{{0, math.MaxInt64}}
 	for _, c := range courses {
-		own := lists.Where(c.silences, overlaps)
-		common = lists.Flat(common, func(a span) []span { return lists.Where(lists.Map(own, a.within), overlaps) })
+		own := lists.Where(c.silences, s.overlaps)
+		common = lists.Flat(common, func(a span) []span { return lists.Where(lists.Map(own, a.within), s.overlaps) })
 		common = lists.Where(common, func(v span) bool { return v.length() > 0 })
 	}
 	for _, v := range common {
@@ -255,6 +253,8 @@ func commonSilence(courses []*course, s span) (longest span) {
 	}
 	return longest
 }
+
+func (s span) overlaps(other span) bool { return other.from < s.to && s.from < other.to }
 
 // within returns the part of a span that lies in another one.
 func (s span) within(other span) span {

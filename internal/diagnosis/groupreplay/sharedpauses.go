@@ -74,12 +74,20 @@ func (p *History) followsElection(s span) bool {
 }
 
 // ownTimes returns the pauses that need no confirmation, by their groups. A partition without a spare replica stops with the first
-// broker that fails, and waits for the last one that returns.
+// broker that fails, and waits for the last one that returns. A group that stops at a failover can also precede the others, whose
+// commits are stored for a while without a confirmation.
 func ownTimes(same []witness) map[string]model.Period {
 	all := map[string]model.Period{}
-	for _, w := range lists.Where(same, witness.isDirect) {
-		old := all[w.Name]
-		all[w.Name] = model.Period{From: model.Earlier(old.From, time.UnixMilli(w.direct.from)), To: model.Later(old.To, time.UnixMilli(w.direct.to))}
+	add := func(name string, p model.Period) {
+		all[name] = model.Period{From: model.Earlier(all[name].From, p.From), To: model.Later(all[name].To, p.To)}
+	}
+	for _, w := range same {
+		if w.isDirect() {
+			add(w.Name, w.direct.period())
+		}
+		if w.failover != 0 {
+			add(w.Name, span{w.failover, w.to}.period())
+		}
 	}
 	return all
 }

@@ -26,20 +26,20 @@ func (c *partitionLog) silences(end int64) (all []span) {
 	return all
 }
 
-// failureIn returns the first time in a span at which a log has fallen silent for longer than chance explains, or else another time.
-func (c *partitionLog) failureIn(s span, otherwise int64) int64 {
+// failureIn returns the first time in a span at which a log has fallen silent for longer than chance explains.
+func (c *partitionLog) failureIn(s span) (at int64, ok bool) {
 	const leastMissed = 20 // records at the pace before the silence
 	c.load()
 	defer c.release()
-	for _, v := range c.silences(otherwise) {
+	for _, v := range c.silences(s.to + deliveryTimeout.Milliseconds()) {
 		if v.from <= s.from || v.from > s.to || duration(v.length()) < consumerlag.Strict {
 			continue
 		}
 		if records := c.reached(v.from) - c.reached(s.from); records*v.length() >= leastMissed*(v.from-s.from) {
-			return v.from
+			return v.from, true
 		}
 	}
-	return otherwise
+	return 0, false
 }
 
 // common returns the times that are in both lists.

@@ -32,6 +32,8 @@ type witness struct {
 	direct span
 	// isAtElection reports that a direct part begins or ends when leaders change. The partitions of a group can have failed in turn.
 	isAtElection bool
+	// failover is the beginning of the pause if leaders have changed then, and otherwise 0.
+	failover int64
 }
 
 func (w witness) isDirect() bool { return w.direct.length() > 0 }
@@ -57,31 +59,37 @@ func (p *History) witnesses(c *course) (all []witness) {
 		add(r.waitsIn(r.tracks, c.pauses), false)
 	}
 	add(c.unconfirmed, true)
+	var ofPartitions []trackPause
 	for _, t := range lists.Where(r.tracks, p.lacksSpare) {
 		progress, _ := p.progressOf([]*track{t})
 		own := r.waitsIn([]*track{t}, p.pausesIn(without(progress, c.unconfirmed)))
-		add(lists.Where(own, func(s span) bool { return p.electionsBefore(s) != nil && !p.hasPausedOnAllBrokers(c, s) }), true)
+		own = lists.Where(own, func(s span) bool { return p.electionsBefore(s) != nil && !p.hasPausedOnAllBrokers(c, s) })
+		add(own, true)
+		ofPartitions = append(ofPartitions, lists.Map(own, func(s span) trackPause { return trackPause{span: s, track: t} })...)
 	}
 	for i := range all {
-		p.dropWorkingTime(c, &all[i])
+		w := &all[i]
+		w.dropWorkingTime(ofPartitions, c.unconfirmed)
+		if p.isAtElection(w.span, w.from) {
+			w.failover = w.from
+		}
 	}
 	return all
 }
 
-// dropWorkingTime shortens a pause that only the partitions of its group can explain, if these have still got records. Producers hold their
-// records in an outage, but drop the oldest, which leaves a silence from its beginning on.
-func (p *History) dropWorkingTime(c *course, w *witness) {
-	if !w.isDirect() {
+// dropWorkingTime shortens a pause if the partitions that can explain it have still got records. A producer holds its records in an outage,
+// but drops the oldest, which leaves a silence from the beginning on. A partition without one has only failed for a shorter time.
+func (w *witness) dropWorkingTime(ofPartitions []trackPause, unconfirmed []span) {
+	failed, hasDropped := w.to, false
+	for _, h := range lists.Where(ofPartitions, func(h trackPause) bool { return h.overlaps(w.span) }) {
+		dropped := span{h.from, h.to - deliveryTimeout.Milliseconds()}
+		silent, isSilent := h.track.log.failureIn(dropped)
+		failed, hasDropped = min(failed, cmp.Or(silent, dropped.to)), hasDropped || isSilent
+	}
+	if !hasDropped {
 		return
 	}
-	failed := w.to
-	for _, t := range lists.Where(c.tracks, p.lacksSpare) {
-		failed = min(failed, t.log.failureIn(span{w.from, w.to - deliveryTimeout.Milliseconds()}, w.to))
-	}
-	if failed == w.to {
-		return
-	}
-	for _, s := range lists.Where(c.unconfirmed, func(s span) bool { return s.within(w.span).length() > 0 }) {
+	for _, s := range lists.Where(unconfirmed, w.overlaps) {
 		failed = min(failed, s.from)
 	}
 	w.from = max(w.from, failed-model.Failover.Milliseconds())

@@ -68,7 +68,9 @@ func (c *Cluster) polled(u *Cursor, offset int64, s Seen) {
 		defer c.follow(u, s.At, false)
 	}
 	if c.Asked && changed {
-		u.Group.movedAfter = Later(u.Group.movedAfter, u.Committed.At)
+		if u.share == nil || u.share.start != u.StoredOffset() { // the estimate for a share group also changes without a write
+			u.Group.movedAfter = Later(u.Group.movedAfter, u.Committed.At)
+		}
 		u.Group.movedBy = s.At
 		u.Commits.Add(s, 1)
 		c.polledReset(u, offset, s)

@@ -16,6 +16,7 @@ type share struct {
 	stored    Value[group.Offset] // unknown in a replay
 	estimate  group.Estimate
 	estimated Seen                    // the offset that it has got last
+	start     int64                   // the start offset of the poll before
 	state     *traffic.SharePartition // nil unless the last round has read the log of the share coordinator
 }
 
@@ -88,6 +89,7 @@ func (c *Cluster) placeShare(u *Cursor) {
 		}
 	}
 	c.polled(u, offset, q.stored.Seen)
+	q.start = q.stored.V.Value
 }
 
 // ReplayShare gives the cursor of a replay the last state of a share group up to a time.
