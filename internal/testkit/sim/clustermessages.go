@@ -144,7 +144,7 @@ func (s *survey) describeLogDirs(broker int) {
 		if isBad && s.badDisks(s.began).has(broker) {
 			return object{"errorCode": storageError, "logDir": path}
 		}
-		var topics []object
+		topics := []object{}
 		for _, t := range s.hosted() {
 			own := lists.Where(t.partitions, func(p hostedPartition) bool { return p.isOnBadDisk == isBad && setOf(p.replicas()).has(broker) })
 			sizes := lists.Map(own, func(p hostedPartition) object { return object{"partitionIndex": p.index, "partitionSize": 100 * p.end} })
