@@ -82,7 +82,7 @@ func (j *judge) hasSlowed(e episode.Episode) bool {
 	return isLasting || hasSlipped
 }
 
-// earlierDecline returns the state of a flow whose backlogs were beyond the limit before an outage, a restart or a rewind. Its lag shows no trend
+// earlierDecline returns the state of a flow whose backlogs were beyond the limit before an outage or a rewind. Its lag shows no trend
 // then, so the last verdict stays. The function last returns the backlog of a track if it can go on.
 func (j *judge) earlierDecline(last func(*Track) (episode.Episode, bool)) (s Standing, ok bool) {
 	limit := j.BacklogLimit(j.Tolerance)
@@ -119,19 +119,6 @@ func (t *Track) interruptedBacklog() (episode.Episode, bool) {
 	}
 	excuses, lately := t.OutageExcuses(), t.confirmed-int64(Default)
 	return e, excuses.Inside(lately, t.confirmed) > 0 && excuses.Outside(e.Start.Time().UnixNano(), t.confirmed) >= Default
-}
-
-// restartedBacklog returns the backlog of a track if it still rises, or has just been ended by a restart that has not lowered its wait.
-func (t *Track) restartedBacklog() (episode.Episode, bool) {
-	if e, isRising := t.risingBacklog(); isRising {
-		return e, 2*e.Rise > e.Lag // most of its lag is new
-	}
-	last := lists.FindLast(t.flow.ended, func(e Ended) bool { return e.Track == t && e.Kind == episode.Backlog })
-	if last.Ending != episode.ConsumerJoined || (span{last.EndedAt.Time().UnixNano(), t.confirmed}).length() > Default {
-		return episode.Episode{}, false
-	}
-	wait, _ := t.Wait(t.offset, time.Unix(0, t.moved))
-	return last.Episode, t.climb.IsRising() && wait > last.Wait
 }
 
 // rewoundBacklog returns the last backlog of a track if it has not drained, and the reader has just been moved back.

@@ -58,22 +58,29 @@ func (t *Track) advance(p Point) {
 	f.next.pause = max(f.next.pause, stood)
 }
 
-// endsBackoff reports whether a commit is from a further run of a crash loop, whose pauses are no habit: a reader that was prompt has
+// endsBackoff reports whether a commit is from a further run of a crash loop, whose pauses are no habit: a reader that has kept up for a while has
 // started again, and its last run has left a record in another partition.
 func (t *Track) endsBackoff(p Point) bool {
 	f := t.flow
-	if t.Members == nil || f.gap.length() < Strict {
+	if f.gap.length() < Strict {
 		return false
 	}
 	wasLeft := func(o *Track) bool {
 		return o.isSeated && !o.isGone && (span{max(o.moved, o.arrival(o.unread).latest), t.moved}).length() >= Strict
 	}
-	if r := f.pauses.rhythm(); !r.isKnown || r.usual >= Strict || !slices.ContainsFunc(f.tracks, wasLeft) {
+	r := f.pauses.rhythm()
+	wasPrompt := r.isKnown && r.usual < Strict && f.pauses.steady >= Default
+	return wasPrompt && slices.ContainsFunc(f.tracks, wasLeft) && t.wasJoinedIn(span{t.moved, p.At.UnixNano()})
+}
+
+// wasJoinedIn reports whether a member is known to have joined the group of a track in some time.
+func (t *Track) wasJoinedIn(s span) bool {
+	if t.Members == nil {
 		return false
 	}
-	last := time.Unix(0, t.moved)
-	stays, _ := t.Members.Stays(last, p.At)
-	return slices.ContainsFunc(stays, func(s episode.Stay) bool { return s.Joined.Time().After(last) })
+	from := time.Unix(0, s.from)
+	stays, _ := t.Members.Stays(from, time.Unix(0, s.to))
+	return slices.ContainsFunc(stays, func(v episode.Stay) bool { return v.Joined.Time().After(from) })
 }
 
 // endPause adds the pause that a commit ends to the habits, and returns it.

@@ -107,18 +107,13 @@ func (j *judge) state() Standing {
 			return earlier
 		}
 	}
-	if !hasTrend {
-		if unusual, ok := j.unusualPause(); ok {
-			return unusual
-		}
-		s = j.withoutTrend()
+	if hasTrend {
+		return s
 	}
-	if s.Lacks == LacksTrend {
-		if earlier, ok := j.earlierDecline((*Track).restartedBacklog); ok {
-			return earlier
-		}
+	if s, ok := j.unusualPause(); ok {
+		return s
 	}
-	return s
+	return j.withoutTrend()
 }
 
 // in returns a copy of the judge's Standing with a state and its onset.

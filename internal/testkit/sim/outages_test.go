@@ -92,7 +92,6 @@ var rareStories = []struct {
 	{28657, 638, "a new partition begins with a resent record"},
 	{28657, 639, "compaction removes a skip during a check"},
 	{35911, 84, "a writer was down, and its backlog is deleted"},
-	{35911, 177, "a slow group has just restarted"},
 	{35911, 192, "a pill is in a copied backlog"},
 	{35911, 647, "a member stays through an outage"},
 	{48271, 0, "the end of a downtime"},
