@@ -233,8 +233,9 @@ func (r *Replay) unusualPauses(tracks []*track) (unusual []span) {
 			long = append(long, s)
 		}
 	}
+	own := lists.Where(long, func(s span) bool { return s.length() < 2*lateBy || !r.isInOutage(tracks[0], s) }) // outages are no rhythm
 	return lists.Where(long, func(s span) bool {
-		alike := lists.Where(long, func(o span) bool { return 2*o.length() >= s.length() })
+		alike := lists.Where(own, func(o span) bool { return 2*o.length() >= s.length() })
 		before, _ := slices.BinarySearch(times, s.from)
 		showsRhythm := before >= leastRecurrences
 		return s.length() >= 2*lateBy && len(alike) < leastRecurrences && showsRhythm

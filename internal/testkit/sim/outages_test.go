@@ -151,6 +151,7 @@ var rareStories = []struct {
 	{90263, 808, "commits are repeated before any election"},
 	{90417, 146, "repeated commits begin before the joins of other groups"},
 	{91811, 199, "a copied backlog has pills that its reader can handle"},
+	{96401, 890, "two outages are no rhythm that hides the silence of a writer"},
 	{20270105, 352, "unconfirmed commits of other groups make an outage seem late"},
 	{20270105, 416, "a crash loop during a rolling restart"},
 	{20270105, 463, "a slow group hangs"},
