@@ -9,10 +9,8 @@ import (
 	"net"
 	"os"
 	"slices"
-	"strconv"
 	"strings"
 	"testing"
-	"time"
 
 	"github.com/kscope/kscope/catalog"
 	"github.com/kscope/kscope/internal/testkit/described"
@@ -39,7 +37,7 @@ const leastAgreement = 97
 func TestChangedRequests(t *testing.T) {
 	valid, states := readRequests(t, requestsFile)
 	valid = slices.DeleteFunc(valid, func(r request) bool { return !strings.HasPrefix(r.api, *only) })
-	c := &comparison{t: t, codec: message.New(catalog.Builtin(), ""), states: states, prefix: strconv.FormatInt(time.Now().UnixMicro(), 36)}
+	c := &comparison{t: t, codec: message.New(catalog.Builtin(), ""), states: states, prefix: "case"}
 	kafka, fake := c.prepare(startKafka(t)), c.prepare(startMock(t, c.codec))
 	total, agreed, refused, needless := cmp.Or(*count, testsize.Of(200, 1000)), 0, 0, 0
 	var verdicts, contradictions []string
@@ -106,7 +104,9 @@ type comparison struct {
 	t      *testing.T
 	codec  *message.Codec
 	states map[string][]request
-	prefix string // of the names of this run
+	// prefix begins all names. It is constant, because a name can decide an outcome: Kafka takes a group for part of a
+	// transaction if that has its partition of __consumer_offsets.
+	prefix string
 }
 
 // prepare creates the shared topic, and starts the coordinators.
