@@ -56,8 +56,9 @@ func dailyTasks(town *Town) []task {
 			check: town.describesGroups, goal: goal{roundTrips: 20},
 		},
 		{
+			// The profile of the group's topic can take 25 of these round trips, and 16 MiB.
 			name: "group", kscope: "doctor ADDR --group billing -o json",
-			check: hasWarnings(causes{"billing": faultsNow()["billing"]}), goal: goal{roundTrips: 30, downMB: 3},
+			check: hasWarnings(causes{"billing": faultsNow()["billing"]}), goal: goal{roundTrips: 55, downMB: 20},
 		},
 		{name: "since", kscope: "doctor ADDR --since 12h -o json", check: hasWarnings(faultsOfTheNight()), goal: goal{roundTrips: 100}},
 		{
