@@ -32,6 +32,8 @@ type Outage struct {
 	Serves   bool              // the endpoint has responded between its refusals
 	Lapse    *model.Unanswered // the request that shows the beginning of the outage; may be nil
 	Only     []*model.Client   // the clients that the outage affects; nil for all
+	// HasHarm reports that the headline of its finding says what does not work.
+	HasHarm bool
 	// Replicated reports that the slow requests of a broker wait for its followers.
 	Replicated bool
 	Longest    time.Duration // the longest of the delays of a slow broker; 0 if nothing got through

@@ -117,6 +117,11 @@ func (f *item) tellWait(effect *item) {
 	waits := func(o *item) bool { return o.Awaits != "" && openTransactions.selects(o) }
 	if waits(effect) && nodeOutages.selects(f) && !slices.ContainsFunc(head.effects, waits) {
 		head.Show("A transaction {waits|waited} for broker %s, and {blocks|blocked} consumers with read_committed", effect.Awaits)
+		if head.Outage != nil && !head.Outage.HasHarm {
+			head.Retitle("%s, and a transaction {waits|waited}", head.Text)
+			head.Blame("%s", head.Text)
+			head.Gist += " transaction"
+		}
 	}
 }
 

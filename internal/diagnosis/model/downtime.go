@@ -58,6 +58,40 @@ func (c *Cluster) recallDowntime(h *traffic.History) {
 			}
 		}
 	}
+	c.recallWaits(h)
+}
+
+// BrokerWait is a past transaction whose producer has waited for a broker that had failed.
+type BrokerWait struct {
+	traffic.Abort
+	Absence traffic.Absence
+}
+
+// recallWaits finds the long transactions that have begun when a broker failed on which they depend, and have ended in its absence or
+// with it. Each counts as an outage of its topics.
+func (c *Cluster) recallWaits(h *traffic.History) {
+	c.BrokerWaits = nil
+	for _, t := range slices.Concat(h.Holds, h.Aborts) {
+		open := Period{time.UnixMilli(t.Began), time.UnixMilli(t.At)}
+		if open.Length(open.To) <= Failover {
+			continue
+		}
+		written := lists.Map(lists.Flat(t.Topics, c.PlacesOf), c.Partition)
+		i := slices.IndexFunc(h.Downtime.Absences, func(a traffic.Absence) bool {
+			fenced, back := a.Times()
+			hasReplica := func(p *Partition) bool { return p != nil && slices.Contains(p.Replicas.V, a.Node) }
+			isThen := fenced.Sub(open.From).Abs() <= Failover && open.To.Before(back.Add(longestReturn))
+			isNeeded := slices.ContainsFunc(written, hasReplica) || hasReplica(c.Coordinator(TransactionsTopic, t.ID))
+			return !a.Planned && !a.IsOlder && isThen && isNeeded
+		})
+		if i < 0 {
+			continue
+		}
+		c.BrokerWaits = append(c.BrokerWaits, BrokerWait{t, h.Downtime.Absences[i]})
+		for _, p := range written {
+			c.recallOutage(p, Inferred, open)
+		}
+	}
 }
 
 // sessionTime is more than common values of broker.session.timeout.ms, whose default is 9 s.

@@ -87,6 +87,11 @@ func TestPastOutages(t *testing.T) {
 		"error over=true The controllers had no working leader for 60 s, so no leader of a partition could change": {
 			Leaderless: []traffic.Interval{before(600, 540)},
 		},
+		"error over=true The controllers had no working leader for 50 s, so no leader of a partition could change\n" +
+			"warning over=true Broker 3 was down for 80 s, and writes could not be confirmed until the controllers had a leader again": {
+			Leaderless: []traffic.Interval{before(600, 550)},
+			Absences:   []traffic.Absence{{Interval: before(600, 520), Node: 3}},
+		},
 		"": {Absences: []traffic.Absence{{Interval: before(600, 0), Node: 4}}}, // the present has an absence that goes on
 	} {
 		got := headsAfter(t, "node-down no-controller", func(doc *doctor) {
@@ -96,6 +101,56 @@ func TestPastOutages(t *testing.T) {
 		if got != want {
 			t.Errorf("got\n%s\nwant\n%s", got, want)
 		}
+	}
+}
+
+// A transaction is open for the 170 s in which billing makes no progress, from 2,600 s before the check on.
+func TestPastTransactionOfFailedBroker(t *testing.T) {
+	const waited, stuck = "Broker 1 was down for 200 s, and 1 transaction waited", `Group "billing" made no progress`
+	open := before(2600, 2430)
+	pay := []traffic.Abort{{ID: "pay", Began: open.From, At: open.To, Timeout: 3 * time.Minute, Topics: []string{"orders"}}}
+	for name, c := range map[string]struct {
+		absence traffic.Absence
+		timeout bool
+		waits   bool
+	}{
+		"committed":           {absence: traffic.Absence{Interval: before(2590, 2390), Node: 1}, waits: true},
+		"timed out":           {absence: traffic.Absence{Interval: before(2590, 2390), Node: 1}, timeout: true, waits: true},
+		"controlled shutdown": {absence: traffic.Absence{Interval: before(2590, 2390), Node: 1, Planned: true}},
+		"no replica":          {absence: traffic.Absence{Interval: before(2590, 2390), Node: 9}},
+		"later failure":       {absence: traffic.Absence{Interval: before(2540, 2340), Node: 1}},
+		"early return":        {absence: traffic.Absence{Interval: before(2590, 2570), Node: 1}},
+	} {
+		got := headsAfter(t, "node-down stalled open-transaction transaction-timeout", func(d *doctor) {
+			d.Past = shift(pastCase{stall: 170}.history(), synth.Start.Sub(pastHour)-time.Hour)
+			d.Past.Downtime = &traffic.Downtime{Logged: d.Past.From.UnixMilli(), Absences: []traffic.Absence{c.absence}}
+			if c.timeout {
+				d.Past.Aborts = pay
+			} else {
+				d.Past.Holds = pay
+			}
+		})
+		isBlamed := strings.Contains(got, stuck) || strings.Contains(got, `ransaction "pay"`)
+		if strings.Contains(got, waited) != c.waits || isBlamed == c.waits {
+			t.Errorf("%s: got\n%s", name, got)
+		}
+	}
+}
+
+// Brokers 2 and 3 have returned, and only broker 2 is in sync again.
+func TestHarmEndsBeforeItsOutage(t *testing.T) {
+	const rounds = `
+repeat 12 every 5s as i
+  brokers {{i < 2 || i > 8 ? "1,2,3" : "1"}}
+  partition orders/0 replicas=2,3 isr={{i < 2 ? "2,3" : "2"}} leader={{i < 2 || i > 8 ? 2 : -1}}
+  tool call ListGroups@4
+  tool metadata orders
+end
+`
+	r := newReport()
+	(&synth.Recorder{Packets: state.Play(t, codec, rounds)}).Run(t, codec, asking(r))
+	if got := scenes.Format(r.Incidents().Rows()); !strings.Contains(got, "Brokers 2 and 3 were down, and orders/0 was offline") {
+		t.Errorf("got\n%s", got)
 	}
 }
 

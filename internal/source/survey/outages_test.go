@@ -258,7 +258,7 @@ func TestTransactionThatIsSeenLateWaitsForBroker(t *testing.T) {
 			p.write(plain, values(10, "x")...)
 			p.holds = 10
 		case 6:
-			if text := summary(v.Report); !strings.Contains(text, "A transaction waits for broker 2") {
+			if text := summary(v.Report); !strings.Contains(text, "and a transaction waits") {
 				t.Errorf("got\n%s", text)
 			}
 		}

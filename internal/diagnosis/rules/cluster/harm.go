@@ -101,11 +101,12 @@ func (h *harm) tell(q *check.Pass, f *check.Draft) {
 	if kind == 0 {
 		return
 	}
-	f.Retitle("%s, and %s", f.Text, h.clause(kind))
+	f.Retitle("%s, and %s", f.Text, h.inItsTense(h.clause(kind)))
+	f.Outage.HasHarm = true
 	f.Blame("%s", f.Text)
 	f.Gist += fmt.Sprint(" ", kind)
 	if text := h.dependentsText(q); text.Now != "" {
-		f.ShowFirst("%s", text)
+		f.ShowFirst("%s", h.inItsTense(text))
 	}
 	text := h.reasonText(q, kind)
 	if offline := lists.Map(h.byKind[model.Offline], placeOf); offline != nil && kind != model.Offline {
@@ -114,8 +115,16 @@ func (h *harm) tell(q *check.Pass, f *check.Draft) {
 	if kind == model.Offline && h.byKind[model.LastReplica] != nil {
 		text = finding.Phrasef("%s, and %s", text, h.clause(model.LastReplica))
 	}
-	f.ShowFirst("%s", text)
+	f.ShowFirst("%s", h.inItsTense(text))
 	f.Note("The partitions {are|were} %s", words.Places(lists.Map(h.byKind[kind], placeOf)))
+}
+
+// inItsTense puts a phrase into the past if the harm has ended. Its incident goes on until the replicas are in sync again.
+func (h *harm) inItsTense(text finding.Phrase) finding.Phrase {
+	if slices.ContainsFunc(h.byKind[h.kind()], func(p *model.Partition) bool { return p.Outages.Of(h.kind()).Present() != nil }) {
+		return text
+	}
+	return finding.Plain(text.Past)
 }
 
 // reasonText returns a sentence about the partitions of the headline.

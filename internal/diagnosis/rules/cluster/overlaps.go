@@ -9,6 +9,7 @@ import (
 
 	"github.com/kscope/kscope/internal/base/lists"
 	"github.com/kscope/kscope/internal/diagnosis/check"
+	"github.com/kscope/kscope/internal/diagnosis/finding"
 	"github.com/kscope/kscope/internal/diagnosis/model"
 	"github.com/kscope/kscope/internal/diagnosis/signs"
 	"github.com/kscope/kscope/internal/diagnosis/words"
@@ -66,6 +67,9 @@ func tellOutage(q *check.Pass, all []*check.Draft, whole model.Period) (head *ch
 	if len(brokers) > 1 {
 		head.Retitle("%s {are|were} down", signs.BrokersNamed(brokers))
 		head.IsOfSeveral = true
+		if !whole.To.IsZero() { // the incident goes on until the replicas are in sync again
+			head.Text = finding.Plain(head.Text.Past)
+		}
 	}
 	if whole.To.IsZero() {
 		head.Gist = fmt.Sprint(brokers)

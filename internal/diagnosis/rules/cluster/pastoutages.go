@@ -91,9 +91,11 @@ func (o *pastOutage) isShown(q *check.Pass) bool {
 	}
 	from, to := o.Times()
 	pause := model.SharedPause{Period: model.Period{From: from, To: to}}
+	blocked := topicsOf(o.waits(q))
 	for _, g := range activeGroups(q) {
 		depends := func(u *model.Cursor) bool {
-			return q.ReaderOutages(g.Name, u.Partition.Place).Of(model.Unwritable, model.Offline).Excuses().Inside(from.UnixNano(), to.UnixNano()) > 0
+			outages := q.ReaderOutages(g.Name, u.Partition.Place).Of(model.Unwritable, model.Offline)
+			return slices.Contains(blocked, u.Partition.Topic) || outages.Excuses().Inside(from.UnixNano(), to.UnixNano()) > 0
 		}
 		if slices.ContainsFunc(signs.GroupCursors.Of(q)[g], depends) {
 			pause.Groups = append(pause.Groups, g.Name)
@@ -162,6 +164,11 @@ func (o *pastOutage) report(q *check.Pass) {
 	case o.outages == nil:
 		f = reportPast(q, o.Interval, "%s down for %s", brokersWere(o.absences), o.length())
 		f.Is(casePastCrash)
+		if slices.ContainsFunc(o.absences, q.Downtime.FollowsQuorum) {
+			f.Retitle("%s, and writes could not be confirmed until the controllers had a leader again", f.Text)
+		} else if o.waits(q) != nil {
+			f.Retitle("%s, and %s waited", f.Text, words.Count(len(o.waits(q)), "transaction"))
+		}
 	case o.absences == nil:
 		f = reportPast(q, o.Interval, "%s, although no broker was fenced", o.harm(loss))
 		f.Remedy = "Look for failed log directories and slow followers in the logs of the brokers at that time."
@@ -173,6 +180,7 @@ func (o *pastOutage) report(q *check.Pass) {
 		f.Show("%s", words.Capital(absencesText(q, o.absences)))
 	}
 	showPastHarm(f, loss, groups)
+	showWaits(f, o.waits(q))
 	if slices.ContainsFunc(o.absences, isLasting) {
 		f.Outage.Only = []*model.Client{} // the broker that is still down explains the present
 	} else if ids := nodesOf(o.absences); len(ids) == 1 {
@@ -201,6 +209,26 @@ func showPastHarm(f *check.Draft, loss signs.Loss, groups []string) {
 	if loss.Refusing != nil {
 		f.Say("Below min.insync.replicas: %s", words.FewPlaces(loss.Refusing))
 	}
+}
+
+// waits returns the transactions that have waited for the brokers of an outage.
+func (o *pastOutage) waits(q *check.Pass) []model.BrokerWait {
+	return lists.Where(q.BrokerWaits, func(w model.BrokerWait) bool { return slices.Contains(o.absences, w.Absence) })
+}
+
+func topicsOf(all []model.BrokerWait) []string {
+	return lists.Distinct(lists.Flat(all, func(w model.BrokerWait) []string { return w.Topics }))
+}
+
+func showWaits(f *check.Draft, all []model.BrokerWait) {
+	if all == nil {
+		return
+	}
+	ids := lists.Distinct(lists.Map(all, func(w model.BrokerWait) string { return words.Quoted(words.Short(w.ID)) }))
+	longest := slices.Max(lists.Map(all, func(w model.BrokerWait) int64 { return w.At - w.Began }))
+	length := prose.Upper.If(len(all) > 1).Amount(words.Duration(time.Duration(longest) * time.Millisecond))
+	f.ShowFirst("%s stayed open for %s, and blocked the consumers of %s with read_committed",
+		words.Capital(words.Named("transaction", ids)), length, words.Some(lists.Map(topicsOf(all), words.Name)))
 }
 
 // reportPause adds the finding for an outage that only leader epochs and the commits of groups show.
