@@ -2,7 +2,7 @@ package schema
 
 import (
 	"bytes"
-	"encoding/json"
+	"encoding/json/jsontext"
 	"errors"
 	"fmt"
 	"slices"
@@ -49,8 +49,7 @@ func parseFile(file string, data []byte, strict bool) (*Message, error) {
 }
 
 func parse(clean []byte, comments []comment, cut int, strict bool) (*Message, error) {
-	dec := json.NewDecoder(bytes.NewReader(clean))
-	dec.UseNumber()
+	dec := jsontext.NewDecoder(bytes.NewReader(clean), jsontext.AllowDuplicateNames(true), jsontext.AllowInvalidUTF8(true))
 	r := &reader{dec, clean}
 	root, err := r.value(0)
 	if err != nil {

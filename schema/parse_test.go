@@ -134,8 +134,8 @@ func TestParseErrors(t *testing.T) {
 	tests := []struct{ name, data, want string }{
 		{"empty", ``, `f:1:1: unexpected end of JSON`},
 		{"cut", `{"type":"data",`, `f:1:16: unexpected end of JSON`},
-		{"no json", `{"type" 1}`, `f:1:9: not JSON: invalid character '1' after object key`},
-		{"bad escape", "{\n\"ty\\qpe\": 1}", `f:2:5: not JSON: invalid character 'q' in string escape code`},
+		{"no json", `{"type" 1}`, `f:1:9: not JSON: invalid character '1' after object name (expecting ':')`},
+		{"bad escape", "{\n\"ty\\qpe\": 1}", "f:2:4: not JSON: invalid escape sequence `\\q` in string"},
 		{"no object", `[1]`, `f:1:1: a schema must be a JSON object, found array`},
 		{"no name", `{"type":"data"}`, `f:1:1: "name" is missing`},
 		{"bad name", `{"name":"a b"}`, `f:1:9: "a b" is not a name`},

@@ -1,7 +1,7 @@
 package schema
 
 import (
-	"encoding/json"
+	"encoding/json/jsontext"
 	"errors"
 	"fmt"
 	"io"
@@ -34,9 +34,9 @@ func faultf(off int, format string, args ...any) error {
 	return &fault{off, fmt.Sprintf(format, args...)}
 }
 
-// reader builds values from the tokens of encoding/json.
+// reader builds values from the tokens of JSON.
 type reader struct {
-	dec  *json.Decoder
+	dec  *jsontext.Decoder
 	data []byte
 }
 
@@ -54,30 +54,19 @@ func (r *reader) start() int {
 	return off
 }
 
-func (r *reader) token() (json.Token, int, error) {
+func (r *reader) token() (jsontext.Token, int, error) {
 	off := r.start()
-	tok, err := r.dec.Token()
-	var syntax *json.SyntaxError
+	tok, err := r.dec.ReadToken()
+	syntax, isSyntax := errors.AsType[*jsontext.SyntacticError](err)
 	switch {
-	case errors.As(err, &syntax):
-		return nil, 0, faultf(r.invalidByte(off), "not JSON: %s", syntax.Error())
 	case errors.Is(err, io.EOF), errors.Is(err, io.ErrUnexpectedEOF):
-		return nil, 0, faultf(len(r.data), "unexpected end of JSON")
+		return tok, 0, faultf(len(r.data), "unexpected end of JSON")
+	case isSyntax:
+		return tok, 0, faultf(int(syntax.ByteOffset), "not JSON: %s", syntax.Err)
 	case err != nil:
-		return nil, 0, faultf(off, "not JSON: %s", err)
+		return tok, 0, faultf(off, "not JSON: %s", err)
 	}
 	return tok, off, nil
-}
-
-// invalidByte returns the offset of the first byte that is not valid JSON. It calls
-// Unmarshal because the offset in a Decoder's error does not count the bytes
-// between tokens.
-func (r *reader) invalidByte(off int) int {
-	var syntax *json.SyntaxError
-	if errors.As(json.Unmarshal(r.data, new(any)), &syntax) {
-		return int(syntax.Offset) - 1
-	}
-	return off
 }
 
 func (r *reader) value(depth int) (*value, error) {
@@ -88,32 +77,32 @@ func (r *reader) value(depth int) (*value, error) {
 	if depth > maxDepth {
 		return nil, faultf(off, "nested deeper than %d levels", maxDepth)
 	}
-	switch t := tok.(type) {
-	case json.Delim:
-		return r.compound(t, off, depth)
-	case string:
-		return &value{off: off, kind: "string", text: t}, nil
-	case json.Number:
-		return &value{off: off, kind: "number", text: t.String()}, nil
-	case bool:
-		return &value{off: off, kind: "boolean", text: strconv.FormatBool(t)}, nil
+	switch tok.Kind() {
+	case '{', '[':
+		return r.compound(tok.Kind(), off, depth)
+	case '"':
+		return &value{off: off, kind: "string", text: tok.String()}, nil
+	case '0':
+		return &value{off: off, kind: "number", text: tok.String()}, nil
+	case 't', 'f':
+		return &value{off: off, kind: "boolean", text: tok.String()}, nil
 	}
 	return &value{off: off, kind: "null", text: "null"}, nil
 }
 
-func (r *reader) compound(open json.Delim, off, depth int) (*value, error) {
+func (r *reader) compound(open jsontext.Kind, off, depth int) (*value, error) {
 	v := &value{off: off, kind: "array"}
 	if open == '{' {
 		v.kind, v.members = "object", map[string]*value{}
 	}
-	for r.dec.More() {
+	for r.dec.PeekKind() != '}' && r.dec.PeekKind() != ']' {
 		key := ""
 		if v.members != nil {
 			tok, _, err := r.token()
 			if err != nil {
 				return nil, err
 			}
-			key = tok.(string) // the decoder accepts nothing else here
+			key = tok.String() // the decoder accepts only a string here
 		}
 		elem, err := r.value(depth + 1)
 		if err != nil {

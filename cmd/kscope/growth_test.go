@@ -134,6 +134,9 @@ func checkGrowth(t *testing.T) {
 			if args[0] == "conform" { // these checks and their prerequisites each read Metadata in every version
 				most = 12 << 10
 			}
+			if name == "call json" { // the encoder of JSON grows its buffer for the one line in small steps
+				most = 7 << 10
+			}
 			if name == "call --all" { // it connects to each node, and all refuse
 				n = 500
 			}

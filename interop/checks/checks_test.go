@@ -15,7 +15,7 @@ import (
 func newTree(t *testing.T, files map[string]string) *tree {
 	t.Helper()
 	root := t.TempDir()
-	write(t, root, map[string]string{"go.mod": "module " + module + "\n\ngo 1.26\n", home + "/exempt.txt": "a/old.go\na/old.js\na/old.py\n"})
+	write(t, root, map[string]string{"go.mod": "module " + module + "\n\ngo 1.27\n", home + "/exempt.txt": "a/old.go\na/old.js\na/old.py\n"})
 	write(t, root, files)
 	tr, err := readTree(t.Context(), root)
 	if err != nil {
@@ -54,7 +54,7 @@ func TestLinters(t *testing.T) {
 		"e/e.go":       "package e\n", "e/e_test.go": "package e\n\nimport \"syscall\"\n\nvar _ = syscall.SIGUSR1\n",
 		"e/e_darwin.go":             "package e\n\nimport \"fmt\"\n\nvar E = fmt.Sprintf(\"%d\")\n",
 		".github/workflows/bad.yml": "on: push\njobs:\n  a:\n    steps: []\n",
-		"b/go.mod":                  "module b\n\ngo 1.26\n", "b/other.go": "package b\n\nfunc other() {}\n",
+		"b/go.mod":                  "module b\n\ngo 1.27\n", "b/other.go": "package b\n\nfunc other() {}\n",
 		"a/old.js": badScript, "a/bad.js": badScript,
 		"a/good.js": "/** @param {string} id */\nkscope.find = id => document.getElementById(id);\n",
 		"b/good.js": "const {Kafka} = require('kafkajs');\nconsole.log(new Kafka({brokers: [process.argv[2]]}));\n",

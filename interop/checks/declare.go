@@ -51,7 +51,7 @@ func writeAPI(ctx context.Context, root, dir string) error {
 			return err
 		}
 	}
-	return os.WriteFile(filepath.Join(dir, "go.mod"), []byte("module "+module+"\n\ngo 1.26\n"), 0o644)
+	return os.WriteFile(filepath.Join(dir, "go.mod"), []byte("module "+module+"\n\ngo 1.27\n"), 0o644)
 }
 
 // An api has the exported declarations, and those of the other types that they refer to.

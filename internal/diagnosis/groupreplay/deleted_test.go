@@ -142,8 +142,8 @@ func TestRetentionOvertakesGroupAgainAndAgain(t *testing.T) {
 		keepsUp(3300)
 	}, func() any { return len(h.replay().tracks[0].chasedCommits()) }, "15", variant.Changes{
 		"0: it also leaps over records that are left": func() { reads(3500, 3600, 20) },
-		"0: too few leaps":                            func() { reads(3000, 3300, 150) },
-		"0: no probes":                                func() { h.log.Probes = nil },
+		"0: too few leaps": func() { reads(3000, 3300, 150) },
+		"0: no probes":     func() { h.log.Probes = nil },
 	})
 }
 

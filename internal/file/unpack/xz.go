@@ -9,7 +9,7 @@ import (
 	"github.com/ulikunitz/xz"
 )
 
-// The library allocates the dictionary that each block announces, unchecked. So it reads through an
+// The library limits each dictionary that a block announces, but not their sum. So it reads through an
 // xzGuard, which follows the structure of the file: https://tukaani.org/xz/xz-file-format.txt.
 
 // Limits on the sum of all dictionaries, because even an empty block takes the time to clear one.
@@ -21,7 +21,7 @@ const (
 func openXZ(in *bufio.Reader) (io.Reader, error) {
 	g := &xzGuard{in: in, budget: baseDictionaries}
 	g.next = g.stream
-	return xz.ReaderConfig{DictCap: 4096}.NewReader(g) // the default is a minimum of 8 MiB
+	return xz.ReaderConfig{DictCap: maxWindow}.NewReader(g)
 }
 
 // xzGuard passes on the parts of an xz file unchanged, each after a check.

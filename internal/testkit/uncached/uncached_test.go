@@ -16,7 +16,7 @@ func TestMark(t *testing.T) {
 	}
 	dir := t.TempDir()
 	for name, text := range map[string]string{
-		"go.mod":      "module uncached\n\ngo 1.26\n",
+		"go.mod":      "module uncached\n\ngo 1.27\n",
 		"uncached.go": string(source),
 		"a_test.go": `package uncached
 			import "testing"

@@ -1,6 +1,6 @@
 module example.com/deps
 
-go 1.26
+go 1.27
 
 require (
 	github.com/known/module v1.2.3
